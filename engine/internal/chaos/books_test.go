@@ -33,7 +33,10 @@ func TestTheBooksNoticeABrokenPromise(t *testing.T) {
 			heard(l, saysDone, noon, 1)
 			heard(l, saysAgain, noon, 1)
 			entry(b, "c", casefile.Entry{Seq: 1, Command: command, Kind: casefile.Opened, Orders: ordered.Orders})
-			entry(b, "c", casefile.Entry{Seq: 2, Kind: casefile.Warned, Deadline: timer})
+			entry(b, "c", casefile.Entry{Seq: 2, Kind: casefile.Stayed})
+			entry(b, "c", casefile.Entry{Seq: 3, Kind: casefile.Warned, Deadline: timer})
+			entry(b, "c", casefile.Entry{Seq: 4, Kind: casefile.TakenBack, TakesBack: 2})
+			entry(b, "c", casefile.Entry{Seq: 5, Kind: casefile.Warned, Deadline: timer})
 			entry(b, "kid", born(1, "c"))
 		},
 		"is lost": func(l *ledger, _ *books) {
@@ -68,7 +71,13 @@ func TestTheBooksNoticeABrokenPromise(t *testing.T) {
 			entry(b, "c", casefile.Entry{Seq: 1})
 			entry(b, "c", casefile.Entry{Seq: 3})
 		},
-		"2 times: case c": func(_ *ledger, b *books) {
+		"entries 1 and 4 both say": func(_ *ledger, b *books) { // it came before the move that is taken back
+			entry(b, "c", casefile.Entry{Seq: 1, Kind: casefile.Warned, Deadline: timer})
+			entry(b, "c", casefile.Entry{Seq: 2, Kind: casefile.Stayed})
+			entry(b, "c", casefile.Entry{Seq: 3, Kind: casefile.TakenBack, TakesBack: 2})
+			entry(b, "c", casefile.Entry{Seq: 4, Kind: casefile.Warned, Deadline: timer})
+		},
+		"entries 1 and 2 both say": func(_ *ledger, b *books) {
 			entry(b, "c", casefile.Entry{Seq: 1, Kind: casefile.Warned, Deadline: timer})
 			entry(b, "c", casefile.Entry{Seq: 2, Kind: casefile.Warned, Deadline: timer})
 		},
@@ -108,7 +117,6 @@ func TestTheBooksNoticeABrokenPromise(t *testing.T) {
 			b := newBooks(l, noon)
 			story(l, b)
 			b.commands(l)
-			b.timers(l)
 			b.family(l)
 			l.monotone()
 			said := strings.Join(l.broken(), "\n")

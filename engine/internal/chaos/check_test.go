@@ -5,6 +5,7 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"maps"
 	"strings"
 	"time"
 
@@ -54,7 +55,6 @@ func (s *storm) check(ctx context.Context) error {
 		return err
 	}
 	b.commands(s.ledger)
-	b.timers(s.ledger)
 	b.family(s.ledger)
 	s.ledger.monotone()
 	if s.late > 0 && b.late > s.late {
@@ -85,7 +85,6 @@ type books struct {
 	cases   map[string]*life
 	places  map[uuid.UUID]place // of commands
 	orders  map[string]int      // children ordered, how often
-	fired   map[string]int      // what happened by itself, how often
 }
 
 // place is where an entry stands.
@@ -103,10 +102,11 @@ type life struct {
 	visit    int
 	outcome  string
 	ended    map[string]string // children that ended, and how
+	fired    map[string]int64  // what happened by itself and stands, with its entry
 }
 
 func newBooks(l *ledger, since time.Time) *books {
-	return &books{ledger: l, since: since, cases: map[string]*life{}, places: map[uuid.UUID]place{}, orders: map[string]int{}, fired: map[string]int{}}
+	return &books{ledger: l, since: since, cases: map[string]*life{}, places: map[uuid.UUID]place{}, orders: map[string]int{}}
 }
 
 func (s *storm) read(ctx context.Context, st *postgres.Store) (*books, error) {
@@ -147,7 +147,7 @@ func (b *books) entry(district, id string, e *casefile.Entry, written time.Time)
 	b.entries++
 	c := b.cases[id]
 	if c == nil {
-		c = &life{district: district, ended: map[string]string{}}
+		c = &life{district: district, ended: map[string]string{}, fired: map[string]int64{}}
 		b.cases[id] = c
 	}
 	if e.Opening != nil {
@@ -178,6 +178,9 @@ func (b *books) entry(district, id string, e *casefile.Entry, written time.Time)
 		}
 		c.ended[e.Child.ID] = string(e.Child.Outcome)
 	}
+	if e.Kind == casefile.TakenBack { // it strikes what followed the move; what is still true is said again
+		maps.DeleteFunc(c.fired, func(_ string, seq int64) bool { return seq > e.TakesBack })
+	}
 	if e.Kind.ChangesState() {
 		c.visit++
 	}
@@ -194,7 +197,11 @@ func (b *books) itself(id string, c *life, e *casefile.Entry, written time.Time)
 		return 0
 	}
 	b.settled++
-	b.fired[fmt.Sprint(id, " visit ", c.visit, " ", e.Kind, " ", e.Event, " ", e.Deadline.Timer, " run ", e.Deadline.Run, " warning ", e.Deadline.Warning, " due ", e.Deadline.Due.UnixMicro())]++
+	what := fmt.Sprint("visit ", c.visit, " ", e.Kind, " ", e.Event, " ", e.Deadline.Timer, " run ", e.Deadline.Run, " warning ", e.Deadline.Warning, " due ", e.Deadline.Due.UnixMicro())
+	if first, twice := c.fired[what]; twice {
+		b.ledger.fault("case %s: entries %d and %d both say: %s", id, first, e.Seq, what)
+	}
+	c.fired[what] = e.Seq
 	if e.Kind == casefile.Expired && !e.At.After(e.Deadline.Due) {
 		b.ledger.fault("case %s: entry %d of %v says that %v has passed", id, e.Seq, e.At, e.Deadline.Due)
 	}

@@ -10,7 +10,9 @@ import (
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -116,7 +118,7 @@ func districtFile(name string) string {
 		return fmt.Sprintf(`
 language: 1
 district: %s
-calendar: vietnam
+calendar: always
 units:
   desk: {title: Một cửa | Desk, head: an, officers: {an: [desk], ba: [desk]}}
   office: {title: Văn phòng | Office, head: chi, officers: {chi: [boss], cam: [boss]}}
@@ -127,7 +129,7 @@ procedures: {permit: {version: 1}}
 	return fmt.Sprintf(`
 language: 1
 district: %s
-calendar: vietnam
+calendar: always
 units:
   hq: {title: Công an | Police, head: dung, officers: {dung: [expert], dao: [expert]}}
 roles: {expert: [hq]}
@@ -147,9 +149,23 @@ indicators:
   overdue-step: {title: Trễ | Late, detector: overdue, with: {of: step}, says: "{holder} | {holder}", severity: note}
 `
 
+// always is a calendar that never closes. Warnings fall into office hours, so under any
+// other a storm would meet them only by day.
+const always = `
+language: 1
+calendar: always
+edition: "1"
+title: Suốt ngày đêm | Day and night
+offset: "+07:00"
+from: "2020-01-01"
+to: "2100-12-31"
+sessions: [{days: mon-sun, hours: ["00:00-24:00"]}]
+source: [Mẫu]
+`
+
 // engineOn is what every node, and the harness itself, works with.
 func engineOn(c engine.Config) engine.Config {
-	c.Calendars = procedures.Calendar
+	c.Calendars = func(string) (*calendar.Calendar, error) { return source.Calendar("always.yaml", []byte(always)) }
 	c.Indicators = func(string) (*finding.Framework, error) {
 		return procedures.ReadFramework("hurried.yaml", []byte(hurried))
 	}

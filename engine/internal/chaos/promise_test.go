@@ -35,15 +35,6 @@ func (b *books) commands(l *ledger) {
 	}
 }
 
-// timers looks whether anything that happens by itself did so twice.
-func (b *books) timers(l *ledger) {
-	for what, n := range b.fired {
-		if n > 1 {
-			l.fault("%d times: case %s", n, what)
-		}
-	}
-}
-
 // family looks whether every child was ordered, opened and joined once.
 func (b *books) family(l *ledger) {
 	for id, n := range b.orders {

@@ -36,8 +36,10 @@ func (s *storm) rage(ctx context.Context) error {
 		if err := s.play(ctx, cards[0], s.nodes[s.r.IntN(s.victims)]); err != nil {
 			return err
 		}
-		if err := s.refusals(); err != nil {
-			return err
+		if !s.patient {
+			if err := s.refusals(); err != nil {
+				return err
+			}
 		}
 		s.done[cards[0]]++
 		cards = cards[1:]

@@ -28,6 +28,7 @@ type storm struct {
 	victims int           // to how many of the nodes
 	late    time.Duration // a timer may fire at most; 0: nobody says
 	blind   bool          // nodes do not look at the store's clock
+	patient bool          // complaints of the server do not end it early
 	mutate  func(address string) error
 	logf    func(format string, args ...any)
 
