@@ -85,7 +85,7 @@ memory() {
   # shellcheck disable=SC2064 # the folder is known now
   trap "rm -rf '$there'" EXIT
   if cp /bin/true "$there/" && "$there/true" && [ "$(df --output=avail -k "$there" | tail -n 1)" -gt 4000000 ]; then
-    chmod 755 "$there" # the user postgres looks for its files there
+    chmod 1777 "$there" # like /tmp: the user postgres keeps its files there, and removes them
     export TMPDIR=$there
   fi
 } 2>/dev/null

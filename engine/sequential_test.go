@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/anishathalye/porcupine"
-	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
@@ -144,17 +143,6 @@ type lapsing struct {
 	mu           sync.Mutex
 	calls, alone int // reads of a row; changes that came alone and would win
 	old          map[store.Key]store.Row
-}
-
-func (l *lapsing) Case(ctx context.Context, district string, id uuid.UUID) (store.Row, error) {
-	rows, err := l.Rows(ctx, []store.Key{{District: district, Case: id}})
-	if err == nil && rows[0].Seq == 0 {
-		err = store.ErrNotFound
-	}
-	if err != nil {
-		return store.Row{}, err
-	}
-	return rows[0], nil
 }
 
 func (l *lapsing) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
