@@ -324,12 +324,12 @@ func (m *Machines) published(files []File) []Published {
 // latest looks a procedure up among files: its last version.
 func (p *publishing) latest(files []File) (Lookup, error) {
 	for _, f := range files {
-		go p.read.Parse(f.Name, f.Text) // side by side
+		go p.parse(f.Text) // side by side
 	}
 	type place struct{ version, file int }
 	last, declared := map[string]place{}, map[version]string{}
 	for i, f := range files {
-		d, _, _ := p.read.Parse(f.Name, f.Text)
+		d := p.parse(f.Text).Definition
 		if d.Name == "" {
 			continue
 		}
@@ -353,7 +353,7 @@ func (p *publishing) latest(files []File) (Lookup, error) {
 // publishing is one call of Publish.
 type publishing struct {
 	all    []store.Definition // that were there
-	read   source.Reader
+	parsed sync.Map           // func() *source.Parsed, by text
 	look   Lookup
 	begun  map[[32]byte]func() Published // by the hash of their files
 	done   map[[32]byte]Published        // likewise
@@ -372,8 +372,20 @@ func (p *publishing) begin(files []File) {
 	}
 }
 
+// parse reads each text once, however many files name it.
+func (p *publishing) parse(text []byte) *source.Parsed {
+	once, _ := p.parsed.LoadOrStore(string(text), sync.OnceValue(func() *source.Parsed { return source.Read(text) }))
+	return once.(func() *source.Parsed)()
+}
+
 func (p *publishing) compile(f File) Published {
-	m, def, faults := p.read.Procedure(f.Name, f.Text, p.look)
+	m, def, faults := p.parse(f.Text).Compile(f.Name, func(name string) *source.Parsed {
+		text, err := p.look(name)
+		if err != nil {
+			return nil
+		}
+		return p.parse(text)
+	})
 	return Published{m, def, faults}
 }
 

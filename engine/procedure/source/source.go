@@ -3,26 +3,9 @@ package source
 import (
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/motcua/motcua/engine/procedure"
 )
-
-// Reader reads files of procedures, each text once, however often it is asked for and
-// named by others. The zero Reader is ready for use, by several goroutines at once.
-type Reader struct {
-	read sync.Map // func() (*reader, *procedure.Definition), by text
-}
-
-// Procedure is [Reader.Procedure] for a single file.
-func Procedure(file string, b []byte, lookup func(name string) ([]byte, error)) (*procedure.Machine, *procedure.Definition, Faults) {
-	return new(Reader).Procedure(file, b, lookup)
-}
-
-// Parse is [Reader.Parse] for a single file.
-func Parse(file string, b []byte) (*procedure.Definition, Positions, Faults) {
-	return new(Reader).Parse(file, b)
-}
 
 // Procedure reads and compiles a procedure. The machine is nil when some fault
 // is not a warning; the definition is what could be read, never nil. file only
@@ -31,11 +14,53 @@ func Parse(file string, b []byte) (*procedure.Definition, Positions, Faults) {
 // lookup returns the file of another procedure, which this one opens or whose
 // result it needs, by its name; its error means that there is none. It is asked
 // for slugs only, once for each name. A nil lookup knows no procedure.
-func (all *Reader) Procedure(file string, b []byte, lookup func(name string) ([]byte, error)) (*procedure.Machine, *procedure.Definition, Faults) {
-	r, d := all.parse(file, b)
+func Procedure(file string, b []byte, lookup func(name string) ([]byte, error)) (*procedure.Machine, *procedure.Definition, Faults) {
+	return Read(b).Compile(file, func(name string) *Parsed {
+		if lookup == nil {
+			return nil
+		}
+		other, err := lookup(name)
+		if err != nil {
+			return nil
+		}
+		return Read(other)
+	})
+}
+
+// Parsed is the text of a procedure, read without looking at its meaning. It never
+// changes, so a caller with many files may keep it and share it between goroutines.
+type Parsed struct {
+	// Definition is never nil; of a text that is no procedure it is empty.
+	Definition *procedure.Definition
+
+	reader *reader
+	seen   bool // reading got as far as the keys of a procedure
+}
+
+// Read parses the text of a procedure. Its faults are told by [Parsed.Compile].
+func Read(b []byte) *Parsed {
+	r, root := open("", b)
+	p := &Parsed{Definition: &procedure.Definition{}, reader: r}
+	switch {
+	case root == nil:
+	case root.form != formMap:
+		r.wrong(root, "", wantMap)
+	case !slices.ContainsFunc(root.pairs, func(p pair) bool { return p.key.text == "open" || p.key.text == "states" }):
+		r.wrong(root, "", wantProcedure) // a district's file, say, has all keys wrong
+	default:
+		r.sections, p.seen = sections, true
+		procedureKeys(p.Definition).decode(r, root, "")
+	}
+	return p
+}
+
+// Compile is [Procedure] for texts that are parsed already. lookup returns nil for a
+// procedure that it does not know.
+func (p *Parsed) Compile(file string, lookup func(name string) *Parsed) (*procedure.Machine, *procedure.Definition, Faults) {
+	r, d := p.reader, p.Definition
 	faults := r.faultsOf(file)
-	if d == nil {
-		return nil, &procedure.Definition{}, faults.sorted()
+	if !p.seen {
+		return nil, d, faults.sorted()
 	}
 	found := make([]procedure.Fault, 0, len(faults)+len(r.meant))
 	for _, f := range faults {
@@ -44,11 +69,11 @@ func (all *Reader) Procedure(file string, b []byte, lookup func(name string) ([]
 	for _, path := range r.meant {
 		found = append(found, procedure.Fault{Code: "C04", Path: path})
 	}
-	kin := &family{reader: all, lookup: lookup, read: map[string]*procedure.Definition{}}
-	m, more := procedure.Compile(d, kin.find, found...)
+	others := &family{lookup: lookup, read: map[string]*procedure.Definition{}, broken: map[string]bool{}}
+	m, more := procedure.Compile(d, others.find, found...)
 	for _, f := range more {
 		f.Hint = hintFor(d, f)
-		if len(f.Args) > 0 && kin.broken[f.Args[0]] {
+		if len(f.Args) > 0 && others.broken[f.Args[0]] {
 			switch f.Code {
 			case "C34":
 				f.Hint = hintChild
@@ -64,17 +89,9 @@ func (all *Reader) Procedure(file string, b []byte, lookup func(name string) ([]
 
 // Parse reads a procedure without looking at its meaning. The definition is
 // never nil; of a file that is no YAML it is empty.
-func (all *Reader) Parse(file string, b []byte) (*procedure.Definition, Positions, Faults) {
-	r, d := all.parse(file, b)
-	if d == nil {
-		d = &procedure.Definition{}
-	}
-	return d, r.at, r.faultsOf(file).sorted()
-}
-
-func (all *Reader) parse(file string, b []byte) (*reader, *procedure.Definition) {
-	read, _ := all.read.LoadOrStore(string(b), sync.OnceValues(func() (*reader, *procedure.Definition) { return parseProcedure(file, b) }))
-	return read.(func() (*reader, *procedure.Definition))()
+func Parse(file string, b []byte) (*procedure.Definition, Positions, Faults) {
+	p := Read(b)
+	return p.Definition, p.reader.at, p.reader.faultsOf(file).sorted()
 }
 
 // faultsOf are the faults of the text as those of a file that has it.
@@ -86,31 +103,9 @@ func (r *reader) faultsOf(file string) Faults {
 	return faults
 }
 
-// parseProcedure returns no definition when reading ended before any of it
-// could be seen.
-func parseProcedure(file string, b []byte) (*reader, *procedure.Definition) {
-	r, root := open(file, b)
-	if root == nil {
-		return r, nil
-	}
-	if root.form != formMap {
-		r.wrong(root, "", wantMap)
-		return r, nil
-	}
-	if !slices.ContainsFunc(root.pairs, func(p pair) bool { return p.key.text == "open" || p.key.text == "states" }) {
-		r.wrong(root, "", wantProcedure) // a district's file, say, has all keys wrong
-		return r, nil
-	}
-	d := &procedure.Definition{}
-	r.sections = sections
-	procedureKeys(d).decode(r, root, "")
-	return r, d
-}
-
 // family finds the procedures that one names and reads each once.
 type family struct {
-	reader *Reader
-	lookup func(string) ([]byte, error)
+	lookup func(string) *Parsed
 	read   map[string]*procedure.Definition
 	broken map[string]bool // there, but with faults of its own
 }
@@ -120,23 +115,17 @@ func (k *family) find(name string) *procedure.Definition {
 		return d
 	}
 	k.read[name] = nil
-	if k.lookup == nil || !slug(name) {
+	if !slug(name) {
 		return nil
 	}
-	b, err := k.lookup(name)
-	if err != nil {
-		return nil
-	}
-	d, _, faults := k.reader.Parse(name, b)
-	if faults.Errors() > 0 {
-		if k.broken == nil {
-			k.broken = map[string]bool{}
-		}
+	switch p := k.lookup(name); {
+	case p == nil:
+	case p.reader.faults.Errors() > 0:
 		k.broken[name] = true
-		return nil
+	default:
+		k.read[name] = p.Definition
 	}
-	k.read[name] = d
-	return d
+	return k.read[name]
 }
 
 // slug reports whether name may be a procedure's: it may become part of the
