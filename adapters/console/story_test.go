@@ -51,7 +51,7 @@ func TestStoriesAreToldByClicks(t *testing.T) {
 		{"/audit", ".acts .act", "/audit", next, "/cases/*", `[href="?entry=1"]`, "/cases/*", other},
 		{"/procedures/*", `[href^="/editor?"]`, "/editor", `[formaction="/editor/walk"]`, "/editor/walk", `[formaction="/editor"]`, "/editor", other},
 	} {
-		clicks, want = append(clicks, fmt.Sprintf("section form:nth-of-type(%d) button", i+1)), append(want, "/sign-in")
+		clicks, want = append(clicks, fmt.Sprintf(".stories form:nth-of-type(%d) button", i+1)), append(want, "/sign-in")
 		for n := 0; n < len(story); n += 2 {
 			clicks, want = append(clicks, story[n+1]), append(want, fmt.Sprintf("%s %d/%d", story[n], n/2+1, len(story)/2))
 		}
