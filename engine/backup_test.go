@@ -39,11 +39,14 @@ func (c *city) copied(how engine.Copying) *city {
 func TestABackupAmongCommands(t *testing.T) {
 	c := virtualCity(t)
 	const callers, each = 6, 10
-	done := make(chan struct{})
+	done, copying := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(done)
 		_, errs := together(callers, func(i int) (engine.Answer, error) {
 			for n := range each {
+				if n == each/2 {
+					<-copying // so that some copies begin amid the work, however quick that is
+				}
 				a, err := c.OpenCase(t.Context(), opening(fmt.Sprint(i, " ", n)))
 				cmd := engine.Command{District: "ward", Case: a.Case, Event: "consult", Actor: "an", At: monday.Add(time.Hour)}
 				if err == nil && n%2 > 0 {
@@ -71,6 +74,7 @@ func TestABackupAmongCommands(t *testing.T) {
 		select {
 		case <-done:
 			working = false
+		case copying <- struct{}{}:
 		default:
 		}
 		copies = append(copies, c.copied(engine.Copying{}))

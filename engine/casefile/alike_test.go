@@ -130,9 +130,6 @@ func (h *history) compared(r *rapid.T, tb testing.TB, other *world, steps *int) 
 func TestEveryDistrictRunsAProcedureAlike(t *testing.T) {
 	steps, districts := 0, map[*procedure.Machine]func() *world{}
 	onTheCatalogue(t, func(r *rapid.T, h *history) {
-		if rapid.IntRange(0, 9).Draw(r, "spared") > 0 {
-			return // most walks, to save time
-		}
 		if districts[h.m] == nil {
 			districts[h.m] = abroad(t, h.m)
 		}
