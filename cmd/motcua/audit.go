@@ -11,14 +11,8 @@ import (
 // auditCmd is `motcua audit`: checks that need no trust in whoever runs the
 // server.
 func auditCmd(a *app) *cobra.Command {
-	c := &cobra.Command{
-		Use:   "audit",
-		Short: a.Say("Kiểm tra lại toàn bộ từ nhật ký, hoặc giao nhật ký cho người khác xem", "Check everything again from the journal, or hand the journal on"),
-		Args:  cobra.NoArgs,
-		RunE:  func(c *cobra.Command, _ []string) error { return c.Help() },
-	}
-	c.AddCommand(auditReplayCmd(a), auditExportCmd(a))
-	return c
+	return cli.Noun("audit", a.Say("Kiểm tra lại toàn bộ từ nhật ký, hoặc giao nhật ký cho người khác xem", "Check everything again from the journal, or hand the journal on"),
+		auditReplayCmd(a), auditExportCmd(a))
 }
 
 func auditReplayCmd(a *app) *cobra.Command {

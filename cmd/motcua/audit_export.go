@@ -46,7 +46,7 @@ Names of units and officers begin with their district. Activities are named afte
 	f.StringVar(&x.out, "out", "-", a.Say("ghi vào TỆP; - là đầu ra chuẩn", "write to FILE; - is standard output"))
 	f.StringVar(&x.district, "district", "", a.Say("chỉ của địa phương này", "of this district only"))
 	f.StringVar(&x.oneCase, "case", "", a.Say("chỉ hồ sơ này", "this case only"))
-	_ = c.RegisterFlagCompletionFunc("format", cobra.FixedCompletions([]string{"xes", "ocel"}, cobra.ShellCompDirectiveNoFileComp)) // the flag is there
+	cli.Complete(c, "format", "xes", "ocel")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		switch {
 		case x.format != "xes" && x.format != "ocel":

@@ -19,14 +19,8 @@ import (
 
 // calendarCmd is `motcua calendar`: due instants, working time, a year's page.
 func calendarCmd(a *app) *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "calendar",
-		Short: a.Say("Lịch làm việc: tính hạn, đếm giờ, xem một năm", "Working calendar: due instants, open time, a year's page"),
-		Args:  cobra.NoArgs,
-		RunE:  func(c *cobra.Command, _ []string) error { return c.Help() },
-	}
-	cmd.AddCommand(calendarDueCmd(a), calendarBetweenCmd(a), calendarShowCmd(a), calendarNewCmd(a))
-	return cmd
+	return cli.Noun("calendar", a.Say("Lịch làm việc: tính hạn, đếm giờ, xem một năm", "Working calendar: due instants, open time, a year's page"),
+		calendarDueCmd(a), calendarBetweenCmd(a), calendarShowCmd(a), calendarNewCmd(a))
 }
 
 // calendarFlag adds --calendar.
@@ -79,11 +73,7 @@ func calendarBetweenCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		b, err := view.NewBetween(c, args[0], args[1])
-		if err != nil {
-			return err
-		}
-		return a.Print(b)
+		return a.Show(view.NewBetween(c, args[0], args[1]))
 	}
 	return cmd
 }

@@ -1,13 +1,13 @@
 package main
 
 import (
-	"os"
 	"strings"
+
+	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/spf13/cobra"
 )
 
 // dueFlags are the flags of `calendar due`.
@@ -42,6 +42,8 @@ func calendarDueCmd(a *app) *cobra.Command {
 	fl.StringVar(&f.cutoff, "cutoff", "", a.Say("giờ chốt, như 15:00", "cut-off, such as 15:00"))
 	fl.StringVar(&f.onSupplement, "on-supplement", "resume", a.Say("sau khi dừng: resume (tính tiếp) hoặc restart (tính lại)", "after a pause: resume or restart"))
 	fl.StringVar(&f.file, "file", "", a.Say("đọc câu hỏi dạng dòng JSON từ TỆP, - là đầu vào chuẩn", "read questions as JSON lines from FILE, - for standard input"))
+	cli.Complete(cmd, "rule", rules...)
+	cli.Complete(cmd, "on-supplement", "resume", "restart")
 	f.calendar = calendarFlag(a, cmd)
 	cmd.RunE = func(c *cobra.Command, _ []string) error {
 		cal, err := a.calendar(c.Context(), *f.calendar)
@@ -54,105 +56,46 @@ func calendarDueCmd(a *app) *cobra.Command {
 					return cli.Bad("--file không đi với --"+other, "--file does not go with --"+other)
 				}
 			}
-			return dueFile(a, cal, f.file)
+			return a.AnswerLines(f.file, func(line []byte) (any, error) {
+				q, err := view.ParseDueQuestion(line)
+				if err != nil {
+					return nil, err
+				}
+				return q.Answer(cal)
+			})
 		}
-		return f.answer(a, c, cal)
+		q, err := f.question(fl.Changed)
+		if err != nil {
+			return err
+		}
+		return a.Show(q.Answer(cal))
 	}
 	return cmd
 }
 
-// answer answers the question of the flags.
-func (f *dueFlags) answer(a *app, cmd *cobra.Command, cal *calendar.Calendar) error {
+// question is the one that the flags put; given tells which of them were set.
+func (f *dueFlags) question(given func(string) bool) (view.DueQuestion, error) {
+	q := view.DueQuestion{Rule: &f.rule, Start: &f.start, OnSupplement: &f.onSupplement}
 	for _, need := range []string{"rule", "start"} {
-		if !cmd.Flags().Changed(need) {
-			return cli.Bad("thiếu --"+need, "--"+need+" is missing")
+		if !given(need) {
+			return q, cli.Bad("thiếu --"+need, "--"+need+" is missing")
 		}
 	}
-	q, err := f.question(cmd, cal)
-	if err != nil {
-		return err
+	if given("n") {
+		q.N = &f.n
 	}
-	p, err := cal.Proof(q)
-	if err != nil {
-		return err
-	}
-	return a.Print(view.NewDue(p))
-}
-
-// question builds the question of the flags.
-func (f *dueFlags) question(cmd *cobra.Command, cal *calendar.Calendar) (q calendar.Question, err error) {
-	if q.Limit, err = limitFor(f.rule, f.n, cmd.Flags().Changed("n")); err != nil {
-		return q, err
-	}
-	if cmd.Flags().Changed("cutoff") {
-		if err := setCut(&q.Limit, f.cutoff); err != nil {
-			return q, err
-		}
-	}
-	if q.Start, err = view.Instant(f.start, cal.Offset()); err != nil {
-		return q, err
+	if given("cutoff") {
+		q.Cutoff = &f.cutoff
 	}
 	for _, s := range f.pauses {
-		p, err := pauseOf(s, cal)
-		if err != nil {
-			return q, err
+		switch from, to, found := strings.Cut(s, ".."); {
+		case !found:
+			return q, cli.Bad("quãng dừng "+cli.Quote(s)+" không đọc được; viết TỪ..ĐẾN hoặc TỪ..", "pause "+cli.Quote(s)+" is not understood; write FROM..TO or FROM..")
+		case to == "":
+			q.Pauses = append(q.Pauses, []*string{&from, nil})
+		default:
+			q.Pauses = append(q.Pauses, []*string{&from, &to})
 		}
-		q.Pauses = append(q.Pauses, p)
 	}
-	q.Restart, err = restarts(f.onSupplement)
-	return q, err
-}
-
-// limitFor gives the limit of a rule; same_day takes no n, 0 or 1.
-func limitFor(rule string, n int64, given bool) (calendar.Limit, error) {
-	if !given && rule == "same_day" {
-		n = 1
-	}
-	return calendar.RuleLimit(rule, n)
-}
-
-func setCut(l *calendar.Limit, s string) error {
-	cut, ok := calendar.ParseCut(s)
-	if !ok {
-		return cli.Bad("giờ chốt "+cli.Quote(s)+" không đọc được; viết như 15:00", "cut-off "+cli.Quote(s)+" is not understood; write as in 15:00")
-	}
-	l.Cut = cut
-	return l.Check()
-}
-
-func restarts(s string) (bool, error) {
-	switch s {
-	case "resume":
-		return false, nil
-	case "restart":
-		return true, nil
-	}
-	return false, cli.Bad("on_supplement "+cli.Quote(s)+" không có; dùng resume hoặc restart", "no on_supplement "+cli.Quote(s)+"; use resume or restart")
-}
-
-// pauseOf reads FROM..TO, or FROM.. for a pause still open.
-func pauseOf(s string, cal *calendar.Calendar) (p calendar.Pause, err error) {
-	from, to, found := strings.Cut(s, "..")
-	if !found {
-		return p, cli.Bad("quãng dừng "+cli.Quote(s)+" không đọc được; viết TỪ..ĐẾN hoặc TỪ..", "pause "+cli.Quote(s)+" is not understood; write FROM..TO or FROM..")
-	}
-	if p.From, err = view.Instant(from, cal.Offset()); err != nil || to == "" {
-		return p, err
-	}
-	p.To, err = view.Instant(to, cal.Offset())
-	return p, err
-}
-
-// dueFile answers the questions of a file, or of standard input.
-func dueFile(a *app, cal *calendar.Calendar, name string) error {
-	in := a.In
-	if name != "-" {
-		f, err := os.Open(name)
-		if err != nil {
-			return cli.NoFile(name, err)
-		}
-		defer f.Close()
-		in = f
-	}
-	return dueLines(a, cal, in)
+	return q, nil
 }

@@ -23,15 +23,9 @@ import (
 
 // caseCmd is `motcua case`: what officers and applicants do with cases.
 func caseCmd(a *app) *cobra.Command {
-	c := &cobra.Command{
-		Use:   "case",
-		Short: a.Say("Tiếp nhận, xử lý, xem hồ sơ", "Open, move and show cases"),
-		Args:  cobra.NoArgs,
-		RunE:  func(c *cobra.Command, _ []string) error { return c.Help() },
-	}
-	c.AddCommand(caseOpenCmd(a), caseDoCmd(a), caseClaimCmd(a), caseReleaseCmd(a), caseForwardCmd(a), caseExtendCmd(a),
+	return cli.Noun("case", a.Say("Tiếp nhận, xử lý, xem hồ sơ", "Open, move and show cases"),
+		caseOpenCmd(a), caseDoCmd(a), caseClaimCmd(a), caseReleaseCmd(a), caseForwardCmd(a), caseExtendCmd(a),
 		caseShowCmd(a), caseOptionsCmd(a), caseListCmd(a), caseMineCmd(a), caseFindCmd(a), caseDueCmd(a), casePaperCmd(a), caseAnswerCmd(a), caseEraseCmd(a), caseWatchCmd(a))
-	return c
 }
 
 func caseOpenCmd(a *app) *cobra.Command {
@@ -457,9 +451,5 @@ func (s *session) answer(ctx context.Context, answer engine.Answer, err error) e
 		return err
 	}
 	s.settle(ctx)
-	doc, err := view.ShowAnswer(ctx, s.Engine, s.app.Lang, &answer)
-	if err != nil {
-		return err
-	}
-	return s.app.Print(doc)
+	return s.app.Show(view.ShowAnswer(ctx, s.Engine, s.app.Lang, &answer))
 }

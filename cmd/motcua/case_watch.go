@@ -47,11 +47,7 @@ Names, telephone numbers and addresses of citizens are not kept, unless you ask:
 				if err := s.Watch(c.Context(), district, system, lists); err != nil {
 					return err
 				}
-				doc, err := view.ShowWatched(c.Context(), s.Engine, a.Lang, district)
-				if err != nil {
-					return err
-				}
-				return a.Print(doc)
+				return a.Show(view.ShowWatched(c.Context(), s.Engine, a.Lang, district))
 			})
 		},
 	}

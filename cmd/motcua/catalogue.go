@@ -21,14 +21,8 @@ import (
 
 // catalogueCmd is `motcua catalogue`: what every district runs.
 func catalogueCmd(a *app) *cobra.Command {
-	c := &cobra.Command{
-		Use:   "catalogue",
-		Short: a.Say("Danh mục thủ tục chung: xem, so sánh, công bố", "The common catalogue: see, compare and publish it"),
-		Args:  cobra.NoArgs,
-		RunE:  func(c *cobra.Command, _ []string) error { return c.Help() },
-	}
-	c.AddCommand(catalogueListCmd(a), catalogueDiffCmd(a), catalogueCoverageCmd(a), cataloguePublishCmd(a), catalogueVerifyCmd(a))
-	return c
+	return cli.Noun("catalogue", a.Say("Danh mục thủ tục chung: xem, so sánh, công bố", "The common catalogue: see, compare and publish it"),
+		catalogueListCmd(a), catalogueDiffCmd(a), catalogueCoverageCmd(a), cataloguePublishCmd(a), catalogueVerifyCmd(a))
 }
 
 func catalogueListCmd(a *app) *cobra.Command {
@@ -159,11 +153,7 @@ func catalogueCoverageCmd(a *app) *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			return a.ask(c.Context(), &question{}, func(s *session) error {
-				doc, err := view.ShowCoverage(c.Context(), s.Engine, a.Lang)
-				if err != nil {
-					return err
-				}
-				return a.Print(doc)
+				return a.Show(view.ShowCoverage(c.Context(), s.Engine, a.Lang))
 			})
 		},
 	}
@@ -195,11 +185,7 @@ func cataloguePublishCmd(a *app) *cobra.Command {
 						fmt.Fprintln(a.Err, w.In(a.Lang))
 					}
 				}
-				doc, err := view.ShowPublished(c.Context(), s.Engine, a.Lang, published)
-				if err != nil {
-					return err
-				}
-				return a.Print(doc)
+				return a.Show(view.ShowPublished(c.Context(), s.Engine, a.Lang, published))
 			})
 		},
 	}

@@ -23,14 +23,8 @@ import (
 
 // districtCmd is `motcua district`: who is bound to what.
 func districtCmd(a *app) *cobra.Command {
-	c := &cobra.Command{
-		Use:   "district",
-		Short: a.Say("Nạp và xem địa phương: đơn vị, công chức, vai trò, lịch", "Load and show districts: units, officers, roles, calendar"),
-		Args:  cobra.NoArgs,
-		RunE:  func(c *cobra.Command, _ []string) error { return c.Help() },
-	}
-	c.AddCommand(districtLoadCmd(a), districtShowCmd(a), districtHistoryCmd(a), districtEraseCmd(a), districtNewCmd(a))
-	return c
+	return cli.Noun("district", a.Say("Nạp và xem địa phương: đơn vị, công chức, vai trò, lịch", "Load and show districts: units, officers, roles, calendar"),
+		districtLoadCmd(a), districtShowCmd(a), districtHistoryCmd(a), districtEraseCmd(a), districtNewCmd(a))
 }
 
 func districtLoadCmd(a *app) *cobra.Command {
@@ -206,11 +200,7 @@ func districtHistoryCmd(a *app) *cobra.Command {
 				if err := s.resolve(c.Context(), engine.ADistrict, engine.Place{}, &names[0]); err != nil {
 					return err
 				}
-				doc, err := view.ShowHistory(c.Context(), s.Engine, a.Lang, names[0])
-				if err != nil {
-					return err
-				}
-				return a.Print(doc)
+				return a.Show(view.ShowHistory(c.Context(), s.Engine, a.Lang, names[0]))
 			})
 		},
 	}
@@ -234,11 +224,7 @@ func districtEraseCmd(a *app) *cobra.Command {
 				if err := s.Forget(c.Context(), args[0], args[1]); err != nil {
 					return err
 				}
-				doc, err := view.ShowDistricts(c.Context(), s.Engine, a.Lang, args[0])
-				if err != nil {
-					return err
-				}
-				return a.Print(doc)
+				return a.Show(view.ShowDistricts(c.Context(), s.Engine, a.Lang, args[0]))
 			})
 		},
 	}

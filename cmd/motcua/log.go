@@ -2,12 +2,12 @@ package main
 
 import (
 	"errors"
-	"io"
 	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
-	"syscall"
+
+	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/cmd/internal/cli"
@@ -17,19 +17,12 @@ import (
 	"github.com/motcua/motcua/engine/replay"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
-	"github.com/spf13/cobra"
 )
 
 // logCmd is `motcua log`: event logs that other systems wrote.
 func logCmd(a *app) *cobra.Command {
-	cmd := &cobra.Command{
-		Use:   "log",
-		Short: a.Say("Nhật ký của hệ thống khác: đo việc chuyển qua chuyển lại, đối chiếu với thủ tục", "Logs of other systems: measure how work goes round, check it against a procedure"),
-		Args:  cobra.NoArgs,
-		RunE:  func(c *cobra.Command, _ []string) error { return c.Help() },
-	}
-	cmd.AddCommand(logAnalyseCmd(a), logCheckCmd(a))
-	return cmd
+	return cli.Noun("log", a.Say("Nhật ký của hệ thống khác: đo việc chuyển qua chuyển lại, đối chiếu với thủ tục", "Logs of other systems: measure how work goes round, check it against a procedure"),
+		logAnalyseCmd(a), logCheckCmd(a))
 }
 
 // logCheck is `motcua log check` with its flags.
@@ -167,7 +160,7 @@ func (l *logCheck) loadCalendar(m *eventlog.Mapping) (*calendar.Calendar, error)
 
 // check streams the file through the checker.
 func (l *logCheck) check(file string, p *procedure.Machine, m *eventlog.Mapping, cal *calendar.Calendar) (view.Conformance, error) {
-	in, size, err := l.open(file)
+	in, size, err := l.a.Input(file)
 	if err != nil {
 		return view.Conformance{}, err
 	}
@@ -194,27 +187,6 @@ func (l *logCheck) check(file string, p *procedure.Machine, m *eventlog.Mapping,
 	v.Loose, v.Ignored, v.OtherSteps = reader.Loose(), translator.Skipped.Ignored, translator.Skipped.Transitions
 	v.Events += v.Loose + v.Ignored + v.OtherSteps
 	return v, nil
-}
-
-// open opens the file, - for standard input, and gives its size, -1 when
-// nobody knows.
-func (l *logCheck) open(file string) (io.ReadCloser, int64, error) {
-	if file == "-" {
-		return io.NopCloser(l.a.In), -1, nil
-	}
-	f, err := os.Open(file)
-	if err != nil {
-		return nil, 0, cli.NoFile(file, err)
-	}
-	info, err := f.Stat()
-	switch {
-	case err == nil && info.IsDir():
-		_ = f.Close() // nothing was read of it
-		return nil, 0, cli.NoFile(file, syscall.EISDIR)
-	case err == nil && info.Mode().IsRegular():
-		return f, info.Size(), nil
-	}
-	return f, -1, nil
 }
 
 // traceID is the id of a case; one that the file leaves out is made of its

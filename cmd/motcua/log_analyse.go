@@ -6,12 +6,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/adapters/eventlog/figures"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/view/thread"
-	"github.com/spf13/cobra"
 )
 
 // logAnalyse is `motcua log analyse` with its flags.
@@ -150,7 +151,7 @@ func (l *logAnalyse) run(calendarGiven bool) error {
 // read streams the log through the analysis, and refuses keys that it does
 // not have.
 func (l *logAnalyse) read(r eventlog.Options, analysis *figures.Analysis, o *figures.Options) (eventlog.Log, error) {
-	in, size, err := (&logCheck{a: l.a}).open(l.file)
+	in, size, err := l.a.Input(l.file)
 	if err != nil {
 		return nil, err
 	}

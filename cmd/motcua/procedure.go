@@ -20,14 +20,8 @@ import (
 // procedureCmd is `motcua procedure`: what can be done with a definition
 // before any case runs by it.
 func procedureCmd(a *app) *cobra.Command {
-	c := &cobra.Command{
-		Use:   "procedure",
-		Short: a.Say("Kiểm tra, xem, vẽ, tạo thủ tục", "Check, show, draw and begin procedures"),
-		Args:  cobra.NoArgs,
-		RunE:  func(c *cobra.Command, _ []string) error { return c.Help() },
-	}
-	c.AddCommand(procedureLintCmd(a), procedureShowCmd(a), procedureGraphCmd(a), procedureNewCmd(a))
-	return c
+	return cli.Noun("procedure", a.Say("Kiểm tra, xem, vẽ, tạo thủ tục", "Check, show, draw and begin procedures"),
+		procedureLintCmd(a), procedureShowCmd(a), procedureGraphCmd(a), procedureNewCmd(a))
 }
 
 // reading is a definition as read: the machine is nil when it has faults.

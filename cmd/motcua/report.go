@@ -7,13 +7,14 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
-	"github.com/spf13/cobra"
 )
 
 func reportCmd(a *app) *cobra.Command {
@@ -52,8 +53,8 @@ A finding accuses nobody: it is to be explained. A date in --from and --to count
 	when.add(a, c)
 	c.MarkFlagsMutuallyExclusive("not-mine", "network")
 	formats, severities := []string{"text", "csv", "json"}, []string{"serious", "warning", "note"}
-	_ = c.RegisterFlagCompletionFunc("format", cobra.FixedCompletions(formats, cobra.ShellCompDirectiveNoFileComp)) // the flag is there
-	_ = c.RegisterFlagCompletionFunc("fail-on", cobra.FixedCompletions(severities, cobra.ShellCompDirectiveNoFileComp))
+	cli.Complete(c, "format", formats...)
+	cli.Complete(c, "fail-on", severities...)
 	c.RunE = func(c *cobra.Command, _ []string) (err error) {
 		switch {
 		case a.JSON && f.Changed("format") && format != "json":

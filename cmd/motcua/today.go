@@ -56,7 +56,7 @@ Without a file it shows itself on a sample. Nothing leaves this machine.`),
 	f.StringVar(&t.now, "now", "", a.Say("THỜI ĐIỂM xem (mặc định: 08:00 ngày của danh sách mới nhất)", "INSTANT to look at (default: 08:00 on the day of the latest list)"))
 	f.StringVar(&t.format, "format", "text", a.Say("text, html hoặc message (tin nhắn cho nhóm)", "text, html or message (to paste into a group)"))
 	t.reading(c)
-	_ = c.RegisterFlagCompletionFunc("format", cobra.FixedCompletions(mornings, cobra.ShellCompDirectiveNoFileComp)) // the flag is there
+	cli.Complete(c, "format", mornings...)
 	return c
 }
 

@@ -18,14 +18,8 @@ import (
 
 // tokenCmd is `motcua token`: what programs sign in with.
 func tokenCmd(a *app) *cobra.Command {
-	c := &cobra.Command{
-		Use:   "token",
-		Short: a.Say("Khóa truy cập cho chương trình gọi máy chủ; ai được làm gì", "Tokens for programs that call the server; who may do what"),
-		Args:  cobra.NoArgs,
-		RunE:  func(c *cobra.Command, _ []string) error { return c.Help() },
-	}
-	c.AddCommand(tokenNewCmd(a), tokenListCmd(a), tokenRevokeCmd(a), tokenRightsCmd(a))
-	return c
+	return cli.Noun("token", a.Say("Khóa truy cập cho chương trình gọi máy chủ; ai được làm gì", "Tokens for programs that call the server; who may do what"),
+		tokenNewCmd(a), tokenListCmd(a), tokenRevokeCmd(a), tokenRightsCmd(a))
 }
 
 // people opens --db to say who is let in.
@@ -120,11 +114,7 @@ func tokenListCmd(a *app) *cobra.Command {
 				if err := s.resolve(c.Context(), engine.ADistrict, engine.Place{}, &district); err != nil {
 					return err
 				}
-				doc, err := view.ShowTokens(c.Context(), s.Engine, a.Lang, known, district)
-				if err != nil {
-					return err
-				}
-				return a.Print(doc)
+				return a.Show(view.ShowTokens(c.Context(), s.Engine, a.Lang, known, district))
 			})
 		},
 	}
@@ -142,11 +132,7 @@ func tokenRevokeCmd(a *app) *cobra.Command {
 				if err := known.Revoke(c.Context(), "", ids[0]); err != nil {
 					return err
 				}
-				doc, err := view.ShowTokens(c.Context(), s.Engine, a.Lang, known, "")
-				if err != nil {
-					return err
-				}
-				return a.Print(doc)
+				return a.Show(view.ShowTokens(c.Context(), s.Engine, a.Lang, known, ""))
 			})
 		},
 	}

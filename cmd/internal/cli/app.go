@@ -149,3 +149,25 @@ func (a *App) Print(d view.Document) error {
 	_, err := io.WriteString(a.Out, d.Text(a.Lang))
 	return err
 }
+
+// Show prints the document that a view returned, or passes its error on.
+func (a *App) Show(d view.Document, err error) error {
+	if err != nil {
+		return err
+	}
+	return a.Print(d)
+}
+
+// Noun is a command that only holds verbs. Without one it prints its help.
+func Noun(name, short string, verbs ...*cobra.Command) *cobra.Command {
+	c := &cobra.Command{Use: name, Short: short, Args: cobra.NoArgs, RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
+	c.AddCommand(verbs...)
+	return c
+}
+
+// Complete tells the shell which values a flag takes. It panics if c has no such flag.
+func Complete(c *cobra.Command, flag string, values ...string) {
+	if err := c.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(values, cobra.ShellCompDirectiveNoFileComp)); err != nil {
+		panic(err)
+	}
+}

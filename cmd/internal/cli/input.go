@@ -1,0 +1,90 @@
+package cli
+
+import (
+	"bufio"
+	"encoding/json"
+	"errors"
+	"io"
+	"os"
+	"syscall"
+)
+
+// Input opens a file, or standard input for "-". It also returns the size in bytes, -1 if
+// that is unknown. The caller closes it.
+func (a *App) Input(file string) (io.ReadCloser, int64, error) {
+	if file == "-" {
+		return io.NopCloser(a.In), -1, nil
+	}
+	f, err := os.Open(file)
+	if err != nil {
+		return nil, 0, NoFile(file, err)
+	}
+	info, err := f.Stat()
+	switch {
+	case err == nil && info.IsDir():
+		_ = f.Close() // nothing was read of it
+		return nil, 0, NoFile(file, syscall.EISDIR)
+	case err == nil && info.Mode().IsRegular():
+		return f, info.Size(), nil
+	}
+	return f, -1, nil
+}
+
+// maxLine is the most bytes that a line may have.
+const maxLine = 16 << 20
+
+// AnswerLines writes a line of JSON for each line of a file, in order and as they come. A
+// line that answer refuses gets {"error": …} and stops nothing.
+func (a *App) AnswerLines(file string, answer func(line []byte) (any, error)) error {
+	in, _, err := a.Input(file)
+	if err != nil {
+		return err
+	}
+	defer in.Close()
+	r, w := bufio.NewReaderSize(in, 1<<16), bufio.NewWriterSize(a.Out, 1<<16)
+	out := json.NewEncoder(w)
+	out.SetEscapeHTML(false)
+	var line []byte
+	for err != io.EOF {
+		if line, err = readLine(r, line[:0]); err != nil && err != io.EOF {
+			return errors.Join(w.Flush(), NoFile(file, err))
+		}
+		if len(line) == 0 {
+			break
+		}
+		failed := out.Encode(a.answerLine(line, answer))
+		if failed == nil && r.Buffered() == 0 { // whoever asks may be waiting
+			failed = w.Flush()
+		}
+		if failed != nil {
+			return Failed("không ghi được", "cannot write", failed)
+		}
+	}
+	return nil
+}
+
+func (a *App) answerLine(line []byte, answer func([]byte) (any, error)) any {
+	if len(line) > maxLine {
+		return map[string]string{"error": a.Say("dòng quá dài", "the line is too long")}
+	}
+	doc, err := answer(line)
+	if err != nil {
+		_, text := a.Status(err)
+		return map[string]string{"error": text}
+	}
+	return doc
+}
+
+// readLine appends the next line, with its end. Of a line that is too long it keeps only
+// enough to tell.
+func readLine(r *bufio.Reader, line []byte) ([]byte, error) {
+	for {
+		part, err := r.ReadSlice('\n')
+		if len(line) <= maxLine {
+			line = append(line, part...)
+		}
+		if err != bufio.ErrBufferFull {
+			return line, err
+		}
+	}
+}

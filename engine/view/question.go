@@ -1,0 +1,127 @@
+package view
+
+import (
+	"bytes"
+	"encoding/json"
+	"strconv"
+	"unicode/utf8"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// DueQuestion asks a calendar when a limit is due, in the words that people type. A nil
+// field was left out.
+type DueQuestion struct {
+	Rule  *string // one of [calendar.Rules]
+	N     *int64  // not needed for same_day
+	Start *string
+	// Pauses are pairs of instants. The second is nil while the pause lasts.
+	Pauses       [][]*string
+	Cutoff       *string // as in 15:00
+	OnSupplement *string // resume, the default, or restart
+}
+
+// ParseDueQuestion reads a JSON object with rule, n, start, pauses, cutoff and
+// on_supplement. Unlike encoding/json, it refuses a name that is unknown, repeated or in
+// other letters: a question that was misread would get a plausible, wrong date.
+func ParseDueQuestion(line []byte) (q DueQuestion, err error) {
+	if len(bytes.TrimSpace(line)) == 0 {
+		return q, invalid("dòng trống", "the line is blank")
+	}
+	if !utf8.Valid(line) {
+		return q, invalid("dòng không phải UTF-8", "the line is not UTF-8")
+	}
+	line = []byte(i18n.Plain(string(line)))
+	dec := json.NewDecoder(bytes.NewReader(line))
+	if t, _ := dec.Token(); t != json.Delim('{') || !json.Valid(line) {
+		return q, invalid("dòng không phải một đối tượng JSON", "the line is not one JSON object")
+	}
+	unread := map[string]any{"rule": &q.Rule, "n": &q.N, "start": &q.Start, "pauses": &q.Pauses, "cutoff": &q.Cutoff, "on_supplement": &q.OnSupplement}
+	for dec.More() {
+		t, _ := dec.Token() // a name, as the line is valid
+		name := t.(string)
+		switch field, known := unread[name]; {
+		case !known:
+			return q, invalid("không có trường "+strconv.Quote(name), "no field "+strconv.Quote(name))
+		case field == nil:
+			return q, invalid("trường "+strconv.Quote(name)+" lặp lại", "field "+strconv.Quote(name)+" is repeated")
+		case dec.Decode(field) != nil:
+			return q, mistyped(name)
+		}
+		unread[name] = nil
+	}
+	return q, nil
+}
+
+func mistyped(field string) error {
+	switch field {
+	case "n":
+		return invalid("n phải là số nguyên trong khoảng tính được", "n must be a whole number that can be counted")
+	case "pauses":
+		return invalid("pauses phải là danh sách [từ, đến hoặc null]", "pauses must be a list of [from, to or null]")
+	}
+	return invalid(field+" phải là chuỗi", field+" must be a string")
+}
+
+// Answer counts by a calendar. Instants without an offset have the calendar's. Errors say
+// in both languages what is wrong with the question.
+func (q *DueQuestion) Answer(cal *calendar.Calendar) (due Due, err error) {
+	var asked calendar.Question
+	if asked.Limit, err = q.limit(); err != nil {
+		return due, err
+	}
+	if q.Start == nil {
+		return due, invalid("thiếu start", "start is missing")
+	}
+	if asked.Start, err = Instant(*q.Start, cal.Offset()); err != nil {
+		return due, err
+	}
+	if asked.Pauses, err = q.pauses(cal.Offset()); err != nil {
+		return due, err
+	}
+	if then := q.OnSupplement; then != nil && *then != "resume" && *then != "restart" {
+		return due, invalid("on_supplement "+strconv.Quote(*then)+" không có; dùng resume hoặc restart", "no on_supplement "+strconv.Quote(*then)+"; use resume or restart")
+	}
+	asked.Restart = value(q.OnSupplement) == "restart"
+	proof, err := cal.Proof(asked)
+	return NewDue(proof), err
+}
+
+func (q *DueQuestion) limit() (calendar.Limit, error) {
+	var n int64
+	switch {
+	case q.Rule == nil:
+		return calendar.Limit{}, invalid("thiếu rule", "rule is missing")
+	case q.N != nil:
+		n = *q.N
+	case *q.Rule == "same_day":
+		n = 1
+	}
+	l, err := calendar.RuleLimit(*q.Rule, n)
+	if err != nil || q.Cutoff == nil {
+		return l, err
+	}
+	var ok bool
+	if l.Cut, ok = calendar.ParseCut(*q.Cutoff); !ok {
+		return l, invalid("giờ chốt "+strconv.Quote(*q.Cutoff)+" không đọc được; viết như 15:00", "cut-off "+strconv.Quote(*q.Cutoff)+" is not understood; write as in 15:00")
+	}
+	return l, l.Check()
+}
+
+func (q *DueQuestion) pauses(local calendar.Offset) (all []calendar.Pause, err error) {
+	for _, pair := range q.Pauses {
+		if len(pair) != 2 || pair[0] == nil {
+			return nil, mistyped("pauses")
+		}
+		var p calendar.Pause
+		if p.From, err = Instant(*pair[0], local); err == nil && pair[1] != nil {
+			p.To, err = Instant(*pair[1], local)
+		}
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, p)
+	}
+	return all, nil
+}
