@@ -3,7 +3,6 @@ package engine
 import (
 	"context"
 	"errors"
-	"regexp"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -267,19 +266,12 @@ func (e *Engine) fileOf(p organisation.Procedure, beside Lookup) (File, bool) {
 	return File{}, false
 }
 
-// ofCalendar and ofDistrict tell the file of a calendar from those of a procedure and
-// of a district that bear the same name.
-var (
-	ofCalendar = regexp.MustCompile(`(?m)^\x{feff}?calendar:`)
-	ofDistrict = regexp.MustCompile(`(?m)^\x{feff}?district:`)
-)
-
 // calendar is the one that a district file names, from beside it or the
 // configuration, with what the file lays over it.
 func (e *Engine) calendar(f *organisation.File, beside Lookup) (*calendar.Calendar, error) {
 	find := e.config.Calendars
 	if beside != nil {
-		if b, err := beside(f.Calendar); err == nil && ofCalendar.Match(b) && !ofDistrict.Match(b) {
+		if b, err := beside(f.Calendar); err == nil && source.KindOf(b) == source.KindCalendar {
 			find = func(name string) (*calendar.Calendar, error) { return source.Calendar(name+".yaml", b) }
 		}
 	}

@@ -1,6 +1,6 @@
 // Package procedures ships the unified catalogue as data: one file for each
-// procedure, sample districts, calendars and indicator frameworks. The JSON Schemas
-// beside this file serve editors.
+// procedure, sample districts, calendars, indicator frameworks, and skeletons to begin
+// one's own from. The JSON Schemas beside this file serve editors.
 //
 // It holds no rules: package source reads procedures, and what [Calendar] and
 // [Framework] give has been read already.
@@ -10,7 +10,6 @@
 package procedures
 
 import (
-	"bytes"
 	"cmp"
 	"embed"
 	"slices"
@@ -24,7 +23,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-//go:embed catalogue/*.yaml districts/*.yaml calendars/*.yaml indicators/*.yaml skeleton.*.yaml
+//go:embed catalogue/*.yaml districts/*.yaml calendars/*.yaml indicators/*.yaml skeletons/*.yaml
 var files embed.FS
 
 // shelf is one kind of files that ship.
@@ -83,16 +82,6 @@ func Names() []string { return catalogue.names() }
 // Load returns the file of a procedure that ships. The bytes are the caller's.
 // The error is an *UnknownError.
 func Load(name string) ([]byte, error) { return catalogue.load(name) }
-
-// Skeleton returns a commented file to begin a procedure of a certain name from, which
-// lints clean. Its comments are in one language, its texts in both.
-func Skeleton(name string, l i18n.Lang) []byte {
-	b, err := files.ReadFile("skeleton." + string(l) + ".yaml")
-	if err != nil {
-		b, _ = files.ReadFile("skeleton." + string(i18n.VI) + ".yaml") // embedded: cannot fail
-	}
-	return bytes.ReplaceAll(b, []byte("NAME"), []byte(name))
-}
 
 // Mapping returns the file that says how the log of a foreign system reads as
 // cases of that procedure. The error is an *UnknownError.

@@ -2,8 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
-	"io/fs"
 	"os"
 	"strconv"
 	"strings"
@@ -12,9 +10,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/procedures"
 )
 
 // calendarCmd is `motcua calendar`: due instants, working time, a year's page.
@@ -40,22 +36,6 @@ func (a *app) calendar(ctx context.Context, name string) (c *calendar.Calendar, 
 		return err
 	})
 	return c, err
-}
-
-func loadCalendar(name string) (*calendar.Calendar, error) {
-	c, err := procedures.Calendar(name)
-	var unknown *procedures.UnknownError
-	if !errors.As(err, &unknown) {
-		return c, err
-	}
-	b, readErr := os.ReadFile(name)
-	if errors.Is(readErr, fs.ErrNotExist) || name == "" {
-		return nil, err
-	}
-	if readErr != nil {
-		return nil, cli.NoFile(name, readErr)
-	}
-	return source.Calendar(name, b)
 }
 
 // calendarBetweenCmd is `motcua calendar between`: the open minutes in

@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"sync"
 	"syscall"
 
 	"github.com/spf13/cobra"
@@ -16,7 +15,6 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -64,7 +62,7 @@ func (s *session) procedure(ctx context.Context, district, arg string) (string, 
 	if _, err := procedures.Load(arg); err == nil {
 		return arg, nil
 	}
-	if !isFile(arg) && !strings.ContainsAny(arg, `./\`) {
+	if !isPath(arg) {
 		return s.Meant(ctx, engine.AProcedure, engine.Place{District: district}, arg)
 	}
 	b, err := os.ReadFile(arg)
@@ -76,45 +74,6 @@ func (s *session) procedure(ctx context.Context, district, arg string) (string, 
 		return "", err
 	}
 	return p[0].Name, nil
-}
-
-// beside looks procedures up in a folder: NAME.yaml, else any definition there
-// that says it is NAME.
-func beside(folder string) engine.Lookup {
-	others := among(func() []string {
-		files, _ := filepath.Glob(filepath.Join(folder, "*.y*ml")) // the pattern is a good one
-		return files
-	})
-	return func(name string) ([]byte, error) {
-		if b, err := os.ReadFile(filepath.Join(folder, name+".yaml")); err == nil {
-			return b, nil
-		}
-		return others(name)
-	}
-}
-
-// among looks a procedure up among files, which are read once, when it is first asked:
-// a folder may have the files of a whole province.
-func among(files func() []string) engine.Lookup {
-	declared := sync.OnceValue(func() map[string][]byte {
-		found := map[string][]byte{}
-		for _, file := range files() {
-			b, err := os.ReadFile(file)
-			if err != nil || otherKind.Match(b) {
-				continue
-			}
-			if d, _, _ := source.Parse(file, b); found[d.Name] == nil {
-				found[d.Name] = b
-			}
-		}
-		return found
-	})
-	return func(name string) ([]byte, error) {
-		if b := declared()[name]; b != nil {
-			return b, nil
-		}
-		return nil, os.ErrNotExist
-	}
 }
 
 func caseDoCmd(a *app) *cobra.Command {

@@ -3,9 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"os"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -95,8 +92,6 @@ One FILE alone: what publishing it would change. One NAME alone: what its last v
 	}
 }
 
-func isPath(arg string) bool { return isFile(arg) || strings.ContainsAny(arg, `./\`) }
-
 // version finds a version of a procedure: a file, or one that is published, or, of
 // those that are not, one that ships.
 func (s *session) version(ctx context.Context, arg string) (view.Procedure, error) {
@@ -165,7 +160,7 @@ func cataloguePublishCmd(a *app) *cobra.Command {
 		Short: a.Say("Công bố mọi thủ tục trong thư mục: tất cả, hoặc không gì cả", "Publish all procedures of a folder: all of them, or none"),
 		Args:  cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			files, err := a.catalogueFiles(args[0])
+			files, err := catalogueFiles(args[0])
 			if err != nil {
 				return err
 			}
@@ -189,34 +184,6 @@ func cataloguePublishCmd(a *app) *cobra.Command {
 			})
 		},
 	}
-}
-
-// otherKind is what a file says that is no procedure: it may lie beside them.
-var otherKind = regexp.MustCompile(`(?m)^(mapping|district|calendar|framework):`)
-
-// catalogueFiles reads the procedures in a folder.
-func (a *app) catalogueFiles(folder string) ([]engine.File, error) {
-	if info, err := os.Stat(folder); err != nil || !info.IsDir() {
-		return nil, cli.Bad("không có thư mục "+cli.Quote(folder), "there is no folder "+cli.Quote(folder))
-	}
-	paths, err := filepath.Glob(filepath.Join(filepath.Clean(folder), "*.y*ml"))
-	if err != nil {
-		return nil, err
-	}
-	var files []engine.File
-	for _, path := range paths {
-		b, err := os.ReadFile(path)
-		if err != nil {
-			return nil, cli.NoFile(path, err)
-		}
-		if !otherKind.Match(b) {
-			files = append(files, engine.File{Name: path, Text: b})
-		}
-	}
-	if len(files) == 0 {
-		return nil, cli.Bad("không có thủ tục nào trong "+cli.Quote(folder), "there is no procedure in "+cli.Quote(folder))
-	}
-	return files, nil
 }
 
 func catalogueVerifyCmd(a *app) *cobra.Command {

@@ -77,7 +77,7 @@ func readDistricts(args []string) (f districtFiles, err error) {
 	var folders []engine.Lookup
 	for _, arg := range args {
 		b, err := procedures.District(arg)
-		if isFile(arg) || strings.ContainsAny(arg, `./\`) {
+		if isPath(arg) {
 			if dir := filepath.Dir(arg); !slices.Contains(known, dir) {
 				known, folders = append(known, dir), append(folders, beside(dir))
 			}
@@ -89,21 +89,14 @@ func readDistricts(args []string) (f districtFiles, err error) {
 			return f, err
 		}
 		to := &f.districts
-		if !otherKind.Match(b) {
+		if source.KindOf(b) == source.KindProcedure {
 			if d, _, _ := source.Parse(arg, b); d.Name != "" && len(d.States) > 0 {
 				to = &f.procedures
 			}
 		}
 		*to = append(*to, engine.File{Name: arg, Text: b})
 	}
-	f.beside = func(name string) ([]byte, error) {
-		for _, look := range folders {
-			if b, err := look(name); err == nil {
-				return b, nil
-			}
-		}
-		return nil, os.ErrNotExist
-	}
+	f.beside = anyOf(folders...)
 	return f, nil
 }
 

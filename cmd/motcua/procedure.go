@@ -2,19 +2,12 @@ package main
 
 import (
 	"fmt"
-	"os"
-	"path/filepath"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/graph"
-	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/procedures"
 )
 
 // procedureCmd is `motcua procedure`: what can be done with a definition
@@ -22,55 +15,6 @@ import (
 func procedureCmd(a *app) *cobra.Command {
 	return cli.Noun("procedure", a.Say("Kiểm tra, xem, vẽ, tạo thủ tục", "Check, show, draw and begin procedures"),
 		procedureLintCmd(a), procedureShowCmd(a), procedureGraphCmd(a), procedureNewCmd(a))
-}
-
-// reading is a definition as read: the machine is nil when it has faults.
-type reading struct {
-	machine    *procedure.Machine
-	definition *procedure.Definition
-	faults     source.Faults
-}
-
-// readProcedureFile reads a definition from a file. Another procedure that it
-// names is looked up beside it, then with given, then in the shipped catalogue.
-func readProcedureFile(file string, given ...engine.Lookup) (reading, error) {
-	b, err := os.ReadFile(file)
-	if err != nil {
-		return reading{}, cli.NoFile(file, err)
-	}
-	lookups := append(append([]engine.Lookup{beside(filepath.Dir(file))}, given...), procedures.Load)
-	var r reading
-	r.machine, r.definition, r.faults = source.Procedure(file, b, func(name string) ([]byte, error) {
-		for _, look := range lookups {
-			if b, err := look(name); err == nil {
-				return b, nil
-			}
-		}
-		return nil, os.ErrNotExist
-	})
-	return r, nil
-}
-
-// readProcedure reads FILE, or the shipped procedure NAME. A faulty definition
-// is an error that says all its faults.
-func readProcedure(arg string) (reading, error) {
-	var r reading
-	if b, err := procedures.Load(arg); err == nil && !isFile(arg) {
-		r.machine, r.definition, r.faults = source.Procedure(arg+".yaml", b, procedures.Load)
-	} else if !isFile(arg) && !strings.ContainsAny(arg, `./\`) {
-		return reading{}, err
-	} else if r, err = readProcedureFile(arg); err != nil {
-		return reading{}, err
-	}
-	if r.machine == nil {
-		return reading{}, r.faults.Err()
-	}
-	return r, nil
-}
-
-func isFile(path string) bool {
-	info, err := os.Stat(path)
-	return err == nil && info.Mode().IsRegular()
 }
 
 // procedureShowCmd is `motcua procedure show`: a page a jurist reads, or the

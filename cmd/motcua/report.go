@@ -2,8 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
-	"os"
 	"slices"
 	"strings"
 
@@ -11,10 +9,8 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/procedures"
 )
 
 func reportCmd(a *app) *cobra.Command {
@@ -117,18 +113,4 @@ func (s *session) owner(ctx context.Context, district, typed *string) error {
 		return nil
 	}
 	return s.Officer(ctx, district, typed)
-}
-
-// loadIndicators finds a framework by the name it ships under, else as a file.
-func loadIndicators(name string) (*finding.Framework, error) {
-	f, err := procedures.Framework(name)
-	var unknown *procedures.UnknownError
-	if !errors.As(err, &unknown) {
-		return f, err
-	}
-	b, err := os.ReadFile(name)
-	if err != nil {
-		return nil, cli.NoFile(name, err)
-	}
-	return procedures.ReadFramework(name, b)
 }

@@ -1,0 +1,174 @@
+package main
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/procedures"
+)
+
+// Verbs take a procedure, a calendar or indicators as a file, or by the name that it ships under.
+
+func isFile(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().IsRegular()
+}
+
+// isPath reports whether an argument means a file, and not a name.
+func isPath(arg string) bool { return isFile(arg) || strings.ContainsAny(arg, `./\`) }
+
+// yamlFiles lists those of a folder, sorted; none if it cannot be read.
+func yamlFiles(folder string) (files []string) {
+	entries, _ := os.ReadDir(folder)
+	for _, e := range entries {
+		if ext := filepath.Ext(e.Name()); ext == ".yaml" || ext == ".yml" {
+			files = append(files, filepath.Join(folder, e.Name()))
+		}
+	}
+	return files
+}
+
+// beside looks procedures up in a folder: NAME.yaml, else any definition there
+// that says it is NAME.
+func beside(folder string) engine.Lookup {
+	others := among(func() []string { return yamlFiles(folder) })
+	return func(name string) ([]byte, error) {
+		if b, err := os.ReadFile(filepath.Join(folder, name+".yaml")); err == nil {
+			return b, nil
+		}
+		return others(name)
+	}
+}
+
+// among looks a procedure up among files, which are read once, when it is first asked:
+// a folder may have the files of a whole province.
+func among(files func() []string) engine.Lookup {
+	declared := sync.OnceValue(func() map[string][]byte {
+		found := map[string][]byte{}
+		for _, file := range files() {
+			b, err := os.ReadFile(file)
+			if err != nil || source.KindOf(b) != source.KindProcedure {
+				continue
+			}
+			if d, _, _ := source.Parse(file, b); found[d.Name] == nil {
+				found[d.Name] = b
+			}
+		}
+		return found
+	})
+	return func(name string) ([]byte, error) {
+		if b := declared()[name]; b != nil {
+			return b, nil
+		}
+		return nil, os.ErrNotExist
+	}
+}
+
+// reading is a definition as read: the machine is nil when it has faults.
+type reading struct {
+	machine    *procedure.Machine
+	definition *procedure.Definition
+	faults     source.Faults
+}
+
+// readProcedureFile reads a definition from a file. Another procedure that it
+// names is looked up beside it, then with given, then in the shipped catalogue.
+func readProcedureFile(file string, given ...engine.Lookup) (reading, error) {
+	b, err := os.ReadFile(file)
+	if err != nil {
+		return reading{}, cli.NoFile(file, err)
+	}
+	var r reading
+	r.machine, r.definition, r.faults = source.Procedure(file, b, anyOf(beside(filepath.Dir(file)), anyOf(given...), procedures.Load))
+	return r, nil
+}
+
+// readProcedure reads FILE, or the shipped procedure NAME. A faulty definition
+// is an error that says all its faults.
+func readProcedure(arg string) (reading, error) {
+	var r reading
+	if b, err := procedures.Load(arg); err == nil && !isFile(arg) {
+		r.machine, r.definition, r.faults = source.Procedure(arg+".yaml", b, procedures.Load)
+	} else if !isPath(arg) {
+		return reading{}, err
+	} else if r, err = readProcedureFile(arg); err != nil {
+		return reading{}, err
+	}
+	if r.machine == nil {
+		return reading{}, r.faults.Err()
+	}
+	return r, nil
+}
+
+// catalogueFiles reads the procedures in a folder.
+func catalogueFiles(folder string) ([]engine.File, error) {
+	if info, err := os.Stat(folder); err != nil || !info.IsDir() {
+		return nil, cli.Bad("không có thư mục "+cli.Quote(folder), "there is no folder "+cli.Quote(folder))
+	}
+	var files []engine.File
+	for _, path := range yamlFiles(folder) {
+		b, err := os.ReadFile(path)
+		if err != nil {
+			return nil, cli.NoFile(path, err)
+		}
+		if source.KindOf(b) == source.KindProcedure {
+			files = append(files, engine.File{Name: path, Text: b})
+		}
+	}
+	if len(files) == 0 {
+		return nil, cli.Bad("không có thủ tục nào trong "+cli.Quote(folder), "there is no procedure in "+cli.Quote(folder))
+	}
+	return files, nil
+}
+
+func loadCalendar(name string) (*calendar.Calendar, error) {
+	c, err := procedures.Calendar(name)
+	var unknown *procedures.UnknownError
+	if !errors.As(err, &unknown) {
+		return c, err
+	}
+	b, readErr := os.ReadFile(name)
+	if errors.Is(readErr, fs.ErrNotExist) || name == "" {
+		return nil, err
+	}
+	if readErr != nil {
+		return nil, cli.NoFile(name, readErr)
+	}
+	return source.Calendar(name, b)
+}
+
+// loadIndicators finds a framework by the name it ships under, else as a file.
+func loadIndicators(name string) (*finding.Framework, error) {
+	f, err := procedures.Framework(name)
+	var unknown *procedures.UnknownError
+	if !errors.As(err, &unknown) {
+		return f, err
+	}
+	b, err := os.ReadFile(name)
+	if err != nil {
+		return nil, cli.NoFile(name, err)
+	}
+	return procedures.ReadFramework(name, b)
+}
+
+// anyOf asks lookups in turn until one has an answer.
+func anyOf(lookups ...engine.Lookup) engine.Lookup {
+	return func(name string) ([]byte, error) {
+		for _, look := range lookups {
+			if b, err := look(name); err == nil {
+				return b, nil
+			}
+		}
+		return nil, os.ErrNotExist
+	}
+}

@@ -1,0 +1,108 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"regexp"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/procedures"
+)
+
+var fileName = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
+
+// procedureNewCmd is `motcua procedure new`: a commented file to begin from,
+// which lints clean. It never overwrites.
+func procedureNewCmd(a *app) *cobra.Command {
+	return a.newCmd(a.Say("Tạo tệp TÊN.yaml để bắt đầu một thủ tục", "Write NAME.yaml to begin a procedure from"),
+		func(name string) ([]byte, string, error) {
+			return procedures.Skeleton(name, a.Lang), "procedure lint ", nil
+		})
+}
+
+// calendarNewCmd is `motcua calendar new`: two years with the national days off.
+func calendarNewCmd(a *app) *cobra.Command {
+	first := time.Now().Year()
+	c := a.newCmd(a.Say("Tạo tệp TÊN.yaml để bắt đầu một lịch làm việc", "Write NAME.yaml to begin a working calendar from"),
+		func(name string) ([]byte, string, error) {
+			text, err := procedures.CalendarSkeleton(name, a.Lang, first)
+			if err != nil {
+				err = cli.Bad(fmt.Sprintf("không có ngày nghỉ của năm %d và năm sau", first), fmt.Sprintf("the days off of %d and the next year are not known", first))
+			}
+			return text, fmt.Sprintf("calendar show %d --calendar ", first), err
+		})
+	c.Flags().IntVar(&first, "from", first, a.Say("năm đầu trong hai năm của lịch", "the first of the two years"))
+	return c
+}
+
+// districtNewCmd is `motcua district new`: a small ward that runs the procedures that
+// lie in the folder, by the calendar there; else certified copies by the national one.
+func districtNewCmd(a *app) *cobra.Command {
+	return a.newCmd(a.Say("Tạo tệp TÊN.yaml để bắt đầu một địa phương, với thủ tục và lịch có trong thư mục này",
+		"Write NAME.yaml to begin a district from, with the procedures and the calendar of this folder"),
+		func(name string) ([]byte, string, error) {
+			calendar := "vietnam"
+			var runs []*procedure.Definition
+			for _, file := range yamlFiles(".") {
+				b, _ := os.ReadFile(file) // what cannot be read is neither
+				if c, err := source.Calendar(file, b); err == nil && c.Name()+".yaml" == file {
+					calendar = c.Name()
+				}
+				if d, _, faults := source.Parse(file, b); faults.Err() == nil && d.Name != "" {
+					runs = append(runs, d)
+				}
+			}
+			return procedures.DistrictSkeleton(name, a.Lang, calendar, runs...), "district load ", nil
+		})
+}
+
+// newCmd is the verb `new` of a noun: it writes a commented file, and says with which
+// command on it to go on.
+func (a *app) newCmd(short string, skeleton func(name string) (text []byte, next string, err error)) *cobra.Command {
+	return &cobra.Command{
+		Use:   a.Say("new TÊN", "new NAME"),
+		Short: short,
+		Args:  cobra.ExactArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			name := strings.TrimSuffix(args[0], ".yaml")
+			if !fileName.MatchString(name) || len(name) > 64 {
+				return cli.Bad("tên "+cli.Quote(name)+" không dùng được; chữ thường không dấu, số và -, như «certified-copy»",
+					"name "+cli.Quote(name)+" cannot be used; lower-case letters, digits and -, such as «certified-copy»")
+			}
+			text, next, err := skeleton(name)
+			if err != nil {
+				return err
+			}
+			file := name + ".yaml"
+			if err := writeNew(file, text); err != nil {
+				return err
+			}
+			if a.JSON {
+				return a.PrintJSON(map[string]string{"file": file})
+			}
+			_, err = fmt.Fprintln(a.Out, a.Say("đã viết ", "wrote ")+file+a.Say("; tiếp theo: motcua ", "; next: motcua ")+next+file)
+			return err
+		},
+	}
+}
+
+// writeNew writes a file that does not exist yet.
+func writeNew(file string, text []byte) error {
+	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
+	if errors.Is(err, fs.ErrExist) {
+		return cli.Bad("tệp "+cli.Quote(file)+" đã có; không ghi đè", "file "+cli.Quote(file)+" exists; it is not overwritten")
+	}
+	if err == nil {
+		_, err = f.Write(text)
+		err = errors.Join(err, f.Close())
+	}
+	return cli.Unwritten(file, err)
+}
