@@ -380,7 +380,7 @@ func sorted[T any](m map[string]T) []string {
 	return names
 }
 
-// again answers a command that was accepted before: with the entry it made
+// firstAnswer answers a command that was accepted before: with the entry it made
 // then, if it is the same command.
 func (x *request) firstAnswer(ctx context.Context, first store.Record) (Answer, error) {
 	entry, err := record.Entry(first)

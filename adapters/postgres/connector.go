@@ -247,8 +247,5 @@ func retry(ctx context.Context, do func() error) error {
 	}
 }
 
-// denied reports whether the server refused for want of a right.
-func denied(err error) bool { return pq.As(err, "42501") != nil }
-
 // isDuplicate reports whether somebody was faster with the same key.
 func isDuplicate(err error) bool { return pq.As(err, "23505", "42P06") != nil }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	"github.com/lib/pq"
 
 	"github.com/motcua/motcua/adapters/internal/schema"
 	"github.com/motcua/motcua/adapters/internal/schema/schematest"
@@ -352,3 +353,6 @@ func TestOpenEndsWithItsContext(t *testing.T) {
 		t.Error("it is open")
 	}
 }
+
+// denied reports whether the server refused for want of a right.
+func denied(err error) bool { return pq.As(err, "42501") != nil }

@@ -16,6 +16,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -71,18 +72,12 @@ Names of units and officers begin with their district. Activities are named afte
 func (x *auditExport) run(ctx context.Context, s *session) (err error) {
 	bar := x.a.Progress(-1, x.a.Say("Ghi nhật ký", "Writing the journal"))
 	defer bar.Done()
-	j := &journals.Export{Store: s.store, Lang: x.a.Lang, Progress: bar.Of, Titles: func(ctx context.Context, identity string) (map[string]i18n.Text, error) {
-		words, err := s.Words(ctx, identity)
-		return words.Events, err
-	}}
-	switch {
-	case x.oneCase != "" && x.district == "":
-		x.district, err = s.Find(ctx, "", x.oneCase)
-	case x.district != "":
-		_, err = s.District(ctx, x.district)
+	if err := s.whichCase(ctx, &x.district, &x.oneCase); err != nil {
+		return err
 	}
-	if err == nil {
-		j.Districts, err = s.Logs(ctx, x.district)
+	j, err := newExport(ctx, s.Engine, s.store, x.a.Lang, x.district)
+	if err == nil && x.oneCase != "" && x.district == "" {
+		x.district, err = s.Find(ctx, "", x.oneCase)
 	}
 	if err == nil && x.oneCase != "" {
 		var c engine.Case
@@ -94,6 +89,7 @@ func (x *auditExport) run(ctx context.Context, s *session) (err error) {
 	if err != nil {
 		return err
 	}
+	j.Progress = bar.Of
 	if x.out == "-" {
 		return x.write(ctx, j, x.a.Out)
 	}
@@ -134,4 +130,13 @@ func (x *auditExport) write(ctx context.Context, j *journals.Export, to io.Write
 		return cli.Failed("không đọc được cơ sở dữ liệu "+name, "cannot read database "+name, cli.Discreet(x.a.DB, unread.Err))
 	}
 	return cli.Unwritten(x.out, err)
+}
+
+// newExport is the export of a district with all that it continues, "" for every district.
+func newExport(ctx context.Context, eng *engine.Engine, st store.Store, lang i18n.Lang, district string) (*journals.Export, error) {
+	logs, err := eng.Logs(ctx, district)
+	return &journals.Export{Store: st, Districts: logs, Lang: lang, Titles: func(ctx context.Context, identity string) (map[string]i18n.Text, error) {
+		words, err := eng.Words(ctx, identity)
+		return words.Events, err
+	}}, err
 }

@@ -3,15 +3,11 @@ package main
 import (
 	"context"
 	"fmt"
-	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
@@ -59,86 +55,6 @@ func (a *app) published(ctx context.Context, do func(*session) error) error {
 		}
 		return do(&session{Engine: eng, app: a})
 	})
-}
-
-func catalogueDiffCmd(a *app) *cobra.Command {
-	return &cobra.Command{
-		Use:   a.Say("diff TỆP|TÊN[@PHIÊN-BẢN] [TỆP|TÊN[@PHIÊN-BẢN]]", "diff FILE|NAME[@VERSION] [FILE|NAME[@VERSION]]"),
-		Short: a.Say("Hai phiên bản khác nhau ở đâu, bằng lời", "How two versions differ, in words"),
-		Long: a.Say(`So phiên bản thứ nhất với phiên bản thứ hai. TÊN là phiên bản mới nhất đã công bố.
-Chỉ có một TỆP: công bố tệp ấy sẽ thay đổi gì. Chỉ có một TÊN: lần công bố gần nhất đã thay đổi gì.`,
-			`Compares the first version with the second. A NAME is its latest published version.
-One FILE alone: what publishing it would change. One NAME alone: what its last version changed.`),
-		Example: "  motcua catalogue diff birth-registration\n  motcua catalogue diff birth-registration@1 new.yaml",
-		Args:    cobra.RangeArgs(1, 2),
-		RunE: func(c *cobra.Command, args []string) error {
-			return a.published(c.Context(), func(s *session) error {
-				to, err := s.version(c.Context(), args[len(args)-1])
-				if err != nil {
-					return err
-				}
-				var from view.Procedure
-				if len(args) == 2 {
-					from, err = s.version(c.Context(), args[0])
-				} else {
-					from, err = s.before(c.Context(), to, isPath(args[0]))
-				}
-				if err != nil {
-					return err
-				}
-				return a.Print(view.NewProcedureDiff(from, to, a.Lang))
-			})
-		},
-	}
-}
-
-// version finds a version of a procedure: a file, or one that is published, or, of
-// those that are not, one that ships.
-func (s *session) version(ctx context.Context, arg string) (view.Procedure, error) {
-	name, number, _ := strings.Cut(arg, "@")
-	version, err := strconv.Atoi(number)
-	if number != "" && (err != nil || version < 1) {
-		return view.Procedure{}, cli.Bad("phiên bản "+cli.Quote(number)+" không phải số từ 1 trở lên", "the version "+cli.Quote(number)+" is no number of at least 1")
-	}
-	if !isPath(arg) {
-		id, err := s.Meant(ctx, engine.AProcedure, engine.Place{}, name)
-		if err == nil {
-			var m *procedure.Machine
-			var d *procedure.Definition
-			if m, d, err = s.Procedure(ctx, id, version); err == nil {
-				return view.NewProcedure(m, d), nil
-			}
-		}
-		if !slices.Contains(procedures.Names(), name) {
-			return view.Procedure{}, err
-		}
-	}
-	r, err := readProcedure(name)
-	if err != nil {
-		return view.Procedure{}, err
-	}
-	if version > 0 && r.machine.Version != version {
-		return view.Procedure{}, cli.Bad("không có "+name+", phiên bản "+number, "there is no version "+number+" of "+name)
-	}
-	return view.NewProcedure(r.machine, r.definition), nil
-}
-
-// before finds what a version is compared with when none is named: the latest one that
-// is published or, if it is published itself, the one before it. The result is empty
-// where there is none.
-func (s *session) before(ctx context.Context, to view.Procedure, draft bool) (view.Procedure, error) {
-	versions, err := s.Versions(ctx, to.Procedure)
-	if !draft {
-		versions = slices.DeleteFunc(versions, func(v int) bool { return v >= to.Version })
-	}
-	if err != nil || len(versions) == 0 {
-		return view.Procedure{}, err
-	}
-	m, d, err := s.Procedure(ctx, to.Procedure, versions[len(versions)-1])
-	if err != nil {
-		return view.Procedure{}, err
-	}
-	return view.NewProcedure(m, d), nil
 }
 
 func catalogueCoverageCmd(a *app) *cobra.Command {

@@ -1,160 +1,17 @@
 package main
 
 import (
-	"cmp"
-	"context"
-	"fmt"
-	"os"
-	"path/filepath"
-	"slices"
-	"strings"
-
 	"github.com/spf13/cobra"
 
-	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/procedure/source"
-	"github.com/motcua/motcua/engine/register"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/procedures"
 )
 
 // districtCmd is `motcua district`: who is bound to what.
 func districtCmd(a *app) *cobra.Command {
 	return cli.Noun("district", a.Say("Nạp và xem địa phương: đơn vị, công chức, vai trò, lịch", "Load and show districts: units, officers, roles, calendar"),
 		districtLoadCmd(a), districtShowCmd(a), districtHistoryCmd(a), districtEraseCmd(a), districtNewCmd(a))
-}
-
-func districtLoadCmd(a *app) *cobra.Command {
-	var as, at, on string
-	c := &cobra.Command{
-		Use:   a.Say("load TỆP|TÊN...", "load FILE|NAME..."),
-		Short: a.Say("Nạp tệp địa phương (hoặc mẫu: ", "Load district files (or samples: ") + strings.Join(procedures.Districts(), ", ") + ")",
-		Args:  cobra.MinimumNArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			begins, ok := calendar.ParseDate(on)
-			if on != "" && !ok {
-				return cli.Bad("ngày "+cli.Quote(on)+" không đọc được; viết như 2026-07-01", "date "+cli.Quote(on)+" is not understood; write as in 2026-07-01")
-			}
-			files, err := readDistricts(args)
-			if err != nil {
-				return err
-			}
-			err = a.rehearse(c.Context(), func(eng *engine.Engine) error {
-				_, err := eng.Publish(c.Context(), files.beside, files.procedures...)
-				for _, d := range files.districts {
-					if err == nil {
-						_, err = eng.Load(c.Context(), d.Name, d.Text, files.beside)
-					}
-				}
-				return err
-			})
-			if err != nil {
-				return err
-			}
-			return a.session(c.Context(), cli.Create, func(s *session) error {
-				return s.load(c.Context(), files, cmp.Or(as, register.CommandLine), at, begins)
-			})
-		},
-	}
-	c.Flags().StringVar(&as, "as", "", a.Say("ai thay đổi: mã công chức; bỏ trống thì sổ ghi: dòng lệnh", "who changes it: an officer's id; without it the register says: command line"))
-	c.Flags().StringVar(&on, "on", "", a.Say("ngày tệp có hiệu lực, như 2026-07-01; đến ngày đó mới ghi", "the date on which it begins, as in 2026-07-01; it is recorded then"))
-	c.Flags().StringVar(&at, "at", "", a.Say("thời điểm ghi (chỉ với đồng hồ ảo)", "the instant of recording (with a virtual clock only)"))
-	return c
-}
-
-// districtFiles are what load is given: districts, and procedures that they run.
-type districtFiles struct {
-	districts, procedures []engine.File
-	beside                engine.Lookup
-}
-
-// readDistricts reads all files before anything is made.
-func readDistricts(args []string) (f districtFiles, err error) {
-	var known []string // folders
-	var folders []engine.Lookup
-	for _, arg := range args {
-		b, err := procedures.District(arg)
-		if isPath(arg) {
-			if dir := filepath.Dir(arg); !slices.Contains(known, dir) {
-				known, folders = append(known, dir), append(folders, beside(dir))
-			}
-			if b, err = os.ReadFile(arg); err != nil {
-				return f, cli.NoFile(arg, err)
-			}
-		}
-		if err != nil {
-			return f, err
-		}
-		to := &f.districts
-		if source.KindOf(b) == source.KindProcedure {
-			if d, _, _ := source.Parse(arg, b); d.Name != "" && len(d.States) > 0 {
-				to = &f.procedures
-			}
-		}
-		*to = append(*to, engine.File{Name: arg, Text: b})
-	}
-	f.beside = anyOf(folders...)
-	return f, nil
-}
-
-// rehearse tries on nothing what is to be done, when there is no database yet, so that
-// a faulty file leaves none behind.
-func (a *app) rehearse(ctx context.Context, try func(*engine.Engine) error) error {
-	if !a.IsMissing(ctx) {
-		return nil
-	}
-	eng, err := engine.Open(ctx, engine.Config{
-		Store: memory.New(memory.Config{}), Procedures: procedures.Load, Calendars: procedures.Calendar, Indicators: procedures.Framework,
-	})
-	if err == nil {
-		err = try(eng)
-	}
-	return cli.Failing(err)
-}
-
-func (s *session) load(ctx context.Context, f districtFiles, by, at string, on calendar.Date) error {
-	if err := s.begin(ctx, at); err != nil {
-		return err
-	}
-	doc := view.Loaded{Districts: []view.LoadedDistrict{}}
-	if _, err := s.Publish(ctx, f.beside, f.procedures...); err != nil {
-		return err
-	}
-	for _, d := range f.districts {
-		l, err := s.loadOne(ctx, d, f.beside, by, on)
-		if err != nil {
-			return err
-		}
-		for _, w := range l.Warnings {
-			fmt.Fprintln(s.app.Err, w.In(s.app.Lang))
-		}
-		if err := doc.Add(ctx, s.Engine, s.app.Lang, &l); err != nil {
-			return err
-		}
-	}
-	return s.app.Print(doc)
-}
-
-func (s *session) loadOne(ctx context.Context, f engine.File, beside engine.Lookup, by string, on calendar.Date) (engine.Loaded, error) {
-	if on != 0 {
-		return s.Plan(ctx, on, by, f.Name, f.Text, beside)
-	}
-	return s.LoadAs(ctx, by, f.Name, f.Text, beside)
-}
-
-// begin moves a virtual clock to where a flag says.
-func (s *session) begin(ctx context.Context, at string) error {
-	if at == "" {
-		return nil
-	}
-	t, err := view.Instant(at, view.Home)
-	if err != nil {
-		return err
-	}
-	return s.Advance(ctx, t)
 }
 
 func districtShowCmd(a *app) *cobra.Command {

@@ -1,11 +1,8 @@
 package main
 
 import (
+	"cmp"
 	"errors"
-	"os"
-	"path/filepath"
-	"strconv"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -13,189 +10,12 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/replay"
-	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/procedures"
 )
 
 // logCmd is `motcua log`: event logs that other systems wrote.
 func logCmd(a *app) *cobra.Command {
 	return cli.Noun("log", a.Say("Nhật ký của hệ thống khác: đo việc chuyển qua chuyển lại, đối chiếu với thủ tục", "Logs of other systems: measure how work goes round, check it against a procedure"),
 		logAnalyseCmd(a), logCheckCmd(a))
-}
-
-// logCheck is `motcua log check` with its flags.
-type logCheck struct {
-	a                                    *app
-	procedure, mapping, calendar, offset string
-	failOn                               int
-}
-
-func logCheckCmd(a *app) *cobra.Command {
-	l := &logCheck{a: a}
-	cmd := &cobra.Command{
-		Use: a.Say("check TỆP --procedure TÊN|TỆP", "check FILE --procedure NAME|FILE"),
-		Short: a.Say("Cho từng hồ sơ trong nhật ký XES chạy qua thủ tục, nêu chỗ lệch",
-			"Run each case of an XES log through a procedure, tell where they part"),
-		Long: a.Say(`Cho từng hồ sơ trong nhật ký (XES hoặc XES.gz, - là đầu vào chuẩn) chạy qua thủ tục vào đúng thời điểm đã ghi.
-by, not_by, needs chỉ tính khi bảng ánh xạ nêu thuộc tính; bước tự động theo thời gian chỉ được báo là bị bỏ lỡ.
-Mỗi sự kiện lệch nhiều nhất một lần; sau đó hồ sơ được đặt vào chỗ nhật ký ghi và đối chiếu tiếp.
-Thời gian tính đến sự kiện cuối của mỗi hồ sơ. Mã thoát 0, hoặc 1 khi số chỗ lệch vượt --fail-on.`,
-			`Runs each case of a log (XES or XES.gz, - for standard input) through a procedure, at the instants recorded.
-by, not_by and needs count only where the mapping names an attribute; timed moves are told as missed, not taken.
-An event departs once at most; the case is then put where the log says it stands, and checking goes on.
-Time is counted up to the last event of each case. Exit status 0, or 1 when there are more deviations than --fail-on.`),
-		Example: "  motcua log check receipt.xes.gz --procedure environmental-permit-receipt",
-		Args:    cobra.ExactArgs(1),
-	}
-	fl := cmd.Flags()
-	fl.StringVar(&l.procedure, "procedure", "", a.Say("thủ tục kèm theo, hoặc một TỆP", "a procedure that ships, or a FILE"))
-	fl.StringVar(&l.mapping, "mapping", "", a.Say("TỆP ánh xạ; mặc định là TÊN.mapping.yaml cạnh thủ tục", "mapping FILE; by default NAME.mapping.yaml beside the procedure"))
-	fl.StringVar(&l.calendar, "calendar", "", a.Say("lịch thay cho lịch của bảng ánh xạ", "calendar in place of the mapping's"))
-	fl.StringVar(&l.offset, "offset", "", a.Say("múi giờ thay cho của bảng ánh xạ, như +01:00", "offset in place of the mapping's, as +01:00"))
-	fl.IntVar(&l.failOn, "fail-on", -1, a.Say("thoát với mã 1 khi có hơn N chỗ lệch", "exit 1 when there are more than N deviations"))
-	cmd.RunE = func(c *cobra.Command, args []string) error {
-		if l.procedure == "" {
-			return cli.Bad("thiếu --procedure", "--procedure is missing")
-		}
-		if c.Flags().Changed("fail-on") && l.failOn < 0 {
-			return cli.Bad("--fail-on phải từ 0 trở lên", "--fail-on must be at least 0")
-		}
-		return l.run(args[0])
-	}
-	return cmd
-}
-
-// run checks one file and prints what was found.
-func (l *logCheck) run(file string) error {
-	r, err := readProcedure(l.procedure)
-	if err != nil {
-		return err
-	}
-	m, err := l.readMapping(r.machine)
-	if err != nil {
-		return err
-	}
-	cal, err := l.loadCalendar(m)
-	if err != nil {
-		return err
-	}
-	zone := cal.Offset()
-	m.Offset = &zone
-	report, err := l.check(file, r.machine, m, cal)
-	if err != nil {
-		return err
-	}
-	if err := l.a.Print(report); err != nil {
-		return err
-	}
-	if l.failOn >= 0 && report.Total() > l.failOn {
-		return cli.Wrong("", "")
-	}
-	return nil
-}
-
-// readMapping finds the mapping: the file named, else the one beside the
-// procedure's file, else the one that ships.
-func (l *logCheck) readMapping(p *procedure.Machine) (*eventlog.Mapping, error) {
-	name := l.mapping
-	if name == "" && isFile(l.procedure) {
-		beside := strings.TrimSuffix(l.procedure, filepath.Ext(l.procedure)) + ".mapping.yaml"
-		if isFile(beside) {
-			name = beside
-		}
-	}
-	var b []byte
-	var err error
-	if name != "" {
-		if b, err = os.ReadFile(name); err != nil {
-			return nil, cli.NoFile(name, err)
-		}
-	} else if b, err = procedures.Mapping(p.Name); err != nil {
-		return nil, cli.Bad("thủ tục "+cli.Quote(p.Name)+" chưa có bảng ánh xạ; nêu --mapping TỆP",
-			"there is no mapping for procedure "+cli.Quote(p.Name)+"; give --mapping FILE")
-	}
-	if name == "" {
-		name = p.Name + ".mapping.yaml"
-	}
-	m, err := eventlog.ParseMapping(name, b)
-	if err != nil {
-		return nil, err
-	}
-	return m, m.Check(p)
-}
-
-// loadCalendar finds the calendar and moves it to the log's offset.
-func (l *logCheck) loadCalendar(m *eventlog.Mapping) (*calendar.Calendar, error) {
-	name := m.Calendar
-	if l.calendar != "" {
-		name = l.calendar
-	}
-	if name == "" {
-		name = "weekdays"
-	}
-	cal, err := loadCalendar(name)
-	if err != nil {
-		return nil, err
-	}
-	offset := cal.Offset()
-	if m.Offset != nil {
-		offset = *m.Offset
-	}
-	if l.offset != "" {
-		o, ok := calendar.ParseOffset(l.offset)
-		if !ok {
-			return nil, cli.Bad("--offset cần dạng +01:00", "--offset must be written as +01:00")
-		}
-		offset = o
-	}
-	if offset == cal.Offset() {
-		return cal, nil
-	}
-	d := cal.Data()
-	d.Offset = offset
-	return calendar.New(d)
-}
-
-// check streams the file through the checker.
-func (l *logCheck) check(file string, p *procedure.Machine, m *eventlog.Mapping, cal *calendar.Calendar) (view.Conformance, error) {
-	in, size, err := l.a.Input(file)
-	if err != nil {
-		return view.Conformance{}, err
-	}
-	defer in.Close()
-	checker, err := replay.NewChecker(p, cal, m.NeedNames())
-	if err != nil {
-		return view.Conformance{}, cli.Failed("không đối chiếu được", "cannot check", err)
-	}
-	bar := l.a.Bytes(size, l.a.Say("đối chiếu", "checking"))
-	reader := eventlog.NewReader(bar.Reader(in), eventlog.Options{Offset: m.Offset})
-	translator := eventlog.NewTranslator(m, p)
-	for trace, err := range reader.Traces() {
-		if err != nil {
-			bar.Done()
-			return view.Conformance{}, inFile(file, err)
-		}
-		if err := checker.Case(traceID(trace), translator.Case(trace)); err != nil {
-			bar.Done()
-			return view.Conformance{}, cli.Failed("không đối chiếu được", "cannot check", err)
-		}
-	}
-	bar.Done()
-	v := view.NewConformance(file, p, cal, checker.Report())
-	v.Loose, v.Ignored, v.OtherSteps = reader.Loose(), translator.Skipped.Ignored, translator.Skipped.Transitions
-	v.Events += v.Loose + v.Ignored + v.OtherSteps
-	return v, nil
-}
-
-// traceID is the id of a case; one that the file leaves out is made of its
-// place.
-func traceID(t *eventlog.Trace) string {
-	if id := t.ID(); id != "" {
-		return id
-	}
-	return "#" + strconv.Itoa(t.Index+1)
 }
 
 // inFile names the file in which something is wrong.
@@ -205,4 +25,17 @@ func inFile(file string, err error) error {
 		return cli.Bad(file+": "+t.Text().VI, file+": "+t.Text().EN)
 	}
 	return cli.NoFile(file, err)
+}
+
+// logCalendar is the calendar named, else that of the mapping, which may be nil, else plain
+// weekdays. It has the mapping's offset.
+func logCalendar(name string, m *eventlog.Mapping) (*calendar.Calendar, error) {
+	m = cmp.Or(m, &eventlog.Mapping{})
+	cal, err := loadCalendar(cmp.Or(name, m.Calendar, "weekdays"))
+	if err != nil || m.Offset == nil || *m.Offset == cal.Offset() {
+		return cal, err
+	}
+	d := cal.Data()
+	d.Offset = *m.Offset
+	return calendar.New(d)
 }

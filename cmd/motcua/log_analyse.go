@@ -58,7 +58,7 @@ events that prove it, a JSON object a line, as it is found in motcua's own journ
 	fl.StringVar(&l.missing, "missing", "skip", a.Say("sự kiện không có đơn vị: skip, break hoặc own", "events without a unit: skip, break or own"))
 	fl.StringVar(&l.order, "order", "time", a.Say("thứ tự sự kiện: file hoặc time", "order of events: file or time"))
 	fl.IntVar(&l.minEdge, "min-edge", 1, a.Say("nhóm quay vòng: chỉ kể cặp có ít nhất N bàn giao", "circles: count pairs with at least N handovers"))
-	fl.StringVar(&l.calendar, "calendar", "weekdays", a.Say("lịch để tính giờ làm việc", "calendar by which working time counts"))
+	fl.StringVar(&l.calendar, "calendar", "", a.Say("lịch để tính giờ làm việc (mặc định: của bảng ánh xạ, hoặc weekdays)", "calendar by which working time counts (default: the mapping's, or weekdays)"))
 	fl.StringVar(&l.oneCase, "case", "", a.Say("chỉ hồ sơ này, kể từng lượt", "this case only, told visit by visit"))
 	fl.StringVar(&l.oneCase, "thread", "", a.Say("vẽ đường đi của HỒ SƠ này qua các đơn vị, dạng SVG", "draw the way of this CASE through the units, as SVG"))
 	cmd.MarkFlagsMutuallyExclusive("thread", "case")
@@ -78,14 +78,14 @@ events that prove it, a JSON object a line, as it is found in motcua's own journ
 		if l.draw && a.JSON {
 			return cli.Bad("--thread vẽ hình, không dùng cùng --json; --case --json kể cùng đường đi đó", "--thread draws a picture and does not go with --json; --case --json tells the same way")
 		}
-		return l.run(fl.Changed("calendar"))
+		return l.run()
 	}
 	return cmd
 }
 
 // run reads the log once, case by case, and prints what was counted.
-func (l *logAnalyse) run(calendarGiven bool) error {
-	o, r, err := l.options(calendarGiven)
+func (l *logAnalyse) run() error {
+	o, r, err := l.options()
 	if err != nil {
 		return err
 	}
@@ -209,7 +209,7 @@ func (l *logAnalyse) known(log eventlog.Log, format eventlog.Format, o *figures.
 var policies = map[string]figures.Policy{"skip": figures.Skip, "break": figures.Break, "own": figures.Own}
 
 // options turns flags and mapping file into what figures and readers take.
-func (l *logAnalyse) options(calendarGiven bool) (figures.Options, eventlog.Options, error) {
+func (l *logAnalyse) options() (figures.Options, eventlog.Options, error) {
 	o, r := figures.Options{MinEdge: l.minEdge, Repeats: l.lifecycle, FileOrder: l.order == "file"}, eventlog.Options{Raw: true}
 	policy, ok := policies[l.missing]
 	switch {
@@ -227,7 +227,7 @@ func (l *logAnalyse) options(calendarGiven bool) (figures.Options, eventlog.Opti
 	if err != nil {
 		return o, r, err
 	}
-	if o.Calendar, err = l.working(m, calendarGiven); err != nil {
+	if o.Calendar, err = logCalendar(l.calendar, m); err != nil {
 		return o, r, err
 	}
 	l.office = o.Calendar.Offset()
@@ -309,20 +309,4 @@ func (l *logAnalyse) mapping() (*eventlog.Mapping, error) {
 		return nil, cli.NoFile(l.mapFile, err)
 	}
 	return eventlog.ParseReading(l.mapFile, b)
-}
-
-// working finds the calendar of working time and moves it to the offset of the
-// mapping file.
-func (l *logAnalyse) working(m *eventlog.Mapping, given bool) (*calendar.Calendar, error) {
-	name := l.calendar
-	if !given && m != nil && m.Calendar != "" {
-		name = m.Calendar
-	}
-	cal, err := loadCalendar(name)
-	if err != nil || m == nil || m.Offset == nil || *m.Offset == cal.Offset() {
-		return cal, err
-	}
-	d := cal.Data()
-	d.Offset = *m.Offset
-	return calendar.New(d)
 }

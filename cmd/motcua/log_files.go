@@ -5,7 +5,6 @@ import (
 	"encoding/csv"
 	"encoding/json"
 	"io"
-	"strconv"
 
 	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/adapters/eventlog/figures"
@@ -41,13 +40,7 @@ func newCaseRows(file string, readings []eventlog.UnitRule) (*caseRows, error) {
 
 // add writes one row.
 func (c *caseRows) add(r int, row figures.Row) error {
-	cells := []string{c.names[r], row.Case}
-	for _, n := range []int{
-		row.Events, row.With, row.Handovers, row.Units, row.Returns, row.Windows, row.Disjoint, row.Longest, row.Farthest,
-	} {
-		cells = append(cells, strconv.Itoa(n))
-	}
-	return cli.Unwritten(c.file, c.rows[r].Write(cells))
+	return cli.Unwritten(c.file, c.rows[r].Write(row.Cells(c.names[r])))
 }
 
 // finish makes the file that was asked for; without rows it has a header only.
@@ -60,8 +53,7 @@ func (c *caseRows) finish(rows bool) error {
 		return err
 	}
 	defer f.Discard()
-	_, err = io.WriteString(f, "unit_key,case,events,events_with_unit,handovers,distinct_units,returns,"+
-		"strict_pingpong_windows,strict_pingpong_nonoverlapping,longest_alternation,max_return_distance\n")
+	_, err = io.WriteString(f, figures.RowHeader)
 	for i := 0; rows && err == nil && i < len(c.parts); i++ {
 		err = c.join(f, i)
 	}

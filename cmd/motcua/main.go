@@ -2,10 +2,10 @@
 // deadlines in working time, journals every move, and says of any case who
 // holds it, what they owe, by when, and how it got there.
 //
-// Each verb stands in a file of its own, which parses flags, calls the engine
-// and prints; rules live in the engine. It is no server: see the packages
-// under adapters for those. Benchmarks and scored simulations are in
-// motcua-lab.
+// A verb parses flags, calls the engine and prints a view; rules live in the engine.
+// Files are named after their verbs. What verbs share is in open.go (the database),
+// files.go (files or shipped names) and meant.go (what people call things). Benchmarks
+// and scored simulations are in motcua-lab.
 //
 //	motcua demo
 //	motcua calendar due --rule working_days --n 3 --start 2026-11-20T16:00

@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
+	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 )
 
@@ -50,4 +52,34 @@ func (s *session) filters(ctx context.Context, district, procedure, state, unit,
 		return err
 	}
 	return s.Filters(ctx, district, procedure, state, unit, officer)
+}
+
+// inDistrict is the district that somebody means, or the only one there is.
+func (s *session) inDistrict(ctx context.Context, typed string) (string, error) {
+	if typed != "" {
+		return s.Meant(ctx, engine.ADistrict, engine.Place{}, typed)
+	}
+	all, err := s.Districts(ctx)
+	switch {
+	case err != nil:
+		return "", err
+	case len(all) == 1:
+		return all[0], nil
+	case len(all) == 0:
+		return "", cli.Bad("chưa nạp địa phương nào; nạp bằng motcua district load TỆP, hoặc tên một địa phương mẫu",
+			"no district is loaded; load one with motcua district load FILE, or the name of a sample")
+	}
+	vi, en := []string{}, []string{}
+	for i, name := range all {
+		if i == 5 { // enough to see what is meant
+			vi, en = append(vi, "…"), append(en, "…")
+			break
+		}
+		n, err := s.Names(ctx, name)
+		if err != nil {
+			return "", err
+		}
+		vi, en = append(vi, n.District.VI), append(en, n.District.EN)
+	}
+	return "", cli.Bad("có nhiều địa phương ("+strings.Join(vi, ", ")+"); nêu --district", "there are several districts ("+strings.Join(en, ", ")+"); name one with --district")
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/store"
@@ -122,4 +123,19 @@ func (s *session) undone(err error) {
 	if err != nil {
 		fmt.Fprintf(s.app.Err, "motcua: %s: %v\n", s.app.Say("có việc đến hạn chưa làm được", "something due could not be done"), err)
 	}
+}
+
+// rehearse tries on nothing what is to be done, when there is no database yet, so that
+// a faulty file leaves none behind.
+func (a *app) rehearse(ctx context.Context, try func(*engine.Engine) error) error {
+	if !a.IsMissing(ctx) {
+		return nil
+	}
+	eng, err := engine.Open(ctx, engine.Config{
+		Store: memory.New(memory.Config{}), Procedures: procedures.Load, Calendars: procedures.Calendar, Indicators: procedures.Framework,
+	})
+	if err == nil {
+		err = try(eng)
+	}
+	return cli.Failing(err)
 }

@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/motcua/motcua/adapters/eventlog/journals"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
@@ -21,11 +20,8 @@ func (s *serve) exporter(eng *engine.Engine, st store.Store) func(ctx context.Co
 		if as == "db" {
 			return s.copy(ctx, eng, to)
 		}
-		j := &journals.Export{Store: st, Lang: lang, Titles: func(ctx context.Context, identity string) (map[string]i18n.Text, error) {
-			words, err := eng.Words(ctx, identity)
-			return words.Events, err
-		}}
-		if j.Districts, err = eng.Logs(ctx, district); err != nil {
+		j, err := newExport(ctx, eng, st, lang, district)
+		if err != nil {
 			return err
 		}
 		packed := gzip.NewWriter(to)

@@ -117,6 +117,9 @@ func (t *today) read(names []string) (*watch.Morning, error) {
 	if errors.Is(err, watch.ErrNothing) { // of the sample; Open has looked
 		return nil, cli.Bad("danh sách mẫu có từ "+folder.Lists[0].Day.String(), "the sample begins on "+folder.Lists[0].Day.String())
 	}
+	if err != nil {
+		return nil, err
+	}
 	m.Notes = notes
 	return m, nil
 }
@@ -141,9 +144,13 @@ func (t *today) open(names []string, day calendar.Date) (*dossierlist.Folder, []
 		return nil, nil, err
 	}
 	if t.explain {
-		t.means(folder)
+		out := t.a.Out
+		if t.a.JSON || t.format != "text" {
+			out = t.a.Err // a page or a document stays whole
+		}
+		fmt.Fprintln(out, folder.Explain(t.a.Lang))
 	}
-	notes := doubts(folder, err)
+	notes := folder.Notes(err)
 	for _, n := range notes {
 		fmt.Fprintf(t.a.Err, "motcua: %s\n", n.In(t.a.Lang))
 	}
@@ -151,67 +158,6 @@ func (t *today) open(names []string, day calendar.Date) (*dossierlist.Folder, []
 		t.keep(fix, names)
 	}
 	return folder, notes, err
-}
-
-// maxDoubts are named of one list; the rest is counted.
-const maxDoubts = 5
-
-// doubts says which files were left out, but for the one that is the error, and
-// what could not be read in the latest lists. Those of earlier days have said so
-// on their morning.
-func doubts(folder *dossierlist.Folder, err error) []i18n.Text {
-	var notes []i18n.Text
-	for i := range folder.Left {
-		if left := &folder.Left[i]; error(left) != err {
-			notes = append(notes, left.Text())
-		}
-	}
-	if beside := strings.Join(folder.Beside, ", "); beside != "" {
-		notes = append(notes, i18n.Text{VI: "cùng ngày còn có " + beside + "; đưa cả thư mục để đọc chung", EN: "of the same day there is also " + beside + "; give the folder to read them together"})
-	}
-	for _, l := range folder.Lists {
-		if l.Day != folder.Lists[len(folder.Lists)-1].Day {
-			continue
-		}
-		for _, d := range l.Doubts[:min(len(l.Doubts), maxDoubts)] {
-			where := strings.TrimSpace(l.File + " " + d.Sheet)
-			notes = append(notes, i18n.Textf("%s, dòng %d: %v", "%s, line %d: %v", where, d.Line, d.Text))
-		}
-		if more := len(l.Doubts) - maxDoubts; more > 0 {
-			notes = append(notes, i18n.Textf("%s: và %d chỗ khác không đọc được", "%s: and %d more that cannot be read", l.File, more))
-		}
-	}
-	return notes
-}
-
-// means says what each column was taken for, once for lists that are alike. A
-// page or a document on standard output stays whole: then it is a message.
-func (t *today) means(folder *dossierlist.Folder) {
-	a, out := t.a, t.a.Out
-	if a.JSON || t.format != "text" {
-		out = a.Err
-	}
-	var last []dossierlist.Column
-	for _, l := range folder.Lists {
-		fmt.Fprintf(out, "%s, %s: %s\n", l.File, l.Day, a.Say(fmt.Sprintf("%d hồ sơ", len(l.Dossiers)), fmt.Sprintf("dossiers: %d", len(l.Dossiers))))
-		if slices.Equal(l.Columns, last) {
-			continue
-		}
-		last = l.Columns
-		for _, c := range l.Columns {
-			means := string(c.Means)
-			switch {
-			case c.Means == dossierlist.Personal:
-				means = a.Say("thông tin cá nhân, không lấy", "personal, not taken")
-			case c.Means == "":
-				means = a.Say("không dùng", "not used")
-			case !c.Used:
-				means += a.Say(", không dùng vì có cột khác đứng trước", ", not used: another column comes first")
-			}
-			fmt.Fprintf(out, "  %s = %s\n", c.Heading, means)
-		}
-	}
-	fmt.Fprintln(out)
 }
 
 // keep writes corrections beside the lists. That a folder cannot be written to

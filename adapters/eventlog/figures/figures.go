@@ -145,6 +145,19 @@ type Row struct {
 	Farthest  int // largest distance of a return
 }
 
+// RowHeader is the first line of a CSV file of [Row.Cells].
+const RowHeader = "unit_key,case,events,events_with_unit,handovers,distinct_units,returns," +
+	"strict_pingpong_windows,strict_pingpong_nonoverlapping,longest_alternation,max_return_distance\n"
+
+// Cells is the row as a record of CSV, led by the name of its reading.
+func (r Row) Cells(reading string) []string {
+	cells := []string{reading, r.Case}
+	for _, n := range []int{r.Events, r.With, r.Handovers, r.Units, r.Returns, r.Windows, r.Disjoint, r.Longest, r.Farthest} {
+		cells = append(cells, strconv.Itoa(n))
+	}
+	return cells
+}
+
 // Course is one case, told event by event.
 type Course struct {
 	Case   string          `json:"case"`

@@ -190,7 +190,7 @@ func (j *Export) OCEL(ctx context.Context, to io.Writer, spool io.ReadWriteSeeke
 }
 
 // ours declares the keys that begin with motcua:.
-var ours = eventlog.Extension{Name: "motcua", Prefix: "motcua", URI: "https://github.com/motcua/motcua/cmd/motcua/motcua.xesext"}
+var ours = eventlog.Extension{Name: "motcua", Prefix: "motcua", URI: "https://github.com/motcua/motcua/adapters/eventlog/journals/motcua.xesext"}
 
 // objects are the attributes of events that name objects in OCEL.
 var objects = []eventlog.ObjectKey{

@@ -1,0 +1,166 @@
+package main
+
+import (
+	"context"
+	"os"
+	"strings"
+	"syscall"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// commandFlags are those of every verb that puts a command to a case.
+type commandFlags struct {
+	district, as, whom, officer, id, at string
+	units, sets, docs                   []string
+	expect                              int64
+}
+
+func (f *commandFlags) add(a *app, c *cobra.Command) {
+	f.addContent(a, c)
+	p := c.Flags()
+	p.StringVar(&f.id, "id", "", a.Say("mã lệnh; gửi lại cùng mã thì được cùng câu trả lời", "id of the command; the same id again gets the same answer"))
+	p.Int64Var(&f.expect, "expect", 0, a.Say("số thứ tự đã thấy; bị từ chối nếu hồ sơ đã đổi", "the sequence seen; refused if the case has changed since"))
+	p.StringVar(&f.at, "at", "", a.Say("thời điểm (chỉ với đồng hồ ảo)", "the instant (with a virtual clock only)"))
+}
+
+// addContent adds the flags that say who does what, not how it is sent.
+func (f *commandFlags) addContent(a *app, c *cobra.Command) {
+	p := c.Flags()
+	p.StringVar(&f.district, "district", "", a.Say("địa phương; bỏ trống nếu chỉ có một", "the district; may be left out if there is one"))
+	p.StringVar(&f.as, "as", "", a.Say("ai làm: mã công chức, hoặc applicant", "who acts: an officer's id, or applicant"))
+	p.StringVar(&f.whom, "for", "", a.Say("làm thay ai: công chức vắng mặt, hoặc applicant", "for whom: an officer on leave, or applicant"))
+	p.StringArrayVar(&f.units, "unit", nil, a.Say("đơn vị giữ tiếp theo; THÀNH-PHẦN=ĐƠN-VỊ cho hồ sơ thành phần", "the unit that holds next; CHILD=UNIT for a child"))
+	p.StringArrayVar(&f.sets, "set", nil, a.Say("TRƯỜNG=GIÁ-TRỊ; reason=…, lacks=a,b", "FIELD=VALUE; reason=…, lacks=a,b"))
+	p.StringArrayVar(&f.docs, "doc", nil, a.Say("GIẤY-TỜ=TỆP", "NAME=FILE"))
+	p.StringVar(&f.officer, "officer", "", a.Say("giao cho ai (assign)", "to whom (assign)"))
+	if err := c.MarkFlagRequired("as"); err != nil {
+		panic(err) // the flag stands above
+	}
+}
+
+// command makes the command that the flags say, for a case or, without one,
+// for an opening.
+func (f *commandFlags) command(ctx context.Context, s *session, id string) (engine.Command, error) {
+	cmd := engine.Command{
+		ID: f.id, Case: id, Door: engine.CommandLine, Actor: f.as, For: f.whom, Officer: f.officer, Expect: f.expect,
+		ChildUnits: map[string]string{}, Values: map[string]string{}, Documents: map[string]string{},
+	}
+	if f.expect < 0 {
+		return cmd, cli.Bad("--expect không được âm", "--expect cannot be negative")
+	}
+	for _, u := range f.units {
+		if child, unit, both := strings.Cut(u, "="); both {
+			cmd.ChildUnits[child] = unit
+		} else {
+			cmd.Unit = u
+		}
+	}
+	if err := f.values(&cmd); err != nil {
+		return cmd, err
+	}
+	if err := f.papers(ctx, s, &cmd); err != nil {
+		return cmd, err
+	}
+	if f.at != "" {
+		at, err := view.Instant(f.at, view.Home)
+		if err != nil {
+			return cmd, err
+		}
+		cmd.At = at
+		if err := s.Begin(ctx, at); err != nil {
+			return cmd, err
+		}
+	}
+	return cmd, f.mean(ctx, s, &cmd)
+}
+
+// mean puts ids in place of what people call things.
+func (f *commandFlags) mean(ctx context.Context, s *session, cmd *engine.Command) (err error) {
+	if f.district != "" || cmd.Case == "" {
+		if cmd.District, err = s.inDistrict(ctx, f.district); err != nil {
+			return err
+		}
+	}
+	if err := s.resolve(ctx, engine.ACase, engine.Place{District: cmd.District}, &cmd.Case); err != nil {
+		return err
+	}
+	if cmd.District == "" {
+		if cmd.District, err = s.Find(ctx, "", cmd.Case); err != nil {
+			return err
+		}
+	}
+	in := engine.Place{District: cmd.District}
+	for _, who := range []*string{&cmd.Actor, &cmd.For, &cmd.Officer} {
+		if *who == engine.Applicant {
+			continue
+		}
+		if err := s.attempt(ctx, engine.AnOfficer, in, who); err != nil {
+			return err
+		}
+	}
+	for child, unit := range cmd.ChildUnits {
+		if strings.Contains(unit, ":") {
+			continue // of another district
+		}
+		if cmd.ChildUnits[child], err = s.Meant(ctx, engine.AUnit, in, unit); err != nil {
+			return err
+		}
+	}
+	return s.resolve(ctx, engine.AUnit, in, &cmd.Unit)
+}
+
+func (f *commandFlags) values(cmd *engine.Command) error {
+	for _, set := range f.sets {
+		name, value, ok := strings.Cut(set, "=")
+		_, twice := cmd.Values[name]
+		switch {
+		case !ok || name == "" || twice:
+			return cli.Bad("--set "+cli.Quote(set)+": viết TRƯỜNG=GIÁ-TRỊ, mỗi trường một lần", "--set "+cli.Quote(set)+": write FIELD=VALUE, each field once")
+		case name == "lacks":
+			cmd.Lacks = append(cmd.Lacks, strings.Split(value, ",")...)
+		default:
+			cmd.Values[name] = value
+		}
+	}
+	return nil
+}
+
+// papers takes in the files that the command hands in.
+func (f *commandFlags) papers(ctx context.Context, s *session, cmd *engine.Command) error {
+	for _, doc := range f.docs {
+		name, file, ok := strings.Cut(doc, "=")
+		if _, twice := cmd.Documents[name]; !ok || name == "" || twice {
+			return cli.Bad("--doc "+cli.Quote(doc)+": viết GIẤY-TỜ=TỆP, mỗi giấy tờ một lần", "--doc "+cli.Quote(doc)+": write NAME=FILE, each paper once")
+		}
+		paper, err := s.receive(ctx, file)
+		if err != nil {
+			return err
+		}
+		cmd.Documents[name] = paper.ID
+	}
+	return nil
+}
+
+// receive takes in the paper of a file.
+func (s *session) receive(ctx context.Context, name string) (engine.Paper, error) {
+	file, err := os.Open(name)
+	if err != nil {
+		return engine.Paper{}, cli.NoFile(name, err)
+	}
+	defer file.Close()
+	info, err := file.Stat()
+	if err == nil && info.IsDir() {
+		err = syscall.EISDIR
+	}
+	if err != nil {
+		return engine.Paper{}, cli.NoFile(name, err)
+	}
+	bar := s.app.Bytes(info.Size(), name)
+	defer bar.Done()
+	return s.Receive(ctx, bar.Reader(file))
+}

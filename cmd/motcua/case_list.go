@@ -1,0 +1,129 @@
+package main
+
+import (
+	"context"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/view"
+)
+
+func caseListCmd(a *app) *cobra.Command {
+	var f listFlags
+	c := f.command(a, "list", a.Say("Danh sách hồ sơ: ai đang xử lý, thời hạn", "List cases: who holds them, by when"), cobra.NoArgs)
+	f.add(a, c, 0)
+	return c
+}
+
+func caseMineCmd(a *app) *cobra.Command {
+	var f listFlags
+	c := f.command(a, "mine",
+		a.Say("Việc của tôi: đang xử lý, chưa phân công, làm thay, đang chờ; hạn gần nhất trước", "One's own work: held, unclaimed, as a substitute, waiting; the earliest due first"), cobra.NoArgs)
+	c.Flags().StringVar(&f.Mine, "as", "", a.Say("công chức nào", "which officer"))
+	if err := c.MarkFlagRequired("as"); err != nil {
+		panic(err) // the flag stands above
+	}
+	f.add(a, c, 0)
+	return c
+}
+
+func caseFindCmd(a *app) *cobra.Command {
+	var f listFlags
+	c := f.command(a, a.Say("find TỪ-KHÓA", "find TEXT"),
+		a.Say("Tìm theo mã hồ sơ (phần cuối là đủ), tên người nộp không dấu, số định danh, điện thoại", "Find by number (its end suffices), applicant's name without diacritics, identity or telephone number"), cobra.MinimumNArgs(1))
+	c.Flags().StringVar(&f.reader, "as", "", a.Say("ai xem: tên người nộp chỉ hiện với người được xem (bỏ trống: người giữ cơ sở dữ liệu)", "who looks: applicants are named to whom may read them (default: who keeps the database)"))
+	f.add(a, c, 20)
+	return c
+}
+
+// listFlags are those of every verb that lists cases.
+type listFlags struct {
+	engine.Query
+	when            question
+	order, waitsFor string
+	reader          string // who looks for a case; "" keeps the database
+	spans           view.Spans
+}
+
+// command builds a verb that lists cases.
+func (f *listFlags) command(a *app, use, short string, args cobra.PositionalArgs) *cobra.Command {
+	return &cobra.Command{
+		Use: use, Short: short, Args: args,
+		RunE: func(c *cobra.Command, args []string) error {
+			f.Text = strings.Join(args, " ")
+			return a.ask(c.Context(), &f.when, func(s *session) error {
+				if err := f.read(c.Context(), s); err != nil {
+					return err
+				}
+				doc, err := view.ShowCases(c.Context(), s.Engine, a.Lang, f.Query)
+				if err != nil {
+					return err
+				}
+				if f.Text != "" {
+					if err := doc.NameApplicants(c.Context(), s.Engine, func(string, string) (string, error) { return f.reader, nil }); err != nil {
+						return err
+					}
+				}
+				return s.tell(doc, doc.AsOf)
+			})
+		},
+	}
+}
+
+// read puts ids in place of what people call things, and instants in place of dates.
+func (f *listFlags) read(ctx context.Context, s *session) error {
+	if err := s.filters(ctx, &f.District, &f.Procedure, &f.State, &f.Unit, &f.Officer); err != nil {
+		return err
+	}
+	if f.Mine != "" {
+		if err := s.Officer(ctx, &f.District, &f.Mine); err != nil {
+			return err
+		}
+	}
+	if f.reader != "" {
+		of := f.District // cases of other wards are found, too
+		if err := s.Officer(ctx, &of, &f.reader); err != nil {
+			return err
+		}
+	}
+	f.Order, f.WaitsFor = engine.Order(f.order), procedure.WaitsFor(f.waitsFor)
+	return f.spans.Read(&f.Query, view.Home)
+}
+
+func (f *listFlags) add(a *app, c *cobra.Command, limit int) {
+	p := c.Flags()
+	p.StringVar(&f.District, "district", "", a.Say("chỉ của địa phương này", "of this district only"))
+	p.StringVar(&f.Procedure, "procedure", "", a.Say("chỉ của thủ tục này", "of this procedure only"))
+	p.StringVar(&f.State, "state", "", a.Say("chỉ ở trạng thái này", "in this state only"))
+	p.StringVar(&f.Outcome, "outcome", "", a.Say("chỉ hồ sơ có kết quả này", "with this outcome only"))
+	p.StringVar(&f.Unit, "unit", "", a.Say("chỉ đơn vị này đang xử lý", "held by this unit only"))
+	p.StringVar(&f.Officer, "officer", "", a.Say("chỉ người này đang xử lý", "claimed by this officer only"))
+	p.StringVar(&f.waitsFor, "waits-for", "", a.Say("chỉ hồ sơ đang chờ: applicant, agency, child, date", "only those that wait for: applicant, agency, child, date"))
+	p.BoolVar(&f.Open, "open", false, a.Say("chỉ hồ sơ đang giải quyết", "open cases only"))
+	p.BoolVar(&f.Ended, "ended", false, a.Say("chỉ hồ sơ đã kết thúc", "ended cases only"))
+	p.BoolVar(&f.Overdue, "overdue", false, a.Say("chỉ hồ sơ quá hạn", "overdue cases only"))
+	p.BoolVar(&f.Suspended, "suspended", false, a.Say("chỉ hồ sơ tạm đình chỉ", "suspended cases only"))
+	p.BoolVar(&f.Watched, "watched", false, a.Say("chỉ hồ sơ của hệ thống chính thức, theo dõi qua danh sách", "dossiers of official systems only, watched by their lists"))
+	for _, of := range []struct {
+		from, until  *string
+		name, vi, en string
+	}{
+		{&f.spans.DueFrom, &f.spans.DueUntil, "due", "hạn", "due"},
+		{&f.spans.OpenedFrom, &f.spans.OpenedUntil, "opened", "tiếp nhận", "opened"},
+		{&f.spans.ChangedFrom, &f.spans.ChangedUntil, "changed", "có thay đổi gần nhất", "changed last"},
+	} {
+		p.StringVar(of.from, of.name+"-from", "", a.Say(of.vi+" từ ngày hoặc thời điểm này", of.en+" on this date, at this instant, or later"))
+		p.StringVar(of.until, of.name+"-until", "", a.Say(of.vi+" đến hết ngày hoặc thời điểm này", of.en+" on this date, at this instant, or earlier"))
+	}
+	p.StringVar(&f.order, "order", "", a.Say("thứ tự: opened (tiếp nhận), due (hạn), changed (thay đổi); thêm - để đảo ngược", "the order: opened, due or changed, with - before it for the latest first"))
+	p.IntVar(&f.Limit, "limit", limit, a.Say("nhiều nhất bao nhiêu hồ sơ; 0: tất cả", "the most cases; 0: all"))
+	p.StringVar(&f.After, "after", "", a.Say("tiếp theo trang trước (next)", "goes on behind the page before (next)"))
+	cli.Complete(c, "order", "opened", "due", "changed", "-opened", "-due", "-changed")
+	cli.Complete(c, "waits-for", "applicant", "agency", "child", "date")
+	c.MarkFlagsMutuallyExclusive("open", "ended")
+	f.when.add(a, c)
+}

@@ -1,0 +1,30 @@
+package view_test
+
+import (
+	"testing"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/procedures"
+)
+
+// Whatever is asked gets a date with its proof, or an error in both languages.
+func FuzzDueQuestion(f *testing.F) {
+	cal, err := procedures.Calendar("vietnam")
+	if err != nil {
+		f.Fatal(err)
+	}
+	f.Add(`{"rule":"working_days","n":3,"start":"2026-11-20T16:00","pauses":[["2026-11-23T09:00",null]],"on_supplement":"restart"}`)
+	f.Add(`{"rule":"same_day","cutoff":"15:00","start":"2026-08-21T15:20"}`)
+	f.Add(`{"n":null,"n":1}`)
+	f.Fuzz(func(t *testing.T, line string) {
+		var due view.Due
+		q, err := view.ParseDueQuestion([]byte(line))
+		if err == nil {
+			due, err = q.Answer(cal)
+		}
+		if err == nil && due.Text(i18n.VI) == "" || err != nil && i18n.Of(err).VI == i18n.Of(err).EN {
+			t.Errorf("%q: %+v, %v", line, due, err)
+		}
+	})
+}
