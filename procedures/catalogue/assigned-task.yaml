@@ -48,7 +48,7 @@ states:
     duty: "Nhận xử lý, hoặc trả lại và nêu rõ đơn vị có thẩm quyền | Take the task, or return it and name who is competent"
     within: 2 working days
     moves:
-      take: {title: Nhận xử lý | Take it, to: work}
+      take: {title: Nhận nhiệm vụ | Accept the task, to: work}
       ask_ruling: {title: Xin ý kiến người giao việc | Ask the assigner, needs: [reason], to: rule}
       not_ours:
         title: Trả lại vì không thuộc thẩm quyền | Return as not ours

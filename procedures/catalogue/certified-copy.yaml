@@ -6,7 +6,7 @@ version: 1
 code: "2.000815"
 title: Chứng thực bản sao từ bản chính | Certification of copies from the original
 legal:
-  basis: ["Nghị định 23/2015/NĐ-CP: Điều 7 (thời hạn), Điều 20 (thủ tục), Điều 21 (kéo dài)", "Nghị định 120/2025/NĐ-CP"]
+  basis: ["Nghị định 23/2015/NĐ-CP, hiệu lực 10/4/2015: Điều 7 (thời hạn), Điều 20 (thủ tục), Điều 21 (kéo dài)", "Nghị định 120/2025/NĐ-CP, hiệu lực 01/7/2025"]
   source: "Cổng Dịch vụ công quốc gia, thủ tục 2.000815"
   unverified: ["thời hạn từng bước nội bộ", "kéo dài hơn 2 ngày khi người yêu cầu đồng ý bằng văn bản"]
 fee: "2.000 đồng/trang; từ trang thứ ba 1.000 đồng/trang; tối đa 200.000 đồng/bản | 2,000 VND a page; 1,000 from the third page; at most 200,000 a copy"

@@ -5,7 +5,7 @@ procedure: health-insurance-card
 version: 1
 title: Cấp thẻ bảo hiểm y tế cho trẻ em dưới 6 tuổi | Health-insurance card of a child under six
 legal:
-  basis: ["Luật Bảo hiểm y tế", "Nghị định 63/2024/NĐ-CP"]
+  basis: ["Luật Bảo hiểm y tế", "Nghị định 63/2024/NĐ-CP, hiệu lực 01/7/2024"]
   source: "Báo chí tháng 9/2025 về thời hạn của nhóm liên thông"
   unverified: [2 ngày làm việc, mã thủ tục, thời hạn từng bước nội bộ]
 fee: Miễn phí | None

@@ -5,7 +5,7 @@ procedure: residence-registration
 version: 1
 title: Đăng ký thường trú cho trẻ mới sinh | Permanent residence of a newborn
 legal:
-  basis: ["Luật Cư trú 2020", "Nghị định 63/2024/NĐ-CP"]
+  basis: ["Luật Cư trú 2020, hiệu lực 01/7/2021", "Nghị định 63/2024/NĐ-CP, hiệu lực 01/7/2024"]
   source: "Báo chí tháng 9/2025 về thời hạn của nhóm liên thông"
   unverified: ["2 ngày làm việc, 5 ngày khi phải xác minh", mã thủ tục, thời hạn từng bước nội bộ]
 fee: Miễn phí | None
