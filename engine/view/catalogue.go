@@ -231,6 +231,9 @@ type Verification struct {
 	Sources     []string     `json:"sources"`
 	Procedures  int          `json:"procedures"` // whose latest version all sources hold
 	Divergences []Divergence `json:"divergences"`
+	// Reworded are procedures of which one version runs alike everywhere but has other
+	// titles, fees, legal sources or national statuses.
+	Reworded []string `json:"reworded"`
 
 	held map[string][]Copy // by procedure
 	read []string          // the sources that could be read
@@ -253,6 +256,8 @@ type Copy struct {
 	District string `json:"district"` // "": the database itself
 	Version  int    `json:"version"`
 	Identity string `json:"identity"` // "": the database lacks this version
+
+	wording string
 }
 
 // Add takes a database into the comparison. Catalogue is what it holds; an error that
@@ -271,9 +276,9 @@ func (v *Verification) Add(source string, all []engine.CatalogueVersion, err err
 		v.held = map[string][]Copy{}
 	}
 	for _, x := range all {
-		v.held[x.Name] = append(v.held[x.Name], Copy{source, "", x.Version, x.Identity})
+		v.held[x.Name] = append(v.held[x.Name], Copy{source, "", x.Version, x.Identity, x.Wording})
 		for _, r := range x.Runs {
-			v.held[x.Name] = append(v.held[x.Name], Copy{source, r.District, x.Version, x.Identity})
+			v.held[x.Name] = append(v.held[x.Name], Copy{source, r.District, x.Version, x.Identity, x.Wording})
 		}
 	}
 	return nil
@@ -282,7 +287,16 @@ func (v *Verification) Add(source string, all []engine.CatalogueVersion, err err
 // Compare names what differs in what was added.
 func (v *Verification) Compare(lang i18n.Lang) {
 	p := Printer{Lang: lang}
+	v.Reworded = []string{}
 	for name, copies := range sorted(v.held) {
+		wordings := map[string]string{} // by identity
+		for _, c := range copies {
+			if cmp.Or(wordings[c.Identity], c.wording) != c.wording {
+				v.Reworded = append(v.Reworded, name)
+				break
+			}
+			wordings[c.Identity] = c.wording
+		}
 		latest := slices.MaxFunc(copies, func(a, b Copy) int { return cmp.Compare(a.Version, b.Version) }).Version
 		var lacking []Copy
 		var where []string
@@ -335,7 +349,10 @@ func (v Verification) Text(lang i18n.Lang) string {
 		}
 		p.Table("  ", 3, rows...)
 	}
-	if len(v.Divergences) == 0 {
+	for _, name := range v.Reworded {
+		p.Line("%s: %s", name, p.Say("cùng quy tắc, nhưng khác tên gọi, phí, căn cứ hoặc mã trạng thái", "the same rules, but other titles, fees, legal sources or national statuses"))
+	}
+	if len(v.Divergences) == 0 && len(v.Reworded) == 0 {
 		p.Line("%s", p.Say("Giống nhau: ", "The same: ")+p.Count(v.Procedures, "thủ tục", "procedure", "procedures"))
 	}
 	return p.String()
