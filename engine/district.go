@@ -321,17 +321,35 @@ func (e *Engine) call(ctx context.Context, district string, r *casefile.Refusal)
 	}
 }
 
-// Forget erases the name and login of an officer. Their id stays in the journals.
+// Forget erases the name and login of an officer, also in the districts that theirs
+// continues. Their id stays in the journals. It is an ErrNotFound if no name is kept.
 func (e *Engine) Forget(ctx context.Context, district, officer string) error {
-	e.names.Delete(district)
-	n, err := e.Names(ctx, district)
+	if district == "" { // an id is one person in one ward only
+		return &Error{Kind: ErrNotFound, Says: noDistrict(district)}
+	}
+	logs, err := e.Logs(ctx, district)
 	if err != nil {
 		return err
 	}
-	if _, there := n.Officers[officer]; !there || officer == "" {
-		return &Error{Kind: ErrNotFound, Says: say("«"+officer+"» không có tên được lưu ở "+n.District.VI, "no name of «"+officer+"» is kept in "+n.District.EN)}
+	erased := false
+	for _, log := range logs {
+		e.names.Delete(log)
+		n, err := e.Names(ctx, log)
+		if err != nil {
+			return err
+		}
+		if _, there := n.Officers[officer]; !there {
+			continue
+		}
+		if err := e.putNames(ctx, log, []store.Note{{Kind: node.NameKind, Name: officer}}); err != nil {
+			return err
+		}
+		erased = true
 	}
-	return e.putNames(ctx, district, []store.Note{{Kind: node.NameKind, Name: officer}})
+	if !erased {
+		return &Error{Kind: ErrNotFound, Says: i18n.Textf("«%s» không có tên được lưu ở %v", "no name of «%s» is kept in %v", officer, e.place(ctx, district))}
+	}
+	return nil
 }
 
 // callNames keeps the names that a file gives, and erases those that it no longer

@@ -197,9 +197,7 @@ func (e *Engine) newRequest(ctx context.Context, cmd Command, o *Opening) (*requ
 	if x.now, err = e.instant(ctx, cmd.At); err != nil {
 		return nil, err
 	}
-	if begun, err := e.begin(ctx, x.now); err != nil {
-		e.config.Log.ErrorContext(ctx, "a district file whose date has come cannot be recorded", "error", err)
-	} else if begun && cmd.At.IsZero() {
+	if e.tryBegin(ctx, x.now) && cmd.At.IsZero() {
 		if x.now, err = e.instant(ctx, cmd.At); err != nil {
 			return nil, err
 		}

@@ -104,7 +104,15 @@ func (e *Engine) Load(ctx context.Context, name string, file []byte, beside Look
 // LoadAs does what Load does, for an officer whom the register names. They are one
 // of the district, now or by the file; anybody else is an ErrInvalid.
 func (e *Engine) LoadAs(ctx context.Context, by, name string, file []byte, beside Lookup) (Loaded, error) {
+	now, err := e.Now(ctx)
+	if err != nil {
+		return Loaded{}, err
+	}
+	e.tryBegin(ctx, now)
 	l, err := e.load(ctx, loading{by: by}, name, file, beside)
+	if err == nil {
+		err = e.review(ctx, &l, now)
+	}
 	if err == nil {
 		l.Planned, err = e.Planned(ctx, l.District)
 	}
@@ -122,7 +130,7 @@ type loading struct {
 	// on is the date on which it begins, 0 for today.
 	on calendar.Date
 	// keep, if set, gets what was found sound, and nothing is recorded.
-	keep func(*organisation.File, *calendar.Calendar) error
+	keep func(district, by string, cal *calendar.Calendar) error
 }
 
 func (e *Engine) load(ctx context.Context, how loading, name string, file []byte, beside Lookup) (Loaded, error) {
@@ -153,8 +161,10 @@ func (e *Engine) load(ctx context.Context, how loading, name string, file []byte
 		return Loaded{}, publishing(err)
 	}
 	if by := how.by; by != register.CommandLine && !how.planned && !f.Names(by) && !now.serves(f.District, by) {
-		in := e.place(ctx, f.District)
-		return Loaded{}, &Error{Kind: ErrInvalid, Says: say("không có công chức «"+by+"» ở "+in.VI, "no officer «"+by+"» in "+in.EN)}
+		if how.by, err = e.Meant(ctx, AnOfficer, Place{District: f.District}, by); err != nil || !now.serves(f.District, how.by) {
+			in := e.place(ctx, f.District)
+			return Loaded{}, &Error{Kind: ErrInvalid, Says: say("không có công chức «"+by+"» ở "+in.VI, "no officer «"+by+"» in "+in.EN)}
+		}
 	}
 	cal, err := e.calendar(f, beside)
 	if err != nil {
@@ -179,7 +189,7 @@ func (e *Engine) load(ctx context.Context, how loading, name string, file []byte
 	}
 	out := Loaded{Recorded: Recorded{District: f.District}, Calendar: cal.Version(), Warnings: faults}
 	if how.keep != nil {
-		return out, how.keep(f, cal)
+		return out, how.keep(f.District, how.by, cal)
 	}
 	f.Continues = now.continued(f)
 	if out.Recorded, err = e.record(ctx, f, cal, scale, how.by); err != nil {

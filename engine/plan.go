@@ -13,7 +13,9 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -42,13 +44,16 @@ type plan struct {
 // register bears a future date. By then it says all that holds for the district, as
 // any file does.
 func (e *Engine) Plan(ctx context.Context, on calendar.Date, by, name string, file []byte, beside Lookup) (Loaded, error) {
-	p := plan{By: by, Name: name, File: file, Beside: map[string][]byte{}}
+	p := plan{Name: name, File: file, Beside: map[string][]byte{}}
+	var noting sync.Mutex // files are compiled side by side
 	looked := func(name string) ([]byte, error) {
 		if beside == nil {
 			return nil, nil
 		}
 		b, err := beside(name)
 		if err == nil && b != nil {
+			noting.Lock()
+			defer noting.Unlock()
 			p.Beside[name] = b
 		}
 		return b, err
@@ -57,13 +62,13 @@ func (e *Engine) Plan(ctx context.Context, on calendar.Date, by, name string, fi
 	if err != nil {
 		return Loaded{}, err
 	}
-	l, err := e.load(ctx, loading{by: by, on: on, keep: func(f *organisation.File, cal *calendar.Calendar) error {
-		if p.At = cal.Midnight(on); !p.At.After(now) {
+	l, err := e.load(ctx, loading{by: by, on: on, keep: func(district, by string, cal *calendar.Calendar) error {
+		if p.By, p.At = by, cal.Midnight(on); !p.At.After(now) {
 			return &Error{Kind: ErrInvalid, Says: say("ngày "+on.String()+" đã đến", on.String()+" has come already"), Hint: say("nạp mà không nêu ngày", "load the file without a date")}
 		}
 		value, err := json.Marshal(&p)
 		if err == nil {
-			err = e.store.PutNotes(ctx, f.District, []store.Note{{Kind: planKind, Name: on.String(), Value: value}})
+			err = e.store.PutNotes(ctx, district, []store.Note{{Kind: planKind, Name: on.String(), Value: value}})
 		}
 		e.plans.next.Store(math.MinInt64) // look again
 		return wrap(err)
@@ -88,13 +93,23 @@ func (e *Engine) Planned(ctx context.Context, district string) ([]calendar.Date,
 }
 
 // Begin records the files whose date has come by an instant, as every command does
-// before it is decided: who names a district that begins with it needs it sooner.
+// before it is decided: who names a district that begins with it needs it sooner. A
+// file that cannot be recorded stops nobody; [Engine.Settle] tells of it.
 func (e *Engine) Begin(ctx context.Context, at time.Time) error {
 	if !e.virtual {
 		return notVirtual()
 	}
-	_, err := e.begin(ctx, at)
-	return err
+	e.tryBegin(ctx, at)
+	return nil
+}
+
+// tryBegin is begin for callers who go on whatever comes of it.
+func (e *Engine) tryBegin(ctx context.Context, now time.Time) bool {
+	begun, err := e.begin(ctx, now)
+	if err != nil && ctx.Err() == nil {
+		e.config.Log.ErrorContext(ctx, "a district file whose date has come cannot be recorded", "error", err)
+	}
+	return begun
 }
 
 // plans remembers when there may be a plan to record.
@@ -105,7 +120,7 @@ type plans struct {
 
 // begin records the files whose date has come by now, each as of the beginning of
 // its date on a virtual clock, and reports whether there were any. What cannot be
-// recorded stays and is tried again.
+// recorded stays and is tried again, until a later file takes its place.
 func (e *Engine) begin(ctx context.Context, now time.Time) (begun bool, err error) {
 	if now.UnixMicro() < e.plans.next.Load() {
 		return false, nil
@@ -115,7 +130,7 @@ func (e *Engine) begin(ctx context.Context, now time.Time) (begun bool, err erro
 	if now.UnixMicro() < e.plans.next.Load() {
 		return false, nil // somebody else has done it
 	}
-	waiting, err := e.kept(ctx)
+	waiting, err := e.kept(ctx, "")
 	if err != nil {
 		return false, err
 	}
@@ -140,9 +155,9 @@ func (e *Engine) begin(ctx context.Context, now time.Time) (begun bool, err erro
 	return begun, errors.Join(faults...)
 }
 
-// kept are all plans, in the order of their dates.
-func (e *Engine) kept(ctx context.Context) ([]plan, error) {
-	notes, err := e.store.Notes(ctx, planKind, "")
+// kept are the plans of a district, of "" all, in the order of their dates.
+func (e *Engine) kept(ctx context.Context, district string) ([]plan, error) {
+	notes, err := e.store.Notes(ctx, planKind, district)
 	if err != nil {
 		return nil, wrap(err)
 	}
@@ -164,12 +179,63 @@ func (e *Engine) enact(ctx context.Context, p *plan) error {
 			return wrap(err)
 		}
 	}
-	_, err := e.load(ctx, loading{by: p.By, planned: true}, p.Name, p.File, func(name string) ([]byte, error) { return p.Beside[name], nil })
+	l, err := e.load(ctx, loading{by: p.By, planned: true}, p.Name, p.File, p.beside)
+	if err == nil {
+		_, err = e.supersede(ctx, &l, p.At)
+	}
+	return err
+}
+
+func (p *plan) beside(name string) ([]byte, error) { return p.Beside[name], nil }
+
+// supersede drops the plans that a recorded file has overtaken, and returns them: those of
+// its district up to an instant, and all of the districts that it continues. Kept, they
+// could one day undo what was recorded since.
+func (e *Engine) supersede(ctx context.Context, l *Loaded, until time.Time) (dropped []plan, err error) {
+	for _, log := range append([]Recorded{l.Recorded}, l.Continued...) {
+		waiting, err := e.kept(ctx, log.District)
+		if err != nil {
+			return nil, err
+		}
+		for _, p := range waiting {
+			if log.District == l.District && p.At.After(until) {
+				break
+			}
+			if err := e.store.PutNotes(ctx, log.District, []store.Note{{Kind: planKind, Name: p.note.Name}}); err != nil {
+				return nil, wrap(err)
+			}
+			dropped = append(dropped, p)
+		}
+	}
+	return dropped, nil
+}
+
+// review looks at the plans of a district whose file was just recorded. It warns of those
+// that are dropped, and of the next one if that no longer fits.
+func (e *Engine) review(ctx context.Context, l *Loaded, now time.Time) error {
+	warn := func(p *plan, words i18n.Text) {
+		l.Warnings = append(l.Warnings, source.Fault{File: p.Name, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C04", Path: "district", Warning: true}, Words: words})
+	}
+	dropped, err := e.supersede(ctx, l, now)
 	if err != nil {
 		return err
 	}
-	p.note.Value = nil
-	return wrap(e.store.PutNotes(ctx, p.note.District, []store.Note{p.note}))
+	for _, p := range dropped {
+		warn(&p, i18n.Textf("tệp chờ ngày %s chưa được ghi và nay bị bỏ; hãy đưa các thay đổi của nó vào tệp vừa nạp",
+			"the file kept for %s was not recorded and is dropped; put its changes into the file just loaded", p.note.Name))
+	}
+	waiting, err := e.kept(ctx, l.District)
+	if err != nil || len(waiting) == 0 {
+		return err
+	}
+	p := &waiting[0]
+	_, err = e.load(ctx, loading{by: p.By, planned: true, keep: func(string, string, *calendar.Calendar) error { return nil }}, p.Name, p.File, p.beside)
+	if !errors.Is(err, ErrInvalid) {
+		return err
+	}
+	warn(p, i18n.Textf("tệp chờ ngày %s không còn ghi được; sửa rồi nạp lại cho ngày đó: %v",
+		"the file kept for %s can no longer be recorded; correct it and load it for that date again: %v", p.note.Name, i18n.Of(err)))
+	return nil
 }
 
 // beginAll records files as their dates come, until ctx ends.
@@ -177,12 +243,8 @@ func (e *Engine) beginAll(ctx context.Context) {
 	every := time.NewTicker(cmp.Or(min(e.config.Poll, planLook), planLook))
 	defer every.Stop()
 	for ctx.Err() == nil {
-		now, err := e.Now(ctx)
-		if err == nil {
-			_, err = e.begin(ctx, now)
-		}
-		if err != nil && ctx.Err() == nil {
-			e.config.Log.ErrorContext(ctx, "a district file whose date has come cannot be recorded", "error", err)
+		if now, err := e.Now(ctx); err == nil { // else the loop of the node tells
+			e.tryBegin(ctx, now)
 		}
 		select {
 		case <-ctx.Done():

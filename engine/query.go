@@ -177,7 +177,7 @@ func (e *Engine) Followers(ctx context.Context, district, id string) ([]string, 
 	if err != nil {
 		return nil, err
 	}
-	logs, err := e.kin(ctx, district)
+	logs, err := e.wardLogs(ctx, district)
 	var out []string
 	for _, name := range logs {
 		ids, err := e.store.Followers(ctx, name, parsed)
@@ -194,7 +194,7 @@ func (e *Engine) Followers(ctx context.Context, district, id string) ([]string, 
 // Numbers returns what people call cases of a district, or of one that it continues or that
 // continues it, by id. Those that are not there are left out.
 func (e *Engine) Numbers(ctx context.Context, district string, ids ...string) (map[string]string, error) {
-	logs, err := e.kin(ctx, district)
+	logs, err := e.wardLogs(ctx, district)
 	if err != nil {
 		return nil, err
 	}

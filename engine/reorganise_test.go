@@ -182,7 +182,7 @@ func (l *land) act() {
 		cmd.Unit = pick(l, "unit", w.units).id
 	} else {
 		cmd.Case = pick(l, "case", l.cases).Case
-		cmd.Event = pick(l, "event", []string{engine.Claim, engine.Claim, engine.Release, "pass", "back", "settle"})
+		cmd.Event = pick(l, "event", []string{engine.Claim, engine.Claim, engine.Release, engine.TakeBack, "pass", "back", "settle"})
 		if cmd.Event == "pass" || cmd.Event == "back" {
 			cmd.Unit = pick(l, "unit", w.units).id
 		}

@@ -47,9 +47,9 @@ func (e *Engine) continued(ctx context.Context, district string) bool {
 	return err == nil && state.Timeline.Latest().ContinuedBy() != ""
 }
 
-// kin are the logs in which a case of a district may be followed: those of the
+// wardLogs are the logs in which a case of a district may be followed: those of the
 // district that it is part of now.
-func (e *Engine) kin(ctx context.Context, district string) ([]string, error) {
+func (e *Engine) wardLogs(ctx context.Context, district string) ([]string, error) {
 	state, err := e.node.Districts.Lately(ctx, district)
 	if err == nil && state.Timeline.Latest().ContinuedBy() != "" {
 		district = state.Timeline.Latest().ContinuedBy()

@@ -24,6 +24,9 @@ func caseDoCmd(a *app) *cobra.Command {
 			if officer, set := cmd.Values["officer"]; set && cmd.Event == engine.Assign && cmd.Officer == "" {
 				cmd.Officer = officer
 				delete(cmd.Values, "officer")
+				if err := s.attempt(ctx, engine.AnOfficer, engine.Place{District: cmd.District}, &cmd.Officer); err != nil {
+					return engine.Answer{}, err
+				}
 			}
 			if err := s.sort(ctx, &cmd); err != nil {
 				return engine.Answer{}, err

@@ -132,5 +132,8 @@ func (s *session) begin(ctx context.Context, at string) error {
 	if err != nil {
 		return err
 	}
+	if err := s.Begin(ctx, t); err != nil {
+		return err
+	}
 	return s.Advance(ctx, t)
 }

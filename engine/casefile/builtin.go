@@ -295,7 +295,12 @@ func (d *decider) revocable(now time.Time) error {
 	d.c = l.before
 	d.see(nil, "", d.c.At)
 	missed, err := d.next(false)
+	d.look(now)
+	reorganised := d.heir() != d.c.Holder
 	d.c = here
+	if reorganised {
+		return d.refuse(CodeFinal, wordsReorganised)
+	}
 	if err != nil || missed.rank == rankNone || missed.at.After(now) {
 		return err
 	}
@@ -311,7 +316,22 @@ func (d *decider) maker() (string, error) {
 	if l.by != Applicant && !d.view.Serves(l.by) {
 		return "", d.refuseNaming(CodeNotYours, wordsNotServing(l.by))
 	}
+	if then := d.org.At(l.at); lostARole(then, d.view, l.by) || lostARole(then, d.view, l.whom) {
+		return "", d.refuse(CodeFinal, wordsReorganised)
+	}
 	return l.whom, nil
+}
+
+// lostARole reports whether somebody had a role then that they lack now.
+func lostARole(then, now *organisation.View, person string) bool {
+	for _, u := range then.Units() {
+		for _, o := range u.Officers {
+			if o.ID == person && slices.ContainsFunc(o.Roles, func(role string) bool { return !now.Holds(person, u.ID, role) }) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // revoke finishes the draft that takes the last move back.

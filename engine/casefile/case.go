@@ -298,9 +298,10 @@ func StatusOf(m *procedure.Machine, c *Case) Status {
 	return s
 }
 
-// runs takes the dates of a timer into account.
+// runs takes the dates of a timer into account. A pause that began after its due changes
+// nothing (time rule 4).
 func (s *Status) runs(t *Timer) {
-	if !t.On || t.Paused() {
+	if !t.On || t.Paused() && (!t.Expired || t.Name == procedure.VisitClock) {
 		return
 	}
 	if !t.Due.IsZero() && (s.Limit.IsZero() || t.Due.Before(s.Limit)) {

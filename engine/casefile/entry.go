@@ -158,6 +158,8 @@ const (
 	GuardFailed NotTakenReason = "guard_error"
 	// Unbound: no unit was bound to the role that would hold the case.
 	Unbound NotTakenReason = "unbound"
+	// Vacant: time would have ended a child case that nobody could answer.
+	Vacant NotTakenReason = "vacant"
 	// Unobserved: a foreign log did not make the move when it was due.
 	Unobserved NotTakenReason = "unobserved"
 )

@@ -149,15 +149,16 @@ func (d *decider) refuseNaming(code Code, reason naming, names ...string) error 
 func text(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }
 
 var (
-	wordsNotOpened  = text("hồ sơ chưa được tiếp nhận; tiếp nhận hồ sơ trước", "the case was never opened; open it first")
-	wordsSuspended  = text("hồ sơ đang tạm đình chỉ; chỉ có thể ghi chú hoặc tiếp tục giải quyết", "the case is suspended; only note and resume are possible")
-	wordsSupplied   = text("đã đủ giấy tờ được yêu cầu", "the papers asked for are there")
-	wordsUnclaimed  = text("hồ sơ chưa có người nhận nên không có gì để trả lại", "nobody has claimed the case, so there is nothing to release")
-	wordsNoReceiver = text("không có đơn vị nào khác để chuyển hồ sơ đến", "there is no other unit to which the case could be forwarded")
-	wordsNoLastMove = text("không có bước nào vừa làm, hoặc sau đó hồ sơ đã có việc khác", "no move was just made, or something was done to the case since")
-	wordsBinding    = text("bước vừa làm đã phát hành giấy tờ hoặc giao việc cho nơi khác nên không lấy lại được", "the last move issued a paper or asked another office, so it cannot be taken back")
-	wordsTooLate    = text("chỉ lấy lại được trong 10 phút sau khi làm", "a move can be taken back within ten minutes only")
-	wordsHeadOnly   = text("chỉ người đứng đầu đơn vị đang giữ hồ sơ được phân công; khi người đó nghỉ thì người đứng đầu cấp trên trực tiếp",
+	wordsNotOpened   = text("hồ sơ chưa được tiếp nhận; tiếp nhận hồ sơ trước", "the case was never opened; open it first")
+	wordsSuspended   = text("hồ sơ đang tạm đình chỉ; chỉ có thể ghi chú hoặc tiếp tục giải quyết", "the case is suspended; only note and resume are possible")
+	wordsSupplied    = text("đã đủ giấy tờ được yêu cầu", "the papers asked for are there")
+	wordsUnclaimed   = text("hồ sơ chưa có người nhận nên không có gì để trả lại", "nobody has claimed the case, so there is nothing to release")
+	wordsNoReceiver  = text("không có đơn vị nào khác để chuyển hồ sơ đến", "there is no other unit to which the case could be forwarded")
+	wordsNoLastMove  = text("không có bước nào vừa làm, hoặc sau đó hồ sơ đã có việc khác", "no move was just made, or something was done to the case since")
+	wordsBinding     = text("bước vừa làm đã phát hành giấy tờ hoặc giao việc cho nơi khác nên không lấy lại được", "the last move issued a paper or asked another office, so it cannot be taken back")
+	wordsReorganised = text("đơn vị hoặc người làm bước đó đã có thay đổi nên không lấy lại được", "the unit or the post from which the move was made has changed, so it cannot be taken back")
+	wordsTooLate     = text("chỉ lấy lại được trong 10 phút sau khi làm", "a move can be taken back within ten minutes only")
+	wordsHeadOnly    = text("chỉ người đứng đầu đơn vị đang giữ hồ sơ được phân công; khi người đó nghỉ thì người đứng đầu cấp trên trực tiếp",
 		"only the head of the holding unit may assign; while they are away, the next head above")
 	wordsNoteBy  = text("chỉ công chức có vai trò trong thủ tục này, hoặc người nộp hồ sơ, được ghi chú", "only an officer with a role of this procedure, or the applicant, may note")
 	wordsReason  = text("Lý do", "Reason")

@@ -364,6 +364,9 @@ func (d *decider) automatic(a *alarm) error {
 		return d.notTaken(a, Unobserved)
 	}
 	err := d.choose(a.move, nil, a.at)
+	if err == nil && d.unheard(a) {
+		return d.notTaken(a, Vacant)
+	}
 	if d.plan.auto = true; err == nil && d.plan.to != nil {
 		if err = d.assignHolder(""); err == nil {
 			err = d.undo(a.at)
@@ -379,6 +382,14 @@ func (d *decider) automatic(a *alarm) error {
 		return d.untaken(a, err)
 	}
 	return nil
+}
+
+// unheard reports whether time alone would end a child case at a vacant desk. Silence
+// counts as an answer only where somebody could have spoken.
+func (d *decider) unheard(a *alarm) bool {
+	timed := !a.bidden && (a.move.After.Kind == procedure.TriggerLimit || d.expiring(a.move) != nil)
+	return timed && d.c.Parent.Case != "" && d.c.Wait != procedure.WaitsForApplicant && d.c.Wait != procedure.WaitsForDate && d.plan.to != nil && d.plan.to.Final() &&
+		len(d.view.Able(d.c.Holder.Unit, d.c.Holder.Role)) == 0
 }
 
 // untaken uses a move up where a person would have been refused.

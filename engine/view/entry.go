@@ -406,7 +406,7 @@ func (s *sentence) deed(e *casefile.Entry) string {
 		}
 		return s.Say("hồ sơ thành phần đã được báo: ", "child was told: ") + cmp.Or(s.parts[e.Child.ID].number, e.Child.ID) + ", " + s.title(s.parts[e.Child.ID].words.Events, e.Child.Event)
 	case casefile.NotTaken:
-		return event + s.Say(" không thực hiện được: ", " not taken: ") + string(e.Deadline.Reason)
+		return event + s.Say(" không thực hiện được: ", " not taken: ") + notTaken[e.Deadline.Reason].In(s.Lang)
 	case casefile.RefusedByPolicy:
 		return who + event + s.Say(" bị từ chối theo giới hạn trả qua trả lại", " refused by the loop policy")
 	case casefile.Recomputed:
@@ -564,4 +564,13 @@ func (n *Names) Papers(e *Entry, lang i18n.Lang) []string {
 		papers = append(papers, s.Say("thiếu: ", "lacking: ")+s.titles(n.Words.Documents, e.Lacks))
 	}
 	return papers
+}
+
+// notTaken says why an automatic move was not taken.
+var notTaken = map[casefile.NotTakenReason]i18n.Text{
+	casefile.GuardFalse:  {VI: "chưa đủ điều kiện", EN: "its condition was not met"},
+	casefile.GuardFailed: {VI: "không tính được điều kiện", EN: "its condition could not be evaluated"},
+	casefile.Unbound:     {VI: "không có đơn vị nhận", EN: "no unit could take the case"},
+	casefile.Vacant:      {VI: "khuyết người trả lời", EN: "nobody was there to answer"},
+	casefile.Unobserved:  {VI: "nhật ký không ghi", EN: "the log does not show it"},
 }

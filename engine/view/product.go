@@ -22,14 +22,15 @@ type Products struct {
 	Count       int            `json:"count"`
 	InTime      int            `json:"in_time"`
 	Late        int            `json:"late"`
+	LateBefore  int            `json:"late_before"` // already when it came to them; not among Late
 	NoDue       int            `json:"no_due"`
 	Kinds       []ProductCount `json:"kinds"`
 	Products    []Product      `json:"products"`
 	AsOf        AsOf           `json:"as_of"`
 }
 
-// ProductCount counts the work of one kind: a move of a procedure. Late includes what was
-// late already when it came to the officer, LateBefore counts it.
+// ProductCount counts the work of one kind: a move of a procedure. What was late already when
+// it came to the officer is not their lateness: LateBefore counts it, and Late does not.
 type ProductCount struct {
 	Procedure  string `json:"procedure"`
 	Title      string `json:"title"`
@@ -134,12 +135,12 @@ func (v *Products) add(p *engine.Product, d *engine.District, lang i18n.Lang) {
 	case x.Due == nil:
 		v.NoDue++
 		k.NoDue++
+	case x.LateBefore:
+		v.LateBefore++
+		k.LateBefore++
 	case x.Late:
 		v.Late++
 		k.Late++
-		if x.LateBefore {
-			k.LateBefore++
-		}
 	default:
 		v.InTime++
 		k.InTime++
@@ -154,6 +155,9 @@ func (v Products) Text(lang i18n.Lang) string {
 		return p.String()
 	}
 	p.Line("%s %d, %s %d, %s %d", p.Say("Đúng hạn", "In time"), v.InTime, p.Say("trễ hạn", "late"), v.Late, p.Say("không quy định thời hạn", "no due"), v.NoDue)
+	if v.LateBefore > 0 {
+		p.Line(p.Say("Đã quá hạn từ trước khi nhận: %d", "Late already when it came: %d"), v.LateBefore)
+	}
 	rows := [][]string{{p.Say("THỦ TỤC", "PROCEDURE"), p.Say("CÔNG VIỆC", "WORK"), p.Say("SỐ LƯỢNG", "NUMBER"), p.Say("ĐÚNG HẠN", "IN TIME"), p.Say("TRỄ HẠN", "LATE")}}
 	for _, k := range v.Kinds {
 		rows = append(rows, []string{k.Title, k.Did, Number(k.Count), Number(k.InTime), Number(k.Late)})

@@ -90,7 +90,7 @@ func (r *reader) note(to int64, err error) error {
 const (
 	// summaryEdition is that of the functions below and of the detectors behind them.
 	// A program with another one makes all summaries anew, while work goes on.
-	summaryEdition = 1
+	summaryEdition = 2
 	// summaryPage is how many entries, or cases, are summarised at a time.
 	summaryPage = 256
 	// summaryPause is how long a busy node lets entries gather: what happens to a

@@ -64,6 +64,10 @@ func (d DistrictFile) Check(running Running, inForce InForce, older ...*procedur
 	}
 	c.gone(f.District, c.now)
 	c.continued(inForce)
+	c.foreign("roles", f.Roles, inForce)
+	for _, p := range f.Procedures {
+		c.foreign("procedures."+p.Name+".roles", p.Roles, inForce)
+	}
 	c.results(running)
 	c.named()
 	if r.faults.Errors() == 0 { // else one cause would be said twice
@@ -141,6 +145,31 @@ func (c *districtCheck) procedure(path string, p *organisation.Procedure, m *pro
 	}
 }
 
+// foreign warns of bindings to a unit that another district does not have. It is no error,
+// for the file of that district may be the next one loaded.
+func (c *districtCheck) foreign(path string, bindings []organisation.Binding, inForce InForce) {
+	for _, b := range bindings {
+		for _, bound := range b.Units {
+			district, unit, elsewhere := strings.Cut(bound, ":")
+			if !elsewhere {
+				continue
+			}
+			there, _ := inForce(district)
+			if there == nil || there.Unit(there.Now(unit)) != nil {
+				continue
+			}
+			var ids []string
+			for _, u := range there.Units() {
+				ids = append(ids, u.ID)
+			}
+			f := c.fault("C04", path+"."+b.Role)
+			f.Warning = true
+			f.Words = i18n.Textf("«%s» không có đơn vị «%s»; hồ sơ sẽ đến đơn vị đầu tiên ở đó có vai trò phù hợp; có: %s",
+				"«%s» has no unit «%s»; cases would go to the first unit there that has the role; it has: %s", district, unit, strings.Join(ids, ", "))
+		}
+	}
+}
+
 // bound returns the units of a role, its own binding in the procedure first,
 // and where that stands.
 func (c *districtCheck) bound(path string, p *organisation.Procedure, role string) (string, []string) {
@@ -205,6 +234,10 @@ func (c *districtCheck) tightened(path string, p *organisation.Procedure, m *pro
 		case !tighter(t.Items, allowance.Limits):
 			c.words(at, "thời hạn của «"+t.Name+"» dài hơn thủ tục; bỏ hoặc rút ngắn",
 				"allowance of «"+t.Name+"» is looser than the procedure; remove it or lower it")
+			if len(t.Items) > 0 && t.Items[0].Limit.Unit.Kind() != allowance.Limits[0].Limit.Unit.Kind() {
+				words := &c.faults[len(c.faults)-1].Words
+				*words = i18n.Textf("%v, cùng đơn vị tính với thủ tục: ngày và giờ không quy đổi cho nhau", "%v, in the unit of the procedure: days and hours are never converted", *words)
+			}
 		default:
 			continue
 		}

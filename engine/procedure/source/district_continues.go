@@ -1,9 +1,11 @@
 package source
 
 import (
+	"maps"
 	"slices"
 	"strconv"
 
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 )
 
@@ -38,6 +40,7 @@ func (c *districtCheck) continued(inForce InForce) {
 		c.gone(name, before)
 		if !slices.Contains(known, name) {
 			c.served(served, name, before, called)
+			c.namesakes(at, name, called)
 		}
 	}
 }
@@ -62,6 +65,19 @@ func (c *districtCheck) served(people map[string]post, district string, v *organ
 				return
 			}
 			people[o.ID] = is
+		}
+	}
+}
+
+// namesakes refuses a file that gives the id of somebody in a district that it begins to
+// continue to another person, who would inherit their cases and their past.
+func (c *districtCheck) namesakes(at, district string, called map[string]organisation.Person) {
+	people := c.file.People()
+	for _, id := range slices.Sorted(maps.Keys(people)) {
+		is, was := people[id], called[id]
+		if is.Name != "" && was.Name != "" && i18n.Fold(is.Name) != i18n.Fold(was.Name) && (is.Login == "" || is.Login != was.Login) && !c.said("continues", "continues") {
+			c.words(at, "«"+id+"» là "+was.Name+" ở «"+district+"»; dùng mã khác cho "+is.Name,
+				"«"+id+"» is "+was.Name+" in «"+district+"»; give "+is.Name+" another id")
 		}
 	}
 }
