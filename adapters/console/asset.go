@@ -31,8 +31,8 @@ var served = sync.OnceValues(func() (files map[string][]byte, head template.HTML
 		return address
 	}
 	source := func(file string) string { return add(file, font(file)) }
-	css := add("console.css", []byte(sheet(source)))
-	files[fontSheet] = []byte(faces(source))
+	css := add("console.css", []byte(faces(source, "italic", 500)+sheet(source)))
+	files[fontSheet] = []byte(upright(source))
 	js, door := add("console.js", []byte(script)), add("icon.svg", icon)
 	return files, template.HTML(`<link rel="stylesheet" href="` + css + `">
 <link rel="icon" href="` + door + `">

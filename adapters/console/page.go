@@ -34,15 +34,17 @@ var ranges = [...][2]string{
 	{"vietnamese", "U+102-103,U+110-111,U+128-129,U+168-169,U+1A0-1A1,U+1AF-1B0,U+300-303,U+309,U+323,U+1EA0-1EF9,U+20AB"},
 }
 
-// sheet is the whole style, with the fonts where source says they are.
-func sheet(source func(file string) string) string { return faces(source) + thread.Style + style }
+// sheet is the whole style, with the upright fonts where source says they are.
+func sheet(source func(file string) string) string { return upright(source) + thread.Style + style }
 
-func faces(source func(file string) string) string {
+func upright(source func(file string) string) string { return faces(source, "normal", 500, 700, 800) }
+
+func faces(source func(file string) string, slant string, weights ...int) string {
 	var css strings.Builder
-	for _, weight := range []int{500, 700, 800} {
+	for _, weight := range weights {
 		for _, r := range ranges {
-			fmt.Fprintf(&css, "@font-face{font-family:\"Alegreya Sans\";font-weight:%d;font-display:swap;src:url(%s);unicode-range:%s}\n",
-				weight, source(fmt.Sprintf("font/alegreya-sans-%s-%d-normal.woff2", r[0], weight)), r[1])
+			fmt.Fprintf(&css, "@font-face{font-family:\"Alegreya Sans\";font-style:%s;font-weight:%d;font-display:swap;src:url(%s);unicode-range:%s}\n",
+				slant, weight, source(fmt.Sprintf("font/alegreya-sans-%s-%d-%s.woff2", r[0], weight, slant)), r[1])
 		}
 	}
 	return css.String()

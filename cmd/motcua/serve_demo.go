@@ -17,7 +17,7 @@ import (
 // morning. From then on a minute there takes a second, and nobody waits for a night to end.
 const (
 	daysBefore  = 11
-	demoDaily   = 6 // cases that a district gets on a day
+	demoDaily   = 24 // cases that a district gets on a day
 	weeksInAll  = 40
 	quicker     = 60
 	longestWait = 2 * time.Second
