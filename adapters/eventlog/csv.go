@@ -154,6 +154,9 @@ func (s *csvSource) record() ([]string, error) {
 // stands between the cells, and how long it is; 0 if there is none.
 func toldSeparator(head []byte) (comma rune, length int) {
 	line, _, found := bytes.Cut(head, []byte("\n"))
+	if !found {
+		line, _, found = bytes.Cut(head, []byte("\r"))
+	}
 	text := strings.Trim(strings.ToLower(string(line)), "\"\r")
 	if char, told := strings.CutPrefix(text, "sep="); found && told && len(char) == 1 && strings.Contains(",;\t|", char) {
 		return rune(char[0]), len(line) + 1

@@ -2,6 +2,7 @@ package eventlog
 
 import (
 	"errors"
+	"strconv"
 	"strings"
 	"time"
 
@@ -84,6 +85,10 @@ func (o DateOrder) standard(s string) (string, bool) {
 	if i := strings.IndexAny(date, " Tt"); i >= 0 {
 		date, rest = date[:i], strings.TrimSpace(date[i+1:])
 	}
+	if strings.Contains(date, ":") { // 08:05 2/3/2026, as it is said in Viet Nam
+		date, rest = rest, date
+	}
+	rest = fullDay(rest)
 	parts := strings.FieldsFunc(date, func(r rune) bool { return r == '-' || r == '/' || r == '.' })
 	if len(parts) != 3 {
 		return "", false
@@ -122,6 +127,21 @@ func (o DateOrder) standard(s string) (string, bool) {
 	text := year + "-" + two(month) + "-" + two(day) + "T" + two(hour) + ":" + two(minute) + ":" + two(whole) + part + zone
 	_, ok := Instant(text, 0)
 	return text, ok
+}
+
+// halves are the marks of a 12-hour clock in both languages, with the hour they begin at.
+var halves = map[string]int{"AM": 0, "SA": 0, "PM": 12, "CH": 12}
+
+// fullDay writes 8:05 PM as 20:05. Any other text stays as it is.
+func fullDay(clock string) string {
+	mark := max(0, len(clock)-len("PM"))
+	from, marked := halves[strings.ToUpper(clock[mark:])]
+	hour, rest, _ := strings.Cut(clock[:mark], ":")
+	n, err := strconv.Atoi(hour)
+	if !marked || err != nil || n < 1 || n > 12 {
+		return clock
+	}
+	return strconv.Itoa(from+n%12) + ":" + strings.TrimSpace(rest)
 }
 
 // dates finds the order in which a column writes its dates and brings its cells

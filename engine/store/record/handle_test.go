@@ -2,6 +2,7 @@ package record_test
 
 import (
 	"bytes"
+	"strings"
 	"testing"
 
 	"golang.org/x/text/unicode/norm"
@@ -23,6 +24,18 @@ func TestOneApplicantHasOneHandle(t *testing.T) {
 	} {
 		if bytes.Equal(other, want) {
 			t.Errorf("another %s has the same handle", what)
+		}
+	}
+}
+
+func TestANumberIsOneWord(t *testing.T) {
+	for text, want := range map[string]string{
+		"Lê Văn B, 001 190 012 345": "le van b 001190012345",
+		"+84 912.345 - 678":         "0912345678",
+		"001 190, 0912 345":         "001190 0912345",
+	} {
+		if got := strings.Join(record.Words(text), " "); got != want {
+			t.Errorf("%q is looked for as %q", text, got)
 		}
 	}
 }

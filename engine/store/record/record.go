@@ -153,12 +153,20 @@ const mostFound = 80
 // diacritics, one blank between words. An identity or telephone number is one word,
 // however it is written.
 func Words(text string) []string {
-	words := slices.DeleteFunc(strings.Fields(text), func(w string) bool { return i18n.Fold(w) == "" })
-	for i := range words {
-		words[i] = i18n.Fold(words[i])
-	}
-	if whole := strings.Join(words, ""); strings.Trim(whole, "0123456789") == "" && whole != "" {
-		return []string{whole}
+	var words []string
+	inNumber := false                                                            // the word before is one, and no comma has ended it
+	for typed := range strings.FieldsSeq(strings.ReplaceAll(text, "+84", "0")) { // a call from abroad
+		word := i18n.Fold(typed)
+		if word == "" {
+			continue
+		}
+		digits := strings.Trim(word, "0123456789") == ""
+		if digits && inNumber {
+			words[len(words)-1] += word
+		} else {
+			words = append(words, word)
+		}
+		inNumber = digits && !strings.ContainsAny(typed, ",;")
 	}
 	return words
 }

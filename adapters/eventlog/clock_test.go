@@ -1,0 +1,25 @@
+package eventlog
+
+import "testing"
+
+func TestClocksAsPeopleWriteThem(t *testing.T) {
+	for text, want := range map[string]string{
+		"13/1/2026 8:05 CH":     "2026-01-13T20:05:00",
+		"13/1/2026 12:05:07 am": "2026-01-13T00:05:07",
+		"13/1/2026 12:05PM":     "2026-01-13T12:05:00",
+		"08:05 13/01/2026":      "2026-01-13T08:05:00",
+		"13/1/2026 13:05 PM":    "",
+	} {
+		if got, ok := DateOrder("dd/mm/yyyy").standard(text); ok != (want != "") || ok && got != want {
+			t.Errorf("%q is read as %q, %v", text, got, ok)
+		}
+	}
+}
+
+func TestASeparatorIsToldWithAnyLineEnd(t *testing.T) {
+	for _, end := range []string{"\n", "\r\n", "\r"} {
+		if comma, n := toldSeparator([]byte("sep=;" + end + "a;b" + end)); comma != ';' || n != len("sep=;"+end) {
+			t.Errorf("%q: %q, %d bytes", end, comma, n)
+		}
+	}
+}
