@@ -193,7 +193,7 @@ func (s *server) changePassword(w http.ResponseWriter, r *http.Request, who acce
 	if err != nil || who.Door != engine.SignedIn {
 		return err
 	}
-	secret, who, err := s.Access.Admit(r.Context(), who.District, who.Officer)
+	secret, who, err := s.Access.AdmitByPassword(r.Context(), who)
 	if err == nil {
 		err = s.letIn(w, r, secret, who)
 	}
@@ -225,7 +225,7 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 	who, err := s.Access.SetPassword(r.Context(), invitation, r.PostForm.Get("password"), spaceless(r.PostForm.Get("code")))
 	var secret string
 	if err == nil {
-		secret, who, err = s.Access.Admit(r.Context(), who.District, who.Officer)
+		secret, who, err = s.Access.AdmitByPassword(r.Context(), who)
 	}
 	if err == nil {
 		err = s.letIn(w, r, secret, who)

@@ -36,6 +36,8 @@ type grant struct {
 	Made    time.Time `json:"made"`
 	Until   time.Time `json:"until"`
 	By      Identity  `json:"by,omitzero"` // who gave an invitation; nobody is the command line
+	// PasswordOnly is set for a session that began without a second factor.
+	PasswordOnly bool `json:"password_only,omitempty"`
 
 	district, name string
 }
@@ -58,7 +60,8 @@ func (a *Access) grants(ctx context.Context, kind, district string) ([]grant, er
 
 // give keeps a grant that lasts so long and returns the secret that it is known by, of
 // which only the hash is kept.
-func (a *Access) give(ctx context.Context, kind, district, officer string, life time.Duration, by Identity) (secret string, g grant, err error) {
+func (a *Access) give(ctx context.Context, kind string, g grant, life time.Duration) (secret string, _ grant, err error) {
+	district, officer := g.district, g.Officer
 	there, err := a.serves(ctx, district, officer)
 	if err != nil {
 		return "", g, err
@@ -73,7 +76,8 @@ func (a *Access) give(ctx context.Context, kind, district, officer string, life 
 	var random [32]byte
 	rand.Read(random[:]) // never fails
 	secret = district + "." + base64.RawURLEncoding.EncodeToString(random[:])
-	g, err = a.keep(ctx, kind, grant{Officer: officer, By: by, district: district, name: hashed(secret)}, life)
+	g.name = hashed(secret)
+	g, err = a.keep(ctx, kind, g, life)
 	if err != nil {
 		return "", g, err
 	}
@@ -204,7 +208,7 @@ func (a *Access) NewToken(ctx context.Context, district, officer string, life ti
 	if life <= 0 {
 		return "", t, &engine.Error{Kind: engine.ErrInvalid, Says: say("khóa truy cập phải có thời hạn", "a token must last for some time")}
 	}
-	secret, g, err := a.give(ctx, tokenKind, district, officer, life, Identity{})
+	secret, g, err := a.give(ctx, tokenKind, grant{district: district, Officer: officer}, life)
 	if err != nil {
 		return "", t, err
 	}
@@ -290,13 +294,23 @@ func (a *Access) session(ctx context.Context, secret string) (who Identity, seen
 	if err != nil {
 		return who, seen, err
 	}
-	return Identity{District: g.district, Officer: g.Officer, Door: engine.SignedIn}, seen, nil
+	who = Identity{District: g.district, Officer: g.Officer, Door: engine.SignedIn}
+	if g.PasswordOnly { // they may have been given a higher post since
+		if needs, err := a.needsFactor(ctx, who); err != nil || needs {
+			return Identity{}, seen, cmp.Or(err, unknown())
+		}
+	}
+	return who, seen, nil
 }
 
 // Admit signs in an officer whom somebody else has proven: an identity provider, or
 // nobody at all in a demonstration. It returns the secret for their cookie.
 func (a *Access) Admit(ctx context.Context, district, officer string) (secret string, who Identity, err error) {
-	secret, g, err := a.give(ctx, sessionKind, district, officer, a.config.Session, Identity{})
+	return a.admit(ctx, district, officer, false)
+}
+
+func (a *Access) admit(ctx context.Context, district, officer string, passwordOnly bool) (secret string, who Identity, err error) {
+	secret, g, err := a.give(ctx, sessionKind, grant{district: district, Officer: officer, PasswordOnly: passwordOnly}, a.config.Session)
 	if err == nil {
 		_, err = a.keep(ctx, seenKind, g, a.config.Idle)
 	}

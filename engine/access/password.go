@@ -81,7 +81,17 @@ func (a *Access) SignIn(ctx context.Context, in SignIn) (secret string, who Iden
 	if err != nil {
 		return "", Identity{}, err
 	}
-	return a.Admit(ctx, who.District, who.Officer)
+	return a.AdmitByPassword(ctx, who)
+}
+
+// AdmitByPassword is [Access.Admit] for an officer who has just set or proven their
+// password. Without a second factor, the session ends once their post asks for one.
+func (a *Access) AdmitByPassword(ctx context.Context, who Identity) (secret string, _ Identity, err error) {
+	var kept account
+	if err := a.read(ctx, accountKind, who.District, who.Officer, &kept); err != nil {
+		return "", Identity{}, err
+	}
+	return a.admit(ctx, who.District, who.Officer, kept.Factor == nil)
 }
 
 // prove returns who it is and how they proved it, unless too many attempts failed.
@@ -170,7 +180,7 @@ const invitationLife = 3 * 24 * time.Hour
 // Until they do, their old password holds; an invitation given before does not. by is who
 // gives it, nobody for whoever keeps the store.
 func (a *Access) Invite(ctx context.Context, district, officer string, by Identity) (secret string, until time.Time, err error) {
-	secret, g, err := a.give(ctx, invitationKind, district, officer, invitationLife, by)
+	secret, g, err := a.give(ctx, invitationKind, grant{district: district, Officer: officer, By: by}, invitationLife)
 	if err == nil {
 		err = a.end(ctx, invitationKind, district, func(old *grant) bool { return old.Officer == officer && old.name != g.name })
 	}

@@ -140,7 +140,12 @@ func TestHeadsNeedASecondFactor(t *testing.T) {
 func TestAPostBringsASecondFactor(t *testing.T) {
 	o := newOffice(t)
 	o.accept("chi", "")
+	session, _, err := o.SignIn(t.Context(), access.SignIn{Login: "chi", Password: password})
+	must(t, err)
 	o.load(replaced(ward, "head: dung", "head: chi"))
+	if _, err := o.Session(t.Context(), session); !errors.Is(err, access.ErrUnknown) {
+		t.Error("the session from before goes on:", err)
+	}
 	o.refused(access.ErrDenied, access.SignIn{Login: "chi", Password: password})
 	o.refused(access.ErrUnknown, access.SignIn{Login: "chi", Password: "another password"})
 }
