@@ -215,3 +215,33 @@ func TestWhatAPaperIs(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// Two commands that hand in one upload at the same instant both find it new. Erased in one
+// case, it stays with the other.
+func TestAPaperOfTwoCasesGoesWithTheLast(t *testing.T) {
+	c, papers, _ := keeping(t)
+	const form = "%PDF-1.7 the form"
+	upload := c.receive(form).ID
+	racing := reopen(t, c.store, nil) // it does not look whether a paper was handed in
+	var ids []string
+	for _, id := range []string{"one", "two"} {
+		o := opening(id)
+		o.Documents = map[string]string{"form": upload}
+		a, err := racing.OpenCase(t.Context(), o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		ids = append(ids, a.Case)
+	}
+	for _, id := range ids {
+		if got := c.reads("ward", id, "form"); got != form {
+			t.Errorf("it says %q", got)
+		}
+		if _, err := c.Erase(t.Context(), engine.Command{District: "ward", Case: id, Actor: "an", Values: map[string]string{"reason": "so"}}, "form"); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if left, err := papers.New(t.Context(), time.Now().Add(time.Hour)); err != nil || len(left) > 0 {
+		t.Error(left, err)
+	}
+}

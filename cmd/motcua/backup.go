@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"os/signal"
 
@@ -40,6 +41,10 @@ To restore, put it, and the folder with documents, in the place of what was lost
 			made, err := a.Backup(ctx, s.Engine, args[0], forAudit)
 			if err != nil {
 				return err
+			}
+			if !made.ForAudit && a.SharesPapers(args[0]) {
+				fmt.Fprintln(a.Err, a.Say("Bản sao dùng chung thư mục motcua-papers với bản gốc: giấy tờ mất hay bị xóa ở một bên thì bên kia cũng mất. Nên sao lưu sang thư mục khác.",
+					"The copy shares the folder motcua-papers with the original: a paper that is lost or erased in one is gone from both. Better copy into another folder."))
 			}
 			return a.Print(view.ShowBackup(cli.Shown(args[0]), made))
 		})

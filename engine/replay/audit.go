@@ -70,6 +70,8 @@ type Verdict struct {
 	// how many no file is here.
 	Papers          int64 `json:"documents"`
 	PapersElsewhere int64 `json:"documents_elsewhere"`
+	// FirstElsewhere names the first of those, nil for none.
+	FirstElsewhere *Bad `json:"first_elsewhere,omitempty"`
 	// Fingerprint is the SHA-256, in hex, of all that was read but what lies beside
 	// the journals: two who have the same one have audited the same.
 	Fingerprint string `json:"fingerprint"`

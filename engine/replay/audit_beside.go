@@ -127,7 +127,9 @@ func (f *file) auditPaper(p store.Private, to casefile.Commitment) error {
 	case err != nil:
 		return err
 	case digest == nil:
-		f.verdict.PapersElsewhere++
+		if f.verdict.PapersElsewhere++; f.verdict.FirstElsewhere == nil {
+			f.verdict.FirstElsewhere = f.bad(p.Seq, i18n.Text{VI: p.Name, EN: p.Name}).(*Bad)
+		}
 	case !bytes.Equal(digest, p.Value):
 		return f.bad(p.Seq, i18n.Textf("tệp của giấy tờ %q không phải tệp đã nộp", "the file of the document %q is not what was handed in", p.Name))
 	default:

@@ -30,6 +30,9 @@ func (v Verdict) Text(lang i18n.Lang) string {
 				provided(v.Erased > 0, ", "+p.Count(int(v.Erased), "dữ liệu cá nhân đã xóa", "personal value erased", "personal values erased"))+
 				provided(v.Withheld > 0, ", "+p.Count(int(v.Withheld), "dữ liệu cá nhân không có trong bản sao này", "personal value left out of this copy", "personal values left out of this copy")))
 		p.Line("%s: %s", p.Say("Dấu đối chiếu", "Fingerprint"), Spoken(v.Fingerprint))
+		if m := v.FirstElsewhere; m != nil {
+			p.Line(p.Say("Giấy tờ đầu tiên không có tệp: hồ sơ %s, mục %d: %s", "The first document without a file: case %s, entry %d: %s"), m.Number, m.Seq, m.Says.In(lang))
+		}
 	case b.Case == "" && b.District == "":
 		p.Line(p.Say("SAI: %s", "WRONG: %s"), says)
 	case b.Case == "" && b.Seq == 0:
@@ -82,12 +85,13 @@ type Backup struct {
 	Districts int64     `json:"districts"`
 	Cases     int64     `json:"cases"`
 	Entries   int64     `json:"entries"`
-	Documents int64     `json:"documents"` // that were copied, and not there already
+	Missing   int64     `json:"documents_missing"` // that cases name, and whose files were not found
+	Documents int64     `json:"documents"`         // that were copied, and not there already
 }
 
 // ShowBackup shows a copy that lies somewhere.
 func ShowBackup(to string, c engine.Copied) Backup {
-	return Backup{To: to, At: c.At, ForAudit: c.ForAudit, Districts: c.Districts, Cases: c.Cases, Entries: c.Entries, Documents: c.Papers}
+	return Backup{To: to, At: c.At, ForAudit: c.ForAudit, Districts: c.Districts, Cases: c.Cases, Entries: c.Entries, Missing: c.Missing, Documents: c.Papers}
 }
 
 // Text says it in a line.
@@ -96,5 +100,8 @@ func (c Backup) Text(lang i18n.Lang) string {
 	p.Line(p.Say("%s: %s, %s, như lúc %s%s; đã đọc lại.", "%s: %s, %s, as of %s%s; read back."), c.To, p.Cases(int(c.Cases)),
 		p.Count(int(c.Entries), "mục nhật ký", "entry", "entries"), until(c.At.Add(calendar.Tick).Truncate(time.Minute), Home),
 		provided(c.ForAudit, p.Say("; không kèm dữ liệu cá nhân, giấy tờ, khóa bí mật", "; without personal values, papers and secrets")))
+	if c.Missing > 0 {
+		p.Line(p.Say("Bản sao thiếu %s: không có tệp trong thư mục giấy tờ (--papers).", "The copy lacks %s: no file in the folder of papers (--papers)."), p.Count(int(c.Missing), "giấy tờ", "document", "documents"))
+	}
 	return p.String()
 }

@@ -65,15 +65,24 @@ func (a *App) openPostgres(ctx context.Context, where string, access Access, vir
 // PapersOf are the documents that belong to a database, be it that of --db or another:
 // those of --papers, or of a folder beside the file. Beside a server is where the program
 // was started.
-func (a *App) PapersOf(where string) store.Papers {
+func (a *App) PapersOf(where string) store.Papers { return paperfolder.New(a.paperFolder(where)) }
+
+func (a *App) paperFolder(where string) string {
 	const folder = "motcua-papers"
 	switch {
 	case where == a.DB && a.Papers != "":
-		return paperfolder.New(a.Papers)
+		return a.Papers
 	case IsPostgres(where):
-		return paperfolder.New(folder)
+		return folder
 	}
-	return paperfolder.New(filepath.Join(filepath.Dir(where), folder))
+	return filepath.Join(filepath.Dir(where), folder)
+}
+
+// SharesPapers reports whether another database has the same folder of papers as --db.
+func (a *App) SharesPapers(other string) bool {
+	ours, _ := os.Stat(a.paperFolder(a.DB))
+	theirs, _ := os.Stat(a.paperFolder(other))
+	return os.SameFile(ours, theirs) // false if one is not there
 }
 
 // OpenEmpty opens an empty database with a virtual clock, for a city to be

@@ -44,6 +44,8 @@ type Copied struct {
 	Districts, Cases, Entries int64
 	// Papers is how many documents were copied, and not there already.
 	Papers int64
+	// Missing is how many documents that cases name have no file, here or in the copy.
+	Missing int64
 	// Sum is what [Sum] gives for the copy.
 	Sum [sha256.Size]byte
 }
@@ -57,7 +59,7 @@ type Copied struct {
 // lie behind the end. Then the copy goes on to the end that there is by now.
 func (n *Node) Copy(ctx context.Context, to store.Store, how Copying) (Copied, error) {
 	c := copier{
-		Node: n, how: how, logs: map[string]*copiedLog{},
+		missing: map[casefile.Commitment]bool{}, Node: n, how: how, logs: map[string]*copiedLog{},
 		to: New(&Node{Store: to, Machines: n.Machines, Log: n.Log, Local: n.Local, Skew: -1, Virtual: true}),
 	}
 	there, err := to.Districts(ctx)
@@ -88,7 +90,8 @@ type copier struct {
 	// erased are the entries that say so.
 	erased []message
 	// notes were read before the logs, as readers write them before their cursors.
-	notes []store.Note
+	notes   []store.Note
+	missing map[casefile.Commitment]bool // papers without a file
 }
 
 // copiedLog is how far the log of a district was copied.
@@ -259,37 +262,47 @@ func (c *copier) papers(ctx context.Context, e *casefile.Entry) error {
 		return nil
 	}
 	for _, d := range e.Documents {
-		name := PaperName(d.Commitment)
-		there, err := c.how.Papers.Open(ctx, name)
-		if err == nil {
-			if err := there.Close(); err != nil {
-				return err
-			}
-			continue
-		}
-		if !errors.Is(err, store.ErrNotFound) {
+		if err := c.paper(ctx, d.Commitment); err != nil {
 			return err
 		}
-		from, err := c.Papers.Open(ctx, name)
-		if errors.Is(err, store.ErrNotFound) {
-			continue
-		}
-		if err != nil {
-			return err
-		}
-		err = c.how.Papers.Put(ctx, func(w io.Writer) (string, error) {
-			_, err := io.Copy(w, from)
-			return name, err
-		})
-		if err == nil {
-			err = c.how.Papers.Keep(ctx, name)
-		}
-		if err := errors.Join(err, from.Close()); err != nil {
-			return err
-		}
-		c.done.Papers++
 	}
 	return nil
+}
+
+// paper copies a document, unless an earlier copy has brought all of it. A longer file is
+// never replaced: then it is the original that was cut short.
+func (c *copier) paper(ctx context.Context, to casefile.Commitment) error {
+	name, had := PaperName(to), int64(-1)
+	there, err := c.how.Papers.Open(ctx, name)
+	if err == nil {
+		had, err = there.Size, there.Close()
+	}
+	if err != nil && !errors.Is(err, store.ErrNotFound) {
+		return err
+	}
+	from, err := c.Papers.Open(ctx, name)
+	if errors.Is(err, store.ErrNotFound) {
+		if had < 0 {
+			c.missing[to] = true
+		}
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	defer from.Close()
+	if had >= from.Size {
+		return nil
+	}
+	err = c.how.Papers.Put(ctx, func(w io.Writer) (string, error) {
+		_, err := io.Copy(w, from)
+		return name, err
+	})
+	if err != nil {
+		return err
+	}
+	c.done.Papers++
+	return c.how.Papers.Keep(ctx, name)
 }
 
 // copiedChange is a change as it stands in the log, or a part of one.
@@ -453,8 +466,11 @@ func (c *copier) finish(ctx context.Context) error {
 			if err := c.to.eraseOwn(ctx, m.district, m.from, &m.entry); err != nil {
 				return err
 			}
-			if err := removePapers(ctx, c.how.Papers, &m.entry); err != nil {
+			if err := c.to.removePapers(ctx, c.how.Papers, m.from, &m.entry); err != nil {
 				return err
+			}
+			for _, d := range m.entry.Documents {
+				delete(c.missing, d.Commitment)
 			}
 		}
 	}
@@ -467,7 +483,7 @@ func (c *copier) finish(ctx context.Context) error {
 			return err
 		}
 	}
-	c.done.ForAudit = c.how.ForAudit
+	c.done.ForAudit, c.done.Missing = c.how.ForAudit, int64(len(c.missing))
 	for _, name := range slices.Sorted(maps.Keys(c.logs)) {
 		c.done.Sum = c.logs[name].sum.after(c.done.Sum, name)
 	}

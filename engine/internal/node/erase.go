@@ -26,7 +26,7 @@ func (n *Node) Erase(ctx context.Context, district string, id uuid.UUID, e *case
 	if err != nil {
 		return err
 	}
-	if err := removePapers(ctx, n.Papers, e); err != nil { // first: what lies beside says what is to be done
+	if err := n.removePapers(ctx, n.Papers, id, e); err != nil { // first: what lies beside says what is to be done
 		return err
 	}
 	if err := n.eraseOwn(ctx, district, id, e); err != nil {
@@ -115,17 +115,34 @@ func (n *Node) KeepPapers(ctx context.Context, e *casefile.Entry) {
 	}
 }
 
-// removePapers removes the papers among what an entry says was erased.
-func removePapers(ctx context.Context, from store.Papers, e *casefile.Entry) error {
+// removePapers removes the papers among what an entry of a case says was erased. It spares
+// one that another case handed in as well, as two commands at the same instant can.
+func (n *Node) removePapers(ctx context.Context, from store.Papers, id uuid.UUID, e *casefile.Entry) error {
 	if from == nil {
 		return nil
 	}
 	for _, d := range e.Documents {
-		if err := from.Remove(ctx, PaperName(d.Commitment)); err != nil {
+		named, err := n.named(ctx, d.Commitment, id)
+		if err == nil && !named {
+			err = from.Remove(ctx, PaperName(d.Commitment))
+		}
+		if err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// named reports whether a paper was handed in to any case but one, in whatever district.
+func (n *Node) named(ctx context.Context, paper casefile.Commitment, but uuid.UUID) (bool, error) {
+	districts, err := n.Store.Districts(ctx)
+	for _, d := range districts {
+		cases, err := n.Store.Search(ctx, d.Name, string(record.FoundPaper("", paper).Value), 2)
+		if err != nil || slices.ContainsFunc(cases, func(id uuid.UUID) bool { return id != but }) {
+			return err == nil, err
+		}
+	}
+	return false, err
 }
 
 // dropPapers throws away what was received and never handed in, now and then.
@@ -143,28 +160,21 @@ func (n *Node) dropPapers(ctx context.Context) {
 // dropOlder spares what a case names, in whatever district.
 func (n *Node) dropOlder(ctx context.Context, now time.Time) error {
 	old, err := n.Papers.New(ctx, now.Add(-PaperLife-sweepPapers))
-	if err != nil || len(old) == 0 {
-		return err
-	}
-	districts, err := n.Store.Districts(ctx)
 	if err != nil {
 		return err
 	}
 	for _, name := range old {
+		to, err := hex.DecodeString(name)
+		if err != nil {
+			return err
+		}
+		named, err := n.named(ctx, casefile.Commitment(to), uuid.Nil)
+		if err != nil {
+			return err
+		}
 		end := n.Papers.Remove
-		for _, d := range districts {
-			to, err := hex.DecodeString(name)
-			if err != nil {
-				return err
-			}
-			cases, err := n.Store.Search(ctx, d.Name, string(record.FoundPaper("", casefile.Commitment(to)).Value), 1)
-			if err != nil {
-				return err
-			}
-			if len(cases) > 0 {
-				end = n.Papers.Keep
-				break
-			}
+		if named {
+			end = n.Papers.Keep
 		}
 		if err := end(ctx, name); err != nil {
 			return err
