@@ -31,17 +31,36 @@ func (e *Engine) Erase(ctx context.Context, cmd Command, field string) (Answer, 
 		return Answer{}, err
 	}
 	x.cmd.District, x.cmd.Case = k.District, k.Case.String()
-	_, m, err := e.read(ctx, x.cmd.District, x.cmd.Case)
+	left, err := x.erasing(ctx, k, field)
 	if err != nil {
 		return Answer{}, err
 	}
-	applied, err := e.appliedField(ctx, m)
-	if err != nil {
-		return Answer{}, err
+	a, err := x.execute(ctx, node.Request{District: k.District, Case: k.Case, At: x.now})
+	var refused *RefusedError
+	if errors.As(err, &refused) && refused.Refusal.Code == casefile.CodeNeeds && len(x.erase) == 0 && len(left) > 0 {
+		refused.Refusal.Reason = i18n.Textf("%v; còn: %v", "%v; there are: %v", refused.Refusal.Reason, say(left.in(i18n.VI), left.in(i18n.EN)))
 	}
-	beside, err := e.store.Private(ctx, k.District, k.Case)
 	if err != nil {
-		return Answer{}, wrap(err)
+		return a, err
+	}
+	// Whoever reads the log does so, too, should this be cut short.
+	return a, wrap(e.node.Erase(ctx, k.District, k.Case, &a.Entry))
+}
+
+// erasing makes the request one that erases the values of a field. It returns all that
+// could be erased.
+func (x *request) erasing(ctx context.Context, k store.Key, field string) (candidates, error) {
+	_, m, err := x.read(ctx, k.District, k.Case.String())
+	if err != nil {
+		return nil, err
+	}
+	applied, err := x.appliedField(ctx, m)
+	if err != nil {
+		return nil, err
+	}
+	beside, err := x.store.Private(ctx, k.District, k.Case)
+	if err != nil {
+		return nil, wrap(err)
 	}
 	left := erasable(m, beside, applied)
 	if known, err := left.find(Noun{}, field); err == nil {
@@ -54,16 +73,7 @@ func (e *Engine) Erase(ctx context.Context, cmd Command, field string) (Answer, 
 			x.erase = append(x.erase, casefile.Document{Name: p.Name, Commitment: record.Commitment(p.Salt, p.Value)})
 		}
 	}
-	a, err := x.execute(ctx, node.Request{District: k.District, Case: k.Case, At: x.now})
-	var refused *RefusedError
-	if errors.As(err, &refused) && refused.Refusal.Code == casefile.CodeNeeds && len(x.erase) == 0 && len(left) > 0 {
-		refused.Refusal.Reason = i18n.Textf("%v; còn: %v", "%v; there are: %v", refused.Refusal.Reason, say(left.in(i18n.VI), left.in(i18n.EN)))
-	}
-	if err != nil {
-		return a, err
-	}
-	// Whoever reads the log does so, too, should this be cut short.
-	return a, wrap(e.node.Erase(ctx, k.District, k.Case, &a.Entry))
+	return left, nil
 }
 
 // erasable are the personal values that are left beside a journal, as people name them.

@@ -3,6 +3,7 @@ package engine
 import (
 	"context"
 	"errors"
+	"strconv"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -18,7 +19,8 @@ import (
 
 type (
 	// Lookup finds the file of a procedure by its name. It returns nil bytes, or an error,
-	// when there is none. Several goroutines may ask it at once.
+	// when there is none. Several goroutines may ask it at once. For a district's file it is
+	// asked for NAME@VERSION first, and may answer that with a *TwiceError.
 	Lookup = node.Lookup
 	// Published is a procedure that the store holds.
 	Published = node.Published
@@ -240,7 +242,11 @@ func (e *Engine) machinesOf(ctx context.Context, f *organisation.File, beside Lo
 		if _, twice := found[p.Name]; twice {
 			continue
 		}
-		if file, there := e.fileOf(p, beside); there {
+		file, err := e.fileOf(p, beside)
+		if err != nil {
+			return nil, nil, err
+		}
+		if file.Text != nil {
 			files, found[p.Name] = append(files, file), Published{}
 			continue
 		}
@@ -258,22 +264,29 @@ func (e *Engine) machinesOf(ctx context.Context, f *organisation.File, beside Lo
 	return found, publish, err
 }
 
-// fileOf looks for the file of a procedure in the version that a district names.
-func (e *Engine) fileOf(p organisation.Procedure, beside Lookup) (File, bool) {
-	for _, look := range []Lookup{beside, e.config.Procedures} {
-		if look == nil {
+// fileOf looks for the file of a procedure in the version that a district names. It has no
+// text if there is none.
+func (e *Engine) fileOf(p organisation.Procedure, beside Lookup) (File, error) {
+	for _, try := range []struct {
+		look Lookup
+		name string
+	}{{beside, p.Name + "@" + strconv.Itoa(p.Version)}, {beside, p.Name}, {e.config.Procedures, p.Name}} {
+		if try.look == nil {
 			continue
 		}
-		b, err := look(p.Name)
+		b, err := try.look(try.name)
+		if _, twice := errors.AsType[*TwiceError](err); twice {
+			return File{}, err
+		}
 		if err != nil || b == nil {
 			continue
 		}
 		f := File{Name: p.Name, Text: b}
 		if name, version := e.node.Machines.Declares(f); name == p.Name && version == p.Version {
-			return f, true
+			return f, nil
 		}
 	}
-	return File{}, false
+	return File{}, nil
 }
 
 // calendar is the one that a district file names, from beside it or the

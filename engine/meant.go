@@ -47,6 +47,9 @@ type Place struct {
 // an ErrNotFound that tells the nearest ones, one that may mean several an ErrInvalid
 // that tells them.
 func (e *Engine) Meant(ctx context.Context, noun Noun, in Place, typed string) (string, error) {
+	if noun == ADistrict && e.present != nil { // people ask about the past by the names of today
+		return e.present.Meant(ctx, noun, in, typed)
+	}
 	typed = strings.TrimSpace(typed)
 	if noun != ADistrict && in.District != "" && (&inForce{engine: e, ctx: ctx}).find(in.District) == nil {
 		if dates, err := e.Planned(ctx, in.District); err != nil || len(dates) > 0 {

@@ -126,6 +126,9 @@ func (e *Engine) Find(ctx context.Context, near, id string) (string, error) {
 	if unread != nil {
 		return "", unread
 	}
+	if e.present != nil { // whoever asks there learns when it was opened
+		return e.present.Find(ctx, near, id)
+	}
 	return "", &Error{Kind: ErrNotFound, Says: say("không có hồ sơ «"+id+"»", "no case «"+id+"»"), Hint: say("xem motcua case list", "see motcua case list")}
 }
 

@@ -375,6 +375,9 @@ func (e *Engine) Options(ctx context.Context, o Opening) ([]Next, error) {
 		if err == nil {
 			err = e.reckon(ctx, k)
 		}
+		if err == nil && o.Event == casefile.EventErase && len(o.Lacks) == 1 {
+			_, err = x.erasing(ctx, k, o.Lacks[0])
+		}
 		if err != nil {
 			return nil, err
 		}

@@ -21,7 +21,8 @@ import (
 
 // Logs returns the districts in whose logs the cases of a district lie: its own
 // first, then those that it continues; of "" all there are. A case never changes
-// its log, for its opening names the district.
+// its log, for its opening names the district. As of an instant before a district began,
+// its logs are those that it has continued since.
 func (e *Engine) Logs(ctx context.Context, district string) ([]string, error) {
 	if district == "" {
 		all, err := e.node.Districts.All(ctx, e.store)
@@ -29,16 +30,33 @@ func (e *Engine) Logs(ctx context.Context, district string) ([]string, error) {
 		for i := range all {
 			names[i] = all[i].Name
 		}
-		return names, wrap(err)
+		return e.begun(ctx, names), wrap(err)
 	}
 	state, err := e.node.Districts.Lately(ctx, district)
 	if errors.Is(err, node.ErrNoDistrict) {
+		if e.present != nil {
+			since, err := e.present.Logs(ctx, district)
+			if since = e.begun(ctx, since); err != nil || len(since) > 0 {
+				return since, err
+			}
+		}
 		return []string{district}, nil
 	}
 	if err != nil {
 		return nil, wrap(err)
 	}
 	return append([]string{district}, state.Timeline.Latest().Continues()...), nil
+}
+
+// begun leaves out the districts that began after the instant that is asked about.
+func (e *Engine) begun(ctx context.Context, districts []string) []string {
+	if e.present == nil {
+		return districts
+	}
+	return slices.DeleteFunc(districts, func(name string) bool {
+		_, err := e.node.Districts.Get(ctx, name)
+		return errors.Is(err, node.ErrNoDistrict)
+	})
 }
 
 // continued reports whether another district goes on with this one's cases.

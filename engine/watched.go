@@ -250,7 +250,8 @@ func isCalled(u *organisation.Unit, name string) bool {
 }
 
 // mayReadWatched is MayRead for a dossier of an official system: lists name the units that
-// had it, and the officer who has it.
+// had it, and the officer who has it. Any officer may send a list, so one counts only if it
+// has the very values that would be shown.
 func (e *Engine) mayReadWatched(ctx context.Context, district, code, person string) (bool, error) {
 	c, err := e.watched(ctx, district, code)
 	if err != nil {
@@ -267,8 +268,11 @@ func (e *Engine) mayReadWatched(ctx context.Context, district, code, person stri
 	if err != nil {
 		return false, err
 	}
+	last := &c.Watched.Seen[len(c.Watched.Seen)-1]
 	return slices.ContainsFunc(org.Units(), func(u organisation.Unit) bool {
-		return u.Has(person) && slices.ContainsFunc(c.Watched.Seen, func(s watch.Seen) bool { return isCalled(&u, s.Unit) })
+		return u.Has(person) && slices.ContainsFunc(c.Watched.Seen, func(s watch.Seen) bool {
+			return isCalled(&u, s.Unit) && s.Applicant == last.Applicant && s.Phone == last.Phone
+		})
 	}), nil
 }
 

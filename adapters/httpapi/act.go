@@ -192,10 +192,16 @@ func (c *call) load(in *struct {
 		return doc, err
 	}
 	name := in.District + ".yaml"
-	if f := source.District(name, in.RawBody); f.District != "" && f.District != in.District {
+	f := source.District(name, in.RawBody)
+	if f.District != "" && f.District != in.District {
 		p := newProblem(codeInvalid, c.lang)
 		p.Place, p.Detail = "path.district", say("tệp là của địa phương khác", "the file is that of another district").In(c.lang)
 		return doc, p
+	}
+	for _, other := range f.Continues { // the file takes their place, with all their cases
+		if err := c.may(other, ""); err != nil {
+			return doc, err
+		}
 	}
 	var l engine.Loaded
 	if in.On == "" {

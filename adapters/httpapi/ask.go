@@ -222,6 +222,6 @@ func (c *call) report(in *struct {
 	}
 	return view.ShowReport(c.r.Context(), c.Engine, c.lang, view.ReportQuery{
 		District: in.District, Unit: in.Unit, Procedure: in.Procedure, From: in.From, To: in.To, Owner: in.Owner,
-		Network: in.Network, Designed: in.Designed, Least: in.Least, Person: c.who.Officer,
+		Network: in.Network, Designed: in.Designed, Least: in.Least, Reader: c.reader,
 	})
 }

@@ -147,7 +147,7 @@ func following(s *server, op huma.Operation) {
 		}},
 	}
 	huma.Register(s.api, op, func(ctx context.Context, in *struct {
-		District string `query:"district" maxLength:"64" doc:"The district; one's own if it is left out"`
+		District string `query:"district" maxLength:"64" doc:"The district; one's own if it is left out. A position belongs to one log: after a merger, follow each district in its continues, too"`
 		After    string `query:"after" pattern:"^[0-9]{1,18}$" doc:"What comes behind this position of the log, 0 for all; what happens from now on if it is left out" example:"0"`
 		Last     string `header:"Last-Event-ID" pattern:"^[0-9]{1,18}$" doc:"The same, as browsers say it when they come back"`
 	}) (*huma.StreamResponse, error) {

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -74,6 +75,9 @@ func TestAWatchedDossierIsShown(t *testing.T) {
 	w := newWorld(t)
 	w.ask(t, "xa-a/an", http.MethodPost, "/api/v1/districts/xa-a/lists", `{"lists": [{"day": "2026-11-16", "file": "a", "dossiers": [
 		{"code": "H99.31-261112-0012", "unit": "một cửa", "applicant": "Đỗ Minh"}]}]}`).is(http.StatusOK)
+	// A list that somebody makes up for the day before opens nothing to them.
+	w.ask(t, "xa-a/chi", http.MethodPost, "/api/v1/districts/xa-a/lists", `{"lists": [{"day": "2026-11-13", "file": "a", "dossiers": [
+		{"code": "H99.31-261112-0012", "unit": "lãnh đạo"}]}]}`).is(http.StatusOK)
 	for who, applicant := range map[string]string{"xa-a/binh": "Đỗ Minh", "xa-a/dung": "Đỗ Minh", "xa-a/chi": ""} {
 		var c view.CaseInFull
 		w.ask(t, who, http.MethodGet, "/api/v1/cases/H99.31-261112-0012", "").is(http.StatusOK, &c)
@@ -103,6 +107,32 @@ func TestWhatIsWrongIsToldByItsPlace(t *testing.T) {
 		a := w.ask(t, "xa-a/an", bad.method, "/api/v1"+bad.path, bad.body).is(http.StatusUnprocessableEntity, &p)
 		if p.Place != bad.place || a.Body.Len() > 100_000 {
 			t.Errorf("%s %.100s: %d bytes: it is in %q, %s", bad.path, bad.body, a.Body.Len(), p.Place, p.Detail)
+		}
+	}
+}
+
+// To continue a ward is to get all its cases, so its own administrator has to do it.
+func TestNobodyTakesAnotherWardOver(t *testing.T) {
+	w := newWorld(t)
+	for _, path := range []string{"/api/v1/districts/xa-b", "/api/v1/districts/xa-b?on=2027-01-01"} {
+		file := ward("xa-b", "An")
+		w.ask(t, "xa-b/chi", http.MethodPut, path, file, "Content-Type", "application/yaml").is(http.StatusOK)
+		w.ask(t, "xa-b/chi", http.MethodPut, path, file+"continues: [xa-a]\n", "Content-Type", "application/yaml").is(http.StatusForbidden)
+	}
+}
+
+// What options say of an erasure is what the command does.
+func TestOptionsKnowOfErasing(t *testing.T) {
+	w := newWorld(t)
+	a, err := w.OpenCase(t.Context(), engine.Opening{Procedure: "extract", Applicant: "Đỗ Minh", Command: engine.Command{District: "xa-a", Actor: "an", Values: map[string]string{"requester": "Đỗ Minh", "copies": "1"}}})
+	check(t, err)
+	const erase = `{"event": "erase", "lacks": ["applicant"], "values": {"reason": "asked for"}}`
+	for _, possible := range []bool{true, false} {
+		var said view.Options
+		w.ask(t, "xa-a/an", http.MethodPost, "/api/v1/cases/"+a.Number+"/options", erase).is(http.StatusOK, &said)
+		done := w.ask(t, "xa-a/an", http.MethodPost, "/api/v1/cases/"+a.Number+"/commands", erase)
+		if said.Options[0].Possible != possible || (done.Code == http.StatusOK) != possible {
+			t.Errorf("possible: %v, but %+v and then %d", possible, said.Options, done.Code)
 		}
 	}
 }

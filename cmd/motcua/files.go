@@ -5,6 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -43,6 +44,9 @@ func yamlFiles(folder string) (files []string) {
 func beside(folder string) engine.Lookup {
 	others := among(func() []string { return yamlFiles(folder) })
 	return func(name string) ([]byte, error) {
+		if strings.Contains(name, "@") {
+			return others(name)
+		}
 		if b, err := os.ReadFile(filepath.Join(folder, name+".yaml")); err == nil {
 			return b, nil
 		}
@@ -50,27 +54,33 @@ func beside(folder string) engine.Lookup {
 	}
 }
 
-// among looks a procedure up among files, which are read once, when it is first asked:
-// a folder may have the files of a whole province.
+// among looks NAME or NAME@VERSION up among files. They are read once, when it is first
+// asked: a folder may have the files of a whole province.
 func among(files func() []string) engine.Lookup {
-	declared := sync.OnceValue(func() map[string][]byte {
-		found := map[string][]byte{}
+	texts, twice := map[string][]byte{}, map[string]error{}
+	read := sync.OnceFunc(func() {
+		first := map[string]string{} // files, by what they declare
 		for _, file := range files() {
 			b, err := os.ReadFile(file)
 			if err != nil || source.KindOf(b) != source.KindProcedure {
 				continue
 			}
-			if d, _, _ := source.Parse(file, b); found[d.Name] == nil {
-				found[d.Name] = b
+			d := source.Read(b).Definition
+			version := d.Name + "@" + strconv.Itoa(d.Version)
+			if other, there := first[version]; there {
+				twice[version] = &engine.TwiceError{Procedure: d.Name, Version: d.Version, Files: [2]string{other, file}}
+			}
+			first[version], texts[version] = file, b
+			if texts[d.Name] == nil {
+				texts[d.Name] = b
 			}
 		}
-		return found
 	})
 	return func(name string) ([]byte, error) {
-		if b := declared()[name]; b != nil {
-			return b, nil
+		if read(); texts[name] == nil {
+			return nil, os.ErrNotExist
 		}
-		return nil, os.ErrNotExist
+		return texts[name], twice[name]
 	}
 }
 
@@ -165,8 +175,8 @@ func loadIndicators(name string) (*finding.Framework, error) {
 func anyOf(lookups ...engine.Lookup) engine.Lookup {
 	return func(name string) ([]byte, error) {
 		for _, look := range lookups {
-			if b, err := look(name); err == nil {
-				return b, nil
+			if b, err := look(name); b != nil {
+				return b, err
 			}
 		}
 		return nil, os.ErrNotExist

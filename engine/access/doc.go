@@ -17,12 +17,14 @@
 //     invitations it has hashes, of passwords what argon2id makes of them. The secrets of
 //     second factors are the exception, for codes are made from them.
 //   - Revoking, signing out, a new password and the end of a post count from the next
-//     request on, on every node.
+//     request on, on every node. So does a post that asks for a second factor: it ends the
+//     sessions that a password alone began.
 //   - What a token opens ends with it: it gives out no other token, and no link to set a
 //     password. A page that is left open keeps no session from ending.
 //   - Who is there cannot be found out by guessing: unknown people, wrong passwords and
 //     wrong codes get one answer after the same time, and are slowed down alike.
-//   - An officer's id means nothing in another district: nobody moves a case there.
+//   - An officer's id means nothing in another district: nobody moves a case there. A
+//     district continues another only by somebody who administers both.
 //
 // Tests try each operation by each role, about what is theirs, another's and another
 // district's, with no token, an expired and a revoked one; here and over HTTP.
@@ -36,5 +38,6 @@
 // change their password says whose invitation set it. They can also give anybody a post,
 // themselves included; the register names who did, and everybody in the district can read
 // it. Guesses are counted by each node for itself. A stolen session is good until it
-// ends: no device is recognised.
+// ends: no device is recognised. A token has the rights that its officer gains later. Lists
+// of official systems are believed as officers send them.
 package access

@@ -89,6 +89,11 @@ func (d *decider) mayBuiltin(now time.Time) (string, error) {
 		return d.entitled(byHolder, now)
 	case EventResume:
 		return d.entitled(d.m.State(d.c.State).Move(d.c.Suspension.Event).By, now)
+	case EventErase:
+		if who, err := d.acting(now, d.headed, byHolder); err == nil {
+			return who, nil
+		}
+		return "", d.refuse(CodeNotYours, wordsErase)
 	case EventTakeBack:
 		return d.maker()
 	case EventAnswer:
@@ -403,9 +408,9 @@ var (
 
 // erase records that a person has personal values erased.
 func (d *decider) erase(now time.Time) error {
-	who, err := d.acting(now, d.headed, byHolder)
+	who, err := d.mayBuiltin(now)
 	if err != nil {
-		return d.refuse(CodeNotYours, wordsErase)
+		return err
 	}
 	if len(d.cmd.Documents) == 0 {
 		return d.refuse(CodeNeeds, wordsNoneToErase)

@@ -133,7 +133,7 @@ func closed(m *procedure.Machine, c *Case, actor string, now time.Time) (list []
 // builtinNeeds are what a built-in event must carry.
 func builtinNeeds(event string) []procedure.Need {
 	switch event {
-	case EventForward, EventNote, EventAnswer:
+	case EventForward, EventNote, EventAnswer, EventErase:
 		return []procedure.Need{{Name: procedure.NeedReason}}
 	case EventHandBack:
 		return []procedure.Need{{Name: procedure.NeedReason}, {Name: procedure.NeedLacks}}
@@ -292,7 +292,11 @@ func (f *former) fill(o *Option, cmd *Command) error {
 		return nil
 	}
 	if err == nil && cmd.Actor != Engine && !slices.ContainsFunc(o.Fields, func(x Field) bool { return x.Lacking() }) {
-		err = DecideIn(f.m, f.calendars, f.org, f.c, asked(o, d.cmd), f.now, &f.buf)
+		trial := asked(o, d.cmd)
+		if o.Event == EventErase {
+			trial.Documents = cmd.Documents // what is erased, which no form hands in
+		}
+		err = DecideIn(f.m, f.calendars, f.org, f.c, trial, f.now, &f.buf)
 	}
 	if errors.As(err, &o.Refusal) {
 		return nil

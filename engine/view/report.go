@@ -42,8 +42,9 @@ type ReportQuery struct {
 	// Network wants to know how cases go between units, Designed shows rounds,
 	// too, that the procedure designs in.
 	Network, Designed bool
-	// Person is who looks, "" for who keeps the store: answers show to whom may read them.
-	Person string
+	// Reader says who looks at a case, as [ShowCase] takes them: answers show to whom may read
+	// them. Nil: who keeps the store.
+	Reader func(district, id string) (string, error)
 	// Indicators, if set, are looked for in place of the district's own.
 	Indicators *finding.Framework
 	// Least is how many cases a unit must have to be ranked, at least 1; Top how
@@ -255,12 +256,9 @@ type reporter struct {
 // asked for.
 func ShowReport(ctx context.Context, eng *engine.Engine, lang i18n.Lang, q ReportQuery) (Report, error) {
 	r, doc := reporter{q, lang}, Report{Districts: []DistrictReport{}, Ranking: []Place{}, ask: q}
-	names := []string{q.District}
-	if q.District == "" {
-		var err error
-		if names, err = eng.Districts(ctx); err != nil {
-			return doc, err
-		}
+	names, err := wards(ctx, eng, q.District)
+	if err != nil {
+		return doc, err
 	}
 	known := q.Unit+q.Owner+q.Procedure == ""
 	for _, name := range names {
@@ -314,7 +312,6 @@ func ShowReport(ctx context.Context, eng *engine.Engine, lang i18n.Lang, q Repor
 		asked := strconv.Quote(strings.TrimSpace(q.Unit + " " + q.Owner + " " + q.Procedure))
 		return doc, invalid("không địa phương nào có "+asked+"; xem motcua district show", "no district has "+asked+"; see motcua district show")
 	}
-	var err error
 	doc.AsOf, err = newAsOf(ctx, eng, q.District)
 	return doc, err
 }
@@ -351,7 +348,13 @@ func (r *reporter) journals(ctx context.Context, eng *engine.Engine, t *engine.R
 		if err != nil {
 			return nil, err
 		}
-		if all[f.Case], err = journalOf(ctx, eng, &c, r.lang, r.Person); err != nil {
+		person := ""
+		if r.Reader != nil {
+			if person, err = r.Reader(c.District, c.ID); err != nil {
+				return nil, err
+			}
+		}
+		if all[f.Case], err = journalOf(ctx, eng, &c, r.lang, person); err != nil {
 			return nil, err
 		}
 	}
@@ -595,4 +598,18 @@ func together(list []Reading) (tables [][]Reading) {
 		}
 	}
 	return tables
+}
+
+// wards are the districts that a report is about: all for "", else the one named or, as of
+// a day before it began, those that have since become it.
+func wards(ctx context.Context, eng *engine.Engine, district string) ([]string, error) {
+	if district == "" {
+		return eng.Districts(ctx)
+	}
+	logs, err := eng.Logs(ctx, district)
+	if err != nil || logs[0] == district {
+		return []string{district}, err
+	}
+	all, err := eng.Districts(ctx)
+	return slices.DeleteFunc(all, func(name string) bool { return !slices.Contains(logs, name) }), err
 }
