@@ -198,7 +198,7 @@ func (v *visit) tell(c *engine.Case) (p caseView, err error) {
 		return p, err
 	}
 	p.Holders = v.holders(doc.Holders)
-	v.kin(&p, c, &doc)
+	v.relatives(&p, c, &doc)
 	return p, nil
 }
 
@@ -419,8 +419,8 @@ func newFinding(i int, f *view.Finding) findingView {
 	return x
 }
 
-// kin are the cases that belong to this one.
-func (v *visit) kin(p *caseView, c *engine.Case, doc *view.CaseInFull) {
+// relatives are the cases that belong to this one.
+func (v *visit) relatives(p *caseView, c *engine.Case, doc *view.CaseInFull) {
 	add := func(vi, en, number, state string) {
 		p.Kin = append(p.Kin, kinView{v.say(vi, en), number, watch.Number(number), state})
 	}

@@ -63,15 +63,15 @@ type (
 // always is the instant of a value that never changes.
 const always = "1970-01-01T00:00:00Z"
 
-// Write adds a case. Its ids and those of all other cases must differ; kin are
+// Write adds a case. Its ids and those of all other cases must differ; relatives are
 // cases that are written to this log, too. OCEL has no lists, nor attributes of
 // attributes.
-func (o *OCELWriter) Write(t *Trace, kin ...Relation) error {
+func (o *OCELWriter) Write(t *Trace, relatives ...Relation) error {
 	if err := complete(t); err != nil {
 		return err
 	}
 	id := t.ID()
-	c := ocelWholeObject{ocelObject: ocelObject{id, caseType}, Attributes: []ocelTimed{}, Relationships: append([]Relation{}, kin...)}
+	c := ocelWholeObject{ocelObject: ocelObject{id, caseType}, Attributes: []ocelTimed{}, Relationships: append([]Relation{}, relatives...)}
 	values, err := o.objectTypes.values(caseType, t.Attrs, "concept:name")
 	if err != nil {
 		return err

@@ -55,7 +55,7 @@ type Once struct {
 	Key string `header:"Idempotency-Key" maxLength:"255" doc:"Sent again with the same key and content, a command gets its first answer"`
 }
 
-// command is what the engine is to do for the caller. Letters are composed, as the
+// form is what the engine is to do for the caller. Letters are composed, as the
 // values of lists are, so that the same words are the same.
 func (c *call) form(district string, f *Form, key string) engine.Command {
 	cmd := engine.Command{

@@ -305,7 +305,7 @@ func (c *compiler) event(path, name string) {
 	c.fault("C03 event", path, name)
 }
 
-// states, roles report unknown and repeated names of a set.
+// stateSet reports unknown and repeated names of a set.
 func (c *compiler) stateSet(path string, names []string) {
 	for i, n := range names {
 		c.state(item(path, i, len(names)), n)

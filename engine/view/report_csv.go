@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// columns of the CSV: a row for each finding, value and account, told apart by
+// reportColumns are those of the CSV: a row for each finding, value and account, told apart by
 // the first.
 var reportColumns = []string{
 	"record", "district", "unit", "officer", "procedure", "case", "indicator", "severity", "title", "from", "to", "working_seconds", "entries", "part", "whole", "value",

@@ -77,14 +77,14 @@ func (j *Export) each(ctx context.Context, do func(*eventlog.Trace, []eventlog.R
 			if err != nil {
 				return unreadable(err)
 			}
-			kin, err := j.read(ctx, &row, d.Log, trace)
+			relatives, err := j.read(ctx, &row, d.Log, trace)
 			if err != nil {
 				return err
 			}
 			if len(trace.Events) == 0 {
 				continue // opened since
 			}
-			if err := do(trace, kin); err != nil {
+			if err := do(trace, relatives); err != nil {
 				return err
 			}
 			trace.Index++
@@ -140,7 +140,7 @@ func (j *Export) read(ctx context.Context, row *store.Row, until int64, t *event
 		j.Cases++
 		j.Entries += len(t.Events)
 	}
-	return j.kin(c), nil
+	return j.relatives(c), nil
 }
 
 func (j *Export) titlesOf(ctx context.Context, identity string) (map[string]i18n.Text, error) {
@@ -154,18 +154,18 @@ func (j *Export) titlesOf(ctx context.Context, identity string) (map[string]i18n
 	return j.titles[identity], nil
 }
 
-// kin are the cases that a case belongs to, as far as they are read, too.
-func (j *Export) kin(c *casefile.Case) (kin []eventlog.Relation) {
+// relatives are the cases that a case belongs to, as far as they are read, too.
+func (j *Export) relatives(c *casefile.Case) (relatives []eventlog.Relation) {
 	if j.Case != uuid.Nil {
 		return nil
 	}
 	if c.Parent.Case != "" && (len(j.Districts) == 0 || slices.Contains(j.Districts, c.Parent.District)) {
-		kin = append(kin, eventlog.Relation{Object: c.Parent.Case, Qualifier: "child of"})
+		relatives = append(relatives, eventlog.Relation{Object: c.Parent.Case, Qualifier: "child of"})
 	}
 	if c.Follows != "" {
-		kin = append(kin, eventlog.Relation{Object: c.Follows, Qualifier: "follows"})
+		relatives = append(relatives, eventlog.Relation{Object: c.Follows, Qualifier: "follows"})
 	}
-	return kin
+	return relatives
 }
 
 // XES writes the cases as IEEE 1849.
@@ -182,7 +182,7 @@ func (j *Export) XES(ctx context.Context, to io.Writer) error {
 // and wait in spool until then, which must be empty and is the caller's.
 func (j *Export) OCEL(ctx context.Context, to io.Writer, spool io.ReadWriteSeeker) error {
 	w := eventlog.NewOCELWriter(to, spool, objects...)
-	err := j.each(ctx, func(t *eventlog.Trace, kin []eventlog.Relation) error { return w.Write(t, kin...) })
+	err := j.each(ctx, func(t *eventlog.Trace, relatives []eventlog.Relation) error { return w.Write(t, relatives...) })
 	if err != nil {
 		return err
 	}

@@ -171,9 +171,9 @@ func (c *City) Live(ctx context.Context) (Tally, error) {
 		c.sweeps(day)
 	}
 	for until := c.Until(); c.err == nil; {
-		next := errand{at: until.Add(1)}
+		next := job{at: until.Add(1)}
 		if c.agenda.Len() > 0 {
-			next = heap.Pop(&c.agenda).(errand)
+			next = heap.Pop(&c.agenda).(job)
 		}
 		if next.at.After(until) {
 			return c.tally, c.close(until)
@@ -257,46 +257,46 @@ func (c *City) between(low, high int) int {
 // one chooses from a list that is not empty.
 func one[T any](c *City, list []T) T { return list[c.rng.IntN(len(list))] }
 
-// errand is something that is to happen at an instant.
-type errand struct {
+// job is something that is to happen at an instant.
+type job struct {
 	at   time.Time
 	n    int // the order of planning, for one instant
 	luck *rand.Rand
 	do   func()
 }
 
-// agenda is a heap of errands, the earliest first.
+// agenda is a heap of jobs, the earliest first.
 type agenda struct {
-	errands []errand
+	jobs    []job
 	planned int
 }
 
-func (a *agenda) Len() int      { return len(a.errands) }
-func (a *agenda) Swap(i, j int) { a.errands[i], a.errands[j] = a.errands[j], a.errands[i] }
-func (a *agenda) Push(x any)    { a.errands = append(a.errands, x.(errand)) }
+func (a *agenda) Len() int      { return len(a.jobs) }
+func (a *agenda) Swap(i, j int) { a.jobs[i], a.jobs[j] = a.jobs[j], a.jobs[i] }
+func (a *agenda) Push(x any)    { a.jobs = append(a.jobs, x.(job)) }
 
 func (a *agenda) Less(i, j int) bool {
-	if d := a.errands[i].at.Compare(a.errands[j].at); d != 0 {
+	if d := a.jobs[i].at.Compare(a.jobs[j].at); d != 0 {
 		return d < 0
 	}
-	return a.errands[i].n < a.errands[j].n
+	return a.jobs[i].n < a.jobs[j].n
 }
 
 func (a *agenda) Pop() any {
-	last := len(a.errands) - 1
-	e := a.errands[last]
-	a.errands = a.errands[:last]
+	last := len(a.jobs) - 1
+	e := a.jobs[last]
+	a.jobs = a.jobs[:last]
 	return e
 }
 
-// plan puts an errand on the agenda, now at the earliest. It goes on with the luck of
+// plan puts a job on the agenda, now at the earliest. It goes on with the luck of
 // whoever plans it.
 func (c *City) plan(at time.Time, do func()) {
 	if at.Before(c.now) {
 		at = c.now
 	}
 	c.agenda.planned++
-	heap.Push(&c.agenda, errand{at, c.agenda.planned, c.rng, do})
+	heap.Push(&c.agenda, job{at, c.agenda.planned, c.rng, do})
 }
 
 // book is a procedure as the people of the city read it.

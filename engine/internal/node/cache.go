@@ -18,7 +18,7 @@ const (
 	apart = time.Minute
 )
 
-// memory keeps the rows that this node wrote last, so that the next command to
+// cache keeps the rows that this node wrote last, so that the next command to
 // a case needs no load. Only a change may rest on it: the store compares what
 // it was decided on with what stands there. What is refused, or changes
 // nothing, has to be asked of the store.
@@ -77,20 +77,20 @@ func (m *cache) drop(k store.Key) {
 	delete(m.old, k)
 }
 
-// caseLocks lets one order at a time be decided about a case in this process: a
+// caseLocks lets one request at a time be decided about a case in this process: a
 // second one would be decided on what is about to change, and in vain.
 type caseLocks struct {
 	mu   sync.Mutex
 	held map[store.Key]*caseLock
 }
 
-// turn is a case that somebody works on.
+// caseLock is the lock of a case that somebody works on.
 type caseLock struct {
 	wanted int // by how many, the one who has it included
 	has    chan struct{}
 }
 
-// take waits for the case's turn and returns how to give it up.
+// take waits for the case's lock and returns how to give it up.
 func (t *caseLocks) take(ctx context.Context, k store.Key) (give func(), err error) {
 	t.mu.Lock()
 	it := t.held[k]

@@ -2,9 +2,7 @@ package node
 
 import (
 	"context"
-	"encoding/hex"
 	"slices"
-	"time"
 
 	"github.com/google/uuid"
 
@@ -88,97 +86,4 @@ func (n *Node) committed(ctx context.Context, district string, id uuid.UUID, e *
 		}
 	}
 	return same, err
-}
-
-const (
-	// PaperLife is how long a paper waits for the command that hands it in.
-	PaperLife = 24 * time.Hour
-	// sweepPapers is how often papers are looked for that nobody handed in. It is also for
-	// how long they lie beyond their life: a command decided in time is durable by then.
-	sweepPapers = time.Hour
-)
-
-// PaperName is under which name a paper is kept to which an entry commits.
-func PaperName(to casefile.Commitment) string { return hex.EncodeToString(to[:]) }
-
-// KeepPapers notes of what an entry hands in that a case names it. What is not noted,
-// since somebody was cut short, is found when papers are thrown away.
-func (n *Node) KeepPapers(ctx context.Context, e *casefile.Entry) {
-	if n.Papers == nil || e.Kind == casefile.Erased {
-		return
-	}
-	ctx = context.WithoutCancel(ctx) // the entry is durable, whatever its caller does
-	for _, d := range e.Documents {
-		if err := n.Papers.Keep(ctx, PaperName(d.Commitment)); err != nil {
-			n.fault(ctx, "a paper that was handed in cannot be kept", "", err)
-		}
-	}
-}
-
-// removePapers removes the papers among what an entry of a case says was erased. It spares
-// one that another case handed in as well, as two commands at the same instant can.
-func (n *Node) removePapers(ctx context.Context, from store.Papers, id uuid.UUID, e *casefile.Entry) error {
-	if from == nil {
-		return nil
-	}
-	for _, d := range e.Documents {
-		named, err := n.named(ctx, d.Commitment, id)
-		if err == nil && !named {
-			err = from.Remove(ctx, PaperName(d.Commitment))
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// named reports whether a paper was handed in to any case but one, in whatever district.
-func (n *Node) named(ctx context.Context, paper casefile.Commitment, but uuid.UUID) (bool, error) {
-	districts, err := n.Store.Districts(ctx)
-	for _, d := range districts {
-		cases, err := n.Store.Search(ctx, d.Name, string(record.FoundPaper("", paper).Value), 2)
-		if err != nil || slices.ContainsFunc(cases, func(id uuid.UUID) bool { return id != but }) {
-			return err == nil, err
-		}
-	}
-	return false, err
-}
-
-// dropPapers throws away what was received and never handed in, now and then.
-func (n *Node) dropPapers(ctx context.Context) {
-	now := n.Local()
-	if last := n.dropped.Load(); n.Papers == nil || last != nil && now.Sub(*last) < sweepPapers {
-		return
-	}
-	n.dropped.Store(&now)
-	if err := n.dropOlder(ctx, now); err != nil {
-		n.fault(ctx, "papers that nobody handed in cannot be thrown away", "", err)
-	}
-}
-
-// dropOlder spares what a case names, in whatever district.
-func (n *Node) dropOlder(ctx context.Context, now time.Time) error {
-	old, err := n.Papers.New(ctx, now.Add(-PaperLife-sweepPapers))
-	if err != nil {
-		return err
-	}
-	for _, name := range old {
-		to, err := hex.DecodeString(name)
-		if err != nil {
-			return err
-		}
-		named, err := n.named(ctx, casefile.Commitment(to), uuid.Nil)
-		if err != nil {
-			return err
-		}
-		end := n.Papers.Remove
-		if named {
-			end = n.Papers.Keep
-		}
-		if err := end(ctx, name); err != nil {
-			return err
-		}
-	}
-	return nil
 }

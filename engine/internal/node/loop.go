@@ -219,7 +219,7 @@ func (n *Node) stir(wake time.Time, letters bool) {
 	}
 }
 
-// duty is what this node knows of the background work of one district.
+// districtWorker is what this node knows of the background work of one district.
 // Whoever works on it holds working.
 type districtWorker struct {
 	district string
@@ -246,7 +246,7 @@ type districtWorker struct {
 	recent  outbox // and to be summarised: there each change is one message
 }
 
-// duties keeps one duty per district.
+// districtWorkers keeps one worker per district.
 type districtWorkers struct {
 	mu    sync.Mutex
 	known map[string]*districtWorker

@@ -359,7 +359,7 @@ func (f *family) finish(ctx context.Context) (changed bool, err error) {
 // SettleFamily lets happen what is due by an instant in a case and in its open
 // children, and theirs, and delivers it: on a virtual clock that a command
 // moves forward nobody else does so before the command is decided. A case that
-// is not there has no kin.
+// is not there has no relatives.
 func (n *Node) SettleFamily(ctx context.Context, district string, id uuid.UUID, now time.Time) error {
 	row, err := n.CaseRow(ctx, district, id)
 	if errors.Is(err, store.ErrNotFound) {

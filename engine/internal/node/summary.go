@@ -52,7 +52,7 @@ type reader struct {
 	failed []int64   // positions up to read that have to be done again, ascending
 }
 
-// load reads the reader's position from the store, if it is not known.
+// loadReader reads the reader's position from the store, if it is not known.
 func (n *Node) loadReader(ctx context.Context, district string, r *reader) error {
 	if r.loaded {
 		return nil

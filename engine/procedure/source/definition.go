@@ -14,7 +14,7 @@ const (
 	readMoves  = 33
 )
 
-// top is the top of a procedure.
+// procedureKeys are the keys at the top of a procedure.
 func procedureKeys(d *procedure.Definition) mapping {
 	return mapping{
 		key("language", whole(&d.Language)),

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -9,7 +8,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -120,32 +118,6 @@ type Clock struct {
 	First, Due, Target, Promised time.Time
 }
 
-// Next is an event that the procedure offers now.
-type Next struct {
-	Event string
-	Title i18n.Text
-	// By are those who may make it: roles, or holder, applicant, parent; of
-	// built-in events also head (of the holding unit), officer (any that the
-	// procedure binds) and maker (of the last move).
-	By []string
-	// ByTitles are their titles, in the same order.
-	ByTitles []i18n.Text
-	// Needs are what it must carry; Optional ones end in "?".
-	Needs []string
-	// Onward reports that the state leads on by it towards the result: not back, not to
-	// papers that lack, not out without one. The first such is the usual next move.
-	Onward bool
-	// Ends are the titles of the final states to which it leads without a result, none if
-	// the case may stay open or get one.
-	Ends []i18n.Text
-	// For is whom the person who asked acts for, "" themselves; Fields are those of
-	// its form, and Refusal says why it is impossible, nil if it is not. Only
-	// Engine.Options tells them.
-	For     string
-	Fields  []casefile.Field
-	Refusal *casefile.Refusal
-}
-
 var unknownDue = say("chưa có hạn: lịch chưa tới ngày đó", "no due yet: the calendar does not reach it")
 
 // age counts the days since a case was first received, by the dates of its
@@ -223,189 +195,6 @@ func stated(st *casefile.Status, c *casefile.Case) i18n.Text {
 	}
 	at := c.Suspension.Due.UTC().Format(time.RFC3339)
 	return say("tạm đình chỉ đến "+at, "suspended until "+at)
-}
-
-// arrange puts what can be done, and what its forms ask for, into the order of the
-// procedure's file, what leads on to the result first. What every case knows comes last.
-func (e *Engine) arrange(ctx context.Context, m *procedure.Machine, state string, list []Next) error {
-	if len(list) == 0 {
-		return nil
-	}
-	known, err := e.node.Machines.Find(ctx, m.Name, m.Version)
-	if err != nil {
-		return wrap(err)
-	}
-	d := known.Definition
-	moves := slices.Clone(d.Everywhere)
-	if i := slices.IndexFunc(d.States, func(s procedure.StateDef) bool { return s.Name == state }); i >= 0 {
-		moves = slices.Concat(d.States[i].Moves, moves)
-	}
-	place := func(event string) int {
-		if i := slices.IndexFunc(moves, func(mv procedure.MoveDef) bool { return mv.Event == event }); i >= 0 {
-			return i
-		}
-		return len(moves)
-	}
-	slices.SortStableFunc(list, func(a, b Next) int {
-		if a.Onward != b.Onward {
-			return map[bool]int{true: -1, false: 1}[a.Onward]
-		}
-		return cmp.Compare(place(a.Event), place(b.Event))
-	})
-	for i := range list {
-		var mv procedure.MoveDef
-		if at := place(list[i].Event); at < len(moves) {
-			mv = moves[at]
-		} else if list[i].Event == procedure.OpenEvent {
-			mv = *d.Open
-			name, err := e.appliedField(ctx, m)
-			if err != nil {
-				return err
-			}
-			if i := slices.IndexFunc(mv.Needs, func(n procedure.Need) bool { return n.Name == name }); i >= 0 {
-				mv.Needs = slices.Insert(slices.Clone(mv.Needs), i+1, m.Open.Contact...)
-			}
-		}
-		needs := slices.Clone(mv.Needs)
-		for _, b := range mv.Choose {
-			needs = append(needs, b.Needs...)
-		}
-		wanted := func(f casefile.Field) int {
-			if i := slices.IndexFunc(needs, func(n procedure.Need) bool { return n.Name == f.Name }); i >= 0 {
-				return i
-			}
-			return len(needs)
-		}
-		slices.SortStableFunc(list[i].Fields, func(a, b casefile.Field) int { return cmp.Compare(wanted(a), wanted(b)) })
-	}
-	return nil
-}
-
-// next puts what can be done now into words.
-func next(m *procedure.Machine, names *Names, c *casefile.Case, options []casefile.Option) (list []Next) {
-	for _, o := range options {
-		n := Next{Event: o.Event, Title: o.Title, By: slices.Clone(o.By), ByTitles: titles(m, names, c, o.By), For: o.For, Fields: o.Fields, Refusal: o.Refusal}
-		for _, f := range n.Fields {
-			for i := range f.Choices {
-				if name := names.Officers[f.Choices[i].Value].Name; f.Kind == casefile.OfficerField && name != "" {
-					f.Choices[i].Title = say(name, name)
-				}
-			}
-		}
-		n.leads(m, o.Move)
-		for _, need := range o.Needs {
-			if need.Optional {
-				need.Name += "?"
-			}
-			n.Needs = append(n.Needs, need.Name)
-		}
-		list = append(list, n)
-	}
-	return list
-}
-
-// leads tells where a move takes a case. A built-in event is no move.
-func (n *Next) leads(m *procedure.Machine, mv *procedure.Move) {
-	if mv == nil {
-		return
-	}
-	detour := slices.ContainsFunc(mv.Needs, func(need procedure.Need) bool { return need.Name == procedure.NeedLacks })
-	goesOn := false // or ends well
-	for i := range mv.Branches {
-		b := &mv.Branches[i]
-		if !b.Refuse.IsZero() {
-			continue
-		}
-		to := m.State(b.To) // nil: the case stays where it is
-		lost := to != nil && to.Final() && to.Outcome != procedure.Done
-		if lost && !slices.Contains(n.Ends, to.Title) {
-			n.Ends = append(n.Ends, to.Title)
-		}
-		goesOn = goesOn || !lost
-		n.Onward = n.Onward || !detour && !b.SendsBack && to != nil && !lost
-	}
-	if goesOn {
-		n.Ends = nil
-	}
-}
-
-// titles says in words who by is.
-func titles(m *procedure.Machine, names *Names, c *casefile.Case, by []string) []i18n.Text {
-	out := make([]i18n.Text, len(by))
-	for i, name := range by {
-		switch r := m.Role(name); {
-		case r != nil:
-			out[i] = r.Title
-		case name == procedure.ByApplicant:
-			out[i] = say("người nộp hồ sơ", "the applicant")
-		case name == procedure.ByParent:
-			out[i] = say("hồ sơ mẹ", "the parent case")
-		case name == casefile.ByOfficer:
-			out[i] = say("công chức tham gia thủ tục", "any officer of the procedure")
-		case name == casefile.ByMaker:
-			out[i] = say("người vừa làm bước đó", "whoever made it")
-		case name == casefile.ByHead:
-			out[i] = say("trưởng đơn vị đang giữ", "the head of the holding unit")
-		case c.Holder.Officer != "":
-			out[i] = say("người đang giữ: "+names.Officer(c.Holder.Officer), "the holder: "+names.Officer(c.Holder.Officer))
-		default:
-			out[i] = say("đơn vị đang giữ", "the holding unit")
-		}
-	}
-	return out
-}
-
-// Options answers what can be done now: to o.Case or, where that is empty, by opening a
-// case of o.Procedure. Each answer has the form of its event, given what o fills in so
-// far, and says why not where it is impossible; what the form does not ask for must be
-// left out. Where o names an event, only that is answered; without an actor, persons are
-// not checked. Nothing is written. o.ID and o.At are not read: an engine of AsOf answers
-// for another instant.
-func (e *Engine) Options(ctx context.Context, o Opening) ([]Next, error) {
-	now, err := e.instant(ctx, time.Time{})
-	if err != nil {
-		return nil, err
-	}
-	x := &request{Engine: e, cmd: o.Command, opening: &o, now: now}
-	r := node.Request{District: o.District, At: now, Prepare: x.prepare}
-	if o.Case == "" {
-		r.Open, r.Procedure = &casefile.Case{ID: r.Case.String(), District: o.District}, o.Procedure
-	} else {
-		k, err := e.movable(ctx, o.District, o.Case)
-		if err == nil {
-			err = e.reckon(ctx, k)
-		}
-		if err == nil && o.Event == casefile.EventErase && len(o.Lacks) == 1 {
-			_, err = x.erasing(ctx, k, o.Lacks[0])
-		}
-		if err != nil {
-			return nil, err
-		}
-		r.District, r.Case = k.District, k.Case
-	}
-	m, c, options, err := e.node.Options(ctx, r)
-	if err != nil && r.Open != nil {
-		return nil, x.notRun(ctx, err)
-	}
-	if err != nil {
-		return nil, notFound(err, noCase(o.District, o.Case))
-	}
-	if o.Case != "" && (o.Event == "" || o.Event == AnswerFinding) {
-		if options, err = x.answering(ctx, r, c, options); err != nil {
-			return nil, err
-		}
-	}
-	names, err := e.Names(ctx, r.District)
-	if err != nil {
-		return nil, err
-	}
-	list := next(m, names, c, options)
-	for i := range list {
-		if refusal := list[i].Refusal; refusal != nil {
-			e.call(ctx, r.District, refusal)
-		}
-	}
-	return list, e.arrange(ctx, m, c.State, list)
 }
 
 // HolderTime is the working time for which somebody had a case: a unit, or an officer
