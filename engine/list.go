@@ -42,7 +42,8 @@ type Query struct {
 	// Overdue leaves out cases in which no office is late, Suspended those that go on.
 	Overdue, Suspended bool
 	// Watched leaves out our own cases: what is left are dossiers of official systems.
-	Watched bool
+	// Own leaves those out.
+	Watched, Own bool
 	// Due is when the earliest date lies that runs, Opened the opening, Changed the last
 	// entry.
 	Due, Opened, Changed Span
@@ -286,9 +287,11 @@ func (l *lister) add(all ...Case) {
 // all gathers the cases of a district. Summaries say which may match; of cases that
 // changed since they were kept, and for good, the case itself does.
 func (l *lister) all(ctx context.Context, district string) error {
-	watched, err := l.Watched(ctx, district, time.Time{})
-	if l.add(watched...); err != nil || l.q.Watched {
-		return err
+	if !l.q.Own {
+		watched, err := l.Watched(ctx, district, time.Time{})
+		if l.add(watched...); err != nil || l.q.Watched {
+			return err
+		}
 	}
 	return l.summarised(ctx, district)
 }
@@ -533,6 +536,6 @@ func (q *Query) matches(c *Case) bool {
 	is := func(want, got string) bool { return want == "" || want == got }
 	return is(q.Procedure, c.Procedure) && is(q.State, c.State) && is(q.Outcome, c.Outcome) && is(q.Unit, c.Holder.Unit) && is(q.Officer, c.Holder.Officer) &&
 		is(string(q.WaitsFor), string(c.WaitsFor)) && (q.Open == q.Ended || q.Ended == (c.Outcome != "")) &&
-		(!q.Overdue || c.Overdue) && (!q.Suspended || c.Suspended) && (!q.Watched || c.Watched != nil) &&
+		(!q.Overdue || c.Overdue) && (!q.Suspended || c.Suspended) && (!q.Watched || c.Watched != nil) && (!q.Own || c.Watched == nil) &&
 		q.Due.Has(c.Earliest) && q.Opened.Has(c.Opened) && q.Changed.Has(c.At)
 }

@@ -189,7 +189,7 @@ func TestConsoleIsAccessible(t *testing.T) {
 	number := p.file("Lê Văn Tám")
 	p.file("Trần Thị Nở")
 	p.move(number, "an", "claim")
-	pages := []string{"/", "/?many=1", "/?case=" + number + "&do=ask", "/cases/" + number, "/cases/" + number + "?entry=1", "/audit?now", "/reception?procedure=permit", "/find?q=nguyen", "/city", "/procedures/permit", "/reading", "/editor?from=permit", "/editor/walk?from=permit", "/planted"}
+	pages := []string{"/", "/?many=1", "/?case=" + number + "&do=ask", "/cases/" + number, "/cases/" + number + "?entry=1", "/audit?now", "/reception?procedure=permit", "/find?q=nguyen", "/city", "/procedures/permit", "/reading", "/lookup", "/editor?from=permit", "/editor/walk?from=permit", "/planted"}
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case "/frames":

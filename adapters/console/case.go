@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding/indicator"
@@ -45,7 +46,7 @@ type caseView struct {
 	Notes                 bool
 	Dues                  []dueView
 	Holders               []holderView
-	Kin                   []kinView
+	Relatives             []relativeView
 	Control               string // the address of the control sheet
 	Values                []view.PersonalValue
 	System, Away          string // of a dossier that is only watched
@@ -100,8 +101,8 @@ type holderView struct {
 	worked, waited time.Duration
 }
 
-// kinView is a case that belongs to this one.
-type kinView struct{ What, Case, Number, State string }
+// relativeView is a case that belongs to this one.
+type relativeView struct{ What, Case, Number, State string }
 
 // listedView is what a list said of a watched dossier on a day.
 type listedView struct{ Day, Unit, Officer, Status string }
@@ -421,11 +422,15 @@ func newFinding(i int, f *view.Finding) findingView {
 
 // relatives are the cases that belong to this one.
 func (v *visit) relatives(p *caseView, c *engine.Case, doc *view.CaseInFull) {
-	add := func(vi, en, number, state string) {
-		p.Kin = append(p.Kin, kinView{v.say(vi, en), number, watch.Number(number), state})
+	add := func(vi, en, district, number, state string) {
+		r := relativeView{v.say(vi, en), number, watch.Number(number), state}
+		if !v.trial && v.Access.May(v.ctx(), v.who, access.CaseShow, access.Of{District: district}) != nil {
+			r.Case = "" // named, but not theirs to open
+		}
+		p.Relatives = append(p.Relatives, r)
 	}
 	if at := strings.LastIndexByte(c.Number, '.'); c.Parent.Case != "" && at > 0 {
-		add("Hồ sơ phối hợp của", "Part of", c.Number[:at], "")
+		add("Hồ sơ phối hợp của", "Part of", c.Parent.District, c.Number[:at], "")
 	}
 	for i := range doc.Children {
 		ch := &doc.Children[i]
@@ -436,13 +441,13 @@ func (v *visit) relatives(p *caseView, c *engine.Case, doc *view.CaseInFull) {
 		if ch.Outcome != nil {
 			state = v.say("đã trả lời", "answered")
 		}
-		add("Hồ sơ thành phần", "Part", ch.Number, state)
+		add("Hồ sơ thành phần", "Part", ch.District, ch.Number, state)
 	}
 	if doc.Follows != nil {
-		add("Tiếp nối", "Follows", doc.Numbers[*doc.Follows], "")
+		add("Tiếp nối", "Follows", c.District, doc.Numbers[*doc.Follows], "")
 	}
 	for _, id := range doc.Followers {
-		add("Có tiếp", "Followed by", doc.Numbers[id], "")
+		add("Có tiếp", "Followed by", c.District, doc.Numbers[id], "")
 	}
 }
 

@@ -74,29 +74,28 @@ type cellView struct {
 type tripView struct {
 	A, B, Place  string
 	Drawing      template.HTML
-	Trips, Empty int // Empty ones brought the case no further
+	Trips, Empty int    // Empty ones brought the case no further
+	Address      string // of the list of cases
+	cases        []string
 }
 
 func (v *visit) city() error {
-	names, err := v.Access.Districts(v.ctx(), v.who, access.Report)
+	names, err := v.districts(access.Report)
 	if err != nil {
 		return err
 	}
-	if len(names) == 0 {
-		return v.Access.May(v.ctx(), v.who, access.Report, access.Of{District: v.who.District})
-	}
-	slices.SortStableFunc(names, func(a, b string) int { // one's own first
-		return cmp.Compare(btoi(b == v.who.District), btoi(a == v.who.District))
-	})
 	sums, err := v.Overview(v.ctx(), engine.Grouping{Found: true}, names...)
 	if err != nil {
 		return err
 	}
-	x := town{visit: v, rows: map[string]*progressView{}, places: map[string]*place{}}
+	x := v.town()
+	x.watched = len(names) <= sideBySide
 	x.page = cityView{frameView: v.frame(v.say("Điều hành", "Overview"), "/city"), LateAt: "/cases", Wall: v.r.URL.Query().Has("wall")}
 	counted := make([]counted, len(sums))
 	for i := range sums {
-		counted[i] = x.count(&sums[i])
+		if counted[i], err = x.count(&sums[i]); err != nil {
+			return err
+		}
 	}
 	if err := x.read(counted); err != nil {
 		return err
@@ -152,6 +151,13 @@ type town struct {
 	rows   map[string]*progressView // by procedure
 	places map[string]*place        // that were read
 	round  []scaleView              // what is passed round
+	// watched: dossiers of official systems count, too. They have no summaries, so a whole
+	// city cannot be asked for them while somebody waits.
+	watched bool
+}
+
+func (v *visit) town() *town {
+	return &town{visit: v, rows: map[string]*progressView{}, places: map[string]*place{}}
 }
 
 // counted is how many cases of a district are late, the first of them since an instant.
@@ -162,7 +168,7 @@ type counted struct {
 }
 
 // count adds a district to the figures.
-func (x *town) count(sum *engine.Overview) counted {
+func (x *town) count(sum *engine.Overview) (counted, error) {
 	c := counted{name: sum.District}
 	for _, g := range sum.Groups {
 		x.page.Settled, x.page.InTime = x.page.Settled+g.Settled, x.page.InTime+g.Settled-g.SettledLate
@@ -173,8 +179,15 @@ func (x *town) count(sum *engine.Overview) counted {
 			c.since = g.LateSince
 		}
 	}
+	if x.watched {
+		late, err := x.Page(x.ctx(), engine.Query{District: c.name, Watched: true, Overdue: true})
+		if err != nil {
+			return c, err
+		}
+		c.late += int64(len(late.Cases))
+	}
 	x.page.Late += c.late
-	return c
+	return c, nil
 }
 
 // read looks closely at some of the districts. What has been late for longest lies in those
@@ -242,24 +255,11 @@ func (x *town) ask(name string) error {
 	if err != nil {
 		return err
 	}
-	q := engine.Query{District: name, Open: true, Overdue: true, Order: engine.ByDue, Limit: 2 * scaleRows, Brief: true}
-	for own, more := 0, true; more && own < scaleRows; more = q.After != "" {
-		found, err := x.Page(x.ctx(), q)
-		if err != nil {
-			return err
-		}
-		for i := range found.Cases {
-			if found.Cases[i].Watched != nil {
-				continue
-			}
-			if err := x.late(p, &found.Cases[i]); err != nil {
-				return err
-			}
-			own++
-		}
-		q.After = found.Next
+	found, err := x.Page(x.ctx(), engine.Query{District: name, Open: true, Overdue: true, Own: !x.watched, Order: engine.ByDue, Limit: scaleRows, Brief: true})
+	for i := 0; err == nil && i < len(found.Cases); i++ {
+		err = x.late(p, &found.Cases[i])
 	}
-	return nil
+	return err
 }
 
 // district gives one a column, and tells what went on there up to a position of its log.
@@ -288,6 +288,12 @@ func circulates(id string) bool {
 	return slices.Contains([]string{"ping-pong", "ping-pong-divisions", "cycle", "return-to-sender", "push-across", "push-up", "hot-potato", "pass-through"}, id)
 }
 
+// goesRound reports whether one of them finds something in a case.
+func (v *visit) goesRound(district, id string) (bool, error) {
+	found, err := v.Findings(v.ctx(), district, id)
+	return slices.ContainsFunc(found, func(f engine.Finding) bool { return circulates(f.Indicator) }), err
+}
+
 // late adds an overdue case to what is to be asked, if it is among the latest.
 func (x *town) late(p *place, c *engine.Case) error {
 	due := dueOf(c, x.now)
@@ -296,6 +302,13 @@ func (x *town) late(p *place, c *engine.Case) error {
 		s.order, s.Much = 0, x.say("quá hạn", "overdue")
 	}
 	if len(x.page.Ask) >= scaleRows && s.order <= slices.MinFunc(x.page.Ask, func(a, b scaleView) int { return cmp.Compare(a.order, b.order) }).order {
+		return nil
+	}
+	if c.Watched != nil {
+		way, _ := listed(p.Calendar, c.Watched.Seen, c.Due, x.now)
+		s.Words = x.say("%s, theo danh sách của %s.", "%s, by the lists of %s.", c.Title.In(x.lang), c.Watched.System)
+		s.Thread = template.HTML(thread.Span(p.Calendar, slices.MinFunc([]time.Time{c.Opened, due}, time.Time.Compare), x.now, 230).Row(&way, 30)) // the drawing escapes its words
+		x.page.Ask = append(x.page.Ask, s)
 		return nil
 	}
 	holder := x.say("chưa phân công", "not claimed")
@@ -386,8 +399,7 @@ func (x *town) circles(p *place, h *history.History) error {
 	if h.Case.Ended() || !slices.ContainsFunc(h.Holds[history.Units], func(hold history.Hold) bool { return hold.Came.Passed() }) {
 		return nil
 	}
-	found, err := x.Findings(x.ctx(), p.Name, h.Case.ID)
-	if err != nil || !slices.ContainsFunc(found, func(f engine.Finding) bool { return circulates(f.Indicator) }) {
+	if round, err := x.goesRound(p.Name, h.Case.ID); err != nil || !round {
 		return err
 	}
 	c, err := x.Case(x.ctx(), p.Name, h.Case.ID)
@@ -487,8 +499,10 @@ func (x *town) travelled(p *place, h *history.History) {
 		t := p.trips[pair]
 		if t == nil {
 			t = &tripView{A: p.unit(pair[0], x.lang), B: p.unit(pair[1], x.lang), Place: p.title}
+			t.Address = address("/cases", url.Values{"district": {p.Name}, "between": pair[:1], "and": pair[1:]})
 			p.trips[pair] = t
 		}
+		t.cases = slices.Compact(append(t.cases, h.Case.ID))
 		if t.Trips++; holds[i].Came.Passed() {
 			t.Empty++
 		}
@@ -563,123 +577,4 @@ func zigzag(trips, empty int) template.HTML {
 		b += stroke("late", shown-red, shown)
 	}
 	return template.HTML(b + "</svg>")
-}
-
-// mostListed is how many cases a list shows.
-const mostListed = 200
-
-// those are the cases of a question that a figure counts, no more than most.
-func (v *visit) those(q engine.Query, most int, counts func(*engine.Case) (bool, error)) (list []engine.Case, err error) {
-	q.Limit, q.Brief = mostListed, true
-	for more := most > 0; more; more = q.After != "" {
-		found, err := v.Page(v.ctx(), q)
-		if err != nil {
-			return nil, err
-		}
-		for i := range found.Cases {
-			c := &found.Cases[i]
-			if c.Watched != nil {
-				continue
-			}
-			if yes, err := counts(c); err != nil {
-				return nil, err
-			} else if !yes {
-				continue
-			}
-			if list = append(list, *c); len(list) == most {
-				return list, nil
-			}
-		}
-		q.After = found.Next
-	}
-	return list, nil
-}
-
-// circling are the open cases of a district that are passed round. The figures tell with
-// which units to look.
-func (v *visit) circling(district string, most int) (list []engine.Case, err error) {
-	sums, err := v.Overview(v.ctx(), engine.Grouping{Unit: true, Found: true}, district)
-	if err != nil {
-		return nil, err
-	}
-	looked := map[string]bool{}
-	for _, g := range sums[0].Groups {
-		if g.Outcome != "" || looked[g.Unit] || !slices.ContainsFunc(g.Found, circulates) {
-			continue
-		}
-		looked[g.Unit] = true
-		more, err := v.those(engine.Query{District: district, Unit: g.Unit, Open: true}, most-len(list), func(c *engine.Case) (bool, error) {
-			found, err := v.Findings(v.ctx(), c.District, c.ID)
-			return slices.ContainsFunc(found, func(f engine.Finding) bool { return circulates(f.Indicator) }), err
-		})
-		if err != nil {
-			return nil, err
-		}
-		list = append(list, more...)
-	}
-	return list, nil
-}
-
-// cases lists those behind a figure.
-func (v *visit) cases() error {
-	q := v.r.URL.Query()
-	names := []string{q.Get("district")}
-	if names[0] == "" {
-		var err error
-		if names, err = v.Access.Districts(v.ctx(), v.who, access.CaseList); err != nil {
-			return err
-		}
-	}
-	officer, settled, circling := q.Get("officer"), q.Has("settled"), q.Has("circling")
-	page := findView{frameView: v.frame(v.say("Hồ sơ đang trễ", "Cases that are late"), "/city")}
-	if officer != "" {
-		names, page.Title = []string{v.home.Name}, v.say("Hồ sơ của %s", "Cases of %s", v.home.Names.Officer(officer))
-	}
-	if settled {
-		page.Title = v.say("Hồ sơ đã có kết quả", "Cases that were settled")
-	} else if circling {
-		page.Title = v.say("Hồ sơ luân chuyển lòng vòng", "Cases that go round")
-	}
-	page.Heading = page.Title
-	for _, name := range names {
-		if err := v.Access.May(v.ctx(), v.who, access.CaseList, access.Of{District: name}); err != nil {
-			return err
-		}
-		room := mostListed - len(page.Rows)
-		results := map[string]time.Time{} // since when they were there, by case
-		var found engine.Page
-		var err error
-		switch {
-		case settled:
-			found.Cases, err = v.those(engine.Query{District: name, Procedure: q.Get("settled"), Order: "-" + engine.ByChange}, room+1, func(c *engine.Case) (bool, error) {
-				h, err := v.History(v.ctx(), c.District, c.ID)
-				if err == nil {
-					results[c.ID], _ = measure.SettledAt(h)
-				}
-				return !results[c.ID].IsZero(), err
-			})
-			slices.SortStableFunc(found.Cases, func(a, b engine.Case) int { return results[b.ID].Compare(results[a.ID]) })
-		case circling:
-			found.Cases, err = v.circling(name, room+1)
-		default:
-			found, err = v.Page(v.ctx(), engine.Query{District: name, Open: true, Overdue: officer == "", Officer: officer, Limit: room + 1, Brief: true})
-		}
-		if err != nil {
-			return err
-		}
-		for i := range found.Cases[:min(room, len(found.Cases))] {
-			r, err := v.line(&found.Cases[i])
-			if err != nil {
-				return err
-			}
-			if at := results[found.Cases[i].ID]; !at.IsZero() {
-				r.Left = v.home.Calendar.Local(at).Format("02/01/2006")
-			}
-			page.Rows = append(page.Rows, r)
-		}
-		if page.Full = len(found.Cases) > room; page.Full {
-			break
-		}
-	}
-	return v.show(http.StatusOK, "find.html", page)
 }

@@ -58,12 +58,18 @@ func font(file string) []byte {
 	return b
 }
 
+func inline(file string) string {
+	return "data:font/woff2;base64," + base64.StdEncoding.EncodeToString(font(file))
+}
+
+// Fonts is a style sheet that holds the letters of the pages, for a drawing that is to
+// stand alone: its labels are placed by their widths.
+func Fonts() string { return faces(inline, "normal", 500, 700) }
+
 // head is what a page begins with that is one file: its policy, its style with the fonts,
 // and its script. The policy admits these very texts and nothing else.
 var head = sync.OnceValue(func() template.HTML {
-	css := sheet(func(file string) string {
-		return "data:font/woff2;base64," + base64.StdEncoding.EncodeToString(font(file))
-	})
+	css := sheet(inline)
 	policy := "default-src 'none'; font-src data:; style-src " + digest(css) + "; script-src " + digest(script) + "; base-uri 'none'; form-action 'none'"
 	return template.HTML(`<meta http-equiv="Content-Security-Policy" content="` + policy + `">
 <style>` + css + `</style>

@@ -478,6 +478,9 @@ func TestCityOfManyDistricts(t *testing.T) {
 		t.Errorf("what to ask about begins with %s", first)
 	}
 	p.has(p.get("dung", "/audit?now=&district=xa-c"), 200, "mục của 2 hồ sơ", `<option value="xa-c" selected>Xã xa-c</option>`)
+	p.has(p.get("dung", "/find?q=van+tam"), 200, "<b>10 hồ sơ</b>", "Xã xa-e")
+	p.has(p.get("an", "/find?q=van+tam"), 200, "Không tìm thấy")
+	p.has(p.get("an", "/find?q=van+tam&district=xa-c"), http.StatusForbidden)
 	p.has(p.get("an", "/audit?now=&district=xa-c"), http.StatusForbidden)
 }
 
@@ -703,4 +706,33 @@ func BenchmarkDesk(b *testing.B) {
 	for b.Loop() {
 		p.get("an", "/")
 	}
+}
+
+// A figure counts what its list shows, page by page, dossiers of official systems included.
+func TestAFigureOpensAllItsCases(t *testing.T) {
+	p := newPlace(t)
+	for range 120 {
+		p.file("Lê Văn Tám")
+	}
+	number := p.file("Trần Thị Nở")
+	p.move(number, "an", "submit")
+	p.move(number, "chi", "send_back")
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
+	today := calendar.DateOf(2026, time.November, 20)
+	p.check(p.Watch(t.Context(), "xa-a", "iGate", []watch.List{{Day: today, File: "a", Dossiers: []watch.Dossier{
+		{Code: "H99-1", Procedure: "Cấp bản sao", Status: "Đang xử lý", Due: watch.Moment{Date: today - 9}},
+	}}}))
+	link := func(page, pattern string) string {
+		t.Helper()
+		found := regexp.MustCompile(pattern).FindStringSubmatch(page)
+		if found == nil {
+			t.Fatalf("no link like %s", pattern)
+		}
+		return html.UnescapeString(found[1])
+	}
+	city, first := p.get("chi", "/city"), p.get("chi", "/cases")
+	p.has(city, 200, "122 hồ sơ đang trễ", "theo danh sách của iGate")
+	p.has(first, 200, "<b>100 hồ sơ</b>")
+	p.has(p.get("chi", link(first.text, `href="([^"]+)" rel="next"`)), 200, "<b>22 hồ sơ</b>")
+	p.has(p.get("chi", link(city.text, `href="([^"]+between=[^"]+)"`)), 200, "<b>1 hồ sơ</b>", "Trần Thị Nở")
 }

@@ -121,13 +121,10 @@ func holding(role string) func(context.Context, *engine.Engine, *engine.District
 // first is the first of the cases that live here and, unless it is nil, fit; the zero Case
 // if there is none.
 func first(ctx context.Context, eng *engine.Engine, q engine.Query, fits func(*engine.Case) (bool, error)) (engine.Case, error) {
-	q.Brief = true
+	q.Brief, q.Own = true, true
 	for c, err := range eng.List(ctx, q) {
 		if err != nil {
 			return engine.Case{}, err
-		}
-		if c.Watched != nil {
-			continue
 		}
 		if fits == nil {
 			return c, nil

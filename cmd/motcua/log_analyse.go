@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/motcua/motcua/adapters/console"
 	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/adapters/eventlog/figures"
 	"github.com/motcua/motcua/cmd/internal/cli"
@@ -142,7 +143,7 @@ func (l *logAnalyse) run() error {
 		if len(way.Stretches) == 0 {
 			return cli.Bad("hồ sơ "+cli.Quote(l.oneCase)+" không có sự kiện nào có cả thời điểm và đơn vị", "case "+cli.Quote(l.oneCase)+" has no event with both a time and a unit")
 		}
-		_, err := fmt.Fprint(l.a.Out, thread.File(thread.Draw(&way, o.Calendar, thread.Wide, l.a.Lang)))
+		_, err := fmt.Fprint(l.a.Out, thread.File(thread.Draw(&way, o.Calendar, thread.Wide, l.a.Lang), console.Fonts()))
 		return err
 	}
 	return l.a.Print(figures.Page{Figures: f, Top: l.top, Missing: policies[l.missing], FileOrder: l.order == "file", Offset: l.offset, Office: l.office})

@@ -4,12 +4,14 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net"
 	"net/http"
 	"net/url"
 	"os"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 
@@ -35,6 +37,7 @@ type serve struct {
 	openID                              httpapi.OpenID
 	openIDTitle                         string
 	config                              string
+	systems                             map[string]string
 	demo                                bool
 }
 
@@ -66,6 +69,7 @@ People on other machines need HTTPS: --certificate and --key, or a proxy before 
 	f.StringVar(&s.openID.AuthURL, "openid-auth-url", "", a.Say("địa chỉ đăng nhập, nếu nơi xác thực không tự công bố", "the address to sign in at, if the provider publishes none"))
 	f.StringVar(&s.openID.TokenURL, "openid-token-url", "", a.Say("địa chỉ lấy khóa, đi cùng --openid-auth-url", "the address of its tokens, together with --openid-auth-url"))
 	f.StringVar(&s.openID.KeysURL, "openid-keys-url", "", a.Say("địa chỉ khóa công khai, đi cùng --openid-auth-url", "the address of its keys, together with --openid-auth-url"))
+	f.StringToStringVar(&s.systems, "systems", nil, a.Say("TÊN=ĐỊA-CHỈ,… của các hệ thống chính thức (case watch --system), để xem hồ sơ ở đó", "NAME=ADDRESS,… of official systems (case watch --system), to open dossiers there"))
 	cli.Secret(f, "openid-secret")
 	f.StringVar(&s.config, "config", "", a.Say("tệp YAML có các thiết lập này", "YAML file with these settings"))
 	f.BoolVar(&s.demo, "demo", false, a.Say("một thành phố mẫu đang sống, vào vai ai cũng được; chỉ trên máy này", "a sample city that lives, in which you can be anybody; on this machine only"))
@@ -92,6 +96,11 @@ func (s *serve) check() (faults []i18n.Text) {
 	}
 	if u, err := url.Parse(s.publicURL); s.publicURL != "" && (err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" || strings.Trim(u.Path, "/") != "") {
 		fault("--public-url phải như https://motcua.phuong.example", "--public-url must be as in https://motcua.ward.example")
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.systems)) {
+		if u, err := url.Parse(s.systems[name]); err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" {
+			fault("--systems: địa chỉ của "+name+" phải như https://motcua.tinh.example", "--systems: the address of "+name+" must be as in https://dossiers.province.example")
+		}
 	}
 	host, _, err := net.SplitHostPort(s.listen)
 	ip := net.ParseIP(host)
@@ -181,7 +190,7 @@ func (s *serve) doors(ctx context.Context, eng *engine.Engine, st store.Store, l
 	if err != nil {
 		return nil, err
 	}
-	pages, err := console.New(eng, console.Config{Access: who, Who: httpapi.Who, PublicURL: s.publicURL, Export: s.exporter(eng, st), Demo: s.demo, Log: log})
+	pages, err := console.New(eng, console.Config{Access: who, Who: httpapi.Who, PublicURL: s.publicURL, Systems: s.systems, Export: s.exporter(eng, st), Demo: s.demo, Log: log})
 	if err != nil {
 		return nil, err
 	}

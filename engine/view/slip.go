@@ -301,13 +301,13 @@ func ShowRegister(ctx context.Context, eng *engine.Engine, district, person stri
 	if d.Names != nil {
 		s.Ward = d.Names.District.VI
 	}
-	page, err := eng.Page(ctx, engine.Query{District: district, Opened: engine.Span{From: cal.Midnight(from), Until: cal.Midnight(until)}, After: after, Limit: limit, Brief: true})
+	page, err := eng.Page(ctx, engine.Query{District: district, Opened: engine.Span{From: cal.Midnight(from), Until: cal.Midnight(until)}, Own: true, After: after, Limit: limit, Brief: true})
 	if err != nil {
 		return s, "", err
 	}
 	for i := range page.Cases {
 		c := &page.Cases[i]
-		if c.Parent.Case != "" || c.Watched != nil {
+		if c.Parent.Case != "" {
 			continue
 		}
 		x := SlipCase{Number: c.Number, Procedure: c.Title.VI, Received: date(cal.DateOf(c.Opened))}

@@ -121,7 +121,7 @@ func readSettings(file string) (map[string]string, error) {
 
 func shownValue(f *pflag.Flag) string {
 	switch value := f.Value.String(); {
-	case value == "":
+	case value == "" || value == "[]":
 		return ""
 	case f.Annotations[secret] != nil:
 		return hidden

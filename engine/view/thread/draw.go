@@ -258,10 +258,11 @@ func escape(s string) string {
 	return b.String()
 }
 
-// File makes a drawing a file of its own, with its style.
-func File(drawing string) string {
+// File makes a drawing a file of its own, with its style. fonts is a style sheet with
+// Alegreya Sans; in a wider letter labels may touch.
+func File(drawing, fonts string) string {
 	head, body, _ := strings.Cut(drawing, ">")
-	return head + ` xmlns="http://www.w3.org/2000/svg"><style>` + Style + "</style>" + body + "\n"
+	return head + ` xmlns="http://www.w3.org/2000/svg"><style>` + fonts + Style + "</style>" + body + "\n"
 }
 
 // Sizes of letters in a drawing, as in the style sheet.

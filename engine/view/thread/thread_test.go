@@ -152,7 +152,7 @@ func TestDraw(t *testing.T) {
 // golden compares a drawing with the one that was looked at.
 func golden(t *testing.T, name, svg string) {
 	t.Helper()
-	file, got := filepath.Join("testdata", name+".svg"), thread.File(svg)
+	file, got := filepath.Join("testdata", name+".svg"), thread.File(svg, "")
 	if *update {
 		if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
 			t.Fatal(err)
