@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"net/url"
+	"os"
 	"os/exec"
 	"strings"
 	"syscall"
@@ -92,8 +93,13 @@ func serve(ctx context.Context, o Options, p place, steps *steps) (s Served, err
 		return s, err
 	}
 	steps.done()
+	papers, err := os.MkdirTemp("", "motcua-papers-")
+	if err != nil {
+		return s, err
+	}
+	defer os.RemoveAll(papers)
 	began := time.Now()
-	program, err := w.start(ctx, o.Program, p.address())
+	program, err := w.start(ctx, o.Program, p.address(), papers)
 	if err != nil {
 		return s, err
 	}
@@ -280,8 +286,8 @@ func (c *city) questions(w *web, slip string) []question {
 type running struct{ *exec.Cmd }
 
 // start runs `motcua serve` on a database, and finds out where it answers.
-func (w *web) start(ctx context.Context, program, db string) (*running, error) {
-	r := &running{exec.CommandContext(ctx, program, "serve", "--json", "--db", db, "--listen", "127.0.0.1:0")}
+func (w *web) start(ctx context.Context, program, db, papers string) (*running, error) {
+	r := &running{exec.CommandContext(ctx, program, "serve", "--json", "--db", db, "--papers", papers, "--listen", "127.0.0.1:0")}
 	r.Cancel = func() error { return r.Process.Signal(syscall.SIGTERM) }
 	r.WaitDelay = time.Minute
 	out, err := r.StdoutPipe()
