@@ -222,7 +222,11 @@ func found(ctx context.Context, eng *engine.Engine) (all []city.Finding, err err
 			if o.Unit != "" {
 				f.Parties = []finding.Party{{Part: finding.Held, Unit: o.Unit, Officer: o.Officer}}
 			}
-			all = append(all, city.Finding{District: r.District, Finding: f})
+			var cases []string
+			for _, c := range o.Cites {
+				cases = append(cases, c.Case)
+			}
+			all = append(all, city.Finding{District: r.District, Cases: cases, Finding: f})
 		}
 	}
 	return all, err

@@ -222,6 +222,9 @@ func (x *life) restUntil(at time.Time) bool {
 		until = x.seen.At
 	}
 	x.neglected(&r, until)
+	if !x.turn.IsZero() && x.open(r.touched, until) > 3*calm { // in an upheaval, where hard letters lie beside easy ones
+		x.mayHave("easy-first", r.touched, "it lay for weeks, and others may have")
+	}
 	if x.city.closing {
 		x.leave()
 	}

@@ -15,6 +15,8 @@ import (
 type Finding struct {
 	District string `json:"district"`
 	Case     string `json:"case"`
+	// Cases are those that a finding about an office cites.
+	Cases []string `json:"cases,omitempty"`
 	finding.Finding
 }
 
@@ -74,7 +76,7 @@ func Judge(indicators []string, labels []Label, found []Finding) (v Verdict) {
 			}
 		}
 		for j := range found {
-			if found[j].Indicator == id && !right[j] {
+			if found[j].Indicator == id && !right[j] && !byChance(&found[j], labels) {
 				s.FalsePositives++
 				v.Wrong = append(v.Wrong, found[j])
 			}
@@ -83,6 +85,19 @@ func Judge(indicators []string, labels []Label, found []Finding) (v Verdict) {
 		v.Scores = append(v.Scores, s)
 	}
 	return v
+}
+
+// byChance reports whether each case that the finding of a habit cites was noted as a
+// possible part of one, at that time. Their scripts were drawn one by one, but no journal
+// tells that from a habit.
+func byChance(f *Finding, labels []Label) bool {
+	for _, id := range f.Cases {
+		one := Finding{Case: id, Finding: f.Finding}
+		if !slices.ContainsFunc(labels, func(l Label) bool { return l.shows(&one) }) {
+			return false
+		}
+	}
+	return len(f.Cases) > 0
 }
 
 // shows reports whether a finding is of the deed of a label: the times meet, and it

@@ -57,3 +57,20 @@ func TestJudgeOfWhatNobodyDid(t *testing.T) {
 		}
 	}
 }
+
+// A habit that nobody planned is wrong as soon as it cites one case that was not left lying.
+func TestJudgeOfAHabitByChance(t *testing.T) {
+	friday := monday.AddDate(0, 0, 4)
+	habit := city.Finding{Cases: []string{"a", "b"}, Finding: finding.Finding{
+		Indicator: "easy-first", From: monday, To: friday, At: friday, Parties: []finding.Party{{Part: finding.Held, Unit: "desk"}},
+	}}
+	for second, wrong := range map[string]int{"b": 0, "c": 1} {
+		v := city.Judge([]string{"easy-first"}, []city.Label{
+			{Case: "a", Indicator: "easy-first", From: monday, To: friday, Doubt: "it lay"},
+			{Case: second, Indicator: "easy-first", From: monday, To: friday, Doubt: "it lay"},
+		}, []city.Finding{habit})
+		if s := v.Scores[0]; s.FalsePositives != wrong || s.TruePositives != 0 {
+			t.Errorf("a and %s lay: %+v", second, s)
+		}
+	}
+}

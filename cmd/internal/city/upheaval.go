@@ -126,9 +126,6 @@ func (o *office) unite() {
 	ward := &district{city: o.City, name: name, quiet: true, turn: o.now, text: text, file: source.District(name, []byte(text)).File}
 	o.districts = append(o.districts, ward)
 	o.err = o.reload(ward)
-	if o.Rate > 0 { // letters that some let lie, one by one, may look like a habit of their office
-		o.labels = append(o.labels, Label{District: name, Indicator: "easy-first", Units: []string{"hop-nhat"}, From: o.now, To: o.Until().AddDate(0, 0, 90), Doubt: "each did it alone"})
-	}
 	for _, d := range both {
 		if d.ward = ward; o.err == nil {
 			o.err = d.learn(o.ctx)
