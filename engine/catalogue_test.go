@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
@@ -97,9 +98,14 @@ func BenchmarkProvince(b *testing.B) {
 	})
 	open := func(e *engine.Engine) func(*testing.B) {
 		return func(b *testing.B) {
+			at, _ := e.Now(b.Context())
+			if at.Before(monday) {
+				at = monday
+			}
 			for b.Loop() {
+				at = at.Add(10 * time.Second) // a day has 9,999 numbers
 				_, err := e.OpenCase(b.Context(), engine.Opening{Procedure: "certified-copy-0", Command: engine.Command{
-					District: "xa-0", Actor: "kieu", Values: map[string]string{"requester": "A", "copies": "2"},
+					District: "xa-0", Actor: "kieu", At: at, Values: map[string]string{"requester": "A", "copies": "2"},
 					Documents: map[string]string{"original": scan, "copy": scan},
 				}})
 				if err != nil {

@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/store"
 )
 
 func TestACaseRunsToItsEnd(t *testing.T) {
@@ -187,5 +188,20 @@ func TestAnInstantNeedsAVirtualClock(t *testing.T) {
 	a, err := c.Do(t.Context(), cmd) // without one: the last instant
 	if err != nil || !a.Entry.At.Equal(monday) {
 		t.Errorf("%v, %v", a.Entry.At, err)
+	}
+}
+
+// A day whose numbers are used up is no failure of the store: to send again would not help.
+func TestTheNumbersOfADayAreUsedUp(t *testing.T) {
+	c := virtualCity(t)
+	o := opening("")
+	o.Applicant = "" // whose earlier cases would be looked at each time
+	for range store.MostOfSeries {
+		if _, err := c.OpenCase(t.Context(), o); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrConflict) || errors.Is(err, engine.ErrUnavailable) {
+		t.Error(err)
 	}
 }

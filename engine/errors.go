@@ -127,6 +127,9 @@ func wrap(err error) error {
 	case errors.Is(err, store.ErrCorrupt):
 		return &Error{Kind: ErrCorrupt, Says: say("dữ liệu lưu không đọc được", "what is stored cannot be read"),
 			Hint: say("chạy motcua audit replay", "run motcua audit replay"), Err: err}
+	case errors.Is(err, store.ErrFull):
+		return &Error{Kind: ErrConflict, Says: say("đã dùng hết số hồ sơ của ngày hôm nay", "today's case numbers are used up"),
+			Hint: say("tiếp nhận vào ngày mai", "open the case tomorrow"), Err: err}
 	case errors.Is(err, store.ErrNotVirtual):
 		return notVirtual()
 	case errors.Is(err, store.ErrInvalid):
