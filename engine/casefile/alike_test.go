@@ -108,6 +108,9 @@ func (h *history) compared(r *rapid.T, tb testing.TB, other *world, steps *int) 
 		if cmd == nil {
 			cmd = h.drawMove(r, now)
 		}
+		if cmd != nil && cmd.End != nil {
+			cmd.End.At = now // some days ago is another working time in each district
+		}
 		if here, away := put(cmd); here != away {
 			return fmt.Sprintf("%+v:\n%s\nelsewhere:\n%s", cmd, here, away)
 		}
