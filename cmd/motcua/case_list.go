@@ -122,7 +122,7 @@ func (f *listFlags) add(a *app, c *cobra.Command, limit int) {
 	p.StringVar(&f.order, "order", "", a.Say("thứ tự: opened (tiếp nhận), due (hạn), changed (thay đổi); thêm - để đảo ngược", "the order: opened, due or changed, with - before it for the latest first"))
 	p.IntVar(&f.Limit, "limit", limit, a.Say("nhiều nhất bao nhiêu hồ sơ; 0: tất cả", "the most cases; 0: all"))
 	p.StringVar(&f.After, "after", "", a.Say("tiếp theo trang trước (next)", "goes on behind the page before (next)"))
-	cli.Complete(c, "order", "opened", "due", "changed", "-opened", "-due", "-changed")
+	cli.Complete(c, "order", engine.Orders...)
 	cli.Complete(c, "waits-for", "applicant", "agency", "child", "date")
 	c.MarkFlagsMutuallyExclusive("open", "ended")
 	f.when.add(a, c)

@@ -166,8 +166,12 @@ func Noun(name, short string, verbs ...*cobra.Command) *cobra.Command {
 }
 
 // Complete tells the shell which values a flag takes. It panics if c has no such flag.
-func Complete(c *cobra.Command, flag string, values ...string) {
-	if err := c.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(values, cobra.ShellCompDirectiveNoFileComp)); err != nil {
+func Complete[T ~string](c *cobra.Command, flag string, values ...T) {
+	var words []string
+	for _, v := range values {
+		words = append(words, string(v))
+	}
+	if err := c.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp)); err != nil {
 		panic(err)
 	}
 }

@@ -67,7 +67,7 @@ var homes = map[string][]string{
 	"github.com/looplab/fsm":      {"engine/procedure/machine.go"},
 	"github.com/goccy/go-yaml":    {"engine/procedure/source", "adapters/eventlog", "cmd/internal/cli"},
 	"cel.dev/cel-go":              {"engine/procedure"},
-	"database/sql":                {"adapters/sqlite", "adapters/postgres", "adapters/internal"},
+	"database/sql":                {"adapters/sqlite", "adapters/postgres", "adapters/internal/schema", "adapters/internal/sqlread"},
 	"github.com/jmoiron/sqlx":     {"adapters/sqlite", "adapters/postgres"},
 	"github.com/lib/pq":           {"adapters/postgres"},
 	"modernc.org/sqlite":          {"adapters/sqlite"},
