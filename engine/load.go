@@ -104,7 +104,8 @@ func (e *Engine) Load(ctx context.Context, name string, file []byte, beside Look
 }
 
 // LoadAs does what Load does, for an officer whom the register names. They are one
-// of the district, now or by the file; anybody else is an ErrInvalid.
+// of the district, now or by the file, or "district:officer" of another; anybody else is an
+// ErrInvalid. Whether they have the right is for package access to say.
 func (e *Engine) LoadAs(ctx context.Context, by, name string, file []byte, beside Lookup) (Loaded, error) {
 	now, err := e.Now(ctx)
 	if err != nil {

@@ -130,8 +130,12 @@ func (f *inForce) find(district string) *organisation.View {
 	return state.Timeline.Latest()
 }
 
-// serves reports whether somebody has a role in a district, or heads a unit.
+// serves reports whether somebody has a role in a district, or heads a unit. An officer
+// written as "district:officer" is looked for in that district.
 func (f *inForce) serves(district, officer string) bool {
+	if of, id, foreign := strings.Cut(officer, ":"); foreign {
+		district, officer = of, id
+	}
 	v := f.find(district)
 	return v != nil && v.Serves(officer)
 }

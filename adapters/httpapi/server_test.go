@@ -136,3 +136,13 @@ func TestOptionsKnowOfErasing(t *testing.T) {
 		}
 	}
 }
+
+// Whom a ward has made its administrator may load its file, though they serve in another.
+func TestAnAdministratorOfAnotherWardLoadsItsFile(t *testing.T) {
+	w := newWorld(t)
+	file := strings.Replace(ward("xa-b", "An"), "head: an", "head: binh", 1)
+	w.ask(t, "xa-a/chi", http.MethodPut, "/api/v1/districts/xa-b", file, "Content-Type", "application/yaml").is(http.StatusOK)
+	if told := w.ask(t, "xa-b/an", http.MethodGet, "/api/v1/districts/xa-b/history", "").is(http.StatusOK); !strings.Contains(told.Body.String(), "xa-a:chi") {
+		t.Errorf("the register does not say who it was: %s", told.Body)
+	}
+}
