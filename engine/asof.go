@@ -11,7 +11,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/store/overlay"
 )
 
 // AsOf returns an engine to ask how things stood at an instant; the zero one, or one
@@ -32,7 +31,7 @@ func (e *Engine) AsOf(ctx context.Context, at time.Time) (*Engine, error) {
 	if !past {
 		at = now
 	}
-	s, err := overlay.New(ctx, e.store, at, past)
+	s, err := node.NewOverlay(ctx, e.store, at, past)
 	if err != nil {
 		return nil, wrap(err)
 	}
@@ -55,7 +54,7 @@ func (e *Engine) AsOfEntry(ctx context.Context, district, id string, seq int64) 
 	if err != nil {
 		return nil, err
 	}
-	s, err := overlay.New(ctx, e.store, c.At, true)
+	s, err := node.NewOverlay(ctx, e.store, c.At, true)
 	if err != nil {
 		return nil, wrap(err)
 	}

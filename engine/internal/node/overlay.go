@@ -1,12 +1,4 @@
-// Package overlay lets somebody reckon on with what a store holds, and leave no
-// trace there: it shows another store as it stood at an instant, and keeps in
-// memory whatever is committed on top.
-//
-//	s, err := overlay.New(ctx, below, at, false)
-//
-// Of the store below it only reads. What a question has no use for is refused with
-// store.ErrReadOnly: registers, definitions, cursors, leases.
-package overlay
+package node
 
 import (
 	"bytes"
@@ -26,8 +18,8 @@ import (
 	"github.com/motcua/motcua/engine/store/record"
 )
 
-// Store shows another store as of an instant. Safe for concurrent use.
-type Store struct {
+// Overlay shows another store as of an instant. Safe for concurrent use.
+type Overlay struct {
 	store.Store // below; each method that writes there is replaced
 
 	at   time.Time
@@ -36,48 +28,48 @@ type Store struct {
 
 	mu        sync.Mutex
 	districts []store.District // as they stood below when the overlay was made
-	cases     map[store.Key]*file
+	cases     map[store.Key]*overlayCase
 	log       map[string][]store.Record
 	commands  map[uuid.UUID]store.Record
 	folded    map[store.Key]store.Row // what was folded anew, see then
 	erased    map[store.Key][]string  // names of values that are no longer shown
 }
 
-// file is a case that changed in memory.
-type file struct {
+// overlayCase is a case that changed in memory.
+type overlayCase struct {
 	row     store.Row
 	entries []store.Record
 	private []store.Private
 }
 
-// New shows the store below as it stood at an instant: what bears a later one is
+// NewOverlay shows the store below as it stood at an instant: what bears a later one is
 // left out. With past the instant may lie long ago; else it is now, and only what
 // others commit meanwhile is later.
-func New(ctx context.Context, below store.Store, at time.Time, past bool) (*Store, error) {
+func NewOverlay(ctx context.Context, below store.Store, at time.Time, past bool) (*Overlay, error) {
 	districts, err := below.Districts(ctx)
-	return &Store{
+	return &Overlay{
 		Store: below, at: at, past: past, last: map[store.Key]int64{}, districts: districts,
-		cases: map[store.Key]*file{}, log: map[string][]store.Record{}, commands: map[uuid.UUID]store.Record{}, folded: map[store.Key]store.Row{}, erased: map[store.Key][]string{},
+		cases: map[store.Key]*overlayCase{}, log: map[string][]store.Record{}, commands: map[uuid.UUID]store.Record{}, folded: map[store.Key]store.Row{}, erased: map[store.Key][]string{},
 	}, err
 }
 
 // EndAt leaves out what a case went through after an entry.
-func (s *Store) EndAt(k store.Key, seq int64) { s.last[k] = seq }
+func (s *Overlay) EndAt(k store.Key, seq int64) { s.last[k] = seq }
 
 // Close leaves the store below open.
-func (s *Store) Close() error { return nil }
+func (s *Overlay) Close() error { return nil }
 
 // Now is the instant as of which the store is shown, as a virtual clock has it.
-func (s *Store) Now(context.Context) (time.Time, bool, error) { return s.at, true, nil }
+func (s *Overlay) Now(context.Context) (time.Time, bool, error) { return s.at, true, nil }
 
 // Districts are those of the store below. Their logs end where they ended there when
 // the overlay was made.
-func (s *Store) Districts(context.Context) ([]store.District, error) {
+func (s *Overlay) Districts(context.Context) ([]store.District, error) {
 	return slices.Clone(s.districts), nil
 }
 
 // end is where the log of a district ended below.
-func (s *Store) end(district string) int64 {
+func (s *Overlay) end(district string) int64 {
 	for _, d := range s.districts {
 		if d.Name == district {
 			return d.Log
@@ -87,7 +79,7 @@ func (s *Store) end(district string) int64 {
 }
 
 // Commit keeps changes in memory.
-func (s *Store) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
+func (s *Overlay) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
 	outcomes := make([]store.Outcome, len(changes))
 	for i := range changes {
 		c := &changes[i]
@@ -104,7 +96,7 @@ func (s *Store) Commit(ctx context.Context, changes []store.Change) ([]store.Out
 	return outcomes, nil
 }
 
-func (s *Store) commit(c *store.Change, stands *store.Row) store.Outcome {
+func (s *Overlay) commit(c *store.Change, stands *store.Row) store.Outcome {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if first, there := s.commands[c.Command()]; there {
@@ -113,7 +105,7 @@ func (s *Store) commit(c *store.Change, stands *store.Row) store.Outcome {
 	k := store.Key{District: c.Row.District, Case: c.Row.Case}
 	f := s.cases[k]
 	if f == nil {
-		f = &file{row: *stands}
+		f = &overlayCase{row: *stands}
 	}
 	if f.row.Seq != c.Expect || !f.row.At.Equal(c.Since) {
 		return store.Outcome{Kind: store.Conflict, Seq: f.row.Seq, Register: c.Register}
@@ -134,7 +126,7 @@ func (s *Store) commit(c *store.Change, stands *store.Row) store.Outcome {
 }
 
 // changed is what a case became in memory, nil if nothing.
-func (s *Store) changed(k store.Key) *file {
+func (s *Overlay) changed(k store.Key) *overlayCase {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if f := s.cases[k]; f != nil {
@@ -145,7 +137,7 @@ func (s *Store) changed(k store.Key) *file {
 }
 
 // Rows implements [store.Cases].
-func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
+func (s *Overlay) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
 	rows, err := s.Store.Rows(ctx, keys)
 	if err != nil {
 		return nil, err
@@ -162,7 +154,7 @@ func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error)
 
 // then is a row of the store below as it stood at the instant, a zero one if there was
 // no such case. One that is folded anew may wake at once: its wake-up is not known.
-func (s *Store) then(ctx context.Context, row store.Row) (store.Row, error) {
+func (s *Overlay) then(ctx context.Context, row store.Row) (store.Row, error) {
 	k := store.Key{District: row.District, Case: row.Case}
 	last, ends := s.last[k]
 	if row.Seq == 0 || !row.At.After(s.at) && (!ends || last >= row.Seq) {
@@ -184,7 +176,7 @@ func (s *Store) then(ctx context.Context, row store.Row) (store.Row, error) {
 	return then, err
 }
 
-func (s *Store) fold(ctx context.Context, k store.Key) (store.Row, error) {
+func (s *Overlay) fold(ctx context.Context, k store.Key) (store.Row, error) {
 	c := &casefile.Case{ID: k.Case.String(), District: k.District}
 	var head [32]byte
 	for rec, err := range s.Journal(ctx, k.District, k.Case, 0) {
@@ -211,7 +203,7 @@ func (s *Store) fold(ctx context.Context, k store.Key) (store.Row, error) {
 }
 
 // List implements [store.Cases].
-func (s *Store) List(ctx context.Context, q store.Query) ([]store.Row, error) {
+func (s *Overlay) List(ctx context.Context, q store.Query) ([]store.Row, error) {
 	if q.Limit < 1 {
 		return nil, fmt.Errorf("%w: limit %d", store.ErrInvalid, q.Limit)
 	}
@@ -248,7 +240,7 @@ func (s *Store) List(ctx context.Context, q store.Query) ([]store.Row, error) {
 
 // between are the rows of cases that changed in memory, with ids after one and up to
 // another.
-func (s *Store) between(q *store.Query, after, upTo uuid.UUID) (rows []store.Row) {
+func (s *Overlay) between(q *store.Query, after, upTo uuid.UUID) (rows []store.Row) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for k, f := range s.cases {
@@ -265,7 +257,7 @@ func matches(q *store.Query, r *store.Row) bool {
 }
 
 // Followers implements [store.Cases].
-func (s *Store) Followers(ctx context.Context, district string, id uuid.UUID) ([]uuid.UUID, error) {
+func (s *Overlay) Followers(ctx context.Context, district string, id uuid.UUID) ([]uuid.UUID, error) {
 	ids, err := s.Store.Followers(ctx, district, id)
 	if err != nil || !s.past {
 		return ids, err
@@ -285,7 +277,7 @@ func (s *Store) Followers(ctx context.Context, district string, id uuid.UUID) ([
 }
 
 // Journal implements [store.Cases].
-func (s *Store) Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {
+func (s *Overlay) Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {
 	k := store.Key{District: district, Case: id}
 	return func(yield func(store.Record, error) bool) {
 		last, ends := s.last[k]
@@ -320,13 +312,13 @@ func (s *Store) Journal(ctx context.Context, district string, id uuid.UUID, afte
 
 // isLater reports whether an entry bears an instant after that as of which the store is
 // shown.
-func (s *Store) isLater(rec store.Record) (bool, error) {
+func (s *Overlay) isLater(rec store.Record) (bool, error) {
 	e, err := record.Entry(rec)
 	return err == nil && e.At.After(s.at), err
 }
 
 // Log implements [store.Cases]. What was left out leaves gaps.
-func (s *Store) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
+func (s *Overlay) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
 	return func(yield func(store.Record, error) bool) {
 		end := s.end(district)
 		for rec, err := range s.Store.Log(ctx, district, after) {
@@ -356,7 +348,7 @@ func (s *Store) Log(ctx context.Context, district string, after int64) iter.Seq2
 }
 
 // Command implements [store.Cases].
-func (s *Store) Command(ctx context.Context, district string, command uuid.UUID) (store.Record, error) {
+func (s *Overlay) Command(ctx context.Context, district string, command uuid.UUID) (store.Record, error) {
 	s.mu.Lock()
 	rec, there := s.commands[command]
 	s.mu.Unlock()
@@ -368,7 +360,7 @@ func (s *Store) Command(ctx context.Context, district string, command uuid.UUID)
 
 // Due implements [store.Timers], of what nothing was done about in memory. Of the past
 // it returns every case that was open: none says by itself when it would have woken.
-func (s *Store) Due(ctx context.Context, district string, after store.Mark, now time.Time, limit int) (due []store.Row, next store.Mark, more bool, err error) {
+func (s *Overlay) Due(ctx context.Context, district string, after store.Mark, now time.Time, limit int) (due []store.Row, next store.Mark, more bool, err error) {
 	if !s.past {
 		rows, next, more, err := s.Store.Due(ctx, district, after, now, limit)
 		return slices.DeleteFunc(rows, func(r store.Row) bool { return s.changed(store.Key{District: district, Case: r.Case}) != nil }), next, more, err
@@ -382,7 +374,7 @@ func (s *Store) Due(ctx context.Context, district string, after store.Mark, now 
 
 // Register implements [store.Registers]: what was recorded before the instant, and so in
 // force at it.
-func (s *Store) Register(ctx context.Context, district string, after int64) iter.Seq2[store.RegisterRecord, error] {
+func (s *Overlay) Register(ctx context.Context, district string, after int64) iter.Seq2[store.RegisterRecord, error] {
 	return func(yield func(store.RegisterRecord, error) bool) {
 		for rec, err := range s.Store.Register(ctx, district, after) {
 			if err == nil && s.past && !rec.At.Before(s.at) {
@@ -396,7 +388,7 @@ func (s *Store) Register(ctx context.Context, district string, after int64) iter
 }
 
 // Private implements [store.Privates]. What was erased since is not there.
-func (s *Store) Private(ctx context.Context, district string, id uuid.UUID) ([]store.Private, error) {
+func (s *Overlay) Private(ctx context.Context, district string, id uuid.UUID) ([]store.Private, error) {
 	k := store.Key{District: district, Case: id}
 	all, err := s.Store.Private(ctx, district, id)
 	if err != nil {
@@ -421,7 +413,7 @@ func (s *Store) Private(ctx context.Context, district string, id uuid.UUID) ([]s
 }
 
 // Erase shows values of these names no longer. The store below still has them.
-func (s *Store) Erase(ctx context.Context, district string, id uuid.UUID, names ...string) (int, error) {
+func (s *Overlay) Erase(ctx context.Context, district string, id uuid.UUID, names ...string) (int, error) {
 	before, err := s.Private(ctx, district, id)
 	if err != nil {
 		return 0, err
@@ -439,7 +431,7 @@ func (s *Store) Erase(ctx context.Context, district string, id uuid.UUID, names 
 }
 
 // Cursor implements [store.Cursors]. In the past no reader had come anywhere.
-func (s *Store) Cursor(ctx context.Context, district, reader string) (int64, error) {
+func (s *Overlay) Cursor(ctx context.Context, district, reader string) (int64, error) {
 	if s.past {
 		return 0, nil
 	}
@@ -447,7 +439,7 @@ func (s *Store) Cursor(ctx context.Context, district, reader string) (int64, err
 }
 
 // Cursors implements [store.Cursors], as Cursor does.
-func (s *Store) Cursors(ctx context.Context) (map[string]map[string]int64, error) {
+func (s *Overlay) Cursors(ctx context.Context) (map[string]map[string]int64, error) {
 	if s.past {
 		return nil, nil
 	}
@@ -455,7 +447,7 @@ func (s *Store) Cursors(ctx context.Context) (map[string]map[string]int64, error
 }
 
 // Summaries implements [store.Summaries]. There are none of the past.
-func (s *Store) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.Summary, error) {
+func (s *Overlay) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.Summary, error) {
 	if s.past {
 		return nil, nil
 	}
@@ -463,7 +455,7 @@ func (s *Store) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.Su
 }
 
 // Asked implements [store.Summaries].
-func (s *Store) Asked(ctx context.Context, district string) (map[uuid.UUID]string, error) {
+func (s *Overlay) Asked(ctx context.Context, district string) (map[uuid.UUID]string, error) {
 	if s.past {
 		return nil, nil
 	}
@@ -471,7 +463,7 @@ func (s *Store) Asked(ctx context.Context, district string) (map[uuid.UUID]strin
 }
 
 // Outdated implements [store.Summaries].
-func (s *Store) Outdated(ctx context.Context, district string, edition int64, now time.Time, limit int) ([]uuid.UUID, error) {
+func (s *Overlay) Outdated(ctx context.Context, district string, edition int64, now time.Time, limit int) ([]uuid.UUID, error) {
 	if s.past {
 		return nil, nil
 	}
@@ -479,33 +471,33 @@ func (s *Store) Outdated(ctx context.Context, district string, edition int64, no
 }
 
 // Append is refused.
-func (s *Store) Append(context.Context, string, int64, []store.RegisterRecord) error {
+func (s *Overlay) Append(context.Context, string, int64, []store.RegisterRecord) error {
 	return store.ErrReadOnly
 }
 
 // PutDefinitions is refused.
-func (s *Store) PutDefinitions(context.Context, []store.Definition) error { return store.ErrReadOnly }
+func (s *Overlay) PutDefinitions(context.Context, []store.Definition) error { return store.ErrReadOnly }
 
 // SetCursor is refused.
-func (s *Store) SetCursor(context.Context, string, string, int64, int64) error {
+func (s *Overlay) SetCursor(context.Context, string, string, int64, int64) error {
 	return store.ErrReadOnly
 }
 
 // Summarise is refused.
-func (s *Store) Summarise(context.Context, string, string, int64, int64, []store.Summary) error {
+func (s *Overlay) Summarise(context.Context, string, string, int64, int64, []store.Summary) error {
 	return store.ErrReadOnly
 }
 
 // Lease is refused.
-func (s *Store) Lease(context.Context, string, uuid.UUID, time.Duration) (int64, error) {
+func (s *Overlay) Lease(context.Context, string, uuid.UUID, time.Duration) (int64, error) {
 	return 0, store.ErrReadOnly
 }
 
 // Adopt is refused.
-func (s *Store) Adopt(context.Context, string, []byte) error { return store.ErrReadOnly }
+func (s *Overlay) Adopt(context.Context, string, []byte) error { return store.ErrReadOnly }
 
 // Advance is refused: the instant is that of the question.
-func (s *Store) Advance(context.Context, time.Time) error { return store.ErrReadOnly }
+func (s *Overlay) Advance(context.Context, time.Time) error { return store.ErrReadOnly }
 
 // PutNotes is refused.
-func (s *Store) PutNotes(context.Context, string, []store.Note) error { return store.ErrReadOnly }
+func (s *Overlay) PutNotes(context.Context, string, []store.Note) error { return store.ErrReadOnly }

@@ -1,4 +1,4 @@
-package overlay
+package node
 
 import (
 	"reflect"
@@ -13,7 +13,7 @@ import (
 // is known here: one that writes must be replaced, and is not to be listed.
 func TestNothingThatWritesReachesTheStoreBelow(t *testing.T) {
 	reads := []string{"Bearers", "Count", "Ending", "ListDefinitions", "Next", "Note", "Notes", "Numbered", "Search", "Secret"}
-	port, own := reflect.TypeFor[store.Store](), reflect.TypeFor[*Store]()
+	port, own := reflect.TypeFor[store.Store](), reflect.TypeFor[*Overlay]()
 	for i := range port.NumMethod() {
 		name := port.Method(i).Name
 		m, _ := own.MethodByName(name)
