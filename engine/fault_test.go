@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/store/faultstore"
+	"github.com/motcua/motcua/engine/store/storetest"
 )
 
 // operation is one thing a caller asks of the engine. It is sent again, with
@@ -110,11 +110,11 @@ var writes = []string{"Commit", "Append", "PutDefinitions", "Erase", "SetCursor"
 
 // faultsOf are the ways in which a call goes wrong: it fails or hangs, and if it
 // writes, before its effect or after.
-func faultsOf(call string) []faultstore.Fault {
+func faultsOf(call string) []storetest.Fault {
 	if slices.Contains(writes, call) {
-		return []faultstore.Fault{{Lasting: true}, {After: true}, {Hang: true}, {After: true, Hang: true}}
+		return []storetest.Fault{{Lasting: true}, {After: true}, {Hang: true}, {After: true, Hang: true}}
 	}
-	return []faultstore.Fault{{After: true}, {Hang: true}}
+	return []storetest.Fault{{After: true}, {Hang: true}}
 }
 
 // Whatever store call fails or hangs, before its effect or after: nothing is
@@ -123,7 +123,7 @@ func TestEveryStoreCallFailsInTurn(t *testing.T) {
 	for _, op := range operations() {
 		t.Run(op.name, func(t *testing.T) {
 			var calls []string
-			patiently(t, func(t *testing.T) { calls = op.run(t, faultstore.Fault{}) })
+			patiently(t, func(t *testing.T) { calls = op.run(t, storetest.Fault{}) })
 			if len(calls) < 2 {
 				t.Fatalf("calls: %v", calls)
 			}
@@ -148,9 +148,9 @@ func patiently(t *testing.T, f func(*testing.T)) {
 
 // run does the operation with a fault, then again without, and returns the
 // store calls of the first try.
-func (op *operation) run(t *testing.T, f faultstore.Fault) []string {
+func (op *operation) run(t *testing.T, f storetest.Fault) []string {
 	t.Helper()
-	faulty := faultstore.Wrap(founded(t))
+	faulty := storetest.NewFaulty(founded(t))
 	c := reopen(t, faulty, nil)
 	id := op.before(c)
 	ward, police := c.state()
@@ -166,7 +166,7 @@ func (op *operation) run(t *testing.T, f faultstore.Fault) []string {
 	if err != nil && !errors.Is(err, engine.ErrUnavailable) {
 		t.Fatalf("%+v: %v", f, err)
 	}
-	faulty.Inject(faultstore.Fault{})
+	faulty.Inject(storetest.Fault{})
 	c.sound()
 	for _, again := range []*city{fresh, c} {
 		if err := op.do(t.Context(), again, id); err != nil {

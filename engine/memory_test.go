@@ -8,7 +8,7 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/store/faultstore"
+	"github.com/motcua/motcua/engine/store/storetest"
 )
 
 // A node that wrote a case last decides about it without asking for it. It
@@ -17,12 +17,12 @@ func TestANodeRemembersWhatItWrote(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(monday))
 		s := memory.New(memory.Config{})
-		seen := faultstore.Wrap(s)
+		seen := storetest.NewFaulty(s)
 		c, other := newCity(t, seen, nil), reopen(t, s, nil)
 		id := now(c)
 		do := func(who *city, event, actor string, want ...string) {
 			t.Helper()
-			seen.Inject(faultstore.Fault{})
+			seen.Inject(storetest.Fault{})
 			if _, err := who.Do(t.Context(), engine.Command{District: "ward", Case: id, Event: event, Actor: actor}); err != nil {
 				t.Fatalf("%s: %v", event, err)
 			}

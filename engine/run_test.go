@@ -13,7 +13,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/store/faultstore"
+	"github.com/motcua/motcua/engine/store/storetest"
 	"github.com/motcua/motcua/procedures"
 )
 
@@ -168,14 +168,14 @@ func TestADistrictsFaultStopsNoOther(t *testing.T) {
 func TestRunGoesOnAfterTheStoreWasGone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(monday))
-		f := faultstore.Wrap(memory.New(memory.Config{}))
+		f := storetest.NewFaulty(memory.New(memory.Config{}))
 		c := newCity(t, f, nil)
 		id := now(c)
 		stop := running(t, c.Engine)
 		synctest.Wait()
-		f.Inject(faultstore.Fault{Call: 1, Lasting: true})
+		f.Inject(storetest.Fault{Call: 1, Lasting: true})
 		time.Sleep(48 * time.Hour)
-		f.Inject(faultstore.Fault{})
+		f.Inject(storetest.Fault{})
 		time.Sleep(2 * time.Minute)
 		synctest.Wait()
 		stop()

@@ -54,11 +54,7 @@ func TestACrashLosesNothingAcknowledged(t *testing.T) {
 	if os.Getenv(pgtest.Variable) != "" {
 		t.Skip("SKIPPED: the server is not this test's to crash")
 	}
-	cluster, err := pgtest.NewCluster()
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer cluster.Close()
+	cluster := pgtest.OwnCluster(t)
 	own := reach(t, cluster.Address("postgres"), false)
 	districts := []string{"d1", "d2"}
 	enrol(t, own, districts...)

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/adapters/postgres/pgcluster"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 )
 
@@ -33,8 +32,8 @@ func later(t *testing.T, s *Store, by time.Duration) map[string]Setting {
 // five, whoever holds it.
 func TestHealthNamesWhatHoldsOldSnapshots(t *testing.T) {
 	pgtest.Start(t) // skips where there is no PostgreSQL
-	c, err := pgcluster.New("max_prepared_transactions = 2", "wal_level = logical")
-	if errors.Is(err, pgcluster.ErrMissing) {
+	c, err := pgtest.NewCluster("max_prepared_transactions = 2", "wal_level = logical")
+	if errors.Is(err, pgtest.ErrMissing) {
 		t.Skip("SKIPPED: ", err)
 	}
 	if err != nil {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/adapters/internal/sqlread"
+	"github.com/motcua/motcua/adapters/internal/sqlstore"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -22,7 +22,7 @@ func TestLookingAtALeaseWaitsForNobody(t *testing.T) {
 	}
 	tx := s.db.MustBegin()
 	defer func() { _ = tx.Rollback() }()
-	if _, err := tx.Exec("select motcua.lock_v1(array[$1::bigint])", sqlread.Number("d1")); err != nil {
+	if _, err := tx.Exec("select motcua.lock_v1(array[$1::bigint])", sqlstore.Number("d1")); err != nil {
 		t.Fatal(err)
 	}
 	from := time.Now()

@@ -14,8 +14,7 @@ import (
 	"github.com/pressly/goose/v3"
 	"github.com/pressly/goose/v3/lock"
 
-	"github.com/motcua/motcua/adapters/internal/schema"
-	"github.com/motcua/motcua/adapters/internal/sqlread"
+	"github.com/motcua/motcua/adapters/internal/sqlstore"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -55,7 +54,7 @@ type Config struct {
 	// nil means time.Now.
 	Now func() time.Time
 
-	steps schema.Steps
+	steps sqlstore.Steps
 }
 
 func (c Config) withDefaults() Config {
@@ -181,7 +180,7 @@ func open(ctx context.Context, c Config, conn *connector, db *sqlx.DB) (*Store, 
 	}
 	s := &Store{db: db, idle: c.Conns, readOnly: c.Mode == ReadOnly, wall: c.Now}
 	columns, _, _ := strings.Cut(sqlSummaries, "from")
-	s.Reader = sqlread.New(s.get, s.all, instantOf, sqlread.Statements{
+	s.Reader = sqlstore.New(s.get, s.all, instantOf, sqlstore.Statements{
 		Districts: sqlDistricts, Secret: sqlSecret, Cases: sqlCases, CasesOfUnit: sqlCasesOfUnit,
 		Followers: sqlFollowers, Numbered: sqlNumbered, Ending: sqlEnding, Search: sqlSearch, Bearers: sqlBearers,
 		Journal: sqlJournal, Log: sqlLog, Command: sqlCommand, Private: sqlPrivate, Note: sqlNote, Notes: sqlNotes, AllNotes: sqlAllNotes,
@@ -257,7 +256,7 @@ const edition = "motcua, edition 11"
 
 // upToDate reports whether every step is done. ErrNewer: more are done than this program
 // knows. ErrForeign: others.
-func upToDate(ctx context.Context, steps schema.Steps, db *sqlx.DB) (bool, error) {
+func upToDate(ctx context.Context, steps sqlstore.Steps, db *sqlx.DB) (bool, error) {
 	var done struct {
 		Steps   int64
 		Edition string

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net/url"
 	"strings"
 	"sync"
@@ -14,10 +15,10 @@ import (
 	"github.com/google/uuid"
 	"github.com/lib/pq"
 
-	"github.com/motcua/motcua/adapters/internal/schema"
-	"github.com/motcua/motcua/adapters/internal/schema/schematest"
+	"github.com/motcua/motcua/adapters/internal/sqlstore"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/store/storetest"
 )
 
 // as is an address for another user of the same server.
@@ -106,11 +107,11 @@ func TestOpenSaysWhatIsThere(t *testing.T) {
 func TestTheNextReleaseBringsADatabaseUpToDate(t *testing.T) {
 	s := fresh(t, false)
 	enrol(t, s, "d1")
-	schematest.Upgrade(t, migrations, "alter table motcua.cases add column weight integer not null default 1;", func() error {
+	storetest.Upgrade(t, migrations, "alter table motcua.cases add column weight integer not null default 1;", func() error {
 		_, err := s.Commit(ctx, []store.Change{move("d1", uuid.New(), 0)})
 		return err
-	}, func(steps schema.Steps, reading bool) error {
-		c := Config{URL: address(s), steps: steps}
+	}, func(files fs.FS, reading bool) error {
+		c := Config{URL: address(s), steps: sqlstore.Steps{FS: files}}
 		if reading {
 			c.Mode = ReadOnly
 		}

@@ -70,7 +70,7 @@ import (
 	"github.com/jmoiron/sqlx"
 	"github.com/lib/pq/oid"
 
-	"github.com/motcua/motcua/adapters/internal/sqlread"
+	"github.com/motcua/motcua/adapters/internal/sqlstore"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -81,7 +81,7 @@ var (
 
 // Store is a pool of connections to one database, safe for concurrent use.
 type Store struct {
-	sqlread.Reader
+	sqlstore.Reader
 	db       *sqlx.DB
 	idle     int // connections kept open
 	readOnly bool
@@ -205,8 +205,8 @@ func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error)
 		return nil, s.open(ctx)
 	}
 	if len(keys) == 1 { // the server plans this in half the time
-		var c sqlread.Case
-		err := s.get(ctx, &c, sqlCase, sqlread.Number(keys[0].District), keys[0].Case[:])
+		var c sqlstore.Case
+		err := s.get(ctx, &c, sqlCase, sqlstore.Number(keys[0].District), keys[0].Case[:])
 		if errors.Is(err, store.ErrNotFound) {
 			return make([]store.Row, 1), nil
 		}
@@ -218,12 +218,12 @@ func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error)
 	}
 	districts, cases := array{of: oid.T_int8}, array{of: oid.T_uuid}
 	for _, k := range keys {
-		districts.int(sqlread.Number(k.District))
+		districts.int(sqlstore.Number(k.District))
 		cases.id(k.Case)
 	}
 	var found []struct {
 		N int64 `db:"n"`
-		sqlread.Case
+		sqlstore.Case
 	}
 	if err := s.all(ctx, &found, sqlRows, districts.bytes(), cases.bytes()); err != nil {
 		return nil, err
@@ -247,7 +247,7 @@ func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...s
 	for _, field := range names {
 		list.text(field)
 	}
-	return call[int](ctx, s, sqlErase, sqlread.Number(name), id, list.bytes())
+	return call[int](ctx, s, sqlErase, sqlstore.Number(name), id, list.bytes())
 }
 
 // Adopt implements [store.Privates].
@@ -255,7 +255,7 @@ func (s *Store) Adopt(ctx context.Context, name string, secret []byte) error {
 	if err := store.CheckSecret(secret); err != nil {
 		return err
 	}
-	switch said, err := call[int](ctx, s, sqlAdopt, sqlread.Number(name), secret); {
+	switch said, err := call[int](ctx, s, sqlAdopt, sqlstore.Number(name), secret); {
 	case err != nil:
 		return err
 	case said == saidUnknown:

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/internal/sqlread"
+	"github.com/motcua/motcua/adapters/internal/sqlstore"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/storetest"
@@ -92,7 +92,7 @@ func TestStore(t *testing.T) {
 			return again
 		},
 		Altered: func(t testing.TB, s store.Store, district string, position int64) {
-			err := pgtest.Exec(address(s), `update motcua.journal set hash = '\x00' where district_id = $1 and position = $2`, sqlread.Number(district), position)
+			err := pgtest.Exec(address(s), `update motcua.journal set hash = '\x00' where district_id = $1 and position = $2`, sqlstore.Number(district), position)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/adapters/internal/sqlread"
+	"github.com/motcua/motcua/adapters/internal/sqlstore"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -212,11 +212,11 @@ const (
 
 // holder keeps dead rows from being removed.
 type holder struct {
-	What  string          `db:"o_what"`
-	Since sqlread.Instant `db:"o_since"`
-	Holds string          `db:"o_holds"`
-	Now   time.Time       `db:"o_now"`
-	Seen  bool            `db:"o_seen"`
+	What  string           `db:"o_what"`
+	Since sqlstore.Instant `db:"o_since"`
+	Holds string           `db:"o_holds"`
+	Now   time.Time        `db:"o_now"`
+	Seen  bool             `db:"o_seen"`
 }
 
 // Health says what now keeps dead rows from being removed for longer than a
@@ -307,10 +307,10 @@ func (s *Store) Check(ctx context.Context) error {
 	}
 	for _, d := range districts {
 		switch {
-		case d.ID != sqlread.Number(d.Name):
-			return &store.CorruptError{District: d.Name, Why: sqlread.Wrong("district.district_id")}
+		case d.ID != sqlstore.Number(d.Name):
+			return &store.CorruptError{District: d.Name, Why: sqlstore.Wrong("district.district_id")}
 		case d.Wrong != "":
-			return &store.CorruptError{District: d.Name, Why: sqlread.Wrong(d.Wrong)}
+			return &store.CorruptError{District: d.Name, Why: sqlstore.Wrong(d.Wrong)}
 		}
 		for _, c := range []struct {
 			statement string
@@ -330,7 +330,7 @@ func (s *Store) Check(ctx context.Context) error {
 		return err
 	}
 	if off != 0 {
-		return &store.CorruptError{Why: sqlread.Wrong("definition.number, catalogue.size")}
+		return &store.CorruptError{Why: sqlstore.Wrong("definition.number, catalogue.size")}
 	}
 	_, _, err := s.Now(ctx) // a virtual clock that shows no instant
 	return err
@@ -346,7 +346,7 @@ func (s *Store) checkStray(ctx context.Context, statement, table string) error {
 		return err
 	}
 	for _, r := range rows {
-		return &store.CorruptError{Case: r.CaseID.UUID, Seq: r.Seq, Why: sqlread.Wrong(table + ".district_id")}
+		return &store.CorruptError{Case: r.CaseID.UUID, Seq: r.Seq, Why: sqlstore.Wrong(table + ".district_id")}
 	}
 	return nil
 }
@@ -366,15 +366,15 @@ func (s *Store) checkKeys(ctx context.Context, name, statement string, next func
 	last := keyRow{Seq: math.MinInt64, Number: math.MinInt64}
 	for {
 		var rows []keyRow
-		if err := s.all(ctx, &rows, statement, append([]any{sqlread.Number(name), sqlread.Page}, next(last)...)...); err != nil {
+		if err := s.all(ctx, &rows, statement, append([]any{sqlstore.Number(name), sqlstore.Page}, next(last)...)...); err != nil {
 			return err
 		}
 		for _, last = range rows {
 			if last.Wrong != "" {
-				return &store.CorruptError{District: name, Case: last.CaseID, Seq: last.Seq, Why: sqlread.Wrong(last.Wrong)}
+				return &store.CorruptError{District: name, Case: last.CaseID, Seq: last.Seq, Why: sqlstore.Wrong(last.Wrong)}
 			}
 		}
-		if len(rows) < sqlread.Page {
+		if len(rows) < sqlstore.Page {
 			return nil
 		}
 	}

@@ -19,7 +19,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/lib/pq/oid"
 
-	"github.com/motcua/motcua/adapters/internal/sqlread"
+	"github.com/motcua/motcua/adapters/internal/sqlstore"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -175,7 +175,7 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 	if err := pgtest.Exec(address(s), "analyze"); err != nil {
 		t.Fatal(err)
 	}
-	district, id, at := sqlread.Number("d1"), batch[0].Row.Case, start
+	district, id, at := sqlstore.Number("d1"), batch[0].Row.Case, start
 	districts, cases, marks := array{of: oid.T_int8}, array{of: oid.T_uuid}, array{of: oid.T_timestamptz}
 	districts.int(district)
 	cases.id(id)
@@ -282,7 +282,7 @@ func TestFunctionsNeverReadAWholeTable(t *testing.T) {
 	if _, err := s.Commit(ctx, last); err != nil { // replays
 		t.Fatal(err)
 	}
-	if _, err := call[string](ctx, s, sqlMoveSweep, sqlread.Number("d1"), one(last[0].Row.Case), oneInt(4)); err != nil {
+	if _, err := call[string](ctx, s, sqlMoveSweep, sqlstore.Number("d1"), one(last[0].Row.Case), oneInt(4)); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := s.Erase(ctx, "d1", last[0].Row.Case); err != nil {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/adapters/internal/sqlread"
+	"github.com/motcua/motcua/adapters/internal/sqlstore"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -110,7 +110,7 @@ func (b *batch) replay(c *store.Change, d *districtRow) (*store.Record, error) {
 	if id == uuid.Nil {
 		return nil, nil
 	}
-	var r sqlread.Entry
+	var r sqlstore.Entry
 	found, err := b.get(&r, sqlCommand, d.ID, id[:])
 	if err != nil || !found {
 		return nil, err
@@ -230,7 +230,7 @@ func (s *Store) Check(ctx context.Context) error {
 		}
 		for _, r := range rows {
 			id, _ := uuid.FromBytes(r.CaseID) // one of another length names no case
-			return &store.CorruptError{Case: id, Seq: r.Seq, Why: sqlread.Wrong(c.column)}
+			return &store.CorruptError{Case: id, Seq: r.Seq, Why: sqlstore.Wrong(c.column)}
 		}
 	}
 	return nil

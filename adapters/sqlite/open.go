@@ -17,8 +17,7 @@ import (
 	"github.com/jmoiron/sqlx"
 	"github.com/pressly/goose/v3"
 
-	"github.com/motcua/motcua/adapters/internal/schema"
-	"github.com/motcua/motcua/adapters/internal/sqlread"
+	"github.com/motcua/motcua/adapters/internal/sqlstore"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -59,7 +58,7 @@ type Config struct {
 
 	reading string // mode of the connections that read, see [Config.traceless]
 	draft   bool   // the file is nobody's yet, see [Write]: a crash may spoil it
-	steps   schema.Steps
+	steps   sqlstore.Steps
 }
 
 func (c Config) withDefaults() Config {
@@ -115,7 +114,7 @@ func open(ctx context.Context, c Config) (*Store, error) {
 	}
 	s := &Store{path: c.Path, copied: copied, wall: c.Now, token: make(chan struct{}, 1), prepared: map[string]*sqlx.Stmt{}}
 	open := strings.Replace(sqlSummaries, "where", "where outcome = '' and", 1)
-	s.Reader = sqlread.New(s.get, s.all, instantOf, sqlread.Statements{
+	s.Reader = sqlstore.New(s.get, s.all, instantOf, sqlstore.Statements{
 		Districts: sqlDistricts, Secret: sqlSecret, CasesNamed: sqlCasesNamed, Cases: sqlCases, CasesOfUnit: sqlCasesOfUnit,
 		Followers: sqlFollowers, Numbered: sqlNumbered, Ending: sqlEnding, Search: sqlSearch, Bearers: sqlBearers,
 		Journal: sqlJournal, Log: sqlLog, Command: sqlCommand, Private: sqlPrivate, Note: sqlNote, Notes: sqlNotes, AllNotes: sqlAllNotes,
@@ -291,7 +290,7 @@ func done(ctx context.Context, db *sqlx.DB) (steps int64, err error) {
 
 // migrate does the steps that are left. Another process may be doing the same: who comes
 // second looks again.
-func migrate(ctx context.Context, steps schema.Steps, db *sql.DB) (err error) {
+func migrate(ctx context.Context, steps sqlstore.Steps, db *sql.DB) (err error) {
 	const attempts = 5
 	for range attempts {
 		if err = steps.Do(ctx, goose.DialectSQLite3, db); err == nil || ctx.Err() != nil {

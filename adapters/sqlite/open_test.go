@@ -14,9 +14,9 @@ import (
 	"github.com/google/uuid"
 	"github.com/pressly/goose/v3"
 
-	"github.com/motcua/motcua/adapters/internal/schema"
-	"github.com/motcua/motcua/adapters/internal/schema/schematest"
+	"github.com/motcua/motcua/adapters/internal/sqlstore"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/store/storetest"
 )
 
 var start = time.Date(2026, 3, 2, 1, 0, 0, 0, time.UTC)
@@ -161,7 +161,7 @@ func TestADamagedFileIsCorrupt(t *testing.T) {
 // A migration that was interrupted after any step is finished by whoever
 // opens the file next to write; to read, nobody does so.
 func TestAHalfDoneMigrationIsFinished(t *testing.T) {
-	known, err := schema.Steps{FS: migrations}.Known()
+	known, err := sqlstore.Steps{FS: migrations}.Known()
 	if err != nil || known < 1 {
 		t.Fatalf("%d migrations, error %v", known, err)
 	}
@@ -220,11 +220,11 @@ func TestTheNextReleaseBringsAFileUpToDate(t *testing.T) {
 	s := create(t, false)
 	defer s.Close()
 	enrol(t, s)
-	schematest.Upgrade(t, migrations, "alter table cases add column weight integer not null default 1;", func() error {
+	storetest.Upgrade(t, migrations, "alter table cases add column weight integer not null default 1;", func() error {
 		_, err := s.Commit(ctx, []store.Change{change(uuid.New(), 0, uuid.Nil)})
 		return err
-	}, func(steps schema.Steps, reading bool) error {
-		c := Config{Path: s.path, steps: steps}
+	}, func(files fs.FS, reading bool) error {
+		c := Config{Path: s.path, steps: sqlstore.Steps{FS: files}}
 		if reading {
 			c.Mode = ReadOnly
 		}

@@ -26,7 +26,7 @@ import (
 	_ "modernc.org/sqlite" // the driver "sqlite"
 	lib "modernc.org/sqlite/lib"
 
-	"github.com/motcua/motcua/adapters/internal/sqlread"
+	"github.com/motcua/motcua/adapters/internal/sqlstore"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -34,7 +34,7 @@ var _ store.Store = (*Store)(nil)
 
 // Store is an open database file, safe for concurrent use.
 type Store struct {
-	sqlread.Reader
+	sqlstore.Reader
 	path    string
 	copied  string     // folder of a copy that is read in its stead, "" for none
 	writer  *sqlx.DB   // nil when opened for reading
@@ -195,14 +195,14 @@ func (s *Store) statement(ctx context.Context, whose string, on sqlx.PreparerCon
 }
 
 type districtRow struct {
-	ID           int64           `db:"district_id"`
-	Name         string          `db:"name"`
-	LogSize      int64           `db:"log_size"`
-	RegisterSize int64           `db:"register_size"`
-	LastAt       sqlread.Instant `db:"last_at"`
-	Fence        int64           `db:"fence"`
-	LeaseOwner   []byte          `db:"lease_owner"`
-	LeaseUntil   sqlread.Instant `db:"lease_until"`
+	ID           int64            `db:"district_id"`
+	Name         string           `db:"name"`
+	LogSize      int64            `db:"log_size"`
+	RegisterSize int64            `db:"register_size"`
+	LastAt       sqlstore.Instant `db:"last_at"`
+	Fence        int64            `db:"fence"`
+	LeaseOwner   []byte           `db:"lease_owner"`
+	LeaseUntil   sqlstore.Instant `db:"lease_until"`
 }
 
 // district reads a district's row inside a transaction, where it stays so.

@@ -6,7 +6,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/motcua/motcua/adapters/internal/sqlread"
+	"github.com/motcua/motcua/adapters/internal/sqlstore"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -30,8 +30,8 @@ func (s *Store) Summarise(ctx context.Context, name, reader string, from, to int
 			if _, err := t.get(&old, sqlCounted, d.ID, r.Case[:]); err != nil {
 				return err
 			}
-			n, err := t.exec(sqlSummarise, d.ID, r.Case[:], r.Seq, r.Edition, sqlread.NoneLast(r.Again).UnixMicro(), r.Procedure, r.State, r.Outcome,
-				r.Unit, r.Officer, r.Month, sqlread.NoneLast(r.Due).UnixMicro(), micros(r.Late), micros(r.Settled), r.SettledLate, r.Found,
+			n, err := t.exec(sqlSummarise, d.ID, r.Case[:], r.Seq, r.Edition, sqlstore.NoneLast(r.Again).UnixMicro(), r.Procedure, r.State, r.Outcome,
+				r.Unit, r.Officer, r.Month, sqlstore.NoneLast(r.Due).UnixMicro(), micros(r.Late), micros(r.Settled), r.SettledLate, r.Found,
 				r.Opened.UnixMicro(), r.Changed.UnixMicro(), r.Asked)
 			if err != nil {
 				return err
@@ -80,7 +80,7 @@ func (s *Store) Due(ctx context.Context, name string, after store.Mark, now time
 	}
 	err = s.write(ctx, func(t *tx) error {
 		for i := range passed { // unless the row has changed
-			if _, err := t.exec(sqlMoveSweep, sqlread.Number(name), passed[i].CaseID.UUID[:], passed[i].Seq); err != nil {
+			if _, err := t.exec(sqlMoveSweep, sqlstore.Number(name), passed[i].CaseID.UUID[:], passed[i].Seq); err != nil {
 				return err
 			}
 		}
@@ -94,7 +94,7 @@ func (s *Store) Next(ctx context.Context, sweeps []store.Sweep) ([]time.Time, er
 	next := make([]time.Time, len(sweeps))
 	for i, w := range sweeps {
 		var at int64
-		err := s.get(ctx, &at, sqlNextSweep, sqlread.Number(w.District), instantOf(w.After.At), w.After.Case[:])
+		err := s.get(ctx, &at, sqlNextSweep, sqlstore.Number(w.District), instantOf(w.After.At), w.After.Case[:])
 		if errors.Is(err, store.ErrNotFound) {
 			continue
 		}

@@ -17,7 +17,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/adapters/postgres/pgcluster"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -35,7 +34,7 @@ type nodes struct {
 func newNodes(t *testing.T) *nodes {
 	n := &nodes{t: t}
 	for i := range n.at {
-		port, err := pgcluster.FreePort()
+		port, err := pgtest.FreePort()
 		must(t, err)
 		n.at[i] = fmt.Sprintf("127.0.0.1:%d", port)
 	}

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/adapters/postgres/pgcluster"
+	"github.com/motcua/motcua/adapters/postgres/pgtest"
 )
 
 // The README's tour over HTTP works as it is pasted.
@@ -28,7 +28,7 @@ func TestTourOverHTTP(t *testing.T) {
 	if tour == nil {
 		t.Fatal("README.md has no tour over HTTP")
 	}
-	port, err := pgcluster.FreePort()
+	port, err := pgtest.FreePort()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,8 +20,8 @@
 // are valid UTF-8 without NUL. Byte slices given to a store are copied or
 // written before the call returns; those it returns belong to the caller.
 //
-// Package storetest is the one suite that every store passes; package
-// faultstore makes a store fail on purpose.
+// Package storetest is the one suite that every store passes, and can make a
+// store fail on purpose.
 //
 //	out, err := s.Commit(ctx, []store.Change{change})
 //	if err != nil { … } // unknown: send the very same change again

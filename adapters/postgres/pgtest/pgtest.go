@@ -20,8 +20,6 @@ import (
 	"syscall"
 	"testing"
 	"time"
-
-	"github.com/motcua/motcua/adapters/postgres/pgcluster"
 )
 
 // Variable is the environment variable with the address of a server on which
@@ -38,18 +36,32 @@ var shared struct {
 	next    atomic.Int64
 }
 
-// NewCluster starts a server for one test that does to it what the others
-// must not meet. pgcluster.ErrMissing unless the switch is set.
-func NewCluster() (*pgcluster.Cluster, error) {
-	if os.Getenv(Switch) == "" {
-		return nil, fmt.Errorf("%w: %s is not set", pgcluster.ErrMissing, Switch)
-	}
-	return pgcluster.New()
+// OwnCluster starts a server for a single test, which may crash or stop it. It skips the test
+// unless [Switch] is set and PostgreSQL is installed.
+func OwnCluster(t testing.TB) *Cluster {
+	t.Helper()
+	c, err := clusterIfAllowed()
+	skipOrFail(t, err)
+	t.Cleanup(func() { _ = c.Close() })
+	return c
 }
 
-// Exec runs one statement on the server at address.
-func Exec(address, statement string, args ...any) error {
-	return pgcluster.Exec(address, statement, args...)
+func clusterIfAllowed() (*Cluster, error) {
+	if os.Getenv(Switch) == "" {
+		return nil, fmt.Errorf("%w: %s is not set", ErrMissing, Switch)
+	}
+	return NewCluster()
+}
+
+// skipOrFail skips the test on ErrMissing and fails it on any other error.
+func skipOrFail(t testing.TB, err error) {
+	t.Helper()
+	if errors.Is(err, ErrMissing) {
+		t.Skipf("SKIPPED: %v; install postgresql and set %s=1, or set %s", err, Switch, Variable)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
 }
 
 // Start returns the address of a new, empty database, as its owner. The
@@ -62,17 +74,12 @@ func Start(t testing.TB) string {
 		if shared.address = os.Getenv(Variable); shared.address != "" {
 			return
 		}
-		var c *pgcluster.Cluster
-		if c, shared.err = NewCluster(); shared.err == nil {
+		var c *Cluster
+		if c, shared.err = clusterIfAllowed(); shared.err == nil {
 			shared.address = c.Address("postgres")
 		}
 	})
-	if errors.Is(shared.err, pgcluster.ErrMissing) {
-		t.Skipf("SKIPPED: %v; install postgresql and set %s=1, or set %s", shared.err, Switch, Variable)
-	}
-	if shared.err != nil {
-		t.Fatal(shared.err)
-	}
+	skipOrFail(t, shared.err)
 	return create(t, shared.address, "")
 }
 
@@ -152,7 +159,7 @@ func Bouncer(t testing.TB, address, user string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	port, err := pgcluster.FreePort()
+	port, err := FreePort()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -164,7 +171,7 @@ func Bouncer(t testing.TB, address, user string) string {
 	cmd.Dir = dir
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	if os.Getuid() == 0 {
-		if cmd.SysProcAttr.Credential, err = pgcluster.User(); err != nil {
+		if cmd.SysProcAttr.Credential, err = serverUser(); err != nil {
 			t.Skip("SKIPPED: ", err)
 		}
 		if err := os.Chown(dir, int(cmd.SysProcAttr.Credential.Uid), int(cmd.SysProcAttr.Credential.Gid)); err != nil {
@@ -184,7 +191,7 @@ func Bouncer(t testing.TB, address, user string) string {
 	})
 	u.Host = fmt.Sprintf("127.0.0.1:%d", port)
 	for deadline := time.Now().Add(20 * time.Second); ; time.Sleep(20 * time.Millisecond) {
-		if err = pgcluster.Exec(u.String()+"&binary_parameters=yes", "select 1"); err == nil {
+		if err = Exec(u.String()+"&binary_parameters=yes", "select 1"); err == nil {
 			return u.String()
 		}
 		if time.Now().After(deadline) {

@@ -28,10 +28,7 @@ func TestAClusterSurvivesACrashAndLeavesNothing(t *testing.T) {
 	if os.Getenv(pgtest.Variable) != "" {
 		t.Skip("SKIPPED: the server is not this test's to crash: " + address)
 	}
-	c, err := pgtest.NewCluster()
-	if err != nil {
-		t.Fatal(err)
-	}
+	c := pgtest.OwnCluster(t)
 	own := c.Address("postgres")
 	if err := pgtest.Exec(own, "create table x (n int)"); err != nil {
 		t.Fatal(err)

@@ -67,11 +67,11 @@ var homes = map[string][]string{
 	"github.com/looplab/fsm":      {"engine/procedure/machine.go"},
 	"github.com/goccy/go-yaml":    {"engine/procedure/source", "adapters/eventlog", "cmd/internal/cli"},
 	"cel.dev/cel-go":              {"engine/procedure"},
-	"database/sql":                {"adapters/sqlite", "adapters/postgres", "adapters/internal/schema", "adapters/internal/sqlread"},
+	"database/sql":                {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore", postgresCeiling, sqliteCeiling},
 	"github.com/jmoiron/sqlx":     {"adapters/sqlite", "adapters/postgres"},
-	"github.com/lib/pq":           {"adapters/postgres"},
-	"modernc.org/sqlite":          {"adapters/sqlite"},
-	"github.com/pressly/goose/v3": {"adapters/sqlite", "adapters/postgres", "adapters/internal/schema"},
+	"github.com/lib/pq":           {"adapters/postgres", postgresCeiling},
+	"modernc.org/sqlite":          {"adapters/sqlite", sqliteCeiling},
+	"github.com/pressly/goose/v3": {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore"},
 	"github.com/spf13/cobra":      {"cmd"},
 
 	"github.com/coreos/go-oidc/v3":     {"adapters/httpapi"},
@@ -79,6 +79,12 @@ var homes = map[string][]string{
 
 	"github.com/santhosh-tekuri/jsonschema/v6": nil, // schemas serve editors and tests
 }
+
+// The benchmark measures the databases themselves in these two files.
+const (
+	postgresCeiling = "cmd/motcua-lab/internal/bench/ceiling_postgres.go"
+	sqliteCeiling   = "cmd/motcua-lab/internal/bench/ceiling_sqlite.go"
+)
 
 func within(name, folder string) bool {
 	return name == folder || strings.HasPrefix(name, folder+"/")

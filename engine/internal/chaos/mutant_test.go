@@ -56,7 +56,7 @@ var mutants = []struct {
 // Nodes that go by their own clocks, which run ahead, fire timers early: here
 // it is the engine that lacks a guard.
 func TestNodesNoticeAClockThatIsGoneBy(t *testing.T) {
-	s := short(t, cluster(t), 1)
+	s := short(t, pgtest.OwnCluster(t), 1)
 	s.lasts, s.blind, s.deck = 6*time.Second, true, []string{"fast clock"}
 	broken, err := s.run(t.Context())
 	if err != nil {
@@ -85,7 +85,7 @@ func mutate(address, guard, instead string) error {
 // The same short storm notices a store with one guard removed, by its right
 // name.
 func TestNodesNoticeAMissingGuard(t *testing.T) {
-	c := cluster(t)
+	c := pgtest.OwnCluster(t)
 	for i, m := range mutants {
 		t.Run(m.name, func(t *testing.T) {
 			s := short(t, c, seedOr(t, uint64(i+1)))

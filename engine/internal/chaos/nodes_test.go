@@ -1,14 +1,12 @@
 package chaos
 
 import (
-	"errors"
 	"math/rand/v2"
 	"os"
 	"strconv"
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/adapters/postgres/pgcluster"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 )
 
@@ -18,28 +16,14 @@ const (
 	nodesSeed = "MOTCUA_NODES_SEED" // a number
 )
 
-// cluster starts a server for one test, or skips the test loudly.
-func cluster(t *testing.T) *pgcluster.Cluster {
-	t.Helper()
-	c, err := pgtest.NewCluster()
-	if errors.Is(err, pgcluster.ErrMissing) {
-		t.Skipf("SKIPPED: %v; install postgresql and set %s=1", err, pgtest.Switch)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = c.Close() })
-	return c
-}
-
 // short is the storm that is run every time.
-func short(t *testing.T, c *pgcluster.Cluster, seed uint64) *storm {
+func short(t *testing.T, c *pgtest.Cluster, seed uint64) *storm {
 	return &storm{cluster: c, seed: seed, lasts: 25 * time.Second, lease: 2 * time.Second, longest: 5 * time.Second, cases: 150, deck: deck, victims: nodes, logf: t.Logf}
 }
 
 // long is one of those that are run for an hour: leases as they are by
 // default, nodes stopped for up to half a minute.
-func long(t *testing.T, c *pgcluster.Cluster, seed uint64) *storm {
+func long(t *testing.T, c *pgtest.Cluster, seed uint64) *storm {
 	return &storm{cluster: c, seed: seed, lasts: 150 * time.Second, lease: 5 * time.Second, longest: 30 * time.Second, cases: 400, deck: deck, victims: nodes, logf: t.Logf}
 }
 
@@ -62,7 +46,7 @@ func seedOr(t *testing.T, other uint64) uint64 {
 // never early, children are opened and joined once, logs have no gaps, and
 // every row is what its journal says.
 func TestNodesKeepTheirPromises(t *testing.T) {
-	c := cluster(t)
+	c := pgtest.OwnCluster(t)
 	seed := seedOr(t, rand.Uint64N(1_000_000))
 	make, end, again := short, time.Now(), ""
 	if text := os.Getenv(nodesTime); text != "" {
@@ -93,7 +77,7 @@ func TestNodesKeepTheirPromises(t *testing.T) {
 func TestNodesTakeOver(t *testing.T) {
 	seed := seedOr(t, rand.Uint64N(1_000_000))
 	t.Logf("%s=%d repeats it", nodesSeed, seed)
-	s := short(t, cluster(t), seed)
+	s := short(t, pgtest.OwnCluster(t), seed)
 	s.victims, s.longest, s.late = 1, 20*time.Second, 12*time.Second
 	s.lasts, s.deck = 5*time.Second, []string{"cut silently", "kill", "doze long", "cut silently", "stop longest"}
 	broken, err := s.run(t.Context())

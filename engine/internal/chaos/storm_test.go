@@ -11,14 +11,13 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/adapters/postgres"
-	"github.com/motcua/motcua/adapters/postgres/pgcluster"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine/store"
 )
 
 // storm is one run of the harness, over a database of its own.
 type storm struct {
-	cluster *pgcluster.Cluster
+	cluster *pgtest.Cluster
 	seed    uint64
 	lasts   time.Duration
 	lease   time.Duration

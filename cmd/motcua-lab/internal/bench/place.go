@@ -12,10 +12,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/adapters/postgres"
-	"github.com/motcua/motcua/adapters/postgres/pgcluster"
-	"github.com/motcua/motcua/adapters/postgres/pgmeasure"
+	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/adapters/sqlite"
-	"github.com/motcua/motcua/adapters/sqlite/ceiling"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -55,7 +53,7 @@ var errInUse = errors.New("it holds data already")
 func InUse(err error) bool { return errors.Is(err, errInUse) }
 
 // Missing reports whether PostgreSQL was to be started and is not installed.
-func Missing(err error) bool { return errors.Is(err, pgcluster.ErrMissing) }
+func Missing(err error) bool { return errors.Is(err, pgtest.ErrMissing) }
 
 func openPlace(ctx context.Context, name string, o Options) (place, error) {
 	if name == "sqlite" {
@@ -66,7 +64,7 @@ func openPlace(ctx context.Context, name string, o Options) (place, error) {
 	}
 	p := &server{url: o.URL}
 	if p.url == "" {
-		c, err := pgcluster.New("shared_buffers = 1GB", "max_wal_size = 4GB", "checkpoint_timeout = 1h")
+		c, err := pgtest.NewCluster("shared_buffers = 1GB", "max_wal_size = 4GB", "checkpoint_timeout = 1h")
 		if err != nil {
 			return nil, err
 		}
@@ -81,7 +79,7 @@ func openPlace(ctx context.Context, name string, o Options) (place, error) {
 		_ = s.Close()
 	}
 	if err == nil {
-		p.meter, err = pgmeasure.Open(ctx, p.url)
+		p.meter, err = openMeter(ctx, p.url)
 	}
 	if err != nil {
 		p.close()
@@ -93,8 +91,8 @@ func openPlace(ctx context.Context, name string, o Options) (place, error) {
 // server is a PostgreSQL database.
 type server struct {
 	url     string
-	cluster *pgcluster.Cluster // nil: it is not ours
-	meter   *pgmeasure.Meter
+	cluster *pgtest.Cluster // nil: it is not ours
+	meter   *pgMeter
 	tally   tally
 }
 
@@ -149,12 +147,12 @@ func (p *server) count(ctx context.Context, run func() (load, error)) (load, err
 }
 
 func (p *server) ceiling(ctx context.Context, districts []string) (*limit, error) {
-	c, err := p.meter.Ceiling(ctx, strings.Join(districts, ","), ceilingCallers)
+	c, err := p.meter.newCeiling(ctx, strings.Join(districts, ","), ceilingCallers)
 	if err != nil {
 		return nil, err
 	}
 	free := newFree(c.Cases())
-	var callers []*pgmeasure.Caller
+	var callers []*pgCaller
 	return &limit{
 		run: func(ctx context.Context, n int, warm, measured time.Duration) (load, error) {
 			if rows, entry, ok := p.tally.like(); ok {
@@ -162,7 +160,7 @@ func (p *server) ceiling(ctx context.Context, districts []string) (*limit, error
 			}
 			callers = callers[:0]
 			for range n {
-				k, err := c.Caller(ctx)
+				k, err := c.connect(ctx)
 				if err != nil {
 					return load{}, err
 				}
@@ -205,7 +203,7 @@ func (p *file) settle(context.Context) error { return nil }
 func (p *file) address() string { return p.path() }
 
 func (p *file) spread(ctx context.Context, from string, to []string) error {
-	return ceiling.Spread(ctx, p.path(), from, to)
+	return spreadSQLite(ctx, p.path(), from, to)
 }
 
 func (p *file) hold(context.Context) (func(), error) { return nil, nil }
@@ -227,7 +225,7 @@ func (p *file) count(_ context.Context, run func() (load, error)) (load, error) 
 }
 
 func (p *file) ceiling(ctx context.Context, districts []string) (*limit, error) {
-	c, err := ceiling.Open(ctx, p.path(), districts)
+	c, err := openSQLiteCeiling(ctx, p.path(), districts)
 	if err != nil {
 		return nil, err
 	}

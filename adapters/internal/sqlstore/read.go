@@ -1,16 +1,15 @@
-// Package sqlread answers the questions that the SQL stores are asked alike: their
+// Package sqlstore answers the questions that the SQL stores are asked alike: their
 // tables have the same columns, so that one question is one statement of the store
 // and one function here. A store embeds a [Reader].
 //
-//	s.Reader = sqlread.New(s.get, s.all, sqlread.Statements{Cases: sqlCases, …})
+//	s.Reader = sqlstore.New(s.get, s.all, sqlstore.Statements{Cases: sqlCases, …})
 //
-// Not for: what writes, but for [Spread] of benchmarks, and what each database does in
+// Not for: what writes, and what each database does in
 // its own way, such as timers.
-package sqlread
+package sqlstore
 
 import (
 	"context"
-	"database/sql"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
@@ -439,50 +438,6 @@ func (r *Reader) ListDefinitions(ctx context.Context, after int) ([]store.Defini
 		all = append(all, rows[i].definition())
 	}
 	return all, nil
-}
-
-// Spread gives other districts the summaries of one, with their counts: so a benchmark
-// fills a city. All is done on one connection; the tables stand in schema, which ends in a
-// point or is "". No name has a quote. indexes is a query for the names and statements of
-// the indexes of the table summary: they are made anew at the end, which takes far less
-// than to keep them all the while.
-func Spread(ctx context.Context, on Connection, indexes, schema, from string, to []string) error {
-	rows, err := on.QueryContext(ctx, indexes)
-	if err != nil {
-		return err
-	}
-	var before, after []string
-	for rows.Next() {
-		var name, statement string
-		if err := rows.Scan(&name, &statement); err != nil {
-			return errors.Join(err, rows.Close())
-		}
-		before, after = append(before, "drop index "+schema+name), append(after, statement)
-	}
-	if err := errors.Join(rows.Err(), rows.Close()); err != nil {
-		return err
-	}
-	for _, table := range []string{"summary", "tally"} {
-		before = append(before,
-			fmt.Sprintf(`create temp table one_%[2]s as select * from %[1]s%[2]s where district_id = (select district_id from %[1]sdistrict where name = '%[3]s')`, schema, table, from),
-			fmt.Sprintf(`alter table one_%s drop column district_id`, table))
-		for _, name := range to { // each a transaction, so that no log has to hold them all
-			before = append(before, fmt.Sprintf(`insert into %[1]s%[2]s select d.district_id, o.* from %[1]sdistrict d cross join one_%[2]s o where d.name = '%[3]s'`, schema, table, name))
-		}
-		before = append(before, `drop table one_`+table)
-	}
-	for _, s := range slices.Concat(before, after) {
-		if _, err := on.ExecContext(ctx, s); err != nil {
-			return fmt.Errorf("%s: %w", s, err)
-		}
-	}
-	return nil
-}
-
-// Connection is a [sql.Conn], or a [sql.DB] that has only one.
-type Connection interface {
-	ExecContext(ctx context.Context, statement string, args ...any) (sql.Result, error)
-	QueryContext(ctx context.Context, statement string, args ...any) (*sql.Rows, error)
 }
 
 // never stands for no instant in the columns due_at and again_at, where none comes last.

@@ -1,13 +1,4 @@
-// Package pgcluster starts a throw-away PostgreSQL server from the binaries
-// installed on this machine: files in a new folder, a free loopback port, gone
-// when the process is. Tests and measurements use it; nothing of value belongs
-// in it, though its settings make it no less safe than another.
-//
-//	c, err := pgcluster.New("shared_buffers = 1GB")
-//	if err != nil { … } // ErrMissing: PostgreSQL is not installed
-//	defer c.Close()
-//	url := c.Address("postgres")
-package pgcluster
+package pgtest
 
 import (
 	"bufio"
@@ -76,16 +67,16 @@ log_min_messages = warning
 log_min_error_statement = panic
 `
 
-// New makes a cluster and starts it, with these lines at the end of its
+// NewCluster makes a cluster and starts it, with these lines at the end of its
 // settings. Close ends it; the end of the process does so too.
-func New(lines ...string) (*Cluster, error) {
+func NewCluster(lines ...string) (*Cluster, error) {
 	bin, err := binaries()
 	if err != nil {
 		return nil, err
 	}
 	c := &Cluster{bin: bin, done: make(chan error, 1)}
 	if os.Getuid() == 0 {
-		if c.as, err = User(); err != nil {
+		if c.as, err = serverUser(); err != nil {
 			return nil, err
 		}
 	}
@@ -119,8 +110,8 @@ func binaries() (string, error) {
 	return filepath.Dir(slices.MaxFunc(found, func(a, b string) int { return version(a) - version(b) })), nil
 }
 
-// User is who runs a server for root: postgres. ErrMissing if there is none.
-func User() (*syscall.Credential, error) {
+// serverUser is who runs a server for root: postgres. ErrMissing if there is none.
+func serverUser() (*syscall.Credential, error) {
 	u, err := user.Lookup("postgres")
 	if err != nil {
 		return nil, fmt.Errorf("%w: root cannot run it, and there is no user postgres", ErrMissing)

@@ -1,8 +1,4 @@
-// Package schema brings a database up to date by numbered steps, of which each store has
-// a list. A step that a release had never changes: what comes later is a step of its own,
-// and leaves in place what nodes of the release before still use, for they may go on
-// working while it is done.
-package schema
+package sqlstore
 
 import (
 	"context"
@@ -15,7 +11,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Steps are the SQL files of a store in the folder migration, numbered from 1.
+// Steps are the SQL files of a store in the folder migration, numbered from 1. A released step
+// never changes. A later step keeps whatever the previous release uses, because nodes of that
+// release may keep working while it is applied.
 type Steps struct{ fs.FS }
 
 // Known is how many steps there are.

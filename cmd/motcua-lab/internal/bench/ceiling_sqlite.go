@@ -1,22 +1,13 @@
-// Package ceiling is what SQLite itself allows: copies of cases and their
-// journals, moved by two prepared statements each, every move a durable
-// transaction of its own on the one connection that may write: the case row
-// updated, an entry inserted, with the bytes, columns and indexes that the
-// real ones have. It checks nothing. It serves `motcua-lab bench`; nothing at work
-// uses it, and it writes tables of its own into the file it is given.
-//
-//	c, err := ceiling.Open(ctx, "bench.db", districts)
-//	if err != nil { … }
-//	defer c.Close()
-//	err = c.Move(ctx, 7)
-package ceiling
+package bench
 
 import (
 	"context"
 	"crypto/rand"
 	"database/sql"
+	"errors"
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -24,36 +15,38 @@ import (
 	"github.com/google/uuid"
 	_ "modernc.org/sqlite" // the driver "sqlite"
 
-	"github.com/motcua/motcua/adapters/internal/sqlread"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Ceiling moves copies. Safe for concurrent use.
-type Ceiling struct {
+// sqliteCeiling measures what SQLite itself allows. It moves copies of cases and their journals
+// with two prepared statements each, in one durable transaction a move: it updates the case row
+// and inserts an entry, with the bytes, columns and indexes of the real ones. It checks nothing,
+// and writes tables of its own into the file. It is safe for concurrent use.
+type sqliteCeiling struct {
 	db             *sql.DB
 	update, insert *sql.Stmt
 
 	mu       sync.Mutex // one writes
-	cases    []row
+	cases    []sqliteCase
 	rows     [2]store.Row // what a case is moved to, in turn
 	entry    store.Record
 	position int64
 }
 
-type row struct {
+type sqliteCase struct {
 	district int64
 	id       []byte
 	seq      int64
 }
 
-// Open makes the copies in a file, of the cases of these districts. They can be
+// openSQLiteCeiling makes the copies in a file, of the cases of these districts. They can be
 // moved once Like has said to what.
-func Open(ctx context.Context, path string, districts []string) (*Ceiling, error) {
-	db, err := open(path, "FULL")
+func openSQLiteCeiling(ctx context.Context, path string, districts []string) (*sqliteCeiling, error) {
+	db, err := openSQLite(path, "FULL")
 	if err != nil {
 		return nil, err
 	}
-	c := &Ceiling{db: db, position: 1 << 40} // beyond every one that was copied
+	c := &sqliteCeiling{db: db, position: 1 << 40} // beyond every one that was copied
 	if err := c.copy(ctx, districts); err != nil {
 		_ = db.Close()
 		return nil, err
@@ -61,8 +54,8 @@ func Open(ctx context.Context, path string, districts []string) (*Ceiling, error
 	return c, nil
 }
 
-// open connects to a file, whose commits reach the disk as synchronous says.
-func open(path, synchronous string) (*sql.DB, error) {
+// openSQLite connects to a file, whose commits reach the disk as synchronous says.
+func openSQLite(path, synchronous string) (*sql.DB, error) {
 	dsn := "file:" + (&url.URL{Path: path}).EscapedPath() +
 		"?_pragma=journal_mode(WAL)&_pragma=synchronous(" + synchronous + ")&_pragma=busy_timeout(5000)&_pragma=secure_delete(ON)&_txlock=immediate"
 	db, err := sql.Open("sqlite", dsn)
@@ -73,7 +66,7 @@ func open(path, synchronous string) (*sql.DB, error) {
 }
 
 // copy makes tables like the real ones, under other names, and fills them.
-func (c *Ceiling) copy(ctx context.Context, districts []string) error {
+func (c *sqliteCeiling) copy(ctx context.Context, districts []string) error {
 	statements, err := c.likenesses(ctx)
 	if err != nil {
 		return err
@@ -102,7 +95,7 @@ func (c *Ceiling) copy(ctx context.Context, districts []string) error {
 	}
 	defer rows.Close()
 	for rows.Next() {
-		var r row
+		var r sqliteCase
 		if err := rows.Scan(&r.district, &r.id, &r.seq); err != nil {
 			return err
 		}
@@ -114,11 +107,11 @@ func (c *Ceiling) copy(ctx context.Context, districts []string) error {
 // Like says what the rows look like from now on: those of a case after each
 // of two moves, which it makes in turn, and the entry of a move. Nobody may be
 // moving.
-func (c *Ceiling) Like(rows [2]store.Row, entry store.Record) { c.rows, c.entry = rows, entry }
+func (c *sqliteCeiling) Like(rows [2]store.Row, entry store.Record) { c.rows, c.entry = rows, entry }
 
 // likenesses are the statements that make the tables anew, from those that
 // made the real ones.
-func (c *Ceiling) likenesses(ctx context.Context) ([]string, error) {
+func (c *sqliteCeiling) likenesses(ctx context.Context) ([]string, error) {
 	rows, err := c.db.QueryContext(ctx, `select sql from sqlite_master where tbl_name in ('cases', 'journal') and sql is not null order by type desc`)
 	if err != nil {
 		return nil, err
@@ -140,7 +133,7 @@ func (c *Ceiling) likenesses(ctx context.Context) ([]string, error) {
 }
 
 // Close removes the copies and frees the file.
-func (c *Ceiling) Close() error {
+func (c *sqliteCeiling) Close() error {
 	_, _ = c.update.Close(), c.insert.Close()
 	for _, table := range []string{"cases", "journal"} {
 		_, _ = c.db.Exec(`drop table ceiling_` + table) // the file is thrown away with them
@@ -149,10 +142,10 @@ func (c *Ceiling) Close() error {
 }
 
 // Cases is how many there are to move.
-func (c *Ceiling) Cases() int { return len(c.cases) }
+func (c *sqliteCeiling) Cases() int { return len(c.cases) }
 
 // Move moves case i once.
-func (c *Ceiling) Move(ctx context.Context, i int) error {
+func (c *sqliteCeiling) Move(ctx context.Context, i int) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	r := &c.cases[i]
@@ -185,12 +178,56 @@ func (c *Ceiling) Move(ctx context.Context, i int) error {
 	return nil
 }
 
-// Spread gives other districts in a file the summaries that one has.
-func Spread(ctx context.Context, path, from string, to []string) error {
-	db, err := open(path, "OFF")
+// spreadSQLite gives other districts in a file the summaries that one has.
+func spreadSQLite(ctx context.Context, path, from string, to []string) error {
+	db, err := openSQLite(path, "OFF")
 	if err != nil {
 		return err
 	}
 	defer db.Close()
-	return sqlread.Spread(ctx, db, `select name, sql from sqlite_schema where type = 'index' and tbl_name = 'summary' and sql <> ''`, "", from, to)
+	return copySummaries(ctx, db, `select name, sql from sqlite_schema where type = 'index' and tbl_name = 'summary' and sql <> ''`, "", from, to)
+}
+
+// copySummaries gives other districts the summaries of one, with their counts: so a benchmark
+// fills a city. All is done on one connection; the tables stand in schema, which ends in a
+// point or is "". No name has a quote. indexes is a query for the names and statements of
+// the indexes of the table summary: they are made anew at the end, which takes far less
+// than to keep them all the while.
+func copySummaries(ctx context.Context, on connection, indexes, schema, from string, to []string) error {
+	rows, err := on.QueryContext(ctx, indexes)
+	if err != nil {
+		return err
+	}
+	var before, after []string
+	for rows.Next() {
+		var name, statement string
+		if err := rows.Scan(&name, &statement); err != nil {
+			return errors.Join(err, rows.Close())
+		}
+		before, after = append(before, "drop index "+schema+name), append(after, statement)
+	}
+	if err := errors.Join(rows.Err(), rows.Close()); err != nil {
+		return err
+	}
+	for _, table := range []string{"summary", "tally"} {
+		before = append(before,
+			fmt.Sprintf(`create temp table one_%[2]s as select * from %[1]s%[2]s where district_id = (select district_id from %[1]sdistrict where name = '%[3]s')`, schema, table, from),
+			fmt.Sprintf(`alter table one_%s drop column district_id`, table))
+		for _, name := range to { // each a transaction, so that no log has to hold them all
+			before = append(before, fmt.Sprintf(`insert into %[1]s%[2]s select d.district_id, o.* from %[1]sdistrict d cross join one_%[2]s o where d.name = '%[3]s'`, schema, table, name))
+		}
+		before = append(before, `drop table one_`+table)
+	}
+	for _, s := range slices.Concat(before, after) {
+		if _, err := on.ExecContext(ctx, s); err != nil {
+			return fmt.Errorf("%s: %w", s, err)
+		}
+	}
+	return nil
+}
+
+// connection is a [sql.Conn], or a [sql.DB] that has only one.
+type connection interface {
+	ExecContext(ctx context.Context, statement string, args ...any) (sql.Result, error)
+	QueryContext(ctx context.Context, statement string, args ...any) (*sql.Rows, error)
 }

@@ -1,4 +1,4 @@
-package faultstore_test
+package storetest_test
 
 import (
 	"context"
@@ -10,14 +10,13 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/engine/store/faultstore"
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
 // A wrapped store without a fault is a store.
 func TestStore(t *testing.T) {
 	storetest.Run(t, func(t testing.TB, virtual bool) store.Store {
-		return faultstore.Wrap(memory.New(memory.Config{Virtual: virtual}))
+		return storetest.NewFaulty(memory.New(memory.Config{Virtual: virtual}))
 	}, storetest.Capabilities{})
 }
 
@@ -39,24 +38,24 @@ func registered(ctx context.Context, s store.Store) int {
 
 func TestTheNthCallFails(t *testing.T) {
 	for name, c := range map[string]struct {
-		fault faultstore.Fault
+		fault storetest.Fault
 		left  int // records there afterwards
 	}{
-		"before its effect": {faultstore.Fault{Call: 2}, 0},
-		"after its effect":  {faultstore.Fault{Call: 2, After: true}, 1},
+		"before its effect": {storetest.Fault{Call: 2}, 0},
+		"after its effect":  {storetest.Fault{Call: 2, After: true}, 1},
 	} {
 		for _, hang := range []bool{false, true} {
 			t.Run(name, func(t *testing.T) {
 				ctx, cancel := context.WithTimeout(context.Background(), 50*time.Millisecond)
 				defer cancel()
-				f := faultstore.Wrap(memory.New(memory.Config{}))
+				f := storetest.NewFaulty(memory.New(memory.Config{}))
 				c.fault.Hang = hang
 				f.Inject(c.fault)
 				if _, err := f.Districts(ctx); err != nil || f.Struck() {
 					t.Fatalf("the first call: %v, struck %v", err, f.Struck())
 				}
 				err := f.Append(ctx, "d1", 0, register())
-				if !errors.Is(err, faultstore.ErrInjected) || !errors.Is(err, store.ErrUnavailable) || !f.Struck() {
+				if !errors.Is(err, storetest.ErrInjected) || !errors.Is(err, store.ErrUnavailable) || !f.Struck() {
 					t.Fatalf("the second call: %v, struck %v", err, f.Struck())
 				}
 				if hang != errors.Is(err, context.DeadlineExceeded) {
@@ -75,17 +74,17 @@ func TestTheNthCallFails(t *testing.T) {
 
 func TestOneMethodCountsOrALastingFault(t *testing.T) {
 	ctx := context.Background()
-	f := faultstore.Wrap(memory.New(memory.Config{}))
-	f.Inject(faultstore.Fault{Op: "Append", Call: 1, Lasting: true})
+	f := storetest.NewFaulty(memory.New(memory.Config{}))
+	f.Inject(storetest.Fault{Op: "Append", Call: 1, Lasting: true})
 	if _, err := f.Districts(ctx); err != nil {
 		t.Fatal(err)
 	}
 	for range 3 {
-		if err := f.Append(ctx, "d1", 0, register()); !errors.Is(err, faultstore.ErrInjected) {
+		if err := f.Append(ctx, "d1", 0, register()); !errors.Is(err, storetest.ErrInjected) {
 			t.Fatalf("error %v, want the injected one", err)
 		}
 	}
-	f.Inject(faultstore.Fault{})
+	f.Inject(storetest.Fault{})
 	if err := f.Append(ctx, "d1", 0, register()); err != nil {
 		t.Fatal(err)
 	}
@@ -100,8 +99,8 @@ func TestEveryMethodFails(t *testing.T) {
 			continue
 		}
 		t.Run(m.Name, func(t *testing.T) {
-			f := faultstore.Wrap(memory.New(memory.Config{}))
-			f.Inject(faultstore.Fault{Call: 1})
+			f := storetest.NewFaulty(memory.New(memory.Config{}))
+			f.Inject(storetest.Fault{Call: 1})
 			fn := reflect.ValueOf(f).MethodByName(m.Name)
 			in := []reflect.Value{reflect.ValueOf(context.Background())}
 			for k := 1; k < fn.Type().NumIn() && (!fn.Type().IsVariadic() || k < fn.Type().NumIn()-1); k++ {
@@ -117,7 +116,7 @@ func TestEveryMethodFails(t *testing.T) {
 					err, _ = v.Interface().(error)
 				}
 			}
-			if !errors.Is(err, faultstore.ErrInjected) || !slices.Equal(f.Calls(), []string{m.Name}) {
+			if !errors.Is(err, storetest.ErrInjected) || !slices.Equal(f.Calls(), []string{m.Name}) {
 				t.Fatalf("error %v, calls %q", err, f.Calls())
 			}
 		})

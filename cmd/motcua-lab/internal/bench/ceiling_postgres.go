@@ -1,13 +1,4 @@
-// Package pgmeasure measures a PostgreSQL database under load: what the
-// database itself allows (Ceiling), and what a load cost it (Meter). It serves
-// `motcua-lab bench`; nothing at work uses it, and it writes a schema of its own,
-// motcua_ceiling, into the database it measures.
-//
-//	m, err := pgmeasure.Open(ctx, url) // as the owner
-//	if err != nil { … }
-//	defer m.Close()
-//	before, err := m.Read(ctx)
-package pgmeasure
+package bench
 
 import (
 	"context"
@@ -25,19 +16,18 @@ import (
 	"github.com/google/uuid"
 	_ "github.com/lib/pq" // the driver "postgres"
 
-	"github.com/motcua/motcua/adapters/internal/sqlread"
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Meter reads the counters of a server.
-type Meter struct {
+// pgMeter reads the counters of a server.
+type pgMeter struct {
 	db  *sql.DB
 	url string
 }
 
-// Counters only ever grow; the difference of two readings is what was done
+// pgCounters only ever grow; the difference of two readings is what was done
 // between them.
-type Counters struct {
+type pgCounters struct {
 	// Rows are those inserted or updated, WAL bytes of the write-ahead log.
 	Rows, WAL int64
 	// CPU is that of the server's processes; 0 when it runs on another machine.
@@ -45,18 +35,18 @@ type Counters struct {
 }
 
 // Sub is what was done since before.
-func (c Counters) Sub(before Counters) Counters {
-	return Counters{Rows: c.Rows - before.Rows, WAL: c.WAL - before.WAL, CPU: c.CPU - before.CPU}
+func (c pgCounters) Sub(before pgCounters) pgCounters {
+	return pgCounters{Rows: c.Rows - before.Rows, WAL: c.WAL - before.WAL, CPU: c.CPU - before.CPU}
 }
 
-// Open connects to the database at url, which must be its owner's.
-func Open(ctx context.Context, url string) (*Meter, error) {
+// openMeter connects to the database at url, which must be its owner's.
+func openMeter(ctx context.Context, url string) (*pgMeter, error) {
 	db, err := sql.Open("postgres", url)
 	if err != nil {
 		return nil, err
 	}
 	db.SetMaxOpenConns(2)
-	m := &Meter{db: db, url: url}
+	m := &pgMeter{db: db, url: url}
 	if err := db.PingContext(ctx); err != nil {
 		_ = db.Close()
 		return nil, err
@@ -65,17 +55,17 @@ func Open(ctx context.Context, url string) (*Meter, error) {
 }
 
 // Close frees the connection.
-func (m *Meter) Close() error { return m.db.Close() }
+func (m *pgMeter) Close() error { return m.db.Close() }
 
 // Version is that of the server: "15.14".
-func (m *Meter) Version(ctx context.Context) (version string, err error) {
+func (m *pgMeter) Version(ctx context.Context) (version string, err error) {
 	err = m.db.QueryRowContext(ctx, `select split_part(current_setting('server_version'), ' ', 1)`).Scan(&version)
 	return version, err
 }
 
 // Read reads the counters. Sessions report theirs when they end, so the load's
 // must have ended: it waits a while for that.
-func (m *Meter) Read(ctx context.Context) (c Counters, err error) {
+func (m *pgMeter) Read(ctx context.Context) (c pgCounters, err error) {
 	for range 100 {
 		var others int
 		err = m.db.QueryRowContext(ctx, `select count(1) from pg_stat_activity
@@ -98,7 +88,7 @@ func (m *Meter) Read(ctx context.Context) (c Counters, err error) {
 }
 
 // Hold keeps a snapshot open, as a long report does, until release is called.
-func (m *Meter) Hold(ctx context.Context) (release func(), err error) {
+func (m *pgMeter) Hold(ctx context.Context) (release func(), err error) {
 	t, err := m.db.BeginTx(ctx, &sql.TxOptions{Isolation: sql.LevelRepeatableRead, ReadOnly: true})
 	if err != nil {
 		return nil, err
@@ -114,7 +104,7 @@ func (m *Meter) Hold(ctx context.Context) (release func(), err error) {
 // Vacuum brings statistics and the visibility map up to date, as autovacuum
 // does in time. It makes no checkpoint: what is written next would pay for an
 // image of each page it touches first.
-func (m *Meter) Vacuum(ctx context.Context) error {
+func (m *pgMeter) Vacuum(ctx context.Context) error {
 	_, err := m.db.ExecContext(ctx, `vacuum (analyze)`)
 	return err
 }
@@ -165,20 +155,20 @@ func process(pid int) (parent int, u used) {
 }
 
 // Spread gives other districts the summaries that one has.
-func (m *Meter) Spread(ctx context.Context, from string, to []string) error {
+func (m *pgMeter) Spread(ctx context.Context, from string, to []string) error {
 	c, err := m.db.Conn(ctx)
 	if err != nil {
 		return err
 	}
 	defer c.Close()
-	return sqlread.Spread(ctx, c, `select indexname, indexdef from pg_indexes where schemaname = 'motcua' and tablename = 'summary' and indexname <> 'summary_pkey'`, "motcua.", from, to)
+	return copySummaries(ctx, c, `select indexname, indexdef from pg_indexes where schemaname = 'motcua' and tablename = 'summary' and indexname <> 'summary_pkey'`, "motcua.", from, to)
 }
 
-// Ceiling is what the database itself allows: copies of cases and their
+// pgCeiling is what the database itself allows: copies of cases and their
 // journals, moved by one prepared statement each, every move a commit of its
 // own: the case row updated, an entry inserted, with the bytes, columns and
 // indexes that the real ones have. It checks nothing and gives no positions.
-type Ceiling struct {
+type pgCeiling struct {
 	db       *sql.DB
 	cases    []ceilingCase
 	rows     [2]store.Row // what a case is moved to, in turn
@@ -193,7 +183,7 @@ type ceilingCase struct {
 	seq      int64
 }
 
-const copies = `
+const pgCopies = `
 create schema if not exists motcua_ceiling;
 drop table if exists motcua_ceiling.cases, motcua_ceiling.journal;
 create table motcua_ceiling.cases (like motcua.cases including all);
@@ -203,16 +193,16 @@ insert into motcua_ceiling.cases select c.* from motcua.cases c join motcua.dist
 insert into motcua_ceiling.journal select j.* from motcua.journal j join motcua.district d using (district_id) where d.name = any (string_to_array('%[1]s', ','));
 analyze motcua_ceiling.cases; analyze motcua_ceiling.journal;`
 
-const move = `with c as (
+const pgMove = `with c as (
 		update motcua_ceiling.cases set seq = $4, at = $5, outcome = $6, unit = $7, officer = $8, wake_at = $9, doc = $10
 		where district_id = $1 and case_id = $2 and seq = $3 returning district_id, case_id)
 	insert into motcua_ceiling.journal (district_id, case_id, seq, position, command_id, hash, bytes)
 	select district_id, case_id, $4, $11, $12, $13, $14 from c`
 
-// Ceiling makes the copies, of the cases of these districts, whose names hold
+// newCeiling makes the copies, of the cases of these districts, whose names hold
 // neither comma nor quote. They can be moved once Like has said to what.
-func (m *Meter) Ceiling(ctx context.Context, names string, callers int) (*Ceiling, error) {
-	if _, err := m.db.ExecContext(ctx, fmt.Sprintf(copies, names)); err != nil {
+func (m *pgMeter) newCeiling(ctx context.Context, names string, callers int) (*pgCeiling, error) {
+	if _, err := m.db.ExecContext(ctx, fmt.Sprintf(pgCopies, names)); err != nil {
 		return nil, err
 	}
 	db, err := sql.Open("postgres", m.url+separator(m.url)+"binary_parameters=yes")
@@ -221,7 +211,7 @@ func (m *Meter) Ceiling(ctx context.Context, names string, callers int) (*Ceilin
 	}
 	db.SetMaxOpenConns(callers)
 	db.SetMaxIdleConns(callers)
-	c := &Ceiling{db: db}
+	c := &pgCeiling{db: db}
 	c.position.Store(1 << 40) // beyond every one that was copied
 	rows, err := db.QueryContext(ctx, `select district_id, case_id, seq from motcua_ceiling.cases`)
 	if err != nil {
@@ -241,7 +231,7 @@ func (m *Meter) Ceiling(ctx context.Context, names string, callers int) (*Ceilin
 // Like says what the rows look like from now on: those of a case after each
 // of two moves, which it makes in turn, and the entry of a move. No caller may
 // be moving.
-func (c *Ceiling) Like(rows [2]store.Row, entry store.Record) { c.rows, c.entry = rows, entry }
+func (c *pgCeiling) Like(rows [2]store.Row, entry store.Record) { c.rows, c.entry = rows, entry }
 
 func separator(url string) string {
 	for _, r := range url {
@@ -252,42 +242,42 @@ func separator(url string) string {
 	return "?"
 }
 
-// Close frees the connections; the copies stay until the next Ceiling.
-func (c *Ceiling) Close() error { return c.db.Close() }
+// Close frees the connections; the copies stay until the next pgCeiling.
+func (c *pgCeiling) Close() error { return c.db.Close() }
 
 // Cases is how many there are to move.
-func (c *Ceiling) Cases() int { return len(c.cases) }
+func (c *pgCeiling) Cases() int { return len(c.cases) }
 
-// Caller is one connection with its statement prepared. For one goroutine.
-type Caller struct {
-	c    *Ceiling
+// pgCaller is one connection with its statement prepared. For one goroutine.
+type pgCaller struct {
+	c    *pgCeiling
 	conn *sql.Conn
 	stmt *sql.Stmt
 }
 
-// Caller connects.
-func (c *Ceiling) Caller(ctx context.Context) (*Caller, error) {
+// connect opens the connection of one caller.
+func (c *pgCeiling) connect(ctx context.Context) (*pgCaller, error) {
 	conn, err := c.db.Conn(ctx)
 	if err != nil {
 		return nil, err
 	}
-	stmt, err := conn.PrepareContext(ctx, move)
+	stmt, err := conn.PrepareContext(ctx, pgMove)
 	if err != nil {
 		_ = conn.Close()
 		return nil, err
 	}
-	return &Caller{c: c, conn: conn, stmt: stmt}, nil
+	return &pgCaller{c: c, conn: conn, stmt: stmt}, nil
 }
 
 // Disconnect ends the connection, so that the server counts what it did.
-func (k *Caller) Disconnect() {
+func (k *pgCaller) Disconnect() {
 	_ = k.stmt.Close()
 	_ = k.conn.Raw(func(any) error { return driver.ErrBadConn }) // which takes it out of the pool
 	_ = k.conn.Close()
 }
 
 // Move moves case i once.
-func (k *Caller) Move(ctx context.Context, i int) error {
+func (k *pgCaller) Move(ctx context.Context, i int) error {
 	row := &k.c.cases[i]
 	var hash [32]byte
 	_, _ = rand.Read(hash[:]) // as incompressible as the real ones; it never fails

@@ -1,15 +1,4 @@
-// Package faultstore makes a store fail on purpose: it wraps any store, counts
-// the calls made to it, and fails or hangs the Nth of them, before its effect
-// or after it. It is for tests only.
-//
-// A test runs an operation once to count its calls, then again for each of
-// them, on a fresh store:
-//
-//	f := faultstore.Wrap(inner)
-//	f.Inject(faultstore.Fault{Call: 3, After: true}) // the third call from now
-//	err := operation(f)                              // its effect took place, its answer is lost
-//	retry(inner)                                     // must give the one answer
-package faultstore
+package storetest
 
 import (
 	"context"
@@ -24,7 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-var _ store.Store = (*Store)(nil)
+var _ store.Store = (*Faulty)(nil)
 
 // ErrInjected is what a call fails with on purpose, as an ErrUnavailable.
 var ErrInjected = errors.New("injected fault")
@@ -44,8 +33,16 @@ type Fault struct {
 	Lasting bool
 }
 
-// Store is a store that fails on purpose. It is safe for concurrent use.
-type Store struct {
+// Faulty wraps a store, counts the calls made to it, and fails or hangs the nth of them, before
+// or after its effect. It is safe for concurrent use.
+//
+// A test runs an operation once to count its calls, then once for each call, on a fresh store:
+//
+//	f := storetest.NewFaulty(inner)
+//	f.Inject(storetest.Fault{Call: 3, After: true}) // the third call from now
+//	err := operation(f)                             // takes effect, but the result is lost
+//	retry(inner)                                    // must return the same result
+type Faulty struct {
 	inner store.Store
 
 	mu     sync.Mutex
@@ -55,32 +52,32 @@ type Store struct {
 	struck bool
 }
 
-// Wrap returns a store that passes every call on to inner.
-func Wrap(inner store.Store) *Store { return &Store{inner: inner} }
+// NewFaulty returns a store that passes every call on to inner.
+func NewFaulty(inner store.Store) *Faulty { return &Faulty{inner: inner} }
 
 // Inject arms a fault, in place of any before it, and begins to count anew.
-func (s *Store) Inject(f Fault) {
+func (s *Faulty) Inject(f Fault) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.fault, s.seen, s.ops, s.struck = f, 0, nil, false
 }
 
 // Calls returns the names of the methods called since Inject, in order.
-func (s *Store) Calls() []string {
+func (s *Faulty) Calls() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return append([]string(nil), s.ops...)
 }
 
 // Struck reports whether the fault has taken place since Inject.
-func (s *Store) Struck() bool {
+func (s *Faulty) Struck() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.struck
 }
 
 // enter counts a call and returns the fault that it meets, if any.
-func (s *Store) enter(op string) (Fault, bool) {
+func (s *Faulty) enter(op string) (Fault, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.ops = append(s.ops, op)
@@ -106,7 +103,7 @@ func (f Fault) fail(ctx context.Context, op string) error {
 
 // do makes one call. What the inner store answers is lost when the fault
 // comes after it.
-func do(ctx context.Context, s *Store, op string, call func() error) error {
+func do(ctx context.Context, s *Faulty, op string, call func() error) error {
 	f, hit := s.enter(op)
 	if !hit {
 		return call()
@@ -118,7 +115,7 @@ func do(ctx context.Context, s *Store, op string, call func() error) error {
 }
 
 // get makes one call that returns a value.
-func get[T any](ctx context.Context, s *Store, op string, call func() (T, error)) (T, error) {
+func get[T any](ctx context.Context, s *Faulty, op string, call func() (T, error)) (T, error) {
 	var v, none T
 	err := do(ctx, s, op, func() (err error) { v, err = call(); return err })
 	if err != nil {
@@ -128,7 +125,7 @@ func get[T any](ctx context.Context, s *Store, op string, call func() (T, error)
 }
 
 // stream makes one call that yields: before it yields anything, or after all.
-func stream[T any](ctx context.Context, s *Store, op string, call iter.Seq2[T, error]) iter.Seq2[T, error] {
+func stream[T any](ctx context.Context, s *Faulty, op string, call iter.Seq2[T, error]) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		f, hit := s.enter(op)
 		if !hit || f.After {
@@ -146,47 +143,47 @@ func stream[T any](ctx context.Context, s *Store, op string, call iter.Seq2[T, e
 }
 
 // Commit implements [store.Committer].
-func (s *Store) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
+func (s *Faulty) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
 	return get(ctx, s, "Commit", func() ([]store.Outcome, error) { return s.inner.Commit(ctx, changes) })
 }
 
 // Rows implements [store.Cases].
-func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
+func (s *Faulty) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
 	return get(ctx, s, "Rows", func() ([]store.Row, error) { return s.inner.Rows(ctx, keys) })
 }
 
 // List implements [store.Cases].
-func (s *Store) List(ctx context.Context, q store.Query) ([]store.Row, error) {
+func (s *Faulty) List(ctx context.Context, q store.Query) ([]store.Row, error) {
 	return get(ctx, s, "List", func() ([]store.Row, error) { return s.inner.List(ctx, q) })
 }
 
 // Numbered implements [store.Cases].
-func (s *Store) Numbered(ctx context.Context, district string, n store.Number) (uuid.UUID, error) {
+func (s *Faulty) Numbered(ctx context.Context, district string, n store.Number) (uuid.UUID, error) {
 	return get(ctx, s, "Numbered", func() (uuid.UUID, error) { return s.inner.Numbered(ctx, district, n) })
 }
 
 // Followers implements [store.Cases].
-func (s *Store) Followers(ctx context.Context, district string, id uuid.UUID) ([]uuid.UUID, error) {
+func (s *Faulty) Followers(ctx context.Context, district string, id uuid.UUID) ([]uuid.UUID, error) {
 	return get(ctx, s, "Followers", func() ([]uuid.UUID, error) { return s.inner.Followers(ctx, district, id) })
 }
 
 // Journal implements [store.Cases].
-func (s *Store) Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {
+func (s *Faulty) Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {
 	return stream(ctx, s, "Journal", s.inner.Journal(ctx, district, id, after))
 }
 
 // Log implements [store.Cases].
-func (s *Store) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
+func (s *Faulty) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
 	return stream(ctx, s, "Log", s.inner.Log(ctx, district, after))
 }
 
 // Command implements [store.Cases].
-func (s *Store) Command(ctx context.Context, district string, command uuid.UUID) (store.Record, error) {
+func (s *Faulty) Command(ctx context.Context, district string, command uuid.UUID) (store.Record, error) {
 	return get(ctx, s, "Command", func() (store.Record, error) { return s.inner.Command(ctx, district, command) })
 }
 
 // Due implements [store.Timers].
-func (s *Store) Due(ctx context.Context, district string, after store.Mark, now time.Time, limit int) (due []store.Row, next store.Mark, more bool, err error) {
+func (s *Faulty) Due(ctx context.Context, district string, after store.Mark, now time.Time, limit int) (due []store.Row, next store.Mark, more bool, err error) {
 	err = do(ctx, s, "Due", func() (err error) {
 		due, next, more, err = s.inner.Due(ctx, district, after, now, limit)
 		return err
@@ -198,102 +195,102 @@ func (s *Store) Due(ctx context.Context, district string, after store.Mark, now 
 }
 
 // Next implements [store.Timers].
-func (s *Store) Next(ctx context.Context, sweeps []store.Sweep) ([]time.Time, error) {
+func (s *Faulty) Next(ctx context.Context, sweeps []store.Sweep) ([]time.Time, error) {
 	return get(ctx, s, "Next", func() ([]time.Time, error) { return s.inner.Next(ctx, sweeps) })
 }
 
 // Append implements [store.Registers].
-func (s *Store) Append(ctx context.Context, district string, expect int64, records []store.RegisterRecord) error {
+func (s *Faulty) Append(ctx context.Context, district string, expect int64, records []store.RegisterRecord) error {
 	return do(ctx, s, "Append", func() error { return s.inner.Append(ctx, district, expect, records) })
 }
 
 // Register implements [store.Registers].
-func (s *Store) Register(ctx context.Context, district string, after int64) iter.Seq2[store.RegisterRecord, error] {
+func (s *Faulty) Register(ctx context.Context, district string, after int64) iter.Seq2[store.RegisterRecord, error] {
 	return stream(ctx, s, "Register", s.inner.Register(ctx, district, after))
 }
 
 // PutDefinitions implements [store.Definitions].
-func (s *Store) PutDefinitions(ctx context.Context, ds []store.Definition) error {
+func (s *Faulty) PutDefinitions(ctx context.Context, ds []store.Definition) error {
 	return do(ctx, s, "PutDefinitions", func() error { return s.inner.PutDefinitions(ctx, ds) })
 }
 
 // ListDefinitions implements [store.Definitions].
-func (s *Store) ListDefinitions(ctx context.Context, after int) ([]store.Definition, error) {
+func (s *Faulty) ListDefinitions(ctx context.Context, after int) ([]store.Definition, error) {
 	return get(ctx, s, "ListDefinitions", func() ([]store.Definition, error) { return s.inner.ListDefinitions(ctx, after) })
 }
 
 // Private implements [store.Privates].
-func (s *Store) Private(ctx context.Context, district string, id uuid.UUID) ([]store.Private, error) {
+func (s *Faulty) Private(ctx context.Context, district string, id uuid.UUID) ([]store.Private, error) {
 	return get(ctx, s, "Private", func() ([]store.Private, error) { return s.inner.Private(ctx, district, id) })
 }
 
 // Erase implements [store.Privates].
-func (s *Store) Erase(ctx context.Context, district string, id uuid.UUID, names ...string) (int, error) {
+func (s *Faulty) Erase(ctx context.Context, district string, id uuid.UUID, names ...string) (int, error) {
 	return get(ctx, s, "Erase", func() (int, error) { return s.inner.Erase(ctx, district, id, names...) })
 }
 
 // Search implements [store.Privates].
-func (s *Store) Search(ctx context.Context, district, text string, limit int) ([]uuid.UUID, error) {
+func (s *Faulty) Search(ctx context.Context, district, text string, limit int) ([]uuid.UUID, error) {
 	return get(ctx, s, "Search", func() ([]uuid.UUID, error) { return s.inner.Search(ctx, district, text, limit) })
 }
 
 // Ending implements [store.Cases].
-func (s *Store) Ending(ctx context.Context, district string, n store.Number, limit int) ([]uuid.UUID, error) {
+func (s *Faulty) Ending(ctx context.Context, district string, n store.Number, limit int) ([]uuid.UUID, error) {
 	return get(ctx, s, "Ending", func() ([]uuid.UUID, error) { return s.inner.Ending(ctx, district, n, limit) })
 }
 
 // Bearers implements [store.Privates].
-func (s *Store) Bearers(ctx context.Context, district string, handle []byte, limit int) ([]uuid.UUID, error) {
+func (s *Faulty) Bearers(ctx context.Context, district string, handle []byte, limit int) ([]uuid.UUID, error) {
 	return get(ctx, s, "Bearers", func() ([]uuid.UUID, error) { return s.inner.Bearers(ctx, district, handle, limit) })
 }
 
 // Secret implements [store.Privates].
-func (s *Store) Secret(ctx context.Context, district string) ([]byte, error) {
+func (s *Faulty) Secret(ctx context.Context, district string) ([]byte, error) {
 	return get(ctx, s, "Secret", func() ([]byte, error) { return s.inner.Secret(ctx, district) })
 }
 
 // Adopt implements [store.Privates].
-func (s *Store) Adopt(ctx context.Context, district string, secret []byte) error {
+func (s *Faulty) Adopt(ctx context.Context, district string, secret []byte) error {
 	return do(ctx, s, "Adopt", func() error { return s.inner.Adopt(ctx, district, secret) })
 }
 
 // PutNotes implements [store.Notes].
-func (s *Store) PutNotes(ctx context.Context, district string, notes []store.Note) error {
+func (s *Faulty) PutNotes(ctx context.Context, district string, notes []store.Note) error {
 	return do(ctx, s, "PutNotes", func() error { return s.inner.PutNotes(ctx, district, notes) })
 }
 
 // Note implements [store.Notes].
-func (s *Store) Note(ctx context.Context, kind, district, name string) ([]byte, error) {
+func (s *Faulty) Note(ctx context.Context, kind, district, name string) ([]byte, error) {
 	return get(ctx, s, "Note", func() ([]byte, error) { return s.inner.Note(ctx, kind, district, name) })
 }
 
 // Notes implements [store.Notes].
-func (s *Store) Notes(ctx context.Context, kind, district string) ([]store.Note, error) {
+func (s *Faulty) Notes(ctx context.Context, kind, district string) ([]store.Note, error) {
 	return get(ctx, s, "Notes", func() ([]store.Note, error) { return s.inner.Notes(ctx, kind, district) })
 }
 
 // Cursor implements [store.Cursors].
-func (s *Store) Cursor(ctx context.Context, district, reader string) (int64, error) {
+func (s *Faulty) Cursor(ctx context.Context, district, reader string) (int64, error) {
 	return get(ctx, s, "Cursor", func() (int64, error) { return s.inner.Cursor(ctx, district, reader) })
 }
 
 // Cursors implements [store.Cursors].
-func (s *Store) Cursors(ctx context.Context) (map[string]map[string]int64, error) {
+func (s *Faulty) Cursors(ctx context.Context) (map[string]map[string]int64, error) {
 	return get(ctx, s, "Cursors", func() (map[string]map[string]int64, error) { return s.inner.Cursors(ctx) })
 }
 
 // SetCursor implements [store.Cursors].
-func (s *Store) SetCursor(ctx context.Context, district, reader string, from, to int64) error {
+func (s *Faulty) SetCursor(ctx context.Context, district, reader string, from, to int64) error {
 	return do(ctx, s, "SetCursor", func() error { return s.inner.SetCursor(ctx, district, reader, from, to) })
 }
 
 // Lease implements [store.Leases].
-func (s *Store) Lease(ctx context.Context, district string, owner uuid.UUID, life time.Duration) (int64, error) {
+func (s *Faulty) Lease(ctx context.Context, district string, owner uuid.UUID, life time.Duration) (int64, error) {
 	return get(ctx, s, "Lease", func() (int64, error) { return s.inner.Lease(ctx, district, owner, life) })
 }
 
 // Now implements [store.Clock].
-func (s *Store) Now(ctx context.Context) (now time.Time, virtual bool, err error) {
+func (s *Faulty) Now(ctx context.Context) (now time.Time, virtual bool, err error) {
 	err = do(ctx, s, "Now", func() (err error) { now, virtual, err = s.inner.Now(ctx); return err })
 	if err != nil {
 		return time.Time{}, false, err
@@ -302,39 +299,39 @@ func (s *Store) Now(ctx context.Context) (now time.Time, virtual bool, err error
 }
 
 // Advance implements [store.Clock].
-func (s *Store) Advance(ctx context.Context, to time.Time) error {
+func (s *Faulty) Advance(ctx context.Context, to time.Time) error {
 	return do(ctx, s, "Advance", func() error { return s.inner.Advance(ctx, to) })
 }
 
 // Districts implements [store.Store].
-func (s *Store) Districts(ctx context.Context) ([]store.District, error) {
+func (s *Faulty) Districts(ctx context.Context) ([]store.District, error) {
 	return get(ctx, s, "Districts", func() ([]store.District, error) { return s.inner.Districts(ctx) })
 }
 
 // Close closes the inner store. It never fails on purpose and does not count.
-func (s *Store) Close() error { return s.inner.Close() }
+func (s *Faulty) Close() error { return s.inner.Close() }
 
 // Summarise implements [store.Summaries].
-func (s *Store) Summarise(ctx context.Context, district, reader string, from, to int64, rows []store.Summary) error {
+func (s *Faulty) Summarise(ctx context.Context, district, reader string, from, to int64, rows []store.Summary) error {
 	return do(ctx, s, "Summarise", func() error { return s.inner.Summarise(ctx, district, reader, from, to, rows) })
 }
 
 // Summaries implements [store.Summaries].
-func (s *Store) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.Summary, error) {
+func (s *Faulty) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.Summary, error) {
 	return get(ctx, s, "Summaries", func() ([]store.Summary, error) { return s.inner.Summaries(ctx, q) })
 }
 
 // Asked implements [store.Summaries].
-func (s *Store) Asked(ctx context.Context, district string) (map[uuid.UUID]string, error) {
+func (s *Faulty) Asked(ctx context.Context, district string) (map[uuid.UUID]string, error) {
 	return get(ctx, s, "Asked", func() (map[uuid.UUID]string, error) { return s.inner.Asked(ctx, district) })
 }
 
 // Outdated implements [store.Summaries].
-func (s *Store) Outdated(ctx context.Context, district string, edition int64, now time.Time, limit int) ([]uuid.UUID, error) {
+func (s *Faulty) Outdated(ctx context.Context, district string, edition int64, now time.Time, limit int) ([]uuid.UUID, error) {
 	return get(ctx, s, "Outdated", func() ([]uuid.UUID, error) { return s.inner.Outdated(ctx, district, edition, now, limit) })
 }
 
 // Count implements [store.Summaries].
-func (s *Store) Count(ctx context.Context, districts []string, now time.Time, by store.Grouping) (map[string][]store.Count, error) {
+func (s *Faulty) Count(ctx context.Context, districts []string, now time.Time, by store.Grouping) (map[string][]store.Count, error) {
 	return get(ctx, s, "Count", func() (map[string][]store.Count, error) { return s.inner.Count(ctx, districts, now, by) })
 }

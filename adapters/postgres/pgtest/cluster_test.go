@@ -1,4 +1,4 @@
-package pgcluster_test
+package pgtest_test
 
 import (
 	"database/sql"
@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/adapters/postgres/pgcluster"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 )
 
@@ -16,7 +15,7 @@ func TestACluster(t *testing.T) {
 	if os.Getenv(pgtest.Switch) == "" {
 		t.Skipf("SKIPPED: needs PostgreSQL; install it and set %s=1", pgtest.Switch)
 	}
-	c, err := pgcluster.New("shared_buffers = 48MB", "work_mem = 3MB")
+	c, err := pgtest.NewCluster("shared_buffers = 48MB", "work_mem = 3MB")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,14 +43,14 @@ func TestACluster(t *testing.T) {
 		}
 	}
 	data := ask("show data_directory")
-	if err := pgcluster.Exec(c.Address("postgres"), `create table kept as select $1::text as word`, "kept"); err != nil {
+	if err := pgtest.Exec(c.Address("postgres"), `create table kept as select $1::text as word`, "kept"); err != nil {
 		t.Fatal(err)
 	}
 	for name, end := range map[string]func() error{"crash": c.Crash, "stop": c.Stop} {
 		if err := end(); err != nil {
 			t.Fatal(name, err)
 		}
-		if err := pgcluster.Exec(c.Address("postgres"), "select 1"); err == nil {
+		if err := pgtest.Exec(c.Address("postgres"), "select 1"); err == nil {
 			t.Errorf("it answers after a %s", name)
 		}
 		if err := c.Start(); err != nil {
@@ -71,7 +70,7 @@ func TestACluster(t *testing.T) {
 }
 
 func TestFreePorts(t *testing.T) {
-	port, err := pgcluster.FreePort()
+	port, err := pgtest.FreePort()
 	if err != nil || port < 20000 || port >= 30000 {
 		t.Errorf("port %d, %v", port, err)
 	}
