@@ -11,8 +11,6 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/finding/measure"
-	"github.com/motcua/motcua/engine/finding/office"
-	"github.com/motcua/motcua/engine/finding/survey"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/procedure"
@@ -30,7 +28,7 @@ type ReportOptions struct {
 	// Procedure and Unit, where they are not empty, leave out all other cases.
 	Procedure, Unit string
 	// Owner wants an account of every case that they had.
-	Owner survey.Owner
+	Owner finding.Owner
 	// Traffic wants to know how cases go between people, units and divisions.
 	Traffic bool
 	// Designed shows rounds, too, that the procedure designs in; they are marked.
@@ -62,7 +60,7 @@ type Report struct {
 	// asked for: those opened in the period.
 	Traffic *finding.Traffic
 	// Accounts are those of ReportOptions.Owner, by case.
-	Accounts []survey.Account
+	Accounts []finding.Account
 	// Numbers are what people call the cases that are told of, by id.
 	Numbers map[string]string
 }
@@ -79,7 +77,7 @@ type CaseFinding struct {
 
 // OfficeFinding is a finding about how an office works, in words.
 type OfficeFinding struct {
-	office.Finding
+	finding.OfficeFinding
 	Title    i18n.Text
 	Severity indicator.Severity
 	Says     i18n.Text
@@ -110,7 +108,7 @@ func (e *Engine) Report(ctx context.Context, q ReportOptions) (Report, error) {
 	if q.To.IsZero() || q.To.After(now) {
 		q.To = now
 	}
-	s := survey.Survey{
+	s := finding.Survey{
 		Machine: func(identity string) (*procedure.Machine, error) { return e.node.Machines.Get(ctx, identity) },
 		From:    q.From, To: q.To, Procedure: q.Procedure, Unit: q.Unit, Owner: q.Owner, Designed: q.Designed,
 	}
@@ -174,7 +172,7 @@ func (e *Engine) numbers(ctx context.Context, cases map[string]string) (map[stri
 }
 
 // survey gives the log of a district to a survey.
-func (e *Engine) survey(ctx context.Context, s *survey.Survey, district string, progress func(int)) error {
+func (e *Engine) survey(ctx context.Context, s *finding.Survey, district string, progress func(int)) error {
 	n := 0
 	for rec, err := range e.store.Log(ctx, district, 0) {
 		if err != nil {
@@ -223,7 +221,7 @@ func (b book) find(version string) *finding.Framework {
 }
 
 // report puts a survey into words.
-func report(b book, people *Names, s *survey.Survey, q ReportOptions) Report {
+func report(b book, people *Names, s *finding.Survey, q ReportOptions) Report {
 	district := b.State
 	r := Report{
 		District: q.District, From: q.From, To: q.To, Calendar: district.LatestCalendar(),
@@ -244,7 +242,7 @@ func report(b book, people *Names, s *survey.Survey, q ReportOptions) Report {
 		told := (&naming{logs: b.logs, people: people}).tell(finding.Finding{
 			From: x.From, To: x.To, Count: x.Count, Parties: []finding.Party{{Part: finding.Held, Unit: x.Unit, Officer: x.Officer}},
 		}, b.find(x.Framework).Indicator(x.Indicator))
-		r.Offices = append(r.Offices, OfficeFinding{Finding: *x, Title: told.Title, Severity: told.Severity, Says: told.Says})
+		r.Offices = append(r.Offices, OfficeFinding{OfficeFinding: *x, Title: told.Title, Severity: told.Severity, Says: told.Says})
 	}
 	if r.Indicators != nil {
 		for _, x := range r.Indicators.Readings() {

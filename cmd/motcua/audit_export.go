@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/motcua/motcua/adapters/eventlog/journals"
+	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
@@ -113,7 +113,7 @@ func (x *auditExport) run(ctx context.Context, s *session) (err error) {
 }
 
 // write writes the cases in the format that was asked for.
-func (x *auditExport) write(ctx context.Context, j *journals.Export, to io.Writer) (err error) {
+func (x *auditExport) write(ctx context.Context, j *eventlog.Export, to io.Writer) (err error) {
 	if x.format == "xes" {
 		err = j.XES(ctx, to)
 	} else {
@@ -124,7 +124,7 @@ func (x *auditExport) write(ctx context.Context, j *journals.Export, to io.Write
 		defer spool.Discard()
 		err = j.OCEL(ctx, to, spool)
 	}
-	var unread *journals.ReadError
+	var unread *eventlog.ReadError
 	if errors.As(err, &unread) {
 		name := cli.Quote(cli.Shown(x.a.DB))
 		return cli.Failed("không đọc được cơ sở dữ liệu "+name, "cannot read database "+name, cli.Discreet(x.a.DB, unread.Err))
@@ -133,9 +133,9 @@ func (x *auditExport) write(ctx context.Context, j *journals.Export, to io.Write
 }
 
 // newExport is the export of a district with all that it continues, "" for every district.
-func newExport(ctx context.Context, eng *engine.Engine, st store.Store, lang i18n.Lang, district string) (*journals.Export, error) {
+func newExport(ctx context.Context, eng *engine.Engine, st store.Store, lang i18n.Lang, district string) (*eventlog.Export, error) {
 	logs, err := eng.Logs(ctx, district)
-	return &journals.Export{Store: st, Districts: logs, Lang: lang, Titles: func(ctx context.Context, identity string) (map[string]i18n.Text, error) {
+	return &eventlog.Export{Store: st, Districts: logs, Lang: lang, Titles: func(ctx context.Context, identity string) (map[string]i18n.Text, error) {
 		words, err := eng.Words(ctx, identity)
 		return words.Events, err
 	}}, err

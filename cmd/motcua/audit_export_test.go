@@ -190,7 +190,7 @@ func TestExportComesBackWithTheSameFigures(t *testing.T) {
 
 // Every key of our own is defined, with its type, and no other is.
 func TestOurKeysAreDefined(t *testing.T) {
-	b, err := os.ReadFile("../../adapters/eventlog/journals/motcua.xesext")
+	b, err := os.ReadFile("../../adapters/eventlog/motcua.xesext")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/finding/measure"
-	"github.com/motcua/motcua/engine/finding/office"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -24,7 +23,7 @@ type Framework struct {
 	// The indicators of cases with their detectors, by id, praise last.
 	cases []armed
 	// Those of a district, by id; readings as they are told.
-	offices  []office.Armed
+	offices  []OfficeIndicator
 	readings []measure.Armed
 }
 
@@ -47,8 +46,8 @@ func New(d indicator.Data) (*Framework, []indicator.Fault) {
 		switch made := made.(type) {
 		case caseDetector:
 			f.cases = append(f.cases, armed{x, made})
-		case office.Detector:
-			f.offices = append(f.offices, office.Armed{Indicator: x, Detector: made})
+		case OfficeDetector:
+			f.offices = append(f.offices, OfficeIndicator{Indicator: x, Detector: made})
 		case measure.Reading:
 			f.readings = append(f.readings, measure.Armed{Indicator: x, Reading: made})
 		}
@@ -112,7 +111,7 @@ func (f *Framework) Cases() []string {
 
 // Offices are the indicators that need a district's log, with their detectors,
 // by id. Do not change them.
-func (f *Framework) Offices() []office.Armed { return f.offices }
+func (f *Framework) Offices() []OfficeIndicator { return f.offices }
 
 // Readings are the indicators that count, in the order in which they are told.
 // Do not change them.
@@ -127,19 +126,19 @@ func rank(a measure.Armed) int {
 // describes them.
 var offices = []kind{
 	{"after-cut-off", func(p *params) detector {
-		return office.AfterCutOff{Span: p.limit("span"), Cases: p.count("cases"), Share: p.percent("share")}
+		return AfterCutOff{Span: p.limit("span"), Cases: p.count("cases"), Share: p.percent("share")}
 	}},
 	{"closing-batch", func(p *params) detector {
-		return office.ClosingBatch{Cases: p.count("cases"), Apart: p.limit("apart"), Left: p.limit("left")}
+		return ClosingBatch{Cases: p.count("cases"), Apart: p.limit("apart"), Left: p.limit("left")}
 	}},
 	{"easy-first", func(p *params) detector {
-		return office.EasyFirst{Hard: p.count("hard"), Easy: p.count("easy"), Rest: p.percent("rest")}
+		return EasyFirst{Hard: p.count("hard"), Easy: p.count("easy"), Rest: p.percent("rest")}
 	}},
 	{"too-good", func(p *params) detector {
-		return office.TooGood{Cases: p.count("cases"), Crowd: p.percent("crowd"), Last: p.percent("last")}
+		return TooGood{Cases: p.count("cases"), Crowd: p.percent("crowd"), Last: p.percent("last")}
 	}},
 	{"void-rate", func(p *params) detector {
-		return office.VoidRate{Cases: p.count("cases"), Of: p.count("of"), Left: p.percent("left")}
+		return VoidRate{Cases: p.count("cases"), Of: p.count("of"), Left: p.percent("left")}
 	}},
 }
 

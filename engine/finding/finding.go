@@ -10,7 +10,6 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/finding/circulation"
 	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/history"
 	"github.com/motcua/motcua/engine/i18n"
@@ -342,7 +341,7 @@ func (o Observed) Party(p Party) i18n.Text {
 // divisions: the view of the organisation, where a finding is that of a case. Its
 // memory is bounded by who occurs. The zero Traffic is ready.
 //
-//	var t finding.Traffic
+//	var t Traffic
 //	for each case {
 //		t.Add(h) // its history
 //	}
@@ -355,27 +354,27 @@ type Traffic struct{ Officers, Units, Divisions Group }
 // count as passed when somebody forwarded or returned a case who was to work on
 // it; a visit counts as idle when nothing new came to the case in it.
 type Group struct {
-	circulation.Survey
+	Handovers
 	members []member
-	numbers map[string]circulation.Unit
+	numbers map[string]UnitIndex
 }
 
 type member struct{ name, role string }
 
 // Name is the id of a member.
-func (g *Group) Name(u circulation.Unit) string { return g.members[u].name }
+func (g *Group) Name(u UnitIndex) string { return g.members[u].name }
 
 // Role is the role in which a member had a case first: whom to compare it with.
-func (g *Group) Role(u circulation.Unit) string { return g.members[u].role }
+func (g *Group) Role(u UnitIndex) string { return g.members[u].role }
 
 // number is that of a member, a new one if need be.
-func (g *Group) number(name, role string) circulation.Unit {
+func (g *Group) number(name, role string) UnitIndex {
 	u, known := g.numbers[name]
 	if !known {
 		if g.numbers == nil {
-			g.numbers = map[string]circulation.Unit{}
+			g.numbers = map[string]UnitIndex{}
 		}
-		u = circulation.Unit(len(g.members))
+		u = UnitIndex(len(g.members))
 		g.numbers[name] = u
 		g.members = append(g.members, member{name, role})
 	}

@@ -132,6 +132,9 @@ func words(e ast.Expr) string {
 	case *ast.BinaryExpr:
 		return words(e.X) + words(e.Y)
 	case *ast.KeyValueExpr:
+		if key, ok := e.Key.(*ast.Ident); ok && key.Name == "Qualifier" {
+			return "" // an identifier in exported OCEL files, not a sentence
+		}
 		return words(e.Value)
 	case *ast.CallExpr:
 		if called(e) == "Sprintf" {

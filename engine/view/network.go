@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/finding/circulation"
 )
 
 // Network is how work goes, at each level of an organisation.
@@ -87,7 +86,7 @@ func levelOf(g *finding.Group, least int) Level {
 		p := math.Round(1000*float64(part)/float64(whole)) / 10
 		return &p
 	}
-	at := map[circulation.Unit]int{}
+	at := map[finding.UnitIndex]int{}
 	for _, d := range g.Desks() {
 		at[d.Unit] = len(doc.Members)
 		doc.Members = append(doc.Members, Member{
@@ -120,14 +119,14 @@ func levelOf(g *finding.Group, least int) Level {
 }
 
 func (doc *Level) pairs(g *finding.Group) {
-	passed := map[circulation.Pair]int{}
+	passed := map[finding.Pair]int{}
 	for _, e := range g.Passed.Edges() {
 		passed[e.Pair] = e.Count
 	}
 	for _, t := range g.Network.Ties() {
 		doc.Pairs = append(doc.Pairs, Pair{
 			A: g.Name(t.A), B: g.Name(t.B), There: t.There, Back: t.Back, Reciprocity: t.Reciprocity(),
-			Passed: passed[circulation.Pair{From: t.A, To: t.B}] + passed[circulation.Pair{From: t.B, To: t.A}],
+			Passed: passed[finding.Pair{From: t.A, To: t.B}] + passed[finding.Pair{From: t.B, To: t.A}],
 		})
 	}
 	slices.SortStableFunc(doc.Pairs, func(a, b Pair) int {

@@ -14,8 +14,6 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/finding/measure"
-	"github.com/motcua/motcua/engine/finding/office"
-	"github.com/motcua/motcua/engine/finding/survey"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 )
@@ -165,7 +163,7 @@ type OfficeFinding struct {
 	From      time.Time          `json:"from"`
 	To        time.Time          `json:"to"`
 	Count     int                `json:"count"`
-	Entries   []office.Cite      `json:"entries"`
+	Entries   []finding.Citation `json:"entries"`
 	With      map[string]string  `json:"parameters"`
 }
 
@@ -267,7 +265,7 @@ func ShowReport(ctx context.Context, eng *engine.Engine, lang i18n.Lang, q Repor
 			return doc, err
 		}
 		owner := r.whose(&d)
-		if q.Unit != "" && unitOf(&d, q.Unit) == nil || q.Owner != "" && owner == (survey.Owner{}) {
+		if q.Unit != "" && unitOf(&d, q.Unit) == nil || q.Owner != "" && owner == (finding.Owner{}) {
 			continue
 		}
 		told, err := r.read(ctx, eng, &d, owner)
@@ -317,7 +315,7 @@ func ShowReport(ctx context.Context, eng *engine.Engine, lang i18n.Lang, q Repor
 }
 
 // read has the engine read the log of one district.
-func (r *reporter) read(ctx context.Context, eng *engine.Engine, d *engine.District, owner survey.Owner) (engine.Report, error) {
+func (r *reporter) read(ctx context.Context, eng *engine.Engine, d *engine.District, owner finding.Owner) (engine.Report, error) {
 	q := engine.ReportOptions{District: d.Name, Procedure: r.Procedure, Unit: r.Unit, Indicators: r.Indicators, Owner: owner, Traffic: r.Network, Designed: r.Designed}
 	var err error
 	if q.From, err = bound(r.From, d.Calendar.Offset(), 0); err != nil {
@@ -380,10 +378,10 @@ func unitTitle(d *engine.District, id string, lang i18n.Lang) string {
 }
 
 // whose finds whom Owner means in a district: a unit, else an officer.
-func (r *reporter) whose(d *engine.District) (o survey.Owner) {
+func (r *reporter) whose(d *engine.District) (o finding.Owner) {
 	for _, u := range slices.Concat(d.Units, d.Former) {
 		if u.ID == r.Owner {
-			return survey.Owner{Unit: u.ID}
+			return finding.Owner{Unit: u.ID}
 		}
 		if slices.ContainsFunc(u.Officers, func(x organisation.Officer) bool { return x.ID == r.Owner }) {
 			o.Officer = r.Owner

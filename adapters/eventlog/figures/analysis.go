@@ -8,7 +8,6 @@ import (
 	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/finding/circulation"
 )
 
 // Analysis counts the cases added to it. It is not for two goroutines at once.
@@ -242,21 +241,21 @@ func (o *Options) fill() {
 }
 
 // none is no unit.
-const none circulation.Unit = -1
+const none finding.UnitIndex = -1
 
 // reading counts the visits of all cases in one reading of their units.
 type reading struct {
 	rule  eventlog.UnitRule
 	o     *Options
 	f     Unit
-	names []string                    // of units, by number
-	byID  map[string]circulation.Unit // by name
-	texts map[string]circulation.Unit // by what an event writes
+	names []string                     // of units, by number
+	byID  map[string]finding.UnitIndex // by name
+	texts map[string]finding.UnitIndex // by what an event writes
 	cases int
 
-	walk      circulation.Walk
-	network   circulation.Network // handovers
-	pingpongs circulation.Network // windows: from the unit in the middle
+	walk      finding.Walk
+	network   finding.Network // handovers
+	pingpongs finding.Network // windows: from the unit in the middle
 	holding   sample
 	working   sample
 	finder    *finder // nil: nobody asked
@@ -264,14 +263,14 @@ type reading struct {
 
 func newReading(rule eventlog.UnitRule, o *Options) *reading {
 	return &reading{
-		rule: rule, o: o, byID: map[string]circulation.Unit{}, texts: map[string]circulation.Unit{},
+		rule: rule, o: o, byID: map[string]finding.UnitIndex{}, texts: map[string]finding.UnitIndex{},
 		f: Unit{Name: rule.Name, PerCase: Counts{}, Distances: Counts{}, Longest: Counts{}},
 	}
 }
 
 // unit numbers the unit of an event; false: the event has no part in this
 // reading.
-func (r *reading) unit(t *eventlog.Trace, m *moment) (circulation.Unit, bool) {
+func (r *reading) unit(t *eventlog.Trace, m *moment) (finding.UnitIndex, bool) {
 	if !r.rule.Counts(m.transition, m.activity) {
 		return none, false
 	}
@@ -287,10 +286,10 @@ func (r *reading) unit(t *eventlog.Trace, m *moment) (circulation.Unit, bool) {
 	return u, true
 }
 
-func (r *reading) number(name string) circulation.Unit {
+func (r *reading) number(name string) finding.UnitIndex {
 	u, ok := r.byID[name]
 	if !ok {
-		u = circulation.Unit(len(r.names))
+		u = finding.UnitIndex(len(r.names))
 		r.names, r.byID[name] = append(r.names, name), u
 	}
 	return u
@@ -338,7 +337,7 @@ func (r *reading) add(t *eventlog.Trace, id string, moments []moment, course *Co
 
 // step counts a visit that begins with the event m, after one that began with
 // the event began.
-func (r *reading) step(u circulation.Unit, s circulation.Step, began, m *moment) {
+func (r *reading) step(u finding.UnitIndex, s finding.Visit, began, m *moment) {
 	if !s.Handover {
 		return
 	}
@@ -384,7 +383,7 @@ func (r *reading) close(row *Row) {
 }
 
 // tell writes a visit into the course of a case.
-func (r *reading) tell(c *Course, u circulation.Unit, s circulation.Step, began, m *moment) {
+func (r *reading) tell(c *Course, u finding.UnitIndex, s finding.Visit, began, m *moment) {
 	visits := c.Visits[r.rule.Name]
 	if s.Handover && began.timed && m.timed {
 		held := Float(m.at-began.at) / second

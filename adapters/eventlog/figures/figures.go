@@ -9,7 +9,7 @@ import (
 	"strconv"
 
 	"github.com/motcua/motcua/adapters/eventlog"
-	"github.com/motcua/motcua/engine/finding/circulation"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -313,7 +313,7 @@ func (r *reading) groups() [][]string {
 	return list
 }
 
-func (r *reading) named(units []circulation.Unit) []string {
+func (r *reading) named(units []finding.UnitIndex) []string {
 	names := make([]string, len(units))
 	for i, u := range units {
 		names[i] = r.names[u]

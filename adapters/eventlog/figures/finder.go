@@ -7,7 +7,6 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/finding/circulation"
 	"github.com/motcua/motcua/engine/history"
 )
 
@@ -129,7 +128,7 @@ func (f *finder) tell(to func(Finding) error) error {
 const nobody = " "
 
 // holder is the id of a unit in a history; "" for none.
-func (r *reading) holder(u circulation.Unit) string {
+func (r *reading) holder(u finding.UnitIndex) string {
 	if u == none {
 		return ""
 	}

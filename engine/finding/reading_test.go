@@ -1,4 +1,4 @@
-package survey_test
+package finding_test
 
 import (
 	"fmt"
@@ -7,13 +7,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/finding/measure"
-	"github.com/motcua/motcua/engine/finding/survey"
 )
 
 // values reads an indicator of the standard framework off a survey, as
 // "name part/whole=value".
-func (w *town) values(s *survey.Survey, id string) (list []string) {
+func (w *town) values(s *finding.Survey, id string) (list []string) {
 	w.t.Helper()
 	for _, r := range w.framework.Readings() {
 		if r.Indicator.ID != id {
@@ -30,7 +30,7 @@ func (w *town) values(s *survey.Survey, id string) (list []string) {
 	return list
 }
 
-func (w *town) reads(s *survey.Survey, id string, want ...string) {
+func (w *town) reads(s *finding.Survey, id string, want ...string) {
 	w.t.Helper()
 	if diff := cmp.Diff(want, w.values(s, id)); diff != "" {
 		w.t.Errorf("%s: %s", id, diff)
@@ -61,7 +61,7 @@ func TestThreeRatesOfOneOffice(t *testing.T) {
 			w.open(id, "permit", at("30/03/2026 09:00"))
 		}
 	}
-	s := w.survey(survey.Survey{To: at("31/03/2026 17:00")})
+	s := w.survey(finding.Survey{To: at("31/03/2026 17:00")})
 	w.reads(s, "on-time", "first 127/221=57.5", "due 127/221=57.5", "promised 127/221=57.5")
 	w.reads(s, "on-time-due", "first 127/278=45.7", "due 127/278=45.7", "promised 127/278=45.7")
 	w.reads(s, "on-time-received", "first 127/284=44.7", "due 127/284=44.7", "promised 127/284=44.7")
@@ -78,7 +78,7 @@ func TestTheAgeSurvivesRefiling(t *testing.T) {
 		ID: "again", District: "d1", Procedure: "permit", Follows: "first", Earlier: casefile.Earlier{First: at("02/03/2026 09:00"), Seq: 2},
 	}
 	w.do("again", at("30/03/2026 09:00"), "applicant", "open")
-	s := w.survey(survey.Survey{To: at("31/03/2026 17:00")})
+	s := w.survey(finding.Survey{To: at("31/03/2026 17:00")})
 	w.reads(s, "ageing", "0-5 0/0=0.0", "6-10 0/0=0.0", "11-20 0/0=0.0", "21-60 1/0=1.0", "61 0/0=0.0")
 }
 
@@ -92,7 +92,7 @@ func TestEachDueTellsItsOwnStory(t *testing.T) {
 	w.do("c", at("24/03/2026 09:00"), "expert", "apologise", "reason=x", "new_date=2026-04-03")
 	w.do("c", at("30/03/2026 09:00"), "expert", "submit")
 	w.do("c", at("31/03/2026 09:00"), "leader", "sign")
-	course := func(s *survey.Survey) [3]measure.Course {
+	course := func(s *finding.Survey) [3]measure.Course {
 		return [3]measure.Course{s.Sum.Filed.First, s.Sum.Filed.Due, s.Sum.Filed.Promised}
 	}
 	for to, want := range map[string][3]measure.Course{
@@ -101,11 +101,11 @@ func TestEachDueTellsItsOwnStory(t *testing.T) {
 		"26/03/2026 17:00": {{Overdue: 1}, {Overdue: 1}, {Within: 1}},
 		"01/04/2026 17:00": {{Late: 1}, {Late: 1}, {Early: 1}},
 	} {
-		if diff := cmp.Diff(want, course(w.survey(survey.Survey{To: at(to)}))); diff != "" {
+		if diff := cmp.Diff(want, course(w.survey(finding.Survey{To: at(to)}))); diff != "" {
 			t.Errorf("until %s: %s", to, diff)
 		}
 	}
-	s := w.survey(survey.Survey{To: at("01/04/2026 17:00")})
+	s := w.survey(finding.Survey{To: at("01/04/2026 17:00")})
 	w.reads(s, "one-door-9", "1 0/1=0.0", "2 4/3=1.3", "3 1/1=1.0", "4 0/0=none", "5 0/0=none", "6 0/0=none", "7 0/0=none", "8 0/0=none", "9 0/0=none")
 	w.reads(s, "handling-time", "mean 10080/60=168.0")
 }
@@ -117,6 +117,6 @@ func TestACaseFiledAgainKeepsItsAge(t *testing.T) {
 		ID: "again", District: "d1", Procedure: "permit", Follows: "first", Earlier: casefile.Earlier{First: at("02/03/2026 09:00"), Seq: 4},
 	}
 	w.do("again", at("30/03/2026 09:00"), "applicant", "open")
-	s := w.survey(survey.Survey{To: at("31/03/2026 17:00")})
+	s := w.survey(finding.Survey{To: at("31/03/2026 17:00")})
 	w.reads(s, "ageing", "0-5 0/0=0.0", "6-10 0/0=0.0", "11-20 0/0=0.0", "21-60 1/0=1.0", "61 0/0=0.0")
 }

@@ -1,45 +1,22 @@
-// Package circulation follows how work goes round between units: who hands a
-// case on to whom, which visit is a return, where a case is thrown back and
-// forth, and in which groups of units work can go in circles.
-//
-// A case is a sequence of visits: the units that hold it, one after the other,
-// neighbours that are equal made one. A [Walk] reads it as each visit begins, so
-// that a log of any length is followed with memory bounded by its units.
-//
-// It knows nothing of logs, journals or time, and blames nobody: whether a
-// return was designed, lawful or dodged is for those who know the procedure.
-// A return here is any revisit. Who does know may feed a [Survey], which adds up
-// over many cases what each unit did, and which handovers were no progress.
-//
-//	var w circulation.Walk
-//	w.Begin()
-//	for _, unit := range []circulation.Unit{0, 1, 0, 1} {
-//		w.Enter(unit)
-//	}
-//	w.Sum() // 3 handovers, 2 returns, 2 windows A-B-A, 1 of them disjoint, alternation 4
-//
-// The words are those of the literature on ticket routing and handover of
-// work: strict ping-pong is A-B-A with overlapping windows (A-B-A-B has two),
-// the distance of a return is counted in visits (2 is A-B-A, 3 a triangle).
-package circulation
+package finding
 
-// Unit is the number of a unit. Whoever follows cases numbers the units met,
+// UnitIndex is the number of a unit. Whoever follows cases numbers the units met,
 // from 0 up and without gaps: memory is as large as the highest number.
-type Unit int32
+type UnitIndex int32
 
-// Step is what one visit adds to its sequence.
-type Step struct {
-	Visit    int  // its number, from 1
+// Visit is what one visit adds to its sequence.
+type Visit struct {
+	Number   int  // its number, from 1
 	Handover bool // another unit held the case before: From
-	From     Unit
+	From     UnitIndex
 	Distance int  // visits back to the latest visit of the same unit, 0: its first; any other is a return
 	Window   bool // it closes a strict ping-pong: A-B-A
 	Disjoint bool // and that window shares no handover with the last disjoint one
 	Run      int  // length of the alternation it ends: 1 the first visit, 2 a plain handover, 3 A-B-A
 }
 
-// Sum is what the visits of one case add up to.
-type Sum struct {
+// WalkStats is what the visits of one case add up to.
+type WalkStats struct {
 	Visits    int
 	Handovers int
 	Units     int // different units
@@ -54,11 +31,11 @@ type Sum struct {
 // unit was visited last. The zero value is ready; it is not for two goroutines
 // at once.
 type Walk struct {
-	sum Sum
+	sum WalkStats
 	// Of the sequence: its visits so far, the unit of the present one, the length of
 	// the alternation that it ends, and the visit that closed the last disjoint window.
 	visits, run, closed int
-	here                Unit
+	here                UnitIndex
 	// seen holds for each unit the number of its latest visit, counted over all
 	// cases, so that a new case has nothing to clear.
 	seen               []int64
@@ -67,7 +44,7 @@ type Walk struct {
 
 // Begin starts a new case.
 func (w *Walk) Begin() {
-	w.sum, w.opened = Sum{}, w.all
+	w.sum, w.opened = WalkStats{}, w.all
 	w.Break()
 }
 
@@ -77,9 +54,9 @@ func (w *Walk) Break() { w.visits, w.run, w.closed, w.begun = 0, 0, 0, w.all }
 
 // Enter tells that a unit holds the case. It is false, and nothing changes,
 // when that unit held it already.
-func (w *Walk) Enter(u Unit) (Step, bool) {
+func (w *Walk) Enter(u UnitIndex) (Visit, bool) {
 	if w.visits > 0 && w.here == u {
-		return Step{}, false
+		return Visit{}, false
 	}
 	for int(u) >= len(w.seen) {
 		w.seen = append(w.seen, 0)
@@ -98,9 +75,9 @@ func (w *Walk) Enter(u Unit) (Step, bool) {
 // step reads a visit of a unit whose latest one in this sequence had that number,
 // 0 for none. Windows overlap. Disjoint ones are taken greedily from the left, and
 // the last visit of one may open the next.
-func (w *Walk) step(u Unit, latest int) Step {
+func (w *Walk) step(u UnitIndex, latest int) Visit {
 	w.visits++
-	s := Step{Visit: w.visits, Handover: w.visits > 1}
+	s := Visit{Number: w.visits, Handover: w.visits > 1}
 	if s.Handover {
 		s.From = w.here
 	}
@@ -120,7 +97,7 @@ func (w *Walk) step(u Unit, latest int) Step {
 }
 
 // add counts a visit.
-func (x *Sum) add(s Step) {
+func (x *WalkStats) add(s Visit) {
 	x.Visits++
 	if s.Handover {
 		x.Handovers++
@@ -140,34 +117,34 @@ func (x *Sum) add(s Step) {
 // Sum adds up the present case so far. Over several sequences all is added but
 // Units, which counts each unit once, and Longest and Farthest, which are the
 // largest of any sequence.
-func (w *Walk) Sum() Sum { return w.sum }
+func (w *Walk) Sum() WalkStats { return w.sum }
 
-// Survey adds up over many cases what units do with the work that comes to them.
+// Handovers adds up over many cases what units do with the work that comes to them.
 // Whoever feeds it knows the procedure: which handovers pass a case on or back,
 // and which visits saw any work. Its memory is bounded by the units and the pairs
 // of them that occur. The zero value is ready; it is not for two goroutines at
 // once.
-type Survey struct {
+type Handovers struct {
 	// Network has all handovers, Passed those that passed a case on or back.
 	Network Network
 	Passed  Network
 
 	walk   Walk
-	desks  []desk // by unit
+	desks  []unitCounter // by unit
 	cases  int
 	worked bool // in the present visit
 }
 
-// desk is a Desk while it is counted.
-type desk struct {
-	Desk
+// unitCounter is a Desk while it is counted.
+type unitCounter struct {
+	UnitStats
 	visited, swung int // the latest case that was here; that was thrown to and fro here
 }
 
-// Desk is what a unit did with the cases that came to it. Every share has its
+// UnitStats is what a unit did with the cases that came to it. Every share has its
 // denominator beside it: rank none below a caseload that means something.
-type Desk struct {
-	Unit  Unit
+type UnitStats struct {
+	Unit  UnitIndex
 	Cases int // that were here
 	// Handed is how many visits ended by a handover, Idle how many of them
 	// without any work: the pass-through ratio is Idle / Handed.
@@ -184,20 +161,20 @@ type Desk struct {
 }
 
 // Begin starts a new case.
-func (s *Survey) Begin() {
+func (s *Handovers) Begin() {
 	s.cases++
 	s.walk.Begin()
 }
 
 // Enter tells that a unit holds the case, and whether it was passed there, on or
 // back; else the procedure brought it.
-func (s *Survey) Enter(u Unit, passed bool) {
+func (s *Handovers) Enter(u UnitIndex, passed bool) {
 	step, begun := s.walk.Enter(u)
 	if !begun {
 		return
 	}
 	for int(u) >= len(s.desks) {
-		s.desks = append(s.desks, desk{Desk: Desk{Unit: Unit(len(s.desks))}})
+		s.desks = append(s.desks, unitCounter{UnitStats: UnitStats{Unit: UnitIndex(len(s.desks))}})
 	}
 	if here := &s.desks[u]; here.visited != s.cases {
 		here.visited = s.cases
@@ -210,7 +187,7 @@ func (s *Survey) Enter(u Unit, passed bool) {
 }
 
 // hand counts a handover.
-func (s *Survey) hand(step Step, to Unit, passed bool) {
+func (s *Handovers) hand(step Visit, to UnitIndex, passed bool) {
 	from := &s.desks[step.From]
 	from.Handed++
 	if !s.worked {
@@ -230,7 +207,7 @@ func (s *Survey) hand(step Step, to Unit, passed bool) {
 }
 
 // swing counts the case, once, among those that were thrown to and fro at a desk.
-func (s *Survey) swing(d *desk) {
+func (s *Handovers) swing(d *unitCounter) {
 	if d.swung != s.cases {
 		d.swung = s.cases
 		d.Swung++
@@ -238,14 +215,14 @@ func (s *Survey) swing(d *desk) {
 }
 
 // Work tells that something was done in the present visit.
-func (s *Survey) Work() { s.worked = true }
+func (s *Handovers) Work() { s.worked = true }
 
 // Desks are all units that had a case, by their numbers.
-func (s *Survey) Desks() []Desk {
-	var list []Desk
+func (s *Handovers) Desks() []UnitStats {
+	var list []UnitStats
 	for i := range s.desks {
 		if s.desks[i].Cases > 0 {
-			list = append(list, s.desks[i].Desk)
+			list = append(list, s.desks[i].UnitStats)
 		}
 	}
 	return list

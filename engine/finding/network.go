@@ -1,4 +1,4 @@
-package circulation
+package finding
 
 import (
 	"cmp"
@@ -9,7 +9,7 @@ import (
 )
 
 // Pair is an ordered pair of units.
-type Pair struct{ From, To Unit }
+type Pair struct{ From, To UnitIndex }
 
 // Edge is a pair and how often work went that way.
 type Edge struct {
@@ -22,7 +22,7 @@ type Edge struct {
 type Network struct{ counts map[Pair]int }
 
 // Add counts one handover.
-func (n *Network) Add(from, to Unit) {
+func (n *Network) Add(from, to UnitIndex) {
 	if n.counts == nil {
 		n.counts = map[Pair]int{}
 	}
@@ -55,9 +55,9 @@ func (n *Network) Reciprocated() (both, all int) {
 // Components are the groups of more than one unit within which work can reach
 // everyone from everyone, over edges that occur at least so often. Units
 // ascend inside; groups come by their first unit.
-func (n *Network) Components(least int) [][]Unit {
-	t := tarjan{next: map[Unit][]Unit{}, nodes: map[Unit]*node{}}
-	var starts []Unit
+func (n *Network) Components(least int) [][]UnitIndex {
+	t := tarjan{next: map[UnitIndex][]UnitIndex{}, nodes: map[UnitIndex]*node{}}
+	var starts []UnitIndex
 	for _, e := range n.Edges() {
 		if e.Count < least {
 			continue
@@ -72,14 +72,14 @@ func (n *Network) Components(least int) [][]Unit {
 			t.search(u)
 		}
 	}
-	slices.SortFunc(t.found, func(a, b []Unit) int { return cmp.Compare(a[0], b[0]) })
+	slices.SortFunc(t.found, func(a, b []UnitIndex) int { return cmp.Compare(a[0], b[0]) })
 	return t.found
 }
 
 // Tie is a pair of units and how often work went either way; A is the lower
 // number.
 type Tie struct {
-	A, B  Unit
+	A, B  UnitIndex
 	There int // from A to B
 	Back  int
 }
@@ -105,7 +105,7 @@ func (n *Network) Ties() []Tie {
 
 // Spread is how sure it is where a unit's work goes next.
 type Spread struct {
-	Unit      Unit
+	Unit      UnitIndex
 	Handed    int // handovers it rests on; few say little
 	Receivers int // different next units
 	// Entropy is that of the next unit, in thousandths of a bit: 0 is always the
@@ -158,21 +158,21 @@ func log2(x uint64) uint64 {
 // with a path of its own in place of recursion: a chain of a million units
 // must not exhaust the stack.
 type tarjan struct {
-	next  map[Unit][]Unit
-	nodes map[Unit]*node
+	next  map[UnitIndex][]UnitIndex
+	nodes map[UnitIndex]*node
 	stack []*node // visited, not yet in a component
-	found [][]Unit
+	found [][]UnitIndex
 }
 
 type node struct {
-	unit    Unit
+	unit    UnitIndex
 	index   int // order of discovery, from 1
 	low     int // the earliest node it reaches
 	edge    int // of its edges, the next to follow
 	waiting bool
 }
 
-func (t *tarjan) discover(u Unit) *node {
+func (t *tarjan) discover(u UnitIndex) *node {
 	n := &node{unit: u, index: len(t.nodes) + 1, low: len(t.nodes) + 1, waiting: true}
 	t.nodes[u] = n
 	t.stack = append(t.stack, n)
@@ -180,7 +180,7 @@ func (t *tarjan) discover(u Unit) *node {
 }
 
 // search finds all components that can be reached from u.
-func (t *tarjan) search(u Unit) {
+func (t *tarjan) search(u UnitIndex) {
 	path := []*node{t.discover(u)}
 	for len(path) > 0 {
 		n := path[len(path)-1]
@@ -211,7 +211,7 @@ func (t *tarjan) close(n *node) {
 	for t.stack[from] != n {
 		from--
 	}
-	var units []Unit
+	var units []UnitIndex
 	for _, m := range t.stack[from:] {
 		m.waiting = false
 		units = append(units, m.unit)
@@ -225,7 +225,7 @@ func (t *tarjan) close(n *node) {
 
 // Broker is a unit through which the work of others goes.
 type Broker struct {
-	Unit Unit
+	Unit UnitIndex
 	Role string
 	// Between is the unit's betweenness (Freeman 1977): the share of the
 	// shortest ways between two others that lead through it, in millionths.
@@ -238,7 +238,7 @@ type Broker struct {
 // Brokers are all units of the network, those of a role together, the one with
 // most in between first. Handovers count that occur at least so often. It takes
 // time with the units times the pairs.
-func (n *Network) Brokers(least int, role func(Unit) string) []Broker {
+func (n *Network) Brokers(least int, role func(UnitIndex) string) []Broker {
 	b := newBrandes(n.Edges(), least)
 	for s := range b.units {
 		b.from(s)
@@ -258,14 +258,14 @@ func (n *Network) Brokers(least int, role func(Unit) string) []Broker {
 		for end < len(brokers) && brokers[end].Role == brokers[first].Role {
 			end++
 		}
-		place(brokers[first:end])
+		rankPeers(brokers[first:end])
 		first = end
 	}
 	return brokers
 }
 
-// place numbers the units of one role.
-func place(peers []Broker) {
+// rankPeers numbers the units of one role.
+func rankPeers(peers []Broker) {
 	for i := range peers {
 		peers[i].Place, peers[i].Of = i+1, len(peers)
 		if i > 0 && peers[i].Between == peers[i-1].Between {
@@ -279,7 +279,7 @@ func place(peers []Broker) {
 // of one pair is counted in parts of pair, cut off: a fraction would differ
 // between machines.
 type brandes struct {
-	units   []Unit // sorted
+	units   []UnitIndex // sorted
 	next    [][]int
 	between []uint64
 

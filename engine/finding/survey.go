@@ -1,20 +1,4 @@
-// Package survey reads the whole log of a district once, in its order, and
-// gathers all there is to say about a period: findings in cases, findings about
-// offices, and what was counted.
-//
-// It remembers the cases that are still open, and no others; an ended one leaves
-// its findings and its place in the counts. What it says is a function of the
-// log, the register and the period (law 5).
-//
-//	s := survey.Survey{Register: district, Machine: find, From: from, To: to}
-//	for each entry of the log { err = s.Step(id, &e) }
-//	s.Finish()
-//	s.Cases, s.Offices, s.Sum
-//
-// Another log may follow, under its own register: what is gathered adds up.
-//
-// Not for: one case, which finding.Of reads alone.
-package survey
+package finding
 
 import (
 	"cmp"
@@ -24,9 +8,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/finding/measure"
-	"github.com/motcua/motcua/engine/finding/office"
 	"github.com/motcua/motcua/engine/history"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -34,7 +16,7 @@ import (
 // Survey follows all cases of one district. Set the first group of fields, and
 // read the second after Finish.
 type Survey struct {
-	Register finding.Register
+	Register Register
 	// Machine finds a procedure by its identity.
 	Machine func(identity string) (*procedure.Machine, error)
 	// From and To bound the period, both included. What comes after To is left
@@ -43,18 +25,18 @@ type Survey struct {
 	// Procedure and Unit, where they are not empty, leave out all other cases:
 	// those of another procedure, and those that the unit never had.
 	Procedure, Unit string
-	// Designed is that of finding.Find.
+	// Designed is that of Find.
 	Designed bool
 	// Owner, unless it is nobody, wants an account of every case that they had.
 	Owner Owner
 	// Traffic, if it is set, counts the handovers of the cases opened in the period.
-	Traffic *finding.Traffic
+	Traffic *Traffic
 
 	// Cases are the findings that stand, each as it was said last in the period,
 	// by instant, then case.
-	Cases []Case
+	Cases []CaseFinding
 	// Offices are those about offices, in the order in which they were proven.
-	Offices []office.Finding
+	Offices []OfficeFinding
 	// Sum is what was counted.
 	Sum measure.Sum
 	// Accounts are those that Owner wants, by case.
@@ -63,13 +45,13 @@ type Survey struct {
 	open   map[string]*history.History
 	said   map[string][]*casefile.Entry // answers to findings, by case
 	proofs []proof                      // of the last Cases, until Finish
-	office *office.Fold
-	scale  *finding.Framework // that of the office fold
+	office *OfficeFold
+	scale  *Framework // that of the office fold
 }
 
-// Case is a finding with the case that it is about.
-type Case struct {
-	finding.Finding
+// CaseFinding is a finding with the case that it is about.
+type CaseFinding struct {
+	Finding
 	ID        string // among those of the case
 	District  string // whose log has the case
 	Of        string // the district whose unit the first party was when it was proven
@@ -82,7 +64,7 @@ type Case struct {
 
 // proof is all that a case proves, and the place of one finding among it.
 type proof struct {
-	found []finding.Finding
+	found []Finding
 	at    int
 }
 
@@ -147,10 +129,10 @@ func (s *Survey) Finish() error {
 	s.change(nil, s.To)
 	for i, p := range s.proofs {
 		x := &s.Cases[len(s.Cases)-len(s.proofs)+i]
-		x.Answers = finding.Answers(p.found, p.at, s.said[x.Case])
+		x.Answers = Answers(p.found, p.at, s.said[x.Case])
 	}
 	s.proofs = nil
-	slices.SortStableFunc(s.Cases, func(a, b Case) int {
+	slices.SortStableFunc(s.Cases, func(a, b CaseFinding) int {
 		return cmp.Or(a.At.Compare(b.At), strings.Compare(a.Case, b.Case))
 	})
 	slices.SortFunc(s.Accounts, func(a, b Account) int { return strings.Compare(a.Case, b.Case) })
@@ -162,10 +144,10 @@ func (s *Survey) close(h *history.History) error {
 	if err := h.Settle(s.To); err != nil {
 		return err
 	}
-	found := finding.Find(s.Register, h, s.Designed)
+	found := Find(s.Register, h, s.Designed)
 	for i, f := range found {
-		if !f.At.Before(s.From) && (s.Unit == "" || slices.ContainsFunc(f.Parties, func(p finding.Party) bool { return p.Unit == s.Unit })) {
-			s.Cases = append(s.Cases, Case{Finding: f, ID: finding.ID(found, i), District: h.Case.District, Of: measure.DistrictAt(h, f.At), Case: h.Case.ID, Procedure: h.Case.Procedure, Machine: h.Machine})
+		if !f.At.Before(s.From) && (s.Unit == "" || slices.ContainsFunc(f.Parties, func(p Party) bool { return p.Unit == s.Unit })) {
+			s.Cases = append(s.Cases, CaseFinding{Finding: f, ID: ID(found, i), District: h.Case.District, Of: measure.DistrictAt(h, f.At), Case: h.Case.ID, Procedure: h.Case.Procedure, Machine: h.Machine})
 			s.proofs = append(s.proofs, proof{found, i})
 		}
 	}
@@ -181,7 +163,7 @@ func (s *Survey) close(h *history.History) error {
 
 // change ends the fold over the office at an instant, and begins that of other
 // indicators, if there are any.
-func (s *Survey) change(scale *finding.Framework, at time.Time) {
+func (s *Survey) change(scale *Framework, at time.Time) {
 	if s.office != nil {
 		s.office.Settle(at)
 		for _, x := range s.office.Found {
@@ -192,7 +174,7 @@ func (s *Survey) change(scale *finding.Framework, at time.Time) {
 	}
 	s.scale, s.office = scale, nil
 	if scale != nil && len(scale.Offices()) > 0 {
-		s.office = office.New(scale.Version(), scale.Offices())
+		s.office = NewOfficeFold(scale.Version(), scale.Offices())
 	}
 }
 

@@ -1,4 +1,4 @@
-package survey_test
+package finding_test
 
 import (
 	"fmt"
@@ -9,8 +9,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/motcua/motcua/engine/finding/office"
-	"github.com/motcua/motcua/engine/finding/survey"
+	"github.com/motcua/motcua/engine/finding"
 )
 
 // offices compares what is found about offices until an instant, as "indicator
@@ -19,7 +18,7 @@ func (w *town) offices(to string, want ...string) {
 	w.t.Helper()
 	local := func(t time.Time) string { return t.In(time.FixedZone("", 7*3600)).Format("02/01 15:04") }
 	var got []string
-	for _, x := range w.survey(survey.Survey{To: at(to)}).Offices {
+	for _, x := range w.survey(finding.Survey{To: at(to)}).Offices {
 		got = append(got, fmt.Sprintf("%s %s %s %d/%d %s-%s", x.Indicator, x.Unit, x.Officer, x.Count, len(x.Cites), local(x.From), local(x.To)))
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
@@ -183,8 +182,8 @@ func TestKeptBackUntilTheCutOff(t *testing.T) {
 // come alike is accused once in 25,000 series at most.
 func TestChanceCrowdsNothingAfterTheCutOff(t *testing.T) {
 	scale := newTown(t).framework
-	i := slices.IndexFunc(scale.Offices(), func(a office.Armed) bool { return a.Indicator.ID == "after-cut-off" })
-	d := scale.Offices()[i].Detector.(office.AfterCutOff)
+	i := slices.IndexFunc(scale.Offices(), func(a finding.OfficeIndicator) bool { return a.Indicator.ID == "after-cut-off" })
+	d := scale.Offices()[i].Detector.(finding.AfterCutOff)
 	for percent := 1; percent < 100; percent++ {
 		p := float64(percent) / 100
 		odds := make([]float64, d.Cases+1) // of so many after the cut-off
@@ -250,7 +249,7 @@ func TestVoidedLate(t *testing.T) {
 // What is found is a function of what people did: it is the same whether somebody
 // looked, and let time pass in all cases, every evening or never before.
 func TestLookingChangesNothingInOffices(t *testing.T) {
-	found := func(looks bool) []office.Finding {
+	found := func(looks bool) []finding.OfficeFinding {
 		w := newTown(t)
 		for day := range 30 {
 			now := w.after(at("02/03/2026 15:00"), 8*day)
@@ -259,20 +258,20 @@ func TestLookingChangesNothingInOffices(t *testing.T) {
 				w.receive(fmt.Sprintf("letter%02d-%d", day, i), "letter", now.Add(time.Duration(i-20)*time.Minute), "desk")
 			}
 			if looks {
-				w.survey(survey.Survey{To: now.Add(3 * time.Hour)})
+				w.survey(finding.Survey{To: now.Add(3 * time.Hour)})
 			}
 			next := w.after(now, 8)
 			w.do(fmt.Sprintf("copy%02d-0", day), next, "expert", "certify")
 			w.do(fmt.Sprintf("copy%02d-1", day), next, "desk", "void", "reason=x")
 		}
-		return w.survey(survey.Survey{To: at("31/05/2026 17:00")}).Offices
+		return w.survey(finding.Survey{To: at("31/05/2026 17:00")}).Offices
 	}
 	never, daily := found(false), found(true)
 	if diff := cmp.Diff(never, daily); diff != "" {
 		t.Error(diff)
 	}
 	for _, id := range []string{"after-cut-off", "void-rate"} {
-		if !slices.ContainsFunc(never, func(f office.Finding) bool { return f.Indicator == id }) {
+		if !slices.ContainsFunc(never, func(f finding.OfficeFinding) bool { return f.Indicator == id }) {
 			t.Errorf("no %s", id)
 		}
 	}

@@ -1,11 +1,4 @@
-// Package journals writes our own journals as event logs, for tools of process
-// mining: XES or OCEL 2.0. Who acts is not who holds: org:resource is the officer
-// who acted, org:group and org:role are the unit and role that hold the case
-// after the entry. Values, papers and the applicant stay behind.
-//
-//	j := journals.Export{Store: st, Titles: titles}
-//	err := j.XES(ctx, file) // j.Cases and j.Entries say how much there was
-package journals
+package eventlog
 
 import (
 	"context"
@@ -15,7 +8,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
@@ -60,7 +52,7 @@ func unreadable(err error) error {
 
 // each gives every case with the cases it belongs to. A trace is valid until
 // the next.
-func (j *Export) each(ctx context.Context, do func(*eventlog.Trace, []eventlog.Relation) error) error {
+func (j *Export) each(ctx context.Context, do func(*Trace, []Relation) error) error {
 	all, err := j.Store.Districts(ctx)
 	if err != nil {
 		return unreadable(err)
@@ -71,7 +63,7 @@ func (j *Export) each(ctx context.Context, do func(*eventlog.Trace, []eventlog.R
 		size += int(d.Log)
 	}
 	j.titles = map[string]map[string]i18n.Text{}
-	trace := &eventlog.Trace{}
+	trace := &Trace{}
 	for _, d := range chosen {
 		for row, err := range j.rows(ctx, d.Name) {
 			if err != nil {
@@ -106,7 +98,7 @@ func (j *Export) rows(ctx context.Context, district string) iter.Seq2[store.Row,
 
 // read folds the journal of a case up to a position of the district's log, and
 // writes down each entry with how the case stood after it.
-func (j *Export) read(ctx context.Context, row *store.Row, until int64, t *eventlog.Trace) ([]eventlog.Relation, error) {
+func (j *Export) read(ctx context.Context, row *store.Row, until int64, t *Trace) ([]Relation, error) {
 	c := &casefile.Case{ID: row.Case.String(), District: row.District}
 	var titles map[string]i18n.Text
 	t.Attrs, t.Events = t.Attrs[:0], t.Events[:0]
@@ -133,7 +125,7 @@ func (j *Export) read(ctx context.Context, row *store.Row, until int64, t *event
 		if !entry.Holder.IsZero() {
 			held = entry.Holder // an ended case stays with whoever held it last
 		}
-		t.Events = append(t.Events, eventlog.Event{Seq: len(t.Events), Attrs: j.event(&entry, c, held, titles)})
+		t.Events = append(t.Events, Event{Seq: len(t.Events), Attrs: j.event(&entry, c, held, titles)})
 	}
 	if len(t.Events) > 0 {
 		t.Attrs = traceOf(t.Attrs, c)
@@ -155,23 +147,23 @@ func (j *Export) titlesOf(ctx context.Context, identity string) (map[string]i18n
 }
 
 // relatives are the cases that a case belongs to, as far as they are read, too.
-func (j *Export) relatives(c *casefile.Case) (relatives []eventlog.Relation) {
+func (j *Export) relatives(c *casefile.Case) (relatives []Relation) {
 	if j.Case != uuid.Nil {
 		return nil
 	}
 	if c.Parent.Case != "" && (len(j.Districts) == 0 || slices.Contains(j.Districts, c.Parent.District)) {
-		relatives = append(relatives, eventlog.Relation{Object: c.Parent.Case, Qualifier: "child of"})
+		relatives = append(relatives, Relation{Object: c.Parent.Case, Qualifier: "child of"})
 	}
 	if c.Follows != "" {
-		relatives = append(relatives, eventlog.Relation{Object: c.Follows, Qualifier: "follows"})
+		relatives = append(relatives, Relation{Object: c.Follows, Qualifier: "follows"})
 	}
 	return relatives
 }
 
 // XES writes the cases as IEEE 1849.
 func (j *Export) XES(ctx context.Context, to io.Writer) error {
-	w := eventlog.NewXESWriter(to, ours)
-	err := j.each(ctx, func(t *eventlog.Trace, _ []eventlog.Relation) error { return w.Write(t) })
+	w := NewXESWriter(to, motcuaExtension)
+	err := j.each(ctx, func(t *Trace, _ []Relation) error { return w.Write(t) })
 	if err != nil {
 		return err
 	}
@@ -181,19 +173,19 @@ func (j *Export) XES(ctx context.Context, to io.Writer) error {
 // OCEL writes the cases as OCEL 2.0 in JSON. Objects come after all events there,
 // and wait in spool until then, which must be empty and is the caller's.
 func (j *Export) OCEL(ctx context.Context, to io.Writer, spool io.ReadWriteSeeker) error {
-	w := eventlog.NewOCELWriter(to, spool, objects...)
-	err := j.each(ctx, func(t *eventlog.Trace, relatives []eventlog.Relation) error { return w.Write(t, relatives...) })
+	w := NewOCELWriter(to, spool, exportObjects...)
+	err := j.each(ctx, func(t *Trace, relatives []Relation) error { return w.Write(t, relatives...) })
 	if err != nil {
 		return err
 	}
 	return w.Close()
 }
 
-// ours declares the keys that begin with motcua:.
-var ours = eventlog.Extension{Name: "motcua", Prefix: "motcua", URI: "https://github.com/motcua/motcua/adapters/eventlog/journals/motcua.xesext"}
+// motcuaExtension declares the keys that begin with motcua:.
+var motcuaExtension = Extension{Name: "motcua", Prefix: "motcua", URI: "https://github.com/motcua/motcua/adapters/eventlog/journals/motcua.xesext"}
 
-// objects are the attributes of events that name objects in OCEL.
-var objects = []eventlog.ObjectKey{
+// exportObjects are the attributes of events that name objects in OCEL.
+var exportObjects = []ObjectKey{
 	{Key: "org:group", Type: "unit", Qualifier: "holder"},
 	{Key: "org:resource", Type: "officer", Qualifier: "actor"},
 	{Key: "motcua:holder", Type: "officer", Qualifier: "holder"},

@@ -1,4 +1,4 @@
-package survey_test
+package finding_test
 
 import (
 	"cmp"
@@ -13,13 +13,13 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/finding/measure"
-	"github.com/motcua/motcua/engine/finding/survey"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
 // found lists the findings of an indicator in cases, as "case entry from-to".
-func found(s *survey.Survey, id string) (list []string) {
+func found(s *finding.Survey, id string) (list []string) {
 	for _, x := range s.Cases {
 		if x.Indicator == id {
 			list = append(list, fmt.Sprintf("%s %d", x.Case, x.Seq))
@@ -37,7 +37,7 @@ func TestAPeriodAndAUnit(t *testing.T) {
 	w.do("carried", at("16/03/2026 10:00"), "leader", "sign") // its step was due on 12/03
 	w.open("new", "letter", at("10/03/2026 09:00"))
 	w.open("later", "letter", at("20/03/2026 09:00"))
-	s := w.survey(survey.Survey{From: at("05/03/2026 00:00"), To: at("17/03/2026 17:00")})
+	s := w.survey(finding.Survey{From: at("05/03/2026 00:00"), To: at("17/03/2026 17:00")})
 	want := measure.Sum{
 		Filed: measure.Tally{
 			Carried: 1, New: 1, Requests: [3]int{1}, Worked: 81 * time.Hour, Ages: []int{5}, Timely: 1,
@@ -59,11 +59,11 @@ func TestAPeriodAndAUnit(t *testing.T) {
 	if got := found(s, "overdue-step"); !slices.Equal(got, []string{"carried 3", "new 3"}) {
 		t.Errorf("steps overdue: %v", got)
 	}
-	s = w.survey(survey.Survey{To: at("17/03/2026 17:00"), Unit: "leader"})
+	s = w.survey(finding.Survey{To: at("17/03/2026 17:00"), Unit: "leader"})
 	if got := found(s, "overdue-step"); !slices.Equal(got, []string{"carried 3"}) || s.Sum.Filed.New != 1 {
 		t.Errorf("of the leader: %v, %d cases", got, s.Sum.Filed.New)
 	}
-	s = w.survey(survey.Survey{To: at("17/03/2026 17:00"), Procedure: "letter"})
+	s = w.survey(finding.Survey{To: at("17/03/2026 17:00"), Procedure: "letter"})
 	if got := found(s, "overdue-step"); !slices.Equal(got, []string{"new 3"}) || s.Sum.Filed.New != 2 {
 		t.Errorf("of letters: %v, %d cases", got, s.Sum.Filed.New)
 	}
@@ -75,14 +75,14 @@ func TestWhatWasNotTheirs(t *testing.T) {
 	w.open("c", "permit", at("02/03/2026 09:00"))
 	w.do("c", at("17/03/2026 09:00"), "expert", "submit")
 	w.do("c", at("17/03/2026 11:00"), "leader", "sign")
-	s := w.survey(survey.Survey{To: at("17/03/2026 17:00"), Owner: survey.Owner{Unit: "leader"}})
-	want := []survey.Account{{
+	s := w.survey(finding.Survey{To: at("17/03/2026 17:00"), Owner: finding.Owner{Unit: "leader"}})
+	want := []finding.Account{{
 		Account: casefile.Account{Worked: 2 * time.Hour, Others: 93 * time.Hour}, District: "d1", Case: "c", Procedure: "permit", Open: true, Overdue: true,
 	}}
 	if diff := gocmp.Diff(want, s.Accounts); diff != "" {
 		t.Error(diff)
 	}
-	if s = w.survey(survey.Survey{To: at("17/03/2026 17:00"), Owner: survey.Owner{Officer: "leader"}}); len(s.Accounts) > 0 {
+	if s = w.survey(finding.Survey{To: at("17/03/2026 17:00"), Owner: finding.Owner{Officer: "leader"}}); len(s.Accounts) > 0 {
 		t.Errorf("an officer who never took it on: %+v", s.Accounts)
 	}
 }
@@ -99,14 +99,14 @@ func TestADayClosedAfterwardsIsNobodysWork(t *testing.T) {
 	}
 	w.before, w.calendar = w.calendar, closed
 	w.do("c", at("04/03/2026 09:00"), "", casefile.EventRecompute)
-	s := w.survey(survey.Survey{To: at("04/03/2026 10:00"), Owner: survey.Owner{Unit: "expert"}})
+	s := w.survey(finding.Survey{To: at("04/03/2026 10:00"), Owner: finding.Owner{Unit: "expert"}})
 	if desk := s.Sum.Desks[0]; desk.Unit != "expert" || desk.Worked != 3*time.Hour || s.Accounts[0].Worked != desk.Worked {
 		t.Errorf("%+v, by its own account %+v", desk, s.Accounts)
 	}
 }
 
-// wander plays random cases, with or without sweeps in between.
-func wander(t *rapid.T, w *town) {
+// wanderTown plays random cases, with or without sweeps in between.
+func wanderTown(t *rapid.T, w *town) {
 	moves := map[string][][]string{
 		"write":      {{"expert", "issue"}},
 		"examine":    {{"expert", "submit"}, {"expert2", "submit"}, {"expert", "request", "reason=x", "lacks=plan"}, {"expert", "more_time", "reason=x"}, {"expert", "apologise", "reason=x", "new_date=2028-05-04"}, {"expert", "claim"}},
@@ -145,8 +145,8 @@ func wander(t *rapid.T, w *town) {
 func TestEveryCaseIsCountedOnce(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		w := newTown(t)
-		wander(rt, w)
-		q := survey.Survey{To: w.after(at("02/03/2026 08:00"), rapid.IntRange(1, 600).Draw(rt, "to"))}
+		wanderTown(rt, w)
+		q := finding.Survey{To: w.after(at("02/03/2026 08:00"), rapid.IntRange(1, 600).Draw(rt, "to"))}
 		if rapid.Bool().Draw(rt, "bounded") {
 			q.From = w.after(at("02/03/2026 08:00"), rapid.IntRange(0, 300).Draw(rt, "from"))
 		}
@@ -165,7 +165,7 @@ func TestEveryCaseIsCountedOnce(t *testing.T) {
 			rt.Errorf("the procedures have %v, the district %d", sum, s.Sum.Filed.Received())
 		}
 		slices.SortStableFunc(w.log, func(a, b line) int { return cmp.Compare(a.id, b.id) }) // case after case
-		again := survey.Survey{Register: w, From: q.From, To: q.To, Machine: s.Machine}
+		again := finding.Survey{Register: w, From: q.From, To: q.To, Machine: s.Machine}
 		for i := range w.log {
 			if err := again.Step(w.log[i].id, &w.log[i].Entry); err != nil {
 				rt.Fatal(err)
@@ -176,7 +176,7 @@ func TestEveryCaseIsCountedOnce(t *testing.T) {
 		}
 		slices.Sort(again.Sum.Filed.Ages)
 		slices.Sort(s.Sum.Filed.Ages)
-		ignore := cmpopts.IgnoreFields(survey.Case{}, "Machine")
+		ignore := cmpopts.IgnoreFields(finding.CaseFinding{}, "Machine")
 		if diff := gocmp.Diff(s.Cases, again.Cases, ignore); diff != "" {
 			rt.Errorf("findings in another order of the log: %s", diff)
 		}

@@ -1,24 +1,4 @@
-// Package office finds what no single case shows: an officer who closes many at
-// the last minute, a unit that does the easy ones first, a desk that receives only
-// after the cut-off, cases voided when their time is nearly gone, a rate too good
-// to be one.
-//
-// A [Fold] follows the log of one district in its order, under one framework;
-// its memory is bounded by the units and the open cases. A [Finding] speaks of a
-// unit, an officer or the whole district, never of guilt in a case: the cases
-// that it cites are examples to be looked at.
-//
-// Thresholds are the fields of each detector. What an honest office does that
-// looks alike stands at its type, and must stay silent.
-//
-//	f := office.New(framework.Version(), framework.Offices())
-//	for each entry of the log {
-//		err := h.Step(&e) // the history of its case
-//		f.Step(h)
-//	}
-//	f.Settle(now)
-//	f.Found
-package office
+package finding
 
 import (
 	"slices"
@@ -31,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// Finding is one statement about how an office works.
-type Finding struct {
+// OfficeFinding is one statement about how an office works.
+type OfficeFinding struct {
 	// Indicator is the id of the indicator, Framework the version that has it.
 	Indicator string `json:"indicator"`
 	Framework string `json:"framework"`
@@ -41,8 +21,8 @@ type Finding struct {
 	From time.Time `json:"from"`
 	To   time.Time `json:"to"`
 	// Count is how many cases it speaks of. Cites are entries that prove it.
-	Count int    `json:"count"`
-	Cites []Cite `json:"cites"`
+	Count int        `json:"count"`
+	Cites []Citation `json:"cites"`
 	// Unit and Officer are whom it speaks of; both empty: the whole district.
 	Unit    string `json:"unit,omitempty"`
 	Officer string `json:"officer,omitempty"`
@@ -50,14 +30,14 @@ type Finding struct {
 	Parameters []indicator.Parameter `json:"parameters"`
 }
 
-// Cite is an entry of a case.
-type Cite struct {
+// Citation is an entry of a case.
+type Citation struct {
 	Case string `json:"case"`
 	Seq  int64  `json:"seq"`
 }
 
-// Detector is a detector with its parameters.
-type Detector interface {
+// OfficeDetector is a detector with its parameters.
+type OfficeDetector interface {
 	// watch gives one that has seen nothing.
 	watch() watcher
 }
@@ -70,24 +50,24 @@ type watcher interface {
 	settle(*scene)
 }
 
-// Armed is a detector with the indicator that it serves.
-type Armed struct {
+// OfficeIndicator is a detector with the indicator that it serves.
+type OfficeIndicator struct {
 	Indicator *indicator.Indicator
-	Detector  Detector
+	Detector  OfficeDetector
 }
 
-// Fold follows the log of a district. Found may be emptied at any time.
-type Fold struct {
-	Found []Finding
+// OfficeFold follows the log of a district. Found may be emptied at any time.
+type OfficeFold struct {
+	Found []OfficeFinding
 
 	framework string
-	armed     []Armed
+	armed     []OfficeIndicator
 	watchers  []watcher // one for each of armed
 }
 
-// New begins a fold, under a version of a framework, that has seen nothing.
-func New(framework string, list []Armed) *Fold {
-	f := &Fold{framework: framework, armed: list}
+// NewOfficeFold begins a fold, under a version of a framework, that has seen nothing.
+func NewOfficeFold(framework string, list []OfficeIndicator) *OfficeFold {
+	f := &OfficeFold{framework: framework, armed: list}
 	for _, a := range list {
 		f.watchers = append(f.watchers, a.Detector.watch())
 	}
@@ -95,15 +75,15 @@ func New(framework string, list []Armed) *Fold {
 }
 
 // Step takes in the next entry of the log, which is the last one of its history.
-func (f *Fold) Step(h *history.History) {
+func (f *OfficeFold) Step(h *history.History) {
 	e := &h.Entries[len(h.Entries)-1]
 	f.each(&scene{h: h, e: e, cal: e.DayCalendar, now: e.HoldsFrom()}, watcher.see)
 }
 
 // Settle reports what is over by an instant, after the last entry.
-func (f *Fold) Settle(until time.Time) { f.each(&scene{now: until}, watcher.settle) }
+func (f *OfficeFold) Settle(until time.Time) { f.each(&scene{now: until}, watcher.settle) }
 
-func (f *Fold) each(s *scene, do func(watcher, *scene)) {
+func (f *OfficeFold) each(s *scene, do func(watcher, *scene)) {
 	s.fold = f
 	for i, w := range f.watchers {
 		s.indicator = f.armed[i].Indicator
@@ -118,11 +98,11 @@ type scene struct {
 	cal       *calendar.Calendar // of that day
 	now       time.Time
 	indicator *indicator.Indicator
-	fold      *Fold
+	fold      *OfficeFold
 }
 
 // report adds a finding, its indicator filled in.
-func (s *scene) report(f Finding) {
+func (s *scene) report(f OfficeFinding) {
 	f.Indicator, f.Framework, f.Parameters = s.indicator.ID, s.fold.framework, s.indicator.With
 	s.fold.Found = append(s.fold.Found, f)
 }
@@ -176,7 +156,7 @@ type latest []counted
 
 // counted is one of them, by the entry that counts.
 type counted struct {
-	Cite
+	Citation
 	at    time.Time
 	tells bool // that something is wrong
 }
@@ -186,15 +166,15 @@ func (l *latest) add(s *scene, tells bool, most int) {
 	if len(*l) >= most {
 		*l = slices.Delete(*l, 0, len(*l)-most+1)
 	}
-	*l = append(*l, counted{Cite{s.h.Case.ID, s.e.Seq}, s.now, tells})
+	*l = append(*l, counted{Citation{s.h.Case.ID, s.e.Seq}, s.now, tells})
 }
 
 // finding speaks of those that tell, until now. There is at least one case.
-func (l latest) finding(now time.Time) Finding {
-	f := Finding{At: now, From: l[0].at, To: now}
+func (l latest) finding(now time.Time) OfficeFinding {
+	f := OfficeFinding{At: now, From: l[0].at, To: now}
 	for _, x := range l {
 		if x.tells {
-			f.Count, f.Cites = f.Count+1, append(f.Cites, x.Cite)
+			f.Count, f.Cites = f.Count+1, append(f.Cites, x.Citation)
 		}
 	}
 	return f

@@ -1,4 +1,4 @@
-package circulation_test
+package finding_test
 
 import (
 	"cmp"
@@ -9,17 +9,17 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"github.com/motcua/motcua/engine/finding/circulation"
+	"github.com/motcua/motcua/engine/finding"
 )
 
-type unit = circulation.Unit
+type unit = finding.UnitIndex
 
 // gap stands in a random walk for the end of a sequence.
 const gap unit = -1
 
-// naive reads a whole case at once, by the words of the definitions.
-func naive(events []unit) circulation.Sum {
-	var sum circulation.Sum
+// naiveWalkStats reads a whole case at once, by the words of the definitions.
+func naiveWalkStats(events []unit) finding.WalkStats {
+	var sum finding.WalkStats
 	var known []unit
 	for _, visits := range collapse(events) {
 		sum.Visits += len(visits)
@@ -87,7 +87,7 @@ func alternates(visits []unit) bool {
 // quadratic reading of each whole case.
 func TestWalkAgreesWithTheDefinitions(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		var w circulation.Walk
+		var w finding.Walk
 		for range rapid.IntRange(1, 4).Draw(t, "cases") {
 			// Few units make many returns; sometimes there are more.
 			most := rapid.SampledFrom([]unit{1, 2, 8}).Draw(t, "most")
@@ -102,7 +102,7 @@ func TestWalkAgreesWithTheDefinitions(t *testing.T) {
 					w.Enter(u)
 				}
 			}
-			if diff := gocmp.Diff(naive(events), w.Sum()); diff != "" {
+			if diff := gocmp.Diff(naiveWalkStats(events), w.Sum()); diff != "" {
 				t.Fatalf("%v: %s", events, diff)
 			}
 		}
@@ -110,22 +110,22 @@ func TestWalkAgreesWithTheDefinitions(t *testing.T) {
 }
 
 func TestSteps(t *testing.T) {
-	var w circulation.Walk
+	var w finding.Walk
 	w.Enter(3) // of a case before
 	w.Begin()
-	var got []circulation.Step
+	var got []finding.Visit
 	for _, u := range []unit{0, 0, 1, 0, 1, 2, 0} {
 		if s, ok := w.Enter(u); ok {
 			got = append(got, s)
 		}
 	}
-	want := []circulation.Step{
-		{Visit: 1, Run: 1},
-		{Visit: 2, Handover: true, From: 0, Run: 2},
-		{Visit: 3, Handover: true, From: 1, Distance: 2, Window: true, Disjoint: true, Run: 3},
-		{Visit: 4, Handover: true, From: 0, Distance: 2, Window: true, Run: 4},
-		{Visit: 5, Handover: true, From: 1, Run: 2},
-		{Visit: 6, Handover: true, From: 2, Distance: 3, Run: 2},
+	want := []finding.Visit{
+		{Number: 1, Run: 1},
+		{Number: 2, Handover: true, From: 0, Run: 2},
+		{Number: 3, Handover: true, From: 1, Distance: 2, Window: true, Disjoint: true, Run: 3},
+		{Number: 4, Handover: true, From: 0, Distance: 2, Window: true, Run: 4},
+		{Number: 5, Handover: true, From: 1, Run: 2},
+		{Number: 6, Handover: true, From: 2, Distance: 3, Run: 2},
 	}
 	if diff := gocmp.Diff(want, got); diff != "" {
 		t.Error(diff)
@@ -138,7 +138,7 @@ func TestNetworkAgreesWithTheDefinitions(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		const size = 7
 		counts := map[[2]unit]int{}
-		var n circulation.Network
+		var n finding.Network
 		for range rapid.IntRange(0, 40).Draw(t, "handovers") {
 			from, to := unit(rapid.Int32Range(0, size-1).Draw(t, "from")), unit(rapid.Int32Range(0, size-1).Draw(t, "to"))
 			if from != to {
@@ -186,7 +186,7 @@ func TestNetworkAgreesWithTheDefinitions(t *testing.T) {
 				t.Errorf("edge %v, want %d", e, counts[[2]unit{e.From, e.To}])
 			}
 		}
-		if !slices.IsSortedFunc(edges, func(a, b circulation.Edge) int {
+		if !slices.IsSortedFunc(edges, func(a, b finding.Edge) int {
 			return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To))
 		}) {
 			t.Errorf("not sorted: %v", edges)
@@ -197,7 +197,7 @@ func TestNetworkAgreesWithTheDefinitions(t *testing.T) {
 // A chain of many units, and back, must not exhaust the stack.
 func TestLongCircle(t *testing.T) {
 	const size = 100_000
-	var n circulation.Network
+	var n finding.Network
 	for u := range unit(size) {
 		n.Add(u, (u+1)%size)
 	}
@@ -210,8 +210,8 @@ func TestLongCircle(t *testing.T) {
 }
 
 func TestAVisitAllocatesNothing(t *testing.T) {
-	var w circulation.Walk
-	var n circulation.Network
+	var w finding.Walk
+	var n finding.Network
 	visit := func() {
 		w.Begin()
 		for i := range unit(64) {
@@ -227,7 +227,7 @@ func TestAVisitAllocatesNothing(t *testing.T) {
 }
 
 func BenchmarkEnter(b *testing.B) {
-	var w circulation.Walk
+	var w finding.Walk
 	b.ReportAllocs()
 	w.Begin()
 	i := unit(0)
@@ -238,7 +238,7 @@ func BenchmarkEnter(b *testing.B) {
 }
 
 func ExampleWalk() {
-	var w circulation.Walk
+	var w finding.Walk
 	w.Begin()
 	for _, u := range []unit{0, 1, 0, 1} {
 		w.Enter(u)

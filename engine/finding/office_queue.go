@@ -1,4 +1,4 @@
-package office
+package finding
 
 import (
 	"slices"
@@ -30,7 +30,7 @@ type queues struct {
 // resting is a case in a unit.
 type resting struct {
 	h         *history.History
-	since     Cite
+	since     Citation
 	touched   time.Time
 	overtaken int // since then, by easier ones
 	told      bool
@@ -54,7 +54,7 @@ func (w *queues) see(s *scene) {
 		queue[at].touched, queue[at].overtaken = s.now, 0
 	}
 	if to != "" && to != from {
-		w.units[to] = append(w.units[to], &resting{h: s.h, since: Cite{s.h.Case.ID, e.Seq}, touched: s.now})
+		w.units[to] = append(w.units[to], &resting{h: s.h, since: Citation{s.h.Case.ID, e.Seq}, touched: s.now})
 	}
 }
 
@@ -78,7 +78,7 @@ func (w *queues) overtake(s *scene, earlier []*resting) {
 	if len(lying) < w.Hard {
 		return
 	}
-	f := Finding{At: s.now, From: s.now, To: s.now, Count: len(lying), Unit: s.e.Before.Holder.Unit}
+	f := OfficeFinding{At: s.now, From: s.now, To: s.now, Count: len(lying), Unit: s.e.Before.Holder.Unit}
 	for _, r := range lying {
 		r.told = true
 		f.Cites = append(f.Cites, r.since)

@@ -1,4 +1,4 @@
-package survey_test
+package finding_test
 
 import (
 	"cmp"
@@ -11,7 +11,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/finding/survey"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -54,7 +53,7 @@ func newTown(t testing.TB) *town {
 	w := &town{t: t, machines: map[string]*procedure.Machine{}, cases: map[string]*casefile.Case{}}
 	f := organisation.File{District: "d1"}
 	for _, name := range []string{"copy", "letter", "permit"} {
-		text, err := os.ReadFile("testdata/" + name + ".yaml")
+		text, err := os.ReadFile("testdata/town/" + name + ".yaml")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -84,15 +83,6 @@ func newTown(t testing.TB) *town {
 		t.Fatal(err)
 	}
 	return w
-}
-
-// at reads a local instant: "02/03/2026 09:00".
-func at(s string) time.Time {
-	t, err := time.ParseInLocation("02/01/2006 15:04", s, time.FixedZone("", 7*3600))
-	if err != nil {
-		panic(err)
-	}
-	return t.UTC()
 }
 
 // open opens a case of a procedure that an applicant files.
@@ -156,7 +146,7 @@ func (w *town) after(from time.Time, hours int) time.Time {
 }
 
 // survey reads the log, in the order of time, as it stands at an instant.
-func (w *town) survey(s survey.Survey) *survey.Survey {
+func (w *town) survey(s finding.Survey) *finding.Survey {
 	w.t.Helper()
 	for _, c := range w.cases {
 		if !c.Ended() && c.At.Before(s.To) {

@@ -1,4 +1,4 @@
-package circulation_test
+package finding_test
 
 import (
 	"fmt"
@@ -8,7 +8,7 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"github.com/motcua/motcua/engine/finding/circulation"
+	"github.com/motcua/motcua/engine/finding"
 )
 
 // visit is one holder of a case, in a test.
@@ -18,10 +18,10 @@ type visit struct {
 }
 
 // naiveDesks reads whole cases, once for each unit and question.
-func naiveDesks(cases [][]visit) []circulation.Desk {
-	var desks []circulation.Desk
+func naiveDesks(cases [][]visit) []finding.UnitStats {
+	var desks []finding.UnitStats
 	for u := range unit(5) {
-		d := circulation.Desk{Unit: u}
+		d := finding.UnitStats{Unit: u}
 		for _, c := range cases {
 			here, swung := false, false
 			for i, v := range c {
@@ -60,7 +60,7 @@ func naiveDesks(cases [][]visit) []circulation.Desk {
 
 func TestSurveyAgreesWithTheDefinitions(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		var s circulation.Survey
+		var s finding.Handovers
 		var cases [][]visit
 		handovers, passed := 0, 0
 		for range rapid.IntRange(0, 5).Draw(t, "cases") {
@@ -95,7 +95,7 @@ func TestSurveyAgreesWithTheDefinitions(t *testing.T) {
 	})
 }
 
-func total(n *circulation.Network) (sum int) {
+func total(n *finding.Network) (sum int) {
 	for _, e := range n.Edges() {
 		sum += e.Count
 	}
@@ -103,8 +103,8 @@ func total(n *circulation.Network) (sum int) {
 }
 
 // drawNetwork draws some handovers between few units, and their numbers.
-func drawNetwork(t *rapid.T, size int32) (*circulation.Network, map[[2]unit]int) {
-	var n circulation.Network
+func drawNetwork(t *rapid.T, size int32) (*finding.Network, map[[2]unit]int) {
+	var n finding.Network
 	counts := map[[2]unit]int{}
 	for range rapid.IntRange(0, 30).Draw(t, "handovers") {
 		from, to := unit(rapid.Int32Range(0, size-1).Draw(t, "from")), unit(rapid.Int32Range(0, size-1).Draw(t, "to"))
@@ -184,11 +184,11 @@ func TestMeasuresAgreeWithTheDefinitions(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		const size = 5
 		n, counts := drawNetwork(t, size)
-		var ties []circulation.Tie
+		var ties []finding.Tie
 		for a := range unit(size) {
 			for b := a + 1; b < size; b++ {
 				if there, back := counts[[2]unit{a, b}], counts[[2]unit{b, a}]; there+back > 0 {
-					ties = append(ties, circulation.Tie{A: a, B: b, There: there, Back: back})
+					ties = append(ties, finding.Tie{A: a, B: b, There: there, Back: back})
 				}
 			}
 		}
@@ -211,7 +211,7 @@ func TestMeasuresAgreeWithTheDefinitions(t *testing.T) {
 }
 
 func ExampleSurvey() {
-	var s circulation.Survey
+	var s finding.Handovers
 	for range 3 { // unit 0 sends to 1 by design, which gives it back unread
 		s.Begin()
 		s.Enter(0, false)

@@ -1,10 +1,9 @@
-package journals
+package eventlog
 
 import (
 	"strconv"
 	"time"
 
-	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -12,24 +11,24 @@ import (
 // The attributes of traces and events. motcua.xesext says what our own mean.
 
 // traceOf says what a case is; its data is not told.
-func traceOf(attrs []eventlog.Attribute, c *casefile.Case) []eventlog.Attribute {
-	attrs = text(attrs, "concept:name", c.ID)
-	attrs = text(attrs, "motcua:district", c.District)
-	attrs = text(attrs, "motcua:procedure", c.Procedure)
-	attrs = append(attrs, eventlog.Attribute{Key: "motcua:version", Kind: eventlog.Int, Text: strconv.Itoa(c.Version)})
-	attrs = text(attrs, "motcua:outcome", string(c.Outcome))
-	attrs = text(attrs, "motcua:parent", c.Parent.Case)
-	return text(attrs, "motcua:follows", c.Follows)
+func traceOf(attrs []Attribute, c *casefile.Case) []Attribute {
+	attrs = appendString(attrs, "concept:name", c.ID)
+	attrs = appendString(attrs, "motcua:district", c.District)
+	attrs = appendString(attrs, "motcua:procedure", c.Procedure)
+	attrs = append(attrs, Attribute{Key: "motcua:version", Kind: Int, Text: strconv.Itoa(c.Version)})
+	attrs = appendString(attrs, "motcua:outcome", string(c.Outcome))
+	attrs = appendString(attrs, "motcua:parent", c.Parent.Case)
+	return appendString(attrs, "motcua:follows", c.Follows)
 }
 
 // event says an entry, after which the case is c and held by held.
-func (j *Export) event(e *casefile.Entry, c *casefile.Case, held casefile.Holder, titles map[string]i18n.Text) []eventlog.Attribute {
-	attrs := make([]eventlog.Attribute, 0, 14)
-	attrs = text(attrs, "concept:name", j.activity(e, titles))
-	attrs = text(attrs, "lifecycle:transition", transitions[e.Kind])
-	attrs = at(attrs, "time:timestamp", e.At)
-	attrs = text(attrs, "org:group", within(c.District, held.Unit))
-	attrs = text(attrs, "org:role", held.Role)
+func (j *Export) event(e *casefile.Entry, c *casefile.Case, held casefile.Holder, titles map[string]i18n.Text) []Attribute {
+	attrs := make([]Attribute, 0, 14)
+	attrs = appendString(attrs, "concept:name", j.activity(e, titles))
+	attrs = appendString(attrs, "lifecycle:transition", lifecycleTransitions[e.Kind])
+	attrs = appendDate(attrs, "time:timestamp", e.At)
+	attrs = appendString(attrs, "org:group", qualify(c.District, held.Unit))
+	attrs = appendString(attrs, "org:role", held.Role)
 	by := "officer"
 	switch e.Actor {
 	case casefile.Engine:
@@ -37,53 +36,53 @@ func (j *Export) event(e *casefile.Entry, c *casefile.Case, held casefile.Holder
 	case casefile.Applicant, casefile.Parent:
 		by = e.Actor
 	default:
-		attrs = text(attrs, "org:resource", within(c.District, e.Actor))
+		attrs = appendString(attrs, "org:resource", qualify(c.District, e.Actor))
 	}
-	attrs = text(attrs, "motcua:by", by)
+	attrs = appendString(attrs, "motcua:by", by)
 	whom := e.For
 	if whom != casefile.Applicant {
-		whom = within(c.District, whom)
+		whom = qualify(c.District, whom)
 	}
-	attrs = text(attrs, "motcua:for", whom)
-	attrs = text(attrs, "motcua:holder", within(c.District, held.Officer))
-	attrs = text(attrs, "motcua:kind", string(e.Kind))
-	attrs = text(attrs, "motcua:event", e.Event)
-	attrs = text(attrs, "motcua:state", c.State)
-	attrs = append(attrs, eventlog.Attribute{Key: "motcua:seq", Kind: eventlog.Int, Text: strconv.FormatInt(e.Seq, 10)})
+	attrs = appendString(attrs, "motcua:for", whom)
+	attrs = appendString(attrs, "motcua:holder", qualify(c.District, held.Officer))
+	attrs = appendString(attrs, "motcua:kind", string(e.Kind))
+	attrs = appendString(attrs, "motcua:event", e.Event)
+	attrs = appendString(attrs, "motcua:state", c.State)
+	attrs = append(attrs, Attribute{Key: "motcua:seq", Kind: Int, Text: strconv.FormatInt(e.Seq, 10)})
 	if c.Visit.On {
-		attrs = at(attrs, "motcua:due", c.Visit.Due)
+		attrs = appendDate(attrs, "motcua:due", c.Visit.Due)
 	}
 	return attrs
 }
 
-// within is the name of a unit or an officer, of whom another district may have
+// qualify is the name of a unit or an officer, of whom another district may have
 // one that is called the same.
-func within(district, name string) string {
+func qualify(district, name string) string {
 	if name == "" {
 		return ""
 	}
 	return district + "/" + name
 }
 
-// text adds an attribute that says something.
-func text(attrs []eventlog.Attribute, key, value string) []eventlog.Attribute {
+// appendString adds an attribute that says something.
+func appendString(attrs []Attribute, key, value string) []Attribute {
 	if value == "" {
 		return attrs
 	}
-	return append(attrs, eventlog.Attribute{Key: key, Text: value})
+	return append(attrs, Attribute{Key: key, Text: value})
 }
 
-// at adds an instant, always to the microsecond.
-func at(attrs []eventlog.Attribute, key string, when time.Time) []eventlog.Attribute {
+// appendDate adds an instant, always to the microsecond.
+func appendDate(attrs []Attribute, key string, when time.Time) []Attribute {
 	if when.IsZero() {
 		return attrs
 	}
-	return append(attrs, eventlog.Attribute{Key: key, Kind: eventlog.Date, Text: when.UTC().Format("2006-01-02T15:04:05.000000Z")})
+	return append(attrs, Attribute{Key: key, Kind: Date, Text: when.UTC().Format("2006-01-02T15:04:05.000000Z")})
 }
 
-// transitions are those of the standard's lifecycle, where one is true of the
+// lifecycleTransitions are those of the standard's lifecycle, where one is true of the
 // entry. What falls due by itself completes nothing.
-var transitions = map[casefile.Kind]string{
+var lifecycleTransitions = map[casefile.Kind]string{
 	casefile.Opened:     "complete",
 	casefile.Moved:      "complete",
 	casefile.Stayed:     "complete",
@@ -102,7 +101,7 @@ var transitions = map[casefile.Kind]string{
 
 // activity names what happened: the event, if somebody or something did it.
 func (j *Export) activity(e *casefile.Entry, titles map[string]i18n.Text) string {
-	if transitions[e.Kind] != "" {
+	if lifecycleTransitions[e.Kind] != "" {
 		return j.word(titles, e.Event)
 	}
 	what := string(e.Kind)

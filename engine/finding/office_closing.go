@@ -1,4 +1,4 @@
-package office
+package finding
 
 import (
 	"time"
@@ -28,7 +28,7 @@ type batches struct {
 
 // batch is a series of closings that may go on until ends.
 type batch struct {
-	Finding
+	OfficeFinding
 	ends time.Time
 }
 
@@ -40,11 +40,11 @@ func (w *batches) see(s *scene) {
 	who := s.e.Actor
 	b := w.open[who]
 	if b == nil {
-		b = &batch{Finding: Finding{From: s.now, Unit: s.e.Before.Holder.Unit, Officer: who}}
+		b = &batch{OfficeFinding: OfficeFinding{From: s.now, Unit: s.e.Before.Holder.Unit, Officer: who}}
 		w.open[who], w.line = b, append(w.line, who)
 	}
 	b.At, b.To, b.ends = s.now, s.now, after(s.cal, w.Apart, s.now)
-	b.Count, b.Cites = b.Count+1, append(b.Cites, Cite{s.e.Before.ID, s.e.Seq})
+	b.Count, b.Cites = b.Count+1, append(b.Cites, Citation{s.e.Before.ID, s.e.Seq})
 }
 
 // late reports whether a case is settled at the last minute, and not within the
@@ -65,7 +65,7 @@ func (w *batches) settle(s *scene) {
 		}
 		delete(w.open, who)
 		if b.Count >= w.Cases {
-			s.report(b.Finding)
+			s.report(b.OfficeFinding)
 		}
 	}
 	w.line = kept

@@ -1,10 +1,10 @@
-package survey_test
+package finding_test
 
 import (
 	"fmt"
 	"testing"
 
-	"github.com/motcua/motcua/engine/finding/survey"
+	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -21,14 +21,14 @@ func BenchmarkSurvey(b *testing.B) {
 		w.do(id, w.after(start, 20), "desk", "hand_over")
 	}
 	to := w.after(at("02/03/2026 09:00"), 1100)
-	w.survey(survey.Survey{To: to}) // which puts the log in order
+	w.survey(finding.Survey{To: to}) // which puts the log in order
 	machines := map[string]*procedure.Machine{}
 	for _, m := range w.machines {
 		machines[m.Identity] = m
 	}
 	b.ReportAllocs()
 	for b.Loop() {
-		s := survey.Survey{Register: w, To: to, Machine: func(identity string) (*procedure.Machine, error) { return machines[identity], nil }}
+		s := finding.Survey{Register: w, To: to, Machine: func(identity string) (*procedure.Machine, error) { return machines[identity], nil }}
 		for i := range w.log {
 			if err := s.Step(w.log[i].id, &w.log[i].Entry); err != nil {
 				b.Fatal(err)
