@@ -18,13 +18,13 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 	if err := c.Advance(t.Context(), friday); err != nil {
 		t.Fatal(err)
 	}
-	ask := func(actor string) *engine.Next {
+	ask := func(actor string) *engine.Option {
 		t.Helper()
 		options, err := c.Options(t.Context(), engine.Opening{Command: engine.Command{District: "ward", Case: id, Actor: actor}})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if i := slices.IndexFunc(options, func(n engine.Next) bool { return n.Event == engine.AnswerFinding }); i >= 0 {
+		if i := slices.IndexFunc(options, func(n engine.Option) bool { return n.Event == engine.AnswerFinding }); i >= 0 {
 			return &options[i]
 		}
 		return nil
@@ -43,15 +43,15 @@ func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 			t.Fatalf("%+v, %v", work, err)
 		}
 		for _, v := range work.Cases {
-			return v.Why, v.Asked
+			return v.Why, v.NeedsAnswer
 		}
 		return "", false
 	}
-	if why, asked := mine("an"); why != engine.Unclaimed || !asked {
+	if why, asked := mine("an"); why != engine.WhyUnclaimed || !asked {
 		t.Errorf("%s, asked %v", why, asked)
 	}
 	c.do(id, "withdraw", "an", friday)
-	if why, asked := mine("an"); why != engine.Asked || !asked {
+	if why, asked := mine("an"); why != engine.WhyAsked || !asked {
 		t.Errorf("once the case has ended: %s, asked %v", why, asked)
 	}
 	answered := 0

@@ -46,10 +46,10 @@ func (e *Engine) AsOfEntry(ctx context.Context, district, id string, seq int64) 
 	if _, err := e.Case(ctx, district, id); err != nil {
 		return nil, err
 	}
-	c, err := e.CaseAt(ctx, district, id, seq)
+	c, err := e.caseAt(ctx, district, id, seq)
 	if errors.Is(err, ErrNotFound) || seq < 1 {
 		number := strconv.FormatInt(seq, 10)
-		return nil, &Error{Kind: ErrNotFound, Says: say("hồ sơ không có mục nhật ký "+number, "the case has no entry "+number), Hint: say("xem case show", "see case show")}
+		return nil, &Error{Kind: ErrNotFound, Message: say("hồ sơ không có mục nhật ký "+number, "the case has no entry "+number), Hint: say("xem case show", "see case show")}
 	}
 	if err != nil {
 		return nil, err
@@ -94,18 +94,18 @@ func (e *Engine) reckonAll(ctx context.Context, district string) error {
 	return wrap(e.reckoner.District(ctx, district))
 }
 
-// Unreckoned says, of an engine returned by AsOf, which cases could not be brought up to
+// ProjectionErr says, of an engine returned by AsOf, which cases could not be brought up to
 // the instant: answers show them as they were written down. Nil: none.
-func (e *Engine) Unreckoned() error {
+func (e *Engine) ProjectionErr() error {
 	if e.reckoner == nil {
 		return nil
 	}
 	return wrap(e.reckoner.Faults())
 }
 
-// Standing is what an answer rests on: the same standing gives the same answer, whoever
+// Status is what an answer rests on: the same standing gives the same answer, whoever
 // asks, and whenever.
-type Standing struct {
+type Status struct {
 	At time.Time
 	// Positions are those of the last entry in the log of each district.
 	Positions map[string]int64
@@ -113,17 +113,17 @@ type Standing struct {
 	ForAudit bool
 }
 
-// Standing says what the answers of this engine rest on.
-func (e *Engine) Standing(ctx context.Context) (Standing, error) {
+// Status says what the answers of this engine rest on.
+func (e *Engine) Status(ctx context.Context) (Status, error) {
 	at, err := e.Now(ctx)
 	if err != nil {
-		return Standing{}, err
+		return Status{}, err
 	}
-	is, err := e.CopyOf(ctx)
+	is, err := e.BackupInfo(ctx)
 	if err != nil {
-		return Standing{}, err
+		return Status{}, err
 	}
-	s := Standing{At: at, Positions: map[string]int64{}, ForAudit: is.ForAudit}
+	s := Status{At: at, Positions: map[string]int64{}, ForAudit: is.ForAudit}
 	all, err := e.store.Districts(ctx)
 	for _, d := range all {
 		s.Positions[d.Name] = d.Log

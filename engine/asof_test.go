@@ -49,7 +49,7 @@ func (c *city) proven(v *engine.Case) {
 		c.t.Fatal(err)
 	}
 	for _, d := range dues {
-		for what, x := range map[time.Time]*calendar.Proof{d.Clock.Due: d.Proof, d.Target: d.Own} {
+		for what, x := range map[time.Time]*calendar.Proof{d.Clock.Due: d.Proof, d.Target: d.TargetProof} {
 			if x != nil && (x.Due == nil) != what.IsZero() || x != nil && x.Due != nil && !x.Due.Equal(what) {
 				c.t.Errorf("case %s, %s: due %s, proven %v", v.ID, d.Name, what, x.Due)
 			}
@@ -180,7 +180,7 @@ func TestAsOfIsWhatWasTrueThen(t *testing.T) {
 			for i, c := range both {
 				then := c.asOf(m.at)
 				stood := then.stand()
-				if err := then.Unreckoned(); err != nil {
+				if err := then.ProjectionErr(); err != nil {
 					r.Fatal(err)
 				}
 				for id, want := range m.stood {

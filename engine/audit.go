@@ -19,19 +19,19 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Audit recomputes everything a store holds from the bytes of its journals and
+// AuditStore recomputes everything a store holds from the bytes of its journals and
 // registers, and names the first thing that is not as it was decided. It only
 // reads; see replay.Audit for what it checks. Of the papers, which may be nil, those
 // that are there are compared with what was handed in. The error is the store's.
-func Audit(ctx context.Context, s store.Store, papers store.Papers) (replay.Verdict, error) {
+func AuditStore(ctx context.Context, s store.Store, papers store.Papers) (replay.Verdict, error) {
 	v, err := replay.Audit(&reading{ctx: ctx, store: s, papers: papers})
 	return v, wrap(err)
 }
 
-// Audit audits a district, as the function [Audit] does a whole store, while everybody goes
+// AuditDistrict audits a district, as the function [Audit] does a whole store, while everybody goes
 // on working: up to where its logs ended when it began. It takes as long as deciding every
 // entry again.
-func (e *Engine) Audit(ctx context.Context, district string) (replay.Verdict, error) {
+func (e *Engine) AuditDistrict(ctx context.Context, district string) (replay.Verdict, error) {
 	logs, err := e.Logs(ctx, district)
 	if err != nil {
 		return replay.Verdict{}, err
@@ -63,8 +63,8 @@ func (e *Engine) AuditCase(ctx context.Context, district, id string) (v replay.V
 	return v, wrap(err)
 }
 
-// Hashes are those of the entries of a case, in their order. Each binds all before it.
-func (e *Engine) Hashes(ctx context.Context, district, id string) (all [][32]byte, err error) {
+// EntryHashes are those of the entries of a case, in their order. Each binds all before it.
+func (e *Engine) EntryHashes(ctx context.Context, district, id string) (all [][32]byte, err error) {
 	c, _, err := e.read(ctx, district, id)
 	if err != nil {
 		return nil, err

@@ -34,7 +34,7 @@ func TestADistrictIsAuditedWhilePeopleWork(t *testing.T) {
 	c.open("")
 	sound := func(cases, entries int64) (fingerprint string) {
 		t.Helper()
-		v, err := c.Audit(t.Context(), "ward")
+		v, err := c.AuditDistrict(t.Context(), "ward")
 		if err != nil || !v.OK || v.Cases != cases || v.Entries != entries {
 			t.Fatalf("%+v, %v", v, err)
 		}
@@ -59,7 +59,10 @@ func TestADistrictIsAuditedWhilePeopleWork(t *testing.T) {
 		t.Fatal(n, err)
 	}
 	for _, audit := range []func() (string, int64){
-		func() (string, int64) { v, _ := c.Audit(t.Context(), "ward"); return v.FirstBad.Case, v.FirstBad.Seq },
+		func() (string, int64) {
+			v, _ := c.AuditDistrict(t.Context(), "ward")
+			return v.FirstBad.Case, v.FirstBad.Seq
+		},
 		func() (string, int64) {
 			v, _ := c.AuditCase(t.Context(), "ward", id)
 			return v.FirstBad.Case, v.FirstBad.Seq

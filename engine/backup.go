@@ -7,10 +7,10 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Copying says how a store is copied, and Copied what the copy holds.
+// BackupOptions says how a store is copied, and Copied what the copy holds.
 type (
-	Copying = node.Copying
-	Copied  = node.Copied
+	BackupOptions = node.BackupOptions
+	BackupResult  = node.BackupResult
 )
 
 // Backup copies the whole store into an empty one of any kind, as it stands at one
@@ -22,19 +22,19 @@ type (
 // in the place of what was lost. Of one that was broken off nothing is of use: see
 // sqlite.Write for a file that is whole or not there. A copy of a copy for an audit is
 // for an audit, too.
-func (e *Engine) Backup(ctx context.Context, to store.Store, how Copying) (Copied, error) {
-	is, err := e.CopyOf(ctx)
+func (e *Engine) Backup(ctx context.Context, to store.Store, how BackupOptions) (BackupResult, error) {
+	is, err := e.BackupInfo(ctx)
 	if err != nil {
-		return Copied{}, err
+		return BackupResult{}, err
 	}
 	how.ForAudit = how.ForAudit || is.ForAudit
 	c, err := e.node.Copy(ctx, to, how)
 	return c, wrap(err)
 }
 
-// CopyOf says what the store is a copy of, to which nobody has written since; the zero
+// BackupInfo says what the store is a copy of, to which nobody has written since; the zero
 // value if it is none.
-func (e *Engine) CopyOf(ctx context.Context) (store.Copy, error) {
+func (e *Engine) BackupInfo(ctx context.Context) (store.Copy, error) {
 	c, err := copyOf(ctx, e.config.Store)
 	return c, wrap(err)
 }
@@ -46,11 +46,11 @@ func copyOf(ctx context.Context, s store.Store) (store.Copy, error) {
 	return store.Copy{}, nil
 }
 
-// Verify reads a copy back. An ErrCorrupt says that it does not hold what was copied.
-func Verify(ctx context.Context, s store.Store, c Copied) error {
+// VerifyBackup reads a copy back. An ErrCorrupt says that it does not hold what was copied.
+func VerifyBackup(ctx context.Context, s store.Store, c BackupResult) error {
 	sum, err := node.Sum(ctx, s)
 	if err == nil && sum != c.Sum {
-		return &Error{Kind: ErrCorrupt, Says: say("bản sao đọc lại không giống bản gốc", "read back, the copy is not what was copied"), Hint: say("kiểm tra ổ đĩa rồi làm lại", "check the disk, then copy again")}
+		return &Error{Kind: ErrCorrupt, Message: say("bản sao đọc lại không giống bản gốc", "read back, the copy is not what was copied"), Hint: say("kiểm tra ổ đĩa rồi làm lại", "check the disk, then copy again")}
 	}
 	return wrap(err)
 }

@@ -17,14 +17,14 @@ import (
 )
 
 // copied makes a copy that must be sound.
-func (c *city) copied(how engine.Copying) *city {
+func (c *city) copied(how engine.BackupOptions) *city {
 	c.t.Helper()
 	to := memory.New(memory.Config{Virtual: true})
 	made, err := c.Backup(c.t.Context(), to, how)
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	if err := engine.Verify(c.t.Context(), to, made); err != nil {
+	if err := engine.VerifyBackup(c.t.Context(), to, made); err != nil {
 		c.t.Fatal(err)
 	}
 	is := reopen(c.t, to, nil)
@@ -77,7 +77,7 @@ func TestABackupAmongCommands(t *testing.T) {
 		case copying <- struct{}{}:
 		default:
 		}
-		copies = append(copies, c.copied(engine.Copying{}))
+		copies = append(copies, c.copied(engine.BackupOptions{}))
 	}
 	if len(copies) < 3 {
 		t.Errorf("%d copies were made meanwhile", len(copies)-1)
@@ -141,9 +141,9 @@ func TestACopyHasNothingThatWasErasedMeanwhile(t *testing.T) {
 			}
 		}
 	}}, nil)
-	is := from.copied(engine.Copying{})
+	is := from.copied(engine.BackupOptions{})
 	for _, id := range cases {
-		if v, err := is.Personal(t.Context(), "ward", id); err != nil || v["name"] != "" {
+		if v, err := is.PersonalValues(t.Context(), "ward", id); err != nil || v["name"] != "" {
 			t.Errorf("the copy knows %v, %v", v, err)
 		}
 	}
@@ -155,7 +155,7 @@ func TestWorkGoesOnFromACopy(t *testing.T) {
 	c := virtualCity(t)
 	c.open("first")
 	parent, child := c.consult(monday.Add(time.Hour))
-	is := c.copied(engine.Copying{})
+	is := c.copied(engine.BackupOptions{})
 	for _, x := range []*city{c, is} {
 		if _, err := x.Do(t.Context(), engine.Command{District: "police", Case: child, Event: "agree", Actor: "dung", At: monday.Add(2 * time.Hour), ID: "agree"}); err != nil {
 			t.Fatal(err)
@@ -180,8 +180,8 @@ func TestWorkGoesOnFromACopy(t *testing.T) {
 func TestACopyForAnAuditNamesNobody(t *testing.T) {
 	c := virtualCity(t)
 	id := c.open("").Case
-	is := c.copied(engine.Copying{ForAudit: true})
-	if v, err := is.Personal(t.Context(), "ward", id); err != nil || len(v) > 0 {
+	is := c.copied(engine.BackupOptions{ForAudit: true})
+	if v, err := is.PersonalValues(t.Context(), "ward", id); err != nil || len(v) > 0 {
 		t.Errorf("it knows %v, %v", v, err)
 	}
 	ours, _ := c.store.Secret(t.Context(), "ward")
@@ -191,7 +191,7 @@ func TestACopyForAnAuditNamesNobody(t *testing.T) {
 	if notes, err := is.store.Notes(t.Context(), "", ""); err != nil || len(notes) > 0 {
 		t.Errorf("it has notes %v, %v", notes, err)
 	}
-	v, err := engine.Audit(t.Context(), is.store, nil) // a store in memory cannot say that values were left out
+	v, err := engine.AuditStore(t.Context(), is.store, nil) // a store in memory cannot say that values were left out
 	if err != nil || v.OK || !strings.Contains(v.FirstBad.Why, "no entry says that it was erased") {
 		t.Errorf("%+v, %v", v, err)
 	}

@@ -59,9 +59,9 @@ type Case struct {
 	OfficerName string
 	// Vacant: nobody in the unit has the role, so the head has to find somebody.
 	Vacant bool
-	// Back is when the officer who has claimed it returns from leave; zero when
+	// OfficerBackAt is when the officer who has claimed it returns from leave; zero when
 	// they are there, or nobody has.
-	Back time.Time
+	OfficerBackAt time.Time
 	// Duty is what the holder owes. Due is the limit of this step alone, Target the
 	// district's own tighter allowance for it, zero when there is none.
 	Duty   i18n.Text
@@ -90,7 +90,7 @@ type Case struct {
 	Children []casefile.Child
 	// Next are the events possible now, the usual one first; guards and needs may still
 	// say no.
-	Next []Next
+	Next []Option
 
 	// Watched is set if an official system has the dossier, and nil for our own cases.
 	Watched *Watched
@@ -98,9 +98,9 @@ type Case struct {
 	// Why says for what reason the case is among somebody's work, where that was asked
 	// for; For is then the officer for whom they stand in, if it is another's.
 	Why Why
-	// Asked: a finding waits then for an answer of theirs.
-	Asked bool
-	For   string
+	// NeedsAnswer: a finding waits then for an answer of theirs.
+	NeedsAnswer bool
+	For         string
 }
 
 // Clock is a time limit of a case that was ever on.

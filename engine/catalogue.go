@@ -19,17 +19,17 @@ import (
 type CatalogueVersion struct {
 	Published
 	// Runs are the districts that give it to new cases, by name.
-	Runs []InForce
+	Runs []Adoption
 }
 
-// InForce says how a district runs a version.
-type InForce struct {
+// Adoption says how a district runs a version.
+type Adoption struct {
 	District string
 	// Since is when the version was recorded as the district's; zero: before a virtual clock
 	// began.
 	Since time.Time
 	// Within are the district's shorter allowances.
-	Within []Shorter
+	Within []TightenedLimit
 }
 
 // Catalogue returns every version that the store holds, by procedure and version, in
@@ -62,7 +62,7 @@ func (e *Engine) Catalogue(ctx context.Context) ([]CatalogueVersion, error) {
 				if since.Truncate(time.Second).Equal(dawn) {
 					since = time.Time{}
 				}
-				v.Runs = append(v.Runs, InForce{name, since, shorter(now, v.Machine)})
+				v.Runs = append(v.Runs, Adoption{name, since, shorter(now, v.Machine)})
 			}
 		}
 	}
@@ -104,8 +104,8 @@ func (e *Engine) ProcedureFile(ctx context.Context, name string, version int) ([
 	return text, wrap(err)
 }
 
-// TwiceError is one procedure and version in two files.
-type TwiceError = node.TwiceError
+// DuplicateError is one procedure and version in two files.
+type DuplicateError = node.DuplicateError
 
 // PublishCatalogue is [Engine.Publish] for what every district runs: there each state
 // says which status the national portal shows for it.
@@ -182,12 +182,12 @@ func (e *Engine) circles(ctx context.Context, now *organisation.View, m *procedu
 	return found, wrap(others.err)
 }
 
-// Circles finds the papers that an open case lacks and its applicant cannot
+// DependencyCycles finds the papers that an open case lacks and its applicant cannot
 // get, since the procedures that give them want the result of this case first.
 // It is a reading: of what the journal says was asked for and not given, and of
 // the procedures that are in force now. Whether the same person has the other
 // cases, too, no journal tells.
-func (e *Engine) Circles(ctx context.Context, district, id string) ([]procedure.DependencyCycle, error) {
+func (e *Engine) DependencyCycles(ctx context.Context, district, id string) ([]procedure.DependencyCycle, error) {
 	c, m, err := e.read(ctx, district, id)
 	if err != nil || c.Ended() {
 		return nil, err

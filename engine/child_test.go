@@ -80,7 +80,7 @@ func TestPersonalValuesLieBesideTheChildToo(t *testing.T) {
 	c := virtualCity(t)
 	_, child := c.consult(monday.Add(time.Hour))
 	id := c.journal("police", child)[0]
-	v, err := c.Personal(t.Context(), "police", child)
+	v, err := c.PersonalValues(t.Context(), "police", child)
 	if err != nil || v["about"] != "Trần Thị B" {
 		t.Fatalf("beside the child: %v, %v", v, err)
 	}

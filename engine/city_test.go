@@ -238,7 +238,7 @@ func kinds(journal []casefile.Entry) string {
 func (c *city) sound() {
 	c.t.Helper()
 	for try := 0; ; try++ {
-		v, err := engine.Audit(context.WithoutCancel(c.t.Context()), c.store, nil)
+		v, err := engine.AuditStore(context.WithoutCancel(c.t.Context()), c.store, nil)
 		if err != nil {
 			c.t.Fatal(err)
 		}

@@ -33,8 +33,8 @@ const (
 	AnswerFinding = casefile.EventAnswer
 )
 
-// Door is how a command came in.
-type Door = casefile.Door
+// Channel is how a command came in.
+type Channel = casefile.Door
 
 // The doors, for Command.Door.
 const (
@@ -65,8 +65,8 @@ type Command struct {
 	// for: an officer on leave, or Applicant.
 	Actor string
 	For   string
-	// Door says how they came in, for the journal; "" for a program that embeds the engine.
-	Door Door
+	// Channel says how they came in, for the journal; "" for a program that embeds the engine.
+	Channel Channel
 	// Expect is the sequence of the case the caller saw; 0 expects nothing. When
 	// somebody moved the case since, the answer is ErrConflict.
 	Expect int64

@@ -39,35 +39,35 @@ type District struct {
 	// Planned are the dates for which files are kept.
 	Planned []calendar.Date
 	// Runs are the procedures it runs, sorted by name.
-	Runs []Running
+	Runs []DistrictProcedure
 }
 
-// Running is a procedure that a district runs, in the version that new cases
+// DistrictProcedure is a procedure that a district runs, in the version that new cases
 // get.
-type Running struct {
+type DistrictProcedure struct {
 	Procedure string
 	Version   int
 	Identity  string
 	Title     i18n.Text
 	// Unverified are what no jurist has confirmed.
 	Unverified []string
-	Roles      []Bound
+	Roles      []RoleBinding
 	// Within are the district's shorter allowances.
-	Within []Shorter
-	// Circles are papers that it wants of procedures which want its own result
+	Within []TightenedLimit
+	// DependencyCycles are papers that it wants of procedures which want its own result
 	// first: a defect of the catalogue, not of an office.
-	Circles []procedure.DependencyCycle
+	DependencyCycles []procedure.DependencyCycle
 }
 
-// Shorter is an allowance of a procedure that a district made shorter: of the time limit, or
+// TightenedLimit is an allowance of a procedure that a district made shorter: of the time limit, or
 // of the step, of that title.
-type Shorter struct {
+type TightenedLimit struct {
 	organisation.Tightening
 	Title i18n.Text
 }
 
-// Bound says which units a role is bound to, the default desk first.
-type Bound struct {
+// RoleBinding says which units a role is bound to, the default desk first.
+type RoleBinding struct {
 	Role  string
 	Title i18n.Text
 	Units []string
@@ -103,7 +103,7 @@ func (e *Engine) District(ctx context.Context, name string) (District, error) {
 	if d.Names, err = e.Names(ctx, name); err != nil {
 		return d, err
 	}
-	if d.Planned, err = e.Planned(ctx, name); err != nil {
+	if d.Planned, err = e.PlannedDates(ctx, name); err != nil {
 		return d, err
 	}
 	for _, p := range now.Procedures() {
@@ -111,12 +111,12 @@ func (e *Engine) District(ctx context.Context, name string) (District, error) {
 		if err != nil {
 			return d, wrap(err)
 		}
-		r := Running{Procedure: p, Version: m.Version, Identity: m.Identity, Title: m.Title, Unverified: m.Legal.Unverified}
+		r := DistrictProcedure{Procedure: p, Version: m.Version, Identity: m.Identity, Title: m.Title, Unverified: m.Legal.Unverified}
 		for _, role := range m.Roles {
-			r.Roles = append(r.Roles, Bound{Role: role.Name, Title: role.Title, Units: now.Bound(p, role.Name)})
+			r.Roles = append(r.Roles, RoleBinding{Role: role.Name, Title: role.Title, Units: now.Bound(p, role.Name)})
 		}
 		r.Within = shorter(now, m.Machine)
-		if r.Circles, err = e.circles(ctx, now, m.Machine); err != nil {
+		if r.DependencyCycles, err = e.circles(ctx, now, m.Machine); err != nil {
 			return d, err
 		}
 		d.Runs = append(d.Runs, r)
@@ -159,9 +159,9 @@ func (e *Engine) UnitTitles(ctx context.Context, district string) (func(unit str
 	}, nil
 }
 
-// Changes lists what was ever recorded in a district's register, first to last,
+// RegisterChanges lists what was ever recorded in a district's register, first to last,
 // each beside what stood there before.
-func (e *Engine) Changes(ctx context.Context, district string) ([]register.Change, error) {
+func (e *Engine) RegisterChanges(ctx context.Context, district string) ([]register.Change, error) {
 	records, err := e.node.Districts.Records(ctx, district, 0)
 	if err == nil && len(records) == 0 {
 		err = store.ErrNotFound
@@ -171,11 +171,11 @@ func (e *Engine) Changes(ctx context.Context, district string) ([]register.Chang
 
 // shorter lists the allowances of a procedure that a district tightened: those
 // of clocks, then of states, by name.
-func shorter(v *organisation.View, m *procedure.Machine) []Shorter {
-	var list []Shorter
+func shorter(v *organisation.View, m *procedure.Machine) []TightenedLimit {
+	var list []TightenedLimit
 	add := func(name string, title i18n.Text) {
 		if items := v.Tightened(m.Name, name); items != nil {
-			list = append(list, Shorter{organisation.Tightening{Name: name, Items: items}, title})
+			list = append(list, TightenedLimit{organisation.Tightening{Name: name, Items: items}, title})
 		}
 	}
 	for _, c := range m.Clocks {
@@ -187,39 +187,39 @@ func shorter(v *organisation.View, m *procedure.Machine) []Shorter {
 	return list
 }
 
-// Words are the titles that a procedure gives its names.
-type Words struct {
+// Labels are the titles that a procedure gives its names.
+type Labels struct {
 	Title                  i18n.Text
 	States, Events, Clocks map[string]i18n.Text
 	Roles, Documents, Data map[string]i18n.Text
 	Choices                map[string]map[string]i18n.Text // by field, of the members of an enumeration
-	// Parts are the words of the procedures by which its child cases run, by name.
-	Parts map[string]Words
+	// Children are the words of the procedures by which its child cases run, by name.
+	Children map[string]Labels
 }
 
-// Words returns the titles of the procedure of an identity, in the wording
+// Labels returns the titles of the procedure of an identity, in the wording
 // published last.
-func (e *Engine) Words(ctx context.Context, identity string) (Words, error) {
+func (e *Engine) Labels(ctx context.Context, identity string) (Labels, error) {
 	m, err := e.node.Machines.Get(ctx, identity)
 	if err != nil {
-		return Words{}, wrap(err)
+		return Labels{}, wrap(err)
 	}
 	w := wordsOf(m)
 	for _, s := range m.States {
 		for _, child := range s.Opens {
 			if part, _, err := e.Procedure(ctx, child.Procedure, 0); err == nil { // else it was never published
-				w.Parts[child.Procedure] = wordsOf(part)
+				w.Children[child.Procedure] = wordsOf(part)
 			}
 		}
 	}
 	return w, nil
 }
 
-func wordsOf(m *procedure.Machine) Words {
-	w := Words{
+func wordsOf(m *procedure.Machine) Labels {
+	w := Labels{
 		Title:  m.Title,
 		States: map[string]i18n.Text{}, Events: named(m.Events), Clocks: map[string]i18n.Text{},
-		Roles: named(m.Roles), Documents: map[string]i18n.Text{}, Data: map[string]i18n.Text{}, Parts: map[string]Words{}, Choices: map[string]map[string]i18n.Text{},
+		Roles: named(m.Roles), Documents: map[string]i18n.Text{}, Data: map[string]i18n.Text{}, Children: map[string]Labels{}, Choices: map[string]map[string]i18n.Text{},
 	}
 	w.Events[procedure.OpenEvent] = m.Open.Title
 	for _, event := range sorted(casefile.Builtins) {

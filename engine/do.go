@@ -55,7 +55,7 @@ func (e *Engine) Do(ctx context.Context, cmd Command) (Answer, error) {
 // there is one.
 func (e *Engine) OpenCase(ctx context.Context, o Opening) (Answer, error) {
 	if o.Case != "" || o.Event != "" {
-		return Answer{}, &Error{Kind: ErrInvalid, Says: say("lệnh tiếp nhận hồ sơ không nêu hồ sơ hay sự kiện", "an opening names neither a case nor an event")}
+		return Answer{}, &Error{Kind: ErrInvalid, Message: say("lệnh tiếp nhận hồ sơ không nêu hồ sơ hay sự kiện", "an opening names neither a case nor an event")}
 	}
 	o.Event = casefile.EventOpen
 	x, err := e.newRequest(ctx, o.Command, &o)
@@ -147,7 +147,7 @@ func (x *request) execute(ctx context.Context, o node.Request) (Answer, error) {
 	o.Keep = func(*casefile.Entry) []store.Private { return x.keep }
 	res, err := x.node.Execute(ctx, o)
 	if errors.Is(err, node.ErrOvertaken) {
-		return Answer{}, &Error{Kind: ErrConflict, Says: say("hồ sơ đang bị nhiều người cùng sửa", "too many others are changing the case"), Hint: say("thử lại", "try again"), Err: err}
+		return Answer{}, &Error{Kind: ErrConflict, Message: say("hồ sơ đang bị nhiều người cùng sửa", "too many others are changing the case"), Hint: say("thử lại", "try again"), Err: err}
 	}
 	if err != nil && x.opening != nil {
 		return Answer{}, x.notRun(ctx, err)
@@ -185,13 +185,13 @@ type request struct {
 func (e *Engine) newRequest(ctx context.Context, cmd Command, o *Opening) (*request, error) {
 	x := &request{Engine: e, cmd: cmd, opening: o}
 	if cmd.District == "" {
-		return nil, &Error{Kind: ErrInvalid, Says: say("lệnh không nêu địa phương", "the command names no district"), Hint: say("đặt District", "set District")}
+		return nil, &Error{Kind: ErrInvalid, Message: say("lệnh không nêu địa phương", "the command names no district"), Hint: say("đặt District", "set District")}
 	}
 	if cmd.Expect < 0 {
-		return nil, &Error{Kind: ErrInvalid, Says: say("số thứ tự mong đợi không được âm", "the expected sequence cannot be negative")}
+		return nil, &Error{Kind: ErrInvalid, Message: say("số thứ tự mong đợi không được âm", "the expected sequence cannot be negative")}
 	}
-	if !slices.Contains([]Door{"", SignedIn, WithToken, CommandLine}, cmd.Door) {
-		return nil, &Error{Kind: ErrInvalid, Says: say("không có lối vào ấy", "there is no such door"), Hint: say("để trống Door", "leave Door empty")}
+	if !slices.Contains([]Channel{"", SignedIn, WithToken, CommandLine}, cmd.Channel) {
+		return nil, &Error{Kind: ErrInvalid, Message: say("không có lối vào ấy", "there is no such door"), Hint: say("để trống Channel", "leave Channel empty")}
 	}
 	var err error
 	if x.now, err = e.instant(ctx, cmd.At); err != nil {
@@ -222,7 +222,7 @@ func (e *Engine) instant(ctx context.Context, at time.Time) (time.Time, error) {
 	}
 	now, err := e.Now(ctx)
 	if err == nil && now.IsZero() {
-		return now, &Error{Kind: ErrInvalid, Says: say("đồng hồ ảo chưa chạy", "the virtual clock has not begun"), Hint: say("nêu thời điểm của lệnh", "give the command an instant")}
+		return now, &Error{Kind: ErrInvalid, Message: say("đồng hồ ảo chưa chạy", "the virtual clock has not begun"), Hint: say("nêu thời điểm của lệnh", "give the command an instant")}
 	}
 	return now, err
 }
@@ -243,7 +243,7 @@ func (x *request) hide(name string, value []byte) (casefile.Commitment, error) {
 func (x *request) prepare(m *procedure.Machine, cal *calendar.Calendar) (*casefile.Command, error) {
 	out := &casefile.Command{
 		ID: x.id.String(), Event: x.cmd.Event,
-		Actor: x.cmd.Actor, For: x.cmd.For, Door: x.cmd.Door, Expect: x.cmd.Expect,
+		Actor: x.cmd.Actor, For: x.cmd.For, Door: x.cmd.Channel, Expect: x.cmd.Expect,
 		Unit: x.cmd.Unit, Officer: x.cmd.Officer, Lacks: x.cmd.Lacks, Question: x.question,
 	}
 	for _, child := range sorted(x.cmd.ChildUnits) {
@@ -262,7 +262,7 @@ func (x *request) prepare(m *procedure.Machine, cal *calendar.Calendar) (*casefi
 	for _, name := range sorted(x.cmd.Documents) {
 		p, ok := parsePaper(x.cmd.Documents[name])
 		if !ok {
-			return nil, &Error{Kind: ErrInvalid, Says: say("giấy tờ «"+name+"» không có mã của tệp đã gửi lên", "the document «"+name+"» lacks the id of a file that was received"), Hint: say("gửi tệp lên trước", "send the file first")}
+			return nil, &Error{Kind: ErrInvalid, Message: say("giấy tờ «"+name+"» không có mã của tệp đã gửi lên", "the document «"+name+"» lacks the id of a file that was received"), Hint: say("gửi tệp lên trước", "send the file first")}
 		}
 		to := record.Commitment(p.salt[:], p.digest[:])
 		x.keep = append(x.keep, store.Private{Name: name, Salt: p.salt[:], Value: p.digest[:]}, record.FoundPaper(name, to))
@@ -271,7 +271,7 @@ func (x *request) prepare(m *procedure.Machine, cal *calendar.Calendar) (*casefi
 	for _, clock := range sorted(x.cmd.Amounts) {
 		l, err := calendar.ParseLimit(x.cmd.Amounts[clock])
 		if err != nil {
-			return nil, &Error{Kind: ErrInvalid, Says: i18n.Of(err), Err: err}
+			return nil, &Error{Kind: ErrInvalid, Message: i18n.Of(err), Err: err}
 		}
 		out.Amounts = append(out.Amounts, casefile.Amount{Clock: clock, Limit: l})
 	}
@@ -394,8 +394,8 @@ func (x *request) firstAnswer(ctx context.Context, first store.Record) (Answer, 
 	if digest, hidden := x.digest(beside); digest != entry.Digest && hidden == len(record.Commitments(&entry)) {
 		x.config.Log.WarnContext(ctx, "a command id came again with other content", "district", x.cmd.District, "case", first.Case.String(), "command", x.id.String())
 		return Answer{}, &Error{Kind: ErrConflict,
-			Says: say("mã của lệnh này đã dùng cho một lệnh khác", "the id of this command was used for another command"),
-			Hint: say("dùng mã mới cho lệnh mới", "use a new id for a new command")}
+			Message: say("mã của lệnh này đã dùng cho một lệnh khác", "the id of this command was used for another command"),
+			Hint:    say("dùng mã mới cho lệnh mới", "use a new id for a new command")}
 	}
 	if entry.Kind == casefile.RefusedByPolicy {
 		return Answer{}, x.policy(ctx, first.Case, &entry)
@@ -468,7 +468,7 @@ func (e *Engine) row(ctx context.Context, k store.Key) (store.Row, error) {
 func caseID(text string) (uuid.UUID, error) {
 	id, err := uuid.Parse(text)
 	if err != nil {
-		return id, &Error{Kind: ErrNotFound, Says: say("«"+text+"» không phải mã hồ sơ", "«"+text+"» is no id of a case"), Hint: say("xem case list", "see case list")}
+		return id, &Error{Kind: ErrNotFound, Message: say("«"+text+"» không phải mã hồ sơ", "«"+text+"» is no id of a case"), Hint: say("xem case list", "see case list")}
 	}
 	return id, nil
 }
@@ -476,7 +476,7 @@ func caseID(text string) (uuid.UUID, error) {
 // notFound gives an ErrNotFound better words.
 func notFound(err error, says i18n.Text) error {
 	if errors.Is(err, ErrNotFound) || errors.Is(err, store.ErrNotFound) {
-		return &Error{Kind: ErrNotFound, Says: says, Err: nil}
+		return &Error{Kind: ErrNotFound, Message: says, Err: nil}
 	}
 	return wrap(err)
 }
@@ -485,12 +485,12 @@ func notFound(err error, says i18n.Text) error {
 func (x *request) notRun(ctx context.Context, err error) error {
 	district, name := x.opening.District, x.opening.Procedure
 	if errors.Is(err, node.ErrNoDistrict) {
-		return &Error{Kind: ErrNotFound, Says: noDistrict(district),
+		return &Error{Kind: ErrNotFound, Message: noDistrict(district),
 			Hint: say("nạp bằng motcua district load TỆP", "load it with motcua district load FILE")}
 	}
 	if errors.Is(err, store.ErrNotFound) {
 		here := x.place(ctx, district)
-		return &Error{Kind: ErrNotFound, Says: say(here.VI+" không thực hiện thủ tục «"+name+"»", here.EN+" does not run procedure «"+name+"»"),
+		return &Error{Kind: ErrNotFound, Message: say(here.VI+" không thực hiện thủ tục «"+name+"»", here.EN+" does not run procedure «"+name+"»"),
 			Hint: say("ghi thủ tục vào tệp địa phương rồi nạp lại", "list it in the district file and load that again")}
 	}
 	return wrap(err)

@@ -11,15 +11,15 @@ import (
 func TestTheJournalSaysHowACommandCameIn(t *testing.T) {
 	c := virtualCity(t)
 	id := c.open("").Case
-	cmd := engine.Command{ID: "1", District: "ward", Case: id, Event: "pass", Actor: "an", Door: engine.WithToken, At: monday.Add(time.Hour)}
+	cmd := engine.Command{ID: "1", District: "ward", Case: id, Event: "pass", Actor: "an", Channel: engine.WithToken, At: monday.Add(time.Hour)}
 	if _, err := c.Do(t.Context(), cmd); err != nil {
 		t.Fatal(err)
 	}
-	cmd.Door = engine.SignedIn // the same command, sent again from elsewhere
+	cmd.Channel = engine.SignedIn // the same command, sent again from elsewhere
 	if a, err := c.Do(t.Context(), cmd); err != nil || !a.Replayed || a.Entry.Door != engine.WithToken {
 		t.Errorf("%+v, %v", a, err)
 	}
-	cmd.ID, cmd.Door = "2", "window"
+	cmd.ID, cmd.Channel = "2", "window"
 	if _, err := c.Do(t.Context(), cmd); !errors.Is(err, engine.ErrInvalid) {
 		t.Error("an unknown door:", err)
 	}

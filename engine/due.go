@@ -20,11 +20,11 @@ type Due struct {
 	Basis []string
 	// Proof counts the dates or minutes of the last run one by one; nil where nothing is
 	// counted. Then Words say why, or Until is the field of the case that names the date.
-	Proof *calendar.Proof
-	Words i18n.Text
-	Until string
-	// Own proves the district's own tighter date, nil if it has none.
-	Own *calendar.Proof
+	Proof       *calendar.Proof
+	Explanation i18n.Text
+	Until       string
+	// TargetProof proves the district's own tighter date, nil if it has none.
+	TargetProof *calendar.Proof
 	// Changes are what moved the due since the run began, in order.
 	Changes []DueChange
 }
@@ -73,7 +73,7 @@ func (e *Engine) Dues(ctx context.Context, district, id, clock string) ([]Due, e
 	}
 	if clock != "" {
 		if names = slices.DeleteFunc(names, func(n string) bool { return n != clock }); len(names) == 0 {
-			return nil, &Error{Kind: ErrNotFound, Says: say("hồ sơ chưa có thời hạn «"+clock+"»", "no clock «"+clock+"» ever ran in this case"), Hint: say("xem case show", "see case show")}
+			return nil, &Error{Kind: ErrNotFound, Message: say("hồ sơ chưa có thời hạn «"+clock+"»", "no clock «"+clock+"» ever ran in this case"), Hint: say("xem case show", "see case show")}
 		}
 	}
 	changes := map[string][]DueChange{}
@@ -87,7 +87,7 @@ func (e *Engine) Dues(ctx context.Context, district, id, clock string) ([]Due, e
 	dues := make([]Due, len(names))
 	for i, name := range names {
 		if dues[i], err = due(m, cal, c, c.Timer(name)); err != nil {
-			return nil, &Error{Kind: ErrInvalid, Says: i18n.Of(err), Err: err}
+			return nil, &Error{Kind: ErrInvalid, Message: i18n.Of(err), Err: err}
 		}
 		dues[i].Changes = changes[name]
 	}
@@ -142,7 +142,7 @@ func due(m *procedure.Machine, cal *calendar.Calendar, c *casefile.Case, t *case
 		return d, nil
 	}
 	if t.Limit.N == 0 && t.Limit.Unit == 0 {
-		d.Words = within.Words
+		d.Explanation = within.Words
 		return d, nil
 	}
 	prove := func(l calendar.Limit) (*calendar.Proof, error) {
@@ -152,7 +152,7 @@ func due(m *procedure.Machine, cal *calendar.Calendar, c *casefile.Case, t *case
 	var err error
 	var outside *calendar.RangeError
 	if d.Proof, err = prove(t.Limit.Limit); errors.As(err, &outside) {
-		d.Proof, d.Words = nil, unknownDue
+		d.Proof, d.Explanation = nil, unknownDue
 		return d, nil
 	}
 	if err != nil {
@@ -160,7 +160,7 @@ func due(m *procedure.Machine, cal *calendar.Calendar, c *casefile.Case, t *case
 	}
 	for _, own := range c.Tightened {
 		if own.Name == name && own.Item == t.Item {
-			d.Own, err = prove(own.Limit)
+			d.TargetProof, err = prove(own.Limit)
 		}
 	}
 	return d, err
@@ -181,6 +181,6 @@ func (e *Engine) Calendar(ctx context.Context, version string) (*calendar.Calend
 			return cal, nil
 		}
 	}
-	return nil, &Error{Kind: ErrNotFound, Says: say("không địa phương nào từng dùng lịch «"+version+"»", "no district ever used the calendar «"+version+"»"),
+	return nil, &Error{Kind: ErrNotFound, Message: say("không địa phương nào từng dùng lịch «"+version+"»", "no district ever used the calendar «"+version+"»"),
 		Hint: say("xem case show --json", "see case show --json")}
 }

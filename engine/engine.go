@@ -59,9 +59,9 @@ func (e *Engine) Now(ctx context.Context) (time.Time, error) {
 	return now, wrap(err)
 }
 
-// Virtual reports whether the store has a virtual clock, which moves only by
+// IsVirtual reports whether the store has a virtual clock, which moves only by
 // Advance and by commands that bear an instant.
-func (e *Engine) Virtual() bool { return e.virtual }
+func (e *Engine) IsVirtual() bool { return e.virtual }
 
 // Advance moves a virtual clock to an instant and settles everything due by
 // then. Summaries wait for Settle or Run; until then each question reckons what they
@@ -198,10 +198,10 @@ func (c Config) withDefaults() Config {
 
 func (c Config) validate() error {
 	if c.Store == nil {
-		return &Error{Kind: ErrInvalid, Says: say("thiếu nơi lưu trữ", "no store"), Hint: say("đặt Config.Store", "set Config.Store")}
+		return &Error{Kind: ErrInvalid, Message: say("thiếu nơi lưu trữ", "no store"), Hint: say("đặt Config.Store", "set Config.Store")}
 	}
 	if c.Poll < 0 || c.Lease < 0 {
-		return &Error{Kind: ErrInvalid, Says: say("Poll, Lease không được âm", "Poll and Lease cannot be negative")}
+		return &Error{Kind: ErrInvalid, Message: say("Poll, Lease không được âm", "Poll and Lease cannot be negative")}
 	}
 	return nil
 }

@@ -48,7 +48,7 @@ func TestACaseOfAnotherDistrictIsNotFound(t *testing.T) {
 	if _, err := c.Do(t.Context(), engine.Command{District: "nowhere", Case: id, Event: "pass", Actor: "an", At: monday}); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("no district: %v", err)
 	}
-	if district, err := c.Find(t.Context(), "", id); err != nil || district != "ward" {
+	if district, err := c.DistrictOf(t.Context(), "", id); err != nil || district != "ward" {
 		t.Errorf("find: %q, %v", district, err)
 	}
 }

@@ -102,11 +102,11 @@ func erasable(m *procedure.Machine, beside []store.Private, applied string) (lef
 	return left
 }
 
-// Said returns the reasons and notes of a case by the entries that bear them, as far as a
+// Reasons returns the reasons and notes of a case by the entries that bear them, as far as a
 // person may read them; "" is who keeps the store, from whom nothing is hidden. readable
 // says whether they may; if so, one that is missing was erased. Nobody may in a copy for an
 // audit, which has none.
-func (e *Engine) Said(ctx context.Context, district, id, person string) (said map[int64]string, readable bool, err error) {
+func (e *Engine) Reasons(ctx context.Context, district, id, person string) (said map[int64]string, readable bool, err error) {
 	c, _, err := e.read(ctx, district, id)
 	if err == nil && person != "" {
 		readable, err = e.MayRead(ctx, c.District, c.ID, person)
@@ -114,7 +114,7 @@ func (e *Engine) Said(ctx context.Context, district, id, person string) (said ma
 	if err != nil || person != "" && !readable {
 		return nil, false, err
 	}
-	if is, err := e.CopyOf(ctx); err != nil || is.ForAudit {
+	if is, err := e.BackupInfo(ctx); err != nil || is.ForAudit {
 		return nil, false, err
 	}
 	parsed, err := caseID(c.ID)

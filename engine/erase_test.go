@@ -13,7 +13,7 @@ import (
 func TestWhatIsErasedIsGoneFromRelativesToo(t *testing.T) {
 	c := virtualCity(t)
 	parent, child := c.consult(monday.Add(time.Hour))
-	if v, err := c.Personal(t.Context(), "police", child); err != nil || v["about"] == "" {
+	if v, err := c.PersonalValues(t.Context(), "police", child); err != nil || v["about"] == "" {
 		t.Fatalf("the child knows %v, %v", v, err)
 	}
 	cmd := engine.Command{District: "ward", Case: parent, Actor: "an", Values: map[string]string{"reason": "asked to"}}
@@ -22,7 +22,7 @@ func TestWhatIsErasedIsGoneFromRelativesToo(t *testing.T) {
 		t.Fatal(err)
 	}
 	for district, id := range map[string]string{"ward": parent, "police": child} {
-		if v, err := c.Personal(t.Context(), district, id); err != nil || v["name"]+v["about"] != "" {
+		if v, err := c.PersonalValues(t.Context(), district, id); err != nil || v["name"]+v["about"] != "" {
 			t.Errorf("%s still knows %v, %v", district, v, err)
 		}
 	}
@@ -34,7 +34,7 @@ func TestWhatIsErasedIsGoneFromRelativesToo(t *testing.T) {
 	if after := len(c.journal("police", child)); after != before {
 		t.Errorf("the child was told again: %d entries, then %d", before, after)
 	}
-	verdict, err := engine.Audit(t.Context(), c.store, nil)
+	verdict, err := engine.AuditStore(t.Context(), c.store, nil)
 	if err != nil || !verdict.OK || verdict.Erased != 2 || a.Entry.Seq == 0 {
 		t.Errorf("%+v, %v", verdict, err)
 	}
@@ -43,14 +43,14 @@ func TestWhatIsErasedIsGoneFromRelativesToo(t *testing.T) {
 func TestAnAuditNamesWhatIsMissing(t *testing.T) {
 	c := virtualCity(t)
 	id := c.open("").Case
-	first, err := engine.Audit(t.Context(), c.store, nil)
+	first, err := engine.AuditStore(t.Context(), c.store, nil)
 	if err != nil || !first.OK {
 		t.Fatal(first, err)
 	}
 	if n, err := c.store.Erase(t.Context(), "ward", uuid.MustParse(id), "name"); n != 1 || err != nil { // and no entry says so
 		t.Fatal(n, err)
 	}
-	v, err := engine.Audit(t.Context(), c.store, nil)
+	v, err := engine.AuditStore(t.Context(), c.store, nil)
 	if err != nil || v.OK || v.FirstBad.Case != id || v.FirstBad.Seq != 1 || !strings.Contains(v.FirstBad.Why, `"name"`) {
 		t.Errorf("%+v, %v", v, err)
 	}
@@ -58,7 +58,7 @@ func TestAnAuditNamesWhatIsMissing(t *testing.T) {
 		t.Error("the fingerprint depends on what lies beside the journals")
 	}
 	c.do(id, "pass", "an", monday.Add(time.Hour))
-	if v, _ := engine.Audit(t.Context(), c.store, nil); v.Fingerprint == first.Fingerprint {
+	if v, _ := engine.AuditStore(t.Context(), c.store, nil); v.Fingerprint == first.Fingerprint {
 		t.Error("another entry, and the same fingerprint")
 	}
 }

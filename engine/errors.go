@@ -35,9 +35,9 @@ var (
 type Error struct {
 	// Kind is one of the errors above, or of a package that stands on this one.
 	Kind error
-	// Says is what happened, Hint what to do; Hint may be empty.
-	Says i18n.Text
-	Hint i18n.Text
+	// Message is what happened, Hint what to do; Hint may be empty.
+	Message i18n.Text
+	Hint    i18n.Text
 	// Err is the cause, or nil.
 	Err error
 }
@@ -45,7 +45,7 @@ type Error struct {
 // Error says it in English.
 func (e *Error) Error() string {
 	s := e.Text().EN
-	if e.Err != nil && e.Err.Error() != e.Says.EN {
+	if e.Err != nil && e.Err.Error() != e.Message.EN {
 		s += ": " + e.Err.Error()
 	}
 	return s
@@ -54,9 +54,9 @@ func (e *Error) Error() string {
 // Text says it in both languages, without the cause.
 func (e *Error) Text() i18n.Text {
 	if e.Hint.IsZero() {
-		return e.Says
+		return e.Message
 	}
-	return i18n.Text{VI: e.Says.VI + "; " + e.Hint.VI, EN: e.Says.EN + "; " + e.Hint.EN}
+	return i18n.Text{VI: e.Message.VI + "; " + e.Hint.VI, EN: e.Message.EN + "; " + e.Hint.EN}
 }
 
 // Unwrap gives the kind and the cause.
@@ -102,9 +102,9 @@ func say(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }
 // notVirtual refuses an instant on a database whose time is real.
 func notVirtual() error {
 	return &Error{
-		Kind: ErrInvalid,
-		Says: say("chỉ cơ sở dữ liệu có đồng hồ ảo mới nhận thời điểm cho trước", "only a database with a virtual clock takes an instant"),
-		Hint: say("bỏ thời điểm, hoặc tạo cơ sở dữ liệu với migrate --virtual-clock", "leave it out, or make the database with migrate --virtual-clock"),
+		Kind:    ErrInvalid,
+		Message: say("chỉ cơ sở dữ liệu có đồng hồ ảo mới nhận thời điểm cho trước", "only a database with a virtual clock takes an instant"),
+		Hint:    say("bỏ thời điểm, hoặc tạo cơ sở dữ liệu với migrate --virtual-clock", "leave it out, or make the database with migrate --virtual-clock"),
 	}
 }
 
@@ -120,21 +120,21 @@ func wrap(err error) error {
 	case errors.As(err, &skew):
 		by := skew.By.Round(time.Millisecond).String()
 		return &Error{Kind: ErrUnavailable,
-			Says: say("đồng hồ máy này nhanh hơn đồng hồ cơ sở dữ liệu "+by+" (số âm: chậm hơn)", "this machine's clock is ahead of the database's by "+by+" (negative: behind)"),
-			Hint: say("chỉnh lại đồng hồ của máy sai", "set the wrong one right"), Err: err}
+			Message: say("đồng hồ máy này nhanh hơn đồng hồ cơ sở dữ liệu "+by+" (số âm: chậm hơn)", "this machine's clock is ahead of the database's by "+by+" (negative: behind)"),
+			Hint:    say("chỉnh lại đồng hồ của máy sai", "set the wrong one right"), Err: err}
 	case errors.Is(err, store.ErrNotFound):
-		return &Error{Kind: ErrNotFound, Says: say("không có trong cơ sở dữ liệu này", "not in this database"), Err: err}
+		return &Error{Kind: ErrNotFound, Message: say("không có trong cơ sở dữ liệu này", "not in this database"), Err: err}
 	case errors.Is(err, store.ErrCorrupt):
-		return &Error{Kind: ErrCorrupt, Says: say("dữ liệu lưu không đọc được", "what is stored cannot be read"),
+		return &Error{Kind: ErrCorrupt, Message: say("dữ liệu lưu không đọc được", "what is stored cannot be read"),
 			Hint: say("chạy motcua audit replay", "run motcua audit replay"), Err: err}
 	case errors.Is(err, store.ErrFull):
-		return &Error{Kind: ErrConflict, Says: say("đã dùng hết số hồ sơ của ngày hôm nay", "today's case numbers are used up"),
+		return &Error{Kind: ErrConflict, Message: say("đã dùng hết số hồ sơ của ngày hôm nay", "today's case numbers are used up"),
 			Hint: say("tiếp nhận vào ngày mai", "open the case tomorrow"), Err: err}
 	case errors.Is(err, store.ErrNotVirtual):
 		return notVirtual()
 	case errors.Is(err, store.ErrInvalid):
-		return &Error{Kind: ErrInvalid, Says: say("cơ sở dữ liệu không nhận", "the store does not take it"), Err: err}
+		return &Error{Kind: ErrInvalid, Message: say("cơ sở dữ liệu không nhận", "the store does not take it"), Err: err}
 	}
-	return &Error{Kind: ErrUnavailable, Says: say("cơ sở dữ liệu không trả lời", "the store did not answer"),
+	return &Error{Kind: ErrUnavailable, Message: say("cơ sở dữ liệu không trả lời", "the store did not answer"),
 		Hint: say("gửi lại đúng lệnh ấy với cùng mã", "send the same command with the same id again"), Err: err}
 }

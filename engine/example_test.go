@@ -51,7 +51,7 @@ func Example() {
 	check(err)
 	for _, f := range found {
 		if f.Indicator == "overdue" {
-			fmt.Println(f.Says.In(i18n.EN))
+			fmt.Println(f.Message.In(i18n.EN))
 		}
 	}
 	// Output:

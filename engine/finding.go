@@ -27,9 +27,9 @@ type Finding struct {
 	// Title and Severity are those of the indicator, Says is one sentence.
 	Title    i18n.Text
 	Severity indicator.Severity
-	Says     i18n.Text
-	// Asks are the names of those who are to say what happened; nobody has to explain praise.
-	Asks []i18n.Text
+	Message  i18n.Text
+	// Respondents are the names of those who are to say what happened; nobody has to explain praise.
+	Respondents []i18n.Text
 	// Answers are the entries in which those whom it concerns say what happened. Engine.Said
 	// has their words.
 	Answers []casefile.Entry
@@ -69,10 +69,10 @@ type naming struct {
 
 // tell puts a finding of an indicator into words.
 func (n *naming) tell(found finding.Finding, x *indicator.Indicator) Finding {
-	f := Finding{Finding: found, Title: x.Title, Severity: x.Severity, Says: found.Explain(x, n)}
+	f := Finding{Finding: found, Title: x.Title, Severity: x.Severity, Message: found.Explain(x, n)}
 	if x.Severity != indicator.Praise {
 		for _, p := range found.Asked() {
-			f.Asks = append(f.Asks, n.Party(p))
+			f.Respondents = append(f.Respondents, n.Party(p))
 		}
 	}
 	return f

@@ -76,7 +76,7 @@ func TestAnAuditReadsAgainWhatAnOpeningSaysOfAnotherCase(t *testing.T) {
 	if err != nil || out[0].Kind != store.Won {
 		t.Fatal(out, err)
 	}
-	v, err := engine.Audit(t.Context(), c.store, nil)
+	v, err := engine.AuditStore(t.Context(), c.store, nil)
 	if err != nil || v.OK || v.FirstBad.Case != o.Case || v.FirstBad.Why != "the case it follows did not stand as it says" {
 		t.Errorf("%+v, %v", v.FirstBad, err)
 	}

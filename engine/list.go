@@ -25,9 +25,9 @@ type Query struct {
 	// asked for. With Mine, Text is not regarded.
 	Text string
 	Mine string
-	// Personal reports whether who asks may read the personal values of a case: Text finds
+	// MayRead reports whether who asks may read the personal values of a case: Text finds
 	// others by their numbers alone. Nil is who keeps the store, who may read all.
-	Personal func(ctx context.Context, district, id string) (bool, error)
+	MayRead func(ctx context.Context, district, id string) (bool, error)
 
 	// Procedure, State, Outcome, Unit and Officer (who has claimed it) are exact names.
 	Procedure string
@@ -183,7 +183,7 @@ func (e *Engine) list(ctx context.Context, q *Query, yield func(place, Case) boo
 		return err
 	}
 	if q.Mine != "" && q.District == "" {
-		if err := e.Officer(ctx, &q.District, &q.Mine); err != nil {
+		if err := e.ResolveOfficer(ctx, &q.District, &q.Mine); err != nil {
 			return err
 		}
 	}
@@ -209,7 +209,7 @@ func (e *Engine) list(ctx context.Context, q *Query, yield func(place, Case) boo
 	}
 	here := &inForce{engine: e, ctx: ctx}
 	if q.Mine != "" && len(l.read)+len(l.summaries) == 0 && !slices.ContainsFunc(logs, func(log string) bool { return here.names(log, q.Mine) }) {
-		return &Error{Kind: ErrNotFound, Says: say("không có công chức «"+q.Mine+"»", "no officer «"+q.Mine+"»"), Hint: say("xem district show", "see district show")}
+		return &Error{Kind: ErrNotFound, Message: say("không có công chức «"+q.Mine+"»", "no officer «"+q.Mine+"»"), Hint: say("xem district show", "see district show")}
 	}
 	l.read = slices.DeleteFunc(l.read, func(x entry) bool { return !q.matches(x.c) || l.after != nil && !l.follows(*l.after, x.place) })
 	slices.SortFunc(l.read, func(a, b entry) int { return l.compare(a.place, b.place) })
@@ -231,29 +231,29 @@ func (l *lister) begin() error {
 	by, latest := strings.CutPrefix(string(l.q.Order), "-")
 	at := slices.Index(Orders[:3], Order(by))
 	if at < 0 {
-		return &Error{Kind: ErrInvalid, Says: say("không có thứ tự «"+string(l.q.Order)+"»", "no order «"+string(l.q.Order)+"»"), Hint: say("chọn opened, due hoặc changed; thêm - để đảo ngược", "choose opened, due or changed, with - before it for the latest first")}
+		return &Error{Kind: ErrInvalid, Message: say("không có thứ tự «"+string(l.q.Order)+"»", "no order «"+string(l.q.Order)+"»"), Hint: say("chọn opened, due hoặc changed; thêm - để đảo ngược", "choose opened, due or changed, with - before it for the latest first")}
 	}
 	l.order, l.latest = [...]store.Order{store.ByOpening, store.ByDue, store.ByChange}[at], latest
 	if l.q.Open && l.q.Ended {
-		return &Error{Kind: ErrInvalid, Says: say("hồ sơ đang giải quyết thì chưa kết thúc: chọn một trong hai", "no case is open and has ended: choose one of the two")}
+		return &Error{Kind: ErrInvalid, Message: say("hồ sơ đang giải quyết thì chưa kết thúc: chọn một trong hai", "no case is open and has ended: choose one of the two")}
 	}
 	if !l.q.WaitsFor.Known() {
-		return &Error{Kind: ErrInvalid, Says: say("không hồ sơ nào chờ «"+string(l.q.WaitsFor)+"»", "no case waits for «"+string(l.q.WaitsFor)+"»"), Hint: say("chọn applicant, agency, child hoặc date", "choose applicant, agency, child or date")}
+		return &Error{Kind: ErrInvalid, Message: say("không hồ sơ nào chờ «"+string(l.q.WaitsFor)+"»", "no case waits for «"+string(l.q.WaitsFor)+"»"), Hint: say("chọn applicant, agency, child hoặc date", "choose applicant, agency, child or date")}
 	}
-	if o := l.q.Outcome; o != Ended && o != Unlisted && !procedure.Outcome(o).Known() {
-		return &Error{Kind: ErrInvalid, Says: say("không có kết quả «"+o+"»", "no outcome «"+o+"»"),
+	if o := l.q.Outcome; o != OutcomeEnded && o != OutcomeUnlisted && !procedure.Outcome(o).Known() {
+		return &Error{Kind: ErrInvalid, Message: say("không có kết quả «"+o+"»", "no outcome «"+o+"»"),
 			Hint: say("chọn done, refused, withdrawn, lapsed, transferred hoặc cancelled; của hồ sơ theo dõi: ended, unlisted",
 				"choose done, refused, withdrawn, lapsed, transferred or cancelled; of watched dossiers ended or unlisted")}
 	}
 	if l.q.Limit < 0 {
-		return &Error{Kind: ErrInvalid, Says: say("số hồ sơ nhiều nhất không được âm", "the most cases cannot be fewer than none"), Hint: say("0: tất cả", "0: all")}
+		return &Error{Kind: ErrInvalid, Message: say("số hồ sơ nhiều nhất không được âm", "the most cases cannot be fewer than none"), Hint: say("0: tất cả", "0: all")}
 	}
 	if l.q.After == "" {
 		return nil
 	}
 	after, ok := readCursor(l.q.After, l.q.Order)
 	if l.after = &after; !ok {
-		return &Error{Kind: ErrInvalid, Says: say("«"+l.q.After+"» không nối tiếp danh sách này", "«"+l.q.After+"» does not go on this list"), Hint: say("lấy next của trang trước, giữ nguyên thứ tự", "take next of the page before, in the same order")}
+		return &Error{Kind: ErrInvalid, Message: say("«"+l.q.After+"» không nối tiếp danh sách này", "«"+l.q.After+"» does not go on this list"), Hint: say("lấy next của trang trước, giữ nguyên thứ tự", "take next of the page before, in the same order")}
 	}
 	return nil
 }
@@ -288,7 +288,7 @@ func (l *lister) add(all ...Case) {
 // changed since they were kept, and for good, the case itself does.
 func (l *lister) all(ctx context.Context, district string) error {
 	if !l.q.Own {
-		watched, err := l.Watched(ctx, district, time.Time{})
+		watched, err := l.WatchedCases(ctx, district, time.Time{})
 		if l.add(watched...); err != nil || l.q.Watched {
 			return err
 		}

@@ -20,7 +20,7 @@ import (
 type (
 	// Lookup finds the file of a procedure by its name. It returns nil bytes, or an error,
 	// when there is none. Several goroutines may ask it at once. For a district's file it is
-	// asked for NAME@VERSION first, and may answer that with a *TwiceError.
+	// asked for NAME@VERSION first, and may answer that with a *DuplicateError.
 	Lookup = node.Lookup
 	// Published is a procedure that the store holds.
 	Published = node.Published
@@ -56,14 +56,14 @@ func publishing(err error) error {
 	if errors.Is(err, store.ErrUnavailable) || !errors.As(err, &said) {
 		return wrap(err)
 	}
-	return &Error{Kind: ErrInvalid, Says: said.Text(), Err: err}
+	return &Error{Kind: ErrInvalid, Message: said.Text(), Err: err}
 }
 
-// Reorganised is an open case that a change of the register gave another holder.
-type Reorganised = node.Reorganised
+// Reassignment is an open case that a change of the register gave another holder.
+type Reassignment = node.Reassignment
 
-// Recorded is what the register of a district took from a file.
-type Recorded struct {
+// RegisterUpdate is what the register of a district took from a file.
+type RegisterUpdate struct {
 	District string
 	// Records is how many changes it took, 0 when the file said nothing new;
 	// Position is that of its last record, At when it was recorded.
@@ -72,21 +72,21 @@ type Recorded struct {
 	At       time.Time
 }
 
-// Loaded is what loading a district file changed.
-type Loaded struct {
-	Recorded
+// LoadResult is what loading a district file changed.
+type LoadResult struct {
+	RegisterUpdate
 	// Continued is the same of each district that this one continues.
-	Continued []Recorded
+	Continued []RegisterUpdate
 	// Calendar is the version in force from then on.
 	Calendar string
 	// On is the date for which Plan kept the file, 0 if it was recorded. Planned are
 	// the dates for which files of the district are kept.
 	On      calendar.Date
 	Planned []calendar.Date
-	// Reorganised are the open cases that the change gave another holder; Names are
+	// Reassigned are the open cases that the change gave another holder; Names are
 	// what their officers are called.
-	Reorganised []Reorganised
-	Names       *Names
+	Reassigned []Reassignment
+	Names      *Names
 	// Warnings are the doubts about the file, which do not keep it out.
 	Warnings source.Faults
 }
@@ -99,17 +99,17 @@ type Loaded struct {
 // case that it concerns as one entry; broken off, Run and Settle carry on. A
 // faulty file is an ErrInvalid that carries all faults. The register says that
 // the change came from the command line; LoadAs names an officer.
-func (e *Engine) Load(ctx context.Context, name string, file []byte, beside Lookup) (Loaded, error) {
+func (e *Engine) Load(ctx context.Context, name string, file []byte, beside Lookup) (LoadResult, error) {
 	return e.LoadAs(ctx, register.CommandLine, name, file, beside)
 }
 
 // LoadAs does what Load does, for an officer whom the register names. They are one
 // of the district, now or by the file, or "district:officer" of another; anybody else is an
 // ErrInvalid. Whether they have the right is for package access to say.
-func (e *Engine) LoadAs(ctx context.Context, by, name string, file []byte, beside Lookup) (Loaded, error) {
+func (e *Engine) LoadAs(ctx context.Context, by, name string, file []byte, beside Lookup) (LoadResult, error) {
 	now, err := e.Now(ctx)
 	if err != nil {
-		return Loaded{}, err
+		return LoadResult{}, err
 	}
 	e.tryBegin(ctx, now)
 	l, err := e.load(ctx, loading{by: by}, name, file, beside)
@@ -117,7 +117,7 @@ func (e *Engine) LoadAs(ctx context.Context, by, name string, file []byte, besid
 		err = e.review(ctx, &l, now)
 	}
 	if err == nil {
-		l.Planned, err = e.Planned(ctx, l.District)
+		l.Planned, err = e.PlannedDates(ctx, l.District)
 	}
 	if err == nil {
 		l.Names, err = e.Names(ctx, l.District)
@@ -136,19 +136,19 @@ type loading struct {
 	keep func(district, by string, cal *calendar.Calendar) error
 }
 
-func (e *Engine) load(ctx context.Context, how loading, name string, file []byte, beside Lookup) (Loaded, error) {
+func (e *Engine) load(ctx context.Context, how loading, name string, file []byte, beside Lookup) (LoadResult, error) {
 	read := source.District(name, file)
 	f := read.File
 	now := &inForce{engine: e, ctx: ctx}
 	now.follow(f)
 	machines, publish, err := e.machinesOf(ctx, f, beside)
 	if err != nil {
-		return Loaded{}, publishing(err)
+		return LoadResult{}, publishing(err)
 	}
 	others := e.others(ctx)
 	older, err := now.older(f)
 	if err != nil {
-		return Loaded{}, wrap(err)
+		return LoadResult{}, wrap(err)
 	}
 	running := func(name string, version int) (*procedure.Machine, *procedure.Definition) {
 		if version == 0 {
@@ -158,29 +158,29 @@ func (e *Engine) load(ctx context.Context, how loading, name string, file []byte
 	}
 	faults := read.Check(running, now.known, older...)
 	if err := errors.Join(others.err, now.err); err != nil {
-		return Loaded{}, wrap(err)
+		return LoadResult{}, wrap(err)
 	}
 	if err := faults.Err(); err != nil {
-		return Loaded{}, publishing(err)
+		return LoadResult{}, publishing(err)
 	}
 	if by := how.by; by != register.CommandLine && !how.planned && !f.Names(by) && !now.serves(f.District, by) {
-		if how.by, err = e.Meant(ctx, AnOfficer, Place{District: f.District}, by); err != nil || !now.serves(f.District, how.by) {
+		if how.by, err = e.Resolve(ctx, NounOfficer, Scope{District: f.District}, by); err != nil || !now.serves(f.District, how.by) {
 			in := e.place(ctx, f.District)
-			return Loaded{}, &Error{Kind: ErrInvalid, Says: say("không có công chức «"+by+"» ở "+in.VI, "no officer «"+by+"» in "+in.EN)}
+			return LoadResult{}, &Error{Kind: ErrInvalid, Message: say("không có công chức «"+by+"» ở "+in.VI, "no officer «"+by+"» in "+in.EN)}
 		}
 	}
 	cal, err := e.calendar(f, beside)
 	if err != nil {
-		return Loaded{}, err
+		return LoadResult{}, err
 	}
 	scale, err := e.indicators(f)
 	if err != nil {
-		return Loaded{}, err
+		return LoadResult{}, err
 	}
 	if how.on == 0 {
 		today, err := e.Now(ctx)
 		if err != nil {
-			return Loaded{}, err
+			return LoadResult{}, err
 		}
 		how.on = cal.DateOf(today)
 	}
@@ -188,14 +188,14 @@ func (e *Engine) load(ctx context.Context, how loading, name string, file []byte
 		faults = append(faults, read.Dated(running, how.on)...)
 	}
 	if err := publish(ctx); err != nil {
-		return Loaded{}, publishing(err)
+		return LoadResult{}, publishing(err)
 	}
-	out := Loaded{Recorded: Recorded{District: f.District}, Calendar: cal.Version(), Warnings: faults}
+	out := LoadResult{RegisterUpdate: RegisterUpdate{District: f.District}, Calendar: cal.Version(), Warnings: faults}
 	if how.keep != nil {
 		return out, how.keep(f.District, how.by, cal)
 	}
 	f.Continues = now.continued(f)
-	if out.Recorded, err = e.record(ctx, f, cal, scale, how.by); err != nil {
+	if out.RegisterUpdate, err = e.record(ctx, f, cal, scale, how.by); err != nil {
 		return out, err
 	}
 	left, err := now.unfinished(name, f, older)
@@ -219,15 +219,15 @@ func (e *Engine) load(ctx context.Context, how loading, name string, file []byte
 }
 
 // reorganise brings what was recorded to the open cases.
-func (e *Engine) reorganise(ctx context.Context, l *Loaded) error {
+func (e *Engine) reorganise(ctx context.Context, l *LoadResult) error {
 	now, err := e.Now(ctx)
-	for _, r := range append([]Recorded{l.Recorded}, l.Continued...) {
+	for _, r := range append([]RegisterUpdate{l.RegisterUpdate}, l.Continued...) {
 		if err != nil {
 			break
 		}
-		var moved []Reorganised
+		var moved []Reassignment
 		moved, err = e.node.Correct(ctx, r.District, now)
-		l.Reorganised = append(l.Reorganised, moved...)
+		l.Reassigned = append(l.Reassigned, moved...)
 	}
 	return wrap(err)
 }
@@ -276,7 +276,7 @@ func (e *Engine) fileOf(p organisation.Procedure, beside Lookup) (File, error) {
 			continue
 		}
 		b, err := try.look(try.name)
-		if _, twice := errors.AsType[*TwiceError](err); twice {
+		if _, twice := errors.AsType[*DuplicateError](err); twice {
 			return File{}, err
 		}
 		if err != nil || b == nil {
@@ -300,14 +300,14 @@ func (e *Engine) calendar(f *organisation.File, beside Lookup) (*calendar.Calend
 		}
 	}
 	if find == nil {
-		return nil, &Error{Kind: ErrInvalid, Says: say("không có bộ lịch nào", "there are no calendars"), Hint: say("đặt Config.Calendars", "set Config.Calendars")}
+		return nil, &Error{Kind: ErrInvalid, Message: say("không có bộ lịch nào", "there are no calendars"), Hint: say("đặt Config.Calendars", "set Config.Calendars")}
 	}
 	base, err := find(f.Calendar)
 	if err == nil {
 		base, err = base.Overlay(f.Overlay())
 	}
 	if err != nil {
-		return nil, &Error{Kind: ErrInvalid, Says: i18n.Of(err), Err: err}
+		return nil, &Error{Kind: ErrInvalid, Message: i18n.Of(err), Err: err}
 	}
 	return base, nil
 }
@@ -318,7 +318,7 @@ func (e *Engine) indicators(f *organisation.File) (*finding.Framework, error) {
 	}
 	scale, err := e.config.Indicators(f.Indicators)
 	if err != nil {
-		return nil, &Error{Kind: ErrInvalid, Says: i18n.Of(err), Err: err}
+		return nil, &Error{Kind: ErrInvalid, Message: i18n.Of(err), Err: err}
 	}
 	return scale, nil
 }
@@ -328,15 +328,15 @@ func (e *Engine) indicators(f *organisation.File) (*finding.Framework, error) {
 var dawn = time.Unix(0, 0).UTC()
 
 // record appends the differences between a file and its district's register.
-func (e *Engine) record(ctx context.Context, f *organisation.File, cal *calendar.Calendar, scale *finding.Framework, by string) (Recorded, error) {
+func (e *Engine) record(ctx context.Context, f *organisation.File, cal *calendar.Calendar, scale *finding.Framework, by string) (RegisterUpdate, error) {
 	return e.enter(ctx, f.District, func(s *register.State, now time.Time) ([]register.Record, error) {
 		return s.Load(f, cal, scale, by, now)
 	})
 }
 
 // enter puts records into the register of a district that are made for it as it stands.
-func (e *Engine) enter(ctx context.Context, district string, changes func(*register.State, time.Time) ([]register.Record, error)) (Recorded, error) {
-	out := Recorded{District: district}
+func (e *Engine) enter(ctx context.Context, district string, changes func(*register.State, time.Time) ([]register.Record, error)) (RegisterUpdate, error) {
+	out := RegisterUpdate{District: district}
 	now, err := e.Now(ctx)
 	if err != nil {
 		return out, err
@@ -373,7 +373,7 @@ func (e *Engine) enter(ctx context.Context, district string, changes func(*regis
 			return out, e.pass(ctx, next.At)
 		}
 	}
-	return out, &Error{Kind: ErrConflict, Says: say("nhiều người cùng nạp «"+district+"»", "too many others are loading «"+district+"»"), Hint: say("thử lại", "try again")}
+	return out, &Error{Kind: ErrConflict, Message: say("nhiều người cùng nạp «"+district+"»", "too many others are loading «"+district+"»"), Hint: say("thử lại", "try again")}
 }
 
 // pass moves a virtual clock past a record, which else would not count yet.

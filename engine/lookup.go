@@ -24,7 +24,7 @@ const leastOfName = 2
 // where they lie, beside the journal: what was erased is found no more, and who may not
 // read a value does not learn it by trying.
 func (l *lister) find(ctx context.Context, district string) error {
-	watched, err := l.Watched(ctx, district, time.Time{})
+	watched, err := l.WatchedCases(ctx, district, time.Time{})
 	if err != nil {
 		return err
 	}
@@ -114,8 +114,8 @@ func (l *lister) finds(ctx context.Context, x *entry) (bool, error) {
 	if l.sought == (store.Sought{}) || l.isNumbered(x.c) {
 		return true, nil
 	}
-	if l.q.Personal != nil {
-		if may, err := l.q.Personal(ctx, strings.TrimSuffix(x.log, besideLog), x.id); err != nil || !may {
+	if l.q.MayRead != nil {
+		if may, err := l.q.MayRead(ctx, strings.TrimSuffix(x.log, besideLog), x.id); err != nil || !may {
 			return false, err
 		}
 	}

@@ -66,10 +66,10 @@ func TestACommonNameFindsEveryCase(t *testing.T) {
 	// Who may read the values of one case finds that one, and another by its number.
 	one, number := ids[3], c.see("ward", ids[0]).Number
 	only := func(_ context.Context, _, id string) (bool, error) { return id == one, nil }
-	if got := c.listed(engine.Query{Text: "nguyen van an", Personal: only, Brief: true}); fmt.Sprint(got) != fmt.Sprint([]string{one}) {
+	if got := c.listed(engine.Query{Text: "nguyen van an", MayRead: only, Brief: true}); fmt.Sprint(got) != fmt.Sprint([]string{one}) {
 		t.Errorf("by the name: %q", got)
 	}
-	if got := c.listed(engine.Query{Text: number, Personal: only, Brief: true}); fmt.Sprint(got) != fmt.Sprint(ids[:1]) {
+	if got := c.listed(engine.Query{Text: number, MayRead: only, Brief: true}); fmt.Sprint(got) != fmt.Sprint(ids[:1]) {
 		t.Errorf("by the number: %q", got)
 	}
 }

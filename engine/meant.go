@@ -23,40 +23,40 @@ type Noun struct{ says i18n.Text }
 
 // The nouns that Meant finds.
 var (
-	ADistrict  = Noun{say("địa phương", "district")}
-	AUnit      = Noun{say("đơn vị", "unit")}
-	AnOfficer  = Noun{say("công chức", "officer")}
-	AProcedure = Noun{say("thủ tục", "procedure")}
-	AState     = Noun{say("trạng thái", "state")}
-	AMove      = Noun{say("bước", "move")}
-	ACase      = Noun{say("hồ sơ", "case")}
-	AFinding   = Noun{say("dấu hiệu", "finding")}
+	NounDistrict  = Noun{say("địa phương", "district")}
+	NounUnit      = Noun{say("đơn vị", "unit")}
+	NounOfficer   = Noun{say("công chức", "officer")}
+	NounProcedure = Noun{say("thủ tục", "procedure")}
+	NounState     = Noun{say("trạng thái", "state")}
+	NounMove      = Noun{say("bước", "move")}
+	NounCase      = Noun{say("hồ sơ", "case")}
+	NounFinding   = Noun{say("dấu hiệu", "finding")}
 )
 
-// Place is where something that people name is looked for. What is empty leaves all.
-type Place struct {
+// Scope is where something that people name is looked for. What is empty leaves all.
+type Scope struct {
 	District string
 	// Procedure is that of a state or a move, Case the case of a move or a finding.
 	Procedure string
 	Case      string
 }
 
-// Meant returns the id of what people mean by what they typed: an id, a title or a
+// Resolve returns the id of what people mean by what they typed: an id, a title or a
 // name, with or without diacritics, in any case; of a case also the end of its number, or
 // the beginning or end of its id. What is there now goes before what was there once. An unknown name is
 // an ErrNotFound that tells the nearest ones, one that may mean several an ErrInvalid
 // that tells them.
-func (e *Engine) Meant(ctx context.Context, noun Noun, in Place, typed string) (string, error) {
-	if noun == ADistrict && e.present != nil { // people ask about the past by the names of today
-		return e.present.Meant(ctx, noun, in, typed)
+func (e *Engine) Resolve(ctx context.Context, noun Noun, in Scope, typed string) (string, error) {
+	if noun == NounDistrict && e.present != nil { // people ask about the past by the names of today
+		return e.present.Resolve(ctx, noun, in, typed)
 	}
 	typed = strings.TrimSpace(typed)
-	if noun != ADistrict && in.District != "" && (&inForce{engine: e, ctx: ctx}).find(in.District) == nil {
-		if dates, err := e.Planned(ctx, in.District); err != nil || len(dates) > 0 {
+	if noun != NounDistrict && in.District != "" && (&inForce{engine: e, ctx: ctx}).find(in.District) == nil {
+		if dates, err := e.PlannedDates(ctx, in.District); err != nil || len(dates) > 0 {
 			return typed, err // the district begins with the command: its file knows the ids
 		}
 	}
-	if noun == AProcedure { // an id, as a rule
+	if noun == NounProcedure { // an id, as a rule
 		if versions, err := e.Versions(ctx, typed); err != nil || len(versions) > 0 {
 			return typed, err
 		}
@@ -70,9 +70,9 @@ func (e *Engine) Meant(ctx context.Context, noun Noun, in Place, typed string) (
 		return id, err
 	}
 	switch noun {
-	case AProcedure, AState:
+	case NounProcedure, NounState:
 		err = e.published(ctx, &known, noun, in.Procedure)
-	case AUnit, AnOfficer, ACase:
+	case NounUnit, NounOfficer, NounCase:
 		err = e.listed(ctx, &known, noun, in.District)
 	}
 	if err != nil && !errors.Is(err, ErrNotFound) {
@@ -81,10 +81,10 @@ func (e *Engine) Meant(ctx context.Context, noun Noun, in Place, typed string) (
 	return known.find(noun, typed)
 }
 
-// Officer puts ids in place of an officer as people name them, as Meant finds them, and of
+// ResolveOfficer puts ids in place of an officer as people name them, as Meant finds them, and of
 // their district, if that is "". An id is one person in one ward: where officers of
 // several are meant, an ErrInvalid tells who they are.
-func (e *Engine) Officer(ctx context.Context, district, typed *string) error {
+func (e *Engine) ResolveOfficer(ctx context.Context, district, typed *string) error {
 	wards := []string{*district}
 	if *district == "" {
 		var err error
@@ -95,7 +95,7 @@ func (e *Engine) Officer(ctx context.Context, district, typed *string) error {
 	var meant candidates // their districts, by the names of the officers
 	found := ""
 	for _, ward := range wards {
-		id, err := e.Meant(ctx, AnOfficer, Place{District: ward}, *typed)
+		id, err := e.Resolve(ctx, NounOfficer, Scope{District: ward}, *typed)
 		if errors.Is(err, ErrNotFound) {
 			continue
 		}
@@ -111,28 +111,28 @@ func (e *Engine) Officer(ctx context.Context, district, typed *string) error {
 	}
 	switch len(meant) {
 	case 0: // the nearest are told
-		_, err := e.Meant(ctx, AnOfficer, Place{District: *district}, *typed)
+		_, err := e.Resolve(ctx, NounOfficer, Scope{District: *district}, *typed)
 		return err
 	case 1:
 		*district, *typed = meant[0].id, found
 		return nil
 	}
-	return &Error{Kind: ErrInvalid, Says: meant.told("«"+*typed+"» là nhiều người: ", "«"+*typed+"» is several people: "), Hint: say("nêu địa phương", "name the district")}
+	return &Error{Kind: ErrInvalid, Message: meant.told("«"+*typed+"» là nhiều người: ", "«"+*typed+"» is several people: "), Hint: say("nêu địa phương", "name the district")}
 }
 
-// Filters puts ids in place of what people call the things by which cases of a district
+// ResolveFilters puts ids in place of what people call the things by which cases of a district
 // are chosen, as Meant and Officer find them. What is "" stays so, but for the district
 // of an officer.
-func (e *Engine) Filters(ctx context.Context, district, procedure, state, unit, officer *string) error {
-	in := Place{District: *district}
+func (e *Engine) ResolveFilters(ctx context.Context, district, procedure, state, unit, officer *string) error {
+	in := Scope{District: *district}
 	for _, f := range []struct {
 		noun  Noun
 		typed *string
-	}{{AProcedure, procedure}, {AState, state}, {AUnit, unit}} {
+	}{{NounProcedure, procedure}, {NounState, state}, {NounUnit, unit}} {
 		if *f.typed == "" {
 			continue
 		}
-		id, err := e.Meant(ctx, f.noun, in, *f.typed)
+		id, err := e.Resolve(ctx, f.noun, in, *f.typed)
 		if err != nil {
 			return err
 		}
@@ -142,7 +142,7 @@ func (e *Engine) Filters(ctx context.Context, district, procedure, state, unit, 
 	if *officer == "" {
 		return nil
 	}
-	return e.Officer(ctx, district, officer)
+	return e.ResolveOfficer(ctx, district, officer)
 }
 
 // called is something with what people may call it.
@@ -195,13 +195,13 @@ func (all candidates) find(noun Noun, typed string) (string, error) {
 		}
 		if len(meant) > 1 {
 			hint := say("nêu mã", "name one by its id")
-			if noun == ACase {
+			if noun == NounCase {
 				hint = say("nêu mã đầy đủ", "name one by its whole number")
 			}
-			return "", &Error{Kind: ErrInvalid, Says: meant.told("«"+typed+"» có thể là: ", "«"+typed+"» may mean: "), Hint: hint}
+			return "", &Error{Kind: ErrInvalid, Message: meant.told("«"+typed+"» có thể là: ", "«"+typed+"» may mean: "), Hint: hint}
 		}
 	}
-	err := &Error{Kind: ErrNotFound, Says: say("không có "+noun.says.VI+" «"+typed+"»", "no "+noun.says.EN+" «"+typed+"»")}
+	err := &Error{Kind: ErrNotFound, Message: say("không có "+noun.says.VI+" «"+typed+"»", "no "+noun.says.EN+" «"+typed+"»")}
 	if near := all.near(folded); len(near) > 0 {
 		err.Hint = near.told("gần nhất: ", "nearest: ")
 	}
@@ -266,24 +266,24 @@ func (all candidates) told(vi, en string) i18n.Text {
 }
 
 // known are the things of a kind.
-func (e *Engine) known(ctx context.Context, noun Noun, in Place, typed string) (all candidates, err error) {
-	if noun == ACase {
+func (e *Engine) known(ctx context.Context, noun Noun, in Scope, typed string) (all candidates, err error) {
+	if noun == NounCase {
 		return e.cases(ctx, in, typed)
 	}
-	if noun == AMove {
+	if noun == NounMove {
 		return e.moves(ctx, in)
 	}
-	if noun == AFinding {
+	if noun == NounFinding {
 		return e.findings(ctx, in)
 	}
-	if in.District == "" && (noun == AProcedure || noun == AState) {
+	if in.District == "" && (noun == NounProcedure || noun == NounState) {
 		return all, e.published(ctx, &all, noun, in.Procedure)
 	}
 	logs, err := e.Logs(ctx, in.District)
 	if err != nil {
 		return nil, err
 	}
-	if noun == ADistrict && slices.Contains(logs, typed) {
+	if noun == NounDistrict && slices.Contains(logs, typed) {
 		return candidates{{id: typed}}, nil // an id comes before all names
 	}
 	for _, name := range logs {
@@ -292,18 +292,18 @@ func (e *Engine) known(ctx context.Context, noun Noun, in Place, typed string) (
 			return nil, err
 		}
 		switch noun {
-		case ADistrict:
+		case NounDistrict:
 			all.add(name, e.continued(ctx, name), people.District.VI, people.District.EN)
-		case AUnit, AnOfficer:
+		case NounUnit, NounOfficer:
 			err = e.staff(ctx, &all, noun, name, people)
-		case AProcedure, AState:
+		case NounProcedure, NounState:
 			err = e.running(ctx, &all, noun, name, in.Procedure)
 		}
 		if err != nil {
 			return nil, err
 		}
 	}
-	if noun == ADistrict { // one may begin with the very command that names it
+	if noun == NounDistrict { // one may begin with the very command that names it
 		waiting, err := e.store.Notes(ctx, planKind, "")
 		if err != nil {
 			return nil, wrap(err)
@@ -322,7 +322,7 @@ func (e *Engine) staff(ctx context.Context, all *candidates, noun Noun, district
 		return notFound(err, noDistrict(district))
 	}
 	add := func(u *organisation.Unit, gone bool) {
-		if noun == AUnit {
+		if noun == NounUnit {
 			all.add(u.ID, gone, u.Title.VI, u.Title.EN)
 			return
 		}
@@ -336,7 +336,7 @@ func (e *Engine) staff(ctx context.Context, all *candidates, noun Noun, district
 	for _, u := range d.Timeline.Latest().Units() {
 		add(&u, false)
 	}
-	changes, err := e.Changes(ctx, district)
+	changes, err := e.RegisterChanges(ctx, district)
 	for _, ch := range changes {
 		if ch.Kind != string(organisation.UnitFact) || ch.Before == "" {
 			continue
@@ -366,7 +366,7 @@ func (e *Engine) running(ctx context.Context, all *candidates, noun Noun, distri
 		if err != nil {
 			return wrap(err)
 		}
-		if noun == AProcedure {
+		if noun == NounProcedure {
 			all.add(name, false, m.Title.VI, m.Title.EN)
 			continue
 		}
@@ -389,7 +389,7 @@ func (e *Engine) published(ctx context.Context, all *candidates, noun Noun, of s
 			continue
 		}
 		gone := i+1 < len(published) && published[i+1].Name == m.Name
-		if noun == AProcedure {
+		if noun == NounProcedure {
 			all.add(m.Name, gone, m.Title.VI, m.Title.EN)
 			continue
 		}
@@ -407,17 +407,17 @@ func (e *Engine) listed(ctx context.Context, all *candidates, noun Noun, distric
 		return err
 	}
 	for _, name := range logs {
-		watched, err := e.Watched(ctx, name, time.Time{})
+		watched, err := e.WatchedCases(ctx, name, time.Time{})
 		if err != nil {
 			return err
 		}
 		for _, c := range watched {
 			switch {
-			case noun == ACase:
+			case noun == NounCase:
 				all.add(c.ID, false)
-			case noun == AUnit && c.Holder.Unit != "":
+			case noun == NounUnit && c.Holder.Unit != "":
 				all.add(c.Holder.Unit, false)
-			case noun == AnOfficer && c.Holder.Officer != "":
+			case noun == NounOfficer && c.Holder.Officer != "":
 				all.add(c.Holder.Officer, false)
 			}
 		}
@@ -427,7 +427,7 @@ func (e *Engine) listed(ctx context.Context, all *candidates, noun Noun, distric
 
 // moves are those of the state in which a case is, and all others of its procedure,
 // which may then say why they are not possible.
-func (e *Engine) moves(ctx context.Context, in Place) (all candidates, err error) {
+func (e *Engine) moves(ctx context.Context, in Scope) (all candidates, err error) {
 	c, m, err := e.read(ctx, in.District, in.Case)
 	if err != nil {
 		return nil, err
@@ -450,7 +450,7 @@ func (e *Engine) moves(ctx context.Context, in Place) (all candidates, err error
 }
 
 // findings are those of a case, by indicator, title, or an entry that proves them.
-func (e *Engine) findings(ctx context.Context, in Place) (all candidates, err error) {
+func (e *Engine) findings(ctx context.Context, in Scope) (all candidates, err error) {
 	found, err := e.Findings(ctx, in.District, in.Case)
 	for i := range found {
 		f := &found[i]
@@ -468,13 +468,13 @@ const leastOfID = 4
 
 // cases are the one with that number, else those whose number ends, or whose id begins
 // or ends, with what was typed.
-func (e *Engine) cases(ctx context.Context, in Place, typed string) (all candidates, err error) {
+func (e *Engine) cases(ctx context.Context, in Scope, typed string) (all candidates, err error) {
 	if id, err := caseID(typed); err == nil {
 		all.add(id.String(), false, typed)
 		return all, nil // whether it is there, the next question tells
 	}
 	for _, number := range []string{typed, strings.ToLower(typed), strings.ToUpper(typed)} {
-		if _, id, err := e.Numbered(ctx, in.District, number); err == nil {
+		if _, id, err := e.ResolveNumber(ctx, in.District, number); err == nil {
 			all.add(id, false, typed)
 			return all, nil
 		} else if !errors.Is(err, ErrNotFound) {

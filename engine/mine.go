@@ -19,14 +19,14 @@ type Why string
 
 // The reasons.
 const (
-	Held       Why = "held"       // they have taken it on
-	Unclaimed  Why = "unclaimed"  // it waits in a unit of theirs for somebody to take it
-	Substitute Why = "substitute" // it is that of somebody for whom they stand in
-	Waiting    Why = "waiting"    // theirs, and nothing to be done before others act
-	Listed     Why = "listed"     // a list of an official system names them
-	Asked      Why = "asked"      // not theirs now, but they are to say what happened
-	Vacant     Why = "vacant"     // nobody in a unit that they lead can take it
-	Absent     Why = "absent"     // who has claimed it there is away, with nobody in their place
+	WhyHeld       Why = "held"       // they have taken it on
+	WhyUnclaimed  Why = "unclaimed"  // it waits in a unit of theirs for somebody to take it
+	WhySubstitute Why = "substitute" // it is that of somebody for whom they stand in
+	WhyWaiting    Why = "waiting"    // theirs, and nothing to be done before others act
+	WhyListed     Why = "listed"     // a list of an official system names them
+	WhyAsked      Why = "asked"      // not theirs now, but they are to say what happened
+	WhyVacant     Why = "vacant"     // nobody in a unit that they lead can take it
+	WhyAbsent     Why = "absent"     // who has claimed it there is away, with nobody in their place
 )
 
 // work gathers the open cases of a district that are somebody's to do something about. A
@@ -98,7 +98,7 @@ func (w *worker) leads(unit string) bool {
 // has reports whether a case is among their work, and says in it why.
 func (w *worker) has(c *Case) bool {
 	id, _ := uuid.Parse(c.ID) // a case that was read has one
-	c.Asked = w.asked[id]
+	c.NeedsAnswer = w.asked[id]
 	whose := -1
 	if c.Outcome == "" && slices.Contains(w.units, c.Holder.Unit) {
 		whose = slices.IndexFunc(w.people, func(p string) bool {
@@ -107,20 +107,20 @@ func (w *worker) has(c *Case) bool {
 	}
 	switch {
 	case whose < 0 && c.Vacant && w.leads(c.Holder.Unit):
-		c.Why = Vacant
+		c.Why = WhyVacant
 	case whose < 0 && c.Outcome == "" && !w.org.Covered(c.Holder.Officer, w.now) && w.leads(c.Holder.Unit):
-		c.Why = Absent
+		c.Why = WhyAbsent
 	case whose < 0:
-		c.Why = Asked
-		return c.Asked
+		c.Why = WhyAsked
+		return c.NeedsAnswer
 	case c.WaitsFor != "" || c.Suspended:
-		c.Why = Waiting
+		c.Why = WhyWaiting
 	case whose > 0:
-		c.Why = Substitute
+		c.Why = WhySubstitute
 	case c.Holder.Officer == "":
-		c.Why = Unclaimed
+		c.Why = WhyUnclaimed
 	default:
-		c.Why = Held
+		c.Why = WhyHeld
 	}
 	if whose > 0 {
 		c.For = w.people[whose]
@@ -182,7 +182,7 @@ func (l *lister) unit(ctx context.Context, w *worker, known map[uuid.UUID]bool, 
 
 // listed adds the dossiers of official systems whose lists name the officer.
 func (l *lister) listed(ctx context.Context, district string) error {
-	watched, err := l.Watched(ctx, district, time.Time{})
+	watched, err := l.WatchedCases(ctx, district, time.Time{})
 	if err != nil || len(watched) == 0 {
 		return err
 	}
@@ -192,7 +192,7 @@ func (l *lister) listed(ctx context.Context, district string) error {
 	}
 	for _, c := range watched {
 		if c.isListed(names, l.q.Mine) {
-			c.Why = Listed
+			c.Why = WhyListed
 			l.add(c)
 		}
 	}

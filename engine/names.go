@@ -84,11 +84,11 @@ func (e *Engine) call(ctx context.Context, district string, r *casefile.Refusal)
 	}
 }
 
-// Forget erases the name and login of an officer, also in the districts that theirs
+// ForgetOfficer erases the name and login of an officer, also in the districts that theirs
 // continues. Their id stays in the journals. It is an ErrNotFound if no name is kept.
-func (e *Engine) Forget(ctx context.Context, district, officer string) error {
+func (e *Engine) ForgetOfficer(ctx context.Context, district, officer string) error {
 	if district == "" { // an id is one person in one ward only
-		return &Error{Kind: ErrNotFound, Says: noDistrict(district)}
+		return &Error{Kind: ErrNotFound, Message: noDistrict(district)}
 	}
 	logs, err := e.Logs(ctx, district)
 	if err != nil {
@@ -110,7 +110,7 @@ func (e *Engine) Forget(ctx context.Context, district, officer string) error {
 		erased = true
 	}
 	if !erased {
-		return &Error{Kind: ErrNotFound, Says: i18n.Textf("«%s» không có tên được lưu ở %v", "no name of «%s» is kept in %v", officer, e.place(ctx, district))}
+		return &Error{Kind: ErrNotFound, Message: i18n.Textf("«%s» không có tên được lưu ở %v", "no name of «%s» is kept in %v", officer, e.place(ctx, district))}
 	}
 	return nil
 }

@@ -109,7 +109,7 @@ func TestNumbersOfNodesThatAreKilled(t *testing.T) {
 	(&city{Engine: e, t: t, store: s}).sound()
 	cases, again := map[string]bool{}, 0
 	for id, number := range told {
-		_, found, err := e.Numbered(t.Context(), "ward", number)
+		_, found, err := e.ResolveNumber(t.Context(), "ward", number)
 		if err != nil || cases[found] {
 			t.Fatalf("number %s: case %s, %v", number, found, err)
 		}

@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Next is an event that the procedure offers now.
-type Next struct {
+// Option is an event that the procedure offers now.
+type Option struct {
 	Event string
 	Title i18n.Text
 	// By are those who may make it: roles, or holder, applicant, parent; of
@@ -44,7 +44,7 @@ type Next struct {
 // left out. Where o names an event, only that is answered; without an actor, persons are
 // not checked. Nothing is written. o.ID and o.At are not read: an engine of AsOf answers
 // for another instant.
-func (e *Engine) Options(ctx context.Context, o Opening) ([]Next, error) {
+func (e *Engine) Options(ctx context.Context, o Opening) ([]Option, error) {
 	now, err := e.instant(ctx, time.Time{})
 	if err != nil {
 		return nil, err
@@ -93,7 +93,7 @@ func (e *Engine) Options(ctx context.Context, o Opening) ([]Next, error) {
 
 // arrange puts what can be done, and what its forms ask for, into the order of the
 // procedure's file, what leads on to the result first. What every case knows comes last.
-func (e *Engine) arrange(ctx context.Context, m *procedure.Machine, state string, list []Next) error {
+func (e *Engine) arrange(ctx context.Context, m *procedure.Machine, state string, list []Option) error {
 	if len(list) == 0 {
 		return nil
 	}
@@ -112,7 +112,7 @@ func (e *Engine) arrange(ctx context.Context, m *procedure.Machine, state string
 		}
 		return len(moves)
 	}
-	slices.SortStableFunc(list, func(a, b Next) int {
+	slices.SortStableFunc(list, func(a, b Option) int {
 		if a.Onward != b.Onward {
 			return map[bool]int{true: -1, false: 1}[a.Onward]
 		}
@@ -148,9 +148,9 @@ func (e *Engine) arrange(ctx context.Context, m *procedure.Machine, state string
 }
 
 // next puts what can be done now into words.
-func next(m *procedure.Machine, names *Names, c *casefile.Case, options []casefile.Option) (list []Next) {
+func next(m *procedure.Machine, names *Names, c *casefile.Case, options []casefile.Option) (list []Option) {
 	for _, o := range options {
-		n := Next{Event: o.Event, Title: o.Title, By: slices.Clone(o.By), ByTitles: titles(m, names, c, o.By), For: o.For, Fields: o.Fields, Refusal: o.Refusal}
+		n := Option{Event: o.Event, Title: o.Title, By: slices.Clone(o.By), ByTitles: titles(m, names, c, o.By), For: o.For, Fields: o.Fields, Refusal: o.Refusal}
 		for _, f := range n.Fields {
 			for i := range f.Choices {
 				if name := names.Officers[f.Choices[i].Value].Name; f.Kind == casefile.OfficerField && name != "" {
@@ -171,7 +171,7 @@ func next(m *procedure.Machine, names *Names, c *casefile.Case, options []casefi
 }
 
 // leads tells where a move takes a case. A built-in event is no move.
-func (n *Next) leads(m *procedure.Machine, mv *procedure.Move) {
+func (n *Option) leads(m *procedure.Machine, mv *procedure.Move) {
 	if mv == nil {
 		return
 	}

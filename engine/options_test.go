@@ -28,13 +28,13 @@ func TestOptionsNameWhatIsNotThere(t *testing.T) {
 		t.Fatal(err)
 	}
 	at := time.Date(2026, 3, 2, 1, 0, 0, 0, time.UTC)
-	if err := eng.Begin(t.Context(), at); err != nil {
+	if err := eng.ApplyPlans(t.Context(), at); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := eng.Load(t.Context(), "ward.yaml", []byte(copies), nil); err != nil {
 		t.Fatal(err)
 	}
-	ask := func(district, id, procedure string) ([]engine.Next, error) {
+	ask := func(district, id, procedure string) ([]engine.Option, error) {
 		return eng.Options(t.Context(), engine.Opening{Procedure: procedure, Command: engine.Command{District: district, Case: id, Actor: "binh"}})
 	}
 	for _, q := range [][3]string{
@@ -49,7 +49,7 @@ func TestOptionsNameWhatIsNotThere(t *testing.T) {
 	if err != nil || len(list) != 1 || list[0].Event != casefile.EventOpen || list[0].Refusal != nil || len(list[0].Fields) == 0 {
 		t.Errorf("to open: %+v, %v", list, err)
 	}
-	if s, err := eng.Standing(t.Context()); err != nil || s.Positions["ward"] != 0 {
+	if s, err := eng.Status(t.Context()); err != nil || s.Positions["ward"] != 0 {
 		t.Errorf("asking wrote: %+v, %v", s, err)
 	}
 }

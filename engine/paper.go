@@ -30,8 +30,8 @@ type Paper struct {
 	Inline bool
 }
 
-// Content is an open paper, for the caller to close.
-type Content struct {
+// PaperFile is an open paper, for the caller to close.
+type PaperFile struct {
 	Paper
 	io.ReadSeekCloser
 }
@@ -55,7 +55,7 @@ func (e *Engine) Receive(ctx context.Context, r io.Reader) (Paper, error) {
 			return "", err
 		}
 		if size == 0 {
-			return "", &Error{Kind: ErrInvalid, Says: say("tệp giấy tờ trống", "the document's file is empty")}
+			return "", &Error{Kind: ErrInvalid, Message: say("tệp giấy tờ trống", "the document's file is empty")}
 		}
 		sum.Sum(p.digest[:0])
 		return p.name(), nil
@@ -80,7 +80,7 @@ func unkept(err error) error {
 	if err == nil || errors.As(err, &known) {
 		return err
 	}
-	return &Error{Kind: ErrUnavailable, Says: say("không đọc hoặc ghi được nơi giữ giấy tờ", "where documents are kept cannot be read or written"),
+	return &Error{Kind: ErrUnavailable, Message: say("không đọc hoặc ghi được nơi giữ giấy tờ", "where documents are kept cannot be read or written"),
 		Hint: say("kiểm tra --papers và ổ đĩa", "look at --papers and the disk"), Err: err}
 }
 
@@ -182,7 +182,7 @@ func (x *request) received(ctx context.Context) error {
 		if _, err := x.store.Command(ctx, x.cmd.District, x.id); !errors.Is(err, store.ErrNotFound) {
 			return wrap(err)
 		}
-		return &Error{Kind: ErrInvalid, Says: says, Hint: say("gửi lại tệp", "send the file again")}
+		return &Error{Kind: ErrInvalid, Message: says, Hint: say("gửi lại tệp", "send the file again")}
 	}
 	return nil
 }
@@ -200,27 +200,27 @@ type Document struct {
 // Documents lists the papers of a case.
 func (e *Engine) Documents(ctx context.Context, district, id string) ([]Document, error) {
 	var all []Document
-	err := e.documents(ctx, district, id, func(d Document, c *Content) error {
+	err := e.documents(ctx, district, id, func(d Document, c *PaperFile) error {
 		all = append(all, d)
 		return c.Close()
 	})
 	return all, err
 }
 
-// Paper opens a paper of a case by its name there. It is an ErrNotFound if there is none,
+// OpenPaper opens a paper of a case by its name there. It is an ErrNotFound if there is none,
 // it was erased, or its file is not here, as in any copy for an audit. The engine does not
 // ask who wants it.
-func (e *Engine) Paper(ctx context.Context, district, id, name string) (*Content, error) {
-	is, err := e.CopyOf(ctx)
+func (e *Engine) OpenPaper(ctx context.Context, district, id, name string) (*PaperFile, error) {
+	is, err := e.BackupInfo(ctx)
 	if err != nil {
 		return nil, err
 	}
 	if is.ForAudit {
-		return nil, &Error{Kind: ErrNotFound, Says: say("bản sao này để kiểm tra, không kèm giấy tờ", "this copy is for an audit: documents were left out of it")}
+		return nil, &Error{Kind: ErrNotFound, Message: say("bản sao này để kiểm tra, không kèm giấy tờ", "this copy is for an audit: documents were left out of it")}
 	}
-	var found *Content
+	var found *PaperFile
 	says := say("hồ sơ không có giấy tờ «"+name+"»", "the case has no document «"+name+"»")
-	err = e.documents(ctx, district, id, func(d Document, c *Content) error {
+	err = e.documents(ctx, district, id, func(d Document, c *PaperFile) error {
 		switch {
 		case d.Name != name:
 			return c.Close()
@@ -233,13 +233,13 @@ func (e *Engine) Paper(ctx context.Context, district, id, name string) (*Content
 		return nil
 	})
 	if err == nil && found == nil {
-		err = &Error{Kind: ErrNotFound, Says: says}
+		err = &Error{Kind: ErrNotFound, Message: says}
 	}
 	return found, err
 }
 
 // documents opens the papers of a case one by one; nil where there is none to open.
-func (e *Engine) documents(ctx context.Context, district, id string, each func(Document, *Content) error) error {
+func (e *Engine) documents(ctx context.Context, district, id string, each func(Document, *PaperFile) error) error {
 	c, m, err := e.read(ctx, district, id)
 	if err != nil {
 		return err
@@ -252,7 +252,7 @@ func (e *Engine) documents(ctx context.Context, district, id string, each func(D
 	if err != nil {
 		return wrap(err)
 	}
-	is, err := e.CopyOf(ctx)
+	is, err := e.BackupInfo(ctx)
 	if err != nil {
 		return err
 	}
@@ -264,7 +264,7 @@ func (e *Engine) documents(ctx context.Context, district, id string, each func(D
 		d.Erased = !is.ForAudit && !slices.ContainsFunc(beside, func(p store.Private) bool {
 			return len(p.Value) > 0 && record.Commitment(p.Salt, p.Value) == doc.Commitment
 		})
-		var content *Content
+		var content *PaperFile
 		if !d.Erased && !is.ForAudit && e.config.Papers != nil {
 			if content, err = e.open(ctx, doc.Commitment); err != nil {
 				return err
@@ -281,7 +281,7 @@ func (e *Engine) documents(ctx context.Context, district, id string, each func(D
 }
 
 // open opens the paper to which an entry commits; nil if it is not here.
-func (e *Engine) open(ctx context.Context, to casefile.Commitment) (*Content, error) {
+func (e *Engine) open(ctx context.Context, to casefile.Commitment) (*PaperFile, error) {
 	p, err := e.config.Papers.Open(ctx, node.PaperName(to))
 	if errors.Is(err, store.ErrNotFound) {
 		return nil, nil
@@ -297,13 +297,13 @@ func (e *Engine) open(ctx context.Context, to casefile.Commitment) (*Content, er
 	if err != nil {
 		return nil, errors.Join(unkept(err), p.Close())
 	}
-	c := &Content{Paper: Paper{Size: p.Size}, ReadSeekCloser: p}
+	c := &PaperFile{Paper: Paper{Size: p.Size}, ReadSeekCloser: p}
 	c.Type, c.Inline = h.kind()
 	return c, nil
 }
 
 // Close closes the paper; nil has nothing to close.
-func (c *Content) Close() error {
+func (c *PaperFile) Close() error {
 	if c == nil {
 		return nil
 	}

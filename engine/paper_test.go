@@ -48,10 +48,10 @@ func (c *city) receive(text string) engine.Paper {
 // reads is what a paper of a case says, or why there is none.
 func (c *city) reads(district, id, name string) string {
 	c.t.Helper()
-	p, err := c.Paper(c.t.Context(), district, id, name)
+	p, err := c.OpenPaper(c.t.Context(), district, id, name)
 	var known *engine.Error
 	if errors.As(err, &known) {
-		return known.Says.EN
+		return known.Message.EN
 	}
 	if err != nil {
 		c.t.Fatal(err)
@@ -120,7 +120,7 @@ func TestAPaperLivesWithItsCase(t *testing.T) {
 		t.Errorf("it says %q", got)
 	}
 
-	v, err := engine.Audit(t.Context(), c.store, papers)
+	v, err := engine.AuditStore(t.Context(), c.store, papers)
 	if err != nil || !v.OK || v.Papers != 2 || v.PapersElsewhere != 0 {
 		t.Errorf("%+v, %v", v, err)
 	}
@@ -134,7 +134,7 @@ func TestAPaperLivesWithItsCase(t *testing.T) {
 			t.Errorf("%s: %s", district, got)
 		}
 	}
-	if v, err := engine.Audit(t.Context(), c.store, papers); err != nil || !v.OK || v.Papers != 0 || v.PapersElsewhere != 0 {
+	if v, err := engine.AuditStore(t.Context(), c.store, papers); err != nil || !v.OK || v.Papers != 0 || v.PapersElsewhere != 0 {
 		t.Errorf("%+v, %v", v, err)
 	}
 }
@@ -176,14 +176,14 @@ func TestAnAuditReadsPapers(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	v, err := engine.Audit(t.Context(), c.store, papers)
+	v, err := engine.AuditStore(t.Context(), c.store, papers)
 	if err != nil || v.OK || v.FirstBad.Case != a.Case || !strings.Contains(v.FirstBad.Why, "not what was handed in") {
 		t.Errorf("%+v, %v", v.FirstBad, err)
 	}
 	if err := papers.Remove(t.Context(), names[0]); err != nil {
 		t.Fatal(err)
 	}
-	if v, err := engine.Audit(t.Context(), c.store, papers); err != nil || !v.OK || v.PapersElsewhere != 1 {
+	if v, err := engine.AuditStore(t.Context(), c.store, papers); err != nil || !v.OK || v.PapersElsewhere != 1 {
 		t.Errorf("%+v, %v", v, err)
 	}
 }

@@ -43,7 +43,7 @@ type plan struct {
 // minute of that date, and where nothing runs, the next command does: no record of a
 // register bears a future date. By then it says all that holds for the district, as
 // any file does.
-func (e *Engine) Plan(ctx context.Context, on calendar.Date, by, name string, file []byte, beside Lookup) (Loaded, error) {
+func (e *Engine) Plan(ctx context.Context, on calendar.Date, by, name string, file []byte, beside Lookup) (LoadResult, error) {
 	p := plan{Name: name, File: file, Beside: map[string][]byte{}}
 	var noting sync.Mutex // files are compiled side by side
 	looked := func(name string) ([]byte, error) {
@@ -60,11 +60,11 @@ func (e *Engine) Plan(ctx context.Context, on calendar.Date, by, name string, fi
 	}
 	now, err := e.Now(ctx)
 	if err != nil {
-		return Loaded{}, err
+		return LoadResult{}, err
 	}
 	l, err := e.load(ctx, loading{by: by, on: on, keep: func(district, by string, cal *calendar.Calendar) error {
 		if p.By, p.At = by, cal.Midnight(on); !p.At.After(now) {
-			return &Error{Kind: ErrInvalid, Says: say("ngày "+on.String()+" đã đến", on.String()+" has come already"), Hint: say("nạp mà không nêu ngày", "load the file without a date")}
+			return &Error{Kind: ErrInvalid, Message: say("ngày "+on.String()+" đã đến", on.String()+" has come already"), Hint: say("nạp mà không nêu ngày", "load the file without a date")}
 		}
 		value, err := json.Marshal(&p)
 		if err == nil {
@@ -75,13 +75,13 @@ func (e *Engine) Plan(ctx context.Context, on calendar.Date, by, name string, fi
 	}}, name, file, looked)
 	if err == nil {
 		l.On = on
-		l.Planned, err = e.Planned(ctx, l.District)
+		l.Planned, err = e.PlannedDates(ctx, l.District)
 	}
 	return l, err
 }
 
-// Planned lists the dates for which files of a district are kept.
-func (e *Engine) Planned(ctx context.Context, district string) ([]calendar.Date, error) {
+// PlannedDates lists the dates for which files of a district are kept.
+func (e *Engine) PlannedDates(ctx context.Context, district string) ([]calendar.Date, error) {
 	notes, err := e.store.Notes(ctx, planKind, district)
 	var dates []calendar.Date
 	for _, n := range notes {
@@ -92,10 +92,10 @@ func (e *Engine) Planned(ctx context.Context, district string) ([]calendar.Date,
 	return dates, wrap(err)
 }
 
-// Begin records the files whose date has come by an instant, as every command does
+// ApplyPlans records the files whose date has come by an instant, as every command does
 // before it is decided: who names a district that begins with it needs it sooner. A
 // file that cannot be recorded stops nobody; [Engine.Settle] tells of it.
-func (e *Engine) Begin(ctx context.Context, at time.Time) error {
+func (e *Engine) ApplyPlans(ctx context.Context, at time.Time) error {
 	if !e.virtual {
 		return notVirtual()
 	}
@@ -191,8 +191,8 @@ func (p *plan) beside(name string) ([]byte, error) { return p.Beside[name], nil 
 // supersede drops the plans that a recorded file has overtaken, and returns them: those of
 // its district up to an instant, and all of the districts that it continues. Kept, they
 // could one day undo what was recorded since.
-func (e *Engine) supersede(ctx context.Context, l *Loaded, until time.Time) (dropped []plan, err error) {
-	for _, log := range append([]Recorded{l.Recorded}, l.Continued...) {
+func (e *Engine) supersede(ctx context.Context, l *LoadResult, until time.Time) (dropped []plan, err error) {
+	for _, log := range append([]RegisterUpdate{l.RegisterUpdate}, l.Continued...) {
 		waiting, err := e.kept(ctx, log.District)
 		if err != nil {
 			return nil, err
@@ -212,7 +212,7 @@ func (e *Engine) supersede(ctx context.Context, l *Loaded, until time.Time) (dro
 
 // review looks at the plans of a district whose file was just recorded. It warns of those
 // that are dropped, and of the next one if that no longer fits.
-func (e *Engine) review(ctx context.Context, l *Loaded, now time.Time) error {
+func (e *Engine) review(ctx context.Context, l *LoadResult, now time.Time) error {
 	warn := func(p *plan, words i18n.Text) {
 		l.Warnings = append(l.Warnings, source.Fault{File: p.Name, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C04", Path: "district", Warning: true}, Words: words})
 	}

@@ -44,11 +44,11 @@ func TestRunRecordsAFileInTheFirstMinuteOfItsDate(t *testing.T) {
 		if got := desk(); got != "an cam" {
 			t.Errorf("a minute after midnight: %s", got)
 		}
-		changes, err := c.Changes(t.Context(), "ward")
+		changes, err := c.RegisterChanges(t.Context(), "ward")
 		if last := changes[len(changes)-1]; err != nil || last.At.Before(midnight) {
 			t.Errorf("recorded at %v, before %v (%v)", last.At, midnight, err)
 		}
-		if left, err := c.Planned(t.Context(), "ward"); err != nil || len(left) != 0 {
+		if left, err := c.PlannedDates(t.Context(), "ward"); err != nil || len(left) != 0 {
 			t.Errorf("still kept for %v (%v)", left, err)
 		}
 		stop()

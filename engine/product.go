@@ -27,10 +27,10 @@ type Product struct {
 	Title          i18n.Text // of the procedure
 	// Duty is what the step asked for, Did the move that ended it; of a dossier received
 	// only the latter.
-	Duty, Did i18n.Text
-	Entry     int64
-	For       string // whom they stood in for, "" for nobody
-	Issued    []procedure.IssuedDocument
+	Duty, Move i18n.Text
+	Entry      int64
+	For        string // whom they stood in for, "" for nobody
+	Issued     []procedure.IssuedDocument
 	// Received is when the step came to them, Done when they ended it, Due by when it was
 	// to be done; zero for no due.
 	Received, Done, Due time.Time
@@ -114,13 +114,13 @@ func (e *Engine) productsOf(ctx context.Context, d *register.State, id, officer 
 			}
 		}
 		if isProduct(&entry, officer, from, to) {
-			p := Product{District: d.District, Case: id, Procedure: m.Name, Title: m.Title, Entry: entry.Seq, For: entry.For, Issued: entry.Slips, Received: entry.At, Done: entry.At, Did: m.Open.Title}
+			p := Product{District: d.District, Case: id, Procedure: m.Name, Title: m.Title, Entry: entry.Seq, For: entry.For, Issued: entry.Slips, Received: entry.At, Done: entry.At, Move: m.Open.Title}
 			switch {
 			case !c.Started() && slices.Contains(m.Open.By, procedure.ByApplicant): // to file it is the applicant's part
-				p.Did = say("Nhận hồ sơ tại quầy", "Receive at the desk")
+				p.Move = say("Nhận hồ sơ tại quầy", "Receive at the desk")
 			case c.Started():
 				state := m.State(c.State)
-				p.Duty, p.Did, p.Received = state.Duty, state.Move(entry.Event).Title, appointed(d.Timeline, officer, c.Holder, came, entry.At)
+				p.Duty, p.Move, p.Received = state.Duty, state.Move(entry.Event).Title, appointed(d.Timeline, officer, c.Holder, came, entry.At)
 				if state.Works() { // else nobody here was waited for
 					p.Due = c.Visit.Due
 				}

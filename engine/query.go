@@ -42,9 +42,9 @@ func (e *Engine) Case(ctx context.Context, district, id string) (Case, error) {
 	return e.show(ctx, &row, now)
 }
 
-// CaseAt returns a case as it stood after an entry, with today's words and
+// caseAt returns a case as it stood after an entry, with today's words and
 // titles.
-func (e *Engine) CaseAt(ctx context.Context, district, id string, seq int64) (Case, error) {
+func (e *Engine) caseAt(ctx context.Context, district, id string, seq int64) (Case, error) {
 	k, err := e.locate(ctx, district, id)
 	if err != nil {
 		return Case{}, err
@@ -62,9 +62,9 @@ func (e *Engine) CaseAt(ctx context.Context, district, id string, seq int64) (Ca
 	return v, err
 }
 
-// After returns the case as it stood after the entry of an answer and what followed from
+// CaseAfter returns the case as it stood after the entry of an answer and what followed from
 // it at once, with today's words and titles.
-func (e *Engine) After(ctx context.Context, a Answer) (Case, error) {
+func (e *Engine) CaseAfter(ctx context.Context, a Answer) (Case, error) {
 	if a.after == nil { // the answer was given before
 		last := a.Entry.Seq
 		for entry, err := range e.Journal(ctx, a.District, a.Case, last) {
@@ -76,7 +76,7 @@ func (e *Engine) After(ctx context.Context, a Answer) (Case, error) {
 			}
 			last = entry.Seq
 		}
-		return e.CaseAt(ctx, a.District, a.Case, last)
+		return e.caseAt(ctx, a.District, a.Case, last)
 	}
 	v, err := e.words(ctx, a.after, a.machine, a.after.At)
 	v.Number = a.Number
@@ -102,9 +102,9 @@ func (e *Engine) Allowed(ctx context.Context, district, id, actor, whom string) 
 	return casefile.Allowed(m, d.Timeline, c, actor, whom, now), err
 }
 
-// Find returns the district in whose log a case lies, for callers that know only its id. One
+// DistrictOf returns the district in whose log a case lies, for callers that know only its id. One
 // that is near, if not "", is looked in first, with those that it continues.
-func (e *Engine) Find(ctx context.Context, near, id string) (string, error) {
+func (e *Engine) DistrictOf(ctx context.Context, near, id string) (string, error) {
 	parsed, unread := caseID(id)
 	for _, in := range slices.Compact([]string{near, ""}) {
 		logs, err := e.Logs(ctx, in)
@@ -127,21 +127,21 @@ func (e *Engine) Find(ctx context.Context, near, id string) (string, error) {
 		return "", unread
 	}
 	if e.present != nil { // whoever asks there learns when it was opened
-		return e.present.Find(ctx, near, id)
+		return e.present.DistrictOf(ctx, near, id)
 	}
-	return "", &Error{Kind: ErrNotFound, Says: say("không có hồ sơ «"+id+"»", "no case «"+id+"»"), Hint: say("xem motcua case list", "see motcua case list")}
+	return "", &Error{Kind: ErrNotFound, Message: say("không có hồ sơ «"+id+"»", "no case «"+id+"»"), Hint: say("xem motcua case list", "see motcua case list")}
 }
 
-// Numbered returns the district and the id of the case with a number, which may be
+// ResolveNumber returns the district and the id of the case with a number, which may be
 // that of a part. Without a district all are looked in.
-func (e *Engine) Numbered(ctx context.Context, district, number string) (in, id string, err error) {
-	unknown := &Error{Kind: ErrNotFound, Says: say("không có hồ sơ «"+number+"»", "no case «"+number+"»"), Hint: say("xem motcua case list", "see motcua case list")}
+func (e *Engine) ResolveNumber(ctx context.Context, district, number string) (in, id string, err error) {
+	unknown := &Error{Kind: ErrNotFound, Message: say("không có hồ sơ «"+number+"»", "no case «"+number+"»"), Hint: say("xem motcua case list", "see motcua case list")}
 	n, ok := store.ParseNumber(number)
 	if !ok {
 		return "", "", unknown
 	}
 	if whole, nth, part := n.Whole(); part {
-		if in, id, err = e.Numbered(ctx, district, whole.String()); err != nil {
+		if in, id, err = e.ResolveNumber(ctx, district, whole.String()); err != nil {
 			return "", "", err
 		}
 		c, _, err := e.read(ctx, in, id)
@@ -162,7 +162,7 @@ func (e *Engine) Numbered(ctx context.Context, district, number string) (in, id 
 			return "", "", wrap(err)
 		case id != "":
 			one, other := e.place(ctx, in), e.place(ctx, log)
-			return "", "", &Error{Kind: ErrInvalid, Says: say(one.VI+" và "+other.VI+" đều có hồ sơ «"+number+"»", "both "+one.EN+" and "+other.EN+" have a case «"+number+"»"),
+			return "", "", &Error{Kind: ErrInvalid, Message: say(one.VI+" và "+other.VI+" đều có hồ sơ «"+number+"»", "both "+one.EN+" and "+other.EN+" have a case «"+number+"»"),
 				Hint: say("nêu địa phương", "name the district")}
 		default:
 			in, id = log, found.String()
@@ -194,9 +194,9 @@ func (e *Engine) Followers(ctx context.Context, district, id string) ([]string, 
 	return out, err
 }
 
-// Numbers returns what people call cases of a district, or of one that it continues or that
+// CaseNumbers returns what people call cases of a district, or of one that it continues or that
 // continues it, by id. Those that are not there are left out.
-func (e *Engine) Numbers(ctx context.Context, district string, ids ...string) (map[string]string, error) {
+func (e *Engine) CaseNumbers(ctx context.Context, district string, ids ...string) (map[string]string, error) {
 	logs, err := e.wardLogs(ctx, district)
 	if err != nil {
 		return nil, err
@@ -275,7 +275,7 @@ func (e *Engine) glance(ctx context.Context, c *casefile.Case, m *procedure.Mach
 	org, cal := d.Timeline.Latest(), d.LatestCalendar()
 	v := view(m, org, names, c)
 	if !c.Ended() && c.Holder.Officer != "" {
-		v.Back = casefile.Back(org, cal, c.Holder.Officer, now)
+		v.OfficerBackAt = casefile.Back(org, cal, c.Holder.Officer, now)
 	}
 	v.Offset, v.Age = cal.Offset(), age(c, cal, now)
 	return v, nil
@@ -298,9 +298,9 @@ func (e *Engine) offer(ctx context.Context, c *casefile.Case, m *procedure.Machi
 	return e.arrange(ctx, m, c.State, v.Next)
 }
 
-// Personal returns the personal values and the reasons that lie beside a
+// PersonalValues returns the personal values and the reasons that lie beside a
 // case's journal, the last of each name; those erased are not there.
-func (e *Engine) Personal(ctx context.Context, district, id string) (map[string]string, error) {
+func (e *Engine) PersonalValues(ctx context.Context, district, id string) (map[string]string, error) {
 	c, m, err := e.read(ctx, district, id)
 	if err != nil {
 		return nil, err
@@ -323,8 +323,8 @@ func (e *Engine) Personal(ctx context.Context, district, id string) (map[string]
 	return out, wrap(err)
 }
 
-// Logged is an entry in the log of a district.
-type Logged struct {
+// LogEntry is an entry in the log of a district.
+type LogEntry struct {
 	// Position counts the entries of the log, from 1 and without a gap, in the order in
 	// which they became durable.
 	Position int64
@@ -335,10 +335,10 @@ type Logged struct {
 // Feed yields the entries of a district's log behind a position (0: all), in order, up to
 // where the log ends now. Whoever keeps the last position goes on from there and misses
 // nothing. It ends at the first error.
-func (e *Engine) Feed(ctx context.Context, district string, after int64) iter.Seq2[Logged, error] {
-	return func(yield func(Logged, error) bool) {
+func (e *Engine) Feed(ctx context.Context, district string, after int64) iter.Seq2[LogEntry, error] {
+	return func(yield func(LogEntry, error) bool) {
 		for rec, err := range e.store.Log(ctx, district, after) {
-			l := Logged{Position: rec.Position, Case: rec.Case.String()}
+			l := LogEntry{Position: rec.Position, Case: rec.Case.String()}
 			if err == nil {
 				l.Entry, err = record.Entry(rec)
 			}

@@ -114,10 +114,10 @@ func (e *Engine) secret(ctx context.Context, district string) ([]byte, error) {
 	return s, err
 }
 
-// Applied names who applied for a case, as far as a person may read it; "" is who keeps
+// ApplicantName names who applied for a case, as far as a person may read it; "" is who keeps
 // the store. The name is the first personal text for which the opening asks, in the order
 // of the procedure's file. It is "" where there is none, and where it was erased.
-func (e *Engine) Applied(ctx context.Context, district, id, person string) (string, error) {
+func (e *Engine) ApplicantName(ctx context.Context, district, id, person string) (string, error) {
 	c, m, err := e.read(ctx, district, id)
 	if err != nil {
 		return "", err
@@ -166,10 +166,10 @@ func (e *Engine) appliedField(ctx context.Context, m *procedure.Machine) (string
 // digit or like another.
 const alphabet = "BCDFGHJKLMNPQRSTVWXZ"
 
-// Letters returns the eight letters that stand beside the number of a case on its receipt.
+// ReceiptCode returns the eight letters that stand beside the number of a case on its receipt.
 // Whoever has both may ask where the case is, without signing in. They are made of the
 // secret of the district, so that no receipt tells those of another.
-func (e *Engine) Letters(ctx context.Context, district, id string) (string, error) {
+func (e *Engine) ReceiptCode(ctx context.Context, district, id string) (string, error) {
 	c, _, err := e.read(ctx, district, id)
 	if err != nil {
 		return "", err

@@ -123,7 +123,7 @@ func (p province) reformed(ctx context.Context, e *engine.Engine) (moved int, er
 			l, failed := e.Load(ctx, "ward.yaml", []byte(p.after(j)), nil)
 			mu.Lock()
 			defer mu.Unlock()
-			if moved += len(l.Reorganised); failed != nil {
+			if moved += len(l.Reassigned); failed != nil {
 				err = failed
 			}
 		})

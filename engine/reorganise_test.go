@@ -328,7 +328,7 @@ func TestCasesOutliveEveryReorganisation(t *testing.T) {
 			l.charged(a)
 		}
 		for i := range l.stores {
-			if v, err := engine.Audit(r.Context(), l.stores[i], nil); err != nil || !v.OK && v.Entries > 0 {
+			if v, err := engine.AuditStore(r.Context(), l.stores[i], nil); err != nil || !v.OK && v.Entries > 0 {
 				r.Fatalf("%+v, %v", v.FirstBad, err)
 			}
 		}

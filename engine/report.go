@@ -80,7 +80,7 @@ type OfficeFinding struct {
 	finding.OfficeFinding
 	Title    i18n.Text
 	Severity indicator.Severity
-	Says     i18n.Text
+	Message  i18n.Text
 }
 
 // Reading is an indicator that counts, with its values.
@@ -242,7 +242,7 @@ func report(b book, people *Names, s *finding.Survey, q ReportOptions) Report {
 		told := (&naming{logs: b.logs, people: people}).tell(finding.Finding{
 			From: x.From, To: x.To, Count: x.Count, Parties: []finding.Party{{Part: finding.Held, Unit: x.Unit, Officer: x.Officer}},
 		}, b.find(x.Framework).Indicator(x.Indicator))
-		r.Offices = append(r.Offices, OfficeFinding{OfficeFinding: *x, Title: told.Title, Severity: told.Severity, Says: told.Says})
+		r.Offices = append(r.Offices, OfficeFinding{OfficeFinding: *x, Title: told.Title, Severity: told.Severity, Message: told.Message})
 	}
 	if r.Indicators != nil {
 		for _, x := range r.Indicators.Readings() {
@@ -286,7 +286,7 @@ type Group struct {
 // is named. What only the passing of time finds may be a quarter of an hour old; who is
 // late is not.
 func (e *Engine) Overview(ctx context.Context, by Grouping, names ...string) ([]Overview, error) {
-	ctx = Question(ctx)
+	ctx = WithRegisterCache(ctx)
 	now, err := e.Now(ctx)
 	if err != nil {
 		return nil, err
@@ -311,7 +311,7 @@ func (e *Engine) Overview(ctx context.Context, by Grouping, names ...string) ([]
 	all, logs := make([]Overview, len(names)), make([][]string, len(names))
 	for i, name := range names {
 		if _, known := there[name]; !known {
-			return nil, &Error{Kind: ErrNotFound, Says: noDistrict(name)}
+			return nil, &Error{Kind: ErrNotFound, Message: noDistrict(name)}
 		}
 		if logs[i], err = e.Logs(ctx, name); err != nil {
 			return nil, err
@@ -356,9 +356,9 @@ func (t *tally) add(counts []store.Count) {
 	}
 }
 
-// Question returns a context for one question to the engine, asked in many calls: they
+// WithRegisterCache returns a context for one question to the engine, asked in many calls: they
 // read the register of a district once a second, not each anew.
-func Question(ctx context.Context) context.Context { return node.Question(ctx) }
+func WithRegisterCache(ctx context.Context) context.Context { return node.WithRegisterCache(ctx) }
 
 // Lag is how far a reader of a district's log has come. Readers do what must happen
 // behind a commit: open and join children, keep summaries.
@@ -381,7 +381,7 @@ func (e *Engine) missing(ctx context.Context, k store.Key, err error) error {
 		return err
 	}
 	day := c.Opened.Add(time.Duration(c.Offset) * time.Minute).Format("02/01/2006 15:04")
-	return &Error{Kind: ErrNotFound, Says: say("lúc đó chưa tiếp nhận hồ sơ «"+c.Number+"»: hồ sơ vào sổ "+day, "the case «"+c.Number+"» was not yet received then: it was opened on "+day)}
+	return &Error{Kind: ErrNotFound, Message: say("lúc đó chưa tiếp nhận hồ sơ «"+c.Number+"»: hồ sơ vào sổ "+day, "the case «"+c.Number+"» was not yet received then: it was opened on "+day)}
 }
 
 func noCase(district, id string) i18n.Text {

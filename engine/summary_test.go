@@ -82,7 +82,7 @@ func (c *city) lists(when string) {
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	all, err := c.Watched(c.t.Context(), "ward", time.Time{})
+	all, err := c.WatchedCases(c.t.Context(), "ward", time.Time{})
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -209,7 +209,7 @@ func TestPagesOfWorkAreAllOfIt(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, x := range p.Cases {
-				all = append(all, fmt.Sprint(x.ID, " ", x.Why, " ", x.Asked, " ", len(x.Next)))
+				all = append(all, fmt.Sprint(x.ID, " ", x.Why, " ", x.NeedsAnswer, " ", len(x.Next)))
 			}
 			q.After = p.Next
 		}

@@ -17,7 +17,7 @@ import (
 func TestTrialLeavesNothingBehind(t *testing.T) {
 	c := virtualCity(t)
 	c.open("")
-	before, err := c.Standing(t.Context())
+	before, err := c.Status(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -52,7 +52,7 @@ func TestTrialLeavesNothingBehind(t *testing.T) {
 	if a, b := walk(), walk(); a != b {
 		t.Errorf("the same walk gives %s, then %s", a, b)
 	}
-	after, err := c.Standing(t.Context())
+	after, err := c.Status(t.Context())
 	if m, _, look := c.Procedure(t.Context(), "permit", 0); err != nil || look != nil || !after.At.Equal(before.At) || after.Positions["ward"] != before.Positions["ward"] || m.Title.EN == "Name of the procedure" {
 		t.Errorf("the trial is seen in the district: %+v, then %+v, %v, %v", before, after, err, look)
 	}

@@ -37,8 +37,8 @@ type Watched struct {
 
 // The outcomes of watched dossiers. Lists do not say more.
 const (
-	Ended    = "ended"    // by its status
-	Unlisted = "unlisted" // it was in hand, and the latest list does not name it
+	OutcomeEnded    = "ended"    // by its status
+	OutcomeUnlisted = "unlisted" // it was in hand, and the latest list does not name it
 )
 
 // listKind is the kind of the notes that keep lists.
@@ -61,7 +61,7 @@ func (e *Engine) Watch(ctx context.Context, district, system string, lists []wat
 	kept := map[string]listNote{}
 	for _, l := range lists {
 		if slices.ContainsFunc(l.Dossiers, func(d watch.Dossier) bool { return d.Code == "" }) {
-			return &Error{Kind: ErrInvalid, Says: say("danh sách có hồ sơ không có mã", "a list has a dossier without a code")}
+			return &Error{Kind: ErrInvalid, Message: say("danh sách có hồ sơ không có mã", "a list has a dossier without a code")}
 		}
 		n := listNote{cmp.Or(system, l.Source()), l}
 		name := strings.Join([]string{n.System, l.Day.String(), l.File}, "/")
@@ -141,9 +141,9 @@ func (e *Engine) listsOf(ctx context.Context, district string) ([]listNote, erro
 	return now.lists, nil
 }
 
-// Watched returns the dossiers of official systems that lists of a district name,
+// WatchedCases returns the dossiers of official systems that lists of a district name,
 // as of an instant, by code. The zero instant is now.
-func (e *Engine) Watched(ctx context.Context, district string, at time.Time) ([]Case, error) {
+func (e *Engine) WatchedCases(ctx context.Context, district string, at time.Time) ([]Case, error) {
 	kept, err := e.listsOf(ctx, district)
 	if err != nil || len(kept) == 0 {
 		return nil, err
@@ -208,12 +208,12 @@ func dossier(m *watch.Morning, district string, units []organisation.Unit, w *Wa
 	until := m.Today()
 	switch {
 	case last.Condition == watch.Settled:
-		c.Outcome, until = Ended, last.Day
+		c.Outcome, until = OutcomeEnded, last.Day
 		if !last.Ended.IsZero() {
 			until = last.Ended.Date
 		}
 	case last.Day != m.Days[len(m.Days)-1]:
-		c.Outcome, until = Unlisted, last.Day
+		c.Outcome, until = OutcomeUnlisted, last.Day
 	}
 	c.Age = max(0, int(until-cal.DateOf(c.Opened)))
 	if c.Outcome != "" {
@@ -279,7 +279,7 @@ func (e *Engine) mayReadWatched(ctx context.Context, district, code, person stri
 // watched returns one dossier of a district by its code; ErrNotFound if no list
 // names it.
 func (e *Engine) watched(ctx context.Context, district, code string) (Case, error) {
-	all, err := e.Watched(ctx, district, time.Time{})
+	all, err := e.WatchedCases(ctx, district, time.Time{})
 	if err != nil {
 		return Case{}, err
 	}

@@ -37,7 +37,7 @@ func officialLists() []watch.List {
 
 func (c *city) watched(at time.Time) []engine.Case {
 	c.t.Helper()
-	all, err := c.Watched(c.t.Context(), "ward", at)
+	all, err := c.WatchedCases(c.t.Context(), "ward", at)
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -60,7 +60,7 @@ func TestWatchedDossiersStandBesideOurCases(t *testing.T) {
 	if v.Watched.System != "H47" || v.Holder.Officer != "Lan" || !v.Due.Equal(time.Date(2026, 3, 5, 3, 0, 0, 0, time.UTC)) || v.Age != 5 {
 		t.Errorf("%+v", v)
 	}
-	if district, err := c.Find(t.Context(), "", last); district != "ward" || err != nil {
+	if district, err := c.DistrictOf(t.Context(), "", last); district != "ward" || err != nil {
 		t.Errorf("find: %q %v", district, err)
 	}
 	for _, id := range []string{"H47.2-260303-0009", "ward"} {

@@ -99,7 +99,7 @@ func (v *visit) readForm() error {
 		err = v.r.ParseMultipartForm(8 << 20)
 	}
 	if err != nil && !errors.Is(err, http.ErrNotMultipart) {
-		return &engine.Error{Kind: engine.ErrInvalid, Says: text("nội dung gửi lên không đọc được, hoặc quá lớn", "what was sent cannot be read, or is too large"), Err: err}
+		return &engine.Error{Kind: engine.ErrInvalid, Message: text("nội dung gửi lên không đọc được, hoặc quá lớn", "what was sent cannot be read, or is too large"), Err: err}
 	}
 	return nil
 }
@@ -112,9 +112,9 @@ func (v *visit) mine(c *engine.Case) error {
 // found is a case by its number, its id or, of a watched dossier, its official code. A part
 // of a case can lie in another district. One that they may not see is not there for them.
 func (v *visit) found(number string) (engine.Case, error) {
-	district, id, err := v.Numbered(v.ctx(), v.who.District, number)
+	district, id, err := v.ResolveNumber(v.ctx(), v.who.District, number)
 	if errors.Is(err, engine.ErrNotFound) { // an auditor's are elsewhere
-		district, id, err = v.Numbered(v.ctx(), "", number)
+		district, id, err = v.ResolveNumber(v.ctx(), "", number)
 	}
 	if errors.Is(err, engine.ErrNotFound) {
 		district, id, err = v.who.District, number, nil
@@ -127,7 +127,7 @@ func (v *visit) found(number string) (engine.Case, error) {
 		err = v.Access.May(v.ctx(), v.who, access.CaseShow, access.Of{District: c.District})
 	}
 	if errors.Is(err, engine.ErrNotFound) || errors.Is(err, access.ErrDenied) {
-		return engine.Case{}, &engine.Error{Kind: engine.ErrNotFound, Says: text("không có hồ sơ «"+number+"»", "no case «"+number+"»")}
+		return engine.Case{}, &engine.Error{Kind: engine.ErrNotFound, Message: text("không có hồ sơ «"+number+"»", "no case «"+number+"»")}
 	}
 	return c, err
 }
@@ -139,7 +139,7 @@ func (v *visit) refused(c *engine.Case, r *engine.RefusedError) error {
 	if err != nil {
 		return err
 	}
-	who, err := v.Applied(v.ctx(), c.District, c.ID, v.who.Officer)
+	who, err := v.ApplicantName(v.ctx(), c.District, c.ID, v.who.Officer)
 	if err != nil {
 		return err
 	}
@@ -202,7 +202,7 @@ func (v *visit) done() (*noticeView, error) {
 			title = casefile.Builtins[e.Event]
 		}
 		n := &noticeView{Words: v.say("Đã ghi “%s”", "Recorded “%s”", brief(title.In(v.lang))), Number: watch.Number(c.Number), Address: caseAddress(&c)}
-		if n.Who, err = v.Applied(v.ctx(), c.District, c.ID, v.who.Officer); err != nil {
+		if n.Who, err = v.ApplicantName(v.ctx(), c.District, c.ID, v.who.Officer); err != nil {
 			return nil, err
 		}
 		if to := names.Units[e.Handover.To]; !to.IsZero() {
@@ -227,7 +227,7 @@ func (v *visit) done() (*noticeView, error) {
 func (v *visit) command(c *engine.Case) (engine.Command, error) {
 	form := v.r.PostForm
 	seq, _ := strconv.ParseInt(form.Get("seq"), 10, 64) // 0 expects nothing
-	cmd := engine.Command{District: c.District, Case: c.ID, Event: form.Get("do"), Actor: v.who.Officer, For: form.Get("for"), Expect: seq, Door: v.who.Door}
+	cmd := engine.Command{District: c.District, Case: c.ID, Event: form.Get("do"), Actor: v.who.Officer, For: form.Get("for"), Expect: seq, Channel: v.who.Door}
 	read(&cmd, form)
 	return cmd, v.papers(&cmd)
 }

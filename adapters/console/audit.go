@@ -54,7 +54,7 @@ func (v *visit) audit() error {
 		}
 	}
 	if v.r.URL.Query().Has("now") {
-		found, err := v.Audit(v.ctx(), p.Of)
+		found, err := v.AuditDistrict(v.ctx(), p.Of)
 		if err != nil {
 			return err
 		}

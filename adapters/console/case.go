@@ -466,7 +466,7 @@ func received(c *engine.Case, cal *calendar.Calendar) string {
 // listedApplicant is who applied for a watched dossier, as far as the reader may know it.
 func (v *visit) listedApplicant(c *engine.Case) (string, error) {
 	name := c.Watched.Seen[len(c.Watched.Seen)-1].Applicant
-	if name == "" || c.Why == engine.Listed { // they have it
+	if name == "" || c.Why == engine.WhyListed { // they have it
 		return name, nil
 	}
 	may, err := v.Access.Personal(v.ctx(), v.who, c.District, c.ID)

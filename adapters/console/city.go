@@ -205,7 +205,7 @@ func (x *town) read(all []counted) error {
 		slices.SortStableFunc(all[1:], func(a, b counted) int { return cmp.Compare(b.late, a.late) })
 		all = all[:sideBySide]
 	}
-	now, err := x.Standing(x.ctx())
+	now, err := x.Status(x.ctx())
 	if err != nil {
 		return err
 	}
@@ -523,7 +523,7 @@ func (x *town) progress(p *place, column int, groups []engine.Group) {
 		r := x.rows[name]
 		if r == nil {
 			r = &progressView{Title: name}
-			if i := slices.IndexFunc(p.Runs, func(run engine.Running) bool { return run.Procedure == name }); i >= 0 {
+			if i := slices.IndexFunc(p.Runs, func(run engine.DistrictProcedure) bool { return run.Procedure == name }); i >= 0 {
 				r.Title = p.Runs[i].Title.In(x.lang)
 			}
 			x.rows[name] = r

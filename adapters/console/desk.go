@@ -109,10 +109,10 @@ func (v *visit) showDesk(status int, notice *noticeView, open *formView) error {
 	}
 	var held, pool, waiting []engine.Case
 	for _, t := range work.Cases {
-		if t.Asked {
+		if t.NeedsAnswer {
 			page.Questions++
 		}
-		if t.Asked && len(page.Asked) < waitingRows {
+		if t.NeedsAnswer && len(page.Asked) < waitingRows {
 			r, err := v.named(&t)
 			if err != nil {
 				return err
@@ -121,10 +121,10 @@ func (v *visit) showDesk(status int, notice *noticeView, open *formView) error {
 			page.Asked = append(page.Asked, r)
 		}
 		switch t.Why {
-		case engine.Asked: // with others now
-		case engine.Waiting, engine.Vacant, engine.Absent:
+		case engine.WhyAsked: // with others now
+		case engine.WhyWaiting, engine.WhyVacant, engine.WhyAbsent:
 			waiting = append(waiting, t)
-		case engine.Unclaimed:
+		case engine.WhyUnclaimed:
 			pool = append(pool, t)
 		default:
 			held = append(held, t)
@@ -331,7 +331,7 @@ func (v *visit) named(c *engine.Case) (r rowView, err error) {
 		r.Duty = cmp.Or(c.StateTitle.In(v.lang), r.Duty)
 		r.Who, err = v.listedApplicant(c)
 	} else {
-		r.Who, err = v.Applied(v.ctx(), c.District, c.ID, v.who.Officer)
+		r.Who, err = v.ApplicantName(v.ctx(), c.District, c.ID, v.who.Officer)
 	}
 	if r.Who != "" {
 		r.Title = lower(r.Title)
@@ -347,7 +347,7 @@ func (d *desk) moves(t *engine.Case) (moves []moveView, open *formView) {
 	q, room := d.r.URL.Query(), 32
 	for i := range t.Next {
 		n := &t.Next[i]
-		if t.Why == engine.Unclaimed && n.Event != casefile.EventClaim || t.Why != engine.Unclaimed && !offered(t, n) {
+		if t.Why == engine.WhyUnclaimed && n.Event != casefile.EventClaim || t.Why != engine.WhyUnclaimed && !offered(t, n) {
 			continue
 		}
 		m := moveView{Event: n.Event, Title: brief(n.Title.In(d.lang)), Case: t.Number, Seq: t.Seq, For: t.For, From: "desk", Usual: len(moves) == 0 && (n.Onward || n.Event == casefile.EventClaim)}
@@ -370,7 +370,7 @@ func (d *desk) moves(t *engine.Case) (moves []moveView, open *formView) {
 
 // offered reports whether a move is among what the holder does; what every case knows is
 // on its own page.
-func offered(t *engine.Case, n *engine.Next) bool {
+func offered(t *engine.Case, n *engine.Option) bool {
 	return casefile.Builtins[n.Event].IsZero() && (slices.Contains(n.By, procedure.ByHolder) || slices.Contains(n.By, t.Holder.Role))
 }
 
@@ -380,10 +380,10 @@ func (d *desk) waits(tasks []engine.Case) ([]waitView, error) {
 	for i := range tasks {
 		c := &tasks[i]
 		duty := cmp.Or(c.Duty, c.StateTitle).In(d.lang)
-		if c.Why == engine.Vacant {
+		if c.Why == engine.WhyVacant {
 			duty = d.say("Khuyết người, cần phân công: ", "Vacant, somebody has to be named: ") + c.UnitTitle.In(d.lang)
 		}
-		if c.Why == engine.Absent {
+		if c.Why == engine.WhyAbsent {
 			duty = d.say("%s đang nghỉ, có thể phân công người khác", "%s is away, somebody else can be named", c.OfficerName)
 		}
 		at := slices.IndexFunc(waits, func(w waitView) bool { return w.For == duty })

@@ -141,7 +141,7 @@ func packed(form url.Values) string {
 func unpacked(s string) (form url.Values, err error) {
 	long := flate.NewReader(base64.NewDecoder(base64.RawURLEncoding, strings.NewReader(s)))
 	if err = json.NewDecoder(io.LimitReader(long, mostDraft)).Decode(&form); err != nil {
-		err = &engine.Error{Kind: engine.ErrInvalid, Says: text("địa chỉ này không trọn vẹn; hãy sao chép lại cả địa chỉ", "this address is not whole; copy all of it again"), Err: err}
+		err = &engine.Error{Kind: engine.ErrInvalid, Message: text("địa chỉ này không trọn vẹn; hãy sao chép lại cả địa chỉ", "this address is not whole; copy all of it again"), Err: err}
 	}
 	return form, err
 }
@@ -265,7 +265,7 @@ func (v *visit) publish() error {
 	case errors.As(err, &faulty):
 		return v.edit(f, nil, faulty.Faults...)
 	case errors.Is(err, engine.ErrInvalid) && errors.As(err, &said):
-		return v.edit(f, &noticeView{Fault: true, Words: upper(said.Says.In(v.lang)) + "."})
+		return v.edit(f, &noticeView{Fault: true, Words: upper(said.Message.In(v.lang)) + "."})
 	case err != nil:
 		return err
 	}

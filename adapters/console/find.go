@@ -136,7 +136,7 @@ func (v *visit) find() error {
 	}
 	l.page.frameView = v.frame(v.say("Tìm hồ sơ", "Find a case"), "")
 	if l.page.Sought = strings.TrimSpace(v.r.URL.Query().Get("q")); l.page.Sought != "" {
-		l.everywhere(engine.Query{Text: l.page.Sought, Personal: v.Access.Reader(v.who)})
+		l.everywhere(engine.Query{Text: l.page.Sought, MayRead: v.Access.Reader(v.who)})
 	}
 	if err := l.fill(); err != nil {
 		return err
@@ -214,7 +214,7 @@ func (l *listing) circling() error {
 
 // between adds the cases that lately went between two units of the first district.
 func (l *listing) between(a, b string) error {
-	now, err := l.Standing(l.ctx())
+	now, err := l.Status(l.ctx())
 	if err != nil {
 		return err
 	}

@@ -66,11 +66,11 @@ func (v *visit) fill(f *formView, c *engine.Case, given url.Values) error {
 }
 
 // offer is what a case offers now under the name of an event, the zero Next for nothing.
-func offer(c *engine.Case, event string) engine.Next {
-	if i := slices.IndexFunc(c.Next, func(n engine.Next) bool { return n.Event == event }); i >= 0 {
+func offer(c *engine.Case, event string) engine.Option {
+	if i := slices.IndexFunc(c.Next, func(n engine.Option) bool { return n.Event == event }); i >= 0 {
 		return c.Next[i]
 	}
-	return engine.Next{}
+	return engine.Option{}
 }
 
 // warn tells who is about to end a case, or to ask the applicant for papers again, what

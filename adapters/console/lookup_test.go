@@ -12,9 +12,9 @@ import (
 func TestAReceiptTellsWhereTheCaseIs(t *testing.T) {
 	p := newPlace(t)
 	number, other := p.file("Hồ Quang Khánh"), p.file("Đỗ Minh")
-	letters, err := p.Letters(t.Context(), "xa-a", p.id(number))
+	letters, err := p.ReceiptCode(t.Context(), "xa-a", p.id(number))
 	p.check(err)
-	if again, err := p.Letters(t.Context(), "xa-a", p.id(number)); err != nil || again != letters || len(letters) != 8 {
+	if again, err := p.ReceiptCode(t.Context(), "xa-a", p.id(number)); err != nil || again != letters || len(letters) != 8 {
 		t.Fatalf("%q, then %q, %v", letters, again, err)
 	}
 	at := func(number, letters string) string {
@@ -25,7 +25,7 @@ func TestAReceiptTellsWhereTheCaseIs(t *testing.T) {
 	p.move(number, "an", "ask")
 	p.has(p.get("", at(number, letters)), http.StatusOK, "Hồ sơ đang chờ", "người nộp bổ sung: Bản vẽ")
 	p.move(other, "an", "submit")
-	lettersOfOther, err := p.Letters(t.Context(), "xa-a", p.id(other))
+	lettersOfOther, err := p.ReceiptCode(t.Context(), "xa-a", p.id(other))
 	p.check(err)
 	p.has(p.get("an", "/cases/"+other+"/receipt"), http.StatusOK, "tám chữ cái <b>"+lettersOfOther+"</b>", "example.com/lookup", "<svg")
 	page := p.get("", at(other, lettersOfOther))
@@ -77,7 +77,7 @@ func TestAResultWaitsForItsOwner(t *testing.T) {
   done: {`).Replace(permit)
 	p := placeWith(t, text)
 	number := p.file("Đỗ Minh")
-	letters, err := p.Letters(t.Context(), "xa-a", p.id(number))
+	letters, err := p.ReceiptCode(t.Context(), "xa-a", p.id(number))
 	p.check(err)
 	receipt := "/lookup?" + url.Values{"number": {number}, "letters": {letters}}.Encode()
 	p.move(number, "an", "submit")

@@ -39,7 +39,7 @@ func (v *visit) catalogue() error {
 			continue // a later one follows, and nobody runs this one
 		}
 		list := &p.Others
-		if slices.ContainsFunc(c.Runs, func(r engine.InForce) bool { return r.District == v.home.Name }) {
+		if slices.ContainsFunc(c.Runs, func(r engine.Adoption) bool { return r.District == v.home.Name }) {
 			list = &p.Own
 		}
 		*list = append(*list, catalogueRow{c.Name, c.Title.In(v.lang), c.Code, c.Version})
@@ -105,7 +105,7 @@ type ruleView struct {
 func (v *visit) procedure() error {
 	version, _ := strconv.Atoi(v.r.URL.Query().Get("version")) // 0 is the last
 	if version == 0 {
-		if i := slices.IndexFunc(v.home.Runs, func(r engine.Running) bool { return r.Procedure == v.r.PathValue("name") }); i >= 0 {
+		if i := slices.IndexFunc(v.home.Runs, func(r engine.DistrictProcedure) bool { return r.Procedure == v.r.PathValue("name") }); i >= 0 {
 			version = v.home.Runs[i].Version
 		}
 	}
@@ -143,7 +143,7 @@ func (v *visit) procedure() error {
 
 // runs says that a district runs a version, since when, and which of the limits it made
 // shorter: those of a step stand with the step.
-func (v *visit) runs(p *procedureView, c *engine.CatalogueVersion, r *engine.InForce) error {
+func (v *visit) runs(p *procedureView, c *engine.CatalogueVersion, r *engine.Adoption) error {
 	names, err := v.Names(v.ctx(), r.District)
 	if err != nil {
 		return err

@@ -52,7 +52,7 @@ func (v *visit) showReception(status int, notice *noticeView, open *formView) er
 	if p.Chosen.Value == "" {
 		return v.show(status, "reception.html", p)
 	}
-	i := slices.IndexFunc(v.opens, func(r engine.Running) bool { return r.Procedure == p.Chosen.Value })
+	i := slices.IndexFunc(v.opens, func(r engine.DistrictProcedure) bool { return r.Procedure == p.Chosen.Value })
 	m, _, err := v.Procedure(v.ctx(), v.opens[i].Procedure, v.opens[i].Version)
 	if err != nil {
 		return err
@@ -91,7 +91,7 @@ func (p *receptionView) choose(typed string) {
 }
 
 // mayOpen finds the procedures of which somebody may open a case.
-func (v *visit) mayOpen() (list []engine.Running, err error) {
+func (v *visit) mayOpen() (list []engine.DistrictProcedure, err error) {
 	org, err := v.Organisation(v.ctx(), v.who.District)
 	if err != nil {
 		return nil, err
@@ -112,7 +112,7 @@ func (v *visit) mayOpen() (list []engine.Running, err error) {
 
 // opening is the case that a form opens, given what is filled in.
 func (v *visit) opening(name string, form url.Values) engine.Opening {
-	o := engine.Opening{Procedure: name, Command: engine.Command{District: v.who.District, Actor: v.who.Officer, Door: v.who.Door}}
+	o := engine.Opening{Procedure: name, Command: engine.Command{District: v.who.District, Actor: v.who.Officer, Channel: v.who.Door}}
 	read(&o.Command, form)
 	return o
 }
@@ -207,7 +207,7 @@ func (v *visit) accept(c *engine.Case) (bool, error) {
 		return false, nil
 	}
 	_, err = v.Do(v.ctx(), engine.Command{
-		ID: strings.Join([]string{v.who.District, v.who.Officer, c.ID, event}, "/"), District: c.District, Case: c.ID, Event: event, Actor: v.who.Officer, Door: v.who.Door,
+		ID: strings.Join([]string{v.who.District, v.who.Officer, c.ID, event}, "/"), District: c.District, Case: c.ID, Event: event, Actor: v.who.Officer, Channel: v.who.Door,
 	})
 	var refused *engine.RefusedError
 	if errors.As(err, &refused) && refused.Refusal.Code != casefile.CodeClosed {

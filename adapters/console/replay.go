@@ -98,7 +98,7 @@ func (v *visit) then(c *engine.Case, q url.Values) (*engine.Engine, error) {
 	if q.Get("at") != "" {
 		at, err := view.Moment(q.Get("at"), v.home.Calendar.Offset())
 		if err != nil {
-			return nil, &engine.Error{Kind: engine.ErrInvalid, Says: text("không đọc được ngày «"+q.Get("at")+"»", "no date can be read in «"+q.Get("at")+"»")}
+			return nil, &engine.Error{Kind: engine.ErrInvalid, Message: text("không đọc được ngày «"+q.Get("at")+"»", "no date can be read in «"+q.Get("at")+"»")}
 		}
 		return v.AsOf(v.ctx(), at)
 	}
@@ -164,7 +164,7 @@ func (v *visit) chain(p *replayView, c *engine.Case) error {
 		return err
 	}
 	p.Checked = v.checked(&found)
-	hashes, err := v.Hashes(v.ctx(), c.District, c.ID)
+	hashes, err := v.EntryHashes(v.ctx(), c.District, c.ID)
 	for i, h := range hashes {
 		seq := int64(i) + 1
 		p.Chain = append(p.Chain, linkView{seq, fmt.Sprintf("%.5x", h)[:5], p.address(seq), seq == p.Entry, seq > p.Entry})

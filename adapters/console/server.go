@@ -52,7 +52,7 @@ type server struct {
 // engine stays the caller's, who has it Run.
 func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	if eng == nil || c.Who == nil || c.Access == nil {
-		return nil, &engine.Error{Kind: engine.ErrInvalid, Says: i18n.Text{VI: "thiếu engine, Config.Who hoặc Config.Access", EN: "no engine, Config.Who or Config.Access"}}
+		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.Text{VI: "thiếu engine, Config.Who hoặc Config.Access", EN: "no engine, Config.Who or Config.Access"}}
 	}
 	if c.Log == nil {
 		c.Log = slog.New(slog.DiscardHandler)
@@ -89,7 +89,7 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	return mux, nil
 }
 
-var errNoPage = &engine.Error{Kind: engine.ErrNotFound, Says: i18n.Text{VI: "không có trang này", EN: "there is no such page"}}
+var errNoPage = &engine.Error{Kind: engine.ErrNotFound, Message: i18n.Text{VI: "không có trang này", EN: "there is no such page"}}
 
 // visit is one request of somebody who is signed in.
 type visit struct {
@@ -101,7 +101,7 @@ type visit struct {
 	now  time.Time
 	home engine.District // theirs
 	// opens are the procedures of which they may open a case: they work at a counter.
-	opens []engine.Running
+	opens []engine.DistrictProcedure
 	// trial is set where a case is only tried: it has no page and no papers.
 	trial bool
 }
@@ -185,7 +185,7 @@ func (v *visit) fail(err error) {
 	}
 	var said *engine.Error
 	if status < http.StatusInternalServerError && errors.As(err, &said) {
-		words = upper(said.Says.In(v.lang)) + "." // its hint speaks of the command line
+		words = upper(said.Message.In(v.lang)) + "." // its hint speaks of the command line
 	} else if status >= http.StatusInternalServerError {
 		v.Log.ErrorContext(v.ctx(), "a page failed", "route", v.r.Pattern, "error", err)
 	}

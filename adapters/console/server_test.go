@@ -136,7 +136,7 @@ func (p *place) file(owner string) string {
 
 func (p *place) id(number string) string {
 	p.t.Helper()
-	_, id, err := p.Numbered(p.t.Context(), "xa-a", number)
+	_, id, err := p.ResolveNumber(p.t.Context(), "xa-a", number)
 	p.check(err)
 	return id
 }
@@ -266,7 +266,7 @@ func TestWorkIsDoneFromTheDesk(t *testing.T) {
 func TestThreadFollowsTheHolder(t *testing.T) {
 	p := newPlace(t)
 	number := p.file("Trần Thị Nở")
-	if name, err := p.Applied(t.Context(), "xa-a", p.id(number), "chi"); name != "" || err != nil {
+	if name, err := p.ApplicantName(t.Context(), "xa-a", p.id(number), "chi"); name != "" || err != nil {
 		t.Errorf("whose unit never had the case reads %q, %v", name, err)
 	}
 	for i, step := range []struct{ actor, event string }{{"an", "claim"}, {"an", "submit"}, {"chi", "send_back"}, {"an", "ask"}} {

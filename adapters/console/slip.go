@@ -64,7 +64,7 @@ func (v *visit) slip() error {
 			return err
 		}
 		if !may {
-			return &engine.Error{Kind: access.ErrDenied, Says: text("chỉ đơn vị đã xử lý hồ sơ mới xem được giấy tờ có tên người nộp", "only units that have worked on the case see papers that name the applicant")}
+			return &engine.Error{Kind: access.ErrDenied, Message: text("chỉ đơn vị đã xử lý hồ sơ mới xem được giấy tờ có tên người nộp", "only units that have worked on the case see papers that name the applicant")}
 		}
 	}
 	seq, _ := strconv.ParseInt(v.r.URL.Query().Get("entry"), 10, 64) // what is no number is the last
@@ -73,7 +73,7 @@ func (v *visit) slip() error {
 		return err
 	}
 	if kind == view.SlipReceipt {
-		if p.Letters, err = v.Letters(v.ctx(), c.District, c.ID); err != nil {
+		if p.Letters, err = v.ReceiptCode(v.ctx(), c.District, c.ID); err != nil {
 			return err
 		}
 		p.Site = v.site()
@@ -105,7 +105,7 @@ func (v *visit) register() error {
 	if !isDay {
 		var isMonth bool
 		if from, isMonth = calendar.ParseDate(on + "-01"); !isMonth {
-			return &engine.Error{Kind: engine.ErrInvalid, Says: text("không đọc được ngày «"+on+"»", "no date can be read in «"+on+"»")}
+			return &engine.Error{Kind: engine.ErrInvalid, Message: text("không đọc được ngày «"+on+"»", "no date can be read in «"+on+"»")}
 		}
 		year, month, _ := from.Civil()
 		until = calendar.DateOf(year, month+1, 1)

@@ -86,13 +86,13 @@ func (t *run) goOn(form url.Values) (p walkView, err error) {
 		steps = steps[:len(steps)-1]
 	}
 	if len(steps) >= mostSteps {
-		return p, &engine.Error{Kind: engine.ErrInvalid, Says: text("lần chạy thử đã quá dài; hãy bắt đầu lại", "the trial run is too long; begin anew")}
+		return p, &engine.Error{Kind: engine.ErrInvalid, Message: text("lần chạy thử đã quá dài; hãy bắt đầu lại", "the trial run is too long; begin anew")}
 	}
 	var notice *noticeView
 	for i, s := range steps {
 		step, err := url.ParseQuery(s)
 		if err != nil {
-			return p, &engine.Error{Kind: engine.ErrInvalid, Says: text("trang gửi lên không đúng; hãy bắt đầu lại", "what the page sent is damaged; begin anew"), Err: err}
+			return p, &engine.Error{Kind: engine.ErrInvalid, Message: text("trang gửi lên không đúng; hãy bắt đầu lại", "what the page sent is damaged; begin anew"), Err: err}
 		}
 		err = t.take(step)
 		if said, err := t.refusal(err, nil); err != nil {
@@ -224,7 +224,7 @@ func (t *run) look(number string) error {
 	if number == "" {
 		return nil
 	}
-	district, id, err := t.Numbered(t.ctx(), "", number)
+	district, id, err := t.ResolveNumber(t.ctx(), "", number)
 	if err != nil {
 		return err
 	}
@@ -250,7 +250,7 @@ func (t *run) refusal(err error, f *formView) (string, error) {
 	case errors.Is(t.ctx().Err(), context.DeadlineExceeded):
 		return t.say("Lần chạy thử kéo dài quá lâu; hãy chọn lúc gần hơn.", "The trial run takes too long; choose an earlier time."), nil
 	case errors.As(err, &said) && (errors.Is(err, engine.ErrInvalid) || errors.Is(err, engine.ErrNotFound)):
-		return upper(said.Says.In(t.lang)) + ".", nil
+		return upper(said.Message.In(t.lang)) + ".", nil
 	}
 	return "", err
 }
@@ -352,7 +352,7 @@ func (t *run) next(people []view.Choice) (who string, leads bool, err error) {
 		if err != nil {
 			return "", false, err
 		}
-		if slices.ContainsFunc(options, func(n engine.Next) bool { return n.Refusal == nil && n.Onward }) {
+		if slices.ContainsFunc(options, func(n engine.Option) bool { return n.Refusal == nil && n.Onward }) {
 			return c.Value, true, nil
 		}
 	}

@@ -59,7 +59,7 @@ type Once struct {
 // values of lists are, so that the same words are the same.
 func (c *call) form(district string, f *Form, key string) engine.Command {
 	cmd := engine.Command{
-		District: district, Actor: c.person(district), Door: c.who.Door, For: f.For, Unit: f.Unit, Officer: f.Officer, Finding: f.Finding, Lacks: f.Lacks,
+		District: district, Actor: c.person(district), Channel: c.who.Door, For: f.For, Unit: f.Unit, Officer: f.Officer, Finding: f.Finding, Lacks: f.Lacks,
 		Values: composed(f.Values), Documents: f.Documents, Amounts: f.Amounts, ChildUnits: f.ChildUnits,
 	}
 	if key != "" { // a key is the sender's own
@@ -203,7 +203,7 @@ func (c *call) load(in *struct {
 			return doc, err
 		}
 	}
-	var l engine.Loaded
+	var l engine.LoadResult
 	if in.On == "" {
 		l, err = c.LoadAs(c.r.Context(), c.person(in.District), name, in.RawBody, nil)
 	} else if on, ok := calendar.ParseDate(in.On); ok {
@@ -224,7 +224,7 @@ func (c *call) forget(in *struct {
 	Officer string `path:"officer" maxLength:"64" doc:"The id of an officer"`
 }) (doc view.Districts, err error) {
 	if err = c.may(in.District, ""); err == nil {
-		err = c.Forget(c.r.Context(), in.District, in.Officer)
+		err = c.ForgetOfficer(c.r.Context(), in.District, in.Officer)
 	}
 	if err != nil {
 		return doc, err

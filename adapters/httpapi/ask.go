@@ -78,7 +78,7 @@ func (c *call) audit(in *struct{ InDistrict }) (doc view.Verdict, err error) {
 	if err := c.may(in.District, ""); err != nil {
 		return doc, err
 	}
-	doc.Verdict, err = c.Audit(c.r.Context(), in.District)
+	doc.Verdict, err = c.AuditDistrict(c.r.Context(), in.District)
 	return doc, err
 }
 

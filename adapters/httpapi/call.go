@@ -184,10 +184,10 @@ func (c *call) find(typed string) (district, id string, err error) {
 func (c *call) seek(typed string) (district, id string, err error) {
 	ctx := c.r.Context()
 	for _, in := range []string{c.who.District, ""} {
-		if district, id, err = c.Numbered(ctx, in, typed); !errors.Is(err, engine.ErrNotFound) {
+		if district, id, err = c.ResolveNumber(ctx, in, typed); !errors.Is(err, engine.ErrNotFound) {
 			return district, id, err
 		}
 	}
-	district, err = c.Find(ctx, c.who.District, typed)
+	district, err = c.DistrictOf(ctx, c.who.District, typed)
 	return district, typed, err
 }

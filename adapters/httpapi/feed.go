@@ -153,9 +153,9 @@ func following(s *server, op huma.Operation) {
 	}) (*huma.StreamResponse, error) {
 		c := ctx.Value(callKey{}).(*call)
 		district, err := c.in(in.District)
-		var now engine.Standing
+		var now engine.Status
 		if err == nil {
-			now, err = s.engine.Standing(ctx)
+			now, err = s.engine.Status(ctx)
 		}
 		if err != nil {
 			return nil, c.problem(err)

@@ -212,7 +212,7 @@ func (c *call) declared(district, id string) map[string]bool {
 		identity = m.Identity
 	}
 	known := map[string]bool{engine.Reason: true}
-	if words, err := c.engine.Words(ctx, identity); err == nil {
+	if words, err := c.engine.Labels(ctx, identity); err == nil {
 		for _, names := range []map[string]i18n.Text{words.States, words.Events, words.Clocks, words.Roles, words.Documents, words.Data} {
 			for name := range names {
 				known[name] = true

@@ -58,7 +58,7 @@ func (c *call) list(in *Which, district string, q engine.Query) (doc view.Cases,
 // filters finds what cases are chosen by. A name that nobody knows is a mistake in the
 // question, not one that no case matches.
 func (c *call) filters(district string, procedure, state, unit, officer *string) error {
-	err := c.Filters(c.r.Context(), &district, procedure, state, unit, officer)
+	err := c.ResolveFilters(c.r.Context(), &district, procedure, state, unit, officer)
 	if !errors.Is(err, engine.ErrNotFound) {
 		return err
 	}
@@ -83,7 +83,7 @@ func (c *call) lookup(in *struct {
 	if err != nil {
 		return doc, err
 	}
-	doc, err = c.list(&in.Which, district, engine.Query{Text: in.Text, Personal: c.Access.Reader(c.who)})
+	doc, err = c.list(&in.Which, district, engine.Query{Text: in.Text, MayRead: c.Access.Reader(c.who)})
 	if err != nil {
 		return doc, err
 	}

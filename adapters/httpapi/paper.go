@@ -64,7 +64,7 @@ func giving(s *server, op huma.Operation) {
 		if err != nil {
 			return nil, c.problem(err)
 		}
-		paper, err := c.engine.Paper(ctx, district, id, in.Name)
+		paper, err := c.engine.OpenPaper(ctx, district, id, in.Name)
 		if err != nil {
 			return nil, c.problem(err)
 		}

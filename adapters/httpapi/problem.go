@@ -171,7 +171,7 @@ func (c *call) problem(err error) *Problem {
 	words := p.Detail
 	var e *engine.Error
 	if errors.As(err, &e) {
-		words = e.Says.In(c.lang) // its hint speaks of the command line
+		words = e.Message.In(c.lang) // its hint speaks of the command line
 	} else if errors.As(err, &said) {
 		words = said.Text().In(c.lang)
 	}

@@ -74,7 +74,7 @@ type server struct {
 // concurrent use. The engine stays the caller's, who has it Run.
 func New(e *engine.Engine, c Config) (http.Handler, error) {
 	if e == nil || c.Access == nil {
-		return nil, &engine.Error{Kind: engine.ErrInvalid, Says: say("thiếu engine hoặc Config.Access", "no engine, or no Config.Access")}
+		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: say("thiếu engine hoặc Config.Access", "no engine, or no Config.Access")}
 	}
 	if c.Log == nil {
 		c.Log = slog.New(slog.DiscardHandler)
@@ -83,7 +83,7 @@ func New(e *engine.Engine, c Config) (http.Handler, error) {
 	if c.PublicURL != "" {
 		u, err := url.Parse(c.PublicURL)
 		if err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" || strings.Trim(u.Path, "/") != "" {
-			return nil, &engine.Error{Kind: engine.ErrInvalid, Says: say("PublicURL phải có dạng https://tên-máy", "PublicURL must look like https://host")}
+			return nil, &engine.Error{Kind: engine.ErrInvalid, Message: say("PublicURL phải có dạng https://tên-máy", "PublicURL must look like https://host")}
 		}
 		s.host = u.Hostname()
 		if err := s.origins.AddTrustedOrigin(u.Scheme + "://" + u.Host); err != nil {

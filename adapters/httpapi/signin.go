@@ -45,7 +45,7 @@ func Who(ctx context.Context) (access.Identity, bool) {
 func (s *server) signedIn(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		v, began := new(visit), time.Now()
-		r = r.WithContext(engine.Question(context.WithValue(r.Context(), visitKey{}, v)))
+		r = r.WithContext(engine.WithRegisterCache(context.WithValue(r.Context(), visitKey{}, v)))
 		r.RemoteAddr = sender(r)
 		defer func() { s.told(r, v, w, time.Since(began)) }()
 		var err error

@@ -58,7 +58,7 @@ func newIdentities(o *OpenID) (*identities, error) {
 		}
 	}
 	if o.Issuer == "" || o.ClientID == "" || by%3 != 0 {
-		return nil, &engine.Error{Kind: engine.ErrInvalid, Says: say("OpenID cần Issuer, ClientID, và cả ba địa chỉ AuthURL, TokenURL, KeysURL hoặc không địa chỉ nào",
+		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: say("OpenID cần Issuer, ClientID, và cả ba địa chỉ AuthURL, TokenURL, KeysURL hoặc không địa chỉ nào",
 			"OpenID needs Issuer, ClientID, and all or none of AuthURL, TokenURL and KeysURL")}
 	}
 	ids := &identities{OpenID: *o}
@@ -95,7 +95,7 @@ func (ids *identities) find(ctx context.Context, back string) (*oidc.Provider, *
 }
 
 func away(err error) error {
-	return &engine.Error{Kind: engine.ErrUnavailable, Says: say("nơi xác thực tài khoản không trả lời", "the identity provider does not answer"), Hint: say("thử lại", "try again"), Err: err}
+	return &engine.Error{Kind: engine.ErrUnavailable, Message: say("nơi xác thực tài khoản không trả lời", "the identity provider does not answer"), Hint: say("thử lại", "try again"), Err: err}
 }
 
 // trip is what a browser keeps while its person is at the provider: only with the same
@@ -171,7 +171,7 @@ func (s *server) proven(r *http.Request) (next string, who access.Identity, err 
 	}
 	who, err = s.Access.Called(r.Context(), "", login)
 	if errors.Is(err, access.ErrUnknown) {
-		err = &engine.Error{Kind: access.ErrDenied, Says: say("tài khoản này chưa gắn với công chức nào đang giữ vị trí", "this account belongs to nobody who has a post here"),
+		err = &engine.Error{Kind: access.ErrDenied, Message: say("tài khoản này chưa gắn với công chức nào đang giữ vị trí", "this account belongs to nobody who has a post here"),
 			Hint: say("xin quản trị viên ghi login trong tệp địa phương", "ask an administrator to write it as login into the district's file")}
 	}
 	return next, who, err
@@ -204,5 +204,5 @@ func (ids *identities) login(ctx context.Context, provider *oidc.Provider, token
 }
 
 func notProven(err error) error {
-	return &engine.Error{Kind: access.ErrUnknown, Says: say("chưa xác nhận được tài khoản", "the account could not be confirmed"), Hint: say("đăng nhập lại", "sign in again"), Err: err}
+	return &engine.Error{Kind: access.ErrUnknown, Message: say("chưa xác nhận được tài khoản", "the account could not be confirmed"), Hint: say("đăng nhập lại", "sign in again"), Err: err}
 }

@@ -181,7 +181,7 @@ func (s *server) showChange(w http.ResponseWriter, r *http.Request, fault error)
 		}
 	}
 	if errors.Is(err, access.ErrUnknown) {
-		err = &engine.Error{Kind: access.ErrDenied, Says: say("tài khoản này chưa có mật khẩu; xin quản trị viên liên kết để đặt", "this account has no password; ask an administrator for a link to set one")}
+		err = &engine.Error{Kind: access.ErrDenied, Message: say("tài khoản này chưa có mật khẩu; xin quản trị viên liên kết để đặt", "this account has no password; ask an administrator for a link to set one")}
 	}
 	s.showDoor(w, r, http.StatusOK, d, cmp.Or(fault, err))
 }
@@ -210,7 +210,7 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 	invitation := r.PostForm.Get("invitation")
 	who, there := Who(r.Context())
 	if invitation == "" && !there {
-		s.showDoor(w, r, 0, door{Next: "/password"}, &engine.Error{Kind: access.ErrUnknown, Says: say(
+		s.showDoor(w, r, 0, door{Next: "/password"}, &engine.Error{Kind: access.ErrUnknown, Message: say(
 			"phiên đăng nhập đã hết, mật khẩu chưa đổi; hãy đăng nhập lại", "you are no longer signed in, and the password was not changed; sign in again")})
 		return
 	}
@@ -241,7 +241,7 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 func (s *server) invite(w http.ResponseWriter, r *http.Request, secret string, fault error) {
 	in, err := s.Access.Invited(r.Context(), secret)
 	if errors.Is(err, access.ErrUnknown) {
-		err = &engine.Error{Kind: access.ErrUnknown, Says: say("liên kết này đã dùng hoặc đã hết hạn; xin quản trị viên liên kết mới", "this link was used or is too old; ask an administrator for a new one")}
+		err = &engine.Error{Kind: access.ErrUnknown, Message: say("liên kết này đã dùng hoặc đã hết hạn; xin quản trị viên liên kết mới", "this link was used or is too old; ask an administrator for a new one")}
 	}
 	if err != nil {
 		s.showDoor(w, r, 0, door{}, err)

@@ -155,7 +155,7 @@ func (a *archive) count(table string) string {
 
 func (a *archive) audit() replay.Verdict {
 	a.Helper()
-	v, err := engine.Audit(a.Context(), a.store, nil)
+	v, err := engine.AuditStore(a.Context(), a.store, nil)
 	a.must(err)
 	return v
 }

@@ -210,7 +210,7 @@ func TestSimulateKeepsASoundCity(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer st.Close()
-	v, err := engine.Audit(t.Context(), st, nil)
+	v, err := engine.AuditStore(t.Context(), st, nil)
 	if err != nil || !v.OK || v.Cases == 0 {
 		t.Errorf("%+v, %v", v, err)
 	}

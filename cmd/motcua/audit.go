@@ -26,7 +26,7 @@ func auditReplayCmd(a *app) *cobra.Command {
 				return err
 			}
 			defer st.Close()
-			v, err := engine.Audit(c.Context(), st, a.PapersOf(a.DB))
+			v, err := engine.AuditStore(c.Context(), st, a.PapersOf(a.DB))
 			if err != nil {
 				return cli.Failing(err)
 			}

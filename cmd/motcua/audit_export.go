@@ -77,7 +77,7 @@ func (x *auditExport) run(ctx context.Context, s *session) (err error) {
 	}
 	j, err := newExport(ctx, s.Engine, s.store, x.a.Lang, x.district)
 	if err == nil && x.oneCase != "" && x.district == "" {
-		x.district, err = s.Find(ctx, "", x.oneCase)
+		x.district, err = s.DistrictOf(ctx, "", x.oneCase)
 	}
 	if err == nil && x.oneCase != "" {
 		var c engine.Case
@@ -136,7 +136,7 @@ func (x *auditExport) write(ctx context.Context, j *eventlog.Export, to io.Write
 func newExport(ctx context.Context, eng *engine.Engine, st store.Store, lang i18n.Lang, district string) (*eventlog.Export, error) {
 	logs, err := eng.Logs(ctx, district)
 	return &eventlog.Export{Store: st, Districts: logs, Lang: lang, Titles: func(ctx context.Context, identity string) (map[string]i18n.Text, error) {
-		words, err := eng.Words(ctx, identity)
+		words, err := eng.Labels(ctx, identity)
 		return words.Events, err
 	}}, err
 }

@@ -38,7 +38,7 @@ func caseOpenCmd(a *app) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				if err := s.resolve(c.Context(), engine.ACase, engine.Place{District: cmd.District}, &follows); err != nil {
+				if err := s.resolve(c.Context(), engine.NounCase, engine.Scope{District: cmd.District}, &follows); err != nil {
 					return err
 				}
 				answer, err := s.OpenCase(c.Context(), engine.Opening{Command: cmd, Procedure: name, Follows: follows, Applicant: applicant})
@@ -58,7 +58,7 @@ func (s *session) procedure(ctx context.Context, district, arg string) (string, 
 		return arg, nil
 	}
 	if !isPath(arg) {
-		return s.Meant(ctx, engine.AProcedure, engine.Place{District: district}, arg)
+		return s.Resolve(ctx, engine.NounProcedure, engine.Scope{District: district}, arg)
 	}
 	b, err := os.ReadFile(arg)
 	if err != nil {

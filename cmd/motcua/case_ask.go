@@ -21,7 +21,7 @@ func caseShowCmd(a *app) *cobra.Command {
 					return err
 				}
 				if person != engine.Applicant {
-					if err := s.resolve(c.Context(), engine.AnOfficer, engine.Place{District: district}, &person); err != nil {
+					if err := s.resolve(c.Context(), engine.NounOfficer, engine.Scope{District: district}, &person); err != nil {
 						return err
 					}
 				}
@@ -59,12 +59,12 @@ func caseOptionsCmd(a *app) *cobra.Command {
 				if o.Command, err = f.command(c.Context(), s, args[0]); err != nil {
 					return err
 				}
-				in := engine.Place{District: o.District, Case: o.Case}
-				if err := s.resolve(c.Context(), engine.AProcedure, in, &o.Procedure); err != nil {
+				in := engine.Scope{District: o.District, Case: o.Case}
+				if err := s.resolve(c.Context(), engine.NounProcedure, in, &o.Procedure); err != nil {
 					return err
 				}
 				if o.Event = args[1]; o.Event != "" {
-					if err := s.attempt(c.Context(), engine.AMove, in, &o.Event); err != nil {
+					if err := s.attempt(c.Context(), engine.NounMove, in, &o.Event); err != nil {
 						return err
 					}
 				}

@@ -18,13 +18,13 @@ func caseDoCmd(a *app) *cobra.Command {
 		a.Say("Thực hiện một bước (kể cả assign, note, resume, take_back)", "Make a move (assign, note, resume and take_back too)"),
 		func(ctx context.Context, s *session, cmd engine.Command, args []string) (engine.Answer, error) {
 			cmd.Event = args[1]
-			if err := s.attempt(ctx, engine.AMove, engine.Place{District: cmd.District, Case: cmd.Case}, &cmd.Event); err != nil {
+			if err := s.attempt(ctx, engine.NounMove, engine.Scope{District: cmd.District, Case: cmd.Case}, &cmd.Event); err != nil {
 				return engine.Answer{}, err
 			}
 			if officer, set := cmd.Values["officer"]; set && cmd.Event == engine.Assign && cmd.Officer == "" {
 				cmd.Officer = officer
 				delete(cmd.Values, "officer")
-				if err := s.attempt(ctx, engine.AnOfficer, engine.Place{District: cmd.District}, &cmd.Officer); err != nil {
+				if err := s.attempt(ctx, engine.NounOfficer, engine.Scope{District: cmd.District}, &cmd.Officer); err != nil {
 					return engine.Answer{}, err
 				}
 			}
@@ -127,7 +127,7 @@ func caseAnswerCmd(a *app) *cobra.Command {
 				return engine.Answer{}, cli.Bad("thiếu --text", "--text is missing")
 			}
 			cmd.Event, cmd.Finding, cmd.Values[engine.Reason] = engine.AnswerFinding, args[1], text
-			if err := s.attempt(ctx, engine.AFinding, engine.Place{District: cmd.District, Case: cmd.Case}, &cmd.Finding); err != nil {
+			if err := s.attempt(ctx, engine.NounFinding, engine.Scope{District: cmd.District, Case: cmd.Case}, &cmd.Finding); err != nil {
 				return engine.Answer{}, err
 			}
 			return s.Do(ctx, cmd)

@@ -47,7 +47,7 @@ func (f *commandFlags) addContent(a *app, c *cobra.Command) {
 // for an opening.
 func (f *commandFlags) command(ctx context.Context, s *session, id string) (engine.Command, error) {
 	cmd := engine.Command{
-		ID: f.id, Case: id, Door: engine.CommandLine, Actor: f.as, For: f.whom, Officer: f.officer, Expect: f.expect,
+		ID: f.id, Case: id, Channel: engine.CommandLine, Actor: f.as, For: f.whom, Officer: f.officer, Expect: f.expect,
 		ChildUnits: map[string]string{}, Values: map[string]string{}, Documents: map[string]string{},
 	}
 	if f.expect < 0 {
@@ -72,7 +72,7 @@ func (f *commandFlags) command(ctx context.Context, s *session, id string) (engi
 			return cmd, err
 		}
 		cmd.At = at
-		if err := s.Begin(ctx, at); err != nil {
+		if err := s.ApplyPlans(ctx, at); err != nil {
 			return cmd, err
 		}
 	}
@@ -86,20 +86,20 @@ func (f *commandFlags) mean(ctx context.Context, s *session, cmd *engine.Command
 			return err
 		}
 	}
-	if err := s.resolve(ctx, engine.ACase, engine.Place{District: cmd.District}, &cmd.Case); err != nil {
+	if err := s.resolve(ctx, engine.NounCase, engine.Scope{District: cmd.District}, &cmd.Case); err != nil {
 		return err
 	}
 	if cmd.District == "" {
-		if cmd.District, err = s.Find(ctx, "", cmd.Case); err != nil {
+		if cmd.District, err = s.DistrictOf(ctx, "", cmd.Case); err != nil {
 			return err
 		}
 	}
-	in := engine.Place{District: cmd.District}
+	in := engine.Scope{District: cmd.District}
 	for _, who := range []*string{&cmd.Actor, &cmd.For, &cmd.Officer} {
 		if *who == engine.Applicant {
 			continue
 		}
-		if err := s.attempt(ctx, engine.AnOfficer, in, who); err != nil {
+		if err := s.attempt(ctx, engine.NounOfficer, in, who); err != nil {
 			return err
 		}
 	}
@@ -107,11 +107,11 @@ func (f *commandFlags) mean(ctx context.Context, s *session, cmd *engine.Command
 		if strings.Contains(unit, ":") {
 			continue // of another district
 		}
-		if cmd.ChildUnits[child], err = s.Meant(ctx, engine.AUnit, in, unit); err != nil {
+		if cmd.ChildUnits[child], err = s.Resolve(ctx, engine.NounUnit, in, unit); err != nil {
 			return err
 		}
 	}
-	return s.resolve(ctx, engine.AUnit, in, &cmd.Unit)
+	return s.resolve(ctx, engine.NounUnit, in, &cmd.Unit)
 }
 
 func (f *commandFlags) values(cmd *engine.Command) error {

@@ -80,13 +80,13 @@ func (f *listFlags) read(ctx context.Context, s *session) error {
 		return err
 	}
 	if f.Mine != "" {
-		if err := s.Officer(ctx, &f.District, &f.Mine); err != nil {
+		if err := s.ResolveOfficer(ctx, &f.District, &f.Mine); err != nil {
 			return err
 		}
 	}
 	if f.reader != "" {
 		of := f.District // cases of other wards are found, too
-		if err := s.Officer(ctx, &of, &f.reader); err != nil {
+		if err := s.ResolveOfficer(ctx, &of, &f.reader); err != nil {
 			return err
 		}
 	}

@@ -26,11 +26,11 @@ func casePaperCmd(a *app) *cobra.Command {
 				}
 				if district == "" {
 					var err error
-					if district, err = s.Find(c.Context(), "", args[0]); err != nil {
+					if district, err = s.DistrictOf(c.Context(), "", args[0]); err != nil {
 						return err
 					}
 				}
-				paper, err := s.Paper(c.Context(), district, args[0], args[1])
+				paper, err := s.OpenPaper(c.Context(), district, args[0], args[1])
 				if err != nil {
 					return err
 				}

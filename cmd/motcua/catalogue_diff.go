@@ -55,7 +55,7 @@ func (s *session) version(ctx context.Context, arg string) (view.Procedure, erro
 		return view.Procedure{}, cli.Bad("phiên bản "+cli.Quote(number)+" không phải số từ 1 trở lên", "the version "+cli.Quote(number)+" is no number of at least 1")
 	}
 	if !isPath(arg) {
-		id, err := s.Meant(ctx, engine.AProcedure, engine.Place{}, name)
+		id, err := s.Resolve(ctx, engine.NounProcedure, engine.Scope{}, name)
 		if err == nil {
 			var m *procedure.Machine
 			var d *procedure.Definition

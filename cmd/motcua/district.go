@@ -23,7 +23,7 @@ func districtShowCmd(a *app) *cobra.Command {
 		RunE: func(c *cobra.Command, names []string) error {
 			return a.ask(c.Context(), &q, func(s *session) error {
 				for i := range names {
-					if err := s.resolve(c.Context(), engine.ADistrict, engine.Place{}, &names[i]); err != nil {
+					if err := s.resolve(c.Context(), engine.NounDistrict, engine.Scope{}, &names[i]); err != nil {
 						return err
 					}
 				}
@@ -47,7 +47,7 @@ func districtHistoryCmd(a *app) *cobra.Command {
 		Args:  cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, names []string) error {
 			return a.ask(c.Context(), &q, func(s *session) error {
-				if err := s.resolve(c.Context(), engine.ADistrict, engine.Place{}, &names[0]); err != nil {
+				if err := s.resolve(c.Context(), engine.NounDistrict, engine.Scope{}, &names[0]); err != nil {
 					return err
 				}
 				return a.Show(view.ShowHistory(c.Context(), s.Engine, a.Lang, names[0]))
@@ -65,13 +65,13 @@ func districtEraseCmd(a *app) *cobra.Command {
 		Args:  cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
 			return a.session(c.Context(), cli.Existing, func(s *session) error {
-				if err := s.resolve(c.Context(), engine.ADistrict, engine.Place{}, &args[0]); err != nil {
+				if err := s.resolve(c.Context(), engine.NounDistrict, engine.Scope{}, &args[0]); err != nil {
 					return err
 				}
-				if err := s.resolve(c.Context(), engine.AnOfficer, engine.Place{District: args[0]}, &args[1]); err != nil {
+				if err := s.resolve(c.Context(), engine.NounOfficer, engine.Scope{District: args[0]}, &args[1]); err != nil {
 					return err
 				}
-				if err := s.Forget(c.Context(), args[0], args[1]); err != nil {
+				if err := s.ForgetOfficer(c.Context(), args[0], args[1]); err != nil {
 					return err
 				}
 				return a.Show(view.ShowDistricts(c.Context(), s.Engine, a.Lang, args[0]))

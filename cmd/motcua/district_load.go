@@ -116,7 +116,7 @@ func (s *session) load(ctx context.Context, f districtFiles, by, at string, on c
 	return s.app.Print(doc)
 }
 
-func (s *session) loadOne(ctx context.Context, f engine.File, beside engine.Lookup, by string, on calendar.Date) (engine.Loaded, error) {
+func (s *session) loadOne(ctx context.Context, f engine.File, beside engine.Lookup, by string, on calendar.Date) (engine.LoadResult, error) {
 	if on != 0 {
 		return s.Plan(ctx, on, by, f.Name, f.Text, beside)
 	}
@@ -132,7 +132,7 @@ func (s *session) begin(ctx context.Context, at string) error {
 	if err != nil {
 		return err
 	}
-	if err := s.Begin(ctx, t); err != nil {
+	if err := s.ApplyPlans(ctx, t); err != nil {
 		return err
 	}
 	return s.Advance(ctx, t)

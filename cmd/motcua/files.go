@@ -68,7 +68,7 @@ func among(files func() []string) engine.Lookup {
 			d := source.Read(b).Definition
 			version := d.Name + "@" + strconv.Itoa(d.Version)
 			if other, there := first[version]; there {
-				twice[version] = &engine.TwiceError{Procedure: d.Name, Version: d.Version, Files: [2]string{other, file}}
+				twice[version] = &engine.DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{other, file}}
 			}
 			first[version], texts[version] = file, b
 			if texts[d.Name] == nil {

@@ -11,24 +11,24 @@ import (
 )
 
 // resolve puts an id in place of what people call something, if they said anything.
-func (s *session) resolve(ctx context.Context, noun engine.Noun, in engine.Place, typed *string) (err error) {
+func (s *session) resolve(ctx context.Context, noun engine.Noun, in engine.Scope, typed *string) (err error) {
 	if *typed != "" {
-		*typed, err = s.Meant(ctx, noun, in, *typed)
+		*typed, err = s.Resolve(ctx, noun, in, *typed)
 	}
 	return err
 }
 
 // whichCase puts ids in place of a district, which may be left out, and a case.
 func (s *session) whichCase(ctx context.Context, district, id *string) error {
-	if err := s.resolve(ctx, engine.ADistrict, engine.Place{}, district); err != nil {
+	if err := s.resolve(ctx, engine.NounDistrict, engine.Scope{}, district); err != nil {
 		return err
 	}
-	return s.resolve(ctx, engine.ACase, engine.Place{District: *district}, id)
+	return s.resolve(ctx, engine.NounCase, engine.Scope{District: *district}, id)
 }
 
 // attempt is resolve for what a command is refused for, if nobody knows it, in the words
 // of the procedure and with what would be possible. The nearest names are told before.
-func (s *session) attempt(ctx context.Context, noun engine.Noun, in engine.Place, typed *string) error {
+func (s *session) attempt(ctx context.Context, noun engine.Noun, in engine.Scope, typed *string) error {
 	asked := *typed
 	err := s.resolve(ctx, noun, in, typed)
 	var unknown *engine.Error
@@ -37,7 +37,7 @@ func (s *session) attempt(ctx context.Context, noun engine.Noun, in engine.Place
 	}
 	*typed = asked
 	says := unknown.Text()
-	if noun == engine.AMove {
+	if noun == engine.NounMove {
 		says = unknown.Hint // the refusal names the move
 	}
 	if !says.IsZero() {
@@ -48,16 +48,16 @@ func (s *session) attempt(ctx context.Context, noun engine.Noun, in engine.Place
 
 // filters puts ids in place of what cases are chosen by.
 func (s *session) filters(ctx context.Context, district, procedure, state, unit, officer *string) error {
-	if err := s.resolve(ctx, engine.ADistrict, engine.Place{}, district); err != nil {
+	if err := s.resolve(ctx, engine.NounDistrict, engine.Scope{}, district); err != nil {
 		return err
 	}
-	return s.Filters(ctx, district, procedure, state, unit, officer)
+	return s.ResolveFilters(ctx, district, procedure, state, unit, officer)
 }
 
 // inDistrict is the district that somebody means, or the only one there is.
 func (s *session) inDistrict(ctx context.Context, typed string) (string, error) {
 	if typed != "" {
-		return s.Meant(ctx, engine.ADistrict, engine.Place{}, typed)
+		return s.Resolve(ctx, engine.NounDistrict, engine.Scope{}, typed)
 	}
 	all, err := s.Districts(ctx)
 	switch {

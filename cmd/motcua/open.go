@@ -77,13 +77,13 @@ func (a *app) ask(ctx context.Context, q *question, do func(*session) error) err
 			return err
 		}
 		err := do(s)
-		s.undone(s.Unreckoned())
+		s.undone(s.ProjectionErr())
 		return err
 	})
 }
 
 func (s *session) asOf(ctx context.Context, q *question, at time.Time) (err error) {
-	made, err := s.CopyOf(ctx)
+	made, err := s.BackupInfo(ctx)
 	if err != nil {
 		return err
 	}
@@ -95,7 +95,7 @@ func (s *session) asOf(ctx context.Context, q *question, at time.Time) (err erro
 		return err
 	}
 	if q.district == "" {
-		if q.district, err = s.Find(ctx, "", q.id); err != nil {
+		if q.district, err = s.DistrictOf(ctx, "", q.id); err != nil {
 			return err
 		}
 	}

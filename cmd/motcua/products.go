@@ -22,7 +22,7 @@ that was late already when it came says so. Notes, claims and cases passed on ar
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			return a.ask(c.Context(), &q, func(s *session) error {
-				if err := s.resolve(c.Context(), engine.ADistrict, engine.Place{}, &district); err != nil {
+				if err := s.resolve(c.Context(), engine.NounDistrict, engine.Scope{}, &district); err != nil {
 					return err
 				}
 				doc, err := view.ShowProducts(c.Context(), s.Engine, a.Lang, district, officer, month)

@@ -108,9 +108,9 @@ A finding accuses nobody: it is to be explained. A date in --from and --to count
 // owner finds the unit, else the officer, whose account is asked for.
 func (s *session) owner(ctx context.Context, district, typed *string) error {
 	unit := *typed
-	if s.resolve(ctx, engine.AUnit, engine.Place{District: *district}, &unit) == nil {
+	if s.resolve(ctx, engine.NounUnit, engine.Scope{District: *district}, &unit) == nil {
 		*typed = unit
 		return nil
 	}
-	return s.Officer(ctx, district, typed)
+	return s.ResolveOfficer(ctx, district, typed)
 }

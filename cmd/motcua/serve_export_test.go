@@ -53,7 +53,7 @@ func TestAnAuditorTakesTheJournalAlong(t *testing.T) {
 	there, err := s.a.Open(t.Context(), name, cli.ReadOnly, false)
 	must(err)
 	defer there.Close()
-	if v, err := engine.Audit(t.Context(), there, nil); err != nil || !v.OK || v.Cases != 1 {
+	if v, err := engine.AuditStore(t.Context(), there, nil); err != nil || !v.OK || v.Cases != 1 {
 		t.Errorf("%+v, %v", v, err)
 	}
 }

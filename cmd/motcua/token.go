@@ -48,7 +48,7 @@ func (f *officerFlags) mean(ctx context.Context, s *session) (err error) {
 	if f.district, err = s.inDistrict(ctx, f.district); err != nil {
 		return err
 	}
-	return s.resolve(ctx, engine.AnOfficer, engine.Place{District: f.district}, &f.as)
+	return s.resolve(ctx, engine.NounOfficer, engine.Scope{District: f.district}, &f.as)
 }
 
 func tokenNewCmd(a *app) *cobra.Command {
@@ -111,7 +111,7 @@ func tokenListCmd(a *app) *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			return a.people(c.Context(), cli.ReadOnly, func(s *session, known *access.Access) error {
-				if err := s.resolve(c.Context(), engine.ADistrict, engine.Place{}, &district); err != nil {
+				if err := s.resolve(c.Context(), engine.NounDistrict, engine.Scope{}, &district); err != nil {
 					return err
 				}
 				return a.Show(view.ShowTokens(c.Context(), s.Engine, a.Lang, known, district))

@@ -27,7 +27,7 @@ var (
 type Identity struct {
 	District string
 	Officer  string // their id in the register of the district
-	Door     engine.Door
+	Door     engine.Channel
 }
 
 // Config says how people stay signed in.
@@ -57,7 +57,7 @@ type Access struct {
 // New returns an Access to what an engine does.
 func New(e *engine.Engine, c Config) (*Access, error) {
 	if c.Session < 0 || c.Idle < 0 {
-		return nil, &engine.Error{Kind: engine.ErrInvalid, Says: say("Session, Idle không được âm", "Session and Idle cannot be negative")}
+		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: say("Session, Idle không được âm", "Session and Idle cannot be negative")}
 	}
 	c.Session, c.Idle = cmp.Or(c.Session, DefaultSession), cmp.Or(c.Idle, DefaultIdle)
 	return &Access{engine: e, notes: e.Notes(), config: c, hashing: make(chan struct{}, max(2, runtime.GOMAXPROCS(0)))}, nil
@@ -73,7 +73,7 @@ func (a *Access) serves(ctx context.Context, district, officer string) (bool, er
 }
 
 func unknown() error {
-	return &engine.Error{Kind: ErrUnknown, Says: say("chưa đăng nhập, hoặc phiên hay khóa truy cập đã hết hiệu lực", "not signed in, or the session or token is no longer valid"), Hint: say("đăng nhập lại", "sign in again")}
+	return &engine.Error{Kind: ErrUnknown, Message: say("chưa đăng nhập, hoặc phiên hay khóa truy cập đã hết hiệu lực", "not signed in, or the session or token is no longer valid"), Hint: say("đăng nhập lại", "sign in again")}
 }
 
 func say(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }

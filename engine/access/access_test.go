@@ -226,7 +226,7 @@ func TestPersonalValuesAreForTheUnitsOfTheCase(t *testing.T) {
 			if may {
 				got += who + " "
 			}
-			found, err := o.engine.Page(t.Context(), engine.Query{District: "ward", Text: "nguyen van", Personal: o.Reader(access.Identity{District: from, Officer: who})})
+			found, err := o.engine.Page(t.Context(), engine.Query{District: "ward", Text: "nguyen van", MayRead: o.Reader(access.Identity{District: from, Officer: who})})
 			must(t, err)
 			if slices.ContainsFunc(found.Cases, func(c engine.Case) bool { return c.ID == opened.Case }) != may {
 				t.Errorf("%s finds it among %d cases by a name, may read it: %v", who, len(found.Cases), may)

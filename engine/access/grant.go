@@ -71,7 +71,7 @@ func (a *Access) give(ctx context.Context, kind string, g grant, life time.Durat
 		if err != nil {
 			return "", g, err
 		}
-		return "", g, &engine.Error{Kind: engine.ErrNotFound, Says: say("«"+officer+"» không giữ vị trí nào ở "+names.District.VI, "«"+officer+"» has no post in "+names.District.EN), Hint: say("xem district show", "see district show")}
+		return "", g, &engine.Error{Kind: engine.ErrNotFound, Message: say("«"+officer+"» không giữ vị trí nào ở "+names.District.VI, "«"+officer+"» has no post in "+names.District.EN), Hint: say("xem district show", "see district show")}
 	}
 	var random [32]byte
 	rand.Read(random[:]) // never fails
@@ -179,7 +179,7 @@ func hashed(secret string) string {
 }
 
 func unreadable(n *store.Note, err error) error {
-	return &engine.Error{Kind: engine.ErrCorrupt, Says: say("dữ liệu đăng nhập ở «"+n.District+"» không đọc được", "what signs people in to «"+n.District+"» cannot be read"),
+	return &engine.Error{Kind: engine.ErrCorrupt, Message: say("dữ liệu đăng nhập ở «"+n.District+"» không đọc được", "what signs people in to «"+n.District+"» cannot be read"),
 		Err: n.Unreadable(err)}
 }
 
@@ -206,7 +206,7 @@ func (g *grant) token() Token {
 // has no post any more.
 func (a *Access) NewToken(ctx context.Context, district, officer string, life time.Duration) (secret string, t Token, err error) {
 	if life <= 0 {
-		return "", t, &engine.Error{Kind: engine.ErrInvalid, Says: say("khóa truy cập phải có thời hạn", "a token must last for some time")}
+		return "", t, &engine.Error{Kind: engine.ErrInvalid, Message: say("khóa truy cập phải có thời hạn", "a token must last for some time")}
 	}
 	secret, g, err := a.give(ctx, tokenKind, grant{district: district, Officer: officer}, life)
 	if err != nil {
@@ -244,7 +244,7 @@ func (a *Access) Revoke(ctx context.Context, district, id string) error {
 	}
 	i := slices.IndexFunc(kept, func(g grant) bool { return g.name[:idLength] == id })
 	if i < 0 {
-		return &engine.Error{Kind: engine.ErrNotFound, Says: say("không có khóa truy cập mang mã ấy", "there is no token of that id"), Hint: say("xem token list", "see token list")}
+		return &engine.Error{Kind: engine.ErrNotFound, Message: say("không có khóa truy cập mang mã ấy", "there is no token of that id"), Hint: say("xem token list", "see token list")}
 	}
 	return a.notes.PutNotes(ctx, kept[i].district, []store.Note{{Kind: tokenKind, Name: kept[i].name}})
 }
@@ -400,14 +400,14 @@ func (a *Access) Receipt(ctx context.Context, number, letters, from string) (c e
 }
 
 func (a *Access) received(ctx context.Context, number, letters string) (engine.Case, error) {
-	district, id, err := a.engine.Numbered(ctx, "", number)
+	district, id, err := a.engine.ResolveNumber(ctx, "", number)
 	if errors.Is(err, engine.ErrNotFound) || errors.Is(err, engine.ErrInvalid) { // of none, or of several
 		return engine.Case{}, noReceipt()
 	}
 	if err != nil {
 		return engine.Case{}, err
 	}
-	right, err := a.engine.Letters(ctx, district, id)
+	right, err := a.engine.ReceiptCode(ctx, district, id)
 	if err == nil && !hmac.Equal([]byte(right), []byte(letters)) {
 		err = noReceipt()
 	}
@@ -418,5 +418,5 @@ func (a *Access) received(ctx context.Context, number, letters string) (engine.C
 }
 
 func noReceipt() error {
-	return &engine.Error{Kind: ErrUnknown, Says: say("không có hồ sơ nào có mã và tám chữ cái ấy", "no case has that number and those eight letters"), Hint: say("xem lại trên giấy hẹn", "look at the receipt again")}
+	return &engine.Error{Kind: ErrUnknown, Message: say("không có hồ sơ nào có mã và tám chữ cái ấy", "no case has that number and those eight letters"), Hint: say("xem lại trên giấy hẹn", "look at the receipt again")}
 }

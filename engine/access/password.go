@@ -60,7 +60,7 @@ func (a *Access) key(ctx context.Context, c *account, password string) ([]byte, 
 		defer func() { <-a.hashing }()
 		return argon2.IDKey([]byte(norm.NFC.String(password)), c.Salt, c.Passes, c.Memory, 1, 32), nil
 	case <-ctx.Done():
-		return nil, &engine.Error{Kind: engine.ErrUnavailable, Says: say("đang có quá nhiều người đăng nhập", "too many sign in at once"), Hint: say("thử lại", "try again"), Err: ctx.Err()}
+		return nil, &engine.Error{Kind: engine.ErrUnavailable, Message: say("đang có quá nhiều người đăng nhập", "too many sign in at once"), Hint: say("thử lại", "try again"), Err: ctx.Err()}
 	}
 }
 
@@ -138,7 +138,7 @@ func (a *Access) proven(ctx context.Context, in SignIn, now time.Time) (who Iden
 	if kept.Factor == nil {
 		needs, err := a.needsFactor(ctx, who)
 		if err == nil && needs {
-			err = &engine.Error{Kind: ErrDenied, Says: say("vị trí này cần mã xác thực trên điện thoại, và chưa cài đặt", "this post asks for a code from a telephone, and none was set up"), Hint: say("xin quản trị viên liên kết đặt mật khẩu mới", "ask an administrator for a new link to set a password")}
+			err = &engine.Error{Kind: ErrDenied, Message: say("vị trí này cần mã xác thực trên điện thoại, và chưa cài đặt", "this post asks for a code from a telephone, and none was set up"), Hint: say("xin quản trị viên liên kết đặt mật khẩu mới", "ask an administrator for a new link to set a password")}
 		}
 		return who, kept, err
 	}
@@ -166,11 +166,11 @@ func (a *Access) needsFactor(ctx context.Context, who Identity) (bool, error) {
 }
 
 func guessing() error {
-	return &engine.Error{Kind: ErrGuessing, Says: say("đã nhập sai quá nhiều lần", "too many attempts failed"), Hint: say("chờ một phút rồi thử lại", "wait a minute, then try again")}
+	return &engine.Error{Kind: ErrGuessing, Message: say("đã nhập sai quá nhiều lần", "too many attempts failed"), Hint: say("chờ một phút rồi thử lại", "wait a minute, then try again")}
 }
 
 func mistaken() error {
-	return &engine.Error{Kind: ErrUnknown, Says: say("tên đăng nhập, mật khẩu hoặc mã xác thực không đúng", "login, password or code is wrong")}
+	return &engine.Error{Kind: ErrUnknown, Message: say("tên đăng nhập, mật khẩu hoặc mã xác thực không đúng", "login, password or code is wrong")}
 }
 
 // invitationLife is for how long a password can be set by an invitation.
@@ -241,7 +241,7 @@ func (a *Access) SetPassword(ctx context.Context, secret, password, code string)
 	if code != "" || in.Needed {
 		factor = factorOf(secret)
 		if stepOf(factor, code, now) == 0 {
-			return Identity{}, &engine.Error{Kind: engine.ErrInvalid, Says: say("mã xác thực không đúng", "the code is wrong"), Hint: say("quét lại hình bằng ứng dụng xác thực; kiểm tra giờ trên điện thoại", "scan the picture with an authenticator application; look at the telephone's clock")}
+			return Identity{}, &engine.Error{Kind: engine.ErrInvalid, Message: say("mã xác thực không đúng", "the code is wrong"), Hint: say("quét lại hình bằng ứng dụng xác thực; kiểm tra giờ trên điện thoại", "scan the picture with an authenticator application; look at the telephone's clock")}
 		}
 	}
 	err = a.read(ctx, accountKind, in.District, in.Officer, new(account))
@@ -264,7 +264,7 @@ func (a *Access) ChangePassword(ctx context.Context, who Identity, in SignIn, pa
 		return err
 	}
 	if password == in.Password {
-		return &engine.Error{Kind: engine.ErrInvalid, Says: say("mật khẩu mới phải khác mật khẩu hiện tại", "the new password must differ from the present one")}
+		return &engine.Error{Kind: engine.ErrInvalid, Message: say("mật khẩu mới phải khác mật khẩu hiện tại", "the new password must differ from the present one")}
 	}
 	names, err := a.engine.Names(ctx, who.District)
 	if err != nil {
@@ -273,7 +273,7 @@ func (a *Access) ChangePassword(ctx context.Context, who Identity, in SignIn, pa
 	in.District, in.Login = who.District, cmp.Or(names.Officers[who.Officer].Login, who.Officer)
 	_, by, err := a.prove(ctx, in)
 	if errors.Is(err, ErrUnknown) {
-		return &engine.Error{Kind: engine.ErrInvalid, Says: say("mật khẩu hiện tại hoặc mã xác thực không đúng", "the present password or the code is wrong")}
+		return &engine.Error{Kind: engine.ErrInvalid, Message: say("mật khẩu hiện tại hoặc mã xác thực không đúng", "the present password or the code is wrong")}
 	}
 	if err != nil {
 		return err
@@ -318,7 +318,7 @@ func weak(password string) error {
 	if utf8.RuneCountInString(password) >= shortest && len(password) <= longest && len(different) > 4 {
 		return nil
 	}
-	return &engine.Error{Kind: engine.ErrInvalid, Says: say("mật khẩu cần ít nhất 12 ký tự, không chỉ lặp lại", "a password has at least 12 characters, and not the same few again and again"), Hint: say("dùng vài từ không liên quan với nhau", "take a few words that have nothing to do with each other")}
+	return &engine.Error{Kind: engine.ErrInvalid, Message: say("mật khẩu cần ít nhất 12 ký tự, không chỉ lặp lại", "a password has at least 12 characters, and not the same few again and again"), Hint: say("dùng vài từ không liên quan với nhau", "take a few words that have nothing to do with each other")}
 }
 
 // A second factor is a code that changes every 30 seconds, made by an application on the

@@ -124,7 +124,7 @@ func (a *Access) May(ctx context.Context, who Identity, op Operation, of Of) err
 	case r == nil:
 		return denied(i18n.Text{VI: string(op), EN: string(op)})
 	case (op == TokenNew || op == PasswordReset) && who.Door == engine.WithToken: // it would outlast its own end
-		return &engine.Error{Kind: ErrDenied, Says: say("khóa truy cập không cấp được khóa hay liên kết đặt mật khẩu; hãy đăng nhập", "a token gives out no token and no link to set a password; sign in")}
+		return &engine.Error{Kind: ErrDenied, Message: say("khóa truy cập không cấp được khóa hay liên kết đặt mật khẩu; hãy đăng nhập", "a token gives out no token and no link to set a password; sign in")}
 	case r.Officer == Everywhere:
 		return nil
 	case r.Administrator == AllDistricts:
@@ -312,5 +312,5 @@ func (p *post) leads(officer string) bool {
 }
 
 func denied(what i18n.Text) error {
-	return &engine.Error{Kind: ErrDenied, Says: say("không có quyền ở đây: "+what.VI, "you may not do this here: "+what.EN), Hint: say("quyền theo vị trí công tác; hỏi quản trị viên", "rights follow from posts; ask an administrator")}
+	return &engine.Error{Kind: ErrDenied, Message: say("không có quyền ở đây: "+what.VI, "you may not do this here: "+what.EN), Hint: say("quyền theo vị trí công tác; hỏi quản trị viên", "rights follow from posts; ask an administrator")}
 }

@@ -136,7 +136,7 @@ func (p *play) act(ctx context.Context, l line) error {
 // replayed says when a command had been accepted before.
 func (p *play) replayed(a engine.Answer, err error) error {
 	if err == nil && a.Replayed {
-		fmt.Fprintf(&p.out, "  answered before: %s\n", Describe(&a.Entry))
+		fmt.Fprintf(&p.out, "  answered before: %s\n", describe(&a.Entry))
 	}
 	return err
 }

@@ -37,7 +37,7 @@ func (p *play) newsOf(ctx context.Context, l *log) error {
 		if c := p.byID(rec.Case.String()); c != p.cases[0] {
 			prefix = "@" + c.name + " "
 		}
-		fmt.Fprintf(&p.out, "  %s%s\n", prefix, Describe(&e))
+		fmt.Fprintf(&p.out, "  %s%s\n", prefix, describe(&e))
 	}
 	return nil
 }
@@ -80,7 +80,7 @@ func (p *play) show(ctx context.Context, c *actor) error {
 	for _, k := range v.Clocks {
 		fmt.Fprintf(&p.out, "  clock %s\n", clock(&k))
 	}
-	circles, err := p.engine.Circles(ctx, c.district, c.id)
+	circles, err := p.engine.DependencyCycles(ctx, c.district, c.id)
 	for _, x := range circles {
 		fmt.Fprintf(&p.out, "  lacks %s: %s\n", x.Document, x.Text().EN)
 	}
@@ -108,8 +108,8 @@ func term(v *engine.Case) string {
 	if v.Vacant {
 		parts = append(parts, "vacant")
 	}
-	if !v.Back.IsZero() {
-		parts = append(parts, v.Holder.Officer+" is back "+stamp(v.Back))
+	if !v.OfficerBackAt.IsZero() {
+		parts = append(parts, v.Holder.Officer+" is back "+stamp(v.OfficerBackAt))
 	}
 	if !v.Earliest.IsZero() && v.EarliestOf != procedure.VisitClock {
 		parts = append(parts, "first "+v.EarliestOf+" "+stamp(v.Earliest))
@@ -155,7 +155,7 @@ func (p *play) findings(ctx context.Context, c *actor) error {
 	}
 	for i := range found {
 		f := &found[i]
-		fmt.Fprintf(&p.out, "  %s %s, entries %v: %s\n", f.Indicator, stamp(f.At), f.Cites, f.Says.EN)
+		fmt.Fprintf(&p.out, "  %s %s, entries %v: %s\n", f.Indicator, stamp(f.At), f.Cites, f.Message.EN)
 	}
 	return nil
 }
@@ -163,9 +163,9 @@ func (p *play) findings(ctx context.Context, c *actor) error {
 // local is the zone in which scenarios are written and read.
 var local = time.FixedZone("", 7*60*60)
 
-// Describe writes an entry in one line, the same for the same entry for ever:
+// describe writes an entry in one line, the same for the same entry for ever:
 // what happened, who holds the case since, and every due instant it set.
-func Describe(e *casefile.Entry) string {
+func describe(e *casefile.Entry) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%d %s %s", e.Seq, stamp(e.At), e.Kind)
 	word := func(format string, args ...any) {

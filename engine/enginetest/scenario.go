@@ -19,8 +19,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// Setting is what a scenario takes from outside.
-type Setting struct {
+// Config is what a scenario takes from outside.
+type Config struct {
 	// Procedures finds shipped procedures that do not stand in the folder.
 	Procedures func(name string) ([]byte, error)
 	// Calendars finds base calendars.
@@ -32,7 +32,7 @@ type Setting struct {
 // Run plays the scenario of a folder and returns its text with the answers
 // written anew. An error means that the scenario could not be played, with the
 // number of the line; a refusal is an answer and no error.
-func Run(ctx context.Context, dir string, s Setting) (text []byte, err error) {
+func Run(ctx context.Context, dir string, s Config) (text []byte, err error) {
 	script, err := os.ReadFile(filepath.Join(dir, "scenario.txt"))
 	if err != nil {
 		return nil, err
@@ -83,7 +83,7 @@ type log struct {
 // actor is a case that takes part.
 type actor struct{ name, id, district string }
 
-func newPlay(ctx context.Context, dir string, script []byte, s Setting) (*play, error) {
+func newPlay(ctx context.Context, dir string, script []byte, s Config) (*play, error) {
 	p := &play{dir: dir, store: memory.New(memory.Config{Virtual: true})}
 	var err error
 	p.engine, err = engine.Open(ctx, engine.Config{

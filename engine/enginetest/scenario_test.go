@@ -39,7 +39,7 @@ func TestScenarios(t *testing.T) {
 }
 
 func play(t *testing.T, script string) {
-	got, err := enginetest.Run(t.Context(), filepath.Dir(script), enginetest.Setting{
+	got, err := enginetest.Run(t.Context(), filepath.Dir(script), enginetest.Config{
 		Procedures: procedures.Load, Calendars: procedures.Calendar, Indicators: procedures.Framework,
 	})
 	if err != nil {

@@ -179,11 +179,11 @@ func ShowPersonal(ctx context.Context, eng *engine.Engine, lang i18n.Lang, distr
 		return v, err
 	}
 	v = PersonalValues{Number: c.Number, ID: c.ID, Values: []PersonalValue{}}
-	values, err := eng.Personal(ctx, c.District, c.ID)
+	values, err := eng.PersonalValues(ctx, c.District, c.ID)
 	if err != nil {
 		return v, err
 	}
-	words, err := eng.Words(ctx, c.Identity)
+	words, err := eng.Labels(ctx, c.Identity)
 	for name, value := range sorted(values) {
 		if name != engine.Reason { // the journal tells reasons, each with its entry
 			v.Values = append(v.Values, PersonalValue{name, words.Data[name].In(lang), cmp.Or(words.Choices[name][value].In(lang), value)})

@@ -26,7 +26,7 @@ type AsOf struct {
 // newAsOf asks the engine what its answers rest on. Of a named district only its own log
 // counts.
 func newAsOf(ctx context.Context, eng *engine.Engine, district string) (AsOf, error) {
-	s, err := eng.Standing(ctx)
+	s, err := eng.Status(ctx)
 	if _, there := s.Positions[district]; there {
 		s.Positions = map[string]int64{district: s.Positions[district]}
 	}

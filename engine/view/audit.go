@@ -60,7 +60,7 @@ func AuditCase(ctx context.Context, eng *engine.Engine, district, id string) (v 
 	if v.Verdict.Verdict, err = eng.AuditCase(ctx, district, id); err != nil {
 		return v, err
 	}
-	hashes, err := eng.Hashes(ctx, district, id)
+	hashes, err := eng.EntryHashes(ctx, district, id)
 	for _, h := range hashes {
 		v.Hashes = append(v.Hashes, hex.EncodeToString(h[:]))
 	}
@@ -90,7 +90,7 @@ type Backup struct {
 }
 
 // ShowBackup shows a copy that lies somewhere.
-func ShowBackup(to string, c engine.Copied) Backup {
+func ShowBackup(to string, c engine.BackupResult) Backup {
 	return Backup{To: to, At: c.At, ForAudit: c.ForAudit, Districts: c.Districts, Cases: c.Cases, Entries: c.Entries, Missing: c.Missing, Documents: c.Papers}
 }
 

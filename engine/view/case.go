@@ -79,7 +79,7 @@ func NewCase(c *engine.Case, lang i18n.Lang) Case {
 	if !c.Holder.IsZero() {
 		v.Holder = &Holder{
 			Unit: c.Holder.Unit, UnitTitle: c.UnitTitle.In(lang), Role: c.Holder.Role, RoleTitle: c.RoleTitle.In(lang), Officer: orNull(c.Holder.Officer), OfficerName: c.OfficerName,
-			Vacant: c.Vacant, Back: moment(c.Back),
+			Vacant: c.Vacant, Back: moment(c.OfficerBackAt),
 		}
 	}
 	return v
@@ -247,7 +247,7 @@ type Child struct {
 // who keeps the store. An empty district is looked for.
 func ShowCase(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district, id, person string) (v CaseInFull, err error) {
 	if district == "" {
-		if district, err = eng.Find(ctx, "", id); err != nil {
+		if district, err = eng.DistrictOf(ctx, "", id); err != nil {
 			return v, err
 		}
 	}
@@ -265,13 +265,13 @@ func ShowCase(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district,
 			v.Lists = append(v.Lists, Said{s.Day, s.Unit, s.Officer, s.Status, s.Due})
 		}
 		for _, s := range c.Watched.Signs {
-			f := NewFinding(&engine.Finding{Finding: s.Finding, ID: s.ID, Title: s.Title, Severity: s.Severity, Says: morning.Evidence(s)}, lang, nil)
+			f := NewFinding(&engine.Finding{Finding: s.Finding, ID: s.ID, Title: s.Title, Severity: s.Severity, Message: morning.Evidence(s)}, lang, nil)
 			v.Findings = append(v.Findings, f)
 		}
 		v.AsOf, err = newAsOf(ctx, eng, c.District)
 		return v, err
 	}
-	if v.Applicant, err = eng.Applied(ctx, c.District, c.ID, person); err != nil {
+	if v.Applicant, err = eng.ApplicantName(ctx, c.District, c.ID, person); err != nil {
 		return v, err
 	}
 	for _, k := range c.Clocks {
@@ -298,7 +298,7 @@ func ShowCase(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district,
 			return v, err
 		}
 		v.Children = append(v.Children, Child{
-			Number: partNumber(&c, i), ID: ch.ID, Name: ch.Name, Procedure: ch.Procedure, Title: n.Words.Parts[ch.Procedure].Title.In(lang),
+			Number: partNumber(&c, i), ID: ch.ID, Name: ch.Name, Procedure: ch.Procedure, Title: n.Words.Children[ch.Procedure].Title.In(lang),
 			District: ch.District, DistrictTitle: place.District.In(lang), State: orNull(ch.EndState), Outcome: orNull(ch.Outcome), Vacant: vacant,
 		})
 	}
@@ -308,7 +308,7 @@ func ShowCase(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district,
 			return v, err
 		}
 		for i := range options {
-			if slices.ContainsFunc(c.Next, func(n engine.Next) bool { return n.Event == options[i].Event }) {
+			if slices.ContainsFunc(c.Next, func(n engine.Option) bool { return n.Event == options[i].Event }) {
 				v.Next = append(v.Next, newNext(&options[i], lang))
 			}
 		}
@@ -326,14 +326,14 @@ func ShowCase(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district,
 		return v, err
 	}
 	v.Followers = list(followers)
-	if v.Numbers, err = eng.Numbers(ctx, c.District, append(followers, c.Follows)...); err != nil {
+	if v.Numbers, err = eng.CaseNumbers(ctx, c.District, append(followers, c.Follows)...); err != nil {
 		return v, err
 	}
 	found, err := eng.Findings(ctx, c.District, c.ID)
 	if err != nil {
 		return v, err
 	}
-	circles, err := eng.Circles(ctx, c.District, c.ID)
+	circles, err := eng.DependencyCycles(ctx, c.District, c.ID)
 	if err != nil {
 		return v, err
 	}
@@ -495,7 +495,7 @@ type Answer struct {
 
 // ShowAnswer shows an answer of the engine.
 func ShowAnswer(ctx context.Context, eng *engine.Engine, lang i18n.Lang, a *engine.Answer) (Answer, error) {
-	c, err := eng.After(ctx, *a)
+	c, err := eng.CaseAfter(ctx, *a)
 	if err != nil {
 		return Answer{}, err
 	}

@@ -192,7 +192,7 @@ func newDistrict(d *engine.District, lang i18n.Lang) District {
 }
 
 // shorter is a shorter allowance in words, under what it is called.
-func shorter(s engine.Shorter, lang i18n.Lang) string {
+func shorter(s engine.TightenedLimit, lang i18n.Lang) string {
 	return "«" + s.Title.In(lang) + "»: " + inWords(s.Items, lang)
 }
 
@@ -329,7 +329,7 @@ type Reorganised struct {
 }
 
 // Add adds what the engine says of one file.
-func (l *Loaded) Add(ctx context.Context, eng *engine.Engine, lang i18n.Lang, d *engine.Loaded) error {
+func (l *Loaded) Add(ctx context.Context, eng *engine.Engine, lang i18n.Lang, d *engine.LoadResult) error {
 	names, err := eng.Names(ctx, d.District)
 	if err != nil {
 		return err
@@ -346,7 +346,7 @@ func (l *Loaded) Add(ctx context.Context, eng *engine.Engine, lang i18n.Lang, d 
 		x.On = &d.On
 	}
 	var now engine.District
-	if len(d.Reorganised) > 0 {
+	if len(d.Reassigned) > 0 {
 		if now, err = eng.District(ctx, d.District); err != nil {
 			return err
 		}
@@ -354,8 +354,8 @@ func (l *Loaded) Add(ctx context.Context, eng *engine.Engine, lang i18n.Lang, d 
 	holder := func(h *casefile.Holder) Holder {
 		return Holder{Unit: h.Unit, UnitTitle: unitTitle(&now, h.Unit, lang), Role: h.Role, Officer: orNull(h.Officer), OfficerName: names.Officers[h.Officer].Name}
 	}
-	for i := range d.Reorganised {
-		r := &d.Reorganised[i]
+	for i := range d.Reassigned {
+		r := &d.Reassigned[i]
 		x.Reorganised = append(x.Reorganised, Reorganised{r.Case, r.Number, holder(&r.From), holder(&r.To)})
 	}
 	for _, w := range d.Warnings {

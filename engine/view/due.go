@@ -46,7 +46,7 @@ type DueChange struct {
 // an empty clock is all that run.
 func ShowDues(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district, id, clock string) (v CaseDues, err error) {
 	if district == "" {
-		if district, err = eng.Find(ctx, "", id); err != nil {
+		if district, err = eng.DistrictOf(ctx, "", id); err != nil {
 			return v, err
 		}
 	}
@@ -61,12 +61,12 @@ func ShowDues(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district,
 	}
 	for i := range dues {
 		d := &dues[i]
-		x := CaseDue{Clock: newClock(&d.Clock, lang), Basis: list(d.Basis), Proof: d.Proof, Words: orNull(d.Words.In(lang)), Until: orNull(d.Until), Changes: []DueChange{}}
+		x := CaseDue{Clock: newClock(&d.Clock, lang), Basis: list(d.Basis), Proof: d.Proof, Words: orNull(d.Explanation.In(lang)), Until: orNull(d.Until), Changes: []DueChange{}}
 		if x.Due != nil {
 			x.Expires = moment(x.Due.Add(calendar.Tick))
 		}
-		if d.Own != nil {
-			own := NewDue(*d.Own)
+		if d.TargetProof != nil {
+			own := NewDue(*d.TargetProof)
 			x.District = &own
 		}
 		for _, k := range d.Changes {

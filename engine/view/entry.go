@@ -27,7 +27,7 @@ type Entry struct {
 	Actor     string                     `json:"actor,omitempty"`
 	By        string                     `json:"by,omitempty"` // who acted, and for whom, as people call them
 	For       string                     `json:"for,omitempty"`
-	Door      engine.Door                `json:"door,omitempty"` // how the command came in
+	Door      engine.Channel             `json:"door,omitempty"` // how the command came in
 	Command   string                     `json:"command,omitempty"`
 	Rules     int                        `json:"rules"`
 	Register  int64                      `json:"register"`
@@ -98,7 +98,7 @@ type ChildAnswer struct {
 
 // Names are the titles that entries of one case are told with.
 type Names struct {
-	Words  engine.Words
+	Words  engine.Labels
 	Units  map[string]i18n.Text // as they are called now, or were last
 	People *engine.Names
 
@@ -124,7 +124,7 @@ func NamesOf(ctx context.Context, eng *engine.Engine, c *engine.Case) (n Names, 
 	if n.then, err = eng.UnitTitles(ctx, c.District); err != nil {
 		return n, err
 	}
-	n.Words, err = eng.Words(ctx, c.Identity)
+	n.Words, err = eng.Labels(ctx, c.Identity)
 	return n.in(c), err
 }
 
@@ -132,7 +132,7 @@ func NamesOf(ctx context.Context, eng *engine.Engine, c *engine.Case) (n Names, 
 func (n Names) in(c *engine.Case) Names {
 	n.parts = map[string]child{}
 	for i, ch := range c.Children {
-		n.parts[ch.ID] = child{partNumber(c, i), n.Words.Parts[ch.Procedure]}
+		n.parts[ch.ID] = child{partNumber(c, i), n.Words.Children[ch.Procedure]}
 	}
 	return n
 }
@@ -140,7 +140,7 @@ func (n Names) in(c *engine.Case) Names {
 // child is what people call a child of a case, with the words of its procedure.
 type child struct {
 	number string
-	words  engine.Words
+	words  engine.Labels
 }
 
 // partNumber is what people call a child of a case.
@@ -195,7 +195,7 @@ func NewEntry(e *casefile.Entry, n Names, lang i18n.Lang) Entry {
 	}
 	for i := range e.Orders {
 		o := &e.Orders[i]
-		v.Children = append(v.Children, Child{ID: o.ID, Name: o.Name, Procedure: o.Procedure, Title: n.Words.Parts[o.Procedure].Title.In(lang), District: o.District})
+		v.Children = append(v.Children, Child{ID: o.ID, Name: o.Name, Procedure: o.Procedure, Title: n.Words.Children[o.Procedure].Title.In(lang), District: o.District})
 	}
 	if c := e.Child; c.ID != "" {
 		v.Child = &ChildAnswer{ID: c.ID, State: c.State, Outcome: string(c.Outcome), EndedAt: moment(c.EndedAt), Event: c.Event}
@@ -248,7 +248,7 @@ func journalOf(ctx context.Context, eng *engine.Engine, c *engine.Case, lang i18
 }
 
 func (n Names) journal(ctx context.Context, eng *engine.Engine, c *engine.Case, lang i18n.Lang, person string) ([]Entry, error) {
-	said, readable, err := eng.Said(ctx, c.District, c.ID, person)
+	said, readable, err := eng.Reasons(ctx, c.District, c.ID, person)
 	if err != nil {
 		return nil, err
 	}
@@ -328,7 +328,7 @@ func (s *sentence) entry(e *casefile.Entry) string {
 		parts = append(parts, issued[d].In(s.Lang))
 	}
 	for i := range e.Orders {
-		parts = append(parts, s.Say("lập hồ sơ thành phần: ", "opens child: ")+cmp.Or(s.Words.Parts[e.Orders[i].Procedure].Title.In(s.Lang), e.Orders[i].Name))
+		parts = append(parts, s.Say("lập hồ sơ thành phần: ", "opens child: ")+cmp.Or(s.Words.Children[e.Orders[i].Procedure].Title.In(s.Lang), e.Orders[i].Name))
 	}
 	return strings.Join(parts, "; ")
 }

@@ -42,12 +42,12 @@ type Finding struct {
 // its case.
 func NewFinding(f *engine.Finding, lang i18n.Lang, journal []Entry) Finding {
 	v := Finding{
-		ID: f.ID, Indicator: f.Indicator, Framework: f.Framework, Title: f.Title.In(lang), Severity: f.Severity, Says: f.Says.In(lang),
+		ID: f.ID, Indicator: f.Indicator, Framework: f.Framework, Title: f.Title.In(lang), Severity: f.Severity, Says: f.Message.In(lang),
 		At: f.At, Since: f.Since, From: f.From, To: f.To, WorkingSeconds: f.Lost.Seconds(), Count: f.Count, Designed: f.Designed, Clock: orNull(f.Timer),
 		Entries: f.Cites, Parties: f.Parties, Parameters: parameters(f.Parameters),
 		Asked: []string{}, Answers: []Entry{},
 	}
-	for _, name := range f.Asks {
+	for _, name := range f.Respondents {
 		v.Asked = append(v.Asked, name.In(lang))
 	}
 	for i := range f.Answers {

@@ -40,7 +40,7 @@ type Change struct {
 // ShowHistory shows the register of a district in one language.
 func ShowHistory(ctx context.Context, eng *engine.Engine, lang i18n.Lang, name string) (History, error) {
 	v := History{District: name, Changes: []Change{}}
-	changes, err := eng.Changes(ctx, name)
+	changes, err := eng.RegisterChanges(ctx, name)
 	if err != nil {
 		return v, err
 	}

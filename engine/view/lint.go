@@ -43,7 +43,7 @@ type Fault struct {
 func (l *Lint) Add(file string, m *procedure.Machine, d *procedure.Definition, faults source.Faults) {
 	for _, f := range l.Files {
 		if f.File != file && d.Name != "" && f.Procedure == d.Name && f.Version == d.Version {
-			twice := engine.TwiceError{Procedure: d.Name, Version: d.Version, Files: [2]string{f.File, file}}
+			twice := engine.DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{f.File, file}}
 			faults = append(faults, source.Fault{File: file, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C40", Path: "version"}, Words: twice.Text()})
 			m = nil
 			break

@@ -41,7 +41,7 @@ func ShowCases(ctx context.Context, eng *engine.Engine, lang i18n.Lang, q engine
 	l = Cases{Cases: make([]Listed, len(page.Cases)), Next: orNull(page.Next), work: q.Mine != ""}
 	for i := range page.Cases {
 		c := &page.Cases[i]
-		l.Cases[i] = Listed{Case: NewCase(c, lang), Why: orNull(c.Why), Asked: c.Asked, For: orNull(c.For)}
+		l.Cases[i] = Listed{Case: NewCase(c, lang), Why: orNull(c.Why), Asked: c.NeedsAnswer, For: orNull(c.For)}
 		if c.For != "" {
 			people, err := eng.Names(ctx, c.District)
 			if err != nil {
@@ -66,7 +66,7 @@ func (l *Cases) NameApplicants(ctx context.Context, eng *engine.Engine, reader f
 		if err != nil {
 			return err
 		}
-		if c.Applicant, err = eng.Applied(ctx, c.District, c.ID, person); err != nil {
+		if c.Applicant, err = eng.ApplicantName(ctx, c.District, c.ID, person); err != nil {
 			return err
 		}
 	}
@@ -129,7 +129,7 @@ func (p *Printer) tasks(list []Listed) [][]string {
 
 func (p *Printer) why(c *Listed) string {
 	asked := p.Say("có dấu hiệu chờ trả lời", "a finding waits for an answer")
-	if engine.Why(value(c.Why)) == engine.Asked {
+	if engine.Why(value(c.Why)) == engine.WhyAsked {
 		return asked
 	}
 	return p.reason(c) + provided(c.Asked, "; "+asked)
@@ -137,17 +137,17 @@ func (p *Printer) why(c *Listed) string {
 
 func (p *Printer) reason(c *Listed) string {
 	switch engine.Why(value(c.Why)) {
-	case engine.Held:
+	case engine.WhyHeld:
 		return p.Say("đang xử lý", "yours")
-	case engine.Unclaimed:
+	case engine.WhyUnclaimed:
 		return p.Say("chưa phân công", "not claimed")
-	case engine.Waiting:
+	case engine.WhyWaiting:
 		return p.Say("chờ nơi khác", "waits for others")
-	case engine.Vacant:
+	case engine.WhyVacant:
 		return p.Say("khuyết: chưa có người xử lý, cần phân công", "vacant: nobody can take it, somebody has to be named")
-	case engine.Absent:
+	case engine.WhyAbsent:
 		return c.Holder.officer() + c.missing(p)
-	case engine.Listed:
+	case engine.WhyListed:
 		return p.Say("theo danh sách của hệ thống chính thức", "on the list of an official system")
 	}
 	return p.Say("thay ", "for ") + c.ForName

@@ -46,7 +46,7 @@ type Choice struct {
 	Title string `json:"title"`
 }
 
-func newNext(n *engine.Next, lang i18n.Lang) Next {
+func newNext(n *engine.Option, lang i18n.Lang) Next {
 	v := Next{
 		Event: n.Event, Title: n.Title.In(lang), By: list(n.By), ByTitles: []string{}, Needs: list(n.Needs),
 		For: orNull(n.For), Fields: []FormField{}, Possible: n.Refusal == nil,

@@ -300,8 +300,8 @@ var pageWords = []struct{ word, vi, en string }{
 	{"lapsed", "hết hạn", "lapsed"},
 	{"transferred", "đã chuyển", "transferred"},
 	{"cancelled", "đã hủy", "cancelled"},
-	{engine.Ended, "đã kết thúc", "ended"},
-	{engine.Unlisted, "không còn trong danh sách", "no longer listed"},
+	{engine.OutcomeEnded, "đã kết thúc", "ended"},
+	{engine.OutcomeUnlisted, "không còn trong danh sách", "no longer listed"},
 }
 
 // title finds what people call a name, else the name itself.

@@ -79,7 +79,7 @@ func ShowProducts(ctx context.Context, eng *engine.Engine, lang i18n.Lang, distr
 	if !ok {
 		return v, invalid("tháng «"+month+"» không đọc được; viết như 2026-12", "month «"+month+"» is not understood; write as in 2026-12")
 	}
-	if err := eng.Officer(ctx, &district, &officer); err != nil {
+	if err := eng.ResolveOfficer(ctx, &district, &officer); err != nil {
 		return v, err
 	}
 	logs, err := eng.Logs(ctx, district)
@@ -111,7 +111,7 @@ func ShowProducts(ctx context.Context, eng *engine.Engine, lang i18n.Lang, distr
 
 func (v *Products) add(p *engine.Product, d *engine.District, lang i18n.Lang) {
 	x := Product{
-		Case: p.Case, Number: p.Number, District: p.District, Procedure: p.Procedure, Title: p.Title.In(lang), Duty: orNull(p.Duty.In(lang)), Did: p.Did.In(lang),
+		Case: p.Case, Number: p.Number, District: p.District, Procedure: p.Procedure, Title: p.Title.In(lang), Duty: orNull(p.Duty.In(lang)), Did: p.Move.In(lang),
 		Entry: p.Entry, For: orNull(p.For), ForName: d.Names.Officers[p.For].Name, Issued: list(p.Issued), Received: p.Received, Due: moment(p.Due), Done: p.Done,
 		Late: p.Late, LateBefore: p.LateBefore, Worked: p.Worked.Seconds(), offset: d.Calendar.Offset(),
 	}

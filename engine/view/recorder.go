@@ -46,7 +46,7 @@ func newRecorder(ctx context.Context, eng *engine.Engine, d *engine.District, ch
 	}
 	for _, run := range d.Runs {
 		r.procedures[run.Procedure] = run.Title.In(lang)
-		words, err := eng.Words(ctx, run.Identity)
+		words, err := eng.Labels(ctx, run.Identity)
 		if err != nil {
 			return nil, err
 		}

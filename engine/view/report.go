@@ -272,7 +272,7 @@ func ShowReport(ctx context.Context, eng *engine.Engine, lang i18n.Lang, q Repor
 		if err != nil {
 			return doc, err
 		}
-		known = known || q.Procedure == "" || len(told.Sum.Procedures) > 0 || slices.ContainsFunc(d.Runs, func(p engine.Running) bool { return p.Procedure == q.Procedure })
+		known = known || q.Procedure == "" || len(told.Sum.Procedures) > 0 || slices.ContainsFunc(d.Runs, func(p engine.DistrictProcedure) bool { return p.Procedure == q.Procedure })
 		journals, err := r.journals(ctx, eng, &told)
 		if err != nil {
 			return doc, err
@@ -451,13 +451,13 @@ func (r *reporter) tell(d *engine.District, t *engine.Report, journals map[strin
 	for i := range t.Offices {
 		f := &t.Offices[i]
 		doc.Offices = append(doc.Offices, OfficeFinding{
-			Indicator: f.Indicator, Title: f.Title.In(lang), Severity: f.Severity, Says: f.Says.In(lang), Unit: f.Unit, Officer: f.Officer,
+			Indicator: f.Indicator, Title: f.Title.In(lang), Severity: f.Severity, Says: f.Message.In(lang), Unit: f.Unit, Officer: f.Officer,
 			From: f.From, To: f.To, Count: f.Count, Entries: f.Cites, With: parameters(f.Parameters),
 		})
 	}
 	for _, p := range d.Runs {
 		if r.Procedure == "" || r.Procedure == p.Procedure {
-			doc.Circles = append(doc.Circles, NewCircles(p.Procedure, p.Title, p.Circles, lang)...)
+			doc.Circles = append(doc.Circles, NewCircles(p.Procedure, p.Title, p.DependencyCycles, lang)...)
 		}
 	}
 	for _, x := range t.Readings {

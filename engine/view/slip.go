@@ -136,7 +136,7 @@ type SlipHandover struct {
 // paper. Whether the reader may see personal values is for the caller to ask; a control
 // sheet has none.
 func ShowSlip(ctx context.Context, eng *engine.Engine, kind SlipKind, district, id string, seq int64) (s Slip, err error) {
-	none := &engine.Error{Kind: engine.ErrNotFound, Says: i18n.Text{VI: "hồ sơ này không có giấy tờ ấy", EN: "this case has no such paper"}}
+	none := &engine.Error{Kind: engine.ErrNotFound, Message: i18n.Text{VI: "hồ sơ này không có giấy tờ ấy", EN: "this case has no such paper"}}
 	c, err := eng.Case(ctx, district, id)
 	if err != nil {
 		return s, err
@@ -201,24 +201,24 @@ func ShowSlip(ctx context.Context, eng *engine.Engine, kind SlipKind, district, 
 		s.Before = slipTime(h.Calendar, before)
 	}
 	s.Due = slipTime(h.Calendar, due)
-	if s.Applicant, err = eng.Applied(ctx, c.District, c.ID, ""); err != nil {
+	if s.Applicant, err = eng.ApplicantName(ctx, c.District, c.ID, ""); err != nil {
 		return s, err
 	}
 	if s.Address, s.Phone, s.ResultBy, err = contact(ctx, eng, &c); err != nil {
 		return s, err
 	}
-	said, _, err := eng.Said(ctx, c.District, c.ID, "")
+	said, _, err := eng.Reasons(ctx, c.District, c.ID, "")
 	s.Reason = said[e.Seq]
 	return s, err
 }
 
 // contact is where the applicant can be reached, and how they want to get the result.
 func contact(ctx context.Context, eng *engine.Engine, c *engine.Case) (address, phone, resultBy string, err error) {
-	values, err := eng.Personal(ctx, c.District, c.ID)
+	values, err := eng.PersonalValues(ctx, c.District, c.ID)
 	if err != nil {
 		return "", "", "", err
 	}
-	words, err := eng.Words(ctx, c.Identity)
+	words, err := eng.Labels(ctx, c.Identity)
 	by := values[procedure.ResultBy]
 	return values[procedure.Address], values[procedure.Phone], cmp.Or(words.Choices[procedure.ResultBy][by].VI, by), err
 }
@@ -311,7 +311,7 @@ func ShowRegister(ctx context.Context, eng *engine.Engine, district, person stri
 			continue
 		}
 		x := SlipCase{Number: c.Number, Procedure: c.Title.VI, Received: date(cal.DateOf(c.Opened))}
-		if x.Applicant, err = eng.Applied(ctx, c.District, c.ID, person); err != nil {
+		if x.Applicant, err = eng.ApplicantName(ctx, c.District, c.ID, person); err != nil {
 			return s, "", err
 		}
 		if x.Applicant != "" { // the reader may know

@@ -105,7 +105,7 @@ func ShowWatched(ctx context.Context, eng *engine.Engine, lang i18n.Lang, distri
 
 // systemsOf counts the watched dossiers that pass, as of an instant.
 func systemsOf(ctx context.Context, eng *engine.Engine, district string, at time.Time, pass func(*engine.Case) bool) ([]SystemCount, error) {
-	all, err := eng.Watched(ctx, district, at)
+	all, err := eng.WatchedCases(ctx, district, at)
 	found := map[string]SystemCount{}
 	for i := range all {
 		c := &all[i]

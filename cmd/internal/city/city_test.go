@@ -99,7 +99,7 @@ func TestStoriesAreSoundAndFull(t *testing.T) {
 	}
 	for seed := uint64(1); seed <= 12 && len(missing) > 0; seed++ {
 		st, story, tally := live(t, seed, 6, samples(t), procedures.Load)
-		v, err := engine.Audit(t.Context(), st, nil)
+		v, err := engine.AuditStore(t.Context(), st, nil)
 		if err != nil || !v.OK {
 			t.Fatalf("audit: %+v, %v", v, err)
 		}
@@ -177,7 +177,7 @@ roles: {desk: [desk], vet: [vets]}
 procedures: {lost-dog: {version: 1}}
 `)}}
 	st, story, _ := live(t, 1, 12, town, load)
-	if v, err := engine.Audit(t.Context(), st, nil); err != nil || !v.OK {
+	if v, err := engine.AuditStore(t.Context(), st, nil); err != nil || !v.OK {
 		t.Errorf("audit: %+v, %v", v, err)
 	}
 	if !strings.Contains(story, " found chi  done") || !strings.Contains(story, " tell ") {

@@ -248,7 +248,7 @@ func (c *City) reload(d *district) error {
 	if err != nil {
 		return err
 	}
-	for _, r := range loaded.Reorganised {
+	for _, r := range loaded.Reassigned {
 		if !d.turn.IsZero() {
 			break // people were told
 		}

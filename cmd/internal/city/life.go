@@ -392,7 +392,7 @@ func (x *life) suspended() {
 
 // resume ends a suspension.
 func (x *life) resume() {
-	by := slices.IndexFunc(x.seen.Next, func(n engine.Next) bool { return n.Event == engine.Resume })
+	by := slices.IndexFunc(x.seen.Next, func(n engine.Option) bool { return n.Event == engine.Resume })
 	if by < 0 {
 		return
 	}

@@ -12,22 +12,22 @@ import (
 
 // Backup copies what an engine stands over to a new SQLite file, which is there once it
 // is whole and was read back, or into an empty PostgreSQL database.
-func (a *App) Backup(ctx context.Context, from *engine.Engine, to string, forAudit bool) (engine.Copied, error) {
-	is, err := from.CopyOf(ctx)
+func (a *App) Backup(ctx context.Context, from *engine.Engine, to string, forAudit bool) (engine.BackupResult, error) {
+	is, err := from.BackupInfo(ctx)
 	if err != nil {
-		return engine.Copied{}, err
+		return engine.BackupResult{}, err
 	}
 	forAudit = forAudit || is.ForAudit // as the engine has it
 	bar := a.Progress(-1, a.Say("Sao lưu", "Copying"))
 	defer bar.Done()
-	how := engine.Copying{ForAudit: forAudit, Papers: a.PapersOf(to), Progress: func(done, all int64) { bar.Of(int(done), int(all)) }}
-	var made engine.Copied
+	how := engine.BackupOptions{ForAudit: forAudit, Papers: a.PapersOf(to), Progress: func(done, all int64) { bar.Of(int(done), int(all)) }}
+	var made engine.BackupResult
 	fill := func(s store.Store) (err error) {
 		made, err = from.Backup(ctx, s, how)
 		return err
 	}
-	check := func(s store.Store) error { return engine.Verify(ctx, s, made) }
-	virtual := from.Virtual() && (is.At.IsZero() || is.Virtual)
+	check := func(s store.Store) error { return engine.VerifyBackup(ctx, s, made) }
+	virtual := from.IsVirtual() && (is.At.IsZero() || is.Virtual)
 	switch {
 	case IsPostgres(to) && forAudit:
 		return made, Bad("bản sao để kiểm tra phải là một tệp", "a copy for an audit must be a file")

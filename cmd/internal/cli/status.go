@@ -77,7 +77,7 @@ func Failing(err error) error {
 		return &Failure{Status: StatusWrong, Says: instead(text, err), Cause: err}
 	case errors.Is(err, engine.ErrCorrupt), errors.Is(err, engine.ErrUnavailable):
 		if errors.As(err, &failed) {
-			text = because(failed.Says, failed.Err)
+			text = because(failed.Message, failed.Err)
 			if !failed.Hint.IsZero() {
 				text = i18n.Textf("%v\n  %v", "%v\n  %v", text, failed.Hint)
 			}

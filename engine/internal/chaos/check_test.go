@@ -67,7 +67,7 @@ func (s *storm) check(ctx context.Context) error {
 
 // sound has every row compared with the fold of its journal.
 func (s *storm) sound(ctx context.Context, st *postgres.Store, when string) {
-	v, err := engine.Audit(ctx, st, nil)
+	v, err := engine.AuditStore(ctx, st, nil)
 	if err != nil || !v.OK {
 		s.ledger.fault("audit %s: %+v %v", when, v.FirstBad, err)
 	}

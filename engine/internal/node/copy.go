@@ -27,8 +27,8 @@ const copyPage = 512
 // officer's id, and the title of the district under none.
 const NameKind = "name"
 
-// Copying says how a store is copied.
-type Copying struct {
+// BackupOptions says how a store is copied.
+type BackupOptions struct {
 	// ForAudit leaves out personal values, papers and secrets.
 	ForAudit bool
 	// Papers is where documents are copied to, but for those that are there already; what
@@ -38,8 +38,8 @@ type Copying struct {
 	Progress func(done, all int64)
 }
 
-// Copied says what a copy holds.
-type Copied struct {
+// BackupResult says what a copy holds.
+type BackupResult struct {
 	store.Copy
 	Districts, Cases, Entries int64
 	// Papers is how many documents were copied, and not there already.
@@ -57,7 +57,7 @@ type Copied struct {
 //
 // Values that are erased meanwhile are gone from here, though the entry that says so may
 // lie behind the end. Then the copy goes on to the end that there is by now.
-func (n *Node) Copy(ctx context.Context, to store.Store, how Copying) (Copied, error) {
+func (n *Node) Copy(ctx context.Context, to store.Store, how BackupOptions) (BackupResult, error) {
 	c := copier{
 		missing: map[casefile.Commitment]bool{}, Node: n, how: how, logs: map[string]*copiedLog{},
 		to: New(&Node{Store: to, Machines: n.Machines, Log: n.Log, Local: n.Local, Skew: -1, Virtual: true}),
@@ -84,8 +84,8 @@ func (n *Node) Copy(ctx context.Context, to store.Store, how Copying) (Copied, e
 type copier struct {
 	*Node
 	to   *Node
-	how  Copying
-	done Copied
+	how  BackupOptions
+	done BackupResult
 	logs map[string]*copiedLog
 	// erased are the entries that say so.
 	erased []message

@@ -101,9 +101,9 @@ type registerOf struct {
 	name  string
 }
 
-// Question returns a context for one question, in which Lately reads no register twice
+// WithRegisterCache returns a context for one question, in which Lately reads no register twice
 // within a second. One that is part of another question shares what that one has read.
-func Question(ctx context.Context) context.Context {
+func WithRegisterCache(ctx context.Context) context.Context {
 	if _, there := ctx.Value(questionKey{}).(*question); there {
 		return ctx
 	}

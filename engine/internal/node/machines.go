@@ -239,17 +239,17 @@ type Published struct {
 	Warnings source.Faults
 }
 
-// TwiceError is one procedure and version in two files.
-type TwiceError struct {
+// DuplicateError is one procedure and version in two files.
+type DuplicateError struct {
 	Procedure string
 	Version   int
 	Files     [2]string
 }
 
-func (e *TwiceError) Error() string { return e.Text().EN }
+func (e *DuplicateError) Error() string { return e.Text().EN }
 
 // Text says so in both languages.
-func (e *TwiceError) Text() i18n.Text {
+func (e *DuplicateError) Text() i18n.Text {
 	return i18n.Textf("%s và %s cùng khai %s, phiên bản %d; bỏ một tệp, hoặc tăng phiên bản",
 		"%s and %s both declare %s, version %d; remove one, or give it the next version", e.Files[0], e.Files[1], e.Procedure, e.Version)
 }
@@ -258,7 +258,7 @@ func (e *TwiceError) Text() i18n.Text {
 // into the store, children first: all of them or none. Children are looked up among
 // the files, with beside, in the store, then with shipped. The error is a
 // *source.Error with the faults of all files, those that the caller found included, a
-// *TwiceError or a *LockedError.
+// *DuplicateError or a *LockedError.
 func (m *Machines) Publish(ctx context.Context, files []File, beside, shipped Lookup, found ...source.Fault) ([]Published, error) {
 	compiled, put, err := m.Prepare(ctx, files, beside, shipped, found...)
 	if err == nil {
@@ -335,7 +335,7 @@ func (p *publishing) latest(files []File) (Lookup, error) {
 		}
 		key := version{d.Name, d.Version}
 		if other, there := declared[key]; there {
-			return nil, &TwiceError{Procedure: d.Name, Version: d.Version, Files: [2]string{other, f.Name}}
+			return nil, &DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{other, f.Name}}
 		}
 		declared[key] = f.Name
 		if at, there := last[d.Name]; !there || at.version < d.Version {

@@ -135,8 +135,8 @@ func (n *Node) settle(ctx context.Context, district string, id uuid.UUID, now ti
 // put to its open cases.
 const corrector = "correct"
 
-// Reorganised is a case that a change of the register gave another holder.
-type Reorganised struct {
+// Reassignment is a case that a change of the register gave another holder.
+type Reassignment struct {
 	Case     string
 	Number   string // what people call it
 	From, To casefile.Holder
@@ -146,14 +146,14 @@ type Reorganised struct {
 // concerns, one by one, and returns those that have another holder now. Whether
 // and when it is called changes no journal. Broken off anywhere it begins again,
 // and finds the cases done by then done.
-func (n *Node) Correct(ctx context.Context, district string, now time.Time) ([]Reorganised, error) {
+func (n *Node) Correct(ctx context.Context, district string, now time.Time) ([]Reassignment, error) {
 	d := n.districts.of(district)
 	d.working.Lock()
 	defer d.working.Unlock()
 	return n.correctAll(ctx, d, now)
 }
 
-func (n *Node) correctAll(ctx context.Context, d *districtWorker, now time.Time) (all []Reorganised, err error) {
+func (n *Node) correctAll(ctx context.Context, d *districtWorker, now time.Time) (all []Reassignment, err error) {
 	state, err := n.Districts.Refresh(ctx, d.district)
 	if err != nil {
 		return nil, err
@@ -179,7 +179,7 @@ func (n *Node) correctAll(ctx context.Context, d *districtWorker, now time.Time)
 }
 
 // correctOpen brings the open cases of a district up to date.
-func (n *Node) correctOpen(ctx context.Context, d *districtWorker, state *register.State, now time.Time) (all []Reorganised, err error) {
+func (n *Node) correctOpen(ctx context.Context, d *districtWorker, state *register.State, now time.Time) (all []Reassignment, err error) {
 	var faults []error
 	q := store.Query{District: d.district, Status: store.Open, Limit: batch}
 	for more := true; more; {
@@ -190,7 +190,7 @@ func (n *Node) correctOpen(ctx context.Context, d *districtWorker, state *regist
 		if err != nil {
 			return all, errors.Join(append(faults, err)...)
 		}
-		moved, errs := make([][]Reorganised, len(rows)), make([]error, len(rows))
+		moved, errs := make([][]Reassignment, len(rows)), make([]error, len(rows))
 		var group sync.WaitGroup
 		places := n.places(deliveries) // so that one commit serves many
 		for i := range rows {
@@ -214,18 +214,18 @@ func (n *Node) correctOpen(ctx context.Context, d *districtWorker, state *regist
 }
 
 // correctRow sweeps a case if the register has changed for it.
-func (n *Node) correctRow(ctx context.Context, row *store.Row, state *register.State, now time.Time, fence int64) ([]Reorganised, error) {
+func (n *Node) correctRow(ctx context.Context, row *store.Row, state *register.State, now time.Time, fence int64) ([]Reassignment, error) {
 	c, _, err := n.Read(ctx, row)
 	if err != nil || !casefile.Concerns(state, state.Timeline, c, now) {
 		return nil, err
 	}
 	from := c.Holder
 	res, err := n.Execute(ctx, Request{District: row.District, Case: row.Case, Row: row, At: now, Fence: fence})
-	var moved []Reorganised
+	var moved []Reassignment
 	for i := range res.Entries {
 		e := &res.Entries[i]
 		if (e.Kind == casefile.Reorganised || e.Kind == casefile.Recomputed) && e.Holder != from {
-			moved = append(moved, Reorganised{Case: c.ID, Number: row.Number.String(), From: from, To: e.Holder})
+			moved = append(moved, Reassignment{Case: c.ID, Number: row.Number.String(), From: from, To: e.Holder})
 		}
 		from = e.Holder
 	}

@@ -211,7 +211,7 @@ func (c *city) slip(ctx context.Context) (path string, err error) {
 	if err != nil {
 		return "", err
 	}
-	letters, err := c.engine.Letters(ctx, k.district, k.id)
+	letters, err := c.engine.ReceiptCode(ctx, k.district, k.id)
 	return "/lookup?" + url.Values{"number": {there.Number}, "letters": {letters}}.Encode(), err
 }
 
