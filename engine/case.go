@@ -134,7 +134,7 @@ func view(m *procedure.Machine, org *organisation.View, names *Names, c *casefil
 	s, st := m.State(c.State), casefile.StatusOf(m, c)
 	v := Case{
 		ID: c.ID, District: c.District, Procedure: c.Procedure, Version: c.Version, Identity: c.Identity,
-		Title: m.Title, DistrictTitle: names.District, Opened: c.Opened, Parent: c.Parent, Follows: c.Follows, Recognised: c.Earlier.Found,
+		Title: m.Title, DistrictTitle: names.District, Opened: c.Opened, Parent: c.Parent, Follows: c.Follows, Recognised: c.Predecessor.Inferred,
 		Received: c.Received(), Seq: c.Seq, At: c.At,
 		State: c.State, StateTitle: st.Title, Outcome: string(c.Outcome), Suspended: c.Suspended(),
 		Children: slices.Clone(c.Children),
@@ -151,12 +151,12 @@ func view(m *procedure.Machine, org *organisation.View, names *Names, c *casefil
 		v.UnitTitle = u.Title
 	}
 	v.OfficerName = names.Officers[c.Holder.Officer].Name
-	v.Vacant = len(org.Able(c.Holder.Unit, c.Holder.Role)) == 0
+	v.Vacant = len(org.OfficersInRole(c.Holder.Unit, c.Holder.Role)) == 0
 	if r := m.Role(c.Holder.Role); r != nil {
 		v.RoleTitle = r.Title
 	}
-	v.Earliest, v.EarliestOf, v.EarliestOwn = st.Due, st.Of, st.Own
-	v.Limit, v.LimitOf = st.Limit, st.LimitOf
+	v.Earliest, v.EarliestOf, v.EarliestOwn = st.Due, st.DueTimer, st.IsTarget
+	v.Limit, v.LimitOf = st.Limit, st.LimitTimer
 	if c.Supplied {
 		v.Due = st.Due
 	} else if !c.Suspended() {
@@ -169,14 +169,14 @@ func view(m *procedure.Machine, org *organisation.View, names *Names, c *casefil
 	}
 	v.Overdue = c.Visit.Expired && s.Works()
 	for i := range c.Clocks {
-		v.Overdue = v.Overdue || c.Clocks[i].On && c.Clocks[i].Expired
+		v.Overdue = v.Overdue || c.Clocks[i].Active && c.Clocks[i].Expired
 	}
 	return v
 }
 
 func clock(m *procedure.Machine, t *casefile.Timer) Clock {
-	k := Clock{Name: t.Name, On: t.On, Run: t.Run, Paused: t.Paused(), Overdue: t.Expired,
-		First: t.First, Due: t.Due, Target: t.Target, Promised: t.Promised}
+	k := Clock{Name: t.Name, On: t.Active, Run: t.Run, Paused: t.Paused(), Overdue: t.Expired,
+		First: t.FirstDue, Due: t.Due, Target: t.Target, Promised: t.Promised}
 	if def := m.Clock(t.Name); def != nil {
 		k.Title = def.Title
 	}
@@ -186,8 +186,8 @@ func clock(m *procedure.Machine, t *casefile.Timer) Clock {
 // stated says why there is no due: in the words of the procedure, or ours.
 func stated(st *casefile.Status, c *casefile.Case) i18n.Text {
 	switch {
-	case !st.Words.IsZero():
-		return st.Words
+	case !st.NoDueReason.IsZero():
+		return st.NoDueReason
 	case !c.Suspended():
 		return unknownDue
 	case c.Suspension.Due.IsZero():
@@ -254,5 +254,5 @@ func (e *Engine) HolderTimes(ctx context.Context, district, id string) (parts []
 			p.Worked += s.Work
 		}
 	}
-	return parts, ledger.Whole(cal, now), nil
+	return parts, ledger.Total(cal, now), nil
 }

@@ -58,7 +58,7 @@ func (e *Engine) Catalogue(ctx context.Context) ([]CatalogueVersion, error) {
 		now := state.Timeline.Latest()
 		for i := range all {
 			if v := &all[i]; now.Version(v.Name) == v.Version {
-				since := state.Timeline.Since(v.Name)
+				since := state.Timeline.InForceSince(v.Name)
 				if since.Truncate(time.Second).Equal(dawn) {
 					since = time.Time{}
 				}

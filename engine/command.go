@@ -34,13 +34,13 @@ const (
 )
 
 // Channel is how a command came in.
-type Channel = casefile.Door
+type Channel = casefile.Channel
 
 // The doors, for Command.Door.
 const (
-	SignedIn    = casefile.SignedIn
-	WithToken   = casefile.WithToken
-	CommandLine = casefile.CommandLine
+	SignedIn    = casefile.ChannelSignIn
+	WithToken   = casefile.ChannelToken
+	CommandLine = casefile.ChannelCommandLine
 )
 
 // Reason is the name, in Command.Values, of the free text that says why. It is

@@ -113,7 +113,7 @@ func (e *Engine) District(ctx context.Context, name string) (District, error) {
 		}
 		r := DistrictProcedure{Procedure: p, Version: m.Version, Identity: m.Identity, Title: m.Title, Unverified: m.Legal.Unverified}
 		for _, role := range m.Roles {
-			r.Roles = append(r.Roles, RoleBinding{Role: role.Name, Title: role.Title, Units: now.Bound(p, role.Name)})
+			r.Roles = append(r.Roles, RoleBinding{Role: role.Name, Title: role.Title, Units: now.BoundUnits(p, role.Name)})
 		}
 		r.Within = shorter(now, m.Machine)
 		if r.DependencyCycles, err = e.circles(ctx, now, m.Machine); err != nil {
@@ -136,7 +136,7 @@ func (e *Engine) Units(ctx context.Context, district string) (now, former []orga
 		if err != nil {
 			return nil, nil, notFound(err, noDistrict(log))
 		}
-		if former = append(former, state.Timeline.Former()...); i == 0 {
+		if former = append(former, state.Timeline.FormerUnits()...); i == 0 {
 			now = state.Timeline.Latest().Units()
 		}
 	}
@@ -222,8 +222,8 @@ func wordsOf(m *procedure.Machine) Labels {
 		Roles: named(m.Roles), Documents: map[string]i18n.Text{}, Data: map[string]i18n.Text{}, Children: map[string]Labels{}, Choices: map[string]map[string]i18n.Text{},
 	}
 	w.Events[procedure.OpenEvent] = m.Open.Title
-	for _, event := range sorted(casefile.Builtins) {
-		w.Events[event] = casefile.Builtins[event]
+	for _, event := range sorted(casefile.BuiltinTitles) {
+		w.Events[event] = casefile.BuiltinTitles[event]
 	}
 	for _, s := range m.States {
 		w.States[s.Name] = s.Title

@@ -68,7 +68,7 @@ func (e *Engine) OpenCase(ctx context.Context, o Opening) (Answer, error) {
 		if err != nil {
 			return Answer{}, err
 		}
-		if c.Earlier, err = e.node.Earlier(ctx, k.District, k.Case, o.Procedure, x.now); err != nil {
+		if c.Predecessor, err = e.node.Earlier(ctx, k.District, k.Case, o.Procedure, x.now); err != nil {
 			return Answer{}, notFound(err, noCase(o.District, o.Follows))
 		}
 		o.Follows, c.Follows = k.Case.String(), k.Case.String()
@@ -243,7 +243,7 @@ func (x *request) hide(name string, value []byte) (casefile.Commitment, error) {
 func (x *request) prepare(m *procedure.Machine, cal *calendar.Calendar) (*casefile.Command, error) {
 	out := &casefile.Command{
 		ID: x.id.String(), Event: x.cmd.Event,
-		Actor: x.cmd.Actor, For: x.cmd.For, Door: x.cmd.Channel, Expect: x.cmd.Expect,
+		Actor: x.cmd.Actor, For: x.cmd.For, Channel: x.cmd.Channel, Expect: x.cmd.Expect,
 		Unit: x.cmd.Unit, Officer: x.cmd.Officer, Lacks: x.cmd.Lacks, Question: x.question,
 	}
 	for _, child := range sorted(x.cmd.ChildUnits) {
@@ -257,7 +257,7 @@ func (x *request) prepare(m *procedure.Machine, cal *calendar.Calendar) (*casefi
 		if err != nil {
 			return nil, err
 		}
-		out.Given = append(out.Given, g)
+		out.Inputs = append(out.Inputs, g)
 	}
 	for _, name := range sorted(x.cmd.Documents) {
 		p, ok := parsePaper(x.cmd.Documents[name])
@@ -271,7 +271,7 @@ func (x *request) prepare(m *procedure.Machine, cal *calendar.Calendar) (*casefi
 	for _, clock := range sorted(x.cmd.Amounts) {
 		l, err := calendar.ParseLimit(x.cmd.Amounts[clock])
 		if err != nil {
-			return nil, &Error{Kind: ErrInvalid, Message: i18n.Of(err), Err: err}
+			return nil, &Error{Kind: ErrInvalid, Message: i18n.ErrorText(err), Err: err}
 		}
 		out.Amounts = append(out.Amounts, casefile.Amount{Clock: clock, Limit: l})
 	}
@@ -282,8 +282,8 @@ func (x *request) prepare(m *procedure.Machine, cal *calendar.Calendar) (*casefi
 	return out, nil
 }
 
-func (x *request) given(m *procedure.Machine, cal *calendar.Calendar, name string) (g casefile.Given, err error) {
-	g = casefile.Given{Name: name, Text: x.cmd.Values[name]}
+func (x *request) given(m *procedure.Machine, cal *calendar.Calendar, name string) (g casefile.Input, err error) {
+	g = casefile.Input{Name: name, Text: x.cmd.Values[name]}
 	f := m.Field(name)
 	if f != nil && f.Type == procedure.Instant {
 		if at, ok := calendar.ParseInstant(g.Text, cal.Offset()); ok {

@@ -16,15 +16,15 @@ func TestTheJournalSaysHowACommandCameIn(t *testing.T) {
 		t.Fatal(err)
 	}
 	cmd.Channel = engine.SignedIn // the same command, sent again from elsewhere
-	if a, err := c.Do(t.Context(), cmd); err != nil || !a.Replayed || a.Entry.Door != engine.WithToken {
+	if a, err := c.Do(t.Context(), cmd); err != nil || !a.Replayed || a.Entry.Channel != engine.WithToken {
 		t.Errorf("%+v, %v", a, err)
 	}
 	cmd.ID, cmd.Channel = "2", "window"
 	if _, err := c.Do(t.Context(), cmd); !errors.Is(err, engine.ErrInvalid) {
 		t.Error("an unknown door:", err)
 	}
-	if j := c.journal("ward", id); j[0].Door != "" || j[1].Door != engine.WithToken {
-		t.Errorf("%q, %q", j[0].Door, j[1].Door)
+	if j := c.journal("ward", id); j[0].Channel != "" || j[1].Channel != engine.WithToken {
+		t.Errorf("%q, %q", j[0].Channel, j[1].Channel)
 	}
 	c.sound()
 }

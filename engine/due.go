@@ -63,11 +63,11 @@ func (e *Engine) Dues(ctx context.Context, district, id, clock string) ([]Due, e
 		}
 	}
 	var names []string
-	if c.Visit.On || clock == procedure.VisitClock && !c.Ended() {
+	if c.Visit.Active || clock == procedure.VisitClock && !c.Ended() {
 		names = append(names, procedure.VisitClock)
 	}
 	for i := range c.Clocks {
-		if k := &c.Clocks[i]; k.On || c.Ended() || k.Name == clock {
+		if k := &c.Clocks[i]; k.Active || c.Ended() || k.Name == clock {
 			names = append(names, k.Name)
 		}
 	}
@@ -87,7 +87,7 @@ func (e *Engine) Dues(ctx context.Context, district, id, clock string) ([]Due, e
 	dues := make([]Due, len(names))
 	for i, name := range names {
 		if dues[i], err = due(m, cal, c, c.Timer(name)); err != nil {
-			return nil, &Error{Kind: ErrInvalid, Message: i18n.Of(err), Err: err}
+			return nil, &Error{Kind: ErrInvalid, Message: i18n.ErrorText(err), Err: err}
 		}
 		dues[i].Changes = changes[name]
 	}
@@ -118,10 +118,10 @@ func noteChanges(changes map[string][]DueChange, e *casefile.Entry) {
 		case casefile.TimerStart:
 			delete(changes, u.Timer)
 		case casefile.TimerExtend, casefile.TimerMove, casefile.TimerRecompute:
-			if u.Old.Equal(u.Due) {
+			if u.OldDue.Equal(u.Due) {
 				continue
 			}
-			x := DueChange{Seq: e.Seq, At: e.At, Kind: u.Kind, Old: u.Old, Due: u.Due}
+			x := DueChange{Seq: e.Seq, At: e.At, Kind: u.Kind, Old: u.OldDue, Due: u.Due}
 			if u.Kind == casefile.TimerExtend {
 				x.Added = u.Added.Text()
 			}
@@ -159,7 +159,7 @@ func due(m *procedure.Machine, cal *calendar.Calendar, c *casefile.Case, t *case
 		return d, err
 	}
 	for _, own := range c.Tightened {
-		if own.Name == name && own.Item == t.Item {
+		if own.Name == name && own.LimitIndex == t.LimitIndex {
 			d.TargetProof, err = prove(own.Limit)
 		}
 	}

@@ -192,7 +192,7 @@ func (x *request) answering(ctx context.Context, r node.Request, c *casefile.Cas
 		return nil, wrap(err)
 	}
 	form[0].Fields = append([]casefile.Field{{
-		Name: "finding", Title: say("Dấu hiệu cần kiểm tra", "Finding"), Kind: casefile.FindingField, Need: casefile.Required, Given: given != "", Choices: choices,
+		Name: "finding", Title: say("Dấu hiệu cần kiểm tra", "Finding"), Kind: casefile.FindingField, Need: casefile.Required, Filled: given != "", Choices: choices,
 	}}, form[0].Fields...)
 	return append(slices.DeleteFunc(options, func(o casefile.Option) bool { return o.Event == AnswerFinding }), form...), nil
 }

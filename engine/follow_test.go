@@ -36,8 +36,8 @@ func TestTheAgeSurvivesRefiling(t *testing.T) {
 	if third.Age != 20 || !third.Received.Equal(monday) || !third.Opened.Equal(monday.AddDate(0, 0, 20)) {
 		t.Errorf("age %d, received %v, opened %v", third.Age, third.Received, third.Opened)
 	}
-	b := c.journal("ward", third.ID)[0].Opening.Earlier
-	if b.Outcome != "lapsed" || b.Unit != "office" || b.Found {
+	b := c.journal("ward", third.ID)[0].Opening.Predecessor
+	if b.Outcome != "lapsed" || b.Unit != "office" || b.Inferred {
 		t.Errorf("%+v", b)
 	}
 	if v := c.see("ward", first); v.Age != 0 {
@@ -53,7 +53,7 @@ func TestAnAuditReadsAgainWhatAnOpeningSaysOfAnotherCase(t *testing.T) {
 	// The same opening once more, made by a store that lies about the receipt.
 	e := c.journal("ward", second.ID)[0]
 	o := *e.Opening
-	o.Case, o.Earlier.First = "00000000-0000-7000-8000-000000000002", monday.Add(time.Hour)
+	o.Case, o.Predecessor.FirstOpened = "00000000-0000-7000-8000-000000000002", monday.Add(time.Hour)
 	e.Opening, e.Command = &o, o.Case
 	var lie casefile.Case
 	if err := casefile.Apply(&lie, &e); err != nil {
@@ -87,7 +87,7 @@ func TestAnApplicantIsRecognised(t *testing.T) {
 	first := c.open("").Case
 	c.do(first, "withdraw", "applicant", monday.Add(time.Hour))
 	second := c.again("", monday.Add(2*time.Hour))
-	if second.Follows != first || !second.Received.Equal(monday) || !c.journal("ward", second.ID)[0].Opening.Earlier.Found {
+	if second.Follows != first || !second.Received.Equal(monday) || !c.journal("ward", second.ID)[0].Opening.Predecessor.Inferred {
 		t.Errorf("it follows %q, received %v", second.Follows, second.Received)
 	}
 	// What is under way, has been taken up or came to its result is no reason.

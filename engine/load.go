@@ -163,7 +163,7 @@ func (e *Engine) load(ctx context.Context, how loading, name string, file []byte
 	if err := faults.Err(); err != nil {
 		return LoadResult{}, publishing(err)
 	}
-	if by := how.by; by != register.CommandLine && !how.planned && !f.Names(by) && !now.serves(f.District, by) {
+	if by := how.by; by != register.CommandLine && !how.planned && !f.HasOfficer(by) && !now.serves(f.District, by) {
 		if how.by, err = e.Resolve(ctx, NounOfficer, Scope{District: f.District}, by); err != nil || !now.serves(f.District, how.by) {
 			in := e.place(ctx, f.District)
 			return LoadResult{}, &Error{Kind: ErrInvalid, Message: say("không có công chức «"+by+"» ở "+in.VI, "no officer «"+by+"» in "+in.EN)}
@@ -207,7 +207,7 @@ func (e *Engine) load(ctx context.Context, how loading, name string, file []byte
 		if now.err != nil {
 			return out, wrap(now.err)
 		}
-		r, err := e.record(ctx, f.For(name, before), cal, scale, how.by)
+		r, err := e.record(ctx, f.ForContinued(name, before), cal, scale, how.by)
 		if out.Continued = append(out.Continued, r); err != nil {
 			return out, err
 		}
@@ -307,7 +307,7 @@ func (e *Engine) calendar(f *organisation.File, beside Lookup) (*calendar.Calend
 		base, err = base.Overlay(f.Overlay())
 	}
 	if err != nil {
-		return nil, &Error{Kind: ErrInvalid, Message: i18n.Of(err), Err: err}
+		return nil, &Error{Kind: ErrInvalid, Message: i18n.ErrorText(err), Err: err}
 	}
 	return base, nil
 }
@@ -318,7 +318,7 @@ func (e *Engine) indicators(f *organisation.File) (*finding.Framework, error) {
 	}
 	scale, err := e.config.Indicators(f.Indicators)
 	if err != nil {
-		return nil, &Error{Kind: ErrInvalid, Message: i18n.Of(err), Err: err}
+		return nil, &Error{Kind: ErrInvalid, Message: i18n.ErrorText(err), Err: err}
 	}
 	return scale, nil
 }
@@ -330,7 +330,7 @@ var dawn = time.Unix(0, 0).UTC()
 // record appends the differences between a file and its district's register.
 func (e *Engine) record(ctx context.Context, f *organisation.File, cal *calendar.Calendar, scale *finding.Framework, by string) (RegisterUpdate, error) {
 	return e.enter(ctx, f.District, func(s *register.State, now time.Time) ([]register.Record, error) {
-		return s.Load(f, cal, scale, by, now)
+		return s.RecordsForFile(f, cal, scale, by, now)
 	})
 }
 

@@ -224,7 +224,7 @@ func (all candidates) near(folded string) candidates {
 		for _, name := range append([]string{c.id}, c.names...) {
 			switch name = i18n.Fold(name); {
 			case name == "" || folded == "":
-			case i18n.Near(folded, name):
+			case i18n.IsNear(folded, name):
 				best = min(best, i18n.Distance(folded, name))
 			case len(folded) > 2 && strings.Contains(name, folded) || len(name) > 2 && strings.Contains(folded, name):
 				best = min(best, 1<<8)
@@ -341,7 +341,7 @@ func (e *Engine) staff(ctx context.Context, all *candidates, noun Noun, district
 		if ch.Kind != string(organisation.UnitFact) || ch.Before == "" {
 			continue
 		}
-		u, err := organisation.Read[organisation.Unit](ch.Before)
+		u, err := organisation.ParseBody[organisation.Unit](ch.Before)
 		if err != nil {
 			return wrap(err)
 		}
@@ -441,9 +441,9 @@ func (e *Engine) moves(ctx context.Context, in Scope) (all candidates, err error
 	for _, ev := range m.Events {
 		all.add(ev.Name, !offered[ev.Name], ev.Title.VI, ev.Title.EN)
 	}
-	for _, event := range sorted(casefile.Builtins) {
+	for _, event := range sorted(casefile.BuiltinTitles) {
 		if event != procedure.OpenEvent {
-			all.add(event, false, casefile.Builtins[event].VI, casefile.Builtins[event].EN)
+			all.add(event, false, casefile.BuiltinTitles[event].VI, casefile.BuiltinTitles[event].EN)
 		}
 	}
 	return all, nil

@@ -42,7 +42,7 @@ func (l *lister) work(ctx context.Context, district string) error {
 		return err
 	}
 	w := worker{org: d.Timeline.Latest(), now: l.now, people: []string{l.q.Mine}}
-	w.people = append(w.people, w.org.Substitutes(l.q.Mine, l.now)...)
+	w.people = append(w.people, w.org.StandsInFor(l.q.Mine, l.now)...)
 	for _, u := range w.org.Units() {
 		if w.leads(u.ID) || slices.ContainsFunc(w.people, func(p string) bool {
 			return u.Head == p || slices.ContainsFunc(u.Officers, func(o organisation.Officer) bool { return o.ID == p })
@@ -87,12 +87,12 @@ type worker struct {
 
 // may reports whether a case that an officer has claimed, or nobody, can be theirs.
 func (w *worker) may(officer string) bool {
-	return officer == "" || slices.Contains(w.people, officer) || !w.org.Covered(officer, w.now)
+	return officer == "" || slices.Contains(w.people, officer) || !w.org.IsCovered(officer, w.now)
 }
 
 // leads reports whether they hand out the work of a unit.
 func (w *worker) leads(unit string) bool {
-	return slices.ContainsFunc(w.people, func(p string) bool { return w.org.HandsOut(p, unit, w.now) })
+	return slices.ContainsFunc(w.people, func(p string) bool { return w.org.MayAssign(p, unit, w.now) })
 }
 
 // has reports whether a case is among their work, and says in it why.
@@ -102,13 +102,13 @@ func (w *worker) has(c *Case) bool {
 	whose := -1
 	if c.Outcome == "" && slices.Contains(w.units, c.Holder.Unit) {
 		whose = slices.IndexFunc(w.people, func(p string) bool {
-			return c.Holder.Officer == p || c.Holder.Officer == "" && w.org.Holds(p, c.Holder.Unit, c.Holder.Role)
+			return c.Holder.Officer == p || c.Holder.Officer == "" && w.org.HasRole(p, c.Holder.Unit, c.Holder.Role)
 		})
 	}
 	switch {
 	case whose < 0 && c.Vacant && w.leads(c.Holder.Unit):
 		c.Why = WhyVacant
-	case whose < 0 && c.Outcome == "" && !w.org.Covered(c.Holder.Officer, w.now) && w.leads(c.Holder.Unit):
+	case whose < 0 && c.Outcome == "" && !w.org.IsCovered(c.Holder.Officer, w.now) && w.leads(c.Holder.Unit):
 		c.Why = WhyAbsent
 	case whose < 0:
 		c.Why = WhyAsked

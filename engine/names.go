@@ -77,10 +77,10 @@ func (e *Engine) place(ctx context.Context, district string) i18n.Text {
 // call has a refusal call people and districts by their names.
 func (e *Engine) call(ctx context.Context, district string, r *casefile.Refusal) {
 	if n, err := e.Names(ctx, district); err == nil { // else ids will do
-		r.Call(n.Officer)
+		r.UseDisplayNames(n.Officer)
 	}
 	if r.Code == casefile.CodeContinued {
-		r.Reason = casefile.Continued(e.place(ctx, district), e.place(ctx, r.Names[0]))
+		r.Reason = casefile.ContinuedReason(e.place(ctx, district), e.place(ctx, r.Names[0]))
 	}
 }
 

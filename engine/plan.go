@@ -234,7 +234,7 @@ func (e *Engine) review(ctx context.Context, l *LoadResult, now time.Time) error
 		return err
 	}
 	warn(p, i18n.Textf("tệp chờ ngày %s không còn ghi được; sửa rồi nạp lại cho ngày đó: %v",
-		"the file kept for %s can no longer be recorded; correct it and load it for that date again: %v", p.note.Name, i18n.Of(err)))
+		"the file kept for %s can no longer be recorded; correct it and load it for that date again: %v", p.note.Name, i18n.ErrorText(err)))
 	return nil
 }
 

@@ -31,7 +31,7 @@ func TestRunRecordsAFileInTheFirstMinuteOfItsDate(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			return strings.Join(d.Units[0].Able("desk"), " ")
+			return strings.Join(d.Units[0].OfficersInRole("desk"), " ")
 		}
 		midnight := time.Date(2026, 3, 5, 0, 0, 0, 0, time.FixedZone("", 7*3600))
 		time.Sleep(time.Until(midnight) - time.Microsecond)

@@ -114,7 +114,7 @@ func (e *Engine) productsOf(ctx context.Context, d *register.State, id, officer 
 			}
 		}
 		if isProduct(&entry, officer, from, to) {
-			p := Product{District: d.District, Case: id, Procedure: m.Name, Title: m.Title, Entry: entry.Seq, For: entry.For, Issued: entry.Slips, Received: entry.At, Done: entry.At, Move: m.Open.Title}
+			p := Product{District: d.District, Case: id, Procedure: m.Name, Title: m.Title, Entry: entry.Seq, For: entry.For, Issued: entry.Issued, Received: entry.At, Done: entry.At, Move: m.Open.Title}
 			switch {
 			case !c.Started() && slices.Contains(m.Open.By, procedure.ByApplicant): // to file it is the applicant's part
 				p.Move = say("Nhận hồ sơ tại quầy", "Receive at the desk")
@@ -139,7 +139,7 @@ func (e *Engine) productsOf(ctx context.Context, d *register.State, id, officer 
 			came = since[entry.TakesBack-2]
 			all = slices.DeleteFunc(all, func(p Product) bool { return p.Entry == entry.TakesBack })
 		} else if entry.To != "" || c.Holder.Unit != had.Unit || had.Officer != "" && c.Holder.Officer != had.Officer {
-			came = entry.HoldsFrom()
+			came = entry.EffectiveAt()
 		}
 		since = append(since, came)
 	}
@@ -150,8 +150,8 @@ func (e *Engine) productsOf(ctx context.Context, d *register.State, id, officer 
 // If they had not by until, they acted in another role, and it is from.
 func appointed(org *organisation.Timeline, officer string, h casefile.Holder, from, until time.Time) time.Time {
 	at := from
-	for !org.At(at).Holds(officer, h.Unit, h.Role) {
-		next := org.Next(at)
+	for !org.At(at).HasRole(officer, h.Unit, h.Role) {
+		next := org.NextChange(at)
 		if next.IsZero() || !next.Before(until) {
 			return from
 		}

@@ -99,7 +99,7 @@ func (e *Engine) Allowed(ctx context.Context, district, id, actor, whom string) 
 	if now.Before(c.At) {
 		now = c.At
 	}
-	return casefile.Allowed(m, d.Timeline, c, actor, whom, now), err
+	return casefile.OptionsFor(m, d.Timeline, c, actor, whom, now), err
 }
 
 // DistrictOf returns the district in whose log a case lies, for callers that know only its id. One
@@ -275,7 +275,7 @@ func (e *Engine) glance(ctx context.Context, c *casefile.Case, m *procedure.Mach
 	org, cal := d.Timeline.Latest(), d.LatestCalendar()
 	v := view(m, org, names, c)
 	if !c.Ended() && c.Holder.Officer != "" {
-		v.OfficerBackAt = casefile.Back(org, cal, c.Holder.Officer, now)
+		v.OfficerBackAt = casefile.BackAtWork(org, cal, c.Holder.Officer, now)
 	}
 	v.Offset, v.Age = cal.Offset(), age(c, cal, now)
 	return v, nil

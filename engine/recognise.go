@@ -90,8 +90,8 @@ func (x *request) takeUp(ctx context.Context, c *casefile.Case, rows []store.Row
 			return err
 		}
 		if ago := x.now.Sub(b.Ended); givenBack(b.Outcome) && ago >= 0 && ago <= soon {
-			b.Found = true
-			c.Follows, c.Earlier = row.Case.String(), b
+			b.Inferred = true
+			c.Follows, c.Predecessor = row.Case.String(), b
 			return nil
 		}
 	}

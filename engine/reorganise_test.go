@@ -275,7 +275,7 @@ func (l *land) charged(a engine.Answer) {
 	for _, s := range book.Shares(d.Calendar, l.now) {
 		sum += s.Work
 	}
-	if whole := book.Whole(d.Calendar, l.now); sum != whole {
+	if whole := book.Total(d.Calendar, l.now); sum != whole {
 		l.Fatalf("case %s: %v charged, %v in all", a.Case, sum, whole)
 	}
 }

@@ -106,7 +106,7 @@ func asked(facts []organisation.Fact) (districts []string) {
 		if f.Kind != organisation.BindingFact {
 			continue
 		}
-		units, _ := organisation.Read[[]string](f.Body) // it was read when it was recorded
+		units, _ := organisation.ParseBody[[]string](f.Body) // it was read when it was recorded
 		for _, unit := range units {
 			if name, _, elsewhere := strings.Cut(unit, ":"); elsewhere && !slices.Contains(districts, name) {
 				districts = append(districts, name)
@@ -152,8 +152,8 @@ func (e *Engine) run(ctx context.Context, district string, m *procedure.Machine)
 	}
 	f := organisation.File{Procedures: []organisation.Procedure{{Name: m.Name, Version: m.Version}}}
 	for _, r := range m.Roles {
-		if !slices.ContainsFunc(org.Bound(m.Name, r.Name), func(unit string) bool {
-			return strings.Contains(unit, ":") || len(org.Able(unit, r.Name)) > 0
+		if !slices.ContainsFunc(org.BoundUnits(m.Name, r.Name), func(unit string) bool {
+			return strings.Contains(unit, ":") || len(org.OfficersInRole(unit, r.Name)) > 0
 		}) {
 			u := organisation.Unit{ID: "trial-" + r.Name, Title: r.Title, Officers: players(r.Name, r.Title, []string{r.Name})}
 			f.Units = append(f.Units, u)
@@ -172,7 +172,7 @@ func (e *Engine) amend(ctx context.Context, district string, f *organisation.Fil
 	if _, err := e.enter(ctx, district, func(s *register.State, at time.Time) ([]register.Record, error) {
 		stands := s.Timeline.Facts()
 		added := slices.DeleteFunc(f.Facts(), func(fact organisation.Fact) bool { return slices.Contains(stands, fact) })
-		return s.Change(append(added, changes...), register.CommandLine, at)
+		return s.RecordsForFacts(append(added, changes...), register.CommandLine, at)
 	}); err != nil {
 		return err
 	}

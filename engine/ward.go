@@ -137,7 +137,7 @@ func (f *inForce) serves(district, officer string) bool {
 		district, officer = of, id
 	}
 	v := f.find(district)
-	return v != nil && v.Serves(officer)
+	return v != nil && v.IsServing(officer)
 }
 
 // names reports whether a district's file names a person, perhaps without any role.
@@ -248,8 +248,8 @@ func (f *inForce) unfinished(name string, file *organisation.File, older []*proc
 // organisation, "" for none.
 func lacking(v *organisation.View, m *procedure.Machine) string {
 	for _, s := range m.States {
-		if s.Owner != "" && !slices.ContainsFunc(v.Bound(m.Name, s.Owner), func(unit string) bool {
-			return strings.Contains(unit, ":") || len(v.Able(unit, s.Owner)) > 0
+		if s.Owner != "" && !slices.ContainsFunc(v.BoundUnits(m.Name, s.Owner), func(unit string) bool {
+			return strings.Contains(unit, ":") || len(v.OfficersInRole(unit, s.Owner)) > 0
 		}) {
 			return s.Owner
 		}
@@ -285,7 +285,7 @@ func (f *inForce) now(unit, district string) string {
 		if v == nil || v.ContinuedBy() == "" {
 			return unit
 		}
-		if unit = v.Now(own); v.ContinuedBy() != district {
+		if unit = v.CurrentUnit(own); v.ContinuedBy() != district {
 			unit = v.ContinuedBy() + ":" + unit
 		}
 	}
@@ -338,7 +338,7 @@ func (f *inForce) redirect(file *organisation.File, by string) error {
 			if err != nil || len(changes) == 0 {
 				return nil, err
 			}
-			return s.Change(changes, by, now)
+			return s.RecordsForFacts(changes, by, now)
 		})
 		if err != nil {
 			return err
@@ -354,7 +354,7 @@ func (f *inForce) redirected(facts []organisation.Fact, district string, gone []
 		if fact.Kind != organisation.BindingFact || !slices.ContainsFunc(gone, func(name string) bool { return strings.Contains(fact.Body, `"`+name+":") }) {
 			continue
 		}
-		units, err := organisation.Read[[]string](fact.Body)
+		units, err := organisation.ParseBody[[]string](fact.Body)
 		if err != nil {
 			return nil, err
 		}

@@ -270,7 +270,7 @@ func (e *Engine) mayReadWatched(ctx context.Context, district, code, person stri
 	}
 	last := &c.Watched.Seen[len(c.Watched.Seen)-1]
 	return slices.ContainsFunc(org.Units(), func(u organisation.Unit) bool {
-		return u.Has(person) && slices.ContainsFunc(c.Watched.Seen, func(s watch.Seen) bool {
+		return u.HasMember(person) && slices.ContainsFunc(c.Watched.Seen, func(s watch.Seen) bool {
 			return isCalled(&u, s.Unit) && s.Applicant == last.Applicant && s.Phone == last.Phone
 		})
 	}), nil

@@ -149,11 +149,11 @@ func TestWeekdays(t *testing.T) {
 	c := load(t, "weekdays")
 	for d := calendar.DateOf(1970, 1, 1); d.Year() <= 2100; d++ {
 		weekend := d.Weekday() == time.Saturday || d.Weekday() == time.Sunday
-		if open := len(c.Hours(d)) > 0; open == weekend || !c.Valid(d) || c.Provisional(d) {
+		if open := len(c.Hours(d)) > 0; open == weekend || !c.Covers(d) || c.Provisional(d) {
 			t.Fatalf("%v is wrong", d)
 		}
 	}
-	if c.Valid(calendar.DateOf(1969, 12, 31)) || c.Valid(calendar.DateOf(2101, 1, 1)) {
+	if c.Covers(calendar.DateOf(1969, 12, 31)) || c.Covers(calendar.DateOf(2101, 1, 1)) {
 		t.Error("holds for more than 1970 to 2100")
 	}
 }

@@ -199,7 +199,7 @@ func (v *visit) done() (*noticeView, error) {
 		}
 		title := names.Words.Events[e.Event]
 		if title.IsZero() {
-			title = casefile.Builtins[e.Event]
+			title = casefile.BuiltinTitles[e.Event]
 		}
 		n := &noticeView{Words: v.say("Đã ghi “%s”", "Recorded “%s”", brief(title.In(v.lang))), Number: watch.Number(c.Number), Address: caseAddress(&c)}
 		if n.Who, err = v.ApplicantName(v.ctx(), c.District, c.ID, v.who.Officer); err != nil {
@@ -216,7 +216,7 @@ func (v *visit) done() (*noticeView, error) {
 			undo = engine.Release
 		}
 		if undo != "" {
-			n.Undo = &moveView{Case: c.Number, Seq: c.Seq, Event: undo, Title: casefile.Builtins[undo].In(v.lang), From: "desk"}
+			n.Undo = &moveView{Case: c.Number, Seq: c.Seq, Event: undo, Title: casefile.BuiltinTitles[undo].In(v.lang), From: "desk"}
 		}
 		return n, nil
 	}

@@ -422,7 +422,7 @@ func (x *town) settled(p *place, h *history.History) error {
 	}
 	share, left, due := 0.0, time.Duration(0), time.Time{}
 	for i := range h.Case.Clocks {
-		if k := &h.Case.Clocks[i]; !k.On && k.Stopped.Equal(at) && !k.Due.IsZero() {
+		if k := &h.Case.Clocks[i]; !k.Active && k.Stopped.Equal(at) && !k.Due.IsZero() {
 			due, left = k.Due, h.Calendar.Between(at, k.Due)
 			if due.Before(at) {
 				left = -h.Calendar.Between(due, at)

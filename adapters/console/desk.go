@@ -371,7 +371,7 @@ func (d *desk) moves(t *engine.Case) (moves []moveView, open *formView) {
 // offered reports whether a move is among what the holder does; what every case knows is
 // on its own page.
 func offered(t *engine.Case, n *engine.Option) bool {
-	return casefile.Builtins[n.Event].IsZero() && (slices.Contains(n.By, procedure.ByHolder) || slices.Contains(n.By, t.Holder.Role))
+	return casefile.BuiltinTitles[n.Event].IsZero() && (slices.Contains(n.By, procedure.ByHolder) || slices.Contains(n.By, t.Holder.Role))
 }
 
 // waits groups what waits for others by what it waits for.

@@ -71,7 +71,7 @@ func (v *visit) dues(c *engine.Case, h *history.History, cal *calendar.Calendar)
 			}
 		}
 		for j := range h.Case.Clocks {
-			if k := &h.Case.Clocks[j]; k.Name == d.Name && !k.On && !k.Stopped.IsZero() && !k.Due.IsZero() {
+			if k := &h.Case.Clocks[j]; k.Name == d.Name && !k.Active && !k.Stopped.IsZero() && !k.Due.IsZero() {
 				x.Ended = v.say("Kết thúc %s, %s", "It ended at %s, %s", cal.Local(k.Stopped).Format("15:04 02/01"), view.Saved(cal, k.Stopped, k.Due).In(v.lang))
 			}
 		}
@@ -112,10 +112,10 @@ func wall(p *calendar.Proof, cal *calendar.Calendar, l i18n.Lang) [][7]day {
 				if d < s.From || d > s.To || d <= start {
 					continue
 				}
-				if week[i].Class = "shut"; s.What == calendar.Counted {
+				if week[i].Class = "shut"; s.Kind == calendar.StepCounted {
 					week[i].Class, week[i].Words = "in", say(l, "%d", "%d", s.SoFar-int64(s.To-d))
 				} else {
-					week[i].Words = map[string]string{calendar.Paused: say(l, "dừng", "stop")}[s.What]
+					week[i].Words = map[string]string{calendar.StepPaused: say(l, "dừng", "stop")}[s.Kind]
 					if week[i].Words == "" {
 						week[i].Words = say(l, "nghỉ", "off")
 					}

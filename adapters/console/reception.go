@@ -102,7 +102,7 @@ func (v *visit) mayOpen() (list []engine.DistrictProcedure, err error) {
 			return nil, err
 		}
 		if slices.ContainsFunc(m.Open.By, func(role string) bool {
-			return slices.ContainsFunc(org.Bound(r.Procedure, role), func(unit string) bool { return org.Holds(v.who.Officer, unit, role) })
+			return slices.ContainsFunc(org.BoundUnits(r.Procedure, role), func(unit string) bool { return org.HasRole(v.who.Officer, unit, role) })
 		}) {
 			list = append(list, r)
 		}
@@ -181,7 +181,7 @@ func (v *visit) receive() error {
 	if err != nil {
 		return err
 	}
-	received := slices.Contains(answer.Entry.Slips, procedure.Receipt)
+	received := slices.Contains(answer.Entry.Issued, procedure.Receipt)
 	if !received && v.r.PostFormValue("later") == "" {
 		if received, err = v.accept(&c); err != nil {
 			return err

@@ -134,7 +134,7 @@ func (v *visit) whole(past *visit, p *replayView, was *engine.Case) error {
 			p.Found = append(p.Found, newFinding(i, f))
 		}
 	}
-	return v.stops(p, was, then.Case.Entered)
+	return v.stops(p, was, then.Case.StateCounts)
 }
 
 // stops are the states of the procedure in the order of its road.

@@ -110,7 +110,7 @@ func worked(c *engine.Case) (bool, error) {
 func holding(role string) func(context.Context, *engine.Engine, *engine.District) (string, error) {
 	return func(_ context.Context, _ *engine.Engine, d *engine.District) (string, error) {
 		for _, u := range d.Units {
-			if able := u.Able(role); len(able) > 0 {
+			if able := u.OfficersInRole(role); len(able) > 0 {
 				return able[0], nil
 			}
 		}

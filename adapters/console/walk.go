@@ -329,8 +329,8 @@ func (t *run) people(m *procedure.Machine, org *organisation.View) (list []view.
 		return nil, err
 	}
 	for _, r := range m.Roles {
-		for _, unit := range org.Bound(m.Name, r.Name) {
-			for _, officer := range org.Able(unit, r.Name) {
+		for _, unit := range org.BoundUnits(m.Name, r.Name) {
+			for _, officer := range org.OfficersInRole(unit, r.Name) {
 				if !slices.ContainsFunc(list, func(c view.Choice) bool { return c.Value == officer }) {
 					list = append(list, view.Choice{Value: officer, Title: names.Officer(officer) + ", " + org.Unit(unit).Title.In(t.lang)})
 				}

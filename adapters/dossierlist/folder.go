@@ -41,7 +41,7 @@ func (r *Refusal) Error() string { return r.Text().EN }
 func (r *Refusal) Text() i18n.Text { return i18n.Textf("%s: %s", "%s: %s", r.File, r.Why()) }
 
 // Why is the reason alone.
-func (r *Refusal) Why() i18n.Text { return i18n.Of(r.Err) }
+func (r *Refusal) Why() i18n.Text { return i18n.ErrorText(r.Err) }
 
 // Watched gives the lists as package watch reads them.
 func (f *Folder) Watched() []watch.List {

@@ -49,7 +49,7 @@ func (j *Export) event(e *casefile.Entry, c *casefile.Case, held casefile.Holder
 	attrs = appendString(attrs, "motcua:event", e.Event)
 	attrs = appendString(attrs, "motcua:state", c.State)
 	attrs = append(attrs, Attribute{Key: "motcua:seq", Kind: Int, Text: strconv.FormatInt(e.Seq, 10)})
-	if c.Visit.On {
+	if c.Visit.Active {
 		attrs = appendDate(attrs, "motcua:due", c.Visit.Due)
 	}
 	return attrs
@@ -106,7 +106,7 @@ func (j *Export) activity(e *casefile.Entry, titles map[string]i18n.Text) string
 	}
 	what := string(e.Kind)
 	switch e.Kind {
-	case casefile.Told:
+	case casefile.Notified:
 		what = e.Event
 	case casefile.Expired, casefile.Warned:
 		what = string(e.Deadline.Class)
@@ -119,10 +119,10 @@ func (j *Export) activity(e *casefile.Entry, titles map[string]i18n.Text) string
 var happenings = map[string]i18n.Text{
 	string(casefile.ChildEnded):      {VI: "Hồ sơ thành phần kết thúc", EN: "Child case ended"},
 	casefile.EventParentEnded:        {VI: "Hồ sơ mẹ đã kết thúc", EN: "Parent case ended"},
-	casefile.EventChildTold:          {VI: "Hồ sơ thành phần đã được báo", EN: "Child case told"},
+	casefile.EventChildNotified:      {VI: "Hồ sơ thành phần đã được báo", EN: "Child case told"},
 	string(casefile.Supplied):        {VI: "Đủ giấy tờ được yêu cầu", EN: "Papers complete"},
 	string(casefile.NotTaken):        {VI: "Bước tự động không thực hiện được", EN: "Automatic move not taken"},
-	string(casefile.Ahead):           {VI: "Sắp đến hạn", EN: "Due soon"},
+	string(casefile.AdvanceWarning):  {VI: "Sắp đến hạn", EN: "Due soon"},
 	string(casefile.Reminder):        {VI: "Nhắc: vẫn quá hạn", EN: "Reminder: still overdue"},
 	string(casefile.Overdue):         {VI: "Quá hạn", EN: "Overdue"},
 	string(casefile.WaitOver):        {VI: "Hết thời gian chờ", EN: "The wait is over"},

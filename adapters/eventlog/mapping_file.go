@@ -57,7 +57,7 @@ func (r *mappingReader) parse(b []byte) ast.Node {
 		r.fault("", "chữ không theo UTF-8", "text that is not UTF-8")
 		return nil
 	}
-	f, err := parseYAML([]byte(i18n.Plain(string(b))))
+	f, err := parseYAML([]byte(i18n.Normalise(string(b))))
 	var syntax yaml.Error
 	switch {
 	case errors.As(err, &syntax):

@@ -130,9 +130,9 @@ func (t *Translator) carried(s *replay.ObservedEvent, trace *Trace, e *Event) {
 		}
 		switch field := t.p.Field(need); {
 		case field != nil:
-			s.Given = append(s.Given, casefile.Given{Name: need, Text: t.value(field, a), Commitment: commit(a.Text, field.Personal)})
+			s.Given = append(s.Given, casefile.Input{Name: need, Text: t.value(field, a), Commitment: commit(a.Text, field.Personal)})
 		case need == procedure.NeedReason:
-			s.Given = append(s.Given, casefile.Given{Name: need, Commitment: commit(a.Text, true)})
+			s.Given = append(s.Given, casefile.Input{Name: need, Commitment: commit(a.Text, true)})
 		case need == procedure.NeedLacks:
 			s.Lacks = append(s.Lacks, strings.FieldsFunc(a.Text, func(r rune) bool { return r == ',' || r == ' ' })...)
 		default:

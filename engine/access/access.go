@@ -69,7 +69,7 @@ func (a *Access) serves(ctx context.Context, district, officer string) (bool, er
 	if errors.Is(err, engine.ErrNotFound) {
 		return false, nil
 	}
-	return err == nil && org.Serves(officer), err
+	return err == nil && org.IsServing(officer), err
 }
 
 func unknown() error {

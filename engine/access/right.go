@@ -235,9 +235,9 @@ func (a *Access) post(ctx context.Context, h home, district string) (post, error
 	}
 	if there != h.ward {
 		sent := func(role string) bool {
-			return slices.ContainsFunc(given.Bound("", role), func(bound string) bool {
+			return slices.ContainsFunc(given.BoundUnits("", role), func(bound string) bool {
 				of, unit, _ := strings.Cut(bound, ":")
-				return (of == h.ward || slices.Contains(org.Continues(), of)) && org.Holds(who.Officer, org.Now(unit), role)
+				return (of == h.ward || slices.Contains(org.Continues(), of)) && org.HasRole(who.Officer, org.CurrentUnit(unit), role)
 			})
 		}
 		return post{who: who.Officer, auditor: sent(organisation.Auditor), administrator: sent(organisation.Administrator)}, nil
@@ -306,7 +306,7 @@ func (p *post) leads(officer string) bool {
 	return slices.ContainsFunc(units, func(u organisation.Unit) bool {
 		in := u.Head == officer || slices.ContainsFunc(u.Officers, func(o organisation.Officer) bool { return o.ID == officer })
 		return in && (u.Head == p.who || slices.ContainsFunc(units, func(over organisation.Unit) bool {
-			return over.Head == p.who && p.org.Superior(over.ID, u.ID)
+			return over.Head == p.who && p.org.IsAbove(over.ID, u.ID)
 		}))
 	})
 }

@@ -40,7 +40,7 @@ func TestNoAllocation(t *testing.T) {
 			if due, _, err := c.Due(q.limit, start, q.pauses); err != nil || due.IsZero() {
 				t.Fatal(due, err)
 			}
-			if _, err := c.Reach(q.limit, 1, start, q.pauses); err != nil {
+			if _, err := c.AtCount(q.limit, 1, start, q.pauses); err != nil {
 				t.Fatal(err)
 			}
 		})
@@ -54,7 +54,7 @@ func TestNoAllocation(t *testing.T) {
 		if c.Between(start, end) == 0 {
 			t.Fatal("nothing open")
 		}
-		if _, err := c.Share(working, 80, start, nil); err != nil {
+		if _, err := c.AtPercent(working, 80, start, nil); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := c.OpenDays(start, end); err != nil {

@@ -63,7 +63,7 @@ func New(d Data) (*Calendar, error) {
 func normalise(d Data) Data {
 	d.Sessions = append([]Sessions(nil), d.Sessions...)
 	d.Closures = append([]Closure(nil), d.Closures...)
-	d.Worked = append([]Worked(nil), d.Worked...)
+	d.Worked = append([]WorkedDay(nil), d.Worked...)
 	d.Provisional = append([]int(nil), d.Provisional...)
 	sort.Slice(d.Closures, func(i, j int) bool { return d.Closures[i].Date < d.Closures[j].Date })
 	sort.Slice(d.Worked, func(i, j int) bool { return d.Worked[i].Date < d.Worked[j].Date })
@@ -129,8 +129,8 @@ func (c *Calendar) DateOf(t time.Time) Date { return Date(dayOf(c.local(t))) }
 // Midnight gives the instant at which a date begins.
 func (c *Calendar) Midnight(d Date) time.Time { return c.instant(int64(d) * day) }
 
-// Valid reports whether the calendar holds for the date.
-func (c *Calendar) Valid(d Date) bool { return c.within(int64(d)) }
+// Covers reports whether the calendar holds for the date.
+func (c *Calendar) Covers(d Date) bool { return c.within(int64(d)) }
 
 // Hours gives the sessions of a date; none if it is closed or outside the
 // validity. Do not change it.
@@ -248,11 +248,11 @@ func (c *Calendar) closureOn(d Date) (Closure, bool) {
 }
 
 // workedOn finds what is said of a day worked by swap.
-func (c *Calendar) workedOn(d Date) (Worked, bool) {
+func (c *Calendar) workedOn(d Date) (WorkedDay, bool) {
 	list := c.data.Worked
 	i := sort.Search(len(list), func(i int) bool { return list[i].Date >= d })
 	if i == len(list) || list[i].Date != d {
-		return Worked{}, false
+		return WorkedDay{}, false
 	}
 	return list[i], true
 }
@@ -263,8 +263,8 @@ type Year struct {
 	Provisional bool
 	Months      [12]YearMonth
 	WorkingDays int
-	Closures    []Closure // by date
-	Worked      []Worked  // by date
+	Closures    []Closure   // by date
+	Worked      []WorkedDay // by date
 }
 
 // YearMonth is one month of it.
@@ -286,7 +286,7 @@ type YearDay struct {
 // Year gives a year's page. The error is a *RangeError when the calendar does
 // not hold for the whole of it.
 func (c *Calendar) Year(year int) (Year, error) {
-	if year < 1 || year > 9999 || !c.Valid(DateOf(year, time.January, 1)) || !c.Valid(DateOf(year, time.December, 31)) {
+	if year < 1 || year > 9999 || !c.Covers(DateOf(year, time.January, 1)) || !c.Covers(DateOf(year, time.December, 31)) {
 		return Year{}, c.outside()
 	}
 	y := Year{Year: year}

@@ -21,11 +21,11 @@ func (c *Calendar) Due(l Limit, start time.Time, pauses []Pause) (due time.Time,
 	return c.answer(r, err)
 }
 
-// Reach gives the instant at which the running count of l reaches n of l's
+// AtCount gives the instant at which the running count of l reaches n of l's
 // unit: where a warning stands that is stated before due. Closed days are not
 // moved. Zero: n is below 1, or an open pause keeps the count from reaching n.
 // Pauses and errors are as for Due.
-func (c *Calendar) Reach(l Limit, n int64, start time.Time, pauses []Pause) (time.Time, error) {
+func (c *Calendar) AtCount(l Limit, n int64, start time.Time, pauses []Pause) (time.Time, error) {
 	if err := l.Check(); err != nil || n < 1 {
 		return time.Time{}, err
 	}
@@ -34,18 +34,18 @@ func (c *Calendar) Reach(l Limit, n int64, start time.Time, pauses []Pause) (tim
 	return at, err
 }
 
-// After gives the instant n of l's unit after a due instant, for reminders
+// AfterDue gives the instant n of l's unit after a due instant, for reminders
 // while still late: the count goes on from due. The date of due, the last one
 // of the count even when due is its 24:00, is not counted again; a closed last
 // date stays.
-func (c *Calendar) After(l Limit, due time.Time, pauses []Pause) (time.Time, error) {
-	if l.Cut != 0 || l.Unit == SameDay {
+func (c *Calendar) AfterDue(l Limit, due time.Time, pauses []Pause) (time.Time, error) {
+	if l.CutOff != 0 || l.Unit == SameDay {
 		return time.Time{}, inputError("nhắc sau hạn không dùng giờ chốt hay «trong ngày»", "a reminder after due takes no cut-off and no same day")
 	}
 	if !l.Unit.duration() {
 		due = due.Add(-Tick)
 	}
-	return c.Reach(l, l.N, due, pauses)
+	return c.AtCount(l, l.N, due, pauses)
 }
 
 func (c *Calendar) answer(r result, err error) (time.Time, bool, error) {
@@ -102,15 +102,15 @@ func (c *Calendar) count(l Limit, n, start int64, pauses []Pause, move bool) (re
 // own still counts.
 func (c *Calendar) base(l Limit, start int64) (base int64, provisional bool, err error) {
 	base = dayOf(start)
-	if l.Cut == 0 && l.Unit != SameDay {
+	if l.CutOff == 0 && l.Unit != SameDay {
 		return base, false, nil
 	}
 	if !c.within(base) {
 		return 0, false, c.outside()
 	}
 	isOpen := c.shape[base-c.first] != 0
-	cut := int64(max(l.Cut, 0)) * minute
-	if l.Cut == 0 {
+	cut := int64(max(l.CutOff, 0)) * minute
+	if l.CutOff == 0 {
 		cut = day
 	}
 	early := isOpen && start-base*day < cut
@@ -267,12 +267,12 @@ func (c *Calendar) elapsed(need, start int64, pauses []Pause) result {
 	return result{at: due}
 }
 
-// Share gives the instant of a warning at percent of the limit (time rule 3):
+// AtPercent gives the instant of a warning at percent of the limit (time rule 3):
 // of n counted days the close (24:00 for days and weeks) of day
 // floor(percent*n/100); of open or elapsed minutes, exact to the microsecond.
 // Zero: that day is 0, or an open pause keeps the count from reaching it. A
 // share of months and same day is an *InputError. Pauses are as for Due.
-func (c *Calendar) Share(l Limit, percent int, start time.Time, pauses []Pause) (time.Time, error) {
+func (c *Calendar) AtPercent(l Limit, percent int, start time.Time, pauses []Pause) (time.Time, error) {
 	if err := l.Check(); err != nil {
 		return time.Time{}, err
 	}
@@ -301,11 +301,11 @@ func (c *Calendar) Share(l Limit, percent int, start time.Time, pauses []Pause) 
 	return at, err
 }
 
-// Before gives where a warning stands that is stated before an `until`
+// BeforeDue gives where a warning stands that is stated before an `until`
 // instant: the close (24:00 for days and months) of the nth counted date
 // before due's own; for minutes the latest instant from which that much runs
 // until due.
-func (c *Calendar) Before(l Limit, due time.Time) (time.Time, error) {
+func (c *Calendar) BeforeDue(l Limit, due time.Time) (time.Time, error) {
 	if err := l.Check(); err != nil {
 		return time.Time{}, err
 	}
@@ -374,12 +374,12 @@ func join(q *Question) ([]Pause, error) {
 		}
 		pauses = append(pauses, p)
 	}
-	return Join(pauses), nil
+	return MergePauses(pauses), nil
 }
 
-// Join sorts pauses and makes overlapping or touching ones one. Those that cover
+// MergePauses sorts pauses and makes overlapping or touching ones one. Those that cover
 // nothing are left out. It reuses the slice.
-func Join(pauses []Pause) []Pause {
+func MergePauses(pauses []Pause) []Pause {
 	slices.SortStableFunc(pauses, func(a, b Pause) int { return a.From.Compare(b.From) })
 	joined := pauses[:0]
 	for _, p := range pauses {

@@ -10,17 +10,17 @@ import (
 
 // Data is a calendar as its file says it: a plain value, without an index.
 type Data struct {
-	Name        string     `json:"name"`    // "vietnam"
-	Edition     string     `json:"edition"` // of the data: "2026-09"
-	Title       i18n.Text  `json:"title"`
-	Offset      Offset     `json:"offset"`
-	From        Date       `json:"from"` // first date it holds for
-	To          Date       `json:"to"`   // last date it holds for
-	Sessions    []Sessions `json:"sessions"`
-	Closures    []Closure  `json:"closures,omitempty"`
-	Worked      []Worked   `json:"worked,omitempty"`
-	Provisional []int      `json:"provisional,omitempty"` // years not yet decided
-	Source      []string   `json:"source,omitempty"`
+	Name        string      `json:"name"`    // "vietnam"
+	Edition     string      `json:"edition"` // of the data: "2026-09"
+	Title       i18n.Text   `json:"title"`
+	Offset      Offset      `json:"offset"`
+	From        Date        `json:"from"` // first date it holds for
+	To          Date        `json:"to"`   // last date it holds for
+	Sessions    []Sessions  `json:"sessions"`
+	Closures    []Closure   `json:"closures,omitempty"`
+	Worked      []WorkedDay `json:"worked,omitempty"`
+	Provisional []int       `json:"provisional,omitempty"` // years not yet decided
+	Source      []string    `json:"source,omitempty"`
 }
 
 // Sessions says when an office is open on some days of the week, in a season
@@ -41,9 +41,9 @@ type Closure struct {
 	Basis []string  `json:"basis,omitempty"`
 }
 
-// Worked is a day of rest worked by swap (làm bù) for the closed day For; it
+// WorkedDay is a day of rest worked by swap (làm bù) for the closed day For; it
 // has the sessions of For's day of the week.
-type Worked struct {
+type WorkedDay struct {
 	Date  Date      `json:"date"`
 	For   Date      `json:"for"`
 	Title i18n.Text `json:"title"`

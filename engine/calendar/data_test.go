@@ -73,9 +73,9 @@ func TestNewRefuses(t *testing.T) {
 		},
 		"closure outside": func(d *calendar.Data) { d.Closures = []calendar.Closure{{Date: first - 1}} },
 		"closure twice":   func(d *calendar.Data) { d.Closures = []calendar.Closure{{Date: first}, {Date: first}} },
-		"worked outside":  func(d *calendar.Data) { d.Worked = []calendar.Worked{{Date: first - 1}} },
+		"worked outside":  func(d *calendar.Data) { d.Worked = []calendar.WorkedDay{{Date: first - 1}} },
 		"worked and closed": func(d *calendar.Data) {
-			d.Worked, d.Closures = []calendar.Worked{{Date: first}}, []calendar.Closure{{Date: first}}
+			d.Worked, d.Closures = []calendar.WorkedDay{{Date: first}}, []calendar.Closure{{Date: first}}
 		},
 		"closed hours overlap": func(d *calendar.Data) {
 			d.Closures = []calendar.Closure{{Date: first, Hours: []calendar.Span{{From: 8, To: 20}, {From: 19, To: 30}}}}

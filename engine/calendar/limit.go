@@ -11,15 +11,16 @@ import (
 
 // Limit is an allowance of time: N of a unit, at least 1 (of SameDay 0 or 1,
 // which mean the same). Cut is the cut-off in minutes after local midnight, 0 for none and
-// CutMidnight for 00:00; only counts of dates may have one.
+// CutOffMidnight for 00:00; only counts of dates may have one.
 type Limit struct {
-	N    int64
-	Unit Unit
-	Cut  int
+	// The JSON keys are hashed in register records and must not change.
+	N      int64 `json:"N"`
+	Unit   Unit  `json:"Unit"`
+	CutOff int   `json:"Cut"`
 }
 
-// CutMidnight is the Cut of a cut-off at 00:00: every start is at or after it.
-const CutMidnight = -1
+// CutOffMidnight is the Cut of a cut-off at 00:00: every start is at or after it.
+const CutOffMidnight = -1
 
 // words are the units a limit may be written in, singular first.
 var words = []struct {
@@ -53,7 +54,7 @@ func ParseLimit(s string) (Limit, error) {
 	}
 	if hasCut {
 		var ok bool
-		if l.Cut, ok = ParseCut(cut); !ok {
+		if l.CutOff, ok = ParseCutOff(cut); !ok {
 			return Limit{}, inputError("giờ chốt %q không đọc được; viết như 15:00", "cut-off %q is not understood; write as in 15:00", cut)
 		}
 	}
@@ -78,14 +79,14 @@ func limitOf(digits, word string) (Limit, bool) {
 	return Limit{}, false
 }
 
-// ParseCut reads a cut-off, "00:00" to "23:59", into the form of Limit.Cut.
-func ParseCut(s string) (int, bool) {
+// ParseCutOff reads a cut-off, "00:00" to "23:59", into the form of Limit.Cut.
+func ParseCutOff(s string) (int, bool) {
 	m, ok := parseClock(s)
 	if !ok || m == minutesPerDay {
 		return 0, false
 	}
 	if m == 0 {
-		return CutMidnight, true
+		return CutOffMidnight, true
 	}
 	return m, true
 }
@@ -100,9 +101,9 @@ func (l Limit) Check() error {
 		return inputError("«trong ngày» không đi với số khác 1", "same day takes no number but 1")
 	case l.Unit != SameDay && l.N < 1:
 		return inputError("số lượng phải là số nguyên từ 1 trở lên", "the number must be a whole number of at least 1")
-	case l.Cut != 0 && l.Unit.duration():
+	case l.CutOff != 0 && l.Unit.duration():
 		return inputError("giờ chốt chỉ dùng cho thời hạn đếm ngày, không dùng cho giờ hay phút", "a cut-off goes with a count of dates, not with hours or minutes")
-	case l.Cut < CutMidnight || l.Cut >= minutesPerDay:
+	case l.CutOff < CutOffMidnight || l.CutOff >= minutesPerDay:
 		return inputError("giờ chốt phải từ 00:00 đến 23:59", "the cut-off must be from 00:00 to 23:59")
 	}
 	return nil
@@ -118,7 +119,7 @@ func (l Limit) String() string {
 			s += "s"
 		}
 	}
-	if l.Cut != 0 {
+	if l.CutOff != 0 {
 		s += " cut-off " + l.cutText()
 	}
 	return s
@@ -156,13 +157,13 @@ func (l Limit) Text() i18n.Text {
 		}
 		vi, en = fmt.Sprintf("%d %s", n, vi), fmt.Sprintf("%d %s", n, en)
 	}
-	if l.Cut != 0 {
+	if l.CutOff != 0 {
 		vi, en = vi+", giờ chốt "+l.cutText(), en+", cut-off "+l.cutText()
 	}
 	return i18n.Text{VI: vi, EN: en}
 }
 
-func (l Limit) cutText() string { return clockText(max(l.Cut, 0)) }
+func (l Limit) cutText() string { return clockText(max(l.CutOff, 0)) }
 
 // Rule is the name of a way of counting on the command line and in JSON.
 // Times is how many of the Unit one of it makes.

@@ -22,9 +22,9 @@ func TestParseLimit(t *testing.T) {
 		{"1 year", calendar.Limit{N: 12, Unit: calendar.Month}, "12 months"},
 		{"2 hours", calendar.Limit{N: 120, Unit: calendar.Minute}, "120 minutes"},
 		{"same day", calendar.Limit{N: 1, Unit: calendar.SameDay}, "same day"},
-		{"same day cut-off 15:00", calendar.Limit{N: 1, Unit: calendar.SameDay, Cut: 900}, "same day cut-off 15:00"},
-		{"3 working days cut-off 00:00", calendar.Limit{N: 3, Unit: calendar.WorkingDay, Cut: calendar.CutMidnight}, "3 working days cut-off 00:00"},
-		{"5 days cut-off 23:59", calendar.Limit{N: 5, Unit: calendar.Day, Cut: 1439}, "5 days cut-off 23:59"},
+		{"same day cut-off 15:00", calendar.Limit{N: 1, Unit: calendar.SameDay, CutOff: 900}, "same day cut-off 15:00"},
+		{"3 working days cut-off 00:00", calendar.Limit{N: 3, Unit: calendar.WorkingDay, CutOff: calendar.CutOffMidnight}, "3 working days cut-off 00:00"},
+		{"5 days cut-off 23:59", calendar.Limit{N: 5, Unit: calendar.Day, CutOff: 1439}, "5 days cut-off 23:59"},
 	} {
 		got, err := calendar.ParseLimit(x.in)
 		if err != nil || got != x.want || got.String() != x.out {
@@ -49,7 +49,7 @@ func TestLimitTextRoundTrips(t *testing.T) {
 			l.N = 1
 		}
 		if k := l.Unit.Kind(); k == calendar.OpenDays || k == calendar.Dates || k == calendar.Months {
-			l.Cut = rapid.IntRange(-1, 1439).Draw(t, "cut")
+			l.CutOff = rapid.IntRange(-1, 1439).Draw(t, "cut")
 		}
 		if got, err := calendar.ParseLimit(l.String()); err != nil || got != l {
 			t.Fatalf("%q: %+v %v, want %+v", l.String(), got, err, l)

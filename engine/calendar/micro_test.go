@@ -115,13 +115,13 @@ func TestMicroseconds(t *testing.T) {
 				t.Fatalf("%v from %v, pauses %v: due %v, by then %v", q.Limit, q.Start, q.Pauses, got.Due, full)
 			}
 			percent := rapid.IntRange(1, 100).Draw(t, "percent")
-			share, err := c.Share(q.Limit, percent, q.Start, q.Pauses)
+			share, err := c.AtPercent(q.Limit, percent, q.Start, q.Pauses)
 			part := need / 100 * time.Duration(percent)
 			if err != nil || clip(running, q.Start, share) != part || clip(running, q.Start, share.Add(-time.Microsecond)) != part-time.Microsecond {
 				t.Fatalf("%d%% of %v from %v, pauses %v: %v %v", percent, q.Limit, q.Start, q.Pauses, share, err)
 			}
 			// Before: the latest instant from which that much is open until due.
-			before, err := c.Before(q.Limit, got.Due)
+			before, err := c.BeforeDue(q.Limit, got.Due)
 			if err == nil && (clip(open, before, got.Due) != need || clip(open, before.Add(time.Microsecond), got.Due) != need-time.Microsecond) {
 				t.Fatalf("%v before %v: %v", q.Limit, got.Due, before)
 			}

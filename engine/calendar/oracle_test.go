@@ -154,15 +154,15 @@ func (o *oracle) uncounted(l calendar.Limit, start time.Time) (time.Time, error)
 	if o.wrong == "start's date counted" {
 		d = d.AddDate(0, 0, -1)
 	}
-	if l.Cut == 0 && l.Unit != calendar.SameDay {
+	if l.CutOff == 0 && l.Unit != calendar.SameDay {
 		return d, nil
 	}
 	closes, isOpen, err := o.close(d)
 	if err != nil {
 		return d, err
 	}
-	cut := d.Add(time.Duration(max(l.Cut, 0)) * time.Minute)
-	beforeCut := l.Cut == 0 || start.Before(cut) || o.wrong == "cut-off inclusive" && start.Equal(cut)
+	cut := d.Add(time.Duration(max(l.CutOff, 0)) * time.Minute)
+	beforeCut := l.CutOff == 0 || start.Before(cut) || o.wrong == "cut-off inclusive" && start.Equal(cut)
 	if l.Unit == calendar.SameDay {
 		if isOpen && beforeCut && start.Before(closes) {
 			return d.AddDate(0, 0, -1), nil

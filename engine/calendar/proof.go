@@ -164,16 +164,16 @@ type Gross struct {
 
 // What a step is.
 const (
-	Counted = "counted" // dates or time that count
-	Rest    = "rest"    // days of weekly rest
-	Closed  = "closed"  // closures, by name
-	Paused  = "paused"  // the clock did not run
-	Onward  = "onward"  // dates passed on the way off a closed date
+	StepCounted = "counted" // dates or time that count
+	StepRest    = "rest"    // days of weekly rest
+	StepClosed  = "closed"  // closures, by name
+	StepPaused  = "paused"  // the clock did not run
+	StepOnward  = "onward"  // dates passed on the way off a closed date
 )
 
 // Step is a stretch of dates treated alike.
 type Step struct {
-	What string `json:"what"`
+	Kind string `json:"what"`
 	From Date   `json:"from"`
 	To   Date   `json:"to"`
 	// Days that count in this step, and so far in the run; 0 for durations.
@@ -355,8 +355,8 @@ func (w *proofWriter) run(p Proof, i int, r RunProof) {
 func (w *proofWriter) step(s Step) string {
 	say := func(vi, en string) string { return i18n.Text{VI: vi, EN: en}.In(w.lang) }
 	var text string
-	switch s.What {
-	case Counted:
+	switch s.Kind {
+	case StepCounted:
 		switch {
 		case s.Microseconds > 0:
 			text = say("tính ", "counted ") + length(s.Microseconds) + say(" giờ", " hours")
@@ -365,13 +365,13 @@ func (w *proofWriter) step(s Step) string {
 		default:
 			text = fmt.Sprintf(say("%d ngày, đến ngày thứ %d", "%d days, up to day %d"), s.Days, s.SoFar)
 		}
-	case Rest:
+	case StepRest:
 		text = say("nghỉ hằng tuần", "weekly rest")
-	case Closed:
+	case StepClosed:
 		text = say("nghỉ", "closed")
-	case Paused:
+	case StepPaused:
 		text = say("tạm dừng, không tính", "paused, not counted")
-	case Onward:
+	case StepOnward:
 		text = say("chuyển sang ngày làm việc", "on to the next open day")
 	}
 	if len(s.Hours) > 0 {

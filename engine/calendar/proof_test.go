@@ -35,10 +35,10 @@ func TestProofAddsUp(t *testing.T) {
 			days, micros := int64(0), int64(0)
 			for _, s := range last.Steps {
 				days, micros = days+s.Days, micros+s.Microseconds
-				for x := s.From; x <= s.To && s.What != calendar.Counted && s.What != calendar.Paused && s.What != calendar.Onward; x++ {
+				for x := s.From; x <= s.To && s.Kind != calendar.StepCounted && s.Kind != calendar.StepPaused && s.Kind != calendar.StepOnward; x++ {
 					day, _ := time.Parse(time.DateOnly, x.String())
 					if _, isOpen, _ := o.close(day); isOpen {
-						t.Fatalf("%v is open, the proof says %s", x, s.What)
+						t.Fatalf("%v is open, the proof says %s", x, s.Kind)
 					}
 				}
 			}

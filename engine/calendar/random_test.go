@@ -42,7 +42,7 @@ func drawData(t *rapid.T) calendar.Data {
 		d.Closures = append(d.Closures, c)
 	}
 	for range rapid.IntRange(0, 4).Draw(t, "worked") {
-		d.Worked = append(d.Worked, calendar.Worked{Date: day("worked"), For: d.From + 3, Title: someWords})
+		d.Worked = append(d.Worked, calendar.WorkedDay{Date: day("worked"), For: d.From + 3, Title: someWords})
 	}
 	if rapid.Bool().Draw(t, "undecided") {
 		d.Provisional = []int{rapid.SampledFrom([]int{d.From.Year(), d.To.Year()}).Draw(t, "year")}
@@ -94,7 +94,7 @@ func drawQuestion(t *rapid.T, d calendar.Data) calendar.Question {
 	most := map[calendar.Unit]int64{calendar.SameDay: 1, calendar.WorkingDay: 40, calendar.WorkingMinute: 5000, calendar.Day: 60, calendar.Month: 7, calendar.Minute: 4000}
 	q.Limit.N = rapid.Int64Range(1, most[q.Limit.Unit]).Draw(t, "n")
 	if k := q.Limit.Unit.Kind(); k != calendar.OpenMinutes && k != calendar.Elapsed && rapid.Bool().Draw(t, "with cut-off") {
-		q.Limit.Cut = rapid.SampledFrom([]int{calendar.CutMidnight, 1, 480, 900, 1020, 1080}).Draw(t, "cut-off")
+		q.Limit.CutOff = rapid.SampledFrom([]int{calendar.CutOffMidnight, 1, 480, 900, 1020, 1080}).Draw(t, "cut-off")
 	}
 	first, last := int(d.From), int(d.To)
 	q.Start = drawInstant(t, d, first-2, last+1)

@@ -38,7 +38,7 @@ func (w *walk) proof() RunProof {
 	}
 	last := w.last()
 	w.dates(base, last)
-	if n := len(w.steps); n > 0 && w.steps[n-1].What == Onward {
+	if n := len(w.steps); n > 0 && w.steps[n-1].Kind == StepOnward {
 		d := w.steps[n-1].From - 1
 		p.LastCounted = &d
 	}
@@ -89,7 +89,7 @@ func (w *walk) dates(base, last int64) {
 		}
 		prev := &w.steps[n-1]
 		prev.To, prev.Days, prev.SoFar = s.To, prev.Days+s.Days, s.SoFar
-		if s.What == Counted && w.l.Unit.Kind() == OpenDays {
+		if s.Kind == StepCounted && w.l.Unit.Kind() == OpenDays {
 			prev.Hours = nil
 		}
 	}
@@ -111,13 +111,13 @@ func (w *walk) need(base int64) int64 {
 func (w *walk) date(d, need int64) Step {
 	s := Step{From: Date(d), To: Date(d)}
 	if w.soFar == need {
-		s.What = Onward
+		s.Kind = StepOnward
 		return s
 	}
 	if w.l.Unit.Kind() != OpenDays {
-		if s.What = Paused; !w.covered((d + 1) * day) {
+		if s.Kind = StepPaused; !w.covered((d + 1) * day) {
 			w.soFar++
-			s.What, s.Days, s.SoFar = Counted, 1, w.soFar
+			s.Kind, s.Days, s.SoFar = StepCounted, 1, w.soFar
 		}
 		return s
 	}
@@ -126,10 +126,10 @@ func (w *walk) date(d, need int64) Step {
 	case len(hours) == 0:
 		w.closed(&s)
 	case w.covered(w.c.closeOf(d)):
-		s.What = Paused
+		s.Kind = StepPaused
 	default:
 		w.soFar++
-		s.What, s.Days, s.SoFar = Counted, 1, w.soFar
+		s.Kind, s.Days, s.SoFar = StepCounted, 1, w.soFar
 		for _, h := range hours {
 			s.Hours = append(s.Hours, h.String())
 		}
@@ -149,18 +149,18 @@ func (w *walk) special(s *Step) {
 
 // closed names why a date has no sessions.
 func (w *walk) closed(s *Step) {
-	s.What = Rest
+	s.Kind = StepRest
 	if x, ok := w.c.closureOn(s.From); ok {
-		s.What, s.Title, s.Basis = Closed, x.Title, x.Basis
+		s.Kind, s.Title, s.Basis = StepClosed, x.Title, x.Basis
 	}
 }
 
 // joins reports whether a date continues the step before it.
 func (w *walk) joins(prev, next Step, long bool) bool {
-	if prev.What != next.What || prev.Title != next.Title || strings.Join(prev.Basis, "\n") != strings.Join(next.Basis, "\n") {
+	if prev.Kind != next.Kind || prev.Title != next.Title || strings.Join(prev.Basis, "\n") != strings.Join(next.Basis, "\n") {
 		return false
 	}
-	if next.What != Counted || w.l.Unit.Kind() != OpenDays && !w.l.Unit.duration() {
+	if next.Kind != StepCounted || w.l.Unit.Kind() != OpenDays && !w.l.Unit.duration() {
 		return true
 	}
 	y1, m1, _ := prev.From.Civil()
@@ -180,7 +180,7 @@ func (w *walk) durations(start int64) {
 	}
 	long := dayOf(end)-dayOf(start) > longDays
 	for d := dayOf(start); d <= dayOf(end-1); d++ {
-		s := Step{From: Date(d), To: Date(d), What: Counted}
+		s := Step{From: Date(d), To: Date(d), Kind: StepCounted}
 		hours := w.c.hoursOf(d)
 		for _, h := range hours {
 			from, to := d*day+int64(h.From)*minute, d*day+int64(h.To)*minute
@@ -190,7 +190,7 @@ func (w *walk) durations(start int64) {
 		case len(hours) == 0:
 			w.closed(&s)
 		case s.Microseconds == 0:
-			s.What = Paused
+			s.Kind = StepPaused
 			if d == dayOf(start) && w.c.closeOf(d) <= start {
 				continue // after hours: nothing of the day was left
 			}
@@ -208,7 +208,7 @@ func (w *walk) durations(start int64) {
 
 // stretch writes elapsed time as one step, with its parts between pauses.
 func (w *walk) stretch(from, to Date, start, end int64) {
-	s := Step{From: from, To: to, What: Counted}
+	s := Step{From: from, To: to, Kind: StepCounted}
 	w.parts(&s, start, end)
 	w.steps = append(w.steps, s)
 }

@@ -53,14 +53,14 @@ func meant(c *Command, later time.Duration) *Command {
 		return elsewhere + s
 	}
 	o.Actor, o.For, o.Unit, o.Officer = name(c.Actor), name(c.For), name(c.Unit), name(c.Officer)
-	o.Units, o.Given = append([]ChildUnit(nil), c.Units...), append([]Given(nil), c.Given...)
+	o.Units, o.Inputs = append([]ChildUnit(nil), c.Units...), append([]Input(nil), c.Inputs...)
 	for i := range o.Units {
 		o.Units[i].Unit = name(o.Units[i].Unit)
 	}
-	for i := range o.Given {
+	for i := range o.Inputs {
 		for _, form := range []string{time.DateOnly, time.RFC3339} {
-			if t, err := time.Parse(form, o.Given[i].Text); err == nil {
-				o.Given[i].Text = t.Add(later).Format(form)
+			if t, err := time.Parse(form, o.Inputs[i].Text); err == nil {
+				o.Inputs[i].Text = t.Add(later).Format(form)
 			}
 		}
 	}
@@ -73,7 +73,7 @@ func meant(c *Command, later time.Duration) *Command {
 }
 
 // instants are what entries of two districts may differ in, beside names.
-var instants = regexp.MustCompile(`"\d{4}-\d\d-\d\d[^"]*"|"(Armed|Timely)":(true|false)|"Calendar":"[^"]*"`)
+var instants = regexp.MustCompile(`"\d{4}-\d\d-\d\d[^"]*"|"(DueAhead|Timely)":(true|false)|"Calendar":"[^"]*"`)
 
 // said is what entries say, up to names and instants.
 func said(tb testing.TB, entries []Entry) (out []string) {

@@ -14,14 +14,14 @@ import (
 // back in time, or something the case does not have. The case is then not to
 // be used any further.
 type FoldError struct {
-	Case string
-	Seq  int64 // of the entry
-	Why  string
+	Case   string
+	Seq    int64 // of the entry
+	Reason string
 }
 
 // Error names the case, the entry and the fault.
 func (e *FoldError) Error() string {
-	return fmt.Sprintf("case %q entry %d: %s", e.Case, e.Seq, e.Why)
+	return fmt.Sprintf("case %q entry %d: %s", e.Case, e.Seq, e.Reason)
 }
 
 // Apply folds e into c: the only way a case changes. It copies results and
@@ -30,7 +30,7 @@ func (e *FoldError) Error() string {
 // The error is a *FoldError.
 func Apply(c *Case, e *Entry) error {
 	if why := misfit(c, e); why != "" {
-		return &FoldError{Case: c.ID, Seq: e.Seq, Why: why}
+		return &FoldError{Case: c.ID, Seq: e.Seq, Reason: why}
 	}
 	if e.Kind == TakenBack {
 		c.takeBack(e)
@@ -40,7 +40,7 @@ func Apply(c *Case, e *Entry) error {
 	if e.Kind == Opened {
 		c.open(e)
 	}
-	if e.Kind.Aside() {
+	if e.Kind.IsAnnotation() {
 		c.Seq, c.At = e.Seq, e.At
 		return nil
 	}
@@ -48,7 +48,7 @@ func Apply(c *Case, e *Entry) error {
 		c.learn(e)
 	}
 	if why := c.turn(e); why != "" {
-		return &FoldError{Case: c.ID, Seq: e.Seq, Why: why}
+		return &FoldError{Case: c.ID, Seq: e.Seq, Reason: why}
 	}
 	switch e.Kind {
 	case Opened, Moved, Observed:
@@ -63,8 +63,8 @@ func Apply(c *Case, e *Entry) error {
 		c.Suspension = e.Suspension
 		c.Suspension.By = nil
 	case Resumed:
-		c.Suspension = Pending{}
-	case ChildEnded, Told:
+		c.Suspension = Suspension{}
+	case ChildEnded, Notified:
 		c.hear(e)
 	case NotTaken:
 		c.memory.fire(e)
@@ -101,7 +101,7 @@ func misfit(c *Case, e *Entry) string {
 		return "opens another case"
 	case !e.Kind.known():
 		return fmt.Sprintf("kind %q is not known", e.Kind)
-	case c.Ended() && e.Kind != ChildEnded && e.Kind != Told && !e.Kind.Aside() && e.Kind != Observed:
+	case c.Ended() && e.Kind != ChildEnded && e.Kind != Notified && !e.Kind.IsAnnotation() && e.Kind != Observed:
 		return "the case has ended"
 	case e.Kind.ChangesState() && e.To == "":
 		return "leads nowhere"
@@ -116,7 +116,7 @@ func misfitOf(c *Case, e *Entry) string {
 		if l := &c.memory.done; e.TakesBack != l.seq || l.final {
 			return "takes back what is final"
 		} else if l.before == nil || !l.before.Started() {
-			return ErrNoPast.Error()
+			return ErrNeedsJournal.Error()
 		}
 	case Suspended, Resumed:
 		if c.Suspended() != (e.Kind == Resumed) {
@@ -126,12 +126,12 @@ func misfitOf(c *Case, e *Entry) string {
 		if ch := c.Child(e.Child.ID); ch == nil || !ch.Open() {
 			return "no such child is open"
 		}
-	case Told:
+	case Notified:
 		if e.Child.ID != c.Parent.Case && c.Child(e.Child.ID) == nil {
 			return "neither parent nor child"
 		}
 	case Expired, Warned, TargetMissed:
-		if t := c.Timer(e.Deadline.Timer); t == nil || !t.On || t.Run != e.Deadline.Run {
+		if t := c.Timer(e.Deadline.Timer); t == nil || !t.Active || t.Run != e.Deadline.Run {
 			return "no such timer is on"
 		}
 	case Lifted:
@@ -147,7 +147,7 @@ func (c *Case) open(e *Entry) {
 	o := e.Opening
 	c.ID, c.District = o.Case, o.District
 	c.Procedure, c.Version, c.Identity, c.Wording = o.Procedure, o.Version, o.Identity, o.Wording
-	c.Applicant, c.Parent, c.Follows, c.Earlier = o.Applicant, o.Parent, o.Follows, o.Earlier
+	c.Applicant, c.Parent, c.Follows, c.Predecessor = o.Applicant, o.Parent, o.Follows, o.Predecessor
 	c.Tightened = append(c.Tightened[:0], o.Tightened...)
 	c.Opened, c.Calendar = e.At, e.Calendar
 	c.reserve()
@@ -176,13 +176,13 @@ func (c *Case) ask(e *Entry) {
 
 // hear records what became of a child, or of the parent.
 func (c *Case) hear(e *Entry) {
-	if e.Child.ID == c.Parent.Case && e.Kind == Told {
-		c.Told, c.memory.bidden = true, e.Child.Event
+	if e.Child.ID == c.Parent.Case && e.Kind == Notified {
+		c.Notified, c.memory.bidden = true, e.Child.Event
 		return
 	}
 	ch := c.Child(e.Child.ID)
-	if e.Kind == Told {
-		ch.Answered = true
+	if e.Kind == Notified {
+		ch.Replied = true
 		return
 	}
 	ch.EndedSeq, ch.EndState, ch.Outcome, ch.EndedAt = e.Seq, e.Child.State, e.Child.Outcome, e.Child.EndedAt
@@ -193,14 +193,14 @@ func (c *Case) enter(e *Entry) {
 	m := &c.memory
 	c.State, c.Outcome = e.To, e.Outcome
 	c.ask(e)
-	c.Suspension = Pending{} // an observed case may leave one
-	c.Entered = count(c.Entered, e.To)
+	c.Suspension = Suspension{} // an observed case may leave one
+	c.StateCounts = count(c.StateCounts, e.To)
 	c.Visits++
 	m.visit = e.Seq
 	m.fired, m.policy, m.bidden = m.fired[:0], m.policy[:0], ""
 	m.forget(c)
-	for i := range e.Orders {
-		o := &e.Orders[i]
+	for i := range e.ChildRequests {
+		o := &e.ChildRequests[i]
 		c.Children = append(c.Children, Child{
 			ID: o.ID, Name: o.Name, Procedure: o.Procedure, District: o.District, Unit: o.Unit, State: e.To,
 		})
@@ -229,7 +229,7 @@ func (c *Case) remember(e *Entry) {
 	person := isPerson(e.Actor)
 	if e.Kind == Moved || e.Kind == Stayed || e.Kind == Suspended || e.Kind == Observed {
 		if e.Event != "" {
-			c.Made = count(c.Made, e.Event)
+			c.EventCounts = count(c.EventCounts, e.Event)
 		}
 		if person {
 			m.did(e.Event, e.Actor)
@@ -245,8 +245,8 @@ func (c *Case) remember(e *Entry) {
 		m.firm = e.Seq
 	}
 	if person || e.Kind.ChangesState() || e.Kind == Stayed || e.Kind == Resumed || e.Kind == Supplied ||
-		e.Kind == Recomputed || e.Kind == Reorganised || e.Kind == Told {
-		if at := e.HoldsFrom(); at.After(m.floor) {
+		e.Kind == Recomputed || e.Kind == Reorganised || e.Kind == Notified {
+		if at := e.EffectiveAt(); at.After(m.floor) {
 			m.floor = at
 		}
 	}
@@ -283,9 +283,9 @@ func (c *Case) mark(e *Entry) {
 	case Expired:
 		t.Expired = true
 	case TargetMissed:
-		t.Missed = true
+		t.TargetMissed = true
 	}
-	c.memory.marks = append(c.memory.marks, mark{seq: e.Seq, at: e.HoldsFrom(), kind: e.Kind, DeadlineEvent: e.Deadline, limit: t.Limit})
+	c.memory.marks = append(c.memory.marks, mark{seq: e.Seq, at: e.EffectiveAt(), kind: e.Kind, DeadlineEvent: e.Deadline, limit: t.Limit})
 }
 
 // lift takes a mark back, so that it can be said again.
@@ -295,14 +295,14 @@ func (c *Case) lift(e *Entry) {
 	k := m.marks[i]
 	m.marks = append(m.marks[:i], m.marks[i+1:]...)
 	t := c.Timer(k.Timer)
-	if t == nil || !t.On || t.Run != k.Run {
+	if t == nil || !t.Active || t.Run != k.Run {
 		return
 	}
 	switch k.kind {
 	case Expired:
 		t.Expired = false
 	case TargetMissed:
-		t.Missed = false
+		t.TargetMissed = false
 	}
 }
 
@@ -323,7 +323,7 @@ func (m *memory) forget(c *Case) {
 	kept := m.marks[:0]
 	for _, k := range m.marks {
 		t := c.Timer(k.Timer)
-		present := t != nil && t.On && t.Run == k.Run
+		present := t != nil && t.Active && t.Run == k.Run
 		if present || k.kind == Expired && k.Timer != procedure.VisitClock {
 			kept = append(kept, k)
 		}
@@ -331,8 +331,8 @@ func (m *memory) forget(c *Case) {
 	m.marks = kept
 }
 
-// HoldsFrom is the instant from which an entry holds: Effective, or At.
-func (e *Entry) HoldsFrom() time.Time {
+// EffectiveAt is the instant from which an entry holds: Effective, or At.
+func (e *Entry) EffectiveAt() time.Time {
 	if e.Effective.IsZero() {
 		return e.At
 	}
@@ -351,13 +351,13 @@ func (c *Case) turn(e *Entry) string {
 			c.Clocks = put(c.Clocks, u.Timer, Timer{Name: u.Timer}, func(t *Timer) string { return t.Name })
 			t = c.Clock(u.Timer)
 		}
-		if u.Kind != TimerStart && !t.On {
+		if u.Kind != TimerStart && !t.Active {
 			return "turns a timer that is not on"
 		}
-		if t.Expired && u.Kind != TimerStart && !u.Armed {
+		if t.Expired && u.Kind != TimerStart && !u.DueAhead {
 			c.memory.follow(t, u.Due)
 		}
-		t.turn(u, e.HoldsFrom())
+		t.turn(u, e.EffectiveAt())
 	}
 	return ""
 }
@@ -380,7 +380,7 @@ func (t *Timer) turn(u *TimerChange, at time.Time) {
 		return
 	case TimerStop:
 		t.run(at)
-		t.On, t.Stopped = false, at
+		t.Active, t.Stopped = false, at
 		return
 	case TimerPromise:
 		t.Promised = u.Promised
@@ -393,11 +393,11 @@ func (t *Timer) turn(u *TimerChange, at time.Time) {
 		t.Limit = u.Limit
 	case TimerRecompute:
 		if t.Run == 1 {
-			t.First = u.First
+			t.FirstDue = u.FirstDue
 		}
 	}
 	t.Due, t.Target = u.Due, u.Target
-	if u.Armed {
+	if u.DueAhead {
 		t.Expired = false
 	}
 }
@@ -408,13 +408,13 @@ func (t *Timer) start(u *TimerChange, at time.Time) {
 	if cap(pauses) == 0 {
 		pauses = make([]calendar.Pause, 0, spare)
 	}
-	since, first := t.Since, t.First
+	since, first := t.FirstStarted, t.FirstDue
 	if u.Run == 1 || u.Timer == procedure.VisitClock {
-		since, first = at, u.First
+		since, first = at, u.FirstDue
 	}
 	*t = Timer{
-		Name: u.Timer, On: true, Run: u.Run, Limit: u.Limit, Item: u.Item, Started: at, Since: since,
-		Pauses: pauses, First: first, Due: u.Due, Target: u.Target, Promised: t.Promised,
+		Name: u.Timer, Active: true, Run: u.Run, Limit: u.Limit, LimitIndex: u.LimitIndex, Started: at, FirstStarted: since,
+		Pauses: pauses, FirstDue: first, Due: u.Due, Target: u.Target, Promised: t.Promised,
 	}
 }
 
@@ -447,7 +447,7 @@ const spare = 8
 // reserve makes that room.
 func (c *Case) reserve() {
 	m := &c.memory
-	c.Entered, c.Made = slices.Grow(c.Entered, spare), slices.Grow(c.Made, 2*spare)
+	c.StateCounts, c.EventCounts = slices.Grow(c.StateCounts, spare), slices.Grow(c.EventCounts, 2*spare)
 	m.fired, m.marks = slices.Grow(m.fired, spare), slices.Grow(m.marks, spare)
 	m.deeds, m.desks = slices.Grow(m.deeds, 4*spare), slices.Grow(m.desks, spare)
 	m.paths, m.backs, m.policy = slices.Grow(m.paths, spare), slices.Grow(m.backs, spare), slices.Grow(m.policy, spare)
@@ -472,13 +472,13 @@ func (c *Case) Clone() *Case {
 func (c *Case) copy(o *Case) {
 	tightened, clocks, visit := c.Tightened, c.Clocks, c.Visit.Pauses
 	lacks := c.Lacks
-	data, documents, entered, made, children := c.Data, c.Documents, c.Entered, c.Made, c.Children
+	data, documents, entered, made, children := c.Data, c.Documents, c.StateCounts, c.EventCounts, c.Children
 	m := c.memory
 	*c = *o
 	c.Tightened = append(tightened[:0], o.Tightened...)
 	c.Data, c.Documents = append(data[:0], o.Data...), append(documents[:0], o.Documents...)
 	c.Lacks = append(lacks[:0], o.Lacks...)
-	c.Entered, c.Made = append(entered[:0], o.Entered...), append(made[:0], o.Made...)
+	c.StateCounts, c.EventCounts = append(entered[:0], o.StateCounts...), append(made[:0], o.EventCounts...)
 	c.Children = append(children[:0], o.Children...)
 	c.Visit.Pauses = append(visit[:0], o.Visit.Pauses...)
 	c.Clocks = copyTimers(clocks, o.Clocks)

@@ -120,7 +120,7 @@ func BenchmarkApply(b *testing.B) {
 					b.Fatal("ended")
 				}
 				c.memory.marks = c.memory.marks[:0]
-				c.Visit.Run, c.Visit.On = w.c.Visit.Run, true
+				c.Visit.Run, c.Visit.Active = w.c.Visit.Run, true
 				if err := Apply(&c, &e); err != nil {
 					b.Fatal(err)
 				}

@@ -121,7 +121,7 @@ var (
 
 // heads tells who may hand out the work of the holding unit at an instant.
 func (d *decider) heads(now time.Time) func(officer string) bool {
-	return func(officer string) bool { return d.view.HandsOut(officer, d.c.Holder.Unit, now) }
+	return func(officer string) bool { return d.view.MayAssign(officer, d.c.Holder.Unit, now) }
 }
 
 // mayNote reports whether a person is the applicant or has a role of the
@@ -145,17 +145,17 @@ func (d *decider) receiver(now time.Time) error {
 	h := d.c.Holder
 	switch d.cmd.Event {
 	case EventAssign:
-		if d.cmd.Officer == "" || !d.view.Holds(d.cmd.Officer, h.Unit, h.Role) {
+		if d.cmd.Officer == "" || !d.view.HasRole(d.cmd.Officer, h.Unit, h.Role) {
 			return d.refuseNaming(CodeNeeds, wordsAssignee(d.office(h.Unit), d.m.Role(h.Role).Title, d.present(now)), "officer")
 		}
-		if back := Back(d.view, d.cal, d.cmd.Officer, now); !back.IsZero() {
+		if back := BackAtWork(d.view, d.cal, d.cmd.Officer, now); !back.IsZero() {
 			there := d.present(now)
 			return d.refuseNaming(CodeAway, wordsAway(d.cmd.Officer, d.cal.Local(back), there), there...)
 		}
 	case EventForward:
 		state, unit := d.m.State(d.c.State), d.cmd.Unit
 		for _, role := range append([]string{state.Owner}, state.ForwardTo...) {
-			if unit != "" && unit != h.Unit && slices.Contains(d.view.Bound(d.m.Name, role), unit) {
+			if unit != "" && unit != h.Unit && slices.Contains(d.view.BoundUnits(d.m.Name, role), unit) {
 				d.plan.holder = Holder{Unit: unit, Role: role}
 				return nil
 			}
@@ -171,8 +171,8 @@ func (d *decider) receiver(now time.Time) error {
 
 // present are those who could take the case in the holding unit and are there.
 func (d *decider) present(now time.Time) []string {
-	return slices.DeleteFunc(d.view.Able(d.c.Holder.Unit, d.c.Holder.Role), func(officer string) bool {
-		return !d.view.Away(officer, now).IsZero()
+	return slices.DeleteFunc(d.view.OfficersInRole(d.c.Holder.Unit, d.c.Holder.Role), func(officer string) bool {
+		return !d.view.AwayUntil(officer, now).IsZero()
 	})
 }
 
@@ -180,7 +180,7 @@ func (d *decider) present(now time.Time) []string {
 func receivers(m *procedure.Machine, org *organisation.View, state *procedure.State, c *Case) []string {
 	var units []string
 	for _, role := range append([]string{state.Owner}, state.ForwardTo...) {
-		for _, unit := range org.Bound(m.Name, role) {
+		for _, unit := range org.BoundUnits(m.Name, role) {
 			if unit != c.Holder.Unit && !slices.Contains(units, unit) {
 				units = append(units, unit)
 			}
@@ -210,9 +210,9 @@ func (d *decider) remark(e *Entry) error {
 // instant included.
 const TakeBackWithin = 10 * time.Minute
 
-// ErrNoPast says that a case was read from its bytes, which do not tell how it stood before
+// ErrNeedsJournal says that a case was read from its bytes, which do not tell how it stood before
 // its last move. Fold it from its journal to take that back, or to ask for [Forms].
-var ErrNoPast = errors.New("casefile: how the case stood before its last move shows in its journal only")
+var ErrNeedsJournal = errors.New("casefile: how the case stood before its last move shows in its journal only")
 
 // lastMove is what a person did last, as long as nobody has acted since. The zero
 // lastMove is none.
@@ -268,7 +268,9 @@ func (e *Entry) isMove() bool {
 
 // isBinding reports whether others rely on the entry from the instant it was made: it issued a
 // paper, ordered a child, or ended the case.
-func (e *Entry) isBinding() bool { return len(e.Slips) > 0 || len(e.Orders) > 0 || e.Outcome != "" }
+func (e *Entry) isBinding() bool {
+	return len(e.Issued) > 0 || len(e.ChildRequests) > 0 || e.Outcome != ""
+}
 
 // takeBack puts the case where it stood before its last move.
 func (c *Case) takeBack(e *Entry) {
@@ -294,7 +296,7 @@ func (d *decider) revocable(now time.Time) error {
 		return d.refuse(CodeFinal, wordsTooLate)
 	}
 	if l.before == nil || !l.before.Started() {
-		return ErrNoPast
+		return ErrNeedsJournal
 	}
 	here := d.c
 	d.c = l.before
@@ -318,7 +320,7 @@ func (d *decider) maker() (string, error) {
 	if d.cmd.Actor != l.by || d.cmd.For != "" && d.cmd.For != l.whom {
 		return "", d.refuseNaming(CodeNotYours, wordsMaker(l.by))
 	}
-	if l.by != Applicant && !d.view.Serves(l.by) {
+	if l.by != Applicant && !d.view.IsServing(l.by) {
 		return "", d.refuseNaming(CodeNotYours, wordsNotServing(l.by))
 	}
 	if then := d.org.At(l.at); lostARole(then, d.view, l.by) || lostARole(then, d.view, l.whom) {
@@ -331,7 +333,7 @@ func (d *decider) maker() (string, error) {
 func lostARole(then, now *organisation.View, person string) bool {
 	for _, u := range then.Units() {
 		for _, o := range u.Officers {
-			if o.ID == person && slices.ContainsFunc(o.Roles, func(role string) bool { return !now.Holds(person, u.ID, role) }) {
+			if o.ID == person && slices.ContainsFunc(o.Roles, func(role string) bool { return !now.HasRole(person, u.ID, role) }) {
 				return true
 			}
 		}
@@ -350,9 +352,9 @@ func (d *decider) revoke(e *Entry) error {
 	return d.commit(e)
 }
 
-// Standing leaves out of a journal the moves that were taken back, with all that followed
+// WithoutTakenBack leaves out of a journal the moves that were taken back, with all that followed
 // from them, and the taking back itself. What is left has gaps in its numbers.
-func Standing(entries []Entry) []Entry {
+func WithoutTakenBack(entries []Entry) []Entry {
 	var left []Entry
 	for _, e := range entries {
 		if e.Kind != TakenBack {
@@ -387,7 +389,7 @@ func (q *Question) clone() *Question {
 // concerned reports whether a person may answer for themselves, or for a unit that they
 // head.
 func (d *decider) concerned(person string) bool {
-	return d.view.Serves(person) && slices.ContainsFunc(d.cmd.Question.Parties, func(h Holder) bool {
+	return d.view.IsServing(person) && slices.ContainsFunc(d.cmd.Question.Parties, func(h Holder) bool {
 		return h.Officer == person || d.view.Leads(person, h.Unit)
 	})
 }
@@ -417,12 +419,12 @@ func (d *decider) erase(now time.Time) error {
 	}
 	e := d.draft(now, Erased)
 	d.sign(e, who)
-	for _, g := range d.cmd.Given {
+	for _, g := range d.cmd.Inputs {
 		if g.Name == procedure.NeedReason {
 			e.Reason = g.Commitment
 		}
 	}
-	if e.Reason.IsZero() || len(d.cmd.Given) > 1 {
+	if e.Reason.IsZero() || len(d.cmd.Inputs) > 1 {
 		d.drop()
 		return d.refuse(CodeNeeds, d.wordsMissing([]string{procedure.NeedReason}), procedure.NeedReason)
 	}
@@ -460,7 +462,7 @@ func MayRead(m *procedure.Machine, org *organisation.Timeline, c *Case, person s
 	d := decider{m: m, org: org, c: c, cmd: &Command{Event: EventNote, Actor: person}}
 	d.look(now)
 	_, err := d.acting(now, func(p string) bool {
-		serves := func(unit string) bool { return d.view.Belongs(p, unit) }
+		serves := func(unit string) bool { return d.view.IsMember(p, unit) }
 		return p == Applicant || d.inUnit(c.Holder.Unit, serves) || d.inUnit(c.memory.final, serves) ||
 			slices.ContainsFunc(c.memory.paths, func(way path) bool { return d.inUnit(way.a, serves) || d.inUnit(way.b, serves) })
 	}, byAnyone)

@@ -21,7 +21,7 @@ type Case struct {
 	Applicant    Commitment
 	Parent       CaseRef
 	Follows      string
-	Earlier      Earlier
+	Predecessor  Predecessor
 	Tightened    []TightenedLimit
 
 	Seq      int64     // of the last entry; 0 before the opening
@@ -34,7 +34,7 @@ type Case struct {
 	Holder  Holder
 	Wait    procedure.WaitsFor // whom the present state waits for
 	// Suspension is zero unless the case is suspended.
-	Suspension Pending
+	Suspension Suspension
 
 	// Visits counts entries into states, the present one included; it numbers
 	// the present visit.
@@ -46,14 +46,14 @@ type Case struct {
 	Documents []Document // the last of each name
 	// Lacks are the papers asked for that the present visit still waits for.
 	// Supplied: all are there, and the holder owes the next move.
-	Lacks    []string
-	Supplied bool
-	Entered  []Tally // by state
-	Made     []Tally // by event
-	Children []Child // in the order of their ordering
+	Lacks       []string
+	Supplied    bool
+	StateCounts []Tally // by state
+	EventCounts []Tally // by event
+	Children    []Child // in the order of their ordering
 
-	// Told: the parent's end has reached this child.
-	Told bool
+	// Notified: the parent's end has reached this child.
+	Notified bool
 
 	memory memory
 }
@@ -172,32 +172,32 @@ func (c *Case) Child(id string) *Child {
 // were derived from them by the calendar and copied from an entry.
 type Timer struct {
 	Name string // of the clock; procedure.VisitClock for the visit
-	// On: a run has started and not ended; it may be paused.
-	On bool
+	// Active: a run has started and not ended; it may be paused.
+	Active bool
 	// Run counts starts from 1; 0 never started.
 	Run int
 	// Limit is what the run is allowed, extensions included; zero when there
 	// are only words. Item is the place of the limit in its list.
-	Limit procedure.Limit
-	Item  int
+	Limit      procedure.Limit
+	LimitIndex int
 	// Started and Stopped are those of the last run; Since is the start of run 1.
-	Started, Stopped, Since time.Time
+	Started, Stopped, FirstStarted time.Time
 	// Pauses of the last run, sorted and disjoint; the last may be open.
 	Pauses []calendar.Pause
 
-	// First is the due instant of run 1 without any pause, Due the one in
+	// FirstDue is the due instant of run 1 without any pause, Due the one in
 	// force, Target the district's tighter one, Promised that of an apology.
 	// Zero: none, or an open pause keeps it away, or it lies past the calendar.
-	First, Due, Target, Promised time.Time
+	FirstDue, Due, Target, Promised time.Time
 
 	// Expired: Due has passed and an entry says so. Missed: likewise Target.
-	Expired, Missed bool
+	Expired, TargetMissed bool
 }
 
 // Paused reports whether the timer stands still.
 func (t *Timer) Paused() bool {
 	n := len(t.Pauses)
-	return t.On && n > 0 && t.Pauses[n-1].To.IsZero()
+	return t.Active && n > 0 && t.Pauses[n-1].To.IsZero()
 }
 
 // TimerChange is what an entry does to one timer, with every result that Apply needs.
@@ -205,19 +205,19 @@ type TimerChange struct {
 	Timer string // clock, or procedure.VisitClock
 	Kind  TimerChangeKind
 	// Run, Limit, Item and First go with a start; Limit also with an extension.
-	Run   int
-	Limit procedure.Limit
-	Item  int
-	First time.Time
+	Run        int
+	Limit      procedure.Limit
+	LimitIndex int
+	FirstDue   time.Time
 	// Added is what an extension adds.
 	Added calendar.Limit
-	// Old and OldTarget are the instants before an extension, a moved date or a
+	// OldDue and OldTarget are the instants before an extension, a moved date or a
 	// recomputation.
-	Old, OldTarget time.Time
+	OldDue, OldTarget time.Time
 	// Due and Target are the instants from now on.
 	Due, Target time.Time
-	// Armed: the new due is still to come, so it can pass again.
-	Armed bool
+	// DueAhead: the new due is still to come, so it can pass again.
+	DueAhead bool
 	// Promised is the date of an apology; Timely: given on a date before due.
 	Promised time.Time
 	Timely   bool
@@ -255,18 +255,18 @@ type Status struct {
 	// Due is the earliest date that runs, of the visit or a clock: the date to
 	// work to. Zero: Wait and Words say why.
 	Due time.Time
-	// Of is the timer whose date Due is; Own: the one that the district set
+	// DueTimer is the timer whose date Due is; Own: the one that the district set
 	// itself, which makes nobody overdue.
-	Of  string
-	Own bool
+	DueTimer string
+	IsTarget bool
 	// Limit is the earliest date that runs without those that a district set
-	// itself: from then on an office is late. LimitOf is its timer.
-	Limit   time.Time
-	LimitOf string
+	// itself: from then on an office is late. LimitTimer is its timer.
+	Limit      time.Time
+	LimitTimer string
 	// Wait is whom the case waits for, or WaitSuspended; "" when the holder works.
 	Wait string
-	// Words say why there is no due, where the procedure says it in words.
-	Words i18n.Text
+	// NoDueReason say why there is no due, where the procedure says it in words.
+	NoDueReason i18n.Text
 }
 
 // StatusOf tells where a case stands. m is the procedure it is pinned to, in
@@ -285,11 +285,11 @@ func StatusOf(m *procedure.Machine, c *Case) Status {
 		s.Duty = m.Answer(state).Title
 	}
 	if c.Suspended() {
-		s.Wait, s.Words = WaitSuspended, state.Move(c.Suspension.Event).Suspends.Words
+		s.Wait, s.NoDueReason = WaitSuspended, state.Move(c.Suspension.Event).Suspends.Words
 		return s
 	}
-	if s.Words = state.Within.Words; c.Supplied {
-		s.Words = wordsSupplied
+	if s.NoDueReason = state.Within.Words; c.Supplied {
+		s.NoDueReason = wordsSupplied
 	}
 	s.runs(&c.Visit)
 	for i := range c.Clocks {
@@ -301,28 +301,28 @@ func StatusOf(m *procedure.Machine, c *Case) Status {
 // runs takes the dates of a timer into account. A pause that began after its due changes
 // nothing (time rule 4).
 func (s *Status) runs(t *Timer) {
-	if !t.On || t.Paused() && (!t.Expired || t.Name == procedure.VisitClock) {
+	if !t.Active || t.Paused() && (!t.Expired || t.Name == procedure.VisitClock) {
 		return
 	}
 	if !t.Due.IsZero() && (s.Limit.IsZero() || t.Due.Before(s.Limit)) {
-		s.Limit, s.LimitOf = t.Due, t.Name
+		s.Limit, s.LimitTimer = t.Due, t.Name
 	}
 	for _, at := range [...]time.Time{t.Due, t.Target} {
 		if !at.IsZero() && (s.Due.IsZero() || at.Before(s.Due)) {
-			s.Due, s.Of, s.Own = at, t.Name, at != t.Due
+			s.Due, s.DueTimer, s.IsTarget = at, t.Name, at != t.Due
 		}
 	}
 }
 
-// Earlier is what an opening says of the case it follows, if that was one of
+// Predecessor is what an opening says of the case it follows, if that was one of
 // the same procedure: how it stood then. So a file that comes again is as old as
 // it is, and its own journal shows it. It is zero after a case of another
 // procedure, as of an appeal.
-type Earlier struct {
-	// Found: nobody named the case; it was found by its applicant.
-	Found bool
-	// First is when the first case of the chain was opened.
-	First time.Time
+type Predecessor struct {
+	// Inferred: nobody named the case; it was found by its applicant.
+	Inferred bool
+	// FirstOpened is when the first case of the chain was opened.
+	FirstOpened time.Time
 	// Seq is the last entry of the case followed, all else is as after it.
 	Seq int64
 	// Unit and Officer are who had it last while an office had to work.
@@ -337,16 +337,16 @@ type Earlier struct {
 	Due   time.Time
 }
 
-// Past reads the journal of a case that another one follows. The zero Past
+// PredecessorBuilder reads the journal of a case that another one follows. The zero Past
 // stands before its opening.
-type Past struct {
+type PredecessorBuilder struct {
 	c    Case
 	last Holder   // while an office had to work
 	was  []Holder // last, after each entry
 }
 
 // Step takes in the next entry. The error is Apply's.
-func (p *Past) Step(e *Entry) error {
+func (p *PredecessorBuilder) Step(e *Entry) error {
 	if err := Apply(&p.c, e); err != nil {
 		return err
 	}
@@ -359,14 +359,14 @@ func (p *Past) Step(e *Entry) error {
 	return nil
 }
 
-// Earlier is what an opening of a procedure says that follows the case as it
+// Predecessor is what an opening of a procedure says that follows the case as it
 // stands now.
-func (p *Past) Earlier(of string) Earlier {
+func (p *PredecessorBuilder) Predecessor(of string) Predecessor {
 	c := &p.c
 	if c.Procedure != of {
-		return Earlier{}
+		return Predecessor{}
 	}
-	b := Earlier{First: c.Received(), Seq: c.Seq, Unit: p.last.Unit, Officer: p.last.Officer, Outcome: c.Outcome}
+	b := Predecessor{FirstOpened: c.Received(), Seq: c.Seq, Unit: p.last.Unit, Officer: p.last.Officer, Outcome: c.Outcome}
 	if !c.Ended() {
 		return b
 	}
@@ -382,8 +382,8 @@ func (p *Past) Earlier(of string) Earlier {
 // Received is when the case was first received: its opening, or that of the
 // first case of its procedure that it follows, and which did not count anew.
 func (c *Case) Received() time.Time {
-	if c.Earlier.First.IsZero() {
+	if c.Predecessor.FirstOpened.IsZero() {
 		return c.Opened
 	}
-	return c.Earlier.First
+	return c.Predecessor.FirstOpened
 }

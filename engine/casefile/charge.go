@@ -59,7 +59,7 @@ func (l *Ledger) Step(e *Entry) {
 	default:
 		return
 	}
-	at := e.HoldsFrom()
+	at := e.EffectiveAt()
 	if n := len(l.spans); n > 0 && l.spans[n-1].to.IsZero() {
 		l.spans[n-1].to = at
 	}
@@ -107,10 +107,10 @@ func (l *Ledger) Between(cal *calendar.Calendar, from, to time.Time) []Share {
 	return shares
 }
 
-// Whole is the working time of the case until an instant, its end at the
+// Total is the working time of the case until an instant, its end at the
 // latest; without the time between an end and a reopening that a foreign log
 // may have.
-func (l *Ledger) Whole(cal *calendar.Calendar, until time.Time) time.Duration {
+func (l *Ledger) Total(cal *calendar.Calendar, until time.Time) time.Duration {
 	var whole time.Duration
 	for i := 0; i < len(l.spans); {
 		from, to := l.spans[i].within(until)

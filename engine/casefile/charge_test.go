@@ -40,11 +40,11 @@ func TestTimeIsChargedToTheHolderOfEachMoment(t *testing.T) {
 	if got := l.Shares(w.cal, until); !slices.Equal(got, want) {
 		t.Errorf("%+v", got)
 	}
-	if whole := l.Whole(w.cal, until); whole != 26*time.Hour {
+	if whole := l.Total(w.cal, until); whole != 26*time.Hour {
 		t.Errorf("whole %v", whole)
 	}
 	// Asked for an earlier instant the ledger answers for that.
-	if whole := l.Whole(w.cal, at("2026-03-02 10:00")); whole != time.Hour {
+	if whole := l.Total(w.cal, at("2026-03-02 10:00")); whole != time.Hour {
 		t.Errorf("whole on the first day %v", whole)
 	}
 }
@@ -58,7 +58,7 @@ func TestEveryAccountAddsUp(t *testing.T) {
 		l, last := ledger(h.journal), h.journal[len(h.journal)-1].At
 		until := last.Add(gap(r))
 		shares := l.Shares(h.cal, until)
-		whole := l.Whole(h.cal, until)
+		whole := l.Total(h.cal, until)
 		var units, officers Account
 		for _, unit := range []string{"desk", "north", "south", "leaders", "fire"} {
 			a := AccountOf(shares, unit, "")

@@ -27,25 +27,25 @@ type Child struct {
 	EndState string
 	Outcome  procedure.Outcome
 	EndedAt  time.Time
-	// Answered: what it did when told of the parent's end is recorded.
-	Answered bool
+	// Replied: what it did when told of the parent's end is recorded.
+	Replied bool
 }
 
 // Open reports whether the child's end has not been recorded.
 func (c *Child) Open() bool { return c.EndedSeq == 0 }
 
-// ChildOrder is a child to be opened: part of the entry that orders it, and of the
+// ChildRequest is a child to be opened: part of the entry that orders it, and of the
 // Decision. The child's opening bears that entry's instant, is made by Parent
 // and carries With as values and documents.
-type ChildOrder struct {
-	ID        string // derived: the same order always names the same case
-	Name      string
-	Procedure string
-	District  string // of the unit
-	Elsewhere bool   // the unit is bound as another district's
-	Unit      string // "" leaves it to the child's own binding
-	Data      []Datum
-	Documents []Document
+type ChildRequest struct {
+	ID              string // derived: the same order always names the same case
+	Name            string
+	Procedure       string
+	District        string // of the unit
+	InOtherDistrict bool   // the unit is bound as another district's
+	Unit            string // "" leaves it to the child's own binding
+	Data            []Datum
+	Documents       []Document
 }
 
 // ChildNotice is a child to be told that its parent has ended.
@@ -96,7 +96,7 @@ func (d *decider) delivered(now time.Time) (done bool, err error) {
 		return true, d.childEnded(now)
 	case EventParentEnded:
 		return true, d.parentEnded(now)
-	case EventChildTold:
+	case EventChildNotified:
 		return true, d.childTold(now)
 	}
 	return false, nil
@@ -114,7 +114,7 @@ func (d *decider) childEnded(now time.Time) error {
 	}
 	e := d.draft(now, ChildEnded)
 	e.Event = EventChildEnded
-	e.Child = Answer{ID: ch.ID, State: end.State, Outcome: end.Outcome, EndedAt: end.At}
+	e.Child = FamilyEvent{ID: ch.ID, State: end.State, Outcome: end.Outcome, EndedAt: end.At}
 	for _, p := range returns(d.m, ch) {
 		if k := datumOf(end.Data, p.From); k != nil {
 			k := *k
@@ -149,10 +149,10 @@ func (d *decider) parentEnded(now time.Time) error {
 	if d.c.Parent.Case == "" {
 		return fmt.Errorf("%w: %s", ErrNotRelated, EventParentEnded)
 	}
-	if d.c.Ended() || d.c.Told {
+	if d.c.Ended() || d.c.Notified {
 		return nil
 	}
-	e := d.draft(now, Told)
+	e := d.draft(now, Notified)
 	e.Event = EventParentEnded
 	e.Child.ID = d.c.Parent.Case
 	for _, mv := range d.m.State(d.c.State).Moves {
@@ -165,15 +165,15 @@ func (d *decider) parentEnded(now time.Time) error {
 
 // childTold records in the parent which move a child took when told.
 func (d *decider) childTold(now time.Time) error {
-	answer := d.cmd.Answer
+	answer := d.cmd.Reply
 	if answer == nil || d.c.Child(answer.Case) == nil {
-		return fmt.Errorf("%w: %s", ErrNotRelated, EventChildTold)
+		return fmt.Errorf("%w: %s", ErrNotRelated, EventChildNotified)
 	}
-	if d.c.Child(answer.Case).Answered {
+	if d.c.Child(answer.Case).Replied {
 		return nil
 	}
-	e := d.draft(now, Told)
-	e.Event = EventChildTold
-	e.Child = Answer{ID: answer.Case, Event: answer.Event}
+	e := d.draft(now, Notified)
+	e.Event = EventChildNotified
+	e.Child = FamilyEvent{ID: answer.Case, Event: answer.Event}
 	return d.commit(e)
 }

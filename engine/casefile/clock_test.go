@@ -19,7 +19,7 @@ func TestASupplementPausesTheClock(t *testing.T) {
 	w := opened(t, "floors=3")
 	e := w.do(t, "2026-03-04 16:00", "han request reason=x lacks=drawings")
 	w.due(t, "legal", "")
-	if e.Wait != procedure.WaitsForApplicant || e.Slips[0] != procedure.SupplementRequest || e.Lacks[0] != "drawings" {
+	if e.Wait != procedure.WaitsForApplicant || e.Issued[0] != procedure.SupplementRequest || e.Lacks[0] != "drawings" {
 		t.Errorf("%+v", e)
 	}
 	w.sweep(t, "2026-03-09 08:00")
@@ -29,7 +29,7 @@ func TestASupplementPausesTheClock(t *testing.T) {
 	}
 	// 3 March counted; 4, 5, 6 at whose close it stood still did not.
 	w.due(t, "legal", "2026-03-19 17:00")
-	if first := w.c.Clock("legal").First; !first.Equal(at("2026-03-16 17:00")) {
+	if first := w.c.Clock("legal").FirstDue; !first.Equal(at("2026-03-16 17:00")) {
 		t.Errorf("first due moved to %v", first.In(local))
 	}
 	w.refused(t, "2026-03-10 09:00", "han request reason=x lacks=drawings", CodeAtMost)
@@ -94,7 +94,7 @@ func TestAnExtensionCountsFromTheSameStart(t *testing.T) {
 	w.sweep(t, "2026-03-20 08:00")
 	n := 0
 	for _, e := range w.journal {
-		if e.Kind == Warned && e.Deadline.Timer == "legal" && w.m.Clock("legal").WarnAt[e.Deadline.Warning].Percent == 50 {
+		if e.Kind == Warned && e.Deadline.Timer == "legal" && w.m.Clock("legal").WarnAt[e.Deadline.WarningIndex].Percent == 50 {
 			n++
 			if !e.At.Equal(at("2026-03-10 17:00")) {
 				t.Errorf("half of the extended limit is warned of at %v", e.At.In(local))
@@ -197,7 +197,7 @@ func TestADateMovesItsLimit(t *testing.T) {
 	w.due(t, "visit", "2026-03-10 17:00")
 	e := w.do(t, "2026-03-04 08:00", "han postpone reason=rain inspect_on=2026-03-14")
 	w.due(t, "visit", "2026-03-16 17:00") // a Saturday: the next open day
-	if u := e.TimerChanges[0]; u.Kind != TimerMove || !u.Old.Equal(at("2026-03-10 17:00")) || w.c.Visits != 2 {
+	if u := e.TimerChanges[0]; u.Kind != TimerMove || !u.OldDue.Equal(at("2026-03-10 17:00")) || w.c.Visits != 2 {
 		t.Errorf("%+v", e)
 	}
 	w.do(t, "2026-03-05 08:00", "han postpone reason=x inspect_on=2026-03-02")
@@ -266,7 +266,7 @@ func TestALateCaseStaysLateWhileSuspended(t *testing.T) {
 	// The first reminder, a working day after due, waits for a day that counts.
 	w.sweep(t, "2026-03-31 10:00")
 	for _, e := range w.journal {
-		if e.Deadline.Class == Reminder && w.m.Clock("legal").WarnAt[e.Deadline.Warning].Limit.N == 1 && !e.At.Equal(at("2026-03-19 17:00")) {
+		if e.Deadline.Class == Reminder && w.m.Clock("legal").WarnAt[e.Deadline.WarningIndex].Limit.N == 1 && !e.At.Equal(at("2026-03-19 17:00")) {
 			t.Errorf("reminded at %v", e.At.In(local))
 		}
 	}

@@ -15,8 +15,8 @@ type codec struct {
 	next  uint64 // tag of the field to be read next in this group; 0: none, or it writes
 	depth int
 	w     journal.Writer
-	open  [nested]journal.Mark   // the groups being written
-	r     [nested]journal.Reader // of the frame, and of the groups being read
+	open  [nested]journal.OpenGroup // the groups being written
+	r     [nested]journal.Reader    // of the frame, and of the groups being read
 }
 
 // nested is how deep groups stand in each other at most, the frame included.
@@ -26,12 +26,12 @@ const nested = 6
 func (c *codec) read(b []byte) {
 	c.reads = true
 	c.r[0].Reset(b)
-	c.next = c.r[0].Next()
+	c.next = c.r[0].NextTag()
 }
 
 // fail makes a codec that reads say why the bytes are none.
 func (c *codec) fail(format string, args ...any) {
-	c.r[c.depth].Fail(fmt.Errorf("%w: "+format, append([]any{journal.ErrBytes}, args...)...))
+	c.r[c.depth].Fail(fmt.Errorf("%w: "+format, append([]any{journal.ErrNotCanonical}, args...)...))
 	c.next = 0
 }
 
@@ -50,7 +50,7 @@ func strOf[T ~string](c *codec, tag uint64, v *T) {
 		return
 	}
 	*v = T(c.now().Text(tag))
-	c.next = c.now().Next()
+	c.next = c.now().NextTag()
 }
 
 func strs[T ~string](c *codec, tag uint64, list *[]T) {
@@ -60,7 +60,7 @@ func strs[T ~string](c *codec, tag uint64, list *[]T) {
 	for c.next == tag {
 		s, _ := c.now().Item(tag)
 		*list = append(*list, T(s))
-		c.next = c.now().Next()
+		c.next = c.now().NextTag()
 	}
 }
 
@@ -77,7 +77,7 @@ func numOf[T ~int | ~int64 | ~uint64](c *codec, tag uint64, v *T) {
 		return
 	}
 	*v = T(c.now().Uint(tag))
-	c.next = c.now().Next()
+	c.next = c.now().NextTag()
 }
 
 // nums is a list of sequence numbers.
@@ -97,7 +97,7 @@ func (c *codec) signed(tag uint64, v *int64) {
 		c.w.Int(tag, *v)
 	} else if c.next == tag {
 		*v = c.now().Int(tag)
-		c.next = c.now().Next()
+		c.next = c.now().NextTag()
 	}
 }
 
@@ -106,7 +106,7 @@ func (c *codec) truth(tag uint64, v *bool) {
 		c.w.Bool(tag, *v)
 	} else if c.next == tag {
 		*v = c.now().Bool(tag)
-		c.next = c.now().Next()
+		c.next = c.now().NextTag()
 	}
 }
 
@@ -115,7 +115,7 @@ func hash[T ~[32]byte](c *codec, tag uint64, v *T) {
 		c.w.Hash(tag, *v)
 	} else if c.next == tag {
 		*v = T(c.now().Hash(tag))
-		c.next = c.now().Next()
+		c.next = c.now().NextTag()
 	}
 }
 
@@ -131,7 +131,7 @@ func (c *codec) instantOf(tag uint64, v *time.Time) {
 		return
 	}
 	*v = c.now().Instant(tag)
-	c.next = c.now().Next()
+	c.next = c.now().NextTag()
 }
 
 // begin opens a group; false when the bytes have none. Its fields follow, then end.
@@ -139,8 +139,8 @@ func (c *codec) begin(tag uint64) bool { return (c.next == tag || !c.reads) && c
 
 func (c *codec) enter(tag uint64) bool {
 	if c.reads {
-		c.now().Into(tag, &c.r[c.depth+1])
-		c.next = c.r[c.depth+1].Next()
+		c.now().ReadGroup(tag, &c.r[c.depth+1])
+		c.next = c.r[c.depth+1].NextTag()
 	} else {
 		c.open[c.depth] = c.w.Begin(tag)
 	}
@@ -155,7 +155,7 @@ func (c *codec) end() {
 		return
 	}
 	c.now().Fail(c.r[c.depth+1].Done())
-	c.next = c.now().Next()
+	c.next = c.now().NextTag()
 }
 
 // endOptional closes a group that is not written when it is empty.

@@ -30,8 +30,8 @@ const (
 	EventChildEnded = "child_ended"
 	// EventParentEnded tells a child that its parent has ended.
 	EventParentEnded = "parent_ended"
-	// EventChildTold reports to an ended parent what a child did when told.
-	EventChildTold = "child_told"
+	// EventChildNotified reports to an ended parent what a child did when told.
+	EventChildNotified = "child_told"
 	// EventRecompute puts a corrected calendar to a case.
 	EventRecompute = "recompute"
 )
@@ -43,8 +43,8 @@ type Command struct {
 	// engine's own commands have none.
 	ID     string
 	Digest [32]byte
-	// Door is how the command came in; no rule looks at it.
-	Door Door
+	// Channel is how the command came in; no rule looks at it.
+	Channel Channel
 
 	Event string
 	// Actor is an officer's id, Applicant, Parent, or Engine for deliveries.
@@ -62,8 +62,8 @@ type Command struct {
 	// Units name the unit of a child where several are bound to its role.
 	Units []ChildUnit
 
-	// Given are the values of fields, and the reason.
-	Given     []Given
+	// Inputs are the values of fields, and the reason.
+	Inputs    []Input
 	Documents []Document
 	// Lacks are the declared documents asked for.
 	Lacks []string
@@ -72,27 +72,27 @@ type Command struct {
 	// Question is set for EventAnswer. Without parties nobody may answer.
 	Question *Question
 
-	// End is set for EventChildEnded, Answer for EventChildTold.
-	End    *ChildEnd
-	Answer *ChildAnswer
+	// End is set for EventChildEnded, Answer for EventChildNotified.
+	End   *ChildEnd
+	Reply *NoticeReply
 }
 
-// Door is how a command came in, and how whoever gave it was known. The engine's own
+// Channel is how a command came in, and how whoever gave it was known. The engine's own
 // commands, and those of a program that embeds it, have none.
-type Door string
+type Channel string
 
 // The doors.
 const (
-	SignedIn    Door = "sign-in"      // a person, at a page of the server
-	WithToken   Door = "token"        // a program, on behalf of a person
-	CommandLine Door = "command line" // whoever may open the database
+	ChannelSignIn      Channel = "sign-in"      // a person, at a page of the server
+	ChannelToken       Channel = "token"        // a program, on behalf of a person
+	ChannelCommandLine Channel = "command line" // whoever may open the database
 )
 
-// Given is one value that a command carries, as text: whole numbers in digits,
+// Input is one value that a command carries, as text: whole numbers in digits,
 // "true" or "false", "2026-03-01", an instant in RFC 3339. A personal value
 // (and the reason, always) bears the commitment that the journal gets; its text
 // serves to check the type and may be missing when an auditor decides again.
-type Given struct {
+type Input struct {
 	Name       string
 	Text       string
 	Commitment Commitment
@@ -117,9 +117,9 @@ type ChildEnd struct {
 	Data    []Datum // all the child knows, under its own names
 }
 
-// ChildAnswer is what a child did when told of its parent's end: the move it
+// NoticeReply is what a child did when told of its parent's end: the move it
 // took, or "" when it goes on alone.
-type ChildAnswer struct {
+type NoticeReply struct {
 	Case  string
 	Event string
 }
@@ -134,7 +134,7 @@ func CommandOf(m *procedure.Machine, c *Case, e *Entry) *Command {
 	switch e.Kind {
 	case ChildEnded:
 		return endedAgain(m, c, e)
-	case Told:
+	case Notified:
 		return toldAgain(e)
 	case Recomputed:
 		return &Command{Event: EventRecompute}
@@ -149,22 +149,22 @@ func CommandOf(m *procedure.Machine, c *Case, e *Entry) *Command {
 		return nil // the engine's own, or the move that a Told entry asked for
 	}
 	cmd := &Command{
-		ID: e.Command, Digest: e.Digest, Door: e.Door, Event: e.Event, Actor: e.Actor, For: e.For,
+		ID: e.Command, Digest: e.Digest, Channel: e.Channel, Event: e.Event, Actor: e.Actor, For: e.For,
 		Documents: e.Documents, Lacks: e.Lacks, Unit: unitNamed(e), Officer: e.Holder.Officer, Question: e.Question,
 	}
 	for i := range e.Data {
-		cmd.Given = append(cmd.Given, e.Data[i].Given())
+		cmd.Inputs = append(cmd.Inputs, e.Data[i].Input())
 	}
 	if !e.Reason.IsZero() {
-		cmd.Given = append(cmd.Given, Given{Name: procedure.NeedReason, Commitment: e.Reason})
+		cmd.Inputs = append(cmd.Inputs, Input{Name: procedure.NeedReason, Commitment: e.Reason})
 	}
 	for i := range e.TimerChanges {
 		if u := &e.TimerChanges[i]; u.Kind == TimerExtend {
 			cmd.Amounts = append(cmd.Amounts, Amount{u.Timer, u.Added})
 		}
 	}
-	for i := range e.Orders {
-		cmd.Units = append(cmd.Units, ChildUnit{e.Orders[i].Name, e.Orders[i].bound()})
+	for i := range e.ChildRequests {
+		cmd.Units = append(cmd.Units, ChildUnit{e.ChildRequests[i].Name, e.ChildRequests[i].bound()})
 	}
 	return cmd
 }
@@ -191,7 +191,7 @@ func toldAgain(e *Entry) *Command {
 	if e.Event == EventParentEnded {
 		return &Command{Event: EventParentEnded}
 	}
-	return &Command{Event: EventChildTold, Answer: &ChildAnswer{Case: e.Child.ID, Event: e.Child.Event}}
+	return &Command{Event: EventChildNotified, Reply: &NoticeReply{Case: e.Child.ID, Event: e.Child.Event}}
 }
 
 // unitNamed is a unit whose naming decides as the command did, whether that
@@ -208,8 +208,8 @@ func unitNamed(e *Entry) string {
 
 // bound is the unit of an order as the role is bound to it: with its district
 // where that is another.
-func (o *ChildOrder) bound() string {
-	if o.Elsewhere {
+func (o *ChildRequest) bound() string {
+	if o.InOtherDistrict {
 		return o.District + ":" + o.Unit
 	}
 	return o.Unit

@@ -142,7 +142,7 @@ func (d *decider) draft(at time.Time, kind Kind) *Entry {
 	d.look(at)
 	e := d.out.grow()
 	e.Seq, e.At, e.Kind = d.c.Seq+1, at, kind
-	e.Rules, e.Register, e.Calendar = Rules, d.view.Position(), d.cal.Version()
+	e.Rules, e.Register, e.Calendar = RulesEdition, d.view.Position(), d.cal.Version()
 	e.Holder = d.c.Holder
 	return e
 }
@@ -169,9 +169,9 @@ func (b *Decision) grow() *Entry {
 	}
 	e := &b.Entries[n]
 	*e = Entry{
-		Data: e.Data[:0], Documents: e.Documents[:0], Lacks: e.Lacks[:0], Slips: e.Slips[:0],
-		Orders: e.Orders[:0], Notices: e.Notices[:0], TimerChanges: e.TimerChanges[:0], Cites: e.Cites[:0],
-		Suspension: Pending{By: e.Suspension.By[:0]},
+		Data: e.Data[:0], Documents: e.Documents[:0], Lacks: e.Lacks[:0], Issued: e.Issued[:0],
+		ChildRequests: e.ChildRequests[:0], Notices: e.Notices[:0], TimerChanges: e.TimerChanges[:0], Cites: e.Cites[:0],
+		Suspension: Suspension{By: e.Suspension.By[:0]},
 	}
 	return e
 }
@@ -232,7 +232,7 @@ func (d *decider) follow(now time.Time) error {
 		return nil
 	}
 	settled := false
-	for r := d.org.Next(d.c.At); !r.IsZero() && r.Before(now) && !d.c.Ended(); r = d.org.Next(r.Add(calendar.Tick)) {
+	for r := d.org.NextChange(d.c.At); !r.IsZero() && r.Before(now) && !d.c.Ended(); r = d.org.NextChange(r.Add(calendar.Tick)) {
 		at := r.Add(calendar.Tick)
 		if wake := d.out.Wake; !settled || !wake.IsZero() && !wake.After(at) {
 			if err := d.settle(at); err != nil {
@@ -280,9 +280,9 @@ func (d *decider) enact(at time.Time) (touched bool, err error) {
 	return true, d.undone()
 }
 
-// Concerns reports whether the register has changed for an open case by an
+// IsBehindRegister reports whether the register has changed for an open case by an
 // instant: DecideIn would write so.
-func Concerns(calendars Calendars, org *organisation.Timeline, c *Case, now time.Time) bool {
+func IsBehindRegister(calendars Calendars, org *organisation.Timeline, c *Case, now time.Time) bool {
 	d := decider{org: org, c: c}
 	d.look(now)
 	cal := calendars.CalendarAt(now)
@@ -298,7 +298,7 @@ func (d *decider) heir() Holder {
 		h.Unit = d.takesOver(heirs)
 		h = d.placed(h)
 	}
-	if h.Officer != "" && !d.view.Holds(h.Officer, h.Unit, h.Role) {
+	if h.Officer != "" && !d.view.HasRole(h.Officer, h.Unit, h.Role) {
 		h.Officer = ""
 	}
 	return h
@@ -309,11 +309,11 @@ func (d *decider) heir() Holder {
 func (d *decider) takesOver(heirs []string) string {
 	h := d.c.Holder
 	for _, unit := range heirs {
-		if h.Officer != "" && d.view.Holds(h.Officer, unit, h.Role) {
+		if h.Officer != "" && d.view.HasRole(h.Officer, unit, h.Role) {
 			return unit
 		}
 	}
-	for _, unit := range d.view.Bound(d.c.Procedure, h.Role) {
+	for _, unit := range d.view.BoundUnits(d.c.Procedure, h.Role) {
 		if slices.Contains(heirs, unit) {
 			return unit
 		}
@@ -336,17 +336,17 @@ const (
 	WaiveTimed
 )
 
-// Observe is Decide for the replay of a foreign log, with checks waived. No
+// DecideObserved is Decide for the replay of a foreign log, with checks waived. No
 // store accepts what it decides.
-func Observe(m *procedure.Machine, cal *calendar.Calendar, org *organisation.Timeline, c *Case, cmd *Command, now time.Time, waive Waiver, buf *Decision) error {
+func DecideObserved(m *procedure.Machine, cal *calendar.Calendar, org *organisation.Timeline, c *Case, cmd *Command, now time.Time, waive Waiver, buf *Decision) error {
 	return decide(m, cal, nil, org, c, cmd, now, waive, buf)
 }
 
-// Place settles, then puts a case where a foreign log says it stands, against
+// ForceState settles, then puts a case where a foreign log says it stands, against
 // the procedure: one entry Observed, by the command's actor under its event,
 // into the state to. Clocks, visit and holder are as on an entry by a move. A
 // case never opened is opened first by EventOpen, with everything waived.
-func Place(m *procedure.Machine, cal *calendar.Calendar, org *organisation.Timeline, c *Case, cmd *Command, to string, now time.Time, buf *Decision) error {
+func ForceState(m *procedure.Machine, cal *calendar.Calendar, org *organisation.Timeline, c *Case, cmd *Command, to string, now time.Time, buf *Decision) error {
 	if err := decide(m, cal, nil, org, c, nil, now, WaiveTimed, buf); err != nil {
 		return err
 	}

@@ -53,7 +53,7 @@
 // format. JSON is a rendering of an entry, never hashed.
 package casefile
 
-// Rules is the edition of the rules in this package. Every entry bears it. A
+// RulesEdition is the edition of the rules in this package. Every entry bears it. A
 // change of this package that would decide some command differently is a new
 // edition, and the old one stays.
-const Rules = 1
+const RulesEdition = 1

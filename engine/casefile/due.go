@@ -47,7 +47,7 @@ func (d *decider) fullAt(l procedure.Limit, start time.Time, pauses []calendar.P
 	}
 	base, n := counted(l.Limit)
 	if n != base.N && l.Unit == calendar.SameDay {
-		return d.ignoreRange(d.cal.Reach(base, n, start, pauses))
+		return d.ignoreRange(d.cal.AtCount(base, n, start, pauses))
 	}
 	at, _, err := d.cal.Due(l.Limit, start, pauses)
 	return d.ignoreRange(at, err)
@@ -98,7 +98,7 @@ func (d *decider) target(t *Timer, state string) (time.Time, error) {
 	}
 	for i := range tightened {
 		k := &tightened[i]
-		if k.Name == name && k.Item == t.Item && t.Limit.Until == "" {
+		if k.Name == name && k.LimitIndex == t.LimitIndex && t.Limit.Until == "" {
 			return d.fullAt(procedure.Limit{Limit: k.Limit}, t.Started, t.Pauses)
 		}
 	}
@@ -118,7 +118,7 @@ func (d *decider) pending(e *Entry, name string) *Timer {
 	t.Name, t.Pauses = name, pauses
 	for i := range e.TimerChanges {
 		if e.TimerChanges[i].Timer == name {
-			t.turn(&e.TimerChanges[i], e.HoldsFrom())
+			t.turn(&e.TimerChanges[i], e.EffectiveAt())
 		}
 	}
 	return t
@@ -139,7 +139,7 @@ func (d *decider) tightened() []TightenedLimit {
 
 func (d *decider) tightenedOf(list []TightenedLimit, name string) []TightenedLimit {
 	for i, item := range d.view.Tightened(d.m.Name, name) {
-		list = append(list, TightenedLimit{Name: name, Item: i, Limit: item.Limit})
+		list = append(list, TightenedLimit{Name: name, LimitIndex: i, Limit: item.Limit})
 	}
 	return list
 }
@@ -149,13 +149,13 @@ func (d *decider) tightenedOf(list []TightenedLimit, name string) []TightenedLim
 func (d *decider) amounts(mv *procedure.Move) error {
 	for _, a := range d.cmd.Amounts {
 		x := extension(mv, a.Clock)
-		if x == nil || a.Limit.Check() != nil || a.Limit.Cut != 0 ||
+		if x == nil || a.Limit.Check() != nil || a.Limit.CutOff != 0 ||
 			a.Limit.Unit.Kind() != x.Limit.Unit.Kind() || a.Limit.N > x.Limit.N {
 			return d.refuse(CodeClock, wordsAmount(d.called(a.Clock), x), a.Clock)
 		}
 	}
 	for i := range mv.Extends {
-		if t := d.c.Timer(mv.Extends[i].Clock); t == nil || !t.On {
+		if t := d.c.Timer(mv.Extends[i].Clock); t == nil || !t.Active {
 			return d.refuse(CodeClock, wordsOff(d.called(mv.Extends[i].Clock)), mv.Extends[i].Clock)
 		}
 	}
@@ -183,7 +183,7 @@ func (d *decider) extend(e *Entry) error {
 			}
 		}
 		t := d.pending(e, x.Clock)
-		u := TimerChange{Kind: TimerExtend, Added: added, Old: t.Due}
+		u := TimerChange{Kind: TimerExtend, Added: added, OldDue: t.Due}
 		t.Limit.N = max(t.Limit.N, 1) + max(added.N, 1)
 		u.Limit = t.Limit
 		if err := d.turn(e, t, u, d.c.State, e.At); err != nil {
@@ -195,11 +195,11 @@ func (d *decider) extend(e *Entry) error {
 }
 
 // arm marks a new due that is still to come.
-func (u *TimerChange) arm(e *Entry) { u.Armed = u.Due.After(e.At) }
+func (u *TimerChange) arm(e *Entry) { u.DueAhead = u.Due.After(e.At) }
 
 // followDates moves every running until limit whose field the draft sets.
 func (d *decider) followDates(e *Entry) error {
-	d.see(e, "", e.HoldsFrom())
+	d.see(e, "", e.EffectiveAt())
 	if err := d.followDate(e, &d.c.Visit); err != nil {
 		return err
 	}
@@ -212,14 +212,14 @@ func (d *decider) followDates(e *Entry) error {
 }
 
 func (d *decider) followDate(e *Entry, t *Timer) error {
-	if !t.On || t.Limit.Until == "" || datumOf(e.Data, t.Limit.Until) == nil || d.c.Suspended() {
+	if !t.Active || t.Limit.Until == "" || datumOf(e.Data, t.Limit.Until) == nil || d.c.Suspended() {
 		return nil
 	}
 	due, err := d.fullAt(t.Limit, e.At, nil)
 	if err != nil {
 		return err
 	}
-	u := TimerChange{Timer: t.Name, Kind: TimerMove, Old: t.Due, Due: due}
+	u := TimerChange{Timer: t.Name, Kind: TimerMove, OldDue: t.Due, Due: due}
 	u.arm(e)
 	e.TimerChanges = append(e.TimerChanges, u)
 	return nil
@@ -242,7 +242,7 @@ func (d *decider) promise(e *Entry) error {
 		}
 		for j := range d.c.Clocks {
 			t := &d.c.Clocks[j]
-			if !t.On {
+			if !t.Active {
 				continue
 			}
 			e.TimerChanges = append(e.TimerChanges, TimerChange{
@@ -302,7 +302,7 @@ func (d *decider) resume(e *Entry) error {
 func (d *decider) running() []string {
 	names := []string{procedure.VisitClock}
 	for i := range d.c.Clocks {
-		if d.c.Clocks[i].On {
+		if d.c.Clocks[i].Active {
 			names = append(names, d.c.Clocks[i].Name)
 		}
 	}
@@ -336,7 +336,7 @@ func (d *decider) goBackToWaiting(e *Entry) error {
 
 // tickAll gives every clock what entering a state does to it.
 func (d *decider) tickAll(e *Entry, to *procedure.State) error {
-	d.see(e, to.Name, e.HoldsFrom())
+	d.see(e, to.Name, e.EffectiveAt())
 	for _, k := range d.m.Clocks {
 		if err := d.tick(e, k, to); err != nil {
 			return err
@@ -349,7 +349,7 @@ func (d *decider) tickAll(e *Entry, to *procedure.State) error {
 // one move on would lead now, or may lead where it cannot be made yet.
 func (d *decider) onward(e *Entry) *procedure.State {
 	mv := d.m.Answer(d.m.State(d.c.State))
-	if d.choose(mv, nil, e.HoldsFrom()) == nil && d.plan.to != nil && !d.plan.to.Final() {
+	if d.choose(mv, nil, e.EffectiveAt()) == nil && d.plan.to != nil && !d.plan.to.Final() {
 		return d.plan.to
 	}
 	return d.m.GoesOn(mv)
@@ -404,7 +404,7 @@ func (d *decider) unsettled(now time.Time) bool {
 
 // recount adds the turn of one timer under the corrected calendar.
 func (d *decider) recount(e *Entry, t *Timer) (err error) {
-	u := TimerChange{Timer: t.Name, Kind: TimerRecompute, Old: t.Due, OldTarget: t.Target, First: t.First}
+	u := TimerChange{Timer: t.Name, Kind: TimerRecompute, OldDue: t.Due, OldTarget: t.Target, FirstDue: t.FirstDue}
 	if u.Due, err = d.recounted(t, t.Limit); err != nil {
 		return err
 	}
@@ -412,7 +412,7 @@ func (d *decider) recount(e *Entry, t *Timer) (err error) {
 		return err
 	}
 	if own := d.allowance(t.Name).Limits; len(own) > 0 && t.Limit.Until == "" && (t.Run == 1 || t.Name == procedure.VisitClock) {
-		if u.First, err = d.fullAt(own[t.Item].Limit, t.Started, nil); err != nil {
+		if u.FirstDue, err = d.fullAt(own[t.LimitIndex].Limit, t.Started, nil); err != nil {
 			return err
 		}
 	}
@@ -443,7 +443,7 @@ func (d *decider) undone() error {
 		k := &d.c.memory.marks[i]
 		t := d.c.Timer(k.Timer)
 		due := k.Due
-		if t.On && t.Run == k.Run {
+		if t.Active && t.Run == k.Run {
 			switch k.kind {
 			case Expired:
 				if k.limit.Until != "" {

@@ -5,14 +5,14 @@ import "testing"
 // following is a world whose case follows that of another.
 func following(t *testing.T, w *world, procedure string) *world {
 	t.Helper()
-	var past Past
+	var past PredecessorBuilder
 	for i := range w.journal {
 		if err := past.Step(&w.journal[i]); err != nil {
 			t.Fatal(err)
 		}
 	}
 	next := newWorld(t, procedure)
-	next.c.Follows, next.c.Earlier = w.c.ID, past.Earlier(next.m.Name)
+	next.c.Follows, next.c.Predecessor = w.c.ID, past.Predecessor(next.m.Name)
 	return next
 }
 
@@ -30,14 +30,14 @@ func TestACaseThatComesAgainIsAsOldAsItIs(t *testing.T) {
 	if got := third.c.Received(); !got.Equal(at("2026-03-02 09:00")) {
 		t.Errorf("received %v", got)
 	}
-	want := Earlier{
-		First: at("2026-03-02 09:00"), Seq: 5, Unit: "north", Officer: "han", Outcome: "withdrawn",
+	want := Predecessor{
+		FirstOpened: at("2026-03-02 09:00"), Seq: 5, Unit: "north", Officer: "han", Outcome: "withdrawn",
 		Ended: at("2026-03-04 10:00"), Since: at("2026-03-02 09:00"), Due: at("2026-03-16 17:00"),
 	}
-	if got := second.journal[0].Opening.Earlier; got != want {
+	if got := second.journal[0].Opening.Predecessor; got != want {
 		t.Errorf("%+v\nwant %+v", got, want)
 	}
-	if got := following(t, first, "facts").c.Earlier; got != (Earlier{}) {
+	if got := following(t, first, "facts").c.Predecessor; got != (Predecessor{}) {
 		t.Errorf("another procedure goes on from %+v", got)
 	}
 }

@@ -36,7 +36,7 @@ func EncodeEntry(dst []byte, prev [32]byte, e *Entry) []byte {
 }
 
 // DecodeEntry reads what EncodeEntry wrote. Whatever else the bytes are, the
-// answer is an error (journal.ErrBytes), never a panic: what decodes encodes to
+// answer is an error (journal.ErrNotCanonical), never a panic: what decodes encodes to
 // the same bytes again. The entry keeps no part of b.
 func DecodeEntry(b []byte) (prev [32]byte, e Entry, err error) {
 	var c codec
@@ -66,19 +66,19 @@ func (c *codec) entry(prev *[32]byte, e *Entry) {
 	hash(c, 15, &e.Reason)
 	c.documents(16, &e.Documents)
 	strs(c, 17, &e.Lacks)
-	strs(c, 18, &e.Slips)
+	strs(c, 18, &e.Issued)
 	num(c, 19, &e.Branch)
 	str(c, 20, &e.To)
 	str(c, 21, &e.Outcome)
 	c.instant(22, &e.Effective)
 	str(c, 23, &e.Wait)
-	for i := 0; each(c, 24, &e.Orders, i); i++ {
-		o := &e.Orders[i]
+	for i := 0; each(c, 24, &e.ChildRequests, i); i++ {
+		o := &e.ChildRequests[i]
 		str(c, 1, &o.ID)
 		str(c, 2, &o.Name)
 		str(c, 3, &o.Procedure)
 		str(c, 4, &o.District)
-		c.truth(5, &o.Elsewhere)
+		c.truth(5, &o.InOtherDistrict)
 		str(c, 6, &o.Unit)
 		c.data(7, &o.Data)
 		c.documents(8, &o.Documents)
@@ -114,7 +114,7 @@ func (c *codec) entry(prev *[32]byte, e *Entry) {
 		c.question(&e.Question)
 		c.end()
 	}
-	str(c, 34, &e.Door)
+	str(c, 34, &e.Channel)
 	num(c, 35, &e.TakesBack)
 }
 
@@ -134,7 +134,7 @@ func (c *codec) opening(at **Opening) {
 	str(c, 9, &o.Parent.District)
 	str(c, 10, &o.Follows)
 	c.tightened(11, &o.Tightened)
-	c.earlier(12, &o.Earlier)
+	c.earlier(12, &o.Predecessor)
 }
 
 func (c *codec) question(at **Question) {
@@ -155,14 +155,14 @@ func (c *codec) timerChange(u *TimerChange) {
 	str(c, 2, &u.Kind)
 	num(c, 3, &u.Run)
 	c.limit(4, &u.Limit)
-	num(c, 5, &u.Item)
-	c.instant(6, &u.First)
+	num(c, 5, &u.LimitIndex)
+	c.instant(6, &u.FirstDue)
 	c.count(7, &u.Added)
-	c.instant(8, &u.Old)
+	c.instant(8, &u.OldDue)
 	c.instant(9, &u.OldTarget)
 	c.instant(10, &u.Due)
 	c.instant(11, &u.Target)
-	c.truth(12, &u.Armed)
+	c.truth(12, &u.DueAhead)
 	c.instant(13, &u.Promised)
 	c.truth(14, &u.Timely)
 }
@@ -215,12 +215,12 @@ func (c *codec) count(tag uint64, l *calendar.Limit) {
 	if !c.begin(tag) {
 		return
 	}
-	unit, cut := l.Unit.String(), int64(l.Cut)
+	unit, cut := l.Unit.String(), int64(l.CutOff)
 	c.signed(1, &l.N)
 	str(c, 2, &unit)
 	c.signed(3, &cut)
 	if c.reads {
-		l.Cut = int(cut)
+		l.CutOff = int(cut)
 		for l.Unit = calendar.Minute; l.Unit > 0 && l.Unit.String() != unit; {
 			l.Unit--
 		}
@@ -235,16 +235,16 @@ func (c *codec) tightened(tag uint64, list *[]TightenedLimit) {
 	for i := 0; each(c, tag, list, i); i++ {
 		t := &(*list)[i]
 		str(c, 1, &t.Name)
-		num(c, 2, &t.Item)
+		num(c, 2, &t.LimitIndex)
 		c.count(3, &t.Limit)
 		c.end()
 	}
 }
 
-func (c *codec) earlier(tag uint64, b *Earlier) {
+func (c *codec) earlier(tag uint64, b *Predecessor) {
 	if c.begin(tag) {
-		c.truth(1, &b.Found)
-		c.instant(2, &b.First)
+		c.truth(1, &b.Inferred)
+		c.instant(2, &b.FirstOpened)
 		num(c, 3, &b.Seq)
 		str(c, 4, &b.Unit)
 		str(c, 5, &b.Officer)
@@ -260,13 +260,13 @@ func (c *codec) handover(tag uint64, h *Handover) {
 	if c.begin(tag) {
 		str(c, 1, &h.From)
 		str(c, 2, &h.To)
-		num(c, 3, &h.Return)
-		num(c, 4, &h.Answers)
+		num(c, 3, &h.ReturnNumber)
+		num(c, 4, &h.Reverses)
 		c.endOptional()
 	}
 }
 
-func (c *codec) pending(tag uint64, p *Pending) {
+func (c *codec) pending(tag uint64, p *Suspension) {
 	if c.begin(tag) {
 		str(c, 1, &p.Event)
 		c.limit(2, &p.Limit)
@@ -282,7 +282,7 @@ func (c *codec) deadline(tag uint64, m *DeadlineEvent) {
 		str(c, 1, &m.Timer)
 		num(c, 2, &m.Run)
 		c.instant(3, &m.Due)
-		num(c, 4, &m.Warning)
+		num(c, 4, &m.WarningIndex)
 		str(c, 5, &m.Class)
 		str(c, 6, &m.Reason)
 		num(c, 7, &m.Lifts)
@@ -290,9 +290,9 @@ func (c *codec) deadline(tag uint64, m *DeadlineEvent) {
 	}
 }
 
-// CaseCodec is the edition of EncodeCase and of the fold that it caches: bytes
+// CaseCodecVersion is the edition of EncodeCase and of the fold that it caches: bytes
 // of another edition are to be folded again from the journal.
-const CaseCodec = 5
+const CaseCodecVersion = 5
 
 // EncodeCase appends the case to dst, what only the fold knows included. The
 // bytes are a cache and never hashed; the form is journal's.
@@ -303,8 +303,8 @@ func EncodeCase(dst []byte, c *Case) []byte {
 	return k.w.Bytes()
 }
 
-// DecodeCase reads what EncodeCase wrote under the same CaseCodec. Whatever
-// else the bytes are, the answer is an error (journal.ErrBytes), never a panic.
+// DecodeCase reads what EncodeCase wrote under the same CaseCodecVersion. Whatever
+// else the bytes are, the answer is an error (journal.ErrNotCanonical), never a panic.
 // The case keeps no part of b.
 func DecodeCase(b []byte) (*Case, error) {
 	var k codec
@@ -318,9 +318,9 @@ func DecodeCase(b []byte) (*Case, error) {
 }
 
 func (c *codec) wholeCase(x *Case) {
-	edition := CaseCodec
-	if num(c, 1, &edition); edition != CaseCodec {
-		c.fail("case codec %d, not %d", edition, CaseCodec)
+	edition := CaseCodecVersion
+	if num(c, 1, &edition); edition != CaseCodecVersion {
+		c.fail("case codec %d, not %d", edition, CaseCodecVersion)
 	}
 	str(c, 2, &x.ID)
 	str(c, 3, &x.District)
@@ -355,42 +355,42 @@ func (c *codec) wholeCase(x *Case) {
 	}
 	c.data(25, &x.Data)
 	c.documents(26, &x.Documents)
-	c.tallies(27, &x.Entered)
-	c.tallies(28, &x.Made)
+	c.tallies(27, &x.StateCounts)
+	c.tallies(28, &x.EventCounts)
 	for i := 0; each(c, 29, &x.Children, i); i++ {
 		c.child(&x.Children[i])
 		c.end()
 	}
-	c.truth(30, &x.Told)
+	c.truth(30, &x.Notified)
 	if c.begin(31) {
 		c.memory(&x.memory)
 		c.endOptional()
 	}
-	c.earlier(32, &x.Earlier)
+	c.earlier(32, &x.Predecessor)
 	strs(c, 33, &x.Lacks)
 	c.truth(34, &x.Supplied)
 }
 
 func (c *codec) timer(t *Timer) {
 	str(c, 1, &t.Name)
-	c.truth(2, &t.On)
+	c.truth(2, &t.Active)
 	num(c, 3, &t.Run)
 	c.limit(4, &t.Limit)
-	num(c, 5, &t.Item)
+	num(c, 5, &t.LimitIndex)
 	c.instant(6, &t.Started)
 	c.instant(7, &t.Stopped)
-	c.instant(8, &t.Since)
+	c.instant(8, &t.FirstStarted)
 	for i := 0; each(c, 9, &t.Pauses, i); i++ {
 		c.instant(1, &t.Pauses[i].From)
 		c.instant(2, &t.Pauses[i].To)
 		c.end()
 	}
-	c.instant(10, &t.First)
+	c.instant(10, &t.FirstDue)
 	c.instant(11, &t.Due)
 	c.instant(12, &t.Target)
 	c.instant(13, &t.Promised)
 	c.truth(14, &t.Expired)
-	c.truth(15, &t.Missed)
+	c.truth(15, &t.TargetMissed)
 }
 
 func (c *codec) tallies(tag uint64, list *[]Tally) {
@@ -412,7 +412,7 @@ func (c *codec) child(x *Child) {
 	str(c, 8, &x.EndState)
 	str(c, 9, &x.Outcome)
 	c.instant(10, &x.EndedAt)
-	c.truth(11, &x.Answered)
+	c.truth(11, &x.Replied)
 }
 
 func (c *codec) memory(m *memory) {

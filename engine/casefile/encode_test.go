@@ -28,7 +28,7 @@ func fill(v reflect.Value, n *int) {
 		v.Set(reflect.ValueOf(at("2026-03-02 09:00").Add(time.Duration(*n) * time.Microsecond)))
 		return
 	case calendar.Limit:
-		v.Set(reflect.ValueOf(calendar.Limit{N: int64(*n), Unit: calendar.WorkingDay, Cut: -1}))
+		v.Set(reflect.ValueOf(calendar.Limit{N: int64(*n), Unit: calendar.WorkingDay, CutOff: -1}))
 		return
 	case Kind:
 		v.SetString(string(Moved))
@@ -198,7 +198,7 @@ func TestApplyRefusesWhatDoesNotFollow(t *testing.T) {
 		"no such timer":   func(e *Entry) { e.TimerChanges[0].Timer = "nothing" },
 		"a resumption":    func(e *Entry) { e.Kind = Resumed },
 		"a strange child": func(e *Entry) { e.Kind = ChildEnded },
-		"a strange told":  func(e *Entry) { e.Kind, e.Child.ID = Told, "x" },
+		"a strange told":  func(e *Entry) { e.Kind, e.Child.ID = Notified, "x" },
 		"no mark":         func(e *Entry) { e.Kind = Lifted },
 		"no timer":        func(e *Entry) { e.Kind = Expired },
 	} {
@@ -223,7 +223,7 @@ func TestLimitsAreWrittenAsProceduresDo(t *testing.T) {
 		"":                          {},
 		"until due":                 {Until: "due"},
 		"3 working days":            {Limit: calendar.Limit{N: 3, Unit: calendar.WorkingDay}},
-		"same day cut-off 15:00":    {Limit: calendar.Limit{N: 1, Unit: calendar.SameDay, Cut: 900}},
+		"same day cut-off 15:00":    {Limit: calendar.Limit{N: 1, Unit: calendar.SameDay, CutOff: 900}},
 		"same day + 2 working days": {Limit: calendar.Limit{N: 3, Unit: calendar.SameDay}},
 	} {
 		if got := LimitText(l); got != want {
@@ -239,7 +239,7 @@ func FuzzDecodeEntry(f *testing.F) {
 	f.Fuzz(func(t *testing.T, b []byte) {
 		prev, e, err := DecodeEntry(b)
 		if err != nil {
-			if !errors.Is(err, journal.ErrBytes) {
+			if !errors.Is(err, journal.ErrNotCanonical) {
 				t.Fatal(err)
 			}
 			return
@@ -263,7 +263,7 @@ func FuzzDecodeCase(f *testing.F) {
 	f.Fuzz(func(t *testing.T, b []byte) {
 		c, err := DecodeCase(b)
 		if err != nil {
-			if !errors.Is(err, journal.ErrBytes) {
+			if !errors.Is(err, journal.ErrNotCanonical) {
 				t.Fatal(err)
 			}
 			return

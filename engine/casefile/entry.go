@@ -25,8 +25,8 @@ type Entry struct {
 	// for what the engine settled.
 	Command string
 	Digest  [32]byte
-	// Door is how the command came in.
-	Door Door
+	// Channel is how the command came in.
+	Channel Channel
 
 	Rules    int    // edition of the rules that decided
 	Register int64  // last register position recorded strictly before At
@@ -38,25 +38,25 @@ type Entry struct {
 	Reason    Commitment
 	Documents []Document
 	Lacks     []string
-	Slips     []procedure.IssuedDocument
+	Issued    []procedure.IssuedDocument
 
 	// Of a move. Branch counts from 1; 0 where there was no choose. To is "" for
 	// a stay. Effective is when a move triggered by a child's end took effect;
 	// zero: At.
-	Branch       int
-	To           string
-	Outcome      procedure.Outcome
-	Effective    time.Time
-	Wait         procedure.WaitsFor // in To
-	Orders       []ChildOrder       // children ordered
-	Notices      []ChildNotice      // children to be told of the end
-	TimerChanges []TimerChange      // what happens to timers
-	Handover     Handover
+	Branch        int
+	To            string
+	Outcome       procedure.Outcome
+	Effective     time.Time
+	Wait          procedure.WaitsFor // in To
+	ChildRequests []ChildRequest     // children ordered
+	Notices       []ChildNotice      // children to be told of the end
+	TimerChanges  []TimerChange      // what happens to timers
+	Handover      Handover
 
 	Opening    *Opening      // of Opened only
-	Suspension Pending       // of Suspended; of Resumed what has ended
+	Suspension Suspension    // of Suspended; of Resumed what has ended
 	Deadline   DeadlineEvent // of Expired, Warned, TargetMissed, Lifted, automatic moves
-	Child      Answer        // of ChildEnded and Told; the ID also of a move any child
+	Child      FamilyEvent   // of ChildEnded and Told; the ID also of a move any child
 	// Cites are the returns that a RefusedByPolicy counts, by sequence.
 	Cites []int64
 	// TakesBack is the move that a TakenBack takes back, by sequence.
@@ -69,25 +69,25 @@ type Entry struct {
 type Handover struct {
 	From string // unit
 	To   string
-	// Return is the number of this return between the two units, from 1; 0 when
+	// ReturnNumber is the number of this return between the two units, from 1; 0 when
 	// it is none. Answers is the handover it answers, by sequence.
-	Return  int
-	Answers int64
+	ReturnNumber int
+	Reverses     int64
 }
 
 // Opening is what only the first entry of a journal carries.
 type Opening struct {
-	Case      string
-	District  string
-	Procedure string
-	Version   int
-	Identity  string // of the compiled procedure; the case is pinned to it
-	Wording   string // of the words people read that day
-	Applicant Commitment
-	Parent    CaseRef // the case that ordered this one
-	Follows   string  // the case this one corrects, repeats or appeals
-	Tightened []TightenedLimit
-	Earlier   Earlier
+	Case        string
+	District    string
+	Procedure   string
+	Version     int
+	Identity    string // of the compiled procedure; the case is pinned to it
+	Wording     string // of the words people read that day
+	Applicant   Commitment
+	Parent      CaseRef // the case that ordered this one
+	Follows     string  // the case this one corrects, repeats or appeals
+	Tightened   []TightenedLimit
+	Predecessor Predecessor
 }
 
 // CaseRef is a case of a district; zero for none.
@@ -99,14 +99,14 @@ type CaseRef struct {
 // TightenedLimit is an allowance that the district tightened, as of the opening. Item
 // is the place of the limit in its list.
 type TightenedLimit struct {
-	Name  string // clock or state
-	Item  int
-	Limit calendar.Limit
+	Name       string // clock or state
+	LimitIndex int
+	Limit      calendar.Limit
 }
 
-// Pending is a suspension: at most until Due, or as long as its ground lasts
+// Suspension is a suspension: at most until Due, or as long as its ground lasts
 // when Limit is zero. By are those who may resume, as in procedure.Move.By.
-type Pending struct {
+type Suspension struct {
 	Event string // of the move that suspended
 	Limit procedure.Limit
 	Due   time.Time
@@ -115,7 +115,7 @@ type Pending struct {
 }
 
 // IsZero reports whether nothing is suspended.
-func (p Pending) IsZero() bool { return p.Event == "" }
+func (p Suspension) IsZero() bool { return p.Event == "" }
 
 // DeadlineEvent is something that passed, or was taken back.
 type DeadlineEvent struct {
@@ -125,27 +125,27 @@ type DeadlineEvent struct {
 	Run   int
 	// Due is the instant that passed: of Warned the due it warns of.
 	Due time.Time
-	// Warning is the place of the warning in its list, from 0.
-	Warning int
+	// WarningIndex is the place of the warning in its list, from 0.
+	WarningIndex int
 	// Class says what an expiry means, Reason why a move was not taken.
-	Class  Class
+	Class  DeadlineClass
 	Reason NotTakenReason
 	// Lifts is the entry that a Lifted takes back.
 	Lifts int64
 }
 
-// Class says what an expiry or a warning means.
-type Class string
+// DeadlineClass says what an expiry or a warning means.
+type DeadlineClass string
 
 const (
 	// Overdue: an office is late; the holder of that instant is named.
-	Overdue Class = "overdue"
+	Overdue DeadlineClass = "overdue"
 	// WaitOver: a wait ran out; nobody is late.
-	WaitOver Class = "wait_over"
-	// Ahead: a warning before due, given once a run.
-	Ahead Class = "ahead"
+	WaitOver DeadlineClass = "wait_over"
+	// AdvanceWarning: a warning before due, given once a run.
+	AdvanceWarning DeadlineClass = "ahead"
 	// Reminder: a warning while late, given once for each due in force.
-	Reminder Class = "reminder"
+	Reminder DeadlineClass = "reminder"
 )
 
 // NotTakenReason says why an automatic move was not taken.
@@ -164,8 +164,8 @@ const (
 	Unobserved NotTakenReason = "unobserved"
 )
 
-// Answer is what a parent learns of a child, or a child of its parent.
-type Answer struct {
+// FamilyEvent is what a parent learns of a child, or a child of its parent.
+type FamilyEvent struct {
 	ID      string // the child; in a child's own Told, its parent
 	State   string
 	Outcome procedure.Outcome
@@ -210,9 +210,9 @@ const (
 	HandedBack Kind = "handed_back"
 	// ChildEnded records, at its delivery, how a child case ended.
 	ChildEnded Kind = "child_ended"
-	// Told stands in a child: its parent has ended; and in the parent: which
+	// Notified stands in a child: its parent has ended; and in the parent: which
 	// move the child took when told, if any.
-	Told Kind = "told"
+	Notified Kind = "told"
 	// NotTaken uses up an automatic move that fell due while its guard was
 	// false, could not be evaluated, or nobody could hold the case there.
 	NotTaken Kind = "not_taken"
@@ -250,7 +250,7 @@ const (
 // kinds are all kinds.
 var kinds = [...]Kind{
 	Opened, Moved, Stayed, Claimed, Released, Assigned, Forwarded, Noted,
-	Suspended, Resumed, Supplied, HandedBack, ChildEnded, Told, NotTaken, Warned, Expired,
+	Suspended, Resumed, Supplied, HandedBack, ChildEnded, Notified, NotTaken, Warned, Expired,
 	TargetMissed, Lifted, RefusedByPolicy, Recomputed, Reorganised, Erased, Answered, TakenBack, Observed,
 }
 
@@ -259,10 +259,10 @@ func (k Kind) ChangesState() bool {
 	return k == Opened || k == Moved || k == Observed
 }
 
-// Aside reports whether entries of this kind speak of what was recorded: neither the time
+// IsAnnotation reports whether entries of this kind speak of what was recorded: neither the time
 // that somebody had the case nor their conduct shows in them. Only [TakenBack] does something
 // to the case.
-func (k Kind) Aside() bool { return k == Erased || k == Answered || k == TakenBack }
+func (k Kind) IsAnnotation() bool { return k == Erased || k == Answered || k == TakenBack }
 
 // known reports whether this package knows the kind.
 func (k Kind) known() bool { return slices.Contains(kinds[:], k) }

@@ -16,7 +16,7 @@ import (
 func (w *world) child(tb testing.TB, name string) *world {
 	tb.Helper()
 	for i := range w.journal {
-		for _, o := range w.journal[i].Orders {
+		for _, o := range w.journal[i].ChildRequests {
 			if o.Name == name {
 				return w.openChild(tb, &w.journal[i], o)
 			}
@@ -26,14 +26,14 @@ func (w *world) child(tb testing.TB, name string) *world {
 	return nil
 }
 
-func (w *world) openChild(tb testing.TB, e *Entry, o ChildOrder) *world {
+func (w *world) openChild(tb testing.TB, e *Entry, o ChildRequest) *world {
 	tb.Helper()
 	c := newWorld(tb, o.Procedure)
 	c.org = w.org
 	c.c = &Case{ID: o.ID, District: o.District, Applicant: w.c.Applicant, Parent: CaseRef{w.c.ID, w.c.District}}
 	cmd := &Command{Event: EventOpen, Actor: Parent, Unit: o.Unit, Documents: o.Documents}
 	for _, k := range o.Data {
-		cmd.Given = append(cmd.Given, k.Given())
+		cmd.Inputs = append(cmd.Inputs, k.Input())
 	}
 	if err := c.put(tb, cmd, e.At); err != nil {
 		tb.Fatal(err)
@@ -46,7 +46,7 @@ func (w *world) ended(tb testing.TB, when string, child *world) {
 	tb.Helper()
 	c := child.c
 	last := &child.journal[len(child.journal)-1]
-	cmd := &Command{Event: EventChildEnded, End: &ChildEnd{Case: c.ID, State: c.State, Outcome: c.Outcome, At: last.HoldsFrom(), Data: c.Data}}
+	cmd := &Command{Event: EventChildEnded, End: &ChildEnd{Case: c.ID, State: c.State, Outcome: c.Outcome, At: last.EffectiveAt(), Data: c.Data}}
 	if err := w.put(tb, cmd, at(when)); err != nil {
 		tb.Fatal(err)
 	}
@@ -57,7 +57,7 @@ func (w *world) ended(tb testing.TB, when string, child *world) {
 func consulting(tb testing.TB) (w, fire, water *world) {
 	w = opened(tb, "floors=13")
 	e := w.do(tb, "2026-03-02 10:00", "han checked")
-	if e.To != "consult" || len(e.Orders) != 2 || e.Wait != procedure.WaitsForChild {
+	if e.To != "consult" || len(e.ChildRequests) != 2 || e.Wait != procedure.WaitsForChild {
 		tb.Fatalf("%+v", e)
 	}
 	return w, w.child(tb, "fire"), w.child(tb, "water")
@@ -195,7 +195,7 @@ func unlifted(journal []Entry) []string {
 	var out []string
 	for _, e := range journal {
 		if (e.Kind == Expired || e.Kind == Warned) && !lifted[e.Seq] {
-			out = append(out, e.HoldsFrom().In(local).Format("01-02 15:04:05.000000")+" "+string(e.Kind)+" "+e.Deadline.Timer+" "+e.Holder.Unit)
+			out = append(out, e.EffectiveAt().In(local).Format("01-02 15:04:05.000000")+" "+string(e.Kind)+" "+e.Deadline.Timer+" "+e.Holder.Unit)
 		}
 	}
 	slices.Sort(out)
@@ -214,7 +214,7 @@ func TestASuspendedParentMovesAtItsResume(t *testing.T) {
 	}
 	w.do(t, "2026-03-05 09:00", "lam resume")
 	last := w.journal[len(w.journal)-1]
-	if w.c.State != "sign" || !last.HoldsFrom().Equal(at("2026-03-05 09:00")) {
+	if w.c.State != "sign" || !last.EffectiveAt().Equal(at("2026-03-05 09:00")) {
 		t.Errorf("%s: %s", w.c.State, w.kinds(4))
 	}
 }
@@ -248,7 +248,7 @@ func TestChildrenAreToldOfTheEnd(t *testing.T) {
 		t.Errorf("%s %s", water.c.State, water.kinds(2))
 	}
 	for range 2 {
-		answer := &Command{Event: EventChildTold, Answer: &ChildAnswer{Case: fire.c.ID, Event: "recall"}}
+		answer := &Command{Event: EventChildNotified, Reply: &NoticeReply{Case: fire.c.ID, Event: "recall"}}
 		if err := w.put(t, answer, at("2026-03-03 10:00")); err != nil {
 			t.Fatal(err)
 		}
@@ -282,7 +282,7 @@ func TestADeliveryAboutAStrangerIsAFault(t *testing.T) {
 	w := opened(t, "floors=3")
 	for _, cmd := range []*Command{
 		{Event: EventChildEnded, End: &ChildEnd{Case: "x"}}, {Event: EventChildEnded},
-		{Event: EventParentEnded}, {Event: EventChildTold, Answer: &ChildAnswer{Case: "x"}}, {Event: EventChildTold},
+		{Event: EventParentEnded}, {Event: EventChildNotified, Reply: &NoticeReply{Case: "x"}}, {Event: EventChildNotified},
 	} {
 		if err := w.put(t, cmd, at("2026-03-03 10:00")); err == nil {
 			t.Errorf("%s is taken", cmd.Event)

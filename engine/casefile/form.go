@@ -40,8 +40,8 @@ const (
 	ByMaker   = "maker"   // whoever made the last move
 )
 
-// Builtins are the titles of the events that every case knows.
-var Builtins = map[string]i18n.Text{
+// BuiltinTitles are the titles of the events that every case knows.
+var BuiltinTitles = map[string]i18n.Text{
 	EventClaim:    text("Nhận xử lý", "Claim"),
 	EventHandBack: text("Trả lại giấy tờ chưa đúng", "Hand back a paper"),
 	EventRelease:  text("Trả lại đơn vị", "Release"),
@@ -59,7 +59,7 @@ var Builtins = map[string]i18n.Text{
 // may be one to forward to.
 func Options(m *procedure.Machine, org *organisation.View, c *Case, now time.Time) (list []Option) {
 	builtin := func(event string, by ...string) {
-		list = append(list, Option{Event: event, Title: Builtins[event], By: by, Needs: builtinNeeds(event)})
+		list = append(list, Option{Event: event, Title: BuiltinTitles[event], By: by, Needs: builtinNeeds(event)})
 	}
 	switch {
 	case !c.Started():
@@ -110,7 +110,7 @@ func forPeople(mv *procedure.Move) bool {
 
 // isUsedUp reports whether the move was made as often as allowed.
 func isUsedUp(c *Case, mv *procedure.Move) bool {
-	return mv.AtMost > 0 && tally(c.Made, mv.Event) >= int64(mv.AtMost)
+	return mv.AtMost > 0 && tally(c.EventCounts, mv.Event) >= int64(mv.AtMost)
 }
 
 // closed are what Options leaves out though somebody may look for it: moves that were made as
@@ -125,7 +125,7 @@ func closed(m *procedure.Machine, c *Case, actor string, now time.Time) (list []
 		}
 	}
 	if l := &c.memory.done; l.seq > 0 && l.by == actor && l.final && !now.After(l.at.Add(TakeBackWithin)) {
-		list = append(list, Option{Event: EventTakeBack, Title: Builtins[EventTakeBack], By: []string{ByMaker}})
+		list = append(list, Option{Event: EventTakeBack, Title: BuiltinTitles[EventTakeBack], By: []string{ByMaker}})
 	}
 	return list
 }
@@ -141,9 +141,9 @@ func builtinNeeds(event string) []procedure.Need {
 	return nil
 }
 
-// Allowed lists the Options that a person has at now, sorted by event: what roles
+// OptionsFor lists the Options that a person has at now, sorted by event: what roles
 // and separation of duties leave. whom is as in Command.For.
-func Allowed(m *procedure.Machine, org *organisation.Timeline, c *Case, actor, whom string, now time.Time) []Option {
+func OptionsFor(m *procedure.Machine, org *organisation.Timeline, c *Case, actor, whom string, now time.Time) []Option {
 	d := decider{m: m, org: org, c: c, cmd: &Command{Actor: actor, For: whom}}
 	d.look(now)
 	var allowed []Option
@@ -179,8 +179,8 @@ type Field struct {
 	// Type is that of a ValueField.
 	Type procedure.Type
 	Need FieldNeed
-	// Given: the command has it, and of units one that is possible.
-	Given bool
+	// Filled: the command has it, and of units one that is possible.
+	Filled bool
 	// Choices are the only values possible, where there are such.
 	Choices []Choice
 	// Min and Max bound a date, an instant and an amount, both included, and are
@@ -219,13 +219,13 @@ type FieldNeed string
 const (
 	Required FieldNeed = "required"
 	Optional FieldNeed = "optional"
-	// Depends: other fields decide whether it is asked for or refused. Ask again
+	// Conditional: other fields decide whether it is asked for or refused. Ask again
 	// once they are filled in.
-	Depends FieldNeed = "depends"
+	Conditional FieldNeed = "depends"
 )
 
-// Lacking reports whether the field still has to be filled in.
-func (f *Field) Lacking() bool { return f.Need == Required && !f.Given }
+// IsMissing reports whether the field still has to be filled in.
+func (f *Field) IsMissing() bool { return f.Need == Required && !f.Filled }
 
 // Forms is Options for the person who acts in cmd, with the form of each, as far as
 // cmd fills it in. Where cmd names an event, only that is answered. An Option without a
@@ -249,7 +249,7 @@ func Forms(m *procedure.Machine, calendars Calendars, org *organisation.Timeline
 	if cmd.Event != "" {
 		list = slices.DeleteFunc(list, func(o Option) bool { return o.Event != cmd.Event })
 		if len(list) == 0 {
-			list = []Option{{Event: cmd.Event, Title: Builtins[cmd.Event], Needs: builtinNeeds(cmd.Event)}}
+			list = []Option{{Event: cmd.Event, Title: BuiltinTitles[cmd.Event], Needs: builtinNeeds(cmd.Event)}}
 			if e := m.Event(cmd.Event); e != nil {
 				list[0].Title = e.Title
 			}
@@ -291,7 +291,7 @@ func (f *former) fill(o *Option, cmd *Command) error {
 		d.advise(o.Refusal, f.now)
 		return nil
 	}
-	if err == nil && cmd.Actor != Engine && !slices.ContainsFunc(o.Fields, func(x Field) bool { return x.Lacking() }) {
+	if err == nil && cmd.Actor != Engine && !slices.ContainsFunc(o.Fields, func(x Field) bool { return x.IsMissing() }) {
 		trial := asked(o, d.cmd)
 		if o.Event == EventErase {
 			trial.Documents = cmd.Documents // what is erased, which no form hands in
@@ -313,7 +313,7 @@ func (f *former) concerning(o *Option, cmd *Command) *Command {
 	if mv == nil {
 		mv = &procedure.Move{Needs: o.Needs}
 	}
-	out.Given = slices.DeleteFunc(slices.Clone(cmd.Given), func(g Given) bool {
+	out.Inputs = slices.DeleteFunc(slices.Clone(cmd.Inputs), func(g Input) bool {
 		return !listedAnywhere(mv, g.Name) && (g.Name == procedure.NeedReason || f.m.Field(g.Name) != nil)
 	})
 	out.Documents = slices.DeleteFunc(slices.Clone(cmd.Documents), func(x Document) bool {
@@ -329,10 +329,10 @@ func (f *former) concerning(o *Option, cmd *Command) *Command {
 // asked leaves of a command what the form of the option asks for.
 func asked(o *Option, cmd *Command) *Command {
 	has := func(name string, kinds ...FieldKind) bool {
-		return slices.ContainsFunc(o.Fields, func(f Field) bool { return f.Given && f.Name == name && slices.Contains(kinds, f.Kind) })
+		return slices.ContainsFunc(o.Fields, func(f Field) bool { return f.Filled && f.Name == name && slices.Contains(kinds, f.Kind) })
 	}
 	out := *cmd
-	out.Given = slices.DeleteFunc(slices.Clone(cmd.Given), func(g Given) bool { return !has(g.Name, ValueField, ReasonField) })
+	out.Inputs = slices.DeleteFunc(slices.Clone(cmd.Inputs), func(g Input) bool { return !has(g.Name, ValueField, ReasonField) })
 	out.Documents = slices.DeleteFunc(slices.Clone(cmd.Documents), func(x Document) bool { return !has(x.Name, DocumentField) })
 	out.Units = slices.DeleteFunc(slices.Clone(cmd.Units), func(u ChildUnit) bool { return !has(u.Child, ChildUnitField) })
 	if !has(procedure.NeedLacks, LacksField) {
@@ -371,7 +371,7 @@ func (d *decider) form(o *Option, now time.Time) error {
 	}
 	switch o.Event {
 	case EventAssign:
-		f := Field{Name: officerName, Title: wordsOfficer, Kind: OfficerField, Need: Required, Given: d.cmd.Officer != ""}
+		f := Field{Name: officerName, Title: wordsOfficer, Kind: OfficerField, Need: Required, Filled: d.cmd.Officer != ""}
 		for _, officer := range d.present(now) {
 			f.Choices = append(f.Choices, Choice{Value: officer})
 		}
@@ -393,21 +393,21 @@ func (d *decider) foresee(o *Option, e *Entry) error {
 	for i := range mv.Extends {
 		x := &mv.Extends[i]
 		most := x.Limit
-		most.Cut = 0
+		most.CutOff = 0
 		f := Field{Name: x.Clock, Title: wordsVisit, Kind: AmountField, Need: Optional, Max: LimitText(most)}
 		if k := d.m.Clock(x.Clock); k != nil {
 			f.Title = k.Title
 		}
-		f.Given = slices.ContainsFunc(d.cmd.Amounts, func(a Amount) bool { return a.Clock == x.Clock })
+		f.Filled = slices.ContainsFunc(d.cmd.Amounts, func(a Amount) bool { return a.Clock == x.Clock })
 		o.Fields = append(o.Fields, f)
 	}
 	err := d.checkInput(e, mv)
-	if err != nil || slices.ContainsFunc(o.Fields, func(f Field) bool { return f.Lacking() && reads(mv, f.Name) }) {
+	if err != nil || slices.ContainsFunc(o.Fields, func(f Field) bool { return f.IsMissing() && reads(mv, f.Name) }) {
 		for i := range mv.Branches {
 			for _, n := range mv.Branches[i].Needs {
 				if !slices.ContainsFunc(o.Fields, func(f Field) bool { return f.Name == n.Name }) {
 					f := d.field(mv, n, e.At)
-					f.Need = Depends
+					f.Need = Conditional
 					o.Fields = append(o.Fields, f)
 				}
 			}
@@ -434,24 +434,24 @@ func (d *decider) destination(o *Option) error {
 	to := d.plan.to
 	for i := range to.Opens {
 		ch := &to.Opens[i]
-		bound := d.view.Bound(d.m.Name, ch.At)
+		bound := d.view.BoundUnits(d.m.Name, ch.At)
 		if ok, err := d.holds(ch.When); ch.At != "" && len(bound) > 1 && ok && err == nil {
 			d.plan.units = d.cmd.Units
 			title := i18n.Textf("Đơn vị thực hiện «%s»", "Unit for «%s»", ch.Name)
 			o.Fields = append(o.Fields, d.units(ch.Name, title, ChildUnitField, bound, d.unitOf(ch.Name)))
 		}
 	}
-	named, bound := "", d.view.Bound(d.m.Name, to.Owner)
+	named, bound := "", d.view.BoundUnits(d.m.Name, to.Owner)
 	if len(bound) > 1 {
 		f := d.units(unitName, wordsUnit, UnitField, bound, d.cmd.Unit)
-		if slices.Contains(bound, d.view.Now(d.c.memory.desk(to.Owner))) {
+		if slices.Contains(bound, d.view.CurrentUnit(d.c.memory.desk(to.Owner))) {
 			f.Need = Optional
 		}
 		o.Fields = append(o.Fields, f)
-		if f.Lacking() {
+		if f.IsMissing() {
 			return nil
 		}
-		if f.Given {
+		if f.Filled {
 			named = d.cmd.Unit
 		}
 	}
@@ -469,7 +469,7 @@ func reads(mv *procedure.Move, field string) bool {
 // units is a field for one of several units. Another field may have changed which they
 // are, so a unit that is no longer among them has to be named anew.
 func (d *decider) units(name string, title i18n.Text, kind FieldKind, bound []string, named string) Field {
-	f := Field{Name: name, Title: title, Kind: kind, Need: Required, Given: slices.Contains(bound, d.view.Now(named))}
+	f := Field{Name: name, Title: title, Kind: kind, Need: Required, Filled: slices.Contains(bound, d.view.CurrentUnit(named))}
 	for _, id := range bound {
 		c := Choice{Value: id}
 		if u := d.view.Unit(id); u != nil {
@@ -482,7 +482,7 @@ func (d *decider) units(name string, title i18n.Text, kind FieldKind, bound []st
 
 // field is what a need of a move, nil for a built-in event, asks for.
 func (d *decider) field(mv *procedure.Move, n procedure.Need, now time.Time) Field {
-	f := Field{Name: n.Name, Need: Required, Given: d.carries(n.Name)}
+	f := Field{Name: n.Name, Need: Required, Filled: d.carries(n.Name)}
 	if n.Optional {
 		f.Need = Optional
 	}

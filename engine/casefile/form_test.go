@@ -113,11 +113,11 @@ func (h *history) drawForm(r *rapid.T, tb testing.TB, now time.Time) (*Command, 
 			return asked(&o, cmd), o.Refusal
 		}
 		cmd = asked(&o, cmd)
-		if !slices.ContainsFunc(o.Fields, func(f Field) bool { return f.Lacking() }) {
+		if !slices.ContainsFunc(o.Fields, func(f Field) bool { return f.IsMissing() }) {
 			return cmd, nil
 		}
 		for i := range o.Fields {
-			if f := &o.Fields[i]; f.Lacking() || f.Need == Optional && !f.Given && rapid.Bool().Draw(r, "optional") {
+			if f := &o.Fields[i]; f.IsMissing() || f.Need == Optional && !f.Filled && rapid.Bool().Draw(r, "optional") {
 				fillIn(r, cmd, f, now)
 			}
 		}
@@ -154,7 +154,7 @@ func fillIn(r *rapid.T, cmd *Command, f *Field, now time.Time) {
 		if text == "" {
 			text = drawText(r, f, now)
 		}
-		cmd.Given = append(cmd.Given, Given{Name: f.Name, Text: text, Commitment: committed("x")})
+		cmd.Inputs = append(cmd.Inputs, Input{Name: f.Name, Text: text, Commitment: committed("x")})
 	}
 }
 

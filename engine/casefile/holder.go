@@ -31,10 +31,10 @@ type Holder struct {
 	Officer  string
 }
 
-// Back is when an officer who is away at an instant is at work again, by their
+// BackAtWork is when an officer who is away at an instant is at work again, by their
 // leave and the calendar; zero when they are there.
-func Back(org *organisation.View, cal *calendar.Calendar, officer string, now time.Time) (back time.Time) {
-	for until := org.Away(officer, now); !until.IsZero(); until = org.Away(officer, back) {
+func BackAtWork(org *organisation.View, cal *calendar.Calendar, officer string, now time.Time) (back time.Time) {
+	for until := org.AwayUntil(officer, now); !until.IsZero(); until = org.AwayUntil(officer, back) {
 		back = cal.NextOpen(until.Add(calendar.Tick)).Truncate(time.Minute)
 	}
 	return back
@@ -66,11 +66,11 @@ func (d *decider) assignHolder(named string) error {
 		}
 		return nil
 	}
-	bound := d.view.Bound(d.m.Name, to.Owner)
-	if named = d.view.Now(named); d.plan.auto && !slices.Contains(bound, named) {
+	bound := d.view.BoundUnits(d.m.Name, to.Owner)
+	if named = d.view.CurrentUnit(named); d.plan.auto && !slices.Contains(bound, named) {
 		named = "" // who ordered the case knew another place
 	}
-	unit, err := d.pick(bound, named, d.view.Now(d.c.memory.desk(to.Owner)), to.Owner)
+	unit, err := d.pick(bound, named, d.view.CurrentUnit(d.c.memory.desk(to.Owner)), to.Owner)
 	if err != nil {
 		return err
 	}
@@ -116,7 +116,7 @@ func (d *decider) police() error {
 		return nil
 	}
 	h := d.handover(d.plan.holder.Unit, d.plan.branch.SendsBack)
-	if h.Return <= policy.AtMost {
+	if h.ReturnNumber <= policy.AtMost {
 		return nil
 	}
 	p := pairOf(h.From, h.To)
@@ -155,22 +155,22 @@ func (d *decider) order(e *Entry, to *procedure.State) error {
 		if !ok {
 			continue
 		}
-		o := ChildOrder{
+		o := ChildRequest{
 			ID: childID(d.c.ID, ch.Name, d.c.Visits+1), Name: ch.Name, Procedure: ch.Procedure, District: d.c.District,
 		}
 		if ch.At != "" {
-			bound := d.view.Bound(d.m.Name, ch.At)
+			bound := d.view.BoundUnits(d.m.Name, ch.At)
 			unit, err := d.pick(bound, d.unitOf(ch.Name), "", ch.At)
 			if err != nil {
 				return err
 			}
 			if district, own, ok := strings.Cut(unit, ":"); ok {
-				o.District, o.Elsewhere, unit = district, true, own
+				o.District, o.InOtherDistrict, unit = district, true, own
 			}
 			o.Unit = unit
 		}
 		d.handDown(&o, ch)
-		e.Orders = append(e.Orders, o)
+		e.ChildRequests = append(e.ChildRequests, o)
 	}
 	return nil
 }
@@ -186,7 +186,7 @@ func (d *decider) unitOf(child string) string {
 }
 
 // handDown gives an order the data and documents that the child starts with.
-func (d *decider) handDown(o *ChildOrder, ch *procedure.Child) {
+func (d *decider) handDown(o *ChildRequest, ch *procedure.Child) {
 	for _, p := range ch.With {
 		if k := d.facts.datum(p.From); k != nil {
 			k := *k
@@ -231,19 +231,19 @@ func (d *decider) acting(now time.Time, ok func(person string) bool, by []string
 			return Applicant, nil
 		}
 	case whom != "":
-		if d.view.ActsFor(actor, whom, now) && ok(whom) {
+		if d.view.IsSubstitute(actor, whom, now) && ok(whom) {
 			return whom, nil
 		}
 	case ok(actor):
 		return "", nil
 	default:
-		for _, principal := range d.view.Substitutes(actor, now) {
+		for _, principal := range d.view.StandsInFor(actor, now) {
 			if ok(principal) {
 				return principal, nil
 			}
 		}
 	}
-	if d.cmd.For == "" && actor != Applicant && actor != Parent && !d.view.Serves(actor) {
+	if d.cmd.For == "" && actor != Applicant && actor != Parent && !d.view.IsServing(actor) {
 		return "", d.refuseNaming(CodeNotYours, wordsNotServing(actor))
 	}
 	return "", d.refuse(CodeNotYours, wordsNotYours(d.m, by))
@@ -273,13 +273,13 @@ func (d *decider) allows(by []string, person string) bool {
 // unclaimed, any of the unit in the holder's role.
 func (d *decider) holding(officer string) bool {
 	h := d.c.Holder
-	return (h.Officer == "" || h.Officer == officer) && h.Unit != "" && d.view.Holds(officer, h.Unit, h.Role)
+	return (h.Officer == "" || h.Officer == officer) && h.Unit != "" && d.view.HasRole(officer, h.Unit, h.Role)
 }
 
 // inRole reports whether an officer has a role in a unit bound to it.
 func (d *decider) inRole(officer, role string) bool {
-	for _, unit := range d.view.Bound(d.m.Name, role) {
-		if d.view.Holds(officer, unit, role) {
+	for _, unit := range d.view.BoundUnits(d.m.Name, role) {
+		if d.view.HasRole(officer, unit, role) {
 			return true
 		}
 	}
@@ -306,7 +306,9 @@ func pairOf(a, b string) pair {
 }
 
 // of is a pair of old names as they are now: units that were succeeded since.
-func (p pair) of(org *organisation.View) pair { return pairOf(org.Now(p.a), org.Now(p.b)) }
+func (p pair) of(org *organisation.View) pair {
+	return pairOf(org.CurrentUnit(p.a), org.CurrentUnit(p.b))
+}
 
 // last is the last handover between two units, or nil.
 func (m *memory) last(org *organisation.View, p pair) (last *path) {
@@ -332,7 +334,7 @@ func (m *memory) returns(org *organisation.View, p pair) int {
 // pass keeps a handover: the last direction of its pair, and the returns.
 func (m *memory) pass(h Handover, seq int64) {
 	p := pairOf(h.From, h.To)
-	if h.Return > 0 {
+	if h.ReturnNumber > 0 {
 		m.backs = append(m.backs, back{p, seq})
 	}
 	for i := range m.paths {
@@ -354,8 +356,8 @@ func (d *decider) handover(to string, sendsBack bool) Handover {
 	}
 	h := Handover{From: from, To: to}
 	p := pairOf(from, to)
-	if l := m.last(d.view, p); sendsBack && l != nil && d.view.Now(l.from) == to {
-		h.Return, h.Answers = m.returns(d.view, p)+1, l.seq
+	if l := m.last(d.view, p); sendsBack && l != nil && d.view.CurrentUnit(l.from) == to {
+		h.ReturnNumber, h.Reverses = m.returns(d.view, p)+1, l.seq
 	}
 	return h
 }

@@ -35,8 +35,8 @@ func (d *decider) checkInput(e *Entry, mv *procedure.Move) error {
 
 // bring types the values and copies documents and lacks.
 func (d *decider) bring(e *Entry) error {
-	for i := range d.cmd.Given {
-		g := &d.cmd.Given[i]
+	for i := range d.cmd.Inputs {
+		g := &d.cmd.Inputs[i]
 		if g.Name == procedure.NeedReason {
 			if g.Commitment.IsZero() || !e.Reason.IsZero() {
 				return d.refuse(CodeNeeds, wordsNotNeeded(d.called(g.Name)), g.Name)
@@ -93,7 +93,7 @@ func (d *decider) carries(name string) bool {
 	if name == procedure.NeedLacks {
 		return len(d.cmd.Lacks) > 0
 	}
-	return slices.ContainsFunc(d.cmd.Given, func(g Given) bool { return g.Name == name }) ||
+	return slices.ContainsFunc(d.cmd.Inputs, func(g Input) bool { return g.Name == name }) ||
 		documentOf(d.cmd.Documents, name) != nil
 }
 
@@ -103,8 +103,8 @@ func (d *decider) brought(e *Entry) []string {
 		return nil
 	}
 	var names []string
-	for i := range d.cmd.Given {
-		names = append(names, d.cmd.Given[i].Name)
+	for i := range d.cmd.Inputs {
+		names = append(names, d.cmd.Inputs[i].Name)
 	}
 	for i := range d.cmd.Documents {
 		names = append(names, d.cmd.Documents[i].Name)
@@ -190,9 +190,9 @@ type Document struct {
 	Commitment Commitment
 }
 
-// Given is the datum as a command carries it.
-func (d *Datum) Given() Given {
-	g := Given{Name: d.Name, Text: d.Value.Text, Commitment: d.Commitment}
+// Input is the datum as a command carries it.
+func (d *Datum) Input() Input {
+	g := Input{Name: d.Name, Text: d.Value.Text, Commitment: d.Commitment}
 	switch d.Value.Type {
 	case procedure.Integer, procedure.Money:
 		g.Text = strconv.FormatInt(d.Value.Int, 10)
@@ -209,7 +209,7 @@ const maxText = 4096
 
 // typed reads a given value as its field's type; a personal one becomes its
 // commitment, and its text, if there, is checked.
-func typed(f *procedure.Field, g *Given) (Datum, bool) {
+func typed(f *procedure.Field, g *Input) (Datum, bool) {
 	k := Datum{Name: f.Name}
 	if f.Personal {
 		k.Commitment = g.Commitment

@@ -70,7 +70,7 @@ func oneHolder(h *history) error {
 		}
 		s := StatusOf(h.m, &c)
 		held := s.Holder.Unit != "" && s.Holder.Role != ""
-		waits := !s.Due.IsZero() || s.Wait == WaitSuspended || !s.Words.IsZero()
+		waits := !s.Due.IsZero() || s.Wait == WaitSuspended || !s.NoDueReason.IsZero()
 		if held == c.Ended() || !c.Ended() && (s.Duty.IsZero() || !waits) || e.Holder.IsZero() != c.Ended() {
 			return fmt.Errorf("after entry %d: %+v, the entry names %+v", e.Seq, s, e.Holder)
 		}
@@ -94,7 +94,7 @@ func chargeAddsUp(h *history, journal []Entry, until time.Time) error {
 	end := until
 	for i := range h.journal {
 		if h.journal[i].Outcome != "" {
-			end = h.journal[i].HoldsFrom()
+			end = h.journal[i].EffectiveAt()
 		}
 	}
 	if whole := h.cal.Between(h.c.Opened, end); sum != whole {
@@ -130,7 +130,7 @@ func sameWithSweeps(tb testing.TB, h *history, sweeps []time.Time, sweep func(*w
 // fourEyes: no person who checked or inspected also signed.
 func fourEyes(journal []Entry) error {
 	persons := map[string]bool{}
-	for _, e := range Standing(journal) {
+	for _, e := range WithoutTakenBack(journal) {
 		if e.Kind != Moved {
 			continue
 		}
@@ -152,7 +152,7 @@ func fourEyes(journal []Entry) error {
 // instant, gets the recorded bytes.
 func decidedAgain(h *history, journal []Entry) error {
 	o := journal[0].Opening
-	c := &Case{ID: o.Case, District: o.District, Applicant: o.Applicant, Parent: o.Parent, Follows: o.Follows, Earlier: o.Earlier}
+	c := &Case{ID: o.Case, District: o.District, Applicant: o.Applicant, Parent: o.Parent, Follows: o.Follows, Predecessor: o.Predecessor}
 	var buf Decision
 	for i := 0; i < len(journal); {
 		err := Decide(h.m, h.cal, h.org, c, CommandOf(h.m, c, &journal[i]), journal[i].At, &buf)
@@ -263,7 +263,7 @@ func TestLawsFindPlantedFaults(t *testing.T) {
 		{"2026-03-02 09:00", "dao open application owner_name=An floors=3 unit=north"},
 		{"2026-03-02 10:00", "hoa checked"}, {"2026-03-02 11:00", "hoa sign proposal=grant"},
 	} {
-		if err := Observe(lenient.m, lenient.cal, lenient.org, lenient.c, lenient.cmd(s.line), at(s.at), WaiveNotBy, &lenient.buf); err != nil {
+		if err := DecideObserved(lenient.m, lenient.cal, lenient.org, lenient.c, lenient.cmd(s.line), at(s.at), WaiveNotBy, &lenient.buf); err != nil {
 			t.Fatal(err)
 		}
 		lenient.take(t)

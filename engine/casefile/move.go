@@ -37,7 +37,7 @@ func (d *decider) command(now time.Time) error {
 	if refused == nil {
 		return nil
 	}
-	if d.plan.refused.Return == 0 {
+	if d.plan.refused.ReturnNumber == 0 {
 		d.drop()
 		return refused
 	}
@@ -50,7 +50,7 @@ func (d *decider) command(now time.Time) error {
 // sign puts the command's marks on the draft.
 func (d *decider) sign(e *Entry, who string) {
 	e.Event, e.Actor, e.For = d.cmd.Event, d.cmd.Actor, who
-	e.Command, e.Digest, e.Door = d.cmd.ID, d.cmd.Digest, d.cmd.Door
+	e.Command, e.Digest, e.Channel = d.cmd.ID, d.cmd.Digest, d.cmd.Channel
 }
 
 // declared finishes the draft of a move that the file declares: what it
@@ -90,7 +90,7 @@ func (d *decider) opening(e *Entry) {
 	e.Opening = &Opening{
 		Case: d.c.ID, District: d.c.District,
 		Procedure: d.m.Name, Version: d.m.Version, Identity: d.m.Identity, Wording: d.m.Wording,
-		Applicant: d.c.Applicant, Parent: d.c.Parent, Follows: d.c.Follows, Earlier: d.c.Earlier,
+		Applicant: d.c.Applicant, Parent: d.c.Parent, Follows: d.c.Follows, Predecessor: d.c.Predecessor,
 		Tightened: d.tightened(),
 	}
 	d.tight = e.Opening.Tightened // the first dues read it
@@ -101,7 +101,7 @@ func (d *decider) opening(e *Entry) {
 func (d *decider) take(e *Entry) error {
 	p := &d.plan
 	e.Branch = p.n
-	e.Slips = append(append(e.Slips, p.move.Issues...), p.branch.Issues...)
+	e.Issued = append(append(e.Issued, p.move.Issues...), p.branch.Issues...)
 	if err := d.followDates(e); err != nil {
 		return err
 	}
@@ -137,7 +137,7 @@ func (d *decider) admit(now time.Time) (*procedure.Move, error) {
 		}
 		// What a case orders belongs to it, and is still opened where it lies.
 		if by := d.view.ContinuedBy(); by != "" && d.cmd.Actor != Parent {
-			return nil, d.refuse(CodeContinued, Continued(text(c.District, c.District), text(by, by)), by)
+			return nil, d.refuse(CodeContinued, ContinuedReason(text(c.District, c.District), text(by, by)), by)
 		}
 		return d.m.Open, nil
 	}
@@ -162,7 +162,7 @@ func (d *decider) admit(now time.Time) (*procedure.Move, error) {
 		return nil, d.refuse(CodeAutomatic, wordsAutomatic(mv))
 	case mv != nil:
 		return mv, nil
-	case event == EventResume && !c.Suspended(), event == EventHandBack && !c.Supplied, Builtins[event].IsZero():
+	case event == EventResume && !c.Suspended(), event == EventHandBack && !c.Supplied, BuiltinTitles[event].IsZero():
 		return nil, d.refuse(CodeNoSuchMove, wordsNoSuchMove(d.m, c, event))
 	}
 	return nil, nil
@@ -177,7 +177,7 @@ func (d *decider) unhindered(mv *procedure.Move, who string) error {
 			return d.refuseNaming(CodeSeparation, wordsSeparation(d.m, k), k.event)
 		}
 	}
-	if n := tally(d.c.Made, mv.Event); mv.AtMost > 0 && n >= int64(mv.AtMost) {
+	if n := tally(d.c.EventCounts, mv.Event); mv.AtMost > 0 && n >= int64(mv.AtMost) {
 		return d.refuse(CodeAtMost, wordsAtMost(mv))
 	}
 	return nil
@@ -342,7 +342,7 @@ func documentOf(list []Document, name string) *Document {
 
 // Visits is how often a state was entered, the destination included.
 func (f *facts) Visits(state string) int64 {
-	n := tally(f.c.Entered, state)
+	n := tally(f.c.StateCounts, state)
 	if state == f.to {
 		n++
 	}
@@ -350,7 +350,7 @@ func (f *facts) Visits(state string) int64 {
 }
 
 // Count is how often an event was made before this command.
-func (f *facts) Count(event string) int64 { return tally(f.c.Made, event) }
+func (f *facts) Count(event string) int64 { return tally(f.c.EventCounts, event) }
 
 // Child is where the latest child of a name ended; empty until it has.
 func (f *facts) Child(name string) (string, procedure.Outcome) {
@@ -405,7 +405,7 @@ func (d *decider) arrive(e *Entry) error {
 		return err
 	}
 	if to.Final() {
-		if d.c.Visit.On {
+		if d.c.Visit.Active {
 			e.TimerChanges = append(e.TimerChanges, TimerChange{Timer: procedure.VisitClock, Kind: TimerStop})
 		}
 		d.tell(e)
@@ -422,12 +422,12 @@ func (d *decider) arrive(e *Entry) error {
 func (d *decider) tick(e *Entry, k *procedure.Clock, to *procedure.State) error {
 	t := d.pending(e, k.Name)
 	switch {
-	case t.On && (to.Final() || slices.Contains(k.Stops, to.Name)):
+	case t.Active && (to.Final() || slices.Contains(k.Stops, to.Name)):
 		e.TimerChanges = append(e.TimerChanges, TimerChange{Timer: k.Name, Kind: TimerStop})
 		return nil
-	case t.On && slices.Contains(k.PausedIn, to.Name):
+	case t.Active && slices.Contains(k.PausedIn, to.Name):
 		return d.halt(e, t, to.Name)
-	case t.On:
+	case t.Active:
 		return d.proceed(e, t, to.Name)
 	case to.Final() || slices.Contains(k.Stops, to.Name):
 		return nil
@@ -442,7 +442,7 @@ func (d *decider) halt(e *Entry, t *Timer, state string) error {
 	if t.Paused() {
 		return nil
 	}
-	at := e.HoldsFrom()
+	at := e.EffectiveAt()
 	t.pause(at)
 	return d.turn(e, t, TimerChange{Kind: TimerPause}, state, at)
 }
@@ -452,7 +452,7 @@ func (d *decider) proceed(e *Entry, t *Timer, state string) error {
 	if !t.Paused() {
 		return nil
 	}
-	at := e.HoldsFrom()
+	at := e.EffectiveAt()
 	t.run(at)
 	return d.turn(e, t, TimerChange{Kind: TimerResume}, state, at)
 }
@@ -472,23 +472,23 @@ func (d *decider) turn(e *Entry, t *Timer, u TimerChange, state string, at time.
 
 // start begins a run of a clock or a visit with its full allowance.
 func (d *decider) start(e *Entry, name string, run int, a *procedure.Allowance, to *procedure.State) error {
-	at := e.HoldsFrom()
+	at := e.EffectiveAt()
 	item, limit, err := d.item(a)
 	if err != nil {
 		return err
 	}
-	u := TimerChange{Timer: name, Kind: TimerStart, Run: run, Limit: limit, Item: item}
-	if u.First, err = d.fullAt(limit, at, nil); err != nil {
+	u := TimerChange{Timer: name, Kind: TimerStart, Run: run, Limit: limit, LimitIndex: item}
+	if u.FirstDue, err = d.fullAt(limit, at, nil); err != nil {
 		return err
 	}
 	t := d.pending(e, name)
 	t.start(&u, at)
-	u.Due = u.First
+	u.Due = u.FirstDue
 	if u.Target, err = d.target(t, to.Name); err != nil {
 		return err
 	}
 	if run > 1 && name != procedure.VisitClock {
-		u.First = time.Time{}
+		u.FirstDue = time.Time{}
 	}
 	e.TimerChanges = append(e.TimerChanges, u)
 	return nil

@@ -41,7 +41,7 @@ func TestABranchHasNeedsOfItsOwn(t *testing.T) {
 	w.refused(t, "2026-03-02 11:00", "lam sign proposal=refuse", CodeNeeds)
 	w.refused(t, "2026-03-02 11:00", "lam sign proposal=grant reason=x", CodeNeeds)
 	e := w.do(t, "2026-03-02 11:00", "lam sign proposal=refuse reason=x")
-	if e.Branch != 2 || e.To != "refused" || !slices.Equal(e.Slips, []procedure.IssuedDocument{procedure.Refusal}) {
+	if e.Branch != 2 || e.To != "refused" || !slices.Equal(e.Issued, []procedure.IssuedDocument{procedure.Refusal}) {
 		t.Errorf("%+v", e)
 	}
 }
@@ -95,7 +95,7 @@ func TestTheThirdReturnIsRefusedAndCited(t *testing.T) {
 	w.do(t, "2026-03-02 10:00", "han checked")
 	for i, hour := range []string{"11", "13"} {
 		e := w.do(t, "2026-03-02 "+hour+":00", "lam send_back reason=x")
-		if e.Handover.Return != i+1 || e.Handover.Answers != e.Seq-1 {
+		if e.Handover.ReturnNumber != i+1 || e.Handover.Reverses != e.Seq-1 {
 			t.Errorf("%+v", e.Handover)
 		}
 		w.do(t, "2026-03-02 "+hour+":10", "han checked")
@@ -103,18 +103,18 @@ func TestTheThirdReturnIsRefusedAndCited(t *testing.T) {
 	before := len(w.journal)
 	w.refused(t, "2026-03-02 14:00", "lam send_back reason=x", CodeLoopPolicy)
 	e := w.journal[len(w.journal)-1]
-	if e.Kind != RefusedByPolicy || e.Handover.Return != 3 || !slices.Equal(e.Cites, []int64{3, 5}) || e.Command == "" {
+	if e.Kind != RefusedByPolicy || e.Handover.ReturnNumber != 3 || !slices.Equal(e.Cites, []int64{3, 5}) || e.Command == "" {
 		t.Errorf("%+v", e)
 	}
 	w.refused(t, "2026-03-02 14:10", "lam send_back reason=x", CodeLoopPolicy)
-	if len(w.journal) != before+1 || w.c.State != "sign" || tally(w.c.Made, "send_back") != 2 {
+	if len(w.journal) != before+1 || w.c.State != "sign" || tally(w.c.EventCounts, "send_back") != 2 {
 		t.Errorf("%d entries more", len(w.journal)-before)
 	}
 	// Another unit is another pair.
 	w = opened(t, "floors=3")
 	w.do(t, "2026-03-02 10:00", "han forward unit=south reason=x")
 	w.do(t, "2026-03-02 10:10", "sinh checked")
-	if e := w.do(t, "2026-03-02 10:20", "lam send_back reason=x unit=north"); e.Handover.Return != 0 {
+	if e := w.do(t, "2026-03-02 10:20", "lam send_back reason=x unit=north"); e.Handover.ReturnNumber != 0 {
 		t.Errorf("north never handed over to the leaders: %+v", e.Handover)
 	}
 }

@@ -8,7 +8,7 @@ import (
 func TestAForeignLogIsReplayedWithChecksWaived(t *testing.T) {
 	w := newWorld(t, "permit")
 	observe := func(line, when string, waive Waiver) error {
-		err := Observe(w.m, w.cal, w.org, w.c, w.cmd(line), at(when), waive, &w.buf)
+		err := DecideObserved(w.m, w.cal, w.org, w.c, w.cmd(line), at(when), waive, &w.buf)
 		w.take(t)
 		return err
 	}
@@ -31,7 +31,7 @@ func TestAForeignLogIsReplayedWithChecksWaived(t *testing.T) {
 		if to != "check" {
 			cmd.Unit = ""
 		}
-		if err := Place(w.m, w.cal, w.org, w.c, cmd, to, at(when), &w.buf); err != nil {
+		if err := ForceState(w.m, w.cal, w.org, w.c, cmd, to, at(when), &w.buf); err != nil {
 			t.Fatal(err)
 		}
 		w.take(t)
@@ -49,7 +49,7 @@ func TestAForeignLogIsReplayedWithChecksWaived(t *testing.T) {
 	if w.c.Holder.Unit != "desk" {
 		t.Errorf("%+v", w.c.Holder)
 	}
-	if err := Place(w.m, w.cal, w.org, w.c, &Command{}, "nowhere", at("2026-04-24 10:00"), &w.buf); err == nil {
+	if err := ForceState(w.m, w.cal, w.org, w.c, &Command{}, "nowhere", at("2026-04-24 10:00"), &w.buf); err == nil {
 		t.Error("placed nowhere")
 	}
 }

@@ -136,7 +136,7 @@ func TestACallerIsStaleWhenSomebodyWasFaster(t *testing.T) {
 func TestAllowedIsWhatWouldNotBeRefused(t *testing.T) {
 	w := opened(t, "floors=3")
 	events := func(actor, now string) (list []string) {
-		for _, o := range Allowed(w.m, w.org, w.c, actor, "", at(now)) {
+		for _, o := range OptionsFor(w.m, w.org, w.c, actor, "", at(now)) {
 			list = append(list, o.Event)
 		}
 		return list

@@ -26,7 +26,7 @@ func TestACorrectedCalendarMovesOpenDues(t *testing.T) {
 	w.due(t, "legal", "2026-03-17 17:00")
 	w.due(t, "visit", "2026-03-05 09:00")
 	for _, u := range e.TimerChanges {
-		if u.Timer == "legal" && (!u.Old.Equal(at("2026-03-16 17:00")) || !u.First.Equal(at("2026-03-17 17:00"))) {
+		if u.Timer == "legal" && (!u.OldDue.Equal(at("2026-03-16 17:00")) || !u.FirstDue.Equal(at("2026-03-17 17:00"))) {
 			t.Errorf("%+v", u)
 		}
 	}

@@ -62,9 +62,9 @@ type Refusal struct {
 // naming is a reason that speaks of officers, whom who calls.
 type naming func(who func(officer string) string) i18n.Text
 
-// Call has Reason call officers as people do: who gives the name for an id. Decide knows
+// UseDisplayNames has Reason call officers as people do: who gives the name for an id. Decide knows
 // ids only, as names are no part of what it decides on.
-func (r *Refusal) Call(who func(officer string) string) {
+func (r *Refusal) UseDisplayNames(who func(officer string) string) {
 	if r.naming != nil {
 		r.Reason = r.naming(who)
 	}
@@ -126,7 +126,7 @@ func (d *decider) office(id string) i18n.Text {
 // advise tells in a refusal what is open to the actor instead. The actor Engine stands for
 // anybody.
 func (d *decider) advise(r *Refusal, now time.Time) {
-	options := Allowed(d.m, d.org, d.c, d.cmd.Actor, d.cmd.For, now)
+	options := OptionsFor(d.m, d.org, d.c, d.cmd.Actor, d.cmd.For, now)
 	if d.cmd.Actor == Engine {
 		options = Options(d.m, d.view, d.c, now)
 	}
@@ -185,9 +185,9 @@ func wordsEnded(m *procedure.Machine, c *Case) i18n.Text {
 	return text("hồ sơ đã kết thúc: "+t.VI+"; tiếp nhận hồ sơ mới tiếp theo hồ sơ này nếu cần", "the case has ended: "+t.EN+"; open a case that follows it if need be")
 }
 
-// Continued is the reason of a CodeContinued, in which people call both districts so. Decide
+// ContinuedReason is the reason of a CodeContinued, in which people call both districts so. Decide
 // knows their ids only.
-func Continued(district, by i18n.Text) i18n.Text {
+func ContinuedReason(district, by i18n.Text) i18n.Text {
 	return text("«"+district.VI+"» nay thuộc «"+by.VI+"»; tiếp nhận hồ sơ mới ở đó", "«"+district.EN+"» is part of «"+by.EN+"» now; open new cases there")
 }
 

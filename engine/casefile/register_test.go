@@ -116,7 +116,7 @@ func (w *town) load(at time.Time) {
 	if err != nil {
 		w.Fatal(err)
 	}
-	records, err := w.state.Load(&w.file, cal, nil, register.CommandLine, at)
+	records, err := w.state.RecordsForFile(&w.file, cal, nil, register.CommandLine, at)
 	if err == nil {
 		w.state, err = w.state.With(records)
 	}
@@ -180,12 +180,12 @@ func TestTheRegisterReachesACaseTheSameWhoeverLooks(t *testing.T) {
 				event := rapid.SampledFrom([]string{casefile.EventClaim, casefile.EventClaim, casefile.EventRelease, "extend"}).Draw(r, "event")
 				cmd := &casefile.Command{Event: event, Actor: actor}
 				if event == "extend" {
-					cmd.Given = []casefile.Given{{Name: procedure.NeedReason, Commitment: casefile.Commitment{1}}}
+					cmd.Inputs = []casefile.Input{{Name: procedure.NeedReason, Commitment: casefile.Commitment{1}}}
 				}
 				both(cmd)
 			}
 			org, h := w.state.Timeline.At(now), busy.c.Holder
-			if org.Unit(h.Unit) == nil || h.Officer != "" && !org.Holds(h.Officer, h.Unit, h.Role) {
+			if org.Unit(h.Unit) == nil || h.Officer != "" && !org.HasRole(h.Officer, h.Unit, h.Role) {
 				r.Fatalf("held by %+v, which is no more", h)
 			}
 		}
@@ -198,7 +198,7 @@ func TestTheRegisterReachesACaseTheSameWhoeverLooks(t *testing.T) {
 		for _, s := range busy.book.Shares(cal, now) {
 			sum += s.Work
 		}
-		if whole := busy.book.Whole(cal, now); sum != whole || whole != cal.Between(busy.c.Opened, now) {
+		if whole := busy.book.Total(cal, now); sum != whole || whole != cal.Between(busy.c.Opened, now) {
 			r.Fatalf("%v charged, %v in all", sum, whole)
 		}
 	})

@@ -99,7 +99,7 @@ func (d *decider) next(warnings bool) (alarm, error) {
 	}
 	for i := range d.c.Clocks {
 		t := &d.c.Clocks[i]
-		if !t.On {
+		if !t.Active {
 			continue
 		}
 		if err := timer(t, d.m.Clock(t.Name).WarnAt); err != nil {
@@ -161,9 +161,9 @@ func (d *decider) pass(a *alarm) error {
 	case a.rank == rankTarget:
 		e.Kind, e.Deadline.Due, e.Deadline.Class = TargetMissed, a.timer.Target, ""
 	case a.rank == rankWarning && a.reminder:
-		e.Kind, e.Deadline.Class, e.Deadline.Warning = Warned, Reminder, a.warning
+		e.Kind, e.Deadline.Class, e.Deadline.WarningIndex = Warned, Reminder, a.warning
 	case a.rank == rankWarning:
-		e.Kind, e.Deadline.Class, e.Deadline.Warning = Warned, Ahead, a.warning
+		e.Kind, e.Deadline.Class, e.Deadline.WarningIndex = Warned, AdvanceWarning, a.warning
 	case a.timer.Name == procedure.VisitClock && d.c.Wait != "":
 		e.Deadline.Class = WaitOver
 	}
@@ -176,7 +176,7 @@ func (d *decider) timerAlarms(first *alarm, t *Timer, warnings []procedure.Warni
 	if !t.Due.IsZero() && !t.Expired {
 		d.offer(first, alarm{at: t.Due.Add(calendar.Tick), rank: rankExpiry, name: t.Name, timer: t})
 	}
-	if !t.Target.IsZero() && !t.Missed {
+	if !t.Target.IsZero() && !t.TargetMissed {
 		d.offer(first, alarm{at: t.Target.Add(calendar.Tick), rank: rankTarget, name: t.Name, timer: t})
 	}
 	for i := range warnings {
@@ -204,7 +204,7 @@ func (d *decider) warningAt(t *Timer, w *procedure.Warning, place int) (time.Tim
 	var at time.Time
 	var err error
 	if w.After {
-		if at, err = d.ignoreRange(d.cal.After(w.Limit, t.Due, pausesAfter(t))); !at.IsZero() {
+		if at, err = d.ignoreRange(d.cal.AfterDue(w.Limit, t.Due, pausesAfter(t))); !at.IsZero() {
 			at = d.cal.NextOpen(at)
 		}
 	} else if at, err = d.beforeDue(t, w); !at.IsZero() {
@@ -223,14 +223,14 @@ func (d *decider) beforeDue(t *Timer, w *procedure.Warning) (time.Time, error) {
 		if t.Due.IsZero() {
 			return time.Time{}, nil
 		}
-		return d.ignoreRange(d.cal.Before(w.Limit, t.Due))
+		return d.ignoreRange(d.cal.BeforeDue(w.Limit, t.Due))
 	case t.Limit.N == 0:
 		return time.Time{}, nil
 	case w.Percent > 0:
-		return d.ignoreRange(d.cal.Share(t.Limit.Limit, w.Percent, t.Started, t.Pauses))
+		return d.ignoreRange(d.cal.AtPercent(t.Limit.Limit, w.Percent, t.Started, t.Pauses))
 	}
 	base, n := counted(t.Limit.Limit)
-	return d.ignoreRange(d.cal.Reach(base, n-w.Limit.N, t.Started, t.Pauses))
+	return d.ignoreRange(d.cal.AtCount(base, n-w.Limit.N, t.Started, t.Pauses))
 }
 
 // warned reports whether a warning of a timer was given for the due in force, and
@@ -238,7 +238,7 @@ func (d *decider) beforeDue(t *Timer, w *procedure.Warning) (time.Time, error) {
 func (m *memory) warned(t *Timer, place int) (forDue, inRun bool) {
 	for i := range m.marks {
 		k := &m.marks[i]
-		if k.kind == Warned && k.Timer == t.Name && k.Run == t.Run && k.Warning == place {
+		if k.kind == Warned && k.Timer == t.Name && k.Run == t.Run && k.WarningIndex == place {
 			inRun = true
 			forDue = forDue || k.Due.Equal(t.Due)
 		}
@@ -339,7 +339,7 @@ func (d *decider) afterExpiry(m *procedure.Move) time.Time {
 	if m.After.Kind == procedure.TriggerExpiryOf {
 		t = d.c.Clock(m.After.Clock)
 	}
-	if t == nil || !t.On || t.Due.IsZero() || d.used(m.Event, "", t.Due) {
+	if t == nil || !t.Active || t.Due.IsZero() || d.used(m.Event, "", t.Due) {
 		return time.Time{}
 	}
 	return t.Due.Add(calendar.Tick)
@@ -389,7 +389,7 @@ func (d *decider) automatic(a *alarm) error {
 func (d *decider) unheard(a *alarm) bool {
 	timed := !a.bidden && (a.move.After.Kind == procedure.TriggerLimit || d.expiring(a.move) != nil)
 	return timed && d.c.Parent.Case != "" && d.c.Wait != procedure.WaitsForApplicant && d.c.Wait != procedure.WaitsForDate && d.plan.to != nil && d.plan.to.Final() &&
-		len(d.view.Able(d.c.Holder.Unit, d.c.Holder.Role)) == 0
+		len(d.view.OfficersInRole(d.c.Holder.Unit, d.c.Holder.Role)) == 0
 }
 
 // untaken uses a move up where a person would have been refused.

@@ -73,7 +73,7 @@ func TestAMoveTakenBackLeavesNoTrace(t *testing.T) {
 			t.Errorf("time is charged to %+v", s)
 		}
 	}
-	if left := Standing(w.journal); len(left) != 2 || left[1].Kind != Claimed {
+	if left := WithoutTakenBack(w.journal); len(left) != 2 || left[1].Kind != Claimed {
 		t.Errorf("what stands: %+v", left)
 	}
 }

@@ -11,8 +11,8 @@ import (
 func tightWorld(t *testing.T) *world {
 	f := district
 	f.Procedures = []organisation.Procedure{{Name: "permit", Version: 1, Within: []organisation.Tightening{
-		{Name: "check", Items: []organisation.TightItem{{Limit: calendar.Limit{N: 8 * 60, Unit: calendar.WorkingMinute}}}},
-		{Name: "legal", Items: []organisation.TightItem{{Limit: calendar.Limit{N: 3, Unit: calendar.WorkingDay}}}},
+		{Name: "check", Items: []organisation.TightenedLimit{{Limit: calendar.Limit{N: 8 * 60, Unit: calendar.WorkingMinute}}}},
+		{Name: "legal", Items: []organisation.TightenedLimit{{Limit: calendar.Limit{N: 3, Unit: calendar.WorkingDay}}}},
 	}}}
 	w := newWorld(t, "permit")
 	w.org = timeline(t, f)

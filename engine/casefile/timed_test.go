@@ -26,7 +26,7 @@ func TestOneMoveEndsAClockAndStartsAnother(t *testing.T) {
 	w := timedWorld(t, "remote=false parts=2")
 	e := w.do(t, "2026-03-03 10:00", "dao take unit=north")
 	first, reply := w.c.Clock("first"), w.c.Clock("reply")
-	if first.On || !reply.On || !first.Stopped.Equal(reply.Started) || len(e.TimerChanges) != 3 {
+	if first.Active || !reply.Active || !first.Stopped.Equal(reply.Started) || len(e.TimerChanges) != 3 {
 		t.Errorf("%+v", e.TimerChanges)
 	}
 	w.due(t, "reply", "2026-03-09 17:00")
@@ -36,7 +36,7 @@ func TestAGuardedLimitIsFixedAtItsStart(t *testing.T) {
 	w := timedWorld(t, "remote=false parts=2")
 	w.do(t, "2026-03-02 10:00", "dao take unit=north remote=true") // what the command brings counts
 	w.due(t, "reply", "2026-03-10 17:00")
-	if w.c.Clock("reply").Item != 0 {
+	if w.c.Clock("reply").LimitIndex != 0 {
 		t.Errorf("%+v", w.c.Clock("reply"))
 	}
 }
@@ -46,13 +46,13 @@ func TestASupplementRestartsTheClock(t *testing.T) {
 	w.do(t, "2026-03-02 10:00", "dao take unit=north")
 	w.due(t, "reply", "2026-03-06 17:00")
 	w.do(t, "2026-03-03 10:00", "han ask")
-	if reply := w.c.Clock("reply"); reply.On {
+	if reply := w.c.Clock("reply"); reply.Active {
 		t.Errorf("%+v", reply)
 	}
 	w.do(t, "2026-03-05 10:00", "dao supplied")
 	w.due(t, "reply", "2026-03-11 17:00")
 	reply := w.c.Clock("reply")
-	if reply.Run != 2 || !reply.First.Equal(at("2026-03-06 17:00")) || !reply.Since.Equal(at("2026-03-02 10:00")) {
+	if reply.Run != 2 || !reply.FirstDue.Equal(at("2026-03-06 17:00")) || !reply.FirstStarted.Equal(at("2026-03-02 10:00")) {
 		t.Errorf("%+v", reply)
 	}
 }
@@ -73,7 +73,7 @@ func TestTheExpiryOfAClockMovesOnce(t *testing.T) {
 	w.do(t, "2026-03-02 10:00", "dao take unit=north")
 	w.c.Visit.Due = time.Time{} // as if the visit had no end, to stay past the clock's
 	w.sweep(t, "2026-03-10 10:00")
-	if n := tally(w.c.Made, "late"); n != 1 {
+	if n := tally(w.c.EventCounts, "late"); n != 1 {
 		t.Errorf("%d times", n)
 	}
 }
@@ -148,7 +148,7 @@ func TestAChildMayBeAnotherDistricts(t *testing.T) {
 	w.refused(t, "2026-03-02 11:00", "han consult unit.opinion=works", CodeNameTheUnit)
 	w.refused(t, "2026-03-02 11:00", "han consult unit.nobody=leaders", CodeNameTheUnit)
 	e := w.do(t, "2026-03-02 11:00", "han consult unit.opinion=d2:works")
-	if o := e.Orders[0]; o.District != "d2" || o.Unit != "works" || !o.Elsewhere {
+	if o := e.ChildRequests[0]; o.District != "d2" || o.Unit != "works" || !o.InOtherDistrict {
 		t.Errorf("%+v", o)
 	}
 	if cmd := CommandOf(w.m, w.c, e); len(cmd.Units) != 1 || cmd.Units[0].Unit != "d2:works" {

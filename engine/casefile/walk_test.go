@@ -71,7 +71,7 @@ func (h *history) draw(t *rapid.T, now time.Time) *Command {
 		return end
 	}
 	actor := rapid.SampledFrom(people).Draw(t, "actor")
-	options := Allowed(h.m, h.org, h.c, actor, "", now)
+	options := OptionsFor(h.m, h.org, h.c, actor, "", now)
 	if len(options) == 0 || rapid.IntRange(0, 9).Draw(t, "wild") == 0 {
 		return h.cmd(actor + " " + rapid.SampledFrom([]string{"checked", "sign proposal=grant", "send_back reason=x", "give", "resume", "claim"}).Draw(t, "event"))
 	}

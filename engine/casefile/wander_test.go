@@ -25,7 +25,7 @@ func (h *history) drawMove(r *rapid.T, now time.Time) *Command {
 	}
 	var choices []choice
 	for _, actor := range actors {
-		for _, o := range Allowed(h.m, h.org, h.c, actor, "", now) {
+		for _, o := range OptionsFor(h.m, h.org, h.c, actor, "", now) {
 			if o.Event == EventNote && len(choices)%5 > 0 {
 				continue // there would be little else
 			}
@@ -50,7 +50,7 @@ func (h *history) drawMove(r *rapid.T, now time.Time) *Command {
 		if units := h.bound(now); c.Event == EventForward {
 			cmd.Unit = rapid.SampledFrom(units).Draw(r, "unit")
 		}
-		cmd.Given = []Given{{Name: procedure.NeedReason, Commitment: committed("x")}}
+		cmd.Inputs = []Input{{Name: procedure.NeedReason, Commitment: committed("x")}}
 		return cmd
 	}
 	branch := rapid.SampledFrom(c.Move.Branches).Draw(r, "branch")
@@ -72,7 +72,7 @@ func (h *history) drawMove(r *rapid.T, now time.Time) *Command {
 
 // bound are the units of the present owner role.
 func (h *history) bound(now time.Time) []string {
-	return h.org.At(now).Bound(h.m.Name, h.m.State(h.c.State).Owner)
+	return h.org.At(now).BoundUnits(h.m.Name, h.m.State(h.c.State).Owner)
 }
 
 // give adds to a command what a need asks for.
@@ -83,13 +83,13 @@ func (h *history) give(r *rapid.T, cmd *Command, name string, now time.Time) {
 		cmd.Lacks = []string{h.m.Documents[0].Name}
 		return
 	case name == procedure.NeedReason:
-		cmd.Given = append(cmd.Given, Given{Name: name, Commitment: committed("x")})
+		cmd.Inputs = append(cmd.Inputs, Input{Name: name, Commitment: committed("x")})
 		return
 	case f == nil:
 		cmd.Documents = append(cmd.Documents, Document{name, committed(name)})
 		return
 	}
-	g := Given{Name: name}
+	g := Input{Name: name}
 	days := time.Duration(rapid.IntRange(-1, 20).Draw(r, name)) * 24 * time.Hour
 	switch f.Type {
 	case procedure.Integer, procedure.Money:
@@ -108,5 +108,5 @@ func (h *history) give(r *rapid.T, cmd *Command, name string, now time.Time) {
 	if f.Personal {
 		g.Commitment = committed(g.Text)
 	}
-	cmd.Given = append(cmd.Given, g)
+	cmd.Inputs = append(cmd.Inputs, g)
 }

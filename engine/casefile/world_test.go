@@ -189,11 +189,11 @@ func (w *world) cmd(line string) *Command {
 		case w.m.Document(key) != nil:
 			c.Documents = append(c.Documents, Document{key, committed(key)})
 		default:
-			g := Given{Name: key, Text: value}
+			g := Input{Name: key, Text: value}
 			if f := w.m.Field(key); key == "reason" || f != nil && f.Personal {
 				g.Commitment = committed(value)
 			}
-			c.Given = append(c.Given, g)
+			c.Inputs = append(c.Inputs, g)
 		}
 	}
 	return c

@@ -237,7 +237,7 @@ func (p *play) charge(ctx context.Context, c *actor) error {
 		}
 		parts = append(parts, who+" "+minutes(s.Work))
 	}
-	whole := ledger.Whole(p.calendar, now)
+	whole := ledger.Total(p.calendar, now)
 	if sum != whole {
 		return fmt.Errorf("shares add up to %v, not to %v", sum, whole)
 	}

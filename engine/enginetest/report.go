@@ -32,7 +32,7 @@ func (p *play) newsOf(ctx context.Context, l *log) error {
 			return err
 		}
 		l.seen = rec.Position
-		p.meet(e.Orders)
+		p.meet(e.ChildRequests)
 		prefix := ""
 		if c := p.byID(rec.Case.String()); c != p.cases[0] {
 			prefix = "@" + c.name + " "
@@ -43,7 +43,7 @@ func (p *play) newsOf(ctx context.Context, l *log) error {
 }
 
 // meet remembers the children that an entry orders.
-func (p *play) meet(orders []casefile.ChildOrder) {
+func (p *play) meet(orders []casefile.ChildRequest) {
 	for _, o := range orders {
 		p.cases = append(p.cases, &actor{name: o.Name, id: o.ID, district: o.District})
 	}
@@ -199,7 +199,7 @@ func describe(e *casefile.Entry) string {
 	if e.For != "" {
 		word("for %s", e.For)
 	}
-	for _, s := range e.Slips {
+	for _, s := range e.Issued {
 		word("[%s]", s)
 	}
 	if len(e.Lacks) > 0 {
@@ -209,8 +209,8 @@ func describe(e *casefile.Entry) string {
 		word("; %s", turn(&e.TimerChanges[i]))
 	}
 	describeHandover(word, e)
-	for i := range e.Orders {
-		word("; orders %s", e.Orders[i].Name)
+	for i := range e.ChildRequests {
+		word("; orders %s", e.ChildRequests[i].Name)
 	}
 	if len(e.Notices) > 0 {
 		word("; tells %d", len(e.Notices))
@@ -251,12 +251,12 @@ func describeHandover(word func(string, ...any), e *casefile.Entry) {
 	} else {
 		word("; held by %s", h.Unit)
 	}
-	if e.Handover.Return > 0 {
-		word("(return %d, answers %d)", e.Handover.Return, e.Handover.Answers)
+	if e.Handover.ReturnNumber > 0 {
+		word("(return %d, answers %d)", e.Handover.ReturnNumber, e.Handover.Reverses)
 	}
 }
 
-func childEnd(a *casefile.Answer) string {
+func childEnd(a *casefile.FamilyEvent) string {
 	var parts []string
 	if a.Outcome != "" {
 		parts = append(parts, a.State+" = "+string(a.Outcome)+" at "+stamp(a.EndedAt))

@@ -340,7 +340,7 @@ func (p *params) limit(name string) calendar.Limit {
 	}
 	l, err := calendar.ParseLimit(s)
 	if err != nil {
-		text := i18n.Of(err)
+		text := i18n.ErrorText(err)
 		p.fault(p.path+"."+name, text.VI, text.EN)
 	}
 	return l

@@ -99,7 +99,7 @@ func Find(r Register, h *history.History, designed bool) []Finding {
 		return nil
 	}
 	last := len(h.Entries) - 1
-	for last > 0 && h.Entries[last].Kind.Aside() { // else an answer might change the question
+	for last > 0 && h.Entries[last].Kind.IsAnnotation() { // else an answer might change the question
 		last--
 	}
 	f := r.Framework(h.Entries[last].Register)

@@ -62,8 +62,8 @@ func (s *search) over(since, until time.Time) (steps []*history.Entry) {
 // left is when the step of an entry was left, until an instant at the latest.
 func (s *search) left(e *history.Entry, until time.Time) time.Time {
 	for i := e.Seq; i < int64(len(s.Entries)); i++ {
-		if x := &s.Entries[i]; x.Kind.ChangesState() && x.HoldsFrom().Before(until) {
-			return x.HoldsFrom()
+		if x := &s.Entries[i]; x.Kind.ChangesState() && x.EffectiveAt().Before(until) {
+			return x.EffectiveAt()
 		}
 	}
 	return until
@@ -109,8 +109,8 @@ func (d latePass) find(s *search) {
 
 // pass looks at an entry that hands a late step on.
 func (d latePass) pass(s *search, e *history.Entry) {
-	held, now := s.held(e), e.HoldsFrom()
-	since := held.HoldsFrom()
+	held, now := s.held(e), e.EffectiveAt()
+	since := held.EffectiveAt()
 	for i := held.Seq; i < e.Seq-1; i++ {
 		if s.Entries[i].Works() {
 			return
@@ -119,7 +119,7 @@ func (d latePass) pass(s *search, e *history.Entry) {
 	late := s.over(e.Before.Visit.Started, now)
 	for i := range e.Before.Clocks {
 		k := &e.Before.Clocks[i]
-		if !k.On || !k.Due.After(since) || len(late) == 0 {
+		if !k.Active || !k.Due.After(since) || len(late) == 0 {
 			continue
 		}
 		had, kept := ran(e.DayCalendar, since, k.Due, k.Pauses), ran(e.DayCalendar, since, now, k.Pauses)
@@ -149,14 +149,14 @@ func (lateReply) find(s *search) {
 	}
 	late := &e.Before.Visit
 	for i := range e.Before.Clocks {
-		if k := &e.Before.Clocks[i]; k.On && k.Expired && (!late.Expired || k.Due.Before(late.Due)) {
+		if k := &e.Before.Clocks[i]; k.Active && k.Expired && (!late.Expired || k.Due.Before(late.Due)) {
 			late = k
 		}
 	}
 	if !late.Expired {
 		return
 	}
-	now := e.HoldsFrom()
+	now := e.EffectiveAt()
 	_, _, cites, parties := s.behind(e, late.Started, now)
 	s.report(e, Finding{
 		Cites: cites, Parties: parties, Timer: late.Name,
@@ -175,7 +175,7 @@ func (noReply) find(s *search) {
 		e.Move == nil || e.Move.After == nil || e.Move.After.Kind > procedure.TriggerExpiryOf {
 		return
 	}
-	v, now := &e.Before.Visit, e.HoldsFrom()
+	v, now := &e.Before.Visit, e.EffectiveAt()
 	s.report(e, Finding{
 		Parties: []Party{s.longest(e, v.Started, now, v.Pauses)},
 		From:    v.Started, Lost: ran(s.Calendar, v.Started, now, v.Pauses),
@@ -221,7 +221,7 @@ func (d dueMoved) find(s *search) {
 			}
 			before := moved[u.Timer]
 			moved[u.Timer] = append(before, e.Seq)
-			f := Finding{Count: len(before) + 1, From: u.Old, To: u.Due, Timer: u.Timer, Parties: []Party{holder(Held, e)}}
+			f := Finding{Count: len(before) + 1, From: u.OldDue, To: u.Due, Timer: u.Timer, Parties: []Party{holder(Held, e)}}
 			if told || !e.Before.Clock(u.Timer).Expired && f.Count <= max(d.times, atMost(e)) && !groundless(e) {
 				continue
 			}
@@ -229,7 +229,7 @@ func (d dueMoved) find(s *search) {
 				f.Cites = []int64{before[len(before)-1]}
 			}
 			if f.From.IsZero() || f.To.IsZero() { // it stands still
-				f.From, f.To = e.HoldsFrom(), e.HoldsFrom()
+				f.From, f.To = e.EffectiveAt(), e.EffectiveAt()
 			}
 			s.report(e, f)
 			told = true
@@ -244,7 +244,7 @@ func putsOff(e *history.Entry, u *casefile.TimerChange) bool {
 	if u.Timer == procedure.VisitClock || e.Kind == casefile.ChildEnded {
 		return false
 	}
-	return u.Kind == casefile.TimerExtend || u.Kind == casefile.TimerMove && e.Before.Wait == "" && !u.Old.IsZero() && u.Due.After(u.Old)
+	return u.Kind == casefile.TimerExtend || u.Kind == casefile.TimerMove && e.Before.Wait == "" && !u.OldDue.IsZero() && u.Due.After(u.OldDue)
 }
 
 // groundless reports whether a move could have carried a ground, and did not.
@@ -266,7 +266,7 @@ func (liftedOverdue) find(s *search) {
 			continue
 		}
 		// What is lifted because a child's end came late has kept its due.
-		if t := e.Before.Clock(e.Deadline.Timer); t != nil && t.Due.After(e.HoldsFrom()) {
+		if t := e.Before.Clock(e.Deadline.Timer); t != nil && t.Due.After(e.EffectiveAt()) {
 			s.report(e, Finding{Cites: []int64{e.Deadline.Lifts}, From: e.Deadline.Due, Timer: t.Name, Parties: s.heldUntil(e.Deadline.Due, e)})
 		}
 	}
@@ -295,7 +295,7 @@ func (d emptyStep) find(s *search) {
 			brought = false
 		case empty != nil && e.Overdue() && e.Before.Holder.Unit == empty.Before.Holder.Unit:
 			since := empty.Before.Visit.Started
-			if long, _, err := empty.DayCalendar.Due(d.under, since, nil); err == nil && !empty.HoldsFrom().After(long) {
+			if long, _, err := empty.DayCalendar.Due(d.under, since, nil); err == nil && !empty.EffectiveAt().After(long) {
 				s.report(e, Finding{Cites: []int64{empty.Seq}, From: since, To: e.Deadline.Due, Timer: e.Deadline.Timer, Parties: []Party{holder(Held, empty)}})
 			}
 			empty = nil
@@ -327,8 +327,8 @@ func (d early) find(s *search) {
 	for i := range e.Before.Clocks {
 		t := &e.Before.Clocks[i]
 		at := t.Stopped
-		if t.On {
-			at = e.HoldsFrom()
+		if t.Active {
+			at = e.EffectiveAt()
 		}
 		if !d.well(s, t, at) {
 			return

@@ -114,7 +114,7 @@ var readings = map[string]func(w *world, past []casefile.Entry, e *casefile.Entr
 	},
 }
 
-func asked(e *casefile.Entry) bool { return slices.Contains(e.Slips, procedure.SupplementRequest) }
+func asked(e *casefile.Entry) bool { return slices.Contains(e.Issued, procedure.SupplementRequest) }
 
 // since counts entries of a kind in the present run of the clock, which begins
 // with every arrival at the appraiser's.

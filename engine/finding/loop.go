@@ -343,12 +343,12 @@ func (d rework) find(s *search) {
 		for j := range s.Entries[:i+1] {
 			if r := &s.Entries[j]; r.Way.Returned() && r.To == e.To {
 				if f.Count++; f.Count == 1 {
-					f.From = r.HoldsFrom()
+					f.From = r.EffectiveAt()
 				}
 				f.Cites = append(f.Cites, r.Seq)
 			}
 		}
-		if f.Count >= d.times && e.Handover.Return != f.Count {
+		if f.Count >= d.times && e.Handover.ReturnNumber != f.Count {
 			s.further(e, f)
 		}
 	}
@@ -365,11 +365,11 @@ func (loopRefused) find(s *search) {
 			continue
 		}
 		f := Finding{
-			Count: len(e.Entry.Cites), Cites: slices.Clone(e.Entry.Cites), From: e.HoldsFrom(),
+			Count: len(e.Entry.Cites), Cites: slices.Clone(e.Entry.Cites), From: e.EffectiveAt(),
 			Parties: []Party{{Part: Returned, Unit: e.Handover.From}, {Part: Sent, Unit: e.Handover.To}},
 		}
 		if len(f.Cites) > 0 {
-			f.From = s.Entries[f.Cites[0]-1].HoldsFrom()
+			f.From = s.Entries[f.Cites[0]-1].EffectiveAt()
 		}
 		s.report(e, f)
 	}
@@ -439,7 +439,7 @@ func (d repeatedSupplement) find(s *search) {
 			continue
 		}
 		if asked.Count++; asked.Count == 1 {
-			asked.From = e.HoldsFrom()
+			asked.From = e.EffectiveAt()
 		}
 		asked.Cites = append(slices.Clip(asked.Cites), e.Seq)
 		if asked.Parties = []Party{holder(Held, e)}; asked.Count > max(d.allowed, atMost(e)) {
@@ -470,8 +470,8 @@ type repeatedConsultation struct{}
 func (repeatedConsultation) find(s *search) {
 	for i := range s.Entries {
 		e := &s.Entries[i]
-		for j := range e.Orders {
-			o := &e.Orders[j]
+		for j := range e.ChildRequests {
+			o := &e.ChildRequests[j]
 			f := Finding{Count: 1, Parties: []Party{holder(Held, e), {Part: Received, Unit: o.Unit}}}
 			var last int64
 			for _, c := range s.Case.Children {

@@ -77,7 +77,7 @@ func NewOfficeFold(framework string, list []OfficeIndicator) *OfficeFold {
 // Step takes in the next entry of the log, which is the last one of its history.
 func (f *OfficeFold) Step(h *history.History) {
 	e := &h.Entries[len(h.Entries)-1]
-	f.each(&scene{h: h, e: e, cal: e.DayCalendar, now: e.HoldsFrom()}, watcher.see)
+	f.each(&scene{h: h, e: e, cal: e.DayCalendar, now: e.EffectiveAt()}, watcher.see)
 }
 
 // Settle reports what is over by an instant, after the last entry.
@@ -129,7 +129,7 @@ func (s *scene) desk(likely string) (unit string) {
 // on to another unit or to its result, and not back.
 func (s *scene) progress() bool {
 	e := s.e
-	return e.Kind == casefile.Moved && e.ByOfficer() && e.Handover.Return == 0 && (e.Settles || e.Handover.From != e.Handover.To)
+	return e.Kind == casefile.Moved && e.ByOfficer() && e.Handover.ReturnNumber == 0 && (e.Settles || e.Handover.From != e.Handover.To)
 }
 
 // closing is the clock of the case that runs out last, or nil.
@@ -137,7 +137,7 @@ func closing(c *casefile.Case) *casefile.Timer {
 	var last *casefile.Timer
 	for i := range c.Clocks {
 		k := &c.Clocks[i]
-		if k.On && !k.Due.IsZero() && (last == nil || k.Due.After(last.Due)) {
+		if k.Active && !k.Due.IsZero() && (last == nil || k.Due.After(last.Due)) {
 			last = k
 		}
 	}

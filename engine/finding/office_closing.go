@@ -181,7 +181,7 @@ func (w *voids) settle(*scene) {}
 // late reports whether the unit that received a case voids it with little time left.
 func (w *voids) late(s *scene, unit string) bool {
 	e := s.e
-	if e.Outcome != procedure.Cancelled || !e.ByOfficer() || len(e.Slips) > 0 || s.desk(unit) != unit {
+	if e.Outcome != procedure.Cancelled || !e.ByOfficer() || len(e.Issued) > 0 || s.desk(unit) != unit {
 		return false
 	}
 	k := closing(s.e.Before)

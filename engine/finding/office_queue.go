@@ -184,8 +184,8 @@ func (w *cutOffs) receive(s *scene, x *cutOff, kind *latest) {
 // calendar.Limit; 0 for none.
 func cutOffOf(e *history.Entry) int {
 	for i := range e.TimerChanges {
-		if u := &e.TimerChanges[i]; u.Kind == casefile.TimerStart && u.Limit.Cut != 0 {
-			return u.Limit.Cut
+		if u := &e.TimerChanges[i]; u.Kind == casefile.TimerStart && u.Limit.CutOff != 0 {
+			return u.Limit.CutOff
 		}
 	}
 	return 0

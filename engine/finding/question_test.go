@@ -36,7 +36,7 @@ func TestAnAnswerIsNoEvidence(t *testing.T) {
 		}
 		before := len(w.entries)
 		w.decide(&casefile.Command{ID: "a", Event: casefile.EventAnswer, Actor: f.Asked()[0].Unit + "-a", Question: q,
-			Given: []casefile.Given{{Name: procedure.NeedReason, Commitment: casefile.Commitment{1}}}})
+			Inputs: []casefile.Input{{Name: procedure.NeedReason, Commitment: casefile.Commitment{1}}}})
 		if len(w.entries) != before+1 {
 			r.Fatalf("the head of %q cannot answer", f.Asked()[0].Unit)
 		}

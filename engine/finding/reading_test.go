@@ -75,7 +75,7 @@ func TestThreeRatesOfOneOffice(t *testing.T) {
 func TestTheAgeSurvivesRefiling(t *testing.T) {
 	w := newTown(t)
 	w.cases["again"] = &casefile.Case{
-		ID: "again", District: "d1", Procedure: "permit", Follows: "first", Earlier: casefile.Earlier{First: at("02/03/2026 09:00"), Seq: 2},
+		ID: "again", District: "d1", Procedure: "permit", Follows: "first", Predecessor: casefile.Predecessor{FirstOpened: at("02/03/2026 09:00"), Seq: 2},
 	}
 	w.do("again", at("30/03/2026 09:00"), "applicant", "open")
 	s := w.survey(finding.Survey{To: at("31/03/2026 17:00")})
@@ -114,7 +114,7 @@ func TestEachDueTellsItsOwnStory(t *testing.T) {
 func TestACaseFiledAgainKeepsItsAge(t *testing.T) {
 	w := newTown(t)
 	w.cases["again"] = &casefile.Case{
-		ID: "again", District: "d1", Procedure: "permit", Follows: "first", Earlier: casefile.Earlier{First: at("02/03/2026 09:00"), Seq: 4},
+		ID: "again", District: "d1", Procedure: "permit", Follows: "first", Predecessor: casefile.Predecessor{FirstOpened: at("02/03/2026 09:00"), Seq: 4},
 	}
 	w.do("again", at("30/03/2026 09:00"), "applicant", "open")
 	s := w.survey(finding.Survey{To: at("31/03/2026 17:00")})

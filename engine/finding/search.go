@@ -45,7 +45,7 @@ type search struct {
 func (s *search) report(e *history.Entry, f Finding) {
 	f.Cites = append(f.Cites, e.Seq)
 	if f.To.IsZero() {
-		f.To = e.HoldsFrom()
+		f.To = e.EffectiveAt()
 	}
 	s.add(e.At, f)
 }
@@ -103,7 +103,7 @@ func (s *search) held(e *history.Entry) *history.Entry {
 // heldUntil is the unit that had the case until an instant before an entry, with
 // its officer if nobody else has had it since.
 func (s *search) heldUntil(until time.Time, e *history.Entry) []Party {
-	if s.held(e).HoldsFrom().Before(until) {
+	if s.held(e).EffectiveAt().Before(until) {
 		return []Party{holder(Held, e)}
 	}
 	for _, h := range slices.Backward(s.units(e.Seq)) {
@@ -145,8 +145,8 @@ func (s *search) longest(e *history.Entry, from, to time.Time, pauses []calendar
 		}
 	}
 	if h := &e.Before.Holder; p.Unit == h.Unit && h.Officer != "" {
-		since := later(s.held(e).HoldsFrom(), from)
-		if 2*ran(s.Calendar, since, to, joined(pauses, s.Register.Organisation().Absent(h.Officer, since, to))) >= most {
+		since := later(s.held(e).EffectiveAt(), from)
+		if 2*ran(s.Calendar, since, to, joined(pauses, s.Register.Organisation().Absences(h.Officer, since, to))) >= most {
 			p.Officer = h.Officer
 		}
 	}
@@ -208,7 +208,7 @@ func ran(cal *calendar.Calendar, from, to time.Time, pauses []calendar.Pause) ti
 // nearlyOut reports whether at an instant at most a share of what a clock allows
 // was left, by the calendar that gave its due.
 func nearlyOut(cal *calendar.Calendar, t *casefile.Timer, at time.Time, percent int) bool {
-	if !t.On || t.Paused() || t.Due.IsZero() {
+	if !t.Active || t.Paused() || t.Due.IsZero() {
 		return false
 	}
 	return spent(cal.Between(at, t.Due), ran(cal, t.Started, t.Due, t.Pauses), percent)

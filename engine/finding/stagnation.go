@@ -61,7 +61,7 @@ func (s *search) stretches(kind func(*history.Entry) bool, look func(x stretch))
 // is said last stands. So a case that is left alone for months is not forgotten. Time
 // in which nobody there could work on it does not count.
 func (s *search) lasting(x stretch, l calendar.Limit, may time.Time, pauses []calendar.Pause) {
-	from, since, at, after := x.from.HoldsFrom(), time.Time{}, time.Time{}, l
+	from, since, at, after := x.from.EffectiveAt(), time.Time{}, time.Time{}, l
 	if s.full(l, from, x.end, pauses).IsZero() {
 		return
 	}
@@ -78,7 +78,7 @@ func (s *search) lasting(x stretch, l calendar.Limit, may time.Time, pauses []ca
 	}
 	f := Finding{Cites: []int64{x.from.Seq}, Since: since, From: from, To: at, Parties: []Party{s.answers(&x, after, from, pauses)}}
 	if x.to != nil {
-		f.To = x.to.HoldsFrom()
+		f.To = x.to.EffectiveAt()
 	}
 	f.Lost = ran(s.Calendar, f.From, f.To, pauses)
 	if x.to != nil {
@@ -93,21 +93,21 @@ func (s *search) lasting(x stretch, l calendar.Limit, may time.Time, pauses []ca
 // the holding unit could work on the case.
 func (s *search) manned(x *stretch, since time.Time, pauses []calendar.Pause) []calendar.Pause {
 	h := &x.c.Holder
-	return joined(pauses, s.Register.Organisation().Unmanned(h.Unit, h.Role, since, x.end))
+	return joined(pauses, s.Register.Organisation().Vacancies(h.Unit, h.Role, since, x.end))
 }
 
 func joined(a, b []calendar.Pause) []calendar.Pause {
 	if len(b) == 0 {
 		return a
 	}
-	return calendar.Join(slices.Concat(a, b))
+	return calendar.MergePauses(slices.Concat(a, b))
 }
 
 // answers is who left a case alone since an instant for as long as a limit: a unit, and its
 // officer if they were there for so long.
 func (s *search) answers(x *stretch, l calendar.Limit, since time.Time, pauses []calendar.Pause) Party {
 	p := x.holder()
-	away := s.Register.Organisation().Absent(p.Officer, since, x.end)
+	away := s.Register.Organisation().Absences(p.Officer, since, x.end)
 	if len(away) > 0 && s.full(l, since, x.end, joined(pauses, away)).IsZero() {
 		p.Officer = ""
 	}
@@ -192,7 +192,7 @@ func (d unclaimed) find(s *search) {
 // vacant reports whether nobody in a unit could act just before an instant: what was due
 // there then is nobody's doing, and the head's to solve.
 func (s *search) vacant(h *casefile.Holder, due time.Time) bool {
-	return len(s.Register.Organisation().Unmanned(h.Unit, h.Role, due.Add(-calendar.Tick), due)) > 0
+	return len(s.Register.Organisation().Vacancies(h.Unit, h.Role, due.Add(-calendar.Tick), due)) > 0
 }
 
 // able is how many officers of a unit could take a case, as it was manned at an
@@ -253,7 +253,7 @@ func (d parkedClock) find(s *search) {
 		if !e.ByOfficer() || !rests && (e.Wait == "" || e.Wait == procedure.WaitsForApplicant) {
 			continue
 		}
-		f := Finding{Count: 1, From: e.HoldsFrom(), Timer: d.stopped(s, e), Parties: []Party{holder(Held, e)}}
+		f := Finding{Count: 1, From: e.EffectiveAt(), Timer: d.stopped(s, e), Parties: []Party{holder(Held, e)}}
 		if rests {
 			f.Count += len(stops)
 		}
@@ -289,7 +289,7 @@ func (d parkedClock) stopped(s *search, e *history.Entry) string {
 		u := &e.TimerChanges[i]
 		k := e.Before.Clock(u.Timer)
 		if k != nil && !k.Expired && (u.Kind == casefile.TimerPause || u.Kind == casefile.TimerStop) &&
-			nearlyOut(e.DayCalendar, k, e.HoldsFrom(), d.left) && !nearlyOut(e.DayCalendar, k, came, d.left) {
+			nearlyOut(e.DayCalendar, k, e.EffectiveAt(), d.left) && !nearlyOut(e.DayCalendar, k, came, d.left) {
 			return u.Timer
 		}
 	}
@@ -309,8 +309,8 @@ func (d lateWithdrawal) find(s *search) {
 		return
 	}
 	for i := range e.Before.Clocks {
-		if k := &e.Before.Clocks[i]; !k.Expired && nearlyOut(e.DayCalendar, k, e.HoldsFrom(), d.left) {
-			s.report(e, Finding{From: e.HoldsFrom(), To: k.Due, Timer: k.Name, Parties: []Party{holder(Held, e)}})
+		if k := &e.Before.Clocks[i]; !k.Expired && nearlyOut(e.DayCalendar, k, e.EffectiveAt(), d.left) {
+			s.report(e, Finding{From: e.EffectiveAt(), To: k.Due, Timer: k.Name, Parties: []Party{holder(Held, e)}})
 			return
 		}
 	}
@@ -409,10 +409,10 @@ func (d passThrough) find(s *search) {
 	for end := 1; end < len(h); end++ {
 		e, last, c := s.by(&h[end]), &h[end-1], s.by(&h[end]).Before
 		if e.Kind != casefile.Moved || e.Way != history.Designed || !e.ByOfficer() || !working(c) ||
-			last.Worked || last.Seq == 1 || last.Came != history.Designed || len(e.Documents)+len(e.Data)+len(e.Slips) > 0 {
+			last.Worked || last.Seq == 1 || last.Came != history.Designed || len(e.Documents)+len(e.Data)+len(e.Issued) > 0 {
 			continue
 		}
-		if within(e.DayCalendar, d.within, last.At, e.HoldsFrom()) && !within(e.DayCalendar, d.of, last.At, c.Visit.Due) && !history.Checks(s.Machine.State(c.State)) {
+		if within(e.DayCalendar, d.within, last.At, e.EffectiveAt()) && !within(e.DayCalendar, d.of, last.At, c.Visit.Due) && !history.Checks(s.Machine.State(c.State)) {
 			s.report(e, Finding{
 				Cites: []int64{last.Seq}, From: last.At,
 				Parties: []Party{holder(Held, e), {Part: Received, Unit: h[end].Who}},

@@ -24,8 +24,8 @@ func (d lateSupplement) find(s *search) {
 		return
 	}
 	e, received := &s.Entries[i], s.Case.Opened
-	if due, _, err := s.Calendar.Due(d.within, received, nil); err == nil && e.HoldsFrom().After(due) {
-		s.report(e, Finding{Cites: []int64{1}, From: received, Parties: []Party{s.longest(e, received, e.HoldsFrom(), nil)}})
+	if due, _, err := s.Calendar.Due(d.within, received, nil); err == nil && e.EffectiveAt().After(due) {
+		s.report(e, Finding{Cites: []int64{1}, From: received, Parties: []Party{s.longest(e, received, e.EffectiveAt(), nil)}})
 	}
 }
 
@@ -45,10 +45,10 @@ func (d supplementAtDeadline) find(s *search) {
 		for j := range e.TimerChanges {
 			u := &e.TimerChanges[j]
 			t := e.Before.Clock(u.Timer)
-			if t == nil || u.Kind != casefile.TimerStop && u.Kind != casefile.TimerPause || !nearlyOut(e.DayCalendar, t, e.HoldsFrom(), d.left) {
+			if t == nil || u.Kind != casefile.TimerStop && u.Kind != casefile.TimerPause || !nearlyOut(e.DayCalendar, t, e.EffectiveAt(), d.left) {
 				continue
 			}
-			s.report(e, Finding{Cites: []int64{1}, From: s.Case.Opened, Timer: u.Timer, Parties: []Party{s.longest(e, t.Started, e.HoldsFrom(), t.Pauses)}})
+			s.report(e, Finding{Cites: []int64{1}, From: s.Case.Opened, Timer: u.Timer, Parties: []Party{s.longest(e, t.Started, e.EffectiveAt(), t.Pauses)}})
 			break
 		}
 	}
@@ -67,7 +67,7 @@ func (piecemealSupplement) find(s *search) {
 	for i := range s.Entries {
 		e := &s.Entries[i]
 		if e.Asks() && first != nil {
-			f := Finding{Cites: []int64{first.Seq}, From: first.HoldsFrom(), Parties: s.heldUntil(first.HoldsFrom(), e)}
+			f := Finding{Cites: []int64{first.Seq}, From: first.EffectiveAt(), Parties: s.heldUntil(first.EffectiveAt(), e)}
 			for _, paper := range e.Lacks {
 				if !slices.Contains(known, paper) {
 					f.Count++
@@ -105,7 +105,7 @@ func apologyBy(cal *calendar.Calendar, t *casefile.Timer, due time.Time) time.Ti
 	if due.IsZero() {
 		return due
 	}
-	last, err := cal.Before(calendar.Limit{N: 1, Unit: calendar.WorkingDay}, due.Add(-calendar.Tick))
+	last, err := cal.BeforeDue(calendar.Limit{N: 1, Unit: calendar.WorkingDay}, due.Add(-calendar.Tick))
 	if err != nil || cal.DateOf(last) <= cal.DateOf(t.Started) {
 		return time.Time{}
 	}
@@ -135,7 +135,7 @@ func (secondApology) find(s *search) {
 		if !apologised(last, e.Before.Clock(u.Timer)) {
 			return f, false
 		}
-		return Finding{Cites: []int64{last.Seq}, From: last.HoldsFrom(), Parties: []Party{holder(Held, e)}}, true
+		return Finding{Cites: []int64{last.Seq}, From: last.EffectiveAt(), Parties: []Party{holder(Held, e)}}, true
 	})
 }
 
@@ -161,7 +161,7 @@ func (s *search) promises(look func(e *history.Entry, u *casefile.TimerChange, l
 // apology is the last one before an entry, or nil.
 func (s *search) apology(before *history.Entry) *history.Entry {
 	for i := before.Seq - 2; i >= 0; i-- {
-		if e := &s.Entries[i]; slices.Contains(e.Slips, procedure.Apology) {
+		if e := &s.Entries[i]; slices.Contains(e.Issued, procedure.Apology) {
 			return e
 		}
 	}
@@ -170,7 +170,7 @@ func (s *search) apology(before *history.Entry) *history.Entry {
 
 // apologised reports whether the last apology was given in a clock's present run.
 func apologised(last *history.Entry, t *casefile.Timer) bool {
-	return last != nil && !last.HoldsFrom().Before(t.Started)
+	return last != nil && !last.EffectiveAt().Before(t.Started)
 }
 
 // missingApology: a clock ran out in silence, where the procedure offered an
@@ -247,7 +247,7 @@ func (d misdated) compare(s *search, e *history.Entry, written procedure.Value) 
 	if d.after {
 		f.From, f.To = s.Case.Opened, f.From
 		if slices.ContainsFunc(s.Entries[:e.Seq-1], func(x history.Entry) bool { return x.Asks() }) {
-			f.From = e.HoldsFrom()
+			f.From = e.EffectiveAt()
 		}
 	}
 	from, to := s.Calendar.DateOf(f.From), s.Calendar.DateOf(f.To)
@@ -289,8 +289,8 @@ func (s *search) writer(e *history.Entry) Party {
 	}
 	view := s.Register.Organisation().At(e.At)
 	for _, role := range e.Move.By {
-		for _, unit := range view.Bound(s.Machine.Name, role) {
-			if view.Holds(e.Actor, unit, role) || view.Holds(e.For, unit, role) {
+		for _, unit := range view.BoundUnits(s.Machine.Name, role) {
+			if view.HasRole(e.Actor, unit, role) || view.HasRole(e.For, unit, role) {
 				p.Unit = unit
 				return p
 			}
@@ -315,7 +315,7 @@ func (d refiled) find(s *search) {
 		return
 	}
 	if cal := s.Entries[0].DayCalendar; spent(cal.Between(b.Ended, b.Due), cal.Between(b.Since, b.Due), d.left) {
-		s.report(&s.Entries[0], Finding{From: b.First, Parties: lastOf(b)})
+		s.report(&s.Entries[0], Finding{From: b.FirstOpened, Parties: lastOf(b)})
 	}
 }
 
@@ -326,12 +326,12 @@ func (d refiled) find(s *search) {
 type mutualRefusal struct{ within calendar.Limit }
 
 func (d mutualRefusal) find(s *search) {
-	e, b := s.End(), &s.Case.Earlier
+	e, b := s.End(), &s.Case.Predecessor
 	if e == nil || !turnsAway(e.Outcome) || !turnsAway(b.Outcome) || b.Unit == "" || b.Unit == e.Before.Holder.Unit {
 		return
 	}
-	if within(e.DayCalendar, d.within, b.First, b.Ended) && within(e.DayCalendar, d.within, s.Case.Opened, e.HoldsFrom()) {
-		s.report(e, Finding{From: b.First, Parties: []Party{{Part: Returned, Unit: b.Unit, Officer: b.Officer}, holder(Returned, e)}})
+	if within(e.DayCalendar, d.within, b.FirstOpened, b.Ended) && within(e.DayCalendar, d.within, s.Case.Opened, e.EffectiveAt()) {
+		s.report(e, Finding{From: b.FirstOpened, Parties: []Party{{Part: Returned, Unit: b.Unit, Officer: b.Officer}, holder(Returned, e)}})
 	}
 }
 
@@ -351,18 +351,18 @@ func (d reopened) find(s *search) {
 
 // follows is the case of the same procedure that this one follows, if it ended no
 // longer ago than a limit.
-func (s *search) follows(within calendar.Limit) *casefile.Earlier {
-	b, e := &s.Case.Earlier, &s.Entries[0]
+func (s *search) follows(within calendar.Limit) *casefile.Predecessor {
+	b, e := &s.Case.Predecessor, &s.Entries[0]
 	if b.Ended.IsZero() {
 		return nil
 	}
-	if until, _, err := e.DayCalendar.Due(within, b.Ended, nil); err != nil || e.HoldsFrom().After(until) {
+	if until, _, err := e.DayCalendar.Due(within, b.Ended, nil); err != nil || e.EffectiveAt().After(until) {
 		return nil
 	}
 	return b
 }
 
 // lastOf is who had an earlier case last while an office had to work.
-func lastOf(b *casefile.Earlier) []Party {
+func lastOf(b *casefile.Predecessor) []Party {
 	return []Party{{Part: Held, Unit: b.Unit, Officer: b.Officer}}
 }

@@ -86,7 +86,7 @@ func (s *Survey) Step(id string, e *casefile.Entry) error {
 	if scale := s.Register.Framework(e.Register); scale != s.scale {
 		s.change(scale, e.At)
 	}
-	if s.office != nil && !e.Kind.Aside() {
+	if s.office != nil && !e.Kind.IsAnnotation() {
 		s.office.Step(h)
 	}
 	if h.Case.Ended() {

@@ -110,9 +110,9 @@ func (w *town) do(id string, now time.Time, words ...string) {
 			case "lacks":
 				cmd.Lacks = []string{value}
 			case "new_date":
-				cmd.Given = append(cmd.Given, casefile.Given{Name: name, Text: value})
+				cmd.Inputs = append(cmd.Inputs, casefile.Input{Name: name, Text: value})
 			default:
-				cmd.Given = append(cmd.Given, casefile.Given{Name: name, Commitment: casefile.Commitment{1}})
+				cmd.Inputs = append(cmd.Inputs, casefile.Input{Name: name, Commitment: casefile.Commitment{1}})
 			}
 		}
 	}

@@ -82,7 +82,7 @@ func (w *walk) load(at time.Time) {
 	if err != nil {
 		w.Fatal(err)
 	}
-	records, err := w.register.Load(&w.file, cal, rapid.SampledFrom(editions()).Draw(w.T, "indicators"), register.CommandLine, at)
+	records, err := w.register.RecordsForFile(&w.file, cal, rapid.SampledFrom(editions()).Draw(w.T, "indicators"), register.CommandLine, at)
 	if err == nil {
 		w.register, err = w.register.With(records)
 	}
@@ -170,7 +170,7 @@ func (w *walk) command() *casefile.Command {
 	var options []casefile.Option
 	var actors []string
 	ask := func(actor string) {
-		for _, o := range casefile.Allowed(w.machine, w.register.Timeline, w.c, actor, "", w.now) {
+		for _, o := range casefile.OptionsFor(w.machine, w.register.Timeline, w.c, actor, "", w.now) {
 			final := o.Move != nil && slices.ContainsFunc(o.Move.Branches, func(b procedure.Branch) bool {
 				s := w.machine.State(b.To)
 				return s != nil && s.Final()
@@ -197,7 +197,7 @@ func (w *walk) command() *casefile.Command {
 // furnish gives a command what one of its branches needs.
 func (w *walk) furnish(cmd *casefile.Command, mv *procedure.Move) {
 	if mv == nil {
-		cmd.Given = []casefile.Given{{Name: procedure.NeedReason, Commitment: casefile.Commitment{1}}}
+		cmd.Inputs = []casefile.Input{{Name: procedure.NeedReason, Commitment: casefile.Commitment{1}}}
 		cmd.Officer = w.c.Holder.Unit + "-b"
 		if cmd.Event == casefile.EventForward {
 			cmd.Unit = rapid.SampledFrom(w.file.Units).Draw(w.T, "unit").ID
@@ -219,15 +219,15 @@ func (w *walk) furnish(cmd *casefile.Command, mv *procedure.Move) {
 		case n.Name == procedure.NeedLacks:
 			cmd.Lacks = []string{rapid.SampledFrom(w.machine.Documents).Draw(w.T, "lacks").Name}
 		case n.Name == procedure.NeedReason:
-			cmd.Given = append(cmd.Given, casefile.Given{Name: n.Name, Commitment: casefile.Commitment{1}})
+			cmd.Inputs = append(cmd.Inputs, casefile.Input{Name: n.Name, Commitment: casefile.Commitment{1}})
 		case f == nil:
 			cmd.Documents = append(cmd.Documents, casefile.Document{Name: n.Name, Commitment: casefile.Commitment{2}})
 		default:
-			g := casefile.Given{Name: n.Name, Text: w.text(f)}
+			g := casefile.Input{Name: n.Name, Text: w.text(f)}
 			if f.Personal {
 				g.Commitment = casefile.Commitment{3}
 			}
-			cmd.Given = append(cmd.Given, g)
+			cmd.Inputs = append(cmd.Inputs, g)
 		}
 	}
 }

@@ -139,7 +139,7 @@ func (w *world) command(line string) *casefile.Command {
 	if len(words) == 0 {
 		return nil
 	}
-	cmd := &casefile.Command{ID: "x", Actor: words[0], Event: words[1], Given: []casefile.Given{}}
+	cmd := &casefile.Command{ID: "x", Actor: words[0], Event: words[1], Inputs: []casefile.Input{}}
 	for _, word := range words[2:] {
 		switch key, value, _ := strings.Cut(word, "="); {
 		case key == "unit":
@@ -147,15 +147,15 @@ func (w *world) command(line string) *casefile.Command {
 		case key == "officer":
 			cmd.Officer = value
 		case key == "reason":
-			cmd.Given = append(cmd.Given, casefile.Given{Name: key, Commitment: casefile.Commitment{1}})
+			cmd.Inputs = append(cmd.Inputs, casefile.Input{Name: key, Commitment: casefile.Commitment{1}})
 		case key == "lacks":
 			cmd.Lacks = strings.Split(value, ",")
 		case w.machine.Field(key) != nil:
-			g := casefile.Given{Name: key, Text: value}
+			g := casefile.Input{Name: key, Text: value}
 			if w.machine.Field(key).Personal {
 				g.Commitment = casefile.Commitment{3}
 			}
-			cmd.Given = append(cmd.Given, g)
+			cmd.Inputs = append(cmd.Inputs, g)
 		default:
 			cmd.Documents = append(cmd.Documents, casefile.Document{Name: key, Commitment: casefile.Commitment{2}})
 		}
@@ -262,13 +262,13 @@ func (w *world) close(recorded string, dates ...string) {
 // is.
 func (w *world) follow() {
 	w.t.Helper()
-	var past casefile.Past
+	var past casefile.PredecessorBuilder
 	for i := range w.entries {
 		if err := past.Step(&w.entries[i]); err != nil {
 			w.t.Fatal(err)
 		}
 	}
-	w.c, w.entries = &casefile.Case{ID: "c2", District: "d1", Follows: "c1", Earlier: past.Earlier(w.machine.Name)}, nil
+	w.c, w.entries = &casefile.Case{ID: "c2", District: "d1", Follows: "c1", Predecessor: past.Predecessor(w.machine.Name)}, nil
 }
 
 func cites(seqs []int64) string {

@@ -72,7 +72,7 @@ func (e *Entry) Arrives() bool {
 
 // Touches reports whether the entry shows that the case is not forgotten: an
 // officer made it, or it is an arrival.
-func (e *Entry) Touches() bool { return e.ByOfficer() && !e.Kind.Aside() || e.Arrives() }
+func (e *Entry) Touches() bool { return e.ByOfficer() && !e.Kind.IsAnnotation() || e.Arrives() }
 
 // Turns reports whether, in the same state, the wait for the applicant's papers ends
 // by the entry, or goes on: it is another's turn.
@@ -91,7 +91,7 @@ func (e *Entry) Works() bool {
 }
 
 // Asks reports whether the entry asks the applicant for papers.
-func (e *Entry) Asks() bool { return slices.Contains(e.Slips, procedure.SupplementRequest) }
+func (e *Entry) Asks() bool { return slices.Contains(e.Issued, procedure.SupplementRequest) }
 
 // Checks reports whether a state is there to look at what others did.
 func Checks(s *procedure.State) bool {
@@ -100,7 +100,7 @@ func Checks(s *procedure.State) bool {
 
 // read says what an entry means that is still to be applied.
 func (h *History) read(e *Entry) {
-	if e.Kind.Aside() {
+	if e.Kind.IsAnnotation() {
 		return
 	}
 	byApplicant := e.Actor == casefile.Applicant || e.For == casefile.Applicant
@@ -111,7 +111,7 @@ func (h *History) read(e *Entry) {
 		e.News = true
 	case casefile.Forwarded:
 		e.Way = Forwarded
-		if c := h.Case; !slices.Contains(h.Register.Organisation().At(e.At).Bound(c.Procedure, c.Holder.Role), c.Holder.Unit) {
+		if c := h.Case; !slices.Contains(h.Register.Organisation().At(e.At).BoundUnits(c.Procedure, c.Holder.Role), c.Holder.Unit) {
 			e.Way = Relieved
 		}
 	case casefile.Reorganised, casefile.Recomputed:
@@ -121,7 +121,7 @@ func (h *History) read(e *Entry) {
 		e.News = len(e.TimerChanges) == 0
 	case casefile.Observed: // why it moved, nobody knows who only looks at it
 		e.Way, e.Facts = Forwarded, e.Facts || byApplicant
-		if e.Handover.Return > 0 {
+		if e.Handover.ReturnNumber > 0 {
 			e.Way = SentBack
 		}
 	case casefile.Moved:
@@ -130,7 +130,7 @@ func (h *History) read(e *Entry) {
 			e.Way, returns = wayOf(h.Machine.State(h.Case.State), e.Move, e.Branch)
 		}
 		e.Facts = e.Facts || byApplicant || !returns && len(e.Data) > 0
-		e.News = !returns && !slices.ContainsFunc(h.Case.Entered, func(t casefile.Tally) bool { return t.Name == e.To })
+		e.News = !returns && !slices.ContainsFunc(h.Case.StateCounts, func(t casefile.Tally) bool { return t.Name == e.To })
 	}
 	e.News = e.News || e.Facts
 }
@@ -227,8 +227,8 @@ func (h *History) follow(e *Entry) {
 // enter begins a hold at each level, unless it is nobody's or goes on.
 func (h *History) enter(e *Entry) {
 	x := Hold{
-		Seq: e.Seq, At: e.HoldsFrom(), Unit: e.Holder.Unit, Rank: e.Holder.Level,
-		Came: e.Way, By: e.Seq, Return: e.Handover.Return, News: h.brought,
+		Seq: e.Seq, At: e.EffectiveAt(), Unit: e.Holder.Unit, Rank: e.Holder.Level,
+		Came: e.Way, By: e.Seq, Return: e.Handover.ReturnNumber, News: h.brought,
 	}
 	for l, who := range [Levels]string{e.Holder.Officer, e.Holder.Unit, e.Holder.Division} {
 		line := h.Holds[l]

@@ -89,7 +89,7 @@ func (h *History) Step(e *casefile.Entry) error {
 	h.read(x)
 	h.follow(x)
 	if h.Settled.IsZero() && e.Kind.ChangesState() && (e.Outcome != "" || h.Machine != nil && settles(h.Machine, e.To, nil)) {
-		h.Settled, x.Settles = e.HoldsFrom(), true
+		h.Settled, x.Settles = e.EffectiveAt(), true
 	}
 	if e.Kind == casefile.Lifted && 0 < e.Deadline.Lifts && e.Deadline.Lifts < e.Seq {
 		h.Entries[e.Deadline.Lifts-1].Refuted = true
@@ -118,7 +118,7 @@ func (h *History) takeBack(e *casefile.Entry) error {
 	for i := range h.Entries[:from] {
 		x := &h.Entries[i]
 		if h.follow(x); x.Settles {
-			h.Settled = x.HoldsFrom()
+			h.Settled = x.EffectiveAt()
 		}
 	}
 	return nil
@@ -148,7 +148,7 @@ func (h *History) Settle(until time.Time) error {
 // change in place; what else changes so is left out.
 func (h *History) stand(e *casefile.Entry) *casefile.Case {
 	c := *h.Case
-	c.Data, c.Documents, c.Lacks, c.Entered, c.Made, c.Children = nil, nil, nil, nil, nil, nil
+	c.Data, c.Documents, c.Lacks, c.StateCounts, c.EventCounts, c.Children = nil, nil, nil, nil, nil, nil
 	c.Clocks = make([]casefile.Timer, len(h.Case.Clocks))
 	for i := range c.Clocks {
 		c.Clocks[i] = h.Case.Clocks[i]
@@ -236,7 +236,7 @@ func (h *History) Observe(o Observation) error {
 	}
 	if line := h.Holds[Units]; len(line) > 1 && line[len(line)-2].Who == o.Holder.Unit {
 		e.Handover = casefile.Handover{From: line[len(line)-1].Who, To: o.Holder.Unit}
-		e.Handover.Return = returns(line, e.Handover) + 1
+		e.Handover.ReturnNumber = returns(line, e.Handover) + 1
 	}
 	return h.Step(e)
 }

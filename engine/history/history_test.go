@@ -86,7 +86,7 @@ func (d *district) wander(t *rapid.T) (entries []casefile.Entry, now time.Time) 
 		cmd := &casefile.Command{ID: "x", Actor: rapid.SampledFrom([]string{"ward", "ward2", "branch", "branch2"}).Draw(t, "actor")}
 		cmd.Event = rapid.SampledFrom([]string{"send", "return", "claim", "release", "note", "register"}).Draw(t, "event")
 		if cmd.Event == "return" || cmd.Event == "note" {
-			cmd.Given = []casefile.Given{{Name: procedure.NeedReason, Commitment: casefile.Commitment{1}}}
+			cmd.Inputs = []casefile.Input{{Name: procedure.NeedReason, Commitment: casefile.Commitment{1}}}
 		}
 		put(cmd)
 	}
@@ -99,7 +99,7 @@ func TestAHistoryIsTheFoldOfItsJournal(t *testing.T) {
 	d := newDistrict(t)
 	stood := cmp.Options{
 		cmpopts.EquateEmpty(), cmpopts.IgnoreUnexported(casefile.Case{}),
-		cmpopts.IgnoreFields(casefile.Case{}, "Data", "Documents", "Lacks", "Entered", "Made", "Children"),
+		cmpopts.IgnoreFields(casefile.Case{}, "Data", "Documents", "Lacks", "StateCounts", "EventCounts", "Children"),
 	}
 	rapid.Check(t, func(r *rapid.T) {
 		entries, now := d.wander(r)

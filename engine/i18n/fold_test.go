@@ -20,7 +20,7 @@ func TestFoldComparesNamesAsPeopleDo(t *testing.T) {
 }
 
 func TestPlainIsWhatWasMeant(t *testing.T) {
-	if got := i18n.Plain("\ufeff" + norm.NFD.String("Một cửa") + "\r\nMột\rcửa\n"); got != "Một cửa\nMột\ncửa\n" {
+	if got := i18n.Normalise("\ufeff" + norm.NFD.String("Một cửa") + "\r\nMột\rcửa\n"); got != "Một cửa\nMột\ncửa\n" {
 		t.Errorf("%q", got)
 	}
 }
@@ -33,8 +33,8 @@ func TestNearIsASlipOfFewLetters(t *testing.T) {
 	}{
 		{"desk", "desk", 0, true}, {"dsk", "desk", 1, true}, {"dsek", "desk", 1, true}, {"ab", "cd", 2, false}, {"", "desk", 4, false},
 	} {
-		if got := i18n.Distance(c.a, c.b); got != c.distance || i18n.Near(c.a, c.b) != c.near {
-			t.Errorf("%q and %q: %d, near %v", c.a, c.b, got, i18n.Near(c.a, c.b))
+		if got := i18n.Distance(c.a, c.b); got != c.distance || i18n.IsNear(c.a, c.b) != c.near {
+			t.Errorf("%q and %q: %d, near %v", c.a, c.b, got, i18n.IsNear(c.a, c.b))
 		}
 	}
 }

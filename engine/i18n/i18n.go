@@ -69,7 +69,7 @@ func Textf(vi, en string, args ...any) Text {
 			case Text:
 				said[i] = v.In(l)
 			case error:
-				said[i] = Of(v).In(l)
+				said[i] = ErrorText(v).In(l)
 			case time.Time:
 				said[i] = v.In(home).Format("02/01/2006 15:04:05.999999")
 			}
@@ -79,9 +79,9 @@ func Textf(vi, en string, args ...any) Text {
 	return Text{VI: in(VI, vi), EN: in(EN, en)}
 }
 
-// Of gives the words of an error: its own if it has a method Text, else what it says,
+// ErrorText gives the words of an error: its own if it has a method Text, else what it says,
 // which is a technical detail in English for both languages.
-func Of(err error) Text {
+func ErrorText(err error) Text {
 	var t interface{ Text() Text }
 	if errors.As(err, &t) {
 		return t.Text()
@@ -122,9 +122,9 @@ func Weekday(d time.Weekday) Text { return weekdays[d] }
 // ShortWeekday names a day of the week where there is little room.
 func ShortWeekday(d time.Weekday) Text { return shortWeekdays[d] }
 
-// Plain gives the text of a file as it is meant, whatever program saved it: without a
+// Normalise gives the text of a file as it is meant, whatever program saved it: without a
 // byte order mark, with one kind of line end, letters and accents composed.
-func Plain(text string) string {
+func Normalise(text string) string {
 	text = strings.TrimPrefix(text, "\ufeff")
 	if strings.Contains(text, "\r") {
 		text = strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\r", "\n")
@@ -171,6 +171,6 @@ func Distance(a, b string) int {
 	return row[len(y)]
 }
 
-// Near reports whether a name may be a slip for another: at most a third of its
+// IsNear reports whether a name may be a slip for another: at most a third of its
 // letters differ.
-func Near(a, b string) bool { return Distance(a, b) <= utf8.RuneCountInString(a)/3 }
+func IsNear(a, b string) bool { return Distance(a, b) <= utf8.RuneCountInString(a)/3 }

@@ -19,17 +19,17 @@ type Link struct {
 	Hash  [32]byte
 }
 
-// Seal tells what a frame says of its own place in a chain: its number and the
+// HeaderFunc tells what a frame says of its own place in a chain: its number and the
 // hash of the frame before it (zero for the first).
-type Seal func(frame []byte) (seq int64, prev [32]byte, err error)
+type HeaderFunc func(frame []byte) (seq int64, prev [32]byte, err error)
 
 // ChainError names the first link of a chain that is not what it was.
 type ChainError struct {
-	Seq int64 // the number the link should have
-	Why i18n.Text
+	Seq    int64 // the number the link should have
+	Reason i18n.Text
 }
 
-func (e *ChainError) Error() string { return fmt.Sprintf("entry %d: %s", e.Seq, e.Why.EN) }
+func (e *ChainError) Error() string { return fmt.Sprintf("entry %d: %s", e.Seq, e.Reason.EN) }
 
 // Missing says that a link is not where its number belongs.
 var Missing = i18n.Text{VI: "thiếu mục này", EN: "it is missing"}
@@ -97,9 +97,9 @@ func shown(v any) any {
 // Chain checks links one by one, in order. The zero Chain, with Seal set, is
 // at the start of a chain. It keeps two values, whatever the length.
 type Chain struct {
-	Seal Seal
-	seq  int64
-	prev [32]byte
+	Header HeaderFunc
+	seq    int64
+	prev   [32]byte
 }
 
 // Add checks the next link: its number follows the last one without a gap, the
@@ -108,14 +108,14 @@ type Chain struct {
 // it was.
 func (c *Chain) Add(l Link) error {
 	want := c.seq + 1
-	bad := func(why i18n.Text) error { return &ChainError{Seq: want, Why: why} }
+	bad := func(why i18n.Text) error { return &ChainError{Seq: want, Reason: why} }
 	if l.Seq != want {
 		return bad(Missing)
 	}
 	if hash := Hash(l.Bytes); hash != l.Hash {
 		return bad(Differs("hash", l.Hash, hash))
 	}
-	seq, prev, err := c.Seal(l.Bytes)
+	seq, prev, err := c.Header(l.Bytes)
 	if err != nil {
 		return bad(Unreadable(err))
 	}

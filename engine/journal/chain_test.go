@@ -37,7 +37,7 @@ func chain(n int) []journal.Link {
 }
 
 func verify(links []journal.Link) error {
-	c := journal.Chain{Seal: seal}
+	c := journal.Chain{Header: seal}
 	for _, l := range links {
 		if err := c.Add(l); err != nil {
 			return err

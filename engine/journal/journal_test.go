@@ -101,7 +101,7 @@ func read(b []byte) (c content, err error) {
 			c.Items = append(c.Items, s)
 		}
 		if len(c.Items) == 0 {
-			r.Fail(journal.ErrBytes)
+			r.Fail(journal.ErrNotCanonical)
 		}
 		r.Fail(g.Done())
 	}
@@ -161,7 +161,7 @@ func TestNonCanonicalBytesAreRefused(t *testing.T) {
 		"unknown field":     {1, 99, 1, 1},
 		"trailing byte":     {1, 1, 1, 'a', 9},
 	} {
-		if c, err := read(b); !errors.Is(err, journal.ErrBytes) {
+		if c, err := read(b); !errors.Is(err, journal.ErrNotCanonical) {
 			t.Errorf("%s: read %+v, %v", name, c, err)
 		}
 	}

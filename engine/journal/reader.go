@@ -7,9 +7,9 @@ import (
 	"unicode/utf8"
 )
 
-// ErrBytes is what every error of a Reader is: the bytes are not the canonical
+// ErrNotCanonical is what every error of a Reader is: the bytes are not the canonical
 // form of anything.
-var ErrBytes = errors.New("not canonical bytes")
+var ErrNotCanonical = errors.New("not canonical bytes")
 
 // Reader reads one frame, field by field, in ascending order of tag. Its first
 // error stays: after it every method returns a default, so that a caller reads
@@ -137,11 +137,11 @@ func (r *Reader) Instant(tag uint64) time.Time {
 // of the group's reader, or hand its error on with Fail.
 func (r *Reader) Group(tag uint64) (*Reader, bool) {
 	g := new(Reader) // on the caller's stack, as in NewReader
-	return g, r.Into(tag, g)
+	return g, r.ReadGroup(tag, g)
 }
 
-// Into is Group with a reader of the caller's, whatever it read before.
-func (r *Reader) Into(tag uint64, g *Reader) bool {
+// ReadGroup is Group with a reader of the caller's, whatever it read before.
+func (r *Reader) ReadGroup(tag uint64, g *Reader) bool {
 	start := r.start
 	p, ok := r.take(tag)
 	if !ok {
@@ -152,8 +152,8 @@ func (r *Reader) Into(tag uint64, g *Reader) bool {
 	return true
 }
 
-// Next returns the tag of the field that is read next, 0 after the last.
-func (r *Reader) Next() uint64 { return r.tag }
+// NextTag returns the tag of the field that is read next, 0 after the last.
+func (r *Reader) NextTag() uint64 { return r.tag }
 
 // Empty reports whether a group holds no field.
 func (r *Reader) Empty() bool { return len(r.b) == 0 }
@@ -229,7 +229,7 @@ func (r *Reader) whole() string {
 
 func (r *Reader) fail(format string, args ...any) {
 	if r.err == nil {
-		r.Fail(fmt.Errorf("%w: %s", ErrBytes, fmt.Sprintf(format, args...)))
+		r.Fail(fmt.Errorf("%w: %s", ErrNotCanonical, fmt.Sprintf(format, args...)))
 	}
 }
 

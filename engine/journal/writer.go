@@ -85,23 +85,23 @@ func (w *Writer) Instant(tag uint64, t time.Time) {
 	w.b = binary.AppendUvarint(w.b, v)
 }
 
-// Mark is a group being written.
-type Mark struct {
+// OpenGroup is a group being written.
+type OpenGroup struct {
 	tag, outer uint64
 	at         int
 }
 
 // Begin opens a group: the fields until End are its own, with tags of their
 // own. Groups may stand inside groups.
-func (w *Writer) Begin(tag uint64) Mark {
+func (w *Writer) Begin(tag uint64) OpenGroup {
 	w.order(tag)
-	m := Mark{tag: tag, outer: w.last, at: len(w.b)}
+	m := OpenGroup{tag: tag, outer: w.last, at: len(w.b)}
 	w.last = 0
 	return m
 }
 
 // End closes a group that is an element of a list; an empty one is written.
-func (w *Writer) End(m Mark) {
+func (w *Writer) End(m OpenGroup) {
 	size := len(w.b) - m.at
 	head := sizeUvarint(m.tag) + sizeUvarint(uint64(size))
 	w.b = slices.Grow(w.b, head)[:len(w.b)+head]
@@ -113,7 +113,7 @@ func (w *Writer) End(m Mark) {
 
 // EndOptional closes a group that is no list element; an empty one leaves
 // nothing behind.
-func (w *Writer) EndOptional(m Mark) {
+func (w *Writer) EndOptional(m OpenGroup) {
 	if len(w.b) == m.at {
 		w.last = m.outer
 		return

@@ -7,21 +7,21 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// Unmanned are the times in [from, to) in which nobody could work for a unit in a
+// Vacancies are the times in [from, to) in which nobody could work for a unit in a
 // role, sorted and disjoint: nobody had the role, or all who had it were away and so
 // was whoever stood in for them. A unit that was not there then is not looked at.
-func (t *Timeline) Unmanned(unit, role string, from, to time.Time) []calendar.Pause {
+func (t *Timeline) Vacancies(unit, role string, from, to time.Time) []calendar.Pause {
 	return t.lacking(from, to, func(v *View) []string {
 		if v.Unit(unit) == nil {
 			return []string{""} // nobody of that name is ever away
 		}
-		return v.Able(unit, role)
+		return v.OfficersInRole(unit, role)
 	})
 }
 
-// Absent are the times in [from, to) in which an officer was away, and so was whoever
+// Absences are the times in [from, to) in which an officer was away, and so was whoever
 // stood in for them; sorted and disjoint.
-func (t *Timeline) Absent(officer string, from, to time.Time) []calendar.Pause {
+func (t *Timeline) Absences(officer string, from, to time.Time) []calendar.Pause {
 	return t.lacking(from, to, func(*View) []string { return []string{officer} })
 }
 
@@ -29,27 +29,27 @@ func (t *Timeline) Absent(officer string, from, to time.Time) []calendar.Pause {
 func (t *Timeline) lacking(from, to time.Time, people func(*View) []string) (all []calendar.Pause) {
 	for from.Before(to) {
 		end, v := to, t.At(from)
-		if next := t.Next(from); !next.IsZero() && next.Before(to) {
+		if next := t.NextChange(from); !next.IsZero() && next.Before(to) {
 			end = next.Add(calendar.Tick) // from then on the record counts
 		}
 		who := people(v)
 		edges := v.edges(who, from, end)
 		for i, at := range edges[:len(edges)-1] {
-			if !slices.ContainsFunc(who, func(o string) bool { return v.Covered(o, at) }) {
+			if !slices.ContainsFunc(who, func(o string) bool { return v.IsCovered(o, at) }) {
 				all = append(all, calendar.Pause{From: at, To: edges[i+1]})
 			}
 		}
 		from = end
 	}
-	return calendar.Join(all)
+	return calendar.MergePauses(all)
 }
 
-// Covered reports whether an officer is there at an instant, or somebody in their
+// IsCovered reports whether an officer is there at an instant, or somebody in their
 // place.
-func (v *View) Covered(officer string, at time.Time) bool {
-	return v.Away(officer, at).IsZero() || slices.ContainsFunc(v.leave, func(r row[Leave]) bool {
+func (v *View) IsCovered(officer string, at time.Time) bool {
+	return v.AwayUntil(officer, at).IsZero() || slices.ContainsFunc(v.leave, func(r row[Leave]) bool {
 		l := &r.value
-		return l.Officer == officer && l.Substitute != "" && v.away(l, at) && v.Away(l.Substitute, at).IsZero()
+		return l.Officer == officer && l.Substitute != "" && v.away(l, at) && v.AwayUntil(l.Substitute, at).IsZero()
 	})
 }
 

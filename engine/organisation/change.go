@@ -38,7 +38,7 @@ func (v *View) with(position int64, offset calendar.Offset, changes []Fact) (*Vi
 	next.procedures.own(of[ProcedureFact])
 	next.tight.own(of[TighteningFact])
 	next.continues.own(of[ContinuesFact])
-	next.continued.own(of[ContinuedFact])
+	next.continued.own(of[ContinuedByFact])
 	for i, ch := range changes {
 		if err := next.change(ch); err != nil {
 			return nil, &ChangeError{Index: i, Kind: ch.Kind, Key: ch.Key, Err: err}
@@ -67,7 +67,7 @@ func (v *View) change(f Fact) (err error) {
 		}
 	case CodeFact:
 		if v.code = ""; f.Body != "" {
-			v.code, err = Read[string](f.Body)
+			v.code, err = ParseBody[string](f.Body)
 		}
 	case LeaveFact:
 		err = v.leave.change("", f.Key, f.Body)
@@ -79,7 +79,7 @@ func (v *View) change(f Fact) (err error) {
 		err = v.tight.change(owner, name, f.Body)
 	case ContinuesFact:
 		err = v.continues.change("", f.Key, f.Body)
-	case ContinuedFact:
+	case ContinuedByFact:
 		err = v.continued.change("", f.Key, f.Body)
 	default:
 		err = errors.New("no such kind of fact")
@@ -109,16 +109,16 @@ func (t *table[T]) change(owner, name, body string) error {
 		*t = slices.Delete(*t, at, at+1)
 		return nil
 	}
-	value, err := Read[T](body)
+	value, err := ParseBody[T](body)
 	if err == nil {
 		t.put(owner, name, value)
 	}
 	return err
 }
 
-// Read reads the body of a fact: a Unit or a Leave, the units of a binding as
-// []string, the version of a procedure as int, a tightening as []TightItem.
-func Read[T any](body string) (value T, err error) {
+// ParseBody reads the body of a fact: a Unit or a Leave, the units of a binding as
+// []string, the version of a procedure as int, a tightening as []TightenedLimit.
+func ParseBody[T any](body string) (value T, err error) {
 	switch v := any(&value).(type) {
 	case *int, *[]string: // most facts, which need no decoder of their own
 		return value, json.Unmarshal([]byte(body), v)

@@ -197,7 +197,7 @@ func (c *checker) absent(path string, f *File, i int) {
 			continue
 		}
 		from, to := max(l.From, o.From), min(l.To, o.To)
-		who, other := f.Called(l.Officer), f.Called(l.Substitute)
+		who, other := f.DisplayName(l.Officer), f.DisplayName(l.Substitute)
 		c.fault(path+".substitute", "%s thay %s nhưng cũng nghỉ từ %s đến %s; ghi người khác thay",
 			"%s stands in for %s but is away, too, from %s to %s; name another", other, who, from, to)
 		said := &c.faults[len(c.faults)-1]

@@ -26,8 +26,8 @@ const (
 	TighteningFact Kind = "tightening"
 	// ContinuesFact: a district whose open cases this one goes on with; key its name.
 	ContinuesFact Kind = "continues"
-	// ContinuedFact: the district that goes on with this one's cases; key its name.
-	ContinuedFact Kind = "continued by"
+	// ContinuedByFact: the district that goes on with this one's cases; key its name.
+	ContinuedByFact Kind = "continued by"
 )
 
 // Fact is one piece of an organisation that changes by itself. Body is JSON
@@ -55,7 +55,7 @@ func (f *File) Facts() []Fact {
 		add(ContinuesFact, name, true)
 	}
 	if f.ContinuedBy != "" {
-		add(ContinuedFact, f.ContinuedBy, true)
+		add(ContinuedByFact, f.ContinuedBy, true)
 	}
 	if f.Code != "" {
 		add(CodeFact, "", f.Code)

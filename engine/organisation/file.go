@@ -38,14 +38,14 @@ type File struct {
 	Procedures []Procedure
 }
 
-// Names reports whether somebody is an officer or a head in the file.
-func (f *File) Names(officer string) bool {
+// HasOfficer reports whether somebody is an officer or a head in the file.
+func (f *File) HasOfficer(officer string) bool {
 	return slices.ContainsFunc(f.Units, func(u Unit) bool { return u.Head == officer || u.has(officer) })
 }
 
-// For is the file as a district that it continues records it: the same units,
+// ForContinued is the file as a district that it continues records it: the same units,
 // people, bindings and leave. before is what that district has in force.
-func (f *File) For(district string, before *View) *File {
+func (f *File) ForContinued(district string, before *View) *File {
 	g := *f
 	g.District, g.ContinuedBy, g.Continues = district, f.District, before.Continues()
 	return &g
@@ -79,9 +79,9 @@ func (f *File) People() map[string]Person {
 	return all
 }
 
-// Called is an officer as the file's reader knows them: by name, with the id that the
+// DisplayName is an officer as the file's reader knows them: by name, with the id that the
 // file has for them.
-func (f *File) Called(officer string) string {
+func (f *File) DisplayName(officer string) string {
 	if name := f.People()[officer].Name; name != "" {
 		return name + " («" + officer + "»)"
 	}
@@ -116,8 +116,8 @@ func (u *Unit) has(officer string) bool {
 	return slices.ContainsFunc(u.Officers, func(o Officer) bool { return o.ID == officer })
 }
 
-// Able lists the officers of the unit who have a role there.
-func (u *Unit) Able(role string) []string {
+// OfficersInRole lists the officers of the unit who have a role there.
+func (u *Unit) OfficersInRole(role string) []string {
 	var list []string
 	for i := range u.Officers {
 		if slices.Contains(u.Officers[i].Roles, role) {
@@ -127,8 +127,8 @@ func (u *Unit) Able(role string) []string {
 	return list
 }
 
-// Has reports whether a person heads the unit or has a role in it.
-func (u *Unit) Has(officer string) bool {
+// HasMember reports whether a person heads the unit or has a role in it.
+func (u *Unit) HasMember(officer string) bool {
 	return officer != "" && u.Head == officer ||
 		slices.ContainsFunc(u.Officers, func(o Officer) bool { return o.ID == officer && len(o.Roles) > 0 })
 }
@@ -188,12 +188,12 @@ type Procedure struct {
 // the procedure's list of limits, in order.
 type Tightening struct {
 	Name  string
-	Items []TightItem
+	Items []TightenedLimit
 }
 
-// TightItem is one limit of a tightening; When repeats the guard's source of
+// TightenedLimit is one limit of a tightening; When repeats the guard's source of
 // the item it tightens, "" for one without.
-type TightItem struct {
+type TightenedLimit struct {
 	When  string         `json:"when,omitempty"`
 	Limit calendar.Limit `json:"limit"`
 }

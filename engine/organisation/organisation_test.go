@@ -38,7 +38,7 @@ func ward() *organisation.File {
 		Procedures: []organisation.Procedure{{
 			Name: "certified-copy", Version: 1,
 			Roles:  []organisation.Binding{{Role: "justice", Units: []string{"to-1"}}},
-			Within: []organisation.Tightening{{Name: "legal", Items: []organisation.TightItem{{Limit: calendar.Limit{N: 2, Unit: calendar.WorkingDay}}}}},
+			Within: []organisation.Tightening{{Name: "legal", Items: []organisation.TightenedLimit{{Limit: calendar.Limit{N: 2, Unit: calendar.WorkingDay}}}}},
 		}},
 	}
 }
@@ -72,20 +72,20 @@ func TestAViewHoldsFromAfterItsRecord(t *testing.T) {
 		}
 	}
 	var none *organisation.Timeline
-	if none.At(at).Bound("p", "r") != nil || none.Latest().Unit("x") != nil {
+	if none.At(at).BoundUnits("p", "r") != nil || none.Latest().Unit("x") != nil {
 		t.Error("an organisation before any record is not empty")
 	}
 }
 
 func TestBindingsRolesAndDivisions(t *testing.T) {
 	v := timeline(t, "2026-03-02T01:00:00Z", ward()).Latest()
-	if got := v.Bound("certified-copy", "justice"); !cmp.Equal(got, []string{"to-1"}) {
+	if got := v.BoundUnits("certified-copy", "justice"); !cmp.Equal(got, []string{"to-1"}) {
 		t.Errorf("own binding: %v", got)
 	}
-	if got := v.Bound("another", "justice"); !cmp.Equal(got, []string{"tu-phap", "to-1"}) {
+	if got := v.BoundUnits("another", "justice"); !cmp.Equal(got, []string{"tu-phap", "to-1"}) {
 		t.Errorf("district's binding: %v", got)
 	}
-	if v.Bound("another", "nobody") != nil {
+	if v.BoundUnits("another", "nobody") != nil {
 		t.Error("a role that nothing binds has units")
 	}
 	for _, c := range []struct {
@@ -95,7 +95,7 @@ func TestBindingsRolesAndDivisions(t *testing.T) {
 		{"chi", "tu-phap", "justice", true}, {"chi", "to-1", "justice", false}, {"chi", "to-1", "clerk", true},
 		{"an", "mot-cua", "one_stop", true}, {"an", "nowhere", "one_stop", false},
 	} {
-		if got := v.Holds(c.officer, c.unit, c.role); got != c.want {
+		if got := v.HasRole(c.officer, c.unit, c.role); got != c.want {
 			t.Errorf("Holds%v = %v", c, got)
 		}
 	}
@@ -104,10 +104,10 @@ func TestBindingsRolesAndDivisions(t *testing.T) {
 			t.Errorf("division of %s: %q, want %q", unit, got, want)
 		}
 	}
-	if !v.Superior("ubnd", "to-1") || v.Superior("to-1", "ubnd") || v.Superior("mot-cua", "to-1") {
+	if !v.IsAbove("ubnd", "to-1") || v.IsAbove("to-1", "ubnd") || v.IsAbove("mot-cua", "to-1") {
 		t.Error("superiors")
 	}
-	if !v.Head("an", "mot-cua") || v.Head("binh", "mot-cua") || v.Head("", "ubnd") {
+	if !v.IsHead("an", "mot-cua") || v.IsHead("binh", "mot-cua") || v.IsHead("", "ubnd") {
 		t.Error("heads")
 	}
 	if v.Version("certified-copy") != 1 || v.Version("another") != 0 || !cmp.Equal(v.Procedures(), []string{"certified-copy"}) {
@@ -130,14 +130,14 @@ func TestLeaveFollowsLocalDates(t *testing.T) {
 		{"2026-12-05T16:59:59.999999Z", true}, {"2026-12-05T17:00:00Z", false},
 	} {
 		now := instant(c.at)
-		if got := v.ActsFor("an", "binh", now); got != c.want {
+		if got := v.IsSubstitute("an", "binh", now); got != c.want {
 			t.Errorf("ActsFor at %s: %v", c.at, got)
 		}
-		if got := len(v.Substitutes("an", now)) == 1; got != c.want {
+		if got := len(v.StandsInFor("an", now)) == 1; got != c.want {
 			t.Errorf("Substitutes at %s: %v", c.at, got)
 		}
 	}
-	if v.ActsFor("binh", "an", instant("2026-12-02T03:00:00Z")) {
+	if v.IsSubstitute("binh", "an", instant("2026-12-02T03:00:00Z")) {
 		t.Error("the officer on leave stands in for the substitute")
 	}
 }
@@ -245,8 +245,8 @@ func TestAskingAllocatesNothing(t *testing.T) {
 	now := instant("2026-03-02T09:00:00Z")
 	if n := testing.AllocsPerRun(100, func() {
 		v := line.At(now)
-		_ = v.Holds("an", v.Bound("certified-copy", "one_stop")[0], "one_stop")
-		_ = v.ActsFor("an", "binh", now)
+		_ = v.HasRole("an", v.BoundUnits("certified-copy", "one_stop")[0], "one_stop")
+		_ = v.IsSubstitute("an", "binh", now)
 	}); n != 0 {
 		t.Errorf("%v allocations", n)
 	}

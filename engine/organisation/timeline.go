@@ -51,9 +51,9 @@ func (t *Timeline) At(instant time.Time) *View {
 	return t.moments[low-1].view
 }
 
-// Next returns the first instant, from one on, at which something was recorded;
+// NextChange returns the first instant, from one on, at which something was recorded;
 // zero when nothing was.
-func (t *Timeline) Next(from time.Time) time.Time {
+func (t *Timeline) NextChange(from time.Time) time.Time {
 	if t == nil || len(t.moments) == 0 || t.moments[len(t.moments)-1].at.Before(from) {
 		return time.Time{} // mostly the present is asked for
 	}
@@ -61,9 +61,9 @@ func (t *Timeline) Next(from time.Time) time.Time {
 	return t.moments[i].at
 }
 
-// Since returns when the version of a procedure that is in force now was recorded;
+// InForceSince returns when the version of a procedure that is in force now was recorded;
 // zero for a procedure that does not run.
-func (t *Timeline) Since(procedure string) (since time.Time) {
+func (t *Timeline) InForceSince(procedure string) (since time.Time) {
 	version := t.Latest().Version(procedure)
 	if version == 0 {
 		return since
@@ -99,8 +99,8 @@ func (t *Timeline) Unit(id string) *Unit {
 	return nil
 }
 
-// Former are the units that are no more, each as it was last, sorted by id.
-func (t *Timeline) Former() []Unit {
+// FormerUnits are the units that are no more, each as it was last, sorted by id.
+func (t *Timeline) FormerUnits() []Unit {
 	var list []Unit
 	if t == nil {
 		return nil

@@ -62,7 +62,7 @@ func BenchmarkTimeline(b *testing.B) {
 		b.ReportAllocs()
 		for b.Loop() {
 			v := line.At(now)
-			if !v.Holds("officer-070-2", v.Bound("procedure-070", "clerk")[0], "clerk") {
+			if !v.HasRole("officer-070-2", v.BoundUnits("procedure-070", "clerk")[0], "clerk") {
 				b.Fatal("not held")
 			}
 		}
@@ -75,30 +75,30 @@ type answers struct {
 	Units    []organisation.Unit
 	Bound    map[string][]string
 	Versions map[string]int
-	Tight    map[string][]organisation.TightItem
+	Tight    map[string][]organisation.TightenedLimit
 	Above    []string
 	StandIn  []string
 }
 
 func ask(v *organisation.View, now time.Time) answers {
-	a := answers{Position: v.Position(), Bound: map[string][]string{}, Versions: map[string]int{}, Tight: map[string][]organisation.TightItem{}}
+	a := answers{Position: v.Position(), Bound: map[string][]string{}, Versions: map[string]int{}, Tight: map[string][]organisation.TightenedLimit{}}
 	a.Units = append(a.Units, v.Units()...)
 	for _, p := range []string{"certified-copy", "another"} {
 		for _, r := range []string{"one_stop", "justice", "nobody"} {
-			a.Bound[p+"/"+r] = v.Bound(p, r)
+			a.Bound[p+"/"+r] = v.BoundUnits(p, r)
 		}
 		a.Versions[p] = v.Version(p)
 		a.Tight[p] = v.Tightened(p, "legal")
 	}
 	for i := range a.Units {
 		for k := range a.Units {
-			if v.Superior(a.Units[i].ID, a.Units[k].ID) {
+			if v.IsAbove(a.Units[i].ID, a.Units[k].ID) {
 				a.Above = append(a.Above, a.Units[i].ID+" > "+a.Units[k].ID)
 			}
 		}
 	}
 	for _, o := range []string{"an", "binh", "chi"} {
-		a.StandIn = append(a.StandIn, v.Substitutes(o, now)...)
+		a.StandIn = append(a.StandIn, v.StandsInFor(o, now)...)
 	}
 	return a
 }
@@ -184,13 +184,13 @@ func TestUnmanned(t *testing.T) {
 		{From: instant("2026-12-05T06:00:00Z"), To: instant("2026-12-05T10:00:00Z")}, // on the 6th binh is back
 		{From: instant("2026-12-08T01:00:00.000001Z"), To: to},
 	}
-	if diff := cmp.Diff(want, line.Unmanned("mot-cua", "one_stop", from, to)); diff != "" {
+	if diff := cmp.Diff(want, line.Vacancies("mot-cua", "one_stop", from, to)); diff != "" {
 		t.Error(diff)
 	}
-	if got := line.Unmanned("no-more", "one_stop", from, to); got != nil {
+	if got := line.Vacancies("no-more", "one_stop", from, to); got != nil {
 		t.Errorf("a unit that was never there: %v", got)
 	}
-	if diff := cmp.Diff(want[:2], line.Absent("binh", from, to)); diff != "" {
+	if diff := cmp.Diff(want[:2], line.Absences("binh", from, to)); diff != "" {
 		t.Error(diff)
 	}
 }

@@ -18,7 +18,7 @@ type View struct {
 	leave      table[Leave]
 	bindings   table[[]string]
 	procedures table[int]
-	tight      table[[]TightItem]
+	tight      table[[]TightenedLimit]
 	heirs      table[[]string] // by a unit that is no more, those that succeeded it
 	continues  table[bool]     // districts
 	continued  table[bool]     // by a district
@@ -89,16 +89,16 @@ func (v *View) successors(unit string, most int) []string {
 	return list
 }
 
-// Now is the unit that an old name means now: itself, or its first successor.
-func (v *View) Now(unit string) string {
+// CurrentUnit is the unit that an old name means now: itself, or its first successor.
+func (v *View) CurrentUnit(unit string) string {
 	if heirs := v.Successors(unit); len(heirs) > 0 {
 		return heirs[0]
 	}
 	return unit
 }
 
-// Superior reports whether unit a stands above unit b in the tree.
-func (v *View) Superior(a, b string) bool {
+// IsAbove reports whether unit a stands above unit b in the tree.
+func (v *View) IsAbove(a, b string) bool {
 	for range v.units { // a tree has no longer way up; a broken one ends
 		u := v.Unit(b)
 		if u == nil || u.Parent == "" {
@@ -111,9 +111,9 @@ func (v *View) Superior(a, b string) bool {
 	return false
 }
 
-// Bound returns the units that a role of a procedure is bound to, the default
+// BoundUnits returns the units that a role of a procedure is bound to, the default
 // desk first: the procedure's own binding if it has one, else the district's.
-func (v *View) Bound(procedure, role string) []string {
+func (v *View) BoundUnits(procedure, role string) []string {
 	units := v.bindings.find(procedure, role)
 	if units == nil {
 		units = v.bindings.find("", role)
@@ -124,8 +124,8 @@ func (v *View) Bound(procedure, role string) []string {
 	return *units
 }
 
-// Holds reports whether an officer has a role in a unit, in their own right.
-func (v *View) Holds(officer, unit, role string) bool {
+// HasRole reports whether an officer has a role in a unit, in their own right.
+func (v *View) HasRole(officer, unit, role string) bool {
 	u := v.Unit(unit)
 	if u == nil {
 		return false
@@ -138,9 +138,9 @@ func (v *View) Holds(officer, unit, role string) bool {
 	return false
 }
 
-// Serves reports whether a person heads a unit or has a role in one.
-func (v *View) Serves(officer string) bool {
-	return slices.ContainsFunc(v.divided, func(u Unit) bool { return u.Has(officer) })
+// IsServing reports whether a person heads a unit or has a role in one.
+func (v *View) IsServing(officer string) bool {
+	return slices.ContainsFunc(v.divided, func(u Unit) bool { return u.HasMember(officer) })
 }
 
 // People are the ids of all who serve, sorted.
@@ -160,27 +160,27 @@ func (v *View) People() []string {
 	return slices.Compact(all)
 }
 
-// Belongs reports whether a person heads a certain unit or has a role in it.
-func (v *View) Belongs(officer, unit string) bool {
+// IsMember reports whether a person heads a certain unit or has a role in it.
+func (v *View) IsMember(officer, unit string) bool {
 	u := v.Unit(unit)
-	return u != nil && u.Has(officer)
+	return u != nil && u.HasMember(officer)
 }
 
-// Head reports whether an officer is the head of a unit.
-func (v *View) Head(officer, unit string) bool {
+// IsHead reports whether an officer is the head of a unit.
+func (v *View) IsHead(officer, unit string) bool {
 	u := v.Unit(unit)
 	return u != nil && officer != "" && u.Head == officer
 }
 
-// HandsOut reports whether an officer may hand out the work of a unit at an instant: its head
+// MayAssign reports whether an officer may hand out the work of a unit at an instant: its head
 // and, where it has none or while they are away with nobody in their place, the next head
 // above. So nobody's illness keeps a case from those who are there.
-func (v *View) HandsOut(officer, unit string, now time.Time) bool {
+func (v *View) MayAssign(officer, unit string, now time.Time) bool {
 	for u := v.Unit(unit); u != nil; u = v.Unit(u.Parent) {
 		if officer != "" && u.Head == officer {
 			return true
 		}
-		if u.Head != "" && v.Covered(u.Head, now) {
+		if u.Head != "" && v.IsCovered(u.Head, now) {
 			break
 		}
 	}
@@ -189,11 +189,11 @@ func (v *View) HandsOut(officer, unit string, now time.Time) bool {
 
 // Leads reports whether an officer heads a unit or, if it is no more, one that succeeded it.
 func (v *View) Leads(officer, unit string) bool {
-	return v.Head(officer, unit) || slices.ContainsFunc(v.Successors(unit), func(heir string) bool { return v.Head(officer, heir) })
+	return v.IsHead(officer, unit) || slices.ContainsFunc(v.Successors(unit), func(heir string) bool { return v.IsHead(officer, heir) })
 }
 
-// Substitutes returns, sorted, for whom an officer stands in at an instant.
-func (v *View) Substitutes(officer string, now time.Time) []string {
+// StandsInFor returns, sorted, for whom an officer stands in at an instant.
+func (v *View) StandsInFor(officer string, now time.Time) []string {
 	var list []string
 	for i := range v.leave {
 		if l := &v.leave[i].value; l.Substitute == officer && v.away(l, now) {
@@ -204,8 +204,8 @@ func (v *View) Substitutes(officer string, now time.Time) []string {
 	return slices.Compact(list)
 }
 
-// ActsFor reports whether an officer stands in for another at an instant.
-func (v *View) ActsFor(officer, other string, now time.Time) bool {
+// IsSubstitute reports whether an officer stands in for another at an instant.
+func (v *View) IsSubstitute(officer, other string, now time.Time) bool {
 	for i := range v.leave {
 		if l := &v.leave[i].value; l.Substitute == officer && l.Officer == other && v.away(l, now) {
 			return true
@@ -239,9 +239,9 @@ func (v *View) back(l *Leave, now time.Time) time.Time {
 	return time.Time{}
 }
 
-// Away returns when the leave ends on which an officer is at an instant; zero
+// AwayUntil returns when the leave ends on which an officer is at an instant; zero
 // when they are there.
-func (v *View) Away(officer string, now time.Time) time.Time {
+func (v *View) AwayUntil(officer string, now time.Time) time.Time {
 	var until time.Time
 	for i := range v.leave {
 		if l := &v.leave[i].value; l.Officer == officer {
@@ -253,14 +253,14 @@ func (v *View) Away(officer string, now time.Time) time.Time {
 	return until
 }
 
-// Able lists who has a role in a unit in their own right, in the order of the
+// OfficersInRole lists who has a role in a unit in their own right, in the order of the
 // file; nobody: what comes there in that role is vacant.
-func (v *View) Able(unit, role string) []string {
+func (v *View) OfficersInRole(unit, role string) []string {
 	u := v.Unit(unit)
 	if u == nil {
 		return nil
 	}
-	return u.Able(role)
+	return u.OfficersInRole(role)
 }
 
 // Version returns the version of a procedure that new cases get; 0 when the
@@ -283,7 +283,7 @@ func (v *View) Procedures() []string {
 
 // Tightened returns the shorter allowance of a clock or state of a procedure,
 // an item for each of its limits; nil where the procedure's own holds.
-func (v *View) Tightened(procedure, name string) []TightItem {
+func (v *View) Tightened(procedure, name string) []TightenedLimit {
 	if items := v.tight.find(procedure, name); items != nil {
 		return *items
 	}

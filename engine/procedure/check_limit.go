@@ -44,7 +44,7 @@ func (c *compiler) checkLimit(path string, l Limit) {
 // amount reports whether l may be added to or taken from another limit: it is
 // one, neither "same day" nor an until, and has no cut-off.
 func amount(l Limit) bool {
-	return l.Until == "" && l.Check() == nil && l.Unit != calendar.SameDay && l.Cut == 0
+	return l.Until == "" && l.Check() == nil && l.Unit != calendar.SameDay && l.CutOff == 0
 }
 
 // sameKind reports whether l is of the kind of every limit of the allowance; no

@@ -25,7 +25,7 @@ func TestFaultsOfStates(t *testing.T) {
 		{"a limit of nothing", func(d *Definition) { d.stateDef("sign").Within.Limits[0].Limit.N = 0 }, `C04 states.sign.within [0 days] [a limit such as «5 working days»]`},
 		{"a cut-off on hours", func(d *Definition) {
 			l := lim("2 working hours")
-			l.Cut = 900
+			l.CutOff = 900
 			d.stateDef("sign").Within.Limits[0].Limit = l
 		}, `C04 states.sign.within [120 working minutes cut-off 15:00] [a limit such as «5 working days»]`},
 		{"until a text", func(d *Definition) { d.stateDef("inspect").Within.Limits[0].Limit.Until = "area_note" }, `C04 states.inspect.within [area_note] [a field of type date or instant]`},

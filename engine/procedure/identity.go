@@ -173,8 +173,8 @@ func (l Limit) form() object {
 		return object{"until": l.Until}
 	}
 	o := object{"n": l.N, "unit": l.Unit.String()}
-	if l.Cut != 0 {
-		minutes := max(l.Cut, 0)
+	if l.CutOff != 0 {
+		minutes := max(l.CutOff, 0)
 		o["cut"] = fmt.Sprintf("%02d:%02d", minutes/60, minutes%60)
 	}
 	return o

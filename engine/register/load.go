@@ -10,27 +10,27 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// ErrPast: a change was to be recorded at an instant before the last record's.
+// ErrBackdated: a change was to be recorded at an instant before the last record's.
 // A change takes effect no earlier than it is recorded.
-var ErrPast = errors.New("before the last record of the register")
+var ErrBackdated = errors.New("before the last record of the register")
 
-// ErrFile: a file that cannot be loaded, for it is another district's or
+// ErrInvalidFile: a file that cannot be loaded, for it is another district's or
 // organisation.File.Check finds fault with it.
-var ErrFile = errors.New("not a file of this district")
+var ErrInvalidFile = errors.New("not a file of this district")
 
-// Load returns the records that make the district what a file, its calendar and
+// RecordsForFile returns the records that make the district what a file, its calendar and
 // its indicators say, changed by an officer, or CommandLine, at an instant, which
 // is cut to microseconds: the differences only, none when nothing has changed. The
 // calendar is the base that the file names, with the file's overlay; without a
 // framework the one in force stays. The caller appends them to the register; s stays
-// as it is. The error is an ErrFile or an ErrPast.
-func (s *State) Load(f *organisation.File, cal *calendar.Calendar, scale *finding.Framework, by string, at time.Time) ([]Record, error) {
+// as it is. The error is an ErrInvalidFile or an ErrBackdated.
+func (s *State) RecordsForFile(f *organisation.File, cal *calendar.Calendar, scale *finding.Framework, by string, at time.Time) ([]Record, error) {
 	if f.District != s.District {
-		return nil, fmt.Errorf("%w: district %q, not %q", ErrFile, f.District, s.District)
+		return nil, fmt.Errorf("%w: district %q, not %q", ErrInvalidFile, f.District, s.District)
 	}
 	for _, fault := range f.Check() {
 		if !fault.Warning {
-			return nil, fmt.Errorf("%w: %s: %s", ErrFile, fault.Path, fault.Text.EN)
+			return nil, fmt.Errorf("%w: %s: %s", ErrInvalidFile, fault.Path, fault.Text.EN)
 		}
 	}
 	var changes []Record
@@ -43,9 +43,9 @@ func (s *State) Load(f *organisation.File, cal *calendar.Calendar, scale *findin
 	return s.chain(append(changes, recordsOf(organisation.Diff(s.Timeline.Facts(), f.Facts()))...), by, at)
 }
 
-// Change returns the records of some changes of the organisation, as Load does. None of
+// RecordsForFacts returns the records of some changes of the organisation, as Load does. None of
 // them may be a fact that stands there already.
-func (s *State) Change(facts []organisation.Fact, by string, at time.Time) ([]Record, error) {
+func (s *State) RecordsForFacts(facts []organisation.Fact, by string, at time.Time) ([]Record, error) {
 	return s.chain(recordsOf(facts), by, at)
 }
 
@@ -61,7 +61,7 @@ func recordsOf(facts []organisation.Fact) []Record {
 func (s *State) chain(changes []Record, by string, at time.Time) ([]Record, error) {
 	at = calendar.Truncate(at)
 	if len(changes) > 0 && at.Before(s.At) {
-		return nil, fmt.Errorf("%w: %s", ErrPast, s.At.Format(time.RFC3339Nano))
+		return nil, fmt.Errorf("%w: %s", ErrBackdated, s.At.Format(time.RFC3339Nano))
 	}
 	prev := s.Head
 	for i := range changes {

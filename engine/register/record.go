@@ -76,7 +76,7 @@ func (r *Record) encode(dst []byte) []byte {
 }
 
 // Decode reads the canonical bytes of a record, which it keeps. The error
-// wraps journal.ErrBytes.
+// wraps journal.ErrNotCanonical.
 func Decode(b []byte) (Record, error) {
 	r := journal.NewReader(b)
 	rec := Record{

@@ -48,7 +48,7 @@ func plain(t interface{ Fatal(...any) }, edition string, closed ...calendar.Date
 
 // load makes the state what the file says and returns it with all records.
 func load(t interface{ Fatal(...any) }, s *register.State, f *organisation.File, c *calendar.Calendar, at time.Time) (*register.State, []register.Record) {
-	records, err := s.Load(f, c, nil, register.CommandLine, at)
+	records, err := s.RecordsForFile(f, c, nil, register.CommandLine, at)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -124,18 +124,18 @@ func TestACalendarHoldsFromAfterItsRecord(t *testing.T) {
 
 func TestWhatCannotBeLoadedIsRefused(t *testing.T) {
 	s, _ := load(t, &register.State{District: "d"}, file(1, 1), plain(t, "1"), start)
-	if _, err := s.Load(file(2, 1), plain(t, "1"), nil, register.CommandLine, start.Add(-1)); !errors.Is(err, register.ErrPast) {
+	if _, err := s.RecordsForFile(file(2, 1), plain(t, "1"), nil, register.CommandLine, start.Add(-1)); !errors.Is(err, register.ErrBackdated) {
 		t.Errorf("in the past: %v", err)
 	}
 	other, twice := file(2, 1), file(2, 1)
 	other.District = "e"
 	twice.Units = append(twice.Units, twice.Units[0])
 	for name, f := range map[string]*organisation.File{"another district": other, "a unit twice": twice} {
-		if _, err := s.Load(f, plain(t, "1"), nil, register.CommandLine, start.Add(time.Hour)); !errors.Is(err, register.ErrFile) {
+		if _, err := s.RecordsForFile(f, plain(t, "1"), nil, register.CommandLine, start.Add(time.Hour)); !errors.Is(err, register.ErrInvalidFile) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	records, err := s.Load(file(2, 1), plain(t, "1"), nil, register.CommandLine, start.Add(1999*time.Nanosecond))
+	records, err := s.RecordsForFile(file(2, 1), plain(t, "1"), nil, register.CommandLine, start.Add(1999*time.Nanosecond))
 	if err != nil || len(records) != 1 || !records[0].At.Equal(start.Add(time.Microsecond)) {
 		t.Errorf("an instant is cut to microseconds: %v, %v", records, err)
 	}
@@ -235,14 +235,14 @@ func TestDecodeGivesWhatWasSealed(t *testing.T) {
 			t.Error(diff)
 		}
 	}
-	if _, err := register.Decode([]byte{1, 99, 1, 1}); !errors.Is(err, journal.ErrBytes) {
+	if _, err := register.Decode([]byte{1, 99, 1, 1}); !errors.Is(err, journal.ErrNotCanonical) {
 		t.Errorf("bytes of nothing: %v", err)
 	}
 }
 
 func FuzzDecode(f *testing.F) {
 	s := &register.State{District: "d"}
-	records, _ := s.Load(file(1, 1), plain(f, "1"), nil, register.CommandLine, start)
+	records, _ := s.RecordsForFile(file(1, 1), plain(f, "1"), nil, register.CommandLine, start)
 	for _, r := range records {
 		f.Add(r.Bytes)
 	}

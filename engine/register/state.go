@@ -26,9 +26,9 @@ type State struct {
 	Head     [32]byte
 	// Timeline is the organisation through time.
 	Timeline *organisation.Timeline
-	// Like is set, if at all, where reading begins: the register of another district, as a
+	// Peer is set, if at all, where reading begins: the register of another district, as a
 	// rule measured by the same indicators, which then are read once for both.
-	Like *State
+	Peer *State
 
 	eras   []era   // ascending
 	scales []scale // ascending
@@ -69,7 +69,7 @@ func (s *State) With(records []Record) (*State, error) {
 		}
 		records = records[n:]
 	}
-	next.Like = nil // or each register would keep another alive
+	next.Peer = nil // or each register would keep another alive
 	return &next, nil
 }
 
@@ -93,7 +93,7 @@ func (s *State) fold(records []Record) error {
 			}
 		}
 		if !why.IsZero() {
-			return &journal.ChainError{Seq: s.Position + 1, Why: why}
+			return &journal.ChainError{Seq: s.Position + 1, Reason: why}
 		}
 		s.Position, s.At, s.Head = r.Position, r.At, r.Hash
 	}
@@ -104,7 +104,7 @@ func (s *State) fold(records []Record) error {
 		if errors.As(err, &change) {
 			seq = positions[change.Index]
 		}
-		return &journal.ChainError{Seq: seq, Why: journal.Unreadable(err)}
+		return &journal.ChainError{Seq: seq, Reason: journal.Unreadable(err)}
 	}
 	s.Timeline = t
 	return nil
@@ -153,7 +153,7 @@ func (s *State) enact(r *Record) (why i18n.Text) {
 
 // measure puts a recorded indicator framework in force, or says why it cannot be one.
 func (s *State) measure(r *Record) (why i18n.Text) {
-	f := s.Like.known(r.Body)
+	f := s.Peer.known(r.Body)
 	if f == nil {
 		var data indicator.Data
 		if err := json.Unmarshal([]byte(r.Body), &data); err != nil {

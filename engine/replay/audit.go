@@ -407,7 +407,7 @@ func (a *audit) auditRegister() error {
 	var broken *journal.ChainError
 	switch {
 	case errors.As(err, &broken):
-		return a.bad("", broken.Seq, broken.Why)
+		return a.bad("", broken.Seq, broken.Reason)
 	case err != nil:
 		return a.bad("", int64(len(records)), journal.Unreadable(err))
 	}

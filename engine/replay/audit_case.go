@@ -38,7 +38,7 @@ func (a *audit) auditCase(row *store.Row) error {
 	f := &file{
 		audit: a, row: row, id: row.Case.String(),
 		c:       &casefile.Case{ID: row.Case.String(), District: row.District},
-		chain:   journal.Chain{Seal: seal},
+		chain:   journal.Chain{Header: seal},
 		commits: map[int64]map[string]casefile.Commitment{},
 		papers:  map[casefile.Commitment]bool{},
 	}
@@ -100,7 +100,7 @@ func (f *file) entry(rec store.Record) error {
 	head, want := f.chain.Head(), f.chain.Seq()+1
 	var broken *journal.ChainError
 	if err := f.chain.Add(journal.Link{Seq: rec.Seq, Bytes: rec.Bytes, Hash: rec.Hash}); errors.As(err, &broken) {
-		return f.bad(broken.Seq, broken.Why)
+		return f.bad(broken.Seq, broken.Reason)
 	}
 	e, err := record.Entry(rec)
 	if err != nil {
@@ -168,7 +168,7 @@ func (f *file) begin(e *casefile.Entry) error {
 	if f.m = f.machines[o.Identity]; f.m == nil {
 		return f.bad(e.Seq, undefined(o.Procedure, o.Identity))
 	}
-	f.c.Applicant, f.c.Parent, f.c.Follows, f.c.Earlier = o.Applicant, o.Parent, o.Follows, o.Earlier
+	f.c.Applicant, f.c.Parent, f.c.Follows, f.c.Predecessor = o.Applicant, o.Parent, o.Follows, o.Predecessor
 	return f.auditEarlier(o)
 }
 
@@ -177,7 +177,7 @@ func (f *file) circumstances(e *casefile.Entry) error {
 	if p := f.state.Timeline.At(e.At).Position(); p != e.Register {
 		return f.bad(e.Seq, journal.Differs("register", e.Register, p))
 	}
-	if e.Rules != casefile.Rules {
+	if e.Rules != casefile.RulesEdition {
 		return f.bad(e.Seq, i18n.Textf("theo bộ quy tắc %d, bản motcua này không biết", "decided under rules edition %d, which this program does not know", e.Rules))
 	}
 	if e.Kind != casefile.Opened && e.Kind != casefile.Recomputed {
@@ -226,24 +226,24 @@ func (f *file) decide(e *casefile.Entry, head [32]byte) error {
 
 // auditEarlier reads again what an opening says of the case it follows.
 func (f *file) auditEarlier(o *casefile.Opening) error {
-	if o.Earlier == (casefile.Earlier{}) {
+	if o.Predecessor == (casefile.Predecessor{}) {
 		return nil
 	}
-	var past casefile.Past
+	var past casefile.PredecessorBuilder
 	for _, district := range append([]string{o.District}, f.state.Timeline.Latest().Continues()...) {
 		if err := f.follow(&past, o, district); err != nil {
 			return err
 		}
 	}
-	want := past.Earlier(o.Procedure)
-	if want.Found = o.Earlier.Found; want != o.Earlier {
+	want := past.Predecessor(o.Procedure)
+	if want.Inferred = o.Predecessor.Inferred; want != o.Predecessor {
 		return f.bad(1, i18n.Text{VI: "hồ sơ trước không ở trạng thái mà mục này nêu", EN: "the case it follows did not stand as it says"})
 	}
 	return nil
 }
 
 // follow reads the case that an opening follows in a district, if it lies there.
-func (f *file) follow(past *casefile.Past, o *casefile.Opening, district string) error {
+func (f *file) follow(past *casefile.PredecessorBuilder, o *casefile.Opening, district string) error {
 	row, err := record.Row(&casefile.Case{ID: o.Follows, District: district}, [32]byte{})
 	if err != nil {
 		return f.bad(1, journal.Unreadable(err))
@@ -252,7 +252,7 @@ func (f *file) follow(past *casefile.Past, o *casefile.Opening, district string)
 		if err = f.blame(err, o.Follows, rec.Seq); err != nil {
 			return err
 		}
-		if rec.Seq > o.Earlier.Seq {
+		if rec.Seq > o.Predecessor.Seq {
 			break
 		}
 		e, err := record.Entry(rec)

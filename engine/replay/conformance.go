@@ -32,7 +32,7 @@ type ObservedEvent struct {
 	// Unit is who worked on the case until this event, for the report.
 	Unit string
 	// What it carried, as casefile.Command has it.
-	Given     []casefile.Given
+	Given     []casefile.Input
 	Documents []casefile.Document
 	Lacks     []string
 }
@@ -100,7 +100,7 @@ func (k *Checker) see() error {
 	case s.At.IsZero():
 		k.tally.apart(&k.tally.timeless)
 		return nil
-	case !k.cal.Valid(k.cal.DateOf(s.At)):
+	case !k.cal.Covers(k.cal.DateOf(s.At)):
 		k.tally.apart(&k.tally.outside)
 		return nil
 	}
@@ -201,7 +201,7 @@ func (k *Checker) move(state, event string) *procedure.Move {
 const waiveAll = casefile.WaiveBy | casefile.WaiveNotBy | casefile.WaiveNeeds | casefile.WaiveTimed
 
 func (k *Checker) observe(cmd *casefile.Command, w casefile.Waiver, buf *casefile.Decision) error {
-	return casefile.Observe(k.m, k.cal, k.org, &k.c, cmd, k.at, w, buf)
+	return casefile.DecideObserved(k.m, k.cal, k.org, &k.c, cmd, k.at, w, buf)
 }
 
 // apply folds what was decided into the case, and counts what passed.
@@ -234,7 +234,7 @@ func (k *Checker) place(event string) error {
 	if to == k.c.State && !k.c.Suspended() {
 		return k.remark(cmd)
 	}
-	if err := casefile.Place(k.m, k.cal, k.org, &k.c, cmd, to, k.at, &k.buf); err != nil {
+	if err := casefile.ForceState(k.m, k.cal, k.org, &k.c, cmd, to, k.at, &k.buf); err != nil {
 		return err
 	}
 	return k.apply(&k.buf)
@@ -244,7 +244,7 @@ func (k *Checker) place(event string) error {
 func (k *Checker) remark(cmd *casefile.Command) error {
 	return casefile.Apply(&k.c, &casefile.Entry{
 		Seq: k.c.Seq + 1, At: k.at, Kind: casefile.Observed, Event: cmd.Event, Actor: cmd.Actor,
-		Rules: casefile.Rules, Calendar: k.c.Calendar, Holder: k.c.Holder,
+		Rules: casefile.RulesEdition, Calendar: k.c.Calendar, Holder: k.c.Holder,
 		To: k.c.State, Outcome: k.c.Outcome, Wait: k.c.Wait,
 	})
 }
@@ -322,7 +322,7 @@ func (k *Checker) ask(event, from string) (string, error) {
 	k.c = *whole.Clone()
 	cmd := k.command(event)
 	if k.c.State != from || k.c.Suspended() {
-		if err := casefile.Place(k.m, k.cal, k.org, &k.c, &casefile.Command{}, from, k.at, &k.scratch); err != nil {
+		if err := casefile.ForceState(k.m, k.cal, k.org, &k.c, &casefile.Command{}, from, k.at, &k.scratch); err != nil {
 			return "", err
 		}
 		k.c = *k.scratch.After().Clone()

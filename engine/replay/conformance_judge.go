@@ -208,7 +208,7 @@ func (k *Checker) put(cmd *casefile.Command, w casefile.Waiver) (*casefile.Refus
 // command is the event as somebody puts it to the engine.
 func (k *Checker) command(event string) *casefile.Command {
 	s := &k.seen
-	cmd := &casefile.Command{Event: event, Given: s.Given, Documents: s.Documents, Lacks: s.Lacks}
+	cmd := &casefile.Command{Event: event, Inputs: s.Given, Documents: s.Documents, Lacks: s.Lacks}
 	if s.Person != "" {
 		cmd.Actor = person + s.Person
 	}
@@ -265,6 +265,6 @@ func branchOf(entries []casefile.Entry, event string) int {
 func (k *Checker) carries(name string) bool {
 	s := &k.seen
 	return name == procedure.NeedLacks && len(s.Lacks) > 0 ||
-		slices.ContainsFunc(s.Given, func(g casefile.Given) bool { return g.Name == name }) ||
+		slices.ContainsFunc(s.Given, func(g casefile.Input) bool { return g.Name == name }) ||
 		slices.ContainsFunc(s.Documents, func(d casefile.Document) bool { return d.Name == name })
 }

@@ -148,7 +148,7 @@ func TestChildren(t *testing.T) {
 		t.Fatal(faults)
 	}
 	given := func(v string, s ObservedEvent) ObservedEvent {
-		s.Given = append(s.Given, casefile.Given{Name: "ask", Text: v})
+		s.Given = append(s.Given, casefile.Input{Name: "ask", Text: v})
 		return s
 	}
 	for _, c := range []struct {

@@ -118,7 +118,7 @@ func (s ObservedEvent) person(name string) ObservedEvent {
 }
 
 func (s ObservedEvent) floors(n string) ObservedEvent {
-	s.Given = append(s.Given, casefile.Given{Name: "floors", Text: n})
+	s.Given = append(s.Given, casefile.Input{Name: "floors", Text: n})
 	return s
 }
 

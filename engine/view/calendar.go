@@ -35,7 +35,7 @@ func NewBetween(c *calendar.Calendar, from, to string) (b Between, err error) {
 		return b, invalid("ĐẾN không được trước TỪ", "TO must not be before FROM")
 	}
 	first, last := c.DateOf(b.From), c.DateOf(b.To)
-	if !c.Valid(first) || !c.Valid(last) {
+	if !c.Covers(first) || !c.Covers(last) {
 		return b, &calendar.RangeError{Calendar: c.Name(), From: c.Data().From, To: c.Data().To}
 	}
 	if b.OpenDays, err = c.OpenDays(b.From, b.To); err != nil {
@@ -78,16 +78,16 @@ func (d Due) Text(lang i18n.Lang) string { return d.Proof.Text(lang) }
 
 // Year is one year of a calendar.
 type Year struct {
-	Year        int                 `json:"year"`
-	Calendar    string              `json:"calendar"`
-	Title       i18n.Text           `json:"title"`
-	Provisional bool                `json:"provisional"`
-	WorkingDays int                 `json:"working_days"`
-	Months      []Month             `json:"months"`
-	Sessions    []calendar.Sessions `json:"sessions"`
-	Closures    []calendar.Closure  `json:"closures"`
-	Worked      []calendar.Worked   `json:"worked"`
-	Source      []string            `json:"source"`
+	Year        int                  `json:"year"`
+	Calendar    string               `json:"calendar"`
+	Title       i18n.Text            `json:"title"`
+	Provisional bool                 `json:"provisional"`
+	WorkingDays int                  `json:"working_days"`
+	Months      []Month              `json:"months"`
+	Sessions    []calendar.Sessions  `json:"sessions"`
+	Closures    []calendar.Closure   `json:"closures"`
+	Worked      []calendar.WorkedDay `json:"worked"`
+	Source      []string             `json:"source"`
 
 	page calendar.Year // day by day
 }
@@ -104,7 +104,7 @@ func NewYear(c *calendar.Calendar, y calendar.Year) Year {
 	d := c.Data()
 	ans := Year{page: y,
 		Year: y.Year, Calendar: c.Version(), Title: d.Title, Provisional: y.Provisional, WorkingDays: y.WorkingDays,
-		Sessions: d.Sessions, Closures: append([]calendar.Closure{}, y.Closures...), Worked: append([]calendar.Worked{}, y.Worked...),
+		Sessions: d.Sessions, Closures: append([]calendar.Closure{}, y.Closures...), Worked: append([]calendar.WorkedDay{}, y.Worked...),
 		Source: append([]string{}, d.Source...),
 	}
 	for _, m := range y.Months {

@@ -106,7 +106,7 @@ func ShowCity(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (City, er
 				t.journal = append(t.journal, e)
 			}
 			t.entries = len(t.journal)
-			for _, e := range casefile.Standing(t.journal) {
+			for _, e := range casefile.WithoutTakenBack(t.journal) {
 				t.step(&e)
 			}
 			t.journal = nil
@@ -195,7 +195,7 @@ func (t *traveller) step(e *casefile.Entry) {
 	if e.Handover != (casefile.Handover{}) {
 		t.handovers++
 	}
-	if e.Handover.Return > 0 {
+	if e.Handover.ReturnNumber > 0 {
 		t.returns++
 	}
 	switch {

@@ -196,7 +196,7 @@ func shorter(s engine.TightenedLimit, lang i18n.Lang) string {
 	return "«" + s.Title.In(lang) + "»: " + inWords(s.Items, lang)
 }
 
-func inWords(items []organisation.TightItem, lang i18n.Lang) string {
+func inWords(items []organisation.TightenedLimit, lang i18n.Lang) string {
 	list := make([]string, len(items))
 	for i, item := range items {
 		list[i] = provided(item.When != "", item.When+": ") + item.Limit.Text().In(lang)

@@ -165,10 +165,10 @@ func (n *Names) called(unit string, at time.Time) i18n.Text {
 // NewEntry shows an entry in one language.
 func NewEntry(e *casefile.Entry, n Names, lang i18n.Lang) Entry {
 	v := Entry{
-		Seq: e.Seq, At: e.At, Kind: e.Kind, Event: e.Event, Actor: e.Actor, For: e.For, Door: e.Door, Command: e.Command,
+		Seq: e.Seq, At: e.At, Kind: e.Kind, Event: e.Event, Actor: e.Actor, For: e.For, Door: e.Channel, Command: e.Command,
 		Rules: e.Rules, Register: e.Register, Calendar: e.Calendar, To: e.To, Outcome: string(e.Outcome),
 		Branch: e.Branch, Effective: moment(e.Effective), Reason: !e.Reason.IsZero(), Lacks: e.Lacks,
-		Slips: e.Slips, Cites: e.Cites, TakesBack: e.TakesBack,
+		Slips: e.Issued, Cites: e.Cites, TakesBack: e.TakesBack,
 	}
 	if !e.Holder.IsZero() {
 		v.Holder = &Holder{
@@ -188,13 +188,13 @@ func NewEntry(e *casefile.Entry, n Names, lang i18n.Lang) Entry {
 		v.Clocks = append(v.Clocks, timerChange(&e.TimerChanges[i]))
 	}
 	if h := e.Handover; h != (casefile.Handover{}) {
-		v.Handover = &Handover{From: h.From, To: h.To, Return: h.Return, Answers: h.Answers}
+		v.Handover = &Handover{From: h.From, To: h.To, Return: h.ReturnNumber, Answers: h.Reverses}
 	}
 	if m := e.Deadline; m != (casefile.DeadlineEvent{}) {
 		v.Mark = &Mark{Clock: m.Timer, Run: m.Run, Due: moment(m.Due), Class: string(m.Class), Reason: string(m.Reason), Lifts: m.Lifts}
 	}
-	for i := range e.Orders {
-		o := &e.Orders[i]
+	for i := range e.ChildRequests {
+		o := &e.ChildRequests[i]
 		v.Children = append(v.Children, Child{ID: o.ID, Name: o.Name, Procedure: o.Procedure, Title: n.Words.Children[o.Procedure].Title.In(lang), District: o.District})
 	}
 	if c := e.Child; c.ID != "" {
@@ -226,7 +226,7 @@ func datum(d *casefile.Datum) any {
 
 func timerChange(t *casefile.TimerChange) TimerChange {
 	v := TimerChange{
-		Name: t.Timer, Kind: string(t.Kind), Run: t.Run, Old: moment(t.Old),
+		Name: t.Timer, Kind: string(t.Kind), Run: t.Run, Old: moment(t.OldDue),
 		Due: moment(t.Due), Target: moment(t.Target), Promised: moment(t.Promised),
 	}
 	if t.Kind == casefile.TimerStart || t.Kind == casefile.TimerExtend {
@@ -300,14 +300,14 @@ func (s *sentence) title(titles map[string]i18n.Text, name string) string {
 
 func (s *sentence) entry(e *casefile.Entry) string {
 	parts := []string{s.deed(e)}
-	if e.Door == engine.WithToken {
+	if e.Channel == engine.WithToken {
 		parts = append(parts, s.Say("qua một chương trình", "by a program"))
 	}
 	if e.Kind.ChangesState() && e.Outcome == "" {
 		parts = append(parts, s.Say("đơn vị xử lý: ", "held by ")+s.holding(e).In(s.Lang))
 	}
-	if h := e.Handover; h.Return > 0 {
-		parts = append(parts, s.Say("trả lại lần ", "return no. ")+strconv.Itoa(h.Return))
+	if h := e.Handover; h.ReturnNumber > 0 {
+		parts = append(parts, s.Say("trả lại lần ", "return no. ")+strconv.Itoa(h.ReturnNumber))
 	}
 	for i := range e.TimerChanges {
 		if t := s.change(&e.TimerChanges[i]); t != "" {
@@ -324,11 +324,11 @@ func (s *sentence) entry(e *casefile.Entry) string {
 			}
 		}
 	}
-	for _, d := range e.Slips {
+	for _, d := range e.Issued {
 		parts = append(parts, issued[d].In(s.Lang))
 	}
-	for i := range e.Orders {
-		parts = append(parts, s.Say("lập hồ sơ thành phần: ", "opens child: ")+cmp.Or(s.Words.Children[e.Orders[i].Procedure].Title.In(s.Lang), e.Orders[i].Name))
+	for i := range e.ChildRequests {
+		parts = append(parts, s.Say("lập hồ sơ thành phần: ", "opens child: ")+cmp.Or(s.Words.Children[e.ChildRequests[i].Procedure].Title.In(s.Lang), e.ChildRequests[i].Name))
 	}
 	return strings.Join(parts, "; ")
 }
@@ -400,7 +400,7 @@ func (s *sentence) deed(e *casefile.Entry) string {
 		return s.Say("đủ giấy tờ được yêu cầu; việc tiếp theo: ", "the papers asked for are there; next: ") + event
 	case casefile.ChildEnded:
 		return s.Say("hồ sơ thành phần kết thúc: ", "child ended: ") + cmp.Or(s.parts[e.Child.ID].number, e.Child.ID) + ", " + cmp.Or(s.parts[e.Child.ID].words.States[e.Child.State].In(s.Lang), s.word(string(e.Child.Outcome)))
-	case casefile.Told:
+	case casefile.Notified:
 		if e.Event == casefile.EventParentEnded {
 			return s.Say("hồ sơ mẹ đã kết thúc", "the parent has ended")
 		}
@@ -500,7 +500,7 @@ func (s *sentence) change(t *casefile.TimerChange) string {
 	case casefile.TimerExtend:
 		return what + s.Say(" gia hạn đến ", " extended until ") + due
 	case casefile.TimerMove, casefile.TimerRecompute:
-		if t.Due.Equal(t.Old) {
+		if t.Due.Equal(t.OldDue) {
 			return ""
 		}
 		return what + s.Say(" điều chỉnh đến ", " moved to ") + due
@@ -528,7 +528,7 @@ func (n *Names) Brief(e *Entry, lang i18n.Lang) (what, to string) {
 	}
 	title := n.Words.Events[e.Event]
 	if title.IsZero() {
-		title = casefile.Builtins[e.Event]
+		title = casefile.BuiltinTitles[e.Event]
 	}
 	if what = title.In(lang); what == "" || e.Actor == casefile.Engine && e.Kind != casefile.Moved || e.Kind == casefile.RefusedByPolicy {
 		_, what, _ = strings.Cut(": "+e.Says, e.By+": ")

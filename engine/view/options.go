@@ -61,7 +61,7 @@ func newNext(n *engine.Option, lang i18n.Lang) Next {
 	for i := range n.Fields {
 		f := &n.Fields[i]
 		out := FormField{
-			Name: f.Name, Title: f.Title.In(lang), Kind: f.Kind, Type: orNull(f.Type), Need: f.Need, Given: f.Given,
+			Name: f.Name, Title: f.Title.In(lang), Kind: f.Kind, Type: orNull(f.Type), Need: f.Need, Given: f.Filled,
 			Min: orNull(f.Min), Max: orNull(f.Max), MaxBytes: f.MaxBytes,
 		}
 		for _, c := range f.Choices {
@@ -125,9 +125,9 @@ func (o Options) Text(lang i18n.Lang) string {
 
 func (f *FormField) row(p *Printer) []string {
 	need := map[casefile.FieldNeed]string{
-		casefile.Required: p.Say("bắt buộc", "required"),
-		casefile.Optional: p.Say("không bắt buộc", "optional"),
-		casefile.Depends:  p.Say("tùy nội dung khác", "depends on the others"),
+		casefile.Required:    p.Say("bắt buộc", "required"),
+		casefile.Optional:    p.Say("không bắt buộc", "optional"),
+		casefile.Conditional: p.Say("tùy nội dung khác", "depends on the others"),
 	}[f.Need]
 	if f.Given {
 		need = p.Say("đã có", "given")

@@ -32,7 +32,7 @@ func ParseDueQuestion(line []byte) (q DueQuestion, err error) {
 	if !utf8.Valid(line) {
 		return q, invalid("dòng không phải UTF-8", "the line is not UTF-8")
 	}
-	line = []byte(i18n.Plain(string(line)))
+	line = []byte(i18n.Normalise(string(line)))
 	dec := json.NewDecoder(bytes.NewReader(line))
 	if t, _ := dec.Token(); t != json.Delim('{') || !json.Valid(line) {
 		return q, invalid("dòng không phải một đối tượng JSON", "the line is not one JSON object")
@@ -103,7 +103,7 @@ func (q *DueQuestion) limit() (calendar.Limit, error) {
 		return l, err
 	}
 	var ok bool
-	if l.Cut, ok = calendar.ParseCut(*q.Cutoff); !ok {
+	if l.CutOff, ok = calendar.ParseCutOff(*q.Cutoff); !ok {
 		return l, invalid("giờ chốt "+strconv.Quote(*q.Cutoff)+" không đọc được; viết như 15:00", "cut-off "+strconv.Quote(*q.Cutoff)+" is not understood; write as in 15:00")
 	}
 	return l, l.Check()

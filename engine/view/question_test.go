@@ -23,7 +23,7 @@ func FuzzDueQuestion(f *testing.F) {
 		if err == nil {
 			due, err = q.Answer(cal)
 		}
-		if err == nil && due.Text(i18n.VI) == "" || err != nil && i18n.Of(err).VI == i18n.Of(err).EN {
+		if err == nil && due.Text(i18n.VI) == "" || err != nil && i18n.ErrorText(err).VI == i18n.ErrorText(err).EN {
 			t.Errorf("%q: %+v, %v", line, due, err)
 		}
 	})

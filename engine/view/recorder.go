@@ -31,7 +31,7 @@ func newRecorder(ctx context.Context, eng *engine.Engine, d *engine.District, ch
 	var districts, bound []string
 	for _, ch := range changes {
 		switch organisation.Kind(ch.Kind) {
-		case organisation.ContinuesFact, organisation.ContinuedFact:
+		case organisation.ContinuesFact, organisation.ContinuedByFact:
 			districts = append(districts, ch.Key)
 		case organisation.BindingFact:
 			var units []string
@@ -60,7 +60,7 @@ func newRecorder(ctx context.Context, eng *engine.Engine, d *engine.District, ch
 		if ch.Kind != string(organisation.UnitFact) || ch.Body == "" || r.units[ch.Key] != "" {
 			continue
 		}
-		u, err := organisation.Read[organisation.Unit](ch.Body)
+		u, err := organisation.ParseBody[organisation.Unit](ch.Body)
 		if err != nil {
 			return nil, err
 		}
@@ -97,7 +97,7 @@ func (r *recorder) change(ch *register.Change) (string, error) {
 		return told(ch, r.tightening)
 	case organisation.ContinuesFact:
 		return r.Say("tiếp nối ", "continues ") + titled(r.units, ch.Key), nil
-	case organisation.ContinuedFact:
+	case organisation.ContinuedByFact:
 		return r.Say("nay thuộc ", "part of ") + titled(r.units, ch.Key) + provided(ch.Body == "", r.Say(": bỏ", ": taken back")), nil
 	}
 	return "", fmt.Errorf("record %d is of an unknown kind %q", ch.Position, ch.Kind)
@@ -154,8 +154,8 @@ func (r *recorder) version(n *int) string {
 	return r.Say("phiên bản ", "version ") + fmt.Sprint(*n)
 }
 
-func (r *recorder) tightening(key string, old, now *[]organisation.TightItem) string {
-	limits := func(items *[]organisation.TightItem) string {
+func (r *recorder) tightening(key string, old, now *[]organisation.TightenedLimit) string {
+	limits := func(items *[]organisation.TightenedLimit) string {
 		if items == nil {
 			return r.Say("theo thủ tục", "as the procedure says")
 		}

@@ -442,7 +442,7 @@ func (r *reporter) tell(d *engine.District, t *engine.Report, journals map[strin
 	for _, x := range t.Sum.Stands {
 		if r.Unit == "" || r.Unit == x.Unit {
 			doc.Standing = append(doc.Standing, Stand{x.Unit, unitTitle(d, x.Unit, lang), x.Procedure, x.Title.In(lang), x.State, x.Step.In(lang), x.Cases, x.Late, x.Since})
-			if u := unitOf(d, x.Unit); r.To == "" && u != nil && len(u.Able(x.Role)) == 0 {
+			if u := unitOf(d, x.Unit); r.To == "" && u != nil && len(u.OfficersInRole(x.Role)) == 0 {
 				doc.vacant(Vacancy{Unit: x.Unit, UnitTitle: u.Title.In(lang), Role: x.Role, RoleTitle: titled(roles, x.Role), Cases: x.Cases})
 			}
 		}

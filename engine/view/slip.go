@@ -87,7 +87,7 @@ func FormOf(kind SlipKind, received calendar.Date) (Form, bool) {
 // withdraws gets the notice of stopping, whether or not the procedure says so (Circular
 // 03/2025/TT-VPCP art. 7).
 func SlipsOf(e *casefile.Entry) (kinds []SlipKind) {
-	for _, d := range e.Slips {
+	for _, d := range e.Issued {
 		if d != procedure.Notice && d != procedure.Result {
 			kinds = append(kinds, SlipKind(d))
 		}
@@ -226,14 +226,14 @@ func contact(ctx context.Context, eng *engine.Engine, c *engine.Case) (address, 
 // promise is when the result is promised by the time limits of a case: the last date of
 // those that run, or of all once none does. That of an apology counts, too.
 func promise(clocks []casefile.Timer) (due time.Time, limit string) {
-	runs := slices.ContainsFunc(clocks, func(k casefile.Timer) bool { return k.On })
+	runs := slices.ContainsFunc(clocks, func(k casefile.Timer) bool { return k.Active })
 	for i := range clocks {
 		k := &clocks[i]
 		last := k.Due
 		if k.Promised.After(last) {
 			last = k.Promised
 		}
-		if k.On == runs && last.After(due) {
+		if k.Active == runs && last.After(due) {
 			due, limit = last, k.Limit.Text().VI
 		}
 	}
@@ -266,7 +266,7 @@ func (s *Slip) handovers(h *history.History, names *Names) {
 		}) {
 			x.Result = "Quá hạn"
 		}
-		x.Note = cmp.Or(names.Words.Events[e.Event], casefile.Builtins[e.Event]).VI
+		x.Note = cmp.Or(names.Words.Events[e.Event], casefile.BuiltinTitles[e.Event]).VI
 		if to.Return > 0 {
 			x.Note += fmt.Sprintf(" (lần %d)", to.Return)
 		}
@@ -323,7 +323,7 @@ func ShowRegister(ctx context.Context, eng *engine.Engine, district, person stri
 		}
 		clocks := make([]casefile.Timer, len(c.Clocks))
 		for j, k := range c.Clocks {
-			clocks[j] = casefile.Timer{On: k.On, Due: k.Due, Promised: k.Promised}
+			clocks[j] = casefile.Timer{Active: k.On, Due: k.Due, Promised: k.Promised}
 		}
 		if due, _ := promise(clocks); !due.IsZero() {
 			x.Due = date(DueDate(cal, due))

@@ -40,7 +40,7 @@ func TestCut(t *testing.T) {
 // A return that the loop policy refused moved nothing.
 func TestARefusedReturnIsNoHandover(t *testing.T) {
 	var w traveller
-	there, back := casefile.Handover{From: "a", To: "b"}, casefile.Handover{From: "b", To: "a", Return: 1, Answers: 2}
+	there, back := casefile.Handover{From: "a", To: "b"}, casefile.Handover{From: "b", To: "a", ReturnNumber: 1, Reverses: 2}
 	for _, e := range []casefile.Entry{
 		{Kind: casefile.Opened}, {Kind: casefile.Moved, Handover: there}, {Kind: casefile.RefusedByPolicy, Handover: back}, {Kind: casefile.Moved, Handover: back},
 	} {

@@ -84,13 +84,13 @@ func (w *way) entry(e *history.Entry) {
 		x.Refused, x.Toward = true, w.at(e.Entry, e.Handover.To)
 	}
 	w.Entries = append(w.Entries, x)
-	for i := range e.Orders {
-		title := e.Orders[i].Procedure
-		if t := w.names.Units[e.Orders[i].Unit]; !t.IsZero() && !e.Orders[i].Elsewhere {
+	for i := range e.ChildRequests {
+		title := e.ChildRequests[i].Procedure
+		if t := w.names.Units[e.ChildRequests[i].Unit]; !t.IsZero() && !e.ChildRequests[i].InOtherDistrict {
 			title = t.In(w.lang)
 		}
 		w.Asked = append(w.Asked, thread.Asked{Office: thread.Lane{Title: title}, By: lane, From: e.At})
-		w.asked = append(w.asked, e.Orders[i].ID)
+		w.asked = append(w.asked, e.ChildRequests[i].ID)
 	}
 	if i := slices.Index(w.asked, e.Child.ID); i >= 0 && e.Kind == casefile.ChildEnded {
 		w.Asked[i].To = e.At
@@ -103,7 +103,7 @@ func (w *way) stretch(e *history.Entry, c *casefile.Case, end time.Time) {
 	if !end.After(e.At) {
 		return
 	}
-	s := thread.Stretch{Lane: w.lane, From: e.At, To: end, Due: c.Visit.Due, Returned: e.Handover.Return > 0}
+	s := thread.Stretch{Lane: w.lane, From: e.At, To: end, Due: c.Visit.Due, Returned: e.Handover.ReturnNumber > 0}
 	switch {
 	case c.Suspended():
 		s.Kind = thread.Suspended
@@ -131,9 +131,9 @@ func MarkWay(t *thread.Thread, c *engine.Case, h *history.History, found []Findi
 	}
 	for i := range h.Case.Clocks {
 		k := &h.Case.Clocks[i]
-		if title := h.Machine.Clock(k.Name).Title; k.On && !k.Paused() {
+		if title := h.Machine.Clock(k.Name).Title; k.Active && !k.Paused() {
 			mark(title, k.Due, k.Expired)
-		} else if !k.On && k.Stopped.Equal(h.Settled) && t.Result.IsZero() && !k.Due.IsZero() {
+		} else if !k.Active && k.Stopped.Equal(h.Settled) && t.Result.IsZero() && !k.Due.IsZero() {
 			mark(title, k.Due, false)
 			t.Result, t.ResultWords = h.Settled, Saved(cal, h.Settled, k.Due).In(lang)
 			t.Limits[0], t.Limits[len(t.Limits)-1] = t.Limits[len(t.Limits)-1], t.Limits[0] // the one that it is measured by

@@ -407,7 +407,7 @@ func (m *Morning) days(from, to calendar.Date) int {
 	n := 0
 	for d := from + 1; d <= to; d++ {
 		open := d.Weekday() != time.Saturday && d.Weekday() != time.Sunday
-		if m.Calendar.Valid(d) {
+		if m.Calendar.Covers(d) {
 			open = len(m.Calendar.Hours(d)) > 0
 		}
 		if open {

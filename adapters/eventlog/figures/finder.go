@@ -98,7 +98,7 @@ func (f *finder) find() {
 		for _, seq := range x.Cites {
 			out.Events = append(out.Events, f.events[seq-1])
 		}
-		if hours := f.system.Hours; hours.Valid(hours.DateOf(x.From)) && hours.Valid(hours.DateOf(x.To)) {
+		if hours := f.system.Hours; hours.Covers(hours.DateOf(x.From)) && hours.Covers(hours.DateOf(x.To)) {
 			working := seconds(x.Lost)
 			out.Working = &working
 		}

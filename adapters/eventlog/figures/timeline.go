@@ -163,7 +163,7 @@ func between(cal *calendar.Calendar, a, b *moment) (working time.Duration, known
 
 // beyond reports whether the calendar does not hold for an event's date.
 func beyond(cal *calendar.Calendar, m *moment) bool {
-	return !cal.Valid(cal.DateOf(time.UnixMicro(m.at)))
+	return !cal.Covers(cal.DateOf(time.UnixMicro(m.at)))
 }
 
 func seconds(d time.Duration) Float { return Float(d.Microseconds()) / second }

@@ -191,7 +191,7 @@ func (d *district) workingDay(date calendar.Date, days int) calendar.Date {
 	if days < 0 {
 		step, days = -1, -days
 	}
-	for days > 0 && d.cal.Valid(date) {
+	for days > 0 && d.cal.Covers(date) {
 		if date += step; len(d.cal.Hours(date)) > 0 {
 			days--
 		}

@@ -271,6 +271,6 @@ func (x *life) answered(drafted, signed int) {
 // lies has somebody take a letter, and do nothing until so many working minutes before
 // it is due.
 func (x *life) lies(left int) {
-	at, err := x.cal.Before(calendar.Limit{N: int64(left), Unit: calendar.WorkingMinute}, x.clock()())
+	at, err := x.cal.BeforeDue(calendar.Limit{N: int64(left), Unit: calendar.WorkingMinute}, x.clock()())
 	x.need(err == nil && x.take() && x.restUntil(at))
 }

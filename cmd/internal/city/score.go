@@ -237,7 +237,7 @@ func (x *life) shelved() (l Label) {
 // case before that.
 func (x *life) stopped(v *engine.Case, e *casefile.Entry) {
 	indicator, unit, since := "parked-clock", v.Holder.Unit, x.city.now
-	switch asked := slices.Contains(e.Slips, procedure.SupplementRequest); {
+	switch asked := slices.Contains(e.Issued, procedure.SupplementRequest); {
 	case asked && e.Outcome == "":
 		indicator, unit, since = "supplement-at-deadline", x.longest(v), v.Opened
 	case asked, !e.ByOfficer(), e.Kind != casefile.Suspended && (e.Wait == "" || e.Wait == procedure.WaitsForApplicant):

@@ -175,7 +175,7 @@ func (x *life) warning() (first time.Time) {
 			if w.Percent > 0 || w.After {
 				continue
 			}
-			if at, err := x.cal.Before(w.Limit, k.Due); err == nil && at.After(x.city.now) && (first.IsZero() || at.Before(first)) {
+			if at, err := x.cal.BeforeDue(w.Limit, k.Due); err == nil && at.After(x.city.now) && (first.IsZero() || at.Before(first)) {
 				first = at
 			}
 		}

@@ -148,14 +148,14 @@ func (x *life) move(o *casefile.Option, actor, whom string, mind ...func(*engine
 	if o.Move.Branches[max(answer.Entry.Branch, 1)-1].SendsBack {
 		x.sentBack(&answer.Entry)
 	}
-	if slices.Contains(answer.Entry.Slips, procedure.SupplementRequest) {
+	if slices.Contains(answer.Entry.Issued, procedure.SupplementRequest) {
 		x.asks()
 	}
-	x.sorry = x.sorry || slices.Contains(answer.Entry.Slips, procedure.Apology)
+	x.sorry = x.sorry || slices.Contains(answer.Entry.Issued, procedure.Apology)
 	if answer.Entry.To != "" {
 		x.mates[x.visit()] = x.mate
 	}
-	if len(answer.Entry.Orders) > 0 || answer.Entry.Outcome != "" {
+	if len(answer.Entry.ChildRequests) > 0 || answer.Entry.Outcome != "" {
 		x.must(c.advance())
 	}
 	if h := &answer.Entry.Holder; shelved.Indicator != "" && !h.IsZero() && (h.Unit != before.Holder.Unit || h.Role != before.Holder.Role) {

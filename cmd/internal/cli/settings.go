@@ -80,7 +80,7 @@ func (a *App) Configure(c *cobra.Command, file string, check func() []i18n.Text)
 func unknownSetting(file, name string, all []Setting) i18n.Text {
 	t := i18n.Text{VI: "tệp " + file + ": không có thiết lập " + Quote(name), EN: "file " + file + ": no setting " + Quote(name)}
 	for _, s := range all {
-		if i18n.Near(name, s.Name) {
+		if i18n.IsNear(name, s.Name) {
 			t.VI, t.EN = t.VI+"; có "+s.Name, t.EN+"; there is "+s.Name
 		}
 	}

@@ -150,7 +150,7 @@ func (f *file) judge(by due, now time.Time) verdict {
 	for i := range f.Case.Clocks {
 		k := &f.Case.Clocks[i]
 		at := now
-		if !k.On {
+		if !k.Active {
 			at = k.Stopped
 		}
 		one := f.clock(k, by, at)
@@ -171,12 +171,12 @@ func (f *file) judge(by due, now time.Time) verdict {
 func (f *file) clock(k *casefile.Timer, by due, at time.Time) verdict {
 	switch {
 	case by == first:
-		return limited(k, k.First, f.Calendar, at)
+		return limited(k, k.FirstDue, f.Calendar, at)
 	case by == promised && !k.Promised.IsZero():
 		return limited(k, k.Promised, f.Calendar, at)
 	case slices.Contains(f.overdue, k.Name):
 		return late
-	case k.Due.IsZero() && !k.First.IsZero(): // it ended while it stood still
+	case k.Due.IsZero() && !k.FirstDue.IsZero(): // it ended while it stood still
 		return inTime
 	}
 	return limited(k, k.Due, f.Calendar, at)
@@ -243,7 +243,7 @@ func (s *Sum) desk(f *file, e *history.Entry) {
 	if !moved && e.Holder.Unit == c.Holder.Unit && e.Kind != casefile.Suspended && e.Kind != casefile.Resumed && !e.Turns() {
 		return
 	}
-	at := e.HoldsFrom()
+	at := e.EffectiveAt()
 	s.leave(f, c, at)
 	if f.since = at; !moved || !working(c) || at.Before(s.From) {
 		return

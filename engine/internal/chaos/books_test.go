@@ -25,14 +25,14 @@ func TestTheBooksNoticeABrokenPromise(t *testing.T) {
 	born := func(seq int64, of string) casefile.Entry {
 		return casefile.Entry{Seq: seq, Kind: casefile.Opened, Opening: &casefile.Opening{Parent: casefile.CaseRef{Case: of, District: "north"}}}
 	}
-	ordered := casefile.Entry{Seq: 1, Kind: casefile.Opened, Orders: []casefile.ChildOrder{{ID: "kid"}}}
+	ordered := casefile.Entry{Seq: 1, Kind: casefile.Opened, ChildRequests: []casefile.ChildRequest{{ID: "kid"}}}
 	timer := casefile.DeadlineEvent{Timer: "legal", Due: noon.Add(-time.Hour)}
 	for words, story := range map[string]func(l *ledger, b *books){
 		"": func(l *ledger, b *books) {
 			heard(l, saysTry, noon, 0)
 			heard(l, saysDone, noon, 1)
 			heard(l, saysAgain, noon, 1)
-			entry(b, "c", casefile.Entry{Seq: 1, Command: command, Kind: casefile.Opened, Orders: ordered.Orders})
+			entry(b, "c", casefile.Entry{Seq: 1, Command: command, Kind: casefile.Opened, ChildRequests: ordered.ChildRequests})
 			entry(b, "c", casefile.Entry{Seq: 2, Kind: casefile.Stayed})
 			entry(b, "c", casefile.Entry{Seq: 3, Kind: casefile.Warned, Deadline: timer})
 			entry(b, "c", casefile.Entry{Seq: 4, Kind: casefile.TakenBack, TakesBack: 2})
@@ -100,8 +100,8 @@ func TestTheBooksNoticeABrokenPromise(t *testing.T) {
 			entry(b, "kid", casefile.Entry{Seq: 2, Kind: casefile.Moved, Outcome: "done"})
 		},
 		"told twice": func(_ *ledger, b *books) {
-			entry(b, "c", casefile.Entry{Seq: 1, Kind: casefile.ChildEnded, Child: casefile.Answer{ID: "kid"}})
-			entry(b, "c", casefile.Entry{Seq: 2, Kind: casefile.ChildEnded, Child: casefile.Answer{ID: "kid"}})
+			entry(b, "c", casefile.Entry{Seq: 1, Kind: casefile.ChildEnded, Child: casefile.FamilyEvent{ID: "kid"}})
+			entry(b, "c", casefile.Entry{Seq: 2, Kind: casefile.ChildEnded, Child: casefile.FamilyEvent{ID: "kid"}})
 		},
 		"under fence 1, after 7 under 2": func(l *ledger, _ *books) {
 			l.hear("n1", &line{What: saysFence, District: "north", Fence: 1, Position: 8})

@@ -169,8 +169,8 @@ func (b *books) entry(district, id string, e *casefile.Entry, written time.Time)
 		}
 		b.places[cmd] = place{district, id, e.Seq}
 	}
-	for i := range e.Orders {
-		b.orders[e.Orders[i].ID]++
+	for i := range e.ChildRequests {
+		b.orders[e.ChildRequests[i].ID]++
 	}
 	if e.Kind == casefile.ChildEnded {
 		if _, twice := c.ended[e.Child.ID]; twice {
@@ -197,7 +197,7 @@ func (b *books) itself(id string, c *life, e *casefile.Entry, written time.Time)
 		return 0
 	}
 	b.settled++
-	what := fmt.Sprint("visit ", c.visit, " ", e.Kind, " ", e.Event, " ", e.Deadline.Timer, " run ", e.Deadline.Run, " warning ", e.Deadline.Warning, " due ", e.Deadline.Due.UnixMicro())
+	what := fmt.Sprint("visit ", c.visit, " ", e.Kind, " ", e.Event, " ", e.Deadline.Timer, " run ", e.Deadline.Run, " warning ", e.Deadline.WarningIndex, " due ", e.Deadline.Due.UnixMicro())
 	if first, twice := c.fired[what]; twice {
 		b.ledger.fault("case %s: entries %d and %d both say: %s", id, first, e.Seq, what)
 	}

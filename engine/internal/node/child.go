@@ -21,7 +21,7 @@ import (
 // could take it then, at the first at which somebody can: until that it waits, open,
 // for silence is no answer. A child that its procedure refuses ends at once, as
 // cancelled.
-func (n *Node) openChild(ctx context.Context, district string, parent uuid.UUID, e *casefile.Entry, o *casefile.ChildOrder) error {
+func (n *Node) openChild(ctx context.Context, district string, parent uuid.UUID, e *casefile.Entry, o *casefile.ChildRequest) error {
 	id, err := uuid.Parse(o.ID)
 	if err != nil {
 		return fmt.Errorf("child id %q: %w", o.ID, err)
@@ -53,7 +53,7 @@ func (n *Node) openChild(ctx context.Context, district string, parent uuid.UUID,
 	return n.send(ctx, district, parent.String(), casefile.Command{Event: casefile.EventChildEnded, Actor: casefile.Engine, End: end}, e, nil)
 }
 
-func (n *Node) putChild(ctx context.Context, district string, parent uuid.UUID, e *casefile.Entry, o *casefile.ChildOrder, id uuid.UUID, at time.Time) error {
+func (n *Node) putChild(ctx context.Context, district string, parent uuid.UUID, e *casefile.Entry, o *casefile.ChildRequest, id uuid.UUID, at time.Time) error {
 	row, err := n.CaseRow(ctx, district, parent)
 	if err != nil {
 		return err
@@ -68,7 +68,7 @@ func (n *Node) putChild(ctx context.Context, district string, parent uuid.UUID, 
 	}
 	cmd := casefile.Command{Event: casefile.EventOpen, Actor: casefile.Parent, Unit: o.Unit, Documents: o.Documents}
 	for i := range o.Data {
-		cmd.Given = append(cmd.Given, o.Data[i].Given())
+		cmd.Inputs = append(cmd.Inputs, o.Data[i].Input())
 	}
 	child := &casefile.Case{
 		ID: o.ID, District: o.District, Applicant: c.Applicant,
@@ -113,7 +113,7 @@ func (n *Node) endChild(ctx context.Context, c *casefile.Case, e *casefile.Entry
 
 // answerParent reports to an ended parent what its child did when told.
 func (n *Node) answerParent(ctx context.Context, c *casefile.Case, e *casefile.Entry) error {
-	cmd := casefile.Command{Event: casefile.EventChildTold, Actor: casefile.Engine, Answer: &casefile.ChildAnswer{Case: c.ID, Event: e.Child.Event}}
+	cmd := casefile.Command{Event: casefile.EventChildNotified, Actor: casefile.Engine, Reply: &casefile.NoticeReply{Case: c.ID, Event: e.Child.Event}}
 	return n.send(ctx, c.Parent.District, c.Parent.Case, cmd, e, nil)
 }
 
@@ -163,7 +163,7 @@ type waiting struct {
 
 // takenFrom is the first instant, from one on, at which a district runs the procedure
 // of an ordered child; zero while it does not.
-func (n *Node) takenFrom(ctx context.Context, o *casefile.ChildOrder, from time.Time) (time.Time, error) {
+func (n *Node) takenFrom(ctx context.Context, o *casefile.ChildRequest, from time.Time) (time.Time, error) {
 	state, err := n.Districts.Get(ctx, o.District)
 	if err == nil && state.Timeline.At(lift(state, from)).Version(o.Procedure) > 0 {
 		return from, nil
@@ -179,7 +179,7 @@ func (n *Node) takenFrom(ctx context.Context, o *casefile.ChildOrder, from time.
 	}
 	at := lift(state, from)
 	for state.Timeline.At(at).Version(o.Procedure) == 0 {
-		next := state.Timeline.Next(at)
+		next := state.Timeline.NextChange(at)
 		if next.IsZero() {
 			return next, nil
 		}
@@ -189,7 +189,7 @@ func (n *Node) takenFrom(ctx context.Context, o *casefile.ChildOrder, from time.
 }
 
 // await keeps a child in mind that nobody can take.
-func (n *Node) await(ctx context.Context, district string, parent uuid.UUID, e *casefile.Entry, o *casefile.ChildOrder) error {
+func (n *Node) await(ctx context.Context, district string, parent uuid.UUID, e *casefile.Entry, o *casefile.ChildRequest) error {
 	value, err := json.Marshal(waiting{district, parent, e.Seq})
 	if err != nil {
 		return err
@@ -238,8 +238,8 @@ func (n *Node) openNoted(ctx context.Context, note store.Note) error {
 		if err != nil {
 			return err
 		}
-		for i := range e.Orders {
-			o := &e.Orders[i]
+		for i := range e.ChildRequests {
+			o := &e.ChildRequests[i]
 			if o.ID != note.Name {
 				continue
 			}

@@ -108,7 +108,7 @@ func (n *Node) logAfter(ctx context.Context, district string, after, end int64) 
 // isLetter reports whether an entry orders something of other cases; of a
 // case's end and of its answers only a parent is told.
 func isLetter(e *casefile.Entry, parent bool) bool {
-	return len(e.Orders) > 0 || len(e.Notices) > 0 || e.Kind == casefile.Erased || parent && (e.Outcome != "" || e.Kind == casefile.Told)
+	return len(e.ChildRequests) > 0 || len(e.Notices) > 0 || e.Kind == casefile.Erased || parent && (e.Outcome != "" || e.Kind == casefile.Notified)
 }
 
 // open reads a record; it is a message if it orders something.
@@ -188,8 +188,8 @@ func (n *Node) deliverLetter(ctx context.Context, l *message) (acted bool, _ err
 	if e.Kind == casefile.Erased {
 		return true, n.Erase(ctx, district, l.from, e)
 	}
-	for i := range e.Orders {
-		if err := n.openChild(ctx, district, l.from, e, &e.Orders[i]); err != nil {
+	for i := range e.ChildRequests {
+		if err := n.openChild(ctx, district, l.from, e, &e.ChildRequests[i]); err != nil {
 			return acted, err
 		}
 		acted = true
@@ -200,7 +200,7 @@ func (n *Node) deliverLetter(ctx context.Context, l *message) (acted bool, _ err
 		}
 		acted = true
 	}
-	if e.Outcome == "" && e.Kind != casefile.Told {
+	if e.Outcome == "" && e.Kind != casefile.Notified {
 		return acted, nil
 	}
 	row, err := n.CaseRow(ctx, district, l.from)

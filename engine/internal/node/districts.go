@@ -72,7 +72,7 @@ func (d *Districts) Refresh(ctx context.Context, name string) (*register.State, 
 func (d *Districts) Empty(name string) *register.State {
 	d.mu.RLock()
 	defer d.mu.RUnlock()
-	return &register.State{District: name, Like: d.last}
+	return &register.State{District: name, Peer: d.last}
 }
 
 // keep remembers a district, unless more of it is known already, and returns what is.

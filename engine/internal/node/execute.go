@@ -239,7 +239,7 @@ func made(entries []casefile.Entry, cmd *casefile.Command) int {
 // case.
 func delivered(e *casefile.Entry, cmd *casefile.Command) bool {
 	switch e.Kind {
-	case casefile.Opened, casefile.ChildEnded, casefile.Told, casefile.Erased:
+	case casefile.Opened, casefile.ChildEnded, casefile.Notified, casefile.Erased:
 		return e.Event == cmd.Event
 	}
 	return false
@@ -405,13 +405,13 @@ func (n *Node) follow(ctx context.Context, district string, id uuid.UUID, seq in
 
 // Earlier is what an opening of a procedure says of the case that it follows,
 // once all that is due there by an instant has happened.
-func (n *Node) Earlier(ctx context.Context, district string, id uuid.UUID, procedure string, now time.Time) (casefile.Earlier, error) {
+func (n *Node) Earlier(ctx context.Context, district string, id uuid.UUID, procedure string, now time.Time) (casefile.Predecessor, error) {
 	if err := n.settle(ctx, district, id, now); err != nil {
-		return casefile.Earlier{}, err
+		return casefile.Predecessor{}, err
 	}
-	var past casefile.Past
+	var past casefile.PredecessorBuilder
 	err := n.follow(ctx, district, id, math.MaxInt64, func(e *casefile.Entry, _ [32]byte) error { return past.Step(e) })
-	return past.Earlier(procedure), err
+	return past.Predecessor(procedure), err
 }
 
 // Options answers casefile.Forms for a request, which is not executed, and returns what

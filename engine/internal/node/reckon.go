@@ -133,7 +133,7 @@ func (r *Reckoner) reorganised(ctx context.Context, district string) error {
 			return err
 		}
 		c, _, err := r.node.Read(ctx, &row)
-		if err == nil && !casefile.Concerns(state, state.Timeline, c, r.until) {
+		if err == nil && !casefile.IsBehindRegister(state, state.Timeline, c, r.until) {
 			continue
 		}
 		if err := r.one(ctx, store.Key{District: district, Case: row.Case}); err != nil {
@@ -265,7 +265,7 @@ func (f *family) deliver(ctx context.Context) error {
 			if _, err := f.node.deliverLetter(ctx, l); err != nil {
 				return err
 			}
-			for _, o := range l.entry.Orders {
+			for _, o := range l.entry.ChildRequests {
 				id, err := uuid.Parse(o.ID)
 				if err == nil {
 					err = f.join(ctx, store.Key{District: o.District, Case: id})

@@ -324,7 +324,7 @@ func late(m *procedure.Machine, c *casefile.Case) (first time.Time) {
 		look(&c.Visit)
 	}
 	for i := range c.Clocks {
-		if c.Clocks[i].On {
+		if c.Clocks[i].Active {
 			look(&c.Clocks[i])
 		}
 	}

@@ -216,7 +216,7 @@ func (n *Node) correctOpen(ctx context.Context, d *districtWorker, state *regist
 // correctRow sweeps a case if the register has changed for it.
 func (n *Node) correctRow(ctx context.Context, row *store.Row, state *register.State, now time.Time, fence int64) ([]Reassignment, error) {
 	c, _, err := n.Read(ctx, row)
-	if err != nil || !casefile.Concerns(state, state.Timeline, c, now) {
+	if err != nil || !casefile.IsBehindRegister(state, state.Timeline, c, now) {
 		return nil, err
 	}
 	from := c.Holder

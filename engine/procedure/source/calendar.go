@@ -60,7 +60,7 @@ func calendarKeys(d *calendar.Data) mapping {
 	}
 }
 
-func worked(w *calendar.Worked) mapping {
+func worked(w *calendar.WorkedDay) mapping {
 	return mapping{
 		required("date", date(&w.Date)),
 		required("for", date(&w.For)),

@@ -211,7 +211,7 @@ func tightening(t *organisation.Tightening, name string) decoder {
 				r.fault("C04", path, l.Limit.String(), wantCounted)
 				continue
 			}
-			t.Items = append(t.Items, organisation.TightItem{When: l.When, Limit: l.Limit.Limit})
+			t.Items = append(t.Items, organisation.TightenedLimit{When: l.When, Limit: l.Limit.Limit})
 		}
 	})
 }

@@ -155,7 +155,7 @@ func (c *districtCheck) foreign(path string, bindings []organisation.Binding, in
 				continue
 			}
 			there, _ := inForce(district)
-			if there == nil || there.Unit(there.Now(unit)) != nil {
+			if there == nil || there.Unit(there.CurrentUnit(unit)) != nil {
 				continue
 			}
 			var ids []string
@@ -277,7 +277,7 @@ func allowances(m *procedure.Machine) []string {
 
 // tighter reports whether no item is looser than the limit in its place, under
 // the same guard.
-func tighter(items []organisation.TightItem, limits []procedure.GuardedLimit) bool {
+func tighter(items []organisation.TightenedLimit, limits []procedure.GuardedLimit) bool {
 	if len(items) != len(limits) {
 		return false
 	}
@@ -312,13 +312,13 @@ func atMost(a, b calendar.Limit) bool {
 
 // cutRank orders cut-offs; none is the latest.
 func cutRank(l calendar.Limit) int {
-	switch l.Cut {
+	switch l.CutOff {
 	case 0:
 		return 24 * 60
-	case calendar.CutMidnight:
+	case calendar.CutOffMidnight:
 		return 0
 	}
-	return l.Cut
+	return l.CutOff
 }
 
 // longest compiles the procedure with the shorter allowances and passes on what

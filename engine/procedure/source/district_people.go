@@ -20,14 +20,14 @@ func (c *districtCheck) people(p *organisation.Procedure, m *procedure.Machine) 
 		at, units := c.bound(path, p, role.Name)
 		var empty []*organisation.Unit
 		for _, id := range units {
-			if u := c.unit(id); u != nil && len(u.Able(role.Name)) == 0 {
+			if u := c.unit(id); u != nil && len(u.OfficersInRole(role.Name)) == 0 {
 				empty = append(empty, u)
 			}
 		}
 		if len(empty) == 0 || len(empty) < len(units) && !holds(role.Name) || !acts(m, role.Name) || c.said(at, at) {
 			continue // nobody has to do anything there, or somebody else can make the move
 		}
-		known := c.now.Version(p.Name) == p.Version && slices.Equal(c.now.Bound(p.Name, role.Name), units)
+		known := c.now.Version(p.Name) == p.Version && slices.Equal(c.now.BoundUnits(p.Name, role.Name), units)
 		for _, u := range empty {
 			c.vacant(at, role.Name, u, known)
 		}
@@ -41,7 +41,7 @@ func (c *districtCheck) vacant(at, role string, u *organisation.Unit, known bool
 	if len(u.Officers) > 0 {
 		var who []string
 		for _, o := range u.Officers {
-			who = append(who, c.file.Called(o.ID))
+			who = append(who, c.file.DisplayName(o.ID))
 		}
 		list := strings.Join(who, ", ")
 		vi, en = "; giao cho một trong số: "+list+", hoặc gắn với đơn vị khác", "; give it to one of: "+list+"; or bind another unit"
@@ -82,7 +82,7 @@ func (c *districtCheck) separated(path string, p *organisation.Procedure, m *pro
 				if e := m.Event(event); e != nil {
 					first = e.Title
 				}
-				who := c.file.Called(able[0])
+				who := c.file.DisplayName(able[0])
 				c.words(path, "chỉ "+who+" được làm bước «"+mv.Title.VI+"»; hồ sơ nào người đó đã làm bước «"+first.VI+"» thì không còn ai làm tiếp; thêm một người",
 					"only "+who+" may make the move «"+mv.Title.EN+"»; where they also made «"+first.EN+"», nobody is left for it; add another officer")
 				c.faults[len(c.faults)-1].Warning = true
@@ -116,7 +116,7 @@ func (c *districtCheck) able(path string, p *organisation.Procedure, s *procedur
 		_, units := c.bound(path, p, role)
 		for _, id := range units {
 			if u := c.unit(id); u != nil {
-				list = append(list, u.Able(role)...)
+				list = append(list, u.OfficersInRole(role)...)
 			}
 		}
 	}

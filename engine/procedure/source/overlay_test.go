@@ -75,7 +75,7 @@ func TestADistrictOnlyTightens(t *testing.T) {
 		if own.N = rapid.Int64Range(1, 2*max(1, a.limit.N)).Draw(r, "n"); own.Unit == calendar.SameDay {
 			own.N = 0
 		}
-		own.Cut = rapid.SampledFrom([]int{a.limit.Cut, a.limit.Cut, 0, 14 * 60, 16 * 60}).Draw(r, "cut-off")
+		own.CutOff = rapid.SampledFrom([]int{a.limit.CutOff, a.limit.CutOff, 0, 14 * 60, 16 * 60}).Draw(r, "cut-off")
 		if own.Check() != nil {
 			return
 		}
@@ -90,7 +90,7 @@ func TestADistrictOnlyTightens(t *testing.T) {
 			}
 			later = later || failed != nil || ours.After(theirs) // it fails beyond the end of the calendar
 		}
-		tight := own.Unit == a.limit.Unit && own.N <= a.limit.N && own.Cut == a.limit.Cut
+		tight := own.Unit == a.limit.Unit && own.N <= a.limit.N && own.CutOff == a.limit.CutOff
 		for _, f := range faults {
 			if f.Code != "C35" && !f.Warning && tight { // C35: a step within it takes longer
 				r.Fatalf("%s, %s: «%v» within «%v» is refused: %v", a.m.Name, a.name, own, a.limit, f)

@@ -85,7 +85,7 @@ func (r *reader) characters(b []byte) (string, bool) {
 		r.say(after(string(b[:i])), "C38 encoding", "").Hint = hintEncoding
 		return "", false
 	}
-	text := i18n.Plain(string(b))
+	text := i18n.Normalise(string(b))
 	if i := strings.IndexFunc(text, func(c rune) bool { return c < ' ' && c != '\n' && c != '\t' || c == 0x7f }); i >= 0 {
 		r.say(after(text[:i]), "C00", "", "ký tự điều khiển | control character")
 		return "", false

@@ -27,7 +27,7 @@ import (
 
 // Codec is the edition of a row's document, its first byte: behind it stand the
 // hash of the last entry and the case as casefile encodes it.
-const Codec = byte(casefile.CaseCodec)
+const Codec = byte(casefile.CaseCodecVersion)
 
 // Outdated reports whether a row's document is of an edition before this one. Such
 // a case is folded again from its journal, whatever the document says.

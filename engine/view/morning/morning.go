@@ -127,7 +127,7 @@ func Limit(m *watch.Morning, due watch.Moment) time.Time {
 // are due: "ngày mai", on a Friday "thứ hai".
 func Next(m *watch.Morning) i18n.Text {
 	d := m.Today() + 1
-	for ; m.Calendar.Valid(d) && len(m.Calendar.Hours(d)) == 0; d++ {
+	for ; m.Calendar.Covers(d) && len(m.Calendar.Hours(d)) == 0; d++ {
 	}
 	return near(m.Today(), d)
 }

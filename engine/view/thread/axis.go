@@ -192,7 +192,7 @@ func (a *Axis) ground(p *pen) {
 // open reports whether a date is a working day: Monday to Friday where the
 // calendar does not hold.
 func open(cal *calendar.Calendar, d calendar.Date) bool {
-	if !cal.Valid(d) {
+	if !cal.Covers(d) {
 		return d.Weekday() != time.Saturday && d.Weekday() != time.Sunday
 	}
 	return len(cal.Hours(d)) > 0
