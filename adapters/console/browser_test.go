@@ -69,7 +69,7 @@ func TestPagesFitTheirScreen(t *testing.T) {
 	frames := "<!doctype html>" // no window is as narrow as a phone, but a frame is
 	for name, p := range map[string]string{
 		"morning": page(t, ward(t, 150), i18n.VI),
-		"no-list": noList(t, console.Unread{File: "a.xlsx", Columns: []string{"Lĩnh vực", "Kỳ trước chuyển sang"}}, i18n.VI),
+		"no-list": noList(t, console.UnreadableFile{File: "a.xlsx", Columns: []string{"Lĩnh vực", "Kỳ trước chuyển sang"}}, i18n.VI),
 		"planted": "<!doctype html><pre>" + strings.Repeat("wide", 1000),
 	} {
 		for _, width := range []int{390, 1366} {

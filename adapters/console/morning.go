@@ -24,9 +24,9 @@ const (
 	namedRows = 3  // of a short column
 )
 
-// Morning writes what the daily lists tell as a page: one file that loads
+// RenderMorning writes what the daily lists tell as a page: one file that loads
 // nothing. Every language but English is Vietnamese.
-func Morning(w io.Writer, m *watch.Morning, l i18n.Lang) error {
+func RenderMorning(w io.Writer, m *watch.Morning, l i18n.Lang) error {
 	p := &morningPage{m: m, lang: l, axis: thread.Lists(m.Calendar, m.Days, m.AsOf)}
 	return write(w, "morning.html", l, p.view())
 }

@@ -62,7 +62,7 @@ func BenchmarkMorning(b *testing.B) {
 	m := ward(b, 8000)
 	b.ReportAllocs()
 	for b.Loop() {
-		if err := console.Morning(io.Discard, m, i18n.VI); err != nil {
+		if err := console.RenderMorning(io.Discard, m, i18n.VI); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -6,18 +6,18 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Unread is a file that was given for a list of dossiers and is none.
-type Unread struct {
+// UnreadableFile is a file that was given for a list of dossiers and is none.
+type UnreadableFile struct {
 	File    string
 	Columns []string  // what stands where headings would; none if there is no table
-	Why     i18n.Text // said where there are no columns to show
+	Reason  i18n.Text // said where there are no columns to show
 }
 
-// NoList writes the page that stands where the morning would: what was found,
+// RenderUnreadable writes the page that stands where the morning would: what was found,
 // what is needed, and how to point at a column that was not known.
-func NoList(w io.Writer, u Unread, l i18n.Lang) error {
+func RenderUnreadable(w io.Writer, u UnreadableFile, l i18n.Lang) error {
 	return write(w, "nolist.html", l, struct {
 		File, Why string
 		Columns   []string
-	}{u.File, u.Why.In(l), u.Columns})
+	}{u.File, u.Reason.In(l), u.Columns})
 }

@@ -22,16 +22,16 @@ import (
 func page(t testing.TB, m *watch.Morning, l i18n.Lang) string {
 	t.Helper()
 	var b strings.Builder
-	if err := console.Morning(&b, m, l); err != nil {
+	if err := console.RenderMorning(&b, m, l); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()
 }
 
-func noList(t testing.TB, u console.Unread, l i18n.Lang) string {
+func noList(t testing.TB, u console.UnreadableFile, l i18n.Lang) string {
 	t.Helper()
 	var b strings.Builder
-	if err := console.NoList(&b, u, l); err != nil {
+	if err := console.RenderUnreadable(&b, u, l); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()
@@ -44,7 +44,7 @@ var outside = regexp.MustCompile(`(?i)<(link|img|iframe|object|embed|base|form)|
 func TestPagesLoadNothing(t *testing.T) {
 	pages := map[string]string{
 		"morning": page(t, ward(t, 60), i18n.VI), "english": page(t, ward(t, 60), i18n.EN),
-		"no list": noList(t, console.Unread{File: "a.xlsx", Columns: []string{"Lĩnh vực"}}, i18n.VI),
+		"no list": noList(t, console.UnreadableFile{File: "a.xlsx", Columns: []string{"Lĩnh vực"}}, i18n.VI),
 	}
 	for name, p := range pages {
 		if found := outside.FindString(p); found != "" {
@@ -74,7 +74,7 @@ func TestWordsOfListsAreOnlyWords(t *testing.T) {
 	other.Unit = evil + "2"
 	m := read(t, watch.List{Day: today - 1, Place: evil, Dossiers: []watch.Dossier{other}}, watch.List{Day: today, Place: evil, Dossiers: []watch.Dossier{d}})
 	m.Notes = []i18n.Text{{VI: evil, EN: evil}}
-	for _, p := range []string{page(t, m, i18n.VI), noList(t, console.Unread{File: evil, Columns: []string{evil}}, i18n.VI), noList(t, console.Unread{File: evil, Why: i18n.Text{VI: evil}}, i18n.VI)} {
+	for _, p := range []string{page(t, m, i18n.VI), noList(t, console.UnreadableFile{File: evil, Columns: []string{evil}}, i18n.VI), noList(t, console.UnreadableFile{File: evil, Reason: i18n.Text{VI: evil}}, i18n.VI)} {
 		if strings.Contains(p, "<script>alert") || !strings.Contains(html.UnescapeString(p), evil) {
 			t.Error("words of a list became markup, or are gone")
 		}
@@ -112,8 +112,8 @@ func TestOtherMornings(t *testing.T) {
 		"Nét mảnh: ngày không có danh sách":                 page(t, read(t, watch.List{Day: today, Dossiers: []watch.Dossier{one}}), i18n.VI),
 		"Không hồ sơ nào trễ, <b>hôm nay không hồ sơ nào":   page(t, read(t, watch.List{Day: today}), i18n.VI),
 		"Nothing is late, <b>nothing is due today":          page(t, read(t, watch.List{Day: today - 1}, watch.List{Day: today}), i18n.EN),
-		"Các cột có: Lĩnh vực, Quá hạn.":                    noList(t, console.Unread{File: "a.xlsx", Columns: []string{"Lĩnh vực", "Quá hạn"}}, i18n.VI),
-		"This file cannot be read:</b> it needs a password": noList(t, console.Unread{File: "a.xlsx", Why: i18n.Text{EN: "it needs a password"}}, i18n.EN),
+		"Các cột có: Lĩnh vực, Quá hạn.":                    noList(t, console.UnreadableFile{File: "a.xlsx", Columns: []string{"Lĩnh vực", "Quá hạn"}}, i18n.VI),
+		"This file cannot be read:</b> it needs a password": noList(t, console.UnreadableFile{File: "a.xlsx", Reason: i18n.Text{EN: "it needs a password"}}, i18n.EN),
 	} {
 		if !strings.Contains(p, want) {
 			t.Errorf("no page says %q", want)

@@ -119,7 +119,7 @@ func counter(t *testing.T) *place {
 	p.check(eng.Watch(t.Context(), "phuong-hoan-kiem", "Cổng Dịch vụ công", lists))
 	people, err := access.New(eng, access.Config{})
 	p.check(err)
-	p.Handler, err = console.New(eng, console.Config{Access: people, Systems: map[string]string{"Cổng Dịch vụ công": "https://dichvucong.example"}, Who: func(ctx context.Context) (access.Identity, bool) {
+	p.Handler, err = console.New(eng, console.Config{Access: people, Systems: map[string]string{"Cổng Dịch vụ công": "https://dichvucong.example"}, Caller: func(ctx context.Context) (access.Identity, bool) {
 		officer, _ := ctx.Value(whoKey{}).(string)
 		return access.Identity{District: "phuong-hoan-kiem", Officer: cmp.Or(officer, "em")}, true
 	}})

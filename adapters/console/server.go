@@ -20,9 +20,9 @@ import (
 
 // Config says who is let in, and where official systems are.
 type Config struct {
-	// Who tells who asks, from the context of a request: what the server's sign-in found
+	// Caller tells who asks, from the context of a request: what the server's sign-in found
 	// out. Whom it does not know is sent to /sign-in. Required.
-	Who func(context.Context) (access.Identity, bool)
+	Caller func(context.Context) (access.Identity, bool)
 	// Access knows what they may see. Required.
 	Access *access.Access
 	// PublicURL is where people find the server, for the code on a receipt. "": where the
@@ -34,7 +34,7 @@ type Config struct {
 	// Export writes what an auditor takes along: as "xes" the journal of a district, as "db"
 	// a copy of the whole database, both without personal data. Nil: there is none.
 	Export func(ctx context.Context, to io.Writer, as, district string, lang i18n.Lang) error
-	// Demo has the pages tell the stories that [Stories] invites to.
+	// Demo has the pages tell the stories that [Scenarios] invites to.
 	Demo bool
 	// Log gets a record for each page that fails, without personal data. Nil: silence.
 	Log *slog.Logger
@@ -51,7 +51,7 @@ type server struct {
 // what pages of other sites send: httpapi.Config.Pages. It is safe for concurrent use. The
 // engine stays the caller's, who has it Run.
 func New(eng *engine.Engine, c Config) (http.Handler, error) {
-	if eng == nil || c.Who == nil || c.Access == nil {
+	if eng == nil || c.Caller == nil || c.Access == nil {
 		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.Text{VI: "thiếu engine, Config.Who hoặc Config.Access", EN: "no engine, Config.Who or Config.Access"}}
 	}
 	if c.Log == nil {
@@ -118,7 +118,7 @@ func (s *server) page(write func(*visit) error) http.HandlerFunc {
 		}
 		v := &visit{server: s, w: w, r: r, lang: languageOf(r)}
 		var signedIn bool
-		if v.who, signedIn = s.Who(r.Context()); !signedIn {
+		if v.who, signedIn = s.Caller(r.Context()); !signedIn {
 			http.Redirect(w, r, "/sign-in?next="+url.QueryEscape(r.URL.RequestURI()), http.StatusSeeOther)
 			return
 		}

@@ -111,7 +111,7 @@ func placeWith(t testing.TB, text string) *place {
 	p.check(err)
 	people, err := access.New(eng, access.Config{})
 	p.check(err)
-	p.Handler, err = console.New(eng, console.Config{Access: people, Who: func(ctx context.Context) (access.Identity, bool) {
+	p.Handler, err = console.New(eng, console.Config{Access: people, Caller: func(ctx context.Context) (access.Identity, bool) {
 		officer, known := ctx.Value(whoKey{}).(string)
 		return access.Identity{District: "xa-a", Officer: officer}, known
 	}})

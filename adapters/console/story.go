@@ -65,15 +65,15 @@ var stories = []story{
 	}},
 }
 
-// Stories are what a demonstration invites to, each with somebody of the districts whom it
-// fits: httpapi.Config.Stories. They are told if Config.Demo is set.
-func Stories(eng *engine.Engine) func(context.Context) ([]httpapi.Story, error) {
-	return func(ctx context.Context) (list []httpapi.Story, err error) {
+// Scenarios are what a demonstration invites to, each with somebody of the districts whom it
+// fits: httpapi.Config.Scenarios. They are told if Config.Demo is set.
+func Scenarios(eng *engine.Engine) func(context.Context) ([]httpapi.Scenario, error) {
+	return func(ctx context.Context) (list []httpapi.Scenario, err error) {
 		names, err := eng.Districts(ctx)
 		if err != nil {
 			return nil, err
 		}
-		found := make([]httpapi.Story, len(stories))
+		found := make([]httpapi.Scenario, len(stories))
 		for _, name := range names {
 			d, err := eng.District(ctx, name)
 			if err != nil {
@@ -88,10 +88,10 @@ func Stories(eng *engine.Engine) func(context.Context) ([]httpapi.Story, error) 
 					return nil, err
 				}
 				as := d.Names.Officer(officer)
-				found[i] = httpapi.Story{District: name, Officer: officer, Title: s.title, Says: text(as+": "+s.says.VI, as+": "+s.says.EN), Begin: s.address(1)}
+				found[i] = httpapi.Scenario{District: name, Officer: officer, Title: s.title, Summary: text(as+": "+s.says.VI, as+": "+s.says.EN), StartURL: s.address(1)}
 			}
 		}
-		return slices.DeleteFunc(found, func(s httpapi.Story) bool { return s.Officer == "" }), nil
+		return slices.DeleteFunc(found, func(s httpapi.Scenario) bool { return s.Officer == "" }), nil
 	}
 }
 

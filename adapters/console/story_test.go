@@ -35,9 +35,9 @@ func TestStoriesAreToldByClicks(t *testing.T) {
 	}
 	people, err := access.New(p.Engine, access.Config{})
 	p.check(err)
-	pages, err := console.New(p.Engine, console.Config{Access: people, Who: httpapi.Who, Demo: true, Export: func(context.Context, io.Writer, string, string, i18n.Lang) error { return nil }})
+	pages, err := console.New(p.Engine, console.Config{Access: people, Caller: httpapi.Caller, Demo: true, Export: func(context.Context, io.Writer, string, string, i18n.Lang) error { return nil }})
 	p.check(err)
-	p.Handler, err = httpapi.New(p.Engine, httpapi.Config{Access: people, Pages: pages, Demo: true, Stories: console.Stories(p.Engine)})
+	p.Handler, err = httpapi.New(p.Engine, httpapi.Config{Access: people, Pages: pages, Demo: true, Scenarios: console.Scenarios(p.Engine)})
 	p.check(err)
 
 	if strings.Contains(p.get("an", "/").text, `href="/password"`) {

@@ -50,8 +50,8 @@ type Draft struct {
 	Form
 }
 
-// Once makes a command once in effect.
-type Once struct {
+// IdempotencyParam makes a command once in effect.
+type IdempotencyParam struct {
 	Key string `header:"Idempotency-Key" maxLength:"255" doc:"Sent again with the same key and content, a command gets its first answer"`
 }
 
@@ -89,7 +89,7 @@ func (c *call) opening(in *Opening, key string) (engine.Opening, error) {
 }
 
 func (c *call) open(in *struct {
-	Once
+	IdempotencyParam
 	Body Opening
 }) (doc view.Answer, err error) {
 	o, err := c.opening(&in.Body, in.Key)
@@ -139,8 +139,8 @@ func (c *call) possible(o engine.Opening) (view.Options, error) {
 }
 
 func (c *call) options(in *struct {
-	OfCase
-	When
+	CaseParam
+	AsOfParam
 	Body Draft
 }) (doc view.Options, err error) {
 	district, id, err := c.find(in.Case)
@@ -156,8 +156,8 @@ func (c *call) options(in *struct {
 var sequence = regexp.MustCompile(`^"([1-9][0-9]{0,17})"$`)
 
 func (c *call) command(in *struct {
-	OfCase
-	Once
+	CaseParam
+	IdempotencyParam
 	Match string `header:"If-Match" maxLength:"64" doc:"The ETag of the case as the caller saw it; refused with 412 if somebody changed it since" example:"\"3\""`
 	Body  Command
 }) (doc view.Answer, err error) {
@@ -184,7 +184,7 @@ func (c *call) command(in *struct {
 }
 
 func (c *call) load(in *struct {
-	InDistrict
+	DistrictParam
 	On      string `query:"on" maxLength:"10" doc:"The date on which the file begins; it is recorded then" example:"2027-01-01"`
 	RawBody []byte `contentType:"application/yaml"`
 }) (doc view.Loaded, err error) {
@@ -220,7 +220,7 @@ func (c *call) load(in *struct {
 }
 
 func (c *call) forget(in *struct {
-	InDistrict
+	DistrictParam
 	Officer string `path:"officer" maxLength:"64" doc:"The id of an officer"`
 }) (doc view.Districts, err error) {
 	if err = c.may(in.District, ""); err == nil {
@@ -234,7 +234,7 @@ func (c *call) forget(in *struct {
 
 // watch keeps lists. A date to come would have everything late until then.
 func (c *call) watch(in *struct {
-	InDistrict
+	DistrictParam
 	Body struct {
 		System string       `json:"system,omitempty" maxLength:"200" doc:"The system that made the lists, named the same each time; the office in the codes if it is left out" example:"Đất đai"`
 		Lists  []watch.List `json:"lists" minItems:"1" maxItems:"100" doc:"What each list says; it takes the place of the one of the same day and file. A long one is sent in parts, each a file of its own"`

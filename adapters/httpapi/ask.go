@@ -8,17 +8,17 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// InDistrict is a question about one district.
-type InDistrict struct {
+// DistrictParam is a question about one district.
+type DistrictParam struct {
 	District string `path:"district" maxLength:"64" doc:"The id of a district" example:"phuong-hoan-kiem"`
 }
 
-// OfCase is a question about one case.
-type OfCase struct {
+// CaseParam is a question about one case.
+type CaseParam struct {
 	Case string `path:"case" maxLength:"64" doc:"The number of a case, its id, or the code that an official system gave it" example:"000.00.16.H29-261116-0001"`
 }
 
-func (c *call) districts(*struct{ When }) (view.Districts, error) {
+func (c *call) districts(*struct{ AsOfParam }) (view.Districts, error) {
 	names, err := c.Access.Districts(c.r.Context(), c.who, access.DistrictShow)
 	if err != nil || len(names) == 0 {
 		return view.Districts{Districts: []view.District{}}, err
@@ -27,8 +27,8 @@ func (c *call) districts(*struct{ When }) (view.Districts, error) {
 }
 
 func (c *call) district(in *struct {
-	InDistrict
-	When
+	DistrictParam
+	AsOfParam
 }) (doc view.Districts, err error) {
 	if err := c.may(in.District, ""); err != nil {
 		return doc, err
@@ -37,8 +37,8 @@ func (c *call) district(in *struct {
 }
 
 func (c *call) history(in *struct {
-	InDistrict
-	When
+	DistrictParam
+	AsOfParam
 }) (doc view.History, err error) {
 	if err := c.may(in.District, ""); err != nil {
 		return doc, err
@@ -47,7 +47,7 @@ func (c *call) history(in *struct {
 }
 
 func (c *call) calendar(in *struct {
-	InDistrict
+	DistrictParam
 	Year    int    `query:"year" minimum:"1" maximum:"9999" doc:"The year; this one if it is left out" example:"2026"`
 	Version string `query:"version" maxLength:"256" doc:"The version that an entry names; the one in force if it is left out"`
 }) (doc view.Year, err error) {
@@ -74,7 +74,7 @@ func (c *call) calendar(in *struct {
 	return view.NewYear(d.Calendar, year), nil
 }
 
-func (c *call) audit(in *struct{ InDistrict }) (doc view.Verdict, err error) {
+func (c *call) audit(in *struct{ DistrictParam }) (doc view.Verdict, err error) {
 	if err := c.may(in.District, ""); err != nil {
 		return doc, err
 	}
@@ -82,7 +82,7 @@ func (c *call) audit(in *struct{ InDistrict }) (doc view.Verdict, err error) {
 	return doc, err
 }
 
-func (c *call) auditCase(in *struct{ OfCase }) (doc view.CaseVerdict, err error) {
+func (c *call) auditCase(in *struct{ CaseParam }) (doc view.CaseVerdict, err error) {
 	district, id, err := c.find(in.Case)
 	if err == nil {
 		err = c.may(district, "")
@@ -111,7 +111,7 @@ func (c *call) procedure(in *struct {
 
 // coverage tells everybody what runs where, and how well only of the districts whose
 // reports they may see.
-func (c *call) coverage(*struct{ When }) (doc view.Coverage, err error) {
+func (c *call) coverage(*struct{ AsOfParam }) (doc view.Coverage, err error) {
 	seen, err := c.Access.Districts(c.r.Context(), c.who, access.Report)
 	if err != nil {
 		return doc, err
@@ -128,8 +128,8 @@ func (c *call) coverage(*struct{ When }) (doc view.Coverage, err error) {
 }
 
 func (c *call) show(in *struct {
-	OfCase
-	When
+	CaseParam
+	AsOfParam
 	Entry int64 `query:"entry" minimum:"1" doc:"As it stood after this entry of its journal"`
 }) (doc view.CaseInFull, err error) {
 	district, id, err := c.find(in.Case)
@@ -156,8 +156,8 @@ func (c *call) show(in *struct {
 }
 
 func (c *call) due(in *struct {
-	OfCase
-	When
+	CaseParam
+	AsOfParam
 	Entry int64  `query:"entry" minimum:"1" doc:"As it stood after this entry of its journal"`
 	Clock string `query:"clock" maxLength:"64" doc:"This time limit only; visit is that of the step"`
 }) (doc view.CaseDues, err error) {
@@ -171,7 +171,7 @@ func (c *call) due(in *struct {
 	return view.ShowDues(c.r.Context(), c.Engine, c.lang, district, id, in.Clock)
 }
 
-func (c *call) values(in *struct{ OfCase }) (doc view.PersonalValues, err error) {
+func (c *call) values(in *struct{ CaseParam }) (doc view.PersonalValues, err error) {
 	district, id, err := c.find(in.Case)
 	if err != nil {
 		return doc, err
@@ -183,7 +183,7 @@ func (c *call) values(in *struct{ OfCase }) (doc view.PersonalValues, err error)
 }
 
 func (c *call) products(in *struct {
-	When
+	AsOfParam
 	District string `query:"district" maxLength:"64" doc:"The district; one's own if it is left out"`
 	As       string `query:"as" maxLength:"64" doc:"Who did it; oneself if it is left out"`
 	Month    string `query:"month" maxLength:"7" doc:"The month; this one if it is left out" example:"2026-12"`
@@ -202,8 +202,8 @@ func (c *call) worker(district, officer string) (in, who string, err error) {
 }
 
 func (c *call) report(in *struct {
-	InDistrict
-	When
+	DistrictParam
+	AsOfParam
 	Unit      string `query:"unit" maxLength:"64" doc:"Cases and findings of this unit only"`
 	Procedure string `query:"procedure" maxLength:"64" doc:"This procedure only"`
 	From      string `query:"from" maxLength:"40" doc:"From this date or instant on; from the beginning if it is left out" example:"2026-12-01"`

@@ -46,7 +46,7 @@ func (s *server) receive(ctx huma.Context, next func(huma.Context)) {
 	c := &call{server: s, Engine: s.engine, operation: ctx.Operation(), r: r, w: w, lang: languageOf(r)}
 	c.right = c.operation.Metadata["right"].(access.Operation)
 	var there bool
-	if c.who, there = Who(r.Context()); !there {
+	if c.who, there = Caller(r.Context()); !there {
 		s.fail(w, r, newProblem(codeUnknown, c.lang))
 		return
 	}
@@ -71,12 +71,12 @@ func (s *server) receive(ctx huma.Context, next func(huma.Context)) {
 // dated is an input that asks how things stood at an instant.
 type dated interface{ instant() string }
 
-// When is part of every question.
-type When struct {
+// AsOfParam is part of every question.
+type AsOfParam struct {
 	At string `query:"at" doc:"As of this instant, or the end of this date; now if it is left out" example:"2026-12-01"`
 }
 
-func (w When) instant() string { return w.At }
+func (w AsOfParam) instant() string { return w.At }
 
 // reply is an answer with a document.
 type reply[O any] struct {

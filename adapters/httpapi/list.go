@@ -8,9 +8,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Which chooses cases, their order and a page of them.
-type Which struct {
-	When
+// ListParams chooses cases, their order and a page of them.
+type ListParams struct {
+	AsOfParam
 	District     string `query:"district" maxLength:"64" doc:"The district; one's own if it is left out"`
 	Procedure    string `query:"procedure" maxLength:"64" doc:"Of this procedure only"`
 	State        string `query:"state" maxLength:"64" doc:"In this state only"`
@@ -35,7 +35,7 @@ type Which struct {
 }
 
 // list answers with the page of a list. q says whose work, or what is looked for.
-func (c *call) list(in *Which, district string, q engine.Query) (doc view.Cases, err error) {
+func (c *call) list(in *ListParams, district string, q engine.Query) (doc view.Cases, err error) {
 	q.District, q.Procedure, q.State, q.Outcome, q.Unit, q.Officer = district, in.Procedure, in.State, in.Outcome, in.Unit, in.Officer
 	q.Open, q.Ended, q.Overdue, q.Suspended, q.Watched = in.Open, in.Ended, in.Overdue, in.Suspended, in.Watched
 	q.WaitsFor, q.Order, q.Limit, q.After = procedure.WaitsFor(in.WaitsFor), engine.Order(in.Order), in.Limit, in.After
@@ -67,7 +67,7 @@ func (c *call) filters(district string, procedure, state, unit, officer *string)
 	return p
 }
 
-func (c *call) cases(in *Which) (doc view.Cases, err error) {
+func (c *call) cases(in *ListParams) (doc view.Cases, err error) {
 	district, err := c.in(in.District)
 	if err != nil {
 		return doc, err
@@ -76,14 +76,14 @@ func (c *call) cases(in *Which) (doc view.Cases, err error) {
 }
 
 func (c *call) lookup(in *struct {
-	Which
+	ListParams
 	Text string `query:"text" required:"true" minLength:"2" maxLength:"256" doc:"The end of a number, and, of cases whose personal values the caller may see, a name without diacritics, an identity or telephone number" example:"nguyen van a"`
 }) (doc view.Cases, err error) {
 	district, err := c.in(in.District)
 	if err != nil {
 		return doc, err
 	}
-	doc, err = c.list(&in.Which, district, engine.Query{Text: in.Text, MayRead: c.Access.Reader(c.who)})
+	doc, err = c.list(&in.ListParams, district, engine.Query{Text: in.Text, MayRead: c.Access.Reader(c.who)})
 	if err != nil {
 		return doc, err
 	}
@@ -91,12 +91,12 @@ func (c *call) lookup(in *struct {
 }
 
 func (c *call) mine(in *struct {
-	Which
+	ListParams
 	As string `query:"as" maxLength:"64" doc:"Whose work; one's own if it is left out"`
 }) (doc view.Cases, err error) {
 	district, officer, err := c.worker(in.District, in.As)
 	if err != nil {
 		return doc, err
 	}
-	return c.list(&in.Which, district, engine.Query{Mine: officer})
+	return c.list(&in.ListParams, district, engine.Query{Mine: officer})
 }

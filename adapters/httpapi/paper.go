@@ -53,7 +53,7 @@ func (c *call) receivePaper(*struct{}) (doc view.Received, err error) {
 func giving(s *server, op huma.Operation) {
 	op.Responses["200"] = &huma.Response{Description: "The file; its type is that of a picture, PDF, or application/octet-stream", Content: aFile}
 	huma.Register(s.api, op, func(ctx context.Context, in *struct {
-		OfCase
+		CaseParam
 		Name string `path:"name" maxLength:"64" doc:"The name of the document in the procedure" example:"original"`
 	}) (*huma.StreamResponse, error) {
 		c := ctx.Value(callKey{}).(*call)

@@ -36,7 +36,7 @@ type Config struct {
 	Log *slog.Logger
 	// Observe, if set, hears of each answer: its route, never the address.
 	Observe func(route string, status int, took time.Duration)
-	// Pages answers what lies outside of /api, and knows from [Who] who is there. Nil:
+	// Pages answers what lies outside of /api, and knows from [Caller] who is there. Nil:
 	// nothing does.
 	Pages http.Handler
 	// Stopping, once closed, ends answers that would go on for ever. Nil: they do.
@@ -46,15 +46,15 @@ type Config struct {
 	OpenID *OpenID
 	// Demo lets anybody sign in as anybody by one click.
 	Demo bool
-	// Stories are what a demonstration invites to, before its people. Nil: nothing.
-	Stories func(context.Context) ([]Story, error)
+	// Scenarios are what a demonstration invites to, before its people. Nil: nothing.
+	Scenarios func(context.Context) ([]Scenario, error)
 }
 
-// Story invites somebody to be an officer for a while.
-type Story struct {
+// Scenario invites somebody to be an officer for a while.
+type Scenario struct {
 	District, Officer string
-	Title, Says       i18n.Text
-	Begin             string // the address of its first page
+	Title, Summary    i18n.Text
+	StartURL          string // the address of its first page
 }
 
 // server answers requests.

@@ -31,8 +31,8 @@ func visited(r *http.Request) *visit {
 	return v
 }
 
-// Who tells who sent a request that came through the handler of New.
-func Who(ctx context.Context) (access.Identity, bool) {
+// Caller tells who sent a request that came through the handler of New.
+func Caller(ctx context.Context) (access.Identity, bool) {
 	v, there := ctx.Value(visitKey{}).(*visit)
 	if !there || v.who.Officer == "" {
 		return access.Identity{}, false

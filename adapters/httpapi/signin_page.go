@@ -164,7 +164,7 @@ func (s *server) showPassword(w http.ResponseWriter, r *http.Request) {
 }
 
 func (s *server) showChange(w http.ResponseWriter, r *http.Request, fault error) {
-	who, there := Who(r.Context())
+	who, there := Caller(r.Context())
 	if !there {
 		http.Redirect(w, r, "/sign-in?next=/password", http.StatusSeeOther)
 		return
@@ -208,7 +208,7 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	invitation := r.PostForm.Get("invitation")
-	who, there := Who(r.Context())
+	who, there := Caller(r.Context())
 	if invitation == "" && !there {
 		s.showDoor(w, r, 0, door{Next: "/password"}, &engine.Error{Kind: access.ErrUnknown, Message: say(
 			"phiên đăng nhập đã hết, mật khẩu chưa đổi; hãy đăng nhập lại", "you are no longer signed in, and the password was not changed; sign in again")})
@@ -301,7 +301,7 @@ func (s *server) furnish(r *http.Request, d *door) (err error) {
 	if d.Invitation != "" {
 		return nil
 	}
-	if who, there := Who(r.Context()); there && (d.Fault == "" || d.Since != "") {
+	if who, there := Caller(r.Context()); there && (d.Fault == "" || d.Since != "") {
 		names, err := s.engine.Names(r.Context(), who.District)
 		if err == nil {
 			d.Name, d.Place = called(names, who, languageOf(r))
@@ -311,13 +311,13 @@ func (s *server) furnish(r *http.Request, d *door) (err error) {
 	if s.ids != nil {
 		d.Provider = cmp.Or(s.ids.Title.In(languageOf(r)), "OpenID")
 	}
-	if s.plays(r) && s.Stories != nil {
-		told, err := s.Stories(r.Context())
+	if s.plays(r) && s.Scenarios != nil {
+		told, err := s.Scenarios(r.Context())
 		if err != nil {
 			return err
 		}
 		for _, t := range told {
-			d.Stories = append(d.Stories, player{District: t.District, ID: t.Officer, Title: t.Title.In(languageOf(r)), Does: t.Says.In(languageOf(r)), Next: t.Begin})
+			d.Stories = append(d.Stories, player{District: t.District, ID: t.Officer, Title: t.Title.In(languageOf(r)), Does: t.Summary.In(languageOf(r)), Next: t.StartURL})
 		}
 	}
 	all, err := s.engine.Districts(r.Context())

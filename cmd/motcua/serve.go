@@ -190,11 +190,11 @@ func (s *serve) doors(ctx context.Context, eng *engine.Engine, st store.Store, l
 	if err != nil {
 		return nil, err
 	}
-	pages, err := console.New(eng, console.Config{Access: who, Who: httpapi.Who, PublicURL: s.publicURL, Systems: s.systems, Export: s.exporter(eng, st), Demo: s.demo, Log: log})
+	pages, err := console.New(eng, console.Config{Access: who, Caller: httpapi.Caller, PublicURL: s.publicURL, Systems: s.systems, Export: s.exporter(eng, st), Demo: s.demo, Log: log})
 	if err != nil {
 		return nil, err
 	}
-	c := httpapi.Config{Access: who, Pages: pages, PublicURL: s.publicURL, Log: log, Observe: metrics.Request, Stopping: ctx.Done(), Demo: s.demo, Stories: console.Stories(eng)}
+	c := httpapi.Config{Access: who, Pages: pages, PublicURL: s.publicURL, Log: log, Observe: metrics.Request, Stopping: ctx.Done(), Demo: s.demo, Scenarios: console.Scenarios(eng)}
 	if s.openID.Issuer != "" {
 		s.openID.Title = i18n.Text{VI: s.openIDTitle, EN: s.openIDTitle}
 		c.OpenID = &s.openID

@@ -83,7 +83,7 @@ func (t *today) run(names []string) error {
 	case a.JSON:
 		return a.PrintJSON(m)
 	case t.format == "html":
-		return console.Morning(a.Out, m, a.Lang)
+		return console.RenderMorning(a.Out, m, a.Lang)
 	case t.format == "message":
 		_, err = io.WriteString(a.Out, view.Visible(morning.Message(m, a.Lang)))
 		return err

@@ -96,16 +96,16 @@ func (a *app) show(names []string) error {
 	var refused *dossierlist.Refusal
 	switch {
 	case wrong == nil:
-		if err := console.Morning(&page, m, a.Lang); err != nil {
+		if err := console.RenderMorning(&page, m, a.Lang); err != nil {
 			return err
 		}
 	case errors.As(wrong, &refused):
-		unread := console.Unread{File: refused.File, Why: refused.Why()}
+		unread := console.UnreadableFile{File: refused.File, Reason: refused.Why()}
 		var none *dossierlist.NoListError
 		if errors.As(refused.Err, &none) {
 			unread.Columns = none.Columns
 		}
-		if err := console.NoList(&page, unread, a.Lang); err != nil {
+		if err := console.RenderUnreadable(&page, unread, a.Lang); err != nil {
 			return err
 		}
 	default:

@@ -51,7 +51,7 @@ func serveFile(path string) error {
 	if err != nil {
 		return err
 	}
-	pages, err := console.New(e, console.Config{Access: who, Who: httpapi.Who})
+	pages, err := console.New(e, console.Config{Access: who, Caller: httpapi.Caller})
 	if err != nil {
 		return err
 	}
