@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine/procedure/graph"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -43,11 +43,11 @@ func procedureGraphCmd(a *app) *cobra.Command {
 		Short: a.Say("Vẽ sơ đồ thủ tục", "Draw a procedure"),
 		Args:  cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
-			draw := graph.Mermaid
+			draw := (*procedure.Machine).Mermaid
 			switch format {
 			case "mermaid":
 			case "dot":
-				draw = graph.DOT
+				draw = (*procedure.Machine).DOT
 			default:
 				return cli.Bad("dạng sơ đồ "+cli.Quote(format)+" không có; dùng mermaid hoặc dot", "no graph format "+cli.Quote(format)+"; use mermaid or dot")
 			}

@@ -3,8 +3,8 @@
 // case exists: that every state can be reached and left, that somebody owns it
 // and has a limit, that returns are marked, that guards read only what is known.
 //
-// It does not read files (package source does), run cases (casefile), draw
-// (graph), keep versions or know any district. It decides nothing about a case;
+// It does not read files (package source does), run cases (casefile),
+// keep versions or know any district. It decides nothing about a case;
 // it holds no state, and a [Machine] is read-only.
 //
 //	m, faults := procedure.Compile(definition, children)

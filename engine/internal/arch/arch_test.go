@@ -25,7 +25,7 @@ var layers = [][]string{
 	{"engine/calendar", "engine/journal"},
 	{"engine/organisation", "engine/finding/indicator"},
 	{"engine/procedure"},
-	{"engine/procedure/graph", "engine/casefile"},
+	{"engine/casefile"},
 	{"engine/history"},
 	{"engine/finding"},
 	{"engine/procedure/source", "engine/register", "engine/store"},

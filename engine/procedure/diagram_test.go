@@ -1,4 +1,4 @@
-package graph_test
+package procedure_test
 
 import (
 	"flag"
@@ -12,15 +12,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/procedure/graph"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-var update = flag.Bool("update", false, "rewrite golden files")
-
 func read(t *testing.T, name string, change func(string) string) *procedure.Machine {
 	t.Helper()
-	lookup := func(name string) ([]byte, error) { return os.ReadFile(filepath.Join("testdata", name+".yaml")) }
+	lookup := func(name string) ([]byte, error) {
+		return os.ReadFile(filepath.Join("testdata", "diagram", name+".yaml"))
+	}
 	b, err := lookup(name)
 	if err != nil {
 		t.Fatal(err)
@@ -34,17 +33,17 @@ func read(t *testing.T, name string, change func(string) string) *procedure.Mach
 
 func same(s string) string { return s }
 
-func TestGolden(t *testing.T) {
+func TestGoldenDiagrams(t *testing.T) {
 	m := read(t, "house-construction-permit", same)
 	for name, got := range map[string]string{
-		"permit.vi.mmd": graph.Mermaid(m, i18n.VI),
-		"permit.en.mmd": graph.Mermaid(m, i18n.EN),
-		"permit.vi.dot": graph.DOT(m, i18n.VI),
-		"permit.en.dot": graph.DOT(m, i18n.EN),
+		"permit.vi.mmd": m.Mermaid(i18n.VI),
+		"permit.en.mmd": m.Mermaid(i18n.EN),
+		"permit.vi.dot": m.DOT(i18n.VI),
+		"permit.en.dot": m.DOT(i18n.EN),
 	} {
 		t.Run(name, func(t *testing.T) {
-			path := filepath.Join("testdata", name)
-			if *update {
+			path := filepath.Join("testdata", "diagram", name)
+			if flag.Lookup("update").Value.String() == "true" { // declared in identity_test.go
 				if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
 					t.Fatal(err)
 				}
@@ -61,38 +60,38 @@ func TestGolden(t *testing.T) {
 }
 
 // The order of the file does not show.
-func TestOrderOfTheFileDoesNotShow(t *testing.T) {
+func TestDiagramIgnoresFileOrder(t *testing.T) {
 	m := read(t, "house-construction-permit", same)
 	other := read(t, "house-construction-permit", func(s string) string {
 		line := regexp.MustCompile(`(?m)^  refused: .*\n`).FindString(s)
 		return strings.Replace(s, line, "", 1) + line
 	})
-	if graph.DOT(m, i18n.VI) != graph.DOT(other, i18n.VI) || graph.Mermaid(m, i18n.VI) != graph.Mermaid(other, i18n.VI) {
+	if m.DOT(i18n.VI) != other.DOT(i18n.VI) || m.Mermaid(i18n.VI) != other.Mermaid(i18n.VI) {
 		t.Error("the drawing differs")
 	}
 }
 
 // Titles may hold what the two languages would read as their own.
-func TestOddTitles(t *testing.T) {
+func TestDiagramEscapesTitles(t *testing.T) {
 	m := read(t, "house-construction-permit", func(s string) string {
 		return strings.ReplaceAll(s, "Dự thảo kết quả, trình ký |", `Dự \"thảo\"; <b> #1: \\n a\\ |`)
 	})
-	odd := graph.Mermaid(m, i18n.VI)
+	odd := m.Mermaid(i18n.VI)
 	if want := `state "Dự #quot;thảo#quot;#59; #lt;b#gt; #35;1#58; \n a\<br/>`; !strings.Contains(odd, want) {
 		t.Errorf("Mermaid has no %s:\n%s", want, odd)
 	}
-	if want := `label="Dự \"thảo\"; <b> #1: \\n a\\\n`; !strings.Contains(graph.DOT(m, i18n.VI), want) {
-		t.Errorf("DOT has no %s:\n%s", want, graph.DOT(m, i18n.VI))
+	if want := `label="Dự \"thảo\"; <b> #1: \\n a\\\n`; !strings.Contains(m.DOT(i18n.VI), want) {
+		t.Errorf("DOT has no %s:\n%s", want, m.DOT(i18n.VI))
 	}
 }
 
 // Graphviz reads what is drawn, every state and arrow of it.
-func TestGraphvizReadsIt(t *testing.T) {
+func TestGraphvizReadsDiagram(t *testing.T) {
 	dot, err := exec.LookPath("dot")
 	if err != nil {
 		t.Skip("SKIPPED: graphviz (dot) is not installed, so nothing has read the DOT text")
 	}
-	text := graph.DOT(read(t, "house-construction-permit", same), i18n.VI)
+	text := read(t, "house-construction-permit", same).DOT(i18n.VI)
 	c := exec.Command(dot, "-Tplain")
 	c.Stdin = strings.NewReader(text)
 	out, err := c.CombinedOutput()

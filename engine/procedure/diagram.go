@@ -1,14 +1,4 @@
-// Package graph draws a compiled procedure, as Mermaid or in Graphviz's DOT
-// language, for a page that people read. States show who owns them, how long
-// they may take and for whom they wait; edges show the move, its condition,
-// what an automatic move waits for, and which clocks start, stop or pause.
-//
-// The text depends on nothing but the machine and the language, so it can be
-// kept and compared. It is no exchange format: refusals, needs and who may make
-// a move are left out.
-//
-//	fmt.Print(graph.Mermaid(machine, i18n.EN))
-package graph
+package procedure
 
 import (
 	"fmt"
@@ -16,8 +6,10 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure"
 )
+
+// A diagram depends only on the machine and the language, so it can be stored and
+// compared. It is not an exchange format: it omits refusals, needs and who may make a move.
 
 // node is a state as it is drawn.
 type node struct {
@@ -35,8 +27,8 @@ type arrow struct {
 	sendsBack bool
 }
 
-// nodes gives the states in order of name.
-func nodes(m *procedure.Machine, lang i18n.Lang) []node {
+// diagramNodes gives the states in order of name.
+func diagramNodes(m *Machine, lang i18n.Lang) []node {
 	var list []node
 	for _, s := range m.States {
 		n := node{name: s.Name, lines: []string{s.Title.In(lang)}, final: s.Final(), waits: s.WaitsFor != ""}
@@ -59,32 +51,32 @@ func nodes(m *procedure.Machine, lang i18n.Lang) []node {
 }
 
 // waitText says for whom a state waits.
-func waitText(w procedure.WaitsFor) i18n.Text {
+func waitText(w WaitsFor) i18n.Text {
 	switch w {
-	case procedure.WaitsForApplicant:
+	case WaitsForApplicant:
 		return i18n.Text{VI: "chờ người nộp", EN: "waits for the applicant"}
-	case procedure.WaitsForAgency:
+	case WaitsForAgency:
 		return i18n.Text{VI: "chờ cơ quan khác", EN: "waits for an agency"}
-	case procedure.WaitsForChild:
+	case WaitsForChild:
 		return i18n.Text{VI: "chờ hồ sơ con", EN: "waits for a child case"}
 	default:
 		return i18n.Text{VI: "chờ đến ngày", EN: "waits for a date"}
 	}
 }
 
-// arrows gives the branches that do not refuse, in order of state, event and
+// diagramArrows gives the branches that do not refuse, in order of state, event and
 // branch; the opening comes first.
-func arrows(m *procedure.Machine, lang i18n.Lang) []arrow {
-	list := branches(m, "", m.Open, lang)
+func diagramArrows(m *Machine, lang i18n.Lang) []arrow {
+	list := moveArrows(m, "", m.Open, lang)
 	for _, s := range m.States {
 		for _, move := range s.Moves {
-			list = append(list, branches(m, s.Name, move, lang)...)
+			list = append(list, moveArrows(m, s.Name, move, lang)...)
 		}
 	}
 	return list
 }
 
-func branches(m *procedure.Machine, from string, move *procedure.Move, lang i18n.Lang) []arrow {
+func moveArrows(m *Machine, from string, move *Move, lang i18n.Lang) []arrow {
 	var list []arrow
 	for i := range move.Branches {
 		b := &move.Branches[i]
@@ -95,7 +87,7 @@ func branches(m *procedure.Machine, from string, move *procedure.Move, lang i18n
 		if b.To == "" {
 			a.to = from
 		}
-		for _, g := range []*procedure.Guard{move.When, b.When} {
+		for _, g := range []*Guard{move.When, b.When} {
 			if g != nil {
 				a.lines = append(a.lines, "["+g.Text().In(lang)+"]")
 			}
@@ -110,16 +102,16 @@ func branches(m *procedure.Machine, from string, move *procedure.Move, lang i18n
 			a.lines = append(a.lines, i18n.Text{VI: "(trả lại)", EN: "(sends back)"}.In(lang))
 		}
 		if b.To != "" {
-			a.lines = append(a.lines, clocks(m, from, b.To, lang)...)
+			a.lines = append(a.lines, clockLabels(m, from, b.To, lang)...)
 		}
 		list = append(list, a)
 	}
 	return list
 }
 
-// clocks says what happens to each clock on the way: stop beats pause beats
+// clockLabels says what happens to each clock on the way: stop beats pause beats
 // start; a clock that is on does not start again.
-func clocks(m *procedure.Machine, from, to string, lang i18n.Lang) []string {
+func clockLabels(m *Machine, from, to string, lang i18n.Lang) []string {
 	var lines []string
 	for _, k := range m.Clocks {
 		var what i18n.Text
@@ -148,8 +140,8 @@ func clocks(m *procedure.Machine, from, to string, lang i18n.Lang) []string {
 	return lines
 }
 
-// joined writes lines for a label, each made safe by clean.
-func joined(lines []string, between string, clean *strings.Replacer) string {
+// joinLabel writes lines for a label, each made safe by clean.
+func joinLabel(lines []string, between string, clean *strings.Replacer) string {
 	safe := make([]string, len(lines))
 	for i, l := range lines {
 		safe[i] = clean.Replace(l)
@@ -162,14 +154,14 @@ var dotClean = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", " ", "\r", "")
 
 // DOT draws the procedure for Graphviz: waiting states on yellow, final ones
 // with a double border, automatic moves dashed, returns in red.
-func DOT(m *procedure.Machine, lang i18n.Lang) string {
+func (m *Machine) DOT(lang i18n.Lang) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "digraph \"%s\" {\n", dotClean.Replace(m.Name))
 	fmt.Fprintf(&b, "    graph [label=\"%s\", labelloc=t, fontname=\"sans-serif\"];\n", dotClean.Replace(m.Title.In(lang)))
 	b.WriteString("    node [shape=box, style=\"rounded,filled\", fillcolor=white, fontname=\"sans-serif\"];\n")
 	b.WriteString("    edge [fontname=\"sans-serif\", fontsize=10];\n")
 	b.WriteString("    \"\" [shape=point, width=0.15];\n")
-	for _, n := range nodes(m, lang) {
+	for _, n := range diagramNodes(m, lang) {
 		more := ""
 		switch {
 		case n.final:
@@ -177,9 +169,9 @@ func DOT(m *procedure.Machine, lang i18n.Lang) string {
 		case n.waits:
 			more = ", fillcolor=\"#fff7d6\""
 		}
-		fmt.Fprintf(&b, "    \"%s\" [label=\"%s\"%s];\n", n.name, joined(n.lines, `\n`, dotClean), more)
+		fmt.Fprintf(&b, "    \"%s\" [label=\"%s\"%s];\n", n.name, joinLabel(n.lines, `\n`, dotClean), more)
 	}
-	for _, a := range arrows(m, lang) {
+	for _, a := range diagramArrows(m, lang) {
 		more := ""
 		if a.automatic {
 			more += ", style=dashed"
@@ -187,7 +179,7 @@ func DOT(m *procedure.Machine, lang i18n.Lang) string {
 		if a.sendsBack {
 			more += ", color=firebrick, fontcolor=firebrick"
 		}
-		fmt.Fprintf(&b, "    \"%s\" -> \"%s\" [label=\"%s\"%s];\n", a.from, a.to, joined(a.lines, `\n`, dotClean), more)
+		fmt.Fprintf(&b, "    \"%s\" -> \"%s\" [label=\"%s\"%s];\n", a.from, a.to, joinLabel(a.lines, `\n`, dotClean), more)
 	}
 	b.WriteString("}\n")
 	return b.String()
@@ -200,12 +192,12 @@ var mermaidClean = strings.NewReplacer(
 
 // Mermaid draws the procedure as a stateDiagram-v2. Names of states have an s_
 // before them, since some are words of Mermaid's.
-func Mermaid(m *procedure.Machine, lang i18n.Lang) string {
+func (m *Machine) Mermaid(lang i18n.Lang) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "---\ntitle: %q\n---\nstateDiagram-v2\n", m.Title.In(lang))
 	b.WriteString("    classDef waiting fill:#fff7d6,stroke:#b58900\n    classDef final fill:#e8f0e8,stroke:#4b7f52\n")
-	for _, n := range nodes(m, lang) {
-		fmt.Fprintf(&b, "    state \"%s\" as s_%s\n", joined(n.lines, "<br/>", mermaidClean), n.name)
+	for _, n := range diagramNodes(m, lang) {
+		fmt.Fprintf(&b, "    state \"%s\" as s_%s\n", joinLabel(n.lines, "<br/>", mermaidClean), n.name)
 		switch {
 		case n.final:
 			fmt.Fprintf(&b, "    class s_%s final\n", n.name)
@@ -213,14 +205,14 @@ func Mermaid(m *procedure.Machine, lang i18n.Lang) string {
 			fmt.Fprintf(&b, "    class s_%s waiting\n", n.name)
 		}
 	}
-	for _, a := range arrows(m, lang) {
+	for _, a := range diagramArrows(m, lang) {
 		from := "[*]"
 		if a.from != "" {
 			from = "s_" + a.from
 		}
-		fmt.Fprintf(&b, "    %s --> s_%s: %s\n", from, a.to, joined(a.lines, "<br/>", mermaidClean))
+		fmt.Fprintf(&b, "    %s --> s_%s: %s\n", from, a.to, joinLabel(a.lines, "<br/>", mermaidClean))
 	}
-	for _, n := range nodes(m, lang) {
+	for _, n := range diagramNodes(m, lang) {
 		if n.final {
 			fmt.Fprintf(&b, "    s_%s --> [*]\n", n.name)
 		}
