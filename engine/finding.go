@@ -47,13 +47,13 @@ func (e *Engine) Findings(ctx context.Context, district, id string) ([]Finding, 
 	if err != nil || len(v.found) == 0 {
 		return nil, err
 	}
-	said := finding.Said(v.History)
+	said := finding.AnswerEntries(v.History)
 	people, err := e.Names(ctx, district)
 	names, out := naming{logs: []*register.State{v.register}, people: people, machine: v.Machine}, make([]Finding, len(v.found))
 	for i, f := range v.found {
 		out[i] = names.tell(f, v.register.FrameworkVersion(f.Framework).Indicator(f.Indicator))
 		out[i].ID = finding.ID(v.found, i)
-		for _, e := range finding.Answers(v.found, i, said) {
+		for _, e := range finding.AnswersTo(v.found, i, said) {
 			out[i].Answers = append(out[i].Answers, *e)
 		}
 	}
@@ -71,7 +71,7 @@ type naming struct {
 func (n *naming) tell(found finding.Finding, x *indicator.Indicator) Finding {
 	f := Finding{Finding: found, Title: x.Title, Severity: x.Severity, Message: found.Explain(x, n)}
 	if x.Severity != indicator.Praise {
-		for _, p := range found.Asked() {
+		for _, p := range found.Answerable() {
 			f.Respondents = append(f.Respondents, n.Party(p))
 		}
 	}
@@ -136,7 +136,7 @@ func questionOf(f *finding.Finding, parties []finding.Party) *casefile.Question 
 // show, or shows no more; but the same command sent again gets its first answer.
 func (x *request) asks(ctx context.Context) (*casefile.Question, error) {
 	v, err := x.evidence(ctx, x.cmd.District, x.cmd.Case, x.now)
-	if i := finding.Called(v.found, x.cmd.Finding); i >= 0 {
+	if i := finding.IndexByID(v.found, x.cmd.Finding); i >= 0 {
 		return questionOf(&v.found[i], v.found[i].Parties), err
 	}
 	return &casefile.Question{}, err
@@ -149,9 +149,9 @@ func (e *Engine) waiting(ctx context.Context, c *casefile.Case, person, whom str
 	if err != nil || len(v.found) == 0 {
 		return nil, err
 	}
-	for _, i := range finding.Waiting(v.register, v.found, finding.Said(v.History)) {
+	for _, i := range finding.Unanswered(v.register, v.found, finding.AnswerEntries(v.History)) {
 		f := &v.found[i]
-		if person == casefile.Engine || casefile.MayAnswer(v.Machine, v.register.Timeline, c, questionOf(f, f.Asked()), person, whom, now) {
+		if person == casefile.Engine || casefile.MayAnswer(v.Machine, v.register.Timeline, c, questionOf(f, f.Answerable()), person, whom, now) {
 			title := v.register.FrameworkVersion(f.Framework).Indicator(f.Indicator).Title
 			list = append(list, casefile.Choice{Value: finding.ID(v.found, i), Title: title})
 		}

@@ -182,7 +182,7 @@ func (e *Engine) survey(ctx context.Context, s *finding.Survey, district string,
 		if err != nil {
 			return err
 		}
-		if err := s.Step(rec.Case.String(), &entry); err != nil {
+		if err := s.Add(rec.Case.String(), &entry); err != nil {
 			return err
 		}
 		if n++; progress != nil && n%reportPace == 0 {
@@ -235,7 +235,7 @@ func report(b book, people *Names, s *finding.Survey, q ReportOptions) Report {
 		for _, e := range x.Answers {
 			told.Answers = append(told.Answers, *e)
 		}
-		r.Findings = append(r.Findings, CaseFinding{Finding: told, District: x.Of, Case: x.Case, Procedure: x.Procedure, Weight: from.Weight})
+		r.Findings = append(r.Findings, CaseFinding{Finding: told, District: x.UnitDistrict, Case: x.Case, Procedure: x.Procedure, Weight: from.Weight})
 	}
 	for i := range s.Offices {
 		x := &s.Offices[i]
@@ -246,7 +246,7 @@ func report(b book, people *Names, s *finding.Survey, q ReportOptions) Report {
 	}
 	if r.Indicators != nil {
 		for _, x := range r.Indicators.Readings() {
-			r.Readings = append(r.Readings, Reading{Indicator: x.Indicator, Values: x.Reading.Of(&r.Sum)})
+			r.Readings = append(r.Readings, Reading{Indicator: x.Indicator, Values: x.Reading.Values(&r.Sum)})
 		}
 	}
 	return r

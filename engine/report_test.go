@@ -51,7 +51,7 @@ func TestAReportFindsWhatWasFound(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if d := r.Traffic.Units.Desks(); len(d) != 2 || d[0].Cases != 2 || d[1].Cases != 1 {
+	if d := r.Traffic.Units.Stats(); len(d) != 2 || d[0].Cases != 2 || d[1].Cases != 1 {
 		t.Errorf("traffic: %+v", d)
 	}
 	reported := map[string][]engine.Finding{}

@@ -30,7 +30,7 @@ type Watched struct {
 	// System is the system of record.
 	System string
 	// Seen is what each list said of it, the earliest first; never empty.
-	Seen []watch.Seen
+	Seen []watch.Snapshot
 	// Signs are to be checked, while it is in hand.
 	Signs []watch.Sign
 }
@@ -160,7 +160,7 @@ func (e *Engine) WatchedCases(ctx context.Context, district string, at time.Time
 	}
 	lists := map[string][]watch.List{} // by system
 	for _, l := range kept {
-		if made := watch.Made(cal, l.Day); current && made.After(at) {
+		if made := watch.ListTime(cal, l.Day); current && made.After(at) {
 			at = made // a list that is there has been made, whatever a clock says
 		}
 		lists[l.System] = append(lists[l.System], l.List)
@@ -199,7 +199,7 @@ func dossier(m *watch.Morning, district string, units []organisation.Unit, w *Wa
 	instant := func(t watch.Moment) time.Time { return cal.Midnight(t.Date).Add(time.Duration(t.Clock) * time.Minute) }
 	c := Case{
 		Number: last.Code, ID: last.Code, District: district, Title: same(last.Procedure), StateTitle: same(last.Status), Watched: w,
-		Opened: cal.Midnight(w.Seen[0].Day), At: watch.Made(cal, last.Day), Offset: cal.Offset(),
+		Opened: cal.Midnight(w.Seen[0].Day), At: watch.ListTime(cal, last.Day), Offset: cal.Offset(),
 	}
 	if t := cmp.Or(last.Received, last.Filed); !t.IsZero() {
 		c.Opened = instant(t)
@@ -227,9 +227,9 @@ func dossier(m *watch.Morning, district string, units []organisation.Unit, w *Wa
 		}
 	}
 	switch {
-	case last.Condition != watch.InWork:
-		c.Wait, c.Suspended = same(last.Status), last.Condition == watch.Halted
-		if last.Condition.Waiting() {
+	case last.Condition != watch.InProgress:
+		c.Wait, c.Suspended = same(last.Status), last.Condition == watch.Suspended
+		if last.Condition.IsWaiting() {
 			c.WaitsFor = procedure.WaitsForApplicant
 		}
 	case last.Due.IsZero():
@@ -270,7 +270,7 @@ func (e *Engine) mayReadWatched(ctx context.Context, district, code, person stri
 	}
 	last := &c.Watched.Seen[len(c.Watched.Seen)-1]
 	return slices.ContainsFunc(org.Units(), func(u organisation.Unit) bool {
-		return u.HasMember(person) && slices.ContainsFunc(c.Watched.Seen, func(s watch.Seen) bool {
+		return u.HasMember(person) && slices.ContainsFunc(c.Watched.Seen, func(s watch.Snapshot) bool {
 			return isCalled(&u, s.Unit) && s.Applicant == last.Applicant && s.Phone == last.Phone
 		})
 	}), nil

@@ -22,7 +22,7 @@ func officialLists() []watch.List {
 		return watch.Moment{Date: first + calendar.Date(day), Clock: clock}
 	}
 	d := func(code, unit, status string, due watch.Moment) watch.Dossier {
-		return watch.Dossier{Code: code, Unit: unit, Officer: "Lan", Status: status, Condition: watch.Means(status, watch.Moment{}), Due: due, Received: at(-3, 9*60)}
+		return watch.Dossier{Code: code, Unit: unit, Officer: "Lan", Status: status, Condition: watch.ConditionOf(status, watch.Moment{}), Due: due, Received: at(-3, 9*60)}
 	}
 	const work, papers, done = "Đang xử lý", "Yêu cầu bổ sung", "Đã trả kết quả"
 	return []watch.List{

@@ -116,7 +116,7 @@ func Framework(name string) (*finding.Framework, error) {
 // error is a *source.Error with all faults.
 func ReadFramework(file string, b []byte) (f *finding.Framework, err error) {
 	_, err = source.Framework(file, b, func(d indicator.Data) (faults []indicator.Fault) {
-		f, faults = finding.New(d)
+		f, faults = finding.NewFramework(d)
 		return faults
 	})
 	return f, err

@@ -396,7 +396,7 @@ func (x *town) lately(p *place, end int64) error {
 
 // circles notes an open case that is passed round.
 func (x *town) circles(p *place, h *history.History) error {
-	if h.Case.Ended() || !slices.ContainsFunc(h.Holds[history.Units], func(hold history.Hold) bool { return hold.Came.Passed() }) {
+	if h.Case.Ended() || !slices.ContainsFunc(h.Holds[history.Units], func(hold history.Hold) bool { return hold.Route.IsDetour() }) {
 		return nil
 	}
 	if round, err := x.goesRound(p.Name, h.Case.ID); err != nil || !round {
@@ -483,8 +483,8 @@ func (p *place) unit(id string, l i18n.Lang) string {
 // unitsOf are the units that had a case, each once, in the order in which they first did.
 func unitsOf(h *history.History) (units []string) {
 	for _, hold := range h.Holds[history.Units] {
-		if !slices.Contains(units, hold.Who) {
-			units = append(units, hold.Who)
+		if !slices.Contains(units, hold.Holder) {
+			units = append(units, hold.Holder)
 		}
 	}
 	return units
@@ -494,7 +494,7 @@ func unitsOf(h *history.History) (units []string) {
 func (x *town) travelled(p *place, h *history.History) {
 	holds := h.Holds[history.Units]
 	for i := 1; i < len(holds); i++ {
-		a, b := holds[i-1].Who, holds[i].Who
+		a, b := holds[i-1].Holder, holds[i].Holder
 		pair := [2]string{min(a, b), max(a, b)}
 		t := p.trips[pair]
 		if t == nil {
@@ -503,7 +503,7 @@ func (x *town) travelled(p *place, h *history.History) {
 			p.trips[pair] = t
 		}
 		t.cases = slices.Compact(append(t.cases, h.Case.ID))
-		if t.Trips++; holds[i].Came.Passed() {
+		if t.Trips++; holds[i].Route.IsDetour() {
 			t.Empty++
 		}
 	}

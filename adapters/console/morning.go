@@ -169,7 +169,7 @@ func (p *morningPage) date(d calendar.Date) string { return morning.Date(d).In(p
 func (p *morningPage) dossier(code string) dossierView {
 	v := dossierView{Code: code, Number: watch.Number(code)}
 	if d := p.m.Latest(code); d != nil {
-		v.Title, v.To, v.Money = cmp.Or(d.Procedure, d.Field), watch.Holder{Unit: d.Unit, Officer: d.Officer}, d.Condition == watch.Money
+		v.Title, v.To, v.Money = cmp.Or(d.Procedure, d.Field), watch.Holder{Unit: d.Unit, Officer: d.Officer}, d.Condition == watch.AwaitingPayment
 	}
 	return v
 }
@@ -209,9 +209,9 @@ func (p *morningPage) waiting(v *morningView) {
 	}
 	var waits []wait
 	for _, code := range p.m.Waiting {
-		seen := p.m.Seen(code)
+		seen := p.m.Snapshots(code)
 		i := len(seen) - 1
-		if seen[i].Condition == watch.Papers {
+		if seen[i].Condition == watch.AwaitingPapers {
 			v.Papers++
 		} else {
 			v.Unpaid++

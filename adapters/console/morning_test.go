@@ -37,7 +37,7 @@ func ward(t testing.TB, n int) *watch.Morning {
 			if i%50 == 1 { // two offices pass it to and fro
 				x.Unit, x.Status = fmt.Sprintf("Phòng %d", d%2), "Đang xử lý"
 			}
-			x.Condition = watch.Means(x.Status, x.Ended)
+			x.Condition = watch.ConditionOf(x.Status, x.Ended)
 			l.Dossiers = append(l.Dossiers, x)
 		}
 		lists = append(lists, l)

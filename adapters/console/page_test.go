@@ -153,7 +153,7 @@ func TestNoCitizenIsNamed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := page(t, read(t, folder.Watched()...), i18n.VI)
+	p := page(t, read(t, folder.WatchLists()...), i18n.VI)
 	officers := map[string]bool{}
 	for _, l := range folder.Lists {
 		for _, d := range l.Dossiers {

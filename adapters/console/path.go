@@ -16,7 +16,7 @@ const rowHeight = 34
 
 // path draws the way of a dossier as the lists show it.
 func (p *morningPage) path(code string) template.HTML {
-	seen := p.m.Seen(code)
+	seen := p.m.Snapshots(code)
 	if len(seen) == 0 {
 		return ""
 	}
@@ -28,7 +28,7 @@ func (p *morningPage) path(code string) template.HTML {
 
 // listed is the way of a dossier as lists show it: a list says who had it on a day, never
 // what happened in between. thin reports that it was late on days without a list.
-func listed(cal *calendar.Calendar, seen []watch.Seen, due, now time.Time) (t thread.Thread, thin bool) {
+func listed(cal *calendar.Calendar, seen []watch.Snapshot, due, now time.Time) (t thread.Thread, thin bool) {
 	lanes := map[string]int{}
 	add := func(next thread.Stretch) {
 		if gap, ok := unseen(cal, t.Stretches, next); ok {
@@ -38,7 +38,7 @@ func listed(cal *calendar.Calendar, seen []watch.Seen, due, now time.Time) (t th
 		t.Stretches = append(t.Stretches, next)
 	}
 	for _, s := range seen {
-		if !s.Condition.InHand() {
+		if !s.Condition.IsOpen() {
 			continue
 		}
 		lane, known := lanes[s.Unit]
@@ -72,9 +72,9 @@ func unseen(cal *calendar.Calendar, line []thread.Stretch, next thread.Stretch) 
 
 func kind(d *watch.Dossier) thread.Kind {
 	switch {
-	case d.Condition.Waiting():
+	case d.Condition.IsWaiting():
 		return thread.Applicant
-	case d.Condition == watch.Halted:
+	case d.Condition == watch.Suspended:
 		return thread.Suspended
 	case d.Officer == "":
 		return thread.Unclaimed

@@ -11,35 +11,35 @@ import (
 	"strings"
 )
 
-// Columns are corrections: what headings mean, by heading. They go before the
+// Corrections are corrections: what headings mean, by heading. They go before the
 // table.
-type Columns map[string]Word
+type Corrections map[string]Meaning
 
 // correctable are the words that a heading can be given.
 const correctable = "code, due, unit, officer, status, received, filed, ended, procedure, field, applicant, phone, none"
 
 // Add reads a correction, "Hạn xử lý=due". The error says in both languages
 // how to write one.
-func (c Columns) Add(correction string) error {
+func (c Corrections) Add(correction string) error {
 	i := max(0, strings.LastIndexByte(correction, '='))
 	heading, word := clean(correction[:i]), strings.TrimSpace(correction[min(i+1, len(correction)):])
 	if loose(heading) == "" || !slices.Contains(strings.Split(correctable, ", "), word) {
 		return unreadable(`không hiểu cột `+strconv.Quote(correction)+`; viết như "Hạn xử lý=due", sau dấu = là một trong: `+correctable,
 			"column "+strconv.Quote(correction)+` is not understood; write as in "Hạn xử lý=due", after = one of: `+correctable)
 	}
-	c.put(Columns{heading: Word(word)})
+	c.put(Corrections{heading: Meaning(word)})
 	return nil
 }
 
 // put takes corrections over, each in place of one for the same heading.
-func (c Columns) put(others Columns) {
+func (c Corrections) put(others Corrections) {
 	for heading, word := range others {
-		maps.DeleteFunc(c, func(old string, _ Word) bool { return loose(old) == loose(heading) })
+		maps.DeleteFunc(c, func(old string, _ Meaning) bool { return loose(old) == loose(heading) })
 		c[heading] = word
 	}
 }
 
-func (c Columns) meaning(heading string) meaning {
+func (c Corrections) meaning(heading string) meaning {
 	key := loose(heading)
 	for name, word := range c {
 		if loose(name) == key {
@@ -53,29 +53,29 @@ func (c Columns) meaning(heading string) meaning {
 const corrections = "motcua-columns.txt"
 
 // kept gives the corrections that stand in a folder.
-func kept(dir string) (Columns, error) {
-	c, name := Columns{}, filepath.Join(dir, corrections)
+func kept(dir string) (Corrections, error) {
+	c, name := Corrections{}, filepath.Join(dir, corrections)
 	b, err := os.ReadFile(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return c, nil
 	}
 	if err != nil {
-		return nil, &Refusal{File: name, Err: err}
+		return nil, &FileError{File: name, Err: err}
 	}
 	for line := range strings.Lines(decode(b)) {
 		if line = strings.TrimSpace(line); line == "" {
 			continue
 		}
 		if err := c.Add(line); err != nil {
-			return nil, &Refusal{File: name, Err: err}
+			return nil, &FileError{File: name, Err: err}
 		}
 	}
 	return c, nil
 }
 
-// Keep writes corrections beside the lists, where Open finds them again, and
+// Save writes corrections beside the lists, where Open finds them again, and
 // gives the name of the file. A name may be that of a list or of its folder.
-func (c Columns) Keep(name string) (string, error) {
+func (c Corrections) Save(name string) (string, error) {
 	if info, err := os.Stat(name); err == nil && !info.IsDir() {
 		name = filepath.Dir(name)
 	}

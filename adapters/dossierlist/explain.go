@@ -16,23 +16,23 @@ const maxDoubts = 5
 // on their morning.
 func (f *Folder) Notes(err error) []i18n.Text {
 	var notes []i18n.Text
-	for i := range f.Left {
-		if left := &f.Left[i]; error(left) != err {
+	for i := range f.Skipped {
+		if left := &f.Skipped[i]; error(left) != err {
 			notes = append(notes, left.Text())
 		}
 	}
-	if beside := strings.Join(f.Beside, ", "); beside != "" {
+	if beside := strings.Join(f.Siblings, ", "); beside != "" {
 		notes = append(notes, i18n.Text{VI: "cùng ngày còn có " + beside + "; đưa cả thư mục để đọc chung", EN: "of the same day there is also " + beside + "; give the folder to read them together"})
 	}
 	for _, l := range f.Lists {
 		if l.Day != f.Lists[len(f.Lists)-1].Day {
 			continue
 		}
-		for _, d := range l.Doubts[:min(len(l.Doubts), maxDoubts)] {
+		for _, d := range l.Warnings[:min(len(l.Warnings), maxDoubts)] {
 			where := strings.TrimSpace(l.File + " " + d.Sheet)
 			notes = append(notes, i18n.Textf("%s, dòng %d: %v", "%s, line %d: %v", where, d.Line, d.Text))
 		}
-		if more := len(l.Doubts) - maxDoubts; more > 0 {
+		if more := len(l.Warnings) - maxDoubts; more > 0 {
 			notes = append(notes, i18n.Textf("%s: và %d chỗ khác không đọc được", "%s: and %d more that cannot be read", l.File, more))
 		}
 	}
@@ -50,11 +50,11 @@ func (f *Folder) Explain(lang i18n.Lang) string {
 		}
 		last = l.Columns
 		for _, c := range l.Columns {
-			means := string(c.Means)
+			means := string(c.Meaning)
 			switch {
-			case c.Means == Personal:
+			case c.Meaning == Personal:
 				means = p.Say("thông tin cá nhân, không lấy", "personal, not taken")
-			case c.Means == "":
+			case c.Meaning == "":
 				means = p.Say("không dùng", "not used")
 			case !c.Used:
 				means += p.Say(", không dùng vì có cột khác đứng trước", ", not used: another column comes first")

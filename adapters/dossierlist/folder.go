@@ -20,31 +20,31 @@ import (
 
 // Folder is what was read of the files asked for and of those beside them.
 type Folder struct {
-	Lists []List    // by day and name
-	Left  []Refusal // files that are no lists, by day and name
-	// Beside are files of the latest day that were not asked for: where a ward has
+	Lists   []List      // by day and name
+	Skipped []FileError // files that are no lists, by day and name
+	// Siblings are files of the latest day that were not asked for: where a ward has
 	// several systems, their dossiers would seem to have left the list.
-	Beside []string
+	Siblings []string
 }
 
-// Refusal is a file that could not be read, and why.
-type Refusal struct {
+// FileError is a file that could not be read, and why.
+type FileError struct {
 	File string
 	Day  calendar.Date // 0 for what may be anything
 	Err  error
 }
 
 // Error names the file.
-func (r *Refusal) Error() string { return r.Text().EN }
+func (r *FileError) Error() string { return r.Text().EN }
 
 // Text names the file, and says in both languages why it was left out.
-func (r *Refusal) Text() i18n.Text { return i18n.Textf("%s: %s", "%s: %s", r.File, r.Why()) }
+func (r *FileError) Text() i18n.Text { return i18n.Textf("%s: %s", "%s: %s", r.File, r.Reason()) }
 
-// Why is the reason alone.
-func (r *Refusal) Why() i18n.Text { return i18n.ErrorText(r.Err) }
+// Reason is the reason alone.
+func (r *FileError) Reason() i18n.Text { return i18n.ErrorText(r.Err) }
 
-// Watched gives the lists as package watch reads them.
-func (f *Folder) Watched() []watch.List {
+// WatchLists gives the lists as package watch reads them.
+func (f *Folder) WatchLists() []watch.List {
 	lists := make([]watch.List, len(f.Lists))
 	for i := range f.Lists {
 		lists[i] = f.Lists[i].List
@@ -71,16 +71,16 @@ type file struct {
 // latest day is a list: what is said to be this morning must not be older. A table of
 // something else that lies in a folder by chance, without a date in its name, makes
 // no day.
-func Open(names []string, today calendar.Date, fix Columns) (*Folder, error) {
+func Open(names []string, today calendar.Date, fix Corrections) (*Folder, error) {
 	asked, err := gather(names, today)
 	if err != nil {
 		return nil, err
 	}
 	if len(asked) == 0 {
-		return nil, &Refusal{File: strings.Join(names, ", "), Err: unreadable("không có tệp .xlsx, .xls hoặc .csv nào", "there is no .xlsx, .xls or .csv file")}
+		return nil, &FileError{File: strings.Join(names, ", "), Err: unreadable("không có tệp .xlsx, .xls hoặc .csv nào", "there is no .xlsx, .xls or .csv file")}
 	}
 	if asked = slices.DeleteFunc(asked, func(f file) bool { return today != 0 && f.day > today }); len(asked) == 0 {
-		return nil, &Refusal{File: strings.Join(names, ", "), Err: unreadable("chưa có danh sách nào đến ngày "+today.String(), "there is no list until "+today.String())}
+		return nil, &FileError{File: strings.Join(names, ", "), Err: unreadable("chưa có danh sách nào đến ngày "+today.String(), "there is no list until "+today.String())}
 	}
 	latest := slices.MaxFunc(asked, func(a, b file) int { return cmp.Compare(a.day, b.day) }).day
 	files, missed := slices.Clone(asked), []string(nil)
@@ -103,11 +103,11 @@ func Open(names []string, today calendar.Date, fix Columns) (*Folder, error) {
 	if err != nil {
 		return nil, err
 	}
-	f.Beside = missed
-	if len(f.Left) > 0 {
-		day := slices.MaxFunc(f.Left, func(a, b Refusal) int { return cmp.Compare(a.Day, b.Day) }).Day
+	f.Siblings = missed
+	if len(f.Skipped) > 0 {
+		day := slices.MaxFunc(f.Skipped, func(a, b FileError) int { return cmp.Compare(a.Day, b.Day) }).Day
 		if len(f.Lists) == 0 || f.Lists[len(f.Lists)-1].Day < day {
-			return f, &f.Left[slices.IndexFunc(f.Left, func(r Refusal) bool { return r.Day == day })]
+			return f, &f.Skipped[slices.IndexFunc(f.Skipped, func(r FileError) bool { return r.Day == day })]
 		}
 	}
 	return f, nil
@@ -153,14 +153,14 @@ var endings = []string{".xlsx", ".xlsm", ".xls", ".csv"}
 
 func missing(name string, err error) error {
 	if errors.Is(err, fs.ErrNotExist) {
-		return &Refusal{File: name, Err: unreadable("không có tệp hoặc thư mục này", "there is no such file or folder")}
+		return &FileError{File: name, Err: unreadable("không có tệp hoặc thư mục này", "there is no such file or folder")}
 	}
-	return &Refusal{File: name, Err: err}
+	return &FileError{File: name, Err: err}
 }
 
 // readAll reads files side by side, as many as there are processors.
-func readAll(files []file, fix Columns) (*Folder, error) {
-	fixes := map[string]Columns{} // by folder
+func readAll(files []file, fix Corrections) (*Folder, error) {
+	fixes := map[string]Corrections{} // by folder
 	for _, f := range files {
 		dir := filepath.Dir(f.name)
 		if _, ok := fixes[dir]; ok {
@@ -194,7 +194,7 @@ func readAll(files []file, fix Columns) (*Folder, error) {
 			if errors.As(errs[i], new(*NoListError)) && f.chance {
 				f.day = 0
 			}
-			out.Left = append(out.Left, Refusal{f.name, f.day, errs[i]})
+			out.Skipped = append(out.Skipped, FileError{f.name, f.day, errs[i]})
 			continue
 		}
 		lists[i].Day, lists[i].File = f.day, filepath.ToSlash(f.name)
@@ -203,7 +203,7 @@ func readAll(files []file, fix Columns) (*Folder, error) {
 	return out, nil
 }
 
-func readFile(name string, fix Columns) (*List, error) {
+func readFile(name string, fix Corrections) (*List, error) {
 	f, err := os.Open(name)
 	if err != nil {
 		return nil, err
@@ -217,7 +217,7 @@ func readFile(name string, fix Columns) (*List, error) {
 }
 
 // understand reads the content of a file.
-func understand(b []byte, fix Columns) (*List, error) {
+func understand(b []byte, fix Corrections) (*List, error) {
 	book, err := read(b)
 	if err != nil {
 		return nil, err

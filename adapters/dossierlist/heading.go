@@ -6,34 +6,34 @@ import (
 	"strings"
 )
 
-// Word is what a column can mean. It is how a correction names it.
-type Word string
+// Meaning is what a column can mean. It is how a correction names it.
+type Meaning string
 
 // The words of a list. Personal is known so that it can be left behind. No heading
 // means Applicant or Phone by itself: who wants to keep them says so by a correction.
 const (
-	Code      Word = "code"
-	Due       Word = "due"
-	Unit      Word = "unit"
-	Officer   Word = "officer"
-	Status    Word = "status"
-	Received  Word = "received"
-	Filed     Word = "filed"
-	Ended     Word = "ended"
-	Procedure Word = "procedure"
-	Field     Word = "field"
-	Personal  Word = "personal"
-	Applicant Word = "applicant"
-	Phone     Word = "phone"
+	Code      Meaning = "code"
+	Due       Meaning = "due"
+	Unit      Meaning = "unit"
+	Officer   Meaning = "officer"
+	Status    Meaning = "status"
+	Received  Meaning = "received"
+	Filed     Meaning = "filed"
+	Ended     Meaning = "ended"
+	Procedure Meaning = "procedure"
+	Field     Meaning = "field"
+	Personal  Meaning = "personal"
+	Applicant Meaning = "applicant"
+	Phone     Meaning = "phone"
 	// None is what a heading means that is said to mean nothing.
-	None Word = "none"
+	None Meaning = "none"
 )
 
 // headings are the headings of official systems. Of several for one word that a
 // list has, the one named first here is meant. "Ngày trả kết quả" is missing on
 // purpose: it is the appointment in some systems and the hand-over in others.
 var headings = []struct {
-	word  Word
+	word  Meaning
 	names []string
 }{
 	{Code, []string{"Số hồ sơ", "Mã hồ sơ", "Mã số hồ sơ", "Số HS", "Mã HS", "Mã tiếp nhận", "Số biên nhận"}},
@@ -51,7 +51,7 @@ var headings = []struct {
 
 // meaning is what a heading is taken for, and how soon the table names it.
 type meaning struct {
-	word Word
+	word Meaning
 	rank int
 }
 
@@ -73,31 +73,31 @@ func loose(heading string) string {
 // Column is a heading of a list and what it is taken for: "" if unknown.
 // Used tells whether its cells are read; another column may have come first.
 type Column struct {
-	Heading string `json:"heading"`
-	Means   Word   `json:"means"`
-	Used    bool   `json:"used"`
+	Heading string  `json:"heading"`
+	Meaning Meaning `json:"means"`
+	Used    bool    `json:"used"`
 }
 
 // layout says where what stands.
 type layout struct {
-	columns []Column     // from the left, also those without a heading
-	at      map[Word]int // column of a word, from 0
-	read    bool         // dossiers stand under it
+	columns []Column        // from the left, also those without a heading
+	at      map[Meaning]int // column of a word, from 0
+	read    bool            // dossiers stand under it
 }
 
 // find takes a row for headings if it has one for the code and two more that
 // are known. Where its cells are empty those of the row above count.
-func find(above, r []string, fix Columns) *layout {
+func find(above, r []string, fix Corrections) *layout {
 	if !slices.ContainsFunc(r, func(c string) bool { return fix.meaning(c).word != "" }) {
 		return nil // as most rows that are no dossier
 	}
-	l := &layout{at: map[Word]int{}}
+	l := &layout{at: map[Meaning]int{}}
 	all := 0
-	rank := map[Word]int{}
+	rank := map[Meaning]int{}
 	for i := range max(len(above), len(r)) {
 		heading := cmp.Or(cell(r, i), cell(above, i))
 		m := fix.meaning(heading)
-		l.columns = append(l.columns, Column{Heading: heading, Means: m.word})
+		l.columns = append(l.columns, Column{Heading: heading, Meaning: m.word})
 		if m.word == "" || m.word == None {
 			continue
 		}
@@ -124,7 +124,7 @@ func cell(r []string, i int) string {
 }
 
 // raw gives what a row has for a word, as the file writes it.
-func (l *layout) raw(r []string, w Word) string {
+func (l *layout) raw(r []string, w Meaning) string {
 	if i, ok := l.at[w]; ok && i < len(r) {
 		return r[i]
 	}
@@ -132,4 +132,4 @@ func (l *layout) raw(r []string, w Word) string {
 }
 
 // value gives the clean text of what a row has for a word.
-func (l *layout) value(r []string, w Word) string { return clean(l.raw(r, w)) }
+func (l *layout) value(r []string, w Meaning) string { return clean(l.raw(r, w)) }

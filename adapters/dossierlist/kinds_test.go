@@ -33,8 +33,8 @@ func TestEveryKindOfListReadsTheSame(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if diff := cmp.Diff(want, got.Dossiers); diff != "" || len(got.Doubts) > 0 {
-			t.Fatalf("%v (-want +got):\n%s", got.Doubts, diff)
+		if diff := cmp.Diff(want, got.Dossiers); diff != "" || len(got.Warnings) > 0 {
+			t.Fatalf("%v (-want +got):\n%s", got.Warnings, diff)
 		}
 	})
 }
@@ -55,7 +55,7 @@ func dossier() *rapid.Generator[watch.Dossier] {
 			Status: rapid.SampledFrom([]string{"", "Đang xử lý", "Hồ sơ chờ trả kết quả", "CHỜ BỔ SUNG", "Chờ thanh toán", "Đang tạm dừng"}).Draw(t, "status"),
 			Due:    date("due"), Received: date("received"), Filed: date("filed"), Ended: date("ended"),
 		}
-		d.Condition = watch.Means(d.Status, d.Ended)
+		d.Condition = watch.ConditionOf(d.Status, d.Ended)
 		return d
 	})
 }
@@ -81,7 +81,7 @@ func sheets(t *rapid.T, kind string, list []watch.Dossier) [][][]string {
 		at := time.Unix(int64(m.Date)*86400+int64(m.Clock)*60, 0).UTC()
 		return time.Date(at.Year(), at.Month(), at.Day(), at.Hour(), at.Minute(), 0, 0, time.FixedZone("", 7*3600)).Format(form)
 	}
-	values := map[Word]func(*watch.Dossier) string{
+	values := map[Meaning]func(*watch.Dossier) string{
 		Code: func(d *watch.Dossier) string { return d.Code }, Unit: func(d *watch.Dossier) string { return d.Unit },
 		Officer: func(d *watch.Dossier) string { return d.Officer }, Status: func(d *watch.Dossier) string { return d.Status },
 		Procedure: func(d *watch.Dossier) string { return d.Procedure }, Field: func(d *watch.Dossier) string { return d.Field },
@@ -140,7 +140,7 @@ func sheets(t *rapid.T, kind string, list []watch.Dossier) [][][]string {
 	return out
 }
 
-func fix(heading string) bool { return Columns(nil).meaning(heading).word != "" }
+func fix(heading string) bool { return Corrections(nil).meaning(heading).word != "" }
 
 // write makes a file of some kind.
 func write(t *rapid.T, kind string, sheets [][][]string) []byte {

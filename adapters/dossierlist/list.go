@@ -19,12 +19,12 @@ var official = regexp.MustCompile(`^\S+-\d{6}-\d{4,7}$`)
 // List is a file that was read.
 type List struct {
 	watch.List
-	Columns []Column // that dossiers stand under, from the left
-	Doubts  []Doubt  // in the order of lines
+	Columns  []Column  // that dossiers stand under, from the left
+	Warnings []Warning // in the order of lines
 }
 
-// Doubt is something in a list that could not be read. All else counts.
-type Doubt struct {
+// Warning is something in a list that could not be read. All else counts.
+type Warning struct {
 	Sheet string // "" in a file without sheets
 	Line  int    // from 1
 	Text  i18n.Text
@@ -48,7 +48,7 @@ func (e *NoListError) Text() i18n.Text {
 
 // reading goes through the rows of a file.
 type reading struct {
-	fix    Columns
+	fix    Corrections
 	layout *layout // none before the first headings
 	list   *List
 	at     map[string]int // of a code among the dossiers
@@ -61,7 +61,7 @@ type reading struct {
 }
 
 // parse finds the dossiers in a file. The error is a *NoListError.
-func parse(b *book, fix Columns) (*List, error) {
+func parse(b *book, fix Corrections) (*List, error) {
 	r := &reading{fix: fix, list: &List{}, at: map[string]int{}, epoch: b.epoch, texts: map[string]string{}, dates: map[string]watch.Moment{}}
 	for _, s := range b.sheets {
 		var above []string
@@ -127,12 +127,12 @@ func (r *reading) row(sheet string, row row, above []string) {
 }
 
 func (r *reading) doubt(sheet string, line int, vi, en string) {
-	r.list.Doubts = append(r.list.Doubts, Doubt{sheet, line, i18n.Text{VI: vi, EN: en}})
+	r.list.Warnings = append(r.list.Warnings, Warning{sheet, line, i18n.Text{VI: vi, EN: en}})
 }
 
 // dossier takes a row over. Of several rows of one code the last counts.
 func (r *reading) dossier(code, sheet string, row row) {
-	date := func(w Word) watch.Moment {
+	date := func(w Meaning) watch.Moment {
 		m, ok := r.date(r.layout.raw(row.cells, w))
 		if !ok && (w == Due || w == Ended) { // nothing rests on the others
 			s := strconv.Quote(r.layout.value(row.cells, w))
@@ -140,13 +140,13 @@ func (r *reading) dossier(code, sheet string, row row) {
 		}
 		return m
 	}
-	text := func(w Word) string { return r.text(r.layout.raw(row.cells, w)) }
+	text := func(w Meaning) string { return r.text(r.layout.raw(row.cells, w)) }
 	d := watch.Dossier{
 		Code: unique.Make(code).Value(), Unit: text(Unit), Officer: text(Officer), Status: text(Status), Procedure: text(Procedure), Field: text(Field),
 		Applicant: text(Applicant), Phone: text(Phone),
 		Due: date(Due), Received: date(Received), Filed: date(Filed), Ended: date(Ended),
 	}
-	d.Condition = watch.Means(d.Status, d.Ended)
+	d.Condition = watch.ConditionOf(d.Status, d.Ended)
 	if i, ok := r.at[code]; ok {
 		r.list.Dossiers[i] = d
 		return

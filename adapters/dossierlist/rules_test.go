@@ -13,7 +13,7 @@ import (
 
 // told is what a file says, a line for each dossier: code, unit, officer,
 // status, due. An error is its words.
-func told(t *testing.T, content string, fix Columns) string {
+func told(t *testing.T, content string, fix Corrections) string {
 	t.Helper()
 	b, err := read([]byte(content))
 	if err != nil {
@@ -175,7 +175,7 @@ func TestTheDayIsInTheName(t *testing.T) {
 
 func TestColumnsCanBeCorrected(t *testing.T) {
 	const file = "Mã;Nơi giữ;Hạn xử lý;Ngày hẹn trả;Trạng thái\nA-261201-0001;Một cửa;17/12/2026;20/12/2026;Đang xử lý\n"
-	fix := Columns{}
+	fix := Corrections{}
 	for _, c := range []string{"Mã=code", "NƠI GIỮ = unit", "hạn xử lý=officer", "Hạn  xử lý=due", "Trạng thái=none"} {
 		if err := fix.Add(c); err != nil {
 			t.Fatal(err)
@@ -205,11 +205,11 @@ func TestPersonalDataIsLeftBehind(t *testing.T) {
 	if text := string(all); strings.Contains(text, "Kín") || strings.Contains(text, "0100123456") || !strings.Contains(text, "Khai sinh") {
 		t.Error(text)
 	}
-	asked, err := parse(b, Columns{"Chủ hồ sơ": Applicant, "Số điện thoại": Phone})
+	asked, err := parse(b, Corrections{"Chủ hồ sơ": Applicant, "Số điện thoại": Phone})
 	if err != nil || asked.Dossiers[0].Applicant != "Nguyễn Văn Kín" || asked.Dossiers[0].Phone != "0100123456" {
 		t.Errorf("asked for: %v %+v", err, asked)
 	}
-	if l.Place != "UBND xã A" || l.Dossiers[0].Condition != watch.InWork {
+	if l.Place != "UBND xã A" || l.Dossiers[0].Condition != watch.InProgress {
 		t.Errorf("%+v", l)
 	}
 }
@@ -217,7 +217,7 @@ func TestPersonalDataIsLeftBehind(t *testing.T) {
 func TestDoubtsNameTheirLine(t *testing.T) {
 	b, _ := read([]byte("Tên\nMã hồ sơ;Trạng thái;Hẹn trả\nA-261201-0001;x;31/02/2026\nA-2612-0001;x;17/12/2026\nA-261201-0002;x;17/12/2026\n"))
 	l, err := parse(b, nil)
-	if err != nil || len(l.Dossiers) != 2 || len(l.Doubts) != 2 || l.Doubts[0].Line != 3 || l.Doubts[1].Line != 4 {
+	if err != nil || len(l.Dossiers) != 2 || len(l.Warnings) != 2 || l.Warnings[0].Line != 3 || l.Warnings[1].Line != 4 {
 		t.Errorf("%v %+v", err, l)
 	}
 }

@@ -45,8 +45,8 @@ func newCSV(r io.Reader, o Options) *csvSource {
 	return &csvSource{in: r, o: o, names: interner{}, table: table{byID: map[string]int32{}}}
 }
 
-// Loose is 0: every line has a case, if only the one without a name.
-func (s *csvSource) Loose() int { return 0 }
+// Orphans is 0: every line has a case, if only the one without a name.
+func (s *csvSource) Orphans() int { return 0 }
 
 // Keys are the columns, sorted.
 func (s *csvSource) Keys() []string { return slices.Compact(slices.Sorted(slices.Values(s.head))) }
@@ -111,8 +111,8 @@ func (s *csvSource) read() error {
 			row[i] = s.names.text(record[column])
 			held += int64(len(row[i]) + 16)
 		}
-		if held += int64(len(record[s.id]) + 8); held > s.o.Limits.Held {
-			return at(tooMuch(s.o.Limits.Held), s.line, 1)
+		if held += int64(len(record[s.id]) + 8); held > s.o.Limits.Buffered {
+			return at(tooMuch(s.o.Limits.Buffered), s.line, 1)
 		}
 	}
 }
@@ -275,7 +275,7 @@ func (s *csvSource) assemble(c int) error {
 			if own, ok := strings.CutPrefix(key, "case:"); ok && e.Seq == 0 && key != csvCase {
 				t.Attrs = append(t.Attrs, Attribute{Key: own, Text: row[i]})
 			}
-			if !s.o.Raw && key == cmp.Or(s.o.Instant, csvInstant) {
+			if !s.o.SkipTimes && key == cmp.Or(s.o.Instant, csvInstant) {
 				e.At, _ = parseTime(row[i], s.o.Offset)
 			}
 		}

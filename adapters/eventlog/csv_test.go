@@ -60,8 +60,8 @@ func TestCSVGivesTheTracesOfXES(t *testing.T) {
 	if diff := cmp.Diff([]string{"case:concept:name", "case:due", "concept:name", "org:group", "time:timestamp"}, log.Keys()); diff != "" {
 		t.Error(diff)
 	}
-	if !log.Has("case:due") || log.Has("due") || log.Loose() != 0 {
-		t.Errorf("has %v %v, loose %d", log.Has("case:due"), log.Has("due"), log.Loose())
+	if !log.Has("case:due") || log.Has("due") || log.Orphans() != 0 {
+		t.Errorf("has %v %v, loose %d", log.Has("case:due"), log.Has("due"), log.Orphans())
 	}
 }
 
@@ -97,7 +97,7 @@ func TestCSVOfSpreadsheets(t *testing.T) {
 }
 
 func TestCSVKeepsOnlyWhatIsWanted(t *testing.T) {
-	traces, log, err := openAll(strings.NewReader("id,a,b,a,t\n1,x,y,z,0\n"), "log.csv", Options{Case: "id", Only: []string{"a"}, Instant: "t", Raw: true})
+	traces, log, err := openAll(strings.NewReader("id,a,b,a,t\n1,x,y,z,0\n"), "log.csv", Options{Case: "id", Only: []string{"a"}, Instant: "t", SkipTimes: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -111,7 +111,7 @@ func TestCSVKeepsOnlyWhatIsWanted(t *testing.T) {
 }
 
 func TestHostileCSVIsRefused(t *testing.T) {
-	small := Limits{Token: 1 << 17, Held: 1 << 20, Trace: 1 << 19}
+	small := Limits{Token: 1 << 17, Buffered: 1 << 20, Trace: 1 << 19}
 	many := strings.Repeat("7,some text of the case\n", 1<<16)
 	scattered := &repeat{head: "case:concept:name,a\n", unit: "1,aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa\n", n: 1 << 20}
 	for _, c := range []struct {

@@ -16,7 +16,7 @@
 // globals are not taken as defaults, a missing attribute stays missing, and
 // case ids are kept byte for byte.
 //
-//	r := eventlog.NewReader(file, eventlog.Options{})
+//	r := eventlog.NewXESReader(file, eventlog.Options{})
 //	for trace, err := range r.Traces() {
 //		if err != nil {
 //			return err

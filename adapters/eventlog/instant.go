@@ -20,24 +20,24 @@ func parseTime(s string, local *calendar.Offset) (time.Time, error) {
 	if local != nil {
 		o = *local
 	}
-	micros, ok := Instant(s, o)
+	micros, ok := ParseInstant(s, o)
 	switch {
 	case !ok:
 		return time.Time{}, errTime
-	case local == nil && !Zoned(s):
+	case local == nil && !HasOffset(s):
 		return time.Time{}, errZone
 	}
 	return time.UnixMicro(micros).UTC(), nil
 }
 
-// Zoned reports whether a text that Instant reads bears an offset.
-func Zoned(s string) bool { return strings.ContainsAny(s[len("2026-03-02T08:30:00"):], "Z+-") }
+// HasOffset reports whether a text that Instant reads bears an offset.
+func HasOffset(s string) bool { return strings.ContainsAny(s[len("2026-03-02T08:30:00"):], "Z+-") }
 
-// Instant reads an instant strictly, as microseconds since 1970 in UTC: RFC
+// ParseInstant reads an instant strictly, as microseconds since 1970 in UTC: RFC
 // 3339 with T or a blank before the time, a fraction of up to nine digits, and
 // an offset written Z, +01:00 or +0100; without one the time is local. What is
 // finer than a microsecond is cut off.
-func Instant(s string, local calendar.Offset) (micros int64, ok bool) {
+func ParseInstant(s string, local calendar.Offset) (micros int64, ok bool) {
 	const whole = len("2026-03-02T08:30:00")
 	if len(s) < whole || s[10] == 't' || s[16] != ':' || s[len(s)-1] == 'z' {
 		return 0, false
@@ -125,7 +125,7 @@ func (o DateOrder) standard(s string) (string, bool) {
 	}
 	two := func(s string) string { return "00"[min(len(s), 2):] + s }
 	text := year + "-" + two(month) + "-" + two(day) + "T" + two(hour) + ":" + two(minute) + ":" + two(whole) + part + zone
-	_, ok := Instant(text, 0)
+	_, ok := ParseInstant(text, 0)
 	return text, ok
 }
 
@@ -167,7 +167,7 @@ func (t *table) dates(column, width int, given *DateOrder) DateOrder {
 	}
 	for row := range t.next {
 		cell := &t.row(int32(row), width)[column]
-		if _, ok := Instant(*cell, 0); ok && found == "" {
+		if _, ok := ParseInstant(*cell, 0); ok && found == "" {
 			continue // most logs have the standard form
 		}
 		if text, ok := found.standard(*cell); ok {
@@ -178,7 +178,7 @@ func (t *table) dates(column, width int, given *DateOrder) DateOrder {
 }
 
 func readable(o DateOrder, text string) bool {
-	if _, ok := Instant(text, 0); ok && o == "" {
+	if _, ok := ParseInstant(text, 0); ok && o == "" {
 		return true
 	}
 	_, ok := o.standard(text)

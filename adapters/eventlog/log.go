@@ -20,8 +20,8 @@ type Log interface {
 	// that of their first events. Each is valid until the next. After an
 	// error, which is an [*Error], nothing follows.
 	Traces() iter.Seq2[*Trace, error]
-	// Loose is how many events stood outside any case so far.
-	Loose() int
+	// Orphans is how many events stood outside any case so far.
+	Orphans() int
 	// Keys are the keys of event attributes that the log has, sorted; those
 	// read so far, if it is read as it goes.
 	Keys() []string
@@ -63,7 +63,7 @@ func Open(r io.Reader, name string, o Options) (Log, Format, error) {
 		unmark(br)
 		return newOCEL(br, o), OCEL, nil
 	}
-	x := NewReader(nil, o)
+	x := NewXESReader(nil, o)
 	x.open = br
 	return x, XES, nil
 }
@@ -186,7 +186,7 @@ type Attribute struct {
 	Key      string
 	Kind     Kind
 	Text     string // the value as written, empty for lists and containers
-	Bare     bool   // the file gives no value, not even an empty one
+	NoValue  bool   // the file gives no value, not even an empty one
 	Children []Attribute
 }
 
@@ -265,12 +265,12 @@ func find(attrs []Attribute, key string) (Attribute, bool) {
 	return Attribute{}, false
 }
 
-// Last finds a direct attribute among those of an event or a case: the last one
+// LastText finds a direct attribute among those of an event or a case: the last one
 // if the key is repeated, and false if that one has no value.
-func Last(attrs []Attribute, key string) (text string, ok bool) {
+func LastText(attrs []Attribute, key string) (text string, ok bool) {
 	for i := len(attrs) - 1; i >= 0; i-- {
 		if attrs[i].Key == key {
-			return attrs[i].Text, !attrs[i].Bare
+			return attrs[i].Text, !attrs[i].NoValue
 		}
 	}
 	return "", false
@@ -281,9 +281,9 @@ func textOf(attrs []Attribute, key string) string {
 	return a.Text
 }
 
-// Missing says whether the text of a unit, a role or a person means that
+// IsMissing says whether the text of a unit, a role or a person means that
 // there is none. Which of these a log uses differs; the raw text is kept.
-func Missing(text string) bool {
+func IsMissing(text string) bool {
 	switch strings.TrimSpace(text) {
 	case "", "-", "EMPTY", "UNKNOWN", "MISSING", "NA", "NaN", "nan", "?":
 		return true

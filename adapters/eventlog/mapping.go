@@ -172,9 +172,9 @@ type UnitRule struct {
 	Activities  []string
 }
 
-// Counts says whether an event of that transition and activity has a part in
+// Applies says whether an event of that transition and activity has a part in
 // the reading.
-func (u *UnitRule) Counts(transition, activity string) bool {
+func (u *UnitRule) Applies(transition, activity string) bool {
 	return (len(u.Transitions) == 0 || slices.Contains(u.Transitions, strings.ToLower(transition))) &&
 		(len(u.Activities) == 0 || slices.Contains(u.Activities, activity))
 }
@@ -185,11 +185,11 @@ func (u *UnitRule) Text(t *Trace, e *Event) string {
 	for _, key := range u.From {
 		attrs := e.Attrs
 		if own, ok := strings.CutPrefix(key, "case:"); ok {
-			if _, ok := Last(attrs, key); !ok { // a column of CSV may be called so
+			if _, ok := LastText(attrs, key); !ok { // a column of CSV may be called so
 				attrs, key = t.Attrs, own
 			}
 		}
-		if text, ok := Last(attrs, key); ok && (len(u.From) == 1 || !Missing(text)) {
+		if text, ok := LastText(attrs, key); ok && (len(u.From) == 1 || !IsMissing(text)) {
 			return text
 		}
 	}
@@ -199,7 +199,7 @@ func (u *UnitRule) Text(t *Trace, e *Event) string {
 // Unit makes the name of the unit of what an event writes; false: it has none.
 func (u *UnitRule) Unit(text string) (name string, ok bool) {
 	text = strings.TrimSpace(text)
-	if Missing(text) {
+	if IsMissing(text) {
 		return "", false
 	}
 	known := u.Match == nil && u.Values == nil
@@ -217,7 +217,7 @@ func (u *UnitRule) Unit(text string) (name string, ok bool) {
 		text = *u.Else
 	}
 	text = strings.TrimSpace(text)
-	return text, !Missing(text)
+	return text, !IsMissing(text)
 }
 
 // unit reads an attribute, or a map of what UnitRule has.

@@ -24,9 +24,11 @@ const (
 // is a *MappingError with all of them.
 func ParseMapping(file string, b []byte) (*Mapping, error) { return parseMapping(file, b, true) }
 
-// ParseReading is ParseMapping for a file that may name no procedure and no
+// ParseAnalysisMapping is ParseMapping for a file that may name no procedure and no
 // activities: it is for reading a log, not for checking it.
-func ParseReading(file string, b []byte) (*Mapping, error) { return parseMapping(file, b, false) }
+func ParseAnalysisMapping(file string, b []byte) (*Mapping, error) {
+	return parseMapping(file, b, false)
+}
 
 func parseMapping(file string, b []byte, checks bool) (*Mapping, error) {
 	r := &mappingReader{m: &Mapping{Activity: []string{"concept:name"}, Instant: "time:timestamp", Lifecycle: "lifecycle:transition", at: positions{}, file: file}, checks: checks}

@@ -141,7 +141,7 @@ func TestTranslate(t *testing.T) {
 		{Seq: 4, Attrs: text("concept:name", "Nap", "when", "noon")},
 	}}
 	translator := NewTranslator(m, permitMachine(t))
-	got := translator.Case(trace)
+	got := translator.Translate(trace)
 	want := []replay.ObservedEvent{
 		{
 			Activity: "Register+1", At: time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC), Events: []string{"open"},

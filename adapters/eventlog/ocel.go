@@ -70,8 +70,8 @@ func newOCEL(r io.Reader, o Options) *ocelSource {
 	return s
 }
 
-// Loose is how many events concern no object of the type of the cases.
-func (s *ocelSource) Loose() int { return s.loose }
+// Orphans is how many events concern no object of the type of the cases.
+func (s *ocelSource) Orphans() int { return s.loose }
 
 // Keys are the keys that events have, sorted.
 func (s *ocelSource) Keys() []string { return s.keys.sorted() }
@@ -207,8 +207,8 @@ func (s *ocelSource) object() error {
 }
 
 func (s *ocelSource) room() error {
-	if s.held > s.o.Limits.Held {
-		return tooMuch(s.o.Limits.Held)
+	if s.held > s.o.Limits.Buffered {
+		return tooMuch(s.o.Limits.Buffered)
 	}
 	return nil
 }
@@ -281,7 +281,7 @@ func (t ocelTypes) values(name string, attrs []Attribute, but ...string) ([]ocel
 	known, values := t.of(name), []ocelValue{}
 	for i := range attrs {
 		a := &attrs[i]
-		if a.Bare || slices.Contains(but, a.Key) {
+		if a.NoValue || slices.Contains(but, a.Key) {
 			continue
 		}
 		kind := ocelKinds[a.Kind]
@@ -363,7 +363,7 @@ func (s *ocelSource) assemble(id string) error {
 	size := 0
 	for i, place := range s.cases[id] {
 		e := Event{Seq: i, Attrs: s.attributes(&s.events[place])}
-		if !s.o.Raw {
+		if !s.o.SkipTimes {
 			e.At, _ = parseTime(s.events[place].Time, s.o.Offset)
 		}
 		for _, a := range e.Attrs {
@@ -390,7 +390,7 @@ func (s *ocelSource) attributes(e *ocelEvent) []Attribute {
 		a := Attribute{Key: v.Name}
 		switch value := v.Value.(type) {
 		case nil:
-			a.Bare = true
+			a.NoValue = true
 		case string:
 			a.Text = value
 		default:

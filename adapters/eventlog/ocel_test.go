@@ -43,8 +43,8 @@ func TestReadOCEL(t *testing.T) {
 	if diff := cmp.Diff(want, got, lines); diff != "" {
 		t.Error(diff)
 	}
-	if log.Loose() != 1 {
-		t.Errorf("%d events outside cases, want 1", log.Loose())
+	if log.Orphans() != 1 {
+		t.Errorf("%d events outside cases, want 1", log.Orphans())
 	}
 	if !log.Has("office") || log.Has("cost:") {
 		t.Errorf("keys %v", log.Keys())

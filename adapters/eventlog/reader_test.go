@@ -11,7 +11,7 @@ import (
 // readAll reads a whole document; the traces are copies.
 func readAll(doc string, o Options) ([]*Trace, error) {
 	var traces []*Trace
-	for trace, err := range NewReader(strings.NewReader(doc), o).Traces() {
+	for trace, err := range NewXESReader(strings.NewReader(doc), o).Traces() {
 		if err != nil {
 			return traces, err
 		}
@@ -48,7 +48,7 @@ func TestReadEverythingXESCanSay(t *testing.T) {
 </x:log>
 <!-- end -->
 `
-	r := NewReader(strings.NewReader(doc), Options{})
+	r := NewXESReader(strings.NewReader(doc), Options{})
 	var got []*Trace
 	for trace, err := range r.Traces() {
 		if err != nil {
@@ -85,8 +85,8 @@ func TestReadEverythingXESCanSay(t *testing.T) {
 	if diff := cmp.Diff(want, got, lines); diff != "" {
 		t.Error(diff)
 	}
-	if r.Loose() != 1 {
-		t.Errorf("%d loose events, want 1", r.Loose())
+	if r.Orphans() != 1 {
+		t.Errorf("%d loose events, want 1", r.Orphans())
 	}
 	if _, ok := got[0].Events[1].Get("org:resource"); ok {
 		t.Error("the global default became a value")

@@ -29,9 +29,9 @@ type Translator struct {
 // NewTranslator makes a translator; the mapping must have passed Check.
 func NewTranslator(m *Mapping, p *procedure.Machine) *Translator { return &Translator{m: m, p: p} }
 
-// Case translates one trace: its events in the order of time, ties as in the
+// Translate translates one trace: its events in the order of time, ties as in the
 // file. The result is valid until the next call.
-func (t *Translator) Case(trace *Trace) []replay.ObservedEvent {
+func (t *Translator) Translate(trace *Trace) []replay.ObservedEvent {
 	t.retime(trace)
 	trace.Sort()
 	t.events = t.events[:0]
@@ -98,7 +98,7 @@ func known(trace *Trace, e *Event, key string) string {
 	if key == "" {
 		return ""
 	}
-	if a, ok := get(trace, e, key); ok && !Missing(a.Text) {
+	if a, ok := get(trace, e, key); ok && !IsMissing(a.Text) {
 		return a.Text
 	}
 	return ""

@@ -7,7 +7,7 @@ import (
 )
 
 func TestUnitRules(t *testing.T) {
-	m, err := ParseReading("x.yaml", []byte(`
+	m, err := ParseAnalysisMapping("x.yaml", []byte(`
 mapping: 1
 attributes: {case: Case ID}
 deadline: case:due
@@ -54,7 +54,7 @@ units:
 		t.Errorf("the first that says something is %q", text)
 	}
 	told := m.Units[4]
-	if !told.Counts("ASSIGN", "give") || told.Counts("assign", "look") || told.Counts("", "take") || !m.Units[0].Counts("", "") {
+	if !told.Applies("ASSIGN", "give") || told.Applies("assign", "look") || told.Applies("", "take") || !m.Units[0].Applies("", "") {
 		t.Error("events that count do not, or others do")
 	}
 }
@@ -67,11 +67,11 @@ func TestUnitRulesThatCannotBe(t *testing.T) {
 		{"units: {a: {from: x, odd: y}}", "there is no such key"},
 		{"units: 3", "pairs"},
 	} {
-		if _, err := ParseReading("x.yaml", []byte("mapping: 1\n"+c.doc)); err == nil || !strings.Contains(err.Error(), c.want) {
+		if _, err := ParseAnalysisMapping("x.yaml", []byte("mapping: 1\n"+c.doc)); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v, want %q", c.doc, err, c.want)
 		}
 	}
-	if _, err := ParseReading("x.yaml", []byte("mapping: 1")); err != nil {
+	if _, err := ParseAnalysisMapping("x.yaml", []byte("mapping: 1")); err != nil {
 		t.Errorf("a mapping that only reads needs no procedure: %v", err)
 	}
 }
@@ -84,7 +84,7 @@ func TestMappingOfTheDescription(t *testing.T) {
 	}
 	blocks := strings.Split(string(b), "```yaml\n")
 	doc, _, _ := strings.Cut(blocks[len(blocks)-1], "```")
-	m, err := ParseReading("MAPPING.md", []byte(doc))
+	m, err := ParseAnalysisMapping("MAPPING.md", []byte(doc))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -62,14 +62,14 @@ func check(t testing.TB, file *os.File, change func(*Trace)) replay.Report {
 		t.Fatal(err)
 	}
 	translator := NewTranslator(m, machine)
-	for trace, err := range NewReader(file, Options{}).Traces() {
+	for trace, err := range NewXESReader(file, Options{}).Traces() {
 		if err != nil {
 			t.Fatal(err)
 		}
 		if change != nil {
 			change(trace)
 		}
-		if err := checker.Case(trace.ID(), translator.Case(trace)); err != nil {
+		if err := checker.Case(trace.ID(), translator.Translate(trace)); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -113,10 +113,10 @@ func TestWrittenXESIsReadBack(t *testing.T) {
 		if err := w.Close(); err != nil {
 			t.Fatal(err)
 		}
-		if err := eventlogtest.XES(b.Bytes()); err != nil {
+		if err := eventlogtest.CheckXES(b.Bytes()); err != nil {
 			t.Fatalf("%v in\n%s", err, b.String())
 		}
-		got, err := readAll(b.String(), Options{Raw: true})
+		got, err := readAll(b.String(), Options{SkipTimes: true})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -180,13 +180,13 @@ func TestWrittenOCELIsReadBack(t *testing.T) {
 		if err := w.Close(); err != nil {
 			t.Fatal(err)
 		}
-		if err := eventlogtest.OCEL(b.Bytes()); err != nil {
+		if err := eventlogtest.CheckOCEL(b.Bytes()); err != nil {
 			t.Fatalf("%v in\n%s", err, b.String())
 		}
 		if len(want) == 0 {
 			return // a log without objects has no cases to read
 		}
-		got, _, err := openAll(&b, "x.json", Options{Raw: true, Case: "case"})
+		got, _, err := openAll(&b, "x.json", Options{SkipTimes: true, Case: "case"})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -235,7 +235,7 @@ func TestNamesThatBecomeOneAreDeclaredOnce(t *testing.T) {
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if err := eventlogtest.OCEL(b.Bytes()); err != nil {
+	if err := eventlogtest.CheckOCEL(b.Bytes()); err != nil {
 		t.Errorf("%v in\n%s", err, b.String())
 	}
 }

@@ -1,7 +1,7 @@
 package eventlog
 
 // start reads up to the content of <log>.
-func (r *Reader) start() error {
+func (r *XESReader) start() error {
 	in, err := r.open, error(nil)
 	if in == nil {
 		if in, err = plain(r.in, r.o.Limits); err != nil {
@@ -20,7 +20,7 @@ func (r *Reader) start() error {
 }
 
 // next reads the next trace of the log; false: there is none.
-func (r *Reader) next() (bool, error) {
+func (r *XESReader) next() (bool, error) {
 	for {
 		kind, err := r.s.next()
 		if err != nil {
@@ -45,7 +45,7 @@ func (r *Reader) next() (bool, error) {
 }
 
 // readTrace reads the trace whose start tag was just read.
-func (r *Reader) readTrace() error {
+func (r *XESReader) readTrace() error {
 	r.trace = Trace{Index: r.index, Line: r.s.atLine, Events: r.trace.Events[:0]}
 	r.index++
 	r.flat, r.spans, r.size = r.flat[:0], r.spans[:0], 0
@@ -75,7 +75,7 @@ func (r *Reader) readTrace() error {
 	return nil
 }
 
-func (r *Reader) readEvent() error {
+func (r *XESReader) readEvent() error {
 	e := Event{Seq: len(r.trace.Events), Line: r.s.atLine}
 	from := len(r.flat)
 	for {
@@ -97,7 +97,7 @@ func (r *Reader) readEvent() error {
 		if r.flat, err = r.read(r.flat, false); err != nil {
 			return err
 		}
-		if !r.o.Raw && len(r.flat) > before && r.flat[before].Key == "time:timestamp" && e.At.IsZero() {
+		if !r.o.SkipTimes && len(r.flat) > before && r.flat[before].Key == "time:timestamp" && e.At.IsZero() {
 			a := r.flat[before]
 			t, err := parseTime(a.Text, r.o.Offset)
 			if err != nil && a.Kind == Date && a.Text != "" {
@@ -124,7 +124,7 @@ func badTime(text string, err error) *Error {
 
 // wanted says whether the attribute of an event whose start tag was just read
 // is kept, and notes its key. What is malformed is wanted: read finds it out.
-func (r *Reader) wanted() bool {
+func (r *XESReader) wanted() bool {
 	if _, ok := kindOf(r.s.name); !ok {
 		return true
 	}
@@ -134,7 +134,7 @@ func (r *Reader) wanted() bool {
 
 // read appends the attribute whose start tag was just read, and passes over
 // elements that are none. Inside a list keys may be missing.
-func (r *Reader) read(to []Attribute, listed bool) ([]Attribute, error) {
+func (r *XESReader) read(to []Attribute, listed bool) ([]Attribute, error) {
 	kind, ok := kindOf(r.s.name)
 	if !ok {
 		return to, r.skip()
@@ -147,7 +147,7 @@ func (r *Reader) read(to []Attribute, listed bool) ([]Attribute, error) {
 	if err := r.charge(len(key) + len(value) + 64); err != nil {
 		return to, err
 	}
-	a := Attribute{Key: r.names.string(key), Kind: kind, Bare: !valued && kind != List && kind != Container}
+	a := Attribute{Key: r.names.string(key), Kind: kind, NoValue: !valued && kind != List && kind != Container}
 	if kind == Date || kind == Int || kind == Float {
 		a.Text = string(value)
 	} else {
@@ -173,7 +173,7 @@ func (r *Reader) read(to []Attribute, listed bool) ([]Attribute, error) {
 }
 
 // values reads what stands inside <values>.
-func (r *Reader) values(to []Attribute) ([]Attribute, error) {
+func (r *XESReader) values(to []Attribute) ([]Attribute, error) {
 	for {
 		token, err := r.s.next()
 		if err != nil || token == tokenClose {
@@ -186,7 +186,7 @@ func (r *Reader) values(to []Attribute) ([]Attribute, error) {
 }
 
 // skip passes over the element whose start tag was just read.
-func (r *Reader) skip() error {
+func (r *XESReader) skip() error {
 	for level := 1; level > 0; {
 		kind, err := r.s.next()
 		if err != nil {
@@ -202,7 +202,7 @@ func (r *Reader) skip() error {
 }
 
 // charge counts what the present trace keeps in memory.
-func (r *Reader) charge(n int) error {
+func (r *XESReader) charge(n int) error {
 	if r.size += n; r.size > r.o.Limits.Trace {
 		return r.s.here(fault("một hồ sơ dài quá %d byte", "one trace is longer than %d bytes", r.o.Limits.Trace))
 	}

@@ -90,7 +90,7 @@ func complete(t *Trace) error {
 
 // attribute writes one attribute with what it holds.
 func (x *XESWriter) attribute(indent string, a *Attribute) {
-	if a.Bare {
+	if a.NoValue {
 		return
 	}
 	kind := a.Kind.String()

@@ -201,7 +201,7 @@ func (s *simulate) looked() []string {
 
 // judged are the indicators whose findings can be right or wrong.
 func judged(scale *finding.Framework) []string {
-	ids := scale.Cases()
+	ids := scale.CaseIndicators()
 	for _, x := range scale.Offices() {
 		ids = append(ids, x.Indicator.ID)
 	}

@@ -156,10 +156,10 @@ func TestExportComesBackWithTheSameFigures(t *testing.T) {
 		t.Fatalf("the city is too quiet: %+v", want)
 	}
 	xes, ocel := export(t, db, "city.xes"), export(t, db, "city.json", "--format", "ocel")
-	if err := eventlogtest.XES(xes); err != nil {
+	if err := eventlogtest.CheckXES(xes); err != nil {
 		t.Errorf("XES: %v", err)
 	}
-	if err := eventlogtest.OCEL(ocel); err != nil {
+	if err := eventlogtest.CheckOCEL(ocel); err != nil {
 		t.Errorf("OCEL: %v", err)
 	}
 	packed := export(t, db, "city.xes.gz")

@@ -38,7 +38,7 @@ Names, telephone numbers and addresses of citizens are not kept, unless you ask:
 				if err != nil {
 					return err
 				}
-				lists := folder.Watched()
+				lists := folder.WatchLists()
 				for i := range lists { // the folder tells files of one name apart, and what lies above it is nobody's business
 					if whole, err := filepath.Abs(lists[i].File); err == nil {
 						lists[i].File = path.Join(filepath.Base(filepath.Dir(whole)), filepath.Base(whole))

@@ -90,7 +90,7 @@ func (l *logAnalyse) run() error {
 	if err != nil {
 		return err
 	}
-	rows, err := newCaseRows(l.casesFile, o.Readings)
+	rows, err := newCaseRows(l.casesFile, o.Units)
 	if err != nil {
 		return err
 	}
@@ -115,13 +115,13 @@ func (l *logAnalyse) run() error {
 		return err
 	}
 	var dropped []string
-	if !l.givenUnits && len(o.Readings) == 1 && o.Readings[0].Name == usual && !log.Has(usual) {
+	if !l.givenUnits && len(o.Units) == 1 && o.Units[0].Name == usual && !log.Has(usual) {
 		dropped = append(dropped, usual)
 	}
 	f := analysis.Figures(l.file, dropped...)
-	f.Loose = log.Loose()
+	f.Orphans = log.Orphans()
 	f.Dates = log.Dates()
-	if f.Times.Unread > f.Times.Read {
+	if f.Times.Unreadable > f.Times.Read {
 		says := f.Times.First.Text()
 		return cli.Bad(l.file+": "+says.VI+"; với CSV, --time-format nêu cách ghi ngày, như dd/mm/yyyy",
 			l.file+": "+says.EN+"; for CSV, --time-format says how dates are written, as in dd/mm/yyyy")
@@ -139,7 +139,7 @@ func (l *logAnalyse) run() error {
 		fmt.Fprintln(l.a.Err, l.file+": "+f.Times.First.Text().In(l.a.Lang))
 	}
 	if l.draw {
-		way := f.Courses[0].Thread(o.Readings[0].Name, l.a.Lang)
+		way := f.Details[0].Thread(o.Units[0].Name, l.a.Lang)
 		if len(way.Stretches) == 0 {
 			return cli.Bad("hồ sơ "+cli.Quote(l.oneCase)+" không có sự kiện nào có cả thời điểm và đơn vị", "case "+cli.Quote(l.oneCase)+" has no event with both a time and a unit")
 		}
@@ -183,7 +183,7 @@ func (l *logAnalyse) known(log eventlog.Log, format eventlog.Format, o *figures.
 		return log.Has(key) || l.mapFile != "" && strings.HasPrefix(key, "case:")
 	}
 	var unknown []string
-	for _, r := range o.Readings {
+	for _, r := range o.Units {
 		if (l.givenUnits || r.Name != usual) && !slices.ContainsFunc(r.From, has) {
 			unknown = append(unknown, r.From...)
 		}
@@ -207,11 +207,11 @@ func (l *logAnalyse) known(log eventlog.Log, format eventlog.Format, o *figures.
 }
 
 // policies are the values of --missing.
-var policies = map[string]figures.Policy{"skip": figures.Skip, "break": figures.Break, "own": figures.Own}
+var policies = map[string]figures.MissingPolicy{"skip": figures.Skip, "break": figures.Break, "own": figures.Own}
 
 // options turns flags and mapping file into what figures and readers take.
 func (l *logAnalyse) options() (figures.Options, eventlog.Options, error) {
-	o, r := figures.Options{MinEdge: l.minEdge, Repeats: l.lifecycle, FileOrder: l.order == "file"}, eventlog.Options{Raw: true}
+	o, r := figures.Options{MinEdge: l.minEdge, Repeats: l.lifecycle, FileOrder: l.order == "file"}, eventlog.Options{SkipTimes: true}
 	policy, ok := policies[l.missing]
 	switch {
 	case !ok:
@@ -259,9 +259,9 @@ func (l *logAnalyse) options() (figures.Options, eventlog.Options, error) {
 	if l.givenCase {
 		o.Only = &l.oneCase
 	}
-	o.Readings = l.readings(m)
+	o.Units = l.readings(m)
 	if l.actor != "" {
-		o.Actors = []eventlog.UnitRule{figures.Key(l.actor)}
+		o.Actors = []eventlog.UnitRule{figures.AttributeRule(l.actor)}
 	}
 	r.Only, r.Deadline = o.Attributes(), o.Deadline
 	r.Instant = l.timeColumn
@@ -282,14 +282,14 @@ func (l *logAnalyse) readings(m *eventlog.Mapping) []eventlog.UnitRule {
 		return m.Units
 	}
 	if !l.givenUnits {
-		return []eventlog.UnitRule{figures.Key(usual)}
+		return []eventlog.UnitRule{figures.AttributeRule(usual)}
 	}
 	var rules []eventlog.UnitRule
 	for _, name := range l.units {
 		if slices.ContainsFunc(rules, func(r eventlog.UnitRule) bool { return r.Name == name }) {
 			continue
 		}
-		rule := figures.Key(name)
+		rule := figures.AttributeRule(name)
 		if m != nil {
 			if i := slices.IndexFunc(m.Units, func(r eventlog.UnitRule) bool { return r.Name == name }); i >= 0 {
 				rule = m.Units[i]
@@ -309,5 +309,5 @@ func (l *logAnalyse) mapping() (*eventlog.Mapping, error) {
 	if err != nil {
 		return nil, cli.NoFile(l.mapFile, err)
 	}
-	return eventlog.ParseReading(l.mapFile, b)
+	return eventlog.ParseAnalysisMapping(l.mapFile, b)
 }

@@ -137,21 +137,21 @@ func (l *logCheck) check(file string, p *procedure.Machine, m *eventlog.Mapping,
 		return view.Conformance{}, cli.Failed("không đối chiếu được", "cannot check", err)
 	}
 	bar := l.a.Bytes(size, l.a.Say("đối chiếu", "checking"))
-	reader := eventlog.NewReader(bar.Reader(in), eventlog.Options{Offset: m.Offset})
+	reader := eventlog.NewXESReader(bar.Reader(in), eventlog.Options{Offset: m.Offset})
 	translator := eventlog.NewTranslator(m, p)
 	for trace, err := range reader.Traces() {
 		if err != nil {
 			bar.Done()
 			return view.Conformance{}, inFile(file, err)
 		}
-		if err := checker.Case(traceID(trace), translator.Case(trace)); err != nil {
+		if err := checker.Case(traceID(trace), translator.Translate(trace)); err != nil {
 			bar.Done()
 			return view.Conformance{}, cli.Failed("không đối chiếu được", "cannot check", err)
 		}
 	}
 	bar.Done()
 	v := view.NewConformance(file, p, cal, checker.Report())
-	v.Loose, v.Ignored, v.OtherSteps = reader.Loose(), translator.Skipped.Ignored, translator.Skipped.Transitions
+	v.Loose, v.Ignored, v.OtherSteps = reader.Orphans(), translator.Skipped.Ignored, translator.Skipped.Transitions
 	v.Events += v.Loose + v.Ignored + v.OtherSteps
 	return v, nil
 }

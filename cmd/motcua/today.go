@@ -113,8 +113,8 @@ func (t *today) read(names []string) (*watch.Morning, error) {
 	if err != nil {
 		return nil, err
 	}
-	m, err := watch.Read(folder.Watched(), cal, now)
-	if errors.Is(err, watch.ErrNothing) { // of the sample; Open has looked
+	m, err := watch.Read(folder.WatchLists(), cal, now)
+	if errors.Is(err, watch.ErrNoList) { // of the sample; Open has looked
 		return nil, cli.Bad("danh sách mẫu có từ "+folder.Lists[0].Day.String(), "the sample begins on "+folder.Lists[0].Day.String())
 	}
 	if err != nil {
@@ -127,7 +127,7 @@ func (t *today) read(names []string) (*watch.Morning, error) {
 // open reads the lists until a day, 0 for all, and says on standard error what of
 // them could not be read. Without names it reads the sample.
 func (t *today) open(names []string, day calendar.Date) (*dossierlist.Folder, []i18n.Text, error) {
-	fix := dossierlist.Columns{}
+	fix := dossierlist.Corrections{}
 	for _, c := range t.columns {
 		if err := fix.Add(c); err != nil {
 			return nil, nil, err
@@ -162,9 +162,9 @@ func (t *today) open(names []string, day calendar.Date) (*dossierlist.Folder, []
 
 // keep writes corrections beside the lists. That a folder cannot be written to
 // is said, and spoils nothing.
-func (t *today) keep(fix dossierlist.Columns, names []string) {
+func (t *today) keep(fix dossierlist.Corrections, names []string) {
 	for _, name := range names {
-		file, err := fix.Keep(name)
+		file, err := fix.Save(name)
 		if err != nil {
 			fmt.Fprintf(t.a.Err, "motcua: %s: %v\n", t.a.Say("không ghi nhớ được cột", "the column cannot be kept"), err)
 			continue

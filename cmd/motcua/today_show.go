@@ -93,14 +93,14 @@ func onDisk(c *cobra.Command, names []string) error {
 func (a *app) show(names []string) error {
 	var page bytes.Buffer
 	m, wrong := (&today{a: a}).read(names)
-	var refused *dossierlist.Refusal
+	var refused *dossierlist.FileError
 	switch {
 	case wrong == nil:
 		if err := console.RenderMorning(&page, m, a.Lang); err != nil {
 			return err
 		}
 	case errors.As(wrong, &refused):
-		unread := console.UnreadableFile{File: refused.File, Reason: refused.Why()}
+		unread := console.UnreadableFile{File: refused.File, Reason: refused.Reason()}
 		var none *dossierlist.NoListError
 		if errors.As(refused.Err, &none) {
 			unread.Columns = none.Columns

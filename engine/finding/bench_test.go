@@ -30,7 +30,7 @@ func BenchmarkSurvey(b *testing.B) {
 	for b.Loop() {
 		s := finding.Survey{Register: w, To: to, Machine: func(identity string) (*procedure.Machine, error) { return machines[identity], nil }}
 		for i := range w.log {
-			if err := s.Step(w.log[i].id, &w.log[i].Entry); err != nil {
+			if err := s.Add(w.log[i].id, &w.log[i].Entry); err != nil {
 				b.Fatal(err)
 			}
 		}

@@ -33,9 +33,9 @@ type armed struct {
 	detector  caseDetector
 }
 
-// New checks the data and prepares its detectors. The faults, if there are any,
+// NewFramework checks the data and prepares its detectors. The faults, if there are any,
 // stand in the order of the data.
-func New(d indicator.Data) (*Framework, []indicator.Fault) {
+func NewFramework(d indicator.Data) (*Framework, []indicator.Fault) {
 	d.Indicators = slices.Clone(d.Indicators)
 	slices.SortFunc(d.Indicators, func(a, b indicator.Indicator) int { return strings.Compare(a.ID, b.ID) })
 	f := &Framework{data: d}
@@ -99,8 +99,8 @@ func (f *Framework) Indicator(id string) *indicator.Indicator {
 	return &f.data.Indicators[i]
 }
 
-// Cases are the ids of the indicators that look at single cases, sorted.
-func (f *Framework) Cases() []string {
+// CaseIndicators are the ids of the indicators that look at single cases, sorted.
+func (f *Framework) CaseIndicators() []string {
 	var ids []string
 	for i := range f.cases {
 		ids = append(ids, f.cases[i].indicator.ID)
@@ -147,13 +147,13 @@ var offices = []kind{
 var readings = []kind{
 	{"flow", func(*params) detector { return measure.Flow{} }},
 	{"on-time", func(p *params) detector {
-		return measure.OnTime{Among: measure.Among(p.word("among", measure.Denominators...))}
+		return measure.OnTime{Among: measure.Denominator(p.word("among", measure.Denominators...))}
 	}},
-	{"handling-time", func(*params) detector { return measure.Handling{} }},
+	{"handling-time", func(*params) detector { return measure.HandlingTime{} }},
 	{"ageing", func(p *params) detector { return measure.Ageing{Days: p.counts("days")} }},
 	{"tasks", func(p *params) detector { return measure.Tasks{Procedure: p.name("procedure")} }},
 	{"progress", func(p *params) detector { return measure.Progress{Points: p.count("points")} }},
-	{"one-door", func(*params) detector { return measure.OneDoor{} }},
+	{"one-door", func(*params) detector { return measure.OneStop{} }},
 }
 
 // counts reads whole numbers that ascend, such as "5, 10, 20".
@@ -219,8 +219,8 @@ func (c *checker) indicator(x *indicator.Indicator) detector {
 	default:
 		c.fault(path+".severity", "mức độ là serious, warning, note hoặc praise", "a severity is serious, warning, note or praise")
 	}
-	c.sentence(path+".says", x.Says)
-	return c.arm(kinds, x.Detector, path+".detector", path+".with", x.With,
+	c.sentence(path+".says", x.Message)
+	return c.arm(kinds, x.Detector, path+".detector", path+".with", x.Parameters,
 		i18n.Text{VI: "bộ phát hiện", EN: "detector"})
 }
 
@@ -232,12 +232,12 @@ func (c *checker) reading(x *indicator.Indicator, path string) detector {
 	if x.Severity != "" {
 		c.fault(path+".severity", "số đo không có mức độ; bỏ dòng này", "a reading has no severity; remove it")
 	}
-	if place.MatchString(x.Says.String()) {
+	if place.MatchString(x.Message.String()) {
 		c.fault(path+".says", "lời của số đo không có chỗ điền «{…}»", "the sentence of a reading has no places «{…}»")
 	} else {
-		c.sentence(path+".says", x.Says)
+		c.sentence(path+".says", x.Message)
 	}
-	return c.arm(readings, x.Reading, path+".reading", path+".with", x.With,
+	return c.arm(readings, x.Reading, path+".reading", path+".with", x.Parameters,
 		i18n.Text{VI: "số đo", EN: "reading"})
 }
 
@@ -257,11 +257,11 @@ func (c *checker) arm(known []kind, name, at, with string, given []indicator.Par
 	return d
 }
 
-// Detectors are the names of all detectors, sorted.
-func Detectors() []string { return names(kinds) }
+// DetectorNames are the names of all detectors, sorted.
+func DetectorNames() []string { return names(kinds) }
 
-// Readings are the names of all readings, sorted.
-func Readings() []string { return names(readings) }
+// ReadingNames are the names of all readings, sorted.
+func ReadingNames() []string { return names(readings) }
 
 func names(list []kind) []string {
 	names := make([]string, len(list))

@@ -18,7 +18,7 @@ func (plain) Local(t time.Time) time.Time     { return t.UTC() }
 
 // What stands in brackets is said only when there is something to fill in.
 func TestAsides(t *testing.T) {
-	x := indicator.Indicator{Says: i18n.Text{VI: "{sender}[ qua {hub}]", EN: "{sender}[ through {hub}]"}}
+	x := indicator.Indicator{Message: i18n.Text{VI: "{sender}[ qua {hub}]", EN: "{sender}[ through {hub}]"}}
 	f := finding.Finding{Parties: []finding.Party{{Part: finding.Sent, Unit: "a"}, {Part: finding.Sent, Unit: "b"}}}
 	if got := f.Explain(&x, plain{}); got.VI != "a, b" || got.EN != "a, b" {
 		t.Errorf("%q", got)

@@ -124,7 +124,7 @@ func Find(r Register, h *history.History, designed bool) []Finding {
 func ID(found []Finding, i int) string {
 	f := &found[i]
 	for n := 1; n < len(f.Cites); n++ {
-		if Which(found, f.Indicator, f.Cites[:n]) == i {
+		if indexByCites(found, f.Indicator, f.Cites[:n]) == i {
 			return called(f.Indicator, f.Cites[:n])
 		}
 	}
@@ -139,8 +139,8 @@ func called(indicator string, cites []int64) string {
 	return indicator + ":" + strings.Join(seqs, ",")
 }
 
-// Called is the place of the finding that has, or once had, an id; -1 if there is none.
-func Called(found []Finding, id string) int {
+// IndexByID is the place of the finding that has, or once had, an id; -1 if there is none.
+func IndexByID(found []Finding, id string) int {
 	indicator, list, _ := strings.Cut(id, ":")
 	var cites []int64
 	for s := range strings.SplitSeq(list, ",") {
@@ -150,12 +150,12 @@ func Called(found []Finding, id string) int {
 		}
 		cites = append(cites, seq)
 	}
-	return Which(found, indicator, cites)
+	return indexByCites(found, indicator, cites)
 }
 
-// Which is the place of the finding that an indicator has proven by these entries, or of
+// indexByCites is the place of the finding that an indicator has proven by these entries, or of
 // the one that goes on from it and cites more; -1 if it was refuted.
-func Which(found []Finding, indicator string, cites []int64) int {
+func indexByCites(found []Finding, indicator string, cites []int64) int {
 	best := -1
 	for i := range found {
 		f := &found[i]
@@ -167,8 +167,8 @@ func Which(found []Finding, indicator string, cites []int64) int {
 	return best
 }
 
-// Said are all answers that were given in a case.
-func Said(h *history.History) (answers []*casefile.Entry) {
+// AnswerEntries are all answers that were given in a case.
+func AnswerEntries(h *history.History) (answers []*casefile.Entry) {
 	for i := range h.Entries {
 		if h.Entries[i].Kind == casefile.Answered {
 			answers = append(answers, h.Entries[i].Entry)
@@ -177,21 +177,21 @@ func Said(h *history.History) (answers []*casefile.Entry) {
 	return answers
 }
 
-// Waiting are the places of the findings that nobody has answered. Praise needs none.
-func Waiting(r interface{ FrameworkVersion(string) *Framework }, found []Finding, said []*casefile.Entry) (places []int) {
+// Unanswered are the places of the findings that nobody has answered. Praise needs none.
+func Unanswered(r interface{ FrameworkVersion(string) *Framework }, found []Finding, said []*casefile.Entry) (places []int) {
 	for i := range found {
 		x := r.FrameworkVersion(found[i].Framework).Indicator(found[i].Indicator)
-		if x.Severity != indicator.Praise && len(Answers(found, i, said)) == 0 {
+		if x.Severity != indicator.Praise && len(AnswersTo(found, i, said)) == 0 {
 			places = append(places, i)
 		}
 	}
 	return places
 }
 
-// Answers are those, among all that were given in a case, to its i-th finding.
-func Answers(found []Finding, i int, said []*casefile.Entry) (answers []*casefile.Entry) {
+// AnswersTo are those, among all that were given in a case, to its i-th finding.
+func AnswersTo(found []Finding, i int, said []*casefile.Entry) (answers []*casefile.Entry) {
 	for _, e := range said {
-		at := Which(found, e.Question.Indicator, e.Question.Cites)
+		at := indexByCites(found, e.Question.Indicator, e.Question.Cites)
 		if at == i || at >= 0 && found[at].Indicator == found[i].Indicator && slices.Equal(found[at].Cites, found[i].Cites) {
 			answers = append(answers, e)
 		}
@@ -199,9 +199,9 @@ func Answers(found []Finding, i int, said []*casefile.Entry) (answers []*casefil
 	return answers
 }
 
-// Asked are those who are to say what happened: who had a part in it against whom
+// Answerable are those who are to say what happened: who had a part in it against whom
 // something speaks, else everybody concerned. Nobody has to explain praise.
-func (f *Finding) Asked() []Party {
+func (f *Finding) Answerable() []Party {
 	answerable := slices.DeleteFunc(slices.Clone(f.Parties), func(p Party) bool { return p.Part == Received || p.Part == Routed })
 	if len(answerable) == 0 {
 		return f.Parties
@@ -257,7 +257,7 @@ func (f *Finding) Explain(x *indicator.Indicator, names Names) i18n.Text {
 		})
 		return place.ReplaceAllStringFunc(text, at)
 	}
-	return i18n.Text{VI: fill(x.Says.VI, i18n.VI), EN: fill(x.Says.EN, i18n.EN)}
+	return i18n.Text{VI: fill(x.Message.VI, i18n.VI), EN: fill(x.Message.EN, i18n.EN)}
 }
 
 // parts are the places of parties.
@@ -268,7 +268,7 @@ func (f *Finding) fill(name string, names Names) i18n.Text {
 	case "count":
 		return both(strconv.Itoa(f.Count))
 	case "lost":
-		return Working(f.Lost)
+		return FormatWorkingTime(f.Lost)
 	case "from":
 		return both(names.Local(f.From).Format(minutes))
 	case "to":
@@ -291,8 +291,8 @@ const minutes = "02/01/2006 15:04"
 
 func both(s string) i18n.Text { return i18n.Text{VI: s, EN: s} }
 
-// Working writes a working time in hours and minutes, cut to whole ones.
-func Working(d time.Duration) i18n.Text {
+// FormatWorkingTime writes a working time in hours and minutes, cut to whole ones.
+func FormatWorkingTime(d time.Duration) i18n.Text {
 	h, m := int(d/time.Hour), int(d%time.Hour/time.Minute)
 	switch {
 	case m == 0:
@@ -303,34 +303,34 @@ func Working(d time.Duration) i18n.Text {
 	return i18n.Textf("%d giờ %d phút", "%d h %d min", h, m)
 }
 
-// Observed stands in for the register of a system whose cases are only observed,
+// ForeignSystem stands in for the register of a system whose cases are only observed,
 // through its lists or its log. Units and people are called as it calls them. It is
 // a [Register] and [Names].
-type Observed struct {
+type ForeignSystem struct {
 	Hours      *calendar.Calendar
 	Indicators *Framework // that observations can show
 }
 
 // Calendar implements [Register].
-func (o Observed) Calendar(string) *calendar.Calendar { return o.Hours }
+func (o ForeignSystem) Calendar(string) *calendar.Calendar { return o.Hours }
 
 // CalendarAt implements [Register].
-func (o Observed) CalendarAt(time.Time) *calendar.Calendar { return o.Hours }
+func (o ForeignSystem) CalendarAt(time.Time) *calendar.Calendar { return o.Hours }
 
 // Organisation implements [Register]: nobody knows it.
-func (o Observed) Organisation() *organisation.Timeline { return nil }
+func (o ForeignSystem) Organisation() *organisation.Timeline { return nil }
 
 // Framework implements [Register].
-func (o Observed) Framework(int64) *Framework { return o.Indicators }
+func (o ForeignSystem) Framework(int64) *Framework { return o.Indicators }
 
 // Timer implements [Names].
-func (o Observed) Timer(string) i18n.Text { return i18n.Text{} }
+func (o ForeignSystem) Timer(string) i18n.Text { return i18n.Text{} }
 
 // Local implements [Names].
-func (o Observed) Local(t time.Time) time.Time { return o.Hours.Local(t) }
+func (o ForeignSystem) Local(t time.Time) time.Time { return o.Hours.Local(t) }
 
 // Party implements [Names].
-func (o Observed) Party(p Party) i18n.Text {
+func (o ForeignSystem) Party(p Party) i18n.Text {
 	if p.Officer == "" {
 		return both(p.Unit)
 	}
@@ -348,12 +348,12 @@ func (o Observed) Party(p Party) i18n.Text {
 //	for _, d := range t.Units.Desks() {
 //		fmt.Println(t.Units.Name(d.Unit), d.Swung, "of", d.Cases)
 //	}
-type Traffic struct{ Officers, Units, Divisions Group }
+type Traffic struct{ Officers, Units, Divisions LevelTraffic }
 
-// Group is a survey of one level, with the names behind its numbers. Handovers
+// LevelTraffic is a survey of one level, with the names behind its numbers. Handovers
 // count as passed when somebody forwarded or returned a case who was to work on
 // it; a visit counts as idle when nothing new came to the case in it.
-type Group struct {
+type LevelTraffic struct {
 	Handovers
 	members []member
 	numbers map[string]UnitIndex
@@ -362,13 +362,13 @@ type Group struct {
 type member struct{ name, role string }
 
 // Name is the id of a member.
-func (g *Group) Name(u UnitIndex) string { return g.members[u].name }
+func (g *LevelTraffic) Name(u UnitIndex) string { return g.members[u].name }
 
 // Role is the role in which a member had a case first: whom to compare it with.
-func (g *Group) Role(u UnitIndex) string { return g.members[u].role }
+func (g *LevelTraffic) Role(u UnitIndex) string { return g.members[u].role }
 
 // number is that of a member, a new one if need be.
-func (g *Group) number(name, role string) UnitIndex {
+func (g *LevelTraffic) number(name, role string) UnitIndex {
 	u, known := g.numbers[name]
 	if !known {
 		if g.numbers == nil {
@@ -383,14 +383,14 @@ func (g *Group) number(name, role string) UnitIndex {
 
 // Add takes in the handovers of a case.
 func (t *Traffic) Add(h *history.History) {
-	for l, g := range []*Group{&t.Officers, &t.Units, &t.Divisions} {
+	for l, g := range []*LevelTraffic{&t.Officers, &t.Units, &t.Divisions} {
 		holds := line(h.Holds[l])
 		g.Begin()
 		for i := range holds {
 			if i > 0 && (holds[i-1].Seq == 1 || !holds.idle(i-1)) { // to open a case is work
 				g.Work()
 			}
-			g.Enter(g.number(holds[i].Who, h.Entries[holds[i].Seq-1].Holder.Role), holds[i].Came.Thrown())
+			g.Enter(g.number(holds[i].Holder, h.Entries[holds[i].Seq-1].Holder.Role), holds[i].Route.IsDeflection())
 		}
 	}
 }

@@ -6,25 +6,25 @@ type UnitIndex int32
 
 // Visit is what one visit adds to its sequence.
 type Visit struct {
-	Number   int  // its number, from 1
-	Handover bool // another unit held the case before: From
-	From     UnitIndex
-	Distance int  // visits back to the latest visit of the same unit, 0: its first; any other is a return
-	Window   bool // it closes a strict ping-pong: A-B-A
-	Disjoint bool // and that window shares no handover with the last disjoint one
-	Run      int  // length of the alternation it ends: 1 the first visit, 2 a plain handover, 3 A-B-A
+	Number      int  // its number, from 1
+	Handover    bool // another unit held the case before: From
+	From        UnitIndex
+	Distance    int  // visits back to the latest visit of the same unit, 0: its first; any other is a return
+	PingPong    bool // it closes a strict ping-pong: A-B-A
+	Disjoint    bool // and that window shares no handover with the last disjoint one
+	Alternation int  // length of the alternation it ends: 1 the first visit, 2 a plain handover, 3 A-B-A
 }
 
 // WalkStats is what the visits of one case add up to.
 type WalkStats struct {
-	Visits    int
-	Handovers int
-	Units     int // different units
-	Returns   int // visits of a unit visited before
-	Windows   int // A-B-A, overlapping
-	Disjoint  int // A-B-A, greedily from the left
-	Longest   int // longest alternation: 0 no visit, 1 one unit only, 2 a plain handover
-	Farthest  int // largest distance of a return, 0 without one
+	Visits             int
+	Handovers          int
+	Units              int // different units
+	Returns            int // visits of a unit visited before
+	PingPongs          int // A-B-A, overlapping
+	Disjoint           int // A-B-A, greedily from the left
+	LongestAlternation int // longest alternation: 0 no visit, 1 one unit only, 2 a plain handover
+	MaxDistance        int // largest distance of a return, 0 without one
 }
 
 // Walk follows the visits of one case after the other and remembers when each
@@ -84,7 +84,7 @@ func (w *Walk) step(u UnitIndex, latest int) Visit {
 	if latest > 0 {
 		s.Distance = w.visits - latest
 	}
-	if s.Window = s.Distance == 2; s.Window {
+	if s.PingPong = s.Distance == 2; s.PingPong {
 		w.run++
 		if s.Disjoint = latest >= w.closed; s.Disjoint {
 			w.closed = w.visits
@@ -92,7 +92,7 @@ func (w *Walk) step(u UnitIndex, latest int) Visit {
 	} else {
 		w.run = min(w.visits, 2)
 	}
-	w.here, s.Run = u, w.run
+	w.here, s.Alternation = u, w.run
 	return s
 }
 
@@ -105,19 +105,19 @@ func (x *WalkStats) add(s Visit) {
 	if s.Distance > 0 {
 		x.Returns++
 	}
-	if s.Window {
-		x.Windows++
+	if s.PingPong {
+		x.PingPongs++
 	}
 	if s.Disjoint {
 		x.Disjoint++
 	}
-	x.Longest, x.Farthest = max(x.Longest, s.Run), max(x.Farthest, s.Distance)
+	x.LongestAlternation, x.MaxDistance = max(x.LongestAlternation, s.Alternation), max(x.MaxDistance, s.Distance)
 }
 
-// Sum adds up the present case so far. Over several sequences all is added but
+// Stats adds up the present case so far. Over several sequences all is added but
 // Units, which counts each unit once, and Longest and Farthest, which are the
 // largest of any sequence.
-func (w *Walk) Sum() WalkStats { return w.sum }
+func (w *Walk) Stats() WalkStats { return w.sum }
 
 // Handovers adds up over many cases what units do with the work that comes to them.
 // Whoever feeds it knows the procedure: which handovers pass a case on or back,
@@ -126,8 +126,8 @@ func (w *Walk) Sum() WalkStats { return w.sum }
 // once.
 type Handovers struct {
 	// Network has all handovers, Passed those that passed a case on or back.
-	Network Network
-	Passed  Network
+	Network   Network
+	Deflected Network
 
 	walk   Walk
 	desks  []unitCounter // by unit
@@ -146,18 +146,18 @@ type unitCounter struct {
 type UnitStats struct {
 	Unit  UnitIndex
 	Cases int // that were here
-	// Handed is how many visits ended by a handover, Idle how many of them
+	// Handovers is how many visits ended by a handover, Idle how many of them
 	// without any work: the pass-through ratio is Idle / Handed.
-	Handed int
-	Idle   int
-	// Swung is how many of the cases were thrown A-B-A with the unit in it: the
+	Handovers int
+	Idle      int
+	// PingPongCases is how many of the cases were thrown A-B-A with the unit in it: the
 	// ping-pong share is Swung / Cases.
-	Swung int
-	// Middle counts the windows A-B-A in which the unit was B, who returned the
+	PingPongCases int
+	// Returned counts the windows A-B-A in which the unit was B, who returned the
 	// case; End those in which it was A, who had sent it and got it back. A log
 	// cannot say which of them was wrong.
-	Middle int
-	End    int
+	Returned int
+	GotBack  int
 }
 
 // Begin starts a new case.
@@ -189,7 +189,7 @@ func (s *Handovers) Enter(u UnitIndex, passed bool) {
 // hand counts a handover.
 func (s *Handovers) hand(step Visit, to UnitIndex, passed bool) {
 	from := &s.desks[step.From]
-	from.Handed++
+	from.Handovers++
 	if !s.worked {
 		from.Idle++
 	}
@@ -197,10 +197,10 @@ func (s *Handovers) hand(step Visit, to UnitIndex, passed bool) {
 	if !passed {
 		return
 	}
-	s.Passed.Add(step.From, to)
-	if step.Window {
-		from.Middle++
-		s.desks[to].End++
+	s.Deflected.Add(step.From, to)
+	if step.PingPong {
+		from.Returned++
+		s.desks[to].GotBack++
 		s.swing(from)
 		s.swing(&s.desks[to])
 	}
@@ -210,15 +210,15 @@ func (s *Handovers) hand(step Visit, to UnitIndex, passed bool) {
 func (s *Handovers) swing(d *unitCounter) {
 	if d.swung != s.cases {
 		d.swung = s.cases
-		d.Swung++
+		d.PingPongCases++
 	}
 }
 
 // Work tells that something was done in the present visit.
 func (s *Handovers) Work() { s.worked = true }
 
-// Desks are all units that had a case, by their numbers.
-func (s *Handovers) Desks() []UnitStats {
+// Stats are all units that had a case, by their numbers.
+func (s *Handovers) Stats() []UnitStats {
 	var list []UnitStats
 	for i := range s.desks {
 		if s.desks[i].Cases > 0 {

@@ -31,19 +31,19 @@ func naiveWalkStats(events []unit) finding.WalkStats {
 			for i := j - 1; i >= 0; i-- {
 				if visits[i] == visits[j] {
 					sum.Returns++
-					sum.Farthest = max(sum.Farthest, j-i)
+					sum.MaxDistance = max(sum.MaxDistance, j-i)
 					break
 				}
 			}
 			for k := j; k < len(visits); k++ { // is visits[j..k] one alternation?
 				if alternates(visits[j : k+1]) {
-					sum.Longest = max(sum.Longest, k-j+1)
+					sum.LongestAlternation = max(sum.LongestAlternation, k-j+1)
 				}
 			}
 		}
 		for i := 0; i+2 < len(visits); i++ {
 			if visits[i] == visits[i+2] {
-				sum.Windows++
+				sum.PingPongs++
 			}
 		}
 		for i := 0; i+2 < len(visits); {
@@ -102,7 +102,7 @@ func TestWalkAgreesWithTheDefinitions(t *testing.T) {
 					w.Enter(u)
 				}
 			}
-			if diff := gocmp.Diff(naiveWalkStats(events), w.Sum()); diff != "" {
+			if diff := gocmp.Diff(naiveWalkStats(events), w.Stats()); diff != "" {
 				t.Fatalf("%v: %s", events, diff)
 			}
 		}
@@ -120,12 +120,12 @@ func TestSteps(t *testing.T) {
 		}
 	}
 	want := []finding.Visit{
-		{Number: 1, Run: 1},
-		{Number: 2, Handover: true, From: 0, Run: 2},
-		{Number: 3, Handover: true, From: 1, Distance: 2, Window: true, Disjoint: true, Run: 3},
-		{Number: 4, Handover: true, From: 0, Distance: 2, Window: true, Run: 4},
-		{Number: 5, Handover: true, From: 1, Run: 2},
-		{Number: 6, Handover: true, From: 2, Distance: 3, Run: 2},
+		{Number: 1, Alternation: 1},
+		{Number: 2, Handover: true, From: 0, Alternation: 2},
+		{Number: 3, Handover: true, From: 1, Distance: 2, PingPong: true, Disjoint: true, Alternation: 3},
+		{Number: 4, Handover: true, From: 0, Distance: 2, PingPong: true, Alternation: 4},
+		{Number: 5, Handover: true, From: 1, Alternation: 2},
+		{Number: 6, Handover: true, From: 2, Distance: 3, Alternation: 2},
 	}
 	if diff := gocmp.Diff(want, got); diff != "" {
 		t.Error(diff)
@@ -243,7 +243,7 @@ func ExampleWalk() {
 	for _, u := range []unit{0, 1, 0, 1} {
 		w.Enter(u)
 	}
-	s := w.Sum()
-	fmt.Println(s.Handovers, s.Returns, s.Windows, s.Disjoint, s.Longest)
+	s := w.Stats()
+	fmt.Println(s.Handovers, s.Returns, s.PingPongs, s.Disjoint, s.LongestAlternation)
 	// Output: 3 2 2 1 4
 }

@@ -25,7 +25,7 @@ type overdue struct{ step bool }
 func (d overdue) find(s *search) {
 	for i := range s.Entries {
 		e := &s.Entries[i]
-		if !e.Overdue() || d.step != (e.Deadline.Timer == procedure.VisitClock) || d.step && s.vacant(&e.Before.Holder, e.Deadline.Due) {
+		if !e.IsOverdue() || d.step != (e.Deadline.Timer == procedure.VisitClock) || d.step && s.vacant(&e.Before.Holder, e.Deadline.Due) {
 			continue
 		}
 		f := Finding{From: e.Deadline.Due, To: e.Deadline.Due, Timer: e.Deadline.Timer}
@@ -51,7 +51,7 @@ func (s *search) slow(e *history.Entry) Party {
 // that say so, but for those that nobody could have done.
 func (s *search) over(since, until time.Time) (steps []*history.Entry) {
 	for i := range s.Entries {
-		if e := &s.Entries[i]; e.Overdue() && e.Deadline.Timer == procedure.VisitClock &&
+		if e := &s.Entries[i]; e.IsOverdue() && e.Deadline.Timer == procedure.VisitClock &&
 			!e.Deadline.Due.Before(since) && !e.Deadline.Due.After(until) && !s.vacant(&e.Before.Holder, e.Deadline.Due) {
 			steps = append(steps, e)
 		}
@@ -100,7 +100,7 @@ type latePass struct{ share, least int }
 
 func (d latePass) find(s *search) {
 	for i := range s.Entries {
-		if e := &s.Entries[i]; working(e.Before) && e.Before.Visit.Expired && e.Way != history.Relieved && !e.Holder.IsZero() &&
+		if e := &s.Entries[i]; working(e.Before) && e.Before.Visit.Expired && e.Route != history.Relieved && !e.Holder.IsZero() &&
 			(e.Holder.Unit != e.Before.Holder.Unit || e.Holder.Role != e.Before.Holder.Role) {
 			d.pass(s, e)
 		}
@@ -112,7 +112,7 @@ func (d latePass) pass(s *search, e *history.Entry) {
 	held, now := s.held(e), e.EffectiveAt()
 	since := held.EffectiveAt()
 	for i := held.Seq; i < e.Seq-1; i++ {
-		if s.Entries[i].Works() {
+		if s.Entries[i].IsWork() {
 			return
 		}
 	}
@@ -143,7 +143,7 @@ func (d latePass) pass(s *search, e *history.Entry) {
 type lateReply struct{}
 
 func (lateReply) find(s *search) {
-	e := s.End()
+	e := s.FinalEntry()
 	if e == nil || s.Case.Parent.Case == "" || !e.ByOfficer() || e.Outcome != procedure.Done && e.Outcome != procedure.Refused {
 		return
 	}
@@ -170,7 +170,7 @@ func (lateReply) find(s *search) {
 type noReply struct{}
 
 func (noReply) find(s *search) {
-	e := s.End()
+	e := s.FinalEntry()
 	if e == nil || s.Case.Parent.Case == "" || e.Actor != casefile.Engine || !working(e.Before) ||
 		e.Move == nil || e.Move.After == nil || e.Move.After.Kind > procedure.TriggerExpiryOf {
 		return
@@ -287,13 +287,13 @@ func (d emptyStep) find(s *search) {
 		brought = brought || len(e.Documents)+len(e.Data) > 0
 		switch {
 		case e.Kind == casefile.Moved:
-			if !brought && !e.Way.Passed() && e.ByOfficer() && e.Before.Wait == "" && carries(e.Move) {
+			if !brought && !e.Route.IsDetour() && e.ByOfficer() && e.Before.Wait == "" && carries(e.Move) {
 				empty = e
 			}
 			brought = false
 		case e.Kind == casefile.Opened:
 			brought = false
-		case empty != nil && e.Overdue() && e.Before.Holder.Unit == empty.Before.Holder.Unit:
+		case empty != nil && e.IsOverdue() && e.Before.Holder.Unit == empty.Before.Holder.Unit:
 			since := empty.Before.Visit.Started
 			if long, _, err := empty.DayCalendar.Due(d.under, since, nil); err == nil && !empty.EffectiveAt().After(long) {
 				s.report(e, Finding{Cites: []int64{empty.Seq}, From: since, To: e.Deadline.Due, Timer: e.Deadline.Timer, Parties: []Party{holder(Held, empty)}})
@@ -319,7 +319,7 @@ type early struct {
 }
 
 func (d early) find(s *search) {
-	e := s.End()
+	e := s.FinalEntry()
 	if e == nil || e.Outcome != procedure.Done || slices.ContainsFunc(s.found, s.against) {
 		return
 	}
@@ -341,7 +341,7 @@ func (d early) find(s *search) {
 		return
 	}
 	for _, h := range s.Holds[history.Units] {
-		if p := (Party{Part: Held, Unit: h.Who}); !slices.Contains(f.Parties, p) {
+		if p := (Party{Part: Held, Unit: h.Holder}); !slices.Contains(f.Parties, p) {
 			f.Parties = append(f.Parties, p)
 		}
 	}

@@ -74,10 +74,10 @@ func (d pingPong) find(s *search) {
 		f = Finding{Count: last.count, From: h[first].At, Parties: []Party{party(d.level, Returned, returner), party(d.level, Sent, sender)}}
 		for i := first; i < end; i++ {
 			if h.between(i) {
-				f.Cites = append(f.Cites, h[i].By)
+				f.Cites = append(f.Cites, h[i].HandoverSeq)
 			}
 		}
-		f.Cites = append(f.Cites, h[end].By)
+		f.Cites = append(f.Cites, h[end].HandoverSeq)
 		return f, true
 	})
 }
@@ -117,8 +117,8 @@ func (d pingPong) proven(l history.Level, h line, all bool) bout {
 func (h line) bout(back, all bool) (n int) {
 	end := len(h) - 1
 	for i := end; i > 0; i-- {
-		if i < end && h[i-1].Who != h[i+1].Who ||
-			back && !all && (!h[i].Came.Thrown() || h[end].News > h[i].Seq) {
+		if i < end && h[i-1].Holder != h[i+1].Holder ||
+			back && !all && (!h[i].Route.IsDeflection() || h[end].ProgressSeq > h[i].Seq) {
 			break
 		}
 		n++
@@ -134,7 +134,7 @@ func (h line) bout(back, all bool) (n int) {
 // with none: a move marked sends_back between two whose last handover went the
 // other way. first is who came by the handover that the first return answers.
 func (h line) returns() (n, first int) {
-	if !h[len(h)-1].Came.Returned() {
+	if !h[len(h)-1].Route.IsReturn() {
 		return 0, 0
 	}
 	last := 0 // the latest handover between the two
@@ -142,7 +142,7 @@ func (h line) returns() (n, first int) {
 		if !h.between(i) {
 			continue
 		}
-		back := last > 0 && h[last].Who == h[i-1].Who && h[i].Came.Returned()
+		back := last > 0 && h[last].Holder == h[i-1].Holder && h[i].Route.IsReturn()
 		if back {
 			if n++; n == 1 {
 				first = last
@@ -161,8 +161,8 @@ func (h line) between(i int) bool {
 	if i == 0 {
 		return false
 	}
-	a, b := h[len(h)-2].Who, h[len(h)-1].Who
-	return h[i-1].Who == a && h[i].Who == b || h[i-1].Who == b && h[i].Who == a
+	a, b := h[len(h)-2].Holder, h[len(h)-1].Holder
+	return h[i-1].Holder == a && h[i].Holder == b || h[i-1].Holder == b && h[i].Holder == a
 }
 
 // cycle: a case comes again to a unit that had passed it on, after others have
@@ -195,8 +195,8 @@ func (d cycle) find(s *search) {
 		var hubs []Party
 		for at := k; at > 0; at-- { // before that it was the same units
 			i := passed[at]
-			f.Parties = append(f.Parties, Party{Part: Sent, Unit: h[i].Who})
-			if hub := (Party{Part: Routed, Unit: h[i+1].Who}); passed[at-1] > i+1 && !slices.Contains(hubs, hub) {
+			f.Parties = append(f.Parties, Party{Part: Sent, Unit: h[i].Holder})
+			if hub := (Party{Part: Routed, Unit: h[i+1].Holder}); passed[at-1] > i+1 && !slices.Contains(hubs, hub) {
 				hubs = append(hubs, hub)
 			}
 		}
@@ -228,7 +228,7 @@ func (h line) passers(all bool) []int {
 		switch {
 		case h.routed(i-1, all):
 			i -= 2
-		case all || h[i].Came.Thrown():
+		case all || h[i].Route.IsDeflection():
 			i--
 		default:
 			return list
@@ -241,13 +241,13 @@ func (h line) passers(all bool) []int {
 // routed reports whether the i-th holder got the case back and sent it out as the
 // procedure wants.
 func (h line) routed(i int, all bool) bool {
-	return i > 0 && !all && h[i].Came == history.SentBack && !h[i+1].Came.Passed()
+	return i > 0 && !all && h[i].Route == history.SentBack && !h[i+1].Route.IsDetour()
 }
 
 // cycle is the number of different units after which the last one comes again,
 // and how many handovers in a row have closed such a circle, 0 for none.
 func (h line) cycle(passed []int, all bool) (k, closed int) {
-	who := func(i int) string { return h[passed[i]].Who }
+	who := func(i int) string { return h[passed[i]].Holder }
 	end, last := passed[0], len(passed)-1
 	for k = 1; k <= last && who(k) != who(0); k++ {
 		for i := 1; i < k; i++ {
@@ -259,7 +259,7 @@ func (h line) cycle(passed []int, all bool) (k, closed int) {
 	if k > last || end-passed[k] < 3 {
 		return 0, 0
 	}
-	for closed+k <= last && who(closed) == who(closed+k) && (all || h[end].News <= h[passed[closed+k]+1].Seq) {
+	for closed+k <= last && who(closed) == who(closed+k) && (all || h[end].ProgressSeq <= h[passed[closed+k]+1].Seq) {
 		closed++
 	}
 	return k, closed
@@ -319,7 +319,7 @@ func (d hotPotato) find(s *search) {
 func (d hotPotato) row(s *search, h line) int {
 	end := len(h) - 1
 	i := end
-	for i > 0 && h[i].Came.Thrown() && h.idle(i-1) && !h[i:end].has(h[i-1].Who) && within(s.by(&h[i]).DayCalendar, d.within, h[i-1].At, h[i].At) {
+	for i > 0 && h[i].Route.IsDeflection() && h.idle(i-1) && !h[i:end].has(h[i-1].Holder) && within(s.by(&h[i]).DayCalendar, d.within, h[i-1].At, h[i].At) {
 		i--
 	}
 	return end - i
@@ -336,12 +336,12 @@ type rework struct{ times int }
 func (d rework) find(s *search) {
 	for i := range s.Entries {
 		e := &s.Entries[i]
-		if !e.Way.Returned() {
+		if !e.Route.IsReturn() {
 			continue
 		}
 		f := Finding{Parties: []Party{holder(Returned, e), {Part: Received, Unit: e.Holder.Unit}}}
 		for j := range s.Entries[:i+1] {
-			if r := &s.Entries[j]; r.Way.Returned() && r.To == e.To {
+			if r := &s.Entries[j]; r.Route.IsReturn() && r.To == e.To {
 				if f.Count++; f.Count == 1 {
 					f.From = r.EffectiveAt()
 				}
@@ -384,14 +384,14 @@ func (loopRefused) find(s *search) {
 type loopBroken struct{ returns int }
 
 func (d loopBroken) find(s *search) {
-	e := s.End()
+	e := s.FinalEntry()
 	if e == nil || e.Outcome != procedure.Done && e.Outcome != procedure.Refused || !e.ByOfficer() {
 		return
 	}
 	// While nothing new comes, all holds bear the same news.
 	h, from, to := s.Holds[history.Units], 0, -1
 	for first, i := 0, 0; i < len(h); i++ {
-		if i+1 < len(h) && h[i+1].News == h[i].News {
+		if i+1 < len(h) && h[i+1].ProgressSeq == h[i].ProgressSeq {
 			continue
 		}
 		if n, threw := passes(h, first, i); n >= d.returns && !threw {
@@ -402,9 +402,9 @@ func (d loopBroken) find(s *search) {
 	if to < 0 {
 		return
 	}
-	f := Finding{From: h[to].At, Parties: []Party{{Part: Broke, Unit: h[to].Who}}}
+	f := Finding{From: h[to].At, Parties: []Party{{Part: Broke, Unit: h[to].Holder}}}
 	for _, x := range h[from : to+1] {
-		if x.Came.Thrown() {
+		if x.Route.IsDeflection() {
 			f.Count++
 			f.Cites = append(f.Cites, x.Seq)
 		}
@@ -416,9 +416,9 @@ func (d loopBroken) find(s *search) {
 // first to the last, and tells whether the last had done so, too.
 func passes(h line, first, last int) (n int, threw bool) {
 	for i := first; i <= last; i++ {
-		if h[i].Came.Thrown() {
+		if h[i].Route.IsDeflection() {
 			n++
-			threw = threw || i > 0 && h[i-1].Who == h[last].Who
+			threw = threw || i > 0 && h[i-1].Holder == h[last].Holder
 		}
 	}
 	return n, threw
@@ -435,7 +435,7 @@ func (d repeatedSupplement) find(s *search) {
 	var asked Finding
 	for i := range s.Entries {
 		e := &s.Entries[i]
-		if !e.Asks() {
+		if !e.RequestsSupplement() {
 			continue
 		}
 		if asked.Count++; asked.Count == 1 {
@@ -484,7 +484,7 @@ func (repeatedConsultation) find(s *search) {
 				f.Count++
 				f.Cites = append(f.Cites, c.EndedSeq)
 			}
-			worked := func(x history.Entry) bool { return x.Facts || x.Way.Returned() }
+			worked := func(x history.Entry) bool { return x.HasFacts || x.Route.IsReturn() }
 			if f.Count > max(1, atMost(e)) && !slices.ContainsFunc(s.Entries[last:i], worked) {
 				s.report(e, f)
 			}

@@ -76,9 +76,9 @@ func (n *Network) Components(least int) [][]UnitIndex {
 	return t.found
 }
 
-// Tie is a pair of units and how often work went either way; A is the lower
+// Dyad is a pair of units and how often work went either way; A is the lower
 // number.
-type Tie struct {
+type Dyad struct {
 	A, B  UnitIndex
 	There int // from A to B
 	Back  int
@@ -86,27 +86,27 @@ type Tie struct {
 
 // Reciprocity is how far work goes both ways, in percent: the smaller number of
 // handovers of the larger. It is high where one is asked for an opinion.
-func (t Tie) Reciprocity() int { return 100 * min(t.There, t.Back) / max(t.There, t.Back) }
+func (t Dyad) Reciprocity() int { return 100 * min(t.There, t.Back) / max(t.There, t.Back) }
 
-// Ties are all pairs that occur, by the numbers of their units.
-func (n *Network) Ties() []Tie {
-	var ties []Tie
+// Dyads are all pairs that occur, by the numbers of their units.
+func (n *Network) Dyads() []Dyad {
+	var ties []Dyad
 	for _, e := range n.Edges() {
 		back := n.counts[Pair{e.To, e.From}]
 		if e.From < e.To {
-			ties = append(ties, Tie{e.From, e.To, e.Count, back})
+			ties = append(ties, Dyad{e.From, e.To, e.Count, back})
 		} else if back == 0 {
-			ties = append(ties, Tie{e.To, e.From, 0, e.Count})
+			ties = append(ties, Dyad{e.To, e.From, 0, e.Count})
 		}
 	}
-	slices.SortFunc(ties, func(a, b Tie) int { return cmp.Or(cmp.Compare(a.A, b.A), cmp.Compare(a.B, b.B)) })
+	slices.SortFunc(ties, func(a, b Dyad) int { return cmp.Or(cmp.Compare(a.A, b.A), cmp.Compare(a.B, b.B)) })
 	return ties
 }
 
-// Spread is how sure it is where a unit's work goes next.
-type Spread struct {
+// FanOut is how sure it is where a unit's work goes next.
+type FanOut struct {
 	Unit      UnitIndex
-	Handed    int // handovers it rests on; few say little
+	Handovers int // handovers it rests on; few say little
 	Receivers int // different next units
 	// Entropy is that of the next unit, in thousandths of a bit: 0 is always the
 	// same, 1000 like a coin. It is low on a fixed way, and high at a desk from
@@ -114,22 +114,22 @@ type Spread struct {
 	Entropy int
 }
 
-// Spreads are those of all units that handed work over, by their numbers.
-func (n *Network) Spreads() []Spread {
-	var spreads []Spread
+// FanOuts are those of all units that handed work over, by their numbers.
+func (n *Network) FanOuts() []FanOut {
+	var spreads []FanOut
 	edges := n.Edges()
 	for len(edges) > 0 {
-		s := Spread{Unit: edges[0].From}
+		s := FanOut{Unit: edges[0].From}
 		var sum uint64 // of c log c
 		for s.Receivers < len(edges) && edges[s.Receivers].From == s.Unit {
 			c := edges[s.Receivers].Count
-			s.Handed += c
+			s.Handovers += c
 			s.Receivers++
 			sum += uint64(c) * log2(uint64(c))
 		}
 		// The sum of p log 1/p over p = c/n is log n less the sum of c log c, over n.
-		whole := uint64(s.Handed) * log2(uint64(s.Handed))
-		s.Entropy = int(((whole-min(sum, whole))/uint64(s.Handed)*1000 + one/2) / one)
+		whole := uint64(s.Handovers) * log2(uint64(s.Handovers))
+		s.Entropy = int(((whole-min(sum, whole))/uint64(s.Handovers)*1000 + one/2) / one)
 		spreads, edges = append(spreads, s), edges[s.Receivers:]
 	}
 	return spreads
@@ -223,35 +223,35 @@ func (t *tarjan) close(n *node) {
 	}
 }
 
-// Broker is a unit through which the work of others goes.
-type Broker struct {
+// Centrality is a unit through which the work of others goes.
+type Centrality struct {
 	Unit UnitIndex
 	Role string
-	// Between is the unit's betweenness (Freeman 1977): the share of the
+	// Betweenness is the unit's betweenness (Freeman 1977): the share of the
 	// shortest ways between two others that lead through it, in millionths.
-	Between int
-	// Place is that among the Of units of its role, from 1; equals share one. A
+	Betweenness int
+	// Rank is that among the Of units of its role, from 1; equals share one. A
 	// registry is always on top of an office: only its like can be compared.
-	Place, Of int
+	Rank, Peers int
 }
 
-// Brokers are all units of the network, those of a role together, the one with
+// Centralities are all units of the network, those of a role together, the one with
 // most in between first. Handovers count that occur at least so often. It takes
 // time with the units times the pairs.
-func (n *Network) Brokers(least int, role func(UnitIndex) string) []Broker {
+func (n *Network) Centralities(least int, role func(UnitIndex) string) []Centrality {
 	b := newBrandes(n.Edges(), least)
 	for s := range b.units {
 		b.from(s)
 	}
-	brokers := make([]Broker, len(b.units))
+	brokers := make([]Centrality, len(b.units))
 	for i, u := range b.units {
-		brokers[i] = Broker{Unit: u, Role: role(u)}
+		brokers[i] = Centrality{Unit: u, Role: role(u)}
 		if others := uint64(len(b.units) - 1); others > 1 {
-			brokers[i].Between = int((b.between[i]/(others*(others-1)) + millionth/2) / millionth)
+			brokers[i].Betweenness = int((b.between[i]/(others*(others-1)) + millionth/2) / millionth)
 		}
 	}
-	slices.SortFunc(brokers, func(a, b Broker) int {
-		return cmp.Or(cmp.Compare(a.Role, b.Role), cmp.Compare(b.Between, a.Between), cmp.Compare(a.Unit, b.Unit))
+	slices.SortFunc(brokers, func(a, b Centrality) int {
+		return cmp.Or(cmp.Compare(a.Role, b.Role), cmp.Compare(b.Betweenness, a.Betweenness), cmp.Compare(a.Unit, b.Unit))
 	})
 	for first := 0; first < len(brokers); {
 		end := first
@@ -265,11 +265,11 @@ func (n *Network) Brokers(least int, role func(UnitIndex) string) []Broker {
 }
 
 // rankPeers numbers the units of one role.
-func rankPeers(peers []Broker) {
+func rankPeers(peers []Centrality) {
 	for i := range peers {
-		peers[i].Place, peers[i].Of = i+1, len(peers)
-		if i > 0 && peers[i].Between == peers[i-1].Between {
-			peers[i].Place = peers[i-1].Place
+		peers[i].Rank, peers[i].Peers = i+1, len(peers)
+		if i > 0 && peers[i].Betweenness == peers[i-1].Betweenness {
+			peers[i].Rank = peers[i-1].Rank
 		}
 	}
 }

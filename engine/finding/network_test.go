@@ -27,7 +27,7 @@ func naiveDesks(cases [][]visit) []finding.UnitStats {
 			for i, v := range c {
 				here = here || v.unit == u
 				if v.unit == u && i+1 < len(c) {
-					d.Handed++
+					d.Handovers++
 					if !v.worked {
 						d.Idle++
 					}
@@ -36,11 +36,11 @@ func naiveDesks(cases [][]visit) []finding.UnitStats {
 					continue
 				}
 				if c[i-1].unit == u {
-					d.Middle++
+					d.Returned++
 					swung = true
 				}
 				if v.unit == u {
-					d.End++
+					d.GotBack++
 					swung = true
 				}
 			}
@@ -48,7 +48,7 @@ func naiveDesks(cases [][]visit) []finding.UnitStats {
 				d.Cases++
 			}
 			if swung {
-				d.Swung++
+				d.PingPongCases++
 			}
 		}
 		if d.Cases > 0 {
@@ -86,10 +86,10 @@ func TestSurveyAgreesWithTheDefinitions(t *testing.T) {
 			}
 			cases = append(cases, c)
 		}
-		if diff := gocmp.Diff(naiveDesks(cases), s.Desks()); diff != "" {
+		if diff := gocmp.Diff(naiveDesks(cases), s.Stats()); diff != "" {
 			t.Fatalf("%v: %s", cases, diff)
 		}
-		if a, b := total(&s.Network), total(&s.Passed); a != handovers || b != passed {
+		if a, b := total(&s.Network), total(&s.Deflected); a != handovers || b != passed {
 			t.Errorf("%d and %d handovers, want %d and %d", a, b, handovers, passed)
 		}
 	})
@@ -148,7 +148,7 @@ func TestBrokersAgreeWithTheDefinition(t *testing.T) {
 				}
 			}
 		}
-		brokers := n.Brokers(least, func(u unit) string { return fmt.Sprint(u % 2) })
+		brokers := n.Centralities(least, func(u unit) string { return fmt.Sprint(u % 2) })
 		if len(brokers) != units {
 			t.Fatalf("%d brokers of %d units", len(brokers), units)
 		}
@@ -164,17 +164,17 @@ func TestBrokersAgreeWithTheDefinition(t *testing.T) {
 			if units > 2 {
 				want /= float64((units - 1) * (units - 2))
 			}
-			if math.Abs(want*1e6-float64(b.Between)) > 2 {
-				t.Errorf("%v: unit %d is between %v, want %v", counts, b.Unit, b.Between, want)
+			if math.Abs(want*1e6-float64(b.Betweenness)) > 2 {
+				t.Errorf("%v: unit %d is between %v, want %v", counts, b.Unit, b.Betweenness, want)
 			}
 			ahead := 1
 			for _, o := range brokers {
-				if o.Role == b.Role && o.Between > b.Between {
+				if o.Role == b.Role && o.Betweenness > b.Betweenness {
 					ahead++
 				}
 			}
-			if b.Place != ahead {
-				t.Errorf("unit %d has place %d, want %d in %v", b.Unit, b.Place, ahead, brokers)
+			if b.Rank != ahead {
+				t.Errorf("unit %d has place %d, want %d in %v", b.Unit, b.Rank, ahead, brokers)
 			}
 		}
 	})
@@ -184,18 +184,18 @@ func TestMeasuresAgreeWithTheDefinitions(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		const size = 5
 		n, counts := drawNetwork(t, size)
-		var ties []finding.Tie
+		var ties []finding.Dyad
 		for a := range unit(size) {
 			for b := a + 1; b < size; b++ {
 				if there, back := counts[[2]unit{a, b}], counts[[2]unit{b, a}]; there+back > 0 {
-					ties = append(ties, finding.Tie{A: a, B: b, There: there, Back: back})
+					ties = append(ties, finding.Dyad{A: a, B: b, There: there, Back: back})
 				}
 			}
 		}
-		if diff := gocmp.Diff(ties, n.Ties()); diff != "" {
+		if diff := gocmp.Diff(ties, n.Dyads()); diff != "" {
 			t.Error(diff)
 		}
-		for _, s := range n.Spreads() {
+		for _, s := range n.FanOuts() {
 			sum, logs, to := 0, 0.0, 0
 			for p, c := range counts {
 				if p[0] == s.Unit {
@@ -203,7 +203,7 @@ func TestMeasuresAgreeWithTheDefinitions(t *testing.T) {
 				}
 			}
 			// log2 n - sum of c log2 c / n
-			if want := math.Log2(float64(sum)) - logs/float64(sum); math.Abs(want*1000-float64(s.Entropy)) > 1 || s.Handed != sum || s.Receivers != to {
+			if want := math.Log2(float64(sum)) - logs/float64(sum); math.Abs(want*1000-float64(s.Entropy)) > 1 || s.Handovers != sum || s.Receivers != to {
 				t.Errorf("%v: %+v, want entropy %v of %d to %d", counts, s, want, sum, to)
 			}
 		}
@@ -219,9 +219,9 @@ func ExampleSurvey() {
 		s.Enter(1, false)
 		s.Enter(0, true)
 	}
-	d := s.Desks()[1]
-	fmt.Printf("%d of %d cases, returned %d times, %d of %d visits without work\n", d.Swung, d.Cases, d.Middle, d.Idle, d.Handed)
-	fmt.Println(s.Network.Ties()[0].Reciprocity())
+	d := s.Stats()[1]
+	fmt.Printf("%d of %d cases, returned %d times, %d of %d visits without work\n", d.PingPongCases, d.Cases, d.Returned, d.Idle, d.Handovers)
+	fmt.Println(s.Network.Dyads()[0].Reciprocity())
 	// Output:
 	// 3 of 3 cases, returned 3 times, 3 of 3 visits without work
 	// 100

@@ -103,7 +103,7 @@ type scene struct {
 
 // report adds a finding, its indicator filled in.
 func (s *scene) report(f OfficeFinding) {
-	f.Indicator, f.Framework, f.Parameters = s.indicator.ID, s.fold.framework, s.indicator.With
+	f.Indicator, f.Framework, f.Parameters = s.indicator.ID, s.fold.framework, s.indicator.Parameters
 	s.fold.Found = append(s.fold.Found, f)
 }
 

@@ -35,10 +35,10 @@ func TestAnAnswerIsNoEvidence(t *testing.T) {
 			q.Parties = append(q.Parties, casefile.Holder{Unit: p.Unit, Officer: p.Officer})
 		}
 		before := len(w.entries)
-		w.decide(&casefile.Command{ID: "a", Event: casefile.EventAnswer, Actor: f.Asked()[0].Unit + "-a", Question: q,
+		w.decide(&casefile.Command{ID: "a", Event: casefile.EventAnswer, Actor: f.Answerable()[0].Unit + "-a", Question: q,
 			Inputs: []casefile.Input{{Name: procedure.NeedReason, Commitment: casefile.Commitment{1}}}})
 		if len(w.entries) != before+1 {
-			r.Fatalf("the head of %q cannot answer", f.Asked()[0].Unit)
+			r.Fatalf("the head of %q cannot answer", f.Answerable()[0].Unit)
 		}
 		if diff := cmp.Diff(found, w.found(w.entries, w.now), cmpopts.EquateEmpty()); diff != "" {
 			r.Fatalf("the answer changes what is found: %s", diff)
@@ -48,7 +48,7 @@ func TestAnAnswerIsNoEvidence(t *testing.T) {
 		if err != nil {
 			r.Fatal(err)
 		}
-		if got := finding.Answers(found, i, finding.Said(h)); len(got) != 1 || got[0] != answer {
+		if got := finding.AnswersTo(found, i, finding.AnswerEntries(h)); len(got) != 1 || got[0] != answer {
 			r.Fatalf("beside %+v stand %v", f, got)
 		}
 		answered++
@@ -59,7 +59,7 @@ func TestAnAnswerIsNoEvidence(t *testing.T) {
 		for _, g := range w.found(w.entries, w.now) {
 			if g.Indicator == f.Indicator && slices.Equal(g.Cites, f.Cites) {
 				now := w.found(w.entries, w.now)
-				if at := finding.Called(now, id); at < 0 || !slices.Equal(now[at].Cites, f.Cites) {
+				if at := finding.IndexByID(now, id); at < 0 || !slices.Equal(now[at].Cites, f.Cites) {
 					r.Fatalf("%s leads to %d of %+v", id, at, now)
 				}
 				later++

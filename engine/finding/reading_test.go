@@ -19,7 +19,7 @@ func (w *town) values(s *finding.Survey, id string) (list []string) {
 		if r.Indicator.ID != id {
 			continue
 		}
-		for _, v := range r.Reading.Of(&s.Sum) {
+		for _, v := range r.Reading.Values(&s.Sum) {
 			said := "none"
 			if tenths, ok := v.Tenths(); ok {
 				said = fmt.Sprintf("%d.%d", tenths/10, tenths%10)
@@ -92,10 +92,10 @@ func TestEachDueTellsItsOwnStory(t *testing.T) {
 	w.do("c", at("24/03/2026 09:00"), "expert", "apologise", "reason=x", "new_date=2026-04-03")
 	w.do("c", at("30/03/2026 09:00"), "expert", "submit")
 	w.do("c", at("31/03/2026 09:00"), "leader", "sign")
-	course := func(s *finding.Survey) [3]measure.Course {
-		return [3]measure.Course{s.Sum.Filed.First, s.Sum.Filed.Due, s.Sum.Filed.Promised}
+	course := func(s *finding.Survey) [3]measure.Outcomes {
+		return [3]measure.Outcomes{s.Sum.Filed.First, s.Sum.Filed.Due, s.Sum.Filed.Promised}
 	}
-	for to, want := range map[string][3]measure.Course{
+	for to, want := range map[string][3]measure.Outcomes{
 		"13/03/2026 17:00": {{Within: 1}, {Within: 1}, {Within: 1}},
 		"17/03/2026 17:00": {{Overdue: 1}, {Within: 1}, {Within: 1}},
 		"26/03/2026 17:00": {{Overdue: 1}, {Overdue: 1}, {Within: 1}},

@@ -72,7 +72,7 @@ func (s *search) supersede(f *Finding) {
 
 // add adds a finding that became true at an instant.
 func (s *search) add(at time.Time, f Finding) {
-	f.Indicator, f.Framework, f.Parameters, f.At = s.indicator.ID, s.framework.version, s.indicator.With, at
+	f.Indicator, f.Framework, f.Parameters, f.At = s.indicator.ID, s.framework.version, s.indicator.Parameters, at
 	slices.Sort(f.Cites)
 	f.Cites = slices.Compact(f.Cites)
 	f.Seq = f.Cites[len(f.Cites)-1]
@@ -93,7 +93,7 @@ func holder(p Part, e *history.Entry) Party {
 // held is the entry since which the case has been with whom an entry found it.
 func (s *search) held(e *history.Entry) *history.Entry {
 	for i := e.Seq - 2; i > 0; i-- {
-		if s.Entries[i].Arrives() {
+		if s.Entries[i].IsArrival() {
 			return &s.Entries[i]
 		}
 	}
@@ -108,7 +108,7 @@ func (s *search) heldUntil(until time.Time, e *history.Entry) []Party {
 	}
 	for _, h := range slices.Backward(s.units(e.Seq)) {
 		if h.At.Before(until) {
-			return []Party{{Part: Held, Unit: h.Who}}
+			return []Party{{Part: Held, Unit: h.Holder}}
 		}
 	}
 	return []Party{holder(Received, e)}
@@ -133,7 +133,7 @@ func (s *search) longest(e *history.Entry, from, to time.Time, pauses []calendar
 		var had time.Duration
 		end := to
 		for _, h := range slices.Backward(units) {
-			if h.Who == units[i].Who {
+			if h.Holder == units[i].Holder {
 				had += ran(s.Calendar, later(h.At, from), end, pauses)
 			}
 			if h.At.Before(end) {
@@ -141,7 +141,7 @@ func (s *search) longest(e *history.Entry, from, to time.Time, pauses []calendar
 			}
 		}
 		if had > most {
-			p.Unit, most = units[i].Who, had
+			p.Unit, most = units[i].Holder, had
 		}
 	}
 	if h := &e.Before.Holder; p.Unit == h.Unit && h.Officer != "" {
@@ -253,18 +253,18 @@ func (s *search) by(h *history.Hold) *history.Entry { return &s.Entries[h.Seq-1]
 
 // idle reports whether nothing new came to the case while the i-th, who is not
 // the last, had it.
-func (h line) idle(i int) bool { return h[i+1].News <= h[i].Seq }
+func (h line) idle(i int) bool { return h[i+1].ProgressSeq <= h[i].Seq }
 
 // has reports whether somebody stands in the line.
 func (h line) has(who string) bool {
-	return slices.ContainsFunc(h, func(x history.Hold) bool { return x.Who == who })
+	return slices.ContainsFunc(h, func(x history.Hold) bool { return x.Holder == who })
 }
 
 // cites are the entries that handed the case to the i-th and all after.
 func (h line) cites(i int) []int64 {
 	var seqs []int64
 	for _, x := range h[i:] {
-		seqs = append(seqs, x.By)
+		seqs = append(seqs, x.HandoverSeq)
 	}
 	return seqs
 }
@@ -275,20 +275,20 @@ func (h line) passedOn(i int) Finding {
 	end := len(h) - 1
 	f := Finding{Count: end - i, Cites: h.cites(i + 1), From: h[i].At}
 	for at := i; at < end; at++ {
-		if !h[i:at].has(h[at].Who) {
-			f.Parties = append(f.Parties, Party{Part: Sent, Unit: h[at].Who})
+		if !h[i:at].has(h[at].Holder) {
+			f.Parties = append(f.Parties, Party{Part: Sent, Unit: h[at].Holder})
 		}
 	}
-	f.Parties = append(f.Parties, Party{Part: Received, Unit: h[end].Who})
+	f.Parties = append(f.Parties, Party{Part: Received, Unit: h[end].Holder})
 	return f
 }
 
 // party names a holder of a level.
 func party(l history.Level, part Part, h *history.Hold) Party {
 	if l == history.Officers {
-		return Party{Part: part, Unit: h.Unit, Officer: h.Who}
+		return Party{Part: part, Unit: h.Unit, Officer: h.Holder}
 	}
-	return Party{Part: part, Unit: h.Who}
+	return Party{Part: part, Unit: h.Holder}
 }
 
 func (p *params) level() history.Level {

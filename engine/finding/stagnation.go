@@ -130,7 +130,7 @@ func (x *stretch) rests() []calendar.Pause {
 }
 
 // touched reports whether the case is not forgotten at an entry.
-func touched(e *history.Entry) bool { return e.Touches() || e.Turns() }
+func touched(e *history.Entry) bool { return e.IsActivity() || e.ChangesTurn() }
 
 // mayUntil is up to when the holder keeps to the limit of the step.
 func (x *stretch) mayUntil() time.Time {
@@ -181,7 +181,7 @@ func (x *stretch) answered() bool { return x.from.Kind == casefile.Supplied && !
 type unclaimed struct{ after calendar.Limit }
 
 func (d unclaimed) find(s *search) {
-	came := func(e *history.Entry) bool { return e.Arrives() || e.Turns() }
+	came := func(e *history.Entry) bool { return e.IsArrival() || e.ChangesTurn() }
 	s.stretches(came, func(x stretch) {
 		if h := &x.c.Holder; !x.answered() && !x.c.Ended() && x.c.Wait == "" && h.Officer == "" && s.able(h, x.end.Add(-calendar.Tick)) > 1 {
 			s.lasting(x, d.after, time.Time{}, x.rests())
@@ -268,7 +268,7 @@ func (d parkedClock) find(s *search) {
 		}
 	}
 	ends := func(e *history.Entry) bool {
-		return e.Kind == casefile.Suspended || e.Kind == casefile.Resumed || e.Arrives()
+		return e.Kind == casefile.Suspended || e.Kind == casefile.Resumed || e.IsArrival()
 	}
 	s.stretches(ends, func(x stretch) {
 		if x.from.Kind == casefile.Suspended && x.from.ByOfficer() && x.c.Suspension.Due.IsZero() {
@@ -304,7 +304,7 @@ func (d parkedClock) stopped(s *search, e *history.Entry) string {
 type lateWithdrawal struct{ left int }
 
 func (d lateWithdrawal) find(s *search) {
-	e := s.End()
+	e := s.FinalEntry()
 	if e == nil || e.Outcome != procedure.Withdrawn || !e.ByOfficer() {
 		return
 	}
@@ -336,19 +336,19 @@ func (d pushUp) find(s *search) {
 		}
 		asked := []int{end} // the same unit, backwards
 		for i := end - 2; i > 0; i-- {
-			if h[i].Who != h[end].Who || s.rise(h, i) <= 0 {
+			if h[i].Holder != h[end].Holder || s.rise(h, i) <= 0 {
 				continue
 			}
-			if !h[i+1].Came.Thrown() || h[end].News > h[i+1].Seq {
+			if !h[i+1].Route.IsDeflection() || h[end].ProgressSeq > h[i+1].Seq {
 				break
 			}
 			asked = append(asked, i)
 		}
 		n, first := len(asked), asked[len(asked)-1]
-		if n == 1 && (h[end].Came != history.Forwarded || !h.idle(end-1)) || n < d.times {
+		if n == 1 && (h[end].Route != history.Forwarded || !h.idle(end-1)) || n < d.times {
 			return f, false
 		}
-		f = Finding{Count: n, From: h[first].At, Parties: []Party{{Part: Sent, Unit: h[end-1].Who}, {Part: Received, Unit: h[end].Who}}}
+		f = Finding{Count: n, From: h[first].At, Parties: []Party{{Part: Sent, Unit: h[end-1].Holder}, {Part: Received, Unit: h[end].Holder}}}
 		if n == 1 {
 			f.From = h[end-1].At
 		}
@@ -363,7 +363,7 @@ func (d pushUp) find(s *search) {
 // 0 also when the framework does not know their levels.
 func (s *search) rise(h line, i int) int {
 	levels := s.framework.data.Levels
-	from, to := slices.Index(levels, h[i-1].Rank), slices.Index(levels, h[i].Rank)
+	from, to := slices.Index(levels, h[i-1].UnitLevel), slices.Index(levels, h[i].UnitLevel)
 	if from < 0 || to < 0 {
 		return 0
 	}
@@ -380,11 +380,11 @@ type pushAcross struct{ passes int }
 func (d pushAcross) find(s *search) {
 	s.handovers(history.Units, func(h line, _ bool) (f Finding, found bool) {
 		end := len(h) - 1
-		if !h[end].Came.Thrown() || !h.idle(end-1) {
+		if !h[end].Route.IsDeflection() || !h.idle(end-1) {
 			return f, false
 		}
 		i := end - 1
-		for i > 0 && h[i].Came == history.Forwarded && h.idle(i-1) && h[i].Rank == h[i-1].Rank {
+		for i > 0 && h[i].Route == history.Forwarded && h.idle(i-1) && h[i].UnitLevel == h[i-1].UnitLevel {
 			i--
 		}
 		if i == end-1 || end-i < d.passes {
@@ -408,14 +408,14 @@ func (d passThrough) find(s *search) {
 	h := line(s.Holds[history.Units])
 	for end := 1; end < len(h); end++ {
 		e, last, c := s.by(&h[end]), &h[end-1], s.by(&h[end]).Before
-		if e.Kind != casefile.Moved || e.Way != history.Designed || !e.ByOfficer() || !working(c) ||
-			last.Worked || last.Seq == 1 || last.Came != history.Designed || len(e.Documents)+len(e.Data)+len(e.Issued) > 0 {
+		if e.Kind != casefile.Moved || e.Route != history.Designed || !e.ByOfficer() || !working(c) ||
+			last.Worked || last.Seq == 1 || last.Route != history.Designed || len(e.Documents)+len(e.Data)+len(e.Issued) > 0 {
 			continue
 		}
-		if within(e.DayCalendar, d.within, last.At, e.EffectiveAt()) && !within(e.DayCalendar, d.of, last.At, c.Visit.Due) && !history.Checks(s.Machine.State(c.State)) {
+		if within(e.DayCalendar, d.within, last.At, e.EffectiveAt()) && !within(e.DayCalendar, d.of, last.At, c.Visit.Due) && !history.IsReview(s.Machine.State(c.State)) {
 			s.report(e, Finding{
 				Cites: []int64{last.Seq}, From: last.At,
-				Parties: []Party{holder(Held, e), {Part: Received, Unit: h[end].Who}},
+				Parties: []Party{holder(Held, e), {Part: Received, Unit: h[end].Holder}},
 			})
 		}
 	}
@@ -434,7 +434,7 @@ type returnToSender struct {
 func (d returnToSender) find(s *search) {
 	s.returned(d.times, func(h line) (from time.Time, counts bool) {
 		end := len(h) - 1
-		if end < 2 || h[end].Who != h[end-2].Who || !h[end].Came.Thrown() || !h.idle(end-1) {
+		if end < 2 || h[end].Holder != h[end-2].Holder || !h[end].Route.IsDeflection() || !h.idle(end-1) {
 			return from, false
 		}
 		return h[end-1].At, within(s.by(&h[end]).DayCalendar, d.within, h[end-1].At, h[end].At)
@@ -448,7 +448,7 @@ type repeatedReturn struct{ returns int }
 
 func (d repeatedReturn) find(s *search) {
 	s.returned(d.returns, func(h line) (from time.Time, counts bool) {
-		return h[len(h)-1].At, h[len(h)-1].Came.Returned()
+		return h[len(h)-1].At, h[len(h)-1].Route.IsReturn()
 	})
 }
 
@@ -461,13 +461,13 @@ func (s *search) returned(least int, counts func(h line) (from time.Time, counts
 		if !ok {
 			continue
 		}
-		e, f := s.by(&h[end]), before[h[end-1].Who]
+		e, f := s.by(&h[end]), before[h[end-1].Holder]
 		if f.Count == 0 {
 			f.From = from
 		}
 		f.Count, f.Cites = f.Count+1, append(slices.Clip(f.Cites), e.Seq)
-		f.Parties = []Party{{Part: Returned, Unit: h[end-1].Who}, {Part: Sent, Unit: h[end].Who}}
-		if before[h[end-1].Who] = f; f.Count >= least {
+		f.Parties = []Party{{Part: Returned, Unit: h[end-1].Holder}, {Part: Sent, Unit: h[end].Holder}}
+		if before[h[end-1].Holder] = f; f.Count >= least {
 			s.further(e, f)
 		}
 	}

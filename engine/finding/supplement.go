@@ -19,7 +19,7 @@ import (
 type lateSupplement struct{ within calendar.Limit }
 
 func (d lateSupplement) find(s *search) {
-	i := slices.IndexFunc(s.Entries, func(e history.Entry) bool { return e.Asks() })
+	i := slices.IndexFunc(s.Entries, func(e history.Entry) bool { return e.RequestsSupplement() })
 	if i <= 0 {
 		return
 	}
@@ -39,7 +39,7 @@ type supplementAtDeadline struct{ left int }
 func (d supplementAtDeadline) find(s *search) {
 	for i := range s.Entries {
 		e := &s.Entries[i]
-		if !e.Asks() || e.Outcome != "" {
+		if !e.RequestsSupplement() || e.Outcome != "" {
 			continue
 		}
 		for j := range e.TimerChanges {
@@ -66,7 +66,7 @@ func (piecemealSupplement) find(s *search) {
 	var known []string       // papers asked for since then, or brought by an answer
 	for i := range s.Entries {
 		e := &s.Entries[i]
-		if e.Asks() && first != nil {
+		if e.RequestsSupplement() && first != nil {
 			f := Finding{Cites: []int64{first.Seq}, From: first.EffectiveAt(), Parties: s.heldUntil(first.EffectiveAt(), e)}
 			for _, paper := range e.Lacks {
 				if !slices.Contains(known, paper) {
@@ -77,7 +77,7 @@ func (piecemealSupplement) find(s *search) {
 				s.report(e, f)
 			}
 		}
-		if e.Asks() {
+		if e.RequestsSupplement() {
 			if first == nil {
 				first = e
 			}
@@ -89,7 +89,7 @@ func (piecemealSupplement) find(s *search) {
 		for _, d := range e.Documents {
 			known = append(known, d.Name)
 		}
-		if slices.ContainsFunc(e.Data, func(d casefile.Datum) bool { return d.Commitment.IsZero() && d.Value != s.Value(d.Name, e.Seq) }) {
+		if slices.ContainsFunc(e.Data, func(d casefile.Datum) bool { return d.Commitment.IsZero() && d.Value != s.ValueBefore(d.Name, e.Seq) }) {
 			return // a changed fact may call for any paper
 		}
 	}
@@ -224,7 +224,7 @@ type misdated struct {
 func (d misdated) find(s *search) {
 	for _, e := range slices.Backward(s.Entries) {
 		i := slices.IndexFunc(e.Data, func(g casefile.Datum) bool { return g.Name == d.field })
-		if i < 0 || e.Kind == casefile.RefusedByPolicy || e.Data[i].Value == s.Value(d.field, e.Seq) {
+		if i < 0 || e.Kind == casefile.RefusedByPolicy || e.Data[i].Value == s.ValueBefore(d.field, e.Seq) {
 			continue
 		}
 		if f, wrong := d.compare(s, &e, e.Data[i].Value); wrong && e.ByOfficer() {
@@ -246,7 +246,7 @@ func (d misdated) compare(s *search, e *history.Entry, written procedure.Value) 
 	f.From, f.To = s.endOf(date), s.Case.Received()
 	if d.after {
 		f.From, f.To = s.Case.Opened, f.From
-		if slices.ContainsFunc(s.Entries[:e.Seq-1], func(x history.Entry) bool { return x.Asks() }) {
+		if slices.ContainsFunc(s.Entries[:e.Seq-1], func(x history.Entry) bool { return x.RequestsSupplement() }) {
 			f.From = e.EffectiveAt()
 		}
 	}
@@ -326,7 +326,7 @@ func (d refiled) find(s *search) {
 type mutualRefusal struct{ within calendar.Limit }
 
 func (d mutualRefusal) find(s *search) {
-	e, b := s.End(), &s.Case.Predecessor
+	e, b := s.FinalEntry(), &s.Case.Predecessor
 	if e == nil || !turnsAway(e.Outcome) || !turnsAway(b.Outcome) || b.Unit == "" || b.Unit == e.Before.Holder.Unit {
 		return
 	}

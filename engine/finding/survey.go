@@ -52,12 +52,12 @@ type Survey struct {
 // CaseFinding is a finding with the case that it is about.
 type CaseFinding struct {
 	Finding
-	ID        string // among those of the case
-	District  string // whose log has the case
-	Of        string // the district whose unit the first party was when it was proven
-	Case      string
-	Procedure string
-	Machine   *procedure.Machine
+	ID           string // among those of the case
+	District     string // whose log has the case
+	UnitDistrict string // the district whose unit the first party was when it was proven
+	Case         string
+	Procedure    string
+	Machine      *procedure.Machine
 	// Answers are those given until the end of the period.
 	Answers []*casefile.Entry
 }
@@ -68,8 +68,8 @@ type proof struct {
 	at    int
 }
 
-// Step takes in the next entry of the district's log, and keeps it.
-func (s *Survey) Step(id string, e *casefile.Entry) error {
+// Add takes in the next entry of the district's log, and keeps it.
+func (s *Survey) Add(id string, e *casefile.Entry) error {
 	if e.At.After(s.To) {
 		return nil
 	}
@@ -80,7 +80,7 @@ func (s *Survey) Step(id string, e *casefile.Entry) error {
 	if h == nil || err != nil { // left out, or ended: what a child still tells it changes nothing here
 		return err
 	}
-	if err := h.Step(e); err != nil {
+	if err := h.Append(e); err != nil {
 		return err
 	}
 	if scale := s.Register.Framework(e.Register); scale != s.scale {
@@ -113,7 +113,7 @@ func (s *Survey) history(id string, e *casefile.Entry) (*history.History, error)
 		s.said = map[string][]*casefile.Entry{}
 		s.open, s.Sum.From, s.Sum.To = map[string]*history.History{}, s.From, s.To
 	}
-	s.open[id] = history.Begin(s.Register, m)
+	s.open[id] = history.New(s.Register, m)
 	return s.open[id], nil
 }
 
@@ -129,7 +129,7 @@ func (s *Survey) Finish() error {
 	s.change(nil, s.To)
 	for i, p := range s.proofs {
 		x := &s.Cases[len(s.Cases)-len(s.proofs)+i]
-		x.Answers = Answers(p.found, p.at, s.said[x.Case])
+		x.Answers = AnswersTo(p.found, p.at, s.said[x.Case])
 	}
 	s.proofs = nil
 	slices.SortStableFunc(s.Cases, func(a, b CaseFinding) int {
@@ -147,14 +147,14 @@ func (s *Survey) close(h *history.History) error {
 	found := Find(s.Register, h, s.Designed)
 	for i, f := range found {
 		if !f.At.Before(s.From) && (s.Unit == "" || slices.ContainsFunc(f.Parties, func(p Party) bool { return p.Unit == s.Unit })) {
-			s.Cases = append(s.Cases, CaseFinding{Finding: f, ID: ID(found, i), District: h.Case.District, Of: measure.DistrictAt(h, f.At), Case: h.Case.ID, Procedure: h.Case.Procedure, Machine: h.Machine})
+			s.Cases = append(s.Cases, CaseFinding{Finding: f, ID: ID(found, i), District: h.Case.District, UnitDistrict: measure.DistrictAt(h, f.At), Case: h.Case.ID, Procedure: h.Case.Procedure, Machine: h.Machine})
 			s.proofs = append(s.proofs, proof{found, i})
 		}
 	}
 	if s.Traffic != nil && !h.Case.Opened.Before(s.From) {
 		s.Traffic.Add(h)
 	}
-	had := s.Unit == "" || slices.ContainsFunc(h.Holds[history.Units], func(x history.Hold) bool { return x.Who == s.Unit })
+	had := s.Unit == "" || slices.ContainsFunc(h.Holds[history.Units], func(x history.Hold) bool { return x.Holder == s.Unit })
 	if had && s.Sum.Add(h) {
 		s.account(h)
 	}
@@ -209,7 +209,7 @@ func (s *Survey) account(h *history.History) {
 	for i := range h.Entries {
 		e := &h.Entries[i]
 		ledger.Step(e.Entry)
-		overdue = overdue || e.Overdue() && e.Deadline.Timer != procedure.VisitClock
+		overdue = overdue || e.IsOverdue() && e.Deadline.Timer != procedure.VisitClock
 	}
 	shares := ledger.Between(h.Calendar, s.From, s.To)
 	if slices.ContainsFunc(shares, s.Owner.had) {

@@ -41,14 +41,14 @@ func TestAPeriodAndAUnit(t *testing.T) {
 	want := measure.Sum{
 		Filed: measure.Tally{
 			Carried: 1, New: 1, Requests: [3]int{1}, Worked: 81 * time.Hour, Ages: []int{5}, Timely: 1,
-			First: measure.Course{InTime: 1, Overdue: 1}, Due: measure.Course{InTime: 1, Overdue: 1}, Promised: measure.Course{InTime: 1, Overdue: 1},
+			First: measure.Outcomes{InTime: 1, Overdue: 1}, Due: measure.Outcomes{InTime: 1, Overdue: 1}, Promised: measure.Outcomes{InTime: 1, Overdue: 1},
 		},
-		Desks: []measure.Desk{
+		Units: []measure.UnitWork{
 			{District: "d1", Unit: "desk", Cases: 1},
 			{District: "d1", Unit: "expert", Cases: 2, Early: 1, Late: 1, Open: 1, Worked: (25 + 47) * time.Hour},
 			{District: "d1", Unit: "leader", Cases: 1, Late: 1, Worked: 33 * time.Hour},
 		},
-		Stands: []measure.Stand{{
+		Queues: []measure.Queue{{
 			Unit: "expert", Procedure: "letter", State: "write", Role: "expert", Title: i18n.Text{VI: "Giấy xác nhận", EN: "Letter of confirmation"},
 			Step: i18n.Text{VI: "Viết giấy xác nhận", EN: "Write it"}, Cases: 1, Late: 1, Since: at("10/03/2026 09:00"),
 		}},
@@ -100,7 +100,7 @@ func TestADayClosedAfterwardsIsNobodysWork(t *testing.T) {
 	w.before, w.calendar = w.calendar, closed
 	w.do("c", at("04/03/2026 09:00"), "", casefile.EventRecompute)
 	s := w.survey(finding.Survey{To: at("04/03/2026 10:00"), Owner: finding.Owner{Unit: "expert"}})
-	if desk := s.Sum.Desks[0]; desk.Unit != "expert" || desk.Worked != 3*time.Hour || s.Accounts[0].Worked != desk.Worked {
+	if desk := s.Sum.Units[0]; desk.Unit != "expert" || desk.Worked != 3*time.Hour || s.Accounts[0].Worked != desk.Worked {
 		t.Errorf("%+v, by its own account %+v", desk, s.Accounts)
 	}
 }
@@ -154,7 +154,7 @@ func TestEveryCaseIsCountedOnce(t *testing.T) {
 		sum := map[string]int{}
 		for _, p := range append(s.Sum.Procedures, measure.Procedure{Name: "-", Filed: s.Sum.Filed}) {
 			tally := p.Filed
-			for i, x := range []measure.Course{tally.First, tally.Due, tally.Promised} {
+			for i, x := range []measure.Outcomes{tally.First, tally.Due, tally.Promised} {
 				if n := x.Settled() + x.Unlimited + x.Stopped + x.Open(); n != tally.Received() {
 					rt.Errorf("%s by due %d: %d of %d cases: %+v", p.Name, i, n, tally.Received(), x)
 				}
@@ -167,7 +167,7 @@ func TestEveryCaseIsCountedOnce(t *testing.T) {
 		slices.SortStableFunc(w.log, func(a, b line) int { return cmp.Compare(a.id, b.id) }) // case after case
 		again := finding.Survey{Register: w, From: q.From, To: q.To, Machine: s.Machine}
 		for i := range w.log {
-			if err := again.Step(w.log[i].id, &w.log[i].Entry); err != nil {
+			if err := again.Add(w.log[i].id, &w.log[i].Entry); err != nil {
 				rt.Fatal(err)
 			}
 		}

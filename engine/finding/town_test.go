@@ -164,7 +164,7 @@ func (w *town) survey(s finding.Survey) *finding.Survey {
 		return nil, nil
 	}
 	for i := range w.log {
-		if err := s.Step(w.log[i].id, &w.log[i].Entry); err != nil {
+		if err := s.Add(w.log[i].id, &w.log[i].Entry); err != nil {
 			w.t.Fatal(err)
 		}
 	}

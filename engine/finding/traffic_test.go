@@ -34,9 +34,9 @@ func TestTraffic(t *testing.T) {
 		traffic.Add(h)
 	}
 	var got []string
-	for _, d := range traffic.Units.Desks() {
+	for _, d := range traffic.Units.Stats() {
 		got = append(got, fmt.Sprintf("%s (%s): %d cases, %d thrown; %d of %d idle; returned %d, got back %d",
-			traffic.Units.Name(d.Unit), traffic.Units.Role(d.Unit), d.Cases, d.Swung, d.Idle, d.Handed, d.Middle, d.End))
+			traffic.Units.Name(d.Unit), traffic.Units.Role(d.Unit), d.Cases, d.PingPongCases, d.Idle, d.Handovers, d.Returned, d.GotBack))
 	}
 	want := []string{
 		"office (office): 2 cases, 0 thrown; 0 of 2 idle; returned 0, got back 0",
@@ -47,10 +47,10 @@ func TestTraffic(t *testing.T) {
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Error(diff)
 	}
-	if n := len(traffic.Divisions.Desks()); n != 3 {
+	if n := len(traffic.Divisions.Stats()); n != 3 {
 		t.Errorf("%d divisions", n)
 	}
-	if d := traffic.Officers.Desks(); len(d) != 1 || traffic.Officers.Name(d[0].Unit) != "a" {
+	if d := traffic.Officers.Stats(); len(d) != 1 || traffic.Officers.Name(d[0].Unit) != "a" {
 		t.Errorf("officers %v", d)
 	}
 }

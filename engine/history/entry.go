@@ -23,24 +23,24 @@ type Entry struct {
 	Refuted bool
 	// Settles: no office owes work on the case from here on.
 	Settles bool
-	// Way is how the case went on by it.
-	Way Way
-	// Facts: a paper came, a fact with some progress, or the applicant. A reason is
+	// Route is how the case went on by it.
+	Route Route
+	// HasFacts: a paper came, a fact with some progress, or the applicant. A reason is
 	// no fact, nor is what comes with a return ("ask them").
-	Facts bool
-	// News: facts, the answer of a child, a state in which the case had never been,
+	HasFacts bool
+	// IsProgress: facts, the answer of a child, a state in which the case had never been,
 	// or work that needs no paper. More time is none. A case that goes round without
 	// news has only been passed.
-	News bool
+	IsProgress bool
 }
 
-// Way is how a case gets from one holder to the next.
-type Way uint8
+// Route is how a case gets from one holder to the next.
+type Route uint8
 
 // The ways.
 const (
 	// Designed: by a move that the procedure takes for progress, or the opening.
-	Designed Way = iota
+	Designed Route = iota
 	// SentBack: by a move marked sends_back.
 	SentBack
 	// Forwarded: by a forward.
@@ -54,47 +54,51 @@ const (
 	Relieved
 )
 
-// Passed reports whether the case was passed on or back, and brought no further.
-func (w Way) Passed() bool { return w.Thrown() || w == Corrected }
+// IsDetour reports whether the case was passed on or back, and brought no further.
+func (w Route) IsDetour() bool { return w.IsDeflection() || w == Corrected }
 
-// Thrown reports whether it was passed by somebody who was to work on it.
-func (w Way) Thrown() bool { return w == SentBack || w == Forwarded }
+// IsDeflection reports whether it was passed by somebody who was to work on it.
+func (w Route) IsDeflection() bool { return w == SentBack || w == Forwarded }
 
-// Returned reports whether a move marked sends_back was made.
-func (w Way) Returned() bool { return w == SentBack || w == Corrected }
+// IsReturn reports whether a move marked sends_back was made.
+func (w Route) IsReturn() bool { return w == SentBack || w == Corrected }
 
-// Arrives reports whether the entry begins a visit, or brings the case to another
+// IsArrival reports whether the entry begins a visit, or brings the case to another
 // holder.
-func (e *Entry) Arrives() bool {
+func (e *Entry) IsArrival() bool {
 	was, is := &e.Before.Holder, &e.Holder
 	return e.Kind.ChangesState() || is.Unit != was.Unit || is.Officer != was.Officer
 }
 
-// Touches reports whether the entry shows that the case is not forgotten: an
+// IsActivity reports whether the entry shows that the case is not forgotten: an
 // officer made it, or it is an arrival.
-func (e *Entry) Touches() bool { return e.ByOfficer() && !e.Kind.IsAnnotation() || e.Arrives() }
+func (e *Entry) IsActivity() bool { return e.ByOfficer() && !e.Kind.IsAnnotation() || e.IsArrival() }
 
-// Turns reports whether, in the same state, the wait for the applicant's papers ends
+// ChangesTurn reports whether, in the same state, the wait for the applicant's papers ends
 // by the entry, or goes on: it is another's turn.
-func (e *Entry) Turns() bool { return e.Kind == casefile.Supplied || e.Kind == casefile.HandedBack }
+func (e *Entry) ChangesTurn() bool {
+	return e.Kind == casefile.Supplied || e.Kind == casefile.HandedBack
+}
 
-// Works reports whether an officer did some of the work by it: brought the case
+// IsWork reports whether an officer did some of the work by it: brought the case
 // further, or added something to it. Taking it, passing it on and remarks do not.
-func (e *Entry) Works() bool {
+func (e *Entry) IsWork() bool {
 	switch {
 	case !e.ByOfficer():
 		return false
 	case e.Kind == casefile.Moved:
-		return !e.Way.Passed() || len(e.Documents) > 0
+		return !e.Route.IsDetour() || len(e.Documents) > 0
 	}
 	return e.Kind == casefile.Opened || e.Kind == casefile.Stayed
 }
 
-// Asks reports whether the entry asks the applicant for papers.
-func (e *Entry) Asks() bool { return slices.Contains(e.Issued, procedure.SupplementRequest) }
+// RequestsSupplement reports whether the entry asks the applicant for papers.
+func (e *Entry) RequestsSupplement() bool {
+	return slices.Contains(e.Issued, procedure.SupplementRequest)
+}
 
-// Checks reports whether a state is there to look at what others did.
-func Checks(s *procedure.State) bool {
+// IsReview reports whether a state is there to look at what others did.
+func IsReview(s *procedure.State) bool {
 	return slices.ContainsFunc(s.Moves, func(m *procedure.Move) bool { return len(m.NotBy) > 0 })
 }
 
@@ -105,34 +109,34 @@ func (h *History) read(e *Entry) {
 	}
 	byApplicant := e.Actor == casefile.Applicant || e.For == casefile.Applicant
 	e.Move = h.moveOf(e)
-	e.Facts = len(e.Documents) > 0
+	e.HasFacts = len(e.Documents) > 0
 	switch e.Kind {
 	case casefile.Opened, casefile.ChildEnded:
-		e.News = true
+		e.IsProgress = true
 	case casefile.Forwarded:
-		e.Way = Forwarded
+		e.Route = Forwarded
 		if c := h.Case; !slices.Contains(h.Register.Organisation().At(e.At).BoundUnits(c.Procedure, c.Holder.Role), c.Holder.Unit) {
-			e.Way = Relieved
+			e.Route = Relieved
 		}
 	case casefile.Reorganised, casefile.Recomputed:
-		e.Way = Relieved
+		e.Route = Relieved
 	case casefile.Stayed:
-		e.Facts = e.Facts || byApplicant || len(e.Data) > 0
-		e.News = len(e.TimerChanges) == 0
+		e.HasFacts = e.HasFacts || byApplicant || len(e.Data) > 0
+		e.IsProgress = len(e.TimerChanges) == 0
 	case casefile.Observed: // why it moved, nobody knows who only looks at it
-		e.Way, e.Facts = Forwarded, e.Facts || byApplicant
+		e.Route, e.HasFacts = Forwarded, e.HasFacts || byApplicant
 		if e.Handover.ReturnNumber > 0 {
-			e.Way = SentBack
+			e.Route = SentBack
 		}
 	case casefile.Moved:
 		returns := false
 		if e.Move != nil {
-			e.Way, returns = wayOf(h.Machine.State(h.Case.State), e.Move, e.Branch)
+			e.Route, returns = wayOf(h.Machine.State(h.Case.State), e.Move, e.Branch)
 		}
-		e.Facts = e.Facts || byApplicant || !returns && len(e.Data) > 0
-		e.News = !returns && !slices.ContainsFunc(h.Case.StateCounts, func(t casefile.Tally) bool { return t.Name == e.To })
+		e.HasFacts = e.HasFacts || byApplicant || !returns && len(e.Data) > 0
+		e.IsProgress = !returns && !slices.ContainsFunc(h.Case.StateCounts, func(t casefile.Tally) bool { return t.Name == e.To })
 	}
-	e.News = e.News || e.Facts
+	e.IsProgress = e.IsProgress || e.HasFacts
 }
 
 func (h *History) moveOf(e *Entry) *procedure.Move {
@@ -150,19 +154,19 @@ func (h *History) moveOf(e *Entry) *procedure.Move {
 
 // wayOf is the way of a move. returns: the move is there to send back, though it
 // may lead elsewhere the third time.
-func wayOf(state *procedure.State, m *procedure.Move, branch int) (w Way, returns bool) {
+func wayOf(state *procedure.State, m *procedure.Move, branch int) (w Route, returns bool) {
 	returns = slices.ContainsFunc(m.Branches, func(b procedure.Branch) bool { return b.SendsBack })
 	switch {
 	case !m.Branches[max(branch, 1)-1].SendsBack:
 		return Designed, returns
-	case Checks(state):
+	case IsReview(state):
 		return Corrected, true
 	}
 	return SentBack, true
 }
 
-// Overdue reports whether the entry says that an office is late, and that stands.
-func (e *Entry) Overdue() bool {
+// IsOverdue reports whether the entry says that an office is late, and that stands.
+func (e *Entry) IsOverdue() bool {
 	return e.Kind == casefile.Expired && e.Deadline.Class == casefile.Overdue && !e.Refuted
 }
 
@@ -174,7 +178,7 @@ const (
 	Officers Level = iota
 	Units
 	Divisions
-	Levels // how many there are
+	NumLevels // how many there are
 )
 
 // Hold is a time during which one officer, one unit or one division had a case. It
@@ -183,18 +187,18 @@ type Hold struct {
 	// Seq is the entry that began it, At the instant from which that holds.
 	Seq int64
 	At  time.Time
-	// Who is the id of the holder, Unit that of the unit or, of an officer, of
+	// Holder is the id of the holder, Unit that of the unit or, of an officer, of
 	// theirs. Rank is the unit's level in the administration, "commune".
-	Who, Unit, Rank string
-	// Came is how the case got here. By is the entry that handed it over: Seq, but
+	Holder, Unit, UnitLevel string
+	// Route is how the case got here. By is the entry that handed it over: Seq, but
 	// for an officer who took it from the pool of the unit.
-	Came Way
-	By   int64
+	Route       Route
+	HandoverSeq int64
 	// Return is the number of this return between two units, as casefile counts
 	// them; 0 when it is none.
 	Return int
-	// News is the last entry until then with which something new had come.
-	News int64
+	// ProgressSeq is the last entry until then with which something new had come.
+	ProgressSeq int64
 	// Worked: something of substance was done here, before it was handed on.
 	Worked bool
 }
@@ -202,44 +206,44 @@ type Hold struct {
 // handed is a handover.
 type handed struct {
 	by  int64
-	way Way
+	way Route
 }
 
 // follow lines up who has the case after an entry that is still to be applied.
 func (h *History) follow(e *Entry) {
-	if e.News {
+	if e.IsProgress {
 		h.brought = e.Seq
 	}
-	if n := len(h.Holds[Units]); n > 0 && e.Works() && e.Holder.Unit == h.Holds[Units][n-1].Who {
+	if n := len(h.Holds[Units]); n > 0 && e.IsWork() && e.Holder.Unit == h.Holds[Units][n-1].Holder {
 		h.Holds[Units][n-1].Worked = true
 	}
-	if e.Arrives() {
+	if e.IsArrival() {
 		h.enter(e)
 	}
 	switch {
 	case e.Holder.Officer != "":
 		h.pool = handed{}
 	case e.Kind.ChangesState() || e.Kind == casefile.Forwarded:
-		h.pool = handed{e.Seq, e.Way}
+		h.pool = handed{e.Seq, e.Route}
 	}
 }
 
 // enter begins a hold at each level, unless it is nobody's or goes on.
 func (h *History) enter(e *Entry) {
 	x := Hold{
-		Seq: e.Seq, At: e.EffectiveAt(), Unit: e.Holder.Unit, Rank: e.Holder.Level,
-		Came: e.Way, By: e.Seq, Return: e.Handover.ReturnNumber, News: h.brought,
+		Seq: e.Seq, At: e.EffectiveAt(), Unit: e.Holder.Unit, UnitLevel: e.Holder.Level,
+		Route: e.Route, HandoverSeq: e.Seq, Return: e.Handover.ReturnNumber, ProgressSeq: h.brought,
 	}
-	for l, who := range [Levels]string{e.Holder.Officer, e.Holder.Unit, e.Holder.Division} {
+	for l, who := range [NumLevels]string{e.Holder.Officer, e.Holder.Unit, e.Holder.Division} {
 		line := h.Holds[l]
-		if who == "" || len(line) > 0 && line[len(line)-1].Who == who {
+		if who == "" || len(line) > 0 && line[len(line)-1].Holder == who {
 			continue
 		}
 		next := x
-		if next.Who = who; Level(l) == Officers {
+		if next.Holder = who; Level(l) == Officers {
 			next.Return = 0
 			if h.pool.by > 0 {
-				next.Came, next.By = h.pool.way, h.pool.by
+				next.Route, next.HandoverSeq = h.pool.way, h.pool.by
 			}
 		}
 		h.Holds[l] = append(line, next)

@@ -45,7 +45,7 @@ type History struct {
 	// Entries are those of the journal: the i-th has the sequence number i+1.
 	Entries []Entry
 	// Holds are who had the case, one after the other, at each level.
-	Holds [Levels][]Hold
+	Holds [NumLevels][]Hold
 
 	// Settled is since when no office owes work on the case: its result is there to
 	// be collected, or it has ended. Zero: somebody does.
@@ -59,27 +59,27 @@ type History struct {
 // out. It keeps the entries, which nobody may change afterwards. The error is
 // that of casefile.Apply, or of casefile.DecideIn.
 func Of(r Register, m *procedure.Machine, entries []casefile.Entry, until time.Time) (*History, error) {
-	h := Begin(r, m)
+	h := New(r, m)
 	for i := range entries {
 		if entries[i].At.After(until) {
 			break
 		}
-		if err := h.Step(&entries[i]); err != nil {
+		if err := h.Append(&entries[i]); err != nil {
 			return nil, err
 		}
 	}
 	return h, h.Settle(until)
 }
 
-// Begin begins a history that has no entries yet, for readers of a log that has
+// New begins a history that has no entries yet, for readers of a log that has
 // the journals of many cases.
-func Begin(r Register, m *procedure.Machine) *History {
+func New(r Register, m *procedure.Machine) *History {
 	return &History{Machine: m, Case: &casefile.Case{}, Register: r}
 }
 
-// Step takes in the next entry, and keeps it. The error is that of casefile.Apply,
+// Append takes in the next entry, and keeps it. The error is that of casefile.Apply,
 // after which the history is of no use.
-func (h *History) Step(e *casefile.Entry) error {
+func (h *History) Append(e *casefile.Entry) error {
 	if e.Kind == casefile.TakenBack {
 		return h.takeBack(e)
 	}
@@ -114,7 +114,7 @@ func (h *History) takeBack(e *casefile.Entry) error {
 		}
 		*x = Entry{Entry: &silent, Before: stood, DayCalendar: x.DayCalendar}
 	}
-	h.Holds, h.Settled, h.brought, h.pool = [Levels][]Hold{}, time.Time{}, 0, handed{}
+	h.Holds, h.Settled, h.brought, h.pool = [NumLevels][]Hold{}, time.Time{}, 0, handed{}
 	for i := range h.Entries[:from] {
 		x := &h.Entries[i]
 		if h.follow(x); x.Settles {
@@ -137,7 +137,7 @@ func (h *History) Settle(until time.Time) error {
 		return err
 	}
 	for i := range d.Entries {
-		if err := h.Step(&d.Entries[i]); err != nil {
+		if err := h.Append(&d.Entries[i]); err != nil {
 			return err
 		}
 	}
@@ -158,8 +158,8 @@ func (h *History) stand(e *casefile.Entry) *casefile.Case {
 	return &c
 }
 
-// Value is the last value of a field before an entry; unknown for a personal one.
-func (h *History) Value(field string, before int64) procedure.Value {
+// ValueBefore is the last value of a field before an entry; unknown for a personal one.
+func (h *History) ValueBefore(field string, before int64) procedure.Value {
 	for i := before - 2; i >= 0; i-- {
 		e := &h.Entries[i]
 		if e.Kind == casefile.RefusedByPolicy {
@@ -174,8 +174,8 @@ func (h *History) Value(field string, before int64) procedure.Value {
 	return procedure.Value{}
 }
 
-// End is the entry that ended the case, or nil.
-func (h *History) End() *Entry {
+// FinalEntry is the entry that ended the case, or nil.
+func (h *History) FinalEntry() *Entry {
 	if !h.Case.Ended() {
 		return nil
 	}
@@ -215,8 +215,8 @@ type Observation struct {
 	At     time.Time // no earlier than the observation before it
 	State  string    // in the words of that system; may be empty
 	Holder casefile.Holder
-	// Waits for the applicant. When that is over, they have done their part.
-	Waits bool
+	// WaitsForApplicant for the applicant. When that is over, they have done their part.
+	WaitsForApplicant bool
 }
 
 // Observe takes in the next observation of a case that no procedure explains. A
@@ -225,26 +225,26 @@ type Observation struct {
 // of casefile.Apply.
 func (h *History) Observe(o Observation) error {
 	e := &casefile.Entry{Seq: h.Case.Seq + 1, At: o.At, Kind: casefile.Observed, To: cmp.Or(o.State, "?"), Holder: o.Holder}
-	if o.Waits {
+	if o.WaitsForApplicant {
 		e.Wait = procedure.WaitsForApplicant
 	}
 	switch {
 	case e.Seq == 1:
 		e.Kind, e.Opening = casefile.Opened, &casefile.Opening{}
-	case h.Case.Wait != "" && !o.Waits:
+	case h.Case.Wait != "" && !o.WaitsForApplicant:
 		e.Actor = casefile.Applicant
 	}
-	if line := h.Holds[Units]; len(line) > 1 && line[len(line)-2].Who == o.Holder.Unit {
-		e.Handover = casefile.Handover{From: line[len(line)-1].Who, To: o.Holder.Unit}
+	if line := h.Holds[Units]; len(line) > 1 && line[len(line)-2].Holder == o.Holder.Unit {
+		e.Handover = casefile.Handover{From: line[len(line)-1].Holder, To: o.Holder.Unit}
 		e.Handover.ReturnNumber = returns(line, e.Handover) + 1
 	}
-	return h.Step(e)
+	return h.Append(e)
 }
 
 // returns is how many returns two units have made, as the last one says.
 func returns(line []Hold, between casefile.Handover) int {
 	for i := len(line) - 1; i > 0; i-- {
-		from, to := line[i-1].Who, line[i].Who
+		from, to := line[i-1].Holder, line[i].Holder
 		if line[i].Return > 0 && (from == between.From && to == between.To || from == between.To && to == between.From) {
 			return line[i].Return
 		}

@@ -150,7 +150,7 @@ func TestAHistoryIsTheFoldOfItsJournal(t *testing.T) {
 func last(line []history.Hold, seq int64) (who string) {
 	for _, h := range line {
 		if h.Seq <= seq {
-			who = h.Who
+			who = h.Holder
 		}
 	}
 	return who

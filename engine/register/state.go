@@ -160,7 +160,7 @@ func (s *State) measure(r *Record) (why i18n.Text) {
 			return journal.Unreadable(err)
 		}
 		var faults []indicator.Fault
-		if f, faults = finding.New(data); len(faults) > 0 {
+		if f, faults = finding.NewFramework(data); len(faults) > 0 {
 			return i18n.Text{VI: faults[0].Path + ": " + faults[0].Text.VI, EN: faults[0].Path + ": " + faults[0].Text.EN}
 		}
 	}

@@ -77,7 +77,7 @@ func (doc Level) unranked() Level {
 	return doc
 }
 
-func levelOf(g *finding.Group, least int) Level {
+func levelOf(g *finding.LevelTraffic, least int) Level {
 	doc := Level{Members: []Member{}, Pairs: []Pair{}, Circles: [][]string{}}
 	percent := func(part, whole, cases int) *float64 {
 		if whole == 0 || cases < least {
@@ -87,25 +87,25 @@ func levelOf(g *finding.Group, least int) Level {
 		return &p
 	}
 	at := map[finding.UnitIndex]int{}
-	for _, d := range g.Desks() {
+	for _, d := range g.Stats() {
 		at[d.Unit] = len(doc.Members)
 		doc.Members = append(doc.Members, Member{
-			ID: g.Name(d.Unit), Role: g.Role(d.Unit), Cases: d.Cases, Thrown: d.Swung, Returned: d.Middle, GotBack: d.End, Handed: d.Handed, Idle: d.Idle,
-			Share: percent(d.Swung, d.Cases, d.Cases), PassThrough: percent(d.Idle, d.Handed, d.Cases),
+			ID: g.Name(d.Unit), Role: g.Role(d.Unit), Cases: d.Cases, Thrown: d.PingPongCases, Returned: d.Returned, GotBack: d.GotBack, Handed: d.Handovers, Idle: d.Idle,
+			Share: percent(d.PingPongCases, d.Cases, d.Cases), PassThrough: percent(d.Idle, d.Handovers, d.Cases),
 		})
 	}
-	for _, s := range g.Network.Spreads() {
+	for _, s := range g.Network.FanOuts() {
 		if m := &doc.Members[at[s.Unit]]; m.Cases >= least {
 			bits := float64(s.Entropy) / 1000
 			m.Entropy = &bits
 		}
 	}
-	for _, b := range g.Network.Brokers(1, g.Role) {
+	for _, b := range g.Network.Centralities(1, g.Role) {
 		m := &doc.Members[at[b.Unit]]
-		m.Between, m.Place, m.Peers = float64(b.Between)/1e6, b.Place, b.Of
+		m.Between, m.Place, m.Peers = float64(b.Betweenness)/1e6, b.Rank, b.Peers
 	}
 	doc.pairs(g)
-	for _, group := range g.Passed.Components(circling) {
+	for _, group := range g.Deflected.Components(circling) {
 		var names []string
 		for _, u := range group {
 			names = append(names, g.Name(u))
@@ -118,12 +118,12 @@ func levelOf(g *finding.Group, least int) Level {
 	return doc
 }
 
-func (doc *Level) pairs(g *finding.Group) {
+func (doc *Level) pairs(g *finding.LevelTraffic) {
 	passed := map[finding.Pair]int{}
-	for _, e := range g.Passed.Edges() {
+	for _, e := range g.Deflected.Edges() {
 		passed[e.Pair] = e.Count
 	}
-	for _, t := range g.Network.Ties() {
+	for _, t := range g.Network.Dyads() {
 		doc.Pairs = append(doc.Pairs, Pair{
 			A: g.Name(t.A), B: g.Name(t.B), There: t.There, Back: t.Back, Reciprocity: t.Reciprocity(),
 			Passed: passed[finding.Pair{From: t.A, To: t.B}] + passed[finding.Pair{From: t.B, To: t.A}],

@@ -69,10 +69,10 @@ type Score struct {
 
 // Place is the place of a district among the others.
 type Place struct {
-	District string         `json:"district"`
-	Title    string         `json:"title"`
-	First    measure.Course `json:"by_first_due"`
-	Late     int            `json:"late"` // open cases that are late now, as in DistrictReport.Standing
+	District string           `json:"district"`
+	Title    string           `json:"title"`
+	First    measure.Outcomes `json:"by_first_due"`
+	Late     int              `json:"late"` // open cases that are late now, as in DistrictReport.Standing
 	Score
 }
 
@@ -191,12 +191,12 @@ type ProcedureCount struct {
 
 // Count counts cases by each of their dues.
 type Count struct {
-	Received int            `json:"received"` // carried over, and new
-	Carried  int            `json:"carried"`
-	New      int            `json:"new"`
-	First    measure.Course `json:"by_first_due"`
-	Due      measure.Course `json:"by_due"`
-	Promised measure.Course `json:"by_promised_date"`
+	Received int              `json:"received"` // carried over, and new
+	Carried  int              `json:"carried"`
+	New      int              `json:"new"`
+	First    measure.Outcomes `json:"by_first_due"`
+	Due      measure.Outcomes `json:"by_due"`
+	Promised measure.Outcomes `json:"by_promised_date"`
 }
 
 // Reading is an indicator that counts, with its values.
@@ -420,7 +420,7 @@ func (r *reporter) tell(d *engine.District, t *engine.Report, journals map[strin
 	doc := DistrictReport{
 		District: t.District, Title: d.Names.District.In(lang), From: moment(t.From), To: t.To, Calendar: t.Calendar.Version(), Offset: t.Calendar.Offset(),
 		Standing: []Stand{}, Vacant: []Vacancy{}, Findings: []CaseFinding{}, Offices: []OfficeFinding{}, Circles: []Circle{}, Units: []UnitReport{}, Procedures: []ProcedureCount{}, Readings: []Reading{},
-		Manifestations: []Manifestation{}, Cases: countOf(&t.Sum.Filed), Ordered: countOf(&t.Sum.Ordered),
+		Manifestations: []Manifestation{}, Cases: countOf(&t.Sum.Filed), Ordered: countOf(&t.Sum.Children),
 	}
 	titles := map[string]string{}
 	for _, p := range d.Runs {
@@ -429,7 +429,7 @@ func (r *reporter) tell(d *engine.District, t *engine.Report, journals map[strin
 	for i := range t.Sum.Procedures {
 		p := &t.Sum.Procedures[i]
 		titles[p.Name] = p.Title.In(lang)
-		doc.Procedures = append(doc.Procedures, ProcedureCount{p.Name, titles[p.Name], countOf(&p.Filed), countOf(&p.Ordered)})
+		doc.Procedures = append(doc.Procedures, ProcedureCount{p.Name, titles[p.Name], countOf(&p.Filed), countOf(&p.Children)})
 	}
 	title := func(procedure string) string { return cmp.Or(titles[procedure], procedure) }
 	for i := range t.Findings {
@@ -439,7 +439,7 @@ func (r *reporter) tell(d *engine.District, t *engine.Report, journals map[strin
 		})
 	}
 	roles := roleTitles(d, lang)
-	for _, x := range t.Sum.Stands {
+	for _, x := range t.Sum.Queues {
 		if r.Unit == "" || r.Unit == x.Unit {
 			doc.Standing = append(doc.Standing, Stand{x.Unit, unitTitle(d, x.Unit, lang), x.Procedure, x.Title.In(lang), x.State, x.Step.In(lang), x.Cases, x.Late, x.Since})
 			if u := unitOf(d, x.Unit); r.To == "" && u != nil && len(u.OfficersInRole(x.Role)) == 0 {
@@ -489,9 +489,9 @@ func countOf(t *measure.Tally) Count {
 }
 
 func readingOf(r *engine.Reading, lang i18n.Lang) Reading {
-	doc := Reading{Indicator: r.Indicator.ID, Reading: r.Indicator.Reading, Title: r.Indicator.Title.In(lang), Says: r.Indicator.Says.In(lang)}
+	doc := Reading{Indicator: r.Indicator.ID, Reading: r.Indicator.Reading, Title: r.Indicator.Title.In(lang), Says: r.Indicator.Message.In(lang)}
 	for _, v := range r.Values {
-		x := Value{Name: v.Name, Title: v.Title.In(lang), Unit: v.Unit, Part: v.Part, Whole: v.Whole, Among: v.Among.In(lang), Measurable: !v.Unseen}
+		x := Value{Name: v.Name, Title: v.Title.In(lang), Unit: v.Unit, Part: v.Part, Whole: v.Whole, Among: v.Among.In(lang), Measurable: !v.Unmeasurable}
 		if tenths, ok := v.Tenths(); ok {
 			value := float64(tenths) / 10
 			x.Value = &value
@@ -526,7 +526,7 @@ func (doc *DistrictReport) manifest(lang i18n.Lang, d indicator.Data) {
 // units tells what each unit did and what was found of it, and the same of the
 // district.
 func (doc *DistrictReport) units(r *reporter, d *engine.District, t *engine.Report) {
-	for _, desk := range t.Sum.Desks {
+	for _, desk := range t.Sum.Units {
 		if r.Unit != "" && desk.Unit != r.Unit {
 			continue
 		}

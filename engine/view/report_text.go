@@ -273,7 +273,7 @@ func (p *reportPrinter) planned(f CaseFinding) string {
 	return provided(f.Designed, p.Say("; thủ tục đã thiết kế như vậy", "; the procedure designs it so"))
 }
 
-func worked(seconds float64) i18n.Text { return finding.Working(lasting(seconds)) }
+func worked(seconds float64) i18n.Text { return finding.FormatWorkingTime(lasting(seconds)) }
 
 func lasting(seconds float64) time.Duration { return time.Duration(seconds * float64(time.Second)) }
 

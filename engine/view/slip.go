@@ -247,13 +247,13 @@ func (s *Slip) handovers(h *history.History, names *Names) {
 	for i := 1; i < len(holds); i++ {
 		from, to := &holds[i-1], &holds[i]
 		e := &h.Entries[to.Seq-1]
-		x := SlipHandover{From: names.called(from.Who, to.At).VI, To: names.called(to.Who, to.At).VI, At: slipTime(h.Calendar, to.At)}
+		x := SlipHandover{From: names.called(from.Holder, to.At).VI, To: names.called(to.Holder, to.At).VI, At: slipTime(h.Calendar, to.At)}
 		if e.ByOfficer() {
 			x.Giver = names.People.Officer(e.Actor)
 		}
 		for _, o := range h.Holds[history.Officers] {
-			if o.Unit == to.Who && !o.At.Before(to.At) && (i+1 == len(holds) || o.At.Before(holds[i+1].At)) {
-				x.Taker = names.People.Officer(o.Who)
+			if o.Unit == to.Holder && !o.At.Before(to.At) && (i+1 == len(holds) || o.At.Before(holds[i+1].At)) {
+				x.Taker = names.People.Officer(o.Holder)
 				break
 			}
 		}

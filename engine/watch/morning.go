@@ -34,11 +34,11 @@ type Morning struct {
 	New         []string `json:"new"` // in today's list and in none before
 	// Closed ended since the previous list, or is missing today (then Latest
 	// gives nil) though it was in hand.
-	Closed   []string `json:"closed"`
-	Moved    []Move   `json:"moved"`
-	Returned []Return `json:"returned"` // those moved back to a unit that had it before
-	Still    []Still  `json:"still"`
-	Waiting  []string `json:"waiting"` // for the applicant
+	Closed   []string  `json:"closed"`
+	Moved    []Move    `json:"moved"`
+	Returned []Return  `json:"returned"` // those moved back to a unit that had it before
+	Stalled  []Stalled `json:"still"`
+	Waiting  []string  `json:"waiting"` // for the applicant
 	// SecondSupplement waits for papers for the second time or more.
 	SecondSupplement []string `json:"second_supplement"`
 
@@ -58,8 +58,8 @@ type Morning struct {
 	// Calendar has counted the working days.
 	Calendar *calendar.Calendar `json:"-"`
 
-	dossiers []told           // by code
-	system   finding.Observed // that made the lists
+	dossiers []told                // by code
+	system   finding.ForeignSystem // that made the lists
 }
 
 // Owed is a dossier with a due date that is past or near. Days are the working
@@ -91,9 +91,9 @@ type Return struct {
 	Unit string `json:"unit"`
 }
 
-// Still is a dossier in work of which every list since a day says the same
+// Stalled is a dossier in work of which every list since a day says the same
 // unit, officer and status. Days are the working days since, 3 or more.
-type Still struct {
+type Stalled struct {
 	Code    string        `json:"code"`
 	Unit    string        `json:"unit"`
 	Officer string        `json:"officer"`
@@ -101,8 +101,8 @@ type Still struct {
 	Days    int           `json:"days"`
 }
 
-// Seen is what the list of a day says of a dossier.
-type Seen struct {
+// Snapshot is what the list of a day says of a dossier.
+type Snapshot struct {
 	Day calendar.Date
 	*Dossier
 }
@@ -112,25 +112,25 @@ type Condition uint8
 
 // A dossier that has not ended is in hand.
 const (
-	InWork  Condition = iota
-	Papers            // waits for papers of the applicant
-	Money             // waits for money of the applicant
-	Halted            // suspended: nobody's time runs
-	Settled           // ended: done, refused or withdrawn, fetched or not
+	InProgress      Condition = iota
+	AwaitingPapers            // waits for papers of the applicant
+	AwaitingPayment           // waits for money of the applicant
+	Suspended                 // suspended: nobody's time runs
+	Settled                   // ended: done, refused or withdrawn, fetched or not
 )
 
-// InHand reports whether the dossier has not ended.
-func (c Condition) InHand() bool { return c != Settled }
+// IsOpen reports whether the dossier has not ended.
+func (c Condition) IsOpen() bool { return c != Settled }
 
-// Waiting reports whether the dossier waits for the applicant.
-func (c Condition) Waiting() bool { return c == Papers || c == Money }
+// IsWaiting reports whether the dossier waits for the applicant.
+func (c Condition) IsWaiting() bool { return c == AwaitingPapers || c == AwaitingPayment }
 
 // conditions are the status words of official systems, small and without
 // "hồ sơ" in front. Every other word means that the dossier is in work.
 var conditions = [...][]string{
-	Papers: {"yêu cầu bổ sung giấy tờ", "yêu cầu bổ sung", "chờ bổ sung", "chờ bổ sung hồ sơ"},
-	Money:  {"yêu cầu thực hiện nghĩa vụ tài chính", "chờ thực hiện nghĩa vụ tài chính", "chờ thanh toán"},
-	Halted: {"tạm dừng", "đang tạm dừng", "tạm dừng xử lý"},
+	AwaitingPapers:  {"yêu cầu bổ sung giấy tờ", "yêu cầu bổ sung", "chờ bổ sung", "chờ bổ sung hồ sơ"},
+	AwaitingPayment: {"yêu cầu thực hiện nghĩa vụ tài chính", "chờ thực hiện nghĩa vụ tài chính", "chờ thanh toán"},
+	Suspended:       {"tạm dừng", "đang tạm dừng", "tạm dừng xử lý"},
 	Settled: {
 		"đã xử lý xong", "đã trả kết quả", "chờ trả kết quả", "chưa trả kết quả", "hoàn thành", "dừng xử lý",
 		"công dân yêu cầu rút hồ sơ", "rút hồ sơ", "xin rút", "không được tiếp nhận", "từ chối", "bị từ chối",
@@ -138,9 +138,9 @@ var conditions = [...][]string{
 	},
 }
 
-// Means gives the condition of a status word, whatever its case. Without a
+// ConditionOf gives the condition of a status word, whatever its case. Without a
 // word a dossier is in work, or has ended if the list has a date for that.
-func Means(status string, ended Moment) Condition {
+func ConditionOf(status string, ended Moment) Condition {
 	if status == "" && !ended.IsZero() {
 		return Settled
 	}
@@ -155,17 +155,17 @@ type Sign struct {
 	ID   string // among those of the dossier
 	// Finding cites lists by their place among those that name the dossier, from 1.
 	finding.Finding
-	Title, Says i18n.Text
-	Severity    indicator.Severity
-	Days        []calendar.Date // of the lists that it cites
+	Title, Message i18n.Text
+	Severity       indicator.Severity
+	Days           []calendar.Date // of the lists that it cites
 }
 
 // follow makes the history of a dossier of what lists say.
 func (m *Morning) follow(d told) (*history.History, error) {
-	h := history.Begin(m.system, nil)
+	h := history.New(m.system, nil)
 	for _, s := range d {
 		if err := h.Observe(history.Observation{
-			At: Made(m.Calendar, s.Day), State: s.Status, Holder: casefile.Holder{Unit: s.Unit, Officer: s.Officer}, Waits: s.Condition.Waiting(),
+			At: ListTime(m.Calendar, s.Day), State: s.Status, Holder: casefile.Holder{Unit: s.Unit, Officer: s.Officer}, WaitsForApplicant: s.Condition.IsWaiting(),
 		}); err != nil {
 			return nil, err
 		}
@@ -182,7 +182,7 @@ func (m *Morning) signs(d told) (all []Sign) {
 	found := finding.Find(m.system, h, false)
 	for i, f := range found {
 		x := m.system.Indicators.Indicator(f.Indicator)
-		s := Sign{Code: d[0].Code, ID: finding.ID(found, i), Finding: f, Title: x.Title, Says: f.Explain(x, m.system), Severity: x.Severity}
+		s := Sign{Code: d[0].Code, ID: finding.ID(found, i), Finding: f, Title: x.Title, Message: f.Explain(x, m.system), Severity: x.Severity}
 		for _, seq := range f.Cites {
 			s.Days = append(s.Days, d[seq-1].Day)
 		}
@@ -191,21 +191,21 @@ func (m *Morning) signs(d told) (all []Sign) {
 	return all
 }
 
-// ErrNothing says that there is no list until the instant asked about.
-var ErrNothing = errors.New("no list until then")
+// ErrNoList says that there is no list until the instant asked about.
+var ErrNoList = errors.New("no list until then")
 
-// Made is when the list of a day is taken to be made: at 08:00.
-func Made(cal *calendar.Calendar, day calendar.Date) time.Time {
+// ListTime is when the list of a day is taken to be made: at 08:00.
+func ListTime(cal *calendar.Calendar, day calendar.Date) time.Time {
 	return cal.Midnight(day).Add(8 * time.Hour)
 }
 
 // told is what the lists say of one dossier, the earliest first; never empty.
-type told []Seen
+type told []Snapshot
 
 // Read says what lists tell as of an instant; the zero instant is 08:00 on the
 // day of the latest list. Lists may come in any order; those of later days are
 // not known yet at that instant and left out. The calendar counts the working
-// days. The error is ErrNothing. What is returned refers to the dossiers given.
+// days. The error is ErrNoList. What is returned refers to the dossiers given.
 func Read(lists []List, cal *calendar.Calendar, asOf time.Time) (*Morning, error) {
 	lists = slices.Clone(lists)
 	slices.SortStableFunc(lists, func(a, b List) int {
@@ -216,20 +216,20 @@ func Read(lists []List, cal *calendar.Calendar, asOf time.Time) (*Morning, error
 		lists = slices.DeleteFunc(lists, func(l List) bool { return l.Day > today })
 	}
 	if len(lists) == 0 {
-		return nil, ErrNothing
+		return nil, ErrNoList
 	}
 	shows, err := procedures.Framework("lists")
 	if err != nil {
 		return nil, err
 	}
-	m := &Morning{AsOf: asOf, Calendar: cal, system: finding.Observed{Hours: cal, Indicators: shows}}
+	m := &Morning{AsOf: asOf, Calendar: cal, system: finding.ForeignSystem{Hours: cal, Indicators: shows}}
 	for _, l := range lists {
 		m.Days = append(m.Days, l.Day)
 		m.Place = cmp.Or(l.Place, m.Place)
 	}
 	m.Days = slices.Compact(m.Days)
 	if asOf.IsZero() {
-		m.AsOf = Made(cal, m.latest())
+		m.AsOf = ListTime(cal, m.latest())
 	}
 	m.AsOf = m.AsOf.In(time.FixedZone("", int(cal.Offset())*60))
 	m.dossiers = dossiers(lists)
@@ -240,13 +240,13 @@ func Read(lists []List, cal *calendar.Calendar, asOf time.Time) (*Morning, error
 // dossiers puts what lists say in order by dossier. Of several files of one day the
 // last counts.
 func dossiers(lists []List) []told {
-	var all []Seen
+	var all []Snapshot
 	for _, l := range lists {
 		for i := range l.Dossiers {
-			all = append(all, Seen{l.Day, &l.Dossiers[i]})
+			all = append(all, Snapshot{l.Day, &l.Dossiers[i]})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Seen) int { return cmp.Or(cmp.Compare(a.Code, b.Code), cmp.Compare(a.Day, b.Day)) })
+	slices.SortStableFunc(all, func(a, b Snapshot) int { return cmp.Or(cmp.Compare(a.Code, b.Code), cmp.Compare(a.Day, b.Day)) })
 	var out []told
 	for i, s := range all {
 		if i+1 < len(all) && all[i+1].Code == s.Code && all[i+1].Day == s.Day {
@@ -260,9 +260,9 @@ func dossiers(lists []List) []told {
 	return out
 }
 
-// Seen is what each list said of a dossier, the earliest first; none if no list
+// Snapshots is what each list said of a dossier, the earliest first; none if no list
 // names it. Do not change it.
-func (m *Morning) Seen(code string) []Seen {
+func (m *Morning) Snapshots(code string) []Snapshot {
 	i, ok := slices.BinarySearchFunc(m.dossiers, code, func(d told, code string) int { return cmp.Compare(d[0].Code, code) })
 	if !ok {
 		return nil
@@ -271,8 +271,8 @@ func (m *Morning) Seen(code string) []Seen {
 }
 
 // All yields what the lists said of each dossier, by code, as Seen does.
-func (m *Morning) All() iter.Seq[[]Seen] {
-	return func(yield func([]Seen) bool) {
+func (m *Morning) All() iter.Seq[[]Snapshot] {
+	return func(yield func([]Snapshot) bool) {
 		for _, d := range m.dossiers {
 			if !yield(d) {
 				return
@@ -283,7 +283,7 @@ func (m *Morning) All() iter.Seq[[]Seen] {
 
 // Latest is what today's list says of a dossier, nil if it does not name it.
 func (m *Morning) Latest(code string) *Dossier {
-	seen := m.Seen(code)
+	seen := m.Snapshots(code)
 	if len(seen) == 0 || seen[len(seen)-1].Day != m.latest() {
 		return nil
 	}
@@ -302,17 +302,17 @@ const stillDays = 3
 func (m *Morning) tell() {
 	m.Overdue, m.DueToday, m.DueTomorrow = []Owed{}, []Owed{}, []Owed{}
 	m.New, m.Closed, m.Waiting, m.SecondSupplement, m.NextIsSecond = []string{}, []string{}, []string{}, []string{}, []string{}
-	m.Moved, m.Returned, m.Still = []Move{}, []Return{}, []Still{}
+	m.Moved, m.Returned, m.Stalled = []Move{}, []Return{}, []Stalled{}
 	m.Index = Index{LateOpen: []string{}, LateEnded: []string{}, Second: []string{}}
 	for _, d := range m.dossiers {
 		late := false
 		if last := d[len(d)-1]; last.Day == m.latest() {
 			late = m.owe(last.Dossier)
 			m.change(d)
-			if last.Condition.InHand() {
+			if last.Condition.IsOpen() {
 				m.Signs = append(m.Signs, m.signs(d)...)
 			}
-		} else if len(m.Days) > 1 && last.Day == m.Days[len(m.Days)-2] && last.Condition.InHand() {
+		} else if len(m.Days) > 1 && last.Day == m.Days[len(m.Days)-2] && last.Condition.IsOpen() {
 			m.Closed = append(m.Closed, last.Code)
 		}
 		m.Index.count(d, m.latest(), late)
@@ -322,10 +322,10 @@ func (m *Morning) tell() {
 // owe places a dossier of today's list by its due date, and reports whether it
 // is late.
 func (m *Morning) owe(d *Dossier) bool {
-	if d.Condition.Waiting() {
+	if d.Condition.IsWaiting() {
 		m.Waiting = append(m.Waiting, d.Code)
 	}
-	if d.Condition != InWork || d.Due.IsZero() {
+	if d.Condition != InProgress || d.Due.IsZero() {
 		return false
 	}
 	today, due := m.Today(), d.Due.Date
@@ -353,8 +353,8 @@ func (m *Morning) change(d told) {
 	if len(before) == 0 {
 		m.New = append(m.New, now.Code)
 	}
-	if !now.Condition.InHand() {
-		if len(before) == 0 || before[len(before)-1].Condition.InHand() {
+	if !now.Condition.IsOpen() {
+		if len(before) == 0 || before[len(before)-1].Condition.IsOpen() {
 			m.Closed = append(m.Closed, now.Code)
 		}
 		return
@@ -362,32 +362,32 @@ func (m *Morning) change(d told) {
 	if len(before) > 0 && before[len(before)-1].Day == m.Days[len(m.Days)-2] {
 		m.move(now, before[len(before)-1], before[:len(before)-1])
 	}
-	if now.Condition == InWork {
+	if now.Condition == InProgress {
 		m.still(now, before)
 	}
 	switch asked := d.asked(); {
-	case now.Condition == Papers && asked > 1:
+	case now.Condition == AwaitingPapers && asked > 1:
 		m.SecondSupplement = append(m.SecondSupplement, now.Code)
-	case now.Condition != Papers && asked == 1:
+	case now.Condition != AwaitingPapers && asked == 1:
 		m.NextIsSecond = append(m.NextIsSecond, now.Code)
 	}
 }
 
 // move tells a dossier in hand on both lists that somebody else has now, and
 // whether its unit had it on an earlier one.
-func (m *Morning) move(now, last Seen, earlier []Seen) {
+func (m *Morning) move(now, last Snapshot, earlier []Snapshot) {
 	elsewhere := now.Unit != last.Unit
-	if !last.Condition.InHand() || !elsewhere && (now.Officer == "" || last.Officer == "" || now.Officer == last.Officer) {
+	if !last.Condition.IsOpen() || !elsewhere && (now.Officer == "" || last.Officer == "" || now.Officer == last.Officer) {
 		return
 	}
 	m.Moved = append(m.Moved, Move{now.Code, Holder{last.Unit, last.Officer}, Holder{now.Unit, now.Officer}})
-	if elsewhere && slices.ContainsFunc(earlier, func(s Seen) bool { return s.Unit == now.Unit }) {
+	if elsewhere && slices.ContainsFunc(earlier, func(s Snapshot) bool { return s.Unit == now.Unit }) {
 		m.Returned = append(m.Returned, Return{now.Code, now.Unit})
 	}
 }
 
 // still tells how long every list has said the same of a dossier.
-func (m *Morning) still(now Seen, before []Seen) {
+func (m *Morning) still(now Snapshot, before []Snapshot) {
 	since := now.Day
 	for i, day := 1, len(m.Days)-2; i <= len(before) && day >= 0; i, day = i+1, day-1 {
 		s := before[len(before)-i]
@@ -397,7 +397,7 @@ func (m *Morning) still(now Seen, before []Seen) {
 		since = s.Day
 	}
 	if days := m.days(since, m.Today()); days >= stillDays {
-		m.Still = append(m.Still, Still{now.Code, now.Unit, now.Officer, since, days})
+		m.Stalled = append(m.Stalled, Stalled{now.Code, now.Unit, now.Officer, since, days})
 	}
 }
 
@@ -461,11 +461,11 @@ func (x *Index) count(d told, today calendar.Date, late bool) {
 func (d told) asked() int {
 	n, waits := 0, false
 	for _, s := range d {
-		if s.Condition.InHand() {
-			if s.Condition == Papers && !waits {
+		if s.Condition.IsOpen() {
+			if s.Condition == AwaitingPapers && !waits {
 				n++
 			}
-			waits = s.Condition == Papers
+			waits = s.Condition == AwaitingPapers
 		}
 	}
 	return n
@@ -476,7 +476,7 @@ func (d told) asked() int {
 // the list does not date is dated by the first list that shows it.
 func (d told) end(today calendar.Date) Moment {
 	last := d[len(d)-1]
-	over := func(s Seen) bool { return !s.Condition.InHand() || s.Condition.Waiting() }
+	over := func(s Snapshot) bool { return !s.Condition.IsOpen() || s.Condition.IsWaiting() }
 	switch {
 	case last.Condition == Settled && !last.Ended.IsZero():
 		return last.Ended

@@ -89,7 +89,7 @@ type Dossier struct {
 func (d *Dossier) UnmarshalJSON(b []byte) error {
 	type plain Dossier
 	err := json.Unmarshal(b, (*plain)(d))
-	d.Condition = Means(d.Status, d.Ended)
+	d.Condition = ConditionOf(d.Status, d.Ended)
 	return err
 }
 

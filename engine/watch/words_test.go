@@ -54,7 +54,7 @@ func december(t failer, text string) []watch.List {
 					d.Due.Clock = h*60 + m
 				}
 			}
-			d.Condition = watch.Means(d.Status, d.Ended)
+			d.Condition = watch.ConditionOf(d.Status, d.Ended)
 			l.Dossiers = append(l.Dossiers, d)
 		}
 		lists = append(lists, l)
@@ -96,7 +96,7 @@ func said(m *watch.Morning) string {
 	for _, x := range m.Returned {
 		add("returned", x.Code+"("+x.Unit+")")
 	}
-	for _, x := range m.Still {
+	for _, x := range m.Stalled {
 		_, _, day := x.Since.Civil()
 		add("still", fmt.Sprintf("%s(%d,%d)", x.Code, day, x.Days))
 	}
@@ -170,7 +170,7 @@ func TestAsOf(t *testing.T) {
 	if m, err := watch.Read(lists, cal, at.AddDate(0, 0, -1)); err != nil || said(m) != "tomorrow a(1)" {
 		t.Errorf("a list of tomorrow is known today: %v %+v", err, m)
 	}
-	if m, err := watch.Read(lists, cal, at.AddDate(0, 0, -2)); err != watch.ErrNothing {
+	if m, err := watch.Read(lists, cal, at.AddDate(0, 0, -2)); err != watch.ErrNoList {
 		t.Errorf("%v %+v", err, m)
 	}
 }

@@ -3,7 +3,7 @@
 // shares no code with the readers and writers it judges. And it writes logs of any
 // size, to measure readers with.
 //
-//	if err := eventlogtest.XES(file); err != nil {
+//	if err := eventlogtest.CheckXES(file); err != nil {
 //		t.Error(err)
 //	}
 package eventlogtest

@@ -39,10 +39,10 @@ type (
 	}
 )
 
-// OCEL says what is wrong with an OCEL 2.0 file in JSON; nil: nothing. It
+// CheckOCEL says what is wrong with an OCEL 2.0 file in JSON; nil: nothing. It
 // checks the four parts, that types and attributes are declared and values are
 // of them, that ids are unique, and that every object that is named is there.
-func OCEL(b []byte) error {
+func CheckOCEL(b []byte) error {
 	var log ocelLog
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.DisallowUnknownFields()

@@ -33,10 +33,10 @@ func (e *element) get(name string) string {
 // stand between classifiers and traces.
 var order = []string{"extension", "global", "classifier", "", "trace"}
 
-// XES says what is wrong with an XES file; nil: nothing. It checks the order of
+// CheckXES says what is wrong with an XES file; nil: nothing. It checks the order of
 // elements, the types of values, that every prefix has its extension, and that
 // every trace and event has what the globals promise.
-func XES(b []byte) error {
+func CheckXES(b []byte) error {
 	var log element
 	if err := xml.Unmarshal(b, &log); err != nil {
 		return err
@@ -187,11 +187,11 @@ const head = `<?xml version="1.0" encoding="UTF-8" ?>
 	</global>
 `
 
-// Write writes an XES log: so many cases of so many events each, the same
+// GenerateXES writes an XES log: so many cases of so many events each, the same
 // bytes every time. The procedure is a walk at random, so that returns, ping-pong
 // and ties occur. Each event has an instant, an activity, a person of 400,
 // an office of 40 or EMPTY, a transition and an instance.
-func Write(w io.Writer, cases, events int) error {
+func GenerateXES(w io.Writer, cases, events int) error {
 	b := bufio.NewWriterSize(w, 1<<16)
 	dice := rand.New(rand.NewPCG(7, 11))
 	b.WriteString(head)

@@ -46,13 +46,13 @@ func analyseAll(t failer, r io.Reader, name string, all ...nOptions) []object {
 	for i, o := range all {
 		rows[i] = make([][]any, len(o.units)) // in the order of --cases
 		opts := o.options(func(r int, row figures.Row) error {
-			rows[i][r] = append(rows[i][r], []any{o.units[r], row.Case, row.Events, row.With, row.Handovers, row.Units, row.Returns, row.Windows, row.Disjoint, row.Longest, row.Farthest})
+			rows[i][r] = append(rows[i][r], []any{o.units[r], row.Case, row.Events, row.WithUnit, row.Handovers, row.Units, row.Returns, row.Windows, row.Disjoint, row.Longest, row.Farthest})
 			return nil
 		})
 		only = append(only, opts.Attributes()...)
 		analyses[i] = figures.New(opts)
 	}
-	log, _, err := eventlog.Open(r, name, eventlog.Options{Raw: true, Only: only, Case: all[0].objects})
+	log, _, err := eventlog.Open(r, name, eventlog.Options{SkipTimes: true, Only: only, Case: all[0].objects})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -85,10 +85,10 @@ func analyseAll(t failer, r io.Reader, name string, all ...nOptions) []object {
 func (o nOptions) options(row func(int, figures.Row) error) figures.Options {
 	opts := figures.Options{
 		FileOrder: o.byFile, MinEdge: o.least, Repeats: o.repeats, Row: row,
-		Missing: map[string]figures.Policy{"skip": figures.Skip, "break": figures.Break, "own": figures.Own}[o.missing],
+		Missing: map[string]figures.MissingPolicy{"skip": figures.Skip, "break": figures.Break, "own": figures.Own}[o.missing],
 	}
 	for _, u := range o.units {
-		opts.Readings = append(opts.Readings, figures.Key(u))
+		opts.Units = append(opts.Units, figures.AttributeRule(u))
 	}
 	return opts
 }

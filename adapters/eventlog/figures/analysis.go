@@ -27,10 +27,10 @@ type Analysis struct {
 func New(o Options) *Analysis {
 	o.fill()
 	a := &Analysis{o: o, repeats: newRepeats()}
-	for _, r := range o.Readings {
+	for _, r := range o.Units {
 		reading := newReading(r, &a.o)
 		if o.Finding != nil {
-			reading.finder = &finder{system: finding.Observed{Hours: o.Calendar, Indicators: o.Indicators}}
+			reading.finder = &finder{system: finding.ForeignSystem{Hours: o.Calendar, Indicators: o.Indicators}}
 		}
 		a.readings = append(a.readings, reading)
 	}
@@ -43,10 +43,10 @@ func New(o Options) *Analysis {
 	return a
 }
 
-// ID is the name of a case; one that the log leaves out is its place among all
+// TraceID is the name of a case; one that the log leaves out is its place among all
 // cases, from 0.
-func ID(t *eventlog.Trace) string {
-	if id, ok := eventlog.Last(t.Attrs, "concept:name"); ok {
+func TraceID(t *eventlog.Trace) string {
+	if id, ok := eventlog.LastText(t.Attrs, "concept:name"); ok {
 		return id
 	}
 	return strconv.Itoa(t.Index)
@@ -55,7 +55,7 @@ func ID(t *eventlog.Trace) string {
 // Add counts one case. It keeps nothing of it. The error is that of
 // Options.Row or Options.Finding.
 func (a *Analysis) Add(t *eventlog.Trace) error {
-	id := ID(t)
+	id := TraceID(t)
 	if a.o.Only != nil && *a.o.Only != id {
 		return nil
 	}
@@ -75,7 +75,7 @@ func (a *Analysis) Add(t *eventlog.Trace) error {
 	}
 	a.times(t)
 	a.repeats.add(a.line.moments, a.o.Repeats)
-	var course *Course
+	var course *CaseDetail
 	if a.o.Only != nil {
 		course = a.line.course(id)
 	}
@@ -92,7 +92,7 @@ func (a *Analysis) Add(t *eventlog.Trace) error {
 		r.add(t, id, a.line.moments, course)
 	}
 	if course != nil {
-		a.f.Courses = append(a.f.Courses, *course)
+		a.f.Details = append(a.f.Details, *course)
 	}
 	for _, r := range a.readings {
 		if err := r.finder.tell(a.o.Finding); err != nil {
@@ -111,7 +111,7 @@ func (a *Analysis) times(t *eventlog.Trace) {
 			continue
 		}
 		if a.o.Calendar != nil && beyond(a.o.Calendar, &m) {
-			a.f.Beyond++
+			a.f.OutsideCalendar++
 		}
 		if timed++; timed == 1 {
 			first = m.at
@@ -164,19 +164,19 @@ func (a *Analysis) Figures(log string, but ...string) *Figures {
 	return &f
 }
 
-// Policy is what an event without a unit does to the visits of its case.
-type Policy uint8
+// MissingPolicy is what an event without a unit does to the visits of its case.
+type MissingPolicy uint8
 
 // The policies. Skip is the usual one.
 const (
-	Skip  Policy = iota // it is passed over, and breaks no visit
-	Break               // it ends the sequence: nothing spans it
-	Own                 // all such events have one unit more, whose name is empty
+	Skip  MissingPolicy = iota // it is passed over, and breaks no visit
+	Break                      // it ends the sequence: nothing spans it
+	Own                        // all such events have one unit more, whose name is empty
 )
 
 // Options say how a log is read. The zero value counts no units.
 type Options struct {
-	Readings []eventlog.UnitRule
+	Units    []eventlog.UnitRule
 	Actors   []eventlog.UnitRule // readings of persons, told apart from those of units
 	Activity []string            // attributes, joined by "+"; none: concept:name
 	Instant  string              // attribute; "": time:timestamp
@@ -188,7 +188,7 @@ type Options struct {
 	// Repeats is the transition, in any case, on which repetition is counted;
 	// "": on all. It affects no other figure.
 	Repeats   string
-	Missing   Policy
+	Missing   MissingPolicy
 	FileOrder bool // every figure follows the file, and may be negative
 	MinEdge   int  // handovers of a pair that counts for components; 0: 1
 	// Calendar gives working time; nil: none is told.
@@ -206,15 +206,17 @@ type Options struct {
 	Indicators *finding.Framework
 }
 
-// Key is the reading of one attribute as it stands.
-func Key(key string) eventlog.UnitRule { return eventlog.UnitRule{Name: key, From: []string{key}} }
+// AttributeRule is the reading of one attribute as it stands.
+func AttributeRule(key string) eventlog.UnitRule {
+	return eventlog.UnitRule{Name: key, From: []string{key}}
+}
 
 // Attributes are the attributes of events that the options ask for: a reader
 // need keep no others.
 func (o *Options) Attributes() []string {
 	o.fill()
 	keys := append([]string{o.Instant, o.Lifecycle}, o.Activity...)
-	for _, readings := range [][]eventlog.UnitRule{o.Readings, o.Actors} {
+	for _, readings := range [][]eventlog.UnitRule{o.Units, o.Actors} {
 		for _, r := range readings {
 			keys = append(keys, r.From...)
 		}
@@ -247,7 +249,7 @@ const none finding.UnitIndex = -1
 type reading struct {
 	rule  eventlog.UnitRule
 	o     *Options
-	f     Unit
+	f     Perspective
 	names []string                     // of units, by number
 	byID  map[string]finding.UnitIndex // by name
 	texts map[string]finding.UnitIndex // by what an event writes
@@ -264,14 +266,14 @@ type reading struct {
 func newReading(rule eventlog.UnitRule, o *Options) *reading {
 	return &reading{
 		rule: rule, o: o, byID: map[string]finding.UnitIndex{}, texts: map[string]finding.UnitIndex{},
-		f: Unit{Name: rule.Name, PerCase: Counts{}, Distances: Counts{}, Longest: Counts{}},
+		f: Perspective{Name: rule.Name, PerCase: Histogram{}, Distances: Histogram{}, Longest: Histogram{}},
 	}
 }
 
 // unit numbers the unit of an event; false: the event has no part in this
 // reading.
 func (r *reading) unit(t *eventlog.Trace, m *moment) (finding.UnitIndex, bool) {
-	if !r.rule.Counts(m.transition, m.activity) {
+	if !r.rule.Applies(m.transition, m.activity) {
 		return none, false
 	}
 	text := r.rule.Text(t, m.event)
@@ -296,7 +298,7 @@ func (r *reading) number(name string) finding.UnitIndex {
 }
 
 // add counts one case, its events in order.
-func (r *reading) add(t *eventlog.Trace, id string, moments []moment, course *Course) Row {
+func (r *reading) add(t *eventlog.Trace, id string, moments []moment, course *CaseDetail) Row {
 	r.walk.Begin()
 	r.finder.begin(id, r.rule.Name)
 	row := Row{Case: id, Events: len(moments)}
@@ -305,7 +307,7 @@ func (r *reading) add(t *eventlog.Trace, id string, moments []moment, course *Co
 		m := &moments[i]
 		u, ok := r.unit(t, m)
 		if ok && u != none {
-			row.With++
+			row.WithUnit++
 		} else if ok {
 			r.f.Missing++
 			switch r.o.Missing {
@@ -345,7 +347,7 @@ func (r *reading) step(u finding.UnitIndex, s finding.Visit, began, m *moment) {
 	if s.Distance > 0 {
 		r.f.Distances[s.Distance]++
 	}
-	if s.Window {
+	if s.PingPong {
 		r.pingpongs.Add(s.From, u)
 	}
 	if !began.timed || !m.timed {
@@ -359,38 +361,38 @@ func (r *reading) step(u finding.UnitIndex, s finding.Visit, began, m *moment) {
 
 // close counts a case whose events are all told.
 func (r *reading) close(row *Row) {
-	s := r.walk.Sum()
+	s := r.walk.Stats()
 	row.Handovers, row.Units, row.Returns = s.Handovers, s.Units, s.Returns
-	row.Windows, row.Disjoint, row.Longest, row.Farthest = s.Windows, s.Disjoint, s.Longest, s.Farthest
+	row.Windows, row.Disjoint, row.Longest, row.Farthest = s.PingPongs, s.Disjoint, s.LongestAlternation, s.MaxDistance
 	f := &r.f
-	f.With += row.With
+	f.WithUnit += row.WithUnit
 	f.Handovers += s.Handovers
-	if r.cases == 0 || s.Handovers > f.Most {
-		f.Most, f.MostCase = s.Handovers, row.Case
+	if r.cases == 0 || s.Handovers > f.MaxHandovers {
+		f.MaxHandovers, f.MaxHandoversCase = s.Handovers, row.Case
 	}
 	r.cases++
 	f.PerCase[s.Handovers]++
-	f.Longest[s.Longest]++
+	f.Longest[s.LongestAlternation]++
 	f.Returns += s.Returns
 	if s.Returns > 0 {
 		f.Returning++
 	}
-	f.Windows += s.Windows
+	f.Windows += s.PingPongs
 	f.Disjoint += s.Disjoint
-	if s.Windows > 0 {
-		f.PingPong++
+	if s.PingPongs > 0 {
+		f.PingPongCases++
 	}
 }
 
 // tell writes a visit into the course of a case.
-func (r *reading) tell(c *Course, u finding.UnitIndex, s finding.Visit, began, m *moment) {
+func (r *reading) tell(c *CaseDetail, u finding.UnitIndex, s finding.Visit, began, m *moment) {
 	visits := c.Visits[r.rule.Name]
 	if s.Handover && began.timed && m.timed {
 		held := Float(m.at-began.at) / second
 		visits[len(visits)-1].Holding = &held
 	}
-	c.Visits[r.rule.Name] = append(visits, At{
-		Unit: r.names[u], Event: m.event.Seq, At: m.text(), Distance: s.Distance, PingPong: s.Window,
+	c.Visits[r.rule.Name] = append(visits, CaseVisit{
+		Unit: r.names[u], Event: m.event.Seq, At: m.text(), Distance: s.Distance, PingPong: s.PingPong,
 	})
 }
 

@@ -18,7 +18,7 @@ import (
 var halfMillion = sync.OnceValue(func() []byte {
 	var b bytes.Buffer
 	z := gzip.NewWriter(&b)
-	if err := eventlogtest.Write(z, 50_000, 10); err != nil {
+	if err := eventlogtest.GenerateXES(z, 50_000, 10); err != nil {
 		panic(err)
 	}
 	if err := z.Close(); err != nil {
@@ -34,8 +34,8 @@ func count(t testing.TB, r io.Reader) *figures.Analysis {
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := figures.Options{Readings: []eventlog.UnitRule{figures.Key("org:group"), figures.Key("org:resource")}, Calendar: cal}
-	log, _, err := eventlog.Open(r, "x.xes.gz", eventlog.Options{Raw: true, Only: o.Attributes()})
+	o := figures.Options{Units: []eventlog.UnitRule{figures.AttributeRule("org:group"), figures.AttributeRule("org:resource")}, Calendar: cal}
+	log, _, err := eventlog.Open(r, "x.xes.gz", eventlog.Options{SkipTimes: true, Only: o.Attributes()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -81,7 +81,7 @@ func BenchmarkTokenise(b *testing.B) {
 func TestMemoryIsBounded(t *testing.T) {
 	held := func(cases int) int64 {
 		r, w := io.Pipe()
-		go func() { w.CloseWithError(eventlogtest.Write(w, cases, 10)) }()
+		go func() { w.CloseWithError(eventlogtest.GenerateXES(w, cases, 10)) }()
 		var before, after runtime.MemStats
 		runtime.GC()
 		runtime.ReadMemStats(&before)

@@ -14,7 +14,7 @@
 // circulation; order, ties, missing units and quantiles are those of the words
 // beside the fields of [Figures].
 //
-//	a := figures.New(figures.Options{Readings: []eventlog.UnitRule{figures.Key("org:group")}})
+//	a := figures.New(figures.Options{Readings: []eventlog.UnitRule{figures.AttributeRule("org:group")}})
 //	for trace, err := range log.Traces() {
 //		if err != nil {
 //			return err

@@ -15,49 +15,49 @@ import (
 
 // Figures are those of a whole log.
 type Figures struct {
-	Log               string    `json:"log"` // the file as its user named it
-	Cases             int       `json:"cases"`
-	Events            int       `json:"events"`
-	EmptyCases        int       `json:"empty_cases"`
-	Untimed           int       `json:"events_untimed"`
-	Ties              int       `json:"timestamp_ties"` // n timed events of one instant in a row are n-1
-	CasesWithTies     int       `json:"cases_with_ties"`
-	OutOfOrder        int       `json:"cases_file_order_not_time_order"`
-	Duration          Summary   `json:"duration_days"`     // last minus first timed event of each case
-	Idle              Summary   `json:"max_idle_gap_days"` // largest gap between timed events of each case with two
-	RepeatedCases     int       `json:"cases_with_repeated_activity"`
-	RepeatedActivity  []OfCases `json:"repeated_activity_cases"`
-	ImmediateSelfLoop []OfCases `json:"immediate_self_loop_cases"`
-	Units             Units     `json:"units"`
+	Log               string          `json:"log"` // the file as its user named it
+	Cases             int             `json:"cases"`
+	Events            int             `json:"events"`
+	EmptyCases        int             `json:"empty_cases"`
+	Untimed           int             `json:"events_untimed"`
+	Ties              int             `json:"timestamp_ties"` // n timed events of one instant in a row are n-1
+	CasesWithTies     int             `json:"cases_with_ties"`
+	OutOfOrder        int             `json:"cases_file_order_not_time_order"`
+	Duration          Summary         `json:"duration_days"`     // last minus first timed event of each case
+	Idle              Summary         `json:"max_idle_gap_days"` // largest gap between timed events of each case with two
+	RepeatedCases     int             `json:"cases_with_repeated_activity"`
+	RepeatedActivity  []ActivityCases `json:"repeated_activity_cases"`
+	ImmediateSelfLoop []ActivityCases `json:"immediate_self_loop_cases"`
+	Units             Perspectives    `json:"units"`
 
-	Actors  Units     `json:"actors,omitempty"`
-	Loose   int       `json:"events_outside_cases"`
-	Beyond  int       `json:"events_outside_calendar"` // working time from or to them is not known
-	LeftOut int       `json:"events_left_out"`         // of transitions that the mapping file does not want
-	Due     *Deadline `json:"deadline,omitempty"`
-	Courses []Course  `json:"case,omitempty"`
+	Actors          Perspectives `json:"actors,omitempty"`
+	Orphans         int          `json:"events_outside_cases"`
+	OutsideCalendar int          `json:"events_outside_calendar"` // working time from or to them is not known
+	LeftOut         int          `json:"events_left_out"`         // of transitions that the mapping file does not want
+	Due             *Deadline    `json:"deadline,omitempty"`
+	Details         []CaseDetail `json:"case,omitempty"`
 	// Dates is how the log writes dates, if not as RFC 3339 does.
 	Dates eventlog.DateOrder `json:"dates,omitempty"`
-	Times Times              `json:"-"`
+	Times TimeStats          `json:"-"`
 }
 
-// Times say how well the times of a log could be read.
-type Times struct {
-	Local  bool // some bear no offset
-	Read   int
-	Unread int // among Untimed
-	First  *Unread
+// TimeStats say how well the times of a log could be read.
+type TimeStats struct {
+	Local      bool // some bear no offset
+	Read       int
+	Unreadable int // among Untimed
+	First      *BadTime
 }
 
-// Unread is a time that could not be read.
-type Unread struct {
+// BadTime is a time that could not be read.
+type BadTime struct {
 	Line int // of the file; 0: not known
 	Case string
 	Time string
 }
 
 // Text says it in both languages.
-func (u *Unread) Text() i18n.Text {
+func (u *BadTime) Text() i18n.Text {
 	where := i18n.Textf("hồ sơ %s", "case %s", u.Case)
 	if u.Line > 0 {
 		where = i18n.Textf("dòng %d", "line %d", u.Line)
@@ -65,10 +65,10 @@ func (u *Unread) Text() i18n.Text {
 	return i18n.Textf("%s: «%s» không đọc được thành thời điểm", "%s: «%s» cannot be read as a time", where, u.Time)
 }
 
-func (u *Unread) Error() string { return u.Text().EN }
+func (u *BadTime) Error() string { return u.Text().EN }
 
-// OfCases says in how many cases an activity did something.
-type OfCases struct {
+// ActivityCases says in how many cases an activity did something.
+type ActivityCases struct {
 	Activity string `json:"activity"`
 	Cases    int    `json:"cases"`
 }
@@ -82,43 +82,43 @@ type Deadline struct {
 	Margin    Summary `json:"margin_days"`
 }
 
-// Unit are the figures of one reading of who held the cases.
-type Unit struct {
+// Perspective are the figures of one reading of who held the cases.
+type Perspective struct {
 	Name string `json:"-"`
 
-	Units      int    `json:"units"`
-	With       int    `json:"events_with_unit"`
-	Missing    int    `json:"events_missing_unit"`
-	Handovers  int    `json:"handovers_total"`
-	Most       int    `json:"max_handovers"`
-	MostCase   string `json:"max_handovers_case"` // the first in the file among equals
-	PerCase    Counts `json:"handovers_per_case_histogram"`
-	Returning  int    `json:"cases_with_return"`
-	Returns    int    `json:"returns_total"`
-	Distances  Counts `json:"return_distance_histogram"`
-	PingPong   int    `json:"cases_with_strict_pingpong"`
-	Windows    int    `json:"strict_pingpong_windows_total"`
-	Disjoint   int    `json:"strict_pingpong_nonoverlapping_total"`
-	PingPongs  []Both `json:"strict_pingpong_pairs"`
-	Longest    Counts `json:"longest_alternation_histogram"`
-	Pairs      []Pair `json:"handover_pairs"`
-	Reciprocal Float  `json:"reciprocated_pairs_fraction"`
-	SCC        SCC    `json:"scc"`
+	Units            int            `json:"units"`
+	WithUnit         int            `json:"events_with_unit"`
+	Missing          int            `json:"events_missing_unit"`
+	Handovers        int            `json:"handovers_total"`
+	MaxHandovers     int            `json:"max_handovers"`
+	MaxHandoversCase string         `json:"max_handovers_case"` // the first in the file among equals
+	PerCase          Histogram      `json:"handovers_per_case_histogram"`
+	Returning        int            `json:"cases_with_return"`
+	Returns          int            `json:"returns_total"`
+	Distances        Histogram      `json:"return_distance_histogram"`
+	PingPongCases    int            `json:"cases_with_strict_pingpong"`
+	Windows          int            `json:"strict_pingpong_windows_total"`
+	Disjoint         int            `json:"strict_pingpong_nonoverlapping_total"`
+	PingPongPairs    []PingPongPair `json:"strict_pingpong_pairs"`
+	Longest          Histogram      `json:"longest_alternation_histogram"`
+	Pairs            []HandoverPair `json:"handover_pairs"`
+	Reciprocal       Float          `json:"reciprocated_pairs_fraction"`
+	SCC              SCC            `json:"scc"`
 	// Holding is the time from the first event of a visit to that of the next.
 	Holding Summary `json:"holding_seconds"`
 	// Working is that time as a calendar counts it.
 	Working *Summary `json:"holding_working_seconds,omitempty"`
 }
 
-// Both is an unordered pair of units, A before B by bytes.
-type Both struct {
+// PingPongPair is an unordered pair of units, A before B by bytes.
+type PingPongPair struct {
 	A     string `json:"a"`
 	B     string `json:"b"`
 	Count int    `json:"count"`
 }
 
-// Pair is how often one unit handed over to another.
-type Pair struct {
+// HandoverPair is how often one unit handed over to another.
+type HandoverPair struct {
 	From  string `json:"from"`
 	To    string `json:"to"`
 	Count int    `json:"count"`
@@ -127,15 +127,15 @@ type Pair struct {
 // SCC are the groups of units in which work can go in circles, over pairs with
 // at least Least handovers.
 type SCC struct {
-	Least  int        `json:"min_count"`
-	Groups [][]string `json:"components"`
+	MinCount   int        `json:"min_count"`
+	Components [][]string `json:"components"`
 }
 
 // Row is one case in one reading.
 type Row struct {
 	Case      string
 	Events    int
-	With      int // events with a unit
+	WithUnit  int // events with a unit
 	Handovers int
 	Units     int // different ones
 	Returns   int
@@ -152,28 +152,28 @@ const RowHeader = "unit_key,case,events,events_with_unit,handovers,distinct_unit
 // Cells is the row as a record of CSV, led by the name of its reading.
 func (r Row) Cells(reading string) []string {
 	cells := []string{reading, r.Case}
-	for _, n := range []int{r.Events, r.With, r.Handovers, r.Units, r.Returns, r.Windows, r.Disjoint, r.Longest, r.Farthest} {
+	for _, n := range []int{r.Events, r.WithUnit, r.Handovers, r.Units, r.Returns, r.Windows, r.Disjoint, r.Longest, r.Farthest} {
 		cells = append(cells, strconv.Itoa(n))
 	}
 	return cells
 }
 
-// Course is one case, told event by event.
-type Course struct {
-	Case   string          `json:"case"`
-	Events []CourseEvent   `json:"events"`
-	Visits map[string][]At `json:"visits"` // by reading
+// CaseDetail is one case, told event by event.
+type CaseDetail struct {
+	Case   string                 `json:"case"`
+	Events []CaseEvent            `json:"events"`
+	Visits map[string][]CaseVisit `json:"visits"` // by reading
 }
 
-// CourseEvent is one event of a Course, in the order that was asked for.
-type CourseEvent struct {
+// CaseEvent is one event of a Course, in the order that was asked for.
+type CaseEvent struct {
 	Event    int    `json:"event"` // its place in the file's case, from 0
 	At       string `json:"at,omitempty"`
 	Activity string `json:"activity"`
 }
 
-// At is one visit of a Course.
-type At struct {
+// CaseVisit is one visit of a Course.
+type CaseVisit struct {
 	Unit     string `json:"unit"`
 	Event    int    `json:"event"` // the one that begins it
 	At       string `json:"at,omitempty"`
@@ -232,20 +232,20 @@ func (r *repeats) add(moments []moment, transition string) {
 }
 
 // listed puts the most cases first, then the names by bytes.
-func listed(counts map[string]int) []OfCases {
-	list := make([]OfCases, 0, len(counts))
+func listed(counts map[string]int) []ActivityCases {
+	list := make([]ActivityCases, 0, len(counts))
 	for name, n := range counts {
-		list = append(list, OfCases{name, n})
+		list = append(list, ActivityCases{name, n})
 	}
-	slices.SortFunc(list, func(a, b OfCases) int {
+	slices.SortFunc(list, func(a, b ActivityCases) int {
 		return cmp.Or(cmp.Compare(b.Cases, a.Cases), cmp.Compare(a.Activity, b.Activity))
 	})
 	return list
 }
 
 // tell gives the figures of readings, but of some.
-func tell(readings []*reading, but []string) Units {
-	var units Units
+func tell(readings []*reading, but []string) Perspectives {
+	var units Perspectives
 	for _, r := range readings {
 		if !slices.Contains(but, r.rule.Name) {
 			units = append(units, r.figures())
@@ -255,15 +255,15 @@ func tell(readings []*reading, but []string) Units {
 }
 
 // figures adds to the counts what is read off the network as a whole.
-func (r *reading) figures() *Unit {
+func (r *reading) figures() *Perspective {
 	f := r.f
 	f.Units = len(r.names)
 	f.Pairs = r.pairs()
-	f.PingPongs = r.both()
+	f.PingPongPairs = r.both()
 	if both, all := r.network.Reciprocated(); all > 0 {
 		f.Reciprocal = Float(both) / Float(all)
 	}
-	f.SCC = SCC{Least: r.o.MinEdge, Groups: r.groups()}
+	f.SCC = SCC{MinCount: r.o.MinEdge, Components: r.groups()}
 	f.Holding = r.holding.summary(second)
 	if r.o.Calendar != nil {
 		working := r.working.summary(second)
@@ -273,29 +273,29 @@ func (r *reading) figures() *Unit {
 }
 
 // pairs lists the handovers, the commonest first, then by the names' bytes.
-func (r *reading) pairs() []Pair {
-	list := []Pair{}
+func (r *reading) pairs() []HandoverPair {
+	list := []HandoverPair{}
 	for _, e := range r.network.Edges() {
-		list = append(list, Pair{r.names[e.From], r.names[e.To], e.Count})
+		list = append(list, HandoverPair{r.names[e.From], r.names[e.To], e.Count})
 	}
-	slices.SortFunc(list, func(a, b Pair) int {
+	slices.SortFunc(list, func(a, b HandoverPair) int {
 		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To))
 	})
 	return list
 }
 
 // both lists the windows by the two units they are between.
-func (r *reading) both() []Both {
-	counts := map[Both]int{}
+func (r *reading) both() []PingPongPair {
+	counts := map[PingPongPair]int{}
 	for _, e := range r.pingpongs.Edges() {
 		a, b := r.names[e.From], r.names[e.To]
-		counts[Both{A: min(a, b), B: max(a, b)}] += e.Count
+		counts[PingPongPair{A: min(a, b), B: max(a, b)}] += e.Count
 	}
-	list := make([]Both, 0, len(counts))
+	list := make([]PingPongPair, 0, len(counts))
 	for pair, n := range counts {
-		list = append(list, Both{pair.A, pair.B, n})
+		list = append(list, PingPongPair{pair.A, pair.B, n})
 	}
-	slices.SortFunc(list, func(a, b Both) int {
+	slices.SortFunc(list, func(a, b PingPongPair) int {
 		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.A, b.A), cmp.Compare(a.B, b.B))
 	})
 	return list
@@ -334,14 +334,14 @@ func (f Float) MarshalJSON() ([]byte, error) {
 	return b, err
 }
 
-// Counts is how often each number occurred; those that did not are not there.
-type Counts map[int]int
+// Histogram is how often each number occurred; those that did not are not there.
+type Histogram map[int]int
 
 // Keys are the numbers that occurred, ascending.
-func (c Counts) Keys() []int { return slices.Sorted(maps.Keys(c)) }
+func (c Histogram) Keys() []int { return slices.Sorted(maps.Keys(c)) }
 
 // MarshalJSON writes an object with the numbers in their order.
-func (c Counts) MarshalJSON() ([]byte, error) {
+func (c Histogram) MarshalJSON() ([]byte, error) {
 	b := []byte{'{'}
 	for i, k := range c.Keys() {
 		if i > 0 {
@@ -353,11 +353,11 @@ func (c Counts) MarshalJSON() ([]byte, error) {
 	return append(b, '}'), nil
 }
 
-// Units are readings in the order they were asked for.
-type Units []*Unit
+// Perspectives are readings in the order they were asked for.
+type Perspectives []*Perspective
 
 // MarshalJSON writes an object with the names of the readings in their order.
-func (u Units) MarshalJSON() ([]byte, error) {
+func (u Perspectives) MarshalJSON() ([]byte, error) {
 	var b bytes.Buffer
 	enc := json.NewEncoder(&b)
 	enc.SetEscapeHTML(false)

@@ -14,9 +14,9 @@ import (
 // by the detectors that read our own journals. It charges nobody: the procedure may
 // ask for it.
 type Finding struct {
-	Case      string `json:"case"`
-	Indicator string `json:"indicator"` // its id in the framework
-	Reading   string `json:"unit_key"`
+	Case        string `json:"case"`
+	Indicator   string `json:"indicator"` // its id in the framework
+	Perspective string `json:"unit_key"`
 	// Units had a part in it.
 	Units []string `json:"units"`
 	// Events prove it. Each is told by its place in the case, from 0, in the order
@@ -33,7 +33,7 @@ type Finding struct {
 // finder makes the histories of one case in one reading, and finds what they show.
 // A nil finder was not asked to.
 type finder struct {
-	system        finding.Observed
+	system        finding.ForeignSystem
 	name, reading string
 	history       *history.History
 	events        []int // what was observed, by its place in the case
@@ -50,7 +50,7 @@ func (f *finder) begin(name, reading string) {
 	}
 }
 
-func (f *finder) start() { f.history, f.events = history.Begin(f.system, nil), f.events[:0] }
+func (f *finder) start() { f.history, f.events = history.New(f.system, nil), f.events[:0] }
 
 // restart starts anew within a case: nothing is found that spans this.
 func (f *finder) restart() {
@@ -89,7 +89,7 @@ func (f *finder) see(event int, m *moment, unit string) {
 func (f *finder) find() {
 	f.history.Until = f.history.Case.At
 	for _, x := range finding.Find(f.system, f.history, false) {
-		out := Finding{Case: f.name, Indicator: x.Indicator, Reading: f.reading, Units: []string{}, From: x.From, To: x.To, Parameters: map[string]string{}}
+		out := Finding{Case: f.name, Indicator: x.Indicator, Perspective: f.reading, Units: []string{}, From: x.From, To: x.To, Parameters: map[string]string{}}
 		for _, p := range x.Parties {
 			if p.Unit != "" {
 				out.Units = append(out.Units, strings.TrimSpace(p.Unit))

@@ -14,9 +14,9 @@ import (
 // Page is the figures of a log as people read them.
 type Page struct {
 	*Figures
-	Top       int    `json:"-"` // lines of a list
-	Missing   Policy `json:"-"` // as in Options
-	FileOrder bool   `json:"-"`
+	Top       int           `json:"-"` // lines of a list
+	Missing   MissingPolicy `json:"-"` // as in Options
+	FileOrder bool          `json:"-"`
 	// Offset is what times without one were taken to have, Office that of the
 	// calendar.
 	Offset, Office calendar.Offset `json:"-"`
@@ -43,7 +43,7 @@ func (p Page) Text(lang i18n.Lang) string {
 		t.Line("\n%s", t.Say("Nhật ký không có org:group; nêu --unit KHOÁ để xem hồ sơ luân chuyển giữa các đơn vị.",
 			"The log has no org:group; give --unit KEY to see how cases go between units."))
 	}
-	for _, c := range f.Courses {
+	for _, c := range f.Details {
 		t.course(c)
 	}
 	return t.String()
@@ -66,9 +66,9 @@ func (t *text) log() {
 		t.Line("  %s", fmt.Sprintf(a.Say("giờ làm việc: thời điểm không ghi múi giờ tính là %s, giờ cơ quan là %s (offset trong --map nói khác)",
 			"working time: times without an offset count as %s, office hours as %s (offset in --map says otherwise)"), t.Offset, t.Office))
 	}
-	note(f.Loose, "sự kiện ngoài hồ sơ, không tính", "events outside any case, not counted")
+	note(f.Orphans, "sự kiện ngoài hồ sơ, không tính", "events outside any case, not counted")
 	note(f.LeftOut, "sự kiện thuộc chuyển tiếp khác, không tính", "events of other transitions, not counted")
-	note(f.Beyond, "sự kiện ngoài những năm của lịch, không rõ giờ làm việc (chọn --calendar khác)",
+	note(f.OutsideCalendar, "sự kiện ngoài những năm của lịch, không rõ giờ làm việc (chọn --calendar khác)",
 		"events outside the years of the calendar, whose working time is not known (choose another --calendar)")
 	if f.Ties > 0 {
 		t.Line("  %s: %d (%s); %s", a.Say("sự kiện cùng thời điểm với sự kiện trước", "events at the same instant as the one before"), f.Ties,
@@ -140,7 +140,7 @@ func (t *text) more(n int) {
 }
 
 // unit tells one reading of the units.
-func (t *text) unit(what string, u *Unit) {
+func (t *text) unit(what string, u *Perspective) {
 	a, cases := t, 0
 	for _, n := range u.PerCase {
 		cases += n
@@ -148,24 +148,24 @@ func (t *text) unit(what string, u *Unit) {
 	of := func(n int) string { return fmt.Sprintf("%s (%s)", a.Cases(n), a.Share(int64(n), int64(cases))) }
 	t.Line("\n%s: %s — %d", what, u.Name, u.Units)
 	if u.Missing > 0 {
-		policy := map[Policy]string{
+		policy := map[MissingPolicy]string{
 			Skip:  a.Say("bỏ qua", "passed over"),
 			Break: a.Say("ngắt chuỗi", "end the sequence"),
 			Own:   a.Say("tính là một đơn vị riêng", "counted as a unit of their own"),
 		}[t.Missing]
 		t.Line("  %s: %d (%s), %s", a.Say("sự kiện không ghi đơn vị", "events that name no unit"), u.Missing,
-			a.Share(int64(u.Missing), int64(u.Missing+u.With)), policy)
+			a.Share(int64(u.Missing), int64(u.Missing+u.WithUnit)), policy)
 	}
-	t.Line("  %s: %d, %s %d %s", a.Say("Bàn giao", "Handovers"), u.Handovers, a.Say("nhiều nhất", "at most"), u.Most,
-		provided(u.Most > 0, a.Say("(hồ sơ ", "(case ")+u.MostCase+")"))
+	t.Line("  %s: %d, %s %d %s", a.Say("Bàn giao", "Handovers"), u.Handovers, a.Say("nhiều nhất", "at most"), u.MaxHandovers,
+		provided(u.MaxHandovers > 0, a.Say("(hồ sơ ", "(case ")+u.MaxHandoversCase+")"))
 	t.bars(a.Say("số bàn giao của một hồ sơ", "handovers of a case"), u.PerCase)
 	t.Line("  %s: %s, %s", a.Say("Quay lại đơn vị đã từng giữ", "Returned to a unit that held it before"), of(u.Returning),
 		a.Count(u.Returns, "lần", "time", "times"))
-	t.Line("  %s: %s, %s, %d %s", a.Say("Chuyền qua chuyền lại (A-B-A)", "Ping-pong (A-B-A)"), of(u.PingPong),
+	t.Line("  %s: %s, %s, %d %s", a.Say("Chuyền qua chuyền lại (A-B-A)", "Ping-pong (A-B-A)"), of(u.PingPongCases),
 		a.Count(u.Windows, "lần", "time", "times"), u.Disjoint, a.Say("không chồng nhau", "without overlap"))
-	for i, p := range u.PingPongs {
+	for i, p := range u.PingPongPairs {
 		if i == t.Top {
-			t.more(len(u.PingPongs) - i)
+			t.more(len(u.PingPongPairs) - i)
 			break
 		}
 		t.Line("  %6d  %s ⇄ %s", p.Count, t.name(p.A), t.name(p.B))
@@ -188,16 +188,16 @@ func (t *text) unit(what string, u *Unit) {
 }
 
 // groups tells within which units work can go in circles.
-func (t *text) groups(u *Unit) {
+func (t *text) groups(u *Perspective) {
 	a := t
-	if len(u.SCC.Groups) == 0 {
+	if len(u.SCC.Components) == 0 {
 		t.Line("  %s", a.Say("Không có nhóm đơn vị nào mà việc có thể luân chuyển lòng vòng.", "In no group of units can work go in circles."))
 		return
 	}
-	t.Line("  %s (%s ≥ %d):", a.Say("Nhóm mà việc có thể luân chuyển lòng vòng", "Groups in which work can go in circles"), a.Say("bàn giao", "handovers"), u.SCC.Least)
-	for i, g := range u.SCC.Groups {
+	t.Line("  %s (%s ≥ %d):", a.Say("Nhóm mà việc có thể luân chuyển lòng vòng", "Groups in which work can go in circles"), a.Say("bàn giao", "handovers"), u.SCC.MinCount)
+	for i, g := range u.SCC.Components {
 		if i == t.Top {
-			t.more(len(u.SCC.Groups) - i)
+			t.more(len(u.SCC.Components) - i)
 			return
 		}
 		names := make([]string, 0, t.Top)
@@ -225,7 +225,7 @@ func (t *text) name(unit string) string {
 const barWidth = 30
 
 // bars draws a histogram; numbers past the first lines stand together.
-func (t *text) bars(what string, c Counts) {
+func (t *text) bars(what string, c Histogram) {
 	keys := c.Keys()
 	lines := max(t.Top, 1)
 	highest, whole := 0, 0
@@ -256,7 +256,7 @@ func (t *text) bars(what string, c Counts) {
 }
 
 // course tells one case, event by event and visit by visit.
-func (t *text) course(c Course) {
+func (t *text) course(c CaseDetail) {
 	a := t
 	t.Line("\n%s %s", a.Say("Hồ sơ", "Case"), c.Case)
 	for _, e := range c.Events {

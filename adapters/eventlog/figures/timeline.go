@@ -30,7 +30,7 @@ type timeline struct {
 	untimed    int
 	left       int  // events of transitions that do not count
 	disordered bool // some timed event is earlier than the one before it in the file
-	times      Times
+	times      TimeStats
 }
 
 // read takes the events as the file has them.
@@ -42,14 +42,14 @@ func (l *timeline) read(t *eventlog.Trace, o *Options) {
 	for i := range t.Events {
 		e := &t.Events[i]
 		m := moment{event: e}
-		m.transition, _ = eventlog.Last(e.Attrs, o.Lifecycle)
+		m.transition, _ = eventlog.LastText(e.Attrs, o.Lifecycle)
 		if len(o.Transitions) > 0 && m.transition != "" && !slices.Contains(o.Transitions, strings.ToLower(m.transition)) {
 			l.left++
 			continue
 		}
 		m.activity = activity(e, o.Activity)
-		if text, ok := eventlog.Last(e.Attrs, o.Instant); ok {
-			m.at, m.timed = eventlog.Instant(text, o.Local)
+		if text, ok := eventlog.LastText(e.Attrs, o.Instant); ok {
+			m.at, m.timed = eventlog.ParseInstant(text, o.Local)
 			l.times.note(t, e, text, m.timed)
 		}
 		if m.timed {
@@ -64,14 +64,14 @@ func (l *timeline) read(t *eventlog.Trace, o *Options) {
 }
 
 // note keeps what is to be said of the time of an event.
-func (t *Times) note(trace *eventlog.Trace, e *eventlog.Event, text string, timed bool) {
+func (t *TimeStats) note(trace *eventlog.Trace, e *eventlog.Event, text string, timed bool) {
 	switch {
 	case timed:
 		t.Read++
-		t.Local = t.Local || !eventlog.Zoned(text)
+		t.Local = t.Local || !eventlog.HasOffset(text)
 	case text != "":
-		if t.Unread++; t.First == nil {
-			t.First = &Unread{e.Line, ID(trace), text}
+		if t.Unreadable++; t.First == nil {
+			t.First = &BadTime{e.Line, TraceID(trace), text}
 		}
 	}
 }
@@ -79,12 +79,12 @@ func (t *Times) note(trace *eventlog.Trace, e *eventlog.Event, text string, time
 // activity is the text of an attribute, or of several joined.
 func activity(e *eventlog.Event, keys []string) string {
 	if len(keys) == 1 {
-		text, _ := eventlog.Last(e.Attrs, keys[0])
+		text, _ := eventlog.LastText(e.Attrs, keys[0])
 		return text
 	}
 	parts := make([]string, len(keys))
 	for i, key := range keys {
-		parts[i], _ = eventlog.Last(e.Attrs, key)
+		parts[i], _ = eventlog.LastText(e.Attrs, key)
 	}
 	return strings.Join(parts, "+")
 }
@@ -115,24 +115,24 @@ func (l *timeline) due(t *eventlog.Trace, o *Options) (int64, bool) {
 		return 0, false
 	}
 	if own, ok := strings.CutPrefix(o.Deadline, "case:"); ok {
-		if text, ok := eventlog.Last(t.Attrs, own); ok {
-			return eventlog.Instant(text, o.Local)
+		if text, ok := eventlog.LastText(t.Attrs, own); ok {
+			return eventlog.ParseInstant(text, o.Local)
 		}
 	}
 	for _, m := range slices.Backward(l.moments) {
-		if text, ok := eventlog.Last(m.event.Attrs, o.Deadline); ok && text != "" {
-			return eventlog.Instant(text, o.Local)
+		if text, ok := eventlog.LastText(m.event.Attrs, o.Deadline); ok && text != "" {
+			return eventlog.ParseInstant(text, o.Local)
 		}
 	}
 	return 0, false
 }
 
 // course tells the events.
-func (l *timeline) course(id string) *Course {
-	c := &Course{Case: id, Events: []CourseEvent{}, Visits: map[string][]At{}}
+func (l *timeline) course(id string) *CaseDetail {
+	c := &CaseDetail{Case: id, Events: []CaseEvent{}, Visits: map[string][]CaseVisit{}}
 	for i := range l.moments {
 		m := &l.moments[i]
-		c.Events = append(c.Events, CourseEvent{m.event.Seq, m.text(), m.activity})
+		c.Events = append(c.Events, CaseEvent{m.event.Seq, m.text(), m.activity})
 	}
 	return c
 }
@@ -170,7 +170,7 @@ func seconds(d time.Duration) Float { return Float(d.Microseconds()) / second }
 
 // Thread is the way of the case through the units of a reading, to be drawn. Events
 // without a time are left out; the case ends with the last one.
-func (c *Course) Thread(reading string, l i18n.Lang) thread.Thread {
+func (c *CaseDetail) Thread(reading string, l i18n.Lang) thread.Thread {
 	t := thread.Thread{}
 	lanes := map[string]int{}
 	visits := c.Visits[reading]

@@ -506,7 +506,7 @@ func (c *City) parameter(indicator, name string) string {
 		return ""
 	}
 	if x := c.Indicators.Indicator(indicator); x != nil {
-		for _, p := range x.With {
+		for _, p := range x.Parameters {
 			if p.Name == name {
 				return p.Value
 			}

@@ -54,11 +54,11 @@ type Indicator struct {
 	// Detector looks for it and finds it, or Reading counts it: one of the two.
 	Detector string `json:"detector,omitempty"`
 	Reading  string `json:"reading,omitempty"`
-	// With are the parameters of either, by name.
-	With []Parameter `json:"with,omitempty"`
-	// Says is one sentence about a finding, with places to be filled: see
+	// Parameters are the parameters of either, by name.
+	Parameters []Parameter `json:"with,omitempty"`
+	// Message is one sentence about a finding, with places to be filled: see
 	// Explain. Of a reading it says what is counted, without places.
-	Says i18n.Text `json:"says"`
+	Message i18n.Text `json:"says"`
 	// Severity is that of a finding; a reading has none.
 	Severity Severity `json:"severity,omitempty"`
 	// Weight is how much a finding counts where findings are added up.

@@ -12,8 +12,8 @@ import (
 
 // Reading is one thing that a framework wants counted, with its parameters.
 type Reading interface {
-	// Of reads it off a sum, always the same values in the same order.
-	Of(*Sum) []Value
+	// Values reads it off a sum, always the same values in the same order.
+	Values(*Sum) []Value
 }
 
 // Armed is a reading with the indicator that it serves.
@@ -32,8 +32,8 @@ type Value struct {
 	Part  int64     `json:"part"`
 	Whole int64     `json:"whole"`
 	Among i18n.Text `json:"among,omitzero"`
-	// Unseen: no journal shows it. It is not 0.
-	Unseen bool `json:"unseen,omitempty"`
+	// Unmeasurable: no journal shows it. It is not 0.
+	Unmeasurable bool `json:"unseen,omitempty"`
 }
 
 // Unit says what a value is in.
@@ -56,7 +56,7 @@ const (
 func (v Value) Tenths() (int64, bool) {
 	factor := int64(10)
 	switch {
-	case v.Unseen:
+	case v.Unmeasurable:
 		return 0, false
 	case v.Unit == Cases:
 		return v.Part * factor, true
@@ -78,8 +78,8 @@ func count(name string, title i18n.Text, n int) Value {
 // settled, stopped and open.
 type Flow struct{}
 
-// Of implements Reading.
-func (Flow) Of(s *Sum) []Value {
+// Values implements Reading.
+func (Flow) Values(s *Sum) []Value {
 	t, x := &s.Filed, &s.Filed.Due
 	return []Value{
 		count("carried", text("kỳ trước chuyển sang", "carried over"), t.Carried),
@@ -98,9 +98,9 @@ func (Flow) Of(s *Sum) []Value {
 // the one by which tasks are assigned.
 type Tasks struct{ Procedure string }
 
-// Of implements Reading.
-func (r Tasks) Of(s *Sum) []Value {
-	var x Course
+// Values implements Reading.
+func (r Tasks) Values(s *Sum) []Value {
+	var x Outcomes
 	if i := slices.IndexFunc(s.Procedures, func(p Procedure) bool { return p.Name == r.Procedure }); i >= 0 {
 		x = s.Procedures[i].Filed.Due
 	}
@@ -116,8 +116,8 @@ func (r Tasks) Of(s *Sum) []Value {
 // ones of each class but the open-ended one, ascending.
 type Ageing struct{ Days []int }
 
-// Of implements Reading.
-func (r Ageing) Of(s *Sum) []Value {
+// Values implements Reading.
+func (r Ageing) Values(s *Sum) []Value {
 	counts := make([]int, len(r.Days)+1)
 	for _, age := range s.Filed.Ages {
 		i, _ := slices.BinarySearch(r.Days, age)
@@ -142,15 +142,15 @@ func (r Ageing) Of(s *Sum) []Value {
 // OnTime is the share of cases settled in time, on each due. The same office has
 // as many rates as there are denominators, so that each is named (Decree
 // 61/2018/NĐ-CP art. 30(2)(c) divides by all that was received).
-type OnTime struct{ Among Among }
+type OnTime struct{ Among Denominator }
 
-// Among says by what a rate divides.
-type Among int
+// Denominator says by what a rate divides.
+type Denominator int
 
 // The denominators.
 const (
 	// Settled under a time limit.
-	Settled Among = iota
+	Settled Denominator = iota
 	// Due are the settled ones, and those open that are overdue.
 	Due
 	// Received is all there was to settle.
@@ -166,8 +166,8 @@ var amongTexts = [...]i18n.Text{
 	text("hồ sơ phải giải quyết (kỳ trước chuyển sang, và mới nhận)", "cases to settle (carried over, and new)"),
 }
 
-// Of implements Reading.
-func (r OnTime) Of(s *Sum) []Value {
+// Values implements Reading.
+func (r OnTime) Values(s *Sum) []Value {
 	t := &s.Filed
 	return []Value{
 		r.by("first", text("theo hạn hẹn lần đầu", "by the first due"), t, &t.First),
@@ -176,7 +176,7 @@ func (r OnTime) Of(s *Sum) []Value {
 	}
 }
 
-func (r OnTime) by(name string, title i18n.Text, t *Tally, x *Course) Value {
+func (r OnTime) by(name string, title i18n.Text, t *Tally, x *Outcomes) Value {
 	whole := x.Settled()
 	switch r.Among {
 	case Due:
@@ -193,8 +193,8 @@ func (r OnTime) by(name string, title i18n.Text, t *Tally, x *Course) Value {
 // been seen.
 type Progress struct{ Points int }
 
-// Of implements Reading.
-func (r Progress) Of(s *Sum) []Value {
+// Values implements Reading.
+func (r Progress) Values(s *Sum) []Value {
 	v := Value{
 		Name: "timely", Title: text("hồ sơ xong đúng hạn, hoặc còn trong hạn", "cases that ended in time, or are still in time"),
 		Unit: Percent, Part: int64(s.Filed.Timely), Whole: int64(s.Filed.Received()), Among: amongTexts[Received],
@@ -205,11 +205,11 @@ func (r Progress) Of(s *Sum) []Value {
 	return []Value{points, v}
 }
 
-// Handling is the mean working time from receipt to result.
-type Handling struct{}
+// HandlingTime is the mean working time from receipt to result.
+type HandlingTime struct{}
 
-// Of implements Reading.
-func (Handling) Of(s *Sum) []Value {
+// Values implements Reading.
+func (HandlingTime) Values(s *Sum) []Value {
 	n := 0
 	for _, r := range s.Filed.Requests {
 		n += r
@@ -220,19 +220,19 @@ func (Handling) Of(s *Sum) []Value {
 	}}
 }
 
-// OneDoor are the nine indices of Circular 01/2018/TT-VPCP art. 13, each 2, 1
+// OneStop are the nine indices of Circular 01/2018/TT-VPCP art. 13, each 2, 1
 // or 0 points a case, here as their mean. Journals show the first three; the
 // others ask for what happens at the desk, in public or in the applicant's mind,
 // and are said to be unseen.
-type OneDoor struct{}
+type OneStop struct{}
 
-// Of implements Reading.
-func (OneDoor) Of(s *Sum) []Value {
-	x, steps := &s.Filed.Due, Desk{}
-	for i := range s.Desks {
-		steps.Early += s.Desks[i].Early
-		steps.InTime += s.Desks[i].InTime
-		steps.Late += s.Desks[i].Late
+// Values implements Reading.
+func (OneStop) Values(s *Sum) []Value {
+	x, steps := &s.Filed.Due, UnitWork{}
+	for i := range s.Units {
+		steps.Early += s.Units[i].Early
+		steps.InTime += s.Units[i].InTime
+		steps.Late += s.Units[i].Late
 	}
 	r := s.Filed.Requests
 	cases, visits := text("hồ sơ đã giải quyết", "cases settled"), text("lượt xử lý của các đơn vị", "steps of the units")
@@ -242,12 +242,12 @@ func (OneDoor) Of(s *Sum) []Value {
 			Whole: int64(steps.Early + steps.InTime + steps.Late), Among: visits},
 		{Name: "3", Title: text("số lần phải liên hệ để hoàn thiện hồ sơ", "times the applicant had to come back to complete it"), Part: points(r[0], r[1]),
 			Whole: int64(r[0] + r[1] + r[2]), Among: text("hồ sơ có kết quả", "cases with a result")},
-		{Name: "4", Title: text("số cơ quan phải liên hệ để hoàn thiện hồ sơ", "bodies the applicant had to turn to"), Unseen: true},
-		{Name: "5", Title: text("tổ chức tiếp nhận, trả kết quả tại bộ phận một cửa", "how the one-stop desk is run"), Unseen: true},
-		{Name: "6", Title: text("công khai thủ tục hành chính", "procedures made public"), Unseen: true},
-		{Name: "7", Title: text("thái độ của người hướng dẫn, tiếp nhận, giải quyết", "conduct of those at the desk and behind it"), Unseen: true},
-		{Name: "8", Title: text("tiếp thu, giải trình phản ánh, kiến nghị", "answers to complaints and proposals"), Unseen: true},
-		{Name: "9", Title: text("dịch vụ công trực tuyến", "services online"), Unseen: true},
+		{Name: "4", Title: text("số cơ quan phải liên hệ để hoàn thiện hồ sơ", "bodies the applicant had to turn to"), Unmeasurable: true},
+		{Name: "5", Title: text("tổ chức tiếp nhận, trả kết quả tại bộ phận một cửa", "how the one-stop desk is run"), Unmeasurable: true},
+		{Name: "6", Title: text("công khai thủ tục hành chính", "procedures made public"), Unmeasurable: true},
+		{Name: "7", Title: text("thái độ của người hướng dẫn, tiếp nhận, giải quyết", "conduct of those at the desk and behind it"), Unmeasurable: true},
+		{Name: "8", Title: text("tiếp thu, giải trình phản ánh, kiến nghị", "answers to complaints and proposals"), Unmeasurable: true},
+		{Name: "9", Title: text("dịch vụ công trực tuyến", "services online"), Unmeasurable: true},
 	}
 	for i := range values {
 		values[i].Unit = Points

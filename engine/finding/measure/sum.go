@@ -20,13 +20,13 @@ type Sum struct {
 	// Filed are the cases that people brought, Ordered those that other cases
 	// asked for: opinions, verifications, parts of a group. They are kept apart,
 	// as many quick answers would make any rate look well.
-	Filed, Ordered Tally
+	Filed, Children Tally
 	// Procedures are the same by procedure, sorted by name.
 	Procedures []Procedure
-	// Desks are the units, sorted by id, then district.
-	Desks []Desk
-	// Stands are where open cases wait for an office, by unit, procedure and state.
-	Stands []Stand
+	// Units are the units, sorted by id, then district.
+	Units []UnitWork
+	// Queues are where open cases wait for an office, by unit, procedure and state.
+	Queues []Queue
 }
 
 // Procedure is what became of the cases of one procedure.
@@ -34,8 +34,8 @@ type Procedure struct {
 	Name  string    `json:"procedure"`
 	Title i18n.Text `json:"title"`
 	Filed Tally     `json:"filed"`
-	// Ordered by other cases.
-	Ordered Tally `json:"ordered"`
+	// Children by other cases.
+	Children Tally `json:"ordered"`
 }
 
 // Add counts a case by its history until To; once. It reports whether it is one of
@@ -62,7 +62,7 @@ func (s *Sum) Add(h *history.History) bool {
 	p := &s.Procedures[i]
 	all, own := &s.Filed, &p.Filed
 	if h.Case.Parent.Case != "" {
-		all, own = &s.Ordered, &p.Ordered
+		all, own = &s.Children, &p.Children
 	}
 	all.add(&f, s.From, s.To)
 	own.add(&f, s.From, s.To)
@@ -93,12 +93,12 @@ func (f *file) settledBefore(at time.Time) bool { return !f.Settled.IsZero() && 
 // step takes in an entry.
 func (f *file) step(e *history.Entry) {
 	f.district = DistrictAt(f.History, e.At)
-	if e.Overdue() && e.Deadline.Timer == procedure.VisitClock {
+	if e.IsOverdue() && e.Deadline.Timer == procedure.VisitClock {
 		f.late = desk{f.district, e.Holder.Unit}
-	} else if e.Overdue() {
+	} else if e.IsOverdue() {
 		f.overdue = append(f.overdue, e.Deadline.Timer)
 	}
-	if e.Asks() {
+	if e.RequestsSupplement() {
 		f.requests++
 	}
 	if e.Kind.ChangesState() {
@@ -200,9 +200,9 @@ func limited(k *casefile.Timer, due time.Time, cal *calendar.Calendar, at time.T
 	return inTime
 }
 
-// Desk is what one unit did with the cases that it had. A step is a visit to a
+// UnitWork is what one unit did with the cases that it had. A step is a visit to a
 // state in which an office works, with the limit that the procedure gives it.
-type Desk struct {
+type UnitWork struct {
 	// District is whose unit it was then: after a merger another than the log's.
 	District string `json:"district"`
 	Unit     string `json:"unit"`
@@ -227,20 +227,20 @@ func DistrictAt(h *history.History, at time.Time) string {
 type desk struct{ district, unit string }
 
 // of is the desk of a unit.
-func (s *Sum) of(x desk) *Desk {
-	i, known := slices.BinarySearchFunc(s.Desks, x, func(d Desk, x desk) int {
+func (s *Sum) of(x desk) *UnitWork {
+	i, known := slices.BinarySearchFunc(s.Units, x, func(d UnitWork, x desk) int {
 		return cmp.Or(strings.Compare(d.Unit, x.unit), strings.Compare(d.District, x.district))
 	})
 	if !known {
-		s.Desks = slices.Insert(s.Desks, i, Desk{District: x.district, Unit: x.unit})
+		s.Units = slices.Insert(s.Units, i, UnitWork{District: x.district, Unit: x.unit})
 	}
-	return &s.Desks[i]
+	return &s.Units[i]
 }
 
 // desk takes in what an entry means for the unit that had the case until then.
 func (s *Sum) desk(f *file, e *history.Entry) {
 	c, moved := e.Before, e.Kind.ChangesState()
-	if !moved && e.Holder.Unit == c.Holder.Unit && e.Kind != casefile.Suspended && e.Kind != casefile.Resumed && !e.Turns() {
+	if !moved && e.Holder.Unit == c.Holder.Unit && e.Kind != casefile.Suspended && e.Kind != casefile.Resumed && !e.ChangesTurn() {
 		return
 	}
 	at := e.EffectiveAt()
@@ -300,8 +300,8 @@ func (s *Sum) open(f *file) {
 	s.stand(f)
 }
 
-// Stand is a step at which open cases wait for a unit.
-type Stand struct {
+// Queue is a step at which open cases wait for a unit.
+type Queue struct {
 	Unit, Procedure, State string
 	Role                   string // of those who can go on
 	// Title is that of the procedure, Step that of the state.
@@ -316,15 +316,15 @@ type Stand struct {
 // stand adds an open case to those that wait at the same step.
 func (s *Sum) stand(f *file) {
 	c := f.Case
-	x := Stand{Unit: c.Holder.Unit, Procedure: c.Procedure, State: c.State, Role: c.Holder.Role, Since: c.Visit.Started}
-	i, known := slices.BinarySearchFunc(s.Stands, &x, func(a Stand, b *Stand) int {
+	x := Queue{Unit: c.Holder.Unit, Procedure: c.Procedure, State: c.State, Role: c.Holder.Role, Since: c.Visit.Started}
+	i, known := slices.BinarySearchFunc(s.Queues, &x, func(a Queue, b *Queue) int {
 		return cmp.Or(strings.Compare(a.Unit, b.Unit), strings.Compare(a.Procedure, b.Procedure), strings.Compare(a.State, b.State))
 	})
 	if !known {
 		x.Title, x.Step = f.Machine.Title, f.Machine.State(c.State).Title
-		s.Stands = slices.Insert(s.Stands, i, x)
+		s.Queues = slices.Insert(s.Queues, i, x)
 	}
-	at := &s.Stands[i]
+	at := &s.Queues[i]
 	if at.Cases++; f.late.unit != "" || f.judge(inForce, s.To) == late {
 		at.Late++
 	}
@@ -343,9 +343,9 @@ type Tally struct {
 	New     int `json:"new"`
 	// First, Due and Promised judge by the first due, the one in force, and the
 	// one promised in an apology, where there is one.
-	First    Course `json:"first"`
-	Due      Course `json:"due"`
-	Promised Course `json:"promised"`
+	First    Outcomes `json:"first"`
+	Due      Outcomes `json:"due"`
+	Promised Outcomes `json:"promised"`
 	// Requests are the settled cases by how often the applicant was asked for a
 	// supplement: never, once, more often.
 	Requests [3]int `json:"requests"`
@@ -359,8 +359,8 @@ type Tally struct {
 	Ages []int `json:"-"`
 }
 
-// Course is where cases stand by one of their dues.
-type Course struct {
+// Outcomes is where cases stand by one of their dues.
+type Outcomes struct {
 	// Early, InTime and Late were settled. Whoever withdraws a case that is late
 	// already leaves it late.
 	Early  int `json:"early"`
@@ -380,10 +380,10 @@ type Course struct {
 func (t *Tally) Received() int { return t.Carried + t.New }
 
 // Settled is how many were settled under a time limit.
-func (c *Course) Settled() int { return c.Early + c.InTime + c.Late }
+func (c *Outcomes) Settled() int { return c.Early + c.InTime + c.Late }
 
 // Open is how many wait for an office, or for somebody on its behalf.
-func (c *Course) Open() int { return c.Within + c.Overdue }
+func (c *Outcomes) Open() int { return c.Within + c.Overdue }
 
 func (t *Tally) add(f *file, from, to time.Time) {
 	c := f.Case
@@ -418,7 +418,7 @@ func answered(c *casefile.Case) bool {
 	return c.Outcome == "" || c.Outcome == procedure.Done || c.Outcome == procedure.Refused
 }
 
-func (x *Course) add(settled, answered bool, v verdict) {
+func (x *Outcomes) add(settled, answered bool, v verdict) {
 	switch {
 	case !settled && v == late:
 		x.Overdue++

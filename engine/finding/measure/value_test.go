@@ -16,7 +16,7 @@ func TestTenths(t *testing.T) {
 		{Value{Unit: Points, Part: 5, Whole: 4}, 13, true},
 		{Value{Unit: Cases, Part: 7}, 70, true},
 		{Value{Unit: Cases}, 0, true}, // none is a number
-		{Value{Unit: Points, Unseen: true}, 0, false},
+		{Value{Unit: Points, Unmeasurable: true}, 0, false},
 	} {
 		if got, ok := c.v.Tenths(); got != c.want || ok != c.ok {
 			t.Errorf("%+v: %d, %v", c.v, got, ok)

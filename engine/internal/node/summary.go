@@ -296,8 +296,8 @@ func indicators(found []finding.Finding) string {
 // asked are those who are still to say what happened: units, with "/" behind, and officers.
 func asked(d *register.State, h *history.History, found []finding.Finding) string {
 	var who []string
-	for _, i := range finding.Waiting(d, found, finding.Said(h)) {
-		for _, p := range found[i].Asked() {
+	for _, i := range finding.Unanswered(d, found, finding.AnswerEntries(h)) {
+		for _, p := range found[i].Answerable() {
 			who = append(who, p.Unit+"/")
 			if p.Officer != "" {
 				who = append(who, p.Officer)

@@ -17,7 +17,7 @@ const frameworkSchema = "indicators.schema.json"
 // framework reads a framework as the program does, its detectors included.
 func framework(file string, b []byte) (indicator.Data, Faults) {
 	d, err := Framework(file, b, func(d indicator.Data) []indicator.Fault {
-		_, faults := finding.New(d)
+		_, faults := finding.NewFramework(d)
 		return faults
 	})
 	if err == nil {
@@ -67,7 +67,7 @@ func TestTheSchemaKnowsEveryDetector(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := string(b)
-	for def, names := range map[string][]string{"detectors": finding.Detectors(), "readings": finding.Readings()} {
+	for def, names := range map[string][]string{"detectors": finding.DetectorNames(), "readings": finding.ReadingNames()} {
 		list := regexp.MustCompile(`(?s)("` + def + `": \{[^}]*"enum": )\[[^\]]*\]`)
 		want = list.ReplaceAllString(want, "${1}[\n        \""+strings.Join(names, "\",\n        \"")+"\"\n      ]")
 	}
@@ -86,7 +86,7 @@ func FuzzFramework(f *testing.F) {
 		if len(faults) > 0 {
 			return
 		}
-		if _, again := finding.New(d); len(again) > 0 {
+		if _, again := finding.NewFramework(d); len(again) > 0 {
 			t.Fatalf("sound in a file, faulty in the register: %v", again)
 		}
 	})

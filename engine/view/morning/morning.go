@@ -170,7 +170,7 @@ type Changes struct {
 	// first what is late or due soon, then what has been through many units.
 	Returned, Moved []watch.Move
 	// Still has not changed for days, the longest first.
-	Still []watch.Still
+	Still []watch.Stalled
 	// What stands above already is only counted: those of Signs that returned,
 	// and those that lie still and are named by Hands or Signs.
 	ReturnedAbove, StillAbove int
@@ -209,20 +209,20 @@ func Since(m *watch.Morning) Changes {
 			continue
 		}
 		c.Moved = append(c.Moved, x)
-		weight[x.Code] = units(m.Seen(x.Code))
+		weight[x.Code] = units(m.Snapshots(x.Code))
 		if urgent[x.Code] {
 			weight[x.Code] += len(m.Days)
 		}
 	}
 	slices.SortStableFunc(c.Moved, func(a, b watch.Move) int { return cmp.Compare(weight[b.Code], weight[a.Code]) })
-	for _, s := range m.Still {
+	for _, s := range m.Stalled {
 		if urgent[s.Code] || signed[s.Code] {
 			c.StillAbove++
 		} else {
 			c.Still = append(c.Still, s)
 		}
 	}
-	slices.SortStableFunc(c.Still, func(a, b watch.Still) int { return cmp.Compare(b.Days, a.Days) })
+	slices.SortStableFunc(c.Still, func(a, b watch.Stalled) int { return cmp.Compare(b.Days, a.Days) })
 	return c
 }
 
@@ -230,8 +230,8 @@ func Since(m *watch.Morning) Changes {
 // last five, where there are more.
 func Evidence(s watch.Sign) i18n.Text {
 	t := i18n.Text{
-		VI: fmt.Sprintf("%s, %d lần theo danh sách ", s.Says.VI, len(s.Days)),
-		EN: fmt.Sprintf("%s, %s by the lists of ", s.Says.EN, count(len(s.Days), "handover")),
+		VI: fmt.Sprintf("%s, %d lần theo danh sách ", s.Message.VI, len(s.Days)),
+		EN: fmt.Sprintf("%s, %s by the lists of ", s.Message.EN, count(len(s.Days), "handover")),
 	}
 	const named = 5
 	days := s.Days[max(0, len(s.Days)-named):]
@@ -248,7 +248,7 @@ func Evidence(s watch.Sign) i18n.Text {
 }
 
 // units counts the units that had a dossier.
-func units(seen []watch.Seen) int {
+func units(seen []watch.Snapshot) int {
 	names := map[string]bool{}
 	for _, s := range seen {
 		names[s.Unit] = true

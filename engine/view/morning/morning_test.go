@@ -153,7 +153,7 @@ func TestALongMessageCounts(t *testing.T) {
 
 func TestEvidence(t *testing.T) {
 	day := calendar.DateOf(2026, time.December, 14)
-	s := watch.Sign{Code: "a-1", Says: i18n.Text{VI: "A và B chuyển qua lại", EN: "A and B pass it to and fro"}, Days: []calendar.Date{day, day + 1, day + 2}}
+	s := watch.Sign{Code: "a-1", Message: i18n.Text{VI: "A và B chuyển qua lại", EN: "A and B pass it to and fro"}, Days: []calendar.Date{day, day + 1, day + 2}}
 	if got := morning.Evidence(s).VI; got != "A và B chuyển qua lại, 3 lần theo danh sách 14/12, 15/12, 16/12" {
 		t.Error(got)
 	}

@@ -59,7 +59,7 @@ func reading(ctx context.Context, o Options, steps *steps) (*Reading, error) {
 	defer os.Remove(log.Name())
 	defer log.Close()
 	z := gzip.NewWriter(log)
-	if err := eventlogtest.Write(z, r.Events/10, 10); err != nil {
+	if err := eventlogtest.GenerateXES(z, r.Events/10, 10); err != nil {
 		return nil, err
 	}
 	if err := z.Close(); err != nil {
@@ -116,8 +116,8 @@ func analyse(in io.Reader) error {
 	if err != nil {
 		return err
 	}
-	o := figures.Options{Readings: []eventlog.UnitRule{figures.Key("org:group")}, Calendar: cal}
-	log, _, err := eventlog.Open(in, "bench.xes.gz", eventlog.Options{Raw: true, Only: o.Attributes()})
+	o := figures.Options{Units: []eventlog.UnitRule{figures.AttributeRule("org:group")}, Calendar: cal}
+	log, _, err := eventlog.Open(in, "bench.xes.gz", eventlog.Options{SkipTimes: true, Only: o.Attributes()})
 	if err != nil {
 		return err
 	}
