@@ -154,14 +154,14 @@ func (s *reading) Summaries(district string) iter.Seq2[store.Summary, error] {
 }
 
 func (s *reading) Numbered(row *store.Row) (bool, error) {
-	id, err := s.store.Numbered(s.ctx, row.District, row.Number)
+	id, err := s.store.CaseByNumber(s.ctx, row.District, row.Number)
 	if errors.Is(err, store.ErrNotFound) {
 		return false, nil
 	}
 	return id == row.Case, err
 }
 
-func (s *reading) Private(row *store.Row) ([]store.Private, error) {
+func (s *reading) Private(row *store.Row) ([]store.PrivateValue, error) {
 	return s.store.Private(s.ctx, row.District, row.Case)
 }
 

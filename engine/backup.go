@@ -20,7 +20,7 @@ type (
 // The copy is a store like any other. As long as it is only read it shows how things
 // stood at that instant; who writes to it goes on from there. So restoring is to put it
 // in the place of what was lost. Of one that was broken off nothing is of use: see
-// sqlite.Write for a file that is whole or not there. A copy of a copy for an audit is
+// sqlite.WriteAtomically for a file that is whole or not there. A copy of a copy for an audit is
 // for an audit, too.
 func (e *Engine) Backup(ctx context.Context, to store.Store, how BackupOptions) (BackupResult, error) {
 	is, err := e.BackupInfo(ctx)
@@ -40,8 +40,8 @@ func (e *Engine) BackupInfo(ctx context.Context) (store.Copy, error) {
 }
 
 func copyOf(ctx context.Context, s store.Store) (store.Copy, error) {
-	if d, ok := s.(store.Dated); ok {
-		return d.Copy(ctx)
+	if d, ok := s.(store.CopyMarker); ok {
+		return d.CopyInfo(ctx)
 	}
 	return store.Copy{}, nil
 }

@@ -121,7 +121,7 @@ type meddled struct {
 	happen func()
 }
 
-func (s *meddled) Private(ctx context.Context, district string, id uuid.UUID) ([]store.Private, error) {
+func (s *meddled) Private(ctx context.Context, district string, id uuid.UUID) ([]store.PrivateValue, error) {
 	if s.asked++; s.asked == 2 {
 		s.happen()
 	}

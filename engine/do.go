@@ -77,7 +77,7 @@ func (e *Engine) OpenCase(ctx context.Context, o Opening) (Answer, error) {
 		if c.Applicant, err = x.hide(record.ApplicantName, []byte(o.Applicant)); err != nil {
 			return Answer{}, err
 		}
-		x.keep = append(x.keep, record.Found(record.ApplicantName, o.Applicant)...)
+		x.keep = append(x.keep, record.SearchValues(record.ApplicantName, o.Applicant)...)
 		if err := x.recognise(ctx, c); err != nil {
 			return Answer{}, wrap(err)
 		}
@@ -110,7 +110,7 @@ func (e *Engine) extension(ctx context.Context, cmd Command, clock string) (stri
 		}
 		first, err := e.store.Command(ctx, k.District, node.ParseID(cmd.ID))
 		if err == nil {
-			entry, err := record.Entry(first)
+			entry, err := record.DecodeEntry(first)
 			return entry.Event, wrap(err)
 		}
 		if !errors.Is(err, store.ErrNotFound) {
@@ -144,7 +144,7 @@ func (x *request) execute(ctx context.Context, o node.Request) (Answer, error) {
 		return Answer{}, err
 	}
 	o.Prepare, o.Whole = x.prepare, x.cmd.Event == TakeBack
-	o.Keep = func(*casefile.Entry) []store.Private { return x.keep }
+	o.Keep = func(*casefile.Entry) []store.PrivateValue { return x.keep }
 	res, err := x.node.Execute(ctx, o)
 	if errors.Is(err, node.ErrOvertaken) {
 		return Answer{}, &Error{Kind: ErrConflict, Message: say("hồ sơ đang bị nhiều người cùng sửa", "too many others are changing the case"), Hint: say("thử lại", "try again"), Err: err}
@@ -174,7 +174,7 @@ type request struct {
 	opening *Opening // nil for a case that exists
 	id      uuid.UUID
 	now     time.Time
-	keep    []store.Private
+	keep    []store.PrivateValue
 	erase   []casefile.Document // what is to be erased, not nil if that is the command
 	// question is what the command answers, nil for any other.
 	question *casefile.Question
@@ -234,7 +234,7 @@ func (x *request) hide(name string, value []byte) (casefile.Commitment, error) {
 	if _, err := io.ReadFull(x.config.Random, salt[:]); err != nil {
 		return casefile.Commitment{}, fmt.Errorf("no randomness for a salt: %w", err)
 	}
-	x.keep = append(x.keep, store.Private{Name: name, Salt: salt[:], Value: value})
+	x.keep = append(x.keep, store.PrivateValue{Name: name, Salt: salt[:], Value: value})
 	return record.Commitment(salt[:], value), nil
 }
 
@@ -265,7 +265,7 @@ func (x *request) prepare(m *procedure.Machine, cal *calendar.Calendar) (*casefi
 			return nil, &Error{Kind: ErrInvalid, Message: say("giấy tờ «"+name+"» không có mã của tệp đã gửi lên", "the document «"+name+"» lacks the id of a file that was received"), Hint: say("gửi tệp lên trước", "send the file first")}
 		}
 		to := record.Commitment(p.salt[:], p.digest[:])
-		x.keep = append(x.keep, store.Private{Name: name, Salt: p.salt[:], Value: p.digest[:]}, record.FoundPaper(name, to))
+		x.keep = append(x.keep, store.PrivateValue{Name: name, Salt: p.salt[:], Value: p.digest[:]}, record.PaperSearchValue(name, to))
 		out.Documents = append(out.Documents, casefile.Document{Name: name, Commitment: to})
 	}
 	for _, clock := range sorted(x.cmd.Amounts) {
@@ -297,7 +297,7 @@ func (x *request) given(m *procedure.Machine, cal *calendar.Calendar, name strin
 		}
 		g.Commitment, err = x.hide(beside, []byte(g.Text))
 		if name != Reason && f.Type == procedure.String {
-			x.keep = append(x.keep, record.Found(name, g.Text)...)
+			x.keep = append(x.keep, record.SearchValues(name, g.Text)...)
 		}
 	}
 	return g, err
@@ -309,7 +309,7 @@ func (x *request) given(m *procedure.Machine, cal *calendar.Calendar, name strin
 // one of them is erased nobody can guess the value from the digest. A command
 // without any needs no salt, for the journal says all of it in the open. hidden
 // is how many there are.
-func (x *request) digest(beside []store.Private) (digest [32]byte, hidden int) {
+func (x *request) digest(beside []store.PrivateValue) (digest [32]byte, hidden int) {
 	var salts [][]byte
 	for _, p := range beside {
 		if len(p.Salt) > 0 { // a handle has none
@@ -381,7 +381,7 @@ func sorted[T any](m map[string]T) []string {
 // firstAnswer answers a command that was accepted before: with the entry it made
 // then, if it is the same command.
 func (x *request) firstAnswer(ctx context.Context, first store.Record) (Answer, error) {
-	entry, err := record.Entry(first)
+	entry, err := record.DecodeEntry(first)
 	if err != nil {
 		return Answer{}, wrap(err)
 	}
@@ -389,7 +389,7 @@ func (x *request) firstAnswer(ctx context.Context, first store.Record) (Answer, 
 	if err != nil {
 		return Answer{}, wrap(err)
 	}
-	beside = slices.DeleteFunc(beside, func(p store.Private) bool { return p.Seq != first.Seq })
+	beside = slices.DeleteFunc(beside, func(p store.PrivateValue) bool { return p.Seq != first.Seq })
 	// Once something was erased the commands cannot be compared any more.
 	if digest, hidden := x.digest(beside); digest != entry.Digest && hidden == len(record.Commitments(&entry)) {
 		x.config.Log.WarnContext(ctx, "a command id came again with other content", "district", x.cmd.District, "case", first.Case.String(), "command", x.id.String())
@@ -432,7 +432,7 @@ func (x *request) refused(ctx context.Context, o node.Request, r *casefile.Refus
 		if err != nil {
 			break // the refusal stands; what changed can be asked for again
 		}
-		if entry, err := record.Entry(rec); err == nil {
+		if entry, err := record.DecodeEntry(rec); err == nil {
 			out.Since = append(out.Since, entry)
 		}
 	}

@@ -196,7 +196,7 @@ func TestTheNumbersOfADayAreUsedUp(t *testing.T) {
 	c := virtualCity(t)
 	o := opening("")
 	o.Applicant = "" // whose earlier cases would be looked at each time
-	for range store.MostOfSeries {
+	for range store.MaxPerSeries {
 		if _, err := c.OpenCase(t.Context(), o); err != nil {
 			t.Fatal(err)
 		}

@@ -78,7 +78,7 @@ func (x *request) erasing(ctx context.Context, k store.Key, field string) (candi
 
 // erasable are the personal values that are left beside a journal, as people name them.
 // applied is the field that names who applied.
-func erasable(m *procedure.Machine, beside []store.Private, applied string) (left candidates) {
+func erasable(m *procedure.Machine, beside []store.PrivateValue, applied string) (left candidates) {
 	add := func(id string, title i18n.Text) {
 		if !slices.ContainsFunc(left, func(c called) bool { return c.id == id }) {
 			left.add(id, false, title.VI, title.EN)

@@ -106,13 +106,13 @@ func (c *city) state() (ward, police string) {
 }
 
 // writes are the calls that leave something behind.
-var writes = []string{"Commit", "Append", "PutDefinitions", "Erase", "SetCursor", "PutNotes", "Summarise", "Lease", "Adopt", "Advance"}
+var writes = []string{"Commit", "Append", "PutDefinitions", "Erase", "SetCursor", "PutNotes", "Summarise", "Lease", "SetSecret", "Advance"}
 
 // faultsOf are the ways in which a call goes wrong: it fails or hangs, and if it
 // writes, before its effect or after.
 func faultsOf(call string) []storetest.Fault {
 	if slices.Contains(writes, call) {
-		return []storetest.Fault{{Lasting: true}, {After: true}, {Hang: true}, {After: true, Hang: true}}
+		return []storetest.Fault{{Persistent: true}, {After: true}, {Hang: true}, {After: true, Hang: true}}
 	}
 	return []storetest.Fault{{After: true}, {Hang: true}}
 }

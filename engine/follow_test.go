@@ -59,11 +59,11 @@ func TestAnAuditReadsAgainWhatAnOpeningSaysOfAnotherCase(t *testing.T) {
 	if err := casefile.Apply(&lie, &e); err != nil {
 		t.Fatal(err)
 	}
-	rec, err := record.Of([32]byte{}, &e)
+	rec, err := record.EncodeEntry([32]byte{}, &e)
 	if err != nil {
 		t.Fatal(err)
 	}
-	row, err := record.Row(&lie, rec.Hash)
+	row, err := record.EncodeCase(&lie, rec.Hash)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -169,9 +169,9 @@ type lister struct {
 	after     *place
 	order     store.Order
 	latest    bool
-	logs      int          // how many are read together
-	sought    store.Sought // what a text says
-	few       int          // cases that it may still find without their summaries
+	logs      int               // how many are read together
+	sought    store.SearchTerms // what a text says
+	few       int               // cases that it may still find without their summaries
 	read      []entry
 	summaries []*summaries
 }
@@ -311,7 +311,7 @@ func (l *lister) summarised(ctx context.Context, district string) error {
 		s.Status, ended.Status = store.Open, store.Ended
 		l.summaries = append(l.summaries, &ended)
 	}
-	unsure := l.sought != store.Sought{}
+	unsure := l.sought != store.SearchTerms{}
 	if unsure && len(changed) > page { // nobody summarises here, or it is about the past
 		ids, err := l.lookup(ctx, district, math.MaxInt32)
 		if err != nil {
@@ -332,7 +332,7 @@ func (l *lister) summarised(ctx context.Context, district string) error {
 func (l *lister) told(district string, known map[uuid.UUID]bool) *summaries {
 	s := &summaries{more: true, known: known, SummaryQuery: store.SummaryQuery{
 		District: district, Procedure: l.q.Procedure, State: l.q.State, Outcome: l.q.Outcome, Unit: l.q.Unit, Officer: l.q.Officer,
-		Due: l.q.Due, Opened: l.q.Opened, Changed: l.q.Changed, Sought: l.sought, Order: l.order, Latest: l.latest, Limit: l.size()/l.logs + 1,
+		Due: l.q.Due, Opened: l.q.Opened, Changed: l.q.Changed, Search: l.sought, Order: l.order, Descending: l.latest, Limit: l.size()/l.logs + 1,
 	}}
 	switch {
 	case l.q.Open:
@@ -359,8 +359,8 @@ func setOf(ids []uuid.UUID) map[uuid.UUID]bool {
 }
 
 // mark is the place in the log of a district behind which a page begins.
-func (l *lister) mark(after place, district string) *store.Mark {
-	m := store.Mark{At: after.at}
+func (l *lister) mark(after place, district string) *store.PageKey {
+	m := store.PageKey{At: after.at}
 	if after.log == district {
 		m.Case, _ = uuid.Parse(after.id) // a cursor that somebody made up begins somewhere
 	} else if after.log > district {
@@ -521,7 +521,7 @@ func (s *summaries) fill(ctx context.Context, from store.Summaries) error {
 			return wrap(err)
 		}
 		for i := range rows {
-			m := rows[i].In(s.Order)
+			m := rows[i].PageKey(s.Order)
 			if s.After = &m; !s.known[m.Case] && (s.worker == nil || s.worker.may(rows[i].Officer)) {
 				s.places = append(s.places, place{m.At, s.District, m.Case.String()})
 			}
@@ -537,5 +537,5 @@ func (q *Query) matches(c *Case) bool {
 	return is(q.Procedure, c.Procedure) && is(q.State, c.State) && is(q.Outcome, c.Outcome) && is(q.Unit, c.Holder.Unit) && is(q.Officer, c.Holder.Officer) &&
 		is(string(q.WaitsFor), string(c.WaitsFor)) && (q.Open == q.Ended || q.Ended == (c.Outcome != "")) &&
 		(!q.Overdue || c.Overdue) && (!q.Suspended || c.Suspended) && (!q.Watched || c.Watched != nil) && (!q.Own || c.Watched == nil) &&
-		q.Due.Has(c.Earliest) && q.Opened.Has(c.Opened) && q.Changed.Has(c.At)
+		q.Due.Contains(c.Earliest) && q.Opened.Contains(c.Opened) && q.Changed.Contains(c.At)
 }

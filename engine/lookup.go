@@ -54,12 +54,12 @@ func (l *lister) find(ctx context.Context, district string) error {
 
 // soughtBy reads what people type: the end of a number, and words, which may be those of
 // the beginning of a name or, from the last to the first, of its end.
-func soughtBy(text string) (by store.Sought) {
-	by.End, _ = ending(strings.TrimSpace(text))
-	if words := record.Words(text); len(strings.Join(words, "")) >= leastOfName {
-		by.Texts[0] = strings.Join(words, " ")
+func soughtBy(text string) (by store.SearchTerms) {
+	by.NumberEnd, _ = ending(strings.TrimSpace(text))
+	if words := record.SearchWords(text); len(strings.Join(words, "")) >= leastOfName {
+		by.Prefixes[0] = strings.Join(words, " ")
 		if slices.Reverse(words); len(words) > 1 {
-			by.Texts[1] = strings.Join(words, " ")
+			by.Prefixes[1] = strings.Join(words, " ")
 		}
 	}
 	return by
@@ -67,9 +67,9 @@ func soughtBy(text string) (by store.Sought) {
 
 // isOf reports whether the name of the applicant, or their telephone number, leads to the
 // dossier, as it does to a case of ours.
-func (w *Watched) isOf(by *store.Sought) bool {
+func (w *Watched) isOf(by *store.SearchTerms) bool {
 	last := &w.Seen[len(w.Seen)-1]
-	return slices.ContainsFunc(slices.Concat(record.Found("", last.Applicant), record.Found("", last.Phone)), by.Finds)
+	return slices.ContainsFunc(slices.Concat(record.SearchValues("", last.Applicant), record.SearchValues("", last.Phone)), by.Matches)
 }
 
 // lookup finds the ids of cases in the log of a district, at most so many.
@@ -77,12 +77,12 @@ func (l *lister) lookup(ctx context.Context, district string, most int) (ids []u
 	if id, err := caseID(strings.TrimSpace(l.q.Text)); err == nil {
 		return []uuid.UUID{id}, nil
 	}
-	if l.sought.End.Count > 0 {
-		if ids, err = l.store.Ending(ctx, district, l.sought.End, most); err != nil {
+	if l.sought.NumberEnd.Count > 0 {
+		if ids, err = l.store.CasesByNumberEnd(ctx, district, l.sought.NumberEnd, most); err != nil {
 			return nil, wrap(err)
 		}
 	}
-	for _, text := range l.sought.Texts {
+	for _, text := range l.sought.Prefixes {
 		if text == "" || len(ids) == most {
 			continue
 		}
@@ -90,7 +90,7 @@ func (l *lister) lookup(ctx context.Context, district string, most int) (ids []u
 		if err != nil {
 			return nil, wrap(err)
 		}
-		ids = store.Once(append(ids, more...), most)
+		ids = store.Distinct(append(ids, more...), most)
 	}
 	return ids, nil
 }
@@ -106,12 +106,12 @@ func (l *lister) isNumbered(c *Case) bool {
 		return c.ID == id.String()
 	}
 	n, ok := store.ParseNumber(c.Number)
-	return ok && n.EndsWith(l.sought.End)
+	return ok && n.EndsWith(l.sought.NumberEnd)
 }
 
 // finds reports whether the text, if there is one, finds a case for who asks.
 func (l *lister) finds(ctx context.Context, x *entry) (bool, error) {
-	if l.sought == (store.Sought{}) || l.isNumbered(x.c) {
+	if l.sought == (store.SearchTerms{}) || l.isNumbered(x.c) {
 		return true, nil
 	}
 	if l.q.MayRead != nil {
@@ -127,7 +127,7 @@ func (l *lister) finds(ctx context.Context, x *entry) (bool, error) {
 		return false, err
 	}
 	beside, err := l.store.Private(ctx, x.log, id)
-	return slices.ContainsFunc(beside, l.sought.Finds), wrap(err)
+	return slices.ContainsFunc(beside, l.sought.Matches), wrap(err)
 }
 
 // ending reads the end of a number: "0001", "261201-0001" or the whole. More digits are the
@@ -135,7 +135,7 @@ func (l *lister) finds(ctx context.Context, x *entry) (bool, error) {
 func ending(text string) (end store.Number, ok bool) {
 	at := strings.LastIndexByte(text, '-') + 1
 	n, err := strconv.ParseInt(text[at:], 10, 64)
-	if err != nil || n < 1 || n > store.MostOfSeries || len(text)-at > len("0001") {
+	if err != nil || n < 1 || n > store.MaxPerSeries || len(text)-at > len("0001") {
 		return end, false
 	}
 	return store.Number{Series: text[:at], Count: n}, true

@@ -491,7 +491,7 @@ func (e *Engine) cases(ctx context.Context, in Scope, typed string) (all candida
 			if !ok {
 				return nil, nil
 			}
-			return e.store.Ending(ctx, log, end, mostNear+1)
+			return e.store.CasesByNumberEnd(ctx, log, end, mostNear+1)
 		},
 		func(log string) ([]uuid.UUID, error) { return e.part(ctx, log, i18n.Fold(typed)) },
 	} {

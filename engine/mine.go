@@ -130,7 +130,7 @@ func (w *worker) has(c *Case) bool {
 
 // asked finds the cases in which a finding waits for an answer of theirs.
 func (l *lister) asked(ctx context.Context, org *organisation.View, district string, changed []uuid.UUID) (map[uuid.UUID]bool, error) {
-	all, err := l.store.Asked(ctx, district)
+	all, err := l.store.AwaitingAnswer(ctx, district)
 	if err != nil {
 		return nil, wrap(err)
 	}

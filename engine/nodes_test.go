@@ -30,7 +30,7 @@ func (c *counting) Log(ctx context.Context, district string, after int64) iter.S
 	return c.Store.Log(ctx, district, after)
 }
 
-func (c *counting) Due(ctx context.Context, district string, after store.Mark, now time.Time, limit int) ([]store.Row, store.Mark, bool, error) {
+func (c *counting) Due(ctx context.Context, district string, after store.PageKey, now time.Time, limit int) ([]store.Row, store.PageKey, bool, error) {
 	c.sweeps.Add(1)
 	return c.Store.Due(ctx, district, after, now, limit)
 }
@@ -165,7 +165,7 @@ type remote struct {
 	gone  atomic.Bool
 }
 
-func (r *remote) Wall(context.Context) (time.Time, error) {
+func (r *remote) WallTime(context.Context) (time.Time, error) {
 	if r.gone.Load() {
 		return time.Time{}, store.ErrUnavailable
 	}

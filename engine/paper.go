@@ -169,10 +169,10 @@ func (x *request) received(ctx context.Context) error {
 		p, err := x.node.Papers.Open(ctx, id.name())
 		if err == nil {
 			err = p.Close()
-			if !p.Kept && x.config.Now().Sub(p.Put) < node.PaperLife {
+			if !p.Attached && x.config.Now().Sub(p.Stored) < node.PaperLife {
 				continue
 			}
-			if p.Kept {
+			if p.Attached {
 				says = say("giấy tờ «"+name+"» đã nộp trước đây", "the document «"+name+"» was handed in before")
 			}
 		}
@@ -261,7 +261,7 @@ func (e *Engine) documents(ctx context.Context, district, id string, each func(D
 		if i := slices.IndexFunc(m.Documents, func(p procedure.Document) bool { return p.Name == doc.Name }); i >= 0 {
 			d.Title = m.Documents[i].Title
 		}
-		d.Erased = !is.ForAudit && !slices.ContainsFunc(beside, func(p store.Private) bool {
+		d.Erased = !is.ForAudit && !slices.ContainsFunc(beside, func(p store.PrivateValue) bool {
 			return len(p.Value) > 0 && record.Commitment(p.Salt, p.Value) == doc.Commitment
 		})
 		var content *PaperFile

@@ -109,7 +109,7 @@ func TestAPaperLivesWithItsCase(t *testing.T) {
 		if err := c.Settle(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		if names, err := papers.New(t.Context(), time.Now().Add(time.Hour)); err != nil || len(names) != want {
+		if names, err := papers.Unattached(t.Context(), time.Now().Add(time.Hour)); err != nil || len(names) != want {
 			t.Errorf("%d papers wait, want %d; %v", len(names), want, err)
 		}
 	}
@@ -162,7 +162,7 @@ func TestAnAuditReadsPapers(t *testing.T) {
 	c, papers, _ := keeping(t)
 	o := opening("one")
 	o.Documents = map[string]string{"form": c.receive("form").ID}
-	names, err := papers.New(t.Context(), time.Now().Add(time.Hour))
+	names, err := papers.Unattached(t.Context(), time.Now().Add(time.Hour))
 	if err != nil || len(names) != 1 {
 		t.Fatal(names, err)
 	}
@@ -241,7 +241,7 @@ func TestAPaperOfTwoCasesGoesWithTheLast(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if left, err := papers.New(t.Context(), time.Now().Add(time.Hour)); err != nil || len(left) > 0 {
+	if left, err := papers.Unattached(t.Context(), time.Now().Add(time.Hour)); err != nil || len(left) > 0 {
 		t.Error(left, err)
 	}
 }

@@ -60,7 +60,7 @@ func (e *Engine) Products(ctx context.Context, district, officer string, from, t
 		if seen[rec.Case] {
 			continue
 		}
-		entry, err := record.Entry(rec)
+		entry, err := record.DecodeEntry(rec)
 		if err != nil {
 			return nil, wrap(err)
 		}

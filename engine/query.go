@@ -140,7 +140,7 @@ func (e *Engine) ResolveNumber(ctx context.Context, district, number string) (in
 	if !ok {
 		return "", "", unknown
 	}
-	if whole, nth, part := n.Whole(); part {
+	if whole, nth, part := n.Parent(); part {
 		if in, id, err = e.ResolveNumber(ctx, district, whole.String()); err != nil {
 			return "", "", err
 		}
@@ -155,7 +155,7 @@ func (e *Engine) ResolveNumber(ctx context.Context, district, number string) (in
 		return "", "", err
 	}
 	for _, log := range logs {
-		found, err := e.store.Numbered(ctx, log, n)
+		found, err := e.store.CaseByNumber(ctx, log, n)
 		switch {
 		case errors.Is(err, store.ErrNotFound):
 		case err != nil:
@@ -234,7 +234,7 @@ func (e *Engine) Journal(ctx context.Context, district, id string, after int64) 
 		for rec, err := range e.store.Journal(ctx, k.District, k.Case, after) {
 			var entry casefile.Entry
 			if err == nil {
-				entry, err = record.Entry(rec)
+				entry, err = record.DecodeEntry(rec)
 			}
 			if !yield(entry, wrap(err)) || err != nil {
 				return
@@ -340,7 +340,7 @@ func (e *Engine) Feed(ctx context.Context, district string, after int64) iter.Se
 		for rec, err := range e.store.Log(ctx, district, after) {
 			l := LogEntry{Position: rec.Position, Case: rec.Case.String()}
 			if err == nil {
-				l.Entry, err = record.Entry(rec)
+				l.Entry, err = record.DecodeEntry(rec)
 			}
 			if !yield(l, wrap(err)) || err != nil {
 				return

@@ -35,7 +35,7 @@ func (x *request) recognise(ctx context.Context, c *casefile.Case) error {
 	if err != nil {
 		return err
 	}
-	x.keep = append(x.keep, store.Private{Name: store.HandleName, Value: handle})
+	x.keep = append(x.keep, store.PrivateValue{Name: store.HandleName, Value: handle})
 	if c.Follows != "" {
 		return nil
 	}
@@ -48,7 +48,7 @@ func (x *request) recognise(ctx context.Context, c *casefile.Case) error {
 		if handle, err = x.handle(ctx, name); err != nil { // each log has a secret of its own
 			return err
 		}
-		ids, err := x.store.Bearers(ctx, name, handle, mostCases)
+		ids, err := x.store.CasesByHandle(ctx, name, handle, mostCases)
 		if err != nil {
 			return err
 		}

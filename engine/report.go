@@ -178,7 +178,7 @@ func (e *Engine) survey(ctx context.Context, s *finding.Survey, district string,
 		if err != nil {
 			return err
 		}
-		entry, err := record.Entry(rec)
+		entry, err := record.DecodeEntry(rec)
 		if err != nil {
 			return err
 		}

@@ -134,7 +134,7 @@ func (w *wrongCase) Rows(ctx context.Context, keys []store.Key) ([]store.Row, er
 	return rows, err
 }
 
-func (w *wrongCase) Due(ctx context.Context, district string, after store.Mark, now time.Time, limit int) ([]store.Row, store.Mark, bool, error) {
+func (w *wrongCase) Due(ctx context.Context, district string, after store.PageKey, now time.Time, limit int) ([]store.Row, store.PageKey, bool, error) {
 	due, next, more, err := w.Store.Due(ctx, district, after, now, limit)
 	for i := range due {
 		if due[i].Case.String() == w.id {
@@ -173,7 +173,7 @@ func TestRunGoesOnAfterTheStoreWasGone(t *testing.T) {
 		id := now(c)
 		stop := running(t, c.Engine)
 		synctest.Wait()
-		f.Inject(storetest.Fault{Call: 1, Lasting: true})
+		f.Inject(storetest.Fault{Call: 1, Persistent: true})
 		time.Sleep(48 * time.Hour)
 		f.Inject(storetest.Fault{})
 		time.Sleep(2 * time.Minute)

@@ -103,9 +103,9 @@ func (c *city) lists(when string) {
 		"overdue":      {engine.Query{Overdue: true}, func(v engine.Case) bool { return v.Overdue }},
 		"nobody's":     {engine.Query{Officer: "nobody"}, func(engine.Case) bool { return false }},
 		"not at all":   {engine.Query{State: "sign", Ended: true}, func(engine.Case) bool { return false }},
-		"due":          {engine.Query{Due: later}, func(v engine.Case) bool { return later.Has(v.Earliest) }},
-		"changed":      {engine.Query{Changed: later}, func(v engine.Case) bool { return later.Has(v.At) }},
-		"opened":       {engine.Query{Opened: later}, func(v engine.Case) bool { return later.Has(v.Opened) }},
+		"due":          {engine.Query{Due: later}, func(v engine.Case) bool { return later.Contains(v.Earliest) }},
+		"changed":      {engine.Query{Changed: later}, func(v engine.Case) bool { return later.Contains(v.At) }},
+		"opened":       {engine.Query{Opened: later}, func(v engine.Case) bool { return later.Contains(v.Opened) }},
 		"for somebody": {engine.Query{WaitsFor: "applicant"}, func(v engine.Case) bool { return v.WaitsFor == "applicant" }},
 		"watched":      {engine.Query{Watched: true}, func(v engine.Case) bool { return v.Watched != nil }},
 	} {
@@ -422,7 +422,7 @@ func copied(model []casefile.Entry, id uuid.UUID) (ch store.Change, err error) {
 		if e.Command != "" {
 			e.Command = uuid.Must(uuid.NewV7()).String()
 		}
-		rec, err := record.Of(head, &e)
+		rec, err := record.EncodeEntry(head, &e)
 		if err == nil {
 			err = casefile.Apply(c, &e)
 		}
@@ -435,6 +435,6 @@ func copied(model []casefile.Entry, id uuid.UUID) (ch store.Change, err error) {
 	for i := range ch.Entries[:len(ch.Entries)-1] {
 		ch.Entries[i].Command = uuid.Nil
 	}
-	ch.Row, err = record.Row(c, head)
+	ch.Row, err = record.EncodeCase(c, head)
 	return ch, err
 }

@@ -110,7 +110,7 @@ func (j *Export) read(ctx context.Context, row *store.Row, until int64, t *Trace
 		if rec.Position > until {
 			break
 		}
-		entry, err := record.Entry(rec)
+		entry, err := record.DecodeEntry(rec)
 		if err == nil {
 			err = casefile.Apply(c, &entry)
 		}

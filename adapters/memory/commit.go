@@ -91,7 +91,7 @@ func (d *district) number(c *store.Change) (store.Number, error) {
 	}
 	n := c.Row.Number
 	if n.Series != "" && n.Count == 0 {
-		if n.Count = int64(len(d.numbers[n.Series])) + 1; n.Count > store.MostOfSeries {
+		if n.Count = int64(len(d.numbers[n.Series])) + 1; n.Count > store.MaxPerSeries {
 			return n, fmt.Errorf("series %q: %w", n.Series, store.ErrFull)
 		}
 		d.numbers[n.Series] = append(d.numbers[n.Series], c.Row.Case)

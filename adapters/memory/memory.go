@@ -63,7 +63,7 @@ type district struct {
 type file struct {
 	row     store.Row
 	entries []*store.Record
-	private []store.Private
+	private []store.PrivateValue
 }
 
 // New returns an empty store.
@@ -172,7 +172,7 @@ func copyRecord(r store.Record) store.Record {
 	return r
 }
 
-func copyPrivate(p store.Private) store.Private {
+func copyPrivate(p store.PrivateValue) store.PrivateValue {
 	p.Salt, p.Value = bytes.Clone(p.Salt), bytes.Clone(p.Value)
 	return p
 }

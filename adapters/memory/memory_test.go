@@ -13,4 +13,4 @@ func TestStore(t *testing.T) {
 	}, storetest.Capabilities{})
 }
 
-func TestPapers(t *testing.T) { storetest.Papers(t, &Papers{}) }
+func TestPapers(t *testing.T) { storetest.RunPapers(t, &Papers{}) }

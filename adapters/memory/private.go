@@ -17,8 +17,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Private implements [store.Privates].
-func (s *Store) Private(ctx context.Context, name string, id uuid.UUID) ([]store.Private, error) {
+// Private implements [store.PrivateValues].
+func (s *Store) Private(ctx context.Context, name string, id uuid.UUID) ([]store.PrivateValue, error) {
 	unlock, err := s.read(ctx)
 	if err != nil {
 		return nil, err
@@ -28,11 +28,11 @@ func (s *Store) Private(ctx context.Context, name string, id uuid.UUID) ([]store
 	if d == nil || d.cases[id] == nil {
 		return nil, nil
 	}
-	var all []store.Private
+	var all []store.PrivateValue
 	for _, p := range d.cases[id].private {
 		all = append(all, copyPrivate(p))
 	}
-	slices.SortFunc(all, func(a, b store.Private) int {
+	slices.SortFunc(all, func(a, b store.PrivateValue) int {
 		if a.Seq != b.Seq {
 			return int(a.Seq - b.Seq)
 		}
@@ -41,7 +41,7 @@ func (s *Store) Private(ctx context.Context, name string, id uuid.UUID) ([]store
 	return all, nil
 }
 
-// Erase implements [store.Privates].
+// Erase implements [store.PrivateValues].
 func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...string) (int, error) {
 	unlock, err := s.write(ctx)
 	if err != nil {
@@ -54,8 +54,8 @@ func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...s
 	}
 	f := d.cases[id]
 	had := len(f.private)
-	f.private = slices.DeleteFunc(f.private, func(p store.Private) bool {
-		if from, found := strings.CutPrefix(p.Name, store.FoundName); found && (len(names) == 0 || slices.Contains(names, from[1:])) {
+	f.private = slices.DeleteFunc(f.private, func(p store.PrivateValue) bool {
+		if from, found := strings.CutPrefix(p.Name, store.SearchPrefix); found && (len(names) == 0 || slices.Contains(names, from[1:])) {
 			had--
 			return true
 		}
@@ -69,7 +69,7 @@ func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...s
 	return had - len(f.private), nil
 }
 
-// Search implements [store.Privates].
+// Search implements [store.PrivateValues].
 func (s *Store) Search(ctx context.Context, name, text string, limit int) ([]uuid.UUID, error) {
 	unlock, err := s.read(ctx)
 	if err != nil || s.districts[name] == nil {
@@ -84,10 +84,10 @@ func (s *Store) Search(ctx context.Context, name, text string, limit int) ([]uui
 		id    uuid.UUID
 	}
 	var hits []hit
-	by := store.Sought{Texts: [2]string{text}}
+	by := store.SearchTerms{Prefixes: [2]string{text}}
 	for id, f := range s.districts[name].cases {
 		for _, p := range f.private {
-			if by.Finds(p) {
+			if by.Matches(p) {
 				hits = append(hits, hit{string(p.Value), id})
 			}
 		}
@@ -97,11 +97,11 @@ func (s *Store) Search(ctx context.Context, name, text string, limit int) ([]uui
 	for _, h := range hits {
 		ids = append(ids, h.id)
 	}
-	return store.Once(ids, limit), nil
+	return store.Distinct(ids, limit), nil
 }
 
-// Bearers implements [store.Privates].
-func (s *Store) Bearers(ctx context.Context, name string, handle []byte, limit int) ([]uuid.UUID, error) {
+// CasesByHandle implements [store.PrivateValues].
+func (s *Store) CasesByHandle(ctx context.Context, name string, handle []byte, limit int) ([]uuid.UUID, error) {
 	unlock, err := s.read(ctx)
 	if err != nil {
 		return nil, err
@@ -113,7 +113,7 @@ func (s *Store) Bearers(ctx context.Context, name string, handle []byte, limit i
 	}
 	var ids []uuid.UUID
 	for _, id := range d.bearers[string(handle)] {
-		if slices.ContainsFunc(d.cases[id].private, func(p store.Private) bool { return p.Name == store.HandleName && bytes.Equal(p.Value, handle) }) {
+		if slices.ContainsFunc(d.cases[id].private, func(p store.PrivateValue) bool { return p.Name == store.HandleName && bytes.Equal(p.Value, handle) }) {
 			ids = append(ids, id)
 		}
 	}
@@ -121,7 +121,7 @@ func (s *Store) Bearers(ctx context.Context, name string, handle []byte, limit i
 	return ids[:min(limit, len(ids))], nil
 }
 
-// Secret implements [store.Privates].
+// Secret implements [store.PrivateValues].
 func (s *Store) Secret(ctx context.Context, name string) ([]byte, error) {
 	unlock, err := s.read(ctx)
 	if err != nil {
@@ -134,8 +134,8 @@ func (s *Store) Secret(ctx context.Context, name string) ([]byte, error) {
 	return nil, fmt.Errorf("district %q: %w", name, store.ErrNotFound)
 }
 
-// Adopt implements [store.Privates].
-func (s *Store) Adopt(ctx context.Context, name string, secret []byte) error {
+// SetSecret implements [store.PrivateValues].
+func (s *Store) SetSecret(ctx context.Context, name string, secret []byte) error {
 	if err := store.CheckSecret(secret); err != nil {
 		return err
 	}
@@ -241,7 +241,7 @@ func (p *Papers) Put(_ context.Context, write func(io.Writer) (string, error)) e
 	var text bytes.Buffer
 	name, err := write(&text)
 	if err == nil {
-		err = store.CheckPaper(name)
+		err = store.CheckPaperName(name)
 	}
 	if err != nil {
 		return err
@@ -258,7 +258,7 @@ func (p *Papers) Put(_ context.Context, write func(io.Writer) (string, error)) e
 // Open implements [store.Papers].
 func (p *Papers) Open(_ context.Context, name string) (found *store.Paper, err error) {
 	err = p.with(name, func(x *paper) {
-		found = &store.Paper{ReadSeekCloser: open{bytes.NewReader(x.text)}, Size: int64(len(x.text)), Put: x.put, Kept: x.kept}
+		found = &store.Paper{ReadSeekCloser: open{bytes.NewReader(x.text)}, Size: int64(len(x.text)), Stored: x.put, Attached: x.kept}
 	})
 	return found, err
 }
@@ -268,13 +268,13 @@ type open struct{ *bytes.Reader }
 
 func (open) Close() error { return nil }
 
-// Keep implements [store.Papers].
-func (p *Papers) Keep(_ context.Context, name string) error {
+// Attach implements [store.Papers].
+func (p *Papers) Attach(_ context.Context, name string) error {
 	return p.with(name, func(x *paper) { x.kept = true })
 }
 
 func (p *Papers) with(name string, do func(*paper)) error {
-	if err := store.CheckPaper(name); err != nil {
+	if err := store.CheckPaperName(name); err != nil {
 		return err
 	}
 	p.mu.Lock()
@@ -295,8 +295,8 @@ func (p *Papers) Remove(_ context.Context, name string) error {
 	return nil
 }
 
-// New implements [store.Papers].
-func (p *Papers) New(_ context.Context, before time.Time) (names []string, err error) {
+// Unattached implements [store.Papers].
+func (p *Papers) Unattached(_ context.Context, before time.Time) (names []string, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, name := range slices.Sorted(maps.Keys(p.all)) {

@@ -84,8 +84,8 @@ func (s *Store) Followers(ctx context.Context, name string, id uuid.UUID) ([]uui
 	return s.ids(name, func(f *file) bool { return id != uuid.Nil && f.row.Follows == id }), nil
 }
 
-// Numbered implements [store.Cases].
-func (s *Store) Numbered(ctx context.Context, name string, n store.Number) (uuid.UUID, error) {
+// CaseByNumber implements [store.Cases].
+func (s *Store) CaseByNumber(ctx context.Context, name string, n store.Number) (uuid.UUID, error) {
 	unlock, err := s.read(ctx)
 	if err != nil {
 		return uuid.Nil, err
@@ -97,8 +97,8 @@ func (s *Store) Numbered(ctx context.Context, name string, n store.Number) (uuid
 	return uuid.Nil, fmt.Errorf("number %s in %q: %w", n, name, store.ErrNotFound)
 }
 
-// Ending implements [store.Cases].
-func (s *Store) Ending(ctx context.Context, name string, n store.Number, limit int) (ids []uuid.UUID, err error) {
+// CasesByNumberEnd implements [store.Cases].
+func (s *Store) CasesByNumberEnd(ctx context.Context, name string, n store.Number, limit int) (ids []uuid.UUID, err error) {
 	unlock, err := s.read(ctx)
 	if err != nil {
 		return nil, err

@@ -130,7 +130,7 @@ func (s *Store) SetCursor(ctx context.Context, name, reader string, from, to int
 
 // Due implements [store.Timers]. The sweep bound of this store is the wake
 // itself, lifted to the case's last instant.
-func (s *Store) Due(ctx context.Context, name string, after store.Mark, now time.Time, limit int) ([]store.Row, store.Mark, bool, error) {
+func (s *Store) Due(ctx context.Context, name string, after store.PageKey, now time.Time, limit int) ([]store.Row, store.PageKey, bool, error) {
 	if limit < 1 {
 		return nil, after, false, fmt.Errorf("%w: limit %d", store.ErrInvalid, limit)
 	}
@@ -158,8 +158,8 @@ func (s *Store) Due(ctx context.Context, name string, after store.Mark, now time
 	return due, after, more, nil
 }
 
-// Next implements [store.Timers].
-func (s *Store) Next(ctx context.Context, sweeps []store.Sweep) ([]time.Time, error) {
+// NextSweeps implements [store.Timers].
+func (s *Store) NextSweeps(ctx context.Context, sweeps []store.Sweep) ([]time.Time, error) {
 	unlock, err := s.read(ctx)
 	if err != nil {
 		return nil, err
@@ -181,14 +181,14 @@ func (s *Store) Next(ctx context.Context, sweeps []store.Sweep) ([]time.Time, er
 	return next, nil
 }
 
-func mark(r *store.Row) store.Mark {
+func mark(r *store.Row) store.PageKey {
 	if r.Wake.Before(r.At) {
-		return store.Mark{At: r.At, Case: r.Case}
+		return store.PageKey{At: r.At, Case: r.Case}
 	}
-	return store.Mark{At: r.Wake, Case: r.Case}
+	return store.PageKey{At: r.Wake, Case: r.Case}
 }
 
-func before(a, b store.Mark) bool {
+func before(a, b store.PageKey) bool {
 	if a.At.Equal(b.At) {
 		return bytes.Compare(a.Case[:], b.Case[:]) < 0
 	}

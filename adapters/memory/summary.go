@@ -48,12 +48,12 @@ func (s *Store) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.Su
 	}
 	found, err := s.summaries(ctx, q.District, func(r *store.Summary) bool {
 		is := func(want, got string) bool { return want == "" || want == got }
-		return (q.Sought == store.Sought{} || s.districts[q.District].cases[r.Case].isFound(&q.Sought)) && (q.After == nil || follows(&q, *q.After, r.In(q.Order))) && is(q.Procedure, r.Procedure) && is(q.State, r.State) && is(q.Outcome, r.Outcome) &&
+		return (q.Search == store.SearchTerms{} || s.districts[q.District].cases[r.Case].isFound(&q.Search)) && (q.After == nil || follows(&q, *q.After, r.PageKey(q.Order))) && is(q.Procedure, r.Procedure) && is(q.State, r.State) && is(q.Outcome, r.Outcome) &&
 			is(q.Unit, r.Unit) && is(q.Officer, r.Officer) && (q.Status == store.AnyStatus || (r.Outcome != "") == (q.Status == store.Ended)) &&
-			(store.Span{Until: q.Late}).Has(r.Late) && q.Due.Has(r.Due) && q.Opened.Has(r.Opened) && q.Changed.Has(r.Changed)
+			(store.Span{Until: q.Late}).Contains(r.Late) && q.Due.Contains(r.Due) && q.Opened.Contains(r.Opened) && q.Changed.Contains(r.Changed)
 	})
 	slices.SortFunc(found, func(a, b store.Summary) int {
-		if follows(&q, a.In(q.Order), b.In(q.Order)) {
+		if follows(&q, a.PageKey(q.Order), b.PageKey(q.Order)) {
 			return -1
 		}
 		return 1
@@ -62,13 +62,13 @@ func (s *Store) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.Su
 }
 
 // isFound reports whether a case is found by any of what is sought; f may be nil.
-func (f *file) isFound(by *store.Sought) bool {
-	return f != nil && (f.row.Number.EndsWith(by.End) || slices.ContainsFunc(f.private, by.Finds))
+func (f *file) isFound(by *store.SearchTerms) bool {
+	return f != nil && (f.row.Number.EndsWith(by.NumberEnd) || slices.ContainsFunc(f.private, by.Matches))
 }
 
 // follows reports whether, of two places, b comes later in the order of a query.
-func follows(q *store.SummaryQuery, a, b store.Mark) bool {
-	if q.Latest {
+func follows(q *store.SummaryQuery, a, b store.PageKey) bool {
+	if q.Descending {
 		a, b = b, a
 	}
 	return a.Compare(b) < 0
@@ -92,12 +92,12 @@ func (s *Store) summaries(ctx context.Context, name string, pass func(*store.Sum
 	return found, nil
 }
 
-// Asked implements [store.Summaries].
-func (s *Store) Asked(ctx context.Context, name string) (map[uuid.UUID]string, error) {
-	found, err := s.summaries(ctx, name, func(r *store.Summary) bool { return r.Asked != "" })
+// AwaitingAnswer implements [store.Summaries].
+func (s *Store) AwaitingAnswer(ctx context.Context, name string) (map[uuid.UUID]string, error) {
+	found, err := s.summaries(ctx, name, func(r *store.Summary) bool { return r.AwaitsAnswerFrom != "" })
 	asked := map[uuid.UUID]string{}
 	for i := range found {
-		asked[found[i].Case] = found[i].Asked
+		asked[found[i].Case] = found[i].AwaitsAnswerFrom
 	}
 	return asked, err
 }
@@ -105,7 +105,7 @@ func (s *Store) Asked(ctx context.Context, name string) (map[uuid.UUID]string, e
 // Outdated implements [store.Summaries].
 func (s *Store) Outdated(ctx context.Context, name string, edition int64, now time.Time, limit int) (ids []uuid.UUID, err error) {
 	found, err := s.summaries(ctx, name, func(r *store.Summary) bool {
-		return r.Edition < edition || r.Edition == edition && !r.Again.IsZero() && !r.Again.After(now)
+		return r.Edition < edition || r.Edition == edition && !r.RefreshAt.IsZero() && !r.RefreshAt.After(now)
 	})
 	for _, r := range found[:min(len(found), limit)] {
 		ids = append(ids, r.Case)
@@ -130,7 +130,7 @@ func count(found []store.Summary, now time.Time, by store.Grouping) []store.Coun
 	counts := map[store.Group]store.Count{}
 	for i := range found {
 		r := &found[i]
-		group, one := by.Of(r.Group()), r.Count()
+		group, one := by.Reduce(r.Group()), r.Count()
 		c := counts[group]
 		if r.Outcome == "" && !r.Late.IsZero() && r.Late.Before(now) {
 			if c.Late++; c.LateSince.IsZero() || r.Late.Before(c.LateSince) {

@@ -52,7 +52,7 @@ func (f *Folder) Put(ctx context.Context, write func(io.Writer) (string, error))
 		}
 		name, err := write(file)
 		if err == nil {
-			err = store.CheckPaper(name)
+			err = store.CheckPaperName(name)
 		}
 		if err == nil {
 			err = failed(file.Sync())
@@ -78,14 +78,14 @@ func (f *Folder) Open(ctx context.Context, name string) (p *store.Paper, err err
 		if err != nil {
 			return errors.Join(err, file.Close())
 		}
-		p = &store.Paper{ReadSeekCloser: file, Size: info.Size(), Put: info.ModTime(), Kept: kept}
+		p = &store.Paper{ReadSeekCloser: file, Size: info.Size(), Stored: info.ModTime(), Attached: kept}
 		return nil
 	})
 	return p, err
 }
 
-// Keep implements [store.Papers].
-func (f *Folder) Keep(ctx context.Context, name string) error {
+// Attach implements [store.Papers].
+func (f *Folder) Attach(ctx context.Context, name string) error {
 	return f.find(name, func(r *os.Root, place string, kept bool) error {
 		if kept {
 			_, err := r.Stat(place)
@@ -117,8 +117,8 @@ func (f *Folder) Remove(ctx context.Context, name string) error {
 	}
 }
 
-// New implements [store.Papers].
-func (f *Folder) New(ctx context.Context, before time.Time) (names []string, err error) {
+// Unattached implements [store.Papers].
+func (f *Folder) Unattached(ctx context.Context, before time.Time) (names []string, err error) {
 	err = f.in(func(r *os.Root) error {
 		files, err := fs.ReadDir(r.FS(), incoming)
 		for _, file := range files {
@@ -131,7 +131,7 @@ func (f *Folder) New(ctx context.Context, before time.Time) (names []string, err
 			}
 			if strings.HasSuffix(file.Name(), part) {
 				err = r.Remove(path.Join(incoming, file.Name()))
-			} else if store.CheckPaper(file.Name()) == nil {
+			} else if store.CheckPaperName(file.Name()) == nil {
 				names = append(names, file.Name())
 			}
 			if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -149,7 +149,7 @@ func (f *Folder) New(ctx context.Context, before time.Time) (names []string, err
 // find has do look for a paper in its places, until it is there. A paper may be moved
 // from the first to the second meanwhile.
 func (f *Folder) find(name string, do func(r *os.Root, place string, kept bool) error) error {
-	if err := store.CheckPaper(name); err != nil {
+	if err := store.CheckPaperName(name); err != nil {
 		return err
 	}
 	return f.in(func(r *os.Root) error {

@@ -11,7 +11,7 @@ import (
 
 func TestPapers(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "papers")
-	storetest.Papers(t, New(dir))
+	storetest.RunPapers(t, New(dir))
 	err := fs.WalkDir(os.DirFS(dir), ".", func(name string, d fs.DirEntry, err error) error {
 		if err == nil && !d.IsDir() {
 			t.Errorf("%s is left behind", name)

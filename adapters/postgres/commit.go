@@ -76,7 +76,7 @@ func (s *Store) outcomes(ctx context.Context, changes []store.Change, good []int
 		case answerWon:
 			outcomes[i] = store.Outcome{Kind: store.Won, Seq: c.Row.Seq, Count: said.number[k], Position: said.position[k]}
 		case answerReplayed:
-			districts.int(sqlstore.Number(c.Row.District))
+			districts.int(sqlstore.DistrictID(c.Row.District))
 			commands.id(c.Command())
 			replays = append(replays, i)
 		case answerConflict:
@@ -94,7 +94,7 @@ func (s *Store) outcomes(ctx context.Context, changes []store.Change, good []int
 	}
 	var found []struct {
 		N int64 `db:"n"`
-		sqlstore.Entry
+		sqlstore.JournalRow
 	}
 	if err := s.all(ctx, &found, sqlReplays, districts.bytes(), commands.bytes()); err != nil {
 		return err
@@ -133,7 +133,7 @@ func (s *Store) oneByOne(ctx context.Context, changes []store.Change, good []int
 	districts := array{of: oid.T_int8}
 	single := make([][]any, len(good))
 	for k, i := range good {
-		districts.int(sqlstore.Number(changes[i].Row.District))
+		districts.int(sqlstore.DistrictID(changes[i].Row.District))
 		single[k] = args(changes, good[k:k+1])
 	}
 	said := make([]answers, len(good))
@@ -229,7 +229,7 @@ var shape = []oid.Oid{
 
 func putCase(a []array, c *store.Change) {
 	r := &c.Row
-	a[0].int(sqlstore.Number(r.District))
+	a[0].int(sqlstore.DistrictID(r.District))
 	a[1].id(r.Case)
 	a[2].int(c.Expect)
 	a[3].instant(c.Since)

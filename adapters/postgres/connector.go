@@ -162,7 +162,7 @@ func (b *bounded) Read(p []byte) (int, error) {
 // translate turns what the driver says into the errors of the port, once.
 // What is one already stays as it is.
 func translate(err error) error {
-	if err == nil || store.Known(err) {
+	if err == nil || store.IsStoreError(err) {
 		return err
 	}
 	switch e := pq.As(err); {

@@ -51,7 +51,7 @@ func work(t *testing.T, s *Store, district string) (w told) {
 // store that was open goes on working.
 func TestACrashLosesNothingAcknowledged(t *testing.T) {
 	pgtest.Start(t) // skips where there is no PostgreSQL
-	if os.Getenv(pgtest.Variable) != "" {
+	if os.Getenv(pgtest.EnvDSN) != "" {
 		t.Skip("SKIPPED: the server is not this test's to crash")
 	}
 	cluster := pgtest.OwnCluster(t)

@@ -22,7 +22,7 @@ func TestLookingAtALeaseWaitsForNobody(t *testing.T) {
 	}
 	tx := s.db.MustBegin()
 	defer func() { _ = tx.Rollback() }()
-	if _, err := tx.Exec("select motcua.lock_v1(array[$1::bigint])", sqlstore.Number("d1")); err != nil {
+	if _, err := tx.Exec("select motcua.lock_v1(array[$1::bigint])", sqlstore.DistrictID("d1")); err != nil {
 		t.Fatal(err)
 	}
 	from := time.Now()
@@ -50,7 +50,7 @@ func TestASweepPassesARowThatCannotBeRead(t *testing.T) {
 	if err := pgtest.Exec(address(s), "update motcua.cases set at = 'infinity' where case_id = $1", ids[0]); err != nil {
 		t.Fatal(err)
 	}
-	due, _, _, err := s.Due(ctx, "d1", store.Mark{}, start.Add(9*time.Hour), 10)
+	due, _, _, err := s.Due(ctx, "d1", store.PageKey{}, start.Add(9*time.Hour), 10)
 	if err != nil || len(due) != 2 || due[0].Case != ids[0] || due[0].Seq != 0 || due[1].Seq != 1 {
 		t.Errorf("due: %+v, %v", due, err)
 	}

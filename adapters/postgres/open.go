@@ -54,7 +54,7 @@ type Config struct {
 	// nil means time.Now.
 	Now func() time.Time
 
-	steps sqlstore.Steps
+	steps sqlstore.Migrations
 }
 
 func (c Config) withDefaults() Config {
@@ -256,7 +256,7 @@ const edition = "motcua, edition 11"
 
 // upToDate reports whether every step is done. ErrNewer: more are done than this program
 // knows. ErrForeign: others.
-func upToDate(ctx context.Context, steps sqlstore.Steps, db *sqlx.DB) (bool, error) {
+func upToDate(ctx context.Context, steps sqlstore.Migrations, db *sqlx.DB) (bool, error) {
 	var done struct {
 		Steps   int64
 		Edition string
@@ -267,7 +267,7 @@ func upToDate(ctx context.Context, steps sqlstore.Steps, db *sqlx.DB) (bool, err
 	if done.Steps > 0 && done.Edition != edition {
 		return false, fmt.Errorf("%w (schema %q, this is %q)", store.ErrEdition, done.Edition, edition)
 	}
-	return steps.Complete(done.Steps)
+	return steps.IsComplete(done.Steps)
 }
 
 // migrate does the steps that are left. Only one node does so at a time.
@@ -285,7 +285,7 @@ func migrate(ctx context.Context, c Config) error {
 	if err := newSchema(ctx, db); err != nil {
 		return err
 	}
-	return c.steps.Do(ctx, goose.DialectPostgres, db, goose.WithTableName(versionTable), goose.WithSessionLocker(locker))
+	return c.steps.Apply(ctx, goose.DialectPostgres, db, goose.WithTableName(versionTable), goose.WithSessionLocker(locker))
 }
 
 // newSchema makes the schema. Of several nodes that do so at once some fail
@@ -319,8 +319,8 @@ func (s *Store) Advance(ctx context.Context, to time.Time) error {
 	return err
 }
 
-// Wall implements [store.Wall].
-func (s *Store) Wall(ctx context.Context) (time.Time, error) {
+// WallTime implements [store.WallClock].
+func (s *Store) WallTime(ctx context.Context) (time.Time, error) {
 	var server time.Time
 	err := s.get(ctx, &server, sqlWall)
 	return server.UTC(), err

@@ -111,7 +111,7 @@ func TestTheNextReleaseBringsADatabaseUpToDate(t *testing.T) {
 		_, err := s.Commit(ctx, []store.Change{move("d1", uuid.New(), 0)})
 		return err
 	}, func(files fs.FS, reading bool) error {
-		c := Config{URL: address(s), steps: sqlstore.Steps{FS: files}}
+		c := Config{URL: address(s), steps: sqlstore.Migrations{FS: files}}
 		if reading {
 			c.Mode = ReadOnly
 		}
@@ -305,7 +305,7 @@ func TestReadOnlyWritesNothing(t *testing.T) {
 	if err := s.Append(ctx, "d1", 0, []store.RegisterRecord{{Position: 1, At: start, Kind: "k", Bytes: []byte("b")}}); !errors.Is(err, store.ErrReadOnly) {
 		t.Errorf("append: %v", err)
 	}
-	if _, err := s.Wall(ctx); err != nil {
+	if _, err := s.WallTime(ctx); err != nil {
 		t.Errorf("skew: %v", err)
 	}
 }
@@ -342,7 +342,7 @@ func TestOpenEndsWithItsContext(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer p.Close()
-	p.Arm("nspname", pgtest.Unheard, 0)
+	p.CutOn("nspname", pgtest.CutBlackHole, 0)
 	short, cancel := context.WithTimeout(ctx, 300*time.Millisecond)
 	defer cancel()
 	from := time.Now()

@@ -75,8 +75,8 @@ import (
 )
 
 var (
-	_ store.Store = (*Store)(nil)
-	_ store.Wall  = (*Store)(nil)
+	_ store.Store     = (*Store)(nil)
+	_ store.WallClock = (*Store)(nil)
 )
 
 // Store is a pool of connections to one database, safe for concurrent use.
@@ -205,8 +205,8 @@ func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error)
 		return nil, s.open(ctx)
 	}
 	if len(keys) == 1 { // the server plans this in half the time
-		var c sqlstore.Case
-		err := s.get(ctx, &c, sqlCase, sqlstore.Number(keys[0].District), keys[0].Case[:])
+		var c sqlstore.CaseRow
+		err := s.get(ctx, &c, sqlCase, sqlstore.DistrictID(keys[0].District), keys[0].Case[:])
 		if errors.Is(err, store.ErrNotFound) {
 			return make([]store.Row, 1), nil
 		}
@@ -218,12 +218,12 @@ func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error)
 	}
 	districts, cases := array{of: oid.T_int8}, array{of: oid.T_uuid}
 	for _, k := range keys {
-		districts.int(sqlstore.Number(k.District))
+		districts.int(sqlstore.DistrictID(k.District))
 		cases.id(k.Case)
 	}
 	var found []struct {
 		N int64 `db:"n"`
-		sqlstore.Case
+		sqlstore.CaseRow
 	}
 	if err := s.all(ctx, &found, sqlRows, districts.bytes(), cases.bytes()); err != nil {
 		return nil, err
@@ -239,7 +239,7 @@ func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error)
 	return rows, nil
 }
 
-// Erase implements [store.Privates]. No statement can read the values again.
+// Erase implements [store.PrivateValues]. No statement can read the values again.
 // Their bytes leave the table's file with its next vacuum, and the write-ahead
 // log, its archive and the backups when those are thrown away.
 func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...string) (int, error) {
@@ -247,15 +247,15 @@ func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...s
 	for _, field := range names {
 		list.text(field)
 	}
-	return call[int](ctx, s, sqlErase, sqlstore.Number(name), id, list.bytes())
+	return call[int](ctx, s, sqlErase, sqlstore.DistrictID(name), id, list.bytes())
 }
 
-// Adopt implements [store.Privates].
-func (s *Store) Adopt(ctx context.Context, name string, secret []byte) error {
+// SetSecret implements [store.PrivateValues].
+func (s *Store) SetSecret(ctx context.Context, name string, secret []byte) error {
 	if err := store.CheckSecret(secret); err != nil {
 		return err
 	}
-	switch said, err := call[int](ctx, s, sqlAdopt, sqlstore.Number(name), secret); {
+	switch said, err := call[int](ctx, s, sqlAdopt, sqlstore.DistrictID(name), secret); {
 	case err != nil:
 		return err
 	case said == saidUnknown:

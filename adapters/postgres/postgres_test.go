@@ -36,7 +36,7 @@ func fresh(t testing.TB, virtual bool) *Store {
 			t.Fatal(err)
 		}
 		template.address = address
-		if os.Getenv(pgtest.Variable) != "" { // there it goes with this test
+		if os.Getenv(pgtest.EnvDSN) != "" { // there it goes with this test
 			t.Cleanup(func() { template.once, template.address = sync.Once{}, "" })
 		}
 	})
@@ -91,8 +91,8 @@ func TestStore(t *testing.T) {
 			}
 			return again
 		},
-		Altered: func(t testing.TB, s store.Store, district string, position int64) {
-			err := pgtest.Exec(address(s), `update motcua.journal set hash = '\x00' where district_id = $1 and position = $2`, sqlstore.Number(district), position)
+		Corrupt: func(t testing.TB, s store.Store, district string, position int64) {
+			err := pgtest.Exec(address(s), `update motcua.journal set hash = '\x00' where district_id = $1 and position = $2`, sqlstore.DistrictID(district), position)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -38,8 +38,8 @@ func TestACutConnectionExecutesOnce(t *testing.T) {
 	defer s.Close()
 	for i := range 24 {
 		c := move("d1", uuid.Must(uuid.NewV7()), 0)
-		how := []pgtest.Cut{pgtest.Quietly, pgtest.Hard, pgtest.Unsaid}[i%3]
-		p.Arm("commit_v1", how, []time.Duration{0, 2 * time.Millisecond, 20 * time.Millisecond}[i/3%3])
+		how := []pgtest.Cut{pgtest.CutEOF, pgtest.CutReset, pgtest.CutBeforeSend}[i%3]
+		p.CutOn("commit_v1", how, []time.Duration{0, 2 * time.Millisecond, 20 * time.Millisecond}[i/3%3])
 		_, err := s.Commit(ctx, []store.Change{c})
 		if !errors.Is(err, store.ErrUnavailable) {
 			t.Fatalf("cut %d: error %v, want unavailable", i, err)
@@ -48,7 +48,7 @@ func TestACutConnectionExecutesOnce(t *testing.T) {
 		if err != nil {
 			t.Fatalf("cut %d: sent again: %v", i, err)
 		}
-		if k := out[0].Kind; k != store.Won && k != store.Replayed || how == pgtest.Unsaid && k != store.Won {
+		if k := out[0].Kind; k != store.Won && k != store.Replayed || how == pgtest.CutBeforeSend && k != store.Won {
 			t.Fatalf("cut %d: sent again: %v", i, k)
 		}
 		if out[0].Kind == store.Replayed && out[0].First.Case != c.Row.Case {
@@ -83,7 +83,7 @@ func TestTheDriverAloneExecutesTwice(t *testing.T) {
 	defer db.Close()
 	s := &Store{db: db, wall: time.Now}
 	c := move("d1", uuid.Must(uuid.NewV7()), 0)
-	p.Arm("commit_v1", pgtest.Quietly, 50*time.Millisecond)
+	p.CutOn("commit_v1", pgtest.CutEOF, 50*time.Millisecond)
 	out, err := s.Commit(ctx, []store.Change{c})
 	if err != nil || out[0].Kind != store.Replayed {
 		t.Fatalf("%v, %v; want the replay of a first execution that nobody was told of", out, err)
@@ -101,11 +101,11 @@ func TestACutDuringCommitIsFoundOut(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	for i, how := range []pgtest.Cut{pgtest.Quietly, pgtest.Hard, pgtest.Unsaid, pgtest.Hard, pgtest.Quietly} {
+	for i, how := range []pgtest.Cut{pgtest.CutEOF, pgtest.CutReset, pgtest.CutBeforeSend, pgtest.CutReset, pgtest.CutEOF} {
 		poison := move("d1", uuid.Must(uuid.NewV7()), 0)
 		poison.Row.Unit = noise(9000)
 		good := move("d1", uuid.Must(uuid.NewV7()), 0)
-		p.Arm("COMMIT", how, 30*time.Millisecond)
+		p.CutOn("COMMIT", how, 30*time.Millisecond)
 		if _, err := s.Commit(ctx, []store.Change{good, poison}); !errors.Is(err, store.ErrUnavailable) {
 			t.Fatalf("cut %d: error %v, want unavailable", i, err)
 		}
@@ -114,7 +114,7 @@ func TestACutDuringCommitIsFoundOut(t *testing.T) {
 			t.Fatal(err)
 		}
 		want := store.Replayed // the COMMIT arrived
-		if how == pgtest.Unsaid {
+		if how == pgtest.CutBeforeSend {
 			want = store.Won // it did not, and all was rolled back
 		}
 		if out[0].Kind != want || out[1].Kind != store.Failed {
@@ -139,7 +139,7 @@ func TestASilentNetworkIsNotWaitedFor(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	p.Arm("clock_timestamp", pgtest.Unheard, 0)
+	p.CutOn("clock_timestamp", pgtest.CutBlackHole, 0)
 	began := time.Now()
 	_, err = look(ctx, c.(driver.QueryerContext))
 	if took := time.Since(began); err == nil || took < 200*time.Millisecond || took > 5*time.Second {

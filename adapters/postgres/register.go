@@ -38,7 +38,7 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 		Kind int              `db:"o_kind"`
 		Size int64            `db:"o_size"`
 		At   sqlstore.Instant `db:"o_at"`
-	}](ctx, s, sqlAppend, sqlstore.Number(name), name, expect, at.bytes(), kind.bytes(), hash.bytes(), bytes.bytes())
+	}](ctx, s, sqlAppend, sqlstore.DistrictID(name), name, expect, at.bytes(), kind.bytes(), hash.bytes(), bytes.bytes())
 	switch {
 	case err != nil:
 		return err
@@ -57,7 +57,7 @@ func (s *Store) SetCursor(ctx context.Context, name, reader string, from, to int
 	if err := store.CheckCursor(name, reader, from, to); err != nil {
 		return err
 	}
-	said, err := call[int](ctx, s, sqlMoveRead, sqlstore.Number(name), reader, from, to)
+	said, err := call[int](ctx, s, sqlMoveRead, sqlstore.DistrictID(name), reader, from, to)
 	return cursorMoved(said, err, name, reader, from)
 }
 
@@ -89,7 +89,7 @@ func (s *Store) PutNotes(ctx context.Context, district string, notes []store.Not
 			value.blob(n.Value)
 		}
 	}
-	_, err := call[string](ctx, s, sqlPutNotes, sqlstore.Number(district), district, kind.bytes(), name.bytes(), value.bytes())
+	_, err := call[string](ctx, s, sqlPutNotes, sqlstore.DistrictID(district), district, kind.bytes(), name.bytes(), value.bytes())
 	return err
 }
 
@@ -102,8 +102,8 @@ func (s *Store) PutDefinitions(ctx context.Context, ds []store.Definition) error
 	for _, d := range ds {
 		a[0].text(d.Procedure)
 		a[1].text(d.Version)
-		a[2].blob(sqlstore.Digits(d.Identity))
-		a[3].blob(sqlstore.Digits(d.Wording))
+		a[2].blob(sqlstore.HexBytes(d.Identity))
+		a[3].blob(sqlstore.HexBytes(d.Wording))
 		a[4].blob(d.Source)
 	}
 	fits, err := call[bool](ctx, s, sqlDefine, a[0].bytes(), a[1].bytes(), a[2].bytes(), a[3].bytes(), a[4].bytes())
@@ -116,7 +116,7 @@ func (s *Store) PutDefinitions(ctx context.Context, ds []store.Definition) error
 // Due implements [store.Timers]. What the sweep passes without anything being
 // due gets its bound moved, by one short call under the district's row: a case
 // row moved beside it would make a commit see a conflict where there is none.
-func (s *Store) Due(ctx context.Context, name string, after store.Mark, now time.Time, limit int) ([]store.Row, store.Mark, bool, error) {
+func (s *Store) Due(ctx context.Context, name string, after store.PageKey, now time.Time, limit int) ([]store.Row, store.PageKey, bool, error) {
 	due, passed, next, more, err := s.Reader.Due(ctx, name, after, now, limit)
 	if err != nil || len(passed) == 0 || s.readOnly {
 		return due, next, more, err
@@ -126,18 +126,18 @@ func (s *Store) Due(ctx context.Context, name string, after store.Mark, now time
 		cases.id(passed[i].CaseID.UUID)
 		seqs.int(passed[i].Seq)
 	}
-	_, err = call[string](ctx, s, sqlMoveSweep, sqlstore.Number(name), cases.bytes(), seqs.bytes())
+	_, err = call[string](ctx, s, sqlMoveSweep, sqlstore.DistrictID(name), cases.bytes(), seqs.bytes())
 	return due, next, more, err
 }
 
-// Next implements [store.Timers].
-func (s *Store) Next(ctx context.Context, sweeps []store.Sweep) ([]time.Time, error) {
+// NextSweeps implements [store.Timers].
+func (s *Store) NextSweeps(ctx context.Context, sweeps []store.Sweep) ([]time.Time, error) {
 	if len(sweeps) == 0 {
 		return nil, s.open(ctx)
 	}
 	districts, marks, cases := array{of: oid.T_int8}, array{of: oid.T_timestamptz}, array{of: oid.T_uuid}
 	for _, w := range sweeps {
-		districts.int(sqlstore.Number(w.District))
+		districts.int(sqlstore.DistrictID(w.District))
 		marks.bound(w.After.At)
 		cases.blob(w.After.Case[:])
 	}
@@ -150,8 +150,8 @@ func (s *Store) Next(ctx context.Context, sweeps []store.Sweep) ([]time.Time, er
 	}
 	next := make([]time.Time, len(sweeps))
 	for _, f := range found {
-		if f.SweepAt.Wrong {
-			return nil, &store.CorruptError{District: sweeps[f.N-1].District, Why: sqlstore.Wrong("cases.sweep_at")}
+		if f.SweepAt.Invalid {
+			return nil, &store.CorruptError{District: sweeps[f.N-1].District, Why: sqlstore.InvalidColumn("cases.sweep_at")}
 		}
 		next[f.N-1] = f.SweepAt.Time
 	}
@@ -171,7 +171,7 @@ func (s *Store) Lease(ctx context.Context, name string, owner uuid.UUID, life ti
 	if owner == uuid.Nil || life < 0 {
 		return 0, fmt.Errorf("%w: a lease needs an owner and a life of at least 0", store.ErrInvalid)
 	}
-	fence, err = call[int64](ctx, s, sqlLease, sqlstore.Number(name), owner, life.Microseconds())
+	fence, err = call[int64](ctx, s, sqlLease, sqlstore.DistrictID(name), owner, life.Microseconds())
 	switch {
 	case err != nil:
 		return 0, err
@@ -201,20 +201,20 @@ func (s *Store) Summarise(ctx context.Context, name, reader string, from, to int
 		a[0].id(r.Case)
 		a[1].int(r.Seq)
 		a[2].int(r.Edition)
-		a[3].instant(sqlstore.NoneLast(r.Again))
+		a[3].instant(sqlstore.OrNever(r.RefreshAt))
 		for k, text := range []string{r.Procedure, r.State, r.Outcome, r.Unit, r.Officer, r.Month} {
 			a[4+k].text(text)
 		}
-		a[10].instant(sqlstore.NoneLast(r.Due))
+		a[10].instant(sqlstore.OrNever(r.Due))
 		a[11].instant(r.Late)
 		a[12].instant(r.Settled)
 		a[13].bool(r.SettledLate)
 		a[14].text(r.Found)
 		a[15].instant(r.Opened)
 		a[16].instant(r.Changed)
-		a[17].text(r.Asked)
+		a[17].text(r.AwaitsAnswerFrom)
 	}
-	args := []any{sqlstore.Number(name), reader, from, to}
+	args := []any{sqlstore.DistrictID(name), reader, from, to}
 	for i := range a {
 		args = append(args, a[i].bytes())
 	}

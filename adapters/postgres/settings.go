@@ -255,7 +255,7 @@ func judgeHolders(rows []holder, met map[string]time.Time) ([]Setting, map[strin
 			continue
 		}
 		since := h.Since.Time
-		if !h.Since.There {
+		if !h.Since.NotNull {
 			key := h.What + " at " + h.Holds
 			if since = met[key]; since.IsZero() {
 				since = h.Now
@@ -307,10 +307,10 @@ func (s *Store) Check(ctx context.Context) error {
 	}
 	for _, d := range districts {
 		switch {
-		case d.ID != sqlstore.Number(d.Name):
-			return &store.CorruptError{District: d.Name, Why: sqlstore.Wrong("district.district_id")}
+		case d.ID != sqlstore.DistrictID(d.Name):
+			return &store.CorruptError{District: d.Name, Why: sqlstore.InvalidColumn("district.district_id")}
 		case d.Wrong != "":
-			return &store.CorruptError{District: d.Name, Why: sqlstore.Wrong(d.Wrong)}
+			return &store.CorruptError{District: d.Name, Why: sqlstore.InvalidColumn(d.Wrong)}
 		}
 		for _, c := range []struct {
 			statement string
@@ -330,7 +330,7 @@ func (s *Store) Check(ctx context.Context) error {
 		return err
 	}
 	if off != 0 {
-		return &store.CorruptError{Why: sqlstore.Wrong("definition.number, catalogue.size")}
+		return &store.CorruptError{Why: sqlstore.InvalidColumn("definition.number, catalogue.size")}
 	}
 	_, _, err := s.Now(ctx) // a virtual clock that shows no instant
 	return err
@@ -346,7 +346,7 @@ func (s *Store) checkStray(ctx context.Context, statement, table string) error {
 		return err
 	}
 	for _, r := range rows {
-		return &store.CorruptError{Case: r.CaseID.UUID, Seq: r.Seq, Why: sqlstore.Wrong(table + ".district_id")}
+		return &store.CorruptError{Case: r.CaseID.UUID, Seq: r.Seq, Why: sqlstore.InvalidColumn(table + ".district_id")}
 	}
 	return nil
 }
@@ -366,15 +366,15 @@ func (s *Store) checkKeys(ctx context.Context, name, statement string, next func
 	last := keyRow{Seq: math.MinInt64, Number: math.MinInt64}
 	for {
 		var rows []keyRow
-		if err := s.all(ctx, &rows, statement, append([]any{sqlstore.Number(name), sqlstore.Page}, next(last)...)...); err != nil {
+		if err := s.all(ctx, &rows, statement, append([]any{sqlstore.DistrictID(name), sqlstore.PageSize}, next(last)...)...); err != nil {
 			return err
 		}
 		for _, last = range rows {
 			if last.Wrong != "" {
-				return &store.CorruptError{District: name, Case: last.CaseID, Seq: last.Seq, Why: sqlstore.Wrong(last.Wrong)}
+				return &store.CorruptError{District: name, Case: last.CaseID, Seq: last.Seq, Why: sqlstore.InvalidColumn(last.Wrong)}
 			}
 		}
-		if len(rows) < sqlstore.Page {
+		if len(rows) < sqlstore.PageSize {
 			return nil
 		}
 	}

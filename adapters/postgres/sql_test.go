@@ -166,7 +166,7 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 		c.Row.Unit, c.Row.Follows = fmt.Sprint("u", i%9), uuid.New()
 		c.Row.Wake = c.Row.At.Add(time.Duration(i) * time.Hour)
 		c.Row.Number.Series = fmt.Sprint("s", i%20, "-")
-		c.Private = []store.Private{{Seq: 1, Name: "n"}, {Seq: 1, Name: store.HandleName, Value: []byte{byte(i)}}}
+		c.Private = []store.PrivateValue{{Seq: 1, Name: "n"}, {Seq: 1, Name: store.HandleName, Value: []byte{byte(i)}}}
 		batch = append(batch, c)
 	}
 	if _, err := s.Commit(ctx, batch); err != nil {
@@ -175,7 +175,7 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 	if err := pgtest.Exec(address(s), "analyze"); err != nil {
 		t.Fatal(err)
 	}
-	district, id, at := sqlstore.Number("d1"), batch[0].Row.Case, start
+	district, id, at := sqlstore.DistrictID("d1"), batch[0].Row.Case, start
 	districts, cases, marks := array{of: oid.T_int8}, array{of: oid.T_uuid}, array{of: oid.T_timestamptz}
 	districts.int(district)
 	cases.id(id)
@@ -264,7 +264,7 @@ func TestFunctionsNeverReadAWholeTable(t *testing.T) {
 				c = move(last[i].Row.District, last[i].Row.Case, expect)
 			}
 			c.Row.Wake = c.Row.At.Add(time.Hour)
-			c.Private = []store.Private{{Seq: expect + 1, Name: "n", Value: []byte("v")}}
+			c.Private = []store.PrivateValue{{Seq: expect + 1, Name: "n", Value: []byte("v")}}
 			batch = append(batch, c)
 		}
 		out, err := s.Commit(ctx, batch)
@@ -282,7 +282,7 @@ func TestFunctionsNeverReadAWholeTable(t *testing.T) {
 	if _, err := s.Commit(ctx, last); err != nil { // replays
 		t.Fatal(err)
 	}
-	if _, err := call[string](ctx, s, sqlMoveSweep, sqlstore.Number("d1"), one(last[0].Row.Case), oneInt(4)); err != nil {
+	if _, err := call[string](ctx, s, sqlMoveSweep, sqlstore.DistrictID("d1"), one(last[0].Row.Case), oneInt(4)); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := s.Erase(ctx, "d1", last[0].Row.Case); err != nil {

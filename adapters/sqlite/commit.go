@@ -110,7 +110,7 @@ func (b *batch) replay(c *store.Change, d *districtRow) (*store.Record, error) {
 	if id == uuid.Nil {
 		return nil, nil
 	}
-	var r sqlstore.Entry
+	var r sqlstore.JournalRow
 	found, err := b.get(&r, sqlCommand, d.ID, id[:])
 	if err != nil || !found {
 		return nil, err
@@ -152,7 +152,7 @@ func (b *batch) put(c *store.Change, d *districtRow, n *store.Number) (bool, err
 		if _, err := b.get(&n.Count, sqlLastNumber, d.ID, n.Series); err != nil {
 			return false, err
 		}
-		if n.Count++; n.Count > store.MostOfSeries {
+		if n.Count++; n.Count > store.MaxPerSeries {
 			var seq int64
 			if there, err := b.get(&seq, sqlSeq, d.ID, r.Case[:]); there || err != nil {
 				return false, err
@@ -230,7 +230,7 @@ func (s *Store) Check(ctx context.Context) error {
 		}
 		for _, r := range rows {
 			id, _ := uuid.FromBytes(r.CaseID) // one of another length names no case
-			return &store.CorruptError{Case: id, Seq: r.Seq, Why: sqlstore.Wrong(c.column)}
+			return &store.CorruptError{Case: id, Seq: r.Seq, Why: sqlstore.InvalidColumn(c.column)}
 		}
 	}
 	return nil

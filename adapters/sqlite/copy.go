@@ -17,22 +17,22 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-var _ store.Dated = (*Store)(nil)
+var _ store.CopyMarker = (*Store)(nil)
 
 // ErrForAudit: a copy for auditors, which lacks what work needs, was opened to be
 // written to.
 var ErrForAudit = errors.New("a copy for auditors can only be read")
 
-// Date implements [store.Dated].
-func (s *Store) Date(ctx context.Context, c store.Copy) error {
+// MarkAsCopy implements [store.CopyMarker].
+func (s *Store) MarkAsCopy(ctx context.Context, c store.Copy) error {
 	return s.write(ctx, func(t *tx) error {
 		_, err := t.exec(sqlDate, c.At.UnixMicro(), c.ForAudit)
 		return err
 	})
 }
 
-// Copy implements [store.Dated].
-func (s *Store) Copy(ctx context.Context) (store.Copy, error) {
+// CopyInfo implements [store.CopyMarker].
+func (s *Store) CopyInfo(ctx context.Context) (store.Copy, error) {
 	if err := s.open(ctx); err != nil {
 		return store.Copy{}, err
 	}
@@ -53,11 +53,11 @@ func copyIn(ctx context.Context, db *sqlx.DB) (c store.Copy, err error) {
 	return store.Copy{At: time.UnixMicro(row.At).UTC(), ForAudit: row.Audit}, err
 }
 
-// Write makes a database file whole or not at all. fill gets an empty database beside
+// WriteAtomically makes a database file whole or not at all. fill gets an empty database beside
 // the file; once it has returned and all is on disk, check gets what can be read there,
 // and then the file takes its place. A copy that lies there is replaced, but a whole one
 // not by one for an audit; anything else is left alone, with fs.ErrExist.
-func Write(ctx context.Context, c Config, forAudit bool, fill, check func(*Store) error) error {
+func WriteAtomically(ctx context.Context, c Config, forAudit bool, fill, check func(*Store) error) error {
 	c = c.withDefaults()
 	place := c.Path
 	if err := replaceable(ctx, c, forAudit); err != nil {
@@ -125,7 +125,7 @@ func replaceable(ctx context.Context, c Config, forAudit bool) error {
 	c.Mode = ReadOnly
 	var is store.Copy
 	err := use(ctx, c, func(s *Store) (err error) {
-		is, err = s.Copy(ctx)
+		is, err = s.CopyInfo(ctx)
 		return err
 	})
 	if err != nil || is.At.IsZero() || forAudit && !is.ForAudit {

@@ -31,9 +31,9 @@ func TestACopyIsThereWholeOrNotAtAll(t *testing.T) {
 		{tuesday, nil, broken, monday},
 		{tuesday, nil, nil, tuesday},
 	} {
-		err := Write(ctx, Config{Path: name}, false, func(s *Store) error { return errors.Join(s.Date(ctx, store.Copy{At: step.at}), step.fill) },
+		err := WriteAtomically(ctx, Config{Path: name}, false, func(s *Store) error { return errors.Join(s.MarkAsCopy(ctx, store.Copy{At: step.at}), step.fill) },
 			func(s *Store) error {
-				if c, err := s.Copy(ctx); err != nil || c.At != step.at {
+				if c, err := s.CopyInfo(ctx); err != nil || c.At != step.at {
 					t.Errorf("read back it is of %v, %v", c, err)
 				}
 				return step.check

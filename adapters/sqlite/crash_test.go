@@ -73,7 +73,7 @@ func crashChange(id uuid.UUID, n int64) store.Change {
 	c, first := change(id, 2*n+1, uuid.New()), change(id, 2*n, uuid.Nil)
 	c.Expect, c.Since = first.Expect, first.Since
 	c.Entries = []store.Record{first.Entries[0], c.Entries[0]}
-	c.Private = []store.Private{{Seq: c.Row.Seq, Name: "name", Value: []byte("Lan")}}
+	c.Private = []store.PrivateValue{{Seq: c.Row.Seq, Name: "name", Value: []byte("Lan")}}
 	return c
 }
 

@@ -58,7 +58,7 @@ type Config struct {
 
 	reading string // mode of the connections that read, see [Config.traceless]
 	draft   bool   // the file is nobody's yet, see [Write]: a crash may spoil it
-	steps   sqlstore.Steps
+	steps   sqlstore.Migrations
 }
 
 func (c Config) withDefaults() Config {
@@ -161,7 +161,7 @@ func (s *Store) prepare(ctx context.Context, c Config, whole bool) (err error) {
 	if _, s.virtual, err = s.Clock(ctx); err != nil {
 		return err
 	}
-	s.copy, err = s.Copy(ctx)
+	s.copy, err = s.CopyInfo(ctx)
 	return err
 }
 
@@ -210,7 +210,7 @@ func probe(ctx context.Context, c Config) (whole bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	if whole, err = c.steps.Complete(steps); err == nil && !whole && steps > 0 && c.Mode == ReadOnly {
+	if whole, err = c.steps.IsComplete(steps); err == nil && !whole && steps > 0 && c.Mode == ReadOnly {
 		err = store.ErrOlder
 	}
 	if err != nil || !whole || c.Mode == ReadOnly {
@@ -290,10 +290,10 @@ func done(ctx context.Context, db *sqlx.DB) (steps int64, err error) {
 
 // migrate does the steps that are left. Another process may be doing the same: who comes
 // second looks again.
-func migrate(ctx context.Context, steps sqlstore.Steps, db *sql.DB) (err error) {
+func migrate(ctx context.Context, steps sqlstore.Migrations, db *sql.DB) (err error) {
 	const attempts = 5
 	for range attempts {
-		if err = steps.Do(ctx, goose.DialectSQLite3, db); err == nil || ctx.Err() != nil {
+		if err = steps.Apply(ctx, goose.DialectSQLite3, db); err == nil || ctx.Err() != nil {
 			break
 		}
 	}

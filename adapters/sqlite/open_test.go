@@ -161,7 +161,7 @@ func TestADamagedFileIsCorrupt(t *testing.T) {
 // A migration that was interrupted after any step is finished by whoever
 // opens the file next to write; to read, nobody does so.
 func TestAHalfDoneMigrationIsFinished(t *testing.T) {
-	known, err := sqlstore.Steps{FS: migrations}.Known()
+	known, err := sqlstore.Migrations{FS: migrations}.Count()
 	if err != nil || known < 1 {
 		t.Fatalf("%d migrations, error %v", known, err)
 	}
@@ -224,7 +224,7 @@ func TestTheNextReleaseBringsAFileUpToDate(t *testing.T) {
 		_, err := s.Commit(ctx, []store.Change{change(uuid.New(), 0, uuid.Nil)})
 		return err
 	}, func(files fs.FS, reading bool) error {
-		c := Config{Path: s.path, steps: sqlstore.Steps{FS: files}}
+		c := Config{Path: s.path, steps: sqlstore.Migrations{FS: files}}
 		if reading {
 			c.Mode = ReadOnly
 		}
@@ -276,7 +276,7 @@ func TestReadingWritesNoRow(t *testing.T) {
 		if _, err := store.Case(ctx, r, "d1", c.Row.Case); err != nil {
 			t.Error(err)
 		}
-		if _, _, _, err := r.Due(ctx, "d1", store.Mark{}, start.Add(time.Hour*9), 5); err != nil {
+		if _, _, _, err := r.Due(ctx, "d1", store.PageKey{}, start.Add(time.Hour*9), 5); err != nil {
 			t.Error(err)
 		}
 		_, err = r.Commit(ctx, []store.Change{change(uuid.New(), 0, uuid.Nil)})
@@ -358,7 +358,7 @@ func TestErasedBytesLeaveTheFiles(t *testing.T) {
 	enrol(t, s)
 	marker := []byte("Nguyễn Thị Đánh Dấu 0123456789")
 	c := change(uuid.New(), 0, uuid.New())
-	c.Private = []store.Private{{Seq: 1, Name: "name", Salt: []byte("salt"), Value: marker}}
+	c.Private = []store.PrivateValue{{Seq: 1, Name: "name", Salt: []byte("salt"), Value: marker}}
 	win(t, s, c)
 	holds := func() (found bool) {
 		files, _ := filepath.Glob(s.path + "*")
@@ -405,7 +405,7 @@ func TestASweepPassesARowThatCannotBeRead(t *testing.T) {
 	if _, err := s.conn.ExecContext(ctx, "update cases set follows = x'00' where case_id = ?", broken[:]); err != nil {
 		t.Fatal(err)
 	}
-	due, _, _, err := s.Due(ctx, "d1", store.Mark{}, start.Add(9*time.Hour), 10)
+	due, _, _, err := s.Due(ctx, "d1", store.PageKey{}, start.Add(9*time.Hour), 10)
 	if err != nil || len(due) != 2 || due[0].Case != broken || due[0].Seq != 0 || due[1].Seq != 1 {
 		t.Errorf("due: %+v, %v", due, err)
 	}

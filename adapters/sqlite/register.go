@@ -19,7 +19,7 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 	return s.write(ctx, func(t *tx) error {
 		d, err := t.district(name)
 		if errors.Is(err, store.ErrNotFound) && expect == 0 {
-			if _, err = t.exec(sqlNewDistrict, sqlstore.Number(name), name); err == nil {
+			if _, err = t.exec(sqlNewDistrict, sqlstore.DistrictID(name), name); err == nil {
 				d, err = t.district(name)
 			}
 		} else if errors.Is(err, store.ErrNotFound) {
@@ -82,7 +82,7 @@ func (s *Store) PutNotes(ctx context.Context, district string, notes []store.Not
 	if err := store.CheckNotes(district, notes); err != nil || len(notes) == 0 {
 		return err
 	}
-	id, erased := sqlstore.Number(district), int64(0)
+	id, erased := sqlstore.DistrictID(district), int64(0)
 	err := s.write(ctx, func(t *tx) error {
 		for _, n := range notes {
 			gone, err := t.exec(sqlEraseNote, id, n.Kind, n.Name)
@@ -110,13 +110,13 @@ func (s *Store) PutDefinitions(ctx context.Context, ds []store.Definition) error
 	return s.write(ctx, func(t *tx) error {
 		for _, d := range ds {
 			var others int
-			if _, err := t.get(&others, sqlOtherDefinition, d.Procedure, d.Version, sqlstore.Digits(d.Identity)); err != nil {
+			if _, err := t.get(&others, sqlOtherDefinition, d.Procedure, d.Version, sqlstore.HexBytes(d.Identity)); err != nil {
 				return err
 			}
 			if others > 0 {
 				return fmt.Errorf("procedure %q, version %s: %w", d.Procedure, d.Version, store.ErrConflict)
 			}
-			if _, err := t.exec(sqlNewDefinition, d.Procedure, d.Version, sqlstore.Digits(d.Identity), sqlstore.Digits(d.Wording), d.Source); err != nil {
+			if _, err := t.exec(sqlNewDefinition, d.Procedure, d.Version, sqlstore.HexBytes(d.Identity), sqlstore.HexBytes(d.Wording), d.Source); err != nil {
 				return err
 			}
 		}
@@ -124,12 +124,12 @@ func (s *Store) PutDefinitions(ctx context.Context, ds []store.Definition) error
 	})
 }
 
-// Erase implements [store.Privates]. Freed pages are overwritten, and the WAL,
+// Erase implements [store.PrivateValues]. Freed pages are overwritten, and the WAL,
 // which holds older copies of them, is emptied into the file.
 func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...string) (int, error) {
 	erased := 0
 	err := s.write(ctx, func(t *tx) error {
-		d := sqlstore.Number(name)
+		d := sqlstore.DistrictID(name)
 		for _, field := range append([]string{""}, names...)[min(len(names), 1):] {
 			if _, err := t.exec(sqlEraseFound, d, id[:], field); err != nil {
 				return err
@@ -155,8 +155,8 @@ func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...s
 	return erased, s.emptyWAL(ctx)
 }
 
-// Adopt implements [store.Privates].
-func (s *Store) Adopt(ctx context.Context, name string, secret []byte) error {
+// SetSecret implements [store.PrivateValues].
+func (s *Store) SetSecret(ctx context.Context, name string, secret []byte) error {
 	if err := store.CheckSecret(secret); err != nil {
 		return err
 	}

@@ -171,7 +171,7 @@ func TestAListUsesTheIndexOfItsQuestion(t *testing.T) {
 		sort bool
 	}{
 		"all":                  {store.SummaryQuery{}, "summary_opened (district_id=? AND (opened_at,case_id)>(?,?)", false},
-		"the latest":           {store.SummaryQuery{Order: store.ByChange, Latest: true}, "summary_changed (district_id=? AND changed_at>? AND (changed_at,case_id)<(?,?)", false},
+		"the latest":           {store.SummaryQuery{Order: store.ByChange, Descending: true}, "summary_changed (district_id=? AND changed_at>? AND (changed_at,case_id)<(?,?)", false},
 		"of a procedure":       {store.SummaryQuery{Procedure: "p"}, "summary_procedure (district_id=? AND procedure=?", false},
 		"open":                 {store.SummaryQuery{Status: store.Open}, "summary_late (district_id=?)", true},
 		"open, by due":         {store.SummaryQuery{Status: store.Open, Order: store.ByDue}, "summary_due (district_id=? AND (due_at,case_id)>(?,?)", false},

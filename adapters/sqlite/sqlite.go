@@ -269,7 +269,7 @@ func bytesOf(b []byte) []byte {
 // translate turns what the driver says into the errors of the port, once.
 // What is one already stays as it is.
 func translate(err error) error {
-	if err == nil || store.Known(err) {
+	if err == nil || store.IsStoreError(err) {
 		return err
 	}
 	var e *sqlite.Error

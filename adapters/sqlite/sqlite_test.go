@@ -34,7 +34,7 @@ func TestStore(t *testing.T) {
 			}
 			return again
 		},
-		Altered: func(t testing.TB, s store.Store, district string, position int64) {
+		Corrupt: func(t testing.TB, s store.Store, district string, position int64) {
 			_, err := s.(*Store).conn.ExecContext(ctx, `update journal set hash = x'00' where position = ?2
 				and district_id = (select district_id from district where name = ?1)`, district, position)
 			if err != nil {

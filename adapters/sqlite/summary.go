@@ -30,9 +30,9 @@ func (s *Store) Summarise(ctx context.Context, name, reader string, from, to int
 			if _, err := t.get(&old, sqlCounted, d.ID, r.Case[:]); err != nil {
 				return err
 			}
-			n, err := t.exec(sqlSummarise, d.ID, r.Case[:], r.Seq, r.Edition, sqlstore.NoneLast(r.Again).UnixMicro(), r.Procedure, r.State, r.Outcome,
-				r.Unit, r.Officer, r.Month, sqlstore.NoneLast(r.Due).UnixMicro(), micros(r.Late), micros(r.Settled), r.SettledLate, r.Found,
-				r.Opened.UnixMicro(), r.Changed.UnixMicro(), r.Asked)
+			n, err := t.exec(sqlSummarise, d.ID, r.Case[:], r.Seq, r.Edition, sqlstore.OrNever(r.RefreshAt).UnixMicro(), r.Procedure, r.State, r.Outcome,
+				r.Unit, r.Officer, r.Month, sqlstore.OrNever(r.Due).UnixMicro(), micros(r.Late), micros(r.Settled), r.SettledLate, r.Found,
+				r.Opened.UnixMicro(), r.Changed.UnixMicro(), r.AwaitsAnswerFrom)
 			if err != nil {
 				return err
 			}
@@ -54,10 +54,10 @@ func add(to map[store.Group]store.Count, g store.Group, c store.Count, n int64) 
 // tally adds changes, told by all there is to group by, to the counts of each
 // grouping.
 func (t *tx) tally(district int64, changes map[store.Group]store.Count) error {
-	for id, by := range store.Groupings {
+	for id, by := range store.StoredGroupings {
 		sums := map[store.Group]store.Count{}
 		for g, c := range changes {
-			add(sums, by.Of(g), c, 1)
+			add(sums, by.Reduce(g), c, 1)
 		}
 		for g, c := range sums {
 			if c == (store.Count{}) {
@@ -73,14 +73,14 @@ func (t *tx) tally(district int64, changes map[store.Group]store.Count) error {
 
 // Due implements [store.Timers]. What the sweep passes without anything being
 // due gets its bound moved, in one short transaction of the writer.
-func (s *Store) Due(ctx context.Context, name string, after store.Mark, now time.Time, limit int) ([]store.Row, store.Mark, bool, error) {
+func (s *Store) Due(ctx context.Context, name string, after store.PageKey, now time.Time, limit int) ([]store.Row, store.PageKey, bool, error) {
 	due, passed, next, more, err := s.Reader.Due(ctx, name, after, now, limit)
 	if err != nil || len(passed) == 0 || s.conn == nil {
 		return due, next, more, err
 	}
 	err = s.write(ctx, func(t *tx) error {
 		for i := range passed { // unless the row has changed
-			if _, err := t.exec(sqlMoveSweep, sqlstore.Number(name), passed[i].CaseID.UUID[:], passed[i].Seq); err != nil {
+			if _, err := t.exec(sqlMoveSweep, sqlstore.DistrictID(name), passed[i].CaseID.UUID[:], passed[i].Seq); err != nil {
 				return err
 			}
 		}
@@ -89,12 +89,12 @@ func (s *Store) Due(ctx context.Context, name string, after store.Mark, now time
 	return due, next, more, err
 }
 
-// Next implements [store.Timers].
-func (s *Store) Next(ctx context.Context, sweeps []store.Sweep) ([]time.Time, error) {
+// NextSweeps implements [store.Timers].
+func (s *Store) NextSweeps(ctx context.Context, sweeps []store.Sweep) ([]time.Time, error) {
 	next := make([]time.Time, len(sweeps))
 	for i, w := range sweeps {
 		var at int64
-		err := s.get(ctx, &at, sqlNextSweep, sqlstore.Number(w.District), instantOf(w.After.At), w.After.Case[:])
+		err := s.get(ctx, &at, sqlNextSweep, sqlstore.DistrictID(w.District), instantOf(w.After.At), w.After.Case[:])
 		if errors.Is(err, store.ErrNotFound) {
 			continue
 		}

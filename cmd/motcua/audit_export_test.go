@@ -89,7 +89,7 @@ func cityOf(t *testing.T, db string) (c circulated, secrets [][]byte) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				e, err := record.Entry(rec)
+				e, err := record.DecodeEntry(rec)
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -13,8 +13,8 @@ import (
 // A role that may not do what it was asked to is told who may, and how.
 func TestARoleWithoutRightsIsToldWhatItLacks(t *testing.T) {
 	owners := pgtest.Start(t)
-	if os.Getenv(pgtest.Variable) != "" {
-		t.Skip("SKIPPED: a server with other rules of admission: " + pgtest.Variable)
+	if os.Getenv(pgtest.EnvDSN) != "" {
+		t.Skip("SKIPPED: a server with other rules of admission: " + pgtest.EnvDSN)
 	}
 	for _, statement := range []string{"create role stranger login", "create role member login"} {
 		if err := pgtest.Exec(owners, statement); err != nil {

@@ -39,7 +39,7 @@ type Source interface {
 	Numbered(row *store.Row) (bool, error)
 	// Private returns what lies beside the journal of the case of a row, Secret
 	// the district's.
-	Private(row *store.Row) ([]store.Private, error)
+	Private(row *store.Row) ([]store.PrivateValue, error)
 	Secret(district string) ([]byte, error)
 	// Definitions are the procedures in the order they were put; Compile compiles
 	// the one at i.
@@ -442,7 +442,7 @@ func (f *file) auditNumber() error {
 		ch := &f.c.Children[i]
 		f.numbers.want = append(f.numbers.want, part{ch.District, ch.ID, n.Part(i + 1)})
 	}
-	if _, _, of := n.Whole(); of && f.c.Parent.Case != "" {
+	if _, _, of := n.Parent(); of && f.c.Parent.Case != "" {
 		f.numbers.parts[f.id] = n
 		return nil
 	}

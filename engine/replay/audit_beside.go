@@ -16,7 +16,7 @@ import (
 // auditRow compares the case row with the fold of the journal.
 func (f *file) auditRow() error {
 	n := f.chain.Seq()
-	want, err := record.Row(f.c, f.chain.Head())
+	want, err := record.EncodeCase(f.c, f.chain.Head())
 	if err != nil {
 		return f.bad(n, journal.Unreadable(err))
 	}
@@ -39,7 +39,7 @@ func (f *file) auditRow() error {
 			return f.bad(n, journal.Differs(column.name, column.is, column.must))
 		}
 	}
-	if !record.Outdated(row) && !bytes.Equal(row.Doc, want.Doc) {
+	if !record.IsOutdated(row) && !bytes.Equal(row.Doc, want.Doc) {
 		return f.bad(n, journal.Differs("doc", journal.Hash(row.Doc), journal.Hash(want.Doc)))
 	}
 	return nil
@@ -77,7 +77,7 @@ func (f *file) auditPrivate() error {
 	}
 	there := map[casefile.Commitment]bool{}
 	for _, p := range beside {
-		if p.Name == store.HandleName || strings.HasPrefix(p.Name, store.FoundName) {
+		if p.Name == store.HandleName || strings.HasPrefix(p.Name, store.SearchPrefix) {
 			continue
 		}
 		to, ok := f.commits[p.Seq][p.Name]
@@ -97,7 +97,7 @@ func (f *file) auditPrivate() error {
 		var err error
 		if p.Name == store.HandleName {
 			err = f.auditHandle(p, beside)
-		} else if strings.HasPrefix(p.Name, store.FoundName) {
+		} else if strings.HasPrefix(p.Name, store.SearchPrefix) {
 			err = f.auditFound(p, beside)
 		}
 		if err != nil {
@@ -118,7 +118,7 @@ func (f *file) auditPrivate() error {
 
 // auditPaper compares the file of a document, if it is there, with what was handed in. A
 // parent's document that a child was given is looked at once more.
-func (f *file) auditPaper(p store.Private, to casefile.Commitment) error {
+func (f *file) auditPaper(p store.PrivateValue, to casefile.Commitment) error {
 	if !f.papers[to] {
 		return nil
 	}
@@ -140,13 +140,13 @@ func (f *file) auditPaper(p store.Private, to casefile.Commitment) error {
 
 // auditFound checks that the case is found by one of its values, as long as that is
 // known.
-func (f *file) auditFound(found store.Private, beside []store.Private) error {
+func (f *file) auditFound(found store.PrivateValue, beside []store.PrivateValue) error {
 	for _, p := range beside {
-		if p.Seq != found.Seq || !strings.HasSuffix(found.Name, p.Name) || len(found.Name) != len(store.FoundName)+1+len(p.Name) {
+		if p.Seq != found.Seq || !strings.HasSuffix(found.Name, p.Name) || len(found.Name) != len(store.SearchPrefix)+1+len(p.Name) {
 			continue
 		}
-		fits := func(w store.Private) bool { return w.Name == found.Name && bytes.Equal(w.Value, found.Value) }
-		by := append(record.Found(p.Name, string(p.Value)), record.FoundPaper(p.Name, f.commits[p.Seq][p.Name]))
+		fits := func(w store.PrivateValue) bool { return w.Name == found.Name && bytes.Equal(w.Value, found.Value) }
+		by := append(record.SearchValues(p.Name, string(p.Value)), record.PaperSearchValue(p.Name, f.commits[p.Seq][p.Name]))
 		if len(p.Value) > 0 && len(found.Value) > 0 && !slices.ContainsFunc(by, fits) {
 			return f.misleading(found)
 		}
@@ -160,7 +160,7 @@ func (f *file) auditFound(found store.Private, beside []store.Private) error {
 
 // auditHandle checks that the case is found by its applicant, and by nobody else,
 // as long as it is known who that was.
-func (f *file) auditHandle(handle store.Private, beside []store.Private) error {
+func (f *file) auditHandle(handle store.PrivateValue, beside []store.PrivateValue) error {
 	if handle.Seq != 1 || len(handle.Salt) > 0 || f.c.Applicant.IsZero() {
 		return f.misleading(handle)
 	}
@@ -174,7 +174,7 @@ func (f *file) auditHandle(handle store.Private, beside []store.Private) error {
 }
 
 // misleading names what leads people who search to a case that is not theirs.
-func (f *file) misleading(p store.Private) error {
+func (f *file) misleading(p store.PrivateValue) error {
 	return f.bad(p.Seq, i18n.Textf("mục tìm kiếm %q không khớp dữ liệu của hồ sơ", "the case is found by %q, which does not come from its values", p.Name))
 }
 

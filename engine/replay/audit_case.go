@@ -102,7 +102,7 @@ func (f *file) entry(rec store.Record) error {
 	if err := f.chain.Add(journal.Link{Seq: rec.Seq, Bytes: rec.Bytes, Hash: rec.Hash}); errors.As(err, &broken) {
 		return f.bad(broken.Seq, broken.Reason)
 	}
-	e, err := record.Entry(rec)
+	e, err := record.DecodeEntry(rec)
 	if err != nil {
 		return f.bad(want, journal.Unreadable(err))
 	}
@@ -144,7 +144,7 @@ func (f *file) entry(rec store.Record) error {
 
 // columns compares what stands beside the bytes with them.
 func (f *file) columns(rec *store.Record, e *casefile.Entry, head [32]byte) error {
-	want, err := record.Of(head, e)
+	want, err := record.EncodeEntry(head, e)
 	switch {
 	case err != nil:
 		return f.bad(e.Seq, journal.Unreadable(err))
@@ -214,7 +214,7 @@ func (f *file) decide(e *casefile.Entry, head [32]byte) error {
 		return f.bad(e.Seq, i18n.Text{VI: "quyết định lại thì không có gì xảy ra", EN: "decided again nothing happens"})
 	}
 	for i := range f.buf.Entries {
-		rec, err := record.Of(head, &f.buf.Entries[i])
+		rec, err := record.EncodeEntry(head, &f.buf.Entries[i])
 		if err != nil {
 			return f.bad(e.Seq, journal.Unreadable(err))
 		}
@@ -244,7 +244,7 @@ func (f *file) auditEarlier(o *casefile.Opening) error {
 
 // follow reads the case that an opening follows in a district, if it lies there.
 func (f *file) follow(past *casefile.PredecessorBuilder, o *casefile.Opening, district string) error {
-	row, err := record.Row(&casefile.Case{ID: o.Follows, District: district}, [32]byte{})
+	row, err := record.EncodeCase(&casefile.Case{ID: o.Follows, District: district}, [32]byte{})
 	if err != nil {
 		return f.bad(1, journal.Unreadable(err))
 	}
@@ -255,7 +255,7 @@ func (f *file) follow(past *casefile.PredecessorBuilder, o *casefile.Opening, di
 		if rec.Seq > o.Predecessor.Seq {
 			break
 		}
-		e, err := record.Entry(rec)
+		e, err := record.DecodeEntry(rec)
 		if err == nil {
 			err = past.Step(&e)
 		}

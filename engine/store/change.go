@@ -27,7 +27,7 @@ type Change struct {
 	// one bears a command id.
 	Entries []Record
 	// Private is kept beside the journal, each under the seq of one of Entries.
-	Private []Private
+	Private []PrivateValue
 	// Fence is that of the district's lease for background work; 0 for
 	// anybody's change, which no lease stops.
 	Fence int64
@@ -86,9 +86,9 @@ type Record struct {
 	Command uuid.UUID
 }
 
-// Private is a salt, with the personal value it hides or without one, kept
+// PrivateValue is a salt, with the personal value it hides or without one, kept
 // beside the entry that bears the commitment.
-type Private struct {
+type PrivateValue struct {
 	Seq int64
 	// Name tells the values of one entry apart.
 	Name  string
@@ -96,10 +96,10 @@ type Private struct {
 	Value []byte
 }
 
-// FoundName begins the names of those Privates by whose values people look for cases:
+// SearchPrefix begins the names of those Privates by whose values people look for cases:
 // behind it stand a mark and the name of the value that they are made of, with which
 // they are erased.
-const FoundName = "@find"
+const SearchPrefix = "@find"
 
 // HandleName is the name of a Private by whose value cases are found.
 const HandleName = "@handle"
@@ -168,8 +168,8 @@ type Number struct {
 	Count  int64
 }
 
-// MostOfSeries is how many cases a series has room for.
-const MostOfSeries = 9999
+// MaxPerSeries is how many cases a series has room for.
+const MaxPerSeries = 9999
 
 // String writes the number as people read it; "" for none.
 func (n Number) String() string {
@@ -191,9 +191,9 @@ func (n Number) EndsWith(end Number) bool {
 // of a case, which are found through it.
 func (n Number) counted() bool { return strings.HasSuffix(n.Series, "-") }
 
-// Whole returns the number of the case that this one is a part of, and which part it
+// Parent returns the number of the case that this one is a part of, and which part it
 // is, from 1; false for a number that is no part's.
-func (n Number) Whole() (whole Number, nth int, part bool) {
+func (n Number) Parent() (whole Number, nth int, part bool) {
 	if n.counted() || n.Series == "" {
 		return n, 0, false
 	}
@@ -228,8 +228,8 @@ func (n Number) check() error {
 	return checkText(n.Series)
 }
 
-// Once leaves out ids that came before, and all beyond a limit.
-func Once(ids []uuid.UUID, limit int) (once []uuid.UUID) {
+// Distinct leaves out ids that came before, and all beyond a limit.
+func Distinct(ids []uuid.UUID, limit int) (once []uuid.UUID) {
 	there := make(map[uuid.UUID]bool, len(ids))
 	for _, id := range ids {
 		if len(once) < limit && !there[id] {

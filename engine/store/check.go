@@ -142,9 +142,9 @@ func CheckSecret(secret []byte) error {
 	return nil
 }
 
-// CheckPaper says why a text can never be the name of a paper: 64 hex digits in small
+// CheckPaperName says why a text can never be the name of a paper: 64 hex digits in small
 // letters.
-func CheckPaper(name string) error {
+func CheckPaperName(name string) error {
 	if !isDigest(name) {
 		return invalid("no name of a paper")
 	}
@@ -177,7 +177,7 @@ func CheckSummaries(district, reader string, from, to int64, rows []Summary) err
 		if err := checkText(r.Procedure, r.State, r.Outcome, r.Unit, r.Officer, r.Month, r.Found); err != nil {
 			return err
 		}
-		if err := checkInstant(r.Again, r.Due, r.Late, r.Settled, r.Opened, r.Changed); err != nil {
+		if err := checkInstant(r.RefreshAt, r.Due, r.Late, r.Settled, r.Opened, r.Changed); err != nil {
 			return err
 		}
 	}
@@ -260,8 +260,8 @@ var (
 	ErrOlder = errors.New("a database of an older motcua")
 )
 
-// Known reports whether an error is one of the above.
-func Known(err error) bool {
+// IsStoreError reports whether an error is one of the above.
+func IsStoreError(err error) bool {
 	return slices.ContainsFunc([]error{
 		ErrNotFound, ErrConflict, ErrInvalid, ErrPast, ErrFenced, ErrFull, ErrNotVirtual, ErrReadOnly, ErrUnavailable, ErrCorrupt, ErrMissing, ErrForeign, ErrNewer, ErrOlder,
 	}, func(known error) bool { return errors.Is(err, known) })

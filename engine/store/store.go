@@ -22,7 +22,7 @@ type Store interface {
 	Timers
 	Registers
 	Definitions
-	Privates
+	PrivateValues
 	Notes
 	Cursors
 	Summaries
@@ -61,12 +61,12 @@ type Cases interface {
 	// Followers returns the ids of the cases of the district whose Follows is
 	// id, ascending.
 	Followers(ctx context.Context, district string, id uuid.UUID) ([]uuid.UUID, error)
-	// Numbered returns the id of the case with a number that the store counted;
+	// CaseByNumber returns the id of the case with a number that the store counted;
 	// ErrNotFound if there is none.
-	Numbered(ctx context.Context, district string, n Number) (uuid.UUID, error)
-	// Ending returns the cases whose counted number ends so: with that count, in a
+	CaseByNumber(ctx context.Context, district string, n Number) (uuid.UUID, error)
+	// CasesByNumberEnd returns the cases whose counted number ends so: with that count, in a
 	// series that ends with the text; those of the last series first, at most limit.
-	Ending(ctx context.Context, district string, n Number, limit int) ([]uuid.UUID, error)
+	CasesByNumberEnd(ctx context.Context, district string, n Number, limit int) ([]uuid.UUID, error)
 	// Journal yields the entries of a case with a seq greater than after, in
 	// order of seq. A case that is not there yields nothing. The sequence ends
 	// at the first error; no lock is held while the caller works.
@@ -96,11 +96,11 @@ type Timers interface {
 	// of its own last entry. The zero
 	// Mark sweeps everything; another skips what lies at or before it. Due
 	// holds no lock on a case.
-	Due(ctx context.Context, district string, after Mark, now time.Time, limit int) (due []Row, next Mark, more bool, err error)
-	// Next returns, for each sweep, the earliest sweep bound after its mark:
+	Due(ctx context.Context, district string, after PageKey, now time.Time, limit int) (due []Row, next PageKey, more bool, err error)
+	// NextSweeps returns, for each sweep, the earliest sweep bound after its mark:
 	// nothing falls due before it, though perhaps nothing at it, which Due at
 	// that instant then corrects. The zero time when no case waits for one.
-	Next(ctx context.Context, sweeps []Sweep) ([]time.Time, error)
+	NextSweeps(ctx context.Context, sweeps []Sweep) ([]time.Time, error)
 }
 
 // Registers keeps one append-only log per district: organisation, bindings,
@@ -129,11 +129,11 @@ type Definitions interface {
 	ListDefinitions(ctx context.Context, after int) ([]Definition, error)
 }
 
-// Privates keeps salts and personal values beside the journal, which bears
+// PrivateValues keeps salts and personal values beside the journal, which bears
 // only commitments to them. They come with a Change and can be erased.
-type Privates interface {
+type PrivateValues interface {
 	// Private returns what is left beside a case's journal, by seq, then name.
-	Private(ctx context.Context, district string, id uuid.UUID) ([]Private, error)
+	Private(ctx context.Context, district string, id uuid.UUID) ([]PrivateValue, error)
 	// Erase removes the values of these names beside a case's journal, of any
 	// seq, or all if no name is given, and returns how many there were. The
 	// bytes are gone from the store's files when it returns, as far as the
@@ -141,21 +141,21 @@ type Privates interface {
 	// is made of, and not counted.
 	Erase(ctx context.Context, district string, id uuid.UUID, names ...string) (int, error)
 	// Search returns the cases of the district beside whose journals a value whose
-	// name begins with FoundName begins with a text, in the order of these values; at
+	// name begins with SearchPrefix begins with a text, in the order of these values; at
 	// most limit, each once. "" finds nothing.
 	Search(ctx context.Context, district, text string, limit int) ([]uuid.UUID, error)
-	// Bearers returns the cases of the district beside whose journals a value
+	// CasesByHandle returns the cases of the district beside whose journals a value
 	// lies under HandleName, at most limit, by descending id: the latest first
 	// where ids are in the order of time.
-	Bearers(ctx context.Context, district string, handle []byte, limit int) ([]uuid.UUID, error)
+	CasesByHandle(ctx context.Context, district string, handle []byte, limit int) ([]uuid.UUID, error)
 	// Secret returns the 32 random bytes that the store drew for a district when
 	// it was created. They stand in no journal or register, and leave the
 	// database with it only. ErrNotFound for an unknown district.
 	Secret(ctx context.Context, district string) ([]byte, error)
-	// Adopt gives a district without an entry the secret that it has in another
+	// SetSecret gives a district without an entry the secret that it has in another
 	// database, of which this one becomes a copy. ErrConflict once there is an entry,
 	// ErrNotFound for an unknown district.
-	Adopt(ctx context.Context, district string, secret []byte) error
+	SetSecret(ctx context.Context, district string, secret []byte) error
 }
 
 // Notes keeps what lies beside the register of a district and is in no hash: names
@@ -200,9 +200,9 @@ type Summaries interface {
 	// Outdated returns the cases whose row is of an edition before this one, or of
 	// this one and to be made again by now; at most limit, in no order.
 	Outdated(ctx context.Context, district string, edition int64, now time.Time, limit int) ([]uuid.UUID, error)
-	// Asked returns what the rows of a district say under that name, by case, where they
+	// AwaitingAnswer returns what the rows of a district say under that name, by case, where they
 	// say something.
-	Asked(ctx context.Context, district string) (map[uuid.UUID]string, error)
+	AwaitingAnswer(ctx context.Context, district string) (map[uuid.UUID]string, error)
 	// Count counts, for each of the districts, the rows that are alike in outcome and in
 	// what by says, in no order. Databases keep these counts in the transaction of
 	// Summarise, so that a city is counted at a glance; who is late by now they look up,
@@ -231,20 +231,20 @@ type Clock interface {
 	Advance(ctx context.Context, to time.Time) error
 }
 
-// Dated is a store that can be a copy of another, and then shows how things stood when
+// CopyMarker is a store that can be a copy of another, and then shows how things stood when
 // it was made. Whoever writes to it goes on from there: with that it is a copy no more.
-type Dated interface {
-	// Date makes the store a copy. It is the last that is written to it.
-	Date(ctx context.Context, c Copy) error
-	// Copy says what the store is a copy of; the zero value if it is none.
-	Copy(ctx context.Context) (Copy, error)
+type CopyMarker interface {
+	// MarkAsCopy makes the store a copy. It is the last that is written to it.
+	MarkAsCopy(ctx context.Context, c Copy) error
+	// CopyInfo says what the store is a copy of; the zero value if it is none.
+	CopyInfo(ctx context.Context) (Copy, error)
 }
 
-// Wall is a store on a machine of its own, with a clock of its own that all
+// WallClock is a store on a machine of its own, with a clock of its own that all
 // nodes go by. A store inside the process has none.
-type Wall interface {
-	// Wall returns that clock as it stood while the call was under way.
-	Wall(ctx context.Context) (time.Time, error)
+type WallClock interface {
+	// WallTime returns that clock as it stood while the call was under way.
+	WallTime(ctx context.Context) (time.Time, error)
 }
 
 // Case returns the row of a case; ErrNotFound if there is none.
@@ -297,7 +297,7 @@ func AllSummaries(ctx context.Context, s Summaries, district string) iter.Seq2[S
 				if !yield(rows[i], nil) {
 					return
 				}
-				last := rows[i].In(q.Order)
+				last := rows[i].PageKey(q.Order)
 				q.After = &last
 			}
 			more = len(rows) == q.Limit
@@ -328,21 +328,21 @@ type Papers interface {
 	// Open opens a paper, new or not, for the caller to close; ErrNotFound if there is
 	// none.
 	Open(ctx context.Context, name string) (*Paper, error)
-	// Keep says that a case names the paper. Done again it changes nothing. ErrNotFound
+	// Attach says that a case names the paper. Done again it changes nothing. ErrNotFound
 	// if there is none.
-	Keep(ctx context.Context, name string) error
+	Attach(ctx context.Context, name string) error
 	// Remove deletes a paper, new or not. Without one it does nothing.
 	Remove(ctx context.Context, name string) error
-	// New returns the names of new papers that were put before an instant, and throws
+	// Unattached returns the names of new papers that were put before an instant, and throws
 	// away what was broken off before it.
-	New(ctx context.Context, before time.Time) ([]string, error)
+	Unattached(ctx context.Context, before time.Time) ([]string, error)
 }
 
 // Paper is an open paper.
 type Paper struct {
 	io.ReadSeekCloser
 	Size int64
-	// Put is when it was put; Kept: a case names it.
-	Put  time.Time
-	Kept bool
+	// Stored is when it was put; Kept: a case names it.
+	Stored   time.Time
+	Attached bool
 }

@@ -41,9 +41,9 @@ type Summary struct {
 	Seq int64
 	// Edition is that of the functions that made it: a later one makes it anew.
 	Edition int64
-	// Again is when it is to be made again, since time alone may change what is
+	// RefreshAt is when it is to be made again, since time alone may change what is
 	// found; zero for never.
-	Again     time.Time
+	RefreshAt time.Time
 	Procedure string
 	State     string
 	Outcome   string // "" while open
@@ -63,9 +63,9 @@ type Summary struct {
 	// Found are the ids of the indicators that found something, each once, sorted,
 	// with blanks between them.
 	Found string
-	// Asked are those who are still to say what happened to something that was found, with
+	// AwaitsAnswerFrom are those who are still to say what happened to something that was found, with
 	// blanks between them: units, with "/" behind, and officers.
-	Asked string
+	AwaitsAnswerFrom string
 }
 
 // SummaryQuery chooses summaries of one district. Empty fields choose all.
@@ -82,29 +82,29 @@ type SummaryQuery struct {
 	Late time.Time
 	// Due, Opened and Changed choose those whose instant of that name lies there.
 	Due, Opened, Changed Span
-	// Sought chooses those that are found by it.
-	Sought Sought
+	// Search chooses those that are found by it.
+	Search SearchTerms
 	// Order is that of the rows, Latest the other way round.
-	Order  Order
-	Latest bool
+	Order      Order
+	Descending bool
 	// After is the last row of the page before; nil begins.
-	After *Mark
+	After *PageKey
 	// Limit is the most rows returned, at least 1.
 	Limit int
 }
 
-// Sought is what cases are found by. A case is found by any of it; by the zero value all
+// SearchTerms is what cases are found by. A case is found by any of it; by the zero value all
 // cases are.
-type Sought struct {
-	// End is the end of a counted number, as Cases.Ending takes it.
-	End Number
-	// Texts are what a value begins with, as Privates.Search takes it.
-	Texts [2]string
+type SearchTerms struct {
+	// NumberEnd is the end of a counted number, as Cases.Ending takes it.
+	NumberEnd Number
+	// Prefixes are what a value begins with, as Privates.Search takes it.
+	Prefixes [2]string
 }
 
-// Finds reports whether a value beside its journal leads to a case.
-func (s *Sought) Finds(p Private) bool {
-	return strings.HasPrefix(p.Name, FoundName) && slices.ContainsFunc(s.Texts[:], func(text string) bool {
+// Matches reports whether a value beside its journal leads to a case.
+func (s *SearchTerms) Matches(p PrivateValue) bool {
+	return strings.HasPrefix(p.Name, SearchPrefix) && slices.ContainsFunc(s.Prefixes[:], func(text string) bool {
 		return text != "" && strings.HasPrefix(string(p.Value), text)
 	})
 }
@@ -112,9 +112,9 @@ func (s *Sought) Finds(p Private) bool {
 // Span is a stretch of time: From is part of it, Until is not. A zero one is no bound.
 type Span struct{ From, Until time.Time }
 
-// Has reports whether an instant lies in the span. The zero time, which is none, lies
+// Contains reports whether an instant lies in the span. The zero time, which is none, lies
 // only in a span without bounds.
-func (s Span) Has(t time.Time) bool {
+func (s Span) Contains(t time.Time) bool {
 	return s == (Span{}) || !t.IsZero() && !t.Before(s.From) && (s.Until.IsZero() || t.Before(s.Until))
 }
 
@@ -130,13 +130,13 @@ const (
 	ByChange
 )
 
-// In returns the place of the summary in an order.
-func (s *Summary) In(o Order) Mark {
-	return Mark{[...]time.Time{ByOpening: s.Opened, ByDue: s.Due, ByChange: s.Changed}[o], s.Case}
+// PageKey returns the place of the summary in an order.
+func (s *Summary) PageKey(o Order) PageKey {
+	return PageKey{[...]time.Time{ByOpening: s.Opened, ByDue: s.Due, ByChange: s.Changed}[o], s.Case}
 }
 
 // Compare orders marks as pages of summaries are: by instant, none last, then by id.
-func (m Mark) Compare(o Mark) int {
+func (m PageKey) Compare(o PageKey) int {
 	if m.At.IsZero() != o.At.IsZero() {
 		return o.At.Compare(m.At)
 	}
@@ -146,20 +146,20 @@ func (m Mark) Compare(o Mark) int {
 // Grouping says by what cases are told apart when they are counted.
 type Grouping struct{ Procedure, Month, Unit, Found bool }
 
-// Groupings are those whose counts databases keep, each under its index here: those of the
+// StoredGroupings are those whose counts databases keep, each under its index here: those of the
 // questions asked about whole cities, and one from which all others are added up.
-var Groupings = [3]Grouping{{Found: true}, {Procedure: true}, {Procedure: true, Month: true, Unit: true, Found: true}}
+var StoredGroupings = [3]Grouping{{Found: true}, {Procedure: true}, {Procedure: true, Month: true, Unit: true, Found: true}}
 
-// Kept is the index in Groupings of the counts from which those by this one are added up.
-func (by Grouping) Kept() int {
-	if i := slices.Index(Groupings[:], by); i >= 0 {
+// StoredIndex is the index in Groupings of the counts from which those by this one are added up.
+func (by Grouping) StoredIndex() int {
+	if i := slices.Index(StoredGroupings[:], by); i >= 0 {
 		return i
 	}
-	return len(Groupings) - 1
+	return len(StoredGroupings) - 1
 }
 
-// Of is a group without what it is not grouped by.
-func (by Grouping) Of(g Group) Group {
+// Reduce is a group without what it is not grouped by.
+func (by Grouping) Reduce(g Group) Group {
 	if !by.Procedure {
 		g.Procedure = ""
 	}
@@ -230,12 +230,12 @@ type Key struct {
 // Sweep is one district to be swept, and from where.
 type Sweep struct {
 	District string
-	After    Mark
+	After    PageKey
 }
 
-// Mark is a place in an order of instants, then case ids; in that of a sweep the
+// PageKey is a place in an order of instants, then case ids; in that of a sweep the
 // instant is the sweep bound.
-type Mark struct {
+type PageKey struct {
 	At   time.Time
 	Case uuid.UUID
 }

@@ -12,15 +12,15 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Number is the district_id of a name: the first eight bytes of its SHA-256. It
+// DistrictID is the district_id of a name: the first eight bytes of its SHA-256. It
 // needs no look-up and no sequence, and is the same in every database.
-func Number(district string) int64 {
+func DistrictID(district string) int64 {
 	h := sha256.Sum256([]byte(district))
 	return int64(binary.BigEndian.Uint64(h[:]))
 }
 
-// Wrong says that a column holds what no store writes.
-func Wrong(column string) i18n.Text {
+// InvalidColumn says that a column holds what no store writes.
+func InvalidColumn(column string) i18n.Text {
 	return i18n.Textf("«%s» chứa giá trị không thể có", "«%s» holds what cannot be", column)
 }
 
@@ -28,7 +28,7 @@ func Wrong(column string) i18n.Text {
 // whoever reads the row says where it stands.
 type ID struct {
 	uuid.UUID
-	Wrong bool // no id, or zeroes instead of NULL
+	Invalid bool // no id, or zeroes instead of NULL
 }
 
 // Scan implements [sql.Scanner].
@@ -38,7 +38,7 @@ func (id *ID) Scan(value any) error {
 		return nil
 	}
 	err := id.UUID.Scan(value)
-	id.Wrong = err != nil || id.UUID == uuid.Nil
+	id.Invalid = err != nil || id.UUID == uuid.Nil
 	return nil
 }
 
@@ -46,25 +46,25 @@ func (id *ID) Scan(value any) error {
 // zero time. It may be wrong as an [ID] may: infinity is no time.
 type Instant struct {
 	time.Time
-	There bool // not NULL
-	Wrong bool // no instant, or the zero time instead of NULL
+	NotNull bool // not NULL
+	Invalid bool // no instant, or the zero time instead of NULL
 }
 
 // Scan implements [sql.Scanner].
 func (t *Instant) Scan(value any) error {
-	*t = Instant{There: value != nil}
+	*t = Instant{NotNull: value != nil}
 	switch at := value.(type) {
 	case time.Time:
 		t.Time = at.UTC()
 	case int64:
 		t.Time = time.UnixMicro(at).UTC()
 	}
-	t.Wrong = t.There && t.IsZero()
+	t.Invalid = t.NotNull && t.IsZero()
 	return nil
 }
 
-// Case is a row of the table cases.
-type Case struct {
+// CaseRow is a row of the table cases.
+type CaseRow struct {
 	CaseID  ID      `db:"case_id"`
 	Seq     int64   `db:"seq"`
 	At      Instant `db:"at"`
@@ -79,19 +79,19 @@ type Case struct {
 }
 
 // Row is what the row says; a *store.CorruptError for one that no store wrote.
-func (r *Case) Row(district string) (store.Row, error) {
+func (r *CaseRow) Row(district string) (store.Row, error) {
 	row := store.Row{
 		District: district, Case: r.CaseID.UUID, Seq: r.Seq, At: r.At.Time, Outcome: r.Outcome, Unit: r.Unit, Officer: r.Officer,
 		Follows: r.Follows.UUID, Wake: r.WakeAt.Time, Doc: r.Doc, Number: store.Number{Series: r.Series, Count: r.Number},
 	}
-	if r.CaseID.Wrong || r.At.Wrong || r.Follows.Wrong || r.WakeAt.Wrong {
-		return row, &store.CorruptError{District: district, Case: row.Case, Why: Wrong("cases")}
+	if r.CaseID.Invalid || r.At.Invalid || r.Follows.Invalid || r.WakeAt.Invalid {
+		return row, &store.CorruptError{District: district, Case: row.Case, Why: InvalidColumn("cases")}
 	}
 	return row, nil
 }
 
-// Entry is a row of the table journal.
-type Entry struct {
+// JournalRow is a row of the table journal.
+type JournalRow struct {
 	CaseID    ID     `db:"case_id"`
 	Seq       int64  `db:"seq"`
 	Position  int64  `db:"position"`
@@ -101,11 +101,11 @@ type Entry struct {
 }
 
 // Record is what the row says; a *store.CorruptError for one that no store wrote.
-func (r *Entry) Record(district string) (store.Record, error) {
+func (r *JournalRow) Record(district string) (store.Record, error) {
 	rec := store.Record{Case: r.CaseID.UUID, Position: r.Position, Seq: r.Seq, Bytes: r.Bytes, Command: r.CommandID.UUID}
 	copy(rec.Hash[:], r.Hash)
-	if r.CaseID.Wrong || r.CommandID.Wrong || len(r.Hash) != len(rec.Hash) {
-		return rec, &store.CorruptError{District: district, Case: rec.Case, Seq: r.Seq, Why: Wrong("journal")}
+	if r.CaseID.Invalid || r.CommandID.Invalid || len(r.Hash) != len(rec.Hash) {
+		return rec, &store.CorruptError{District: district, Case: rec.Case, Seq: r.Seq, Why: InvalidColumn("journal")}
 	}
 	return rec, nil
 }
@@ -122,8 +122,8 @@ type registered struct {
 func (r *registered) record(district string) (store.RegisterRecord, error) {
 	rec := store.RegisterRecord{Position: r.Position, At: r.At.Time, Kind: r.Kind, Bytes: r.Bytes}
 	copy(rec.Hash[:], r.Hash)
-	if r.At.Wrong || len(r.Hash) != len(rec.Hash) {
-		return rec, &store.CorruptError{District: district, Seq: r.Position, Why: Wrong("register")}
+	if r.At.Invalid || len(r.Hash) != len(rec.Hash) {
+		return rec, &store.CorruptError{District: district, Seq: r.Position, Why: InvalidColumn("register")}
 	}
 	return rec, nil
 }
@@ -144,8 +144,8 @@ func (r *definition) definition() store.Definition {
 	}
 }
 
-// Digits writes 64 hex digits as 32 bytes, never NULL; the port has checked them.
-func Digits(s string) []byte {
+// HexBytes writes 64 hex digits as 32 bytes, never NULL; the port has checked them.
+func HexBytes(s string) []byte {
 	b, _ := hex.DecodeString(s)
 	return append([]byte{}, b...)
 }

@@ -11,30 +11,30 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Steps are the SQL files of a store in the folder migration, numbered from 1. A released step
+// Migrations are the SQL files of a store in the folder migration, numbered from 1. A released step
 // never changes. A later step keeps whatever the previous release uses, because nodes of that
 // release may keep working while it is applied.
-type Steps struct{ fs.FS }
+type Migrations struct{ fs.FS }
 
-// Known is how many steps there are.
-func (s Steps) Known() (int64, error) {
+// Count is how many steps there are.
+func (s Migrations) Count() (int64, error) {
 	files, err := fs.Glob(s, "migration/*.sql")
 	return int64(len(files)), err
 }
 
-// Complete reports whether a database in which so many steps are done lacks none.
+// IsComplete reports whether a database in which so many steps are done lacks none.
 // ErrNewer: it has more than there are here.
-func (s Steps) Complete(done int64) (bool, error) {
-	known, err := s.Known()
+func (s Migrations) IsComplete(done int64) (bool, error) {
+	known, err := s.Count()
 	if err == nil && done > known {
 		err = fmt.Errorf("%w: %d steps are done on its schema, this one knows %d", store.ErrNewer, done, known)
 	}
 	return done == known, err
 }
 
-// Do does the steps that are left, each in a transaction of its own, so that whatever was
+// Apply does the steps that are left, each in a transaction of its own, so that whatever was
 // interrupted is finished by the next.
-func (s Steps) Do(ctx context.Context, dialect goose.Dialect, db *sql.DB, options ...goose.ProviderOption) error {
+func (s Migrations) Apply(ctx context.Context, dialect goose.Dialect, db *sql.DB, options ...goose.ProviderOption) error {
 	files, err := fs.Sub(s, "migration")
 	if err != nil {
 		return err

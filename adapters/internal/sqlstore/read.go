@@ -65,9 +65,9 @@ func New(get, all Query, instant func(time.Time) any, sql Statements) Reader {
 	return Reader{get, all, instant, sql}
 }
 
-// Page is how many rows a stream reads at a time, so that no read stays open while
+// PageSize is how many rows a stream reads at a time, so that no read stays open while
 // the caller works: it would keep dead rows, or the WAL, from being removed.
-const Page = 256
+const PageSize = 256
 
 // Clock reads the virtual clock; false where time is real.
 func (r *Reader) Clock(ctx context.Context) (now time.Time, virtual bool, err error) {
@@ -76,8 +76,8 @@ func (r *Reader) Clock(ctx context.Context) (now time.Time, virtual bool, err er
 	if errors.Is(err, store.ErrNotFound) {
 		return now, false, nil
 	}
-	if err == nil && at.Wrong {
-		err = &store.CorruptError{Why: Wrong("clock.now")}
+	if err == nil && at.Invalid {
+		err = &store.CorruptError{Why: InvalidColumn("clock.now")}
 	}
 	return at.Time, true, err
 }
@@ -95,8 +95,8 @@ func (r *Reader) Districts(ctx context.Context) ([]store.District, error) {
 	}
 	var all []store.District
 	for _, d := range rows {
-		if d.LastAt.Wrong {
-			return nil, &store.CorruptError{District: d.Name, Why: Wrong("district.last_at")}
+		if d.LastAt.Invalid {
+			return nil, &store.CorruptError{District: d.Name, Why: InvalidColumn("district.last_at")}
 		}
 		all = append(all, store.District{Name: d.Name, Log: d.LogSize, Register: d.RegisterSize, Last: d.LastAt.Time})
 	}
@@ -115,8 +115,8 @@ func (r *Reader) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error
 		if err != nil {
 			return nil, err
 		}
-		var found []Case
-		if err := r.all(ctx, &found, r.sql.CasesNamed, Number(district), string(list)); err != nil {
+		var found []CaseRow
+		if err := r.all(ctx, &found, r.sql.CasesNamed, DistrictID(district), string(list)); err != nil {
 			return nil, err
 		}
 		for i := range found {
@@ -139,11 +139,11 @@ func (r *Reader) List(ctx context.Context, q store.Query) ([]store.Row, error) {
 	if q.Limit < 1 {
 		return nil, fmt.Errorf("%w: limit %d", store.ErrInvalid, q.Limit)
 	}
-	statement, args := r.sql.Cases, []any{Number(q.District), q.After[:], q.Limit, q.Officer, int(q.Status)}
+	statement, args := r.sql.Cases, []any{DistrictID(q.District), q.After[:], q.Limit, q.Officer, int(q.Status)}
 	if q.Unit != "" {
 		statement, args = r.sql.CasesOfUnit, append(args, q.Unit)
 	}
-	var found []Case
+	var found []CaseRow
 	if err := r.all(ctx, &found, statement, args...); err != nil {
 		return nil, err
 	}
@@ -160,27 +160,27 @@ func (r *Reader) List(ctx context.Context, q store.Query) ([]store.Row, error) {
 
 // Swept is a case whose sweep bound was read.
 type Swept struct {
-	Case
+	CaseRow
 	SweepAt Instant `db:"sweep_at"`
 }
 
 // Due implements [store.Timers], but for the cases that it passes without anything
 // being due: the store has to move their bounds.
-func (r *Reader) Due(ctx context.Context, district string, after store.Mark, now time.Time, limit int) (due []store.Row, passed []Swept, next store.Mark, more bool, err error) {
+func (r *Reader) Due(ctx context.Context, district string, after store.PageKey, now time.Time, limit int) (due []store.Row, passed []Swept, next store.PageKey, more bool, err error) {
 	if limit < 1 {
 		return nil, nil, after, false, fmt.Errorf("%w: limit %d", store.ErrInvalid, limit)
 	}
 	var rows []Swept
-	if err := r.all(ctx, &rows, r.sql.Due, Number(district), r.instant(after.At), after.Case[:], r.instant(now), limit); err != nil {
+	if err := r.all(ctx, &rows, r.sql.Due, DistrictID(district), r.instant(after.At), after.Case[:], r.instant(now), limit); err != nil {
 		return nil, nil, after, false, err
 	}
 	for i := range rows {
 		c := &rows[i]
 		row, err := c.Row(district)
-		if c.SweepAt.Wrong {
-			return nil, nil, after, false, &store.CorruptError{District: district, Case: row.Case, Why: Wrong("cases.sweep_at")}
+		if c.SweepAt.Invalid {
+			return nil, nil, after, false, &store.CorruptError{District: district, Case: row.Case, Why: InvalidColumn("cases.sweep_at")}
 		}
-		after = store.Mark{At: c.SweepAt.Time, Case: row.Case}
+		after = store.PageKey{At: c.SweepAt.Time, Case: row.Case}
 		switch {
 		case err != nil:
 			due = append(due, store.Row{District: district, Case: row.Case})
@@ -198,8 +198,8 @@ func (r *Reader) Followers(ctx context.Context, district string, id uuid.UUID) (
 	return r.IDs(ctx, district, r.sql.Followers, id[:])
 }
 
-// Numbered implements [store.Cases].
-func (r *Reader) Numbered(ctx context.Context, district string, n store.Number) (uuid.UUID, error) {
+// CaseByNumber implements [store.Cases].
+func (r *Reader) CaseByNumber(ctx context.Context, district string, n store.Number) (uuid.UUID, error) {
 	ids, err := r.IDs(ctx, district, r.sql.Numbered, n.Series, n.Count)
 	if err == nil && len(ids) == 0 {
 		err = fmt.Errorf("number %s in %q: %w", n, district, store.ErrNotFound)
@@ -210,21 +210,21 @@ func (r *Reader) Numbered(ctx context.Context, district string, n store.Number) 
 	return ids[0], nil
 }
 
-// Ending implements [store.Cases].
-func (r *Reader) Ending(ctx context.Context, district string, n store.Number, limit int) ([]uuid.UUID, error) {
+// CasesByNumberEnd implements [store.Cases].
+func (r *Reader) CasesByNumberEnd(ctx context.Context, district string, n store.Number, limit int) ([]uuid.UUID, error) {
 	return r.IDs(ctx, district, r.sql.Ending, fmt.Sprintf("%04d", n.Count), n.Series, limit)
 }
 
 // IDs reads the ids of cases of a district.
 func (r *Reader) IDs(ctx context.Context, district, statement string, args ...any) ([]uuid.UUID, error) {
 	var rows []ID
-	if err := r.all(ctx, &rows, statement, append([]any{Number(district)}, args...)...); err != nil {
+	if err := r.all(ctx, &rows, statement, append([]any{DistrictID(district)}, args...)...); err != nil {
 		return nil, err
 	}
 	var ids []uuid.UUID
 	for _, id := range rows {
-		if id.Wrong {
-			return nil, &store.CorruptError{District: district, Why: Wrong("case_id")}
+		if id.Invalid {
+			return nil, &store.CorruptError{District: district, Why: InvalidColumn("case_id")}
 		}
 		ids = append(ids, id.UUID)
 	}
@@ -233,22 +233,22 @@ func (r *Reader) IDs(ctx context.Context, district, statement string, args ...an
 
 // Journal implements [store.Cases].
 func (r *Reader) Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {
-	return pages(district, store.Record{Seq: after}, (*Entry).Record, func(rows *[]Entry, last store.Record) error {
-		return r.all(ctx, rows, r.sql.Journal, Number(district), id[:], last.Seq, Page)
+	return pages(district, store.Record{Seq: after}, (*JournalRow).Record, func(rows *[]JournalRow, last store.Record) error {
+		return r.all(ctx, rows, r.sql.Journal, DistrictID(district), id[:], last.Seq, PageSize)
 	})
 }
 
 // Log implements [store.Cases].
 func (r *Reader) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
-	return pages(district, store.Record{Position: after}, (*Entry).Record, func(rows *[]Entry, last store.Record) error {
-		return r.all(ctx, rows, r.sql.Log, Number(district), last.Position, Page)
+	return pages(district, store.Record{Position: after}, (*JournalRow).Record, func(rows *[]JournalRow, last store.Record) error {
+		return r.all(ctx, rows, r.sql.Log, DistrictID(district), last.Position, PageSize)
 	})
 }
 
 // Register implements [store.Registers].
 func (r *Reader) Register(ctx context.Context, district string, after int64) iter.Seq2[store.RegisterRecord, error] {
 	return pages(district, store.RegisterRecord{Position: after}, (*registered).record, func(rows *[]registered, last store.RegisterRecord) error {
-		return r.all(ctx, rows, r.sql.Register, Number(district), last.Position, Page)
+		return r.all(ctx, rows, r.sql.Register, DistrictID(district), last.Position, PageSize)
 	})
 }
 
@@ -271,7 +271,7 @@ func pages[R, T any](district string, last T, value func(*R, string) (T, error),
 					return
 				}
 			}
-			if len(rows) < Page {
+			if len(rows) < PageSize {
 				return
 			}
 		}
@@ -280,8 +280,8 @@ func pages[R, T any](district string, last T, value func(*R, string) (T, error),
 
 // Command implements [store.Cases].
 func (r *Reader) Command(ctx context.Context, district string, command uuid.UUID) (store.Record, error) {
-	var e Entry
-	if err := r.get(ctx, &e, r.sql.Command, Number(district), command[:]); err != nil {
+	var e JournalRow
+	if err := r.get(ctx, &e, r.sql.Command, DistrictID(district), command[:]); err != nil {
 		return store.Record{}, fmt.Errorf("command %s in district %q: %w", command, district, err)
 	}
 	return e.Record(district)
@@ -289,7 +289,7 @@ func (r *Reader) Command(ctx context.Context, district string, command uuid.UUID
 
 // Cursor implements [store.Cursors].
 func (r *Reader) Cursor(ctx context.Context, district, reader string) (position int64, err error) {
-	err = r.get(ctx, &position, r.sql.Cursor, Number(district), reader)
+	err = r.get(ctx, &position, r.sql.Cursor, DistrictID(district), reader)
 	if errors.Is(err, store.ErrNotFound) {
 		return 0, nil
 	}
@@ -314,13 +314,13 @@ func (r *Reader) Cursors(ctx context.Context) (map[string]map[string]int64, erro
 	return all, err
 }
 
-// Asked implements [store.Summaries].
-func (r *Reader) Asked(ctx context.Context, district string) (map[uuid.UUID]string, error) {
+// AwaitingAnswer implements [store.Summaries].
+func (r *Reader) AwaitingAnswer(ctx context.Context, district string) (map[uuid.UUID]string, error) {
 	var rows []struct {
 		CaseID ID     `db:"case_id"`
 		Asked  string `db:"asked"`
 	}
-	err := r.all(ctx, &rows, r.sql.Asked, Number(district))
+	err := r.all(ctx, &rows, r.sql.Asked, DistrictID(district))
 	asked := map[uuid.UUID]string{}
 	for _, x := range rows {
 		asked[x.CaseID.UUID] = x.Asked
@@ -337,7 +337,7 @@ func (r *Reader) Outdated(ctx context.Context, district string, edition int64, n
 func (r *Reader) Count(ctx context.Context, districts []string, now time.Time, by store.Grouping) (map[string][]store.Count, error) {
 	names := map[int64]string{}
 	for _, name := range districts {
-		names[Number(name)] = name
+		names[DistrictID(name)] = name
 	}
 	list, err := json.Marshal(slices.Collect(maps.Keys(names)))
 	if err != nil {
@@ -348,7 +348,7 @@ func (r *Reader) Count(ctx context.Context, districts []string, now time.Time, b
 		District int64   `db:"district_id"`
 		LateAt   Instant `db:"late_at"`
 	}
-	err = r.all(ctx, &found, r.sql.Count, string(list), r.instant(now), by.Kept(), by.Procedure, by.Month, by.Unit, by.Found)
+	err = r.all(ctx, &found, r.sql.Count, string(list), r.instant(now), by.StoredIndex(), by.Procedure, by.Month, by.Unit, by.Found)
 	all := map[string][]store.Count{}
 	for i := range found {
 		f := &found[i]
@@ -358,30 +358,30 @@ func (r *Reader) Count(ctx context.Context, districts []string, now time.Time, b
 	return all, err
 }
 
-// Private implements [store.Privates].
-func (r *Reader) Private(ctx context.Context, district string, id uuid.UUID) ([]store.Private, error) {
+// Private implements [store.PrivateValues].
+func (r *Reader) Private(ctx context.Context, district string, id uuid.UUID) ([]store.PrivateValue, error) {
 	var rows []struct {
 		Seq   int64  `db:"seq"`
 		Name  string `db:"name"`
 		Salt  []byte `db:"salt"`
 		Value []byte `db:"value"`
 	}
-	if err := r.all(ctx, &rows, r.sql.Private, Number(district), id[:]); err != nil {
+	if err := r.all(ctx, &rows, r.sql.Private, DistrictID(district), id[:]); err != nil {
 		return nil, err
 	}
-	var all []store.Private
+	var all []store.PrivateValue
 	for _, p := range rows {
-		all = append(all, store.Private{Seq: p.Seq, Name: p.Name, Salt: p.Salt, Value: p.Value})
+		all = append(all, store.PrivateValue{Seq: p.Seq, Name: p.Name, Salt: p.Salt, Value: p.Value})
 	}
 	return all, nil
 }
 
-// Search implements [store.Privates].
+// Search implements [store.PrivateValues].
 func (r *Reader) Search(ctx context.Context, district, text string, limit int) ([]uuid.UUID, error) {
 	from, until := prefixed(text)
 	for rows := limit; ; rows *= 4 { // a case may have several such values
 		ids, err := r.IDs(ctx, district, r.sql.Search, from, until, rows)
-		if once := store.Once(ids, limit); err != nil || len(once) == limit || len(ids) < rows {
+		if once := store.Distinct(ids, limit); err != nil || len(once) == limit || len(ids) < rows {
 			return once, err
 		}
 	}
@@ -396,15 +396,15 @@ func prefixed(text string) (from, until []byte) {
 	return []byte(text), append([]byte(text), 0xff)
 }
 
-// Bearers implements [store.Privates].
-func (r *Reader) Bearers(ctx context.Context, district string, handle []byte, limit int) ([]uuid.UUID, error) {
+// CasesByHandle implements [store.PrivateValues].
+func (r *Reader) CasesByHandle(ctx context.Context, district string, handle []byte, limit int) ([]uuid.UUID, error) {
 	return r.IDs(ctx, district, r.sql.Bearers, handle, limit)
 }
 
 // Note implements [store.Notes].
 func (r *Reader) Note(ctx context.Context, kind, district, name string) ([]byte, error) {
 	var value []byte
-	err := r.get(ctx, &value, r.sql.Note, Number(district), kind, name)
+	err := r.get(ctx, &value, r.sql.Note, DistrictID(district), kind, name)
 	return value, err
 }
 
@@ -413,15 +413,15 @@ func (r *Reader) Notes(ctx context.Context, kind, district string) (all []store.
 	if district == "" {
 		err = r.all(ctx, &all, r.sql.AllNotes, kind)
 	} else {
-		err = r.all(ctx, &all, r.sql.Notes, Number(district), kind)
+		err = r.all(ctx, &all, r.sql.Notes, DistrictID(district), kind)
 	}
 	return all, err
 }
 
-// Secret implements [store.Privates].
+// Secret implements [store.PrivateValues].
 func (r *Reader) Secret(ctx context.Context, district string) ([]byte, error) {
 	var secret []byte
-	if err := r.get(ctx, &secret, r.sql.Secret, Number(district)); err != nil {
+	if err := r.get(ctx, &secret, r.sql.Secret, DistrictID(district)); err != nil {
 		return nil, fmt.Errorf("district %q: %w", district, err)
 	}
 	return secret, nil
@@ -443,15 +443,15 @@ func (r *Reader) ListDefinitions(ctx context.Context, after int) ([]store.Defini
 // never stands for no instant in the columns due_at and again_at, where none comes last.
 var never = time.Date(9999, time.December, 31, 23, 59, 59, 999_999_000, time.UTC)
 
-// NoneLast is what stands in those columns.
-func NoneLast(t time.Time) time.Time {
+// OrNever is what stands in those columns.
+func OrNever(t time.Time) time.Time {
 	if t.IsZero() {
 		return never
 	}
 	return t
 }
 
-// instant is what was written by NoneLast.
+// instant is what was written by OrNever.
 func (t *Instant) instant() time.Time {
 	if t.Before(never) {
 		return t.Time
@@ -494,26 +494,26 @@ func (r *Reader) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.S
 			spans[i].Until = never
 		}
 	}
-	after := store.Mark{At: spans[q.Order].From}
+	after := store.PageKey{At: spans[q.Order].From}
 	switch {
 	case q.After != nil:
-		after = store.Mark{At: NoneLast(q.After.At), Case: q.After.Case}
-	case q.Latest:
+		after = store.PageKey{At: OrNever(q.After.At), Case: q.After.Case}
+	case q.Descending:
 		after.At = spans[q.Order].Until
 	}
-	args := []any{Number(q.District), r.instant(after.At), after.Case[:], q.Limit, q.Officer, int(q.Status), q.Unit, q.Procedure, q.State, q.Outcome, nil}
+	args := []any{DistrictID(q.District), r.instant(after.At), after.Case[:], q.Limit, q.Officer, int(q.Status), q.Unit, q.Procedure, q.State, q.Outcome, nil}
 	if !q.Late.IsZero() {
 		args[10] = r.instant(q.Late)
 	}
 	for _, by := range []store.Order{store.ByDue, store.ByOpening, store.ByChange} {
 		args = append(args, r.instant(spans[by].From), r.instant(spans[by].Until))
 	}
-	if q.Sought != (store.Sought{}) {
-		for _, text := range q.Sought.Texts {
+	if q.Search != (store.SearchTerms{}) {
+		for _, text := range q.Search.Prefixes {
 			from, until := prefixed(text)
 			args = append(args, from, until)
 		}
-		args = append(args, fmt.Sprintf("%04d", q.Sought.End.Count), q.Sought.End.Series)
+		args = append(args, fmt.Sprintf("%04d", q.Search.NumberEnd.Count), q.Search.NumberEnd.Series)
 	}
 	var found []summary
 	if err := r.all(ctx, &found, r.ordered(&q), args...); err != nil {
@@ -521,9 +521,9 @@ func (r *Reader) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.S
 	}
 	rows := make([]store.Summary, len(found))
 	for i, f := range found {
-		rows[i] = store.Summary{Case: f.CaseID.UUID, Seq: f.Seq, Edition: f.Edition, Again: f.AgainAt.instant(), Procedure: f.Procedure, State: f.State, Outcome: f.Outcome,
+		rows[i] = store.Summary{Case: f.CaseID.UUID, Seq: f.Seq, Edition: f.Edition, RefreshAt: f.AgainAt.instant(), Procedure: f.Procedure, State: f.State, Outcome: f.Outcome,
 			Unit: f.Unit, Officer: f.Officer, Month: f.Month, Opened: f.OpenedAt.Time, Changed: f.ChangedAt.Time, Due: f.DueAt.instant(), Late: f.LateAt.Time,
-			Settled: f.SettledAt.Time, SettledLate: f.Late, Found: f.Found, Asked: f.Asked}
+			Settled: f.SettledAt.Time, SettledLate: f.Late, Found: f.Found, AwaitsAnswerFrom: f.Asked}
 	}
 	return rows, nil
 }
@@ -534,9 +534,9 @@ func (r *Reader) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.S
 func (r *Reader) ordered(q *store.SummaryQuery) string {
 	open := q.Status == store.Open || q.Unit != "" || q.Officer != "" || !q.Late.IsZero() || q.Due != (store.Span{})
 	column := [...]string{store.ByOpening: "opened_at", store.ByDue: "due_at", store.ByChange: "changed_at"}[q.Order]
-	if q.Sought != (store.Sought{}) {
+	if q.Search != (store.SearchTerms{}) {
 		after, latest := ">", ""
-		if q.Latest {
+		if q.Descending {
 			after, latest = "<", " desc"
 		}
 		return strings.NewReplacer("(o.opened_at, o.case_id) >", "(o."+column+", o.case_id) "+after, "by o.opened_at, o.case_id", "by o."+column+latest+", o.case_id"+latest,
@@ -557,7 +557,7 @@ func (r *Reader) ordered(q *store.SummaryQuery) string {
 		}
 	}
 	after := ">"
-	if q.Latest {
+	if q.Descending {
 		after, by = "<", strings.Replace(by, ",", " desc,", 1)+" desc"
 	}
 	procedure := "'' or procedure"

@@ -12,8 +12,8 @@ import (
 // A cluster takes the settings it is given, keeps what was committed over a
 // crash, and leaves nothing behind.
 func TestACluster(t *testing.T) {
-	if os.Getenv(pgtest.Switch) == "" {
-		t.Skipf("SKIPPED: needs PostgreSQL; install it and set %s=1", pgtest.Switch)
+	if os.Getenv(pgtest.EnvEnable) == "" {
+		t.Skipf("SKIPPED: needs PostgreSQL; install it and set %s=1", pgtest.EnvEnable)
 	}
 	c, err := pgtest.NewCluster("shared_buffers = 48MB", "work_mem = 3MB")
 	if err != nil {

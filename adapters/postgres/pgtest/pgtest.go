@@ -22,12 +22,12 @@ import (
 	"time"
 )
 
-// Variable is the environment variable with the address of a server on which
+// EnvDSN is the environment variable with the address of a server on which
 // tests may create databases and roles.
-const Variable = "MOTCUA_TEST_POSTGRES_DSN"
+const EnvDSN = "MOTCUA_TEST_POSTGRES_DSN"
 
-// Switch, set to anything, lets tests start a server of their own.
-const Switch = "MOTCUA_TEST_POSTGRES"
+// EnvEnable, set to anything, lets tests start a server of their own.
+const EnvEnable = "MOTCUA_TEST_POSTGRES"
 
 var shared struct {
 	once    sync.Once
@@ -47,8 +47,8 @@ func OwnCluster(t testing.TB) *Cluster {
 }
 
 func clusterIfAllowed() (*Cluster, error) {
-	if os.Getenv(Switch) == "" {
-		return nil, fmt.Errorf("%w: %s is not set", ErrMissing, Switch)
+	if os.Getenv(EnvEnable) == "" {
+		return nil, fmt.Errorf("%w: %s is not set", ErrMissing, EnvEnable)
 	}
 	return NewCluster()
 }
@@ -57,7 +57,7 @@ func clusterIfAllowed() (*Cluster, error) {
 func skipOrFail(t testing.TB, err error) {
 	t.Helper()
 	if errors.Is(err, ErrMissing) {
-		t.Skipf("SKIPPED: %v; install postgresql and set %s=1, or set %s", err, Switch, Variable)
+		t.Skipf("SKIPPED: %v; install postgresql and set %s=1, or set %s", err, EnvEnable, EnvDSN)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -71,7 +71,7 @@ func skipOrFail(t testing.TB, err error) {
 func Start(t testing.TB) string {
 	t.Helper()
 	shared.once.Do(func() {
-		if shared.address = os.Getenv(Variable); shared.address != "" {
+		if shared.address = os.Getenv(EnvDSN); shared.address != "" {
 			return
 		}
 		var c *Cluster
@@ -107,7 +107,7 @@ func create(t testing.TB, address, how string) string {
 	if err := Exec(server, `create database `+name+how); err != nil {
 		t.Fatal(err)
 	}
-	if os.Getenv(Variable) != "" { // else it goes with the cluster
+	if os.Getenv(EnvDSN) != "" { // else it goes with the cluster
 		t.Cleanup(func() {
 			if err := Exec(server, `drop database if exists `+name+` with (force)`); err != nil {
 				t.Logf("drop: %v", err)

@@ -25,7 +25,7 @@ func TestEachTestHasADatabaseOfItsOwn(t *testing.T) {
 
 func TestAClusterSurvivesACrashAndLeavesNothing(t *testing.T) {
 	address := pgtest.Start(t) // skips where there is none
-	if os.Getenv(pgtest.Variable) != "" {
+	if os.Getenv(pgtest.EnvDSN) != "" {
 		t.Skip("SKIPPED: the server is not this test's to crash: " + address)
 	}
 	c := pgtest.OwnCluster(t)

@@ -15,10 +15,10 @@ type Cut int
 // The ways of a network with a connection. In all of them what the server
 // answers is lost.
 const (
-	Quietly Cut = iota // an end of file, as from a balancer that goes
-	Hard               // a reset
-	Unheard            // what is sent on never arrives anywhere: no byte comes back
-	Unsaid             // the statement itself is swallowed: the server never sees it
+	CutEOF        Cut = iota // an end of file, as from a balancer that goes
+	CutReset                 // a reset
+	CutBlackHole             // what is sent on never arrives anywhere: no byte comes back
+	CutBeforeSend            // the statement itself is swallowed: the server never sees it
 )
 
 // linger is how long the server does not know that a client was cut off.
@@ -66,9 +66,9 @@ func NewProxy(address string) (*Proxy, error) {
 // URL is the address of the database through the proxy.
 func (p *Proxy) URL() string { return p.address.String() }
 
-// Arm cuts the next connection that sends a text, a pause after it did, once.
+// CutOn cuts the next connection that sends a text, a pause after it did, once.
 // A text that is not met is forgotten with the next call; "" waits for none.
-func (p *Proxy) Arm(text string, how Cut, pause time.Duration) {
+func (p *Proxy) CutOn(text string, how Cut, pause time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.text, p.how, p.pause = []byte(text), how, pause
@@ -183,7 +183,7 @@ func (p *Proxy) calls(l *link) {
 		if met {
 			l.deaf.Store(true) // the answer is lost, however soon it comes
 		}
-		if !l.dumb.Load() && (!met || how != Unsaid) {
+		if !l.dumb.Load() && (!met || how != CutBeforeSend) {
 			_, _ = l.server.Write(b[:n])
 		}
 		if met {
@@ -199,11 +199,11 @@ func (p *Proxy) cut(l *link, how Cut) {
 	l.deaf.Store(true)
 	l.dumb.Store(true)
 	switch how {
-	case Unheard:
+	case CutBlackHole:
 		return
-	case Unsaid:
+	case CutBeforeSend:
 		_ = l.server.Close()
-	case Hard:
+	case CutReset:
 		_ = l.client.(*net.TCPConn).SetLinger(0)
 	}
 	_ = l.client.Close()

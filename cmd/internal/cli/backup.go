@@ -47,7 +47,7 @@ func (a *App) Backup(ctx context.Context, from *engine.Engine, to string, forAud
 	case isMistyped(to):
 		return made, openFailure(to, Create, store.ErrInvalid)
 	}
-	err = sqlite.Write(ctx, sqlite.Config{Path: to, Virtual: virtual}, forAudit,
+	err = sqlite.WriteAtomically(ctx, sqlite.Config{Path: to, Virtual: virtual}, forAudit,
 		func(s *sqlite.Store) error { return fill(s) }, func(s *sqlite.Store) error { return check(s) })
 	if errors.Is(err, fs.ErrExist) && forAudit {
 		return made, Bad(Quote(to)+" đã có và không phải bản sao để kiểm tra, không ghi đè; chọn tên khác", Quote(to)+" is there already and is no copy for an audit: it is left alone; choose another name")

@@ -129,7 +129,7 @@ func (s *storm) read(ctx context.Context, st *postgres.Store) (*books, error) {
 				s.ledger.fault("district %s: position %d follows %d", d.Name, rec.Position, position-1)
 				position = rec.Position
 			}
-			e, err := record.Entry(rec)
+			e, err := record.DecodeEntry(rec)
 			if err != nil {
 				return nil, err
 			}

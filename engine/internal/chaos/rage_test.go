@@ -49,7 +49,7 @@ func (s *storm) rage(ctx context.Context) error {
 
 // play does one thing, to a node if it is one of those.
 func (s *storm) play(ctx context.Context, card string, p *process) error {
-	cuts := []pgtest.Cut{pgtest.Quietly, pgtest.Hard}
+	cuts := []pgtest.Cut{pgtest.CutEOF, pgtest.CutReset}
 	how := cuts[s.r.IntN(len(cuts))]
 	switch card {
 	case "kill":
@@ -80,12 +80,12 @@ func (s *storm) play(ctx context.Context, card string, p *process) error {
 	case "cut one":
 		p.proxy.CutOne(how, s.r.IntN)
 	case "cut silently":
-		p.proxy.CutOne(pgtest.Unheard, s.r.IntN)
+		p.proxy.CutOne(pgtest.CutBlackHole, s.r.IntN)
 	case "cut all":
 		p.proxy.CutAll(how)
 	case "cut mid-commit":
-		how = []pgtest.Cut{pgtest.Quietly, pgtest.Hard, pgtest.Unsaid}[s.r.IntN(3)]
-		p.proxy.Arm("commit_v1", how, time.Duration(s.r.IntN(20))*time.Millisecond)
+		how = []pgtest.Cut{pgtest.CutEOF, pgtest.CutReset, pgtest.CutBeforeSend}[s.r.IntN(3)]
+		p.proxy.CutOn("commit_v1", how, time.Duration(s.r.IntN(20))*time.Millisecond)
 	case "rob":
 		return s.rob(ctx, s.spell())
 	}
@@ -146,7 +146,7 @@ func (s *storm) calm(ctx context.Context) {
 	for _, p := range s.nodes {
 		p.wake()
 		p.lie(0, 0)
-		p.proxy.Arm("", 0, 0)
+		p.proxy.CutOn("", 0, 0)
 	}
 	if len(s.ledger.broken()) > 0 {
 		return // there is enough to say already

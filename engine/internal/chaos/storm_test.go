@@ -181,4 +181,4 @@ func (s *storm) rob(ctx context.Context, keep time.Duration) error {
 	return nil
 }
 
-var _ store.Wall = (*postgres.Store)(nil) // nodes go by the server's clock
+var _ store.WallClock = (*postgres.Store)(nil) // nodes go by the server's clock

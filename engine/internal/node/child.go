@@ -119,16 +119,16 @@ func (n *Node) answerParent(ctx context.Context, c *casefile.Case, e *casefile.E
 
 // handedOn keeps beside an entry the personal values that its commitments
 // hide, taken from what lies beside the journal they come from.
-func handedOn(beside []store.Private) func(*casefile.Entry) []store.Private {
-	return func(e *casefile.Entry) []store.Private {
-		var out []store.Private
+func handedOn(beside []store.PrivateValue) func(*casefile.Entry) []store.PrivateValue {
+	return func(e *casefile.Entry) []store.PrivateValue {
+		var out []store.PrivateValue
 		for i := range e.Data {
 			if e.Data[i].Commitment.IsZero() {
 				continue
 			}
 			for _, p := range beside {
 				if record.Commitment(p.Salt, p.Value) == e.Data[i].Commitment {
-					out = append(out, store.Private{Name: e.Data[i].Name, Salt: p.Salt, Value: p.Value})
+					out = append(out, store.PrivateValue{Name: e.Data[i].Name, Salt: p.Salt, Value: p.Value})
 					break
 				}
 			}
@@ -136,7 +136,7 @@ func handedOn(beside []store.Private) func(*casefile.Entry) []store.Private {
 		for i := range e.Documents {
 			for _, p := range beside {
 				if record.Commitment(p.Salt, p.Value) == e.Documents[i].Commitment {
-					out = append(out, store.Private{Name: e.Documents[i].Name, Salt: p.Salt, Value: p.Value})
+					out = append(out, store.PrivateValue{Name: e.Documents[i].Name, Salt: p.Salt, Value: p.Value})
 					break
 				}
 			}
@@ -234,7 +234,7 @@ func (n *Node) openNoted(ctx context.Context, note store.Note) error {
 		if err != nil {
 			return err
 		}
-		e, err := record.Entry(rec)
+		e, err := record.DecodeEntry(rec)
 		if err != nil {
 			return err
 		}

@@ -184,7 +184,7 @@ func (c *copier) goOn(ctx context.Context) (again bool, err error) {
 			if err != nil {
 				return false, err
 			}
-			if e, err := record.Entry(rec); err == nil && e.Kind == casefile.Erased {
+			if e, err := record.DecodeEntry(rec); err == nil && e.Kind == casefile.Erased {
 				return true, nil
 			}
 		}
@@ -214,7 +214,7 @@ func (c *copier) register(ctx context.Context, l *copiedLog, after int64) error 
 	if err != nil {
 		return err
 	}
-	return c.to.Store.Adopt(ctx, l.Name, secret)
+	return c.to.Store.SetSecret(ctx, l.Name, secret)
 }
 
 // log copies the entries behind a position.
@@ -227,7 +227,7 @@ func (c *copier) log(ctx context.Context, l *copiedLog, after, all int64) error 
 		if rec.Position > l.Log {
 			break
 		}
-		e, err := record.Entry(rec)
+		e, err := record.DecodeEntry(rec)
 		if err != nil {
 			return err
 		}
@@ -302,7 +302,7 @@ func (c *copier) paper(ctx context.Context, to casefile.Commitment) error {
 		return err
 	}
 	c.done.Papers++
-	return c.how.Papers.Keep(ctx, name)
+	return c.how.Papers.Attach(ctx, name)
 }
 
 // copiedChange is a change as it stands in the log, or a part of one.
@@ -355,7 +355,7 @@ func (c *copier) commit(ctx context.Context, l *copiedLog, made []copiedChange, 
 		if err != nil {
 			return err
 		}
-		changes[i].Private = slices.DeleteFunc(beside, func(p store.Private) bool { return p.Seq <= k.seq || p.Seq > m.seq() })
+		changes[i].Private = slices.DeleteFunc(beside, func(p store.PrivateValue) bool { return p.Seq <= k.seq || p.Seq > m.seq() })
 	}
 	out, err := c.to.Store.Commit(ctx, changes)
 	if err != nil {
@@ -383,7 +383,7 @@ func (c *copier) commit(ctx context.Context, l *copiedLog, made []copiedChange, 
 }
 
 func isPart(n store.Number) bool {
-	_, _, part := n.Whole()
+	_, _, part := n.Parent()
 	return part
 }
 
@@ -440,7 +440,7 @@ func (c *copier) rowAfter(ctx context.Context, district string, m *copiedChange)
 	if err := casefile.Decide(f.machine, state.Calendar(f.Calendar), state.Timeline, f.Case, nil, f.At, &next); err != nil {
 		return store.Row{}, err
 	}
-	row, err := record.Row(f.Case, f.head)
+	row, err := record.EncodeCase(f.Case, f.head)
 	row.Wake = next.Wake
 	return row, err
 }
@@ -492,8 +492,8 @@ func (c *copier) finish(ctx context.Context) error {
 			return err
 		}
 	}
-	if s, ok := c.to.Store.(store.Dated); ok {
-		return s.Date(ctx, c.done.Copy)
+	if s, ok := c.to.Store.(store.CopyMarker); ok {
+		return s.MarkAsCopy(ctx, c.done.Copy)
 	}
 	return nil
 }
@@ -514,7 +514,7 @@ func (c *copier) summaries(ctx context.Context, l *copiedLog) error {
 			return err
 		}
 		if more = len(rows) == copyPage; len(rows) > 0 {
-			last := rows[len(rows)-1].In(q.Order)
+			last := rows[len(rows)-1].PageKey(q.Order)
 			q.After = &last
 		}
 		slices.SortFunc(rows, func(a, b store.Summary) int { return bytes.Compare(a.Case[:], b.Case[:]) })

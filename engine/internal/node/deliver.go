@@ -115,7 +115,7 @@ func isLetter(e *casefile.Entry, parent bool) bool {
 func (d *districtWorker) open(rec store.Record, err error, faults *[]error) []message {
 	var e casefile.Entry
 	if err == nil {
-		e, err = record.Entry(rec)
+		e, err = record.DecodeEntry(rec)
 	}
 	if err != nil {
 		d.delivery.failed = append(d.delivery.failed, rec.Position)
@@ -222,7 +222,7 @@ func (n *Node) deliverLetter(ctx context.Context, l *message) (acted bool, _ err
 
 // send puts a message between cases to one of them. A refusal means that it
 // has no place there any more, or has reached it before: that is its end.
-func (n *Node) send(ctx context.Context, district, id string, cmd casefile.Command, at *casefile.Entry, keep func(*casefile.Entry) []store.Private) error {
+func (n *Node) send(ctx context.Context, district, id string, cmd casefile.Command, at *casefile.Entry, keep func(*casefile.Entry) []store.PrivateValue) error {
 	caseID, err := uuid.Parse(id)
 	if err != nil {
 		return fmt.Errorf("case id %q: %w", id, err)
@@ -322,7 +322,7 @@ func (n *Node) written(ch *store.Change, position int64, c *casefile.Case, entri
 			continue
 		}
 		// Read anew, for the other one is the caller's.
-		e, err := record.Entry(ch.Entries[i])
+		e, err := record.DecodeEntry(ch.Entries[i])
 		if err != nil {
 			return true // whoever reads the log will say so
 		}

@@ -41,7 +41,7 @@ type Request struct {
 	Prepare func(*procedure.Machine, *calendar.Calendar) (*casefile.Command, error)
 	// Keep says what lies beside the entry that the command makes; its Seq is
 	// filled in. Nil: nothing.
-	Keep func(*casefile.Entry) []store.Private
+	Keep func(*casefile.Entry) []store.PrivateValue
 	// Open says how the case is to be opened, of a Procedure in the version in
 	// force; nil for a case that exists.
 	Open      *casefile.Case
@@ -182,7 +182,7 @@ func (a *attempt) commit(ctx context.Context, c *loaded, made int) (store.Outcom
 	change := store.Change{Expect: c.Seq, Since: c.At, Register: c.district.Position, Fence: a.Fence}
 	head := c.head
 	for i := range a.buf.Entries {
-		rec, err := record.Of(head, &a.buf.Entries[i])
+		rec, err := record.EncodeEntry(head, &a.buf.Entries[i])
 		if err != nil {
 			return store.Outcome{}, err
 		}
@@ -190,7 +190,7 @@ func (a *attempt) commit(ctx context.Context, c *loaded, made int) (store.Outcom
 		change.Entries = append(change.Entries, rec)
 	}
 	var err error
-	if change.Row, err = record.Row(a.buf.After(), head); err != nil {
+	if change.Row, err = record.EncodeCase(a.buf.After(), head); err != nil {
 		return store.Outcome{}, err
 	}
 	if c.Seq == 0 {
@@ -328,11 +328,11 @@ func (a *attempt) empty(ctx context.Context, district *register.State) (*loaded,
 // open reads a row: the case it holds, and the procedure the case is pinned
 // to. A row of an older edition is folded again.
 func (n *Node) open(ctx context.Context, row *store.Row) (c *loaded, err error) {
-	if record.Outdated(row) {
+	if record.IsOutdated(row) {
 		return n.refold(ctx, row)
 	}
 	c = &loaded{number: row.Number}
-	if c.Case, c.head, err = record.Case(row); err == nil {
+	if c.Case, c.head, err = record.DecodeCase(row); err == nil {
 		c.machine, err = n.Machines.Get(ctx, c.Identity)
 	}
 	return c, err
@@ -388,7 +388,7 @@ func (n *Node) follow(ctx context.Context, district string, id uuid.UUID, seq in
 		if err != nil || rec.Seq > seq {
 			return err
 		}
-		e, err := record.Entry(rec)
+		e, err := record.DecodeEntry(rec)
 		if err != nil {
 			return err
 		}

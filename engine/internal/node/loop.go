@@ -74,7 +74,7 @@ func (n *Node) todo(ctx context.Context, patience time.Duration) (todo []*distri
 	if err := n.recall(ctx, districts, duties); err != nil {
 		return nil, next, err
 	}
-	bounds, err := n.Store.Next(ctx, sweeps)
+	bounds, err := n.Store.NextSweeps(ctx, sweeps)
 	if err != nil {
 		return nil, next, err
 	}

@@ -122,7 +122,7 @@ func (e *SkewError) Is(target error) bool { return target == store.ErrUnavailabl
 // nothing: one of the two is wrong.
 type clock struct {
 	local func() time.Time
-	wall  store.Wall // nil: the local clock is the clock
+	wall  store.WallClock // nil: the local clock is the clock
 	most  time.Duration
 
 	mu   sync.Mutex
@@ -137,7 +137,7 @@ type reading struct {
 
 func newClock(s store.Store, local func() time.Time, most time.Duration) *clock {
 	c := &clock{local: local, most: most}
-	if wall, ok := s.(store.Wall); ok && most >= 0 {
+	if wall, ok := s.(store.WallClock); ok && most >= 0 {
 		c.wall = wall
 	}
 	return c
@@ -176,7 +176,7 @@ func (c *clock) read(ctx context.Context, old *reading) (*reading, error) {
 	if r := c.last.Load(); r != old {
 		return r, nil // somebody was faster
 	}
-	said, err := c.wall.Wall(ctx)
+	said, err := c.wall.WallTime(ctx)
 	if err != nil && good {
 		return old, nil
 	}

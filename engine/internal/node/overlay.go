@@ -39,7 +39,7 @@ type Overlay struct {
 type overlayCase struct {
 	row     store.Row
 	entries []store.Record
-	private []store.Private
+	private []store.PrivateValue
 }
 
 // NewOverlay shows the store below as it stood at an instant: what bears a later one is
@@ -183,7 +183,7 @@ func (s *Overlay) fold(ctx context.Context, k store.Key) (store.Row, error) {
 		if err != nil {
 			return store.Row{}, err
 		}
-		e, err := record.Entry(rec)
+		e, err := record.DecodeEntry(rec)
 		if err == nil {
 			err = casefile.Apply(c, &e)
 		}
@@ -195,7 +195,7 @@ func (s *Overlay) fold(ctx context.Context, k store.Key) (store.Row, error) {
 	if c.Seq == 0 {
 		return store.Row{}, nil
 	}
-	row, err := record.Row(c, head)
+	row, err := record.EncodeCase(c, head)
 	if !c.Ended() {
 		row.Wake = c.At
 	}
@@ -313,7 +313,7 @@ func (s *Overlay) Journal(ctx context.Context, district string, id uuid.UUID, af
 // isLater reports whether an entry bears an instant after that as of which the store is
 // shown.
 func (s *Overlay) isLater(rec store.Record) (bool, error) {
-	e, err := record.Entry(rec)
+	e, err := record.DecodeEntry(rec)
 	return err == nil && e.At.After(s.at), err
 }
 
@@ -360,14 +360,14 @@ func (s *Overlay) Command(ctx context.Context, district string, command uuid.UUI
 
 // Due implements [store.Timers], of what nothing was done about in memory. Of the past
 // it returns every case that was open: none says by itself when it would have woken.
-func (s *Overlay) Due(ctx context.Context, district string, after store.Mark, now time.Time, limit int) (due []store.Row, next store.Mark, more bool, err error) {
+func (s *Overlay) Due(ctx context.Context, district string, after store.PageKey, now time.Time, limit int) (due []store.Row, next store.PageKey, more bool, err error) {
 	if !s.past {
 		rows, next, more, err := s.Store.Due(ctx, district, after, now, limit)
 		return slices.DeleteFunc(rows, func(r store.Row) bool { return s.changed(store.Key{District: district, Case: r.Case}) != nil }), next, more, err
 	}
 	due, err = s.List(ctx, store.Query{District: district, Status: store.Open, After: after.Case, Limit: limit})
 	if more = err == nil && len(due) == limit; more {
-		after = store.Mark{At: now, Case: due[limit-1].Case}
+		after = store.PageKey{At: now, Case: due[limit-1].Case}
 	}
 	return due, after, more, err
 }
@@ -387,8 +387,8 @@ func (s *Overlay) Register(ctx context.Context, district string, after int64) it
 	}
 }
 
-// Private implements [store.Privates]. What was erased since is not there.
-func (s *Overlay) Private(ctx context.Context, district string, id uuid.UUID) ([]store.Private, error) {
+// Private implements [store.PrivateValues]. What was erased since is not there.
+func (s *Overlay) Private(ctx context.Context, district string, id uuid.UUID) ([]store.PrivateValue, error) {
 	k := store.Key{District: district, Case: id}
 	all, err := s.Store.Private(ctx, district, id)
 	if err != nil {
@@ -402,14 +402,14 @@ func (s *Overlay) Private(ctx context.Context, district string, id uuid.UUID) ([
 		if err != nil {
 			return nil, err
 		}
-		all = slices.DeleteFunc(all, func(p store.Private) bool { return p.Seq > row[0].Seq })
+		all = slices.DeleteFunc(all, func(p store.PrivateValue) bool { return p.Seq > row[0].Seq })
 	}
 	if f := s.changed(k); f != nil {
 		all = append(all, f.private...)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return slices.DeleteFunc(all, func(p store.Private) bool { return slices.Contains(s.erased[k], p.Name) }), nil
+	return slices.DeleteFunc(all, func(p store.PrivateValue) bool { return slices.Contains(s.erased[k], p.Name) }), nil
 }
 
 // Erase shows values of these names no longer. The store below still has them.
@@ -454,12 +454,12 @@ func (s *Overlay) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.
 	return s.Store.Summaries(ctx, q)
 }
 
-// Asked implements [store.Summaries].
-func (s *Overlay) Asked(ctx context.Context, district string) (map[uuid.UUID]string, error) {
+// AwaitingAnswer implements [store.Summaries].
+func (s *Overlay) AwaitingAnswer(ctx context.Context, district string) (map[uuid.UUID]string, error) {
 	if s.past {
 		return nil, nil
 	}
-	return s.Store.Asked(ctx, district)
+	return s.Store.AwaitingAnswer(ctx, district)
 }
 
 // Outdated implements [store.Summaries].
@@ -493,8 +493,8 @@ func (s *Overlay) Lease(context.Context, string, uuid.UUID, time.Duration) (int6
 	return 0, store.ErrReadOnly
 }
 
-// Adopt is refused.
-func (s *Overlay) Adopt(context.Context, string, []byte) error { return store.ErrReadOnly }
+// SetSecret is refused.
+func (s *Overlay) SetSecret(context.Context, string, []byte) error { return store.ErrReadOnly }
 
 // Advance is refused: the instant is that of the question.
 func (s *Overlay) Advance(context.Context, time.Time) error { return store.ErrReadOnly }

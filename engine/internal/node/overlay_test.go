@@ -12,7 +12,7 @@ import (
 // What the overlay does not replace goes to the store below. So each method of the port
 // is known here: one that writes must be replaced, and is not to be listed.
 func TestNothingThatWritesReachesTheStoreBelow(t *testing.T) {
-	reads := []string{"Bearers", "Count", "Ending", "ListDefinitions", "Next", "Note", "Notes", "Numbered", "Search", "Secret"}
+	reads := []string{"CasesByHandle", "Count", "CasesByNumberEnd", "ListDefinitions", "NextSweeps", "Note", "Notes", "CaseByNumber", "Search", "Secret"}
 	port, own := reflect.TypeFor[store.Store](), reflect.TypeFor[*Overlay]()
 	for i := range port.NumMethod() {
 		name := port.Method(i).Name

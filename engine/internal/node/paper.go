@@ -32,7 +32,7 @@ func (n *Node) KeepPapers(ctx context.Context, e *casefile.Entry) {
 	}
 	ctx = context.WithoutCancel(ctx) // the entry is durable, whatever its caller does
 	for _, d := range e.Documents {
-		if err := n.Papers.Keep(ctx, PaperName(d.Commitment)); err != nil {
+		if err := n.Papers.Attach(ctx, PaperName(d.Commitment)); err != nil {
 			n.fault(ctx, "a paper that was handed in cannot be kept", "", err)
 		}
 	}
@@ -60,7 +60,7 @@ func (n *Node) removePapers(ctx context.Context, from store.Papers, id uuid.UUID
 func (n *Node) named(ctx context.Context, paper casefile.Commitment, but uuid.UUID) (bool, error) {
 	districts, err := n.Store.Districts(ctx)
 	for _, d := range districts {
-		cases, err := n.Store.Search(ctx, d.Name, string(record.FoundPaper("", paper).Value), 2)
+		cases, err := n.Store.Search(ctx, d.Name, string(record.PaperSearchValue("", paper).Value), 2)
 		if err != nil || slices.ContainsFunc(cases, func(id uuid.UUID) bool { return id != but }) {
 			return err == nil, err
 		}
@@ -82,7 +82,7 @@ func (n *Node) dropPapers(ctx context.Context) {
 
 // dropOlder spares what a case names, in whatever district.
 func (n *Node) dropOlder(ctx context.Context, now time.Time) error {
-	old, err := n.Papers.New(ctx, now.Add(-PaperLife-sweepPapers))
+	old, err := n.Papers.Unattached(ctx, now.Add(-PaperLife-sweepPapers))
 	if err != nil {
 		return err
 	}
@@ -97,7 +97,7 @@ func (n *Node) dropOlder(ctx context.Context, now time.Time) error {
 		}
 		end := n.Papers.Remove
 		if named {
-			end = n.Papers.Keep
+			end = n.Papers.Attach
 		}
 		if err := end(ctx, name); err != nil {
 			return err

@@ -60,7 +60,7 @@ func (r *Reckoner) District(ctx context.Context, district string) error {
 	if r.whole[district] {
 		return nil
 	}
-	mark, more := store.Mark{}, true
+	mark, more := store.PageKey{}, true
 	for more {
 		var due []store.Row
 		var err error
@@ -96,7 +96,7 @@ func (r *Reckoner) untold(ctx context.Context, district string) error {
 		if err != nil {
 			return err
 		}
-		if e, err := record.Entry(rec); err != nil || !isLetter(&e, true) {
+		if e, err := record.DecodeEntry(rec); err != nil || !isLetter(&e, true) {
 			continue // whoever reads the case will say what is wrong with it
 		}
 		if err := r.one(ctx, store.Key{District: district, Case: rec.Case}); err != nil {
@@ -300,7 +300,7 @@ func (f *family) letters(ctx context.Context) (letters []message, err error) {
 			if rec.Position <= delivered {
 				continue
 			}
-			e, err := record.Entry(rec)
+			e, err := record.DecodeEntry(rec)
 			if err != nil {
 				return nil, err
 			}

@@ -275,10 +275,10 @@ func (n *Node) Summary(ctx context.Context, d *register.State, id uuid.UUID, now
 		return row, err
 	}
 	row.Edition, row.Month = edition(d), d.LatestCalendar().Local(c.Opened).Format("2006-01")
-	row.Found, row.Asked = indicators(found), asked(d, h, found)
+	row.Found, row.AwaitsAnswerFrom = indicators(found), asked(d, h, found)
 	row.Settled, row.SettledLate = measure.SettledAt(h)
 	if !c.Ended() {
-		row.Again, row.Late = now.Add(renewal), late(m, c)
+		row.RefreshAt, row.Late = now.Add(renewal), late(m, c)
 	}
 	return row, nil
 }

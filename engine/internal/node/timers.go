@@ -28,17 +28,17 @@ const (
 
 // lowerMark is where the next sweep of a district begins. What lies before was
 // swept, and dead entries of an index there are not walked again.
-func (n *Node) lowerMark(d *districtWorker, now time.Time) store.Mark {
+func (n *Node) lowerMark(d *districtWorker, now time.Time) store.PageKey {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if n.Virtual || d.swept.IsZero() || now.Sub(d.whole) >= trail {
-		return store.Mark{}
+		return store.PageKey{}
 	}
-	return store.Mark{At: d.swept.Add(-trail)}
+	return store.PageKey{At: d.swept.Add(-trail)}
 }
 
 // sweptFrom notes a sweep that came to its end.
-func (d *districtWorker) sweptFrom(from store.Mark, now time.Time) {
+func (d *districtWorker) sweptFrom(from store.PageKey, now time.Time) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.swept = now

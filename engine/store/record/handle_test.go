@@ -34,7 +34,7 @@ func TestANumberIsOneWord(t *testing.T) {
 		"+84 912.345 - 678":         "0912345678",
 		"001 190, 0912 345":         "001190 0912345",
 	} {
-		if got := strings.Join(record.Words(text), " "); got != want {
+		if got := strings.Join(record.SearchWords(text), " "); got != want {
 			t.Errorf("%q is looked for as %q", text, got)
 		}
 	}

@@ -4,8 +4,8 @@
 //
 // It decides nothing, and writes to no store.
 //
-//	rec, err := record.Of(prev, &entry)  // bytes, hash and the columns beside them
-//	row, err := record.Row(c, rec.Hash)  // the case as a cache of the fold
+//	rec, err := record.EncodeEntry(prev, &entry)  // bytes, hash and the columns beside them
+//	row, err := record.EncodeCase(c, rec.Hash)  // the case as a cache of the fold
 package record
 
 import (
@@ -29,13 +29,13 @@ import (
 // hash of the last entry and the case as casefile encodes it.
 const Codec = byte(casefile.CaseCodecVersion)
 
-// Outdated reports whether a row's document is of an edition before this one. Such
+// IsOutdated reports whether a row's document is of an edition before this one. Such
 // a case is folded again from its journal, whatever the document says.
-func Outdated(row *store.Row) bool { return len(row.Doc) > 0 && row.Doc[0] < Codec }
+func IsOutdated(row *store.Row) bool { return len(row.Doc) > 0 && row.Doc[0] < Codec }
 
-// Row writes a case, whose last entry has the hash head, as a store keeps it; its
+// EncodeCase writes a case, whose last entry has the hash head, as a store keeps it; its
 // wake-up apart, which no fold knows.
-func Row(c *casefile.Case, head [32]byte) (store.Row, error) {
+func EncodeCase(c *casefile.Case, head [32]byte) (store.Row, error) {
 	r := store.Row{
 		District: c.District, Seq: c.Seq, At: c.At, Outcome: string(c.Outcome),
 		Unit: c.Holder.Unit, Officer: c.Holder.Officer,
@@ -60,9 +60,9 @@ func Summary(m *procedure.Machine, c *casefile.Case) (store.Summary, error) {
 	return s, err
 }
 
-// Case reads the case of a row of this edition, and the hash of its last entry.
+// DecodeCase reads the case of a row of this edition, and the hash of its last entry.
 // The error is a *store.CorruptError.
-func Case(row *store.Row) (c *casefile.Case, head [32]byte, err error) {
+func DecodeCase(row *store.Row) (c *casefile.Case, head [32]byte, err error) {
 	err = fmt.Errorf("the document of the row is too short, or of another edition than %d", Codec)
 	if doc := row.Doc; len(doc) > 1+len(head) && doc[0] == Codec {
 		head = [32]byte(doc[1:])
@@ -74,8 +74,8 @@ func Case(row *store.Row) (c *casefile.Case, head [32]byte, err error) {
 	return c, head, err
 }
 
-// Of writes an entry as a store keeps it, after one of the given hash.
-func Of(prev [32]byte, e *casefile.Entry) (store.Record, error) {
+// EncodeEntry writes an entry as a store keeps it, after one of the given hash.
+func EncodeEntry(prev [32]byte, e *casefile.Entry) (store.Record, error) {
 	r := store.Record{Seq: e.Seq}
 	if e.Command != "" {
 		var err error
@@ -88,8 +88,8 @@ func Of(prev [32]byte, e *casefile.Entry) (store.Record, error) {
 	return r, nil
 }
 
-// Entry reads the entry of a record. The error is a *store.CorruptError.
-func Entry(rec store.Record) (casefile.Entry, error) {
+// DecodeEntry reads the entry of a record. The error is a *store.CorruptError.
+func DecodeEntry(rec store.Record) (casefile.Entry, error) {
 	_, e, err := casefile.DecodeEntry(rec.Bytes)
 	if err != nil {
 		return e, &store.CorruptError{Case: rec.Case, Seq: rec.Seq, Why: journal.Unreadable(err)}
@@ -149,10 +149,10 @@ func Salt(b []byte) (salt [32]byte) {
 // mostFound is how many bytes of a value cases are found by.
 const mostFound = 80
 
-// Words gives a text as cases are looked for: small letters and digits without
+// SearchWords gives a text as cases are looked for: small letters and digits without
 // diacritics, one blank between words. An identity or telephone number is one word,
 // however it is written.
-func Words(text string) []string {
+func SearchWords(text string) []string {
 	var words []string
 	inNumber := false                                                            // the word before is one, and no comma has ended it
 	for typed := range strings.FieldsSeq(strings.ReplaceAll(text, "+84", "0")) { // a call from abroad
@@ -171,25 +171,25 @@ func Words(text string) []string {
 	return words
 }
 
-// FoundPaper is by what the case is found that names a paper, under the name of a document
+// PaperSearchValue is by what the case is found that names a paper, under the name of a document
 // there. No text that people type begins as it does.
-func FoundPaper(name string, to casefile.Commitment) store.Private {
-	return store.Private{Name: store.FoundName + "#" + name, Value: append([]byte{0}, to[:]...)}
+func PaperSearchValue(name string, to casefile.Commitment) store.PrivateValue {
+	return store.PrivateValue{Name: store.SearchPrefix + "#" + name, Value: append([]byte{0}, to[:]...)}
 }
 
-// Found is by what a case is found by one of its personal values: its words, and the
+// SearchValues is by what a case is found by one of its personal values: its words, and the
 // same from the last to the first, since people are called by their last name. Both lie
 // beside the value and go with it.
-func Found(name, value string) []store.Private {
-	words := Words(value)
+func SearchValues(name, value string) []store.PrivateValue {
+	words := SearchWords(value)
 	if len(words) == 0 {
 		return nil
 	}
-	one := func(mark string) store.Private {
+	one := func(mark string) store.PrivateValue {
 		text := strings.Join(words, " ")
-		return store.Private{Name: store.FoundName + mark + name, Value: []byte(text[:min(len(text), mostFound)])}
+		return store.PrivateValue{Name: store.SearchPrefix + mark + name, Value: []byte(text[:min(len(text), mostFound)])}
 	}
-	found := []store.Private{one(">")}
+	found := []store.PrivateValue{one(">")}
 	if len(words) > 1 {
 		slices.Reverse(words)
 		found = append(found, one("<"))

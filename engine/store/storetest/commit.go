@@ -254,8 +254,8 @@ func poison(t testing.TB, s store.Store) {
 		"a register before its beginning":   func(c *store.Change) { c.Register = -1 },
 		"no case":                           func(c *store.Change) { c.Row.Case = uuid.Nil },
 		"two commands":                      func(c *store.Change) { c.Entries[0].Command = cmd(777) },
-		"a private value of no entry":       func(c *store.Change) { c.Private = []store.Private{{Seq: 3, Name: "x"}} },
-		"a private value twice":             func(c *store.Change) { c.Private = []store.Private{{Seq: 1, Name: "x"}, {Seq: 1, Name: "x"}} },
+		"a private value of no entry":       func(c *store.Change) { c.Private = []store.PrivateValue{{Seq: 3, Name: "x"}} },
+		"a private value twice":             func(c *store.Change) { c.Private = []store.PrivateValue{{Seq: 1, Name: "x"}, {Seq: 1, Name: "x"}} },
 	}
 	n, entries := 0, int64(0)
 	for name, spoil := range breaks {

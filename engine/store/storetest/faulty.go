@@ -29,8 +29,8 @@ type Fault struct {
 	// Hang waits until the context of the call ends, instead of failing at
 	// once. A call whose context cannot end would hang for ever.
 	Hang bool
-	// Lasting fails every later call, too, as a store that is gone does.
-	Lasting bool
+	// Persistent fails every later call, too, as a store that is gone does.
+	Persistent bool
 }
 
 // Faulty wraps a store, counts the calls made to it, and fails or hangs the nth of them, before
@@ -69,8 +69,8 @@ func (s *Faulty) Calls() []string {
 	return append([]string(nil), s.ops...)
 }
 
-// Struck reports whether the fault has taken place since Inject.
-func (s *Faulty) Struck() bool {
+// Fired reports whether the fault has taken place since Inject.
+func (s *Faulty) Fired() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.struck
@@ -85,7 +85,7 @@ func (s *Faulty) enter(op string) (Fault, bool) {
 		return Fault{}, false
 	}
 	s.seen++
-	if s.seen != s.fault.Call && (!s.fault.Lasting || s.seen < s.fault.Call) {
+	if s.seen != s.fault.Call && (!s.fault.Persistent || s.seen < s.fault.Call) {
 		return Fault{}, false
 	}
 	s.struck = true
@@ -157,9 +157,9 @@ func (s *Faulty) List(ctx context.Context, q store.Query) ([]store.Row, error) {
 	return get(ctx, s, "List", func() ([]store.Row, error) { return s.inner.List(ctx, q) })
 }
 
-// Numbered implements [store.Cases].
-func (s *Faulty) Numbered(ctx context.Context, district string, n store.Number) (uuid.UUID, error) {
-	return get(ctx, s, "Numbered", func() (uuid.UUID, error) { return s.inner.Numbered(ctx, district, n) })
+// CaseByNumber implements [store.Cases].
+func (s *Faulty) CaseByNumber(ctx context.Context, district string, n store.Number) (uuid.UUID, error) {
+	return get(ctx, s, "CaseByNumber", func() (uuid.UUID, error) { return s.inner.CaseByNumber(ctx, district, n) })
 }
 
 // Followers implements [store.Cases].
@@ -183,7 +183,7 @@ func (s *Faulty) Command(ctx context.Context, district string, command uuid.UUID
 }
 
 // Due implements [store.Timers].
-func (s *Faulty) Due(ctx context.Context, district string, after store.Mark, now time.Time, limit int) (due []store.Row, next store.Mark, more bool, err error) {
+func (s *Faulty) Due(ctx context.Context, district string, after store.PageKey, now time.Time, limit int) (due []store.Row, next store.PageKey, more bool, err error) {
 	err = do(ctx, s, "Due", func() (err error) {
 		due, next, more, err = s.inner.Due(ctx, district, after, now, limit)
 		return err
@@ -194,9 +194,9 @@ func (s *Faulty) Due(ctx context.Context, district string, after store.Mark, now
 	return due, next, more, nil
 }
 
-// Next implements [store.Timers].
-func (s *Faulty) Next(ctx context.Context, sweeps []store.Sweep) ([]time.Time, error) {
-	return get(ctx, s, "Next", func() ([]time.Time, error) { return s.inner.Next(ctx, sweeps) })
+// NextSweeps implements [store.Timers].
+func (s *Faulty) NextSweeps(ctx context.Context, sweeps []store.Sweep) ([]time.Time, error) {
+	return get(ctx, s, "NextSweeps", func() ([]time.Time, error) { return s.inner.NextSweeps(ctx, sweeps) })
 }
 
 // Append implements [store.Registers].
@@ -219,39 +219,39 @@ func (s *Faulty) ListDefinitions(ctx context.Context, after int) ([]store.Defini
 	return get(ctx, s, "ListDefinitions", func() ([]store.Definition, error) { return s.inner.ListDefinitions(ctx, after) })
 }
 
-// Private implements [store.Privates].
-func (s *Faulty) Private(ctx context.Context, district string, id uuid.UUID) ([]store.Private, error) {
-	return get(ctx, s, "Private", func() ([]store.Private, error) { return s.inner.Private(ctx, district, id) })
+// Private implements [store.PrivateValues].
+func (s *Faulty) Private(ctx context.Context, district string, id uuid.UUID) ([]store.PrivateValue, error) {
+	return get(ctx, s, "Private", func() ([]store.PrivateValue, error) { return s.inner.Private(ctx, district, id) })
 }
 
-// Erase implements [store.Privates].
+// Erase implements [store.PrivateValues].
 func (s *Faulty) Erase(ctx context.Context, district string, id uuid.UUID, names ...string) (int, error) {
 	return get(ctx, s, "Erase", func() (int, error) { return s.inner.Erase(ctx, district, id, names...) })
 }
 
-// Search implements [store.Privates].
+// Search implements [store.PrivateValues].
 func (s *Faulty) Search(ctx context.Context, district, text string, limit int) ([]uuid.UUID, error) {
 	return get(ctx, s, "Search", func() ([]uuid.UUID, error) { return s.inner.Search(ctx, district, text, limit) })
 }
 
-// Ending implements [store.Cases].
-func (s *Faulty) Ending(ctx context.Context, district string, n store.Number, limit int) ([]uuid.UUID, error) {
-	return get(ctx, s, "Ending", func() ([]uuid.UUID, error) { return s.inner.Ending(ctx, district, n, limit) })
+// CasesByNumberEnd implements [store.Cases].
+func (s *Faulty) CasesByNumberEnd(ctx context.Context, district string, n store.Number, limit int) ([]uuid.UUID, error) {
+	return get(ctx, s, "CasesByNumberEnd", func() ([]uuid.UUID, error) { return s.inner.CasesByNumberEnd(ctx, district, n, limit) })
 }
 
-// Bearers implements [store.Privates].
-func (s *Faulty) Bearers(ctx context.Context, district string, handle []byte, limit int) ([]uuid.UUID, error) {
-	return get(ctx, s, "Bearers", func() ([]uuid.UUID, error) { return s.inner.Bearers(ctx, district, handle, limit) })
+// CasesByHandle implements [store.PrivateValues].
+func (s *Faulty) CasesByHandle(ctx context.Context, district string, handle []byte, limit int) ([]uuid.UUID, error) {
+	return get(ctx, s, "CasesByHandle", func() ([]uuid.UUID, error) { return s.inner.CasesByHandle(ctx, district, handle, limit) })
 }
 
-// Secret implements [store.Privates].
+// Secret implements [store.PrivateValues].
 func (s *Faulty) Secret(ctx context.Context, district string) ([]byte, error) {
 	return get(ctx, s, "Secret", func() ([]byte, error) { return s.inner.Secret(ctx, district) })
 }
 
-// Adopt implements [store.Privates].
-func (s *Faulty) Adopt(ctx context.Context, district string, secret []byte) error {
-	return do(ctx, s, "Adopt", func() error { return s.inner.Adopt(ctx, district, secret) })
+// SetSecret implements [store.PrivateValues].
+func (s *Faulty) SetSecret(ctx context.Context, district string, secret []byte) error {
+	return do(ctx, s, "SetSecret", func() error { return s.inner.SetSecret(ctx, district, secret) })
 }
 
 // PutNotes implements [store.Notes].
@@ -321,9 +321,9 @@ func (s *Faulty) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.S
 	return get(ctx, s, "Summaries", func() ([]store.Summary, error) { return s.inner.Summaries(ctx, q) })
 }
 
-// Asked implements [store.Summaries].
-func (s *Faulty) Asked(ctx context.Context, district string) (map[uuid.UUID]string, error) {
-	return get(ctx, s, "Asked", func() (map[uuid.UUID]string, error) { return s.inner.Asked(ctx, district) })
+// AwaitingAnswer implements [store.Summaries].
+func (s *Faulty) AwaitingAnswer(ctx context.Context, district string) (map[uuid.UUID]string, error) {
+	return get(ctx, s, "AwaitingAnswer", func() (map[uuid.UUID]string, error) { return s.inner.AwaitingAnswer(ctx, district) })
 }
 
 // Outdated implements [store.Summaries].

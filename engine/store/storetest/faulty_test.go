@@ -51,12 +51,12 @@ func TestTheNthCallFails(t *testing.T) {
 				f := storetest.NewFaulty(memory.New(memory.Config{}))
 				c.fault.Hang = hang
 				f.Inject(c.fault)
-				if _, err := f.Districts(ctx); err != nil || f.Struck() {
-					t.Fatalf("the first call: %v, struck %v", err, f.Struck())
+				if _, err := f.Districts(ctx); err != nil || f.Fired() {
+					t.Fatalf("the first call: %v, struck %v", err, f.Fired())
 				}
 				err := f.Append(ctx, "d1", 0, register())
-				if !errors.Is(err, storetest.ErrInjected) || !errors.Is(err, store.ErrUnavailable) || !f.Struck() {
-					t.Fatalf("the second call: %v, struck %v", err, f.Struck())
+				if !errors.Is(err, storetest.ErrInjected) || !errors.Is(err, store.ErrUnavailable) || !f.Fired() {
+					t.Fatalf("the second call: %v, struck %v", err, f.Fired())
 				}
 				if hang != errors.Is(err, context.DeadlineExceeded) {
 					t.Fatalf("hang %v, error %v", hang, err)
@@ -75,7 +75,7 @@ func TestTheNthCallFails(t *testing.T) {
 func TestOneMethodCountsOrALastingFault(t *testing.T) {
 	ctx := context.Background()
 	f := storetest.NewFaulty(memory.New(memory.Config{}))
-	f.Inject(storetest.Fault{Op: "Append", Call: 1, Lasting: true})
+	f.Inject(storetest.Fault{Op: "Append", Call: 1, Persistent: true})
 	if _, err := f.Districts(ctx); err != nil {
 		t.Fatal(err)
 	}

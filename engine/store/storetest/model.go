@@ -63,7 +63,7 @@ type modelDistrict struct {
 
 type modelCase struct {
 	row     store.Row
-	private []store.Private
+	private []store.PrivateValue
 }
 
 func (m *model) district(r *rapid.T) (string, *modelDistrict) {
@@ -117,7 +117,7 @@ func (m *model) draw(r *rapid.T, name string, d *modelDistrict) store.Change {
 		ch.Since, ch.Row.At = hour(expect), hour(expect+1)
 	}
 	if rapid.IntRange(0, 3).Draw(r, "private") == 0 {
-		ch.Private = []store.Private{{Seq: ch.Row.Seq, Name: "name", Salt: []byte{1}, Value: []byte("Lan")}}
+		ch.Private = []store.PrivateValue{{Seq: ch.Row.Seq, Name: "name", Salt: []byte{1}, Value: []byte("Lan")}}
 	}
 	if rapid.IntRange(0, 19).Draw(r, "malformed") == 0 {
 		ch.Row.Officer = "\x00"
@@ -227,7 +227,7 @@ func (m *model) compare(r *rapid.T) {
 		got, err := m.s.List(ctx, store.Query{District: name, Limit: 100})
 		ok(t, err)
 		same(t, "rows", got, want)
-		next := soonest(t, m.s, name, store.Mark{})
+		next := soonest(t, m.s, name, store.PageKey{})
 		for _, row := range want {
 			if bound := row.Wake; !bound.IsZero() && (next.IsZero() || next.After(bound) && next.After(row.At)) {
 				t.Fatalf("next bound %v, after the wake %v of %s", next, row.Wake, row.Case)

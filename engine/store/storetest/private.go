@@ -18,17 +18,17 @@ var privateChecks = []Check{
 	{Name: "private values come and go beside the journal", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1", "d2")
 		a := change("d1", id(1), 0, 2, cmd(1))
-		name := store.Private{Seq: 1, Name: "name", Salt: []byte{0, 1}, Value: []byte("Nguyễn Thị Lan")}
-		salt := store.Private{Seq: 2, Name: "command", Salt: []byte{9}}
-		a.Private = []store.Private{salt, name}
+		name := store.PrivateValue{Seq: 1, Name: "name", Salt: []byte{0, 1}, Value: []byte("Nguyễn Thị Lan")}
+		salt := store.PrivateValue{Seq: 2, Name: "command", Salt: []byte{9}}
+		a.Private = []store.PrivateValue{salt, name}
 		b := change("d1", id(1), 2, 1, cmd(2))
-		renamed := store.Private{Seq: 3, Name: "name", Salt: []byte{2}, Value: []byte("Lan")}
-		b.Private = []store.Private{renamed}
+		renamed := store.PrivateValue{Seq: 3, Name: "name", Salt: []byte{2}, Value: []byte("Lan")}
+		b.Private = []store.PrivateValue{renamed}
 		other := change("d2", id(1), 0, 1, cmd(3))
-		other.Private = []store.Private{name}
+		other.Private = []store.PrivateValue{name}
 		win(t, s, a, other)
 		win(t, s, b)
-		left := func(district string, want ...store.Private) {
+		left := func(district string, want ...store.PrivateValue) {
 			t.Helper()
 			got, err := s.Private(ctx, district, id(1))
 			ok(t, err)
@@ -57,7 +57,7 @@ var privateChecks = []Check{
 		enrol(t, s, "d1")
 		win(t, s, change("d1", id(1), 0, 1, cmd(1)))
 		stale := change("d1", id(1), 0, 1, cmd(2))
-		stale.Private = []store.Private{{Seq: 1, Name: "name", Value: []byte("x")}}
+		stale.Private = []store.PrivateValue{{Seq: 1, Name: "name", Value: []byte("x")}}
 		kind(t, commit(t, s, stale)[0], store.Conflict)
 		for _, district := range []string{"d1", "nowhere"} {
 			got, err := s.Private(ctx, district, id(1))
@@ -79,12 +79,12 @@ var privateChecks = []Check{
 			{"d2", store.HandleName, h}, {"d1", store.HandleName, h},
 		} {
 			a := change(c.district, id(i+1), 0, 1, cmd(i+1))
-			a.Private = []store.Private{{Seq: 1, Name: c.name, Value: c.value}}
+			a.Private = []store.PrivateValue{{Seq: 1, Name: c.name, Value: c.value}}
 			win(t, s, a)
 		}
 		found := func(district string, handle []byte, limit int, want ...uuid.UUID) {
 			t.Helper()
-			got, err := s.Bearers(ctx, district, handle, limit)
+			got, err := s.CasesByHandle(ctx, district, handle, limit)
 			ok(t, err)
 			same(t, "bearers", got, want)
 		}
@@ -105,9 +105,9 @@ var privateChecks = []Check{
 			{"d2", "@find>name", "nguyen van a"}, {"d1", "@find<phone", "0912"},
 		} {
 			a := change(c.district, id(i+1), 0, 1, cmd(i+1))
-			a.Private = []store.Private{{Seq: 1, Name: c.name, Value: []byte(c.value)}}
+			a.Private = []store.PrivateValue{{Seq: 1, Name: c.name, Value: []byte(c.value)}}
 			if i == 1 {
-				a.Private = append(a.Private, store.Private{Seq: 1, Name: "@find<name", Value: []byte("nguyen b")}, store.Private{Seq: 1, Name: "name", Value: []byte("B")})
+				a.Private = append(a.Private, store.PrivateValue{Seq: 1, Name: "@find<name", Value: []byte("nguyen b")}, store.PrivateValue{Seq: 1, Name: "name", Value: []byte("B")})
 			}
 			win(t, s, a)
 		}
@@ -127,7 +127,7 @@ var privateChecks = []Check{
 		found("nowhere", "nguyen", 9)
 		family := change("d1", id(6), 0, 1, cmd(6))
 		for i := range 9 {
-			family.Private = append(family.Private, store.Private{Seq: 1, Name: fmt.Sprint("@find>", i), Value: []byte("nguyen a")})
+			family.Private = append(family.Private, store.PrivateValue{Seq: 1, Name: fmt.Sprint("@find>", i), Value: []byte("nguyen a")})
 		}
 		win(t, s, family)
 		found("d1", "nguyen", 2, id(6), id(2))
@@ -163,14 +163,14 @@ var privateChecks = []Check{
 		enrol(t, s, "d1", "d2")
 		theirs, err := s.Secret(ctx, "d2")
 		ok(t, err)
-		ok(t, s.Adopt(ctx, "d1", theirs))
+		ok(t, s.SetSecret(ctx, "d1", theirs))
 		win(t, s, change("d1", id(1), 0, 1, cmd(1)))
-		is(t, s.Adopt(ctx, "d1", bytes.Repeat([]byte{7}, 32)), store.ErrConflict)
+		is(t, s.SetSecret(ctx, "d1", bytes.Repeat([]byte{7}, 32)), store.ErrConflict)
 		got, err := s.Secret(ctx, "d1")
 		ok(t, err)
 		same(t, "the secret", got, theirs)
-		is(t, s.Adopt(ctx, "nowhere", theirs), store.ErrNotFound)
-		is(t, s.Adopt(ctx, "d2", theirs[:31]), store.ErrInvalid)
+		is(t, s.SetSecret(ctx, "nowhere", theirs), store.ErrNotFound)
+		is(t, s.SetSecret(ctx, "d2", theirs[:31]), store.ErrInvalid)
 	}},
 }
 
@@ -233,8 +233,8 @@ var definitionChecks = []Check{
 	}},
 }
 
-// Papers checks that papers are kept as the port promises; p has none yet.
-func Papers(t *testing.T, p store.Papers) {
+// RunPapers checks that papers are kept as the port promises; p has none yet.
+func RunPapers(t *testing.T, p store.Papers) {
 	a, b, c := strings.Repeat("a1", 32), strings.Repeat("b2", 32), strings.Repeat("c3", 32)
 	put := func(name, text string) {
 		t.Helper()
@@ -250,13 +250,13 @@ func Papers(t *testing.T, p store.Papers) {
 		defer got.Close()
 		read, err := io.ReadAll(got)
 		ok(t, err)
-		if string(read) != text || got.Size != int64(len(text)) || got.Kept != kept || time.Since(got.Put) > time.Minute {
+		if string(read) != text || got.Size != int64(len(text)) || got.Attached != kept || time.Since(got.Stored) > time.Minute {
 			t.Errorf("%.4s is %q, %+v", name, read, got)
 		}
 	}
 	isNew := func(before time.Time, want ...string) {
 		t.Helper()
-		got, err := p.New(ctx, before)
+		got, err := p.Unattached(ctx, before)
 		ok(t, err)
 		same(t, "new papers", got, want)
 	}
@@ -272,11 +272,11 @@ func Papers(t *testing.T, p store.Papers) {
 	isNew(soon, a, b)
 	isNew(soon.Add(-time.Hour))
 
-	ok(t, p.Keep(ctx, a))
-	ok(t, p.Keep(ctx, a))
+	ok(t, p.Attach(ctx, a))
+	ok(t, p.Attach(ctx, a))
 	says(a, "scan", true)
 	isNew(soon, b)
-	is(t, p.Keep(ctx, c), store.ErrNotFound)
+	is(t, p.Attach(ctx, c), store.ErrNotFound)
 
 	torn := errors.New("the line was cut")
 	is(t, p.Put(ctx, func(w io.Writer) (string, error) {

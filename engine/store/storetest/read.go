@@ -222,12 +222,12 @@ var dueChecks = []Check{
 		wakes(t, s, hour(10), 0, 3)
 		wakes(t, s, hour(25), 0, 1, 3)
 		wakes(t, s, hour(99), 0, 1, 3, 4)
-		due, _, more, err := s.Due(ctx, "nowhere", store.Mark{}, hour(99), 5)
+		due, _, more, err := s.Due(ctx, "nowhere", store.PageKey{}, hour(99), 5)
 		ok(t, err)
 		if len(due) != 0 || more {
 			t.Errorf("%v due in an unknown district", due)
 		}
-		_, _, _, err = s.Due(ctx, "d1", store.Mark{}, hour(99), 0)
+		_, _, _, err = s.Due(ctx, "d1", store.PageKey{}, hour(99), 0)
 		is(t, err, store.ErrInvalid)
 	}},
 	{Name: "a wake that moves is found where it is", Run: func(t testing.TB, s store.Store) {
@@ -250,13 +250,13 @@ var dueChecks = []Check{
 		for i := range 6 {
 			sleeper(t, s, "d1", i, 0, hour(int64(10*(i+1))))
 		}
-		due, _, _, err := s.Due(ctx, "d1", store.Mark{At: hour(20), Case: id(999)}, hour(45), 100)
+		due, _, _, err := s.Due(ctx, "d1", store.PageKey{At: hour(20), Case: id(999)}, hour(45), 100)
 		ok(t, err)
 		same(t, "due", ids(due), []uuid.UUID{id(2), id(3)})
 		fired := change("d1", id(0), 1, 11, uuid.Nil) // its last entry at hour 12, past the wake it had
 		fired.Row.Wake = hour(50)
 		win(t, s, fired)
-		due, _, _, err = s.Due(ctx, "d1", store.Mark{At: hour(40), Case: id(999)}, hour(50), 100)
+		due, _, _, err = s.Due(ctx, "d1", store.PageKey{At: hour(40), Case: id(999)}, hour(50), 100)
 		ok(t, err)
 		same(t, "due", ids(due), []uuid.UUID{id(0), id(4)})
 	}},
@@ -265,7 +265,7 @@ var dueChecks = []Check{
 		next := func(want time.Time) {
 			t.Helper()
 			for range 10 { // a stale bound is corrected by sweeping at it
-				at := soonest(t, s, "d1", store.Mark{})
+				at := soonest(t, s, "d1", store.PageKey{})
 				if at.Equal(want) {
 					return
 				}
@@ -286,7 +286,7 @@ var dueChecks = []Check{
 		next(hour(30))
 		sleeper(t, s, "d1", 2, 1, time.Time{})
 		next(time.Time{})
-		if at := soonest(t, s, "nowhere", store.Mark{}); !at.IsZero() {
+		if at := soonest(t, s, "nowhere", store.PageKey{}); !at.IsZero() {
 			t.Errorf("next bound %v of an unknown district", at)
 		}
 	}},
@@ -296,13 +296,13 @@ var dueChecks = []Check{
 			sleeper(t, s, d, 1, 0, hour(int64(10+i)))
 			sleeper(t, s, d, 2, 0, hour(int64(20+i)))
 		}
-		next, err := s.Next(ctx, []store.Sweep{
-			{District: "d2", After: store.Mark{At: hour(11), Case: id(1)}}, {District: "nowhere"}, {District: "d1"},
-			{District: "d3"}, {District: "d1", After: store.Mark{At: hour(10), Case: id(0)}}, {District: "d1", After: store.Mark{At: hour(20), Case: id(2)}},
+		next, err := s.NextSweeps(ctx, []store.Sweep{
+			{District: "d2", After: store.PageKey{At: hour(11), Case: id(1)}}, {District: "nowhere"}, {District: "d1"},
+			{District: "d3"}, {District: "d1", After: store.PageKey{At: hour(10), Case: id(0)}}, {District: "d1", After: store.PageKey{At: hour(20), Case: id(2)}},
 		})
 		ok(t, err)
 		same(t, "next bounds", next, []time.Time{hour(21), {}, hour(10), {}, hour(10), {}})
-		none, err := s.Next(ctx, nil)
+		none, err := s.NextSweeps(ctx, nil)
 		ok(t, err)
 		same(t, "next bounds", len(none), 0)
 	}},
@@ -314,9 +314,9 @@ var dueChecks = []Check{
 }
 
 // soonest is the next bound of one district.
-func soonest(t testing.TB, s store.Store, district string, after store.Mark) time.Time {
+func soonest(t testing.TB, s store.Store, district string, after store.PageKey) time.Time {
 	t.Helper()
-	next, err := s.Next(ctx, []store.Sweep{{District: district, After: after}})
+	next, err := s.NextSweeps(ctx, []store.Sweep{{District: district, After: after}})
 	ok(t, err)
 	if len(next) != 1 {
 		t.Fatalf("%d answers about one sweep", len(next))
@@ -355,7 +355,7 @@ func wakes(t testing.TB, s store.Store, now time.Time, cases ...int) {
 func sweep(t testing.TB, s store.Store, district string, now time.Time, limit int) []store.Row {
 	t.Helper()
 	var all []store.Row
-	mark := store.Mark{}
+	mark := store.PageKey{}
 	for {
 		due, next, more, err := s.Due(ctx, district, mark, now, limit)
 		ok(t, err)

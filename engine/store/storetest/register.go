@@ -261,7 +261,7 @@ var numberChecks = []Check{
 			ok(t, err)
 			same(t, "number", row.Number.String(), want)
 			if want != "" {
-				found, err := s.Numbered(ctx, "d1", row.Number)
+				found, err := s.CaseByNumber(ctx, "d1", row.Number)
 				ok(t, err)
 				same(t, "case "+want, found, id(c))
 			}
@@ -271,7 +271,7 @@ var numberChecks = []Check{
 		same(t, "number of a part", row.Number.String(), "A-261201-0001.2")
 		ending := func(end store.Number, limit int, want ...uuid.UUID) {
 			t.Helper()
-			got, err := s.Ending(ctx, "d1", end, limit)
+			got, err := s.CasesByNumberEnd(ctx, "d1", end, limit)
 			ok(t, err)
 			same(t, "ending", got, want)
 		}
@@ -281,7 +281,7 @@ var numberChecks = []Check{
 		ending(store.Number{Series: "x", Count: 1}, 9)
 		ending(store.Number{Count: 77}, 9)
 		for _, none := range []store.Number{{Series: "A-261201-", Count: 6}, {Series: "A-261203-", Count: 1}, row.Number, {}} {
-			_, err := s.Numbered(ctx, "d1", none)
+			_, err := s.CaseByNumber(ctx, "d1", none)
 			is(t, err, store.ErrNotFound)
 		}
 		for _, bad := range []store.Number{{Count: 1}, {Series: "A-", Count: 1}, {Series: "A."}, {Series: "A-", Count: -1}} {
@@ -292,9 +292,9 @@ var numberChecks = []Check{
 	}},
 	{Name: "what comes after the last number of a series fails alone", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
-		for done := 0; done < store.MostOfSeries; {
+		for done := 0; done < store.MaxPerSeries; {
 			var batch []store.Change
-			for ; len(batch) < 1111 && done < store.MostOfSeries; done++ {
+			for ; len(batch) < 1111 && done < store.MaxPerSeries; done++ {
 				batch = append(batch, opening("d1", done, "A-"))
 			}
 			win(t, s, batch...)
@@ -307,9 +307,9 @@ var numberChecks = []Check{
 		is(t, commit(t, s, opening("d1", 10004, "A-"))[0].Err, store.ErrFull)
 		_, err := store.Case(ctx, s, "d1", id(10002))
 		is(t, err, store.ErrNotFound)
-		last, err := s.Numbered(ctx, "d1", store.Number{Series: "A-", Count: store.MostOfSeries})
+		last, err := s.CaseByNumber(ctx, "d1", store.Number{Series: "A-", Count: store.MaxPerSeries})
 		ok(t, err)
-		same(t, "the last", last, id(store.MostOfSeries-1))
+		same(t, "the last", last, id(store.MaxPerSeries-1))
 	}},
 	{Name: "of many who open at once each gets a number of their own", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
@@ -335,7 +335,7 @@ var numberChecks = []Check{
 		}
 		seen := map[uuid.UUID]bool{}
 		for n := range int64(each * callers) {
-			c, err := s.Numbered(ctx, "d1", store.Number{Series: "A-", Count: n + 1})
+			c, err := s.CaseByNumber(ctx, "d1", store.Number{Series: "A-", Count: n + 1})
 			ok(t, err)
 			seen[c] = true
 		}

@@ -15,7 +15,7 @@ func reopen(t *testing.T, s store.Store, again func(testing.TB, store.Store) sto
 	ok(t, s.Append(ctx, "d1", 0, []store.RegisterRecord{record(1, start)}))
 	c := change("d1", id(1), 0, 2, cmd(1))
 	c.Row.Wake, c.Row.Follows = hour(9), id(8)
-	c.Private = []store.Private{{Seq: 2, Name: "name", Salt: []byte{1}, Value: []byte("Lan")}}
+	c.Private = []store.PrivateValue{{Seq: 2, Name: "name", Salt: []byte{1}, Value: []byte("Lan")}}
 	win(t, s, c)
 	def := store.Definition{Procedure: "copy", Version: "1", Identity: fullHex("a"), Wording: fullHex("w"), Source: []byte("x")}
 	ok(t, s.PutDefinitions(ctx, []store.Definition{def}))

@@ -37,9 +37,9 @@ type Capabilities struct {
 	// Reopen closes a store and opens what it has kept; nil for a store that
 	// keeps nothing.
 	Reopen func(t testing.TB, s store.Store) store.Store
-	// Altered damages the journal row of an entry behind the store's back;
+	// Corrupt damages the journal row of an entry behind the store's back;
 	// nil when nothing can reach it. Reading it must then be ErrCorrupt.
-	Altered func(t testing.TB, s store.Store, district string, position int64)
+	Corrupt func(t testing.TB, s store.Store, district string, position int64)
 }
 
 // Check is one promise.
@@ -83,11 +83,11 @@ func Run(t *testing.T, open Open, can Capabilities) {
 	if can.Reopen != nil {
 		t.Run("what was acknowledged is there after reopening", func(t *testing.T) { reopen(t, open(t, true), can.Reopen) })
 	}
-	if can.Altered != nil {
+	if can.Corrupt != nil {
 		t.Run("an altered row is corrupt and named", func(t *testing.T) {
 			s := open(t, false)
 			t.Cleanup(func() { _ = s.Close() })
-			altered(t, s, can.Altered)
+			altered(t, s, can.Corrupt)
 		})
 	}
 }

@@ -16,8 +16,8 @@ import (
 func summary(c int, seq int64) store.Summary {
 	return store.Summary{
 		Case: id(c), Seq: seq, Edition: 1, Procedure: "copy", State: "check", Unit: "một-cửa", Officer: "lan",
-		Month: "2026-03", Due: hour(20), Late: hour(30), Again: hour(5), Found: "idle overdue",
-		Settled: hour(4), SettledLate: true, Opened: start, Changed: hour(seq), Asked: "lan một-cửa/",
+		Month: "2026-03", Due: hour(20), Late: hour(30), RefreshAt: hour(5), Found: "idle overdue",
+		Settled: hour(4), SettledLate: true, Opened: start, Changed: hour(seq), AwaitsAnswerFrom: "lan một-cửa/",
 	}
 }
 
@@ -30,7 +30,7 @@ func paged(t testing.TB, s store.Store, q store.SummaryQuery) (all []store.Summa
 		if all = append(all, page...); len(page) < q.Limit {
 			return all
 		}
-		last := page[len(page)-1].In(q.Order)
+		last := page[len(page)-1].PageKey(q.Order)
 		q.After = &last
 	}
 }
@@ -50,9 +50,9 @@ var summaryChecks = []Check{
 			same(t, "cursor", cursor, 5)
 		}
 		kept(a, b)
-		asked, err := s.Asked(ctx, "d1")
+		asked, err := s.AwaitingAnswer(ctx, "d1")
 		ok(t, err)
-		same(t, "asked", asked, map[uuid.UUID]string{a.Case: a.Asked})
+		same(t, "asked", asked, map[uuid.UUID]string{a.Case: a.AwaitsAnswerFrom})
 		later := summary(2, 4)
 		later.Opened = hour(1)
 		is(t, s.Summarise(ctx, "d1", "summary", 0, 9, []store.Summary{later}), store.ErrConflict)
@@ -105,9 +105,9 @@ var summaryChecks = []Check{
 		} {
 			want := slices.DeleteFunc(slices.Clone(rows), func(r store.Summary) bool { return !c.keep(r) })
 			for n, limit := range []int{4, 100, 4, 100, 4, 100} {
-				c.q.District, c.q.Limit, c.q.Order, c.q.Latest = "d1", limit, store.Order(n%3), n > 2
-				slices.SortFunc(want, func(a, b store.Summary) int { return a.In(c.q.Order).Compare(b.In(c.q.Order)) })
-				if c.q.Latest {
+				c.q.District, c.q.Limit, c.q.Order, c.q.Descending = "d1", limit, store.Order(n%3), n > 2
+				slices.SortFunc(want, func(a, b store.Summary) int { return a.PageKey(c.q.Order).Compare(b.PageKey(c.q.Order)) })
+				if c.q.Descending {
 					slices.Reverse(want)
 				}
 				same(t, name, paged(t, s, c.q), want)
@@ -138,7 +138,7 @@ var summaryChecks = []Check{
 		var rows []store.Summary
 		for i := range 24 {
 			c := opening("d1", i, []string{"A-1201-", "A-1202-", ""}[i%3])
-			c.Private = []store.Private{{Seq: 1, Name: "@find>name", Value: []byte(names[i%4])}, {Seq: 1, Name: "name", Value: []byte("nguyen")}}
+			c.Private = []store.PrivateValue{{Seq: 1, Name: "@find>name", Value: []byte(names[i%4])}, {Seq: 1, Name: "name", Value: []byte("nguyen")}}
 			r := summary(i, 1)
 			if r.Opened, r.Due = hour(int64(i*7%10)), hour(int64(i*3%7)); i%3 == 2 {
 				r.Outcome, r.Unit, r.Officer, r.Due, r.Late = "granted", "", "", time.Time{}, time.Time{}
@@ -157,23 +157,23 @@ var summaryChecks = []Check{
 				q    store.SummaryQuery
 				keep func(i int) bool
 			}{
-				{store.SummaryQuery{Sought: store.Sought{Texts: [2]string{"nguyen v"}}}, func(i int) bool { return i%4 == 0 }},
-				{store.SummaryQuery{Sought: store.Sought{Texts: [2]string{"nguyen", "le"}}}, func(i int) bool { return i%4 != 2 }},
-				{store.SummaryQuery{Sought: store.Sought{Texts: [2]string{"nguyen", "an"}}, Status: store.Open}, func(i int) bool { return i%4 != 3 && i%3 != 2 }},
-				{store.SummaryQuery{Sought: store.Sought{Texts: [2]string{"0002", "le"}, End: store.Number{Count: 2}}}, func(i int) bool { return i%4 == 3 || i == 3 || i == 4 }},
-				{store.SummaryQuery{Sought: store.Sought{End: store.Number{Series: "1202-", Count: 3}}}, func(i int) bool { return i == 7 }},
-				{store.SummaryQuery{Sought: store.Sought{Texts: [2]string{"van"}}}, func(int) bool { return false }},
+				{store.SummaryQuery{Search: store.SearchTerms{Prefixes: [2]string{"nguyen v"}}}, func(i int) bool { return i%4 == 0 }},
+				{store.SummaryQuery{Search: store.SearchTerms{Prefixes: [2]string{"nguyen", "le"}}}, func(i int) bool { return i%4 != 2 }},
+				{store.SummaryQuery{Search: store.SearchTerms{Prefixes: [2]string{"nguyen", "an"}}, Status: store.Open}, func(i int) bool { return i%4 != 3 && i%3 != 2 }},
+				{store.SummaryQuery{Search: store.SearchTerms{Prefixes: [2]string{"0002", "le"}, NumberEnd: store.Number{Count: 2}}}, func(i int) bool { return i%4 == 3 || i == 3 || i == 4 }},
+				{store.SummaryQuery{Search: store.SearchTerms{NumberEnd: store.Number{Series: "1202-", Count: 3}}}, func(i int) bool { return i == 7 }},
+				{store.SummaryQuery{Search: store.SearchTerms{Prefixes: [2]string{"van"}}}, func(int) bool { return false }},
 			} {
 				for n, limit := range []int{5, 40, 5, 40, 5, 40} {
-					c.q.District, c.q.Limit, c.q.Order, c.q.Latest = "d1", limit, store.Order(n%3), n > 2
+					c.q.District, c.q.Limit, c.q.Order, c.q.Descending = "d1", limit, store.Order(n%3), n > 2
 					var want []store.Summary
 					for i := range rows {
 						if c.keep(i) {
 							want = append(want, rows[i])
 						}
 					}
-					slices.SortFunc(want, func(a, b store.Summary) int { return a.In(c.q.Order).Compare(b.In(c.q.Order)) })
-					if c.q.Latest {
+					slices.SortFunc(want, func(a, b store.Summary) int { return a.PageKey(c.q.Order).Compare(b.PageKey(c.q.Order)) })
+					if c.q.Descending {
 						slices.Reverse(want)
 					}
 					same(t, fmt.Sprintf("sought %d, order %d", i, n), paged(t, s, c.q), want)
@@ -183,14 +183,14 @@ var summaryChecks = []Check{
 		look()
 		many := opening("d1", 99, "") // which has no summary yet
 		for i := range 10_001 {
-			many.Private = append(many.Private, store.Private{Seq: 1, Name: fmt.Sprint("@find>", i), Value: []byte("nguyen v")})
+			many.Private = append(many.Private, store.PrivateValue{Seq: 1, Name: fmt.Sprint("@find>", i), Value: []byte("nguyen v")})
 		}
 		win(t, s, many)
 		look()
 		n, err := s.Erase(ctx, "d1", id(4), "name")
 		ok(t, err)
 		same(t, "erased", n, 1)
-		same(t, "after it is erased", len(paged(t, s, store.SummaryQuery{District: "d1", Limit: 40, Sought: store.Sought{Texts: [2]string{"nguyen v"}}})), 5)
+		same(t, "after it is erased", len(paged(t, s, store.SummaryQuery{District: "d1", Limit: 40, Search: store.SearchTerms{Prefixes: [2]string{"nguyen v"}}})), 5)
 	}},
 	{Name: "counts are those of the rows, whatever was written", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1", "d2")
@@ -221,7 +221,7 @@ var summaryChecks = []Check{
 				by := store.Grouping{Procedure: i&1 > 0, Month: i&2 > 0, Unit: i&4 > 0, Found: i&8 > 0}
 				want := map[store.Group]store.Count{}
 				for i := range rows {
-					g := by.Of(rows[i].Group())
+					g := by.Reduce(rows[i].Group())
 					n := want[g]
 					if n.Group, n.Cases = g, n.Cases+1; !rows[i].Late.IsZero() && rows[i].Late.Before(now) {
 						if n.Late++; n.LateSince.IsZero() || rows[i].Late.Before(n.LateSince) {
@@ -251,8 +251,8 @@ var summaryChecks = []Check{
 	{Name: "summaries of an earlier edition, and those whose time has come, are made again", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		old, soon, later, never := summary(1, 1), summary(2, 1), summary(3, 1), summary(4, 1)
-		old.Again, soon.Edition, later.Edition, never.Edition = time.Time{}, 2, 2, 2
-		later.Again, never.Again = hour(9), time.Time{}
+		old.RefreshAt, soon.Edition, later.Edition, never.Edition = time.Time{}, 2, 2, 2
+		later.RefreshAt, never.RefreshAt = hour(9), time.Time{}
 		ok(t, s.Summarise(ctx, "d1", "r", 0, 1, []store.Summary{old, soon, later, never}))
 		outdated := func(edition int64, now time.Time, limit int, want ...uuid.UUID) {
 			t.Helper()

@@ -78,7 +78,7 @@ func TestTallyTellsAverages(t *testing.T) {
 	wake := time.Now()
 	change := func(seq int64, doc, entry int) store.Change {
 		return store.Change{Expect: seq - 1, Row: store.Row{District: "d", Case: uuid.Max, Seq: seq, Wake: wake, Doc: make([]byte, doc)},
-			Entries: []store.Record{{Seq: seq, Bytes: make([]byte, entry)}}, Private: make([]store.Private, 1)}
+			Entries: []store.Record{{Seq: seq, Bytes: make([]byte, entry)}}, Private: make([]store.PrivateValue, 1)}
 	}
 	batch := []store.Change{change(1, 9000, 9000), change(2, 100, 10), change(4, 300, 30)} // an opening does not count
 	y.commit(batch, rowsOf(batch))

@@ -118,9 +118,9 @@ func rowsOf(changes []store.Change) (n int64) {
 // countingWall is a counting whose store has a clock of its own.
 type countingWall struct{ *counting }
 
-// Wall implements [store.Wall].
-func (c countingWall) Wall(ctx context.Context) (time.Time, error) {
-	return c.Store.(store.Wall).Wall(ctx)
+// WallTime implements [store.WallClock].
+func (c countingWall) WallTime(ctx context.Context) (time.Time, error) {
+	return c.Store.(store.WallClock).WallTime(ctx)
 }
 
 // reconnect gives a counted store, which nobody uses just now, the connections
@@ -137,7 +137,7 @@ func reconnect(s, other store.Store) {
 // counted wraps a store; after is called after each commit.
 func counted(s store.Store, t *tally, after func()) store.Store {
 	c := &counting{Store: s, tally: t, after: after}
-	if _, ok := s.(store.Wall); ok {
+	if _, ok := s.(store.WallClock); ok {
 		return countingWall{c}
 	}
 	return c

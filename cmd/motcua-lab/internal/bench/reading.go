@@ -180,7 +180,7 @@ func newJournal(ctx context.Context) (*journal, error) {
 		if err != nil {
 			return nil, err
 		}
-		entry, err := record.Entry(rec)
+		entry, err := record.DecodeEntry(rec)
 		if err != nil {
 			return nil, err
 		}

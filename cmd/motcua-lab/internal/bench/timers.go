@@ -143,10 +143,10 @@ func later(ctx context.Context, e *engine.Engine, s store.Store, districts []str
 func emptySweep(ctx context.Context, s store.Store, districts []string, after time.Time) (float64, error) {
 	sweeps := make([]store.Sweep, len(districts))
 	for i, d := range districts {
-		sweeps[i] = store.Sweep{District: d, After: store.Mark{At: after}}
+		sweeps[i] = store.Sweep{District: d, After: store.PageKey{At: after}}
 	}
 	return medianOf(func() error {
-		_, err := s.Next(ctx, sweeps)
+		_, err := s.NextSweeps(ctx, sweeps)
 		return err
 	})
 }
@@ -187,7 +187,7 @@ func sow(ctx context.Context, e *engine.Engine, s store.Store, districts []strin
 		if err != nil {
 			return err
 		}
-		if i/len(models) < store.MostOfSeries { // a day has room for so many
+		if i/len(models) < store.MaxPerSeries { // a day has room for so many
 			c.Row.Number.Series = models[i%len(models)].Row.Number.Series
 		}
 		if batch = append(batch, c); len(batch) == seeds || i == n-1 {
@@ -227,13 +227,13 @@ func copyOf(m *store.Change) (store.Change, error) {
 	if err != nil {
 		return out, err
 	}
-	c, _, err := record.Case(&m.Row)
+	c, _, err := record.DecodeCase(&m.Row)
 	if err != nil {
 		return out, err
 	}
 	var head [32]byte // of the entry before
 	for i := range m.Entries {
-		entry, err := record.Entry(m.Entries[i])
+		entry, err := record.DecodeEntry(m.Entries[i])
 		if err != nil {
 			return out, err
 		}
@@ -241,7 +241,7 @@ func copyOf(m *store.Change) (store.Change, error) {
 		if entry.Opening != nil {
 			entry.Opening.Case = id.String()
 		}
-		rec, err := record.Of(head, &entry)
+		rec, err := record.EncodeEntry(head, &entry)
 		if err != nil {
 			return out, err
 		}
@@ -249,7 +249,7 @@ func copyOf(m *store.Change) (store.Change, error) {
 		out.Entries = append(out.Entries, rec)
 	}
 	c.ID = id.String()
-	if out.Row, err = record.Row(c, head); err != nil {
+	if out.Row, err = record.EncodeCase(c, head); err != nil {
 		return out, err
 	}
 	out.Row.Wake = m.Row.Wake
