@@ -143,7 +143,7 @@ func (s *reading) Journal(row *store.Row) iter.Seq2[store.Record, error] {
 	})
 }
 
-func (s *reading) Current(*store.Row) bool { return !s.gone }
+func (s *reading) IsCurrent(*store.Row) bool { return !s.gone }
 
 func (s *reading) Cases(district string) iter.Seq2[store.Row, error] {
 	return store.All(s.ctx, s.store, store.Query{District: district})
@@ -153,7 +153,7 @@ func (s *reading) Summaries(district string) iter.Seq2[store.Summary, error] {
 	return store.AllSummaries(s.ctx, s.store, district)
 }
 
-func (s *reading) Numbered(row *store.Row) (bool, error) {
+func (s *reading) NumberResolves(row *store.Row) (bool, error) {
 	id, err := s.store.CaseByNumber(s.ctx, row.District, row.Number)
 	if errors.Is(err, store.ErrNotFound) {
 		return false, nil
@@ -191,7 +191,7 @@ func (s *reading) Compile(all []store.Definition, i int) (*procedure.Machine, er
 
 func (s *reading) Clock() (time.Time, bool, error) { return s.store.Now(s.ctx) }
 
-func (s *reading) Paper(to casefile.Commitment) (digest []byte, err error) {
+func (s *reading) PaperDigest(to casefile.Commitment) (digest []byte, err error) {
 	if s.papers == nil {
 		return nil, nil
 	}
@@ -207,7 +207,7 @@ func (s *reading) Paper(to casefile.Commitment) (digest []byte, err error) {
 	return sum.Sum(nil), errors.Join(err, p.Close())
 }
 
-func (s *reading) Withheld() (bool, error) {
+func (s *reading) IsAuditCopy() (bool, error) {
 	c, err := copyOf(s.ctx, s.store)
 	return c.ForAudit, err
 }

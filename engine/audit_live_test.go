@@ -61,11 +61,11 @@ func TestADistrictIsAuditedWhilePeopleWork(t *testing.T) {
 	for _, audit := range []func() (string, int64){
 		func() (string, int64) {
 			v, _ := c.AuditDistrict(t.Context(), "ward")
-			return v.FirstBad.Case, v.FirstBad.Seq
+			return v.FirstDiscrepancy.Case, v.FirstDiscrepancy.Seq
 		},
 		func() (string, int64) {
 			v, _ := c.AuditCase(t.Context(), "ward", id)
-			return v.FirstBad.Case, v.FirstBad.Seq
+			return v.FirstDiscrepancy.Case, v.FirstDiscrepancy.Seq
 		},
 	} {
 		if bad, seq := audit(); bad != id || seq != 1 {

@@ -131,7 +131,7 @@ func (e *Engine) PublishCatalogue(ctx context.Context, files ...File) ([]Publish
 		pos := at.At(path)
 		faults = append(faults, source.Fault{File: f.Name, Line: pos.Line, Col: pos.Col,
 			Fault: procedure.Fault{Code: "C44", Path: path + ".national_status", Args: without},
-			Words: i18n.Text{
+			Message: i18n.Text{
 				VI: "trong danh mục chung, mỗi trạng thái phải có mã trạng thái trên Cổng Dịch vụ công quốc gia (national_status); còn thiếu ở " + names + "; các mã: " + codes.VI[2:],
 				EN: "in the catalogue every state has the code by which the national portal shows it (national_status); missing in " + names + "; the codes: " + codes.EN[2:],
 			}})

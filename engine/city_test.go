@@ -246,7 +246,7 @@ func (c *city) sound() {
 			return
 		}
 		if try == 5 {
-			c.t.Fatalf("audit: %+v", *v.FirstBad)
+			c.t.Fatalf("audit: %+v", *v.FirstDiscrepancy)
 		}
 		time.Sleep(10 * time.Millisecond)
 	}

@@ -234,7 +234,7 @@ func wordsOf(m *procedure.Machine) Labels {
 	for _, d := range m.Documents {
 		w.Documents[d.Name] = d.Title
 	}
-	for _, f := range slices.Concat(procedure.Contact, m.Fields) {
+	for _, f := range slices.Concat(procedure.ContactFields, m.Fields) {
 		w.Data[f.Name], w.Choices[f.Name] = f.Title, f.Titles
 	}
 	return w

@@ -142,7 +142,7 @@ func due(m *procedure.Machine, cal *calendar.Calendar, c *casefile.Case, t *case
 		return d, nil
 	}
 	if t.Limit.N == 0 && t.Limit.Unit == 0 {
-		d.Explanation = within.Words
+		d.Explanation = within.Reason
 		return d, nil
 	}
 	prove := func(l calendar.Limit) (*calendar.Proof, error) {

@@ -51,7 +51,7 @@ func TestAnAuditNamesWhatIsMissing(t *testing.T) {
 		t.Fatal(n, err)
 	}
 	v, err := engine.AuditStore(t.Context(), c.store, nil)
-	if err != nil || v.OK || v.FirstBad.Case != id || v.FirstBad.Seq != 1 || !strings.Contains(v.FirstBad.Why, `"name"`) {
+	if err != nil || v.OK || v.FirstDiscrepancy.Case != id || v.FirstDiscrepancy.Seq != 1 || !strings.Contains(v.FirstDiscrepancy.English, `"name"`) {
 		t.Errorf("%+v, %v", v, err)
 	}
 	if v.Fingerprint != first.Fingerprint {

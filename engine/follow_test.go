@@ -77,8 +77,8 @@ func TestAnAuditReadsAgainWhatAnOpeningSaysOfAnotherCase(t *testing.T) {
 		t.Fatal(out, err)
 	}
 	v, err := engine.AuditStore(t.Context(), c.store, nil)
-	if err != nil || v.OK || v.FirstBad.Case != o.Case || v.FirstBad.Why != "the case it follows did not stand as it says" {
-		t.Errorf("%+v, %v", v.FirstBad, err)
+	if err != nil || v.OK || v.FirstDiscrepancy.Case != o.Case || v.FirstDiscrepancy.English != "the case it follows did not stand as it says" {
+		t.Errorf("%+v, %v", v.FirstDiscrepancy, err)
 	}
 }
 

@@ -237,10 +237,10 @@ func (l *lister) begin() error {
 	if l.q.Open && l.q.Ended {
 		return &Error{Kind: ErrInvalid, Message: say("hồ sơ đang giải quyết thì chưa kết thúc: chọn một trong hai", "no case is open and has ended: choose one of the two")}
 	}
-	if !l.q.WaitsFor.Known() {
+	if !l.q.WaitsFor.Valid() {
 		return &Error{Kind: ErrInvalid, Message: say("không hồ sơ nào chờ «"+string(l.q.WaitsFor)+"»", "no case waits for «"+string(l.q.WaitsFor)+"»"), Hint: say("chọn applicant, agency, child hoặc date", "choose applicant, agency, child or date")}
 	}
-	if o := l.q.Outcome; o != OutcomeEnded && o != OutcomeUnlisted && !procedure.Outcome(o).Known() {
+	if o := l.q.Outcome; o != OutcomeEnded && o != OutcomeUnlisted && !procedure.Outcome(o).Valid() {
 		return &Error{Kind: ErrInvalid, Message: say("không có kết quả «"+o+"»", "no outcome «"+o+"»"),
 			Hint: say("chọn done, refused, withdrawn, lapsed, transferred hoặc cancelled; của hồ sơ theo dõi: ended, unlisted",
 				"choose done, refused, withdrawn, lapsed, transferred or cancelled; of watched dossiers ended or unlisted")}

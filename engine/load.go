@@ -185,7 +185,7 @@ func (e *Engine) load(ctx context.Context, how loading, name string, file []byte
 		how.on = cal.DateOf(today)
 	}
 	if how.on > 0 { // else a virtual clock has not begun
-		faults = append(faults, read.Dated(running, how.on)...)
+		faults = append(faults, read.CheckValidOn(running, how.on)...)
 	}
 	if err := publish(ctx); err != nil {
 		return LoadResult{}, publishing(err)

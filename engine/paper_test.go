@@ -121,7 +121,7 @@ func TestAPaperLivesWithItsCase(t *testing.T) {
 	}
 
 	v, err := engine.AuditStore(t.Context(), c.store, papers)
-	if err != nil || !v.OK || v.Papers != 2 || v.PapersElsewhere != 0 {
+	if err != nil || !v.OK || v.Papers != 2 || v.MissingPapers != 0 {
 		t.Errorf("%+v, %v", v, err)
 	}
 
@@ -134,7 +134,7 @@ func TestAPaperLivesWithItsCase(t *testing.T) {
 			t.Errorf("%s: %s", district, got)
 		}
 	}
-	if v, err := engine.AuditStore(t.Context(), c.store, papers); err != nil || !v.OK || v.Papers != 0 || v.PapersElsewhere != 0 {
+	if v, err := engine.AuditStore(t.Context(), c.store, papers); err != nil || !v.OK || v.Papers != 0 || v.MissingPapers != 0 {
 		t.Errorf("%+v, %v", v, err)
 	}
 }
@@ -177,13 +177,13 @@ func TestAnAuditReadsPapers(t *testing.T) {
 		t.Fatal(err)
 	}
 	v, err := engine.AuditStore(t.Context(), c.store, papers)
-	if err != nil || v.OK || v.FirstBad.Case != a.Case || !strings.Contains(v.FirstBad.Why, "not what was handed in") {
-		t.Errorf("%+v, %v", v.FirstBad, err)
+	if err != nil || v.OK || v.FirstDiscrepancy.Case != a.Case || !strings.Contains(v.FirstDiscrepancy.English, "not what was handed in") {
+		t.Errorf("%+v, %v", v.FirstDiscrepancy, err)
 	}
 	if err := papers.Remove(t.Context(), names[0]); err != nil {
 		t.Fatal(err)
 	}
-	if v, err := engine.AuditStore(t.Context(), c.store, papers); err != nil || !v.OK || v.PapersElsewhere != 1 {
+	if v, err := engine.AuditStore(t.Context(), c.store, papers); err != nil || !v.OK || v.MissingPapers != 1 {
 		t.Errorf("%+v, %v", v, err)
 	}
 }

@@ -214,7 +214,7 @@ func (e *Engine) supersede(ctx context.Context, l *LoadResult, until time.Time) 
 // that are dropped, and of the next one if that no longer fits.
 func (e *Engine) review(ctx context.Context, l *LoadResult, now time.Time) error {
 	warn := func(p *plan, words i18n.Text) {
-		l.Warnings = append(l.Warnings, source.Fault{File: p.Name, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C04", Path: "district", Warning: true}, Words: words})
+		l.Warnings = append(l.Warnings, source.Fault{File: p.Name, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C04", Path: "district", Warning: true}, Message: words})
 	}
 	dropped, err := e.supersede(ctx, l, now)
 	if err != nil {

@@ -329,7 +329,7 @@ func TestCasesOutliveEveryReorganisation(t *testing.T) {
 		}
 		for i := range l.stores {
 			if v, err := engine.AuditStore(r.Context(), l.stores[i], nil); err != nil || !v.OK && v.Entries > 0 {
-				r.Fatalf("%+v, %v", v.FirstBad, err)
+				r.Fatalf("%+v, %v", v.FirstDiscrepancy, err)
 			}
 		}
 	})

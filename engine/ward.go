@@ -236,7 +236,7 @@ func (f *inForce) unfinished(name string, file *organisation.File, older []*proc
 			n, version := strconv.Itoa(open), strconv.Itoa(m.Version)
 			faults = append(faults, source.Fault{
 				File: name, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C04", Path: "procedures", Warning: true},
-				Words: say("hồ sơ «"+m.Name+"» đang giải quyết ở «"+log+"»: "+n+"; không ai có vai trò «"+role+"» của phiên bản "+version+"; gắn vai trò này với một đơn vị có người đảm nhiệm đến khi xong",
+				Message: say("hồ sơ «"+m.Name+"» đang giải quyết ở «"+log+"»: "+n+"; không ai có vai trò «"+role+"» của phiên bản "+version+"; gắn vai trò này với một đơn vị có người đảm nhiệm đến khi xong",
 					"open cases of «"+m.Name+"» in «"+log+"»: "+n+"; nobody has role «"+role+"» of version "+version+"; bind it to a unit where somebody has it until they have ended"),
 			})
 		}

@@ -81,8 +81,8 @@ func (v *visit) audited() string {
 
 func (v *visit) checked(found *replay.Verdict) *checkedView {
 	c := &checkedView{Entries: found.Entries, Cases: found.Cases, Fingerprint: view.Spoken(found.Fingerprint)}
-	if b := found.FirstBad; b != nil {
-		c.Wrong = b.Says.In(v.lang)
+	if b := found.FirstDiscrepancy; b != nil {
+		c.Wrong = b.Message.In(v.lang)
 		if b.Case != "" {
 			c.Wrong = v.say("hồ sơ %s, mục %d: ", "case %s, entry %d: ", cmp.Or(b.Number, b.Case), b.Seq) + c.Wrong
 			c.Address = "/cases/" + cmp.Or(b.Number, b.Case)

@@ -183,7 +183,7 @@ func (v *visit) edit(f engine.File, notice *noticeView, found ...source.Fault) e
 	}
 	p.Sure = notice != nil && !notice.Fault
 	p.Notice, p.Publish = notice, v.Access.May(v.ctx(), v.who, access.ProcedurePublish, access.Of{}) == nil
-	p.Errors = faults.Errors()
+	p.Errors = faults.ErrorCount()
 	p.Warnings = len(faults) - p.Errors
 	if m != nil {
 		r := v.road(m, d)
@@ -222,7 +222,7 @@ func untouched(f engine.File) (left []source.Fault) {
 	add := func(path string, same bool) {
 		if same {
 			left = append(left, source.Fault{File: f.Name, Line: at.At(path).Line, Col: at.At(path).Col, Fault: procedure.Fault{Path: path},
-				Words: text("chỗ này còn như trong mẫu; hãy điền trước khi công bố", "this is still as in the template; fill it in before you publish")})
+				Message: text("chỗ này còn như trong mẫu; hãy điền trước khi công bố", "this is still as in the template; fill it in before you publish")})
 		}
 	}
 	add("procedure", d.Name == fresh.Name)

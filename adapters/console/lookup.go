@@ -109,7 +109,7 @@ func (v *visit) whereabouts(p *lookUpView) error {
 	p.Ready = c.Outcome == "" && !h.Settled.IsZero()
 	if c.WaitsFor == procedure.WaitsForApplicant {
 		p.Awaits = lower(c.StateTitle.In(v.lang))
-		if status := h.Machine.State(c.State).NationalStatus; status.Asks() {
+		if status := h.Machine.State(c.State).NationalStatus; status.NeedsApplicant() {
 			p.Awaits = status.Text().In(v.lang)
 		}
 	}

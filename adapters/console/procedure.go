@@ -178,7 +178,7 @@ func (v *visit) road(m *procedure.Machine, d *procedure.Definition) roadView {
 	doc, r, p := view.NewProcedure(m, d), newRoad(m, d), roadView{Name: m.Title.In(v.lang)}
 	if len(doc.Clocks) == 1 && len(doc.Clocks[0].Within) == 1 {
 		p.Within = strings.TrimPrefix(doc.Clocks[0].Allowance.In(v.lang), "trong ") // as the sentence says
-		if date := m.Clocks[0].Within.Limits[0].Date; !date.IsZero() {
+		if date := m.Clocks[0].Within.Limits[0].UntilTitle; !date.IsZero() {
 			p.Within, p.Dated = lower(date.In(v.lang)), true
 		}
 	}

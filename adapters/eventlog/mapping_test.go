@@ -145,7 +145,7 @@ func TestTranslate(t *testing.T) {
 	want := []replay.ObservedEvent{
 		{
 			Activity: "Register+1", At: time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC), Events: []string{"open"},
-			Person: "An", Roles: []string{"desk", "applicant"}, Acts: true, Unit: "u",
+			Person: "An", Roles: []string{"desk", "applicant"}, HasRoles: true, Unit: "u",
 			Given: []casefile.Input{
 				{Name: "filed", Text: "2026-03-03"}, {Name: "floors", Text: "3"}, {Name: "seen", Text: "2026-03-03T04:00:00Z"},
 				{Name: "tall", Text: "true"}, {Name: "town", Text: "Huế", Commitment: commit("Huế", true)},
@@ -154,7 +154,7 @@ func TestTranslate(t *testing.T) {
 		},
 		{Activity: "Nap+", Given: []casefile.Input{{Name: "town", Text: "Huế", Commitment: commit("Huế", true)}}},
 		{
-			Activity: "Pass+2", At: time.Date(2026, 3, 3, 1, 30, 0, 0, time.UTC), Events: []string{"pass", "back"}, Acts: true,
+			Activity: "Pass+2", At: time.Date(2026, 3, 3, 1, 30, 0, 0, time.UTC), Events: []string{"pass", "back"}, HasRoles: true,
 			Given: []casefile.Input{
 				{Name: "reason", Commitment: commit("wrong", true)}, {Name: "town", Text: "Huế", Commitment: commit("Huế", true)},
 			},

@@ -111,9 +111,9 @@ func (t *Translator) who(s *replay.ObservedEvent, trace *Trace, e *Event) {
 	switch {
 	case value == "":
 	case t.m.Roles != nil:
-		s.Acts, s.Roles = true, t.m.Roles[value]
+		s.HasRoles, s.Roles = true, t.m.Roles[value]
 	default:
-		s.Acts, s.Roles = true, []string{value}
+		s.HasRoles, s.Roles = true, []string{value}
 	}
 }
 

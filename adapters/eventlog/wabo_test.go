@@ -69,7 +69,7 @@ func check(t testing.TB, file *os.File, change func(*Trace)) replay.Report {
 		if change != nil {
 			change(trace)
 		}
-		if err := checker.Case(trace.ID(), translator.Translate(trace)); err != nil {
+		if err := checker.CheckCase(trace.ID(), translator.Translate(trace)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -81,8 +81,8 @@ func TestReceiptLog(t *testing.T) {
 	if r.Cases != 1434 || r.Events != 8577 || r.Fitting != 1422 || r.Unchecked != 0 {
 		t.Errorf("%d cases, %d events, %d fit, %d not checked", r.Cases, r.Events, r.Fitting, r.Unchecked)
 	}
-	if len(r.Unmapped) > 0 || r.Outside.Count > 0 || r.Timeless.Count > 0 {
-		t.Errorf("set apart: %v %v %v", r.Unmapped, r.Outside, r.Timeless)
+	if len(r.Unmapped) > 0 || r.OutsideCalendar.Count > 0 || r.Undated.Count > 0 {
+		t.Errorf("set apart: %v %v %v", r.Unmapped, r.OutsideCalendar, r.Undated)
 	}
 	ended, visits := 0, 0
 	for _, s := range r.States {

@@ -122,7 +122,7 @@ func newArchive(t *testing.T) *archive {
 		}
 	}
 	if v := a.audit(); !v.OK || v.Entries < 6 {
-		t.Fatalf("untouched: %+v, %v", v, v.FirstBad)
+		t.Fatalf("untouched: %+v, %v", v, v.FirstDiscrepancy)
 	}
 	return a
 }
@@ -171,7 +171,7 @@ func (a *archive) tampered(table, change string) (v replay.Verdict) {
 		a.Errorf("%s changes %d rows, %v", change, n, err)
 	}
 	v = a.audit()
-	if v.OK != (v.FirstBad == nil) {
+	if v.OK != (v.FirstDiscrepancy == nil) {
 		a.Errorf("%s: %+v", change, v)
 	}
 	if err := a.store.Check(a.Context()); v.OK && err != nil || err != nil && !errors.Is(err, store.ErrCorrupt) {
@@ -186,8 +186,8 @@ func (a *archive) tampered(table, change string) (v replay.Verdict) {
 func (a *archive) finds(table, change, why string) {
 	a.Helper()
 	v := a.tampered(table, change)
-	if v.OK || v.FirstBad == nil || !strings.Contains(v.FirstBad.Why, why) {
-		a.Errorf("%s: %+v, want %q", change, v.FirstBad, why)
+	if v.OK || v.FirstDiscrepancy == nil || !strings.Contains(v.FirstDiscrepancy.English, why) {
+		a.Errorf("%s: %+v, want %q", change, v.FirstDiscrepancy, why)
 	}
 }
 
@@ -227,7 +227,7 @@ func TestEveryAlteredColumnIsFound(t *testing.T) {
 					change := fmt.Sprintf("update motcua.%s set %s = %s where %s", table, column, strings.ReplaceAll(value, "@", column), where)
 					hidden := strings.Contains(" "+unchecked[table]+" ", " "+column+" ")
 					if v := a.tampered(table, change); v.OK != hidden {
-						t.Errorf("%s: found %v (%v)", change, !v.OK, v.FirstBad)
+						t.Errorf("%s: found %v (%v)", change, !v.OK, v.FirstDiscrepancy)
 					}
 					tried++
 				}
@@ -238,7 +238,7 @@ func TestEveryAlteredColumnIsFound(t *testing.T) {
 		t.Errorf("only %d alterations tried", tried)
 	}
 	if v := a.audit(); !v.OK {
-		t.Errorf("put back: %v", v.FirstBad)
+		t.Errorf("put back: %v", v.FirstDiscrepancy)
 	}
 }
 
@@ -299,6 +299,6 @@ func TestRowsThatBelongNowhereAreFound(t *testing.T) {
 	}
 	harmless := "update motcua.cases set sweep_at = sweep_at - interval '1 hour'"
 	if v := a.tampered("cases", harmless); !v.OK {
-		t.Errorf("%s: %v", harmless, v.FirstBad)
+		t.Errorf("%s: %v", harmless, v.FirstDiscrepancy)
 	}
 }

@@ -144,7 +144,7 @@ func (l *logCheck) check(file string, p *procedure.Machine, m *eventlog.Mapping,
 			bar.Done()
 			return view.Conformance{}, inFile(file, err)
 		}
-		if err := checker.Case(traceID(trace), translator.Translate(trace)); err != nil {
+		if err := checker.CheckCase(traceID(trace), translator.Translate(trace)); err != nil {
 			bar.Done()
 			return view.Conformance{}, cli.Failed("không đối chiếu được", "cannot check", err)
 		}

@@ -282,13 +282,13 @@ func StatusOf(m *procedure.Machine, c *Case) Status {
 	}
 	s.Duty, s.Holder, s.Wait = state.Duty, c.Holder, string(c.Wait)
 	if c.Supplied {
-		s.Duty = m.Answer(state).Title
+		s.Duty = m.SupplementMove(state).Title
 	}
 	if c.Suspended() {
-		s.Wait, s.NoDueReason = WaitSuspended, state.Move(c.Suspension.Event).Suspends.Words
+		s.Wait, s.NoDueReason = WaitSuspended, state.Move(c.Suspension.Event).Suspends.Reason
 		return s
 	}
-	if s.NoDueReason = state.Within.Words; c.Supplied {
+	if s.NoDueReason = state.Within.Reason; c.Supplied {
 		s.NoDueReason = wordsSupplied
 	}
 	s.runs(&c.Visit)

@@ -66,7 +66,7 @@ func fits(m *procedure.Machine, c *Case) bool {
 	if s == nil || c.Suspended() && (s.Move(c.Suspension.Event) == nil || s.Move(c.Suspension.Event).Suspends == nil) {
 		return false
 	}
-	if c.Supplied && m.Answer(s) == nil {
+	if c.Supplied && m.SupplementMove(s) == nil {
 		return false
 	}
 	for i := range c.Clocks {

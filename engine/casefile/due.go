@@ -313,7 +313,7 @@ func (d *decider) running() []string {
 // long nobody looks: the visit's limit stands still, and every clock does what it
 // will do in the next state. Entering that state later starts nothing again.
 func (d *decider) supplied(e *Entry) error {
-	e.Event = d.m.Answer(d.m.State(d.c.State)).Event
+	e.Event = d.m.SupplementMove(d.m.State(d.c.State)).Event
 	if err := d.halt(e, d.pending(e, procedure.VisitClock), d.c.State); err != nil {
 		return err
 	}
@@ -348,11 +348,11 @@ func (d *decider) tickAll(e *Entry, to *procedure.State) error {
 // onward is the state to which the case goes from a wait that is over: where its
 // one move on would lead now, or may lead where it cannot be made yet.
 func (d *decider) onward(e *Entry) *procedure.State {
-	mv := d.m.Answer(d.m.State(d.c.State))
+	mv := d.m.SupplementMove(d.m.State(d.c.State))
 	if d.choose(mv, nil, e.EffectiveAt()) == nil && d.plan.to != nil && !d.plan.to.Final() {
 		return d.plan.to
 	}
-	return d.m.GoesOn(mv)
+	return d.m.NextOpenState(mv)
 }
 
 // recompute counts every running timer again under a corrected calendar, and

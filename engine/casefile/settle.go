@@ -112,7 +112,7 @@ func (d *decider) next(warnings bool) (alarm, error) {
 		}
 		return first, nil
 	}
-	if m := &d.c.memory; m.asked && !d.c.Supplied && len(d.c.Lacks) == 0 && d.m.Answer(state) != nil {
+	if m := &d.c.memory; m.asked && !d.c.Supplied && len(d.c.Lacks) == 0 && d.m.SupplementMove(state) != nil {
 		d.offer(&first, alarm{at: m.floor, rank: rankSupplied})
 	}
 	return first, d.moveAlarms(&first, state)

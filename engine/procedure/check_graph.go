@@ -76,7 +76,7 @@ func (c *compiler) checkAnswers(p *paths) {
 	}
 	for i, s := range p.states {
 		triggered := slices.ContainsFunc(s.Moves, func(m *Move) bool { return m.After != nil && m.After.Kind == TriggerSupplied })
-		if (triggered || asked[i] && s.WaitsFor == WaitsForApplicant) && (!asked[i] || c.m.Answer(s) == nil) {
+		if (triggered || asked[i] && s.WaitsFor == WaitsForApplicant) && (!asked[i] || c.m.SupplementMove(s) == nil) {
 			c.fault("C45", "states."+s.Name+".moves", s.Name)
 		}
 	}

@@ -10,8 +10,8 @@ import (
 // that the last and only the last has no guard (C15).
 func (c *compiler) checkAllowance(path string, a AllowanceDef) {
 	n := len(a.Limits)
-	if n > 0 && !a.Words.IsZero() {
-		c.fault("C04", path, a.Words.String(), wantLimit)
+	if n > 0 && !a.Reason.IsZero() {
+		c.fault("C04", path, a.Reason.String(), wantLimit)
 	}
 	for i, l := range a.Limits {
 		at := item(path, i, n)
@@ -61,13 +61,13 @@ func sameKind(l Limit, limits []LimitDef) bool {
 // unread reports whether a limit of the allowance, or all of it, could not be
 // read: a fault of its own, which decides nothing about kinds.
 func (a AllowanceDef) unread() bool {
-	return len(a.Limits) == 0 && a.Words.IsZero() ||
+	return len(a.Limits) == 0 && a.Reason.IsZero() ||
 		slices.ContainsFunc(a.Limits, func(l LimitDef) bool { return zeroLimit(l.Limit) })
 }
 
 // checkWarnings checks warn_at against the allowance it warns of (C04).
 func (c *compiler) checkWarnings(path string, warnings []Warning, a AllowanceDef) {
-	if len(warnings) > 0 && !a.Words.IsZero() {
+	if len(warnings) > 0 && !a.Reason.IsZero() {
 		c.fault("C04", path, "warn_at", wantWarnable)
 		return
 	}

@@ -69,9 +69,9 @@ func (c *compiler) checkMove(path string, m *MoveDef) {
 	}
 	if s := m.Suspends; s != nil {
 		switch {
-		case zeroLimit(s.Limit) == s.Words.IsZero():
+		case zeroLimit(s.Limit) == s.Reason.IsZero():
 			c.fault("C04", path+".suspends", "suspends", wantLimit)
-		case s.Words.IsZero():
+		case s.Reason.IsZero():
 			c.checkLimit(path+".suspends", s.Limit)
 		}
 		if len(m.destinations()) > 0 || m.After != nil {
@@ -231,7 +231,7 @@ func (c *compiler) checkOpen(path string, s *StateDef) {
 	if s.Owner != "" {
 		c.role(path+".owner", s.Owner)
 	}
-	if !s.WaitsFor.Known() {
+	if !s.WaitsFor.Valid() {
 		c.fault("C04", path+".waits_for", string(s.WaitsFor), list(waitsFor))
 	}
 	c.checkAllowance(path+".within", s.Within)
@@ -240,7 +240,7 @@ func (c *compiler) checkOpen(path string, s *StateDef) {
 }
 
 // given reports whether the key within is there.
-func (a AllowanceDef) given() bool { return len(a.Limits) > 0 || !a.Words.IsZero() }
+func (a AllowanceDef) given() bool { return len(a.Limits) > 0 || !a.Reason.IsZero() }
 
 // checkWritten checks a move in the state it was written into: what depends on
 // the state, and so may differ between copies of a move of everywhere.

@@ -59,11 +59,11 @@ func Compile(d *Definition, children func(name string) *Definition, found ...Fau
 	if !c.standing("C03", "C04", "C06") {
 		c.checkGraph()
 	}
-	if !Errors(c.faults) && !Errors(found) {
+	if !hasErrors(c.faults) && !hasErrors(found) {
 		c.confirm()
 	}
 	faults := sortFaults(c.faults)
-	if Errors(faults) || Errors(found) {
+	if hasErrors(faults) || hasErrors(found) {
 		return nil, faults
 	}
 	c.m.seal()
@@ -165,7 +165,7 @@ func (m *Machine) contact() {
 	if m.Open == nil || !receipt(m.Open) && !slices.ContainsFunc(m.States, func(s *State) bool { return slices.ContainsFunc(s.Moves, receipt) }) {
 		return
 	}
-	for _, f := range Contact {
+	for _, f := range ContactFields {
 		if m.Field(f.Name) == nil && m.Document(f.Name) == nil {
 			m.Open.Contact = append(m.Open.Contact, Need{Name: f.Name, Optional: true})
 		}
@@ -238,7 +238,7 @@ func (c *compiler) move(path string, def *MoveDef) *Move {
 		m.After = &Trigger{Kind: t.Kind, Limit: normal(t.Limit), Clock: t.Clock}
 	}
 	if s := def.Suspends; s != nil {
-		m.Suspends = &Suspension{Limit: normal(s.Limit), Words: s.Words}
+		m.Suspends = &Suspension{Limit: normal(s.Limit), Reason: s.Reason}
 	}
 	if len(def.Choose) == 0 {
 		m.Branches = []Branch{{To: def.To, SendsBack: def.SendsBack, path: path}}
@@ -256,12 +256,12 @@ func (c *compiler) move(path string, def *MoveDef) *Move {
 }
 
 func (c *compiler) allowance(path string, def AllowanceDef) Allowance {
-	a := Allowance{Words: def.Words}
+	a := Allowance{Reason: def.Reason}
 	for i, l := range def.Limits {
 		g := c.guard(item(path, i, len(def.Limits))+".when", l.When)
 		limit := GuardedLimit{When: g, Limit: normal(l.Limit)}
 		if f := c.m.Field(l.Limit.Until); f != nil {
-			limit.Date = f.Title
+			limit.UntilTitle = f.Title
 		}
 		a.Limits = append(a.Limits, limit)
 	}

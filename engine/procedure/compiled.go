@@ -44,8 +44,8 @@ type Field struct {
 	Personal bool                 // the journal gets a commitment, never the value
 }
 
-// Choice is what a member of an Enum is called: its name where it has no title.
-func (f *Field) Choice(value string) i18n.Text {
+// ValueTitle is what a member of an Enum is called: its name where it has no title.
+func (f *Field) ValueTitle(value string) i18n.Text {
 	if t := f.Titles[value]; !t.IsZero() {
 		return t
 	}
@@ -88,14 +88,14 @@ type State struct {
 // true, or words why there is none.
 type Allowance struct {
 	Limits []GuardedLimit // in the order of the file; the last has no guard
-	Words  i18n.Text
+	Reason i18n.Text
 }
 
 // GuardedLimit is a limit that holds when its guard, if any, is true.
 type GuardedLimit struct {
-	When  *Guard
-	Limit Limit
-	Date  i18n.Text // what people call the date that Limit.Until names
+	When       *Guard
+	Limit      Limit
+	UntilTitle i18n.Text // what people call the date that Limit.Until names
 }
 
 // Child is a child case ordered on entry.
@@ -164,11 +164,11 @@ const (
 	ResultBy = "result_by" // how they want to get the result
 )
 
-// Contact is what the prescribed form of the receipt has of the applicant beside their name
+// ContactFields is what the prescribed form of the receipt has of the applicant beside their name
 // (form 01 of Thông tư 03/2025/TT-VPCP and of its successor). Whoever opens a case may state
 // it wherever a receipt is given out, though no file declares it. One that does declares its
 // own.
-var Contact = []Field{
+var ContactFields = []Field{
 	{Name: Address, Type: String, Personal: true, Title: i18n.Text{VI: "Địa chỉ", EN: "Address"}},
 	{Name: Phone, Type: String, Personal: true, Title: i18n.Text{VI: "Số điện thoại, email", EN: "Telephone, e-mail"}},
 	{Name: ResultBy, Type: Enum, Personal: true, Title: i18n.Text{VI: "Nhận kết quả", EN: "Gets the result"}, Values: []string{"desk", "post", "online"}, Titles: map[string]i18n.Text{
@@ -182,8 +182,8 @@ func (m *Machine) Field(name string) *Field {
 	if i := slices.IndexFunc(m.Fields, of); i >= 0 {
 		return &m.Fields[i]
 	}
-	if i := slices.IndexFunc(Contact, of); i >= 0 && m.Open != nil && slices.Contains(m.Open.Contact, Need{Name: name, Optional: true}) {
-		return &Contact[i]
+	if i := slices.IndexFunc(ContactFields, of); i >= 0 && m.Open != nil && slices.Contains(m.Open.Contact, Need{Name: name, Optional: true}) {
+		return &ContactFields[i]
 	}
 	return nil
 }
@@ -228,13 +228,13 @@ func (s *State) Move(event string) *Move {
 	return nil
 }
 
-// Answer returns the way on from a state in which papers are waited for, once
+// SupplementMove returns the way on from a state in which papers are waited for, once
 // they are there: its only move, by a person or after supplied, that leads to
 // another open state. Nil: there is none, or several.
-func (m *Machine) Answer(s *State) *Move {
+func (m *Machine) SupplementMove(s *State) *Move {
 	var answer *Move
 	for _, mv := range s.Moves {
-		if mv.Automatic() && mv.After.Kind != TriggerSupplied || m.GoesOn(mv) == nil {
+		if mv.Automatic() && mv.After.Kind != TriggerSupplied || m.NextOpenState(mv) == nil {
 			continue
 		}
 		if answer != nil {
@@ -245,8 +245,8 @@ func (m *Machine) Answer(s *State) *Move {
 	return answer
 }
 
-// GoesOn returns the first open state to which a move may lead, or nil.
-func (m *Machine) GoesOn(mv *Move) *State {
+// NextOpenState returns the first open state to which a move may lead, or nil.
+func (m *Machine) NextOpenState(mv *Move) *State {
 	for i := range mv.Branches {
 		if to := m.State(mv.Branches[i].To); to != nil && !to.Final() {
 			return to

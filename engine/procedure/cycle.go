@@ -13,16 +13,16 @@ import (
 type DependencyCycle struct {
 	Document string
 	Title    i18n.Text // of the document
-	// Way is the shortest way round, with the paper that each wants:
+	// Path is the shortest way round, with the paper that each wants:
 	// "alley (land_plan) → land-use (alley_plan) → alley". Titles is the same for people.
-	Way    string
-	Titles i18n.Text
+	Path       string
+	TitledPath i18n.Text
 }
 
 // Text says what is wrong and what to do, to people who do not know the files.
 func (c DependencyCycle) Text() i18n.Text {
 	of := func(way string) i18n.Text { return Fault{Code: "C42", Args: []string{way}}.Text() }
-	return i18n.Text{VI: of(c.Titles.VI).VI, EN: of(c.Titles.EN).EN}
+	return i18n.Text{VI: of(c.TitledPath.VI).VI, EN: of(c.TitledPath.EN).EN}
 }
 
 // DependencyCycles finds the papers that cannot be had for that reason, in order of
@@ -276,6 +276,6 @@ func (c *compiler) checkResults() {
 		}
 	}
 	for _, x := range c.m.DependencyCycles(others) {
-		c.warn("C42", "documents."+x.Document+".result_of", x.Way)
+		c.warn("C42", "documents."+x.Document+".result_of", x.Path)
 	}
 }

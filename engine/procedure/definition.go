@@ -80,7 +80,7 @@ type ClockDef struct {
 // Both empty: the key is absent.
 type AllowanceDef struct {
 	Limits []LimitDef
-	Words  i18n.Text
+	Reason i18n.Text
 }
 
 // LimitDef is one item of within; When is the guard's source, "" for none.
@@ -160,8 +160,8 @@ const (
 // waitsFor lists every WaitsFor, sorted.
 var waitsFor = []WaitsFor{WaitsForAgency, WaitsForApplicant, WaitsForChild, WaitsForDate}
 
-// Known reports whether a state may wait for that, or for nobody.
-func (w WaitsFor) Known() bool { return w == "" || slices.Contains(waitsFor, w) }
+// Valid reports whether a state may wait for that, or for nobody.
+func (w WaitsFor) Valid() bool { return w == "" || slices.Contains(waitsFor, w) }
 
 // Outcome is how a case ended; "" means that it has not.
 type Outcome string
@@ -179,8 +179,8 @@ const (
 // outcomes lists every Outcome, sorted.
 var outcomes = []Outcome{Cancelled, Done, Lapsed, Refused, Transferred, Withdrawn}
 
-// Known reports whether a case may end so, or has not ended.
-func (o Outcome) Known() bool { return o == "" || slices.Contains(outcomes, o) }
+// Valid reports whether a case may end so, or has not ended.
+func (o Outcome) Valid() bool { return o == "" || slices.Contains(outcomes, o) }
 
 // NationalStatus is the code by which the national public service portal knows
 // where a dossier stands, 1 to 10; 0 is none. The codes are those that
@@ -210,8 +210,8 @@ func (s NationalStatus) Text() i18n.Text {
 	return nationalStatuses[s]
 }
 
-// Asks reports whether the status tells the applicant to do something: supply papers, or pay.
-func (s NationalStatus) Asks() bool { return s == 5 || s == 6 }
+// NeedsApplicant reports whether the status tells the applicant to do something: supply papers, or pay.
+func (s NationalStatus) NeedsApplicant() bool { return s == 5 || s == 6 }
 
 // IssuedDocument is a paper that a move produces.
 type IssuedDocument string
@@ -293,8 +293,8 @@ type Extension struct {
 
 // Suspension lasts at most Limit, or until the reason in Words has gone.
 type Suspension struct {
-	Limit Limit // zero when Words count
-	Words i18n.Text
+	Limit  Limit // zero when Words count
+	Reason i18n.Text
 }
 
 // LoopPolicy refuses, in the words of Refuse, the return that would be one more
@@ -410,14 +410,14 @@ func (l Limit) Text() i18n.Text {
 // Text writes the allowance for people: every limit with its condition, or the
 // words why there is none.
 func (a Allowance) Text() i18n.Text {
-	t := a.Words
+	t := a.Reason
 	for i, l := range a.Limits {
 		if i > 0 {
 			t.VI, t.EN = t.VI+"; ", t.EN+"; "
 		}
 		one := l.Limit.Text()
-		if !l.Date.IsZero() {
-			one = i18n.Text{VI: "đến “" + l.Date.In(i18n.VI) + "”", EN: "until “" + l.Date.In(i18n.EN) + "”"}
+		if !l.UntilTitle.IsZero() {
+			one = i18n.Text{VI: "đến “" + l.UntilTitle.In(i18n.VI) + "”", EN: "until “" + l.UntilTitle.In(i18n.EN) + "”"}
 		}
 		if i > 0 && l.When == nil {
 			one.VI, one.EN = "trường hợp khác: "+one.VI, "in other cases: "+one.EN

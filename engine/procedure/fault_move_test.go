@@ -14,7 +14,7 @@ func TestFaultsOfStates(t *testing.T) {
 		{"no duty", func(d *Definition) { d.stateDef("sign").Duty = i18n.Text{} }, `C06 states.sign`},
 		{"no moves", func(d *Definition) { d.stateDef("collect").Moves = nil }, `C06 states.collect`},
 		{"an office without a limit", func(d *Definition) { d.stateDef("sign").Within = AllowanceDef{} }, `C07 states.sign.within`},
-		{"an office with words for a limit", func(d *Definition) { d.stateDef("sign").Within = AllowanceDef{Words: t2("soon")} }, `C07 states.sign.within`},
+		{"an office with words for a limit", func(d *Definition) { d.stateDef("sign").Within = AllowanceDef{Reason: t2("soon")} }, `C07 states.sign.within`},
 		{"a wait without a limit or words", func(d *Definition) { d.stateDef("collect").Within = AllowanceDef{} }, `C06 states.collect`},
 		{"waiting for somebody else", func(d *Definition) { d.stateDef("collect").WaitsFor = "weather" }, `C04 states.collect.waits_for [weather] [agency, applicant, child, date]`},
 		{"an outcome that does not exist", func(d *Definition) { d.stateDef("granted").Outcome = "great" }, `C04 states.granted.outcome [great] [cancelled, done, lapsed, refused, transferred, withdrawn]`},
@@ -122,7 +122,7 @@ C33 states.check.moves.apologise`},
 
 func TestFaultsOfClocks(t *testing.T) {
 	runFaults(t, []faultCase{
-		{"a clock in words, without basis", func(d *Definition) { k := &d.Clocks[1]; k.Within, k.Basis = AllowanceDef{Words: t2("x")}, nil }, `
+		{"a clock in words, without basis", func(d *Definition) { k := &d.Clocks[1]; k.Within, k.Basis = AllowanceDef{Reason: t2("x")}, nil }, `
 C04 clocks.whole.basis [basis] [a list of provisions]
 C04 clocks.whole.within [within] [a limit such as «5 working days»]`},
 		{"it starts where it stops", func(d *Definition) { d.Clocks[0].Stops = []string{"collect", "check"} }, `C24 clocks.legal`},

@@ -26,7 +26,7 @@ func runFaults(t *testing.T, cases []faultCase) {
 			if diff := cmp.Diff(strings.TrimSpace(c.want), brief(faults)); diff != "" {
 				t.Errorf("faults (-want +got):\n%s", diff)
 			}
-			if (m == nil) != Errors(faults) {
+			if (m == nil) != hasErrors(faults) {
 				t.Errorf("machine %v with faults %v", m != nil, faults)
 			}
 		})

@@ -227,7 +227,7 @@ func (t *teller) thing(e, other ast.Expr) i18n.Text {
 		value := fmt.Sprint(e.AsLiteral().Value())
 		if other != nil && other.Kind() == ast.SelectKind {
 			if f := t.def.field(other.AsSelect().FieldName()); f != nil && f.Type == Enum {
-				return inside(f.Choice(value))
+				return inside(f.ValueTitle(value))
 			}
 		}
 		return i18n.Text{VI: value, EN: value}

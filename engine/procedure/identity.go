@@ -22,7 +22,7 @@ const (
 // seal computes the two hashes.
 func (m *Machine) seal() {
 	m.Identity = digest(identityDomain, m.Canonical())
-	m.Wording = digest(wordingDomain, m.Words())
+	m.Wording = digest(wordingDomain, m.wordingForm())
 }
 
 func digest(domain string, form []byte) string {
@@ -116,7 +116,7 @@ func (m *Move) form() object {
 	}
 	o.set("extends", extends)
 	if s := m.Suspends; s != nil {
-		if s.Words.IsZero() {
+		if s.Reason.IsZero() {
 			o["suspends"] = s.Limit.form()
 		} else {
 			o["suspends"] = true
@@ -238,11 +238,11 @@ func (g *Guard) source() string {
 	return g.Source
 }
 
-// Words returns what people read, as one JSON object from path to text, whose
+// wordingForm returns what people read, as one JSON object from path to text, whose
 // hash is the wording. Paths are those of the compiled form: the title of an
 // event stands under events, the words of everywhere in each state. A child has
 // no words of its own; its path stands there with none, for its name is read.
-func (m *Machine) Words() []byte {
+func (m *Machine) wordingForm() []byte {
 	o := object{}
 	text := func(path string, t i18n.Text) { o.set(path, t.String()) }
 	texts := func(path string, list []string) {
@@ -295,7 +295,7 @@ func (m *Machine) Words() []byte {
 		path := "states." + s.Name
 		text(path, s.titleOf())
 		text(path+".duty", s.Duty)
-		text(path+".within", s.Within.Words)
+		text(path+".within", s.Within.Reason)
 		o.set(path+".national_status", int(s.NationalStatus))
 		for _, c := range s.Opens {
 			o[path+".opens."+c.Name] = ""
@@ -310,7 +310,7 @@ func (m *Machine) Words() []byte {
 // words gives the texts of a move beside its title.
 func (m *Move) words(path string, text func(string, i18n.Text)) {
 	if m.Suspends != nil {
-		text(path+".suspends", m.Suspends.Words)
+		text(path+".suspends", m.Suspends.Reason)
 	}
 	for i, b := range m.Branches {
 		text(path+".branches."+strconv.Itoa(i+1)+".refuse", b.Refuse)

@@ -60,7 +60,7 @@ func TestWhatChangesIdentity(t *testing.T) {
 		{"code", func(d *Definition) { d.Code = "x" }, false, true},
 		{"words of refuse", func(d *Definition) { d.moveDef("draft", "submit").Choose[0].Refuse = t2("x") }, false, true},
 		{"words of the loop policy", func(d *Definition) { d.LoopPolicy.Refuse = t2("x") }, false, true},
-		{"words of a stated wait", func(d *Definition) { d.stateDef("collect").Within.Words = t2("x") }, false, true},
+		{"words of a stated wait", func(d *Definition) { d.stateDef("collect").Within.Reason = t2("x") }, false, true},
 
 		{"7 days as 1 week", func(d *Definition) { d.stateDef("sign").Within = within("1 week") }, false, false},
 		{"12 months as 1 year", func(d *Definition) { d.Clocks[1].Within = within("1 year") }, false, false},
@@ -129,7 +129,7 @@ func TestWhatChangesIdentity(t *testing.T) {
 				t.Errorf("identity changed: %v\n%s\n%s", got, a.Canonical(), b.Canonical())
 			}
 			if got := a.Wording != b.Wording; got != r.wording {
-				t.Errorf("wording changed: %v\n%s\n%s", got, a.Words(), b.Words())
+				t.Errorf("wording changed: %v\n%s\n%s", got, a.wordingForm(), b.wordingForm())
 			}
 		})
 	}
@@ -282,7 +282,7 @@ func TestGoldenIdentities(t *testing.T) {
 		if m == nil {
 			t.Fatal(faults)
 		}
-		got := "identity " + m.Identity + "\nwording " + m.Wording + "\n" + string(m.Canonical()) + "\n" + string(m.Words()) + "\n"
+		got := "identity " + m.Identity + "\nwording " + m.Wording + "\n" + string(m.Canonical()) + "\n" + string(m.wordingForm()) + "\n"
 		path := filepath.Join("testdata", "identity", d.Name+".golden")
 		if *update {
 			if err := os.WriteFile(path, []byte(got), 0o644); err != nil {

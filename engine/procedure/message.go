@@ -26,8 +26,8 @@ type Fault struct {
 // String writes the fault in English without its position.
 func (f Fault) String() string { return f.Path + ": " + f.Code + " " + f.Text().EN }
 
-// Errors reports whether some fault is not a warning.
-func Errors(faults []Fault) bool {
+// hasErrors reports whether some fault is not a warning.
+func hasErrors(faults []Fault) bool {
 	return slices.ContainsFunc(faults, func(f Fault) bool { return !f.Warning })
 }
 

@@ -110,7 +110,7 @@ func permit() *Definition {
 						{When: "has(data.proposal) && data.proposal == 'grant'", To: "collect"}, {Needs: needs("reason"), Issues: []IssuedDocument{Refusal}, To: "refused"}}},
 					{Event: "send_back", Title: t2("Send back"), Needs: needs("reason"), SendsBack: true, AtMost: 2, To: "draft"},
 				}},
-			{Name: "collect", Title: t2("Collecting"), Owner: "one_stop", Duty: t2("Hand over"), WaitsFor: WaitsForApplicant, Within: AllowanceDef{Words: t2("At any time")},
+			{Name: "collect", Title: t2("Collecting"), Owner: "one_stop", Duty: t2("Hand over"), WaitsFor: WaitsForApplicant, Within: AllowanceDef{Reason: t2("At any time")},
 				Moves: []MoveDef{{Event: "give_result", Title: t2("Give result"), Issues: []IssuedDocument{Result}, To: "granted"}}},
 			{Name: "granted", Title: t2("Granted"), Outcome: Done},
 			{Name: "refused", Title: t2("Refused"), Outcome: Refused},

@@ -18,7 +18,7 @@ func TestCompileTakesAnything(t *testing.T) {
 			spoil(t, reflect.ValueOf(d).Elem(), odd)
 		}
 		m, faults := Compile(d, children)
-		if (m == nil) != Errors(faults) {
+		if (m == nil) != hasErrors(faults) {
 			t.Fatalf("machine %v, faults\n%s", m != nil, brief(faults))
 		}
 		_, again := Compile(d, children)

@@ -32,11 +32,11 @@ type Source interface {
 	Log(district string) iter.Seq2[store.Record, error]
 	// Summaries yields what lists say of the cases of a district.
 	Summaries(district string) iter.Seq2[store.Summary, error]
-	// Current reports whether the row whose Journal was read last is as of what that gave, and
+	// IsCurrent reports whether the row whose Journal was read last is as of what that gave, and
 	// not later: the case may have gone on, or been opened, while it was audited.
-	Current(row *store.Row) bool
-	// Numbered reports whether the number of a row leads to its case.
-	Numbered(row *store.Row) (bool, error)
+	IsCurrent(row *store.Row) bool
+	// NumberResolves reports whether the number of a row leads to its case.
+	NumberResolves(row *store.Row) (bool, error)
 	// Private returns what lies beside the journal of the case of a row, Secret
 	// the district's.
 	Private(row *store.Row) ([]store.PrivateValue, error)
@@ -47,11 +47,11 @@ type Source interface {
 	Compile(all []store.Definition, i int) (*procedure.Machine, error)
 	// Clock is the store's clock, and whether it is virtual.
 	Clock() (now time.Time, virtual bool, err error)
-	// Paper returns the SHA-256 of the file to which an entry commits, nil if it is not
+	// PaperDigest returns the SHA-256 of the file to which an entry commits, nil if it is not
 	// there.
-	Paper(to casefile.Commitment) (digest []byte, err error)
-	// Withheld reports whether this is a copy without personal values and secrets.
-	Withheld() (bool, error)
+	PaperDigest(to casefile.Commitment) (digest []byte, err error)
+	// IsAuditCopy reports whether this is a copy without personal values and secrets.
+	IsAuditCopy() (bool, error)
 	// Check returns a *store.CorruptError for what no other read meets.
 	Check() error
 }
@@ -66,21 +66,21 @@ type Verdict struct {
 	Erased int64 `json:"erased"`
 	// Withheld is how many were left out of a copy for an audit.
 	Withheld int64 `json:"withheld"`
-	// Papers is how many documents were found as they were handed in, PapersElsewhere of
+	// Papers is how many documents were found as they were handed in, MissingPapers of
 	// how many no file is here.
-	Papers          int64 `json:"documents"`
-	PapersElsewhere int64 `json:"documents_elsewhere"`
-	// FirstElsewhere names the first of those, nil for none.
-	FirstElsewhere *Bad `json:"first_elsewhere,omitempty"`
+	Papers        int64 `json:"documents"`
+	MissingPapers int64 `json:"documents_elsewhere"`
+	// FirstMissingPaper names the first of those, nil for none.
+	FirstMissingPaper *Discrepancy `json:"first_elsewhere,omitempty"`
 	// Fingerprint is the SHA-256, in hex, of all that was read but what lies beside
 	// the journals: two who have the same one have audited the same.
 	Fingerprint string `json:"fingerprint"`
-	// FirstBad is nil when all is well.
-	FirstBad *Bad `json:"first_bad"`
+	// FirstDiscrepancy is nil when all is well.
+	FirstDiscrepancy *Discrepancy `json:"first_bad"`
 }
 
-// Bad is the first thing that is not as it was written.
-type Bad struct {
+// Discrepancy is the first thing that is not as it was written.
+type Discrepancy struct {
 	// District is empty for what belongs to none that is there: a definition, the
 	// clock, a row of a district without one.
 	District string `json:"district"`
@@ -92,21 +92,21 @@ type Bad struct {
 	// Seq is the entry of the case; for a case row that of its last entry; for a
 	// register its position.
 	Seq int64 `json:"seq"`
-	// Says is what is wrong; Why is the same in English.
-	Says i18n.Text `json:"says"`
-	Why  string    `json:"why"`
+	// Message is what is wrong; Why is the same in English.
+	Message i18n.Text `json:"says"`
+	English string    `json:"why"`
 }
 
 // Error says it in one line.
-func (b *Bad) Error() string {
+func (b *Discrepancy) Error() string {
 	what := "case " + b.Case
 	switch {
 	case b.Case == "" && b.District == "":
-		return b.Why
+		return b.English
 	case b.Case == "":
 		what = "district " + b.District
 	}
-	return fmt.Sprintf("%s, entry %d: %s", what, b.Seq, b.Why)
+	return fmt.Sprintf("%s, entry %d: %s", what, b.Seq, b.English)
 }
 
 // Audit recomputes everything that the source holds of every case from the
@@ -126,9 +126,9 @@ func (b *Bad) Error() string {
 func Audit(s Source) (Verdict, error) {
 	a := &audit{Source: s, read: sha256.New(), gone: map[casefile.Commitment]bool{}}
 	err := a.run()
-	var bad *Bad
+	var bad *Discrepancy
 	if errors.As(err, &bad) {
-		a.verdict.FirstBad, err = bad, nil
+		a.verdict.FirstDiscrepancy, err = bad, nil
 	}
 	a.verdict.OK = err == nil && bad == nil
 	a.verdict.Fingerprint = hex.EncodeToString(a.read.Sum(nil))
@@ -147,9 +147,9 @@ func AuditCase(s Source, d store.District, row *store.Row) (Verdict, error) {
 			err = step()
 		}
 	}
-	var bad *Bad
+	var bad *Discrepancy
 	if errors.As(err, &bad) {
-		a.verdict.FirstBad, err = bad, nil
+		a.verdict.FirstDiscrepancy, err = bad, nil
 	}
 	a.verdict.OK = err == nil && bad == nil
 	a.verdict.Fingerprint = hex.EncodeToString(a.head[:])
@@ -250,7 +250,7 @@ func (a *audit) run() error {
 
 // resolve says of values that do not lie beside their journals whether they were erased.
 func (a *audit) resolve() error {
-	withheld, err := a.Withheld()
+	withheld, err := a.IsAuditCopy()
 	if err != nil {
 		return err
 	}
@@ -291,7 +291,7 @@ func (a *audit) auditClock() error {
 
 // bad is the first fault found.
 func (a *audit) bad(id string, seq int64, says i18n.Text) error {
-	bad := &Bad{District: a.district.Name, Case: id, Seq: seq, Says: says, Why: says.EN}
+	bad := &Discrepancy{District: a.district.Name, Case: id, Seq: seq, Message: says, English: says.EN}
 	if n, known := a.numbers.rows[id]; known {
 		bad.Number = n.String()
 	}
@@ -311,7 +311,7 @@ func (a *audit) blame(err error, id string, seq int64) error {
 	if id == "" && corrupt.Case != [16]byte{} {
 		id = corrupt.Case.String()
 	}
-	bad := Bad{District: a.district.Name, Case: id, Seq: seq, Says: corrupt.Why, Why: corrupt.Why.EN}
+	bad := Discrepancy{District: a.district.Name, Case: id, Seq: seq, Message: corrupt.Why, English: corrupt.Why.EN}
 	if bad.District == "" {
 		bad.District = corrupt.District
 	}
@@ -449,7 +449,7 @@ func (f *file) auditNumber() error {
 	if want := f.state.Series(f.c.Opened); n.Series != want || n.Count < 1 {
 		return f.bad(1, journal.Differs("number", n, store.Number{Series: want, Count: max(n.Count, 1)}))
 	}
-	if found, err := f.Numbered(f.row); err != nil || !found {
+	if found, err := f.NumberResolves(f.row); err != nil || !found {
 		return cmp.Or(f.blame(err, f.id, 1), f.bad(1, i18n.Textf("mã %s không dẫn đến hồ sơ này", "the number %s does not lead to it", n)))
 	}
 	f.numbers.rows[f.id] = n

@@ -122,13 +122,13 @@ func (f *file) auditPaper(p store.PrivateValue, to casefile.Commitment) error {
 	if !f.papers[to] {
 		return nil
 	}
-	digest, err := f.Paper(to)
+	digest, err := f.PaperDigest(to)
 	switch {
 	case err != nil:
 		return err
 	case digest == nil:
-		if f.verdict.PapersElsewhere++; f.verdict.FirstElsewhere == nil {
-			f.verdict.FirstElsewhere = f.bad(p.Seq, i18n.Text{VI: p.Name, EN: p.Name}).(*Bad)
+		if f.verdict.MissingPapers++; f.verdict.FirstMissingPaper == nil {
+			f.verdict.FirstMissingPaper = f.bad(p.Seq, i18n.Text{VI: p.Name, EN: p.Name}).(*Discrepancy)
 		}
 	case !bytes.Equal(digest, p.Value):
 		return f.bad(p.Seq, i18n.Textf("tệp của giấy tờ %q không phải tệp đã nộp", "the file of the document %q is not what was handed in", p.Name))

@@ -54,7 +54,7 @@ func (a *audit) auditCase(row *store.Row) error {
 	}
 	n := f.chain.Seq()
 	switch {
-	case n == 0 && !f.Current(row):
+	case n == 0 && !f.IsCurrent(row):
 		return nil // it was opened since
 	case n == 0:
 		// Perhaps the row was given another id: the log knows whose it was.
@@ -62,7 +62,7 @@ func (a *audit) auditCase(row *store.Row) error {
 			a.orphan = f.bad(1, journal.Missing)
 		}
 		return nil
-	case len(f.again) > 0, f.Current(row) && row.Seq > n:
+	case len(f.again) > 0, f.IsCurrent(row) && row.Seq > n:
 		return f.bad(n+1, journal.Missing)
 	}
 	a.seen[f.id], a.head = n, f.chain.Head()
@@ -70,7 +70,7 @@ func (a *audit) auditCase(row *store.Row) error {
 		return err
 	}
 	a.verdict.Cases++
-	if !f.Current(row) {
+	if !f.IsCurrent(row) {
 		return nil // the row, and what lies beside, are later than the journal read
 	}
 	if err := f.auditRow(); err != nil {
@@ -85,7 +85,7 @@ func (a *audit) auditCase(row *store.Row) error {
 // bad is a fault of the case.
 func (f *file) bad(seq int64, says i18n.Text) error {
 	err := f.audit.bad(f.id, seq, says)
-	err.(*Bad).Number = f.row.Number.String()
+	err.(*Discrepancy).Number = f.row.Number.String()
 	return err
 }
 

@@ -26,9 +26,9 @@ type ObservedEvent struct {
 	// Person is who did it, compared by not_by. Roles are what roles of the
 	// procedure they had, procedure.ByApplicant and procedure.ByParent among
 	// them; they count when Acts is set, also when there is none.
-	Person string
-	Roles  []string
-	Acts   bool
+	Person   string
+	Roles    []string
+	HasRoles bool
 	// Unit is who worked on the case until this event, for the report.
 	Unit string
 	// What it carried, as casefile.Command has it.
@@ -74,9 +74,9 @@ func NewChecker(m *procedure.Machine, cal *calendar.Calendar, needs []string) (*
 	return k, nil
 }
 
-// Case checks one case, its events in the order in which they happened. The
+// CheckCase checks one case, its events in the order in which they happened. The
 // error is a fault of this package or of what it calls, not a finding.
-func (k *Checker) Case(id string, events []ObservedEvent) error {
+func (k *Checker) CheckCase(id string, events []ObservedEvent) error {
 	k.c = casefile.Case{ID: id, District: "log"}
 	k.tally.begin(id)
 	for i := range events {
@@ -129,8 +129,8 @@ func (k *Checker) see() error {
 }
 
 // finding is the present event as a report shows it.
-func (k *Checker) finding(state string, why i18n.Text) Finding {
-	return Finding{Case: k.c.ID, Event: k.seq + 1, Activity: k.seen.Activity, At: k.at, State: state, Why: why}
+func (k *Checker) finding(state string, why i18n.Text) DeviatingEvent {
+	return DeviatingEvent{Case: k.c.ID, Event: k.seq + 1, Activity: k.seen.Activity, At: k.at, State: state, Reason: why}
 }
 
 // settle lets pass what fell due until the event, and tells which timed moves

@@ -13,7 +13,7 @@ import (
 // stands. The kind is empty when the event fits; why says in the engine's
 // words what is wrong. A missed timed move that the event itself records is
 // taken off the list.
-func (k *Checker) judge(missed *[]string) (kind Kind, why i18n.Text, err error) {
+func (k *Checker) judge(missed *[]string) (kind DeviationKind, why i18n.Text, err error) {
 	event := k.meant()
 	if event == "" {
 		return k.judgeState(missed)
@@ -75,7 +75,7 @@ func (k *Checker) waits() bool {
 
 // judgeState decides an event of which the log only says where the case
 // stands afterwards: some move must lead there, or it stands there already.
-func (k *Checker) judgeState(missed *[]string) (kind Kind, why i18n.Text, err error) {
+func (k *Checker) judgeState(missed *[]string) (kind DeviationKind, why i18n.Text, err error) {
 	to := k.seen.State
 	if k.c.State == to {
 		return "", why, nil
@@ -119,7 +119,7 @@ func (k *Checker) judgeState(missed *[]string) (kind Kind, why i18n.Text, err er
 }
 
 // decide puts the event to the case and applies it if it fits.
-func (k *Checker) decide(event string) (Kind, i18n.Text, error) {
+func (k *Checker) decide(event string) (DeviationKind, i18n.Text, error) {
 	kind, why, err := k.attempt(event)
 	if err != nil || kind != "" {
 		return kind, why, err
@@ -128,7 +128,7 @@ func (k *Checker) decide(event string) (Kind, i18n.Text, error) {
 }
 
 // attempt puts the event to the case and leaves the decision in scratch.
-func (k *Checker) attempt(event string) (kind Kind, why i18n.Text, err error) {
+func (k *Checker) attempt(event string) (kind DeviationKind, why i18n.Text, err error) {
 	if !k.c.Started() && event != procedure.OpenEvent {
 		return NoSuchMove, notOpened, nil
 	}
@@ -136,7 +136,7 @@ func (k *Checker) attempt(event string) (kind Kind, why i18n.Text, err error) {
 		return k.resume()
 	}
 	cmd := k.command(event)
-	if k.seen.Acts {
+	if k.seen.HasRoles {
 		refused, err := k.asOneOf(k.seen.Roles, cmd)
 		if err != nil {
 			return "", why, err
@@ -167,9 +167,9 @@ func (k *Checker) attempt(event string) (kind Kind, why i18n.Text, err error) {
 
 // resume ends a suspension, by one of the observed roles or, when the log
 // does not name any, by one that may.
-func (k *Checker) resume() (Kind, i18n.Text, error) {
+func (k *Checker) resume() (DeviationKind, i18n.Text, error) {
 	roles := k.seen.Roles
-	if !k.seen.Acts {
+	if !k.seen.HasRoles {
 		roles = k.suspenders()
 	}
 	refused, err := k.asOneOf(roles, k.command(casefile.EventResume))

@@ -34,7 +34,7 @@ func TestReport(t *testing.T) {
 		}},
 		{"E", nil},
 	} {
-		if err := k.Case(c.id, c.events); err != nil {
+		if err := k.CheckCase(c.id, c.events); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -45,19 +45,19 @@ func TestReport(t *testing.T) {
 	if diff := cmp.Diff([]Unmapped{{"coffee", 2, "A"}, {"tea", 1, "C"}}, r.Unmapped); diff != "" {
 		t.Error(diff)
 	}
-	if diff := cmp.Diff([]Apart{{1, "D"}, {1, "D"}}, []Apart{r.Outside, r.Timeless}); diff != "" {
+	if diff := cmp.Diff([]Counter{{1, "D"}, {1, "D"}}, []Counter{r.OutsideCalendar, r.Undated}); diff != "" {
 		t.Error(diff)
 	}
 	// B: the visit to check from the 3rd 10:00 outlasts two days (the 5th) and
 	// the clock, less the pause, ten: the 17th. Its nudge was missed.
-	kinds := map[Kind]int{}
+	kinds := map[DeviationKind]int{}
 	for _, d := range r.Deviations {
 		kinds[d.Kind] = d.Count
 		if d.First.Case != "B" || d.Cases != 1 {
 			t.Errorf("%+v", d)
 		}
 	}
-	if diff := cmp.Diff(map[Kind]int{NoSuchMove: 1, Closed: 1, TimedMoveMissed: 1}, kinds); diff != "" {
+	if diff := cmp.Diff(map[DeviationKind]int{NoSuchMove: 1, Closed: 1, TimedMoveMissed: 1}, kinds); diff != "" {
 		t.Error(diff)
 	}
 	if diff := cmp.Diff([]OverLimit{{"legal", 1, "B"}}, r.OverLimit); diff != "" {
@@ -154,17 +154,17 @@ func TestChildren(t *testing.T) {
 	for _, c := range []struct {
 		name   string
 		events []ObservedEvent
-		want   []Kind
+		want   []DeviationKind
 	}{
 		{"a child that ended", []ObservedEvent{given("true", did("open", on(2, 9))), did("answered", on(3, 9)), did("finish", on(4, 9))}, nil},
-		{"its end is not in the log", []ObservedEvent{given("true", did("open", on(2, 9))), did("finish", on(4, 9))}, []Kind{NoSuchMove}},
+		{"its end is not in the log", []ObservedEvent{given("true", did("open", on(2, 9))), did("finish", on(4, 9))}, []DeviationKind{NoSuchMove}},
 		{"no child", []ObservedEvent{given("false", did("open", on(2, 9))), did("finish", on(4, 9))}, nil},
 	} {
 		k := checker(t, m, nil)
-		if err := k.Case("A", c.events); err != nil {
+		if err := k.CheckCase("A", c.events); err != nil {
 			t.Fatal(err)
 		}
-		var got []Kind
+		var got []DeviationKind
 		for _, d := range k.Report().Deviations {
 			got = append(got, d.Kind)
 		}
@@ -185,7 +185,7 @@ func TestCheckerMemory(t *testing.T) {
 	k := checker(t, machine(t, permit), nil)
 	events := []ObservedEvent{did("open", on(2, 9)).floors("3"), did("pass", on(2, 10)), did("sign", on(3, 9)), did("give", on(4, 9))}
 	n := testing.AllocsPerRun(200, func() {
-		if err := k.Case("A", events); err != nil {
+		if err := k.CheckCase("A", events); err != nil {
 			t.Fatal(err)
 		}
 	})
@@ -199,7 +199,7 @@ func BenchmarkCase(b *testing.B) {
 	events := []ObservedEvent{did("open", on(2, 9)).floors("3"), did("pass", on(2, 10)), did("sign", on(3, 9)), did("give", on(4, 9))}
 	b.ReportAllocs()
 	for b.Loop() {
-		if err := k.Case("A", events); err != nil {
+		if err := k.CheckCase("A", events); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -12,27 +12,27 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Kind says how an event of a foreign log departs from the procedure.
-type Kind string
+// DeviationKind says how an event of a foreign log departs from the procedure.
+type DeviationKind string
 
 // The kinds of deviation. One event has one at most.
 const (
-	NoSuchMove      Kind = "no_such_move" // the state it came in has no such move
-	NotYours        Kind = "not_yours"    // made in a role that may not
-	Separation      Kind = "separation_of_duties"
-	AtMost          Kind = "at_most"     // once too often
-	Needs           Kind = "needs"       // did not carry what it must
-	Guard           Kind = "guard"       // a condition was false
-	LoopPolicy      Kind = "loop_policy" // one return too many between two units
-	Closed          Kind = "closed"      // after the end of the case
-	TimedMoveMissed Kind = "timed_move_missed"
+	NoSuchMove      DeviationKind = "no_such_move" // the state it came in has no such move
+	NotYours        DeviationKind = "not_yours"    // made in a role that may not
+	Separation      DeviationKind = "separation_of_duties"
+	AtMost          DeviationKind = "at_most"     // once too often
+	Needs           DeviationKind = "needs"       // did not carry what it must
+	Guard           DeviationKind = "guard"       // a condition was false
+	LoopPolicy      DeviationKind = "loop_policy" // one return too many between two units
+	Closed          DeviationKind = "closed"      // after the end of the case
+	TimedMoveMissed DeviationKind = "timed_move_missed"
 )
 
-// Kinds lists the kinds in the order in which a report gives them.
-var Kinds = []Kind{NoSuchMove, Guard, AtMost, LoopPolicy, Separation, NotYours, Needs, Closed, TimedMoveMissed}
+// deviationKinds lists the kinds in the order in which a report gives them.
+var deviationKinds = []DeviationKind{NoSuchMove, Guard, AtMost, LoopPolicy, Separation, NotYours, Needs, Closed, TimedMoveMissed}
 
 // kindOf is the kind of deviation that a refusal amounts to.
-func kindOf(r *casefile.Refusal) Kind {
+func kindOf(r *casefile.Refusal) DeviationKind {
 	switch r.Code {
 	case casefile.CodeClosed:
 		return Closed
@@ -57,42 +57,42 @@ func kindOf(r *casefile.Refusal) Kind {
 // Report is what a checker found in all cases so far. Lists are sorted: kinds
 // as in Kinds, states and clocks as in the procedure, the rest by name.
 type Report struct {
-	Cases      int // cases of the log
-	Events     int // their events, those set apart included
-	Fitting    int // cases that were opened and never departed
-	Unchecked  int // cases of which no event could be checked
-	Deviations []Deviation
-	Unmapped   []Unmapped
-	Outside    Apart // events at instants outside the calendar
-	Timeless   Apart // events without an instant
-	States     []StateTime
-	Holders    []HeldTime
-	Units      []UnitTime
-	OverLimit  []OverLimit
-	Late       Apart // cases in which some clock ran out
+	Cases           int // cases of the log
+	Events          int // their events, those set apart included
+	Fitting         int // cases that were opened and never departed
+	Unchecked       int // cases of which no event could be checked
+	Deviations      []Deviation
+	Unmapped        []Unmapped
+	OutsideCalendar Counter // events at instants outside the calendar
+	Undated         Counter // events without an instant
+	States          []StateTime
+	Holders         []HeldTime
+	Units           []UnitTime
+	OverLimit       []OverLimit
+	Late            Counter // cases in which some clock ran out
 }
 
 // Deviation counts one kind, with its first example.
 type Deviation struct {
-	Kind  Kind
+	Kind  DeviationKind
 	Count int // events
 	Cases int // cases with at least one
-	First Finding
-	Where []Place // by state and event, sorted
+	First DeviatingEvent
+	Where []Location // by state and event, sorted
 }
 
-// Finding is one event that departs.
-type Finding struct {
+// DeviatingEvent is one event that departs.
+type DeviatingEvent struct {
 	Case     string
 	Event    int // place in the case, from 1
 	Activity string
 	At       time.Time
 	State    string // in which the case stood; empty: not opened
-	Why      i18n.Text
+	Reason   i18n.Text
 }
 
-// Place counts a kind in one state for one activity.
-type Place struct {
+// Location counts a kind in one state for one activity.
+type Location struct {
 	State, Activity string
 	Count           int
 }
@@ -104,8 +104,8 @@ type Unmapped struct {
 	FirstCase string
 }
 
-// Apart counts what was set apart.
-type Apart struct {
+// Counter counts what was set apart.
+type Counter struct {
 	Count     int
 	FirstCase string
 }
@@ -154,27 +154,27 @@ type tally struct {
 	m                  *procedure.Machine
 	cases, events      int
 	fitting, unchecked int
-	kinds              map[Kind]*Deviation
+	kinds              map[DeviationKind]*Deviation
 	places             map[placeKey]int
 	strange            map[string]*Unmapped
 	states             map[string]*StateTime
 	roles              map[heldKey]time.Duration
 	units              map[string]time.Duration
 	clocks             map[string]*OverLimit
-	outside, timeless  Apart
-	late               Apart
+	outside, timeless  Counter
+	late               Counter
 
 	// Of the present case.
 	id      string
 	checked bool
 	last    time.Time // of the last event checked
-	kindIn  map[Kind]bool
+	kindIn  map[DeviationKind]bool
 	stateIn map[string]bool
 	clockIn map[string]bool
 }
 
 type placeKey struct {
-	kind            Kind
+	kind            DeviationKind
 	state, activity string
 }
 
@@ -193,9 +193,9 @@ func (a heldKey) compare(b heldKey) int {
 
 func (t *tally) init(m *procedure.Machine) {
 	*t = tally{
-		m: m, kinds: map[Kind]*Deviation{}, places: map[placeKey]int{}, strange: map[string]*Unmapped{},
+		m: m, kinds: map[DeviationKind]*Deviation{}, places: map[placeKey]int{}, strange: map[string]*Unmapped{},
 		states: map[string]*StateTime{}, roles: map[heldKey]time.Duration{}, units: map[string]time.Duration{},
-		clocks: map[string]*OverLimit{}, kindIn: map[Kind]bool{}, stateIn: map[string]bool{}, clockIn: map[string]bool{},
+		clocks: map[string]*OverLimit{}, kindIn: map[DeviationKind]bool{}, stateIn: map[string]bool{}, clockIn: map[string]bool{},
 	}
 	for _, s := range m.States {
 		t.states[s.Name] = &StateTime{State: s.Name}
@@ -229,7 +229,7 @@ func (t *tally) end(c *casefile.Case) {
 }
 
 // apart counts something of the present case.
-func (t *tally) apart(a *Apart) {
+func (t *tally) apart(a *Counter) {
 	if a.Count == 0 {
 		a.FirstCase = t.id
 	}
@@ -248,7 +248,7 @@ func (t *tally) unmapped(activity string) {
 	u.Count++
 }
 
-func (t *tally) deviation(kind Kind, f Finding) {
+func (t *tally) deviation(kind DeviationKind, f DeviatingEvent) {
 	d := t.kinds[kind]
 	if d == nil {
 		d = &Deviation{Kind: kind, First: f}
@@ -314,9 +314,9 @@ func (k *Checker) Report() Report {
 	t := &k.tally
 	r := Report{
 		Cases: t.cases, Events: t.events, Fitting: t.fitting, Unchecked: t.unchecked,
-		Outside: t.outside, Timeless: t.timeless, Late: t.late,
+		OutsideCalendar: t.outside, Undated: t.timeless, Late: t.late,
 	}
-	for _, kind := range Kinds {
+	for _, kind := range deviationKinds {
 		if d := t.kinds[kind]; d != nil {
 			r.Deviations = append(r.Deviations, t.whole(*d))
 		}
@@ -346,7 +346,7 @@ func (k *Checker) Report() Report {
 func (t *tally) whole(d Deviation) Deviation {
 	for _, key := range slices.SortedFunc(maps.Keys(t.places), placeKey.compare) {
 		if key.kind == d.Kind {
-			d.Where = append(d.Where, Place{key.state, key.activity, t.places[key]})
+			d.Where = append(d.Where, Location{key.state, key.activity, t.places[key]})
 		}
 	}
 	return d

@@ -108,7 +108,7 @@ func did(event string, at time.Time) ObservedEvent {
 }
 
 func (s ObservedEvent) as(roles ...string) ObservedEvent {
-	s.Acts, s.Roles = true, roles
+	s.HasRoles, s.Roles = true, roles
 	return s
 }
 
@@ -147,62 +147,62 @@ func TestKindsOfDeviation(t *testing.T) {
 		name   string
 		events []ObservedEvent
 		needs  []string
-		want   []Kind // one for each event that departs, in the order of the events
+		want   []DeviationKind // one for each event that departs, in the order of the events
 		ends   string
 	}{
 		{"a case that fits", []ObservedEvent{open, did("pass", on(3, 9)), did("sign", on(4, 9)), did("give", on(5, 9))}, nil, nil, "done"},
-		{"a move the state has not", []ObservedEvent{open, did("sign", on(3, 9)), did("give", on(4, 9))}, nil, []Kind{NoSuchMove}, "done"},
-		{"not opened", []ObservedEvent{did("pass", on(2, 9)).floors("3"), did("sign", on(3, 9))}, nil, []Kind{NoSuchMove}, "collect"},
-		{"opened twice", []ObservedEvent{open, did("pass", on(2, 10)), did("open", on(2, 11))}, nil, []Kind{NoSuchMove}, "check"},
-		{"after the end", []ObservedEvent{open, did("pass", on(2, 10)), did("sign", on(2, 11)), did("give", on(2, 12)), did("pass", on(2, 13))}, nil, []Kind{Closed}, "sign"},
-		{"a false condition", []ObservedEvent{open, did("tall", on(2, 10))}, nil, []Kind{Guard}, "sign"},
+		{"a move the state has not", []ObservedEvent{open, did("sign", on(3, 9)), did("give", on(4, 9))}, nil, []DeviationKind{NoSuchMove}, "done"},
+		{"not opened", []ObservedEvent{did("pass", on(2, 9)).floors("3"), did("sign", on(3, 9))}, nil, []DeviationKind{NoSuchMove}, "collect"},
+		{"opened twice", []ObservedEvent{open, did("pass", on(2, 10)), did("open", on(2, 11))}, nil, []DeviationKind{NoSuchMove}, "check"},
+		{"after the end", []ObservedEvent{open, did("pass", on(2, 10)), did("sign", on(2, 11)), did("give", on(2, 12)), did("pass", on(2, 13))}, nil, []DeviationKind{Closed}, "sign"},
+		{"a false condition", []ObservedEvent{open, did("tall", on(2, 10))}, nil, []DeviationKind{Guard}, "sign"},
 		{"a true condition", []ObservedEvent{tall, did("tall", on(2, 10))}, nil, nil, "sign"},
-		{"a fact that is not known", []ObservedEvent{did("open", on(2, 9)), did("tall", on(2, 10))}, nil, []Kind{Guard}, "sign"},
-		{"too often", []ObservedEvent{open, did("ask", on(2, 10)), did("supplied", on(2, 11)), did("ask", on(2, 12))}, nil, []Kind{AtMost}, "supplement"},
-		{"returned too often", []ObservedEvent{open, did("pass", on(2, 10)), did("back", on(2, 11)), did("pass", on(2, 12)), did("back", on(2, 13))}, nil, []Kind{LoopPolicy}, "check"},
-		{"one person, two duties", []ObservedEvent{open, did("pass", on(2, 10)).person("An"), did("sign", on(2, 11)).person("An")}, nil, []Kind{Separation}, "collect"},
+		{"a fact that is not known", []ObservedEvent{did("open", on(2, 9)), did("tall", on(2, 10))}, nil, []DeviationKind{Guard}, "sign"},
+		{"too often", []ObservedEvent{open, did("ask", on(2, 10)), did("supplied", on(2, 11)), did("ask", on(2, 12))}, nil, []DeviationKind{AtMost}, "supplement"},
+		{"returned too often", []ObservedEvent{open, did("pass", on(2, 10)), did("back", on(2, 11)), did("pass", on(2, 12)), did("back", on(2, 13))}, nil, []DeviationKind{LoopPolicy}, "check"},
+		{"one person, two duties", []ObservedEvent{open, did("pass", on(2, 10)).person("An"), did("sign", on(2, 11)).person("An")}, nil, []DeviationKind{Separation}, "collect"},
 		{"two persons", []ObservedEvent{open, did("pass", on(2, 10)).person("An"), did("sign", on(2, 11)).person("Bình")}, nil, nil, "collect"},
 		{"persons not named", []ObservedEvent{open, did("pass", on(2, 10)), did("sign", on(2, 11))}, nil, nil, "collect"},
-		{"another role", []ObservedEvent{open.as("desk"), did("pass", on(2, 10)).as("head")}, nil, []Kind{NotYours}, "sign"},
+		{"another role", []ObservedEvent{open.as("desk"), did("pass", on(2, 10)).as("head")}, nil, []DeviationKind{NotYours}, "sign"},
 		{"one of two roles", []ObservedEvent{open.as("head", "desk"), did("pass", on(2, 10)).as("desk", "expert")}, nil, nil, "sign"},
-		{"no role of the procedure", []ObservedEvent{open.as()}, nil, []Kind{NotYours}, "check"},
-		{"the applicant", []ObservedEvent{open.as(procedure.ByApplicant), did("pass", on(2, 10)).as(procedure.ByApplicant)}, nil, []Kind{NotYours}, "sign"},
-		{"needs not asked for", []ObservedEvent{open, did("pass", on(2, 10)), did("sign", on(2, 11)), did("give", on(2, 12))}, []string{"form"}, []Kind{Needs}, "done"},
+		{"no role of the procedure", []ObservedEvent{open.as()}, nil, []DeviationKind{NotYours}, "check"},
+		{"the applicant", []ObservedEvent{open.as(procedure.ByApplicant), did("pass", on(2, 10)).as(procedure.ByApplicant)}, nil, []DeviationKind{NotYours}, "sign"},
+		{"needs not asked for", []ObservedEvent{open, did("pass", on(2, 10)), did("sign", on(2, 11)), did("give", on(2, 12))}, []string{"form"}, []DeviationKind{Needs}, "done"},
 		{"needs shown", []ObservedEvent{open.with("form"), did("pass", on(2, 10)), did("sign", on(2, 11)), did("give", on(2, 12)).with("plan")}, []string{"form", "plan"}, nil, "done"},
-		{"needs missing", []ObservedEvent{open.with("form"), did("pass", on(2, 10)), did("sign", on(2, 11)), did("give", on(2, 12))}, []string{"form", "plan"}, []Kind{Needs}, "done"},
-		{"a role before a need before a guard", []ObservedEvent{open.with("form"), did("give", on(2, 10)).as("head")}, []string{"plan"}, []Kind{NoSuchMove}, "done"},
-		{"ill-typed", []ObservedEvent{did("open", on(2, 9)).floors("three")}, []string{"floors"}, []Kind{Needs}, "check"},
-		{"a timed move missed", []ObservedEvent{open, did("ask", on(2, 10)), did("supplied", on(10, 9))}, nil, []Kind{TimedMoveMissed}, "check"},
+		{"needs missing", []ObservedEvent{open.with("form"), did("pass", on(2, 10)), did("sign", on(2, 11)), did("give", on(2, 12))}, []string{"form", "plan"}, []DeviationKind{Needs}, "done"},
+		{"a role before a need before a guard", []ObservedEvent{open.with("form"), did("give", on(2, 10)).as("head")}, []string{"plan"}, []DeviationKind{NoSuchMove}, "done"},
+		{"ill-typed", []ObservedEvent{did("open", on(2, 9)).floors("three")}, []string{"floors"}, []DeviationKind{Needs}, "check"},
+		{"a timed move missed", []ObservedEvent{open, did("ask", on(2, 10)), did("supplied", on(10, 9))}, nil, []DeviationKind{TimedMoveMissed}, "check"},
 		{"a timed move in time", []ObservedEvent{open, did("ask", on(2, 10)), did("supplied", on(9, 17))}, nil, nil, "check"},
 		{"the log made the timed move", []ObservedEvent{open, did("ask", on(2, 10)), did("lapse", on(10, 9))}, nil, nil, "lapsed"},
-		{"the log made it too early", []ObservedEvent{open, did("ask", on(2, 10)), did("lapse", on(9, 9))}, nil, []Kind{NoSuchMove}, "lapsed"},
-		{"missed, and wrong too: one deviation", []ObservedEvent{open, did("ask", on(2, 10)), did("sign", on(10, 9))}, nil, []Kind{TimedMoveMissed}, "collect"},
-		{"a timed stay missed, once", []ObservedEvent{open, did("ask", on(5, 9)), did("supplied", on(5, 10))}, nil, []Kind{TimedMoveMissed}, "check"},
+		{"the log made it too early", []ObservedEvent{open, did("ask", on(2, 10)), did("lapse", on(9, 9))}, nil, []DeviationKind{NoSuchMove}, "lapsed"},
+		{"missed, and wrong too: one deviation", []ObservedEvent{open, did("ask", on(2, 10)), did("sign", on(10, 9))}, nil, []DeviationKind{TimedMoveMissed}, "collect"},
+		{"a timed stay missed, once", []ObservedEvent{open, did("ask", on(5, 9)), did("supplied", on(5, 10))}, nil, []DeviationKind{TimedMoveMissed}, "check"},
 		{"a timed move whose condition is false", []ObservedEvent{open, did("pass", on(2, 10)), did("sign", on(11, 9))}, nil, nil, "collect"},
-		{"a timed move whose condition is true", []ObservedEvent{tall, did("tall", on(2, 10)), did("sign", on(11, 9))}, nil, []Kind{TimedMoveMissed}, "collect"},
+		{"a timed move whose condition is true", []ObservedEvent{tall, did("tall", on(2, 10)), did("sign", on(11, 9))}, nil, []DeviationKind{TimedMoveMissed}, "collect"},
 		{"suspended and resumed", []ObservedEvent{open, did("pass", on(2, 10)), did("suspend", on(2, 11)), did("resume", on(9, 9)), did("sign", on(10, 9))}, nil, nil, "collect"},
-		{"resumed by another role", []ObservedEvent{open, did("pass", on(2, 10)), did("suspend", on(2, 11)), did("resume", on(9, 9)).as("desk")}, nil, []Kind{NotYours}, "sign"},
-		{"moved while suspended", []ObservedEvent{open, did("pass", on(2, 10)), did("suspend", on(2, 11)), did("sign", on(9, 9)), did("give", on(9, 10))}, nil, []Kind{NoSuchMove}, "done"},
-		{"not suspended", []ObservedEvent{open, did("pass", on(2, 10)), did("resume", on(2, 11)), did("sign", on(2, 12))}, nil, []Kind{NoSuchMove}, "collect"},
-		{"states", []ObservedEvent{state("check", on(2, 9)), state("check", on(2, 10)), state("sign", on(2, 11)), state("collect", on(2, 12)), state("done", on(2, 13))}, nil, []Kind{Guard}, "done"},
-		{"a state no move leads to", []ObservedEvent{state("check", on(2, 9)), state("collect", on(2, 10))}, nil, []Kind{NoSuchMove}, "collect"},
-		{"a state after the end", []ObservedEvent{open, did("pass", on(2, 10)), did("sign", on(2, 11)), did("give", on(2, 12)), state("check", on(2, 13))}, nil, []Kind{Closed}, "check"},
+		{"resumed by another role", []ObservedEvent{open, did("pass", on(2, 10)), did("suspend", on(2, 11)), did("resume", on(9, 9)).as("desk")}, nil, []DeviationKind{NotYours}, "sign"},
+		{"moved while suspended", []ObservedEvent{open, did("pass", on(2, 10)), did("suspend", on(2, 11)), did("sign", on(9, 9)), did("give", on(9, 10))}, nil, []DeviationKind{NoSuchMove}, "done"},
+		{"not suspended", []ObservedEvent{open, did("pass", on(2, 10)), did("resume", on(2, 11)), did("sign", on(2, 12))}, nil, []DeviationKind{NoSuchMove}, "collect"},
+		{"states", []ObservedEvent{state("check", on(2, 9)), state("check", on(2, 10)), state("sign", on(2, 11)), state("collect", on(2, 12)), state("done", on(2, 13))}, nil, []DeviationKind{Guard}, "done"},
+		{"a state no move leads to", []ObservedEvent{state("check", on(2, 9)), state("collect", on(2, 10))}, nil, []DeviationKind{NoSuchMove}, "collect"},
+		{"a state after the end", []ObservedEvent{open, did("pass", on(2, 10)), did("sign", on(2, 11)), did("give", on(2, 12)), state("check", on(2, 13))}, nil, []DeviationKind{Closed}, "check"},
 		{"a state by the timed move", []ObservedEvent{open, did("ask", on(2, 10)), state("lapsed", on(10, 9))}, nil, nil, "lapsed"},
-		{"not opened, in a later state", []ObservedEvent{state("sign", on(2, 9)), did("sign", on(2, 10)).floors("1")}, nil, []Kind{NoSuchMove}, "collect"},
+		{"not opened, in a later state", []ObservedEvent{state("sign", on(2, 9)), did("sign", on(2, 10)).floors("1")}, nil, []DeviationKind{NoSuchMove}, "collect"},
 		{"either of two events", []ObservedEvent{open, {Activity: "move on", At: on(2, 10), Events: []string{"sign", "pass"}}, {Activity: "move on", At: on(2, 11), Events: []string{"sign", "pass"}}}, nil, nil, "collect"},
-		{"another branch than the log says", []ObservedEvent{open, did("pass", on(2, 10)), {Activity: "no", At: on(2, 11), Events: []string{"sign"}, State: "refused"}}, nil, []Kind{Guard}, "refused"},
+		{"another branch than the log says", []ObservedEvent{open, did("pass", on(2, 10)), {Activity: "no", At: on(2, 11), Events: []string{"sign"}, State: "refused"}}, nil, []DeviationKind{Guard}, "refused"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var k *Checker
 			// One event after the other, to see which of them departs.
-			var got []Kind
+			var got []DeviationKind
 			for n := 1; n <= len(c.events); n++ {
 				k = checker(t, m, c.needs)
-				if err := k.Case("A", c.events[:n]); err != nil {
+				if err := k.CheckCase("A", c.events[:n]); err != nil {
 					t.Fatal(err)
 				}
 				total := 0
-				var last Kind
+				var last DeviationKind
 				for _, d := range k.Report().Deviations {
 					total += d.Count
 					if d.First.Event == n {

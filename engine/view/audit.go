@@ -19,19 +19,19 @@ type Verdict struct{ replay.Verdict }
 // Text says it in a line.
 func (v Verdict) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	b, says := v.FirstBad, ""
+	b, says := v.FirstDiscrepancy, ""
 	if b != nil {
-		says = b.Says.In(lang)
+		says = b.Message.In(lang)
 	}
 	switch {
 	case v.OK:
 		p.Line("%s: %s, %s%s.", p.Say("Khớp", "Sound"), p.Cases(int(v.Cases)), p.Count(int(v.Entries), "mục nhật ký", "entry", "entries"),
-			provided(v.PapersElsewhere > 0, ", "+p.Count(int(v.PapersElsewhere), "giấy tờ không có tệp ở đây", "document whose file is not here", "documents whose files are not here"))+
+			provided(v.MissingPapers > 0, ", "+p.Count(int(v.MissingPapers), "giấy tờ không có tệp ở đây", "document whose file is not here", "documents whose files are not here"))+
 				provided(v.Erased > 0, ", "+p.Count(int(v.Erased), "dữ liệu cá nhân đã xóa", "personal value erased", "personal values erased"))+
 				provided(v.Withheld > 0, ", "+p.Count(int(v.Withheld), "dữ liệu cá nhân không có trong bản sao này", "personal value left out of this copy", "personal values left out of this copy")))
 		p.Line("%s: %s", p.Say("Dấu đối chiếu", "Fingerprint"), Spoken(v.Fingerprint))
-		if m := v.FirstElsewhere; m != nil {
-			p.Line(p.Say("Giấy tờ đầu tiên không có tệp: hồ sơ %s, mục %d: %s", "The first document without a file: case %s, entry %d: %s"), m.Number, m.Seq, m.Says.In(lang))
+		if m := v.FirstMissingPaper; m != nil {
+			p.Line(p.Say("Giấy tờ đầu tiên không có tệp: hồ sơ %s, mục %d: %s", "The first document without a file: case %s, entry %d: %s"), m.Number, m.Seq, m.Message.In(lang))
 		}
 	case b.Case == "" && b.District == "":
 		p.Line(p.Say("SAI: %s", "WRONG: %s"), says)

@@ -133,13 +133,13 @@ func NewConformance(file string, p *procedure.Machine, cal *calendar.Calendar, r
 		Calendar: cal.Version(), Offset: cal.Offset().String(),
 		Cases: r.Cases, Events: r.Events, Fitting: r.Fitting, Unchecked: r.Unchecked,
 		Deviations: []Deviation{}, Unmapped: []UnmappedActivity{}, States: []StateTime{}, Holders: []RoleTime{}, Units: []UnitTime{},
-		Outside: Apart(r.Outside), Timeless: Apart(r.Timeless),
+		Outside: Apart(r.OutsideCalendar), Timeless: Apart(r.Undated),
 		OverLimit: OverLimit{Cases: r.Late.Count, FirstCase: r.Late.FirstCase, Clocks: []LimitCount{}},
 	}
 	for _, d := range r.Deviations {
 		x := Deviation{
 			Kind: string(d.Kind), Count: d.Count, Cases: d.Cases, FirstCase: d.First.Case,
-			First: DeviatingEvent{d.First.Event, d.First.Activity, d.First.At, d.First.State, d.First.Why},
+			First: DeviatingEvent{d.First.Event, d.First.Activity, d.First.At, d.First.State, d.First.Reason},
 		}
 		for _, w := range d.Where {
 			x.Where = append(x.Where, DeviationPlace(w))

@@ -100,7 +100,7 @@ type Circle struct {
 func NewCircles(name string, title i18n.Text, circles []procedure.DependencyCycle, lang i18n.Lang) []Circle {
 	all := []Circle{}
 	for _, x := range circles {
-		all = append(all, Circle{name, title.In(lang), x.Document, x.Title.In(lang), x.Way, x.Text().In(lang)})
+		all = append(all, Circle{name, title.In(lang), x.Document, x.Title.In(lang), x.Path, x.Text().In(lang)})
 	}
 	return all
 }

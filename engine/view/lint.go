@@ -44,7 +44,7 @@ func (l *Lint) Add(file string, m *procedure.Machine, d *procedure.Definition, f
 	for _, f := range l.Files {
 		if f.File != file && d.Name != "" && f.Procedure == d.Name && f.Version == d.Version {
 			twice := engine.DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{f.File, file}}
-			faults = append(faults, source.Fault{File: file, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C40", Path: "version"}, Words: twice.Text()})
+			faults = append(faults, source.Fault{File: file, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C40", Path: "version"}, Message: twice.Text()})
 			m = nil
 			break
 		}
@@ -57,8 +57,8 @@ func (l *Lint) Add(file string, m *procedure.Machine, d *procedure.Definition, f
 		f.Faults = append(f.Faults, Fault{x.File, x.Line, x.Col, x.Path, x.Code, x.Warning, x.Text()})
 	}
 	l.Files = append(l.Files, f)
-	l.Errors += faults.Errors()
-	l.Warnings += len(faults) - faults.Errors()
+	l.Errors += faults.ErrorCount()
+	l.Warnings += len(faults) - faults.ErrorCount()
 	l.OK = l.Errors == 0
 }
 

@@ -255,8 +255,8 @@ func showMove(m *procedure.Machine, move *procedure.Move) Move {
 		shown.Extends[e.Clock] = e.Limit.String()
 	}
 	if s := move.Suspends; s != nil {
-		shown.Suspends = textOrNull(s.Words)
-		if s.Words.IsZero() {
+		shown.Suspends = textOrNull(s.Reason)
+		if s.Reason.IsZero() {
 			shown.Suspends = textOrNull(s.Limit.Text())
 		}
 	}

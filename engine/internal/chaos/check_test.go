@@ -69,7 +69,7 @@ func (s *storm) check(ctx context.Context) error {
 func (s *storm) sound(ctx context.Context, st *postgres.Store, when string) {
 	v, err := engine.AuditStore(ctx, st, nil)
 	if err != nil || !v.OK {
-		s.ledger.fault("audit %s: %+v %v", when, v.FirstBad, err)
+		s.ledger.fault("audit %s: %+v %v", when, v.FirstDiscrepancy, err)
 	}
 }
 

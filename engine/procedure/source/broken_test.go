@@ -71,8 +71,8 @@ func TestBrokenDefinitionsSayWhatIsWrong(t *testing.T) {
 			}
 			m, d, faults := Procedure(filepath.Base(path), b, lookup)
 			golden(t, strings.TrimSuffix(path, ".yaml")+".want", said(faults))
-			if d == nil || (m == nil) != (faults.Errors() > 0) {
-				t.Errorf("machine %v, definition %v with %d errors", m != nil, d != nil, faults.Errors())
+			if d == nil || (m == nil) != (faults.ErrorCount() > 0) {
+				t.Errorf("machine %v, definition %v with %d errors", m != nil, d != nil, faults.ErrorCount())
 			}
 			own := strings.ToUpper(name[:3])
 			has := false

@@ -36,7 +36,7 @@ func Calendar(file string, b []byte) (*calendar.Calendar, error) {
 	if err != nil {
 		f := r.fault("C04", "calendar")
 		if refused, ok := err.(*calendar.InputError); ok {
-			f.Words = refused.Text()
+			f.Message = refused.Text()
 		}
 		return nil, r.faults.Err()
 	}

@@ -264,7 +264,7 @@ func (r *reader) extensions(n *node, path string) []procedure.Extension {
 
 func (r *reader) suspension(n *node, path string) *procedure.Suspension {
 	if bilingual(n) {
-		return &procedure.Suspension{Words: r.text(n, path)}
+		return &procedure.Suspension{Reason: r.text(n, path)}
 	}
 	l, ok := r.limit(n, path, wantReason)
 	if !ok {

@@ -40,7 +40,7 @@ func District(file string, b []byte) DistrictFile {
 			continue
 		}
 		fault := r.fault("C04", path)
-		fault.Words, fault.Warning = x.Text, x.Warning
+		fault.Message, fault.Warning = x.Text, x.Warning
 	}
 	return d
 }
@@ -203,8 +203,8 @@ func tightening(t *organisation.Tightening, name string) decoder {
 	t.Name = name
 	return decodeFunc(func(r *reader, n *node, path string) {
 		limits := r.allowance(n, path, wantLimit)
-		if !limits.Words.IsZero() {
-			r.fault("C04", path, cut(limits.Words.String()), wantLimit)
+		if !limits.Reason.IsZero() {
+			r.fault("C04", path, cut(limits.Reason.String()), wantLimit)
 		}
 		for _, l := range limits.Limits {
 			if l.Limit.Until != "" {

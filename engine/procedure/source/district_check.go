@@ -12,11 +12,11 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Running finds a procedure that a district runs: compiled, and as its file
+// ProcedureLookup finds a procedure that a district runs: compiled, and as its file
 // says it. Both are nil when there is none of that name and version. Of version
 // 0 is asked what others run, whose results those of the district may need; the
 // machine is enough.
-type Running func(name string, version int) (*procedure.Machine, *procedure.Definition)
+type ProcedureLookup func(name string, version int) (*procedure.Machine, *procedure.Definition)
 
 // Check checks the file against the procedures it names, and returns all its faults:
 // every role bound, owner roles to units of this district, no unknown
@@ -24,9 +24,9 @@ type Running func(name string, version int) (*procedure.Machine, *procedure.Defi
 // designed path (C35), no results that want each other first (C42), and somebody
 // for every duty, and a successor for every unit that is gone. inForce says what
 // this district and those that it continues have now; nil: nothing.
-func (d DistrictFile) Check(running Running, inForce InForce, older ...*procedure.Machine) Faults {
+func (d DistrictFile) Check(running ProcedureLookup, inForce DistrictLookup, older ...*procedure.Machine) Faults {
 	r, f := d.reader(), d.File
-	if r.faults.Errors() > 0 && f.District == "" {
+	if r.faults.ErrorCount() > 0 && f.District == "" {
 		return r.faults.sorted()
 	}
 	if inForce == nil {
@@ -70,7 +70,7 @@ func (d DistrictFile) Check(running Running, inForce InForce, older ...*procedur
 	}
 	c.results(running)
 	c.named()
-	if r.faults.Errors() == 0 { // else one cause would be said twice
+	if r.faults.ErrorCount() == 0 { // else one cause would be said twice
 		for i := range f.Procedures {
 			if m, _ := running(f.Procedures[i].Name, f.Procedures[i].Version); m != nil {
 				c.people(&f.Procedures[i], m)
@@ -80,9 +80,9 @@ func (d DistrictFile) Check(running Running, inForce InForce, older ...*procedur
 	return r.faults.sorted()
 }
 
-// Dated warns of procedures of the file whose rules do not hold for new cases on a
+// CheckValidOn warns of procedures of the file whose rules do not hold for new cases on a
 // date. It says nothing of what is wrong with the file.
-func (d DistrictFile) Dated(running Running, on calendar.Date) Faults {
+func (d DistrictFile) CheckValidOn(running ProcedureLookup, on calendar.Date) Faults {
 	r := d.reader()
 	r.faults = nil
 	c := &districtCheck{reader: r, file: d.File}
@@ -147,7 +147,7 @@ func (c *districtCheck) procedure(path string, p *organisation.Procedure, m *pro
 
 // foreign warns of bindings to a unit that another district does not have. It is no error,
 // for the file of that district may be the next one loaded.
-func (c *districtCheck) foreign(path string, bindings []organisation.Binding, inForce InForce) {
+func (c *districtCheck) foreign(path string, bindings []organisation.Binding, inForce DistrictLookup) {
 	for _, b := range bindings {
 		for _, bound := range b.Units {
 			district, unit, elsewhere := strings.Cut(bound, ":")
@@ -164,7 +164,7 @@ func (c *districtCheck) foreign(path string, bindings []organisation.Binding, in
 			}
 			f := c.fault("C04", path+"."+b.Role)
 			f.Warning = true
-			f.Words = i18n.Textf("«%s» không có đơn vị «%s»; hồ sơ sẽ đến đơn vị đầu tiên ở đó có vai trò phù hợp; có: %s",
+			f.Message = i18n.Textf("«%s» không có đơn vị «%s»; hồ sơ sẽ đến đơn vị đầu tiên ở đó có vai trò phù hợp; có: %s",
 				"«%s» has no unit «%s»; cases would go to the first unit there that has the role; it has: %s", district, unit, strings.Join(ids, ", "))
 		}
 	}
@@ -188,7 +188,7 @@ func (c *districtCheck) bound(path string, p *organisation.Procedure, role strin
 
 // results warns of the district's procedures that want each other's results
 // first (C42), be it by way of one that others run.
-func (c *districtCheck) results(running Running) {
+func (c *districtCheck) results(running ProcedureLookup) {
 	versions := map[string]int{}
 	for _, p := range c.file.Procedures {
 		versions[p.Name] = p.Version
@@ -200,7 +200,7 @@ func (c *districtCheck) results(running Running) {
 	for _, p := range c.file.Procedures {
 		if m := find(p.Name); m != nil {
 			for _, x := range m.DependencyCycles(find) {
-				c.fault("C42", "procedures."+p.Name, x.Way).Warning = true
+				c.fault("C42", "procedures."+p.Name, x.Path).Warning = true
 			}
 		}
 	}
@@ -235,7 +235,7 @@ func (c *districtCheck) tightened(path string, p *organisation.Procedure, m *pro
 			c.words(at, "thời hạn của «"+t.Name+"» dài hơn thủ tục; bỏ hoặc rút ngắn",
 				"allowance of «"+t.Name+"» is looser than the procedure; remove it or lower it")
 			if len(t.Items) > 0 && t.Items[0].Limit.Unit.Kind() != allowance.Limits[0].Limit.Unit.Kind() {
-				words := &c.faults[len(c.faults)-1].Words
+				words := &c.faults[len(c.faults)-1].Message
 				*words = i18n.Textf("%v, cùng đơn vị tính với thủ tục: ngày và giờ không quy đổi cho nhau", "%v, in the unit of the procedure: days and hours are never converted", *words)
 			}
 		default:
@@ -396,5 +396,5 @@ func (c *districtCheck) named() {
 
 // words reports what no code has words for.
 func (c *districtCheck) words(path, vi, en string) {
-	c.fault("C04", path).Words = i18n.Text{VI: vi, EN: en}
+	c.fault("C04", path).Message = i18n.Text{VI: vi, EN: en}
 }

@@ -9,14 +9,14 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// InForce finds what a district has in force, and what its officers are called; nil for
+// DistrictLookup finds what a district has in force, and what its officers are called; nil for
 // one that is not there.
-type InForce func(district string) (*organisation.View, map[string]organisation.Person)
+type DistrictLookup func(district string) (*organisation.View, map[string]organisation.Person)
 
 // continued checks the districts that this one goes on with: each is there, is
 // continued by nobody else, every unit of theirs has a successor, and no two
 // people have one id.
-func (c *districtCheck) continued(inForce InForce) {
+func (c *districtCheck) continued(inForce DistrictLookup) {
 	known := c.now.Continues()
 	served := map[string]post{}
 	_, called := inForce(c.file.District)

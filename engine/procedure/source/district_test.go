@@ -14,7 +14,7 @@ import (
 )
 
 // catalogue compiles the shipped procedures.
-func catalogue(t testing.TB) Running {
+func catalogue(t testing.TB) ProcedureLookup {
 	t.Helper()
 	files := shipped(t)
 	type read struct {
@@ -212,7 +212,7 @@ func TestEveryDutyHasSomebody(t *testing.T) {
 		}
 		faults := District("x.yaml", text).Check(running, func(string) (*organisation.View, map[string]organisation.Person) { return c.now, nil })
 		said := fmt.Sprint(faults)
-		if faults.Errors() != c.errors || !strings.Contains(said, c.want) || c.want == "" && len(faults) > 0 {
+		if faults.ErrorCount() != c.errors || !strings.Contains(said, c.want) || c.want == "" && len(faults) > 0 {
 			t.Errorf("%s: %s", c.name, said)
 		}
 	}

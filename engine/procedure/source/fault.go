@@ -16,16 +16,16 @@ type Fault struct {
 	Line int    // from 1
 	Col  int    // from 1, in characters
 	procedure.Fault
-	// Words are what is said in place of the words of the code, in district files.
-	Words i18n.Text
+	// Message are what is said in place of the words of the code, in district files.
+	Message i18n.Text
 }
 
 // Text says what is wrong and what to do, without code and place.
 func (f Fault) Text() i18n.Text {
-	if f.Words.IsZero() {
+	if f.Message.IsZero() {
 		return f.Fault.Text()
 	}
-	return f.Words
+	return f.Message
 }
 
 // In writes the fault in one language, as "file:line:col path: Cnn what is
@@ -54,8 +54,8 @@ func (f Fault) String() string { return f.In(i18n.EN) }
 // Faults are all faults of a file, sorted by position, then code, then path.
 type Faults []Fault
 
-// Errors counts the faults that are not warnings.
-func (fs Faults) Errors() int {
+// ErrorCount counts the faults that are not warnings.
+func (fs Faults) ErrorCount() int {
 	n := 0
 	for _, f := range fs {
 		if !f.Warning {
@@ -68,7 +68,7 @@ func (fs Faults) Errors() int {
 // Err returns the faults as one error, nil when there are only warnings. The
 // error has Text() i18n.Text, one fault a line.
 func (fs Faults) Err() error {
-	if fs.Errors() == 0 {
+	if fs.ErrorCount() == 0 {
 		return nil
 	}
 	return &Error{Faults: fs}
@@ -100,6 +100,6 @@ func (fs Faults) sorted() Faults {
 			cmp.Compare(a.Code, b.Code), cmp.Compare(a.Path, b.Path), slices.Compare(a.Args, b.Args))
 	})
 	return slices.CompactFunc(fs, func(a, b Fault) bool {
-		return a.Line == b.Line && a.Col == b.Col && a.Code == b.Code && a.Path == b.Path && slices.Equal(a.Args, b.Args) && a.Words == b.Words
+		return a.Line == b.Line && a.Col == b.Col && a.Code == b.Code && a.Path == b.Path && slices.Equal(a.Args, b.Args) && a.Message == b.Message
 	})
 }

@@ -42,7 +42,7 @@ func Framework(file string, b []byte, check func(indicator.Data) []indicator.Fau
 			h := hintMeant(meant)
 			x.Text.VI, x.Text.EN = x.Text.VI+" ("+h.VI+")", x.Text.EN+" ("+h.EN+")"
 		}
-		r.fault("C04", x.Path).Words = x.Text
+		r.fault("C04", x.Path).Message = x.Text
 	}
 	return d, r.faults.sorted().Err()
 }

@@ -36,7 +36,7 @@ func TestBrokenFrameworksSayWhatIsWrong(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			_, faults := framework(name+".yaml", b)
 			golden(t, strings.TrimSuffix(path, ".yaml")+".want", said(faults))
-			if faults.Errors() == 0 {
+			if faults.ErrorCount() == 0 {
 				t.Error("nothing is said")
 			}
 			if refused := validate(t, schema, name, b) != nil; refused == slices.Contains(beyond, name) {

@@ -51,8 +51,8 @@ func TestHostileFilesAreRefusedQuickly(t *testing.T) {
 			if spent := time.Since(begun); spent > patience {
 				t.Errorf("took %v", spent)
 			}
-			if m != nil || d == nil || faults.Errors() == 0 || district.Errors() == 0 {
-				t.Errorf("machine %v, definition %v, %d and %d errors", m != nil, d != nil, faults.Errors(), district.Errors())
+			if m != nil || d == nil || faults.ErrorCount() == 0 || district.ErrorCount() == 0 {
+				t.Errorf("machine %v, definition %v, %d and %d errors", m != nil, d != nil, faults.ErrorCount(), district.ErrorCount())
 			}
 			checkFaults(t, text, faults)
 			checkFaults(t, text, district)
@@ -93,7 +93,7 @@ func FuzzProcedure(f *testing.F) {
 	f.Add(readFile(f, "../../../procedures/testdata/base.yaml"))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		m, d, faults := Procedure("x.yaml", b, lookup)
-		if d == nil || (m == nil) != (faults.Errors() > 0) {
+		if d == nil || (m == nil) != (faults.ErrorCount() > 0) {
 			t.Fatalf("machine %v, definition %v, faults %v", m != nil, d != nil, faults)
 		}
 		checkFaults(t, string(b), faults)
@@ -124,7 +124,7 @@ func BenchmarkProcedure(b *testing.B) {
 		b.SetBytes(int64(len(text)))
 		b.ReportAllocs()
 		for b.Loop() {
-			if _, _, faults := Parse("x.yaml", text); faults.Errors() > 0 {
+			if _, _, faults := Parse("x.yaml", text); faults.ErrorCount() > 0 {
 				b.Fatal(faults)
 			}
 		}

@@ -17,7 +17,7 @@ func (r *reader) allowance(n *node, path, want string) procedure.AllowanceDef {
 		return procedure.AllowanceDef{Limits: r.limits(n, path)}
 	}
 	if bilingual(n) {
-		return procedure.AllowanceDef{Words: r.text(n, path)}
+		return procedure.AllowanceDef{Reason: r.text(n, path)}
 	}
 	l, ok := r.limit(n, path, want)
 	if !ok {

@@ -55,7 +55,7 @@ func TestADistrictOnlyTightens(t *testing.T) {
 				all = append(all, allowance{m, d, at, a.Limits[0].Limit.Limit})
 			}
 		}
-		if faults := District("x.yaml", bindingAll(m, "")).Check(running, nil); faults.Errors() > 0 {
+		if faults := District("x.yaml", bindingAll(m, "")).Check(running, nil); faults.ErrorCount() > 0 {
 			t.Fatalf("%s: %v", name, faults)
 		}
 	}
@@ -64,7 +64,7 @@ func TestADistrictOnlyTightens(t *testing.T) {
 		a := all[rapid.IntRange(0, len(all)-1).Draw(r, "allowance")]
 		of := func(string, int) (*procedure.Machine, *procedure.Definition) { return a.m, a.d }
 		key := rapid.SampledFrom([]string{"states", "moves", "open", "everywhere", "to", "owner", "clocks", "documents", "needs", "by", "not_by", "at_most", "sends_back"}).Draw(r, "key")
-		if faults := District("x.yaml", bindingAll(a.m, ", "+key+": {"+a.m.States[0].Name+": {to: "+a.m.States[len(a.m.States)-1].Name+"}}")).Check(of, nil); faults.Errors() == 0 {
+		if faults := District("x.yaml", bindingAll(a.m, ", "+key+": {"+a.m.States[0].Name+": {to: "+a.m.States[len(a.m.States)-1].Name+"}}")).Check(of, nil); faults.ErrorCount() == 0 {
 			r.Fatalf("%s: a district may say %s", a.m.Name, key)
 		}
 
@@ -96,7 +96,7 @@ func TestADistrictOnlyTightens(t *testing.T) {
 				r.Fatalf("%s, %s: «%v» within «%v» is refused: %v", a.m.Name, a.name, own, a.limit, f)
 			}
 		}
-		if faults.Errors() > 0 {
+		if faults.ErrorCount() > 0 {
 			refused++
 			return
 		}

@@ -120,7 +120,7 @@ func (k *family) find(name string) *procedure.Definition {
 	}
 	switch p := k.lookup(name); {
 	case p == nil:
-	case p.reader.faults.Errors() > 0:
+	case p.reader.faults.ErrorCount() > 0:
 		k.broken[name] = true
 	default:
 		k.read[name] = p.Definition

@@ -38,13 +38,13 @@ func TestChildrenAreAskedForOnceAndOnlyBySlug(t *testing.T) {
 func TestFaultsAreAnErrorOnlyWhenSomeFaultIsNoWarning(t *testing.T) {
 	warnings, _, _ := strings.Cut(string(readFile(t, brokenFolder+"/c36-unused.yaml")), "\x00")
 	_, _, faults := Procedure("x.yaml", []byte(warnings), nil)
-	if len(faults) != 2 || faults.Errors() != 0 || faults.Err() != nil {
+	if len(faults) != 2 || faults.ErrorCount() != 0 || faults.Err() != nil {
 		t.Fatalf("%v", faults)
 	}
 	_, _, faults = Procedure("x.yaml", readFile(t, brokenFolder+"/c03-several.yaml"), nil)
 	err := faults.Err()
 	var e *Error
-	if faults.Errors() != 3 || !errors.As(err, &e) {
+	if faults.ErrorCount() != 3 || !errors.As(err, &e) {
 		t.Fatalf("%v", err)
 	}
 	for _, l := range []i18n.Lang{i18n.VI, i18n.EN} {
@@ -128,11 +128,11 @@ func TestAFileMeansTheSameHoweverItWasSaved(t *testing.T) {
 func TestChoicesHaveTitles(t *testing.T) {
 	permit := shipped(t)["house-construction-permit"]
 	m, _, faults := Procedure("x.yaml", permit, from(shipped(t)))
-	if m == nil || m.Field("proposal").Choice("refuse").EN != "Refuse it" || strings.Join(m.Field("proposal").Values, " ") != "grant refuse" {
+	if m == nil || m.Field("proposal").ValueTitle("refuse").EN != "Refuse it" || strings.Join(m.Field("proposal").Values, " ") != "grant refuse" {
 		t.Fatalf("%+v, %v", m, faults)
 	}
 	bare, _, faults := Procedure("x.yaml", []byte(strings.Replace(string(permit), "{grant: Cấp giấy phép | Grant it, refuse: Từ chối | Refuse it}", "[grant, refuse]", 1)), from(shipped(t)))
-	if bare == nil || bare.Identity != m.Identity || bare.Wording == m.Wording || bare.Field("proposal").Choice("refuse").EN != "refuse" {
+	if bare == nil || bare.Identity != m.Identity || bare.Wording == m.Wording || bare.Field("proposal").ValueTitle("refuse").EN != "refuse" {
 		t.Errorf("a list of names is another procedure, or has the same words: %v", faults)
 	}
 }
