@@ -18,7 +18,6 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/view/morning"
 	"github.com/motcua/motcua/engine/view/thread"
 	"github.com/motcua/motcua/engine/watch"
 )
@@ -327,7 +326,7 @@ func (p *caseView) book(doc *view.CaseInFull, h *history.History, names *view.Na
 			Refused: e.Kind == casefile.RefusedByPolicy, Auto: e.Actor == casefile.Engine,
 		}
 		if d := cal.DateOf(e.At); d != last {
-			x.Day, last = i18n.ShortWeekday(d.Weekday()).In(lang)+" "+morning.Date(d).In(lang), d
+			x.Day, last = i18n.ShortWeekday(d.Weekday()).In(lang)+" "+view.ShortDate(d).In(lang), d
 		}
 		x.Title, x.To = names.Brief(e, lang)
 		x.Title = upper(x.Title)
@@ -487,7 +486,7 @@ func (v *visit) watched(p *caseView, c *engine.Case, doc *view.CaseInFull, cal *
 		v.draw(p, &line, cal)
 	}
 	for _, s := range slices.Backward(c.Watched.Seen) {
-		p.Listed = append(p.Listed, listedView{i18n.ShortWeekday(s.Day.Weekday()).In(v.lang) + " " + morning.Date(s.Day).In(v.lang), s.Unit, s.Officer, s.Status})
+		p.Listed = append(p.Listed, listedView{i18n.ShortWeekday(s.Day.Weekday()).In(v.lang) + " " + view.ShortDate(s.Day).In(v.lang), s.Unit, s.Officer, s.Status})
 	}
 	for i := range doc.Findings {
 		p.Cannot = append(p.Cannot, cannotView{doc.Findings[i].Title, upper(doc.Findings[i].Says) + "."})

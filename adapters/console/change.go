@@ -1,7 +1,7 @@
 package console
 
 import (
-	"github.com/motcua/motcua/engine/view/morning"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
 )
 
@@ -9,12 +9,12 @@ import (
 // the sheet has room for: signs to check, what came back, what lies still, what
 // moved.
 func (p *morningPage) changes(v *morningView, room int) {
-	c := morning.Since(p.m)
+	c := p.m.Changes()
 	v.Since = c
 	var signs, returned, still, moved []dossierView
 	for _, x := range c.Signs {
 		d := p.changed(x.Code, watch.Holder{}, 0)
-		d.Evidence = morning.Evidence(x).In(p.lang)
+		d.Evidence = view.Evidence(x).In(p.lang)
 		signs = append(signs, d)
 	}
 	for _, x := range c.Returned {

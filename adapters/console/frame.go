@@ -11,7 +11,7 @@ import (
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
-	"github.com/motcua/motcua/engine/view/morning"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // frameView is what stands around every page.
@@ -73,7 +73,7 @@ func (v *visit) help(tab int, says i18n.Text) string {
 func (v *visit) frame(title, tab string) frameView {
 	f := frameView{
 		Title: title, Demo: v.Demo, Story: v.told(), Place: v.home.Name, Who: v.home.Name,
-		Day: morning.LongDate(v.home.Calendar.DateOf(v.now)).In(v.lang), Clock: v.home.Calendar.Local(v.now).Format("15:04"),
+		Day: view.LongDate(v.home.Calendar.DateOf(v.now)).In(v.lang), Clock: v.home.Calendar.Local(v.now).Format("15:04"),
 	}
 	if v.home.Names != nil {
 		f.Who, f.Place = v.home.Names.Officer(v.who.Officer), v.home.Names.District.In(v.lang)

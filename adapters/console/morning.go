@@ -9,7 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view/morning"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/view/thread"
 	"github.com/motcua/motcua/engine/watch"
 )
@@ -27,13 +27,13 @@ const (
 // RenderMorning writes what the daily lists tell as a page: one file that loads
 // nothing. Every language but English is Vietnamese.
 func RenderMorning(w io.Writer, m *watch.Morning, l i18n.Lang) error {
-	p := &morningPage{m: m, lang: l, axis: thread.Lists(m.Calendar, m.Days, m.AsOf)}
+	p := &morningPage{m: view.NewMorning(m), lang: l, axis: thread.Lists(m.Calendar, m.Days, m.AsOf)}
 	return write(w, "morning.html", l, p.view())
 }
 
 // morningPage makes the view of a morning.
 type morningPage struct {
-	m    *watch.Morning
+	m    view.Morning
 	lang i18n.Lang
 	axis *thread.Axis
 	thin bool // a thread shows days without a list
@@ -56,7 +56,7 @@ type morningView struct {
 	Second, Again     fold[dossierView]
 	Waiting           fold[dossierView]
 	Papers, Unpaid    int // what those that wait for have to bring
-	Since             morning.Changes
+	Since             view.MorningChanges
 	Changes           []changesView
 	Message           string
 	Index             indexView
@@ -126,23 +126,23 @@ func (p *morningPage) view() morningView {
 	m := p.m
 	today := m.Today()
 	v := morningView{
-		Place: morning.Place(m), Day: morning.LongDate(today).In(p.lang), Clock: m.AsOf.Format("15:04"),
+		Place: m.PlaceName(), Day: view.LongDate(today).In(p.lang), Clock: m.AsOf.Format("15:04"),
 		Lists: len(m.Days), First: p.date(m.Days[0]),
 		Late: len(m.Overdue) > 0, Head: template.HTML(p.axis.Head(p.lang)),
 		Owed: len(m.Overdue), Soon: len(m.DueToday) + len(m.DueTomorrow),
-		Message: morning.Message(m, p.lang), Index: p.index(),
+		Message: m.Message(p.lang), Index: p.index(),
 	}
 	if latest := m.Days[len(m.Days)-1]; latest != today {
 		v.Stale = p.date(latest)
 	}
-	for _, t := range morning.Answer(m)[:2] {
+	for _, t := range m.Headline()[:2] {
 		v.Answer = append(v.Answer, t.In(p.lang))
 	}
 	for _, n := range m.Notes {
 		v.Notes = append(v.Notes, n.In(p.lang))
 	}
 	open := 0
-	for _, h := range morning.Hands(m) {
+	for _, h := range m.Worklists() {
 		hand := p.hand(h)
 		if len(v.Folded.Hands) > 0 || open+len(hand.Rows.Open) > firstRows {
 			v.Folded.Hands = append(v.Folded.Hands, hand)
@@ -163,7 +163,7 @@ func (p *morningPage) view() morningView {
 	return v
 }
 
-func (p *morningPage) date(d calendar.Date) string { return morning.Date(d).In(p.lang) }
+func (p *morningPage) date(d calendar.Date) string { return view.ShortDate(d).In(p.lang) }
 
 // dossier says what today's list has of a dossier.
 func (p *morningPage) dossier(code string) dossierView {
@@ -182,13 +182,13 @@ func (p *morningPage) dossiers(codes []string) []dossierView {
 	return list
 }
 
-func (p *morningPage) hand(h morning.Hand) handView {
+func (p *morningPage) hand(h view.Worklist) handView {
 	rows := make([]dossierView, len(h.Rows))
 	for i, r := range h.Rows {
 		d := p.dossier(r.Code)
-		d.Class = [...]string{morning.Late: "late", morning.Today: "now", morning.Tomorrow: "next"}[r.Urgency]
+		d.Class = [...]string{view.Overdue: "late", view.DueToday: "now", view.DueTomorrow: "next"}[r.Urgency]
 		d.When, d.Due, d.Thread = r.When(p.m).In(p.lang), p.date(r.Due.Date), p.path(r.Code)
-		if r.Urgency == morning.Today && r.Due.Clock > 0 {
+		if r.Urgency == view.DueToday && r.Due.Clock > 0 {
 			d.Due = fmt.Sprintf("%02d:%02d %s", r.Due.Clock/60, r.Due.Clock%60, d.Due)
 		}
 		rows[i] = d
@@ -238,13 +238,13 @@ func (p *morningPage) waiting(v *morningView) {
 
 func (p *morningPage) index() indexView {
 	x := p.m.Index
-	v := indexView{Points: morning.Points(x.Tenths(), p.lang), Total: x.Total, Keep: morning.Points(x.Cost(len(p.m.DueToday)+len(p.m.DueTomorrow)), p.lang)}
+	v := indexView{Points: view.Points(x.Tenths(), p.lang), Total: x.Total, Keep: view.Points(x.Cost(len(p.m.DueToday)+len(p.m.DueTomorrow)), p.lang)}
 	for _, c := range []struct {
 		kind  string
 		codes []string
 	}{{"open", x.LateOpen}, {"ended", x.LateEnded}, {"second", x.Second}} {
 		if len(c.codes) > 0 {
-			v.Costs = append(v.Costs, costView{c.kind, morning.Points(x.Cost(len(c.codes)), p.lang), c.codes})
+			v.Costs = append(v.Costs, costView{c.kind, view.Points(x.Cost(len(c.codes)), p.lang), c.codes})
 		}
 	}
 	return v

@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/adapters/console"
 	"github.com/motcua/motcua/adapters/dossierlist"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view/morning"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
 )
 
@@ -94,7 +94,7 @@ func TestMorningSaysWhatListsTell(t *testing.T) {
 			}
 		}
 	}
-	if len(m.Signs) == 0 || !strings.Contains(p, html.EscapeString(morning.Evidence(m.Signs[0]).VI)) {
+	if len(m.Signs) == 0 || !strings.Contains(p, html.EscapeString(view.Evidence(m.Signs[0]).VI)) {
 		t.Errorf("of %d dossiers that go to and fro the first is not there with its evidence", len(m.Signs))
 	}
 	for _, x := range m.Moved {

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/view/morning"
 	"github.com/motcua/motcua/engine/view/thread"
 	"github.com/motcua/motcua/engine/watch"
 )
@@ -20,7 +19,7 @@ func (p *morningPage) path(code string) template.HTML {
 	if len(seen) == 0 {
 		return ""
 	}
-	t, thin := listed(p.m.Calendar, seen, morning.Limit(p.m, seen[len(seen)-1].Due), p.m.AsOf)
+	t, thin := listed(p.m.Calendar, seen, p.m.Deadline(seen[len(seen)-1].Due), p.m.AsOf)
 	p.thin = p.thin || thin
 	t.Label = say(p.lang, "Đường đi hồ sơ ", "The way of ") + watch.Number(code) + ": " + units(t.Lanes)
 	return template.HTML(p.axis.Row(&t, rowHeight)) // the drawing escapes its words

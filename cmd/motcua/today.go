@@ -16,7 +16,6 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/view/morning"
 	"github.com/motcua/motcua/engine/watch"
 )
 
@@ -85,10 +84,10 @@ func (t *today) run(names []string) error {
 	case t.format == "html":
 		return console.RenderMorning(a.Out, m, a.Lang)
 	case t.format == "message":
-		_, err = io.WriteString(a.Out, view.Visible(morning.Message(m, a.Lang)))
+		_, err = io.WriteString(a.Out, view.Visible(view.NewMorning(m).Message(a.Lang)))
 		return err
 	}
-	_, err = io.WriteString(a.Out, view.Visible(morning.Text(m, a.Lang)))
+	_, err = io.WriteString(a.Out, view.Visible(view.NewMorning(m).Text(a.Lang)))
 	return err
 }
 

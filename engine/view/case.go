@@ -13,7 +13,6 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view/morning"
 )
 
 // Case is a case as lists show it.
@@ -265,7 +264,7 @@ func ShowCase(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district,
 			v.Lists = append(v.Lists, Said{s.Day, s.Unit, s.Officer, s.Status, s.Due})
 		}
 		for _, s := range c.Watched.Signs {
-			f := NewFinding(&engine.Finding{Finding: s.Finding, ID: s.ID, Title: s.Title, Severity: s.Severity, Message: morning.Evidence(s)}, lang, nil)
+			f := NewFinding(&engine.Finding{Finding: s.Finding, ID: s.ID, Title: s.Title, Severity: s.Severity, Message: Evidence(s)}, lang, nil)
 			v.Findings = append(v.Findings, f)
 		}
 		v.AsOf, err = newAsOf(ctx, eng, c.District)

@@ -13,7 +13,7 @@ import (
 
 // speaking are the folders whose sentences people read.
 var speaking = []string{
-	"engine", "engine/access", "engine/finding", "engine/finding/measure", "engine/replay", "engine/view", "engine/view/morning", "engine/view/thread", "engine/watch",
+	"engine", "engine/access", "engine/finding", "engine/finding/measure", "engine/replay", "engine/view", "engine/view/thread", "engine/watch",
 	"adapters/console", "adapters/dossierlist", "adapters/eventlog", "cmd/motcua", "cmd/internal/cli",
 }
 

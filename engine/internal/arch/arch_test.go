@@ -45,12 +45,12 @@ var layers = [][]string{
 // doors let people in, so they ask the engine; other adapters carry nouns.
 var doors = []string{"adapters/httpapi", "adapters/console"}
 
-// pure rooms decide or describe: what they say depends on their arguments alone.
+// pure packages and files decide or describe: what they say depends on their arguments alone.
 // Package lunar proposes, in fractions, what people then decide.
 var pure = []string{
 	"engine/i18n", "engine/calendar", "engine/journal", "engine/organisation", "engine/procedure",
 	"engine/casefile", "engine/history", "engine/register", "engine/finding", "engine/replay", "engine/watch",
-	"engine/view/thread", "engine/view/morning",
+	"engine/view/thread", "engine/view/morning.go", "engine/view/morning_text.go", "engine/view/time.go",
 }
 
 // impure are packages and functions whose answers depend on the machine, the hour
@@ -122,10 +122,10 @@ func mayImport(file, imported string) bool {
 			return false
 		}
 	}
-	return !isPure(dir) || !in(imported, impure) || imported == "context" && file == "engine/procedure/machine.go" // which looplab/fsm asks for
+	return !isPure(file) || !in(imported, impure) || imported == "context" && file == "engine/procedure/machine.go" // which looplab/fsm asks for
 }
 
-func isPure(dir string) bool { return in(dir, pure) && dir != "engine/calendar/lunar" }
+func isPure(file string) bool { return in(file, pure) && !within(file, "engine/calendar/lunar") }
 
 // check returns what breaks a rule, each with file and line.
 func check(p *packages.Package) (faults []string) {
@@ -145,7 +145,7 @@ func check(p *packages.Package) (faults []string) {
 		for _, d := range tree.Decls {
 			undocumented(d, fault)
 		}
-		if isPure(dir) {
+		if isPure(file) {
 			purity(p.TypesInfo, tree, fault)
 		}
 	}

@@ -1,13 +1,4 @@
-// Package morning puts what daily lists tell into words and into the order in
-// which people read it: the answer first, then who has what, the longest late
-// at the top. The page, the terminal and the message to a group say the same
-// because all three ask here.
-//
-// It finds out nothing itself: package watch does. Whatever it writes names
-// offices, officers and official codes, never a citizen.
-//
-//	text := morning.Message(m, i18n.VI) // "Xã Đồng Gió, thứ năm 07/01/2027\n5 hồ sơ trễ, ..."
-package morning
+package view
 
 import (
 	"cmp"
@@ -22,43 +13,53 @@ import (
 	"github.com/motcua/motcua/engine/watch"
 )
 
+// Morning is the daily digest of the dossier lists that official systems export. It puts
+// the results of package watch into reading order: the headline first, then each holder's
+// dossiers, the longest overdue at the top. The page, the terminal and the chat message
+// agree because all three are built from it. It names offices, officers and dossier codes,
+// never a citizen.
+type Morning struct{ *watch.Morning }
+
+// NewMorning returns the digest of m.
+func NewMorning(m *watch.Morning) Morning { return Morning{m} }
+
 // Urgency orders dossiers by what their due date asks of today.
 type Urgency uint8
 
 // From the most urgent on.
 const (
-	Late     Urgency = iota
-	Today            // due today
-	Tomorrow         // due by the next working day
+	Overdue     Urgency = iota
+	DueToday            // due today
+	DueTomorrow         // due by the next working day
 )
 
-// Hand is what one officer has to finish, or a unit where the list names
+// Worklist is what one officer has to finish, or a unit where the list names
 // nobody: then Officer is "".
-type Hand struct {
+type Worklist struct {
 	Officer, Unit string
-	Rows          []Row // the most urgent first; never none
+	Rows          []WorkItem // the most urgent first; never none
 }
 
-// Row is a dossier that somebody has to finish.
-type Row struct {
+// WorkItem is a dossier that somebody has to finish.
+type WorkItem struct {
 	watch.Owed
 	Urgency Urgency
 }
 
-// Hands gives what is late, due today and due by the next working day, by who
+// Worklists gives what is late, due today and due by the next working day, by who
 // has it. Whoever has the longest late stands first.
-func Hands(m *watch.Morning) []Hand {
-	var rows []Row
-	for urgency, list := range [][]watch.Owed{Late: m.Overdue, Today: m.DueToday, Tomorrow: m.DueTomorrow} {
+func (m Morning) Worklists() []Worklist {
+	var rows []WorkItem
+	for urgency, list := range [][]watch.Owed{Overdue: m.Overdue, DueToday: m.DueToday, DueTomorrow: m.DueTomorrow} {
 		from := len(rows)
 		for _, o := range list {
-			rows = append(rows, Row{o, Urgency(urgency)})
+			rows = append(rows, WorkItem{o, Urgency(urgency)})
 		}
-		if Urgency(urgency) == Late {
-			slices.SortStableFunc(rows[from:], func(a, b Row) int { return cmp.Compare(b.Days, a.Days) })
+		if Urgency(urgency) == Overdue {
+			slices.SortStableFunc(rows[from:], func(a, b WorkItem) int { return cmp.Compare(b.Days, a.Days) })
 		}
 	}
-	var hands []Hand
+	var hands []Worklist
 	at := map[watch.Holder]int{}
 	for _, r := range rows {
 		who := watch.Holder{Unit: r.Unit, Officer: r.Officer}
@@ -66,16 +67,16 @@ func Hands(m *watch.Morning) []Hand {
 		if !known {
 			i = len(hands)
 			at[who] = i
-			hands = append(hands, Hand{Officer: r.Officer, Unit: r.Unit})
+			hands = append(hands, Worklist{Officer: r.Officer, Unit: r.Unit})
 		}
 		hands[i].Rows = append(hands[i].Rows, r)
 	}
 	return hands
 }
 
-// Place is whose morning it is, "" if no list says so: "Xã Đồng Gió" of "UBND
+// PlaceName is whose morning it is, "" if no list says so: "Xã Đồng Gió" of "UBND
 // XÃ ĐỒNG GIÓ".
-func Place(m *watch.Morning) string {
+func (m Morning) PlaceName() string {
 	place := m.Place
 	for _, office := range []string{"UBND ", "ỦY BAN NHÂN DÂN ", "UỶ BAN NHÂN DÂN "} {
 		if rest := []rune(place); len(rest) > len([]rune(office)) && strings.EqualFold(string(rest[:len([]rune(office))]), office) {
@@ -83,7 +84,7 @@ func Place(m *watch.Morning) string {
 		}
 	}
 	if place == "" || place != strings.ToUpper(place) {
-		return upper(place)
+		return capitalise(place)
 	}
 	words := strings.Fields(strings.ToLower(place))
 	for i, w := range words {
@@ -96,24 +97,24 @@ func Place(m *watch.Morning) string {
 
 // When says how late a dossier is, or when it is due: "trễ 8 ngày", "trễ 2 giờ",
 // "hôm nay", "ngày mai", "thứ hai".
-func (r Row) When(m *watch.Morning) i18n.Text {
+func (r WorkItem) When(m Morning) i18n.Text {
 	switch {
-	case r.Urgency == Today:
+	case r.Urgency == DueToday:
 		return i18n.Text{VI: "hôm nay", EN: "today"}
-	case r.Urgency == Tomorrow:
-		return near(m.Today(), r.Due.Date)
+	case r.Urgency == DueTomorrow:
+		return nearDay(m.Today(), r.Due.Date)
 	case r.Days > 0:
-		return i18n.Text{VI: fmt.Sprintf("trễ %d ngày", r.Days), EN: count(r.Days, "day") + " late"}
+		return i18n.Text{VI: fmt.Sprintf("trễ %d ngày", r.Days), EN: plural(r.Days, "day") + " late"}
 	}
-	if hours := int(m.Calendar.Between(Limit(m, r.Due), m.AsOf) / time.Hour); hours > 0 {
-		return i18n.Text{VI: fmt.Sprintf("trễ %d giờ", hours), EN: count(hours, "hour") + " late"}
+	if hours := int(m.Calendar.Between(m.Deadline(r.Due), m.AsOf) / time.Hour); hours > 0 {
+		return i18n.Text{VI: fmt.Sprintf("trễ %d giờ", hours), EN: plural(hours, "hour") + " late"}
 	}
 	return i18n.Text{VI: "trễ", EN: "late"}
 }
 
-// Limit is the instant from which on a dossier is late: a date without an hour
+// Deadline is the instant from which on a dossier is late: a date without an hour
 // ends at midnight. None is the zero time.
-func Limit(m *watch.Morning, due watch.Moment) time.Time {
+func (m Morning) Deadline(due watch.Moment) time.Time {
 	switch {
 	case due.IsZero():
 		return time.Time{}
@@ -123,45 +124,25 @@ func Limit(m *watch.Morning, due watch.Moment) time.Time {
 	return m.Calendar.Midnight(due.Date).Add(time.Duration(due.Clock) * time.Minute)
 }
 
-// Next names the working day after today, by which the dossiers of DueTomorrow
+// nextWorkingDay names the working day after today, by which the dossiers of DueTomorrow
 // are due: "ngày mai", on a Friday "thứ hai".
-func Next(m *watch.Morning) i18n.Text {
+func (m Morning) nextWorkingDay() i18n.Text {
 	d := m.Today() + 1
 	for ; m.Calendar.Covers(d) && len(m.Calendar.Hours(d)) == 0; d++ {
 	}
-	return near(m.Today(), d)
+	return nearDay(m.Today(), d)
 }
 
-func near(today, d calendar.Date) i18n.Text {
+func nearDay(today, d calendar.Date) i18n.Text {
 	if d == today+1 {
 		return i18n.Text{VI: "ngày mai", EN: "tomorrow"}
 	}
 	return i18n.Weekday(d.Weekday())
 }
 
-// Date writes a date without its year, "07/01" or "7 Jan".
-func Date(d calendar.Date) i18n.Text {
-	_, month, day := d.Civil()
-	return i18n.Text{VI: fmt.Sprintf("%02d/%02d", day, int(month)), EN: fmt.Sprintf("%d %s", day, month.String()[:3])}
-}
-
-// LongDate writes a date with its day of the week and its year.
-func LongDate(d calendar.Date) i18n.Text {
-	t, name := Date(d), i18n.Weekday(d.Weekday())
-	return i18n.Text{VI: fmt.Sprintf("%s %s/%d", name.VI, t.VI, d.Year()), EN: fmt.Sprintf("%s %s %d", name.EN, t.EN, d.Year())}
-}
-
-// count writes a number of English things.
-func count(n int, thing string) string {
-	if n != 1 {
-		thing += "s"
-	}
-	return fmt.Sprintf("%d %s", n, thing)
-}
-
-// Changes are what is different from the last list, in the order in which it
+// MorningChanges are what is different from the last list, in the order in which it
 // matters.
-type Changes struct {
+type MorningChanges struct {
 	New   int
 	Ended int          // still on the list, as ended
 	Gone  int          // no longer on it: finished, or the list was filtered in another way
@@ -172,13 +153,13 @@ type Changes struct {
 	// Still has not changed for days, the longest first.
 	Still []watch.Stalled
 	// What stands above already is only counted: those of Signs that returned,
-	// and those that lie still and are named by Hands or Signs.
+	// and those that lie still and are named by Worklists or Signs.
 	ReturnedAbove, StillAbove int
 }
 
-// Since compares today's list with those before it.
-func Since(m *watch.Morning) Changes {
-	c := Changes{New: len(m.New), Signs: m.Signs}
+// Changes compares today's list with those before it.
+func (m Morning) Changes() MorningChanges {
+	c := MorningChanges{New: len(m.New), Signs: m.Signs}
 	for _, code := range m.Closed {
 		if m.Latest(code) == nil {
 			c.Gone++
@@ -209,7 +190,7 @@ func Since(m *watch.Morning) Changes {
 			continue
 		}
 		c.Moved = append(c.Moved, x)
-		weight[x.Code] = units(m.Snapshots(x.Code))
+		weight[x.Code] = countUnits(m.Snapshots(x.Code))
 		if urgent[x.Code] {
 			weight[x.Code] += len(m.Days)
 		}
@@ -231,7 +212,7 @@ func Since(m *watch.Morning) Changes {
 func Evidence(s watch.Sign) i18n.Text {
 	t := i18n.Text{
 		VI: fmt.Sprintf("%s, %d lần theo danh sách ", s.Message.VI, len(s.Days)),
-		EN: fmt.Sprintf("%s, %s by the lists of ", s.Message.EN, count(len(s.Days), "handover")),
+		EN: fmt.Sprintf("%s, %s by the lists of ", s.Message.EN, plural(len(s.Days), "handover")),
 	}
 	const named = 5
 	days := s.Days[max(0, len(s.Days)-named):]
@@ -242,13 +223,13 @@ func Evidence(s watch.Sign) i18n.Text {
 		if i > 0 {
 			t.VI, t.EN = t.VI+", ", t.EN+", "
 		}
-		t.VI, t.EN = t.VI+Date(d).VI, t.EN+Date(d).EN
+		t.VI, t.EN = t.VI+ShortDate(d).VI, t.EN+ShortDate(d).EN
 	}
 	return t
 }
 
-// units counts the units that had a dossier.
-func units(seen []watch.Snapshot) int {
+// countUnits counts the units that had a dossier.
+func countUnits(seen []watch.Snapshot) int {
 	names := map[string]bool{}
 	for _, s := range seen {
 		names[s.Unit] = true

@@ -1,4 +1,4 @@
-package morning_test
+package view_test
 
 import (
 	"fmt"
@@ -9,13 +9,13 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view/morning"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
 	"github.com/motcua/motcua/procedures"
 )
 
 // read says what one list tells at an hour of its day.
-func read(t *testing.T, day calendar.Date, hour int, place string, dossiers ...watch.Dossier) *watch.Morning {
+func read(t *testing.T, day calendar.Date, hour int, place string, dossiers ...watch.Dossier) view.Morning {
 	t.Helper()
 	cal, err := procedures.Calendar("vietnam")
 	if err != nil {
@@ -27,12 +27,12 @@ func read(t *testing.T, day calendar.Date, hour int, place string, dossiers ...w
 	if err != nil {
 		t.Fatal(err)
 	}
-	return m
+	return view.NewMorning(m)
 }
 
 func on(d calendar.Date) watch.Moment { return watch.Moment{Date: d} }
 
-func TestMessage(t *testing.T) {
+func TestMorningMessage(t *testing.T) {
 	friday := calendar.DateOf(2026, time.December, 18)
 	m := read(t, friday, 8, "UBND XÃ ĐỒNG GIÓ",
 		watch.Dossier{Code: "H99.31-261201-0001", Unit: "Văn phòng", Due: on(friday - 1)},
@@ -68,7 +68,7 @@ Today:
 Monday:
 - Tổ Thẩm định: H99.31-261201-0004
 `} {
-		if got := morning.Message(m, l); got != want {
+		if got := m.Message(l); got != want {
 			t.Errorf("%s:\n%s\nwant\n%s", l, got, want)
 		}
 	}
@@ -77,26 +77,26 @@ Monday:
 func TestWhenOnTheSameDay(t *testing.T) {
 	day := calendar.DateOf(2026, time.December, 17)
 	m := read(t, day, 16, "", watch.Dossier{Code: "H99.31-261201-0001", Due: watch.Moment{Date: day, Clock: 14 * 60}})
-	hands := morning.Hands(m)
+	hands := m.Worklists()
 	if got := hands[0].Rows[0].When(m).VI; got != "trễ 2 giờ" {
 		t.Errorf("due at 14:00, at 16:00 it says %q", got)
 	}
-	if text := morning.Message(m, i18n.VI); !strings.HasPrefix(text, "Thứ năm 17/12/2026\n1 hồ sơ trễ, hôm nay không hồ sơ nào đến hạn.\n") {
+	if text := m.Message(i18n.VI); !strings.HasPrefix(text, "Thứ năm 17/12/2026\n1 hồ sơ trễ, hôm nay không hồ sơ nào đến hạn.\n") {
 		t.Errorf("without a place it begins %q", text)
 	}
 }
 
-func TestPlace(t *testing.T) {
+func TestMorningPlaceName(t *testing.T) {
 	for title, want := range map[string]string{
 		"UBND XÃ ĐỒNG GIÓ": "Xã Đồng Gió", "Ủy ban nhân dân phường Sông Mây": "Phường Sông Mây", "Phường 5": "Phường 5", "": "",
 	} {
-		if got := morning.Place(&watch.Morning{Place: title}); got != want {
+		if got := view.NewMorning(&watch.Morning{Place: title}).PlaceName(); got != want {
 			t.Errorf("%q is %q, want %q", title, got, want)
 		}
 	}
 }
 
-func TestSince(t *testing.T) {
+func TestMorningChanges(t *testing.T) {
 	day := calendar.DateOf(2026, time.December, 17)
 	in := func(code, unit string, due calendar.Date) watch.Dossier {
 		return watch.Dossier{Code: code, Unit: unit, Due: on(due)}
@@ -114,7 +114,7 @@ func TestSince(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := morning.Since(m)
+	c := view.NewMorning(m).Changes()
 	var moved []string
 	for _, x := range c.Moved {
 		moved = append(moved, x.Code)
@@ -144,7 +144,7 @@ func TestALongMessageCounts(t *testing.T) {
 		for i := range n {
 			all = append(all, watch.Dossier{Code: fmt.Sprintf("A-261201-%04d", i), Officer: "Lan", Due: on(day - 1)})
 		}
-		text := morning.Message(read(t, day, 8, "", all...), i18n.VI)
+		text := read(t, day, 8, "", all...).Message(i18n.VI)
 		if !strings.Contains(text, want) || utf8.RuneCountInString(text) > 2000 {
 			t.Errorf("%d: %s", n, text)
 		}
@@ -154,11 +154,11 @@ func TestALongMessageCounts(t *testing.T) {
 func TestEvidence(t *testing.T) {
 	day := calendar.DateOf(2026, time.December, 14)
 	s := watch.Sign{Code: "a-1", Message: i18n.Text{VI: "A và B chuyển qua lại", EN: "A and B pass it to and fro"}, Days: []calendar.Date{day, day + 1, day + 2}}
-	if got := morning.Evidence(s).VI; got != "A và B chuyển qua lại, 3 lần theo danh sách 14/12, 15/12, 16/12" {
+	if got := view.Evidence(s).VI; got != "A và B chuyển qua lại, 3 lần theo danh sách 14/12, 15/12, 16/12" {
 		t.Error(got)
 	}
 	s.Days = append(s.Days, day+3, day+4, day+7)
-	if got := morning.Evidence(s).EN; got != "A and B pass it to and fro, 6 handovers by the lists of …, 15 Dec, 16 Dec, 17 Dec, 18 Dec, 21 Dec" {
+	if got := view.Evidence(s).EN; got != "A and B pass it to and fro, 6 handovers by the lists of …, 15 Dec, 16 Dec, 17 Dec, 18 Dec, 21 Dec" {
 		t.Error(got)
 	}
 }

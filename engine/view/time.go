@@ -6,7 +6,6 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/view/morning"
 )
 
 // Left says how much working time there is until a due instant, or by how much it was
@@ -93,10 +92,30 @@ func DueDate(cal *calendar.Calendar, due time.Time) calendar.Date {
 // Until writes a due instant as people say it: "17:00 thứ sáu 25/12", "hết thứ ba 15/12".
 func Until(cal *calendar.Calendar, due time.Time) i18n.Text {
 	d := DueDate(cal, due)
-	name, day := i18n.Weekday(d.Weekday()), morning.Date(d)
+	name, day := i18n.Weekday(d.Weekday()), ShortDate(d)
 	if due.Equal(cal.Midnight(d + 1)) {
 		return i18n.Text{VI: "hết " + name.VI + " " + day.VI, EN: "the end of " + name.EN + " " + day.EN}
 	}
 	clock := cal.Local(due).Format("15:04")
 	return i18n.Text{VI: clock + " " + name.VI + " " + day.VI, EN: clock + " " + name.EN + " " + day.EN}
+}
+
+// ShortDate writes a date without its year, "07/01" or "7 Jan".
+func ShortDate(d calendar.Date) i18n.Text {
+	_, month, day := d.Civil()
+	return i18n.Text{VI: fmt.Sprintf("%02d/%02d", day, int(month)), EN: fmt.Sprintf("%d %s", day, month.String()[:3])}
+}
+
+// LongDate writes a date with its day of the week and its year.
+func LongDate(d calendar.Date) i18n.Text {
+	t, name := ShortDate(d), i18n.Weekday(d.Weekday())
+	return i18n.Text{VI: fmt.Sprintf("%s %s/%d", name.VI, t.VI, d.Year()), EN: fmt.Sprintf("%s %s %d", name.EN, t.EN, d.Year())}
+}
+
+// plural writes a number of English things.
+func plural(n int, thing string) string {
+	if n != 1 {
+		thing += "s"
+	}
+	return fmt.Sprintf("%d %s", n, thing)
 }
