@@ -106,7 +106,7 @@ func (v *visit) readForm() error {
 
 // mine refuses to act in another district, where the id of an officer is somebody else's.
 func (v *visit) mine(c *engine.Case) error {
-	return v.Access.May(v.ctx(), v.who, access.CaseDo, access.Of{District: c.District})
+	return v.Access.Authorise(v.ctx(), v.who, access.CaseDo, access.Target{District: c.District})
 }
 
 // found is a case by its number, its id or, of a watched dossier, its official code. A part
@@ -124,7 +124,7 @@ func (v *visit) found(number string) (engine.Case, error) {
 	}
 	c, err := v.Case(v.ctx(), district, id)
 	if err == nil {
-		err = v.Access.May(v.ctx(), v.who, access.CaseShow, access.Of{District: c.District})
+		err = v.Access.Authorise(v.ctx(), v.who, access.CaseShow, access.Target{District: c.District})
 	}
 	if errors.Is(err, engine.ErrNotFound) || errors.Is(err, access.ErrDenied) {
 		return engine.Case{}, &engine.Error{Kind: engine.ErrNotFound, Message: text("không có hồ sơ «"+number+"»", "no case «"+number+"»")}
@@ -162,7 +162,7 @@ func (v *visit) refused(c *engine.Case, r *engine.RefusedError) error {
 }
 
 // because says why something was refused. What a form lacks is named as the form does.
-func (v *visit) because(r *view.Refused, f *formView) string {
+func (v *visit) because(r *view.RefusalDetail, f *formView) string {
 	var lacks []string
 	for _, name := range r.Names {
 		if i := slices.IndexFunc(f.Fields, func(x fieldView) bool { return strings.HasSuffix("."+x.Name, "."+name) }); i >= 0 {
@@ -193,11 +193,11 @@ func (v *visit) done() (*noticeView, error) {
 		if err != nil || e.Actor != v.who.Officer {
 			return nil, err
 		}
-		names, err := view.NamesOf(v.ctx(), v.Engine, &c)
+		names, err := view.FetchNames(v.ctx(), v.Engine, &c)
 		if err != nil {
 			return nil, err
 		}
-		title := names.Words.Events[e.Event]
+		title := names.Labels.Events[e.Event]
 		if title.IsZero() {
 			title = casefile.BuiltinTitles[e.Event]
 		}
@@ -227,7 +227,7 @@ func (v *visit) done() (*noticeView, error) {
 func (v *visit) command(c *engine.Case) (engine.Command, error) {
 	form := v.r.PostForm
 	seq, _ := strconv.ParseInt(form.Get("seq"), 10, 64) // 0 expects nothing
-	cmd := engine.Command{District: c.District, Case: c.ID, Event: form.Get("do"), Actor: v.who.Officer, For: form.Get("for"), Expect: seq, Channel: v.who.Door}
+	cmd := engine.Command{District: c.District, Case: c.ID, Event: form.Get("do"), Actor: v.who.Officer, For: form.Get("for"), Expect: seq, Channel: v.who.Channel}
 	read(&cmd, form)
 	return cmd, v.papers(&cmd)
 }

@@ -40,7 +40,7 @@ func (v *visit) audit() error {
 		return err
 	}
 	p := auditView{frameView: v.frame(v.say("Kiểm tra", "Audit"), "/audit"), Of: v.audited()}
-	all, err := v.Access.Districts(v.ctx(), v.who, access.Audit)
+	all, err := v.Access.AllowedDistricts(v.ctx(), v.who, access.Audit)
 	if err != nil {
 		return err
 	}
@@ -62,7 +62,7 @@ func (v *visit) audit() error {
 	}
 	if v.Export != nil {
 		p.Exports = append(p.Exports, exportView{"xes", v.say("Nhật ký của địa phương", "The journal of the district"), v.say("cho công cụ khai phá quy trình (XES), không có dữ liệu cá nhân", "for tools of process mining (XES), without personal data")})
-		if v.Access.May(v.ctx(), v.who, access.Audit, access.Of{}) == nil {
+		if v.Access.Authorise(v.ctx(), v.who, access.Audit, access.Target{}) == nil {
 			p.Exports = append(p.Exports, exportView{"db", v.say("Bản sao để kiểm tra", "A copy for an audit"), v.say("kiểm tra lại được ở máy khác, không cần máy chủ này; không có dữ liệu cá nhân, giấy tờ", "can be audited on another machine, without this server; without personal data and papers")})
 		}
 	}
@@ -71,7 +71,7 @@ func (v *visit) audit() error {
 
 // mayAudit refuses whoever is neither an auditor of a district nor the head of a unit there.
 func (v *visit) mayAudit(district string) error {
-	return v.Access.May(v.ctx(), v.who, access.Audit, access.Of{District: district})
+	return v.Access.Authorise(v.ctx(), v.who, access.Audit, access.Target{District: district})
 }
 
 // audited is the district that the address names, else that of the reader.
@@ -80,7 +80,7 @@ func (v *visit) audited() string {
 }
 
 func (v *visit) checked(found *replay.Verdict) *checkedView {
-	c := &checkedView{Entries: found.Entries, Cases: found.Cases, Fingerprint: view.Spoken(found.Fingerprint)}
+	c := &checkedView{Entries: found.Entries, Cases: found.Cases, Fingerprint: view.ShortFingerprint(found.Fingerprint)}
 	if b := found.FirstDiscrepancy; b != nil {
 		c.Wrong = b.Message.In(v.lang)
 		if b.Case != "" {
@@ -94,11 +94,11 @@ func (v *visit) checked(found *replay.Verdict) *checkedView {
 // export writes what an auditor takes along.
 func (v *visit) export() error {
 	as := v.r.PathValue("as")
-	of := access.Of{District: v.audited()}
+	of := access.Target{District: v.audited()}
 	if as == "db" {
 		of.District = "" // it has the journals of all
 	}
-	if err := v.Access.May(v.ctx(), v.who, access.Audit, of); err != nil {
+	if err := v.Access.Authorise(v.ctx(), v.who, access.Audit, of); err != nil {
 		return err
 	}
 	i := slices.IndexFunc(exports, func(x struct{ as, name string }) bool { return x.as == as })

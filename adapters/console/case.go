@@ -159,7 +159,7 @@ func (v *visit) tell(c *engine.Case) (p caseView, err error) {
 	}
 	p.frameView = v.frame(p.Name+" "+p.Number, "")
 	if due := dueOf(c, v.now); !due.IsZero() && c.Outcome == "" {
-		p.Until, p.Left, p.Late = view.Until(cal, due).In(v.lang), view.Left(cal, due, v.now).In(v.lang), due.Before(v.now)
+		p.Until, p.Left, p.Late = view.LongDue(cal, due).In(v.lang), view.TimeLeft(cal, due, v.now).In(v.lang), due.Before(v.now)
 	}
 	switch {
 	case c.Suspended:
@@ -176,12 +176,12 @@ func (v *visit) tell(c *engine.Case) (p caseView, err error) {
 	}
 	may := false
 	if !v.trial {
-		if may, err = v.Access.Personal(v.ctx(), v.who, c.District, c.ID); err != nil {
+		if may, err = v.Access.CanReadPersonal(v.ctx(), v.who, c.District, c.ID); err != nil {
 			return p, err
 		}
 	}
 	if may {
-		personal, err := view.ShowPersonal(v.ctx(), v.Engine, v.lang, c.District, c.ID)
+		personal, err := view.ShowPersonalValues(v.ctx(), v.Engine, v.lang, c.District, c.ID)
 		if err != nil {
 			return p, err
 		}
@@ -215,14 +215,14 @@ func (v *visit) holders(all []view.HolderTime) (list []holderView) {
 			who = h.OfficerName
 		}
 		if duration(h.Worked) >= time.Minute {
-			x.Officers = append(x.Officers, who+"\u00a0"+view.Hours(duration(h.Worked)))
+			x.Officers = append(x.Officers, who+"\u00a0"+view.FormatHours(duration(h.Worked)))
 		}
 		x.worked, x.waited = x.worked+duration(h.Worked), x.waited+duration(h.Waited)
-		x.Worked = view.Hours(x.worked)
+		x.Worked = view.FormatHours(x.worked)
 	}
 	for i := range list {
 		if x := &list[i]; x.waited >= time.Minute {
-			x.Officers = append(x.Officers, v.say("chờ %s", "waited %s", view.Hours(x.waited)))
+			x.Officers = append(x.Officers, v.say("chờ %s", "waited %s", view.FormatHours(x.waited)))
 		}
 	}
 	return list
@@ -290,20 +290,20 @@ func (p *caseView) asks(findings []view.Choice, form string) bool {
 }
 
 // story is the thread with its findings, and the book.
-func (v *visit) story(p *caseView, c *engine.Case, doc *view.CaseInFull, h *history.History, cal *calendar.Calendar) error {
-	names, err := view.NamesOf(v.ctx(), v.Engine, c)
+func (v *visit) story(p *caseView, c *engine.Case, doc *view.CaseDetail, h *history.History, cal *calendar.Calendar) error {
+	names, err := view.FetchNames(v.ctx(), v.Engine, c)
 	if err != nil {
 		return err
 	}
-	way := view.Way(h, &names, v.lang)
-	view.MarkWay(&way, c, h, doc.Findings, v.lang)
+	way := view.NewThread(h, &names, v.lang)
+	view.AnnotateThread(&way, c, h, doc.Findings, v.lang)
 	v.draw(p, &way, cal)
-	p.Gain = way.ResultWords
+	p.Gain = way.ResultText
 	if c.Outcome != "" {
-		p.Result, p.Ended = c.StateTitle.In(v.lang), view.Until(cal, c.Ended).In(v.lang)
+		p.Result, p.Ended = c.StateTitle.In(v.lang), view.LongDue(cal, c.Ended).In(v.lang)
 	}
 	if !h.Settled.IsZero() && !h.Settled.Equal(c.Ended) {
-		p.Ready = view.Until(cal, h.Settled).In(v.lang)
+		p.Ready = view.LongDue(cal, h.Settled).In(v.lang)
 	}
 	p.book(doc, h, &names, cal, v.lang)
 	return nil
@@ -317,18 +317,18 @@ func (v *visit) draw(p *caseView, way *thread.Thread, cal *calendar.Calendar) {
 }
 
 // book rules the journal into rows, with findings in the margin.
-func (p *caseView) book(doc *view.CaseInFull, h *history.History, names *view.Names, cal *calendar.Calendar, lang i18n.Lang) {
+func (p *caseView) book(doc *view.CaseDetail, h *history.History, names *view.Names, cal *calendar.Calendar, lang i18n.Lang) {
 	last := calendar.Date(0)
 	for i := range doc.Journal {
 		e := &doc.Journal[i]
 		x := entryView{
-			Seq: e.Seq, Clock: cal.Local(e.At).Format("15:04"), Who: e.By, Said: e.Said, Erased: e.Erased,
+			Seq: e.Seq, Clock: cal.Local(e.At).Format("15:04"), Who: e.By, Said: e.ReasonText, Erased: e.Erased,
 			Refused: e.Kind == casefile.RefusedByPolicy, Auto: e.Actor == casefile.Engine,
 		}
 		if d := cal.DateOf(e.At); d != last {
 			x.Day, last = i18n.ShortWeekday(d.Weekday()).In(lang)+" "+view.ShortDate(d).In(lang), d
 		}
-		x.Title, x.To = names.Brief(e, lang)
+		x.Title, x.To = names.Summarise(e, lang)
 		x.Title = upper(x.Title)
 		for j := range doc.Children {
 			x.Title = strings.Replace(x.Title, doc.Children[j].Number, watch.Number(doc.Children[j].Number), 1)
@@ -337,7 +337,7 @@ func (p *caseView) book(doc *view.CaseInFull, h *history.History, names *view.Na
 			x.Who = say(lang, "tự động", "by itself")
 		}
 		for _, name := range e.Documents {
-			paper := paperView{Title: cmp.Or(names.Words.Documents[name].In(lang), name)}
+			paper := paperView{Title: cmp.Or(names.Labels.Documents[name].In(lang), name)}
 			if p.Values != nil {
 				paper.Address = "/api/v1/cases/" + url.PathEscape(doc.Number) + "/documents/" + url.PathEscape(name)
 			}
@@ -345,7 +345,7 @@ func (p *caseView) book(doc *view.CaseInFull, h *history.History, names *view.Na
 		}
 		var slips []view.SlipKind
 		if p.Values != nil {
-			slips = view.SlipsOf(h.Entries[i].Entry)
+			slips = view.IssuedSlips(h.Entries[i].Entry)
 		}
 		for j, title := range names.Papers(e, lang) {
 			paper := paperView{Title: title}
@@ -367,7 +367,7 @@ func (p *caseView) book(doc *view.CaseInFull, h *history.History, names *view.Na
 
 // notes puts each finding beside the entries that prove it. Findings whose entries overlap
 // share a note.
-func (p *caseView) notes(doc *view.CaseInFull) {
+func (p *caseView) notes(doc *view.CaseDetail) {
 	type span struct{ from, to int }
 	var spans []span
 	where := make([]int, len(doc.Findings))
@@ -412,7 +412,7 @@ func (p *caseView) notes(doc *view.CaseInFull) {
 
 // newFinding shows the i-th finding of a case.
 func newFinding(i int, f *view.Finding) findingView {
-	x := findingView{ID: f.ID, Number: i + 1, Title: f.Title, Says: upper(f.Says), Praise: f.Severity == indicator.Praise, Answers: f.Answers}
+	x := findingView{ID: f.ID, Number: i + 1, Title: f.Title, Says: upper(f.Message), Praise: f.Severity == indicator.Praise, Answers: f.Answers}
 	if len(f.Answers) == 0 {
 		x.Asked = strings.Join(f.Asked, "; ")
 	}
@@ -420,10 +420,10 @@ func newFinding(i int, f *view.Finding) findingView {
 }
 
 // relatives are the cases that belong to this one.
-func (v *visit) relatives(p *caseView, c *engine.Case, doc *view.CaseInFull) {
+func (v *visit) relatives(p *caseView, c *engine.Case, doc *view.CaseDetail) {
 	add := func(vi, en, district, number, state string) {
 		r := relativeView{v.say(vi, en), number, watch.Number(number), state}
-		if !v.trial && v.Access.May(v.ctx(), v.who, access.CaseShow, access.Of{District: district}) != nil {
+		if !v.trial && v.Access.Authorise(v.ctx(), v.who, access.CaseShow, access.Target{District: district}) != nil {
 			r.Case = "" // named, but not theirs to open
 		}
 		p.Relatives = append(p.Relatives, r)
@@ -468,7 +468,7 @@ func (v *visit) listedApplicant(c *engine.Case) (string, error) {
 	if name == "" || c.Why == engine.WhyListed { // they have it
 		return name, nil
 	}
-	may, err := v.Access.Personal(v.ctx(), v.who, c.District, c.ID)
+	may, err := v.Access.CanReadPersonal(v.ctx(), v.who, c.District, c.ID)
 	if err != nil || !may {
 		return "", err
 	}
@@ -476,19 +476,19 @@ func (v *visit) listedApplicant(c *engine.Case) (string, error) {
 }
 
 // watched shows a dossier of an official system as its lists do.
-func (v *visit) watched(p *caseView, c *engine.Case, doc *view.CaseInFull, cal *calendar.Calendar) {
+func (v *visit) watched(p *caseView, c *engine.Case, doc *view.CaseDetail, cal *calendar.Calendar) {
 	p.System, p.Away = c.Watched.System, v.Systems[c.Watched.System]
 	p.Duty, p.Officer = lower(c.StateTitle.In(v.lang)), c.Holder.Officer
 	line, _ := listed(cal, c.Watched.Seen, c.Due, v.now)
 	line.Now = v.now
 	line.Label = v.say("Đường đi hồ sơ %s, suy ra từ danh sách hằng ngày", "The way of case %s, inferred from daily lists", p.Number)
-	if len(line.Stretches) > 0 {
+	if len(line.Segments) > 0 {
 		v.draw(p, &line, cal)
 	}
 	for _, s := range slices.Backward(c.Watched.Seen) {
 		p.Listed = append(p.Listed, listedView{i18n.ShortWeekday(s.Day.Weekday()).In(v.lang) + " " + view.ShortDate(s.Day).In(v.lang), s.Unit, s.Officer, s.Status})
 	}
 	for i := range doc.Findings {
-		p.Cannot = append(p.Cannot, cannotView{doc.Findings[i].Title, upper(doc.Findings[i].Says) + "."})
+		p.Cannot = append(p.Cannot, cannotView{doc.Findings[i].Title, upper(doc.Findings[i].Message) + "."})
 	}
 }

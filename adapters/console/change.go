@@ -20,7 +20,7 @@ func (p *morningPage) changes(v *morningView, room int) {
 	for _, x := range c.Returned {
 		returned = append(returned, p.changed(x.Code, x.From, 0))
 	}
-	for _, s := range c.Still {
+	for _, s := range c.Stalled {
 		still = append(still, p.changed(s.Code, watch.Holder{}, s.Days))
 	}
 	for _, x := range c.Moved {
@@ -30,7 +30,7 @@ func (p *morningPage) changes(v *morningView, room int) {
 		kind  string
 		above int
 		rows  []dossierView
-	}{{"signs", 0, signs}, {"returned", c.ReturnedAbove, returned}, {"still", c.StillAbove, still}, {"moved", 0, moved}}
+	}{{"signs", 0, signs}, {"returned", c.ReturnedAbove, returned}, {"still", c.StalledAbove, still}, {"moved", 0, moved}}
 	for i, part := range parts {
 		left := len(parts) - i
 		rows := folded(part.rows, max(0, room+left-1)/left) // a fair part of the room, rounded up

@@ -297,7 +297,7 @@ func (v *visit) goesRound(district, id string) (bool, error) {
 // late adds an overdue case to what is to be asked, if it is among the latest.
 func (x *town) late(p *place, c *engine.Case) error {
 	due := dueOf(c, x.now)
-	s := scaleView{Address: caseAddress(c), Place: p.title, Unit: c.UnitTitle.In(x.lang), order: p.Calendar.Between(due, x.now), Much: view.Left(p.Calendar, due, x.now).In(x.lang)}
+	s := scaleView{Address: caseAddress(c), Place: p.title, Unit: c.UnitTitle.In(x.lang), order: p.Calendar.Between(due, x.now), Much: view.TimeLeft(p.Calendar, due, x.now).In(x.lang)}
 	if !due.Before(x.now) { // another limit passed
 		s.order, s.Much = 0, x.say("quá hạn", "overdue")
 	}
@@ -307,7 +307,7 @@ func (x *town) late(p *place, c *engine.Case) error {
 	if c.Watched != nil {
 		way, _ := listed(p.Calendar, c.Watched.Seen, c.Due, x.now)
 		s.Words = x.say("%s, theo danh sách của %s.", "%s, by the lists of %s.", c.Title.In(x.lang), c.Watched.System)
-		s.Thread = template.HTML(thread.Span(p.Calendar, slices.MinFunc([]time.Time{c.Opened, due}, time.Time.Compare), x.now, 230).Row(&way, 30)) // the drawing escapes its words
+		s.Thread = template.HTML(thread.SpanAxis(p.Calendar, slices.MinFunc([]time.Time{c.Opened, due}, time.Time.Compare), x.now, 230).Row(&way, 30)) // the drawing escapes its words
 		x.page.Ask = append(x.page.Ask, s)
 		return nil
 	}
@@ -327,15 +327,15 @@ func (x *town) late(p *place, c *engine.Case) error {
 
 // alone draws the way of a case that stands alone in a list.
 func (x *town) alone(p *place, h *history.History, due time.Time) template.HTML {
-	way := view.Way(h, &p.names, x.lang)
-	if n := len(way.Stretches); n > 0 && !due.IsZero() {
-		way.Stretches[n-1].Due = due
+	way := view.NewThread(h, &p.names, x.lang)
+	if n := len(way.Segments); n > 0 && !due.IsZero() {
+		way.Segments[n-1].Due = due
 	}
 	until := h.Until
 	if h.Case.Ended() {
 		until = h.Case.At
 	}
-	return template.HTML(thread.Span(p.Calendar, h.Entries[0].At, until, 230).Row(&way, 30)) // the drawing escapes its words
+	return template.HTML(thread.SpanAxis(p.Calendar, h.Entries[0].At, until, 230).Row(&way, 30)) // the drawing escapes its words
 }
 
 // last is a district with what happened there last, which nobody changes any more: all who
@@ -455,7 +455,7 @@ func (x *town) praise(p *place, h *history.History, left time.Duration, due time
 	if err != nil {
 		return err
 	}
-	s := scaleView{Address: caseAddress(&c), Place: p.title, order: left, Much: view.Saved(p.Calendar, h.Settled, due).In(x.lang), Words: h.Machine.Title.In(x.lang)}
+	s := scaleView{Address: caseAddress(&c), Place: p.title, order: left, Much: view.TimeSaved(p.Calendar, h.Settled, due).In(x.lang), Words: h.Machine.Title.In(x.lang)}
 	units := unitsOf(h)
 	s.Unit = p.unit(units[0], x.lang)
 	if n := len(units) - 1; n > 0 {
@@ -518,7 +518,7 @@ func (x *town) progress(p *place, column int, groups []engine.Group) {
 			cells[g.Procedure] = c
 		}
 	}
-	lists := x.Access.May(x.ctx(), x.who, access.CaseList, access.Of{District: p.Name}) == nil
+	lists := x.Access.Authorise(x.ctx(), x.who, access.CaseList, access.Target{District: p.Name}) == nil
 	for name, c := range cells {
 		r := x.rows[name]
 		if r == nil {

@@ -100,8 +100,8 @@ func (v *visit) showDesk(status int, notice *noticeView, open *formView) error {
 	if err != nil {
 		return err
 	}
-	d := &desk{visit: v, axis: thread.Desk(v.home.Calendar, v.now), open: open, names: view.Names{People: v.home.Names, Offset: v.home.Calendar.Offset()}}
-	page := deskView{frameView: v.frame(v.say("Việc của tôi", "My work"), "/"), Notice: notice, Counter: len(v.opens) > 0, Head: template.HTML(d.axis.Head(v.lang))}
+	d := &desk{visit: v, axis: thread.DeskAxis(v.home.Calendar, v.now), open: open, names: view.Names{People: v.home.Names, Offset: v.home.Calendar.Offset()}}
+	page := deskView{frameView: v.frame(v.say("Việc của tôi", "My work"), "/"), Notice: notice, Counter: len(v.opens) > 0, Head: template.HTML(d.axis.Header(v.lang))}
 	if page.Notice == nil {
 		if page.Notice, err = v.done(); err != nil {
 			return err
@@ -142,7 +142,7 @@ func (v *visit) showDesk(status int, notice *noticeView, open *formView) error {
 		case due.IsZero():
 		case due.Before(v.now):
 			if page.Late++; page.Longest == "" {
-				page.Longest = view.Left(v.home.Calendar, due, v.now).In(v.lang)
+				page.Longest = view.TimeLeft(v.home.Calendar, due, v.now).In(v.lang)
 			}
 		case view.DueDate(v.home.Calendar, due) == today:
 			page.Today++
@@ -274,7 +274,7 @@ func (d *desk) row(t *engine.Case) (rowView, calendar.Date, error) {
 	r.Left, r.Class = d.say("không có hạn", "no date"), "later"
 	if !due.IsZero() {
 		day = view.DueDate(cal, due)
-		r.Left = view.Left(cal, due, d.now).In(d.lang)
+		r.Left = view.TimeLeft(cal, due, d.now).In(d.lang)
 		switch today := day == cal.DateOf(d.now); {
 		case due.Before(d.now):
 			r.Class, r.Tall = "late", true
@@ -296,7 +296,7 @@ func (d *desk) row(t *engine.Case) (rowView, calendar.Date, error) {
 		if err != nil {
 			return r, day, err
 		}
-		line = view.Way(h, &d.names, d.lang)
+		line = view.NewThread(h, &d.names, d.lang)
 		now, err := d.Case(d.ctx(), t.District, t.ID)
 		if err != nil {
 			return r, day, err
@@ -310,8 +310,8 @@ func (d *desk) row(t *engine.Case) (rowView, calendar.Date, error) {
 			}
 		}
 	}
-	if n := len(line.Stretches); n > 0 {
-		line.Stretches[n-1].Due = due
+	if n := len(line.Segments); n > 0 {
+		line.Segments[n-1].Due = due
 	}
 	height := flatRow
 	if r.Tall {
@@ -399,7 +399,7 @@ func (d *desk) waits(tasks []engine.Case) ([]waitView, error) {
 			return nil, err
 		}
 		if due := dueOf(c, d.now); !due.IsZero() {
-			r.Left = view.Left(d.home.Calendar, due, d.now).In(d.lang)
+			r.Left = view.TimeLeft(d.home.Calendar, due, d.now).In(d.lang)
 		}
 		waits[at].Rows = append(waits[at].Rows, r)
 	}

@@ -116,7 +116,7 @@ func (v *visit) many() error {
 		if err != nil {
 			return err
 		}
-		cmd := engine.Command{District: c.District, Case: c.ID, Event: form.Get("do"), Actor: v.who.Officer, Channel: v.who.Door, Values: map[string]string{}}
+		cmd := engine.Command{District: c.District, Case: c.ID, Event: form.Get("do"), Actor: v.who.Officer, Channel: v.who.Channel, Values: map[string]string{}}
 		cmd.Expect, _ = strconv.ParseInt(seq, 10, 64) // 0 expects nothing
 		switch cmd.Event {
 		case casefile.EventAssign:

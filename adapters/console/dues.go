@@ -38,7 +38,7 @@ type day struct {
 const mostWeeks = 8
 
 func (v *visit) dues(c *engine.Case, h *history.History, cal *calendar.Calendar) ([]dueView, error) {
-	doc, err := view.ShowDues(v.ctx(), v.Engine, v.lang, c.District, c.ID, "")
+	doc, err := view.ShowCaseDues(v.ctx(), v.Engine, v.lang, c.District, c.ID, "")
 	if err != nil {
 		return nil, err
 	}
@@ -49,13 +49,13 @@ func (v *visit) dues(c *engine.Case, h *history.History, cal *calendar.Calendar)
 		if d.Name == procedure.VisitClock {
 			x.Title = v.say("Hạn của bước này", "This step")
 		}
-		if d.Words != nil {
-			x.Words = *d.Words
+		if d.Explanation != nil {
+			x.Words = *d.Explanation
 		}
 		if d.Due != nil {
-			x.Until = view.Until(cal, *d.Due).In(v.lang)
+			x.Until = view.LongDue(cal, *d.Due).In(v.lang)
 			if d.Running && c.Outcome == "" {
-				x.Left = view.Left(cal, *d.Due, v.now).In(v.lang)
+				x.Left = view.TimeLeft(cal, *d.Due, v.now).In(v.lang)
 			}
 		}
 		if d.Proof != nil {
@@ -72,12 +72,12 @@ func (v *visit) dues(c *engine.Case, h *history.History, cal *calendar.Calendar)
 		}
 		for j := range h.Case.Clocks {
 			if k := &h.Case.Clocks[j]; k.Name == d.Name && !k.Active && !k.Stopped.IsZero() && !k.Due.IsZero() {
-				x.Ended = v.say("Kết thúc %s, %s", "It ended at %s, %s", cal.Local(k.Stopped).Format("15:04 02/01"), view.Saved(cal, k.Stopped, k.Due).In(v.lang))
+				x.Ended = v.say("Kết thúc %s, %s", "It ended at %s, %s", cal.Local(k.Stopped).Format("15:04 02/01"), view.TimeSaved(cal, k.Stopped, k.Due).In(v.lang))
 			}
 		}
 		for _, ch := range d.Changes {
 			if ch.From != nil && ch.To != nil {
-				x.Changes = append(x.Changes, v.say("Mục %d: %s, trước là %s", "Entry %d: %s, before it was %s", ch.Entry, view.Until(cal, *ch.To).In(v.lang), view.Until(cal, *ch.From).In(v.lang)))
+				x.Changes = append(x.Changes, v.say("Mục %d: %s, trước là %s", "Entry %d: %s, before it was %s", ch.Entry, view.LongDue(cal, *ch.To).In(v.lang), view.LongDue(cal, *ch.From).In(v.lang)))
 			}
 		}
 		dues = append(dues, x)

@@ -70,7 +70,7 @@ const blank = "thu-tuc-moi"
 // file is the one that a request is about: what somebody wrote, else a copy of a
 // procedure that is published, as its next version, else a skeleton.
 func (v *visit) file() (engine.File, error) {
-	if err := v.Access.May(v.ctx(), v.who, access.ProcedureLint, access.Of{}); err != nil {
+	if err := v.Access.Authorise(v.ctx(), v.who, access.ProcedureLint, access.Target{}); err != nil {
 		return engine.File{}, err
 	}
 	if v.r.Method == http.MethodPost {
@@ -182,7 +182,7 @@ func (v *visit) edit(f engine.File, notice *noticeView, found ...source.Fault) e
 		p.Faults = append(p.Faults, faultLine{x.Line, x.Col, x.Code, x.Path, upper(x.Text().In(v.lang)) + ".", x.Warning})
 	}
 	p.Sure = notice != nil && !notice.Fault
-	p.Notice, p.Publish = notice, v.Access.May(v.ctx(), v.who, access.ProcedurePublish, access.Of{}) == nil
+	p.Notice, p.Publish = notice, v.Access.Authorise(v.ctx(), v.who, access.ProcedurePublish, access.Target{}) == nil
 	p.Errors = faults.ErrorCount()
 	p.Warnings = len(faults) - p.Errors
 	if m != nil {
@@ -239,7 +239,7 @@ func untouched(f engine.File) (left []source.Fault) {
 func (v *visit) publish() error {
 	f, err := v.file()
 	if err == nil {
-		err = v.Access.May(v.ctx(), v.who, access.ProcedurePublish, access.Of{})
+		err = v.Access.Authorise(v.ctx(), v.who, access.ProcedurePublish, access.Target{})
 	}
 	if err != nil {
 		return err

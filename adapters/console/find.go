@@ -49,15 +49,15 @@ func (v *visit) listing() (l *listing, err error) {
 		return l, err
 	}
 	l.districts = []string{named}
-	return l, v.Access.May(v.ctx(), v.who, access.CaseList, access.Of{District: named})
+	return l, v.Access.Authorise(v.ctx(), v.who, access.CaseList, access.Target{District: named})
 }
 
 // districts are those in which the reader may do something, their own first. If there
 // are none, the error says why.
 func (v *visit) districts(op access.Operation) ([]string, error) {
-	names, err := v.Access.Districts(v.ctx(), v.who, op)
+	names, err := v.Access.AllowedDistricts(v.ctx(), v.who, op)
 	if err == nil && len(names) == 0 {
-		err = v.Access.May(v.ctx(), v.who, op, access.Of{District: v.who.District})
+		err = v.Access.Authorise(v.ctx(), v.who, op, access.Target{District: v.who.District})
 	}
 	slices.SortStableFunc(names, func(a, b string) int { return cmp.Compare(btoi(b == v.who.District), btoi(a == v.who.District)) })
 	return names, err
@@ -120,7 +120,7 @@ func (l *listing) add(c *engine.Case) error {
 	if at := l.settled[c.ID]; !at.IsZero() {
 		r.Left = p.Calendar.Local(at).Format("02/01/2006")
 	} else if due := dueOf(c, l.now); c.Outcome == "" && !due.IsZero() {
-		if r.Left = view.Left(p.Calendar, due, l.now).In(l.lang); due.Before(l.now) {
+		if r.Left = view.TimeLeft(p.Calendar, due, l.now).In(l.lang); due.Before(l.now) {
 			r.Class = "late"
 		}
 	}
@@ -136,7 +136,7 @@ func (v *visit) find() error {
 	}
 	l.page.frameView = v.frame(v.say("Tìm hồ sơ", "Find a case"), "")
 	if l.page.Sought = strings.TrimSpace(v.r.URL.Query().Get("q")); l.page.Sought != "" {
-		l.everywhere(engine.Query{Text: l.page.Sought, MayRead: v.Access.Reader(v.who)})
+		l.everywhere(engine.Query{Text: l.page.Sought, MayRead: v.Access.PersonalChecker(v.who)})
 	}
 	if err := l.fill(); err != nil {
 		return err

@@ -100,7 +100,7 @@ func (v *visit) warn(f *formView, c *engine.Case) error {
 }
 
 // form shows the form of something that can be done.
-func (v *visit) form(f *formView, n *view.Next, given url.Values) {
+func (v *visit) form(f *formView, n *view.Option, given url.Values) {
 	f.Title = n.Title
 	if n.Refusal != nil {
 		f.Refusal = upper(n.Refusal.Reason) + "."

@@ -68,9 +68,9 @@ func (s *server) lookUp(w http.ResponseWriter, r *http.Request) {
 		p.Fault = v.say("Chưa tra cứu được. Hãy thử lại.", "No answer now. Please try again.")
 		var said *engine.Error
 		switch known := errors.As(err, &said); {
-		case known && said.Kind == access.ErrUnknown:
+		case known && said.Kind == access.ErrUnauthenticated:
 			status = http.StatusNotFound
-		case known && said.Kind == access.ErrGuessing:
+		case known && said.Kind == access.ErrTooManyAttempts:
 			status = http.StatusTooManyRequests
 			w.Header().Set("Retry-After", "60")
 		default:
@@ -90,7 +90,7 @@ func (s *server) lookUp(w http.ResponseWriter, r *http.Request) {
 
 // whereabouts fills in where the case of a receipt is.
 func (v *visit) whereabouts(p *lookUpView) error {
-	c, err := v.Access.Receipt(v.ctx(), p.Number, p.Letters, v.r.RemoteAddr)
+	c, err := v.Access.CaseByReceipt(v.ctx(), p.Number, p.Letters, v.r.RemoteAddr)
 	if err != nil {
 		return err
 	}
@@ -103,7 +103,7 @@ func (v *visit) whereabouts(p *lookUpView) error {
 	if c.Outcome != "" {
 		p.Result = c.StateTitle.In(v.lang)
 	} else if due := promised(&c); !due.IsZero() {
-		p.When = view.Until(h.Calendar, due).In(v.lang)
+		p.When = view.LongDue(h.Calendar, due).In(v.lang)
 		p.Late = due.Before(v.now) // a step that is late inside is not yet a broken promise
 	}
 	p.Ready = c.Outcome == "" && !h.Settled.IsZero()

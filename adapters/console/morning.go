@@ -27,7 +27,7 @@ const (
 // RenderMorning writes what the daily lists tell as a page: one file that loads
 // nothing. Every language but English is Vietnamese.
 func RenderMorning(w io.Writer, m *watch.Morning, l i18n.Lang) error {
-	p := &morningPage{m: view.NewMorning(m), lang: l, axis: thread.Lists(m.Calendar, m.Days, m.AsOf)}
+	p := &morningPage{m: view.NewMorning(m), lang: l, axis: thread.ListAxis(m.Calendar, m.Days, m.AsOf)}
 	return write(w, "morning.html", l, p.view())
 }
 
@@ -128,7 +128,7 @@ func (p *morningPage) view() morningView {
 	v := morningView{
 		Place: m.PlaceName(), Day: view.LongDate(today).In(p.lang), Clock: m.AsOf.Format("15:04"),
 		Lists: len(m.Days), First: p.date(m.Days[0]),
-		Late: len(m.Overdue) > 0, Head: template.HTML(p.axis.Head(p.lang)),
+		Late: len(m.Overdue) > 0, Head: template.HTML(p.axis.Header(p.lang)),
 		Owed: len(m.Overdue), Soon: len(m.DueToday) + len(m.DueTomorrow),
 		Message: m.Message(p.lang), Index: p.index(),
 	}
@@ -238,13 +238,13 @@ func (p *morningPage) waiting(v *morningView) {
 
 func (p *morningPage) index() indexView {
 	x := p.m.Index
-	v := indexView{Points: view.Points(x.Tenths(), p.lang), Total: x.Total, Keep: view.Points(x.Cost(len(p.m.DueToday)+len(p.m.DueTomorrow)), p.lang)}
+	v := indexView{Points: view.FormatPoints(x.Tenths(), p.lang), Total: x.Total, Keep: view.FormatPoints(x.Cost(len(p.m.DueToday)+len(p.m.DueTomorrow)), p.lang)}
 	for _, c := range []struct {
 		kind  string
 		codes []string
 	}{{"open", x.LateOpen}, {"ended", x.LateEnded}, {"second", x.Second}} {
 		if len(c.codes) > 0 {
-			v.Costs = append(v.Costs, costView{c.kind, view.Points(x.Cost(len(c.codes)), p.lang), c.codes})
+			v.Costs = append(v.Costs, costView{c.kind, view.FormatPoints(x.Cost(len(c.codes)), p.lang), c.codes})
 		}
 	}
 	return v

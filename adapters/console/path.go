@@ -29,12 +29,12 @@ func (p *morningPage) path(code string) template.HTML {
 // what happened in between. thin reports that it was late on days without a list.
 func listed(cal *calendar.Calendar, seen []watch.Snapshot, due, now time.Time) (t thread.Thread, thin bool) {
 	lanes := map[string]int{}
-	add := func(next thread.Stretch) {
-		if gap, ok := unseen(cal, t.Stretches, next); ok {
-			t.Stretches = append(t.Stretches, gap)
+	add := func(next thread.Segment) {
+		if gap, ok := unseen(cal, t.Segments, next); ok {
+			t.Segments = append(t.Segments, gap)
 			thin = true
 		}
-		t.Stretches = append(t.Stretches, next)
+		t.Segments = append(t.Segments, next)
 	}
 	for _, s := range seen {
 		if !s.Condition.IsOpen() {
@@ -46,11 +46,11 @@ func listed(cal *calendar.Calendar, seen []watch.Snapshot, due, now time.Time) (
 			lanes[s.Unit] = lane
 			t.Lanes = append(t.Lanes, thread.Lane{Title: s.Unit})
 		}
-		add(thread.Stretch{Lane: lane, From: cal.Midnight(s.Day), To: cal.Midnight(s.Day + 1), Kind: kind(s.Dossier), Due: due})
+		add(thread.Segment{Lane: lane, From: cal.Midnight(s.Day), To: cal.Midnight(s.Day + 1), Kind: kind(s.Dossier), Due: due})
 	}
-	if n := len(t.Stretches); n > 0 && t.Stretches[n-1].To.Before(now) { // the latest list is not of today
-		last := t.Stretches[n-1]
-		last.From, last.To, last.Kind = now, now, max(last.Kind, thread.Unseen)
+	if n := len(t.Segments); n > 0 && t.Segments[n-1].To.Before(now) { // the latest list is not of today
+		last := t.Segments[n-1]
+		last.From, last.To, last.Kind = now, now, max(last.Kind, thread.Unknown)
 		add(last)
 	}
 	return t, thin
@@ -58,21 +58,21 @@ func listed(cal *calendar.Calendar, seen []watch.Snapshot, due, now time.Time) (
 
 // unseen is the time before a stretch of which there is no list, if the dossier
 // was late by then: how late it is is known, who had it is not.
-func unseen(cal *calendar.Calendar, line []thread.Stretch, next thread.Stretch) (thread.Stretch, bool) {
-	if next.Kind > thread.Unseen || next.Due.IsZero() || !next.Due.Before(next.From) {
-		return thread.Stretch{}, false
+func unseen(cal *calendar.Calendar, line []thread.Segment, next thread.Segment) (thread.Segment, bool) {
+	if next.Kind > thread.Unknown || next.Due.IsZero() || !next.Due.Before(next.From) {
+		return thread.Segment{}, false
 	}
 	from := next.Due
 	if n := len(line); n > 0 && line[n-1].To.After(from) {
 		from = line[n-1].To
 	}
-	return thread.Stretch{Lane: next.Lane, From: from, To: next.From, Kind: thread.Unseen, Due: next.Due}, cal.Between(from, next.From) > 0
+	return thread.Segment{Lane: next.Lane, From: from, To: next.From, Kind: thread.Unknown, Due: next.Due}, cal.Between(from, next.From) > 0
 }
 
 func kind(d *watch.Dossier) thread.Kind {
 	switch {
 	case d.Condition.IsWaiting():
-		return thread.Applicant
+		return thread.WaitsForApplicant
 	case d.Condition == watch.Suspended:
 		return thread.Suspended
 	case d.Officer == "":

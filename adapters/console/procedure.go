@@ -281,7 +281,7 @@ func (t *rules) move(row int, mv *procedure.Move) ruleView {
 		list := &tell
 		if f := t.road.m.Field(n.Name); f != nil {
 			title = lower(f.Title.In(t.lang))
-		} else if i := slices.IndexFunc(t.doc.Documents, func(d view.Paper) bool { return d.Name == n.Name }); i >= 0 {
+		} else if i := slices.IndexFunc(t.doc.Documents, func(d view.ProcedureDocument) bool { return d.Name == n.Name }); i >= 0 {
 			title, list = lower(t.doc.Documents[i].Title.In(t.lang)), &with
 		}
 		if n.Optional {

@@ -31,8 +31,8 @@ var signs = []struct {
 }{
 	{thread.Claimed, false, text("Nét đặc: một công chức đang xử lý.", "Solid: an officer has claimed it.")},
 	{thread.Unclaimed, false, text("Nét rỗng: đơn vị đang giữ, chưa phân công.", "Hollow: the unit has it, and nobody has claimed it.")},
-	{thread.Applicant, false, text("Nét đứt: chờ người nộp, hoặc chờ đến ngày.", "Dashed: it waits for the applicant, or for a date.")},
-	{thread.Office, false, text("Chấm: chờ nơi khác trả lời.", "Dotted: it waits for another office.")},
+	{thread.WaitsForApplicant, false, text("Nét đứt: chờ người nộp, hoặc chờ đến ngày.", "Dashed: it waits for the applicant, or for a date.")},
+	{thread.WaitsForOffice, false, text("Chấm: chờ nơi khác trả lời.", "Dotted: it waits for another office.")},
 	{thread.Suspended, false, text("Chấm thưa: tạm đình chỉ, không tính cho ai.", "Sparse dots: suspended, and charged to nobody.")},
 	{thread.Claimed, true, text("Đỏ từ vạch hạn: bước này trễ.", "Red from the mark on: this step is late.")},
 }
@@ -44,34 +44,34 @@ func (v *visit) reading() error {
 	}
 	p := readingView{frameView: v.frame(v.say("Cách đọc đường đi của hồ sơ", "How to read the way of a case"), "")}
 	for _, s := range signs {
-		t := thread.Thread{Lanes: []thread.Lane{{}}, Stretches: []thread.Stretch{{From: at(0, 8, 0), To: at(0, 17, 0), Kind: s.kind}}}
+		t := thread.Thread{Lanes: []thread.Lane{{}}, Segments: []thread.Segment{{From: at(0, 8, 0), To: at(0, 17, 0), Kind: s.kind}}}
 		if s.late {
-			t.Stretches[0].Due = at(0, 11, 0)
+			t.Segments[0].Due = at(0, 11, 0)
 		}
-		p.Signs = append(p.Signs, signView{template.HTML(thread.Span(cal, at(0, 8, 0), at(0, 17, 0), 120).Row(&t, 24)), s.says.In(v.lang)})
+		p.Signs = append(p.Signs, signView{template.HTML(thread.SpanAxis(cal, at(0, 8, 0), at(0, 17, 0), 120).Row(&t, 24)), s.says.In(v.lang)})
 	}
 	due := at(3, 17, 0)
 	t := thread.Thread{
 		Lanes: []thread.Lane{{Title: v.say("Bộ phận Một cửa", "One-stop desk"), Short: v.say("Một cửa", "Desk")}, {Title: v.say("Phòng chuyên môn", "Division"), Short: v.say("Phòng", "Division")}, {Title: v.say("Lãnh đạo", "Leaders")}},
-		Stretches: []thread.Stretch{
+		Segments: []thread.Segment{
 			{Lane: 0, From: at(0, 8, 20), To: at(0, 10, 0), Kind: thread.Unclaimed}, {Lane: 0, From: at(0, 10, 0), To: at(0, 11, 30)},
 			{Lane: 1, From: at(0, 11, 30), To: at(1, 9, 0), Kind: thread.Unclaimed}, {Lane: 1, From: at(1, 9, 0), To: at(1, 15, 0)},
 			{Lane: 2, From: at(1, 15, 0), To: at(2, 9, 0)}, {Lane: 1, From: at(2, 9, 0), To: at(2, 14, 0), Returned: true},
-			{Lane: 2, From: at(2, 14, 0), To: at(2, 16, 0)}, {Lane: 0, From: at(2, 16, 0), To: at(4, 9, 0), Kind: thread.Applicant},
+			{Lane: 2, From: at(2, 14, 0), To: at(2, 16, 0)}, {Lane: 0, From: at(2, 16, 0), To: at(4, 9, 0), Kind: thread.WaitsForApplicant},
 		},
-		Limits: []thread.Limit{{At: due, Words: v.say("thời hạn ", "time limit ") + view.Until(cal, due).In(v.lang)}},
-		Result: at(2, 16, 0), ResultWords: view.Saved(cal, at(2, 16, 0), due).In(v.lang),
+		Limits: []thread.Limit{{At: due, Text: v.say("thời hạn ", "time limit ") + view.LongDue(cal, due).In(v.lang)}},
+		Result: at(2, 16, 0), ResultText: view.TimeSaved(cal, at(2, 16, 0), due).In(v.lang),
 		Findings: []thread.Finding{{Number: 1, Entry: 5, Cites: []int{4}}},
 		Label:    v.say("Ví dụ: hồ sơ qua ba đơn vị, bị trả lại một lần, có kết quả trước hạn", "An example: three units, one return, a result before its date"),
 	}
-	for i, s := range t.Stretches {
+	for i, s := range t.Segments {
 		lane := s.Lane
 		if i > 0 {
-			lane = t.Stretches[i-1].Lane
+			lane = t.Segments[i-1].Lane
 		}
 		t.Entries = append(t.Entries, thread.Entry{Lane: lane, At: s.From, Number: int64(i + 1)})
 	}
-	t.Entries = append(t.Entries, thread.Entry{Lane: 0, At: at(4, 9, 0), Number: int64(len(t.Stretches) + 1)})
+	t.Entries = append(t.Entries, thread.Entry{Lane: 0, At: at(4, 9, 0), Number: int64(len(t.Segments) + 1)})
 	p.Wide, p.Narrow = template.HTML(thread.Draw(&t, cal, thread.Wide, v.lang)), template.HTML(thread.Draw(&t, cal, thread.Phone, v.lang))
 	return v.show(http.StatusOK, "reading.html", p)
 }

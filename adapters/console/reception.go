@@ -37,7 +37,7 @@ const lastProcedure = "procedure"
 func (v *visit) reception() error { return v.showReception(http.StatusOK, nil, nil) }
 
 func (v *visit) showReception(status int, notice *noticeView, open *formView) error {
-	if err := v.Access.May(v.ctx(), v.who, access.CaseOpen, access.Of{District: v.who.District}); err != nil {
+	if err := v.Access.Authorise(v.ctx(), v.who, access.CaseOpen, access.Target{District: v.who.District}); err != nil {
 		return err
 	}
 	p := receptionView{frameView: v.frame(v.say("Tiếp nhận", "Reception"), "/reception"), Notice: notice}
@@ -112,7 +112,7 @@ func (v *visit) mayOpen() (list []engine.DistrictProcedure, err error) {
 
 // opening is the case that a form opens, given what is filled in.
 func (v *visit) opening(name string, form url.Values) engine.Opening {
-	o := engine.Opening{Procedure: name, Command: engine.Command{District: v.who.District, Actor: v.who.Officer, Channel: v.who.Door}}
+	o := engine.Opening{Procedure: name, Command: engine.Command{District: v.who.District, Actor: v.who.Officer, Channel: v.who.Channel}}
 	read(&o.Command, form)
 	return o
 }
@@ -143,7 +143,7 @@ func issues(mv *procedure.Move) bool {
 // receive opens a case and, unless it is to be checked later, receives it: what is one deed
 // at the counter is one press here, and nobody has to claim it first.
 func (v *visit) receive() error {
-	if err := v.Access.May(v.ctx(), v.who, access.CaseOpen, access.Of{District: v.who.District}); err != nil {
+	if err := v.Access.Authorise(v.ctx(), v.who, access.CaseOpen, access.Target{District: v.who.District}); err != nil {
 		return err
 	}
 	if err := v.readForm(); err != nil {
@@ -207,7 +207,7 @@ func (v *visit) accept(c *engine.Case) (bool, error) {
 		return false, nil
 	}
 	_, err = v.Do(v.ctx(), engine.Command{
-		ID: strings.Join([]string{v.who.District, v.who.Officer, c.ID, event}, "/"), District: c.District, Case: c.ID, Event: event, Actor: v.who.Officer, Channel: v.who.Door,
+		ID: strings.Join([]string{v.who.District, v.who.Officer, c.ID, event}, "/"), District: c.District, Case: c.ID, Event: event, Actor: v.who.Officer, Channel: v.who.Channel,
 	})
 	var refused *engine.RefusedError
 	if errors.As(err, &refused) && refused.Refusal.Code != casefile.CodeClosed {

@@ -64,14 +64,14 @@ func (v *visit) replay(c *engine.Case, q url.Values) error {
 	if err != nil {
 		return err
 	}
-	p := replayView{Entry: was.Seq, Last: max(c.Seq, was.Seq), Back: caseAddress(c), When: view.Until(v.home.Calendar, was.At).In(v.lang)}
+	p := replayView{Entry: was.Seq, Last: max(c.Seq, was.Seq), Back: caseAddress(c), When: view.LongDue(v.home.Calendar, was.At).In(v.lang)}
 	if p.caseView, err = past.tell(&was); err != nil {
 		return err
 	}
 	p.Deed = p.Rows[len(p.Rows)-1]
 	p.Deed.Title = lower(p.Deed.Title)
 	if q.Get("at") != "" {
-		p.At = upper(view.Until(v.home.Calendar, past.now.Add(calendar.Tick)).In(v.lang)) // the end of a day is its last instant
+		p.At = upper(view.LongDue(v.home.Calendar, past.now.Add(calendar.Tick)).In(v.lang)) // the end of a day is its last instant
 	}
 	if p.Entry > 1 {
 		p.Before = p.address(p.Entry - 1)
@@ -96,7 +96,7 @@ func (p *replayView) address(entry int64) string {
 // then is an engine that answers as of the entry or the instant which an address names.
 func (v *visit) then(c *engine.Case, q url.Values) (*engine.Engine, error) {
 	if q.Get("at") != "" {
-		at, err := view.Moment(q.Get("at"), v.home.Calendar.Offset())
+		at, err := view.ParseAsOf(q.Get("at"), v.home.Calendar.Offset())
 		if err != nil {
 			return nil, &engine.Error{Kind: engine.ErrInvalid, Message: text("không đọc được ngày «"+q.Get("at")+"»", "no date can be read in «"+q.Get("at")+"»")}
 		}
@@ -121,13 +121,13 @@ func (v *visit) whole(past *visit, p *replayView, was *engine.Case) error {
 	if err != nil {
 		return err
 	}
-	names, err := view.NamesOf(v.ctx(), v.Engine, was)
+	names, err := view.FetchNames(v.ctx(), v.Engine, was)
 	if err != nil {
 		return err
 	}
-	way := view.Way(h, &names, v.lang)
-	view.MarkWay(&way, was, then, doc.Findings, v.lang)
-	way.Limits, way.Result, way.Shown = nil, time.Time{}, past.now
+	way := view.NewThread(h, &names, v.lang)
+	view.AnnotateThread(&way, was, then, doc.Findings, v.lang)
+	way.Limits, way.Result, way.ViewedAt = nil, time.Time{}, past.now
 	v.draw(&p.caseView, &way, h.Calendar)
 	for i := range doc.Findings {
 		if f := &doc.Findings[i]; len(f.Entries) > 0 && slices.Max(f.Entries) == p.Entry {

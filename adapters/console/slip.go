@@ -59,7 +59,7 @@ func (v *visit) slip() error {
 		return err
 	}
 	if kind != view.SlipControl { // which names no applicant
-		may, err := v.Access.Personal(v.ctx(), v.who, c.District, c.ID)
+		may, err := v.Access.CanReadPersonal(v.ctx(), v.who, c.District, c.ID)
 		if err != nil {
 			return err
 		}
@@ -77,7 +77,7 @@ func (v *visit) slip() error {
 			return err
 		}
 		p.Site = v.site()
-		code, err := view.QR(lookUpAddress(p.Site, c.Number, p.Letters))
+		code, err := view.QRCode(lookUpAddress(p.Site, c.Number, p.Letters))
 		if err != nil {
 			return err
 		}
@@ -92,7 +92,7 @@ const mostEntered = 200
 // register shows the cases that the district received on a day or in a month, today unless
 // the address says otherwise.
 func (v *visit) register() error {
-	if err := v.Access.May(v.ctx(), v.who, access.CaseList, access.Of{District: v.who.District}); err != nil {
+	if err := v.Access.Authorise(v.ctx(), v.who, access.CaseList, access.Target{District: v.who.District}); err != nil {
 		return err
 	}
 	q := v.r.URL.Query()
@@ -115,7 +115,7 @@ func (v *visit) register() error {
 	p.First = max(p.First, 1)
 	var err error
 	var next string
-	if p.Slip, next, err = view.ShowRegister(v.ctx(), v.Engine, v.who.District, v.who.Officer, from, until, q.Get("after"), mostEntered); err != nil {
+	if p.Slip, next, err = view.ShowRegisterSlip(v.ctx(), v.Engine, v.who.District, v.who.Officer, from, until, q.Get("after"), mostEntered); err != nil {
 		return err
 	}
 	if next != "" {

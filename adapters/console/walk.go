@@ -53,7 +53,7 @@ type run struct {
 func (v *visit) walk() error {
 	f, err := v.file()
 	if err == nil {
-		err = v.Access.May(v.ctx(), v.who, access.DistrictShow, access.Of{District: v.who.District})
+		err = v.Access.Authorise(v.ctx(), v.who, access.DistrictShow, access.Target{District: v.who.District})
 	}
 	if err != nil || v.addressed() {
 		return err

@@ -59,7 +59,7 @@ type IdempotencyParam struct {
 // values of lists are, so that the same words are the same.
 func (c *call) form(district string, f *Form, key string) engine.Command {
 	cmd := engine.Command{
-		District: district, Actor: c.person(district), Channel: c.who.Door, For: f.For, Unit: f.Unit, Officer: f.Officer, Finding: f.Finding, Lacks: f.Lacks,
+		District: district, Actor: c.person(district), Channel: c.who.Channel, For: f.For, Unit: f.Unit, Officer: f.Officer, Finding: f.Finding, Lacks: f.Lacks,
 		Values: composed(f.Values), Documents: f.Documents, Amounts: f.Amounts, ChildUnits: f.ChildUnits,
 	}
 	if key != "" { // a key is the sender's own
@@ -187,7 +187,7 @@ func (c *call) load(in *struct {
 	DistrictParam
 	On      string `query:"on" maxLength:"10" doc:"The date on which the file begins; it is recorded then" example:"2027-01-01"`
 	RawBody []byte `contentType:"application/yaml"`
-}) (doc view.Loaded, err error) {
+}) (doc view.LoadResult, err error) {
 	if err := c.may(in.District, ""); err != nil {
 		return doc, err
 	}
@@ -239,7 +239,7 @@ func (c *call) watch(in *struct {
 		System string       `json:"system,omitempty" maxLength:"200" doc:"The system that made the lists, named the same each time; the office in the codes if it is left out" example:"Đất đai"`
 		Lists  []watch.List `json:"lists" minItems:"1" maxItems:"100" doc:"What each list says; it takes the place of the one of the same day and file. A long one is sent in parts, each a file of its own"`
 	}
-}) (doc view.WatchedIn, err error) {
+}) (doc view.WatchedDistrict, err error) {
 	if err := c.may(in.District, ""); err != nil {
 		return doc, err
 	}
@@ -261,7 +261,7 @@ func (c *call) watch(in *struct {
 	if err := c.Watch(c.r.Context(), in.District, norm.NFC.String(in.Body.System), in.Body.Lists); err != nil {
 		return doc, err
 	}
-	return view.ShowWatched(c.r.Context(), c.Engine, c.lang, in.District)
+	return view.ShowWatchedDistrict(c.r.Context(), c.Engine, c.lang, in.District)
 }
 
 func (c *call) publish(in *struct {

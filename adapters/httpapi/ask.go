@@ -19,7 +19,7 @@ type CaseParam struct {
 }
 
 func (c *call) districts(*struct{ AsOfParam }) (view.Districts, error) {
-	names, err := c.Access.Districts(c.r.Context(), c.who, access.DistrictShow)
+	names, err := c.Access.AllowedDistricts(c.r.Context(), c.who, access.DistrictShow)
 	if err != nil || len(names) == 0 {
 		return view.Districts{Districts: []view.District{}}, err
 	}
@@ -39,11 +39,11 @@ func (c *call) district(in *struct {
 func (c *call) history(in *struct {
 	DistrictParam
 	AsOfParam
-}) (doc view.History, err error) {
+}) (doc view.RegisterHistory, err error) {
 	if err := c.may(in.District, ""); err != nil {
 		return doc, err
 	}
-	return view.ShowHistory(c.r.Context(), c.Engine, c.lang, in.District)
+	return view.ShowRegisterHistory(c.r.Context(), c.Engine, c.lang, in.District)
 }
 
 func (c *call) calendar(in *struct {
@@ -74,7 +74,7 @@ func (c *call) calendar(in *struct {
 	return view.NewYear(d.Calendar, year), nil
 }
 
-func (c *call) audit(in *struct{ DistrictParam }) (doc view.Verdict, err error) {
+func (c *call) audit(in *struct{ DistrictParam }) (doc view.Audit, err error) {
 	if err := c.may(in.District, ""); err != nil {
 		return doc, err
 	}
@@ -82,7 +82,7 @@ func (c *call) audit(in *struct{ DistrictParam }) (doc view.Verdict, err error) 
 	return doc, err
 }
 
-func (c *call) auditCase(in *struct{ CaseParam }) (doc view.CaseVerdict, err error) {
+func (c *call) auditCase(in *struct{ CaseParam }) (doc view.CaseAudit, err error) {
 	district, id, err := c.find(in.Case)
 	if err == nil {
 		err = c.may(district, "")
@@ -90,7 +90,7 @@ func (c *call) auditCase(in *struct{ CaseParam }) (doc view.CaseVerdict, err err
 	if err != nil {
 		return doc, err
 	}
-	return view.AuditCase(c.r.Context(), c.Engine, district, id)
+	return view.ShowCaseAudit(c.r.Context(), c.Engine, district, id)
 }
 
 func (c *call) procedures(*struct{}) (view.Catalogue, error) {
@@ -112,7 +112,7 @@ func (c *call) procedure(in *struct {
 // coverage tells everybody what runs where, and how well only of the districts whose
 // reports they may see.
 func (c *call) coverage(*struct{ AsOfParam }) (doc view.Coverage, err error) {
-	seen, err := c.Access.Districts(c.r.Context(), c.who, access.Report)
+	seen, err := c.Access.AllowedDistricts(c.r.Context(), c.who, access.Report)
 	if err != nil {
 		return doc, err
 	}
@@ -120,7 +120,7 @@ func (c *call) coverage(*struct{ AsOfParam }) (doc view.Coverage, err error) {
 	for _, p := range doc.Procedures {
 		for i := range p.Districts {
 			if d := &p.Districts[i]; !slices.Contains(seen, d.District) {
-				d.Worked, d.OnTime = view.Worked{}, nil
+				d.CaseCounts, d.OnTime = view.CaseCounts{}, nil
 			}
 		}
 	}
@@ -131,7 +131,7 @@ func (c *call) show(in *struct {
 	CaseParam
 	AsOfParam
 	Entry int64 `query:"entry" minimum:"1" doc:"As it stood after this entry of its journal"`
-}) (doc view.CaseInFull, err error) {
+}) (doc view.CaseDetail, err error) {
 	district, id, err := c.find(in.Case)
 	if err != nil {
 		return doc, err
@@ -168,7 +168,7 @@ func (c *call) due(in *struct {
 	if err != nil {
 		return doc, err
 	}
-	return view.ShowDues(c.r.Context(), c.Engine, c.lang, district, id, in.Clock)
+	return view.ShowCaseDues(c.r.Context(), c.Engine, c.lang, district, id, in.Clock)
 }
 
 func (c *call) values(in *struct{ CaseParam }) (doc view.PersonalValues, err error) {
@@ -179,7 +179,7 @@ func (c *call) values(in *struct{ CaseParam }) (doc view.PersonalValues, err err
 	if err := c.personal(district, id); err != nil {
 		return doc, err
 	}
-	return view.ShowPersonal(c.r.Context(), c.Engine, c.lang, district, id)
+	return view.ShowPersonalValues(c.r.Context(), c.Engine, c.lang, district, id)
 }
 
 func (c *call) products(in *struct {
@@ -222,6 +222,6 @@ func (c *call) report(in *struct {
 	}
 	return view.ShowReport(c.r.Context(), c.Engine, c.lang, view.ReportQuery{
 		District: in.District, Unit: in.Unit, Procedure: in.Procedure, From: in.From, To: in.To, Owner: in.Owner,
-		Network: in.Network, Designed: in.Designed, Least: in.Least, Reader: c.reader,
+		Network: in.Network, Designed: in.Designed, MinCases: in.Least, Reader: c.reader,
 	})
 }

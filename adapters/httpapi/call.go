@@ -116,7 +116,7 @@ func (c *call) ask(in any) error {
 	if !ok {
 		return nil
 	}
-	at, err := view.Moment(d.instant(), view.Home)
+	at, err := view.ParseAsOf(d.instant(), view.DefaultOffset)
 	if err == nil {
 		c.Engine, err = c.engine.AsOf(c.r.Context(), at)
 	}
@@ -126,7 +126,7 @@ func (c *call) ask(in any) error {
 // may asks whether the caller has the right that the operation needs, in a district and
 // about an officer; "" is who asks.
 func (c *call) may(district, officer string) error {
-	return c.Access.May(c.r.Context(), c.who, c.right, access.Of{District: district, Officer: officer})
+	return c.Access.Authorise(c.r.Context(), c.who, c.right, access.Target{District: district, Officer: officer})
 }
 
 // in is the district that somebody asks about, their own if they name none.
@@ -151,7 +151,7 @@ func (c *call) person(district string) string {
 // reader is who reads a case, as package view knows them: "", from whom nothing is hidden,
 // or a stranger.
 func (c *call) reader(district, id string) (string, error) {
-	personal, err := c.Access.Personal(c.r.Context(), c.who, district, id)
+	personal, err := c.Access.CanReadPersonal(c.r.Context(), c.who, district, id)
 	if personal {
 		visited(c.r).personal = true
 	}

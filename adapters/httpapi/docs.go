@@ -47,7 +47,7 @@ func (s *server) serveDocs(shown map[string]example) error {
 		d := described{Operation: s.described(o), Title: o.says, Request: indented(shown[o.id].Request), Response: indented(shown[o.id].Response)}
 		for _, r := range access.Rights {
 			if r.Operation == o.right {
-				d.Right = r.Says
+				d.Right = r.Title
 			}
 		}
 		data.Operations = append(data.Operations, d)

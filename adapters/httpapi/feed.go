@@ -126,7 +126,7 @@ func (t *tail) after(position int64) (more []event, grown <-chan struct{}, there
 
 // events reads a part of a log.
 func (s *server) events(ctx context.Context, k tailKey, after int64) ([]event, error) {
-	found, err := view.ShowEvents(ctx, s.engine, k.lang, k.district, after, mostEvents)
+	found, err := view.ShowFeedEvents(ctx, s.engine, k.lang, k.district, after, mostEvents)
 	events := make([]event, len(found))
 	for i := range found {
 		text, err := json.Marshal(found[i])
@@ -143,7 +143,7 @@ func following(s *server, op huma.Operation) {
 	op.Responses["200"] = &huma.Response{
 		Description: "Server-sent events named entry; the id of each is its position, the data a document",
 		Content: map[string]*huma.MediaType{"text/event-stream": {
-			Schema: s.api.OpenAPI().Components.Schemas.Schema(reflect.TypeFor[view.Event](), true, ""),
+			Schema: s.api.OpenAPI().Components.Schemas.Schema(reflect.TypeFor[view.FeedEvent](), true, ""),
 		}},
 	}
 	huma.Register(s.api, op, func(ctx context.Context, in *struct {

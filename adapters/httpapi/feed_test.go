@@ -38,7 +38,7 @@ func (w *world) follow(t testing.TB, url, who, last string) feed {
 func newFeed(a *http.Response) feed { return feed{a, bufio.NewScanner(a.Body)} }
 
 // next waits for an event.
-func (f feed) next(t testing.TB) (id int64, e view.Event) {
+func (f feed) next(t testing.TB) (id int64, e view.FeedEvent) {
 	t.Helper()
 	for f.lines.Scan() {
 		name, value, _ := strings.Cut(f.lines.Text(), ": ")
@@ -102,7 +102,7 @@ func TestARevokedTokenIsWorthNothing(t *testing.T) {
 	check(t, err)
 	for _, token := range made {
 		if token.Officer == "an" {
-			check(t, w.people.Revoke(t.Context(), "xa-a", token.ID))
+			check(t, w.people.RevokeToken(t.Context(), "xa-a", token.ID))
 		}
 	}
 	w.ask(t, "xa-a/binh", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}}`).is(http.StatusCreated)

@@ -39,8 +39,8 @@ func (c *call) list(in *ListParams, district string, q engine.Query) (doc view.C
 	q.District, q.Procedure, q.State, q.Outcome, q.Unit, q.Officer = district, in.Procedure, in.State, in.Outcome, in.Unit, in.Officer
 	q.Open, q.Ended, q.Overdue, q.Suspended, q.Watched = in.Open, in.Ended, in.Overdue, in.Suspended, in.Watched
 	q.WaitsFor, q.Order, q.Limit, q.After = procedure.WaitsFor(in.WaitsFor), engine.Order(in.Order), in.Limit, in.After
-	if err := (view.Spans{DueFrom: in.DueFrom, DueUntil: in.DueUntil, OpenedFrom: in.OpenedFrom, OpenedUntil: in.OpenedUntil,
-		ChangedFrom: in.ChangedFrom, ChangedUntil: in.ChangedUntil}).Read(&q, view.Home); err != nil {
+	if err := (view.DateFilters{DueFrom: in.DueFrom, DueUntil: in.DueUntil, OpenedFrom: in.OpenedFrom, OpenedUntil: in.OpenedUntil,
+		ChangedFrom: in.ChangedFrom, ChangedUntil: in.ChangedUntil}).Apply(&q, view.DefaultOffset); err != nil {
 		return doc, err
 	}
 	if err := c.filters(district, &q.Procedure, &q.State, &q.Unit, &q.Officer); err != nil {
@@ -83,7 +83,7 @@ func (c *call) lookup(in *struct {
 	if err != nil {
 		return doc, err
 	}
-	doc, err = c.list(&in.ListParams, district, engine.Query{Text: in.Text, MayRead: c.Access.Reader(c.who)})
+	doc, err = c.list(&in.ListParams, district, engine.Query{Text: in.Text, MayRead: c.Access.PersonalChecker(c.who)})
 	if err != nil {
 		return doc, err
 	}

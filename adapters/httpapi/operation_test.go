@@ -36,7 +36,7 @@ func TestEveryOperationHasARoute(t *testing.T) {
 		for _, name := range o.engine {
 			offered[name] = true
 		}
-		if !slices.ContainsFunc(access.Rights, func(r access.Row) bool { return r.Operation == o.right }) {
+		if !slices.ContainsFunc(access.Rights, func(r access.Right) bool { return r.Operation == o.right }) {
 			t.Errorf("%s needs the right %q, which is in no table", o.id, o.right)
 		}
 	}

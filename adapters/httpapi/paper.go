@@ -29,7 +29,7 @@ func receiving(s *server, op huma.Operation) {
 	answering((*call).receivePaper)(s, op)
 }
 
-func (c *call) receivePaper(*struct{}) (doc view.Received, err error) {
+func (c *call) receivePaper(*struct{}) (doc view.ReceivedPaper, err error) {
 	if err := c.may(c.who.District, ""); err != nil {
 		return doc, err
 	}
@@ -45,7 +45,7 @@ func (c *call) receivePaper(*struct{}) (doc view.Received, err error) {
 	if err != nil {
 		return doc, c.unread(err)
 	}
-	return view.Received{Document: p.ID, Type: p.Type, Size: p.Size}, nil
+	return view.ReceivedPaper{Document: p.ID, Type: p.Type, Size: p.Size}, nil
 }
 
 // giving mounts the operation that gives a document back, as it came. What a browser gets

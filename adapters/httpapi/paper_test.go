@@ -20,7 +20,7 @@ func TestPapersComeBackAndCannotRun(t *testing.T) {
 		"<svg onload='alert(1)'></svg>":       "application/octet-stream attachment",
 		strings.Repeat("a long scan", 300000): "application/octet-stream attachment",
 	} {
-		var sent view.Received
+		var sent view.ReceivedPaper
 		var c view.Answer
 		w.ask(t, "xa-a/an", http.MethodPost, "/api/v1/documents", text).is(http.StatusCreated, &sent)
 		w.ask(t, "xa-a/an", http.MethodPost, "/api/v1/cases",

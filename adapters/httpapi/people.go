@@ -38,7 +38,7 @@ func (c *call) newToken(in *struct {
 	if err != nil {
 		return doc, err
 	}
-	doc, err = view.NewToken(c.r.Context(), c.Engine, c.lang, made)
+	doc, err = view.ShowToken(c.r.Context(), c.Engine, c.lang, made)
 	doc.Secret = secret
 	return doc, err
 }
@@ -58,7 +58,7 @@ func (c *call) revoke(in *struct {
 	if !slices.ContainsFunc(doc.Tokens, func(t view.Token) bool { return t.ID == in.Token }) {
 		return doc, newProblem(codeMissing, c.lang)
 	}
-	if err := c.Access.Revoke(c.r.Context(), district, in.Token); err != nil {
+	if err := c.Access.RevokeToken(c.r.Context(), district, in.Token); err != nil {
 		return doc, err
 	}
 	return c.tokensOf(district)

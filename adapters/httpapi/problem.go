@@ -140,7 +140,7 @@ func (c *call) problem(err error) *Problem {
 		kind error
 		code string
 	}{
-		{access.ErrUnknown, codeUnknown}, {access.ErrDenied, codeDenied}, {access.ErrGuessing, codeGuessing}, {engine.ErrNotFound, codeMissing}, {engine.ErrConflict, codeConflict},
+		{access.ErrUnauthenticated, codeUnknown}, {access.ErrDenied, codeDenied}, {access.ErrTooManyAttempts, codeGuessing}, {engine.ErrNotFound, codeMissing}, {engine.ErrConflict, codeConflict},
 		{engine.ErrInvalid, codeInvalid}, {engine.ErrCorrupt, codeCorrupt}, {engine.ErrUnavailable, codeBusy},
 	} {
 		if errors.Is(err, k.kind) {
@@ -189,7 +189,7 @@ func (c *call) refusal(r *engine.RefusedError) *Problem {
 }
 
 // hush takes out of a refusal what was typed, and tells where it stands in the input.
-func (c *call) hush(r *view.Refused, known map[string]bool) (place string) {
+func (c *call) hush(r *view.RefusalDetail, known map[string]bool) (place string) {
 	r.Reason, place = c.discreet(r.Reason, known)
 	r.Names = slices.DeleteFunc(slices.Clone(r.Names), func(name string) bool {
 		_, there := c.typed(name)

@@ -96,14 +96,14 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 	check(t, w.Advance(t.Context(), monday.Add(time.Hour)))
 	secret, id := token("mai", time.Hour)
 	w.tokens["revoked"] = secret
-	check(t, w.people.Revoke(t.Context(), "xa-c", id))
+	check(t, w.people.RevokeToken(t.Context(), "xa-c", id))
 
 	ours, theirs, elsewhere := open("xa-c", "mai", "mot-cua"), open("xa-c", "nga", "tiep-dan"), open("xa-b", "an", "")
-	roles := map[string]func(*access.Row) access.Reach{
-		"mai":  func(r *access.Row) access.Reach { return r.Officer },
-		"lan":  func(r *access.Row) access.Reach { return r.Head },
-		"oanh": func(r *access.Row) access.Reach { return r.Auditor },
-		"phuc": func(r *access.Row) access.Reach { return r.Administrator },
+	roles := map[string]func(*access.Right) access.Scope{
+		"mai":  func(r *access.Right) access.Scope { return r.Officer },
+		"lan":  func(r *access.Right) access.Scope { return r.Head },
+		"oanh": func(r *access.Right) access.Scope { return r.Auditor },
+		"phuc": func(r *access.Right) access.Scope { return r.Administrator },
 	}
 	for id, right := range httpapi.RightsOf() {
 		q, there := asked[id]
@@ -111,7 +111,7 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 			t.Errorf("nobody tries %s: add a request to it", id)
 			continue
 		}
-		row := &access.Rights[slices.IndexFunc(access.Rights, func(r access.Row) bool { return r.Operation == right })]
+		row := &access.Rights[slices.IndexFunc(access.Rights, func(r access.Right) bool { return r.Operation == right })]
 		try := func(who string, about subject, headers ...string) (code string) {
 			fill := strings.NewReplacer("{district}", about.district, "{officer}", about.officer, "{case}", about.id, "{token}", about.token)
 			a := w.ask(t, who, q.method, "/api/v1"+fill.Replace(q.path), fill.Replace(q.body), headers...)
@@ -127,7 +127,7 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 			}
 		}
 		for who, reachOf := range roles {
-			reach := func(r *access.Row) access.Reach {
+			reach := func(r *access.Right) access.Scope {
 				if reachOf(r) == access.AllDistricts { // they are that in one
 					return access.Nothing
 				}

@@ -79,7 +79,7 @@ func TestAWatchedDossierIsShown(t *testing.T) {
 	w.ask(t, "xa-a/chi", http.MethodPost, "/api/v1/districts/xa-a/lists", `{"lists": [{"day": "2026-11-13", "file": "a", "dossiers": [
 		{"code": "H99.31-261112-0012", "unit": "lãnh đạo"}]}]}`).is(http.StatusOK)
 	for who, applicant := range map[string]string{"xa-a/binh": "Đỗ Minh", "xa-a/dung": "Đỗ Minh", "xa-a/chi": ""} {
-		var c view.CaseInFull
+		var c view.CaseDetail
 		w.ask(t, who, http.MethodGet, "/api/v1/cases/H99.31-261112-0012", "").is(http.StatusOK, &c)
 		if c.Watched == nil || c.Watched.Applicant != applicant {
 			t.Errorf("%s sees %+v", who, c.Watched)

@@ -60,14 +60,14 @@ func (s *server) signedIn(next http.Handler) http.Handler {
 // sentBy tells who sends a request; nobody, if it has no token and no session that goes on.
 func (s *server) sentBy(r *http.Request) (who access.Identity, err error) {
 	if scheme, secret, _ := strings.Cut(r.Header.Get("Authorization"), " "); strings.EqualFold(scheme, "Bearer") {
-		return s.Access.Token(r.Context(), secret)
+		return s.Access.AuthenticateToken(r.Context(), secret)
 	}
 	if cookie, none := r.Cookie(s.cookieName(r)); none == nil {
-		find := s.Access.Session
+		find := s.Access.AuthenticateSession
 		if r.URL.Path == prefix+"/feed" { // which browsers open again and again, whether anybody is there or not
-			find = s.Access.Unattended
+			find = s.Access.PeekSession
 		}
-		if who, err = find(r.Context(), cookie.Value); errors.Is(err, access.ErrUnknown) {
+		if who, err = find(r.Context(), cookie.Value); errors.Is(err, access.ErrUnauthenticated) {
 			err = nil // its time is over: they may sign in again
 		}
 	}
@@ -85,7 +85,7 @@ func (s *server) told(r *http.Request, v *visit, w http.ResponseWriter, took tim
 	}
 	about := []slog.Attr{slog.String("method", r.Method), slog.String("route", r.Pattern), slog.Int("status", status), slog.Int64("ms", took.Milliseconds())}
 	if v.who.Officer != "" {
-		about = append(about, slog.String("who", v.who.District+"/"+v.who.Officer), slog.String("door", string(v.who.Door)))
+		about = append(about, slog.String("who", v.who.District+"/"+v.who.Officer), slog.String("door", string(v.who.Channel)))
 	}
 	if v.invited != "" {
 		about = append(about, slog.String("invited", v.invited))

@@ -126,7 +126,7 @@ func (s *server) fromProvider(w http.ResponseWriter, r *http.Request) {
 	next, who, err := s.proven(r)
 	var secret string
 	if err == nil {
-		secret, who, err = s.Access.Admit(r.Context(), who.District, who.Officer)
+		secret, who, err = s.Access.StartSession(r.Context(), who.District, who.Officer)
 	}
 	if err == nil {
 		err = s.letIn(w, r, secret, who)
@@ -169,8 +169,8 @@ func (s *server) proven(r *http.Request) (next string, who access.Identity, err 
 	if err != nil {
 		return next, who, notProven(err)
 	}
-	who, err = s.Access.Called(r.Context(), "", login)
-	if errors.Is(err, access.ErrUnknown) {
+	who, err = s.Access.FindByLogin(r.Context(), "", login)
+	if errors.Is(err, access.ErrUnauthenticated) {
 		err = &engine.Error{Kind: access.ErrDenied, Message: say("tài khoản này chưa gắn với công chức nào đang giữ vị trí", "this account belongs to nobody who has a post here"),
 			Hint: say("xin quản trị viên ghi login trong tệp địa phương", "ask an administrator to write it as login into the district's file")}
 	}
@@ -204,5 +204,5 @@ func (ids *identities) login(ctx context.Context, provider *oidc.Provider, token
 }
 
 func notProven(err error) error {
-	return &engine.Error{Kind: access.ErrUnknown, Message: say("chưa xác nhận được tài khoản", "the account could not be confirmed"), Hint: say("đăng nhập lại", "sign in again"), Err: err}
+	return &engine.Error{Kind: access.ErrUnauthenticated, Message: say("chưa xác nhận được tài khoản", "the account could not be confirmed"), Hint: say("đăng nhập lại", "sign in again"), Err: err}
 }

@@ -125,11 +125,11 @@ func (s *server) signIn(w http.ResponseWriter, r *http.Request) {
 	var who access.Identity
 	var err error
 	if officer := r.PostForm.Get("as"); s.plays(r) && officer != "" {
-		secret, who, err = s.Access.Admit(r.Context(), r.PostForm.Get("district"), officer)
+		secret, who, err = s.Access.StartSession(r.Context(), r.PostForm.Get("district"), officer)
 	} else {
-		secret, who, err = s.Access.SignIn(r.Context(), access.SignIn{
+		secret, who, err = s.Access.SignIn(r.Context(), access.Credentials{
 			District: r.PostForm.Get("district"), Login: strings.TrimSpace(r.PostForm.Get("login")),
-			Password: r.PostForm.Get("password"), Code: spaceless(r.PostForm.Get("code")), From: r.RemoteAddr,
+			Password: r.PostForm.Get("password"), Code: spaceless(r.PostForm.Get("code")), Address: r.RemoteAddr,
 		})
 	}
 	if err == nil {
@@ -170,9 +170,9 @@ func (s *server) showChange(w http.ResponseWriter, r *http.Request, fault error)
 		return
 	}
 	d, lang := door{}, languageOf(r)
-	has, err := s.Access.Password(r.Context(), who)
+	has, err := s.Access.PasswordInfo(r.Context(), who)
 	if err == nil {
-		d.Since = has.Since.In(time.FixedZone("", int(view.Home)*60)).Format("02/01/2006 15:04")
+		d.Since = has.Since.In(time.FixedZone("", int(view.DefaultOffset)*60)).Format("02/01/2006 15:04")
 	}
 	if err == nil && has.By.Officer != "" {
 		var names *engine.Names
@@ -180,7 +180,7 @@ func (s *server) showChange(w http.ResponseWriter, r *http.Request, fault error)
 			d.By, _ = called(names, has.By, lang)
 		}
 	}
-	if errors.Is(err, access.ErrUnknown) {
+	if errors.Is(err, access.ErrUnauthenticated) {
 		err = &engine.Error{Kind: access.ErrDenied, Message: say("tài khoản này chưa có mật khẩu; xin quản trị viên liên kết để đặt", "this account has no password; ask an administrator for a link to set one")}
 	}
 	s.showDoor(w, r, http.StatusOK, d, cmp.Or(fault, err))
@@ -189,11 +189,11 @@ func (s *server) showChange(w http.ResponseWriter, r *http.Request, fault error)
 // changePassword gives an officer another password, and their browser a session in place
 // of the one that ends.
 func (s *server) changePassword(w http.ResponseWriter, r *http.Request, who access.Identity, password, code, another string) error {
-	err := s.Access.ChangePassword(r.Context(), who, access.SignIn{Password: password, Code: spaceless(code), From: r.RemoteAddr}, another)
-	if err != nil || who.Door != engine.SignedIn {
+	err := s.Access.ChangePassword(r.Context(), who, access.Credentials{Password: password, Code: spaceless(code), Address: r.RemoteAddr}, another)
+	if err != nil || who.Channel != engine.SignedIn {
 		return err
 	}
-	secret, who, err := s.Access.AdmitByPassword(r.Context(), who)
+	secret, who, err := s.Access.StartPasswordSession(r.Context(), who)
 	if err == nil {
 		err = s.letIn(w, r, secret, who)
 	}
@@ -210,7 +210,7 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 	invitation := r.PostForm.Get("invitation")
 	who, there := Caller(r.Context())
 	if invitation == "" && !there {
-		s.showDoor(w, r, 0, door{Next: "/password"}, &engine.Error{Kind: access.ErrUnknown, Message: say(
+		s.showDoor(w, r, 0, door{Next: "/password"}, &engine.Error{Kind: access.ErrUnauthenticated, Message: say(
 			"phiên đăng nhập đã hết, mật khẩu chưa đổi; hãy đăng nhập lại", "you are no longer signed in, and the password was not changed; sign in again")})
 		return
 	}
@@ -225,7 +225,7 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 	who, err := s.Access.SetPassword(r.Context(), invitation, r.PostForm.Get("password"), spaceless(r.PostForm.Get("code")))
 	var secret string
 	if err == nil {
-		secret, who, err = s.Access.AdmitByPassword(r.Context(), who)
+		secret, who, err = s.Access.StartPasswordSession(r.Context(), who)
 	}
 	if err == nil {
 		err = s.letIn(w, r, secret, who)
@@ -239,20 +239,20 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 
 // invite shows an invitation, and what was wrong with the form.
 func (s *server) invite(w http.ResponseWriter, r *http.Request, secret string, fault error) {
-	in, err := s.Access.Invited(r.Context(), secret)
-	if errors.Is(err, access.ErrUnknown) {
-		err = &engine.Error{Kind: access.ErrUnknown, Message: say("liên kết này đã dùng hoặc đã hết hạn; xin quản trị viên liên kết mới", "this link was used or is too old; ask an administrator for a new one")}
+	in, err := s.Access.Invitation(r.Context(), secret)
+	if errors.Is(err, access.ErrUnauthenticated) {
+		err = &engine.Error{Kind: access.ErrUnauthenticated, Message: say("liên kết này đã dùng hoặc đã hết hạn; xin quản trị viên liên kết mới", "this link was used or is too old; ask an administrator for a new one")}
 	}
 	if err != nil {
 		s.showDoor(w, r, 0, door{}, err)
 		return
 	}
-	factor, err := url.Parse(in.Factor)
+	factor, err := url.Parse(in.FactorURL)
 	if err != nil {
 		s.fail(w, r, err)
 		return
 	}
-	picture, err := view.QR(in.Factor)
+	picture, err := view.QRCode(in.FactorURL)
 	if err != nil {
 		s.fail(w, r, err)
 		return
@@ -262,7 +262,7 @@ func (s *server) invite(w http.ResponseWriter, r *http.Request, secret string, f
 		s.fail(w, r, err)
 		return
 	}
-	d := door{Invitation: secret, Login: cmp.Or(names.Officers[in.Officer].Login, in.Officer), Needed: in.Needed, Picture: template.HTML(picture), Key: factor.Query().Get("secret")}
+	d := door{Invitation: secret, Login: cmp.Or(names.Officers[in.Officer].Login, in.Officer), Needed: in.NeedsFactor, Picture: template.HTML(picture), Key: factor.Query().Get("secret")}
 	d.Name, d.Place = called(names, in.Identity, languageOf(r))
 	s.showDoor(w, r, http.StatusOK, d, fault)
 }
@@ -274,7 +274,7 @@ func (s *server) showDoor(w http.ResponseWriter, r *http.Request, status int, d 
 		p := (&call{server: s, r: r, lang: lang, operation: &huma.Operation{}}).problem(fault)
 		status, d.Fault = p.Status, p.Detail
 		var said *engine.Error
-		if errors.As(fault, &said) && slices.Contains([]error{access.ErrUnknown, access.ErrDenied, access.ErrGuessing, engine.ErrInvalid}, said.Kind) {
+		if errors.As(fault, &said) && slices.Contains([]error{access.ErrUnauthenticated, access.ErrDenied, access.ErrTooManyAttempts, engine.ErrInvalid}, said.Kind) {
 			d.Fault = said.Text().In(lang) // with what to do
 		}
 		maps.Copy(w.Header(), p.GetHeaders())

@@ -147,7 +147,7 @@ func (w *world) ask(t testing.TB, who, method, path, body string, headers ...str
 // signedIn is the header of a browser in which an officer signed in.
 func (w *world) signedIn(t testing.TB, district, officer string) string {
 	t.Helper()
-	secret, _, err := w.people.Admit(t.Context(), district, officer)
+	secret, _, err := w.people.StartSession(t.Context(), district, officer)
 	check(t, err)
 	return "Cookie: motcua=" + secret
 }

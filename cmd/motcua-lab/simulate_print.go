@@ -100,7 +100,7 @@ func printScores(a *view.Printer, scores []city.Score) {
 	t.Row(a.Say("chỉ số", "indicator"), a.Say("đã làm", "done"), a.Say("giống", "twins"), a.Say("không rõ", "doubtful"), a.Say("phát hiện", "found"),
 		a.Say("đúng", "right"), a.Say("oan", "wrong"), a.Say("sót", "missed"), a.Say("độ chuẩn", "precision"), a.Say("độ phủ", "recall"))
 	for _, x := range scores {
-		t.Row(x.Indicator, view.Number(x.Planted), view.Number(x.Twins), view.Number(x.Doubtful), view.Number(x.Found), view.Number(x.TruePositives), view.Number(x.FalsePositives), view.Number(x.FalseNegatives),
+		t.Row(x.Indicator, view.FormatCount(x.Planted), view.FormatCount(x.Twins), view.FormatCount(x.Doubtful), view.FormatCount(x.Found), view.FormatCount(x.TruePositives), view.FormatCount(x.FalsePositives), view.FormatCount(x.FalseNegatives),
 			ratio(x.Precision), ratio(x.Recall))
 	}
 	a.Table("  ", 1, t...)

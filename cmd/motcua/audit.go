@@ -30,7 +30,7 @@ func auditReplayCmd(a *app) *cobra.Command {
 			if err != nil {
 				return cli.Failing(err)
 			}
-			if err := a.Print(view.Verdict{Verdict: v}); err != nil || v.OK {
+			if err := a.Print(view.Audit{Verdict: v}); err != nil || v.OK {
 				return err
 			}
 			return cli.Wrong("", "")

@@ -53,7 +53,7 @@ func calendarBetweenCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return a.Show(view.NewBetween(c, args[0], args[1]))
+		return a.Show(view.NewWorkingTime(c, args[0], args[1]))
 	}
 	return cmd
 }

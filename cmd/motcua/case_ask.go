@@ -95,7 +95,7 @@ func caseDueCmd(a *app) *cobra.Command {
 				if err := s.whichCase(c.Context(), &district, &args[0]); err != nil {
 					return err
 				}
-				doc, err := view.ShowDues(c.Context(), s.Engine, a.Lang, district, args[0], clock)
+				doc, err := view.ShowCaseDues(c.Context(), s.Engine, a.Lang, district, args[0], clock)
 				if err != nil {
 					return err
 				}

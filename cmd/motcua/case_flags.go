@@ -67,7 +67,7 @@ func (f *commandFlags) command(ctx context.Context, s *session, id string) (engi
 		return cmd, err
 	}
 	if f.at != "" {
-		at, err := view.Instant(f.at, view.Home)
+		at, err := view.ParseInstant(f.at, view.DefaultOffset)
 		if err != nil {
 			return cmd, err
 		}

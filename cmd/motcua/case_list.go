@@ -46,7 +46,7 @@ type listFlags struct {
 	when            question
 	order, waitsFor string
 	reader          string // who looks for a case; "" keeps the database
-	spans           view.Spans
+	spans           view.DateFilters
 }
 
 // command builds a verb that lists cases.
@@ -91,7 +91,7 @@ func (f *listFlags) read(ctx context.Context, s *session) error {
 		}
 	}
 	f.Order, f.WaitsFor = engine.Order(f.order), procedure.WaitsFor(f.waitsFor)
-	return f.spans.Read(&f.Query, view.Home)
+	return f.spans.Apply(&f.Query, view.DefaultOffset)
 }
 
 func (f *listFlags) add(a *app, c *cobra.Command, limit int) {

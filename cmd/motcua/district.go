@@ -50,7 +50,7 @@ func districtHistoryCmd(a *app) *cobra.Command {
 				if err := s.resolve(c.Context(), engine.NounDistrict, engine.Scope{}, &names[0]); err != nil {
 					return err
 				}
-				return a.Show(view.ShowHistory(c.Context(), s.Engine, a.Lang, names[0]))
+				return a.Show(view.ShowRegisterHistory(c.Context(), s.Engine, a.Lang, names[0]))
 			})
 		},
 	}

@@ -97,7 +97,7 @@ func (s *session) load(ctx context.Context, f districtFiles, by, at string, on c
 	if err := s.begin(ctx, at); err != nil {
 		return err
 	}
-	doc := view.Loaded{Districts: []view.LoadedDistrict{}}
+	doc := view.LoadResult{Districts: []view.LoadedDistrict{}}
 	if _, err := s.Publish(ctx, f.beside, f.procedures...); err != nil {
 		return err
 	}
@@ -128,7 +128,7 @@ func (s *session) begin(ctx context.Context, at string) error {
 	if at == "" {
 		return nil
 	}
-	t, err := view.Instant(at, view.Home)
+	t, err := view.ParseInstant(at, view.DefaultOffset)
 	if err != nil {
 		return err
 	}

@@ -140,10 +140,10 @@ func (l *logAnalyse) run() error {
 	}
 	if l.draw {
 		way := f.Details[0].Thread(o.Units[0].Name, l.a.Lang)
-		if len(way.Stretches) == 0 {
+		if len(way.Segments) == 0 {
 			return cli.Bad("hồ sơ "+cli.Quote(l.oneCase)+" không có sự kiện nào có cả thời điểm và đơn vị", "case "+cli.Quote(l.oneCase)+" has no event with both a time and a unit")
 		}
-		_, err := fmt.Fprint(l.a.Out, thread.File(thread.Draw(&way, o.Calendar, thread.Wide, l.a.Lang), console.Fonts()))
+		_, err := fmt.Fprint(l.a.Out, thread.Standalone(thread.Draw(&way, o.Calendar, thread.Wide, l.a.Lang), console.Fonts()))
 		return err
 	}
 	return l.a.Print(figures.Page{Figures: f, Top: l.top, Missing: policies[l.missing], FileOrder: l.order == "file", Offset: l.offset, Office: l.office})

@@ -151,8 +151,8 @@ func (l *logCheck) check(file string, p *procedure.Machine, m *eventlog.Mapping,
 	}
 	bar.Done()
 	v := view.NewConformance(file, p, cal, checker.Report())
-	v.Loose, v.Ignored, v.OtherSteps = reader.Orphans(), translator.Skipped.Ignored, translator.Skipped.Transitions
-	v.Events += v.Loose + v.Ignored + v.OtherSteps
+	v.WithoutCase, v.Ignored, v.OtherTransitions = reader.Orphans(), translator.Skipped.Ignored, translator.Skipped.Transitions
+	v.Events += v.WithoutCase + v.Ignored + v.OtherTransitions
 	return v, nil
 }
 

@@ -162,7 +162,7 @@ func TestNodesBehindAProxy(t *testing.T) {
 			}
 			for lines := bufio.NewScanner(a.Body); len(opened) < desks*each*rounds && lines.Scan(); {
 				text, isData := strings.CutPrefix(lines.Text(), "data: ")
-				var e view.Event
+				var e view.FeedEvent
 				if !isData || json.Unmarshal([]byte(text), &e) != nil { // broken off: it comes again
 					continue
 				}

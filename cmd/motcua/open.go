@@ -68,7 +68,7 @@ func (q *question) addEntry(a *app, c *cobra.Command) {
 // ask opens --db to answer a question. Not a byte changes there: what was due by then
 // and is not written down is reckoned in memory.
 func (a *app) ask(ctx context.Context, q *question, do func(*session) error) error {
-	at, err := view.Moment(q.at, view.Home)
+	at, err := view.ParseAsOf(q.at, view.DefaultOffset)
 	if err != nil {
 		return err
 	}

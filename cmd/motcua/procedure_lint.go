@@ -25,7 +25,7 @@ func procedureLintCmd(a *app) *cobra.Command {
 				var unread *cli.Failure
 				if errors.As(err, &unread) {
 					a.Report(err)
-					report.AddUnread(file, unread.Says)
+					report.AddUnreadable(file, unread.Says)
 					continue
 				}
 				report.Add(file, r.machine, r.definition, r.faults)

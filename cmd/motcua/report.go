@@ -40,7 +40,7 @@ A finding accuses nobody: it is to be explained. A date in --from and --to count
 	f.StringVar(&indicators, "indicators", "", a.Say("TỆP bộ chỉ số dùng thay bộ của địa phương", "FILE of indicators in place of the district's own"))
 	f.StringVar(&format, "format", "text", a.Say("text, csv hoặc json", "text, csv or json"))
 	f.StringVar(&failOn, "fail-on", "", a.Say("thoát với 1 nếu có dấu hiệu từ mức này: serious, warning, note", "exit 1 when something this grave is found: serious, warning, note"))
-	f.IntVar(&q.Least, "min-cases", 20, a.Say("chỉ xếp hạng đơn vị có ít nhất N hồ sơ", "rank units with at least N cases only"))
+	f.IntVar(&q.MinCases, "min-cases", 20, a.Say("chỉ xếp hạng đơn vị có ít nhất N hồ sơ", "rank units with at least N cases only"))
 	f.IntVar(&q.Top, "top", 3, a.Say("bản chữ: số dòng của mỗi danh sách", "text: lines of each list"))
 	f.BoolVar(&q.All, "all", false, a.Say("bản chữ: mọi dấu hiệu, kể cả đang chờ đơn vị trả lời", "text: every finding, also one that waits for the unit's answer"))
 	f.StringVar(&q.Owner, "not-mine", "", a.Say("ĐƠN VỊ hoặc NGƯỜI: từng hồ sơ, giờ họ xử lý và giờ người khác xử lý", "UNIT or OFFICER: of each case, the time they had it and the time they did not"))
@@ -59,7 +59,7 @@ A finding accuses nobody: it is to be explained. A date in --from and --to count
 			return cli.Bad("--format phải là "+strings.Join(formats, ", "), "--format must be one of "+strings.Join(formats, ", "))
 		case failOn != "" && !slices.Contains(severities, failOn):
 			return cli.Bad("--fail-on phải là serious, warning hoặc note", "--fail-on must be serious, warning or note")
-		case q.Least < 1:
+		case q.MinCases < 1:
 			return cli.Bad("--min-cases phải từ 1 trở lên", "--min-cases must be at least 1")
 		case q.Top < 0:
 			return cli.Bad("--top phải từ 0 trở lên", "--top must be at least 0")
@@ -92,11 +92,11 @@ A finding accuses nobody: it is to be explained. A date in --from and --to count
 			}
 			switch format {
 			case "csv":
-				err = doc.CSV(a.Out)
+				err = doc.WriteCSV(a.Out)
 			default:
 				err = a.Print(doc)
 			}
-			if err == nil && failOn != "" && doc.Found(indicator.Severity(failOn)) {
+			if err == nil && failOn != "" && doc.HasFindings(indicator.Severity(failOn)) {
 				return cli.Wrong("", "")
 			}
 			return err

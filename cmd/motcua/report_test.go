@@ -36,7 +36,7 @@ func TestReportOnACity(t *testing.T) {
 	}
 	cases, findings := 0, 0
 	for _, d := range doc.Districts {
-		cases += d.Cases.Received + d.Ordered.Received
+		cases += d.Cases.Received + d.Children.Received
 		findings += len(d.Findings) + len(d.Offices)
 		if len(d.Manifestations) != 25 || len(d.Readings) == 0 || d.Indicators == nil {
 			t.Errorf("%s: %d manifestations, %d readings", d.District, len(d.Manifestations), len(d.Readings))

@@ -84,10 +84,10 @@ func (t *today) run(names []string) error {
 	case t.format == "html":
 		return console.RenderMorning(a.Out, m, a.Lang)
 	case t.format == "message":
-		_, err = io.WriteString(a.Out, view.Visible(view.NewMorning(m).Message(a.Lang)))
+		_, err = io.WriteString(a.Out, view.Sanitise(view.NewMorning(m).Message(a.Lang)))
 		return err
 	}
-	_, err = io.WriteString(a.Out, view.Visible(view.NewMorning(m).Text(a.Lang)))
+	_, err = io.WriteString(a.Out, view.Sanitise(view.NewMorning(m).Text(a.Lang)))
 	return err
 }
 
@@ -103,7 +103,7 @@ func (t *today) read(names []string) (*watch.Morning, error) {
 		if _, ok := calendar.ParseDate(at); ok {
 			at += "T08:00" // when lists are exported
 		}
-		if now, err = view.Instant(at, cal.Offset()); err != nil {
+		if now, err = view.ParseInstant(at, cal.Offset()); err != nil {
 			return nil, err
 		}
 		day = cal.DateOf(now)

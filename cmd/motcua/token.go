@@ -76,7 +76,7 @@ over, when it is revoked (token revoke), or when they have no post any more.`),
 				if err != nil {
 					return err
 				}
-				doc, err := view.NewToken(c.Context(), s.Engine, a.Lang, made)
+				doc, err := view.ShowToken(c.Context(), s.Engine, a.Lang, made)
 				if err != nil {
 					return err
 				}
@@ -129,7 +129,7 @@ func tokenRevokeCmd(a *app) *cobra.Command {
 		Args:  cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, ids []string) error {
 			return a.people(c.Context(), cli.Existing, func(s *session, known *access.Access) error {
-				if err := known.Revoke(c.Context(), "", ids[0]); err != nil {
+				if err := known.RevokeToken(c.Context(), "", ids[0]); err != nil {
 					return err
 				}
 				return a.Show(view.ShowTokens(c.Context(), s.Engine, a.Lang, known, ""))
@@ -143,7 +143,7 @@ func tokenRightsCmd(a *app) *cobra.Command {
 		Use:   "rights",
 		Short: a.Say("Bảng quyền: ai được xem và làm gì qua máy chủ", "The table of rights: who may see and do what through the server"),
 		Args:  cobra.NoArgs,
-		RunE:  func(*cobra.Command, []string) error { return a.Print(view.ShowRights(a.Lang)) },
+		RunE:  func(*cobra.Command, []string) error { return a.Print(view.NewRights(a.Lang)) },
 	}
 }
 

@@ -14,20 +14,20 @@ import (
 
 // What can be wrong with whoever asks; kinds of [engine.Error].
 var (
-	// ErrUnknown: nobody is known by this. It is the one answer to what was never
+	// ErrUnauthenticated: nobody is known by this. It is the one answer to what was never
 	// given out, has expired, was revoked, or belongs to somebody who left.
-	ErrUnknown = errors.New("unknown identity")
+	ErrUnauthenticated = errors.New("unknown identity")
 	// ErrDenied: they are known, and may not do this.
 	ErrDenied = errors.New("denied")
-	// ErrGuessing: too many attempts to sign in failed. Wait a minute.
-	ErrGuessing = errors.New("too many attempts")
+	// ErrTooManyAttempts: too many attempts to sign in failed. Wait a minute.
+	ErrTooManyAttempts = errors.New("too many attempts")
 )
 
 // Identity is who asks: an officer of a district.
 type Identity struct {
 	District string
-	Officer  string // their id in the register of the district
-	Door     engine.Channel
+	Officer  string         // their id in the register of the district
+	Channel  engine.Channel `json:"Door"` // the key under which invitations and accounts store it
 }
 
 // Config says how people stay signed in.
@@ -73,7 +73,7 @@ func (a *Access) serves(ctx context.Context, district, officer string) (bool, er
 }
 
 func unknown() error {
-	return &engine.Error{Kind: ErrUnknown, Message: say("chưa đăng nhập, hoặc phiên hay khóa truy cập đã hết hiệu lực", "not signed in, or the session or token is no longer valid"), Hint: say("đăng nhập lại", "sign in again")}
+	return &engine.Error{Kind: ErrUnauthenticated, Message: say("chưa đăng nhập, hoặc phiên hay khóa truy cập đã hết hiệu lực", "not signed in, or the session or token is no longer valid"), Hint: say("đăng nhập lại", "sign in again")}
 }
 
 func say(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }

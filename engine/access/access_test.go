@@ -119,19 +119,19 @@ func TestTheTableOfRightsIsWhatHolds(t *testing.T) {
 	o := newOffice(t)
 	people := []struct {
 		district, officer string
-		reach             func(*access.Row) access.Reach
+		reach             func(*access.Right) access.Scope
 		led, colleague    string
 	}{
-		{"ward", "chi", func(r *access.Row) access.Reach { return r.Officer }, "", "binh"},
-		{"ward", "an", func(r *access.Row) access.Reach { return r.Head }, "chi", "em"},
-		{"ward", "em", func(r *access.Row) access.Reach { return r.Auditor }, "", "an"},
-		{"ward", "gam", func(r *access.Row) access.Reach { return r.Administrator }, "", "an"},
+		{"ward", "chi", func(r *access.Right) access.Scope { return r.Officer }, "", "binh"},
+		{"ward", "an", func(r *access.Right) access.Scope { return r.Head }, "chi", "em"},
+		{"ward", "em", func(r *access.Right) access.Scope { return r.Auditor }, "", "an"},
+		{"ward", "gam", func(r *access.Right) access.Scope { return r.Administrator }, "", "an"},
 	}
 	for i := range access.Rights {
 		r := &access.Rights[i]
-		try := func(want bool, who access.Identity, of access.Of) {
+		try := func(want bool, who access.Identity, of access.Target) {
 			t.Helper()
-			err := o.May(t.Context(), who, r.Operation, of)
+			err := o.Authorise(t.Context(), who, r.Operation, of)
 			if want != (err == nil) || !want && !errors.Is(err, access.ErrDenied) {
 				t.Errorf("%s, %s, %+v: %v, want %v", r.Operation, who.Officer, of, err, want)
 			}
@@ -142,21 +142,21 @@ func TestTheTableOfRightsIsWhatHolds(t *testing.T) {
 			if reach == access.AllDistricts { // none of them is that everywhere
 				reach = access.Nothing
 			}
-			try(reach >= access.Own, who, access.Of{District: "ward"})
-			try(reach >= access.Own, who, access.Of{District: "ward", Officer: p.officer})
-			try(reach >= access.District, who, access.Of{District: "ward", Officer: p.colleague})
+			try(reach >= access.Own, who, access.Target{District: "ward"})
+			try(reach >= access.Own, who, access.Target{District: "ward", Officer: p.officer})
+			try(reach >= access.District, who, access.Target{District: "ward", Officer: p.colleague})
 			if p.led != "" {
-				try(reach >= access.Units, who, access.Of{District: "ward", Officer: p.led})
+				try(reach >= access.Units, who, access.Target{District: "ward", Officer: p.led})
 			}
 			for _, elsewhere := range []string{"province", "nowhere", ""} {
-				try(everywhere, who, access.Of{District: elsewhere})
-				try(everywhere, who, access.Of{District: elsewhere, Officer: p.officer})
+				try(everywhere, who, access.Target{District: elsewhere})
+				try(everywhere, who, access.Target{District: elsewhere, Officer: p.officer})
 			}
 		}
-		try(r.Auditor >= access.District, access.Identity{District: "province", Officer: "huong"}, access.Of{District: "ward"})
-		try(everywhere, access.Identity{District: "province", Officer: "khoa"}, access.Of{District: "ward"})
-		try(everywhere, access.Identity{District: "province", Officer: "an"}, access.Of{District: "ward"}) // another An
-		if err := o.May(t.Context(), access.Identity{}, r.Operation, access.Of{District: "ward"}); !errors.Is(err, access.ErrUnknown) {
+		try(r.Auditor >= access.District, access.Identity{District: "province", Officer: "huong"}, access.Target{District: "ward"})
+		try(everywhere, access.Identity{District: "province", Officer: "khoa"}, access.Target{District: "ward"})
+		try(everywhere, access.Identity{District: "province", Officer: "an"}, access.Target{District: "ward"}) // another An
+		if err := o.Authorise(t.Context(), access.Identity{}, r.Operation, access.Target{District: "ward"}); !errors.Is(err, access.ErrUnauthenticated) {
 			t.Errorf("%s, nobody: %v", r.Operation, err)
 		}
 	}
@@ -166,11 +166,11 @@ func TestTheTableOfRightsIsWhatHolds(t *testing.T) {
 func TestWhatConcernsAllDistricts(t *testing.T) {
 	o := newOffice(t)
 	gam := access.Identity{District: "ward", Officer: "gam"}
-	if err := o.May(t.Context(), gam, access.ProcedurePublish, access.Of{District: "ward"}); !errors.Is(err, access.ErrDenied) {
+	if err := o.Authorise(t.Context(), gam, access.ProcedurePublish, access.Target{District: "ward"}); !errors.Is(err, access.ErrDenied) {
 		t.Error("an administrator of one district publishes for all:", err)
 	}
 	o.load(replaced(province, "roles: {}", `roles: {administrator: ["ward:office"]}`))
-	must(t, o.May(t.Context(), gam, access.ProcedurePublish, access.Of{}))
+	must(t, o.Authorise(t.Context(), gam, access.ProcedurePublish, access.Target{}))
 }
 
 // An operation that has no row, or a row that lets nobody in, was forgotten.
@@ -178,7 +178,7 @@ func TestEveryOperationHasItsRow(t *testing.T) {
 	var rows []string
 	for _, r := range access.Rights {
 		rows = append(rows, string(r.Operation))
-		if r.Says.VI == "" || r.Says.EN == "" || max(r.Officer, r.Head, r.Auditor, r.Administrator) == access.Nothing {
+		if r.Title.VI == "" || r.Title.EN == "" || max(r.Officer, r.Head, r.Auditor, r.Administrator) == access.Nothing {
 			t.Errorf("the row of %s is not filled in", r.Operation)
 		}
 		if changes := r.Administrator == access.AsProcedure || r.Auditor == access.AsProcedure; changes {
@@ -221,12 +221,12 @@ func TestPersonalValuesAreForTheUnitsOfTheCase(t *testing.T) {
 			if who == "huong" || who == "khoa" {
 				from = "province"
 			}
-			may, err := o.Personal(t.Context(), access.Identity{District: from, Officer: who}, "ward", opened.Case)
+			may, err := o.CanReadPersonal(t.Context(), access.Identity{District: from, Officer: who}, "ward", opened.Case)
 			must(t, err)
 			if may {
 				got += who + " "
 			}
-			found, err := o.engine.Page(t.Context(), engine.Query{District: "ward", Text: "nguyen van", MayRead: o.Reader(access.Identity{District: from, Officer: who})})
+			found, err := o.engine.Page(t.Context(), engine.Query{District: "ward", Text: "nguyen van", MayRead: o.PersonalChecker(access.Identity{District: from, Officer: who})})
 			must(t, err)
 			if slices.ContainsFunc(found.Cases, func(c engine.Case) bool { return c.ID == opened.Case }) != may {
 				t.Errorf("%s finds it among %d cases by a name, may read it: %v", who, len(found.Cases), may)

@@ -9,7 +9,7 @@
 //	a, err := access.New(eng, access.Config{})
 //	secret, token, err := a.NewToken(ctx, "ward", "an", 90*24*time.Hour)
 //	who, err := a.Token(ctx, secret)
-//	err = a.May(ctx, who, access.CaseList, access.Of{District: "ward"})
+//	err = a.May(ctx, who, access.CaseList, access.Target{District: "ward"})
 //
 // # What is promised
 //

@@ -125,7 +125,7 @@ func (a *Access) end(ctx context.Context, kind, district string, over func(*gran
 var secretForm = regexp.MustCompile(`^[a-z0-9]+([-_][a-z0-9]+)*\.[A-Za-z0-9_-]{43}$`)
 
 // recognise finds the grant of a secret, if it is good and its officer has a post;
-// ErrUnknown for none.
+// ErrUnauthenticated for none.
 func (a *Access) recognise(ctx context.Context, kind, secret string) (grant, error) {
 	if !secretForm.MatchString(secret) {
 		return grant{}, unknown()
@@ -142,7 +142,7 @@ func (a *Access) recognise(ctx context.Context, kind, secret string) (grant, err
 	return g, err
 }
 
-// good returns a grant that is there and has not run out; ErrUnknown for none.
+// good returns a grant that is there and has not run out; ErrUnauthenticated for none.
 func (a *Access) good(ctx context.Context, kind, district, name string) (grant, error) {
 	g := grant{district: district, name: name}
 	if err := a.read(ctx, kind, district, name, &g); err != nil {
@@ -158,7 +158,7 @@ func (a *Access) good(ctx context.Context, kind, district, name string) (grant, 
 	return g, nil
 }
 
-// read reads one note; ErrUnknown for none.
+// read reads one note; ErrUnauthenticated for none.
 func (a *Access) read(ctx context.Context, kind, district, name string, v any) error {
 	value, err := a.notes.Note(ctx, kind, district, name)
 	if errors.Is(err, engine.ErrNotFound) {
@@ -190,15 +190,15 @@ type Token struct {
 	ID       string
 	District string
 	Officer  string
-	Made     time.Time
-	Until    time.Time // from then on it is worth nothing
+	Created  time.Time
+	Expires  time.Time // from then on it is worth nothing
 }
 
 // idLength is how many digits of a hash tell a token from others.
 const idLength = 12
 
 func (g *grant) token() Token {
-	return Token{ID: g.name[:idLength], District: g.district, Officer: g.Officer, Made: g.Made, Until: g.Until}
+	return Token{ID: g.name[:idLength], District: g.district, Officer: g.Officer, Created: g.Made, Expires: g.Until}
 }
 
 // NewToken makes a token for an officer of a district and returns its secret, which
@@ -232,12 +232,12 @@ func (a *Access) Tokens(ctx context.Context, district string) ([]Token, error) {
 			all = append(all, kept[i].token())
 		}
 	}
-	slices.SortFunc(all, func(x, y Token) int { return cmp.Or(x.Made.Compare(y.Made), cmp.Compare(x.ID, y.ID)) })
+	slices.SortFunc(all, func(x, y Token) int { return cmp.Or(x.Created.Compare(y.Created), cmp.Compare(x.ID, y.ID)) })
 	return all, nil
 }
 
-// Revoke ends a token of a district, or of any for "", at once and for every node.
-func (a *Access) Revoke(ctx context.Context, district, id string) error {
+// RevokeToken ends a token of a district, or of any for "", at once and for every node.
+func (a *Access) RevokeToken(ctx context.Context, district, id string) error {
 	kept, err := a.grants(ctx, tokenKind, district)
 	if err != nil {
 		return err
@@ -249,19 +249,19 @@ func (a *Access) Revoke(ctx context.Context, district, id string) error {
 	return a.notes.PutNotes(ctx, kept[i].district, []store.Note{{Kind: tokenKind, Name: kept[i].name}})
 }
 
-// Token tells who a program asks for by what it sends as "Authorization: Bearer";
-// ErrUnknown for nobody.
-func (a *Access) Token(ctx context.Context, secret string) (Identity, error) {
+// AuthenticateToken tells who a program asks for by what it sends as "Authorization: Bearer";
+// ErrUnauthenticated for nobody.
+func (a *Access) AuthenticateToken(ctx context.Context, secret string) (Identity, error) {
 	g, err := a.recognise(ctx, tokenKind, secret)
 	if err != nil {
 		return Identity{}, err
 	}
-	return Identity{District: g.district, Officer: g.Officer, Door: engine.WithToken}, nil
+	return Identity{District: g.district, Officer: g.Officer, Channel: engine.WithToken}, nil
 }
 
-// Session tells who a browser asks for by the secret in its cookie; ErrUnknown for
+// AuthenticateSession tells who a browser asks for by the secret in its cookie; ErrUnauthenticated for
 // nobody. Each request keeps the session from ending by idleness.
-func (a *Access) Session(ctx context.Context, secret string) (Identity, error) {
+func (a *Access) AuthenticateSession(ctx context.Context, secret string) (Identity, error) {
 	who, seen, err := a.session(ctx, secret)
 	if err != nil {
 		return Identity{}, err
@@ -278,9 +278,9 @@ func (a *Access) Session(ctx context.Context, secret string) (Identity, error) {
 	return who, nil
 }
 
-// Unattended is Session for what a browser sends by itself, with nobody in front of it:
+// PeekSession is Session for what a browser sends by itself, with nobody in front of it:
 // the session ends when it would have ended without the request.
-func (a *Access) Unattended(ctx context.Context, secret string) (Identity, error) {
+func (a *Access) PeekSession(ctx context.Context, secret string) (Identity, error) {
 	who, _, err := a.session(ctx, secret)
 	return who, err
 }
@@ -294,7 +294,7 @@ func (a *Access) session(ctx context.Context, secret string) (who Identity, seen
 	if err != nil {
 		return who, seen, err
 	}
-	who = Identity{District: g.district, Officer: g.Officer, Door: engine.SignedIn}
+	who = Identity{District: g.district, Officer: g.Officer, Channel: engine.SignedIn}
 	if g.PasswordOnly { // they may have been given a higher post since
 		if needs, err := a.needsFactor(ctx, who); err != nil || needs {
 			return Identity{}, seen, cmp.Or(err, unknown())
@@ -303,9 +303,9 @@ func (a *Access) session(ctx context.Context, secret string) (who Identity, seen
 	return who, seen, nil
 }
 
-// Admit signs in an officer whom somebody else has proven: an identity provider, or
+// StartSession signs in an officer whom somebody else has proven: an identity provider, or
 // nobody at all in a demonstration. It returns the secret for their cookie.
-func (a *Access) Admit(ctx context.Context, district, officer string) (secret string, who Identity, err error) {
+func (a *Access) StartSession(ctx context.Context, district, officer string) (secret string, who Identity, err error) {
 	return a.admit(ctx, district, officer, false)
 }
 
@@ -320,13 +320,13 @@ func (a *Access) admit(ctx context.Context, district, officer string, passwordOn
 	if err != nil {
 		return "", who, err
 	}
-	return secret, Identity{District: district, Officer: officer, Door: engine.SignedIn}, nil
+	return secret, Identity{District: district, Officer: officer, Channel: engine.SignedIn}, nil
 }
 
 // SignOut ends a session. One that has ended already is no error.
 func (a *Access) SignOut(ctx context.Context, secret string) error {
 	g, err := a.recognise(ctx, sessionKind, secret)
-	if errors.Is(err, ErrUnknown) {
+	if errors.Is(err, ErrUnauthenticated) {
 		return nil
 	}
 	if err != nil {
@@ -335,10 +335,10 @@ func (a *Access) SignOut(ctx context.Context, secret string) error {
 	return a.end(ctx, sessionKind, g.district, func(old *grant) bool { return old.name == g.name })
 }
 
-// Called finds who has a login, as their district's file gives it: in one district or,
-// if none is named, in the only one where anybody has it. ErrUnknown for nobody, and for
+// FindByLogin finds who has a login, as their district's file gives it: in one district or,
+// if none is named, in the only one where anybody has it. ErrUnauthenticated for nobody, and for
 // several.
-func (a *Access) Called(ctx context.Context, district, login string) (Identity, error) {
+func (a *Access) FindByLogin(ctx context.Context, district, login string) (Identity, error) {
 	return a.find(ctx, district, func(_ string, p organisation.Person) bool { return login != "" && p.Login == login })
 }
 
@@ -376,11 +376,11 @@ func (a *Access) find(ctx context.Context, district string, is func(id string, p
 	return who, nil
 }
 
-// Receipt finds the case of whoever has its receipt, by the number and the letters on it.
-// A number that there is not and letters that are another's get one answer, ErrUnknown.
+// CaseByReceipt finds the case of whoever has its receipt, by the number and the letters on it.
+// A number that there is not and letters that are another's get one answer, ErrUnauthenticated.
 // from is the address that they come from, by which guessing is slowed down. Whom the
 // receipt names, and who works on the case, is not for them to be shown.
-func (a *Access) Receipt(ctx context.Context, number, letters, from string) (c engine.Case, err error) {
+func (a *Access) CaseByReceipt(ctx context.Context, number, letters, from string) (c engine.Case, err error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
 		return c, err
@@ -393,7 +393,7 @@ func (a *Access) Receipt(ctx context.Context, number, letters, from string) (c e
 	if !a.guesses.take(now, tries) {
 		return c, guessing()
 	}
-	if c, err = a.received(ctx, number, letters); !errors.Is(err, ErrUnknown) {
+	if c, err = a.received(ctx, number, letters); !errors.Is(err, ErrUnauthenticated) {
 		a.guesses.giveBack(now, tries)
 	}
 	return c, err
@@ -418,5 +418,5 @@ func (a *Access) received(ctx context.Context, number, letters string) (engine.C
 }
 
 func noReceipt() error {
-	return &engine.Error{Kind: ErrUnknown, Message: say("không có hồ sơ nào có mã và tám chữ cái ấy", "no case has that number and those eight letters"), Hint: say("xem lại trên giấy hẹn", "look at the receipt again")}
+	return &engine.Error{Kind: ErrUnauthenticated, Message: say("không có hồ sơ nào có mã và tám chữ cái ấy", "no case has that number and those eight letters"), Hint: say("xem lại trên giấy hẹn", "look at the receipt again")}
 }

@@ -32,22 +32,22 @@ type account struct {
 	Passes uint32 `json:"passes"`
 	Memory uint32 `json:"memory"`           // KiB
 	Factor []byte `json:"factor,omitempty"` // the secret shared with their telephone
-	Password
+	PasswordInfo
 }
 
-// Password is what officers may know of theirs: when it was set, and who gave the link by
+// PasswordInfo is what officers may know of theirs: when it was set, and who gave the link by
 // which it was. By is nobody where they changed it themselves, or the link came from the
 // command line.
-type Password struct {
+type PasswordInfo struct {
 	Since time.Time `json:"since"`
 	By    Identity  `json:"by,omitzero"`
 }
 
-// Password tells an officer of their password; ErrUnknown for who has none.
-func (a *Access) Password(ctx context.Context, who Identity) (Password, error) {
+// PasswordInfo tells an officer of their password; ErrUnauthenticated for who has none.
+func (a *Access) PasswordInfo(ctx context.Context, who Identity) (PasswordInfo, error) {
 	var kept account
 	err := a.read(ctx, accountKind, who.District, who.Officer, &kept)
-	return kept.Password, err
+	return kept.PasswordInfo, err
 }
 
 // cost is what OWASP recommends for argon2id, in its form with the least memory: 19 MiB.
@@ -64,29 +64,29 @@ func (a *Access) key(ctx context.Context, c *account, password string) ([]byte, 
 	}
 }
 
-// SignIn is what somebody types to sign in.
-type SignIn struct {
+// Credentials is what somebody types to sign in.
+type Credentials struct {
 	District string // "" where the login is known in one district only
 	Login    string // that of the district's file, or the officer's id
 	Password string
 	Code     string // of the second factor; "" for who has none
-	From     string // the address that they come from, by which guessing is slowed down
+	Address  string // the address that they come from, by which guessing is slowed down
 }
 
-// SignIn signs somebody in and returns the secret for their cookie. An unknown person, a
-// wrong password and a wrong code get one answer, ErrUnknown, after the same time. Who has
+// Credentials signs somebody in and returns the secret for their cookie. An unknown person, a
+// wrong password and a wrong code get one answer, ErrUnauthenticated, after the same time. Who has
 // the right password, but lacks the second factor that their post asks for, is ErrDenied.
-func (a *Access) SignIn(ctx context.Context, in SignIn) (secret string, who Identity, err error) {
+func (a *Access) SignIn(ctx context.Context, in Credentials) (secret string, who Identity, err error) {
 	who, _, err = a.prove(ctx, in)
 	if err != nil {
 		return "", Identity{}, err
 	}
-	return a.AdmitByPassword(ctx, who)
+	return a.StartPasswordSession(ctx, who)
 }
 
-// AdmitByPassword is [Access.Admit] for an officer who has just set or proven their
+// StartPasswordSession is [Access.Admit] for an officer who has just set or proven their
 // password. Without a second factor, the session ends once their post asks for one.
-func (a *Access) AdmitByPassword(ctx context.Context, who Identity) (secret string, _ Identity, err error) {
+func (a *Access) StartPasswordSession(ctx context.Context, who Identity) (secret string, _ Identity, err error) {
 	var kept account
 	if err := a.read(ctx, accountKind, who.District, who.Officer, &kept); err != nil {
 		return "", Identity{}, err
@@ -95,12 +95,12 @@ func (a *Access) AdmitByPassword(ctx context.Context, who Identity) (secret stri
 }
 
 // prove returns who it is and how they proved it, unless too many attempts failed.
-func (a *Access) prove(ctx context.Context, in SignIn) (who Identity, by account, err error) {
+func (a *Access) prove(ctx context.Context, in Credentials) (who Identity, by account, err error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
 		return who, by, err
 	}
-	called, from := in.District+"/"+in.Login, place(in.From)
+	called, from := in.District+"/"+in.Login, place(in.Address)
 	tries := map[string]limits{from + " " + called: personFrom, from: anyFrom, called: person}
 	if len(in.Login) > 200 || len(in.Password) > longest {
 		return who, by, mistaken()
@@ -109,7 +109,7 @@ func (a *Access) prove(ctx context.Context, in SignIn) (who Identity, by account
 		return who, by, guessing()
 	}
 	who, by, err = a.proven(ctx, in, now)
-	if errors.Is(err, ErrUnknown) {
+	if errors.Is(err, ErrUnauthenticated) {
 		return Identity{}, account{}, mistaken()
 	}
 	a.guesses.giveBack(now, tries)
@@ -117,17 +117,17 @@ func (a *Access) prove(ctx context.Context, in SignIn) (who Identity, by account
 }
 
 // proven returns who it is, if password and code are theirs.
-func (a *Access) proven(ctx context.Context, in SignIn, now time.Time) (who Identity, kept account, err error) {
-	who, err = a.Called(ctx, in.District, in.Login)
-	if errors.Is(err, ErrUnknown) {
+func (a *Access) proven(ctx context.Context, in Credentials, now time.Time) (who Identity, kept account, err error) {
+	who, err = a.FindByLogin(ctx, in.District, in.Login)
+	if errors.Is(err, ErrUnauthenticated) {
 		who, err = a.find(ctx, in.District, func(id string, p organisation.Person) bool { return p.Login == "" && id == in.Login })
 	}
-	if err != nil && !errors.Is(err, ErrUnknown) {
+	if err != nil && !errors.Is(err, ErrUnauthenticated) {
 		return who, kept, err
 	}
 	kept = cost
 	if err == nil {
-		if err := a.read(ctx, accountKind, who.District, who.Officer, &kept); err != nil && !errors.Is(err, ErrUnknown) {
+		if err := a.read(ctx, accountKind, who.District, who.Officer, &kept); err != nil && !errors.Is(err, ErrUnauthenticated) {
 			return who, kept, err
 		}
 	}
@@ -147,7 +147,7 @@ func (a *Access) proven(ctx context.Context, in SignIn, now time.Time) (who Iden
 		return who, kept, unknown()
 	}
 	used := grant{Officer: who.Officer, district: who.District, name: hashed(who.Officer + " " + strconv.FormatInt(step, 10))}
-	if _, err := a.good(ctx, seenKind, who.District, used.name); !errors.Is(err, ErrUnknown) {
+	if _, err := a.good(ctx, seenKind, who.District, used.name); !errors.Is(err, ErrUnauthenticated) {
 		return who, kept, errors.Join(err, unknown()) // a code is good once
 	}
 	_, err = a.keep(ctx, seenKind, used, 4*factorStep)
@@ -166,11 +166,11 @@ func (a *Access) needsFactor(ctx context.Context, who Identity) (bool, error) {
 }
 
 func guessing() error {
-	return &engine.Error{Kind: ErrGuessing, Message: say("đã nhập sai quá nhiều lần", "too many attempts failed"), Hint: say("chờ một phút rồi thử lại", "wait a minute, then try again")}
+	return &engine.Error{Kind: ErrTooManyAttempts, Message: say("đã nhập sai quá nhiều lần", "too many attempts failed"), Hint: say("chờ một phút rồi thử lại", "wait a minute, then try again")}
 }
 
 func mistaken() error {
-	return &engine.Error{Kind: ErrUnknown, Message: say("tên đăng nhập, mật khẩu hoặc mã xác thực không đúng", "login, password or code is wrong")}
+	return &engine.Error{Kind: ErrUnauthenticated, Message: say("tên đăng nhập, mật khẩu hoặc mã xác thực không đúng", "login, password or code is wrong")}
 }
 
 // invitationLife is for how long a password can be set by an invitation.
@@ -193,23 +193,23 @@ func (a *Access) Invite(ctx context.Context, district, officer string, by Identi
 // Invitation is what an officer is shown who sets a password.
 type Invitation struct {
 	Identity
-	// Factor tells an application on their telephone the secret of the second factor, as
+	// FactorURL tells an application on their telephone the secret of the second factor, as
 	// an otpauth address. Needed: their post asks for it.
-	Factor string
-	Needed bool
+	FactorURL   string
+	NeedsFactor bool
 
 	by Identity
 }
 
-// Invited tells whom an invitation is for; ErrUnknown for nobody.
-func (a *Access) Invited(ctx context.Context, secret string) (Invitation, error) {
+// Invitation tells whom an invitation is for; ErrUnauthenticated for nobody.
+func (a *Access) Invitation(ctx context.Context, secret string) (Invitation, error) {
 	g, err := a.recognise(ctx, invitationKind, secret)
 	if err != nil {
 		return Invitation{}, err
 	}
 	who := Identity{District: g.district, Officer: g.Officer}
 	needed, err := a.needsFactor(ctx, who)
-	return Invitation{Identity: who, Factor: factorURL(factorOf(secret), who), Needed: needed, by: g.By}, err
+	return Invitation{Identity: who, FactorURL: factorURL(factorOf(secret), who), NeedsFactor: needed, by: g.By}, err
 }
 
 // factorOf is the secret of the second factor that an invitation offers. It is made of
@@ -226,7 +226,7 @@ func factorOf(secret string) []byte {
 // it may have made them. What is wrong with the password or the code is an ErrInvalid, and
 // can be tried again.
 func (a *Access) SetPassword(ctx context.Context, secret, password, code string) (Identity, error) {
-	in, err := a.Invited(ctx, secret)
+	in, err := a.Invitation(ctx, secret)
 	if err != nil {
 		return Identity{}, err
 	}
@@ -238,7 +238,7 @@ func (a *Access) SetPassword(ctx context.Context, secret, password, code string)
 		return Identity{}, err
 	}
 	var factor []byte
-	if code != "" || in.Needed {
+	if code != "" || in.NeedsFactor {
 		factor = factorOf(secret)
 		if stepOf(factor, code, now) == 0 {
 			return Identity{}, &engine.Error{Kind: engine.ErrInvalid, Message: say("mã xác thực không đúng", "the code is wrong"), Hint: say("quét lại hình bằng ứng dụng xác thực; kiểm tra giờ trên điện thoại", "scan the picture with an authenticator application; look at the telephone's clock")}
@@ -248,10 +248,10 @@ func (a *Access) SetPassword(ctx context.Context, secret, password, code string)
 	if err == nil {
 		err = a.end(ctx, tokenKind, in.District, func(g *grant) bool { return g.Officer == in.Officer })
 	}
-	if err != nil && !errors.Is(err, ErrUnknown) {
+	if err != nil && !errors.Is(err, ErrUnauthenticated) {
 		return Identity{}, err
 	}
-	return in.Identity, a.setPassword(ctx, in.Identity, password, account{Factor: factor, Password: Password{now, in.by}})
+	return in.Identity, a.setPassword(ctx, in.Identity, password, account{Factor: factor, PasswordInfo: PasswordInfo{now, in.by}})
 }
 
 // ChangePassword gives an officer another password, who proves with the present one and the
@@ -259,7 +259,7 @@ func (a *Access) SetPassword(ctx context.Context, secret, password, code string)
 // second factor stays, and so do their tokens. Whoever was signed in as them is signed in no
 // more. What is wrong with a password or the code is an ErrInvalid, and so is the present
 // password as the new one.
-func (a *Access) ChangePassword(ctx context.Context, who Identity, in SignIn, password string) error {
+func (a *Access) ChangePassword(ctx context.Context, who Identity, in Credentials, password string) error {
 	if err := weak(password); err != nil {
 		return err
 	}
@@ -272,7 +272,7 @@ func (a *Access) ChangePassword(ctx context.Context, who Identity, in SignIn, pa
 	}
 	in.District, in.Login = who.District, cmp.Or(names.Officers[who.Officer].Login, who.Officer)
 	_, by, err := a.prove(ctx, in)
-	if errors.Is(err, ErrUnknown) {
+	if errors.Is(err, ErrUnauthenticated) {
 		return &engine.Error{Kind: engine.ErrInvalid, Message: say("mật khẩu hiện tại hoặc mã xác thực không đúng", "the present password or the code is wrong")}
 	}
 	if err != nil {
@@ -282,7 +282,7 @@ func (a *Access) ChangePassword(ctx context.Context, who Identity, in SignIn, pa
 	if err != nil {
 		return err
 	}
-	return a.setPassword(ctx, who, password, account{Factor: by.Factor, Password: Password{Since: now}})
+	return a.setPassword(ctx, who, password, account{Factor: by.Factor, PasswordInfo: PasswordInfo{Since: now}})
 }
 
 // setPassword completes and keeps an account, and ends what its officer was let in by.

@@ -21,9 +21,9 @@ func (o *office) accept(officer, code string) []byte {
 	o.Helper()
 	secret, _, err := o.Invite(o.Context(), "ward", officer, gam)
 	must(o, err)
-	in, err := o.Invited(o.Context(), secret)
+	in, err := o.Invitation(o.Context(), secret)
 	must(o, err)
-	u, err := url.Parse(in.Factor)
+	u, err := url.Parse(in.FactorURL)
 	must(o, err)
 	factor, err := base32.StdEncoding.WithPadding(base32.NoPadding).DecodeString(u.Query().Get("secret"))
 	must(o, err)
@@ -32,7 +32,7 @@ func (o *office) accept(officer, code string) []byte {
 	}
 	_, err = o.SetPassword(o.Context(), secret, password, code)
 	must(o, err)
-	if _, err := o.SetPassword(o.Context(), secret, password, code); !errors.Is(err, access.ErrUnknown) {
+	if _, err := o.SetPassword(o.Context(), secret, password, code); !errors.Is(err, access.ErrUnauthenticated) {
 		o.Error("an invitation was good twice:", err)
 	}
 	return factor
@@ -45,7 +45,7 @@ func (o *office) now() time.Time {
 }
 
 // refused wants a sign-in to fail so.
-func (o *office) refused(kind error, in access.SignIn) {
+func (o *office) refused(kind error, in access.Credentials) {
 	o.Helper()
 	if secret, who, err := o.SignIn(o.Context(), in); !errors.Is(err, kind) || secret != "" || who.Officer != "" {
 		o.Errorf("%+v: %+v, %v; want %v", in, who, err, kind)
@@ -54,25 +54,25 @@ func (o *office) refused(kind error, in access.SignIn) {
 
 func TestAPasswordSignsIn(t *testing.T) {
 	o := newOffice(t)
-	o.refused(access.ErrUnknown, access.SignIn{Login: "binh"})
+	o.refused(access.ErrUnauthenticated, access.Credentials{Login: "binh"})
 	o.accept("binh", "")
-	secret, who, err := o.SignIn(t.Context(), access.SignIn{Login: "binh", Password: password})
-	if want := (access.Identity{District: "ward", Officer: "binh", Door: engine.SignedIn}); err != nil || who != want {
+	secret, who, err := o.SignIn(t.Context(), access.Credentials{Login: "binh", Password: password})
+	if want := (access.Identity{District: "ward", Officer: "binh", Channel: engine.SignedIn}); err != nil || who != want {
 		t.Fatalf("%+v, %v", who, err)
 	}
-	if again, err := o.Session(t.Context(), secret); err != nil || again != who {
+	if again, err := o.AuthenticateSession(t.Context(), secret); err != nil || again != who {
 		t.Fatalf("%+v, %v", again, err)
 	}
-	if _, err := o.Token(t.Context(), secret); !errors.Is(err, access.ErrUnknown) {
+	if _, err := o.AuthenticateToken(t.Context(), secret); !errors.Is(err, access.ErrUnauthenticated) {
 		t.Error("a cookie is taken for a token:", err)
 	}
-	o.refused(access.ErrUnknown, access.SignIn{Login: "binh", Password: password + "."})
-	o.refused(access.ErrUnknown, access.SignIn{Login: "nobody", Password: password})
-	o.refused(access.ErrUnknown, access.SignIn{Login: "binh", Password: password, District: "province"})
+	o.refused(access.ErrUnauthenticated, access.Credentials{Login: "binh", Password: password + "."})
+	o.refused(access.ErrUnauthenticated, access.Credentials{Login: "nobody", Password: password})
+	o.refused(access.ErrUnauthenticated, access.Credentials{Login: "binh", Password: password, District: "province"})
 
 	must(t, o.SignOut(t.Context(), secret))
 	must(t, o.SignOut(t.Context(), secret))
-	if _, err := o.Session(t.Context(), secret); !errors.Is(err, access.ErrUnknown) {
+	if _, err := o.AuthenticateSession(t.Context(), secret); !errors.Is(err, access.ErrUnauthenticated) {
 		t.Error("signed out, and still there:", err)
 	}
 }
@@ -80,38 +80,38 @@ func TestAPasswordSignsIn(t *testing.T) {
 func TestASessionEndsByItself(t *testing.T) {
 	o := newOffice(t)
 	in := func() string {
-		secret, _, err := o.Admit(t.Context(), "ward", "binh")
+		secret, _, err := o.StartSession(t.Context(), "ward", "binh")
 		must(t, err)
 		return secret
 	}
 	after := func(pause time.Duration, secret string, want error) {
 		t.Helper()
 		must(t, o.engine.Advance(t.Context(), o.now().Add(pause)))
-		if _, err := o.Session(t.Context(), secret); !errors.Is(err, want) {
+		if _, err := o.AuthenticateSession(t.Context(), secret); !errors.Is(err, want) {
 			t.Errorf("after %s: %v, want %v", pause, err, want)
 		}
 	}
 	idle, busy := in(), in()
 	after(30*time.Minute, busy, nil)
-	after(30*time.Minute, idle, access.ErrUnknown)
+	after(30*time.Minute, idle, access.ErrUnauthenticated)
 	after(0, busy, nil)
 	feed := in()
 	for range 3 { // which nobody looks at
-		if _, err := o.Unattended(t.Context(), feed); err != nil {
+		if _, err := o.PeekSession(t.Context(), feed); err != nil {
 			t.Error(err)
 		}
 		after(20*time.Minute, busy, nil)
 	}
-	if _, err := o.Unattended(t.Context(), feed); !errors.Is(err, access.ErrUnknown) {
+	if _, err := o.PeekSession(t.Context(), feed); !errors.Is(err, access.ErrUnauthenticated) {
 		t.Error("a feed keeps a session from ending:", err)
 	}
 	for range 19 {
 		after(30*time.Minute, busy, nil)
 	}
-	after(30*time.Minute, busy, access.ErrUnknown) // a working day
+	after(30*time.Minute, busy, access.ErrUnauthenticated) // a working day
 	old := in()
 	o.accept("binh", "")
-	after(0, old, access.ErrUnknown) // another password
+	after(0, old, access.ErrUnauthenticated) // another password
 }
 
 func TestHeadsNeedASecondFactor(t *testing.T) {
@@ -124,30 +124,30 @@ func TestHeadsNeedASecondFactor(t *testing.T) {
 		}
 	}
 	factor := o.accept("an", "its code")
-	in := access.SignIn{Login: "an", Password: password}
-	o.refused(access.ErrUnknown, in)
+	in := access.Credentials{Login: "an", Password: password}
+	o.refused(access.ErrUnauthenticated, in)
 	must(t, o.engine.Advance(t.Context(), o.now().Add(time.Minute)))
 	in.Code = access.Code(factor, o.now().Add(-2*time.Minute))
-	o.refused(access.ErrUnknown, in)
+	o.refused(access.ErrUnauthenticated, in)
 	in.Code = access.Code(factor, o.now())
 	if _, _, err := o.SignIn(t.Context(), in); err != nil {
 		t.Error(err)
 	}
-	o.refused(access.ErrUnknown, in) // a code is good once
+	o.refused(access.ErrUnauthenticated, in) // a code is good once
 }
 
 // Whoever becomes a head signs in with a password alone no more.
 func TestAPostBringsASecondFactor(t *testing.T) {
 	o := newOffice(t)
 	o.accept("chi", "")
-	session, _, err := o.SignIn(t.Context(), access.SignIn{Login: "chi", Password: password})
+	session, _, err := o.SignIn(t.Context(), access.Credentials{Login: "chi", Password: password})
 	must(t, err)
 	o.load(replaced(ward, "head: dung", "head: chi"))
-	if _, err := o.Session(t.Context(), session); !errors.Is(err, access.ErrUnknown) {
+	if _, err := o.AuthenticateSession(t.Context(), session); !errors.Is(err, access.ErrUnauthenticated) {
 		t.Error("the session from before goes on:", err)
 	}
-	o.refused(access.ErrDenied, access.SignIn{Login: "chi", Password: password})
-	o.refused(access.ErrUnknown, access.SignIn{Login: "chi", Password: "another password"})
+	o.refused(access.ErrDenied, access.Credentials{Login: "chi", Password: password})
+	o.refused(access.ErrUnauthenticated, access.Credentials{Login: "chi", Password: "another password"})
 }
 
 // Whoever can sign in may have another password. Their second factor stays, and so does what
@@ -155,36 +155,36 @@ func TestAPostBringsASecondFactor(t *testing.T) {
 func TestAPasswordIsChanged(t *testing.T) {
 	o := newOffice(t)
 	an := access.Identity{District: "ward", Officer: "an"}
-	if _, err := o.Password(t.Context(), an); !errors.Is(err, access.ErrUnknown) {
+	if _, err := o.PasswordInfo(t.Context(), an); !errors.Is(err, access.ErrUnauthenticated) {
 		t.Error("a password that nobody set:", err)
 	}
 	factor := o.accept("an", "its code")
-	if has, err := o.Password(t.Context(), an); err != nil || has.By != gam || !has.Since.Equal(o.now()) {
+	if has, err := o.PasswordInfo(t.Context(), an); err != nil || has.By != gam || !has.Since.Equal(o.now()) {
 		t.Errorf("set by %+v, %v", has, err)
 	}
-	session, _, err := o.Admit(t.Context(), "ward", "an")
+	session, _, err := o.StartSession(t.Context(), "ward", "an")
 	must(t, err)
 	token, _, err := o.NewToken(t.Context(), "ward", "an", day)
 	must(t, err)
 	const another = "chín con trâu vàng"
-	for why, in := range map[string]access.SignIn{"no code": {Password: password}, "wrong": {Password: another, Code: access.Code(factor, o.now())}} {
+	for why, in := range map[string]access.Credentials{"no code": {Password: password}, "wrong": {Password: another, Code: access.Code(factor, o.now())}} {
 		if err := o.ChangePassword(t.Context(), an, in, another); !errors.Is(err, engine.ErrInvalid) {
 			t.Errorf("%s: %v", why, err)
 		}
 	}
-	must(t, o.ChangePassword(t.Context(), an, access.SignIn{Password: password, Code: access.Code(factor, o.now())}, another))
-	if _, err := o.Session(t.Context(), session); !errors.Is(err, access.ErrUnknown) {
+	must(t, o.ChangePassword(t.Context(), an, access.Credentials{Password: password, Code: access.Code(factor, o.now())}, another))
+	if _, err := o.AuthenticateSession(t.Context(), session); !errors.Is(err, access.ErrUnauthenticated) {
 		t.Error("signed in with the password before:", err)
 	}
 	must(t, o.engine.Advance(t.Context(), o.now().Add(time.Minute)))
-	o.refused(access.ErrUnknown, access.SignIn{Login: "an", Password: password, Code: access.Code(factor, o.now())})
-	if _, _, err := o.SignIn(t.Context(), access.SignIn{Login: "an", Password: another, Code: access.Code(factor, o.now())}); err != nil {
+	o.refused(access.ErrUnauthenticated, access.Credentials{Login: "an", Password: password, Code: access.Code(factor, o.now())})
+	if _, _, err := o.SignIn(t.Context(), access.Credentials{Login: "an", Password: another, Code: access.Code(factor, o.now())}); err != nil {
 		t.Error(err)
 	}
-	if has, err := o.Password(t.Context(), an); err != nil || has.By.Officer != "" {
+	if has, err := o.PasswordInfo(t.Context(), an); err != nil || has.By.Officer != "" {
 		t.Errorf("changed by %+v, %v", has, err)
 	}
-	if _, err := o.Token(t.Context(), token); err != nil {
+	if _, err := o.AuthenticateToken(t.Context(), token); err != nil {
 		t.Error("a program stands still:", err)
 	}
 	o.accept("an", "its code")
@@ -194,32 +194,32 @@ func TestAPasswordIsChanged(t *testing.T) {
 func TestGuessingIsSlowedDown(t *testing.T) {
 	o := newOffice(t)
 	o.accept("binh", "")
-	wrong := access.SignIn{Login: "binh", Password: "wrong", From: "192.0.2.1"}
+	wrong := access.Credentials{Login: "binh", Password: "wrong", Address: "192.0.2.1"}
 	for range 5 {
-		o.refused(access.ErrUnknown, wrong)
+		o.refused(access.ErrUnauthenticated, wrong)
 	}
-	o.refused(access.ErrGuessing, wrong)
+	o.refused(access.ErrTooManyAttempts, wrong)
 	right := wrong
 	right.Password = password
-	o.refused(access.ErrGuessing, right)
-	right.From = "192.0.2.2"
+	o.refused(access.ErrTooManyAttempts, right)
+	right.Address = "192.0.2.2"
 	if _, _, err := o.SignIn(t.Context(), right); err != nil {
 		t.Error("a stranger keeps an officer out:", err)
 	}
-	nobody := access.SignIn{Login: "nobody", Password: "wrong", From: "192.0.2.3"}
+	nobody := access.Credentials{Login: "nobody", Password: "wrong", Address: "192.0.2.3"}
 	for range 5 {
-		o.refused(access.ErrUnknown, nobody)
+		o.refused(access.ErrUnauthenticated, nobody)
 	}
-	o.refused(access.ErrGuessing, nobody) // which tells nothing of who is there
-	for i := range 6 {                    // from as many addresses of one network
-		nobody.Login, nobody.From = "nobody else", fmt.Sprintf("2001:db8::%d", i)
+	o.refused(access.ErrTooManyAttempts, nobody) // which tells nothing of who is there
+	for i := range 6 {                           // from as many addresses of one network
+		nobody.Login, nobody.Address = "nobody else", fmt.Sprintf("2001:db8::%d", i)
 		if i < 5 {
-			o.refused(access.ErrUnknown, nobody)
+			o.refused(access.ErrUnauthenticated, nobody)
 		}
 	}
-	o.refused(access.ErrGuessing, nobody)
+	o.refused(access.ErrTooManyAttempts, nobody)
 	must(t, o.engine.Advance(t.Context(), o.now().Add(time.Minute)))
-	right.From = wrong.From
+	right.Address = wrong.Address
 	if _, _, err := o.SignIn(t.Context(), right); err != nil {
 		t.Error("after a minute:", err)
 	}

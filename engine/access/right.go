@@ -42,12 +42,12 @@ const (
 	PasswordReset    Operation = "password.reset"
 )
 
-// Reach is how far a right goes, the shortest first.
-type Reach uint8
+// Scope is how far a right goes, the shortest first.
+type Scope uint8
 
 // The reaches.
 const (
-	Nothing      Reach = iota
+	Nothing      Scope = iota
 	Own                // what is theirs: their work, their tokens
 	Units              // what is of their units: cases that these have or had; people whom a head leads
 	District           // all of the district in which they are what the column says
@@ -56,22 +56,22 @@ const (
 	Everywhere         // it concerns no district
 )
 
-// Row says who may do one operation: officers who do the work of a district, heads of
+// Right says who may do one operation: officers who do the work of a district, heads of
 // its units, and those who have the role "auditor" or "administrator" there. Somebody
 // who is several of these may do what any of them may.
-type Row struct {
+type Right struct {
 	Operation Operation
-	Says      i18n.Text
-	Officer   Reach
-	Head      Reach
-	Auditor   Reach
+	Title     i18n.Text
+	Officer   Scope
+	Head      Scope
+	Auditor   Scope
 	// Administrator keeps the register and lets people in; they see no cases.
-	Administrator Reach
+	Administrator Scope
 }
 
 // Rights is the whole answer to who may do what. Where somebody is none of the four
 // they may do nothing but what reaches everywhere.
-var Rights = []Row{
+var Rights = []Right{
 	{ProcedureShow, say("Xem thủ tục, phiên bản, nơi áp dụng", "See procedures, their versions, and where they run"), Everywhere, Everywhere, Everywhere, Everywhere},
 	{ProcedureLint, say("Kiểm tra tệp thủ tục", "Check the file of a procedure"), Everywhere, Everywhere, Everywhere, Everywhere},
 	{ProcedurePublish, say("Công bố thủ tục cho mọi địa phương", "Publish a procedure for all districts"), Nothing, Nothing, Nothing, AllDistricts},
@@ -98,32 +98,32 @@ var Rights = []Row{
 	{PasswordReset, say("Cấp liên kết đặt mật khẩu", "Give out a link to set a password"), Nothing, Nothing, Nothing, District},
 }
 
-// Of is what an operation is asked about.
-type Of struct {
+// Target is what an operation is asked about.
+type Target struct {
 	District string // "" for all there are
 	Officer  string // whose work or token it is; "" whoever asks
 }
 
 // row is the line of an operation; nil for one that there is not.
-func row(op Operation) *Row {
-	i := slices.IndexFunc(Rights, func(r Row) bool { return r.Operation == op })
+func row(op Operation) *Right {
+	i := slices.IndexFunc(Rights, func(r Right) bool { return r.Operation == op })
 	if i < 0 {
 		return nil
 	}
 	return &Rights[i]
 }
 
-// May returns nil when somebody may do an operation, and else an ErrDenied that says
+// Authorise returns nil when somebody may do an operation, and else an ErrDenied that says
 // why not. It lets a move through to the engine, which decides it, and whoever may read
 // some cases in full: [Access.Personal] says whether it is this one.
-func (a *Access) May(ctx context.Context, who Identity, op Operation, of Of) error {
+func (a *Access) Authorise(ctx context.Context, who Identity, op Operation, of Target) error {
 	r := row(op)
 	switch {
 	case who.Officer == "":
 		return unknown()
 	case r == nil:
 		return denied(i18n.Text{VI: string(op), EN: string(op)})
-	case (op == TokenNew || op == PasswordReset) && who.Door == engine.WithToken: // it would outlast its own end
+	case (op == TokenNew || op == PasswordReset) && who.Channel == engine.WithToken: // it would outlast its own end
 		return &engine.Error{Kind: ErrDenied, Message: say("khóa truy cập không cấp được khóa hay liên kết đặt mật khẩu; hãy đăng nhập", "a token gives out no token and no link to set a password; sign in")}
 	case r.Officer == Everywhere:
 		return nil
@@ -140,13 +140,13 @@ func (a *Access) May(ctx context.Context, who Identity, op Operation, of Of) err
 	}
 	allowed, err := a.allowed(ctx, who, r, of.Officer, districts)
 	if err == nil && len(allowed) < len(districts) {
-		err = denied(r.Says)
+		err = denied(r.Title)
 	}
 	return err
 }
 
 // allowed are those of some districts in which somebody has the right of a row.
-func (a *Access) allowed(ctx context.Context, who Identity, r *Row, officer string, districts []string) ([]string, error) {
+func (a *Access) allowed(ctx context.Context, who Identity, r *Right, officer string, districts []string) ([]string, error) {
 	h, err := a.home(ctx, who)
 	if err != nil {
 		return nil, err
@@ -164,16 +164,16 @@ func (a *Access) allowed(ctx context.Context, who Identity, r *Row, officer stri
 	return all, nil
 }
 
-// Personal reports whether somebody may see what lies beside the journal of a case:
+// CanReadPersonal reports whether somebody may see what lies beside the journal of a case:
 // personal values, reasons and papers.
-func (a *Access) Personal(ctx context.Context, who Identity, district, id string) (bool, error) {
-	return a.Reader(who)(ctx, district, id)
+func (a *Access) CanReadPersonal(ctx context.Context, who Identity, district, id string) (bool, error) {
+	return a.PersonalChecker(who)(ctx, district, id)
 }
 
-// Reader is Personal for one person and one question, as [engine.Query] takes it: it looks
+// PersonalChecker is Personal for one person and one question, as [engine.Query] takes it: it looks
 // their posts up once, however many cases there are.
-func (a *Access) Reader(who Identity) func(ctx context.Context, district, id string) (bool, error) {
-	reaches := map[string]Reach{}
+func (a *Access) PersonalChecker(who Identity) func(ctx context.Context, district, id string) (bool, error) {
+	reaches := map[string]Scope{}
 	return func(ctx context.Context, district, id string) (bool, error) {
 		reach, known := reaches[district]
 		if !known {
@@ -195,8 +195,8 @@ func (a *Access) Reader(who Identity) func(ctx context.Context, district, id str
 	}
 }
 
-// Districts lists those in which somebody may do an operation.
-func (a *Access) Districts(ctx context.Context, who Identity, op Operation) ([]string, error) {
+// AllowedDistricts lists those in which somebody may do an operation.
+func (a *Access) AllowedDistricts(ctx context.Context, who Identity, op Operation) ([]string, error) {
 	all, err := a.engine.Districts(ctx)
 	if r := row(op); err == nil && r != nil && who.Officer != "" {
 		return a.allowed(ctx, who, r, "", all)
@@ -277,11 +277,11 @@ func (a *Access) ward(ctx context.Context, district string) (string, *organisati
 }
 
 // reach is how far the post reaches by a row.
-func (p *post) reach(r *Row) Reach {
+func (p *post) reach(r *Right) Scope {
 	reach := Nothing
 	for _, c := range []struct {
 		is    bool
-		reach Reach
+		reach Scope
 	}{{p.officer, r.Officer}, {p.head, r.Head}, {p.auditor, r.Auditor}, {p.administrator, r.Administrator}} {
 		if c.is {
 			reach = max(reach, c.reach)
@@ -291,7 +291,7 @@ func (p *post) reach(r *Row) Reach {
 }
 
 // allows reports whether the post gives the right of a row, about an officer.
-func (p *post) allows(r *Row, officer string) bool {
+func (p *post) allows(r *Right, officer string) bool {
 	reach := p.reach(r)
 	own := p.org != nil && (officer == "" || officer == p.who)
 	return reach >= District || reach >= Own && own || reach == Units && p.leads(officer)

@@ -15,8 +15,8 @@ const day = 24 * time.Hour
 // unknown wants one answer, whatever is wrong with a secret.
 func (o *office) unknown(why, secret string) {
 	o.Helper()
-	who, err := o.Token(o.Context(), secret)
-	if !errors.Is(err, access.ErrUnknown) || who.Officer != "" {
+	who, err := o.AuthenticateToken(o.Context(), secret)
+	if !errors.Is(err, access.ErrUnauthenticated) || who.Officer != "" {
 		o.Errorf("%s: %+v, %v", why, who, err)
 	}
 }
@@ -25,8 +25,8 @@ func TestATokenIsGoodUntilItEnds(t *testing.T) {
 	o := newOffice(t)
 	secret, made, err := o.NewToken(t.Context(), "ward", "binh", 90*day)
 	must(t, err)
-	who, err := o.Token(t.Context(), secret)
-	if want := (access.Identity{District: "ward", Officer: "binh", Door: engine.WithToken}); err != nil || who != want {
+	who, err := o.AuthenticateToken(t.Context(), secret)
+	if want := (access.Identity{District: "ward", Officer: "binh", Channel: engine.WithToken}); err != nil || who != want {
 		t.Fatalf("%+v, %v", who, err)
 	}
 	if kept, err := o.Tokens(t.Context(), "ward"); err != nil || len(kept) != 1 || kept[0] != made || strings.Contains(secret, made.ID) {
@@ -36,11 +36,11 @@ func TestATokenIsGoodUntilItEnds(t *testing.T) {
 		o.unknown("another secret", s)
 	}
 
-	must(t, o.engine.Advance(t.Context(), made.Until.Add(-time.Second)))
-	if _, err := o.Token(t.Context(), secret); err != nil {
+	must(t, o.engine.Advance(t.Context(), made.Expires.Add(-time.Second)))
+	if _, err := o.AuthenticateToken(t.Context(), secret); err != nil {
 		t.Error("it ended too early:", err)
 	}
-	must(t, o.engine.Advance(t.Context(), made.Until))
+	must(t, o.engine.Advance(t.Context(), made.Expires))
 	o.unknown("expired", secret)
 	if kept, err := o.Tokens(t.Context(), "ward"); err != nil || len(kept) != 0 {
 		t.Errorf("expired tokens are listed: %+v, %v", kept, err)
@@ -55,12 +55,12 @@ func TestATokenEndsWithItsOfficersPostOrWhenRevoked(t *testing.T) {
 	must(t, err)
 	other, err := access.New(o.engine, access.Config{}) // of another node
 	must(t, err)
-	if err := other.Revoke(t.Context(), "province", made.ID); !errors.Is(err, engine.ErrNotFound) {
+	if err := other.RevokeToken(t.Context(), "province", made.ID); !errors.Is(err, engine.ErrNotFound) {
 		t.Error("revoked from another district:", err)
 	}
-	must(t, other.Revoke(t.Context(), "ward", made.ID))
+	must(t, other.RevokeToken(t.Context(), "ward", made.ID))
 	o.unknown("revoked", binh)
-	if _, err := o.Token(t.Context(), chi); err != nil {
+	if _, err := o.AuthenticateToken(t.Context(), chi); err != nil {
 		t.Error("revoked with another:", err)
 	}
 	o.load(replaced(ward, "chi: [checker], ", ""))

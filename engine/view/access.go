@@ -20,23 +20,23 @@ type Tokens struct {
 // Token lets a program ask and act as an officer. Secret is what the program sends, told
 // once: when the token is made.
 type Token struct {
-	ID       string    `json:"id"`
-	District string    `json:"district"`
-	Place    string    `json:"district_title"`
-	Officer  string    `json:"officer"`
-	Name     string    `json:"name"`
-	Made     time.Time `json:"made"`
-	Until    time.Time `json:"until"`
-	Secret   string    `json:"secret,omitempty"`
+	ID            string    `json:"id"`
+	District      string    `json:"district"`
+	DistrictTitle string    `json:"district_title"`
+	Officer       string    `json:"officer"`
+	Name          string    `json:"name"`
+	Made          time.Time `json:"made"`
+	Until         time.Time `json:"until"`
+	Secret        string    `json:"secret,omitempty"`
 }
 
-// NewToken shows a token.
-func NewToken(ctx context.Context, eng *engine.Engine, lang i18n.Lang, t access.Token) (Token, error) {
+// ShowToken shows a token.
+func ShowToken(ctx context.Context, eng *engine.Engine, lang i18n.Lang, t access.Token) (Token, error) {
 	names, err := eng.Names(ctx, t.District)
 	if err != nil {
 		return Token{}, err
 	}
-	return Token{ID: t.ID, District: t.District, Place: names.District.In(lang), Officer: t.Officer, Name: names.Officer(t.Officer), Made: t.Made, Until: t.Until}, nil
+	return Token{ID: t.ID, District: t.District, DistrictTitle: names.District.In(lang), Officer: t.Officer, Name: names.Officer(t.Officer), Made: t.Created, Until: t.Expires}, nil
 }
 
 // ShowTokens lists the tokens of a district, or of all for "", that are good.
@@ -47,7 +47,7 @@ func ShowTokens(ctx context.Context, eng *engine.Engine, lang i18n.Lang, a *acce
 		return v, err
 	}
 	for _, t := range all {
-		x, err := NewToken(ctx, eng, lang, t)
+		x, err := ShowToken(ctx, eng, lang, t)
 		if err != nil {
 			return v, err
 		}
@@ -68,7 +68,7 @@ func (v Tokens) Text(lang i18n.Lang) string {
 	}
 	rows := Table{{p.Say("Mã", "ID"), p.Say("Công chức", "Officer"), p.Say("Địa phương", "District"), p.Say("Cấp ngày", "Made"), p.Say("Dùng đến", "Until")}}
 	for _, t := range v.Tokens {
-		rows.Row(t.ID, t.Name, t.Place, local(t.Made, Home), local(t.Until, Home))
+		rows.Row(t.ID, t.Name, t.DistrictTitle, local(t.Made, DefaultOffset), local(t.Until, DefaultOffset))
 	}
 	p.Table("", len(rows[0]), rows...)
 	return p.String()
@@ -113,7 +113,7 @@ type Right struct {
 }
 
 // reaches are the names of reaches in documents, and their words.
-var reaches = map[access.Reach]struct {
+var reaches = map[access.Scope]struct {
 	name string
 	says i18n.Text
 }{
@@ -126,12 +126,12 @@ var reaches = map[access.Reach]struct {
 	access.Everywhere:   {"everywhere", i18n.Text{VI: "có", EN: "yes"}},
 }
 
-// ShowRights shows the table by which the server lets people ask and act.
-func ShowRights(lang i18n.Lang) Rights {
+// NewRights shows the table by which the server lets people ask and act.
+func NewRights(lang i18n.Lang) Rights {
 	v := Rights{Rights: []Right{}}
 	for _, r := range access.Rights {
 		v.Rights = append(v.Rights, Right{
-			Operation: string(r.Operation), Title: r.Says.In(lang), Officer: reaches[r.Officer].name, Head: reaches[r.Head].name,
+			Operation: string(r.Operation), Title: r.Title.In(lang), Officer: reaches[r.Officer].name, Head: reaches[r.Head].name,
 			Auditor: reaches[r.Auditor].name, Administrator: reaches[r.Administrator].name,
 		})
 	}
@@ -171,9 +171,9 @@ type PersonalValue struct {
 	Value string `json:"value"`
 }
 
-// ShowPersonal asks the engine for the personal values of a case. Whether the reader may
+// ShowPersonalValues asks the engine for the personal values of a case. Whether the reader may
 // see them is for the caller to ask.
-func ShowPersonal(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district, id string) (v PersonalValues, err error) {
+func ShowPersonalValues(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district, id string) (v PersonalValues, err error) {
 	c, err := eng.Case(ctx, district, id)
 	if err != nil {
 		return v, err

@@ -10,8 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Home is Viet Nam's offset, for instants that say none before a district is known.
-const Home = calendar.Offset(7 * 60)
+// DefaultOffset is Viet Nam's offset, for instants that say none before a district is known.
+const DefaultOffset = calendar.Offset(7 * 60)
 
 // AsOf says what an answer rests on: how things stood at an instant, as the logs of the
 // districts tell it up to these positions.
@@ -44,14 +44,14 @@ func (a AsOf) Text(lang i18n.Lang) string {
 	if n := len(a.Positions); n != 1 {
 		logs = fmt.Sprintf(p.Say("nhật ký của %d địa phương, %d mục", "logs of %d districts, %d entries"), n, last)
 	}
-	p.Line("%s %s (%s)", p.Say("Tính đến", "As of"), until(a.At.Add(calendar.Tick).Truncate(time.Minute), Home), logs)
+	p.Line("%s %s (%s)", p.Say("Tính đến", "As of"), until(a.At.Add(calendar.Tick).Truncate(time.Minute), DefaultOffset), logs)
 	if a.ForAudit {
 		p.Line(p.Say("Bản sao để kiểm tra: không kèm dữ liệu cá nhân, lý do, ghi chú, giấy tờ.", "A copy for an audit: personal values, reasons, notes and documents were left out."))
 	}
 	return p.String()
 }
 
-// Moment reads an instant or a date, whose end it then is, as people type them.
-func Moment(s string, at calendar.Offset) (time.Time, error) {
+// ParseAsOf reads an instant or a date, whose end it then is, as people type them.
+func ParseAsOf(s string, at calendar.Offset) (time.Time, error) {
 	return bound(s, at, 24*time.Hour-calendar.Tick)
 }

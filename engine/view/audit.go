@@ -13,11 +13,11 @@ import (
 	"github.com/motcua/motcua/engine/replay"
 )
 
-// Verdict is what an audit found: all sound, or the first thing that is not.
-type Verdict struct{ replay.Verdict }
+// Audit is what an audit found: all sound, or the first thing that is not.
+type Audit struct{ replay.Verdict }
 
 // Text says it in a line.
-func (v Verdict) Text(lang i18n.Lang) string {
+func (v Audit) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	b, says := v.FirstDiscrepancy, ""
 	if b != nil {
@@ -29,7 +29,7 @@ func (v Verdict) Text(lang i18n.Lang) string {
 			provided(v.MissingPapers > 0, ", "+p.Count(int(v.MissingPapers), "giấy tờ không có tệp ở đây", "document whose file is not here", "documents whose files are not here"))+
 				provided(v.Erased > 0, ", "+p.Count(int(v.Erased), "dữ liệu cá nhân đã xóa", "personal value erased", "personal values erased"))+
 				provided(v.Withheld > 0, ", "+p.Count(int(v.Withheld), "dữ liệu cá nhân không có trong bản sao này", "personal value left out of this copy", "personal values left out of this copy")))
-		p.Line("%s: %s", p.Say("Dấu đối chiếu", "Fingerprint"), Spoken(v.Fingerprint))
+		p.Line("%s: %s", p.Say("Dấu đối chiếu", "Fingerprint"), ShortFingerprint(v.Fingerprint))
 		if m := v.FirstMissingPaper; m != nil {
 			p.Line(p.Say("Giấy tờ đầu tiên không có tệp: hồ sơ %s, mục %d: %s", "The first document without a file: case %s, entry %d: %s"), m.Number, m.Seq, m.Message.In(lang))
 		}
@@ -48,16 +48,16 @@ func (v Verdict) Text(lang i18n.Lang) string {
 	return p.String()
 }
 
-// CaseVerdict is what an audit of one case found.
-type CaseVerdict struct {
-	Verdict
+// CaseAudit is what an audit of one case found.
+type CaseAudit struct {
+	Audit
 	// Hashes are those of its entries, in hex and in their order. Each binds all before it.
 	Hashes []string `json:"hashes"`
 }
 
-// AuditCase audits a case.
-func AuditCase(ctx context.Context, eng *engine.Engine, district, id string) (v CaseVerdict, err error) {
-	if v.Verdict.Verdict, err = eng.AuditCase(ctx, district, id); err != nil {
+// ShowCaseAudit audits a case.
+func ShowCaseAudit(ctx context.Context, eng *engine.Engine, district, id string) (v CaseAudit, err error) {
+	if v.Audit.Verdict, err = eng.AuditCase(ctx, district, id); err != nil {
 		return v, err
 	}
 	hashes, err := eng.EntryHashes(ctx, district, id)
@@ -67,9 +67,9 @@ func AuditCase(ctx context.Context, eng *engine.Engine, district, id string) (v 
 	return v, err
 }
 
-// Spoken is the beginning of a fingerprint in groups that can be read out over the
+// ShortFingerprint is the beginning of a fingerprint in groups that can be read out over the
 // telephone: 80 bits, which nobody meets by chance or by trying.
-func Spoken(fingerprint string) string {
+func ShortFingerprint(fingerprint string) string {
 	var groups []string
 	for i := 0; i+4 <= min(20, len(fingerprint)); i += 4 {
 		groups = append(groups, fingerprint[i:i+4])
@@ -89,8 +89,8 @@ type Backup struct {
 	Documents int64     `json:"documents"`         // that were copied, and not there already
 }
 
-// ShowBackup shows a copy that lies somewhere.
-func ShowBackup(to string, c engine.BackupResult) Backup {
+// NewBackup shows a copy that lies somewhere.
+func NewBackup(to string, c engine.BackupResult) Backup {
 	return Backup{To: to, At: c.At, ForAudit: c.ForAudit, Districts: c.Districts, Cases: c.Cases, Entries: c.Entries, Missing: c.Missing, Documents: c.Papers}
 }
 
@@ -98,7 +98,7 @@ func ShowBackup(to string, c engine.BackupResult) Backup {
 func (c Backup) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line(p.Say("%s: %s, %s, như lúc %s%s; đã đọc lại.", "%s: %s, %s, as of %s%s; read back."), c.To, p.Cases(int(c.Cases)),
-		p.Count(int(c.Entries), "mục nhật ký", "entry", "entries"), until(c.At.Add(calendar.Tick).Truncate(time.Minute), Home),
+		p.Count(int(c.Entries), "mục nhật ký", "entry", "entries"), until(c.At.Add(calendar.Tick).Truncate(time.Minute), DefaultOffset),
 		provided(c.ForAudit, p.Say("; không kèm dữ liệu cá nhân, giấy tờ, khóa bí mật", "; without personal values, papers and secrets")))
 	if c.Missing > 0 {
 		p.Line(p.Say("Bản sao thiếu %s: không có tệp trong thư mục giấy tờ (--papers).", "The copy lacks %s: no file in the folder of papers (--papers)."), p.Count(int(c.Missing), "giấy tờ", "document", "documents"))

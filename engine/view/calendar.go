@@ -12,9 +12,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Between is the working time between two instants: the open minutes in [From,
+// WorkingTime is the working time between two instants: the open minutes in [From,
 // To), and the open days after the date of From, up to that of To.
-type Between struct {
+type WorkingTime struct {
 	From        time.Time `json:"from"`
 	To          time.Time `json:"to"`
 	OpenMinutes int64     `json:"open_minutes"` // whole ones
@@ -24,12 +24,12 @@ type Between struct {
 	Provisional bool      `json:"provisional"`
 }
 
-// NewBetween counts between two instants as people type them.
-func NewBetween(c *calendar.Calendar, from, to string) (b Between, err error) {
-	if b.From, err = Instant(from, c.Offset()); err != nil {
+// NewWorkingTime counts between two instants as people type them.
+func NewWorkingTime(c *calendar.Calendar, from, to string) (b WorkingTime, err error) {
+	if b.From, err = ParseInstant(from, c.Offset()); err != nil {
 		return b, err
 	}
-	if b.To, err = Instant(to, c.Offset()); err != nil {
+	if b.To, err = ParseInstant(to, c.Offset()); err != nil {
 		return b, err
 	}
 	if b.To.Before(b.From) {
@@ -53,7 +53,7 @@ func NewBetween(c *calendar.Calendar, from, to string) (b Between, err error) {
 }
 
 // Text says it for scripts, too: a name, a colon and a number.
-func (b Between) Text(lang i18n.Lang) string {
+func (b WorkingTime) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line("open_minutes: %d\nopen_days: %d", b.OpenMinutes, b.OpenDays)
 	p.Line(p.Say("Lịch: %s", "Calendar: %s"), b.Calendar)
@@ -71,8 +71,8 @@ type Due struct {
 	Proof   *calendar.Proof `json:"proof"`
 }
 
-// NewDue shows a proof.
-func NewDue(p calendar.Proof) Due { return Due{Due: p.Due, Expires: p.Expires, Proof: &p} }
+// newDue shows a proof.
+func newDue(p calendar.Proof) Due { return Due{Due: p.Due, Expires: p.Expires, Proof: &p} }
 
 // Text is the proof, day by day.
 func (d Due) Text(lang i18n.Lang) string { return d.Proof.Text(lang) }

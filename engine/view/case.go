@@ -66,8 +66,8 @@ type Holder struct {
 	Back   *time.Time `json:"back"`
 }
 
-// NewCase shows a case in one language.
-func NewCase(c *engine.Case, lang i18n.Lang) Case {
+// newCase shows a case in one language.
+func newCase(c *engine.Case, lang i18n.Lang) Case {
 	v := Case{
 		Number: c.Number, ID: c.ID, Procedure: c.Procedure, Version: c.Version, Title: c.Title.In(lang), District: c.District, DistrictTitle: c.DistrictTitle.In(lang),
 		State: c.State, StateTitle: c.StateTitle.In(lang), Outcome: orNull(c.Outcome), Ended: moment(c.Ended), Duty: orNull(c.Duty.In(lang)),
@@ -173,8 +173,8 @@ func (c *Case) glance(p *Printer) (rows [][]string) {
 	return rows
 }
 
-// CaseInFull is a case with everything about it.
-type CaseInFull struct {
+// CaseDetail is a case with everything about it.
+type CaseDetail struct {
 	Case
 	Identity   string      `json:"identity"`
 	Applicant  string      `json:"applicant,omitempty"` // left out for those who may not read it
@@ -185,11 +185,11 @@ type CaseInFull struct {
 	Followers  []string    `json:"followers"`
 	// Numbers are what people call the cases that it follows and that follow it, by id.
 	Numbers  map[string]string `json:"numbers"`
-	Next     []Next            `json:"next"`
+	Next     []Option          `json:"next"`
 	Findings []Finding         `json:"findings"`
-	Circles  []Circle          `json:"circles"` // papers it lacks that its applicant cannot get
+	Cycles   []DependencyCycle `json:"circles"` // papers it lacks that its applicant cannot get
 	Journal  []Entry           `json:"journal"`
-	Lists    []Said            `json:"lists"` // what they said of a watched dossier, day by day; its findings cite them
+	Lists    []ListRow         `json:"lists"` // what they said of a watched dossier, day by day; its findings cite them
 	AsOf     AsOf              `json:"as_of"`
 	// Holders are those who had it, in the order in which they first did. Their times add
 	// up to Time.
@@ -244,7 +244,7 @@ type Child struct {
 
 // ShowCase asks the engine for everything about a case that a person may know, "" for
 // who keeps the store. An empty district is looked for.
-func ShowCase(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district, id, person string) (v CaseInFull, err error) {
+func ShowCase(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district, id, person string) (v CaseDetail, err error) {
 	if district == "" {
 		if district, err = eng.DistrictOf(ctx, "", id); err != nil {
 			return v, err
@@ -254,17 +254,17 @@ func ShowCase(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district,
 	if err != nil {
 		return v, err
 	}
-	v = CaseInFull{Case: NewCase(&c, lang), Identity: c.Identity, Recognised: c.Recognised, Clocks: []Clock{}, Documents: []CasePaper{}, Children: []Child{}, Next: []Next{}, Findings: []Finding{}, Journal: []Entry{}, Lists: []Said{}, Holders: []HolderTime{}}
+	v = CaseDetail{Case: newCase(&c, lang), Identity: c.Identity, Recognised: c.Recognised, Clocks: []Clock{}, Documents: []CasePaper{}, Children: []Child{}, Next: []Option{}, Findings: []Finding{}, Journal: []Entry{}, Lists: []ListRow{}, Holders: []HolderTime{}}
 	if v.AsOf, err = newAsOf(ctx, eng, c.District); err != nil {
 		return v, err
 	}
 	if c.Watched != nil {
-		v.Followers, v.Numbers, v.Circles = []string{}, map[string]string{}, []Circle{}
+		v.Followers, v.Numbers, v.Cycles = []string{}, map[string]string{}, []DependencyCycle{}
 		for _, s := range c.Watched.Seen {
-			v.Lists = append(v.Lists, Said{s.Day, s.Unit, s.Officer, s.Status, s.Due})
+			v.Lists = append(v.Lists, ListRow{s.Day, s.Unit, s.Officer, s.Status, s.Due})
 		}
 		for _, s := range c.Watched.Signs {
-			f := NewFinding(&engine.Finding{Finding: s.Finding, ID: s.ID, Title: s.Title, Severity: s.Severity, Message: Evidence(s)}, lang, nil)
+			f := newFinding(&engine.Finding{Finding: s.Finding, ID: s.ID, Title: s.Title, Severity: s.Severity, Message: Evidence(s)}, lang, nil)
 			v.Findings = append(v.Findings, f)
 		}
 		v.AsOf, err = newAsOf(ctx, eng, c.District)
@@ -279,7 +279,7 @@ func ShowCase(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district,
 	if v.Documents, err = papersOf(ctx, eng, lang, c.District, c.ID); err != nil {
 		return v, err
 	}
-	n, err := NamesOf(ctx, eng, &c)
+	n, err := FetchNames(ctx, eng, &c)
 	if err != nil {
 		return v, err
 	}
@@ -297,7 +297,7 @@ func ShowCase(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district,
 			return v, err
 		}
 		v.Children = append(v.Children, Child{
-			Number: partNumber(&c, i), ID: ch.ID, Name: ch.Name, Procedure: ch.Procedure, Title: n.Words.Children[ch.Procedure].Title.In(lang),
+			Number: partNumber(&c, i), ID: ch.ID, Name: ch.Name, Procedure: ch.Procedure, Title: n.Labels.Children[ch.Procedure].Title.In(lang),
 			District: ch.District, DistrictTitle: place.District.In(lang), State: orNull(ch.EndState), Outcome: orNull(ch.Outcome), Vacant: vacant,
 		})
 	}
@@ -336,18 +336,18 @@ func ShowCase(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district,
 	if err != nil {
 		return v, err
 	}
-	v.Circles = NewCircles(c.Procedure, c.Title, circles, lang)
+	v.Cycles = newDependencyCycles(c.Procedure, c.Title, circles, lang)
 	if v.Journal, err = n.journal(ctx, eng, &c, lang, person); err != nil {
 		return v, err
 	}
 	for i := range found {
-		v.Findings = append(v.Findings, NewFinding(&found[i], lang, v.Journal))
+		v.Findings = append(v.Findings, newFinding(&found[i], lang, v.Journal))
 	}
 	return v, nil
 }
 
 // Text answers at a glance, then tells the whole story.
-func (c CaseInFull) Text(lang i18n.Lang) string {
+func (c CaseDetail) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	if c.Watched != nil {
 		c.watched(&p)
@@ -372,8 +372,8 @@ func (c CaseInFull) Text(lang i18n.Lang) string {
 	p.Table("  ", 2, rows...)
 	c.found(&p, false, "Dấu hiệu cần kiểm tra:", "Found (to be explained, not a verdict):")
 	c.found(&p, true, "Biểu dương:", "Well done:")
-	for _, x := range c.Circles {
-		p.Line("%s %s: %s", p.Say("Người nộp không thể có", "The applicant cannot get"), x.DocumentTitle, x.Says)
+	for _, x := range c.Cycles {
+		p.Line("%s %s: %s", p.Say("Người nộp không thể có", "The applicant cannot get"), x.DocumentTitle, x.Message)
 	}
 	c.times(&p)
 	p.Line("%s", p.Say("Nhật ký:", "Journal:"))
@@ -382,7 +382,7 @@ func (c CaseInFull) Text(lang i18n.Lang) string {
 }
 
 // found lists what was found in the case: praise, or what is to be explained.
-func (c *CaseInFull) found(p *Printer, praise bool, vi, en string) {
+func (c *CaseDetail) found(p *Printer, praise bool, vi, en string) {
 	for _, f := range c.Findings {
 		if (f.Severity == indicator.Praise) != praise {
 			continue
@@ -391,14 +391,14 @@ func (c *CaseInFull) found(p *Printer, praise bool, vi, en string) {
 			p.Line("%s", p.Say(vi, en))
 			vi = "" // once
 		}
-		p.Line("  %s: %s (%s)", f.Title, f.Says, p.entries(f.Entries))
+		p.Line("  %s: %s (%s)", f.Title, f.Message, p.entries(f.Entries))
 		p.answers(&f, "    ", c.Offset)
 	}
 }
 
 // times is the table of who had the case for how long. Minutes are rounded so that those
 // that are shown add up, too.
-func (c *CaseInFull) times(p *Printer) {
+func (c *CaseDetail) times(p *Printer) {
 	if len(c.Holders) == 0 {
 		return
 	}
@@ -412,7 +412,7 @@ func (c *CaseInFull) times(p *Printer) {
 		return time.Duration(n) * time.Minute
 	}
 	row := func(unit, officer string, worked, waited time.Duration) {
-		rows = append(rows, []string{unit, officer, Hours(worked), Hours(waited), Hours(worked + waited)})
+		rows = append(rows, []string{unit, officer, FormatHours(worked), FormatHours(waited), FormatHours(worked + waited)})
 	}
 	var allWorked, allWaited time.Duration
 	for _, h := range c.Holders {
@@ -432,7 +432,7 @@ func (c *CaseInFull) times(p *Printer) {
 // minute is one in microseconds.
 const minute = int64(time.Minute / time.Microsecond)
 
-func (c *CaseInFull) clocks(p *Printer) (rows [][]string) {
+func (c *CaseDetail) clocks(p *Printer) (rows [][]string) {
 	for _, k := range c.Clocks {
 		text := p.Say("đã kết thúc", "stopped")
 		switch {
@@ -459,7 +459,7 @@ func (c *CaseInFull) clocks(p *Printer) (rows [][]string) {
 }
 
 // relatives are the cases that have to do with this one.
-func (c *CaseInFull) relatives(p *Printer) (rows [][]string) {
+func (c *CaseDetail) relatives(p *Printer) (rows [][]string) {
 	if c.Parent != nil {
 		rows = append(rows, []string{p.Say("Hồ sơ mẹ:", "Parent:"), c.Number[:max(0, strings.LastIndex(c.Number, "."))]})
 	}
@@ -498,8 +498,8 @@ func ShowAnswer(ctx context.Context, eng *engine.Engine, lang i18n.Lang, a *engi
 	if err != nil {
 		return Answer{}, err
 	}
-	n, err := NamesOf(ctx, eng, &c)
-	v := Answer{Case: NewCase(&c, lang), Command: a.Command, Replayed: a.Replayed, Entry: NewEntry(&a.Entry, n, lang)}
+	n, err := FetchNames(ctx, eng, &c)
+	v := Answer{Case: newCase(&c, lang), Command: a.Command, Replayed: a.Replayed, Entry: newEntry(&a.Entry, n, lang)}
 	if a.Entry.Kind == casefile.Erased {
 		v.Notice = orNull(i18n.Text{VI: "Bản sao lưu có từ trước vẫn còn dữ liệu này; xóa hoặc thay cả các bản ấy", EN: "Copies made before still have it; delete or replace them, too"}.In(lang))
 	}
@@ -523,11 +523,11 @@ func (a Answer) Text(lang i18n.Lang) string {
 
 // Refusal is a command that was not accepted, and what would be.
 type Refusal struct {
-	Error Refused `json:"error"`
+	Error RefusalDetail `json:"error"`
 }
 
-// Refused says why something is not possible, and what would be.
-type Refused struct {
+// RefusalDetail says why something is not possible, and what would be.
+type RefusalDetail struct {
 	Code    casefile.Code `json:"code"`
 	Reason  string        `json:"reason"`
 	Names   []string      `json:"names,omitempty"`
@@ -535,8 +535,8 @@ type Refused struct {
 	Since   []Entry       `json:"since,omitempty"`   // what changed, if that is why
 }
 
-func newRefused(r *casefile.Refusal, lang i18n.Lang) Refused {
-	return Refused{Code: r.Code, Reason: r.Reason.In(lang), Names: r.Names, Allowed: r.Allowed}
+func newRefused(r *casefile.Refusal, lang i18n.Lang) RefusalDetail {
+	return RefusalDetail{Code: r.Code, Reason: r.Reason.In(lang), Names: r.Names, Allowed: r.Allowed}
 }
 
 // ShowRefusal shows a refusal of the engine. Entries whose procedure cannot be
@@ -548,10 +548,10 @@ func ShowRefusal(ctx context.Context, eng *engine.Engine, lang i18n.Lang, r *eng
 	}
 	n := Names{People: &engine.Names{}}
 	if c, err := eng.Case(ctx, r.District, r.Case); err == nil {
-		n, _ = NamesOf(ctx, eng, &c) // the refusal is what was asked for
+		n, _ = FetchNames(ctx, eng, &c) // the refusal is what was asked for
 	}
 	for i := range r.Since {
-		v.Error.Since = append(v.Error.Since, NewEntry(&r.Since[i], n, lang))
+		v.Error.Since = append(v.Error.Since, newEntry(&r.Since[i], n, lang))
 	}
 	return v
 }

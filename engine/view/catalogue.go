@@ -53,7 +53,7 @@ func (c Catalogue) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	rows := Table{{p.Say("thủ tục", "procedure"), p.Say("mã", "code"), p.Say("tên", "title"), p.Say("phiên bản", "version"), p.Say("địa phương", "districts")}}
 	for _, v := range c.Procedures {
-		rows.Row(v.Procedure, v.Code, Cut(v.Title, 60), fmt.Sprint(v.Version), Number(len(v.Districts)))
+		rows.Row(v.Procedure, v.Code, truncate(v.Title, 60), fmt.Sprint(v.Version), FormatCount(len(v.Districts)))
 	}
 	p.Table("", 3, rows...)
 	return p.String()
@@ -61,38 +61,38 @@ func (c Catalogue) Text(lang i18n.Lang) string {
 
 // Coverage says which districts run which procedures, and how well.
 type Coverage struct {
-	Districts  []string          `json:"districts"`
-	Titles     map[string]string `json:"district_titles"`
-	Procedures []CoveredBy       `json:"procedures"`
-	Common     []string          `json:"common"` // procedures that all districts run in one version
+	Districts  []string            `json:"districts"`
+	Titles     map[string]string   `json:"district_titles"`
+	Procedures []ProcedureCoverage `json:"procedures"`
+	Common     []string            `json:"common"` // procedures that all districts run in one version
 }
 
-// CoveredBy is a procedure with what districts make of it.
-type CoveredBy struct {
-	Procedure string         `json:"procedure"`
-	Title     string         `json:"title"`
-	Districts []DistrictRuns `json:"districts"`
-	Lacking   []string       `json:"lacking"` // districts that do not run it
+// ProcedureCoverage is a procedure with what districts make of it.
+type ProcedureCoverage struct {
+	Procedure string             `json:"procedure"`
+	Title     string             `json:"title"`
+	Districts []DistrictCoverage `json:"districts"`
+	Lacking   []string           `json:"lacking"` // districts that do not run it
 	// Best has the highest share on time of those with enough cases to tell; null
 	// if none has.
 	Best *string `json:"best"`
 }
 
-// DistrictRuns is how a district runs a procedure.
-type DistrictRuns struct {
+// DistrictCoverage is how a district runs a procedure.
+type DistrictCoverage struct {
 	District string              `json:"district"`
 	Version  int                 `json:"version"`
 	Identity string              `json:"identity"`
 	Since    *time.Time          `json:"since"`  // null: from the beginning
 	Within   map[string][]string `json:"within"` // the allowances that it made shorter
-	Worked
+	CaseCounts
 	OnTime *float64 `json:"on_time"` // share of what was settled; null for nothing
 
 	shorter []string // within, for people
 }
 
-// Worked counts cases.
-type Worked struct {
+// CaseCounts counts cases.
+type CaseCounts struct {
 	Cases int64 `json:"cases"`
 	Late  int64 `json:"late"` // in hand, and an office is late
 	// Settled are those that people brought and that were settled under a time limit,
@@ -101,7 +101,7 @@ type Worked struct {
 	SettledLate int64 `json:"settled_late"`
 }
 
-func (w *Worked) share() *float64 {
+func (w *CaseCounts) share() *float64 {
 	if w.Settled == 0 {
 		return nil
 	}
@@ -114,7 +114,7 @@ const enough = 20
 
 // ShowCoverage asks the engine which districts run what.
 func ShowCoverage(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (Coverage, error) {
-	doc := Coverage{Procedures: []CoveredBy{}, Common: []string{}}
+	doc := Coverage{Procedures: []ProcedureCoverage{}, Common: []string{}}
 	var err error
 	if doc.Districts, err = eng.Districts(ctx); err != nil {
 		return doc, err
@@ -131,7 +131,7 @@ func ShowCoverage(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (Cove
 	if err != nil {
 		return doc, err
 	}
-	counts := map[[2]string]Worked{}
+	counts := map[[2]string]CaseCounts{}
 	for _, o := range overviews {
 		for _, g := range o.Groups {
 			n := counts[[2]string{o.District, g.Procedure}]
@@ -141,13 +141,13 @@ func ShowCoverage(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (Cove
 	}
 	for _, v := range all {
 		if len(doc.Procedures) == 0 || doc.Procedures[len(doc.Procedures)-1].Procedure != v.Name {
-			doc.Procedures = append(doc.Procedures, CoveredBy{Procedure: v.Name, Districts: []DistrictRuns{}, Lacking: []string{}})
+			doc.Procedures = append(doc.Procedures, ProcedureCoverage{Procedure: v.Name, Districts: []DistrictCoverage{}, Lacking: []string{}})
 		}
 		p := &doc.Procedures[len(doc.Procedures)-1]
 		p.Title = v.Title.In(lang)
 		for _, r := range v.Runs {
-			x := DistrictRuns{District: r.District, Version: v.Version, Identity: v.Identity, Since: moment(r.Since), Within: map[string][]string{},
-				Worked: counts[[2]string{r.District, v.Name}]}
+			x := DistrictCoverage{District: r.District, Version: v.Version, Identity: v.Identity, Since: moment(r.Since), Within: map[string][]string{},
+				CaseCounts: counts[[2]string{r.District, v.Name}]}
 			x.OnTime = x.share()
 			for _, t := range r.Within {
 				x.Within[t.Name], x.shorter = limits(t.Tightening), append(x.shorter, shorter(t, lang))
@@ -157,19 +157,19 @@ func ShowCoverage(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (Cove
 	}
 	for i := range doc.Procedures {
 		p := &doc.Procedures[i]
-		slices.SortFunc(p.Districts, func(a, b DistrictRuns) int { return strings.Compare(a.District, b.District) })
+		slices.SortFunc(p.Districts, func(a, b DistrictCoverage) int { return strings.Compare(a.District, b.District) })
 		for _, d := range doc.Districts {
-			if !slices.ContainsFunc(p.Districts, func(r DistrictRuns) bool { return r.District == d }) {
+			if !slices.ContainsFunc(p.Districts, func(r DistrictCoverage) bool { return r.District == d }) {
 				p.Lacking = append(p.Lacking, d)
 			}
 		}
-		var best *DistrictRuns
+		var best *DistrictCoverage
 		for j := range p.Districts {
 			if d := &p.Districts[j]; d.Settled >= enough && (best == nil || *d.OnTime > *best.OnTime) {
 				best, p.Best = d, &d.District
 			}
 		}
-		if len(p.Lacking) == 0 && len(doc.Districts) > 0 && !slices.ContainsFunc(p.Districts, func(r DistrictRuns) bool { return r.Identity != p.Districts[0].Identity }) {
+		if len(p.Lacking) == 0 && len(doc.Districts) > 0 && !slices.ContainsFunc(p.Districts, func(r DistrictCoverage) bool { return r.Identity != p.Districts[0].Identity }) {
 			doc.Common = append(doc.Common, p.Procedure)
 		}
 	}
@@ -188,7 +188,7 @@ func (c Coverage) Text(lang i18n.Lang) string {
 		p.Say("hồ sơ", "cases"), p.Say("đang trễ", "late now"), p.Say("đúng hạn", "on time")}}
 	for _, x := range c.Procedures {
 		var versions []string
-		var sum Worked
+		var sum CaseCounts
 		for _, d := range x.Districts {
 			if v := fmt.Sprint(d.Version); !slices.Contains(versions, v) {
 				versions = append(versions, v)
@@ -196,8 +196,8 @@ func (c Coverage) Text(lang i18n.Lang) string {
 			sum.Cases, sum.Late, sum.Settled, sum.SettledLate = sum.Cases+d.Cases, sum.Late+d.Late, sum.Settled+d.Settled, sum.SettledLate+d.SettledLate
 		}
 		slices.Sort(versions)
-		rows.Row(Cut(x.Title, 48), strings.Join(versions, ", "), titled(c.Titles, value(x.Best)), Cut(all(c.Titles, x.Lacking), 32), fmt.Sprintf("%d/%d", len(x.Districts), len(c.Districts)),
-			Number(int(sum.Cases)), Number(int(sum.Late)), p.Share(sum.Settled-sum.SettledLate, sum.Settled))
+		rows.Row(truncate(x.Title, 48), strings.Join(versions, ", "), titled(c.Titles, value(x.Best)), truncate(all(c.Titles, x.Lacking), 32), fmt.Sprintf("%d/%d", len(x.Districts), len(c.Districts)),
+			FormatCount(int(sum.Cases)), FormatCount(int(sum.Late)), p.Percent(sum.Settled-sum.SettledLate, sum.Settled))
 	}
 	p.Table("", 4, rows...)
 	p.Line("")
@@ -235,8 +235,8 @@ type Verification struct {
 	// titles, fees, legal sources or national statuses.
 	Reworded []string `json:"reworded"`
 
-	held map[string][]Copy // by procedure
-	read []string          // the sources that could be read
+	held map[string][]VersionCopy // by procedure
+	read []string                 // the sources that could be read
 }
 
 // Divergence is a procedure in which they part. Kind is "missing" when a database lacks
@@ -244,14 +244,14 @@ type Verification struct {
 // "version" when districts give different versions to new cases, "unreadable" when a
 // database holds what is not what it says it is.
 type Divergence struct {
-	Kind      string `json:"kind"`
-	Procedure string `json:"procedure"`
-	Says      string `json:"says"`
-	Copies    []Copy `json:"copies"`
+	Kind      string        `json:"kind"`
+	Procedure string        `json:"procedure"`
+	Message   string        `json:"says"`
+	Copies    []VersionCopy `json:"copies"`
 }
 
-// Copy is a version of a procedure as a database holds it, or a district there runs it.
-type Copy struct {
+// VersionCopy is a version of a procedure as a database holds it, or a district there runs it.
+type VersionCopy struct {
 	Source   string `json:"source"`
 	District string `json:"district"` // "": the database itself
 	Version  int    `json:"version"`
@@ -265,7 +265,7 @@ type Copy struct {
 func (v *Verification) Add(source string, all []engine.CatalogueVersion, err error) error {
 	v.Sources = append(v.Sources, source)
 	if errors.Is(err, engine.ErrCorrupt) {
-		v.Divergences = append(v.Divergences, Divergence{Kind: "unreadable", Says: err.Error(), Copies: []Copy{{Source: source}}})
+		v.Divergences = append(v.Divergences, Divergence{Kind: "unreadable", Message: err.Error(), Copies: []VersionCopy{{Source: source}}})
 		return nil
 	}
 	if err != nil {
@@ -273,12 +273,12 @@ func (v *Verification) Add(source string, all []engine.CatalogueVersion, err err
 	}
 	v.read = append(v.read, source)
 	if v.held == nil {
-		v.held = map[string][]Copy{}
+		v.held = map[string][]VersionCopy{}
 	}
 	for _, x := range all {
-		v.held[x.Name] = append(v.held[x.Name], Copy{source, "", x.Version, x.Identity, x.Wording})
+		v.held[x.Name] = append(v.held[x.Name], VersionCopy{source, "", x.Version, x.Identity, x.Wording})
 		for _, r := range x.Runs {
-			v.held[x.Name] = append(v.held[x.Name], Copy{source, r.District, x.Version, x.Identity, x.Wording})
+			v.held[x.Name] = append(v.held[x.Name], VersionCopy{source, r.District, x.Version, x.Identity, x.Wording})
 		}
 	}
 	return nil
@@ -297,12 +297,12 @@ func (v *Verification) Compare(lang i18n.Lang) {
 			}
 			wordings[c.Identity] = c.wording
 		}
-		latest := slices.MaxFunc(copies, func(a, b Copy) int { return cmp.Compare(a.Version, b.Version) }).Version
-		var lacking []Copy
+		latest := slices.MaxFunc(copies, func(a, b VersionCopy) int { return cmp.Compare(a.Version, b.Version) }).Version
+		var lacking []VersionCopy
 		var where []string
 		for _, source := range v.read {
-			if !slices.ContainsFunc(copies, func(c Copy) bool { return c.Source == source && c.Version == latest }) {
-				lacking, where = append(lacking, Copy{Source: source, Version: latest}), append(where, source)
+			if !slices.ContainsFunc(copies, func(c VersionCopy) bool { return c.Source == source && c.Version == latest }) {
+				lacking, where = append(lacking, VersionCopy{Source: source, Version: latest}), append(where, source)
 			}
 		}
 		if lacking == nil {
@@ -311,10 +311,10 @@ func (v *Verification) Compare(lang i18n.Lang) {
 			v.Divergences = append(v.Divergences, Divergence{"missing", name,
 				fmt.Sprintf(p.Say("phiên bản %d không có trong %s", "version %d is not in %s"), latest, strings.Join(where, ", ")), lacking})
 		}
-		part := func(kind, says string, differ func(a, b *Copy) bool) {
-			var apart []Copy
+		part := func(kind, says string, differ func(a, b *VersionCopy) bool) {
+			var apart []VersionCopy
 			for i := range copies {
-				if slices.ContainsFunc(copies, func(o Copy) bool { return differ(&copies[i], &o) }) {
+				if slices.ContainsFunc(copies, func(o VersionCopy) bool { return differ(&copies[i], &o) }) {
 					apart = append(apart, copies[i])
 				}
 			}
@@ -323,9 +323,9 @@ func (v *Verification) Compare(lang i18n.Lang) {
 			}
 		}
 		part("rules", p.Say("cùng một phiên bản mà quy tắc khác nhau", "one version has different rules"),
-			func(a, b *Copy) bool { return a.Version == b.Version && a.Identity != b.Identity })
+			func(a, b *VersionCopy) bool { return a.Version == b.Version && a.Identity != b.Identity })
 		part("version", p.Say("các địa phương đang dùng phiên bản khác nhau", "districts give different versions to new cases"),
-			func(a, b *Copy) bool { return a.District != "" && b.District != "" && a.Version != b.Version })
+			func(a, b *VersionCopy) bool { return a.District != "" && b.District != "" && a.Version != b.Version })
 	}
 }
 
@@ -333,7 +333,7 @@ func (v *Verification) Compare(lang i18n.Lang) {
 func (v Verification) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	for _, d := range v.Divergences {
-		p.Line("%s: %s", cmp.Or(d.Procedure, strings.Join(v.Sources, ", ")), d.Says)
+		p.Line("%s: %s", cmp.Or(d.Procedure, strings.Join(v.Sources, ", ")), d.Message)
 		var rows [][]string
 		for _, c := range d.Copies {
 			if c.Identity == "" {
@@ -345,7 +345,7 @@ func (v Verification) Text(lang i18n.Lang) string {
 				rows = append(rows, []string{version, c.Identity[:12], where})
 				continue
 			}
-			rows[i][2] = Cut(rows[i][2]+", "+where, 100)
+			rows[i][2] = truncate(rows[i][2]+", "+where, 100)
 		}
 		p.Table("  ", 3, rows...)
 	}

@@ -22,8 +22,8 @@ type City struct {
 	Entries   int             `json:"entries"`
 	Districts []DistrictCount `json:"districts"`
 	States    []StateCount    `json:"states"`
-	Overdue   []LateCase      `json:"overdue"`   // the latest first
-	Travelled []Travelled     `json:"travelled"` // the most travelled first
+	Overdue   []OverdueCase   `json:"overdue"`   // the latest first
+	Travelled []TravelledCase `json:"travelled"` // the most travelled first
 }
 
 // DistrictCount counts the cases of a district by how they stand.
@@ -53,9 +53,9 @@ type StateCount struct {
 	Overdue        int     `json:"overdue"`
 }
 
-// LateCase is an overdue case. Limit is the clock that passed first among those
+// OverdueCase is an overdue case. Limit is the clock that passed first among those
 // that still stand, or "visit".
-type LateCase struct {
+type OverdueCase struct {
 	Case
 	Limit       string    `json:"limit"`
 	LimitTitle  string    `json:"limit_title"`
@@ -63,8 +63,8 @@ type LateCase struct {
 	LateMinutes int64     `json:"late_minutes"` // of working time
 }
 
-// Travelled is a case with how often it changed hands.
-type Travelled struct {
+// TravelledCase is a case with how often it changed hands.
+type TravelledCase struct {
 	Case
 	Handovers int     `json:"handovers"`
 	Returns   int     `json:"returns"`
@@ -76,7 +76,7 @@ const travellers = 3
 
 // ShowCity reads the journal of every case; watched dossiers have none.
 func ShowCity(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (City, error) {
-	v := City{Districts: []DistrictCount{}, States: []StateCount{}, Overdue: []LateCase{}}
+	v := City{Districts: []DistrictCount{}, States: []StateCount{}, Overdue: []OverdueCase{}}
 	names, err := eng.Districts(ctx)
 	if err == nil {
 		v.Until, err = eng.Now(ctx)
@@ -126,14 +126,14 @@ func ShowCity(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (City, er
 	slices.SortFunc(v.States, func(a, b StateCount) int {
 		return cmp.Or(cmp.Compare(a.District, b.District), cmp.Compare(a.Procedure, b.Procedure), cmp.Compare(a.State, b.State))
 	})
-	slices.SortStableFunc(v.Overdue, func(a, b LateCase) int { return cmp.Compare(b.LateMinutes, a.LateMinutes) })
-	v.Travelled = make([]Travelled, len(most))
+	slices.SortStableFunc(v.Overdue, func(a, b OverdueCase) int { return cmp.Compare(b.LateMinutes, a.LateMinutes) })
+	v.Travelled = make([]TravelledCase, len(most))
 	for i, t := range most {
 		journal, err := journalOf(ctx, eng, &t.c, lang, "")
 		if err != nil {
 			return v, err
 		}
-		v.Travelled[i] = Travelled{Case: NewCase(&t.c, lang), Handovers: t.handovers, Returns: t.returns, Journal: journal}
+		v.Travelled[i] = TravelledCase{Case: newCase(&t.c, lang), Handovers: t.handovers, Returns: t.returns, Journal: journal}
 	}
 	return v, nil
 }
@@ -210,7 +210,7 @@ func (t *traveller) step(e *casefile.Entry) {
 }
 
 // late finds the limit that passed first among those that still stand.
-func (t *traveller) late(cal *calendar.Calendar, now time.Time, lang i18n.Lang) LateCase {
+func (t *traveller) late(cal *calendar.Calendar, now time.Time, lang i18n.Lang) OverdueCase {
 	first, title := t.visit, i18n.Text{VI: "hạn của bước", EN: "this step"}
 	for _, x := range t.clocks {
 		for _, k := range t.c.Clocks {
@@ -219,8 +219,8 @@ func (t *traveller) late(cal *calendar.Calendar, now time.Time, lang i18n.Lang) 
 			}
 		}
 	}
-	return LateCase{
-		Case: NewCase(&t.c, lang), Limit: first.Timer, LimitTitle: title.In(lang), PassedAt: first.Due, LateMinutes: int64(cal.Between(first.Due, now) / time.Minute),
+	return OverdueCase{
+		Case: newCase(&t.c, lang), Limit: first.Timer, LimitTitle: title.In(lang), PassedAt: first.Due, LateMinutes: int64(cal.Between(first.Due, now) / time.Minute),
 	}
 }
 
@@ -269,8 +269,8 @@ func (v *City) districts(p *Printer) {
 }
 
 func (n *DistrictCount) cells() []string {
-	return []string{n.Title, Number(n.Cases), Number(n.Working), Number(n.Waiting), Number(n.Suspended),
-		Number(n.Overdue), Number(n.Done), Number(n.Refused), Number(n.Withdrawn), Number(n.Other)}
+	return []string{n.Title, FormatCount(n.Cases), FormatCount(n.Working), FormatCount(n.Waiting), FormatCount(n.Suspended),
+		FormatCount(n.Overdue), FormatCount(n.Done), FormatCount(n.Refused), FormatCount(n.Withdrawn), FormatCount(n.Other)}
 }
 
 // states shows where the open cases stand: the districts side by side, or their
@@ -290,7 +290,7 @@ func (v *City) states(p *Printer) {
 	rows := [][]string{append(heads, p.Say("cộng", "total"), p.Say("quá hạn", "overdue"))}
 	last := ""
 	for i := 0; i < len(open); {
-		cells := []string{Cut(open[i].ProcedureTitle, 40), Cut(open[i].Title, 40)}
+		cells := []string{truncate(open[i].ProcedureTitle, 40), truncate(open[i].Title, 40)}
 		if open[i].Procedure == last {
 			cells[0] = ""
 		}
@@ -305,10 +305,10 @@ func (v *City) states(p *Printer) {
 			}
 			sum += n
 			if wide {
-				cells = append(cells, Number(n))
+				cells = append(cells, FormatCount(n))
 			}
 		}
-		rows = append(rows, append(cells, Number(sum), Number(overdue)))
+		rows = append(rows, append(cells, FormatCount(sum), FormatCount(overdue)))
 	}
 	p.Table("  ", 2, rows...)
 }
@@ -326,8 +326,8 @@ func (v *City) late(p *Printer) {
 		if l.Holder.Officer != nil {
 			officer = l.Holder.officer()
 		}
-		rows = append(rows, []string{Hours(time.Duration(l.LateMinutes) * time.Minute), until(l.PassedAt, l.Offset), Cut(l.LimitTitle, 22), officer, Cut(l.Holder.UnitTitle, 32),
-			l.DistrictTitle, Cut(l.Title, 32), Cut(value(l.Duty), 32)})
+		rows = append(rows, []string{FormatHours(time.Duration(l.LateMinutes) * time.Minute), until(l.PassedAt, l.Offset), truncate(l.LimitTitle, 22), officer, truncate(l.Holder.UnitTitle, 32),
+			l.DistrictTitle, truncate(l.Title, 32), truncate(value(l.Duty), 32)})
 	}
 	p.Table("  ", len(rows[0]), rows...)
 	if more := len(v.Overdue) - mostLate; more > 0 {

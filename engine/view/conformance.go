@@ -14,37 +14,37 @@ import (
 // Conformance is how the cases of a foreign log fit a procedure. Outside, Timeless
 // and Loose are events that could not be checked.
 type Conformance struct {
-	File       string             `json:"file"`
-	Procedure  string             `json:"procedure"`
-	Version    int                `json:"version"`
-	Identity   string             `json:"identity"`
-	Calendar   string             `json:"calendar"`
-	Offset     string             `json:"offset"`
-	Cases      int                `json:"cases"`
-	Events     int                `json:"events"`
-	Fitting    int                `json:"fitting_cases"`
-	Unchecked  int                `json:"unchecked_cases"` // no event of which could be checked
-	Deviations []Deviation        `json:"deviations"`
-	Unmapped   []UnmappedActivity `json:"unmapped"`
-	Outside    Apart              `json:"outside_calendar"`
-	Timeless   Apart              `json:"without_instant"`
-	Loose      int                `json:"outside_cases"` // events in no case
-	Ignored    int                `json:"ignored"`
-	OtherSteps int                `json:"other_transitions"`
-	States     []StateTime        `json:"states"`
-	OverLimit  OverLimit          `json:"over_limit"`
-	Holders    []RoleTime         `json:"holders"`
-	Units      []UnitTime         `json:"units"`
+	File             string             `json:"file"`
+	Procedure        string             `json:"procedure"`
+	Version          int                `json:"version"`
+	Identity         string             `json:"identity"`
+	Calendar         string             `json:"calendar"`
+	Offset           string             `json:"offset"`
+	Cases            int                `json:"cases"`
+	Events           int                `json:"events"`
+	Fitting          int                `json:"fitting_cases"`
+	Unchecked        int                `json:"unchecked_cases"` // no event of which could be checked
+	Deviations       []Deviation        `json:"deviations"`
+	Unmapped         []UnmappedActivity `json:"unmapped"`
+	OutsideCalendar  SkippedEvents      `json:"outside_calendar"`
+	WithoutInstant   SkippedEvents      `json:"without_instant"`
+	WithoutCase      int                `json:"outside_cases"` // events in no case
+	Ignored          int                `json:"ignored"`
+	OtherTransitions int                `json:"other_transitions"`
+	States           []StateTime        `json:"states"`
+	OverLimit        OverLimit          `json:"over_limit"`
+	Holders          []RoleTime         `json:"holders"`
+	Units            []UnitTime         `json:"units"`
 }
 
 // Deviation is one kind of departure: how often, the first one, and where.
 type Deviation struct {
-	Kind      string           `json:"kind"`
-	Count     int              `json:"count"`
-	Cases     int              `json:"cases"`
-	FirstCase string           `json:"first_case"`
-	First     DeviatingEvent   `json:"first"`
-	Where     []DeviationPlace `json:"where"`
+	Kind      string          `json:"kind"`
+	Count     int             `json:"count"`
+	Cases     int             `json:"cases"`
+	FirstCase string          `json:"first_case"`
+	First     DeviatingEvent  `json:"first"`
+	Where     []DeviationSite `json:"where"`
 }
 
 // DeviatingEvent is an event that departed. Event is its place in the case, from 1.
@@ -56,8 +56,8 @@ type DeviatingEvent struct {
 	Why      i18n.Text `json:"why"`
 }
 
-// DeviationPlace is where a kind of departure happened.
-type DeviationPlace struct {
+// DeviationSite is where a kind of departure happened.
+type DeviationSite struct {
 	State    string `json:"state"`
 	Activity string `json:"activity"`
 	Count    int    `json:"count"`
@@ -70,8 +70,8 @@ type UnmappedActivity struct {
 	FirstCase string `json:"first_case"`
 }
 
-// Apart counts events that were set apart.
-type Apart struct {
+// SkippedEvents counts events that were set apart.
+type SkippedEvents struct {
 	Count     int    `json:"count"`
 	FirstCase string `json:"first_case,omitempty"`
 }
@@ -133,7 +133,7 @@ func NewConformance(file string, p *procedure.Machine, cal *calendar.Calendar, r
 		Calendar: cal.Version(), Offset: cal.Offset().String(),
 		Cases: r.Cases, Events: r.Events, Fitting: r.Fitting, Unchecked: r.Unchecked,
 		Deviations: []Deviation{}, Unmapped: []UnmappedActivity{}, States: []StateTime{}, Holders: []RoleTime{}, Units: []UnitTime{},
-		Outside: Apart(r.OutsideCalendar), Timeless: Apart(r.Undated),
+		OutsideCalendar: SkippedEvents(r.OutsideCalendar), WithoutInstant: SkippedEvents(r.Undated),
 		OverLimit: OverLimit{Cases: r.Late.Count, FirstCase: r.Late.FirstCase, Clocks: []LimitCount{}},
 	}
 	for _, d := range r.Deviations {
@@ -142,7 +142,7 @@ func NewConformance(file string, p *procedure.Machine, cal *calendar.Calendar, r
 			First: DeviatingEvent{d.First.Event, d.First.Activity, d.First.At, d.First.State, d.First.Reason},
 		}
 		for _, w := range d.Where {
-			x.Where = append(x.Where, DeviationPlace(w))
+			x.Where = append(x.Where, DeviationSite(w))
 		}
 		out.Deviations = append(out.Deviations, x)
 	}
@@ -189,7 +189,7 @@ func (r Conformance) Text(lang i18n.Lang) string {
 	fmt.Fprintf(b, a.Say("%s phiên bản %d, lịch %s, giờ địa phương %s\n", "%s version %d, calendar %s, local time %s\n"),
 		r.Procedure, r.Version, r.Calendar, r.Offset)
 	fmt.Fprintf(b, "%s, %s\n", a.Cases(r.Cases), a.Count(r.Events, "sự kiện", "event", "events"))
-	fmt.Fprintf(b, "%s %s (%s)\n", a.Say("khớp:", "fitting:"), a.Cases(r.Fitting), a.Share(int64(r.Fitting), int64(r.Cases)))
+	fmt.Fprintf(b, "%s %s (%s)\n", a.Say("khớp:", "fitting:"), a.Cases(r.Fitting), a.Percent(int64(r.Fitting), int64(r.Cases)))
 	if r.Unchecked > 0 {
 		fmt.Fprintf(b, "%s %s\n", a.Say("không đối chiếu được:", "not checked:"), a.Cases(r.Unchecked))
 	}
@@ -231,11 +231,11 @@ func (a *Printer) printApart(b *strings.Builder, r Conformance) {
 		}
 		b.WriteByte('\n')
 	}
-	apart("Sự kiện ngoài phạm vi lịch", "Events outside the calendar", r.Outside.Count, r.Outside.FirstCase)
-	apart("Sự kiện không có thời điểm", "Events without an instant", r.Timeless.Count, r.Timeless.FirstCase)
-	apart("Sự kiện không thuộc hồ sơ nào", "Events in no case", r.Loose, "")
+	apart("Sự kiện ngoài phạm vi lịch", "Events outside the calendar", r.OutsideCalendar.Count, r.OutsideCalendar.FirstCase)
+	apart("Sự kiện không có thời điểm", "Events without an instant", r.WithoutInstant.Count, r.WithoutInstant.FirstCase)
+	apart("Sự kiện không thuộc hồ sơ nào", "Events in no case", r.WithoutCase, "")
 	apart("Sự kiện cố ý bỏ qua", "Events left out as the mapping says", r.Ignored, "")
-	apart("Sự kiện thuộc chuyển tiếp khác", "Events of other transitions", r.OtherSteps, "")
+	apart("Sự kiện thuộc chuyển tiếp khác", "Events of other transitions", r.OtherTransitions, "")
 }
 
 func (a *Printer) printStates(b *strings.Builder, r Conformance) {
@@ -277,7 +277,7 @@ func (a *Printer) printHolders(b *strings.Builder, r Conformance) {
 		if h.WaitsFor != "" {
 			title += a.Say(", chờ ", ", waiting for ") + h.WaitsFor
 		}
-		fmt.Fprintf(b, "  %10d %7s  %s (%s)\n", h.Open/60, a.Share(h.Open, whole), h.Role, title)
+		fmt.Fprintf(b, "  %10d %7s  %s (%s)\n", h.Open/60, a.Percent(h.Open, whole), h.Role, title)
 	}
 	if len(r.Units) == 0 {
 		return
@@ -288,6 +288,6 @@ func (a *Printer) printHolders(b *strings.Builder, r Conformance) {
 		if name == "" {
 			name = a.Say("(nhật ký không ghi)", "(not in the log)")
 		}
-		fmt.Fprintf(b, "  %10d %7s  %s\n", u.Open/60, a.Share(u.Open, whole), name)
+		fmt.Fprintf(b, "  %10d %7s  %s\n", u.Open/60, a.Percent(u.Open, whole), name)
 	}
 }

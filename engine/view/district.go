@@ -72,8 +72,8 @@ type District struct {
 	Names map[string]string `json:"names"`
 	Roles map[string]string `json:"role_titles"`
 	// Elsewhere is how other districts that are named here are called, and units of theirs.
-	Elsewhere  map[string]string `json:"elsewhere"`
-	Procedures []Running         `json:"procedures"`
+	Elsewhere  map[string]string   `json:"elsewhere"`
+	Procedures []DistrictProcedure `json:"procedures"`
 }
 
 // Leave is from one date to another, both included.
@@ -96,9 +96,9 @@ type Unit struct {
 	Officers map[string][]string `json:"officers"`
 }
 
-// Running is a procedure that a district runs: the units of each role, and the
+// DistrictProcedure is a procedure that a district runs: the units of each role, and the
 // allowances that it made shorter.
-type Running struct {
+type DistrictProcedure struct {
 	Procedure    string              `json:"procedure"`
 	Version      int                 `json:"version"`
 	Identity     string              `json:"identity"`
@@ -157,7 +157,7 @@ func roleTitles(d *engine.District, lang i18n.Lang) map[string]string {
 func newDistrict(d *engine.District, lang i18n.Lang) District {
 	v := District{
 		District: d.Name, Title: d.Names.District.In(lang), Continues: d.Continues, ContinuedBy: d.ContinuedBy, Position: d.Position, Calendar: d.Calendar.Version(),
-		Units: []Unit{}, Leave: []Leave{}, Names: map[string]string{}, Roles: roleTitles(d, lang), Planned: list(d.Planned), Procedures: []Running{},
+		Units: []Unit{}, Leave: []Leave{}, Names: map[string]string{}, Roles: roleTitles(d, lang), Planned: list(d.Planned), Procedures: []DistrictProcedure{},
 	}
 	for id, p := range d.Names.Officers {
 		if p.Name != "" {
@@ -178,7 +178,7 @@ func newDistrict(d *engine.District, lang i18n.Lang) District {
 		v.Leave = append(v.Leave, Leave{Officer: l.Officer, From: l.From, To: l.To, Hours: l.Hours, Substitute: l.Substitute})
 	}
 	for _, r := range d.Runs {
-		x := Running{Procedure: r.Procedure, Version: r.Version, Identity: r.Identity, Title: r.Title.In(lang), Roles: map[string][]string{}, Within: map[string][]string{}, WithinTitles: map[string]string{}, Unverified: list(r.Unverified)}
+		x := DistrictProcedure{Procedure: r.Procedure, Version: r.Version, Identity: r.Identity, Title: r.Title.In(lang), Roles: map[string][]string{}, Within: map[string][]string{}, WithinTitles: map[string]string{}, Unverified: list(r.Unverified)}
 		for _, t := range r.Within {
 			x.Within[t.Name], x.WithinTitles[t.Name] = limits(t.Tightening), t.Title.In(lang)
 			x.shorter = append(x.shorter, shorter(t, lang))
@@ -288,8 +288,8 @@ func all(titles map[string]string, names []string) string {
 	return strings.Join(list, ", ")
 }
 
-// Loaded is what loading district files changed.
-type Loaded struct {
+// LoadResult is what loading district files changed.
+type LoadResult struct {
 	Districts []LoadedDistrict `json:"districts"`
 }
 
@@ -308,8 +308,8 @@ type LoadedDistrict struct {
 	On      *calendar.Date  `json:"on"`
 	Planned []calendar.Date `json:"planned"`
 	// Reorganised are the open cases that have another holder by it.
-	Reorganised []Reorganised `json:"reorganised"`
-	Warnings    []string      `json:"warnings"`
+	Reorganised []ReorganisedCase `json:"reorganised"`
+	Warnings    []string          `json:"warnings"`
 }
 
 // ContinuedDistrict is a district whose register took the same file.
@@ -320,8 +320,8 @@ type ContinuedDistrict struct {
 	Position int64  `json:"position"`
 }
 
-// Reorganised is a case that went to another unit, or back to its own.
-type Reorganised struct {
+// ReorganisedCase is a case that went to another unit, or back to its own.
+type ReorganisedCase struct {
 	Case   string `json:"case"`
 	Number string `json:"number"`
 	From   Holder `json:"from"`
@@ -329,12 +329,12 @@ type Reorganised struct {
 }
 
 // Add adds what the engine says of one file.
-func (l *Loaded) Add(ctx context.Context, eng *engine.Engine, lang i18n.Lang, d *engine.LoadResult) error {
+func (l *LoadResult) Add(ctx context.Context, eng *engine.Engine, lang i18n.Lang, d *engine.LoadResult) error {
 	names, err := eng.Names(ctx, d.District)
 	if err != nil {
 		return err
 	}
-	x := LoadedDistrict{District: d.District, Title: names.District.In(lang), Records: d.Records, Position: d.Position, Calendar: d.Calendar, Planned: list(d.Planned), Reorganised: []Reorganised{}, Warnings: []string{}}
+	x := LoadedDistrict{District: d.District, Title: names.District.In(lang), Records: d.Records, Position: d.Position, Calendar: d.Calendar, Planned: list(d.Planned), Reorganised: []ReorganisedCase{}, Warnings: []string{}}
 	for _, c := range d.Continued {
 		old, err := eng.Names(ctx, c.District)
 		if err != nil {
@@ -356,7 +356,7 @@ func (l *Loaded) Add(ctx context.Context, eng *engine.Engine, lang i18n.Lang, d 
 	}
 	for i := range d.Reassigned {
 		r := &d.Reassigned[i]
-		x.Reorganised = append(x.Reorganised, Reorganised{r.Case, r.Number, holder(&r.From), holder(&r.To)})
+		x.Reorganised = append(x.Reorganised, ReorganisedCase{r.Case, r.Number, holder(&r.From), holder(&r.To)})
 	}
 	for _, w := range d.Warnings {
 		x.Warnings = append(x.Warnings, w.In(lang))
@@ -366,7 +366,7 @@ func (l *Loaded) Add(ctx context.Context, eng *engine.Engine, lang i18n.Lang, d 
 }
 
 // Text writes a line for each district.
-func (l Loaded) Text(lang i18n.Lang) string {
+func (l LoadResult) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	for _, d := range l.Districts {
 		if d.On != nil {

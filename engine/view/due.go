@@ -23,13 +23,13 @@ type CaseDues struct {
 // the date.
 type CaseDue struct {
 	Clock
-	Expires  *time.Time      `json:"expires"`
-	Basis    []string        `json:"basis"`
-	Proof    *calendar.Proof `json:"proof"`
-	Words    *string         `json:"words"`
-	Until    *string         `json:"until"`
-	District *Due            `json:"district_due"` // its own tighter date; null: none
-	Changes  []DueChange     `json:"changes"`
+	Expires     *time.Time      `json:"expires"`
+	Basis       []string        `json:"basis"`
+	Proof       *calendar.Proof `json:"proof"`
+	Explanation *string         `json:"words"`
+	Until       *string         `json:"until"`
+	District    *Due            `json:"district_due"` // its own tighter date; null: none
+	Changes     []DueChange     `json:"changes"`
 }
 
 // DueChange is an entry that moved a due.
@@ -42,9 +42,9 @@ type DueChange struct {
 	To    *time.Time               `json:"to"`
 }
 
-// ShowDues asks the engine why a case is due when it is. An empty district is looked for,
+// ShowCaseDues asks the engine why a case is due when it is. An empty district is looked for,
 // an empty clock is all that run.
-func ShowDues(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district, id, clock string) (v CaseDues, err error) {
+func ShowCaseDues(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district, id, clock string) (v CaseDues, err error) {
 	if district == "" {
 		if district, err = eng.DistrictOf(ctx, "", id); err != nil {
 			return v, err
@@ -54,19 +54,19 @@ func ShowDues(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district,
 	if err != nil {
 		return v, err
 	}
-	v = CaseDues{Case: NewCase(&c, lang), Dues: []CaseDue{}}
+	v = CaseDues{Case: newCase(&c, lang), Dues: []CaseDue{}}
 	dues, err := eng.Dues(ctx, c.District, c.ID, clock)
 	if err != nil {
 		return v, err
 	}
 	for i := range dues {
 		d := &dues[i]
-		x := CaseDue{Clock: newClock(&d.Clock, lang), Basis: list(d.Basis), Proof: d.Proof, Words: orNull(d.Explanation.In(lang)), Until: orNull(d.Until), Changes: []DueChange{}}
+		x := CaseDue{Clock: newClock(&d.Clock, lang), Basis: list(d.Basis), Proof: d.Proof, Explanation: orNull(d.Explanation.In(lang)), Until: orNull(d.Until), Changes: []DueChange{}}
 		if x.Due != nil {
 			x.Expires = moment(x.Due.Add(calendar.Tick))
 		}
 		if d.TargetProof != nil {
-			own := NewDue(*d.TargetProof)
+			own := newDue(*d.TargetProof)
 			x.District = &own
 		}
 		for _, k := range d.Changes {
@@ -110,7 +110,7 @@ func (d *CaseDue) text(p *Printer, at calendar.Offset) {
 	case d.Until != nil:
 		p.Line("  %s «%s»", p.Say("Chưa có hạn: chờ ngày ghi ở", "No due yet: it is the date in"), *d.Until)
 	default:
-		p.Line("  %s", value(d.Words))
+		p.Line("  %s", value(d.Explanation))
 	}
 	for _, k := range d.Changes {
 		what := map[casefile.TimerChangeKind]string{

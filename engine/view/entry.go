@@ -20,39 +20,39 @@ import (
 // Entry is one line of a journal. What it does not bear is left out. Says is the
 // same in a sentence.
 type Entry struct {
-	Seq       int64                      `json:"seq"`
-	At        time.Time                  `json:"at"`
-	Kind      casefile.Kind              `json:"kind"`
-	Event     string                     `json:"event,omitempty"`
-	Actor     string                     `json:"actor,omitempty"`
-	By        string                     `json:"by,omitempty"` // who acted, and for whom, as people call them
-	For       string                     `json:"for,omitempty"`
-	Door      engine.Channel             `json:"door,omitempty"` // how the command came in
-	Command   string                     `json:"command,omitempty"`
-	Rules     int                        `json:"rules"`
-	Register  int64                      `json:"register"`
-	Calendar  string                     `json:"calendar"`
-	Holder    *Holder                    `json:"holder"`
-	To        string                     `json:"to,omitempty"`
-	Outcome   string                     `json:"outcome,omitempty"`
-	Branch    int                        `json:"branch,omitempty"`
-	Effective *time.Time                 `json:"effective,omitempty"`
-	Data      map[string]any             `json:"data,omitempty"`   // of a personal value its commitment
-	Reason    bool                       `json:"reason,omitempty"` // one was given
-	Said      string                     `json:"said,omitempty"`   // that reason, or the note, to whom may read it
-	Erased    bool                       `json:"erased,omitempty"` // it is not there any more
-	Documents []string                   `json:"documents,omitempty"`
-	Lacks     []string                   `json:"lacks,omitempty"`
-	Slips     []procedure.IssuedDocument `json:"slips,omitempty"`
-	Clocks    []TimerChange              `json:"clocks,omitempty"`
-	Handover  *Handover                  `json:"handover,omitempty"`
-	Mark      *Mark                      `json:"mark,omitempty"`
-	Children  []Child                    `json:"children,omitempty"`
-	Child     *ChildAnswer               `json:"child,omitempty"`
-	Cites     []int64                    `json:"cites,omitempty"`
-	TakesBack int64                      `json:"takes_back,omitempty"` // the move, by sequence, which has no effect any more
-	Finding   string                     `json:"finding,omitempty"`    // the indicator of what is answered; Cites prove it
-	Says      string                     `json:"says"`
+	Seq        int64                      `json:"seq"`
+	At         time.Time                  `json:"at"`
+	Kind       casefile.Kind              `json:"kind"`
+	Event      string                     `json:"event,omitempty"`
+	Actor      string                     `json:"actor,omitempty"`
+	By         string                     `json:"by,omitempty"` // who acted, and for whom, as people call them
+	For        string                     `json:"for,omitempty"`
+	Channel    engine.Channel             `json:"door,omitempty"` // how the command came in
+	Command    string                     `json:"command,omitempty"`
+	Rules      int                        `json:"rules"`
+	Register   int64                      `json:"register"`
+	Calendar   string                     `json:"calendar"`
+	Holder     *Holder                    `json:"holder"`
+	To         string                     `json:"to,omitempty"`
+	Outcome    string                     `json:"outcome,omitempty"`
+	Branch     int                        `json:"branch,omitempty"`
+	Effective  *time.Time                 `json:"effective,omitempty"`
+	Data       map[string]any             `json:"data,omitempty"`   // of a personal value its commitment
+	HasReason  bool                       `json:"reason,omitempty"` // one was given
+	ReasonText string                     `json:"said,omitempty"`   // that reason, or the note, to whom may read it
+	Erased     bool                       `json:"erased,omitempty"` // it is not there any more
+	Documents  []string                   `json:"documents,omitempty"`
+	Lacks      []string                   `json:"lacks,omitempty"`
+	Slips      []procedure.IssuedDocument `json:"slips,omitempty"`
+	Clocks     []TimerChange              `json:"clocks,omitempty"`
+	Handover   *Handover                  `json:"handover,omitempty"`
+	Deadline   *DeadlineEvent             `json:"mark,omitempty"`
+	Children   []Child                    `json:"children,omitempty"`
+	Child      *ChildUpdate               `json:"child,omitempty"`
+	Cites      []int64                    `json:"cites,omitempty"`
+	TakesBack  int64                      `json:"takes_back,omitempty"` // the move, by sequence, which has no effect any more
+	Finding    string                     `json:"finding,omitempty"`    // the indicator of what is answered; Cites prove it
+	Message    string                     `json:"says"`
 }
 
 // TimerChange is what an entry does to a time limit: "visit" is that of the step.
@@ -77,8 +77,8 @@ type Handover struct {
 	Answers int64  `json:"answers,omitempty"`
 }
 
-// Mark is a due instant that passed, or was taken back.
-type Mark struct {
+// DeadlineEvent is a due instant that passed, or was taken back.
+type DeadlineEvent struct {
 	Clock  string     `json:"clock,omitempty"`
 	Run    int        `json:"run,omitempty"`
 	Due    *time.Time `json:"due,omitempty"`
@@ -87,8 +87,8 @@ type Mark struct {
 	Lifts  int64      `json:"lifts,omitempty"`
 }
 
-// ChildAnswer is what a parent learnt of a child, or a child of its parent.
-type ChildAnswer struct {
+// ChildUpdate is what a parent learnt of a child, or a child of its parent.
+type ChildUpdate struct {
 	ID      string     `json:"id"`
 	State   string     `json:"state,omitempty"`
 	Outcome string     `json:"outcome,omitempty"`
@@ -98,7 +98,7 @@ type ChildAnswer struct {
 
 // Names are the titles that entries of one case are told with.
 type Names struct {
-	Words  engine.Labels
+	Labels engine.Labels
 	Units  map[string]i18n.Text // as they are called now, or were last
 	People *engine.Names
 
@@ -108,8 +108,8 @@ type Names struct {
 	Offset calendar.Offset
 }
 
-// NamesOf asks the engine for the titles that a case's entries need.
-func NamesOf(ctx context.Context, eng *engine.Engine, c *engine.Case) (n Names, err error) {
+// FetchNames asks the engine for the titles that a case's entries need.
+func FetchNames(ctx context.Context, eng *engine.Engine, c *engine.Case) (n Names, err error) {
 	n.Offset, n.Units, n.People = c.Offset, map[string]i18n.Text{}, &engine.Names{}
 	if n.People, err = eng.Names(ctx, c.District); err != nil {
 		return n, err
@@ -124,7 +124,7 @@ func NamesOf(ctx context.Context, eng *engine.Engine, c *engine.Case) (n Names, 
 	if n.then, err = eng.UnitTitles(ctx, c.District); err != nil {
 		return n, err
 	}
-	n.Words, err = eng.Labels(ctx, c.Identity)
+	n.Labels, err = eng.Labels(ctx, c.Identity)
 	return n.in(c), err
 }
 
@@ -132,7 +132,7 @@ func NamesOf(ctx context.Context, eng *engine.Engine, c *engine.Case) (n Names, 
 func (n Names) in(c *engine.Case) Names {
 	n.parts = map[string]child{}
 	for i, ch := range c.Children {
-		n.parts[ch.ID] = child{partNumber(c, i), n.Words.Children[ch.Procedure]}
+		n.parts[ch.ID] = child{partNumber(c, i), n.Labels.Children[ch.Procedure]}
 	}
 	return n
 }
@@ -162,17 +162,17 @@ func (n *Names) called(unit string, at time.Time) i18n.Text {
 	return i18n.Text{VI: unit, EN: unit}
 }
 
-// NewEntry shows an entry in one language.
-func NewEntry(e *casefile.Entry, n Names, lang i18n.Lang) Entry {
+// newEntry shows an entry in one language.
+func newEntry(e *casefile.Entry, n Names, lang i18n.Lang) Entry {
 	v := Entry{
-		Seq: e.Seq, At: e.At, Kind: e.Kind, Event: e.Event, Actor: e.Actor, For: e.For, Door: e.Channel, Command: e.Command,
+		Seq: e.Seq, At: e.At, Kind: e.Kind, Event: e.Event, Actor: e.Actor, For: e.For, Channel: e.Channel, Command: e.Command,
 		Rules: e.Rules, Register: e.Register, Calendar: e.Calendar, To: e.To, Outcome: string(e.Outcome),
-		Branch: e.Branch, Effective: moment(e.Effective), Reason: !e.Reason.IsZero(), Lacks: e.Lacks,
+		Branch: e.Branch, Effective: moment(e.Effective), HasReason: !e.Reason.IsZero(), Lacks: e.Lacks,
 		Slips: e.Issued, Cites: e.Cites, TakesBack: e.TakesBack,
 	}
 	if !e.Holder.IsZero() {
 		v.Holder = &Holder{
-			Unit: e.Holder.Unit, UnitTitle: n.holding(e).In(lang), Role: e.Holder.Role, RoleTitle: n.Words.Roles[e.Holder.Role].In(lang), Officer: orNull(e.Holder.Officer), OfficerName: n.People.Officers[e.Holder.Officer].Name,
+			Unit: e.Holder.Unit, UnitTitle: n.holding(e).In(lang), Role: e.Holder.Role, RoleTitle: n.Labels.Roles[e.Holder.Role].In(lang), Officer: orNull(e.Holder.Officer), OfficerName: n.People.Officers[e.Holder.Officer].Name,
 		}
 	}
 	for i := range e.Data {
@@ -191,21 +191,21 @@ func NewEntry(e *casefile.Entry, n Names, lang i18n.Lang) Entry {
 		v.Handover = &Handover{From: h.From, To: h.To, Return: h.ReturnNumber, Answers: h.Reverses}
 	}
 	if m := e.Deadline; m != (casefile.DeadlineEvent{}) {
-		v.Mark = &Mark{Clock: m.Timer, Run: m.Run, Due: moment(m.Due), Class: string(m.Class), Reason: string(m.Reason), Lifts: m.Lifts}
+		v.Deadline = &DeadlineEvent{Clock: m.Timer, Run: m.Run, Due: moment(m.Due), Class: string(m.Class), Reason: string(m.Reason), Lifts: m.Lifts}
 	}
 	for i := range e.ChildRequests {
 		o := &e.ChildRequests[i]
-		v.Children = append(v.Children, Child{ID: o.ID, Name: o.Name, Procedure: o.Procedure, Title: n.Words.Children[o.Procedure].Title.In(lang), District: o.District})
+		v.Children = append(v.Children, Child{ID: o.ID, Name: o.Name, Procedure: o.Procedure, Title: n.Labels.Children[o.Procedure].Title.In(lang), District: o.District})
 	}
 	if c := e.Child; c.ID != "" {
-		v.Child = &ChildAnswer{ID: c.ID, State: c.State, Outcome: string(c.Outcome), EndedAt: moment(c.EndedAt), Event: c.Event}
+		v.Child = &ChildUpdate{ID: c.ID, State: c.State, Outcome: string(c.Outcome), EndedAt: moment(c.EndedAt), Event: c.Event}
 	}
 	if q := e.Question; q != nil {
 		v.Finding, v.Cites = q.Indicator, q.Cites
 	}
 	s := sentence{Printer: Printer{Lang: lang}, Names: n}
 	v.By = provided(e.Actor != casefile.Engine, s.who(e))
-	v.Says = s.entry(e)
+	v.Message = s.entry(e)
 	return v
 }
 
@@ -240,7 +240,7 @@ func timerChange(t *casefile.TimerChange) TimerChange {
 
 // journalOf shows the whole journal of a case to a person, "" for who keeps the store.
 func journalOf(ctx context.Context, eng *engine.Engine, c *engine.Case, lang i18n.Lang, person string) ([]Entry, error) {
-	n, err := NamesOf(ctx, eng, c)
+	n, err := FetchNames(ctx, eng, c)
 	if err != nil {
 		return nil, err
 	}
@@ -257,9 +257,9 @@ func (n Names) journal(ctx context.Context, eng *engine.Engine, c *engine.Case, 
 		if err != nil {
 			return nil, err
 		}
-		v := NewEntry(&e, n, lang)
-		v.Said = said[e.Seq]
-		v.Erased = readable && v.Reason && v.Said == ""
+		v := newEntry(&e, n, lang)
+		v.ReasonText = said[e.Seq]
+		v.Erased = readable && v.HasReason && v.ReasonText == ""
 		journal = append(journal, v)
 	}
 	return journal, nil
@@ -269,14 +269,14 @@ func (n Names) journal(ctx context.Context, eng *engine.Engine, c *engine.Case, 
 func (p *Printer) journal(entries []Entry, at calendar.Offset) {
 	for i := range entries {
 		e := &entries[i]
-		p.Line("  %3d  %s  %s", e.Seq, local(e.At, at), e.Says)
+		p.Line("  %3d  %s  %s", e.Seq, local(e.At, at), e.Message)
 		p.said(e, "         ")
 	}
 }
 
 // said quotes the reason, the note or the answer of an entry.
 func (p *Printer) said(e *Entry, indent string) {
-	for line := range strings.Lines(e.Said) {
+	for line := range strings.Lines(e.ReasonText) {
 		p.Line("%s“%s”", indent, strings.TrimRight(line, "\r\n"))
 	}
 	if e.Erased {
@@ -315,12 +315,12 @@ func (s *sentence) entry(e *casefile.Entry) string {
 		}
 	}
 	if len(e.Lacks) > 0 {
-		parts = append(parts, s.Say("thiếu: ", "lacking: ")+s.titles(s.Words.Documents, e.Lacks))
+		parts = append(parts, s.Say("thiếu: ", "lacking: ")+s.titles(s.Labels.Documents, e.Lacks))
 	}
 	if e.Kind != casefile.Opened {
 		for i := range e.Data {
 			if d := &e.Data[i]; d.Commitment.IsZero() {
-				parts = append(parts, s.title(s.Words.Data, d.Name)+": "+s.value(d))
+				parts = append(parts, s.title(s.Labels.Data, d.Name)+": "+s.value(d))
 			}
 		}
 	}
@@ -328,7 +328,7 @@ func (s *sentence) entry(e *casefile.Entry) string {
 		parts = append(parts, issued[d].In(s.Lang))
 	}
 	for i := range e.ChildRequests {
-		parts = append(parts, s.Say("lập hồ sơ thành phần: ", "opens child: ")+cmp.Or(s.Words.Children[e.ChildRequests[i].Procedure].Title.In(s.Lang), e.ChildRequests[i].Name))
+		parts = append(parts, s.Say("lập hồ sơ thành phần: ", "opens child: ")+cmp.Or(s.Labels.Children[e.ChildRequests[i].Procedure].Title.In(s.Lang), e.ChildRequests[i].Name))
 	}
 	return strings.Join(parts, "; ")
 }
@@ -346,13 +346,13 @@ var issued = map[procedure.IssuedDocument]i18n.Text{
 func (s *sentence) erased(names []string) string {
 	list := make([]string, len(names))
 	for i, name := range names {
-		switch list[i] = s.title(s.Words.Data, name); {
+		switch list[i] = s.title(s.Labels.Data, name); {
 		case name == engine.Reason:
 			list[i] = s.Say("lý do và ghi chú", "reasons and notes")
 		case strings.HasPrefix(name, "@"):
 			list[i] = s.Say("người nộp hồ sơ", "who applied")
 		case list[i] == name:
-			list[i] = s.title(s.Words.Documents, name)
+			list[i] = s.title(s.Labels.Documents, name)
 		}
 	}
 	return strings.Join(list, ", ")
@@ -377,7 +377,7 @@ func (s *sentence) value(d *casefile.Datum) string {
 		if day, ok := calendar.ParseDate(v); ok && d.Value.Type == procedure.Date {
 			return date(day)
 		}
-		return s.title(s.Words.Choices[d.Name], v)
+		return s.title(s.Labels.Choices[d.Name], v)
 	default:
 		return fmt.Sprint(v)
 	}
@@ -385,11 +385,11 @@ func (s *sentence) value(d *casefile.Datum) string {
 
 // deed says who did what, or what happened by itself.
 func (s *sentence) deed(e *casefile.Entry) string {
-	event := s.title(s.Words.Events, e.Event)
+	event := s.title(s.Labels.Events, e.Event)
 	who := s.who(e) + ": "
 	switch e.Kind {
 	case casefile.Opened, casefile.Moved, casefile.Observed:
-		return who + event + " → " + s.title(s.Words.States, e.To)
+		return who + event + " → " + s.title(s.Labels.States, e.To)
 	case casefile.Assigned:
 		return who + event + " → " + s.People.Officer(e.Holder.Officer)
 	case casefile.Forwarded:
@@ -479,7 +479,7 @@ func (s *sentence) limit(timer string) string {
 	if timer == procedure.VisitClock {
 		return s.Say("hạn của bước", "this step")
 	}
-	return s.title(s.Words.Clocks, timer)
+	return s.title(s.Labels.Clocks, timer)
 }
 
 // change says what an entry does to a time limit, where people care.
@@ -510,29 +510,29 @@ func (s *sentence) change(t *casefile.TimerChange) string {
 	return ""
 }
 
-// Brief tells an entry in a few words: what was done, and where the case went by it.
-func (n *Names) Brief(e *Entry, lang i18n.Lang) (what, to string) {
+// Summarise tells an entry in a few words: what was done, and where the case went by it.
+func (n *Names) Summarise(e *Entry, lang i18n.Lang) (what, to string) {
 	p := Printer{Lang: lang}
-	if e.Mark != nil && e.Mark.Class != string(casefile.WaitOver) && e.Mark.Due != nil {
+	if e.Deadline != nil && e.Deadline.Class != string(casefile.WaitOver) && e.Deadline.Due != nil {
 		s := sentence{Printer: p, Names: *n}
-		limit := lower(s.limit(e.Mark.Clock))
+		limit := lower(s.limit(e.Deadline.Clock))
 		switch e.Kind {
 		case casefile.Expired:
 			return p.Say("quá ", "overdue: ") + limit, ""
 		case casefile.Warned:
-			return p.Say("sắp đến ", "due soon: ") + limit + ", " + until(*e.Mark.Due, n.Offset), ""
+			return p.Say("sắp đến ", "due soon: ") + limit + ", " + until(*e.Deadline.Due, n.Offset), ""
 		}
 	}
 	if e.Kind == casefile.Recomputed {
 		return p.Say("tính lại hạn theo lịch mới", "dues counted again by the new calendar"), ""
 	}
-	title := n.Words.Events[e.Event]
+	title := n.Labels.Events[e.Event]
 	if title.IsZero() {
 		title = casefile.BuiltinTitles[e.Event]
 	}
 	if what = title.In(lang); what == "" || e.Actor == casefile.Engine && e.Kind != casefile.Moved || e.Kind == casefile.RefusedByPolicy {
-		_, what, _ = strings.Cut(": "+e.Says, e.By+": ")
-		return cmp.Or(what, e.Says), ""
+		_, what, _ = strings.Cut(": "+e.Message, e.By+": ")
+		return cmp.Or(what, e.Message), ""
 	}
 	switch h := e.Handover; {
 	case e.Kind == casefile.Assigned && e.Holder != nil:
@@ -561,7 +561,7 @@ func (n *Names) Papers(e *Entry, lang i18n.Lang) []string {
 		papers = append(papers, issued[d].In(lang))
 	}
 	if len(e.Lacks) > 0 {
-		papers = append(papers, s.Say("thiếu: ", "lacking: ")+s.titles(n.Words.Documents, e.Lacks))
+		papers = append(papers, s.Say("thiếu: ", "lacking: ")+s.titles(n.Labels.Documents, e.Lacks))
 	}
 	return papers
 }

@@ -21,7 +21,7 @@ type Finding struct {
 	Framework      string             `json:"framework"`
 	Title          string             `json:"title"`
 	Severity       indicator.Severity `json:"severity"`
-	Says           string             `json:"says"`
+	Message        string             `json:"says"`
 	At             time.Time          `json:"at"`
 	Since          time.Time          `json:"since"` // when it was said first, of what goes on
 	From           time.Time          `json:"from"`
@@ -38,11 +38,11 @@ type Finding struct {
 	Answers []Entry  `json:"answers"`
 }
 
-// NewFinding shows a finding in one language. Its answers are taken from the journal of
+// newFinding shows a finding in one language. Its answers are taken from the journal of
 // its case.
-func NewFinding(f *engine.Finding, lang i18n.Lang, journal []Entry) Finding {
+func newFinding(f *engine.Finding, lang i18n.Lang, journal []Entry) Finding {
 	v := Finding{
-		ID: f.ID, Indicator: f.Indicator, Framework: f.Framework, Title: f.Title.In(lang), Severity: f.Severity, Says: f.Message.In(lang),
+		ID: f.ID, Indicator: f.Indicator, Framework: f.Framework, Title: f.Title.In(lang), Severity: f.Severity, Message: f.Message.In(lang),
 		At: f.At, Since: f.Since, From: f.From, To: f.To, WorkingSeconds: f.Lost.Seconds(), Count: f.Count, Designed: f.Designed, Clock: orNull(f.Timer),
 		Entries: f.Cites, Parties: f.Parties, Parameters: parameters(f.Parameters),
 		Asked: []string{}, Answers: []Entry{},
@@ -85,22 +85,22 @@ func (p *Printer) entries(list []int64) string {
 	return p.Say("mục ", many) + strings.ReplaceAll(strings.Trim(fmt.Sprint(list), "[]"), " ", ", ")
 }
 
-// Circle is a paper that nobody can have, since procedures want each other's
+// DependencyCycle is a paper that nobody can have, since procedures want each other's
 // results first.
-type Circle struct {
+type DependencyCycle struct {
 	Procedure      string `json:"procedure"`
 	ProcedureTitle string `json:"procedure_title"`
 	Document       string `json:"document"`
 	DocumentTitle  string `json:"document_title"`
-	Circle         string `json:"circle"`
-	Says           string `json:"says"`
+	Path           string `json:"circle"`
+	Message        string `json:"says"`
 }
 
-// NewCircles shows the circles of a procedure in one language.
-func NewCircles(name string, title i18n.Text, circles []procedure.DependencyCycle, lang i18n.Lang) []Circle {
-	all := []Circle{}
+// newDependencyCycles shows the circles of a procedure in one language.
+func newDependencyCycles(name string, title i18n.Text, circles []procedure.DependencyCycle, lang i18n.Lang) []DependencyCycle {
+	all := []DependencyCycle{}
 	for _, x := range circles {
-		all = append(all, Circle{name, title.In(lang), x.Document, x.Title.In(lang), x.Path, x.Text().In(lang)})
+		all = append(all, DependencyCycle{name, title.In(lang), x.Document, x.Title.In(lang), x.Path, x.Text().In(lang)})
 	}
 	return all
 }

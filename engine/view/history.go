@@ -11,21 +11,21 @@ import (
 	"github.com/motcua/motcua/engine/register"
 )
 
-// History is who changed the register of a district, when, and what stood there
+// RegisterHistory is who changed the register of a district, when, and what stood there
 // before.
-type History struct {
-	District string   `json:"district"`
-	Title    string   `json:"title"`
-	Changes  []Change `json:"changes"`
+type RegisterHistory struct {
+	District string           `json:"district"`
+	Title    string           `json:"title"`
+	Changes  []RegisterChange `json:"changes"`
 
 	offset calendar.Offset
 	people *engine.Names
 }
 
-// Change is one record of a register. Before and After are what it says of its kind
+// RegisterChange is one record of a register. Before and After are what it says of its kind
 // and key, null for nothing; of a calendar and of indicators the version alone. Says
 // is the same in a sentence.
-type Change struct {
+type RegisterChange struct {
 	Position int64           `json:"position"`
 	At       time.Time       `json:"at"`
 	By       string          `json:"by"`
@@ -34,12 +34,12 @@ type Change struct {
 	Key      string          `json:"key"`
 	Before   json.RawMessage `json:"before"`
 	After    json.RawMessage `json:"after"`
-	Says     string          `json:"says"`
+	Message  string          `json:"says"`
 }
 
-// ShowHistory shows the register of a district in one language.
-func ShowHistory(ctx context.Context, eng *engine.Engine, lang i18n.Lang, name string) (History, error) {
-	v := History{District: name, Changes: []Change{}}
+// ShowRegisterHistory shows the register of a district in one language.
+func ShowRegisterHistory(ctx context.Context, eng *engine.Engine, lang i18n.Lang, name string) (RegisterHistory, error) {
+	v := RegisterHistory{District: name, Changes: []RegisterChange{}}
 	changes, err := eng.RegisterChanges(ctx, name)
 	if err != nil {
 		return v, err
@@ -56,13 +56,13 @@ func ShowHistory(ctx context.Context, eng *engine.Engine, lang i18n.Lang, name s
 	versions := map[string]string{} // in force, of calendar and indicators
 	for i := range changes {
 		ch := &changes[i]
-		x := Change{Position: ch.Position, At: ch.At, By: ch.By, ByName: d.Names.Officers[ch.By].Name, Kind: ch.Kind, Key: ch.Key, Before: raw(ch.Before), After: raw(ch.Body)}
+		x := RegisterChange{Position: ch.Position, At: ch.At, By: ch.By, ByName: d.Names.Officers[ch.By].Name, Kind: ch.Kind, Key: ch.Key, Before: raw(ch.Before), After: raw(ch.Body)}
 		if ch.Kind == register.CalendarKind || ch.Kind == register.FrameworkKind {
 			after, _ := json.Marshal(ch.Key) // a string
 			x.Before, x.After = raw(versions[ch.Kind]), after
 			versions[ch.Kind] = string(after)
 		}
-		if x.Says, err = tell.change(ch); err != nil {
+		if x.Message, err = tell.change(ch); err != nil {
 			return v, err
 		}
 		v.Changes = append(v.Changes, x)
@@ -79,7 +79,7 @@ func raw(body string) json.RawMessage {
 }
 
 // Text writes who changed something, and when, over what they changed.
-func (h History) Text(lang i18n.Lang) string {
+func (h RegisterHistory) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line("%s — %s", h.Title, p.Count(len(h.Changes), "thay đổi trong sổ đăng ký", "change of the register", "changes of the register"))
 	for i, ch := range h.Changes {
@@ -90,7 +90,7 @@ func (h History) Text(lang i18n.Lang) string {
 			}
 			p.Line("%s  %s", local(ch.At, h.offset), by)
 		}
-		p.Line("  %3d  %s", ch.Position, ch.Says)
+		p.Line("  %3d  %s", ch.Position, ch.Message)
 	}
 	return p.String()
 }

@@ -62,8 +62,8 @@ func (l *Lint) Add(file string, m *procedure.Machine, d *procedure.Definition, f
 	l.OK = l.Errors == 0
 }
 
-// AddUnread adds a file that cannot be read.
-func (l *Lint) AddUnread(file string, why i18n.Text) {
+// AddUnreadable adds a file that cannot be read.
+func (l *Lint) AddUnreadable(file string, why i18n.Text) {
 	l.Files = append(l.Files, LintFile{File: file, Faults: []Fault{}, Error: &why})
 	l.Errors++
 	l.OK = false

@@ -13,16 +13,16 @@ import (
 // Cases is a page of cases. Next is the cursor of the next page, null when this is the
 // last.
 type Cases struct {
-	Cases []Listed `json:"cases"`
-	Next  *string  `json:"next"`
-	AsOf  AsOf     `json:"as_of"`
+	Cases []ListedCase `json:"cases"`
+	Next  *string      `json:"next"`
+	AsOf  AsOf         `json:"as_of"`
 
 	work bool // somebody's
 }
 
-// Listed is a case in a list. In that of somebody's work Why says for what reason it is
+// ListedCase is a case in a list. In that of somebody's work Why says for what reason it is
 // there: held, unclaimed, substitute, waiting, listed, vacant, absent or asked; For is whom they stand in for.
-type Listed struct {
+type ListedCase struct {
 	Case
 	Asked   bool    `json:"asked"` // a finding waits for their answer
 	Why     *string `json:"why"`
@@ -38,10 +38,10 @@ func ShowCases(ctx context.Context, eng *engine.Engine, lang i18n.Lang, q engine
 	if err != nil {
 		return l, err
 	}
-	l = Cases{Cases: make([]Listed, len(page.Cases)), Next: orNull(page.Next), work: q.Mine != ""}
+	l = Cases{Cases: make([]ListedCase, len(page.Cases)), Next: orNull(page.Next), work: q.Mine != ""}
 	for i := range page.Cases {
 		c := &page.Cases[i]
-		l.Cases[i] = Listed{Case: NewCase(c, lang), Why: orNull(c.Why), Asked: c.NeedsAnswer, For: orNull(c.For)}
+		l.Cases[i] = ListedCase{Case: newCase(c, lang), Why: orNull(c.Why), Asked: c.NeedsAnswer, For: orNull(c.For)}
 		if c.For != "" {
 			people, err := eng.Names(ctx, c.District)
 			if err != nil {
@@ -92,21 +92,21 @@ func (l Cases) Text(lang i18n.Lang) string {
 	return p.String()
 }
 
-func (p *Printer) cases(list []Listed) [][]string {
+func (p *Printer) cases(list []ListedCase) [][]string {
 	rows := [][]string{{
 		p.Say("HỒ SƠ", "CASE"), p.Say("ĐỊA PHƯƠNG", "DISTRICT"), p.Say("THỦ TỤC", "PROCEDURE"), p.Say("TRẠNG THÁI", "STATE"), p.Say("NGƯỜI XỬ LÝ", "HOLDER"), p.Say("HẠN", "DUE"),
 	}}
-	named := slices.ContainsFunc(list, func(c Listed) bool { return c.Applicant != "" })
+	named := slices.ContainsFunc(list, func(c ListedCase) bool { return c.Applicant != "" })
 	if named {
 		rows[0] = slices.Insert(rows[0], 1, p.Say("NGƯỜI NỘP", "APPLICANT"))
 	}
 	for i := range list {
 		c := &list[i].Case
-		state := Cut(c.StateTitle, 40)
+		state := truncate(c.StateTitle, 40)
 		if c.Watched != nil {
 			state += " [" + c.Watched.System + "]"
 		}
-		rows = append(rows, []string{c.Number, c.DistrictTitle, Cut(c.Title, 40), state, c.holder() + c.missing(p), p.due(c)})
+		rows = append(rows, []string{c.Number, c.DistrictTitle, truncate(c.Title, 40), state, c.holder() + c.missing(p), p.due(c)})
 		if named {
 			rows[i+1] = slices.Insert(rows[i+1], 1, list[i].Applicant)
 		}
@@ -114,7 +114,7 @@ func (p *Printer) cases(list []Listed) [][]string {
 	return rows
 }
 
-func (p *Printer) tasks(list []Listed) [][]string {
+func (p *Printer) tasks(list []ListedCase) [][]string {
 	rows := [][]string{{p.Say("HẠN", "DUE"), p.Say("HỒ SƠ", "CASE"), p.Say("THỦ TỤC", "PROCEDURE"), p.Say("VIỆC", "DUTY"), p.Say("VÌ SAO", "WHY")}}
 	for i := range list {
 		c := &list[i]
@@ -122,12 +122,12 @@ func (p *Printer) tasks(list []Listed) [][]string {
 		if duty == "" {
 			duty = c.StateTitle
 		}
-		rows = append(rows, []string{p.due(&c.Case), c.Number, Cut(c.Title, 40), duty, p.why(c)})
+		rows = append(rows, []string{p.due(&c.Case), c.Number, truncate(c.Title, 40), duty, p.why(c)})
 	}
 	return rows
 }
 
-func (p *Printer) why(c *Listed) string {
+func (p *Printer) why(c *ListedCase) string {
 	asked := p.Say("có dấu hiệu chờ trả lời", "a finding waits for an answer")
 	if engine.Why(value(c.Why)) == engine.WhyAsked {
 		return asked
@@ -135,7 +135,7 @@ func (p *Printer) why(c *Listed) string {
 	return p.reason(c) + provided(c.Asked, "; "+asked)
 }
 
-func (p *Printer) reason(c *Listed) string {
+func (p *Printer) reason(c *ListedCase) string {
 	switch engine.Why(value(c.Why)) {
 	case engine.WhyHeld:
 		return p.Say("đang xử lý", "yours")
@@ -153,12 +153,12 @@ func (p *Printer) reason(c *Listed) string {
 	return p.Say("thay ", "for ") + c.ForName
 }
 
-// Spans choose cases by their dates, as people type them: a date, of which the whole day
+// DateFilters choose cases by their dates, as people type them: a date, of which the whole day
 // is part of the span, or an instant; "" is no bound.
-type Spans struct{ DueFrom, DueUntil, OpenedFrom, OpenedUntil, ChangedFrom, ChangedUntil string }
+type DateFilters struct{ DueFrom, DueUntil, OpenedFrom, OpenedUntil, ChangedFrom, ChangedUntil string }
 
-// Read puts the spans into a query.
-func (s Spans) Read(q *engine.Query, at calendar.Offset) (err error) {
+// Apply puts the spans into a query.
+func (s DateFilters) Apply(q *engine.Query, at calendar.Offset) (err error) {
 	read := func(text string, after time.Duration) (t time.Time) {
 		if err == nil {
 			t, err = bound(text, at, after)
@@ -179,8 +179,8 @@ func (s Spans) Read(q *engine.Query, at calendar.Offset) (err error) {
 	return err
 }
 
-// Event is an entry in the log of a district. Reasons and notes are not in it.
-type Event struct {
+// FeedEvent is an entry in the log of a district. Reasons and notes are not in it.
+type FeedEvent struct {
 	Position  int64  `json:"position"` // in the log; whoever has it goes on from there
 	District  string `json:"district"`
 	Case      string `json:"case"`
@@ -190,10 +190,10 @@ type Event struct {
 	Entry     Entry  `json:"entry"`
 }
 
-// ShowEvents asks the engine for what came into the log of a district behind a position,
+// ShowFeedEvents asks the engine for what came into the log of a district behind a position,
 // at most so many.
-func ShowEvents(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district string, after int64, limit int) ([]Event, error) {
-	var events []Event
+func ShowFeedEvents(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district string, after int64, limit int) ([]FeedEvent, error) {
+	var events []FeedEvent
 	cases, names := map[string]engine.Case{}, map[string]Names{}
 	for l, err := range eng.Feed(ctx, district, after) {
 		if err != nil {
@@ -208,13 +208,13 @@ func ShowEvents(ctx context.Context, eng *engine.Engine, lang i18n.Lang, distric
 		}
 		n, known := names[c.Identity]
 		if !known {
-			if n, err = NamesOf(ctx, eng, &c); err != nil {
+			if n, err = FetchNames(ctx, eng, &c); err != nil {
 				return events, err
 			}
 			names[c.Identity] = n
 		}
-		events = append(events, Event{
-			Position: l.Position, District: district, Case: c.ID, Number: c.Number, Procedure: c.Procedure, Title: c.Title.In(lang), Entry: NewEntry(&l.Entry, n.in(&c), lang),
+		events = append(events, FeedEvent{
+			Position: l.Position, District: district, Case: c.ID, Number: c.Number, Procedure: c.Procedure, Title: c.Title.In(lang), Entry: newEntry(&l.Entry, n.in(&c), lang),
 		})
 		if len(events) == limit {
 			break
@@ -224,8 +224,8 @@ func ShowEvents(ctx context.Context, eng *engine.Engine, lang i18n.Lang, distric
 }
 
 // Text is a line: when, which case, what.
-func (e Event) Text(lang i18n.Lang) string {
+func (e FeedEvent) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	p.Line("%6d  %s  %s  %s", e.Position, local(e.Entry.At, Home), e.Number, e.Entry.Says)
+	p.Line("%6d  %s  %s  %s", e.Position, local(e.Entry.At, DefaultOffset), e.Number, e.Entry.Message)
 	return p.String()
 }

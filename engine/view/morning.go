@@ -150,11 +150,11 @@ type MorningChanges struct {
 	// Returned came back to a unit that had it before; Moved are all other moves,
 	// first what is late or due soon, then what has been through many units.
 	Returned, Moved []watch.Move
-	// Still has not changed for days, the longest first.
-	Still []watch.Stalled
+	// Stalled has not changed for days, the longest first.
+	Stalled []watch.Stalled
 	// What stands above already is only counted: those of Signs that returned,
 	// and those that lie still and are named by Worklists or Signs.
-	ReturnedAbove, StillAbove int
+	ReturnedAbove, StalledAbove int
 }
 
 // Changes compares today's list with those before it.
@@ -198,12 +198,12 @@ func (m Morning) Changes() MorningChanges {
 	slices.SortStableFunc(c.Moved, func(a, b watch.Move) int { return cmp.Compare(weight[b.Code], weight[a.Code]) })
 	for _, s := range m.Stalled {
 		if urgent[s.Code] || signed[s.Code] {
-			c.StillAbove++
+			c.StalledAbove++
 		} else {
-			c.Still = append(c.Still, s)
+			c.Stalled = append(c.Stalled, s)
 		}
 	}
-	slices.SortStableFunc(c.Still, func(a, b watch.Stalled) int { return cmp.Compare(b.Days, a.Days) })
+	slices.SortStableFunc(c.Stalled, func(a, b watch.Stalled) int { return cmp.Compare(b.Days, a.Days) })
 	return c
 }
 

@@ -125,8 +125,8 @@ func TestMorningChanges(t *testing.T) {
 	if len(c.Returned) != 1 || c.Returned[0].Code != "a-1" {
 		t.Errorf("returned: %v", c.Returned)
 	}
-	if len(c.Still) != 1 || c.Still[0].Code != "a-6" || c.StillAbove != 1 {
-		t.Errorf("still: %v, and %d above; the late one is above", c.Still, c.StillAbove)
+	if len(c.Stalled) != 1 || c.Stalled[0].Code != "a-6" || c.StalledAbove != 1 {
+		t.Errorf("still: %v, and %d above; the late one is above", c.Stalled, c.StalledAbove)
 	}
 	if c.New != 1 || c.Gone != 1 || c.Ended != 0 {
 		t.Errorf("%d new, %d gone, %d ended", c.New, c.Gone, c.Ended)

@@ -44,7 +44,7 @@ func (m Morning) Text(l i18n.Lang) string {
 		t.changes()
 	}
 	x := m.Index
-	t.say("\nChỉ số tiến độ (766): khoảng %s trên 20 điểm, ước tính từ %d hồ sơ", "\nProgress index (766): about %s of 20 points, estimated from %d dossiers", Points(x.Tenths(), l), x.Total)
+	t.say("\nChỉ số tiến độ (766): khoảng %s trên 20 điểm, ước tính từ %d hồ sơ", "\nProgress index (766): about %s of 20 points, estimated from %d dossiers", FormatPoints(x.Tenths(), l), x.Total)
 	for _, cost := range []struct {
 		codes  []string
 		vi, en string
@@ -54,7 +54,7 @@ func (m Morning) Text(l i18n.Lang) string {
 		{x.Second, "; %d yêu cầu bổ sung lần thứ hai mất %s", "; %d second requests for papers cost %s"},
 	} {
 		if n := len(cost.codes); n > 0 {
-			t.say(cost.vi, cost.en, n, Points(x.Cost(n), l))
+			t.say(cost.vi, cost.en, n, FormatPoints(x.Cost(n), l))
 		}
 	}
 	t.WriteString(".\n")
@@ -65,8 +65,8 @@ func (t *morningPrinter) say(vi, en string, args ...any) {
 	fmt.Fprintf(t, i18n.Text{VI: vi, EN: en}.In(t.l), args...)
 }
 
-// Points writes tenths of a point: "18,6", in English "18.6".
-func Points(n int, l i18n.Lang) string {
+// FormatPoints writes tenths of a point: "18,6", in English "18.6".
+func FormatPoints(n int, l i18n.Lang) string {
 	return fmt.Sprintf(i18n.Text{VI: "%d,%d", EN: "%d.%d"}.In(l), n/10, n%10)
 }
 
@@ -161,10 +161,10 @@ func (t *morningPrinter) changes() {
 		t.row(how.In(t.l), x.Code, listedHolder(x.From)+" → "+listedHolder(x.To))
 	}
 	t.more(len(moved) - morningRows/3)
-	for _, x := range c.Still[:min(len(c.Still), morningRows/3)] {
+	for _, x := range c.Stalled[:min(len(c.Stalled), morningRows/3)] {
 		t.row(fmt.Sprintf(i18n.Text{VI: "%d ngày chưa đổi", EN: "still %d days"}.In(t.l), x.Days), x.Code, listedHolder(watch.Holder{Unit: x.Unit, Officer: x.Officer}))
 	}
-	t.more(len(c.Still) - morningRows/3)
+	t.more(len(c.Stalled) - morningRows/3)
 }
 
 func listedHolder(h watch.Holder) string {

@@ -10,48 +10,48 @@ import (
 
 // Network is how work goes, at each level of an organisation.
 type Network struct {
-	Units     Level `json:"units"`
-	Divisions Level `json:"divisions"`
-	Officers  Level `json:"officers"`
+	Units     NetworkLevel `json:"units"`
+	Divisions NetworkLevel `json:"divisions"`
+	Officers  NetworkLevel `json:"officers"`
 }
 
-// Level is one level.
-type Level struct {
-	Members []Member `json:"members"`
-	Pairs   []Pair   `json:"pairs"` // those that pass most on ahead
-	// Circles are groups within which cases can be passed round, over pairs that
+// NetworkLevel is one level.
+type NetworkLevel struct {
+	Members []NetworkMember `json:"members"`
+	Pairs   []NetworkPair   `json:"pairs"` // those that pass most on ahead
+	// Cycles are groups within which cases can be passed round, over pairs that
 	// did it at least twice.
-	Circles [][]string `json:"circles"`
+	Cycles [][]string `json:"circles"`
 }
 
-// Member is what somebody does with the cases that come to them. Shares are
+// NetworkMember is what somebody does with the cases that come to them. Shares are
 // null below --min-cases.
-type Member struct {
+type NetworkMember struct {
 	ID    string `json:"id"`
 	Role  string `json:"role"`
 	Cases int    `json:"cases"`
-	// Thrown are cases that went to and fro here; Returned and GotBack how often
+	// Bounced are cases that went to and fro here; Returned and GotBack how often
 	// it was the one who gave a case back, or who had sent it.
-	Thrown   int `json:"thrown"`
+	Bounced  int `json:"thrown"`
 	Returned int `json:"returned"`
 	GotBack  int `json:"got_back"`
 	// Handed are visits that ended by a handover, Idle those of them without work.
 	Handed int `json:"handed"`
 	Idle   int `json:"idle"`
-	// Share is Thrown of Cases, PassThrough Idle of Handed.
-	Share       *float64 `json:"thrown_percent"`
-	PassThrough *float64 `json:"pass_through_percent"`
+	// BouncedPercent is Thrown of Cases, IdlePercent Idle of Handed.
+	BouncedPercent *float64 `json:"thrown_percent"`
+	IdlePercent    *float64 `json:"pass_through_percent"`
 	// Entropy says how sure the next one is, in bits; Between how much of the work
 	// of others leads through here, with the place among those of its role.
-	Entropy *float64 `json:"next_entropy_bits"`
-	Between float64  `json:"betweenness"`
-	Place   int      `json:"place_in_role,omitempty"` // of a unit or a division
-	Peers   int      `json:"of_role,omitempty"`
+	Entropy     *float64 `json:"next_entropy_bits"`
+	Betweenness float64  `json:"betweenness"`
+	Rank        int      `json:"place_in_role,omitempty"` // of a unit or a division
+	Peers       int      `json:"of_role,omitempty"`
 }
 
-// Pair are two between whom work goes. Passed are handovers that brought a
+// NetworkPair are two between whom work goes. Passed are handovers that brought a
 // case no further.
-type Pair struct {
+type NetworkPair struct {
 	A           string `json:"a"`
 	B           string `json:"b"`
 	There       int    `json:"there"` // from A to B
@@ -68,17 +68,17 @@ func networkOf(t *finding.Traffic, least int) *Network {
 }
 
 // unranked puts persons in the order of their ids, without places: nobody is ranked.
-func (doc Level) unranked() Level {
-	slices.SortFunc(doc.Members, func(a, b Member) int { return cmp.Compare(a.ID, b.ID) })
-	slices.SortFunc(doc.Pairs, func(a, b Pair) int { return cmp.Or(cmp.Compare(a.A, b.A), cmp.Compare(a.B, b.B)) })
+func (doc NetworkLevel) unranked() NetworkLevel {
+	slices.SortFunc(doc.Members, func(a, b NetworkMember) int { return cmp.Compare(a.ID, b.ID) })
+	slices.SortFunc(doc.Pairs, func(a, b NetworkPair) int { return cmp.Or(cmp.Compare(a.A, b.A), cmp.Compare(a.B, b.B)) })
 	for i := range doc.Members {
-		doc.Members[i].Place, doc.Members[i].Peers = 0, 0
+		doc.Members[i].Rank, doc.Members[i].Peers = 0, 0
 	}
 	return doc
 }
 
-func levelOf(g *finding.LevelTraffic, least int) Level {
-	doc := Level{Members: []Member{}, Pairs: []Pair{}, Circles: [][]string{}}
+func levelOf(g *finding.LevelTraffic, least int) NetworkLevel {
+	doc := NetworkLevel{Members: []NetworkMember{}, Pairs: []NetworkPair{}, Cycles: [][]string{}}
 	percent := func(part, whole, cases int) *float64 {
 		if whole == 0 || cases < least {
 			return nil
@@ -89,9 +89,9 @@ func levelOf(g *finding.LevelTraffic, least int) Level {
 	at := map[finding.UnitIndex]int{}
 	for _, d := range g.Stats() {
 		at[d.Unit] = len(doc.Members)
-		doc.Members = append(doc.Members, Member{
-			ID: g.Name(d.Unit), Role: g.Role(d.Unit), Cases: d.Cases, Thrown: d.PingPongCases, Returned: d.Returned, GotBack: d.GotBack, Handed: d.Handovers, Idle: d.Idle,
-			Share: percent(d.PingPongCases, d.Cases, d.Cases), PassThrough: percent(d.Idle, d.Handovers, d.Cases),
+		doc.Members = append(doc.Members, NetworkMember{
+			ID: g.Name(d.Unit), Role: g.Role(d.Unit), Cases: d.Cases, Bounced: d.PingPongCases, Returned: d.Returned, GotBack: d.GotBack, Handed: d.Handovers, Idle: d.Idle,
+			BouncedPercent: percent(d.PingPongCases, d.Cases, d.Cases), IdlePercent: percent(d.Idle, d.Handovers, d.Cases),
 		})
 	}
 	for _, s := range g.Network.FanOuts() {
@@ -102,7 +102,7 @@ func levelOf(g *finding.LevelTraffic, least int) Level {
 	}
 	for _, b := range g.Network.Centralities(1, g.Role) {
 		m := &doc.Members[at[b.Unit]]
-		m.Between, m.Place, m.Peers = float64(b.Betweenness)/1e6, b.Rank, b.Peers
+		m.Betweenness, m.Rank, m.Peers = float64(b.Betweenness)/1e6, b.Rank, b.Peers
 	}
 	doc.pairs(g)
 	for _, group := range g.Deflected.Components(circling) {
@@ -110,26 +110,26 @@ func levelOf(g *finding.LevelTraffic, least int) Level {
 		for _, u := range group {
 			names = append(names, g.Name(u))
 		}
-		doc.Circles = append(doc.Circles, names)
+		doc.Cycles = append(doc.Cycles, names)
 	}
-	slices.SortStableFunc(doc.Members, func(a, b Member) int {
-		return cmp.Or(cmp.Compare(min(b.Cases/least, 1), min(a.Cases/least, 1)), cmp.Compare(b.Thrown*a.Cases, a.Thrown*b.Cases), cmp.Compare(b.Cases, a.Cases))
+	slices.SortStableFunc(doc.Members, func(a, b NetworkMember) int {
+		return cmp.Or(cmp.Compare(min(b.Cases/least, 1), min(a.Cases/least, 1)), cmp.Compare(b.Bounced*a.Cases, a.Bounced*b.Cases), cmp.Compare(b.Cases, a.Cases))
 	})
 	return doc
 }
 
-func (doc *Level) pairs(g *finding.LevelTraffic) {
+func (doc *NetworkLevel) pairs(g *finding.LevelTraffic) {
 	passed := map[finding.Pair]int{}
 	for _, e := range g.Deflected.Edges() {
 		passed[e.Pair] = e.Count
 	}
 	for _, t := range g.Network.Dyads() {
-		doc.Pairs = append(doc.Pairs, Pair{
+		doc.Pairs = append(doc.Pairs, NetworkPair{
 			A: g.Name(t.A), B: g.Name(t.B), There: t.There, Back: t.Back, Reciprocity: t.Reciprocity(),
 			Passed: passed[finding.Pair{From: t.A, To: t.B}] + passed[finding.Pair{From: t.B, To: t.A}],
 		})
 	}
-	slices.SortStableFunc(doc.Pairs, func(a, b Pair) int {
+	slices.SortStableFunc(doc.Pairs, func(a, b NetworkPair) int {
 		return cmp.Or(cmp.Compare(b.Passed, a.Passed), cmp.Compare(b.There+b.Back, a.There+a.Back))
 	})
 }

@@ -11,18 +11,18 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Next is something that can be done now. By are roles, or holder, applicant,
+// Option is something that can be done now. By are roles, or holder, applicant,
 // head, officer; Needs that end in "?" may be left out.
-type Next struct {
-	Event    string      `json:"event"`
-	Title    string      `json:"title"`
-	By       []string    `json:"by"`
-	ByTitles []string    `json:"by_titles"`
-	Needs    []string    `json:"needs"`
-	For      *string     `json:"for"`      // whom the person who asked acts for
-	Fields   []FormField `json:"fields"`   // of its form, given what is filled in so far
-	Possible bool        `json:"possible"` // once all required fields are given
-	Refusal  *Refused    `json:"refusal"`  // why not, null if it is possible
+type Option struct {
+	Event    string         `json:"event"`
+	Title    string         `json:"title"`
+	By       []string       `json:"by"`
+	ByTitles []string       `json:"by_titles"`
+	Needs    []string       `json:"needs"`
+	For      *string        `json:"for"`      // whom the person who asked acts for
+	Fields   []FormField    `json:"fields"`   // of its form, given what is filled in so far
+	Possible bool           `json:"possible"` // once all required fields are given
+	Refusal  *RefusalDetail `json:"refusal"`  // why not, null if it is possible
 }
 
 // FormField is one thing that a form asks for. Kind says where a command bears it, Need
@@ -46,8 +46,8 @@ type Choice struct {
 	Title string `json:"title"`
 }
 
-func newNext(n *engine.Option, lang i18n.Lang) Next {
-	v := Next{
+func newNext(n *engine.Option, lang i18n.Lang) Option {
+	v := Option{
 		Event: n.Event, Title: n.Title.In(lang), By: list(n.By), ByTitles: []string{}, Needs: list(n.Needs),
 		For: orNull(n.For), Fields: []FormField{}, Possible: n.Refusal == nil,
 	}
@@ -78,8 +78,8 @@ func newNext(n *engine.Option, lang i18n.Lang) Next {
 
 // Options is what can be done to a case, or to open one.
 type Options struct {
-	Options []Next `json:"options"`
-	AsOf    AsOf   `json:"as_of"`
+	Options []Option `json:"options"`
+	AsOf    AsOf     `json:"as_of"`
 }
 
 // ShowOptions asks the engine what can be done, given what is filled in so far.
@@ -88,7 +88,7 @@ func ShowOptions(ctx context.Context, eng *engine.Engine, lang i18n.Lang, o engi
 	if err != nil {
 		return v, err
 	}
-	v.Options = []Next{}
+	v.Options = []Option{}
 	for i := range found {
 		v.Options = append(v.Options, newNext(&found[i], lang))
 	}

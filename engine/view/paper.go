@@ -32,7 +32,7 @@ func papersOf(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district,
 }
 
 // papers is a row with the documents of the case.
-func (c *CaseInFull) papers(p *Printer) (rows [][]string) {
+func (c *CaseDetail) papers(p *Printer) (rows [][]string) {
 	var names []string
 	for _, d := range c.Documents {
 		state := provided(d.Type == nil, p.Say(", không có tệp ở đây", ", its file is not here"))
@@ -47,13 +47,13 @@ func (c *CaseInFull) papers(p *Printer) (rows [][]string) {
 	return rows
 }
 
-// Received is a document that was sent and not handed in yet. Document is what a command
+// ReceivedPaper is a document that was sent and not handed in yet. Document is what a command
 // carries; whoever has it can hand the paper in.
-type Received struct {
+type ReceivedPaper struct {
 	Document string `json:"document"`
 	Type     string `json:"type"`
 	Size     int64  `json:"size"`
 }
 
 // Text is what a command carries.
-func (r Received) Text(i18n.Lang) string { return r.Document + "\n" }
+func (r ReceivedPaper) Text(i18n.Lang) string { return r.Document + "\n" }

@@ -13,21 +13,21 @@ import (
 // Procedure is a procedure as its file says it, checked. States stand in the order of
 // the file, moves in the order of their events.
 type Procedure struct {
-	Procedure  string           `json:"procedure"`
-	Version    int              `json:"version"`
-	Identity   string           `json:"identity"`
-	Wording    string           `json:"wording"`
-	Code       string           `json:"code,omitempty"`
-	Title      i18n.Text        `json:"title"`
-	Legal      Legal            `json:"legal"`
-	Fee        *i18n.Text       `json:"fee,omitempty"`
-	Roles      []Named          `json:"roles"`
-	Documents  []Paper          `json:"documents"`
-	Data       []Field          `json:"data"`
-	Clocks     []ProcedureClock `json:"clocks"`
-	Open       Move             `json:"open"`
-	LoopPolicy *LoopPolicy      `json:"loop_policy,omitempty"`
-	States     []State          `json:"states"`
+	Procedure  string              `json:"procedure"`
+	Version    int                 `json:"version"`
+	Identity   string              `json:"identity"`
+	Wording    string              `json:"wording"`
+	Code       string              `json:"code,omitempty"`
+	Title      i18n.Text           `json:"title"`
+	Legal      Legal               `json:"legal"`
+	Fee        *i18n.Text          `json:"fee,omitempty"`
+	Roles      []Named             `json:"roles"`
+	Documents  []ProcedureDocument `json:"documents"`
+	Data       []ProcedureField    `json:"data"`
+	Clocks     []ProcedureClock    `json:"clocks"`
+	Open       Move                `json:"open"`
+	LoopPolicy *LoopPolicy         `json:"loop_policy,omitempty"`
+	States     []State             `json:"states"`
 
 	machine *procedure.Machine
 }
@@ -50,14 +50,14 @@ type Named struct {
 	Title i18n.Text `json:"title"`
 }
 
-// Paper is a document that is handed in.
-type Paper struct {
+// ProcedureDocument is a document that is handed in.
+type ProcedureDocument struct {
 	Named
 	ResultOf []string `json:"result_of,omitempty"` // procedures, any of which gives it
 }
 
-// Field is a value that is asked for.
-type Field struct {
+// ProcedureField is a value that is asked for.
+type ProcedureField struct {
 	Named
 	Type     string               `json:"type"`
 	Values   []string             `json:"values,omitempty"`
@@ -66,7 +66,7 @@ type Field struct {
 }
 
 // called lists values with their titles.
-func (f *Field) called(values []string, lang i18n.Lang) string {
+func (f *ProcedureField) called(values []string, lang i18n.Lang) string {
 	list := slices.Clone(values)
 	for i, v := range list {
 		if t := f.Titles[v]; !t.IsZero() {
@@ -106,20 +106,20 @@ type State struct {
 	// NationalStatus is what the national portal shows of a case here.
 	NationalStatus int `json:"national_status,omitempty"`
 
-	Outcome   string       `json:"outcome,omitempty"` // of a final state, which has nothing below
-	Owner     string       `json:"owner,omitempty"`
-	Duty      *i18n.Text   `json:"duty,omitempty"`
-	WaitsFor  string       `json:"waits_for,omitempty"`
-	Allowance *i18n.Text   `json:"allowance,omitempty"`
-	Within    []Limit      `json:"within,omitempty"`
-	WarnAt    []string     `json:"warn_at,omitempty"`
-	ForwardTo []string     `json:"forward_to,omitempty"`
-	Opens     []ChildOrder `json:"opens,omitempty"`
-	Moves     []Move       `json:"moves,omitempty"`
+	Outcome   string            `json:"outcome,omitempty"` // of a final state, which has nothing below
+	Owner     string            `json:"owner,omitempty"`
+	Duty      *i18n.Text        `json:"duty,omitempty"`
+	WaitsFor  string            `json:"waits_for,omitempty"`
+	Allowance *i18n.Text        `json:"allowance,omitempty"`
+	Within    []Limit           `json:"within,omitempty"`
+	WarnAt    []string          `json:"warn_at,omitempty"`
+	ForwardTo []string          `json:"forward_to,omitempty"`
+	Opens     []ChildDefinition `json:"opens,omitempty"`
+	Moves     []Move            `json:"moves,omitempty"`
 }
 
-// ChildOrder is a case that is opened on entering a state.
-type ChildOrder struct {
+// ChildDefinition is a case that is opened on entering a state.
+type ChildDefinition struct {
 	Name      string            `json:"name"`
 	Procedure string            `json:"procedure"`
 	At        string            `json:"at,omitempty"`
@@ -168,16 +168,16 @@ func NewProcedure(m *procedure.Machine, d *procedure.Definition) Procedure {
 	p := Procedure{
 		Procedure: m.Name, Version: m.Version, Identity: m.Identity, Wording: m.Wording, Code: m.Code,
 		Title: m.Title, Legal: showLegal(m.Legal), Fee: textOrNull(m.Fee),
-		Roles: showNames(d.Roles), Documents: []Paper{},
-		Data: []Field{}, Clocks: []ProcedureClock{}, States: []State{},
+		Roles: showNames(d.Roles), Documents: []ProcedureDocument{},
+		Data: []ProcedureField{}, Clocks: []ProcedureClock{}, States: []State{},
 		Open: showMove(m, m.Open), machine: m,
 	}
 	p.Open.Title = m.Open.Title
 	for _, f := range d.Documents {
-		p.Documents = append(p.Documents, Paper{Named{f.Name, f.Title}, f.ResultOf})
+		p.Documents = append(p.Documents, ProcedureDocument{Named{f.Name, f.Title}, f.ResultOf})
 	}
 	for _, f := range d.Data {
-		p.Data = append(p.Data, Field{Named{f.Name, f.Title}, string(f.Type), f.Values, f.Titles, f.Personal})
+		p.Data = append(p.Data, ProcedureField{Named{f.Name, f.Title}, string(f.Type), f.Values, f.Titles, f.Personal})
 	}
 	for _, k := range d.Clocks {
 		p.Clocks = append(p.Clocks, showClock(m.Clock(k.Name)))
@@ -229,7 +229,7 @@ func showState(m *procedure.Machine, s *procedure.State) State {
 	shown.Allowance, shown.Within = textOrNull(s.Within.Text()), showLimits(s.Within)
 	shown.WarnAt, shown.ForwardTo = showWarnings(s.WarnAt), s.ForwardTo
 	for _, c := range s.Opens {
-		shown.Opens = append(shown.Opens, ChildOrder{c.Name, c.Procedure, c.At, guardOf(c.When), pairsOf(c.With), pairsOf(c.Returns), conditionOf(c.When)})
+		shown.Opens = append(shown.Opens, ChildDefinition{c.Name, c.Procedure, c.At, guardOf(c.When), pairsOf(c.With), pairsOf(c.Returns), conditionOf(c.When)})
 	}
 	for _, move := range s.Moves {
 		shown.Moves = append(shown.Moves, showMove(m, move))

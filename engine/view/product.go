@@ -73,7 +73,7 @@ func ShowProducts(ctx context.Context, eng *engine.Engine, lang i18n.Lang, distr
 		return v, err
 	}
 	if month == "" {
-		month = now.Add(time.Duration(Home) * time.Minute).Format("2006-01")
+		month = now.Add(time.Duration(DefaultOffset) * time.Minute).Format("2006-01")
 	}
 	first, ok := calendar.ParseDate(month + "-01")
 	if !ok {
@@ -160,7 +160,7 @@ func (v Products) Text(lang i18n.Lang) string {
 	}
 	rows := [][]string{{p.Say("THỦ TỤC", "PROCEDURE"), p.Say("CÔNG VIỆC", "WORK"), p.Say("SỐ LƯỢNG", "NUMBER"), p.Say("ĐÚNG HẠN", "IN TIME"), p.Say("TRỄ HẠN", "LATE")}}
 	for _, k := range v.Kinds {
-		rows = append(rows, []string{k.Title, k.Did, Number(k.Count), Number(k.InTime), Number(k.Late)})
+		rows = append(rows, []string{k.Title, k.Did, FormatCount(k.Count), FormatCount(k.InTime), FormatCount(k.Late)})
 	}
 	p.Line("")
 	p.Table("", 2, rows...)

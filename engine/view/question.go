@@ -74,7 +74,7 @@ func (q *DueQuestion) Answer(cal *calendar.Calendar) (due Due, err error) {
 	if q.Start == nil {
 		return due, invalid("thiếu start", "start is missing")
 	}
-	if asked.Start, err = Instant(*q.Start, cal.Offset()); err != nil {
+	if asked.Start, err = ParseInstant(*q.Start, cal.Offset()); err != nil {
 		return due, err
 	}
 	if asked.Pauses, err = q.pauses(cal.Offset()); err != nil {
@@ -85,7 +85,7 @@ func (q *DueQuestion) Answer(cal *calendar.Calendar) (due Due, err error) {
 	}
 	asked.Restart = value(q.OnSupplement) == "restart"
 	proof, err := cal.Proof(asked)
-	return NewDue(proof), err
+	return newDue(proof), err
 }
 
 func (q *DueQuestion) limit() (calendar.Limit, error) {
@@ -115,8 +115,8 @@ func (q *DueQuestion) pauses(local calendar.Offset) (all []calendar.Pause, err e
 			return nil, mistyped("pauses")
 		}
 		var p calendar.Pause
-		if p.From, err = Instant(*pair[0], local); err == nil && pair[1] != nil {
-			p.To, err = Instant(*pair[1], local)
+		if p.From, err = ParseInstant(*pair[0], local); err == nil && pair[1] != nil {
+			p.To, err = ParseInstant(*pair[1], local)
 		}
 		if err != nil {
 			return nil, err

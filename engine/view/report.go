@@ -22,7 +22,7 @@ import (
 // language asked for; seconds are working time.
 type Report struct {
 	Districts []DistrictReport `json:"districts"`
-	Ranking   []Place          `json:"ranking"` // of the districts
+	Ranking   []DistrictRank   `json:"ranking"` // of the districts
 	AsOf      AsOf             `json:"as_of"`
 
 	ask ReportQuery
@@ -45,9 +45,9 @@ type ReportQuery struct {
 	Reader func(district, id string) (string, error)
 	// Indicators, if set, are looked for in place of the district's own.
 	Indicators *finding.Framework
-	// Least is how many cases a unit must have to be ranked, at least 1; Top how
+	// MinCases is how many cases a unit must have to be ranked, at least 1; Top how
 	// many lines of each list the text has.
-	Least, Top int
+	MinCases, Top int
 	// All has the text tell every finding, also one that still waits for its
 	// answer.
 	All bool
@@ -67,8 +67,8 @@ type Score struct {
 	Rank   *int    `json:"rank"`
 }
 
-// Place is the place of a district among the others.
-type Place struct {
+// DistrictRank is the place of a district among the others.
+type DistrictRank struct {
 	District string           `json:"district"`
 	Title    string           `json:"title"`
 	First    measure.Outcomes `json:"by_first_due"`
@@ -85,22 +85,22 @@ type DistrictReport struct {
 	Indicators *string    `json:"indicators"` // null: the district looks for nothing
 	Calendar   string     `json:"calendar"`
 
-	Standing []Stand         `json:"standing"` // where open cases wait for an office, the most late first
-	Vacant   []Vacancy       `json:"vacant"`   // now; none of a past period
-	Findings []CaseFinding   `json:"findings"`
-	Offices  []OfficeFinding `json:"offices"`
-	Circles  []Circle        `json:"circles"` // defects of the catalogue, not of the district
-	Units    []UnitReport    `json:"units"`
+	Backlogs []Backlog         `json:"standing"` // where open cases wait for an office, the most late first
+	Vacant   []Vacancy         `json:"vacant"`   // now; none of a past period
+	Findings []CaseFinding     `json:"findings"`
+	Offices  []OfficeFinding   `json:"offices"`
+	Cycles   []DependencyCycle `json:"circles"` // defects of the catalogue, not of the district
+	Units    []UnitReport      `json:"units"`
 
-	Cases      Count            `json:"cases"`   // filed by people
-	Ordered    Count            `json:"ordered"` // by other cases
+	Cases      CaseFlow         `json:"cases"`   // filed by people
+	Children   CaseFlow         `json:"ordered"` // by other cases
 	Procedures []ProcedureCount `json:"procedures"`
 	Readings   []Reading        `json:"readings"`
 	Watched    []SystemCount    `json:"watched"` // of official systems, counted nowhere else
 
 	Manifestations []Manifestation `json:"manifestations"`
 	Owner          string          `json:"owner,omitempty"`    // the name of whose accounts these are
-	Accounts       []Account       `json:"accounts,omitempty"` // --not-mine
+	Accounts       []TimeAccount   `json:"accounts,omitempty"` // --not-mine
 	Network        *Network        `json:"network,omitempty"`  // --network
 
 	Offset calendar.Offset `json:"offset"` // of local time
@@ -119,9 +119,9 @@ type CaseFinding struct {
 	Finding
 }
 
-// Stand is a step at which open cases wait for a unit. Late are those of which the step,
+// Backlog is a step at which open cases wait for a unit. Late are those of which the step,
 // or the whole case, is late; Since is when the first of all came there.
-type Stand struct {
+type Backlog struct {
 	Unit           string    `json:"unit"`
 	UnitTitle      string    `json:"unit_title"`
 	Procedure      string    `json:"procedure"`
@@ -154,17 +154,17 @@ func (d *DistrictReport) vacant(x Vacancy) {
 
 // OfficeFinding is something found about how an office works.
 type OfficeFinding struct {
-	Indicator string             `json:"indicator"`
-	Title     string             `json:"title"`
-	Severity  indicator.Severity `json:"severity"`
-	Says      string             `json:"says"`
-	Unit      string             `json:"unit,omitempty"`
-	Officer   string             `json:"officer,omitempty"`
-	From      time.Time          `json:"from"`
-	To        time.Time          `json:"to"`
-	Count     int                `json:"count"`
-	Entries   []finding.Citation `json:"entries"`
-	With      map[string]string  `json:"parameters"`
+	Indicator  string             `json:"indicator"`
+	Title      string             `json:"title"`
+	Severity   indicator.Severity `json:"severity"`
+	Message    string             `json:"says"`
+	Unit       string             `json:"unit,omitempty"`
+	Officer    string             `json:"officer,omitempty"`
+	From       time.Time          `json:"from"`
+	To         time.Time          `json:"to"`
+	Count      int                `json:"count"`
+	Entries    []finding.Citation `json:"entries"`
+	Parameters map[string]string  `json:"parameters"`
 }
 
 // UnitReport is what a unit did, and what was found of it.
@@ -183,14 +183,14 @@ type UnitReport struct {
 
 // ProcedureCount counts the cases of a procedure.
 type ProcedureCount struct {
-	Procedure string `json:"procedure"`
-	Title     string `json:"title"`
-	Cases     Count  `json:"cases"`
-	Ordered   Count  `json:"ordered"`
+	Procedure string   `json:"procedure"`
+	Title     string   `json:"title"`
+	Cases     CaseFlow `json:"cases"`
+	Children  CaseFlow `json:"ordered"`
 }
 
-// Count counts cases by each of their dues.
-type Count struct {
+// CaseFlow counts cases by each of their dues.
+type CaseFlow struct {
 	Received int              `json:"received"` // carried over, and new
 	Carried  int              `json:"carried"`
 	New      int              `json:"new"`
@@ -201,15 +201,15 @@ type Count struct {
 
 // Reading is an indicator that counts, with its values.
 type Reading struct {
-	Indicator string  `json:"indicator"`
-	Reading   string  `json:"reading"`
-	Title     string  `json:"title"`
-	Says      string  `json:"says"`
-	Values    []Value `json:"values"`
+	Indicator   string         `json:"indicator"`
+	Reading     string         `json:"reading"`
+	Title       string         `json:"title"`
+	Description string         `json:"says"`
+	Values      []ReadingValue `json:"values"`
 }
 
-// Value is one number. Value is null when there is none to say.
-type Value struct {
+// ReadingValue is one number. Value is null when there is none to say.
+type ReadingValue struct {
 	Name       string       `json:"name"`
 	Title      string       `json:"title"`
 	Unit       measure.Unit `json:"unit"`
@@ -231,8 +231,8 @@ type Manifestation struct {
 	Found      *int               `json:"found"`
 }
 
-// Account is the working time of a case as one party answers for it.
-type Account struct {
+// TimeAccount is the working time of a case as one party answers for it.
+type TimeAccount struct {
 	Case           string  `json:"case"`
 	CaseNumber     string  `json:"case_number"`
 	Procedure      string  `json:"procedure"`
@@ -253,7 +253,7 @@ type reporter struct {
 // ShowReport asks the engine for a report of each district that knows the names
 // asked for.
 func ShowReport(ctx context.Context, eng *engine.Engine, lang i18n.Lang, q ReportQuery) (Report, error) {
-	r, doc := reporter{q, lang}, Report{Districts: []DistrictReport{}, Ranking: []Place{}, ask: q}
+	r, doc := reporter{q, lang}, Report{Districts: []DistrictReport{}, Ranking: []DistrictRank{}, ask: q}
 	names, err := wards(ctx, eng, q.District)
 	if err != nil {
 		return doc, err
@@ -299,13 +299,13 @@ func ShowReport(ctx context.Context, eng *engine.Engine, lang i18n.Lang, q Repor
 		doc.Districts = append(doc.Districts, part)
 		if q.Owner == "" && !q.Network {
 			late := 0
-			for _, x := range part.Standing {
+			for _, x := range part.Backlogs {
 				late += x.Late
 			}
-			doc.Ranking = append(doc.Ranking, Place{part.District, part.Title, part.Cases.First, late, part.score})
+			doc.Ranking = append(doc.Ranking, DistrictRank{part.District, part.Title, part.Cases.First, late, part.score})
 		}
 	}
-	rank(doc.Ranking, q.Least, func(p *Place) *Score { return &p.Score })
+	rank(doc.Ranking, q.MinCases, func(p *DistrictRank) *Score { return &p.Score })
 	if !known {
 		asked := strconv.Quote(strings.TrimSpace(q.Unit + " " + q.Owner + " " + q.Procedure))
 		return doc, invalid("không địa phương nào có "+asked+"; xem motcua district show", "no district has "+asked+"; see motcua district show")
@@ -396,17 +396,17 @@ func bound(s string, at calendar.Offset, after time.Duration) (time.Time, error)
 		return time.Time{}, nil
 	}
 	if _, ok := calendar.ParseDate(s); ok {
-		t, err := Instant(s+"T00:00", at)
+		t, err := ParseInstant(s+"T00:00", at)
 		return t.Add(after), err
 	}
-	return Instant(s, at)
+	return ParseInstant(s, at)
 }
 
 // Severities are those of findings, the gravest first.
 var Severities = []indicator.Severity{indicator.Serious, indicator.Warning, indicator.Note}
 
-// Found reports whether something was found that is at least so grave.
-func (r Report) Found(least indicator.Severity) bool {
+// HasFindings reports whether something was found that is at least so grave.
+func (r Report) HasFindings(least indicator.Severity) bool {
 	grave := Severities[:slices.Index(Severities, least)+1]
 	return slices.ContainsFunc(r.Districts, func(d DistrictReport) bool {
 		return slices.ContainsFunc(d.Findings, func(f CaseFinding) bool { return slices.Contains(grave, f.Severity) }) ||
@@ -419,8 +419,8 @@ func (r *reporter) tell(d *engine.District, t *engine.Report, journals map[strin
 	lang := r.lang
 	doc := DistrictReport{
 		District: t.District, Title: d.Names.District.In(lang), From: moment(t.From), To: t.To, Calendar: t.Calendar.Version(), Offset: t.Calendar.Offset(),
-		Standing: []Stand{}, Vacant: []Vacancy{}, Findings: []CaseFinding{}, Offices: []OfficeFinding{}, Circles: []Circle{}, Units: []UnitReport{}, Procedures: []ProcedureCount{}, Readings: []Reading{},
-		Manifestations: []Manifestation{}, Cases: countOf(&t.Sum.Filed), Ordered: countOf(&t.Sum.Children),
+		Backlogs: []Backlog{}, Vacant: []Vacancy{}, Findings: []CaseFinding{}, Offices: []OfficeFinding{}, Cycles: []DependencyCycle{}, Units: []UnitReport{}, Procedures: []ProcedureCount{}, Readings: []Reading{},
+		Manifestations: []Manifestation{}, Cases: countOf(&t.Sum.Filed), Children: countOf(&t.Sum.Children),
 	}
 	titles := map[string]string{}
 	for _, p := range d.Runs {
@@ -435,29 +435,29 @@ func (r *reporter) tell(d *engine.District, t *engine.Report, journals map[strin
 	for i := range t.Findings {
 		f := &t.Findings[i]
 		doc.Findings = append(doc.Findings, CaseFinding{
-			f.Case, t.Numbers[f.Case], f.Procedure, title(f.Procedure), f.Ready(t.Calendar, t.To), NewFinding(&f.Finding, lang, journals[f.Case]),
+			f.Case, t.Numbers[f.Case], f.Procedure, title(f.Procedure), f.Ready(t.Calendar, t.To), newFinding(&f.Finding, lang, journals[f.Case]),
 		})
 	}
 	roles := roleTitles(d, lang)
 	for _, x := range t.Sum.Queues {
 		if r.Unit == "" || r.Unit == x.Unit {
-			doc.Standing = append(doc.Standing, Stand{x.Unit, unitTitle(d, x.Unit, lang), x.Procedure, x.Title.In(lang), x.State, x.Step.In(lang), x.Cases, x.Late, x.Since})
+			doc.Backlogs = append(doc.Backlogs, Backlog{x.Unit, unitTitle(d, x.Unit, lang), x.Procedure, x.Title.In(lang), x.State, x.Step.In(lang), x.Cases, x.Late, x.Since})
 			if u := unitOf(d, x.Unit); r.To == "" && u != nil && len(u.OfficersInRole(x.Role)) == 0 {
 				doc.vacant(Vacancy{Unit: x.Unit, UnitTitle: u.Title.In(lang), Role: x.Role, RoleTitle: titled(roles, x.Role), Cases: x.Cases})
 			}
 		}
 	}
-	slices.SortStableFunc(doc.Standing, func(a, b Stand) int { return cmp.Or(cmp.Compare(b.Late, a.Late), a.Since.Compare(b.Since)) })
+	slices.SortStableFunc(doc.Backlogs, func(a, b Backlog) int { return cmp.Or(cmp.Compare(b.Late, a.Late), a.Since.Compare(b.Since)) })
 	for i := range t.Offices {
 		f := &t.Offices[i]
 		doc.Offices = append(doc.Offices, OfficeFinding{
-			Indicator: f.Indicator, Title: f.Title.In(lang), Severity: f.Severity, Says: f.Message.In(lang), Unit: f.Unit, Officer: f.Officer,
-			From: f.From, To: f.To, Count: f.Count, Entries: f.Cites, With: parameters(f.Parameters),
+			Indicator: f.Indicator, Title: f.Title.In(lang), Severity: f.Severity, Message: f.Message.In(lang), Unit: f.Unit, Officer: f.Officer,
+			From: f.From, To: f.To, Count: f.Count, Entries: f.Cites, Parameters: parameters(f.Parameters),
 		})
 	}
 	for _, p := range d.Runs {
 		if r.Procedure == "" || r.Procedure == p.Procedure {
-			doc.Circles = append(doc.Circles, NewCircles(p.Procedure, p.Title, p.DependencyCycles, lang)...)
+			doc.Cycles = append(doc.Cycles, newDependencyCycles(p.Procedure, p.Title, p.DependencyCycles, lang)...)
 		}
 	}
 	for _, x := range t.Readings {
@@ -465,7 +465,7 @@ func (r *reporter) tell(d *engine.District, t *engine.Report, journals map[strin
 	}
 	for i := range t.Accounts {
 		x := &t.Accounts[i]
-		doc.Accounts = append(doc.Accounts, Account{x.Case, t.Numbers[x.Case], x.Procedure, title(x.Procedure), x.Worked.Seconds(), x.Watched.Seconds(), x.Others.Seconds(), x.Open, x.Overdue})
+		doc.Accounts = append(doc.Accounts, TimeAccount{x.Case, t.Numbers[x.Case], x.Procedure, title(x.Procedure), x.Worked.Seconds(), x.Watched.Seconds(), x.Others.Seconds(), x.Open, x.Overdue})
 	}
 	if who := r.whose(d); who.Unit != "" {
 		doc.Owner = unitTitle(d, who.Unit, lang)
@@ -473,7 +473,7 @@ func (r *reporter) tell(d *engine.District, t *engine.Report, journals map[strin
 		doc.Owner = d.Names.Officer(who.Officer)
 	}
 	if t.Traffic != nil {
-		doc.Network = networkOf(t.Traffic, r.Least)
+		doc.Network = networkOf(t.Traffic, r.MinCases)
 	}
 	if t.Indicators != nil {
 		version := t.Indicators.Version()
@@ -484,14 +484,14 @@ func (r *reporter) tell(d *engine.District, t *engine.Report, journals map[strin
 	return doc
 }
 
-func countOf(t *measure.Tally) Count {
-	return Count{Received: t.Received(), Carried: t.Carried, New: t.New, First: t.First, Due: t.Due, Promised: t.Promised}
+func countOf(t *measure.Tally) CaseFlow {
+	return CaseFlow{Received: t.Received(), Carried: t.Carried, New: t.New, First: t.First, Due: t.Due, Promised: t.Promised}
 }
 
 func readingOf(r *engine.Reading, lang i18n.Lang) Reading {
-	doc := Reading{Indicator: r.Indicator.ID, Reading: r.Indicator.Reading, Title: r.Indicator.Title.In(lang), Says: r.Indicator.Message.In(lang)}
+	doc := Reading{Indicator: r.Indicator.ID, Reading: r.Indicator.Reading, Title: r.Indicator.Title.In(lang), Description: r.Indicator.Message.In(lang)}
 	for _, v := range r.Values {
-		x := Value{Name: v.Name, Title: v.Title.In(lang), Unit: v.Unit, Part: v.Part, Whole: v.Whole, Among: v.Among.In(lang), Measurable: !v.Unmeasurable}
+		x := ReadingValue{Name: v.Name, Title: v.Title.In(lang), Unit: v.Unit, Part: v.Part, Whole: v.Whole, Among: v.Among.In(lang), Measurable: !v.Unmeasurable}
 		if tenths, ok := v.Tenths(); ok {
 			value := float64(tenths) / 10
 			x.Value = &value
@@ -536,8 +536,8 @@ func (doc *DistrictReport) units(r *reporter, d *engine.District, t *engine.Repo
 		})
 		doc.Units = append(doc.Units, x)
 	}
-	doc.score.add(doc.Cases.Received+doc.Ordered.Received, t.Findings, func(*engine.CaseFinding) bool { return true })
-	rank(doc.Units, r.Least, func(u *UnitReport) *Score { return &u.Score })
+	doc.score.add(doc.Cases.Received+doc.Children.Received, t.Findings, func(*engine.CaseFinding) bool { return true })
+	rank(doc.Units, r.MinCases, func(u *UnitReport) *Score { return &u.Score })
 }
 
 // add counts so many cases, and the findings that are somebody's.
@@ -584,7 +584,7 @@ func (d DistrictReport) readings(rates bool) (some []Reading) {
 // together gives readings as tables: those that have the same values stand in
 // one, a row each. What became of the cases is told by procedure, in full.
 func together(list []Reading) (tables [][]Reading) {
-	same := func(a, b Value) bool { return a.Title == b.Title }
+	same := func(a, b ReadingValue) bool { return a.Title == b.Title }
 	for _, x := range list {
 		if x.Reading == "flow" {
 			continue

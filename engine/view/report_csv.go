@@ -16,8 +16,8 @@ var reportColumns = []string{
 	"number", "answer", "as_of",
 }
 
-// CSV writes a row for each finding, value and account.
-func (r Report) CSV(out io.Writer) error {
+// WriteCSV writes a row for each finding, value and account.
+func (r Report) WriteCSV(out io.Writer) error {
 	w := csv.NewWriter(out)
 	_ = w.Write(reportColumns) // Error tells in the end
 	stamp := func(t time.Time) string { return t.Format(time.RFC3339) }
@@ -32,11 +32,11 @@ func (r Report) CSV(out io.Writer) error {
 			if len(f.Parties) > 0 {
 				unit, officer = f.Parties[0].Unit, f.Parties[0].Officer
 			}
-			row("finding", d.District, unit, officer, f.Procedure, f.Case, f.Indicator, string(f.Severity), f.Says, stamp(f.From), stamp(f.To),
+			row("finding", d.District, unit, officer, f.Procedure, f.Case, f.Indicator, string(f.Severity), f.Message, stamp(f.From), stamp(f.To),
 				number(f.WorkingSeconds), strings.Trim(fmt.Sprint(f.Entries), "[]"), "", "", "", f.CaseNumber, f.answered())
 		}
 		for _, f := range d.Offices {
-			row("office", d.District, f.Unit, f.Officer, "", "", f.Indicator, string(f.Severity), f.Says, stamp(f.From), stamp(f.To), "", "", fmt.Sprint(f.Count))
+			row("office", d.District, f.Unit, f.Officer, "", "", f.Indicator, string(f.Severity), f.Message, stamp(f.From), stamp(f.To), "", "", fmt.Sprint(f.Count))
 		}
 		for _, x := range d.Readings {
 			for _, v := range x.Values {
@@ -59,7 +59,7 @@ func (r Report) CSV(out io.Writer) error {
 func (f *CaseFinding) answered() string {
 	var all []string
 	for i := range f.Answers {
-		all = append(all, f.Answers[i].By+": "+f.Answers[i].Said)
+		all = append(all, f.Answers[i].By+": "+f.Answers[i].ReasonText)
 	}
 	return strings.Join(all, "\n")
 }

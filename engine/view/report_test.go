@@ -15,10 +15,10 @@ import (
 // the gravest. Programs get all of them.
 func TestWhatAReportTellsOfFindings(t *testing.T) {
 	monday, version := time.Date(2026, 3, 2, 2, 0, 0, 0, time.UTC), "x"
-	d := DistrictReport{District: "ward", Title: "ward", Indicators: &version, Offset: Home}
+	d := DistrictReport{District: "ward", Title: "ward", Indicators: &version, Offset: DefaultOffset}
 	add := func(name, unit string, s indicator.Severity, since time.Time, ready bool) {
 		d.Findings = append(d.Findings, CaseFinding{Ready: ready, Finding: Finding{
-			Indicator: name, Title: name, Says: name, Severity: s, Since: since, Parties: []finding.Party{{Unit: unit}},
+			Indicator: name, Title: name, Message: name, Severity: s, Since: since, Parties: []finding.Party{{Unit: unit}},
 		}})
 	}
 	for i := range 5 {

@@ -59,10 +59,10 @@ func (t *reportPrinter) district(d *DistrictReport) {
 	t.standing(d)
 	t.findings(d)
 	t.offices(d)
-	if len(d.Circles) > 0 {
+	if len(d.Cycles) > 0 {
 		t.head("LỖI CỦA DANH MỤC, không phải của địa phương", "DEFECTS OF THE CATALOGUE, not of the district")
-		for _, x := range d.Circles {
-			t.Line("  %s (%s): %s", x.ProcedureTitle, x.DocumentTitle, x.Says)
+		for _, x := range d.Cycles {
+			t.Line("  %s (%s): %s", x.ProcedureTitle, x.DocumentTitle, x.Message)
 		}
 	}
 	t.praise(d)
@@ -87,7 +87,7 @@ func (p *reportPrinter) vacancy(x Vacancy) string {
 
 // standing says where cases are late.
 func (t *reportPrinter) standing(d *DistrictReport) {
-	late := d.Late()
+	late := d.lateBacklogs()
 	if len(late) == 0 {
 		t.head("Không có hồ sơ quá hạn nào đang chờ xử lý.", "No late case waits for an office.")
 		return
@@ -96,15 +96,15 @@ func (t *reportPrinter) standing(d *DistrictReport) {
 	b := Table{}
 	b.Row(t.Say("đơn vị", "unit"), t.Say("thủ tục", "procedure"), t.Say("bước", "step"), t.Say("quá hạn", "late"), t.Say("đang chờ", "waiting"), t.Say("lâu nhất từ", "the first since"))
 	for _, x := range late[:min(t.Top, len(late))] {
-		b.Row(Cut(x.UnitTitle, 40), Cut(x.ProcedureTitle, 40), Cut(x.StateTitle, 40), Number(x.Late), Number(x.Cases), local(x.Since, d.Offset))
+		b.Row(truncate(x.UnitTitle, 40), truncate(x.ProcedureTitle, 40), truncate(x.StateTitle, 40), FormatCount(x.Late), FormatCount(x.Cases), local(x.Since, d.Offset))
 	}
 	t.Table("  ", 3, b...)
 	t.more(len(late) - t.Top)
 }
 
-// Late are the steps at which cases are late.
-func (d DistrictReport) Late() []Stand {
-	return slices.DeleteFunc(slices.Clone(d.Standing), func(x Stand) bool { return x.Late == 0 })
+// lateBacklogs are the steps at which cases are late.
+func (d DistrictReport) lateBacklogs() []Backlog {
+	return slices.DeleteFunc(slices.Clone(d.Backlogs), func(x Backlog) bool { return x.Late == 0 })
 }
 
 // period says of what time a district's report tells.
@@ -220,7 +220,7 @@ func (t *reportPrinter) found(all []found) {
 	for _, x := range all {
 		t.Line("\n  %s", x.Title)
 		for _, f := range x.List[:min(t.Top, len(x.List))] {
-			t.Line("    %s", f.Says)
+			t.Line("    %s", f.Message)
 			t.Line("      %s %s, %s; %s%s", t.Say("hồ sơ", "case"), f.CaseNumber, f.ProcedureTitle, t.entries(f.Entries), t.lost(f)+t.planned(f))
 			t.answers(&f.Finding, "      ", x.Offset)
 		}
@@ -282,7 +282,7 @@ func (t *reportPrinter) offices(d *DistrictReport) {
 		t.head("NẾP LÀM VIỆC (thống kê của đơn vị, không phải lỗi trong một hồ sơ)", "HABITS (statistics of an office, never guilt in a case)")
 	}
 	for _, f := range d.Offices {
-		t.Line("  %s: %s", f.Title, f.Says)
+		t.Line("  %s: %s", f.Title, f.Message)
 	}
 }
 
@@ -314,12 +314,12 @@ func (p *reportPrinter) times(m Manifestation) string {
 }
 
 func (t *reportPrinter) accounts(d *DistrictReport) {
-	var sum Account
+	var sum TimeAccount
 	t.head("HỒ SƠ ĐÃ QUA TAY "+d.Owner+" (giờ làm việc trong kỳ)", "CASES THAT "+d.Owner+" HAD (working time in the period)")
 	b := Table{}
 	b.Row("", "", t.Say("họ làm", "worked on"), t.Say("họ theo dõi, chờ", "watched"), t.Say("người khác xử lý", "not theirs"), t.Say("của họ", "their part"), "")
-	row := func(x Account, mark string) {
-		b.Row(x.CaseNumber, Cut(x.ProcedureTitle, 40), Hours(lasting(x.Worked)), Hours(lasting(x.Watched)), Hours(lasting(x.Others)), t.part(x), mark)
+	row := func(x TimeAccount, mark string) {
+		b.Row(x.CaseNumber, truncate(x.ProcedureTitle, 40), FormatHours(lasting(x.Worked)), FormatHours(lasting(x.Watched)), FormatHours(lasting(x.Others)), t.part(x), mark)
 	}
 	for _, x := range d.Accounts {
 		row(x, provided(x.Overdue, t.Say("quá hạn", "overdue")))
@@ -331,12 +331,12 @@ func (t *reportPrinter) accounts(d *DistrictReport) {
 }
 
 // part is the share of a case's time in which its owner worked on it.
-func (p *reportPrinter) part(x Account) string {
-	return p.Share(int64(x.Worked), int64(x.Worked+x.Watched+x.Others))
+func (p *reportPrinter) part(x TimeAccount) string {
+	return p.Percent(int64(x.Worked), int64(x.Worked+x.Watched+x.Others))
 }
 
 // places compares districts.
-func (t *reportPrinter) places(list []Place) {
+func (t *reportPrinter) places(list []DistrictRank) {
 	if len(list) < 2 {
 		return
 	}
@@ -345,20 +345,20 @@ func (t *reportPrinter) places(list []Place) {
 	b.Row("", "", t.Say("đúng ngày hẹn đầu, trên số đã giải quyết", "by the first date promised, of those settled"), t.Say("đang quá hạn", "late and open"),
 		t.Say("hồ sơ", "cases"), t.Say("cần kiểm tra", "to explain"), t.Say("điểm/100", "points/100"), t.Say("biểu dương", "praise"))
 	for _, p := range list {
-		b.Row(p.Place(), p.Title, t.onTime(p), Number(p.Late), Number(p.Cases), Number(p.Findings), t.Decimal(p.Per100, 1), Number(p.Praise))
+		b.Row(p.rankText(), p.Title, t.onTime(p), FormatCount(p.Late), FormatCount(p.Cases), FormatCount(p.Findings), t.decimal(p.Per100, 1), FormatCount(p.Praise))
 	}
 	t.Table("  ", 2, b...)
 }
 
 // onTime is the share of the settled cases of a district that met their first due.
-func (p *reportPrinter) onTime(x Place) string {
+func (p *reportPrinter) onTime(x DistrictRank) string {
 	settled := x.First.Settled()
 	timely := settled - x.First.Late
-	return fmt.Sprintf("%s (%d/%d)", p.Share(int64(timely), int64(settled)), timely, settled)
+	return fmt.Sprintf("%s (%d/%d)", p.Percent(int64(timely), int64(settled)), timely, settled)
 }
 
-// Place is the rank in a list, or a dash.
-func (s Score) Place() string {
+// rankText is the rank in a list, or a dash.
+func (s Score) rankText() string {
 	if s.Rank == nil {
 		return "–"
 	}
@@ -369,14 +369,14 @@ func (t *reportPrinter) units(d *DistrictReport) {
 	if len(d.Units) == 0 {
 		return
 	}
-	t.head(fmt.Sprintf("ĐƠN VỊ (nhiều dấu hiệu cần kiểm tra nhất trên 100 hồ sơ đứng đầu; dưới %d hồ sơ thì không xếp hạng)", t.Least),
-		fmt.Sprintf("UNITS (most to explain for 100 cases first; no rank below %d cases)", t.Least))
+	t.head(fmt.Sprintf("ĐƠN VỊ (nhiều dấu hiệu cần kiểm tra nhất trên 100 hồ sơ đứng đầu; dưới %d hồ sơ thì không xếp hạng)", t.MinCases),
+		fmt.Sprintf("UNITS (most to explain for 100 cases first; no rank below %d cases)", t.MinCases))
 	b := Table{}
 	b.Row("", "", t.Say("hồ sơ", "cases"), t.Say("cần kiểm tra", "to explain"), t.Say("điểm/100", "points/100"), t.Say("biểu dương", "praise"),
 		t.Say("bước sớm", "steps early"), t.Say("đúng hạn", "in time"), t.Say("quá hạn", "late"), t.Say("đang làm", "open"), t.Say("giờ làm việc", "hours"))
 	for _, u := range d.Units {
-		b.Row(u.Place(), Cut(u.Title, 40), Number(u.Cases), Number(u.Findings), t.Decimal(u.Per100, 1), Number(u.Praise),
-			Number(u.Early), Number(u.InTime), Number(u.Late), Number(u.Open), fmt.Sprint(int(u.Worked/3600)))
+		b.Row(u.rankText(), truncate(u.Title, 40), FormatCount(u.Cases), FormatCount(u.Findings), t.decimal(u.Per100, 1), FormatCount(u.Praise),
+			FormatCount(u.Early), FormatCount(u.InTime), FormatCount(u.Late), FormatCount(u.Open), fmt.Sprint(int(u.Worked/3600)))
 	}
 	t.Table("  ", 2, b...)
 }
@@ -387,10 +387,10 @@ func (p *reportPrinter) caseHeads() []string {
 		p.Say("không quy định thời hạn", "no limit"), p.Say("rút, dừng", "stopped"), p.Say("đang làm", "open"), p.Say("đã quá hạn", "overdue")}
 }
 
-// Cells are the numbers under caseHeads.
-func (c Count) Cells() []string {
+// cells are the numbers under caseHeads.
+func (c CaseFlow) cells() []string {
 	x := &c.Due
-	return []string{Number(c.Carried), Number(c.New), Number(x.Early), Number(x.InTime), Number(x.Late), Number(x.Unlimited), Number(x.Stopped), Number(x.Within), Number(x.Overdue)}
+	return []string{FormatCount(c.Carried), FormatCount(c.New), FormatCount(x.Early), FormatCount(x.InTime), FormatCount(x.Late), FormatCount(x.Unlimited), FormatCount(x.Stopped), FormatCount(x.Within), FormatCount(x.Overdue)}
 }
 
 // caseRows are the cases by procedure, then all of them, then those that other
@@ -402,8 +402,8 @@ func (p *reportPrinter) caseRows(d *DistrictReport) (rows []ProcedureCount) {
 		}
 	}
 	rows = append(rows, ProcedureCount{Title: p.Say("Cộng", "Total"), Cases: d.Cases})
-	if d.Ordered.Received > 0 {
-		rows = append(rows, ProcedureCount{Title: p.Say("Ngoài ra: hồ sơ phối hợp", "Besides: asked for by other cases"), Cases: d.Ordered})
+	if d.Children.Received > 0 {
+		rows = append(rows, ProcedureCount{Title: p.Say("Ngoài ra: hồ sơ phối hợp", "Besides: asked for by other cases"), Cases: d.Children})
 	}
 	return rows
 }
@@ -413,7 +413,7 @@ func (t *reportPrinter) cases(d *DistrictReport) {
 	b := Table{}
 	b.Row(append([]string{""}, t.caseHeads()...)...)
 	for _, p := range t.caseRows(d) {
-		b.Row(append([]string{Cut(p.Title, 44)}, p.Cases.Cells()...)...)
+		b.Row(append([]string{truncate(p.Title, 44)}, p.Cases.cells()...)...)
 	}
 	t.Table("  ", 1, b...)
 }
@@ -445,7 +445,7 @@ func (t *reportPrinter) readings(list []Reading) {
 }
 
 // value writes a number with its unit, or why there is none.
-func (p *reportPrinter) value(v Value) string {
+func (p *reportPrinter) value(v ReadingValue) string {
 	switch {
 	case !v.Measurable:
 		return p.Say("không đo được", "not measurable")
@@ -454,16 +454,16 @@ func (p *reportPrinter) value(v Value) string {
 	case v.Unit == measure.Cases:
 		return fmt.Sprint(v.Part)
 	}
-	return p.Decimal(*v.Value, 1) + provided(v.Unit == measure.Percent, "%")
+	return p.decimal(*v.Value, 1) + provided(v.Unit == measure.Percent, "%")
 }
 
 // ratio shows the two parts of a rate.
-func (p *reportPrinter) ratio(v Value) string {
+func (p *reportPrinter) ratio(v ReadingValue) string {
 	return provided(v.Unit == measure.Percent, fmt.Sprintf(" (%d/%d)", v.Part, v.Whole))
 }
 
-// UnitTitle is that of a unit, or its id.
-func (d DistrictReport) UnitTitle(unit string) string {
+// unitTitle is that of a unit, or its id.
+func (d DistrictReport) unitTitle(unit string) string {
 	for i := range d.Units {
 		if d.Units[i].Unit == unit {
 			return d.Units[i].Title
@@ -479,8 +479,8 @@ func (t *reportPrinter) between(d *DistrictReport) {
 	b.Row("", t.Say("hồ sơ", "cases"), t.Say("chuyển qua chuyển lại", "thrown to and fro"), t.Say("họ trả", "returned"), t.Say("bị trả", "got back"),
 		t.Say("chuyển tiếp ngay, chưa ghi nội dung xử lý", "handed on without work"), t.Say("nơi đến kế tiếp, bit", "next unit, bits"))
 	for _, m := range units.Members {
-		b.Row(Cut(d.UnitTitle(m.ID), 40), Number(m.Cases), Number(m.Thrown)+t.percent(m.Share), Number(m.Returned), Number(m.GotBack),
-			fmt.Sprintf("%d/%d", m.Idle, m.Handed)+t.percent(m.PassThrough), t.bits(m.Entropy))
+		b.Row(truncate(d.unitTitle(m.ID), 40), FormatCount(m.Cases), FormatCount(m.Bounced)+t.percent(m.BouncedPercent), FormatCount(m.Returned), FormatCount(m.GotBack),
+			fmt.Sprintf("%d/%d", m.Idle, m.Handed)+t.percent(m.IdlePercent), t.bits(m.Entropy))
 	}
 	t.Table("  ", 1, b...)
 	t.Line("")
@@ -488,13 +488,13 @@ func (t *reportPrinter) between(d *DistrictReport) {
 	b.Row("", "", t.Say("đi", "there"), t.Say("về", "back"), t.Say("chuyển tiếp, chưa xử lý", "only passed on or back"))
 	shown := units.Pairs[:min(len(units.Pairs), t.Top)]
 	for _, p := range shown {
-		b.Row(Cut(d.UnitTitle(p.A), 40), Cut(d.UnitTitle(p.B), 40), Number(p.There), Number(p.Back), Number(p.Passed))
+		b.Row(truncate(d.unitTitle(p.A), 40), truncate(d.unitTitle(p.B), 40), FormatCount(p.There), FormatCount(p.Back), FormatCount(p.Passed))
 	}
 	t.Table("  ", 2, b...)
 	t.more(len(units.Pairs) - len(shown))
-	for _, group := range units.Circles {
+	for _, group := range units.Cycles {
 		for i := range group {
-			group[i] = d.UnitTitle(group[i])
+			group[i] = d.unitTitle(group[i])
 		}
 		t.Line("  %s: %s", t.Say("Hồ sơ có thể luân chuyển lòng vòng giữa", "Cases can go in circles between"), strings.Join(group, ", "))
 	}
@@ -505,12 +505,12 @@ func (p *reportPrinter) percent(f *float64) string {
 	if f == nil {
 		return ""
 	}
-	return " (" + p.Decimal(*f, 1) + "%)"
+	return " (" + p.decimal(*f, 1) + "%)"
 }
 
 func (p *reportPrinter) bits(f *float64) string {
 	if f == nil {
 		return "–"
 	}
-	return p.Decimal(*f, 1)
+	return p.decimal(*f, 1)
 }

@@ -33,22 +33,22 @@ const (
 	SlipRegister   = SlipKind("register")
 )
 
-// Form is a prescribed form. Source is the circular that prescribes it, Title the heading
+// SlipForm is a prescribed form. Source is the circular that prescribes it, Title the heading
 // of the paper. Heads: the head of the office signs, not who wrote it.
-type Form struct {
+type SlipForm struct {
 	Kind          SlipKind
 	Number        string
 	Source, Title string
-	Heads         bool
+	HeadSigns     bool
 }
 
 // forms are what the forms have in common from one circular to the next.
-var forms = []Form{
+var forms = []SlipForm{
 	{Kind: SlipReceipt, Title: "Giấy tiếp nhận hồ sơ và hẹn trả kết quả"},
 	{Kind: SlipSupplement, Title: "Phiếu yêu cầu bổ sung, hoàn thiện hồ sơ"},
 	{Kind: SlipRefusal, Title: "Phiếu từ chối tiếp nhận giải quyết hồ sơ"},
-	{Kind: SlipApology, Title: "Văn bản xin lỗi và đề nghị gia hạn thời gian giải quyết", Heads: true},
-	{Kind: SlipStop, Title: "Thông báo dừng giải quyết hồ sơ", Heads: true},
+	{Kind: SlipApology, Title: "Văn bản xin lỗi và đề nghị gia hạn thời gian giải quyết", HeadSigns: true},
+	{Kind: SlipStop, Title: "Thông báo dừng giải quyết hồ sơ", HeadSigns: true},
 	{Kind: SlipControl, Title: "Phiếu kiểm soát quá trình giải quyết hồ sơ"},
 	{Kind: SlipRegister, Title: "Sổ theo dõi hồ sơ"},
 }
@@ -66,12 +66,12 @@ var circulars = []struct {
 	{calendar.DateOf(2026, time.October, 10), "Thông tư 13/2026/TT-BTP", [7]string{"01", "02", "03", "04", "06", "07", "08"}},
 }
 
-// FormOf is the form of a paper for a case received on a day. Before the first circular
+// slipForm is the form of a paper for a case received on a day. Before the first circular
 // that is known here, it is the form of that one.
-func FormOf(kind SlipKind, received calendar.Date) (Form, bool) {
-	i := slices.IndexFunc(forms, func(f Form) bool { return f.Kind == kind })
+func slipForm(kind SlipKind, received calendar.Date) (SlipForm, bool) {
+	i := slices.IndexFunc(forms, func(f SlipForm) bool { return f.Kind == kind })
 	if i < 0 {
-		return Form{}, false
+		return SlipForm{}, false
 	}
 	f, c := forms[i], &circulars[0]
 	for j := range circulars {
@@ -83,10 +83,10 @@ func FormOf(kind SlipKind, received calendar.Date) (Form, bool) {
 	return f, true
 }
 
-// SlipsOf are the papers with a prescribed form that an entry gives out. The applicant who
+// IssuedSlips are the papers with a prescribed form that an entry gives out. The applicant who
 // withdraws gets the notice of stopping, whether or not the procedure says so (Circular
 // 03/2025/TT-VPCP art. 7).
-func SlipsOf(e *casefile.Entry) (kinds []SlipKind) {
+func IssuedSlips(e *casefile.Entry) (kinds []SlipKind) {
 	for _, d := range e.Issued {
 		if d != procedure.Notice && d != procedure.Result {
 			kinds = append(kinds, SlipKind(d))
@@ -101,7 +101,7 @@ func SlipsOf(e *casefile.Entry) (kinds []SlipKind) {
 // Slip is an official paper, filled in. Its form is prescribed, so its words are Vietnamese
 // for every reader. What is not known is "".
 type Slip struct {
-	Form
+	SlipForm
 	Case         string // its number
 	Ward, Office string // who gives it out
 	Day          string // on which it does
@@ -148,20 +148,20 @@ func ShowSlip(ctx context.Context, eng *engine.Engine, kind SlipKind, district, 
 	if err != nil {
 		return s, err
 	}
-	names, err := NamesOf(ctx, eng, &c)
+	names, err := FetchNames(ctx, eng, &c)
 	if err != nil {
 		return s, err
 	}
 	at := len(h.Entries) - 1
-	for kind != SlipControl && at >= 0 && (seq != 0 && h.Entries[at].Seq != seq || !slices.Contains(SlipsOf(h.Entries[at].Entry), kind)) {
+	for kind != SlipControl && at >= 0 && (seq != 0 && h.Entries[at].Seq != seq || !slices.Contains(IssuedSlips(h.Entries[at].Entry), kind)) {
 		at--
 	}
-	form, known := FormOf(kind, h.Calendar.DateOf(c.Opened))
+	form, known := slipForm(kind, h.Calendar.DateOf(c.Opened))
 	if !known || at < 0 {
 		return s, none
 	}
 	e := &h.Entries[at]
-	s = Slip{Form: form, Case: c.Number, Ward: c.DistrictTitle.VI, Procedure: c.Title.VI, Received: slipTime(h.Calendar, c.Opened), Day: slipDay(h.Calendar.DateOf(e.At))}
+	s = Slip{SlipForm: form, Case: c.Number, Ward: c.DistrictTitle.VI, Procedure: c.Title.VI, Received: slipTime(h.Calendar, c.Opened), Day: slipDay(h.Calendar.DateOf(e.At))}
 	after := h.Case
 	if at+1 < len(h.Entries) {
 		after = h.Entries[at+1].Before
@@ -176,9 +176,9 @@ func ShowSlip(ctx context.Context, eng *engine.Engine, kind SlipKind, district, 
 	}
 	unit := cmp.Or(e.Before.Holder.Unit, e.Holder.Unit)
 	s.Office = names.called(unit, e.At).VI
-	if u := h.Register.Organisation().At(e.At).Unit(unit); form.Heads && u != nil && u.Head != "" {
+	if u := h.Register.Organisation().At(e.At).Unit(unit); form.HeadSigns && u != nil && u.Head != "" {
 		s.Signer = names.People.Officer(u.Head)
-	} else if !form.Heads && e.ByOfficer() {
+	} else if !form.HeadSigns && e.ByOfficer() {
 		s.Signer = names.People.Officer(e.Actor)
 	}
 	switch kind {
@@ -186,7 +186,7 @@ func ShowSlip(ctx context.Context, eng *engine.Engine, kind SlipKind, district, 
 		s.Received = slipTime(h.Calendar, e.At)
 		for i := range h.Entries[:at+1] {
 			for _, d := range h.Entries[i].Documents {
-				if t := names.Words.Documents[d.Name].VI; !slices.Contains(s.Papers, t) {
+				if t := names.Labels.Documents[d.Name].VI; !slices.Contains(s.Papers, t) {
 					s.Papers = append(s.Papers, t)
 				}
 			}
@@ -194,7 +194,7 @@ func ShowSlip(ctx context.Context, eng *engine.Engine, kind SlipKind, district, 
 	case SlipSupplement:
 		due = after.Visit.Due
 		for _, name := range e.Lacks {
-			s.Papers = append(s.Papers, names.Words.Documents[name].VI)
+			s.Papers = append(s.Papers, names.Labels.Documents[name].VI)
 		}
 	case SlipApology:
 		before, _ := promise(e.Before.Clocks)
@@ -266,7 +266,7 @@ func (s *Slip) handovers(h *history.History, names *Names) {
 		}) {
 			x.Result = "Quá hạn"
 		}
-		x.Note = cmp.Or(names.Words.Events[e.Event], casefile.BuiltinTitles[e.Event]).VI
+		x.Note = cmp.Or(names.Labels.Events[e.Event], casefile.BuiltinTitles[e.Event]).VI
 		if to.Return > 0 {
 			x.Note += fmt.Sprintf(" (lần %d)", to.Return)
 		}
@@ -285,18 +285,18 @@ type SlipCase struct {
 	Note              string // how it ended
 }
 
-// ShowRegister fills in the register of the cases that a district received from one day
+// ShowRegisterSlip fills in the register of the cases that a district received from one day
 // until before another, in their order, on the form in force on the first. It names the
 // applicants whom a person may read; "" is who keeps the store. after is the cursor that the
 // page before returned, "" for the first page, as next is on the last. Parts of other cases
 // and dossiers of official systems are not received here.
-func ShowRegister(ctx context.Context, eng *engine.Engine, district, person string, from, until calendar.Date, after string, limit int) (s Slip, next string, err error) {
+func ShowRegisterSlip(ctx context.Context, eng *engine.Engine, district, person string, from, until calendar.Date, after string, limit int) (s Slip, next string, err error) {
 	d, err := eng.District(ctx, district)
 	if err != nil {
 		return s, "", err
 	}
 	cal := d.Calendar
-	s.Form, _ = FormOf(SlipRegister, from)
+	s.SlipForm, _ = slipForm(SlipRegister, from)
 	s.Ward = d.Name
 	if d.Names != nil {
 		s.Ward = d.Names.District.VI
@@ -356,8 +356,8 @@ func slipTime(cal *calendar.Calendar, t time.Time) string {
 	return cal.Local(t).Format("15 giờ 04, ") + day
 }
 
-// QR draws a text as a QR code that cameras read, as SVG with a margin.
-func QR(text string) (string, error) {
+// QRCode draws a text as a QR code that cameras read, as SVG with a margin.
+func QRCode(text string) (string, error) {
 	code, err := qr.Encode(text, qr.M)
 	if err != nil {
 		return "", err

@@ -18,7 +18,7 @@ func TestAFormIsThatOfTheDayOfReceipt(t *testing.T) {
 		{calendar.DateOf(2026, time.October, 9), "05", "Thông tư 03/2025/TT-VPCP"},
 		{calendar.DateOf(2026, time.October, 10), "06", "Thông tư 13/2026/TT-BTP"},
 	} {
-		if f, ok := FormOf(SlipStop, c.received); !ok || f.Number != c.number || f.Source != c.source {
+		if f, ok := slipForm(SlipStop, c.received); !ok || f.Number != c.number || f.Source != c.source {
 			t.Errorf("%s: form %s of %s, want %s of %s", c.received, f.Number, f.Source, c.number, c.source)
 		}
 	}

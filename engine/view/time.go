@@ -8,10 +8,10 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Left says how much working time there is until a due instant, or by how much it was
+// TimeLeft says how much working time there is until a due instant, or by how much it was
 // missed: "còn 1 giờ rưỡi", "còn 3 ngày", "trễ 2 ngày". Time left is rounded down, so that
 // nobody counts on time that is not there.
-func Left(cal *calendar.Calendar, due, now time.Time) i18n.Text {
+func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	if due.Before(now) {
 		lost := distance(cal, due, now)
 		return i18n.Text{VI: "trễ " + lost.VI, EN: lost.EN + " late"}
@@ -25,11 +25,11 @@ func Left(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	return i18n.Text{VI: "còn " + left.VI, EN: left.EN + " left"}
 }
 
-// Saved says how much working time a result came before its limit, measured like what
+// TimeSaved says how much working time a result came before its limit, measured like what
 // comes after it: "sớm 2 ngày", "trễ 3 giờ".
-func Saved(cal *calendar.Calendar, result, due time.Time) i18n.Text {
+func TimeSaved(cal *calendar.Calendar, result, due time.Time) i18n.Text {
 	if due.Before(result) {
-		return Left(cal, due, result)
+		return TimeLeft(cal, due, result)
 	}
 	saved := distance(cal, result, due)
 	return i18n.Text{VI: "sớm " + saved.VI, EN: saved.EN + " early"}
@@ -89,8 +89,8 @@ func DueDate(cal *calendar.Calendar, due time.Time) calendar.Date {
 	return cal.DateOf(due.Add(-calendar.Tick))
 }
 
-// Until writes a due instant as people say it: "17:00 thứ sáu 25/12", "hết thứ ba 15/12".
-func Until(cal *calendar.Calendar, due time.Time) i18n.Text {
+// LongDue writes a due instant as people say it: "17:00 thứ sáu 25/12", "hết thứ ba 15/12".
+func LongDue(cal *calendar.Calendar, due time.Time) i18n.Text {
 	d := DueDate(cal, due)
 	name, day := i18n.Weekday(d.Weekday()), ShortDate(d)
 	if due.Equal(cal.Midnight(d + 1)) {

@@ -30,17 +30,17 @@ func TestTimeIsSaidAsPeopleSayIt(t *testing.T) {
 		{at(3, 16, 30), "trễ 1 giờ rưỡi", "1½ hours late"},
 		{at(2, 16, 0), "trễ 2 ngày", "2 days late"},
 	} {
-		if got, want := view.Left(cal, c.due, friday), (i18n.Text{VI: c.vi, EN: c.en}); got != want {
+		if got, want := view.TimeLeft(cal, c.due, friday), (i18n.Text{VI: c.vi, EN: c.en}); got != want {
 			t.Errorf("due %v: %v, want %v", cal.Local(c.due), got, want)
 		}
 	}
-	if got := view.Saved(cal, friday, at(8, 17, 0)); got.VI != "sớm 2 ngày" {
+	if got := view.TimeSaved(cal, friday, at(8, 17, 0)); got.VI != "sớm 2 ngày" {
 		t.Error(got)
 	}
-	if got := view.Saved(cal, friday, at(3, 16, 0)); got.VI != "trễ 2 giờ" {
+	if got := view.TimeSaved(cal, friday, at(3, 16, 0)); got.VI != "trễ 2 giờ" {
 		t.Error(got)
 	}
-	if got := view.Until(cal, at(16, 0, 0)); got.VI != "hết thứ ba 15/12" {
+	if got := view.LongDue(cal, at(16, 0, 0)); got.VI != "hết thứ ba 15/12" {
 		t.Error(got)
 	}
 }

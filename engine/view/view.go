@@ -45,11 +45,11 @@ type Printer struct {
 }
 
 // String is what was written, as [Visible].
-func (p *Printer) String() string { return Visible(p.Builder.String()) }
+func (p *Printer) String() string { return Sanitise(p.Builder.String()) }
 
-// Visible shows characters that would drive a terminal, or turn round what stands beside
+// Sanitise shows characters that would drive a terminal, or turn round what stands beside
 // them, as signs: people typed some of the text. A carriage return is left out.
-func Visible(s string) string {
+func Sanitise(s string) string {
 	return strings.Map(func(c rune) rune {
 		switch {
 		case c == '\n' || c == '\t':
@@ -82,14 +82,14 @@ func (p *Printer) Count(n int, vi, one, many string) string {
 // Cases counts cases.
 func (p *Printer) Cases(n int) string { return p.Count(n, "hồ sơ", "case", "cases") }
 
-// Decimal writes a number with so many digits behind the point.
-func (p *Printer) Decimal(f float64, digits int) string {
+// decimal writes a number with so many digits behind the point.
+func (p *Printer) decimal(f float64, digits int) string {
 	return strings.Replace(fmt.Sprintf("%.*f", digits, f), ".", p.Say(",", "."), 1)
 }
 
-// Share is a part of a whole in percent, one digit behind the point, "-" of
+// Percent is a part of a whole in percent, one digit behind the point, "-" of
 // nothing.
-func (p *Printer) Share(part, whole int64) string {
+func (p *Printer) Percent(part, whole int64) string {
 	if whole == 0 {
 		return "-"
 	}
@@ -107,7 +107,7 @@ func (p *Printer) Table(indent string, left int, rows ...[]string) {
 	for _, row := range rows {
 		cells := make(table.Row, len(row))
 		for i, cell := range row {
-			cells[i] = Visible(cell)
+			cells[i] = Sanitise(cell)
 			if i >= left && i >= len(columns)+left {
 				columns = append(columns, table.ColumnConfig{Number: i + 1, Align: text.AlignRight})
 			}
@@ -126,24 +126,24 @@ type Table [][]string
 // Row adds a row.
 func (t *Table) Row(cells ...string) { *t = append(*t, cells) }
 
-// Number writes a number, and nothing as a dot.
-func Number(n int) string {
+// FormatCount writes a number, and nothing as a dot.
+func FormatCount(n int) string {
 	if n == 0 {
 		return "·"
 	}
 	return fmt.Sprint(n)
 }
 
-// Cut shortens a text to so many characters.
-func Cut(s string, n int) string {
+// truncate shortens a text to so many characters.
+func truncate(s string, n int) string {
 	if text.StringWidth(s) <= n {
 		return s
 	}
 	return strings.TrimRight(text.Trim(s, n-1), " ,;") + "…"
 }
 
-// Hours writes working time as hours and minutes.
-func Hours(d time.Duration) string {
+// FormatHours writes working time as hours and minutes.
+func FormatHours(d time.Duration) string {
 	return fmt.Sprintf("%d:%02d", d/time.Hour, d%time.Hour/time.Minute)
 }
 
@@ -227,8 +227,8 @@ func (e inputError) Text() i18n.Text { return e.says }
 
 func invalid(vi, en string) error { return inputError{i18n.Text{VI: vi, EN: en}} }
 
-// Instant reads an instant as people type it: local unless it has an offset.
-func Instant(s string, at calendar.Offset) (time.Time, error) {
+// ParseInstant reads an instant as people type it: local unless it has an offset.
+func ParseInstant(s string, at calendar.Offset) (time.Time, error) {
 	t, ok := calendar.ParseInstant(s, at)
 	if !ok {
 		return t, invalid("thời điểm "+strconv.Quote(s)+" không đọc được; viết như 2026-03-02T08:30 hoặc 2026-03-02T08:30:00+07:00",

@@ -31,7 +31,7 @@ func TestTextDrivesNoTerminal(t *testing.T) {
 
 func TestCut(t *testing.T) {
 	for in, want := range map[string]string{"Ủy ban": "Ủy ban", "Ủy ban nhân dân": "Ủy ban nh…", "Ủy ban, nhân dân": "Ủy ban, n…", "Ủy ban n, dân": "Ủy ban n…"} {
-		if got := Cut(in, 10); got != want {
+		if got := truncate(in, 10); got != want {
 			t.Errorf("Cut(%q) = %q, want %q", in, got, want)
 		}
 	}

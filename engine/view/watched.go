@@ -31,8 +31,8 @@ func newWatched(c *engine.Case) *Watched {
 	return &Watched{c.Watched.System, c.ID, last.Day, last.Applicant, last.Phone}
 }
 
-// Said is what the list of a day said of a watched dossier.
-type Said struct {
+// ListRow is what the list of a day said of a watched dossier.
+type ListRow struct {
 	Day     calendar.Date `json:"day"`
 	Unit    string        `json:"unit"`
 	Officer string        `json:"officer"`
@@ -41,7 +41,7 @@ type Said struct {
 }
 
 // watched tells of a dossier that has no journal here, but what lists said.
-func (c *CaseInFull) watched(p *Printer) {
+func (c *CaseDetail) watched(p *Printer) {
 	p.Line("%s — %s (%s)", c.Title, c.ID, c.DistrictTitle)
 	rows := append([][]string{{p.Say("Hệ thống chính thức:", "Official system:"), c.Watched.System}}, c.glance(p)...)
 	if who := strings.TrimSpace(c.Watched.Applicant + " " + c.Watched.Phone); who != "" {
@@ -54,7 +54,7 @@ func (c *CaseInFull) watched(p *Printer) {
 		p.Line("%s", p.Say("Dấu hiệu cần kiểm tra, suy ra từ danh sách:", "Inferred from lists (to be explained, not a verdict):"))
 	}
 	for _, f := range c.Findings {
-		p.Line("  %s: %s", f.Title, f.Says)
+		p.Line("  %s: %s", f.Title, f.Message)
 	}
 	p.Line("%s", p.Say("Các danh sách đã ghi:", "What the lists said:"))
 	rows = nil
@@ -86,21 +86,21 @@ type SystemCount struct {
 	Waiting int           `json:"waiting"` // for the applicant
 }
 
-// WatchedIn is what is watched in a district.
-type WatchedIn struct {
+// WatchedDistrict is what is watched in a district.
+type WatchedDistrict struct {
 	District string        `json:"district"`
 	Title    string        `json:"title"`
 	Systems  []SystemCount `json:"systems"`
 }
 
-// ShowWatched asks the engine what is watched in a district.
-func ShowWatched(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district string) (WatchedIn, error) {
+// ShowWatchedDistrict asks the engine what is watched in a district.
+func ShowWatchedDistrict(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district string) (WatchedDistrict, error) {
 	names, err := eng.Names(ctx, district)
 	if err != nil {
-		return WatchedIn{}, err
+		return WatchedDistrict{}, err
 	}
 	systems, err := systemsOf(ctx, eng, district, time.Time{}, func(*engine.Case) bool { return true })
-	return WatchedIn{district, names.District.In(lang), systems}, err
+	return WatchedDistrict{district, names.District.In(lang), systems}, err
 }
 
 // systemsOf counts the watched dossiers that pass, as of an instant.
@@ -135,7 +135,7 @@ func one(b bool) int {
 }
 
 // Text says how many dossiers there are of each system.
-func (w WatchedIn) Text(lang i18n.Lang) string {
+func (w WatchedDistrict) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line("%s: %s", w.Title, p.Say("theo dõi hồ sơ của hệ thống chính thức", "dossiers of official systems that are watched"))
 	p.systems(w.Systems)
@@ -145,7 +145,7 @@ func (w WatchedIn) Text(lang i18n.Lang) string {
 func (p *Printer) systems(systems []SystemCount) {
 	b := Table{{"", p.Say("danh sách ngày", "list of"), p.Say("hồ sơ", "dossiers"), p.Say("đang giải quyết", "open"), p.Say("quá hạn", "overdue"), p.Say("chờ người nộp", "applicant's turn")}}
 	for _, s := range systems {
-		b.Row(s.System, date(s.Listed), Number(s.Cases), Number(s.Open), Number(s.Overdue), Number(s.Waiting))
+		b.Row(s.System, date(s.Listed), FormatCount(s.Cases), FormatCount(s.Open), FormatCount(s.Overdue), FormatCount(s.Waiting))
 	}
 	p.Table("  ", 2, b...)
 }

@@ -15,9 +15,9 @@ import (
 	"github.com/motcua/motcua/engine/view/thread"
 )
 
-// Way is the way of a case through the units that had it, as its history tells it, to be
+// NewThread is the way of a case through the units that had it, as its history tells it, to be
 // drawn by package thread: the line, its entries, and what was asked elsewhere.
-func Way(h *history.History, n *Names, lang i18n.Lang) thread.Thread {
+func NewThread(h *history.History, n *Names, lang i18n.Lang) thread.Thread {
 	w := way{names: n, lang: lang, lanes: map[string]int{}}
 	for i := range h.Entries {
 		after, end := h.Case, h.Until
@@ -89,11 +89,11 @@ func (w *way) entry(e *history.Entry) {
 		if t := w.names.Units[e.ChildRequests[i].Unit]; !t.IsZero() && !e.ChildRequests[i].InOtherDistrict {
 			title = t.In(w.lang)
 		}
-		w.Asked = append(w.Asked, thread.Asked{Office: thread.Lane{Title: title}, By: lane, From: e.At})
+		w.Consultations = append(w.Consultations, thread.Consultation{Office: thread.Lane{Title: title}, By: lane, From: e.At})
 		w.asked = append(w.asked, e.ChildRequests[i].ID)
 	}
 	if i := slices.Index(w.asked, e.Child.ID); i >= 0 && e.Kind == casefile.ChildEnded {
-		w.Asked[i].To = e.At
+		w.Consultations[i].To = e.At
 	}
 }
 
@@ -103,7 +103,7 @@ func (w *way) stretch(e *history.Entry, c *casefile.Case, end time.Time) {
 	if !end.After(e.At) {
 		return
 	}
-	s := thread.Stretch{Lane: w.lane, From: e.At, To: end, Due: c.Visit.Due, Returned: e.Handover.ReturnNumber > 0}
+	s := thread.Segment{Lane: w.lane, From: e.At, To: end, Due: c.Visit.Due, Returned: e.Handover.ReturnNumber > 0}
 	switch {
 	case c.Suspended():
 		s.Kind = thread.Suspended
@@ -111,22 +111,22 @@ func (w *way) stretch(e *history.Entry, c *casefile.Case, end time.Time) {
 	case c.Supplied:
 		s.Kind = thread.Unclaimed
 	case c.Wait == procedure.WaitsForApplicant || c.Wait == procedure.WaitsForDate:
-		s.Kind = thread.Applicant
+		s.Kind = thread.WaitsForApplicant
 	case c.Wait != "":
-		s.Kind = thread.Office
+		s.Kind = thread.WaitsForOffice
 	case c.Holder.Officer == "":
 		s.Kind = thread.Unclaimed
 	}
-	w.Stretches = append(w.Stretches, s)
+	w.Segments = append(w.Segments, s)
 }
 
-// MarkWay marks on the way of a case when it is due, what was found in it, numbered as in
+// AnnotateThread marks on the way of a case when it is due, what was found in it, numbered as in
 // the list, and, once the result is there, how early or late that was.
-func MarkWay(t *thread.Thread, c *engine.Case, h *history.History, found []Finding, lang i18n.Lang) {
+func AnnotateThread(t *thread.Thread, c *engine.Case, h *history.History, found []Finding, lang i18n.Lang) {
 	cal := h.Calendar
 	mark := func(title i18n.Text, due time.Time, late bool) {
 		if !due.IsZero() {
-			t.Limits = append(t.Limits, thread.Limit{At: due, Words: lower(title.In(lang)) + " " + Until(cal, due).In(lang), Late: late})
+			t.Limits = append(t.Limits, thread.Limit{At: due, Text: lower(title.In(lang)) + " " + LongDue(cal, due).In(lang), Late: late})
 		}
 	}
 	for i := range h.Case.Clocks {
@@ -135,7 +135,7 @@ func MarkWay(t *thread.Thread, c *engine.Case, h *history.History, found []Findi
 			mark(title, k.Due, k.Expired)
 		} else if !k.Active && k.Stopped.Equal(h.Settled) && t.Result.IsZero() && !k.Due.IsZero() {
 			mark(title, k.Due, false)
-			t.Result, t.ResultWords = h.Settled, Saved(cal, h.Settled, k.Due).In(lang)
+			t.Result, t.ResultText = h.Settled, TimeSaved(cal, h.Settled, k.Due).In(lang)
 			t.Limits[0], t.Limits[len(t.Limits)-1] = t.Limits[len(t.Limits)-1], t.Limits[0] // the one that it is measured by
 		}
 	}

@@ -86,7 +86,7 @@ func (t *text) log() {
 	t.summary(a.Say("Lúc nằm chờ lâu nhất, ngày", "Longest wait in a case, days"), f.Idle, 1)
 	if d := f.Due; d != nil {
 		t.Line("%s (%s): %s %s %d (%s)", a.Say("Quá hạn", "After the deadline"), d.Attribute, a.Cases(d.Cases), a.Say("có hạn, trễ", "have one, late"),
-			d.Late, a.Share(int64(d.Late), int64(d.Cases)))
+			d.Late, a.Percent(int64(d.Late), int64(d.Cases)))
 	}
 }
 
@@ -113,7 +113,7 @@ func (t *text) number(f float64) string {
 
 func (t *text) repetition() {
 	a, f := t, t.Figures
-	t.Line("%s: %s (%s)", a.Say("Làm lại việc đã làm", "An activity done again"), a.Cases(f.RepeatedCases), a.Share(int64(f.RepeatedCases), int64(f.Cases)))
+	t.Line("%s: %s (%s)", a.Say("Làm lại việc đã làm", "An activity done again"), a.Cases(f.RepeatedCases), a.Percent(int64(f.RepeatedCases), int64(f.Cases)))
 	loops := map[string]int{}
 	for _, x := range f.ImmediateSelfLoop {
 		loops[x.Activity] = x.Cases
@@ -145,7 +145,7 @@ func (t *text) unit(what string, u *Perspective) {
 	for _, n := range u.PerCase {
 		cases += n
 	}
-	of := func(n int) string { return fmt.Sprintf("%s (%s)", a.Cases(n), a.Share(int64(n), int64(cases))) }
+	of := func(n int) string { return fmt.Sprintf("%s (%s)", a.Cases(n), a.Percent(int64(n), int64(cases))) }
 	t.Line("\n%s: %s — %d", what, u.Name, u.Units)
 	if u.Missing > 0 {
 		policy := map[MissingPolicy]string{
@@ -154,7 +154,7 @@ func (t *text) unit(what string, u *Perspective) {
 			Own:   a.Say("tính là một đơn vị riêng", "counted as a unit of their own"),
 		}[t.Missing]
 		t.Line("  %s: %d (%s), %s", a.Say("sự kiện không ghi đơn vị", "events that name no unit"), u.Missing,
-			a.Share(int64(u.Missing), int64(u.Missing+u.WithUnit)), policy)
+			a.Percent(int64(u.Missing), int64(u.Missing+u.WithUnit)), policy)
 	}
 	t.Line("  %s: %d, %s %d %s", a.Say("Bàn giao", "Handovers"), u.Handovers, a.Say("nhiều nhất", "at most"), u.MaxHandovers,
 		provided(u.MaxHandovers > 0, a.Say("(hồ sơ ", "(case ")+u.MaxHandoversCase+")"))
@@ -178,7 +178,7 @@ func (t *text) unit(what string, u *Perspective) {
 			t.more(len(u.Pairs) - i)
 			break
 		}
-		t.Line("  %6d %7s  %s → %s", p.Count, a.Share(int64(p.Count), int64(u.Handovers)), t.name(p.From), t.name(p.To))
+		t.Line("  %6d %7s  %s → %s", p.Count, a.Percent(int64(p.Count), int64(u.Handovers)), t.name(p.From), t.name(p.To))
 	}
 	t.groups(u)
 	t.summary("  "+a.Say("Giữ trước khi bàn giao, giờ", "Held before it was handed over, hours"), u.Holding, 3600)
@@ -210,7 +210,7 @@ func (t *text) groups(u *Perspective) {
 
 // percent tells a fraction.
 func (t *text) percent(f Float) string {
-	return t.Share(int64(f*1000+0.5), 1000)
+	return t.Percent(int64(f*1000+0.5), 1000)
 }
 
 // name shows a unit; the unit of events without one has no name.
@@ -251,7 +251,7 @@ func (t *text) bars(what string, c Histogram) {
 		t.Line("    %s:", what)
 	}
 	for _, b := range list {
-		t.Line("    %5s %7d %7s %s", b.label, b.n, t.Share(int64(b.n), int64(whole)), strings.Repeat("█", (b.n*barWidth+highest-1)/highest))
+		t.Line("    %5s %7d %7s %s", b.label, b.n, t.Percent(int64(b.n), int64(whole)), strings.Repeat("█", (b.n*barWidth+highest-1)/highest))
 	}
 }
 

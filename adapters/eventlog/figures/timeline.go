@@ -187,21 +187,21 @@ func (c *CaseDetail) Thread(reading string, l i18n.Lang) thread.Thread {
 				lane = len(t.Lanes)
 				lanes[v.Unit], t.Lanes = lane, append(t.Lanes, thread.Lane{Title: v.Unit})
 			}
-			t.Stretches = append(t.Stretches, thread.Stretch{Lane: lane, From: at, Returned: v.Distance > 0})
+			t.Segments = append(t.Segments, thread.Segment{Lane: lane, From: at, Returned: v.Distance > 0})
 			visits = visits[1:]
 		}
-		if n := len(t.Stretches); n > 0 {
+		if n := len(t.Segments); n > 0 {
 			t.Entries = append(t.Entries, thread.Entry{Lane: lane, At: at, Number: int64(e.Event)})
 			end = at
 		}
 	}
-	for i := range t.Stretches {
-		t.Stretches[i].To = end
-		if i+1 < len(t.Stretches) {
-			t.Stretches[i].To = t.Stretches[i+1].From
+	for i := range t.Segments {
+		t.Segments[i].To = end
+		if i+1 < len(t.Segments) {
+			t.Segments[i].To = t.Segments[i+1].From
 		}
 	}
 	t.Label = i18n.Textf("Đường đi hồ sơ %s: %d sự kiện, %d lượt, %d đơn vị", "The way of case %s: %d events, %d visits, %d units",
-		c.Case, len(t.Entries), len(t.Stretches), len(t.Lanes)).In(l)
+		c.Case, len(t.Entries), len(t.Segments), len(t.Lanes)).In(l)
 	return t
 }

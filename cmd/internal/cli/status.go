@@ -123,7 +123,7 @@ func (a *App) Report(err error) int {
 	}
 	status, text := a.Status(err)
 	if text != "" {
-		fmt.Fprintf(a.Err, "%s: %s\n", a.Name, view.Visible(scrubbed(text)))
+		fmt.Fprintf(a.Err, "%s: %s\n", a.Name, view.Sanitise(scrubbed(text)))
 	}
 	return status
 }

@@ -36,22 +36,22 @@ type scale struct {
 	future      px // a day after today
 }
 
-// Lists is the axis of daily lists: a column for each of the last fifteen days,
+// ListAxis is the axis of daily lists: a column for each of the last fifteen days,
 // today's for this morning's list, then what is left of today, then the next
 // working day. A day is shown if it is a working day or one of those given.
-func Lists(cal *calendar.Calendar, days []calendar.Date, now time.Time) *Axis {
+func ListAxis(cal *calendar.Calendar, days []calendar.Date, now time.Time) *Axis {
 	return newAxis(cal, days, now, scale{back: 14, past: 160, before: 160, today: 580, ahead: 1, future: 220})
 }
 
-// Desk is the axis of work to be done: four days back, a wide today, and seven
+// DeskAxis is the axis of work to be done: four days back, a wide today, and seven
 // days ahead.
-func Desk(cal *calendar.Calendar, now time.Time) *Axis {
+func DeskAxis(cal *calendar.Calendar, now time.Time) *Axis {
 	return newAxis(cal, nil, now, scale{back: 4, past: 330, today: 1320, ahead: 7, future: 160})
 }
 
-// Span is the axis of one dossier that stands alone, with nothing left out and
+// SpanAxis is the axis of one dossier that stands alone, with nothing left out and
 // no days marked. Its width is in pixels.
-func Span(cal *calendar.Calendar, from, to time.Time, width int) *Axis {
+func SpanAxis(cal *calendar.Calendar, from, to time.Time, width int) *Axis {
 	return &Axis{cal: cal, parts: []part{{from: from, to: to, x: 10, end: px(width)*10 - 30}}}
 }
 
@@ -127,8 +127,8 @@ func (a *Axis) beyond(t time.Time) bool { return t.After(a.parts[len(a.parts)-1]
 // before reports whether an instant lies before the axis.
 func (a *Axis) before(t time.Time) bool { return t.Before(a.parts[0].from) }
 
-// Head draws the days over a list of rows.
-func (a *Axis) Head(l i18n.Lang) string {
+// Header draws the days over a list of rows.
+func (a *Axis) Header(l i18n.Lang) string {
 	const height, line px = 320, 280
 	var p pen
 	a.ground(&p)
@@ -287,10 +287,10 @@ func busy(t *Thread, cal *calendar.Calendar) []calendar.Date {
 	for _, e := range t.Entries {
 		at(e.At)
 	}
-	for _, s := range t.Stretches {
+	for _, s := range t.Segments {
 		at(s.From, s.To.Add(-calendar.Tick))
 	}
-	for _, a := range t.Asked {
+	for _, a := range t.Consultations {
 		at(a.From, a.To)
 	}
 	for _, l := range t.Limits {

@@ -151,13 +151,13 @@ func (s *sheet) upright(class string, x, from, to px) {
 
 // line draws where the dossier was, and the uprights between the lanes.
 func (s *sheet) line() {
-	for i, v := range s.t.Stretches {
+	for i, v := range s.t.Segments {
 		y := s.unit[v.Lane]
 		s.stretch(s.axis, v, y, s.thick)
-		if i == 0 || s.unit[s.t.Stretches[i-1].Lane] == y || s.axis.x(s.t.Stretches[i-1].To) != s.axis.x(v.From) {
+		if i == 0 || s.unit[s.t.Segments[i-1].Lane] == y || s.axis.x(s.t.Segments[i-1].To) != s.axis.x(v.From) {
 			continue
 		}
-		x, from := s.axis.x(v.From), s.unit[s.t.Stretches[i-1].Lane]
+		x, from := s.axis.x(v.From), s.unit[s.t.Segments[i-1].Lane]
 		s.upright("move", x, from, y)
 		if tip := "l-5 8z"; v.Returned {
 			if y < from {
@@ -170,7 +170,7 @@ func (s *sheet) line() {
 
 // asks draws the offices that were asked at the same time.
 func (s *sheet) asks() {
-	for i, a := range s.t.Asked {
+	for i, a := range s.t.Consultations {
 		from, to, y, by := s.axis.x(a.From), s.axis.x(s.until(a)), s.office[i], s.unit[a.By]
 		s.path("asked", "M%v %vH%v", from, y, to)
 		s.upright("move", from, by, y)
@@ -181,7 +181,7 @@ func (s *sheet) asks() {
 }
 
 // until is when an office answered, or as far as the drawing knows.
-func (s *sheet) until(a Asked) time.Time {
+func (s *sheet) until(a Consultation) time.Time {
 	switch {
 	case !a.To.IsZero():
 		return a.To
@@ -258,9 +258,9 @@ func escape(s string) string {
 	return b.String()
 }
 
-// File makes a drawing a file of its own, with its style. fonts is a style sheet with
+// Standalone makes a drawing a file of its own, with its style. fonts is a style sheet with
 // Alegreya Sans; in a wider letter labels may touch.
-func File(drawing, fonts string) string {
+func Standalone(drawing, fonts string) string {
 	head, body, _ := strings.Cut(drawing, ">")
 	return head + ` xmlns="http://www.w3.org/2000/svg"><style>` + fonts + Style + "</style>" + body + "\n"
 }

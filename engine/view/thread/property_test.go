@@ -28,20 +28,20 @@ func anyThread(t *rapid.T) *Thread {
 	pause := rapid.OneOf(rapid.Just(0), rapid.IntRange(0, 600), rapid.IntRange(0, 60*24*90))
 	later := func() time.Time { return now.Add(time.Duration(pause.Draw(t, "pause")) * time.Minute) }
 	for n := range rapid.IntRange(1, 60).Draw(t, "stretches") {
-		s := Stretch{Lane: lane.Draw(t, "lane"), From: now, To: later(), Kind: Kind(rapid.IntRange(0, 5).Draw(t, "kind")), Returned: rapid.Bool().Draw(t, "returned")}
+		s := Segment{Lane: lane.Draw(t, "lane"), From: now, To: later(), Kind: Kind(rapid.IntRange(0, 5).Draw(t, "kind")), Returned: rapid.Bool().Draw(t, "returned")}
 		if rapid.Bool().Draw(t, "limited") {
 			s.Due = later()
 		}
-		th.Stretches = append(th.Stretches, s)
+		th.Segments = append(th.Segments, s)
 		th.Entries = append(th.Entries, Entry{Lane: s.Lane, At: now, Number: int64(n + 1), Refused: n%9 == 8, Toward: lane.Draw(t, "toward")})
 		now = s.To
 	}
 	entry := rapid.IntRange(0, len(th.Entries)-1)
 	for range rapid.IntRange(0, 9).Draw(t, "asked") {
-		th.Asked = append(th.Asked, Asked{Office: th.Lanes[0], By: lane.Draw(t, "by"), From: th.Entries[entry.Draw(t, "from")].At, To: now})
+		th.Consultations = append(th.Consultations, Consultation{Office: th.Lanes[0], By: lane.Draw(t, "by"), From: th.Entries[entry.Draw(t, "from")].At, To: now})
 	}
 	for range rapid.IntRange(0, 4).Draw(t, "limits") {
-		th.Limits = append(th.Limits, Limit{At: later(), Words: title.Draw(t, "words"), Late: rapid.Bool().Draw(t, "late")})
+		th.Limits = append(th.Limits, Limit{At: later(), Text: title.Draw(t, "words"), Late: rapid.Bool().Draw(t, "late")})
 	}
 	for n := range rapid.IntRange(0, 12).Draw(t, "findings") {
 		th.Findings = append(th.Findings, Finding{Number: n + 1, Entry: entry.Draw(t, "entry"), Cites: []int{entry.Draw(t, "cited")}})
@@ -49,7 +49,7 @@ func anyThread(t *rapid.T) *Thread {
 	if rapid.Bool().Draw(t, "open") {
 		th.Now = now
 	} else {
-		th.Result, th.ResultWords = th.Entries[entry.Draw(t, "result")].At, title.Draw(t, "measured")
+		th.Result, th.ResultText = th.Entries[entry.Draw(t, "result")].At, title.Draw(t, "measured")
 	}
 	return th
 }
@@ -61,7 +61,7 @@ func TestAnyThreadIsADrawing(t *testing.T) {
 	}
 	rapid.Check(t, func(t *rapid.T) {
 		th := anyThread(t)
-		parts := len(th.Stretches) + len(th.Entries) + len(th.Lanes) + len(th.Asked) + len(th.Limits) + len(th.Findings)
+		parts := len(th.Segments) + len(th.Entries) + len(th.Lanes) + len(th.Consultations) + len(th.Limits) + len(th.Findings)
 		for _, size := range []Size{Wide, Phone} {
 			svg := Draw(th, cal, size, i18n.VI)
 			if fault := faults(svg); fault != "" {
@@ -71,15 +71,15 @@ func TestAnyThreadIsADrawing(t *testing.T) {
 				t.Fatalf("%d bytes for %d parts", len(svg), parts)
 			}
 		}
-		now := th.Stretches[len(th.Stretches)/2].To
-		for _, a := range []*Axis{Lists(cal, nil, now), Desk(cal, now), Span(cal, th.Stretches[0].From, now, 200)} {
+		now := th.Segments[len(th.Segments)/2].To
+		for _, a := range []*Axis{ListAxis(cal, nil, now), DeskAxis(cal, now), SpanAxis(cal, th.Segments[0].From, now, 200)} {
 			if fault := faults(a.Row(th, 34)); fault != "" {
 				t.Fatal(fault)
 			}
 			if a.now.IsZero() {
 				continue
 			}
-			if fault := faults(a.Head(i18n.VI)); fault != "" {
+			if fault := faults(a.Header(i18n.VI)); fault != "" {
 				t.Fatal(fault)
 			}
 		}

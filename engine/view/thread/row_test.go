@@ -15,7 +15,7 @@ func listed(cal *calendar.Calendar, due time.Time, days ...int) *thread.Thread {
 	t := &thread.Thread{Lanes: lanes("Tổ Thẩm định", "Phòng Kinh tế"), Label: "261207-0027"}
 	for i, d := range days {
 		date := calendar.DateOf(2026, time.December, d)
-		t.Stretches = append(t.Stretches, thread.Stretch{Lane: i / 3 % 2, From: cal.Midnight(date), To: cal.Midnight(date + 1), Kind: thread.Kind(i / 2 % 2), Due: due})
+		t.Segments = append(t.Segments, thread.Segment{Lane: i / 3 % 2, From: cal.Midnight(date), To: cal.Midnight(date + 1), Kind: thread.Kind(i / 2 % 2), Due: due})
 	}
 	return t
 }
@@ -23,20 +23,20 @@ func listed(cal *calendar.Calendar, due time.Time, days ...int) *thread.Thread {
 func TestRow(t *testing.T) {
 	cal := national(t)
 	now := at(17, 8, 0)
-	axis := thread.Lists(cal, nil, now)
-	golden(t, "lists-head", axis.Head(i18n.VI))
+	axis := thread.ListAxis(cal, nil, now)
+	golden(t, "lists-head", axis.Header(i18n.VI))
 	golden(t, "lists-late", axis.Row(listed(cal, at(16, 0, 0), 8, 9, 10, 11, 14, 15, 16, 17), 34))
 	golden(t, "lists-today", axis.Row(listed(cal, at(17, 17, 0), 16, 17), 34))
 	golden(t, "lists-far", axis.Row(listed(cal, at(30, 17, 0), 16, 17), 34))
-	golden(t, "desk-head", thread.Desk(cal, at(10, 15, 36)).Head(i18n.EN))
-	golden(t, "desk", thread.Desk(cal, at(10, 15, 36)).Row(complaint(), 46))
-	golden(t, "alone", thread.Span(cal, at(18, 10, 0), at(29, 9, 0), 200).Row(parallel(0), 30))
+	golden(t, "desk-head", thread.DeskAxis(cal, at(10, 15, 36)).Header(i18n.EN))
+	golden(t, "desk", thread.DeskAxis(cal, at(10, 15, 36)).Row(complaint(), 46))
+	golden(t, "alone", thread.SpanAxis(cal, at(18, 10, 0), at(29, 9, 0), 200).Row(parallel(0), 30))
 }
 
 // What stands in one column is due at one time, whoever has it.
 func TestRowsShareTheirDays(t *testing.T) {
 	cal := national(t)
-	axis := thread.Lists(cal, nil, at(17, 8, 0))
+	axis := thread.ListAxis(cal, nil, at(17, 8, 0))
 	limit := regexp.MustCompile(`class="due" d="M([0-9.]+) `)
 	mark := func(row string) string {
 		x := limit.FindStringSubmatch(row)

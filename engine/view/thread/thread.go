@@ -12,7 +12,7 @@
 // in tenths of a pixel, so every machine draws the same. Style has the rules of
 // style that a page needs to show its drawings.
 //
-//	t := thread.Thread{Lanes: []thread.Lane{{Title: "Văn phòng"}}, Stretches: []thread.Stretch{
+//	t := thread.Thread{Lanes: []thread.Lane{{Title: "Văn phòng"}}, Stretches: []thread.Segment{
 //		{From: monday, To: tuesday, Kind: thread.Claimed, Due: monday.Add(6 * time.Hour)},
 //	}}
 //	svg := thread.Draw(&t, cal, thread.Wide, i18n.VI)
@@ -31,11 +31,11 @@ import (
 type Thread struct {
 	// Lanes are the units, in the order in which the dossier first reached them.
 	Lanes []Lane
-	// Stretches are the line, the earliest first. Where one begins at the instant
+	// Segments are the line, the earliest first. Where one begins at the instant
 	// the last one ended, the line goes on, if need be to another lane.
-	Stretches []Stretch
-	// Asked are other offices whose answer it waited for, all at the same time.
-	Asked []Asked
+	Segments []Segment
+	// Consultations are other offices whose answer it waited for, all at the same time.
+	Consultations []Consultation
 	// Entries are the points on the line, the earliest first.
 	Entries []Entry
 	// Limits are the due instants to be marked.
@@ -43,14 +43,14 @@ type Thread struct {
 	// Findings are signs to check, each at the entry that proves it.
 	Findings []Finding
 	// Result is when the result was there, if its distance to the first limit is to
-	// be measured; ResultWords say how long that is, "sớm 10 giờ".
-	Result      time.Time
-	ResultWords string
+	// be measured; ResultText say how long that is, "sớm 10 giờ".
+	Result     time.Time
+	ResultText string
 	// Now is the instant as of which this is drawn; zero for a dossier that has ended.
 	Now time.Time
-	// Shown is an earlier instant that somebody looks at: what came later is faint. Zero: the
+	// ViewedAt is an earlier instant that somebody looks at: what came later is faint. Zero: the
 	// whole counts.
-	Shown time.Time
+	ViewedAt time.Time
 	// Label says the whole in a sentence, for whoever cannot see it.
 	Label string
 }
@@ -63,16 +63,16 @@ type Kind uint8
 
 // Only the first three can be late.
 const (
-	Claimed   Kind = iota // an officer has it: solid
-	Unclaimed             // the unit has it, and nobody claimed it: hollow
-	Unseen                // nobody knows who had it: a thin line
-	Applicant             // waits for the applicant, or for a date: dashed
-	Office                // waits for another office: dotted
-	Suspended             // suspended, charged to nobody: sparse dots
+	Claimed           Kind = iota // an officer has it: solid
+	Unclaimed                     // the unit has it, and nobody claimed it: hollow
+	Unknown                       // nobody knows who had it: a thin line
+	WaitsForApplicant             // waits for the applicant, or for a date: dashed
+	WaitsForOffice                // waits for another office: dotted
+	Suspended                     // suspended, charged to nobody: sparse dots
 )
 
-// Stretch is a time that a dossier spent in one lane and in one way.
-type Stretch struct {
+// Segment is a time that a dossier spent in one lane and in one way.
+type Segment struct {
 	Lane     int
 	From, To time.Time
 	Kind     Kind
@@ -82,9 +82,9 @@ type Stretch struct {
 	Returned bool
 }
 
-// Asked is another office that the unit of a lane asked. To is zero while it
+// Consultation is another office that the unit of a lane asked. To is zero while it
 // has not answered.
-type Asked struct {
+type Consultation struct {
 	Office   Lane
 	By       int
 	From, To time.Time
@@ -103,9 +103,9 @@ type Entry struct {
 // Limit is a due instant with the words that say what is due: "hạn bước này hết
 // thứ ba 15/12".
 type Limit struct {
-	At    time.Time
-	Words string
-	Late  bool
+	At   time.Time
+	Text string
+	Late bool
 }
 
 // Finding is a sign to check, by the number it bears in the page. Entry and
@@ -127,7 +127,7 @@ const (
 // In a crowd, units that had the dossier for less than an hour of working time
 // share the last lane, and offices asked by one unit share one.
 func (s *sheet) arrange(cal *calendar.Calendar) {
-	s.unit, s.office = make([]px, len(s.t.Lanes)), make([]px, len(s.t.Asked))
+	s.unit, s.office = make([]px, len(s.t.Lanes)), make([]px, len(s.t.Consultations))
 	passed := s.passing(cal)
 	for i, l := range s.t.Lanes {
 		if !passed[i] {
@@ -164,7 +164,7 @@ func (s *sheet) name(l Lane) string {
 
 func (s *sheet) askedBy(unit int) {
 	var asked []int
-	for i, a := range s.t.Asked {
+	for i, a := range s.t.Consultations {
 		if a.By == unit {
 			asked = append(asked, i)
 		}
@@ -175,7 +175,7 @@ func (s *sheet) askedBy(unit int) {
 	}
 	for _, i := range asked {
 		if s.office[i] = shared; shared == 0 {
-			s.office[i] = s.lane(s.name(s.t.Asked[i].Office))
+			s.office[i] = s.lane(s.name(s.t.Consultations[i].Office))
 		}
 	}
 }
@@ -188,7 +188,7 @@ func (s *sheet) passing(cal *calendar.Calendar) []bool {
 		return passed
 	}
 	held := make([]time.Duration, len(passed))
-	for _, v := range s.t.Stretches {
+	for _, v := range s.t.Segments {
 		held[v.Lane] += cal.Between(v.From, v.To)
 	}
 	n := 0
@@ -230,7 +230,7 @@ func (a *Axis) Row(t *Thread, height int) string {
 			p.path("move", "M%v %vV%v", a.x(s.From), y(line[i-1].Lane), y(s.Lane))
 		}
 	}
-	if a.before(t.Stretches[0].From) {
+	if a.before(t.Segments[0].From) {
 		p.path("more", "M5 %vl-4 4l4 4", y(line[0].Lane)-40)
 	}
 	a.limit(&p, line, y)
@@ -238,9 +238,9 @@ func (a *Axis) Row(t *Thread, height int) string {
 }
 
 // visible gives the stretches that the axis shows, equal neighbours as one.
-func (a *Axis) visible(t *Thread) []Stretch {
-	var line []Stretch
-	for _, s := range t.Stretches {
+func (a *Axis) visible(t *Thread) []Segment {
+	var line []Segment
+	for _, s := range t.Segments {
 		if !a.now.IsZero() && s.To.After(a.now) {
 			s.To = a.now
 		}
@@ -262,9 +262,9 @@ func ranOut(due, at time.Time) bool { return !due.IsZero() && due.Before(at) }
 
 // limit marks the limit of the last stretch: where it was passed, or how far
 // away it is.
-func (a *Axis) limit(p *pen, line []Stretch, y func(int) px) {
+func (a *Axis) limit(p *pen, line []Segment, y func(int) px) {
 	last, until := line[len(line)-1], a.now
-	if last.Due.IsZero() || last.Kind > Unseen {
+	if last.Due.IsZero() || last.Kind > Unknown {
 		return
 	}
 	if until.IsZero() {
@@ -273,7 +273,7 @@ func (a *Axis) limit(p *pen, line []Stretch, y func(int) px) {
 	x := a.x(last.Due)
 	if last.Due.Before(until) {
 		then := last
-		if i := slices.IndexFunc(line, func(s Stretch) bool { return s.To.After(last.Due) }); i >= 0 {
+		if i := slices.IndexFunc(line, func(s Segment) bool { return s.To.After(last.Due) }); i >= 0 {
 			then = line[i]
 		}
 		if !a.before(last.Due) {
@@ -295,13 +295,13 @@ func (a *Axis) limit(p *pen, line []Stretch, y func(int) px) {
 }
 
 // stretch draws a piece of the line, red from its limit on.
-func (p *pen) stretch(a *Axis, s Stretch, y, thick px) {
+func (p *pen) stretch(a *Axis, s Segment, y, thick px) {
 	from, to := a.x(s.From), a.x(s.To)
 	if to-from < 8 { // what was short is still seen
 		from = max(0, to-8)
 	}
 	late := to
-	if s.Kind <= Unseen && !s.Due.IsZero() && s.Due.Before(s.To) {
+	if s.Kind <= Unknown && !s.Due.IsZero() && s.Due.Before(s.To) {
 		late = min(max(from, a.x(s.Due)), to)
 	}
 	if late > from {
@@ -333,8 +333,8 @@ func (s *sheet) below() {
 	s.height = s.bottom + 240
 	s.result()
 	at, word := s.t.Now, say(s.lang, "bây giờ", "now")
-	if !s.t.Shown.IsZero() {
-		at, word = s.t.Shown, say(s.lang, "lúc đó", "then")
+	if !s.t.ViewedAt.IsZero() {
+		at, word = s.t.ViewedAt, say(s.lang, "lúc đó", "then")
 	}
 	if !at.IsZero() {
 		x := s.axis.x(at)
@@ -348,7 +348,7 @@ func (s *sheet) below() {
 		}
 		s.upright("due"+late, x, top+40, s.bottom+40)
 		s.path("flag"+late, "M%v %vh-9v9h9z", x, top+40)
-		marks = append(marks, mark{x, l.Words, "name" + late})
+		marks = append(marks, mark{x, l.Text, "name" + late})
 	}
 	slices.SortStableFunc(marks, func(a, b mark) int { return cmp.Compare(a.at, b.at) })
 	for _, m := range marks {
@@ -387,7 +387,7 @@ func (s *sheet) result() {
 	}
 	left, right, y := min(done, due), max(done, due), s.bottom+120
 	s.path("gain"+late, "M%v %vv12M%[1]v %[3]vH%v", done, y-60, y, due)
-	words := cut(s.t.ResultWords, letters, left-70)
+	words := cut(s.t.ResultText, letters, left-70)
 	from := left - 70 - width(words, letters)
 	if words != "" {
 		s.text("strong"+late, from, y+50, words)
@@ -431,8 +431,8 @@ func (s *sheet) entries() {
 
 // later lays a veil over what came after the instant that somebody looks at.
 func (s *sheet) later() {
-	if !s.t.Shown.IsZero() {
-		s.path("later", "M%v %vH%vV%vH%[1]vz", s.axis.x(s.t.Shown)+45, top-60, s.width, s.bottom+40)
+	if !s.t.ViewedAt.IsZero() {
+		s.path("later", "M%v %vH%vV%vH%[1]vz", s.axis.x(s.t.ViewedAt)+45, top-60, s.width, s.bottom+40)
 	}
 }
 

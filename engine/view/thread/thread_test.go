@@ -42,7 +42,7 @@ func lanes(titles ...string) []thread.Lane {
 // through passes a dossier from lane to lane, with an entry at each instant.
 func through(t *thread.Thread, times []time.Time, way ...int) {
 	for i, lane := range way {
-		t.Stretches = append(t.Stretches, thread.Stretch{
+		t.Segments = append(t.Segments, thread.Segment{
 			Lane: lane, From: times[i], To: times[i+1], Kind: thread.Kind(i % 3 / 2), Returned: i > 0 && lane < way[i-1],
 		})
 		t.Entries = append(t.Entries, thread.Entry{Lane: way[max(0, i-1)], At: times[i], Number: int64(i + 1)})
@@ -54,12 +54,12 @@ func through(t *thread.Thread, times []time.Time, way ...int) {
 func complaint() *thread.Thread {
 	t := &thread.Thread{
 		Lanes:  []thread.Lane{{Title: "Văn phòng"}, {Title: "Lãnh đạo Ủy ban nhân dân", Short: "Lãnh đạo"}, {Title: "Công chức Tư pháp - Hộ tịch", Short: "Tư pháp"}},
-		Limits: []thread.Limit{{At: at(16, 0, 0), Words: "hạn bước này hết thứ ba 15/12"}, {At: at(54, 0, 0), Words: "thời hạn giải quyết hết thứ sáu 22/01"}},
+		Limits: []thread.Limit{{At: at(16, 0, 0), Text: "hạn bước này hết thứ ba 15/12"}, {At: at(54, 0, 0), Text: "thời hạn giải quyết hết thứ sáu 22/01"}},
 		Now:    at(10, 15, 36), Label: "Giải quyết khiếu nại 261208-0001",
 	}
 	through(t, []time.Time{at(8, 8, 7), at(8, 10, 42), at(8, 15, 9), at(9, 8, 44), at(9, 14, 41), at(9, 16, 52), at(10, 8, 57), at(10, 13, 7), at(10, 15, 36)}, 0, 1, 2, 1, 2, 1, 2, 1)
-	for i := range t.Stretches {
-		t.Stretches[i].Kind, t.Stretches[i].Returned = thread.Unclaimed, i == 4 || i == 6
+	for i := range t.Segments {
+		t.Segments[i].Kind, t.Segments[i].Returned = thread.Unclaimed, i == 4 || i == 6
 	}
 	t.Entries[8].At = at(10, 15, 30)
 	t.Entries[8].Refused, t.Entries[8].Toward = true, 2
@@ -71,21 +71,21 @@ func complaint() *thread.Thread {
 func parallel(offices int) *thread.Thread {
 	t := &thread.Thread{
 		Lanes: lanes("Trung tâm Phục vụ hành chính công", "Tổ Hộ tịch", "Lãnh đạo Ủy ban nhân dân"),
-		Stretches: []thread.Stretch{
+		Segments: []thread.Segment{
 			{Lane: 0, From: at(18, 10, 0), To: at(18, 10, 36)}, {Lane: 1, From: at(18, 10, 36), To: at(18, 13, 38), Kind: thread.Unclaimed},
-			{Lane: 1, From: at(18, 13, 38), To: at(21, 9, 0)}, {Lane: 1, From: at(21, 9, 0), To: at(23, 11, 0), Kind: thread.Office},
+			{Lane: 1, From: at(18, 13, 38), To: at(21, 9, 0)}, {Lane: 1, From: at(21, 9, 0), To: at(23, 11, 0), Kind: thread.WaitsForOffice},
 			{Lane: 1, From: at(23, 11, 0), To: at(24, 8, 30)}, {Lane: 2, From: at(24, 8, 30), To: at(24, 14, 35)},
-			{Lane: 0, From: at(24, 14, 35), To: at(29, 9, 0), Kind: thread.Applicant},
+			{Lane: 0, From: at(24, 14, 35), To: at(29, 9, 0), Kind: thread.WaitsForApplicant},
 		},
-		Limits: []thread.Limit{{At: at(25, 17, 0), Words: "thời hạn cấp giấy 17:00 thứ sáu 25/12"}},
-		Result: at(24, 14, 35), ResultWords: "sớm 10 giờ", Label: "Hỏi nhiều nơi",
+		Limits: []thread.Limit{{At: at(25, 17, 0), Text: "thời hạn cấp giấy 17:00 thứ sáu 25/12"}},
+		Result: at(24, 14, 35), ResultText: "sớm 10 giờ", Label: "Hỏi nhiều nơi",
 	}
-	for i, s := range t.Stretches {
-		t.Entries = append(t.Entries, thread.Entry{Lane: t.Stretches[max(0, i-1)].Lane, At: s.From, Number: int64(i + 1)})
+	for i, s := range t.Segments {
+		t.Entries = append(t.Entries, thread.Entry{Lane: t.Segments[max(0, i-1)].Lane, At: s.From, Number: int64(i + 1)})
 	}
 	t.Entries = append(t.Entries, thread.Entry{Lane: 0, At: at(29, 9, 0), Number: 8})
 	for i := range offices {
-		t.Asked = append(t.Asked, thread.Asked{Office: thread.Lane{Title: fmt.Sprintf("Phường %d", i+1)}, By: 1, From: at(21, 9, 0), To: at(22+i%2, 11-i%3, 0)})
+		t.Consultations = append(t.Consultations, thread.Consultation{Office: thread.Lane{Title: fmt.Sprintf("Phường %d", i+1)}, By: 1, From: at(21, 9, 0), To: at(22+i%2, 11-i%3, 0)})
 	}
 	return t
 }
@@ -152,7 +152,7 @@ func TestDraw(t *testing.T) {
 // golden compares a drawing with the one that was looked at.
 func golden(t *testing.T, name, svg string) {
 	t.Helper()
-	file, got := filepath.Join("testdata", name+".svg"), thread.File(svg, "")
+	file, got := filepath.Join("testdata", name+".svg"), thread.Standalone(svg, "")
 	if *update {
 		if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
 			t.Fatal(err)
