@@ -109,8 +109,8 @@ func (s *simulate) check() (err error) {
 type simulated struct {
 	cases, commands int
 	labels          []city.Label
-	verdict         city.Verdict
-	found           []city.Finding
+	verdict         Verdict
+	found           []Finding
 }
 
 // run plays the cities one after the other and prints what came of them.
@@ -187,7 +187,7 @@ func (s *simulate) playIn(ctx context.Context, files []city.File, seed uint64, d
 	}
 	one.commands, one.labels = tally.Accepted, town.Labels()
 	one.cases, err = casesIn(ctx, st)
-	one.verdict = city.Judge(s.looked(), one.labels, one.found)
+	one.verdict = Judge(s.looked(), one.labels, one.found)
 	return one, cli.Failing(err)
 }
 
@@ -209,13 +209,13 @@ func judged(scale *finding.Framework) []string {
 }
 
 // found is what the log of each district proves, in cases and about offices.
-func found(ctx context.Context, eng *engine.Engine) (all []city.Finding, err error) {
+func found(ctx context.Context, eng *engine.Engine) (all []Finding, err error) {
 	districts, err := eng.Districts(ctx)
 	for i := 0; err == nil && i < len(districts); i++ {
 		var r engine.Report
 		r, err = eng.Report(ctx, engine.ReportOptions{District: districts[i]})
 		for _, f := range r.Findings {
-			all = append(all, city.Finding{District: r.District, Case: f.Case, Finding: f.Finding.Finding})
+			all = append(all, Finding{District: r.District, Case: f.Case, Finding: f.Finding.Finding})
 		}
 		for _, o := range r.Offices {
 			f := finding.Finding{Indicator: o.Indicator, Framework: o.Framework, At: o.At, From: o.From, To: o.To, Count: o.Count, Parameters: o.Parameters}
@@ -226,7 +226,7 @@ func found(ctx context.Context, eng *engine.Engine) (all []city.Finding, err err
 			for _, c := range o.Cites {
 				cases = append(cases, c.Case)
 			}
-			all = append(all, city.Finding{District: r.District, Cases: cases, Finding: f})
+			all = append(all, Finding{District: r.District, Cases: cases, Finding: f})
 		}
 	}
 	return all, err

@@ -23,16 +23,16 @@ type tallyOf struct {
 // simulatedJSON is what --json prints. Detectors are null without --score; then
 // there is nothing missed or wrong either.
 type simulatedJSON struct {
-	Seed      uint64       `json:"seed"`
-	Runs      int          `json:"runs"`
-	Weeks     int          `json:"weeks"`
-	Cases     int          `json:"cases"`
-	Commands  int          `json:"commands"`
-	Findings  []tallyOf    `json:"findings"`
-	Detectors []city.Score `json:"detectors"`
+	Seed      uint64    `json:"seed"`
+	Runs      int       `json:"runs"`
+	Weeks     int       `json:"weeks"`
+	Cases     int       `json:"cases"`
+	Commands  int       `json:"commands"`
+	Findings  []tallyOf `json:"findings"`
+	Detectors []Score   `json:"detectors"`
 	// Missed are deeds that were not found, Wrong findings of what nobody did.
-	Missed []city.Label   `json:"missed,omitempty"`
-	Wrong  []city.Finding `json:"wrong,omitempty"`
+	Missed []city.Label `json:"missed,omitempty"`
+	Wrong  []Finding    `json:"wrong,omitempty"`
 }
 
 func (s *simulate) json(sum *simulated) simulatedJSON {
@@ -44,7 +44,7 @@ func (s *simulate) json(sum *simulated) simulatedJSON {
 }
 
 // tally counts findings by indicator, the most frequent first.
-func (s *simulate) tally(found []city.Finding) []tallyOf {
+func (s *simulate) tally(found []Finding) []tallyOf {
 	list := []tallyOf{}
 	for i := range found {
 		at := slices.IndexFunc(list, func(t tallyOf) bool { return t.Indicator == found[i].Indicator })
@@ -93,7 +93,7 @@ func (s *simulate) print(sum *simulated) error {
 	return err
 }
 
-func printScores(a *view.Printer, scores []city.Score) {
+func printScores(a *view.Printer, scores []Score) {
 	a.Line("%s\n", a.Say("Đã làm: tình huống mô phỏng trong thành phố. Giống: làm đúng mà trông giống. Không rõ: không ai phân định được, nên không tính.",
 		"Done: simulated in the city. Twins: done right, and only looking like it. Doubtful: nobody can tell, so it is not counted."))
 	var t view.Table

@@ -103,7 +103,7 @@ func TestSimulatedHonestCity(t *testing.T) {
 		one := simulation(t, seed+1, func(s *simulate) { s.rate = 0 })
 		for _, f := range one.found {
 			blamed := slices.ContainsFunc(f.Parties, func(p finding.Party) bool { return p.Part != finding.Received && p.Part != finding.Routed })
-			v := city.Judge([]string{f.Indicator}, one.labels, []city.Finding{f})
+			v := Judge([]string{f.Indicator}, one.labels, []Finding{f})
 			doubtful := len(v.Wrong) == 0 && v.Scores[0].TruePositives == 0
 			if blamed && !doubtful && scale.Indicator(f.Indicator).Severity != indicator.Praise {
 				t.Errorf("seed %d: %s blames %v in %s, case %s", seed+1, f.Indicator, f.Parties, f.District, f.Case)

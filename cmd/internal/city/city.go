@@ -534,14 +534,6 @@ func (x *life) full(indicator, name string, since time.Time, pauses ...calendar.
 	return at, err == nil
 }
 
-// earlier is the earlier of two instants.
-func earlier(a, b time.Time) time.Time {
-	if b.Before(a) {
-		return b
-	}
-	return a
-}
-
 // later is the later of two instants.
 func later(a, b time.Time) time.Time {
 	if a.Before(b) {
