@@ -78,12 +78,12 @@ With --city only motcua serve on that city is measured, by 4 callers, unless --d
 			o.Pending = 0
 		}
 		if o.Time < 10*time.Millisecond || o.Rounds < 1 || o.Cases < 512 || o.History < 0 || o.City != 0 && o.City < 120 || o.Steady < 0 || o.Events < 0 || o.Events > 0 && o.Events < 1000 || timers && (o.Pending < 100 || o.Storm < 100) {
-			return cli.Bad("--time ít nhất 10ms, --rounds ít nhất 1, --cases ít nhất 512, --pending và --storm ít nhất 100, --events là 0 hoặc ít nhất 1000, --city là 0 hoặc ít nhất 120",
+			return cli.BadInput("--time ít nhất 10ms, --rounds ít nhất 1, --cases ít nhất 512, --pending và --storm ít nhất 100, --events là 0 hoặc ít nhất 1000, --city là 0 hoặc ít nhất 120",
 				"--time is at least 10ms, --rounds at least 1, --cases at least 512, --pending and --storm at least 100, --events 0 or at least 1000, --city 0 or at least 120")
 		}
 		if o.City > 0 { // else it would be missed after minutes of filling
 			if _, err := exec.LookPath(o.Program); err != nil {
-				return cli.Bad("không có chương trình "+cli.Quote(o.Program)+" để chạy; go build ./cmd/motcua, rồi --program ./motcua",
+				return cli.BadInput("không có chương trình "+cli.Quote(o.Program)+" để chạy; go build ./cmd/motcua, rồi --program ./motcua",
 					"there is no program "+cli.Quote(o.Program)+" to start; go build ./cmd/motcua, then --program ./motcua")
 			}
 		}
@@ -99,7 +99,7 @@ func numbers(flag, list string, least, most int) (all []int, err error) {
 	for word := range strings.SplitSeq(list, ",") {
 		n, err := strconv.Atoi(strings.TrimSpace(word))
 		if err != nil || n < least || n > most {
-			return nil, cli.Bad(fmt.Sprintf("%s cần các số từ %d đến %d, cách nhau dấu phẩy: %s", flag, least, most, cli.Quote(list)),
+			return nil, cli.BadInput(fmt.Sprintf("%s cần các số từ %d đến %d, cách nhau dấu phẩy: %s", flag, least, most, cli.Quote(list)),
 				fmt.Sprintf("%s needs numbers from %d to %d with commas between: %s", flag, least, most, cli.Quote(list)))
 		}
 		all = append(all, n)
@@ -110,7 +110,7 @@ func numbers(flag, list string, least, most int) (all []int, err error) {
 // benchStores are the stores that are asked for.
 func benchStores(a *cli.App, asked, db bool, list string) (all []string, err error) {
 	if db && !cli.IsPostgres(a.DB) {
-		return nil, cli.Bad("bench đo SQLite trong tệp tạm; --db chỉ nhận postgres://…", "bench measures SQLite in a temporary file; --db takes postgres://… only")
+		return nil, cli.BadInput("bench đo SQLite trong tệp tạm; --db chỉ nhận postgres://…", "bench measures SQLite in a temporary file; --db takes postgres://… only")
 	}
 	if db && !asked {
 		return []string{"postgres"}, nil
@@ -118,7 +118,7 @@ func benchStores(a *cli.App, asked, db bool, list string) (all []string, err err
 	for word := range strings.SplitSeq(list, ",") {
 		word = strings.TrimSpace(word)
 		if word != "sqlite" && word != "postgres" {
-			return nil, cli.Bad("không có kho "+cli.Quote(word)+"; dùng sqlite, postgres", "no store "+cli.Quote(word)+"; use sqlite, postgres")
+			return nil, cli.BadInput("không có kho "+cli.Quote(word)+"; dùng sqlite, postgres", "no store "+cli.Quote(word)+"; use sqlite, postgres")
 		}
 		all = append(all, word)
 	}
@@ -128,18 +128,18 @@ func benchStores(a *cli.App, asked, db bool, list string) (all []string, err err
 func runBench(ctx context.Context, a *cli.App, o bench.Options) error {
 	bar := a.Progress(-1, a.Say("Đo", "Measuring"))
 	defer bar.Done()
-	o.Progress = func(done, of int) { bar.Of(done, of) }
+	o.Progress = func(done, of int) { bar.Update(done, of) }
 	r, err := bench.Run(ctx, o)
 	bar.Done()
 	switch {
 	case ctx.Err() != nil:
-		return cli.Stopped(ctx.Err())
+		return cli.Interrupted(ctx.Err())
 	case bench.InUse(err):
-		return cli.InUse(a.DB)
+		return cli.NotEmptyError(a.DB)
 	case bench.Missing(err):
 		return cli.Failed("chưa cài PostgreSQL trên máy này; cài đặt, hoặc dùng --db, hoặc --store sqlite", "PostgreSQL is not installed here; install it, or use --db, or --store sqlite", err)
 	case err != nil:
-		return cli.Failed("không đo được", "cannot measure", cli.Discreet(a.DB, err))
+		return cli.Failed("không đo được", "cannot measure", cli.RedactError(a.DB, err))
 	}
 	if a.JSON {
 		return a.PrintJSON(r)

@@ -60,9 +60,9 @@ func Judge(indicators []string, labels []city.Label, found []Finding) (v Verdict
 				}
 			}
 			switch {
-			case l.Honest:
+			case l.Control:
 				s.Twins++
-			case l.Doubt != "":
+			case l.Ambiguous != "":
 				s.Doubtful++
 			case seen:
 				s.Planted, s.TruePositives = s.Planted+1, s.TruePositives+1
@@ -99,7 +99,7 @@ func byChance(f *Finding, labels []city.Label) bool {
 // shows reports whether a finding is of the deed of a label: the times meet, and it
 // answers for somebody whose deed it was; for nobody where it was nobody's.
 func shows(l *city.Label, f *Finding) bool {
-	if l.Honest || l.Case == "" && l.District != f.District || l.Case != f.Case || l.Indicator != f.Indicator || f.At.Before(l.From) && f.To.Before(l.From) || l.To.Before(f.At) && l.To.Before(f.From) {
+	if l.Control || l.Case == "" && l.District != f.District || l.Case != f.Case || l.Indicator != f.Indicator || f.At.Before(l.From) && f.To.Before(l.From) || l.To.Before(f.At) && l.To.Before(f.From) {
 		return false
 	}
 	nobody := true
@@ -110,7 +110,7 @@ func shows(l *city.Label, f *Finding) bool {
 			}
 		}
 	}
-	return l.Doubt != "" || nobody && len(l.Units) == 0
+	return l.Ambiguous != "" || nobody && len(l.Units) == 0
 }
 
 // Add counts another city under the same indicators as well.

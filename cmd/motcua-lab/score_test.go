@@ -10,11 +10,11 @@ import (
 
 // What was found is held against what was done: the case, who, and when.
 func TestJudge(t *testing.T) {
-	day := func(n int) time.Time { return city.Monday.AddDate(0, 0, n) }
+	day := func(n int) time.Time { return city.Start.AddDate(0, 0, n) }
 	labels := []city.Label{
 		{Case: "a", Indicator: "idle", Units: []string{"desk"}, From: day(1), To: day(8)},
-		{Case: "b", Indicator: "idle", From: day(1), To: day(3), Doubt: "close to the limit"},
-		{Case: "c", Indicator: "idle", From: day(1), To: day(3), Honest: true},
+		{Case: "b", Indicator: "idle", From: day(1), To: day(3), Ambiguous: "close to the limit"},
+		{Case: "c", Indicator: "idle", From: day(1), To: day(3), Control: true},
 	}
 	found := func(c, unit string, part finding.Part, from, to int) Finding {
 		return Finding{Case: c, Finding: finding.Finding{
@@ -48,9 +48,9 @@ func TestJudge(t *testing.T) {
 
 // What was nobody's doing is found only where nobody answers for it.
 func TestJudgeOfWhatNobodyDid(t *testing.T) {
-	late := []city.Label{{Case: "a", Indicator: "overdue", From: city.Monday, To: city.Monday}}
+	late := []city.Label{{Case: "a", Indicator: "overdue", From: city.Start, To: city.Start}}
 	for _, parties := range [][]finding.Party{nil, {{Part: finding.Held, Unit: "desk"}}} {
-		found := Finding{Case: "a", Finding: finding.Finding{Indicator: "overdue", From: city.Monday, To: city.Monday, At: city.Monday, Parties: parties}}
+		found := Finding{Case: "a", Finding: finding.Finding{Indicator: "overdue", From: city.Start, To: city.Start, At: city.Start, Parties: parties}}
 		s := Judge([]string{"overdue"}, late, []Finding{found}).Scores[0]
 		if s.TruePositives != 1-len(parties) || s.FalsePositives != len(parties) {
 			t.Errorf("%v: %+v", parties, s)
@@ -60,14 +60,14 @@ func TestJudgeOfWhatNobodyDid(t *testing.T) {
 
 // A habit that nobody planned is wrong as soon as it cites one case that was not left lying.
 func TestJudgeOfAHabitByChance(t *testing.T) {
-	friday := city.Monday.AddDate(0, 0, 4)
+	friday := city.Start.AddDate(0, 0, 4)
 	habit := Finding{Cases: []string{"a", "b"}, Finding: finding.Finding{
-		Indicator: "easy-first", From: city.Monday, To: friday, At: friday, Parties: []finding.Party{{Part: finding.Held, Unit: "desk"}},
+		Indicator: "easy-first", From: city.Start, To: friday, At: friday, Parties: []finding.Party{{Part: finding.Held, Unit: "desk"}},
 	}}
 	for second, wrong := range map[string]int{"b": 0, "c": 1} {
 		v := Judge([]string{"easy-first"}, []city.Label{
-			{Case: "a", Indicator: "easy-first", From: city.Monday, To: friday, Doubt: "it lay"},
-			{Case: second, Indicator: "easy-first", From: city.Monday, To: friday, Doubt: "it lay"},
+			{Case: "a", Indicator: "easy-first", From: city.Start, To: friday, Ambiguous: "it lay"},
+			{Case: second, Indicator: "easy-first", From: city.Start, To: friday, Ambiguous: "it lay"},
 		}, []Finding{habit})
 		if s := v.Scores[0]; s.FalsePositives != wrong || s.TruePositives != 0 {
 			t.Errorf("a and %s lay: %+v", second, s)

@@ -68,7 +68,7 @@ It runs in memory; with --db (still empty) it is kept there to be looked at.`),
 		defer stop()
 		err := s.run(ctx)
 		if ctx.Err() != nil {
-			return cli.Stopped(ctx.Err())
+			return cli.Interrupted(ctx.Err())
 		}
 		return err
 	}
@@ -89,18 +89,18 @@ func (s *simulate) check() (err error) {
 	known := judged(s.scale)
 	switch {
 	case s.weeks < 2 || s.weeks > 52:
-		return cli.Bad("--weeks phải từ 2 đến 52", "--weeks must be 2 to 52")
+		return cli.BadInput("--weeks phải từ 2 đến 52", "--weeks must be 2 to 52")
 	case s.rate < 0 || s.rate > 50:
-		return cli.Bad("--rate phải từ 0 đến 50", "--rate must be 0 to 50")
+		return cli.BadInput("--rate phải từ 0 đến 50", "--rate must be 0 to 50")
 	case s.daily < 1 || s.daily > 100:
-		return cli.Bad("--daily phải từ 1 đến 100", "--daily must be 1 to 100")
+		return cli.BadInput("--daily phải từ 1 đến 100", "--daily must be 1 to 100")
 	case s.runs < 1 || s.runs > 1000:
-		return cli.Bad("--runs phải từ 1 đến 1000", "--runs must be 1 to 1000")
+		return cli.BadInput("--runs phải từ 1 đến 1000", "--runs must be 1 to 1000")
 	case s.runs > 1 && (!s.score || s.keep):
-		return cli.Bad("--runs nhiều hơn 1 chỉ đi với --score, không đi với --db", "--runs above 1 goes with --score, and not with --db")
+		return cli.BadInput("--runs nhiều hơn 1 chỉ đi với --score, không đi với --db", "--runs above 1 goes with --score, and not with --db")
 	case s.only != "" && !slices.Contains(known, s.only):
 		list := strings.Join(known, ", ")
-		return cli.Bad("không có chỉ số "+cli.Quote(s.only)+" để phát hiện; có: "+list, "no indicator "+cli.Quote(s.only)+" finds anything; there are: "+list)
+		return cli.BadInput("không có chỉ số "+cli.Quote(s.only)+" để phát hiện; có: "+list, "no indicator "+cli.Quote(s.only)+" finds anything; there are: "+list)
 	}
 	return nil
 }
@@ -137,7 +137,7 @@ func (s *simulate) run(ctx context.Context) error {
 
 // play plays one city.
 func (s *simulate) play(ctx context.Context, seed uint64, day func(int)) (one simulated, err error) {
-	files, err := city.Samples(len(procedures.Districts()))
+	files, err := city.SampleDistricts(len(procedures.Districts()))
 	if err != nil {
 		return one, err
 	}
@@ -145,9 +145,9 @@ func (s *simulate) play(ctx context.Context, seed uint64, day func(int)) (one si
 	if err != nil {
 		return one, err
 	}
-	files = slices.Concat(files, []city.File{{Name: city.Own + ".yaml", Text: own}}, city.Offices(s.scale, s.only))
+	files = slices.Concat(files, []city.File{{Name: city.Own + ".yaml", Text: own}}, city.HabitDistricts(s.scale, s.only))
 	if s.only == "" {
-		files = append(files, city.Upheavals()...)
+		files = append(files, city.DisruptedDistricts()...)
 	}
 	return s.playIn(ctx, files, seed, day)
 }
@@ -156,7 +156,7 @@ func (s *simulate) play(ctx context.Context, seed uint64, day func(int)) (one si
 func (s *simulate) playIn(ctx context.Context, files []city.File, seed uint64, day func(int)) (one simulated, err error) {
 	var st store.Store = memory.New(memory.Config{Virtual: true})
 	if s.keep {
-		if st, err = s.a.OpenEmpty(ctx, s.a.DB); err != nil {
+		if st, err = s.a.OpenEmptyStore(ctx, s.a.DB); err != nil {
 			return one, err
 		}
 	}
@@ -171,14 +171,14 @@ func (s *simulate) playIn(ctx context.Context, files []city.File, seed uint64, d
 	if err != nil {
 		return one, cli.Failing(err)
 	}
-	town, err := city.Found(ctx, city.Config{
-		Engine: eng, Indicators: s.scale, Procedures: load, Seed: seed, From: city.Monday, Weeks: s.weeks,
-		Rate: s.rate, Twins: seeming, Only: s.only, Daily: s.daily, Progress: day,
+	town, err := city.New(ctx, city.Config{
+		Engine: eng, Indicators: s.scale, Procedures: load, Seed: seed, From: city.Start, Weeks: s.weeks,
+		Rate: s.rate, ControlRate: seeming, Only: s.only, Daily: s.daily, Progress: day,
 	}, files)
 	if err != nil {
 		return one, cli.Failing(err)
 	}
-	tally, err := town.Live(ctx)
+	tally, err := town.Run(ctx)
 	if err != nil {
 		return one, cli.Failing(err)
 	}
@@ -259,8 +259,8 @@ func (s *simulate) write(labels []city.Label) error {
 	lines := json.NewEncoder(f)
 	for i := range labels {
 		if err := lines.Encode(&labels[i]); err != nil {
-			return cli.Unwritten(s.labelsFile, err)
+			return cli.WriteError(s.labelsFile, err)
 		}
 	}
-	return cli.Unwritten(s.labelsFile, f.Finish())
+	return cli.WriteError(s.labelsFile, f.Finish())
 }

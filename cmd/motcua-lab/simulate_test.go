@@ -80,12 +80,12 @@ func TestSimulatedDeedsAreFound(t *testing.T) {
 	}
 	honest := map[[2]string]bool{}
 	for _, l := range sum.labels {
-		if l.Honest && l.Case != "" { // an office is honest now, and now not
+		if l.Control && l.Case != "" { // an office is honest now, and now not
 			honest[[2]string{l.Case, l.Indicator}] = true
 		}
 	}
 	for _, l := range sum.labels {
-		if !l.Honest && l.Doubt == "" && len(l.Units) > 0 && honest[[2]string{l.Case, l.Indicator}] { // else it was nobody
+		if !l.Control && l.Ambiguous == "" && len(l.Units) > 0 && honest[[2]string{l.Case, l.Indicator}] { // else it was nobody
 			t.Errorf("the honest twin of %s did it: case %s in %s", l.Indicator, l.Case, l.District)
 		}
 	}
@@ -132,7 +132,7 @@ func TestSimulatedUpheavals(t *testing.T) {
 		s := &simulate{a: &cli.App{}, scale: scale, weeks: 8, rate: rate}
 		var sum simulated
 		for seed := range seeds() {
-			one, err := s.playIn(t.Context(), city.Upheavals(), uint64(seed+1), nil)
+			one, err := s.playIn(t.Context(), city.DisruptedDistricts(), uint64(seed+1), nil)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -179,7 +179,7 @@ func TestSimulateWritesWhatWasDone(t *testing.T) {
 		if err := json.Unmarshal([]byte(line), &l); err != nil {
 			t.Fatal(err, line)
 		}
-		if l.Indicator == "ping-pong" && !l.Honest && l.Doubt == "" {
+		if l.Indicator == "ping-pong" && !l.Control && l.Ambiguous == "" {
 			deeds++
 		}
 	}
@@ -193,7 +193,7 @@ func TestSimulateRefusesNonsense(t *testing.T) {
 		{"--weeks", "1"}, {"--rate", "51"}, {"--daily", "0"}, {"--runs", "0"}, {"--runs", "2"}, {"--only", "gossip"}, {"--only", "on-time"}, {"--nope"}, {"extra"},
 		{"--runs", "2", "--score", "--db", "x.db"},
 	} {
-		if status, out, errs := runIn(t, append([]string{"simulate"}, args...)...); status != cli.StatusBad || out != "" || errs == "" {
+		if status, out, errs := runIn(t, append([]string{"simulate"}, args...)...); status != cli.StatusBadInput || out != "" || errs == "" {
 			t.Errorf("%v: exit %d, %q, %q", args, status, out, errs)
 		}
 	}

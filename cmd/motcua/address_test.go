@@ -15,22 +15,22 @@ func TestNoErrorRepeatsAPassword(t *testing.T) {
 		status int
 		args   []string
 	}{
-		{cli.StatusFail, []string{"case", "list", "--db", address}},
-		{cli.StatusFail, []string{"migrate", "--db", address}},
-		{cli.StatusFail, []string{"migrate", "--json", "--db", "postgres://an@127.0.0.1:1/d?password=secret"}},
-		{cli.StatusFail, []string{"demo", "--db", address}},
-		{cli.StatusFail, []string{"audit", "replay", "--db", strings.ToUpper("postgres") + "://an:secret@127.0.0.1:1/d"}},
-		{cli.StatusFail, []string{"case", "list", "--db", "postgres://an:secret@127.0.0.1:1/d?sslmode=require"}},
-		{cli.StatusBad, []string{"case", "list", "--db", "postgres://an:secret@127.0.0.1:port/d"}},
-		{cli.StatusBad, []string{"case", "list", "--db", "postgres://an:secret%zz@127.0.0.1:1/d"}},
-		{cli.StatusBad, []string{"case", "list", "--db", address + "?sslmode=nonsense&sslpassword=secret"}},
-		{cli.StatusBad, []string{"migrate", "--db", "postgres:/an:secret@127.0.0.1:1/d"}},
-		{cli.StatusBad, []string{"migrate", "--db", "host=127.0.0.1 password=secret"}},
-		{cli.StatusBad, []string{address}},
-		{cli.StatusBad, []string{"case", address}},
-		{cli.StatusBad, []string{"migrate", address}},
-		{cli.StatusBad, []string{"case", "list", "--json=" + address}},
-		{cli.StatusBad, []string{"case", "list", "--json=password=secret"}},
+		{cli.StatusFailed, []string{"case", "list", "--db", address}},
+		{cli.StatusFailed, []string{"migrate", "--db", address}},
+		{cli.StatusFailed, []string{"migrate", "--json", "--db", "postgres://an@127.0.0.1:1/d?password=secret"}},
+		{cli.StatusFailed, []string{"demo", "--db", address}},
+		{cli.StatusFailed, []string{"audit", "replay", "--db", strings.ToUpper("postgres") + "://an:secret@127.0.0.1:1/d"}},
+		{cli.StatusFailed, []string{"case", "list", "--db", "postgres://an:secret@127.0.0.1:1/d?sslmode=require"}},
+		{cli.StatusBadInput, []string{"case", "list", "--db", "postgres://an:secret@127.0.0.1:port/d"}},
+		{cli.StatusBadInput, []string{"case", "list", "--db", "postgres://an:secret%zz@127.0.0.1:1/d"}},
+		{cli.StatusBadInput, []string{"case", "list", "--db", address + "?sslmode=nonsense&sslpassword=secret"}},
+		{cli.StatusBadInput, []string{"migrate", "--db", "postgres:/an:secret@127.0.0.1:1/d"}},
+		{cli.StatusBadInput, []string{"migrate", "--db", "host=127.0.0.1 password=secret"}},
+		{cli.StatusBadInput, []string{address}},
+		{cli.StatusBadInput, []string{"case", address}},
+		{cli.StatusBadInput, []string{"migrate", address}},
+		{cli.StatusBadInput, []string{"case", "list", "--json=" + address}},
+		{cli.StatusBadInput, []string{"case", "list", "--json=password=secret"}},
 	} {
 		for _, lang := range []string{"vi", "en"} {
 			status, out, errs := runIn(t, append(tt.args, "--lang", lang)...)

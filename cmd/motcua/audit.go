@@ -11,7 +11,7 @@ import (
 // auditCmd is `motcua audit`: checks that need no trust in whoever runs the
 // server.
 func auditCmd(a *app) *cobra.Command {
-	return cli.Noun("audit", a.Say("Kiểm tra lại toàn bộ từ nhật ký, hoặc giao nhật ký cho người khác xem", "Check everything again from the journal, or hand the journal on"),
+	return cli.Group("audit", a.Say("Kiểm tra lại toàn bộ từ nhật ký, hoặc giao nhật ký cho người khác xem", "Check everything again from the journal, or hand the journal on"),
 		auditReplayCmd(a), auditExportCmd(a))
 }
 
@@ -21,12 +21,12 @@ func auditReplayCmd(a *app) *cobra.Command {
 		Short: a.Say("Quyết định lại từng mục nhật ký; nêu hồ sơ và mục đầu tiên không khớp", "Decide every entry again; name the first case and entry that differ"),
 		Args:  cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			st, err := a.Open(c.Context(), a.DB, cli.ReadOnly, false)
+			st, err := a.OpenStore(c.Context(), a.DB, cli.ReadOnly, false)
 			if err != nil {
 				return err
 			}
 			defer st.Close()
-			v, err := engine.AuditStore(c.Context(), st, a.PapersOf(a.DB))
+			v, err := engine.AuditStore(c.Context(), st, a.Papers(a.DB))
 			if err != nil {
 				return cli.Failing(err)
 			}

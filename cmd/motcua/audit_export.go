@@ -51,17 +51,17 @@ Names of units and officers begin with their district. Activities are named afte
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		switch {
 		case x.format != "xes" && x.format != "ocel":
-			return cli.Bad("--format phải là xes hoặc ocel", "--format must be xes or ocel")
+			return cli.BadInput("--format phải là xes hoặc ocel", "--format must be xes or ocel")
 		case x.out == "":
-			return cli.Bad("--out cần tên tệp, hoặc -", "--out needs the name of a file, or -")
+			return cli.BadInput("--out cần tên tệp, hoặc -", "--out needs the name of a file, or -")
 		case a.JSON && x.out == "-" && x.format == "xes":
-			return cli.Bad("XES không phải JSON: --json cần --out TỆP", "XES is no JSON: --json needs --out FILE")
+			return cli.BadInput("XES không phải JSON: --json cần --out TỆP", "XES is no JSON: --json needs --out FILE")
 		}
 		ctx, stop := signal.NotifyContext(c.Context(), os.Interrupt)
 		defer stop()
 		err := a.session(ctx, cli.ReadOnly, func(s *session) error { return x.run(ctx, s) })
 		if ctx.Err() != nil {
-			return cli.Stopped(ctx.Err())
+			return cli.Interrupted(ctx.Err())
 		}
 		return err
 	}
@@ -89,7 +89,7 @@ func (x *auditExport) run(ctx context.Context, s *session) (err error) {
 	if err != nil {
 		return err
 	}
-	j.Progress = bar.Of
+	j.Progress = bar.Update
 	if x.out == "-" {
 		return x.write(ctx, j, x.a.Out)
 	}
@@ -101,7 +101,7 @@ func (x *auditExport) run(ctx context.Context, s *session) (err error) {
 	if err := x.write(ctx, j, file); err != nil {
 		return err
 	}
-	if err := cli.Unwritten(x.out, file.Finish()); err != nil {
+	if err := cli.WriteError(x.out, file.Finish()); err != nil {
 		return err
 	}
 	if x.a.JSON {
@@ -126,10 +126,10 @@ func (x *auditExport) write(ctx context.Context, j *eventlog.Export, to io.Write
 	}
 	var unread *eventlog.ReadError
 	if errors.As(err, &unread) {
-		name := cli.Quote(cli.Shown(x.a.DB))
-		return cli.Failed("không đọc được cơ sở dữ liệu "+name, "cannot read database "+name, cli.Discreet(x.a.DB, unread.Err))
+		name := cli.Quote(cli.Redact(x.a.DB))
+		return cli.Failed("không đọc được cơ sở dữ liệu "+name, "cannot read database "+name, cli.RedactError(x.a.DB, unread.Err))
 	}
-	return cli.Unwritten(x.out, err)
+	return cli.WriteError(x.out, err)
 }
 
 // newExport is the export of a district with all that it continues, "" for every district.

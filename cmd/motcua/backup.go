@@ -46,10 +46,10 @@ To restore, put it, and the folder with documents, in the place of what was lost
 				fmt.Fprintln(a.Err, a.Say("Bản sao dùng chung thư mục motcua-papers với bản gốc: giấy tờ mất hay bị xóa ở một bên thì bên kia cũng mất. Nên sao lưu sang thư mục khác.",
 					"The copy shares the folder motcua-papers with the original: a paper that is lost or erased in one is gone from both. Better copy into another folder."))
 			}
-			return a.Print(view.NewBackup(cli.Shown(args[0]), made))
+			return a.Print(view.NewBackup(cli.Redact(args[0]), made))
 		})
 		if ctx.Err() != nil {
-			return cli.Stopped(ctx.Err())
+			return cli.Interrupted(ctx.Err())
 		}
 		return err
 	}

@@ -15,7 +15,7 @@ import (
 
 // calendarCmd is `motcua calendar`: due instants, working time, a year's page.
 func calendarCmd(a *app) *cobra.Command {
-	return cli.Noun("calendar", a.Say("Lịch làm việc: tính hạn, đếm giờ, xem một năm", "Working calendar: due instants, open time, a year's page"),
+	return cli.Group("calendar", a.Say("Lịch làm việc: tính hạn, đếm giờ, xem một năm", "Working calendar: due instants, open time, a year's page"),
 		calendarDueCmd(a), calendarBetweenCmd(a), calendarShowCmd(a), calendarNewCmd(a))
 }
 
@@ -53,7 +53,7 @@ func calendarBetweenCmd(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return a.Show(view.NewWorkingTime(c, args[0], args[1]))
+		return a.PrintResult(view.NewWorkingTime(c, args[0], args[1]))
 	}
 	return cmd
 }
@@ -70,7 +70,7 @@ func calendarShowCmd(a *app) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		year, err := strconv.Atoi(args[0])
 		if err != nil {
-			return cli.Bad("năm "+cli.Quote(args[0])+" không đọc được; viết như 2026", "year "+cli.Quote(args[0])+" is not understood; write as in 2026")
+			return cli.BadInput("năm "+cli.Quote(args[0])+" không đọc được; viết như 2026", "year "+cli.Quote(args[0])+" is not understood; write as in 2026")
 		}
 		c, err := a.calendar(cmd.Context(), *name)
 		if err != nil {

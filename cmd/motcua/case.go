@@ -16,7 +16,7 @@ import (
 
 // caseCmd is `motcua case`: what officers and applicants do with cases.
 func caseCmd(a *app) *cobra.Command {
-	return cli.Noun("case", a.Say("Tiếp nhận, xử lý, xem hồ sơ", "Open, move and show cases"),
+	return cli.Group("case", a.Say("Tiếp nhận, xử lý, xem hồ sơ", "Open, move and show cases"),
 		caseOpenCmd(a), caseDoCmd(a), caseClaimCmd(a), caseReleaseCmd(a), caseForwardCmd(a), caseExtendCmd(a),
 		caseShowCmd(a), caseOptionsCmd(a), caseListCmd(a), caseMineCmd(a), caseFindCmd(a), caseDueCmd(a), casePaperCmd(a), caseAnswerCmd(a), caseEraseCmd(a), caseWatchCmd(a))
 }
@@ -62,7 +62,7 @@ func (s *session) procedure(ctx context.Context, district, arg string) (string, 
 	}
 	b, err := os.ReadFile(arg)
 	if err != nil {
-		return "", cli.NoFile(arg, err)
+		return "", cli.ReadError(arg, err)
 	}
 	p, err := s.Publish(ctx, beside(filepath.Dir(arg)), engine.File{Name: arg, Text: b})
 	if err != nil {
@@ -81,5 +81,5 @@ func (s *session) answer(ctx context.Context, answer engine.Answer, err error) e
 		return err
 	}
 	s.settle(ctx)
-	return s.app.Show(view.ShowAnswer(ctx, s.Engine, s.app.Lang, &answer))
+	return s.app.PrintResult(view.ShowAnswer(ctx, s.Engine, s.app.Lang, &answer))
 }

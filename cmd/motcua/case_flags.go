@@ -51,7 +51,7 @@ func (f *commandFlags) command(ctx context.Context, s *session, id string) (engi
 		ChildUnits: map[string]string{}, Values: map[string]string{}, Documents: map[string]string{},
 	}
 	if f.expect < 0 {
-		return cmd, cli.Bad("--expect không được âm", "--expect cannot be negative")
+		return cmd, cli.BadInput("--expect không được âm", "--expect cannot be negative")
 	}
 	for _, u := range f.units {
 		if child, unit, both := strings.Cut(u, "="); both {
@@ -120,7 +120,7 @@ func (f *commandFlags) values(cmd *engine.Command) error {
 		_, twice := cmd.Values[name]
 		switch {
 		case !ok || name == "" || twice:
-			return cli.Bad("--set "+cli.Quote(set)+": viết TRƯỜNG=GIÁ-TRỊ, mỗi trường một lần", "--set "+cli.Quote(set)+": write FIELD=VALUE, each field once")
+			return cli.BadInput("--set "+cli.Quote(set)+": viết TRƯỜNG=GIÁ-TRỊ, mỗi trường một lần", "--set "+cli.Quote(set)+": write FIELD=VALUE, each field once")
 		case name == "lacks":
 			cmd.Lacks = append(cmd.Lacks, strings.Split(value, ",")...)
 		default:
@@ -135,7 +135,7 @@ func (f *commandFlags) papers(ctx context.Context, s *session, cmd *engine.Comma
 	for _, doc := range f.docs {
 		name, file, ok := strings.Cut(doc, "=")
 		if _, twice := cmd.Documents[name]; !ok || name == "" || twice {
-			return cli.Bad("--doc "+cli.Quote(doc)+": viết GIẤY-TỜ=TỆP, mỗi giấy tờ một lần", "--doc "+cli.Quote(doc)+": write NAME=FILE, each paper once")
+			return cli.BadInput("--doc "+cli.Quote(doc)+": viết GIẤY-TỜ=TỆP, mỗi giấy tờ một lần", "--doc "+cli.Quote(doc)+": write NAME=FILE, each paper once")
 		}
 		paper, err := s.receive(ctx, file)
 		if err != nil {
@@ -150,7 +150,7 @@ func (f *commandFlags) papers(ctx context.Context, s *session, cmd *engine.Comma
 func (s *session) receive(ctx context.Context, name string) (engine.Paper, error) {
 	file, err := os.Open(name)
 	if err != nil {
-		return engine.Paper{}, cli.NoFile(name, err)
+		return engine.Paper{}, cli.ReadError(name, err)
 	}
 	defer file.Close()
 	info, err := file.Stat()
@@ -158,9 +158,9 @@ func (s *session) receive(ctx context.Context, name string) (engine.Paper, error
 		err = syscall.EISDIR
 	}
 	if err != nil {
-		return engine.Paper{}, cli.NoFile(name, err)
+		return engine.Paper{}, cli.ReadError(name, err)
 	}
-	bar := s.app.Bytes(info.Size(), name)
+	bar := s.app.ByteProgress(info.Size(), name)
 	defer bar.Done()
 	return s.Receive(ctx, bar.Reader(file))
 }

@@ -47,7 +47,7 @@ func casePaperCmd(a *app) *cobra.Command {
 				if _, err = io.Copy(file, paper); err == nil {
 					err = file.Finish()
 				}
-				return cli.Unwritten(out, err)
+				return cli.WriteError(out, err)
 			})
 		},
 	}

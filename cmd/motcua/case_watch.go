@@ -47,7 +47,7 @@ Names, telephone numbers and addresses of citizens are not kept, unless you ask:
 				if err := s.Watch(c.Context(), district, system, lists); err != nil {
 					return err
 				}
-				return a.Show(view.ShowWatchedDistrict(c.Context(), s.Engine, a.Lang, district))
+				return a.PrintResult(view.ShowWatchedDistrict(c.Context(), s.Engine, a.Lang, district))
 			})
 		},
 	}

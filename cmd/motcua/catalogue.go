@@ -14,7 +14,7 @@ import (
 
 // catalogueCmd is `motcua catalogue`: what every district runs.
 func catalogueCmd(a *app) *cobra.Command {
-	return cli.Noun("catalogue", a.Say("Danh mục thủ tục chung: xem, so sánh, công bố", "The common catalogue: see, compare and publish it"),
+	return cli.Group("catalogue", a.Say("Danh mục thủ tục chung: xem, so sánh, công bố", "The common catalogue: see, compare and publish it"),
 		catalogueListCmd(a), catalogueDiffCmd(a), catalogueCoverageCmd(a), cataloguePublishCmd(a), catalogueVerifyCmd(a))
 }
 
@@ -38,7 +38,7 @@ func catalogueListCmd(a *app) *cobra.Command {
 // published has do use --db or, when there is none yet, an empty one in which the
 // procedures that ship are published.
 func (a *app) published(ctx context.Context, do func(*session) error) error {
-	if !a.IsMissing(ctx) {
+	if !a.IsStoreMissing(ctx) {
 		return a.open(ctx, a.DB, cli.ReadOnly, do)
 	}
 	return a.rehearse(ctx, func(eng *engine.Engine) error {
@@ -64,7 +64,7 @@ func catalogueCoverageCmd(a *app) *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			return a.ask(c.Context(), &question{}, func(s *session) error {
-				return a.Show(view.ShowCoverage(c.Context(), s.Engine, a.Lang))
+				return a.PrintResult(view.ShowCoverage(c.Context(), s.Engine, a.Lang))
 			})
 		},
 	}
@@ -96,7 +96,7 @@ func cataloguePublishCmd(a *app) *cobra.Command {
 						fmt.Fprintln(a.Err, w.In(a.Lang))
 					}
 				}
-				return a.Show(view.ShowPublished(c.Context(), s.Engine, a.Lang, published))
+				return a.PrintResult(view.ShowPublished(c.Context(), s.Engine, a.Lang, published))
 			})
 		},
 	}
@@ -112,7 +112,7 @@ func catalogueVerifyCmd(a *app) *cobra.Command {
 			for _, name := range names {
 				err := a.open(c.Context(), name, cli.ReadOnly, func(s *session) error {
 					all, err := s.Catalogue(c.Context())
-					return doc.Add(cli.Shown(name), all, err)
+					return doc.Add(cli.Redact(name), all, err)
 				})
 				if err != nil {
 					return err

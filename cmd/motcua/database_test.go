@@ -36,10 +36,10 @@ func TestARoleWithoutRightsIsToldWhatItLacks(t *testing.T) {
 			t.Errorf("%v: exit %d, want %d and %q: %s%s", args, got, status, words, out, errs)
 		}
 	}
-	told(cli.StatusBad, "only its owner may make them", "migrate", "--db", as("stranger"))
-	told(cli.StatusBad, "make it with", "case", "list", "--db", as("stranger"))
+	told(cli.StatusBadInput, "only its owner may make them", "migrate", "--db", as("stranger"))
+	told(cli.StatusBadInput, "make it with", "case", "list", "--db", as("stranger"))
 	told(0, `"created": true`, "migrate", "--json", "--db", owners)
-	told(cli.StatusFail, "grant motcua_app to that role", "case", "list", "--db", as("stranger"))
+	told(cli.StatusFailed, "grant motcua_app to that role", "case", "list", "--db", as("stranger"))
 	if err := pgtest.Exec(owners, "grant motcua_app to member"); err != nil {
 		t.Fatal(err)
 	}
@@ -59,10 +59,10 @@ func TestARoleWithoutRightsIsToldWhatItLacks(t *testing.T) {
 		t.Fatal(err)
 	}
 	u.User = url.User("clerk")
-	told(cli.StatusFail, "grant motcua_app to that role", "migrate", "--db", u.String())
+	told(cli.StatusFailed, "grant motcua_app to that role", "migrate", "--db", u.String())
 	if err := pgtest.Exec(own, "grant motcua_app to clerk"); err != nil {
 		t.Fatal(err)
 	}
 	told(0, "is ready, real time", "migrate", "--db", u.String())
-	told(cli.StatusWrong, "there is no case in it", "audit", "replay", "--db", u.String())
+	told(cli.StatusRejected, "there is no case in it", "audit", "replay", "--db", u.String())
 }

@@ -61,16 +61,16 @@ With --db (a file, or an address of PostgreSQL, still empty) it is kept there; M
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		d.keep = c.Flags().Changed("db")
 		if d.districts < 1 || d.districts > maxDistricts {
-			return cli.Bad("--districts phải từ 1 đến "+strconv.Itoa(maxDistricts), "--districts must be 1 to "+strconv.Itoa(maxDistricts))
+			return cli.BadInput("--districts phải từ 1 đến "+strconv.Itoa(maxDistricts), "--districts must be 1 to "+strconv.Itoa(maxDistricts))
 		}
 		if d.weeks < 1 || d.weeks > maxWeeks {
-			return cli.Bad("--weeks phải từ 1 đến "+strconv.Itoa(maxWeeks), "--weeks must be 1 to "+strconv.Itoa(maxWeeks))
+			return cli.BadInput("--weeks phải từ 1 đến "+strconv.Itoa(maxWeeks), "--weeks must be 1 to "+strconv.Itoa(maxWeeks))
 		}
 		ctx, stop := signal.NotifyContext(c.Context(), os.Interrupt)
 		defer stop()
 		err := d.run(ctx)
 		if ctx.Err() != nil {
-			return cli.Stopped(ctx.Err())
+			return cli.Interrupted(ctx.Err())
 		}
 		return err
 	}
@@ -88,7 +88,7 @@ func (d *demo) run(ctx context.Context) error {
 		defer os.RemoveAll(folder)
 		file = filepath.Join(folder, "city.db")
 	}
-	st, err := d.a.OpenEmpty(ctx, file)
+	st, err := d.a.OpenEmptyStore(ctx, file)
 	if err != nil {
 		return err
 	}
@@ -115,25 +115,25 @@ func (d *demo) run(ctx context.Context) error {
 }
 
 // live plays the story, with a bar on a terminal.
-func (d *demo) live(ctx context.Context, eng *engine.Engine) (city.Tally, error) {
-	files, err := city.Samples(d.districts)
+func (d *demo) live(ctx context.Context, eng *engine.Engine) (city.Stats, error) {
+	files, err := city.SampleDistricts(d.districts)
 	if err != nil {
-		return city.Tally{}, err
+		return city.Stats{}, err
 	}
 	scale, err := procedures.Framework("")
 	if err != nil {
-		return city.Tally{}, err
+		return city.Stats{}, err
 	}
 	bar := d.a.Progress(int64(7*d.weeks), d.a.Say("Mô phỏng", "Simulating"))
 	defer bar.Done()
-	town, err := city.Found(ctx, city.Config{
-		Engine: eng, Procedures: procedures.Load, Seed: d.seed, From: city.Monday, Weeks: d.weeks, Progress: bar.Set,
+	town, err := city.New(ctx, city.Config{
+		Engine: eng, Procedures: procedures.Load, Seed: d.seed, From: city.Start, Weeks: d.weeks, Progress: bar.Set,
 		Indicators: scale, Rate: demoRate,
 	}, files)
 	if err != nil {
-		return city.Tally{}, err
+		return city.Stats{}, err
 	}
-	return town.Live(ctx)
+	return town.Run(ctx)
 }
 
 // story is what a demo tells: the city, and how it came about.
@@ -154,15 +154,15 @@ type refusal struct {
 	Count int    `json:"count"`
 }
 
-func (d *demo) story(tally city.Tally, found view.City) story {
-	s := story{Seed: d.seed, Weeks: d.weeks, From: city.Monday, Accepted: tally.Accepted, Refusals: []refusal{}, City: found, asked: d.districts}
+func (d *demo) story(tally city.Stats, found view.City) story {
+	s := story{Seed: d.seed, Weeks: d.weeks, From: city.Start, Accepted: tally.Accepted, Refusals: []refusal{}, City: found, asked: d.districts}
 	for code, n := range tally.Refused {
 		s.Refused += n
 		s.Refusals = append(s.Refusals, refusal{string(code), n})
 	}
 	slices.SortFunc(s.Refusals, func(a, b refusal) int { return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.Code, b.Code)) })
 	if d.keep {
-		db := cli.Shown(d.a.DB)
+		db := cli.Redact(d.a.DB)
 		s.DB = &db
 	}
 	return s

@@ -106,7 +106,7 @@ func TestDemoKeepsADatabaseThatIsSound(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if status, _, errs := runIn(t, "demo", "--db", db); status != cli.StatusBad || !strings.Contains(errs, "không ghi đè") {
+	if status, _, errs := runIn(t, "demo", "--db", db); status != cli.StatusBadInput || !strings.Contains(errs, "không ghi đè") {
 		t.Errorf("again: exit %d, %s", status, errs)
 	}
 	if after, err := os.ReadFile(db); err != nil || string(after) != string(before) {
@@ -115,7 +115,7 @@ func TestDemoKeepsADatabaseThatIsSound(t *testing.T) {
 }
 
 func TestDemoMakesAsManyDistrictsAsAsked(t *testing.T) {
-	files, err := city.Samples(5)
+	files, err := city.SampleDistricts(5)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -137,7 +137,7 @@ func TestDemoMakesAsManyDistrictsAsAsked(t *testing.T) {
 
 func TestDemoRefusesNonsense(t *testing.T) {
 	for _, args := range [][]string{{"--districts", "0"}, {"--districts", "201"}, {"--weeks", "0"}, {"--weeks", "53"}, {"--seed", "-1"}, {"extra"}} {
-		if status, out, errs := runIn(t, append([]string{"demo"}, args...)...); status != cli.StatusBad || out != "" || errs == "" {
+		if status, out, errs := runIn(t, append([]string{"demo"}, args...)...); status != cli.StatusBadInput || out != "" || errs == "" {
 			t.Errorf("%v: exit %d, %q, %q", args, status, out, errs)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 
 // districtCmd is `motcua district`: who is bound to what.
 func districtCmd(a *app) *cobra.Command {
-	return cli.Noun("district", a.Say("Nạp và xem địa phương: đơn vị, công chức, vai trò, lịch", "Load and show districts: units, officers, roles, calendar"),
+	return cli.Group("district", a.Say("Nạp và xem địa phương: đơn vị, công chức, vai trò, lịch", "Load and show districts: units, officers, roles, calendar"),
 		districtLoadCmd(a), districtShowCmd(a), districtHistoryCmd(a), districtEraseCmd(a), districtNewCmd(a))
 }
 
@@ -50,7 +50,7 @@ func districtHistoryCmd(a *app) *cobra.Command {
 				if err := s.resolve(c.Context(), engine.NounDistrict, engine.Scope{}, &names[0]); err != nil {
 					return err
 				}
-				return a.Show(view.ShowRegisterHistory(c.Context(), s.Engine, a.Lang, names[0]))
+				return a.PrintResult(view.ShowRegisterHistory(c.Context(), s.Engine, a.Lang, names[0]))
 			})
 		},
 	}
@@ -74,7 +74,7 @@ func districtEraseCmd(a *app) *cobra.Command {
 				if err := s.ForgetOfficer(c.Context(), args[0], args[1]); err != nil {
 					return err
 				}
-				return a.Show(view.ShowDistricts(c.Context(), s.Engine, a.Lang, args[0]))
+				return a.PrintResult(view.ShowDistricts(c.Context(), s.Engine, a.Lang, args[0]))
 			})
 		},
 	}

@@ -29,7 +29,7 @@ func districtLoadCmd(a *app) *cobra.Command {
 		RunE: func(c *cobra.Command, args []string) error {
 			begins, ok := calendar.ParseDate(on)
 			if on != "" && !ok {
-				return cli.Bad("ngày "+cli.Quote(on)+" không đọc được; viết như 2026-07-01", "date "+cli.Quote(on)+" is not understood; write as in 2026-07-01")
+				return cli.BadInput("ngày "+cli.Quote(on)+" không đọc được; viết như 2026-07-01", "date "+cli.Quote(on)+" is not understood; write as in 2026-07-01")
 			}
 			files, err := readDistricts(args)
 			if err != nil {
@@ -75,7 +75,7 @@ func readDistricts(args []string) (f districtFiles, err error) {
 				known, folders = append(known, dir), append(folders, beside(dir))
 			}
 			if b, err = os.ReadFile(arg); err != nil {
-				return f, cli.NoFile(arg, err)
+				return f, cli.ReadError(arg, err)
 			}
 		}
 		if err != nil {

@@ -96,7 +96,7 @@ type reading struct {
 func readProcedureFile(file string, given ...engine.Lookup) (reading, error) {
 	b, err := os.ReadFile(file)
 	if err != nil {
-		return reading{}, cli.NoFile(file, err)
+		return reading{}, cli.ReadError(file, err)
 	}
 	var r reading
 	r.machine, r.definition, r.faults = source.Procedure(file, b, anyOf(beside(filepath.Dir(file)), anyOf(given...), procedures.Load))
@@ -123,20 +123,20 @@ func readProcedure(arg string) (reading, error) {
 // catalogueFiles reads the procedures in a folder.
 func catalogueFiles(folder string) ([]engine.File, error) {
 	if info, err := os.Stat(folder); err != nil || !info.IsDir() {
-		return nil, cli.Bad("không có thư mục "+cli.Quote(folder), "there is no folder "+cli.Quote(folder))
+		return nil, cli.BadInput("không có thư mục "+cli.Quote(folder), "there is no folder "+cli.Quote(folder))
 	}
 	var files []engine.File
 	for _, path := range yamlFiles(folder) {
 		b, err := os.ReadFile(path)
 		if err != nil {
-			return nil, cli.NoFile(path, err)
+			return nil, cli.ReadError(path, err)
 		}
 		if source.KindOf(b) == source.KindProcedure {
 			files = append(files, engine.File{Name: path, Text: b})
 		}
 	}
 	if len(files) == 0 {
-		return nil, cli.Bad("không có thủ tục nào trong "+cli.Quote(folder), "there is no procedure in "+cli.Quote(folder))
+		return nil, cli.BadInput("không có thủ tục nào trong "+cli.Quote(folder), "there is no procedure in "+cli.Quote(folder))
 	}
 	return files, nil
 }
@@ -152,7 +152,7 @@ func loadCalendar(name string) (*calendar.Calendar, error) {
 		return nil, err
 	}
 	if readErr != nil {
-		return nil, cli.NoFile(name, readErr)
+		return nil, cli.ReadError(name, readErr)
 	}
 	return source.Calendar(name, b)
 }
@@ -166,7 +166,7 @@ func loadIndicators(name string) (*finding.Framework, error) {
 	}
 	b, err := os.ReadFile(name)
 	if err != nil {
-		return nil, cli.NoFile(name, err)
+		return nil, cli.ReadError(name, err)
 	}
 	return procedures.ReadFramework(name, b)
 }

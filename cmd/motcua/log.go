@@ -14,7 +14,7 @@ import (
 
 // logCmd is `motcua log`: event logs that other systems wrote.
 func logCmd(a *app) *cobra.Command {
-	return cli.Noun("log", a.Say("Nhật ký của hệ thống khác: đo việc chuyển qua chuyển lại, đối chiếu với thủ tục", "Logs of other systems: measure how work goes round, check it against a procedure"),
+	return cli.Group("log", a.Say("Nhật ký của hệ thống khác: đo việc chuyển qua chuyển lại, đối chiếu với thủ tục", "Logs of other systems: measure how work goes round, check it against a procedure"),
 		logAnalyseCmd(a), logCheckCmd(a))
 }
 
@@ -22,9 +22,9 @@ func logCmd(a *app) *cobra.Command {
 func inFile(file string, err error) error {
 	var t interface{ Text() i18n.Text }
 	if errors.As(err, &t) {
-		return cli.Bad(file+": "+t.Text().VI, file+": "+t.Text().EN)
+		return cli.BadInput(file+": "+t.Text().VI, file+": "+t.Text().EN)
 	}
-	return cli.NoFile(file, err)
+	return cli.ReadError(file, err)
 }
 
 // logCalendar is the calendar named, else that of the mapping, which may be nil, else plain

@@ -77,7 +77,7 @@ events that prove it, a JSON object a line, as it is found in motcua's own journ
 		l.draw = fl.Changed("thread")
 		l.givenCase, l.givenAt = l.draw || fl.Changed("case"), fl.Changed("time-column")
 		if l.draw && a.JSON {
-			return cli.Bad("--thread vẽ hình, không dùng cùng --json; --case --json kể cùng đường đi đó", "--thread draws a picture and does not go with --json; --case --json tells the same way")
+			return cli.BadInput("--thread vẽ hình, không dùng cùng --json; --case --json kể cùng đường đi đó", "--thread draws a picture and does not go with --json; --case --json tells the same way")
 		}
 		return l.run()
 	}
@@ -123,11 +123,11 @@ func (l *logAnalyse) run() error {
 	f.Dates = log.Dates()
 	if f.Times.Unreadable > f.Times.Read {
 		says := f.Times.First.Text()
-		return cli.Bad(l.file+": "+says.VI+"; với CSV, --time-format nêu cách ghi ngày, như dd/mm/yyyy",
+		return cli.BadInput(l.file+": "+says.VI+"; với CSV, --time-format nêu cách ghi ngày, như dd/mm/yyyy",
 			l.file+": "+says.EN+"; for CSV, --time-format says how dates are written, as in dd/mm/yyyy")
 	}
 	if l.givenCase && f.Cases == 0 {
-		return cli.Bad("nhật ký không có hồ sơ "+cli.Quote(l.oneCase), "the log has no case "+cli.Quote(l.oneCase))
+		return cli.BadInput("nhật ký không có hồ sơ "+cli.Quote(l.oneCase), "the log has no case "+cli.Quote(l.oneCase))
 	}
 	if err := rows.finish(len(dropped) == 0); err != nil {
 		return err
@@ -141,7 +141,7 @@ func (l *logAnalyse) run() error {
 	if l.draw {
 		way := f.Details[0].Thread(o.Units[0].Name, l.a.Lang)
 		if len(way.Segments) == 0 {
-			return cli.Bad("hồ sơ "+cli.Quote(l.oneCase)+" không có sự kiện nào có cả thời điểm và đơn vị", "case "+cli.Quote(l.oneCase)+" has no event with both a time and a unit")
+			return cli.BadInput("hồ sơ "+cli.Quote(l.oneCase)+" không có sự kiện nào có cả thời điểm và đơn vị", "case "+cli.Quote(l.oneCase)+" has no event with both a time and a unit")
 		}
 		_, err := fmt.Fprint(l.a.Out, thread.Standalone(thread.Draw(&way, o.Calendar, thread.Wide, l.a.Lang), console.Fonts()))
 		return err
@@ -152,19 +152,19 @@ func (l *logAnalyse) run() error {
 // read streams the log through the analysis, and refuses keys that it does
 // not have.
 func (l *logAnalyse) read(r eventlog.Options, analysis *figures.Analysis, o *figures.Options) (eventlog.Log, error) {
-	in, size, err := l.a.Input(l.file)
+	in, size, err := l.a.OpenInput(l.file)
 	if err != nil {
 		return nil, err
 	}
 	defer in.Close()
-	bar := l.a.Bytes(size, l.a.Say("đọc nhật ký", "reading the log"))
+	bar := l.a.ByteProgress(size, l.a.Say("đọc nhật ký", "reading the log"))
 	defer bar.Done()
 	log, format, err := eventlog.Open(bar.Reader(in), l.file, r)
 	if err != nil {
 		return nil, inFile(l.file, err)
 	}
 	if format == eventlog.XES && l.caseColumn != "" {
-		return nil, cli.Bad("--case-column chỉ dùng cho CSV và OCEL", "--case-column is for CSV and OCEL")
+		return nil, cli.BadInput("--case-column chỉ dùng cho CSV và OCEL", "--case-column is for CSV and OCEL")
 	}
 	for trace, err := range log.Traces() {
 		if err != nil {
@@ -203,7 +203,7 @@ func (l *logAnalyse) known(log eventlog.Log, format eventlog.Format, o *figures.
 		unknown[i] = cli.Quote(key)
 	}
 	asked, there := strings.Join(unknown, ", "), strings.Join(log.Keys(), ", ")
-	return cli.Bad(l.file+": sự kiện không có khóa "+asked+"; nhật ký có: "+there, l.file+": events have no key "+asked+"; the log has: "+there)
+	return cli.BadInput(l.file+": sự kiện không có khóa "+asked+"; nhật ký có: "+there, l.file+": events have no key "+asked+"; the log has: "+there)
 }
 
 // policies are the values of --missing.
@@ -215,13 +215,13 @@ func (l *logAnalyse) options() (figures.Options, eventlog.Options, error) {
 	policy, ok := policies[l.missing]
 	switch {
 	case !ok:
-		return o, r, cli.Bad("--missing phải là skip, break hoặc own", "--missing must be skip, break or own")
+		return o, r, cli.BadInput("--missing phải là skip, break hoặc own", "--missing must be skip, break or own")
 	case l.order != "time" && l.order != "file":
-		return o, r, cli.Bad("--order phải là file hoặc time", "--order must be file or time")
+		return o, r, cli.BadInput("--order phải là file hoặc time", "--order must be file or time")
 	case l.minEdge < 1:
-		return o, r, cli.Bad("--min-edge phải từ 1 trở lên", "--min-edge must be at least 1")
+		return o, r, cli.BadInput("--min-edge phải từ 1 trở lên", "--min-edge must be at least 1")
 	case l.top < 0:
-		return o, r, cli.Bad("--top phải từ 0 trở lên", "--top must be at least 0")
+		return o, r, cli.BadInput("--top phải từ 0 trở lên", "--top must be at least 0")
 	}
 	o.Missing = policy
 	m, err := l.mapping()
@@ -243,7 +243,7 @@ func (l *logAnalyse) options() (figures.Options, eventlog.Options, error) {
 	if l.timeFormat != "" {
 		order, ok := eventlog.ParseDateOrder(l.timeFormat)
 		if !ok {
-			return o, r, cli.Bad("--time-format phải nêu ngày, tháng và năm, như dd/mm/yyyy", "--time-format must have day, month and year, as in dd/mm/yyyy")
+			return o, r, cli.BadInput("--time-format phải nêu ngày, tháng và năm, như dd/mm/yyyy", "--time-format must have day, month and year, as in dd/mm/yyyy")
 		}
 		r.Dates = &order
 	}
@@ -307,7 +307,7 @@ func (l *logAnalyse) mapping() (*eventlog.Mapping, error) {
 	}
 	b, err := os.ReadFile(l.mapFile)
 	if err != nil {
-		return nil, cli.NoFile(l.mapFile, err)
+		return nil, cli.ReadError(l.mapFile, err)
 	}
 	return eventlog.ParseAnalysisMapping(l.mapFile, b)
 }

@@ -49,10 +49,10 @@ Time is counted up to the last event of each case. Exit status 0, or 1 when ther
 	fl.IntVar(&l.failOn, "fail-on", -1, a.Say("thoát với mã 1 khi có hơn N chỗ lệch", "exit 1 when there are more than N deviations"))
 	cmd.RunE = func(c *cobra.Command, args []string) error {
 		if l.procedure == "" {
-			return cli.Bad("thiếu --procedure", "--procedure is missing")
+			return cli.BadInput("thiếu --procedure", "--procedure is missing")
 		}
 		if c.Flags().Changed("fail-on") && l.failOn < 0 {
-			return cli.Bad("--fail-on phải từ 0 trở lên", "--fail-on must be at least 0")
+			return cli.BadInput("--fail-on phải từ 0 trở lên", "--fail-on must be at least 0")
 		}
 		return l.run(args[0])
 	}
@@ -72,7 +72,7 @@ func (l *logCheck) run(file string) error {
 	if l.offset != "" {
 		offset, ok := calendar.ParseOffset(l.offset)
 		if !ok {
-			return cli.Bad("--offset cần dạng +01:00", "--offset must be written as +01:00")
+			return cli.BadInput("--offset cần dạng +01:00", "--offset must be written as +01:00")
 		}
 		m.Offset = &offset
 	}
@@ -109,10 +109,10 @@ func (l *logCheck) readMapping(p *procedure.Machine) (*eventlog.Mapping, error) 
 	var err error
 	if name != "" {
 		if b, err = os.ReadFile(name); err != nil {
-			return nil, cli.NoFile(name, err)
+			return nil, cli.ReadError(name, err)
 		}
 	} else if b, err = procedures.Mapping(p.Name); err != nil {
-		return nil, cli.Bad("thủ tục "+cli.Quote(p.Name)+" chưa có bảng ánh xạ; nêu --mapping TỆP",
+		return nil, cli.BadInput("thủ tục "+cli.Quote(p.Name)+" chưa có bảng ánh xạ; nêu --mapping TỆP",
 			"there is no mapping for procedure "+cli.Quote(p.Name)+"; give --mapping FILE")
 	}
 	if name == "" {
@@ -127,7 +127,7 @@ func (l *logCheck) readMapping(p *procedure.Machine) (*eventlog.Mapping, error) 
 
 // check streams the file through the checker.
 func (l *logCheck) check(file string, p *procedure.Machine, m *eventlog.Mapping, cal *calendar.Calendar) (view.Conformance, error) {
-	in, size, err := l.a.Input(file)
+	in, size, err := l.a.OpenInput(file)
 	if err != nil {
 		return view.Conformance{}, err
 	}
@@ -136,7 +136,7 @@ func (l *logCheck) check(file string, p *procedure.Machine, m *eventlog.Mapping,
 	if err != nil {
 		return view.Conformance{}, cli.Failed("không đối chiếu được", "cannot check", err)
 	}
-	bar := l.a.Bytes(size, l.a.Say("đối chiếu", "checking"))
+	bar := l.a.ByteProgress(size, l.a.Say("đối chiếu", "checking"))
 	reader := eventlog.NewXESReader(bar.Reader(in), eventlog.Options{Offset: m.Offset})
 	translator := eventlog.NewTranslator(m, p)
 	for trace, err := range reader.Traces() {

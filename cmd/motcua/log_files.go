@@ -40,7 +40,7 @@ func newCaseRows(file string, readings []eventlog.UnitRule) (*caseRows, error) {
 
 // add writes one row.
 func (c *caseRows) add(r int, row figures.Row) error {
-	return cli.Unwritten(c.file, c.rows[r].Write(row.Cells(c.names[r])))
+	return cli.WriteError(c.file, c.rows[r].Write(row.Cells(c.names[r])))
 }
 
 // finish makes the file that was asked for; without rows it has a header only.
@@ -60,7 +60,7 @@ func (c *caseRows) finish(rows bool) error {
 	if err == nil {
 		err = f.Finish()
 	}
-	return cli.Unwritten(c.file, err)
+	return cli.WriteError(c.file, err)
 }
 
 // join appends the rows of one reading.
@@ -109,7 +109,7 @@ func newFindingLines(file string) (*findingLines, error) {
 	return l, nil
 }
 
-func (l *findingLines) add(f figures.Finding) error { return cli.Unwritten(l.file, l.json.Encode(f)) }
+func (l *findingLines) add(f figures.Finding) error { return cli.WriteError(l.file, l.json.Encode(f)) }
 
 // finish puts the file in its place.
 func (l *findingLines) finish() error {
@@ -120,7 +120,7 @@ func (l *findingLines) finish() error {
 	if err == nil {
 		err = l.out.Finish()
 	}
-	return cli.Unwritten(l.file, err)
+	return cli.WriteError(l.file, err)
 }
 
 // discard takes away what is not finished.

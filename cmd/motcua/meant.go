@@ -66,7 +66,7 @@ func (s *session) inDistrict(ctx context.Context, typed string) (string, error) 
 	case len(all) == 1:
 		return all[0], nil
 	case len(all) == 0:
-		return "", cli.Bad("chưa nạp địa phương nào; nạp bằng motcua district load TỆP, hoặc tên một địa phương mẫu",
+		return "", cli.BadInput("chưa nạp địa phương nào; nạp bằng motcua district load TỆP, hoặc tên một địa phương mẫu",
 			"no district is loaded; load one with motcua district load FILE, or the name of a sample")
 	}
 	vi, en := []string{}, []string{}
@@ -81,5 +81,5 @@ func (s *session) inDistrict(ctx context.Context, typed string) (string, error) 
 		}
 		vi, en = append(vi, n.District.VI), append(en, n.District.EN)
 	}
-	return "", cli.Bad("có nhiều địa phương ("+strings.Join(vi, ", ")+"); nêu --district", "there are several districts ("+strings.Join(en, ", ")+"); name one with --district")
+	return "", cli.BadInput("có nhiều địa phương ("+strings.Join(vi, ", ")+"); nêu --district", "there are several districts ("+strings.Join(en, ", ")+"); name one with --district")
 }

@@ -33,8 +33,8 @@ grant motcua_app to the owner.`),
 }
 
 func (a *app) migrate(ctx context.Context, virtual bool) error {
-	created := a.IsMissing(ctx)
-	st, err := a.Open(ctx, a.DB, cli.Create, virtual)
+	created := a.IsStoreMissing(ctx)
+	st, err := a.OpenStore(ctx, a.DB, cli.Create, virtual)
 	if err != nil {
 		return err
 	}
@@ -50,7 +50,7 @@ func (a *app) migrate(ctx context.Context, virtual bool) error {
 		}
 	}
 	if a.JSON {
-		out := map[string]any{"db": cli.Shown(a.DB), "created": created, "virtual_clock": isVirtual}
+		out := map[string]any{"db": cli.Redact(a.DB), "created": created, "virtual_clock": isVirtual}
 		if isVirtual {
 			out["now"] = now
 		}
@@ -63,7 +63,7 @@ func (a *app) migrate(ctx context.Context, virtual bool) error {
 	if isVirtual {
 		clock = a.Say("đồng hồ ảo", "a virtual clock")
 	}
-	if _, err := fmt.Fprintf(a.Out, a.Say("%s sẵn sàng, %s\n", "%s is ready, %s\n"), cli.Shown(a.DB), clock); err != nil {
+	if _, err := fmt.Fprintf(a.Out, a.Say("%s sẵn sàng, %s\n", "%s is ready, %s\n"), cli.Redact(a.DB), clock); err != nil {
 		return err
 	}
 	return a.printSettings(a.Out, warnings)

@@ -25,7 +25,7 @@ type session struct {
 
 // session opens --db to change something, has do use it, and closes it again. What was
 // due by now is settled before: no command meets a case as it no longer stands.
-func (a *app) session(ctx context.Context, access cli.Access, do func(*session) error) error {
+func (a *app) session(ctx context.Context, access cli.OpenMode, do func(*session) error) error {
 	return a.open(ctx, a.DB, access, func(s *session) error {
 		if access != cli.ReadOnly {
 			s.settle(ctx)
@@ -35,13 +35,13 @@ func (a *app) session(ctx context.Context, access cli.Access, do func(*session) 
 }
 
 // open opens a database, be it that of --db or another.
-func (a *app) open(ctx context.Context, where string, access cli.Access, do func(*session) error) error {
-	st, err := a.Open(ctx, where, access, false)
+func (a *app) open(ctx context.Context, where string, access cli.OpenMode, do func(*session) error) error {
+	st, err := a.OpenStore(ctx, where, access, false)
 	if err != nil {
 		return err
 	}
 	defer st.Close()
-	eng, err := engine.Open(ctx, engine.Config{Store: st, Papers: a.PapersOf(where), Procedures: procedures.Load, Calendars: procedures.Calendar, Indicators: procedures.Framework})
+	eng, err := engine.Open(ctx, engine.Config{Store: st, Papers: a.Papers(where), Procedures: procedures.Load, Calendars: procedures.Calendar, Indicators: procedures.Framework})
 	if err != nil {
 		return cli.Failing(err)
 	}
@@ -128,7 +128,7 @@ func (s *session) undone(err error) {
 // rehearse tries on nothing what is to be done, when there is no database yet, so that
 // a faulty file leaves none behind.
 func (a *app) rehearse(ctx context.Context, try func(*engine.Engine) error) error {
-	if !a.IsMissing(ctx) {
+	if !a.IsStoreMissing(ctx) {
 		return nil
 	}
 	eng, err := engine.Open(ctx, engine.Config{

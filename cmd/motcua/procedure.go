@@ -13,7 +13,7 @@ import (
 // procedureCmd is `motcua procedure`: what can be done with a definition
 // before any case runs by it.
 func procedureCmd(a *app) *cobra.Command {
-	return cli.Noun("procedure", a.Say("Kiểm tra, xem, vẽ, tạo thủ tục", "Check, show, draw and begin procedures"),
+	return cli.Group("procedure", a.Say("Kiểm tra, xem, vẽ, tạo thủ tục", "Check, show, draw and begin procedures"),
 		procedureLintCmd(a), procedureShowCmd(a), procedureGraphCmd(a), procedureNewCmd(a))
 }
 
@@ -49,7 +49,7 @@ func procedureGraphCmd(a *app) *cobra.Command {
 			case "dot":
 				draw = (*procedure.Machine).DOT
 			default:
-				return cli.Bad("dạng sơ đồ "+cli.Quote(format)+" không có; dùng mermaid hoặc dot", "no graph format "+cli.Quote(format)+"; use mermaid or dot")
+				return cli.BadInput("dạng sơ đồ "+cli.Quote(format)+" không có; dùng mermaid hoặc dot", "no graph format "+cli.Quote(format)+"; use mermaid or dot")
 			}
 			r, err := readProcedure(args[0])
 			if err != nil {

@@ -22,10 +22,10 @@ func procedureLintCmd(a *app) *cobra.Command {
 			others := among(func() []string { return files })
 			for _, file := range files {
 				r, err := readProcedureFile(file, others)
-				var unread *cli.Failure
+				var unread *cli.ExitError
 				if errors.As(err, &unread) {
-					a.Report(err)
-					report.AddUnreadable(file, unread.Says)
+					a.PrintError(err)
+					report.AddUnreadable(file, unread.Message)
 					continue
 				}
 				report.Add(file, r.machine, r.definition, r.faults)
@@ -35,7 +35,7 @@ func procedureLintCmd(a *app) *cobra.Command {
 			}
 			switch {
 			case report.Errors > 0:
-				return cli.Bad("", "")
+				return cli.BadInput("", "")
 			case strict && report.Warnings > 0:
 				return cli.Wrong("", "")
 			}

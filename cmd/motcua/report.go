@@ -54,15 +54,15 @@ A finding accuses nobody: it is to be explained. A date in --from and --to count
 	c.RunE = func(c *cobra.Command, _ []string) (err error) {
 		switch {
 		case a.JSON && f.Changed("format") && format != "json":
-			return cli.Bad("--json và --format "+format+" không đi cùng nhau", "--json and --format "+format+" do not go together")
+			return cli.BadInput("--json và --format "+format+" không đi cùng nhau", "--json and --format "+format+" do not go together")
 		case !slices.Contains(formats, format):
-			return cli.Bad("--format phải là "+strings.Join(formats, ", "), "--format must be one of "+strings.Join(formats, ", "))
+			return cli.BadInput("--format phải là "+strings.Join(formats, ", "), "--format must be one of "+strings.Join(formats, ", "))
 		case failOn != "" && !slices.Contains(severities, failOn):
-			return cli.Bad("--fail-on phải là serious, warning hoặc note", "--fail-on must be serious, warning or note")
+			return cli.BadInput("--fail-on phải là serious, warning hoặc note", "--fail-on must be serious, warning or note")
 		case q.MinCases < 1:
-			return cli.Bad("--min-cases phải từ 1 trở lên", "--min-cases must be at least 1")
+			return cli.BadInput("--min-cases phải từ 1 trở lên", "--min-cases must be at least 1")
 		case q.Top < 0:
-			return cli.Bad("--top phải từ 0 trở lên", "--top must be at least 0")
+			return cli.BadInput("--top phải từ 0 trở lên", "--top must be at least 0")
 		case indicators != "":
 			if q.Indicators, err = loadIndicators(indicators); err != nil {
 				return err

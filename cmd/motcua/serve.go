@@ -70,11 +70,11 @@ People on other machines need HTTPS: --certificate and --key, or a proxy before 
 	f.StringVar(&s.openID.TokenURL, "openid-token-url", "", a.Say("địa chỉ lấy khóa, đi cùng --openid-auth-url", "the address of its tokens, together with --openid-auth-url"))
 	f.StringVar(&s.openID.KeysURL, "openid-keys-url", "", a.Say("địa chỉ khóa công khai, đi cùng --openid-auth-url", "the address of its keys, together with --openid-auth-url"))
 	f.StringToStringVar(&s.systems, "systems", nil, a.Say("TÊN=ĐỊA-CHỈ,… của các hệ thống chính thức (case watch --system), để xem hồ sơ ở đó", "NAME=ADDRESS,… of official systems (case watch --system), to open dossiers there"))
-	cli.Secret(f, "openid-secret")
+	cli.MarkSecret(f, "openid-secret")
 	f.StringVar(&s.config, "config", "", a.Say("tệp YAML có các thiết lập này", "YAML file with these settings"))
 	f.BoolVar(&s.demo, "demo", false, a.Say("một thành phố mẫu đang sống, vào vai ai cũng được; chỉ trên máy này", "a sample city that lives, in which you can be anybody; on this machine only"))
 	c.RunE = func(c *cobra.Command, _ []string) error {
-		settings, err := a.Configure(c, s.config, s.check)
+		settings, err := a.LoadSettings(c, s.config, s.check)
 		if err != nil {
 			return err
 		}
@@ -129,7 +129,7 @@ func (s *serve) run(ctx context.Context, settings []cli.Setting, keep bool) erro
 			return s.serve(ctx, l, eng, st, log)
 		})
 	}
-	st, err := s.a.Open(ctx, s.a.DB, cli.Create, false)
+	st, err := s.a.OpenStore(ctx, s.a.DB, cli.Create, false)
 	if err != nil {
 		return err
 	}
@@ -137,7 +137,7 @@ func (s *serve) run(ctx context.Context, settings []cli.Setting, keep bool) erro
 	if s.backups == "" && !cli.IsPostgres(s.a.DB) {
 		s.backups = filepath.Join(filepath.Dir(s.a.DB), "backups")
 	}
-	eng, err := engine.Open(ctx, engine.Config{Store: st, Papers: s.a.PapersOf(s.a.DB), Procedures: procedures.Load, Calendars: procedures.Calendar, Indicators: procedures.Framework, Log: log})
+	eng, err := engine.Open(ctx, engine.Config{Store: st, Papers: s.a.Papers(s.a.DB), Procedures: procedures.Load, Calendars: procedures.Calendar, Indicators: procedures.Framework, Log: log})
 	if err != nil {
 		return cli.Failing(err)
 	}
@@ -147,7 +147,7 @@ func (s *serve) run(ctx context.Context, settings []cli.Setting, keep bool) erro
 // serve answers until ctx ends.
 func (s *serve) serve(ctx context.Context, l net.Listener, eng *engine.Engine, st store.Store, log *slog.Logger) error {
 	metrics := server.NewMetrics()
-	copies := server.Backups{Folder: s.backups, Make: func(ctx context.Context, file string) error {
+	copies := server.Backups{Folder: s.backups, Write: func(ctx context.Context, file string) error {
 		_, err := s.a.Backup(ctx, eng, file, false)
 		return err
 	}}
@@ -194,7 +194,7 @@ func (s *serve) doors(ctx context.Context, eng *engine.Engine, st store.Store, l
 	if err != nil {
 		return nil, err
 	}
-	c := httpapi.Config{Access: who, Pages: pages, PublicURL: s.publicURL, Log: log, Observe: metrics.Request, Stopping: ctx.Done(), Demo: s.demo, Scenarios: console.Scenarios(eng)}
+	c := httpapi.Config{Access: who, Pages: pages, PublicURL: s.publicURL, Log: log, Observe: metrics.Observe, Stopping: ctx.Done(), Demo: s.demo, Scenarios: console.Scenarios(eng)}
 	if s.openID.Issuer != "" {
 		s.openID.Title = i18n.Text{VI: s.openIDTitle, EN: s.openIDTitle}
 		c.OpenID = &s.openID

@@ -31,10 +31,10 @@ func (s *serve) city(ctx context.Context, keep bool, log *slog.Logger, do func(c
 	var papers store.Papers = &memory.Papers{}
 	var err error
 	if keep {
-		if st, err = s.a.OpenEmpty(ctx, s.a.DB); err != nil {
+		if st, err = s.a.OpenEmptyStore(ctx, s.a.DB); err != nil {
 			return err
 		}
-		papers = s.a.PapersOf(s.a.DB)
+		papers = s.a.Papers(s.a.DB)
 	}
 	defer st.Close()
 	eng, err := city.NewEngine(ctx, st, papers, 1, procedures.Load)
@@ -49,7 +49,7 @@ func (s *serve) city(ctx context.Context, keep bool, log *slog.Logger, do func(c
 	ctx, stop := context.WithCancel(ctx)
 	ended := make(chan error, 1)
 	go func() {
-		_, err := town.Live(ctx)
+		_, err := town.Run(ctx)
 		if err != nil && ctx.Err() == nil {
 			log.Error("the sample city stands still", "error", err)
 		}
@@ -67,7 +67,7 @@ func (s *serve) city(ctx context.Context, keep bool, log *slog.Logger, do func(c
 
 // found founds the city. grown is closed once it has lived for some days.
 func (s *serve) found(ctx context.Context, eng *engine.Engine) (town *city.City, grown chan struct{}, err error) {
-	files, err := city.Samples(3)
+	files, err := city.SampleDistricts(3)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -76,14 +76,14 @@ func (s *serve) found(ctx context.Context, eng *engine.Engine) (town *city.City,
 		return nil, nil, err
 	}
 	grown = make(chan struct{})
-	morning := city.Monday.AddDate(0, 0, daysBefore).Add(9 * time.Hour)
+	morning := city.Start.AddDate(0, 0, daysBefore).Add(9 * time.Hour)
 	bar := s.a.Progress(daysBefore, s.a.Say("Dựng thành phố mẫu", "Building the sample city"))
 	var last time.Time
-	town, err = city.Found(ctx, city.Config{
-		Engine: eng, Procedures: procedures.Load, Seed: 1, From: city.Monday, Weeks: weeksInAll, Indicators: scale, Rate: demoRate, Daily: demoDaily, Contact: true,
+	town, err = city.New(ctx, city.Config{
+		Engine: eng, Procedures: procedures.Load, Seed: 1, From: city.Start, Weeks: weeksInAll, Indicators: scale, Rate: demoRate, Daily: demoDaily, Contact: true,
 		Pace: func(ctx context.Context, at time.Time) error {
 			if at.Before(morning) {
-				bar.Set(int(at.Sub(city.Monday) / (24 * time.Hour)))
+				bar.Set(int(at.Sub(city.Start) / (24 * time.Hour)))
 				return ctx.Err()
 			}
 			if last.IsZero() {

@@ -50,7 +50,7 @@ func TestAnAuditorTakesTheJournalAlong(t *testing.T) {
 	}
 	name := filepath.Join(t.TempDir(), "a.db")
 	must(os.WriteFile(name, db.Bytes(), 0o600))
-	there, err := s.a.Open(t.Context(), name, cli.ReadOnly, false)
+	there, err := s.a.OpenStore(t.Context(), name, cli.ReadOnly, false)
 	must(err)
 	defer there.Close()
 	if v, err := engine.AuditStore(t.Context(), there, nil); err != nil || !v.OK || v.Cases != 1 {

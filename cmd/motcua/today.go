@@ -46,7 +46,7 @@ Without a file it shows itself on a sample. Nothing leaves this machine.`),
   motcua today "Danh sách" --column "Hạn xử lý=due"`,
 		RunE: func(c *cobra.Command, names []string) error {
 			if a.JSON && c.Flags().Changed("format") {
-				return cli.Bad("--json và --format không đi cùng nhau", "--json and --format do not go together")
+				return cli.BadInput("--json và --format không đi cùng nhau", "--json and --format do not go together")
 			}
 			return t.run(names)
 		},
@@ -71,7 +71,7 @@ var mornings = []string{"text", "html", "message"}
 
 func (t *today) run(names []string) error {
 	if !slices.Contains(mornings, t.format) {
-		return cli.Bad("--format phải là "+strings.Join(mornings, ", "), "--format must be one of "+strings.Join(mornings, ", "))
+		return cli.BadInput("--format phải là "+strings.Join(mornings, ", "), "--format must be one of "+strings.Join(mornings, ", "))
 	}
 	m, err := t.read(names)
 	if err != nil {
@@ -114,7 +114,7 @@ func (t *today) read(names []string) (*watch.Morning, error) {
 	}
 	m, err := watch.Read(folder.WatchLists(), cal, now)
 	if errors.Is(err, watch.ErrNoList) { // of the sample; Open has looked
-		return nil, cli.Bad("danh sách mẫu có từ "+folder.Lists[0].Day.String(), "the sample begins on "+folder.Lists[0].Day.String())
+		return nil, cli.BadInput("danh sách mẫu có từ "+folder.Lists[0].Day.String(), "the sample begins on "+folder.Lists[0].Day.String())
 	}
 	if err != nil {
 		return nil, err

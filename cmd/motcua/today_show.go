@@ -41,7 +41,7 @@ func (a *app) bare(c *cobra.Command, names []string) error {
 		if err == nil || !clicked {
 			return err
 		}
-		a.Report(err) // and stay, for the window closes with the program
+		a.PrintError(err) // and stay, for the window closes with the program
 	}
 	return a.dragged()
 }
@@ -60,7 +60,7 @@ func (a *app) dragged() error {
 			names = []string{name}
 		}
 		if err := a.show(names); err != nil {
-			a.Report(err)
+			a.PrintError(err)
 		}
 	}
 }

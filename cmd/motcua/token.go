@@ -18,12 +18,12 @@ import (
 
 // tokenCmd is `motcua token`: what programs sign in with.
 func tokenCmd(a *app) *cobra.Command {
-	return cli.Noun("token", a.Say("Khóa truy cập cho chương trình gọi máy chủ; ai được làm gì", "Tokens for programs that call the server; who may do what"),
+	return cli.Group("token", a.Say("Khóa truy cập cho chương trình gọi máy chủ; ai được làm gì", "Tokens for programs that call the server; who may do what"),
 		tokenNewCmd(a), tokenListCmd(a), tokenRevokeCmd(a), tokenRightsCmd(a))
 }
 
 // people opens --db to say who is let in.
-func (a *app) people(ctx context.Context, mode cli.Access, do func(*session, *access.Access) error) error {
+func (a *app) people(ctx context.Context, mode cli.OpenMode, do func(*session, *access.Access) error) error {
 	return a.open(ctx, a.DB, mode, func(s *session) error {
 		known, err := access.New(s.Engine, access.Config{})
 		if err != nil {
@@ -100,7 +100,7 @@ func span(typed string) (time.Duration, error) {
 	} else if d, err := time.ParseDuration(typed); err == nil && d > 0 {
 		return d, nil
 	}
-	return 0, cli.Bad("--for phải như 90d hoặc 12h, nhiều nhất 3660d", "--for must be as in 90d or 12h, at most 3660d")
+	return 0, cli.BadInput("--for phải như 90d hoặc 12h, nhiều nhất 3660d", "--for must be as in 90d or 12h, at most 3660d")
 }
 
 func tokenListCmd(a *app) *cobra.Command {
@@ -114,7 +114,7 @@ func tokenListCmd(a *app) *cobra.Command {
 				if err := s.resolve(c.Context(), engine.NounDistrict, engine.Scope{}, &district); err != nil {
 					return err
 				}
-				return a.Show(view.ShowTokens(c.Context(), s.Engine, a.Lang, known, district))
+				return a.PrintResult(view.ShowTokens(c.Context(), s.Engine, a.Lang, known, district))
 			})
 		},
 	}
@@ -132,7 +132,7 @@ func tokenRevokeCmd(a *app) *cobra.Command {
 				if err := known.RevokeToken(c.Context(), "", ids[0]); err != nil {
 					return err
 				}
-				return a.Show(view.ShowTokens(c.Context(), s.Engine, a.Lang, known, ""))
+				return a.PrintResult(view.ShowTokens(c.Context(), s.Engine, a.Lang, known, ""))
 			})
 		},
 	}
@@ -162,7 +162,7 @@ Heads of units, auditors and administrators also need an authenticator applicati
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if address, err := url.Parse(server); err != nil || address.Host == "" {
-				return cli.Bad("--server phải như https://motcua.phuong.example", "--server must be as in https://motcua.ward.example")
+				return cli.BadInput("--server phải như https://motcua.phuong.example", "--server must be as in https://motcua.ward.example")
 			}
 			return a.people(c.Context(), cli.Existing, func(s *session, known *access.Access) error {
 				if err := who.mean(c.Context(), s); err != nil {

@@ -56,7 +56,7 @@ func (c *City) arrivals(d *district) {
 // cast draws what somebody is to do in the next case, and where it can be done;
 // false when all is to be as usual.
 func (c *City) cast() (at place, script func(*life), ok bool) {
-	if !c.chance(c.Rate + max(c.Rate, c.Twins)) {
+	if !c.chance(c.Rate + max(c.Rate, c.ControlRate)) {
 		return at, nil, false
 	}
 	k, places := c.draw()
@@ -158,7 +158,7 @@ func (c *City) dated(at place, actor string, f filing, script func(*life)) (fili
 	f.values = values
 	return f, func(x *life) {
 		if days == 1 {
-			x.label(Label{Indicator: m.indicator, From: x.seen.Opened, Honest: true})
+			x.label(Label{Indicator: m.indicator, From: x.seen.Opened, Control: true})
 		} else {
 			x.did(m.indicator, x.seen.Opened, x.seen.Holder.Unit)
 		}
@@ -179,7 +179,7 @@ func (c *City) misdate() (m misdating, days int) {
 	case c.Only != "" && c.Only != m.indicator:
 	case chance < c.Rate:
 		return m, 3 + luck.IntN(3)
-	case chance < c.Rate+max(c.Rate, c.Twins):
+	case chance < c.Rate+max(c.Rate, c.ControlRate):
 		return m, 1
 	}
 	return m, 0

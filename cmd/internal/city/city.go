@@ -46,9 +46,9 @@ type Config struct {
 	// looks for it.
 	Rate int
 	Only string
-	// Twins is in how many of a hundred cases somebody only seems to misbehave, if
+	// ControlRate is in how many of a hundred cases somebody only seems to misbehave, if
 	// that is more. With a Rate of 0 everybody is honest.
-	Twins int
+	ControlRate int
 	// Daily is how many cases a district gets on an open day, on average. 0: 3.
 	Daily int
 	// Contact has applicants say where they live and how to reach them, for the receipt.
@@ -69,8 +69,8 @@ type File struct {
 	Habit string
 }
 
-// Tally is what the engine answered.
-type Tally struct {
+// Stats is what the engine answered.
+type Stats struct {
 	Accepted int
 	// Refused counts refusals by their code.
 	Refused map[casefile.Code]int
@@ -88,7 +88,7 @@ type City struct {
 	labels    []Label
 	settled   time.Time
 	now       time.Time
-	tally     Tally
+	tally     Stats
 	// applicants is how many there were.
 	applicants int
 
@@ -97,14 +97,14 @@ type City struct {
 	closing bool            // everybody is asked what they have not done yet
 }
 
-// Found publishes the procedures that the districts run and loads the districts.
-func Found(ctx context.Context, config Config, files []File) (*City, error) {
+// New publishes the procedures that the districts run and loads the districts.
+func New(ctx context.Context, config Config, files []File) (*City, error) {
 	if config.Daily == 0 {
 		config.Daily = 3
 	}
 	c := &City{
 		Config: config, rng: luck(config.Seed, 0), books: map[string]*book{},
-		tally: Tally{Refused: map[casefile.Code]int{}},
+		tally: Stats{Refused: map[casefile.Code]int{}},
 	}
 	parsed := make([]*organisation.File, len(files))
 	for i, f := range files {
@@ -140,16 +140,16 @@ func luck(seed, row uint64) *rand.Rand {
 	return rand.New(rand.NewChaCha8(key))
 }
 
-// Until is when the story ends: the last Friday, 15:00 local.
-func (c *City) Until() time.Time {
+// End is when the story ends: the last Friday, 15:00 local.
+func (c *City) End() time.Time {
 	return c.From.AddDate(0, 0, 7*c.Weeks-3).Add(15 * time.Hour)
 }
 
 // sweep is how much time passes at most between two sweeps.
 const sweep = 30 * time.Minute
 
-// Live plays the whole story, in the order of time.
-func (c *City) Live(ctx context.Context) (Tally, error) {
+// Run plays the whole story, in the order of time.
+func (c *City) Run(ctx context.Context) (Stats, error) {
 	c.ctx = ctx
 	defer func() {
 		for _, x := range c.lives {
@@ -170,7 +170,7 @@ func (c *City) Live(ctx context.Context) (Tally, error) {
 	for day := range 7 * c.Weeks {
 		c.sweeps(day)
 	}
-	for until := c.Until(); c.err == nil; {
+	for until := c.End(); c.err == nil; {
 		next := job{at: until.Add(1)}
 		if c.agenda.Len() > 0 {
 			next = heap.Pop(&c.agenda).(job)
@@ -396,15 +396,15 @@ func World(name string) ([]byte, error) { return fs.ReadFile(world, "world/"+nam
 // Own is the name of that district.
 const Own = "thanh-pho-mo-phong"
 
-// Monday is 30 November 2026, 00:00 in Viet Nam, on which stories begin: in the
+// Start is 30 November 2026, 00:00 in Viet Nam, on which stories begin: in the
 // weeks that follow, officers of the sample districts are on leave and offices
 // close.
-var Monday = time.Date(2026, 11, 29, 17, 0, 0, 0, time.UTC)
+var Start = time.Date(2026, 11, 29, 17, 0, 0, 0, time.UTC)
 
-// Samples are the files of so many districts: those that ship, then copies of
+// SampleDistricts are the files of so many districts: those that ship, then copies of
 // them under new names. Those that ship are always there, as they ask each
 // other; beyond n they are Quiet.
-func Samples(n int) ([]File, error) {
+func SampleDistricts(n int) ([]File, error) {
 	samples := procedures.Districts()
 	var files []File
 	for i := range max(n, len(samples)) {

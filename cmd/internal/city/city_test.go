@@ -21,7 +21,7 @@ import (
 var monday = time.Date(2026, 11, 29, 17, 0, 0, 0, time.UTC)
 
 // live plays a story in memory and writes down all journals.
-func live(t *testing.T, seed uint64, weeks int, files []city.File, load func(string) ([]byte, error)) (store.Store, string, city.Tally) {
+func live(t *testing.T, seed uint64, weeks int, files []city.File, load func(string) ([]byte, error)) (store.Store, string, city.Stats) {
 	t.Helper()
 	ctx := context.Background()
 	st := memory.New(memory.Config{Virtual: true})
@@ -33,18 +33,18 @@ func live(t *testing.T, seed uint64, weeks int, files []city.File, load func(str
 	if err != nil {
 		t.Fatal(err)
 	}
-	town, err := city.Found(ctx, city.Config{
+	town, err := city.New(ctx, city.Config{
 		Engine: eng, Procedures: load, Seed: seed, From: monday, Weeks: weeks, Indicators: scale, Rate: 15,
 	}, files)
 	if err != nil {
 		t.Fatal(err)
 	}
-	tally, err := town.Live(ctx)
+	tally, err := town.Run(ctx)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if now, err := eng.Now(ctx); err != nil || !now.Equal(town.Until()) {
-		t.Errorf("the story ends at %v, not at %v (%v)", now, town.Until(), err)
+	if now, err := eng.Now(ctx); err != nil || !now.Equal(town.End()) {
+		t.Errorf("the story ends at %v, not at %v (%v)", now, town.End(), err)
 	}
 	var b strings.Builder
 	for c, err := range eng.List(ctx, engine.Query{}) {

@@ -75,7 +75,7 @@ func (c *City) play(k card) func(*life) {
 	return func(x *life) {
 		if k.honest {
 			if x.plays(k.twin) {
-				x.label(Label{Indicator: k.indicator, From: x.seen.Opened, Honest: true})
+				x.label(Label{Indicator: k.indicator, From: x.seen.Opened, Control: true})
 			}
 			return
 		}

@@ -254,7 +254,7 @@ func (c *City) reload(d *district) error {
 		}
 		// Who was to work on it, or to let it lie, has left: their office may let it lie
 		// instead, and do what is quick before what came back.
-		doubt := Label{District: d.name, Case: r.Case, Indicator: "unclaimed", From: c.now, To: c.From.AddDate(0, 0, 7*c.Weeks+90), Doubt: "who had it left the service"}
+		doubt := Label{District: d.name, Case: r.Case, Indicator: "unclaimed", From: c.now, To: c.From.AddDate(0, 0, 7*c.Weeks+90), Ambiguous: "who had it left the service"}
 		c.labels = append(c.labels, doubt)
 		doubt.Case, doubt.Indicator, doubt.Units = "", "easy-first", []string{r.To.Unit}
 		c.labels = append(c.labels, doubt)
@@ -343,7 +343,7 @@ func (l lateness) counted(still bool) {
 		case still && slices.Contains(mark, o.Indicator) && l.told(o):
 			o.To = c.now // it is said again
 		case !still && slices.Contains(pastLimit, o.Indicator) && l.told(o):
-			o.Doubt = "a day in it was declared closed afterwards"
+			o.Ambiguous = "a day in it was declared closed afterwards"
 		}
 	}
 	if !still && l.clock != procedure.VisitClock {
@@ -353,7 +353,7 @@ func (l lateness) counted(still bool) {
 
 // told reports whether a label is of a deed in which the limit ran out.
 func (l lateness) told(o *Label) bool {
-	return o.Case == l.id && !o.Honest && passes(l.due, o.From, o.To)
+	return o.Case == l.id && !o.Control && passes(l.due, o.From, o.To)
 }
 
 // pastLimit are the indicators for which a limit must have run out, but that are not

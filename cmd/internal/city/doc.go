@@ -20,7 +20,7 @@
 // commands at the same instants; the engine needs a Random of the same kind for the
 // same ids.
 //
-//	town, err := city.Found(ctx, city.Config{Engine: eng, Indicators: standard, Rate: 20, Procedures: load, Seed: 1, From: monday, Weeks: 6}, files)
+//	town, err := city.New(ctx, city.Config{Engine: eng, Indicators: standard, Rate: 20, Procedures: load, Seed: 1, From: monday, Weeks: 6}, files)
 //	tally, err := town.Live(ctx)
 //	verdict := city.Judge(standard.Cases(), town.Labels(), found)
 package city

@@ -20,11 +20,11 @@ type Label struct {
 	Units []string  `json:"units,omitempty"`
 	From  time.Time `json:"from"`
 	To    time.Time `json:"to"`
-	// Honest: nothing was done that the indicator should find.
-	Honest bool `json:"honest,omitempty"`
-	// Doubt says why nobody can tell whether it was a deed. Such a label counts
+	// Control: nothing was done that the indicator should find.
+	Control bool `json:"honest,omitempty"`
+	// Ambiguous says why nobody can tell whether it was a deed. Such a label counts
 	// neither for a detector nor against it.
-	Doubt string `json:"doubt,omitempty"`
+	Ambiguous string `json:"doubt,omitempty"`
 }
 
 // Labels are what was done until now, in the order of doing.
@@ -38,7 +38,7 @@ func (x *life) did(indicator string, since time.Time, units ...string) {
 // mayHave notes that something may or may not have been the deed of an
 // indicator, and why.
 func (x *life) mayHave(indicator string, since time.Time, doubt string) {
-	x.label(Label{Indicator: indicator, From: since, Doubt: doubt})
+	x.label(Label{Indicator: indicator, From: since, Ambiguous: doubt})
 }
 
 func (x *life) label(l Label) {
@@ -47,8 +47,8 @@ func (x *life) label(l Label) {
 		return // nobody looks for it
 	}
 	l.District, l.Case, l.To = x.district.name, x.id, c.now
-	if g := c.Indicators.Indicator(l.Indicator).Severity; !l.Honest && (g == indicator.Serious || g == indicator.Warning) {
-		x.faulted, x.suspect = x.faulted || l.Doubt == "", x.suspect || l.Doubt != ""
+	if g := c.Indicators.Indicator(l.Indicator).Severity; !l.Control && (g == indicator.Serious || g == indicator.Warning) {
+		x.faulted, x.suspect = x.faulted || l.Ambiguous == "", x.suspect || l.Ambiguous != ""
 	}
 	for i := len(c.labels) - 1; i >= 0; i-- {
 		o := &c.labels[i]
@@ -87,7 +87,7 @@ func (x *life) shelved() (l Label) {
 		case kept >= share+around && part >= least+around:
 			return Label{Indicator: "late-pass", From: x.had, Units: []string{x.seen.Holder.Unit}}
 		case kept >= share-around && part >= least-around:
-			l = Label{Indicator: "late-pass", From: x.had, Doubt: "close to the limit"}
+			l = Label{Indicator: "late-pass", From: x.had, Ambiguous: "close to the limit"}
 		}
 	}
 	return l

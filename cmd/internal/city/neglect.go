@@ -100,8 +100,8 @@ func (x *life) latest(r *rest, until time.Time) (units []string) {
 func (x *life) still(indicator string, since, due, until time.Time, unit string) {
 	first := x.under(x.calendar(since)).lasted(indicator, since, due, until, unit)
 	l := x.under(x.calendar(until)).lasted(indicator, since, due, until, unit)
-	if first.Indicator != l.Indicator || first.Doubt != l.Doubt {
-		l = Label{Indicator: indicator, From: since, Units: []string{unit}, Doubt: "a day in it was declared closed afterwards"}
+	if first.Indicator != l.Indicator || first.Ambiguous != l.Ambiguous {
+		l = Label{Indicator: indicator, From: since, Units: []string{unit}, Ambiguous: "a day in it was declared closed afterwards"}
 	}
 	if l.Indicator != "" {
 		x.label(l)
@@ -118,7 +118,7 @@ func (x *life) lasted(indicator string, since, due, until time.Time, unit string
 	}
 	l = Label{Indicator: indicator, From: since, Units: []string{unit}}
 	if x.open(full, until) <= margin {
-		l.Doubt = "close to the limit"
+		l.Ambiguous = "close to the limit"
 	}
 	return l
 }

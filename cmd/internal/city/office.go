@@ -29,9 +29,9 @@ var habits = []habit{
 	{"void-rate", 4, "van-phong", (*office).voidOld, (*office).correctMistakes},
 }
 
-// Offices are the files of the districts in which habits are played: those that a
+// HabitDistricts are the files of the districts in which habits are played: those that a
 // framework looks for, or only one.
-func Offices(scale *finding.Framework, only string) (files []File) {
+func HabitDistricts(scale *finding.Framework, only string) (files []File) {
 	for i := range habits {
 		id := habits[i].indicator
 		if scale.Indicator(id) == nil || only != "" && only != id {
@@ -58,8 +58,8 @@ func (c *City) office(d *district) {
 	h, honest := &habits[at], c.chance(50)
 	for week := 0; week+h.weeks <= c.Weeks; week += h.weeks {
 		o := &office{place{d, c.books[d.file.Procedures[0].Name]}, c, c.From.AddDate(0, 0, 7*week)}
-		l := Label{District: d.name, Indicator: h.indicator, From: o.from, To: o.from.AddDate(0, 0, 7*h.weeks), Honest: honest || c.Rate == 0}
-		if l.Honest {
+		l := Label{District: d.name, Indicator: h.indicator, From: o.from, To: o.from.AddDate(0, 0, 7*h.weeks), Control: honest || c.Rate == 0}
+		if l.Control {
 			h.twin(o)
 		} else if h.deed(o); h.unit != "" {
 			l.Units = []string{h.unit}

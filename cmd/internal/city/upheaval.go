@@ -35,8 +35,8 @@ const (
 	neighbour = "neighbour"
 )
 
-// Upheavals are the files of the wards in which they are played.
-func Upheavals() (files []File) {
+// DisruptedDistricts are the files of the wards in which they are played.
+func DisruptedDistricts() (files []File) {
 	for i := range upheavals {
 		f := copyOf("phuong-bien-dong", i+1, upheavals[i].name)
 		if f.Habit == neighbour {
@@ -82,7 +82,7 @@ func (c *City) neglect() func(*life) {
 	switch chance := c.between(1, 100); {
 	case chance <= c.Rate:
 		return c.play(card{&k, false})
-	case chance <= c.Rate+max(c.Rate, c.Twins):
+	case chance <= c.Rate+max(c.Rate, c.ControlRate):
 		return c.play(card{&k, true})
 	}
 	return usual

@@ -30,15 +30,15 @@ type Program struct {
 // App is what every verb needs of its surroundings. Verbs read and write only
 // through it, so that a test can run the whole program in memory.
 type App struct {
-	Name   string
-	In     io.Reader
-	Out    io.Writer
-	Err    io.Writer
-	Lang   i18n.Lang
-	JSON   bool   // --json: Out is one JSON document, or JSON lines where said
-	DB     string // --db: a SQLite file, or the address of a PostgreSQL database
-	Papers string // --papers: the folder with documents, "" for the one beside DB
-	Unsafe bool   // --unsafe: a server whose settings are refused will do
+	Name     string
+	In       io.Reader
+	Out      io.Writer
+	Err      io.Writer
+	Lang     i18n.Lang
+	JSON     bool   // --json: Out is one JSON document, or JSON lines where said
+	DB       string // --db: a SQLite file, or the address of a PostgreSQL database
+	PaperDir string // --papers: the folder with documents, "" for the one beside DB
+	Unsafe   bool   // --unsafe: a server whose settings are refused will do
 
 	Getenv func(string) string // the environment
 }
@@ -51,7 +51,7 @@ func (p Program) Run(args []string, in io.Reader, out, errw io.Writer, getenv fu
 	root.SetIn(in)
 	root.SetOut(out)
 	root.SetErr(errw)
-	return a.Report(root.Execute())
+	return a.PrintError(root.Execute())
 }
 
 // root builds the command tree. Words are chosen while it is built, so the
@@ -74,18 +74,18 @@ func (p Program) root(a *App, place string) *cobra.Command {
 	f.String("lang", "", a.Say("ngôn ngữ: vi hoặc en", "language: vi or en"))
 	f.BoolVar(&a.JSON, "json", false, a.Say("in ra JSON", "print JSON"))
 	f.StringVar(&a.DB, "db", place, a.Say("tệp SQLite, hoặc postgres://…; mặc định lấy từ MOTCUA_DB", "SQLite file, or postgres://…; by default from MOTCUA_DB"))
-	f.Lookup("db").DefValue = Shown(place) // which help prints
-	f.StringVar(&a.Papers, "papers", a.Getenv("MOTCUA_PAPERS"), a.Say("thư mục chứa giấy tờ; mặc định là motcua-papers cạnh cơ sở dữ liệu", "folder with the documents; by default motcua-papers beside the database"))
+	f.Lookup("db").DefValue = Redact(place) // which help prints
+	f.StringVar(&a.PaperDir, "papers", a.Getenv("MOTCUA_PAPERS"), a.Say("thư mục chứa giấy tờ; mặc định là motcua-papers cạnh cơ sở dữ liệu", "folder with the documents; by default motcua-papers beside the database"))
 	f.BoolVar(&a.Unsafe, "unsafe", false, a.Say("chấp nhận máy chủ PostgreSQL có cấu hình không an toàn", "accept a PostgreSQL server with unsafe settings"))
 	root.PersistentPreRunE = func(c *cobra.Command, _ []string) error { return checkLang(c) }
-	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return usage(err) })
+	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return usageError(err) })
 	if p.Root != nil {
 		p.Root(a, root)
 	}
 	for _, verb := range p.Verbs {
 		root.AddCommand(verb(a))
 	}
-	a.speak(root)
+	a.localiseHelp(root)
 	return root
 }
 
@@ -95,7 +95,7 @@ func checkLang(c *cobra.Command) error {
 	if l == "" || l == string(i18n.VI) || l == string(i18n.EN) {
 		return nil
 	}
-	return Bad("ngôn ngữ "+Quote(l)+" không có; dùng vi hoặc en", "no language "+Quote(l)+"; use vi or en")
+	return BadInput("ngôn ngữ "+Quote(l)+" không có; dùng vi hoặc en", "no language "+Quote(l)+"; use vi or en")
 }
 
 // language decides the language before flags are parsed: --lang, then
@@ -150,16 +150,16 @@ func (a *App) Print(d view.Document) error {
 	return err
 }
 
-// Show prints the document that a view returned, or passes its error on.
-func (a *App) Show(d view.Document, err error) error {
+// PrintResult prints the document that a view returned, or passes its error on.
+func (a *App) PrintResult(d view.Document, err error) error {
 	if err != nil {
 		return err
 	}
 	return a.Print(d)
 }
 
-// Noun is a command that only holds verbs. Without one it prints its help.
-func Noun(name, short string, verbs ...*cobra.Command) *cobra.Command {
+// Group is a command that only holds verbs. Without one it prints its help.
+func Group(name, short string, verbs ...*cobra.Command) *cobra.Command {
 	c := &cobra.Command{Use: name, Short: short, Args: cobra.NoArgs, RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(verbs...)
 	return c

@@ -20,7 +20,7 @@ func (a *App) Backup(ctx context.Context, from *engine.Engine, to string, forAud
 	forAudit = forAudit || is.ForAudit // as the engine has it
 	bar := a.Progress(-1, a.Say("Sao lưu", "Copying"))
 	defer bar.Done()
-	how := engine.BackupOptions{ForAudit: forAudit, Papers: a.PapersOf(to), Progress: func(done, all int64) { bar.Of(int(done), int(all)) }}
+	how := engine.BackupOptions{ForAudit: forAudit, Papers: a.Papers(to), Progress: func(done, all int64) { bar.Update(int(done), int(all)) }}
 	var made engine.BackupResult
 	fill := func(s store.Store) (err error) {
 		made, err = from.Backup(ctx, s, how)
@@ -30,38 +30,38 @@ func (a *App) Backup(ctx context.Context, from *engine.Engine, to string, forAud
 	virtual := from.IsVirtual() && (is.At.IsZero() || is.Virtual)
 	switch {
 	case IsPostgres(to) && forAudit:
-		return made, Bad("bản sao để kiểm tra phải là một tệp", "a copy for an audit must be a file")
+		return made, BadInput("bản sao để kiểm tra phải là một tệp", "a copy for an audit must be a file")
 	case IsPostgres(to):
-		s, err := a.Open(ctx, to, Create, virtual)
+		s, err := a.OpenStore(ctx, to, Create, virtual)
 		if err != nil {
 			return made, err
 		}
 		defer s.Close()
 		if there, err := s.Districts(ctx); err != nil || len(there) > 0 {
-			return made, errors.Join(err, InUse(to))
+			return made, errors.Join(err, NotEmptyError(to))
 		}
 		if err := fill(s); err != nil {
 			return made, err
 		}
 		return made, check(s)
-	case isMistyped(to):
-		return made, openFailure(to, Create, store.ErrInvalid)
+	case isMalformedAddress(to):
+		return made, openError(to, Create, store.ErrInvalid)
 	}
 	err = sqlite.WriteAtomically(ctx, sqlite.Config{Path: to, Virtual: virtual}, forAudit,
 		func(s *sqlite.Store) error { return fill(s) }, func(s *sqlite.Store) error { return check(s) })
 	if errors.Is(err, fs.ErrExist) && forAudit {
-		return made, Bad(Quote(to)+" đã có và không phải bản sao để kiểm tra, không ghi đè; chọn tên khác", Quote(to)+" is there already and is no copy for an audit: it is left alone; choose another name")
+		return made, BadInput(Quote(to)+" đã có và không phải bản sao để kiểm tra, không ghi đè; chọn tên khác", Quote(to)+" is there already and is no copy for an audit: it is left alone; choose another name")
 	}
 	if errors.Is(err, fs.ErrExist) {
-		return made, Bad(Quote(to)+" đã có và không phải bản sao, không ghi đè; chọn tên khác", Quote(to)+" is there already and is no copy: it is left alone; choose another name")
+		return made, BadInput(Quote(to)+" đã có và không phải bản sao, không ghi đè; chọn tên khác", Quote(to)+" is there already and is no copy: it is left alone; choose another name")
 	}
 	var known *engine.Error
 	switch {
 	case err == nil:
 	case !errors.As(err, &known):
-		err = Unwritten(to, err)
+		err = WriteError(to, err)
 	case errors.Is(err, engine.ErrUnavailable) && known.Err != nil: // a copy is no command to be sent again
-		err = Unwritten(to, known.Err)
+		err = WriteError(to, known.Err)
 	}
 	return made, err
 }

@@ -17,42 +17,42 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Access says what opening a database may do to it.
-type Access uint8
+// OpenMode says what opening a database may do to it.
+type OpenMode uint8
 
 // What a verb may need.
 const (
-	Existing Access = iota // it must be there
-	Create                 // it is made if it is missing
-	ReadOnly               // it must be there, and not a byte changes
+	Existing OpenMode = iota // it must be there
+	Create                   // it is made if it is missing
+	ReadOnly                 // it must be there, and not a byte changes
 )
 
-// Open opens a database, be it that of --db or another; its errors are the
+// OpenStore opens a database, be it that of --db or another; its errors are the
 // user's. With virtual, a new one gets a virtual clock.
-func (a *App) Open(ctx context.Context, where string, access Access, virtual bool) (store.Store, error) {
-	if isMistyped(where) {
-		return nil, openFailure(where, access, store.ErrInvalid)
+func (a *App) OpenStore(ctx context.Context, where string, access OpenMode, virtual bool) (store.Store, error) {
+	if isMalformedAddress(where) {
+		return nil, openError(where, access, store.ErrInvalid)
 	}
 	if IsPostgres(where) {
 		return a.openPostgres(ctx, where, access, virtual)
 	}
-	mode := map[Access]sqlite.Mode{Existing: sqlite.Existing, Create: sqlite.Create, ReadOnly: sqlite.ReadOnly}[access]
+	mode := map[OpenMode]sqlite.Mode{Existing: sqlite.Existing, Create: sqlite.Create, ReadOnly: sqlite.ReadOnly}[access]
 	st, err := sqlite.Open(ctx, sqlite.Config{Path: where, Mode: mode, Virtual: virtual})
 	if err != nil {
-		return nil, openFailure(where, access, err)
+		return nil, openError(where, access, err)
 	}
 	return st, nil
 }
 
-func (a *App) openPostgres(ctx context.Context, where string, access Access, virtual bool) (store.Store, error) {
-	mode := map[Access]postgres.Mode{Existing: postgres.Existing, Create: postgres.Create, ReadOnly: postgres.ReadOnly}[access]
+func (a *App) openPostgres(ctx context.Context, where string, access OpenMode, virtual bool) (store.Store, error) {
+	mode := map[OpenMode]postgres.Mode{Existing: postgres.Existing, Create: postgres.Create, ReadOnly: postgres.ReadOnly}[access]
 	st, err := postgres.Open(ctx, postgres.Config{URL: where, Mode: mode, Virtual: virtual, Unsafe: a.Unsafe})
 	var unfit *postgres.SettingsError
 	if errors.As(err, &unfit) {
-		return nil, unfitServer(unfit)
+		return nil, unsafeServerError(unfit)
 	}
 	if err != nil {
-		return nil, openFailure(where, access, err)
+		return nil, openError(where, access, err)
 	}
 	if a.Unsafe {
 		for _, s := range st.Refused() {
@@ -62,16 +62,16 @@ func (a *App) openPostgres(ctx context.Context, where string, access Access, vir
 	return st, nil
 }
 
-// PapersOf are the documents that belong to a database, be it that of --db or another:
+// Papers are the documents that belong to a database, be it that of --db or another:
 // those of --papers, or of a folder beside the file. Beside a server is where the program
 // was started.
-func (a *App) PapersOf(where string) store.Papers { return paperfolder.New(a.paperFolder(where)) }
+func (a *App) Papers(where string) store.Papers { return paperfolder.New(a.paperDir(where)) }
 
-func (a *App) paperFolder(where string) string {
+func (a *App) paperDir(where string) string {
 	const folder = "motcua-papers"
 	switch {
-	case where == a.DB && a.Papers != "":
-		return a.Papers
+	case where == a.DB && a.PaperDir != "":
+		return a.PaperDir
 	case IsPostgres(where):
 		return folder
 	}
@@ -80,25 +80,25 @@ func (a *App) paperFolder(where string) string {
 
 // SharesPapers reports whether another database has the same folder of papers as --db.
 func (a *App) SharesPapers(other string) bool {
-	ours, _ := os.Stat(a.paperFolder(a.DB))
-	theirs, _ := os.Stat(a.paperFolder(other))
+	ours, _ := os.Stat(a.paperDir(a.DB))
+	theirs, _ := os.Stat(a.paperDir(other))
 	return os.SameFile(ours, theirs) // false if one is not there
 }
 
-// OpenEmpty opens an empty database with a virtual clock, for a city to be
+// OpenEmptyStore opens an empty database with a virtual clock, for a city to be
 // played in. One that holds data is left alone.
-func (a *App) OpenEmpty(ctx context.Context, where string) (store.Store, error) {
-	st, err := a.Open(ctx, where, Create, true)
+func (a *App) OpenEmptyStore(ctx context.Context, where string) (store.Store, error) {
+	st, err := a.OpenStore(ctx, where, Create, true)
 	if err != nil {
 		return nil, err
 	}
 	there, err := st.Districts(ctx)
-	name := Quote(Shown(where))
+	name := Quote(Redact(where))
 	switch {
 	case err != nil:
 		err = Failed("không đọc được cơ sở dữ liệu "+name, "cannot read database "+name, err)
 	case len(there) > 0:
-		err = InUse(where)
+		err = NotEmptyError(where)
 	default:
 		return st, nil
 	}
@@ -106,15 +106,15 @@ func (a *App) OpenEmpty(ctx context.Context, where string) (store.Store, error) 
 	return nil, err
 }
 
-// InUse refuses a database that was to be empty.
-func InUse(where string) error {
-	name := Quote(Shown(where))
-	return Bad(name+" đã có dữ liệu, không ghi đè; chọn nơi khác", name+" holds data already and is left alone; choose another place")
+// NotEmptyError refuses a database that was to be empty.
+func NotEmptyError(where string) error {
+	name := Quote(Redact(where))
+	return BadInput(name+" đã có dữ liệu, không ghi đè; chọn nơi khác", name+" holds data already and is left alone; choose another place")
 }
 
-// IsMissing reports whether there is no database at --db yet. What else may be
+// IsStoreMissing reports whether there is no database at --db yet. What else may be
 // wrong with it shows when it is opened.
-func (a *App) IsMissing(ctx context.Context) bool {
+func (a *App) IsStoreMissing(ctx context.Context) bool {
 	if !IsPostgres(a.DB) {
 		_, err := os.Stat(a.DB)
 		return errors.Is(err, fs.ErrNotExist)
@@ -126,58 +126,58 @@ func (a *App) IsMissing(ctx context.Context) bool {
 	return errors.Is(err, store.ErrMissing)
 }
 
-// unfitServer says what is wrong with a server, a line for each setting.
-func unfitServer(e *postgres.SettingsError) error {
+// unsafeServerError says what is wrong with a server, a line for each setting.
+func unsafeServerError(e *postgres.SettingsError) error {
 	text := i18n.Text{VI: "máy chủ PostgreSQL chưa đạt yêu cầu:", EN: "the PostgreSQL server is not fit:"}
 	for _, s := range e.Settings {
 		text = i18n.Textf("%v\n  %v", "%v\n  %v", text, s.Text())
 	}
-	return &Failure{Status: StatusFail, Says: i18n.Textf("%v\n  sửa cấu hình máy chủ; --unsafe bỏ qua, và có thể mất việc đã xác nhận",
+	return &ExitError{Status: StatusFailed, Message: i18n.Textf("%v\n  sửa cấu hình máy chủ; --unsafe bỏ qua, và có thể mất việc đã xác nhận",
 		"%v\n  set the server right; --unsafe goes ahead, and may lose what was acknowledged", text)}
 }
 
-// openFailure says why a database could not be opened.
-func openFailure(where string, access Access, err error) error {
-	name := Quote(Shown(where))
+// openError says why a database could not be opened.
+func openError(where string, access OpenMode, err error) error {
+	name := Quote(Redact(where))
 	switch {
-	case stateOf(err) == "3D000":
-		return Bad("không có cơ sở dữ liệu "+name+" trên máy chủ; tạo bằng createdb", "no database "+name+" on its server; make it with createdb")
+	case sqlState(err) == "3D000":
+		return BadInput("không có cơ sở dữ liệu "+name+" trên máy chủ; tạo bằng createdb", "no database "+name+" on its server; make it with createdb")
 	case errors.Is(err, store.ErrMissing) && access == Create:
-		return Bad(name+" chưa có bảng, và chỉ chủ sở hữu được tạo; chạy motcua migrate với địa chỉ của chủ sở hữu",
+		return BadInput(name+" chưa có bảng, và chỉ chủ sở hữu được tạo; chạy motcua migrate với địa chỉ của chủ sở hữu",
 			name+" holds no tables yet, and only its owner may make them; run motcua migrate with the owner's address")
 	case errors.Is(err, store.ErrMissing):
-		return Bad("không có cơ sở dữ liệu "+name+"; tạo bằng motcua district load, hoặc motcua migrate",
+		return BadInput("không có cơ sở dữ liệu "+name+"; tạo bằng motcua district load, hoặc motcua migrate",
 			"no database "+name+"; make it with motcua district load, or motcua migrate")
 	case errors.Is(err, sqlite.ErrUnfinished):
-		return Bad(name+" nằm trong thư mục chỉ đọc, và tệp -wal bên cạnh còn dữ liệu chưa ghi vào tệp chính; chép cả hai sang thư mục ghi được rồi hỏi ở đó",
+		return BadInput(name+" nằm trong thư mục chỉ đọc, và tệp -wal bên cạnh còn dữ liệu chưa ghi vào tệp chính; chép cả hai sang thư mục ghi được rồi hỏi ở đó",
 			name+" lies in a read-only folder, and the -wal beside it holds data that is not in the file yet; copy both to a folder that can be written to and ask there")
 	case errors.Is(err, sqlite.ErrForAudit):
-		return Bad(name+" là bản sao để kiểm tra, thiếu dữ liệu cá nhân: chỉ xem được", name+" is a copy for an audit, without personal values: it can only be read")
+		return BadInput(name+" là bản sao để kiểm tra, thiếu dữ liệu cá nhân: chỉ xem được", name+" is a copy for an audit, without personal values: it can only be read")
 	case errors.Is(err, store.ErrNotVirtual):
-		return Bad(name+" đã có dữ liệu theo giờ thật; đồng hồ ảo cần cơ sở dữ liệu mới",
+		return BadInput(name+" đã có dữ liệu theo giờ thật; đồng hồ ảo cần cơ sở dữ liệu mới",
 			name+" holds data in real time already; a virtual clock needs a new database")
 	case errors.Is(err, store.ErrInvalid):
-		return Bad(name+" không phải địa chỉ đúng; ví dụ postgres://motcua@localhost/motcua",
+		return BadInput(name+" không phải địa chỉ đúng; ví dụ postgres://motcua@localhost/motcua",
 			name+" is no valid address; an example: postgres://motcua@localhost/motcua")
 	case errors.Is(err, store.ErrNewer):
-		return Bad(name+" là của một bản motcua mới hơn; hãy dùng bản đó", name+" is of a newer motcua; use that one")
+		return BadInput(name+" là của một bản motcua mới hơn; hãy dùng bản đó", name+" is of a newer motcua; use that one")
 	case errors.Is(err, store.ErrOlder):
-		return Bad(name+" là của một bản motcua cũ hơn; nâng cấp bằng motcua migrate, với PostgreSQL bằng địa chỉ của chủ sở hữu",
+		return BadInput(name+" là của một bản motcua cũ hơn; nâng cấp bằng motcua migrate, với PostgreSQL bằng địa chỉ của chủ sở hữu",
 			name+" is of an older motcua; bring it up to date with motcua migrate, on PostgreSQL with the owner's address")
 	case errors.Is(err, store.ErrEdition):
 		return Failed(name+" do một bản thử nghiệm khác của motcua tạo, bản này không đọc được; tạo cơ sở dữ liệu mới, hoặc dùng lại bản cũ",
-			name+" was made by another trial edition of motcua, which this one cannot read; make a new database, or use the old edition", Discreet(where, err))
+			name+" was made by another trial edition of motcua, which this one cannot read; make a new database, or use the old edition", RedactError(where, err))
 	case errors.Is(err, store.ErrForeign):
-		return Failed(name+" không phải cơ sở dữ liệu của bản motcua này", name+" is no database of this motcua", Discreet(where, err))
-	case stateOf(err) == "42501":
+		return Failed(name+" không phải cơ sở dữ liệu của bản motcua này", name+" is no database of this motcua", RedactError(where, err))
+	case sqlState(err) == "42501":
 		return Failed("vai của "+name+" thiếu quyền; quản trị viên chạy create role motcua_app nologin (một lần), rồi grant motcua_app to vai ấy",
-			"the role of "+name+" lacks a right; an administrator runs create role motcua_app nologin (once), then grant motcua_app to that role", Discreet(where, err))
+			"the role of "+name+" lacks a right; an administrator runs create role motcua_app nologin (once), then grant motcua_app to that role", RedactError(where, err))
 	}
-	return Failed("không mở được cơ sở dữ liệu "+name, "cannot open database "+name, Discreet(where, err))
+	return Failed("không mở được cơ sở dữ liệu "+name, "cannot open database "+name, RedactError(where, err))
 }
 
-// stateOf is the SQLSTATE of an error, "" if the server did not say one.
-func stateOf(err error) string {
+// sqlState is the SQLSTATE of an error, "" if the server did not say one.
+func sqlState(err error) string {
 	var said interface{ SQLState() string }
 	if errors.As(err, &said) {
 		return said.SQLState()
@@ -185,8 +185,8 @@ func stateOf(err error) string {
 	return ""
 }
 
-// hidden stands where a password stood.
-const hidden = "xxxxx"
+// redacted stands where a password stood.
+const redacted = "xxxxx"
 
 // IsPostgres reports whether a --db is an address and no file.
 func IsPostgres(where string) bool {
@@ -194,17 +194,17 @@ func IsPostgres(where string) bool {
 	return found && (strings.EqualFold(scheme, "postgres") || strings.EqualFold(scheme, "postgresql"))
 }
 
-// isMistyped reports whether a --db was meant as an address and is none: not
+// isMalformedAddress reports whether a --db was meant as an address and is none: not
 // to be taken for a file, and not to be repeated.
-func isMistyped(where string) bool {
+func isMalformedAddress(where string) bool {
 	lower := strings.ToLower(where)
 	return !IsPostgres(where) && (strings.Contains(lower, "://") || strings.Contains(lower, "password=") ||
 		strings.HasPrefix(lower, "postgres:") || strings.HasPrefix(lower, "postgresql:"))
 }
 
-// Shown is a --db as it may be printed: without its password.
-func Shown(where string) string {
-	if isMistyped(where) {
+// Redact is a --db as it may be printed: without its password.
+func Redact(where string) string {
+	if isMalformedAddress(where) {
 		return "…"
 	}
 	if !IsPostgres(where) {
@@ -217,35 +217,35 @@ func Shown(where string) string {
 	q := u.Query()
 	for name := range q {
 		if strings.Contains(strings.ToLower(name), "password") {
-			q.Set(name, hidden)
+			q.Set(name, redacted)
 			u.RawQuery = q.Encode()
 		}
 	}
 	return u.Redacted()
 }
 
-// Discreet is an error as it may be printed: without the password of a --db,
+// RedactError is an error as it may be printed: without the password of a --db,
 // whoever repeats it.
-func Discreet(where string, err error) error {
+func RedactError(where string, err error) error {
 	u, parsed := url.Parse(where)
 	if parsed != nil || !IsPostgres(where) {
 		return err
 	}
-	text := strings.ReplaceAll(err.Error(), where, Shown(where))
+	text := strings.ReplaceAll(err.Error(), where, Redact(where))
 	password, _ := u.User.Password()
 	for _, secret := range []string{password, u.Query().Get("password"), u.Query().Get("sslpassword"), os.Getenv("PGPASSWORD")} {
 		if secret != "" {
-			text = strings.ReplaceAll(text, secret, hidden)
+			text = strings.ReplaceAll(text, secret, redacted)
 		}
 	}
-	return &discreet{text, err}
+	return &redactedError{text, err}
 }
 
-// discreet is an error in other words.
-type discreet struct {
+// redactedError is an error in other words.
+type redactedError struct {
 	text string
 	err  error
 }
 
-func (d *discreet) Error() string { return d.text }
-func (d *discreet) Unwrap() error { return d.err }
+func (d *redactedError) Error() string { return d.text }
+func (d *redactedError) Unwrap() error { return d.err }

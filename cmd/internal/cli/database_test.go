@@ -23,11 +23,11 @@ func TestShownHasNoPassword(t *testing.T) {
 		"mysql://an:secret@h/d":                  "…",
 		"host=h dbname=d password=secret user=a": "…",
 	} {
-		if got := Shown(where); got != want {
+		if got := Redact(where); got != want {
 			t.Errorf("%s is shown as %s, want %s", where, got, want)
 		}
 	}
-	err := Discreet("postgres://an:secret@h/d", errors.New("cannot reach postgres://an:secret@h/d as an/secret"))
+	err := RedactError("postgres://an:secret@h/d", errors.New("cannot reach postgres://an:secret@h/d as an/secret"))
 	if strings.Contains(err.Error(), "secret") {
 		t.Error(err)
 	}

@@ -12,12 +12,12 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// speak has a command, and all below it, help in the reader's language. Cobra's own
+// localiseHelp has a command, and all below it, help in the reader's language. Cobra's own
 // templates speak English.
-func (a *App) speak(root *cobra.Command) {
+func (a *App) localiseHelp(root *cobra.Command) {
 	root.PersistentFlags().BoolP("help", "h", false, a.Say("cách dùng", "how it is used"))
 	root.SetUsageFunc(func(c *cobra.Command) error {
-		_, err := fmt.Fprint(c.OutOrStderr(), a.usageOf(c))
+		_, err := fmt.Fprint(c.OutOrStderr(), a.usage(c))
 		return err
 	})
 	root.SetHelpFunc(func(c *cobra.Command, _ []string) {
@@ -25,7 +25,7 @@ func (a *App) speak(root *cobra.Command) {
 		if about == "" {
 			about = c.Short
 		}
-		fmt.Fprint(c.OutOrStdout(), strings.TrimRight(about, "\n"), "\n\n", a.usageOf(c))
+		fmt.Fprint(c.OutOrStdout(), strings.TrimRight(about, "\n"), "\n\n", a.usage(c))
 	})
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
@@ -44,8 +44,8 @@ func (a *App) speak(root *cobra.Command) {
 	}
 }
 
-// usageOf says how a command is called.
-func (a *App) usageOf(c *cobra.Command) string {
+// usage says how a command is called.
+func (a *App) usage(c *cobra.Command) string {
 	p := view.Printer{Lang: a.Lang}
 	p.Line("%s", p.Say("Cách gọi:", "Usage:"))
 	if c.Runnable() {
@@ -73,11 +73,11 @@ func (a *App) usageOf(c *cobra.Command) string {
 	}
 	if c.HasAvailableLocalFlags() {
 		p.Line("\n%s", p.Say("Tùy chọn:", "Flags:"))
-		flags(&p, c.LocalFlags())
+		printFlags(&p, c.LocalFlags())
 	}
 	if c.HasAvailableInheritedFlags() {
 		p.Line("\n%s", p.Say("Tùy chọn chung:", "Global Flags:"))
-		flags(&p, c.InheritedFlags())
+		printFlags(&p, c.InheritedFlags())
 	}
 	if c.HasAvailableSubCommands() {
 		p.Line("\n%s", p.Say(`Gõ "`+c.CommandPath()+` [lệnh] --help" để xem cách dùng một lệnh.`, `Use "`+c.CommandPath()+` [command] --help" for more information about a command.`))
@@ -85,8 +85,8 @@ func (a *App) usageOf(c *cobra.Command) string {
 	return p.String()
 }
 
-// flags lists options with what they take.
-func flags(p *view.Printer, set *pflag.FlagSet) {
+// printFlags lists options with what they take.
+func printFlags(p *view.Printer, set *pflag.FlagSet) {
 	var rows [][]string
 	set.VisitAll(func(f *pflag.Flag) {
 		if f.Hidden {
@@ -113,8 +113,8 @@ func flags(p *view.Printer, set *pflag.FlagSet) {
 	p.Table("  ", 2, rows...)
 }
 
-// complaints are those of cobra and pflag, which know English only.
-var complaints = []struct {
+// cobraErrors are those of cobra and pflag, which know English only.
+var cobraErrors = []struct {
 	en *regexp.Regexp
 	vi string
 }{
@@ -135,14 +135,14 @@ var complaints = []struct {
 	{regexp.MustCompile(`^at least one of the flags in the group \[(.*)\] is required`), "cần ít nhất một trong các tùy chọn $1"},
 }
 
-// inGo is what Go's own packages add to a complaint, which tells a user nothing.
-var inGo = regexp.MustCompile(`(?s): (strconv|time)[.:].*`)
+// goDetail is what Go's own packages add to a complaint, which tells a user nothing.
+var goDetail = regexp.MustCompile(`(?s): (strconv|time)[.:].*`)
 
-// complaint says in both languages what is wrong with the command line.
-func complaint(err error) i18n.Text {
+// translateUsageError says in both languages what is wrong with the command line.
+func translateUsageError(err error) i18n.Text {
 	vi := err.Error()
-	for _, c := range complaints {
+	for _, c := range cobraErrors {
 		vi = c.en.ReplaceAllString(vi, c.vi)
 	}
-	return i18n.Text{VI: vi + "; xem --help", EN: inGo.ReplaceAllString(err.Error(), "") + "; see --help"}
+	return i18n.Text{VI: vi + "; xem --help", EN: goDetail.ReplaceAllString(err.Error(), "") + "; see --help"}
 }

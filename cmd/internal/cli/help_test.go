@@ -36,17 +36,17 @@ func TestComplaintsAreTranslated(t *testing.T) {
 		root := Program{Name: "program", Verbs: []func(*App) *cobra.Command{verb}}.root(a, "")
 		root.SetArgs(strings.Fields(line))
 		err := root.Execute()
-		var f *Failure
+		var f *ExitError
 		if err == nil {
 			t.Errorf("%q is accepted", line)
 			continue
 		}
 		if !errors.As(err, &f) {
-			f = usage(err).(*Failure)
+			f = usageError(err).(*ExitError)
 		}
 		for _, word := range []string{"flag", "arg", "unknown", "required", "group", "command"} {
-			if strings.Contains(f.Says.VI, word) {
-				t.Errorf("%q: %s", line, f.Says.VI)
+			if strings.Contains(f.Message.VI, word) {
+				t.Errorf("%q: %s", line, f.Message.VI)
 			}
 		}
 	}

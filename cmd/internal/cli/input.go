@@ -9,21 +9,21 @@ import (
 	"syscall"
 )
 
-// Input opens a file, or standard input for "-". It also returns the size in bytes, -1 if
+// OpenInput opens a file, or standard input for "-". It also returns the size in bytes, -1 if
 // that is unknown. The caller closes it.
-func (a *App) Input(file string) (io.ReadCloser, int64, error) {
+func (a *App) OpenInput(file string) (io.ReadCloser, int64, error) {
 	if file == "-" {
 		return io.NopCloser(a.In), -1, nil
 	}
 	f, err := os.Open(file)
 	if err != nil {
-		return nil, 0, NoFile(file, err)
+		return nil, 0, ReadError(file, err)
 	}
 	info, err := f.Stat()
 	switch {
 	case err == nil && info.IsDir():
 		_ = f.Close() // nothing was read of it
-		return nil, 0, NoFile(file, syscall.EISDIR)
+		return nil, 0, ReadError(file, syscall.EISDIR)
 	case err == nil && info.Mode().IsRegular():
 		return f, info.Size(), nil
 	}
@@ -36,7 +36,7 @@ const maxLine = 16 << 20
 // AnswerLines writes a line of JSON for each line of a file, in order and as they come. A
 // line that answer refuses gets {"error": …} and stops nothing.
 func (a *App) AnswerLines(file string, answer func(line []byte) (any, error)) error {
-	in, _, err := a.Input(file)
+	in, _, err := a.OpenInput(file)
 	if err != nil {
 		return err
 	}
@@ -47,7 +47,7 @@ func (a *App) AnswerLines(file string, answer func(line []byte) (any, error)) er
 	var line []byte
 	for err != io.EOF {
 		if line, err = readLine(r, line[:0]); err != nil && err != io.EOF {
-			return errors.Join(w.Flush(), NoFile(file, err))
+			return errors.Join(w.Flush(), ReadError(file, err))
 		}
 		if len(line) == 0 {
 			break
@@ -69,7 +69,7 @@ func (a *App) answerLine(line []byte, answer func([]byte) (any, error)) any {
 	}
 	doc, err := answer(line)
 	if err != nil {
-		_, text := a.Status(err)
+		_, text := a.describe(err)
 		return map[string]string{"error": text}
 	}
 	return doc

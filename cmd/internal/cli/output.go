@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Unwritten is an error of writing a file, which is the machine's; nil for none.
-func Unwritten(name string, err error) error {
+// WriteError is an error of writing a file, which is the machine's; nil for none.
+func WriteError(name string, err error) error {
 	if err == nil {
 		return nil
 	}
@@ -50,7 +50,7 @@ func NewOutput(name string) (*Output, error) {
 		if errors.As(err, &path) {
 			err = path.Err // which does not name the place beside
 		}
-		return nil, &Failure{Status: StatusBad, Says: because(i18n.Textf("không ghi được tệp %q", "cannot write file %q", name), err), Cause: err}
+		return nil, &ExitError{Status: StatusBadInput, Message: withCause(i18n.Textf("không ghi được tệp %q", "cannot write file %q", name), err), Cause: err}
 	}
 	o.Writer = o.file
 	if strings.HasSuffix(name, ".gz") {

@@ -29,8 +29,8 @@ func (a *App) Progress(size int64, what string, extra ...progressbar.Option) Pro
 	return Progress{progressbar.NewOptions64(size, options...)}
 }
 
-// Bytes makes a bar over bytes.
-func (a *App) Bytes(size int64, what string) Progress {
+// ByteProgress makes a bar over bytes.
+func (a *App) ByteProgress(size int64, what string) Progress {
 	return a.Progress(size, what, progressbar.OptionShowBytes(true))
 }
 
@@ -49,8 +49,8 @@ func (p Progress) Set(n int) {
 	}
 }
 
-// Of shows that so many steps of so many are done.
-func (p Progress) Of(n, of int) {
+// Update shows that so many steps of so many are done.
+func (p Progress) Update(n, of int) {
 	if p.bar != nil {
 		p.bar.ChangeMax(of)
 		p.Set(n)

@@ -13,14 +13,14 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// because adds to a sentence why the machine could not. Drivers and operating systems
+// withCause adds to a sentence why the machine could not. Drivers and operating systems
 // speak English: what they say stands below, for whoever looks after the machine, unless
 // the reason tells as much.
-func because(says i18n.Text, cause error) i18n.Text {
+func withCause(says i18n.Text, cause error) i18n.Text {
 	if cause == nil {
 		return says
 	}
-	why, whole := reason(cause)
+	why, whole := explainCause(cause)
 	if !why.IsZero() {
 		says = i18n.Textf("%v: %v", "%v: %v", says, why)
 	}
@@ -30,9 +30,9 @@ func because(says i18n.Text, cause error) i18n.Text {
 	return i18n.Textf("%v\n  chi tiết kỹ thuật: %s", "%v\n  technical detail: %s", says, cause.Error())
 }
 
-// reason is an error of the machine in the reader's language, as far as it is known;
+// explainCause is an error of the machine in the reader's language, as far as it is known;
 // whole, if nothing is lost by it.
-func reason(err error) (why i18n.Text, whole bool) {
+func explainCause(err error) (why i18n.Text, whole bool) {
 	var said interface{ Text() i18n.Text }
 	if errors.As(err, &said) {
 		return said.Text(), true
@@ -44,7 +44,7 @@ func reason(err error) (why i18n.Text, whole bool) {
 	}
 	var unknown *net.DNSError
 	var unreached *net.OpError
-	state := stateOf(err)
+	state := sqlState(err)
 	for _, r := range []struct {
 		is     bool
 		vi, en string

@@ -22,26 +22,26 @@ type Setting struct {
 	Source      i18n.Text
 }
 
-// secret marks a flag whose value is never printed.
-const secret = "secret"
+// secretAnnotation marks a flag whose value is never printed.
+const secretAnnotation = "secret"
 
-// Secret marks flags whose values are printed nowhere.
-func Secret(flags *pflag.FlagSet, names ...string) {
+// MarkSecret marks flags whose values are printed nowhere.
+func MarkSecret(flags *pflag.FlagSet, names ...string) {
 	for _, name := range names {
-		_ = flags.SetAnnotation(name, secret, []string{"true"}) // the name is that of a flag made before
+		_ = flags.SetAnnotation(name, secretAnnotation, []string{"true"}) // the name is that of a flag made before
 	}
 }
 
-// EnvironmentOf is the variable that gives a flag its value: MOTCUA_PUBLIC_URL for
+// envName is the variable that gives a flag its value: MOTCUA_PUBLIC_URL for
 // --public-url.
-func (a *App) EnvironmentOf(flag string) string {
+func (a *App) envName(flag string) string {
 	return strings.ToUpper(a.Name + "_" + strings.ReplaceAll(flag, "-", "_"))
 }
 
-// Configure gives the flags of a verb that were not typed their values of the
+// LoadSettings gives the flags of a verb that were not typed their values of the
 // environment, else those of a YAML file with the same names; file may be "". It returns
 // what holds, by name. Whatever is wrong is told at once, with what check finds then.
-func (a *App) Configure(c *cobra.Command, file string, check func() []i18n.Text) ([]Setting, error) {
+func (a *App) LoadSettings(c *cobra.Command, file string, check func() []i18n.Text) ([]Setting, error) {
 	inFile, err := readSettings(file)
 	if err != nil {
 		return nil, err
@@ -52,7 +52,7 @@ func (a *App) Configure(c *cobra.Command, file string, check func() []i18n.Text)
 		if f.Name == "help" || f.Name == "config" {
 			return
 		}
-		variable := a.EnvironmentOf(f.Name)
+		variable := a.envName(f.Name)
 		value, source := "", i18n.Text{VI: "mặc định", EN: "default"}
 		there, found := inFile[f.Name]
 		delete(inFile, f.Name)
@@ -69,7 +69,7 @@ func (a *App) Configure(c *cobra.Command, file string, check func() []i18n.Text)
 				faults = append(faults, i18n.Text{VI: source.VI + ": " + f.Name + " không nhận giá trị này", EN: source.EN + ": " + f.Name + " does not take this value"})
 			}
 		}
-		all = append(all, Setting{Name: f.Name, Value: shownValue(f), Source: source})
+		all = append(all, Setting{Name: f.Name, Value: printableValue(f), Source: source})
 	})
 	for _, name := range slices.Sorted(maps.Keys(inFile)) {
 		faults = append(faults, unknownSetting(file, name, all))
@@ -96,7 +96,7 @@ func faulty(all []i18n.Text) error {
 	for i, t := range all {
 		vi[i], en[i] = t.VI, t.EN
 	}
-	return Bad(strings.Join(vi, "\n  "), strings.Join(en, "\n  "))
+	return BadInput(strings.Join(vi, "\n  "), strings.Join(en, "\n  "))
 }
 
 func readSettings(file string) (map[string]string, error) {
@@ -106,7 +106,7 @@ func readSettings(file string) (map[string]string, error) {
 	}
 	b, err := os.ReadFile(file)
 	if err != nil {
-		return nil, NoFile(file, err)
+		return nil, ReadError(file, err)
 	}
 	if err := yaml.Unmarshal(b, &in); err != nil {
 		why := ""
@@ -114,19 +114,19 @@ func readSettings(file string) (map[string]string, error) {
 		if errors.As(err, &syntax) && syntax.GetToken() != nil {
 			why = fmt.Sprintf(":%d", syntax.GetToken().Position.Line)
 		}
-		return nil, Bad("tệp "+file+why+" không phải danh sách thiết lập; viết như listen: 127.0.0.1:8080", "file "+file+why+" is no list of settings; write as in listen: 127.0.0.1:8080")
+		return nil, BadInput("tệp "+file+why+" không phải danh sách thiết lập; viết như listen: 127.0.0.1:8080", "file "+file+why+" is no list of settings; write as in listen: 127.0.0.1:8080")
 	}
 	return in, nil
 }
 
-func shownValue(f *pflag.Flag) string {
+func printableValue(f *pflag.Flag) string {
 	switch value := f.Value.String(); {
 	case value == "" || value == "[]":
 		return ""
-	case f.Annotations[secret] != nil:
-		return hidden
+	case f.Annotations[secretAnnotation] != nil:
+		return redacted
 	case f.Name == "db":
-		return Shown(value)
+		return Redact(value)
 	default:
 		return value
 	}

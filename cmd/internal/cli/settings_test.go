@@ -22,7 +22,7 @@ func configured(t *testing.T, file string, env map[string]string, args ...string
 	a := &App{Name: "motcua", Lang: i18n.EN, Getenv: func(name string) string { return env[name] }}
 	var told strings.Builder
 	c := &cobra.Command{SilenceErrors: true, SilenceUsage: true, RunE: func(c *cobra.Command, _ []string) error {
-		all, err := a.Configure(c, name, func() []i18n.Text { return []i18n.Text{{EN: "no door"}}[:len(env["NO_DOOR"])] })
+		all, err := a.LoadSettings(c, name, func() []i18n.Text { return []i18n.Text{{EN: "no door"}}[:len(env["NO_DOOR"])] })
 		a.PrintSettings(&told, all)
 		return err
 	}}
@@ -31,7 +31,7 @@ func configured(t *testing.T, file string, env map[string]string, args ...string
 	c.Flags().String("db", "motcua.db", "")
 	c.Flags().String("oidc-secret", "", "")
 	c.Flags().Bool("demo", false, "")
-	Secret(c.Flags(), "oidc-secret")
+	MarkSecret(c.Flags(), "oidc-secret")
 	c.SetArgs(args)
 	c.SetOut(io.Discard)
 	err := c.Execute()

@@ -16,56 +16,58 @@ import (
 
 // Exit statuses of a program.
 const (
-	StatusWrong = 1 // found something wrong; a command refused or overtaken
-	StatusBad   = 2 // usage or bad input
-	StatusFail  = 3 // the store or the machine failed
+	StatusRejected = 1 // found something wrong; a command refused or overtaken
+	StatusBadInput = 2 // usage or bad input
+	StatusFailed   = 3 // the store or the machine failed
 )
 
-// Failure is an error that knows its exit status and its words.
-type Failure struct {
-	Status int
-	Says   i18n.Text
-	Cause  error
+// ExitError is an error that knows its exit status and its words.
+type ExitError struct {
+	Status  int
+	Message i18n.Text
+	Cause   error
 }
 
-func (f *Failure) Error() string { return f.Says.EN }
-func (f *Failure) Unwrap() error { return f.Cause }
+func (f *ExitError) Error() string { return f.Message.EN }
+func (f *ExitError) Unwrap() error { return f.Cause }
 
 // Text says it in both languages, without the cause.
-func (f *Failure) Text() i18n.Text { return f.Says }
+func (f *ExitError) Text() i18n.Text { return f.Message }
 
-// Bad refuses the input: exit 2.
-func Bad(vi, en string) error { return &Failure{Status: StatusBad, Says: i18n.Text{VI: vi, EN: en}} }
+// BadInput refuses the input: exit 2.
+func BadInput(vi, en string) error {
+	return &ExitError{Status: StatusBadInput, Message: i18n.Text{VI: vi, EN: en}}
+}
 
 // Wrong says that something was found wrong: exit 1. Without words nothing
 // more is printed, the verb has said it all.
 func Wrong(vi, en string) error {
-	return &Failure{Status: StatusWrong, Says: i18n.Text{VI: vi, EN: en}}
+	return &ExitError{Status: StatusRejected, Message: i18n.Text{VI: vi, EN: en}}
 }
 
 // Failed says that the store or the machine failed, and why: exit 3.
 func Failed(vi, en string, cause error) error {
-	return &Failure{Status: StatusFail, Says: because(i18n.Text{VI: vi, EN: en}, cause), Cause: cause}
+	return &ExitError{Status: StatusFailed, Message: withCause(i18n.Text{VI: vi, EN: en}, cause), Cause: cause}
 }
 
-// Stopped is the error of a verb that somebody interrupted.
-func Stopped(cause error) error {
-	return &Failure{Status: StatusFail, Says: i18n.Text{VI: "đã dừng giữa chừng", EN: "stopped half-way"}, Cause: cause}
+// Interrupted is the error of a verb that somebody interrupted.
+func Interrupted(cause error) error {
+	return &ExitError{Status: StatusFailed, Message: i18n.Text{VI: "đã dừng giữa chừng", EN: "stopped half-way"}, Cause: cause}
 }
 
-// NoFile refuses a file that cannot be read, and says why.
-func NoFile(file string, cause error) error {
-	return &Failure{Status: StatusBad, Says: because(i18n.Textf("không đọc được tệp %q", "cannot read file %q", file), cause), Cause: cause}
+// ReadError refuses a file that cannot be read, and says why.
+func ReadError(file string, cause error) error {
+	return &ExitError{Status: StatusBadInput, Message: withCause(i18n.Textf("không đọc được tệp %q", "cannot read file %q", file), cause), Cause: cause}
 }
 
-// usage wraps an error of the command line.
-func usage(err error) error {
-	return &Failure{Status: StatusBad, Says: complaint(err), Cause: err}
+// usageError wraps an error of the command line.
+func usageError(err error) error {
+	return &ExitError{Status: StatusBadInput, Message: translateUsageError(err), Cause: err}
 }
 
 // Failing gives an error of the engine its exit status.
 func Failing(err error) error {
-	var f *Failure
+	var f *ExitError
 	var t interface{ Text() i18n.Text }
 	if err == nil || errors.As(err, &f) || !errors.As(err, &t) {
 		return err
@@ -74,17 +76,17 @@ func Failing(err error) error {
 	var failed *engine.Error
 	switch {
 	case errors.Is(err, engine.ErrRefused), errors.Is(err, engine.ErrConflict):
-		return &Failure{Status: StatusWrong, Says: instead(text, err), Cause: err}
+		return &ExitError{Status: StatusRejected, Message: instead(text, err), Cause: err}
 	case errors.Is(err, engine.ErrCorrupt), errors.Is(err, engine.ErrUnavailable):
 		if errors.As(err, &failed) {
-			text = because(failed.Message, failed.Err)
+			text = withCause(failed.Message, failed.Err)
 			if !failed.Hint.IsZero() {
 				text = i18n.Textf("%v\n  %v", "%v\n  %v", text, failed.Hint)
 			}
 		}
-		return &Failure{Status: StatusFail, Says: text, Cause: err}
+		return &ExitError{Status: StatusFailed, Message: text, Cause: err}
 	}
-	return &Failure{Status: StatusBad, Says: text, Cause: err}
+	return &ExitError{Status: StatusBadInput, Message: text, Cause: err}
 }
 
 // instead adds to a refusal what would be possible.
@@ -116,43 +118,43 @@ func instead(text i18n.Text, err error) i18n.Text {
 	return text
 }
 
-// Report prints what went wrong and returns the exit status.
-func (a *App) Report(err error) int {
+// PrintError prints what went wrong and returns the exit status.
+func (a *App) PrintError(err error) int {
 	if err == nil {
 		return 0
 	}
-	status, text := a.Status(err)
+	status, text := a.describe(err)
 	if text != "" {
-		fmt.Fprintf(a.Err, "%s: %s\n", a.Name, view.Sanitise(scrubbed(text)))
+		fmt.Fprintf(a.Err, "%s: %s\n", a.Name, view.Sanitise(scrubPasswords(text)))
 	}
 	return status
 }
 
-// Status finds the exit status and the words of an error. An error that no
+// describe finds the exit status and the words of an error. An error that no
 // verb has placed comes from the command line itself.
-func (a *App) Status(err error) (int, string) {
-	var f *Failure
+func (a *App) describe(err error) (int, string) {
+	var f *ExitError
 	if errors.As(err, &f) {
-		return f.Status, f.Says.In(a.Lang)
+		return f.Status, f.Message.In(a.Lang)
 	}
 	var t interface{ Text() i18n.Text }
 	if errors.As(err, &t) {
-		return StatusBad, t.Text().In(a.Lang)
+		return StatusBadInput, t.Text().In(a.Lang)
 	}
-	return StatusBad, usage(err).(*Failure).Says.In(a.Lang)
+	return StatusBadInput, usageError(err).(*ExitError).Message.In(a.Lang)
 }
 
 // Quote shows what somebody typed.
 func Quote(s string) string { return strconv.Quote(s) }
 
 var (
-	inAddress = regexp.MustCompile(`(?i)(postgres(?:ql)?://[^\s"':/@]*:)[^\s"']*@`)
-	inQuery   = regexp.MustCompile(`(?i)(password=)[^\s"'&]+`)
+	passwordInAddress = regexp.MustCompile(`(?i)(postgres(?:ql)?://[^\s"':/@]*:)[^\s"']*@`)
+	passwordInQuery   = regexp.MustCompile(`(?i)(password=)[^\s"'&]+`)
 )
 
-// scrubbed is a text without the passwords of addresses in it: an address may
+// scrubPasswords is a text without the passwords of addresses in it: an address may
 // have been typed where none is asked for.
-func scrubbed(text string) string {
-	text = inAddress.ReplaceAllString(text, "${1}"+hidden+"@")
-	return inQuery.ReplaceAllString(text, "${1}"+hidden)
+func scrubPasswords(text string) string {
+	text = passwordInAddress.ReplaceAllString(text, "${1}"+redacted+"@")
+	return passwordInQuery.ReplaceAllString(text, "${1}"+redacted)
 }

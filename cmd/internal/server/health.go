@@ -17,13 +17,13 @@ type Metrics struct{ set *metrics.Set }
 // NewMetrics counts from zero.
 func NewMetrics() *Metrics { return &Metrics{metrics.NewSet()} }
 
-// Request notes how long a route took to answer with a status.
-func (m *Metrics) Request(route string, status int, took time.Duration) {
+// Observe notes how long a route took to answer with a status.
+func (m *Metrics) Observe(route string, status int, took time.Duration) {
 	m.set.GetOrCreatePrometheusHistogram(fmt.Sprintf(`motcua_http_request_duration_seconds{route=%q,status="%d"}`, route, status)).Update(took.Seconds())
 }
 
-// Ready is what /readyz says.
-type Ready struct {
+// Readiness is what /readyz says.
+type Readiness struct {
 	Ready bool `json:"ready"`
 	// Behind is how many entries background work has still to read where it is
 	// furthest behind.
@@ -33,14 +33,14 @@ type Ready struct {
 	Error  string     `json:"error,omitempty"`
 }
 
-// observed is the handler with routes for those who run the server, which tell nothing of
+// handler is the handler with routes for those who run the server, which tell nothing of
 // any case. Whoever comes by way of a proxy learns only whether it lives. A mux for all
 // of them would send strange paths elsewhere before the handler saw them.
-func (c *Config) observed() http.Handler {
+func (c *Config) handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "ok\n") })
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, r *http.Request) {
-		ready := c.ready(r.Context())
+		ready := c.readiness(r.Context())
 		w.Header().Set("Content-Type", "application/json")
 		w.Header().Set("Cache-Control", "no-store")
 		if !ready.Ready {
@@ -50,7 +50,7 @@ func (c *Config) observed() http.Handler {
 	})
 	mux.HandleFunc("GET /metrics", func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
-		ready := c.ready(r.Context())
+		ready := c.readiness(r.Context())
 		fmt.Fprintf(w, "motcua_ready %d\nmotcua_behind_entries %d\n", map[bool]int{true: 1}[ready.Ready], ready.Behind)
 		if ready.Backup != nil {
 			fmt.Fprintf(w, "motcua_backup_timestamp_seconds %d\n", ready.Backup.Unix())
@@ -68,13 +68,13 @@ func (c *Config) observed() http.Handler {
 	})
 }
 
-// ready asks the store as a request would.
-func (c *Config) ready(ctx context.Context) (r Ready) {
+// readiness asks the store as a request would.
+func (c *Config) readiness(ctx context.Context) (r Readiness) {
 	lags, err := c.Engine.Lags(ctx)
 	for _, l := range lags {
 		r.Behind = max(r.Behind, l.Behind)
 	}
-	if last := c.Backups.last(); !last.IsZero() {
+	if last := c.Backups.lastTime(); !last.IsZero() {
 		r.Backup = &last
 	}
 	if err != nil {

@@ -38,14 +38,14 @@ type Config struct {
 // How long a request may take; whoever sends or gets more than that, as papers and
 // feeds, asks for it with an [http.ResponseController].
 const (
-	headerTime  = 10 * time.Second
-	requestTime = time.Minute
-	idleTime    = 2 * time.Minute
-	headerBytes = 64 << 10
+	headerTimeout  = 10 * time.Second
+	requestTimeout = time.Minute
+	idleTimeout    = 2 * time.Minute
+	maxHeaderBytes = 64 << 10
 )
 
-// lastRequests is how long requests under way may take once the server is to stop.
-const lastRequests = 20 * time.Second
+// shutdownTimeout is how long requests under way may take once the server is to stop.
+const shutdownTimeout = 20 * time.Second
 
 // Run serves until ctx ends, then answers the requests under way, and gives the
 // leases of the engine back. Its error is that of serving.
@@ -54,8 +54,8 @@ func Run(ctx context.Context, c Config) error {
 		c.Metrics = NewMetrics()
 	}
 	s := &http.Server{
-		Handler: c.observed(), ErrorLog: slog.NewLogLogger(c.Log.Handler(), slog.LevelWarn),
-		ReadHeaderTimeout: headerTime, ReadTimeout: requestTime, WriteTimeout: requestTime, IdleTimeout: idleTime, MaxHeaderBytes: headerBytes,
+		Handler: c.handler(), ErrorLog: slog.NewLogLogger(c.Log.Handler(), slog.LevelWarn),
+		ReadHeaderTimeout: headerTimeout, ReadTimeout: requestTimeout, WriteTimeout: requestTimeout, IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeaderBytes,
 	}
 
 	// Background work outlives the last request, whose command may need it.
@@ -75,7 +75,7 @@ func Run(ctx context.Context, c Config) error {
 	select {
 	case err = <-served:
 	case <-ctx.Done():
-		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastRequests)
+		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownTimeout)
 		if err := s.Shutdown(last); err != nil {
 			c.Log.Warn("requests were cut off at the end", "error", err)
 			_ = s.Close() // nothing is left to tell them

@@ -101,7 +101,7 @@ func TestReadyAsksTheStore(t *testing.T) {
 	}
 	for _, want := range []bool{true, false} {
 		code, body := get(t, url+"/readyz")
-		var ready server.Ready
+		var ready server.Readiness
 		if err := json.Unmarshal([]byte(body), &ready); err != nil || ready.Ready != want || (code == 200) != want {
 			t.Errorf("readyz with a store that is open (%t): %d %s", want, code, body)
 		}
@@ -117,7 +117,7 @@ func TestReadyAsksTheStore(t *testing.T) {
 // A copy is made once a night, also by a machine that was off; a broken one is made again.
 func TestACopyEachNight(t *testing.T) {
 	made, broken := 0, false
-	b := server.Backups{Folder: t.TempDir(), Make: func(_ context.Context, file string) error {
+	b := server.Backups{Folder: t.TempDir(), Write: func(_ context.Context, file string) error {
 		if broken {
 			return errors.New("the disk is full")
 		}
@@ -140,12 +140,12 @@ func TestACopyEachNight(t *testing.T) {
 			t.Fatal(err)
 		}
 		broken = step.broken
-		if err := b.Night(t.Context(), at); (err != nil) != step.broken || made != step.want {
+		if err := b.Ensure(t.Context(), at); (err != nil) != step.broken || made != step.want {
 			t.Errorf("%s: %d copies, want %d; %v", step.at, made, step.want, err)
 		}
 	}
 	for day := range 30 {
-		if err := b.Night(t.Context(), time.Date(2027, 1, 1+day, 12, 0, 0, 0, time.Local)); err != nil {
+		if err := b.Ensure(t.Context(), time.Date(2027, 1, 1+day, 12, 0, 0, 0, time.Local)); err != nil {
 			t.Fatal(err)
 		}
 	}
