@@ -47,24 +47,24 @@ const (
 // Access knows people, and what they may do. Safe for concurrent use; several may
 // share a store.
 type Access struct {
-	engine  *engine.Engine
-	notes   store.Notes
-	config  Config
-	guesses guesses
-	hashing chan struct{} // holds an element for each password that is being tried
+	engine    *engine.Engine
+	notes     store.Notes
+	config    Config
+	limiter   limiter
+	hashSlots chan struct{} // holds an element for each password that is being tried
 }
 
 // New returns an Access to what an engine does.
 func New(e *engine.Engine, c Config) (*Access, error) {
 	if c.Session < 0 || c.Idle < 0 {
-		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: say("Session, Idle không được âm", "Session and Idle cannot be negative")}
+		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: text("Session, Idle không được âm", "Session and Idle cannot be negative")}
 	}
 	c.Session, c.Idle = cmp.Or(c.Session, DefaultSession), cmp.Or(c.Idle, DefaultIdle)
-	return &Access{engine: e, notes: e.Notes(), config: c, hashing: make(chan struct{}, max(2, runtime.GOMAXPROCS(0)))}, nil
+	return &Access{engine: e, notes: e.Notes(), config: c, hashSlots: make(chan struct{}, max(2, runtime.GOMAXPROCS(0)))}, nil
 }
 
-// serves reports whether somebody has a post in a district now.
-func (a *Access) serves(ctx context.Context, district, officer string) (bool, error) {
+// hasPost reports whether somebody has a post in a district now.
+func (a *Access) hasPost(ctx context.Context, district, officer string) (bool, error) {
 	org, err := a.engine.Organisation(ctx, district)
 	if errors.Is(err, engine.ErrNotFound) {
 		return false, nil
@@ -72,8 +72,8 @@ func (a *Access) serves(ctx context.Context, district, officer string) (bool, er
 	return err == nil && org.IsServing(officer), err
 }
 
-func unknown() error {
-	return &engine.Error{Kind: ErrUnauthenticated, Message: say("chưa đăng nhập, hoặc phiên hay khóa truy cập đã hết hiệu lực", "not signed in, or the session or token is no longer valid"), Hint: say("đăng nhập lại", "sign in again")}
+func errUnauthenticated() error {
+	return &engine.Error{Kind: ErrUnauthenticated, Message: text("chưa đăng nhập, hoặc phiên hay khóa truy cập đã hết hiệu lực", "not signed in, or the session or token is no longer valid"), Hint: text("đăng nhập lại", "sign in again")}
 }
 
-func say(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }
+func text(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }

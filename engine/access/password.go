@@ -46,21 +46,21 @@ type PasswordInfo struct {
 // PasswordInfo tells an officer of their password; ErrUnauthenticated for who has none.
 func (a *Access) PasswordInfo(ctx context.Context, who Identity) (PasswordInfo, error) {
 	var kept account
-	err := a.read(ctx, accountKind, who.District, who.Officer, &kept)
+	err := a.readNote(ctx, accountKind, who.District, who.Officer, &kept)
 	return kept.PasswordInfo, err
 }
 
 // cost is what OWASP recommends for argon2id, in its form with the least memory: 19 MiB.
 var cost = account{Passes: 2, Memory: 19 * 1024}
 
-// key derives what is kept of a password. Letters are composed first: keyboards differ.
-func (a *Access) key(ctx context.Context, c *account, password string) ([]byte, error) {
+// deriveKey derives what is kept of a password. Letters are composed first: keyboards differ.
+func (a *Access) deriveKey(ctx context.Context, c *account, password string) ([]byte, error) {
 	select {
-	case a.hashing <- struct{}{}: // so that a crowd at the door takes time, not memory
-		defer func() { <-a.hashing }()
+	case a.hashSlots <- struct{}{}: // so that a crowd at the door takes time, not memory
+		defer func() { <-a.hashSlots }()
 		return argon2.IDKey([]byte(norm.NFC.String(password)), c.Salt, c.Passes, c.Memory, 1, 32), nil
 	case <-ctx.Done():
-		return nil, &engine.Error{Kind: engine.ErrUnavailable, Message: say("đang có quá nhiều người đăng nhập", "too many sign in at once"), Hint: say("thử lại", "try again"), Err: ctx.Err()}
+		return nil, &engine.Error{Kind: engine.ErrUnavailable, Message: text("đang có quá nhiều người đăng nhập", "too many sign in at once"), Hint: text("thử lại", "try again"), Err: ctx.Err()}
 	}
 }
 
@@ -77,7 +77,7 @@ type Credentials struct {
 // wrong password and a wrong code get one answer, ErrUnauthenticated, after the same time. Who has
 // the right password, but lacks the second factor that their post asks for, is ErrDenied.
 func (a *Access) SignIn(ctx context.Context, in Credentials) (secret string, who Identity, err error) {
-	who, _, err = a.prove(ctx, in)
+	who, _, err = a.verify(ctx, in)
 	if err != nil {
 		return "", Identity{}, err
 	}
@@ -88,89 +88,89 @@ func (a *Access) SignIn(ctx context.Context, in Credentials) (secret string, who
 // password. Without a second factor, the session ends once their post asks for one.
 func (a *Access) StartPasswordSession(ctx context.Context, who Identity) (secret string, _ Identity, err error) {
 	var kept account
-	if err := a.read(ctx, accountKind, who.District, who.Officer, &kept); err != nil {
+	if err := a.readNote(ctx, accountKind, who.District, who.Officer, &kept); err != nil {
 		return "", Identity{}, err
 	}
-	return a.admit(ctx, who.District, who.Officer, kept.Factor == nil)
+	return a.startSession(ctx, who.District, who.Officer, kept.Factor == nil)
 }
 
-// prove returns who it is and how they proved it, unless too many attempts failed.
-func (a *Access) prove(ctx context.Context, in Credentials) (who Identity, by account, err error) {
+// verify returns who it is and how they proved it, unless too many attempts failed.
+func (a *Access) verify(ctx context.Context, in Credentials) (who Identity, by account, err error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
 		return who, by, err
 	}
-	called, from := in.District+"/"+in.Login, place(in.Address)
-	tries := map[string]limits{from + " " + called: personFrom, from: anyFrom, called: person}
-	if len(in.Login) > 200 || len(in.Password) > longest {
-		return who, by, mistaken()
+	called, from := in.District+"/"+in.Login, addressKey(in.Address)
+	tries := map[string]rate{from + " " + called: perLoginAndAddress, from: perAddress, called: perLogin}
+	if len(in.Login) > 200 || len(in.Password) > maxPasswordBytes {
+		return who, by, errBadCredentials()
 	}
-	if !a.guesses.take(now, tries) {
-		return who, by, guessing()
+	if !a.limiter.take(now, tries) {
+		return who, by, errTooManyAttempts()
 	}
-	who, by, err = a.proven(ctx, in, now)
+	who, by, err = a.checkCredentials(ctx, in, now)
 	if errors.Is(err, ErrUnauthenticated) {
-		return Identity{}, account{}, mistaken()
+		return Identity{}, account{}, errBadCredentials()
 	}
-	a.guesses.giveBack(now, tries)
+	a.limiter.refund(now, tries)
 	return who, by, err
 }
 
-// proven returns who it is, if password and code are theirs.
-func (a *Access) proven(ctx context.Context, in Credentials, now time.Time) (who Identity, kept account, err error) {
+// checkCredentials returns who it is, if password and code are theirs.
+func (a *Access) checkCredentials(ctx context.Context, in Credentials, now time.Time) (who Identity, kept account, err error) {
 	who, err = a.FindByLogin(ctx, in.District, in.Login)
 	if errors.Is(err, ErrUnauthenticated) {
-		who, err = a.find(ctx, in.District, func(id string, p organisation.Person) bool { return p.Login == "" && id == in.Login })
+		who, err = a.findOfficer(ctx, in.District, func(id string, p organisation.Person) bool { return p.Login == "" && id == in.Login })
 	}
 	if err != nil && !errors.Is(err, ErrUnauthenticated) {
 		return who, kept, err
 	}
 	kept = cost
 	if err == nil {
-		if err := a.read(ctx, accountKind, who.District, who.Officer, &kept); err != nil && !errors.Is(err, ErrUnauthenticated) {
+		if err := a.readNote(ctx, accountKind, who.District, who.Officer, &kept); err != nil && !errors.Is(err, ErrUnauthenticated) {
 			return who, kept, err
 		}
 	}
-	key, err := a.key(ctx, &kept, in.Password)
+	key, err := a.deriveKey(ctx, &kept, in.Password)
 	if err != nil || !hmac.Equal(key, kept.Key) {
-		return who, kept, cmp.Or(err, unknown())
+		return who, kept, cmp.Or(err, errUnauthenticated())
 	}
 	if kept.Factor == nil {
 		needs, err := a.needsFactor(ctx, who)
 		if err == nil && needs {
-			err = &engine.Error{Kind: ErrDenied, Message: say("vị trí này cần mã xác thực trên điện thoại, và chưa cài đặt", "this post asks for a code from a telephone, and none was set up"), Hint: say("xin quản trị viên liên kết đặt mật khẩu mới", "ask an administrator for a new link to set a password")}
+			err = &engine.Error{Kind: ErrDenied, Message: text("vị trí này cần mã xác thực trên điện thoại, và chưa cài đặt", "this post asks for a code from a telephone, and none was set up"), Hint: text("xin quản trị viên liên kết đặt mật khẩu mới", "ask an administrator for a new link to set a password")}
 		}
 		return who, kept, err
 	}
-	step := stepOf(kept.Factor, in.Code, now)
+	step := matchStep(kept.Factor, in.Code, now)
 	if step == 0 {
-		return who, kept, unknown()
+		return who, kept, errUnauthenticated()
 	}
-	used := grant{Officer: who.Officer, district: who.District, name: hashed(who.Officer + " " + strconv.FormatInt(step, 10))}
-	if _, err := a.good(ctx, seenKind, who.District, used.name); !errors.Is(err, ErrUnauthenticated) {
-		return who, kept, errors.Join(err, unknown()) // a code is good once
+	used := grant{Officer: who.Officer, district: who.District, name: hash(who.Officer + " " + strconv.FormatInt(step, 10))}
+	if _, err := a.loadGrant(ctx, seenKind, who.District, used.name); !errors.Is(err, ErrUnauthenticated) {
+		return who, kept, errors.Join(err, errUnauthenticated()) // a code is good once
 	}
-	_, err = a.keep(ctx, seenKind, used, 4*factorStep)
+	_, err = a.saveGrant(ctx, seenKind, used, 4*factorStep)
 	return who, kept, err
 }
 
 // needsFactor reports whether a post asks for more than a password: that of heads,
 // auditors and administrators.
 func (a *Access) needsFactor(ctx context.Context, who Identity) (bool, error) {
-	h, err := a.home(ctx, who)
+	h, err := a.loadHome(ctx, who)
 	if err != nil {
 		return false, err
 	}
-	p, err := a.post(ctx, h, who.District)
-	return p.head || p.auditor || p.administrator, err
+	p, err := a.loadPost(ctx, h, who.District)
+	return p.isHead || p.isAuditor || p.isAdministrator, err
 }
 
-func guessing() error {
-	return &engine.Error{Kind: ErrTooManyAttempts, Message: say("đã nhập sai quá nhiều lần", "too many attempts failed"), Hint: say("chờ một phút rồi thử lại", "wait a minute, then try again")}
+func errTooManyAttempts() error {
+	return &engine.Error{Kind: ErrTooManyAttempts, Message: text("đã nhập sai quá nhiều lần", "too many attempts failed"), Hint: text("chờ một phút rồi thử lại", "wait a minute, then try again")}
 }
 
-func mistaken() error {
-	return &engine.Error{Kind: ErrUnauthenticated, Message: say("tên đăng nhập, mật khẩu hoặc mã xác thực không đúng", "login, password or code is wrong")}
+func errBadCredentials() error {
+	return &engine.Error{Kind: ErrUnauthenticated, Message: text("tên đăng nhập, mật khẩu hoặc mã xác thực không đúng", "login, password or code is wrong")}
 }
 
 // invitationLife is for how long a password can be set by an invitation.
@@ -180,14 +180,14 @@ const invitationLife = 3 * 24 * time.Hour
 // Until they do, their old password holds; an invitation given before does not. by is who
 // gives it, nobody for whoever keeps the store.
 func (a *Access) Invite(ctx context.Context, district, officer string, by Identity) (secret string, until time.Time, err error) {
-	secret, g, err := a.give(ctx, invitationKind, grant{district: district, Officer: officer, By: by}, invitationLife)
+	secret, g, err := a.issue(ctx, invitationKind, grant{district: district, Officer: officer, By: by}, invitationLife)
 	if err == nil {
-		err = a.end(ctx, invitationKind, district, func(old *grant) bool { return old.Officer == officer && old.name != g.name })
+		err = a.deleteGrants(ctx, invitationKind, district, func(old *grant) bool { return old.Officer == officer && old.name != g.name })
 	}
 	if err != nil {
 		return "", until, err
 	}
-	return secret, g.Until, nil
+	return secret, g.Expires, nil
 }
 
 // Invitation is what an officer is shown who sets a password.
@@ -203,18 +203,18 @@ type Invitation struct {
 
 // Invitation tells whom an invitation is for; ErrUnauthenticated for nobody.
 func (a *Access) Invitation(ctx context.Context, secret string) (Invitation, error) {
-	g, err := a.recognise(ctx, invitationKind, secret)
+	g, err := a.authenticate(ctx, invitationKind, secret)
 	if err != nil {
 		return Invitation{}, err
 	}
 	who := Identity{District: g.district, Officer: g.Officer}
 	needed, err := a.needsFactor(ctx, who)
-	return Invitation{Identity: who, FactorURL: factorURL(factorOf(secret), who), NeedsFactor: needed, by: g.By}, err
+	return Invitation{Identity: who, FactorURL: factorURL(deriveFactor(secret), who), NeedsFactor: needed, by: g.By}, err
 }
 
-// factorOf is the secret of the second factor that an invitation offers. It is made of
+// deriveFactor is the secret of the second factor that an invitation offers. It is made of
 // the invitation's, so that nothing is kept before somebody accepts.
-func factorOf(secret string) []byte {
+func deriveFactor(secret string) []byte {
 	mac := hmac.New(sha256.New, []byte(secret))
 	mac.Write([]byte("second factor"))
 	return mac.Sum(nil)[:factorLength]
@@ -234,24 +234,24 @@ func (a *Access) SetPassword(ctx context.Context, secret, password, code string)
 	if err != nil {
 		return Identity{}, err
 	}
-	if err := weak(password); err != nil {
+	if err := checkStrength(password); err != nil {
 		return Identity{}, err
 	}
 	var factor []byte
 	if code != "" || in.NeedsFactor {
-		factor = factorOf(secret)
-		if stepOf(factor, code, now) == 0 {
-			return Identity{}, &engine.Error{Kind: engine.ErrInvalid, Message: say("mã xác thực không đúng", "the code is wrong"), Hint: say("quét lại hình bằng ứng dụng xác thực; kiểm tra giờ trên điện thoại", "scan the picture with an authenticator application; look at the telephone's clock")}
+		factor = deriveFactor(secret)
+		if matchStep(factor, code, now) == 0 {
+			return Identity{}, &engine.Error{Kind: engine.ErrInvalid, Message: text("mã xác thực không đúng", "the code is wrong"), Hint: text("quét lại hình bằng ứng dụng xác thực; kiểm tra giờ trên điện thoại", "scan the picture with an authenticator application; look at the telephone's clock")}
 		}
 	}
-	err = a.read(ctx, accountKind, in.District, in.Officer, new(account))
+	err = a.readNote(ctx, accountKind, in.District, in.Officer, new(account))
 	if err == nil {
-		err = a.end(ctx, tokenKind, in.District, func(g *grant) bool { return g.Officer == in.Officer })
+		err = a.deleteGrants(ctx, tokenKind, in.District, func(g *grant) bool { return g.Officer == in.Officer })
 	}
 	if err != nil && !errors.Is(err, ErrUnauthenticated) {
 		return Identity{}, err
 	}
-	return in.Identity, a.setPassword(ctx, in.Identity, password, account{Factor: factor, PasswordInfo: PasswordInfo{now, in.by}})
+	return in.Identity, a.saveAccount(ctx, in.Identity, password, account{Factor: factor, PasswordInfo: PasswordInfo{now, in.by}})
 }
 
 // ChangePassword gives an officer another password, who proves with the present one and the
@@ -260,20 +260,20 @@ func (a *Access) SetPassword(ctx context.Context, secret, password, code string)
 // more. What is wrong with a password or the code is an ErrInvalid, and so is the present
 // password as the new one.
 func (a *Access) ChangePassword(ctx context.Context, who Identity, in Credentials, password string) error {
-	if err := weak(password); err != nil {
+	if err := checkStrength(password); err != nil {
 		return err
 	}
 	if password == in.Password {
-		return &engine.Error{Kind: engine.ErrInvalid, Message: say("mật khẩu mới phải khác mật khẩu hiện tại", "the new password must differ from the present one")}
+		return &engine.Error{Kind: engine.ErrInvalid, Message: text("mật khẩu mới phải khác mật khẩu hiện tại", "the new password must differ from the present one")}
 	}
 	names, err := a.engine.Names(ctx, who.District)
 	if err != nil {
 		return err
 	}
 	in.District, in.Login = who.District, cmp.Or(names.Officers[who.Officer].Login, who.Officer)
-	_, by, err := a.prove(ctx, in)
+	_, by, err := a.verify(ctx, in)
 	if errors.Is(err, ErrUnauthenticated) {
-		return &engine.Error{Kind: engine.ErrInvalid, Message: say("mật khẩu hiện tại hoặc mã xác thực không đúng", "the present password or the code is wrong")}
+		return &engine.Error{Kind: engine.ErrInvalid, Message: text("mật khẩu hiện tại hoặc mã xác thực không đúng", "the present password or the code is wrong")}
 	}
 	if err != nil {
 		return err
@@ -282,43 +282,43 @@ func (a *Access) ChangePassword(ctx context.Context, who Identity, in Credential
 	if err != nil {
 		return err
 	}
-	return a.setPassword(ctx, who, password, account{Factor: by.Factor, PasswordInfo: PasswordInfo{Since: now}})
+	return a.saveAccount(ctx, who, password, account{Factor: by.Factor, PasswordInfo: PasswordInfo{Since: now}})
 }
 
-// setPassword completes and keeps an account, and ends what its officer was let in by.
-func (a *Access) setPassword(ctx context.Context, who Identity, password string, kept account) (err error) {
+// saveAccount completes and keeps an account, and ends what its officer was let in by.
+func (a *Access) saveAccount(ctx context.Context, who Identity, password string, kept account) (err error) {
 	kept.Passes, kept.Memory, kept.Salt = cost.Passes, cost.Memory, make([]byte, 16)
 	rand.Read(kept.Salt) // never fails
-	if kept.Key, err = a.key(ctx, &kept, password); err != nil {
+	if kept.Key, err = a.deriveKey(ctx, &kept, password); err != nil {
 		return err
 	}
 	theirs := func(g *grant) bool { return g.Officer == who.Officer }
-	if err := a.end(ctx, invitationKind, who.District, theirs); err != nil {
+	if err := a.deleteGrants(ctx, invitationKind, who.District, theirs); err != nil {
 		return err
 	}
-	if err := a.write(ctx, accountKind, who.District, who.Officer, kept); err != nil {
+	if err := a.writeNote(ctx, accountKind, who.District, who.Officer, kept); err != nil {
 		return err
 	}
-	return a.end(ctx, sessionKind, who.District, theirs)
+	return a.deleteGrants(ctx, sessionKind, who.District, theirs)
 }
 
 // A password has at least so many characters, and at most so many bytes.
 const (
-	shortest = 12
-	longest  = 1000
+	minPasswordRunes = 12
+	maxPasswordBytes = 1000
 )
 
-// weak says what is wrong with a password: length counts, not what kinds of letters it is
+// checkStrength says what is wrong with a password: length counts, not what kinds of letters it is
 // made of.
-func weak(password string) error {
+func checkStrength(password string) error {
 	different := map[rune]bool{}
 	for _, r := range password {
 		different[r] = true
 	}
-	if utf8.RuneCountInString(password) >= shortest && len(password) <= longest && len(different) > 4 {
+	if utf8.RuneCountInString(password) >= minPasswordRunes && len(password) <= maxPasswordBytes && len(different) > 4 {
 		return nil
 	}
-	return &engine.Error{Kind: engine.ErrInvalid, Message: say("mật khẩu cần ít nhất 12 ký tự, không chỉ lặp lại", "a password has at least 12 characters, and not the same few again and again"), Hint: say("dùng vài từ không liên quan với nhau", "take a few words that have nothing to do with each other")}
+	return &engine.Error{Kind: engine.ErrInvalid, Message: text("mật khẩu cần ít nhất 12 ký tự, không chỉ lặp lại", "a password has at least 12 characters, and not the same few again and again"), Hint: text("dùng vài từ không liên quan với nhau", "take a few words that have nothing to do with each other")}
 }
 
 // A second factor is a code that changes every 30 seconds, made by an application on the
@@ -340,9 +340,9 @@ func codeAt(secret []byte, step int64) string {
 	return fmt.Sprintf("%0*d", factorDigits, n%1_000_000)
 }
 
-// stepOf returns the step whose code this is: that of now, or of a step before or after,
+// matchStep returns the step whose code this is: that of now, or of a step before or after,
 // since clocks differ and people type. 0 when it is none of these.
-func stepOf(secret []byte, code string, now time.Time) int64 {
+func matchStep(secret []byte, code string, now time.Time) int64 {
 	found, present := int64(0), now.Unix()/int64(factorStep/time.Second)
 	for step := present - 1; step <= present+1; step++ {
 		if hmac.Equal([]byte(codeAt(secret, step)), []byte(code)) {
@@ -359,37 +359,37 @@ func factorURL(secret []byte, who Identity) string {
 	return u.String()
 }
 
-// limits is how many failures of a kind are borne: so many at once, then one each pause.
-type limits struct {
-	most  float64
-	pause time.Duration
+// rate is how many failures of a kind are borne: so many at once, then one each pause.
+type rate struct {
+	burst    float64
+	interval time.Duration
 }
 
 // What is guessed at: one person from one place, anybody from one place, one person from
 // everywhere. An office behind one address is not kept out by a few who mistype, nor an
 // officer by a stranger elsewhere, unless many places try at once.
 var (
-	personFrom = limits{5, time.Minute}
-	anyFrom    = limits{50, 10 * time.Second}
-	person     = limits{100, time.Minute}
+	perLoginAndAddress = rate{5, time.Minute}
+	perAddress         = rate{50, 10 * time.Second}
+	perLogin           = rate{100, time.Minute}
 )
 
-// guesses counts failures of this process; several nodes bear as many more. Safe for
+// limiter counts failures of this process; several nodes bear as many more. Safe for
 // concurrent use.
-type guesses struct {
-	mu   sync.Mutex
-	left map[string]allowance
+type limiter struct {
+	mu      sync.Mutex
+	buckets map[string]bucket
 }
 
-type allowance struct {
-	limits
-	left float64
-	at   time.Time
+type bucket struct {
+	rate
+	tokens  float64
+	updated time.Time
 }
 
-// place is an address as guesses are counted by it: of IPv6 the network, for in theirs
+// addressKey is an address as guesses are counted by it: of IPv6 the network, for in theirs
 // everybody has more addresses than anybody can count.
-func place(from string) string {
+func addressKey(from string) string {
 	a, err := netip.ParseAddr(from)
 	if err != nil || !a.Is6() || a.Is4In6() {
 		return from
@@ -398,55 +398,55 @@ func place(from string) string {
 	return network.String()
 }
 
-// remembered is how many are told apart before those that have recovered are forgotten.
-const remembered = 10_000
+// maxBuckets is how many are told apart before those that have recovered are forgotten.
+const maxBuckets = 10_000
 
 // take counts a failure beforehand, so that many at once are no way around it. It reports
 // false, and counts nothing, when there were too many.
-func (g *guesses) take(now time.Time, of map[string]limits) bool {
+func (g *limiter) take(now time.Time, of map[string]rate) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if len(g.left) > remembered {
-		for key, a := range g.left {
-			if a.by(now) >= a.most {
-				delete(g.left, key)
+	if len(g.buckets) > maxBuckets {
+		for key, a := range g.buckets {
+			if a.tokensAt(now) >= a.burst {
+				delete(g.buckets, key)
 			}
 		}
 	}
 	for key, l := range of {
-		a, there := g.left[key]
+		a, there := g.buckets[key]
 		if !there {
-			a = allowance{l, l.most, now}
+			a = bucket{l, l.burst, now}
 		}
-		if a.by(now) < 1 {
+		if a.tokensAt(now) < 1 {
 			return false
 		}
 	}
-	g.change(now, of, -1)
+	g.add(now, of, -1)
 	return true
 }
 
-// giveBack is for what was no failure.
-func (g *guesses) giveBack(now time.Time, of map[string]limits) {
+// refund is for what was no failure.
+func (g *limiter) refund(now time.Time, of map[string]rate) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.change(now, of, 1)
+	g.add(now, of, 1)
 }
 
-func (g *guesses) change(now time.Time, of map[string]limits, by float64) {
-	if g.left == nil {
-		g.left = map[string]allowance{}
+func (g *limiter) add(now time.Time, of map[string]rate, by float64) {
+	if g.buckets == nil {
+		g.buckets = map[string]bucket{}
 	}
 	for key, l := range of {
-		a, there := g.left[key]
+		a, there := g.buckets[key]
 		if !there {
-			a = allowance{l, l.most, now}
+			a = bucket{l, l.burst, now}
 		}
-		g.left[key] = allowance{l, min(l.most, a.by(now)+by), now}
+		g.buckets[key] = bucket{l, min(l.burst, a.tokensAt(now)+by), now}
 	}
 }
 
-// by is what is left at an instant.
-func (a allowance) by(now time.Time) float64 {
-	return min(a.most, a.left+float64(now.Sub(a.at))/float64(a.pause))
+// tokensAt is what is left at an instant.
+func (a bucket) tokensAt(now time.Time) float64 {
+	return min(a.burst, a.tokens+float64(now.Sub(a.updated))/float64(a.interval))
 }

@@ -72,30 +72,30 @@ type Right struct {
 // Rights is the whole answer to who may do what. Where somebody is none of the four
 // they may do nothing but what reaches everywhere.
 var Rights = []Right{
-	{ProcedureShow, say("Xem thủ tục, phiên bản, nơi áp dụng", "See procedures, their versions, and where they run"), Everywhere, Everywhere, Everywhere, Everywhere},
-	{ProcedureLint, say("Kiểm tra tệp thủ tục", "Check the file of a procedure"), Everywhere, Everywhere, Everywhere, Everywhere},
-	{ProcedurePublish, say("Công bố thủ tục cho mọi địa phương", "Publish a procedure for all districts"), Nothing, Nothing, Nothing, AllDistricts},
-	{DistrictList, say("Xem tên các địa phương", "See the names of districts"), Everywhere, Everywhere, Everywhere, Everywhere},
-	{DistrictShow, say("Xem đơn vị, công chức, vai trò, lịch làm việc", "See units, officers, roles and working time"), District, District, District, District},
-	{DistrictHistory, say("Xem các thay đổi về tổ chức", "See what changed in the organisation"), District, District, District, District},
-	{DistrictLoad, say("Nạp tệp địa phương", "Load the file of a district"), Nothing, Nothing, Nothing, District},
-	{DistrictErase, say("Xóa họ tên của một người", "Erase the name of a person"), Nothing, Nothing, Nothing, District},
-	{CaseList, say("Tra cứu, xem danh sách hồ sơ", "List and find cases"), District, District, District, Nothing},
-	{CaseShow, say("Xem quá trình và thời hạn của hồ sơ", "See what a case went through, and its time limits"), District, District, District, Nothing},
-	{CasePersonal, say("Xem dữ liệu cá nhân, lý do và giấy tờ trong hồ sơ", "See personal values, reasons and papers of a case"), Units, Units, District, Nothing},
-	{CaseOpen, say("Tiếp nhận hồ sơ", "Open a case"), AsProcedure, AsProcedure, Nothing, Nothing},
-	{CaseDo, say("Xử lý hồ sơ", "Move a case"), AsProcedure, AsProcedure, Nothing, Nothing},
-	{CaseWatch, say("Ghi danh sách hồ sơ của hệ thống chính thức", "Keep lists of dossiers of official systems"), District, District, Nothing, Nothing},
-	{Feed, say("Theo dõi nhật ký của địa phương", "Follow the log of a district"), District, District, District, Nothing},
-	{Report, say("Xem báo cáo", "See reports"), District, District, District, Nothing},
-	{Audit, say("Kiểm tra lại nhật ký, lấy bản sao để kiểm tra", "Audit the journal, and take a copy along"), Nothing, District, District, Nothing},
-	{WorkList, say("Xem việc đang chờ một người", "See what waits for a person"), Own, Units, District, Nothing},
-	{WorkProducts, say("Xem việc một người đã làm", "See what a person has done"), Own, Units, District, Nothing},
-	{TokenNew, say("Tạo khóa truy cập cho chương trình", "Make a token for a program"), Own, Own, Own, Own},
-	{TokenList, say("Xem khóa truy cập", "List tokens"), Own, Own, Own, District},
-	{TokenRevoke, say("Thu hồi khóa truy cập", "Revoke a token"), Own, Own, Own, District},
-	{PasswordChange, say("Đổi mật khẩu của mình", "Change one's own password"), Own, Own, Own, Own},
-	{PasswordReset, say("Cấp liên kết đặt mật khẩu", "Give out a link to set a password"), Nothing, Nothing, Nothing, District},
+	{ProcedureShow, text("Xem thủ tục, phiên bản, nơi áp dụng", "See procedures, their versions, and where they run"), Everywhere, Everywhere, Everywhere, Everywhere},
+	{ProcedureLint, text("Kiểm tra tệp thủ tục", "Check the file of a procedure"), Everywhere, Everywhere, Everywhere, Everywhere},
+	{ProcedurePublish, text("Công bố thủ tục cho mọi địa phương", "Publish a procedure for all districts"), Nothing, Nothing, Nothing, AllDistricts},
+	{DistrictList, text("Xem tên các địa phương", "See the names of districts"), Everywhere, Everywhere, Everywhere, Everywhere},
+	{DistrictShow, text("Xem đơn vị, công chức, vai trò, lịch làm việc", "See units, officers, roles and working time"), District, District, District, District},
+	{DistrictHistory, text("Xem các thay đổi về tổ chức", "See what changed in the organisation"), District, District, District, District},
+	{DistrictLoad, text("Nạp tệp địa phương", "Load the file of a district"), Nothing, Nothing, Nothing, District},
+	{DistrictErase, text("Xóa họ tên của một người", "Erase the name of a person"), Nothing, Nothing, Nothing, District},
+	{CaseList, text("Tra cứu, xem danh sách hồ sơ", "List and find cases"), District, District, District, Nothing},
+	{CaseShow, text("Xem quá trình và thời hạn của hồ sơ", "See what a case went through, and its time limits"), District, District, District, Nothing},
+	{CasePersonal, text("Xem dữ liệu cá nhân, lý do và giấy tờ trong hồ sơ", "See personal values, reasons and papers of a case"), Units, Units, District, Nothing},
+	{CaseOpen, text("Tiếp nhận hồ sơ", "Open a case"), AsProcedure, AsProcedure, Nothing, Nothing},
+	{CaseDo, text("Xử lý hồ sơ", "Move a case"), AsProcedure, AsProcedure, Nothing, Nothing},
+	{CaseWatch, text("Ghi danh sách hồ sơ của hệ thống chính thức", "Keep lists of dossiers of official systems"), District, District, Nothing, Nothing},
+	{Feed, text("Theo dõi nhật ký của địa phương", "Follow the log of a district"), District, District, District, Nothing},
+	{Report, text("Xem báo cáo", "See reports"), District, District, District, Nothing},
+	{Audit, text("Kiểm tra lại nhật ký, lấy bản sao để kiểm tra", "Audit the journal, and take a copy along"), Nothing, District, District, Nothing},
+	{WorkList, text("Xem việc đang chờ một người", "See what waits for a person"), Own, Units, District, Nothing},
+	{WorkProducts, text("Xem việc một người đã làm", "See what a person has done"), Own, Units, District, Nothing},
+	{TokenNew, text("Tạo khóa truy cập cho chương trình", "Make a token for a program"), Own, Own, Own, Own},
+	{TokenList, text("Xem khóa truy cập", "List tokens"), Own, Own, Own, District},
+	{TokenRevoke, text("Thu hồi khóa truy cập", "Revoke a token"), Own, Own, Own, District},
+	{PasswordChange, text("Đổi mật khẩu của mình", "Change one's own password"), Own, Own, Own, Own},
+	{PasswordReset, text("Cấp liên kết đặt mật khẩu", "Give out a link to set a password"), Nothing, Nothing, Nothing, District},
 }
 
 // Target is what an operation is asked about.
@@ -104,8 +104,8 @@ type Target struct {
 	Officer  string // whose work or token it is; "" whoever asks
 }
 
-// row is the line of an operation; nil for one that there is not.
-func row(op Operation) *Right {
+// findRight is the line of an operation; nil for one that there is not.
+func findRight(op Operation) *Right {
 	i := slices.IndexFunc(Rights, func(r Right) bool { return r.Operation == op })
 	if i < 0 {
 		return nil
@@ -117,14 +117,14 @@ func row(op Operation) *Right {
 // why not. It lets a move through to the engine, which decides it, and whoever may read
 // some cases in full: [Access.Personal] says whether it is this one.
 func (a *Access) Authorise(ctx context.Context, who Identity, op Operation, of Target) error {
-	r := row(op)
+	r := findRight(op)
 	switch {
 	case who.Officer == "":
-		return unknown()
+		return errUnauthenticated()
 	case r == nil:
-		return denied(i18n.Text{VI: string(op), EN: string(op)})
+		return errDenied(i18n.Text{VI: string(op), EN: string(op)})
 	case (op == TokenNew || op == PasswordReset) && who.Channel == engine.WithToken: // it would outlast its own end
-		return &engine.Error{Kind: ErrDenied, Message: say("khóa truy cập không cấp được khóa hay liên kết đặt mật khẩu; hãy đăng nhập", "a token gives out no token and no link to set a password; sign in")}
+		return &engine.Error{Kind: ErrDenied, Message: text("khóa truy cập không cấp được khóa hay liên kết đặt mật khẩu; hãy đăng nhập", "a token gives out no token and no link to set a password; sign in")}
 	case r.Officer == Everywhere:
 		return nil
 	case r.Administrator == AllDistricts:
@@ -138,22 +138,22 @@ func (a *Access) Authorise(ctx context.Context, who Identity, op Operation, of T
 		}
 		districts = all
 	}
-	allowed, err := a.allowed(ctx, who, r, of.Officer, districts)
+	allowed, err := a.filterDistricts(ctx, who, r, of.Officer, districts)
 	if err == nil && len(allowed) < len(districts) {
-		err = denied(r.Title)
+		err = errDenied(r.Title)
 	}
 	return err
 }
 
-// allowed are those of some districts in which somebody has the right of a row.
-func (a *Access) allowed(ctx context.Context, who Identity, r *Right, officer string, districts []string) ([]string, error) {
-	h, err := a.home(ctx, who)
+// filterDistricts are those of some districts in which somebody has the right of a row.
+func (a *Access) filterDistricts(ctx context.Context, who Identity, r *Right, officer string, districts []string) ([]string, error) {
+	h, err := a.loadHome(ctx, who)
 	if err != nil {
 		return nil, err
 	}
 	var all []string
 	for _, district := range districts {
-		p, err := a.post(ctx, h, district)
+		p, err := a.loadPost(ctx, h, district)
 		if err != nil {
 			return nil, err
 		}
@@ -177,15 +177,15 @@ func (a *Access) PersonalChecker(who Identity) func(ctx context.Context, distric
 	return func(ctx context.Context, district, id string) (bool, error) {
 		reach, known := reaches[district]
 		if !known {
-			h, err := a.home(ctx, who)
+			h, err := a.loadHome(ctx, who)
 			if err != nil {
 				return false, err
 			}
-			p, err := a.post(ctx, h, district)
+			p, err := a.loadPost(ctx, h, district)
 			if err != nil {
 				return false, err
 			}
-			reach = p.reach(row(CasePersonal))
+			reach = p.scope(findRight(CasePersonal))
 			reaches[district] = reach
 		}
 		if reach != Units {
@@ -198,8 +198,8 @@ func (a *Access) PersonalChecker(who Identity) func(ctx context.Context, distric
 // AllowedDistricts lists those in which somebody may do an operation.
 func (a *Access) AllowedDistricts(ctx context.Context, who Identity, op Operation) ([]string, error) {
 	all, err := a.engine.Districts(ctx)
-	if r := row(op); err == nil && r != nil && who.Officer != "" {
-		return a.allowed(ctx, who, r, "", all)
+	if r := findRight(op); err == nil && r != nil && who.Officer != "" {
+		return a.filterDistricts(ctx, who, r, "", all)
 	}
 	return nil, err
 }
@@ -211,22 +211,22 @@ type home struct {
 	org  *organisation.View
 }
 
-func (a *Access) home(ctx context.Context, who Identity) (h home, err error) {
+func (a *Access) loadHome(ctx context.Context, who Identity) (h home, err error) {
 	h.who = who
-	h.ward, h.org, err = a.ward(ctx, who.District)
+	h.ward, h.org, err = a.resolveWard(ctx, who.District)
 	return h, err
 }
 
 // post is what somebody is in a district.
 type post struct {
-	who                                   string
-	org                                   *organisation.View // nil when they are of another district
-	officer, head, auditor, administrator bool
+	id                                            string
+	org                                           *organisation.View // nil when they are of another district
+	isOfficer, isHead, isAuditor, isAdministrator bool
 }
 
-func (a *Access) post(ctx context.Context, h home, district string) (post, error) {
+func (a *Access) loadPost(ctx context.Context, h home, district string) (post, error) {
 	who, org := h.who, h.org
-	there, given, err := a.ward(ctx, district)
+	there, given, err := a.resolveWard(ctx, district)
 	if errors.Is(err, engine.ErrNotFound) {
 		return post{}, nil
 	}
@@ -240,11 +240,11 @@ func (a *Access) post(ctx context.Context, h home, district string) (post, error
 				return (of == h.ward || slices.Contains(org.Continues(), of)) && org.HasRole(who.Officer, org.CurrentUnit(unit), role)
 			})
 		}
-		return post{who: who.Officer, auditor: sent(organisation.Auditor), administrator: sent(organisation.Administrator)}, nil
+		return post{id: who.Officer, isAuditor: sent(organisation.Auditor), isAdministrator: sent(organisation.Administrator)}, nil
 	}
-	p := post{who: who.Officer, org: org}
+	p := post{id: who.Officer, org: org}
 	for _, u := range org.Units() {
-		p.head = p.head || u.Head == who.Officer
+		p.isHead = p.isHead || u.Head == who.Officer
 		for _, o := range u.Officers {
 			if o.ID != who.Officer {
 				continue
@@ -252,11 +252,11 @@ func (a *Access) post(ctx context.Context, h home, district string) (post, error
 			for _, role := range o.Roles {
 				switch role {
 				case organisation.Auditor:
-					p.auditor = true
+					p.isAuditor = true
 				case organisation.Administrator:
-					p.administrator = true
+					p.isAdministrator = true
 				default:
-					p.officer = true
+					p.isOfficer = true
 				}
 			}
 		}
@@ -264,9 +264,9 @@ func (a *Access) post(ctx context.Context, h home, district string) (post, error
 	return p, nil
 }
 
-// ward is the district that goes on with the cases of this one, or itself: people have
+// resolveWard is the district that goes on with the cases of this one, or itself: people have
 // one id in both.
-func (a *Access) ward(ctx context.Context, district string) (string, *organisation.View, error) {
+func (a *Access) resolveWard(ctx context.Context, district string) (string, *organisation.View, error) {
 	org, err := a.engine.Organisation(ctx, district)
 	if err != nil || org.ContinuedBy() == "" {
 		return district, org, err
@@ -276,13 +276,13 @@ func (a *Access) ward(ctx context.Context, district string) (string, *organisati
 	return district, org, err
 }
 
-// reach is how far the post reaches by a row.
-func (p *post) reach(r *Right) Scope {
+// scope is how far the post reaches by a row.
+func (p *post) scope(r *Right) Scope {
 	reach := Nothing
 	for _, c := range []struct {
 		is    bool
 		reach Scope
-	}{{p.officer, r.Officer}, {p.head, r.Head}, {p.auditor, r.Auditor}, {p.administrator, r.Administrator}} {
+	}{{p.isOfficer, r.Officer}, {p.isHead, r.Head}, {p.isAuditor, r.Auditor}, {p.isAdministrator, r.Administrator}} {
 		if c.is {
 			reach = max(reach, c.reach)
 		}
@@ -292,8 +292,8 @@ func (p *post) reach(r *Right) Scope {
 
 // allows reports whether the post gives the right of a row, about an officer.
 func (p *post) allows(r *Right, officer string) bool {
-	reach := p.reach(r)
-	own := p.org != nil && (officer == "" || officer == p.who)
+	reach := p.scope(r)
+	own := p.org != nil && (officer == "" || officer == p.id)
 	return reach >= District || reach >= Own && own || reach == Units && p.leads(officer)
 }
 
@@ -305,12 +305,12 @@ func (p *post) leads(officer string) bool {
 	units := p.org.Units()
 	return slices.ContainsFunc(units, func(u organisation.Unit) bool {
 		in := u.Head == officer || slices.ContainsFunc(u.Officers, func(o organisation.Officer) bool { return o.ID == officer })
-		return in && (u.Head == p.who || slices.ContainsFunc(units, func(over organisation.Unit) bool {
-			return over.Head == p.who && p.org.IsAbove(over.ID, u.ID)
+		return in && (u.Head == p.id || slices.ContainsFunc(units, func(over organisation.Unit) bool {
+			return over.Head == p.id && p.org.IsAbove(over.ID, u.ID)
 		}))
 	})
 }
 
-func denied(what i18n.Text) error {
-	return &engine.Error{Kind: ErrDenied, Message: say("không có quyền ở đây: "+what.VI, "you may not do this here: "+what.EN), Hint: say("quyền theo vị trí công tác; hỏi quản trị viên", "rights follow from posts; ask an administrator")}
+func errDenied(what i18n.Text) error {
+	return &engine.Error{Kind: ErrDenied, Message: text("không có quyền ở đây: "+what.VI, "you may not do this here: "+what.EN), Hint: text("quyền theo vị trí công tác; hỏi quản trị viên", "rights follow from posts; ask an administrator")}
 }

@@ -68,7 +68,7 @@ func (v Tokens) Text(lang i18n.Lang) string {
 	}
 	rows := Table{{p.Say("Mã", "ID"), p.Say("Công chức", "Officer"), p.Say("Địa phương", "District"), p.Say("Cấp ngày", "Made"), p.Say("Dùng đến", "Until")}}
 	for _, t := range v.Tokens {
-		rows.Row(t.ID, t.Name, t.DistrictTitle, local(t.Made, DefaultOffset), local(t.Until, DefaultOffset))
+		rows.Row(t.ID, t.Name, t.DistrictTitle, formatTime(t.Made, DefaultOffset), formatTime(t.Until, DefaultOffset))
 	}
 	p.Table("", len(rows[0]), rows...)
 	return p.String()
@@ -112,8 +112,8 @@ type Right struct {
 	Administrator string `json:"administrator"`
 }
 
-// reaches are the names of reaches in documents, and their words.
-var reaches = map[access.Scope]struct {
+// scopes are the names of reaches in documents, and their words.
+var scopes = map[access.Scope]struct {
 	name string
 	says i18n.Text
 }{
@@ -131,8 +131,8 @@ func NewRights(lang i18n.Lang) Rights {
 	v := Rights{Rights: []Right{}}
 	for _, r := range access.Rights {
 		v.Rights = append(v.Rights, Right{
-			Operation: string(r.Operation), Title: r.Title.In(lang), Officer: reaches[r.Officer].name, Head: reaches[r.Head].name,
-			Auditor: reaches[r.Auditor].name, Administrator: reaches[r.Administrator].name,
+			Operation: string(r.Operation), Title: r.Title.In(lang), Officer: scopes[r.Officer].name, Head: scopes[r.Head].name,
+			Auditor: scopes[r.Auditor].name, Administrator: scopes[r.Administrator].name,
 		})
 	}
 	return v
@@ -142,7 +142,7 @@ func NewRights(lang i18n.Lang) Rights {
 func (v Rights) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	words := map[string]string{}
-	for _, r := range reaches {
+	for _, r := range scopes {
 		words[r.name] = r.says.In(lang)
 	}
 	rows := Table{{"", p.Say("Công chức", "Officer"), p.Say("Người đứng đầu đơn vị", "Head of a unit"), auditor.In(lang), administrator.In(lang)}}
@@ -184,7 +184,7 @@ func ShowPersonalValues(ctx context.Context, eng *engine.Engine, lang i18n.Lang,
 		return v, err
 	}
 	words, err := eng.Labels(ctx, c.Identity)
-	for name, value := range sorted(values) {
+	for name, value := range sortedByKey(values) {
 		if name != engine.Reason { // the journal tells reasons, each with its entry
 			v.Values = append(v.Values, PersonalValue{name, words.Data[name].In(lang), cmp.Or(words.Choices[name][value].In(lang), value)})
 		}

@@ -23,9 +23,9 @@ type AsOf struct {
 	ForAudit bool `json:"for_audit,omitempty"`
 }
 
-// newAsOf asks the engine what its answers rest on. Of a named district only its own log
+// fetchAsOf asks the engine what its answers rest on. Of a named district only its own log
 // counts.
-func newAsOf(ctx context.Context, eng *engine.Engine, district string) (AsOf, error) {
+func fetchAsOf(ctx context.Context, eng *engine.Engine, district string) (AsOf, error) {
 	s, err := eng.Status(ctx)
 	if _, there := s.Positions[district]; there {
 		s.Positions = map[string]int64{district: s.Positions[district]}
@@ -44,7 +44,7 @@ func (a AsOf) Text(lang i18n.Lang) string {
 	if n := len(a.Positions); n != 1 {
 		logs = fmt.Sprintf(p.Say("nhật ký của %d địa phương, %d mục", "logs of %d districts, %d entries"), n, last)
 	}
-	p.Line("%s %s (%s)", p.Say("Tính đến", "As of"), until(a.At.Add(calendar.Tick).Truncate(time.Minute), DefaultOffset), logs)
+	p.Line("%s %s (%s)", p.Say("Tính đến", "As of"), formatDue(a.At.Add(calendar.Tick).Truncate(time.Minute), DefaultOffset), logs)
 	if a.ForAudit {
 		p.Line(p.Say("Bản sao để kiểm tra: không kèm dữ liệu cá nhân, lý do, ghi chú, giấy tờ.", "A copy for an audit: personal values, reasons, notes and documents were left out."))
 	}
@@ -53,5 +53,5 @@ func (a AsOf) Text(lang i18n.Lang) string {
 
 // ParseAsOf reads an instant or a date, whose end it then is, as people type them.
 func ParseAsOf(s string, at calendar.Offset) (time.Time, error) {
-	return bound(s, at, 24*time.Hour-calendar.Tick)
+	return parseBound(s, at, 24*time.Hour-calendar.Tick)
 }

@@ -26,9 +26,9 @@ func (v Audit) Text(lang i18n.Lang) string {
 	switch {
 	case v.OK:
 		p.Line("%s: %s, %s%s.", p.Say("Khớp", "Sound"), p.Cases(int(v.Cases)), p.Count(int(v.Entries), "mục nhật ký", "entry", "entries"),
-			provided(v.MissingPapers > 0, ", "+p.Count(int(v.MissingPapers), "giấy tờ không có tệp ở đây", "document whose file is not here", "documents whose files are not here"))+
-				provided(v.Erased > 0, ", "+p.Count(int(v.Erased), "dữ liệu cá nhân đã xóa", "personal value erased", "personal values erased"))+
-				provided(v.Withheld > 0, ", "+p.Count(int(v.Withheld), "dữ liệu cá nhân không có trong bản sao này", "personal value left out of this copy", "personal values left out of this copy")))
+			textIf(v.MissingPapers > 0, ", "+p.Count(int(v.MissingPapers), "giấy tờ không có tệp ở đây", "document whose file is not here", "documents whose files are not here"))+
+				textIf(v.Erased > 0, ", "+p.Count(int(v.Erased), "dữ liệu cá nhân đã xóa", "personal value erased", "personal values erased"))+
+				textIf(v.Withheld > 0, ", "+p.Count(int(v.Withheld), "dữ liệu cá nhân không có trong bản sao này", "personal value left out of this copy", "personal values left out of this copy")))
 		p.Line("%s: %s", p.Say("Dấu đối chiếu", "Fingerprint"), ShortFingerprint(v.Fingerprint))
 		if m := v.FirstMissingPaper; m != nil {
 			p.Line(p.Say("Giấy tờ đầu tiên không có tệp: hồ sơ %s, mục %d: %s", "The first document without a file: case %s, entry %d: %s"), m.Number, m.Seq, m.Message.In(lang))
@@ -98,8 +98,8 @@ func NewBackup(to string, c engine.BackupResult) Backup {
 func (c Backup) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line(p.Say("%s: %s, %s, như lúc %s%s; đã đọc lại.", "%s: %s, %s, as of %s%s; read back."), c.To, p.Cases(int(c.Cases)),
-		p.Count(int(c.Entries), "mục nhật ký", "entry", "entries"), until(c.At.Add(calendar.Tick).Truncate(time.Minute), DefaultOffset),
-		provided(c.ForAudit, p.Say("; không kèm dữ liệu cá nhân, giấy tờ, khóa bí mật", "; without personal values, papers and secrets")))
+		p.Count(int(c.Entries), "mục nhật ký", "entry", "entries"), formatDue(c.At.Add(calendar.Tick).Truncate(time.Minute), DefaultOffset),
+		textIf(c.ForAudit, p.Say("; không kèm dữ liệu cá nhân, giấy tờ, khóa bí mật", "; without personal values, papers and secrets")))
 	if c.Missing > 0 {
 		p.Line(p.Say("Bản sao thiếu %s: không có tệp trong thư mục giấy tờ (--papers).", "The copy lacks %s: no file in the folder of papers (--papers)."), p.Count(int(c.Missing), "giấy tờ", "document", "documents"))
 	}

@@ -90,7 +90,7 @@ type Year struct {
 	Worked      []calendar.WorkedDay `json:"worked"`
 	Source      []string             `json:"source"`
 
-	page calendar.Year // day by day
+	days calendar.Year // day by day
 }
 
 // Month counts a month.
@@ -103,7 +103,7 @@ type Month struct {
 // NewYear shows a year of a calendar.
 func NewYear(c *calendar.Calendar, y calendar.Year) Year {
 	d := c.Data()
-	ans := Year{page: y,
+	ans := Year{days: y,
 		Year: y.Year, Calendar: c.Version(), Title: d.Title, Provisional: y.Provisional, WorkingDays: y.WorkingDays,
 		Sessions: d.Sessions, Closures: append([]calendar.Closure{}, y.Closures...), Worked: append([]calendar.WorkedDay{}, y.Worked...),
 		Source: append([]string{}, d.Source...),
@@ -131,7 +131,7 @@ func (y Year) Text(lang i18n.Lang) string {
 		b.WriteByte('\n')
 		columns := [3][]string{}
 		for j := range columns {
-			columns[j] = monthLines(a, y.page.Months[i+j])
+			columns[j] = monthLines(a, y.days.Months[i+j])
 		}
 		for row := range columns[0] {
 			line := pad(columns[0][row], monthWidth) + "  " + pad(columns[1][row], monthWidth) + "  " + columns[2][row]
@@ -141,7 +141,7 @@ func (y Year) Text(lang i18n.Lang) string {
 	b.WriteString("\n" + a.Say("* nghỉ   + làm bù\n", "* closed   + worked by swap\n"))
 	writeClosures(a, b, y.Closures)
 	for _, w := range y.Worked {
-		fmt.Fprintf(b, a.Say("+ %s  làm bù cho %s%s\n", "+ %s  worked for %s%s\n"), wallDate(a, w.Date), wallDate(a, w.For), provided(len(w.Basis) > 0, " ("+strings.Join(w.Basis, "; ")+")"))
+		fmt.Fprintf(b, a.Say("+ %s  làm bù cho %s%s\n", "+ %s  worked for %s%s\n"), weekdayDate(a, w.Date), weekdayDate(a, w.For), textIf(len(w.Basis) > 0, " ("+strings.Join(w.Basis, "; ")+")"))
 	}
 	writeHours(a, b, y.Sessions)
 	fmt.Fprintf(b, a.Say("Lịch: %s\n", "Calendar: %s\n"), y.Calendar)
@@ -187,9 +187,9 @@ func writeClosures(a *Printer, b *strings.Builder, list []calendar.Closure) {
 		for j+1 < len(list) && list[j+1].Date == list[j].Date+1 && list[j+1].Title == list[i].Title && slices.Equal(list[j+1].Hours, list[i].Hours) {
 			j++
 		}
-		when := wallDate(a, list[i].Date)
+		when := weekdayDate(a, list[i].Date)
 		if j > i {
-			when += " - " + wallDate(a, list[j].Date)
+			when += " - " + weekdayDate(a, list[j].Date)
 		}
 		for _, h := range list[i].Hours {
 			when += " " + h.String()
@@ -221,8 +221,8 @@ func writeHours(a *Printer, b *strings.Builder, list []calendar.Sessions) {
 	}
 }
 
-// wallDate writes a date with its day of the week, without the year.
-func wallDate(a *Printer, d calendar.Date) string {
+// weekdayDate writes a date with its day of the week, without the year.
+func weekdayDate(a *Printer, d calendar.Date) string {
 	_, m, day := d.Civil()
 	vi := [...]string{"CN", "T2", "T3", "T4", "T5", "T6", "T7"}[d.Weekday()]
 	return a.Say(fmt.Sprintf("%s %02d/%02d", vi, day, int(m)), fmt.Sprintf("%s %02d %s", d.Weekday().String()[:3], day, m.String()[:3]))

@@ -70,51 +70,51 @@ type Holder struct {
 func newCase(c *engine.Case, lang i18n.Lang) Case {
 	v := Case{
 		Number: c.Number, ID: c.ID, Procedure: c.Procedure, Version: c.Version, Title: c.Title.In(lang), District: c.District, DistrictTitle: c.DistrictTitle.In(lang),
-		State: c.State, StateTitle: c.StateTitle.In(lang), Outcome: orNull(c.Outcome), Ended: moment(c.Ended), Duty: orNull(c.Duty.In(lang)),
-		Due: moment(c.Due), Target: moment(c.Target), Earliest: moment(c.Earliest), EarliestOf: orNull(c.EarliestOf), Wait: orNull(c.Wait.In(lang)), WaitsFor: orNull(c.WaitsFor),
-		Overdue: c.Overdue, Suspended: c.Suspended, Seq: c.Seq, At: c.At, Opened: c.Opened, Received: moment(c.Received), AgeDays: c.Age,
-		Offset: c.Offset, Follows: orNull(c.Follows), Parent: orNull(c.Parent.Case), Watched: newWatched(c), deadline: deadline(c, lang),
+		State: c.State, StateTitle: c.StateTitle.In(lang), Outcome: orNull(c.Outcome), Ended: timeOrNull(c.Ended), Duty: orNull(c.Duty.In(lang)),
+		Due: timeOrNull(c.Due), Target: timeOrNull(c.Target), Earliest: timeOrNull(c.Earliest), EarliestOf: orNull(c.EarliestOf), Wait: orNull(c.Wait.In(lang)), WaitsFor: orNull(c.WaitsFor),
+		Overdue: c.Overdue, Suspended: c.Suspended, Seq: c.Seq, At: c.At, Opened: c.Opened, Received: timeOrNull(c.Received), AgeDays: c.Age,
+		Offset: c.Offset, Follows: orNull(c.Follows), Parent: orNull(c.Parent.Case), Watched: newWatched(c), deadline: describeDeadline(c, lang),
 	}
 	if !c.Holder.IsZero() {
 		v.Holder = &Holder{
 			Unit: c.Holder.Unit, UnitTitle: c.UnitTitle.In(lang), Role: c.Holder.Role, RoleTitle: c.RoleTitle.In(lang), Officer: orNull(c.Holder.Officer), OfficerName: c.OfficerName,
-			Vacant: c.Vacant, Back: moment(c.OfficerBackAt),
+			Vacant: c.Vacant, Back: timeOrNull(c.OfficerBackAt),
 		}
 	}
 	return v
 }
 
-func (c *Case) holder() string {
+func (c *Case) holderCell() string {
 	if c.Holder == nil {
 		return "-"
 	}
-	return c.Holder.short()
+	return c.Holder.label()
 }
 
-// short is the officer with their unit, or the unit alone.
-func (h *Holder) short() string {
-	return who(cmp.Or(h.UnitTitle, h.Unit), h.officer())
+// label is the officer with their unit, or the unit alone.
+func (h *Holder) label() string {
+	return holderLabel(cmp.Or(h.UnitTitle, h.Unit), h.officerLabel())
 }
 
-// officer is who has claimed the case, by name if it is known.
-func (h *Holder) officer() string { return cmp.Or(h.OfficerName, value(h.Officer)) }
+// officerLabel is who has claimed the case, by name if it is known.
+func (h *Holder) officerLabel() string { return cmp.Or(h.OfficerName, deref(h.Officer)) }
 
-// missing says that nobody can act: the desk is vacant, or its officer is away.
-func (c *Case) missing(p *Printer) string {
+// absenceNote says that nobody can act: the desk is vacant, or its officer is away.
+func (c *Case) absenceNote(p *Printer) string {
 	switch {
 	case c.Holder == nil:
 	case c.Holder.Vacant:
 		return p.Say(" — KHUYẾT: chưa ai có vai trò này", " — VACANT: nobody has this role")
 	case c.Holder.Back != nil:
-		return p.Say(" — đang nghỉ, trở lại ", " — away, back ") + local(*c.Holder.Back, c.Offset)
+		return p.Say(" — đang nghỉ, trở lại ", " — away, back ") + formatTime(*c.Holder.Back, c.Offset)
 	}
 	return ""
 }
 
-// deadline is the date to work to, with the name of its limit unless that is the step's,
+// describeDeadline is the date to work to, with the name of its limit unless that is the step's,
 // or "". Behind a date that the district set itself comes the one from which an office is
 // late.
-func deadline(c *engine.Case, lang i18n.Lang) string {
+func describeDeadline(c *engine.Case, lang i18n.Lang) string {
 	if c.Earliest.IsZero() {
 		return ""
 	}
@@ -123,7 +123,7 @@ func deadline(c *engine.Case, lang i18n.Lang) string {
 		if i := slices.IndexFunc(c.Clocks, func(k engine.Clock) bool { return k.Name == of }); i >= 0 {
 			notes = append(notes, cmp.Or(c.Clocks[i].Title.In(lang), of))
 		}
-		return until(at, c.Offset) + provided(len(notes) > 0, " ("+strings.Join(notes, ", ")+")")
+		return formatDue(at, c.Offset) + textIf(len(notes) > 0, " ("+strings.Join(notes, ", ")+")")
 	}
 	if !c.EarliestOwn {
 		return date(c.Earliest, c.EarliestOf)
@@ -131,9 +131,9 @@ func deadline(c *engine.Case, lang i18n.Lang) string {
 	return date(c.Earliest, c.EarliestOf, p.Say("địa phương", "district")) + ", " + date(c.Limit, c.LimitOf)
 }
 
-// due says by when, or why there is no such instant, in a few words.
-func (p *Printer) due(c *Case) string {
-	late := provided(c.Overdue, p.Say(" QUÁ HẠN", " OVERDUE"))
+// dueCell says by when, or why there is no such instant, in a few words.
+func (p *Printer) dueCell(c *Case) string {
+	late := textIf(c.Overdue, p.Say(" QUÁ HẠN", " OVERDUE"))
 	switch {
 	case c.Outcome != nil:
 		return "-"
@@ -142,34 +142,34 @@ func (p *Printer) due(c *Case) string {
 	case c.deadline != "":
 		return c.deadline + late
 	case c.Watched != nil:
-		return value(c.Wait)
+		return deref(c.Wait)
 	}
 	return p.Say("không quy định thời hạn", "no due") + late
 }
 
-// glance says who holds the case, what they owe, and by when.
-func (c *Case) glance(p *Printer) (rows [][]string) {
+// summaryRows says who holds the case, what they owe, and by when.
+func (c *Case) summaryRows(p *Printer) (rows [][]string) {
 	row := func(vi, en, text string) { rows = append(rows, []string{p.Say(vi, en) + ":", text}) }
 	if c.Outcome != nil {
-		row("Kết thúc", "Ended", c.StateTitle+" ("+p.word(value(c.Outcome))+"), "+local(*c.Ended, c.Offset))
+		row("Kết thúc", "Ended", c.StateTitle+" ("+p.keyword(deref(c.Outcome))+"), "+formatTime(*c.Ended, c.Offset))
 		return rows
 	}
-	if c.StateTitle != value(c.Duty) {
+	if c.StateTitle != deref(c.Duty) {
 		row("Bước", "Step", c.StateTitle)
 	}
 	if c.Watched != nil {
-		row("Người xử lý", "Holder", c.holder())
+		row("Người xử lý", "Holder", c.holderCell())
 	} else {
 		who := c.Holder.UnitTitle + " (" + c.Holder.RoleTitle + ")"
 		if c.Holder.Officer == nil {
 			who += p.Say(", chưa phân công", ", not claimed")
 		} else {
-			who = c.Holder.officer() + ", " + who
+			who = c.Holder.officerLabel() + ", " + who
 		}
-		row("Người xử lý", "Holder", who+c.missing(p))
-		row("Việc", "Duty", value(c.Duty))
+		row("Người xử lý", "Holder", who+c.absenceNote(p))
+		row("Việc", "Duty", deref(c.Duty))
 	}
-	row("Hạn", "Due", cmp.Or(c.deadline, value(c.Wait))+provided(c.Overdue, p.Say(" — QUÁ HẠN", " — OVERDUE")))
+	row("Hạn", "Due", cmp.Or(c.deadline, deref(c.Wait))+textIf(c.Overdue, p.Say(" — QUÁ HẠN", " — OVERDUE")))
 	return rows
 }
 
@@ -224,7 +224,7 @@ type Clock struct {
 func newClock(k *engine.Clock, lang i18n.Lang) Clock {
 	return Clock{
 		Name: k.Name, Title: k.Title.In(lang), Running: k.On, Paused: k.Paused, Overdue: k.Overdue, Run: k.Run,
-		First: moment(k.First), Due: moment(k.Due), Target: moment(k.Target), Promised: moment(k.Promised),
+		First: timeOrNull(k.First), Due: timeOrNull(k.Due), Target: timeOrNull(k.Target), Promised: timeOrNull(k.Promised),
 	}
 }
 
@@ -255,7 +255,7 @@ func ShowCase(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district,
 		return v, err
 	}
 	v = CaseDetail{Case: newCase(&c, lang), Identity: c.Identity, Recognised: c.Recognised, Clocks: []Clock{}, Documents: []CasePaper{}, Children: []Child{}, Next: []Option{}, Findings: []Finding{}, Journal: []Entry{}, Lists: []ListRow{}, Holders: []HolderTime{}}
-	if v.AsOf, err = newAsOf(ctx, eng, c.District); err != nil {
+	if v.AsOf, err = fetchAsOf(ctx, eng, c.District); err != nil {
 		return v, err
 	}
 	if c.Watched != nil {
@@ -267,7 +267,7 @@ func ShowCase(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district,
 			f := newFinding(&engine.Finding{Finding: s.Finding, ID: s.ID, Title: s.Title, Severity: s.Severity, Message: Evidence(s)}, lang, nil)
 			v.Findings = append(v.Findings, f)
 		}
-		v.AsOf, err = newAsOf(ctx, eng, c.District)
+		v.AsOf, err = fetchAsOf(ctx, eng, c.District)
 		return v, err
 	}
 	if v.Applicant, err = eng.ApplicantName(ctx, c.District, c.ID, person); err != nil {
@@ -276,7 +276,7 @@ func ShowCase(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district,
 	for _, k := range c.Clocks {
 		v.Clocks = append(v.Clocks, newClock(&k, lang))
 	}
-	if v.Documents, err = papersOf(ctx, eng, lang, c.District, c.ID); err != nil {
+	if v.Documents, err = fetchPapers(ctx, eng, lang, c.District, c.ID); err != nil {
 		return v, err
 	}
 	n, err := FetchNames(ctx, eng, &c)
@@ -297,7 +297,7 @@ func ShowCase(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district,
 			return v, err
 		}
 		v.Children = append(v.Children, Child{
-			Number: partNumber(&c, i), ID: ch.ID, Name: ch.Name, Procedure: ch.Procedure, Title: n.Labels.Children[ch.Procedure].Title.In(lang),
+			Number: childNumber(&c, i), ID: ch.ID, Name: ch.Name, Procedure: ch.Procedure, Title: n.Labels.Children[ch.Procedure].Title.In(lang),
 			District: ch.District, DistrictTitle: place.District.In(lang), State: orNull(ch.EndState), Outcome: orNull(ch.Outcome), Vacant: vacant,
 		})
 	}
@@ -308,7 +308,7 @@ func ShowCase(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district,
 		}
 		for i := range options {
 			if slices.ContainsFunc(c.Next, func(n engine.Option) bool { return n.Event == options[i].Event }) {
-				v.Next = append(v.Next, newNext(&options[i], lang))
+				v.Next = append(v.Next, newOption(&options[i], lang))
 			}
 		}
 	}
@@ -324,7 +324,7 @@ func ShowCase(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district,
 	if err != nil {
 		return v, err
 	}
-	v.Followers = list(followers)
+	v.Followers = nonNil(followers)
 	if v.Numbers, err = eng.CaseNumbers(ctx, c.District, append(followers, c.Follows)...); err != nil {
 		return v, err
 	}
@@ -337,7 +337,7 @@ func ShowCase(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district,
 		return v, err
 	}
 	v.Cycles = newDependencyCycles(c.Procedure, c.Title, circles, lang)
-	if v.Journal, err = n.journal(ctx, eng, &c, lang, person); err != nil {
+	if v.Journal, err = n.fetchJournal(ctx, eng, &c, lang, person); err != nil {
 		return v, err
 	}
 	for i := range found {
@@ -350,39 +350,39 @@ func ShowCase(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district,
 func (c CaseDetail) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	if c.Watched != nil {
-		c.watched(&p)
+		c.writeWatched(&p)
 		return p.String()
 	}
 	p.Line("%s — %s (%s)", c.Number, c.Title, c.DistrictTitle)
-	rows := c.glance(&p)
+	rows := c.summaryRows(&p)
 	if c.Applicant != "" {
 		rows = append(rows, []string{p.Say("Người nộp:", "Applicant:"), c.Applicant})
 	}
-	rows = append(rows, []string{p.Say("Ngày tiếp nhận:", "Received:"), local(*c.Received, c.Offset) + " (" + p.Count(c.AgeDays, "ngày", "day", "days") + ")"})
-	rows = append(append(rows, c.clocks(&p)...), c.papers(&p)...)
-	p.Table("", 2, append(rows, c.relatives(&p)...)...)
+	rows = append(rows, []string{p.Say("Ngày tiếp nhận:", "Received:"), formatTime(*c.Received, c.Offset) + " (" + p.Count(c.AgeDays, "ngày", "day", "days") + ")"})
+	rows = append(append(rows, c.clockRows(&p)...), c.paperRows(&p)...)
+	p.Table("", 2, append(rows, c.familyRows(&p)...)...)
 	if len(c.Next) > 0 {
 		p.Line("%s", p.Say("Có thể làm tiếp:", "Next:"))
 	}
 	rows = nil
 	for _, n := range c.Next {
-		needs := provided(len(n.Needs) > 0, " ["+strings.Join(n.Needs, ", ")+"]")
+		needs := textIf(len(n.Needs) > 0, " ["+strings.Join(n.Needs, ", ")+"]")
 		rows = append(rows, []string{n.Event, n.Title + " — " + strings.Join(n.ByTitles, "; ") + needs})
 	}
 	p.Table("  ", 2, rows...)
-	c.found(&p, false, "Dấu hiệu cần kiểm tra:", "Found (to be explained, not a verdict):")
-	c.found(&p, true, "Biểu dương:", "Well done:")
+	c.writeFindings(&p, false, "Dấu hiệu cần kiểm tra:", "Found (to be explained, not a verdict):")
+	c.writeFindings(&p, true, "Biểu dương:", "Well done:")
 	for _, x := range c.Cycles {
 		p.Line("%s %s: %s", p.Say("Người nộp không thể có", "The applicant cannot get"), x.DocumentTitle, x.Message)
 	}
-	c.times(&p)
+	c.writeHolderTimes(&p)
 	p.Line("%s", p.Say("Nhật ký:", "Journal:"))
-	p.journal(c.Journal, c.Offset)
+	p.writeJournal(c.Journal, c.Offset)
 	return p.String()
 }
 
-// found lists what was found in the case: praise, or what is to be explained.
-func (c *CaseDetail) found(p *Printer, praise bool, vi, en string) {
+// writeFindings lists what was found in the case: praise, or what is to be explained.
+func (c *CaseDetail) writeFindings(p *Printer, praise bool, vi, en string) {
 	for _, f := range c.Findings {
 		if (f.Severity == indicator.Praise) != praise {
 			continue
@@ -391,14 +391,14 @@ func (c *CaseDetail) found(p *Printer, praise bool, vi, en string) {
 			p.Line("%s", p.Say(vi, en))
 			vi = "" // once
 		}
-		p.Line("  %s: %s (%s)", f.Title, f.Message, p.entries(f.Entries))
-		p.answers(&f, "    ", c.Offset)
+		p.Line("  %s: %s (%s)", f.Title, f.Message, p.citations(f.Entries))
+		p.writeAnswers(&f, "    ", c.Offset)
 	}
 }
 
-// times is the table of who had the case for how long. Minutes are rounded so that those
+// writeHolderTimes is the table of who had the case for how long. Minutes are rounded so that those
 // that are shown add up, too.
-func (c *CaseDetail) times(p *Printer) {
+func (c *CaseDetail) writeHolderTimes(p *Printer) {
 	if len(c.Holders) == 0 {
 		return
 	}
@@ -407,7 +407,7 @@ func (c *CaseDetail) times(p *Printer) {
 	var sum, shown int64
 	minutes := func(part int64) time.Duration {
 		sum += part
-		n := (sum+minute/2)/minute - shown
+		n := (sum+microsPerMinute/2)/microsPerMinute - shown
 		shown += n
 		return time.Duration(n) * time.Minute
 	}
@@ -429,44 +429,44 @@ func (c *CaseDetail) times(p *Printer) {
 	p.Table("  ", 2, rows...)
 }
 
-// minute is one in microseconds.
-const minute = int64(time.Minute / time.Microsecond)
+// microsPerMinute is one in microseconds.
+const microsPerMinute = int64(time.Minute / time.Microsecond)
 
-func (c *CaseDetail) clocks(p *Printer) (rows [][]string) {
+func (c *CaseDetail) clockRows(p *Printer) (rows [][]string) {
 	for _, k := range c.Clocks {
 		text := p.Say("đã kết thúc", "stopped")
 		switch {
 		case k.Running && k.Paused:
 			text = p.Say("tạm dừng", "paused")
 		case k.Running && k.Due != nil:
-			text = p.Say("đến ", "until ") + until(*k.Due, c.Offset)
+			text = p.Say("đến ", "until ") + formatDue(*k.Due, c.Offset)
 		case k.Running:
 			text = p.Say("đang tính, chưa có hạn", "running, no due yet")
 		}
 		if k.Target != nil {
-			text += p.Say("; địa phương: ", "; district: ") + until(*k.Target, c.Offset)
+			text += p.Say("; địa phương: ", "; district: ") + formatDue(*k.Target, c.Offset)
 		}
 		if k.Promised != nil {
-			text += p.Say("; hẹn lại: ", "; promised: ") + until(*k.Promised, c.Offset)
+			text += p.Say("; hẹn lại: ", "; promised: ") + formatDue(*k.Promised, c.Offset)
 		}
 		title := k.Title
 		if title == "" {
 			title = k.Name
 		}
-		rows = append(rows, []string{p.Say("Thời hạn:", "Clock:"), title + ": " + text + provided(k.Overdue, p.Say(" — quá hạn", " — overdue"))})
+		rows = append(rows, []string{p.Say("Thời hạn:", "Clock:"), title + ": " + text + textIf(k.Overdue, p.Say(" — quá hạn", " — overdue"))})
 	}
 	return rows
 }
 
-// relatives are the cases that have to do with this one.
-func (c *CaseDetail) relatives(p *Printer) (rows [][]string) {
+// familyRows are the cases that have to do with this one.
+func (c *CaseDetail) familyRows(p *Printer) (rows [][]string) {
 	if c.Parent != nil {
 		rows = append(rows, []string{p.Say("Hồ sơ mẹ:", "Parent:"), c.Number[:max(0, strings.LastIndex(c.Number, "."))]})
 	}
 	for _, ch := range c.Children {
 		end := p.Say("đang giải quyết", "open")
 		if ch.Outcome != nil {
-			end = p.word(*ch.Outcome)
+			end = p.keyword(*ch.Outcome)
 		}
 		if ch.Vacant {
 			end = p.Say("chưa có người nhận được; cần địa phương ấy phân công", "nobody there can take it; that district has to name somebody")
@@ -474,7 +474,7 @@ func (c *CaseDetail) relatives(p *Printer) (rows [][]string) {
 		rows = append(rows, []string{p.Say("Hồ sơ thành phần:", "Child:"), cmp.Or(ch.Title, ch.Name) + " " + ch.Number + " (" + ch.DistrictTitle + "): " + end})
 	}
 	if c.Follows != nil {
-		rows = append(rows, []string{p.Say("Tiếp nối:", "Follows:"), c.Numbers[*c.Follows] + provided(c.Recognised, p.Say(" (nhận ra qua người nộp)", " (recognised by the applicant)"))})
+		rows = append(rows, []string{p.Say("Tiếp nối:", "Follows:"), c.Numbers[*c.Follows] + textIf(c.Recognised, p.Say(" (nhận ra qua người nộp)", " (recognised by the applicant)"))})
 	}
 	for _, id := range c.Followers {
 		rows = append(rows, []string{p.Say("Có tiếp:", "Followed by:"), c.Numbers[id]})
@@ -514,7 +514,7 @@ func (a Answer) Text(lang i18n.Lang) string {
 		head = p.Say("Đã ghi từ trước", "Recorded before")
 	}
 	p.Line("%s: %s %s, %s %d", head, p.Say("hồ sơ", "case"), a.Number, p.Say("mục", "entry"), a.Entry.Seq)
-	p.Table("", 2, a.glance(&p)...)
+	p.Table("", 2, a.summaryRows(&p)...)
 	if a.Notice != nil {
 		p.Line("%s.", *a.Notice)
 	}
@@ -535,14 +535,14 @@ type RefusalDetail struct {
 	Since   []Entry       `json:"since,omitempty"`   // what changed, if that is why
 }
 
-func newRefused(r *casefile.Refusal, lang i18n.Lang) RefusalDetail {
+func newRefusalDetail(r *casefile.Refusal, lang i18n.Lang) RefusalDetail {
 	return RefusalDetail{Code: r.Code, Reason: r.Reason.In(lang), Names: r.Names, Allowed: r.Allowed}
 }
 
 // ShowRefusal shows a refusal of the engine. Entries whose procedure cannot be
 // read bear the names of the file in place of titles.
 func ShowRefusal(ctx context.Context, eng *engine.Engine, lang i18n.Lang, r *engine.RefusedError) (v Refusal) {
-	v.Error = newRefused(r.Refusal, lang)
+	v.Error = newRefusalDetail(r.Refusal, lang)
 	if len(r.Since) == 0 {
 		return v
 	}

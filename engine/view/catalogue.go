@@ -88,7 +88,7 @@ type DistrictCoverage struct {
 	CaseCounts
 	OnTime *float64 `json:"on_time"` // share of what was settled; null for nothing
 
-	shorter []string // within, for people
+	tightened []string // within, for people
 }
 
 // CaseCounts counts cases.
@@ -101,7 +101,7 @@ type CaseCounts struct {
 	SettledLate int64 `json:"settled_late"`
 }
 
-func (w *CaseCounts) share() *float64 {
+func (w *CaseCounts) onTimeShare() *float64 {
 	if w.Settled == 0 {
 		return nil
 	}
@@ -109,8 +109,8 @@ func (w *CaseCounts) share() *float64 {
 	return &share
 }
 
-// enough settled cases tell how well a district does.
-const enough = 20
+// minSettled settled cases tell how well a district does.
+const minSettled = 20
 
 // ShowCoverage asks the engine which districts run what.
 func ShowCoverage(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (Coverage, error) {
@@ -119,8 +119,8 @@ func ShowCoverage(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (Cove
 	if doc.Districts, err = eng.Districts(ctx); err != nil {
 		return doc, err
 	}
-	doc.Districts = list(doc.Districts)
-	if doc.Titles, err = elsewhere(ctx, eng, lang, doc.Districts, nil); err != nil {
+	doc.Districts = nonNil(doc.Districts)
+	if doc.Titles, err = externalTitles(ctx, eng, lang, doc.Districts, nil); err != nil {
 		return doc, err
 	}
 	all, err := eng.Catalogue(ctx)
@@ -146,11 +146,11 @@ func ShowCoverage(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (Cove
 		p := &doc.Procedures[len(doc.Procedures)-1]
 		p.Title = v.Title.In(lang)
 		for _, r := range v.Runs {
-			x := DistrictCoverage{District: r.District, Version: v.Version, Identity: v.Identity, Since: moment(r.Since), Within: map[string][]string{},
+			x := DistrictCoverage{District: r.District, Version: v.Version, Identity: v.Identity, Since: timeOrNull(r.Since), Within: map[string][]string{},
 				CaseCounts: counts[[2]string{r.District, v.Name}]}
-			x.OnTime = x.share()
+			x.OnTime = x.onTimeShare()
 			for _, t := range r.Within {
-				x.Within[t.Name], x.shorter = limits(t.Tightening), append(x.shorter, shorter(t, lang))
+				x.Within[t.Name], x.tightened = formatLimits(t.Tightening), append(x.tightened, describeTightened(t, lang))
 			}
 			p.Districts = append(p.Districts, x)
 		}
@@ -165,7 +165,7 @@ func ShowCoverage(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (Cove
 		}
 		var best *DistrictCoverage
 		for j := range p.Districts {
-			if d := &p.Districts[j]; d.Settled >= enough && (best == nil || *d.OnTime > *best.OnTime) {
+			if d := &p.Districts[j]; d.Settled >= minSettled && (best == nil || *d.OnTime > *best.OnTime) {
 				best, p.Best = d, &d.District
 			}
 		}
@@ -196,7 +196,7 @@ func (c Coverage) Text(lang i18n.Lang) string {
 			sum.Cases, sum.Late, sum.Settled, sum.SettledLate = sum.Cases+d.Cases, sum.Late+d.Late, sum.Settled+d.Settled, sum.SettledLate+d.SettledLate
 		}
 		slices.Sort(versions)
-		rows.Row(truncate(x.Title, 48), strings.Join(versions, ", "), titled(c.Titles, value(x.Best)), truncate(all(c.Titles, x.Lacking), 32), fmt.Sprintf("%d/%d", len(x.Districts), len(c.Districts)),
+		rows.Row(truncate(x.Title, 48), strings.Join(versions, ", "), titleOf(c.Titles, deref(x.Best)), truncate(joinTitles(c.Titles, x.Lacking), 32), fmt.Sprintf("%d/%d", len(x.Districts), len(c.Districts)),
 			FormatCount(int(sum.Cases)), FormatCount(int(sum.Late)), p.Percent(sum.Settled-sum.SettledLate, sum.Settled))
 	}
 	p.Table("", 4, rows...)
@@ -212,14 +212,14 @@ func (c Coverage) Text(lang i18n.Lang) string {
 		}
 		var versions []string
 		for _, v := range slices.Sorted(maps.Keys(runs)) {
-			versions = append(versions, fmt.Sprintf("%d (%s)", v, all(c.Titles, runs[v])))
+			versions = append(versions, fmt.Sprintf("%d (%s)", v, joinTitles(c.Titles, runs[v])))
 		}
 		p.Line("%s %s: %s", p.Say("Khác phiên bản:", "Versions differ:"), x.Title, strings.Join(versions, ", "))
 	}
 	for _, x := range c.Procedures {
 		for _, d := range x.Districts {
-			for _, s := range d.shorter {
-				p.Line("%s %s, %s, %s", p.Say("Rút ngắn:", "Shorter:"), titled(c.Titles, d.District), x.Title, s)
+			for _, s := range d.tightened {
+				p.Line("%s %s, %s, %s", p.Say("Rút ngắn:", "Shorter:"), titleOf(c.Titles, d.District), x.Title, s)
 			}
 		}
 	}
@@ -235,8 +235,8 @@ type Verification struct {
 	// titles, fees, legal sources or national statuses.
 	Reworded []string `json:"reworded"`
 
-	held map[string][]VersionCopy // by procedure
-	read []string                 // the sources that could be read
+	copies   map[string][]VersionCopy // by procedure
+	readable []string                 // the sources that could be read
 }
 
 // Divergence is a procedure in which they part. Kind is "missing" when a database lacks
@@ -271,14 +271,14 @@ func (v *Verification) Add(source string, all []engine.CatalogueVersion, err err
 	if err != nil {
 		return err
 	}
-	v.read = append(v.read, source)
-	if v.held == nil {
-		v.held = map[string][]VersionCopy{}
+	v.readable = append(v.readable, source)
+	if v.copies == nil {
+		v.copies = map[string][]VersionCopy{}
 	}
 	for _, x := range all {
-		v.held[x.Name] = append(v.held[x.Name], VersionCopy{source, "", x.Version, x.Identity, x.Wording})
+		v.copies[x.Name] = append(v.copies[x.Name], VersionCopy{source, "", x.Version, x.Identity, x.Wording})
 		for _, r := range x.Runs {
-			v.held[x.Name] = append(v.held[x.Name], VersionCopy{source, r.District, x.Version, x.Identity, x.Wording})
+			v.copies[x.Name] = append(v.copies[x.Name], VersionCopy{source, r.District, x.Version, x.Identity, x.Wording})
 		}
 	}
 	return nil
@@ -288,7 +288,7 @@ func (v *Verification) Add(source string, all []engine.CatalogueVersion, err err
 func (v *Verification) Compare(lang i18n.Lang) {
 	p := Printer{Lang: lang}
 	v.Reworded = []string{}
-	for name, copies := range sorted(v.held) {
+	for name, copies := range sortedByKey(v.copies) {
 		wordings := map[string]string{} // by identity
 		for _, c := range copies {
 			if cmp.Or(wordings[c.Identity], c.wording) != c.wording {
@@ -300,7 +300,7 @@ func (v *Verification) Compare(lang i18n.Lang) {
 		latest := slices.MaxFunc(copies, func(a, b VersionCopy) int { return cmp.Compare(a.Version, b.Version) }).Version
 		var lacking []VersionCopy
 		var where []string
-		for _, source := range v.read {
+		for _, source := range v.readable {
 			if !slices.ContainsFunc(copies, func(c VersionCopy) bool { return c.Source == source && c.Version == latest }) {
 				lacking, where = append(lacking, VersionCopy{Source: source, Version: latest}), append(where, source)
 			}
@@ -339,7 +339,7 @@ func (v Verification) Text(lang i18n.Lang) string {
 			if c.Identity == "" {
 				continue
 			}
-			version, where := fmt.Sprintf("%s %d", p.Say("phiên bản", "version"), c.Version), c.Source+provided(c.District != "", ": "+c.District)
+			version, where := fmt.Sprintf("%s %d", p.Say("phiên bản", "version"), c.Version), c.Source+textIf(c.District != "", ": "+c.District)
 			i := slices.IndexFunc(rows, func(r []string) bool { return r[0] == version && r[1] == c.Identity[:12] })
 			if i < 0 {
 				rows = append(rows, []string{version, c.Identity[:12], where})

@@ -71,8 +71,8 @@ type TravelledCase struct {
 	Journal   []Entry `json:"journal"`
 }
 
-// travellers is how many of the most travelled cases are shown.
-const travellers = 3
+// maxTravelled is how many of the most travelled cases are shown.
+const maxTravelled = 3
 
 // ShowCity reads the journal of every case; watched dossiers have none.
 func ShowCity(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (City, error) {
@@ -84,7 +84,7 @@ func ShowCity(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (City, er
 	if err != nil {
 		return v, err
 	}
-	var most []traveller
+	var most []route
 	for _, name := range names {
 		d, err := eng.District(ctx, name)
 		if err != nil {
@@ -98,7 +98,7 @@ func ShowCity(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (City, er
 			if c.Watched != nil {
 				continue
 			}
-			t := traveller{c: c}
+			t := route{c: c}
 			for e, err := range eng.Journal(ctx, name, c.ID, 0) {
 				if err != nil {
 					return v, err
@@ -107,19 +107,19 @@ func ShowCity(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (City, er
 			}
 			t.entries = len(t.journal)
 			for _, e := range casefile.WithoutTakenBack(t.journal) {
-				t.step(&e)
+				t.add(&e)
 			}
 			t.journal = nil
 			sum.add(&c)
 			v.count(&c, t.entries, lang)
 			if c.Overdue {
-				v.Overdue = append(v.Overdue, t.late(d.Calendar, v.Until, lang))
+				v.Overdue = append(v.Overdue, t.overdueCase(d.Calendar, v.Until, lang))
 			}
 			most = append(most, t)
-			slices.SortStableFunc(most, func(a, b traveller) int {
+			slices.SortStableFunc(most, func(a, b route) int {
 				return cmp.Or(cmp.Compare(b.handovers, a.handovers), cmp.Compare(b.entries, a.entries))
 			})
-			most = most[:min(len(most), travellers)]
+			most = most[:min(len(most), maxTravelled)]
 		}
 		v.Districts = append(v.Districts, sum)
 	}
@@ -129,7 +129,7 @@ func ShowCity(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (City, er
 	slices.SortStableFunc(v.Overdue, func(a, b OverdueCase) int { return cmp.Compare(b.LateMinutes, a.LateMinutes) })
 	v.Travelled = make([]TravelledCase, len(most))
 	for i, t := range most {
-		journal, err := journalOf(ctx, eng, &t.c, lang, "")
+		journal, err := fetchJournal(ctx, eng, &t.c, lang, "")
 		if err != nil {
 			return v, err
 		}
@@ -179,8 +179,8 @@ func (n *DistrictCount) add(c *engine.Case) {
 	}
 }
 
-// traveller is what a journal says of a case's way.
-type traveller struct {
+// route is what a journal says of a case's way.
+type route struct {
 	c                           engine.Case
 	journal                     []casefile.Entry
 	entries, handovers, returns int
@@ -188,7 +188,7 @@ type traveller struct {
 	clocks                      []casefile.DeadlineEvent // passed
 }
 
-func (t *traveller) step(e *casefile.Entry) {
+func (t *route) add(e *casefile.Entry) {
 	if e.Kind == casefile.RefusedByPolicy {
 		return // the case stayed where it was
 	}
@@ -209,8 +209,8 @@ func (t *traveller) step(e *casefile.Entry) {
 	}
 }
 
-// late finds the limit that passed first among those that still stand.
-func (t *traveller) late(cal *calendar.Calendar, now time.Time, lang i18n.Lang) OverdueCase {
+// overdueCase finds the limit that passed first among those that still stand.
+func (t *route) overdueCase(cal *calendar.Calendar, now time.Time, lang i18n.Lang) OverdueCase {
 	first, title := t.visit, i18n.Text{VI: "hạn của bước", EN: "this step"}
 	for _, x := range t.clocks {
 		for _, k := range t.c.Clocks {
@@ -224,31 +224,31 @@ func (t *traveller) late(cal *calendar.Calendar, now time.Time, lang i18n.Lang) 
 	}
 }
 
-// mostLate is how many overdue cases are told one by one, sideBySide how many
+// maxOverdue is how many overdue cases are told one by one, maxDistrictColumns how many
 // districts have a column of their own.
 const (
-	mostLate   = 20
-	sideBySide = 4
+	maxOverdue         = 20
+	maxDistrictColumns = 4
 )
 
 // Text tells the cases by district and state, the overdue ones with their holder,
 // and the way of those that changed hands most.
 func (v City) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	v.districts(&p)
-	v.states(&p)
-	v.late(&p)
+	v.writeDistricts(&p)
+	v.writeStates(&p)
+	v.writeOverdue(&p)
 	p.Line("\n%s", p.Say("Luân chuyển nhiều nhất:", "Most travelled:"))
 	for i, t := range v.Travelled {
 		p.Line("\n%d. %s (%s), %s", i+1, t.Title, t.DistrictTitle, t.Number)
 		p.Line(p.Say("   %s đổi đơn vị xử lý, %s trả lại, %s", "   changed hands %s, returned %s, %s"), p.Count(t.Handovers, "lần", "time", "times"),
 			p.Count(t.Returns, "lần", "time", "times"), p.Count(len(t.Journal), "mục nhật ký", "entry", "entries"))
-		p.journal(t.Journal, t.Offset)
+		p.writeJournal(t.Journal, t.Offset)
 	}
 	return p.String()
 }
 
-func (v *City) districts(p *Printer) {
+func (v *City) writeDistricts(p *Printer) {
 	p.Line("\n%s", p.Say("Hồ sơ theo địa phương:", "Cases by district:"))
 	rows := [][]string{{"", p.Say("tất cả", "all"), p.Say("đang làm", "working"), p.Say("đang chờ", "waiting"), p.Say("tạm đình chỉ", "suspended"),
 		p.Say("quá hạn", "overdue"), p.Say("xong", "done"), p.Say("từ chối", "refused"), p.Say("rút", "withdrawn"), p.Say("khác", "other")}}
@@ -273,15 +273,15 @@ func (n *DistrictCount) cells() []string {
 		FormatCount(n.Overdue), FormatCount(n.Done), FormatCount(n.Refused), FormatCount(n.Withdrawn), FormatCount(n.Other)}
 }
 
-// states shows where the open cases stand: the districts side by side, or their
+// writeStates shows where the open cases stand: the districts side by side, or their
 // sum when they are many.
-func (v *City) states(p *Printer) {
+func (v *City) writeStates(p *Printer) {
 	p.Line("\n%s", p.Say("Hồ sơ đang giải quyết theo trạng thái:", "Open cases by state:"))
 	open := slices.DeleteFunc(slices.Clone(v.States), func(s StateCount) bool { return s.Outcome != nil })
 	slices.SortStableFunc(open, func(x, y StateCount) int {
 		return cmp.Or(cmp.Compare(x.Procedure, y.Procedure), cmp.Compare(x.State, y.State))
 	})
-	heads, wide := []string{"", ""}, len(v.Districts) <= sideBySide
+	heads, wide := []string{"", ""}, len(v.Districts) <= maxDistrictColumns
 	for _, d := range v.Districts {
 		if wide {
 			heads = append(heads, d.Title)
@@ -313,7 +313,7 @@ func (v *City) states(p *Printer) {
 	p.Table("  ", 2, rows...)
 }
 
-func (v *City) late(p *Printer) {
+func (v *City) writeOverdue(p *Printer) {
 	if len(v.Overdue) == 0 {
 		p.Line("\n%s", p.Say("Không có hồ sơ quá hạn.", "No case is overdue."))
 		return
@@ -321,16 +321,16 @@ func (v *City) late(p *Printer) {
 	p.Line(p.Say("\nQuá hạn: %s, trễ nhất trước (trễ tính bằng giờ làm việc):", "\nOverdue: %s, the latest first (late in working hours):"), p.Cases(len(v.Overdue)))
 	rows := [][]string{{p.Say("trễ", "late"), p.Say("hạn", "due"), p.Say("thời hạn nào", "which limit"), p.Say("người xử lý", "officer"), p.Say("đơn vị", "unit"),
 		p.Say("địa phương", "district"), p.Say("thủ tục", "procedure"), p.Say("việc", "duty")}}
-	for _, l := range v.Overdue[:min(len(v.Overdue), mostLate)] {
+	for _, l := range v.Overdue[:min(len(v.Overdue), maxOverdue)] {
 		officer := p.Say("chưa phân công", "not claimed")
 		if l.Holder.Officer != nil {
-			officer = l.Holder.officer()
+			officer = l.Holder.officerLabel()
 		}
-		rows = append(rows, []string{FormatHours(time.Duration(l.LateMinutes) * time.Minute), until(l.PassedAt, l.Offset), truncate(l.LimitTitle, 22), officer, truncate(l.Holder.UnitTitle, 32),
-			l.DistrictTitle, truncate(l.Title, 32), truncate(value(l.Duty), 32)})
+		rows = append(rows, []string{FormatHours(time.Duration(l.LateMinutes) * time.Minute), formatDue(l.PassedAt, l.Offset), truncate(l.LimitTitle, 22), officer, truncate(l.Holder.UnitTitle, 32),
+			l.DistrictTitle, truncate(l.Title, 32), truncate(deref(l.Duty), 32)})
 	}
 	p.Table("  ", len(rows[0]), rows...)
-	if more := len(v.Overdue) - mostLate; more > 0 {
+	if more := len(v.Overdue) - maxOverdue; more > 0 {
 		p.Line(p.Say("  và %d hồ sơ nữa", "  and %d more"), more)
 	}
 }

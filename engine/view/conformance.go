@@ -151,26 +151,26 @@ func NewConformance(file string, p *procedure.Machine, cal *calendar.Calendar, r
 	}
 	for _, s := range r.States {
 		out.States = append(out.States, StateTime{
-			s.State, p.State(s.State).Title, s.Cases, s.Visits, s.Ended, minutes(s.Elapsed), minutes(s.Open), s.Overdue,
+			s.State, p.State(s.State).Title, s.Cases, s.Visits, s.Ended, wholeMinutes(s.Elapsed), wholeMinutes(s.Open), s.Overdue,
 		})
 	}
 	for _, c := range r.OverLimit {
 		out.OverLimit.Clocks = append(out.OverLimit.Clocks, LimitCount{c.Clock, p.Clock(c.Clock).Title, c.Cases, c.FirstCase})
 	}
 	for _, h := range r.Holders {
-		out.Holders = append(out.Holders, RoleTime{h.Role, p.Role(h.Role).Title, string(h.Waiting), minutes(h.Open)})
+		out.Holders = append(out.Holders, RoleTime{h.Role, p.Role(h.Role).Title, string(h.Waiting), wholeMinutes(h.Open)})
 	}
 	for _, u := range r.Units {
-		out.Units = append(out.Units, UnitTime{u.Unit, minutes(u.Open)})
+		out.Units = append(out.Units, UnitTime{u.Unit, wholeMinutes(u.Open)})
 	}
 	return out
 }
 
-// minutes are whole minutes, the rest dropped.
-func minutes(d time.Duration) int64 { return int64(d / time.Minute) }
+// wholeMinutes are whole minutes, the rest dropped.
+func wholeMinutes(d time.Duration) int64 { return int64(d / time.Minute) }
 
-// kindWords says the kinds of deviation to people.
-var kindWords = map[string]i18n.Text{
+// deviationTexts says the kinds of deviation to people.
+var deviationTexts = map[string]i18n.Text{
 	"no_such_move":         {VI: "trạng thái không có bước này", EN: "the state has no such move"},
 	"guard":                {VI: "điều kiện không đạt", EN: "a condition was false"},
 	"at_most":              {VI: "quá số lần cho phép", EN: "once too often"},
@@ -208,7 +208,7 @@ func (a *Printer) printDeviations(b *strings.Builder, r Conformance) {
 	}
 	fmt.Fprintf(b, "\n%s\n", a.Say("Chỗ lệch:", "Deviations:"))
 	for _, d := range r.Deviations {
-		fmt.Fprintf(b, "  %-21s %6d  %s, %s\n", d.Kind, d.Count, kindWords[d.Kind].In(a.Lang), a.Cases(d.Cases))
+		fmt.Fprintf(b, "  %-21s %6d  %s, %s\n", d.Kind, d.Count, deviationTexts[d.Kind].In(a.Lang), a.Cases(d.Cases))
 		fmt.Fprintf(b, "    %s %s, %s %d «%s», %s «%s»: %s\n", a.Say("đầu tiên:", "first:"), d.FirstCase,
 			a.Say("sự kiện", "event"), d.First.Event, d.First.Activity, a.Say("ở", "in"), d.First.State, d.First.Why.In(a.Lang))
 		for _, w := range d.Where {

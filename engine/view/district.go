@@ -45,12 +45,12 @@ func ShowDistricts(ctx context.Context, eng *engine.Engine, lang i18n.Lang, name
 				bound = append(bound, role.Units...)
 			}
 		}
-		if v.Elsewhere, err = elsewhere(ctx, eng, lang, append(slices.Clone(d.Continues), d.ContinuedBy), bound); err != nil {
+		if v.Elsewhere, err = externalTitles(ctx, eng, lang, append(slices.Clone(d.Continues), d.ContinuedBy), bound); err != nil {
 			return l, err
 		}
 		l.Districts = append(l.Districts, v)
 	}
-	l.AsOf, err = newAsOf(ctx, eng, one)
+	l.AsOf, err = fetchAsOf(ctx, eng, one)
 	return l, err
 }
 
@@ -108,13 +108,13 @@ type DistrictProcedure struct {
 	WithinTitles map[string]string   `json:"within_titles"`
 	Unverified   []string            `json:"unverified"` // what no jurist has confirmed
 
-	shorter []string // within, for people
+	tightened []string // within, for people
 }
 
-// elsewhere is how people call other districts, and units there, by the names that the file of
+// externalTitles is how people call other districts, and units there, by the names that the file of
 // a district gives them: "ward" and "ward:desk". Its own units, which have no colon, and none
 // are left out.
-func elsewhere(ctx context.Context, eng *engine.Engine, lang i18n.Lang, districts, units []string) (map[string]string, error) {
+func externalTitles(ctx context.Context, eng *engine.Engine, lang i18n.Lang, districts, units []string) (map[string]string, error) {
 	titles := map[string]string{}
 	for _, name := range slices.Concat(districts, units) {
 		district, unit, there := strings.Cut(name, ":")
@@ -157,7 +157,7 @@ func roleTitles(d *engine.District, lang i18n.Lang) map[string]string {
 func newDistrict(d *engine.District, lang i18n.Lang) District {
 	v := District{
 		District: d.Name, Title: d.Names.District.In(lang), Continues: d.Continues, ContinuedBy: d.ContinuedBy, Position: d.Position, Calendar: d.Calendar.Version(),
-		Units: []Unit{}, Leave: []Leave{}, Names: map[string]string{}, Roles: roleTitles(d, lang), Planned: list(d.Planned), Procedures: []DistrictProcedure{},
+		Units: []Unit{}, Leave: []Leave{}, Names: map[string]string{}, Roles: roleTitles(d, lang), Planned: nonNil(d.Planned), Procedures: []DistrictProcedure{},
 	}
 	for id, p := range d.Names.Officers {
 		if p.Name != "" {
@@ -170,7 +170,7 @@ func newDistrict(d *engine.District, lang i18n.Lang) District {
 			Division: u.Division, Head: orNull(u.Head), Officers: map[string][]string{},
 		}
 		for _, o := range u.Officers {
-			x.Officers[o.ID] = list(o.Roles)
+			x.Officers[o.ID] = nonNil(o.Roles)
 		}
 		v.Units = append(v.Units, x)
 	}
@@ -178,37 +178,37 @@ func newDistrict(d *engine.District, lang i18n.Lang) District {
 		v.Leave = append(v.Leave, Leave{Officer: l.Officer, From: l.From, To: l.To, Hours: l.Hours, Substitute: l.Substitute})
 	}
 	for _, r := range d.Runs {
-		x := DistrictProcedure{Procedure: r.Procedure, Version: r.Version, Identity: r.Identity, Title: r.Title.In(lang), Roles: map[string][]string{}, Within: map[string][]string{}, WithinTitles: map[string]string{}, Unverified: list(r.Unverified)}
+		x := DistrictProcedure{Procedure: r.Procedure, Version: r.Version, Identity: r.Identity, Title: r.Title.In(lang), Roles: map[string][]string{}, Within: map[string][]string{}, WithinTitles: map[string]string{}, Unverified: nonNil(r.Unverified)}
 		for _, t := range r.Within {
-			x.Within[t.Name], x.WithinTitles[t.Name] = limits(t.Tightening), t.Title.In(lang)
-			x.shorter = append(x.shorter, shorter(t, lang))
+			x.Within[t.Name], x.WithinTitles[t.Name] = formatLimits(t.Tightening), t.Title.In(lang)
+			x.tightened = append(x.tightened, describeTightened(t, lang))
 		}
 		for _, role := range r.Roles {
-			x.Roles[role.Role] = list(role.Units)
+			x.Roles[role.Role] = nonNil(role.Units)
 		}
 		v.Procedures = append(v.Procedures, x)
 	}
 	return v
 }
 
-// shorter is a shorter allowance in words, under what it is called.
-func shorter(s engine.TightenedLimit, lang i18n.Lang) string {
-	return "«" + s.Title.In(lang) + "»: " + inWords(s.Items, lang)
+// describeTightened is a shorter allowance in words, under what it is called.
+func describeTightened(s engine.TightenedLimit, lang i18n.Lang) string {
+	return "«" + s.Title.In(lang) + "»: " + describeLimits(s.Items, lang)
 }
 
-func inWords(items []organisation.TightenedLimit, lang i18n.Lang) string {
+func describeLimits(items []organisation.TightenedLimit, lang i18n.Lang) string {
 	list := make([]string, len(items))
 	for i, item := range items {
-		list[i] = provided(item.When != "", item.When+": ") + item.Limit.Text().In(lang)
+		list[i] = textIf(item.When != "", item.When+": ") + item.Limit.Text().In(lang)
 	}
 	return strings.Join(list, "; ")
 }
 
-// limits writes a shorter allowance as its file does, an item for each limit.
-func limits(t organisation.Tightening) []string {
+// formatLimits writes a shorter allowance as its file does, an item for each limit.
+func formatLimits(t organisation.Tightening) []string {
 	list := make([]string, len(t.Items))
 	for i, item := range t.Items {
-		list[i] = provided(item.When != "", item.When+": ") + item.Limit.String()
+		list[i] = textIf(item.When != "", item.When+": ") + item.Limit.String()
 	}
 	return list
 }
@@ -220,15 +220,15 @@ func (l Districts) Text(lang i18n.Lang) string {
 		return p.Say("Chưa nạp địa phương nào.\n", "No district is loaded.\n")
 	}
 	for i := range l.Districts {
-		l.Districts[i].text(&p)
+		l.Districts[i].write(&p)
 	}
 	return p.String()
 }
 
-func (d *District) text(p *Printer) {
-	p.Line("%s — %s %s, %s %d", d.Title+provided(d.Title != d.District, " ("+d.District+")"), p.Say("lịch", "calendar"), d.Calendar, p.Say("sổ đăng ký đến mục", "register at record"), d.Position)
+func (d *District) write(p *Printer) {
+	p.Line("%s — %s %s, %s %d", d.Title+textIf(d.Title != d.District, " ("+d.District+")"), p.Say("lịch", "calendar"), d.Calendar, p.Say("sổ đăng ký đến mục", "register at record"), d.Position)
 	if len(d.Continues) > 0 {
-		p.Line("%s %s", p.Say("Tiếp nối:", "Continues:"), all(d.Elsewhere, d.Continues))
+		p.Line("%s %s", p.Say("Tiếp nối:", "Continues:"), joinTitles(d.Elsewhere, d.Continues))
 	}
 	if d.ContinuedBy != "" {
 		p.Line("%s %s", p.Say("Nay thuộc:", "Part of:"), d.Elsewhere[d.ContinuedBy])
@@ -238,9 +238,9 @@ func (d *District) text(p *Printer) {
 	units := maps.Clone(d.Elsewhere)
 	for _, u := range d.Units {
 		units[u.ID] = u.Title
-		rows = append(rows, []string{u.ID, u.Title + provided(u.Head != nil, p.Say(" — trưởng: ", " — head: ")+titled(d.Names, value(u.Head)))})
-		for id, roles := range sorted(u.Officers) {
-			rows = append(rows, []string{"  " + id, provided(d.Names[id] != "", d.Names[id]+": ") + all(d.Roles, roles)})
+		rows = append(rows, []string{u.ID, u.Title + textIf(u.Head != nil, p.Say(" — trưởng: ", " — head: ")+titleOf(d.Names, deref(u.Head)))})
+		for id, roles := range sortedByKey(u.Officers) {
+			rows = append(rows, []string{"  " + id, textIf(d.Names[id] != "", d.Names[id]+": ") + joinTitles(d.Roles, roles)})
 		}
 	}
 	p.Table("  ", 2, rows...)
@@ -252,21 +252,21 @@ func (d *District) text(p *Printer) {
 		for _, h := range l.Hours {
 			hours += " " + h.String()
 		}
-		p.Line(p.Say("  %s  %s đến %s%s%s", "  %s  %s to %s%s%s"), titled(d.Names, l.Officer), date(l.From), date(l.To), hours,
-			provided(l.Substitute != "", ", "+titled(d.Names, l.Substitute)+p.Say(" thay", " stands in")))
+		p.Line(p.Say("  %s  %s đến %s%s%s", "  %s  %s to %s%s%s"), titleOf(d.Names, l.Officer), formatDate(l.From), formatDate(l.To), hours,
+			textIf(l.Substitute != "", ", "+titleOf(d.Names, l.Substitute)+p.Say(" thay", " stands in")))
 	}
 	for _, on := range d.Planned {
-		p.Line("%s %s", p.Say("Có tệp chờ đến ngày", "A file waits for"), date(on))
+		p.Line("%s %s", p.Say("Có tệp chờ đến ngày", "A file waits for"), formatDate(on))
 	}
 	p.Line("%s", p.Say("Thủ tục:", "Procedures:"))
 	for _, r := range d.Procedures {
 		p.Line("  %s v%d  %s", r.Procedure, r.Version, r.Title)
 		rows = nil
-		for role, bound := range sorted(r.Roles) {
-			rows = append(rows, []string{"  " + titled(d.Roles, role), all(units, bound)})
+		for role, bound := range sortedByKey(r.Roles) {
+			rows = append(rows, []string{"  " + titleOf(d.Roles, role), joinTitles(units, bound)})
 		}
 		p.Table("  ", 2, rows...)
-		for _, s := range r.shorter {
+		for _, s := range r.tightened {
 			p.Line("    %s %s", p.Say("rút ngắn", "tightened"), s)
 		}
 		for _, u := range r.Unverified {
@@ -276,14 +276,14 @@ func (d *District) text(p *Printer) {
 	p.Line("")
 }
 
-// titled is the title of a name, or the name where it has none.
-func titled(titles map[string]string, name string) string { return cmp.Or(titles[name], name) }
+// titleOf is the title of a name, or the name where it has none.
+func titleOf(titles map[string]string, name string) string { return cmp.Or(titles[name], name) }
 
-// all are the titles of several names.
-func all(titles map[string]string, names []string) string {
+// joinTitles are the titles of several names.
+func joinTitles(titles map[string]string, names []string) string {
 	list := make([]string, len(names))
 	for i, name := range names {
-		list[i] = titled(titles, name)
+		list[i] = titleOf(titles, name)
 	}
 	return strings.Join(list, ", ")
 }
@@ -334,7 +334,7 @@ func (l *LoadResult) Add(ctx context.Context, eng *engine.Engine, lang i18n.Lang
 	if err != nil {
 		return err
 	}
-	x := LoadedDistrict{District: d.District, Title: names.District.In(lang), Records: d.Records, Position: d.Position, Calendar: d.Calendar, Planned: list(d.Planned), Reorganised: []ReorganisedCase{}, Warnings: []string{}}
+	x := LoadedDistrict{District: d.District, Title: names.District.In(lang), Records: d.Records, Position: d.Position, Calendar: d.Calendar, Planned: nonNil(d.Planned), Reorganised: []ReorganisedCase{}, Warnings: []string{}}
 	for _, c := range d.Continued {
 		old, err := eng.Names(ctx, c.District)
 		if err != nil {
@@ -370,7 +370,7 @@ func (l LoadResult) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	for _, d := range l.Districts {
 		if d.On != nil {
-			p.Line(p.Say("%s: tệp chờ đến ngày %s; khi đó mới ghi vào sổ đăng ký", "%s: the file waits for %s, and is recorded then"), d.Title, date(*d.On))
+			p.Line(p.Say("%s: tệp chờ đến ngày %s; khi đó mới ghi vào sổ đăng ký", "%s: the file waits for %s, and is recorded then"), d.Title, formatDate(*d.On))
 			continue
 		}
 		p.Line(p.Say("%s: %s, sổ đăng ký đến mục %d, lịch %s", "%s: %s, register at record %d, calendar %s"),
@@ -379,11 +379,11 @@ func (l LoadResult) Text(lang i18n.Lang) string {
 			p.Line(p.Say("  tiếp nối %s: %s", "  continues %s: %s"), c.Title, p.Count(c.Records, "thay đổi", "change", "changes"))
 		}
 		for _, r := range d.Reorganised {
-			p.Line(p.Say("  hồ sơ %s: %s → %s", "  case %s: %s → %s"), r.Number, r.From.short(), r.To.short())
+			p.Line(p.Say("  hồ sơ %s: %s → %s", "  case %s: %s → %s"), r.Number, r.From.label(), r.To.label())
 		}
 		for _, on := range d.Planned {
 			p.Line(p.Say("  tệp chờ đến ngày %s sẽ thay toàn bộ nội dung này; nếu tệp ấy còn thiếu thay đổi vừa nạp, hãy sửa và nạp lại với --on",
-				"  the file that waits for %s will stand in place of all this; if it lacks what changed now, load it again with --on"), date(on))
+				"  the file that waits for %s will stand in place of all this; if it lacks what changed now, load it again with --on"), formatDate(on))
 		}
 	}
 	return p.String()

@@ -61,20 +61,20 @@ func ShowCaseDues(ctx context.Context, eng *engine.Engine, lang i18n.Lang, distr
 	}
 	for i := range dues {
 		d := &dues[i]
-		x := CaseDue{Clock: newClock(&d.Clock, lang), Basis: list(d.Basis), Proof: d.Proof, Explanation: orNull(d.Explanation.In(lang)), Until: orNull(d.Until), Changes: []DueChange{}}
+		x := CaseDue{Clock: newClock(&d.Clock, lang), Basis: nonNil(d.Basis), Proof: d.Proof, Explanation: orNull(d.Explanation.In(lang)), Until: orNull(d.Until), Changes: []DueChange{}}
 		if x.Due != nil {
-			x.Expires = moment(x.Due.Add(calendar.Tick))
+			x.Expires = timeOrNull(x.Due.Add(calendar.Tick))
 		}
 		if d.TargetProof != nil {
 			own := newDue(*d.TargetProof)
 			x.District = &own
 		}
 		for _, k := range d.Changes {
-			x.Changes = append(x.Changes, DueChange{Entry: k.Seq, At: k.At, Kind: k.Kind, Added: orNull(k.Added.In(lang)), From: moment(k.Old), To: moment(k.Due)})
+			x.Changes = append(x.Changes, DueChange{Entry: k.Seq, At: k.At, Kind: k.Kind, Added: orNull(k.Added.In(lang)), From: timeOrNull(k.Old), To: timeOrNull(k.Due)})
 		}
 		v.Dues = append(v.Dues, x)
 	}
-	v.AsOf, err = newAsOf(ctx, eng, c.District)
+	v.AsOf, err = fetchAsOf(ctx, eng, c.District)
 	return v, err
 }
 
@@ -86,12 +86,12 @@ func (v CaseDues) Text(lang i18n.Lang) string {
 		p.Line("%s", p.Say("Không có thời hạn nào đang tính.", "No time limit is running."))
 	}
 	for i := range v.Dues {
-		v.Dues[i].text(&p, v.Offset)
+		v.Dues[i].write(&p, v.Offset)
 	}
 	return p.String()
 }
 
-func (d *CaseDue) text(p *Printer, at calendar.Offset) {
+func (d *CaseDue) write(p *Printer, at calendar.Offset) {
 	state := ""
 	switch {
 	case d.Overdue:
@@ -101,36 +101,36 @@ func (d *CaseDue) text(p *Printer, at calendar.Offset) {
 	case !d.Running:
 		state = p.Say(" — đã kết thúc", " — stopped")
 	}
-	p.Line("\n%s%s%s", d.Title, provided(len(d.Basis) > 0, " ("+strings.Join(d.Basis, "; ")+")"), state)
+	p.Line("\n%s%s%s", d.Title, textIf(len(d.Basis) > 0, " ("+strings.Join(d.Basis, "; ")+")"), state)
 	switch {
 	case d.Proof != nil:
-		p.indented(d.Proof.Text(p.Lang))
+		p.writeIndented(d.Proof.Text(p.Lang))
 	case d.Until != nil && d.Due != nil:
-		p.Line("  %s %s, %s «%s»", p.Say("Hạn:", "Due:"), until(*d.Due, at), p.Say("theo ngày ghi ở", "the date in"), *d.Until)
+		p.Line("  %s %s, %s «%s»", p.Say("Hạn:", "Due:"), formatDue(*d.Due, at), p.Say("theo ngày ghi ở", "the date in"), *d.Until)
 	case d.Until != nil:
 		p.Line("  %s «%s»", p.Say("Chưa có hạn: chờ ngày ghi ở", "No due yet: it is the date in"), *d.Until)
 	default:
-		p.Line("  %s", value(d.Explanation))
+		p.Line("  %s", deref(d.Explanation))
 	}
 	for _, k := range d.Changes {
 		what := map[casefile.TimerChangeKind]string{
-			casefile.TimerExtend:    p.Say("gia hạn thêm ", "extended by ") + value(k.Added),
+			casefile.TimerExtend:    p.Say("gia hạn thêm ", "extended by ") + deref(k.Added),
 			casefile.TimerMove:      p.Say("đổi ngày", "another date"),
 			casefile.TimerRecompute: p.Say("lịch làm việc được sửa", "the calendar was corrected"),
 		}[k.Kind]
 		if k.From != nil && k.To != nil {
-			what += ": " + until(*k.From, at) + " → " + until(*k.To, at)
+			what += ": " + formatDue(*k.From, at) + " → " + formatDue(*k.To, at)
 		}
-		p.Line("  %s %d, %s: %s", p.Say("Mục", "Entry"), k.Entry, local(k.At, at), what)
+		p.Line("  %s %d, %s: %s", p.Say("Mục", "Entry"), k.Entry, formatTime(k.At, at), what)
 	}
 	if d.District != nil {
 		p.Line("  %s", p.Say("Hạn riêng của địa phương, chặt hơn:", "The district's own, tighter limit:"))
-		p.indented("  " + strings.ReplaceAll(strings.TrimSuffix(d.District.Text(p.Lang), "\n"), "\n", "\n  ") + "\n")
+		p.writeIndented("  " + strings.ReplaceAll(strings.TrimSuffix(d.District.Text(p.Lang), "\n"), "\n", "\n  ") + "\n")
 	}
 }
 
-// indented writes lines, each moved to the right.
-func (p *Printer) indented(text string) {
+// writeIndented writes lines, each moved to the right.
+func (p *Printer) writeIndented(text string) {
 	for line := range strings.Lines(text) {
 		p.WriteString("  " + line)
 	}

@@ -102,10 +102,10 @@ type Names struct {
 	Units  map[string]i18n.Text // as they are called now, or were last
 	People *engine.Names
 
-	// then says how a unit was called at an instant.
-	then   func(unit string, at time.Time) i18n.Text
-	parts  map[string]child // by id
-	Offset calendar.Offset
+	// unitTitleAt says how a unit was called at an instant.
+	unitTitleAt func(unit string, at time.Time) i18n.Text
+	children    map[string]childNames // by id
+	Offset      calendar.Offset
 }
 
 // FetchNames asks the engine for the titles that a case's entries need.
@@ -121,38 +121,38 @@ func FetchNames(ctx context.Context, eng *engine.Engine, c *engine.Case) (n Name
 	for _, u := range slices.Concat(former, now) {
 		n.Units[u.ID] = u.Title
 	}
-	if n.then, err = eng.UnitTitles(ctx, c.District); err != nil {
+	if n.unitTitleAt, err = eng.UnitTitles(ctx, c.District); err != nil {
 		return n, err
 	}
 	n.Labels, err = eng.Labels(ctx, c.Identity)
-	return n.in(c), err
+	return n.forCase(c), err
 }
 
-// in are the names for another case of the same procedure and district.
-func (n Names) in(c *engine.Case) Names {
-	n.parts = map[string]child{}
+// forCase are the names for another case of the same procedure and district.
+func (n Names) forCase(c *engine.Case) Names {
+	n.children = map[string]childNames{}
 	for i, ch := range c.Children {
-		n.parts[ch.ID] = child{partNumber(c, i), n.Labels.Children[ch.Procedure]}
+		n.children[ch.ID] = childNames{childNumber(c, i), n.Labels.Children[ch.Procedure]}
 	}
 	return n
 }
 
-// child is what people call a child of a case, with the words of its procedure.
-type child struct {
+// childNames is what people call a child of a case, with the words of its procedure.
+type childNames struct {
 	number string
-	words  engine.Labels
+	labels engine.Labels
 }
 
-// partNumber is what people call a child of a case.
-func partNumber(c *engine.Case, i int) string { return c.Number + "." + strconv.Itoa(i+1) }
+// childNumber is what people call a child of a case.
+func childNumber(c *engine.Case, i int) string { return c.Number + "." + strconv.Itoa(i+1) }
 
-// holding is how the unit that holds a case since an entry was called then.
-func (n *Names) holding(e *casefile.Entry) i18n.Text { return n.called(e.Holder.Unit, e.At) }
+// holderTitle is how the unit that holds a case since an entry was called then.
+func (n *Names) holderTitle(e *casefile.Entry) i18n.Text { return n.unitTitle(e.Holder.Unit, e.At) }
 
-// called is how a unit was called at an instant.
-func (n *Names) called(unit string, at time.Time) i18n.Text {
-	if n.then != nil {
-		if t := n.then(unit, at); !t.IsZero() {
+// unitTitle is how a unit was called at an instant.
+func (n *Names) unitTitle(unit string, at time.Time) i18n.Text {
+	if n.unitTitleAt != nil {
+		if t := n.unitTitleAt(unit, at); !t.IsZero() {
 			return t
 		}
 	}
@@ -167,50 +167,50 @@ func newEntry(e *casefile.Entry, n Names, lang i18n.Lang) Entry {
 	v := Entry{
 		Seq: e.Seq, At: e.At, Kind: e.Kind, Event: e.Event, Actor: e.Actor, For: e.For, Channel: e.Channel, Command: e.Command,
 		Rules: e.Rules, Register: e.Register, Calendar: e.Calendar, To: e.To, Outcome: string(e.Outcome),
-		Branch: e.Branch, Effective: moment(e.Effective), HasReason: !e.Reason.IsZero(), Lacks: e.Lacks,
+		Branch: e.Branch, Effective: timeOrNull(e.Effective), HasReason: !e.Reason.IsZero(), Lacks: e.Lacks,
 		Slips: e.Issued, Cites: e.Cites, TakesBack: e.TakesBack,
 	}
 	if !e.Holder.IsZero() {
 		v.Holder = &Holder{
-			Unit: e.Holder.Unit, UnitTitle: n.holding(e).In(lang), Role: e.Holder.Role, RoleTitle: n.Labels.Roles[e.Holder.Role].In(lang), Officer: orNull(e.Holder.Officer), OfficerName: n.People.Officers[e.Holder.Officer].Name,
+			Unit: e.Holder.Unit, UnitTitle: n.holderTitle(e).In(lang), Role: e.Holder.Role, RoleTitle: n.Labels.Roles[e.Holder.Role].In(lang), Officer: orNull(e.Holder.Officer), OfficerName: n.People.Officers[e.Holder.Officer].Name,
 		}
 	}
 	for i := range e.Data {
 		if v.Data == nil {
 			v.Data = map[string]any{}
 		}
-		v.Data[e.Data[i].Name] = datum(&e.Data[i])
+		v.Data[e.Data[i].Name] = jsonValue(&e.Data[i])
 	}
 	for _, d := range e.Documents {
 		v.Documents = append(v.Documents, d.Name)
 	}
 	for i := range e.TimerChanges {
-		v.Clocks = append(v.Clocks, timerChange(&e.TimerChanges[i]))
+		v.Clocks = append(v.Clocks, newTimerChange(&e.TimerChanges[i]))
 	}
 	if h := e.Handover; h != (casefile.Handover{}) {
 		v.Handover = &Handover{From: h.From, To: h.To, Return: h.ReturnNumber, Answers: h.Reverses}
 	}
 	if m := e.Deadline; m != (casefile.DeadlineEvent{}) {
-		v.Deadline = &DeadlineEvent{Clock: m.Timer, Run: m.Run, Due: moment(m.Due), Class: string(m.Class), Reason: string(m.Reason), Lifts: m.Lifts}
+		v.Deadline = &DeadlineEvent{Clock: m.Timer, Run: m.Run, Due: timeOrNull(m.Due), Class: string(m.Class), Reason: string(m.Reason), Lifts: m.Lifts}
 	}
 	for i := range e.ChildRequests {
 		o := &e.ChildRequests[i]
 		v.Children = append(v.Children, Child{ID: o.ID, Name: o.Name, Procedure: o.Procedure, Title: n.Labels.Children[o.Procedure].Title.In(lang), District: o.District})
 	}
 	if c := e.Child; c.ID != "" {
-		v.Child = &ChildUpdate{ID: c.ID, State: c.State, Outcome: string(c.Outcome), EndedAt: moment(c.EndedAt), Event: c.Event}
+		v.Child = &ChildUpdate{ID: c.ID, State: c.State, Outcome: string(c.Outcome), EndedAt: timeOrNull(c.EndedAt), Event: c.Event}
 	}
 	if q := e.Question; q != nil {
 		v.Finding, v.Cites = q.Indicator, q.Cites
 	}
-	s := sentence{Printer: Printer{Lang: lang}, Names: n}
-	v.By = provided(e.Actor != casefile.Engine, s.who(e))
-	v.Message = s.entry(e)
+	s := entryDescriber{Printer: Printer{Lang: lang}, Names: n}
+	v.By = textIf(e.Actor != casefile.Engine, s.actor(e))
+	v.Message = s.describe(e)
 	return v
 }
 
-// datum is a value as JSON; of a personal one the commitment.
-func datum(d *casefile.Datum) any {
+// jsonValue is a value as JSON; of a personal one the commitment.
+func jsonValue(d *casefile.Datum) any {
 	switch d.Value.Type {
 	case "":
 		return map[string]string{"commitment": hex.EncodeToString(d.Commitment[:])}
@@ -224,10 +224,10 @@ func datum(d *casefile.Datum) any {
 	return d.Value.Text
 }
 
-func timerChange(t *casefile.TimerChange) TimerChange {
+func newTimerChange(t *casefile.TimerChange) TimerChange {
 	v := TimerChange{
-		Name: t.Timer, Kind: string(t.Kind), Run: t.Run, Old: moment(t.OldDue),
-		Due: moment(t.Due), Target: moment(t.Target), Promised: moment(t.Promised),
+		Name: t.Timer, Kind: string(t.Kind), Run: t.Run, Old: timeOrNull(t.OldDue),
+		Due: timeOrNull(t.Due), Target: timeOrNull(t.Target), Promised: timeOrNull(t.Promised),
 	}
 	if t.Kind == casefile.TimerStart || t.Kind == casefile.TimerExtend {
 		v.Limit = casefile.LimitText(t.Limit)
@@ -238,16 +238,16 @@ func timerChange(t *casefile.TimerChange) TimerChange {
 	return v
 }
 
-// journalOf shows the whole journal of a case to a person, "" for who keeps the store.
-func journalOf(ctx context.Context, eng *engine.Engine, c *engine.Case, lang i18n.Lang, person string) ([]Entry, error) {
+// fetchJournal shows the whole journal of a case to a person, "" for who keeps the store.
+func fetchJournal(ctx context.Context, eng *engine.Engine, c *engine.Case, lang i18n.Lang, person string) ([]Entry, error) {
 	n, err := FetchNames(ctx, eng, c)
 	if err != nil {
 		return nil, err
 	}
-	return n.journal(ctx, eng, c, lang, person)
+	return n.fetchJournal(ctx, eng, c, lang, person)
 }
 
-func (n Names) journal(ctx context.Context, eng *engine.Engine, c *engine.Case, lang i18n.Lang, person string) ([]Entry, error) {
+func (n Names) fetchJournal(ctx context.Context, eng *engine.Engine, c *engine.Case, lang i18n.Lang, person string) ([]Entry, error) {
 	said, readable, err := eng.Reasons(ctx, c.District, c.ID, person)
 	if err != nil {
 		return nil, err
@@ -265,17 +265,17 @@ func (n Names) journal(ctx context.Context, eng *engine.Engine, c *engine.Case, 
 	return journal, nil
 }
 
-// journal writes entries, a line each.
-func (p *Printer) journal(entries []Entry, at calendar.Offset) {
+// writeJournal writes entries, a line each.
+func (p *Printer) writeJournal(entries []Entry, at calendar.Offset) {
 	for i := range entries {
 		e := &entries[i]
-		p.Line("  %3d  %s  %s", e.Seq, local(e.At, at), e.Message)
-		p.said(e, "         ")
+		p.Line("  %3d  %s  %s", e.Seq, formatTime(e.At, at), e.Message)
+		p.writeReason(e, "         ")
 	}
 }
 
-// said quotes the reason, the note or the answer of an entry.
-func (p *Printer) said(e *Entry, indent string) {
+// writeReason quotes the reason, the note or the answer of an entry.
+func (p *Printer) writeReason(e *Entry, indent string) {
 	for line := range strings.Lines(e.ReasonText) {
 		p.Line("%s“%s”", indent, strings.TrimRight(line, "\r\n"))
 	}
@@ -284,33 +284,33 @@ func (p *Printer) said(e *Entry, indent string) {
 	}
 }
 
-// sentence tells entries in words.
-type sentence struct {
+// entryDescriber tells entries in words.
+type entryDescriber struct {
 	Printer
 	Names
 }
 
 // title is that of a name, or the name where it has none.
-func (s *sentence) title(titles map[string]i18n.Text, name string) string {
+func (s *entryDescriber) title(titles map[string]i18n.Text, name string) string {
 	if t, ok := titles[name]; ok && !t.IsZero() {
 		return t.In(s.Lang)
 	}
 	return name
 }
 
-func (s *sentence) entry(e *casefile.Entry) string {
-	parts := []string{s.deed(e)}
+func (s *entryDescriber) describe(e *casefile.Entry) string {
+	parts := []string{s.action(e)}
 	if e.Channel == engine.WithToken {
 		parts = append(parts, s.Say("qua một chương trình", "by a program"))
 	}
 	if e.Kind.ChangesState() && e.Outcome == "" {
-		parts = append(parts, s.Say("đơn vị xử lý: ", "held by ")+s.holding(e).In(s.Lang))
+		parts = append(parts, s.Say("đơn vị xử lý: ", "held by ")+s.holderTitle(e).In(s.Lang))
 	}
 	if h := e.Handover; h.ReturnNumber > 0 {
 		parts = append(parts, s.Say("trả lại lần ", "return no. ")+strconv.Itoa(h.ReturnNumber))
 	}
 	for i := range e.TimerChanges {
-		if t := s.change(&e.TimerChanges[i]); t != "" {
+		if t := s.timerChange(&e.TimerChanges[i]); t != "" {
 			parts = append(parts, t)
 		}
 	}
@@ -325,7 +325,7 @@ func (s *sentence) entry(e *casefile.Entry) string {
 		}
 	}
 	for _, d := range e.Issued {
-		parts = append(parts, issued[d].In(s.Lang))
+		parts = append(parts, issuedTitles[d].In(s.Lang))
 	}
 	for i := range e.ChildRequests {
 		parts = append(parts, s.Say("lập hồ sơ thành phần: ", "opens child: ")+cmp.Or(s.Labels.Children[e.ChildRequests[i].Procedure].Title.In(s.Lang), e.ChildRequests[i].Name))
@@ -333,7 +333,7 @@ func (s *sentence) entry(e *casefile.Entry) string {
 	return strings.Join(parts, "; ")
 }
 
-var issued = map[procedure.IssuedDocument]i18n.Text{
+var issuedTitles = map[procedure.IssuedDocument]i18n.Text{
 	procedure.Receipt:           {VI: "giấy tiếp nhận và hẹn trả", EN: "receipt"},
 	procedure.SupplementRequest: {VI: "phiếu yêu cầu bổ sung", EN: "supplement request"},
 	procedure.Refusal:           {VI: "phiếu từ chối", EN: "refusal"},
@@ -342,8 +342,8 @@ var issued = map[procedure.IssuedDocument]i18n.Text{
 	procedure.Result:            {VI: "kết quả", EN: "result"},
 }
 
-// erased names what was erased.
-func (s *sentence) erased(names []string) string {
+// erasedTitles names what was erased.
+func (s *entryDescriber) erasedTitles(names []string) string {
 	list := make([]string, len(names))
 	for i, name := range names {
 		switch list[i] = s.title(s.Labels.Data, name); {
@@ -358,7 +358,7 @@ func (s *sentence) erased(names []string) string {
 	return strings.Join(list, ", ")
 }
 
-func (s *sentence) titles(titles map[string]i18n.Text, names []string) string {
+func (s *entryDescriber) titles(titles map[string]i18n.Text, names []string) string {
 	list := make([]string, len(names))
 	for i, name := range names {
 		list[i] = s.title(titles, name)
@@ -367,15 +367,15 @@ func (s *sentence) titles(titles map[string]i18n.Text, names []string) string {
 }
 
 // value is one that is not personal, as people write it.
-func (s *sentence) value(d *casefile.Datum) string {
-	switch v := datum(d).(type) {
+func (s *entryDescriber) value(d *casefile.Datum) string {
+	switch v := jsonValue(d).(type) {
 	case time.Time:
-		return local(v, s.Offset)
+		return formatTime(v, s.Offset)
 	case bool:
 		return map[bool]string{true: s.Say("có", "yes"), false: s.Say("không", "no")}[v]
 	case string:
 		if day, ok := calendar.ParseDate(v); ok && d.Value.Type == procedure.Date {
-			return date(day)
+			return formatDate(day)
 		}
 		return s.title(s.Labels.Choices[d.Name], v)
 	default:
@@ -383,36 +383,36 @@ func (s *sentence) value(d *casefile.Datum) string {
 	}
 }
 
-// deed says who did what, or what happened by itself.
-func (s *sentence) deed(e *casefile.Entry) string {
+// action says who did what, or what happened by itself.
+func (s *entryDescriber) action(e *casefile.Entry) string {
 	event := s.title(s.Labels.Events, e.Event)
-	who := s.who(e) + ": "
+	who := s.actor(e) + ": "
 	switch e.Kind {
 	case casefile.Opened, casefile.Moved, casefile.Observed:
 		return who + event + " → " + s.title(s.Labels.States, e.To)
 	case casefile.Assigned:
 		return who + event + " → " + s.People.Officer(e.Holder.Officer)
 	case casefile.Forwarded:
-		return who + event + " → " + s.holding(e).In(s.Lang)
+		return who + event + " → " + s.holderTitle(e).In(s.Lang)
 	case casefile.Suspended:
 		return who + event + s.Say(" (tạm đình chỉ)", " (suspended)")
 	case casefile.Supplied:
 		return s.Say("đủ giấy tờ được yêu cầu; việc tiếp theo: ", "the papers asked for are there; next: ") + event
 	case casefile.ChildEnded:
-		return s.Say("hồ sơ thành phần kết thúc: ", "child ended: ") + cmp.Or(s.parts[e.Child.ID].number, e.Child.ID) + ", " + cmp.Or(s.parts[e.Child.ID].words.States[e.Child.State].In(s.Lang), s.word(string(e.Child.Outcome)))
+		return s.Say("hồ sơ thành phần kết thúc: ", "child ended: ") + cmp.Or(s.children[e.Child.ID].number, e.Child.ID) + ", " + cmp.Or(s.children[e.Child.ID].labels.States[e.Child.State].In(s.Lang), s.keyword(string(e.Child.Outcome)))
 	case casefile.Notified:
 		if e.Event == casefile.EventParentEnded {
 			return s.Say("hồ sơ mẹ đã kết thúc", "the parent has ended")
 		}
-		return s.Say("hồ sơ thành phần đã được báo: ", "child was told: ") + cmp.Or(s.parts[e.Child.ID].number, e.Child.ID) + ", " + s.title(s.parts[e.Child.ID].words.Events, e.Child.Event)
+		return s.Say("hồ sơ thành phần đã được báo: ", "child was told: ") + cmp.Or(s.children[e.Child.ID].number, e.Child.ID) + ", " + s.title(s.children[e.Child.ID].labels.Events, e.Child.Event)
 	case casefile.NotTaken:
-		return event + s.Say(" không thực hiện được: ", " not taken: ") + notTaken[e.Deadline.Reason].In(s.Lang)
+		return event + s.Say(" không thực hiện được: ", " not taken: ") + notTakenTexts[e.Deadline.Reason].In(s.Lang)
 	case casefile.RefusedByPolicy:
 		return who + event + s.Say(" bị từ chối theo giới hạn trả qua trả lại", " refused by the loop policy")
 	case casefile.Recomputed:
-		return s.Say("tính lại hạn theo lịch ", "dues counted again by calendar ") + e.Calendar + s.with(e)
+		return s.Say("tính lại hạn theo lịch ", "dues counted again by calendar ") + e.Calendar + s.heldBy(e)
 	case casefile.Reorganised:
-		return s.Say("tổ chức thay đổi", "the organisation changed") + s.with(e)
+		return s.Say("tổ chức thay đổi", "the organisation changed") + s.heldBy(e)
 	case casefile.Erased:
 		var names []string
 		for _, d := range e.Documents {
@@ -420,11 +420,11 @@ func (s *sentence) deed(e *casefile.Entry) string {
 				names = append(names, d.Name)
 			}
 		}
-		return who + event + ": " + s.erased(names)
+		return who + event + ": " + s.erasedTitles(names)
 	case casefile.Answered:
-		return who + event + " (" + s.entries(e.Question.Cites) + ")"
+		return who + event + " (" + s.citations(e.Question.Cites) + ")"
 	case casefile.TakenBack:
-		return who + event + " (" + s.entries([]int64{e.TakesBack}) + ")" + s.with(e)
+		return who + event + " (" + s.citations([]int64{e.TakesBack}) + ")" + s.heldBy(e)
 	case casefile.Lifted:
 		return s.Say("bỏ ghi nhận ở mục ", "lifts entry ") + strconv.FormatInt(e.Deadline.Lifts, 10)
 	case casefile.Expired, casefile.Warned, casefile.TargetMissed:
@@ -433,7 +433,7 @@ func (s *sentence) deed(e *casefile.Entry) string {
 	return who + event
 }
 
-func (s *sentence) who(e *casefile.Entry) string {
+func (s *entryDescriber) actor(e *casefile.Entry) string {
 	who := s.People.Officer(e.Actor)
 	switch e.Actor {
 	case casefile.Engine:
@@ -452,16 +452,16 @@ func (s *sentence) who(e *casefile.Entry) string {
 	return who + s.Say(" (thay ", " (for ") + s.People.Officer(e.For) + ")"
 }
 
-// with says who has the case since an entry.
-func (s *sentence) with(e *casefile.Entry) string {
-	return s.Say("; đơn vị xử lý: ", "; held by ") + provided(e.Holder.Officer != "", s.People.Officer(e.Holder.Officer)+", ") + s.holding(e).In(s.Lang)
+// heldBy says who has the case since an entry.
+func (s *entryDescriber) heldBy(e *casefile.Entry) string {
+	return s.Say("; đơn vị xử lý: ", "; held by ") + textIf(e.Holder.Officer != "", s.People.Officer(e.Holder.Officer)+", ") + s.holderTitle(e).In(s.Lang)
 }
 
 // deadline says which limit passed, or is about to.
-func (s *sentence) deadline(e *casefile.Entry) string {
-	what := s.limit(e.Deadline.Timer)
-	due := until(e.Deadline.Due, s.Offset)
-	holder := s.holding(e).In(s.Lang)
+func (s *entryDescriber) deadline(e *casefile.Entry) string {
+	what := s.limitTitle(e.Deadline.Timer)
+	due := formatDue(e.Deadline.Due, s.Offset)
+	holder := s.holderTitle(e).In(s.Lang)
 	switch {
 	case e.Kind == casefile.TargetMissed:
 		return s.Say("quá hạn của địa phương (", "the district's limit missed (") + what + ", " + due + "): " + holder
@@ -475,19 +475,19 @@ func (s *sentence) deadline(e *casefile.Entry) string {
 	return s.Say("QUÁ HẠN ", "OVERDUE ") + what + ", " + due + ": " + holder
 }
 
-func (s *sentence) limit(timer string) string {
+func (s *entryDescriber) limitTitle(timer string) string {
 	if timer == procedure.VisitClock {
 		return s.Say("hạn của bước", "this step")
 	}
 	return s.title(s.Labels.Clocks, timer)
 }
 
-// change says what an entry does to a time limit, where people care.
-func (s *sentence) change(t *casefile.TimerChange) string {
-	what := s.limit(t.Timer)
+// timerChange says what an entry does to a time limit, where people care.
+func (s *entryDescriber) timerChange(t *casefile.TimerChange) string {
+	what := s.limitTitle(t.Timer)
 	due := s.Say("chưa có hạn", "no due")
 	if !t.Due.IsZero() {
-		due = until(t.Due, s.Offset)
+		due = formatDue(t.Due, s.Offset)
 	}
 	switch t.Kind {
 	case casefile.TimerStart, casefile.TimerResume:
@@ -505,7 +505,7 @@ func (s *sentence) change(t *casefile.TimerChange) string {
 		}
 		return what + s.Say(" điều chỉnh đến ", " moved to ") + due
 	case casefile.TimerPromise:
-		return what + s.Say(" hẹn lại ", " promised for ") + until(t.Promised, s.Offset)
+		return what + s.Say(" hẹn lại ", " promised for ") + formatDue(t.Promised, s.Offset)
 	}
 	return ""
 }
@@ -514,13 +514,13 @@ func (s *sentence) change(t *casefile.TimerChange) string {
 func (n *Names) Summarise(e *Entry, lang i18n.Lang) (what, to string) {
 	p := Printer{Lang: lang}
 	if e.Deadline != nil && e.Deadline.Class != string(casefile.WaitOver) && e.Deadline.Due != nil {
-		s := sentence{Printer: p, Names: *n}
-		limit := lower(s.limit(e.Deadline.Clock))
+		s := entryDescriber{Printer: p, Names: *n}
+		limit := uncapitalise(s.limitTitle(e.Deadline.Clock))
 		switch e.Kind {
 		case casefile.Expired:
 			return p.Say("quá ", "overdue: ") + limit, ""
 		case casefile.Warned:
-			return p.Say("sắp đến ", "due soon: ") + limit + ", " + until(*e.Deadline.Due, n.Offset), ""
+			return p.Say("sắp đến ", "due soon: ") + limit + ", " + formatDue(*e.Deadline.Due, n.Offset), ""
 		}
 	}
 	if e.Kind == casefile.Recomputed {
@@ -536,7 +536,7 @@ func (n *Names) Summarise(e *Entry, lang i18n.Lang) (what, to string) {
 	}
 	switch h := e.Handover; {
 	case e.Kind == casefile.Assigned && e.Holder != nil:
-		to = p.Say("cho ", "to ") + e.Holder.officer()
+		to = p.Say("cho ", "to ") + e.Holder.officerLabel()
 	case h != nil && h.Return > 0:
 		to = p.Say("trả lại ", "back to ") + n.unit(h.To, lang)
 	case h != nil:
@@ -555,10 +555,10 @@ func (n *Names) unit(id string, lang i18n.Lang) string {
 // Papers names what an entry issued, and what it says is lacking. The papers that came
 // with it are [Entry.Documents].
 func (n *Names) Papers(e *Entry, lang i18n.Lang) []string {
-	s := sentence{Printer: Printer{Lang: lang}, Names: *n}
+	s := entryDescriber{Printer: Printer{Lang: lang}, Names: *n}
 	var papers []string
 	for _, d := range e.Slips {
-		papers = append(papers, issued[d].In(lang))
+		papers = append(papers, issuedTitles[d].In(lang))
 	}
 	if len(e.Lacks) > 0 {
 		papers = append(papers, s.Say("thiếu: ", "lacking: ")+s.titles(n.Labels.Documents, e.Lacks))
@@ -566,8 +566,8 @@ func (n *Names) Papers(e *Entry, lang i18n.Lang) []string {
 	return papers
 }
 
-// notTaken says why an automatic move was not taken.
-var notTaken = map[casefile.NotTakenReason]i18n.Text{
+// notTakenTexts says why an automatic move was not taken.
+var notTakenTexts = map[casefile.NotTakenReason]i18n.Text{
 	casefile.GuardFalse:  {VI: "chưa đủ điều kiện", EN: "its condition was not met"},
 	casefile.GuardFailed: {VI: "không tính được điều kiện", EN: "its condition could not be evaluated"},
 	casefile.Unbound:     {VI: "không có đơn vị nhận", EN: "no unit could take the case"},

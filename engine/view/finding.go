@@ -44,7 +44,7 @@ func newFinding(f *engine.Finding, lang i18n.Lang, journal []Entry) Finding {
 	v := Finding{
 		ID: f.ID, Indicator: f.Indicator, Framework: f.Framework, Title: f.Title.In(lang), Severity: f.Severity, Message: f.Message.In(lang),
 		At: f.At, Since: f.Since, From: f.From, To: f.To, WorkingSeconds: f.Lost.Seconds(), Count: f.Count, Designed: f.Designed, Clock: orNull(f.Timer),
-		Entries: f.Cites, Parties: f.Parties, Parameters: parameters(f.Parameters),
+		Entries: f.Cites, Parties: f.Parties, Parameters: parameterMap(f.Parameters),
 		Asked: []string{}, Answers: []Entry{},
 	}
 	for _, name := range f.Respondents {
@@ -56,19 +56,19 @@ func newFinding(f *engine.Finding, lang i18n.Lang, journal []Entry) Finding {
 	return v
 }
 
-// answers writes what those concerned said to a finding, or who is waited for.
-func (p *Printer) answers(f *Finding, indent string, at calendar.Offset) {
+// writeAnswers writes what those concerned said to a finding, or who is waited for.
+func (p *Printer) writeAnswers(f *Finding, indent string, at calendar.Offset) {
 	for i := range f.Answers {
 		e := &f.Answers[i]
-		p.Line("%s%s, %s", indent, e.By, local(e.At, at))
-		p.said(e, indent)
+		p.Line("%s%s, %s", indent, e.By, formatTime(e.At, at))
+		p.writeReason(e, indent)
 	}
 	if len(f.Answers) == 0 && len(f.Asked) > 0 {
 		p.Line("%s%s %s (%s)", indent, p.Say("chờ trả lời của", "waits for an answer of"), strings.Join(f.Asked, "; "), f.ID)
 	}
 }
 
-func parameters(list []indicator.Parameter) map[string]string {
+func parameterMap(list []indicator.Parameter) map[string]string {
 	out := map[string]string{}
 	for _, p := range list {
 		out[p.Name] = p.Value
@@ -76,8 +76,8 @@ func parameters(list []indicator.Parameter) map[string]string {
 	return out
 }
 
-// entries lists the numbers of entries.
-func (p *Printer) entries(list []int64) string {
+// citations lists the numbers of entries.
+func (p *Printer) citations(list []int64) string {
 	many := "entries "
 	if len(list) == 1 {
 		many = "entry "

@@ -49,20 +49,20 @@ func ShowRegisterHistory(ctx context.Context, eng *engine.Engine, lang i18n.Lang
 		return v, err
 	}
 	v.Title, v.offset, v.people = d.Names.District.In(lang), d.Calendar.Offset(), d.Names
-	tell, err := newRecorder(ctx, eng, &d, changes, lang)
+	tell, err := newChangeDescriber(ctx, eng, &d, changes, lang)
 	if err != nil {
 		return v, err
 	}
 	versions := map[string]string{} // in force, of calendar and indicators
 	for i := range changes {
 		ch := &changes[i]
-		x := RegisterChange{Position: ch.Position, At: ch.At, By: ch.By, ByName: d.Names.Officers[ch.By].Name, Kind: ch.Kind, Key: ch.Key, Before: raw(ch.Before), After: raw(ch.Body)}
+		x := RegisterChange{Position: ch.Position, At: ch.At, By: ch.By, ByName: d.Names.Officers[ch.By].Name, Kind: ch.Kind, Key: ch.Key, Before: rawJSON(ch.Before), After: rawJSON(ch.Body)}
 		if ch.Kind == register.CalendarKind || ch.Kind == register.FrameworkKind {
 			after, _ := json.Marshal(ch.Key) // a string
-			x.Before, x.After = raw(versions[ch.Kind]), after
+			x.Before, x.After = rawJSON(versions[ch.Kind]), after
 			versions[ch.Kind] = string(after)
 		}
-		if x.Message, err = tell.change(ch); err != nil {
+		if x.Message, err = tell.describe(ch); err != nil {
 			return v, err
 		}
 		v.Changes = append(v.Changes, x)
@@ -70,8 +70,8 @@ func ShowRegisterHistory(ctx context.Context, eng *engine.Engine, lang i18n.Lang
 	return v, nil
 }
 
-// raw is JSON, or null for none.
-func raw(body string) json.RawMessage {
+// rawJSON is JSON, or null for none.
+func rawJSON(body string) json.RawMessage {
 	if body == "" {
 		return nil
 	}
@@ -88,7 +88,7 @@ func (h RegisterHistory) Text(lang i18n.Lang) string {
 			if ch.By == register.CommandLine {
 				by = p.Say("dòng lệnh", "command line")
 			}
-			p.Line("%s  %s", local(ch.At, h.offset), by)
+			p.Line("%s  %s", formatTime(ch.At, h.offset), by)
 		}
 		p.Line("  %3d  %s", ch.Position, ch.Message)
 	}

@@ -17,7 +17,7 @@ type Cases struct {
 	Next  *string      `json:"next"`
 	AsOf  AsOf         `json:"as_of"`
 
-	work bool // somebody's
+	isWorklist bool // somebody's
 }
 
 // ListedCase is a case in a list. In that of somebody's work Why says for what reason it is
@@ -38,7 +38,7 @@ func ShowCases(ctx context.Context, eng *engine.Engine, lang i18n.Lang, q engine
 	if err != nil {
 		return l, err
 	}
-	l = Cases{Cases: make([]ListedCase, len(page.Cases)), Next: orNull(page.Next), work: q.Mine != ""}
+	l = Cases{Cases: make([]ListedCase, len(page.Cases)), Next: orNull(page.Next), isWorklist: q.Mine != ""}
 	for i := range page.Cases {
 		c := &page.Cases[i]
 		l.Cases[i] = ListedCase{Case: newCase(c, lang), Why: orNull(c.Why), Asked: c.NeedsAnswer, For: orNull(c.For)}
@@ -50,7 +50,7 @@ func ShowCases(ctx context.Context, eng *engine.Engine, lang i18n.Lang, q engine
 			l.Cases[i].ForName = people.Officer(c.For)
 		}
 	}
-	l.AsOf, err = newAsOf(ctx, eng, q.District)
+	l.AsOf, err = fetchAsOf(ctx, eng, q.District)
 	return l, err
 }
 
@@ -76,14 +76,14 @@ func (l *Cases) NameApplicants(ctx context.Context, eng *engine.Engine, reader f
 // Text writes the page as a table.
 func (l Cases) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	rows := p.cases(l.Cases)
+	rows := p.caseRows(l.Cases)
 	switch {
-	case len(l.Cases) == 0 && l.work:
+	case len(l.Cases) == 0 && l.isWorklist:
 		return p.Say("Không có việc nào.\n", "There is nothing to do.\n")
 	case len(l.Cases) == 0:
 		return p.Say("Không có hồ sơ nào.\n", "There are no cases.\n")
-	case l.work:
-		rows = p.tasks(l.Cases)
+	case l.isWorklist:
+		rows = p.taskRows(l.Cases)
 	}
 	p.Table("", len(rows[0]), rows...)
 	if l.Next != nil {
@@ -92,7 +92,7 @@ func (l Cases) Text(lang i18n.Lang) string {
 	return p.String()
 }
 
-func (p *Printer) cases(list []ListedCase) [][]string {
+func (p *Printer) caseRows(list []ListedCase) [][]string {
 	rows := [][]string{{
 		p.Say("HỒ SƠ", "CASE"), p.Say("ĐỊA PHƯƠNG", "DISTRICT"), p.Say("THỦ TỤC", "PROCEDURE"), p.Say("TRẠNG THÁI", "STATE"), p.Say("NGƯỜI XỬ LÝ", "HOLDER"), p.Say("HẠN", "DUE"),
 	}}
@@ -106,7 +106,7 @@ func (p *Printer) cases(list []ListedCase) [][]string {
 		if c.Watched != nil {
 			state += " [" + c.Watched.System + "]"
 		}
-		rows = append(rows, []string{c.Number, c.DistrictTitle, truncate(c.Title, 40), state, c.holder() + c.missing(p), p.due(c)})
+		rows = append(rows, []string{c.Number, c.DistrictTitle, truncate(c.Title, 40), state, c.holderCell() + c.absenceNote(p), p.dueCell(c)})
 		if named {
 			rows[i+1] = slices.Insert(rows[i+1], 1, list[i].Applicant)
 		}
@@ -114,29 +114,29 @@ func (p *Printer) cases(list []ListedCase) [][]string {
 	return rows
 }
 
-func (p *Printer) tasks(list []ListedCase) [][]string {
+func (p *Printer) taskRows(list []ListedCase) [][]string {
 	rows := [][]string{{p.Say("HẠN", "DUE"), p.Say("HỒ SƠ", "CASE"), p.Say("THỦ TỤC", "PROCEDURE"), p.Say("VIỆC", "DUTY"), p.Say("VÌ SAO", "WHY")}}
 	for i := range list {
 		c := &list[i]
-		duty := value(c.Duty)
+		duty := deref(c.Duty)
 		if duty == "" {
 			duty = c.StateTitle
 		}
-		rows = append(rows, []string{p.due(&c.Case), c.Number, truncate(c.Title, 40), duty, p.why(c)})
+		rows = append(rows, []string{p.dueCell(&c.Case), c.Number, truncate(c.Title, 40), duty, p.whyCell(c)})
 	}
 	return rows
 }
 
-func (p *Printer) why(c *ListedCase) string {
+func (p *Printer) whyCell(c *ListedCase) string {
 	asked := p.Say("có dấu hiệu chờ trả lời", "a finding waits for an answer")
-	if engine.Why(value(c.Why)) == engine.WhyAsked {
+	if engine.Why(deref(c.Why)) == engine.WhyAsked {
 		return asked
 	}
-	return p.reason(c) + provided(c.Asked, "; "+asked)
+	return p.whyListed(c) + textIf(c.Asked, "; "+asked)
 }
 
-func (p *Printer) reason(c *ListedCase) string {
-	switch engine.Why(value(c.Why)) {
+func (p *Printer) whyListed(c *ListedCase) string {
+	switch engine.Why(deref(c.Why)) {
 	case engine.WhyHeld:
 		return p.Say("đang xử lý", "yours")
 	case engine.WhyUnclaimed:
@@ -146,7 +146,7 @@ func (p *Printer) reason(c *ListedCase) string {
 	case engine.WhyVacant:
 		return p.Say("khuyết: chưa có người xử lý, cần phân công", "vacant: nobody can take it, somebody has to be named")
 	case engine.WhyAbsent:
-		return c.Holder.officer() + c.missing(p)
+		return c.Holder.officerLabel() + c.absenceNote(p)
 	case engine.WhyListed:
 		return p.Say("theo danh sách của hệ thống chính thức", "on the list of an official system")
 	}
@@ -161,7 +161,7 @@ type DateFilters struct{ DueFrom, DueUntil, OpenedFrom, OpenedUntil, ChangedFrom
 func (s DateFilters) Apply(q *engine.Query, at calendar.Offset) (err error) {
 	read := func(text string, after time.Duration) (t time.Time) {
 		if err == nil {
-			t, err = bound(text, at, after)
+			t, err = parseBound(text, at, after)
 		}
 		return t
 	}
@@ -214,7 +214,7 @@ func ShowFeedEvents(ctx context.Context, eng *engine.Engine, lang i18n.Lang, dis
 			names[c.Identity] = n
 		}
 		events = append(events, FeedEvent{
-			Position: l.Position, District: district, Case: c.ID, Number: c.Number, Procedure: c.Procedure, Title: c.Title.In(lang), Entry: newEntry(&l.Entry, n.in(&c), lang),
+			Position: l.Position, District: district, Case: c.ID, Number: c.Number, Procedure: c.Procedure, Title: c.Title.In(lang), Entry: newEntry(&l.Entry, n.forCase(&c), lang),
 		})
 		if len(events) == limit {
 			break
@@ -226,6 +226,6 @@ func ShowFeedEvents(ctx context.Context, eng *engine.Engine, lang i18n.Lang, dis
 // Text is a line: when, which case, what.
 func (e FeedEvent) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	p.Line("%6d  %s  %s  %s", e.Position, local(e.Entry.At, DefaultOffset), e.Number, e.Entry.Message)
+	p.Line("%6d  %s  %s  %s", e.Position, formatTime(e.Entry.At, DefaultOffset), e.Number, e.Entry.Message)
 	return p.String()
 }

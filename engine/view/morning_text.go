@@ -25,9 +25,9 @@ type morningPrinter struct {
 // phải xong hôm nay". What a list cannot show is not said.
 func (m Morning) Text(l i18n.Lang) string {
 	t := &morningPrinter{m: m, l: l}
-	t.say("%d trễ, %d phải xong hôm nay", "%d late, %d due today", len(m.Overdue), len(m.DueToday))
+	t.printf("%d trễ, %d phải xong hôm nay", "%d late, %d due today", len(m.Overdue), len(m.DueToday))
 	if n := len(m.DueTomorrow); n > 0 {
-		t.say(", %d hạn %s", ", %d due %s", n, m.nextWorkingDay().In(l))
+		t.printf(", %d hạn %s", ", %d due %s", n, m.nextWorkingDay().In(l))
 	}
 	t.WriteByte('\n')
 	if place := m.PlaceName(); place != "" {
@@ -35,16 +35,16 @@ func (m Morning) Text(l i18n.Lang) string {
 	}
 	t.WriteString(LongDate(m.Today()).In(l) + " " + m.AsOf.Format("15:04"))
 	if n := len(m.Days); n > 1 {
-		t.say("; danh sách của %d ngày, từ %s", "; lists of %d days, since %s", n, ShortDate(m.Days[0]).In(l))
+		t.printf("; danh sách của %d ngày, từ %s", "; lists of %d days, since %s", n, ShortDate(m.Days[0]).In(l))
 	}
 	t.WriteByte('\n')
-	t.hands()
-	t.owed()
+	t.worklists()
+	t.reminders()
 	if len(m.Days) > 1 {
 		t.changes()
 	}
 	x := m.Index
-	t.say("\nChỉ số tiến độ (766): khoảng %s trên 20 điểm, ước tính từ %d hồ sơ", "\nProgress index (766): about %s of 20 points, estimated from %d dossiers", FormatPoints(x.Tenths(), l), x.Total)
+	t.printf("\nChỉ số tiến độ (766): khoảng %s trên 20 điểm, ước tính từ %d hồ sơ", "\nProgress index (766): about %s of 20 points, estimated from %d dossiers", FormatPoints(x.Tenths(), l), x.Total)
 	for _, cost := range []struct {
 		codes  []string
 		vi, en string
@@ -54,14 +54,14 @@ func (m Morning) Text(l i18n.Lang) string {
 		{x.Second, "; %d yêu cầu bổ sung lần thứ hai mất %s", "; %d second requests for papers cost %s"},
 	} {
 		if n := len(cost.codes); n > 0 {
-			t.say(cost.vi, cost.en, n, FormatPoints(x.Cost(n), l))
+			t.printf(cost.vi, cost.en, n, FormatPoints(x.Cost(n), l))
 		}
 	}
 	t.WriteString(".\n")
 	return t.String()
 }
 
-func (t *morningPrinter) say(vi, en string, args ...any) {
+func (t *morningPrinter) printf(vi, en string, args ...any) {
 	fmt.Fprintf(t, i18n.Text{VI: vi, EN: en}.In(t.l), args...)
 }
 
@@ -70,8 +70,8 @@ func FormatPoints(n int, l i18n.Lang) string {
 	return fmt.Sprintf(i18n.Text{VI: "%d,%d", EN: "%d.%d"}.In(l), n/10, n%10)
 }
 
-// hands lists what is late, due today and next, by who has it.
-func (t *morningPrinter) hands() {
+// worklists lists what is late, due today and next, by who has it.
+func (t *morningPrinter) worklists() {
 	left, hidden := morningRows, 0
 	for _, h := range t.m.Worklists() {
 		rows := h.Rows[:min(len(h.Rows), left)]
@@ -99,7 +99,7 @@ func (t *morningPrinter) row(what, code, beside string) {
 
 func (t *morningPrinter) more(n int) {
 	if n > 0 {
-		t.say("  và %d hồ sơ khác\n", "  and %d more\n", n)
+		t.printf("  và %d hồ sơ khác\n", "  and %d more\n", n)
 	}
 }
 
@@ -112,24 +112,24 @@ func (t *morningPrinter) title(code string) string {
 	return string(title)
 }
 
-// owed says what else somebody has to see to.
-func (t *morningPrinter) owed() {
+// reminders says what else somebody has to see to.
+func (t *morningPrinter) reminders() {
 	m := t.m
 	t.WriteByte('\n')
 	if n := len(m.Overdue); n > 0 {
-		t.say("Phiếu xin lỗi: %d hồ sơ trễ phải có; danh sách không ghi phiếu nào đã gửi, cần kiểm tra.\n", "Letters of apology owed: %d. Lists do not show which were sent, please check.\n", n)
+		t.printf("Phiếu xin lỗi: %d hồ sơ trễ phải có; danh sách không ghi phiếu nào đã gửi, cần kiểm tra.\n", "Letters of apology owed: %d. Lists do not show which were sent, please check.\n", n)
 	}
 	if n := len(m.DueToday) + len(m.DueTomorrow); n > 0 {
-		t.say("Nếu không kịp %d hồ sơ sắp đến hạn: gửi phiếu trong hôm nay.\n", "Due next: %d. If one cannot be finished, send its letter today.\n", n)
+		t.printf("Nếu không kịp %d hồ sơ sắp đến hạn: gửi phiếu trong hôm nay.\n", "Due next: %d. If one cannot be finished, send its letter today.\n", n)
 	}
 	if n := len(m.SecondSupplement); n > 0 {
-		t.say("Đang chờ bổ sung lần thứ hai: %s\n", "Waiting for papers a second time: %s\n", t.codes(m.SecondSupplement))
+		t.printf("Đang chờ bổ sung lần thứ hai: %s\n", "Waiting for papers a second time: %s\n", t.codes(m.SecondSupplement))
 	}
 	if n := len(m.NextIsSecond); n > 0 {
-		t.say("Đã bổ sung một lần, yêu cầu nữa là lần thứ hai: %s\n", "Sent for papers once, another request is the second: %s\n", t.codes(m.NextIsSecond))
+		t.printf("Đã bổ sung một lần, yêu cầu nữa là lần thứ hai: %s\n", "Sent for papers once, another request is the second: %s\n", t.codes(m.NextIsSecond))
 	}
 	if n := len(m.Waiting); n > 0 {
-		t.say("Chờ người nộp, không tính là trễ: %s\n", "Waiting for the applicant, not counted as late: %s\n", t.codes(m.Waiting))
+		t.printf("Chờ người nộp, không tính là trễ: %s\n", "Waiting for the applicant, not counted as late: %s\n", t.codes(m.Waiting))
 	}
 }
 
@@ -146,7 +146,7 @@ func (t *morningPrinter) codes(all []string) string {
 func (t *morningPrinter) changes() {
 	m, c := t.m, t.m.Changes()
 	last := m.Days[len(m.Days)-2]
-	t.say("\nSo với danh sách %s %s: %d mới, %d đã kết thúc, %d không còn trong danh sách\n", "\nAgainst the list of %s %s: %d new, %d ended, %d no longer on the list\n",
+	t.printf("\nSo với danh sách %s %s: %d mới, %d đã kết thúc, %d không còn trong danh sách\n", "\nAgainst the list of %s %s: %d new, %d ended, %d no longer on the list\n",
 		i18n.Weekday(last.Weekday()).In(t.l), ShortDate(last).In(t.l), c.New, c.Ended, c.Gone)
 	for _, s := range c.Signs[:min(len(c.Signs), morningRows/3)] {
 		t.row(i18n.Text{VI: "cần kiểm tra", EN: "to check"}.In(t.l), s.Code, Evidence(s).In(t.l))

@@ -60,11 +60,11 @@ type NetworkPair struct {
 	Reciprocity int    `json:"reciprocity_percent"`
 }
 
-// circling is how often a pair must have passed cases on to count for a circle.
-const circling = 2
+// minCyclePasses is how often a pair must have passed cases on to count for a circle.
+const minCyclePasses = 2
 
-func networkOf(t *finding.Traffic, least int) *Network {
-	return &Network{Units: levelOf(&t.Units, least), Divisions: levelOf(&t.Divisions, least), Officers: levelOf(&t.Officers, least).unranked()}
+func newNetwork(t *finding.Traffic, least int) *Network {
+	return &Network{Units: newNetworkLevel(&t.Units, least), Divisions: newNetworkLevel(&t.Divisions, least), Officers: newNetworkLevel(&t.Officers, least).unranked()}
 }
 
 // unranked puts persons in the order of their ids, without places: nobody is ranked.
@@ -77,7 +77,7 @@ func (doc NetworkLevel) unranked() NetworkLevel {
 	return doc
 }
 
-func levelOf(g *finding.LevelTraffic, least int) NetworkLevel {
+func newNetworkLevel(g *finding.LevelTraffic, least int) NetworkLevel {
 	doc := NetworkLevel{Members: []NetworkMember{}, Pairs: []NetworkPair{}, Cycles: [][]string{}}
 	percent := func(part, whole, cases int) *float64 {
 		if whole == 0 || cases < least {
@@ -104,8 +104,8 @@ func levelOf(g *finding.LevelTraffic, least int) NetworkLevel {
 		m := &doc.Members[at[b.Unit]]
 		m.Betweenness, m.Rank, m.Peers = float64(b.Betweenness)/1e6, b.Rank, b.Peers
 	}
-	doc.pairs(g)
-	for _, group := range g.Deflected.Components(circling) {
+	doc.addPairs(g)
+	for _, group := range g.Deflected.Components(minCyclePasses) {
 		var names []string
 		for _, u := range group {
 			names = append(names, g.Name(u))
@@ -118,7 +118,7 @@ func levelOf(g *finding.LevelTraffic, least int) NetworkLevel {
 	return doc
 }
 
-func (doc *NetworkLevel) pairs(g *finding.LevelTraffic) {
+func (doc *NetworkLevel) addPairs(g *finding.LevelTraffic) {
 	passed := map[finding.Pair]int{}
 	for _, e := range g.Deflected.Edges() {
 		passed[e.Pair] = e.Count

@@ -46,16 +46,16 @@ type Choice struct {
 	Title string `json:"title"`
 }
 
-func newNext(n *engine.Option, lang i18n.Lang) Option {
+func newOption(n *engine.Option, lang i18n.Lang) Option {
 	v := Option{
-		Event: n.Event, Title: n.Title.In(lang), By: list(n.By), ByTitles: []string{}, Needs: list(n.Needs),
+		Event: n.Event, Title: n.Title.In(lang), By: nonNil(n.By), ByTitles: []string{}, Needs: nonNil(n.Needs),
 		For: orNull(n.For), Fields: []FormField{}, Possible: n.Refusal == nil,
 	}
 	for _, t := range n.ByTitles {
 		v.ByTitles = append(v.ByTitles, t.In(lang))
 	}
 	if n.Refusal != nil {
-		r := newRefused(n.Refusal, lang)
+		r := newRefusalDetail(n.Refusal, lang)
 		v.Refusal = &r
 	}
 	for i := range n.Fields {
@@ -90,9 +90,9 @@ func ShowOptions(ctx context.Context, eng *engine.Engine, lang i18n.Lang, o engi
 	}
 	v.Options = []Option{}
 	for i := range found {
-		v.Options = append(v.Options, newNext(&found[i], lang))
+		v.Options = append(v.Options, newOption(&found[i], lang))
 	}
-	v.AsOf, err = newAsOf(ctx, eng, o.District)
+	v.AsOf, err = fetchAsOf(ctx, eng, o.District)
 	return v, err
 }
 
@@ -140,7 +140,7 @@ func (f *FormField) row(p *Printer) []string {
 		}
 		choices = append(choices, c.Value)
 	}
-	if written := procedure.Type(value(f.Type)).Text(); !written.IsZero() {
+	if written := procedure.Type(deref(f.Type)).Text(); !written.IsZero() {
 		choices = []string{written.In(p.Lang)}
 	}
 	if len(choices) > 0 {

@@ -18,7 +18,7 @@ type CasePaper struct {
 	Erased bool    `json:"erased"`
 }
 
-func papersOf(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district, id string) ([]CasePaper, error) {
+func fetchPapers(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district, id string) ([]CasePaper, error) {
 	found, err := eng.Documents(ctx, district, id)
 	all := []CasePaper{}
 	for _, d := range found {
@@ -31,11 +31,11 @@ func papersOf(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district,
 	return all, err
 }
 
-// papers is a row with the documents of the case.
-func (c *CaseDetail) papers(p *Printer) (rows [][]string) {
+// paperRows is a row with the documents of the case.
+func (c *CaseDetail) paperRows(p *Printer) (rows [][]string) {
 	var names []string
 	for _, d := range c.Documents {
-		state := provided(d.Type == nil, p.Say(", không có tệp ở đây", ", its file is not here"))
+		state := textIf(d.Type == nil, p.Say(", không có tệp ở đây", ", its file is not here"))
 		if d.Erased {
 			state = p.Say(", đã xóa", ", erased")
 		}

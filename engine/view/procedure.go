@@ -65,8 +65,8 @@ type ProcedureField struct {
 	Personal bool                 `json:"personal"`
 }
 
-// called lists values with their titles.
-func (f *ProcedureField) called(values []string, lang i18n.Lang) string {
+// valueList lists values with their titles.
+func (f *ProcedureField) valueList(values []string, lang i18n.Lang) string {
 	list := slices.Clone(values)
 	for i, v := range list {
 		if t := f.Titles[v]; !t.IsZero() {
@@ -167,10 +167,10 @@ type Branch struct {
 func NewProcedure(m *procedure.Machine, d *procedure.Definition) Procedure {
 	p := Procedure{
 		Procedure: m.Name, Version: m.Version, Identity: m.Identity, Wording: m.Wording, Code: m.Code,
-		Title: m.Title, Legal: showLegal(m.Legal), Fee: textOrNull(m.Fee),
+		Title: m.Title, Legal: newLegal(m.Legal), Fee: textOrNull(m.Fee),
 		Roles: showNames(d.Roles), Documents: []ProcedureDocument{},
 		Data: []ProcedureField{}, Clocks: []ProcedureClock{}, States: []State{},
-		Open: showMove(m, m.Open), machine: m,
+		Open: newMove(m, m.Open), machine: m,
 	}
 	p.Open.Title = m.Open.Title
 	for _, f := range d.Documents {
@@ -180,18 +180,18 @@ func NewProcedure(m *procedure.Machine, d *procedure.Definition) Procedure {
 		p.Data = append(p.Data, ProcedureField{Named{f.Name, f.Title}, string(f.Type), f.Values, f.Titles, f.Personal})
 	}
 	for _, k := range d.Clocks {
-		p.Clocks = append(p.Clocks, showClock(m.Clock(k.Name)))
+		p.Clocks = append(p.Clocks, newProcedureClock(m.Clock(k.Name)))
 	}
 	if l := m.LoopPolicy; l != nil {
 		p.LoopPolicy = &LoopPolicy{l.AtMost, l.Refuse}
 	}
 	for _, s := range d.States {
-		p.States = append(p.States, showState(m, m.State(s.Name)))
+		p.States = append(p.States, newState(m, m.State(s.Name)))
 	}
 	return p
 }
 
-func showLegal(l procedure.Legal) Legal {
+func newLegal(l procedure.Legal) Legal {
 	shown := Legal{Basis: l.Basis, Source: l.Source, Unverified: l.Unverified}
 	if l.From != 0 {
 		shown.From = &l.From
@@ -213,34 +213,34 @@ func showNames(names []procedure.Named) []Named {
 	return list
 }
 
-func showClock(k *procedure.Clock) ProcedureClock {
+func newProcedureClock(k *procedure.Clock) ProcedureClock {
 	return ProcedureClock{
-		Named: Named{k.Name, k.Title}, Basis: k.Basis, Allowance: k.Within.Text(), Within: showLimits(k.Within),
-		Starts: list(k.Starts), Stops: list(k.Stops), PausedIn: list(k.PausedIn), WarnAt: showWarnings(k.WarnAt),
+		Named: Named{k.Name, k.Title}, Basis: k.Basis, Allowance: k.Within.Text(), Within: newLimits(k.Within),
+		Starts: nonNil(k.Starts), Stops: nonNil(k.Stops), PausedIn: nonNil(k.PausedIn), WarnAt: formatWarnings(k.WarnAt),
 	}
 }
 
-func showState(m *procedure.Machine, s *procedure.State) State {
+func newState(m *procedure.Machine, s *procedure.State) State {
 	shown := State{Named: Named{s.Name, s.Title}, NationalStatus: int(s.NationalStatus), Outcome: string(s.Outcome)}
 	if s.Final() {
 		return shown
 	}
 	shown.Owner, shown.Duty, shown.WaitsFor = s.Owner, textOrNull(s.Duty), string(s.WaitsFor)
-	shown.Allowance, shown.Within = textOrNull(s.Within.Text()), showLimits(s.Within)
-	shown.WarnAt, shown.ForwardTo = showWarnings(s.WarnAt), s.ForwardTo
+	shown.Allowance, shown.Within = textOrNull(s.Within.Text()), newLimits(s.Within)
+	shown.WarnAt, shown.ForwardTo = formatWarnings(s.WarnAt), s.ForwardTo
 	for _, c := range s.Opens {
-		shown.Opens = append(shown.Opens, ChildDefinition{c.Name, c.Procedure, c.At, guardOf(c.When), pairsOf(c.With), pairsOf(c.Returns), conditionOf(c.When)})
+		shown.Opens = append(shown.Opens, ChildDefinition{c.Name, c.Procedure, c.At, guardSource(c.When), pairMap(c.With), pairMap(c.Returns), guardText(c.When)})
 	}
 	for _, move := range s.Moves {
-		shown.Moves = append(shown.Moves, showMove(m, move))
+		shown.Moves = append(shown.Moves, newMove(m, move))
 	}
 	return shown
 }
 
-func showMove(m *procedure.Machine, move *procedure.Move) Move {
+func newMove(m *procedure.Machine, move *procedure.Move) Move {
 	shown := Move{
-		Event: move.Event, Title: move.Title, By: move.By, NotBy: move.NotBy, When: guardOf(move.When),
-		Needs: showNeeds(move.Needs), AtMost: move.AtMost, Issues: wordsOf(move.Issues), when: conditionOf(move.When), extensions: move.Extends,
+		Event: move.Event, Title: move.Title, By: move.By, NotBy: move.NotBy, When: guardSource(move.When),
+		Needs: formatNeeds(move.Needs), AtMost: move.AtMost, Issues: toStrings(move.Issues), when: guardText(move.When), extensions: move.Extends,
 	}
 	if e := m.Event(move.Event); e != nil {
 		shown.Title = e.Title
@@ -262,21 +262,21 @@ func showMove(m *procedure.Machine, move *procedure.Move) Move {
 	}
 	for _, b := range move.Branches {
 		shown.Branches = append(shown.Branches, Branch{
-			guardOf(b.When), b.To, textOrNull(b.Refuse), showNeeds(b.Needs), wordsOf(b.Issues), b.SendsBack, conditionOf(b.When),
+			guardSource(b.When), b.To, textOrNull(b.Refuse), formatNeeds(b.Needs), toStrings(b.Issues), b.SendsBack, guardText(b.When),
 		})
 	}
 	return shown
 }
 
-func showLimits(a procedure.Allowance) []Limit {
+func newLimits(a procedure.Allowance) []Limit {
 	var list []Limit
 	for _, l := range a.Limits {
-		list = append(list, Limit{guardOf(l.When), l.Limit.String()})
+		list = append(list, Limit{guardSource(l.When), l.Limit.String()})
 	}
 	return list
 }
 
-func showWarnings(warnings []procedure.Warning) []string {
+func formatWarnings(warnings []procedure.Warning) []string {
 	list := []string{}
 	for _, w := range warnings {
 		switch {
@@ -291,7 +291,7 @@ func showWarnings(warnings []procedure.Warning) []string {
 	return list
 }
 
-func showNeeds(needs []procedure.Need) []string {
+func formatNeeds(needs []procedure.Need) []string {
 	var list []string
 	for _, n := range needs {
 		if n.Optional {
@@ -303,7 +303,7 @@ func showNeeds(needs []procedure.Need) []string {
 	return list
 }
 
-func wordsOf[T ~string](words []T) []string {
+func toStrings[T ~string](words []T) []string {
 	var list []string
 	for _, w := range words {
 		list = append(list, string(w))
@@ -311,22 +311,22 @@ func wordsOf[T ~string](words []T) []string {
 	return list
 }
 
-func guardOf(g *procedure.Guard) string {
+func guardSource(g *procedure.Guard) string {
 	if g == nil {
 		return ""
 	}
 	return g.Source
 }
 
-// conditionOf is a guard in words.
-func conditionOf(g *procedure.Guard) i18n.Text {
+// guardText is a guard in words.
+func guardText(g *procedure.Guard) i18n.Text {
 	if g == nil {
 		return i18n.Text{}
 	}
 	return g.Text()
 }
 
-func pairsOf(pairs []procedure.Pair) map[string]string {
+func pairMap(pairs []procedure.Pair) map[string]string {
 	m := map[string]string{}
 	for _, p := range pairs {
 		m[p.To] = p.From

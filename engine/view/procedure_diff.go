@@ -59,7 +59,7 @@ func NewProcedureDiff(from, to Procedure, lang i18n.Lang) ProcedureDiff {
 		return d
 	}
 	d.From = &VersionRef{from.Procedure, from.Version, from.Identity, from.Wording}
-	d.SameRules = bytes.Equal(rules(from.machine), rules(to.machine))
+	d.SameRules = bytes.Equal(canonicalRules(from.machine), canonicalRules(to.machine))
 	was, is := outline(from, to, lang), outline(to, to, lang)
 	other := i18n.EN
 	if lang == i18n.EN {
@@ -81,48 +81,48 @@ func NewProcedureDiff(from, to Procedure, lang i18n.Lang) ProcedureDiff {
 	return d
 }
 
-// part is a piece of a procedure: what people call it, what is said of it, and the
+// section is a piece of a procedure: what people call it, what is said of it, and the
 // pieces it has.
-type part struct {
+type section struct {
 	path, title string
-	added       string // how it is told of when it is new or gone
-	facts       []fact
-	parts       []part
+	phrase      string // how it is told of when it is new or gone
+	properties  []property
+	children    []section
 }
 
-// fact is something that is said of a piece. One that follows under the same key says
+// property is something that is said of a piece. One that follows under the same key says
 // it as the file does: it is told of where both versions have the same words for it.
-type fact struct{ key, what, says string }
+type property struct{ key, label, value string }
 
 // differences compares two pieces of one path, which have the same facts.
-func differences(was, is part) []Difference {
+func differences(was, is section) []Difference {
 	var all []Difference
-	for i, f := range is.facts {
-		old, path := was.facts[i].says, is.path+f.key
-		if old != f.says && !slices.ContainsFunc(all, func(d Difference) bool { return d.Path == path }) {
-			all = append(all, Difference{changed, path, is.title, f.what, old, f.says})
+	for i, f := range is.properties {
+		old, path := was.properties[i].value, is.path+f.key
+		if old != f.value && !slices.ContainsFunc(all, func(d Difference) bool { return d.Path == path }) {
+			all = append(all, Difference{changed, path, is.title, f.label, old, f.value})
 		}
 	}
-	find := func(list []part, path string) int {
-		return slices.IndexFunc(list, func(p part) bool { return p.path == path })
+	find := func(list []section, path string) int {
+		return slices.IndexFunc(list, func(p section) bool { return p.path == path })
 	}
-	for _, p := range is.parts {
-		if i := find(was.parts, p.path); i >= 0 {
-			all = append(all, differences(was.parts[i], p)...)
+	for _, p := range is.children {
+		if i := find(was.children, p.path); i >= 0 {
+			all = append(all, differences(was.children[i], p)...)
 		} else {
-			all = append(all, Difference{Change: added, Path: p.path, Of: p.title, Is: p.added})
+			all = append(all, Difference{Change: added, Path: p.path, Of: p.title, Is: p.phrase})
 		}
 	}
-	for _, p := range was.parts {
-		if find(is.parts, p.path) < 0 {
-			all = append(all, Difference{Change: gone, Path: p.path, Of: p.title, Was: p.added})
+	for _, p := range was.children {
+		if find(is.children, p.path) < 0 {
+			all = append(all, Difference{Change: gone, Path: p.path, Of: p.title, Was: p.phrase})
 		}
 	}
 	return all
 }
 
-// rules are what cases run by, whatever the version is called.
-func rules(m *procedure.Machine) []byte {
+// canonicalRules are what cases run by, whatever the version is called.
+func canonicalRules(m *procedure.Machine) []byte {
 	x := *m
 	x.Name, x.Version = "", 0
 	return x.Canonical()
@@ -131,110 +131,110 @@ func rules(m *procedure.Machine) []byte {
 // outline cuts a procedure into pieces in one language. Each piece has the same facts
 // in every procedure, empty ones included. Names are called what they are called in
 // titled, if it has them, so that a new title is told once.
-func outline(p, titled Procedure, lang i18n.Lang) part {
-	w, own := newPage(titled, lang), newPage(p, lang)
-	w.titled = true
-	w.roles, w.facts, w.states, w.moves = append(w.roles, own.roles...), append(w.facts, own.facts...), append(w.states, own.states...), append(w.moves, own.moves...)
+func outline(p, titled Procedure, lang i18n.Lang) section {
+	w, own := newProcedurePrinter(titled, lang), newProcedurePrinter(p, lang)
+	w.useTitles = true
+	w.roles, w.inputs, w.states, w.moves = append(w.roles, own.roles...), append(w.inputs, own.inputs...), append(w.states, own.states...), append(w.moves, own.moves...)
 	w.clocks = append(w.clocks, own.clocks...)
-	all := part{facts: []fact{
+	all := section{properties: []property{
 		{"title", w.Say("tên", "title"), p.Title.In(lang)},
 		{"code", w.Say("mã thủ tục", "code"), p.Code},
 		{"fee", w.Say("phí", "fee"), w.text(p.Fee)},
 		{"legal.basis", w.Say("căn cứ", "basis"), strings.Join(p.Legal.Basis, "; ")},
 		{"legal.source", w.Say("nguồn", "source"), p.Legal.Source},
-		{"legal.from", w.Say("áp dụng từ", "in force from"), day(p.Legal.From)},
-		{"legal.to", w.Say("áp dụng đến", "in force until"), day(p.Legal.To)},
+		{"legal.from", w.Say("áp dụng từ", "in force from"), formatOptionalDate(p.Legal.From)},
+		{"legal.to", w.Say("áp dụng đến", "in force until"), formatOptionalDate(p.Legal.To)},
 		{"legal.unverified", w.Say("chưa xác minh", "unverified"), strings.Join(p.Legal.Unverified, "; ")},
 	}}
-	differs := fact{"legal.differs", w.Say("khác quy định chung", "differs from the general rule"), ""}
+	differs := property{"legal.differs", w.Say("khác quy định chung", "differs from the general rule"), ""}
 	for _, d := range p.Legal.Differs {
-		differs.says += d.Name + ": " + d.Title.In(lang) + " "
+		differs.value += d.Name + ": " + d.Title.In(lang) + " "
 	}
-	loops := fact{"loop_policy", w.Say("trả qua trả lại giữa hai đơn vị, nhiều nhất", "returns between two units, at most"), ""}
+	loops := property{"loop_policy", w.Say("trả qua trả lại giữa hai đơn vị, nhiều nhất", "returns between two units, at most"), ""}
 	if l := p.LoopPolicy; l != nil {
-		loops.says = strconv.Itoa(l.AtMost) + " (" + l.Refuse.In(lang) + ")"
+		loops.value = strconv.Itoa(l.AtMost) + " (" + l.Refuse.In(lang) + ")"
 	}
-	all.facts = append(all.facts, differs, loops)
-	named := func(path string, n Named, vi, en string, facts ...fact) {
+	all.properties = append(all.properties, differs, loops)
+	named := func(path string, n Named, vi, en string, facts ...property) {
 		title := n.Title.In(lang)
 		added := w.Say(vi, en) + " «" + title + "»"
 		if n.Title.IsZero() {
 			title, added = n.Name, w.Say(vi, en)+" "+n.Name
 		}
-		all.parts = append(all.parts, part{path: path + n.Name, title: title, added: added, facts: append(facts, fact{".title", w.Say("tên", "title"), n.Title.In(lang)})})
+		all.children = append(all.children, section{path: path + n.Name, title: title, phrase: added, properties: append(facts, property{".title", w.Say("tên", "title"), n.Title.In(lang)})})
 	}
 	for _, r := range p.Roles {
 		named("roles.", r, "vai trò", "the role")
 	}
 	for _, f := range p.Documents {
-		named("documents.", f.Named, "giấy tờ", "the paper", fact{".result_of", w.Say("là kết quả của", "result of"), strings.Join(slices.Sorted(slices.Values(f.ResultOf)), ", ")})
+		named("documents.", f.Named, "giấy tờ", "the paper", property{".result_of", w.Say("là kết quả của", "result of"), strings.Join(slices.Sorted(slices.Values(f.ResultOf)), ", ")})
 	}
 	for _, f := range p.Data {
-		kind := procedure.Type(f.Type).Title().In(lang) + provided(len(f.Values) > 0, " "+f.called(slices.Sorted(slices.Values(f.Values)), lang)) +
-			provided(f.Personal, w.Say(", cá nhân", ", personal"))
-		named("data.", f.Named, "dữ kiện", "the field", fact{".type", w.Say("loại", "kind"), kind})
+		kind := procedure.Type(f.Type).Title().In(lang) + textIf(len(f.Values) > 0, " "+f.valueList(slices.Sorted(slices.Values(f.Values)), lang)) +
+			textIf(f.Personal, w.Say(", cá nhân", ", personal"))
+		named("data.", f.Named, "dữ kiện", "the field", property{".type", w.Say("loại", "kind"), kind})
 	}
 	for _, k := range p.Clocks {
 		named("clocks.", k.Named, "thời hạn", "the time limit",
-			fact{".within", "", k.Allowance.In(lang)},
-			fact{".basis", w.Say("căn cứ", "basis"), strings.Join(k.Basis, "; ")},
-			fact{".starts", w.Say("bắt đầu khi vào", "starts on entering"), w.steps(k.Starts)},
-			fact{".stops", w.Say("kết thúc khi vào", "stops on entering"), w.steps(k.Stops)},
-			fact{".paused_in", w.Say("tạm dừng ở", "paused in"), w.steps(k.PausedIn)},
-			fact{".warn_at", w.Say("nhắc", "warnings"), strings.Join(k.WarnAt, "; ")})
+			property{".within", "", k.Allowance.In(lang)},
+			property{".basis", w.Say("căn cứ", "basis"), strings.Join(k.Basis, "; ")},
+			property{".starts", w.Say("bắt đầu khi vào", "starts on entering"), w.stateTitles(k.Starts)},
+			property{".stops", w.Say("kết thúc khi vào", "stops on entering"), w.stateTitles(k.Stops)},
+			property{".paused_in", w.Say("tạm dừng ở", "paused in"), w.stateTitles(k.PausedIn)},
+			property{".warn_at", w.Say("nhắc", "warnings"), strings.Join(k.WarnAt, "; ")})
 	}
-	all.parts = append(all.parts, w.outlineMove("open", p.Open, ""))
+	all.children = append(all.children, w.outlineMove("open", p.Open, ""))
 	for _, s := range p.States {
-		all.parts = append(all.parts, w.outlineState(s))
+		all.children = append(all.children, w.outlineState(s))
 	}
 	return all
 }
 
-func (w *page) outlineState(s State) part {
-	path, title := "states."+s.Name, w.step(s.Name)
+func (w *procedurePrinter) outlineState(s State) section {
+	path, title := "states."+s.Name, w.stateTitle(s.Name)
 	status := ""
 	if s.NationalStatus > 0 {
 		status = fmt.Sprintf("%d %s", s.NationalStatus, procedure.NationalStatus(s.NationalStatus).Text().In(w.Lang))
 	}
-	x := part{path: path, title: title, added: w.Say("bước", "the step") + " «" + title + "»", facts: []fact{
+	x := section{path: path, title: title, phrase: w.Say("bước", "the step") + " «" + title + "»", properties: []property{
 		{".within", "", w.text(s.Allowance)},
-		{".owner", w.Say("người xử lý", "holder"), w.who(s.Owner)},
+		{".owner", w.Say("người xử lý", "holder"), w.role(s.Owner)},
 		{".duty", w.Say("việc phải làm", "duty"), w.text(s.Duty)},
 		{".title", w.Say("tên", "title"), s.Title.In(w.Lang)},
-		{".waits_for", w.Say("chờ", "waits for"), strings.Join(w.words(some(s.WaitsFor)), "")},
-		{".outcome", w.Say("kết cục", "outcome"), strings.Join(w.words(some(s.Outcome)), "")},
+		{".waits_for", w.Say("chờ", "waits for"), strings.Join(w.keywords(some(s.WaitsFor)), "")},
+		{".outcome", w.Say("kết cục", "outcome"), strings.Join(w.keywords(some(s.Outcome)), "")},
 		{".warn_at", w.Say("nhắc", "warnings"), strings.Join(s.WarnAt, "; ")},
-		{".forward_to", w.Say("được chuyển cho", "may hand over to"), strings.Join(w.whos(s.ForwardTo), "; ")},
+		{".forward_to", w.Say("được chuyển cho", "may hand over to"), strings.Join(w.roleTitles(s.ForwardTo), "; ")},
 		{".national_status", w.Say("trạng thái trên Cổng Dịch vụ công quốc gia", "status on the national portal"), status},
 	}}
 	if s.Duty != nil && s.Title == *s.Duty {
-		x.facts[3].says = "" // a step without a title is called by its duty
+		x.properties[3].value = "" // a step without a title is called by its duty
 	}
 	for _, c := range s.Opens {
-		x.parts = append(x.parts, part{path: path + ".opens." + c.Name, title: c.Name, added: w.Say("hồ sơ thành phần", "the child case") + " " + c.Name, facts: []fact{
+		x.children = append(x.children, section{path: path + ".opens." + c.Name, title: c.Name, phrase: w.Say("hồ sơ thành phần", "the child case") + " " + c.Name, properties: []property{
 			{".procedure", w.Say("thủ tục", "procedure"), c.Procedure},
-			{".at", w.Say("tại", "at"), w.who(c.At)},
+			{".at", w.Say("tại", "at"), w.role(c.At)},
 			{".when", w.Say("nếu", "if"), c.when.In(w.Lang)},
 			{".when", w.Say("nếu", "if"), c.When},
-			{".with", w.Say("mang theo", "given"), exchange(c.With)},
-			{".returns", w.Say("trả về", "gives back"), exchange(c.Returns)},
+			{".with", w.Say("mang theo", "given"), formatMapping(c.With)},
+			{".returns", w.Say("trả về", "gives back"), formatMapping(c.Returns)},
 		}})
 	}
 	for _, m := range s.Moves {
-		x.parts = append(x.parts, w.outlineMove(path+".moves."+m.Event, m, title))
+		x.children = append(x.children, w.outlineMove(path+".moves."+m.Event, m, title))
 	}
 	return x
 }
 
-func (w *page) outlineMove(path string, m Move, step string) part {
+func (w *procedurePrinter) outlineMove(path string, m Move, step string) section {
 	title := m.Title.In(w.Lang)
-	who := strings.Join(w.whos(m.By), ", ")
-	x := part{path: path, title: title}
+	who := strings.Join(w.roleTitles(m.By), ", ")
+	x := section{path: path, title: title}
 	switch {
 	case m.After != nil:
-		x.added = fmt.Sprintf(w.Say("«%s» tự động %s, khi đang «%s»", "«%s», by itself %s, while «%s»"), title, m.After.In(w.Lang), step)
+		x.phrase = fmt.Sprintf(w.Say("«%s» tự động %s, khi đang «%s»", "«%s», by itself %s, while «%s»"), title, m.After.In(w.Lang), step)
 	default:
-		x.added = fmt.Sprintf(w.Say("%s được «%s» khi đang «%s»", "%s may «%s» while «%s»"), who, title, step)
+		x.phrase = fmt.Sprintf(w.Say("%s được «%s» khi đang «%s»", "%s may «%s» while «%s»"), who, title, step)
 	}
 	if step != "" {
 		x.title = step + ", «" + title + "»"
@@ -248,55 +248,55 @@ func (w *page) outlineMove(path string, m Move, step string) part {
 		branches = append(branches, strings.TrimSpace(b.When+" → "+b.To))
 		way := w.arrow(b)
 		if len(m.Branches) > 1 {
-			way = w.way(b)
+			way = w.branchText(b)
 		}
 		ways = append(ways, strings.TrimSpace(way))
 	}
-	x.facts = []fact{
+	x.properties = []property{
 		{".title", w.Say("tên", "title"), title},
 		{".to", w.Say("dẫn đến", "leads to"), strings.Join(ways, "; ")},
 		{".to", w.Say("dẫn đến", "leads to"), strings.Join(branches, "; ")},
 		{".by", w.Say("người làm", "by"), who},
-		{".not_by", w.Say("không phải người đã", "not by who did"), strings.Join(w.events(m.NotBy), "; ")},
+		{".not_by", w.Say("không phải người đã", "not by who did"), strings.Join(w.eventTitles(m.NotBy), "; ")},
 		{".when", w.Say("nếu", "if"), m.when.In(w.Lang)},
 		{".when", w.Say("nếu", "if"), m.When},
-		{".needs", w.Say("cần", "needs"), strings.Join(w.needs(m.Needs), "; ")},
+		{".needs", w.Say("cần", "needs"), strings.Join(w.needTitles(m.Needs), "; ")},
 		{".at_most", w.Say("nhiều nhất", "at most"), atMost},
 		{".after", w.Say("tự động", "by itself"), w.text(m.After)},
-		{".issues", w.Say("phiếu", "issues"), strings.Join(w.words(m.Issues), "; ")},
+		{".issues", w.Say("phiếu", "issues"), strings.Join(w.keywords(m.Issues), "; ")},
 		{".extends", w.Say("gia hạn", "extends"), strings.Join(w.extends(m), "; ")},
-		{".extends", w.Say("gia hạn", "extends"), exchange(m.Extends)},
+		{".extends", w.Say("gia hạn", "extends"), formatMapping(m.Extends)},
 		{".suspends", w.Say("tạm đình chỉ", "suspends"), w.text(m.Suspends)},
 	}
 	return x
 }
 
-// step is what people call a state.
-func (w *page) step(name string) string { return w.title(w.states, name) }
+// stateTitle is what people call a state.
+func (w *procedurePrinter) stateTitle(name string) string { return w.title(w.states, name) }
 
-func (w *page) steps(names []string) string {
+func (w *procedurePrinter) stateTitles(names []string) string {
 	list := make([]string, len(names))
 	for i, name := range names {
-		list[i] = w.step(name)
+		list[i] = w.stateTitle(name)
 	}
 	return strings.Join(list, "; ")
 }
 
-func day(d *calendar.Date) string {
+func formatOptionalDate(d *calendar.Date) string {
 	if d == nil {
 		return ""
 	}
-	return date(*d)
+	return formatDate(*d)
 }
 
-func (w *page) text(t *i18n.Text) string {
+func (w *procedurePrinter) text(t *i18n.Text) string {
 	if t == nil {
 		return ""
 	}
 	return t.In(w.Lang)
 }
 
-func exchange(m map[string]string) string {
+func formatMapping(m map[string]string) string {
 	var list []string
 	for _, k := range slices.Sorted(maps.Keys(m)) {
 		list = append(list, k+" ← "+m[k])
@@ -339,7 +339,7 @@ func (x *Difference) sentence(p *Printer) string {
 	if x.Of != "" && strings.HasSuffix(x.Path, ".title") {
 		return fmt.Sprintf(p.Say("«%s» nay gọi là «%s»", "«%s» is now called «%s»"), x.Was, x.Is)
 	}
-	was, is := apart(x.Was, x.Is)
+	was, is := withoutCommon(x.Was, x.Is)
 	of := x.Of
 	if x.What != "" && of != "" {
 		of += ", " + x.What
@@ -365,9 +365,9 @@ func (x *Difference) sentence(p *Printer) string {
 	return of + ": " + is + p.Say(" thay vì ", " instead of ") + was
 }
 
-// apart leaves out of two lists what both have; of two that differ only in their order
+// withoutCommon leaves out of two lists what both have; of two that differ only in their order
 // it leaves all.
-func apart(was, is string) (string, string) {
+func withoutCommon(was, is string) (string, string) {
 	a, b := strings.Split(was, "; "), strings.Split(is, "; ")
 	without := func(list, other []string) string {
 		return strings.Join(slices.DeleteFunc(slices.Clone(list), func(s string) bool { return slices.Contains(other, s) }), "; ")

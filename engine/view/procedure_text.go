@@ -10,24 +10,24 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// page writes a procedure for people, line by line.
-type page struct {
+// procedurePrinter writes a procedure for people, line by line.
+type procedurePrinter struct {
 	Printer
-	roles  []Named
-	facts  []Named // documents and fields
-	states []Named
-	moves  []Named
-	clocks []Named
-	titled bool // steps are called by their titles, for their names stand nowhere
+	roles     []Named
+	inputs    []Named // documents and fields
+	states    []Named
+	moves     []Named
+	clocks    []Named
+	useTitles bool // steps are called by their titles, for their names stand nowhere
 }
 
-func newPage(p Procedure, lang i18n.Lang) *page {
-	w := &page{Printer: Printer{Lang: lang}, roles: slices.Clone(p.Roles)}
+func newProcedurePrinter(p Procedure, lang i18n.Lang) *procedurePrinter {
+	w := &procedurePrinter{Printer: Printer{Lang: lang}, roles: slices.Clone(p.Roles)}
 	for _, f := range p.Documents {
-		w.facts = append(w.facts, f.Named)
+		w.inputs = append(w.inputs, f.Named)
 	}
 	for _, f := range p.Data {
-		w.facts = append(w.facts, f.Named)
+		w.inputs = append(w.inputs, f.Named)
 	}
 	for _, k := range p.Clocks {
 		w.clocks = append(w.clocks, k.Named)
@@ -45,14 +45,14 @@ func newPage(p Procedure, lang i18n.Lang) *page {
 // time limits, and for every state who holds the case, what they owe, by when,
 // and the ways on.
 func (p Procedure) Text(lang i18n.Lang) string {
-	w := newPage(p, lang)
-	w.head(p)
+	w := newProcedurePrinter(p, lang)
+	w.writeHeader(p)
 	for _, k := range p.Clocks {
-		w.clock(k)
+		w.writeClock(k)
 	}
 	w.line(0, "")
 	w.line(0, "%s", w.Say("TIẾP NHẬN HỒ SƠ", "OPENING"))
-	w.move(p.Open)
+	w.writeMove(p.Open)
 	if l := p.LoopPolicy; l != nil {
 		w.line(0, "")
 		w.line(0, w.Say("Trả qua trả lại giữa hai đơn vị: nhiều nhất %d lần. %s", "Returns between two units: at most %d. %s"), l.AtMost, l.Refuse.In(w.Lang))
@@ -60,23 +60,23 @@ func (p Procedure) Text(lang i18n.Lang) string {
 	w.line(0, "")
 	w.line(0, "%s", w.Say("TRẠNG THÁI", "STATES"))
 	for _, s := range p.States {
-		w.state(s)
+		w.writeState(s)
 	}
 	return w.String()
 }
 
-func (w *page) line(indent int, format string, args ...any) {
+func (w *procedurePrinter) line(indent int, format string, args ...any) {
 	fmt.Fprintf(w, strings.Repeat("  ", indent)+format+"\n", args...)
 }
 
-// list writes a labelled list, nothing when it is empty.
-func (w *page) list(indent int, vi, en string, items []string) {
+// writeList writes a labelled list, nothing when it is empty.
+func (w *procedurePrinter) writeList(indent int, vi, en string, items []string) {
 	if len(items) > 0 {
 		w.line(indent, "%s: %s", w.Say(vi, en), strings.Join(items, "; "))
 	}
 }
 
-func (w *page) head(p Procedure) {
+func (w *procedurePrinter) writeHeader(p Procedure) {
 	w.line(0, "%s", p.Title.In(w.Lang))
 	code := ""
 	if p.Code != "" {
@@ -84,22 +84,22 @@ func (w *page) head(p Procedure) {
 	}
 	w.line(0, w.Say("%s, phiên bản %d%s", "%s, version %d%s"), p.Procedure, p.Version, code)
 	w.line(0, "")
-	w.list(0, "Căn cứ", "Basis", p.Legal.Basis)
-	w.list(0, "Nguồn", "Source", some(p.Legal.Source))
+	w.writeList(0, "Căn cứ", "Basis", p.Legal.Basis)
+	w.writeList(0, "Nguồn", "Source", some(p.Legal.Source))
 	if from := p.Legal.From; from != nil {
-		w.line(0, "%s %s", w.Say("Áp dụng cho hồ sơ tiếp nhận từ ngày", "For cases received from"), date(*from))
+		w.line(0, "%s %s", w.Say("Áp dụng cho hồ sơ tiếp nhận từ ngày", "For cases received from"), formatDate(*from))
 	}
 	if to := p.Legal.To; to != nil {
-		w.line(0, "%s %s", w.Say("Áp dụng cho hồ sơ tiếp nhận đến hết ngày", "For cases received until"), date(*to))
+		w.line(0, "%s %s", w.Say("Áp dụng cho hồ sơ tiếp nhận đến hết ngày", "For cases received until"), formatDate(*to))
 	}
-	w.list(0, "CHƯA XÁC MINH", "UNVERIFIED", p.Legal.Unverified)
+	w.writeList(0, "CHƯA XÁC MINH", "UNVERIFIED", p.Legal.Unverified)
 	for _, d := range p.Legal.Differs {
 		w.line(0, "%s (%s): %s", w.Say("Khác quy định chung", "Differs from the general rule"), d.Name, d.Title.In(w.Lang))
 	}
 	if p.Fee != nil {
 		w.line(0, "%s: %s", w.Say("Phí", "Fee"), p.Fee.In(w.Lang))
 	}
-	w.list(0, "Vai trò", "Roles", w.names(p.Roles))
+	w.writeList(0, "Vai trò", "Roles", w.names(p.Roles))
 	var papers []string
 	for _, f := range p.Documents {
 		s := f.Title.In(w.Lang) + " (" + f.Name
@@ -108,19 +108,19 @@ func (w *page) head(p Procedure) {
 		}
 		papers = append(papers, s+")")
 	}
-	w.list(0, "Giấy tờ", "Documents", papers)
+	w.writeList(0, "Giấy tờ", "Documents", papers)
 	var fields []string
 	for _, f := range p.Data {
 		s := fmt.Sprintf("%s (%s: %s", f.Title.In(w.Lang), f.Name, f.Type)
 		if len(f.Values) > 0 {
-			s += " " + f.called(f.Values, w.Lang)
+			s += " " + f.valueList(f.Values, w.Lang)
 		}
 		if f.Personal {
 			s += w.Say(", cá nhân", ", personal")
 		}
 		fields = append(fields, s+")")
 	}
-	w.list(0, "Dữ kiện", "Data", fields)
+	w.writeList(0, "Dữ kiện", "Data", fields)
 	w.line(0, "%s: %s", w.Say("Định danh", "Identity"), p.Identity)
 	w.line(0, "%s: %s", w.Say("Lời", "Wording"), p.Wording)
 	if len(p.Clocks) > 0 {
@@ -129,7 +129,7 @@ func (w *page) head(p Procedure) {
 	}
 }
 
-func (w *page) names(list []Named) []string {
+func (w *procedurePrinter) names(list []Named) []string {
 	var names []string
 	for _, n := range list {
 		names = append(names, n.Title.In(w.Lang)+" ("+n.Name+")")
@@ -137,23 +137,23 @@ func (w *page) names(list []Named) []string {
 	return names
 }
 
-func (w *page) clock(k ProcedureClock) {
+func (w *procedurePrinter) writeClock(k ProcedureClock) {
 	w.line(1, "%s  %s: %s", k.Name, k.Title.In(w.Lang), k.Allowance.In(w.Lang))
-	w.list(3, "Căn cứ", "Basis", k.Basis)
+	w.writeList(3, "Căn cứ", "Basis", k.Basis)
 	if len(k.Starts) == 0 {
 		w.line(3, "%s", w.Say("Bắt đầu: khi tiếp nhận hồ sơ", "Starts: at the opening"))
 	}
-	w.list(3, "Bắt đầu khi vào", "Starts on entering", k.Starts)
-	w.list(3, "Tạm dừng ở", "Paused in", k.PausedIn)
-	w.list(3, "Kết thúc khi vào", "Stops on entering", k.Stops)
-	w.list(3, "Nhắc", "Warnings", k.WarnAt)
+	w.writeList(3, "Bắt đầu khi vào", "Starts on entering", k.Starts)
+	w.writeList(3, "Tạm dừng ở", "Paused in", k.PausedIn)
+	w.writeList(3, "Kết thúc khi vào", "Stops on entering", k.Stops)
+	w.writeList(3, "Nhắc", "Warnings", k.WarnAt)
 }
 
-func (w *page) state(s State) {
+func (w *procedurePrinter) writeState(s State) {
 	w.line(0, "")
 	if s.Outcome != "" {
-		w.line(1, "%s  %s [%s: %s]", s.Name, s.Title.In(w.Lang), w.Say("kết thúc", "final"), w.words([]string{s.Outcome})[0])
-		w.national(s)
+		w.line(1, "%s  %s [%s: %s]", s.Name, s.Title.In(w.Lang), w.Say("kết thúc", "final"), w.keywords([]string{s.Outcome})[0])
+		w.writeNationalStatus(s)
 		return
 	}
 	title := ""
@@ -161,17 +161,17 @@ func (w *page) state(s State) {
 		title = "  " + s.Title.In(w.Lang)
 	}
 	w.line(1, "%s%s", s.Name, title)
-	w.line(3, "%s: %s", w.Say("Người xử lý", "Holder"), w.who(s.Owner))
+	w.line(3, "%s: %s", w.Say("Người xử lý", "Holder"), w.role(s.Owner))
 	w.line(3, "%s: %s", w.Say("Việc phải làm", "Duty"), s.Duty.In(w.Lang))
 	w.line(3, "%s: %s", w.Say("Thời hạn", "Within"), s.Allowance.In(w.Lang))
-	w.national(s)
-	w.list(3, "Chờ", "Waits for", w.words(some(s.WaitsFor)))
-	w.list(3, "Nhắc", "Warnings", s.WarnAt)
-	w.list(3, "Chuyển tiếp cho", "May hand over to", w.whos(s.ForwardTo))
+	w.writeNationalStatus(s)
+	w.writeList(3, "Chờ", "Waits for", w.keywords(some(s.WaitsFor)))
+	w.writeList(3, "Nhắc", "Warnings", s.WarnAt)
+	w.writeList(3, "Chuyển tiếp cho", "May hand over to", w.roleTitles(s.ForwardTo))
 	for _, c := range s.Opens {
 		at, when := "", ""
 		if c.At != "" {
-			at = w.Say(" tại ", " at ") + w.who(c.At)
+			at = w.Say(" tại ", " at ") + w.role(c.At)
 		}
 		if c.When != "" {
 			when = w.Say(" nếu ", " if ") + c.when.In(w.Lang)
@@ -179,18 +179,18 @@ func (w *page) state(s State) {
 		w.line(3, "%s: %s (%s)%s%s", w.Say("Lập hồ sơ thành phần", "Opens child"), c.Name, c.Procedure, at, when)
 	}
 	for _, m := range s.Moves {
-		w.move(m)
+		w.writeMove(m)
 	}
 }
 
-func (w *page) national(s State) {
+func (w *procedurePrinter) writeNationalStatus(s State) {
 	if s.NationalStatus > 0 {
 		w.line(3, "%s: %d %s", w.Say("Trạng thái trên Cổng Dịch vụ công quốc gia", "Status on the national portal"),
 			s.NationalStatus, procedure.NationalStatus(s.NationalStatus).Text().In(w.Lang))
 	}
 }
 
-func (w *page) move(m Move) {
+func (w *procedurePrinter) writeMove(m Move) {
 	var notes []string
 	note := func(vi, en, s string) {
 		if s != "" {
@@ -200,15 +200,15 @@ func (w *page) move(m Move) {
 	if m.After != nil {
 		note("tự động ", "by itself ", m.After.In(w.Lang))
 	} else {
-		note("người làm: ", "by: ", strings.Join(w.whos(m.By), ", "))
+		note("người làm: ", "by: ", strings.Join(w.roleTitles(m.By), ", "))
 	}
-	note("không phải người đã: ", "not by who did: ", strings.Join(w.events(m.NotBy), ", "))
+	note("không phải người đã: ", "not by who did: ", strings.Join(w.eventTitles(m.NotBy), ", "))
 	note("nếu ", "if ", m.when.In(w.Lang))
-	note("cần: ", "needs: ", strings.Join(w.needs(m.Needs), ", "))
+	note("cần: ", "needs: ", strings.Join(w.needTitles(m.Needs), ", "))
 	if m.AtMost > 0 {
 		note("nhiều nhất: ", "at most: ", fmt.Sprint(m.AtMost))
 	}
-	note("phiếu: ", "issues: ", strings.Join(w.words(m.Issues), ", "))
+	note("phiếu: ", "issues: ", strings.Join(w.keywords(m.Issues), ", "))
 	note("gia hạn: ", "extends: ", strings.Join(w.extends(m), ", "))
 	if m.Suspends != nil {
 		note("tạm đình chỉ: ", "suspends: ", m.Suspends.In(w.Lang))
@@ -222,7 +222,7 @@ func (w *page) move(m Move) {
 }
 
 // extends says by how much a move extends which time limits.
-func (w *page) extends(m Move) []string {
+func (w *procedurePrinter) extends(m Move) []string {
 	var list []string
 	for _, e := range m.extensions {
 		list = append(list, fmt.Sprintf(w.Say("“%s” thêm %s", "“%s” by %s"), w.title(w.clocks, e.Clock), e.Limit.Text().In(w.Lang)))
@@ -232,14 +232,14 @@ func (w *page) extends(m Move) []string {
 }
 
 // target says where a move without choose leads.
-func (w *page) target(branches []Branch) string {
+func (w *procedurePrinter) target(branches []Branch) string {
 	if len(branches) != 1 {
 		return ""
 	}
 	return w.arrow(branches[0])
 }
 
-func (w *page) arrow(b Branch) string {
+func (w *procedurePrinter) arrow(b Branch) string {
 	back := ""
 	if b.SendsBack {
 		back = w.Say(" [trả lại]", " [return]")
@@ -250,16 +250,16 @@ func (w *page) arrow(b Branch) string {
 	case b.To == "":
 		return w.Say(" (ở nguyên)", " (stays)") + back
 	}
-	if w.titled {
-		return " → «" + w.step(b.To) + "»" + back
+	if w.useTitles {
+		return " → «" + w.stateTitle(b.To) + "»" + back
 	}
 	return " → " + b.To + back
 }
 
-func (w *page) branch(b Branch) { w.line(5, "%s", w.way(b)) }
+func (w *procedurePrinter) branch(b Branch) { w.line(5, "%s", w.branchText(b)) }
 
-// way says where a move leads under a condition, and what it then needs.
-func (w *page) way(b Branch) string {
+// branchText says where a move leads under a condition, and what it then needs.
+func (w *procedurePrinter) branchText(b Branch) string {
 	when := w.Say("còn lại", "otherwise")
 	if b.When != "" {
 		when = w.Say("nếu ", "if ") + b.when.In(w.Lang)
@@ -269,16 +269,16 @@ func (w *page) way(b Branch) string {
 	}
 	line := when + w.arrow(b)
 	if len(b.Needs) > 0 {
-		line += w.Say("; cần: ", "; needs: ") + strings.Join(w.needs(b.Needs), ", ")
+		line += w.Say("; cần: ", "; needs: ") + strings.Join(w.needTitles(b.Needs), ", ")
 	}
 	if len(b.Issues) > 0 {
-		line += w.Say("; phiếu: ", "; issues: ") + strings.Join(w.words(b.Issues), ", ")
+		line += w.Say("; phiếu: ", "; issues: ") + strings.Join(w.keywords(b.Issues), ", ")
 	}
 	return line
 }
 
-// pageWords are the words of the language, for people.
-var pageWords = []struct{ word, vi, en string }{
+// keywords are the words of the language, for people.
+var keywords = []struct{ word, vi, en string }{
 	{"holder", "người đang xử lý", "the holder"},
 	{"applicant", "người nộp", "the applicant"},
 	{"parent", "hồ sơ mẹ", "the parent case"},
@@ -305,18 +305,18 @@ var pageWords = []struct{ word, vi, en string }{
 }
 
 // title finds what people call a name, else the name itself.
-func (w *page) title(names []Named, name string) string {
+func (w *procedurePrinter) title(names []Named, name string) string {
 	for _, n := range names {
 		if n.Name == name {
 			return n.Title.In(w.Lang)
 		}
 	}
-	return w.word(name)
+	return w.keyword(name)
 }
 
-// word is what people call a word of the language, or the outcome of a case.
-func (p *Printer) word(name string) string {
-	for _, w := range pageWords {
+// keyword is what people call a word of the language, or the outcome of a case.
+func (p *Printer) keyword(name string) string {
+	for _, w := range keywords {
 		if w.word == name {
 			return p.Say(w.vi, w.en)
 		}
@@ -324,17 +324,17 @@ func (p *Printer) word(name string) string {
 	return name
 }
 
-func (w *page) who(role string) string { return w.title(w.roles, role) }
+func (w *procedurePrinter) role(role string) string { return w.title(w.roles, role) }
 
-func (w *page) whos(roles []string) []string {
+func (w *procedurePrinter) roleTitles(roles []string) []string {
 	list := make([]string, len(roles))
 	for i, r := range roles {
-		list[i] = w.who(r)
+		list[i] = w.role(r)
 	}
 	return list
 }
 
-func (w *page) events(names []string) []string {
+func (w *procedurePrinter) eventTitles(names []string) []string {
 	list := make([]string, len(names))
 	for i, name := range names {
 		list[i] = "«" + w.title(w.moves, name) + "»"
@@ -342,7 +342,7 @@ func (w *page) events(names []string) []string {
 	return list
 }
 
-func (w *page) words(words []string) []string {
+func (w *procedurePrinter) keywords(words []string) []string {
 	list := make([]string, len(words))
 	for i, s := range words {
 		list[i] = w.title(nil, s)
@@ -350,11 +350,11 @@ func (w *page) words(words []string) []string {
 	return list
 }
 
-func (w *page) needs(needs []string) []string {
+func (w *procedurePrinter) needTitles(needs []string) []string {
 	list := make([]string, len(needs))
 	for i, s := range needs {
 		name, optional := strings.CutSuffix(s, "?")
-		list[i] = w.title(w.facts, name)
+		list[i] = w.title(w.inputs, name)
 		if optional {
 			list[i] += w.Say(" (nếu có)", " (if any)")
 		}

@@ -105,18 +105,18 @@ func ShowProducts(ctx context.Context, eng *engine.Engine, lang i18n.Lang, distr
 	}
 	slices.SortStableFunc(v.Products, func(a, b Product) int { return a.Done.Compare(b.Done) })
 	slices.SortStableFunc(v.Kinds, func(a, b ProductCount) int { return cmp.Compare(a.Title, b.Title) })
-	v.AsOf, err = newAsOf(ctx, eng, district)
+	v.AsOf, err = fetchAsOf(ctx, eng, district)
 	return v, err
 }
 
 func (v *Products) add(p *engine.Product, d *engine.District, lang i18n.Lang) {
 	x := Product{
 		Case: p.Case, Number: p.Number, District: p.District, Procedure: p.Procedure, Title: p.Title.In(lang), Duty: orNull(p.Duty.In(lang)), Did: p.Move.In(lang),
-		Entry: p.Entry, For: orNull(p.For), ForName: d.Names.Officers[p.For].Name, Issued: list(p.Issued), Received: p.Received, Due: moment(p.Due), Done: p.Done,
+		Entry: p.Entry, For: orNull(p.For), ForName: d.Names.Officers[p.For].Name, Issued: nonNil(p.Issued), Received: p.Received, Due: timeOrNull(p.Due), Done: p.Done,
 		Late: p.Late, LateBefore: p.LateBefore, Worked: p.Worked.Seconds(), offset: d.Calendar.Offset(),
 	}
 	if p.For == engine.Applicant {
-		x.ForName = (&Printer{Lang: lang}).word(p.For)
+		x.ForName = (&Printer{Lang: lang}).keyword(p.For)
 	}
 	v.Products = append(v.Products, x)
 	var k *ProductCount
@@ -168,7 +168,7 @@ func (v Products) Text(lang i18n.Lang) string {
 	for _, x := range v.Products {
 		due, progress := "-", ""
 		if x.Due != nil {
-			due = until(*x.Due, x.offset)
+			due = formatDue(*x.Due, x.offset)
 		}
 		switch {
 		case x.LateBefore:
@@ -179,7 +179,7 @@ func (v Products) Text(lang i18n.Lang) string {
 		if x.For != nil {
 			progress = strings.TrimPrefix(progress+", "+p.Say("làm thay ", "for ")+cmp.Or(x.ForName, *x.For), ", ")
 		}
-		rows = append(rows, []string{x.Number, x.Did, local(x.Received, x.offset), due, local(x.Done, x.offset), progress})
+		rows = append(rows, []string{x.Number, x.Did, formatTime(x.Received, x.offset), due, formatTime(x.Done, x.offset), progress})
 	}
 	p.Line("")
 	p.Table("", len(rows[0]), rows...)

@@ -47,14 +47,14 @@ func ParseDueQuestion(line []byte) (q DueQuestion, err error) {
 		case field == nil:
 			return q, invalid("trường "+strconv.Quote(name)+" lặp lại", "field "+strconv.Quote(name)+" is repeated")
 		case dec.Decode(field) != nil:
-			return q, mistyped(name)
+			return q, typeError(name)
 		}
 		unread[name] = nil
 	}
 	return q, nil
 }
 
-func mistyped(field string) error {
+func typeError(field string) error {
 	switch field {
 	case "n":
 		return invalid("n phải là số nguyên trong khoảng tính được", "n must be a whole number that can be counted")
@@ -83,7 +83,7 @@ func (q *DueQuestion) Answer(cal *calendar.Calendar) (due Due, err error) {
 	if then := q.OnSupplement; then != nil && *then != "resume" && *then != "restart" {
 		return due, invalid("on_supplement "+strconv.Quote(*then)+" không có; dùng resume hoặc restart", "no on_supplement "+strconv.Quote(*then)+"; use resume or restart")
 	}
-	asked.Restart = value(q.OnSupplement) == "restart"
+	asked.Restart = deref(q.OnSupplement) == "restart"
 	proof, err := cal.Proof(asked)
 	return newDue(proof), err
 }
@@ -112,7 +112,7 @@ func (q *DueQuestion) limit() (calendar.Limit, error) {
 func (q *DueQuestion) pauses(local calendar.Offset) (all []calendar.Pause, err error) {
 	for _, pair := range q.Pauses {
 		if len(pair) != 2 || pair[0] == nil {
-			return nil, mistyped("pauses")
+			return nil, typeError("pauses")
 		}
 		var p calendar.Pause
 		if p.From, err = ParseInstant(*pair[0], local); err == nil && pair[1] != nil {

@@ -16,9 +16,9 @@ import (
 	"github.com/motcua/motcua/engine/register"
 )
 
-// recorder tells the changes of a register in sentences, in order: "what: how it is
+// changeDescriber tells the changes of a register in sentences, in order: "what: how it is
 // now; before: how it was".
-type recorder struct {
+type changeDescriber struct {
 	Printer
 	units             map[string]string // titles, the first, then as of the last change told
 	roles, procedures map[string]string // titles of today
@@ -26,8 +26,8 @@ type recorder struct {
 	people            *engine.Names
 }
 
-func newRecorder(ctx context.Context, eng *engine.Engine, d *engine.District, changes []register.Change, lang i18n.Lang) (r *recorder, err error) {
-	r = &recorder{Printer: Printer{Lang: lang}, roles: roleTitles(d, lang), procedures: map[string]string{}, limits: map[string]string{}, people: d.Names}
+func newChangeDescriber(ctx context.Context, eng *engine.Engine, d *engine.District, changes []register.Change, lang i18n.Lang) (r *changeDescriber, err error) {
+	r = &changeDescriber{Printer: Printer{Lang: lang}, roles: roleTitles(d, lang), procedures: map[string]string{}, limits: map[string]string{}, people: d.Names}
 	var districts, bound []string
 	for _, ch := range changes {
 		switch organisation.Kind(ch.Kind) {
@@ -41,7 +41,7 @@ func newRecorder(ctx context.Context, eng *engine.Engine, d *engine.District, ch
 			bound = append(bound, units...)
 		}
 	}
-	if r.units, err = elsewhere(ctx, eng, lang, districts, bound); err != nil {
+	if r.units, err = externalTitles(ctx, eng, lang, districts, bound); err != nil {
 		return nil, err
 	}
 	for _, run := range d.Runs {
@@ -69,42 +69,42 @@ func newRecorder(ctx context.Context, eng *engine.Engine, d *engine.District, ch
 	return r, nil
 }
 
-func (r *recorder) change(ch *register.Change) (string, error) {
+func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 	switch ch.Kind {
 	case register.CalendarKind:
-		return told(ch, r.calendar)
+		return describeAs(ch, r.calendar)
 	case register.FrameworkKind:
-		return told(ch, r.indicators)
+		return describeAs(ch, r.indicators)
 	}
 	switch organisation.Kind(ch.Kind) {
 	case organisation.UnitFact:
-		return told(ch, r.unit)
+		return describeAs(ch, r.unit)
 	case organisation.CodeFact:
-		return told(ch, func(_ string, old, now *string) string {
-			return r.says(r.Say("mã cơ quan", "code of the office"), value(old), value(now))
+		return describeAs(ch, func(_ string, old, now *string) string {
+			return r.nowAndBefore(r.Say("mã cơ quan", "code of the office"), deref(old), deref(now))
 		})
 	case organisation.LeaveFact:
-		return told(ch, r.leave)
+		return describeAs(ch, r.leave)
 	case organisation.BindingFact:
-		return told(ch, func(key string, old, now *[]string) string {
-			return r.says(r.role(key), r.those(old, r.units), r.those(now, r.units))
+		return describeAs(ch, func(key string, old, now *[]string) string {
+			return r.nowAndBefore(r.role(key), r.titleList(old, r.units), r.titleList(now, r.units))
 		})
 	case organisation.ProcedureFact:
-		return told(ch, func(key string, old, now *int) string {
-			return r.says(r.Say("thủ tục ", "procedure ")+titled(r.procedures, key), r.version(old), r.version(now))
+		return describeAs(ch, func(key string, old, now *int) string {
+			return r.nowAndBefore(r.Say("thủ tục ", "procedure ")+titleOf(r.procedures, key), r.version(old), r.version(now))
 		})
 	case organisation.TighteningFact:
-		return told(ch, r.tightening)
+		return describeAs(ch, r.tightening)
 	case organisation.ContinuesFact:
-		return r.Say("tiếp nối ", "continues ") + titled(r.units, ch.Key), nil
+		return r.Say("tiếp nối ", "continues ") + titleOf(r.units, ch.Key), nil
 	case organisation.ContinuedByFact:
-		return r.Say("nay thuộc ", "part of ") + titled(r.units, ch.Key) + provided(ch.Body == "", r.Say(": bỏ", ": taken back")), nil
+		return r.Say("nay thuộc ", "part of ") + titleOf(r.units, ch.Key) + textIf(ch.Body == "", r.Say(": bỏ", ": taken back")), nil
 	}
 	return "", fmt.Errorf("record %d is of an unknown kind %q", ch.Position, ch.Kind)
 }
 
-// told reads what a record says and what stood there before, nil for nothing.
-func told[T any](ch *register.Change, tell func(key string, old, now *T) string) (string, error) {
+// describeAs reads what a record says and what stood there before, nil for nothing.
+func describeAs[T any](ch *register.Change, tell func(key string, old, now *T) string) (string, error) {
 	var both [2]*T
 	for i, body := range [...]string{ch.Before, ch.Body} {
 		if body == "" {
@@ -118,8 +118,8 @@ func told[T any](ch *register.Change, tell func(key string, old, now *T) string)
 	return tell(ch.Key, both[0], both[1]), nil
 }
 
-// says puts what something is now beside what it was; "" for nothing.
-func (r *recorder) says(what, old, now string) string {
+// nowAndBefore puts what something is now beside what it was; "" for nothing.
+func (r *changeDescriber) nowAndBefore(what, old, now string) string {
 	was := r.Say("; trước đó: ", "; before: ")
 	switch {
 	case old == "":
@@ -130,51 +130,51 @@ func (r *recorder) says(what, old, now string) string {
 	return what + ": " + now + was + old
 }
 
-// those are the titles of several names.
-func (r *recorder) those(names *[]string, titles map[string]string) string {
+// titleList are the titles of several names.
+func (r *changeDescriber) titleList(names *[]string, titles map[string]string) string {
 	if names == nil {
 		return ""
 	}
-	return cmp.Or(all(titles, *names), r.Say("không có", "none"))
+	return cmp.Or(joinTitles(titles, *names), r.Say("không có", "none"))
 }
 
 // role names the role of a binding: "role" or "procedure/role".
-func (r *recorder) role(key string) string {
+func (r *changeDescriber) role(key string) string {
 	procedure, role, of := strings.Cut(key, "/")
 	if !of {
-		return r.Say("vai trò ", "role ") + titled(r.roles, key)
+		return r.Say("vai trò ", "role ") + titleOf(r.roles, key)
 	}
-	return r.Say("vai trò ", "role ") + titled(r.roles, role) + r.Say(" của ", " of ") + titled(r.procedures, procedure)
+	return r.Say("vai trò ", "role ") + titleOf(r.roles, role) + r.Say(" của ", " of ") + titleOf(r.procedures, procedure)
 }
 
-func (r *recorder) version(n *int) string {
+func (r *changeDescriber) version(n *int) string {
 	if n == nil {
 		return ""
 	}
 	return r.Say("phiên bản ", "version ") + fmt.Sprint(*n)
 }
 
-func (r *recorder) tightening(key string, old, now *[]organisation.TightenedLimit) string {
+func (r *changeDescriber) tightening(key string, old, now *[]organisation.TightenedLimit) string {
 	limits := func(items *[]organisation.TightenedLimit) string {
 		if items == nil {
 			return r.Say("theo thủ tục", "as the procedure says")
 		}
-		return inWords(*items, r.Lang)
+		return describeLimits(*items, r.Lang)
 	}
 	procedure, name, _ := strings.Cut(key, "/")
-	return r.says(r.Say("thời hạn «", "limit «")+cmp.Or(r.limits[key], name)+r.Say("» của ", "» of ")+titled(r.procedures, procedure), limits(old), limits(now))
+	return r.nowAndBefore(r.Say("thời hạn «", "limit «")+cmp.Or(r.limits[key], name)+r.Say("» của ", "» of ")+titleOf(r.procedures, procedure), limits(old), limits(now))
 }
 
-func (r *recorder) leave(_ string, old, now *organisation.Leave) string {
+func (r *changeDescriber) leave(_ string, old, now *organisation.Leave) string {
 	when := func(l *organisation.Leave) string {
-		s := r.span(l.From, l.To)
+		s := r.dateRange(l.From, l.To)
 		for _, h := range l.Hours {
 			s += " " + h.String()
 		}
 		return s
 	}
 	instead := func(l *organisation.Leave) string {
-		return provided(l.Substitute != "", ", "+r.people.Officer(l.Substitute)+r.Say(" thay", " stands in"))
+		return textIf(l.Substitute != "", ", "+r.people.Officer(l.Substitute)+r.Say(" thay", " stands in"))
 	}
 	what := r.Say("nghỉ phép của ", "leave of ")
 	switch {
@@ -183,11 +183,11 @@ func (r *recorder) leave(_ string, old, now *organisation.Leave) string {
 	case now == nil:
 		return r.Say("bỏ ", "") + what + r.people.Officer(old.Officer) + " " + when(old) + instead(old) + r.Say("", ": taken back")
 	}
-	return r.says(what+r.people.Officer(now.Officer), when(old)+instead(old), when(now)+instead(now))
+	return r.nowAndBefore(what+r.people.Officer(now.Officer), when(old)+instead(old), when(now)+instead(now))
 }
 
-// span says from which date to which, both included.
-func (r *recorder) span(from, to calendar.Date) string {
+// dateRange says from which date to which, both included.
+func (r *changeDescriber) dateRange(from, to calendar.Date) string {
 	y, m, d := from.Civil()
 	y2, m2, d2 := to.Civil()
 	vi, en := fmt.Sprintf("%d/%d/%d", d2, m2, y2), fmt.Sprintf("%d %s %d", d2, m2, y2)
@@ -203,9 +203,9 @@ func (r *recorder) span(from, to calendar.Date) string {
 }
 
 // unit tells what is new about a unit, piece by piece.
-func (r *recorder) unit(id string, old, now *organisation.Unit) string {
+func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
 	if now == nil {
-		return r.Say("đơn vị ", "unit ") + titled(r.units, id) + r.Say(": thôi hoạt động", " is no more")
+		return r.Say("đơn vị ", "unit ") + titleOf(r.units, id) + r.Say(": thôi hoạt động", " is no more")
 	}
 	title := now.Title.In(r.Lang)
 	if old == nil {
@@ -215,27 +215,27 @@ func (r *recorder) unit(id string, old, now *organisation.Unit) string {
 			parts = append(parts, r.Say("trưởng ", "head ")+r.people.Officer(now.Head))
 		}
 		if len(now.Succeeds) > 0 {
-			parts = append(parts, r.Say("kế thừa ", "succeeds ")+r.those(&now.Succeeds, r.units))
+			parts = append(parts, r.Say("kế thừa ", "succeeds ")+r.titleList(&now.Succeeds, r.units))
 		}
 		for _, o := range now.Officers {
-			parts = append(parts, r.people.Officer(o.ID)+" ("+r.those(&o.Roles, r.roles)+")")
+			parts = append(parts, r.people.Officer(o.ID)+" ("+r.titleList(&o.Roles, r.roles)+")")
 		}
-		return r.Say("thêm đơn vị ", "unit ") + title + r.Say("", " added") + provided(len(parts) > 0, ": "+strings.Join(parts, ", ")) + r.Say("; trước đó: chưa có", "; before: none")
+		return r.Say("thêm đơn vị ", "unit ") + title + r.Say("", " added") + textIf(len(parts) > 0, ": "+strings.Join(parts, ", ")) + r.Say("; trước đó: chưa có", "; before: none")
 	}
 	var parts []string
 	differs := func(vi, en, was, is string) {
 		if was != is {
-			parts = append(parts, r.says(r.Say(vi, en), was, is))
+			parts = append(parts, r.nowAndBefore(r.Say(vi, en), was, is))
 		}
 	}
 	differs("tên", "title", old.Title.In(r.Lang), title)
-	differs("trực thuộc", "part of", provided(old.Parent != "", titled(r.units, old.Parent)), provided(now.Parent != "", titled(r.units, now.Parent)))
+	differs("trực thuộc", "part of", textIf(old.Parent != "", titleOf(r.units, old.Parent)), textIf(now.Parent != "", titleOf(r.units, now.Parent)))
 	differs("cấp", "level", old.Level, now.Level)
 	differs("khối", "division", old.Division, now.Division)
 	differs("trưởng", "head", r.people.Officer(old.Head), r.people.Officer(now.Head))
-	differs("kế thừa", "succeeds", r.those(&old.Succeeds, r.units), r.those(&now.Succeeds, r.units))
+	differs("kế thừa", "succeeds", r.titleList(&old.Succeeds, r.units), r.titleList(&now.Succeeds, r.units))
 	parts = append(parts, r.officers(old.Officers, now.Officers)...)
-	what := titled(r.units, id)
+	what := titleOf(r.units, id)
 	r.units[id] = title
 	if len(parts) == 0 { // only the other language, or an order
 		return what + r.Say(": sửa cách ghi", ": written differently")
@@ -244,7 +244,7 @@ func (r *recorder) unit(id string, old, now *organisation.Unit) string {
 }
 
 // officers tells who came, who left and whose roles changed.
-func (r *recorder) officers(old, now []organisation.Officer) (parts []string) {
+func (r *changeDescriber) officers(old, now []organisation.Officer) (parts []string) {
 	find := func(list []organisation.Officer, id string) *organisation.Officer {
 		if i := slices.IndexFunc(list, func(o organisation.Officer) bool { return o.ID == id }); i >= 0 {
 			return &list[i]
@@ -254,47 +254,47 @@ func (r *recorder) officers(old, now []organisation.Officer) (parts []string) {
 	for _, o := range now {
 		switch was := find(old, o.ID); {
 		case was == nil:
-			parts = append(parts, r.Say("thêm ", "")+r.people.Officer(o.ID)+" ("+r.those(&o.Roles, r.roles)+")"+r.Say("", " added"))
+			parts = append(parts, r.Say("thêm ", "")+r.people.Officer(o.ID)+" ("+r.titleList(&o.Roles, r.roles)+")"+r.Say("", " added"))
 		case !slices.Equal(was.Roles, o.Roles):
-			parts = append(parts, r.says(r.Say("vai trò của ", "roles of ")+r.people.Officer(o.ID), r.those(&was.Roles, r.roles), r.those(&o.Roles, r.roles)))
+			parts = append(parts, r.nowAndBefore(r.Say("vai trò của ", "roles of ")+r.people.Officer(o.ID), r.titleList(&was.Roles, r.roles), r.titleList(&o.Roles, r.roles)))
 		}
 	}
 	for _, o := range old {
 		if find(now, o.ID) == nil {
-			parts = append(parts, r.people.Officer(o.ID)+r.Say(" thôi ở đơn vị; trước đó: ", " left; before: ")+r.those(&o.Roles, r.roles))
+			parts = append(parts, r.people.Officer(o.ID)+r.Say(" thôi ở đơn vị; trước đó: ", " left; before: ")+r.titleList(&o.Roles, r.roles))
 		}
 	}
 	return parts
 }
 
-func (r *recorder) indicators(_ string, old, now *indicator.Data) string {
+func (r *changeDescriber) indicators(_ string, old, now *indicator.Data) string {
 	edition := func(d *indicator.Data) string {
 		if d == nil {
 			return ""
 		}
 		return d.Title.In(r.Lang) + r.Say(", bản ", ", edition ") + d.Edition
 	}
-	return r.says(r.Say("bộ chỉ số", "indicators"), edition(old), edition(now))
+	return r.nowAndBefore(r.Say("bộ chỉ số", "indicators"), edition(old), edition(now))
 }
 
 // calendar tells which days and hours changed.
-func (r *recorder) calendar(_ string, old, now *calendar.Data) string {
+func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
 	edition := func(d *calendar.Data) string { return d.Title.In(r.Lang) + r.Say(", bản ", ", edition ") + d.Edition }
 	what := r.Say("lịch làm việc", "calendar")
 	if old == nil {
-		return r.says(what, "", edition(now))
+		return r.nowAndBefore(what, "", edition(now))
 	}
 	var parts []string
 	if edition(old) != edition(now) {
 		parts = append(parts, edition(now)+r.Say("; trước đó: ", "; before: ")+edition(old))
 	}
 	if was, is := r.hours(old.Sessions), r.hours(now.Sessions); was != is {
-		parts = append(parts, r.says(r.Say("giờ làm việc", "hours"), was, is))
+		parts = append(parts, r.nowAndBefore(r.Say("giờ làm việc", "hours"), was, is))
 	}
-	for _, c := range lacking(now.Closures, old.Closures) {
+	for _, c := range closuresNotIn(now.Closures, old.Closures) {
 		parts = append(parts, r.Say("đóng cửa ", "closed ")+r.closure(&c))
 	}
-	for _, c := range lacking(old.Closures, now.Closures) {
+	for _, c := range closuresNotIn(old.Closures, now.Closures) {
 		parts = append(parts, r.Say("không còn đóng cửa ", "no longer closed ")+r.closure(&c))
 	}
 	if len(parts) == 0 {
@@ -303,28 +303,28 @@ func (r *recorder) calendar(_ string, old, now *calendar.Data) string {
 	return what + ": " + strings.Join(parts, "; ")
 }
 
-func (r *recorder) closure(c *calendar.Closure) string {
-	s := r.span(c.Date, c.Date)
+func (r *changeDescriber) closure(c *calendar.Closure) string {
+	s := r.dateRange(c.Date, c.Date)
 	for _, h := range c.Hours {
 		s += " " + h.String()
 	}
-	return s + provided(!c.Title.IsZero(), " ("+c.Title.In(r.Lang)+")")
+	return s + textIf(!c.Title.IsZero(), " ("+c.Title.In(r.Lang)+")")
 }
 
-func (r *recorder) hours(list []calendar.Sessions) string {
+func (r *changeDescriber) hours(list []calendar.Sessions) string {
 	parts := make([]string, len(list))
 	for i, s := range list {
 		parts[i] = s.Days.String()
 		for _, h := range s.Hours {
 			parts[i] += " " + h.String()
 		}
-		parts[i] += provided(s.Season.String() != "", " ("+s.Season.String()+")")
+		parts[i] += textIf(s.Season.String() != "", " ("+s.Season.String()+")")
 	}
 	return strings.Join(parts, "; ")
 }
 
-// lacking lists what stands in one list of closures and not in another.
-func lacking(these, those []calendar.Closure) (list []calendar.Closure) {
+// closuresNotIn lists what stands in one list of closures and not in another.
+func closuresNotIn(these, those []calendar.Closure) (list []calendar.Closure) {
 	for _, c := range these {
 		same := func(o calendar.Closure) bool {
 			return o.Date == c.Date && o.Title == c.Title && slices.Equal(o.Hours, c.Hours)

@@ -25,7 +25,7 @@ type Report struct {
 	Ranking   []DistrictRank   `json:"ranking"` // of the districts
 	AsOf      AsOf             `json:"as_of"`
 
-	ask ReportQuery
+	query ReportQuery
 }
 
 // ReportQuery says what a report is to tell of, and how.
@@ -143,8 +143,8 @@ type Vacancy struct {
 	Cases     int    `json:"cases"`
 }
 
-// vacant adds cases that wait for a role which nobody has.
-func (d *DistrictReport) vacant(x Vacancy) {
+// addVacancy adds cases that wait for a role which nobody has.
+func (d *DistrictReport) addVacancy(x Vacancy) {
 	if i := slices.IndexFunc(d.Vacant, func(o Vacancy) bool { return o.Unit == x.Unit && o.Role == x.Role }); i >= 0 {
 		d.Vacant[i].Cases += x.Cases
 		return
@@ -244,8 +244,8 @@ type TimeAccount struct {
 	Overdue        bool    `json:"overdue"`
 }
 
-// reporter makes a report in one language.
-type reporter struct {
+// reportBuilder makes a report in one language.
+type reportBuilder struct {
 	ReportQuery
 	lang i18n.Lang
 }
@@ -253,8 +253,8 @@ type reporter struct {
 // ShowReport asks the engine for a report of each district that knows the names
 // asked for.
 func ShowReport(ctx context.Context, eng *engine.Engine, lang i18n.Lang, q ReportQuery) (Report, error) {
-	r, doc := reporter{q, lang}, Report{Districts: []DistrictReport{}, Ranking: []DistrictRank{}, ask: q}
-	names, err := wards(ctx, eng, q.District)
+	r, doc := reportBuilder{q, lang}, Report{Districts: []DistrictReport{}, Ranking: []DistrictRank{}, query: q}
+	names, err := reportDistricts(ctx, eng, q.District)
 	if err != nil {
 		return doc, err
 	}
@@ -264,20 +264,20 @@ func ShowReport(ctx context.Context, eng *engine.Engine, lang i18n.Lang, q Repor
 		if err != nil {
 			return doc, err
 		}
-		owner := r.whose(&d)
-		if q.Unit != "" && unitOf(&d, q.Unit) == nil || q.Owner != "" && owner == (finding.Owner{}) {
+		owner := r.resolveOwner(&d)
+		if q.Unit != "" && findUnit(&d, q.Unit) == nil || q.Owner != "" && owner == (finding.Owner{}) {
 			continue
 		}
-		told, err := r.read(ctx, eng, &d, owner)
+		told, err := r.fetch(ctx, eng, &d, owner)
 		if err != nil {
 			return doc, err
 		}
 		known = known || q.Procedure == "" || len(told.Sum.Procedures) > 0 || slices.ContainsFunc(d.Runs, func(p engine.DistrictProcedure) bool { return p.Procedure == q.Procedure })
-		journals, err := r.journals(ctx, eng, &told)
+		journals, err := r.fetchJournals(ctx, eng, &told)
 		if err != nil {
 			return doc, err
 		}
-		part := r.tell(&d, &told, journals)
+		part := r.build(&d, &told, journals)
 		for i := range part.Units {
 			if u := &part.Units[i]; u.District != name {
 				was, err := eng.District(ctx, u.District)
@@ -291,7 +291,7 @@ func ShowReport(ctx context.Context, eng *engine.Engine, lang i18n.Lang, q Repor
 		if q.To != "" {
 			at = told.To
 		}
-		if part.Watched, err = systemsOf(ctx, eng, name, at, func(c *engine.Case) bool {
+		if part.Watched, err = countSystems(ctx, eng, name, at, func(c *engine.Case) bool {
 			return q.Procedure == "" && (q.Unit == "" || q.Unit == c.Holder.Unit)
 		}); err != nil {
 			return doc, err
@@ -310,18 +310,18 @@ func ShowReport(ctx context.Context, eng *engine.Engine, lang i18n.Lang, q Repor
 		asked := strconv.Quote(strings.TrimSpace(q.Unit + " " + q.Owner + " " + q.Procedure))
 		return doc, invalid("không địa phương nào có "+asked+"; xem motcua district show", "no district has "+asked+"; see motcua district show")
 	}
-	doc.AsOf, err = newAsOf(ctx, eng, q.District)
+	doc.AsOf, err = fetchAsOf(ctx, eng, q.District)
 	return doc, err
 }
 
-// read has the engine read the log of one district.
-func (r *reporter) read(ctx context.Context, eng *engine.Engine, d *engine.District, owner finding.Owner) (engine.Report, error) {
+// fetch has the engine read the log of one district.
+func (r *reportBuilder) fetch(ctx context.Context, eng *engine.Engine, d *engine.District, owner finding.Owner) (engine.Report, error) {
 	q := engine.ReportOptions{District: d.Name, Procedure: r.Procedure, Unit: r.Unit, Indicators: r.Indicators, Owner: owner, Traffic: r.Network, Designed: r.Designed}
 	var err error
-	if q.From, err = bound(r.From, d.Calendar.Offset(), 0); err != nil {
+	if q.From, err = parseBound(r.From, d.Calendar.Offset(), 0); err != nil {
 		return engine.Report{}, err
 	}
-	if q.To, err = bound(r.To, d.Calendar.Offset(), 24*time.Hour-calendar.Tick); err != nil {
+	if q.To, err = parseBound(r.To, d.Calendar.Offset(), 24*time.Hour-calendar.Tick); err != nil {
 		return engine.Report{}, err
 	}
 	if !q.To.IsZero() && q.To.Before(q.From) {
@@ -334,8 +334,8 @@ func (r *reporter) read(ctx context.Context, eng *engine.Engine, d *engine.Distr
 	return eng.Report(ctx, q)
 }
 
-// journals are those of the cases in which a finding was answered.
-func (r *reporter) journals(ctx context.Context, eng *engine.Engine, t *engine.Report) (map[string][]Entry, error) {
+// fetchJournals are those of the cases in which a finding was answered.
+func (r *reportBuilder) fetchJournals(ctx context.Context, eng *engine.Engine, t *engine.Report) (map[string][]Entry, error) {
 	all := map[string][]Entry{}
 	for i := range t.Findings {
 		f := &t.Findings[i]
@@ -352,15 +352,15 @@ func (r *reporter) journals(ctx context.Context, eng *engine.Engine, t *engine.R
 				return nil, err
 			}
 		}
-		if all[f.Case], err = journalOf(ctx, eng, &c, r.lang, person); err != nil {
+		if all[f.Case], err = fetchJournal(ctx, eng, &c, r.lang, person); err != nil {
 			return nil, err
 		}
 	}
 	return all, nil
 }
 
-// unitOf is a unit that a district has or had, or nil.
-func unitOf(d *engine.District, id string) *organisation.Unit {
+// findUnit is a unit that a district has or had, or nil.
+func findUnit(d *engine.District, id string) *organisation.Unit {
 	for _, list := range [][]organisation.Unit{d.Units, d.Former} {
 		if i := slices.IndexFunc(list, func(u organisation.Unit) bool { return u.ID == id }); i >= 0 {
 			return &list[i]
@@ -371,14 +371,14 @@ func unitOf(d *engine.District, id string) *organisation.Unit {
 
 // unitTitle is how a unit is called, or was last.
 func unitTitle(d *engine.District, id string, lang i18n.Lang) string {
-	if u := unitOf(d, id); u != nil {
+	if u := findUnit(d, id); u != nil {
 		return u.Title.In(lang)
 	}
 	return id
 }
 
-// whose finds whom Owner means in a district: a unit, else an officer.
-func (r *reporter) whose(d *engine.District) (o finding.Owner) {
+// resolveOwner finds whom Owner means in a district: a unit, else an officer.
+func (r *reportBuilder) resolveOwner(d *engine.District) (o finding.Owner) {
 	for _, u := range slices.Concat(d.Units, d.Former) {
 		if u.ID == r.Owner {
 			return finding.Owner{Unit: u.ID}
@@ -390,8 +390,8 @@ func (r *reporter) whose(d *engine.District) (o finding.Owner) {
 	return o
 }
 
-// bound reads a date or an instant; of a date it is so long after its 00:00.
-func bound(s string, at calendar.Offset, after time.Duration) (time.Time, error) {
+// parseBound reads a date or an instant; of a date it is so long after its 00:00.
+func parseBound(s string, at calendar.Offset, after time.Duration) (time.Time, error) {
 	if s == "" {
 		return time.Time{}, nil
 	}
@@ -414,13 +414,13 @@ func (r Report) HasFindings(least indicator.Severity) bool {
 	})
 }
 
-// tell puts the report of a district into the document.
-func (r *reporter) tell(d *engine.District, t *engine.Report, journals map[string][]Entry) DistrictReport {
+// build puts the report of a district into the document.
+func (r *reportBuilder) build(d *engine.District, t *engine.Report, journals map[string][]Entry) DistrictReport {
 	lang := r.lang
 	doc := DistrictReport{
-		District: t.District, Title: d.Names.District.In(lang), From: moment(t.From), To: t.To, Calendar: t.Calendar.Version(), Offset: t.Calendar.Offset(),
+		District: t.District, Title: d.Names.District.In(lang), From: timeOrNull(t.From), To: t.To, Calendar: t.Calendar.Version(), Offset: t.Calendar.Offset(),
 		Backlogs: []Backlog{}, Vacant: []Vacancy{}, Findings: []CaseFinding{}, Offices: []OfficeFinding{}, Cycles: []DependencyCycle{}, Units: []UnitReport{}, Procedures: []ProcedureCount{}, Readings: []Reading{},
-		Manifestations: []Manifestation{}, Cases: countOf(&t.Sum.Filed), Children: countOf(&t.Sum.Children),
+		Manifestations: []Manifestation{}, Cases: newCaseFlow(&t.Sum.Filed), Children: newCaseFlow(&t.Sum.Children),
 	}
 	titles := map[string]string{}
 	for _, p := range d.Runs {
@@ -429,7 +429,7 @@ func (r *reporter) tell(d *engine.District, t *engine.Report, journals map[strin
 	for i := range t.Sum.Procedures {
 		p := &t.Sum.Procedures[i]
 		titles[p.Name] = p.Title.In(lang)
-		doc.Procedures = append(doc.Procedures, ProcedureCount{p.Name, titles[p.Name], countOf(&p.Filed), countOf(&p.Children)})
+		doc.Procedures = append(doc.Procedures, ProcedureCount{p.Name, titles[p.Name], newCaseFlow(&p.Filed), newCaseFlow(&p.Children)})
 	}
 	title := func(procedure string) string { return cmp.Or(titles[procedure], procedure) }
 	for i := range t.Findings {
@@ -442,8 +442,8 @@ func (r *reporter) tell(d *engine.District, t *engine.Report, journals map[strin
 	for _, x := range t.Sum.Queues {
 		if r.Unit == "" || r.Unit == x.Unit {
 			doc.Backlogs = append(doc.Backlogs, Backlog{x.Unit, unitTitle(d, x.Unit, lang), x.Procedure, x.Title.In(lang), x.State, x.Step.In(lang), x.Cases, x.Late, x.Since})
-			if u := unitOf(d, x.Unit); r.To == "" && u != nil && len(u.OfficersInRole(x.Role)) == 0 {
-				doc.vacant(Vacancy{Unit: x.Unit, UnitTitle: u.Title.In(lang), Role: x.Role, RoleTitle: titled(roles, x.Role), Cases: x.Cases})
+			if u := findUnit(d, x.Unit); r.To == "" && u != nil && len(u.OfficersInRole(x.Role)) == 0 {
+				doc.addVacancy(Vacancy{Unit: x.Unit, UnitTitle: u.Title.In(lang), Role: x.Role, RoleTitle: titleOf(roles, x.Role), Cases: x.Cases})
 			}
 		}
 	}
@@ -452,7 +452,7 @@ func (r *reporter) tell(d *engine.District, t *engine.Report, journals map[strin
 		f := &t.Offices[i]
 		doc.Offices = append(doc.Offices, OfficeFinding{
 			Indicator: f.Indicator, Title: f.Title.In(lang), Severity: f.Severity, Message: f.Message.In(lang), Unit: f.Unit, Officer: f.Officer,
-			From: f.From, To: f.To, Count: f.Count, Entries: f.Cites, Parameters: parameters(f.Parameters),
+			From: f.From, To: f.To, Count: f.Count, Entries: f.Cites, Parameters: parameterMap(f.Parameters),
 		})
 	}
 	for _, p := range d.Runs {
@@ -461,34 +461,34 @@ func (r *reporter) tell(d *engine.District, t *engine.Report, journals map[strin
 		}
 	}
 	for _, x := range t.Readings {
-		doc.Readings = append(doc.Readings, readingOf(&x, lang))
+		doc.Readings = append(doc.Readings, newReading(&x, lang))
 	}
 	for i := range t.Accounts {
 		x := &t.Accounts[i]
 		doc.Accounts = append(doc.Accounts, TimeAccount{x.Case, t.Numbers[x.Case], x.Procedure, title(x.Procedure), x.Worked.Seconds(), x.Watched.Seconds(), x.Others.Seconds(), x.Open, x.Overdue})
 	}
-	if who := r.whose(d); who.Unit != "" {
+	if who := r.resolveOwner(d); who.Unit != "" {
 		doc.Owner = unitTitle(d, who.Unit, lang)
 	} else if who.Officer != "" {
 		doc.Owner = d.Names.Officer(who.Officer)
 	}
 	if t.Traffic != nil {
-		doc.Network = networkOf(t.Traffic, r.MinCases)
+		doc.Network = newNetwork(t.Traffic, r.MinCases)
 	}
 	if t.Indicators != nil {
 		version := t.Indicators.Version()
 		doc.Indicators = &version
-		doc.manifest(lang, t.Indicators.Data())
+		doc.addManifestations(lang, t.Indicators.Data())
 	}
-	doc.units(r, d, t)
+	doc.addUnits(r, d, t)
 	return doc
 }
 
-func countOf(t *measure.Tally) CaseFlow {
+func newCaseFlow(t *measure.Tally) CaseFlow {
 	return CaseFlow{Received: t.Received(), Carried: t.Carried, New: t.New, First: t.First, Due: t.Due, Promised: t.Promised}
 }
 
-func readingOf(r *engine.Reading, lang i18n.Lang) Reading {
+func newReading(r *engine.Reading, lang i18n.Lang) Reading {
 	doc := Reading{Indicator: r.Indicator.ID, Reading: r.Indicator.Reading, Title: r.Indicator.Title.In(lang), Description: r.Indicator.Message.In(lang)}
 	for _, v := range r.Values {
 		x := ReadingValue{Name: v.Name, Title: v.Title.In(lang), Unit: v.Unit, Part: v.Part, Whole: v.Whole, Among: v.Among.In(lang), Measurable: !v.Unmeasurable}
@@ -501,8 +501,8 @@ func readingOf(r *engine.Reading, lang i18n.Lang) Reading {
 	return doc
 }
 
-// manifest says of each manifestation what was found; praise is none.
-func (doc *DistrictReport) manifest(lang i18n.Lang, d indicator.Data) {
+// addManifestations says of each manifestation what was found; praise is none.
+func (doc *DistrictReport) addManifestations(lang i18n.Lang, d indicator.Data) {
 	found := map[string]int{}
 	for i := range doc.Findings {
 		found[doc.Findings[i].Indicator]++
@@ -523,9 +523,9 @@ func (doc *DistrictReport) manifest(lang i18n.Lang, d indicator.Data) {
 	}
 }
 
-// units tells what each unit did and what was found of it, and the same of the
+// addUnits tells what each unit did and what was found of it, and the same of the
 // district.
-func (doc *DistrictReport) units(r *reporter, d *engine.District, t *engine.Report) {
+func (doc *DistrictReport) addUnits(r *reportBuilder, d *engine.District, t *engine.Report) {
 	for _, desk := range t.Sum.Units {
 		if r.Unit != "" && desk.Unit != r.Unit {
 			continue
@@ -571,8 +571,8 @@ func rank[T any](list []T, least int, score func(*T) *Score) {
 	}
 }
 
-// readings are those that say how much is in time, or all others.
-func (d DistrictReport) readings(rates bool) (some []Reading) {
+// selectReadings are those that say how much is in time, or all others.
+func (d DistrictReport) selectReadings(rates bool) (some []Reading) {
 	for _, x := range d.Readings {
 		if (x.Reading == "on-time" || x.Reading == "progress") == rates {
 			some = append(some, x)
@@ -581,9 +581,9 @@ func (d DistrictReport) readings(rates bool) (some []Reading) {
 	return some
 }
 
-// together gives readings as tables: those that have the same values stand in
+// groupReadings gives readings as tables: those that have the same values stand in
 // one, a row each. What became of the cases is told by procedure, in full.
-func together(list []Reading) (tables [][]Reading) {
+func groupReadings(list []Reading) (tables [][]Reading) {
 	same := func(a, b ReadingValue) bool { return a.Title == b.Title }
 	for _, x := range list {
 		if x.Reading == "flow" {
@@ -598,9 +598,9 @@ func together(list []Reading) (tables [][]Reading) {
 	return tables
 }
 
-// wards are the districts that a report is about: all for "", else the one named or, as of
+// reportDistricts are the districts that a report is about: all for "", else the one named or, as of
 // a day before it began, those that have since become it.
-func wards(ctx context.Context, eng *engine.Engine, district string) ([]string, error) {
+func reportDistricts(ctx context.Context, eng *engine.Engine, district string) ([]string, error) {
 	if district == "" {
 		return eng.Districts(ctx)
 	}

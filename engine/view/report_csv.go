@@ -33,7 +33,7 @@ func (r Report) WriteCSV(out io.Writer) error {
 				unit, officer = f.Parties[0].Unit, f.Parties[0].Officer
 			}
 			row("finding", d.District, unit, officer, f.Procedure, f.Case, f.Indicator, string(f.Severity), f.Message, stamp(f.From), stamp(f.To),
-				number(f.WorkingSeconds), strings.Trim(fmt.Sprint(f.Entries), "[]"), "", "", "", f.CaseNumber, f.answered())
+				number(f.WorkingSeconds), strings.Trim(fmt.Sprint(f.Entries), "[]"), "", "", "", f.CaseNumber, f.answerCell())
 		}
 		for _, f := range d.Offices {
 			row("office", d.District, f.Unit, f.Officer, "", "", f.Indicator, string(f.Severity), f.Message, stamp(f.From), stamp(f.To), "", "", fmt.Sprint(f.Count))
@@ -44,19 +44,19 @@ func (r Report) WriteCSV(out io.Writer) error {
 				if v.Value != nil {
 					value = number(*v.Value)
 				}
-				row("reading", d.District, r.ask.Unit, "", r.ask.Procedure, "", x.Indicator, "", x.Title+": "+v.Title, "", stamp(d.To), "", "", fmt.Sprint(v.Part), fmt.Sprint(v.Whole), value)
+				row("reading", d.District, r.query.Unit, "", r.query.Procedure, "", x.Indicator, "", x.Title+": "+v.Title, "", stamp(d.To), "", "", fmt.Sprint(v.Part), fmt.Sprint(v.Whole), value)
 			}
 		}
 		for _, x := range d.Accounts {
-			row("account", d.District, r.ask.Owner, "", x.Procedure, x.Case, "", "", "", "", stamp(d.To), number(x.Worked), "", number(x.Worked), number(x.Worked+x.Watched+x.Others), "", x.CaseNumber)
+			row("account", d.District, r.query.Owner, "", x.Procedure, x.Case, "", "", "", "", stamp(d.To), number(x.Worked), "", number(x.Worked), number(x.Worked+x.Watched+x.Others), "", x.CaseNumber)
 		}
 	}
 	w.Flush()
 	return w.Error()
 }
 
-// answered is what those concerned said, in one cell.
-func (f *CaseFinding) answered() string {
+// answerCell is what those concerned said, in one cell.
+func (f *CaseFinding) answerCell() string {
 	var all []string
 	for i := range f.Answers {
 		all = append(all, f.Answers[i].By+": "+f.Answers[i].ReasonText)

@@ -24,20 +24,20 @@ type reportPrinter struct {
 // Text says how much is in time, where cases stand still, what is to be checked, and what
 // deserves praise; then the figures behind that.
 func (r Report) Text(lang i18n.Lang) string {
-	t := reportPrinter{Printer{Lang: lang}, r.ask}
+	t := reportPrinter{Printer{Lang: lang}, r.query}
 	t.WriteString(r.AsOf.Text(lang))
 	if len(r.Districts) == 0 {
 		t.Line("%s", t.Say("Chưa có địa phương nào.", "There are no districts."))
 	}
-	t.places(r.Ranking)
+	t.ranking(r.Ranking)
 	for i := range r.Districts {
 		t.district(&r.Districts[i])
 	}
 	return t.String()
 }
 
-// head begins a section.
-func (t *reportPrinter) head(vi, en string) { t.Line("\n%s", t.Say(vi, en)) }
+// heading begins a section.
+func (t *reportPrinter) heading(vi, en string) { t.Line("\n%s", t.Say(vi, en)) }
 
 func (t *reportPrinter) district(d *DistrictReport) {
 	t.Line("\n%s, %s", strings.ToUpper(d.Title), t.period(d))
@@ -46,21 +46,21 @@ func (t *reportPrinter) district(d *DistrictReport) {
 		t.accounts(d)
 		return
 	case d.Network != nil:
-		t.between(d)
+		t.network(d)
 		return
 	}
-	if rates := d.readings(true); len(rates) > 0 {
-		t.head("ĐÚNG HẠN", "IN TIME")
+	if rates := d.selectReadings(true); len(rates) > 0 {
+		t.heading("ĐÚNG HẠN", "IN TIME")
 		t.readings(rates)
 	}
 	for _, x := range d.Vacant {
-		t.head("KHUYẾT NGƯỜI: "+t.vacancy(x), "VACANT: "+t.vacancy(x))
+		t.heading("KHUYẾT NGƯỜI: "+t.vacancy(x), "VACANT: "+t.vacancy(x))
 	}
-	t.standing(d)
+	t.backlogs(d)
 	t.findings(d)
 	t.offices(d)
 	if len(d.Cycles) > 0 {
-		t.head("LỖI CỦA DANH MỤC, không phải của địa phương", "DEFECTS OF THE CATALOGUE, not of the district")
+		t.heading("LỖI CỦA DANH MỤC, không phải của địa phương", "DEFECTS OF THE CATALOGUE, not of the district")
 		for _, x := range d.Cycles {
 			t.Line("  %s (%s): %s", x.ProcedureTitle, x.DocumentTitle, x.Message)
 		}
@@ -69,11 +69,11 @@ func (t *reportPrinter) district(d *DistrictReport) {
 	t.units(d)
 	t.cases(d)
 	if len(d.Watched) > 0 {
-		t.head("HỒ SƠ CỦA HỆ THỐNG CHÍNH THỨC (chỉ theo dõi qua danh sách, không tính ở trên)", "DOSSIERS OF OFFICIAL SYSTEMS (watched by their lists, not counted above)")
-		t.systems(d.Watched)
+		t.heading("HỒ SƠ CỦA HỆ THỐNG CHÍNH THỨC (chỉ theo dõi qua danh sách, không tính ở trên)", "DOSSIERS OF OFFICIAL SYSTEMS (watched by their lists, not counted above)")
+		t.writeSystems(d.Watched)
 	}
-	if others := d.readings(false); len(others) > 0 {
-		t.head("SỐ ĐO KHÁC", "OTHER READINGS")
+	if others := d.selectReadings(false); len(others) > 0 {
+		t.heading("SỐ ĐO KHÁC", "OTHER READINGS")
 		t.readings(others)
 	}
 	t.manifestations(d)
@@ -85,18 +85,18 @@ func (p *reportPrinter) vacancy(x Vacancy) string {
 		x.UnitTitle, x.RoleTitle, p.Cases(x.Cases))
 }
 
-// standing says where cases are late.
-func (t *reportPrinter) standing(d *DistrictReport) {
+// backlogs says where cases are late.
+func (t *reportPrinter) backlogs(d *DistrictReport) {
 	late := d.lateBacklogs()
 	if len(late) == 0 {
-		t.head("Không có hồ sơ quá hạn nào đang chờ xử lý.", "No late case waits for an office.")
+		t.heading("Không có hồ sơ quá hạn nào đang chờ xử lý.", "No late case waits for an office.")
 		return
 	}
-	t.head("HỒ SƠ QUÁ HẠN ĐANG Ở ĐÂU", "WHERE CASES STAND STILL")
+	t.heading("HỒ SƠ QUÁ HẠN ĐANG Ở ĐÂU", "WHERE CASES STAND STILL")
 	b := Table{}
 	b.Row(t.Say("đơn vị", "unit"), t.Say("thủ tục", "procedure"), t.Say("bước", "step"), t.Say("quá hạn", "late"), t.Say("đang chờ", "waiting"), t.Say("lâu nhất từ", "the first since"))
 	for _, x := range late[:min(t.Top, len(late))] {
-		b.Row(truncate(x.UnitTitle, 40), truncate(x.ProcedureTitle, 40), truncate(x.StateTitle, 40), FormatCount(x.Late), FormatCount(x.Cases), local(x.Since, d.Offset))
+		b.Row(truncate(x.UnitTitle, 40), truncate(x.ProcedureTitle, 40), truncate(x.StateTitle, 40), FormatCount(x.Late), FormatCount(x.Cases), formatTime(x.Since, d.Offset))
 	}
 	t.Table("  ", 3, b...)
 	t.more(len(late) - t.Top)
@@ -110,34 +110,34 @@ func (d DistrictReport) lateBacklogs() []Backlog {
 // period says of what time a district's report tells.
 func (r *reportPrinter) period(d *DistrictReport) string {
 	if d.From == nil {
-		return r.Say("đến ", "until ") + local(d.To, d.Offset)
+		return r.Say("đến ", "until ") + formatTime(d.To, d.Offset)
 	}
-	return r.Say("từ ", "from ") + local(*d.From, d.Offset) + r.Say(" đến ", " to ") + local(d.To, d.Offset)
+	return r.Say("từ ", "from ") + formatTime(*d.From, d.Offset) + r.Say(" đến ", " to ") + formatTime(d.To, d.Offset)
 }
 
-var severityWords = map[indicator.Severity]i18n.Text{
+var severityTexts = map[indicator.Severity]i18n.Text{
 	indicator.Serious: {VI: "nghiêm trọng", EN: "serious"},
 	indicator.Warning: {VI: "cần chú ý", EN: "warning"},
 	indicator.Note:    {VI: "để biết", EN: "to note"},
 	indicator.Praise:  {VI: "biểu dương", EN: "praise"},
 }
 
-// found is what was found by one indicator.
-type found struct {
-	Title    string
-	Severity indicator.Severity
-	Time     float64 // working seconds, lost or saved
-	List     []CaseFinding
-	Offset   calendar.Offset // of local time
+// findingGroup is what was found by one indicator.
+type findingGroup struct {
+	title    string
+	severity indicator.Severity
+	seconds  float64 // working seconds, lost or saved
+	findings []CaseFinding
+	offset   calendar.Offset // of local time
 }
 
-// mostADay is how many findings of a day a unit is shown, the gravest; it is to answer
+// maxFindingsPerDay is how many findings of a day a unit is shown, the gravest; it is to answer
 // them, not to count them.
-const mostADay = 5
+const maxFindingsPerDay = 5
 
-// shown are the findings that people see unless they ask for all, and how many they do not.
+// visibleFindings are the findings that people see unless they ask for all, and how many they do not.
 // Above the unit, one is seen when it is ready.
-func (t *reportPrinter) shown(d *DistrictReport) (list []CaseFinding, rest int) {
+func (t *reportPrinter) visibleFindings(d *DistrictReport) (list []CaseFinding, rest int) {
 	if t.All {
 		return d.Findings, 0
 	}
@@ -154,77 +154,77 @@ func (t *reportPrinter) shown(d *DistrictReport) (list []CaseFinding, rest int) 
 		if !f.Ready && t.Unit == "" {
 			return true
 		}
-		of := day{f.Parties[0].Unit, local(f.Since, d.Offset)[:len("02/01/2006")]}
+		of := day{f.Parties[0].Unit, formatTime(f.Since, d.Offset)[:len("02/01/2006")]}
 		told[of]++
-		return told[of] > mostADay
+		return told[of] > maxFindingsPerDay
 	})
 	return list, len(d.Findings) - len(list)
 }
 
 // byIndicator are findings by indicator, the gravest first, those that cost most ahead in each
 // list; praise, or all else.
-func (d *DistrictReport) byIndicator(list []CaseFinding, praise bool) (all []found) {
+func (d *DistrictReport) byIndicator(list []CaseFinding, praise bool) (all []findingGroup) {
 	for _, f := range list {
 		if (f.Severity == indicator.Praise) != praise {
 			continue
 		}
-		i := slices.IndexFunc(all, func(x found) bool { return x.List[0].Indicator == f.Indicator })
+		i := slices.IndexFunc(all, func(x findingGroup) bool { return x.findings[0].Indicator == f.Indicator })
 		if i < 0 {
-			i, all = len(all), append(all, found{Title: f.Title, Severity: f.Severity, Offset: d.Offset})
+			i, all = len(all), append(all, findingGroup{title: f.Title, severity: f.Severity, offset: d.Offset})
 		}
-		all[i].List = append(all[i].List, f)
-		all[i].Time += f.time()
+		all[i].findings = append(all[i].findings, f)
+		all[i].seconds += f.seconds()
 	}
 	for _, x := range all {
-		slices.SortStableFunc(x.List, func(a, b CaseFinding) int { return cmp.Compare(b.time(), a.time()) })
+		slices.SortStableFunc(x.findings, func(a, b CaseFinding) int { return cmp.Compare(b.seconds(), a.seconds()) })
 	}
-	slices.SortStableFunc(all, func(a, b found) int {
-		return cmp.Or(cmp.Compare(slices.Index(Severities, a.Severity), slices.Index(Severities, b.Severity)), cmp.Compare(b.Time, a.Time))
+	slices.SortStableFunc(all, func(a, b findingGroup) int {
+		return cmp.Or(cmp.Compare(slices.Index(Severities, a.severity), slices.Index(Severities, b.severity)), cmp.Compare(b.seconds, a.seconds))
 	})
 	return all
 }
 
 func (t *reportPrinter) findings(d *DistrictReport) {
-	list, rest := t.shown(d)
+	list, rest := t.visibleFindings(d)
 	all := d.byIndicator(list, false)
 	switch {
 	case d.Indicators == nil:
-		t.head("Địa phương này chưa có bộ chỉ số; nạp lại tệp địa phương, hoặc dùng --indicators standard.",
+		t.heading("Địa phương này chưa có bộ chỉ số; nạp lại tệp địa phương, hoặc dùng --indicators standard.",
 			"This district has no indicators; load its file again, or use --indicators standard.")
 	case len(all)+rest == 0:
-		t.head("Không có dấu hiệu nào cần kiểm tra.", "There is nothing to explain.")
+		t.heading("Không có dấu hiệu nào cần kiểm tra.", "There is nothing to explain.")
 	default:
-		t.head("DẤU HIỆU CẦN KIỂM TRA", "TO BE EXPLAINED")
+		t.heading("DẤU HIỆU CẦN KIỂM TRA", "TO BE EXPLAINED")
 	}
-	t.found(all)
+	t.groups(all)
 	if rest > 0 {
-		t.Line("\n  %s", t.unseen(rest))
+		t.Line("\n  %s", t.hiddenNote(rest))
 	}
 }
 
 func (t *reportPrinter) praise(d *DistrictReport) {
 	if all := d.byIndicator(d.Findings, true); len(all) > 0 {
-		t.head("BIỂU DƯƠNG", "WELL DONE")
-		t.found(all)
+		t.heading("BIỂU DƯƠNG", "WELL DONE")
+		t.groups(all)
 	}
 }
 
-// found counts what each indicator found, then tells the first of each, and
+// groups counts what each indicator found, then tells the first of each, and
 // where to look.
-func (t *reportPrinter) found(all []found) {
+func (t *reportPrinter) groups(all []findingGroup) {
 	b := Table{}
 	for _, x := range all {
-		b.Row(x.Title, fmt.Sprint(len(x.List)), severityWords[x.Severity].In(t.Lang), t.lasted(x.Severity, x.Time))
+		b.Row(x.title, fmt.Sprint(len(x.findings)), severityTexts[x.severity].In(t.Lang), t.timeNote(x.severity, x.seconds))
 	}
 	t.Table("  ", 1, b...)
 	for _, x := range all {
-		t.Line("\n  %s", x.Title)
-		for _, f := range x.List[:min(t.Top, len(x.List))] {
+		t.Line("\n  %s", x.title)
+		for _, f := range x.findings[:min(t.Top, len(x.findings))] {
 			t.Line("    %s", f.Message)
-			t.Line("      %s %s, %s; %s%s", t.Say("hồ sơ", "case"), f.CaseNumber, f.ProcedureTitle, t.entries(f.Entries), t.lost(f)+t.planned(f))
-			t.answers(&f.Finding, "      ", x.Offset)
+			t.Line("      %s %s, %s; %s%s", t.Say("hồ sơ", "case"), f.CaseNumber, f.ProcedureTitle, t.citations(f.Entries), t.lost(f)+t.planned(f))
+			t.writeAnswers(&f.Finding, "      ", x.offset)
 		}
-		t.more(len(x.List) - t.Top)
+		t.more(len(x.findings) - t.Top)
 	}
 }
 
@@ -235,15 +235,15 @@ func (t *reportPrinter) more(n int) {
 	}
 }
 
-// unseen says why some findings are not told.
-func (p *reportPrinter) unseen(n int) string {
-	return p.Say(fmt.Sprintf("%d dấu hiệu khác đang chờ đơn vị trả lời, hoặc quá %d dấu hiệu một ngày của một đơn vị; --all để xem", n, mostADay),
-		fmt.Sprintf("%d more wait for an answer of the unit, or are beyond %d a day for one unit; --all shows them", n, mostADay))
+// hiddenNote says why some findings are not told.
+func (p *reportPrinter) hiddenNote(n int) string {
+	return p.Say(fmt.Sprintf("%d dấu hiệu khác đang chờ đơn vị trả lời, hoặc quá %d dấu hiệu một ngày của một đơn vị; --all để xem", n, maxFindingsPerDay),
+		fmt.Sprintf("%d more wait for an answer of the unit, or are beyond %d a day for one unit; --all shows them", n, maxFindingsPerDay))
 }
 
-// time is how much working time a finding speaks of: what was lost or, of praise, what was
+// seconds is how much working time a finding speaks of: what was lost or, of praise, what was
 // left until the case was due.
-func (f *CaseFinding) time() float64 {
+func (f *CaseFinding) seconds() float64 {
 	if f.Severity == indicator.Praise && !f.To.After(f.At) {
 		return 0
 	}
@@ -252,13 +252,13 @@ func (f *CaseFinding) time() float64 {
 
 // lost says it behind the entries that prove the finding.
 func (p *reportPrinter) lost(f CaseFinding) string {
-	if s := p.lasted(f.Severity, f.time()); s != "" {
+	if s := p.timeNote(f.Severity, f.seconds()); s != "" {
 		return "; " + s
 	}
 	return ""
 }
 
-func (p *reportPrinter) lasted(s indicator.Severity, seconds float64) string {
+func (p *reportPrinter) timeNote(s indicator.Severity, seconds float64) string {
 	switch {
 	case seconds == 0:
 		return ""
@@ -270,16 +270,16 @@ func (p *reportPrinter) lasted(s indicator.Severity, seconds float64) string {
 
 // planned marks what the procedure designs in.
 func (p *reportPrinter) planned(f CaseFinding) string {
-	return provided(f.Designed, p.Say("; thủ tục đã thiết kế như vậy", "; the procedure designs it so"))
+	return textIf(f.Designed, p.Say("; thủ tục đã thiết kế như vậy", "; the procedure designs it so"))
 }
 
-func worked(seconds float64) i18n.Text { return finding.FormatWorkingTime(lasting(seconds)) }
+func worked(seconds float64) i18n.Text { return finding.FormatWorkingTime(fromSeconds(seconds)) }
 
-func lasting(seconds float64) time.Duration { return time.Duration(seconds * float64(time.Second)) }
+func fromSeconds(seconds float64) time.Duration { return time.Duration(seconds * float64(time.Second)) }
 
 func (t *reportPrinter) offices(d *DistrictReport) {
 	if len(d.Offices) > 0 {
-		t.head("NẾP LÀM VIỆC (thống kê của đơn vị, không phải lỗi trong một hồ sơ)", "HABITS (statistics of an office, never guilt in a case)")
+		t.heading("NẾP LÀM VIỆC (thống kê của đơn vị, không phải lỗi trong một hồ sơ)", "HABITS (statistics of an office, never guilt in a case)")
 	}
 	for _, f := range d.Offices {
 		t.Line("  %s: %s", f.Title, f.Message)
@@ -292,16 +292,16 @@ func (t *reportPrinter) manifestations(d *DistrictReport) {
 	if len(d.Manifestations) == 0 {
 		return
 	}
-	t.head("BIỂU HIỆN (* đúng lời của văn bản; còn lại là danh mục làm việc)", "MANIFESTATIONS (* in the authority's own words; the others are a working list)")
+	t.heading("BIỂU HIỆN (* đúng lời của văn bản; còn lại là danh mục làm việc)", "MANIFESTATIONS (* in the authority's own words; the others are a working list)")
 	b := Table{}
 	for _, m := range d.Manifestations {
-		b.Row(m.ID+provided(m.Official, "*"), m.Title, t.times(m))
+		b.Row(m.ID+textIf(m.Official, "*"), m.Title, t.foundCell(m))
 	}
 	t.Table("  ", 2, b...)
 }
 
-// times says how often a conduct was found. What cannot be measured is not 0.
-func (p *reportPrinter) times(m Manifestation) string {
+// foundCell says how often a conduct was found. What cannot be measured is not 0.
+func (p *reportPrinter) foundCell(m Manifestation) string {
 	switch {
 	case m.Measured == indicator.Never:
 		return p.Say("không đo được", "not measurable")
@@ -315,14 +315,14 @@ func (p *reportPrinter) times(m Manifestation) string {
 
 func (t *reportPrinter) accounts(d *DistrictReport) {
 	var sum TimeAccount
-	t.head("HỒ SƠ ĐÃ QUA TAY "+d.Owner+" (giờ làm việc trong kỳ)", "CASES THAT "+d.Owner+" HAD (working time in the period)")
+	t.heading("HỒ SƠ ĐÃ QUA TAY "+d.Owner+" (giờ làm việc trong kỳ)", "CASES THAT "+d.Owner+" HAD (working time in the period)")
 	b := Table{}
 	b.Row("", "", t.Say("họ làm", "worked on"), t.Say("họ theo dõi, chờ", "watched"), t.Say("người khác xử lý", "not theirs"), t.Say("của họ", "their part"), "")
 	row := func(x TimeAccount, mark string) {
-		b.Row(x.CaseNumber, truncate(x.ProcedureTitle, 40), FormatHours(lasting(x.Worked)), FormatHours(lasting(x.Watched)), FormatHours(lasting(x.Others)), t.part(x), mark)
+		b.Row(x.CaseNumber, truncate(x.ProcedureTitle, 40), FormatHours(fromSeconds(x.Worked)), FormatHours(fromSeconds(x.Watched)), FormatHours(fromSeconds(x.Others)), t.part(x), mark)
 	}
 	for _, x := range d.Accounts {
-		row(x, provided(x.Overdue, t.Say("quá hạn", "overdue")))
+		row(x, textIf(x.Overdue, t.Say("quá hạn", "overdue")))
 		sum.Worked, sum.Watched, sum.Others = sum.Worked+x.Worked, sum.Watched+x.Watched, sum.Others+x.Others
 	}
 	sum.CaseNumber = t.Say("Cộng", "Total")
@@ -335,12 +335,12 @@ func (p *reportPrinter) part(x TimeAccount) string {
 	return p.Percent(int64(x.Worked), int64(x.Worked+x.Watched+x.Others))
 }
 
-// places compares districts.
-func (t *reportPrinter) places(list []DistrictRank) {
+// ranking compares districts.
+func (t *reportPrinter) ranking(list []DistrictRank) {
 	if len(list) < 2 {
 		return
 	}
-	t.head("ĐỊA PHƯƠNG", "DISTRICTS")
+	t.heading("ĐỊA PHƯƠNG", "DISTRICTS")
 	b := Table{}
 	b.Row("", "", t.Say("đúng ngày hẹn đầu, trên số đã giải quyết", "by the first date promised, of those settled"), t.Say("đang quá hạn", "late and open"),
 		t.Say("hồ sơ", "cases"), t.Say("cần kiểm tra", "to explain"), t.Say("điểm/100", "points/100"), t.Say("biểu dương", "praise"))
@@ -369,7 +369,7 @@ func (t *reportPrinter) units(d *DistrictReport) {
 	if len(d.Units) == 0 {
 		return
 	}
-	t.head(fmt.Sprintf("ĐƠN VỊ (nhiều dấu hiệu cần kiểm tra nhất trên 100 hồ sơ đứng đầu; dưới %d hồ sơ thì không xếp hạng)", t.MinCases),
+	t.heading(fmt.Sprintf("ĐƠN VỊ (nhiều dấu hiệu cần kiểm tra nhất trên 100 hồ sơ đứng đầu; dưới %d hồ sơ thì không xếp hạng)", t.MinCases),
 		fmt.Sprintf("UNITS (most to explain for 100 cases first; no rank below %d cases)", t.MinCases))
 	b := Table{}
 	b.Row("", "", t.Say("hồ sơ", "cases"), t.Say("cần kiểm tra", "to explain"), t.Say("điểm/100", "points/100"), t.Say("biểu dương", "praise"),
@@ -393,9 +393,9 @@ func (c CaseFlow) cells() []string {
 	return []string{FormatCount(c.Carried), FormatCount(c.New), FormatCount(x.Early), FormatCount(x.InTime), FormatCount(x.Late), FormatCount(x.Unlimited), FormatCount(x.Stopped), FormatCount(x.Within), FormatCount(x.Overdue)}
 }
 
-// caseRows are the cases by procedure, then all of them, then those that other
+// procedureRows are the cases by procedure, then all of them, then those that other
 // cases asked for.
-func (p *reportPrinter) caseRows(d *DistrictReport) (rows []ProcedureCount) {
+func (p *reportPrinter) procedureRows(d *DistrictReport) (rows []ProcedureCount) {
 	for _, p := range d.Procedures {
 		if p.Cases.Received > 0 {
 			rows = append(rows, p)
@@ -409,17 +409,17 @@ func (p *reportPrinter) caseRows(d *DistrictReport) (rows []ProcedureCount) {
 }
 
 func (t *reportPrinter) cases(d *DistrictReport) {
-	t.head("HỒ SƠ (theo hạn đang có hiệu lực)", "CASES (by the due in force)")
+	t.heading("HỒ SƠ (theo hạn đang có hiệu lực)", "CASES (by the due in force)")
 	b := Table{}
 	b.Row(append([]string{""}, t.caseHeads()...)...)
-	for _, p := range t.caseRows(d) {
+	for _, p := range t.procedureRows(d) {
 		b.Row(append([]string{truncate(p.Title, 44)}, p.Cases.cells()...)...)
 	}
 	t.Table("  ", 1, b...)
 }
 
 func (t *reportPrinter) readings(list []Reading) {
-	for _, rows := range together(list) {
+	for _, rows := range groupReadings(list) {
 		b := Table{}
 		if len(rows) == 1 {
 			t.Line("  %s", rows[0].Title)
@@ -454,12 +454,12 @@ func (p *reportPrinter) value(v ReadingValue) string {
 	case v.Unit == measure.Cases:
 		return fmt.Sprint(v.Part)
 	}
-	return p.decimal(*v.Value, 1) + provided(v.Unit == measure.Percent, "%")
+	return p.decimal(*v.Value, 1) + textIf(v.Unit == measure.Percent, "%")
 }
 
 // ratio shows the two parts of a rate.
 func (p *reportPrinter) ratio(v ReadingValue) string {
-	return provided(v.Unit == measure.Percent, fmt.Sprintf(" (%d/%d)", v.Part, v.Whole))
+	return textIf(v.Unit == measure.Percent, fmt.Sprintf(" (%d/%d)", v.Part, v.Whole))
 }
 
 // unitTitle is that of a unit, or its id.
@@ -472,8 +472,8 @@ func (d DistrictReport) unitTitle(unit string) string {
 	return unit
 }
 
-func (t *reportPrinter) between(d *DistrictReport) {
-	t.head("LUÂN CHUYỂN GIỮA CÁC ĐƠN VỊ", "HOW WORK GOES BETWEEN UNITS")
+func (t *reportPrinter) network(d *DistrictReport) {
+	t.heading("LUÂN CHUYỂN GIỮA CÁC ĐƠN VỊ", "HOW WORK GOES BETWEEN UNITS")
 	units := &d.Network.Units
 	b := Table{}
 	b.Row("", t.Say("hồ sơ", "cases"), t.Say("chuyển qua chuyển lại", "thrown to and fro"), t.Say("họ trả", "returned"), t.Say("bị trả", "got back"),

@@ -166,16 +166,16 @@ func ShowSlip(ctx context.Context, eng *engine.Engine, kind SlipKind, district, 
 	if at+1 < len(h.Entries) {
 		after = h.Entries[at+1].Before
 	}
-	due, limit := promise(after.Clocks)
+	due, limit := promisedDue(after.Clocks)
 	s.Limit = limit
 	if kind == SlipControl {
 		s.Day, s.Due = slipDay(h.Calendar.DateOf(h.Until)), slipTime(h.Calendar, due)
-		s.Office = names.called(h.Entries[0].Holder.Unit, h.Entries[0].At).VI
-		s.handovers(h, &names)
+		s.Office = names.unitTitle(h.Entries[0].Holder.Unit, h.Entries[0].At).VI
+		s.addHandovers(h, &names)
 		return s, nil
 	}
 	unit := cmp.Or(e.Before.Holder.Unit, e.Holder.Unit)
-	s.Office = names.called(unit, e.At).VI
+	s.Office = names.unitTitle(unit, e.At).VI
 	if u := h.Register.Organisation().At(e.At).Unit(unit); form.HeadSigns && u != nil && u.Head != "" {
 		s.Signer = names.People.Officer(u.Head)
 	} else if !form.HeadSigns && e.ByOfficer() {
@@ -197,14 +197,14 @@ func ShowSlip(ctx context.Context, eng *engine.Engine, kind SlipKind, district, 
 			s.Papers = append(s.Papers, names.Labels.Documents[name].VI)
 		}
 	case SlipApology:
-		before, _ := promise(e.Before.Clocks)
+		before, _ := promisedDue(e.Before.Clocks)
 		s.Before = slipTime(h.Calendar, before)
 	}
 	s.Due = slipTime(h.Calendar, due)
 	if s.Applicant, err = eng.ApplicantName(ctx, c.District, c.ID, ""); err != nil {
 		return s, err
 	}
-	if s.Address, s.Phone, s.ResultBy, err = contact(ctx, eng, &c); err != nil {
+	if s.Address, s.Phone, s.ResultBy, err = fetchContact(ctx, eng, &c); err != nil {
 		return s, err
 	}
 	said, _, err := eng.Reasons(ctx, c.District, c.ID, "")
@@ -212,8 +212,8 @@ func ShowSlip(ctx context.Context, eng *engine.Engine, kind SlipKind, district, 
 	return s, err
 }
 
-// contact is where the applicant can be reached, and how they want to get the result.
-func contact(ctx context.Context, eng *engine.Engine, c *engine.Case) (address, phone, resultBy string, err error) {
+// fetchContact is where the applicant can be reached, and how they want to get the result.
+func fetchContact(ctx context.Context, eng *engine.Engine, c *engine.Case) (address, phone, resultBy string, err error) {
 	values, err := eng.PersonalValues(ctx, c.District, c.ID)
 	if err != nil {
 		return "", "", "", err
@@ -223,9 +223,9 @@ func contact(ctx context.Context, eng *engine.Engine, c *engine.Case) (address, 
 	return values[procedure.Address], values[procedure.Phone], cmp.Or(words.Choices[procedure.ResultBy][by].VI, by), err
 }
 
-// promise is when the result is promised by the time limits of a case: the last date of
+// promisedDue is when the result is promised by the time limits of a case: the last date of
 // those that run, or of all once none does. That of an apology counts, too.
-func promise(clocks []casefile.Timer) (due time.Time, limit string) {
+func promisedDue(clocks []casefile.Timer) (due time.Time, limit string) {
 	runs := slices.ContainsFunc(clocks, func(k casefile.Timer) bool { return k.Active })
 	for i := range clocks {
 		k := &clocks[i]
@@ -240,14 +240,14 @@ func promise(clocks []casefile.Timer) (due time.Time, limit string) {
 	return due, limit
 }
 
-// handovers are the rows of the control sheet. A unit was late if a step of its own ran
+// addHandovers are the rows of the control sheet. A unit was late if a step of its own ran
 // over while it had the case.
-func (s *Slip) handovers(h *history.History, names *Names) {
+func (s *Slip) addHandovers(h *history.History, names *Names) {
 	holds := h.Holds[history.Units]
 	for i := 1; i < len(holds); i++ {
 		from, to := &holds[i-1], &holds[i]
 		e := &h.Entries[to.Seq-1]
-		x := SlipHandover{From: names.called(from.Holder, to.At).VI, To: names.called(to.Holder, to.At).VI, At: slipTime(h.Calendar, to.At)}
+		x := SlipHandover{From: names.unitTitle(from.Holder, to.At).VI, To: names.unitTitle(to.Holder, to.At).VI, At: slipTime(h.Calendar, to.At)}
 		if e.ByOfficer() {
 			x.Giver = names.People.Officer(e.Actor)
 		}
@@ -258,7 +258,7 @@ func (s *Slip) handovers(h *history.History, names *Names) {
 			}
 		}
 		if due := e.Before.Visit.Due; !due.IsZero() {
-			x.Result = provided(DueDate(h.Calendar, due) == h.Calendar.DateOf(to.At), "Đúng hạn")
+			x.Result = textIf(DueDate(h.Calendar, due) == h.Calendar.DateOf(to.At), "Đúng hạn")
 			x.Result = cmp.Or(x.Result, "Trước hạn")
 		}
 		if slices.ContainsFunc(h.Entries[from.Seq-1:to.Seq], func(e history.Entry) bool {
@@ -310,12 +310,12 @@ func ShowRegisterSlip(ctx context.Context, eng *engine.Engine, district, person 
 		if c.Parent.Case != "" {
 			continue
 		}
-		x := SlipCase{Number: c.Number, Procedure: c.Title.VI, Received: date(cal.DateOf(c.Opened))}
+		x := SlipCase{Number: c.Number, Procedure: c.Title.VI, Received: formatDate(cal.DateOf(c.Opened))}
 		if x.Applicant, err = eng.ApplicantName(ctx, c.District, c.ID, person); err != nil {
 			return s, "", err
 		}
 		if x.Applicant != "" { // the reader may know
-			address, phone, by, err := contact(ctx, eng, c)
+			address, phone, by, err := fetchContact(ctx, eng, c)
 			if err != nil {
 				return s, "", err
 			}
@@ -325,11 +325,11 @@ func ShowRegisterSlip(ctx context.Context, eng *engine.Engine, district, person 
 		for j, k := range c.Clocks {
 			clocks[j] = casefile.Timer{Active: k.On, Due: k.Due, Promised: k.Promised}
 		}
-		if due, _ := promise(clocks); !due.IsZero() {
-			x.Due = date(DueDate(cal, due))
+		if due, _ := promisedDue(clocks); !due.IsZero() {
+			x.Due = formatDate(DueDate(cal, due))
 		}
 		if c.Outcome != "" {
-			x.Ended, x.Note = date(cal.DateOf(c.Ended)), c.StateTitle.VI
+			x.Ended, x.Note = formatDate(cal.DateOf(c.Ended)), c.StateTitle.VI
 		}
 		s.Cases = append(s.Cases, x)
 	}
@@ -349,7 +349,7 @@ func slipTime(cal *calendar.Calendar, t time.Time) string {
 		return ""
 	}
 	d := DueDate(cal, t)
-	day := i18n.Weekday(d.Weekday()).VI + " ngày " + date(d)
+	day := i18n.Weekday(d.Weekday()).VI + " ngày " + formatDate(d)
 	if t.Equal(cal.Midnight(d + 1)) {
 		return day
 	}

@@ -13,13 +13,13 @@ import (
 // nobody counts on time that is not there.
 func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	if due.Before(now) {
-		lost := distance(cal, due, now)
+		lost := describeSpan(cal, due, now)
 		return i18n.Text{VI: "trễ " + lost.VI, EN: lost.EN + " late"}
 	}
-	left := hours(cal.Between(now, due))
+	left := describeHours(cal.Between(now, due))
 	if last := DueDate(cal, due); last != cal.DateOf(now) {
 		if n := openDays(cal, now, cal.Midnight(last)); n > 0 {
-			left = days(n)
+			left = describeDays(n)
 		}
 	}
 	return i18n.Text{VI: "còn " + left.VI, EN: left.EN + " left"}
@@ -31,19 +31,19 @@ func TimeSaved(cal *calendar.Calendar, result, due time.Time) i18n.Text {
 	if due.Before(result) {
 		return TimeLeft(cal, due, result)
 	}
-	saved := distance(cal, result, due)
+	saved := describeSpan(cal, result, due)
 	return i18n.Text{VI: "sớm " + saved.VI, EN: saved.EN + " early"}
 }
 
 // workday is the working time from which on people count days.
 const workday = 8 * time.Hour
 
-func distance(cal *calendar.Calendar, from, to time.Time) i18n.Text {
+func describeSpan(cal *calendar.Calendar, from, to time.Time) i18n.Text {
 	open := cal.Between(from, to)
 	if n := openDays(cal, from, to.Add(-calendar.Tick)); open >= workday && n > 0 {
-		return days(n)
+		return describeDays(n)
 	}
-	return hours(open)
+	return describeHours(open)
 }
 
 // openDays counts working days after the first date. Where the calendar does not reach,
@@ -56,17 +56,17 @@ func openDays(cal *calendar.Calendar, from, to time.Time) int {
 	return n
 }
 
-// farDays are so many working days that months say more.
-const farDays = 60
+// minDaysForMonths are so many working days that months say more.
+const minDaysForMonths = 60
 
-func days(n int) i18n.Text {
-	if n >= farDays {
+func describeDays(n int) i18n.Text {
+	if n >= minDaysForMonths {
 		return counted(n/21, "tháng", "month")
 	}
 	return counted(n, "ngày", "day")
 }
 
-func hours(open time.Duration) i18n.Text {
+func describeHours(open time.Duration) i18n.Text {
 	h, half := int(open/time.Hour), open%time.Hour >= 30*time.Minute
 	switch {
 	case h == 0:

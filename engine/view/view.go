@@ -147,13 +147,13 @@ func FormatHours(d time.Duration) string {
 	return fmt.Sprintf("%d:%02d", d/time.Hour, d%time.Hour/time.Minute)
 }
 
-// local is an instant on the wall clock, to the minute.
-func local(t time.Time, at calendar.Offset) string {
+// formatTime is an instant on the wall clock, to the minute.
+func formatTime(t time.Time, at calendar.Offset) string {
 	return t.Add(time.Duration(at) * time.Minute).UTC().Format("02/01/2006 15:04")
 }
 
-// until is a due instant on the wall clock: the end of a date is its 24:00.
-func until(t time.Time, at calendar.Offset) string {
+// formatDue is a due instant on the wall clock: the end of a date is its 24:00.
+func formatDue(t time.Time, at calendar.Offset) string {
 	wall := t.Add(time.Duration(at) * time.Minute).UTC()
 	if wall.Equal(wall.Truncate(24 * time.Hour)) {
 		return wall.Add(-time.Minute).Format("02/01/2006") + " 24:00"
@@ -161,14 +161,14 @@ func until(t time.Time, at calendar.Offset) string {
 	return wall.Format("02/01/2006 15:04")
 }
 
-// date is a date for people.
-func date(d calendar.Date) string {
+// formatDate is a date for people.
+func formatDate(d calendar.Date) string {
 	year, month, day := d.Civil()
 	return fmt.Sprintf("%02d/%02d/%d", day, month, year)
 }
 
-// provided gives a text only if something holds.
-func provided(holds bool, text string) string {
+// textIf gives a text only if something holds.
+func textIf(holds bool, text string) string {
 	if holds {
 		return text
 	}
@@ -184,32 +184,32 @@ func orNull[T ~string](s T) *string {
 	return &text
 }
 
-// moment is an instant, or null for none.
-func moment(t time.Time) *time.Time {
+// timeOrNull is an instant, or null for none.
+func timeOrNull(t time.Time) *time.Time {
 	if t.IsZero() {
 		return nil
 	}
 	return &t
 }
 
-// list is a list that is never null.
-func list[T any](s []T) []T {
+// nonNil is a list that is never null.
+func nonNil[T any](s []T) []T {
 	if s == nil {
 		return []T{}
 	}
 	return s
 }
 
-// value is a text that may be null.
-func value(s *string) string {
+// deref is a text that may be null.
+func deref(s *string) string {
 	if s == nil {
 		return ""
 	}
 	return *s
 }
 
-// sorted walks a map in the order of its keys.
-func sorted[T any](m map[string]T) iter.Seq2[string, T] {
+// sortedByKey walks a map in the order of its keys.
+func sortedByKey[T any](m map[string]T) iter.Seq2[string, T] {
 	return func(yield func(string, T) bool) {
 		for _, name := range slices.Sorted(maps.Keys(m)) {
 			if !yield(name, m[name]) {
@@ -220,10 +220,10 @@ func sorted[T any](m map[string]T) iter.Seq2[string, T] {
 }
 
 // inputError refuses what somebody asked for.
-type inputError struct{ says i18n.Text }
+type inputError struct{ message i18n.Text }
 
-func (e inputError) Error() string   { return e.says.EN }
-func (e inputError) Text() i18n.Text { return e.says }
+func (e inputError) Error() string   { return e.message.EN }
+func (e inputError) Text() i18n.Text { return e.message }
 
 func invalid(vi, en string) error { return inputError{i18n.Text{VI: vi, EN: en}} }
 

@@ -39,12 +39,12 @@ func TestCut(t *testing.T) {
 
 // A return that the loop policy refused moved nothing.
 func TestARefusedReturnIsNoHandover(t *testing.T) {
-	var w traveller
+	var w route
 	there, back := casefile.Handover{From: "a", To: "b"}, casefile.Handover{From: "b", To: "a", ReturnNumber: 1, Reverses: 2}
 	for _, e := range []casefile.Entry{
 		{Kind: casefile.Opened}, {Kind: casefile.Moved, Handover: there}, {Kind: casefile.RefusedByPolicy, Handover: back}, {Kind: casefile.Moved, Handover: back},
 	} {
-		w.step(&e)
+		w.add(&e)
 	}
 	if w.handovers != 2 || w.returns != 1 {
 		t.Errorf("%d handovers, %d returns, want 2 and 1", w.handovers, w.returns)

@@ -40,10 +40,10 @@ type ListRow struct {
 	Due     watch.Moment  `json:"due"`
 }
 
-// watched tells of a dossier that has no journal here, but what lists said.
-func (c *CaseDetail) watched(p *Printer) {
+// writeWatched tells of a dossier that has no journal here, but what lists said.
+func (c *CaseDetail) writeWatched(p *Printer) {
 	p.Line("%s — %s (%s)", c.Title, c.ID, c.DistrictTitle)
-	rows := append([][]string{{p.Say("Hệ thống chính thức:", "Official system:"), c.Watched.System}}, c.glance(p)...)
+	rows := append([][]string{{p.Say("Hệ thống chính thức:", "Official system:"), c.Watched.System}}, c.summaryRows(p)...)
 	if who := strings.TrimSpace(c.Watched.Applicant + " " + c.Watched.Phone); who != "" {
 		rows = append(rows, []string{p.Say("Người nộp:", "Applicant:"), who})
 	}
@@ -61,15 +61,15 @@ func (c *CaseDetail) watched(p *Printer) {
 	for _, s := range c.Lists {
 		due := ""
 		if !s.Due.IsZero() {
-			due = p.Say("hạn ", "due ") + date(s.Due.Date) + provided(s.Due.Clock > 0, fmt.Sprintf(" %02d:%02d", s.Due.Clock/60, s.Due.Clock%60))
+			due = p.Say("hạn ", "due ") + formatDate(s.Due.Date) + textIf(s.Due.Clock > 0, fmt.Sprintf(" %02d:%02d", s.Due.Clock/60, s.Due.Clock%60))
 		}
-		rows = append(rows, []string{date(s.Day), s.Status, who(s.Unit, s.Officer), due})
+		rows = append(rows, []string{formatDate(s.Day), s.Status, holderLabel(s.Unit, s.Officer), due})
 	}
 	p.Table("  ", 4, rows...)
 }
 
-// who is an officer with their unit, or whichever of them is known.
-func who(unit, officer string) string {
+// holderLabel is an officer with their unit, or whichever of them is known.
+func holderLabel(unit, officer string) string {
 	if officer == "" || unit == "" {
 		return unit + officer
 	}
@@ -99,12 +99,12 @@ func ShowWatchedDistrict(ctx context.Context, eng *engine.Engine, lang i18n.Lang
 	if err != nil {
 		return WatchedDistrict{}, err
 	}
-	systems, err := systemsOf(ctx, eng, district, time.Time{}, func(*engine.Case) bool { return true })
+	systems, err := countSystems(ctx, eng, district, time.Time{}, func(*engine.Case) bool { return true })
 	return WatchedDistrict{district, names.District.In(lang), systems}, err
 }
 
-// systemsOf counts the watched dossiers that pass, as of an instant.
-func systemsOf(ctx context.Context, eng *engine.Engine, district string, at time.Time, pass func(*engine.Case) bool) ([]SystemCount, error) {
+// countSystems counts the watched dossiers that pass, as of an instant.
+func countSystems(ctx context.Context, eng *engine.Engine, district string, at time.Time, pass func(*engine.Case) bool) ([]SystemCount, error) {
 	all, err := eng.WatchedCases(ctx, district, at)
 	found := map[string]SystemCount{}
 	for i := range all {
@@ -121,7 +121,7 @@ func systemsOf(ctx context.Context, eng *engine.Engine, district string, at time
 		found[n.System] = n
 	}
 	systems := []SystemCount{}
-	for _, n := range sorted(found) {
+	for _, n := range sortedByKey(found) {
 		systems = append(systems, n)
 	}
 	return systems, err
@@ -138,14 +138,14 @@ func one(b bool) int {
 func (w WatchedDistrict) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line("%s: %s", w.Title, p.Say("theo dõi hồ sơ của hệ thống chính thức", "dossiers of official systems that are watched"))
-	p.systems(w.Systems)
+	p.writeSystems(w.Systems)
 	return p.String()
 }
 
-func (p *Printer) systems(systems []SystemCount) {
+func (p *Printer) writeSystems(systems []SystemCount) {
 	b := Table{{"", p.Say("danh sách ngày", "list of"), p.Say("hồ sơ", "dossiers"), p.Say("đang giải quyết", "open"), p.Say("quá hạn", "overdue"), p.Say("chờ người nộp", "applicant's turn")}}
 	for _, s := range systems {
-		b.Row(s.System, date(s.Listed), FormatCount(s.Cases), FormatCount(s.Open), FormatCount(s.Overdue), FormatCount(s.Waiting))
+		b.Row(s.System, formatDate(s.Listed), FormatCount(s.Cases), FormatCount(s.Open), FormatCount(s.Overdue), FormatCount(s.Waiting))
 	}
 	p.Table("  ", 2, b...)
 }

@@ -18,15 +18,15 @@ import (
 // NewThread is the way of a case through the units that had it, as its history tells it, to be
 // drawn by package thread: the line, its entries, and what was asked elsewhere.
 func NewThread(h *history.History, n *Names, lang i18n.Lang) thread.Thread {
-	w := way{names: n, lang: lang, lanes: map[string]int{}}
+	w := threadBuilder{names: n, lang: lang, lanes: map[string]int{}}
 	for i := range h.Entries {
 		after, end := h.Case, h.Until
 		if i+1 < len(h.Entries) {
 			after, end = h.Entries[i+1].Before, h.Entries[i+1].At
 		}
-		w.entry(&h.Entries[i])
+		w.addEntry(&h.Entries[i])
 		if !after.Ended() {
-			w.stretch(&h.Entries[i], after, end)
+			w.addSegment(&h.Entries[i], after, end)
 		}
 	}
 	if !h.Case.Ended() {
@@ -35,36 +35,36 @@ func NewThread(h *history.History, n *Names, lang i18n.Lang) thread.Thread {
 	return w.Thread
 }
 
-// way is a thread in the making.
-type way struct {
+// threadBuilder is a thread in the making.
+type threadBuilder struct {
 	thread.Thread
-	names *Names
-	lang  i18n.Lang
-	lanes map[string]int
-	lane  int      // where the case is
-	asked []string // the children, in the order of Asked
+	names    *Names
+	lang     i18n.Lang
+	lanes    map[string]int
+	lane     int      // where the case is
+	childIDs []string // the children, in the order of Asked
 }
 
-// at gives the lane of a unit, a new one if the case was never there.
-func (w *way) at(e *casefile.Entry, unit string) int {
+// laneOf gives the lane of a unit, a new one if the case was never there.
+func (w *threadBuilder) laneOf(e *casefile.Entry, unit string) int {
 	lane, known := w.lanes[unit]
 	if !known {
 		lane = len(w.Lanes)
 		w.lanes[unit] = lane
 		title := w.names.Units[unit]
 		if unit == e.Holder.Unit {
-			title = w.names.holding(e)
+			title = w.names.holderTitle(e)
 		}
 		if title.IsZero() {
 			title = i18n.Text{VI: unit, EN: unit}
 		}
-		w.Lanes = append(w.Lanes, thread.Lane{Title: title.In(w.lang), Short: short(title.In(w.lang))})
+		w.Lanes = append(w.Lanes, thread.Lane{Title: title.In(w.lang), Short: shortUnitTitle(title.In(w.lang))})
 	}
 	return lane
 }
 
-// short is what tells a unit from others where there is little room.
-func short(title string) string {
+// shortUnitTitle is what tells a unit from others where there is little room.
+func shortUnitTitle(title string) string {
 	for _, kind := range []string{"Trung tâm ", "Phòng ", "Tổ ", "Bộ phận ", "Công chức "} {
 		if rest, ok := strings.CutPrefix(title, kind); ok {
 			r, n := utf8.DecodeRuneInString(rest)
@@ -74,14 +74,14 @@ func short(title string) string {
 	return title
 }
 
-func (w *way) entry(e *history.Entry) {
+func (w *threadBuilder) addEntry(e *history.Entry) {
 	lane := w.lane
 	if e.Kind == casefile.Opened {
-		lane = w.at(e.Entry, e.Holder.Unit)
+		lane = w.laneOf(e.Entry, e.Holder.Unit)
 	}
 	x := thread.Entry{Lane: lane, At: e.At, Number: e.Seq}
 	if e.Kind == casefile.RefusedByPolicy {
-		x.Refused, x.Toward = true, w.at(e.Entry, e.Handover.To)
+		x.Refused, x.Toward = true, w.laneOf(e.Entry, e.Handover.To)
 	}
 	w.Entries = append(w.Entries, x)
 	for i := range e.ChildRequests {
@@ -90,16 +90,16 @@ func (w *way) entry(e *history.Entry) {
 			title = t.In(w.lang)
 		}
 		w.Consultations = append(w.Consultations, thread.Consultation{Office: thread.Lane{Title: title}, By: lane, From: e.At})
-		w.asked = append(w.asked, e.ChildRequests[i].ID)
+		w.childIDs = append(w.childIDs, e.ChildRequests[i].ID)
 	}
-	if i := slices.Index(w.asked, e.Child.ID); i >= 0 && e.Kind == casefile.ChildEnded {
+	if i := slices.Index(w.childIDs, e.Child.ID); i >= 0 && e.Kind == casefile.ChildEnded {
 		w.Consultations[i].To = e.At
 	}
 }
 
-// stretch adds the time after an entry: who had the case then, and whether they worked.
-func (w *way) stretch(e *history.Entry, c *casefile.Case, end time.Time) {
-	w.lane = w.at(e.Entry, c.Holder.Unit)
+// addSegment adds the time after an entry: who had the case then, and whether they worked.
+func (w *threadBuilder) addSegment(e *history.Entry, c *casefile.Case, end time.Time) {
+	w.lane = w.laneOf(e.Entry, c.Holder.Unit)
 	if !end.After(e.At) {
 		return
 	}
@@ -126,7 +126,7 @@ func AnnotateThread(t *thread.Thread, c *engine.Case, h *history.History, found 
 	cal := h.Calendar
 	mark := func(title i18n.Text, due time.Time, late bool) {
 		if !due.IsZero() {
-			t.Limits = append(t.Limits, thread.Limit{At: due, Text: lower(title.In(lang)) + " " + LongDue(cal, due).In(lang), Late: late})
+			t.Limits = append(t.Limits, thread.Limit{At: due, Text: uncapitalise(title.In(lang)) + " " + LongDue(cal, due).In(lang), Late: late})
 		}
 	}
 	for i := range h.Case.Clocks {
@@ -156,8 +156,8 @@ func AnnotateThread(t *thread.Thread, c *engine.Case, h *history.History, found 
 	}
 }
 
-// lower goes on within a sentence.
-func lower(s string) string {
+// uncapitalise goes on within a sentence.
+func uncapitalise(s string) string {
 	r, n := utf8.DecodeRuneInString(s)
 	return string(unicode.ToLower(r)) + s[n:]
 }

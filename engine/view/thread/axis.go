@@ -13,25 +13,25 @@ import (
 // Axis places instants from left to right. Closed hours have no width. Rows of
 // one list share an axis, so that what is due at one time stands in one column.
 type Axis struct {
-	cal   *calendar.Calendar
-	parts []part
-	now   time.Time // zero for what is over
+	cal     *calendar.Calendar
+	columns []column
+	now     time.Time // zero for what is over
 }
 
-// part is a piece of an axis that has a scale of its own: a day, or many.
-type part struct {
-	from, to time.Time
-	x, end   px
-	day      calendar.Date // the first of it
-	last     calendar.Date
-	folded   int // open days that are left out of the drawing
+// column is a piece of an axis that has a scale of its own: a day, or many.
+type column struct {
+	from, to   time.Time
+	x, end     px
+	first      calendar.Date // the first of it
+	last       calendar.Date
+	foldedDays int // open days that are left out of the drawing
 }
 
 // scale says how wide the days of an axis are, and how many there are.
 type scale struct {
 	back, ahead int
 	past        px // a day before today
-	before      px // today until now; 0 shares out the whole of today by working time
+	elapsed     px // today until now; 0 shares out the whole of today by working time
 	today       px
 	future      px // a day after today
 }
@@ -40,7 +40,7 @@ type scale struct {
 // today's for this morning's list, then what is left of today, then the next
 // working day. A day is shown if it is a working day or one of those given.
 func ListAxis(cal *calendar.Calendar, days []calendar.Date, now time.Time) *Axis {
-	return newAxis(cal, days, now, scale{back: 14, past: 160, before: 160, today: 580, ahead: 1, future: 220})
+	return newAxis(cal, days, now, scale{back: 14, past: 160, elapsed: 160, today: 580, ahead: 1, future: 220})
 }
 
 // DeskAxis is the axis of work to be done: four days back, a wide today, and seven
@@ -52,7 +52,7 @@ func DeskAxis(cal *calendar.Calendar, now time.Time) *Axis {
 // SpanAxis is the axis of one dossier that stands alone, with nothing left out and
 // no days marked. Its width is in pixels.
 func SpanAxis(cal *calendar.Calendar, from, to time.Time, width int) *Axis {
-	return &Axis{cal: cal, parts: []part{{from: from, to: to, x: 10, end: px(width)*10 - 30}}}
+	return &Axis{cal: cal, columns: []column{{from: from, to: to, x: 10, end: px(width)*10 - 30}}}
 }
 
 func newAxis(cal *calendar.Calendar, days []calendar.Date, now time.Time, s scale) *Axis {
@@ -67,23 +67,23 @@ func newAxis(cal *calendar.Calendar, days []calendar.Date, now time.Time, s scal
 	}
 	first := today
 	for n := s.back; n > 0; {
-		if first--; open(cal, first) || shown[first] {
+		if first--; isWorkingDay(cal, first) || shown[first] {
 			n--
 		}
 	}
 	for d := first; d < today; d++ {
-		if open(cal, d) || shown[d] {
+		if isWorkingDay(cal, d) || shown[d] {
 			a.add(d, cal.Midnight(d), cal.Midnight(d+1), s.past)
 		}
 	}
-	if s.before > 0 {
-		a.add(today, cal.Midnight(today), now, s.before)
+	if s.elapsed > 0 {
+		a.add(today, cal.Midnight(today), now, s.elapsed)
 		a.add(today, now, cal.Midnight(today+1), s.today)
 	} else {
 		a.add(today, cal.Midnight(today), cal.Midnight(today+1), s.today)
 	}
 	for d, n := today+1, s.ahead; n > 0; d++ {
-		if open(cal, d) {
+		if isWorkingDay(cal, d) {
 			a.add(d, cal.Midnight(d), cal.Midnight(d+1), s.future)
 			n--
 		}
@@ -93,20 +93,20 @@ func newAxis(cal *calendar.Calendar, days []calendar.Date, now time.Time, s scal
 
 func (a *Axis) add(day calendar.Date, from, to time.Time, width px) {
 	x := a.end()
-	a.parts = append(a.parts, part{from: from, to: to, x: x, end: x + width, day: day, last: day})
+	a.columns = append(a.columns, column{from: from, to: to, x: x, end: x + width, first: day, last: day})
 }
 
 // end is where the axis ends.
 func (a *Axis) end() px {
-	if len(a.parts) == 0 {
+	if len(a.columns) == 0 {
 		return 0
 	}
-	return a.parts[len(a.parts)-1].end
+	return a.columns[len(a.columns)-1].end
 }
 
 // x places an instant; what lies outside the axis stands at its ends.
 func (a *Axis) x(t time.Time) px {
-	for _, p := range a.parts {
+	for _, p := range a.columns {
 		if !t.After(p.from) {
 			return p.x
 		}
@@ -121,38 +121,38 @@ func (a *Axis) x(t time.Time) px {
 	return a.end()
 }
 
-// beyond reports whether an instant lies after the axis.
-func (a *Axis) beyond(t time.Time) bool { return t.After(a.parts[len(a.parts)-1].to) }
+// isAfterEnd reports whether an instant lies after the axis.
+func (a *Axis) isAfterEnd(t time.Time) bool { return t.After(a.columns[len(a.columns)-1].to) }
 
-// before reports whether an instant lies before the axis.
-func (a *Axis) before(t time.Time) bool { return t.Before(a.parts[0].from) }
+// isBeforeStart reports whether an instant lies before the axis.
+func (a *Axis) isBeforeStart(t time.Time) bool { return t.Before(a.columns[0].from) }
 
 // Header draws the days over a list of rows.
 func (a *Axis) Header(l i18n.Lang) string {
 	const height, line px = 320, 280
-	var p pen
-	a.ground(&p)
-	for i, d := range a.parts {
-		if i > 0 && a.parts[i-1].day == d.day {
+	var p canvas
+	a.drawToday(&p)
+	for i, d := range a.columns {
+		if i > 0 && a.columns[i-1].first == d.first {
 			continue
 		}
 		class := "rule"
-		if i > 0 && d.day > a.parts[i-1].last+1 {
+		if i > 0 && d.first > a.columns[i-1].last+1 {
 			class = "rule gap"
 		}
 		p.path(class, "M%v 4v26", d.x)
-		if d.day == a.cal.DateOf(a.now) && d.end-d.x > 200 {
+		if d.first == a.cal.DateOf(a.now) && d.end-d.x > 200 {
 			continue // its name says enough
 		}
-		_, _, day := d.day.Civil()
+		_, _, day := d.first.Civil()
 		p.text("figure mid", (d.x+d.end)/2, line, px(day*10).String())
 	}
-	base, words := line, say(l, "hôm nay", "today")
-	if a.hours(&p, line) { // over them there is room for the date
+	base, words := line, sprintf(l, "hôm nay", "today")
+	if a.drawHours(&p, line) { // over them there is room for the date
 		_, _, day := a.cal.DateOf(a.now).Civil()
 		base, words = base-150, fmt.Sprintf("%s, %d", words, day)
 	}
-	x, long := a.x(a.now)+40, width(words, letters)
+	x, long := a.x(a.now)+40, textWidth(words, textSize)
 	if x+long > a.x(a.cal.Midnight(a.cal.DateOf(a.now)+1)) {
 		x -= long + 80 // late in the day there is room before now
 	}
@@ -160,8 +160,8 @@ func (a *Axis) Header(l i18n.Lang) string {
 	return p.svg("thread row", a.end(), height, "")
 }
 
-// hours writes the hours of today, if there is room for them.
-func (a *Axis) hours(p *pen, line px) bool {
+// drawHours writes the hours of today, if there is room for them.
+func (a *Axis) drawHours(p *canvas, line px) bool {
 	today := a.cal.DateOf(a.now)
 	if a.x(a.cal.Midnight(today+1))-a.x(a.cal.Midnight(today)) < 1000 {
 		return false
@@ -170,7 +170,7 @@ func (a *Axis) hours(p *pen, line px) bool {
 	for h := range 24 {
 		t := a.cal.Midnight(today).Add(time.Duration(h) * time.Hour)
 		words := strconv.Itoa(h)
-		if x, half := a.x(t), width(words, figures)/2; a.cal.Between(t.Add(-time.Minute), t) > 0 && x-half >= last && x+half < a.x(a.cal.Midnight(today+1)) {
+		if x, half := a.x(t), textWidth(words, numberSize)/2; a.cal.Between(t.Add(-time.Minute), t) > 0 && x-half >= last && x+half < a.x(a.cal.Midnight(today+1)) {
 			p.text("figure mid", x, line, words)
 			last = x + half + 20
 		}
@@ -178,9 +178,9 @@ func (a *Axis) hours(p *pen, line px) bool {
 	return true
 }
 
-// ground draws today and now over any height: the list shows as much of it as
+// drawToday draws today and now over any height: the list shows as much of it as
 // its row is high.
-func (a *Axis) ground(p *pen) {
+func (a *Axis) drawToday(p *canvas) {
 	if a.now.IsZero() {
 		return
 	}
@@ -189,42 +189,42 @@ func (a *Axis) ground(p *pen) {
 	p.path("present", "M%v-99V199", a.x(a.now))
 }
 
-// open reports whether a date is a working day: Monday to Friday where the
+// isWorkingDay reports whether a date is a working day: Monday to Friday where the
 // calendar does not hold.
-func open(cal *calendar.Calendar, d calendar.Date) bool {
+func isWorkingDay(cal *calendar.Calendar, d calendar.Date) bool {
 	if !cal.Covers(d) {
 		return d.Weekday() != time.Saturday && d.Weekday() != time.Sunday
 	}
 	return len(cal.Hours(d)) > 0
 }
 
-// quiet is how many open days in a row without anything to show keep their
+// maxQuietDays is how many open days in a row without anything to show keep their
 // width. More become a fold.
-const quiet = 3
+const maxQuietDays = 3
 
-// fold is the width of a fold, unless there are many.
-const fold px = 520
+// foldWidth is the width of a fold, unless there are many.
+const foldWidth px = 520
 
-// days is the axis of a whole thread. Days on which something happened are as
+// threadAxis is the axis of a whole thread. Days on which something happened are as
 // wide as they were open; long quiet times are folded.
-func days(t *Thread, cal *calendar.Calendar, from, to px) *Axis {
-	busy := busy(t, cal)
+func threadAxis(t *Thread, cal *calendar.Calendar, from, to px) *Axis {
+	busy := busyDates(t, cal)
 	a := &Axis{cal: cal, now: t.Now}
 	if len(busy) == 0 {
 		busy = []calendar.Date{0}
 	}
 	var run []calendar.Date // quiet open days
 	add := func(first, last calendar.Date, folded int) {
-		a.parts = append(a.parts, part{from: cal.Midnight(first), to: cal.Midnight(last + 1), day: first, last: last, folded: folded})
+		a.columns = append(a.columns, column{from: cal.Midnight(first), to: cal.Midnight(last + 1), first: first, last: last, foldedDays: folded})
 	}
 	for i, d := range busy {
 		run = run[:0]
 		for q := busy[max(0, i-1)] + 1; q < d; q++ {
-			if open(cal, q) {
+			if isWorkingDay(cal, q) {
 				run = append(run, q)
 			}
 		}
-		if len(run) > quiet {
+		if len(run) > maxQuietDays {
 			add(run[0], run[len(run)-1], len(run))
 			run = nil
 		}
@@ -233,48 +233,48 @@ func days(t *Thread, cal *calendar.Calendar, from, to px) *Axis {
 		}
 		add(d, d, 0)
 	}
-	a.widen(from, to)
+	a.distribute(from, to)
 	return a
 }
 
-// widen shares out a width: folds take theirs, and never more than half; days
+// distribute shares out a width: folds take theirs, and never more than half; days
 // take the rest by their working time.
-func (a *Axis) widen(from, to px) {
+func (a *Axis) distribute(from, to px) {
 	var folds, whole, done int64
-	for _, p := range a.parts {
-		if p.folded > 0 {
+	for _, p := range a.columns {
+		if p.foldedDays > 0 {
 			folds++
 		} else {
-			whole += a.worth(p)
+			whole += a.weight(p)
 		}
 	}
-	each := min(fold, (to-from)/2/px(max(1, folds)))
+	each := min(foldWidth, (to-from)/2/px(max(1, folds)))
 	room, x, n := int64(to-from-each*px(folds)), from, px(0)
-	for i := range a.parts {
-		p := &a.parts[i]
+	for i := range a.columns {
+		p := &a.columns[i]
 		p.x = x
-		if p.folded > 0 {
+		if p.foldedDays > 0 {
 			n++
 		} else {
-			done += a.worth(*p)
+			done += a.weight(*p)
 		}
 		x = from + each*n + px(room*done/whole)
 		p.end = x
 	}
 }
 
-// worth is the working time of a day in minutes. A closed day on which something
+// weight is the working time of a day in minutes. A closed day on which something
 // happened, or one that the calendar does not know, counts like a day of eight
 // hours.
-func (a *Axis) worth(p part) int64 {
+func (a *Axis) weight(p column) int64 {
 	if open := a.cal.Between(p.from, p.to); open > 0 {
 		return int64(open / time.Minute)
 	}
 	return 8 * 60
 }
 
-// busy gives the dates on which something is to be seen, in order.
-func busy(t *Thread, cal *calendar.Calendar) []calendar.Date {
+// busyDates gives the dates on which something is to be seen, in order.
+func busyDates(t *Thread, cal *calendar.Calendar) []calendar.Date {
 	var dates []calendar.Date
 	at := func(instants ...time.Time) {
 		for _, i := range instants {

@@ -19,31 +19,31 @@ import (
 // Size is the room for a whole thread. A small drawing is made as such, never
 // by shrinking a large one: letters keep their size.
 type Size struct {
-	width, gutter, pitch, thick px // gutter is for the names of the units
-	brief                       bool
+	width, gutter, pitch, thickness px // gutter is for the names of the units
+	compact                         bool
 }
 
 var (
-	Wide  = Size{width: 13100, gutter: 2360, pitch: 440, thick: 80}            // 1310 pixels, over the width of a page
-	Phone = Size{width: 3580, gutter: 700, pitch: 340, thick: 60, brief: true} // 358 pixels, with short names and no numbers
+	Wide  = Size{width: 13100, gutter: 2360, pitch: 440, thickness: 80}              // 1310 pixels, over the width of a page
+	Phone = Size{width: 3580, gutter: 700, pitch: 340, thickness: 60, compact: true} // 358 pixels, with short names and no numbers
 )
 
 // Draw draws a whole thread: days, lanes with their names, the line with its
 // entries, limits, now and findings. Its height follows from the lanes.
 func Draw(t *Thread, cal *calendar.Calendar, size Size, l i18n.Lang) string {
-	s := sheet{Size: size, t: t, lang: l, axis: days(t, cal, size.gutter, size.width-80)}
-	s.arrange(cal)
-	s.heads()
-	s.names()
-	s.below()
-	s.asks()
-	s.line()
-	s.findings()
-	s.entries()
-	s.later()
-	s.WriteString(s.over.String())
+	s := drawing{Size: size, t: t, lang: l, axis: threadAxis(t, cal, size.gutter, size.width-80)}
+	s.assignLanes(cal)
+	s.drawDays()
+	s.drawLanes()
+	s.drawMarkers()
+	s.drawConsultations()
+	s.drawLine()
+	s.drawFindings()
+	s.drawEntries()
+	s.fadeLater()
+	s.WriteString(s.overlay.String())
 	class := "thread"
-	if size.brief {
+	if size.compact {
 		class += " brief"
 	}
 	return s.svg(class, size.width, s.height, t.Label)
@@ -52,113 +52,113 @@ func Draw(t *Thread, cal *calendar.Calendar, size Size, l i18n.Lang) string {
 // top is where the lanes begin, under the days.
 const top px = 300
 
-// sheet is a drawing in the making.
-type sheet struct {
-	pen
+// drawing is a drawing in the making.
+type drawing struct {
+	canvas
 	Size
-	t      *Thread
-	lang   i18n.Lang
-	axis   *Axis
-	lanes  []string // names from top to bottom
-	unit   []px     // where the lane of each unit lies
-	office []px     // where that of each office asked lies
-	bottom px       // of the lanes
-	height px
-	taken  []box // by words and rings
-	struck []box // by uprights, which rings may cover but numbers may not stand on
-	over   pen   // drawn last: numbered rings
+	t         *Thread
+	lang      i18n.Lang
+	axis      *Axis
+	lanes     []string // names from top to bottom
+	unitY     []px     // where the lane of each unit lies
+	officeY   []px     // where that of each office asked lies
+	bottom    px       // of the lanes
+	height    px
+	taken     []box  // by words and rings
+	verticals []box  // by uprights, which rings may cover but numbers may not stand on
+	overlay   canvas // drawn last: numbered rings
 }
 
 // box is room that is taken: what comes later gives way.
 type box struct{ left, top, right, bottom px }
 
-func (b box) over(o box) bool {
+func (b box) overlaps(o box) bool {
 	return b.left < o.right && o.left < b.right && b.top < o.bottom && o.top < b.bottom
 }
 
-func (s *sheet) free(b box) bool { return !slices.ContainsFunc(s.taken, b.over) }
+func (s *drawing) isFree(b box) bool { return !slices.ContainsFunc(s.taken, b.overlaps) }
 
-// heads draws the days with their names, and then the folds.
-func (s *sheet) heads() {
-	for i, d := range s.axis.parts {
-		if d.folded > 0 {
+// drawDays draws the days with their names, and then the folds.
+func (s *drawing) drawDays() {
+	for i, d := range s.axis.columns {
+		if d.foldedDays > 0 {
 			s.path("fold", "M%v %vV%vM%v %[2]vV%[3]v", d.x+60, top, s.bottom, d.end-60)
 			continue
 		}
 		class := "rule"
-		if i > 0 && d.day > s.axis.parts[i-1].last+1 {
+		if i > 0 && d.first > s.axis.columns[i-1].last+1 {
 			class = "rule gap"
 		}
 		s.path(class, "M%v %vV%v", d.x, top-60, s.bottom)
-		_, month, day := d.day.Civil()
-		date := say(s.lang, "%02d/%02d", "%d %.3s", day, month)
-		words, name := date, d.day.Weekday() // as fully as it fits; in no room at all, the date of some days
+		_, month, day := d.first.Civil()
+		date := sprintf(s.lang, "%02d/%02d", "%d %.3s", day, month)
+		words, name := date, d.first.Weekday() // as fully as it fits; in no room at all, the date of some days
 		for _, w := range []string{i18n.Weekday(name).In(s.lang) + " " + date, i18n.ShortWeekday(name).In(s.lang) + " " + date, date, strconv.Itoa(day)} {
-			if width(w, letters)+80 <= d.end-d.x {
+			if textWidth(w, textSize)+80 <= d.end-d.x {
 				words = w
 				break
 			}
 		}
-		s.head("day", d.x+50, words)
+		s.drawHeading("day", d.x+50, words)
 	}
 	s.path("rule", "M%v %vV%v", s.axis.end(), top-60, s.bottom)
-	for _, d := range s.axis.parts {
-		if words := say(s.lang, "%d ngày", "%d days", d.folded); d.folded > 0 {
-			s.head("day", (d.x+d.end-width(words, letters))/2, words)
+	for _, d := range s.axis.columns {
+		if words := sprintf(s.lang, "%d ngày", "%d days", d.foldedDays); d.foldedDays > 0 {
+			s.drawHeading("day", (d.x+d.end-textWidth(words, textSize))/2, words)
 		}
 	}
 }
 
-// head writes words over the lanes, if nothing else stands there.
-func (s *sheet) head(class string, x px, words string) {
-	b := box{x - 20, top - 230, x + width(words, letters) + 20, top - 60}
-	if b.right <= s.width && s.free(b) {
+// drawHeading writes words over the lanes, if nothing else stands there.
+func (s *drawing) drawHeading(class string, x px, words string) {
+	b := box{x - 20, top - 230, x + textWidth(words, textSize) + 20, top - 60}
+	if b.right <= s.width && s.isFree(b) {
 		s.taken = append(s.taken, b)
 		s.text(class, x, top-100, words)
 	}
 }
 
-// names writes the units: over their lanes or, where there is little room, beside them in
+// drawLanes writes the units: over their lanes or, where there is little room, beside them in
 // two lines.
-func (s *sheet) names() {
+func (s *drawing) drawLanes() {
 	for i, name := range s.lanes {
 		y := top + 300 + s.pitch*px(i)
-		if !s.brief {
+		if !s.compact {
 			s.path("lane", "M0 %vH%v", y, s.axis.end())
-			name = cut(name, letters, s.gutter-30)
+			name = truncate(name, textSize, s.gutter-30)
 			s.text("name", 0, y-70, name)
-			s.taken = append(s.taken, box{0, y - 190, width(name, letters), y - 30})
+			s.taken = append(s.taken, box{0, y - 190, textWidth(name, textSize), y - 30})
 			continue
 		}
 		s.path("lane", "M%v %vH%v", s.gutter, y, s.axis.end())
-		first, second := twoLines(name, figures, s.gutter-30)
+		first, second := twoLines(name, numberSize, s.gutter-30)
 		if second != "" {
 			s.text("name figure", 0, y+120, second)
 			y -= 80
 		}
 		s.text("name figure", 0, y+40, first)
 	}
-	if s.brief {
+	if s.compact {
 		s.taken = append(s.taken, box{0, top, s.gutter - 20, s.bottom})
 	}
 }
 
-// upright draws a line between two heights.
-func (s *sheet) upright(class string, x, from, to px) {
+// drawVertical draws a line between two heights.
+func (s *drawing) drawVertical(class string, x, from, to px) {
 	s.path(class, "M%v %vV%v", x, from, to)
-	s.struck = append(s.struck, box{x - 10, min(from, to), x + 10, max(from, to)})
+	s.verticals = append(s.verticals, box{x - 10, min(from, to), x + 10, max(from, to)})
 }
 
-// line draws where the dossier was, and the uprights between the lanes.
-func (s *sheet) line() {
+// drawLine draws where the dossier was, and the uprights between the lanes.
+func (s *drawing) drawLine() {
 	for i, v := range s.t.Segments {
-		y := s.unit[v.Lane]
-		s.stretch(s.axis, v, y, s.thick)
-		if i == 0 || s.unit[s.t.Segments[i-1].Lane] == y || s.axis.x(s.t.Segments[i-1].To) != s.axis.x(v.From) {
+		y := s.unitY[v.Lane]
+		s.segment(s.axis, v, y, s.thickness)
+		if i == 0 || s.unitY[s.t.Segments[i-1].Lane] == y || s.axis.x(s.t.Segments[i-1].To) != s.axis.x(v.From) {
 			continue
 		}
-		x, from := s.axis.x(v.From), s.unit[s.t.Segments[i-1].Lane]
-		s.upright("move", x, from, y)
+		x, from := s.axis.x(v.From), s.unitY[s.t.Segments[i-1].Lane]
+		s.drawVertical("move", x, from, y)
 		if tip := "l-5 8z"; v.Returned {
 			if y < from {
 				tip = "l-5-8z"
@@ -168,27 +168,27 @@ func (s *sheet) line() {
 	}
 }
 
-// asks draws the offices that were asked at the same time.
-func (s *sheet) asks() {
+// drawConsultations draws the offices that were asked at the same time.
+func (s *drawing) drawConsultations() {
 	for i, a := range s.t.Consultations {
-		from, to, y, by := s.axis.x(a.From), s.axis.x(s.until(a)), s.office[i], s.unit[a.By]
+		from, to, y, by := s.axis.x(a.From), s.axis.x(s.consultationEnd(a)), s.officeY[i], s.unitY[a.By]
 		s.path("asked", "M%v %vH%v", from, y, to)
-		s.upright("move", from, by, y)
+		s.drawVertical("move", from, by, y)
 		if !a.To.IsZero() {
-			s.upright("move", to, y, by)
+			s.drawVertical("move", to, y, by)
 		}
 	}
 }
 
-// until is when an office answered, or as far as the drawing knows.
-func (s *sheet) until(a Consultation) time.Time {
+// consultationEnd is when an office answered, or as far as the drawing knows.
+func (s *drawing) consultationEnd(a Consultation) time.Time {
 	switch {
 	case !a.To.IsZero():
 		return a.To
 	case !s.t.Now.IsZero():
 		return s.t.Now
 	}
-	return s.axis.parts[len(s.axis.parts)-1].to
+	return s.axis.columns[len(s.axis.columns)-1].to
 }
 
 func sign(v px) px {
@@ -198,8 +198,8 @@ func sign(v px) px {
 	return 1
 }
 
-// say chooses between two languages.
-func say(l i18n.Lang, vi, en string, args ...any) string {
+// sprintf chooses between two languages.
+func sprintf(l i18n.Lang, vi, en string, args ...any) string {
 	return fmt.Sprintf(i18n.Text{VI: vi, EN: en}.In(l), args...)
 }
 
@@ -224,27 +224,27 @@ func (v px) String() string {
 	return s
 }
 
-// pen writes the elements of a drawing.
-type pen struct{ strings.Builder }
+// canvas writes the elements of a drawing.
+type canvas struct{ strings.Builder }
 
 // path draws a path. Its data is a format for lengths.
-func (p *pen) path(class, data string, lengths ...any) {
+func (p *canvas) path(class, data string, lengths ...any) {
 	p.WriteString(`<path class="` + class + `" d="`)
 	fmt.Fprintf(p, data, lengths...)
 	p.WriteString(`"/>`)
 }
 
-func (p *pen) circle(class string, x, y, r px) {
+func (p *canvas) circle(class string, x, y, r px) {
 	fmt.Fprintf(p, `<circle class="%s" cx="%v" cy="%v" r="%v"/>`, class, x, y, r)
 }
 
 // text writes words from x on.
-func (p *pen) text(class string, x, y px, words string) {
+func (p *canvas) text(class string, x, y px, words string) {
 	fmt.Fprintf(p, `<text class="%s" x="%v" y="%v">%s</text>`, class, x, y, escape(words))
 }
 
 // svg closes the drawing.
-func (p *pen) svg(class string, width, height px, label string) string {
+func (p *canvas) svg(class string, width, height px, label string) string {
 	role := `aria-hidden="true"`
 	if label != "" {
 		role = `role="img" aria-label="` + escape(label) + `"`
@@ -267,8 +267,8 @@ func Standalone(drawing, fonts string) string {
 
 // Sizes of letters in a drawing, as in the style sheet.
 const (
-	letters px = 150
-	figures px = 130
+	textSize   px = 150
+	numberSize px = 130
 )
 
 // advances are the widths of the letters from the space to the tilde, in
@@ -279,9 +279,9 @@ var advances = [...]int{
 	389, 481, 523, 385, 526, 472, 329, 500, 533, 261, 285, 495, 263, 807, 529, 494, 518, 519, 348, 384, 338, 522, 445, 698, 461, 447, 424, 295, 307, 295, 480,
 }
 
-// width is how much room words take; accents take none, and letters of other
+// textWidth is how much room words take; accents take none, and letters of other
 // scripts as much as they are high.
-func width(words string, size px) px {
+func textWidth(words string, size px) px {
 	sum := 0
 	for _, r := range norm.NFD.String(words) {
 		switch {
@@ -300,28 +300,28 @@ func width(words string, size px) px {
 
 // twoLines breaks words at a space into two lines, of which the second is cut.
 func twoLines(words string, size, room px) (first, second string) {
-	if width(words, size) <= room {
+	if textWidth(words, size) <= room {
 		return words, ""
 	}
 	for i, r := range words {
-		if r == ' ' && width(words[:i], size) <= room {
+		if r == ' ' && textWidth(words[:i], size) <= room {
 			first, second = words[:i], words[i+1:]
 		}
 	}
 	if first == "" {
-		return cut(words, size, room), ""
+		return truncate(words, size, room), ""
 	}
-	return first, cut(second, size, room)
+	return first, truncate(second, size, room)
 }
 
-// cut shortens words that do not fit.
-func cut(words string, size, room px) string {
-	if width(words, size) <= room {
+// truncate shortens words that do not fit.
+func truncate(words string, size, room px) string {
+	if textWidth(words, size) <= room {
 		return words
 	}
 	whole := []rune(norm.NFC.String(words))
 	for n := len(whole) - 1; n > 0; n-- {
-		if s := strings.TrimRight(string(whole[:n]), " ,-") + "…"; width(s, size) <= room {
+		if s := strings.TrimRight(string(whole[:n]), " ,-") + "…"; textWidth(s, size) <= room {
 			return s
 		}
 	}

@@ -140,11 +140,11 @@ func faults(svg string) string {
 			if err := d.DecodeElement(&words, &e); err != nil {
 				return "no XML: " + err.Error()
 			}
-			size, class := letters, " "+at["class"]+" "
+			size, class := textSize, " "+at["class"]+" "
 			if strings.Contains(class, " figure ") {
-				size = figures
+				size = numberSize
 			}
-			long, x, y := width(words, size), length(at["x"]), length(at["y"])
+			long, x, y := textWidth(words, size), length(at["x"]), length(at["y"])
 			switch {
 			case strings.Contains(class, " mid "):
 				x -= long / 2

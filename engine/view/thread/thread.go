@@ -118,21 +118,21 @@ type Finding struct {
 
 // Where there are more lanes than these, some share one.
 const (
-	manyUnits = 8
-	manyAsked = 6 // by one unit
+	maxUnitLanes   = 8
+	maxOfficeLanes = 6 // by one unit
 )
 
-// arrange gives every unit its lane, in the order in which the dossier reached
+// assignLanes gives every unit its lane, in the order in which the dossier reached
 // them, and every office that was asked one right under the unit that asked.
 // In a crowd, units that had the dossier for less than an hour of working time
 // share the last lane, and offices asked by one unit share one.
-func (s *sheet) arrange(cal *calendar.Calendar) {
-	s.unit, s.office = make([]px, len(s.t.Lanes)), make([]px, len(s.t.Consultations))
-	passed := s.passing(cal)
+func (s *drawing) assignLanes(cal *calendar.Calendar) {
+	s.unitY, s.officeY = make([]px, len(s.t.Lanes)), make([]px, len(s.t.Consultations))
+	passed := s.transitUnits(cal)
 	for i, l := range s.t.Lanes {
 		if !passed[i] {
-			s.unit[i] = s.lane(s.name(l))
-			s.askedBy(i)
+			s.unitY[i] = s.addLane(s.laneName(l))
+			s.addOfficeLanes(i)
 		}
 	}
 	shared := px(0)
@@ -141,28 +141,28 @@ func (s *sheet) arrange(cal *calendar.Calendar) {
 			continue
 		}
 		if shared == 0 {
-			shared = s.lane(say(s.lang, "nơi khác", "others"))
+			shared = s.addLane(sprintf(s.lang, "nơi khác", "others"))
 		}
-		s.unit[i] = shared
-		s.askedBy(i)
+		s.unitY[i] = shared
+		s.addOfficeLanes(i)
 	}
 	s.bottom = top + 300 + s.pitch*px(max(0, len(s.lanes)-1)) + 260
 }
 
-// lane adds a lane and gives its height.
-func (s *sheet) lane(name string) px {
+// addLane adds a lane and gives its height.
+func (s *drawing) addLane(name string) px {
 	s.lanes = append(s.lanes, name)
 	return top + 300 + s.pitch*px(len(s.lanes)-1)
 }
 
-func (s *sheet) name(l Lane) string {
-	if s.brief && l.Short != "" {
+func (s *drawing) laneName(l Lane) string {
+	if s.compact && l.Short != "" {
 		return l.Short
 	}
 	return l.Title
 }
 
-func (s *sheet) askedBy(unit int) {
+func (s *drawing) addOfficeLanes(unit int) {
 	var asked []int
 	for i, a := range s.t.Consultations {
 		if a.By == unit {
@@ -170,21 +170,21 @@ func (s *sheet) askedBy(unit int) {
 		}
 	}
 	shared := px(0)
-	if len(asked) > manyAsked {
-		shared = s.lane(say(s.lang, "%d nơi", "%d offices", len(asked)))
+	if len(asked) > maxOfficeLanes {
+		shared = s.addLane(sprintf(s.lang, "%d nơi", "%d offices", len(asked)))
 	}
 	for _, i := range asked {
-		if s.office[i] = shared; shared == 0 {
-			s.office[i] = s.lane(s.name(s.t.Consultations[i].Office))
+		if s.officeY[i] = shared; shared == 0 {
+			s.officeY[i] = s.addLane(s.laneName(s.t.Consultations[i].Office))
 		}
 	}
 }
 
-// passing tells which units only passed the dossier on, if there are so many
+// transitUnits tells which units only passed the dossier on, if there are so many
 // that they have to share a lane.
-func (s *sheet) passing(cal *calendar.Calendar) []bool {
+func (s *drawing) transitUnits(cal *calendar.Calendar) []bool {
 	passed := make([]bool, len(s.t.Lanes))
-	if len(passed) <= manyUnits {
+	if len(passed) <= maxUnitLanes {
 		return passed
 	}
 	held := make([]time.Duration, len(passed))
@@ -208,8 +208,8 @@ func (s *sheet) passing(cal *calendar.Calendar) []bool {
 // points.
 func (a *Axis) Row(t *Thread, height int) string {
 	const thick px = 50
-	var p pen
-	a.ground(&p)
+	var p canvas
+	a.drawToday(&p)
 	line := a.visible(t)
 	if len(line) == 0 {
 		return p.svg("thread row", a.end(), px(height)*10, t.Label)
@@ -225,15 +225,15 @@ func (a *Axis) Row(t *Thread, height int) string {
 		return (px(height)*10-pitch*px(len(lanes)-1))/2 + pitch*px(slices.Index(lanes, lane))
 	}
 	for i, s := range line {
-		p.stretch(a, s, y(s.Lane), thick)
+		p.segment(a, s, y(s.Lane), thick)
 		if i > 0 && line[i-1].Lane != s.Lane && a.x(line[i-1].To) == a.x(s.From) {
 			p.path("move", "M%v %vV%v", a.x(s.From), y(line[i-1].Lane), y(s.Lane))
 		}
 	}
-	if a.before(t.Segments[0].From) {
+	if a.isBeforeStart(t.Segments[0].From) {
 		p.path("more", "M5 %vl-4 4l4 4", y(line[0].Lane)-40)
 	}
-	a.limit(&p, line, y)
+	a.drawLimit(&p, line, y)
 	return p.svg("thread row", a.end(), px(height)*10, t.Label)
 }
 
@@ -248,7 +248,7 @@ func (a *Axis) visible(t *Thread) []Segment {
 			continue // before the axis, or after now
 		}
 		if n := len(line) - 1; n >= 0 && line[n].Lane == s.Lane && line[n].Kind == s.Kind && a.x(line[n].To) == a.x(s.From) &&
-			(line[n].Due.Equal(s.Due) || !ranOut(line[n].Due, line[n].To) && !ranOut(s.Due, s.From)) {
+			(line[n].Due.Equal(s.Due) || !isOverdue(line[n].Due, line[n].To) && !isOverdue(s.Due, s.From)) {
 			line[n].To, line[n].Due = s.To, s.Due
 			continue
 		}
@@ -257,12 +257,12 @@ func (a *Axis) visible(t *Thread) []Segment {
 	return line
 }
 
-// ranOut reports whether a limit, if there is one, lies before an instant.
-func ranOut(due, at time.Time) bool { return !due.IsZero() && due.Before(at) }
+// isOverdue reports whether a limit, if there is one, lies before an instant.
+func isOverdue(due, at time.Time) bool { return !due.IsZero() && due.Before(at) }
 
-// limit marks the limit of the last stretch: where it was passed, or how far
+// drawLimit marks the limit of the last stretch: where it was passed, or how far
 // away it is.
-func (a *Axis) limit(p *pen, line []Segment, y func(int) px) {
+func (a *Axis) drawLimit(p *canvas, line []Segment, y func(int) px) {
 	last, until := line[len(line)-1], a.now
 	if last.Due.IsZero() || last.Kind > Unknown {
 		return
@@ -276,7 +276,7 @@ func (a *Axis) limit(p *pen, line []Segment, y func(int) px) {
 		if i := slices.IndexFunc(line, func(s Segment) bool { return s.To.After(last.Due) }); i >= 0 {
 			then = line[i]
 		}
-		if !a.before(last.Due) {
+		if !a.isBeforeStart(last.Due) {
 			p.path("due late", "M%v %vv18", max(x, 10), y(then.Lane)-90)
 		}
 		return
@@ -285,7 +285,7 @@ func (a *Axis) limit(p *pen, line []Segment, y func(int) px) {
 		return
 	}
 	here := y(last.Lane)
-	if a.beyond(last.Due) {
+	if a.isAfterEnd(last.Due) {
 		p.path("left", "M%v %vH%vm-5-5l5 5l-5 5", a.x(a.now), here, x-10)
 		return
 	}
@@ -294,8 +294,8 @@ func (a *Axis) limit(p *pen, line []Segment, y func(int) px) {
 	p.path("due", "M%v %vv16", x, here-80)
 }
 
-// stretch draws a piece of the line, red from its limit on.
-func (p *pen) stretch(a *Axis, s Segment, y, thick px) {
+// segment draws a piece of the line, red from its limit on.
+func (p *canvas) segment(a *Axis, s Segment, y, thick px) {
 	from, to := a.x(s.From), a.x(s.To)
 	if to-from < 8 { // what was short is still seen
 		from = max(0, to-8)
@@ -312,18 +312,18 @@ func (p *pen) stretch(a *Axis, s Segment, y, thick px) {
 	}
 }
 
-var forms = [...]string{"claimed", "open", "unseen", "applicant", "office", "suspended"}
+var kindClasses = [...]string{"claimed", "open", "unseen", "applicant", "office", "suspended"}
 
-func (p *pen) piece(k Kind, late string, from, to, y, thick px) {
+func (p *canvas) piece(k Kind, late string, from, to, y, thick px) {
 	if k == Unclaimed { // an outline, drawn inside its own thickness
-		p.path(forms[k]+late, "M%v %vH%vv%vH%[1]vz", from, y-thick/2+6, to, thick-12)
+		p.path(kindClasses[k]+late, "M%v %vH%vv%vH%[1]vz", from, y-thick/2+6, to, thick-12)
 		return
 	}
-	p.path(forms[k]+late, "M%v %vH%v", from, y, to)
+	p.path(kindClasses[k]+late, "M%v %vH%v", from, y, to)
 }
 
-// below draws now and the limits, and writes under the lanes what they are.
-func (s *sheet) below() {
+// drawMarkers draws now and the limits, and writes under the lanes what they are.
+func (s *drawing) drawMarkers() {
 	type mark struct {
 		at    px
 		words string
@@ -331,10 +331,10 @@ func (s *sheet) below() {
 	}
 	var marks []mark
 	s.height = s.bottom + 240
-	s.result()
-	at, word := s.t.Now, say(s.lang, "bây giờ", "now")
+	s.drawResult()
+	at, word := s.t.Now, sprintf(s.lang, "bây giờ", "now")
 	if !s.t.ViewedAt.IsZero() {
-		at, word = s.t.ViewedAt, say(s.lang, "lúc đó", "then")
+		at, word = s.t.ViewedAt, sprintf(s.lang, "lúc đó", "then")
 	}
 	if !at.IsZero() {
 		x := s.axis.x(at)
@@ -346,28 +346,28 @@ func (s *sheet) below() {
 		if l.Late {
 			late = " late"
 		}
-		s.upright("due"+late, x, top+40, s.bottom+40)
+		s.drawVertical("due"+late, x, top+40, s.bottom+40)
 		s.path("flag"+late, "M%v %vh-9v9h9z", x, top+40)
 		marks = append(marks, mark{x, l.Text, "name" + late})
 	}
 	slices.SortStableFunc(marks, func(a, b mark) int { return cmp.Compare(a.at, b.at) })
 	for _, m := range marks {
-		words := cut(m.words, letters, s.width)
-		long := width(words, letters)
+		words := truncate(m.words, textSize, s.width)
+		long := textWidth(words, textSize)
 		if x := m.at + 50; x+long <= s.width {
-			s.text(m.class, x, s.row(x, x+long), words)
+			s.text(m.class, x, s.placeCaption(x, x+long), words)
 			continue
 		}
 		x := max(m.at-50, long)
-		s.text(m.class+" end", x, s.row(x-long, x), words)
+		s.text(m.class+" end", x, s.placeCaption(x-long, x), words)
 	}
 }
 
-// row finds the first line under the lanes with room for words, and gives its
+// placeCaption finds the first line under the lanes with room for words, and gives its
 // height.
-func (s *sheet) row(left, right px) px {
+func (s *drawing) placeCaption(left, right px) px {
 	for y := s.bottom + 170; ; y += 180 {
-		if b := (box{left - 30, y - 130, right + 30, y + 40}); s.free(b) {
+		if b := (box{left - 30, y - 130, right + 30, y + 40}); s.isFree(b) {
 			s.taken = append(s.taken, b)
 			s.height = max(s.height, y+70)
 			return y
@@ -375,9 +375,9 @@ func (s *sheet) row(left, right px) px {
 	}
 }
 
-// result measures the time between the result and its limit: time saved is as
+// drawResult measures the time between the result and its limit: time saved is as
 // long as time lost.
-func (s *sheet) result() {
+func (s *drawing) drawResult() {
 	if s.t.Result.IsZero() || len(s.t.Limits) == 0 {
 		return
 	}
@@ -387,40 +387,40 @@ func (s *sheet) result() {
 	}
 	left, right, y := min(done, due), max(done, due), s.bottom+120
 	s.path("gain"+late, "M%v %vv12M%[1]v %[3]vH%v", done, y-60, y, due)
-	words := cut(s.t.ResultText, letters, left-70)
-	from := left - 70 - width(words, letters)
+	words := truncate(s.t.ResultText, textSize, left-70)
+	from := left - 70 - textWidth(words, textSize)
 	if words != "" {
 		s.text("strong"+late, from, y+50, words)
 	}
 	s.taken = append(s.taken, box{from, y - 80, right + 20, y + 90})
 }
 
-// entries draws the points, and their numbers where there is room: under the line or, where
+// drawEntries draws the points, and their numbers where there is room: under the line or, where
 // an upright goes down from there, over it or beside.
-func (s *sheet) entries() {
+func (s *drawing) drawEntries() {
 	radius := px(31)
-	if s.brief {
+	if s.compact {
 		radius = 23
 	}
 	for i, e := range s.t.Entries {
-		x, y := s.axis.x(e.At), s.unit[e.Lane]
+		x, y := s.axis.x(e.At), s.unitY[e.Lane]
 		if e.Refused {
-			end := y + sign(s.unit[e.Toward]-y)*s.pitch*55/100
-			s.upright("refused", x, y, end)
+			end := y + sign(s.unitY[e.Toward]-y)*s.pitch*55/100
+			s.drawVertical("refused", x, y, end)
 			s.path("refused", "M%v %vh18", x-90, end)
 		}
 		s.circle("entry", x, y, radius)
 		if i == len(s.t.Entries)-1 && s.t.Now.IsZero() {
 			s.circle("end", x, y, radius+19)
 		}
-		if s.brief || e.Number == 0 {
+		if s.compact || e.Number == 0 {
 			continue
 		}
 		number := strconv.FormatInt(e.Number, 10)
-		half := width(number, figures) / 2
+		half := textWidth(number, numberSize) / 2
 		for _, to := range [][2]px{{0, 190}, {0, -100}, {half + 50, 190}, {half + 50, -100}} {
 			at, base := x+to[0], y+to[1]
-			if b := (box{at - half - 15, base - 100, at + half + 15, base + 5}); b.right <= s.width && s.free(b) && !slices.ContainsFunc(s.struck, b.over) {
+			if b := (box{at - half - 15, base - 100, at + half + 15, base + 5}); b.right <= s.width && s.isFree(b) && !slices.ContainsFunc(s.verticals, b.overlaps) {
 				s.taken = append(s.taken, b)
 				s.text("figure mid", at, base, number)
 				break
@@ -429,35 +429,35 @@ func (s *sheet) entries() {
 	}
 }
 
-// later lays a veil over what came after the instant that somebody looks at.
-func (s *sheet) later() {
+// fadeLater lays a veil over what came after the instant that somebody looks at.
+func (s *drawing) fadeLater() {
 	if !s.t.ViewedAt.IsZero() {
 		s.path("later", "M%v %vH%vV%vH%[1]vz", s.axis.x(s.t.ViewedAt)+45, top-60, s.width, s.bottom+40)
 	}
 }
 
-// findings draws a numbered ring at the entry that proves a finding, and small
+// drawFindings draws a numbered ring at the entry that proves a finding, and small
 // ones at those it cites. A ring that finds no room is left out: the list of
 // entries has them all.
-func (s *sheet) findings() {
+func (s *drawing) drawFindings() {
 	const radius px = 95
 	for _, f := range s.t.Findings {
 		for _, c := range f.Cites {
 			e := s.t.Entries[c]
-			s.circle("cited", s.axis.x(e.At), s.unit[e.Lane], 65)
+			s.circle("cited", s.axis.x(e.At), s.unitY[e.Lane], 65)
 		}
 		e := s.t.Entries[f.Entry]
-		x, y := s.axis.x(e.At), s.unit[e.Lane]
+		x, y := s.axis.x(e.At), s.unitY[e.Lane]
 		for _, to := range [][2]px{{170, -170}, {390, -170}, {-170, -170}, {-390, -170}, {170, 170}, {390, 170}, {-170, 170}, {-390, 170}} {
 			cx, cy := x+to[0], y+to[1]
 			b := box{cx - radius - 15, cy - radius - 15, cx + radius + 15, cy + radius + 15}
-			if b.left < 0 || b.right > s.width || !s.free(b) {
+			if b.left < 0 || b.right > s.width || !s.isFree(b) {
 				continue
 			}
 			s.taken = append(s.taken, b)
 			s.path("lead", "M%v %vL%v %v", x, y, cx, cy)
-			s.over.circle("ring", cx, cy, radius)
-			s.over.text("found mid", cx, cy+45, strconv.Itoa(f.Number))
+			s.overlay.circle("ring", cx, cy, radius)
+			s.overlay.text("found mid", cx, cy+45, strconv.Itoa(f.Number))
 			break
 		}
 	}
