@@ -35,8 +35,8 @@ func (e *Engine) AsOf(ctx context.Context, at time.Time) (*Engine, error) {
 	if err != nil {
 		return nil, wrap(err)
 	}
-	then := e.over(s, past)
-	then.reckoner = node.NewReckoner(then.node, at, past)
+	then := e.withStore(s, past)
+	then.projector = node.NewProjector(then.node, at, past)
 	return then, nil
 }
 
@@ -49,7 +49,7 @@ func (e *Engine) AsOfEntry(ctx context.Context, district, id string, seq int64) 
 	c, err := e.caseAt(ctx, district, id, seq)
 	if errors.Is(err, ErrNotFound) || seq < 1 {
 		number := strconv.FormatInt(seq, 10)
-		return nil, &Error{Kind: ErrNotFound, Message: say("hồ sơ không có mục nhật ký "+number, "the case has no entry "+number), Hint: say("xem case show", "see case show")}
+		return nil, &Error{Kind: ErrNotFound, Message: bilingual("hồ sơ không có mục nhật ký "+number, "the case has no entry "+number), Hint: bilingual("xem case show", "see case show")}
 	}
 	if err != nil {
 		return nil, err
@@ -59,13 +59,13 @@ func (e *Engine) AsOfEntry(ctx context.Context, district, id string, seq int64) 
 		return nil, wrap(err)
 	}
 	s.EndAt(store.Key{District: c.District, Case: uuid.MustParse(c.ID)}, seq)
-	return e.over(s, true), nil
+	return e.withStore(s, true), nil
 }
 
-// over is this engine over another store, which shows the same cases.
-func (e *Engine) over(s store.Store, past bool) *Engine {
+// withStore is this engine over another store, which shows the same cases.
+func (e *Engine) withStore(s store.Store, past bool) *Engine {
 	n := &node.Node{
-		Store: s, Machines: e.node.Machines, Log: e.config.Log, Local: e.config.Now, Virtual: true, Prompt: true,
+		Store: s, Machines: e.node.Machines, Log: e.config.Log, LocalNow: e.config.Now, Virtual: true, InstantDelivery: true,
 		Lease: e.config.Lease,
 	}
 	if !past {
@@ -78,29 +78,29 @@ func (e *Engine) over(s store.Store, past bool) *Engine {
 	return over
 }
 
-// reckon brings a case up to the instant that is asked about.
-func (e *Engine) reckon(ctx context.Context, k store.Key) error {
-	if e.reckoner == nil {
+// project brings a case up to the instant that is asked about.
+func (e *Engine) project(ctx context.Context, k store.Key) error {
+	if e.projector == nil {
 		return nil
 	}
-	return wrap(e.reckoner.Case(ctx, k))
+	return wrap(e.projector.Case(ctx, k))
 }
 
-// reckonAll does so with all cases of a district.
-func (e *Engine) reckonAll(ctx context.Context, district string) error {
-	if e.reckoner == nil {
+// projectDistrict does so with all cases of a district.
+func (e *Engine) projectDistrict(ctx context.Context, district string) error {
+	if e.projector == nil {
 		return nil
 	}
-	return wrap(e.reckoner.District(ctx, district))
+	return wrap(e.projector.District(ctx, district))
 }
 
 // ProjectionErr says, of an engine returned by AsOf, which cases could not be brought up to
 // the instant: answers show them as they were written down. Nil: none.
 func (e *Engine) ProjectionErr() error {
-	if e.reckoner == nil {
+	if e.projector == nil {
 		return nil
 	}
-	return wrap(e.reckoner.Faults())
+	return wrap(e.projector.Err())
 }
 
 // Status is what an answer rests on: the same standing gives the same answer, whoever

@@ -24,7 +24,7 @@ import (
 // reads; see replay.Audit for what it checks. Of the papers, which may be nil, those
 // that are there are compared with what was handed in. The error is the store's.
 func AuditStore(ctx context.Context, s store.Store, papers store.Papers) (replay.Verdict, error) {
-	v, err := replay.Audit(&reading{ctx: ctx, store: s, papers: papers})
+	v, err := replay.Audit(&auditSource{ctx: ctx, store: s, papers: papers})
 	return v, wrap(err)
 }
 
@@ -36,7 +36,7 @@ func (e *Engine) AuditDistrict(ctx context.Context, district string) (replay.Ver
 	if err != nil {
 		return replay.Verdict{}, err
 	}
-	s, err := e.reading(ctx, logs)
+	s, err := e.newAuditSource(ctx, logs)
 	if err != nil {
 		return replay.Verdict{}, err
 	}
@@ -47,11 +47,11 @@ func (e *Engine) AuditDistrict(ctx context.Context, district string) (replay.Ver
 // AuditCase audits one case: whether each entry was decided by the rules, and whether
 // anything was altered since.
 func (e *Engine) AuditCase(ctx context.Context, district, id string) (v replay.Verdict, err error) {
-	c, _, err := e.read(ctx, district, id)
+	c, _, err := e.loadCase(ctx, district, id)
 	if err != nil {
 		return v, err
 	}
-	s, err := e.reading(ctx, []string{c.District})
+	s, err := e.newAuditSource(ctx, []string{c.District})
 	if err != nil {
 		return v, err
 	}
@@ -65,7 +65,7 @@ func (e *Engine) AuditCase(ctx context.Context, district, id string) (v replay.V
 
 // EntryHashes are those of the entries of a case, in their order. Each binds all before it.
 func (e *Engine) EntryHashes(ctx context.Context, district, id string) (all [][32]byte, err error) {
-	c, _, err := e.read(ctx, district, id)
+	c, _, err := e.loadCase(ctx, district, id)
 	if err != nil {
 		return nil, err
 	}
@@ -78,8 +78,8 @@ func (e *Engine) EntryHashes(ctx context.Context, district, id string) (all [][3
 	return all, nil
 }
 
-// reading reads a store for one audit, which knows no context.
-type reading struct {
+// auditSource reads a store for one audit, which knows no context.
+type auditSource struct {
 	ctx    context.Context
 	store  store.Store
 	papers store.Papers
@@ -88,17 +88,17 @@ type reading struct {
 	live []store.District
 	// machines, where it is set, gives procedures that this engine has compiled already.
 	machines *node.Machines
-	gone     bool // the case read last has gone on since
+	movedOn  bool // the case read last has gone on since
 }
 
-// reading reads districts as they stand now.
-func (e *Engine) reading(ctx context.Context, logs []string) (*reading, error) {
+// newAuditSource reads districts as they stand now.
+func (e *Engine) newAuditSource(ctx context.Context, logs []string) (*auditSource, error) {
 	all, err := e.store.Districts(ctx)
 	live := slices.DeleteFunc(all, func(d store.District) bool { return !slices.Contains(logs, d.Name) })
-	return &reading{ctx: ctx, store: e.store, papers: e.config.Papers, live: live}, wrap(err)
+	return &auditSource{ctx: ctx, store: e.store, papers: e.config.Papers, live: live}, wrap(err)
 }
 
-func (s *reading) Districts() ([]store.District, error) {
+func (s *auditSource) Districts() ([]store.District, error) {
 	if s.live != nil {
 		return s.live, nil
 	}
@@ -106,15 +106,15 @@ func (s *reading) Districts() ([]store.District, error) {
 }
 
 // end is a district with the positions at which its logs end.
-func (s *reading) end(district string) store.District {
+func (s *auditSource) end(district string) store.District {
 	if i := slices.IndexFunc(s.live, func(d store.District) bool { return d.Name == district }); i >= 0 {
 		return s.live[i]
 	}
 	return store.District{Log: math.MaxInt64, Register: math.MaxInt64}
 }
 
-// until ends a sequence before the first that lies beyond.
-func until[T any](all iter.Seq2[T, error], beyond func(T) bool) iter.Seq2[T, error] {
+// takeUntil ends a sequence before the first that lies beyond.
+func takeUntil[T any](all iter.Seq2[T, error], beyond func(T) bool) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		for x, err := range all {
 			if err == nil && beyond(x) || !yield(x, err) {
@@ -124,36 +124,36 @@ func until[T any](all iter.Seq2[T, error], beyond func(T) bool) iter.Seq2[T, err
 	}
 }
 
-func (s *reading) Register(district string) iter.Seq2[store.RegisterRecord, error] {
+func (s *auditSource) Register(district string) iter.Seq2[store.RegisterRecord, error] {
 	end := s.end(district).Register
-	return until(s.store.Register(s.ctx, district, 0), func(r store.RegisterRecord) bool { return r.Position > end })
+	return takeUntil(s.store.Register(s.ctx, district, 0), func(r store.RegisterRecord) bool { return r.Position > end })
 }
 
-func (s *reading) Log(district string) iter.Seq2[store.Record, error] {
+func (s *auditSource) Log(district string) iter.Seq2[store.Record, error] {
 	end := s.end(district).Log
-	return until(s.store.Log(s.ctx, district, 0), func(r store.Record) bool { return r.Position > end })
+	return takeUntil(s.store.Log(s.ctx, district, 0), func(r store.Record) bool { return r.Position > end })
 }
 
-func (s *reading) Journal(row *store.Row) iter.Seq2[store.Record, error] {
+func (s *auditSource) Journal(row *store.Row) iter.Seq2[store.Record, error] {
 	end := s.end(row.District).Log
-	s.gone = false
-	return until(s.store.Journal(s.ctx, row.District, row.Case, 0), func(r store.Record) bool {
-		s.gone = r.Position > end
-		return s.gone
+	s.movedOn = false
+	return takeUntil(s.store.Journal(s.ctx, row.District, row.Case, 0), func(r store.Record) bool {
+		s.movedOn = r.Position > end
+		return s.movedOn
 	})
 }
 
-func (s *reading) IsCurrent(*store.Row) bool { return !s.gone }
+func (s *auditSource) IsCurrent(*store.Row) bool { return !s.movedOn }
 
-func (s *reading) Cases(district string) iter.Seq2[store.Row, error] {
+func (s *auditSource) Cases(district string) iter.Seq2[store.Row, error] {
 	return store.All(s.ctx, s.store, store.Query{District: district})
 }
 
-func (s *reading) Summaries(district string) iter.Seq2[store.Summary, error] {
+func (s *auditSource) Summaries(district string) iter.Seq2[store.Summary, error] {
 	return store.AllSummaries(s.ctx, s.store, district)
 }
 
-func (s *reading) NumberResolves(row *store.Row) (bool, error) {
+func (s *auditSource) NumberResolves(row *store.Row) (bool, error) {
 	id, err := s.store.CaseByNumber(s.ctx, row.District, row.Number)
 	if errors.Is(err, store.ErrNotFound) {
 		return false, nil
@@ -161,14 +161,14 @@ func (s *reading) NumberResolves(row *store.Row) (bool, error) {
 	return id == row.Case, err
 }
 
-func (s *reading) Private(row *store.Row) ([]store.PrivateValue, error) {
+func (s *auditSource) Private(row *store.Row) ([]store.PrivateValue, error) {
 	return s.store.Private(s.ctx, row.District, row.Case)
 }
 
-func (s *reading) Secret(district string) ([]byte, error) { return s.store.Secret(s.ctx, district) }
+func (s *auditSource) Secret(district string) ([]byte, error) { return s.store.Secret(s.ctx, district) }
 
 // Definitions are all or, where compiled ones are used, those in the wording put last.
-func (s *reading) Definitions() ([]store.Definition, error) {
+func (s *auditSource) Definitions() ([]store.Definition, error) {
 	all, err := s.store.ListDefinitions(s.ctx, 0)
 	if s.machines == nil || err != nil {
 		return all, err
@@ -182,16 +182,16 @@ func (s *reading) Definitions() ([]store.Definition, error) {
 	return last, nil
 }
 
-func (s *reading) Compile(all []store.Definition, i int) (*procedure.Machine, error) {
+func (s *auditSource) Compile(all []store.Definition, i int) (*procedure.Machine, error) {
 	if s.machines != nil {
 		return s.machines.Get(s.ctx, all[i].Identity)
 	}
 	return node.Compile(all, i)
 }
 
-func (s *reading) Clock() (time.Time, bool, error) { return s.store.Now(s.ctx) }
+func (s *auditSource) Clock() (time.Time, bool, error) { return s.store.Now(s.ctx) }
 
-func (s *reading) PaperDigest(to casefile.Commitment) (digest []byte, err error) {
+func (s *auditSource) PaperDigest(to casefile.Commitment) (digest []byte, err error) {
 	if s.papers == nil {
 		return nil, nil
 	}
@@ -207,13 +207,13 @@ func (s *reading) PaperDigest(to casefile.Commitment) (digest []byte, err error)
 	return sum.Sum(nil), errors.Join(err, p.Close())
 }
 
-func (s *reading) IsAuditCopy() (bool, error) {
-	c, err := copyOf(s.ctx, s.store)
+func (s *auditSource) IsAuditCopy() (bool, error) {
+	c, err := backupInfo(s.ctx, s.store)
 	return c.ForAudit, err
 }
 
 // Check asks a store that can tell, if the audit has all of it to itself.
-func (s *reading) Check() error {
+func (s *auditSource) Check() error {
 	if c, ok := s.store.(store.Checker); ok && s.live == nil {
 		return c.Check(s.ctx)
 	}

@@ -28,18 +28,18 @@ func (e *Engine) Backup(ctx context.Context, to store.Store, how BackupOptions) 
 		return BackupResult{}, err
 	}
 	how.ForAudit = how.ForAudit || is.ForAudit
-	c, err := e.node.Copy(ctx, to, how)
+	c, err := e.node.Backup(ctx, to, how)
 	return c, wrap(err)
 }
 
 // BackupInfo says what the store is a copy of, to which nobody has written since; the zero
 // value if it is none.
 func (e *Engine) BackupInfo(ctx context.Context) (store.Copy, error) {
-	c, err := copyOf(ctx, e.config.Store)
+	c, err := backupInfo(ctx, e.config.Store)
 	return c, wrap(err)
 }
 
-func copyOf(ctx context.Context, s store.Store) (store.Copy, error) {
+func backupInfo(ctx context.Context, s store.Store) (store.Copy, error) {
 	if d, ok := s.(store.CopyMarker); ok {
 		return d.CopyInfo(ctx)
 	}
@@ -50,7 +50,7 @@ func copyOf(ctx context.Context, s store.Store) (store.Copy, error) {
 func VerifyBackup(ctx context.Context, s store.Store, c BackupResult) error {
 	sum, err := node.Sum(ctx, s)
 	if err == nil && sum != c.Sum {
-		return &Error{Kind: ErrCorrupt, Message: say("bản sao đọc lại không giống bản gốc", "read back, the copy is not what was copied"), Hint: say("kiểm tra ổ đĩa rồi làm lại", "check the disk, then copy again")}
+		return &Error{Kind: ErrCorrupt, Message: bilingual("bản sao đọc lại không giống bản gốc", "read back, the copy is not what was copied"), Hint: bilingual("kiểm tra ổ đĩa rồi làm lại", "check the disk, then copy again")}
 	}
 	return wrap(err)
 }

@@ -118,19 +118,19 @@ type Clock struct {
 	First, Due, Target, Promised time.Time
 }
 
-var unknownDue = say("chưa có hạn: lịch chưa tới ngày đó", "no due yet: the calendar does not reach it")
+var unknownDue = bilingual("chưa có hạn: lịch chưa tới ngày đó", "no due yet: the calendar does not reach it")
 
-// age counts the days since a case was first received, by the dates of its
+// ageInDays counts the days since a case was first received, by the dates of its
 // district.
-func age(c *casefile.Case, cal *calendar.Calendar, now time.Time) int {
+func ageInDays(c *casefile.Case, cal *calendar.Calendar, now time.Time) int {
 	if c.Ended() {
 		now = c.Visit.Stopped
 	}
 	return max(0, int(cal.DateOf(now)-cal.DateOf(c.Received())))
 }
 
-// view shows c to people, with the words of m and the units of org, but for Next.
-func view(m *procedure.Machine, org *organisation.View, names *Names, c *casefile.Case) Case {
+// newCase shows c to people, with the words of m and the units of org, but for Next.
+func newCase(m *procedure.Machine, org *organisation.View, names *Names, c *casefile.Case) Case {
 	s, st := m.State(c.State), casefile.StatusOf(m, c)
 	v := Case{
 		ID: c.ID, District: c.District, Procedure: c.Procedure, Version: c.Version, Identity: c.Identity,
@@ -140,7 +140,7 @@ func view(m *procedure.Machine, org *organisation.View, names *Names, c *casefil
 		Children: slices.Clone(c.Children),
 	}
 	for i := range c.Clocks {
-		v.Clocks = append(v.Clocks, clock(m, &c.Clocks[i]))
+		v.Clocks = append(v.Clocks, newClock(m, &c.Clocks[i]))
 	}
 	if c.Ended() {
 		v.Ended = c.Visit.Stopped
@@ -163,7 +163,7 @@ func view(m *procedure.Machine, org *organisation.View, names *Names, c *casefil
 		v.Due = c.Visit.Due
 	}
 	if v.Due.IsZero() {
-		v.Wait = stated(&st, c)
+		v.Wait = waitReason(&st, c)
 	} else {
 		v.Target = c.Visit.Target
 	}
@@ -174,7 +174,7 @@ func view(m *procedure.Machine, org *organisation.View, names *Names, c *casefil
 	return v
 }
 
-func clock(m *procedure.Machine, t *casefile.Timer) Clock {
+func newClock(m *procedure.Machine, t *casefile.Timer) Clock {
 	k := Clock{Name: t.Name, On: t.Active, Run: t.Run, Paused: t.Paused(), Overdue: t.Expired,
 		First: t.FirstDue, Due: t.Due, Target: t.Target, Promised: t.Promised}
 	if def := m.Clock(t.Name); def != nil {
@@ -183,18 +183,18 @@ func clock(m *procedure.Machine, t *casefile.Timer) Clock {
 	return k
 }
 
-// stated says why there is no due: in the words of the procedure, or ours.
-func stated(st *casefile.Status, c *casefile.Case) i18n.Text {
+// waitReason says why there is no due: in the words of the procedure, or ours.
+func waitReason(st *casefile.Status, c *casefile.Case) i18n.Text {
 	switch {
 	case !st.NoDueReason.IsZero():
 		return st.NoDueReason
 	case !c.Suspended():
 		return unknownDue
 	case c.Suspension.Due.IsZero():
-		return say("tạm đình chỉ", "suspended")
+		return bilingual("tạm đình chỉ", "suspended")
 	}
 	at := c.Suspension.Due.UTC().Format(time.RFC3339)
-	return say("tạm đình chỉ đến "+at, "suspended until "+at)
+	return bilingual("tạm đình chỉ đến "+at, "suspended until "+at)
 }
 
 // HolderTime is the working time for which somebody had a case: a unit, or an officer
@@ -211,11 +211,11 @@ type HolderTime struct {
 // which they first did. All parts add up to whole, exactly: the working time since the
 // opening, until now or the end.
 func (e *Engine) HolderTimes(ctx context.Context, district, id string) (parts []HolderTime, whole time.Duration, err error) {
-	c, _, err := e.read(ctx, district, id)
+	c, _, err := e.loadCase(ctx, district, id)
 	if err != nil {
 		return nil, 0, err
 	}
-	d, err := e.node.Districts.Lately(ctx, district)
+	d, err := e.node.Districts.Recent(ctx, district)
 	if err != nil {
 		return nil, 0, wrap(err)
 	}
@@ -231,7 +231,7 @@ func (e *Engine) HolderTimes(ctx context.Context, district, id string) (parts []
 		ledger.Step(&entry)
 		h := entry.Holder
 		if !h.IsZero() && !slices.ContainsFunc(parts, func(p HolderTime) bool { return p.Unit == h.Unit && p.Officer == h.Officer }) {
-			p := HolderTime{Unit: h.Unit, Officer: h.Officer, UnitTitle: say(h.Unit, h.Unit)}
+			p := HolderTime{Unit: h.Unit, Officer: h.Officer, UnitTitle: bilingual(h.Unit, h.Unit)}
 			if u := d.Timeline.At(entry.At.Add(calendar.Tick)).Unit(h.Unit); u != nil {
 				p.UnitTitle = u.Title
 			}

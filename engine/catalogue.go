@@ -48,7 +48,7 @@ func (e *Engine) Catalogue(ctx context.Context) ([]CatalogueVersion, error) {
 		return nil, err
 	}
 	for _, name := range districts {
-		state, err := e.node.Districts.Lately(ctx, name)
+		state, err := e.node.Districts.Recent(ctx, name)
 		if errors.Is(err, node.ErrNoDistrict) {
 			continue
 		}
@@ -59,10 +59,10 @@ func (e *Engine) Catalogue(ctx context.Context) ([]CatalogueVersion, error) {
 		for i := range all {
 			if v := &all[i]; now.Version(v.Name) == v.Version {
 				since := state.Timeline.InForceSince(v.Name)
-				if since.Truncate(time.Second).Equal(dawn) {
+				if since.Truncate(time.Second).Equal(virtualEpoch) {
 					since = time.Time{}
 				}
-				v.Runs = append(v.Runs, Adoption{name, since, shorter(now, v.Machine)})
+				v.Runs = append(v.Runs, Adoption{name, since, tightenedLimits(now, v.Machine)})
 			}
 		}
 	}
@@ -74,7 +74,7 @@ func (e *Engine) Catalogue(ctx context.Context) ([]CatalogueVersion, error) {
 func (e *Engine) Procedure(ctx context.Context, name string, version int) (*procedure.Machine, *procedure.Definition, error) {
 	none := i18n.Textf("kho chưa có phiên bản %d của thủ tục «%s»", "the store has no version %d of procedure «%s»", version, name)
 	if version == 0 {
-		none = say("kho chưa có thủ tục «"+name+"»", "the store has no procedure «"+name+"»")
+		none = bilingual("kho chưa có thủ tục «"+name+"»", "the store has no procedure «"+name+"»")
 		versions, err := e.Versions(ctx, name)
 		if err != nil {
 			return nil, nil, err
@@ -139,35 +139,37 @@ func (e *Engine) PublishCatalogue(ctx context.Context, files ...File) ([]Publish
 	return e.publish(ctx, nil, files, faults...)
 }
 
-// others finds the procedures that a district does not run itself, in the
+// latestVersions finds the procedures that a district does not run itself, in the
 // version published last when it was first asked.
-type others struct {
-	engine *Engine
-	ctx    context.Context
-	last   map[string]string // identities by name
-	err    error             // of the store
+type latestVersions struct {
+	engine     *Engine
+	ctx        context.Context
+	identities map[string]string // identities by name
+	err        error             // of the store
 }
 
-func (e *Engine) others(ctx context.Context) *others { return &others{engine: e, ctx: ctx} }
+func (e *Engine) newLatestVersions(ctx context.Context) *latestVersions {
+	return &latestVersions{engine: e, ctx: ctx}
+}
 
-func (o *others) find(name string) *procedure.Machine {
-	if o.last == nil {
-		o.last, o.err = o.engine.node.Machines.Latest(o.ctx)
+func (o *latestVersions) find(name string) *procedure.Machine {
+	if o.identities == nil {
+		o.identities, o.err = o.engine.node.Machines.Latest(o.ctx)
 	}
-	if o.last[name] == "" {
+	if o.identities[name] == "" {
 		return nil
 	}
-	m, err := o.engine.node.Machines.Get(o.ctx, o.last[name])
+	m, err := o.engine.node.Machines.Get(o.ctx, o.identities[name])
 	if err != nil {
 		o.err = err
 	}
 	return m
 }
 
-// circles finds the papers of m that nobody can have for the first time, as a
+// findCycles finds the papers of m that nobody can have for the first time, as a
 // district runs its procedures now.
-func (e *Engine) circles(ctx context.Context, now *organisation.View, m *procedure.Machine) ([]procedure.DependencyCycle, error) {
-	others := e.others(ctx)
+func (e *Engine) findCycles(ctx context.Context, now *organisation.View, m *procedure.Machine) ([]procedure.DependencyCycle, error) {
+	others := e.newLatestVersions(ctx)
 	found := m.DependencyCycles(func(name string) *procedure.Machine {
 		version := now.Version(name)
 		if version == 0 {
@@ -188,15 +190,15 @@ func (e *Engine) circles(ctx context.Context, now *organisation.View, m *procedu
 // the procedures that are in force now. Whether the same person has the other
 // cases, too, no journal tells.
 func (e *Engine) DependencyCycles(ctx context.Context, district, id string) ([]procedure.DependencyCycle, error) {
-	c, m, err := e.read(ctx, district, id)
+	c, m, err := e.loadCase(ctx, district, id)
 	if err != nil || c.Ended() {
 		return nil, err
 	}
-	state, err := e.node.Districts.Lately(ctx, c.District)
+	state, err := e.node.Districts.Recent(ctx, c.District)
 	if err != nil {
 		return nil, wrap(err)
 	}
-	found, err := e.circles(ctx, state.Timeline.Latest(), m)
+	found, err := e.findCycles(ctx, state.Timeline.Latest(), m)
 	if err != nil || len(found) == 0 {
 		return nil, err
 	}

@@ -88,7 +88,7 @@ func (e *Engine) Districts(ctx context.Context) ([]string, error) {
 
 // District tells who is bound to what in a district now.
 func (e *Engine) District(ctx context.Context, name string) (District, error) {
-	state, err := e.node.Districts.Lately(ctx, name)
+	state, err := e.node.Districts.Recent(ctx, name)
 	if err != nil {
 		return District{}, notFound(err, noDistrict(name))
 	}
@@ -115,8 +115,8 @@ func (e *Engine) District(ctx context.Context, name string) (District, error) {
 		for _, role := range m.Roles {
 			r.Roles = append(r.Roles, RoleBinding{Role: role.Name, Title: role.Title, Units: now.BoundUnits(p, role.Name)})
 		}
-		r.Within = shorter(now, m.Machine)
-		if r.DependencyCycles, err = e.circles(ctx, now, m.Machine); err != nil {
+		r.Within = tightenedLimits(now, m.Machine)
+		if r.DependencyCycles, err = e.findCycles(ctx, now, m.Machine); err != nil {
 			return d, err
 		}
 		d.Runs = append(d.Runs, r)
@@ -132,7 +132,7 @@ func (e *Engine) Units(ctx context.Context, district string) (now, former []orga
 		return nil, nil, err
 	}
 	for i, log := range logs {
-		state, err := e.node.Districts.Lately(ctx, log)
+		state, err := e.node.Districts.Recent(ctx, log)
 		if err != nil {
 			return nil, nil, notFound(err, noDistrict(log))
 		}
@@ -147,7 +147,7 @@ func (e *Engine) Units(ctx context.Context, district string) (now, former []orga
 // name, older papers and entries still bear the old one. "" for a unit of that time that
 // is not known.
 func (e *Engine) UnitTitles(ctx context.Context, district string) (func(unit string, at time.Time) i18n.Text, error) {
-	state, err := e.node.Districts.Lately(ctx, district)
+	state, err := e.node.Districts.Recent(ctx, district)
 	if err != nil {
 		return nil, notFound(err, noDistrict(district))
 	}
@@ -169,9 +169,9 @@ func (e *Engine) RegisterChanges(ctx context.Context, district string) ([]regist
 	return register.Changes(records), notFound(err, noDistrict(district))
 }
 
-// shorter lists the allowances of a procedure that a district tightened: those
+// tightenedLimits lists the allowances of a procedure that a district tightened: those
 // of clocks, then of states, by name.
-func shorter(v *organisation.View, m *procedure.Machine) []TightenedLimit {
+func tightenedLimits(v *organisation.View, m *procedure.Machine) []TightenedLimit {
 	var list []TightenedLimit
 	add := func(name string, title i18n.Text) {
 		if items := v.Tightened(m.Name, name); items != nil {
@@ -204,25 +204,25 @@ func (e *Engine) Labels(ctx context.Context, identity string) (Labels, error) {
 	if err != nil {
 		return Labels{}, wrap(err)
 	}
-	w := wordsOf(m)
+	w := labelsOf(m)
 	for _, s := range m.States {
 		for _, child := range s.Opens {
 			if part, _, err := e.Procedure(ctx, child.Procedure, 0); err == nil { // else it was never published
-				w.Children[child.Procedure] = wordsOf(part)
+				w.Children[child.Procedure] = labelsOf(part)
 			}
 		}
 	}
 	return w, nil
 }
 
-func wordsOf(m *procedure.Machine) Labels {
+func labelsOf(m *procedure.Machine) Labels {
 	w := Labels{
 		Title:  m.Title,
-		States: map[string]i18n.Text{}, Events: named(m.Events), Clocks: map[string]i18n.Text{},
-		Roles: named(m.Roles), Documents: map[string]i18n.Text{}, Data: map[string]i18n.Text{}, Children: map[string]Labels{}, Choices: map[string]map[string]i18n.Text{},
+		States: map[string]i18n.Text{}, Events: titlesByName(m.Events), Clocks: map[string]i18n.Text{},
+		Roles: titlesByName(m.Roles), Documents: map[string]i18n.Text{}, Data: map[string]i18n.Text{}, Children: map[string]Labels{}, Choices: map[string]map[string]i18n.Text{},
 	}
 	w.Events[procedure.OpenEvent] = m.Open.Title
-	for _, event := range sorted(casefile.BuiltinTitles) {
+	for _, event := range sortedKeys(casefile.BuiltinTitles) {
 		w.Events[event] = casefile.BuiltinTitles[event]
 	}
 	for _, s := range m.States {
@@ -240,7 +240,7 @@ func wordsOf(m *procedure.Machine) Labels {
 	return w
 }
 
-func named(list []procedure.Named) map[string]i18n.Text {
+func titlesByName(list []procedure.Named) map[string]i18n.Text {
 	out := map[string]i18n.Text{}
 	for _, n := range list {
 		out[n.Name] = n.Title
@@ -251,7 +251,7 @@ func named(list []procedure.Named) map[string]i18n.Text {
 // Organisation returns who is bound to what in a district now, for whoever decides by
 // posts; [Engine.District] tells the same to people.
 func (e *Engine) Organisation(ctx context.Context, district string) (*organisation.View, error) {
-	state, err := e.node.Districts.Lately(ctx, district)
+	state, err := e.node.Districts.Recent(ctx, district)
 	if err != nil {
 		return nil, notFound(err, noDistrict(district))
 	}

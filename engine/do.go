@@ -31,7 +31,7 @@ func (e *Engine) Do(ctx context.Context, cmd Command) (Answer, error) {
 	if err != nil {
 		return Answer{}, err
 	}
-	k, err := e.movable(ctx, cmd.District, cmd.Case)
+	k, err := e.locateOwn(ctx, cmd.District, cmd.Case)
 	if err != nil {
 		return Answer{}, err
 	}
@@ -42,7 +42,7 @@ func (e *Engine) Do(ctx context.Context, cmd Command) (Answer, error) {
 		}
 	}
 	if cmd.Event == AnswerFinding {
-		if x.question, err = x.asks(ctx); err != nil {
+		if x.question, err = x.questionFor(ctx); err != nil {
 			return Answer{}, err
 		}
 	}
@@ -55,7 +55,7 @@ func (e *Engine) Do(ctx context.Context, cmd Command) (Answer, error) {
 // there is one.
 func (e *Engine) OpenCase(ctx context.Context, o Opening) (Answer, error) {
 	if o.Case != "" || o.Event != "" {
-		return Answer{}, &Error{Kind: ErrInvalid, Message: say("lệnh tiếp nhận hồ sơ không nêu hồ sơ hay sự kiện", "an opening names neither a case nor an event")}
+		return Answer{}, &Error{Kind: ErrInvalid, Message: bilingual("lệnh tiếp nhận hồ sơ không nêu hồ sơ hay sự kiện", "an opening names neither a case nor an event")}
 	}
 	o.Event = casefile.EventOpen
 	x, err := e.newRequest(ctx, o.Command, &o)
@@ -68,16 +68,16 @@ func (e *Engine) OpenCase(ctx context.Context, o Opening) (Answer, error) {
 		if err != nil {
 			return Answer{}, err
 		}
-		if c.Predecessor, err = e.node.Earlier(ctx, k.District, k.Case, o.Procedure, x.now); err != nil {
+		if c.Predecessor, err = e.node.Predecessor(ctx, k.District, k.Case, o.Procedure, x.now); err != nil {
 			return Answer{}, notFound(err, noCase(o.District, o.Follows))
 		}
 		o.Follows, c.Follows = k.Case.String(), k.Case.String()
 	}
 	if o.Applicant != "" {
-		if c.Applicant, err = x.hide(record.ApplicantName, []byte(o.Applicant)); err != nil {
+		if c.Applicant, err = x.commitTo(record.ApplicantName, []byte(o.Applicant)); err != nil {
 			return Answer{}, err
 		}
-		x.keep = append(x.keep, record.SearchValues(record.ApplicantName, o.Applicant)...)
+		x.private = append(x.private, record.SearchValues(record.ApplicantName, o.Applicant)...)
 		if err := x.recognise(ctx, c); err != nil {
 			return Answer{}, wrap(err)
 		}
@@ -92,7 +92,7 @@ func (e *Engine) Extend(ctx context.Context, cmd Command, clock, add string) (An
 	if add != "" {
 		cmd.Amounts = map[string]string{clock: add}
 	}
-	event, err := e.extension(ctx, cmd, clock)
+	event, err := e.extensionEvent(ctx, cmd, clock)
 	if err != nil {
 		return Answer{}, err
 	}
@@ -100,9 +100,9 @@ func (e *Engine) Extend(ctx context.Context, cmd Command, clock, add string) (An
 	return e.Do(ctx, cmd)
 }
 
-// extension finds the event that extends a clock: the one this command made
+// extensionEvent finds the event that extends a clock: the one this command made
 // before, or that of the present state.
-func (e *Engine) extension(ctx context.Context, cmd Command, clock string) (string, error) {
+func (e *Engine) extensionEvent(ctx context.Context, cmd Command, clock string) (string, error) {
 	if cmd.ID != "" {
 		k, err := e.locate(ctx, cmd.District, cmd.Case)
 		if err != nil {
@@ -117,7 +117,7 @@ func (e *Engine) extension(ctx context.Context, cmd Command, clock string) (stri
 			return "", wrap(err)
 		}
 	}
-	c, m, err := e.read(ctx, cmd.District, cmd.Case)
+	c, m, err := e.loadCase(ctx, cmd.District, cmd.Case)
 	if err != nil {
 		return "", err
 	}
@@ -128,41 +128,41 @@ func (e *Engine) extension(ctx context.Context, cmd Command, clock string) (stri
 			}
 		}
 	}
-	what := say(clock, clock)
+	what := bilingual(clock, clock)
 	if k := m.Clock(clock); k != nil {
 		what = k.Title
 	}
 	return "", &RefusedError{District: c.District, Case: c.ID, Refusal: &casefile.Refusal{
 		Code: casefile.CodeClock, State: c.State, Names: []string{clock},
-		Reason: say("ở bước này không có việc nào gia hạn được «"+what.VI+"»", "no move of this state extends «"+what.EN+"»"),
+		Reason: bilingual("ở bước này không có việc nào gia hạn được «"+what.VI+"»", "no move of this state extends «"+what.EN+"»"),
 	}}
 }
 
 // execute has the command decided and makes the answer.
 func (x *request) execute(ctx context.Context, o node.Request) (Answer, error) {
-	if err := x.received(ctx); err != nil {
+	if err := x.checkPapers(ctx); err != nil {
 		return Answer{}, err
 	}
 	o.Prepare, o.Whole = x.prepare, x.cmd.Event == TakeBack
-	o.Keep = func(*casefile.Entry) []store.PrivateValue { return x.keep }
+	o.Keep = func(*casefile.Entry) []store.PrivateValue { return x.private }
 	res, err := x.node.Execute(ctx, o)
 	if errors.Is(err, node.ErrOvertaken) {
-		return Answer{}, &Error{Kind: ErrConflict, Message: say("hồ sơ đang bị nhiều người cùng sửa", "too many others are changing the case"), Hint: say("thử lại", "try again"), Err: err}
+		return Answer{}, &Error{Kind: ErrConflict, Message: bilingual("hồ sơ đang bị nhiều người cùng sửa", "too many others are changing the case"), Hint: bilingual("thử lại", "try again"), Err: err}
 	}
 	if err != nil && x.opening != nil {
-		return Answer{}, x.notRun(ctx, err)
+		return Answer{}, x.openingError(ctx, err)
 	}
 	if err != nil {
 		return Answer{}, notFound(err, noCase(o.District, o.Case.String()))
 	}
 	switch {
 	case res.First != nil:
-		return x.firstAnswer(ctx, *res.First)
+		return x.replay(ctx, *res.First)
 	case res.Refusal != nil:
-		return Answer{}, x.refused(ctx, o, res.Refusal)
+		return Answer{}, x.refusalError(ctx, o, res.Refusal)
 	}
 	a := Answer{Command: x.id.String(), District: o.District, Case: o.Case.String(), Number: res.Number.String(), Entry: res.Entries[res.Made]}
-	x.node.KeepPapers(ctx, &a.Entry)
+	x.node.AttachPapers(ctx, &a.Entry)
 	a.after, a.machine = res.After, res.Machine
 	return a, nil
 }
@@ -174,7 +174,7 @@ type request struct {
 	opening *Opening // nil for a case that exists
 	id      uuid.UUID
 	now     time.Time
-	keep    []store.PrivateValue
+	private []store.PrivateValue
 	erase   []casefile.Document // what is to be erased, not nil if that is the command
 	// question is what the command answers, nil for any other.
 	question *casefile.Question
@@ -185,20 +185,20 @@ type request struct {
 func (e *Engine) newRequest(ctx context.Context, cmd Command, o *Opening) (*request, error) {
 	x := &request{Engine: e, cmd: cmd, opening: o}
 	if cmd.District == "" {
-		return nil, &Error{Kind: ErrInvalid, Message: say("lệnh không nêu địa phương", "the command names no district"), Hint: say("đặt District", "set District")}
+		return nil, &Error{Kind: ErrInvalid, Message: bilingual("lệnh không nêu địa phương", "the command names no district"), Hint: bilingual("đặt District", "set District")}
 	}
 	if cmd.Expect < 0 {
-		return nil, &Error{Kind: ErrInvalid, Message: say("số thứ tự mong đợi không được âm", "the expected sequence cannot be negative")}
+		return nil, &Error{Kind: ErrInvalid, Message: bilingual("số thứ tự mong đợi không được âm", "the expected sequence cannot be negative")}
 	}
 	if !slices.Contains([]Channel{"", SignedIn, WithToken, CommandLine}, cmd.Channel) {
-		return nil, &Error{Kind: ErrInvalid, Message: say("không có lối vào ấy", "there is no such door"), Hint: say("để trống Channel", "leave Channel empty")}
+		return nil, &Error{Kind: ErrInvalid, Message: bilingual("không có lối vào ấy", "there is no such door"), Hint: bilingual("để trống Channel", "leave Channel empty")}
 	}
 	var err error
-	if x.now, err = e.instant(ctx, cmd.At); err != nil {
+	if x.now, err = e.commandTime(ctx, cmd.At); err != nil {
 		return nil, err
 	}
-	if e.tryBegin(ctx, x.now) && cmd.At.IsZero() {
-		if x.now, err = e.instant(ctx, cmd.At); err != nil {
+	if e.tryApplyPlans(ctx, x.now) && cmd.At.IsZero() {
+		if x.now, err = e.commandTime(ctx, cmd.At); err != nil {
 			return nil, err
 		}
 	}
@@ -212,29 +212,29 @@ func (e *Engine) newRequest(ctx context.Context, cmd Command, o *Opening) (*requ
 	return x, nil
 }
 
-// instant is now, or what a command says on a virtual clock.
-func (e *Engine) instant(ctx context.Context, at time.Time) (time.Time, error) {
+// commandTime is now, or what a command says on a virtual clock.
+func (e *Engine) commandTime(ctx context.Context, at time.Time) (time.Time, error) {
 	if !at.IsZero() && !e.virtual {
-		return at, notVirtual()
+		return at, errNotVirtual()
 	}
 	if !at.IsZero() {
 		return calendar.Truncate(at), nil
 	}
 	now, err := e.Now(ctx)
 	if err == nil && now.IsZero() {
-		return now, &Error{Kind: ErrInvalid, Message: say("đồng hồ ảo chưa chạy", "the virtual clock has not begun"), Hint: say("nêu thời điểm của lệnh", "give the command an instant")}
+		return now, &Error{Kind: ErrInvalid, Message: bilingual("đồng hồ ảo chưa chạy", "the virtual clock has not begun"), Hint: bilingual("nêu thời điểm của lệnh", "give the command an instant")}
 	}
 	return now, err
 }
 
-// hide commits to a personal value and keeps it, with its salt, to lie beside
+// commitTo commits to a personal value and keeps it, with its salt, to lie beside
 // the entry.
-func (x *request) hide(name string, value []byte) (casefile.Commitment, error) {
+func (x *request) commitTo(name string, value []byte) (casefile.Commitment, error) {
 	var salt [32]byte
 	if _, err := io.ReadFull(x.config.Random, salt[:]); err != nil {
 		return casefile.Commitment{}, fmt.Errorf("no randomness for a salt: %w", err)
 	}
-	x.keep = append(x.keep, store.PrivateValue{Name: name, Salt: salt[:], Value: value})
+	x.private = append(x.private, store.PrivateValue{Name: name, Salt: salt[:], Value: value})
 	return record.Commitment(salt[:], value), nil
 }
 
@@ -246,29 +246,29 @@ func (x *request) prepare(m *procedure.Machine, cal *calendar.Calendar) (*casefi
 		Actor: x.cmd.Actor, For: x.cmd.For, Channel: x.cmd.Channel, Expect: x.cmd.Expect,
 		Unit: x.cmd.Unit, Officer: x.cmd.Officer, Lacks: x.cmd.Lacks, Question: x.question,
 	}
-	for _, child := range sorted(x.cmd.ChildUnits) {
+	for _, child := range sortedKeys(x.cmd.ChildUnits) {
 		out.Units = append(out.Units, casefile.ChildUnit{Child: child, Unit: x.cmd.ChildUnits[child]})
 	}
-	for _, name := range sorted(x.cmd.Values) {
+	for _, name := range sortedKeys(x.cmd.Values) {
 		if strings.TrimSpace(x.cmd.Values[name]) == "" {
 			continue // blanks are no value
 		}
-		g, err := x.given(m, cal, name)
+		g, err := x.input(m, cal, name)
 		if err != nil {
 			return nil, err
 		}
 		out.Inputs = append(out.Inputs, g)
 	}
-	for _, name := range sorted(x.cmd.Documents) {
-		p, ok := parsePaper(x.cmd.Documents[name])
+	for _, name := range sortedKeys(x.cmd.Documents) {
+		p, ok := parsePaperID(x.cmd.Documents[name])
 		if !ok {
-			return nil, &Error{Kind: ErrInvalid, Message: say("giấy tờ «"+name+"» không có mã của tệp đã gửi lên", "the document «"+name+"» lacks the id of a file that was received"), Hint: say("gửi tệp lên trước", "send the file first")}
+			return nil, &Error{Kind: ErrInvalid, Message: bilingual("giấy tờ «"+name+"» không có mã của tệp đã gửi lên", "the document «"+name+"» lacks the id of a file that was received"), Hint: bilingual("gửi tệp lên trước", "send the file first")}
 		}
 		to := record.Commitment(p.salt[:], p.digest[:])
-		x.keep = append(x.keep, store.PrivateValue{Name: name, Salt: p.salt[:], Value: p.digest[:]}, record.PaperSearchValue(name, to))
+		x.private = append(x.private, store.PrivateValue{Name: name, Salt: p.salt[:], Value: p.digest[:]}, record.PaperSearchValue(name, to))
 		out.Documents = append(out.Documents, casefile.Document{Name: name, Commitment: to})
 	}
-	for _, clock := range sorted(x.cmd.Amounts) {
+	for _, clock := range sortedKeys(x.cmd.Amounts) {
 		l, err := calendar.ParseLimit(x.cmd.Amounts[clock])
 		if err != nil {
 			return nil, &Error{Kind: ErrInvalid, Message: i18n.ErrorText(err), Err: err}
@@ -278,11 +278,11 @@ func (x *request) prepare(m *procedure.Machine, cal *calendar.Calendar) (*casefi
 	if x.erase != nil {
 		out.Documents, out.Lacks = x.erase, nil
 	}
-	out.Digest, _ = x.digest(x.keep)
+	out.Digest, _ = x.digest(x.private)
 	return out, nil
 }
 
-func (x *request) given(m *procedure.Machine, cal *calendar.Calendar, name string) (g casefile.Input, err error) {
+func (x *request) input(m *procedure.Machine, cal *calendar.Calendar, name string) (g casefile.Input, err error) {
 	g = casefile.Input{Name: name, Text: x.cmd.Values[name]}
 	f := m.Field(name)
 	if f != nil && f.Type == procedure.Instant {
@@ -295,9 +295,9 @@ func (x *request) given(m *procedure.Machine, cal *calendar.Calendar, name strin
 		if name == Reason && x.erase != nil {
 			beside = record.ErasureName
 		}
-		g.Commitment, err = x.hide(beside, []byte(g.Text))
+		g.Commitment, err = x.commitTo(beside, []byte(g.Text))
 		if name != Reason && f.Type == procedure.String {
-			x.keep = append(x.keep, record.SearchValues(name, g.Text)...)
+			x.private = append(x.private, record.SearchValues(name, g.Text)...)
 		}
 	}
 	return g, err
@@ -321,15 +321,15 @@ func (x *request) digest(beside []store.PrivateValue) (digest [32]byte, hidden i
 	if len(salts) > 0 {
 		salt = sha256.Sum256(bytes.Join(salts, nil))
 	}
-	content := x.cmd.content(x.opening)
+	content := x.cmd.contentHash(x.opening)
 	return journal.Digest(salt, content[:]), len(salts)
 }
 
-// content is what tells commands apart: the SHA-256 of case, event, actor, whom
+// contentHash is what tells commands apart: the SHA-256 of case, event, actor, whom
 // they act for, units and officer named, amounts, values and the digests of
 // documents, each by name; without the instant and the expected sequence. Of
 // an opening also of procedure, case followed and applicant.
-func (c *Command) content(o *Opening) [32]byte {
+func (c *Command) contentHash(o *Opening) [32]byte {
 	w := journal.NewWriter(nil)
 	w.Text(1, c.Case)
 	w.Text(2, c.Event)
@@ -337,14 +337,14 @@ func (c *Command) content(o *Opening) [32]byte {
 	w.Text(4, c.For)
 	w.Text(5, c.Unit)
 	w.Text(6, c.Officer)
-	texts(w, 7, c.ChildUnits)
-	texts(w, 8, c.Amounts)
-	texts(w, 9, c.Values)
+	writePairs(w, 7, c.ChildUnits)
+	writePairs(w, 8, c.Amounts)
+	writePairs(w, 9, c.Values)
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(c.Lacks))) {
 		w.Item(10, name)
 	}
-	for _, name := range sorted(c.Documents) {
-		p, _ := parsePaper(c.Documents[name])
+	for _, name := range sortedKeys(c.Documents) {
+		p, _ := parsePaperID(c.Documents[name])
 		m := w.Begin(11)
 		w.Item(1, name)
 		w.Hash(2, p.digest)
@@ -359,9 +359,9 @@ func (c *Command) content(o *Opening) [32]byte {
 	return sha256.Sum256(w.Bytes())
 }
 
-// texts writes a map as a list of pairs in order of name.
-func texts(w *journal.Writer, tag uint64, m map[string]string) {
-	for _, name := range sorted(m) {
+// writePairs writes a map as a list of pairs in order of name.
+func writePairs(w *journal.Writer, tag uint64, m map[string]string) {
+	for _, name := range sortedKeys(m) {
 		g := w.Begin(tag)
 		w.Item(1, name)
 		w.Item(2, m[name])
@@ -369,7 +369,7 @@ func texts(w *journal.Writer, tag uint64, m map[string]string) {
 	}
 }
 
-func sorted[T any](m map[string]T) []string {
+func sortedKeys[T any](m map[string]T) []string {
 	names := make([]string, 0, len(m))
 	for name := range m {
 		names = append(names, name)
@@ -378,9 +378,9 @@ func sorted[T any](m map[string]T) []string {
 	return names
 }
 
-// firstAnswer answers a command that was accepted before: with the entry it made
+// replay answers a command that was accepted before: with the entry it made
 // then, if it is the same command.
-func (x *request) firstAnswer(ctx context.Context, first store.Record) (Answer, error) {
+func (x *request) replay(ctx context.Context, first store.Record) (Answer, error) {
 	entry, err := record.DecodeEntry(first)
 	if err != nil {
 		return Answer{}, wrap(err)
@@ -394,11 +394,11 @@ func (x *request) firstAnswer(ctx context.Context, first store.Record) (Answer, 
 	if digest, hidden := x.digest(beside); digest != entry.Digest && hidden == len(record.Commitments(&entry)) {
 		x.config.Log.WarnContext(ctx, "a command id came again with other content", "district", x.cmd.District, "case", first.Case.String(), "command", x.id.String())
 		return Answer{}, &Error{Kind: ErrConflict,
-			Message: say("mã của lệnh này đã dùng cho một lệnh khác", "the id of this command was used for another command"),
-			Hint:    say("dùng mã mới cho lệnh mới", "use a new id for a new command")}
+			Message: bilingual("mã của lệnh này đã dùng cho một lệnh khác", "the id of this command was used for another command"),
+			Hint:    bilingual("dùng mã mới cho lệnh mới", "use a new id for a new command")}
 	}
 	if entry.Kind == casefile.RefusedByPolicy {
-		return Answer{}, x.policy(ctx, first.Case, &entry)
+		return Answer{}, x.loopPolicyError(ctx, first.Case, &entry)
 	}
 	row, err := x.node.CaseRow(ctx, x.cmd.District, first.Case)
 	if err != nil {
@@ -407,9 +407,9 @@ func (x *request) firstAnswer(ctx context.Context, first store.Record) (Answer, 
 	return Answer{Command: x.id.String(), District: x.cmd.District, Case: first.Case.String(), Number: row.Number.String(), Entry: entry, Replayed: true}, nil
 }
 
-// policy is the refusal that an entry of that kind records.
-func (x *request) policy(ctx context.Context, id uuid.UUID, entry *casefile.Entry) error {
-	c, m, err := x.read(ctx, x.cmd.District, id.String())
+// loopPolicyError is the refusal that an entry of that kind records.
+func (x *request) loopPolicyError(ctx context.Context, id uuid.UUID, entry *casefile.Entry) error {
+	c, m, err := x.loadCase(ctx, x.cmd.District, id.String())
 	if err != nil {
 		return err
 	}
@@ -420,11 +420,11 @@ func (x *request) policy(ctx context.Context, id uuid.UUID, entry *casefile.Entr
 	return &RefusedError{District: c.District, Case: c.ID, Refusal: r}
 }
 
-// refused makes the error of a refusal; of an overtaken command with what
+// refusalError makes the error of a refusal; of an overtaken command with what
 // changed since.
-func (x *request) refused(ctx context.Context, o node.Request, r *casefile.Refusal) error {
+func (x *request) refusalError(ctx context.Context, o node.Request, r *casefile.Refusal) error {
 	out := &RefusedError{District: o.District, Case: o.Case.String(), Refusal: r}
-	x.call(ctx, o.District, r)
+	x.useDisplayNames(ctx, o.District, r)
 	if r.Code != casefile.CodeStale {
 		return out
 	}
@@ -439,13 +439,13 @@ func (x *request) refused(ctx context.Context, o node.Request, r *casefile.Refus
 	return out
 }
 
-// read loads a case and its procedure.
-func (e *Engine) read(ctx context.Context, district, id string) (*casefile.Case, *procedure.Machine, error) {
-	k, err := e.movable(ctx, district, id)
+// loadCase loads a case and its procedure.
+func (e *Engine) loadCase(ctx context.Context, district, id string) (*casefile.Case, *procedure.Machine, error) {
+	k, err := e.locateOwn(ctx, district, id)
 	if err != nil {
 		return nil, nil, err
 	}
-	row, err := e.row(ctx, k)
+	row, err := e.loadRow(ctx, k)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -453,22 +453,22 @@ func (e *Engine) read(ctx context.Context, district, id string) (*casefile.Case,
 	return c, m, wrap(err)
 }
 
-// row reads the row of a case, as of the instant that is asked about.
-func (e *Engine) row(ctx context.Context, k store.Key) (store.Row, error) {
-	if err := e.reckon(ctx, k); err != nil {
+// loadRow reads the row of a case, as of the instant that is asked about.
+func (e *Engine) loadRow(ctx context.Context, k store.Key) (store.Row, error) {
+	if err := e.project(ctx, k); err != nil {
 		return store.Row{}, err
 	}
 	row, err := e.node.CaseRow(ctx, k.District, k.Case)
 	if err != nil {
-		err = e.missing(ctx, k, err)
+		err = e.caseNotFound(ctx, k, err)
 	}
 	return row, err
 }
 
-func caseID(text string) (uuid.UUID, error) {
+func parseCaseID(text string) (uuid.UUID, error) {
 	id, err := uuid.Parse(text)
 	if err != nil {
-		return id, &Error{Kind: ErrNotFound, Message: say("«"+text+"» không phải mã hồ sơ", "«"+text+"» is no id of a case"), Hint: say("xem case list", "see case list")}
+		return id, &Error{Kind: ErrNotFound, Message: bilingual("«"+text+"» không phải mã hồ sơ", "«"+text+"» is no id of a case"), Hint: bilingual("xem case list", "see case list")}
 	}
 	return id, nil
 }
@@ -481,17 +481,17 @@ func notFound(err error, says i18n.Text) error {
 	return wrap(err)
 }
 
-// notRun says that a district does not run a procedure, or is not there.
-func (x *request) notRun(ctx context.Context, err error) error {
+// openingError says that a district does not run a procedure, or is not there.
+func (x *request) openingError(ctx context.Context, err error) error {
 	district, name := x.opening.District, x.opening.Procedure
 	if errors.Is(err, node.ErrNoDistrict) {
 		return &Error{Kind: ErrNotFound, Message: noDistrict(district),
-			Hint: say("nạp bằng motcua district load TỆP", "load it with motcua district load FILE")}
+			Hint: bilingual("nạp bằng motcua district load TỆP", "load it with motcua district load FILE")}
 	}
 	if errors.Is(err, store.ErrNotFound) {
-		here := x.place(ctx, district)
-		return &Error{Kind: ErrNotFound, Message: say(here.VI+" không thực hiện thủ tục «"+name+"»", here.EN+" does not run procedure «"+name+"»"),
-			Hint: say("ghi thủ tục vào tệp địa phương rồi nạp lại", "list it in the district file and load that again")}
+		here := x.districtTitle(ctx, district)
+		return &Error{Kind: ErrNotFound, Message: bilingual(here.VI+" không thực hiện thủ tục «"+name+"»", here.EN+" does not run procedure «"+name+"»"),
+			Hint: bilingual("ghi thủ tục vào tệp địa phương rồi nạp lại", "list it in the district file and load that again")}
 	}
 	return wrap(err)
 }

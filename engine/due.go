@@ -44,11 +44,11 @@ type DueChange struct {
 // for the step), or
 // of everything that runs; once the case has ended, of the last run of each clock.
 func (e *Engine) Dues(ctx context.Context, district, id, clock string) ([]Due, error) {
-	c, m, err := e.read(ctx, district, id)
+	c, m, err := e.loadCase(ctx, district, id)
 	if err != nil {
 		return nil, err
 	}
-	d, err := e.node.Districts.Lately(ctx, c.District)
+	d, err := e.node.Districts.Recent(ctx, c.District)
 	if err != nil {
 		return nil, wrap(err)
 	}
@@ -58,7 +58,7 @@ func (e *Engine) Dues(ctx context.Context, district, id, clock string) ([]Due, e
 		for i := range m.Clocks {
 			known.add(m.Clocks[i].Name, false, m.Clocks[i].Title.VI, m.Clocks[i].Title.EN)
 		}
-		if clock, err = known.find(Noun{say("thời hạn", "time limit")}, clock); err != nil {
+		if clock, err = known.find(Noun{bilingual("thời hạn", "time limit")}, clock); err != nil {
 			return nil, err
 		}
 	}
@@ -73,7 +73,7 @@ func (e *Engine) Dues(ctx context.Context, district, id, clock string) ([]Due, e
 	}
 	if clock != "" {
 		if names = slices.DeleteFunc(names, func(n string) bool { return n != clock }); len(names) == 0 {
-			return nil, &Error{Kind: ErrNotFound, Message: say("hồ sơ chưa có thời hạn «"+clock+"»", "no clock «"+clock+"» ever ran in this case"), Hint: say("xem case show", "see case show")}
+			return nil, &Error{Kind: ErrNotFound, Message: bilingual("hồ sơ chưa có thời hạn «"+clock+"»", "no clock «"+clock+"» ever ran in this case"), Hint: bilingual("xem case show", "see case show")}
 		}
 	}
 	changes := map[string][]DueChange{}
@@ -81,12 +81,12 @@ func (e *Engine) Dues(ctx context.Context, district, id, clock string) ([]Due, e
 		if err != nil {
 			return nil, err
 		}
-		noteChanges(changes, &entry)
+		collectDueChanges(changes, &entry)
 	}
 	cal := d.Calendar(c.Calendar)
 	dues := make([]Due, len(names))
 	for i, name := range names {
-		if dues[i], err = due(m, cal, c, c.Timer(name)); err != nil {
+		if dues[i], err = proveDue(m, cal, c, c.Timer(name)); err != nil {
 			return nil, &Error{Kind: ErrInvalid, Message: i18n.ErrorText(err), Err: err}
 		}
 		dues[i].Changes = changes[name]
@@ -110,8 +110,8 @@ func (d *Due) earliest() time.Time {
 	return d.Clock.Due
 }
 
-// noteChanges takes down what an entry did to dues. A new run begins anew.
-func noteChanges(changes map[string][]DueChange, e *casefile.Entry) {
+// collectDueChanges takes down what an entry did to dues. A new run begins anew.
+func collectDueChanges(changes map[string][]DueChange, e *casefile.Entry) {
 	for i := range e.TimerChanges {
 		u := &e.TimerChanges[i]
 		switch u.Kind {
@@ -130,13 +130,13 @@ func noteChanges(changes map[string][]DueChange, e *casefile.Entry) {
 	}
 }
 
-// due proves the last run of a timer.
-func due(m *procedure.Machine, cal *calendar.Calendar, c *casefile.Case, t *casefile.Timer) (Due, error) {
-	d, within, name := Due{Clock: clock(m, t)}, &m.State(c.State).Within, c.State
+// proveDue proves the last run of a timer.
+func proveDue(m *procedure.Machine, cal *calendar.Calendar, c *casefile.Case, t *casefile.Timer) (Due, error) {
+	d, within, name := Due{Clock: newClock(m, t)}, &m.State(c.State).Within, c.State
 	if def := m.Clock(t.Name); def != nil {
 		d.Basis, within, name = def.Basis, &def.Within, t.Name
 	} else {
-		d.Title = say("Hạn của bước «"+m.State(c.State).Title.VI+"»", "Limit of the step «"+m.State(c.State).Title.EN+"»")
+		d.Title = bilingual("Hạn của bước «"+m.State(c.State).Title.VI+"»", "Limit of the step «"+m.State(c.State).Title.EN+"»")
 	}
 	if d.Until = t.Limit.Until; d.Until != "" {
 		return d, nil
@@ -173,7 +173,7 @@ func (e *Engine) Calendar(ctx context.Context, version string) (*calendar.Calend
 		return nil, err
 	}
 	for _, name := range names {
-		d, err := e.node.Districts.Lately(ctx, name)
+		d, err := e.node.Districts.Recent(ctx, name)
 		if err != nil {
 			return nil, wrap(err)
 		}
@@ -181,6 +181,6 @@ func (e *Engine) Calendar(ctx context.Context, version string) (*calendar.Calend
 			return cal, nil
 		}
 	}
-	return nil, &Error{Kind: ErrNotFound, Message: say("không địa phương nào từng dùng lịch «"+version+"»", "no district ever used the calendar «"+version+"»"),
-		Hint: say("xem case show --json", "see case show --json")}
+	return nil, &Error{Kind: ErrNotFound, Message: bilingual("không địa phương nào từng dùng lịch «"+version+"»", "no district ever used the calendar «"+version+"»"),
+		Hint: bilingual("xem case show --json", "see case show --json")}
 }

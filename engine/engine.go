@@ -25,10 +25,10 @@ type Engine struct {
 	virtual bool
 	secrets sync.Map  // by district
 	names   *sync.Map // by district, *Names; shared with the engines of AsOf
-	lists   *readLists
-	plans   plans
-	// reckoner is set where questions are asked as of an instant, see AsOf.
-	reckoner *node.Reckoner
+	lists   *listCache
+	plans   planSchedule
+	// projector is set where questions are asked as of an instant, see AsOf.
+	projector *node.Projector
 	// present is the engine that was asked for it, nil if that instant is now.
 	present *Engine
 }
@@ -44,8 +44,8 @@ func Open(ctx context.Context, config Config) (*Engine, error) {
 	if err != nil {
 		return nil, wrap(err)
 	}
-	return &Engine{config: config, store: config.Store, virtual: virtual, names: new(sync.Map), lists: new(readLists), node: node.New(&node.Node{
-		Store: config.Store, Papers: config.Papers, Log: config.Log, Local: config.Now, Skew: config.Skew, Virtual: virtual,
+	return &Engine{config: config, store: config.Store, virtual: virtual, names: new(sync.Map), lists: new(listCache), node: node.New(&node.Node{
+		Store: config.Store, Papers: config.Papers, Log: config.Log, LocalNow: config.Now, Skew: config.Skew, Virtual: virtual,
 		Lease: config.Lease,
 	})}, nil
 }
@@ -67,7 +67,7 @@ func (e *Engine) IsVirtual() bool { return e.virtual }
 // then. Summaries wait for Settle or Run; until then each question reckons what they
 // lack. On any other store it is an ErrInvalid.
 func (e *Engine) Advance(ctx context.Context, to time.Time) error {
-	_, begun := e.begin(ctx, to)
+	_, begun := e.applyPlans(ctx, to)
 	if err := e.store.Advance(ctx, calendar.Truncate(to)); err != nil {
 		return wrap(err)
 	}
@@ -83,7 +83,7 @@ func (e *Engine) Advance(ctx context.Context, to time.Time) error {
 func (e *Engine) Run(ctx context.Context) error {
 	var all sync.WaitGroup
 	defer all.Wait()
-	all.Go(func() { e.beginAll(ctx) })
+	all.Go(func() { e.watchPlans(ctx) })
 	return e.node.Loop(ctx, e.config.Poll)
 }
 
@@ -94,7 +94,7 @@ func (e *Engine) Run(ctx context.Context) error {
 func (e *Engine) Settle(ctx context.Context) error {
 	now, err := e.Now(ctx)
 	if err == nil {
-		_, err = e.begin(ctx, now)
+		_, err = e.applyPlans(ctx, now)
 	}
 	return errors.Join(err, e.settle(ctx, 0))
 }
@@ -198,10 +198,10 @@ func (c Config) withDefaults() Config {
 
 func (c Config) validate() error {
 	if c.Store == nil {
-		return &Error{Kind: ErrInvalid, Message: say("thiếu nơi lưu trữ", "no store"), Hint: say("đặt Config.Store", "set Config.Store")}
+		return &Error{Kind: ErrInvalid, Message: bilingual("thiếu nơi lưu trữ", "no store"), Hint: bilingual("đặt Config.Store", "set Config.Store")}
 	}
 	if c.Poll < 0 || c.Lease < 0 {
-		return &Error{Kind: ErrInvalid, Message: say("Poll, Lease không được âm", "Poll and Lease cannot be negative")}
+		return &Error{Kind: ErrInvalid, Message: bilingual("Poll, Lease không được âm", "Poll and Lease cannot be negative")}
 	}
 	return nil
 }

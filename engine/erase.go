@@ -26,19 +26,19 @@ func (e *Engine) Erase(ctx context.Context, cmd Command, field string) (Answer, 
 	if err != nil {
 		return Answer{}, err
 	}
-	k, err := e.movable(ctx, cmd.District, cmd.Case)
+	k, err := e.locateOwn(ctx, cmd.District, cmd.Case)
 	if err != nil {
 		return Answer{}, err
 	}
 	x.cmd.District, x.cmd.Case = k.District, k.Case.String()
-	left, err := x.erasing(ctx, k, field)
+	left, err := x.selectErased(ctx, k, field)
 	if err != nil {
 		return Answer{}, err
 	}
 	a, err := x.execute(ctx, node.Request{District: k.District, Case: k.Case, At: x.now})
 	var refused *RefusedError
 	if errors.As(err, &refused) && refused.Refusal.Code == casefile.CodeNeeds && len(x.erase) == 0 && len(left) > 0 {
-		refused.Refusal.Reason = i18n.Textf("%v; còn: %v", "%v; there are: %v", refused.Refusal.Reason, say(left.in(i18n.VI), left.in(i18n.EN)))
+		refused.Refusal.Reason = i18n.Textf("%v; còn: %v", "%v; there are: %v", refused.Refusal.Reason, bilingual(left.format(i18n.VI), left.format(i18n.EN)))
 	}
 	if err != nil {
 		return a, err
@@ -47,14 +47,14 @@ func (e *Engine) Erase(ctx context.Context, cmd Command, field string) (Answer, 
 	return a, wrap(e.node.Erase(ctx, k.District, k.Case, &a.Entry))
 }
 
-// erasing makes the request one that erases the values of a field. It returns all that
+// selectErased makes the request one that erases the values of a field. It returns all that
 // could be erased.
-func (x *request) erasing(ctx context.Context, k store.Key, field string) (candidates, error) {
-	_, m, err := x.read(ctx, k.District, k.Case.String())
+func (x *request) selectErased(ctx context.Context, k store.Key, field string) (candidates, error) {
+	_, m, err := x.loadCase(ctx, k.District, k.Case.String())
 	if err != nil {
 		return nil, err
 	}
-	applied, err := x.appliedField(ctx, m)
+	applied, err := x.applicantField(ctx, m)
 	if err != nil {
 		return nil, err
 	}
@@ -62,7 +62,7 @@ func (x *request) erasing(ctx context.Context, k store.Key, field string) (candi
 	if err != nil {
 		return nil, wrap(err)
 	}
-	left := erasable(m, beside, applied)
+	left := erasableValues(m, beside, applied)
 	if known, err := left.find(Noun{}, field); err == nil {
 		field = known
 	}
@@ -76,11 +76,11 @@ func (x *request) erasing(ctx context.Context, k store.Key, field string) (candi
 	return left, nil
 }
 
-// erasable are the personal values that are left beside a journal, as people name them.
+// erasableValues are the personal values that are left beside a journal, as people name them.
 // applied is the field that names who applied.
-func erasable(m *procedure.Machine, beside []store.PrivateValue, applied string) (left candidates) {
+func erasableValues(m *procedure.Machine, beside []store.PrivateValue, applied string) (left candidates) {
 	add := func(id string, title i18n.Text) {
-		if !slices.ContainsFunc(left, func(c called) bool { return c.id == id }) {
+		if !slices.ContainsFunc(left, func(c candidate) bool { return c.id == id }) {
 			left.add(id, false, title.VI, title.EN)
 		}
 	}
@@ -89,14 +89,14 @@ func erasable(m *procedure.Machine, beside []store.PrivateValue, applied string)
 			continue
 		}
 		if p.Name == record.ApplicantName || p.Name == applied {
-			add(Applicant, say("Người nộp", "Applicant"))
+			add(Applicant, bilingual("Người nộp", "Applicant"))
 		}
 		if f := m.Field(p.Name); f != nil {
 			add(p.Name, f.Title)
 		} else if d := m.Document(p.Name); d != nil {
 			add(p.Name, d.Title)
 		} else if p.Name == Reason {
-			add(Reason, say("Lý do", "Reason"))
+			add(Reason, bilingual("Lý do", "Reason"))
 		}
 	}
 	return left
@@ -107,7 +107,7 @@ func erasable(m *procedure.Machine, beside []store.PrivateValue, applied string)
 // says whether they may; if so, one that is missing was erased. Nobody may in a copy for an
 // audit, which has none.
 func (e *Engine) Reasons(ctx context.Context, district, id, person string) (said map[int64]string, readable bool, err error) {
-	c, _, err := e.read(ctx, district, id)
+	c, _, err := e.loadCase(ctx, district, id)
 	if err == nil && person != "" {
 		readable, err = e.MayRead(ctx, c.District, c.ID, person)
 	}
@@ -117,7 +117,7 @@ func (e *Engine) Reasons(ctx context.Context, district, id, person string) (said
 	if is, err := e.BackupInfo(ctx); err != nil || is.ForAudit {
 		return nil, false, err
 	}
-	parsed, err := caseID(c.ID)
+	parsed, err := parseCaseID(c.ID)
 	if err != nil {
 		return nil, false, err
 	}
@@ -135,10 +135,10 @@ func (e *Engine) Reasons(ctx context.Context, district, id, person string) (said
 // personal values, reasons and papers. The applicant may, and who serves in a unit that
 // has the case or once had it.
 func (e *Engine) MayRead(ctx context.Context, district, id, person string) (bool, error) {
-	if _, err := caseID(id); err != nil {
+	if _, err := parseCaseID(id); err != nil {
 		return e.mayReadWatched(ctx, district, id, person)
 	}
-	c, m, err := e.read(ctx, district, id)
+	c, m, err := e.loadCase(ctx, district, id)
 	if err != nil {
 		return false, err
 	}

@@ -97,14 +97,14 @@ func (e *RefusedError) Is(target error) bool {
 	return target == ErrRefused
 }
 
-func say(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }
+func bilingual(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }
 
-// notVirtual refuses an instant on a database whose time is real.
-func notVirtual() error {
+// errNotVirtual refuses an instant on a database whose time is real.
+func errNotVirtual() error {
 	return &Error{
 		Kind:    ErrInvalid,
-		Message: say("chỉ cơ sở dữ liệu có đồng hồ ảo mới nhận thời điểm cho trước", "only a database with a virtual clock takes an instant"),
-		Hint:    say("bỏ thời điểm, hoặc tạo cơ sở dữ liệu với migrate --virtual-clock", "leave it out, or make the database with migrate --virtual-clock"),
+		Message: bilingual("chỉ cơ sở dữ liệu có đồng hồ ảo mới nhận thời điểm cho trước", "only a database with a virtual clock takes an instant"),
+		Hint:    bilingual("bỏ thời điểm, hoặc tạo cơ sở dữ liệu với migrate --virtual-clock", "leave it out, or make the database with migrate --virtual-clock"),
 	}
 }
 
@@ -120,21 +120,21 @@ func wrap(err error) error {
 	case errors.As(err, &skew):
 		by := skew.By.Round(time.Millisecond).String()
 		return &Error{Kind: ErrUnavailable,
-			Message: say("đồng hồ máy này nhanh hơn đồng hồ cơ sở dữ liệu "+by+" (số âm: chậm hơn)", "this machine's clock is ahead of the database's by "+by+" (negative: behind)"),
-			Hint:    say("chỉnh lại đồng hồ của máy sai", "set the wrong one right"), Err: err}
+			Message: bilingual("đồng hồ máy này nhanh hơn đồng hồ cơ sở dữ liệu "+by+" (số âm: chậm hơn)", "this machine's clock is ahead of the database's by "+by+" (negative: behind)"),
+			Hint:    bilingual("chỉnh lại đồng hồ của máy sai", "set the wrong one right"), Err: err}
 	case errors.Is(err, store.ErrNotFound):
-		return &Error{Kind: ErrNotFound, Message: say("không có trong cơ sở dữ liệu này", "not in this database"), Err: err}
+		return &Error{Kind: ErrNotFound, Message: bilingual("không có trong cơ sở dữ liệu này", "not in this database"), Err: err}
 	case errors.Is(err, store.ErrCorrupt):
-		return &Error{Kind: ErrCorrupt, Message: say("dữ liệu lưu không đọc được", "what is stored cannot be read"),
-			Hint: say("chạy motcua audit replay", "run motcua audit replay"), Err: err}
+		return &Error{Kind: ErrCorrupt, Message: bilingual("dữ liệu lưu không đọc được", "what is stored cannot be read"),
+			Hint: bilingual("chạy motcua audit replay", "run motcua audit replay"), Err: err}
 	case errors.Is(err, store.ErrFull):
-		return &Error{Kind: ErrConflict, Message: say("đã dùng hết số hồ sơ của ngày hôm nay", "today's case numbers are used up"),
-			Hint: say("tiếp nhận vào ngày mai", "open the case tomorrow"), Err: err}
+		return &Error{Kind: ErrConflict, Message: bilingual("đã dùng hết số hồ sơ của ngày hôm nay", "today's case numbers are used up"),
+			Hint: bilingual("tiếp nhận vào ngày mai", "open the case tomorrow"), Err: err}
 	case errors.Is(err, store.ErrNotVirtual):
-		return notVirtual()
+		return errNotVirtual()
 	case errors.Is(err, store.ErrInvalid):
-		return &Error{Kind: ErrInvalid, Message: say("cơ sở dữ liệu không nhận", "the store does not take it"), Err: err}
+		return &Error{Kind: ErrInvalid, Message: bilingual("cơ sở dữ liệu không nhận", "the store does not take it"), Err: err}
 	}
-	return &Error{Kind: ErrUnavailable, Message: say("cơ sở dữ liệu không trả lời", "the store did not answer"),
-		Hint: say("gửi lại đúng lệnh ấy với cùng mã", "send the same command with the same id again"), Err: err}
+	return &Error{Kind: ErrUnavailable, Message: bilingual("cơ sở dữ liệu không trả lời", "the store did not answer"),
+		Hint: bilingual("gửi lại đúng lệnh ấy với cùng mã", "send the same command with the same id again"), Err: err}
 }

@@ -43,15 +43,15 @@ func (e *Engine) Findings(ctx context.Context, district, id string) ([]Finding, 
 	if err != nil {
 		return nil, err
 	}
-	v, err := e.evidence(ctx, district, id, now)
+	v, err := e.loadEvidence(ctx, district, id, now)
 	if err != nil || len(v.found) == 0 {
 		return nil, err
 	}
 	said := finding.AnswerEntries(v.History)
 	people, err := e.Names(ctx, district)
-	names, out := naming{logs: []*register.State{v.register}, people: people, machine: v.Machine}, make([]Finding, len(v.found))
+	names, out := findingNamer{logs: []*register.State{v.register}, people: people, machine: v.Machine}, make([]Finding, len(v.found))
 	for i, f := range v.found {
-		out[i] = names.tell(f, v.register.FrameworkVersion(f.Framework).Indicator(f.Indicator))
+		out[i] = names.describe(f, v.register.FrameworkVersion(f.Framework).Indicator(f.Indicator))
 		out[i].ID = finding.ID(v.found, i)
 		for _, e := range finding.AnswersTo(v.found, i, said) {
 			out[i].Answers = append(out[i].Answers, *e)
@@ -60,15 +60,15 @@ func (e *Engine) Findings(ctx context.Context, district, id string) ([]Finding, 
 	return out, err
 }
 
-// naming finds the words for the findings of one case.
-type naming struct {
+// findingNamer finds the words for the findings of one case.
+type findingNamer struct {
 	logs    []*register.State // the district's first
 	people  *Names
 	machine *procedure.Machine
 }
 
-// tell puts a finding of an indicator into words.
-func (n *naming) tell(found finding.Finding, x *indicator.Indicator) Finding {
+// describe puts a finding of an indicator into words.
+func (n *findingNamer) describe(found finding.Finding, x *indicator.Indicator) Finding {
 	f := Finding{Finding: found, Title: x.Title, Severity: x.Severity, Message: found.Explain(x, n)}
 	if x.Severity != indicator.Praise {
 		for _, p := range found.Answerable() {
@@ -79,8 +79,8 @@ func (n *naming) tell(found finding.Finding, x *indicator.Indicator) Finding {
 }
 
 // Party names a unit by its title, an officer by their name.
-func (n *naming) Party(p finding.Party) i18n.Text {
-	title := say(p.Unit, p.Unit)
+func (n *findingNamer) Party(p finding.Party) i18n.Text {
+	title := bilingual(p.Unit, p.Unit)
 	for _, d := range n.logs {
 		if u := d.Timeline.Unit(p.Unit); u != nil {
 			title = u.Title
@@ -91,21 +91,21 @@ func (n *naming) Party(p finding.Party) i18n.Text {
 	case p.Officer == "":
 		return title
 	case p.Unit == "":
-		return say(n.people.Officer(p.Officer), n.people.Officer(p.Officer))
+		return bilingual(n.people.Officer(p.Officer), n.people.Officer(p.Officer))
 	}
-	return say(n.people.Officer(p.Officer)+" ("+title.VI+")", n.people.Officer(p.Officer)+" ("+title.EN+")")
+	return bilingual(n.people.Officer(p.Officer)+" ("+title.VI+")", n.people.Officer(p.Officer)+" ("+title.EN+")")
 }
 
 // Timer names a clock; the limit of a visit is that of the step.
-func (n *naming) Timer(name string) i18n.Text {
+func (n *findingNamer) Timer(name string) i18n.Text {
 	if k := n.machine.Clock(name); k != nil {
 		return k.Title
 	}
-	return say("hạn của bước", "limit of the step")
+	return bilingual("hạn của bước", "limit of the step")
 }
 
 // Local is the district's wall clock.
-func (n *naming) Local(t time.Time) time.Time { return n.logs[0].LatestCalendar().Local(t) }
+func (n *findingNamer) Local(t time.Time) time.Time { return n.logs[0].LatestCalendar().Local(t) }
 
 // evidence is what the journal of a case proves, and what it is read with.
 type evidence struct {
@@ -114,9 +114,9 @@ type evidence struct {
 	register *register.State
 }
 
-// evidence reads the journal of a case until an instant; of a case that is not there it
+// loadEvidence reads the journal of a case until an instant; of a case that is not there it
 // proves nothing.
-func (e *Engine) evidence(ctx context.Context, district, id string, until time.Time) (v evidence, err error) {
+func (e *Engine) loadEvidence(ctx context.Context, district, id string, until time.Time) (v evidence, err error) {
 	if v.History, v.register, err = e.history(ctx, district, id, until); v.History != nil && err == nil {
 		v.found = finding.Find(v.register, v.History, false)
 	}
@@ -132,20 +132,20 @@ func questionOf(f *finding.Finding, parties []finding.Party) *casefile.Question 
 	return q
 }
 
-// asks is the question that the command answers. Nobody can answer what the case does not
+// questionFor is the question that the command answers. Nobody can answer what the case does not
 // show, or shows no more; but the same command sent again gets its first answer.
-func (x *request) asks(ctx context.Context) (*casefile.Question, error) {
-	v, err := x.evidence(ctx, x.cmd.District, x.cmd.Case, x.now)
+func (x *request) questionFor(ctx context.Context) (*casefile.Question, error) {
+	v, err := x.loadEvidence(ctx, x.cmd.District, x.cmd.Case, x.now)
 	if i := finding.IndexByID(v.found, x.cmd.Finding); i >= 0 {
 		return questionOf(&v.found[i], v.found[i].Parties), err
 	}
 	return &casefile.Question{}, err
 }
 
-// waiting are the findings of a case that nobody has answered and that wait for a person
+// unansweredFindings are the findings of a case that nobody has answered and that wait for a person
 // to do so; "" is anybody.
-func (e *Engine) waiting(ctx context.Context, c *casefile.Case, person, whom string, now time.Time) (list []casefile.Choice, err error) {
-	v, err := e.evidence(ctx, c.District, c.ID, now)
+func (e *Engine) unansweredFindings(ctx context.Context, c *casefile.Case, person, whom string, now time.Time) (list []casefile.Choice, err error) {
+	v, err := e.loadEvidence(ctx, c.District, c.ID, now)
 	if err != nil || len(v.found) == 0 {
 		return nil, err
 	}
@@ -159,9 +159,9 @@ func (e *Engine) waiting(ctx context.Context, c *casefile.Case, person, whom str
 	return list, nil
 }
 
-// patience is how long those concerned have to answer a finding before others are shown it
+// answerPeriod is how long those concerned have to answer a finding before others are shown it
 // without.
-var patience = calendar.Limit{N: 3, Unit: calendar.WorkingDay}
+var answerPeriod = calendar.Limit{N: 3, Unit: calendar.WorkingDay}
 
 // Ready reports whether a finding is ready to be shown above the unit at an instant: it
 // was answered, or those whom it concerns have had three working days to do so.
@@ -169,14 +169,14 @@ func (f *Finding) Ready(cal *calendar.Calendar, at time.Time) bool {
 	if f.Severity == indicator.Praise || len(f.Answers) > 0 {
 		return true
 	}
-	due, _, err := cal.Due(patience, f.Since, nil)
+	due, _, err := cal.Due(answerPeriod, f.Since, nil)
 	return err == nil && due.Before(at)
 }
 
-// answering adds to what can be done to a case the answer that somebody is waited for, with
+// addAnswerOption adds to what can be done to a case the answer that somebody is waited for, with
 // its form.
-func (x *request) answering(ctx context.Context, r node.Request, c *casefile.Case, options []casefile.Option) ([]casefile.Option, error) {
-	choices, err := x.waiting(ctx, c, x.cmd.Actor, x.cmd.For, r.At)
+func (x *request) addAnswerOption(ctx context.Context, r node.Request, c *casefile.Case, options []casefile.Option) ([]casefile.Option, error) {
+	choices, err := x.unansweredFindings(ctx, c, x.cmd.Actor, x.cmd.For, r.At)
 	given := x.cmd.Finding
 	if err != nil || len(choices) == 0 && given == "" {
 		return options, err
@@ -184,7 +184,7 @@ func (x *request) answering(ctx context.Context, r node.Request, c *casefile.Cas
 	if x.cmd.Event = AnswerFinding; given == "" {
 		x.cmd.Finding = choices[0].Value // whoever may answer this one is asked for a choice
 	}
-	if x.question, err = x.asks(ctx); err != nil {
+	if x.question, err = x.questionFor(ctx); err != nil {
 		return nil, err
 	}
 	_, _, form, err := x.node.Options(ctx, r)
@@ -192,7 +192,7 @@ func (x *request) answering(ctx context.Context, r node.Request, c *casefile.Cas
 		return nil, wrap(err)
 	}
 	form[0].Fields = append([]casefile.Field{{
-		Name: "finding", Title: say("Dấu hiệu cần kiểm tra", "Finding"), Kind: casefile.FindingField, Need: casefile.Required, Filled: given != "", Choices: choices,
+		Name: "finding", Title: bilingual("Dấu hiệu cần kiểm tra", "Finding"), Kind: casefile.FindingField, Need: casefile.Required, Filled: given != "", Choices: choices,
 	}}, form[0].Fields...)
 	return append(slices.DeleteFunc(options, func(o casefile.Option) bool { return o.Event == AnswerFinding }), form...), nil
 }

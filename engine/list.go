@@ -84,8 +84,8 @@ type Page struct {
 
 // Page returns the cases that match, watched dossiers among them.
 func (e *Engine) Page(ctx context.Context, q Query) (p Page, err error) {
-	var last place
-	err = e.list(ctx, &q, func(at place, c Case) bool {
+	var last listPosition
+	err = e.list(ctx, &q, func(at listPosition, c Case) bool {
 		if q.Limit > 0 && len(p.Cases) == q.Limit {
 			p.Next = last.cursor(q.Order)
 			return false
@@ -100,24 +100,24 @@ func (e *Engine) Page(ctx context.Context, q Query) (p Page, err error) {
 func (e *Engine) List(ctx context.Context, q Query) iter.Seq2[Case, error] {
 	return func(yield func(Case, error) bool) {
 		q.Limit = 0
-		if err := e.list(ctx, &q, func(_ place, c Case) bool { return yield(c, nil) }); err != nil {
+		if err := e.list(ctx, &q, func(_ listPosition, c Case) bool { return yield(c, nil) }); err != nil {
 			yield(Case{}, err)
 		}
 	}
 }
 
-// place is that of a case in a list.
-type place struct {
+// listPosition is that of a case in a list.
+type listPosition struct {
 	at  time.Time // by which it is ordered; none comes last
-	log string    // where the case lies; see besideLog
+	log string    // where the case lies; see watchedSuffix
 	id  string
 }
 
-// besideLog stands behind a district for the watched dossiers there: in a list they are a
+// watchedSuffix stands behind a district for the watched dossiers there: in a list they are a
 // log of their own.
-const besideLog = "~"
+const watchedSuffix = "~"
 
-func (p place) compare(o place) int {
+func (p listPosition) compare(o listPosition) int {
 	if p.at.IsZero() != o.at.IsZero() {
 		return o.at.Compare(p.at)
 	}
@@ -125,7 +125,7 @@ func (p place) compare(o place) int {
 }
 
 // cursor is the place as text, which names the order that it belongs to.
-func (p place) cursor(o Order) string {
+func (p listPosition) cursor(o Order) string {
 	at := ""
 	if !p.at.IsZero() {
 		at = strconv.FormatInt(p.at.UnixMicro(), 10)
@@ -133,7 +133,7 @@ func (p place) cursor(o Order) string {
 	return strings.Join([]string{string(o), at, p.log, p.id}, ":")
 }
 
-func readCursor(text string, o Order) (p place, ok bool) {
+func parseCursor(text string, o Order) (p listPosition, ok bool) {
 	parts := strings.SplitN(text, ":", 4)
 	if len(parts) != 4 || parts[0] != string(o) {
 		return p, false
@@ -149,37 +149,37 @@ func readCursor(text string, o Order) (p place, ok bool) {
 	return p, true
 }
 
-// entry is a case in a list. Of one that is not read yet only the place is known. What
+// listItem is a case in a list. Of one that is not read yet only the place is known. What
 // can be done next is told of those alone that a page shows.
-type entry struct {
-	place
-	c       *Case
-	worker  *worker        // among whose work it may be
-	file    *casefile.Case // nil for watched dossiers
-	machine *procedure.Machine
-	unsure  bool // it is still to be seen whether the text finds it
+type listItem struct {
+	listPosition
+	view           *Case
+	workload       *workload      // among whose work it may be
+	state          *casefile.Case // nil for watched dossiers
+	machine        *procedure.Machine
+	needsTextCheck bool // it is still to be seen whether the text finds it
 }
 
 // lister puts a list together: of cases that were read already, and of summaries, which
 // say where each other case stands.
 type lister struct {
 	*Engine
-	q         *Query
-	now       time.Time
-	after     *place
-	order     store.Order
-	latest    bool
-	logs      int               // how many are read together
-	sought    store.SearchTerms // what a text says
-	few       int               // cases that it may still find without their summaries
-	read      []entry
-	summaries []*summaries
+	q            *Query
+	now          time.Time
+	after        *listPosition
+	order        store.Order
+	descending   bool
+	logCount     int               // how many are read together
+	search       store.SearchTerms // what a text says
+	directBudget int               // cases that it may still find without their summaries
+	loaded       []listItem
+	streams      []*summaryStream
 }
 
 // list yields the cases that match, in order, until the caller has enough.
-func (e *Engine) list(ctx context.Context, q *Query, yield func(place, Case) bool) error {
+func (e *Engine) list(ctx context.Context, q *Query, yield func(listPosition, Case) bool) error {
 	l := lister{Engine: e, q: q}
-	if err := l.begin(); err != nil {
+	if err := l.parseQuery(); err != nil {
 		return err
 	}
 	if q.Mine != "" && q.District == "" {
@@ -194,30 +194,32 @@ func (e *Engine) list(ctx context.Context, q *Query, yield func(place, Case) boo
 	if err != nil {
 		return err
 	}
-	l.logs = len(logs)
-	gather := l.all
+	l.logCount = len(logs)
+	gather := l.collectAll
 	switch {
 	case q.Mine != "":
-		gather = l.work
+		gather = l.collectWork
 	case q.Text != "":
-		gather, l.sought, l.few = l.find, soughtBy(l.q.Text), page
+		gather, l.search, l.directBudget = l.collectByText, parseSearch(l.q.Text), pageSize
 	}
 	for _, log := range logs {
 		if err := gather(ctx, log); err != nil {
 			return err
 		}
 	}
-	here := &inForce{engine: e, ctx: ctx}
-	if q.Mine != "" && len(l.read)+len(l.summaries) == 0 && !slices.ContainsFunc(logs, func(log string) bool { return here.names(log, q.Mine) }) {
-		return &Error{Kind: ErrNotFound, Message: say("không có công chức «"+q.Mine+"»", "no officer «"+q.Mine+"»"), Hint: say("xem district show", "see district show")}
+	here := &organisations{engine: e, ctx: ctx}
+	if q.Mine != "" && len(l.loaded)+len(l.streams) == 0 && !slices.ContainsFunc(logs, func(log string) bool { return here.hasOfficer(log, q.Mine) }) {
+		return &Error{Kind: ErrNotFound, Message: bilingual("không có công chức «"+q.Mine+"»", "no officer «"+q.Mine+"»"), Hint: bilingual("xem district show", "see district show")}
 	}
-	l.read = slices.DeleteFunc(l.read, func(x entry) bool { return !q.matches(x.c) || l.after != nil && !l.follows(*l.after, x.place) })
-	slices.SortFunc(l.read, func(a, b entry) int { return l.compare(a.place, b.place) })
+	l.loaded = slices.DeleteFunc(l.loaded, func(x listItem) bool {
+		return !q.matches(x.view) || l.after != nil && !l.follows(*l.after, x.listPosition)
+	})
+	slices.SortFunc(l.loaded, func(a, b listItem) int { return l.compare(a.listPosition, b.listPosition) })
 	return l.merge(ctx, yield)
 }
 
-// begin reads the order and the cursor.
-func (l *lister) begin() error {
+// parseQuery reads the order and the cursor.
+func (l *lister) parseQuery() error {
 	if l.q.Order == "" {
 		switch {
 		case l.q.Mine != "":
@@ -231,108 +233,108 @@ func (l *lister) begin() error {
 	by, latest := strings.CutPrefix(string(l.q.Order), "-")
 	at := slices.Index(Orders[:3], Order(by))
 	if at < 0 {
-		return &Error{Kind: ErrInvalid, Message: say("không có thứ tự «"+string(l.q.Order)+"»", "no order «"+string(l.q.Order)+"»"), Hint: say("chọn opened, due hoặc changed; thêm - để đảo ngược", "choose opened, due or changed, with - before it for the latest first")}
+		return &Error{Kind: ErrInvalid, Message: bilingual("không có thứ tự «"+string(l.q.Order)+"»", "no order «"+string(l.q.Order)+"»"), Hint: bilingual("chọn opened, due hoặc changed; thêm - để đảo ngược", "choose opened, due or changed, with - before it for the latest first")}
 	}
-	l.order, l.latest = [...]store.Order{store.ByOpening, store.ByDue, store.ByChange}[at], latest
+	l.order, l.descending = [...]store.Order{store.ByOpening, store.ByDue, store.ByChange}[at], latest
 	if l.q.Open && l.q.Ended {
-		return &Error{Kind: ErrInvalid, Message: say("hồ sơ đang giải quyết thì chưa kết thúc: chọn một trong hai", "no case is open and has ended: choose one of the two")}
+		return &Error{Kind: ErrInvalid, Message: bilingual("hồ sơ đang giải quyết thì chưa kết thúc: chọn một trong hai", "no case is open and has ended: choose one of the two")}
 	}
 	if !l.q.WaitsFor.Valid() {
-		return &Error{Kind: ErrInvalid, Message: say("không hồ sơ nào chờ «"+string(l.q.WaitsFor)+"»", "no case waits for «"+string(l.q.WaitsFor)+"»"), Hint: say("chọn applicant, agency, child hoặc date", "choose applicant, agency, child or date")}
+		return &Error{Kind: ErrInvalid, Message: bilingual("không hồ sơ nào chờ «"+string(l.q.WaitsFor)+"»", "no case waits for «"+string(l.q.WaitsFor)+"»"), Hint: bilingual("chọn applicant, agency, child hoặc date", "choose applicant, agency, child or date")}
 	}
 	if o := l.q.Outcome; o != OutcomeEnded && o != OutcomeUnlisted && !procedure.Outcome(o).Valid() {
-		return &Error{Kind: ErrInvalid, Message: say("không có kết quả «"+o+"»", "no outcome «"+o+"»"),
-			Hint: say("chọn done, refused, withdrawn, lapsed, transferred hoặc cancelled; của hồ sơ theo dõi: ended, unlisted",
+		return &Error{Kind: ErrInvalid, Message: bilingual("không có kết quả «"+o+"»", "no outcome «"+o+"»"),
+			Hint: bilingual("chọn done, refused, withdrawn, lapsed, transferred hoặc cancelled; của hồ sơ theo dõi: ended, unlisted",
 				"choose done, refused, withdrawn, lapsed, transferred or cancelled; of watched dossiers ended or unlisted")}
 	}
 	if l.q.Limit < 0 {
-		return &Error{Kind: ErrInvalid, Message: say("số hồ sơ nhiều nhất không được âm", "the most cases cannot be fewer than none"), Hint: say("0: tất cả", "0: all")}
+		return &Error{Kind: ErrInvalid, Message: bilingual("số hồ sơ nhiều nhất không được âm", "the most cases cannot be fewer than none"), Hint: bilingual("0: tất cả", "0: all")}
 	}
 	if l.q.After == "" {
 		return nil
 	}
-	after, ok := readCursor(l.q.After, l.q.Order)
+	after, ok := parseCursor(l.q.After, l.q.Order)
 	if l.after = &after; !ok {
-		return &Error{Kind: ErrInvalid, Message: say("«"+l.q.After+"» không nối tiếp danh sách này", "«"+l.q.After+"» does not go on this list"), Hint: say("lấy next của trang trước, giữ nguyên thứ tự", "take next of the page before, in the same order")}
+		return &Error{Kind: ErrInvalid, Message: bilingual("«"+l.q.After+"» không nối tiếp danh sách này", "«"+l.q.After+"» does not go on this list"), Hint: bilingual("lấy next của trang trước, giữ nguyên thứ tự", "take next of the page before, in the same order")}
 	}
 	return nil
 }
 
-func (l *lister) compare(a, b place) int {
-	if l.latest {
+func (l *lister) compare(a, b listPosition) int {
+	if l.descending {
 		a, b = b, a
 	}
 	return a.compare(b)
 }
 
-func (l *lister) follows(a, b place) bool { return l.compare(a, b) < 0 }
+func (l *lister) follows(a, b listPosition) bool { return l.compare(a, b) < 0 }
 
-// place is where a case stands.
-func (l *lister) place(c *Case) place {
-	p := place{log: c.District, id: c.ID}
+// positionOf is where a case stands.
+func (l *lister) positionOf(c *Case) listPosition {
+	p := listPosition{log: c.District, id: c.ID}
 	if c.Watched != nil {
-		p.log += besideLog
+		p.log += watchedSuffix
 	}
 	p.at = [...]time.Time{store.ByOpening: c.Opened, store.ByDue: c.Earliest, store.ByChange: c.At}[l.order]
 	return p
 }
 
-// add takes cases that were read.
-func (l *lister) add(all ...Case) {
+// addCases takes cases that were read.
+func (l *lister) addCases(all ...Case) {
 	for i := range all {
-		l.keep(entry{c: &all[i]})
+		l.add(listItem{view: &all[i]})
 	}
 }
 
-// all gathers the cases of a district. Summaries say which may match; of cases that
+// collectAll gathers the cases of a district. Summaries say which may match; of cases that
 // changed since they were kept, and for good, the case itself does.
-func (l *lister) all(ctx context.Context, district string) error {
+func (l *lister) collectAll(ctx context.Context, district string) error {
 	if !l.q.Own {
 		watched, err := l.WatchedCases(ctx, district, time.Time{})
-		if l.add(watched...); err != nil || l.q.Watched {
+		if l.addCases(watched...); err != nil || l.q.Watched {
 			return err
 		}
 	}
-	return l.summarised(ctx, district)
+	return l.collectFromSummaries(ctx, district)
 }
 
-// summarised gathers the cases of a district, or those that are sought, by their summaries.
-func (l *lister) summarised(ctx context.Context, district string) error {
-	if err := l.reckonAll(ctx, district); err != nil {
+// collectFromSummaries gathers the cases of a district, or those that are sought, by their summaries.
+func (l *lister) collectFromSummaries(ctx context.Context, district string) error {
+	if err := l.projectDistrict(ctx, district); err != nil {
 		return err
 	}
 	changed, err := l.node.Unsummarised(ctx, district)
 	if err != nil {
 		return wrap(err)
 	}
-	s := l.told(district, setOf(changed))
+	s := l.addStream(district, setOf(changed))
 	if l.order == store.ByDue && s.Status == store.AnyStatus { // ended cases come last, and are found apart
 		ended := *s
 		s.Status, ended.Status = store.Open, store.Ended
-		l.summaries = append(l.summaries, &ended)
+		l.streams = append(l.streams, &ended)
 	}
-	unsure := l.sought != store.SearchTerms{}
-	if unsure && len(changed) > page { // nobody summarises here, or it is about the past
-		ids, err := l.lookup(ctx, district, math.MaxInt32)
+	unsure := l.search != store.SearchTerms{}
+	if unsure && len(changed) > pageSize { // nobody summarises here, or it is about the past
+		ids, err := l.searchIDs(ctx, district, math.MaxInt32)
 		if err != nil {
 			return err
 		}
 		found := setOf(ids)
 		changed, unsure = slices.DeleteFunc(changed, func(id uuid.UUID) bool { return !found[id] }), false
 	}
-	before := len(l.read)
-	err = l.these(ctx, district, changed)
-	for i := before; i < len(l.read); i++ {
-		l.read[i].unsure = unsure
+	before := len(l.loaded)
+	err = l.collectByID(ctx, district, changed)
+	for i := before; i < len(l.loaded); i++ {
+		l.loaded[i].needsTextCheck = unsure
 	}
 	return err
 }
 
-// told takes the cases that the summaries of a district name, but for those that are known.
-func (l *lister) told(district string, known map[uuid.UUID]bool) *summaries {
-	s := &summaries{more: true, known: known, SummaryQuery: store.SummaryQuery{
+// addStream takes the cases that the summaries of a district name, but for those that are known.
+func (l *lister) addStream(district string, known map[uuid.UUID]bool) *summaryStream {
+	s := &summaryStream{more: true, loaded: known, SummaryQuery: store.SummaryQuery{
 		District: district, Procedure: l.q.Procedure, State: l.q.State, Outcome: l.q.Outcome, Unit: l.q.Unit, Officer: l.q.Officer,
-		Due: l.q.Due, Opened: l.q.Opened, Changed: l.q.Changed, Search: l.sought, Order: l.order, Descending: l.latest, Limit: l.size()/l.logs + 1,
+		Due: l.q.Due, Opened: l.q.Opened, Changed: l.q.Changed, Search: l.search, Order: l.order, Descending: l.descending, Limit: l.batchSize()/l.logCount + 1,
 	}}
 	switch {
 	case l.q.Open:
@@ -344,9 +346,9 @@ func (l *lister) told(district string, known map[uuid.UUID]bool) *summaries {
 		s.Late = l.now
 	}
 	if l.after != nil {
-		s.After = l.mark(*l.after, district)
+		s.After = l.pageKey(*l.after, district)
 	}
-	l.summaries = append(l.summaries, s)
+	l.streams = append(l.streams, s)
 	return s
 }
 
@@ -358,8 +360,8 @@ func setOf(ids []uuid.UUID) map[uuid.UUID]bool {
 	return set
 }
 
-// mark is the place in the log of a district behind which a page begins.
-func (l *lister) mark(after place, district string) *store.PageKey {
+// pageKey is the place in the log of a district behind which a page begins.
+func (l *lister) pageKey(after listPosition, district string) *store.PageKey {
 	m := store.PageKey{At: after.at}
 	if after.log == district {
 		m.Case, _ = uuid.Parse(after.id) // a cursor that somebody made up begins somewhere
@@ -369,63 +371,63 @@ func (l *lister) mark(after place, district string) *store.PageKey {
 	return &m
 }
 
-// size is how many cases are read at a time.
-func (l *lister) size() int {
+// batchSize is how many cases are read at a time.
+func (l *lister) batchSize() int {
 	if l.q.Limit > 0 {
-		return min(l.q.Limit+1, page)
+		return min(l.q.Limit+1, pageSize)
 	}
-	return page
+	return pageSize
 }
 
-// these reads cases of a district.
-func (l *lister) these(ctx context.Context, district string, ids []uuid.UUID) error {
-	for chunk := range slices.Chunk(ids, page) {
+// collectByID reads cases of a district.
+func (l *lister) collectByID(ctx context.Context, district string, ids []uuid.UUID) error {
+	for chunk := range slices.Chunk(ids, pageSize) {
 		keys := make([]store.Key, len(chunk))
 		for i, id := range chunk {
 			keys[i] = store.Key{District: district, Case: id}
 		}
-		found, err := l.rows(ctx, keys)
+		found, err := l.loadItems(ctx, keys)
 		if err != nil {
 			return err
 		}
 		for _, x := range found {
-			if x.c != nil {
-				l.keep(x)
+			if x.view != nil {
+				l.add(x)
 			}
 		}
 	}
 	return nil
 }
 
-// keep takes a case that was read.
-func (l *lister) keep(x entry) {
-	x.place = l.place(x.c)
-	l.read = append(l.read, x)
+// add takes a case that was read.
+func (l *lister) add(x listItem) {
+	x.listPosition = l.positionOf(x.view)
+	l.loaded = append(l.loaded, x)
 }
 
-// look reads a case from its row, but for its place.
-func (l *lister) look(ctx context.Context, row *store.Row) (x entry, err error) {
-	if x.file, x.machine, err = l.node.Read(ctx, row); err != nil {
+// decode reads a case from its row, but for its place.
+func (l *lister) decode(ctx context.Context, row *store.Row) (x listItem, err error) {
+	if x.state, x.machine, err = l.node.Read(ctx, row); err != nil {
 		return x, wrap(err)
 	}
-	c, err := l.glance(ctx, x.file, x.machine, l.now)
+	c, err := l.briefCase(ctx, x.state, x.machine, l.now)
 	c.Number = row.Number.String()
-	x.c = &c
+	x.view = &c
 	return x, err
 }
 
-// rows reads cases; one without a case stands for what is not there.
-func (l *lister) rows(ctx context.Context, keys []store.Key) ([]entry, error) {
+// loadItems reads cases; one without a case stands for what is not there.
+func (l *lister) loadItems(ctx context.Context, keys []store.Key) ([]listItem, error) {
 	rows, err := l.store.Rows(ctx, keys)
 	if err != nil {
 		return nil, wrap(err)
 	}
-	found := make([]entry, len(rows))
+	found := make([]listItem, len(rows))
 	for i := range rows {
 		if rows[i].Seq == 0 {
 			continue
 		}
-		if found[i], err = l.look(ctx, &rows[i]); err != nil {
+		if found[i], err = l.decode(ctx, &rows[i]); err != nil {
 			return nil, err
 		}
 	}
@@ -433,11 +435,11 @@ func (l *lister) rows(ctx context.Context, keys []store.Key) ([]entry, error) {
 }
 
 // merge yields what was read and what summaries name, in one order.
-func (l *lister) merge(ctx context.Context, yield func(place, Case) bool) error {
+func (l *lister) merge(ctx context.Context, yield func(listPosition, Case) bool) error {
 	for {
-		var batch []entry
+		var batch []listItem
 		var keys []store.Key
-		for len(batch) < l.size() {
+		for len(batch) < l.batchSize() {
 			x, there, err := l.next(ctx)
 			if err != nil {
 				return err
@@ -445,36 +447,36 @@ func (l *lister) merge(ctx context.Context, yield func(place, Case) bool) error 
 			if !there {
 				break
 			}
-			if batch = append(batch, x); x.c == nil {
+			if batch = append(batch, x); x.view == nil {
 				keys = append(keys, store.Key{District: x.log, Case: uuid.MustParse(x.id)})
 			}
 		}
 		if len(batch) == 0 {
 			return nil
 		}
-		found, err := l.rows(ctx, keys)
+		found, err := l.loadItems(ctx, keys)
 		if err != nil {
 			return err
 		}
 		for _, x := range batch {
-			if x.c == nil {
-				found[0].place, found[0].worker = x.place, x.worker
+			if x.view == nil {
+				found[0].listPosition, found[0].workload = x.listPosition, x.workload
 				x, found = found[0], found[1:]
 			}
-			if x.c == nil || x.worker != nil && !x.worker.has(x.c) || !l.q.matches(x.c) {
+			if x.view == nil || x.workload != nil && !x.workload.includes(x.view) || !l.q.matches(x.view) {
 				continue
 			}
-			if found, err := l.finds(ctx, &x); err != nil {
+			if found, err := l.matchesText(ctx, &x); err != nil {
 				return err
 			} else if !found {
 				continue
 			}
-			if x.file != nil && !l.q.Brief {
-				if err := l.offer(ctx, x.file, x.machine, l.now, x.c); err != nil {
+			if x.state != nil && !l.q.Brief {
+				if err := l.addNext(ctx, x.state, x.machine, l.now, x.view); err != nil {
 					return err
 				}
 			}
-			if !yield(x.place, *x.c) {
+			if !yield(x.listPosition, *x.view) {
 				return nil
 			}
 		}
@@ -482,52 +484,52 @@ func (l *lister) merge(ctx context.Context, yield func(place, Case) bool) error 
 }
 
 // next takes the first of what is left.
-func (l *lister) next(ctx context.Context) (first entry, there bool, err error) {
-	var from *summaries
-	if len(l.read) > 0 {
-		first, there = l.read[0], true
+func (l *lister) next(ctx context.Context) (first listItem, there bool, err error) {
+	var from *summaryStream
+	if len(l.loaded) > 0 {
+		first, there = l.loaded[0], true
 	}
-	for _, s := range l.summaries {
+	for _, s := range l.streams {
 		if err := s.fill(ctx, l.store); err != nil {
 			return first, false, err
 		}
-		if len(s.places) > 0 && (!there || l.follows(s.places[0], first.place)) {
-			first, there, from = entry{place: s.places[0], worker: s.worker}, true, s
+		if len(s.positions) > 0 && (!there || l.follows(s.positions[0], first.listPosition)) {
+			first, there, from = listItem{listPosition: s.positions[0], workload: s.workload}, true, s
 		}
 	}
 	switch {
 	case from != nil:
-		from.places = from.places[1:]
+		from.positions = from.positions[1:]
 	case there:
-		l.read = l.read[1:]
+		l.loaded = l.loaded[1:]
 	}
 	return first, there, nil
 }
 
-// summaries are those of one district, read page by page.
-type summaries struct {
+// summaryStream are those of one district, read page by page.
+type summaryStream struct {
 	store.SummaryQuery
-	known  map[uuid.UUID]bool // cases that were read themselves
-	worker *worker            // whose work is wanted; nil: everybody's
-	places []place
-	more   bool
+	loaded    map[uuid.UUID]bool // cases that were read themselves
+	workload  *workload          // whose work is wanted; nil: everybody's
+	positions []listPosition
+	more      bool
 }
 
 // fill reads the next page when nothing is left of the one before.
-func (s *summaries) fill(ctx context.Context, from store.Summaries) error {
-	for len(s.places) == 0 && s.more {
+func (s *summaryStream) fill(ctx context.Context, from store.Summaries) error {
+	for len(s.positions) == 0 && s.more {
 		rows, err := from.Summaries(ctx, s.SummaryQuery)
 		if err != nil {
 			return wrap(err)
 		}
 		for i := range rows {
 			m := rows[i].PageKey(s.Order)
-			if s.After = &m; !s.known[m.Case] && (s.worker == nil || s.worker.may(rows[i].Officer)) {
-				s.places = append(s.places, place{m.At, s.District, m.Case.String()})
+			if s.After = &m; !s.loaded[m.Case] && (s.workload == nil || s.workload.mayInclude(rows[i].Officer)) {
+				s.positions = append(s.positions, listPosition{m.At, s.District, m.Case.String()})
 			}
 		}
 		s.more = len(rows) == s.Limit
-		s.Limit = min(2*s.Limit, page) // too few of them could be shown
+		s.Limit = min(2*s.Limit, pageSize) // too few of them could be shown
 	}
 	return nil
 }

@@ -41,7 +41,7 @@ func (e *Engine) Publish(ctx context.Context, beside Lookup, files ...File) ([]P
 
 func (e *Engine) publish(ctx context.Context, beside Lookup, files []File, faults ...source.Fault) ([]Published, error) {
 	all, err := e.node.Machines.Publish(ctx, files, beside, e.config.Procedures, faults...)
-	return all, publishing(err)
+	return all, publishError(err)
 }
 
 // Lint checks the file of a procedure as Publish does, and publishes nothing. It returns
@@ -51,7 +51,7 @@ func (e *Engine) Lint(ctx context.Context, f File) (*procedure.Machine, *procedu
 	return found.Machine, found.Definition, found.Warnings, wrap(err)
 }
 
-func publishing(err error) error {
+func publishError(err error) error {
 	var said interface{ Text() i18n.Text }
 	if errors.Is(err, store.ErrUnavailable) || !errors.As(err, &said) {
 		return wrap(err)
@@ -111,10 +111,10 @@ func (e *Engine) LoadAs(ctx context.Context, by, name string, file []byte, besid
 	if err != nil {
 		return LoadResult{}, err
 	}
-	e.tryBegin(ctx, now)
-	l, err := e.load(ctx, loading{by: by}, name, file, beside)
+	e.tryApplyPlans(ctx, now)
+	l, err := e.load(ctx, loadOptions{by: by}, name, file, beside)
 	if err == nil {
-		err = e.review(ctx, &l, now)
+		err = e.reviewPlans(ctx, &l, now)
 	}
 	if err == nil {
 		l.Planned, err = e.PlannedDates(ctx, l.District)
@@ -125,28 +125,28 @@ func (e *Engine) LoadAs(ctx context.Context, by, name string, file []byte, besid
 	return l, err
 }
 
-// loading says how a district file is loaded.
-type loading struct {
+// loadOptions says how a district file is loaded.
+type loadOptions struct {
 	by string
 	// planned: it waited for this date, and who brought it was known then.
 	planned bool
 	// on is the date on which it begins, 0 for today.
 	on calendar.Date
-	// keep, if set, gets what was found sound, and nothing is recorded.
-	keep func(district, by string, cal *calendar.Calendar) error
+	// instead, if set, gets what was found sound, and nothing is recorded.
+	instead func(district, by string, cal *calendar.Calendar) error
 }
 
-func (e *Engine) load(ctx context.Context, how loading, name string, file []byte, beside Lookup) (LoadResult, error) {
+func (e *Engine) load(ctx context.Context, how loadOptions, name string, file []byte, beside Lookup) (LoadResult, error) {
 	read := source.District(name, file)
 	f := read.File
-	now := &inForce{engine: e, ctx: ctx}
-	now.follow(f)
-	machines, publish, err := e.machinesOf(ctx, f, beside)
+	now := &organisations{engine: e, ctx: ctx}
+	now.updateBindings(f)
+	machines, publish, err := e.compileProcedures(ctx, f, beside)
 	if err != nil {
-		return LoadResult{}, publishing(err)
+		return LoadResult{}, publishError(err)
 	}
-	others := e.others(ctx)
-	older, err := now.older(f)
+	others := e.newLatestVersions(ctx)
+	older, err := now.olderVersions(f)
 	if err != nil {
 		return LoadResult{}, wrap(err)
 	}
@@ -156,24 +156,24 @@ func (e *Engine) load(ctx context.Context, how loading, name string, file []byte
 		}
 		return machines[name].Machine, machines[name].Definition
 	}
-	faults := read.Check(running, now.known, older...)
+	faults := read.Check(running, now.withNames, older...)
 	if err := errors.Join(others.err, now.err); err != nil {
 		return LoadResult{}, wrap(err)
 	}
 	if err := faults.Err(); err != nil {
-		return LoadResult{}, publishing(err)
+		return LoadResult{}, publishError(err)
 	}
 	if by := how.by; by != register.CommandLine && !how.planned && !f.HasOfficer(by) && !now.serves(f.District, by) {
 		if how.by, err = e.Resolve(ctx, NounOfficer, Scope{District: f.District}, by); err != nil || !now.serves(f.District, how.by) {
-			in := e.place(ctx, f.District)
-			return LoadResult{}, &Error{Kind: ErrInvalid, Message: say("không có công chức «"+by+"» ở "+in.VI, "no officer «"+by+"» in "+in.EN)}
+			in := e.districtTitle(ctx, f.District)
+			return LoadResult{}, &Error{Kind: ErrInvalid, Message: bilingual("không có công chức «"+by+"» ở "+in.VI, "no officer «"+by+"» in "+in.EN)}
 		}
 	}
-	cal, err := e.calendar(f, beside)
+	cal, err := e.loadCalendar(f, beside)
 	if err != nil {
 		return LoadResult{}, err
 	}
-	scale, err := e.indicators(f)
+	scale, err := e.loadIndicators(f)
 	if err != nil {
 		return LoadResult{}, err
 	}
@@ -188,17 +188,17 @@ func (e *Engine) load(ctx context.Context, how loading, name string, file []byte
 		faults = append(faults, read.CheckValidOn(running, how.on)...)
 	}
 	if err := publish(ctx); err != nil {
-		return LoadResult{}, publishing(err)
+		return LoadResult{}, publishError(err)
 	}
 	out := LoadResult{RegisterUpdate: RegisterUpdate{District: f.District}, Calendar: cal.Version(), Warnings: faults}
-	if how.keep != nil {
-		return out, how.keep(f.District, how.by, cal)
+	if how.instead != nil {
+		return out, how.instead(f.District, how.by, cal)
 	}
-	f.Continues = now.continued(f)
-	if out.RegisterUpdate, err = e.record(ctx, f, cal, scale, how.by); err != nil {
+	f.Continues = now.allContinued(f)
+	if out.RegisterUpdate, err = e.recordFile(ctx, f, cal, scale, how.by); err != nil {
 		return out, err
 	}
-	left, err := now.unfinished(name, f, older)
+	left, err := now.strandedCaseWarnings(name, f, older)
 	if out.Warnings = append(out.Warnings, left...); err != nil {
 		return out, err
 	}
@@ -207,19 +207,19 @@ func (e *Engine) load(ctx context.Context, how loading, name string, file []byte
 		if now.err != nil {
 			return out, wrap(now.err)
 		}
-		r, err := e.record(ctx, f.ForContinued(name, before), cal, scale, how.by)
+		r, err := e.recordFile(ctx, f.ForContinued(name, before), cal, scale, how.by)
 		if out.Continued = append(out.Continued, r); err != nil {
 			return out, err
 		}
 	}
-	if err := errors.Join(now.redirect(f, how.by), e.callNames(ctx, f)); err != nil {
+	if err := errors.Join(now.redirectOthers(f, how.by), e.saveNames(ctx, f)); err != nil {
 		return out, err
 	}
-	return out, e.reorganise(ctx, &out)
+	return out, e.correctOpenCases(ctx, &out)
 }
 
-// reorganise brings what was recorded to the open cases.
-func (e *Engine) reorganise(ctx context.Context, l *LoadResult) error {
+// correctOpenCases brings what was recorded to the open cases.
+func (e *Engine) correctOpenCases(ctx context.Context, l *LoadResult) error {
 	now, err := e.Now(ctx)
 	for _, r := range append([]RegisterUpdate{l.RegisterUpdate}, l.Continued...) {
 		if err != nil {
@@ -232,18 +232,18 @@ func (e *Engine) reorganise(ctx context.Context, l *LoadResult) error {
 	return wrap(err)
 }
 
-// machinesOf finds the procedures that a district file names, in the versions it
+// compileProcedures finds the procedures that a district file names, in the versions it
 // names, with their files: beside the district's, among those of the configuration, or
 // in the store. Those that are not to be found are left to the checks of the file.
 // publish puts what the store lacks there, once the file is found sound.
-func (e *Engine) machinesOf(ctx context.Context, f *organisation.File, beside Lookup) (found map[string]Published, publish func(context.Context) error, err error) {
+func (e *Engine) compileProcedures(ctx context.Context, f *organisation.File, beside Lookup) (found map[string]Published, publish func(context.Context) error, err error) {
 	found = map[string]Published{}
 	var files []File
 	for _, p := range f.Procedures {
 		if _, twice := found[p.Name]; twice {
 			continue
 		}
-		file, err := e.fileOf(p, beside)
+		file, err := e.findProcedureFile(p, beside)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -265,9 +265,9 @@ func (e *Engine) machinesOf(ctx context.Context, f *organisation.File, beside Lo
 	return found, publish, err
 }
 
-// fileOf looks for the file of a procedure in the version that a district names. It has no
+// findProcedureFile looks for the file of a procedure in the version that a district names. It has no
 // text if there is none.
-func (e *Engine) fileOf(p organisation.Procedure, beside Lookup) (File, error) {
+func (e *Engine) findProcedureFile(p organisation.Procedure, beside Lookup) (File, error) {
 	for _, try := range []struct {
 		look Lookup
 		name string
@@ -290,9 +290,9 @@ func (e *Engine) fileOf(p organisation.Procedure, beside Lookup) (File, error) {
 	return File{}, nil
 }
 
-// calendar is the one that a district file names, from beside it or the
+// loadCalendar is the one that a district file names, from beside it or the
 // configuration, with what the file lays over it.
-func (e *Engine) calendar(f *organisation.File, beside Lookup) (*calendar.Calendar, error) {
+func (e *Engine) loadCalendar(f *organisation.File, beside Lookup) (*calendar.Calendar, error) {
 	find := e.config.Calendars
 	if beside != nil {
 		if b, err := beside(f.Calendar); err == nil && source.KindOf(b) == source.KindCalendar {
@@ -300,7 +300,7 @@ func (e *Engine) calendar(f *organisation.File, beside Lookup) (*calendar.Calend
 		}
 	}
 	if find == nil {
-		return nil, &Error{Kind: ErrInvalid, Message: say("không có bộ lịch nào", "there are no calendars"), Hint: say("đặt Config.Calendars", "set Config.Calendars")}
+		return nil, &Error{Kind: ErrInvalid, Message: bilingual("không có bộ lịch nào", "there are no calendars"), Hint: bilingual("đặt Config.Calendars", "set Config.Calendars")}
 	}
 	base, err := find(f.Calendar)
 	if err == nil {
@@ -312,7 +312,7 @@ func (e *Engine) calendar(f *organisation.File, beside Lookup) (*calendar.Calend
 	return base, nil
 }
 
-func (e *Engine) indicators(f *organisation.File) (*finding.Framework, error) {
+func (e *Engine) loadIndicators(f *organisation.File) (*finding.Framework, error) {
 	if e.config.Indicators == nil {
 		return nil, nil
 	}
@@ -323,26 +323,26 @@ func (e *Engine) indicators(f *organisation.File) (*finding.Framework, error) {
 	return scale, nil
 }
 
-// dawn is when a virtual clock is taken to stand before its first instant, so
+// virtualEpoch is when a virtual clock is taken to stand before its first instant, so
 // that what is loaded then is in force for everything that comes.
-var dawn = time.Unix(0, 0).UTC()
+var virtualEpoch = time.Unix(0, 0).UTC()
 
-// record appends the differences between a file and its district's register.
-func (e *Engine) record(ctx context.Context, f *organisation.File, cal *calendar.Calendar, scale *finding.Framework, by string) (RegisterUpdate, error) {
-	return e.enter(ctx, f.District, func(s *register.State, now time.Time) ([]register.Record, error) {
+// recordFile appends the differences between a file and its district's register.
+func (e *Engine) recordFile(ctx context.Context, f *organisation.File, cal *calendar.Calendar, scale *finding.Framework, by string) (RegisterUpdate, error) {
+	return e.appendToRegister(ctx, f.District, func(s *register.State, now time.Time) ([]register.Record, error) {
 		return s.RecordsForFile(f, cal, scale, by, now)
 	})
 }
 
-// enter puts records into the register of a district that are made for it as it stands.
-func (e *Engine) enter(ctx context.Context, district string, changes func(*register.State, time.Time) ([]register.Record, error)) (RegisterUpdate, error) {
+// appendToRegister puts records into the register of a district that are made for it as it stands.
+func (e *Engine) appendToRegister(ctx context.Context, district string, changes func(*register.State, time.Time) ([]register.Record, error)) (RegisterUpdate, error) {
 	out := RegisterUpdate{District: district}
 	now, err := e.Now(ctx)
 	if err != nil {
 		return out, err
 	}
 	if now.IsZero() {
-		now = dawn
+		now = virtualEpoch
 	}
 	for range 1 + node.Retries {
 		state, err := e.node.Districts.Refresh(ctx, district)
@@ -370,14 +370,14 @@ func (e *Engine) enter(ctx context.Context, district string, changes func(*regis
 			return out, wrap(err)
 		default:
 			out.Records, out.Position, out.At = len(records), next.Position, next.At
-			return out, e.pass(ctx, next.At)
+			return out, e.advancePast(ctx, next.At)
 		}
 	}
-	return out, &Error{Kind: ErrConflict, Message: say("nhiều người cùng nạp «"+district+"»", "too many others are loading «"+district+"»"), Hint: say("thử lại", "try again")}
+	return out, &Error{Kind: ErrConflict, Message: bilingual("nhiều người cùng nạp «"+district+"»", "too many others are loading «"+district+"»"), Hint: bilingual("thử lại", "try again")}
 }
 
-// pass moves a virtual clock past a record, which else would not count yet.
-func (e *Engine) pass(ctx context.Context, at time.Time) error {
+// advancePast moves a virtual clock past a record, which else would not count yet.
+func (e *Engine) advancePast(ctx context.Context, at time.Time) error {
 	if !e.virtual {
 		return nil
 	}

@@ -19,18 +19,18 @@ import (
 )
 
 // Noun is a kind of thing that people name.
-type Noun struct{ says i18n.Text }
+type Noun struct{ title i18n.Text }
 
 // The nouns that Meant finds.
 var (
-	NounDistrict  = Noun{say("địa phương", "district")}
-	NounUnit      = Noun{say("đơn vị", "unit")}
-	NounOfficer   = Noun{say("công chức", "officer")}
-	NounProcedure = Noun{say("thủ tục", "procedure")}
-	NounState     = Noun{say("trạng thái", "state")}
-	NounMove      = Noun{say("bước", "move")}
-	NounCase      = Noun{say("hồ sơ", "case")}
-	NounFinding   = Noun{say("dấu hiệu", "finding")}
+	NounDistrict  = Noun{bilingual("địa phương", "district")}
+	NounUnit      = Noun{bilingual("đơn vị", "unit")}
+	NounOfficer   = Noun{bilingual("công chức", "officer")}
+	NounProcedure = Noun{bilingual("thủ tục", "procedure")}
+	NounState     = Noun{bilingual("trạng thái", "state")}
+	NounMove      = Noun{bilingual("bước", "move")}
+	NounCase      = Noun{bilingual("hồ sơ", "case")}
+	NounFinding   = Noun{bilingual("dấu hiệu", "finding")}
 )
 
 // Scope is where something that people name is looked for. What is empty leaves all.
@@ -51,7 +51,7 @@ func (e *Engine) Resolve(ctx context.Context, noun Noun, in Scope, typed string)
 		return e.present.Resolve(ctx, noun, in, typed)
 	}
 	typed = strings.TrimSpace(typed)
-	if noun != NounDistrict && in.District != "" && (&inForce{engine: e, ctx: ctx}).find(in.District) == nil {
+	if noun != NounDistrict && in.District != "" && (&organisations{engine: e, ctx: ctx}).find(in.District) == nil {
 		if dates, err := e.PlannedDates(ctx, in.District); err != nil || len(dates) > 0 {
 			return typed, err // the district begins with the command: its file knows the ids
 		}
@@ -61,7 +61,7 @@ func (e *Engine) Resolve(ctx context.Context, noun Noun, in Scope, typed string)
 			return typed, err
 		}
 	}
-	known, err := e.known(ctx, noun, in, typed)
+	known, err := e.candidatesFor(ctx, noun, in, typed)
 	if err != nil {
 		return "", err
 	}
@@ -71,9 +71,9 @@ func (e *Engine) Resolve(ctx context.Context, noun Noun, in Scope, typed string)
 	}
 	switch noun {
 	case NounProcedure, NounState:
-		err = e.published(ctx, &known, noun, in.Procedure)
+		err = e.addPublished(ctx, &known, noun, in.Procedure)
 	case NounUnit, NounOfficer, NounCase:
-		err = e.listed(ctx, &known, noun, in.District)
+		err = e.addWatched(ctx, &known, noun, in.District)
 	}
 	if err != nil && !errors.Is(err, ErrNotFound) {
 		return "", err
@@ -117,7 +117,7 @@ func (e *Engine) ResolveOfficer(ctx context.Context, district, typed *string) er
 		*district, *typed = meant[0].id, found
 		return nil
 	}
-	return &Error{Kind: ErrInvalid, Message: meant.told("«"+*typed+"» là nhiều người: ", "«"+*typed+"» is several people: "), Hint: say("nêu địa phương", "name the district")}
+	return &Error{Kind: ErrInvalid, Message: meant.list("«"+*typed+"» là nhiều người: ", "«"+*typed+"» is several people: "), Hint: bilingual("nêu địa phương", "name the district")}
 }
 
 // ResolveFilters puts ids in place of what people call the things by which cases of a district
@@ -145,18 +145,18 @@ func (e *Engine) ResolveFilters(ctx context.Context, district, procedure, state,
 	return e.ResolveOfficer(ctx, district, officer)
 }
 
-// called is something with what people may call it.
-type called struct {
-	id    string
-	names []string // Vietnamese, English, and any others
-	gone  bool     // it is no more
-	whole string   // the number of a case, with its district
+// candidate is something with what people may call it.
+type candidate struct {
+	id         string
+	names      []string // Vietnamese, English, and any others
+	gone       bool     // it is no more
+	fullNumber string   // the number of a case, with its district
 }
 
-// in shows it in a language, with its id.
-func (c *called) in(l i18n.Lang) string {
-	if c.whole != "" {
-		return c.whole
+// format shows it in a language, with its id.
+func (c *candidate) format(l i18n.Lang) string {
+	if c.fullNumber != "" {
+		return c.fullNumber
 	}
 	name := ""
 	if len(c.names) > 0 {
@@ -171,22 +171,22 @@ func (c *called) in(l i18n.Lang) string {
 	return name + " («" + c.id + "»)"
 }
 
-type candidates []called
+type candidates []candidate
 
 func (all *candidates) add(id string, gone bool, names ...string) {
-	*all = append(*all, called{id: id, names: names, gone: gone})
+	*all = append(*all, candidate{id: id, names: names, gone: gone})
 }
 
 func (all candidates) find(noun Noun, typed string) (string, error) {
 	folded := i18n.Fold(typed)
-	for _, fits := range []func(*called) bool{
-		func(c *called) bool { return c.id == typed },
-		func(c *called) bool { return !c.gone && c.is(folded) },
-		func(c *called) bool { return c.is(folded) },
+	for _, fits := range []func(*candidate) bool{
+		func(c *candidate) bool { return c.id == typed },
+		func(c *candidate) bool { return !c.gone && c.hasName(folded) },
+		func(c *candidate) bool { return c.hasName(folded) },
 	} {
 		var meant candidates
 		for i := range all {
-			if fits(&all[i]) && !slices.ContainsFunc(meant, func(c called) bool { return c.id == all[i].id }) {
+			if fits(&all[i]) && !slices.ContainsFunc(meant, func(c candidate) bool { return c.id == all[i].id }) {
 				meant = append(meant, all[i])
 			}
 		}
@@ -194,32 +194,32 @@ func (all candidates) find(noun Noun, typed string) (string, error) {
 			return meant[0].id, nil
 		}
 		if len(meant) > 1 {
-			hint := say("nêu mã", "name one by its id")
+			hint := bilingual("nêu mã", "name one by its id")
 			if noun == NounCase {
-				hint = say("nêu mã đầy đủ", "name one by its whole number")
+				hint = bilingual("nêu mã đầy đủ", "name one by its whole number")
 			}
-			return "", &Error{Kind: ErrInvalid, Message: meant.told("«"+typed+"» có thể là: ", "«"+typed+"» may mean: "), Hint: hint}
+			return "", &Error{Kind: ErrInvalid, Message: meant.list("«"+typed+"» có thể là: ", "«"+typed+"» may mean: "), Hint: hint}
 		}
 	}
-	err := &Error{Kind: ErrNotFound, Message: say("không có "+noun.says.VI+" «"+typed+"»", "no "+noun.says.EN+" «"+typed+"»")}
-	if near := all.near(folded); len(near) > 0 {
-		err.Hint = near.told("gần nhất: ", "nearest: ")
+	err := &Error{Kind: ErrNotFound, Message: bilingual("không có "+noun.title.VI+" «"+typed+"»", "no "+noun.title.EN+" «"+typed+"»")}
+	if near := all.nearest(folded); len(near) > 0 {
+		err.Hint = near.list("gần nhất: ", "nearest: ")
 	}
 	return "", err
 }
 
-// is reports whether a folded name is one of its own.
-func (c *called) is(folded string) bool {
+// hasName reports whether a folded name is one of its own.
+func (c *candidate) hasName(folded string) bool {
 	return folded != "" && (i18n.Fold(c.id) == folded || slices.ContainsFunc(c.names, func(n string) bool { return i18n.Fold(n) == folded }))
 }
 
-// mostNear is how many names an error tells.
-const mostNear = 5
+// maxSuggestions is how many names an error tells.
+const maxSuggestions = 5
 
-// near are those that may have been meant: few letters differ, or one name is part of
+// nearest are those that may have been meant: few letters differ, or one name is part of
 // the other; all where they are few.
-func (all candidates) near(folded string) candidates {
-	distance := func(c called) int {
+func (all candidates) nearest(folded string) candidates {
+	distance := func(c candidate) int {
 		best := 1 << 10
 		for _, name := range append([]string{c.id}, c.names...) {
 			switch name = i18n.Fold(name); {
@@ -234,50 +234,52 @@ func (all candidates) near(folded string) candidates {
 	}
 	var list candidates
 	for _, c := range all {
-		if !slices.ContainsFunc(list, func(x called) bool { return x.id == c.id }) {
+		if !slices.ContainsFunc(list, func(x candidate) bool { return x.id == c.id }) {
 			list = append(list, c)
 		}
 	}
-	slices.SortStableFunc(list, func(a, b called) int { return cmp.Or(cmp.Compare(distance(a), distance(b)), cmp.Compare(a.id, b.id)) })
-	if len(list) > mostNear {
-		list = slices.DeleteFunc(list, func(c called) bool { return distance(c) == 1<<10 })
+	slices.SortStableFunc(list, func(a, b candidate) int {
+		return cmp.Or(cmp.Compare(distance(a), distance(b)), cmp.Compare(a.id, b.id))
+	})
+	if len(list) > maxSuggestions {
+		list = slices.DeleteFunc(list, func(c candidate) bool { return distance(c) == 1<<10 })
 	}
-	return list[:min(len(list), mostNear)]
+	return list[:min(len(list), maxSuggestions)]
 }
 
-// in lists all of them in a language.
-func (all candidates) in(l i18n.Lang) string {
+// format lists all of them in a language.
+func (all candidates) format(l i18n.Lang) string {
 	words := make([]string, len(all))
 	for i := range all {
-		words[i] = all[i].in(l)
+		words[i] = all[i].format(l)
 	}
 	return strings.Join(words, ", ")
 }
 
-// told is a list of them behind some words, cut short where they are many.
-func (all candidates) told(vi, en string) i18n.Text {
+// list is a list of them behind some words, cut short where they are many.
+func (all candidates) list(vi, en string) i18n.Text {
 	list := func(l i18n.Lang) string {
-		if len(all) > mostNear {
-			return all[:mostNear].in(l) + ", …"
+		if len(all) > maxSuggestions {
+			return all[:maxSuggestions].format(l) + ", …"
 		}
-		return all.in(l)
+		return all.format(l)
 	}
-	return say(vi+list(i18n.VI), en+list(i18n.EN))
+	return bilingual(vi+list(i18n.VI), en+list(i18n.EN))
 }
 
-// known are the things of a kind.
-func (e *Engine) known(ctx context.Context, noun Noun, in Scope, typed string) (all candidates, err error) {
+// candidatesFor are the things of a kind.
+func (e *Engine) candidatesFor(ctx context.Context, noun Noun, in Scope, typed string) (all candidates, err error) {
 	if noun == NounCase {
-		return e.cases(ctx, in, typed)
+		return e.caseCandidates(ctx, in, typed)
 	}
 	if noun == NounMove {
-		return e.moves(ctx, in)
+		return e.moveCandidates(ctx, in)
 	}
 	if noun == NounFinding {
-		return e.findings(ctx, in)
+		return e.findingCandidates(ctx, in)
 	}
 	if in.District == "" && (noun == NounProcedure || noun == NounState) {
-		return all, e.published(ctx, &all, noun, in.Procedure)
+		return all, e.addPublished(ctx, &all, noun, in.Procedure)
 	}
 	logs, err := e.Logs(ctx, in.District)
 	if err != nil {
@@ -293,11 +295,11 @@ func (e *Engine) known(ctx context.Context, noun Noun, in Scope, typed string) (
 		}
 		switch noun {
 		case NounDistrict:
-			all.add(name, e.continued(ctx, name), people.District.VI, people.District.EN)
+			all.add(name, e.isContinued(ctx, name), people.District.VI, people.District.EN)
 		case NounUnit, NounOfficer:
-			err = e.staff(ctx, &all, noun, name, people)
+			err = e.addStaff(ctx, &all, noun, name, people)
 		case NounProcedure, NounState:
-			err = e.running(ctx, &all, noun, name, in.Procedure)
+			err = e.addInForce(ctx, &all, noun, name, in.Procedure)
 		}
 		if err != nil {
 			return nil, err
@@ -315,8 +317,8 @@ func (e *Engine) known(ctx context.Context, noun Noun, in Scope, typed string) (
 	return all, nil
 }
 
-// staff adds the units or officers that a district has or once had.
-func (e *Engine) staff(ctx context.Context, all *candidates, noun Noun, district string, people *Names) error {
+// addStaff adds the units or officers that a district has or once had.
+func (e *Engine) addStaff(ctx context.Context, all *candidates, noun Noun, district string, people *Names) error {
 	d, err := e.node.Districts.Refresh(ctx, district)
 	if err != nil {
 		return notFound(err, noDistrict(district))
@@ -351,8 +353,8 @@ func (e *Engine) staff(ctx context.Context, all *candidates, noun Noun, district
 	return err
 }
 
-// running adds the procedures that a district runs, or their states.
-func (e *Engine) running(ctx context.Context, all *candidates, noun Noun, district, of string) error {
+// addInForce adds the procedures that a district runs, or their states.
+func (e *Engine) addInForce(ctx context.Context, all *candidates, noun Noun, district, of string) error {
 	state, err := e.node.Districts.Refresh(ctx, district)
 	if err != nil {
 		return notFound(err, noDistrict(district))
@@ -377,9 +379,9 @@ func (e *Engine) running(ctx context.Context, all *candidates, noun Noun, distri
 	return nil
 }
 
-// published adds the procedures that were ever published, or their states: cases may
+// addPublished adds the procedures that were ever published, or their states: cases may
 // still run by them, also by versions before the last.
-func (e *Engine) published(ctx context.Context, all *candidates, noun Noun, of string) error {
+func (e *Engine) addPublished(ctx context.Context, all *candidates, noun Noun, of string) error {
 	published, err := e.node.Machines.All(ctx)
 	if err != nil {
 		return wrap(err)
@@ -400,8 +402,8 @@ func (e *Engine) published(ctx context.Context, all *candidates, noun Noun, of s
 	return nil
 }
 
-// listed adds what the lists of official systems name.
-func (e *Engine) listed(ctx context.Context, all *candidates, noun Noun, district string) (err error) {
+// addWatched adds what the lists of official systems name.
+func (e *Engine) addWatched(ctx context.Context, all *candidates, noun Noun, district string) (err error) {
 	logs, err := e.Logs(ctx, district)
 	if err != nil {
 		return err
@@ -425,10 +427,10 @@ func (e *Engine) listed(ctx context.Context, all *candidates, noun Noun, distric
 	return nil
 }
 
-// moves are those of the state in which a case is, and all others of its procedure,
+// moveCandidates are those of the state in which a case is, and all others of its procedure,
 // which may then say why they are not possible.
-func (e *Engine) moves(ctx context.Context, in Scope) (all candidates, err error) {
-	c, m, err := e.read(ctx, in.District, in.Case)
+func (e *Engine) moveCandidates(ctx context.Context, in Scope) (all candidates, err error) {
+	c, m, err := e.loadCase(ctx, in.District, in.Case)
 	if err != nil {
 		return nil, err
 	}
@@ -441,7 +443,7 @@ func (e *Engine) moves(ctx context.Context, in Scope) (all candidates, err error
 	for _, ev := range m.Events {
 		all.add(ev.Name, !offered[ev.Name], ev.Title.VI, ev.Title.EN)
 	}
-	for _, event := range sorted(casefile.BuiltinTitles) {
+	for _, event := range sortedKeys(casefile.BuiltinTitles) {
 		if event != procedure.OpenEvent {
 			all.add(event, false, casefile.BuiltinTitles[event].VI, casefile.BuiltinTitles[event].EN)
 		}
@@ -449,8 +451,8 @@ func (e *Engine) moves(ctx context.Context, in Scope) (all candidates, err error
 	return all, nil
 }
 
-// findings are those of a case, by indicator, title, or an entry that proves them.
-func (e *Engine) findings(ctx context.Context, in Scope) (all candidates, err error) {
+// findingCandidates are those of a case, by indicator, title, or an entry that proves them.
+func (e *Engine) findingCandidates(ctx context.Context, in Scope) (all candidates, err error) {
 	found, err := e.Findings(ctx, in.District, in.Case)
 	for i := range found {
 		f := &found[i]
@@ -463,13 +465,13 @@ func (e *Engine) findings(ctx context.Context, in Scope) (all candidates, err er
 	return all, err
 }
 
-// leastOfID is how many letters of a case's id tell something.
-const leastOfID = 4
+// minIDLength is how many letters of a case's id tell something.
+const minIDLength = 4
 
-// cases are the one with that number, else those whose number ends, or whose id begins
+// caseCandidates are the one with that number, else those whose number ends, or whose id begins
 // or ends, with what was typed.
-func (e *Engine) cases(ctx context.Context, in Scope, typed string) (all candidates, err error) {
-	if id, err := caseID(typed); err == nil {
+func (e *Engine) caseCandidates(ctx context.Context, in Scope, typed string) (all candidates, err error) {
+	if id, err := parseCaseID(typed); err == nil {
 		all.add(id.String(), false, typed)
 		return all, nil // whether it is there, the next question tells
 	}
@@ -482,18 +484,18 @@ func (e *Engine) cases(ctx context.Context, in Scope, typed string) (all candida
 		}
 	}
 	logs, err := e.Logs(ctx, in.District)
-	if err != nil || len(typed) < leastOfID {
+	if err != nil || len(typed) < minIDLength {
 		return nil, err
 	}
 	for _, find := range []func(string) ([]uuid.UUID, error){
 		func(log string) ([]uuid.UUID, error) {
-			end, ok := ending(typed)
+			end, ok := parseNumberEnd(typed)
 			if !ok {
 				return nil, nil
 			}
-			return e.store.CasesByNumberEnd(ctx, log, end, mostNear+1)
+			return e.store.CasesByNumberEnd(ctx, log, end, maxSuggestions+1)
 		},
-		func(log string) ([]uuid.UUID, error) { return e.part(ctx, log, i18n.Fold(typed)) },
+		func(log string) ([]uuid.UUID, error) { return e.casesByPartialID(ctx, log, i18n.Fold(typed)) },
 	} {
 		found := map[string]string{} // their districts
 		for _, log := range logs {
@@ -510,17 +512,17 @@ func (e *Engine) cases(ctx context.Context, in Scope, typed string) (all candida
 		}
 		numbers, err := e.numbers(ctx, found)
 		for id, log := range found {
-			all = append(all, called{id: id, names: []string{typed}, whole: numbers[id] + " (" + log + ")"})
+			all = append(all, candidate{id: id, names: []string{typed}, fullNumber: numbers[id] + " (" + log + ")"})
 		}
-		slices.SortFunc(all, func(a, b called) int { return cmp.Compare(a.whole, b.whole) })
+		slices.SortFunc(all, func(a, b candidate) int { return cmp.Compare(a.fullNumber, b.fullNumber) })
 		return all, err
 	}
 	return nil, nil
 }
 
-// part finds the cases of a district whose id begins or ends so. It reads all of them,
+// casesByPartialID finds the cases of a district whose id begins or ends so. It reads all of them,
 // for whom a number does not serve.
-func (e *Engine) part(ctx context.Context, district, folded string) (found []uuid.UUID, err error) {
+func (e *Engine) casesByPartialID(ctx context.Context, district, folded string) (found []uuid.UUID, err error) {
 	for row, err := range store.All(ctx, e.store, store.Query{District: district}) {
 		if err != nil {
 			return nil, err

@@ -29,19 +29,19 @@ const (
 	WhyAbsent     Why = "absent"     // who has claimed it there is away, with nobody in their place
 )
 
-// work gathers the open cases of a district that are somebody's to do something about. A
+// collectWork gathers the open cases of a district that are somebody's to do something about. A
 // page takes what summaries name first; all of it is read by units. Of cases that changed
 // since the summaries were kept the case itself tells, and of those in which a finding
 // waits for an answer of theirs, which may be with others now, or have ended.
-func (l *lister) work(ctx context.Context, district string) error {
-	d, err := l.node.Districts.Lately(ctx, district)
+func (l *lister) collectWork(ctx context.Context, district string) error {
+	d, err := l.node.Districts.Recent(ctx, district)
 	if err != nil {
 		return notFound(err, noDistrict(district))
 	}
-	if err := l.reckonAll(ctx, district); err != nil {
+	if err := l.projectDistrict(ctx, district); err != nil {
 		return err
 	}
-	w := worker{org: d.Timeline.Latest(), now: l.now, people: []string{l.q.Mine}}
+	w := workload{org: d.Timeline.Latest(), now: l.now, people: []string{l.q.Mine}}
 	w.people = append(w.people, w.org.StandsInFor(l.q.Mine, l.now)...)
 	for _, u := range w.org.Units() {
 		if w.leads(u.ID) || slices.ContainsFunc(w.people, func(p string) bool {
@@ -54,30 +54,30 @@ func (l *lister) work(ctx context.Context, district string) error {
 	if err != nil {
 		return wrap(err)
 	}
-	if w.asked, err = l.asked(ctx, w.org, district, changed); err != nil {
+	if w.asked, err = l.casesAwaitingAnswer(ctx, w.org, district, changed); err != nil {
 		return err
 	}
 	known := setOf(changed)
 	for id := range w.asked {
 		known[id] = true
 	}
-	if err := l.these(ctx, district, slices.Collect(maps.Keys(known))); err != nil {
+	if err := l.collectByID(ctx, district, slices.Collect(maps.Keys(known))); err != nil {
 		return err
 	}
-	l.read = slices.DeleteFunc(l.read, func(x entry) bool { return x.log == district && !w.has(x.c) })
+	l.loaded = slices.DeleteFunc(l.loaded, func(x listItem) bool { return x.log == district && !w.includes(x.view) })
 	for _, unit := range w.units {
 		if l.q.Limit > 0 {
-			s := l.told(district, known)
-			s.Unit, s.Status, s.worker = unit, store.Open, &w
-		} else if err := l.unit(ctx, &w, known, store.Query{District: district, Unit: unit, Status: store.Open}); err != nil {
+			s := l.addStream(district, known)
+			s.Unit, s.Status, s.workload = unit, store.Open, &w
+		} else if err := l.collectUnit(ctx, &w, known, store.Query{District: district, Unit: unit, Status: store.Open}); err != nil {
 			return err
 		}
 	}
-	return l.listed(ctx, district)
+	return l.collectListed(ctx, district)
 }
 
-// worker is somebody whose work is asked for, with those for whom they stand in.
-type worker struct {
+// workload is somebody whose work is asked for, with those for whom they stand in.
+type workload struct {
 	org    *organisation.View
 	now    time.Time
 	people []string // they come first
@@ -85,18 +85,18 @@ type worker struct {
 	asked  map[uuid.UUID]bool
 }
 
-// may reports whether a case that an officer has claimed, or nobody, can be theirs.
-func (w *worker) may(officer string) bool {
+// mayInclude reports whether a case that an officer has claimed, or nobody, can be theirs.
+func (w *workload) mayInclude(officer string) bool {
 	return officer == "" || slices.Contains(w.people, officer) || !w.org.IsCovered(officer, w.now)
 }
 
 // leads reports whether they hand out the work of a unit.
-func (w *worker) leads(unit string) bool {
+func (w *workload) leads(unit string) bool {
 	return slices.ContainsFunc(w.people, func(p string) bool { return w.org.MayAssign(p, unit, w.now) })
 }
 
-// has reports whether a case is among their work, and says in it why.
-func (w *worker) has(c *Case) bool {
+// includes reports whether a case is among their work, and says in it why.
+func (w *workload) includes(c *Case) bool {
 	id, _ := uuid.Parse(c.ID) // a case that was read has one
 	c.NeedsAnswer = w.asked[id]
 	whose := -1
@@ -128,8 +128,8 @@ func (w *worker) has(c *Case) bool {
 	return true
 }
 
-// asked finds the cases in which a finding waits for an answer of theirs.
-func (l *lister) asked(ctx context.Context, org *organisation.View, district string, changed []uuid.UUID) (map[uuid.UUID]bool, error) {
+// casesAwaitingAnswer finds the cases in which a finding waits for an answer of theirs.
+func (l *lister) casesAwaitingAnswer(ctx context.Context, org *organisation.View, district string, changed []uuid.UUID) (map[uuid.UUID]bool, error) {
 	all, err := l.store.AwaitingAnswer(ctx, district)
 	if err != nil {
 		return nil, wrap(err)
@@ -145,11 +145,11 @@ func (l *lister) asked(ctx context.Context, org *organisation.View, district str
 	}
 	for _, id := range changed {
 		delete(asked, id)
-		c, _, err := l.Engine.read(ctx, district, id.String())
+		c, _, err := l.Engine.loadCase(ctx, district, id.String())
 		if err != nil {
 			return nil, err
 		}
-		waiting, err := l.waiting(ctx, c, l.q.Mine, "", l.now)
+		waiting, err := l.unansweredFindings(ctx, c, l.q.Mine, "", l.now)
 		if err != nil {
 			return nil, err
 		}
@@ -160,28 +160,28 @@ func (l *lister) asked(ctx context.Context, org *organisation.View, district str
 	return asked, nil
 }
 
-// unit adds the cases of a unit that are theirs, but for those that are known.
-func (l *lister) unit(ctx context.Context, w *worker, known map[uuid.UUID]bool, q store.Query) error {
+// collectUnit adds the cases of a unit that are theirs, but for those that are known.
+func (l *lister) collectUnit(ctx context.Context, w *workload, known map[uuid.UUID]bool, q store.Query) error {
 	for row, err := range store.All(ctx, l.store, q) {
 		if err != nil {
 			return wrap(err)
 		}
-		if known[row.Case] || !w.may(row.Officer) {
+		if known[row.Case] || !w.mayInclude(row.Officer) {
 			continue
 		}
-		x, err := l.look(ctx, &row)
+		x, err := l.decode(ctx, &row)
 		if err != nil {
 			return err
 		}
-		if w.has(x.c) {
-			l.keep(x)
+		if w.includes(x.view) {
+			l.add(x)
 		}
 	}
 	return nil
 }
 
-// listed adds the dossiers of official systems whose lists name the officer.
-func (l *lister) listed(ctx context.Context, district string) error {
+// collectListed adds the dossiers of official systems whose lists name the officer.
+func (l *lister) collectListed(ctx context.Context, district string) error {
 	watched, err := l.WatchedCases(ctx, district, time.Time{})
 	if err != nil || len(watched) == 0 {
 		return err
@@ -193,7 +193,7 @@ func (l *lister) listed(ctx context.Context, district string) error {
 	for _, c := range watched {
 		if c.isListed(names, l.q.Mine) {
 			c.Why = WhyListed
-			l.add(c)
+			l.addCases(c)
 		}
 	}
 	return nil

@@ -22,7 +22,7 @@ type Names struct {
 	// Officers are those with a name or a login, by id.
 	Officers map[string]organisation.Person
 
-	read time.Time
+	readAt time.Time
 }
 
 // Officer is the name of an officer, or their id where they have none.
@@ -33,15 +33,15 @@ func (n *Names) Officer(id string) string {
 	return id
 }
 
-// namesLast is for how long names that were read are good; what another engine
+// namesTTL is for how long names that were read are good; what another engine
 // changed or erased is seen by then.
-const namesLast = 10 * time.Second
+const namesTTL = 10 * time.Second
 
 // Names returns what a district and its people are called.
 func (e *Engine) Names(ctx context.Context, district string) (*Names, error) {
 	now := e.config.Now()
 	if known, ok := e.names.Load(district); ok {
-		if n := known.(*Names); now.Sub(n.read) < namesLast {
+		if n := known.(*Names); now.Sub(n.readAt) < namesTTL {
 			return n, nil
 		}
 	}
@@ -49,7 +49,7 @@ func (e *Engine) Names(ctx context.Context, district string) (*Names, error) {
 	if err != nil {
 		return nil, wrap(err)
 	}
-	n := &Names{District: say(district, district), Officers: map[string]organisation.Person{}, read: now}
+	n := &Names{District: bilingual(district, district), Officers: map[string]organisation.Person{}, readAt: now}
 	for _, note := range notes {
 		var p organisation.Person
 		if note.Name == "" {
@@ -65,22 +65,22 @@ func (e *Engine) Names(ctx context.Context, district string) (*Names, error) {
 	return n, nil
 }
 
-// place is what a district is called in a sentence; where its name cannot be read its id
+// districtTitle is what a district is called in a sentence; where its name cannot be read its id
 // will do.
-func (e *Engine) place(ctx context.Context, district string) i18n.Text {
+func (e *Engine) districtTitle(ctx context.Context, district string) i18n.Text {
 	if n, err := e.Names(ctx, district); err == nil {
 		return n.District
 	}
-	return say(district, district)
+	return bilingual(district, district)
 }
 
-// call has a refusal call people and districts by their names.
-func (e *Engine) call(ctx context.Context, district string, r *casefile.Refusal) {
+// useDisplayNames has a refusal call people and districts by their names.
+func (e *Engine) useDisplayNames(ctx context.Context, district string, r *casefile.Refusal) {
 	if n, err := e.Names(ctx, district); err == nil { // else ids will do
 		r.UseDisplayNames(n.Officer)
 	}
 	if r.Code == casefile.CodeContinued {
-		r.Reason = casefile.ContinuedReason(e.place(ctx, district), e.place(ctx, r.Names[0]))
+		r.Reason = casefile.ContinuedReason(e.districtTitle(ctx, district), e.districtTitle(ctx, r.Names[0]))
 	}
 }
 
@@ -110,24 +110,24 @@ func (e *Engine) ForgetOfficer(ctx context.Context, district, officer string) er
 		erased = true
 	}
 	if !erased {
-		return &Error{Kind: ErrNotFound, Message: i18n.Textf("«%s» không có tên được lưu ở %v", "no name of «%s» is kept in %v", officer, e.place(ctx, district))}
+		return &Error{Kind: ErrNotFound, Message: i18n.Textf("«%s» không có tên được lưu ở %v", "no name of «%s» is kept in %v", officer, e.districtTitle(ctx, district))}
 	}
 	return nil
 }
 
-// callNames keeps the names that a file gives, and erases those that it no longer
+// saveNames keeps the names that a file gives, and erases those that it no longer
 // gives to people who are in it; also beside the districts that this one continues,
 // whose cases are decided by the same people.
-func (e *Engine) callNames(ctx context.Context, f *organisation.File) error {
+func (e *Engine) saveNames(ctx context.Context, f *organisation.File) error {
 	for _, district := range append([]string{f.District}, f.Continues...) {
-		if err := e.callNamesIn(ctx, district, f); err != nil {
+		if err := e.saveNamesIn(ctx, district, f); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (e *Engine) callNamesIn(ctx context.Context, district string, f *organisation.File) error {
+func (e *Engine) saveNamesIn(ctx context.Context, district string, f *organisation.File) error {
 	kept, err := e.store.Notes(ctx, node.NameKind, district)
 	if err != nil {
 		return wrap(err)

@@ -45,7 +45,7 @@ type Option struct {
 // not checked. Nothing is written. o.ID and o.At are not read: an engine of AsOf answers
 // for another instant.
 func (e *Engine) Options(ctx context.Context, o Opening) ([]Option, error) {
-	now, err := e.instant(ctx, time.Time{})
+	now, err := e.commandTime(ctx, time.Time{})
 	if err != nil {
 		return nil, err
 	}
@@ -54,12 +54,12 @@ func (e *Engine) Options(ctx context.Context, o Opening) ([]Option, error) {
 	if o.Case == "" {
 		r.Open, r.Procedure = &casefile.Case{ID: r.Case.String(), District: o.District}, o.Procedure
 	} else {
-		k, err := e.movable(ctx, o.District, o.Case)
+		k, err := e.locateOwn(ctx, o.District, o.Case)
 		if err == nil {
-			err = e.reckon(ctx, k)
+			err = e.project(ctx, k)
 		}
 		if err == nil && o.Event == casefile.EventErase && len(o.Lacks) == 1 {
-			_, err = x.erasing(ctx, k, o.Lacks[0])
+			_, err = x.selectErased(ctx, k, o.Lacks[0])
 		}
 		if err != nil {
 			return nil, err
@@ -68,13 +68,13 @@ func (e *Engine) Options(ctx context.Context, o Opening) ([]Option, error) {
 	}
 	m, c, options, err := e.node.Options(ctx, r)
 	if err != nil && r.Open != nil {
-		return nil, x.notRun(ctx, err)
+		return nil, x.openingError(ctx, err)
 	}
 	if err != nil {
 		return nil, notFound(err, noCase(o.District, o.Case))
 	}
 	if o.Case != "" && (o.Event == "" || o.Event == AnswerFinding) {
-		if options, err = x.answering(ctx, r, c, options); err != nil {
+		if options, err = x.addAnswerOption(ctx, r, c, options); err != nil {
 			return nil, err
 		}
 	}
@@ -82,18 +82,18 @@ func (e *Engine) Options(ctx context.Context, o Opening) ([]Option, error) {
 	if err != nil {
 		return nil, err
 	}
-	list := next(m, names, c, options)
+	list := describeOptions(m, names, c, options)
 	for i := range list {
 		if refusal := list[i].Refusal; refusal != nil {
-			e.call(ctx, r.District, refusal)
+			e.useDisplayNames(ctx, r.District, refusal)
 		}
 	}
-	return list, e.arrange(ctx, m, c.State, list)
+	return list, e.sortOptions(ctx, m, c.State, list)
 }
 
-// arrange puts what can be done, and what its forms ask for, into the order of the
+// sortOptions puts what can be done, and what its forms ask for, into the order of the
 // procedure's file, what leads on to the result first. What every case knows comes last.
-func (e *Engine) arrange(ctx context.Context, m *procedure.Machine, state string, list []Option) error {
+func (e *Engine) sortOptions(ctx context.Context, m *procedure.Machine, state string, list []Option) error {
 	if len(list) == 0 {
 		return nil
 	}
@@ -124,7 +124,7 @@ func (e *Engine) arrange(ctx context.Context, m *procedure.Machine, state string
 			mv = moves[at]
 		} else if list[i].Event == procedure.OpenEvent {
 			mv = *d.Open
-			name, err := e.appliedField(ctx, m)
+			name, err := e.applicantField(ctx, m)
 			if err != nil {
 				return err
 			}
@@ -147,18 +147,18 @@ func (e *Engine) arrange(ctx context.Context, m *procedure.Machine, state string
 	return nil
 }
 
-// next puts what can be done now into words.
-func next(m *procedure.Machine, names *Names, c *casefile.Case, options []casefile.Option) (list []Option) {
+// describeOptions puts what can be done now into words.
+func describeOptions(m *procedure.Machine, names *Names, c *casefile.Case, options []casefile.Option) (list []Option) {
 	for _, o := range options {
-		n := Option{Event: o.Event, Title: o.Title, By: slices.Clone(o.By), ByTitles: titles(m, names, c, o.By), For: o.For, Fields: o.Fields, Refusal: o.Refusal}
+		n := Option{Event: o.Event, Title: o.Title, By: slices.Clone(o.By), ByTitles: actorTitles(m, names, c, o.By), For: o.For, Fields: o.Fields, Refusal: o.Refusal}
 		for _, f := range n.Fields {
 			for i := range f.Choices {
 				if name := names.Officers[f.Choices[i].Value].Name; f.Kind == casefile.OfficerField && name != "" {
-					f.Choices[i].Title = say(name, name)
+					f.Choices[i].Title = bilingual(name, name)
 				}
 			}
 		}
-		n.leads(m, o.Move)
+		n.classify(m, o.Move)
 		for _, need := range o.Needs {
 			if need.Optional {
 				need.Name += "?"
@@ -170,8 +170,8 @@ func next(m *procedure.Machine, names *Names, c *casefile.Case, options []casefi
 	return list
 }
 
-// leads tells where a move takes a case. A built-in event is no move.
-func (n *Option) leads(m *procedure.Machine, mv *procedure.Move) {
+// classify tells where a move takes a case. A built-in event is no move.
+func (n *Option) classify(m *procedure.Machine, mv *procedure.Move) {
 	if mv == nil {
 		return
 	}
@@ -195,27 +195,27 @@ func (n *Option) leads(m *procedure.Machine, mv *procedure.Move) {
 	}
 }
 
-// titles says in words who by is.
-func titles(m *procedure.Machine, names *Names, c *casefile.Case, by []string) []i18n.Text {
+// actorTitles says in words who by is.
+func actorTitles(m *procedure.Machine, names *Names, c *casefile.Case, by []string) []i18n.Text {
 	out := make([]i18n.Text, len(by))
 	for i, name := range by {
 		switch r := m.Role(name); {
 		case r != nil:
 			out[i] = r.Title
 		case name == procedure.ByApplicant:
-			out[i] = say("người nộp hồ sơ", "the applicant")
+			out[i] = bilingual("người nộp hồ sơ", "the applicant")
 		case name == procedure.ByParent:
-			out[i] = say("hồ sơ mẹ", "the parent case")
+			out[i] = bilingual("hồ sơ mẹ", "the parent case")
 		case name == casefile.ByOfficer:
-			out[i] = say("công chức tham gia thủ tục", "any officer of the procedure")
+			out[i] = bilingual("công chức tham gia thủ tục", "any officer of the procedure")
 		case name == casefile.ByMaker:
-			out[i] = say("người vừa làm bước đó", "whoever made it")
+			out[i] = bilingual("người vừa làm bước đó", "whoever made it")
 		case name == casefile.ByHead:
-			out[i] = say("trưởng đơn vị đang giữ", "the head of the holding unit")
+			out[i] = bilingual("trưởng đơn vị đang giữ", "the head of the holding unit")
 		case c.Holder.Officer != "":
-			out[i] = say("người đang giữ: "+names.Officer(c.Holder.Officer), "the holder: "+names.Officer(c.Holder.Officer))
+			out[i] = bilingual("người đang giữ: "+names.Officer(c.Holder.Officer), "the holder: "+names.Officer(c.Holder.Officer))
 		default:
-			out[i] = say("đơn vị đang giữ", "the holding unit")
+			out[i] = bilingual("đơn vị đang giữ", "the holding unit")
 		}
 	}
 	return out

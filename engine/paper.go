@@ -46,8 +46,8 @@ func (e *Engine) Receive(ctx context.Context, r io.Reader) (Paper, error) {
 	if _, err := io.ReadFull(e.config.Random, p.salt[:]); err != nil {
 		return Paper{}, fmt.Errorf("no randomness for a salt: %w", err)
 	}
-	from := &remembering{Reader: r}
-	var head head
+	from := &errorReader{Reader: r}
+	var head fileHead
 	var size int64
 	write := func(w io.Writer) (_ string, err error) {
 		sum := sha256.New()
@@ -55,7 +55,7 @@ func (e *Engine) Receive(ctx context.Context, r io.Reader) (Paper, error) {
 			return "", err
 		}
 		if size == 0 {
-			return "", &Error{Kind: ErrInvalid, Message: say("tệp giấy tờ trống", "the document's file is empty")}
+			return "", &Error{Kind: ErrInvalid, Message: bilingual("tệp giấy tờ trống", "the document's file is empty")}
 		}
 		sum.Sum(p.digest[:0])
 		return p.name(), nil
@@ -70,27 +70,27 @@ func (e *Engine) Receive(ctx context.Context, r io.Reader) (Paper, error) {
 		return Paper{}, from.err
 	}
 	out := Paper{ID: p.String(), Size: size}
-	out.Type, out.Inline = head.kind()
-	return out, unkept(err)
+	out.Type, out.Inline = head.contentType()
+	return out, paperStoreError(err)
 }
 
-// unkept gives an error of where papers are kept the kind that callers know it by.
-func unkept(err error) error {
+// paperStoreError gives an error of where papers are kept the kind that callers know it by.
+func paperStoreError(err error) error {
 	var known *Error
 	if err == nil || errors.As(err, &known) {
 		return err
 	}
-	return &Error{Kind: ErrUnavailable, Message: say("không đọc hoặc ghi được nơi giữ giấy tờ", "where documents are kept cannot be read or written"),
-		Hint: say("kiểm tra --papers và ổ đĩa", "look at --papers and the disk"), Err: err}
+	return &Error{Kind: ErrUnavailable, Message: bilingual("không đọc hoặc ghi được nơi giữ giấy tờ", "where documents are kept cannot be read or written"),
+		Hint: bilingual("kiểm tra --papers và ổ đĩa", "look at --papers and the disk"), Err: err}
 }
 
-// remembering keeps the error with which a reader ended before its time.
-type remembering struct {
+// errorReader keeps the error with which a reader ended before its time.
+type errorReader struct {
 	io.Reader
 	err error
 }
 
-func (r *remembering) Read(b []byte) (int, error) {
+func (r *errorReader) Read(b []byte) (int, error) {
 	n, err := r.Reader.Read(b)
 	if err != nil && !errors.Is(err, io.EOF) {
 		r.err = err
@@ -98,20 +98,20 @@ func (r *remembering) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// head is the first bytes of a paper.
-type head struct {
+// fileHead is the first bytes of a paper.
+type fileHead struct {
 	b [12]byte
 	n int
 }
 
-func (h *head) Write(b []byte) (int, error) {
+func (h *fileHead) Write(b []byte) (int, error) {
 	h.n += copy(h.b[h.n:], b)
 	return len(b), nil
 }
 
-// shown are the types that browsers show and that run nothing, by how their files begin;
+// inlineTypes are the types that browsers show and that run nothing, by how their files begin;
 // a dot is any byte.
-var shown = []struct{ begins, name string }{
+var inlineTypes = []struct{ begins, name string }{
 	{"\xff\xd8\xff", "image/jpeg"},
 	{"\x89PNG\r\n\x1a\n", "image/png"},
 	{"GIF87a", "image/gif"},
@@ -120,8 +120,8 @@ var shown = []struct{ begins, name string }{
 	{"%PDF-", "application/pdf"},
 }
 
-func (h *head) kind() (name string, inline bool) {
-	for _, s := range shown {
+func (h *fileHead) contentType() (name string, inline bool) {
+	for _, s := range inlineTypes {
 		begins := h.b[:min(len(s.begins), h.n)]
 		fits := len(begins) == len(s.begins)
 		for i := range begins {
@@ -142,7 +142,7 @@ func (p *paperID) String() string {
 	return base64.RawURLEncoding.EncodeToString(append(p.salt[:], p.digest[:]...))
 }
 
-func parsePaper(text string) (p paperID, ok bool) {
+func parsePaperID(text string) (p paperID, ok bool) {
 	b, err := base64.RawURLEncoding.Strict().DecodeString(text)
 	if err != nil || len(b) != len(p.salt)+len(p.digest) {
 		return p, false
@@ -154,18 +154,18 @@ func parsePaper(text string) (p paperID, ok bool) {
 // name is that under which the paper is kept.
 func (p *paperID) name() string { return node.PaperName(record.Commitment(p.salt[:], p.digest[:])) }
 
-// received refuses a command with papers that were not received, were handed in before,
+// checkPapers refuses a command with papers that were not received, were handed in before,
 // or are about to be thrown away. One that was accepted before is answered all the same.
-func (x *request) received(ctx context.Context) error {
+func (x *request) checkPapers(ctx context.Context) error {
 	if x.node.Papers == nil {
 		return nil
 	}
-	for _, name := range sorted(x.cmd.Documents) {
-		id, ok := parsePaper(x.cmd.Documents[name])
+	for _, name := range sortedKeys(x.cmd.Documents) {
+		id, ok := parsePaperID(x.cmd.Documents[name])
 		if !ok {
 			continue // which is said when the command is prepared
 		}
-		says := say("giấy tờ «"+name+"» chưa gửi lên, hoặc gửi đã quá một ngày", "the document «"+name+"» was not received, or more than a day ago")
+		says := bilingual("giấy tờ «"+name+"» chưa gửi lên, hoặc gửi đã quá một ngày", "the document «"+name+"» was not received, or more than a day ago")
 		p, err := x.node.Papers.Open(ctx, id.name())
 		if err == nil {
 			err = p.Close()
@@ -173,16 +173,16 @@ func (x *request) received(ctx context.Context) error {
 				continue
 			}
 			if p.Attached {
-				says = say("giấy tờ «"+name+"» đã nộp trước đây", "the document «"+name+"» was handed in before")
+				says = bilingual("giấy tờ «"+name+"» đã nộp trước đây", "the document «"+name+"» was handed in before")
 			}
 		}
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
-			return unkept(err)
+			return paperStoreError(err)
 		}
 		if _, err := x.store.Command(ctx, x.cmd.District, x.id); !errors.Is(err, store.ErrNotFound) {
 			return wrap(err)
 		}
-		return &Error{Kind: ErrInvalid, Message: says, Hint: say("gửi lại tệp", "send the file again")}
+		return &Error{Kind: ErrInvalid, Message: says, Hint: bilingual("gửi lại tệp", "send the file again")}
 	}
 	return nil
 }
@@ -200,7 +200,7 @@ type Document struct {
 // Documents lists the papers of a case.
 func (e *Engine) Documents(ctx context.Context, district, id string) ([]Document, error) {
 	var all []Document
-	err := e.documents(ctx, district, id, func(d Document, c *PaperFile) error {
+	err := e.eachDocument(ctx, district, id, func(d Document, c *PaperFile) error {
 		all = append(all, d)
 		return c.Close()
 	})
@@ -216,18 +216,18 @@ func (e *Engine) OpenPaper(ctx context.Context, district, id, name string) (*Pap
 		return nil, err
 	}
 	if is.ForAudit {
-		return nil, &Error{Kind: ErrNotFound, Message: say("bản sao này để kiểm tra, không kèm giấy tờ", "this copy is for an audit: documents were left out of it")}
+		return nil, &Error{Kind: ErrNotFound, Message: bilingual("bản sao này để kiểm tra, không kèm giấy tờ", "this copy is for an audit: documents were left out of it")}
 	}
 	var found *PaperFile
-	says := say("hồ sơ không có giấy tờ «"+name+"»", "the case has no document «"+name+"»")
-	err = e.documents(ctx, district, id, func(d Document, c *PaperFile) error {
+	says := bilingual("hồ sơ không có giấy tờ «"+name+"»", "the case has no document «"+name+"»")
+	err = e.eachDocument(ctx, district, id, func(d Document, c *PaperFile) error {
 		switch {
 		case d.Name != name:
 			return c.Close()
 		case d.Erased:
-			says = say("giấy tờ «"+name+"» đã xóa", "the document «"+name+"» was erased")
+			says = bilingual("giấy tờ «"+name+"» đã xóa", "the document «"+name+"» was erased")
 		case c == nil:
-			says = say("tệp của giấy tờ «"+name+"» không có ở đây", "the file of the document «"+name+"» is not here")
+			says = bilingual("tệp của giấy tờ «"+name+"» không có ở đây", "the file of the document «"+name+"» is not here")
 		}
 		found = c
 		return nil
@@ -238,13 +238,13 @@ func (e *Engine) OpenPaper(ctx context.Context, district, id, name string) (*Pap
 	return found, err
 }
 
-// documents opens the papers of a case one by one; nil where there is none to open.
-func (e *Engine) documents(ctx context.Context, district, id string, each func(Document, *PaperFile) error) error {
-	c, m, err := e.read(ctx, district, id)
+// eachDocument opens the papers of a case one by one; nil where there is none to open.
+func (e *Engine) eachDocument(ctx context.Context, district, id string, each func(Document, *PaperFile) error) error {
+	c, m, err := e.loadCase(ctx, district, id)
 	if err != nil {
 		return err
 	}
-	parsed, err := caseID(c.ID)
+	parsed, err := parseCaseID(c.ID)
 	if err != nil {
 		return err
 	}
@@ -266,7 +266,7 @@ func (e *Engine) documents(ctx context.Context, district, id string, each func(D
 		})
 		var content *PaperFile
 		if !d.Erased && !is.ForAudit && e.config.Papers != nil {
-			if content, err = e.open(ctx, doc.Commitment); err != nil {
+			if content, err = e.openPaperFile(ctx, doc.Commitment); err != nil {
 				return err
 			}
 		}
@@ -280,25 +280,25 @@ func (e *Engine) documents(ctx context.Context, district, id string, each func(D
 	return nil
 }
 
-// open opens the paper to which an entry commits; nil if it is not here.
-func (e *Engine) open(ctx context.Context, to casefile.Commitment) (*PaperFile, error) {
+// openPaperFile opens the paper to which an entry commits; nil if it is not here.
+func (e *Engine) openPaperFile(ctx context.Context, to casefile.Commitment) (*PaperFile, error) {
 	p, err := e.config.Papers.Open(ctx, node.PaperName(to))
 	if errors.Is(err, store.ErrNotFound) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, unkept(err)
+		return nil, paperStoreError(err)
 	}
-	var h head
+	var h fileHead
 	_, err = io.CopyN(&h, p, int64(len(h.b)))
 	if err == nil || errors.Is(err, io.EOF) {
 		_, err = p.Seek(0, io.SeekStart)
 	}
 	if err != nil {
-		return nil, errors.Join(unkept(err), p.Close())
+		return nil, errors.Join(paperStoreError(err), p.Close())
 	}
 	c := &PaperFile{Paper: Paper{Size: p.Size}, ReadSeekCloser: p}
-	c.Type, c.Inline = h.kind()
+	c.Type, c.Inline = h.contentType()
 	return c, nil
 }
 

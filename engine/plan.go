@@ -23,9 +23,9 @@ import (
 // that date.
 const planKind = "plan"
 
-// planLook is how long an engine goes by the plans that it has seen: one that another
+// planPollInterval is how long an engine goes by the plans that it has seen: one that another
 // engine keeps is recorded within the first minute of its date.
-const planLook = 30 * time.Second
+const planPollInterval = 30 * time.Second
 
 // plan is a district file that waits for its date, with the files it was loaded with.
 type plan struct {
@@ -62,9 +62,9 @@ func (e *Engine) Plan(ctx context.Context, on calendar.Date, by, name string, fi
 	if err != nil {
 		return LoadResult{}, err
 	}
-	l, err := e.load(ctx, loading{by: by, on: on, keep: func(district, by string, cal *calendar.Calendar) error {
+	l, err := e.load(ctx, loadOptions{by: by, on: on, instead: func(district, by string, cal *calendar.Calendar) error {
 		if p.By, p.At = by, cal.Midnight(on); !p.At.After(now) {
-			return &Error{Kind: ErrInvalid, Message: say("ngày "+on.String()+" đã đến", on.String()+" has come already"), Hint: say("nạp mà không nêu ngày", "load the file without a date")}
+			return &Error{Kind: ErrInvalid, Message: bilingual("ngày "+on.String()+" đã đến", on.String()+" has come already"), Hint: bilingual("nạp mà không nêu ngày", "load the file without a date")}
 		}
 		value, err := json.Marshal(&p)
 		if err == nil {
@@ -97,44 +97,44 @@ func (e *Engine) PlannedDates(ctx context.Context, district string) ([]calendar.
 // file that cannot be recorded stops nobody; [Engine.Settle] tells of it.
 func (e *Engine) ApplyPlans(ctx context.Context, at time.Time) error {
 	if !e.virtual {
-		return notVirtual()
+		return errNotVirtual()
 	}
-	e.tryBegin(ctx, at)
+	e.tryApplyPlans(ctx, at)
 	return nil
 }
 
-// tryBegin is begin for callers who go on whatever comes of it.
-func (e *Engine) tryBegin(ctx context.Context, now time.Time) bool {
-	begun, err := e.begin(ctx, now)
+// tryApplyPlans is begin for callers who go on whatever comes of it.
+func (e *Engine) tryApplyPlans(ctx context.Context, now time.Time) bool {
+	begun, err := e.applyPlans(ctx, now)
 	if err != nil && ctx.Err() == nil {
 		e.config.Log.ErrorContext(ctx, "a district file whose date has come cannot be recorded", "error", err)
 	}
 	return begun
 }
 
-// plans remembers when there may be a plan to record.
-type plans struct {
-	next  atomic.Int64 // in microseconds
-	doing sync.Mutex
+// planSchedule remembers when there may be a plan to record.
+type planSchedule struct {
+	next atomic.Int64 // in microseconds
+	mu   sync.Mutex
 }
 
-// begin records the files whose date has come by now, each as of the beginning of
+// applyPlans records the files whose date has come by now, each as of the beginning of
 // its date on a virtual clock, and reports whether there were any. What cannot be
 // recorded stays and is tried again, until a later file takes its place.
-func (e *Engine) begin(ctx context.Context, now time.Time) (begun bool, err error) {
+func (e *Engine) applyPlans(ctx context.Context, now time.Time) (begun bool, err error) {
 	if now.UnixMicro() < e.plans.next.Load() {
 		return false, nil
 	}
-	e.plans.doing.Lock()
-	defer e.plans.doing.Unlock()
+	e.plans.mu.Lock()
+	defer e.plans.mu.Unlock()
 	if now.UnixMicro() < e.plans.next.Load() {
 		return false, nil // somebody else has done it
 	}
-	waiting, err := e.kept(ctx, "")
+	waiting, err := e.loadPlans(ctx, "")
 	if err != nil {
 		return false, err
 	}
-	next := now.Add(planLook).UnixMicro()
+	next := now.Add(planPollInterval).UnixMicro()
 	if e.virtual {
 		next = math.MaxInt64 // its plans are this engine's own
 	}
@@ -145,7 +145,7 @@ func (e *Engine) begin(ctx context.Context, now time.Time) (begun bool, err erro
 			next = min(next, p.At.UnixMicro())
 			break
 		}
-		if err := e.enact(ctx, p); err != nil {
+		if err := e.applyPlan(ctx, p); err != nil {
 			faults = append(faults, fmt.Errorf("%s, %s: %w", p.note.District, p.note.Name, err))
 			continue
 		}
@@ -155,8 +155,8 @@ func (e *Engine) begin(ctx context.Context, now time.Time) (begun bool, err erro
 	return begun, errors.Join(faults...)
 }
 
-// kept are the plans of a district, of "" all, in the order of their dates.
-func (e *Engine) kept(ctx context.Context, district string) ([]plan, error) {
+// loadPlans are the plans of a district, of "" all, in the order of their dates.
+func (e *Engine) loadPlans(ctx context.Context, district string) ([]plan, error) {
 	notes, err := e.store.Notes(ctx, planKind, district)
 	if err != nil {
 		return nil, wrap(err)
@@ -172,28 +172,28 @@ func (e *Engine) kept(ctx context.Context, district string) ([]plan, error) {
 	return waiting, nil
 }
 
-// enact records a file whose date has come.
-func (e *Engine) enact(ctx context.Context, p *plan) error {
+// applyPlan records a file whose date has come.
+func (e *Engine) applyPlan(ctx context.Context, p *plan) error {
 	if e.virtual {
 		if err := e.store.Advance(ctx, p.At); err != nil {
 			return wrap(err)
 		}
 	}
-	l, err := e.load(ctx, loading{by: p.By, planned: true}, p.Name, p.File, p.beside)
+	l, err := e.load(ctx, loadOptions{by: p.By, planned: true}, p.Name, p.File, p.lookup)
 	if err == nil {
-		_, err = e.supersede(ctx, &l, p.At)
+		_, err = e.dropSuperseded(ctx, &l, p.At)
 	}
 	return err
 }
 
-func (p *plan) beside(name string) ([]byte, error) { return p.Beside[name], nil }
+func (p *plan) lookup(name string) ([]byte, error) { return p.Beside[name], nil }
 
-// supersede drops the plans that a recorded file has overtaken, and returns them: those of
+// dropSuperseded drops the plans that a recorded file has overtaken, and returns them: those of
 // its district up to an instant, and all of the districts that it continues. Kept, they
 // could one day undo what was recorded since.
-func (e *Engine) supersede(ctx context.Context, l *LoadResult, until time.Time) (dropped []plan, err error) {
+func (e *Engine) dropSuperseded(ctx context.Context, l *LoadResult, until time.Time) (dropped []plan, err error) {
 	for _, log := range append([]RegisterUpdate{l.RegisterUpdate}, l.Continued...) {
-		waiting, err := e.kept(ctx, log.District)
+		waiting, err := e.loadPlans(ctx, log.District)
 		if err != nil {
 			return nil, err
 		}
@@ -210,13 +210,13 @@ func (e *Engine) supersede(ctx context.Context, l *LoadResult, until time.Time) 
 	return dropped, nil
 }
 
-// review looks at the plans of a district whose file was just recorded. It warns of those
+// reviewPlans looks at the plans of a district whose file was just recorded. It warns of those
 // that are dropped, and of the next one if that no longer fits.
-func (e *Engine) review(ctx context.Context, l *LoadResult, now time.Time) error {
+func (e *Engine) reviewPlans(ctx context.Context, l *LoadResult, now time.Time) error {
 	warn := func(p *plan, words i18n.Text) {
 		l.Warnings = append(l.Warnings, source.Fault{File: p.Name, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C04", Path: "district", Warning: true}, Message: words})
 	}
-	dropped, err := e.supersede(ctx, l, now)
+	dropped, err := e.dropSuperseded(ctx, l, now)
 	if err != nil {
 		return err
 	}
@@ -224,12 +224,12 @@ func (e *Engine) review(ctx context.Context, l *LoadResult, now time.Time) error
 		warn(&p, i18n.Textf("tệp chờ ngày %s chưa được ghi và nay bị bỏ; hãy đưa các thay đổi của nó vào tệp vừa nạp",
 			"the file kept for %s was not recorded and is dropped; put its changes into the file just loaded", p.note.Name))
 	}
-	waiting, err := e.kept(ctx, l.District)
+	waiting, err := e.loadPlans(ctx, l.District)
 	if err != nil || len(waiting) == 0 {
 		return err
 	}
 	p := &waiting[0]
-	_, err = e.load(ctx, loading{by: p.By, planned: true, keep: func(string, string, *calendar.Calendar) error { return nil }}, p.Name, p.File, p.beside)
+	_, err = e.load(ctx, loadOptions{by: p.By, planned: true, instead: func(string, string, *calendar.Calendar) error { return nil }}, p.Name, p.File, p.lookup)
 	if !errors.Is(err, ErrInvalid) {
 		return err
 	}
@@ -238,13 +238,13 @@ func (e *Engine) review(ctx context.Context, l *LoadResult, now time.Time) error
 	return nil
 }
 
-// beginAll records files as their dates come, until ctx ends.
-func (e *Engine) beginAll(ctx context.Context) {
-	every := time.NewTicker(cmp.Or(min(e.config.Poll, planLook), planLook))
+// watchPlans records files as their dates come, until ctx ends.
+func (e *Engine) watchPlans(ctx context.Context) {
+	every := time.NewTicker(cmp.Or(min(e.config.Poll, planPollInterval), planPollInterval))
 	defer every.Stop()
 	for ctx.Err() == nil {
 		if now, err := e.Now(ctx); err == nil { // else the loop of the node tells
-			e.tryBegin(ctx, now)
+			e.tryApplyPlans(ctx, now)
 		}
 		select {
 		case <-ctx.Done():

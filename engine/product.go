@@ -44,11 +44,11 @@ type Product struct {
 // one district, whose log it reads. A note, a claim or a case passed on is no product, nor
 // is what somebody else did while the officer had the case.
 func (e *Engine) Products(ctx context.Context, district, officer string, from, to time.Time) ([]Product, error) {
-	d, err := e.node.Districts.Lately(ctx, district)
+	d, err := e.node.Districts.Recent(ctx, district)
 	if err != nil {
 		return nil, notFound(err, noDistrict(district))
 	}
-	if err := e.reckonAll(ctx, district); err != nil {
+	if err := e.projectDistrict(ctx, district); err != nil {
 		return nil, err
 	}
 	var cases []uuid.UUID
@@ -117,10 +117,10 @@ func (e *Engine) productsOf(ctx context.Context, d *register.State, id, officer 
 			p := Product{District: d.District, Case: id, Procedure: m.Name, Title: m.Title, Entry: entry.Seq, For: entry.For, Issued: entry.Issued, Received: entry.At, Done: entry.At, Move: m.Open.Title}
 			switch {
 			case !c.Started() && slices.Contains(m.Open.By, procedure.ByApplicant): // to file it is the applicant's part
-				p.Move = say("Nhận hồ sơ tại quầy", "Receive at the desk")
+				p.Move = bilingual("Nhận hồ sơ tại quầy", "Receive at the desk")
 			case c.Started():
 				state := m.State(c.State)
-				p.Duty, p.Move, p.Received = state.Duty, state.Move(entry.Event).Title, appointed(d.Timeline, officer, c.Holder, came, entry.At)
+				p.Duty, p.Move, p.Received = state.Duty, state.Move(entry.Event).Title, appointedAt(d.Timeline, officer, c.Holder, came, entry.At)
 				if state.Works() { // else nobody here was waited for
 					p.Due = c.Visit.Due
 				}
@@ -146,9 +146,9 @@ func (e *Engine) productsOf(ctx context.Context, d *register.State, id, officer 
 	return all, nil
 }
 
-// appointed is the first instant from one on at which an officer had the role of a holder.
+// appointedAt is the first instant from one on at which an officer had the role of a holder.
 // If they had not by until, they acted in another role, and it is from.
-func appointed(org *organisation.Timeline, officer string, h casefile.Holder, from, until time.Time) time.Time {
+func appointedAt(org *organisation.Timeline, officer string, h casefile.Holder, from, until time.Time) time.Time {
 	at := from
 	for !org.At(at).HasRole(officer, h.Unit, h.Role) {
 		next := org.NextChange(at)

@@ -18,20 +18,20 @@ import (
 	"github.com/motcua/motcua/engine/store/record"
 )
 
-// page is how many rows a listing reads at a time.
-const page = 500
+// pageSize is how many rows a listing reads at a time.
+const pageSize = 500
 
 // Case returns a case as it stands in the store. What fell due since its last entry
 // shows once Run or Settle has fired it, and to whoever asks AsOf.
 func (e *Engine) Case(ctx context.Context, district, id string) (Case, error) {
-	if _, err := caseID(id); err != nil {
-		return e.watched(ctx, district, id)
+	if _, err := parseCaseID(id); err != nil {
+		return e.watchedCase(ctx, district, id)
 	}
 	k, err := e.locate(ctx, district, id)
 	if err != nil {
 		return Case{}, err
 	}
-	row, err := e.row(ctx, k)
+	row, err := e.loadRow(ctx, k)
 	if err != nil {
 		return Case{}, err
 	}
@@ -87,11 +87,11 @@ func (e *Engine) CaseAfter(ctx context.Context, a Answer) (Case, error) {
 // state offers and roles, separation of duties and bounds leave. whom is as in
 // Command.For. Guards are asked only when the command comes.
 func (e *Engine) Allowed(ctx context.Context, district, id, actor, whom string) ([]casefile.Option, error) {
-	c, m, err := e.read(ctx, district, id)
+	c, m, err := e.loadCase(ctx, district, id)
 	if err != nil {
 		return nil, err
 	}
-	d, err := e.node.Districts.Lately(ctx, c.District)
+	d, err := e.node.Districts.Recent(ctx, c.District)
 	if err != nil {
 		return nil, wrap(err)
 	}
@@ -105,7 +105,7 @@ func (e *Engine) Allowed(ctx context.Context, district, id, actor, whom string) 
 // DistrictOf returns the district in whose log a case lies, for callers that know only its id. One
 // that is near, if not "", is looked in first, with those that it continues.
 func (e *Engine) DistrictOf(ctx context.Context, near, id string) (string, error) {
-	parsed, unread := caseID(id)
+	parsed, unread := parseCaseID(id)
 	for _, in := range slices.Compact([]string{near, ""}) {
 		logs, err := e.Logs(ctx, in)
 		if err != nil {
@@ -113,7 +113,7 @@ func (e *Engine) DistrictOf(ctx context.Context, near, id string) (string, error
 		}
 		for _, name := range logs {
 			if unread != nil { // an official code, perhaps
-				_, err = e.watched(ctx, name, id)
+				_, err = e.watchedCase(ctx, name, id)
 			} else {
 				_, err = e.node.CaseRow(ctx, name, parsed)
 				err = wrap(err)
@@ -129,13 +129,13 @@ func (e *Engine) DistrictOf(ctx context.Context, near, id string) (string, error
 	if e.present != nil { // whoever asks there learns when it was opened
 		return e.present.DistrictOf(ctx, near, id)
 	}
-	return "", &Error{Kind: ErrNotFound, Message: say("không có hồ sơ «"+id+"»", "no case «"+id+"»"), Hint: say("xem motcua case list", "see motcua case list")}
+	return "", &Error{Kind: ErrNotFound, Message: bilingual("không có hồ sơ «"+id+"»", "no case «"+id+"»"), Hint: bilingual("xem motcua case list", "see motcua case list")}
 }
 
 // ResolveNumber returns the district and the id of the case with a number, which may be
 // that of a part. Without a district all are looked in.
 func (e *Engine) ResolveNumber(ctx context.Context, district, number string) (in, id string, err error) {
-	unknown := &Error{Kind: ErrNotFound, Message: say("không có hồ sơ «"+number+"»", "no case «"+number+"»"), Hint: say("xem motcua case list", "see motcua case list")}
+	unknown := &Error{Kind: ErrNotFound, Message: bilingual("không có hồ sơ «"+number+"»", "no case «"+number+"»"), Hint: bilingual("xem motcua case list", "see motcua case list")}
 	n, ok := store.ParseNumber(number)
 	if !ok {
 		return "", "", unknown
@@ -144,7 +144,7 @@ func (e *Engine) ResolveNumber(ctx context.Context, district, number string) (in
 		if in, id, err = e.ResolveNumber(ctx, district, whole.String()); err != nil {
 			return "", "", err
 		}
-		c, _, err := e.read(ctx, in, id)
+		c, _, err := e.loadCase(ctx, in, id)
 		if err != nil || nth > len(c.Children) {
 			return "", "", cmp.Or[error](err, unknown)
 		}
@@ -161,9 +161,9 @@ func (e *Engine) ResolveNumber(ctx context.Context, district, number string) (in
 		case err != nil:
 			return "", "", wrap(err)
 		case id != "":
-			one, other := e.place(ctx, in), e.place(ctx, log)
-			return "", "", &Error{Kind: ErrInvalid, Message: say(one.VI+" và "+other.VI+" đều có hồ sơ «"+number+"»", "both "+one.EN+" and "+other.EN+" have a case «"+number+"»"),
-				Hint: say("nêu địa phương", "name the district")}
+			one, other := e.districtTitle(ctx, in), e.districtTitle(ctx, log)
+			return "", "", &Error{Kind: ErrInvalid, Message: bilingual(one.VI+" và "+other.VI+" đều có hồ sơ «"+number+"»", "both "+one.EN+" and "+other.EN+" have a case «"+number+"»"),
+				Hint: bilingual("nêu địa phương", "name the district")}
 		default:
 			in, id = log, found.String()
 		}
@@ -176,7 +176,7 @@ func (e *Engine) ResolveNumber(ctx context.Context, district, number string) (in
 
 // Followers returns the ids of the cases that follow one.
 func (e *Engine) Followers(ctx context.Context, district, id string) ([]string, error) {
-	parsed, err := caseID(id)
+	parsed, err := parseCaseID(id)
 	if err != nil {
 		return nil, err
 	}
@@ -225,7 +225,7 @@ func (e *Engine) Journal(ctx context.Context, district, id string, after int64) 
 	return func(yield func(casefile.Entry, error) bool) {
 		k, err := e.locate(ctx, district, id)
 		if err == nil {
-			err = e.reckon(ctx, k)
+			err = e.project(ctx, k)
 		}
 		if err != nil {
 			yield(casefile.Entry{}, err)
@@ -255,15 +255,15 @@ func (e *Engine) show(ctx context.Context, row *store.Row, now time.Time) (Case,
 }
 
 func (e *Engine) words(ctx context.Context, c *casefile.Case, m *procedure.Machine, now time.Time) (Case, error) {
-	v, err := e.glance(ctx, c, m, now)
+	v, err := e.briefCase(ctx, c, m, now)
 	if err == nil {
-		err = e.offer(ctx, c, m, now, &v)
+		err = e.addNext(ctx, c, m, now, &v)
 	}
 	return v, err
 }
 
-// glance is words without Next, which takes longer than all the rest.
-func (e *Engine) glance(ctx context.Context, c *casefile.Case, m *procedure.Machine, now time.Time) (Case, error) {
+// briefCase is words without Next, which takes longer than all the rest.
+func (e *Engine) briefCase(ctx context.Context, c *casefile.Case, m *procedure.Machine, now time.Time) (Case, error) {
 	d, err := e.node.Districts.Get(ctx, c.District)
 	if err != nil {
 		return Case{}, wrap(err)
@@ -273,16 +273,16 @@ func (e *Engine) glance(ctx context.Context, c *casefile.Case, m *procedure.Mach
 		return Case{}, err
 	}
 	org, cal := d.Timeline.Latest(), d.LatestCalendar()
-	v := view(m, org, names, c)
+	v := newCase(m, org, names, c)
 	if !c.Ended() && c.Holder.Officer != "" {
 		v.OfficerBackAt = casefile.BackAtWork(org, cal, c.Holder.Officer, now)
 	}
-	v.Offset, v.Age = cal.Offset(), age(c, cal, now)
+	v.Offset, v.Age = cal.Offset(), ageInDays(c, cal, now)
 	return v, nil
 }
 
-// offer adds what can be done next.
-func (e *Engine) offer(ctx context.Context, c *casefile.Case, m *procedure.Machine, now time.Time, v *Case) error {
+// addNext adds what can be done next.
+func (e *Engine) addNext(ctx context.Context, c *casefile.Case, m *procedure.Machine, now time.Time, v *Case) error {
 	if c.Ended() {
 		return nil
 	}
@@ -294,18 +294,18 @@ func (e *Engine) offer(ctx context.Context, c *casefile.Case, m *procedure.Machi
 	if err != nil {
 		return err
 	}
-	v.Next = next(m, names, c, casefile.Options(m, d.Timeline.Latest(), c, now))
-	return e.arrange(ctx, m, c.State, v.Next)
+	v.Next = describeOptions(m, names, c, casefile.Options(m, d.Timeline.Latest(), c, now))
+	return e.sortOptions(ctx, m, c.State, v.Next)
 }
 
 // PersonalValues returns the personal values and the reasons that lie beside a
 // case's journal, the last of each name; those erased are not there.
 func (e *Engine) PersonalValues(ctx context.Context, district, id string) (map[string]string, error) {
-	c, m, err := e.read(ctx, district, id)
+	c, m, err := e.loadCase(ctx, district, id)
 	if err != nil {
 		return nil, err
 	}
-	parsed, err := caseID(id)
+	parsed, err := parseCaseID(id)
 	if err != nil {
 		return nil, err
 	}
@@ -375,7 +375,7 @@ func (e *Engine) history(ctx context.Context, district, id string, until time.Ti
 	if last := entries[len(entries)-1].At; until.Before(last) {
 		until = last
 	}
-	d, err := e.node.Districts.Lately(ctx, entries[0].Opening.District)
+	d, err := e.node.Districts.Recent(ctx, entries[0].Opening.District)
 	if err != nil {
 		return nil, nil, wrap(err)
 	}

@@ -16,11 +16,11 @@ import (
 )
 
 const (
-	// soon is for how long after its end a case that was given back is taken up by
+	// resubmissionWindow is for how long after its end a case that was given back is taken up by
 	// the next one of the same applicant.
-	soon = 30 * 24 * time.Hour
-	// mostCases is how many cases of one applicant are looked at.
-	mostCases = 20
+	resubmissionWindow = 30 * 24 * time.Hour
+	// maxApplicantCases is how many cases of one applicant are looked at.
+	maxApplicantCases = 20
 )
 
 // recognise keeps a handle of the applicant beside the opening of c. Unless the
@@ -35,7 +35,7 @@ func (x *request) recognise(ctx context.Context, c *casefile.Case) error {
 	if err != nil {
 		return err
 	}
-	x.keep = append(x.keep, store.PrivateValue{Name: store.HandleName, Value: handle})
+	x.private = append(x.private, store.PrivateValue{Name: store.HandleName, Value: handle})
 	if c.Follows != "" {
 		return nil
 	}
@@ -48,7 +48,7 @@ func (x *request) recognise(ctx context.Context, c *casefile.Case) error {
 		if handle, err = x.handle(ctx, name); err != nil { // each log has a secret of its own
 			return err
 		}
-		ids, err := x.store.CasesByHandle(ctx, name, handle, mostCases)
+		ids, err := x.store.CasesByHandle(ctx, name, handle, maxApplicantCases)
 		if err != nil {
 			return err
 		}
@@ -63,7 +63,7 @@ func (x *request) recognise(ctx context.Context, c *casefile.Case) error {
 	if err != nil {
 		return err
 	}
-	return x.takeUp(ctx, c, rows)
+	return x.inferPredecessor(ctx, c, rows)
 }
 
 // handle is what the cases of the applicant and procedure bear in a district.
@@ -75,21 +75,21 @@ func (x *request) handle(ctx context.Context, district string) ([]byte, error) {
 	return record.Handle(secret, x.opening.Procedure, x.opening.Applicant), nil
 }
 
-// takeUp lets c follow the case among rows that it goes on with, if there is
+// inferPredecessor lets c follow the case among rows that it goes on with, if there is
 // one.
-func (x *request) takeUp(ctx context.Context, c *casefile.Case, rows []store.Row) error {
+func (x *request) inferPredecessor(ctx context.Context, c *casefile.Case, rows []store.Row) error {
 	slices.SortFunc(rows, func(a, b store.Row) int { return b.At.Compare(a.At) })
 	for _, row := range rows {
 		ending := !row.Wake.IsZero() && !row.Wake.After(x.now) // perhaps, and nobody swept
-		ended := givenBack(procedure.Outcome(row.Outcome)) && x.now.Sub(row.At) <= soon
+		ended := mayResubmit(procedure.Outcome(row.Outcome)) && x.now.Sub(row.At) <= resubmissionWindow
 		if !ending && !ended || slices.ContainsFunc(rows, func(r store.Row) bool { return r.Follows == row.Case }) {
 			continue
 		}
-		b, err := x.node.Earlier(ctx, row.District, row.Case, x.opening.Procedure, x.now)
+		b, err := x.node.Predecessor(ctx, row.District, row.Case, x.opening.Procedure, x.now)
 		if err != nil {
 			return err
 		}
-		if ago := x.now.Sub(b.Ended); givenBack(b.Outcome) && ago >= 0 && ago <= soon {
+		if ago := x.now.Sub(b.Ended); mayResubmit(b.Outcome) && ago >= 0 && ago <= resubmissionWindow {
 			b.Inferred = true
 			c.Follows, c.Predecessor = row.Case.String(), b
 			return nil
@@ -98,9 +98,9 @@ func (x *request) takeUp(ctx context.Context, c *casefile.Case, rows []store.Row
 	return nil
 }
 
-// givenBack reports whether a case ended so that its applicant may hand it in
+// mayResubmit reports whether a case ended so that its applicant may hand it in
 // again.
-func givenBack(o procedure.Outcome) bool { return o == procedure.Withdrawn || o == procedure.Refused }
+func mayResubmit(o procedure.Outcome) bool { return o == procedure.Withdrawn || o == procedure.Refused }
 
 // secret is a district's, which never changes.
 func (e *Engine) secret(ctx context.Context, district string) ([]byte, error) {
@@ -118,11 +118,11 @@ func (e *Engine) secret(ctx context.Context, district string) ([]byte, error) {
 // the store. The name is the first personal text for which the opening asks, in the order
 // of the procedure's file. It is "" where there is none, and where it was erased.
 func (e *Engine) ApplicantName(ctx context.Context, district, id, person string) (string, error) {
-	c, m, err := e.read(ctx, district, id)
+	c, m, err := e.loadCase(ctx, district, id)
 	if err != nil {
 		return "", err
 	}
-	field, err := e.appliedField(ctx, m)
+	field, err := e.applicantField(ctx, m)
 	if err != nil {
 		return "", err
 	}
@@ -134,7 +134,7 @@ func (e *Engine) ApplicantName(ctx context.Context, district, id, person string)
 			return "", err
 		}
 	}
-	parsed, err := caseID(c.ID)
+	parsed, err := parseCaseID(c.ID)
 	if err != nil {
 		return "", err
 	}
@@ -148,8 +148,8 @@ func (e *Engine) ApplicantName(ctx context.Context, district, id, person string)
 	return name, wrap(err)
 }
 
-// appliedField is the field that names who applied, "" for none.
-func (e *Engine) appliedField(ctx context.Context, m *procedure.Machine) (string, error) {
+// applicantField is the field that names who applied, "" for none.
+func (e *Engine) applicantField(ctx context.Context, m *procedure.Machine) (string, error) {
 	known, err := e.node.Machines.Find(ctx, m.Name, m.Version)
 	if err != nil {
 		return "", wrap(err)
@@ -162,15 +162,15 @@ func (e *Engine) appliedField(ctx context.Context, m *procedure.Machine) (string
 	return "", nil
 }
 
-// alphabet has no vowels, so that no words come about, and no letter that looks like a
+// receiptAlphabet has no vowels, so that no words come about, and no letter that looks like a
 // digit or like another.
-const alphabet = "BCDFGHJKLMNPQRSTVWXZ"
+const receiptAlphabet = "BCDFGHJKLMNPQRSTVWXZ"
 
 // ReceiptCode returns the eight letters that stand beside the number of a case on its receipt.
 // Whoever has both may ask where the case is, without signing in. They are made of the
 // secret of the district, so that no receipt tells those of another.
 func (e *Engine) ReceiptCode(ctx context.Context, district, id string) (string, error) {
-	c, _, err := e.read(ctx, district, id)
+	c, _, err := e.loadCase(ctx, district, id)
 	if err != nil {
 		return "", err
 	}
@@ -183,8 +183,8 @@ func (e *Engine) ReceiptCode(ctx context.Context, district, id string) (string, 
 	n := binary.BigEndian.Uint64(mac.Sum(nil))
 	letters := make([]byte, 8)
 	for i := range letters {
-		letters[i] = alphabet[n%uint64(len(alphabet))]
-		n /= uint64(len(alphabet))
+		letters[i] = receiptAlphabet[n%uint64(len(receiptAlphabet))]
+		n /= uint64(len(receiptAlphabet))
 	}
 	return string(letters), nil
 }

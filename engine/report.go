@@ -89,15 +89,15 @@ type Reading struct {
 	Values    []measure.Value
 }
 
-// reportPace is after how many entries ReportOptions.Progress is told.
-const reportPace = 1000
+// progressInterval is after how many entries ReportOptions.Progress is told.
+const progressInterval = 1000
 
 // Report reads the log of a district once, from its first entry on, then those of
 // the districts that it continues, and says what was found and counted in all. It
 // remembers open cases and findings only. What fell due since shows once Run or
 // Settle has been there, and to whoever asks AsOf.
 func (e *Engine) Report(ctx context.Context, q ReportOptions) (Report, error) {
-	district, err := e.node.Districts.Lately(ctx, q.District)
+	district, err := e.node.Districts.Recent(ctx, q.District)
 	if err != nil {
 		return Report{}, notFound(err, noDistrict(q.District))
 	}
@@ -115,20 +115,20 @@ func (e *Engine) Report(ctx context.Context, q ReportOptions) (Report, error) {
 	if q.Traffic {
 		s.Traffic = &finding.Traffic{}
 	}
-	all := book{district, q.Indicators, []*register.State{district}}
+	all := reportRegister{district, q.Indicators, []*register.State{district}}
 	for _, name := range district.Timeline.Latest().Continues() {
-		state, err := e.node.Districts.Lately(ctx, name)
+		state, err := e.node.Districts.Recent(ctx, name)
 		if err != nil {
 			return Report{}, wrap(err)
 		}
 		all.logs = append(all.logs, state)
 	}
 	for _, state := range all.logs {
-		if err := e.reckonAll(ctx, state.District); err != nil {
+		if err := e.projectDistrict(ctx, state.District); err != nil {
 			return Report{}, err
 		}
-		s.Register = book{State: state, indicators: q.Indicators}
-		if err := e.survey(ctx, &s, state.District, q.Progress); err != nil {
+		s.Register = reportRegister{State: state, indicators: q.Indicators}
+		if err := e.surveyLog(ctx, &s, state.District, q.Progress); err != nil {
 			return Report{}, wrap(err)
 		}
 	}
@@ -136,7 +136,7 @@ func (e *Engine) Report(ctx context.Context, q ReportOptions) (Report, error) {
 	if err != nil {
 		return Report{}, err
 	}
-	r := report(all, people, &s, q)
+	r := buildReport(all, people, &s, q)
 	cases := map[string]string{} // in which something was found, or of which an account is given
 	for i := range s.Cases {
 		cases[s.Cases[i].Case] = s.Cases[i].District
@@ -151,10 +151,10 @@ func (e *Engine) Report(ctx context.Context, q ReportOptions) (Report, error) {
 // numbers are what people call cases, by id. cases has their districts.
 func (e *Engine) numbers(ctx context.Context, cases map[string]string) (map[string]string, error) {
 	numbers := map[string]string{}
-	for ids := range slices.Chunk(sorted(cases), page) {
+	for ids := range slices.Chunk(sortedKeys(cases), pageSize) {
 		var keys []store.Key
 		for _, id := range ids {
-			parsed, err := caseID(id)
+			parsed, err := parseCaseID(id)
 			if err != nil {
 				return nil, err
 			}
@@ -171,8 +171,8 @@ func (e *Engine) numbers(ctx context.Context, cases map[string]string) (map[stri
 	return numbers, nil
 }
 
-// survey gives the log of a district to a survey.
-func (e *Engine) survey(ctx context.Context, s *finding.Survey, district string, progress func(int)) error {
+// surveyLog gives the log of a district to a survey.
+func (e *Engine) surveyLog(ctx context.Context, s *finding.Survey, district string, progress func(int)) error {
 	n := 0
 	for rec, err := range e.store.Log(ctx, district, 0) {
 		if err != nil {
@@ -185,30 +185,30 @@ func (e *Engine) survey(ctx context.Context, s *finding.Survey, district string,
 		if err := s.Add(rec.Case.String(), &entry); err != nil {
 			return err
 		}
-		if n++; progress != nil && n%reportPace == 0 {
+		if n++; progress != nil && n%progressInterval == 0 {
 			progress(n)
 		}
 	}
 	return s.Finish()
 }
 
-// book is a district's register, perhaps with other indicators than its own.
-type book struct {
+// reportRegister is a district's register, perhaps with other indicators than its own.
+type reportRegister struct {
 	*register.State
 	indicators *finding.Framework
 	logs       []*register.State // of all districts that are read together
 }
 
 // Framework returns the indicators to look for at a register position.
-func (b book) Framework(position int64) *finding.Framework {
+func (b reportRegister) Framework(position int64) *finding.Framework {
 	if b.indicators != nil {
 		return b.indicators
 	}
 	return b.State.Framework(position)
 }
 
-// find returns indicators by their version.
-func (b book) find(version string) *finding.Framework {
+// frameworkVersion returns indicators by their version.
+func (b reportRegister) frameworkVersion(version string) *finding.Framework {
 	if b.indicators != nil {
 		return b.indicators
 	}
@@ -220,8 +220,8 @@ func (b book) find(version string) *finding.Framework {
 	return nil
 }
 
-// report puts a survey into words.
-func report(b book, people *Names, s *finding.Survey, q ReportOptions) Report {
+// buildReport puts a survey into words.
+func buildReport(b reportRegister, people *Names, s *finding.Survey, q ReportOptions) Report {
 	district := b.State
 	r := Report{
 		District: q.District, From: q.From, To: q.To, Calendar: district.LatestCalendar(),
@@ -229,8 +229,8 @@ func report(b book, people *Names, s *finding.Survey, q ReportOptions) Report {
 	}
 	for i := range s.Cases {
 		x := &s.Cases[i]
-		names, from := naming{logs: b.logs, people: people, machine: x.Machine}, b.find(x.Framework).Indicator(x.Indicator)
-		told := names.tell(x.Finding, from)
+		names, from := findingNamer{logs: b.logs, people: people, machine: x.Machine}, b.frameworkVersion(x.Framework).Indicator(x.Indicator)
+		told := names.describe(x.Finding, from)
 		told.ID = x.ID
 		for _, e := range x.Answers {
 			told.Answers = append(told.Answers, *e)
@@ -239,9 +239,9 @@ func report(b book, people *Names, s *finding.Survey, q ReportOptions) Report {
 	}
 	for i := range s.Offices {
 		x := &s.Offices[i]
-		told := (&naming{logs: b.logs, people: people}).tell(finding.Finding{
+		told := (&findingNamer{logs: b.logs, people: people}).describe(finding.Finding{
 			From: x.From, To: x.To, Count: x.Count, Parties: []finding.Party{{Part: finding.Held, Unit: x.Unit, Officer: x.Officer}},
-		}, b.find(x.Framework).Indicator(x.Indicator))
+		}, b.frameworkVersion(x.Framework).Indicator(x.Indicator))
 		r.Offices = append(r.Offices, OfficeFinding{OfficeFinding: *x, Title: told.Title, Severity: told.Severity, Message: told.Message})
 	}
 	if r.Indicators != nil {
@@ -323,7 +323,7 @@ func (e *Engine) Overview(ctx context.Context, by Grouping, names ...string) ([]
 	}
 	for i, name := range names {
 		o := Overview{District: name}
-		sum := tally{at: map[store.Group]int{}}
+		sum := tally{index: map[store.Group]int{}}
 		for _, log := range logs[i] {
 			o.Position, o.Behind = o.Position+positions[log], o.Behind+there[log].Log-positions[log]
 			sum.add(counts[log])
@@ -337,15 +337,15 @@ func (e *Engine) Overview(ctx context.Context, by Grouping, names ...string) ([]
 // tally adds up what is alike in several logs.
 type tally struct {
 	groups []Group
-	at     map[store.Group]int
+	index  map[store.Group]int
 }
 
 func (t *tally) add(counts []store.Count) {
 	for _, c := range counts {
-		i, known := t.at[c.Group]
+		i, known := t.index[c.Group]
 		if !known {
 			i = len(t.groups)
-			t.at[c.Group] = i
+			t.index[c.Group] = i
 			t.groups = append(t.groups, Group{Procedure: c.Procedure, Month: c.Month, Unit: c.Unit, Outcome: c.Outcome, Found: strings.Fields(c.Found)})
 		}
 		g := &t.groups[i]
@@ -370,8 +370,8 @@ func (e *Engine) Lags(ctx context.Context) ([]Lag, error) {
 	return lags, wrap(err)
 }
 
-// missing says that a case is not there or, of an engine of the past, that it came later.
-func (e *Engine) missing(ctx context.Context, k store.Key, err error) error {
+// caseNotFound says that a case is not there or, of an engine of the past, that it came later.
+func (e *Engine) caseNotFound(ctx context.Context, k store.Key, err error) error {
 	err = notFound(wrap(err), noCase(k.District, k.Case.String()))
 	if e.present == nil || !errors.Is(err, ErrNotFound) {
 		return err
@@ -381,13 +381,13 @@ func (e *Engine) missing(ctx context.Context, k store.Key, err error) error {
 		return err
 	}
 	day := c.Opened.Add(time.Duration(c.Offset) * time.Minute).Format("02/01/2006 15:04")
-	return &Error{Kind: ErrNotFound, Message: say("lúc đó chưa tiếp nhận hồ sơ «"+c.Number+"»: hồ sơ vào sổ "+day, "the case «"+c.Number+"» was not yet received then: it was opened on "+day)}
+	return &Error{Kind: ErrNotFound, Message: bilingual("lúc đó chưa tiếp nhận hồ sơ «"+c.Number+"»: hồ sơ vào sổ "+day, "the case «"+c.Number+"» was not yet received then: it was opened on "+day)}
 }
 
 func noCase(district, id string) i18n.Text {
-	return say("không có hồ sơ «"+id+"» ở «"+district+"»", "no case «"+id+"» in «"+district+"»")
+	return bilingual("không có hồ sơ «"+id+"» ở «"+district+"»", "no case «"+id+"» in «"+district+"»")
 }
 
 func noDistrict(name string) i18n.Text {
-	return say("chưa có địa phương «"+name+"»", "no district «"+name+"»")
+	return bilingual("chưa có địa phương «"+name+"»", "no district «"+name+"»")
 }

@@ -37,16 +37,16 @@ func (e *Engine) Trial(ctx context.Context, in store.Store, district string, dra
 		return nil, err
 	}
 	name, _ := e.node.Machines.Declares(draft)
-	others, err := e.copyGround(ctx, in, district, name)
+	others, err := e.copyTrialData(ctx, in, district, name)
 	if err != nil {
 		return nil, wrap(err)
 	}
 	for _, other := range others {
-		if err := t.play(ctx, other); err != nil {
+		if err := t.staffWithPlayers(ctx, other); err != nil {
 			return nil, err
 		}
 	}
-	t.node.Machines.Know(e.node.Machines)
+	t.node.Machines.CopyFrom(e.node.Machines)
 	published, err := t.Publish(ctx, nil, draft)
 	if err != nil {
 		return nil, err
@@ -55,12 +55,12 @@ func (e *Engine) Trial(ctx context.Context, in store.Store, district string, dra
 	if err != nil {
 		return nil, err
 	}
-	return t, t.run(ctx, district, m)
+	return t, t.putInForce(ctx, district, m)
 }
 
-// copyGround gives a store what cases of a district stand on: registers, names, and the
+// copyTrialData gives a store what cases of a district stand on: registers, names, and the
 // procedures that are published, but for one. It returns the other districts that are there.
-func (e *Engine) copyGround(ctx context.Context, in store.Store, district, but string) (others []string, err error) {
+func (e *Engine) copyTrialData(ctx context.Context, in store.Store, district, but string) (others []string, err error) {
 	published, err := e.store.ListDefinitions(ctx, 0)
 	if err != nil {
 		return nil, err
@@ -73,7 +73,7 @@ func (e *Engine) copyGround(ctx context.Context, in store.Store, district, but s
 	if err != nil {
 		return nil, err
 	}
-	for _, name := range append(asked(state.Timeline.Facts()), district) {
+	for _, name := range append(boundDistricts(state.Timeline.Facts()), district) {
 		var records []store.RegisterRecord
 		for r, err := range e.store.Register(ctx, name, 0) {
 			if err != nil {
@@ -99,9 +99,9 @@ func (e *Engine) copyGround(ctx context.Context, in store.Store, district, but s
 	return others, nil
 }
 
-// asked are the other districts whose units a district binds to roles: its cases may order
+// boundDistricts are the other districts whose units a district binds to roles: its cases may order
 // something of them.
-func asked(facts []organisation.Fact) (districts []string) {
+func boundDistricts(facts []organisation.Fact) (districts []string) {
 	for _, f := range facts {
 		if f.Kind != organisation.BindingFact {
 			continue
@@ -124,8 +124,8 @@ func players(unit string, title i18n.Text, roles []string) (list []organisation.
 	return list
 }
 
-// play puts players in the place of all who serve in a district.
-func (e *Engine) play(ctx context.Context, district string) error {
+// staffWithPlayers puts players in the place of all who serve in a district.
+func (e *Engine) staffWithPlayers(ctx context.Context, district string) error {
 	org, err := e.Organisation(ctx, district)
 	if err != nil {
 		return err
@@ -144,8 +144,8 @@ func (e *Engine) play(ctx context.Context, district string) error {
 	return e.amend(ctx, district, &f)
 }
 
-// run puts a procedure in force in a district, with somebody in each of its roles.
-func (e *Engine) run(ctx context.Context, district string, m *procedure.Machine) error {
+// putInForce puts a procedure in force in a district, with somebody in each of its roles.
+func (e *Engine) putInForce(ctx context.Context, district string, m *procedure.Machine) error {
 	org, err := e.Organisation(ctx, district)
 	if err != nil {
 		return err
@@ -161,7 +161,7 @@ func (e *Engine) run(ctx context.Context, district string, m *procedure.Machine)
 		}
 	}
 	var longer []organisation.Fact
-	for _, t := range shorter(org, m) {
+	for _, t := range tightenedLimits(org, m) {
 		longer = append(longer, organisation.Fact{Kind: organisation.TighteningFact, Key: m.Name + "/" + t.Name})
 	}
 	return e.amend(ctx, district, &f, longer...)
@@ -169,12 +169,12 @@ func (e *Engine) run(ctx context.Context, district string, m *procedure.Machine)
 
 // amend records what a file says beside what stands in a district, and some changes.
 func (e *Engine) amend(ctx context.Context, district string, f *organisation.File, changes ...organisation.Fact) error {
-	if _, err := e.enter(ctx, district, func(s *register.State, at time.Time) ([]register.Record, error) {
+	if _, err := e.appendToRegister(ctx, district, func(s *register.State, at time.Time) ([]register.Record, error) {
 		stands := s.Timeline.Facts()
 		added := slices.DeleteFunc(f.Facts(), func(fact organisation.Fact) bool { return slices.Contains(stands, fact) })
 		return s.RecordsForFacts(append(added, changes...), register.CommandLine, at)
 	}); err != nil {
 		return err
 	}
-	return e.callNamesIn(ctx, district, f)
+	return e.saveNamesIn(ctx, district, f)
 }

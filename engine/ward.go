@@ -30,13 +30,13 @@ func (e *Engine) Logs(ctx context.Context, district string) ([]string, error) {
 		for i := range all {
 			names[i] = all[i].Name
 		}
-		return e.begun(ctx, names), wrap(err)
+		return e.existingDistricts(ctx, names), wrap(err)
 	}
-	state, err := e.node.Districts.Lately(ctx, district)
+	state, err := e.node.Districts.Recent(ctx, district)
 	if errors.Is(err, node.ErrNoDistrict) {
 		if e.present != nil {
 			since, err := e.present.Logs(ctx, district)
-			if since = e.begun(ctx, since); err != nil || len(since) > 0 {
+			if since = e.existingDistricts(ctx, since); err != nil || len(since) > 0 {
 				return since, err
 			}
 		}
@@ -48,8 +48,8 @@ func (e *Engine) Logs(ctx context.Context, district string) ([]string, error) {
 	return append([]string{district}, state.Timeline.Latest().Continues()...), nil
 }
 
-// begun leaves out the districts that began after the instant that is asked about.
-func (e *Engine) begun(ctx context.Context, districts []string) []string {
+// existingDistricts leaves out the districts that began after the instant that is asked about.
+func (e *Engine) existingDistricts(ctx context.Context, districts []string) []string {
 	if e.present == nil {
 		return districts
 	}
@@ -59,8 +59,8 @@ func (e *Engine) begun(ctx context.Context, districts []string) []string {
 	})
 }
 
-// continued reports whether another district goes on with this one's cases.
-func (e *Engine) continued(ctx context.Context, district string) bool {
+// isContinued reports whether another district goes on with this one's cases.
+func (e *Engine) isContinued(ctx context.Context, district string) bool {
 	state, err := e.node.Districts.Get(ctx, district)
 	return err == nil && state.Timeline.Latest().ContinuedBy() != ""
 }
@@ -68,7 +68,7 @@ func (e *Engine) continued(ctx context.Context, district string) bool {
 // wardLogs are the logs in which a case of a district may be followed: those of the
 // district that it is part of now.
 func (e *Engine) wardLogs(ctx context.Context, district string) ([]string, error) {
-	state, err := e.node.Districts.Lately(ctx, district)
+	state, err := e.node.Districts.Recent(ctx, district)
 	if err == nil && state.Timeline.Latest().ContinuedBy() != "" {
 		district = state.Timeline.Latest().ContinuedBy()
 	}
@@ -77,7 +77,7 @@ func (e *Engine) wardLogs(ctx context.Context, district string) ([]string, error
 
 // locate finds a case that somebody names: its id, and the district in whose log it lies.
 func (e *Engine) locate(ctx context.Context, district, id string) (k store.Key, err error) {
-	if k.Case, err = caseID(id); err == nil {
+	if k.Case, err = parseCaseID(id); err == nil {
 		k.District, err = e.home(ctx, district, k.Case)
 	}
 	return k, err
@@ -111,14 +111,14 @@ func (e *Engine) home(ctx context.Context, district string, id uuid.UUID) (strin
 	return district, nil
 }
 
-// inForce finds what districts have in force.
-type inForce struct {
+// organisations finds what districts have in force.
+type organisations struct {
 	engine *Engine
 	ctx    context.Context
 	err    error // of the store
 }
 
-func (f *inForce) find(district string) *organisation.View {
+func (f *organisations) find(district string) *organisation.View {
 	state, err := f.engine.node.Districts.Refresh(f.ctx, district)
 	if errors.Is(err, node.ErrNoDistrict) {
 		return nil
@@ -132,7 +132,7 @@ func (f *inForce) find(district string) *organisation.View {
 
 // serves reports whether somebody has a role in a district, or heads a unit. An officer
 // written as "district:officer" is looked for in that district.
-func (f *inForce) serves(district, officer string) bool {
+func (f *organisations) serves(district, officer string) bool {
 	if of, id, foreign := strings.Cut(officer, ":"); foreign {
 		district, officer = of, id
 	}
@@ -140,17 +140,17 @@ func (f *inForce) serves(district, officer string) bool {
 	return v != nil && v.IsServing(officer)
 }
 
-// names reports whether a district's file names a person, perhaps without any role.
-func (f *inForce) names(district, officer string) bool {
+// hasOfficer reports whether a district's file names a person, perhaps without any role.
+func (f *organisations) hasOfficer(district, officer string) bool {
 	v := f.find(district)
 	return v != nil && slices.ContainsFunc(v.Units(), func(u organisation.Unit) bool {
 		return u.Head == officer || slices.ContainsFunc(u.Officers, func(o organisation.Officer) bool { return o.ID == officer })
 	})
 }
 
-// continued are all districts that a file's continues, by its own words, by what
+// allContinued are all districts that a file's continues, by its own words, by what
 // was recorded before, and by what those continued; sorted.
-func (f *inForce) continued(file *organisation.File) []string {
+func (f *organisations) allContinued(file *organisation.File) []string {
 	var all []string
 	todo := slices.Clone(file.Continues)
 	if now := f.find(file.District); now != nil {
@@ -171,8 +171,8 @@ func (f *inForce) continued(file *organisation.File) []string {
 	return all
 }
 
-// known is find with what the officers of the district are called.
-func (f *inForce) known(district string) (*organisation.View, map[string]organisation.Person) {
+// withNames is find with what the officers of the district are called.
+func (f *organisations) withNames(district string) (*organisation.View, map[string]organisation.Person) {
 	v := f.find(district)
 	if v == nil {
 		return nil, nil
@@ -185,11 +185,11 @@ func (f *inForce) known(district string) (*organisation.View, map[string]organis
 	return v, names.Officers
 }
 
-// older are the versions of the ward's procedures, now and before, that its file does not
+// olderVersions are the versions of the ward's procedures, now and before, that its file does not
 // run. Open cases may have been opened under them, and need their roles.
-func (f *inForce) older(file *organisation.File) (list []*procedure.Machine, err error) {
+func (f *organisations) olderVersions(file *organisation.File) (list []*procedure.Machine, err error) {
 	runs := map[string]int{} // versions, 0 for what it drops
-	for _, log := range append(f.continued(file), file.District) {
+	for _, log := range append(f.allContinued(file), file.District) {
 		if v := f.find(log); v != nil {
 			for _, p := range v.Procedures() {
 				runs[p] = 0
@@ -211,22 +211,22 @@ func (f *inForce) older(file *organisation.File) (list []*procedure.Machine, err
 	return list, errors.Join(err, f.err)
 }
 
-// unfinished warns of open cases that nobody can go on with now that a file was
+// strandedCaseWarnings warns of open cases that nobody can go on with now that a file was
 // recorded: of a procedure that it drops, or of a version with a role that nobody has
 // any more.
-func (f *inForce) unfinished(name string, file *organisation.File, older []*procedure.Machine) (source.Faults, error) {
+func (f *organisations) strandedCaseWarnings(name string, file *organisation.File, older []*procedure.Machine) (source.Faults, error) {
 	now := f.find(file.District)
 	if now == nil {
 		return nil, wrap(f.err)
 	}
 	var faults source.Faults
 	for _, m := range older {
-		role := lacking(now, m)
+		role := vacantRole(now, m)
 		for _, log := range append([]string{file.District}, file.Continues...) {
 			if role == "" {
 				break
 			}
-			open, err := f.open(log, m)
+			open, err := f.countOpen(log, m)
 			if err != nil {
 				return nil, wrap(err)
 			}
@@ -236,7 +236,7 @@ func (f *inForce) unfinished(name string, file *organisation.File, older []*proc
 			n, version := strconv.Itoa(open), strconv.Itoa(m.Version)
 			faults = append(faults, source.Fault{
 				File: name, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C04", Path: "procedures", Warning: true},
-				Message: say("hồ sơ «"+m.Name+"» đang giải quyết ở «"+log+"»: "+n+"; không ai có vai trò «"+role+"» của phiên bản "+version+"; gắn vai trò này với một đơn vị có người đảm nhiệm đến khi xong",
+				Message: bilingual("hồ sơ «"+m.Name+"» đang giải quyết ở «"+log+"»: "+n+"; không ai có vai trò «"+role+"» của phiên bản "+version+"; gắn vai trò này với một đơn vị có người đảm nhiệm đến khi xong",
 					"open cases of «"+m.Name+"» in «"+log+"»: "+n+"; nobody has role «"+role+"» of version "+version+"; bind it to a unit where somebody has it until they have ended"),
 			})
 		}
@@ -244,9 +244,9 @@ func (f *inForce) unfinished(name string, file *organisation.File, older []*proc
 	return faults, nil
 }
 
-// lacking is the first role holding cases of a procedure that nobody has in an
+// vacantRole is the first role holding cases of a procedure that nobody has in an
 // organisation, "" for none.
-func lacking(v *organisation.View, m *procedure.Machine) string {
+func vacantRole(v *organisation.View, m *procedure.Machine) string {
 	for _, s := range m.States {
 		if s.Owner != "" && !slices.ContainsFunc(v.BoundUnits(m.Name, s.Owner), func(unit string) bool {
 			return strings.Contains(unit, ":") || len(v.OfficersInRole(unit, s.Owner)) > 0
@@ -257,8 +257,8 @@ func lacking(v *organisation.View, m *procedure.Machine) string {
 	return ""
 }
 
-// open counts the open cases of a version in the log of a district.
-func (f *inForce) open(log string, m *procedure.Machine) (n int, err error) {
+// countOpen counts the open cases of a version in the log of a district.
+func (f *organisations) countOpen(log string, m *procedure.Machine) (n int, err error) {
 	if f.find(log) == nil {
 		return 0, f.err
 	}
@@ -273,9 +273,9 @@ func (f *inForce) open(log string, m *procedure.Machine) (n int, err error) {
 	return n, nil
 }
 
-// now is a unit of a binding as it is called now: one of a district that another goes on
+// currentUnit is a unit of a binding as it is called now: one of a district that another goes on
 // with is that one's.
-func (f *inForce) now(unit, district string) string {
+func (f *organisations) currentUnit(unit, district string) string {
 	for {
 		of, own, foreign := strings.Cut(unit, ":")
 		if !foreign {
@@ -291,22 +291,22 @@ func (f *inForce) now(unit, district string) string {
 	}
 }
 
-// moved are the units of a binding as they are called now.
-func (f *inForce) moved(units []string, district string) []string {
+// currentUnits are the units of a binding as they are called now.
+func (f *organisations) currentUnits(units []string, district string) []string {
 	var list []string
 	for _, u := range units {
-		if u = f.now(u, district); !slices.Contains(list, u) {
+		if u = f.currentUnit(u, district); !slices.Contains(list, u) {
 			list = append(list, u)
 		}
 	}
 	return list
 }
 
-// follow has the bindings of a file name units of other districts as they are called now.
-func (f *inForce) follow(file *organisation.File) {
+// updateBindings has the bindings of a file name units of other districts as they are called now.
+func (f *organisations) updateBindings(file *organisation.File) {
 	bindings := func(list []organisation.Binding) {
 		for i := range list {
-			list[i].Units = f.moved(list[i].Units, file.District)
+			list[i].Units = f.currentUnits(list[i].Units, file.District)
 		}
 	}
 	bindings(file.Roles)
@@ -315,9 +315,9 @@ func (f *inForce) follow(file *organisation.File) {
 	}
 }
 
-// redirect has other districts send their new cases to a ward that sent them to one that
+// redirectOthers has other districts send their new cases to a ward that sent them to one that
 // the ward continues. Their files may go on naming that.
-func (f *inForce) redirect(file *organisation.File, by string) error {
+func (f *organisations) redirectOthers(file *organisation.File, by string) error {
 	if len(file.Continues) == 0 {
 		return nil
 	}
@@ -330,11 +330,11 @@ func (f *inForce) redirect(file *organisation.File, by string) error {
 		if err != nil {
 			return wrap(err)
 		}
-		if changes, err := f.redirected(known.Timeline.Facts(), name, file.Continues); err == nil && len(changes) == 0 || name == file.District {
+		if changes, err := f.redirectedBindings(known.Timeline.Facts(), name, file.Continues); err == nil && len(changes) == 0 || name == file.District {
 			continue
 		}
-		_, err = f.engine.enter(f.ctx, name, func(s *register.State, now time.Time) ([]register.Record, error) {
-			changes, err := f.redirected(s.Timeline.Facts(), name, file.Continues)
+		_, err = f.engine.appendToRegister(f.ctx, name, func(s *register.State, now time.Time) ([]register.Record, error) {
+			changes, err := f.redirectedBindings(s.Timeline.Facts(), name, file.Continues)
 			if err != nil || len(changes) == 0 {
 				return nil, err
 			}
@@ -347,9 +347,9 @@ func (f *inForce) redirect(file *organisation.File, by string) error {
 	return wrap(f.err)
 }
 
-// redirected are the bindings among the facts of a district that name units of districts
+// redirectedBindings are the bindings among the facts of a district that name units of districts
 // which are no more, as they are now.
-func (f *inForce) redirected(facts []organisation.Fact, district string, gone []string) (changes []organisation.Fact, err error) {
+func (f *organisations) redirectedBindings(facts []organisation.Fact, district string, gone []string) (changes []organisation.Fact, err error) {
 	for _, fact := range facts {
 		if fact.Kind != organisation.BindingFact || !slices.ContainsFunc(gone, func(name string) bool { return strings.Contains(fact.Body, `"`+name+":") }) {
 			continue
@@ -358,7 +358,7 @@ func (f *inForce) redirected(facts []organisation.Fact, district string, gone []
 		if err != nil {
 			return nil, err
 		}
-		body, err := json.Marshal(f.moved(units, district))
+		body, err := json.Marshal(f.currentUnits(units, district))
 		if err != nil {
 			return nil, err
 		}

@@ -61,7 +61,7 @@ func (e *Engine) Watch(ctx context.Context, district, system string, lists []wat
 	kept := map[string]listNote{}
 	for _, l := range lists {
 		if slices.ContainsFunc(l.Dossiers, func(d watch.Dossier) bool { return d.Code == "" }) {
-			return &Error{Kind: ErrInvalid, Message: say("danh sách có hồ sơ không có mã", "a list has a dossier without a code")}
+			return &Error{Kind: ErrInvalid, Message: bilingual("danh sách có hồ sơ không có mã", "a list has a dossier without a code")}
 		}
 		n := listNote{cmp.Or(system, l.Source()), l}
 		name := strings.Join([]string{n.System, l.Day.String(), l.File}, "/")
@@ -80,24 +80,24 @@ func (e *Engine) Watch(ctx context.Context, district, system string, lists []wat
 	return wrap(e.store.PutNotes(ctx, district, notes))
 }
 
-// readLists remembers the lists of districts as they were read last: a ward that keeps one
+// listCache remembers the lists of districts as they were read last: a ward that keeps one
 // for each day has a hundred thousand lines in a year, and every question is about all.
-type readLists struct {
-	mu       sync.Mutex
-	of       map[string]listsOfDistrict
-	dossiers int // in all of them
+type listCache struct {
+	mu         sync.Mutex
+	byDistrict map[string]cachedLists
+	dossiers   int // in all of them
 }
 
-type listsOfDistrict struct {
-	from  [sha256.Size]byte // of the notes that they were read from
-	lists []listNote
+type cachedLists struct {
+	notesHash [sha256.Size]byte // of the notes that they were read from
+	lists     []listNote
 }
 
-// mostDossiers are remembered; a line takes some 300 bytes.
-const mostDossiers = 1_000_000
+// maxCachedDossiers are remembered; a line takes some 300 bytes.
+const maxCachedDossiers = 1_000_000
 
-// listsOf reads the lists that a district keeps. Do not change them.
-func (e *Engine) listsOf(ctx context.Context, district string) ([]listNote, error) {
+// loadLists reads the lists that a district keeps. Do not change them.
+func (e *Engine) loadLists(ctx context.Context, district string) ([]listNote, error) {
 	notes, err := e.store.Notes(ctx, listKind, district)
 	if err != nil || len(notes) == 0 {
 		return nil, wrap(err)
@@ -107,10 +107,10 @@ func (e *Engine) listsOf(ctx context.Context, district string) ([]listNote, erro
 		fmt.Fprintf(sum, "%q %d ", n.Name, len(n.Value))
 		sum.Write(n.Value)
 	}
-	now := listsOfDistrict{from: [sha256.Size]byte(sum.Sum(nil))}
+	now := cachedLists{notesHash: [sha256.Size]byte(sum.Sum(nil))}
 	e.lists.mu.Lock()
 	defer e.lists.mu.Unlock()
-	if kept := e.lists.of[district]; kept.from == now.from {
+	if kept := e.lists.byDistrict[district]; kept.notesHash == now.notesHash {
 		return kept.lists, nil
 	}
 	known, dossiers := map[string]string{}, 0
@@ -134,17 +134,17 @@ func (e *Engine) listsOf(ctx context.Context, district string) ([]listNote, erro
 		}
 		now.lists, dossiers = append(now.lists, l), dossiers+len(l.Dossiers)
 	}
-	if e.lists.dossiers += dossiers; e.lists.of == nil || e.lists.dossiers > mostDossiers {
-		e.lists.of, e.lists.dossiers = map[string]listsOfDistrict{}, dossiers
+	if e.lists.dossiers += dossiers; e.lists.byDistrict == nil || e.lists.dossiers > maxCachedDossiers {
+		e.lists.byDistrict, e.lists.dossiers = map[string]cachedLists{}, dossiers
 	}
-	e.lists.of[district] = now
+	e.lists.byDistrict[district] = now
 	return now.lists, nil
 }
 
 // WatchedCases returns the dossiers of official systems that lists of a district name,
 // as of an instant, by code. The zero instant is now.
 func (e *Engine) WatchedCases(ctx context.Context, district string, at time.Time) ([]Case, error) {
-	kept, err := e.listsOf(ctx, district)
+	kept, err := e.loadLists(ctx, district)
 	if err != nil || len(kept) == 0 {
 		return nil, err
 	}
@@ -182,7 +182,7 @@ func (e *Engine) WatchedCases(ctx context.Context, district string, at time.Time
 			for len(signs) > 0 && signs[0].Code == seen[0].Code {
 				w.Signs, signs = append(w.Signs, signs[0]), signs[1:]
 			}
-			c := dossier(m, district, units, w)
+			c := dossierAsCase(m, district, units, w)
 			c.DistrictTitle = names.District
 			all = append(all, c)
 		}
@@ -192,10 +192,10 @@ func (e *Engine) WatchedCases(ctx context.Context, district string, at time.Time
 	return slices.CompactFunc(all, func(a, b Case) bool { return a.ID == b.ID }), nil
 }
 
-// dossier shows a watched dossier as a case.
-func dossier(m *watch.Morning, district string, units []organisation.Unit, w *Watched) Case {
+// dossierAsCase shows a watched dossier as a case.
+func dossierAsCase(m *watch.Morning, district string, units []organisation.Unit, w *Watched) Case {
 	last, cal := w.Seen[len(w.Seen)-1], m.Calendar
-	same := func(s string) i18n.Text { return say(s, s) }
+	same := func(s string) i18n.Text { return bilingual(s, s) }
 	instant := func(t watch.Moment) time.Time { return cal.Midnight(t.Date).Add(time.Duration(t.Clock) * time.Minute) }
 	c := Case{
 		Number: last.Code, ID: last.Code, District: district, Title: same(last.Procedure), StateTitle: same(last.Status), Watched: w,
@@ -222,7 +222,7 @@ func dossier(m *watch.Morning, district string, units []organisation.Unit, w *Wa
 	}
 	c.Holder, c.UnitTitle = casefile.Holder{Unit: last.Unit, Officer: last.Officer}, same(last.Unit)
 	for i := range units {
-		if u := &units[i]; isCalled(u, last.Unit) {
+		if u := &units[i]; hasTitle(u, last.Unit) {
 			c.Holder.Unit, c.UnitTitle = u.ID, u.Title
 		}
 	}
@@ -233,7 +233,7 @@ func dossier(m *watch.Morning, district string, units []organisation.Unit, w *Wa
 			c.WaitsFor = procedure.WaitsForApplicant
 		}
 	case last.Due.IsZero():
-		c.Wait = say("danh sách không ghi hạn", "the list names no date")
+		c.Wait = bilingual("danh sách không ghi hạn", "the list names no date")
 	default:
 		if c.Due = instant(last.Due); last.Due.Clock == 0 { // the whole day
 			c.Due = cal.Midnight(last.Due.Date + 1)
@@ -244,8 +244,8 @@ func dossier(m *watch.Morning, district string, units []organisation.Unit, w *Wa
 	return c
 }
 
-// isCalled reports whether a list means a unit by a name.
-func isCalled(u *organisation.Unit, name string) bool {
+// hasTitle reports whether a list means a unit by a name.
+func hasTitle(u *organisation.Unit, name string) bool {
 	return name != "" && (strings.EqualFold(u.Title.VI, name) || strings.EqualFold(u.Title.EN, name))
 }
 
@@ -253,7 +253,7 @@ func isCalled(u *organisation.Unit, name string) bool {
 // had it, and the officer who has it. Any officer may send a list, so one counts only if it
 // has the very values that would be shown.
 func (e *Engine) mayReadWatched(ctx context.Context, district, code, person string) (bool, error) {
-	c, err := e.watched(ctx, district, code)
+	c, err := e.watchedCase(ctx, district, code)
 	if err != nil {
 		return false, err
 	}
@@ -271,40 +271,40 @@ func (e *Engine) mayReadWatched(ctx context.Context, district, code, person stri
 	last := &c.Watched.Seen[len(c.Watched.Seen)-1]
 	return slices.ContainsFunc(org.Units(), func(u organisation.Unit) bool {
 		return u.HasMember(person) && slices.ContainsFunc(c.Watched.Seen, func(s watch.Snapshot) bool {
-			return isCalled(&u, s.Unit) && s.Applicant == last.Applicant && s.Phone == last.Phone
+			return hasTitle(&u, s.Unit) && s.Applicant == last.Applicant && s.Phone == last.Phone
 		})
 	}), nil
 }
 
-// watched returns one dossier of a district by its code; ErrNotFound if no list
+// watchedCase returns one dossier of a district by its code; ErrNotFound if no list
 // names it.
-func (e *Engine) watched(ctx context.Context, district, code string) (Case, error) {
+func (e *Engine) watchedCase(ctx context.Context, district, code string) (Case, error) {
 	all, err := e.WatchedCases(ctx, district, time.Time{})
 	if err != nil {
 		return Case{}, err
 	}
 	i, found := slices.BinarySearchFunc(all, code, func(c Case, code string) int { return cmp.Compare(c.ID, code) })
 	if !found {
-		_, err := caseID(code)
+		_, err := parseCaseID(code)
 		return Case{}, err
 	}
 	return all[i], nil
 }
 
-// movable locates a case that is to be moved, or read with its journal. A watched dossier
+// locateOwn locates a case that is to be moved, or read with its journal. A watched dossier
 // is refused: its own system moves it.
-func (e *Engine) movable(ctx context.Context, district, id string) (store.Key, error) {
-	if _, err := caseID(id); err == nil {
+func (e *Engine) locateOwn(ctx context.Context, district, id string) (store.Key, error) {
+	if _, err := parseCaseID(id); err == nil {
 		return e.locate(ctx, district, id)
 	}
-	c, err := e.watched(ctx, district, id)
+	c, err := e.watchedCase(ctx, district, id)
 	if err != nil {
 		return store.Key{}, err
 	}
 	system := c.Watched.System
 	return store.Key{}, &RefusedError{District: district, Case: c.ID, Refusal: &casefile.Refusal{
 		Code: casefile.CodeWatched, Names: []string{system},
-		Reason: say("hồ sơ này thuộc hệ thống chính thức "+system+", ở đây chỉ theo dõi; hãy xử lý trên hệ thống đó",
+		Reason: bilingual("hồ sơ này thuộc hệ thống chính thức "+system+", ở đây chỉ theo dõi; hãy xử lý trên hệ thống đó",
 			"this dossier lives in the official system "+system+" and is only watched here; move it there"),
 	}}
 }

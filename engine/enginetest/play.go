@@ -12,13 +12,13 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 )
 
-// play does one line of a scenario and writes what came of it.
-func (p *play) play(ctx context.Context, l line) error {
+// runLine does one line of a scenario and writes what came of it.
+func (p *runner) runLine(ctx context.Context, l line) error {
 	if !l.at.IsZero() && !p.asleep || l.verb == "sweep" {
 		if err := p.engine.Advance(ctx, l.at); err != nil {
 			return err
 		}
-		if err := p.news(ctx); err != nil {
+		if err := p.printNewEntries(ctx); err != nil {
 			return err
 		}
 	}
@@ -26,35 +26,35 @@ func (p *play) play(ctx context.Context, l line) error {
 	case l.verb == "sweep":
 		return nil
 	case l.verb == "load" && len(l.args) == 1:
-		return p.told(p.load(ctx, l.args[0]))
+		return p.printError(p.load(ctx, l.args[0]))
 	case l.verb == "asleep" || l.verb == "awake":
 		p.asleep = l.verb == "asleep"
 		return nil
-	case l.who == "":
-		return p.ask(ctx, l)
+	case l.actor == "":
+		return p.runQuery(ctx, l)
 	}
-	err := p.act(ctx, l)
+	err := p.runCommand(ctx, l)
 	var refused *engine.RefusedError
 	switch {
 	case errors.As(err, &refused):
-		if err := p.news(ctx); err != nil {
+		if err := p.printNewEntries(ctx); err != nil {
 			return err
 		}
 		fmt.Fprintf(&p.out, "  refused %s: %s\n", refused.Refusal.Code, refused.Text())
 		return nil
 	case err != nil:
-		return p.told(err)
+		return p.printError(err)
 	}
 	if !p.asleep {
 		if err := p.engine.Settle(ctx); err != nil {
 			return err
 		}
 	}
-	return p.news(ctx)
+	return p.printNewEntries(ctx)
 }
 
-// told writes down an error that is an answer.
-func (p *play) told(err error) error {
+// printError writes down an error that is an answer.
+func (p *runner) printError(err error) error {
 	var known *engine.Error
 	if errors.As(err, &known) {
 		fmt.Fprintf(&p.out, "  not done: %s\n", strings.ReplaceAll(known.Text().String(), "\n", "; "))
@@ -63,10 +63,10 @@ func (p *play) told(err error) error {
 	return err
 }
 
-// act puts the command of a line to the engine.
-func (p *play) act(ctx context.Context, l line) error {
+// runCommand puts the command of a line to the engine.
+func (p *runner) runCommand(ctx context.Context, l line) error {
 	cmd := engine.Command{
-		District: p.district, Event: l.verb, Actor: l.who, At: l.at,
+		District: p.district, Event: l.verb, Actor: l.actor, At: l.at,
 		Values: map[string]string{}, Documents: map[string]string{}, ChildUnits: map[string]string{}, Amounts: map[string]string{},
 	}
 	var o engine.Opening
@@ -96,7 +96,7 @@ func (p *play) act(ctx context.Context, l line) error {
 		case "as":
 			as = value
 		case "follows":
-			c, err := p.find(value)
+			c, err := p.caseByName(value)
 			if err != nil {
 				return err
 			}
@@ -106,7 +106,7 @@ func (p *play) act(ctx context.Context, l line) error {
 		case "applicant":
 			o.Applicant = value
 		default:
-			if err := word(&cmd, key, value); err != nil {
+			if err := setArgument(&cmd, key, value); err != nil {
 				return err
 			}
 		}
@@ -115,34 +115,34 @@ func (p *play) act(ctx context.Context, l line) error {
 		cmd.Event = ""
 		o.Command = cmd
 		answer, err := p.engine.OpenCase(ctx, o)
-		if err == nil && p.byID(answer.Case) == nil {
-			p.cases = append(p.cases, &actor{name: as, id: answer.Case, district: answer.District})
+		if err == nil && p.caseByID(answer.Case) == nil {
+			p.cases = append(p.cases, &namedCase{name: as, id: answer.Case, district: answer.District})
 		}
-		return p.replayed(answer, err)
+		return p.printReplay(answer, err)
 	}
-	c, err := p.find(l.name)
+	c, err := p.caseByName(l.caseName)
 	if err != nil {
 		return err
 	}
 	cmd.Case, cmd.District = c.id, c.district
 	if l.verb == casefile.EventErase && len(cmd.Lacks) == 1 {
 		answer, err := p.engine.Erase(ctx, cmd, cmd.Lacks[0])
-		return p.replayed(answer, err)
+		return p.printReplay(answer, err)
 	}
 	answer, err := p.engine.Do(ctx, cmd)
-	return p.replayed(answer, err)
+	return p.printReplay(answer, err)
 }
 
-// replayed says when a command had been accepted before.
-func (p *play) replayed(a engine.Answer, err error) error {
+// printReplay says when a command had been accepted before.
+func (p *runner) printReplay(a engine.Answer, err error) error {
 	if err == nil && a.Replayed {
 		fmt.Fprintf(&p.out, "  answered before: %s\n", describe(&a.Entry))
 	}
 	return err
 }
 
-// word gives a command one of its words.
-func word(cmd *engine.Command, key, value string) error {
+// setArgument gives a command one of its words.
+func setArgument(cmd *engine.Command, key, value string) error {
 	kind, name, _ := strings.Cut(key, ":")
 	var err error
 	switch {
@@ -168,8 +168,8 @@ func word(cmd *engine.Command, key, value string) error {
 	return err
 }
 
-// find returns a case by its name, the first one for "".
-func (p *play) find(name string) (*actor, error) {
+// caseByName returns a case by its name, the first one for "".
+func (p *runner) caseByName(name string) (*namedCase, error) {
 	for i := len(p.cases) - 1; i >= 0; i-- {
 		if c := p.cases[i]; c.name == name || name == "" && i == 0 {
 			return c, nil
@@ -178,7 +178,7 @@ func (p *play) find(name string) (*actor, error) {
 	return nil, fmt.Errorf("no case %q yet", name)
 }
 
-func (p *play) byID(id string) *actor {
+func (p *runner) caseByID(id string) *namedCase {
 	for _, c := range p.cases {
 		if c.id == id {
 			return c
@@ -188,7 +188,7 @@ func (p *play) byID(id string) *actor {
 }
 
 // audit folds every journal again: it gives the case that the engine shows.
-func (p *play) audit(ctx context.Context) error {
+func (p *runner) audit(ctx context.Context) error {
 	for _, a := range p.cases {
 		c := casefile.Case{ID: a.id, District: a.district}
 		for e, err := range p.engine.Journal(ctx, a.district, a.id, 0) {
@@ -215,7 +215,7 @@ func (p *play) audit(ctx context.Context) error {
 
 // charge writes the working time of a case, split by holder, up to now; the
 // parts add up to the whole, or it fails.
-func (p *play) charge(ctx context.Context, c *actor) error {
+func (p *runner) charge(ctx context.Context, c *namedCase) error {
 	var ledger casefile.Ledger
 	for e, err := range p.engine.Journal(ctx, c.district, c.id, 0) {
 		if err != nil {
@@ -231,22 +231,22 @@ func (p *play) charge(ctx context.Context, c *actor) error {
 	var parts []string
 	for _, s := range ledger.Shares(p.calendar, now) {
 		sum += s.Work
-		who := who(casefile.Holder{Unit: s.Unit, Officer: s.Officer})
+		who := formatHolder(casefile.Holder{Unit: s.Unit, Officer: s.Officer})
 		if s.Wait != "" {
 			who += " waiting for " + s.Wait
 		}
-		parts = append(parts, who+" "+minutes(s.Work))
+		parts = append(parts, who+" "+formatMinutes(s.Work))
 	}
 	whole := ledger.Total(p.calendar, now)
 	if sum != whole {
 		return fmt.Errorf("shares add up to %v, not to %v", sum, whole)
 	}
-	fmt.Fprintf(&p.out, "  %s; whole %s\n", strings.Join(parts, ", "), minutes(whole))
+	fmt.Fprintf(&p.out, "  %s; whole %s\n", strings.Join(parts, ", "), formatMinutes(whole))
 	return nil
 }
 
-// minutes writes working time as clerks count it.
-func minutes(d time.Duration) string {
+// formatMinutes writes working time as clerks count it.
+func formatMinutes(d time.Duration) string {
 	// What the register changes takes effect a microsecond after its record.
 	if d = d.Round(time.Millisecond); d%time.Minute != 0 {
 		return d.String()

@@ -11,18 +11,18 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// news writes the entries that were not shown yet, in the order in which they
+// printNewEntries writes the entries that were not shown yet, in the order in which they
 // became durable, of children too.
-func (p *play) news(ctx context.Context) error {
+func (p *runner) printNewEntries(ctx context.Context) error {
 	for i := range p.logs {
-		if err := p.newsOf(ctx, &p.logs[i]); err != nil {
+		if err := p.printNewEntriesOf(ctx, &p.logs[i]); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (p *play) newsOf(ctx context.Context, l *log) error {
+func (p *runner) printNewEntriesOf(ctx context.Context, l *logCursor) error {
 	for rec, err := range p.store.Log(ctx, l.district, l.seen) {
 		if err != nil {
 			return err
@@ -32,9 +32,9 @@ func (p *play) newsOf(ctx context.Context, l *log) error {
 			return err
 		}
 		l.seen = rec.Position
-		p.meet(e.ChildRequests)
+		p.addChildren(e.ChildRequests)
 		prefix := ""
-		if c := p.byID(rec.Case.String()); c != p.cases[0] {
+		if c := p.caseByID(rec.Case.String()); c != p.cases[0] {
 			prefix = "@" + c.name + " "
 		}
 		fmt.Fprintf(&p.out, "  %s%s\n", prefix, describe(&e))
@@ -42,16 +42,16 @@ func (p *play) newsOf(ctx context.Context, l *log) error {
 	return nil
 }
 
-// meet remembers the children that an entry orders.
-func (p *play) meet(orders []casefile.ChildRequest) {
+// addChildren remembers the children that an entry orders.
+func (p *runner) addChildren(orders []casefile.ChildRequest) {
 	for _, o := range orders {
-		p.cases = append(p.cases, &actor{name: o.Name, id: o.ID, district: o.District})
+		p.cases = append(p.cases, &namedCase{name: o.Name, id: o.ID, district: o.District})
 	}
 }
 
-// ask answers a line that changes no case.
-func (p *play) ask(ctx context.Context, l line) error {
-	c, err := p.find(l.name)
+// runQuery answers a line that changes no case.
+func (p *runner) runQuery(ctx context.Context, l line) error {
+	c, err := p.caseByName(l.caseName)
 	if err != nil {
 		return err
 	}
@@ -67,7 +67,7 @@ func (p *play) ask(ctx context.Context, l line) error {
 }
 
 // show writes who holds a case, what they owe and by when.
-func (p *play) show(ctx context.Context, c *actor) error {
+func (p *runner) show(ctx context.Context, c *namedCase) error {
 	v, err := p.engine.Case(ctx, c.district, c.id)
 	if err != nil {
 		return err
@@ -75,10 +75,10 @@ func (p *play) show(ctx context.Context, c *actor) error {
 	if v.Outcome != "" {
 		fmt.Fprintf(&p.out, "  %s = %s\n", v.State, v.Outcome)
 	} else {
-		fmt.Fprintf(&p.out, "  %s, held by %s, owes %q, %s\n", v.State, who(v.Holder), v.Duty.EN, term(&v))
+		fmt.Fprintf(&p.out, "  %s, held by %s, owes %q, %s\n", v.State, formatHolder(v.Holder), v.Duty.EN, formatDue(&v))
 	}
 	for _, k := range v.Clocks {
-		fmt.Fprintf(&p.out, "  clock %s\n", clock(&k))
+		fmt.Fprintf(&p.out, "  clock %s\n", formatClock(&k))
 	}
 	circles, err := p.engine.DependencyCycles(ctx, c.district, c.id)
 	for _, x := range circles {
@@ -87,20 +87,20 @@ func (p *play) show(ctx context.Context, c *actor) error {
 	return err
 }
 
-func who(h casefile.Holder) string {
+func formatHolder(h casefile.Holder) string {
 	if h.Officer != "" {
 		return h.Unit + "/" + h.Officer
 	}
 	return h.Unit
 }
 
-func term(v *engine.Case) string {
+func formatDue(v *engine.Case) string {
 	var parts []string
 	if !v.Target.IsZero() {
-		parts = append(parts, "target "+stamp(v.Target))
+		parts = append(parts, "target "+formatTime(v.Target))
 	}
 	if !v.Due.IsZero() {
-		parts = append(parts, "due "+stamp(v.Due))
+		parts = append(parts, "due "+formatTime(v.Due))
 	}
 	if !v.Wait.IsZero() {
 		parts = append(parts, "waits: "+v.Wait.EN)
@@ -109,19 +109,19 @@ func term(v *engine.Case) string {
 		parts = append(parts, "vacant")
 	}
 	if !v.OfficerBackAt.IsZero() {
-		parts = append(parts, v.Holder.Officer+" is back "+stamp(v.OfficerBackAt))
+		parts = append(parts, v.Holder.Officer+" is back "+formatTime(v.OfficerBackAt))
 	}
 	if !v.Earliest.IsZero() && v.EarliestOf != procedure.VisitClock {
-		parts = append(parts, "first "+v.EarliestOf+" "+stamp(v.Earliest))
+		parts = append(parts, "first "+v.EarliestOf+" "+formatTime(v.Earliest))
 	}
 	return strings.Join(parts, ", ")
 }
 
-func clock(k *engine.Clock) string {
+func formatClock(k *engine.Clock) string {
 	words := []string{k.Name + ":"}
 	add := func(name string, t time.Time) {
 		if !t.IsZero() {
-			words = append(words, name+" "+stamp(t))
+			words = append(words, name+" "+formatTime(t))
 		}
 	}
 	if !k.On {
@@ -145,7 +145,7 @@ func clock(k *engine.Clock) string {
 
 // findings writes what was found in a case: by which indicator, when
 // it was proven, the entries that prove it, and the sentence that people read.
-func (p *play) findings(ctx context.Context, c *actor) error {
+func (p *runner) findings(ctx context.Context, c *namedCase) error {
 	found, err := p.engine.Findings(ctx, c.district, c.id)
 	if err != nil {
 		return err
@@ -155,7 +155,7 @@ func (p *play) findings(ctx context.Context, c *actor) error {
 	}
 	for i := range found {
 		f := &found[i]
-		fmt.Fprintf(&p.out, "  %s %s, entries %v: %s\n", f.Indicator, stamp(f.At), f.Cites, f.Message.EN)
+		fmt.Fprintf(&p.out, "  %s %s, entries %v: %s\n", f.Indicator, formatTime(f.At), f.Cites, f.Message.EN)
 	}
 	return nil
 }
@@ -167,7 +167,7 @@ var local = time.FixedZone("", 7*60*60)
 // what happened, who holds the case since, and every due instant it set.
 func describe(e *casefile.Entry) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "%d %s %s", e.Seq, stamp(e.At), e.Kind)
+	fmt.Fprintf(&b, "%d %s %s", e.Seq, formatTime(e.At), e.Kind)
 	word := func(format string, args ...any) {
 		if !strings.HasPrefix(format, ";") {
 			b.WriteByte(' ')
@@ -186,12 +186,12 @@ func describe(e *casefile.Entry) string {
 	if e.Outcome != "" {
 		word("= %s", e.Outcome)
 	}
-	describeMark(word, e)
+	describeDeadline(word, e)
 	if e.Child.ID != "" {
-		word("child %s", childEnd(&e.Child))
+		word("child %s", formatChildEvent(&e.Child))
 	}
 	if !e.Effective.IsZero() && !e.Effective.Equal(e.At) {
-		word("effective %s", stamp(e.Effective))
+		word("effective %s", formatTime(e.Effective))
 	}
 	if e.Actor != casefile.Engine {
 		word("by %s", e.Actor)
@@ -206,7 +206,7 @@ func describe(e *casefile.Entry) string {
 		word("lacks %s", strings.Join(e.Lacks, ","))
 	}
 	for i := range e.TimerChanges {
-		word("; %s", turn(&e.TimerChanges[i]))
+		word("; %s", formatTimerChange(&e.TimerChanges[i]))
 	}
 	describeHandover(word, e)
 	for i := range e.ChildRequests {
@@ -218,7 +218,7 @@ func describe(e *casefile.Entry) string {
 	return b.String()
 }
 
-func describeMark(word func(string, ...any), e *casefile.Entry) {
+func describeDeadline(word func(string, ...any), e *casefile.Entry) {
 	m := &e.Deadline
 	if m.Timer != "" {
 		word("%s", m.Timer)
@@ -239,7 +239,7 @@ func describeMark(word func(string, ...any), e *casefile.Entry) {
 		word("citing %v", e.Cites)
 	}
 	if s := &e.Suspension; e.Kind == casefile.Suspended && !s.Due.IsZero() {
-		word("until %s", stamp(s.Due))
+		word("until %s", formatTime(s.Due))
 	}
 }
 
@@ -256,10 +256,10 @@ func describeHandover(word func(string, ...any), e *casefile.Entry) {
 	}
 }
 
-func childEnd(a *casefile.FamilyEvent) string {
+func formatChildEvent(a *casefile.FamilyEvent) string {
 	var parts []string
 	if a.Outcome != "" {
-		parts = append(parts, a.State+" = "+string(a.Outcome)+" at "+stamp(a.EndedAt))
+		parts = append(parts, a.State+" = "+string(a.Outcome)+" at "+formatTime(a.EndedAt))
 	}
 	if a.Event != "" {
 		parts = append(parts, "takes "+a.Event)
@@ -270,19 +270,19 @@ func childEnd(a *casefile.FamilyEvent) string {
 	return strings.Join(parts, ", ")
 }
 
-func turn(t *casefile.TimerChange) string {
+func formatTimerChange(t *casefile.TimerChange) string {
 	words := []string{t.Timer, string(t.Kind)}
 	if t.Kind == casefile.TimerStart && t.Run > 1 && t.Timer != procedure.VisitClock {
 		words = append(words, fmt.Sprintf("run %d", t.Run))
 	}
 	switch {
 	case t.Kind == casefile.TimerPromise:
-		words = append(words, stamp(t.Promised), timely(t.Timely))
+		words = append(words, formatTime(t.Promised), timely(t.Timely))
 	case !t.Due.IsZero():
-		words = append(words, "due "+stamp(t.Due))
+		words = append(words, "due "+formatTime(t.Due))
 	}
 	if !t.Target.IsZero() {
-		words = append(words, "target "+stamp(t.Target))
+		words = append(words, "target "+formatTime(t.Target))
 	}
 	if t.Timer == procedure.VisitClock && t.Due.IsZero() && t.Kind == casefile.TimerStart {
 		words = append(words, "without a limit")
@@ -297,9 +297,9 @@ func timely(yes bool) string {
 	return "late"
 }
 
-// stamp writes an instant as people of the place read it; seconds and
+// formatTime writes an instant as people of the place read it; seconds and
 // microseconds only where there are any.
-func stamp(t time.Time) string {
+func formatTime(t time.Time) string {
 	t = t.In(local)
 	switch {
 	case t.Nanosecond() != 0:

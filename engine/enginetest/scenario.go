@@ -37,7 +37,7 @@ func Run(ctx context.Context, dir string, s Config) (text []byte, err error) {
 	if err != nil {
 		return nil, err
 	}
-	p, err := newPlay(ctx, dir, script, s)
+	p, err := newRunner(ctx, dir, script, s)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", dir, err)
 	}
@@ -51,7 +51,7 @@ func Run(ctx context.Context, dir string, s Config) (text []byte, err error) {
 		}
 		l, err := parseLine(i+1, text)
 		if err == nil {
-			err = p.play(ctx, l)
+			err = p.runLine(ctx, l)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("%s/scenario.txt:%d: %w", dir, i+1, err)
@@ -60,8 +60,8 @@ func Run(ctx context.Context, dir string, s Config) (text []byte, err error) {
 	return p.out.Bytes(), p.audit(ctx)
 }
 
-// play is one scenario under way.
-type play struct {
+// runner is one scenario under way.
+type runner struct {
 	dir      string
 	engine   *engine.Engine
 	store    *memory.Store
@@ -69,25 +69,25 @@ type play struct {
 	calendar *calendar.Calendar
 	out      bytes.Buffer
 	asleep   bool
-	logs     []log // of the districts, in the order they were loaded
+	logs     []logCursor // of the districts, in the order they were loaded
 
-	cases []*actor // in the order they were opened
+	cases []*namedCase // in the order they were opened
 }
 
-// log is a district's, shown up to a position.
-type log struct {
+// logCursor is a district's, shown up to a position.
+type logCursor struct {
 	district string
 	seen     int64
 }
 
-// actor is a case that takes part.
-type actor struct{ name, id, district string }
+// namedCase is a case that takes part.
+type namedCase struct{ name, id, district string }
 
-func newPlay(ctx context.Context, dir string, script []byte, s Config) (*play, error) {
-	p := &play{dir: dir, store: memory.New(memory.Config{Virtual: true})}
+func newRunner(ctx context.Context, dir string, script []byte, s Config) (*runner, error) {
+	p := &runner{dir: dir, store: memory.New(memory.Config{Virtual: true})}
 	var err error
 	p.engine, err = engine.Open(ctx, engine.Config{
-		Store: p.store, Procedures: s.Procedures, Calendars: s.Calendars, Indicators: s.Indicators, Random: &counter{},
+		Store: p.store, Procedures: s.Procedures, Calendars: s.Calendars, Indicators: s.Indicators, Random: &fixedRandom{},
 	})
 	if err != nil {
 		return nil, err
@@ -95,11 +95,11 @@ func newPlay(ctx context.Context, dir string, script []byte, s Config) (*play, e
 	file, err := os.ReadFile(filepath.Join(dir, "district.yaml"))
 	if errors.Is(err, os.ErrNotExist) {
 		var defs []*procedure.Definition
-		if defs, err = definitions(dir); err == nil {
+		if defs, err = readDefinitions(dir); err == nil {
 			defs, err = withShipped(defs, script, s.Procedures)
 		}
 		if err == nil {
-			file = district(defs)
+			file = districtFile(defs)
 		}
 	}
 	if err != nil {
@@ -109,12 +109,12 @@ func newPlay(ctx context.Context, dir string, script []byte, s Config) (*play, e
 	if err := p.store.Advance(ctx, time.Date(2020, 1, 1, 17, 0, 0, 0, time.UTC)); err != nil {
 		return nil, err
 	}
-	return p, p.enact(ctx, "district.yaml", file)
+	return p, p.loadDistrict(ctx, "district.yaml", file)
 }
 
-// enact brings a file of the district into force.
-func (p *play) enact(ctx context.Context, name string, file []byte) error {
-	loaded, err := p.engine.Load(ctx, name, file, p.beside)
+// loadDistrict brings a file of the district into force.
+func (p *runner) loadDistrict(ctx context.Context, name string, file []byte) error {
+	loaded, err := p.engine.Load(ctx, name, file, p.lookup)
 	if err != nil {
 		return err
 	}
@@ -123,30 +123,30 @@ func (p *play) enact(ctx context.Context, name string, file []byte) error {
 			fmt.Fprintf(&p.out, "  warning: %s\n", w.Text().EN)
 		}
 	}
-	if !slices.ContainsFunc(p.logs, func(l log) bool { return l.district == loaded.District }) {
-		p.logs = append(p.logs, log{district: loaded.District})
+	if !slices.ContainsFunc(p.logs, func(l logCursor) bool { return l.district == loaded.District }) {
+		p.logs = append(p.logs, logCursor{district: loaded.District})
 	}
 	d, err := p.engine.District(ctx, loaded.District)
 	p.district, p.calendar = d.Name, d.Calendar
 	return err
 }
 
-// beside finds a procedure in the scenario's folder.
-func (p *play) beside(name string) ([]byte, error) {
+// lookup finds a procedure in the scenario's folder.
+func (p *runner) lookup(name string) ([]byte, error) {
 	return os.ReadFile(filepath.Join(p.dir, name+".yaml"))
 }
 
 // load brings another file of the district into force.
-func (p *play) load(ctx context.Context, name string) error {
+func (p *runner) load(ctx context.Context, name string) error {
 	file, err := os.ReadFile(filepath.Join(p.dir, name))
 	if err == nil {
-		err = p.enact(ctx, name, file)
+		err = p.loadDistrict(ctx, name, file)
 	}
 	return err
 }
 
-// definitions reads the procedures of a folder, sorted by file name.
-func definitions(dir string) ([]*procedure.Definition, error) {
+// readDefinitions reads the procedures of a folder, sorted by file name.
+func readDefinitions(dir string) ([]*procedure.Definition, error) {
 	files, err := filepath.Glob(filepath.Join(dir, "*.yaml"))
 	if err != nil {
 		return nil, err
@@ -173,7 +173,7 @@ func withShipped(defs []*procedure.Definition, script []byte, load func(string) 
 	var names []string
 	for i, text := range strings.Split(string(script), "\n") {
 		l, err := parseLine(i+1, text)
-		if err == nil && l.verb == "open" && l.who != "" && len(l.args) > 0 {
+		if err == nil && l.verb == "open" && l.actor != "" && len(l.args) > 0 {
 			names = append(names, l.args[0])
 		}
 	}
@@ -201,11 +201,11 @@ func withShipped(defs []*procedure.Definition, script []byte, load func(string) 
 	return defs, nil
 }
 
-// counter is randomness that repeats: what a scenario prints is the same for
+// fixedRandom is randomness that repeats: what a scenario prints is the same for
 // ever.
-type counter struct{ n uint64 }
+type fixedRandom struct{ n uint64 }
 
-func (c *counter) Read(b []byte) (int, error) {
+func (c *fixedRandom) Read(b []byte) (int, error) {
 	for i := range b {
 		c.n = c.n*6364136223846793005 + 1442695040888963407
 		b[i] = byte(c.n >> 33)
@@ -215,12 +215,12 @@ func (c *counter) Read(b []byte) (int, error) {
 
 // line is one command of a scenario.
 type line struct {
-	n    int       // its number in the file, from 1
-	at   time.Time // zero where the command has no instant
-	verb string    // actor's event, or sweep, load, show, charge, asleep, awake
-	who  string    // the actor, "" for the scenario's own verbs
-	name string    // @CASE, without the sign
-	args []string
+	number   int       // its number in the file, from 1
+	at       time.Time // zero where the command has no instant
+	verb     string    // actor's event, or sweep, load, show, charge, asleep, awake
+	actor    string    // the actor, "" for the scenario's own verbs
+	caseName string    // @CASE, without the sign
+	args     []string
 }
 
 const (
@@ -230,18 +230,18 @@ const (
 
 // parseLine reads a command.
 func parseLine(n int, text string) (line, error) {
-	words, err := split(text)
+	words, err := splitWords(text)
 	if err != nil {
 		return line{}, err
 	}
-	l := line{n: n}
+	l := line{number: n}
 	if len(words) >= 3 {
-		if at, ok := instant(words[0], words[1]); ok {
+		if at, ok := parseInstant(words[0], words[1]); ok {
 			l.at, words = at, words[2:]
 		}
 	}
 	if !l.at.IsZero() && words[0] != "sweep" && words[0] != "load" {
-		l.who, words = words[0], words[1:]
+		l.actor, words = words[0], words[1:]
 	}
 	if len(words) == 0 {
 		return line{}, fmt.Errorf("no event")
@@ -249,7 +249,7 @@ func parseLine(n int, text string) (line, error) {
 	l.verb, words = words[0], words[1:]
 	for _, w := range words {
 		if name, ok := strings.CutPrefix(w, "@"); ok {
-			l.name = name
+			l.caseName = name
 		} else {
 			l.args = append(l.args, w)
 		}
@@ -257,8 +257,8 @@ func parseLine(n int, text string) (line, error) {
 	return l, nil
 }
 
-// instant reads a local date and time.
-func instant(day, clock string) (time.Time, bool) {
+// parseInstant reads a local date and time.
+func parseInstant(day, clock string) (time.Time, bool) {
 	if strings.Count(clock, ":") == 1 {
 		clock += ":00"
 	}
@@ -266,8 +266,8 @@ func instant(day, clock string) (time.Time, bool) {
 	return t.UTC(), err == nil
 }
 
-// split cuts a line at blanks outside double quotes, which it drops.
-func split(s string) (words []string, err error) {
+// splitWords cuts a line at blanks outside double quotes, which it drops.
+func splitWords(s string) (words []string, err error) {
 	var word strings.Builder
 	quoted, started := false, false
 	for _, r := range s {
@@ -294,19 +294,19 @@ func split(s string) (words []string, err error) {
 	return words, nil
 }
 
-// district writes the file of a district in which every role of the procedures
+// districtFile writes the file of a district in which every role of the procedures
 // has a unit of its own. A role that owns a child ordered at some role is bound
 // to that role's unit instead.
-func district(defs []*procedure.Definition) []byte {
-	names := roles(defs)
-	hosts := hosts(defs)
+func districtFile(defs []*procedure.Definition) []byte {
+	names := allRoles(defs)
+	hosts := hostUnits(defs)
 	var units, bindings strings.Builder
 	for _, r := range names {
 		if len(hosts[r]) > 0 {
 			fmt.Fprintf(&bindings, "  %s: [%s]\n", r, strings.Join(hosts[r], ", "))
 			continue
 		}
-		u := unit(r)
+		u := unitOf(r)
 		held := []string{r}
 		for _, other := range names {
 			if slices.Contains(hosts[other], u) {
@@ -325,8 +325,8 @@ func district(defs []*procedure.Definition) []byte {
 	return []byte(b.String())
 }
 
-// roles lists the roles of all procedures, sorted.
-func roles(defs []*procedure.Definition) []string {
+// allRoles lists the roles of all procedures, sorted.
+func allRoles(defs []*procedure.Definition) []string {
 	var names []string
 	for _, d := range defs {
 		for _, r := range d.Roles {
@@ -337,15 +337,15 @@ func roles(defs []*procedure.Definition) []string {
 	return slices.Compact(names)
 }
 
-// hosts says, for each owner role of a child ordered at a role, in which units
+// hostUnits says, for each owner role of a child ordered at a role, in which units
 // it sits. A role that the parent knows itself keeps its own unit.
-func hosts(defs []*procedure.Definition) map[string][]string {
+func hostUnits(defs []*procedure.Definition) map[string][]string {
 	hosts := map[string][]string{}
 	for _, d := range defs {
 		for _, s := range d.States {
 			for _, ch := range s.Opens {
-				for _, role := range owners(defs, ch.Procedure) {
-					if u := unit(ch.At); ch.At != "" && unit(role) != u && !slices.Contains(hosts[role], u) {
+				for _, role := range ownerRoles(defs, ch.Procedure) {
+					if u := unitOf(ch.At); ch.At != "" && unitOf(role) != u && !slices.Contains(hosts[role], u) {
 						hosts[role] = append(hosts[role], u)
 					}
 				}
@@ -355,7 +355,7 @@ func hosts(defs []*procedure.Definition) map[string][]string {
 	return hosts
 }
 
-func owners(defs []*procedure.Definition, name string) (roles []string) {
+func ownerRoles(defs []*procedure.Definition, name string) (roles []string) {
 	for _, d := range defs {
 		for _, s := range d.States {
 			if d.Name == name && s.Owner != "" {
@@ -366,5 +366,5 @@ func owners(defs []*procedure.Definition, name string) (roles []string) {
 	return roles
 }
 
-// unit is the name of the unit that a role is bound to.
-func unit(role string) string { return strings.ReplaceAll(role, "_", "-") }
+// unitOf is the name of the unit that a role is bound to.
+func unitOf(role string) string { return strings.ReplaceAll(role, "_", "-") }

@@ -66,7 +66,7 @@ func commit(ctx context.Context, c *committer, change store.Change) (answer func
 	var out store.Outcome
 	var err error
 	done := make(chan struct{})
-	go func() { out, err = c.Commit(ctx, change); close(done) }()
+	go func() { out, err = c.commit(ctx, change); close(done) }()
 	return func() (store.Outcome, error) { <-done; return out, err }
 }
 
@@ -99,7 +99,7 @@ func TestASecondCallOnlyUnderABacklog(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := &gate{open: make(chan struct{})}
 		c := newCommitter(g, 2)
-		for i := range backlog {
+		for i := range minBacklog {
 			commit(t.Context(), c, changeOf(byte(i), 1))
 			synctest.Wait()
 		}
@@ -107,10 +107,10 @@ func TestASecondCallOnlyUnderABacklog(t *testing.T) {
 			t.Errorf("batches of %v before the backlog", got)
 		}
 		for i := range 3 {
-			commit(t.Context(), c, changeOf(byte(backlog+i), 1))
+			commit(t.Context(), c, changeOf(byte(minBacklog+i), 1))
 			synctest.Wait()
 		}
-		if got := g.sizes(); !slices.Equal(got, []int{1, backlog}) {
+		if got := g.sizes(); !slices.Equal(got, []int{1, minBacklog}) {
 			t.Errorf("batches of %v under the backlog", got)
 		}
 		close(g.open)
@@ -220,7 +220,7 @@ func TestPoisonHarmsNoNeighbour(t *testing.T) {
 func TestALostAnswerIsAskedForWithTheSameBatch(t *testing.T) {
 	for name, c := range map[string]struct {
 		lost, calls int
-	}{"once": {1, 2}, "for ever": {99, 1 + len(resends)}} {
+	}{"once": {1, 2}, "for ever": {99, 1 + len(retryDelays)}} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				calls := 0
@@ -230,7 +230,7 @@ func TestALostAnswerIsAskedForWithTheSameBatch(t *testing.T) {
 					}
 					return nil
 				}}
-				_, err := newCommitter(g, 1).Commit(t.Context(), changeOf(1, 1))
+				_, err := newCommitter(g, 1).commit(t.Context(), changeOf(1, 1))
 				if calls != c.calls || (err == nil) != (c.lost < c.calls) {
 					t.Errorf("%d calls, %v", calls, err)
 				}
@@ -247,16 +247,16 @@ func TestALostAnswerIsAskedForWithTheSameBatch(t *testing.T) {
 func TestTurnsComeOneByOneAndAreForgotten(t *testing.T) {
 	turns := caseLocks{held: map[store.Key]*caseLock{}}
 	a, b := store.Key{District: "d"}, store.Key{District: "e"}
-	give, err := turns.take(t.Context(), a)
+	give, err := turns.lock(t.Context(), a)
 	if err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Millisecond)
 	defer cancel()
-	if _, err := turns.take(ctx, a); !errors.Is(err, store.ErrUnavailable) {
+	if _, err := turns.lock(ctx, a); !errors.Is(err, store.ErrUnavailable) {
 		t.Errorf("a second one got the turn: %v", err)
 	}
-	other, err := turns.take(t.Context(), b)
+	other, err := turns.lock(t.Context(), b)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -10,12 +10,12 @@ import (
 )
 
 const (
-	// remembered is how many rows a generation holds. Of some 1.5 KB each, two
+	// generationSize is how many rows a generation holds. Of some 1.5 KB each, two
 	// generations take 25 MB at most.
-	remembered = 8192
-	// apart is for how long nothing is remembered of a district in which another
+	generationSize = 8192
+	// sharedPause is for how long nothing is remembered of a district in which another
 	// node was met: what it did there would be found out by commits in vain.
-	apart = time.Minute
+	sharedPause = time.Minute
 )
 
 // cache keeps the rows that this node wrote last, so that the next command to
@@ -23,13 +23,13 @@ const (
 // it was decided on with what stands there. What is refused, or changes
 // nothing, has to be asked of the store.
 type cache struct {
-	mu         sync.Mutex
-	young, old map[store.Key]store.Row
-	shared     map[string]time.Time // districts with other nodes, until when
+	mu          sync.Mutex
+	young, old  map[store.Key]store.Row
+	sharedUntil map[string]time.Time // districts with other nodes, until when
 }
 
-// recall returns the row of a case as this node wrote it last.
-func (m *cache) recall(k store.Key) (store.Row, bool) {
+// get returns the row of a case as this node wrote it last.
+func (m *cache) get(k store.Key) (store.Row, bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	row, ok := m.young[k]
@@ -39,40 +39,40 @@ func (m *cache) recall(k store.Key) (store.Row, bool) {
 	return row, ok
 }
 
-// keep remembers a row that became durable. Ended cases seldom move again.
-func (m *cache) keep(row store.Row, now time.Time) {
+// put remembers a row that became durable. Ended cases seldom move again.
+func (m *cache) put(row store.Row, now time.Time) {
 	k := store.Key{District: row.District, Case: row.Case}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if row.Outcome != "" || now.Before(m.shared[row.District]) {
-		m.drop(k)
+	if row.Outcome != "" || now.Before(m.sharedUntil[row.District]) {
+		m.removeLocked(k)
 		return
 	}
-	if len(m.young) >= remembered || m.young == nil {
-		m.young, m.old = make(map[store.Key]store.Row, remembered), m.young
+	if len(m.young) >= generationSize || m.young == nil {
+		m.young, m.old = make(map[store.Key]store.Row, generationSize), m.young
 	}
 	m.young[k] = row
 }
 
-// forget drops a row that may not be the last.
-func (m *cache) forget(k store.Key) {
+// remove drops a row that may not be the last.
+func (m *cache) remove(k store.Key) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.drop(k)
+	m.removeLocked(k)
 }
 
-// overtaken drops a row that another node has replaced.
-func (m *cache) overtaken(k store.Key, now time.Time) {
+// markShared drops a row that another node has replaced.
+func (m *cache) markShared(k store.Key, now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.drop(k)
-	if m.shared == nil {
-		m.shared = map[string]time.Time{}
+	m.removeLocked(k)
+	if m.sharedUntil == nil {
+		m.sharedUntil = map[string]time.Time{}
 	}
-	m.shared[k.District] = now.Add(apart)
+	m.sharedUntil[k.District] = now.Add(sharedPause)
 }
 
-func (m *cache) drop(k store.Key) {
+func (m *cache) removeLocked(k store.Key) {
 	delete(m.young, k)
 	delete(m.old, k)
 }
@@ -86,36 +86,36 @@ type caseLocks struct {
 
 // caseLock is the lock of a case that somebody works on.
 type caseLock struct {
-	wanted int // by how many, the one who has it included
-	has    chan struct{}
+	refs  int // by how many, the one who has it included
+	token chan struct{}
 }
 
-// take waits for the case's lock and returns how to give it up.
-func (t *caseLocks) take(ctx context.Context, k store.Key) (give func(), err error) {
+// lock waits for the case's lock and returns how to give it up.
+func (t *caseLocks) lock(ctx context.Context, k store.Key) (give func(), err error) {
 	t.mu.Lock()
 	it := t.held[k]
 	if it == nil {
-		it = &caseLock{has: make(chan struct{}, 1)}
+		it = &caseLock{token: make(chan struct{}, 1)}
 		t.held[k] = it
 	}
-	it.wanted++
+	it.refs++
 	t.mu.Unlock()
 	select {
-	case it.has <- struct{}{}:
+	case it.token <- struct{}{}:
 		return func() {
-			<-it.has
-			t.drop(k, it)
+			<-it.token
+			t.unref(k, it)
 		}, nil
 	case <-ctx.Done():
-		t.drop(k, it)
+		t.unref(k, it)
 		return nil, fmt.Errorf("%w: %w", store.ErrUnavailable, ctx.Err())
 	}
 }
 
-func (t *caseLocks) drop(k store.Key, it *caseLock) {
+func (t *caseLocks) unref(k store.Key, it *caseLock) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if it.wanted--; it.wanted == 0 {
+	if it.refs--; it.refs == 0 {
 		delete(t.held, k)
 	}
 }

@@ -30,12 +30,12 @@ func (n *Node) openChild(ctx context.Context, district string, parent uuid.UUID,
 	if err == nil || !errors.Is(err, store.ErrNotFound) {
 		return err
 	}
-	at, err := n.takenFrom(ctx, o, e.At)
+	at, err := n.acceptedFrom(ctx, o, e.At)
 	if err == nil && at.IsZero() {
-		return n.await(ctx, district, parent, e, o)
+		return n.deferChild(ctx, district, parent, e, o)
 	}
 	if err == nil {
-		err = n.putChild(ctx, district, parent, e, o, id, at)
+		err = n.createChild(ctx, district, parent, e, o, id, at)
 	}
 	if err != nil {
 		// It may have been opened all the same: by a try whose answer was lost,
@@ -53,7 +53,7 @@ func (n *Node) openChild(ctx context.Context, district string, parent uuid.UUID,
 	return n.send(ctx, district, parent.String(), casefile.Command{Event: casefile.EventChildEnded, Actor: casefile.Engine, End: end}, e, nil)
 }
 
-func (n *Node) putChild(ctx context.Context, district string, parent uuid.UUID, e *casefile.Entry, o *casefile.ChildRequest, id uuid.UUID, at time.Time) error {
+func (n *Node) createChild(ctx context.Context, district string, parent uuid.UUID, e *casefile.Entry, o *casefile.ChildRequest, id uuid.UUID, at time.Time) error {
 	row, err := n.CaseRow(ctx, district, parent)
 	if err != nil {
 		return err
@@ -77,7 +77,7 @@ func (n *Node) putChild(ctx context.Context, district string, parent uuid.UUID, 
 	nth := slices.IndexFunc(c.Children, func(ch casefile.Child) bool { return ch.ID == o.ID }) + 1
 	res, err := n.Execute(ctx, Request{
 		District: o.District, Case: id, At: at, Open: child, Procedure: o.Procedure, Number: row.Number.Part(nth),
-		Prepare: fixed(cmd), Keep: handedOn(beside),
+		Prepare: fixed(cmd), Keep: inherited(beside),
 	})
 	if err == nil && res.Refusal != nil {
 		return res.Refusal
@@ -85,9 +85,9 @@ func (n *Node) putChild(ctx context.Context, district string, parent uuid.UUID, 
 	return err
 }
 
-// tellChild tells a child that its parent has ended. One that was never opened
+// notifyChild tells a child that its parent has ended. One that was never opened
 // or has ended itself needs no telling.
-func (n *Node) tellChild(ctx context.Context, parent uuid.UUID, e *casefile.Entry, t *casefile.ChildNotice) error {
+func (n *Node) notifyChild(ctx context.Context, parent uuid.UUID, e *casefile.Entry, t *casefile.ChildNotice) error {
 	cmd := casefile.Command{Event: casefile.EventParentEnded, Actor: casefile.Parent}
 	err := n.send(ctx, t.District, t.ID, cmd, e, nil)
 	if errors.Is(err, store.ErrNotFound) {
@@ -96,8 +96,8 @@ func (n *Node) tellChild(ctx context.Context, parent uuid.UUID, e *casefile.Entr
 	return err
 }
 
-// endChild tells the parent of an ended case how it ended.
-func (n *Node) endChild(ctx context.Context, c *casefile.Case, e *casefile.Entry) error {
+// reportChildEnd tells the parent of an ended case how it ended.
+func (n *Node) reportChildEnd(ctx context.Context, c *casefile.Case, e *casefile.Entry) error {
 	beside, err := n.Store.Private(ctx, c.District, uuid.MustParse(c.ID))
 	if err != nil {
 		return err
@@ -108,18 +108,18 @@ func (n *Node) endChild(ctx context.Context, c *casefile.Case, e *casefile.Entry
 	}
 	end := &casefile.ChildEnd{Case: c.ID, State: c.State, Outcome: c.Outcome, At: at, Data: c.Data}
 	cmd := casefile.Command{Event: casefile.EventChildEnded, Actor: casefile.Engine, End: end}
-	return n.send(ctx, c.Parent.District, c.Parent.Case, cmd, e, handedOn(beside))
+	return n.send(ctx, c.Parent.District, c.Parent.Case, cmd, e, inherited(beside))
 }
 
-// answerParent reports to an ended parent what its child did when told.
-func (n *Node) answerParent(ctx context.Context, c *casefile.Case, e *casefile.Entry) error {
+// replyToParent reports to an ended parent what its child did when told.
+func (n *Node) replyToParent(ctx context.Context, c *casefile.Case, e *casefile.Entry) error {
 	cmd := casefile.Command{Event: casefile.EventChildNotified, Actor: casefile.Engine, Reply: &casefile.NoticeReply{Case: c.ID, Event: e.Child.Event}}
 	return n.send(ctx, c.Parent.District, c.Parent.Case, cmd, e, nil)
 }
 
-// handedOn keeps beside an entry the personal values that its commitments
+// inherited keeps beside an entry the personal values that its commitments
 // hide, taken from what lies beside the journal they come from.
-func handedOn(beside []store.PrivateValue) func(*casefile.Entry) []store.PrivateValue {
+func inherited(beside []store.PrivateValue) func(*casefile.Entry) []store.PrivateValue {
 	return func(e *casefile.Entry) []store.PrivateValue {
 		var out []store.PrivateValue
 		for i := range e.Data {
@@ -150,22 +150,22 @@ func fixed(cmd casefile.Command) func(*procedure.Machine, *calendar.Calendar) (*
 	return func(*procedure.Machine, *calendar.Calendar) (*casefile.Command, error) { return &cmd, nil }
 }
 
-// waitingKind is the kind of the notes that keep ordered children in mind, under their
+// deferredChildKind is the kind of the notes that keep ordered children in mind, under their
 // ids, for the district in which nobody can take them yet.
-const waitingKind = "child"
+const deferredChildKind = "child"
 
-// waiting says which entry ordered a child.
-type waiting struct {
+// deferredChild says which entry ordered a child.
+type deferredChild struct {
 	District string    `json:"district"`
 	Case     uuid.UUID `json:"case"`
 	Seq      int64     `json:"seq"`
 }
 
-// takenFrom is the first instant, from one on, at which a district runs the procedure
+// acceptedFrom is the first instant, from one on, at which a district runs the procedure
 // of an ordered child; zero while it does not.
-func (n *Node) takenFrom(ctx context.Context, o *casefile.ChildRequest, from time.Time) (time.Time, error) {
+func (n *Node) acceptedFrom(ctx context.Context, o *casefile.ChildRequest, from time.Time) (time.Time, error) {
 	state, err := n.Districts.Get(ctx, o.District)
-	if err == nil && state.Timeline.At(lift(state, from)).Version(o.Procedure) > 0 {
+	if err == nil && state.Timeline.At(afterLastRecord(state, from)).Version(o.Procedure) > 0 {
 		return from, nil
 	}
 	if err == nil || errors.Is(err, ErrNoDistrict) { // perhaps it was recorded since
@@ -177,7 +177,7 @@ func (n *Node) takenFrom(ctx context.Context, o *casefile.ChildRequest, from tim
 	if err != nil {
 		return time.Time{}, err
 	}
-	at := lift(state, from)
+	at := afterLastRecord(state, from)
 	for state.Timeline.At(at).Version(o.Procedure) == 0 {
 		next := state.Timeline.NextChange(at)
 		if next.IsZero() {
@@ -188,13 +188,13 @@ func (n *Node) takenFrom(ctx context.Context, o *casefile.ChildRequest, from tim
 	return at, nil
 }
 
-// await keeps a child in mind that nobody can take.
-func (n *Node) await(ctx context.Context, district string, parent uuid.UUID, e *casefile.Entry, o *casefile.ChildRequest) error {
-	value, err := json.Marshal(waiting{district, parent, e.Seq})
+// deferChild keeps a child in mind that nobody can take.
+func (n *Node) deferChild(ctx context.Context, district string, parent uuid.UUID, e *casefile.Entry, o *casefile.ChildRequest) error {
+	value, err := json.Marshal(deferredChild{district, parent, e.Seq})
 	if err != nil {
 		return err
 	}
-	err = n.Store.PutNotes(ctx, o.District, []store.Note{{Kind: waitingKind, Name: o.ID, Value: value}})
+	err = n.Store.PutNotes(ctx, o.District, []store.Note{{Kind: deferredChildKind, Name: o.ID, Value: value}})
 	if errors.Is(err, store.ErrReadOnly) { // somebody only asks
 		return nil
 	}
@@ -202,31 +202,31 @@ func (n *Node) await(ctx context.Context, district string, parent uuid.UUID, e *
 		return err
 	}
 	// Somebody may have recorded meanwhile, and looked for what waits.
-	at, err := n.takenFrom(ctx, o, e.At)
+	at, err := n.acceptedFrom(ctx, o, e.At)
 	if err != nil || at.IsZero() {
 		return err
 	}
-	return n.openWaiting(ctx, o.District)
+	return n.openDeferredChildren(ctx, o.District)
 }
 
-// openWaiting opens the children that have waited for somebody in a district who can
+// openDeferredChildren opens the children that have waited for somebody in a district who can
 // take them. Of what still cannot be taken the note stays.
-func (n *Node) openWaiting(ctx context.Context, district string) error {
-	notes, err := n.Store.Notes(ctx, waitingKind, district)
+func (n *Node) openDeferredChildren(ctx context.Context, district string) error {
+	notes, err := n.Store.Notes(ctx, deferredChildKind, district)
 	if err != nil {
 		return err
 	}
 	var faults []error
 	for _, note := range notes {
-		if err := n.openNoted(ctx, note); err != nil {
+		if err := n.openDeferredChild(ctx, note); err != nil {
 			faults = append(faults, fmt.Errorf("child %s: %w", note.Name, err))
 		}
 	}
 	return errors.Join(faults...)
 }
 
-func (n *Node) openNoted(ctx context.Context, note store.Note) error {
-	var w waiting
+func (n *Node) openDeferredChild(ctx context.Context, note store.Note) error {
+	var w deferredChild
 	if err := json.Unmarshal(note.Value, &w); err != nil {
 		return note.Unreadable(err)
 	}
@@ -243,7 +243,7 @@ func (n *Node) openNoted(ctx context.Context, note store.Note) error {
 			if o.ID != note.Name {
 				continue
 			}
-			at, err := n.takenFrom(ctx, o, e.At)
+			at, err := n.acceptedFrom(ctx, o, e.At)
 			if err != nil || at.IsZero() {
 				return err
 			}

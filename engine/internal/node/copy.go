@@ -50,43 +50,43 @@ type BackupResult struct {
 	Sum [sha256.Size]byte
 }
 
-// Copy copies the store into an empty one: logs and registers up to where they end at
+// Backup copies the store into an empty one: logs and registers up to where they end at
 // one instant, and all that lies beside. Nobody who writes is held up, and no snapshot is
 // kept: what never changes is read in the order in which it was written. What was
 // written is sent to the other store as the same changes, which numbers cases anew.
 //
 // Values that are erased meanwhile are gone from here, though the entry that says so may
 // lie behind the end. Then the copy goes on to the end that there is by now.
-func (n *Node) Copy(ctx context.Context, to store.Store, how BackupOptions) (BackupResult, error) {
+func (n *Node) Backup(ctx context.Context, to store.Store, how BackupOptions) (BackupResult, error) {
 	c := copier{
-		missing: map[casefile.Commitment]bool{}, Node: n, how: how, logs: map[string]*copiedLog{},
-		to: New(&Node{Store: to, Machines: n.Machines, Log: n.Log, Local: n.Local, Skew: -1, Virtual: true}),
+		missing: map[casefile.Commitment]bool{}, Node: n, options: how, logs: map[string]*copiedLog{},
+		to: New(&Node{Store: to, Machines: n.Machines, Log: n.Log, LocalNow: n.LocalNow, Skew: -1, Virtual: true}),
 	}
 	there, err := to.Districts(ctx)
 	if err == nil && len(there) > 0 {
 		err = fmt.Errorf("%w: the store to copy into holds districts", store.ErrInvalid)
 	}
 	if err == nil {
-		err = c.begin(ctx)
+		err = c.readStart(ctx)
 	}
 	for again := true; again && err == nil; {
-		if again, err = c.goOn(ctx); err == nil && again {
+		if again, err = c.copyToEnd(ctx); err == nil && again {
 			n.Log.InfoContext(ctx, "values were erased while the store was copied: the copy goes on")
 		}
 	}
 	if err == nil {
 		err = c.finish(ctx)
 	}
-	return c.done, err
+	return c.result, err
 }
 
 // copier is a copy under way.
 type copier struct {
 	*Node
-	to   *Node
-	how  BackupOptions
-	done BackupResult
-	logs map[string]*copiedLog
+	to      *Node
+	options BackupOptions
+	result  BackupResult
+	logs    map[string]*copiedLog
 	// erased are the entries that say so.
 	erased []message
 	// notes were read before the logs, as readers write them before their cursors.
@@ -106,20 +106,20 @@ type copiedLog struct {
 type copiedCase struct {
 	seq int64
 	at  time.Time
-	// known is a sequence that the case had before the end of the log was known: up to
+	// seqAtStart is a sequence that the case had before the end of the log was known: up to
 	// it, what an entry leaves is overwritten by the next.
-	known int64
+	seqAtStart int64
 }
 
-// begin reads what must not be newer than the logs.
-func (c *copier) begin(ctx context.Context) error {
+// readStart reads what must not be newer than the logs.
+func (c *copier) readStart(ctx context.Context) error {
 	districts, err := c.Store.Districts(ctx)
 	if err != nil {
 		return err
 	}
 	for _, d := range districts {
-		l := c.of(d.Name)
-		for _, reader := range []string{deliverer, summariser, corrector} {
+		l := c.logOf(d.Name)
+		for _, reader := range []string{deliveryReader, summaryReader, correctionReader} {
 			if l.cursors[reader], err = c.Store.Cursor(ctx, d.Name, reader); err != nil {
 				return err
 			}
@@ -128,15 +128,15 @@ func (c *copier) begin(ctx context.Context) error {
 			if err != nil {
 				return err
 			}
-			l.cases[row.Case] = &copiedCase{known: row.Seq}
+			l.cases[row.Case] = &copiedCase{seqAtStart: row.Seq}
 		}
 	}
 	c.notes, err = c.Store.Notes(ctx, "", "")
 	return err
 }
 
-// of is how far the log of a district was copied.
-func (c *copier) of(district string) *copiedLog {
+// logOf is how far the log of a district was copied.
+func (c *copier) logOf(district string) *copiedLog {
 	l := c.logs[district]
 	if l == nil {
 		l = &copiedLog{District: store.District{Name: district}, cursors: map[string]int64{}, cases: map[uuid.UUID]*copiedCase{}, sum: newLogSum()}
@@ -145,9 +145,9 @@ func (c *copier) of(district string) *copiedLog {
 	return l
 }
 
-// goOn copies everything up to where it ends now. again: values were erased since.
-func (c *copier) goOn(ctx context.Context) (again bool, err error) {
-	if c.done.At, err = c.Now(ctx); err != nil {
+// copyToEnd copies everything up to where it ends now. again: values were erased since.
+func (c *copier) copyToEnd(ctx context.Context) (again bool, err error) {
+	if c.result.At, err = c.Now(ctx); err != nil {
 		return false, err
 	}
 	districts, err := c.Store.Districts(ctx)
@@ -166,16 +166,16 @@ func (c *copier) goOn(ctx context.Context) (again bool, err error) {
 		all += d.Log
 	}
 	for _, d := range districts {
-		if d.Last.After(c.done.At) {
-			c.done.At = d.Last
+		if d.Last.After(c.result.At) {
+			c.result.At = d.Last
 		}
-		l := c.of(d.Name)
+		l := c.logOf(d.Name)
 		from := l.District
 		l.District = d
-		if err := c.register(ctx, l, from.Register); err != nil {
+		if err := c.copyRegister(ctx, l, from.Register); err != nil {
 			return false, err
 		}
-		if err := c.log(ctx, l, from.Log, all); err != nil {
+		if err := c.copyLog(ctx, l, from.Log, all); err != nil {
 			return false, err
 		}
 	}
@@ -192,7 +192,7 @@ func (c *copier) goOn(ctx context.Context) (again bool, err error) {
 	return false, nil
 }
 
-func (c *copier) register(ctx context.Context, l *copiedLog, after int64) error {
+func (c *copier) copyRegister(ctx context.Context, l *copiedLog, after int64) error {
 	var records []store.RegisterRecord
 	for rec, err := range c.Store.Register(ctx, l.Name, after) {
 		if err != nil {
@@ -207,7 +207,7 @@ func (c *copier) register(ctx context.Context, l *copiedLog, after int64) error 
 	if len(records) == 0 {
 		return nil
 	}
-	if err := c.to.Store.Append(ctx, l.Name, after, records); err != nil || after > 0 || c.how.ForAudit {
+	if err := c.to.Store.Append(ctx, l.Name, after, records); err != nil || after > 0 || c.options.ForAudit {
 		return err
 	}
 	secret, err := c.Store.Secret(ctx, l.Name)
@@ -217,8 +217,8 @@ func (c *copier) register(ctx context.Context, l *copiedLog, after int64) error 
 	return c.to.Store.SetSecret(ctx, l.Name, secret)
 }
 
-// log copies the entries behind a position.
-func (c *copier) log(ctx context.Context, l *copiedLog, after, all int64) error {
+// copyLog copies the entries behind a position.
+func (c *copier) copyLog(ctx context.Context, l *copiedLog, after, all int64) error {
 	var changes []copiedChange
 	for rec, err := range c.Store.Log(ctx, l.Name, after) {
 		if err != nil {
@@ -236,7 +236,7 @@ func (c *copier) log(ctx context.Context, l *copiedLog, after, all int64) error 
 			c.erased = append(c.erased, message{position: rec.Position, district: l.Name, from: rec.Case, entry: e})
 		}
 		if c.Papers != nil && e.Kind != casefile.Erased {
-			if err := c.papers(ctx, &e); err != nil {
+			if err := c.copyPapers(ctx, &e); err != nil {
 				return err
 			}
 		}
@@ -255,25 +255,25 @@ func (c *copier) log(ctx context.Context, l *copiedLog, after, all int64) error 
 	return c.commit(ctx, l, changes, all)
 }
 
-// papers copies the documents that an entry hands in. One that is not there was erased,
+// copyPapers copies the documents that an entry hands in. One that is not there was erased,
 // or lies elsewhere.
-func (c *copier) papers(ctx context.Context, e *casefile.Entry) error {
-	if c.how.Papers == nil || c.how.ForAudit {
+func (c *copier) copyPapers(ctx context.Context, e *casefile.Entry) error {
+	if c.options.Papers == nil || c.options.ForAudit {
 		return nil
 	}
 	for _, d := range e.Documents {
-		if err := c.paper(ctx, d.Commitment); err != nil {
+		if err := c.copyPaper(ctx, d.Commitment); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// paper copies a document, unless an earlier copy has brought all of it. A longer file is
+// copyPaper copies a document, unless an earlier copy has brought all of it. A longer file is
 // never replaced: then it is the original that was cut short.
-func (c *copier) paper(ctx context.Context, to casefile.Commitment) error {
+func (c *copier) copyPaper(ctx context.Context, to casefile.Commitment) error {
 	name, had := PaperName(to), int64(-1)
-	there, err := c.how.Papers.Open(ctx, name)
+	there, err := c.options.Papers.Open(ctx, name)
 	if err == nil {
 		had, err = there.Size, there.Close()
 	}
@@ -294,35 +294,35 @@ func (c *copier) paper(ctx context.Context, to casefile.Commitment) error {
 	if had >= from.Size {
 		return nil
 	}
-	err = c.how.Papers.Put(ctx, func(w io.Writer) (string, error) {
+	err = c.options.Papers.Put(ctx, func(w io.Writer) (string, error) {
 		_, err := io.Copy(w, from)
 		return name, err
 	})
 	if err != nil {
 		return err
 	}
-	c.done.Papers++
-	return c.how.Papers.Attach(ctx, name)
+	c.result.Papers++
+	return c.options.Papers.Attach(ctx, name)
 }
 
 // copiedChange is a change as it stands in the log, or a part of one.
 type copiedChange struct {
-	id      uuid.UUID
-	first   int64 // position
-	entries []store.Record
-	at      time.Time
-	command bool
-	hides   bool // entries commit to values beside them
+	id         uuid.UUID
+	first      int64 // position
+	entries    []store.Record
+	at         time.Time
+	hasCommand bool
+	hasPrivate bool // entries commit to values beside them
 }
 
 // add takes the next entry of the log into the change, if it belongs there.
 func (s *copiedChange) add(rec store.Record, e *casefile.Entry) bool {
 	commands := rec.Command != uuid.Nil
-	if rec.Case != s.id || s.command && commands {
+	if rec.Case != s.id || s.hasCommand && commands {
 		return false
 	}
-	s.command = s.command || commands
-	s.hides = s.hides || len(record.Commitments(e)) > 0
+	s.hasCommand = s.hasCommand || commands
+	s.hasPrivate = s.hasPrivate || len(record.Commitments(e)) > 0
 	s.at = e.At
 	rec.Case, rec.Position = uuid.Nil, 0
 	s.entries = append(s.entries, rec)
@@ -345,10 +345,10 @@ func (c *copier) commit(ctx context.Context, l *copiedLog, made []copiedChange, 
 	for i := range made {
 		m, k := &made[i], l.cases[made[i].id]
 		changes[i] = store.Change{Expect: k.seq, Since: k.at, Register: l.Register, Row: rows[i], Entries: m.entries}
-		if changes[i].Row.Number = rows[i].Number; !isPart(rows[i].Number) {
+		if changes[i].Row.Number = rows[i].Number; !isChildNumber(rows[i].Number) {
 			changes[i].Row.Number.Count = 0 // it is counted anew
 		}
-		if !m.hides || c.how.ForAudit {
+		if !m.hasPrivate || c.options.ForAudit {
 			continue
 		}
 		beside, err := c.Store.Private(ctx, l.Name, m.id)
@@ -371,18 +371,18 @@ func (c *copier) commit(ctx context.Context, l *copiedLog, made []copiedChange, 
 		case k.seq == 0 && out[i].Count != rows[i].Number.Count:
 			return &store.CorruptError{District: l.Name, Case: m.id, Seq: 1, Why: journal.Differs("number", rows[i].Number.Count, out[i].Count)}
 		case k.seq == 0:
-			c.done.Cases++
+			c.result.Cases++
 		}
-		c.done.Entries += int64(len(m.entries))
+		c.result.Entries += int64(len(m.entries))
 		k.seq, k.at = m.seq(), m.at
 	}
-	if c.how.Progress != nil {
-		c.how.Progress(c.done.Entries, all)
+	if c.options.Progress != nil {
+		c.options.Progress(c.result.Entries, all)
 	}
 	return nil
 }
 
-func isPart(n store.Number) bool {
+func isChildNumber(n store.Number) bool {
 	_, _, part := n.Parent()
 	return part
 }
@@ -401,7 +401,7 @@ func (c *copier) rowsAfter(ctx context.Context, l *copiedLog, made []copiedChang
 			k = &copiedCase{}
 			l.cases[m.id] = k
 		}
-		if k.seq == 0 || m.seq() >= k.known {
+		if k.seq == 0 || m.seq() >= k.seqAtStart {
 			keys, which = append(keys, store.Key{District: l.Name, Case: m.id}), append(which, i)
 		}
 	}
@@ -412,7 +412,7 @@ func (c *copier) rowsAfter(ctx context.Context, l *copiedLog, made []copiedChang
 	for k, i := range which {
 		m := &made[i]
 		switch {
-		case m.seq() < l.cases[m.id].known:
+		case m.seq() < l.cases[m.id].seqAtStart:
 			rows[i].Number = found[k].Number
 		case found[k].Seq == m.seq():
 			rows[i] = found[k]
@@ -449,11 +449,11 @@ func (c *copier) rowAfter(ctx context.Context, district string, m *copiedChange)
 // notes, summaries and the cursors of readers.
 func (c *copier) finish(ctx context.Context) error {
 	for _, l := range c.logs {
-		c.done.Districts++
-		if err := c.summaries(ctx, l); err != nil {
+		c.result.Districts++
+		if err := c.copySummaries(ctx, l); err != nil {
 			return err
 		}
-		for _, reader := range []string{deliverer, corrector} {
+		for _, reader := range []string{deliveryReader, correctionReader} {
 			if at := l.cursors[reader]; at > 0 {
 				if err := c.to.Store.SetCursor(ctx, l.Name, reader, 0, at); err != nil {
 					return err
@@ -462,11 +462,11 @@ func (c *copier) finish(ctx context.Context) error {
 		}
 	}
 	for i := range c.erased {
-		if m := &c.erased[i]; !c.how.ForAudit {
+		if m := &c.erased[i]; !c.options.ForAudit {
 			if err := c.to.eraseOwn(ctx, m.district, m.from, &m.entry); err != nil {
 				return err
 			}
-			if err := c.to.removePapers(ctx, c.how.Papers, m.from, &m.entry); err != nil {
+			if err := c.to.removePapers(ctx, c.options.Papers, m.from, &m.entry); err != nil {
 				return err
 			}
 			for _, d := range m.entry.Documents {
@@ -475,32 +475,32 @@ func (c *copier) finish(ctx context.Context) error {
 		}
 	}
 	for _, note := range c.notes {
-		ofNobody := note.Kind == waitingKind || note.Kind == NameKind && note.Name == ""
-		if c.how.ForAudit && !ofNobody {
+		ofNobody := note.Kind == deferredChildKind || note.Kind == NameKind && note.Name == ""
+		if c.options.ForAudit && !ofNobody {
 			continue
 		}
 		if err := c.to.Store.PutNotes(ctx, note.District, []store.Note{note}); err != nil {
 			return err
 		}
 	}
-	c.done.ForAudit, c.done.Missing = c.how.ForAudit, int64(len(c.missing))
+	c.result.ForAudit, c.result.Missing = c.options.ForAudit, int64(len(c.missing))
 	for _, name := range slices.Sorted(maps.Keys(c.logs)) {
-		c.done.Sum = c.logs[name].sum.after(c.done.Sum, name)
+		c.result.Sum = c.logs[name].sum.chain(c.result.Sum, name)
 	}
 	if c.Virtual {
-		if err := c.to.Store.Advance(ctx, c.done.At); err != nil && !errors.Is(err, store.ErrNotVirtual) {
+		if err := c.to.Store.Advance(ctx, c.result.At); err != nil && !errors.Is(err, store.ErrNotVirtual) {
 			return err
 		}
 	}
 	if s, ok := c.to.Store.(store.CopyMarker); ok {
-		return s.MarkAsCopy(ctx, c.done.Copy)
+		return s.MarkAsCopy(ctx, c.result.Copy)
 	}
 	return nil
 }
 
-// summaries copies those that tell of the last entry that was copied, and makes the
+// copySummaries copies those that tell of the last entry that was copied, and makes the
 // others anew.
-func (c *copier) summaries(ctx context.Context, l *copiedLog) error {
+func (c *copier) copySummaries(ctx context.Context, l *copiedLog) error {
 	lacking := make(map[uuid.UUID]int64, len(l.cases))
 	for id, k := range l.cases {
 		if k.seq > 0 {
@@ -522,7 +522,7 @@ func (c *copier) summaries(ctx context.Context, l *copiedLog) error {
 		for i := range rows {
 			delete(lacking, rows[i].Case)
 		}
-		if err := c.to.Store.Summarise(ctx, l.Name, summariser, 0, 0, rows); err != nil {
+		if err := c.to.Store.Summarise(ctx, l.Name, summaryReader, 0, 0, rows); err != nil {
 			return err
 		}
 	}
@@ -534,11 +534,11 @@ func (c *copier) summaries(ctx context.Context, l *copiedLog) error {
 		return err
 	}
 	upTo := l.Log
-	rows := c.to.summaries(ctx, state, keysOf(lacking), c.done.At, func(_ uuid.UUID, err error) {
-		upTo = l.cursors[summariser] // whoever asks looks at what lies behind
+	rows := c.to.buildSummaries(ctx, state, sortedIDs(lacking), c.result.At, func(_ uuid.UUID, err error) {
+		upTo = l.cursors[summaryReader] // whoever asks looks at what lies behind
 		c.Log.WarnContext(ctx, "a case could not be summarised", "district", l.Name, "error", err)
 	})
-	return c.to.Store.Summarise(ctx, l.Name, summariser, 0, upTo, rows)
+	return c.to.Store.Summarise(ctx, l.Name, summaryReader, 0, upTo, rows)
 }
 
 // logSum is a digest of a district's register and log.
@@ -546,8 +546,8 @@ type logSum struct{ register, log hash.Hash }
 
 func newLogSum() logSum { return logSum{sha256.New(), sha256.New()} }
 
-// after adds the sum to that of the districts before.
-func (s logSum) after(before [sha256.Size]byte, district string) [sha256.Size]byte {
+// chain adds the sum to that of the districts before.
+func (s logSum) chain(before [sha256.Size]byte, district string) [sha256.Size]byte {
 	return sha256.Sum256(s.log.Sum(s.register.Sum(append(before[:], district...))))
 }
 
@@ -569,7 +569,7 @@ func Sum(ctx context.Context, s store.Store) (sum [sha256.Size]byte, err error) 
 			}
 			one.log.Write(rec.Bytes)
 		}
-		sum = one.after(sum, d.Name)
+		sum = one.chain(sum, d.Name)
 	}
 	return sum, err
 }

@@ -18,8 +18,8 @@ import (
 	"github.com/motcua/motcua/engine/store/record"
 )
 
-// deliveries is how many entries with messages are delivered at a time.
-const deliveries = 256
+// maxParallelCases is how many entries with messages are delivered at a time.
+const maxParallelCases = 256
 
 // message is an entry that orders something of other cases.
 type message struct {
@@ -29,13 +29,13 @@ type message struct {
 	entry    casefile.Entry
 }
 
-// Deliver acts on what the log of a district orders: opens children, tells
+// deliverAll acts on what the log of a district orders: opens children, tells
 // parents how children ended, and children that their parent has. Each is once
 // in effect, however often and by whomever it is delivered: children's ids are
 // derived, and a case remembers what reached it. It reports whether anything
 // was delivered.
-func (n *Node) Deliver(ctx context.Context, district string) (acted bool, err error) {
-	d := n.districts.of(district)
+func (n *Node) deliverAll(ctx context.Context, district string) (acted bool, err error) {
+	d := n.workers.get(district)
 	d.working.Lock()
 	defer d.working.Unlock()
 	return n.deliver(ctx, d, math.MaxInt64)
@@ -76,7 +76,7 @@ func (n *Node) deliver(ctx context.Context, d *districtWorker, end int64) (acted
 		}
 		letters = append(letters, d.open(rec, nil, &faults)...)
 		p.read = rec.Position
-		if len(letters) >= deliveries {
+		if len(letters) >= maxParallelCases {
 			acted = n.post(ctx, d, letters, &faults) || acted
 			letters = nil
 		}
@@ -90,7 +90,7 @@ func (n *Node) deliver(ctx context.Context, d *districtWorker, end int64) (acted
 		d.delivered(p.read)
 		d.mu.Unlock()
 	}
-	if d.fence == 0 || time.Since(p.noted) >= noting {
+	if d.fence == 0 || time.Since(p.noted) >= cursorSaveInterval {
 		faults = append(faults, n.noteCursor(ctx, d))
 	}
 	return acted, errors.Join(faults...)
@@ -105,9 +105,9 @@ func (n *Node) logAfter(ctx context.Context, district string, after, end int64) 
 	return n.Store.Log(ctx, district, after)
 }
 
-// isLetter reports whether an entry orders something of other cases; of a
+// isMessage reports whether an entry orders something of other cases; of a
 // case's end and of its answers only a parent is told.
-func isLetter(e *casefile.Entry, parent bool) bool {
+func isMessage(e *casefile.Entry, parent bool) bool {
 	return len(e.ChildRequests) > 0 || len(e.Notices) > 0 || e.Kind == casefile.Erased || parent && (e.Outcome != "" || e.Kind == casefile.Notified)
 }
 
@@ -122,7 +122,7 @@ func (d *districtWorker) open(rec store.Record, err error, faults *[]error) []me
 		*faults = append(*faults, fmt.Errorf("position %d: %w", rec.Position, err))
 		return nil
 	}
-	if !isLetter(&e, true) { // perhaps it has one
+	if !isMessage(&e, true) { // perhaps it has one
 		return nil
 	}
 	return []message{{position: rec.Position, district: d.district, from: rec.Case, entry: e}}
@@ -142,19 +142,19 @@ func (n *Node) post(ctx context.Context, d *districtWorker, letters []message, f
 	}
 	var mu sync.Mutex
 	var all sync.WaitGroup
-	places := n.places(deliveries)
+	places := n.places(maxParallelCases)
 	for _, from := range order {
 		places <- struct{}{}
 		all.Go(func() {
 			defer func() { <-places }()
 			for _, l := range byCase[from] {
-				did, err := n.deliverLetter(ctx, &l)
+				did, err := n.deliverMessage(ctx, &l)
 				mu.Lock()
 				acted = acted || did && err == nil
 				if err != nil {
 					d.delivery.failed = append(d.delivery.failed, l.position)
 				}
-				if err != nil && len(*faults) < mostFaults {
+				if err != nil && len(*faults) < maxErrors {
 					*faults = append(*faults, fmt.Errorf("position %d: %w", l.position, err))
 				}
 				mu.Unlock()
@@ -182,8 +182,8 @@ func (n *Node) noteCursor(ctx context.Context, d *districtWorker) error {
 	return err
 }
 
-// deliverLetter does what one entry of a log orders of other cases.
-func (n *Node) deliverLetter(ctx context.Context, l *message) (acted bool, _ error) {
+// deliverMessage does what one entry of a log orders of other cases.
+func (n *Node) deliverMessage(ctx context.Context, l *message) (acted bool, _ error) {
 	e, district := &l.entry, l.district
 	if e.Kind == casefile.Erased {
 		return true, n.Erase(ctx, district, l.from, e)
@@ -195,7 +195,7 @@ func (n *Node) deliverLetter(ctx context.Context, l *message) (acted bool, _ err
 		acted = true
 	}
 	for i := range e.Notices {
-		if err := n.tellChild(ctx, l.from, e, &e.Notices[i]); err != nil {
+		if err := n.notifyChild(ctx, l.from, e, &e.Notices[i]); err != nil {
 			return acted, err
 		}
 		acted = true
@@ -213,9 +213,9 @@ func (n *Node) deliverLetter(ctx context.Context, l *message) (acted bool, _ err
 	}
 	switch {
 	case e.Outcome != "":
-		return true, n.endChild(ctx, c, e)
+		return true, n.reportChildEnd(ctx, c, e)
 	case e.Child.ID == c.Parent.Case:
-		return true, n.answerParent(ctx, c, e)
+		return true, n.replyToParent(ctx, c, e)
 	}
 	return acted, nil
 }
@@ -228,7 +228,7 @@ func (n *Node) send(ctx context.Context, district, id string, cmd casefile.Comma
 		return fmt.Errorf("case id %q: %w", id, err)
 	}
 	now := at.At
-	if !n.Prompt {
+	if !n.InstantDelivery {
 		if now, err = n.Now(ctx); err != nil {
 			return err
 		}
@@ -318,7 +318,7 @@ func (o *outbox) delivered(to int64) {
 func (n *Node) written(ch *store.Change, position int64, c *casefile.Case, entries []casefile.Entry) (letters bool) {
 	s := stretch{to: position + int64(len(entries)) - 1}
 	for i := range entries {
-		if !isLetter(&entries[i], c.Parent.Case != "") {
+		if !isMessage(&entries[i], c.Parent.Case != "") {
 			continue
 		}
 		// Read anew, for the other one is the caller's.
@@ -328,7 +328,7 @@ func (n *Node) written(ch *store.Change, position int64, c *casefile.Case, entri
 		}
 		s.letters = append(s.letters, message{position: position + int64(i), district: ch.Row.District, from: ch.Row.Case, entry: e})
 	}
-	d := n.districts.of(ch.Row.District)
+	d := n.workers.get(ch.Row.District)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.outbox.wrote(position, s)

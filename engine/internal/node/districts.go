@@ -25,8 +25,8 @@ type Districts struct {
 	last  *register.State // that was kept
 }
 
-// NewDistricts returns an empty cache over the registers of a store.
-func NewDistricts(s store.Registers) *Districts {
+// newDistricts returns an empty cache over the registers of a store.
+func newDistricts(s store.Registers) *Districts {
 	return &Districts{store: s, known: map[string]*register.State{}}
 }
 
@@ -65,7 +65,7 @@ func (d *Districts) Refresh(ctx context.Context, name string) (*register.State, 
 	if err != nil {
 		return nil, fmt.Errorf("%w: register of %q: %w", store.ErrCorrupt, name, err)
 	}
-	return d.keep(next), nil
+	return d.put(next), nil
 }
 
 // Empty is the register of a district before its first record.
@@ -75,8 +75,8 @@ func (d *Districts) Empty(name string) *register.State {
 	return &register.State{District: name, Peer: d.last}
 }
 
-// keep remembers a district, unless more of it is known already, and returns what is.
-func (d *Districts) keep(next *register.State) *register.State {
+// put remembers a district, unless more of it is known already, and returns what is.
+func (d *Districts) put(next *register.State) *register.State {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if now := d.known[next.District]; now != nil && now.Position >= next.Position {
@@ -86,42 +86,42 @@ func (d *Districts) keep(next *register.State) *register.State {
 	return next
 }
 
-// fresh is how long a register that was read for a question is good for that question.
-const fresh = time.Second
+// registerTTL is how long a register that was read for a question is good for that question.
+const registerTTL = time.Second
 
-// question remembers when it read which registers.
-type question struct{ read sync.Map }
+// registerCache remembers when it read which registers.
+type registerCache struct{ readAt sync.Map }
 
-// questionKey finds it in a context.
-type questionKey struct{}
+// registerCacheKey finds it in a context.
+type registerCacheKey struct{}
 
-// registerOf names a register as one cache knows it.
-type registerOf struct {
-	cache *Districts
-	name  string
+// registerKey names a register as one cache knows it.
+type registerKey struct {
+	districts *Districts
+	name      string
 }
 
 // WithRegisterCache returns a context for one question, in which Lately reads no register twice
 // within a second. One that is part of another question shares what that one has read.
 func WithRegisterCache(ctx context.Context) context.Context {
-	if _, there := ctx.Value(questionKey{}).(*question); there {
+	if _, there := ctx.Value(registerCacheKey{}).(*registerCache); there {
 		return ctx
 	}
-	return context.WithValue(ctx, questionKey{}, new(question))
+	return context.WithValue(ctx, registerCacheKey{}, new(registerCache))
 }
 
-// Lately is Refresh for questions. A command must know what stands in the register now.
-func (d *Districts) Lately(ctx context.Context, name string) (*register.State, error) {
-	q, there := ctx.Value(questionKey{}).(*question)
+// Recent is Refresh for questions. A command must know what stands in the register now.
+func (d *Districts) Recent(ctx context.Context, name string) (*register.State, error) {
+	q, there := ctx.Value(registerCacheKey{}).(*registerCache)
 	if !there {
 		return d.Refresh(ctx, name)
 	}
-	if at, read := q.read.Load(registerOf{d, name}); read && time.Since(at.(time.Time)) < fresh {
+	if at, read := q.readAt.Load(registerKey{d, name}); read && time.Since(at.(time.Time)) < registerTTL {
 		return d.Get(ctx, name)
 	}
 	state, err := d.Refresh(ctx, name)
 	if err == nil {
-		q.read.Store(registerOf{d, name}, time.Now())
+		q.readAt.Store(registerKey{d, name}, time.Now())
 	}
 	return state, err
 }
@@ -130,7 +130,7 @@ func (d *Districts) Lately(ctx context.Context, name string) (*register.State, e
 // need not be read for the same question.
 func (d *Districts) All(ctx context.Context, s store.Store) ([]store.District, error) {
 	all, err := s.Districts(ctx)
-	q, there := ctx.Value(questionKey{}).(*question)
+	q, there := ctx.Value(registerCacheKey{}).(*registerCache)
 	if err != nil || !there {
 		return all, err
 	}
@@ -139,7 +139,7 @@ func (d *Districts) All(ctx context.Context, s store.Store) ([]store.District, e
 	defer d.mu.RUnlock()
 	for _, x := range all {
 		if state := d.known[x.Name]; state != nil && state.Position >= x.Register {
-			q.read.Store(registerOf{d, x.Name}, now)
+			q.readAt.Store(registerKey{d, x.Name}, now)
 		}
 	}
 	return all, nil
@@ -184,12 +184,12 @@ func (d *Districts) Append(ctx context.Context, state *register.State, records [
 	if err != nil {
 		return nil, err
 	}
-	return d.keep(next), nil
+	return d.put(next), nil
 }
 
-// lift moves an instant at which the register was written past that record,
+// afterLastRecord moves an instant at which the register was written past that record,
 // which else would not count yet.
-func lift(s *register.State, now time.Time) time.Time {
+func afterLastRecord(s *register.State, now time.Time) time.Time {
 	if now.Equal(s.At) {
 		return now.Add(calendar.Tick)
 	}

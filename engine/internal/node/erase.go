@@ -35,7 +35,7 @@ func (n *Node) Erase(ctx context.Context, district string, id uuid.UUID, e *case
 		if err != nil {
 			return &store.CorruptError{District: district, Case: id, Why: journal.Unreadable(err)}
 		}
-		same, err := n.committed(ctx, r.District, other, e)
+		same, err := n.erasedValues(ctx, r.District, other, e)
 		if err != nil {
 			return err
 		}
@@ -55,7 +55,7 @@ func (n *Node) Erase(ctx context.Context, district string, id uuid.UUID, e *case
 
 // eraseOwn removes the values beside the case's own journal.
 func (n *Node) eraseOwn(ctx context.Context, district string, id uuid.UUID, e *casefile.Entry) error {
-	own, err := n.committed(ctx, district, id, e)
+	own, err := n.erasedValues(ctx, district, id, e)
 	if err != nil || len(own) == 0 {
 		return err
 	}
@@ -71,9 +71,9 @@ func (n *Node) eraseOwn(ctx context.Context, district string, id uuid.UUID, e *c
 	return err
 }
 
-// committed are the values beside a case's journal to which an entry commits, by the names
+// erasedValues are the values beside a case's journal to which an entry commits, by the names
 // that they have there.
-func (n *Node) committed(ctx context.Context, district string, id uuid.UUID, e *casefile.Entry) ([]casefile.Document, error) {
+func (n *Node) erasedValues(ctx context.Context, district string, id uuid.UUID, e *casefile.Entry) ([]casefile.Document, error) {
 	beside, err := n.Store.Private(ctx, district, id)
 	var same []casefile.Document
 	for _, p := range beside {

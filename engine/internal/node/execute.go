@@ -78,7 +78,7 @@ type Result struct {
 // comes of it; all of that again whenever somebody else was faster. A refused
 // command is no error but a Result with a Refusal.
 func (n *Node) Execute(ctx context.Context, r Request) (Result, error) {
-	give, err := n.caseLocks.take(ctx, store.Key{District: r.District, Case: r.Case})
+	give, err := n.caseLocks.lock(ctx, store.Key{District: r.District, Case: r.Case})
 	if err != nil {
 		return Result{}, err
 	}
@@ -121,7 +121,7 @@ func (a *attempt) try(ctx context.Context, c *loaded) (res Result, again bool, e
 			return res, false, err
 		}
 	}
-	now := lift(c.district, a.At)
+	now := afterLastRecord(c.district, a.At)
 	refused := casefile.DecideIn(c.machine, c.district, c.district.Timeline, c.Case, a.command, now, &a.buf)
 	if refused != nil || len(a.buf.Entries) == 0 {
 		if again, err = a.doubt(ctx, c, refused, &res); again || err != nil || res.First != nil {
@@ -205,19 +205,19 @@ func (a *attempt) commit(ctx context.Context, c *loaded, made int) (store.Outcom
 			change.Private[i].Seq = a.buf.Entries[made].Seq
 		}
 	}
-	out, err := a.committer.Commit(ctx, change)
+	out, err := a.committer.commit(ctx, change)
 	if err == nil && out.Kind == store.Won && c.Seq == 0 {
 		c.number.Count = out.Count
 		change.Row.Number = c.number
 	}
 	switch key := (store.Key{District: a.District, Case: a.Case}); {
 	case err == nil && out.Kind == store.Won:
-		a.cache.keep(change.Row, a.Local())
-		a.stir(change.Row.Wake, a.written(&change, out.Position, a.buf.After(), a.buf.Entries))
+		a.cache.put(change.Row, a.LocalNow())
+		a.wakeLoop(change.Row.Wake, a.written(&change, out.Position, a.buf.After(), a.buf.Entries))
 	case err == nil && out.Kind == store.Conflict && c.own:
-		a.cache.overtaken(key, a.Local())
+		a.cache.markShared(key, a.LocalNow())
 	default:
-		a.cache.forget(key)
+		a.cache.remove(key)
 	}
 	return out, err
 }
@@ -264,7 +264,7 @@ func (a *attempt) load(ctx context.Context) (*loaded, error) {
 	if err != nil {
 		return nil, err
 	}
-	row, own := a.cache.recall(store.Key{District: a.District, Case: a.Case})
+	row, own := a.cache.get(store.Key{District: a.District, Case: a.Case})
 	read := a.look || !own && a.Row == nil
 	switch {
 	case read && a.Open != nil && !a.look: // its id is new, and so will the case be
@@ -304,14 +304,14 @@ func (a *attempt) load(ctx context.Context) (*loaded, error) {
 // empty is a case before its opening: of the version in force, counted by the
 // calendar in force.
 func (a *attempt) empty(ctx context.Context, district *register.State) (*loaded, error) {
-	now := lift(district, a.At)
+	now := afterLastRecord(district, a.At)
 	version := district.Timeline.At(now).Version(a.Procedure)
 	if version == 0 { // perhaps it was recorded since
 		var err error
 		if district, err = a.Districts.Refresh(ctx, a.District); err != nil {
 			return nil, err
 		}
-		now = lift(district, a.At)
+		now = afterLastRecord(district, a.At)
 		version = district.Timeline.At(now).Version(a.Procedure)
 	}
 	cal := district.CalendarAt(now)
@@ -403,9 +403,9 @@ func (n *Node) follow(ctx context.Context, district string, id uuid.UUID, seq in
 	return nil
 }
 
-// Earlier is what an opening of a procedure says of the case that it follows,
+// Predecessor is what an opening of a procedure says of the case that it follows,
 // once all that is due there by an instant has happened.
-func (n *Node) Earlier(ctx context.Context, district string, id uuid.UUID, procedure string, now time.Time) (casefile.Predecessor, error) {
+func (n *Node) Predecessor(ctx context.Context, district string, id uuid.UUID, procedure string, now time.Time) (casefile.Predecessor, error) {
 	if err := n.settle(ctx, district, id, now); err != nil {
 		return casefile.Predecessor{}, err
 	}
@@ -430,6 +430,6 @@ func (n *Node) Options(ctx context.Context, r Request) (*procedure.Machine, *cas
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	options, err := casefile.Forms(c.machine, c.district, c.district.Timeline, c.Case, cmd, lift(c.district, a.At))
+	options, err := casefile.Forms(c.machine, c.district, c.district.Timeline, c.Case, cmd, afterLastRecord(c.district, a.At))
 	return c.machine, c.Case, options, err
 }

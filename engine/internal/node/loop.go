@@ -11,11 +11,11 @@ import (
 )
 
 const (
-	// rest is the least time between two rounds: what is committed meanwhile
+	// roundPause is the least time between two rounds: what is committed meanwhile
 	// is done together.
-	rest = 20 * time.Millisecond
-	// busyDistricts is how many districts are worked on at a time.
-	busyDistricts = 8
+	roundPause = 20 * time.Millisecond
+	// maxBusyDistricts is how many districts are worked on at a time.
+	maxBusyDistricts = 8
 )
 
 // Loop does the background work of all districts until ctx ends: timers,
@@ -23,15 +23,15 @@ const (
 // poll, whichever comes first. It returns once its work has stopped and its
 // leases are given up.
 func (n *Node) Loop(ctx context.Context, poll time.Duration) error {
-	defer n.release(context.WithoutCancel(ctx))
+	defer n.releaseLeases(context.WithoutCancel(ctx))
 	for ctx.Err() == nil {
-		n.wakes.Store(math.MaxInt64) // what is committed while the round is planned stirs again
+		n.wakeAt.Store(math.MaxInt64) // what is committed while the round is planned stirs again
 		next := n.round(ctx)
-		n.dropPapers(ctx)
-		if !sleep(ctx, rest) {
+		n.sweepPapers(ctx)
+		if !sleep(ctx, roundPause) {
 			break
 		}
-		n.sleep(ctx, next, poll)
+		n.waitForWork(ctx, next, poll)
 	}
 	return nil
 }
@@ -41,22 +41,22 @@ func (n *Node) Loop(ctx context.Context, poll time.Duration) error {
 // district's fault is logged and stops no other.
 func (n *Node) round(ctx context.Context) (next time.Time) {
 	for idle := false; ctx.Err() == nil; {
-		todo, next, err := n.todo(ctx, summaryPause)
+		todo, next, err := n.plan(ctx, summaryPause)
 		if err != nil {
-			n.fault(ctx, "background work cannot be read", "", err)
+			n.logError(ctx, "background work cannot be read", "", err)
 		}
 		if err != nil || len(todo) == 0 || idle {
 			return next // what cannot be done now is tried again after poll
 		}
-		idle = !n.each(todo, func(d *districtWorker) bool { return n.onLease(ctx, d) })
+		idle = !n.each(todo, func(d *districtWorker) bool { return n.workUnderLease(ctx, d) })
 	}
 	return next
 }
 
-// todo finds the districts in which there is something to do, by a few calls of
+// plan finds the districts in which there is something to do, by a few calls of
 // the store however many there are, and the next instant at which there is
 // something to do in any of the others.
-func (n *Node) todo(ctx context.Context, patience time.Duration) (todo []*districtWorker, next time.Time, err error) {
+func (n *Node) plan(ctx context.Context, patience time.Duration) (todo []*districtWorker, next time.Time, err error) {
 	now, err := n.Now(ctx)
 	if err != nil {
 		return nil, next, err
@@ -68,10 +68,10 @@ func (n *Node) todo(ctx context.Context, patience time.Duration) (todo []*distri
 	duties := make([]*districtWorker, len(districts))
 	sweeps := make([]store.Sweep, len(districts))
 	for i, d := range districts {
-		duties[i] = n.districts.of(d.Name)
-		sweeps[i] = store.Sweep{District: d.Name, After: n.lowerMark(duties[i], now)}
+		duties[i] = n.workers.get(d.Name)
+		sweeps[i] = store.Sweep{District: d.Name, After: n.sweepStart(duties[i], now)}
 	}
-	if err := n.recall(ctx, districts, duties); err != nil {
+	if err := n.loadProgress(ctx, districts, duties); err != nil {
 		return nil, next, err
 	}
 	bounds, err := n.Store.NextSweeps(ctx, sweeps)
@@ -79,7 +79,7 @@ func (n *Node) todo(ctx context.Context, patience time.Duration) (todo []*distri
 		return nil, next, err
 	}
 	for i, d := range districts {
-		known := duties[i].upToDate(d, now, patience)
+		known := duties[i].isUpToDate(d, now, patience)
 		if at := bounds[i]; !at.IsZero() && !at.After(now) || !known {
 			todo = append(todo, duties[i])
 		} else if !at.IsZero() && (next.IsZero() || at.Before(next)) {
@@ -94,7 +94,7 @@ func (n *Node) todo(ctx context.Context, patience time.Duration) (todo []*distri
 func (n *Node) each(todo []*districtWorker, work func(*districtWorker) bool) (again bool) {
 	var mu sync.Mutex
 	var all sync.WaitGroup
-	places := n.places(busyDistricts)
+	places := n.places(maxBusyDistricts)
 	for _, d := range todo {
 		places <- struct{}{}
 		all.Go(func() {
@@ -119,8 +119,8 @@ func (n *Node) places(many int) chan struct{} {
 	return make(chan struct{}, many)
 }
 
-// onLease works in a district if its lease is to be had.
-func (n *Node) onLease(ctx context.Context, d *districtWorker) (again bool) {
+// workUnderLease works in a district if its lease is to be had.
+func (n *Node) workUnderLease(ctx context.Context, d *districtWorker) (again bool) {
 	d.working.Lock()
 	defer d.working.Unlock()
 	err := n.lease(ctx, d)
@@ -131,12 +131,12 @@ func (n *Node) onLease(ctx context.Context, d *districtWorker) (again bool) {
 	case errors.Is(err, store.ErrFenced): // another node's, now
 		d.fence = 0
 	case err != nil:
-		n.fault(ctx, "background work failed", d.district, err)
+		n.logError(ctx, "background work failed", d.district, err)
 	}
 	return again
 }
 
-func (n *Node) fault(ctx context.Context, what, district string, err error) {
+func (n *Node) logError(ctx context.Context, what, district string, err error) {
 	if ctx.Err() == nil {
 		n.Log.ErrorContext(ctx, what, "district", district, "error", err)
 	}
@@ -146,7 +146,7 @@ func (n *Node) fault(ctx context.Context, what, district string, err error) {
 // there. again reports whether that may have given any more to do. What fails
 // is returned together, and stops nothing else. Summaries may lag behind by patience.
 func (n *Node) Settle(ctx context.Context, patience time.Duration) (again bool, err error) {
-	todo, _, err := n.todo(ctx, patience)
+	todo, _, err := n.plan(ctx, patience)
 	if err != nil {
 		return false, err
 	}
@@ -162,7 +162,7 @@ func (n *Node) Settle(ctx context.Context, patience time.Duration) (again bool, 
 		faults = append(faults, err)
 		return did
 	})
-	n.dropPapers(ctx)
+	n.sweepPapers(ctx)
 	return again, errors.Join(faults...)
 }
 
@@ -174,13 +174,13 @@ func (n *Node) work(ctx context.Context, d *districtWorker, patience time.Durati
 	if err != nil {
 		return false, err
 	}
-	_, corrected := n.correctAll(ctx, d, now)
+	_, corrected := n.correct(ctx, d, now)
 	fired, swept := n.sweep(ctx, d, now)
 	acted, delivered := n.deliver(ctx, d, d.logEnd())
 	again = fired > 0 || acted
 	var summed error
 	d.mu.Lock()
-	stale := d.stale(now, patience)
+	stale := d.summariesAreStale(now, patience)
 	d.mu.Unlock()
 	if stale && (!again || patience > 0) { // whoever waits for the end comes again
 		summed = n.summarise(ctx, d, now)
@@ -188,33 +188,33 @@ func (n *Node) work(ctx context.Context, d *districtWorker, patience time.Durati
 	return again, errors.Join(corrected, swept, delivered, summed)
 }
 
-// sleep waits for the next timer, a kick, the poll interval, or the end.
-func (n *Node) sleep(ctx context.Context, next time.Time, poll time.Duration) {
+// waitForWork waits for the next timer, a kick, the poll interval, or the end.
+func (n *Node) waitForWork(ctx context.Context, next time.Time, poll time.Duration) {
 	wait := poll
 	// A virtual clock does not come nearer by sleeping.
 	if now, err := n.Now(ctx); err == nil && !n.Virtual {
 		if !next.IsZero() {
 			wait = min(wait, max(0, next.Sub(now)))
 		}
-		n.wakes.Store(now.Add(wait).UnixMicro())
+		n.wakeAt.Store(now.Add(wait).UnixMicro())
 	}
 	timer := time.NewTimer(wait)
 	defer timer.Stop()
 	select {
 	case <-ctx.Done():
-	case <-n.kick:
+	case <-n.wakeup:
 	case <-timer.C:
 	}
 }
 
-// stir wakes the loop when what was committed gives it something to do before
+// wakeLoop wakes the loop when what was committed gives it something to do before
 // it would wake by itself: a message to deliver, a nearer timer.
-func (n *Node) stir(wake time.Time, letters bool) {
-	if !letters && (wake.IsZero() || wake.UnixMicro() >= n.wakes.Load()) {
+func (n *Node) wakeLoop(wake time.Time, letters bool) {
+	if !letters && (wake.IsZero() || wake.UnixMicro() >= n.wakeAt.Load()) {
 		return
 	}
 	select {
-	case n.kick <- struct{}{}:
+	case n.wakeup <- struct{}{}:
 	default:
 	}
 }
@@ -227,23 +227,23 @@ type districtWorker struct {
 
 	// fence is that of the lease, 0 without one; until is when the lease is as
 	// good as lost, by this machine's clock.
-	fence int64
-	until time.Time
+	fence      int64
+	leaseUntil time.Time
 
 	delivery, summary           reader // of its log
 	renewalTime, renewalEdition reader
 
-	mu    sync.Mutex // of the rest, which todo looks at while somebody works
-	known bool       // whether the store was asked what had been done there
-	swept time.Time  // the now of the last sweep that came to its end
-	whole time.Time  // that of the last one from the very beginning
-	end   int64      // of its log, when it was last looked at
-	set   int64      // how far the register was put to open cases
+	mu           sync.Mutex // of the rest, which todo looks at while somebody works
+	known        bool       // whether the store was asked what had been done there
+	sweptAt      time.Time  // the now of the last sweep that came to its end
+	fullySweptAt time.Time  // that of the last one from the very beginning
+	end          int64      // of its log, when it was last looked at
+	set          int64      // how far the register was put to open cases
 	// summed is how far its log was summarised at renewed.
-	summed  int64
-	renewed time.Time
-	outbox         // what this node wrote itself, to be delivered
-	recent  outbox // and to be summarised: there each change is one message
+	summed    int64
+	renewedAt time.Time
+	outbox           // what this node wrote itself, to be delivered
+	recent    outbox // and to be summarised: there each change is one message
 }
 
 // districtWorkers keeps one worker per district.
@@ -252,15 +252,15 @@ type districtWorkers struct {
 	known map[string]*districtWorker
 }
 
-func (a *districtWorkers) of(district string) *districtWorker {
+func (a *districtWorkers) get(district string) *districtWorker {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	d := a.known[district]
 	if d == nil {
 		d = &districtWorker{
 			district: district, set: -1, summed: -1, outbox: outbox{done: -1}, recent: outbox{done: -1},
-			delivery: reader{name: deliverer}, summary: reader{name: summariser},
-			renewalTime: reader{name: renewalTime}, renewalEdition: reader{name: renewalEdition},
+			delivery: reader{name: deliveryReader}, summary: reader{name: summaryReader},
+			renewalTime: reader{name: renewalTimeCursor}, renewalEdition: reader{name: renewalEditionCursor},
 		}
 		a.known[district] = d
 	}
@@ -277,9 +277,9 @@ func (a *districtWorkers) all() []*districtWorker {
 	return all
 }
 
-// recall learns from the store, by one call, what had been done in districts that this
+// loadProgress learns from the store, by one call, what had been done in districts that this
 // node has not seen yet. So a new process works only where something was left undone.
-func (n *Node) recall(ctx context.Context, districts []store.District, workers []*districtWorker) (err error) {
+func (n *Node) loadProgress(ctx context.Context, districts []store.District, workers []*districtWorker) (err error) {
 	var cursors map[string]map[string]int64
 	for i, d := range workers {
 		d.mu.Lock()
@@ -302,29 +302,29 @@ func (d *districtWorker) recall(district store.District, cursors map[string]int6
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.known = true
-	d.delivered(cursors[deliverer])
-	d.noted = max(d.noted, cursors[deliverer])
-	d.recent.delivered(cursors[summariser])
-	d.set, d.summed = max(d.set, cursors[corrector]), max(d.summed, cursors[summariser])
-	if d.renewed.IsZero() && cursors[renewalEdition] >= editionUpTo(district.Register) {
-		d.renewed = time.UnixMicro(cursors[renewalTime])
+	d.delivered(cursors[deliveryReader])
+	d.noted = max(d.noted, cursors[deliveryReader])
+	d.recent.delivered(cursors[summaryReader])
+	d.set, d.summed = max(d.set, cursors[correctionReader]), max(d.summed, cursors[summaryReader])
+	if d.renewedAt.IsZero() && cursors[renewalEditionCursor] >= editionUpTo(district.Register) {
+		d.renewedAt = time.UnixMicro(cursors[renewalTimeCursor])
 	}
 }
 
-// upToDate reports whether nothing was recorded in the district, or has become
+// isUpToDate reports whether nothing was recorded in the district, or has become
 // due for its summaries, that this node has not acted upon.
-func (d *districtWorker) upToDate(district store.District, now time.Time, patience time.Duration) bool {
+func (d *districtWorker) isUpToDate(district store.District, now time.Time, patience time.Duration) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.end = district.Log
-	return d.done >= district.Log && d.done-d.noted < mostUnnoted && d.set >= district.Register && !d.stale(now, patience)
+	return d.done >= district.Log && d.done-d.noted < mostUnnoted && d.set >= district.Register && !d.summariesAreStale(now, patience)
 }
 
-// stale reports whether the summaries are to be brought up to date. They may lag behind by
+// summariesAreStale reports whether the summaries are to be brought up to date. They may lag behind by
 // patience, so that some entries gather first.
-func (d *districtWorker) stale(now time.Time, patience time.Duration) bool {
-	since := now.Sub(d.renewed).Abs() // the clock may have been set back
-	return since >= patience && d.end > 0 && (since >= renewal || d.summed < d.end)
+func (d *districtWorker) summariesAreStale(now time.Time, patience time.Duration) bool {
+	since := now.Sub(d.renewedAt).Abs() // the clock may have been set back
+	return since >= patience && d.end > 0 && (since >= renewalInterval || d.summed < d.end)
 }
 
 func (d *districtWorker) logEnd() int64 {
@@ -344,7 +344,7 @@ func (d *districtWorker) corrected(register int64) {
 func (d *districtWorker) forget() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.swept, d.whole, d.delivery.loaded, d.summary.loaded = time.Time{}, time.Time{}, false, false
+	d.sweptAt, d.fullySweptAt, d.delivery.loaded, d.summary.loaded = time.Time{}, time.Time{}, false, false
 	d.renewalTime.loaded, d.renewalEdition.loaded = false, false
 }
 
@@ -356,7 +356,7 @@ func (d *districtWorker) forget() {
 // over by whoever next finds something to do there.
 func (n *Node) lease(ctx context.Context, d *districtWorker) error {
 	asked := time.Now()
-	if d.fence != 0 && asked.Before(d.until.Add(-n.Lease/2)) {
+	if d.fence != 0 && asked.Before(d.leaseUntil.Add(-n.Lease/2)) {
 		return nil
 	}
 	fence, err := n.Store.Lease(ctx, d.district, n.id, n.Lease)
@@ -367,18 +367,18 @@ func (n *Node) lease(ctx context.Context, d *districtWorker) error {
 	if fence != d.fence {
 		d.forget()
 	}
-	d.fence, d.until = fence, asked.Add(n.Lease)
+	d.fence, d.leaseUntil = fence, asked.Add(n.Lease)
 	return nil
 }
 
-// release gives up the leases that still run, so that nobody has to wait.
-func (n *Node) release(ctx context.Context) {
+// releaseLeases gives up the leases that still run, so that nobody has to wait.
+func (n *Node) releaseLeases(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
-	for _, d := range n.districts.all() {
+	for _, d := range n.workers.all() {
 		d.working.Lock()
 		_ = n.noteCursor(ctx, d) // else somebody delivers again, with no effect
-		if d.fence != 0 && time.Now().Before(d.until) {
+		if d.fence != 0 && time.Now().Before(d.leaseUntil) {
 			_, _ = n.Store.Lease(ctx, d.district, n.id, 0) // else it runs out
 		}
 		d.fence = 0

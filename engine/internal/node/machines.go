@@ -42,21 +42,21 @@ func (e *LockedError) Text() i18n.Text {
 type Machines struct {
 	store store.Definitions
 
-	mu       sync.RWMutex
-	defs     []store.Definition     // as many as were read, in the order they were put
-	known    map[string]Published   // by identity
-	versions map[version]string     // identities
-	texts    map[[32]byte]Published // by the hash of their files
+	mu         sync.RWMutex
+	defs       []store.Definition     // as many as were read, in the order they were put
+	byIdentity map[string]Published   // by identity
+	identities map[versionKey]string  // identities
+	byFileHash map[[32]byte]Published // by the hash of their files
 }
 
-type version struct {
+type versionKey struct {
 	name   string
 	number int
 }
 
-// NewMachines returns an empty cache over the definitions of a store.
-func NewMachines(s store.Definitions) *Machines {
-	return &Machines{store: s, known: map[string]Published{}, versions: map[version]string{}, texts: map[[32]byte]Published{}}
+// newMachines returns an empty cache over the definitions of a store.
+func newMachines(s store.Definitions) *Machines {
+	return &Machines{store: s, byIdentity: map[string]Published{}, identities: map[versionKey]string{}, byFileHash: map[[32]byte]Published{}}
 }
 
 // definitions returns all that the store holds, in the order they were put, and reads
@@ -78,14 +78,14 @@ func (m *Machines) definitions(ctx context.Context) ([]store.Definition, error) 
 	return all, nil
 }
 
-// Know takes over what other machines have compiled. An identity means the same in every
+// CopyFrom takes over what other machines have compiled. An identity means the same in every
 // store, so the definitions of this one still say which of them it holds.
-func (m *Machines) Know(others *Machines) {
+func (m *Machines) CopyFrom(others *Machines) {
 	others.mu.RLock()
 	defer others.mu.RUnlock()
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	maps.Copy(m.known, others.known)
+	maps.Copy(m.byIdentity, others.byIdentity)
 }
 
 // Source returns the file of an identity, in the wording put last.
@@ -123,7 +123,7 @@ func (m *Machines) get(ctx context.Context, identity string) (Published, error) 
 		if err != nil || found.Identity != identity {
 			return Published{}, fmt.Errorf("%w: definition of %q does not compile to identity %s: %v", store.ErrCorrupt, all[i].Procedure, identity, err)
 		}
-		m.keep(found)
+		m.cache(found)
 		return found, nil
 	}
 	return Published{}, fmt.Errorf("procedure of identity %q: %w", identity, store.ErrNotFound)
@@ -137,15 +137,15 @@ func Compile(all []store.Definition, i int) (*procedure.Machine, error) {
 }
 
 func compile(all []store.Definition, i int) (Published, error) {
-	found, def, faults := source.Procedure(all[i].Procedure, all[i].Source, first(latest(all[:i])))
+	found, def, faults := source.Procedure(all[i].Procedure, all[i].Source, firstOf(latestIn(all[:i])))
 	return Published{found, def, faults}, faults.Err()
 }
 
 // Find returns the published machine of a procedure and version.
 func (m *Machines) Find(ctx context.Context, name string, number int) (Published, error) {
-	key := version{name, number}
+	key := versionKey{name, number}
 	m.mu.RLock()
-	identity := m.versions[key]
+	identity := m.identities[key]
 	m.mu.RUnlock()
 	if identity != "" {
 		return m.get(ctx, identity)
@@ -157,7 +157,7 @@ func (m *Machines) Find(ctx context.Context, name string, number int) (Published
 	for i := range all {
 		if all[i].Procedure == name && all[i].Version == strconv.Itoa(number) {
 			m.mu.Lock()
-			m.versions[key] = all[i].Identity
+			m.identities[key] = all[i].Identity
 			m.mu.Unlock()
 			return m.get(ctx, all[i].Identity)
 		}
@@ -184,7 +184,7 @@ func (m *Machines) All(ctx context.Context) ([]Published, error) {
 			if found, err = compile(defs, i); err != nil || found.Identity != d.Identity {
 				return nil, fmt.Errorf("%w: definition of %q does not compile to identity %s: %v", store.ErrCorrupt, d.Procedure, d.Identity, err)
 			}
-			m.keep(found)
+			m.cache(found)
 		}
 		all = append(all, found)
 	}
@@ -200,7 +200,7 @@ func (m *Machines) Versions(ctx context.Context, name string) ([]int, error) {
 	var numbers []int
 	for _, d := range all {
 		if d.Procedure == name {
-			numbers = append(numbers, numberOf(d))
+			numbers = append(numbers, versionOf(d))
 		}
 	}
 	slices.Sort(numbers)
@@ -212,15 +212,15 @@ func (m *Machines) Latest(ctx context.Context) (map[string]string, error) {
 	all, err := m.definitions(ctx)
 	last, numbers := map[string]string{}, map[string]int{}
 	for _, d := range all {
-		if n := numberOf(d); n >= numbers[d.Procedure] {
+		if n := versionOf(d); n >= numbers[d.Procedure] {
 			last[d.Procedure], numbers[d.Procedure] = d.Identity, n
 		}
 	}
 	return last, err
 }
 
-// numberOf is the version of a definition, which was written from a number.
-func numberOf(d store.Definition) int {
+// versionOf is the version of a definition, which was written from a number.
+func versionOf(d store.Definition) int {
 	n, _ := strconv.Atoi(d.Version)
 	return n
 }
@@ -272,20 +272,20 @@ func (m *Machines) Publish(ctx context.Context, files []File, beside, shipped Lo
 
 // Prepare is Publish up to where something is put into the store, which put does.
 func (m *Machines) Prepare(ctx context.Context, files []File, beside, shipped Lookup, found ...source.Fault) (compiled []Published, put func(context.Context) error, err error) {
-	if known := m.published(files); known != nil && len(found) == 0 {
+	if known := m.alreadyPublished(files); known != nil && len(found) == 0 {
 		return known, func(context.Context) error { return nil }, nil
 	}
 	all, err := m.definitions(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
-	p := &publishing{all: all, faults: found, done: map[[32]byte]Published{}, under: map[string]bool{}}
-	given, err := p.latest(files)
+	p := &publication{existing: all, faults: found, done: map[[32]byte]Published{}, visiting: map[string]bool{}}
+	given, err := p.lookupIn(files)
 	if err != nil {
 		return nil, nil, err
 	}
-	p.look = first(given, beside, latest(all), shipped)
-	p.begin(files)
+	p.lookup = firstOf(given, beside, latestIn(all), shipped)
+	p.startCompiling(files)
 	compiled = make([]Published, len(files))
 	for i, f := range files {
 		if compiled[i], err = p.visit(f); err != nil {
@@ -302,17 +302,17 @@ func (m *Machines) Check(ctx context.Context, f File, shipped Lookup) (Published
 	if err != nil {
 		return Published{}, err
 	}
-	machine, def, faults := source.Procedure(f.Name, f.Text, first(latest(all), shipped))
+	machine, def, faults := source.Procedure(f.Name, f.Text, firstOf(latestIn(all), shipped))
 	return Published{machine, def, faults}, nil
 }
 
-// published finds what was published before from the same files; nil unless all were.
-func (m *Machines) published(files []File) []Published {
+// alreadyPublished finds what was published before from the same files; nil unless all were.
+func (m *Machines) alreadyPublished(files []File) []Published {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	found := make([]Published, len(files))
 	for i, f := range files {
-		x, there := m.texts[sha256.Sum256(f.Text)]
+		x, there := m.byFileHash[sha256.Sum256(f.Text)]
 		if !there {
 			return nil
 		}
@@ -321,19 +321,19 @@ func (m *Machines) published(files []File) []Published {
 	return found
 }
 
-// latest looks a procedure up among files: its last version.
-func (p *publishing) latest(files []File) (Lookup, error) {
+// lookupIn looks a procedure up among files: its last version.
+func (p *publication) lookupIn(files []File) (Lookup, error) {
 	for _, f := range files {
 		go p.parse(f.Text) // side by side
 	}
 	type place struct{ version, file int }
-	last, declared := map[string]place{}, map[version]string{}
+	last, declared := map[string]place{}, map[versionKey]string{}
 	for i, f := range files {
 		d := p.parse(f.Text).Definition
 		if d.Name == "" {
 			continue
 		}
-		key := version{d.Name, d.Version}
+		key := versionKey{d.Name, d.Version}
 		if other, there := declared[key]; there {
 			return nil, &DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{other, f.Name}}
 		}
@@ -350,37 +350,37 @@ func (p *publishing) latest(files []File) (Lookup, error) {
 	}, nil
 }
 
-// publishing is one call of Publish.
-type publishing struct {
-	all    []store.Definition // that were there
-	parsed sync.Map           // func() *source.Parsed, by text
-	look   Lookup
-	begun  map[[32]byte]func() Published // by the hash of their files
-	done   map[[32]byte]Published        // likewise
-	order  []store.Definition            // to be put
-	under  map[string]bool               // procedures on the way to the present one
-	faults source.Faults
+// publication is one call of Publish.
+type publication struct {
+	existing  []store.Definition // that were there
+	parsed    sync.Map           // func() *source.Parsed, by text
+	lookup    Lookup
+	compiling map[[32]byte]func() Published // by the hash of their files
+	done      map[[32]byte]Published        // likewise
+	pending   []store.Definition            // to be put
+	visiting  map[string]bool               // procedures on the way to the present one
+	faults    source.Faults
 }
 
-// begin has files compiled side by side.
-func (p *publishing) begin(files []File) {
-	p.begun = make(map[[32]byte]func() Published, len(files))
+// startCompiling has files compiled side by side.
+func (p *publication) startCompiling(files []File) {
+	p.compiling = make(map[[32]byte]func() Published, len(files))
 	for _, f := range files {
 		compiled := sync.OnceValue(func() Published { return p.compile(f) })
-		p.begun[sha256.Sum256(f.Text)] = compiled
+		p.compiling[sha256.Sum256(f.Text)] = compiled
 		go compiled()
 	}
 }
 
 // parse reads each text once, however many files name it.
-func (p *publishing) parse(text []byte) *source.Parsed {
+func (p *publication) parse(text []byte) *source.Parsed {
 	once, _ := p.parsed.LoadOrStore(string(text), sync.OnceValue(func() *source.Parsed { return source.Read(text) }))
 	return once.(func() *source.Parsed)()
 }
 
-func (p *publishing) compile(f File) Published {
+func (p *publication) compile(f File) Published {
 	m, def, faults := p.parse(f.Text).Compile(f.Name, func(name string) *source.Parsed {
-		text, err := p.look(name)
+		text, err := p.lookup(name)
 		if err != nil {
 			return nil
 		}
@@ -390,12 +390,12 @@ func (p *publishing) compile(f File) Published {
 }
 
 // visit puts a compiled file into the order and, before it, those of its children.
-func (p *publishing) visit(f File) (Published, error) {
+func (p *publication) visit(f File) (Published, error) {
 	text := sha256.Sum256(f.Text)
 	if x, there := p.done[text]; there {
 		return x, nil
 	}
-	compiled := p.begun[text]
+	compiled := p.compiling[text]
 	if compiled == nil {
 		compiled = func() Published { return p.compile(f) }
 	}
@@ -404,12 +404,12 @@ func (p *publishing) visit(f File) (Published, error) {
 		p.faults = append(p.faults, x.Warnings...)
 		return Published{}, nil
 	}
-	p.under[x.Name] = true
-	for _, child := range childrenOf(x.Machine) {
-		if p.under[child] {
+	p.visiting[x.Name] = true
+	for _, child := range childProcedures(x.Machine) {
+		if p.visiting[child] {
 			continue
 		}
-		text, err := p.look(child)
+		text, err := p.lookup(child)
 		if err != nil {
 			return Published{}, err
 		}
@@ -417,20 +417,20 @@ func (p *publishing) visit(f File) (Published, error) {
 			return Published{}, err
 		}
 	}
-	delete(p.under, x.Name)
+	delete(p.visiting, x.Name)
 	p.done[text] = x
-	p.order = append(p.order, store.Definition{
+	p.pending = append(p.pending, store.Definition{
 		Procedure: x.Name, Version: strconv.Itoa(x.Version), Identity: x.Identity, Wording: x.Wording, Source: f.Text,
 	})
-	return x, locked(p.all, p.order[len(p.order)-1:])
+	return x, checkLocked(p.existing, p.pending[len(p.pending)-1:])
 }
 
 // put writes what was compiled, unless a name and version was taken meanwhile.
-func (m *Machines) put(ctx context.Context, p *publishing) error {
-	err := m.store.PutDefinitions(ctx, p.order)
+func (m *Machines) put(ctx context.Context, p *publication) error {
+	err := m.store.PutDefinitions(ctx, p.pending)
 	if errors.Is(err, store.ErrConflict) {
 		all, listed := m.definitions(ctx)
-		return cmp.Or(listed, locked(all, p.order), err)
+		return cmp.Or(listed, checkLocked(all, p.pending), err)
 	}
 	if err != nil {
 		return err
@@ -438,16 +438,16 @@ func (m *Machines) put(ctx context.Context, p *publishing) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for text, x := range p.done {
-		m.texts[text], m.known[x.Identity] = x, x
+		m.byFileHash[text], m.byIdentity[x.Identity] = x, x
 	}
 	return nil
 }
 
-// locked is the *LockedError of the first definition that contradicts one of all.
-func locked(all, put []store.Definition) error {
+// checkLocked is the *LockedError of the first definition that contradicts one of all.
+func checkLocked(all, put []store.Definition) error {
 	for _, d := range put {
 		if i := slices.IndexFunc(all, d.Contradicts); i >= 0 {
-			return &LockedError{Procedure: d.Procedure, Version: numberOf(d), Identity: d.Identity, Locked: all[i].Identity}
+			return &LockedError{Procedure: d.Procedure, Version: versionOf(d), Identity: d.Identity, Locked: all[i].Identity}
 		}
 	}
 	return nil
@@ -456,7 +456,7 @@ func locked(all, put []store.Definition) error {
 // Declares says which procedure and version a file declares, without looking at its
 // meaning.
 func (m *Machines) Declares(f File) (name string, version int) {
-	if x := m.published([]File{f}); x != nil {
+	if x := m.alreadyPublished([]File{f}); x != nil {
 		return x[0].Name, x[0].Version
 	}
 	d, _, _ := source.Parse(f.Name, f.Text)
@@ -466,18 +466,18 @@ func (m *Machines) Declares(f File) (name string, version int) {
 func (m *Machines) cached(identity string) Published {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	return m.known[identity]
+	return m.byIdentity[identity]
 }
 
-func (m *Machines) keep(found Published) {
+func (m *Machines) cache(found Published) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.known[found.Identity] = found
+	m.byIdentity[found.Identity] = found
 }
 
-// childrenOf names the procedures of a machine's children, each once, in the
+// childProcedures names the procedures of a machine's children, each once, in the
 // order of states.
-func childrenOf(m *procedure.Machine) []string {
+func childProcedures(m *procedure.Machine) []string {
 	var names []string
 	seen := map[string]bool{}
 	for _, s := range m.States {
@@ -491,14 +491,14 @@ func childrenOf(m *procedure.Machine) []string {
 	return names
 }
 
-// latest looks a procedure up among definitions: its last version, in the wording put
+// latestIn looks a procedure up among definitions: its last version, in the wording put
 // last.
-func latest(all []store.Definition) Lookup {
+func latestIn(all []store.Definition) Lookup {
 	return func(name string) (text []byte, err error) {
 		last := 0
 		for _, d := range all {
-			if d.Procedure == name && numberOf(d) >= last {
-				text, last = d.Source, numberOf(d)
+			if d.Procedure == name && versionOf(d) >= last {
+				text, last = d.Source, versionOf(d)
 			}
 		}
 		return text, nil
@@ -507,8 +507,8 @@ func latest(all []store.Definition) Lookup {
 
 var errNoProcedure = errors.New("no such procedure")
 
-// first asks lookups in turn until one has an answer.
-func first(lookups ...Lookup) Lookup {
+// firstOf asks lookups in turn until one has an answer.
+func firstOf(lookups ...Lookup) Lookup {
 	return func(name string) ([]byte, error) {
 		for _, look := range lookups {
 			if look == nil {

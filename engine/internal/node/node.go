@@ -37,47 +37,47 @@ type Node struct {
 	Machines  *Machines
 	Districts *Districts
 	Log       *slog.Logger
-	// Local is this machine's clock; Skew is by how much the store's may
+	// LocalNow is this machine's clock; Skew is by how much the store's may
 	// differ from it, negative for whatever it does.
-	Local func() time.Time
-	Skew  time.Duration
+	LocalNow func() time.Time
+	Skew     time.Duration
 	// Virtual: the store's clock is the clock, and never moves by itself.
 	Virtual bool
-	// Prompt: what cases tell each other arrives at the instant at which it was said.
+	// InstantDelivery: what cases tell each other arrives at the instant at which it was said.
 	// Else it takes until somebody delivers it.
-	Prompt bool
+	InstantDelivery bool
 	// Lease is how long a district's lease lasts.
 	Lease time.Duration
 
-	id        uuid.UUID // of this node, as owner of leases
-	clock     *clock
-	committer *committer
-	rows      *batcher[store.Key, store.Row]
-	cache     cache
-	caseLocks caseLocks
-	districts districtWorkers
-	settlers  chan struct{} // a place for each case that a sweep is settling
-	kick      chan struct{}
-	wakes     atomic.Int64              // when the loop wakes by itself, in microseconds
-	dropped   atomic.Pointer[time.Time] // when papers were looked for that nobody handed in
+	id            uuid.UUID // of this node, as owner of leases
+	clock         *clock
+	committer     *committer
+	rows          *batcher[store.Key, store.Row]
+	cache         cache
+	caseLocks     caseLocks
+	workers       districtWorkers
+	sweepSlots    chan struct{} // a place for each case that a sweep is settling
+	wakeup        chan struct{}
+	wakeAt        atomic.Int64              // when the loop wakes by itself, in microseconds
+	papersSweptAt atomic.Pointer[time.Time] // when papers were looked for that nobody handed in
 }
 
 // New completes a node whose exported fields are set.
 func New(n *Node) *Node {
 	if n.Machines == nil {
-		n.Machines = NewMachines(n.Store)
+		n.Machines = newMachines(n.Store)
 	}
 	if n.Districts == nil {
-		n.Districts = NewDistricts(n.Store)
+		n.Districts = newDistricts(n.Store)
 	}
 	n.id = uuid.New()
-	n.clock = newClock(n.Store, n.Local, n.Skew)
-	n.committer = newCommitter(n.Store, committers)
-	n.rows = newRows(n.Store)
+	n.clock = newClock(n.Store, n.LocalNow, n.Skew)
+	n.committer = newCommitter(n.Store, maxCommitters)
+	n.rows = newRowLoader(n.Store)
 	n.caseLocks.held = map[store.Key]*caseLock{}
-	n.districts.known = map[string]*districtWorker{}
-	n.kick = make(chan struct{}, 1)
-	n.settlers = n.places(settling)
+	n.workers.known = map[string]*districtWorker{}
+	n.wakeup = make(chan struct{}, 1)
+	n.sweepSlots = n.places(maxSettling)
 	return n
 }
 
@@ -94,13 +94,13 @@ func (n *Node) Now(ctx context.Context) (time.Time, error) {
 // How old a reading of the store's clock may be before it is taken anew, and
 // before nobody goes by it any more.
 const (
-	freshReading = time.Second
-	staleReading = 10 * time.Second
+	clockRefresh = time.Second
+	clockExpiry  = 10 * time.Second
 )
 
-// drift is the part by which this machine's clock is taken to run fast at
+// maxDrift is the part by which this machine's clock is taken to run fast at
 // most: one in a thousand, ten times what the worst of them do.
-const drift = 1000
+const maxDrift = 1000
 
 // SkewError: this machine's clock and the store's are too far apart for
 // anything to be decided here. It is a store.ErrUnavailable.
@@ -121,22 +121,22 @@ func (e *SkewError) Is(target error) bool { return target == store.ErrUnavailabl
 // by the monotonic clock, a little less. A node whose own clock disagrees does
 // nothing: one of the two is wrong.
 type clock struct {
-	local func() time.Time
-	wall  store.WallClock // nil: the local clock is the clock
-	most  time.Duration
+	local   func() time.Time
+	wall    store.WallClock // nil: the local clock is the clock
+	maxSkew time.Duration
 
 	mu   sync.Mutex
-	last atomic.Pointer[reading]
+	last atomic.Pointer[clockReading]
 }
 
-// reading is what the store's clock said, and when that answer came.
-type reading struct {
-	said time.Time
-	came time.Time
+// clockReading is what the store's clock said, and when that answer came.
+type clockReading struct {
+	storeTime time.Time
+	received  time.Time
 }
 
 func newClock(s store.Store, local func() time.Time, most time.Duration) *clock {
-	c := &clock{local: local, most: most}
+	c := &clock{local: local, maxSkew: most}
 	if wall, ok := s.(store.WallClock); ok && most >= 0 {
 		c.wall = wall
 	}
@@ -149,24 +149,24 @@ func (c *clock) now(ctx context.Context) (time.Time, error) {
 		return calendar.Truncate(c.local()), nil
 	}
 	r := c.last.Load()
-	if r == nil || time.Since(r.came) > freshReading {
+	if r == nil || time.Since(r.received) > clockRefresh {
 		var err error
-		if r, err = c.read(ctx, r); err != nil {
+		if r, err = c.refresh(ctx, r); err != nil {
 			return time.Time{}, err
 		}
 	}
-	passed := time.Since(r.came)
-	now := r.said.Add(passed - passed/drift)
-	if by := c.local().Sub(now); by.Abs() > c.most {
+	passed := time.Since(r.received)
+	now := r.storeTime.Add(passed - passed/maxDrift)
+	if by := c.local().Sub(now); by.Abs() > c.maxSkew {
 		return time.Time{}, &SkewError{By: by}
 	}
 	return calendar.Truncate(now), nil
 }
 
-// read asks the store anew. One caller does so; others go by the old reading
+// refresh asks the store anew. One caller does so; others go by the old reading
 // as long as it is good.
-func (c *clock) read(ctx context.Context, old *reading) (*reading, error) {
-	good := old != nil && time.Since(old.came) < staleReading
+func (c *clock) refresh(ctx context.Context, old *clockReading) (*clockReading, error) {
+	good := old != nil && time.Since(old.received) < clockExpiry
 	if !good {
 		c.mu.Lock()
 	} else if !c.mu.TryLock() {
@@ -183,7 +183,7 @@ func (c *clock) read(ctx context.Context, old *reading) (*reading, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &reading{said: said, came: time.Now()}
+	r := &clockReading{storeTime: said, received: time.Now()}
 	c.last.Store(r)
 	return r, nil
 }
@@ -203,9 +203,9 @@ func NewID(now time.Time, random io.Reader) (uuid.UUID, error) {
 	return id, nil
 }
 
-// DeriveID makes the same UUID v8 of the same parts, on every machine: what
+// deriveID makes the same UUID v8 of the same parts, on every machine: what
 // is done under it is done once in effect.
-func DeriveID(parts ...string) uuid.UUID {
+func deriveID(parts ...string) uuid.UUID {
 	h := sha256.New()
 	for _, p := range parts {
 		var n [8]byte
@@ -226,5 +226,5 @@ func ParseID(text string) uuid.UUID {
 	if id, err := uuid.Parse(text); err == nil && id != uuid.Nil {
 		return id
 	}
-	return DeriveID("id", text)
+	return deriveID("id", text)
 }

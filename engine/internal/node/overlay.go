@@ -22,9 +22,9 @@ import (
 type Overlay struct {
 	store.Store // below; each method that writes there is replaced
 
-	at   time.Time
-	past bool
-	last map[store.Key]int64 // entries after these are left out
+	at      time.Time
+	past    bool
+	lastSeq map[store.Key]int64 // entries after these are left out
 
 	mu        sync.Mutex
 	districts []store.District // as they stood below when the overlay was made
@@ -48,13 +48,13 @@ type overlayCase struct {
 func NewOverlay(ctx context.Context, below store.Store, at time.Time, past bool) (*Overlay, error) {
 	districts, err := below.Districts(ctx)
 	return &Overlay{
-		Store: below, at: at, past: past, last: map[store.Key]int64{}, districts: districts,
+		Store: below, at: at, past: past, lastSeq: map[store.Key]int64{}, districts: districts,
 		cases: map[store.Key]*overlayCase{}, log: map[string][]store.Record{}, commands: map[uuid.UUID]store.Record{}, folded: map[store.Key]store.Row{}, erased: map[store.Key][]string{},
 	}, err
 }
 
 // EndAt leaves out what a case went through after an entry.
-func (s *Overlay) EndAt(k store.Key, seq int64) { s.last[k] = seq }
+func (s *Overlay) EndAt(k store.Key, seq int64) { s.lastSeq[k] = seq }
 
 // Close leaves the store below open.
 func (s *Overlay) Close() error { return nil }
@@ -68,8 +68,8 @@ func (s *Overlay) Districts(context.Context) ([]store.District, error) {
 	return slices.Clone(s.districts), nil
 }
 
-// end is where the log of a district ended below.
-func (s *Overlay) end(district string) int64 {
+// logEnd is where the log of a district ended below.
+func (s *Overlay) logEnd(district string) int64 {
 	for _, d := range s.districts {
 		if d.Name == district {
 			return d.Log
@@ -110,7 +110,7 @@ func (s *Overlay) commit(c *store.Change, stands *store.Row) store.Outcome {
 	if f.row.Seq != c.Expect || !f.row.At.Equal(c.Since) {
 		return store.Outcome{Kind: store.Conflict, Seq: f.row.Seq, Register: c.Register}
 	}
-	first := s.end(k.District) + int64(len(s.log[k.District])) + 1
+	first := s.logEnd(k.District) + int64(len(s.log[k.District])) + 1
 	for i, e := range c.Entries {
 		e.Case, e.Position, e.Bytes = k.Case, first+int64(i), bytes.Clone(e.Bytes)
 		f.entries = append(f.entries, e)
@@ -145,18 +145,18 @@ func (s *Overlay) Rows(ctx context.Context, keys []store.Key) ([]store.Row, erro
 	for i, k := range keys {
 		if f := s.changed(k); f != nil {
 			rows[i] = f.row
-		} else if rows[i], err = s.then(ctx, rows[i]); err != nil {
+		} else if rows[i], err = s.rowAsOf(ctx, rows[i]); err != nil {
 			return nil, err
 		}
 	}
 	return rows, nil
 }
 
-// then is a row of the store below as it stood at the instant, a zero one if there was
+// rowAsOf is a row of the store below as it stood at the instant, a zero one if there was
 // no such case. One that is folded anew may wake at once: its wake-up is not known.
-func (s *Overlay) then(ctx context.Context, row store.Row) (store.Row, error) {
+func (s *Overlay) rowAsOf(ctx context.Context, row store.Row) (store.Row, error) {
 	k := store.Key{District: row.District, Case: row.Case}
-	last, ends := s.last[k]
+	last, ends := s.lastSeq[k]
 	if row.Seq == 0 || !row.At.After(s.at) && (!ends || last >= row.Seq) {
 		return row, nil
 	}
@@ -223,7 +223,7 @@ func (s *Overlay) List(ctx context.Context, q store.Query) ([]store.Row, error) 
 			if s.changed(store.Key{District: q.District, Case: page[i].Case}) != nil {
 				continue
 			}
-			row, err := s.then(ctx, page[i])
+			row, err := s.rowAsOf(ctx, page[i])
 			if err != nil {
 				return nil, err
 			}
@@ -231,16 +231,16 @@ func (s *Overlay) List(ctx context.Context, q store.Query) ([]store.Row, error) 
 				found = append(found, row)
 			}
 		}
-		found = append(found, s.between(&q, below.After, upTo)...)
+		found = append(found, s.changedRows(&q, below.After, upTo)...)
 		below.After = upTo
 	}
 	slices.SortFunc(found, func(a, b store.Row) int { return bytes.Compare(a.Case[:], b.Case[:]) })
 	return found[:min(q.Limit, len(found))], nil
 }
 
-// between are the rows of cases that changed in memory, with ids after one and up to
+// changedRows are the rows of cases that changed in memory, with ids after one and up to
 // another.
-func (s *Overlay) between(q *store.Query, after, upTo uuid.UUID) (rows []store.Row) {
+func (s *Overlay) changedRows(q *store.Query, after, upTo uuid.UUID) (rows []store.Row) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for k, f := range s.cases {
@@ -280,7 +280,7 @@ func (s *Overlay) Followers(ctx context.Context, district string, id uuid.UUID) 
 func (s *Overlay) Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {
 	k := store.Key{District: district, Case: id}
 	return func(yield func(store.Record, error) bool) {
-		last, ends := s.last[k]
+		last, ends := s.lastSeq[k]
 		f := s.changed(k)
 		if f != nil && len(f.entries) > 0 {
 			last, ends = f.entries[0].Seq-1, true
@@ -320,7 +320,7 @@ func (s *Overlay) isLater(rec store.Record) (bool, error) {
 // Log implements [store.Cases]. What was left out leaves gaps.
 func (s *Overlay) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
 	return func(yield func(store.Record, error) bool) {
-		end := s.end(district)
+		end := s.logEnd(district)
 		for rec, err := range s.Store.Log(ctx, district, after) {
 			if err == nil && rec.Position > end {
 				break
@@ -329,7 +329,7 @@ func (s *Overlay) Log(ctx context.Context, district string, after int64) iter.Se
 			if err == nil && s.past {
 				later, err = s.isLater(rec)
 			}
-			if last, ends := s.last[store.Key{District: district, Case: rec.Case}]; later || ends && rec.Seq > last {
+			if last, ends := s.lastSeq[store.Key{District: district, Case: rec.Case}]; later || ends && rec.Seq > last {
 				continue
 			}
 			if !yield(rec, err) || err != nil {
@@ -397,7 +397,7 @@ func (s *Overlay) Private(ctx context.Context, district string, id uuid.UUID) ([
 	if s.past {
 		row, err := s.Store.Rows(ctx, []store.Key{k})
 		if err == nil {
-			row[0], err = s.then(ctx, row[0])
+			row[0], err = s.rowAsOf(ctx, row[0])
 		}
 		if err != nil {
 			return nil, err

@@ -16,24 +16,24 @@ import (
 const (
 	// PaperLife is how long a paper waits for the command that hands it in.
 	PaperLife = 24 * time.Hour
-	// sweepPapers is how often papers are looked for that nobody handed in. It is also for
+	// paperSweepInterval is how often papers are looked for that nobody handed in. It is also for
 	// how long they lie beyond their life: a command decided in time is durable by then.
-	sweepPapers = time.Hour
+	paperSweepInterval = time.Hour
 )
 
 // PaperName is under which name a paper is kept to which an entry commits.
 func PaperName(to casefile.Commitment) string { return hex.EncodeToString(to[:]) }
 
-// KeepPapers notes of what an entry hands in that a case names it. What is not noted,
+// AttachPapers notes of what an entry hands in that a case names it. What is not noted,
 // since somebody was cut short, is found when papers are thrown away.
-func (n *Node) KeepPapers(ctx context.Context, e *casefile.Entry) {
+func (n *Node) AttachPapers(ctx context.Context, e *casefile.Entry) {
 	if n.Papers == nil || e.Kind == casefile.Erased {
 		return
 	}
 	ctx = context.WithoutCancel(ctx) // the entry is durable, whatever its caller does
 	for _, d := range e.Documents {
 		if err := n.Papers.Attach(ctx, PaperName(d.Commitment)); err != nil {
-			n.fault(ctx, "a paper that was handed in cannot be kept", "", err)
+			n.logError(ctx, "a paper that was handed in cannot be kept", "", err)
 		}
 	}
 }
@@ -45,7 +45,7 @@ func (n *Node) removePapers(ctx context.Context, from store.Papers, id uuid.UUID
 		return nil
 	}
 	for _, d := range e.Documents {
-		named, err := n.named(ctx, d.Commitment, id)
+		named, err := n.isAttached(ctx, d.Commitment, id)
 		if err == nil && !named {
 			err = from.Remove(ctx, PaperName(d.Commitment))
 		}
@@ -56,8 +56,8 @@ func (n *Node) removePapers(ctx context.Context, from store.Papers, id uuid.UUID
 	return nil
 }
 
-// named reports whether a paper was handed in to any case but one, in whatever district.
-func (n *Node) named(ctx context.Context, paper casefile.Commitment, but uuid.UUID) (bool, error) {
+// isAttached reports whether a paper was handed in to any case but one, in whatever district.
+func (n *Node) isAttached(ctx context.Context, paper casefile.Commitment, but uuid.UUID) (bool, error) {
 	districts, err := n.Store.Districts(ctx)
 	for _, d := range districts {
 		cases, err := n.Store.Search(ctx, d.Name, string(record.PaperSearchValue("", paper).Value), 2)
@@ -68,21 +68,21 @@ func (n *Node) named(ctx context.Context, paper casefile.Commitment, but uuid.UU
 	return false, err
 }
 
-// dropPapers throws away what was received and never handed in, now and then.
-func (n *Node) dropPapers(ctx context.Context) {
-	now := n.Local()
-	if last := n.dropped.Load(); n.Papers == nil || last != nil && now.Sub(*last) < sweepPapers {
+// sweepPapers throws away what was received and never handed in, now and then.
+func (n *Node) sweepPapers(ctx context.Context) {
+	now := n.LocalNow()
+	if last := n.papersSweptAt.Load(); n.Papers == nil || last != nil && now.Sub(*last) < paperSweepInterval {
 		return
 	}
-	n.dropped.Store(&now)
-	if err := n.dropOlder(ctx, now); err != nil {
-		n.fault(ctx, "papers that nobody handed in cannot be thrown away", "", err)
+	n.papersSweptAt.Store(&now)
+	if err := n.removeUnattached(ctx, now); err != nil {
+		n.logError(ctx, "papers that nobody handed in cannot be thrown away", "", err)
 	}
 }
 
-// dropOlder spares what a case names, in whatever district.
-func (n *Node) dropOlder(ctx context.Context, now time.Time) error {
-	old, err := n.Papers.Unattached(ctx, now.Add(-PaperLife-sweepPapers))
+// removeUnattached spares what a case names, in whatever district.
+func (n *Node) removeUnattached(ctx context.Context, now time.Time) error {
+	old, err := n.Papers.Unattached(ctx, now.Add(-PaperLife-paperSweepInterval))
 	if err != nil {
 		return err
 	}
@@ -91,7 +91,7 @@ func (n *Node) dropOlder(ctx context.Context, now time.Time) error {
 		if err != nil {
 			return err
 		}
-		named, err := n.named(ctx, casefile.Commitment(to), uuid.Nil)
+		named, err := n.isAttached(ctx, casefile.Commitment(to), uuid.Nil)
 		if err != nil {
 			return err
 		}

@@ -16,79 +16,79 @@ import (
 	"github.com/motcua/motcua/engine/store/record"
 )
 
-// Reckoner brings cases up to an instant for somebody who asks: over a store that keeps
+// Projector brings cases up to an instant for somebody who asks: over a store that keeps
 // what is written in memory, it lets happen what nobody has written down yet. Each
 // thing happens at its own instant, in the order of instants, and what cases tell each
 // other arrives at once: as if somebody had swept and delivered all the time. So no
 // answer depends on whether anybody did.
-type Reckoner struct {
+type Projector struct {
 	node  *Node // Prompt, over a virtual clock that stands at until
 	until time.Time
 	past  bool
 
-	mu        sync.Mutex
-	done      map[store.Key]bool
-	whole     map[string]bool
-	delivered map[string]int64 // up to where a log is known to be delivered
-	registers map[string]int64 // where they end
-	faults    []error
+	mu           sync.Mutex
+	done         map[store.Key]bool
+	districtDone map[string]bool
+	delivered    map[string]int64 // up to where a log is known to be delivered
+	registerEnds map[string]int64 // where they end
+	faults       []error
 }
 
-// NewReckoner returns one for a node. With past nothing is known of which cases were due.
-func NewReckoner(n *Node, until time.Time, past bool) *Reckoner {
-	return &Reckoner{node: n, until: until, past: past, done: map[store.Key]bool{}, whole: map[string]bool{}, delivered: map[string]int64{}}
+// NewProjector returns one for a node. With past nothing is known of which cases were due.
+func NewProjector(n *Node, until time.Time, past bool) *Projector {
+	return &Projector{node: n, until: until, past: past, done: map[store.Key]bool{}, districtDone: map[string]bool{}, delivered: map[string]int64{}}
 }
 
-// Faults are what could not be reckoned. Such cases stand as they were written down.
-func (r *Reckoner) Faults() error {
+// Err are what could not be reckoned. Such cases stand as they were written down.
+func (r *Projector) Err() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return errors.Join(r.faults...)
 }
 
 // Case brings a case, and all that may have a say in it, up to the instant.
-func (r *Reckoner) Case(ctx context.Context, k store.Key) error {
+func (r *Projector) Case(ctx context.Context, k store.Key) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.one(ctx, k)
+	return r.project(ctx, k)
 }
 
 // District brings all cases of a district up to the instant.
-func (r *Reckoner) District(ctx context.Context, district string) error {
+func (r *Projector) District(ctx context.Context, district string) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.whole[district] {
+	if r.districtDone[district] {
 		return nil
 	}
 	mark, more := store.PageKey{}, true
 	for more {
 		var due []store.Row
 		var err error
-		if due, mark, more, err = r.node.Store.Due(ctx, district, mark, r.until, batch); err != nil {
+		if due, mark, more, err = r.node.Store.Due(ctx, district, mark, r.until, casePage); err != nil {
 			return err
 		}
 		for i := range due {
-			if err := r.one(ctx, store.Key{District: district, Case: due[i].Case}); err != nil {
+			if err := r.project(ctx, store.Key{District: district, Case: due[i].Case}); err != nil {
 				return err
 			}
 		}
 	}
 	if !r.past { // else every open case was due
-		if err := r.untold(ctx, district); err != nil {
+		if err := r.projectUndelivered(ctx, district); err != nil {
 			return err
 		}
-		if err := r.reorganised(ctx, district); err != nil {
+		if err := r.projectUncorrected(ctx, district); err != nil {
 			return err
 		}
 	}
-	r.whole[district] = true
+	r.districtDone[district] = true
 	return nil
 }
 
-// untold brings those cases up to the instant that ordered something of others which
+// projectUndelivered brings those cases up to the instant that ordered something of others which
 // was not delivered yet.
-func (r *Reckoner) untold(ctx context.Context, district string) error {
-	after, err := r.cursor(ctx, district)
+func (r *Projector) projectUndelivered(ctx context.Context, district string) error {
+	after, err := r.deliveredUpTo(ctx, district)
 	if err != nil {
 		return err
 	}
@@ -96,31 +96,31 @@ func (r *Reckoner) untold(ctx context.Context, district string) error {
 		if err != nil {
 			return err
 		}
-		if e, err := record.DecodeEntry(rec); err != nil || !isLetter(&e, true) {
+		if e, err := record.DecodeEntry(rec); err != nil || !isMessage(&e, true) {
 			continue // whoever reads the case will say what is wrong with it
 		}
-		if err := r.one(ctx, store.Key{District: district, Case: rec.Case}); err != nil {
+		if err := r.project(ctx, store.Key{District: district, Case: rec.Case}); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// reorganised brings those cases up to the instant that a record of the register
+// projectUncorrected brings those cases up to the instant that a record of the register
 // concerns which was not put to them yet.
-func (r *Reckoner) reorganised(ctx context.Context, district string) error {
-	if r.registers == nil {
+func (r *Projector) projectUncorrected(ctx context.Context, district string) error {
+	if r.registerEnds == nil {
 		all, err := r.node.Store.Districts(ctx)
 		if err != nil {
 			return err
 		}
-		r.registers = map[string]int64{}
+		r.registerEnds = map[string]int64{}
 		for _, d := range all {
-			r.registers[d.Name] = d.Register
+			r.registerEnds[d.Name] = d.Register
 		}
 	}
-	size, there := r.registers[district]
-	done, err := r.node.Store.Cursor(ctx, district, corrector)
+	size, there := r.registerEnds[district]
+	done, err := r.node.Store.Cursor(ctx, district, correctionReader)
 	if err != nil || there && done >= size {
 		return err
 	}
@@ -136,34 +136,34 @@ func (r *Reckoner) reorganised(ctx context.Context, district string) error {
 		if err == nil && !casefile.IsBehindRegister(state, state.Timeline, c, r.until) {
 			continue
 		}
-		if err := r.one(ctx, store.Key{District: district, Case: row.Case}); err != nil {
+		if err := r.project(ctx, store.Key{District: district, Case: row.Case}); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// cursor is up to where the log of a district was delivered.
-func (r *Reckoner) cursor(ctx context.Context, district string) (int64, error) {
+// deliveredUpTo is up to where the log of a district was delivered.
+func (r *Projector) deliveredUpTo(ctx context.Context, district string) (int64, error) {
 	at, known := r.delivered[district]
 	if known {
 		return at, nil
 	}
-	at, err := r.node.Store.Cursor(ctx, district, deliverer)
+	at, err := r.node.Store.Cursor(ctx, district, deliveryReader)
 	if err == nil {
 		r.delivered[district] = at
 	}
 	return at, err
 }
 
-// one brings a case and its relatives up to the instant, once. Only a store that fails
+// project brings a case and its relatives up to the instant, once. Only a store that fails
 // is an error: a case that cannot be decided stands as it is.
-func (r *Reckoner) one(ctx context.Context, k store.Key) error {
+func (r *Projector) project(ctx context.Context, k store.Key) error {
 	if r.done[k] {
 		return nil
 	}
-	f := family{Reckoner: r}
-	err := f.reckon(ctx, k)
+	f := family{Projector: r}
+	err := f.run(ctx, k)
 	for i := range f.members {
 		r.done[f.members[i].key] = true
 	}
@@ -171,7 +171,7 @@ func (r *Reckoner) one(ctx context.Context, k store.Key) error {
 	if errors.Is(err, store.ErrUnavailable) || ctx.Err() != nil {
 		return err
 	}
-	if err != nil && len(r.faults) < mostFaults {
+	if err != nil && len(r.faults) < maxErrors {
 		r.faults = append(r.faults, fmt.Errorf("case %s: %w", k.Case, err))
 	}
 	return nil
@@ -179,22 +179,22 @@ func (r *Reckoner) one(ctx context.Context, k store.Key) error {
 
 // family is a case with its parent and children, theirs, and so on.
 type family struct {
-	*Reckoner
+	*Projector
 	members []member
 }
 
 // member is a case of a family.
 type member struct {
-	key    store.Key
-	seq    int64
-	wake   time.Time
-	open   bool
-	parent bool  // it has one
-	told   int64 // entries up to this one were delivered
+	key       store.Key
+	seq       int64
+	wake      time.Time
+	isOpen    bool
+	hasParent bool  // it has one
+	delivered int64 // entries up to this one were delivered
 }
 
-func (f *family) reckon(ctx context.Context, k store.Key) error {
-	if err := f.join(ctx, k); err != nil {
+func (f *family) run(ctx context.Context, k store.Key) error {
+	if err := f.add(ctx, k); err != nil {
 		return err
 	}
 	for {
@@ -208,7 +208,7 @@ func (f *family) reckon(ctx context.Context, k store.Key) error {
 			}
 		}
 		if len(f.members) == 1 || next < 0 { // alone, or only the register may have changed something
-			if changed, err := f.finish(ctx); err != nil || !changed {
+			if changed, err := f.settleAll(ctx); err != nil || !changed {
 				return err
 			}
 		} else if _, err := f.settle(ctx, next, f.members[next].wake); err != nil {
@@ -217,9 +217,9 @@ func (f *family) reckon(ctx context.Context, k store.Key) error {
 	}
 }
 
-// join takes a case into the family, with all its relatives. One that was not opened yet
+// add takes a case into the family, with all its relatives. One that was not opened yet
 // joins once it is.
-func (f *family) join(ctx context.Context, k store.Key) error {
+func (f *family) add(ctx context.Context, k store.Key) error {
 	if slices.ContainsFunc(f.members, func(m member) bool { return m.key == k }) {
 		return nil
 	}
@@ -234,15 +234,15 @@ func (f *family) join(ctx context.Context, k store.Key) error {
 	if err != nil {
 		return err
 	}
-	m := member{key: k, seq: row.Seq, wake: row.Wake, open: !c.Ended(), parent: c.Parent.Case != ""}
-	if !m.parent && len(c.Children) == 0 {
-		m.told = row.Seq // it has nobody to tell
+	m := member{key: k, seq: row.Seq, wake: row.Wake, isOpen: !c.Ended(), hasParent: c.Parent.Case != ""}
+	if !m.hasParent && len(c.Children) == 0 {
+		m.delivered = row.Seq // it has nobody to tell
 	}
 	f.members = append(f.members, m)
 	for _, r := range c.Relatives() {
 		id, err := uuid.Parse(r.Case)
 		if err == nil {
-			err = f.join(ctx, store.Key{District: r.District, Case: id})
+			err = f.add(ctx, store.Key{District: r.District, Case: id})
 		}
 		if err != nil {
 			return err
@@ -255,48 +255,48 @@ func (f *family) join(ctx context.Context, k store.Key) error {
 // instants, until nothing is left to be told.
 func (f *family) deliver(ctx context.Context) error {
 	for {
-		letters, err := f.letters(ctx)
+		letters, err := f.newMessages(ctx)
 		if err != nil || len(letters) == 0 {
 			return err
 		}
 		slices.SortStableFunc(letters, func(a, b message) int { return a.entry.At.Compare(b.entry.At) })
 		for i := range letters {
 			l := &letters[i]
-			if _, err := f.node.deliverLetter(ctx, l); err != nil {
+			if _, err := f.node.deliverMessage(ctx, l); err != nil {
 				return err
 			}
 			for _, o := range l.entry.ChildRequests {
 				id, err := uuid.Parse(o.ID)
 				if err == nil {
-					err = f.join(ctx, store.Key{District: o.District, Case: id})
+					err = f.add(ctx, store.Key{District: o.District, Case: id})
 				}
 				if err != nil {
 					return err
 				}
 			}
 		}
-		if err := f.look(ctx); err != nil {
+		if err := f.refresh(ctx); err != nil {
 			return err
 		}
 	}
 }
 
-// letters are the messages that were written since the last time.
-func (f *family) letters(ctx context.Context) (letters []message, err error) {
+// newMessages are the messages that were written since the last time.
+func (f *family) newMessages(ctx context.Context) (letters []message, err error) {
 	for i := range f.members {
 		m := &f.members[i]
-		if m.told == m.seq {
+		if m.delivered == m.seq {
 			continue
 		}
-		delivered, err := f.cursor(ctx, m.key.District)
+		delivered, err := f.deliveredUpTo(ctx, m.key.District)
 		if err != nil {
 			return nil, err
 		}
-		for rec, err := range f.node.Store.Journal(ctx, m.key.District, m.key.Case, m.told) {
+		for rec, err := range f.node.Store.Journal(ctx, m.key.District, m.key.Case, m.delivered) {
 			if err != nil {
 				return nil, err
 			}
-			m.told = rec.Seq
+			m.delivered = rec.Seq
 			if rec.Position <= delivered {
 				continue
 			}
@@ -304,7 +304,7 @@ func (f *family) letters(ctx context.Context) (letters []message, err error) {
 			if err != nil {
 				return nil, err
 			}
-			if isLetter(&e, m.parent) {
+			if isMessage(&e, m.hasParent) {
 				letters = append(letters, message{position: rec.Position, district: m.key.District, from: m.key.Case, entry: e})
 			}
 		}
@@ -312,8 +312,8 @@ func (f *family) letters(ctx context.Context) (letters []message, err error) {
 	return letters, nil
 }
 
-// look finds out what others did to the members.
-func (f *family) look(ctx context.Context) error {
+// refresh finds out what others did to the members.
+func (f *family) refresh(ctx context.Context) error {
 	for i := range f.members {
 		m := &f.members[i]
 		row, err := f.node.CaseRow(ctx, m.key.District, m.key.Case)
@@ -321,7 +321,7 @@ func (f *family) look(ctx context.Context) error {
 			return err
 		}
 		if row.Seq != m.seq { // else its wake-up may be known better than the row has it
-			m.seq, m.wake, m.open = row.Seq, row.Wake, row.Outcome == ""
+			m.seq, m.wake, m.isOpen = row.Seq, row.Wake, row.Outcome == ""
 		}
 	}
 	return nil
@@ -336,16 +336,16 @@ func (f *family) settle(ctx context.Context, i int, now time.Time) (changed bool
 	}
 	m.wake = res.Wake
 	if n := len(res.Entries); n > 0 {
-		m.seq, m.open = res.Entries[n-1].Seq, !res.After.Ended()
+		m.seq, m.isOpen = res.Entries[n-1].Seq, !res.After.Ended()
 	}
 	return len(res.Entries) > 0, nil
 }
 
-// finish brings the members up to the instant, for the register may have changed since
+// settleAll brings the members up to the instant, for the register may have changed since
 // something last fell due.
-func (f *family) finish(ctx context.Context) (changed bool, err error) {
+func (f *family) settleAll(ctx context.Context) (changed bool, err error) {
 	for i := range f.members {
-		if !f.members[i].open {
+		if !f.members[i].isOpen {
 			continue
 		}
 		did, err := f.settle(ctx, i, f.until)
@@ -382,7 +382,7 @@ func (n *Node) SettleFamily(ctx context.Context, district string, id uuid.UUID, 
 			return &store.CorruptError{District: district, Case: id, Why: journal.Unreadable(err)}
 		}
 		if _, err := n.CaseRow(ctx, ch.District, child); errors.Is(err, store.ErrNotFound) { // ordered, and not opened yet
-			if _, err := n.Deliver(ctx, district); err != nil {
+			if _, err := n.deliverAll(ctx, district); err != nil {
 				return err
 			}
 		}
@@ -392,7 +392,7 @@ func (n *Node) SettleFamily(ctx context.Context, district string, id uuid.UUID, 
 		if err := n.settle(ctx, ch.District, child, now); err != nil && !errors.Is(err, store.ErrNotFound) {
 			return err
 		}
-		if _, err := n.Deliver(ctx, ch.District); err != nil {
+		if _, err := n.deliverAll(ctx, ch.District); err != nil {
 			return err
 		}
 	}

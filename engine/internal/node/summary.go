@@ -26,18 +26,18 @@ import (
 
 // Readers of a district's log.
 const (
-	deliverer  = "deliver" // opens children, and tells relatives what became of each other
-	summariser = "summary" // keeps a row for each case, which lists and reports ask
+	deliveryReader = "deliver" // opens children, and tells relatives what became of each other
+	summaryReader  = "summary" // keeps a row for each case, which lists and reports ask
 
 	// Not positions in the log, but when and by which edition summaries were last
-	// renewed: see noteRenewal.
-	renewalTime    = "renewal-time"
-	renewalEdition = "renewal-edition"
+	// renewed: see saveRenewal.
+	renewalTimeCursor    = "renewal-time"
+	renewalEditionCursor = "renewal-edition"
 )
 
-// noting is how long the cursor in the store may lag behind. After a restart
+// cursorSaveInterval is how long the cursor in the store may lag behind. After a restart
 // what lies between is done again, with no effect.
-const noting = time.Second
+const cursorSaveInterval = time.Second
 
 // reader does what must happen behind the commit: it goes through a district's log
 // in order, under the district's lease. Its position is in the store, at the latest
@@ -96,29 +96,29 @@ const (
 	// summaryPause is how long a busy node lets entries gather: what happens to a
 	// case meanwhile is summarised once.
 	summaryPause = 20 * time.Second
-	// renewal is how often open cases are asked again what time alone has proven.
-	renewal = 15 * time.Minute
+	// renewalInterval is how often open cases are asked again what time alone has proven.
+	renewalInterval = 15 * time.Minute
 )
 
-// edition is that of a district's summaries. A corrected calendar makes all of them
+// editionOf is that of a district's summaries. A corrected calendar makes all of them
 // anew, since it may acquit whom they accuse.
-func edition(d *register.State) int64 { return summaryEdition<<40 | d.CalendarPosition() }
+func editionOf(d *register.State) int64 { return summaryEdition<<40 | d.CalendarPosition() }
 
 // editionUpTo is the latest that edition can be with a register of that many records: it
 // needs no register to be read.
 func editionUpTo(register int64) int64 { return summaryEdition<<40 | register }
 
-// noteRenewal keeps in the store that all summaries of a district are up to date: by which
+// saveRenewal keeps in the store that all summaries of a district are up to date: by which
 // edition, and when, in microseconds since 1970. The time may lag behind by renewal; then
 // the next process renews them sooner than it must.
-func (n *Node) noteRenewal(ctx context.Context, d *districtWorker, register int64, now time.Time) error {
+func (n *Node) saveRenewal(ctx context.Context, d *districtWorker, register int64, now time.Time) error {
 	note := func(r *reader, to, step int64) error {
 		if err := n.loadReader(ctx, d.district, r); err != nil || to-r.cursor < step {
 			return err
 		}
 		return r.note(to, n.Store.SetCursor(ctx, d.district, r.name, r.cursor, to))
 	}
-	return errors.Join(note(&d.renewalTime, now.UnixMicro(), renewal.Microseconds()), note(&d.renewalEdition, editionUpTo(register), 1))
+	return errors.Join(note(&d.renewalTime, now.UnixMicro(), renewalInterval.Microseconds()), note(&d.renewalEdition, editionUpTo(register), 1))
 }
 
 // summarise brings the summaries of a district up to date: those of cases in which
@@ -142,7 +142,7 @@ func (n *Node) summarise(ctx context.Context, d *districtWorker, now time.Time) 
 			break
 		}
 		r.read = to
-		rows := n.summaries(ctx, state, keysOf(first), now, func(id uuid.UUID, err error) {
+		rows := n.buildSummaries(ctx, state, sortedIDs(first), now, func(id uuid.UUID, err error) {
 			r.failed, faults = append(r.failed, first[id]), append(faults, err)
 		})
 		slices.Sort(r.failed)
@@ -152,12 +152,12 @@ func (n *Node) summarise(ctx context.Context, d *districtWorker, now time.Time) 
 		}
 	}
 	for more := true; more && ctx.Err() == nil; {
-		ids, err := n.Store.Outdated(ctx, d.district, edition(state), now, summaryPage)
+		ids, err := n.Store.Outdated(ctx, d.district, editionOf(state), now, summaryPage)
 		if err != nil {
 			return errors.Join(append(faults, err)...)
 		}
 		slices.SortFunc(ids, func(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) })
-		rows := n.summaries(ctx, state, ids, now, func(_ uuid.UUID, err error) { faults = append(faults, err) })
+		rows := n.buildSummaries(ctx, state, ids, now, func(_ uuid.UUID, err error) { faults = append(faults, err) })
 		if more = len(ids) == summaryPage && len(rows) > 0; len(rows) > 0 {
 			if err := n.Store.Summarise(ctx, d.district, r.name, 0, 0, rows); err != nil {
 				return errors.Join(append(faults, err)...)
@@ -165,12 +165,12 @@ func (n *Node) summarise(ctx context.Context, d *districtWorker, now time.Time) 
 		}
 	}
 	d.mu.Lock()
-	d.summed, d.renewed = r.read, now
+	d.summed, d.renewedAt = r.read, now
 	d.mu.Unlock()
 	if len(faults) == 0 && ctx.Err() == nil {
-		return n.noteRenewal(ctx, d, state.Position, now)
+		return n.saveRenewal(ctx, d, state.Position, now)
 	}
-	return errors.Join(faults[:min(len(faults), mostFaults)]...)
+	return errors.Join(faults[:min(len(faults), maxErrors)]...)
 }
 
 // touched finds the next cases in which something was recorded after a position,
@@ -206,7 +206,7 @@ func (n *Node) touched(ctx context.Context, d *districtWorker, after int64) (fir
 // Unsummarised returns the cases, by id, of which the summaries of a district do not
 // tell the last: whoever asks looks at them, too.
 func (n *Node) Unsummarised(ctx context.Context, district string) ([]uuid.UUID, error) {
-	cursor, err := n.Store.Cursor(ctx, district, summariser)
+	cursor, err := n.Store.Cursor(ctx, district, summaryReader)
 	if err != nil {
 		return nil, err
 	}
@@ -222,19 +222,19 @@ func (n *Node) Unsummarised(ctx context.Context, district string) ([]uuid.UUID, 
 	for _, id := range others {
 		cases[id] = 0
 	}
-	return keysOf(cases), err
+	return sortedIDs(cases), err
 }
 
-func keysOf(cases map[uuid.UUID]int64) []uuid.UUID {
+func sortedIDs(cases map[uuid.UUID]int64) []uuid.UUID {
 	return slices.SortedFunc(maps.Keys(cases), func(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) })
 }
 
-// summaries makes those of several cases, in their order. Of a case that cannot be
+// buildSummaries makes those of several cases, in their order. Of a case that cannot be
 // read it tells failed.
-func (n *Node) summaries(ctx context.Context, d *register.State, ids []uuid.UUID, now time.Time, failed func(uuid.UUID, error)) []store.Summary {
+func (n *Node) buildSummaries(ctx context.Context, d *register.State, ids []uuid.UUID, now time.Time, failed func(uuid.UUID, error)) []store.Summary {
 	rows := make([]store.Summary, 0, len(ids))
 	for _, id := range ids {
-		row, err := n.Summary(ctx, d, id, now)
+		row, err := n.summaryOf(ctx, d, id, now)
 		if err != nil {
 			failed(id, fmt.Errorf("summary of case %s: %w", id, err))
 			continue
@@ -244,8 +244,8 @@ func (n *Node) summaries(ctx context.Context, d *register.State, ids []uuid.UUID
 	return rows
 }
 
-// Summary makes the summary of a case from its journal, as of an instant.
-func (n *Node) Summary(ctx context.Context, d *register.State, id uuid.UUID, now time.Time) (store.Summary, error) {
+// summaryOf makes the summary of a case from its journal, as of an instant.
+func (n *Node) summaryOf(ctx context.Context, d *register.State, id uuid.UUID, now time.Time) (store.Summary, error) {
 	var entries []casefile.Entry
 	c := &casefile.Case{ID: id.String(), District: d.District}
 	err := n.follow(ctx, d.District, id, math.MaxInt64, func(e *casefile.Entry, _ [32]byte) error {
@@ -274,17 +274,17 @@ func (n *Node) Summary(ctx context.Context, d *register.State, id uuid.UUID, now
 	if err != nil {
 		return row, err
 	}
-	row.Edition, row.Month = edition(d), d.LatestCalendar().Local(c.Opened).Format("2006-01")
-	row.Found, row.AwaitsAnswerFrom = indicators(found), asked(d, h, found)
+	row.Edition, row.Month = editionOf(d), d.LatestCalendar().Local(c.Opened).Format("2006-01")
+	row.Found, row.AwaitsAnswerFrom = indicatorIDs(found), awaitedParties(d, h, found)
 	row.Settled, row.SettledLate = measure.SettledAt(h)
 	if !c.Ended() {
-		row.RefreshAt, row.Late = now.Add(renewal), late(m, c)
+		row.RefreshAt, row.Late = now.Add(renewalInterval), lateAfter(m, c)
 	}
 	return row, nil
 }
 
-// indicators are the ids of those that found something, each once.
-func indicators(found []finding.Finding) string {
+// indicatorIDs are the ids of those that found something, each once.
+func indicatorIDs(found []finding.Finding) string {
 	var ids []string
 	for i := range found {
 		ids = append(ids, found[i].Indicator)
@@ -293,8 +293,8 @@ func indicators(found []finding.Finding) string {
 	return strings.Join(slices.Compact(ids), " ")
 }
 
-// asked are those who are still to say what happened: units, with "/" behind, and officers.
-func asked(d *register.State, h *history.History, found []finding.Finding) string {
+// awaitedParties are those who are still to say what happened: units, with "/" behind, and officers.
+func awaitedParties(d *register.State, h *history.History, found []finding.Finding) string {
 	var who []string
 	for _, i := range finding.Unanswered(d, found, finding.AnswerEntries(h)) {
 		for _, p := range found[i].Answerable() {
@@ -308,9 +308,9 @@ func asked(d *register.State, h *history.History, found []finding.Finding) strin
 	return strings.Join(slices.Compact(who), " ")
 }
 
-// late is the instant after which an office is late in an open case, in this visit or
+// lateAfter is the instant after which an office is late in an open case, in this visit or
 // on a clock that runs; zero for none.
-func late(m *procedure.Machine, c *casefile.Case) (first time.Time) {
+func lateAfter(m *procedure.Machine, c *casefile.Case) (first time.Time) {
 	look := func(t *casefile.Timer) {
 		at := t.Due
 		if t.Expired && (at.IsZero() || !at.Before(c.At)) { // extended since, or paused
@@ -347,7 +347,7 @@ func (n *Node) Lags(ctx context.Context) (lags []Lag, err error) {
 	}
 	all, err := n.Store.Districts(ctx)
 	for _, d := range all {
-		for _, reader := range []string{deliverer, summariser} {
+		for _, reader := range []string{deliveryReader, summaryReader} {
 			at := cursors[d.Name][reader]
 			lags = append(lags, Lag{District: d.Name, Reader: reader, Position: at, Behind: d.Log - at})
 		}
@@ -360,7 +360,7 @@ func (n *Node) Summarised(ctx context.Context) (map[string]int64, error) {
 	cursors, err := n.Store.Cursors(ctx)
 	positions := make(map[string]int64, len(cursors))
 	for district, of := range cursors {
-		positions[district] = of[summariser]
+		positions[district] = of[summaryReader]
 	}
 	return positions, err
 }

@@ -15,35 +15,35 @@ import (
 )
 
 const (
-	// trail is by how much a sweep begins before the end of the last one: no
+	// sweepOverlap is by how much a sweep begins before the end of the last one: no
 	// commit takes so long to write a wake that lies behind it. Every trail a
 	// sweep begins at the beginning all the same.
-	trail = 10 * time.Minute
-	// settling is how many cases are settled at a time, in all districts: two
+	sweepOverlap = 10 * time.Minute
+	// maxSettling is how many cases are settled at a time, in all districts: two
 	// batches, one decided while the other is committed.
-	settling = 2 * mostChanges
-	// batch is how many due cases a sweep reads at a time.
-	batch = 500
+	maxSettling = 2 * maxBatchChanges
+	// casePage is how many due cases a sweep reads at a time.
+	casePage = 500
 )
 
-// lowerMark is where the next sweep of a district begins. What lies before was
+// sweepStart is where the next sweep of a district begins. What lies before was
 // swept, and dead entries of an index there are not walked again.
-func (n *Node) lowerMark(d *districtWorker, now time.Time) store.PageKey {
+func (n *Node) sweepStart(d *districtWorker, now time.Time) store.PageKey {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if n.Virtual || d.swept.IsZero() || now.Sub(d.whole) >= trail {
+	if n.Virtual || d.sweptAt.IsZero() || now.Sub(d.fullySweptAt) >= sweepOverlap {
 		return store.PageKey{}
 	}
-	return store.PageKey{At: d.swept.Add(-trail)}
+	return store.PageKey{At: d.sweptAt.Add(-sweepOverlap)}
 }
 
-// sweptFrom notes a sweep that came to its end.
-func (d *districtWorker) sweptFrom(from store.PageKey, now time.Time) {
+// recordSweep notes a sweep that came to its end.
+func (d *districtWorker) recordSweep(from store.PageKey, now time.Time) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.swept = now
+	d.sweptAt = now
 	if from.At.IsZero() {
-		d.whole = now
+		d.fullySweptAt = now
 	}
 }
 
@@ -51,7 +51,7 @@ func (d *districtWorker) sweptFrom(from store.PageKey, now time.Time) {
 // decision without a command. It returns how many cases it changed. A case
 // that cannot be decided is named in the error and does not hold back others.
 func (n *Node) sweep(ctx context.Context, d *districtWorker, now time.Time) (fired int, err error) {
-	from := n.lowerMark(d, now)
+	from := n.sweepStart(d, now)
 	s := sweeping{node: n, district: d.district, now: now}
 	mark, more := from, true
 	for more && err == nil && s.goesOn(ctx) {
@@ -62,13 +62,13 @@ func (n *Node) sweep(ctx context.Context, d *districtWorker, now time.Time) (fir
 		}
 		s.fence = d.fence
 		var due []store.Row
-		if due, mark, more, err = n.Store.Due(ctx, d.district, mark, now, batch); err == nil {
+		if due, mark, more, err = n.Store.Due(ctx, d.district, mark, now, casePage); err == nil {
 			s.settle(ctx, due)
 		}
 	}
 	s.all.Wait()
 	if err == nil && !more && len(s.faults) == 0 {
-		d.sweptFrom(from, now)
+		d.recordSweep(from, now)
 	}
 	return s.fired, errors.Join(append(s.faults, err)...)
 }
@@ -91,17 +91,17 @@ type sweeping struct {
 func (s *sweeping) settle(ctx context.Context, due []store.Row) {
 	for i := range due {
 		row := &due[i]
-		s.node.settlers <- struct{}{}
+		s.node.sweepSlots <- struct{}{}
 		s.all.Go(func() {
-			defer func() { <-s.node.settlers }()
+			defer func() { <-s.node.sweepSlots }()
 			res, err := s.node.Execute(ctx, Request{District: s.district, Case: row.Case, Row: row, At: s.now, Fence: s.fence})
 			s.note(row.Case, len(res.Entries) > 0, err)
 		})
 	}
 }
 
-// mostFaults is how many cases that cannot be settled are named at a time.
-const mostFaults = 20
+// maxErrors is how many cases that cannot be settled are named at a time.
+const maxErrors = 20
 
 func (s *sweeping) note(c uuid.UUID, changed bool, err error) {
 	s.mu.Lock()
@@ -113,7 +113,7 @@ func (s *sweeping) note(c uuid.UUID, changed bool, err error) {
 		return // said already
 	}
 	s.fenced = s.fenced || errors.Is(err, store.ErrFenced)
-	if err != nil && len(s.faults) < mostFaults {
+	if err != nil && len(s.faults) < maxErrors {
 		s.faults = append(s.faults, fmt.Errorf("case %s: %w", c, err))
 	}
 }
@@ -131,9 +131,9 @@ func (n *Node) settle(ctx context.Context, district string, id uuid.UUID, now ti
 	return err
 }
 
-// corrector is the name of the cursor up to which a district's register was
+// correctionReader is the name of the cursor up to which a district's register was
 // put to its open cases.
-const corrector = "correct"
+const correctionReader = "correct"
 
 // Reassignment is a case that a change of the register gave another holder.
 type Reassignment struct {
@@ -147,28 +147,28 @@ type Reassignment struct {
 // and when it is called changes no journal. Broken off anywhere it begins again,
 // and finds the cases done by then done.
 func (n *Node) Correct(ctx context.Context, district string, now time.Time) ([]Reassignment, error) {
-	d := n.districts.of(district)
+	d := n.workers.get(district)
 	d.working.Lock()
 	defer d.working.Unlock()
-	return n.correctAll(ctx, d, now)
+	return n.correct(ctx, d, now)
 }
 
-func (n *Node) correctAll(ctx context.Context, d *districtWorker, now time.Time) (all []Reassignment, err error) {
+func (n *Node) correct(ctx context.Context, d *districtWorker, now time.Time) (all []Reassignment, err error) {
 	state, err := n.Districts.Refresh(ctx, d.district)
 	if err != nil {
 		return nil, err
 	}
-	now = lift(state, now)
-	done, err := n.Store.Cursor(ctx, d.district, corrector)
+	now = afterLastRecord(state, now)
+	done, err := n.Store.Cursor(ctx, d.district, correctionReader)
 	if err != nil || !state.At.Before(now) {
 		return nil, err
 	}
 	if done < state.Position {
-		if all, err = n.correctOpen(ctx, d, state, now); err == nil {
-			err = n.openWaiting(ctx, d.district)
+		if all, err = n.correctOpenCases(ctx, d, state, now); err == nil {
+			err = n.openDeferredChildren(ctx, d.district)
 		}
 		if err == nil {
-			err = n.Store.SetCursor(ctx, d.district, corrector, done, state.Position)
+			err = n.Store.SetCursor(ctx, d.district, correctionReader, done, state.Position)
 		}
 	}
 	if err == nil || errors.Is(err, store.ErrConflict) { // another process has come as far
@@ -178,10 +178,10 @@ func (n *Node) correctAll(ctx context.Context, d *districtWorker, now time.Time)
 	return all, err
 }
 
-// correctOpen brings the open cases of a district up to date.
-func (n *Node) correctOpen(ctx context.Context, d *districtWorker, state *register.State, now time.Time) (all []Reassignment, err error) {
+// correctOpenCases brings the open cases of a district up to date.
+func (n *Node) correctOpenCases(ctx context.Context, d *districtWorker, state *register.State, now time.Time) (all []Reassignment, err error) {
 	var faults []error
-	q := store.Query{District: d.district, Status: store.Open, Limit: batch}
+	q := store.Query{District: d.district, Status: store.Open, Limit: casePage}
 	for more := true; more; {
 		rows, err := n.Store.List(ctx, q)
 		if err == nil && d.fence != 0 {
@@ -192,29 +192,29 @@ func (n *Node) correctOpen(ctx context.Context, d *districtWorker, state *regist
 		}
 		moved, errs := make([][]Reassignment, len(rows)), make([]error, len(rows))
 		var group sync.WaitGroup
-		places := n.places(deliveries) // so that one commit serves many
+		places := n.places(maxParallelCases) // so that one commit serves many
 		for i := range rows {
 			places <- struct{}{}
 			group.Go(func() {
 				defer func() { <-places }()
-				moved[i], errs[i] = n.correctRow(ctx, &rows[i], state, now, d.fence)
+				moved[i], errs[i] = n.correctCase(ctx, &rows[i], state, now, d.fence)
 			})
 			q.After = rows[i].Case
 		}
 		group.Wait()
 		for i, err := range errs {
-			if err != nil && len(faults) < mostFaults {
+			if err != nil && len(faults) < maxErrors {
 				faults = append(faults, fmt.Errorf("case %s: %w", rows[i].Case, err))
 			}
 			all = append(all, moved[i]...)
 		}
-		more = len(rows) == batch && ctx.Err() == nil
+		more = len(rows) == casePage && ctx.Err() == nil
 	}
 	return all, errors.Join(faults...)
 }
 
-// correctRow sweeps a case if the register has changed for it.
-func (n *Node) correctRow(ctx context.Context, row *store.Row, state *register.State, now time.Time, fence int64) ([]Reassignment, error) {
+// correctCase sweeps a case if the register has changed for it.
+func (n *Node) correctCase(ctx context.Context, row *store.Row, state *register.State, now time.Time, fence int64) ([]Reassignment, error) {
 	c, _, err := n.Read(ctx, row)
 	if err != nil || !casefile.IsBehindRegister(state, state.Timeline, c, now) {
 		return nil, err
