@@ -2,14 +2,18 @@ package engine
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
+
+	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
 )
 
 // Case is a case as people ask about it: who holds it, what they owe, by when,
@@ -197,62 +201,227 @@ func waitReason(st *casefile.Status, c *casefile.Case) i18n.Text {
 	return bilingual("tạm đình chỉ đến "+at, "suspended until "+at)
 }
 
-// HolderTime is the working time for which somebody had a case: a unit, or an officer
-// who had claimed it there.
-type HolderTime struct {
-	Unit, Officer string
-	UnitTitle     i18n.Text
-	// Worked is the time in which they owed work, Waited that in which the case waited
-	// for somebody else, or rested.
-	Worked, Waited time.Duration
+// loadCase loads a case and its procedure.
+func (e *Engine) loadCase(ctx context.Context, district, id string) (*casefile.Case, *procedure.Machine, error) {
+	k, err := e.locateOwn(ctx, district, id)
+	if err != nil {
+		return nil, nil, err
+	}
+	row, err := e.loadRow(ctx, k)
+	if err != nil {
+		return nil, nil, err
+	}
+	c, m, err := e.node.Read(ctx, &row)
+	return c, m, wrap(err)
 }
 
-// HolderTimes splits the working time of a case among those who had it, in the order in
-// which they first did. All parts add up to whole, exactly: the working time since the
-// opening, until now or the end.
-func (e *Engine) HolderTimes(ctx context.Context, district, id string) (parts []HolderTime, whole time.Duration, err error) {
-	c, _, err := e.loadCase(ctx, district, id)
-	if err != nil {
-		return nil, 0, err
+// loadRow reads the row of a case, as of the instant that is asked about.
+func (e *Engine) loadRow(ctx context.Context, k store.Key) (store.Row, error) {
+	if err := e.project(ctx, k); err != nil {
+		return store.Row{}, err
 	}
-	d, err := e.node.Districts.Recent(ctx, district)
+	row, err := e.node.CaseRow(ctx, k.District, k.Case)
 	if err != nil {
-		return nil, 0, wrap(err)
+		err = e.caseNotFound(ctx, k, err)
+	}
+	return row, err
+}
+
+// Case returns a case as it stands in the store. What fell due since its last entry
+// shows once Run or Settle has fired it, and to whoever asks AsOf.
+func (e *Engine) Case(ctx context.Context, district, id string) (Case, error) {
+	if _, err := parseCaseID(id); err != nil {
+		return e.watchedCase(ctx, district, id)
+	}
+	k, err := e.locate(ctx, district, id)
+	if err != nil {
+		return Case{}, err
+	}
+	row, err := e.loadRow(ctx, k)
+	if err != nil {
+		return Case{}, err
 	}
 	now, err := e.Now(ctx)
 	if err != nil {
-		return nil, 0, err
+		return Case{}, err
 	}
-	var ledger casefile.Ledger
-	for entry, err := range e.Journal(ctx, district, id, 0) {
-		if err != nil {
-			return nil, 0, err
-		}
-		ledger.Step(&entry)
-		h := entry.Holder
-		if !h.IsZero() && !slices.ContainsFunc(parts, func(p HolderTime) bool { return p.Unit == h.Unit && p.Officer == h.Officer }) {
-			p := HolderTime{Unit: h.Unit, Officer: h.Officer, UnitTitle: bilingual(h.Unit, h.Unit)}
-			if u := d.Timeline.At(entry.At.Add(calendar.Tick)).Unit(h.Unit); u != nil {
-				p.UnitTitle = u.Title
+	return e.show(ctx, &row, now)
+}
+
+// caseAt returns a case as it stood after an entry, with today's words and
+// titles.
+func (e *Engine) caseAt(ctx context.Context, district, id string, seq int64) (Case, error) {
+	k, err := e.locate(ctx, district, id)
+	if err != nil {
+		return Case{}, err
+	}
+	c, m, err := e.node.Fold(ctx, k.District, k.Case, seq)
+	if err != nil {
+		return Case{}, notFound(err, noCase(k.District, id))
+	}
+	row, err := e.node.CaseRow(ctx, k.District, k.Case)
+	if err != nil {
+		return Case{}, wrap(err)
+	}
+	v, err := e.words(ctx, c, m, c.At)
+	v.Number = row.Number.String()
+	return v, err
+}
+
+// CaseAfter returns the case as it stood after the entry of an answer and what followed from
+// it at once, with today's words and titles.
+func (e *Engine) CaseAfter(ctx context.Context, a Answer) (Case, error) {
+	if a.after == nil { // the answer was given before
+		last := a.Entry.Seq
+		for entry, err := range e.Journal(ctx, a.District, a.Case, last) {
+			if err != nil {
+				return Case{}, err
 			}
-			parts = append(parts, p)
+			if entry.Actor != casefile.Engine || !entry.At.Equal(a.Entry.At) {
+				break
+			}
+			last = entry.Seq
+		}
+		return e.caseAt(ctx, a.District, a.Case, last)
+	}
+	v, err := e.words(ctx, a.after, a.machine, a.after.At)
+	v.Number = a.Number
+	return v, err
+}
+
+// show reads a row for people, with the district's organisation as it is now.
+func (e *Engine) show(ctx context.Context, row *store.Row, now time.Time) (Case, error) {
+	c, m, err := e.node.Read(ctx, row)
+	if err != nil {
+		return Case{}, wrap(err)
+	}
+	v, err := e.words(ctx, c, m, now)
+	v.Number = row.Number.String()
+	return v, err
+}
+
+func (e *Engine) words(ctx context.Context, c *casefile.Case, m *procedure.Machine, now time.Time) (Case, error) {
+	v, err := e.briefCase(ctx, c, m, now)
+	if err == nil {
+		err = e.addNext(ctx, c, m, now, &v)
+	}
+	return v, err
+}
+
+// briefCase is words without Next, which takes longer than all the rest.
+func (e *Engine) briefCase(ctx context.Context, c *casefile.Case, m *procedure.Machine, now time.Time) (Case, error) {
+	d, err := e.node.Districts.Get(ctx, c.District)
+	if err != nil {
+		return Case{}, wrap(err)
+	}
+	names, err := e.Names(ctx, c.District)
+	if err != nil {
+		return Case{}, err
+	}
+	org, cal := d.Timeline.Latest(), d.LatestCalendar()
+	v := newCase(m, org, names, c)
+	if !c.Ended() && c.Holder.Officer != "" {
+		v.OfficerBackAt = casefile.BackAtWork(org, cal, c.Holder.Officer, now)
+	}
+	v.Offset, v.Age = cal.Offset(), ageInDays(c, cal, now)
+	return v, nil
+}
+
+// addNext adds what can be done next.
+func (e *Engine) addNext(ctx context.Context, c *casefile.Case, m *procedure.Machine, now time.Time, v *Case) error {
+	if c.Ended() {
+		return nil
+	}
+	d, err := e.node.Districts.Get(ctx, c.District)
+	if err != nil {
+		return wrap(err)
+	}
+	names, err := e.Names(ctx, c.District)
+	if err != nil {
+		return err
+	}
+	v.Next = describeOptions(m, names, c, casefile.Options(m, d.Timeline.Latest(), c, now))
+	return e.sortOptions(ctx, m, c.State, v.Next)
+}
+
+// Followers returns the ids of the cases that follow one.
+func (e *Engine) Followers(ctx context.Context, district, id string) ([]string, error) {
+	parsed, err := parseCaseID(id)
+	if err != nil {
+		return nil, err
+	}
+	logs, err := e.wardLogs(ctx, district)
+	var out []string
+	for _, name := range logs {
+		ids, err := e.store.Followers(ctx, name, parsed)
+		if err != nil {
+			return nil, wrap(err)
+		}
+		for _, id := range ids {
+			out = append(out, id.String())
 		}
 	}
-	if now.Before(c.At) {
-		now = c.At
+	return out, err
+}
+
+// CaseNumbers returns what people call cases of a district, or of one that it continues or that
+// continues it, by id. Those that are not there are left out.
+func (e *Engine) CaseNumbers(ctx context.Context, district string, ids ...string) (map[string]string, error) {
+	logs, err := e.wardLogs(ctx, district)
+	if err != nil {
+		return nil, err
 	}
-	cal := d.Calendar(c.Calendar)
-	shares := ledger.Shares(cal, now)
-	parts = slices.DeleteFunc(parts, func(p HolderTime) bool { // who had it by a move taken back never had it
-		return !slices.ContainsFunc(shares, func(s casefile.Share) bool { return p.Unit == s.Unit && p.Officer == s.Officer })
-	})
-	for _, s := range shares {
-		p := &parts[slices.IndexFunc(parts, func(p HolderTime) bool { return p.Unit == s.Unit && p.Officer == s.Officer })]
-		if s.Wait != "" {
-			p.Waited += s.Work
-		} else {
-			p.Worked += s.Work
+	var keys []store.Key
+	for _, id := range ids {
+		if parsed, err := uuid.Parse(id); err == nil {
+			for _, log := range logs {
+				keys = append(keys, store.Key{District: log, Case: parsed})
+			}
 		}
 	}
-	return parts, ledger.Total(cal, now), nil
+	rows, err := e.store.Rows(ctx, keys)
+	numbers := map[string]string{}
+	for i := range rows {
+		if rows[i].Seq > 0 {
+			numbers[rows[i].Case.String()] = rows[i].Number.String()
+		}
+	}
+	return numbers, wrap(err)
+}
+
+// numbers are what people call cases, by id. cases has their districts.
+func (e *Engine) numbers(ctx context.Context, cases map[string]string) (map[string]string, error) {
+	numbers := map[string]string{}
+	for ids := range slices.Chunk(sortedKeys(cases), pageSize) {
+		var keys []store.Key
+		for _, id := range ids {
+			parsed, err := parseCaseID(id)
+			if err != nil {
+				return nil, err
+			}
+			keys = append(keys, store.Key{District: cases[id], Case: parsed})
+		}
+		rows, err := e.store.Rows(ctx, keys)
+		if err != nil {
+			return nil, wrap(err)
+		}
+		for i := range rows {
+			numbers[ids[i]] = rows[i].Number.String()
+		}
+	}
+	return numbers, nil
+}
+
+// caseNotFound says that a case is not there or, of an engine of the past, that it came later.
+func (e *Engine) caseNotFound(ctx context.Context, k store.Key, err error) error {
+	err = notFound(wrap(err), noCase(k.District, k.Case.String()))
+	if e.present == nil || !errors.Is(err, ErrNotFound) {
+		return err
+	}
+	c, later := e.present.Case(ctx, k.District, k.Case.String())
+	if later != nil {
+		return err
+	}
+	day := c.Opened.Add(time.Duration(c.Offset) * time.Minute).Format("02/01/2006 15:04")
+	return &Error{Kind: ErrNotFound, Message: bilingual("lúc đó chưa tiếp nhận hồ sơ «"+c.Number+"»: hồ sơ vào sổ "+day, "the case «"+c.Number+"» was not yet received then: it was opened on "+day)}
 }

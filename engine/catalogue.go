@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/store"
 )
 
 // CatalogueVersion is a version of a procedure that the store holds.
@@ -215,4 +216,46 @@ func (e *Engine) DependencyCycles(ctx context.Context, district, id string) ([]p
 		}
 	}
 	return slices.DeleteFunc(found, func(x procedure.DependencyCycle) bool { return !lacks[x.Document] }), nil
+}
+
+type (
+	// Lookup finds the file of a procedure by its name. It returns nil bytes, or an error,
+	// when there is none. Several goroutines may ask it at once. For a district's file it is
+	// asked for NAME@VERSION first, and may answer that with a *DuplicateError.
+	Lookup = node.Lookup
+	// Published is a procedure that the store holds.
+	Published = node.Published
+	// File is the file of a procedure. Name is what faults call it.
+	File = node.File
+)
+
+// Publish puts files of procedures into the store, and those of their children: all
+// of them or none. Children are looked up among the files, beside them, in the store,
+// then with Config.Procedures.
+//
+// Faulty files are an ErrInvalid that carries all faults. So is a procedure and
+// version in two files, or with another identity than in the store (C40): what cases
+// run is never changed under them. The same identity with corrected words is taken.
+func (e *Engine) Publish(ctx context.Context, beside Lookup, files ...File) ([]Published, error) {
+	return e.publish(ctx, beside, files)
+}
+
+func (e *Engine) publish(ctx context.Context, beside Lookup, files []File, faults ...source.Fault) ([]Published, error) {
+	all, err := e.node.Machines.Publish(ctx, files, beside, e.config.Procedures, faults...)
+	return all, publishError(err)
+}
+
+// Lint checks the file of a procedure as Publish does, and publishes nothing. It returns
+// all faults; the machine is nil where some are errors.
+func (e *Engine) Lint(ctx context.Context, f File) (*procedure.Machine, *procedure.Definition, source.Faults, error) {
+	found, err := e.node.Machines.Check(ctx, f, e.config.Procedures)
+	return found.Machine, found.Definition, found.Warnings, wrap(err)
+}
+
+func publishError(err error) error {
+	var said interface{ Text() i18n.Text }
+	if errors.Is(err, store.ErrUnavailable) || !errors.As(err, &said) {
+		return wrap(err)
+	}
+	return &Error{Kind: ErrInvalid, Message: said.Text(), Err: err}
 }

@@ -138,3 +138,19 @@ func wrap(err error) error {
 	return &Error{Kind: ErrUnavailable, Message: bilingual("cơ sở dữ liệu không trả lời", "the store did not answer"),
 		Hint: bilingual("gửi lại đúng lệnh ấy với cùng mã", "send the same command with the same id again"), Err: err}
 }
+
+// notFound gives an ErrNotFound better words.
+func notFound(err error, says i18n.Text) error {
+	if errors.Is(err, ErrNotFound) || errors.Is(err, store.ErrNotFound) {
+		return &Error{Kind: ErrNotFound, Message: says, Err: nil}
+	}
+	return wrap(err)
+}
+
+func noCase(district, id string) i18n.Text {
+	return bilingual("không có hồ sơ «"+id+"» ở «"+district+"»", "no case «"+id+"» in «"+district+"»")
+}
+
+func noDistrict(name string) i18n.Text {
+	return bilingual("chưa có địa phương «"+name+"»", "no district «"+name+"»")
+}

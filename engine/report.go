@@ -2,9 +2,6 @@ package engine
 
 import (
 	"context"
-	"errors"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -12,10 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/finding/measure"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/register"
-	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/record"
 )
 
@@ -148,29 +143,6 @@ func (e *Engine) Report(ctx context.Context, q ReportOptions) (Report, error) {
 	return r, err
 }
 
-// numbers are what people call cases, by id. cases has their districts.
-func (e *Engine) numbers(ctx context.Context, cases map[string]string) (map[string]string, error) {
-	numbers := map[string]string{}
-	for ids := range slices.Chunk(sortedKeys(cases), pageSize) {
-		var keys []store.Key
-		for _, id := range ids {
-			parsed, err := parseCaseID(id)
-			if err != nil {
-				return nil, err
-			}
-			keys = append(keys, store.Key{District: cases[id], Case: parsed})
-		}
-		rows, err := e.store.Rows(ctx, keys)
-		if err != nil {
-			return nil, wrap(err)
-		}
-		for i := range rows {
-			numbers[ids[i]] = rows[i].Number.String()
-		}
-	}
-	return numbers, nil
-}
-
 // surveyLog gives the log of a district to a survey.
 func (e *Engine) surveyLog(ctx context.Context, s *finding.Survey, district string, progress func(int)) error {
 	n := 0
@@ -250,144 +222,4 @@ func buildReport(b reportRegister, people *Names, s *finding.Survey, q ReportOpt
 		}
 	}
 	return r
-}
-
-// Overview is what the cases of a district say together. It is counted from their
-// summaries, so it costs the same however long the journals are.
-type Overview struct {
-	District string
-	// Position is that of the last entry of the district's log that is counted,
-	// Behind how many came after it; of several logs (see Engine.Logs), their sums.
-	Position, Behind int64
-	Groups           []Group
-}
-
-// Grouping says by what cases are told apart, beside their outcome: procedure, month of
-// the opening ("2026-03"), unit that has them ("" once ended), what was found in them.
-type Grouping struct{ Procedure, Month, Unit, Found bool }
-
-// Group is how many cases are alike. All but Outcome are zero unless they are counted by.
-type Group struct {
-	Procedure, Month, Unit string
-
-	Outcome string // "" while open
-	// Found are the ids of the indicators that found something in each of them.
-	Found []string
-	// Cases is how many there are, Late in how many of them an office is late now.
-	Cases, Late int64
-	// LateSince is when the first of the late ones became late; zero for none.
-	LateSince time.Time
-	// Settled is how many that people brought were settled under a time limit, SettledLate
-	// how many of these after the due in force. Reports count the same.
-	Settled, SettledLate int64
-}
-
-// Overview counts the cases of districts, in their order, or of all there are when none
-// is named. What only the passing of time finds may be a quarter of an hour old; who is
-// late is not.
-func (e *Engine) Overview(ctx context.Context, by Grouping, names ...string) ([]Overview, error) {
-	ctx = WithRegisterCache(ctx)
-	now, err := e.Now(ctx)
-	if err != nil {
-		return nil, err
-	}
-	positions, err := e.node.Summarised(ctx)
-	if err != nil {
-		return nil, wrap(err)
-	}
-	districts, err := e.node.Districts.All(ctx, e.store)
-	if err != nil {
-		return nil, wrap(err)
-	}
-	there := map[string]store.District{}
-	for _, d := range districts {
-		there[d.Name] = d
-	}
-	if len(names) == 0 {
-		if names, err = e.Districts(ctx); err != nil {
-			return nil, err
-		}
-	}
-	all, logs := make([]Overview, len(names)), make([][]string, len(names))
-	for i, name := range names {
-		if _, known := there[name]; !known {
-			return nil, &Error{Kind: ErrNotFound, Message: noDistrict(name)}
-		}
-		if logs[i], err = e.Logs(ctx, name); err != nil {
-			return nil, err
-		}
-	}
-	counts, err := e.store.Count(ctx, slices.Concat(logs...), now, store.Grouping(by))
-	if err != nil {
-		return nil, wrap(err)
-	}
-	for i, name := range names {
-		o := Overview{District: name}
-		sum := tally{index: map[store.Group]int{}}
-		for _, log := range logs[i] {
-			o.Position, o.Behind = o.Position+positions[log], o.Behind+there[log].Log-positions[log]
-			sum.add(counts[log])
-		}
-		o.Groups = sum.groups
-		all[i] = o
-	}
-	return all, nil
-}
-
-// tally adds up what is alike in several logs.
-type tally struct {
-	groups []Group
-	index  map[store.Group]int
-}
-
-func (t *tally) add(counts []store.Count) {
-	for _, c := range counts {
-		i, known := t.index[c.Group]
-		if !known {
-			i = len(t.groups)
-			t.index[c.Group] = i
-			t.groups = append(t.groups, Group{Procedure: c.Procedure, Month: c.Month, Unit: c.Unit, Outcome: c.Outcome, Found: strings.Fields(c.Found)})
-		}
-		g := &t.groups[i]
-		if g.LateSince.IsZero() || !c.LateSince.IsZero() && c.LateSince.Before(g.LateSince) {
-			g.LateSince = c.LateSince
-		}
-		g.Cases, g.Late, g.Settled, g.SettledLate = g.Cases+c.Cases, g.Late+c.Late, g.Settled+c.Settled, g.SettledLate+c.SettledLate
-	}
-}
-
-// WithRegisterCache returns a context for one question to the engine, asked in many calls: they
-// read the register of a district once a second, not each anew.
-func WithRegisterCache(ctx context.Context) context.Context { return node.WithRegisterCache(ctx) }
-
-// Lag is how far a reader of a district's log has come. Readers do what must happen
-// behind a commit: open and join children, keep summaries.
-type Lag = node.Lag
-
-// Lags says how far the readers of each district's log have come.
-func (e *Engine) Lags(ctx context.Context) ([]Lag, error) {
-	lags, err := e.node.Lags(ctx)
-	return lags, wrap(err)
-}
-
-// caseNotFound says that a case is not there or, of an engine of the past, that it came later.
-func (e *Engine) caseNotFound(ctx context.Context, k store.Key, err error) error {
-	err = notFound(wrap(err), noCase(k.District, k.Case.String()))
-	if e.present == nil || !errors.Is(err, ErrNotFound) {
-		return err
-	}
-	c, later := e.present.Case(ctx, k.District, k.Case.String())
-	if later != nil {
-		return err
-	}
-	day := c.Opened.Add(time.Duration(c.Offset) * time.Minute).Format("02/01/2006 15:04")
-	return &Error{Kind: ErrNotFound, Message: bilingual("lúc đó chưa tiếp nhận hồ sơ «"+c.Number+"»: hồ sơ vào sổ "+day, "the case «"+c.Number+"» was not yet received then: it was opened on "+day)}
-}
-
-func noCase(district, id string) i18n.Text {
-	return bilingual("không có hồ sơ «"+id+"» ở «"+district+"»", "no case «"+id+"» in «"+district+"»")
-}
-
-func noDistrict(name string) i18n.Text {
-	return bilingual("chưa có địa phương «"+name+"»", "no district «"+name+"»")
 }

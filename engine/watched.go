@@ -290,21 +290,3 @@ func (e *Engine) watchedCase(ctx context.Context, district, code string) (Case, 
 	}
 	return all[i], nil
 }
-
-// locateOwn locates a case that is to be moved, or read with its journal. A watched dossier
-// is refused: its own system moves it.
-func (e *Engine) locateOwn(ctx context.Context, district, id string) (store.Key, error) {
-	if _, err := parseCaseID(id); err == nil {
-		return e.locate(ctx, district, id)
-	}
-	c, err := e.watchedCase(ctx, district, id)
-	if err != nil {
-		return store.Key{}, err
-	}
-	system := c.Watched.System
-	return store.Key{}, &RefusedError{District: district, Case: c.ID, Refusal: &casefile.Refusal{
-		Code: casefile.CodeWatched, Names: []string{system},
-		Reason: bilingual("hồ sơ này thuộc hệ thống chính thức "+system+", ở đây chỉ theo dõi; hãy xử lý trên hệ thống đó",
-			"this dossier lives in the official system "+system+" and is only watched here; move it there"),
-	}}
-}

@@ -294,33 +294,3 @@ func sleep(ctx context.Context, pause time.Duration) bool {
 		return ctx.Err() == nil
 	}
 }
-
-// newRowLoader reads the rows of cases, those that several callers want at a time in one
-// call.
-func newRowLoader(s store.Cases) *batcher[store.Key, store.Row] {
-	read := func(ctx context.Context, asked []*job[store.Key, store.Row]) {
-		keys := make([]store.Key, len(asked))
-		for i, a := range asked {
-			keys[i] = a.request
-		}
-		found, err := s.Rows(ctx, keys)
-		if err == nil && len(found) != len(keys) {
-			err = fmt.Errorf("%w: %d rows for %d cases", store.ErrUnavailable, len(found), len(keys))
-		}
-		for i, a := range asked {
-			if a.err = err; err == nil {
-				a.result = found[i]
-			}
-		}
-	}
-	return &batcher[store.Key, store.Row]{maxBatch: maxBatchRows, maxWorkers: 2, minBacklog: minBacklog, call: read}
-}
-
-// CaseRow returns the row of a case; store.ErrNotFound if there is none.
-func (n *Node) CaseRow(ctx context.Context, district string, id uuid.UUID) (store.Row, error) {
-	row, err := n.rows.do(ctx, store.Key{District: district, Case: id})
-	if err == nil && row.Seq == 0 {
-		err = fmt.Errorf("case %s of district %q: %w", id, district, store.ErrNotFound)
-	}
-	return row, err
-}

@@ -145,128 +145,6 @@ func (e *Engine) ResolveFilters(ctx context.Context, district, procedure, state,
 	return e.ResolveOfficer(ctx, district, officer)
 }
 
-// candidate is something with what people may call it.
-type candidate struct {
-	id         string
-	names      []string // Vietnamese, English, and any others
-	gone       bool     // it is no more
-	fullNumber string   // the number of a case, with its district
-}
-
-// format shows it in a language, with its id.
-func (c *candidate) format(l i18n.Lang) string {
-	if c.fullNumber != "" {
-		return c.fullNumber
-	}
-	name := ""
-	if len(c.names) > 0 {
-		name = c.names[0]
-	}
-	if l == i18n.EN && len(c.names) > 1 {
-		name = c.names[1]
-	}
-	if name == "" || name == c.id {
-		return "«" + c.id + "»"
-	}
-	return name + " («" + c.id + "»)"
-}
-
-type candidates []candidate
-
-func (all *candidates) add(id string, gone bool, names ...string) {
-	*all = append(*all, candidate{id: id, names: names, gone: gone})
-}
-
-func (all candidates) find(noun Noun, typed string) (string, error) {
-	folded := i18n.Fold(typed)
-	for _, fits := range []func(*candidate) bool{
-		func(c *candidate) bool { return c.id == typed },
-		func(c *candidate) bool { return !c.gone && c.hasName(folded) },
-		func(c *candidate) bool { return c.hasName(folded) },
-	} {
-		var meant candidates
-		for i := range all {
-			if fits(&all[i]) && !slices.ContainsFunc(meant, func(c candidate) bool { return c.id == all[i].id }) {
-				meant = append(meant, all[i])
-			}
-		}
-		if len(meant) == 1 {
-			return meant[0].id, nil
-		}
-		if len(meant) > 1 {
-			hint := bilingual("nêu mã", "name one by its id")
-			if noun == NounCase {
-				hint = bilingual("nêu mã đầy đủ", "name one by its whole number")
-			}
-			return "", &Error{Kind: ErrInvalid, Message: meant.list("«"+typed+"» có thể là: ", "«"+typed+"» may mean: "), Hint: hint}
-		}
-	}
-	err := &Error{Kind: ErrNotFound, Message: bilingual("không có "+noun.title.VI+" «"+typed+"»", "no "+noun.title.EN+" «"+typed+"»")}
-	if near := all.nearest(folded); len(near) > 0 {
-		err.Hint = near.list("gần nhất: ", "nearest: ")
-	}
-	return "", err
-}
-
-// hasName reports whether a folded name is one of its own.
-func (c *candidate) hasName(folded string) bool {
-	return folded != "" && (i18n.Fold(c.id) == folded || slices.ContainsFunc(c.names, func(n string) bool { return i18n.Fold(n) == folded }))
-}
-
-// maxSuggestions is how many names an error tells.
-const maxSuggestions = 5
-
-// nearest are those that may have been meant: few letters differ, or one name is part of
-// the other; all where they are few.
-func (all candidates) nearest(folded string) candidates {
-	distance := func(c candidate) int {
-		best := 1 << 10
-		for _, name := range append([]string{c.id}, c.names...) {
-			switch name = i18n.Fold(name); {
-			case name == "" || folded == "":
-			case i18n.IsNear(folded, name):
-				best = min(best, i18n.Distance(folded, name))
-			case len(folded) > 2 && strings.Contains(name, folded) || len(name) > 2 && strings.Contains(folded, name):
-				best = min(best, 1<<8)
-			}
-		}
-		return best
-	}
-	var list candidates
-	for _, c := range all {
-		if !slices.ContainsFunc(list, func(x candidate) bool { return x.id == c.id }) {
-			list = append(list, c)
-		}
-	}
-	slices.SortStableFunc(list, func(a, b candidate) int {
-		return cmp.Or(cmp.Compare(distance(a), distance(b)), cmp.Compare(a.id, b.id))
-	})
-	if len(list) > maxSuggestions {
-		list = slices.DeleteFunc(list, func(c candidate) bool { return distance(c) == 1<<10 })
-	}
-	return list[:min(len(list), maxSuggestions)]
-}
-
-// format lists all of them in a language.
-func (all candidates) format(l i18n.Lang) string {
-	words := make([]string, len(all))
-	for i := range all {
-		words[i] = all[i].format(l)
-	}
-	return strings.Join(words, ", ")
-}
-
-// list is a list of them behind some words, cut short where they are many.
-func (all candidates) list(vi, en string) i18n.Text {
-	list := func(l i18n.Lang) string {
-		if len(all) > maxSuggestions {
-			return all[:maxSuggestions].format(l) + ", …"
-		}
-		return all.format(l)
-	}
-	return bilingual(vi+list(i18n.VI), en+list(i18n.EN))
-}
-
 // candidatesFor are the things of a kind.
 func (e *Engine) candidatesFor(ctx context.Context, noun Noun, in Scope, typed string) (all candidates, err error) {
 	if noun == NounCase {
@@ -532,4 +410,76 @@ func (e *Engine) casesByPartialID(ctx context.Context, district, folded string) 
 		}
 	}
 	return found, nil
+}
+
+// DistrictOf returns the district in whose log a case lies, for callers that know only its id. One
+// that is near, if not "", is looked in first, with those that it continues.
+func (e *Engine) DistrictOf(ctx context.Context, near, id string) (string, error) {
+	parsed, unread := parseCaseID(id)
+	for _, in := range slices.Compact([]string{near, ""}) {
+		logs, err := e.Logs(ctx, in)
+		if err != nil {
+			return "", err
+		}
+		for _, name := range logs {
+			if unread != nil { // an official code, perhaps
+				_, err = e.watchedCase(ctx, name, id)
+			} else {
+				_, err = e.node.CaseRow(ctx, name, parsed)
+				err = wrap(err)
+			}
+			if !errors.Is(err, ErrNotFound) {
+				return name, err
+			}
+		}
+	}
+	if unread != nil {
+		return "", unread
+	}
+	if e.present != nil { // whoever asks there learns when it was opened
+		return e.present.DistrictOf(ctx, near, id)
+	}
+	return "", &Error{Kind: ErrNotFound, Message: bilingual("không có hồ sơ «"+id+"»", "no case «"+id+"»"), Hint: bilingual("xem motcua case list", "see motcua case list")}
+}
+
+// ResolveNumber returns the district and the id of the case with a number, which may be
+// that of a part. Without a district all are looked in.
+func (e *Engine) ResolveNumber(ctx context.Context, district, number string) (in, id string, err error) {
+	unknown := &Error{Kind: ErrNotFound, Message: bilingual("không có hồ sơ «"+number+"»", "no case «"+number+"»"), Hint: bilingual("xem motcua case list", "see motcua case list")}
+	n, ok := store.ParseNumber(number)
+	if !ok {
+		return "", "", unknown
+	}
+	if whole, nth, part := n.Parent(); part {
+		if in, id, err = e.ResolveNumber(ctx, district, whole.String()); err != nil {
+			return "", "", err
+		}
+		c, _, err := e.loadCase(ctx, in, id)
+		if err != nil || nth > len(c.Children) {
+			return "", "", cmp.Or[error](err, unknown)
+		}
+		return c.Children[nth-1].District, c.Children[nth-1].ID, nil
+	}
+	logs, err := e.Logs(ctx, district)
+	if err != nil {
+		return "", "", err
+	}
+	for _, log := range logs {
+		found, err := e.store.CaseByNumber(ctx, log, n)
+		switch {
+		case errors.Is(err, store.ErrNotFound):
+		case err != nil:
+			return "", "", wrap(err)
+		case id != "":
+			one, other := e.districtTitle(ctx, in), e.districtTitle(ctx, log)
+			return "", "", &Error{Kind: ErrInvalid, Message: bilingual(one.VI+" và "+other.VI+" đều có hồ sơ «"+number+"»", "both "+one.EN+" and "+other.EN+" have a case «"+number+"»"),
+				Hint: bilingual("nêu địa phương", "name the district")}
+		default:
+			in, id = log, found.String()
+		}
+	}
+	if id == "" {
+		return "", "", unknown
+	}
+	return in, id, nil
 }

@@ -155,3 +155,28 @@ func (e *Engine) MayRead(ctx context.Context, district, id, person string) (bool
 	}
 	return casefile.MayRead(m, d.Timeline, c, person, now), nil
 }
+
+// PersonalValues returns the personal values and the reasons that lie beside a
+// case's journal, the last of each name; those erased are not there.
+func (e *Engine) PersonalValues(ctx context.Context, district, id string) (map[string]string, error) {
+	c, m, err := e.loadCase(ctx, district, id)
+	if err != nil {
+		return nil, err
+	}
+	parsed, err := parseCaseID(id)
+	if err != nil {
+		return nil, err
+	}
+	beside, err := e.store.Private(ctx, c.District, parsed)
+	out := map[string]string{}
+	for _, p := range beside {
+		// A value that came with a move taken back lies there, too, and is not the case's.
+		current := slices.ContainsFunc(c.Data, func(d casefile.Datum) bool {
+			return d.Name == p.Name && d.Commitment == record.Commitment(p.Salt, p.Value)
+		})
+		if p.Name == Reason || m.Field(p.Name) != nil && current {
+			out[p.Name] = string(p.Value)
+		}
+	}
+	return out, wrap(err)
+}

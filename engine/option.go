@@ -220,3 +220,22 @@ func actorTitles(m *procedure.Machine, names *Names, c *casefile.Case, by []stri
 	}
 	return out
 }
+
+// Allowed lists what a person may do to a case now, sorted by event: what the
+// state offers and roles, separation of duties and bounds leave. whom is as in
+// Command.For. Guards are asked only when the command comes.
+func (e *Engine) Allowed(ctx context.Context, district, id, actor, whom string) ([]casefile.Option, error) {
+	c, m, err := e.loadCase(ctx, district, id)
+	if err != nil {
+		return nil, err
+	}
+	d, err := e.node.Districts.Recent(ctx, c.District)
+	if err != nil {
+		return nil, wrap(err)
+	}
+	now, err := e.Now(ctx)
+	if now.Before(c.At) {
+		now = c.At
+	}
+	return casefile.OptionsFor(m, d.Timeline, c, actor, whom, now), err
+}

@@ -1,0 +1,163 @@
+package engine
+
+import (
+	"context"
+	"iter"
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/history"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/register"
+	"github.com/motcua/motcua/engine/store/record"
+)
+
+// Journal yields the entries of a case after a sequence (0: all), in order. It
+// ends at the first error. A case that is not there yields nothing.
+func (e *Engine) Journal(ctx context.Context, district, id string, after int64) iter.Seq2[casefile.Entry, error] {
+	return func(yield func(casefile.Entry, error) bool) {
+		k, err := e.locate(ctx, district, id)
+		if err == nil {
+			err = e.project(ctx, k)
+		}
+		if err != nil {
+			yield(casefile.Entry{}, err)
+			return
+		}
+		for rec, err := range e.store.Journal(ctx, k.District, k.Case, after) {
+			var entry casefile.Entry
+			if err == nil {
+				entry, err = record.DecodeEntry(rec)
+			}
+			if !yield(entry, wrap(err)) || err != nil {
+				return
+			}
+		}
+	}
+}
+
+// LogEntry is an entry in the log of a district.
+type LogEntry struct {
+	// Position counts the entries of the log, from 1 and without a gap, in the order in
+	// which they became durable.
+	Position int64
+	Case     string
+	Entry    casefile.Entry
+}
+
+// Feed yields the entries of a district's log behind a position (0: all), in order, up to
+// where the log ends now. Whoever keeps the last position goes on from there and misses
+// nothing. It ends at the first error.
+func (e *Engine) Feed(ctx context.Context, district string, after int64) iter.Seq2[LogEntry, error] {
+	return func(yield func(LogEntry, error) bool) {
+		for rec, err := range e.store.Log(ctx, district, after) {
+			l := LogEntry{Position: rec.Position, Case: rec.Case.String()}
+			if err == nil {
+				l.Entry, err = record.DecodeEntry(rec)
+			}
+			if !yield(l, wrap(err)) || err != nil {
+				return
+			}
+		}
+	}
+}
+
+// History tells what a case went through until now, from which findings, reports and
+// drawings are made. It is nil for a case that is not there.
+func (e *Engine) History(ctx context.Context, district, id string) (*history.History, error) {
+	now, err := e.Now(ctx)
+	if err != nil {
+		return nil, err
+	}
+	h, _, err := e.history(ctx, district, id, now)
+	return h, err
+}
+
+// history is that of a case until an instant, with the register that it is read with.
+func (e *Engine) history(ctx context.Context, district, id string, until time.Time) (*history.History, *register.State, error) {
+	var entries []casefile.Entry
+	for entry, err := range e.Journal(ctx, district, id, 0) {
+		if err != nil {
+			return nil, nil, err
+		}
+		entries = append(entries, entry)
+	}
+	if len(entries) == 0 {
+		return nil, nil, nil
+	}
+	if last := entries[len(entries)-1].At; until.Before(last) {
+		until = last
+	}
+	d, err := e.node.Districts.Recent(ctx, entries[0].Opening.District)
+	if err != nil {
+		return nil, nil, wrap(err)
+	}
+	m, err := e.node.Machines.Get(ctx, entries[0].Opening.Identity)
+	if err != nil {
+		return nil, nil, wrap(err)
+	}
+	h, err := history.Of(d, m, entries, until)
+	return h, d, wrap(err)
+}
+
+// HolderTime is the working time for which somebody had a case: a unit, or an officer
+// who had claimed it there.
+type HolderTime struct {
+	Unit, Officer string
+	UnitTitle     i18n.Text
+	// Worked is the time in which they owed work, Waited that in which the case waited
+	// for somebody else, or rested.
+	Worked, Waited time.Duration
+}
+
+// HolderTimes splits the working time of a case among those who had it, in the order in
+// which they first did. All parts add up to whole, exactly: the working time since the
+// opening, until now or the end.
+func (e *Engine) HolderTimes(ctx context.Context, district, id string) (parts []HolderTime, whole time.Duration, err error) {
+	c, _, err := e.loadCase(ctx, district, id)
+	if err != nil {
+		return nil, 0, err
+	}
+	d, err := e.node.Districts.Recent(ctx, district)
+	if err != nil {
+		return nil, 0, wrap(err)
+	}
+	now, err := e.Now(ctx)
+	if err != nil {
+		return nil, 0, err
+	}
+	var ledger casefile.Ledger
+	for entry, err := range e.Journal(ctx, district, id, 0) {
+		if err != nil {
+			return nil, 0, err
+		}
+		ledger.Step(&entry)
+		h := entry.Holder
+		if !h.IsZero() && !slices.ContainsFunc(parts, func(p HolderTime) bool { return p.Unit == h.Unit && p.Officer == h.Officer }) {
+			p := HolderTime{Unit: h.Unit, Officer: h.Officer, UnitTitle: bilingual(h.Unit, h.Unit)}
+			if u := d.Timeline.At(entry.At.Add(calendar.Tick)).Unit(h.Unit); u != nil {
+				p.UnitTitle = u.Title
+			}
+			parts = append(parts, p)
+		}
+	}
+	if now.Before(c.At) {
+		now = c.At
+	}
+	cal := d.Calendar(c.Calendar)
+	shares := ledger.Shares(cal, now)
+	parts = slices.DeleteFunc(parts, func(p HolderTime) bool { // who had it by a move taken back never had it
+		return !slices.ContainsFunc(shares, func(s casefile.Share) bool { return p.Unit == s.Unit && p.Officer == s.Officer })
+	})
+	for _, s := range shares {
+		p := &parts[slices.IndexFunc(parts, func(p HolderTime) bool { return p.Unit == s.Unit && p.Officer == s.Officer })]
+		if s.Wait != "" {
+			p.Waited += s.Work
+		} else {
+			p.Worked += s.Work
+		}
+	}
+	return parts, ledger.Total(cal, now), nil
+}
