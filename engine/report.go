@@ -50,7 +50,7 @@ type Report struct {
 	Offices  []OfficeFinding
 	// Sum is what was counted, Readings what the indicators make of it.
 	Sum      measure.Sum
-	Readings []Reading
+	Readings []finding.Reading
 	// Traffic is how cases went between officers, units and divisions, if it was
 	// asked for: those opened in the period.
 	Traffic *finding.Traffic
@@ -76,12 +76,6 @@ type OfficeFinding struct {
 	Title    i18n.Text
 	Severity indicator.Severity
 	Message  i18n.Text
-}
-
-// Reading is an indicator that counts, with its values.
-type Reading struct {
-	Indicator *indicator.Indicator
-	Values    []measure.Value
 }
 
 // progressInterval is after how many entries ReportOptions.Progress is told.
@@ -217,9 +211,7 @@ func buildReport(b reportRegister, people *Names, s *finding.Survey, q ReportOpt
 		r.Offices = append(r.Offices, OfficeFinding{OfficeFinding: *x, Title: told.Title, Severity: told.Severity, Message: told.Message})
 	}
 	if r.Indicators != nil {
-		for _, x := range r.Indicators.Readings() {
-			r.Readings = append(r.Readings, Reading{Indicator: x.Indicator, Values: x.Reading.Values(&r.Sum)})
-		}
+		r.Readings = r.Indicators.Readings(&r.Sum)
 	}
 	return r
 }

@@ -201,11 +201,7 @@ func (s *simulate) looked() []string {
 
 // judged are the indicators whose findings can be right or wrong.
 func judged(scale *finding.Framework) []string {
-	ids := scale.CaseIndicators()
-	for _, x := range scale.Offices() {
-		ids = append(ids, x.Indicator.ID)
-	}
-	return ids
+	return append(scale.CaseIndicators(), scale.OfficeIndicators()...)
 }
 
 // found is what the log of each district proves, in cases and about offices.

@@ -20,17 +20,17 @@ type Framework struct {
 	data    indicator.Data
 	json    string
 	version string
-	// The indicators of cases with their detectors, by id, praise last.
-	cases []armed
-	// Those of a district, by id; readings as they are told.
-	offices  []OfficeIndicator
-	readings []measure.Armed
+
+	cases    []configured[caseDetector]    // by id, praise last
+	offices  []configured[officeDetector]  // by id
+	readings []configured[measure.Reading] // in the order of readingKinds
 }
 
-// armed is a detector with the indicator that it serves.
-type armed struct {
+// configured is an indicator with the detector, or reading, that was built from its
+// parameters.
+type configured[D any] struct {
 	indicator *indicator.Indicator
-	detector  caseDetector
+	detector  D
 }
 
 // NewFramework checks the data and prepares its detectors. The faults, if there are any,
@@ -40,20 +40,26 @@ func NewFramework(d indicator.Data) (*Framework, []indicator.Fault) {
 	slices.SortFunc(d.Indicators, func(a, b indicator.Indicator) int { return strings.Compare(a.ID, b.ID) })
 	f := &Framework{data: d}
 	c := checker{data: &d}
+	var praise []configured[caseDetector]
 	for i := range d.Indicators {
 		x := &d.Indicators[i]
-		made := c.indicator(x)
-		switch made := made.(type) {
+		switch built := c.indicator(x).(type) {
 		case caseDetector:
-			f.cases = append(f.cases, armed{x, made})
-		case OfficeDetector:
-			f.offices = append(f.offices, OfficeIndicator{Indicator: x, Detector: made})
+			if x.Severity == indicator.Praise {
+				praise = append(praise, configured[caseDetector]{x, built})
+			} else {
+				f.cases = append(f.cases, configured[caseDetector]{x, built})
+			}
+		case officeDetector:
+			f.offices = append(f.offices, configured[officeDetector]{x, built})
 		case measure.Reading:
-			f.readings = append(f.readings, measure.Armed{Indicator: x, Reading: made})
+			f.readings = append(f.readings, configured[measure.Reading]{x, built})
 		}
 	}
-	slices.SortStableFunc(f.readings, func(a, b measure.Armed) int { return rank(a) - rank(b) })
-	slices.SortStableFunc(f.cases, praiseLast)
+	f.cases = append(f.cases, praise...) // praise depends on what else was found
+	slices.SortStableFunc(f.readings, func(a, b configured[measure.Reading]) int {
+		return kindIndex(readingKinds, a.indicator.Reading) - kindIndex(readingKinds, b.indicator.Reading)
+	})
 	c.manifestations()
 	if len(c.faults) > 0 {
 		return nil, c.faults
@@ -66,18 +72,6 @@ func NewFramework(d indicator.Data) (*Framework, []indicator.Fault) {
 	f.json = string(canonical)
 	f.version = d.Name + "@" + d.Edition + "#" + hex.EncodeToString(sum[:])[:12]
 	return f, nil
-}
-
-// praiseLast puts praise behind all else: what speaks against a case is known
-// before the case is praised.
-func praiseLast(a, b armed) int {
-	switch praise := indicator.Praise; {
-	case a.indicator.Severity == praise && b.indicator.Severity != praise:
-		return 1
-	case a.indicator.Severity != praise && b.indicator.Severity == praise:
-		return -1
-	}
-	return 0
 }
 
 // Version identifies the framework in findings: name@edition#, then the first
@@ -99,61 +93,32 @@ func (f *Framework) Indicator(id string) *indicator.Indicator {
 	return &f.data.Indicators[i]
 }
 
-// CaseIndicators are the ids of the indicators that look at single cases, sorted.
-func (f *Framework) CaseIndicators() []string {
-	var ids []string
-	for i := range f.cases {
-		ids = append(ids, f.cases[i].indicator.ID)
+// CaseIndicators returns the sorted ids of the indicators that look at single cases.
+func (f *Framework) CaseIndicators() []string { return sortedIDs(f.cases) }
+
+// OfficeIndicators returns the sorted ids of the indicators that need a district's log.
+func (f *Framework) OfficeIndicators() []string { return sortedIDs(f.offices) }
+
+func sortedIDs[D any](list []configured[D]) (ids []string) {
+	for _, c := range list {
+		ids = append(ids, c.indicator.ID)
 	}
 	slices.Sort(ids)
 	return ids
 }
 
-// Offices are the indicators that need a district's log, with their detectors,
-// by id. Do not change them.
-func (f *Framework) Offices() []OfficeIndicator { return f.offices }
-
-// Readings are the indicators that count, in the order in which they are told.
-// Do not change them.
-func (f *Framework) Readings() []measure.Armed { return f.readings }
-
-// rank is the place of a reading's kind among all.
-func rank(a measure.Armed) int {
-	return slices.IndexFunc(readings, func(k kind) bool { return k.name == a.Indicator.Reading })
+// Reading is an indicator that counts, with its values.
+type Reading struct {
+	Indicator *indicator.Indicator
+	Values    []measure.Value
 }
 
-// offices: what a district's log shows, and no single case. Package office
-// describes them.
-var offices = []kind{
-	{"after-cut-off", func(p *params) detector {
-		return AfterCutOff{Span: p.limit("span"), Cases: p.count("cases"), Share: p.percent("share")}
-	}},
-	{"closing-batch", func(p *params) detector {
-		return ClosingBatch{Cases: p.count("cases"), Apart: p.limit("apart"), Left: p.limit("left")}
-	}},
-	{"easy-first", func(p *params) detector {
-		return EasyFirst{Hard: p.count("hard"), Easy: p.count("easy"), Rest: p.percent("rest")}
-	}},
-	{"too-good", func(p *params) detector {
-		return TooGood{Cases: p.count("cases"), Crowd: p.percent("crowd"), Last: p.percent("last")}
-	}},
-	{"void-rate", func(p *params) detector {
-		return VoidRate{Cases: p.count("cases"), Of: p.count("of"), Left: p.percent("left")}
-	}},
-}
-
-// readings: what is counted at an instant, in the order in which it is told.
-// Package measure describes them.
-var readings = []kind{
-	{"flow", func(*params) detector { return measure.Flow{} }},
-	{"on-time", func(p *params) detector {
-		return measure.OnTime{Among: measure.Denominator(p.word("among", measure.Denominators...))}
-	}},
-	{"handling-time", func(*params) detector { return measure.HandlingTime{} }},
-	{"ageing", func(p *params) detector { return measure.Ageing{Days: p.counts("days")} }},
-	{"tasks", func(p *params) detector { return measure.Tasks{Procedure: p.name("procedure")} }},
-	{"progress", func(p *params) detector { return measure.Progress{Points: p.count("points")} }},
-	{"one-door", func(*params) detector { return measure.OneStop{} }},
+// Readings evaluates the indicators that count, in the order in which reports show them.
+func (f *Framework) Readings(sum *measure.Sum) (readings []Reading) {
+	for _, r := range f.readings {
+		readings = append(readings, Reading{r.indicator, r.detector.Values(sum)})
+	}
+	return readings
 }
 
 // counts reads whole numbers that ascend, such as "5, 10, 20".
@@ -194,7 +159,7 @@ var readable = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
 
 // indicator checks an indicator and makes its detector; nil when it is none of
 // cases, or faulty.
-func (c *checker) indicator(x *indicator.Indicator) detector {
+func (c *checker) indicator(x *indicator.Indicator) any {
 	path := "indicators." + x.ID
 	if !readable.MatchString(x.ID) {
 		c.fault(path, "mã chỉ số gồm chữ thường không dấu và số, nối bằng «-»", "the id of an indicator is lower-case letters and digits, joined by hyphens")
@@ -220,12 +185,12 @@ func (c *checker) indicator(x *indicator.Indicator) detector {
 		c.fault(path+".severity", "mức độ là serious, warning, note hoặc praise", "a severity is serious, warning, note or praise")
 	}
 	c.sentence(path+".says", x.Message)
-	return c.arm(kinds, x.Detector, path+".detector", path+".with", x.Parameters,
+	return c.arm(detectorKinds, x.Detector, path+".detector", path+".with", x.Parameters,
 		i18n.Text{VI: "bộ phát hiện", EN: "detector"})
 }
 
 // reading checks an indicator that counts.
-func (c *checker) reading(x *indicator.Indicator, path string) detector {
+func (c *checker) reading(x *indicator.Indicator, path string) any {
 	if x.Detector != "" {
 		c.fault(path+".reading", "ghi detector hoặc reading, không cả hai", "write detector or reading, not both")
 	}
@@ -237,39 +202,24 @@ func (c *checker) reading(x *indicator.Indicator, path string) detector {
 	} else {
 		c.sentence(path+".says", x.Message)
 	}
-	return c.arm(readings, x.Reading, path+".reading", path+".with", x.Parameters,
+	return c.arm(readingKinds, x.Reading, path+".reading", path+".with", x.Parameters,
 		i18n.Text{VI: "số đo", EN: "reading"})
 }
 
 // arm makes the detector or reading of that name, with its parameters; what it
 // is called stands in what.
-func (c *checker) arm(known []kind, name, at, with string, given []indicator.Parameter, what i18n.Text) detector {
-	i := slices.IndexFunc(known, func(k kind) bool { return k.name == name })
+func (c *checker) arm(known []kind, name, at, with string, given []indicator.Parameter, what i18n.Text) any {
+	i := kindIndex(known, name)
 	if i < 0 {
 		c.fault(at, "không có "+what.VI+" «"+name+"»; indicators.schema.json ghi đủ các tên", "there is no "+what.EN+" «"+name+"»; indicators.schema.json lists them")
 		last := &c.faults[len(c.faults)-1]
-		last.Name, last.Known = name, names(known)
+		last.Name, last.Known = name, kindNames(known)
 		return nil
 	}
 	p := params{checker: c, path: with, given: given}
-	d := known[i].make(&p)
+	d := known[i].build(&p)
 	p.done()
 	return d
-}
-
-// DetectorNames are the names of all detectors, sorted.
-func DetectorNames() []string { return names(kinds) }
-
-// ReadingNames are the names of all readings, sorted.
-func ReadingNames() []string { return names(readings) }
-
-func names(list []kind) []string {
-	names := make([]string, len(list))
-	for i := range list {
-		names[i] = list[i].name
-	}
-	slices.Sort(names)
-	return names
 }
 
 func (c *checker) manifestations() {

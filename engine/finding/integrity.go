@@ -182,25 +182,6 @@ func (noReply) find(s *search) {
 	})
 }
 
-// integrity: clocks that were stopped, restarted or moved to look well.
-var integrity = []kind{
-	{"backdated-receipt", func(p *params) detector { return misdated{p.field("field"), p.limit("apart"), false} }},
-	{"due-moved", func(p *params) detector { return dueMoved{p.count("times")} }},
-	{"early", func(p *params) detector { return early{p.percent("left"), p.limit("least")} }},
-	{"empty-step", func(p *params) detector { return emptyStep{p.limit("under")} }},
-	{"late-apology", func(*params) detector { return lateApology{} }},
-	{"late-supplement", func(p *params) detector { return lateSupplement{p.limit("within")} }},
-	{"lifted-overdue", func(*params) detector { return liftedOverdue{} }},
-	{"missing-apology", func(*params) detector { return missingApology{} }},
-	{"mutual-refusal", func(p *params) detector { return mutualRefusal{p.limit("within")} }},
-	{"piecemeal-supplement", func(*params) detector { return piecemealSupplement{} }},
-	{"postdated-receipt", func(p *params) detector { return misdated{p.field("field"), p.limit("apart"), true} }},
-	{"refiled", func(p *params) detector { return refiled{p.limit("within"), p.percent("left")} }},
-	{"reopened", func(p *params) detector { return reopened{p.limit("within")} }},
-	{"second-apology", func(*params) detector { return secondApology{} }},
-	{"supplement-at-deadline", func(p *params) detector { return supplementAtDeadline{p.percent("left")} }},
-}
-
 // dueMoved: the due of a clock was put off, by an extension or a new date,
 // after it had passed, or more often than lawful, or without any ground where
 // the procedure asks for one. A move that the procedure itself allows several

@@ -276,22 +276,6 @@ func fromFirst(p []Party) []Party {
 	return slices.Concat(p[first:], p[:first])
 }
 
-// circulating: who hands a case to whom.
-var circulating = []kind{
-	{"cycle", func(p *params) detector { return cycle{p.times("turns")} }},
-	{"hot-potato", func(p *params) detector { return hotPotato{p.limit("within"), p.times("units")} }},
-	{"loop-broken", func(p *params) detector { return loopBroken{p.times("returns")} }},
-	{"loop-refused", func(*params) detector { return loopRefused{} }},
-	{"pass-through", func(p *params) detector { return passThrough{p.limit("within"), p.limit("of")} }},
-	{"ping-pong", func(p *params) detector { return pingPong{p.level(), p.times("returns"), p.times("worked")} }},
-	{"push-across", func(p *params) detector { return pushAcross{p.times("passes")} }},
-	{"push-up", func(p *params) detector { return pushUp{p.times("times")} }},
-	{"repeated-consultation", func(*params) detector { return repeatedConsultation{} }},
-	{"repeated-supplement", func(p *params) detector { return repeatedSupplement{p.count("allowed")} }},
-	{"return-to-sender", func(p *params) detector { return returnToSender{p.limit("within"), p.times("times")} }},
-	{"rework", func(p *params) detector { return rework{p.times("times")} }},
-}
-
 // hotPotato: several units in a row, none of them twice, had the case only for a
 // moment of working time each, did nothing with it and passed it on. A registry
 // passes on by design, and is no part of the row; nor is who did real work, were

@@ -11,129 +11,135 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// OfficeFinding is one statement about how an office works.
+// OfficeFinding is a statement about a habit of an officer, a unit or a whole
+// district. It never blames anybody for a single case: the cited cases are
+// examples to look at.
 type OfficeFinding struct {
-	// Indicator is the id of the indicator, Framework the version that has it.
+	// Indicator is the indicator's id, Framework the version that defines it.
 	Indicator string `json:"indicator"`
 	Framework string `json:"framework"`
-	// At is when it was proven, From and To bound the time it speaks of.
+	// At is when the habit was proven. From and To bound the period concerned.
 	At   time.Time `json:"at"`
 	From time.Time `json:"from"`
 	To   time.Time `json:"to"`
-	// Count is how many cases it speaks of. Cites are entries that prove it.
+	// Count is the number of cases concerned. Cites are the entries that prove it.
 	Count int        `json:"count"`
 	Cites []Citation `json:"cites"`
-	// Unit and Officer are whom it speaks of; both empty: the whole district.
+	// Unit and Officer are the subject. Both are empty for the whole district.
 	Unit    string `json:"unit,omitempty"`
 	Officer string `json:"officer,omitempty"`
-	// Parameters are those of the indicator.
+	// Parameters are the indicator's thresholds.
 	Parameters []indicator.Parameter `json:"parameters"`
 }
 
-// Citation is an entry of a case.
+// Citation identifies an entry of a case.
 type Citation struct {
 	Case string `json:"case"`
 	Seq  int64  `json:"seq"`
 }
 
-// OfficeDetector is a detector with its parameters.
-type OfficeDetector interface {
-	// watch gives one that has seen nothing.
-	watch() watcher
+// officeDetector finds a pattern that spans cases. Unlike a caseDetector it has
+// state, so a Framework holds only a prototype and every scan works on a copy.
+type officeDetector interface {
+	// fresh returns a detector with the same parameters that has seen nothing.
+	fresh() officeDetector
+	// observe takes in the scan's current entry and reports the findings it proves.
+	observe(*officeScan)
 }
 
-// watcher is a detector at work.
-type watcher interface {
-	// see takes in an entry. It reports what that proves.
-	see(*scene)
-	// settle reports what is over by the scene's instant.
-	settle(*scene)
-}
+// flusher is an officeDetector whose findings become complete when time passes.
+type flusher interface{ flush(*officeScan) }
 
-// OfficeIndicator is a detector with the indicator that it serves.
-type OfficeIndicator struct {
-	Indicator *indicator.Indicator
-	Detector  OfficeDetector
-}
+// officeScan runs the office detectors of one framework over a district's log. Its
+// memory is bounded by the number of units and open cases.
+type officeScan struct {
+	framework *Framework
+	detectors []configured[officeDetector]
+	found     []OfficeFinding
 
-// OfficeFold follows the log of a district. Found may be emptied at any time.
-type OfficeFold struct {
-	Found []OfficeFinding
-
-	framework string
-	armed     []OfficeIndicator
-	watchers  []watcher // one for each of armed
-}
-
-// NewOfficeFold begins a fold, under a version of a framework, that has seen nothing.
-func NewOfficeFold(framework string, list []OfficeIndicator) *OfficeFold {
-	f := &OfficeFold{framework: framework, armed: list}
-	for _, a := range list {
-		f.watchers = append(f.watchers, a.Detector.watch())
-	}
-	return f
-}
-
-// Step takes in the next entry of the log, which is the last one of its history.
-func (f *OfficeFold) Step(h *history.History) {
-	e := &h.Entries[len(h.Entries)-1]
-	f.each(&scene{h: h, e: e, cal: e.DayCalendar, now: e.EffectiveAt()}, watcher.see)
-}
-
-// Settle reports what is over by an instant, after the last entry.
-func (f *OfficeFold) Settle(until time.Time) { f.each(&scene{now: until}, watcher.settle) }
-
-func (f *OfficeFold) each(s *scene, do func(watcher, *scene)) {
-	s.fold = f
-	for i, w := range f.watchers {
-		s.indicator = f.armed[i].Indicator
-		do(w, s)
-	}
-}
-
-// scene is what a detector sees.
-type scene struct {
-	h         *history.History // up to its last entry, e; both nil when only time has passed
-	e         *history.Entry
-	cal       *calendar.Calendar // of that day
+	indicator *indicator.Indicator // of the detector that is running
+	history   *history.History     // of the current entry's case, up to that entry
+	entry     *history.Entry
+	cal       *calendar.Calendar // in force on the entry's day
 	now       time.Time
-	indicator *indicator.Indicator
-	fold      *OfficeFold
 }
 
-// report adds a finding, its indicator filled in.
-func (s *scene) report(f OfficeFinding) {
-	f.Indicator, f.Framework, f.Parameters = s.indicator.ID, s.fold.framework, s.indicator.Parameters
-	s.fold.Found = append(s.fold.Found, f)
-}
-
-// desk is the unit of the officer who made the entry, or for whom it was made: the
-// likely one, if they are in it, else their first; "" for none.
-func (s *scene) desk(likely string) (unit string) {
-	who := s.e.Actor
-	if s.e.For != "" && s.e.For != casefile.Applicant {
-		who = s.e.For
+func newOfficeScan(f *Framework) *officeScan {
+	s := &officeScan{framework: f, detectors: slices.Clone(f.offices)}
+	for i, d := range f.offices {
+		s.detectors[i].detector = d.detector.fresh()
 	}
-	for _, u := range s.h.Register.Organisation().At(s.e.At).Units() {
-		if !slices.ContainsFunc(u.Officers, func(o organisation.Officer) bool { return o.ID == who }) {
+	return s
+}
+
+// add takes in the next entry of the log, which is the last entry of h.
+func (s *officeScan) add(h *history.History) {
+	e := &h.Entries[len(h.Entries)-1]
+	s.history, s.entry, s.cal, s.now = h, e, e.DayCalendar, e.EffectiveAt()
+	for _, d := range s.detectors {
+		s.indicator = d.indicator
+		d.detector.observe(s)
+	}
+}
+
+// finish ends the scan at an instant and returns all findings in the order in which
+// they were proven.
+func (s *officeScan) finish(until time.Time) []OfficeFinding {
+	s.now = until
+	for _, d := range s.detectors {
+		if f, ok := d.detector.(flusher); ok {
+			s.indicator = d.indicator
+			f.flush(s)
+		}
+	}
+	return s.found
+}
+
+// report records a finding of the running detector.
+func (s *officeScan) report(f OfficeFinding) {
+	f.Indicator, f.Framework, f.Parameters = s.indicator.ID, s.framework.version, s.indicator.Parameters
+	s.found = append(s.found, f)
+}
+
+// citation identifies the current entry.
+func (s *officeScan) citation() Citation { return Citation{s.history.Case.ID, s.entry.Seq} }
+
+// actorUnit returns the unit of the officer who made the current entry, or on whose
+// behalf it was made. For an officer with several units it is preferred, if that is
+// one of them, and otherwise the first. It is "" if the actor has no unit.
+func (s *officeScan) actorUnit(preferred string) (unit string) {
+	officer := s.entry.Actor
+	if s.entry.For != "" && s.entry.For != casefile.Applicant {
+		officer = s.entry.For
+	}
+	for _, u := range s.history.Register.Organisation().At(s.entry.At).Units() {
+		if !slices.ContainsFunc(u.Officers, func(o organisation.Officer) bool { return o.ID == officer }) {
 			continue
 		}
-		if unit == "" || u.ID == likely {
+		if unit == "" || u.ID == preferred {
 			unit = u.ID
 		}
 	}
 	return unit
 }
 
-// progress reports whether an officer brought the case further with this entry:
-// on to another unit or to its result, and not back.
-func (s *scene) progress() bool {
-	e := s.e
-	return e.Kind == casefile.Moved && e.ByOfficer() && e.Handover.ReturnNumber == 0 && (e.Settles || e.Handover.From != e.Handover.To)
+// isNearlyOut reports whether at most percent of a clock's time is left.
+func (s *officeScan) isNearlyOut(k *casefile.Timer, percent int) bool {
+	return spent(s.cal.Between(s.now, k.Due), s.cal.Between(k.Started, k.Due), percent)
 }
 
-// closing is the clock of the case that runs out last, or nil.
-func closing(c *casefile.Case) *casefile.Timer {
+// dueAfter returns when a limit that starts at from ends, or from itself if the
+// calendar does not reach that far.
+func (s *officeScan) dueAfter(l calendar.Limit, from time.Time) time.Time {
+	due, _, err := s.cal.Due(l, from, nil)
+	if err != nil {
+		return from
+	}
+	return due
+}
+
+// lastClock returns the running clock of a case that is due last, or nil.
+func lastClock(c *casefile.Case) *casefile.Timer {
 	var last *casefile.Timer
 	for i := range c.Clocks {
 		k := &c.Clocks[i]
@@ -144,37 +150,30 @@ func closing(c *casefile.Case) *casefile.Timer {
 	return last
 }
 
-// spent reports whether at most so many per cent of a clock's time are left; never
-// where it had none, as on days that were declared closed later.
-func (s *scene) spent(k *casefile.Timer, left int) bool {
-	all := s.cal.Between(k.Started, k.Due)
-	return all > 0 && s.cal.Between(s.now, k.Due)*100 <= all*time.Duration(left)
-}
+// window is a sliding window over an office's latest cases, the oldest first.
+type window []windowCase
 
-// latest are the last cases that an office had to do with, the oldest first.
-type latest []counted
-
-// counted is one of them, by the entry that counts.
-type counted struct {
+type windowCase struct {
 	Citation
-	at    time.Time
-	tells bool // that something is wrong
+	at      time.Time
+	suspect bool
 }
 
-// add takes in the case of the scene's entry, and forgets the oldest beyond so many.
-func (l *latest) add(s *scene, tells bool, most int) {
-	if len(*l) >= most {
-		*l = slices.Delete(*l, 0, len(*l)-most+1)
+// add appends the scan's current case and keeps at most size cases.
+func (w *window) add(s *officeScan, suspect bool, size int) {
+	if len(*w) >= size {
+		*w = slices.Delete(*w, 0, len(*w)-size+1)
 	}
-	*l = append(*l, counted{Citation{s.h.Case.ID, s.e.Seq}, s.now, tells})
+	*w = append(*w, windowCase{s.citation(), s.now, suspect})
 }
 
-// finding speaks of those that tell, until now. There is at least one case.
-func (l latest) finding(now time.Time) OfficeFinding {
-	f := OfficeFinding{At: now, From: l[0].at, To: now}
-	for _, x := range l {
-		if x.tells {
-			f.Count, f.Cites = f.Count+1, append(f.Cites, x.Citation)
+// finding counts and cites the suspect cases. The window must not be empty.
+func (w window) finding(now time.Time) OfficeFinding {
+	f := OfficeFinding{At: now, From: w[0].at, To: now}
+	for _, c := range w {
+		if c.suspect {
+			f.Count++
+			f.Cites = append(f.Cites, c.Citation)
 		}
 	}
 	return f

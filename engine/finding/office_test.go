@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -181,20 +183,22 @@ func TestKeptBackUntilTheCutOff(t *testing.T) {
 // However likely it is that a case comes after the cut-off, a desk where both kinds
 // come alike is accused once in 25,000 series at most.
 func TestChanceCrowdsNothingAfterTheCutOff(t *testing.T) {
-	scale := newTown(t).framework
-	i := slices.IndexFunc(scale.Offices(), func(a finding.OfficeIndicator) bool { return a.Indicator.ID == "after-cut-off" })
-	d := scale.Offices()[i].Detector.(finding.AfterCutOff)
+	with := map[string]int{}
+	for _, p := range newTown(t).framework.Indicator("after-cut-off").Parameters {
+		with[p.Name], _ = strconv.Atoi(strings.TrimSuffix(p.Value, "%"))
+	}
+	cases, share := with["cases"], with["share"]
 	for percent := 1; percent < 100; percent++ {
 		p := float64(percent) / 100
-		odds := make([]float64, d.Cases+1) // of so many after the cut-off
-		odds[0] = math.Pow(1-p, float64(d.Cases))
-		for n := range d.Cases {
-			odds[n+1] = odds[n] * float64(d.Cases-n) / float64(n+1) * p / (1 - p)
+		odds := make([]float64, cases+1) // of so many after the cut-off
+		odds[0] = math.Pow(1-p, float64(cases))
+		for n := range cases {
+			odds[n+1] = odds[n] * float64(cases-n) / float64(n+1) * p / (1 - p)
 		}
 		accused := 0.0
 		for bound := range odds {
 			for free := range odds {
-				if (bound-free)*100 >= d.Cases*d.Share {
+				if (bound-free)*100 >= cases*share {
 					accused += odds[bound] * odds[free]
 				}
 			}

@@ -15,11 +15,11 @@ import (
 // "name part/whole=value".
 func (w *town) values(s *finding.Survey, id string) (list []string) {
 	w.t.Helper()
-	for _, r := range w.framework.Readings() {
+	for _, r := range w.framework.Readings(&s.Sum) {
 		if r.Indicator.ID != id {
 			continue
 		}
-		for _, v := range r.Reading.Values(&s.Sum) {
+		for _, v := range r.Values {
 			said := "none"
 			if tenths, ok := v.Tenths(); ok {
 				said = fmt.Sprintf("%d.%d", tenths/10, tenths%10)

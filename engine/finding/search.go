@@ -11,20 +11,6 @@ import (
 	"github.com/motcua/motcua/engine/history"
 )
 
-// kind is a detector by name, with what makes it of its parameters. It is
-// described at its type.
-type kind struct {
-	name string
-	make func(*params) detector
-}
-
-// kinds are all detectors.
-var kinds = slices.Concat(circulating, stagnation, integrity, offices)
-
-// detector is a caseDetector; or one of an office, or a reading, which look at
-// more than one case.
-type detector any
-
 // caseDetector finds what a history shows of one thing.
 type caseDetector interface{ find(*search) }
 

@@ -10,25 +10,6 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// stagnation: a case lies still, or is late. One rule goes through all of it but
-// unclaimed: a holder who keeps to the limit that the procedure gives the step is
-// not to blame, however still the case lies meanwhile.
-var stagnation = []kind{
-	{"answered-untouched", func(p *params) detector { return answered{p.limit("after")} }},
-	{"idle", func(p *params) detector { return idle{p.limit("after")} }},
-	{"late-pass", func(p *params) detector { return latePass{p.percent("share"), p.percent("least")} }},
-	{"late-reply", func(*params) detector { return lateReply{} }},
-	{"late-withdrawal", func(p *params) detector { return lateWithdrawal{p.percent("left")} }},
-	{"no-reply", func(*params) detector { return noReply{} }},
-	{"overdue", func(p *params) detector { return overdue{p.word("of", "case", "step") == 1} }},
-	{"parked-clock", func(p *params) detector {
-		return parkedClock{longest: p.limit("longest"), left: p.percent("left"), times: p.count("times")}
-	}},
-	{"repeated-return", func(p *params) detector { return repeatedReturn{p.count("returns")} }},
-	{"unclaimed", func(p *params) detector { return unclaimed{p.limit("after")} }},
-	{"warning-ignored", func(p *params) detector { return warningIgnored{p.limit("after")} }},
-}
-
 // stretch is a time in which nothing of a kind happened to a case.
 type stretch struct {
 	from *history.Entry

@@ -45,8 +45,7 @@ type Survey struct {
 	open   map[string]*history.History
 	said   map[string][]*casefile.Entry // answers to findings, by case
 	proofs []proof                      // of the last Cases, until Finish
-	office *OfficeFold
-	scale  *Framework // that of the office fold
+	office *officeScan                  // nil while no framework is in force
 }
 
 // CaseFinding is a finding with the case that it is about.
@@ -83,11 +82,14 @@ func (s *Survey) Add(id string, e *casefile.Entry) error {
 	if err := h.Append(e); err != nil {
 		return err
 	}
-	if scale := s.Register.Framework(e.Register); scale != s.scale {
-		s.change(scale, e.At)
+	if f := s.Register.Framework(e.Register); s.office == nil || s.office.framework != f {
+		s.finishOfficeScan(e.At)
+		if f != nil {
+			s.office = newOfficeScan(f)
+		}
 	}
 	if s.office != nil && !e.Kind.IsAnnotation() {
-		s.office.Step(h)
+		s.office.add(h)
 	}
 	if h.Case.Ended() {
 		delete(s.open, id)
@@ -126,7 +128,7 @@ func (s *Survey) Finish() error {
 		}
 	}
 	s.open = nil
-	s.change(nil, s.To)
+	s.finishOfficeScan(s.To)
 	for i, p := range s.proofs {
 		x := &s.Cases[len(s.Cases)-len(s.proofs)+i]
 		x.Answers = AnswersTo(p.found, p.at, s.said[x.Case])
@@ -161,27 +163,21 @@ func (s *Survey) close(h *history.History) error {
 	return nil
 }
 
-// change ends the fold over the office at an instant, and begins that of other
-// indicators, if there are any.
-func (s *Survey) change(scale *Framework, at time.Time) {
-	if s.office != nil {
-		s.office.Settle(at)
-		for _, x := range s.office.Found {
-			if !x.At.Before(s.From) && (s.Unit == "" || x.Unit == s.Unit) {
-				s.Offices = append(s.Offices, x)
-			}
+// finishOfficeScan ends the running office scan, if any, and keeps its findings.
+func (s *Survey) finishOfficeScan(at time.Time) {
+	if s.office == nil {
+		return
+	}
+	for _, f := range s.office.finish(at) {
+		if !f.At.Before(s.From) && (s.Unit == "" || f.Unit == s.Unit) {
+			s.Offices = append(s.Offices, f)
 		}
 	}
-	s.scale, s.office = scale, nil
-	if scale != nil && len(scale.Offices()) > 0 {
-		s.office = NewOfficeFold(scale.Version(), scale.Offices())
-	}
+	s.office = nil
 }
 
 // Owner is a unit, an officer, or an officer in a unit.
 type Owner struct{ Unit, Officer string }
-
-func (o Owner) nobody() bool { return o == Owner{} }
 
 // had reports whether they had the case in a share, if only overnight.
 func (o Owner) had(x casefile.Share) bool {
@@ -201,7 +197,7 @@ type Account struct {
 
 // account writes the owner's account of a case, if they ever had it.
 func (s *Survey) account(h *history.History) {
-	if s.Owner.nobody() {
+	if s.Owner == (Owner{}) {
 		return
 	}
 	var ledger casefile.Ledger

@@ -488,7 +488,7 @@ func newCaseFlow(t *measure.Tally) CaseFlow {
 	return CaseFlow{Received: t.Received(), Carried: t.Carried, New: t.New, First: t.First, Due: t.Due, Promised: t.Promised}
 }
 
-func newReading(r *engine.Reading, lang i18n.Lang) Reading {
+func newReading(r *finding.Reading, lang i18n.Lang) Reading {
 	doc := Reading{Indicator: r.Indicator.ID, Reading: r.Indicator.Reading, Title: r.Indicator.Title.In(lang), Description: r.Indicator.Message.In(lang)}
 	for _, v := range r.Values {
 		x := ReadingValue{Name: v.Name, Title: v.Title.In(lang), Unit: v.Unit, Part: v.Part, Whole: v.Whole, Among: v.Among.In(lang), Measurable: !v.Unmeasurable}

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -14,12 +13,6 @@ import (
 type Reading interface {
 	// Values reads it off a sum, always the same values in the same order.
 	Values(*Sum) []Value
-}
-
-// Armed is a reading with the indicator that it serves.
-type Armed struct {
-	Indicator *indicator.Indicator
-	Reading   Reading
 }
 
 // Value is one number of a reading.

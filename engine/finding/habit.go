@@ -1,0 +1,351 @@
+package finding
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/history"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// This file has the detectors of office habits: patterns that no single case shows.
+
+// closingBatch finds an officer who settles many cases in quick succession, each just
+// before its clock runs out. A leader's weekly signing session does not count,
+// because those cases are still within the limit of their step. It cannot know
+// whether the result behind a closed case exists.
+type closingBatch struct {
+	cases int            // the smallest batch that is reported
+	apart calendar.Limit // the longest gap between two closings
+	left  calendar.Limit // the most time left on the clock
+
+	open []batch // at most one for each officer, the oldest first
+}
+
+// batch is a series of closings by one officer that may continue until ends.
+type batch struct {
+	OfficeFinding
+	ends time.Time
+}
+
+func (d *closingBatch) fresh() officeDetector { return new(*d) }
+
+func (d *closingBatch) observe(s *officeScan) {
+	d.flush(s)
+	e := s.entry
+	if !e.Settles || !e.ByOfficer() || !d.isLastMinute(s) {
+		return
+	}
+	i := slices.IndexFunc(d.open, func(b batch) bool { return b.Officer == e.Actor })
+	if i < 0 {
+		i = len(d.open)
+		d.open = append(d.open, batch{OfficeFinding: OfficeFinding{From: s.now, Unit: e.Before.Holder.Unit, Officer: e.Actor}})
+	}
+	b := &d.open[i]
+	b.At, b.To, b.ends = s.now, s.now, s.dueAfter(d.apart, s.now)
+	b.Count++
+	b.Cites = append(b.Cites, Citation{e.Before.ID, e.Seq})
+}
+
+// isLastMinute reports whether the current case is settled just before it is due, and
+// not within the limit of its step.
+func (d *closingBatch) isLastMinute(s *officeScan) bool {
+	visit, k := &s.entry.Before.Visit, lastClock(s.entry.Before)
+	return k != nil && !s.now.After(k.Due) && !s.dueAfter(d.left, s.now).Before(k.Due) && (visit.Expired || visit.Due.IsZero())
+}
+
+// flush ends the batches that can no longer continue.
+func (d *closingBatch) flush(s *officeScan) {
+	kept := d.open[:0]
+	for _, b := range d.open {
+		if !s.now.After(b.ends) {
+			kept = append(kept, b)
+		} else if b.Count >= d.cases {
+			s.report(b.OfficeFinding)
+		}
+	}
+	d.open = kept
+}
+
+// tooGood finds a long series of cases of which none is late, yet most are settled
+// in the last part of their time. An office that is simply good has its results
+// spread out; results that crowd just before the limit were made to meet it. Limits
+// in hours and same-day limits are ignored, because such work always ends near them.
+type tooGood struct {
+	cases int // the length of the series
+	crowd int // the percentage of them that is settled in
+	last  int // this last percentage of their time
+
+	series window // since the last late case or the last finding
+}
+
+func (d *tooGood) fresh() officeDetector { return new(*d) }
+
+func (d *tooGood) observe(s *officeScan) {
+	k := lastClock(s.entry.Before)
+	if !s.entry.Settles || !s.entry.ByOfficer() || k == nil {
+		return
+	}
+	if u := k.Limit.Unit; u == calendar.SameDay || u == calendar.WorkingMinute || u == calendar.Minute {
+		return
+	}
+	if k.Expired {
+		d.series = nil
+		return
+	}
+	d.series.add(s, s.isNearlyOut(k, d.last), d.cases)
+	if len(d.series) < d.cases {
+		return
+	}
+	if f := d.series.finding(s.now); f.Count*100 >= d.cases*d.crowd {
+		s.report(f)
+		d.series = nil
+	}
+}
+
+// voidRate finds an office that voids cases it received, as mistakes or tests, when
+// much of their time is gone: a voided case needs no answer. A real mistake is
+// noticed soon, and trial runs end before the first real case. Withdrawals do not
+// count, nor do cancellations with a notice or by another office. If one case in 100
+// is a mistake noticed late, 5 of 50 occur by chance once in 6,800 series.
+type voidRate struct {
+	cases int // the fewest voided cases that are reported
+	of    int // among this many of the office's cases, in the order in which they ended
+	left  int // the largest percentage of a case's time that is left
+
+	receiver map[*history.History]string // the unit that received each unsettled case
+	ended    map[string]window           // by receiving unit
+}
+
+func (d *voidRate) fresh() officeDetector {
+	c := *d
+	c.receiver, c.ended = map[*history.History]string{}, map[string]window{}
+	return &c
+}
+
+func (d *voidRate) observe(s *officeScan) {
+	e := s.entry
+	if e.Opening != nil {
+		d.receiver[s.history] = e.Holder.Unit
+		if e.ByOfficer() {
+			d.receiver[s.history] = s.actorUnit(e.Holder.Unit)
+		}
+	}
+	if !e.Settles {
+		return
+	}
+	unit := d.receiver[s.history]
+	delete(d.receiver, s.history)
+	if unit == "" {
+		return // received before this scan began
+	}
+	ended, late := d.ended[unit], d.isVoidedLate(s, unit)
+	if late && len(ended) == 0 {
+		return // a trial run
+	}
+	ended.add(s, late, d.of)
+	if f := ended.finding(s.now); f.Count >= d.cases {
+		f.Unit = unit
+		s.report(f)
+		ended = nil
+	}
+	d.ended[unit] = ended
+}
+
+// isVoidedLate reports whether unit, which received the current case, voids it with
+// little time left.
+func (d *voidRate) isVoidedLate(s *officeScan, unit string) bool {
+	e := s.entry
+	if e.Outcome != procedure.Cancelled || !e.ByOfficer() || len(e.Issued) > 0 || s.actorUnit(unit) != unit {
+		return false
+	}
+	k := lastClock(e.Before)
+	return k != nil && s.isNearlyOut(k, d.left)
+}
+
+// easyFirst finds a unit in which some cases lie untouched for much of their time
+// while it finishes many easy ones, which came later and have a shorter limit. It
+// names no officer and does not claim that a case is late. Taking urgent work first
+// does not count as long as somebody looks at the hard cases now and then, nor do
+// cases that wait for somebody else.
+type easyFirst struct {
+	hard int // the fewest neglected cases that are reported
+	easy int // the fewest cases that overtake each of them
+	rest int // the percentage of a case's time for which it is untouched
+
+	queues map[string][]*queuedCase // by unit, in order of arrival
+}
+
+type queuedCase struct {
+	history   *history.History
+	arrival   Citation
+	touched   time.Time
+	overtaken int // by easier cases, since it was touched
+	reported  bool
+}
+
+func (d *easyFirst) fresh() officeDetector {
+	c := *d
+	c.queues = map[string][]*queuedCase{}
+	return &c
+}
+
+func (d *easyFirst) observe(s *officeScan) {
+	e := s.entry
+	from, to := e.Before.Holder.Unit, e.Holder.Unit
+	if e.Settles {
+		to = ""
+	}
+	queue := d.queues[from]
+	i := slices.IndexFunc(queue, func(q *queuedCase) bool { return q.history == s.history })
+	switch {
+	case i >= 0 && from != to:
+		if advances(e) {
+			d.overtake(s, queue[:i])
+		}
+		d.queues[from] = slices.Delete(queue, i, i+1)
+	case i >= 0 && (e.ByOfficer() || e.Kind.ChangesState()):
+		queue[i].touched, queue[i].overtaken = s.now, 0
+	}
+	if to != "" && to != from {
+		d.queues[to] = append(d.queues[to], &queuedCase{history: s.history, arrival: s.citation(), touched: s.now})
+	}
+}
+
+// advances reports whether an officer moves the case forward with an entry: to another
+// unit or to its result, but not back.
+func advances(e *history.Entry) bool {
+	return e.Kind == casefile.Moved && e.ByOfficer() && e.Handover.ReturnNumber == 0 && (e.Settles || e.Handover.From != e.Handover.To)
+}
+
+// overtake records that the current case was finished before the earlier ones.
+func (d *easyFirst) overtake(s *officeScan, earlier []*queuedCase) {
+	easy := s.difficulty(s.entry.Before)
+	if easy == 0 {
+		return
+	}
+	var neglected []*queuedCase
+	for _, q := range earlier {
+		if s.difficulty(q.history.Case) <= easy {
+			continue
+		}
+		q.overtaken++
+		if q.overtaken >= d.easy && !q.reported && s.cal.Between(q.touched, s.now)*100 >= s.allowance(q.history.Case)*time.Duration(d.rest) {
+			neglected = append(neglected, q)
+		}
+	}
+	if len(neglected) < d.hard {
+		return
+	}
+	f := OfficeFinding{At: s.now, From: s.now, To: s.now, Count: len(neglected), Unit: s.entry.Before.Holder.Unit}
+	for _, q := range neglected {
+		q.reported = true
+		f.Cites = append(f.Cites, q.arrival)
+		if q.touched.Before(f.From) {
+			f.From = q.touched
+		}
+	}
+	s.report(f)
+}
+
+// allowance returns the total working time that a case's last clock allows. It is 0
+// if the case waits or has no limit.
+func (s *officeScan) allowance(c *casefile.Case) time.Duration {
+	if k := lastClock(c); k != nil && c.Wait == "" && !c.Suspended() {
+		return s.cal.Between(k.Started, k.Due)
+	}
+	return 0
+}
+
+// difficulty returns the working time that the limit of a case's last clock would
+// allow from now on, or 0 where allowance does. Cases with the same limit are thus
+// equally hard, whenever they arrived and however they were paused.
+func (s *officeScan) difficulty(c *casefile.Case) time.Duration {
+	all := s.allowance(c)
+	if k := lastClock(c); all > 0 && k.Limit.Until == "" {
+		return s.cal.Between(s.now, s.dueAfter(k.Limit.Limit, s.now))
+	}
+	return all
+}
+
+// afterCutOff finds a desk that holds people's papers back until after a cut-off, so
+// that the limit counts from the next day. The control group is what the desk receives
+// at the same hours without a cut-off: a desk that is busy in the afternoon is busy
+// with both kinds. A desk that receives only one kind cannot be judged, and cases that
+// people file themselves cannot be held back.
+//
+// Each series of cases is judged once, then the next begins. If both kinds arrived
+// alike, at whatever hours, 40 per cent more of 50 would come after the cut-off in one
+// series of 25,000.
+type afterCutOff struct {
+	span  calendar.Limit // how long before and after the cut-off arrivals are counted
+	cases int            // the length of a series of each kind
+	share int            // the percentage by which more come after the cut-off
+
+	desks map[string][]*cutOff // by unit, in the order first seen
+}
+
+// cutOff is a cut-off time of one desk with the cases received around it. Those
+// received after it are suspect.
+type cutOff struct {
+	unit             string
+	minute           int // as in calendar.Limit.CutOff
+	subject, control window
+}
+
+func (d *afterCutOff) fresh() officeDetector {
+	c := *d
+	c.desks = map[string][]*cutOff{}
+	return &c
+}
+
+func (d *afterCutOff) observe(s *officeScan) {
+	if s.entry.Opening == nil || !s.entry.ByOfficer() {
+		return
+	}
+	unit, minute := s.actorUnit(s.entry.Holder.Unit), cutOffOf(s.entry)
+	if minute != 0 && !slices.ContainsFunc(d.desks[unit], func(c *cutOff) bool { return c.minute == minute }) {
+		d.desks[unit] = append(d.desks[unit], &cutOff{unit: unit, minute: minute})
+	}
+	for _, c := range d.desks[unit] {
+		switch minute {
+		case c.minute:
+			d.receive(s, c, &c.subject)
+		case 0:
+			d.receive(s, c, &c.control)
+		}
+	}
+}
+
+// receive adds the current case to one series of c if it came near the cut-off, and
+// compares the two series once both are full.
+func (d *afterCutOff) receive(s *officeScan, c *cutOff, series *window) {
+	day := s.cal.Local(s.now)
+	cut := time.Date(day.Year(), day.Month(), day.Day(), 0, max(c.minute, 0), 0, 0, day.Location())
+	late := !s.now.Before(cut)
+	if late && !s.now.Before(s.dueAfter(d.span, cut)) || !late && s.dueAfter(d.span, s.now).Before(cut) {
+		return
+	}
+	series.add(s, late, d.cases)
+	if len(c.subject) < d.cases || len(c.control) < d.cases {
+		return
+	}
+	f := c.subject.finding(s.now)
+	if (f.Count-c.control.finding(s.now).Count)*100 >= d.cases*d.share {
+		f.Unit = c.unit
+		s.report(f)
+	}
+	c.subject, c.control = nil, nil
+}
+
+// cutOffOf returns the first cut-off among the clocks that an entry starts, or 0.
+func cutOffOf(e *history.Entry) int {
+	for i := range e.TimerChanges {
+		if u := &e.TimerChanges[i]; u.Kind == casefile.TimerStart && u.Limit.CutOff != 0 {
+			return u.Limit.CutOff
+		}
+	}
+	return 0
+}
