@@ -1,6 +1,7 @@
 package figures
 
 import (
+	"cmp"
 	"math/big"
 	"slices"
 	"strconv"
@@ -216,10 +217,8 @@ func AttributeRule(key string) eventlog.UnitRule {
 func (o *Options) Attributes() []string {
 	o.fill()
 	keys := append([]string{o.Instant, o.Lifecycle}, o.Activity...)
-	for _, readings := range [][]eventlog.UnitRule{o.Units, o.Actors} {
-		for _, r := range readings {
-			keys = append(keys, r.From...)
-		}
+	for _, r := range slices.Concat(o.Units, o.Actors) {
+		keys = append(keys, r.From...)
 	}
 	if o.Deadline != "" {
 		keys = append(keys, o.Deadline)
@@ -233,12 +232,8 @@ func (o *Options) fill() {
 	if len(o.Activity) == 0 {
 		o.Activity = []string{"concept:name"}
 	}
-	if o.Instant == "" {
-		o.Instant = "time:timestamp"
-	}
-	if o.Lifecycle == "" {
-		o.Lifecycle = "lifecycle:transition"
-	}
+	o.Instant = cmp.Or(o.Instant, "time:timestamp")
+	o.Lifecycle = cmp.Or(o.Lifecycle, "lifecycle:transition")
 	o.MinEdge = max(o.MinEdge, 1)
 }
 
@@ -362,8 +357,7 @@ func (r *reading) step(u finding.UnitIndex, s finding.Visit, began, m *moment) {
 // close counts a case whose events are all told.
 func (r *reading) close(row *Row) {
 	s := r.walk.Stats()
-	row.Handovers, row.Units, row.Returns = s.Handovers, s.Units, s.Returns
-	row.Windows, row.Disjoint, row.Longest, row.Farthest = s.PingPongs, s.Disjoint, s.LongestAlternation, s.MaxDistance
+	row.WalkStats = s
 	f := &r.f
 	f.WithUnit += row.WithUnit
 	f.Handovers += s.Handovers
@@ -388,8 +382,7 @@ func (r *reading) close(row *Row) {
 func (r *reading) tell(c *CaseDetail, u finding.UnitIndex, s finding.Visit, began, m *moment) {
 	visits := c.Visits[r.rule.Name]
 	if s.Handover && began.timed && m.timed {
-		held := Float(m.at-began.at) / second
-		visits[len(visits)-1].Holding = &held
+		visits[len(visits)-1].Holding = new(Float(m.at-began.at) / second)
 	}
 	c.Visits[r.rule.Name] = append(visits, CaseVisit{
 		Unit: r.names[u], Event: m.event.Seq, At: m.text(), Distance: s.Distance, PingPong: s.PingPong,

@@ -133,16 +133,10 @@ type SCC struct {
 
 // Row is one case in one reading.
 type Row struct {
-	Case      string
-	Events    int
-	WithUnit  int // events with a unit
-	Handovers int
-	Units     int // different ones
-	Returns   int
-	Windows   int
-	Disjoint  int
-	Longest   int
-	Farthest  int // largest distance of a return
+	Case     string
+	Events   int
+	WithUnit int // events that name a unit
+	finding.WalkStats
 }
 
 // RowHeader is the first line of a CSV file of [Row.Cells].
@@ -152,7 +146,7 @@ const RowHeader = "unit_key,case,events,events_with_unit,handovers,distinct_unit
 // Cells is the row as a record of CSV, led by the name of its reading.
 func (r Row) Cells(reading string) []string {
 	cells := []string{reading, r.Case}
-	for _, n := range []int{r.Events, r.WithUnit, r.Handovers, r.Units, r.Returns, r.Windows, r.Disjoint, r.Longest, r.Farthest} {
+	for _, n := range []int{r.Events, r.WithUnit, r.Handovers, r.Units, r.Returns, r.PingPongs, r.Disjoint, r.LongestAlternation, r.MaxDistance} {
 		cells = append(cells, strconv.Itoa(n))
 	}
 	return cells
@@ -266,8 +260,7 @@ func (r *reading) figures() *Perspective {
 	f.SCC = SCC{MinCount: r.o.MinEdge, Components: r.groups()}
 	f.Holding = r.holding.summary(second)
 	if r.o.Calendar != nil {
-		working := r.working.summary(second)
-		f.Working = &working
+		f.Working = new(r.working.summary(second))
 	}
 	return &f
 }
@@ -286,14 +279,10 @@ func (r *reading) pairs() []HandoverPair {
 
 // both lists the windows by the two units they are between.
 func (r *reading) both() []PingPongPair {
-	counts := map[PingPongPair]int{}
-	for _, e := range r.pingpongs.Edges() {
-		a, b := r.names[e.From], r.names[e.To]
-		counts[PingPongPair{A: min(a, b), B: max(a, b)}] += e.Count
-	}
-	list := make([]PingPongPair, 0, len(counts))
-	for pair, n := range counts {
-		list = append(list, PingPongPair{pair.A, pair.B, n})
+	list := []PingPongPair{}
+	for _, d := range r.pingpongs.Dyads() {
+		a, b := r.names[d.A], r.names[d.B]
+		list = append(list, PingPongPair{min(a, b), max(a, b), d.There + d.Back})
 	}
 	slices.SortFunc(list, func(a, b PingPongPair) int {
 		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.A, b.A), cmp.Compare(a.B, b.B))
@@ -305,21 +294,17 @@ func (r *reading) both() []PingPongPair {
 func (r *reading) groups() [][]string {
 	list := [][]string{}
 	for _, units := range r.network.Components(r.o.MinEdge) {
-		list = append(list, r.named(units))
+		var names []string
+		for _, u := range units {
+			names = append(names, r.names[u])
+		}
+		slices.Sort(names)
+		list = append(list, names)
 	}
 	slices.SortFunc(list, func(a, b []string) int {
 		return cmp.Or(cmp.Compare(len(b), len(a)), cmp.Compare(a[0], b[0]))
 	})
 	return list
-}
-
-func (r *reading) named(units []finding.UnitIndex) []string {
-	names := make([]string, len(units))
-	for i, u := range units {
-		names[i] = r.names[u]
-	}
-	slices.Sort(names)
-	return names
 }
 
 // Float is a number of full precision, always written as a decimal.
@@ -361,8 +346,11 @@ func (u Perspectives) MarshalJSON() ([]byte, error) {
 	var b bytes.Buffer
 	enc := json.NewEncoder(&b)
 	enc.SetEscapeHTML(false)
+	b.WriteByte('{')
 	for i, unit := range u {
-		b.WriteByte("{,"[min(i, 1)])
+		if i > 0 {
+			b.WriteByte(',')
+		}
 		if err := enc.Encode(unit.Name); err != nil {
 			return nil, err
 		}
@@ -370,9 +358,6 @@ func (u Perspectives) MarshalJSON() ([]byte, error) {
 		if err := enc.Encode(unit); err != nil {
 			return nil, err
 		}
-	}
-	if len(u) == 0 {
-		b.WriteByte('{')
 	}
 	b.WriteByte('}')
 	return b.Bytes(), nil

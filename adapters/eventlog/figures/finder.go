@@ -99,8 +99,7 @@ func (f *finder) find() {
 			out.Events = append(out.Events, f.events[seq-1])
 		}
 		if hours := f.system.Hours; hours.Covers(hours.DateOf(x.From)) && hours.Covers(hours.DateOf(x.To)) {
-			working := seconds(x.Lost)
-			out.Working = &working
+			out.Working = new(Float(x.Lost.Microseconds()) / second)
 		}
 		for _, p := range x.Parameters {
 			out.Parameters[p.Name] = p.Value

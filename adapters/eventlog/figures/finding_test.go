@@ -27,7 +27,7 @@ func TestFindingsAgreeWithFigures(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		o := nOptions{missing: word("skip", "break", "own").Draw(t, "missing"), byFile: rapid.Bool().Draw(t, "file"), units: []string{"u"}}
 		windows, cited := 0, 0
-		opts := o.options(func(_ int, row figures.Row) error { windows = row.Windows; return nil })
+		opts := o.options(func(_ int, row figures.Row) error { windows = row.PingPongs; return nil })
 		opts.Calendar, opts.Indicators = cal, logs
 		opts.Finding = func(f figures.Finding) error {
 			if f.Indicator == "ping-pong" {

@@ -166,8 +166,6 @@ func beyond(cal *calendar.Calendar, m *moment) bool {
 	return !cal.Covers(cal.DateOf(time.UnixMicro(m.at)))
 }
 
-func seconds(d time.Duration) Float { return Float(d.Microseconds()) / second }
-
 // Thread is the way of the case through the units of a reading, to be drawn. Events
 // without a time are left out; the case ends with the last one.
 func (c *CaseDetail) Thread(reading string, l i18n.Lang) thread.Thread {
