@@ -18,21 +18,22 @@ import (
 // scattered, so all cells that are wanted are held before the first case is
 // given; equal short texts are held once.
 type csvSource struct {
-	in    io.Reader
-	o     Options
-	gate  *gate
-	csv   *csv.Reader
-	line  int // where the last line that was read begins
-	above int // lines before the header
-	order DateOrder
-	table table
-	names interner
-	head  []string // the columns
-	keys  []string // those that are held, in their order
-	from  []int    // where each of them stands in a line
-	id    int      // the column of the case
-	trace Trace
-	attrs []Attribute
+	in      io.Reader
+	o       Options
+	gate    *gate
+	csv     *csv.Reader
+	line    int // where the last line that was read begins
+	above   int // lines before the header
+	order   DateOrder
+	table   table
+	names   interner
+	head    []string // the columns
+	keys    []string // those that are held, in their order
+	from    []int    // where each of them stands in a line
+	timeKey string   // the name of the column of instants
+	id      int      // the column of the case
+	trace   Trace
+	attrs   []Attribute
 }
 
 // The columns that a flattened XES file has.
@@ -42,7 +43,7 @@ const (
 )
 
 func newCSV(r io.Reader, o Options) *csvSource {
-	return &csvSource{in: r, o: o, names: interner{}, table: table{byID: map[string]int32{}}}
+	return &csvSource{in: r, o: o, names: interner{}, table: table{byID: map[string]int32{}}, timeKey: cmp.Or(o.Instant, csvInstant)}
 }
 
 // Orphans is 0: every line has a case, if only the one without a name.
@@ -61,7 +62,7 @@ func (s *csvSource) Traces() iter.Seq2[*Trace, error] {
 			yield(nil, err)
 			return
 		}
-		for c := range s.table.cases {
+		for c := range s.table.ids {
 			if err := s.assemble(c); err != nil {
 				yield(nil, err)
 				return
@@ -77,8 +78,7 @@ func (s *csvSource) read() error {
 	br := bufio.NewReaderSize(s.in, 64<<10)
 	head, _ := br.Peek(4) // an error comes again
 	if e := foreign(head); e != nil {
-		e.Line, e.Col = 1, 1
-		return e
+		return e.at(1, 1)
 	}
 	unmark(br)
 	s.gate = &gate{r: br, most: s.o.Limits.Token}
@@ -106,13 +106,13 @@ func (s *csvSource) read() error {
 		if err != nil {
 			return err
 		}
-		row := s.table.add(s.names.text(record[s.id]), s.line, len(s.keys))
+		row := s.table.add(s.names.text(record[s.id]), s.line)
 		for i, column := range s.from {
 			row[i] = s.names.text(record[column])
 			held += int64(len(row[i]) + 16)
 		}
 		if held += int64(len(record[s.id]) + 8); held > s.o.Limits.Buffered {
-			return at(tooMuch(s.o.Limits.Buffered), s.line, 1)
+			return errLogTooLarge(s.o.Limits.Buffered).at(s.line, 1)
 		}
 	}
 }
@@ -134,9 +134,9 @@ func (s *csvSource) record() ([]string, error) {
 		}
 		return nil, ours
 	case errors.As(err, &broken):
-		return nil, at(csvFault(broken.Err), broken.Line+s.above, broken.Column)
+		return nil, csvFault(broken.Err).at(broken.Line+s.above, broken.Column)
 	default:
-		return nil, because(err, "không đọc tiếp được", "cannot read on")
+		return nil, errRead(err)
 	}
 	for i, cell := range record {
 		if !utf8.ValidString(cell) {
@@ -144,7 +144,7 @@ func (s *csvSource) record() ([]string, error) {
 		}
 		if !utf8.ValidString(record[i]) {
 			line, col := s.csv.FieldPos(i)
-			return nil, at(fault("chữ không theo UTF-8", "text that is not UTF-8"), line+s.above, col)
+			return nil, errNotUTF8().at(line+s.above, col)
 		}
 	}
 	return record, err
@@ -166,12 +166,11 @@ func toldSeparator(head []byte) (comma rune, length int) {
 
 // dates brings the columns that hold times to the standard form.
 func (s *csvSource) dates() {
-	instant := cmp.Or(s.o.Instant, csvInstant)
 	for i, key := range s.keys {
-		if key == instant {
-			s.order = s.table.dates(i, len(s.keys), s.o.Dates)
+		if key == s.timeKey {
+			s.order = s.table.dates(i, s.o.Dates)
 		} else if key == s.o.Deadline {
-			s.table.dates(i, len(s.keys), s.o.Dates)
+			s.table.dates(i, s.o.Dates)
 		}
 	}
 }
@@ -209,21 +208,12 @@ func csvFault(err error) *Error {
 	return because(err, "dòng CSV không đọc được", "a line that is no CSV")
 }
 
-func tooMuch(most int64) *Error {
-	return fault("nhật ký cần giữ hơn %d byte trong bộ nhớ", "the log needs more than %d bytes to be held in memory", most)
-}
-
-func at(e *Error, line, col int) *Error {
-	e.Line, e.Col = line, col
-	return e
-}
-
 // header reads the names of the columns and finds those that are wanted. Of
 // equal names the last counts, as everywhere.
 func (s *csvSource) header() error {
 	record, err := s.record()
 	if err == io.EOF {
-		return at(fault("tệp trống", "the file is empty"), 1, 1)
+		return fault("tệp trống", "the file is empty").at(1, 1)
 	}
 	if err != nil {
 		return err
@@ -233,18 +223,18 @@ func (s *csvSource) header() error {
 	}
 	name := cmp.Or(s.o.Case, csvCase)
 	if s.id = s.column(name); s.id < 0 {
-		return at(s.unknown(name, "--case-column"), 1, 1)
+		return s.unknown(name, "--case-column").at(1, 1)
 	}
-	instant := cmp.Or(s.o.Instant, csvInstant)
-	if s.o.Instant != "" && s.column(instant) < 0 {
-		return at(s.unknown(instant, "--time-column"), 1, 1)
+	if s.o.Instant != "" && s.column(s.timeKey) < 0 {
+		return s.unknown(s.timeKey, "--time-column").at(1, 1)
 	}
 	for i, name := range s.head {
-		wanted := s.o.Only == nil || slices.Contains(s.o.Only, name) || name == instant
+		wanted := s.o.Only == nil || slices.Contains(s.o.Only, name) || name == s.timeKey
 		if wanted && s.column(name) == i {
 			s.keys, s.from = append(s.keys, name), append(s.from, i)
 		}
 	}
+	s.table.width = len(s.keys)
 	return nil
 }
 
@@ -267,7 +257,7 @@ func (s *csvSource) assemble(c int) error {
 	*t = Trace{Index: c, Events: t.Events[:0], Attrs: append(t.Attrs[:0], Attribute{Key: "concept:name", Text: s.table.ids[c]})}
 	s.attrs = s.attrs[:0]
 	size := 0
-	for line, row := range s.table.rows(c, len(s.keys)) {
+	for line, row := range s.table.rows(c) {
 		e := Event{Seq: len(t.Events), Line: line}
 		for i, key := range s.keys {
 			s.attrs = append(s.attrs, Attribute{Key: key, Text: row[i]})
@@ -275,13 +265,13 @@ func (s *csvSource) assemble(c int) error {
 			if own, ok := strings.CutPrefix(key, "case:"); ok && e.Seq == 0 && key != csvCase {
 				t.Attrs = append(t.Attrs, Attribute{Key: own, Text: row[i]})
 			}
-			if !s.o.SkipTimes && key == cmp.Or(s.o.Instant, csvInstant) {
+			if !s.o.SkipTimes && key == s.timeKey {
 				e.At, _ = parseTime(row[i], s.o.Offset)
 			}
 		}
 		t.Events = append(t.Events, e)
 		if size += 64; size > s.o.Limits.Trace {
-			return fault("một hồ sơ dài quá %d byte", "one trace is longer than %d bytes", s.o.Limits.Trace)
+			return errTraceTooLong(s.o.Limits.Trace)
 		}
 	}
 	n := len(s.keys)
@@ -340,7 +330,7 @@ func (r *returns) Read(p []byte) (int, error) {
 type table struct {
 	ids   []string
 	byID  map[string]int32
-	cases int
+	width int     // cells in a row
 	first []int32 // row of each case's first event
 	last  []int32
 	next  []int32 // the row of the same case after each row, -1: none
@@ -351,36 +341,35 @@ type table struct {
 // slabRows are the rows of one slab.
 const slabRows = 4096
 
-// add appends a row of n cells to a case, and gives its cells to be filled. line
+// add appends a row to a case, and gives its cells to be filled. line
 // is where the file has it.
-func (t *table) add(id string, line, n int) []string {
+func (t *table) add(id string, line int) []string {
 	row := int32(len(t.next))
 	c, ok := t.byID[id]
 	if ok {
 		t.next[t.last[c]] = row
 		t.last[c] = row
 	} else {
-		t.byID[id] = int32(t.cases)
-		t.cases++
+		t.byID[id] = int32(len(t.ids))
 		t.ids, t.first, t.last = append(t.ids, id), append(t.first, row), append(t.last, row)
 	}
 	t.next, t.lines = append(t.next, -1), append(t.lines, int32(line))
 	if row%slabRows == 0 {
-		t.slabs = append(t.slabs, make([]string, slabRows*n))
+		t.slabs = append(t.slabs, make([]string, slabRows*t.width))
 	}
-	return t.row(row, n)
+	return t.row(row)
 }
 
-func (t *table) row(row int32, n int) []string {
-	from := int(row%slabRows) * n
-	return t.slabs[row/slabRows][from : from+n]
+func (t *table) row(row int32) []string {
+	from := int(row%slabRows) * t.width
+	return t.slabs[row/slabRows][from : from+t.width]
 }
 
 // rows gives the rows of a case in the order they came, with their lines.
-func (t *table) rows(c, n int) iter.Seq2[int, []string] {
+func (t *table) rows(c int) iter.Seq2[int, []string] {
 	return func(yield func(int, []string) bool) {
 		for row := t.first[c]; row >= 0; row = t.next[row] {
-			if !yield(int(t.lines[row]), t.row(row, n)) {
+			if !yield(int(t.lines[row]), t.row(row)) {
 				return
 			}
 		}

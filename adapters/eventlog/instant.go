@@ -146,11 +146,13 @@ func fullDay(clock string) string {
 
 // dates finds the order in which a column writes its dates and brings its cells
 // to the standard form. What no order reads stays as it is.
-func (t *table) dates(column, width int, given *DateOrder) DateOrder {
+func (t *table) dates(column int, given *DateOrder) DateOrder {
 	unread := func(o DateOrder) (n int) {
 		for row := range t.next {
-			if text := t.row(int32(row), width)[column]; text != "" && !readable(o, text) {
-				n++
+			if text := t.row(int32(row))[column]; text != "" {
+				if _, ok := o.normalise(text); !ok {
+					n++
+				}
 			}
 		}
 		return n
@@ -166,21 +168,18 @@ func (t *table) dates(column, width int, given *DateOrder) DateOrder {
 		}
 	}
 	for row := range t.next {
-		cell := &t.row(int32(row), width)[column]
-		if _, ok := ParseInstant(*cell, 0); ok && found == "" {
-			continue // most logs have the standard form
-		}
-		if text, ok := found.standard(*cell); ok {
+		cell := &t.row(int32(row))[column]
+		if text, ok := found.normalise(*cell); ok {
 			*cell = text
 		}
 	}
 	return found
 }
 
-func readable(o DateOrder, text string) bool {
+// normalise is standard, with a fast path for text that has the standard form already.
+func (o DateOrder) normalise(text string) (string, bool) {
 	if _, ok := ParseInstant(text, 0); ok && o == "" {
-		return true
+		return text, true
 	}
-	_, ok := o.standard(text)
-	return ok
+	return o.standard(text)
 }

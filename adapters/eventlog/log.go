@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"io"
 	"iter"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -44,13 +45,13 @@ const (
 // Open finds the format of a log, by its name and else by its first bytes,
 // and makes a reader for it. The caller closes the file.
 func Open(r io.Reader, name string, o Options) (Log, Format, error) {
-	o.Limits = o.limits()
+	o.Limits = o.Limits.withDefaults()
 	in, err := plain(r, o.Limits)
 	if err != nil {
 		return nil, 0, err
 	}
 	br := bufio.NewReaderSize(in, 64<<10)
-	f, ok := named(name)
+	f, ok := formatByExtension[path.Ext(strings.TrimSuffix(strings.ToLower(name), ".gz"))]
 	if !ok {
 		// An error comes again to whoever reads on.
 		head, _ := br.Peek(512)
@@ -63,8 +64,8 @@ func Open(r io.Reader, name string, o Options) (Log, Format, error) {
 		unmark(br)
 		return newOCEL(br, o), OCEL, nil
 	}
-	x := NewXESReader(nil, o)
-	x.open = br
+	x := NewXESReader(br, o)
+	x.decompressed = true
 	return x, XES, nil
 }
 
@@ -78,16 +79,8 @@ func unmark(br *bufio.Reader) {
 	}
 }
 
-// named reads the format from the end of a file's name.
-func named(name string) (Format, bool) {
-	name = strings.TrimSuffix(strings.ToLower(name), ".gz")
-	for end, f := range map[string]Format{".xes": XES, ".xml": XES, ".csv": CSV, ".json": OCEL, ".jsonocel": OCEL} {
-		if strings.HasSuffix(name, end) {
-			return f, true
-		}
-	}
-	return 0, false
-}
+// formatByExtension maps the ends of file names, before any ".gz", to formats.
+var formatByExtension = map[string]Format{".xes": XES, ".xml": XES, ".csv": CSV, ".json": OCEL, ".jsonocel": OCEL}
 
 // sniff guesses the format from the first bytes: XML begins with a tag, JSON
 // with a brace, and nothing else is known of CSV.
@@ -203,12 +196,6 @@ func (a Attribute) Int() (int64, bool) {
 	return 0, false
 }
 
-// Float is the value as a number; whole numbers count.
-func (a Attribute) Float() (float64, bool) {
-	f, err := strconv.ParseFloat(strings.TrimSpace(a.Text), 64)
-	return f, err == nil
-}
-
 // Bool is the value as true or false, whatever its case; 1 and 0 count.
 func (a Attribute) Bool() (value, ok bool) {
 	switch strings.ToLower(strings.TrimSpace(a.Text)) {
@@ -237,9 +224,6 @@ type Event struct {
 
 // Get finds a direct attribute; the first one if the file repeats the key.
 func (e *Event) Get(key string) (Attribute, bool) { return find(e.Attrs, key) }
-
-// Name is the activity, concept:name; empty when missing.
-func (e *Event) Name() string { return textOf(e.Attrs, "concept:name") }
 
 // Trace is one case. It belongs to the reader and is overwritten by the next:
 // a caller that keeps it makes a Clone.
@@ -319,4 +303,27 @@ func fault(vi, en string, args ...any) *Error { return &Error{what: i18n.Textf(v
 // because is fault with the error that caused it.
 func because(cause error, vi, en string) *Error {
 	return &Error{what: i18n.Textf(vi+": %s", en+": %s", cause), cause: cause}
+}
+
+// at sets the position of the error and returns it.
+func (e *Error) at(line, col int) *Error {
+	e.Line, e.Col = line, col
+	return e
+}
+
+// Errors that several formats share. Each call returns a new one, because the caller sets
+// its position.
+
+func errNotUTF8() *Error { return fault("chữ không theo UTF-8", "text that is not UTF-8") }
+
+func errRead(cause error) *Error {
+	return because(cause, "không đọc tiếp được", "cannot read on")
+}
+
+func errTraceTooLong(limit int) *Error {
+	return fault("một hồ sơ dài quá %d byte", "one trace is longer than %d bytes", limit)
+}
+
+func errLogTooLarge(limit int64) *Error {
+	return fault("nhật ký cần giữ hơn %d byte trong bộ nhớ", "the log needs more than %d bytes to be held in memory", limit)
 }

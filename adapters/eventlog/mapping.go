@@ -1,6 +1,7 @@
 package eventlog
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"regexp"
@@ -138,12 +139,7 @@ func (f *faults) err(file string) error {
 	if len(f.list) == 0 {
 		return nil
 	}
-	slices.SortStableFunc(f.list, func(a, b placed) int {
-		if a.line != b.line {
-			return a.line - b.line
-		}
-		return a.col - b.col
-	})
+	slices.SortStableFunc(f.list, func(a, b placed) int { return cmp.Or(a.line-b.line, a.col-b.col) })
 	var vi, en []string
 	for _, p := range f.list {
 		where := fmt.Sprintf("%d:%d ", max(p.line, 1), max(p.col, 1)) // what is missing: at the start
@@ -241,15 +237,11 @@ func (r *mappingReader) unit(name string, n ast.Node, path string) UnitRule {
 		case "as":
 			u.As = r.word(v, at)
 		case "values":
-			u.Values = map[string]string{}
-			r.pairs(v, at, func(value string, v ast.Node) { u.Values[value] = r.word(v, at+"."+value) })
+			u.Values = r.wordMap(v, at)
 		case "else":
-			text := r.word(v, at)
-			u.Else = &text
+			u.Else = new(r.word(v, at))
 		case "transitions":
-			for _, t := range r.words(v, at) {
-				u.Transitions = append(u.Transitions, strings.ToLower(t))
-			}
+			u.Transitions = r.transitions(v, at)
 		case "activities":
 			u.Activities = r.words(v, at)
 		default:

@@ -131,9 +131,7 @@ func (r *mappingReader) top(n ast.Node) {
 		case "attributes":
 			r.attributes(v)
 		case "transitions":
-			for _, t := range r.words(v, key) {
-				r.m.Transitions = append(r.m.Transitions, strings.ToLower(t))
-			}
+			r.m.Transitions = r.transitions(v, key)
 		case "roles":
 			r.m.Roles = map[string][]string{}
 			r.pairs(v, key, func(value string, v ast.Node) { r.m.Roles[value] = r.words(v, key+"."+value) })
@@ -224,8 +222,7 @@ func (r *mappingReader) source(n ast.Node, path string) Source {
 		case "attribute":
 			s.Attribute = r.word(v, path+".attribute")
 		case "values":
-			s.Values = map[string]string{}
-			r.pairs(v, path+".values", func(value string, v ast.Node) { s.Values[value] = r.word(v, path+".values."+value) })
+			s.Values = r.wordMap(v, path+".values")
 		default:
 			r.unknown(path + "." + key)
 		}
@@ -310,4 +307,20 @@ func (r *mappingReader) words(n ast.Node, path string) []string {
 		words = append(words, r.word(v, path))
 	}
 	return words
+}
+
+// wordMap reads a map of scalars.
+func (r *mappingReader) wordMap(n ast.Node, path string) map[string]string {
+	m := map[string]string{}
+	r.pairs(n, path, func(key string, v ast.Node) { m[key] = r.word(v, path+"."+key) })
+	return m
+}
+
+// transitions reads lifecycle transitions and returns them in lower case.
+func (r *mappingReader) transitions(n ast.Node, path string) []string {
+	list := r.words(n, path)
+	for i, t := range list {
+		list[i] = strings.ToLower(t)
+	}
+	return list
 }

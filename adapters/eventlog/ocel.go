@@ -208,7 +208,7 @@ func (s *ocelSource) object() error {
 
 func (s *ocelSource) room() error {
 	if s.held > s.o.Limits.Buffered {
-		return tooMuch(s.o.Limits.Buffered)
+		return errLogTooLarge(s.o.Limits.Buffered)
 	}
 	return nil
 }
@@ -370,7 +370,7 @@ func (s *ocelSource) assemble(id string) error {
 			size += len(a.Key) + len(a.Text) + 64
 		}
 		if size += 64; size > s.o.Limits.Trace {
-			return fault("một hồ sơ dài quá %d byte", "one trace is longer than %d bytes", s.o.Limits.Trace)
+			return errTraceTooLong(s.o.Limits.Trace)
 		}
 		t.Events = append(t.Events, e)
 	}

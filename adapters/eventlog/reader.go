@@ -53,9 +53,9 @@ type Options struct {
 	Dates *DateOrder
 }
 
-// limits are the limits with defaults filled in.
-func (o *Options) limits() Limits {
-	l, d := o.Limits, DefaultLimits
+// withDefaults replaces the limits that are 0 by the defaults.
+func (l Limits) withDefaults() Limits {
+	d := DefaultLimits
 	return Limits{
 		Token: cmp.Or(l.Token, d.Token), Depth: cmp.Or(l.Depth, d.Depth), Trace: cmp.Or(l.Trace, d.Trace),
 		Total: cmp.Or(l.Total, d.Total), Buffered: cmp.Or(l.Buffered, d.Buffered), Ratio: cmp.Or(l.Ratio, d.Ratio),
@@ -64,19 +64,19 @@ func (o *Options) limits() Limits {
 
 // XESReader reads one XES file from front to back, once.
 type XESReader struct {
-	in    io.Reader
-	open  io.Reader // in, decompressed, if somebody did that already
-	o     Options
-	s     *scanner
-	trace Trace
-	own   []Attribute // attributes of the present trace
-	flat  []Attribute // attributes of its events
-	spans []span      // which of flat belong to which event
-	size  int         // bytes kept for the present trace
-	names interner
-	keys  *keyring
-	loose int
-	index int
+	in           io.Reader
+	decompressed bool // in has passed through plain already
+	o            Options
+	s            *scanner
+	trace        Trace
+	own          []Attribute // attributes of the present trace
+	flat         []Attribute // attributes of its events
+	spans        []span      // which of flat belong to which event
+	size         int         // bytes kept for the present trace
+	names        interner
+	keys         *keyring
+	loose        int
+	index        int
 }
 
 // span is a half-open range of Reader.flat.
@@ -84,7 +84,7 @@ type span struct{ from, to int }
 
 // NewXESReader makes a reader over a file that the caller opens and closes.
 func NewXESReader(r io.Reader, o Options) *XESReader {
-	o.Limits = o.limits()
+	o.Limits = o.Limits.withDefaults()
 	return &XESReader{in: r, o: o, names: interner{}, keys: newKeyring(o.Only)}
 }
 

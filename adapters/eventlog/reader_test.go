@@ -107,16 +107,14 @@ func TestAttributeTypes(t *testing.T) {
 		text   string
 		whole  int64
 		isInt  bool
-		number float64
-		isNum  bool
 		truth  bool
 		isBool bool
 	}{
-		{text: "4.248252E8", whole: 424825200, isInt: true, number: 4.248252e8, isNum: true},
-		{text: " -7 ", whole: -7, isInt: true, number: -7, isNum: true},
-		{text: "9223372036854775807", whole: 9223372036854775807, isInt: true, number: 9223372036854775807, isNum: true},
-		{text: "1", whole: 1, isInt: true, number: 1, isNum: true, truth: true, isBool: true},
-		{text: "12.5", number: 12.5, isNum: true},
+		{text: "4.248252E8", whole: 424825200, isInt: true},
+		{text: " -7 ", whole: -7, isInt: true},
+		{text: "9223372036854775807", whole: 9223372036854775807, isInt: true},
+		{text: "1", whole: 1, isInt: true, truth: true, isBool: true},
+		{text: "12.5"},
 		{text: "True", truth: true, isBool: true},
 		{text: "FALSE", isBool: true},
 		{text: "yes"},
@@ -124,10 +122,9 @@ func TestAttributeTypes(t *testing.T) {
 	} {
 		a := Attribute{Text: c.text}
 		whole, isInt := a.Int()
-		number, isNum := a.Float()
 		truth, isBool := a.Bool()
-		if whole != c.whole || isInt != c.isInt || number != c.number || isNum != c.isNum || truth != c.truth || isBool != c.isBool {
-			t.Errorf("%q: %d %v, %g %v, %v %v", c.text, whole, isInt, number, isNum, truth, isBool)
+		if whole != c.whole || isInt != c.isInt || truth != c.truth || isBool != c.isBool {
+			t.Errorf("%q: %d %v, %v %v", c.text, whole, isInt, truth, isBool)
 		}
 	}
 }

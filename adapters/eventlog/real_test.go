@@ -71,7 +71,7 @@ func TestRealLogs(t *testing.T) {
 				cases++
 				for _, e := range trace.Events {
 					events++
-					activities[e.Name()] = true
+					activities[textOf(e.Attrs, "concept:name")] = true
 					if e.At.IsZero() {
 						t.Fatalf("case %s: event %d has no instant", trace.ID(), e.Seq)
 					}

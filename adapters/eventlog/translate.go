@@ -67,11 +67,8 @@ func (t *Translator) retime(trace *Trace) {
 }
 
 func (t *Translator) counts(e *Event) bool {
-	if len(t.m.Transitions) == 0 {
-		return true
-	}
 	a, ok := e.Get(t.m.Lifecycle)
-	return !ok || slices.Contains(t.m.Transitions, strings.ToLower(a.Text))
+	return len(t.m.Transitions) == 0 || !ok || slices.Contains(t.m.Transitions, strings.ToLower(a.Text))
 }
 
 func (t *Translator) activity(e *Event) string {

@@ -2,13 +2,14 @@ package eventlog
 
 // start reads up to the content of <log>.
 func (r *XESReader) start() error {
-	in, err := r.open, error(nil)
-	if in == nil {
-		if in, err = plain(r.in, r.o.Limits); err != nil {
+	if !r.decompressed {
+		in, err := plain(r.in, r.o.Limits)
+		if err != nil {
 			return err
 		}
+		r.in = in
 	}
-	r.s = newScanner(in, r.o.Limits.Token, r.o.Limits.Depth)
+	r.s = newScanner(r.in, r.o.Limits.Token, r.o.Limits.Depth)
 	kind, err := r.s.next()
 	if err != nil {
 		return err
@@ -204,7 +205,7 @@ func (r *XESReader) skip() error {
 // charge counts what the present trace keeps in memory.
 func (r *XESReader) charge(n int) error {
 	if r.size += n; r.size > r.o.Limits.Trace {
-		return r.s.here(fault("một hồ sơ dài quá %d byte", "one trace is longer than %d bytes", r.o.Limits.Trace))
+		return r.s.here(errTraceTooLong(r.o.Limits.Trace))
 	}
 	return nil
 }

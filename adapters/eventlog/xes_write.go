@@ -4,13 +4,14 @@ import (
 	"bufio"
 	"encoding/xml"
 	"io"
+	"slices"
 )
 
 // Extension says where the keys that begin with a prefix are defined.
 type Extension struct{ Name, Prefix, URI string }
 
 // standard are the extensions that every log declares.
-var standard = [...]Extension{
+var standard = []Extension{
 	{"Concept", "concept", "http://www.xes-standard.org/concept.xesext"},
 	{"Lifecycle", "lifecycle", "http://www.xes-standard.org/lifecycle.xesext"},
 	{"Organizational", "org", "http://www.xes-standard.org/org.xesext"},
@@ -32,7 +33,7 @@ func NewXESWriter(w io.Writer, more ...Extension) *XESWriter {
 	x := &XESWriter{b: bufio.NewWriterSize(w, 64<<10)}
 	x.raw("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n" +
 		"<log xes.version=\"1849.2016\" xes.features=\"nested-attributes\" xmlns=\"http://www.xes-standard.org/\">\n")
-	for _, e := range append(standard[:len(standard):len(standard)], more...) {
+	for _, e := range slices.Concat(standard, more) {
 		x.raw("\t<extension name=\"", e.Name, "\" prefix=\"", e.Prefix, "\" uri=\"", e.URI, "\"/>\n")
 	}
 	// The values are those of events that lack them, which no event does.

@@ -94,8 +94,7 @@ func (s *scanner) here(err error) error {
 	if err == nil {
 		return nil
 	}
-	var e *Error
-	if errors.As(err, &e) && e.Line == 0 {
+	if e, ok := errors.AsType[*Error](err); ok && e.Line == 0 {
 		e.Line, e.Col = s.atLine, s.atC
 	}
 	return err
@@ -232,9 +231,8 @@ func (s *scanner) tooLong() error {
 
 // broken places an error of the reader below.
 func (s *scanner) broken(err error) error {
-	var e *Error
-	if !errors.As(err, &e) {
-		err = because(err, "không đọc tiếp được", "cannot read on")
+	if _, ok := errors.AsType[*Error](err); !ok {
+		err = errRead(err)
 	}
 	s.atLine, s.atC = s.line, s.col
 	return s.here(err)
@@ -351,7 +349,7 @@ func (s *scanner) value(raw []byte) ([]byte, error) {
 		return raw, nil
 	}
 	if !utf8.Valid(raw) {
-		return nil, fault("chữ không theo UTF-8", "text that is not UTF-8")
+		return nil, errNotUTF8()
 	}
 	if bytes.Contains(raw, []byte("\uFFFE")) || bytes.Contains(raw, []byte("\uFFFF")) {
 		return nil, fault("ký tự không được có trong XML", "a character that may not stand in XML")
@@ -478,12 +476,12 @@ func clip(b []byte) []byte { return b[:min(len(b), 60)] }
 // Tokenise reads an XES file, decompressing it if need be, and does nothing
 // with it but count its elements: what no reader of the file can fall below.
 func Tokenise(r io.Reader, l Limits) (elements int, err error) {
-	o := Options{Limits: l}
-	in, err := plain(r, o.limits())
+	l = l.withDefaults()
+	in, err := plain(r, l)
 	if err != nil {
 		return 0, err
 	}
-	s := newScanner(in, o.limits().Token, o.limits().Depth)
+	s := newScanner(in, l.Token, l.Depth)
 	for {
 		kind, err := s.next()
 		if err != nil || kind == tokenEnd {
