@@ -40,6 +40,9 @@ type book struct {
 	cells, text int  // kept so far
 }
 
+// epoch1904 is the epoch of workbooks that count dates from 1904.
+const epoch1904 = 1462
+
 type sheet struct {
 	name   string
 	rows   []row
@@ -51,6 +54,14 @@ type sheet struct {
 type row struct {
 	line  int
 	cells []string
+}
+
+// set writes a cell and returns by how many cells the row grew.
+func (r *row) set(column int, text string) (added int) {
+	added = max(column+1-len(r.cells), 0)
+	r.cells = append(r.cells, make([]string, added)...)
+	r.cells[column] = text
+	return added
 }
 
 // span is a cell merged over several rows, both included.
@@ -88,11 +99,7 @@ func (b *book) put(line, column int, text string) error {
 		b.cells += 2
 	}
 	r := &s.rows[len(s.rows)-1]
-	if more := column + 1 - len(r.cells); more > 0 {
-		r.cells = append(r.cells, make([]string, more)...)
-		b.cells += more
-	}
-	r.cells[column] = text
+	b.cells += r.set(column, text)
 	if b.text += len(text); b.cells > maxCells || b.text > maxText {
 		return errLarge
 	}
@@ -110,11 +117,7 @@ func (b *book) fill() error {
 			}
 			text := s.rows[i].cells[m.column]
 			for i++; i < len(s.rows) && s.rows[i].line <= m.to; i++ {
-				r := &s.rows[i]
-				if more := m.column + 1 - len(r.cells); more > 0 {
-					r.cells = append(r.cells, make([]string, more)...)
-				}
-				r.cells[m.column] = text
+				s.rows[i].set(m.column, text)
 				if steps++; steps > maxCells {
 					return errLarge
 				}

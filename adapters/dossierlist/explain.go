@@ -22,7 +22,8 @@ func (f *Folder) Notes(err error) []i18n.Text {
 		}
 	}
 	if beside := strings.Join(f.Siblings, ", "); beside != "" {
-		notes = append(notes, i18n.Text{VI: "cùng ngày còn có " + beside + "; đưa cả thư mục để đọc chung", EN: "of the same day there is also " + beside + "; give the folder to read them together"})
+		notes = append(notes, i18n.Textf("cùng ngày còn có %s; đưa cả thư mục để đọc chung",
+			"of the same day there is also %s; give the folder to read them together", beside))
 	}
 	for _, l := range f.Lists {
 		if l.Day != f.Lists[len(f.Lists)-1].Day {

@@ -65,10 +65,11 @@ var known = func() map[string]meaning {
 	return m
 }()
 
-// loose folds a heading and makes one of two spellings: xử lí, xử lý.
-func loose(heading string) string {
-	return strings.NewReplacer("lí", "lý", "kí", "ký", "kì", "kỳ", "uỷ", "ủy").Replace(fold(heading))
-}
+// spellings unifies the two ways to spell some syllables: xử lí, xử lý.
+var spellings = strings.NewReplacer("lí", "lý", "kí", "ký", "kì", "kỳ", "uỷ", "ủy")
+
+// loose returns the key by which headings are compared.
+func loose(heading string) string { return spellings.Replace(fold(heading)) }
 
 // Column is a heading of a list and what it is taken for: "" if unknown.
 // Used tells whether its cells are read; another column may have come first.

@@ -176,12 +176,16 @@ func (r *reading) date(raw string) (watch.Moment, bool) {
 	return m, ok
 }
 
+// committee lists the folded ways to write "People's Committee".
+var committee = []string{"ubnd", "ủybannhândân", "uỷbannhândân"}
+
 // place finds in a title whose list it is. An office may stand under the one
 // above it, so the last counts.
 func (r *reading) place(cells []string) {
 	for i := range cells {
 		title := cell(cells, i)
-		if name := fold(title); len(title) < 200 && (strings.HasPrefix(name, "ubnd") || strings.HasPrefix(name, "ủybannhândân") || strings.HasPrefix(name, "uỷbannhândân")) {
+		name := fold(title)
+		if len(title) < 200 && slices.ContainsFunc(committee, func(prefix string) bool { return strings.HasPrefix(name, prefix) }) {
 			r.list.Place = title
 		}
 	}

@@ -16,15 +16,16 @@ import (
 var (
 	dayFirst  = regexp.MustCompile(`(?:^|\D)((\d{1,2}) ?(?:[/.-]|tháng|thg) ?(\d{1,2}),? ?(?:[/.-]|năm|thg| ) ?(\d{4}|\d{2}))(?:\D|$)`)
 	yearFirst = regexp.MustCompile(`(?:^|\D)((\d{4})[/._-](\d{1,2})[/._-](\d{1,2}))(?:\D|$)`)
+	digitRun  = regexp.MustCompile(`\d+`)
 	before    = regexp.MustCompile(clock + `[ ,]*(?:ngày )?$`)
 	after     = regexp.MustCompile(`^[ ,t]*(?:lúc )?` + clock)
 )
 
 const clock = `(\d{1,2}) ?(?::|h|giờ) ?(\d{2})?(?::\d{2}(?:[.,]\d+)?)? ?(sa|ch|am|pm)?`
 
-// Dossiers are from these years. 1/1/0001 and 1/1/1900 are how programs write
-// that there is no date.
-const firstYear, lastYear = 2000, 2099
+// isPlausible reports whether a dossier can have this date. Programs write 1/1/0001 or
+// 1/1/1900 for "no date".
+func isPlausible(d calendar.Date) bool { return 2000 <= d.Year() && d.Year() <= 2099 }
 
 // moment reads a date in any form that lists have: 17/12/2026 16:30, 14:46
 // 17/12/2026, 2026-12-17, or the number of a spreadsheet. Day comes before
@@ -53,7 +54,7 @@ func moment(s string, epoch int) (watch.Moment, bool) {
 	if _, again, _ := date(s[:from] + " " + s[to:]); again >= 0 {
 		return none, false // which of the two?
 	}
-	if year := d.Year(); year < firstYear || year > lastYear {
+	if !isPlausible(d) {
 		return none, true
 	}
 	at, ok := timeOfDay(s[:from], s[to:])
@@ -112,7 +113,7 @@ func serial(v float64, epoch int) (watch.Moment, bool) {
 	}
 	seconds := int(math.Round(part * 24 * 60 * 60)) // 16:30 may be stored as 16:29:59.9999
 	d := calendar.DateOf(1899, time.December, 30) + calendar.Date(min(days, 1e6)) + calendar.Date(epoch+seconds/(24*60*60))
-	if d.Year() < firstYear || d.Year() > lastYear {
+	if !isPlausible(d) {
 		return watch.Moment{}, false
 	}
 	return watch.Moment{Date: d, Clock: seconds / 60 % (24 * 60)}, true
@@ -123,18 +124,18 @@ func digits(s string) (calendar.Date, bool) {
 	if len(s) != 8 {
 		return 0, false
 	}
-	if d, ok := calendar.ParseDate(s[:4] + "-" + s[4:6] + "-" + s[6:]); ok && d.Year() >= firstYear && d.Year() <= lastYear {
+	if d, ok := calendar.ParseDate(s[:4] + "-" + s[4:6] + "-" + s[6:]); ok && isPlausible(d) {
 		return d, true
 	}
 	d, ok := calendar.ParseDate(s[4:] + "-" + s[2:4] + "-" + s[:2])
-	return d, ok && d.Year() >= firstYear && d.Year() <= lastYear
+	return d, ok && isPlausible(d)
 }
 
 // dayIn finds the date in the name of a file: 2026-12-17, 17-12-2026, 20261217
 // or 17122026, digits with the hour behind them too. Of several, as in "from …
 // to …", the last counts.
 func dayIn(name string) (day calendar.Date, found bool) {
-	runs := regexp.MustCompile(`\d+`).FindAllStringIndex(name, -1)
+	runs := digitRun.FindAllStringIndex(name, -1)
 	for i := 0; i < len(runs); i++ {
 		at, end := runs[i][0], runs[i][1]
 		if n := end - at; n == 12 || n == 14 {

@@ -20,7 +20,7 @@ func readXML(text string) (*book, error) {
 			out.sheet(m.attr("name"))
 			line = 0
 		case m.opens("date1904"):
-			out.epoch = 1462
+			out.epoch = epoch1904
 		case m.opens("row"):
 			line, next = m.number("index", line+1), 0
 		case m.opens("cell"):

@@ -131,7 +131,7 @@ func (w *workbook) take(id int, p *pieces) error {
 	case recPassword:
 		return errLocked
 	case recDateMode:
-		w.book.epoch = 1462 * min(p.u16(), 1)
+		w.book.epoch = epoch1904 * min(p.u16(), 1)
 	case recSheet:
 		begin := p.u32()
 		p.skip(2)

@@ -80,7 +80,7 @@ func readXLSX(b []byte) (*book, error) {
 	err = a.part(workbook, func(m *markup) error {
 		switch {
 		case m.opens("workbookpr") && (m.attr("date1904") == "1" || m.attr("date1904") == "true"):
-			out.epoch = 1462
+			out.epoch = epoch1904
 		case m.opens("sheet"):
 			places = append(places, place{m.attr("name"), targets[m.attr("id")]})
 		}
