@@ -58,7 +58,7 @@ type Morning struct {
 	// Calendar has counted the working days.
 	Calendar *calendar.Calendar `json:"-"`
 
-	dossiers []told                // by code
+	dossiers [][]Snapshot          // by code
 	system   finding.ForeignSystem // that made the lists
 }
 
@@ -160,25 +160,19 @@ type Sign struct {
 	Days           []calendar.Date // of the lists that it cites
 }
 
-// follow makes the history of a dossier of what lists say.
-func (m *Morning) follow(d told) (*history.History, error) {
+// signs runs the detectors over the history that the lists give a dossier.
+func (m *Morning) signs(d []Snapshot) (all []Sign) {
 	h := history.New(m.system, nil)
 	for _, s := range d {
-		if err := h.Observe(history.Observation{
-			At: ListTime(m.Calendar, s.Day), State: s.Status, Holder: casefile.Holder{Unit: s.Unit, Officer: s.Officer}, WaitsForApplicant: s.Condition.IsWaiting(),
-		}); err != nil {
-			return nil, err
+		err := h.Observe(history.Observation{
+			At: ListTime(m.Calendar, s.Day), State: s.Status,
+			Holder: casefile.Holder{Unit: s.Unit, Officer: s.Officer}, WaitsForApplicant: s.Condition.IsWaiting(),
+		})
+		if err != nil {
+			return nil // cannot happen: the days ascend
 		}
 	}
-	return h, h.Settle(m.AsOf)
-}
-
-// signs finds what to check in the way of a dossier.
-func (m *Morning) signs(d told) (all []Sign) {
-	h, err := m.follow(d)
-	if err != nil {
-		return nil // no list makes one: days ascend
-	}
+	h.Until = m.AsOf
 	found := finding.Find(m.system, h, false)
 	for i, f := range found {
 		x := m.system.Indicators.Indicator(f.Indicator)
@@ -198,9 +192,6 @@ var ErrNoList = errors.New("no list until then")
 func ListTime(cal *calendar.Calendar, day calendar.Date) time.Time {
 	return cal.Midnight(day).Add(8 * time.Hour)
 }
-
-// told is what the lists say of one dossier, the earliest first; never empty.
-type told []Snapshot
 
 // Read says what lists tell as of an instant; the zero instant is 08:00 on the
 // day of the latest list. Lists may come in any order; those of later days are
@@ -239,7 +230,7 @@ func Read(lists []List, cal *calendar.Calendar, asOf time.Time) (*Morning, error
 
 // dossiers puts what lists say in order by dossier. Of several files of one day the
 // last counts.
-func dossiers(lists []List) []told {
+func dossiers(lists []List) [][]Snapshot {
 	var all []Snapshot
 	for _, l := range lists {
 		for i := range l.Dossiers {
@@ -247,7 +238,7 @@ func dossiers(lists []List) []told {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Snapshot) int { return cmp.Or(cmp.Compare(a.Code, b.Code), cmp.Compare(a.Day, b.Day)) })
-	var out []told
+	var out [][]Snapshot
 	for i, s := range all {
 		if i+1 < len(all) && all[i+1].Code == s.Code && all[i+1].Day == s.Day {
 			continue
@@ -263,7 +254,7 @@ func dossiers(lists []List) []told {
 // Snapshots is what each list said of a dossier, the earliest first; none if no list
 // names it. Do not change it.
 func (m *Morning) Snapshots(code string) []Snapshot {
-	i, ok := slices.BinarySearchFunc(m.dossiers, code, func(d told, code string) int { return cmp.Compare(d[0].Code, code) })
+	i, ok := slices.BinarySearchFunc(m.dossiers, code, func(d []Snapshot, code string) int { return cmp.Compare(d[0].Code, code) })
 	if !ok {
 		return nil
 	}
@@ -271,15 +262,7 @@ func (m *Morning) Snapshots(code string) []Snapshot {
 }
 
 // All yields what the lists said of each dossier, by code, as Seen does.
-func (m *Morning) All() iter.Seq[[]Snapshot] {
-	return func(yield func([]Snapshot) bool) {
-		for _, d := range m.dossiers {
-			if !yield(d) {
-				return
-			}
-		}
-	}
-}
+func (m *Morning) All() iter.Seq[[]Snapshot] { return slices.Values(m.dossiers) }
 
 // Latest is what today's list says of a dossier, nil if it does not name it.
 func (m *Morning) Latest(code string) *Dossier {
@@ -345,7 +328,7 @@ func (m *Morning) owe(d *Dossier) bool {
 }
 
 // change compares today's list with those before it.
-func (m *Morning) change(d told) {
+func (m *Morning) change(d []Snapshot) {
 	if len(m.Days) == 1 {
 		return
 	}
@@ -365,7 +348,7 @@ func (m *Morning) change(d told) {
 	if now.Condition == InProgress {
 		m.still(now, before)
 	}
-	switch asked := d.asked(); {
+	switch asked := supplementRequests(d); {
 	case now.Condition == AwaitingPapers && asked > 1:
 		m.SecondSupplement = append(m.SecondSupplement, now.Code)
 	case now.Condition != AwaitingPapers && asked == 1:
@@ -443,12 +426,12 @@ func (x Index) Cost(n int) int {
 }
 
 // count places a dossier in the index.
-func (x *Index) count(d told, today calendar.Date, late bool) {
+func (x *Index) count(d []Snapshot, today calendar.Date, late bool) {
 	last := d[len(d)-1]
-	end := d.end(today)
+	end := endForIndex(d, today)
 	x.Total++
 	switch {
-	case d.asked() > 1:
+	case supplementRequests(d) > 1:
 		x.Second = append(x.Second, last.Code)
 	case late:
 		x.LateOpen = append(x.LateOpen, last.Code)
@@ -457,8 +440,8 @@ func (x *Index) count(d told, today calendar.Date, late bool) {
 	}
 }
 
-// asked is how often papers were asked for, as far as lists show.
-func (d told) asked() int {
+// supplementRequests is how often papers were asked for, as far as lists show.
+func supplementRequests(d []Snapshot) int {
 	n, waits := 0, false
 	for _, s := range d {
 		if s.Condition.IsOpen() {
@@ -471,10 +454,10 @@ func (d told) asked() int {
 	return n
 }
 
-// end is when the index takes a dossier for ended: when it did, or when the
+// endForIndex is when the index takes a dossier for ended: when it did, or when the
 // applicant was asked for something. None: it is in hand on today's list. What
 // the list does not date is dated by the first list that shows it.
-func (d told) end(today calendar.Date) Moment {
+func endForIndex(d []Snapshot, today calendar.Date) Moment {
 	last := d[len(d)-1]
 	over := func(s Snapshot) bool { return !s.Condition.IsOpen() || s.Condition.IsWaiting() }
 	switch {

@@ -14,7 +14,6 @@ package watch
 import (
 	"encoding/json"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -35,18 +34,12 @@ type List struct {
 // so it stands for the system of record where nobody names that. "" if the list is
 // empty.
 func (l *List) Source() string {
-	offices := make([]string, len(l.Dossiers))
+	count, best := map[string]int{}, ""
 	for i := range l.Dossiers {
-		offices[i] = office(l.Dossiers[i].Code)
-	}
-	slices.Sort(offices)
-	best, most := "", 0
-	for i, n := 0, 0; i < len(offices); i++ {
-		if n++; i > 0 && offices[i] != offices[i-1] {
-			n = 1
-		}
-		if n > most {
-			best, most = offices[i], n
+		o := office(l.Dossiers[i].Code)
+		count[o]++
+		if count[o] > count[best] || count[o] == count[best] && o < best {
+			best = o
 		}
 	}
 	return best
@@ -92,10 +85,6 @@ func (d *Dossier) UnmarshalJSON(b []byte) error {
 	d.Condition = ConditionOf(d.Status, d.Ended)
 	return err
 }
-
-// Number is the end of the code, by which people call a dossier inside their
-// ward: "261217-0012".
-func (d *Dossier) Number() string { return Number(d.Code) }
 
 // Number is the day and the number at the end of an official code.
 func Number(code string) string {
