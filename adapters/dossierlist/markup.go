@@ -89,3 +89,183 @@ func (m *markup) number(name string, without int) int {
 	}
 	return without
 }
+
+// readXML reads an XML spreadsheet of Excel 2003.
+func readXML(text string) (*book, error) {
+	out := &book{}
+	line, column, next, down := 0, 0, 0, 0
+	var value strings.Builder
+	inside, whole := false, false
+	err := walk(strings.NewReader(text), false, func(m *markup) error {
+		switch {
+		case m.text():
+			if inside {
+				value.Write(m.Text())
+			}
+		case m.closes("workbook"):
+			whole = true
+		case m.opens("worksheet"):
+			out.sheet(m.attr("name"))
+			line = 0
+		case m.opens("date1904"):
+			out.epoch = epoch1904
+		case m.opens("row"):
+			line, next = m.number("index", line+1), 0
+		case m.opens("cell"):
+			column, down = m.number("index", next+1)-1, m.number("mergedown", 0)
+			next = column + 1 + max(0, m.number("mergeacross", 0))
+		case m.opens("data"):
+			inside = !m.empty
+			value.Reset()
+		case m.closes("data"):
+			inside = false
+			if err := out.put(line, column, value.String()); err != nil {
+				return err
+			}
+			if down > 0 {
+				out.merge(span{column, line, line + down})
+			}
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	if !whole {
+		return nil, errDamaged
+	}
+	return out, out.fill()
+}
+
+// readPage reads the tables of a web page, which many systems name .xls. Each
+// is a sheet, also one that stands in a cell of another.
+func readPage(text string) (*book, error) {
+	out := &book{}
+	var open []*table
+	err := walk(strings.NewReader(text), true, func(m *markup) error {
+		if m.opens("table") {
+			if len(open) == 100 {
+				return errDamaged
+			}
+			out.sheet("")
+			open = append(open, &table{book: out, at: out.at})
+			return nil
+		}
+		if len(open) == 0 {
+			return nil
+		}
+		t := open[len(open)-1]
+		switch {
+		case m.text():
+			if t.inside {
+				t.text.Write(m.Text())
+			}
+		case m.opens("br"), m.opens("p"), m.opens("div"), m.opens("li"):
+			t.text.WriteByte(' ')
+		case m.opens("tr"):
+			err := t.end()
+			t.begun = true
+			return err
+		case m.closes("tr"):
+			return t.end()
+		case m.opens("td"), m.opens("th"):
+			if err := t.close(); err != nil {
+				return err
+			}
+			return t.open(m.number("colspan", 1), m.number("rowspan", 1))
+		case m.closes("td"), m.closes("th"):
+			return t.close()
+		case m.closes("table"):
+			open = open[:len(open)-1]
+			return t.end()
+		}
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	if len(open) > 0 {
+		return nil, errDamaged
+	}
+	return out, nil
+}
+
+// table is one that is being read. Cells that span several rows move those of
+// the next rows to the right.
+type table struct {
+	book         *book
+	at           int // its sheet
+	line, column int // of the cell, from 0
+	begun        bool
+	inside       bool
+	wide, high   int
+	text         strings.Builder
+	above        []hanging // by column
+}
+
+// hanging is a cell of a row above that reaches down over so many more rows.
+type hanging struct {
+	rows int
+	text string
+}
+
+func (t *table) open(wide, high int) error {
+	t.begun, t.inside = true, true
+	t.wide, t.high = min(max(wide, 1), maxColumns), max(high, 1)
+	t.text.Reset()
+	return t.hang()
+}
+
+// hang passes over the columns that a cell of a row above takes.
+func (t *table) hang() error {
+	for ; t.column < len(t.above) && t.above[t.column].rows > 0; t.column++ {
+		t.above[t.column].rows--
+		if err := t.put(t.above[t.column].text); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (t *table) put(text string) error {
+	t.book.at = t.at
+	return t.book.put(t.line+1, t.column, text)
+}
+
+// close ends a cell, if one is open.
+func (t *table) close() error {
+	if !t.inside {
+		return nil
+	}
+	t.inside = false
+	text := strings.TrimSpace(t.text.String())
+	if err := t.put(text); err != nil {
+		return err
+	}
+	for i := 0; i < t.wide && t.column < maxColumns; i, t.column = i+1, t.column+1 {
+		if t.high == 1 {
+			continue
+		}
+		for len(t.above) <= t.column {
+			t.above = append(t.above, hanging{})
+		}
+		t.above[t.column] = hanging{t.high - 1, text}
+		text = "" // it stands in the first of its columns
+	}
+	return nil
+}
+
+// end ends a row, if one has begun.
+func (t *table) end() error {
+	if err := t.close(); err != nil || !t.begun {
+		return err
+	}
+	for t.column < len(t.above) {
+		if err := t.hang(); err != nil {
+			return err
+		}
+		t.column++
+	}
+	t.line, t.column, t.begun = t.line+1, 0, false
+	return nil
+}

@@ -281,22 +281,6 @@ func (s *csvSource) assemble(c int) error {
 	return nil
 }
 
-// gate lets so many bytes pass for one record, give or take a buffer: the CSV
-// reader itself would hold a record of any length.
-type gate struct {
-	r          io.Reader
-	left, most int
-}
-
-func (g *gate) Read(p []byte) (int, error) {
-	if g.left <= 0 {
-		return 0, fault("một dòng dài quá %d byte", "a line is longer than %d bytes", g.most)
-	}
-	n, err := g.r.Read(p)
-	g.left -= n
-	return n, err
-}
-
 // returns saves each \r within quotes from the CSV reader, which drops those of
 // line ends there: on its way it is kept, a byte that is in no text in UTF-8. One
 // that the file has becomes another such byte.

@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/goccy/go-yaml/ast"
-
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
@@ -214,51 +212,4 @@ func (u *UnitRule) Unit(text string) (name string, ok bool) {
 	}
 	text = strings.TrimSpace(text)
 	return text, !IsMissing(text)
-}
-
-// unit reads an attribute, or a map of what UnitRule has.
-func (r *mappingReader) unit(name string, n ast.Node, path string) UnitRule {
-	u := UnitRule{Name: name}
-	if !isMap(n) {
-		u.From = r.words(n, path)
-		return u
-	}
-	r.pairs(n, path, func(key string, v ast.Node) {
-		at := path + "." + key
-		switch key {
-		case "from":
-			u.From = r.words(v, at)
-		case "match":
-			re, err := regexp.Compile(r.word(v, at))
-			if err != nil {
-				r.fault(at, "biểu thức sai: %s", "not a regular expression: %s", err)
-			}
-			u.Match = re
-		case "as":
-			u.As = r.word(v, at)
-		case "values":
-			u.Values = r.wordMap(v, at)
-		case "else":
-			u.Else = new(r.word(v, at))
-		case "transitions":
-			u.Transitions = r.transitions(v, at)
-		case "activities":
-			u.Activities = r.words(v, at)
-		default:
-			r.unknown(at)
-		}
-	})
-	if len(u.From) == 0 {
-		r.fault(path, "thiếu from", "from is missing")
-	}
-	if u.As != "" && u.Match == nil {
-		r.fault(path, "có as mà không có match", "there is as without match")
-	}
-	if u.As == "" && u.Match != nil {
-		u.As = "$0"
-		if u.Match.NumSubexp() > 0 {
-			u.As = "$1"
-		}
-	}
-	return u
 }

@@ -1,5 +1,71 @@
 package eventlog
 
+import (
+	"io"
+	"iter"
+)
+
+// XESReader reads one XES file from front to back, once.
+type XESReader struct {
+	in           io.Reader
+	decompressed bool // in has passed through plain already
+	o            Options
+	s            *scanner
+	trace        Trace
+	own          []Attribute // attributes of the present trace
+	flat         []Attribute // attributes of its events
+	spans        []span      // which of flat belong to which event
+	size         int         // bytes kept for the present trace
+	names        interner
+	keys         *keyring
+	loose        int
+	index        int
+}
+
+// span is a half-open range of Reader.flat.
+type span struct{ from, to int }
+
+// NewXESReader makes a reader over a file that the caller opens and closes.
+func NewXESReader(r io.Reader, o Options) *XESReader {
+	o.Limits = o.Limits.withDefaults()
+	return &XESReader{in: r, o: o, names: interner{}, keys: newKeyring(o.Only)}
+}
+
+// Orphans is how many events stood outside any trace so far. They belong to no
+// case that the file names, and are passed over.
+func (r *XESReader) Orphans() int { return r.loose }
+
+// Keys are the keys of the attributes of events read so far, sorted; of very
+// many, some.
+func (r *XESReader) Keys() []string { return r.keys.sorted() }
+
+// Has says whether some event so far had the attribute.
+func (r *XESReader) Has(key string) bool { return r.keys.has(key) }
+
+// Dates is "": XES has the standard form.
+func (r *XESReader) Dates() DateOrder { return "" }
+
+// Traces gives the traces in the order of the file. Each one is valid until
+// the next. After an error, which is an [*Error], nothing follows.
+func (r *XESReader) Traces() iter.Seq2[*Trace, error] {
+	return func(yield func(*Trace, error) bool) {
+		if err := r.start(); err != nil {
+			yield(nil, err)
+			return
+		}
+		for {
+			ok, err := r.next()
+			if err != nil {
+				yield(nil, err)
+				return
+			}
+			if !ok || !yield(&r.trace, nil) {
+				return
+			}
+		}
+	}
+}
+
 // start reads up to the content of <log>.
 func (r *XESReader) start() error {
 	if !r.decompressed {

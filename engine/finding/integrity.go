@@ -11,177 +11,6 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// overdue: a time limit ran out. One of a visit speaks of the step, one of a
-// clock of the whole case.
-//
-// Who answers for a step is who had it for most of its time. For a case it is
-// who ran over the limit of a step by most since the clock began, not whoever
-// had the bad luck to hold it in the end; if all kept to theirs, nobody does.
-// What is lost is the time beyond that step's limit. Time after due is charged to
-// the holders of each moment by casefile.Ledger, and is no finding. It cannot know
-// an objective cause.
-type overdue struct{ step bool }
-
-func (d overdue) find(s *search) {
-	for i := range s.Entries {
-		e := &s.Entries[i]
-		if !e.IsOverdue() || d.step != (e.Deadline.Timer == procedure.VisitClock) || d.step && s.vacant(&e.Before.Holder, e.Deadline.Due) {
-			continue
-		}
-		f := Finding{From: e.Deadline.Due, To: e.Deadline.Due, Timer: e.Deadline.Timer}
-		if d.step {
-			f.Parties = []Party{s.slow(e)}
-		} else {
-			f.From, f.Lost, f.Cites, f.Parties = s.behind(e, e.Before.Clock(e.Deadline.Timer).Started, e.Deadline.Due)
-		}
-		if len(f.Parties) == 0 {
-			continue // it lay where nobody could act
-		}
-		s.report(e, f)
-	}
-}
-
-// slow is who answers for a step that ran over its limit.
-func (s *search) slow(e *history.Entry) Party {
-	v := &e.Before.Visit
-	return s.longest(e, v.Started, e.Deadline.Due, v.Pauses)
-}
-
-// over are the steps that ran over their limits in [since, until], by the entries
-// that say so, but for those that nobody could have done.
-func (s *search) over(since, until time.Time) (steps []*history.Entry) {
-	for i := range s.Entries {
-		if e := &s.Entries[i]; e.IsOverdue() && e.Deadline.Timer == procedure.VisitClock &&
-			!e.Deadline.Due.Before(since) && !e.Deadline.Due.After(until) && !s.vacant(&e.Before.Holder, e.Deadline.Due) {
-			steps = append(steps, e)
-		}
-	}
-	return steps
-}
-
-// left is when the step of an entry was left, until an instant at the latest.
-func (s *search) left(e *history.Entry, until time.Time) time.Time {
-	for i := e.Seq; i < int64(len(s.Entries)); i++ {
-		if x := &s.Entries[i]; x.Kind.ChangesState() && x.EffectiveAt().Before(until) {
-			return x.EffectiveAt()
-		}
-	}
-	return until
-}
-
-// behind is who let a case fall behind in [since, until]: who had the step that
-// ran over its own limit by most, from when on and by how much; with the entry
-// that says so. Who had the case before e, if it is another, has only received it; a
-// desk where nobody could act has no part in it.
-func (s *search) behind(e *history.Entry, since, until time.Time) (from time.Time, lost time.Duration, cites []int64, parties []Party) {
-	from = until
-	for _, x := range s.over(since, until) {
-		if over := s.Calendar.Between(x.Deadline.Due, s.left(x, until)); parties == nil || over >= lost {
-			from, lost, cites, parties = x.Deadline.Due, over, nil, []Party{s.slow(x)}
-			if x.Seq < e.Seq { // else it is said at the same instant
-				cites = []int64{x.Seq}
-			}
-		}
-	}
-	if h := holder(Received, e); (len(parties) == 0 || parties[0].Unit != h.Unit) && !s.vacant(&e.Before.Holder, until) {
-		parties = append(parties, h)
-	}
-	return from, lost, cites, parties
-}
-
-// latePass: a holder ran over the step's limit without doing anything, let most
-// of what was left of a clock pass so, and then handed the case on: whoever
-// received it inherits a dying clock (literature: shelving, late pass). Who kept
-// to the limit of the step has shelved nothing, nor has who got the case when
-// little was left; handing it round inside a unit is for its head to know, and
-// a unit that lost the task had to hand it on. It cannot know of work that left
-// no entry.
-type latePass struct{ share, least int }
-
-func (d latePass) find(s *search) {
-	for i := range s.Entries {
-		if e := &s.Entries[i]; working(e.Before) && e.Before.Visit.Expired && e.Route != history.Relieved && !e.Holder.IsZero() &&
-			(e.Holder.Unit != e.Before.Holder.Unit || e.Holder.Role != e.Before.Holder.Role) {
-			d.pass(s, e)
-		}
-	}
-}
-
-// pass looks at an entry that hands a late step on.
-func (d latePass) pass(s *search, e *history.Entry) {
-	held, now := s.held(e), e.EffectiveAt()
-	since := held.EffectiveAt()
-	for i := held.Seq; i < e.Seq-1; i++ {
-		if s.Entries[i].IsWork() {
-			return
-		}
-	}
-	late := s.over(e.Before.Visit.Started, now)
-	for i := range e.Before.Clocks {
-		k := &e.Before.Clocks[i]
-		if !k.Active || !k.Due.After(since) || len(late) == 0 {
-			continue
-		}
-		had, kept := ran(e.DayCalendar, since, k.Due, k.Pauses), ran(e.DayCalendar, since, now, k.Pauses)
-		if 100*kept < time.Duration(d.share)*had || 100*had < time.Duration(d.least)*ran(e.DayCalendar, k.Started, k.Due, k.Pauses) {
-			continue
-		}
-		f := Finding{Cites: []int64{held.Seq}, From: since, Lost: ran(s.Calendar, since, now, k.Pauses), Timer: k.Name}
-		for _, x := range late {
-			f.Cites = append(f.Cites, x.Seq)
-		}
-		f.Parties = []Party{holder(Held, e), {Part: Received, Unit: e.Holder.Unit, Officer: e.Holder.Officer}}
-		s.report(e, f)
-		return
-	}
-}
-
-// lateReply: a unit that another case had asked answered after its limit. What is
-// lost is the time from due to the answer. An answer nobody needed any more, or
-// one that a procedure gives by itself, is none. It cannot know what the answer
-// was worth.
-type lateReply struct{}
-
-func (lateReply) find(s *search) {
-	e := s.FinalEntry()
-	if e == nil || s.Case.Parent.Case == "" || !e.ByOfficer() || e.Outcome != procedure.Done && e.Outcome != procedure.Refused {
-		return
-	}
-	late := &e.Before.Visit
-	for i := range e.Before.Clocks {
-		if k := &e.Before.Clocks[i]; k.Active && k.Expired && (!late.Expired || k.Due.Before(late.Due)) {
-			late = k
-		}
-	}
-	if !late.Expired {
-		return
-	}
-	now := e.EffectiveAt()
-	_, _, cites, parties := s.behind(e, late.Started, now)
-	s.report(e, Finding{
-		Cites: cites, Parties: parties, Timer: late.Name,
-		From: late.Due, Lost: ran(s.Calendar, late.Due, now, late.Pauses),
-	})
-}
-
-// noReply: a unit that another case had asked said nothing until the procedure
-// went on without it, whatever its silence then means. It cannot know whether the
-// question had reached anybody.
-type noReply struct{}
-
-func (noReply) find(s *search) {
-	e := s.FinalEntry()
-	if e == nil || s.Case.Parent.Case == "" || e.Actor != casefile.Engine || !working(e.Before) ||
-		e.Move == nil || e.Move.After == nil || e.Move.After.Kind > procedure.TriggerExpiryOf {
-		return
-	}
-	v, now := &e.Before.Visit, e.EffectiveAt()
-	s.report(e, Finding{
-		Parties: []Party{s.longest(e, v.Started, now, v.Pauses)},
-		From:    v.Started, Lost: ran(s.Calendar, v.Started, now, v.Pauses),
-	})
-}
-
 // dueMoved: the due of a clock was put off, by an extension or a new date,
 // after it had passed, or more often than lawful, or without any ground where
 // the procedure asks for one. A move that the procedure itself allows several
@@ -343,4 +172,172 @@ func (d early) well(s *search, t *casefile.Timer, at time.Time) bool {
 	ahead, _, err := s.Calendar.Due(d.least, at, nil)
 	left := s.Calendar.Between(at, t.Due)
 	return err == nil && !ahead.After(t.Due) && left*100 >= ran(s.Calendar, t.Started, t.Due, t.Pauses)*time.Duration(d.left)
+}
+
+// misdated: an officer wrote a date of receipt that lies further from the
+// opening of the case than a limit allows. Clocks run from the opening,
+// whatever is written. Who wrote it answers; what is lost is the working time
+// between the two dates.
+//
+// Before the opening (backdated), the dossier lay about for a time that no
+// clock has counted; after it (postdated), the result was promised later than
+// the law gives. A working day either way is lawful: what comes as the desk
+// closes, or on a closed day, is entered on the next open one, and what comes
+// after the cut-off is received on the next. So is the date of an earlier case
+// that this one follows, and that of papers the applicant was asked for. A date
+// that was corrected is no longer spoken of.
+//
+// A procedure without that field, or where it is no date or instant, is not
+// measured. It cannot know why a dossier was entered late: a system may have
+// been down for days.
+type misdated struct {
+	field string
+	apart calendar.Limit
+	after bool // the opening; else before it
+}
+
+func (d misdated) find(s *search) {
+	for _, e := range slices.Backward(s.Entries) {
+		i := slices.IndexFunc(e.Data, func(g casefile.Datum) bool { return g.Name == d.field })
+		if i < 0 || e.Kind == casefile.RefusedByPolicy || e.Data[i].Value == s.ValueBefore(d.field, e.Seq) {
+			continue
+		}
+		if f, wrong := d.compare(s, &e, e.Data[i].Value); wrong && e.ByOfficer() {
+			f.Parties = []Party{s.writer(&e)}
+			s.report(&e, f)
+		}
+		return
+	}
+}
+
+// compare holds a date of receipt against the opening of the case.
+func (d misdated) compare(s *search, e *history.Entry, written procedure.Value) (f Finding, wrong bool) {
+	date, ok := s.dateOf(written)
+	if !ok {
+		return f, false
+	}
+	// Papers were received from the opening of the case on, or of the first that it
+	// follows; until now, once the applicant was asked for some.
+	f.From, f.To = s.endOf(date), s.Case.Received()
+	if d.after {
+		f.From, f.To = s.Case.Opened, f.From
+		if slices.ContainsFunc(s.Entries[:e.Seq-1], func(x history.Entry) bool { return x.RequestsSupplement() }) {
+			f.From = e.EffectiveAt()
+		}
+	}
+	from, to := s.Calendar.DateOf(f.From), s.Calendar.DateOf(f.To)
+	if from >= to {
+		return f, false
+	}
+	f.Lost = s.Calendar.Between(s.endOf(from), s.endOf(to))
+	full, _, err := s.Calendar.Due(d.apart, f.From, nil)
+	return f, err == nil && s.Calendar.DateOf(full.Add(-calendar.Tick)) < to
+}
+
+// dateOf is the date that a value says, the calendar's first or last for one
+// beyond it; false when it says none.
+func (s *search) dateOf(v procedure.Value) (d calendar.Date, ok bool) {
+	switch v.Type {
+	case procedure.Date:
+		d, _ = calendar.ParseDate(v.Text)
+	case procedure.Instant:
+		d = s.Calendar.DateOf(v.Time)
+	default:
+		return d, false
+	}
+	valid := s.Calendar.Data()
+	return min(max(d, valid.From), valid.To), true
+}
+
+// endOf is the last instant of a date.
+func (s *search) endOf(d calendar.Date) time.Time {
+	year, month, day := d.Civil()
+	return time.Date(year, month, day+1, 0, -int(s.Calendar.Offset()), 0, 0, time.UTC).Add(-calendar.Tick)
+}
+
+// writer is the officer who made an entry, in the unit for which they may; the
+// holder's, if the move is theirs.
+func (s *search) writer(e *history.Entry) Party {
+	p := Party{Part: Held, Unit: e.Before.Holder.Unit, Officer: e.Actor}
+	if e.Move == nil || slices.Contains(e.Move.By, procedure.ByHolder) {
+		return p
+	}
+	view := s.Register.Organisation().At(e.At)
+	for _, role := range e.Move.By {
+		for _, unit := range view.BoundUnits(s.Machine.Name, role) {
+			if view.HasRole(e.Actor, unit, role) || view.HasRole(e.For, unit, role) {
+				p.Unit = unit
+				return p
+			}
+		}
+	}
+	return p
+}
+
+// refiled: a case was withdrawn or refused when its time was nearly out, and
+// filed again soon, so that the clock began anew. Who had it last answers. It
+// speaks of the time since the first receipt. A file given back early costs
+// nobody a clock. It cannot know whether the papers are the same, nor who wished
+// the withdrawal.
+type refiled struct {
+	within calendar.Limit
+	left   int
+}
+
+func (d refiled) find(s *search) {
+	b := s.follows(d.within)
+	if b == nil || b.Outcome != procedure.Withdrawn && b.Outcome != procedure.Refused || b.Due.IsZero() {
+		return
+	}
+	if cal := s.Entries[0].DayCalendar; spent(cal.Between(b.Ended, b.Due), cal.Between(b.Since, b.Due), d.left) {
+		s.report(&s.Entries[0], Finding{From: b.FirstOpened, Parties: lastOf(b)})
+	}
+}
+
+// mutualRefusal: two offices refused one matter, one after the other, each soon
+// after it came: either says that it is the other's, and nobody has it. A file
+// that one office refuses twice wants something; that is no matter of whose it
+// is. It cannot know the grounds: two refusals may both be lawful.
+type mutualRefusal struct{ within calendar.Limit }
+
+func (d mutualRefusal) find(s *search) {
+	e, b := s.FinalEntry(), &s.Case.Predecessor
+	if e == nil || !turnsAway(e.Outcome) || !turnsAway(b.Outcome) || b.Unit == "" || b.Unit == e.Before.Holder.Unit {
+		return
+	}
+	if within(e.DayCalendar, d.within, b.FirstOpened, b.Ended) && within(e.DayCalendar, d.within, s.Case.Opened, e.EffectiveAt()) {
+		s.report(e, Finding{From: b.FirstOpened, Parties: []Party{{Part: Returned, Unit: b.Unit, Officer: b.Officer}, holder(Returned, e)}})
+	}
+}
+
+// turnsAway reports whether an outcome sends the applicant elsewhere.
+func turnsAway(o procedure.Outcome) bool { return o == procedure.Refused || o == procedure.Transferred }
+
+// reopened: a case came to its result, and soon somebody opened another of the
+// same procedure to go on with it: the result was none. An appeal is another
+// procedure. It cannot know whose fault the new work is.
+type reopened struct{ within calendar.Limit }
+
+func (d reopened) find(s *search) {
+	if b := s.follows(d.within); b != nil && b.Outcome == procedure.Done {
+		s.report(&s.Entries[0], Finding{From: b.Ended, Parties: lastOf(b)})
+	}
+}
+
+// follows is the case of the same procedure that this one follows, if it ended no
+// longer ago than a limit.
+func (s *search) follows(within calendar.Limit) *casefile.Predecessor {
+	b, e := &s.Case.Predecessor, &s.Entries[0]
+	if b.Ended.IsZero() {
+		return nil
+	}
+	if until, _, err := e.DayCalendar.Due(within, b.Ended, nil); err != nil || e.EffectiveAt().After(until) {
+		return nil
+	}
+	return b
+}
+
+// lastOf is who had an earlier case last while an office had to work.
+func lastOf(b *casefile.Predecessor) []Party {
+	return []Party{{Part: Held, Unit: b.Unit, Officer: b.Officer}}
 }

@@ -14,6 +14,7 @@ package watch
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -141,3 +142,44 @@ func (m *Moment) UnmarshalText(b []byte) error {
 
 // offset is the time of Viet Nam.
 const offset calendar.Offset = 7 * 60
+
+// Condition is what a status word means for the time of a dossier.
+type Condition uint8
+
+// A dossier that has not ended is in hand.
+const (
+	InProgress      Condition = iota
+	AwaitingPapers            // waits for papers of the applicant
+	AwaitingPayment           // waits for money of the applicant
+	Suspended                 // suspended: nobody's time runs
+	Settled                   // ended: done, refused or withdrawn, fetched or not
+)
+
+// IsOpen reports whether the dossier has not ended.
+func (c Condition) IsOpen() bool { return c != Settled }
+
+// IsWaiting reports whether the dossier waits for the applicant.
+func (c Condition) IsWaiting() bool { return c == AwaitingPapers || c == AwaitingPayment }
+
+// conditions are the status words of official systems, small and without
+// "hồ sơ" in front. Every other word means that the dossier is in work.
+var conditions = [...][]string{
+	AwaitingPapers:  {"yêu cầu bổ sung giấy tờ", "yêu cầu bổ sung", "chờ bổ sung", "chờ bổ sung hồ sơ"},
+	AwaitingPayment: {"yêu cầu thực hiện nghĩa vụ tài chính", "chờ thực hiện nghĩa vụ tài chính", "chờ thanh toán"},
+	Suspended:       {"tạm dừng", "đang tạm dừng", "tạm dừng xử lý"},
+	Settled: {
+		"đã xử lý xong", "đã trả kết quả", "chờ trả kết quả", "chưa trả kết quả", "hoàn thành", "dừng xử lý",
+		"công dân yêu cầu rút hồ sơ", "rút hồ sơ", "xin rút", "không được tiếp nhận", "từ chối", "bị từ chối",
+		"từ chối tiếp nhận", "từ chối giải quyết", "trả lại",
+	},
+}
+
+// ConditionOf gives the condition of a status word, whatever its case. Without a
+// word a dossier is in work, or has ended if the list has a date for that.
+func ConditionOf(status string, ended Moment) Condition {
+	if status == "" && !ended.IsZero() {
+		return Settled
+	}
+	word := strings.TrimPrefix(strings.ToLower(status), "hồ sơ ")
+	return Condition(max(0, slices.IndexFunc(conditions[:], func(words []string) bool { return slices.Contains(words, word) })))
+}

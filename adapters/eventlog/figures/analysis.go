@@ -2,7 +2,6 @@ package figures
 
 import (
 	"cmp"
-	"math/big"
 	"slices"
 	"strconv"
 
@@ -237,212 +236,74 @@ func (o *Options) fill() {
 	o.MinEdge = max(o.MinEdge, 1)
 }
 
-// none is no unit.
-const none finding.UnitIndex = -1
-
-// reading counts the visits of all cases in one reading of their units.
-type reading struct {
-	rule  eventlog.UnitRule
-	o     *Options
-	f     Perspective
-	names []string                     // of units, by number
-	byID  map[string]finding.UnitIndex // by name
-	texts map[string]finding.UnitIndex // by what an event writes
-	cases int
-
-	walk      finding.Walk
-	network   finding.Network // handovers
-	pingpongs finding.Network // windows: from the unit in the middle
-	holding   sample
-	working   sample
-	finder    *finder // nil: nobody asked
-}
-
-func newReading(rule eventlog.UnitRule, o *Options) *reading {
-	return &reading{
-		rule: rule, o: o, byID: map[string]finding.UnitIndex{}, texts: map[string]finding.UnitIndex{},
-		f: Perspective{Name: rule.Name, PerCase: Histogram{}, Distances: Histogram{}, Longest: Histogram{}},
-	}
-}
-
-// unit numbers the unit of an event; false: the event has no part in this
-// reading.
-func (r *reading) unit(t *eventlog.Trace, m *moment) (finding.UnitIndex, bool) {
-	if !r.rule.Applies(m.transition, m.activity) {
-		return none, false
-	}
-	text := r.rule.Text(t, m.event)
-	u, ok := r.texts[text]
-	if !ok {
-		u = none
-		if name, ok := r.rule.Unit(text); ok {
-			u = r.number(name)
+// tell gives the figures of readings, but of some.
+func tell(readings []*reading, but []string) Perspectives {
+	var units Perspectives
+	for _, r := range readings {
+		if !slices.Contains(but, r.rule.Name) {
+			units = append(units, r.figures())
 		}
-		r.texts[text] = u
 	}
-	return u, true
+	return units
 }
 
-func (r *reading) number(name string) finding.UnitIndex {
-	u, ok := r.byID[name]
-	if !ok {
-		u = finding.UnitIndex(len(r.names))
-		r.names, r.byID[name] = append(r.names, name), u
-	}
-	return u
+// repeats counts the cases in which activities occur again. It remembers only
+// activities that do.
+type repeats struct {
+	cases    int
+	repeated map[string]int // cases in which it occurs twice or more
+	looped   map[string]int // cases in which it follows itself at once
+	names    []string       // of one case, reused
+	loops    []string
 }
 
-// add counts one case, its events in order.
-func (r *reading) add(t *eventlog.Trace, id string, moments []moment, course *CaseDetail) Row {
-	r.walk.Begin()
-	r.finder.begin(id, r.rule.Name)
-	row := Row{Case: id, Events: len(moments)}
-	var began *moment // the first event of the present visit
+func newRepeats() repeats { return repeats{repeated: map[string]int{}, looped: map[string]int{}} }
+
+// add counts one case, its events in order. With a transition the others are
+// taken out before neighbours are compared. An event without an activity
+// repeats nothing, and stands between its neighbours.
+func (r *repeats) add(moments []moment, transition string) {
+	r.names, r.loops = r.names[:0], r.loops[:0]
+	before := ""
 	for i := range moments {
 		m := &moments[i]
-		u, ok := r.unit(t, m)
-		if ok && u != none {
-			row.WithUnit++
-		} else if ok {
-			r.f.Missing++
-			switch r.o.Missing {
-			case Break:
-				r.walk.Break()
-				r.finder.see(i, m, "")
-				r.finder.restart()
-			case Own:
-				u = r.number("")
+		if !m.is(transition) {
+			continue
+		}
+		if m.activity != "" {
+			r.names = append(r.names, m.activity)
+			if m.activity == before {
+				r.loops = append(r.loops, before)
 			}
 		}
-		r.finder.see(i, m, r.holder(u))
-		if u == none {
-			continue
+		before = m.activity
+	}
+	// Sorted, equal names are neighbours: no map of names must be held.
+	slices.Sort(r.names)
+	again := false
+	for i := 1; i < len(r.names); i++ {
+		if r.names[i] == r.names[i-1] && (i == 1 || r.names[i] != r.names[i-2]) {
+			r.repeated[r.names[i]]++
+			again = true
 		}
-		step, entered := r.walk.Enter(u)
-		if !entered {
-			continue
-		}
-		r.step(u, step, began, m)
-		if course != nil {
-			r.tell(course, u, step, began, m)
-		}
-		began = m
 	}
-	r.close(&row)
-	return row
-}
-
-// step counts a visit that begins with the event m, after one that began with
-// the event began.
-func (r *reading) step(u finding.UnitIndex, s finding.Visit, began, m *moment) {
-	if !s.Handover {
-		return
+	if again {
+		r.cases++
 	}
-	r.network.Add(s.From, u)
-	if s.Distance > 0 {
-		r.f.Distances[s.Distance]++
-	}
-	if s.PingPong {
-		r.pingpongs.Add(s.From, u)
-	}
-	if !began.timed || !m.timed {
-		return
-	}
-	r.holding = append(r.holding, m.at-began.at)
-	if took, known := between(r.o.Calendar, began, m); known {
-		r.working = append(r.working, took.Microseconds())
+	slices.Sort(r.loops)
+	for _, name := range slices.Compact(r.loops) {
+		r.looped[name]++
 	}
 }
 
-// close counts a case whose events are all told.
-func (r *reading) close(row *Row) {
-	s := r.walk.Stats()
-	row.WalkStats = s
-	f := &r.f
-	f.WithUnit += row.WithUnit
-	f.Handovers += s.Handovers
-	if r.cases == 0 || s.Handovers > f.MaxHandovers {
-		f.MaxHandovers, f.MaxHandoversCase = s.Handovers, row.Case
+// listed puts the most cases first, then the names by bytes.
+func listed(counts map[string]int) []ActivityCases {
+	list := make([]ActivityCases, 0, len(counts))
+	for name, n := range counts {
+		list = append(list, ActivityCases{name, n})
 	}
-	r.cases++
-	f.PerCase[s.Handovers]++
-	f.Longest[s.LongestAlternation]++
-	f.Returns += s.Returns
-	if s.Returns > 0 {
-		f.Returning++
-	}
-	f.Windows += s.PingPongs
-	f.Disjoint += s.Disjoint
-	if s.PingPongs > 0 {
-		f.PingPongCases++
-	}
-}
-
-// tell writes a visit into the course of a case.
-func (r *reading) tell(c *CaseDetail, u finding.UnitIndex, s finding.Visit, began, m *moment) {
-	visits := c.Visits[r.rule.Name]
-	if s.Handover && began.timed && m.timed {
-		visits[len(visits)-1].Holding = new(Float(m.at-began.at) / second)
-	}
-	c.Visits[r.rule.Name] = append(visits, CaseVisit{
-		Unit: r.names[u], Event: m.event.Seq, At: m.text(), Distance: s.Distance, PingPong: s.PingPong,
+	slices.SortFunc(list, func(a, b ActivityCases) int {
+		return cmp.Or(cmp.Compare(b.Cases, a.Cases), cmp.Compare(a.Activity, b.Activity))
 	})
-}
-
-// Summary describes a sample. Quantiles are by nearest rank: the smallest
-// value with at least that share of the sample at or below it.
-type Summary struct {
-	N    int   `json:"n"`
-	Min  Float `json:"min"`
-	Max  Float `json:"max"`
-	Mean Float `json:"mean"`
-	P05  Float `json:"p05"`
-	P25  Float `json:"p25"`
-	P50  Float `json:"p50"`
-	P75  Float `json:"p75"`
-	P90  Float `json:"p90"`
-	P95  Float `json:"p95"`
-	P99  Float `json:"p99"`
-}
-
-// A sample gathers microseconds.
-type sample []int64
-
-// Microseconds of the units in which samples are told.
-const (
-	second = 1_000_000
-	day    = 86_400 * second
-)
-
-// summary sorts the sample and describes it in the given unit.
-func (s sample) summary(unit int64) Summary {
-	if len(s) == 0 {
-		return Summary{}
-	}
-	slices.Sort(s)
-	of := big.NewInt(unit)
-	rank := func(p int) Float {
-		return ratio(big.NewInt(s[(p*len(s)+99)/100-1]), of)
-	}
-	return Summary{
-		N: len(s), Min: ratio(big.NewInt(s[0]), of), Max: rank(100), Mean: ratio(s.sum(), new(big.Int).Mul(of, big.NewInt(int64(len(s))))),
-		P05: rank(5), P25: rank(25), P50: rank(50), P75: rank(75), P90: rank(90), P95: rank(95), P99: rank(99),
-	}
-}
-
-// sum is exact: samples of some thousand years each may exceed an int64.
-func (s sample) sum() *big.Int {
-	var whole, rest int64
-	for _, v := range s {
-		whole += v / second
-		rest += v % second
-	}
-	sum := big.NewInt(whole)
-	return sum.Add(sum.Mul(sum, big.NewInt(second)), big.NewInt(rest))
-}
-
-// ratio is the float nearest to a/b.
-func ratio(a, b *big.Int) Float {
-	f, _ := new(big.Rat).SetFrac(a, b).Float64()
-	return Float(f)
+	return list
 }

@@ -2,7 +2,6 @@ package figures
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"maps"
 	"slices"
@@ -176,137 +175,6 @@ type CaseVisit struct {
 	Holding  *Float `json:"holding_seconds,omitempty"` // unless it is the last, or not known
 }
 
-// repeats counts the cases in which activities occur again. It remembers only
-// activities that do.
-type repeats struct {
-	cases    int
-	repeated map[string]int // cases in which it occurs twice or more
-	looped   map[string]int // cases in which it follows itself at once
-	names    []string       // of one case, reused
-	loops    []string
-}
-
-func newRepeats() repeats { return repeats{repeated: map[string]int{}, looped: map[string]int{}} }
-
-// add counts one case, its events in order. With a transition the others are
-// taken out before neighbours are compared. An event without an activity
-// repeats nothing, and stands between its neighbours.
-func (r *repeats) add(moments []moment, transition string) {
-	r.names, r.loops = r.names[:0], r.loops[:0]
-	before := ""
-	for i := range moments {
-		m := &moments[i]
-		if !m.is(transition) {
-			continue
-		}
-		if m.activity != "" {
-			r.names = append(r.names, m.activity)
-			if m.activity == before {
-				r.loops = append(r.loops, before)
-			}
-		}
-		before = m.activity
-	}
-	// Sorted, equal names are neighbours: no map of names must be held.
-	slices.Sort(r.names)
-	again := false
-	for i := 1; i < len(r.names); i++ {
-		if r.names[i] == r.names[i-1] && (i == 1 || r.names[i] != r.names[i-2]) {
-			r.repeated[r.names[i]]++
-			again = true
-		}
-	}
-	if again {
-		r.cases++
-	}
-	slices.Sort(r.loops)
-	for _, name := range slices.Compact(r.loops) {
-		r.looped[name]++
-	}
-}
-
-// listed puts the most cases first, then the names by bytes.
-func listed(counts map[string]int) []ActivityCases {
-	list := make([]ActivityCases, 0, len(counts))
-	for name, n := range counts {
-		list = append(list, ActivityCases{name, n})
-	}
-	slices.SortFunc(list, func(a, b ActivityCases) int {
-		return cmp.Or(cmp.Compare(b.Cases, a.Cases), cmp.Compare(a.Activity, b.Activity))
-	})
-	return list
-}
-
-// tell gives the figures of readings, but of some.
-func tell(readings []*reading, but []string) Perspectives {
-	var units Perspectives
-	for _, r := range readings {
-		if !slices.Contains(but, r.rule.Name) {
-			units = append(units, r.figures())
-		}
-	}
-	return units
-}
-
-// figures adds to the counts what is read off the network as a whole.
-func (r *reading) figures() *Perspective {
-	f := r.f
-	f.Units = len(r.names)
-	f.Pairs = r.pairs()
-	f.PingPongPairs = r.both()
-	if both, all := r.network.Reciprocated(); all > 0 {
-		f.Reciprocal = Float(both) / Float(all)
-	}
-	f.SCC = SCC{MinCount: r.o.MinEdge, Components: r.groups()}
-	f.Holding = r.holding.summary(second)
-	if r.o.Calendar != nil {
-		f.Working = new(r.working.summary(second))
-	}
-	return &f
-}
-
-// pairs lists the handovers, the commonest first, then by the names' bytes.
-func (r *reading) pairs() []HandoverPair {
-	list := []HandoverPair{}
-	for _, e := range r.network.Edges() {
-		list = append(list, HandoverPair{r.names[e.From], r.names[e.To], e.Count})
-	}
-	slices.SortFunc(list, func(a, b HandoverPair) int {
-		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To))
-	})
-	return list
-}
-
-// both lists the windows by the two units they are between.
-func (r *reading) both() []PingPongPair {
-	list := []PingPongPair{}
-	for _, d := range r.pingpongs.Dyads() {
-		a, b := r.names[d.A], r.names[d.B]
-		list = append(list, PingPongPair{min(a, b), max(a, b), d.There + d.Back})
-	}
-	slices.SortFunc(list, func(a, b PingPongPair) int {
-		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.A, b.A), cmp.Compare(a.B, b.B))
-	})
-	return list
-}
-
-// groups names the components: larger first, then by the first name.
-func (r *reading) groups() [][]string {
-	list := [][]string{}
-	for _, units := range r.network.Components(r.o.MinEdge) {
-		var names []string
-		for _, u := range units {
-			names = append(names, r.names[u])
-		}
-		slices.Sort(names)
-		list = append(list, names)
-	}
-	slices.SortFunc(list, func(a, b []string) int {
-		return cmp.Or(cmp.Compare(len(b), len(a)), cmp.Compare(a[0], b[0]))
-	})
-	return list
-}
-
 // Float is a number of full precision, always written as a decimal.
 type Float float64
 
@@ -361,13 +229,4 @@ func (u Perspectives) MarshalJSON() ([]byte, error) {
 	}
 	b.WriteByte('}')
 	return b.Bytes(), nil
-}
-
-// MarshalJSON writes an empty sample as its size alone: it has no smallest.
-func (s Summary) MarshalJSON() ([]byte, error) {
-	if s.N == 0 {
-		return []byte(`{"n":0}`), nil
-	}
-	type plain Summary
-	return json.Marshal(plain(s))
 }

@@ -6,10 +6,8 @@ import (
 	"encoding/json"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/finding/measure"
 	"github.com/motcua/motcua/engine/i18n"
@@ -121,29 +119,6 @@ func (f *Framework) Readings(sum *measure.Sum) (readings []Reading) {
 	return readings
 }
 
-// counts reads whole numbers that ascend, such as "5, 10, 20".
-func (p *params) counts(name string) (list []int) {
-	s, ok := p.value(name)
-	for word := range strings.SplitSeq(s, ",") {
-		n, err := strconv.Atoi(strings.TrimSpace(word))
-		if ok && (err != nil || n < 1 || len(list) > 0 && n <= list[len(list)-1]) {
-			p.fault(p.path+"."+name, "cần các số nguyên tăng dần, như «5, 10, 20»", "must be whole numbers that ascend, such as «5, 10, 20»")
-			return nil
-		}
-		list = append(list, n)
-	}
-	return list
-}
-
-// name reads the name of a procedure.
-func (p *params) name(name string) string {
-	s, ok := p.value(name)
-	if ok && !readable.MatchString(s) {
-		p.fault(p.path+"."+name, "cần tên một thủ tục, như «assigned-task»", "must be the name of a procedure, such as «assigned-task»")
-	}
-	return s
-}
-
 // checker checks a framework's data and makes its detectors.
 type checker struct {
 	data   *indicator.Data
@@ -234,93 +209,17 @@ func (c *checker) manifestations() {
 	}
 }
 
-// params gives a detector its parameters, and keeps account of them: every one
-// must be given, and none that the detector does not know.
-type params struct {
-	*checker
-	path  string
-	given []indicator.Parameter
-	known []string
-}
-
-// value is the text of a parameter.
-func (p *params) value(name string) (string, bool) {
-	p.known = append(p.known, name)
-	for _, g := range p.given {
-		if g.Name == name {
-			return g.Value, true
-		}
+// sentence checks the places of an indicator's sentence.
+func (c *checker) sentence(path string, t i18n.Text) {
+	if t.IsZero() {
+		c.fault(path, "thiếu câu giải thích", "the sentence that explains a finding is missing")
 	}
-	p.fault(p.path, "thiếu tham số «"+name+"»", "the parameter «"+name+"» is missing")
-	return "", false
-}
-
-// count reads a whole number of at least 1.
-func (p *params) count(name string) int {
-	return p.number(name, 1, 1_000_000, "số nguyên từ 1 trở lên", "a whole number of at least 1")
-}
-
-// percent reads a share such as "80%".
-func (p *params) percent(name string) int {
-	return p.number(name, 0, 100, "tỷ lệ như «80%»", "a share such as «80%»")
-}
-
-func (p *params) number(name string, least, most int, vi, en string) int {
-	s, ok := p.value(name)
-	if !ok {
-		return least
-	}
-	if least == 0 {
-		digits, found := strings.CutSuffix(s, "%")
-		s, ok = digits, found
-	}
-	n, err := strconv.Atoi(s)
-	if !ok || err != nil || n < least || n > most {
-		p.fault(p.path+"."+name, "cần "+vi, "must be "+en)
-		return least
-	}
-	return n
-}
-
-// limit reads a limit of time such as "8 working hours".
-func (p *params) limit(name string) calendar.Limit {
-	s, ok := p.value(name)
-	if !ok {
-		return calendar.Limit{N: 1, Unit: calendar.WorkingDay}
-	}
-	l, err := calendar.ParseLimit(s)
-	if err != nil {
-		text := i18n.ErrorText(err)
-		p.fault(p.path+"."+name, text.VI, text.EN)
-	}
-	return l
-}
-
-// word reads one of some words, and gives its place among them.
-func (p *params) word(name string, words ...string) int {
-	s, ok := p.value(name)
-	i := slices.Index(words, s)
-	if ok && i < 0 {
-		list := strings.Join(words, ", ")
-		p.fault(p.path+"."+name, "chọn một trong: "+list, "choose one of: "+list)
-	}
-	return max(i, 0)
-}
-
-// field reads the name of a field of a case. A procedure need not have it.
-func (p *params) field(name string) string {
-	s, ok := p.value(name)
-	if ok && !readable.MatchString(strings.ReplaceAll(s, "_", "-")) {
-		p.fault(p.path+"."+name, "cần tên một trường dữ liệu, như «received_on»", "must be the name of a field, such as «received_on»")
-	}
-	return s
-}
-
-// done reports the parameters that nobody asked for.
-func (p *params) done() {
-	for _, g := range p.given {
-		if !slices.Contains(p.known, g.Name) {
-			p.fault(p.path+"."+g.Name, "không có tham số này; có: "+strings.Join(p.known, ", "), "there is no such parameter; there are: "+strings.Join(p.known, ", "))
+	for _, text := range []string{t.VI, t.EN} {
+		for _, p := range place.FindAllString(text, -1) {
+			if !slices.Contains(places, strings.Trim(p, "{}")) {
+				list := strings.Join(places, ", ")
+				c.fault(path, "không có chỗ điền «"+p+"»; có: "+list, "there is no place «"+p+"»; there are: "+list)
+			}
 		}
 	}
 }

@@ -2,126 +2,15 @@ package eventlog
 
 import (
 	"bufio"
-	"cmp"
 	"compress/gzip"
 	"errors"
 	"io"
-	"iter"
 	"maps"
 	"slices"
 	"strings"
 
 	"golang.org/x/text/unicode/norm"
-
-	"github.com/motcua/motcua/engine/calendar"
 )
-
-// Limits bound what a file may ask of the machine.
-type Limits struct {
-	Token    int   // bytes of one tag, comment or run of text
-	Depth    int   // elements inside each other
-	Trace    int   // bytes of the keys and values of one trace
-	Total    int64 // bytes after decompression
-	Buffered int64 // bytes of a log whose cases are scattered, and which is held for that
-	Ratio    int64 // bytes after decompression for each byte before
-}
-
-// DefaultLimits let every log pass that we know of: the largest public ones
-// have traces of some megabytes and compress to a hundredth.
-var DefaultLimits = Limits{Token: 1 << 20, Depth: 64, Trace: 64 << 20, Total: 64 << 30, Buffered: 1 << 30, Ratio: 500}
-
-// Options of a reader. The zero value reads any XES file whose instants bear
-// an offset.
-type Options struct {
-	Offset *calendar.Offset // of instants that bear none; nil: they are an error
-	Limits Limits           // fields that are 0 take the default
-	// Only names the attributes of events that are kept; nil: all are. The
-	// others are read past, which is faster, and still listed by Keys.
-	Only []string
-	// SkipTimes leaves the instant of every event zero. It is for callers who read
-	// them themselves, by Instant, and to whom a bad one is none.
-	SkipTimes bool
-	// Case names the column of a CSV file that holds the case, or the type of
-	// the objects of OCEL that are the cases; "" is the only type, or "case".
-	Case string
-	// Instant names the column of a CSV file that holds the time; "" is
-	// time:timestamp. XES has no choice.
-	Instant string
-	// Deadline names a further column of a CSV file that holds times.
-	Deadline string
-	// Dates is how a CSV file writes its dates; nil: found by the whole column.
-	Dates *DateOrder
-}
-
-// withDefaults replaces the limits that are 0 by the defaults.
-func (l Limits) withDefaults() Limits {
-	d := DefaultLimits
-	return Limits{
-		Token: cmp.Or(l.Token, d.Token), Depth: cmp.Or(l.Depth, d.Depth), Trace: cmp.Or(l.Trace, d.Trace),
-		Total: cmp.Or(l.Total, d.Total), Buffered: cmp.Or(l.Buffered, d.Buffered), Ratio: cmp.Or(l.Ratio, d.Ratio),
-	}
-}
-
-// XESReader reads one XES file from front to back, once.
-type XESReader struct {
-	in           io.Reader
-	decompressed bool // in has passed through plain already
-	o            Options
-	s            *scanner
-	trace        Trace
-	own          []Attribute // attributes of the present trace
-	flat         []Attribute // attributes of its events
-	spans        []span      // which of flat belong to which event
-	size         int         // bytes kept for the present trace
-	names        interner
-	keys         *keyring
-	loose        int
-	index        int
-}
-
-// span is a half-open range of Reader.flat.
-type span struct{ from, to int }
-
-// NewXESReader makes a reader over a file that the caller opens and closes.
-func NewXESReader(r io.Reader, o Options) *XESReader {
-	o.Limits = o.Limits.withDefaults()
-	return &XESReader{in: r, o: o, names: interner{}, keys: newKeyring(o.Only)}
-}
-
-// Orphans is how many events stood outside any trace so far. They belong to no
-// case that the file names, and are passed over.
-func (r *XESReader) Orphans() int { return r.loose }
-
-// Keys are the keys of the attributes of events read so far, sorted; of very
-// many, some.
-func (r *XESReader) Keys() []string { return r.keys.sorted() }
-
-// Has says whether some event so far had the attribute.
-func (r *XESReader) Has(key string) bool { return r.keys.has(key) }
-
-// Dates is "": XES has the standard form.
-func (r *XESReader) Dates() DateOrder { return "" }
-
-// Traces gives the traces in the order of the file. Each one is valid until
-// the next. After an error, which is an [*Error], nothing follows.
-func (r *XESReader) Traces() iter.Seq2[*Trace, error] {
-	return func(yield func(*Trace, error) bool) {
-		if err := r.start(); err != nil {
-			yield(nil, err)
-			return
-		}
-		for {
-			ok, err := r.next()
-			if err != nil {
-				yield(nil, err)
-				return
-			}
-			if !ok || !yield(&r.trace, nil) {
-				return
-			}
-		}
-	}
-}
 
 // interner keeps one copy of short strings that come again and again, by how they were
 // read: letters that a program took apart are put together, so that a name is one.
@@ -284,5 +173,21 @@ func (l *limited) Read(p []byte) (int, error) {
 	if l.left -= int64(n); l.left < 0 {
 		return 0, fault("tệp dài quá %d byte", "the file is longer than %d bytes", l.total)
 	}
+	return n, err
+}
+
+// gate lets so many bytes pass for one record, give or take a buffer: the CSV
+// reader itself would hold a record of any length.
+type gate struct {
+	r          io.Reader
+	left, most int
+}
+
+func (g *gate) Read(p []byte) (int, error) {
+	if g.left <= 0 {
+		return 0, fault("một dòng dài quá %d byte", "a line is longer than %d bytes", g.most)
+	}
+	n, err := g.r.Read(p)
+	g.left -= n
 	return n, err
 }

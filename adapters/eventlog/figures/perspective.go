@@ -1,0 +1,220 @@
+package figures
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/motcua/motcua/adapters/eventlog"
+	"github.com/motcua/motcua/engine/finding"
+)
+
+// none is no unit.
+const none finding.UnitIndex = -1
+
+// reading counts the visits of all cases in one reading of their units.
+type reading struct {
+	rule  eventlog.UnitRule
+	o     *Options
+	f     Perspective
+	names []string                     // of units, by number
+	byID  map[string]finding.UnitIndex // by name
+	texts map[string]finding.UnitIndex // by what an event writes
+	cases int
+
+	walk      finding.Walk
+	network   finding.Network // handovers
+	pingpongs finding.Network // windows: from the unit in the middle
+	holding   sample
+	working   sample
+	finder    *finder // nil: nobody asked
+}
+
+func newReading(rule eventlog.UnitRule, o *Options) *reading {
+	return &reading{
+		rule: rule, o: o, byID: map[string]finding.UnitIndex{}, texts: map[string]finding.UnitIndex{},
+		f: Perspective{Name: rule.Name, PerCase: Histogram{}, Distances: Histogram{}, Longest: Histogram{}},
+	}
+}
+
+// unit numbers the unit of an event; false: the event has no part in this
+// reading.
+func (r *reading) unit(t *eventlog.Trace, m *moment) (finding.UnitIndex, bool) {
+	if !r.rule.Applies(m.transition, m.activity) {
+		return none, false
+	}
+	text := r.rule.Text(t, m.event)
+	u, ok := r.texts[text]
+	if !ok {
+		u = none
+		if name, ok := r.rule.Unit(text); ok {
+			u = r.number(name)
+		}
+		r.texts[text] = u
+	}
+	return u, true
+}
+
+func (r *reading) number(name string) finding.UnitIndex {
+	u, ok := r.byID[name]
+	if !ok {
+		u = finding.UnitIndex(len(r.names))
+		r.names, r.byID[name] = append(r.names, name), u
+	}
+	return u
+}
+
+// add counts one case, its events in order.
+func (r *reading) add(t *eventlog.Trace, id string, moments []moment, course *CaseDetail) Row {
+	r.walk.Begin()
+	r.finder.begin(id, r.rule.Name)
+	row := Row{Case: id, Events: len(moments)}
+	var began *moment // the first event of the present visit
+	for i := range moments {
+		m := &moments[i]
+		u, ok := r.unit(t, m)
+		if ok && u != none {
+			row.WithUnit++
+		} else if ok {
+			r.f.Missing++
+			switch r.o.Missing {
+			case Break:
+				r.walk.Break()
+				r.finder.see(i, m, "")
+				r.finder.restart()
+			case Own:
+				u = r.number("")
+			}
+		}
+		r.finder.see(i, m, r.holder(u))
+		if u == none {
+			continue
+		}
+		step, entered := r.walk.Enter(u)
+		if !entered {
+			continue
+		}
+		r.step(u, step, began, m)
+		if course != nil {
+			r.tell(course, u, step, began, m)
+		}
+		began = m
+	}
+	r.close(&row)
+	return row
+}
+
+// step counts a visit that begins with the event m, after one that began with
+// the event began.
+func (r *reading) step(u finding.UnitIndex, s finding.Visit, began, m *moment) {
+	if !s.Handover {
+		return
+	}
+	r.network.Add(s.From, u)
+	if s.Distance > 0 {
+		r.f.Distances[s.Distance]++
+	}
+	if s.PingPong {
+		r.pingpongs.Add(s.From, u)
+	}
+	if !began.timed || !m.timed {
+		return
+	}
+	r.holding = append(r.holding, m.at-began.at)
+	if took, known := between(r.o.Calendar, began, m); known {
+		r.working = append(r.working, took.Microseconds())
+	}
+}
+
+// close counts a case whose events are all told.
+func (r *reading) close(row *Row) {
+	s := r.walk.Stats()
+	row.WalkStats = s
+	f := &r.f
+	f.WithUnit += row.WithUnit
+	f.Handovers += s.Handovers
+	if r.cases == 0 || s.Handovers > f.MaxHandovers {
+		f.MaxHandovers, f.MaxHandoversCase = s.Handovers, row.Case
+	}
+	r.cases++
+	f.PerCase[s.Handovers]++
+	f.Longest[s.LongestAlternation]++
+	f.Returns += s.Returns
+	if s.Returns > 0 {
+		f.Returning++
+	}
+	f.Windows += s.PingPongs
+	f.Disjoint += s.Disjoint
+	if s.PingPongs > 0 {
+		f.PingPongCases++
+	}
+}
+
+// tell writes a visit into the course of a case.
+func (r *reading) tell(c *CaseDetail, u finding.UnitIndex, s finding.Visit, began, m *moment) {
+	visits := c.Visits[r.rule.Name]
+	if s.Handover && began.timed && m.timed {
+		visits[len(visits)-1].Holding = new(Float(m.at-began.at) / second)
+	}
+	c.Visits[r.rule.Name] = append(visits, CaseVisit{
+		Unit: r.names[u], Event: m.event.Seq, At: m.text(), Distance: s.Distance, PingPong: s.PingPong,
+	})
+}
+
+// figures adds to the counts what is read off the network as a whole.
+func (r *reading) figures() *Perspective {
+	f := r.f
+	f.Units = len(r.names)
+	f.Pairs = r.pairs()
+	f.PingPongPairs = r.both()
+	if both, all := r.network.Reciprocated(); all > 0 {
+		f.Reciprocal = Float(both) / Float(all)
+	}
+	f.SCC = SCC{MinCount: r.o.MinEdge, Components: r.groups()}
+	f.Holding = r.holding.summary(second)
+	if r.o.Calendar != nil {
+		f.Working = new(r.working.summary(second))
+	}
+	return &f
+}
+
+// pairs lists the handovers, the commonest first, then by the names' bytes.
+func (r *reading) pairs() []HandoverPair {
+	list := []HandoverPair{}
+	for _, e := range r.network.Edges() {
+		list = append(list, HandoverPair{r.names[e.From], r.names[e.To], e.Count})
+	}
+	slices.SortFunc(list, func(a, b HandoverPair) int {
+		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To))
+	})
+	return list
+}
+
+// both lists the windows by the two units they are between.
+func (r *reading) both() []PingPongPair {
+	list := []PingPongPair{}
+	for _, d := range r.pingpongs.Dyads() {
+		a, b := r.names[d.A], r.names[d.B]
+		list = append(list, PingPongPair{min(a, b), max(a, b), d.There + d.Back})
+	}
+	slices.SortFunc(list, func(a, b PingPongPair) int {
+		return cmp.Or(cmp.Compare(b.Count, a.Count), cmp.Compare(a.A, b.A), cmp.Compare(a.B, b.B))
+	})
+	return list
+}
+
+// groups names the components: larger first, then by the first name.
+func (r *reading) groups() [][]string {
+	list := [][]string{}
+	for _, units := range r.network.Components(r.o.MinEdge) {
+		var names []string
+		for _, u := range units {
+			names = append(names, r.names[u])
+		}
+		slices.Sort(names)
+		list = append(list, names)
+	}
+	slices.SortFunc(list, func(a, b []string) int {
+		return cmp.Or(cmp.Compare(len(b), len(a)), cmp.Compare(a[0], b[0]))
+	})
+	return list
+}

@@ -1,0 +1,115 @@
+package finding
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/history"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// Decree 61/2018 art. 19.9: an office that will be late says so at least a day
+// before, in writing, with the reason and a new date; once. None is owed for a
+// limit so short that no whole day lay between its begin and its end.
+
+// apologyBy is the close of the last day on which an apology for a clock that is
+// due at an instant would be in time; zero when none is owed.
+func apologyBy(cal *calendar.Calendar, t *casefile.Timer, due time.Time) time.Time {
+	if due.IsZero() {
+		return due
+	}
+	last, err := cal.BeforeDue(calendar.Limit{N: 1, Unit: calendar.WorkingDay}, due.Add(-calendar.Tick))
+	if err != nil || cal.DateOf(last) <= cal.DateOf(t.Started) {
+		return time.Time{}
+	}
+	return last
+}
+
+// lateApology: the apology came, but too late. Who had the case when it was due
+// answers.
+type lateApology struct{}
+
+func (lateApology) find(s *search) {
+	s.promises(func(e *history.Entry, u *casefile.TimerChange, _ *history.Entry) (f Finding, found bool) {
+		if f.From = apologyBy(e.DayCalendar, e.Before.Clock(u.Timer), u.Due); u.Timely || f.From.IsZero() {
+			return f, false
+		}
+		f.Parties = s.heldUntil(f.From, e)
+		return f, true
+	})
+}
+
+// secondApology: a date was promised, and then another one for the same run of
+// the clock.
+type secondApology struct{}
+
+func (secondApology) find(s *search) {
+	s.promises(func(e *history.Entry, u *casefile.TimerChange, last *history.Entry) (f Finding, found bool) {
+		if !apologised(last, e.Before.Clock(u.Timer)) {
+			return f, false
+		}
+		return Finding{Cites: []int64{last.Seq}, From: last.EffectiveAt(), Parties: []Party{holder(Held, e)}}, true
+	})
+}
+
+// promises looks at each date that was promised, with the last apology before it,
+// and reports at most one finding for an entry.
+func (s *search) promises(look func(e *history.Entry, u *casefile.TimerChange, last *history.Entry) (f Finding, found bool)) {
+	for i := range s.Entries {
+		e := &s.Entries[i]
+		for j := range e.TimerChanges {
+			u := &e.TimerChanges[j]
+			if u.Kind != casefile.TimerPromise {
+				continue
+			}
+			if f, found := look(e, u, s.apology(e)); found {
+				f.Timer = u.Timer
+				s.report(e, f)
+				break
+			}
+		}
+	}
+}
+
+// apology is the last one before an entry, or nil.
+func (s *search) apology(before *history.Entry) *history.Entry {
+	for i := before.Seq - 2; i >= 0; i-- {
+		if e := &s.Entries[i]; slices.Contains(e.Issued, procedure.Apology) {
+			return e
+		}
+	}
+	return nil
+}
+
+// apologised reports whether the last apology was given in a clock's present run.
+func apologised(last *history.Entry, t *casefile.Timer) bool {
+	return last != nil && !last.EffectiveAt().Before(t.Started)
+}
+
+// missingApology: a clock ran out in silence, where the procedure offered an
+// apology to the holder.
+type missingApology struct{}
+
+func (missingApology) find(s *search) {
+	for i := range s.Entries {
+		e := &s.Entries[i]
+		if e.Kind != casefile.Expired || e.Refuted || e.Deadline.Timer == procedure.VisitClock {
+			continue
+		}
+		t := e.Before.Clock(e.Deadline.Timer)
+		by := apologyBy(e.DayCalendar, t, e.Deadline.Due)
+		if !by.IsZero() && !apologised(s.apology(e), t) && offers(s.Machine.State(e.Before.State), procedure.Apology) {
+			s.report(e, Finding{From: by, To: e.Deadline.Due, Timer: e.Deadline.Timer, Parties: s.heldUntil(by, e)})
+		}
+	}
+}
+
+// offers reports whether a person can issue a slip in a state.
+func offers(state *procedure.State, slip procedure.IssuedDocument) bool {
+	return slices.ContainsFunc(state.Moves, func(m *procedure.Move) bool {
+		return !m.Automatic() && (slices.Contains(m.Issues, slip) ||
+			slices.ContainsFunc(m.Branches, func(b procedure.Branch) bool { return slices.Contains(b.Issues, slip) }))
+	})
+}
