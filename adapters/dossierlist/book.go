@@ -16,17 +16,17 @@ const (
 	maxLine    = 1 << 20   // bytes of a line of text
 )
 
-// fault is why a file cannot be read.
-type fault struct{ text i18n.Text }
+// textError is why a file cannot be read.
+type textError struct{ text i18n.Text }
 
-func (f *fault) Error() string   { return f.text.EN }
-func (f *fault) Text() i18n.Text { return f.text }
+func (f *textError) Error() string   { return f.text.EN }
+func (f *textError) Text() i18n.Text { return f.text }
 
-func unreadable(vi, en string) error { return &fault{i18n.Text{VI: vi, EN: en}} }
+func newError(vi, en string) error { return &textError{i18n.Text{VI: vi, EN: en}} }
 
 var (
-	errLarge   = unreadable("tệp quá lớn so với một danh sách hồ sơ", "the file is too large for a list of dossiers")
-	errDamaged = unreadable("tệp bị hỏng hoặc bị cắt; hãy xuất lại từ hệ thống", "the file is damaged or cut; export it again")
+	errLarge   = newError("tệp quá lớn so với một danh sách hồ sơ", "the file is too large for a list of dossiers")
+	errDamaged = newError("tệp bị hỏng hoặc bị cắt; hãy xuất lại từ hệ thống", "the file is damaged or cut; export it again")
 )
 
 // book is a file as text: its sheets, and of those the rows that are not empty.
@@ -35,8 +35,8 @@ type book struct {
 	// epoch is the day number 0 of dates that are numbers, counted from
 	// 30 December 1899; some workbooks count from 1904.
 	epoch       int
-	cut         bool // ends inside a row
-	at          int  // the sheet that is being read
+	truncated   bool // ends inside a row
+	active      int  // the sheet that is being read
 	cells, text int  // kept so far
 }
 
@@ -67,18 +67,18 @@ func (r *row) set(column int, text string) (added int) {
 // span is a cell merged over several rows, both included.
 type span struct{ column, from, to int }
 
-// sheet begins a sheet.
-func (b *book) sheet(name string) {
-	b.at = len(b.sheets)
+// addSheet begins a sheet.
+func (b *book) addSheet(name string) {
+	b.active = len(b.sheets)
 	b.sheets = append(b.sheets, sheet{name: name})
 }
 
 // current is the sheet that is being read.
 func (b *book) current() *sheet {
 	if len(b.sheets) == 0 {
-		b.sheet("")
+		b.addSheet("")
 	}
-	return &b.sheets[b.at]
+	return &b.sheets[b.active]
 }
 
 // merge notes a cell of the sheet that is merged over several rows.
@@ -106,8 +106,8 @@ func (b *book) put(line, column int, text string) error {
 	return nil
 }
 
-// fill gives each row the cells that are merged over it.
-func (b *book) fill() error {
+// fillMerged gives each row the cells that are merged over it.
+func (b *book) fillMerged() error {
 	steps := 0
 	for _, s := range b.sheets {
 		for _, m := range s.merged {

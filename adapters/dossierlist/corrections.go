@@ -23,38 +23,38 @@ const correctable = "code, due, unit, officer, status, received, filed, ended, p
 func (c Corrections) Add(correction string) error {
 	i := max(0, strings.LastIndexByte(correction, '='))
 	heading, word := clean(correction[:i]), strings.TrimSpace(correction[min(i+1, len(correction)):])
-	if loose(heading) == "" || !slices.Contains(strings.Split(correctable, ", "), word) {
-		return unreadable(`không hiểu cột `+strconv.Quote(correction)+`; viết như "Hạn xử lý=due", sau dấu = là một trong: `+correctable,
+	if headingKey(heading) == "" || !slices.Contains(strings.Split(correctable, ", "), word) {
+		return newError(`không hiểu cột `+strconv.Quote(correction)+`; viết như "Hạn xử lý=due", sau dấu = là một trong: `+correctable,
 			"column "+strconv.Quote(correction)+` is not understood; write as in "Hạn xử lý=due", after = one of: `+correctable)
 	}
-	c.put(Corrections{heading: Meaning(word)})
+	c.merge(Corrections{heading: Meaning(word)})
 	return nil
 }
 
-// put takes corrections over, each in place of one for the same heading.
-func (c Corrections) put(others Corrections) {
+// merge takes corrections over, each in place of one for the same heading.
+func (c Corrections) merge(others Corrections) {
 	for heading, word := range others {
-		maps.DeleteFunc(c, func(old string, _ Meaning) bool { return loose(old) == loose(heading) })
+		maps.DeleteFunc(c, func(old string, _ Meaning) bool { return headingKey(old) == headingKey(heading) })
 		c[heading] = word
 	}
 }
 
-func (c Corrections) meaning(heading string) meaning {
-	key := loose(heading)
+func (c Corrections) lookup(heading string) rankedMeaning {
+	key := headingKey(heading)
 	for name, word := range c {
-		if loose(name) == key {
-			return meaning{word, 0}
+		if headingKey(name) == key {
+			return rankedMeaning{word, 0}
 		}
 	}
-	return known[key]
+	return knownHeadings[key]
 }
 
-// corrections is the file beside the lists that keeps them, a line each.
-const corrections = "motcua-columns.txt"
+// correctionsFile is the file beside the lists that keeps them, a line each.
+const correctionsFile = "motcua-columns.txt"
 
-// kept gives the corrections that stand in a folder.
-func kept(dir string) (Corrections, error) {
-	c, name := Corrections{}, filepath.Join(dir, corrections)
+// loadCorrections gives the corrections that stand in a folder.
+func loadCorrections(dir string) (Corrections, error) {
+	c, name := Corrections{}, filepath.Join(dir, correctionsFile)
 	b, err := os.ReadFile(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return c, nil
@@ -79,15 +79,15 @@ func (c Corrections) Save(name string) (string, error) {
 	if info, err := os.Stat(name); err == nil && !info.IsDir() {
 		name = filepath.Dir(name)
 	}
-	all, err := kept(name)
+	all, err := loadCorrections(name)
 	if err != nil {
 		return "", err
 	}
-	all.put(c)
+	all.merge(c)
 	var text strings.Builder
 	for _, heading := range slices.Sorted(maps.Keys(all)) {
 		text.WriteString(heading + "=" + string(all[heading]) + "\n")
 	}
-	name = filepath.Join(name, corrections)
+	name = filepath.Join(name, correctionsFile)
 	return name, os.WriteFile(name, []byte(text.String()), 0o666)
 }

@@ -14,11 +14,11 @@ import (
 // Dates as people write them and as machines do; and a time of day, which stands
 // right before its date or right after it: "còn 2 giờ" is none.
 var (
-	dayFirst  = regexp.MustCompile(`(?:^|\D)((\d{1,2}) ?(?:[/.-]|tháng|thg) ?(\d{1,2}),? ?(?:[/.-]|năm|thg| ) ?(\d{4}|\d{2}))(?:\D|$)`)
-	yearFirst = regexp.MustCompile(`(?:^|\D)((\d{4})[/._-](\d{1,2})[/._-](\d{1,2}))(?:\D|$)`)
-	digitRun  = regexp.MustCompile(`\d+`)
-	before    = regexp.MustCompile(clock + `[ ,]*(?:ngày )?$`)
-	after     = regexp.MustCompile(`^[ ,t]*(?:lúc )?` + clock)
+	dayFirst    = regexp.MustCompile(`(?:^|\D)((\d{1,2}) ?(?:[/.-]|tháng|thg) ?(\d{1,2}),? ?(?:[/.-]|năm|thg| ) ?(\d{4}|\d{2}))(?:\D|$)`)
+	yearFirst   = regexp.MustCompile(`(?:^|\D)((\d{4})[/._-](\d{1,2})[/._-](\d{1,2}))(?:\D|$)`)
+	digitRun    = regexp.MustCompile(`\d+`)
+	clockBefore = regexp.MustCompile(clock + `[ ,]*(?:ngày )?$`)
+	clockAfter  = regexp.MustCompile(`^[ ,t]*(?:lúc )?` + clock)
 )
 
 const clock = `(\d{1,2}) ?(?::|h|giờ) ?(\d{2})?(?::\d{2}(?:[.,]\d+)?)? ?(sa|ch|am|pm)?`
@@ -27,31 +27,31 @@ const clock = `(\d{1,2}) ?(?::|h|giờ) ?(\d{2})?(?::\d{2}(?:[.,]\d+)?)? ?(sa|ch
 // 1/1/1900 for "no date".
 func isPlausible(d calendar.Date) bool { return 2000 <= d.Year() && d.Year() <= 2099 }
 
-// moment reads a date in any form that lists have: 17/12/2026 16:30, 14:46
+// parseMoment reads a date in any form that lists have: 17/12/2026 16:30, 14:46
 // 17/12/2026, 2026-12-17, or the number of a spreadsheet. Day comes before
 // month. No text, and a year without dossiers, is no date; false: the text is
 // none.
-func moment(s string, epoch int) (watch.Moment, bool) {
+func parseMoment(s string, epoch int) (watch.Moment, bool) {
 	none := watch.Moment{}
 	if s == "" {
 		return none, true
 	}
 	if v, err := strconv.ParseFloat(strings.Replace(s, ",", ".", 1), 64); err == nil {
-		if d, ok := digits(s); ok {
+		if d, ok := parseDigits(s); ok {
 			return watch.Moment{Date: d}, true
 		}
-		return serial(v, epoch)
+		return fromSerial(v, epoch)
 	}
 	if at, err := time.Parse(time.RFC3339, s); err == nil { // the only form that tells its distance from UTC
 		at = at.UTC().Add(7 * time.Hour)
 		return watch.Moment{Date: calendar.DateOf(at.Date()), Clock: at.Hour()*60 + at.Minute()}, true
 	}
 	s = strings.ToLower(s)
-	d, from, to := date(s)
+	d, from, to := findDate(s)
 	if from < 0 {
 		return none, false
 	}
-	if _, again, _ := date(s[:from] + " " + s[to:]); again >= 0 {
+	if _, again, _ := findDate(s[:from] + " " + s[to:]); again >= 0 {
 		return none, false // which of the two?
 	}
 	if !isPlausible(d) {
@@ -61,8 +61,8 @@ func moment(s string, epoch int) (watch.Moment, bool) {
 	return watch.Moment{Date: d, Clock: at}, ok
 }
 
-// date finds a date in small letters, and where it stands: -1 for none.
-func date(s string) (d calendar.Date, from, to int) {
+// findDate finds a date in small letters, and where it stands: -1 for none.
+func findDate(s string) (d calendar.Date, from, to int) {
 	at := yearFirst.FindStringSubmatchIndex(s)
 	part := func(i int) int { n, _ := strconv.Atoi(s[at[2*i]:at[2*i+1]]); return n }
 	var year, month, day int
@@ -86,9 +86,9 @@ func date(s string) (d calendar.Date, from, to int) {
 // timeOfDay reads the minutes after 00:00 in what stands around a date: 0 if
 // there are none, and for 24:00, which is the end of the date.
 func timeOfDay(left, right string) (int, bool) {
-	at := after.FindStringSubmatch(right)
+	at := clockAfter.FindStringSubmatch(right)
 	if at == nil {
-		at = before.FindStringSubmatch(left)
+		at = clockBefore.FindStringSubmatch(left)
 	}
 	if at == nil {
 		return 0, true
@@ -104,9 +104,9 @@ func timeOfDay(left, right string) (int, bool) {
 	return (hour*60 + minute) % (24 * 60), hour < 24 && minute < 60 || hour == 24 && minute == 0
 }
 
-// serial reads the number by which spreadsheets write a date: days since 30
+// fromSerial reads the number by which spreadsheets write a date: days since 30
 // December 1899, and the time of day as their fraction.
-func serial(v float64, epoch int) (watch.Moment, bool) {
+func fromSerial(v float64, epoch int) (watch.Moment, bool) {
 	days, part := math.Modf(v)
 	if days < 1 && days >= 0 {
 		return watch.Moment{}, true // no date, or a time of day alone
@@ -119,8 +119,8 @@ func serial(v float64, epoch int) (watch.Moment, bool) {
 	return watch.Moment{Date: d, Clock: seconds / 60 % (24 * 60)}, true
 }
 
-// digits reads "20261217" or "17122026". Only one of them can be a date.
-func digits(s string) (calendar.Date, bool) {
+// parseDigits reads "20261217" or "17122026". Only one of them can be a date.
+func parseDigits(s string) (calendar.Date, bool) {
 	if len(s) != 8 {
 		return 0, false
 	}
@@ -131,10 +131,10 @@ func digits(s string) (calendar.Date, bool) {
 	return d, ok && isPlausible(d)
 }
 
-// dayIn finds the date in the name of a file: 2026-12-17, 17-12-2026, 20261217
+// dateInName finds the date in the name of a file: 2026-12-17, 17-12-2026, 20261217
 // or 17122026, digits with the hour behind them too. Of several, as in "from …
 // to …", the last counts.
-func dayIn(name string) (day calendar.Date, found bool) {
+func dateInName(name string) (day calendar.Date, found bool) {
 	runs := digitRun.FindAllStringIndex(name, -1)
 	for i := 0; i < len(runs); i++ {
 		at, end := runs[i][0], runs[i][1]
@@ -142,13 +142,13 @@ func dayIn(name string) (day calendar.Date, found bool) {
 			end = at + 8
 		}
 		if i+2 < len(runs) && runs[i+1][0] == end+1 && runs[i+2][0] == runs[i+1][1]+1 && runs[i+2][1]-at == 10 {
-			if d, ok := digits(name[at:end] + name[runs[i+1][0]:runs[i+1][1]] + name[runs[i+2][0]:runs[i+2][1]]); ok {
+			if d, ok := parseDigits(name[at:end] + name[runs[i+1][0]:runs[i+1][1]] + name[runs[i+2][0]:runs[i+2][1]]); ok {
 				day, found = d, true
 				i += 2
 				continue
 			}
 		}
-		if d, ok := digits(name[at:end]); ok {
+		if d, ok := parseDigits(name[at:end]); ok {
 			day, found = d, true
 		}
 	}

@@ -59,9 +59,9 @@ func (f *Folder) WatchLists() []watch.List {
 type file struct {
 	name string
 	day  calendar.Date
-	// chance: it lies in a folder that was asked for, and its name bears no date. If it
+	// incidental: it lies in a folder that was asked for, and its name bears no date. If it
 	// is no list, it may be anything.
-	chance bool
+	incidental bool
 }
 
 // Open reads lists. A folder gives all that are in it, a file also those of
@@ -75,20 +75,20 @@ type file struct {
 // something else that lies in a folder by chance, without a date in its name, makes
 // no day.
 func Open(names []string, today calendar.Date, fix Corrections) (*Folder, error) {
-	asked, err := gather(names, today)
+	asked, err := listFiles(names, today)
 	if err != nil {
 		return nil, err
 	}
 	if len(asked) == 0 {
-		return nil, &FileError{File: strings.Join(names, ", "), Err: unreadable("không có tệp .xlsx, .xls hoặc .csv nào", "there is no .xlsx, .xls or .csv file")}
+		return nil, &FileError{File: strings.Join(names, ", "), Err: newError("không có tệp .xlsx, .xls hoặc .csv nào", "there is no .xlsx, .xls or .csv file")}
 	}
 	if asked = slices.DeleteFunc(asked, func(f file) bool { return today != 0 && f.day > today }); len(asked) == 0 {
-		return nil, &FileError{File: strings.Join(names, ", "), Err: unreadable("chưa có danh sách nào đến ngày "+today.String(), "there is no list until "+today.String())}
+		return nil, &FileError{File: strings.Join(names, ", "), Err: newError("chưa có danh sách nào đến ngày "+today.String(), "there is no list until "+today.String())}
 	}
 	latest := slices.MaxFunc(asked, func(a, b file) int { return cmp.Compare(a.day, b.day) }).day
 	files, missed := slices.Clone(asked), []string(nil)
 	for _, name := range names {
-		beside, err := gather([]string{filepath.Dir(name)}, today)
+		beside, err := listFiles([]string{filepath.Dir(name)}, today)
 		if info, e := os.Stat(name); err != nil || e != nil || info.IsDir() {
 			continue // what was asked for can be read though its folder cannot
 		}
@@ -116,11 +116,11 @@ func Open(names []string, today calendar.Date, fix Corrections) (*Folder, error)
 	return f, nil
 }
 
-// gather finds the files of folders, and the day of each.
-func gather(names []string, today calendar.Date) ([]file, error) {
+// listFiles finds the files of folders, and the day of each.
+func listFiles(names []string, today calendar.Date) ([]file, error) {
 	var files []file
 	add := func(name string, info fs.FileInfo, inside bool) {
-		day, dated := dayIn(strings.TrimSuffix(info.Name(), filepath.Ext(info.Name())))
+		day, dated := dateInName(strings.TrimSuffix(info.Name(), filepath.Ext(info.Name())))
 		if !dated && today != 0 {
 			day = today
 		} else if !dated {
@@ -131,7 +131,7 @@ func gather(names []string, today calendar.Date) ([]file, error) {
 	for _, name := range names {
 		info, err := os.Stat(name)
 		if err != nil {
-			return nil, missing(name, err)
+			return nil, statError(name, err)
 		}
 		if !info.IsDir() {
 			add(filepath.Clean(name), info, false)
@@ -139,11 +139,11 @@ func gather(names []string, today calendar.Date) ([]file, error) {
 		}
 		entries, err := os.ReadDir(name)
 		if err != nil {
-			return nil, missing(name, err)
+			return nil, statError(name, err)
 		}
 		for _, e := range entries {
 			hidden := strings.HasPrefix(e.Name(), ".") || strings.HasPrefix(e.Name(), "~$") // of the system, or open in Excel
-			if info, err := os.Stat(filepath.Join(name, e.Name())); err == nil && info.Mode().IsRegular() && !hidden && slices.Contains(endings, strings.ToLower(filepath.Ext(e.Name()))) {
+			if info, err := os.Stat(filepath.Join(name, e.Name())); err == nil && info.Mode().IsRegular() && !hidden && slices.Contains(extensions, strings.ToLower(filepath.Ext(e.Name()))) {
 				add(filepath.Join(name, e.Name()), info, true)
 			}
 		}
@@ -151,12 +151,12 @@ func gather(names []string, today calendar.Date) ([]file, error) {
 	return files, nil
 }
 
-// endings are those of the files that a folder is searched for.
-var endings = []string{".xlsx", ".xlsm", ".xls", ".csv"}
+// extensions are those of the files that a folder is searched for.
+var extensions = []string{".xlsx", ".xlsm", ".xls", ".csv"}
 
-func missing(name string, err error) error {
+func statError(name string, err error) error {
 	if errors.Is(err, fs.ErrNotExist) {
-		return &FileError{File: name, Err: unreadable("không có tệp hoặc thư mục này", "there is no such file or folder")}
+		return &FileError{File: name, Err: newError("không có tệp hoặc thư mục này", "there is no such file or folder")}
 	}
 	return &FileError{File: name, Err: err}
 }
@@ -169,11 +169,11 @@ func readAll(files []file, fix Corrections) (*Folder, error) {
 		if _, ok := fixes[dir]; ok {
 			continue
 		}
-		kept, err := kept(dir)
+		kept, err := loadCorrections(dir)
 		if err != nil {
 			return nil, err
 		}
-		kept.put(fix)
+		kept.merge(fix)
 		fixes[dir] = kept
 	}
 	lists, errs := make([]*List, len(files)), make([]error, len(files))
@@ -194,7 +194,7 @@ func readAll(files []file, fix Corrections) (*Folder, error) {
 	out := &Folder{}
 	for i, f := range files {
 		if errs[i] != nil {
-			if errors.As(errs[i], new(*NoListError)) && f.chance {
+			if errors.As(errs[i], new(*NoListError)) && f.incidental {
 				f.day = 0
 			}
 			out.Skipped = append(out.Skipped, FileError{f.name, f.day, errs[i]})
@@ -216,12 +216,12 @@ func readFile(name string, fix Corrections) (*List, error) {
 	if err != nil {
 		return nil, err
 	}
-	return understand(b, fix)
+	return parseFile(b, fix)
 }
 
-// understand reads the content of a file.
-func understand(b []byte, fix Corrections) (*List, error) {
-	book, err := read(b)
+// parseFile reads the content of a file.
+func parseFile(b []byte, fix Corrections) (*List, error) {
+	book, err := readBook(b)
 	if err != nil {
 		return nil, err
 	}
@@ -244,19 +244,19 @@ func Sample() (*Folder, error) {
 		if err != nil {
 			return nil, err
 		}
-		l, err := understand(b, nil)
+		l, err := parseFile(b, nil)
 		if err != nil {
 			return nil, err
 		}
 		l.File = path.Base(name)
-		l.Day, _ = dayIn(l.File)
+		l.Day, _ = dateInName(l.File)
 		f.Lists = append(f.Lists, *l)
 	}
 	return f, nil
 }
 
-// maxDoubts are named of one list; the rest is counted.
-const maxDoubts = 5
+// maxWarnings are named of one list; the rest is counted.
+const maxWarnings = 5
 
 // Notes says which files were left out, but for the one that err of [Open] names, and
 // what could not be read in the latest lists. Those of earlier days have said so
@@ -276,11 +276,11 @@ func (f *Folder) Notes(err error) []i18n.Text {
 		if l.Day != f.Lists[len(f.Lists)-1].Day {
 			continue
 		}
-		for _, d := range l.Warnings[:min(len(l.Warnings), maxDoubts)] {
+		for _, d := range l.Warnings[:min(len(l.Warnings), maxWarnings)] {
 			where := strings.TrimSpace(l.File + " " + d.Sheet)
 			notes = append(notes, i18n.Textf("%s, dòng %d: %v", "%s, line %d: %v", where, d.Line, d.Text))
 		}
-		if more := len(l.Warnings) - maxDoubts; more > 0 {
+		if more := len(l.Warnings) - maxWarnings; more > 0 {
 			notes = append(notes, i18n.Textf("%s: và %d chỗ khác không đọc được", "%s: and %d more that cannot be read", l.File, more))
 		}
 	}

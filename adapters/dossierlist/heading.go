@@ -49,17 +49,17 @@ var headings = []struct {
 	{Personal, []string{"Chủ hồ sơ", "Tên chủ hồ sơ", "Họ và tên", "Người nộp", "Chủ sử dụng", "Số điện thoại", "Điện thoại", "Địa chỉ", "Số ĐDCN", "CCCD"}},
 }
 
-// meaning is what a heading is taken for, and how soon the table names it.
-type meaning struct {
-	word Meaning
-	rank int
+// rankedMeaning is what a heading is taken for, and how soon the table names it.
+type rankedMeaning struct {
+	meaning Meaning
+	rank    int
 }
 
-var known = func() map[string]meaning {
-	m := map[string]meaning{}
+var knownHeadings = func() map[string]rankedMeaning {
+	m := map[string]rankedMeaning{}
 	for _, h := range headings {
 		for i, name := range h.names {
-			m[loose(name)] = meaning{h.word, i + 1}
+			m[headingKey(name)] = rankedMeaning{h.word, i + 1}
 		}
 	}
 	return m
@@ -68,8 +68,8 @@ var known = func() map[string]meaning {
 // spellings unifies the two ways to spell some syllables: xử lí, xử lý.
 var spellings = strings.NewReplacer("lí", "lý", "kí", "ký", "kì", "kỳ", "uỷ", "ủy")
 
-// loose returns the key by which headings are compared.
-func loose(heading string) string { return spellings.Replace(fold(heading)) }
+// headingKey returns the key by which headings are compared.
+func headingKey(heading string) string { return spellings.Replace(fold(heading)) }
 
 // Column is a heading of a list and what it is taken for: "" if unknown.
 // Used tells whether its cells are read; another column may have come first.
@@ -81,15 +81,15 @@ type Column struct {
 
 // layout says where what stands.
 type layout struct {
-	columns []Column        // from the left, also those without a heading
-	at      map[Meaning]int // column of a word, from 0
-	read    bool            // dossiers stand under it
+	columns     []Column        // from the left, also those without a heading
+	at          map[Meaning]int // column of a word, from 0
+	hasDossiers bool            // dossiers stand under it
 }
 
-// find takes a row for headings if it has one for the code and two more that
+// findLayout takes a row for headings if it has one for the code and two more that
 // are known. Where its cells are empty those of the row above count.
-func find(above, r []string, fix Corrections) *layout {
-	if !slices.ContainsFunc(r, func(c string) bool { return fix.meaning(c).word != "" }) {
+func findLayout(above, r []string, fix Corrections) *layout {
+	if !slices.ContainsFunc(r, func(c string) bool { return fix.lookup(c).meaning != "" }) {
 		return nil // as most rows that are no dossier
 	}
 	l := &layout{at: map[Meaning]int{}}
@@ -97,14 +97,14 @@ func find(above, r []string, fix Corrections) *layout {
 	rank := map[Meaning]int{}
 	for i := range max(len(above), len(r)) {
 		heading := cmp.Or(cell(r, i), cell(above, i))
-		m := fix.meaning(heading)
-		l.columns = append(l.columns, Column{Heading: heading, Meaning: m.word})
-		if m.word == "" || m.word == None {
+		m := fix.lookup(heading)
+		l.columns = append(l.columns, Column{Heading: heading, Meaning: m.meaning})
+		if m.meaning == "" || m.meaning == None {
 			continue
 		}
 		all++
-		if _, taken := l.at[m.word]; !taken || m.rank < rank[m.word] {
-			l.at[m.word], rank[m.word] = i, m.rank
+		if _, taken := l.at[m.meaning]; !taken || m.rank < rank[m.meaning] {
+			l.at[m.meaning], rank[m.meaning] = i, m.rank
 		}
 	}
 	if _, ok := l.at[Code]; !ok || all < 3 {

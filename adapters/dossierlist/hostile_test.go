@@ -147,7 +147,7 @@ func FuzzRead(f *testing.F) {
 		f.Add([]byte(seed))
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
-		l, err := understand(b, nil)
+		l, err := parseFile(b, nil)
 		if err != nil {
 			if fmt.Sprint(err) == "" {
 				t.Error("an error without words")
@@ -155,7 +155,7 @@ func FuzzRead(f *testing.F) {
 			return
 		}
 		for _, d := range l.Dossiers {
-			if !official.MatchString(d.Code) {
+			if !codePattern.MatchString(d.Code) {
 				t.Errorf("%q is no code", d.Code)
 			}
 		}

@@ -25,7 +25,7 @@ func TestEveryKindOfListReadsTheSame(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		want := rapid.SliceOfNDistinct(dossier(), 1, 12, func(d watch.Dossier) string { return d.Code }).Draw(t, "dossiers")
 		kind := rapid.SampledFrom([]string{"csv", "page", "xml", "xlsx"}).Draw(t, "kind")
-		b, err := read(write(t, kind, sheets(t, kind, want)))
+		b, err := readBook(write(t, kind, sheets(t, kind, want)))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -140,7 +140,7 @@ func sheets(t *rapid.T, kind string, list []watch.Dossier) [][][]string {
 	return out
 }
 
-func fix(heading string) bool { return Corrections(nil).meaning(heading).word != "" }
+func fix(heading string) bool { return Corrections(nil).lookup(heading).meaning != "" }
 
 // write makes a file of some kind.
 func write(t *rapid.T, kind string, sheets [][][]string) []byte {

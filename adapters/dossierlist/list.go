@@ -13,8 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/watch"
 )
 
-// official is the form of a code: office, day of filing, number.
-var official = regexp.MustCompile(`^\S+-\d{6}-\d{4,7}$`)
+// codePattern is the form of a code: office, day of filing, number.
+var codePattern = regexp.MustCompile(`^\S+-\d{6}-\d{4,7}$`)
 
 // List is a file that was read.
 type List struct {
@@ -46,15 +46,15 @@ func (e *NoListError) Text() i18n.Text {
 		"no list of dossiers: it needs a column for the code and two more that are known. Its columns: %s", strings.Join(e.Columns, ", "))
 }
 
-// reading goes through the rows of a file.
-type reading struct {
-	fix    Corrections
-	layout *layout // none before the first headings
-	list   *List
-	at     map[string]int // of a code among the dossiers
-	epoch  int
-	sum    bool   // rows have something else where the code should stand
-	codes  string // another heading that codes stand under
+// parser goes through the rows of a file.
+type parser struct {
+	corrections Corrections
+	layout      *layout // none before the first headings
+	list        *List
+	indexByCode map[string]int // of a code among the dossiers
+	epoch       int
+	notCodes    bool   // rows have something else where the code should stand
+	codeHeading string // another heading that codes stand under
 	// The same few texts and dates come back in every row.
 	texts map[string]string
 	dates map[string]watch.Moment
@@ -62,30 +62,30 @@ type reading struct {
 
 // parse finds the dossiers in a file. The error is a *NoListError.
 func parse(b *book, fix Corrections) (*List, error) {
-	r := &reading{fix: fix, list: &List{}, at: map[string]int{}, epoch: b.epoch, texts: map[string]string{}, dates: map[string]watch.Moment{}}
+	r := &parser{corrections: fix, list: &List{}, indexByCode: map[string]int{}, epoch: b.epoch, texts: map[string]string{}, dates: map[string]watch.Moment{}}
 	for _, s := range b.sheets {
 		var above []string
 		for _, row := range s.rows {
-			r.row(s.name, row, above)
+			r.parseRow(s.name, row, above)
 			above = row.cells
 		}
 	}
 	empty := len(r.list.Dossiers) == 0
-	if empty && r.codes != "" {
-		own, other := r.layout.columns[r.layout.at[Code]].Heading, r.codes
-		return nil, unreadable(fmt.Sprintf(`mã hồ sơ nằm dưới cột %q, không phải %q; thêm --column "%s=code"`, other, own, other), fmt.Sprintf(`codes stand under %q, not under %q; add --column "%s=code"`, other, own, other))
+	if empty && r.codeHeading != "" {
+		own, other := r.layout.columns[r.layout.at[Code]].Heading, r.codeHeading
+		return nil, newError(fmt.Sprintf(`mã hồ sơ nằm dưới cột %q, không phải %q; thêm --column "%s=code"`, other, own, other), fmt.Sprintf(`codes stand under %q, not under %q; add --column "%s=code"`, other, own, other))
 	}
-	if r.layout == nil || empty && r.sum {
-		return nil, &NoListError{likely(b)}
+	if r.layout == nil || empty && r.notCodes {
+		return nil, &NoListError{likelyHeadings(b)}
 	}
 	if empty {
-		r.list.head(r.layout)
+		r.list.addColumns(r.layout)
 	}
 	return r.list, nil
 }
 
-// head adds the columns of a layout that are not there yet.
-func (l *List) head(under *layout) {
+// addColumns adds the columns of a layout that are not there yet.
+func (l *List) addColumns(under *layout) {
 	for _, c := range under.columns {
 		if c.Heading != "" && !slices.Contains(l.Columns, c) {
 			l.Columns = append(l.Columns, c)
@@ -93,50 +93,50 @@ func (l *List) head(under *layout) {
 	}
 }
 
-func (r *reading) row(sheet string, row row, above []string) {
+func (r *parser) parseRow(sheet string, row row, above []string) {
 	if r.layout != nil {
 		code, _, _ := strings.Cut(r.layout.value(row.cells, Code), " ")
-		if official.MatchString(code) {
-			if !r.layout.read {
-				r.layout.read = true
-				r.list.head(r.layout)
+		if codePattern.MatchString(code) {
+			if !r.layout.hasDossiers {
+				r.layout.hasDossiers = true
+				r.list.addColumns(r.layout)
 			}
-			r.dossier(code, sheet, row)
+			r.addDossier(code, sheet, row)
 			return
 		}
 	}
-	if l := find(above, row.cells, r.fix); l != nil {
+	if l := findLayout(above, row.cells, r.corrections); l != nil {
 		r.layout = l
 		return
 	}
 	if r.layout == nil {
-		r.place(row.cells)
+		r.findPlace(row.cells)
 		return
 	}
 	for i, c := range row.cells {
-		if i < len(r.layout.columns) && official.MatchString(c) {
-			r.codes, r.sum = r.layout.columns[i].Heading, true
+		if i < len(r.layout.columns) && codePattern.MatchString(c) {
+			r.codeHeading, r.notCodes = r.layout.columns[i].Heading, true
 		}
 	}
 	code := r.layout.value(row.cells, Code)
 	if _, err := strconv.Atoi(code); err == nil {
-		r.sum = true
-	} else if due, ok := moment(r.layout.value(row.cells, Due), r.epoch); ok && code != "" && !due.IsZero() {
-		r.doubt(sheet, row.line, "mã hồ sơ "+strconv.Quote(code)+" không đúng dạng, bỏ qua dòng này", "the code "+strconv.Quote(code)+" has not the form of one, the row is left out")
+		r.notCodes = true
+	} else if due, ok := parseMoment(r.layout.value(row.cells, Due), r.epoch); ok && code != "" && !due.IsZero() {
+		r.warn(sheet, row.line, "mã hồ sơ "+strconv.Quote(code)+" không đúng dạng, bỏ qua dòng này", "the code "+strconv.Quote(code)+" has not the form of one, the row is left out")
 	}
 }
 
-func (r *reading) doubt(sheet string, line int, vi, en string) {
+func (r *parser) warn(sheet string, line int, vi, en string) {
 	r.list.Warnings = append(r.list.Warnings, Warning{sheet, line, i18n.Text{VI: vi, EN: en}})
 }
 
-// dossier takes a row over. Of several rows of one code the last counts.
-func (r *reading) dossier(code, sheet string, row row) {
+// addDossier takes a row over. Of several rows of one code the last counts.
+func (r *parser) addDossier(code, sheet string, row row) {
 	date := func(w Meaning) watch.Moment {
 		m, ok := r.date(r.layout.raw(row.cells, w))
 		if !ok && (w == Due || w == Ended) { // nothing rests on the others
 			s := strconv.Quote(r.layout.value(row.cells, w))
-			r.doubt(sheet, row.line, "không đọc được ngày "+s+" của hồ sơ "+code, "cannot read the date "+s+" of "+code)
+			r.warn(sheet, row.line, "không đọc được ngày "+s+" của hồ sơ "+code, "cannot read the date "+s+" of "+code)
 		}
 		return m
 	}
@@ -147,17 +147,17 @@ func (r *reading) dossier(code, sheet string, row row) {
 		Due: date(Due), Received: date(Received), Filed: date(Filed), Ended: date(Ended),
 	}
 	d.Condition = watch.ConditionOf(d.Status, d.Ended)
-	if i, ok := r.at[code]; ok {
+	if i, ok := r.indexByCode[code]; ok {
 		r.list.Dossiers[i] = d
 		return
 	}
-	r.at[d.Code] = len(r.list.Dossiers)
+	r.indexByCode[d.Code] = len(r.list.Dossiers)
 	r.list.Dossiers = append(r.list.Dossiers, d)
 }
 
 // text gives a clean text that shares its memory with the same text of every
 // other list, and holds on to no line that it was cut from.
-func (r *reading) text(raw string) string {
+func (r *parser) text(raw string) string {
 	s, ok := r.texts[raw]
 	if !ok {
 		s = unique.Make(clean(raw)).Value()
@@ -166,10 +166,10 @@ func (r *reading) text(raw string) string {
 	return s
 }
 
-func (r *reading) date(raw string) (watch.Moment, bool) {
+func (r *parser) date(raw string) (watch.Moment, bool) {
 	m, ok := r.dates[raw]
 	if !ok {
-		if m, ok = moment(clean(raw), r.epoch); ok {
+		if m, ok = parseMoment(clean(raw), r.epoch); ok {
 			r.dates[raw] = m
 		}
 	}
@@ -179,9 +179,9 @@ func (r *reading) date(raw string) (watch.Moment, bool) {
 // committee lists the folded ways to write "People's Committee".
 var committee = []string{"ubnd", "ủybannhândân", "uỷbannhândân"}
 
-// place finds in a title whose list it is. An office may stand under the one
+// findPlace finds in a title whose list it is. An office may stand under the one
 // above it, so the last counts.
-func (r *reading) place(cells []string) {
+func (r *parser) findPlace(cells []string) {
 	for i := range cells {
 		title := cell(cells, i)
 		name := fold(title)
@@ -191,9 +191,9 @@ func (r *reading) place(cells []string) {
 	}
 }
 
-// likely gives the texts of the row that is most like headings: the fullest
+// likelyHeadings gives the texts of the row that is most like headings: the fullest
 // one without a number or a date.
-func likely(b *book) []string {
+func likelyHeadings(b *book) []string {
 	var best []string
 	for _, s := range b.sheets {
 		for _, row := range s.rows[:min(len(s.rows), 100)] {
@@ -216,7 +216,7 @@ func (b *book) hasHeadings() bool {
 	for _, s := range b.sheets {
 		var above []string
 		for _, row := range s.rows {
-			if find(above, row.cells, nil) != nil {
+			if findLayout(above, row.cells, nil) != nil {
 				return true
 			}
 			above = row.cells

@@ -13,18 +13,18 @@ import (
 // prefix of their name space.
 type markup struct {
 	*html.Tokenizer
-	page  bool // HTML, not XML
-	kind  html.TokenType
-	name  []byte
-	empty bool // <name/>
-	attrs []attribute
+	isHTML bool // HTML, not XML
+	kind   html.TokenType
+	name   []byte
+	empty  bool // <name/>
+	attrs  []attribute
 }
 
 type attribute struct{ key, value []byte }
 
 // walk shows each step to visit until it fails or the markup ends.
 func walk(r io.Reader, page bool, visit func(*markup) error) error {
-	m := &markup{Tokenizer: html.NewTokenizer(r), page: page}
+	m := &markup{Tokenizer: html.NewTokenizer(r), isHTML: page}
 	m.SetMaxBuf(maxText)
 	m.AllowCDATA(true)
 	for {
@@ -36,7 +36,7 @@ func walk(r io.Reader, page bool, visit func(*markup) error) error {
 			}
 			return errDamaged
 		case html.StartTagToken, html.SelfClosingTagToken, html.EndTagToken:
-			m.read()
+			m.readTag()
 		}
 		if err := visit(m); err != nil {
 			return err
@@ -44,7 +44,7 @@ func walk(r io.Reader, page bool, visit func(*markup) error) error {
 	}
 }
 
-func (m *markup) read() {
+func (m *markup) readTag() {
 	name, more := m.TagName()
 	if _, after, found := bytes.Cut(name, []byte(":")); found {
 		name = after
@@ -55,12 +55,12 @@ func (m *markup) read() {
 		a.key, a.value, more = m.TagAttr()
 		m.attrs = append(m.attrs, a)
 	}
-	if !m.page {
+	if !m.isHTML {
 		m.NextIsNotRawText() // a Style of a workbook is no style sheet
 	}
 }
 
-func (m *markup) text() bool { return m.kind == html.TextToken }
+func (m *markup) isText() bool { return m.kind == html.TextToken }
 
 func (m *markup) opens(name string) bool {
 	return string(m.name) == name && (m.kind == html.StartTagToken || m.kind == html.SelfClosingTagToken)
@@ -98,14 +98,14 @@ func readXML(text string) (*book, error) {
 	inside, whole := false, false
 	err := walk(strings.NewReader(text), false, func(m *markup) error {
 		switch {
-		case m.text():
+		case m.isText():
 			if inside {
 				value.Write(m.Text())
 			}
 		case m.closes("workbook"):
 			whole = true
 		case m.opens("worksheet"):
-			out.sheet(m.attr("name"))
+			out.addSheet(m.attr("name"))
 			line = 0
 		case m.opens("date1904"):
 			out.epoch = epoch1904
@@ -134,12 +134,12 @@ func readXML(text string) (*book, error) {
 	if !whole {
 		return nil, errDamaged
 	}
-	return out, out.fill()
+	return out, out.fillMerged()
 }
 
-// readPage reads the tables of a web page, which many systems name .xls. Each
+// readHTML reads the tables of a web page, which many systems name .xls. Each
 // is a sheet, also one that stands in a cell of another.
-func readPage(text string) (*book, error) {
+func readHTML(text string) (*book, error) {
 	out := &book{}
 	var open []*table
 	err := walk(strings.NewReader(text), true, func(m *markup) error {
@@ -147,8 +147,8 @@ func readPage(text string) (*book, error) {
 			if len(open) == 100 {
 				return errDamaged
 			}
-			out.sheet("")
-			open = append(open, &table{book: out, at: out.at})
+			out.addSheet("")
+			open = append(open, &table{book: out, sheet: out.active})
 			return nil
 		}
 		if len(open) == 0 {
@@ -156,28 +156,28 @@ func readPage(text string) (*book, error) {
 		}
 		t := open[len(open)-1]
 		switch {
-		case m.text():
+		case m.isText():
 			if t.inside {
 				t.text.Write(m.Text())
 			}
 		case m.opens("br"), m.opens("p"), m.opens("div"), m.opens("li"):
 			t.text.WriteByte(' ')
 		case m.opens("tr"):
-			err := t.end()
+			err := t.endRow()
 			t.begun = true
 			return err
 		case m.closes("tr"):
-			return t.end()
+			return t.endRow()
 		case m.opens("td"), m.opens("th"):
-			if err := t.close(); err != nil {
+			if err := t.closeCell(); err != nil {
 				return err
 			}
-			return t.open(m.number("colspan", 1), m.number("rowspan", 1))
+			return t.openCell(m.number("colspan", 1), m.number("rowspan", 1))
 		case m.closes("td"), m.closes("th"):
-			return t.close()
+			return t.closeCell()
 		case m.closes("table"):
 			open = open[:len(open)-1]
-			return t.end()
+			return t.endRow()
 		}
 		return nil
 	})
@@ -193,31 +193,31 @@ func readPage(text string) (*book, error) {
 // table is one that is being read. Cells that span several rows move those of
 // the next rows to the right.
 type table struct {
-	book         *book
-	at           int // its sheet
-	line, column int // of the cell, from 0
-	begun        bool
-	inside       bool
-	wide, high   int
-	text         strings.Builder
-	above        []hanging // by column
+	book             *book
+	sheet            int // its sheet
+	line, column     int // of the cell, from 0
+	begun            bool
+	inside           bool
+	colspan, rowspan int
+	text             strings.Builder
+	above            []spanningCell // by column
 }
 
-// hanging is a cell of a row above that reaches down over so many more rows.
-type hanging struct {
+// spanningCell is a cell of a row above that reaches down over so many more rows.
+type spanningCell struct {
 	rows int
 	text string
 }
 
-func (t *table) open(wide, high int) error {
+func (t *table) openCell(wide, high int) error {
 	t.begun, t.inside = true, true
-	t.wide, t.high = min(max(wide, 1), maxColumns), max(high, 1)
+	t.colspan, t.rowspan = min(max(wide, 1), maxColumns), max(high, 1)
 	t.text.Reset()
-	return t.hang()
+	return t.fillSpanned()
 }
 
-// hang passes over the columns that a cell of a row above takes.
-func (t *table) hang() error {
+// fillSpanned passes over the columns that a cell of a row above takes.
+func (t *table) fillSpanned() error {
 	for ; t.column < len(t.above) && t.above[t.column].rows > 0; t.column++ {
 		t.above[t.column].rows--
 		if err := t.put(t.above[t.column].text); err != nil {
@@ -228,12 +228,12 @@ func (t *table) hang() error {
 }
 
 func (t *table) put(text string) error {
-	t.book.at = t.at
+	t.book.active = t.sheet
 	return t.book.put(t.line+1, t.column, text)
 }
 
-// close ends a cell, if one is open.
-func (t *table) close() error {
+// closeCell ends a cell, if one is open.
+func (t *table) closeCell() error {
 	if !t.inside {
 		return nil
 	}
@@ -242,26 +242,26 @@ func (t *table) close() error {
 	if err := t.put(text); err != nil {
 		return err
 	}
-	for i := 0; i < t.wide && t.column < maxColumns; i, t.column = i+1, t.column+1 {
-		if t.high == 1 {
+	for i := 0; i < t.colspan && t.column < maxColumns; i, t.column = i+1, t.column+1 {
+		if t.rowspan == 1 {
 			continue
 		}
 		for len(t.above) <= t.column {
-			t.above = append(t.above, hanging{})
+			t.above = append(t.above, spanningCell{})
 		}
-		t.above[t.column] = hanging{t.high - 1, text}
+		t.above[t.column] = spanningCell{t.rowspan - 1, text}
 		text = "" // it stands in the first of its columns
 	}
 	return nil
 }
 
-// end ends a row, if one has begun.
-func (t *table) end() error {
-	if err := t.close(); err != nil || !t.begun {
+// endRow ends a row, if one has begun.
+func (t *table) endRow() error {
+	if err := t.closeCell(); err != nil || !t.begun {
 		return err
 	}
 	for t.column < len(t.above) {
-		if err := t.hang(); err != nil {
+		if err := t.fillSpanned(); err != nil {
 			return err
 		}
 		t.column++

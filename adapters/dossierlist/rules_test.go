@@ -15,7 +15,7 @@ import (
 // status, due. An error is its words.
 func told(t *testing.T, content string, fix Corrections) string {
 	t.Helper()
-	b, err := read([]byte(content))
+	b, err := readBook([]byte(content))
 	if err != nil {
 		return err.Error()
 	}
@@ -146,13 +146,13 @@ func TestDatesInEveryForm(t *testing.T) {
 		"Thứ năm, 17/12/2026": day, "17/12/2026 24:00": day, "01/01/0001 00:00:00": "", "0": "", "01/01/1900": "",
 		"Quá hạn 3 ngày": "!", "31/02/2026": "!", "12/17/2026": "!", "17/12/2026 25:10": "!", "17/12/2026 - 18/12/2026": "!", "905123456": "!", "12": "!", "NaN": "!", "1e300": "!", "-5": "!",
 	} {
-		m, ok := moment(text, 0)
+		m, ok := parseMoment(text, 0)
 		b, _ := m.MarshalText()
 		if got := string(b); ok && got != want || ok == (want == "!") {
 			t.Errorf("%q is %q, %v; want %q", text, got, ok, want)
 		}
 	}
-	if m, ok := moment("44911.6875", 1462); !ok || m.Date.String() != day {
+	if m, ok := parseMoment("44911.6875", 1462); !ok || m.Date.String() != day {
 		t.Errorf("counted from 1904: %v", m)
 	}
 }
@@ -164,7 +164,7 @@ func TestTheDayIsInTheName(t *testing.T) {
 		"DanhSachHoSo": "", "2026-13-17": "", "H99.31-261217-0012": "", "1234567": "", "99999999": "", "2026": "",
 	} {
 		got := ""
-		if d, ok := dayIn(name); ok {
+		if d, ok := dateInName(name); ok {
 			got = d.String()
 		}
 		if got != want {
@@ -193,7 +193,7 @@ func TestColumnsCanBeCorrected(t *testing.T) {
 
 // Nothing of the citizen in a list is in what was read.
 func TestPersonalDataIsLeftBehind(t *testing.T) {
-	b, err := read([]byte("UBND xã A\nMã hồ sơ;Chủ hồ sơ;Số điện thoại;Địa chỉ;Số ĐDCN;Trạng thái;Tên hồ sơ\nA-261201-0001;Nguyễn Văn Kín;0100123456;Thôn Kín;001099000001;Đang xử lý;Khai sinh\n"))
+	b, err := readBook([]byte("UBND xã A\nMã hồ sơ;Chủ hồ sơ;Số điện thoại;Địa chỉ;Số ĐDCN;Trạng thái;Tên hồ sơ\nA-261201-0001;Nguyễn Văn Kín;0100123456;Thôn Kín;001099000001;Đang xử lý;Khai sinh\n"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -215,7 +215,7 @@ func TestPersonalDataIsLeftBehind(t *testing.T) {
 }
 
 func TestDoubtsNameTheirLine(t *testing.T) {
-	b, _ := read([]byte("Tên\nMã hồ sơ;Trạng thái;Hẹn trả\nA-261201-0001;x;31/02/2026\nA-2612-0001;x;17/12/2026\nA-261201-0002;x;17/12/2026\n"))
+	b, _ := readBook([]byte("Tên\nMã hồ sơ;Trạng thái;Hẹn trả\nA-261201-0001;x;31/02/2026\nA-2612-0001;x;17/12/2026\nA-261201-0002;x;17/12/2026\n"))
 	l, err := parse(b, nil)
 	if err != nil || len(l.Dossiers) != 2 || len(l.Warnings) != 2 || l.Warnings[0].Line != 3 || l.Warnings[1].Line != 4 {
 		t.Errorf("%v %+v", err, l)

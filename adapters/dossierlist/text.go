@@ -15,8 +15,8 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// read finds out by its content what a file is, whatever its name says.
-func read(b []byte) (*book, error) {
+// readBook finds out by its content what a file is, whatever its name says.
+func readBook(b []byte) (*book, error) {
 	switch {
 	case len(b) > maxFile:
 		return nil, errLarge
@@ -29,11 +29,11 @@ func read(b []byte) (*book, error) {
 	start := strings.ToLower(strings.TrimSpace(text[:min(len(text), 4096)]))
 	switch {
 	case strings.ContainsRune(start, 0):
-		return nil, unreadable("tệp không phải danh sách; hãy xuất lại thành .xlsx hoặc .csv", "the file is no list; export it again as .xlsx or .csv")
+		return nil, newError("tệp không phải danh sách; hãy xuất lại thành .xlsx hoặc .csv", "the file is no list; export it again as .xlsx or .csv")
 	case strings.HasPrefix(start, "<") && strings.Contains(start, "urn:schemas-microsoft-com:office:spreadsheet") && !strings.Contains(start, "<html"):
 		return readXML(text)
 	case strings.HasPrefix(start, "<"):
-		return readPage(text)
+		return readHTML(text)
 	}
 	return readCSV(text)
 }
@@ -49,7 +49,7 @@ func decode(b []byte) string {
 	case bytes.HasPrefix(b, []byte("\xFE\xFF")), half > 0 && b[0] == 0 && b[1] != 0:
 		order = xunicode.BigEndian
 	case bytes.HasPrefix(b, []byte("\xFF\xFE")), half > 0 && b[1] == 0 && b[0] != 0:
-	case utf8.Valid(b[:len(b)-cutLetter(b)]):
+	case utf8.Valid(b[:len(b)-partialRuneLen(b)]):
 		return string(b)
 	default:
 		b, _ = charmap.Windows1258.NewDecoder().Bytes(b) // every byte is a letter of it
@@ -59,8 +59,8 @@ func decode(b []byte) string {
 	return string(b)
 }
 
-// cutLetter gives the length of a letter at the end that is not whole.
-func cutLetter(b []byte) int {
+// partialRuneLen gives the length of a letter at the end that is not whole.
+func partialRuneLen(b []byte) int {
 	for i := 1; i <= min(len(b), utf8.UTFMax-1); i++ {
 		if utf8.RuneStart(b[len(b)-i]) {
 			if utf8.FullRune(b[len(b)-i:]) {
@@ -89,7 +89,7 @@ func readCSV(text string) (*book, error) {
 	}
 	var best *book
 	for _, separator := range separators {
-		b, err := split(text, separator)
+		b, err := splitCSV(text, separator)
 		if err != nil {
 			return nil, err
 		}
@@ -97,7 +97,7 @@ func readCSV(text string) (*book, error) {
 			best = b
 		}
 		if b.hasHeadings() {
-			if b.cut { // what is missing would be said to have left the list
+			if b.truncated { // what is missing would be said to have left the list
 				return nil, errDamaged
 			}
 			return b, nil
@@ -106,7 +106,7 @@ func readCSV(text string) (*book, error) {
 	return best, nil
 }
 
-func split(text string, separator rune) (*book, error) {
+func splitCSV(text string, separator rune) (*book, error) {
 	out := &book{}
 	r := csv.NewReader(strings.NewReader(text))
 	r.Comma, r.FieldsPerRecord, r.LazyQuotes, r.ReuseRecord = separator, -1, true, true
@@ -114,13 +114,13 @@ func split(text string, separator rune) (*book, error) {
 	for {
 		cells, err := r.Read()
 		if errors.Is(err, io.EOF) {
-			out.cut = out.cut && !strings.HasSuffix(text, "\n")
+			out.truncated = out.truncated && !strings.HasSuffix(text, "\n")
 			return out, nil
 		}
 		if err != nil {
 			return nil, errDamaged
 		}
-		out.cut = len(cells) < width && (slices.ContainsFunc(cells, official.MatchString) || cells[0] != "" && strings.Trim(cells[0], "0123456789") == "")
+		out.truncated = len(cells) < width && (slices.ContainsFunc(cells, codePattern.MatchString) || cells[0] != "" && strings.Trim(cells[0], "0123456789") == "")
 		width = len(cells)
 		line, _ := r.FieldPos(0)
 		for i, c := range cells {

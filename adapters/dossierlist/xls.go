@@ -31,15 +31,15 @@ func readXLS(b []byte) (*book, error) {
 			if err := w.read(stream.Bytes()); err != nil {
 				return nil, err
 			}
-			return w.book, w.book.fill()
+			return w.book, w.book.fillMerged()
 		case "EncryptedPackage":
 			return nil, errLocked
 		}
 	}
-	return nil, unreadable("tệp .xls quá cũ hoặc không phải bảng tính; hãy mở bằng Excel và lưu thành .xlsx", "the .xls file is too old or no spreadsheet; open it in Excel and save it as .xlsx")
+	return nil, newError("tệp .xls quá cũ hoặc không phải bảng tính; hãy mở bằng Excel và lưu thành .xlsx", "the .xls file is too old or no spreadsheet; open it in Excel and save it as .xlsx")
 }
 
-var errLocked = unreadable("tệp có mật khẩu; hãy bỏ mật khẩu rồi lưu lại", "the file has a password; save it without one")
+var errLocked = newError("tệp có mật khẩu; hãy bỏ mật khẩu rồi lưu lại", "the file has a password; save it without one")
 
 // Records of the format.
 const (
@@ -73,13 +73,13 @@ type workbook struct {
 
 func (w *workbook) read(stream []byte) error {
 	for at := 0; at < len(stream); {
-		id, data, next := record(stream, at)
+		id, data, next := recordAt(stream, at)
 		if next < 0 {
 			return errDamaged
 		}
 		parts := [][]byte{data}
 		for next < len(stream) {
-			follows, more, after := record(stream, next)
+			follows, more, after := recordAt(stream, next)
 			if follows != recContinue || after < 0 {
 				break
 			}
@@ -90,14 +90,14 @@ func (w *workbook) read(stream []byte) error {
 		case recBegin:
 			if w.depth++; w.depth == 1 {
 				if name, ok := w.names[at]; ok {
-					w.book.sheet(name)
+					w.book.addSheet(name)
 				}
 			}
 		case recEnd:
 			w.depth--
 		default:
 			if w.depth == 1 {
-				err = w.take(id, &pieces{parts: parts})
+				err = w.readRecord(id, &recordReader{parts: parts})
 			}
 		}
 		if err != nil {
@@ -111,9 +111,9 @@ func (w *workbook) read(stream []byte) error {
 	return nil
 }
 
-// record gives the record at a place and where the next begins, -1 if it is
+// recordAt gives the record at a place and where the next begins, -1 if it is
 // not whole. Some writers fill the end with zeros.
-func record(stream []byte, at int) (id int, data []byte, next int) {
+func recordAt(stream []byte, at int) (id int, data []byte, next int) {
 	if at+4 > len(stream) {
 		return 0, nil, len(stream)
 	}
@@ -125,8 +125,8 @@ func record(stream []byte, at int) (id int, data []byte, next int) {
 	return id, stream[at+4 : next], next
 }
 
-// take reads a record of the workbook or of a sheet.
-func (w *workbook) take(id int, p *pieces) error {
+// readRecord reads a record of the workbook or of a sheet.
+func (w *workbook) readRecord(id int, p *recordReader) error {
 	switch id {
 	case recPassword:
 		return errLocked
@@ -156,7 +156,7 @@ func (w *workbook) take(id int, p *pieces) error {
 		}
 	case recShared, recLabel, recRich, recNumber, recRK, recRKs, recFormula:
 		w.line, w.column = p.u16()+1, p.u16()
-		return w.cell(id, p)
+		return w.readCell(id, p)
 	}
 	if p.short {
 		return errDamaged
@@ -164,12 +164,12 @@ func (w *workbook) take(id int, p *pieces) error {
 	return nil
 }
 
-// cell reads what stands in a cell, or in several side by side.
-func (w *workbook) cell(id int, p *pieces) error {
+// readCell reads what stands in a cell, or in several side by side.
+func (w *workbook) readCell(id int, p *recordReader) error {
 	if id == recRKs {
 		for column := w.column; p.left() >= 6; column++ {
 			p.skip(2)
-			if err := w.book.put(w.line, column, rk(p.u32())); err != nil {
+			if err := w.book.put(w.line, column, formatRK(p.u32())); err != nil {
 				return err
 			}
 		}
@@ -187,12 +187,12 @@ func (w *workbook) cell(id int, p *pieces) error {
 	case recLabel, recRich:
 		text = p.text()
 	case recNumber:
-		text = number(p.f64())
+		text = formatNumber(p.f64())
 	case recRK:
-		text = rk(p.u32())
+		text = formatRK(p.u32())
 	case recFormula:
 		if v := p.f64(); math.Float64bits(v)>>48 != 0xFFFF { // else a text, which follows, or no value
-			text = number(v)
+			text = formatNumber(v)
 		}
 	}
 	if p.short {
@@ -201,11 +201,11 @@ func (w *workbook) cell(id int, p *pieces) error {
 	return w.book.put(w.line, w.column, text)
 }
 
-func number(v float64) string { return strconv.FormatFloat(v, 'f', -1, 64) }
+func formatNumber(v float64) string { return strconv.FormatFloat(v, 'f', -1, 64) }
 
-// rk is a number in 30 bits: whole, or the upper part of a fraction, and
+// formatRK is a number in 30 bits: whole, or the upper part of a fraction, and
 // perhaps a hundred times what is meant.
-func rk(n int) string {
+func formatRK(n int) string {
 	v := math.Float64frombits(uint64(n&^3) << 32)
 	if n&2 != 0 {
 		v = float64(int32(uint32(n)) >> 2)
@@ -213,19 +213,19 @@ func rk(n int) string {
 	if n&1 != 0 {
 		v /= 100
 	}
-	return number(v)
+	return formatNumber(v)
 }
 
-// pieces reads a record that others continue.
-type pieces struct {
+// recordReader reads a record that others continue.
+type recordReader struct {
 	parts [][]byte
 	short bool // more was asked for than there is
 }
 
-func (p *pieces) left() int { return len(p.parts[0]) }
+func (p *recordReader) left() int { return len(p.parts[0]) }
 
 // bytes gives the next n bytes, which may not be split, or zeros.
-func (p *pieces) bytes(n int) []byte {
+func (p *recordReader) bytes(n int) []byte {
 	for len(p.parts[0]) == 0 && len(p.parts) > 1 {
 		p.parts = p.parts[1:]
 	}
@@ -238,15 +238,15 @@ func (p *pieces) bytes(n int) []byte {
 	return b
 }
 
-func (p *pieces) u8() int  { return int(p.bytes(1)[0]) }
-func (p *pieces) u16() int { return int(binary.LittleEndian.Uint16(p.bytes(2))) }
-func (p *pieces) u32() int { return int(binary.LittleEndian.Uint32(p.bytes(4))) }
-func (p *pieces) f64() float64 {
+func (p *recordReader) u8() int  { return int(p.bytes(1)[0]) }
+func (p *recordReader) u16() int { return int(binary.LittleEndian.Uint16(p.bytes(2))) }
+func (p *recordReader) u32() int { return int(binary.LittleEndian.Uint32(p.bytes(4))) }
+func (p *recordReader) f64() float64 {
 	return math.Float64frombits(binary.LittleEndian.Uint64(p.bytes(8)))
 }
 
 // skip passes over n bytes, split or not.
-func (p *pieces) skip(n int) {
+func (p *recordReader) skip(n int) {
 	for n > len(p.parts[0]) && len(p.parts) > 1 {
 		n -= len(p.parts[0])
 		p.parts = p.parts[1:]
@@ -255,7 +255,7 @@ func (p *pieces) skip(n int) {
 }
 
 // text reads a text with what may be said of its looks.
-func (p *pieces) text() string {
+func (p *recordReader) text() string {
 	length, flags := p.u16(), p.u8()
 	behind := 0
 	if flags&8 != 0 {
@@ -271,7 +271,7 @@ func (p *pieces) text() string {
 
 // chars reads so many letters, of one byte or two. Where a text goes on in the
 // next piece, that says anew which.
-func (p *pieces) chars(length, flags int) string {
+func (p *recordReader) chars(length, flags int) string {
 	units := make([]uint16, 0, length)
 	for len(units) < length && !p.short {
 		if len(p.parts[0]) == 0 && len(p.parts) > 1 {

@@ -16,9 +16,9 @@ type archive struct {
 	left io.LimitedReader
 }
 
-// part walks through the markup of a part, whose name may be written in any
+// walkPart walks through the markup of a part, whose name may be written in any
 // case. A part that is missing is none.
-func (a *archive) part(name string, visit func(*markup) error) error {
+func (a *archive) walkPart(name string, visit func(*markup) error) error {
 	for _, f := range a.File {
 		if !strings.EqualFold(strings.ReplaceAll(f.Name, `\`, "/"), name) {
 			continue
@@ -43,7 +43,7 @@ func (a *archive) part(name string, visit func(*markup) error) error {
 func (a *archive) relations(part string) (map[string]string, error) {
 	dir, base := path.Split(part)
 	targets := map[string]string{}
-	err := a.part(dir+"_rels/"+base+".rels", func(m *markup) error {
+	err := a.walkPart(dir+"_rels/"+base+".rels", func(m *markup) error {
 		if m.opens("relationship") {
 			target := strings.ReplaceAll(m.attr("target"), `\`, "/")
 			if !strings.HasPrefix(target, "/") {
@@ -77,7 +77,7 @@ func readXLSX(b []byte) (*book, error) {
 	}
 	type place struct{ name, part string }
 	var places []place
-	err = a.part(workbook, func(m *markup) error {
+	err = a.walkPart(workbook, func(m *markup) error {
 		switch {
 		case m.opens("workbookpr") && (m.attr("date1904") == "1" || m.attr("date1904") == "true"):
 			out.epoch = epoch1904
@@ -90,28 +90,28 @@ func readXLSX(b []byte) (*book, error) {
 		return nil, err
 	}
 	if len(places) == 0 {
-		return nil, unreadable("tệp không phải bảng tính; hãy lưu thành .xlsx hoặc .csv", "the file is no spreadsheet; save it as .xlsx or .csv")
+		return nil, newError("tệp không phải bảng tính; hãy lưu thành .xlsx hoặc .csv", "the file is no spreadsheet; save it as .xlsx or .csv")
 	}
-	shared, err := a.strings(targets["sharedStrings"])
+	shared, err := a.sharedStrings(targets["sharedStrings"])
 	if err != nil {
 		return nil, err
 	}
 	for _, p := range places {
-		out.sheet(p.name)
-		if err := a.part(p.part, (&cells{book: out, shared: shared}).visit); err != nil {
+		out.addSheet(p.name)
+		if err := a.walkPart(p.part, (&sheetReader{book: out, shared: shared}).visit); err != nil {
 			return nil, err
 		}
 	}
-	return out, out.fill()
+	return out, out.fillMerged()
 }
 
-// strings are the texts that cells refer to by number. Readings in small print
+// sharedStrings are the texts that cells refer to by number. Readings in small print
 // beside them (phonetics) are no part of them.
-func (a *archive) strings(part string) ([]string, error) {
+func (a *archive) sharedStrings(part string) ([]string, error) {
 	var shared []string
 	var text strings.Builder
 	inside, beside, size := false, false, 0
-	err := a.part(part, func(m *markup) error {
+	err := a.walkPart(part, func(m *markup) error {
 		switch {
 		case m.opens("t"):
 			inside = !beside && !m.empty
@@ -121,10 +121,10 @@ func (a *archive) strings(part string) ([]string, error) {
 			beside = !m.empty
 		case m.closes("rph"):
 			beside = false
-		case m.text() && inside:
+		case m.isText() && inside:
 			text.Write(m.Text())
 		case m.closes("si"), m.opens("si") && m.empty:
-			shared = append(shared, plain(text.String()))
+			shared = append(shared, unescapeCR(text.String()))
 			if size += text.Len() + 16; size > maxText {
 				return errLarge
 			}
@@ -135,8 +135,8 @@ func (a *archive) strings(part string) ([]string, error) {
 	return shared, err
 }
 
-// cells reads the cells of one sheet.
-type cells struct {
+// sheetReader reads the cells of one sheet.
+type sheetReader struct {
 	book         *book
 	shared       []string
 	line, column int
@@ -145,16 +145,16 @@ type cells struct {
 	inside       bool // a value or text of the cell
 }
 
-func (c *cells) visit(m *markup) error {
+func (c *sheetReader) visit(m *markup) error {
 	switch {
-	case m.text():
+	case m.isText():
 		if c.inside {
 			c.value.Write(m.Text())
 		}
 	case m.opens("c"):
 		c.column++
 		if at := m.attr("r"); at != "" {
-			c.column, _ = position(at)
+			c.column, _ = parseCellRef(at)
 		}
 		c.kind = m.attr("t")
 		c.value.Reset()
@@ -171,23 +171,23 @@ func (c *cells) visit(m *markup) error {
 			}
 			text = c.shared[n]
 		} else if c.kind != "" {
-			text = plain(text)
+			text = unescapeCR(text)
 		}
 		return c.book.put(c.line, c.column, text)
 	case m.opens("row"):
 		c.line, c.column = m.number("r", c.line+1), -1
 	case m.opens("mergecell"):
 		from, to, _ := strings.Cut(m.attr("ref"), ":")
-		column, top := position(from)
-		if _, bottom := position(to); bottom > top {
+		column, top := parseCellRef(from)
+		if _, bottom := parseCellRef(to); bottom > top {
 			c.book.merge(span{column, top, bottom})
 		}
 	}
 	return nil
 }
 
-// position reads "AB12" as column 27 and line 12. What it is not gives -1 or 0.
-func position(at string) (column, line int) {
+// parseCellRef reads "AB12" as column 27 and line 12. What it is not gives -1 or 0.
+func parseCellRef(at string) (column, line int) {
 	i := 0
 	for ; i < len(at) && i < 4 && at[i]|' ' >= 'a' && at[i]|' ' <= 'z'; i++ {
 		column = column*26 + int(at[i]|' '-'a') + 1
@@ -196,5 +196,5 @@ func position(at string) (column, line int) {
 	return column - 1, line
 }
 
-// plain takes out the line ends that workbooks write in words.
-func plain(s string) string { return strings.ReplaceAll(s, "_x000D_", " ") }
+// unescapeCR takes out the line ends that workbooks write in words.
+func unescapeCR(s string) string { return strings.ReplaceAll(s, "_x000D_", " ") }

@@ -10,7 +10,7 @@ func TestClocksAsPeopleWriteThem(t *testing.T) {
 		"08:05 13/01/2026":      "2026-01-13T08:05:00",
 		"13/1/2026 13:05 PM":    "",
 	} {
-		if got, ok := DateOrder("dd/mm/yyyy").standard(text); ok != (want != "") || ok && got != want {
+		if got, ok := DateOrder("dd/mm/yyyy").reformat(text); ok != (want != "") || ok && got != want {
 			t.Errorf("%q is read as %q, %v", text, got, ok)
 		}
 	}
@@ -18,7 +18,7 @@ func TestClocksAsPeopleWriteThem(t *testing.T) {
 
 func TestASeparatorIsToldWithAnyLineEnd(t *testing.T) {
 	for _, end := range []string{"\n", "\r\n", "\r"} {
-		if comma, n := toldSeparator([]byte("sep=;" + end + "a;b" + end)); comma != ';' || n != len("sep=;"+end) {
+		if comma, n := declaredSeparator([]byte("sep=;" + end + "a;b" + end)); comma != ';' || n != len("sep=;"+end) {
 			t.Errorf("%q: %q, %d bytes", end, comma, n)
 		}
 	}

@@ -13,27 +13,27 @@ import (
 	"unicode/utf8"
 )
 
-// csvSource reads a log in CSV after RFC 4180, or with semicolons or tabs for
+// csvReader reads a log in CSV after RFC 4180, or with semicolons or tabs for
 // commas: a header, then one event a line. The events of a case may be
 // scattered, so all cells that are wanted are held before the first case is
 // given; equal short texts are held once.
-type csvSource struct {
-	in      io.Reader
-	o       Options
-	gate    *gate
-	csv     *csv.Reader
-	line    int // where the last line that was read begins
-	above   int // lines before the header
-	order   DateOrder
-	table   table
-	names   interner
-	head    []string // the columns
-	keys    []string // those that are held, in their order
-	from    []int    // where each of them stands in a line
-	timeKey string   // the name of the column of instants
-	id      int      // the column of the case
-	trace   Trace
-	attrs   []Attribute
+type csvReader struct {
+	in         io.Reader
+	o          Options
+	limiter    *recordLimiter
+	csv        *csv.Reader
+	line       int // where the last line that was read begins
+	skipped    int // lines before the header
+	order      DateOrder
+	table      table
+	names      interner
+	columns    []string // the columns
+	keys       []string // those that are held, in their order
+	keyColumns []int    // where each of them stands in a line
+	timeKey    string   // the name of the column of instants
+	caseColumn int      // the column of the case
+	trace      Trace
+	attrs      []Attribute
 }
 
 // The columns that a flattened XES file has.
@@ -42,21 +42,21 @@ const (
 	csvInstant = "time:timestamp"
 )
 
-func newCSV(r io.Reader, o Options) *csvSource {
-	return &csvSource{in: r, o: o, names: interner{}, table: table{byID: map[string]int32{}}, timeKey: cmp.Or(o.Instant, csvInstant)}
+func newCSV(r io.Reader, o Options) *csvReader {
+	return &csvReader{in: r, o: o, names: interner{}, table: table{byID: map[string]int32{}}, timeKey: cmp.Or(o.Instant, csvInstant)}
 }
 
 // Orphans is 0: every line has a case, if only the one without a name.
-func (s *csvSource) Orphans() int { return 0 }
+func (s *csvReader) Orphans() int { return 0 }
 
 // Keys are the columns, sorted.
-func (s *csvSource) Keys() []string { return slices.Compact(slices.Sorted(slices.Values(s.head))) }
+func (s *csvReader) Keys() []string { return slices.Compact(slices.Sorted(slices.Values(s.columns))) }
 
 // Has says whether there is such a column.
-func (s *csvSource) Has(key string) bool { return slices.Contains(s.head, key) }
+func (s *csvReader) Has(key string) bool { return slices.Contains(s.columns, key) }
 
 // Traces reads the whole file, then gives its cases.
-func (s *csvSource) Traces() iter.Seq2[*Trace, error] {
+func (s *csvReader) Traces() iter.Seq2[*Trace, error] {
 	return func(yield func(*Trace, error) bool) {
 		if err := s.read(); err != nil {
 			yield(nil, err)
@@ -74,59 +74,59 @@ func (s *csvSource) Traces() iter.Seq2[*Trace, error] {
 	}
 }
 
-func (s *csvSource) read() error {
+func (s *csvReader) read() error {
 	br := bufio.NewReaderSize(s.in, 64<<10)
 	head, _ := br.Peek(4) // an error comes again
-	if e := foreign(head); e != nil {
+	if e := checkMagic(head); e != nil {
 		return e.at(1, 1)
 	}
-	unmark(br)
-	s.gate = &gate{r: br, most: s.o.Limits.Token}
+	skipByteOrderMark(br)
+	s.limiter = &recordLimiter{r: br, limit: s.o.Limits.Token}
 	head, _ = br.Peek(br.Size()) // an error comes again
-	comma, told := toldSeparator(head)
+	comma, told := declaredSeparator(head)
 	if told > 0 {
 		_, _ = br.Discard(told) // just peeked at
-		s.above, head = 1, head[told:]
+		s.skipped, head = 1, head[told:]
 	}
-	s.csv = csv.NewReader(&returns{r: s.gate, alone: !bytes.Contains(head, []byte("\n"))})
+	s.csv = csv.NewReader(&crEscaper{r: s.limiter, bareCR: !bytes.Contains(head, []byte("\n"))})
 	if s.csv.Comma = comma; told == 0 {
-		s.csv.Comma = separator(string(head))
+		s.csv.Comma = guessSeparator(string(head))
 	}
 	s.csv.ReuseRecord = true
-	if err := s.header(); err != nil {
+	if err := s.readHeader(); err != nil {
 		return err
 	}
 	var held int64
 	for {
-		record, err := s.record()
+		record, err := s.readRecord()
 		if err == io.EOF {
-			s.dates()
+			s.normaliseDates()
 			return nil
 		}
 		if err != nil {
 			return err
 		}
-		row := s.table.add(s.names.text(record[s.id]), s.line)
-		for i, column := range s.from {
-			row[i] = s.names.text(record[column])
+		row := s.table.add(s.names.fromString(record[s.caseColumn]), s.line)
+		for i, column := range s.keyColumns {
+			row[i] = s.names.fromString(record[column])
 			held += int64(len(row[i]) + 16)
 		}
-		if held += int64(len(record[s.id]) + 8); held > s.o.Limits.Buffered {
+		if held += int64(len(record[s.caseColumn]) + 8); held > s.o.Limits.Buffered {
 			return errLogTooLarge(s.o.Limits.Buffered).at(s.line, 1)
 		}
 	}
 }
 
-// record reads one line of cells.
-func (s *csvSource) record() ([]string, error) {
-	s.gate.left = s.gate.most
+// readRecord reads one line of cells.
+func (s *csvReader) readRecord() ([]string, error) {
+	s.limiter.left = s.limiter.limit
 	record, err := s.csv.Read()
 	var broken *csv.ParseError
 	var ours *Error
 	switch {
 	case err == nil:
 		s.line, _ = s.csv.FieldPos(0)
-		s.line += s.above
+		s.line += s.skipped
 	case err == io.EOF:
 	case errors.As(err, &ours):
 		if ours.Line == 0 {
@@ -134,25 +134,25 @@ func (s *csvSource) record() ([]string, error) {
 		}
 		return nil, ours
 	case errors.As(err, &broken):
-		return nil, csvFault(broken.Err).at(broken.Line+s.above, broken.Column)
+		return nil, csvError(broken.Err).at(broken.Line+s.skipped, broken.Column)
 	default:
 		return nil, errRead(err)
 	}
 	for i, cell := range record {
 		if !utf8.ValidString(cell) {
-			record[i] = strings.ReplaceAll(cell, kept, "\r")
+			record[i] = strings.ReplaceAll(cell, escapedCR, "\r")
 		}
 		if !utf8.ValidString(record[i]) {
 			line, col := s.csv.FieldPos(i)
-			return nil, errNotUTF8().at(line+s.above, col)
+			return nil, errNotUTF8().at(line+s.skipped, col)
 		}
 	}
 	return record, err
 }
 
-// toldSeparator reads the line "sep=;" by which spreadsheets are told what
+// declaredSeparator reads the line "sep=;" by which spreadsheets are told what
 // stands between the cells, and how long it is; 0 if there is none.
-func toldSeparator(head []byte) (comma rune, length int) {
+func declaredSeparator(head []byte) (comma rune, length int) {
 	line, _, found := bytes.Cut(head, []byte("\n"))
 	if !found {
 		line, _, found = bytes.Cut(head, []byte("\r"))
@@ -164,23 +164,23 @@ func toldSeparator(head []byte) (comma rune, length int) {
 	return 0, 0
 }
 
-// dates brings the columns that hold times to the standard form.
-func (s *csvSource) dates() {
+// normaliseDates brings the columns that hold times to the standard form.
+func (s *csvReader) normaliseDates() {
 	for i, key := range s.keys {
 		if key == s.timeKey {
-			s.order = s.table.dates(i, s.o.Dates)
+			s.order = s.table.normaliseDates(i, s.o.Dates)
 		} else if key == s.o.Deadline {
-			s.table.dates(i, s.o.Dates)
+			s.table.normaliseDates(i, s.o.Dates)
 		}
 	}
 }
 
 // Dates is the order that was found, or given.
-func (s *csvSource) Dates() DateOrder { return s.order }
+func (s *csvReader) Dates() DateOrder { return s.order }
 
-// separator finds what stands between the cells: a comma, or what spreadsheets
+// guessSeparator finds what stands between the cells: a comma, or what spreadsheets
 // write where a comma stands in numbers, if the header has none.
-func separator(head string) rune {
+func guessSeparator(head string) rune {
 	found, quoted := ',', false
 	for _, c := range head {
 		switch {
@@ -198,48 +198,48 @@ func separator(head string) rune {
 	return found
 }
 
-func csvFault(err error) *Error {
+func csvError(err error) *Error {
 	switch err {
 	case csv.ErrFieldCount:
-		return fault("số ô khác với dòng tiêu đề", "the number of cells differs from the header")
+		return newError("số ô khác với dòng tiêu đề", "the number of cells differs from the header")
 	case csv.ErrQuote, csv.ErrBareQuote:
-		return fault("dấu ngoặc kép sai chỗ hoặc chưa đóng", "a quote that is misplaced or not closed")
+		return newError("dấu ngoặc kép sai chỗ hoặc chưa đóng", "a quote that is misplaced or not closed")
 	}
-	return because(err, "dòng CSV không đọc được", "a line that is no CSV")
+	return wrapError(err, "dòng CSV không đọc được", "a line that is no CSV")
 }
 
-// header reads the names of the columns and finds those that are wanted. Of
+// readHeader reads the names of the columns and finds those that are wanted. Of
 // equal names the last counts, as everywhere.
-func (s *csvSource) header() error {
-	record, err := s.record()
+func (s *csvReader) readHeader() error {
+	record, err := s.readRecord()
 	if err == io.EOF {
-		return fault("tệp trống", "the file is empty").at(1, 1)
+		return newError("tệp trống", "the file is empty").at(1, 1)
 	}
 	if err != nil {
 		return err
 	}
 	for _, name := range record {
-		s.head = append(s.head, s.names.text(name))
+		s.columns = append(s.columns, s.names.fromString(name))
 	}
 	name := cmp.Or(s.o.Case, csvCase)
-	if s.id = s.column(name); s.id < 0 {
-		return s.unknown(name, "--case-column").at(1, 1)
+	if s.caseColumn = s.column(name); s.caseColumn < 0 {
+		return s.errNoColumn(name, "--case-column").at(1, 1)
 	}
 	if s.o.Instant != "" && s.column(s.timeKey) < 0 {
-		return s.unknown(s.timeKey, "--time-column").at(1, 1)
+		return s.errNoColumn(s.timeKey, "--time-column").at(1, 1)
 	}
-	for i, name := range s.head {
+	for i, name := range s.columns {
 		wanted := s.o.Only == nil || slices.Contains(s.o.Only, name) || name == s.timeKey
 		if wanted && s.column(name) == i {
-			s.keys, s.from = append(s.keys, name), append(s.from, i)
+			s.keys, s.keyColumns = append(s.keys, name), append(s.keyColumns, i)
 		}
 	}
 	s.table.width = len(s.keys)
 	return nil
 }
 
-func (s *csvSource) column(name string) int {
-	for i, h := range slices.Backward(s.head) {
+func (s *csvReader) column(name string) int {
+	for i, h := range slices.Backward(s.columns) {
 		if h == name {
 			return i
 		}
@@ -247,12 +247,12 @@ func (s *csvSource) column(name string) int {
 	return -1
 }
 
-func (s *csvSource) unknown(name, flag string) *Error {
-	return fault("không có cột %q; nêu %s, nhật ký có: %s", "there is no column %q; give %s, the log has: %s", name, flag, strings.Join(s.Keys(), ", "))
+func (s *csvReader) errNoColumn(name, flag string) *Error {
+	return newError("không có cột %q; nêu %s, nhật ký có: %s", "there is no column %q; give %s, the log has: %s", name, flag, strings.Join(s.Keys(), ", "))
 }
 
 // assemble puts a case together.
-func (s *csvSource) assemble(c int) error {
+func (s *csvReader) assemble(c int) error {
 	t := &s.trace
 	*t = Trace{Index: c, Events: t.Events[:0], Attrs: append(t.Attrs[:0], Attribute{Key: "concept:name", Text: s.table.ids[c]})}
 	s.attrs = s.attrs[:0]
@@ -281,28 +281,28 @@ func (s *csvSource) assemble(c int) error {
 	return nil
 }
 
-// returns saves each \r within quotes from the CSV reader, which drops those of
+// crEscaper saves each \r within quotes from the CSV reader, which drops those of
 // line ends there: on its way it is kept, a byte that is in no text in UTF-8. One
 // that the file has becomes another such byte.
-type returns struct {
+type crEscaper struct {
 	r      io.Reader
 	quoted bool // the next byte stands within quotes
-	alone  bool // lines end in \r alone, as some exports for the Mac have it
+	bareCR bool // lines end in \r alone, as some exports for the Mac have it
 }
 
-const kept = "\xff"
+const escapedCR = "\xff"
 
-func (r *returns) Read(p []byte) (int, error) {
+func (r *crEscaper) Read(p []byte) (int, error) {
 	n, err := r.r.Read(p)
 	for i, c := range p[:n] {
 		switch {
 		case c == '"':
 			r.quoted = !r.quoted
 		case c == '\r' && r.quoted:
-			p[i] = kept[0]
-		case c == '\r' && r.alone:
+			p[i] = escapedCR[0]
+		case c == '\r' && r.bareCR:
 			p[i] = '\n'
-		case c == kept[0]:
+		case c == escapedCR[0]:
 			p[i] = 0xfe
 		}
 	}

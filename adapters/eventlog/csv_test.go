@@ -153,7 +153,7 @@ func TestCSVHoldsLittle(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := log.(*csvSource)
+	s := log.(*csvReader)
 	if err := s.read(); err != nil {
 		t.Fatal(err)
 	}

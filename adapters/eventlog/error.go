@@ -9,7 +9,7 @@ import (
 // archive.
 type Error struct {
 	Line, Col int
-	what      i18n.Text
+	text      i18n.Text
 	cause     error
 }
 
@@ -18,9 +18,9 @@ func (e *Error) Error() string { return e.Text().EN }
 // Text is the error in both languages.
 func (e *Error) Text() i18n.Text {
 	if e.Line == 0 {
-		return e.what
+		return e.text
 	}
-	return i18n.Textf("dòng %d, cột %d: %s", "line %d, column %d: %s", e.Line, e.Col, e.what)
+	return i18n.Textf("dòng %d, cột %d: %s", "line %d, column %d: %s", e.Line, e.Col, e.text)
 }
 
 // Unwrap gives the error of the reader below, if one caused this.
@@ -32,27 +32,27 @@ func (e *Error) at(line, col int) *Error {
 	return e
 }
 
-// fault makes an Error without a position; the scanner adds it.
-func fault(vi, en string, args ...any) *Error { return &Error{what: i18n.Textf(vi, en, args...)} }
+// newError makes an Error without a position; the scanner adds it.
+func newError(vi, en string, args ...any) *Error { return &Error{text: i18n.Textf(vi, en, args...)} }
 
-// because is fault with the error that caused it.
-func because(cause error, vi, en string) *Error {
-	return &Error{what: i18n.Textf(vi+": %s", en+": %s", cause), cause: cause}
+// wrapError is fault with the error that caused it.
+func wrapError(cause error, vi, en string) *Error {
+	return &Error{text: i18n.Textf(vi+": %s", en+": %s", cause), cause: cause}
 }
 
 // Errors that several formats share. Each call returns a new one, because the caller sets
 // its position.
 
-func errNotUTF8() *Error { return fault("chữ không theo UTF-8", "text that is not UTF-8") }
+func errNotUTF8() *Error { return newError("chữ không theo UTF-8", "text that is not UTF-8") }
 
 func errRead(cause error) *Error {
-	return because(cause, "không đọc tiếp được", "cannot read on")
+	return wrapError(cause, "không đọc tiếp được", "cannot read on")
 }
 
 func errTraceTooLong(limit int) *Error {
-	return fault("một hồ sơ dài quá %d byte", "one trace is longer than %d bytes", limit)
+	return newError("một hồ sơ dài quá %d byte", "one trace is longer than %d bytes", limit)
 }
 
 func errLogTooLarge(limit int64) *Error {
-	return fault("nhật ký cần giữ hơn %d byte trong bộ nhớ", "the log needs more than %d bytes to be held in memory", limit)
+	return newError("nhật ký cần giữ hơn %d byte trong bộ nhớ", "the log needs more than %d bytes to be held in memory", limit)
 }

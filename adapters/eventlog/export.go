@@ -45,19 +45,19 @@ func (e *ReadError) Error() string { return e.Err.Error() }
 // Unwrap gives the store's error.
 func (e *ReadError) Unwrap() error { return e.Err }
 
-func unreadable(err error) error {
+func readError(err error) error {
 	if err == nil {
 		return nil
 	}
 	return &ReadError{err}
 }
 
-// each gives every case with the cases it belongs to. A trace is valid until
+// eachTrace gives every case with the cases it belongs to. A trace is valid until
 // the next.
-func (j *Export) each(ctx context.Context, do func(*Trace, []Relation) error) error {
+func (j *Export) eachTrace(ctx context.Context, do func(*Trace, []Relation) error) error {
 	all, err := j.Store.Districts(ctx)
 	if err != nil {
-		return unreadable(err)
+		return readError(err)
 	}
 	size := 0
 	chosen := slices.DeleteFunc(all, func(d store.District) bool { return len(j.Districts) > 0 && !slices.Contains(j.Districts, d.Name) })
@@ -69,9 +69,9 @@ func (j *Export) each(ctx context.Context, do func(*Trace, []Relation) error) er
 	for _, d := range chosen {
 		for row, err := range j.rows(ctx, d.Name) {
 			if err != nil {
-				return unreadable(err)
+				return readError(err)
 			}
-			relatives, err := j.read(ctx, &row, d.Log, trace)
+			relatives, err := j.readTrace(ctx, &row, d.Log, trace)
 			if err != nil {
 				return err
 			}
@@ -98,16 +98,16 @@ func (j *Export) rows(ctx context.Context, district string) iter.Seq2[store.Row,
 	return func(yield func(store.Row, error) bool) { yield(store.Case(ctx, j.Store, district, j.Case)) }
 }
 
-// read folds the journal of a case up to a position of the district's log, and
+// readTrace folds the journal of a case up to a position of the district's log, and
 // writes down each entry with how the case stood after it.
-func (j *Export) read(ctx context.Context, row *store.Row, until int64, t *Trace) ([]Relation, error) {
+func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, t *Trace) ([]Relation, error) {
 	c := &casefile.Case{ID: row.Case.String(), District: row.District}
 	var titles map[string]i18n.Text
 	t.Attrs, t.Events = t.Attrs[:0], t.Events[:0]
 	var held casefile.Holder
 	for rec, err := range j.Store.Journal(ctx, row.District, row.Case, 0) {
 		if err != nil {
-			return nil, unreadable(err)
+			return nil, readError(err)
 		}
 		if rec.Position > until {
 			break
@@ -117,7 +117,7 @@ func (j *Export) read(ctx context.Context, row *store.Row, until int64, t *Trace
 			err = casefile.Apply(c, &entry)
 		}
 		if err != nil {
-			return nil, unreadable(err)
+			return nil, readError(err)
 		}
 		if titles == nil {
 			if titles, err = j.titlesOf(ctx, c.Identity); err != nil {
@@ -127,10 +127,10 @@ func (j *Export) read(ctx context.Context, row *store.Row, until int64, t *Trace
 		if !entry.Holder.IsZero() {
 			held = entry.Holder // an ended case stays with whoever held it last
 		}
-		t.Events = append(t.Events, Event{Seq: len(t.Events), Attrs: j.event(&entry, c, held, titles)})
+		t.Events = append(t.Events, Event{Seq: len(t.Events), Attrs: j.eventAttributes(&entry, c, held, titles)})
 	}
 	if len(t.Events) > 0 {
-		t.Attrs = traceOf(t.Attrs, c)
+		t.Attrs = traceAttributes(t.Attrs, c)
 		j.Cases++
 		j.Entries += len(t.Events)
 	}
@@ -141,7 +141,7 @@ func (j *Export) titlesOf(ctx context.Context, identity string) (map[string]i18n
 	if _, known := j.titles[identity]; !known {
 		titles, err := j.Titles(ctx, identity)
 		if err != nil {
-			return nil, unreadable(err)
+			return nil, readError(err)
 		}
 		j.titles[identity] = titles
 	}
@@ -165,7 +165,7 @@ func (j *Export) relatives(c *casefile.Case) (relatives []Relation) {
 // XES writes the cases as IEEE 1849.
 func (j *Export) XES(ctx context.Context, to io.Writer) error {
 	w := NewXESWriter(to, motcuaExtension)
-	err := j.each(ctx, func(t *Trace, _ []Relation) error { return w.Write(t) })
+	err := j.eachTrace(ctx, func(t *Trace, _ []Relation) error { return w.Write(t) })
 	if err != nil {
 		return err
 	}
@@ -176,7 +176,7 @@ func (j *Export) XES(ctx context.Context, to io.Writer) error {
 // and wait in spool until then, which must be empty and is the caller's.
 func (j *Export) OCEL(ctx context.Context, to io.Writer, spool io.ReadWriteSeeker) error {
 	w := NewOCELWriter(to, spool, exportObjects...)
-	err := j.each(ctx, func(t *Trace, relatives []Relation) error { return w.Write(t, relatives...) })
+	err := j.eachTrace(ctx, func(t *Trace, relatives []Relation) error { return w.Write(t, relatives...) })
 	if err != nil {
 		return err
 	}
@@ -195,8 +195,8 @@ var exportObjects = []ObjectKey{
 
 // The attributes of traces and events. motcua.xesext says what our own mean.
 
-// traceOf says what a case is; its data is not told.
-func traceOf(attrs []Attribute, c *casefile.Case) []Attribute {
+// traceAttributes says what a case is; its data is not told.
+func traceAttributes(attrs []Attribute, c *casefile.Case) []Attribute {
 	attrs = appendString(attrs, "concept:name", c.ID)
 	attrs = appendString(attrs, "motcua:district", c.District)
 	attrs = appendString(attrs, "motcua:procedure", c.Procedure)
@@ -206,8 +206,8 @@ func traceOf(attrs []Attribute, c *casefile.Case) []Attribute {
 	return appendString(attrs, "motcua:follows", c.Follows)
 }
 
-// event says an entry, after which the case is c and held by held.
-func (j *Export) event(e *casefile.Entry, c *casefile.Case, held casefile.Holder, titles map[string]i18n.Text) []Attribute {
+// eventAttributes says an entry, after which the case is c and held by held.
+func (j *Export) eventAttributes(e *casefile.Entry, c *casefile.Case, held casefile.Holder, titles map[string]i18n.Text) []Attribute {
 	attrs := make([]Attribute, 0, 14)
 	attrs = appendString(attrs, "concept:name", j.activity(e, titles))
 	attrs = appendString(attrs, "lifecycle:transition", lifecycleTransitions[e.Kind])
@@ -287,7 +287,7 @@ var lifecycleTransitions = map[casefile.Kind]string{
 // activity names what happened: the event, if somebody or something did it.
 func (j *Export) activity(e *casefile.Entry, titles map[string]i18n.Text) string {
 	if lifecycleTransitions[e.Kind] != "" {
-		return j.word(titles, e.Event)
+		return j.title(titles, e.Event)
 	}
 	what := string(e.Kind)
 	switch e.Kind {
@@ -296,12 +296,12 @@ func (j *Export) activity(e *casefile.Entry, titles map[string]i18n.Text) string
 	case casefile.Expired, casefile.Warned:
 		what = string(e.Deadline.Class)
 	}
-	return j.word(happenings, what)
+	return j.title(systemActivities, what)
 }
 
-// happenings are the names of entries that record no event of a procedure, by
+// systemActivities are the names of entries that record no event of a procedure, by
 // kind, or what says more: the class of a mark, who was told.
-var happenings = map[string]i18n.Text{
+var systemActivities = map[string]i18n.Text{
 	string(casefile.ChildEnded):      {VI: "Hồ sơ thành phần kết thúc", EN: "Child case ended"},
 	casefile.EventParentEnded:        {VI: "Hồ sơ mẹ đã kết thúc", EN: "Parent case ended"},
 	casefile.EventChildNotified:      {VI: "Hồ sơ thành phần đã được báo", EN: "Child case told"},
@@ -318,8 +318,8 @@ var happenings = map[string]i18n.Text{
 	string(casefile.Recomputed):      {VI: "Tính lại hạn", EN: "Dues counted again"},
 }
 
-// word is the title of a name, or the name where it has none.
-func (j *Export) word(titles map[string]i18n.Text, name string) string {
+// title is the title of a name, or the name where it has none.
+func (j *Export) title(titles map[string]i18n.Text, name string) string {
 	if t := titles[name]; !t.IsZero() {
 		return t.In(j.Lang)
 	}

@@ -17,11 +17,11 @@ import (
 type interner map[string]string
 
 const (
-	internMost = 1 << 14 // strings kept
-	internLong = 64      // bytes of the longest kept
+	maxInterned    = 1 << 14 // strings kept
+	maxInternedLen = 64      // bytes of the longest kept
 )
 
-func (in interner) string(b []byte) string {
+func (in interner) fromBytes(b []byte) string {
 	if s, ok := in[string(b)]; ok {
 		return s
 	}
@@ -30,63 +30,63 @@ func (in interner) string(b []byte) string {
 
 func (in interner) keep(t string) string {
 	s := norm.NFC.String(t)
-	if len(t) <= internLong && len(in) < internMost {
+	if len(t) <= maxInternedLen && len(in) < maxInterned {
 		in[t] = s
 	}
 	return s
 }
 
-// text is string for a text that stands in a longer one, which is not kept.
-func (in interner) text(t string) string {
+// fromString is string for a text that stands in a longer one, which is not kept.
+func (in interner) fromString(t string) string {
 	if s, ok := in[t]; ok {
 		return s
 	}
 	return in.keep(strings.Clone(t))
 }
 
-// keyring knows which keys of event attributes are wanted, and which were met.
-type keyring struct {
-	only []string            // nil: all are wanted
-	met  []bool              // by only
-	all  map[string]struct{} // the others that were met
+// keySet knows which keys of event attributes are wanted, and which were met.
+type keySet struct {
+	only   []string            // nil: all are wanted
+	seen   []bool              // by only
+	others map[string]struct{} // the others that were met
 }
 
 // What a file may make us remember of its keys.
 const (
-	keysMost = 10_000
-	keysLong = 1 << 10
+	maxKeys   = 10_000
+	maxKeyLen = 1 << 10
 )
 
-func newKeyring(only []string) *keyring {
-	return &keyring{only: only, met: make([]bool, len(only)), all: map[string]struct{}{}}
+func newKeySet(only []string) *keySet {
+	return &keySet{only: only, seen: make([]bool, len(only)), others: map[string]struct{}{}}
 }
 
 // note remembers a key and says whether it is wanted.
-func (k *keyring) note(key []byte) bool {
+func (k *keySet) note(key []byte) bool {
 	for i, o := range k.only {
 		if string(key) == o {
-			k.met[i] = true
+			k.seen[i] = true
 			return true
 		}
 	}
-	if _, ok := k.all[string(key)]; !ok && len(k.all) < keysMost && len(key) <= keysLong {
-		k.all[string(key)] = struct{}{}
+	if _, ok := k.others[string(key)]; !ok && len(k.others) < maxKeys && len(key) <= maxKeyLen {
+		k.others[string(key)] = struct{}{}
 	}
 	return k.only == nil
 }
 
-func (k *keyring) has(key string) bool {
-	if i := slices.Index(k.only, key); i >= 0 && k.met[i] {
+func (k *keySet) has(key string) bool {
+	if i := slices.Index(k.only, key); i >= 0 && k.seen[i] {
 		return true
 	}
-	_, ok := k.all[key]
+	_, ok := k.others[key]
 	return ok
 }
 
-func (k *keyring) sorted() []string {
-	keys := slices.Collect(maps.Keys(k.all))
+func (k *keySet) sorted() []string {
+	keys := slices.Collect(maps.Keys(k.others))
 	for i, o := range k.only {
-		if k.met[i] {
+		if k.seen[i] {
 			keys = append(keys, o)
 		}
 	}
@@ -94,37 +94,37 @@ func (k *keyring) sorted() []string {
 	return slices.Compact(keys)
 }
 
-// plain gives the bytes of a log, decompressed when the first two say gzip.
-func plain(r io.Reader, l Limits) (io.Reader, error) {
+// decompress gives the bytes of a log, decompressed when the first two say gzip.
+func decompress(r io.Reader, l Limits) (io.Reader, error) {
 	br := bufio.NewReaderSize(r, 64<<10)
 	head, err := br.Peek(2)
 	if err != nil && !errors.Is(err, io.EOF) {
-		return nil, because(err, "không đọc được tệp", "cannot read the file")
+		return nil, wrapError(err, "không đọc được tệp", "cannot read the file")
 	}
 	if len(head) < 2 || head[0] != 0x1f || head[1] != 0x8b {
-		return &limited{r: br, left: l.Total, total: l.Total}, nil
+		return &limitedReader{r: br, left: l.Total, total: l.Total}, nil
 	}
-	packed := &counted{r: br}
+	packed := &countingReader{r: br}
 	z, err := gzip.NewReader(packed)
 	if err != nil {
-		return nil, because(err, "tệp gzip hỏng", "the gzip file is damaged")
+		return nil, wrapError(err, "tệp gzip hỏng", "the gzip file is damaged")
 	}
-	return &limited{r: &gunzip{z: z, packed: packed, ratio: l.Ratio}, left: l.Total, total: l.Total}, nil
+	return &limitedReader{r: &gunzip{z: z, packed: packed, ratio: l.Ratio}, left: l.Total, total: l.Total}, nil
 }
 
-// counted counts what passes, and lets gzip read bytes from its buffer.
-type counted struct {
+// countingReader counts what passes, and lets gzip read bytes from its buffer.
+type countingReader struct {
 	r *bufio.Reader
 	n int64
 }
 
-func (c *counted) Read(p []byte) (int, error) {
+func (c *countingReader) Read(p []byte) (int, error) {
 	n, err := c.r.Read(p)
 	c.n += int64(n)
 	return n, err
 }
 
-func (c *counted) ReadByte() (byte, error) {
+func (c *countingReader) ReadByte() (byte, error) {
 	b, err := c.r.ReadByte()
 	if err == nil {
 		c.n++
@@ -136,56 +136,56 @@ func (c *counted) ReadByte() (byte, error) {
 // swells without measure.
 type gunzip struct {
 	z      *gzip.Reader
-	packed *counted
+	packed *countingReader
 	out    int64
 	ratio  int64
 }
 
-// calm is what may come out before the ratio is watched.
-const calm = 16 << 20
+// ratioThreshold is what may come out before the ratio is watched.
+const ratioThreshold = 16 << 20
 
 func (g *gunzip) Read(p []byte) (int, error) {
 	n, err := g.z.Read(p)
 	g.out += int64(n)
-	if g.out > calm && g.out/g.ratio > g.packed.n {
-		return 0, fault("tệp nén nở ra hơn %d lần sau %d byte: có thể là bom nén", "the file swells more than %d times after %d compressed bytes: this may be a bomb", g.ratio, g.packed.n)
+	if g.out > ratioThreshold && g.out/g.ratio > g.packed.n {
+		return 0, newError("tệp nén nở ra hơn %d lần sau %d byte: có thể là bom nén", "the file swells more than %d times after %d compressed bytes: this may be a bomb", g.ratio, g.packed.n)
 	}
 	switch {
 	case err == nil || errors.Is(err, io.EOF):
 		return n, err
 	case errors.Is(err, io.ErrUnexpectedEOF):
-		return n, fault("tệp nén bị cắt cụt ở byte %d", "the compressed file is cut off at byte %d", g.packed.n)
+		return n, newError("tệp nén bị cắt cụt ở byte %d", "the compressed file is cut off at byte %d", g.packed.n)
 	}
-	return n, because(err, "tệp gzip hỏng", "the gzip file is damaged")
+	return n, wrapError(err, "tệp gzip hỏng", "the gzip file is damaged")
 }
 
-// limited refuses to give more than total bytes.
-type limited struct {
+// limitedReader refuses to give more than total bytes.
+type limitedReader struct {
 	r           io.Reader
 	left, total int64
 }
 
-func (l *limited) Read(p []byte) (int, error) {
+func (l *limitedReader) Read(p []byte) (int, error) {
 	if int64(len(p)) > l.left+1 { // one more, to see whether there is one
 		p = p[:l.left+1]
 	}
 	n, err := l.r.Read(p)
 	if l.left -= int64(n); l.left < 0 {
-		return 0, fault("tệp dài quá %d byte", "the file is longer than %d bytes", l.total)
+		return 0, newError("tệp dài quá %d byte", "the file is longer than %d bytes", l.total)
 	}
 	return n, err
 }
 
-// gate lets so many bytes pass for one record, give or take a buffer: the CSV
+// recordLimiter lets so many bytes pass for one record, give or take a buffer: the CSV
 // reader itself would hold a record of any length.
-type gate struct {
-	r          io.Reader
-	left, most int
+type recordLimiter struct {
+	r           io.Reader
+	left, limit int
 }
 
-func (g *gate) Read(p []byte) (int, error) {
+func (g *recordLimiter) Read(p []byte) (int, error) {
 	if g.left <= 0 {
-		return 0, fault("một dòng dài quá %d byte", "a line is longer than %d bytes", g.most)
+		return 0, newError("một dòng dài quá %d byte", "a line is longer than %d bytes", g.limit)
 	}
 	n, err := g.r.Read(p)
 	g.left -= n

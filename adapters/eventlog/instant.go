@@ -77,10 +77,10 @@ func ParseDateOrder(s string) (DateOrder, bool) {
 	return found, ok
 }
 
-// standard writes a time in the form that Instant reads: 2/3/2026 8:05 becomes
+// reformat writes a time in the form that Instant reads: 2/3/2026 8:05 becomes
 // 2026-03-02T08:05:00. A date alone is its midnight. False: it is no time in
 // this order.
-func (o DateOrder) standard(s string) (string, bool) {
+func (o DateOrder) reformat(s string) (string, bool) {
 	date, rest := strings.TrimSpace(s), ""
 	if i := strings.IndexAny(date, " Tt"); i >= 0 {
 		date, rest = date[:i], strings.TrimSpace(date[i+1:])
@@ -88,7 +88,7 @@ func (o DateOrder) standard(s string) (string, bool) {
 	if strings.Contains(date, ":") { // 08:05 2/3/2026, as it is said in Viet Nam
 		date, rest = rest, date
 	}
-	rest = fullDay(rest)
+	rest = to24Hour(rest)
 	parts := strings.FieldsFunc(date, func(r rune) bool { return r == '-' || r == '/' || r == '.' })
 	if len(parts) != 3 {
 		return "", false
@@ -129,13 +129,13 @@ func (o DateOrder) standard(s string) (string, bool) {
 	return text, ok
 }
 
-// halves are the marks of a 12-hour clock in both languages, with the hour they begin at.
-var halves = map[string]int{"AM": 0, "SA": 0, "PM": 12, "CH": 12}
+// meridiems are the marks of a 12-hour clock in both languages, with the hour they begin at.
+var meridiems = map[string]int{"AM": 0, "SA": 0, "PM": 12, "CH": 12}
 
-// fullDay writes 8:05 PM as 20:05. Any other text stays as it is.
-func fullDay(clock string) string {
+// to24Hour writes 8:05 PM as 20:05. Any other text stays as it is.
+func to24Hour(clock string) string {
 	mark := max(0, len(clock)-len("PM"))
-	from, marked := halves[strings.ToUpper(clock[mark:])]
+	from, marked := meridiems[strings.ToUpper(clock[mark:])]
 	hour, rest, _ := strings.Cut(clock[:mark], ":")
 	n, err := strconv.Atoi(hour)
 	if !marked || err != nil || n < 1 || n > 12 {
@@ -144,9 +144,9 @@ func fullDay(clock string) string {
 	return strconv.Itoa(from+n%12) + ":" + strings.TrimSpace(rest)
 }
 
-// dates finds the order in which a column writes its dates and brings its cells
+// normaliseDates finds the order in which a column writes its dates and brings its cells
 // to the standard form. What no order reads stays as it is.
-func (t *table) dates(column int, given *DateOrder) DateOrder {
+func (t *table) normaliseDates(column int, given *DateOrder) DateOrder {
 	unread := func(o DateOrder) (n int) {
 		for row := range t.next {
 			if text := t.row(int32(row))[column]; text != "" {
@@ -181,5 +181,5 @@ func (o DateOrder) normalise(text string) (string, bool) {
 	if _, ok := ParseInstant(text, 0); ok && o == "" {
 		return text, true
 	}
-	return o.standard(text)
+	return o.reformat(text)
 }

@@ -43,7 +43,7 @@ const (
 // and makes a reader for it. The caller closes the file.
 func Open(r io.Reader, name string, o Options) (Log, Format, error) {
 	o.Limits = o.Limits.withDefaults()
-	in, err := plain(r, o.Limits)
+	in, err := decompress(r, o.Limits)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -58,7 +58,7 @@ func Open(r io.Reader, name string, o Options) (Log, Format, error) {
 	case CSV:
 		return newCSV(br, o), CSV, nil
 	case OCEL:
-		unmark(br)
+		skipByteOrderMark(br)
 		return newOCEL(br, o), OCEL, nil
 	}
 	x := NewXESReader(br, o)
@@ -66,13 +66,13 @@ func Open(r io.Reader, name string, o Options) (Log, Format, error) {
 	return x, XES, nil
 }
 
-// mark is the byte order mark that some programs put before UTF-8.
-const mark = "\xef\xbb\xbf"
+// byteOrderMark is the byte order mark that some programs put before UTF-8.
+const byteOrderMark = "\xef\xbb\xbf"
 
-// unmark drops it.
-func unmark(br *bufio.Reader) {
-	if head, _ := br.Peek(len(mark)); string(head) == mark { // an error comes again
-		_, _ = br.Discard(len(mark)) // just peeked at
+// skipByteOrderMark drops it.
+func skipByteOrderMark(br *bufio.Reader) {
+	if head, _ := br.Peek(len(byteOrderMark)); string(head) == byteOrderMark { // an error comes again
+		_, _ = br.Discard(len(byteOrderMark)) // just peeked at
 	}
 }
 
@@ -82,9 +82,9 @@ var formatByExtension = map[string]Format{".xes": XES, ".xml": XES, ".csv": CSV,
 // sniff guesses the format from the first bytes: XML begins with a tag, JSON
 // with a brace, and nothing else is known of CSV.
 func sniff(head []byte) Format {
-	head = bytes.TrimLeft(bytes.TrimPrefix(head, []byte(mark)), " \t\r\n")
+	head = bytes.TrimLeft(bytes.TrimPrefix(head, []byte(byteOrderMark)), " \t\r\n")
 	switch {
-	case len(head) == 0, head[0] == '<', foreign(head) != nil:
+	case len(head) == 0, head[0] == '<', checkMagic(head) != nil:
 		return XES
 	case head[0] == '{':
 		return OCEL
@@ -92,15 +92,15 @@ func sniff(head []byte) Format {
 	return CSV
 }
 
-// foreign names the commonest files that are no log at all.
-func foreign(head []byte) *Error {
+// checkMagic names the commonest files that are no log at all.
+func checkMagic(head []byte) *Error {
 	switch {
 	case bytes.HasPrefix(head, []byte("PK\x03\x04")):
-		return fault("đây là tệp zip: giải nén trước", "this is a zip archive: unpack it first")
+		return newError("đây là tệp zip: giải nén trước", "this is a zip archive: unpack it first")
 	case bytes.HasPrefix(head, []byte("\x1f\x8b")):
-		return fault("tệp được nén gzip hai lần", "the file is compressed with gzip twice")
+		return newError("tệp được nén gzip hai lần", "the file is compressed with gzip twice")
 	case bytes.HasPrefix(head, []byte("\xff\xfe")), bytes.HasPrefix(head, []byte("\xfe\xff")):
-		return fault("tệp theo UTF-16: chuyển sang UTF-8", "the file is UTF-16: convert it to UTF-8")
+		return newError("tệp theo UTF-16: chuyển sang UTF-8", "the file is UTF-16: convert it to UTF-8")
 	}
 	return nil
 }

@@ -47,8 +47,8 @@ type Mapping struct {
 	// Deadline is the attribute that says by when a case was due; "" none.
 	Deadline string
 
-	at   positions
-	file string // names it in faults
+	positions positions
+	file      string // names it in faults
 }
 
 // Meaning is what an activity stands for: a move, of several the first that
@@ -115,21 +115,21 @@ func (e *MappingError) Error() string { return e.text.EN }
 func (e *MappingError) Text() i18n.Text { return e.text }
 
 // faults gathers what is wrong with a mapping.
-type faults struct{ list []placed }
+type faults struct{ list []locatedFault }
 
-type placed struct {
+type locatedFault struct {
 	line, col int
 	text      i18n.Text
 }
 
 // add says what is wrong at a path of the file.
 func (f *faults) add(m *Mapping, path, vi, en string, args ...any) {
-	at := m.at[path]
+	at := m.positions[path]
 	text := i18n.Textf(vi, en, args...)
 	if path != "" {
 		text = i18n.Textf("%s: %s", "%s: %s", path, text)
 	}
-	f.list = append(f.list, placed{at[0], at[1], text})
+	f.list = append(f.list, locatedFault{at[0], at[1], text})
 }
 
 // err is nil when nothing was wrong.
@@ -137,7 +137,7 @@ func (f *faults) err(file string) error {
 	if len(f.list) == 0 {
 		return nil
 	}
-	slices.SortStableFunc(f.list, func(a, b placed) int { return cmp.Or(a.line-b.line, a.col-b.col) })
+	slices.SortStableFunc(f.list, func(a, b locatedFault) int { return cmp.Or(a.line-b.line, a.col-b.col) })
 	var vi, en []string
 	for _, p := range f.list {
 		where := fmt.Sprintf("%d:%d ", max(p.line, 1), max(p.col, 1)) // what is missing: at the start

@@ -17,8 +17,8 @@ import (
 
 // Bounds of a mapping file.
 const (
-	mappingBytes = 256 << 10
-	mappingDepth = 32
+	maxMappingBytes = 256 << 10
+	maxMappingDepth = 32
 )
 
 // ParseMapping reads a mapping file. file only names it in faults; the error
@@ -32,9 +32,9 @@ func ParseAnalysisMapping(file string, b []byte) (*Mapping, error) {
 }
 
 func parseMapping(file string, b []byte, checks bool) (*Mapping, error) {
-	r := &mappingReader{m: &Mapping{Activity: []string{"concept:name"}, Instant: "time:timestamp", Lifecycle: "lifecycle:transition", at: positions{}, file: file}, checks: checks}
+	r := &mappingReader{m: &Mapping{Activity: []string{"concept:name"}, Instant: "time:timestamp", Lifecycle: "lifecycle:transition", positions: positions{}, file: file}, needsProcedure: checks}
 	if root := r.parse(b); root != nil {
-		r.top(root)
+		r.root(root)
 	}
 	if err := r.f.err(file); err != nil {
 		return nil, err
@@ -43,16 +43,16 @@ func parseMapping(file string, b []byte, checks bool) (*Mapping, error) {
 }
 
 type mappingReader struct {
-	m      *Mapping
-	f      faults
-	checks bool // a procedure and its activities are required
+	m              *Mapping
+	f              faults
+	needsProcedure bool // a procedure and its activities are required
 }
 
 func (r *mappingReader) fault(path, vi, en string, args ...any) { r.f.add(r.m, path, vi, en, args...) }
 
 // parse makes the tree of the file; nil when a fault stands alone.
 func (r *mappingReader) parse(b []byte) ast.Node {
-	if len(b) > mappingBytes || deep(b) {
+	if len(b) > maxMappingBytes || isTooDeep(b) {
 		r.fault("", "bảng ánh xạ dài quá 256 KB hoặc lồng nhau quá sâu", "the mapping is longer than 256 KB or nested too deep")
 		return nil
 	}
@@ -65,7 +65,7 @@ func (r *mappingReader) parse(b []byte) ast.Node {
 	switch {
 	case errors.As(err, &syntax):
 		if t := syntax.GetToken(); t != nil {
-			r.m.at["yaml"] = [2]int{t.Position.Line, t.Position.Column}
+			r.m.positions["yaml"] = [2]int{t.Position.Line, t.Position.Column}
 		}
 		r.fault("yaml", "không đọc được: %s", "not readable: %s", syntax.GetMessage())
 	case err != nil:
@@ -88,14 +88,14 @@ func parseYAML(b []byte) (f *ast.File, err error) {
 	return parser.ParseBytes(b, 0)
 }
 
-// deep reports whether brackets are open deeper than any mapping needs. Those
+// isTooDeep reports whether brackets are open deeper than any mapping needs. Those
 // inside quotes count too: no name has so many.
-func deep(b []byte) bool {
+func isTooDeep(b []byte) bool {
 	open := 0
 	for _, c := range b {
 		switch c {
 		case '[', '{':
-			if open++; open > mappingDepth {
+			if open++; open > maxMappingDepth {
 				return true
 			}
 		case ']', '}', '\n':
@@ -105,26 +105,26 @@ func deep(b []byte) bool {
 	return false
 }
 
-func (r *mappingReader) top(n ast.Node) {
+func (r *mappingReader) root(n ast.Node) {
 	seenEdition := false
 	r.pairs(n, "", func(key string, v ast.Node) {
 		switch key {
 		case "mapping":
-			if seenEdition = true; r.word(v, key) != "1" {
+			if seenEdition = true; r.scalar(v, key) != "1" {
 				r.fault(key, "phiên bản phải là 1", "the edition must be 1")
 			}
 		case "procedure":
-			r.m.Procedure = r.word(v, key)
+			r.m.Procedure = r.scalar(v, key)
 		case "calendar":
-			r.m.Calendar = r.word(v, key)
+			r.m.Calendar = r.scalar(v, key)
 		case "offset":
-			if o, ok := calendar.ParseOffset(r.word(v, key)); ok {
+			if o, ok := calendar.ParseOffset(r.scalar(v, key)); ok {
 				r.m.Offset = &o
 			} else {
 				r.fault(key, "cần dạng \"+01:00\"", "write it as \"+01:00\"")
 			}
 		case "dates":
-			if o, ok := ParseDateOrder(r.word(v, key)); ok {
+			if o, ok := ParseDateOrder(r.scalar(v, key)); ok {
 				r.m.Dates = &o
 			} else {
 				r.fault(key, "cần ngày, tháng và năm, như dd/mm/yyyy", "give day, month and year, as in dd/mm/yyyy")
@@ -135,14 +135,14 @@ func (r *mappingReader) top(n ast.Node) {
 			r.m.Transitions = r.transitions(v, key)
 		case "roles":
 			r.m.Roles = map[string][]string{}
-			r.pairs(v, key, func(value string, v ast.Node) { r.m.Roles[value] = r.words(v, key+"."+value) })
+			r.pairs(v, key, func(value string, v ast.Node) { r.m.Roles[value] = r.scalars(v, key+"."+value) })
 		case "needs":
 			r.m.Needs = map[string]Source{}
 			r.pairs(v, key, func(need string, v ast.Node) { r.m.Needs[need] = r.source(v, key+"."+need) })
 		case "units":
 			r.pairs(v, key, func(name string, v ast.Node) { r.m.Units = append(r.m.Units, r.unit(name, v, key+"."+name)) })
 		case "deadline":
-			r.m.Deadline = r.word(v, key)
+			r.m.Deadline = r.scalar(v, key)
 		case "activities":
 			r.m.Activities = map[string]Meaning{}
 			r.pairs(v, key, func(activity string, v ast.Node) { r.m.Activities[activity] = r.meaning(v, key+"."+activity) })
@@ -153,10 +153,10 @@ func (r *mappingReader) top(n ast.Node) {
 	if !seenEdition {
 		r.fault("", "thiếu «mapping: 1»", "«mapping: 1» is missing")
 	}
-	if r.checks && r.m.Procedure == "" {
+	if r.needsProcedure && r.m.Procedure == "" {
 		r.fault("", "thiếu procedure", "procedure is missing")
 	}
-	if r.checks && len(r.m.Activities) == 0 {
+	if r.needsProcedure && len(r.m.Activities) == 0 {
 		r.fault("", "thiếu activities", "activities are missing")
 	}
 	if len(r.m.Roles) > 0 && r.m.Role == "" {
@@ -169,19 +169,19 @@ func (r *mappingReader) attributes(n ast.Node) {
 		path := "attributes." + key
 		switch key {
 		case "activity":
-			r.m.Activity = r.words(v, path)
+			r.m.Activity = r.scalars(v, path)
 		case "instant":
-			r.m.Instant = r.word(v, path)
+			r.m.Instant = r.scalar(v, path)
 		case "lifecycle":
-			r.m.Lifecycle = r.word(v, path)
+			r.m.Lifecycle = r.scalar(v, path)
 		case "officer":
-			r.m.Officer = r.word(v, path)
+			r.m.Officer = r.scalar(v, path)
 		case "role":
-			r.m.Role = r.word(v, path)
+			r.m.Role = r.scalar(v, path)
 		case "case":
-			r.m.Case = r.word(v, path)
+			r.m.Case = r.scalar(v, path)
 		case "unit":
-			r.m.Unit = r.word(v, path)
+			r.m.Unit = r.scalar(v, path)
 		default:
 			r.unknown(path)
 		}
@@ -191,17 +191,17 @@ func (r *mappingReader) attributes(n ast.Node) {
 // meaning reads `event`, `[event, event]`, or a map of event, state, ignore.
 func (r *mappingReader) meaning(n ast.Node, path string) Meaning {
 	if !isMap(n) {
-		return Meaning{Events: r.words(n, path)}
+		return Meaning{Events: r.scalars(n, path)}
 	}
 	var m Meaning
 	r.pairs(n, path, func(key string, v ast.Node) {
 		switch key {
 		case "event":
-			m.Events = r.words(v, path+".event")
+			m.Events = r.scalars(v, path+".event")
 		case "state":
-			m.State = r.word(v, path+".state")
+			m.State = r.scalar(v, path+".state")
 		case "ignore":
-			m.Ignore = r.word(v, path+".ignore") == "true"
+			m.Ignore = r.scalar(v, path+".ignore") == "true"
 		default:
 			r.unknown(path + "." + key)
 		}
@@ -215,15 +215,15 @@ func (r *mappingReader) meaning(n ast.Node, path string) Meaning {
 // source reads an attribute, or a map of attribute and values.
 func (r *mappingReader) source(n ast.Node, path string) Source {
 	if !isMap(n) {
-		return Source{Attribute: r.word(n, path)}
+		return Source{Attribute: r.scalar(n, path)}
 	}
 	var s Source
 	r.pairs(n, path, func(key string, v ast.Node) {
 		switch key {
 		case "attribute":
-			s.Attribute = r.word(v, path+".attribute")
+			s.Attribute = r.scalar(v, path+".attribute")
 		case "values":
-			s.Values = r.wordMap(v, path+".values")
+			s.Values = r.scalarMap(v, path+".values")
 		default:
 			r.unknown(path + "." + key)
 		}
@@ -266,7 +266,7 @@ func (r *mappingReader) pairs(n ast.Node, path string, each func(key string, v a
 		if path != "" {
 			at = path + "." + key
 		}
-		r.m.at[at] = [2]int{t.Position.Line, t.Position.Column}
+		r.m.positions[at] = [2]int{t.Position.Line, t.Position.Column}
 		if seen[key] {
 			r.fault(at, "khóa lặp lại", "the key appears twice")
 			continue
@@ -276,8 +276,8 @@ func (r *mappingReader) pairs(n ast.Node, path string, each func(key string, v a
 	}
 }
 
-// word reads a scalar as the file writes it, so that 0010 stays 0010.
-func (r *mappingReader) word(n ast.Node, path string) string {
+// scalar reads a scalar as the file writes it, so that 0010 stays 0010.
+func (r *mappingReader) scalar(n ast.Node, path string) string {
 	switch n := n.(type) {
 	case *ast.StringNode:
 		return n.Value
@@ -294,32 +294,32 @@ func (r *mappingReader) word(n ast.Node, path string) string {
 	return ""
 }
 
-// words reads a scalar or a list of them.
-func (r *mappingReader) words(n ast.Node, path string) []string {
+// scalars reads a scalar or a list of them.
+func (r *mappingReader) scalars(n ast.Node, path string) []string {
 	list, ok := n.(*ast.SequenceNode)
 	if !ok {
-		if w := r.word(n, path); w != "" {
+		if w := r.scalar(n, path); w != "" {
 			return []string{w}
 		}
 		return nil
 	}
 	var words []string
 	for _, v := range list.Values {
-		words = append(words, r.word(v, path))
+		words = append(words, r.scalar(v, path))
 	}
 	return words
 }
 
-// wordMap reads a map of scalars.
-func (r *mappingReader) wordMap(n ast.Node, path string) map[string]string {
+// scalarMap reads a map of scalars.
+func (r *mappingReader) scalarMap(n ast.Node, path string) map[string]string {
 	m := map[string]string{}
-	r.pairs(n, path, func(key string, v ast.Node) { m[key] = r.word(v, path+"."+key) })
+	r.pairs(n, path, func(key string, v ast.Node) { m[key] = r.scalar(v, path+"."+key) })
 	return m
 }
 
 // transitions reads lifecycle transitions and returns them in lower case.
 func (r *mappingReader) transitions(n ast.Node, path string) []string {
-	list := r.words(n, path)
+	list := r.scalars(n, path)
 	for i, t := range list {
 		list[i] = strings.ToLower(t)
 	}
@@ -330,30 +330,30 @@ func (r *mappingReader) transitions(n ast.Node, path string) []string {
 func (r *mappingReader) unit(name string, n ast.Node, path string) UnitRule {
 	u := UnitRule{Name: name}
 	if !isMap(n) {
-		u.From = r.words(n, path)
+		u.From = r.scalars(n, path)
 		return u
 	}
 	r.pairs(n, path, func(key string, v ast.Node) {
 		at := path + "." + key
 		switch key {
 		case "from":
-			u.From = r.words(v, at)
+			u.From = r.scalars(v, at)
 		case "match":
-			re, err := regexp.Compile(r.word(v, at))
+			re, err := regexp.Compile(r.scalar(v, at))
 			if err != nil {
 				r.fault(at, "biểu thức sai: %s", "not a regular expression: %s", err)
 			}
 			u.Match = re
 		case "as":
-			u.As = r.word(v, at)
+			u.As = r.scalar(v, at)
 		case "values":
-			u.Values = r.wordMap(v, at)
+			u.Values = r.scalarMap(v, at)
 		case "else":
-			u.Else = new(r.word(v, at))
+			u.Else = new(r.scalar(v, at))
 		case "transitions":
 			u.Transitions = r.transitions(v, at)
 		case "activities":
-			u.Activities = r.words(v, at)
+			u.Activities = r.scalars(v, at)
 		default:
 			r.unknown(at)
 		}

@@ -148,15 +148,15 @@ func TestTranslate(t *testing.T) {
 			Person: "An", Roles: []string{"desk", "applicant"}, HasRoles: true, Unit: "u",
 			Given: []casefile.Input{
 				{Name: "filed", Text: "2026-03-03"}, {Name: "floors", Text: "3"}, {Name: "seen", Text: "2026-03-03T04:00:00Z"},
-				{Name: "tall", Text: "true"}, {Name: "town", Text: "Huế", Commitment: commit("Huế", true)},
+				{Name: "tall", Text: "true"}, {Name: "town", Text: "Huế", Commitment: fakeCommitment("Huế", true)},
 			},
-			Documents: []casefile.Document{{Name: "form", Commitment: commit("x", true)}},
+			Documents: []casefile.Document{{Name: "form", Commitment: fakeCommitment("x", true)}},
 		},
-		{Activity: "Nap+", Given: []casefile.Input{{Name: "town", Text: "Huế", Commitment: commit("Huế", true)}}},
+		{Activity: "Nap+", Given: []casefile.Input{{Name: "town", Text: "Huế", Commitment: fakeCommitment("Huế", true)}}},
 		{
 			Activity: "Pass+2", At: time.Date(2026, 3, 3, 1, 30, 0, 0, time.UTC), Events: []string{"pass", "back"}, HasRoles: true,
 			Given: []casefile.Input{
-				{Name: "reason", Commitment: commit("wrong", true)}, {Name: "town", Text: "Huế", Commitment: commit("Huế", true)},
+				{Name: "reason", Commitment: fakeCommitment("wrong", true)}, {Name: "town", Text: "Huế", Commitment: fakeCommitment("Huế", true)},
 			},
 			Lacks: []string{"form", "form"},
 		},

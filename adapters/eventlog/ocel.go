@@ -14,7 +14,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// ocelSource reads OCEL 2.0 in JSON. Its events belong to objects of many
+// ocelReader reads OCEL 2.0 in JSON. Its events belong to objects of many
 // types; the cases are the objects of one type, in the order of the file, and
 // an event that concerns several of them stands in each. What an event says
 // besides its attributes becomes attributes too: concept:name is its type,
@@ -22,19 +22,19 @@ import (
 // object gives the object's id, as does "type:qualifier".
 //
 // Objects may stand behind the events that name them, so both are held.
-type ocelSource struct {
-	o      Options
-	gate   *gate
-	json   *json.Decoder
-	names  interner
-	keys   *keyring
-	types  map[string]string  // of objects, by id
-	order  []string           // ids of objects
-	events []ocelEvent        // as read
-	cases  map[string][]int32 // events by the id of their case
-	held   int64
-	loose  int
-	trace  Trace
+type ocelReader struct {
+	o        Options
+	limiter  *recordLimiter
+	json     *json.Decoder
+	names    interner
+	keys     *keySet
+	types    map[string]string  // of objects, by id
+	order    []string           // ids of objects
+	events   []ocelEvent        // as read
+	cases    map[string][]int32 // events by the id of their case
+	buffered int64
+	orphans  int
+	trace    Trace
 }
 
 type ocelEvent struct {
@@ -60,28 +60,28 @@ type ocelObject struct {
 	Type string `json:"type"`
 }
 
-func newOCEL(r io.Reader, o Options) *ocelSource {
-	s := &ocelSource{o: o, names: interner{}, keys: newKeyring(o.Only), types: map[string]string{}, cases: map[string][]int32{}}
-	s.gate = &gate{r: r, most: o.Limits.Token}
-	s.json = json.NewDecoder(s.gate)
+func newOCEL(r io.Reader, o Options) *ocelReader {
+	s := &ocelReader{o: o, names: interner{}, keys: newKeySet(o.Only), types: map[string]string{}, cases: map[string][]int32{}}
+	s.limiter = &recordLimiter{r: r, limit: o.Limits.Token}
+	s.json = json.NewDecoder(s.limiter)
 	s.json.UseNumber()
 	return s
 }
 
 // Orphans is how many events concern no object of the type of the cases.
-func (s *ocelSource) Orphans() int { return s.loose }
+func (s *ocelReader) Orphans() int { return s.orphans }
 
 // Keys are the keys that events have, sorted.
-func (s *ocelSource) Keys() []string { return s.keys.sorted() }
+func (s *ocelReader) Keys() []string { return s.keys.sorted() }
 
 // Has says whether some event has the key.
-func (s *ocelSource) Has(key string) bool { return s.keys.has(key) }
+func (s *ocelReader) Has(key string) bool { return s.keys.has(key) }
 
 // Dates is "": OCEL has the standard form.
-func (s *ocelSource) Dates() DateOrder { return "" }
+func (s *ocelReader) Dates() DateOrder { return "" }
 
 // Traces reads the whole file, then gives its cases.
-func (s *ocelSource) Traces() iter.Seq2[*Trace, error] {
+func (s *ocelReader) Traces() iter.Seq2[*Trace, error] {
 	return func(yield func(*Trace, error) bool) {
 		kind, err := s.read()
 		if err != nil {
@@ -105,8 +105,8 @@ func (s *ocelSource) Traces() iter.Seq2[*Trace, error] {
 }
 
 // read reads the file and finds the type of the objects that are the cases.
-func (s *ocelSource) read() (kind string, err error) {
-	if err := s.delim('{'); err != nil {
+func (s *ocelReader) read() (kind string, err error) {
+	if err := s.expect('{'); err != nil {
 		return "", err
 	}
 	for s.json.More() {
@@ -116,11 +116,11 @@ func (s *ocelSource) read() (kind string, err error) {
 		}
 		switch name, _ := key.(string); {
 		case name == "events":
-			err = s.each(s.event)
+			err = s.readArray(s.readEvent)
 		case name == "objects":
-			err = s.each(s.object)
+			err = s.readArray(s.readObject)
 		case strings.HasPrefix(name, "ocel:"):
-			return "", fault("đây là OCEL 1.0; chỉ đọc được OCEL 2.0", "this is OCEL 1.0; only OCEL 2.0 is read")
+			return "", newError("đây là OCEL 1.0; chỉ đọc được OCEL 2.0", "this is OCEL 1.0; only OCEL 2.0 is read")
 		default: // types are declared there; what is declared is no value
 			var skipped json.RawMessage
 			err = s.decode(&skipped)
@@ -129,28 +129,28 @@ func (s *ocelSource) read() (kind string, err error) {
 			return "", err
 		}
 	}
-	if err := s.delim('}'); err != nil {
+	if err := s.expect('}'); err != nil {
 		return "", err
 	}
-	return s.kind()
+	return s.groupByCase()
 }
 
-// kind is the type that was asked for, or the only one, or the usual one.
-func (s *ocelSource) kind() (string, error) {
+// groupByCase is the type that was asked for, or the only one, or the usual one.
+func (s *ocelReader) groupByCase() (string, error) {
 	kinds := slices.Compact(slices.Sorted(maps.Values(s.types)))
 	kind := cmp.Or(s.o.Case, caseType)
 	if s.o.Case == "" && len(kinds) == 1 {
 		kind = kinds[0]
 	}
 	if !slices.Contains(kinds, kind) {
-		return "", fault("cần --case-column LOẠI, loại đối tượng nào là hồ sơ; nhật ký có: %s", "give --case-column TYPE, which objects are the cases; the log has: %s", strings.Join(kinds, ", "))
+		return "", newError("cần --case-column LOẠI, loại đối tượng nào là hồ sơ; nhật ký có: %s", "give --case-column TYPE, which objects are the cases; the log has: %s", strings.Join(kinds, ", "))
 	}
 	for i, e := range s.events {
 		loose := true
 		for _, r := range e.Relationships {
 			t, ok := s.types[r.Object]
 			if !ok {
-				return "", fault("sự kiện %d nêu đối tượng không có: %q", "event %d names an object that is not there: %q", i+1, r.Object)
+				return "", newError("sự kiện %d nêu đối tượng không có: %q", "event %d names an object that is not there: %q", i+1, r.Object)
 			}
 			of := s.cases[r.Object]
 			if t == kind && (len(of) == 0 || of[len(of)-1] != int32(i)) {
@@ -159,61 +159,61 @@ func (s *ocelSource) kind() (string, error) {
 			}
 		}
 		if loose {
-			s.loose++
+			s.orphans++
 		}
 	}
 	return kind, nil
 }
 
-func (s *ocelSource) event() error {
+func (s *ocelReader) readEvent() error {
 	var e ocelEvent
 	if err := s.decode(&e); err != nil {
 		return err
 	}
-	s.held += int64(len(e.Time) + 256)
-	e.Type = s.names.text(e.Type)
+	s.buffered += int64(len(e.Time) + 256)
+	e.Type = s.names.fromString(e.Type)
 	for i, v := range e.Attributes {
-		e.Attributes[i].Name = s.names.text(v.Name)
+		e.Attributes[i].Name = s.names.fromString(v.Name)
 		s.keys.note([]byte(e.Attributes[i].Name))
 		if text, ok := v.Value.(string); ok {
-			e.Attributes[i].Value = s.names.text(text)
-			s.held += int64(len(text))
+			e.Attributes[i].Value = s.names.fromString(text)
+			s.buffered += int64(len(text))
 		}
-		s.held += 64
+		s.buffered += 64
 	}
 	for i, r := range e.Relationships {
-		e.Relationships[i] = Relation{s.names.text(r.Object), s.names.text(r.Qualifier)}
-		s.held += int64(len(r.Object) + 64)
+		e.Relationships[i] = Relation{s.names.fromString(r.Object), s.names.fromString(r.Qualifier)}
+		s.buffered += int64(len(r.Object) + 64)
 	}
 	s.events = append(s.events, e)
-	return s.room()
+	return s.checkBuffered()
 }
 
-func (s *ocelSource) object() error {
+func (s *ocelReader) readObject() error {
 	var o ocelObject
 	if err := s.decode(&o); err != nil {
 		return err
 	}
 	o.ID = norm.NFC.String(o.ID) // as events name it
 	if _, twice := s.types[o.ID]; twice {
-		return fault("hai đối tượng cùng id %q", "two objects have the id %q", o.ID)
+		return newError("hai đối tượng cùng id %q", "two objects have the id %q", o.ID)
 	}
-	s.types[o.ID] = s.names.text(o.Type)
+	s.types[o.ID] = s.names.fromString(o.Type)
 	s.order = append(s.order, o.ID)
-	s.held += int64(2*len(o.ID) + 96)
-	return s.room()
+	s.buffered += int64(2*len(o.ID) + 96)
+	return s.checkBuffered()
 }
 
-func (s *ocelSource) room() error {
-	if s.held > s.o.Limits.Buffered {
+func (s *ocelReader) checkBuffered() error {
+	if s.buffered > s.o.Limits.Buffered {
 		return errLogTooLarge(s.o.Limits.Buffered)
 	}
 	return nil
 }
 
-// each calls read for every element of an array.
-func (s *ocelSource) each(read func() error) error {
-	if err := s.delim('['); err != nil {
+// readArray calls read for every element of an array.
+func (s *ocelReader) readArray(read func() error) error {
+	if err := s.expect('['); err != nil {
 		return err
 	}
 	for s.json.More() {
@@ -221,30 +221,30 @@ func (s *ocelSource) each(read func() error) error {
 			return err
 		}
 	}
-	return s.delim(']')
+	return s.expect(']')
 }
 
-func (s *ocelSource) decode(to any) error {
-	s.gate.left = s.gate.most
-	return s.broken(s.json.Decode(to))
+func (s *ocelReader) decode(to any) error {
+	s.limiter.left = s.limiter.limit
+	return s.decodeError(s.json.Decode(to))
 }
 
-func (s *ocelSource) token() (json.Token, error) {
-	s.gate.left = s.gate.most
+func (s *ocelReader) token() (json.Token, error) {
+	s.limiter.left = s.limiter.limit
 	t, err := s.json.Token()
-	return t, s.broken(err)
+	return t, s.decodeError(err)
 }
 
-func (s *ocelSource) delim(want json.Delim) error {
+func (s *ocelReader) expect(want json.Delim) error {
 	t, err := s.token()
 	if err == nil && t != want {
-		return fault("không phải OCEL 2.0: ở byte %d cần %s", "not OCEL 2.0: at byte %d %s is needed", s.json.InputOffset(), want)
+		return newError("không phải OCEL 2.0: ở byte %d cần %s", "not OCEL 2.0: at byte %d %s is needed", s.json.InputOffset(), want)
 	}
 	return err
 }
 
-// broken turns errors of the decoder into ours.
-func (s *ocelSource) broken(err error) error {
+// decodeError turns errors of the decoder into ours.
+func (s *ocelReader) decodeError(err error) error {
 	var ours *Error
 	switch {
 	case err == nil:
@@ -252,13 +252,13 @@ func (s *ocelSource) broken(err error) error {
 	case errors.As(err, &ours):
 		return ours
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
-		return fault("tệp JSON kết thúc giữa chừng", "the JSON file ends early")
+		return newError("tệp JSON kết thúc giữa chừng", "the JSON file ends early")
 	}
-	return fault("JSON hỏng sau byte %d: %s", "the JSON is broken after byte %d: %s", s.json.InputOffset(), err.Error())
+	return newError("JSON hỏng sau byte %d: %s", "the JSON is broken after byte %d: %s", s.json.InputOffset(), err.Error())
 }
 
 // assemble puts the case of one object together.
-func (s *ocelSource) assemble(id string) error {
+func (s *ocelReader) assemble(id string) error {
 	t := &s.trace
 	*t = Trace{Index: t.Index, Events: t.Events[:0], Attrs: append(t.Attrs[:0], Attribute{Key: "concept:name", Text: id})}
 	size := 0
@@ -279,7 +279,7 @@ func (s *ocelSource) assemble(id string) error {
 }
 
 // attributes says an event in keys and values.
-func (s *ocelSource) attributes(e *ocelEvent) []Attribute {
+func (s *ocelReader) attributes(e *ocelEvent) []Attribute {
 	var attrs []Attribute
 	add := func(a Attribute) {
 		s.keys.note([]byte(a.Key))

@@ -24,7 +24,7 @@ const ocelDoc = `{
 }`
 
 func TestReadOCEL(t *testing.T) {
-	got, log, err := openAll(strings.NewReader(mark+ocelDoc), "-", Options{Case: "case"})
+	got, log, err := openAll(strings.NewReader(byteOrderMark+ocelDoc), "-", Options{Case: "case"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -22,8 +22,8 @@ type ObjectKey struct{ Key, Type, Qualifier string }
 // An event keeps the attributes that name objects, so that the log reads like
 // the same one in XES.
 type OCELWriter struct {
-	events  encoder
-	objects encoder // of cases, in the spool
+	events  arrayEncoder
+	objects arrayEncoder // of cases, in the spool
 	spool   io.ReadWriteSeeker
 	keys    []ObjectKey
 	named   map[ocelObject]bool // objects that are no cases
@@ -35,7 +35,7 @@ type OCELWriter struct {
 // are kept in the spool, an empty temporary file, until the log is closed.
 func NewOCELWriter(w io.Writer, spool io.ReadWriteSeeker, keys ...ObjectKey) *OCELWriter {
 	o := &OCELWriter{
-		events: newEncoder(w), objects: newEncoder(spool), spool: spool, keys: keys,
+		events: newArrayEncoder(w), objects: newArrayEncoder(spool), spool: spool, keys: keys,
 		named: map[ocelObject]bool{}, eventTypes: ocelTypes{}, objectTypes: ocelTypes{},
 	}
 	o.events.raw("{\"events\": [\n")
@@ -63,14 +63,14 @@ type (
 	}
 )
 
-// always is the instant of a value that never changes.
-const always = "1970-01-01T00:00:00Z"
+// unixEpoch is the instant of a value that never changes.
+const unixEpoch = "1970-01-01T00:00:00Z"
 
 // Write adds a case. Its ids and those of all other cases must differ; relatives are
 // cases that are written to this log, too. OCEL has no lists, nor attributes of
 // attributes.
 func (o *OCELWriter) Write(t *Trace, relatives ...Relation) error {
-	if err := complete(t); err != nil {
+	if err := checkComplete(t); err != nil {
 		return err
 	}
 	id := t.ID()
@@ -80,7 +80,7 @@ func (o *OCELWriter) Write(t *Trace, relatives ...Relation) error {
 		return err
 	}
 	for _, v := range values {
-		c.Attributes = append(c.Attributes, ocelTimed{v, always})
+		c.Attributes = append(c.Attributes, ocelTimed{v, unixEpoch})
 	}
 	if err := o.objects.add(c); err != nil {
 		return err
@@ -96,14 +96,14 @@ func (o *OCELWriter) Write(t *Trace, relatives ...Relation) error {
 // event writes the event at a place of a case.
 func (o *OCELWriter) event(id string, place int, attrs []Attribute) (err error) {
 	e := ocelWholeEvent{ID: id + "." + strconv.Itoa(place+1)}
-	e.Type, e.Time = inUTF8(textOf(attrs, "concept:name")), textOf(attrs, "time:timestamp")
+	e.Type, e.Time = toValidUTF8(textOf(attrs, "concept:name")), textOf(attrs, "time:timestamp")
 	if e.Attributes, err = o.eventTypes.values(e.Type, attrs, "concept:name", "time:timestamp"); err != nil {
 		return err
 	}
 	e.Relationships = []Relation{{id, "of"}}
 	for _, k := range o.keys {
 		if name := textOf(attrs, k.Key); name != "" {
-			object := ocelObject{k.Type + ":" + inUTF8(name), k.Type}
+			object := ocelObject{k.Type + ":" + toValidUTF8(name), k.Type}
 			o.named[object] = true
 			e.Relationships = append(e.Relationships, Relation{object.ID, k.Qualifier})
 		}
@@ -169,9 +169,9 @@ func (t ocelTypes) values(name string, attrs []Attribute, but ...string) ([]ocel
 		}
 		kind := ocelKinds[a.Kind]
 		if kind == "" || len(a.Children) > 0 {
-			return nil, fault("OCEL không ghi được %q, là một danh sách", "OCEL cannot hold %q, which is a list", a.Key)
+			return nil, newError("OCEL không ghi được %q, là một danh sách", "OCEL cannot hold %q, which is a list", a.Key)
 		}
-		key := inUTF8(a.Key)
+		key := toValidUTF8(a.Key)
 		if before := known[key]; before != "" && before != kind {
 			kind = "string"
 		}
@@ -181,9 +181,9 @@ func (t ocelTypes) values(name string, attrs []Attribute, but ...string) ([]ocel
 	return values, nil
 }
 
-// inUTF8 is a name as JSON will have it, so that two that become one are
+// toValidUTF8 is a name as JSON will have it, so that two that become one are
 // declared once.
-func inUTF8(name string) string {
+func toValidUTF8(name string) string {
 	if utf8.ValidString(name) {
 		return name
 	}
@@ -214,27 +214,27 @@ func (t ocelTypes) declared() []ocelDeclared {
 	return list
 }
 
-// encoder writes the elements of an array, a line each.
-type encoder struct {
-	b    *bufio.Writer
-	json *json.Encoder
-	some bool
+// arrayEncoder writes the elements of an array, a line each.
+type arrayEncoder struct {
+	b       *bufio.Writer
+	json    *json.Encoder
+	started bool
 }
 
-func newEncoder(w io.Writer) encoder {
+func newArrayEncoder(w io.Writer) arrayEncoder {
 	b := bufio.NewWriterSize(w, 64<<10)
-	e := encoder{b: b, json: json.NewEncoder(b)}
+	e := arrayEncoder{b: b, json: json.NewEncoder(b)}
 	e.json.SetEscapeHTML(false)
 	return e
 }
 
-func (e *encoder) add(v any) error {
-	if e.some {
+func (e *arrayEncoder) add(v any) error {
+	if e.started {
 		e.raw(",")
 	}
-	e.some = true
+	e.started = true
 	return e.json.Encode(v)
 }
 
 // raw writes what is JSON already. The buffer remembers an error.
-func (e *encoder) raw(s string) { _, _ = e.b.WriteString(s) }
+func (e *arrayEncoder) raw(s string) { _, _ = e.b.WriteString(s) }

@@ -31,7 +31,7 @@ func FuzzCSV(f *testing.F) {
 		}
 		doc = bytes.TrimPrefix(doc, []byte("\xef\xbb\xbf"))
 		plain := csv.NewReader(bytes.NewReader(doc))
-		plain.Comma = separator(string(doc))
+		plain.Comma = guessSeparator(string(doc))
 		rows, err := plain.ReadAll()
 		if err != nil || !utf8.Valid(doc) {
 			t.Fatalf("accepted, but not by encoding/csv: %v", err)

@@ -37,7 +37,7 @@ func (t *Translator) Translate(trace *Trace) []replay.ObservedEvent {
 	t.events = t.events[:0]
 	for i := range trace.Events {
 		e := &trace.Events[i]
-		if !t.counts(e) {
+		if !t.hasWantedTransition(e) {
 			t.Skipped.Transitions++
 			continue
 		}
@@ -48,8 +48,8 @@ func (t *Translator) Translate(trace *Trace) []replay.ObservedEvent {
 			continue
 		}
 		s := replay.ObservedEvent{Activity: name, At: e.At, Events: meaning.Events, State: meaning.State}
-		t.who(&s, trace, e)
-		t.carried(&s, trace, e)
+		t.setActor(&s, trace, e)
+		t.setInput(&s, trace, e)
 		t.events = append(t.events, s)
 	}
 	return t.events
@@ -61,12 +61,12 @@ func (t *Translator) retime(trace *Trace) {
 		return
 	}
 	for i := range trace.Events {
-		a, _ := get(trace, &trace.Events[i], t.m.Instant)
+		a, _ := lookup(trace, &trace.Events[i], t.m.Instant)
 		trace.Events[i].At, _ = a.Time(t.m.Offset)
 	}
 }
 
-func (t *Translator) counts(e *Event) bool {
+func (t *Translator) hasWantedTransition(e *Event) bool {
 	a, ok := e.Get(t.m.Lifecycle)
 	return len(t.m.Transitions) == 0 || !ok || slices.Contains(t.m.Transitions, strings.ToLower(a.Text))
 }
@@ -82,29 +82,29 @@ func (t *Translator) activity(e *Event) string {
 	return strings.Join(parts, "+")
 }
 
-// get finds an attribute of the event or, with the prefix case:, of the case.
-func get(trace *Trace, e *Event, key string) (Attribute, bool) {
+// lookup finds an attribute of the event or, with the prefix case:, of the case.
+func lookup(trace *Trace, e *Event, key string) (Attribute, bool) {
 	if own, ok := strings.CutPrefix(key, "case:"); ok {
 		return trace.Get(own)
 	}
 	return e.Get(key)
 }
 
-// known is the text of an attribute that says something.
-func known(trace *Trace, e *Event, key string) string {
+// lookupText is the text of an attribute that says something.
+func lookupText(trace *Trace, e *Event, key string) string {
 	if key == "" {
 		return ""
 	}
-	if a, ok := get(trace, e, key); ok && !IsMissing(a.Text) {
+	if a, ok := lookup(trace, e, key); ok && !IsMissing(a.Text) {
 		return a.Text
 	}
 	return ""
 }
 
-func (t *Translator) who(s *replay.ObservedEvent, trace *Trace, e *Event) {
-	s.Person = known(trace, e, t.m.Officer)
-	s.Unit = known(trace, e, t.m.Unit)
-	value := known(trace, e, t.m.Role)
+func (t *Translator) setActor(s *replay.ObservedEvent, trace *Trace, e *Event) {
+	s.Person = lookupText(trace, e, t.m.Officer)
+	s.Unit = lookupText(trace, e, t.m.Unit)
+	value := lookupText(trace, e, t.m.Role)
 	switch {
 	case value == "":
 	case t.m.Roles != nil:
@@ -114,11 +114,11 @@ func (t *Translator) who(s *replay.ObservedEvent, trace *Trace, e *Event) {
 	}
 }
 
-// carried gives the observed event what the log shows of documents and fields.
-func (t *Translator) carried(s *replay.ObservedEvent, trace *Trace, e *Event) {
+// setInput gives the observed event what the log shows of documents and fields.
+func (t *Translator) setInput(s *replay.ObservedEvent, trace *Trace, e *Event) {
 	for _, need := range t.m.NeedNames() {
 		source := t.m.Needs[need]
-		a, ok := get(trace, e, source.Attribute)
+		a, ok := lookup(trace, e, source.Attribute)
 		if !ok || a.Text == "" {
 			continue
 		}
@@ -127,20 +127,20 @@ func (t *Translator) carried(s *replay.ObservedEvent, trace *Trace, e *Event) {
 		}
 		switch field := t.p.Field(need); {
 		case field != nil:
-			s.Given = append(s.Given, casefile.Input{Name: need, Text: t.value(field, a), Commitment: commit(a.Text, field.Personal)})
+			s.Given = append(s.Given, casefile.Input{Name: need, Text: t.value(field, a), Commitment: fakeCommitment(a.Text, field.Personal)})
 		case need == procedure.NeedReason:
-			s.Given = append(s.Given, casefile.Input{Name: need, Commitment: commit(a.Text, true)})
+			s.Given = append(s.Given, casefile.Input{Name: need, Commitment: fakeCommitment(a.Text, true)})
 		case need == procedure.NeedLacks:
 			s.Lacks = append(s.Lacks, strings.FieldsFunc(a.Text, func(r rune) bool { return r == ',' || r == ' ' })...)
 		default:
-			s.Documents = append(s.Documents, casefile.Document{Name: need, Commitment: commit(a.Text, true)})
+			s.Documents = append(s.Documents, casefile.Document{Name: need, Commitment: fakeCommitment(a.Text, true)})
 		}
 	}
 }
 
-// commit stands for the salted commitments of the engine, which a foreign log
+// fakeCommitment stands for the salted commitments of the engine, which a foreign log
 // does not have.
-func commit(text string, wanted bool) casefile.Commitment {
+func fakeCommitment(text string, wanted bool) casefile.Commitment {
 	if !wanted {
 		return casefile.Commitment{}
 	}

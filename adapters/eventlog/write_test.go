@@ -226,7 +226,7 @@ func TestNamesThatBecomeOneAreDeclaredOnce(t *testing.T) {
 	trace := &Trace{Attrs: []Attribute{{Key: "concept:name", Text: "1"}}}
 	for _, odd := range []string{"\xff", "\ufffd", "\xfe"} {
 		trace.Events = append(trace.Events, Event{Attrs: []Attribute{
-			{Key: "concept:name", Text: odd}, {Key: "time:timestamp", Kind: Date, Text: always}, {Key: odd, Text: "x"}, {Key: "org:group", Text: odd},
+			{Key: "concept:name", Text: odd}, {Key: "time:timestamp", Kind: Date, Text: unixEpoch}, {Key: odd, Text: "x"}, {Key: "org:group", Text: odd},
 		}})
 	}
 	if err := w.Write(trace); err != nil {

@@ -12,13 +12,13 @@ type XESReader struct {
 	o            Options
 	s            *scanner
 	trace        Trace
-	own          []Attribute // attributes of the present trace
-	flat         []Attribute // attributes of its events
+	traceAttrs   []Attribute // attributes of the present trace
+	eventAttrs   []Attribute // attributes of its events
 	spans        []span      // which of flat belong to which event
 	size         int         // bytes kept for the present trace
 	names        interner
-	keys         *keyring
-	loose        int
+	keys         *keySet
+	orphans      int
 	index        int
 }
 
@@ -28,12 +28,12 @@ type span struct{ from, to int }
 // NewXESReader makes a reader over a file that the caller opens and closes.
 func NewXESReader(r io.Reader, o Options) *XESReader {
 	o.Limits = o.Limits.withDefaults()
-	return &XESReader{in: r, o: o, names: interner{}, keys: newKeyring(o.Only)}
+	return &XESReader{in: r, o: o, names: interner{}, keys: newKeySet(o.Only)}
 }
 
 // Orphans is how many events stood outside any trace so far. They belong to no
 // case that the file names, and are passed over.
-func (r *XESReader) Orphans() int { return r.loose }
+func (r *XESReader) Orphans() int { return r.orphans }
 
 // Keys are the keys of the attributes of events read so far, sorted; of very
 // many, some.
@@ -69,7 +69,7 @@ func (r *XESReader) Traces() iter.Seq2[*Trace, error] {
 // start reads up to the content of <log>.
 func (r *XESReader) start() error {
 	if !r.decompressed {
-		in, err := plain(r.in, r.o.Limits)
+		in, err := decompress(r.in, r.o.Limits)
 		if err != nil {
 			return err
 		}
@@ -81,7 +81,7 @@ func (r *XESReader) start() error {
 		return err
 	}
 	if kind != tokenOpen || string(r.s.name) != "log" {
-		return r.s.here(fault("không phải tệp XES: phần tử gốc là <%s>", "not an XES file: the root element is <%s>", clip(r.s.name)))
+		return r.s.locate(newError("không phải tệp XES: phần tử gốc là <%s>", "not an XES file: the root element is <%s>", clip(r.s.name)))
 	}
 	return nil
 }
@@ -101,7 +101,7 @@ func (r *XESReader) next() (bool, error) {
 		case string(r.s.name) == "trace":
 			return true, r.readTrace()
 		case string(r.s.name) == "event":
-			r.loose++
+			r.orphans++
 		}
 		// Extensions, globals, classifiers and attributes of the log: globals
 		// are promises, not values, and nothing here depends on the others.
@@ -113,10 +113,10 @@ func (r *XESReader) next() (bool, error) {
 
 // readTrace reads the trace whose start tag was just read.
 func (r *XESReader) readTrace() error {
-	r.trace = Trace{Index: r.index, Line: r.s.atLine, Events: r.trace.Events[:0]}
+	r.trace = Trace{Index: r.index, Line: r.s.tagLine, Events: r.trace.Events[:0]}
 	r.index++
-	r.flat, r.spans, r.size = r.flat[:0], r.spans[:0], 0
-	own := r.own[:0]
+	r.eventAttrs, r.spans, r.size = r.eventAttrs[:0], r.spans[:0], 0
+	own := r.traceAttrs[:0]
 	for {
 		kind, err := r.s.next()
 		if err != nil {
@@ -131,20 +131,20 @@ func (r *XESReader) readTrace() error {
 			}
 			continue
 		}
-		if own, err = r.read(own, false); err != nil {
+		if own, err = r.readAttribute(own, false); err != nil {
 			return err
 		}
 	}
-	r.own, r.trace.Attrs = own, own
+	r.traceAttrs, r.trace.Attrs = own, own
 	for i, s := range r.spans {
-		r.trace.Events[i].Attrs = r.flat[s.from:s.to:s.to]
+		r.trace.Events[i].Attrs = r.eventAttrs[s.from:s.to:s.to]
 	}
 	return nil
 }
 
 func (r *XESReader) readEvent() error {
-	e := Event{Seq: len(r.trace.Events), Line: r.s.atLine}
-	from := len(r.flat)
+	e := Event{Seq: len(r.trace.Events), Line: r.s.tagLine}
+	from := len(r.eventAttrs)
 	for {
 		kind, err := r.s.next()
 		if err != nil {
@@ -153,22 +153,22 @@ func (r *XESReader) readEvent() error {
 		if kind == tokenClose {
 			break
 		}
-		if !r.wanted() {
+		if !r.isWanted() {
 			if err := r.skip(); err != nil {
 				return err
 			}
 			continue
 		}
-		before := len(r.flat)
-		line, col := r.s.atLine, r.s.atC
-		if r.flat, err = r.read(r.flat, false); err != nil {
+		before := len(r.eventAttrs)
+		line, col := r.s.tagLine, r.s.tagCol
+		if r.eventAttrs, err = r.readAttribute(r.eventAttrs, false); err != nil {
 			return err
 		}
-		if !r.o.SkipTimes && len(r.flat) > before && r.flat[before].Key == "time:timestamp" && e.At.IsZero() {
-			a := r.flat[before]
+		if !r.o.SkipTimes && len(r.eventAttrs) > before && r.eventAttrs[before].Key == "time:timestamp" && e.At.IsZero() {
+			a := r.eventAttrs[before]
 			t, err := parseTime(a.Text, r.o.Offset)
 			if err != nil && a.Kind == Date && a.Text != "" {
-				return &Error{Line: line, Col: col, what: badTime(a.Text, err).what, cause: err}
+				return &Error{Line: line, Col: col, text: badTime(a.Text, err).text, cause: err}
 			}
 			e.At = t
 		}
@@ -177,21 +177,21 @@ func (r *XESReader) readEvent() error {
 		return err
 	}
 	r.trace.Events = append(r.trace.Events, e)
-	r.spans = append(r.spans, span{from, len(r.flat)})
+	r.spans = append(r.spans, span{from, len(r.eventAttrs)})
 	return nil
 }
 
 func badTime(text string, err error) *Error {
 	text = string(clip([]byte(text)))
 	if err == errZone {
-		return fault("thời điểm %q không có chênh lệch múi giờ: cần nêu --offset", "the instant %q has no offset: give --offset", text)
+		return newError("thời điểm %q không có chênh lệch múi giờ: cần nêu --offset", "the instant %q has no offset: give --offset", text)
 	}
-	return fault("%q không phải thời điểm", "%q is no instant", text)
+	return newError("%q không phải thời điểm", "%q is no instant", text)
 }
 
-// wanted says whether the attribute of an event whose start tag was just read
+// isWanted says whether the attribute of an event whose start tag was just read
 // is kept, and notes its key. What is malformed is wanted: read finds it out.
-func (r *XESReader) wanted() bool {
+func (r *XESReader) isWanted() bool {
 	if _, ok := kindOf(r.s.name); !ok {
 		return true
 	}
@@ -199,26 +199,26 @@ func (r *XESReader) wanted() bool {
 	return !ok || r.keys.note(key)
 }
 
-// read appends the attribute whose start tag was just read, and passes over
+// readAttribute appends the attribute whose start tag was just read, and passes over
 // elements that are none. Inside a list keys may be missing.
-func (r *XESReader) read(to []Attribute, listed bool) ([]Attribute, error) {
+func (r *XESReader) readAttribute(to []Attribute, listed bool) ([]Attribute, error) {
 	kind, ok := kindOf(r.s.name)
 	if !ok {
 		return to, r.skip()
 	}
 	key, ok := r.s.attr("key")
 	if !ok && !listed {
-		return to, r.s.here(fault("<%s> không có key", "<%s> has no key", kind))
+		return to, r.s.locate(newError("<%s> không có key", "<%s> has no key", kind))
 	}
 	value, valued := r.s.attr("value")
 	if err := r.charge(len(key) + len(value) + 64); err != nil {
 		return to, err
 	}
-	a := Attribute{Key: r.names.string(key), Kind: kind, NoValue: !valued && kind != List && kind != Container}
+	a := Attribute{Key: r.names.fromBytes(key), Kind: kind, NoValue: !valued && kind != List && kind != Container}
 	if kind == Date || kind == Int || kind == Float {
 		a.Text = string(value)
 	} else {
-		a.Text = r.names.string(value)
+		a.Text = r.names.fromBytes(value)
 	}
 	for {
 		token, err := r.s.next()
@@ -229,9 +229,9 @@ func (r *XESReader) read(to []Attribute, listed bool) ([]Attribute, error) {
 			return append(to, a), nil
 		}
 		if kind == List && string(r.s.name) == "values" {
-			a.Children, err = r.values(a.Children)
+			a.Children, err = r.readValues(a.Children)
 		} else {
-			a.Children, err = r.read(a.Children, kind == List)
+			a.Children, err = r.readAttribute(a.Children, kind == List)
 		}
 		if err != nil {
 			return to, err
@@ -239,14 +239,14 @@ func (r *XESReader) read(to []Attribute, listed bool) ([]Attribute, error) {
 	}
 }
 
-// values reads what stands inside <values>.
-func (r *XESReader) values(to []Attribute) ([]Attribute, error) {
+// readValues reads what stands inside <values>.
+func (r *XESReader) readValues(to []Attribute) ([]Attribute, error) {
 	for {
 		token, err := r.s.next()
 		if err != nil || token == tokenClose {
 			return to, err
 		}
-		if to, err = r.read(to, true); err != nil {
+		if to, err = r.readAttribute(to, true); err != nil {
 			return to, err
 		}
 	}
@@ -271,7 +271,7 @@ func (r *XESReader) skip() error {
 // charge counts what the present trace keeps in memory.
 func (r *XESReader) charge(n int) error {
 	if r.size += n; r.size > r.o.Limits.Trace {
-		return r.s.here(errTraceTooLong(r.o.Limits.Trace))
+		return r.s.locate(errTraceTooLong(r.o.Limits.Trace))
 	}
 	return nil
 }

@@ -10,8 +10,8 @@ import (
 // Extension says where the keys that begin with a prefix are defined.
 type Extension struct{ Name, Prefix, URI string }
 
-// standard are the extensions that every log declares.
-var standard = []Extension{
+// standardExtensions are the extensions that every log declares.
+var standardExtensions = []Extension{
 	{"Concept", "concept", "http://www.xes-standard.org/concept.xesext"},
 	{"Lifecycle", "lifecycle", "http://www.xes-standard.org/lifecycle.xesext"},
 	{"Organizational", "org", "http://www.xes-standard.org/org.xesext"},
@@ -33,7 +33,7 @@ func NewXESWriter(w io.Writer, more ...Extension) *XESWriter {
 	x := &XESWriter{b: bufio.NewWriterSize(w, 64<<10)}
 	x.raw("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n" +
 		"<log xes.version=\"1849.2016\" xes.features=\"nested-attributes\" xmlns=\"http://www.xes-standard.org/\">\n")
-	for _, e := range slices.Concat(standard, more) {
+	for _, e := range slices.Concat(standardExtensions, more) {
 		x.raw("\t<extension name=\"", e.Name, "\" prefix=\"", e.Prefix, "\" uri=\"", e.URI, "\"/>\n")
 	}
 	// The values are those of events that lack them, which no event does.
@@ -50,7 +50,7 @@ func NewXESWriter(w io.Writer, more ...Extension) *XESWriter {
 // stands U+FFFD; an attribute without a value is left out. Of an event only
 // Attrs count.
 func (x *XESWriter) Write(t *Trace) error {
-	if err := complete(t); err != nil {
+	if err := checkComplete(t); err != nil {
 		return err
 	}
 	x.raw("\t<trace>\n")
@@ -74,15 +74,15 @@ func (x *XESWriter) Close() error {
 	return x.b.Flush()
 }
 
-// complete checks that a case has what writers promise of every case.
-func complete(t *Trace) error {
+// checkComplete checks that a case has what writers promise of every case.
+func checkComplete(t *Trace) error {
 	if t.ID() == "" {
-		return fault("hồ sơ thứ %d không có concept:name", "case %d has no concept:name", t.Index+1)
+		return newError("hồ sơ thứ %d không có concept:name", "case %d has no concept:name", t.Index+1)
 	}
 	for i := range t.Events {
 		for _, key := range []string{"concept:name", "time:timestamp"} {
 			if textOf(t.Events[i].Attrs, key) == "" {
-				return fault("sự kiện %d của hồ sơ %q không có %s", "event %d of case %q has no %s", i+1, t.ID(), key)
+				return newError("sự kiện %d của hồ sơ %q không có %s", "event %d of case %q has no %s", i+1, t.ID(), key)
 			}
 		}
 	}

@@ -18,8 +18,8 @@ type scanner struct {
 	max      int // bytes of one token
 	maxDepth int
 
-	line, col   int // of the next byte
-	atLine, atC int // of the present tag
+	line, col       int // of the next byte
+	tagLine, tagCol int // of the present tag
 
 	raw   []byte // the present tag without < and >, reused
 	name  []byte // local name of the present tag, within raw
@@ -70,15 +70,15 @@ func (s *scanner) next() (tokenKind, error) {
 		}
 		switch {
 		case s.raw[0] == '?':
-			if err := s.declaration(); err != nil {
-				return 0, s.here(err)
+			if err := s.parseDeclaration(); err != nil {
+				return 0, s.locate(err)
 			}
 		case s.raw[0] == '!':
 			// A comment or a CDATA section: readTag refuses anything else.
 		case s.raw[0] == '/':
-			return tokenClose, s.closing()
+			return tokenClose, s.parseEndTag()
 		default:
-			return tokenOpen, s.opening()
+			return tokenOpen, s.parseStartTag()
 		}
 	}
 }
@@ -89,38 +89,38 @@ func (s *scanner) pop() {
 	s.starts = s.starts[:last]
 }
 
-// here gives an error the position of the present tag, unless it has one.
-func (s *scanner) here(err error) error {
+// locate gives an error the position of the present tag, unless it has one.
+func (s *scanner) locate(err error) error {
 	if err == nil {
 		return nil
 	}
 	if e, ok := errors.AsType[*Error](err); ok && e.Line == 0 {
-		e.Line, e.Col = s.atLine, s.atC
+		e.Line, e.Col = s.tagLine, s.tagCol
 	}
 	return err
 }
 
 func (s *scanner) finish() error {
-	s.atLine, s.atC = s.line, s.col
+	s.tagLine, s.tagCol = s.line, s.col
 	switch {
 	case len(s.starts) > 0:
 		name := s.open[s.starts[len(s.starts)-1]:]
-		return s.here(fault("tệp kết thúc giữa chừng, <%s> chưa đóng", "the file ends early, <%s> is not closed", name))
+		return s.locate(newError("tệp kết thúc giữa chừng, <%s> chưa đóng", "the file ends early, <%s> is not closed", name))
 	case !s.seen:
-		return s.here(fault("không có phần tử XML nào", "there is no XML element"))
+		return s.locate(newError("không có phần tử XML nào", "there is no XML element"))
 	}
 	return nil
 }
 
 // skipText passes over what stands between tags.
 func (s *scanner) skipText() (over bool, err error) {
-	s.atLine, s.atC = s.line, s.col
+	s.tagLine, s.tagCol = s.line, s.col
 	size := 0
 	for {
 		chunk, err := s.r.ReadSlice('<')
 		if !s.begun && len(chunk) > 0 {
 			s.begun = true
-			if chunk, err = s.start(chunk, err); err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, bufio.ErrBufferFull) {
+			if chunk, err = s.checkStart(chunk, err); err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, bufio.ErrBufferFull) {
 				return false, err
 			}
 		}
@@ -128,8 +128,8 @@ func (s *scanner) skipText() (over bool, err error) {
 		size += len(chunk)
 		body := bytes.TrimSuffix(chunk, []byte("<"))
 		if len(s.starts) == 0 && len(bytes.Trim(body, " \t\r\n")) > 0 {
-			s.atLine, s.atC = s.line, s.col
-			return false, s.here(fault("đây không phải XML: có chữ ngoài phần tử gốc", "this is not XML: there is text outside the root element"))
+			s.tagLine, s.tagCol = s.line, s.col
+			return false, s.locate(newError("đây không phải XML: có chữ ngoài phần tử gốc", "this is not XML: there is text outside the root element"))
 		}
 		if size > s.max {
 			return false, s.tooLong()
@@ -141,18 +141,18 @@ func (s *scanner) skipText() (over bool, err error) {
 		case errors.Is(err, io.EOF):
 			return true, nil
 		default:
-			return false, s.broken(err)
+			return false, s.readError(err)
 		}
 	}
 }
 
-// start looks at the first bytes of a file: it drops a byte order mark, and
+// checkStart looks at the first bytes of a file: it drops a byte order mark, and
 // names the commonest files that are not XML.
-func (s *scanner) start(chunk []byte, err error) ([]byte, error) {
-	chunk = bytes.TrimPrefix(chunk, []byte(mark))
-	s.atLine, s.atC = 1, 1
-	if e := foreign(chunk); e != nil {
-		return nil, s.here(e)
+func (s *scanner) checkStart(chunk []byte, err error) ([]byte, error) {
+	chunk = bytes.TrimPrefix(chunk, []byte(byteOrderMark))
+	s.tagLine, s.tagCol = 1, 1
+	if e := checkMagic(chunk); e != nil {
+		return nil, s.locate(e)
 	}
 	return chunk, err
 }
@@ -160,7 +160,7 @@ func (s *scanner) start(chunk []byte, err error) ([]byte, error) {
 // readTag reads up to the > that ends the tag, comment or instruction whose <
 // was just read.
 func (s *scanner) readTag() error {
-	s.atLine, s.atC = s.line, s.col-1
+	s.tagLine, s.tagCol = s.line, s.col-1
 	s.raw = s.raw[:0]
 	quote, scanned := byte(0), 0
 	for {
@@ -172,14 +172,14 @@ func (s *scanner) readTag() error {
 		}
 		if err != nil && !errors.Is(err, bufio.ErrBufferFull) {
 			if errors.Is(err, io.EOF) {
-				return s.here(fault("tệp kết thúc giữa một thẻ", "the file ends inside a tag"))
+				return s.locate(newError("tệp kết thúc giữa một thẻ", "the file ends inside a tag"))
 			}
-			return s.broken(err)
+			return s.readError(err)
 		}
 		if bytes.HasPrefix(s.raw, []byte("!")) || bytes.HasPrefix(s.raw, []byte("?")) {
-			done, problem := special(s.raw)
+			done, problem := isSpecialComplete(s.raw)
 			if problem != nil {
-				return s.here(problem)
+				return s.locate(problem)
 			}
 			if err == nil && done {
 				break
@@ -193,7 +193,7 @@ func (s *scanner) readTag() error {
 			case c == quote:
 				quote = 0
 			case c == '<':
-				return s.here(fault("thẻ chưa đóng đã gặp <", "a < inside a tag that is not closed"))
+				return s.locate(newError("thẻ chưa đóng đã gặp <", "a < inside a tag that is not closed"))
 			}
 		}
 		if err == nil && quote == 0 {
@@ -202,13 +202,13 @@ func (s *scanner) readTag() error {
 	}
 	s.raw = s.raw[:len(s.raw)-1]
 	if len(s.raw) == 0 {
-		return s.here(fault("thẻ trống <>", "an empty tag <>"))
+		return s.locate(newError("thẻ trống <>", "an empty tag <>"))
 	}
 	return nil
 }
 
-// special says whether raw, which begins with ! or ?, is complete.
-func special(raw []byte) (done bool, err error) {
+// isSpecialComplete says whether raw, which begins with ! or ?, is complete.
+func isSpecialComplete(raw []byte) (done bool, err error) {
 	ends := func(head, tail string) bool {
 		return len(raw) >= len(head)+len(tail) && bytes.HasSuffix(raw, []byte(tail))
 	}
@@ -222,20 +222,20 @@ func special(raw []byte) (done bool, err error) {
 	case len(raw) < len("![CDATA[") && bytes.HasPrefix([]byte("![CDATA["), raw):
 		return false, nil
 	}
-	return false, fault("khai báo <!DOCTYPE hay <!ENTITY không được chấp nhận", "declarations such as <!DOCTYPE and <!ENTITY are refused")
+	return false, newError("khai báo <!DOCTYPE hay <!ENTITY không được chấp nhận", "declarations such as <!DOCTYPE and <!ENTITY are refused")
 }
 
 func (s *scanner) tooLong() error {
-	return s.here(fault("một thẻ hay đoạn chữ dài quá %d byte", "a tag or text is longer than %d bytes", s.max))
+	return s.locate(newError("một thẻ hay đoạn chữ dài quá %d byte", "a tag or text is longer than %d bytes", s.max))
 }
 
-// broken places an error of the reader below.
-func (s *scanner) broken(err error) error {
+// readError places an error of the reader below.
+func (s *scanner) readError(err error) error {
 	if _, ok := errors.AsType[*Error](err); !ok {
 		err = errRead(err)
 	}
-	s.atLine, s.atC = s.line, s.col
-	return s.here(err)
+	s.tagLine, s.tagCol = s.line, s.col
+	return s.locate(err)
 }
 
 // advance moves the position over chunk.
@@ -248,8 +248,8 @@ func (s *scanner) advance(chunk []byte) {
 	s.col += len(chunk)
 }
 
-// opening reads name and attributes of the tag in raw.
-func (s *scanner) opening() error {
+// parseStartTag reads name and attributes of the tag in raw.
+func (s *scanner) parseStartTag() error {
 	raw := s.raw
 	s.empty = raw[len(raw)-1] == '/'
 	if s.empty {
@@ -257,35 +257,35 @@ func (s *scanner) opening() error {
 	}
 	name, rest := cutName(raw)
 	if !validName(name) {
-		return s.here(fault("tên phần tử %q không hợp lệ", "%q is no name of an element", clip(name)))
+		return s.locate(newError("tên phần tử %q không hợp lệ", "%q is no name of an element", clip(name)))
 	}
 	if len(s.starts) == 0 && s.seen {
-		return s.here(fault("có phần tử thứ hai sau phần tử gốc", "there is a second element after the root"))
+		return s.locate(newError("có phần tử thứ hai sau phần tử gốc", "there is a second element after the root"))
 	}
 	if len(s.starts) >= s.maxDepth {
-		return s.here(fault("phần tử lồng nhau quá %d tầng", "elements are nested more than %d deep", s.maxDepth))
+		return s.locate(newError("phần tử lồng nhau quá %d tầng", "elements are nested more than %d deep", s.maxDepth))
 	}
 	s.seen = true
 	s.starts = append(s.starts, len(s.open))
 	s.open = append(s.open, name...)
-	s.name = local(name)
-	return s.here(s.attributes(rest))
+	s.name = localName(name)
+	return s.locate(s.parseAttributes(rest))
 }
 
-// closing matches an end tag with its start.
-func (s *scanner) closing() error {
+// parseEndTag matches an end tag with its start.
+func (s *scanner) parseEndTag() error {
 	name := bytes.TrimRight(s.raw[1:], " \t\r\n")
 	if len(s.starts) == 0 {
-		return s.here(fault("</%s> không có thẻ mở", "</%s> closes nothing", clip(name)))
+		return s.locate(newError("</%s> không có thẻ mở", "</%s> closes nothing", clip(name)))
 	}
 	if want := s.open[s.starts[len(s.starts)-1]:]; !bytes.Equal(want, name) {
-		return s.here(fault("</%s> đứng ở chỗ của </%s>", "</%s> stands where </%s> should", clip(name), clip(want)))
+		return s.locate(newError("</%s> đứng ở chỗ của </%s>", "</%s> stands where </%s> should", clip(name), clip(want)))
 	}
 	s.pop()
 	return nil
 }
 
-func (s *scanner) attributes(rest []byte) error {
+func (s *scanner) parseAttributes(rest []byte) error {
 	s.attrs, s.text = s.attrs[:0], s.text[:0]
 	for {
 		trimmed := trimLeft(rest)
@@ -293,28 +293,28 @@ func (s *scanner) attributes(rest []byte) error {
 			return nil
 		}
 		if len(trimmed) == len(rest) {
-			return fault("thiếu dấu cách trước %q", "a space is missing before %q", clip(rest))
+			return newError("thiếu dấu cách trước %q", "a space is missing before %q", clip(rest))
 		}
 		name, after := cutName(trimmed)
 		after = trimLeft(after)
 		if !validName(name) || len(after) == 0 || after[0] != '=' {
-			return fault("thuộc tính XML %q không hợp lệ", "%q is no XML attribute", clip(trimmed))
+			return newError("thuộc tính XML %q không hợp lệ", "%q is no XML attribute", clip(trimmed))
 		}
 		after = trimLeft(after[1:])
 		if len(after) == 0 || (after[0] != '"' && after[0] != '\'') {
-			return fault("giá trị của %q không ở trong ngoặc kép", "the value of %q is not quoted", clip(name))
+			return newError("giá trị của %q không ở trong ngoặc kép", "the value of %q is not quoted", clip(name))
 		}
 		end := bytes.IndexByte(after[1:], after[0])
 		if end < 0 {
-			return fault("giá trị của %q chưa đóng ngoặc", "the value of %q is not closed", clip(name))
+			return newError("giá trị của %q chưa đóng ngoặc", "the value of %q is not closed", clip(name))
 		}
-		value, err := s.value(after[1 : 1+end])
+		value, err := s.decodeValue(after[1 : 1+end])
 		if err != nil {
 			return err
 		}
 		for _, a := range s.attrs {
 			if bytes.Equal(a.name, name) {
-				return fault("thuộc tính XML %q lặp lại", "the XML attribute %q appears twice", clip(name))
+				return newError("thuộc tính XML %q lặp lại", "the XML attribute %q appears twice", clip(name))
 			}
 		}
 		s.attrs = append(s.attrs, xmlAttr{name: name, value: value})
@@ -325,21 +325,21 @@ func (s *scanner) attributes(rest []byte) error {
 // attr gives the value of the XML attribute with this local name.
 func (s *scanner) attr(name string) ([]byte, bool) {
 	for _, a := range s.attrs {
-		if string(local(a.name)) == name && !bytes.HasPrefix(a.name, []byte("xmlns:")) {
+		if string(localName(a.name)) == name && !bytes.HasPrefix(a.name, []byte("xmlns:")) {
 			return a.value, true
 		}
 	}
 	return nil, false
 }
 
-// value decodes references, and refuses characters that XML does not know. Tabs
+// decodeValue decodes references, and refuses characters that XML does not know. Tabs
 // and line ends that stand in it as they are become blanks, as XML 1.0 section
 // 3.3.3 has it. Without anything to change it returns raw itself.
-func (s *scanner) value(raw []byte) ([]byte, error) {
+func (s *scanner) decodeValue(raw []byte) ([]byte, error) {
 	plain := true
 	for _, c := range raw {
 		if c < 0x20 && c != '\t' && c != '\n' && c != '\r' {
-			return nil, fault("ký tự điều khiển %#02x không được có trong XML", "the control character %#02x may not stand in XML", c)
+			return nil, newError("ký tự điều khiển %#02x không được có trong XML", "the control character %#02x may not stand in XML", c)
 		}
 		if c == '&' || c < 0x20 || c >= 0x80 {
 			plain = false
@@ -352,13 +352,13 @@ func (s *scanner) value(raw []byte) ([]byte, error) {
 		return nil, errNotUTF8()
 	}
 	if bytes.Contains(raw, []byte("\uFFFE")) || bytes.Contains(raw, []byte("\uFFFF")) {
-		return nil, fault("ký tự không được có trong XML", "a character that may not stand in XML")
+		return nil, newError("ký tự không được có trong XML", "a character that may not stand in XML")
 	}
 	from := len(s.text)
 	for i := 0; i < len(raw); {
 		switch c := raw[i]; {
 		case c == '&':
-			r, n, err := reference(raw[i:])
+			r, n, err := decodeReference(raw[i:])
 			if err != nil {
 				return nil, err
 			}
@@ -378,11 +378,11 @@ func (s *scanner) value(raw []byte) ([]byte, error) {
 	return s.text[from:len(s.text):len(s.text)], nil
 }
 
-// reference decodes &lt; or &#10; at the start of raw and says how long it is.
-func reference(raw []byte) (rune, int, error) {
+// decodeReference decodes &lt; or &#10; at the start of raw and says how long it is.
+func decodeReference(raw []byte) (rune, int, error) {
 	end := bytes.IndexByte(raw[:min(len(raw), 16)], ';')
 	if end < 0 {
-		return 0, 0, fault("dấu & phải viết là &amp;", "a & must be written &amp;")
+		return 0, 0, newError("dấu & phải viết là &amp;", "a & must be written &amp;")
 	}
 	switch string(raw[1:end]) {
 	case "lt":
@@ -403,30 +403,30 @@ func reference(raw []byte) (rune, int, error) {
 			digits, base = hex, 16
 		}
 		n, err := strconv.ParseUint(digits, base, 32)
-		if err == nil && allowed(rune(n)) && n <= utf8.MaxRune {
+		if err == nil && isXMLChar(rune(n)) && n <= utf8.MaxRune {
 			return rune(n), end + 1, nil
 		}
 	}
-	return 0, 0, fault("thực thể &%s; không được chấp nhận", "the entity &%s; is refused", name)
+	return 0, 0, newError("thực thể &%s; không được chấp nhận", "the entity &%s; is refused", name)
 }
 
-// allowed says whether XML 1.0 knows the character.
-func allowed(r rune) bool {
+// isXMLChar says whether XML 1.0 knows the character.
+func isXMLChar(r rune) bool {
 	return r == '\t' || r == '\n' || r == '\r' || r >= 0x20 && r <= 0xD7FF || r >= 0xE000 && r <= 0xFFFD || r >= 0x10000 && r <= utf8.MaxRune
 }
 
-// declaration reads <?xml …?>, for the encoding; other instructions pass.
-func (s *scanner) declaration() error {
+// parseDeclaration reads <?xml …?>, for the encoding; other instructions pass.
+func (s *scanner) parseDeclaration() error {
 	name, rest := cutName(s.raw[1:])
 	if string(name) != "xml" {
 		return nil
 	}
-	if err := s.attributes(bytes.TrimSuffix(rest, []byte("?"))); err != nil {
+	if err := s.parseAttributes(bytes.TrimSuffix(rest, []byte("?"))); err != nil {
 		return err
 	}
 	for _, a := range s.attrs {
 		if string(a.name) == "encoding" && !bytes.EqualFold(a.value, []byte("utf-8")) && !bytes.EqualFold(a.value, []byte("us-ascii")) {
-			return fault("bảng mã %q không được hỗ trợ: chuyển sang UTF-8", "the encoding %q is not read: convert the file to UTF-8", clip(a.value))
+			return newError("bảng mã %q không được hỗ trợ: chuyển sang UTF-8", "the encoding %q is not read: convert the file to UTF-8", clip(a.value))
 		}
 	}
 	return nil
@@ -467,8 +467,8 @@ func validName(name []byte) bool {
 	return true
 }
 
-// local is the name without its namespace prefix.
-func local(name []byte) []byte { return name[bytes.IndexByte(name, ':')+1:] }
+// localName is the name without its namespace prefix.
+func localName(name []byte) []byte { return name[bytes.IndexByte(name, ':')+1:] }
 
 // clip shortens what a message quotes.
 func clip(b []byte) []byte { return b[:min(len(b), 60)] }
@@ -477,7 +477,7 @@ func clip(b []byte) []byte { return b[:min(len(b), 60)] }
 // with it but count its elements: what no reader of the file can fall below.
 func Tokenise(r io.Reader, l Limits) (elements int, err error) {
 	l = l.withDefaults()
-	in, err := plain(r, l)
+	in, err := decompress(r, l)
 	if err != nil {
 		return 0, err
 	}

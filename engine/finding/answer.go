@@ -20,13 +20,13 @@ func ID(found []Finding, i int) string {
 	f := &found[i]
 	for n := 1; n < len(f.Cites); n++ {
 		if indexByCites(found, f.Indicator, f.Cites[:n]) == i {
-			return called(f.Indicator, f.Cites[:n])
+			return formatID(f.Indicator, f.Cites[:n])
 		}
 	}
-	return called(f.Indicator, f.Cites)
+	return formatID(f.Indicator, f.Cites)
 }
 
-func called(indicator string, cites []int64) string {
+func formatID(indicator string, cites []int64) string {
 	seqs := make([]string, len(cites))
 	for i, seq := range cites {
 		seqs[i] = strconv.FormatInt(seq, 10)

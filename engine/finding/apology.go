@@ -14,9 +14,9 @@ import (
 // before, in writing, with the reason and a new date; once. None is owed for a
 // limit so short that no whole day lay between its begin and its end.
 
-// apologyBy is the close of the last day on which an apology for a clock that is
+// apologyDeadline is the close of the last day on which an apology for a clock that is
 // due at an instant would be in time; zero when none is owed.
-func apologyBy(cal *calendar.Calendar, t *casefile.Timer, due time.Time) time.Time {
+func apologyDeadline(cal *calendar.Calendar, t *casefile.Timer, due time.Time) time.Time {
 	if due.IsZero() {
 		return due
 	}
@@ -32,11 +32,11 @@ func apologyBy(cal *calendar.Calendar, t *casefile.Timer, due time.Time) time.Ti
 type lateApology struct{}
 
 func (lateApology) find(s *search) {
-	s.promises(func(e *history.Entry, u *casefile.TimerChange, _ *history.Entry) (f Finding, found bool) {
-		if f.From = apologyBy(e.DayCalendar, e.Before.Clock(u.Timer), u.Due); u.Timely || f.From.IsZero() {
+	s.eachPromise(func(e *history.Entry, u *casefile.TimerChange, _ *history.Entry) (f Finding, found bool) {
+		if f.From = apologyDeadline(e.DayCalendar, e.Before.Clock(u.Timer), u.Due); u.Timely || f.From.IsZero() {
 			return f, false
 		}
-		f.Parties = s.heldUntil(f.From, e)
+		f.Parties = s.holderUntil(f.From, e)
 		return f, true
 	})
 }
@@ -46,17 +46,17 @@ func (lateApology) find(s *search) {
 type secondApology struct{}
 
 func (secondApology) find(s *search) {
-	s.promises(func(e *history.Entry, u *casefile.TimerChange, last *history.Entry) (f Finding, found bool) {
-		if !apologised(last, e.Before.Clock(u.Timer)) {
+	s.eachPromise(func(e *history.Entry, u *casefile.TimerChange, last *history.Entry) (f Finding, found bool) {
+		if !hasApologised(last, e.Before.Clock(u.Timer)) {
 			return f, false
 		}
 		return Finding{Cites: []int64{last.Seq}, From: last.EffectiveAt(), Parties: []Party{holder(Held, e)}}, true
 	})
 }
 
-// promises looks at each date that was promised, with the last apology before it,
+// eachPromise looks at each date that was promised, with the last apology before it,
 // and reports at most one finding for an entry.
-func (s *search) promises(look func(e *history.Entry, u *casefile.TimerChange, last *history.Entry) (f Finding, found bool)) {
+func (s *search) eachPromise(look func(e *history.Entry, u *casefile.TimerChange, last *history.Entry) (f Finding, found bool)) {
 	for i := range s.Entries {
 		e := &s.Entries[i]
 		for j := range e.TimerChanges {
@@ -64,7 +64,7 @@ func (s *search) promises(look func(e *history.Entry, u *casefile.TimerChange, l
 			if u.Kind != casefile.TimerPromise {
 				continue
 			}
-			if f, found := look(e, u, s.apology(e)); found {
+			if f, found := look(e, u, s.lastApology(e)); found {
 				f.Timer = u.Timer
 				s.report(e, f)
 				break
@@ -73,8 +73,8 @@ func (s *search) promises(look func(e *history.Entry, u *casefile.TimerChange, l
 	}
 }
 
-// apology is the last one before an entry, or nil.
-func (s *search) apology(before *history.Entry) *history.Entry {
+// lastApology is the last one before an entry, or nil.
+func (s *search) lastApology(before *history.Entry) *history.Entry {
 	for i := before.Seq - 2; i >= 0; i-- {
 		if e := &s.Entries[i]; slices.Contains(e.Issued, procedure.Apology) {
 			return e
@@ -83,8 +83,8 @@ func (s *search) apology(before *history.Entry) *history.Entry {
 	return nil
 }
 
-// apologised reports whether the last apology was given in a clock's present run.
-func apologised(last *history.Entry, t *casefile.Timer) bool {
+// hasApologised reports whether the last apology was given in a clock's present run.
+func hasApologised(last *history.Entry, t *casefile.Timer) bool {
 	return last != nil && !last.EffectiveAt().Before(t.Started)
 }
 
@@ -99,9 +99,9 @@ func (missingApology) find(s *search) {
 			continue
 		}
 		t := e.Before.Clock(e.Deadline.Timer)
-		by := apologyBy(e.DayCalendar, t, e.Deadline.Due)
-		if !by.IsZero() && !apologised(s.apology(e), t) && offers(s.Machine.State(e.Before.State), procedure.Apology) {
-			s.report(e, Finding{From: by, To: e.Deadline.Due, Timer: e.Deadline.Timer, Parties: s.heldUntil(by, e)})
+		by := apologyDeadline(e.DayCalendar, t, e.Deadline.Due)
+		if !by.IsZero() && !hasApologised(s.lastApology(e), t) && offers(s.Machine.State(e.Before.State), procedure.Apology) {
+			s.report(e, Finding{From: by, To: e.Deadline.Due, Timer: e.Deadline.Timer, Parties: s.holderUntil(by, e)})
 		}
 	}
 }

@@ -22,22 +22,22 @@ type hotPotato struct {
 }
 
 func (d hotPotato) find(s *search) {
-	s.handovers(history.Units, func(h line, _ bool) (f Finding, found bool) {
+	s.eachHandover(history.Units, func(h chain, _ bool) (f Finding, found bool) {
 		end := len(h) - 1
-		n := d.row(s, h)
-		if n < d.units || n <= d.row(s, h[:end]) {
+		n := d.runLength(s, h)
+		if n < d.units || n <= d.runLength(s, h[:end]) {
 			return f, false
 		}
 		return h.passedOn(end - n), true
 	})
 }
 
-// row counts the different units that got rid of the case at once, one after the
+// runLength counts the different units that got rid of the case at once, one after the
 // other, until the last holder got it.
-func (d hotPotato) row(s *search, h line) int {
+func (d hotPotato) runLength(s *search, h chain) int {
 	end := len(h) - 1
 	i := end
-	for i > 0 && h[i].Route.IsDeflection() && h.idle(i-1) && !h[i:end].has(h[i-1].Holder) && within(s.by(&h[i]).DayCalendar, d.within, h[i-1].At, h[i].At) {
+	for i > 0 && h[i].Route.IsDeflection() && h.isIdle(i-1) && !h[i:end].has(h[i-1].Holder) && isWithin(s.entryOf(&h[i]).DayCalendar, d.within, h[i-1].At, h[i].At) {
 		i--
 	}
 	return end - i
@@ -67,7 +67,7 @@ func (d rework) find(s *search) {
 			}
 		}
 		if f.Count >= d.times && e.Handover.ReturnNumber != f.Count {
-			s.further(e, f)
+			s.reportOngoing(e, f)
 		}
 	}
 }
@@ -112,7 +112,7 @@ func (d loopBroken) find(s *search) {
 		if i+1 < len(h) && h[i+1].ProgressSeq == h[i].ProgressSeq {
 			continue
 		}
-		if n, threw := passes(h, first, i); n >= d.returns && !threw {
+		if n, threw := countDeflections(h, first, i); n >= d.returns && !threw {
 			from, to = first, i
 		}
 		first = i + 1
@@ -130,9 +130,9 @@ func (d loopBroken) find(s *search) {
 	s.report(e, f)
 }
 
-// passes counts how often a case was passed on or back to the holders from the
+// countDeflections counts how often a case was passed on or back to the holders from the
 // first to the last, and tells whether the last had done so, too.
-func passes(h line, first, last int) (n int, threw bool) {
+func countDeflections(h chain, first, last int) (n int, threw bool) {
 	for i := first; i <= last; i++ {
 		if h[i].Route.IsDeflection() {
 			n++
@@ -191,7 +191,7 @@ func (repeatedConsultation) find(s *search) {
 type pushUp struct{ times int }
 
 func (d pushUp) find(s *search) {
-	s.handovers(history.Units, func(h line, _ bool) (f Finding, found bool) {
+	s.eachHandover(history.Units, func(h chain, _ bool) (f Finding, found bool) {
 		end := len(h) - 1
 		if s.rise(h, end) <= 0 {
 			return f, false
@@ -207,7 +207,7 @@ func (d pushUp) find(s *search) {
 			asked = append(asked, i)
 		}
 		n, first := len(asked), asked[len(asked)-1]
-		if n == 1 && (h[end].Route != history.Forwarded || !h.idle(end-1)) || n < d.times {
+		if n == 1 && (h[end].Route != history.Forwarded || !h.isIdle(end-1)) || n < d.times {
 			return f, false
 		}
 		f = Finding{Count: n, From: h[first].At, Parties: []Party{{Part: Sent, Unit: h[end-1].Holder}, {Part: Received, Unit: h[end].Holder}}}
@@ -223,7 +223,7 @@ func (d pushUp) find(s *search) {
 
 // rise is how many levels the i-th holder stands above who had the case before;
 // 0 also when the framework does not know their levels.
-func (s *search) rise(h line, i int) int {
+func (s *search) rise(h chain, i int) int {
 	levels := s.framework.data.Levels
 	from, to := slices.Index(levels, h[i-1].UnitLevel), slices.Index(levels, h[i].UnitLevel)
 	if from < 0 || to < 0 {
@@ -240,13 +240,13 @@ func (s *search) rise(h line, i int) int {
 type pushAcross struct{ passes int }
 
 func (d pushAcross) find(s *search) {
-	s.handovers(history.Units, func(h line, _ bool) (f Finding, found bool) {
+	s.eachHandover(history.Units, func(h chain, _ bool) (f Finding, found bool) {
 		end := len(h) - 1
-		if !h[end].Route.IsDeflection() || !h.idle(end-1) {
+		if !h[end].Route.IsDeflection() || !h.isIdle(end-1) {
 			return f, false
 		}
 		i := end - 1
-		for i > 0 && h[i].Route == history.Forwarded && h.idle(i-1) && h[i].UnitLevel == h[i-1].UnitLevel {
+		for i > 0 && h[i].Route == history.Forwarded && h.isIdle(i-1) && h[i].UnitLevel == h[i-1].UnitLevel {
 			i--
 		}
 		if i == end-1 || end-i < d.passes {
@@ -267,14 +267,14 @@ func (d pushAcross) find(s *search) {
 type passThrough struct{ within, of calendar.Limit }
 
 func (d passThrough) find(s *search) {
-	h := line(s.Holds[history.Units])
+	h := chain(s.Holds[history.Units])
 	for end := 1; end < len(h); end++ {
-		e, last, c := s.by(&h[end]), &h[end-1], s.by(&h[end]).Before
-		if e.Kind != casefile.Moved || e.Route != history.Designed || !e.ByOfficer() || !working(c) ||
+		e, last, c := s.entryOf(&h[end]), &h[end-1], s.entryOf(&h[end]).Before
+		if e.Kind != casefile.Moved || e.Route != history.Designed || !e.ByOfficer() || !isWorkOwed(c) ||
 			last.Worked || last.Seq == 1 || last.Route != history.Designed || len(e.Documents)+len(e.Data)+len(e.Issued) > 0 {
 			continue
 		}
-		if within(e.DayCalendar, d.within, last.At, e.EffectiveAt()) && !within(e.DayCalendar, d.of, last.At, c.Visit.Due) && !history.IsReview(s.Machine.State(c.State)) {
+		if isWithin(e.DayCalendar, d.within, last.At, e.EffectiveAt()) && !isWithin(e.DayCalendar, d.of, last.At, c.Visit.Due) && !history.IsReview(s.Machine.State(c.State)) {
 			s.report(e, Finding{
 				Cites: []int64{last.Seq}, From: last.At,
 				Parties: []Party{holder(Held, e), {Part: Received, Unit: h[end].Holder}},
@@ -294,12 +294,12 @@ type returnToSender struct {
 }
 
 func (d returnToSender) find(s *search) {
-	s.returned(d.times, func(h line) (from time.Time, counts bool) {
+	s.findReturns(d.times, func(h chain) (from time.Time, counts bool) {
 		end := len(h) - 1
-		if end < 2 || h[end].Holder != h[end-2].Holder || !h[end].Route.IsDeflection() || !h.idle(end-1) {
+		if end < 2 || h[end].Holder != h[end-2].Holder || !h[end].Route.IsDeflection() || !h.isIdle(end-1) {
 			return from, false
 		}
-		return h[end-1].At, within(s.by(&h[end]).DayCalendar, d.within, h[end-1].At, h[end].At)
+		return h[end-1].At, isWithin(s.entryOf(&h[end]).DayCalendar, d.within, h[end-1].At, h[end].At)
 	})
 }
 
@@ -309,28 +309,28 @@ func (d returnToSender) find(s *search) {
 type repeatedReturn struct{ returns int }
 
 func (d repeatedReturn) find(s *search) {
-	s.returned(d.returns, func(h line) (from time.Time, counts bool) {
+	s.findReturns(d.returns, func(h chain) (from time.Time, counts bool) {
 		return h[len(h)-1].At, h[len(h)-1].Route.IsReturn()
 	})
 }
 
-// returned finds units that gave the case back at least so often. Which handovers
+// findReturns finds units that gave the case back at least so often. Which handovers
 // count, and since when one speaks, says counts of the last one of a line.
-func (s *search) returned(least int, counts func(h line) (from time.Time, counts bool)) {
-	h, before := line(s.Holds[history.Units]), map[string]Finding{}
+func (s *search) findReturns(least int, counts func(h chain) (from time.Time, counts bool)) {
+	h, before := chain(s.Holds[history.Units]), map[string]Finding{}
 	for end := 1; end < len(h); end++ {
 		from, ok := counts(h[:end+1])
 		if !ok {
 			continue
 		}
-		e, f := s.by(&h[end]), before[h[end-1].Holder]
+		e, f := s.entryOf(&h[end]), before[h[end-1].Holder]
 		if f.Count == 0 {
 			f.From = from
 		}
 		f.Count, f.Cites = f.Count+1, append(slices.Clip(f.Cites), e.Seq)
 		f.Parties = []Party{{Part: Returned, Unit: h[end-1].Holder}, {Part: Sent, Unit: h[end].Holder}}
 		if before[h[end-1].Holder] = f; f.Count >= least {
-			s.further(e, f)
+			s.reportOngoing(e, f)
 		}
 	}
 }

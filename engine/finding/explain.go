@@ -11,15 +11,15 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// places are what a sentence may have filled in, by its name in braces: who
+// placeholders are what a sentence may have filled in, by its name in braces: who
 // had which part, how often, how long, until when.
-var places = []string{"holder", "sender", "returner", "receiver", "hub", "breaker", "units", "count", "lost", "from", "to", "timer"}
+var placeholders = []string{"holder", "sender", "returner", "receiver", "hub", "breaker", "units", "count", "lost", "from", "to", "timer"}
 
 var (
-	place = regexp.MustCompile(`\{[^{}]*\}`)
-	// aside is a part of a sentence that is left out when a place in it would
+	placeholderPattern = regexp.MustCompile(`\{[^{}]*\}`)
+	// optionalPattern is a part of a sentence that is left out when a place in it would
 	// stay empty: "[, through {hub}]".
-	aside = regexp.MustCompile(`\[[^\[\]]*\]`)
+	optionalPattern = regexp.MustCompile(`\[[^\[\]]*\]`)
 )
 
 // Names are the words that a sentence needs from elsewhere.
@@ -35,37 +35,37 @@ type Names interface {
 // indicator, as its framework has it.
 func (f *Finding) Explain(x *indicator.Indicator, names Names) i18n.Text {
 	fill := func(text string, in i18n.Lang) string {
-		at := func(p string) string { return f.fill(strings.Trim(p, "{}"), names).In(in) }
-		text = aside.ReplaceAllStringFunc(text, func(part string) string {
-			if slices.ContainsFunc(place.FindAllString(part, -1), func(p string) bool { return at(p) == "" }) {
+		at := func(p string) string { return f.placeholderText(strings.Trim(p, "{}"), names).In(in) }
+		text = optionalPattern.ReplaceAllStringFunc(text, func(part string) string {
+			if slices.ContainsFunc(placeholderPattern.FindAllString(part, -1), func(p string) bool { return at(p) == "" }) {
 				return ""
 			}
 			return strings.Trim(part, "[]")
 		})
-		return place.ReplaceAllStringFunc(text, at)
+		return placeholderPattern.ReplaceAllStringFunc(text, at)
 	}
 	return i18n.Text{VI: fill(x.Message.VI, i18n.VI), EN: fill(x.Message.EN, i18n.EN)}
 }
 
-// parts are the places of parties.
-var parts = map[string]Part{"holder": Held, "sender": Sent, "returner": Returned, "receiver": Received, "hub": Routed, "breaker": Broke}
+// partByPlaceholder are the places of parties.
+var partByPlaceholder = map[string]Part{"holder": Held, "sender": Sent, "returner": Returned, "receiver": Received, "hub": Routed, "breaker": Broke}
 
-func (f *Finding) fill(name string, names Names) i18n.Text {
+func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 	switch name {
 	case "count":
-		return both(strconv.Itoa(f.Count))
+		return untranslated(strconv.Itoa(f.Count))
 	case "lost":
 		return FormatWorkingTime(f.Lost)
 	case "from":
-		return both(names.Local(f.From).Format(minutes))
+		return untranslated(names.Local(f.From).Format(instantLayout))
 	case "to":
-		return both(names.Local(f.To).Format(minutes))
+		return untranslated(names.Local(f.To).Format(instantLayout))
 	case "timer":
 		return names.Timer(f.Timer)
 	}
 	var vi, en []string
 	for _, p := range f.Parties {
-		if part := parts[name]; part == "" || part == p.Part {
+		if part := partByPlaceholder[name]; part == "" || part == p.Part {
 			t := names.Party(p)
 			vi, en = append(vi, t.VI), append(en, t.EN)
 		}
@@ -73,10 +73,10 @@ func (f *Finding) fill(name string, names Names) i18n.Text {
 	return i18n.Text{VI: strings.Join(vi, ", "), EN: strings.Join(en, ", ")}
 }
 
-// minutes is how people of the place write an instant.
-const minutes = "02/01/2006 15:04"
+// instantLayout is how people of the place write an instant.
+const instantLayout = "02/01/2006 15:04"
 
-func both(s string) i18n.Text { return i18n.Text{VI: s, EN: s} }
+func untranslated(s string) i18n.Text { return i18n.Text{VI: s, EN: s} }
 
 // FormatWorkingTime writes a working time in hours and minutes, cut to whole ones.
 func FormatWorkingTime(d time.Duration) i18n.Text {

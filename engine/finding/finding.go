@@ -142,7 +142,7 @@ func (o ForeignSystem) Local(t time.Time) time.Time { return o.Hours.Local(t) }
 // Party implements [Names].
 func (o ForeignSystem) Party(p Party) i18n.Text {
 	if p.Officer == "" {
-		return both(p.Unit)
+		return untranslated(p.Unit)
 	}
-	return both(strings.Trim(p.Officer+", "+p.Unit, ", "))
+	return untranslated(strings.Trim(p.Officer+", "+p.Unit, ", "))
 }

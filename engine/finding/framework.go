@@ -41,7 +41,7 @@ func NewFramework(d indicator.Data) (*Framework, []indicator.Fault) {
 	var praise []configured[caseDetector]
 	for i := range d.Indicators {
 		x := &d.Indicators[i]
-		switch built := c.indicator(x).(type) {
+		switch built := c.buildIndicator(x).(type) {
 		case caseDetector:
 			if x.Severity == indicator.Praise {
 				praise = append(praise, configured[caseDetector]{x, built})
@@ -58,7 +58,7 @@ func NewFramework(d indicator.Data) (*Framework, []indicator.Fault) {
 	slices.SortStableFunc(f.readings, func(a, b configured[measure.Reading]) int {
 		return kindIndex(readingKinds, a.indicator.Reading) - kindIndex(readingKinds, b.indicator.Reading)
 	})
-	c.manifestations()
+	c.checkManifestations()
 	if len(c.faults) > 0 {
 		return nil, c.faults
 	}
@@ -129,14 +129,14 @@ func (c *checker) fault(path, vi, en string) {
 	c.faults = append(c.faults, indicator.Fault{Path: path, Text: i18n.Text{VI: vi, EN: en}})
 }
 
-// readable is the form of ids: words that people read, joined by hyphens.
-var readable = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
+// idPattern is the form of ids: words that people read, joined by hyphens.
+var idPattern = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
 
-// indicator checks an indicator and makes its detector; nil when it is none of
+// buildIndicator checks an indicator and makes its detector; nil when it is none of
 // cases, or faulty.
-func (c *checker) indicator(x *indicator.Indicator) any {
+func (c *checker) buildIndicator(x *indicator.Indicator) any {
 	path := "indicators." + x.ID
-	if !readable.MatchString(x.ID) {
+	if !idPattern.MatchString(x.ID) {
 		c.fault(path, "mã chỉ số gồm chữ thường không dấu và số, nối bằng «-»", "the id of an indicator is lower-case letters and digits, joined by hyphens")
 	}
 	for _, id := range x.Measures {
@@ -148,7 +148,7 @@ func (c *checker) indicator(x *indicator.Indicator) any {
 		}
 	}
 	if x.Reading != "" {
-		return c.reading(x, path)
+		return c.buildReading(x, path)
 	}
 	if x.Detector == "" {
 		c.fault(path, "ghi detector (tìm bằng gì) hoặc reading (đếm gì)", "write a detector, which looks for it, or a reading, which counts it")
@@ -159,31 +159,31 @@ func (c *checker) indicator(x *indicator.Indicator) any {
 	default:
 		c.fault(path+".severity", "mức độ là serious, warning, note hoặc praise", "a severity is serious, warning, note or praise")
 	}
-	c.sentence(path+".says", x.Message)
-	return c.arm(detectorKinds, x.Detector, path+".detector", path+".with", x.Parameters,
+	c.checkMessage(path+".says", x.Message)
+	return c.build(detectorKinds, x.Detector, path+".detector", path+".with", x.Parameters,
 		i18n.Text{VI: "bộ phát hiện", EN: "detector"})
 }
 
-// reading checks an indicator that counts.
-func (c *checker) reading(x *indicator.Indicator, path string) any {
+// buildReading checks an indicator that counts.
+func (c *checker) buildReading(x *indicator.Indicator, path string) any {
 	if x.Detector != "" {
 		c.fault(path+".reading", "ghi detector hoặc reading, không cả hai", "write detector or reading, not both")
 	}
 	if x.Severity != "" {
 		c.fault(path+".severity", "số đo không có mức độ; bỏ dòng này", "a reading has no severity; remove it")
 	}
-	if place.MatchString(x.Message.String()) {
+	if placeholderPattern.MatchString(x.Message.String()) {
 		c.fault(path+".says", "lời của số đo không có chỗ điền «{…}»", "the sentence of a reading has no places «{…}»")
 	} else {
-		c.sentence(path+".says", x.Message)
+		c.checkMessage(path+".says", x.Message)
 	}
-	return c.arm(readingKinds, x.Reading, path+".reading", path+".with", x.Parameters,
+	return c.build(readingKinds, x.Reading, path+".reading", path+".with", x.Parameters,
 		i18n.Text{VI: "số đo", EN: "reading"})
 }
 
-// arm makes the detector or reading of that name, with its parameters; what it
+// build makes the detector or reading of that name, with its parameters; what it
 // is called stands in what.
-func (c *checker) arm(known []kind, name, at, with string, given []indicator.Parameter, what i18n.Text) any {
+func (c *checker) build(known []kind, name, at, with string, given []indicator.Parameter, what i18n.Text) any {
 	i := kindIndex(known, name)
 	if i < 0 {
 		c.fault(at, "không có "+what.VI+" «"+name+"»; indicators.schema.json ghi đủ các tên", "there is no "+what.EN+" «"+name+"»; indicators.schema.json lists them")
@@ -193,11 +193,11 @@ func (c *checker) arm(known []kind, name, at, with string, given []indicator.Par
 	}
 	p := params{checker: c, path: with, given: given}
 	d := known[i].build(&p)
-	p.done()
+	p.checkUnknown()
 	return d
 }
 
-func (c *checker) manifestations() {
+func (c *checker) checkManifestations() {
 	for i, m := range c.data.Manifestations {
 		path := "manifestations." + m.ID
 		if slices.ContainsFunc(c.data.Manifestations[:i], func(o indicator.Manifestation) bool { return o.ID == m.ID }) {
@@ -209,15 +209,15 @@ func (c *checker) manifestations() {
 	}
 }
 
-// sentence checks the places of an indicator's sentence.
-func (c *checker) sentence(path string, t i18n.Text) {
+// checkMessage checks the places of an indicator's sentence.
+func (c *checker) checkMessage(path string, t i18n.Text) {
 	if t.IsZero() {
 		c.fault(path, "thiếu câu giải thích", "the sentence that explains a finding is missing")
 	}
 	for _, text := range []string{t.VI, t.EN} {
-		for _, p := range place.FindAllString(text, -1) {
-			if !slices.Contains(places, strings.Trim(p, "{}")) {
-				list := strings.Join(places, ", ")
+		for _, p := range placeholderPattern.FindAllString(text, -1) {
+			if !slices.Contains(placeholders, strings.Trim(p, "{}")) {
+				list := strings.Join(placeholders, ", ")
 				c.fault(path, "không có chỗ điền «"+p+"»; có: "+list, "there is no place «"+p+"»; there are: "+list)
 			}
 		}

@@ -26,13 +26,13 @@ func (d dueMoved) find(s *search) {
 			if u.Kind == casefile.TimerStart {
 				delete(moved, u.Timer)
 			}
-			if !putsOff(e, u) {
+			if !postpones(e, u) {
 				continue
 			}
 			before := moved[u.Timer]
 			moved[u.Timer] = append(before, e.Seq)
 			f := Finding{Count: len(before) + 1, From: u.OldDue, To: u.Due, Timer: u.Timer, Parties: []Party{holder(Held, e)}}
-			if told || !e.Before.Clock(u.Timer).Expired && f.Count <= max(d.times, atMost(e)) && !groundless(e) {
+			if told || !e.Before.Clock(u.Timer).Expired && f.Count <= max(d.times, atMost(e)) && !lacksGround(e) {
 				continue
 			}
 			if len(before) > 0 {
@@ -47,18 +47,18 @@ func (d dueMoved) find(s *search) {
 	}
 }
 
-// putsOff reports whether somebody gives a clock of the case a later due by an
+// postpones reports whether somebody gives a clock of the case a later due by an
 // entry: an extension, or a later date. One set while the case waited makes good
 // what the office lost by it.
-func putsOff(e *history.Entry, u *casefile.TimerChange) bool {
+func postpones(e *history.Entry, u *casefile.TimerChange) bool {
 	if u.Timer == procedure.VisitClock || e.Kind == casefile.ChildEnded {
 		return false
 	}
 	return u.Kind == casefile.TimerExtend || u.Kind == casefile.TimerMove && e.Before.Wait == "" && !u.OldDue.IsZero() && u.Due.After(u.OldDue)
 }
 
-// groundless reports whether a move could have carried a ground, and did not.
-func groundless(e *history.Entry) bool {
+// lacksGround reports whether a move could have carried a ground, and did not.
+func lacksGround(e *history.Entry) bool {
 	return e.Move != nil && len(e.Move.Needs) > 0 && e.Reason.IsZero() && len(e.Documents)+len(e.Data) == 0
 }
 
@@ -77,7 +77,7 @@ func (liftedOverdue) find(s *search) {
 		}
 		// What is lifted because a child's end came late has kept its due.
 		if t := e.Before.Clock(e.Deadline.Timer); t != nil && t.Due.After(e.EffectiveAt()) {
-			s.report(e, Finding{Cites: []int64{e.Deadline.Lifts}, From: e.Deadline.Due, Timer: t.Name, Parties: s.heldUntil(e.Deadline.Due, e)})
+			s.report(e, Finding{Cites: []int64{e.Deadline.Lifts}, From: e.Deadline.Due, Timer: t.Name, Parties: s.holderUntil(e.Deadline.Due, e)})
 		}
 	}
 }
@@ -97,7 +97,7 @@ func (d emptyStep) find(s *search) {
 		brought = brought || len(e.Documents)+len(e.Data) > 0
 		switch {
 		case e.Kind == casefile.Moved:
-			if !brought && !e.Route.IsDetour() && e.ByOfficer() && e.Before.Wait == "" && carries(e.Move) {
+			if !brought && !e.Route.IsDetour() && e.ByOfficer() && e.Before.Wait == "" && canCarryInput(e.Move) {
 				empty = e
 			}
 			brought = false
@@ -113,8 +113,8 @@ func (d emptyStep) find(s *search) {
 	}
 }
 
-// carries reports whether a move can bring papers or facts.
-func carries(mv *procedure.Move) bool {
+// canCarryInput reports whether a move can bring papers or facts.
+func canCarryInput(mv *procedure.Move) bool {
 	return mv != nil && slices.ContainsFunc(mv.Needs, func(n procedure.Need) bool {
 		return n.Name != procedure.NeedReason && n.Name != procedure.NeedLacks
 	})
@@ -130,7 +130,7 @@ type early struct {
 
 func (d early) find(s *search) {
 	e := s.FinalEntry()
-	if e == nil || e.Outcome != procedure.Done || slices.ContainsFunc(s.found, s.against) {
+	if e == nil || e.Outcome != procedure.Done || slices.ContainsFunc(s.found, s.isAdverse) {
 		return
 	}
 	f := Finding{}
@@ -140,7 +140,7 @@ func (d early) find(s *search) {
 		if t.Active {
 			at = e.EffectiveAt()
 		}
-		if !d.well(s, t, at) {
+		if !d.hasMuchLeft(s, t, at) {
 			return
 		}
 		if saved := s.Calendar.Between(at, t.Due); f.Lost == 0 || saved < f.Lost {
@@ -158,20 +158,20 @@ func (d early) find(s *search) {
 	s.report(e, f)
 }
 
-// against reports whether a finding speaks against a case.
-func (s *search) against(f Finding) bool {
+// isAdverse reports whether a finding speaks against a case.
+func (s *search) isAdverse(f Finding) bool {
 	g := s.framework.Indicator(f.Indicator).Severity
 	return g == indicator.Serious || g == indicator.Warning
 }
 
-// well reports whether a clock that stopped at an instant had much left.
-func (d early) well(s *search, t *casefile.Timer, at time.Time) bool {
+// hasMuchLeft reports whether a clock that stopped at an instant had much left.
+func (d early) hasMuchLeft(s *search, t *casefile.Timer, at time.Time) bool {
 	if t.Due.IsZero() {
 		return false
 	}
 	ahead, _, err := s.Calendar.Due(d.least, at, nil)
 	left := s.Calendar.Between(at, t.Due)
-	return err == nil && !ahead.After(t.Due) && left*100 >= ran(s.Calendar, t.Started, t.Due, t.Pauses)*time.Duration(d.left)
+	return err == nil && !ahead.After(t.Due) && left*100 >= runningTime(s.Calendar, t.Started, t.Due, t.Pauses)*time.Duration(d.left)
 }
 
 // misdated: an officer wrote a date of receipt that lies further from the
@@ -203,7 +203,7 @@ func (d misdated) find(s *search) {
 			continue
 		}
 		if f, wrong := d.compare(s, &e, e.Data[i].Value); wrong && e.ByOfficer() {
-			f.Parties = []Party{s.writer(&e)}
+			f.Parties = []Party{s.author(&e)}
 			s.report(&e, f)
 		}
 		return
@@ -255,9 +255,9 @@ func (s *search) endOf(d calendar.Date) time.Time {
 	return time.Date(year, month, day+1, 0, -int(s.Calendar.Offset()), 0, 0, time.UTC).Add(-calendar.Tick)
 }
 
-// writer is the officer who made an entry, in the unit for which they may; the
+// author is the officer who made an entry, in the unit for which they may; the
 // holder's, if the move is theirs.
-func (s *search) writer(e *history.Entry) Party {
+func (s *search) author(e *history.Entry) Party {
 	p := Party{Part: Held, Unit: e.Before.Holder.Unit, Officer: e.Actor}
 	if e.Move == nil || slices.Contains(e.Move.By, procedure.ByHolder) {
 		return p
@@ -285,12 +285,12 @@ type refiled struct {
 }
 
 func (d refiled) find(s *search) {
-	b := s.follows(d.within)
+	b := s.predecessor(d.within)
 	if b == nil || b.Outcome != procedure.Withdrawn && b.Outcome != procedure.Refused || b.Due.IsZero() {
 		return
 	}
-	if cal := s.Entries[0].DayCalendar; spent(cal.Between(b.Ended, b.Due), cal.Between(b.Since, b.Due), d.left) {
-		s.report(&s.Entries[0], Finding{From: b.FirstOpened, Parties: lastOf(b)})
+	if cal := s.Entries[0].DayCalendar; isSpent(cal.Between(b.Ended, b.Due), cal.Between(b.Since, b.Due), d.left) {
+		s.report(&s.Entries[0], Finding{From: b.FirstOpened, Parties: lastHolder(b)})
 	}
 }
 
@@ -305,7 +305,7 @@ func (d mutualRefusal) find(s *search) {
 	if e == nil || !turnsAway(e.Outcome) || !turnsAway(b.Outcome) || b.Unit == "" || b.Unit == e.Before.Holder.Unit {
 		return
 	}
-	if within(e.DayCalendar, d.within, b.FirstOpened, b.Ended) && within(e.DayCalendar, d.within, s.Case.Opened, e.EffectiveAt()) {
+	if isWithin(e.DayCalendar, d.within, b.FirstOpened, b.Ended) && isWithin(e.DayCalendar, d.within, s.Case.Opened, e.EffectiveAt()) {
 		s.report(e, Finding{From: b.FirstOpened, Parties: []Party{{Part: Returned, Unit: b.Unit, Officer: b.Officer}, holder(Returned, e)}})
 	}
 }
@@ -319,14 +319,14 @@ func turnsAway(o procedure.Outcome) bool { return o == procedure.Refused || o ==
 type reopened struct{ within calendar.Limit }
 
 func (d reopened) find(s *search) {
-	if b := s.follows(d.within); b != nil && b.Outcome == procedure.Done {
-		s.report(&s.Entries[0], Finding{From: b.Ended, Parties: lastOf(b)})
+	if b := s.predecessor(d.within); b != nil && b.Outcome == procedure.Done {
+		s.report(&s.Entries[0], Finding{From: b.Ended, Parties: lastHolder(b)})
 	}
 }
 
-// follows is the case of the same procedure that this one follows, if it ended no
+// predecessor is the case of the same procedure that this one follows, if it ended no
 // longer ago than a limit.
-func (s *search) follows(within calendar.Limit) *casefile.Predecessor {
+func (s *search) predecessor(within calendar.Limit) *casefile.Predecessor {
 	b, e := &s.Case.Predecessor, &s.Entries[0]
 	if b.Ended.IsZero() {
 		return nil
@@ -337,7 +337,7 @@ func (s *search) follows(within calendar.Limit) *casefile.Predecessor {
 	return b
 }
 
-// lastOf is who had an earlier case last while an office had to work.
-func lastOf(b *casefile.Predecessor) []Party {
+// lastHolder is who had an earlier case last while an office had to work.
+func lastHolder(b *casefile.Predecessor) []Party {
 	return []Party{{Part: Held, Unit: b.Unit, Officer: b.Officer}}
 }

@@ -30,13 +30,13 @@ var detectorKinds = []kind{
 	{"rework", func(p *params) any { return rework{p.times("times")} }},
 
 	// Stagnation: a case lies still or is late.
-	{"answered-untouched", func(p *params) any { return answered{p.limit("after")} }},
+	{"answered-untouched", func(p *params) any { return answeredUntouched{p.limit("after")} }},
 	{"idle", func(p *params) any { return idle{p.limit("after")} }},
 	{"late-pass", func(p *params) any { return latePass{p.percent("share"), p.percent("least")} }},
 	{"late-reply", func(*params) any { return lateReply{} }},
 	{"late-withdrawal", func(p *params) any { return lateWithdrawal{p.percent("left")} }},
 	{"no-reply", func(*params) any { return noReply{} }},
-	{"overdue", func(p *params) any { return overdue{p.word("of", "case", "step") == 1} }},
+	{"overdue", func(p *params) any { return overdue{p.choice("of", "case", "step") == 1} }},
 	{"parked-clock", func(p *params) any {
 		return parkedClock{longest: p.limit("longest"), left: p.percent("left"), times: p.count("times")}
 	}},
@@ -84,11 +84,11 @@ var detectorKinds = []kind{
 var readingKinds = []kind{
 	{"flow", func(*params) any { return measure.Flow{} }},
 	{"on-time", func(p *params) any {
-		return measure.OnTime{Among: measure.Denominator(p.word("among", measure.Denominators...))}
+		return measure.OnTime{Among: measure.Denominator(p.choice("among", measure.Denominators...))}
 	}},
 	{"handling-time", func(*params) any { return measure.HandlingTime{} }},
 	{"ageing", func(p *params) any { return measure.Ageing{Days: p.counts("days")} }},
-	{"tasks", func(p *params) any { return measure.Tasks{Procedure: p.name("procedure")} }},
+	{"tasks", func(p *params) any { return measure.Tasks{Procedure: p.procedure("procedure")} }},
 	{"progress", func(p *params) any { return measure.Progress{Points: p.count("points")} }},
 	{"one-door", func(*params) any { return measure.OneStop{} }},
 }

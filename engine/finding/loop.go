@@ -32,22 +32,22 @@ type pingPong struct {
 	returns, worked int
 }
 
-// bout is what a handover proves by itself.
-type bout struct {
-	count int  // of returns; 0: nothing
-	first int  // who came by the first handover of them
-	out   bool // the last one sent the case out again
+// rally is what a handover proves by itself.
+type rally struct {
+	count   int  // of returns; 0: nothing
+	first   int  // who came by the first handover of them
+	sentOut bool // the last one sent the case out again
 }
 
 func (d pingPong) find(s *search) {
-	var said [2][]bout // by each handover, without and with what is designed in
-	s.handovers(d.level, func(h line, all bool) (f Finding, found bool) {
+	var said [2][]rally // by each handover, without and with what is designed in
+	s.eachHandover(d.level, func(h chain, all bool) (f Finding, found bool) {
 		known := &said[0]
 		if all {
 			known = &said[1]
 		}
 		for len(*known) < len(h) {
-			*known = append(*known, d.said(s, h[:len(*known)+1], all))
+			*known = append(*known, d.newRally(s, h[:len(*known)+1], all))
 		}
 		end := len(h) - 1
 		last := (*known)[end]
@@ -55,7 +55,7 @@ func (d pingPong) find(s *search) {
 			return f, false
 		}
 		returner, sender := &h[end-1], &h[end]
-		if last.out {
+		if last.sentOut {
 			returner, sender = sender, returner
 		}
 		if d.level == history.Officers && returner.Unit != sender.Unit {
@@ -64,13 +64,13 @@ func (d pingPong) find(s *search) {
 		// It goes on from what was said of the two before, if that overlaps.
 		first := last.first
 		for i := end - 1; i >= first; i-- {
-			if before := (*known)[i]; before.count > 0 && h.between(i) {
+			if before := (*known)[i]; before.count > 0 && h.isBetweenLastTwo(i) {
 				first, last.count = min(first, before.first), max(last.count, before.count)
 			}
 		}
 		f = Finding{Count: last.count, From: h[first].At, Parties: []Party{party(d.level, Returned, returner), party(d.level, Sent, sender)}}
 		for i := first; i < end; i++ {
-			if h.between(i) {
+			if h.isBetweenLastTwo(i) {
 				f.Cites = append(f.Cites, h[i].HandoverSeq)
 			}
 		}
@@ -79,39 +79,39 @@ func (d pingPong) find(s *search) {
 	})
 }
 
-// said is what is proven with the last handover of a line; nothing for divisions
+// newRally is what is proven with the last handover of a line; nothing for divisions
 // when the units show it.
-func (d pingPong) said(s *search, h line, all bool) bout {
-	b := d.proven(d.level, h, all)
-	if b.count > 0 && d.level == history.Divisions && d.proven(history.Units, s.units(h[len(h)-1].Seq+1), all).count > 0 {
-		return bout{}
+func (d pingPong) newRally(s *search, h chain, all bool) rally {
+	b := d.rallyAt(d.level, h, all)
+	if b.count > 0 && d.level == history.Divisions && d.rallyAt(history.Units, s.unitsBefore(h[len(h)-1].Seq+1), all).count > 0 {
+		return rally{}
 	}
 	return b
 }
 
-// proven is what the last handover of a line proves of the two between whom it is.
-func (d pingPong) proven(l history.Level, h line, all bool) bout {
+// rallyAt is what the last handover of a line proves of the two between whom it is.
+func (d pingPong) rallyAt(l history.Level, h chain, all bool) rally {
 	if len(h) < 3 {
-		return bout{}
+		return rally{}
 	}
-	if n := max(h.bout(false, all), h.bout(true, all)); n > 2*d.returns {
-		return bout{n / 2, len(h) - n, n%2 == 1}
+	if n := max(h.rallyLength(false, all), h.rallyLength(true, all)); n > 2*d.returns {
+		return rally{n / 2, len(h) - n, n%2 == 1}
 	}
-	count, first := h.returns()
+	count, first := h.countReturns()
 	if l == history.Units {
 		count = h[len(h)-1].Return
 	}
 	if first == 0 || count < d.worked {
-		return bout{}
+		return rally{}
 	}
-	return bout{count, first, false}
+	return rally{count, first, false}
 }
 
-// bout is how many handovers in a row, until the last, went to and fro between two
+// rallyLength is how many handovers in a row, until the last, went to and fro between two
 // holders with nothing new since the first return. back: the last one is taken for
 // a return. Of forwards it may as well have sent the case out. All rounds count if
 // so wished.
-func (h line) bout(back, all bool) (n int) {
+func (h chain) rallyLength(back, all bool) (n int) {
 	end := len(h) - 1
 	for i := end; i > 0; i-- {
 		if i < end && h[i-1].Holder != h[i+1].Holder ||
@@ -127,16 +127,16 @@ func (h line) bout(back, all bool) (n int) {
 	return n
 }
 
-// returns is the number of the return with which the line ends, 0 if it ends
+// countReturns is the number of the return with which the line ends, 0 if it ends
 // with none: a move marked sends_back between two whose last handover went the
 // other way. first is who came by the handover that the first return answers.
-func (h line) returns() (n, first int) {
+func (h chain) countReturns() (n, first int) {
 	if !h[len(h)-1].Route.IsReturn() {
 		return 0, 0
 	}
 	last := 0 // the latest handover between the two
 	for i := 1; i < len(h); i++ {
-		if !h.between(i) {
+		if !h.isBetweenLastTwo(i) {
 			continue
 		}
 		back := last > 0 && h[last].Holder == h[i-1].Holder && h[i].Route.IsReturn()
@@ -152,9 +152,9 @@ func (h line) returns() (n, first int) {
 	return n, first
 }
 
-// between reports whether the i-th got the case from one of the last two
+// isBetweenLastTwo reports whether the i-th got the case from one of the last two
 // holders, and is the other.
-func (h line) between(i int) bool {
+func (h chain) isBetweenLastTwo(i int) bool {
 	if i == 0 {
 		return false
 	}
@@ -179,14 +179,14 @@ func (h line) between(i int) bool {
 type cycle struct{ turns int }
 
 func (d cycle) find(s *search) {
-	s.handovers(history.Units, func(h line, all bool) (f Finding, found bool) {
-		passed, k := d.proven(h, all)
+	s.eachHandover(history.Units, func(h chain, all bool) (f Finding, found bool) {
+		passed, k := d.cycleAt(h, all)
 		if k == 0 {
 			return f, false
 		}
 		first := passed[len(passed)-1]
 		f = Finding{Count: (len(passed) - 1) / k, From: h[first].At, Cites: h.cites(first + 1)}
-		if !h.idle(first) {
+		if !h.isIdle(first) {
 			f.From = h[first+1].At
 		}
 		var hubs []Party
@@ -197,19 +197,19 @@ func (d cycle) find(s *search) {
 				hubs = append(hubs, hub)
 			}
 		}
-		f.Parties = append(fromFirst(f.Parties), hubs...)
+		f.Parties = append(rotateToFirst(f.Parties), hubs...)
 		return f, true
 	})
 }
 
-// proven are the places of the last holder and, backwards, of those who passed
+// cycleAt are the places of the last holder and, backwards, of those who passed
 // the case on in a cycle of k different units; k is 0 when there is none.
-func (d cycle) proven(h line, all bool) (passed []int, k int) {
+func (d cycle) cycleAt(h chain, all bool) (passed []int, k int) {
 	if len(h) < 4 {
 		return nil, 0
 	}
 	passed = h.passers(all)
-	k, closed := h.cycle(passed, all)
+	k, closed := h.findCycle(passed, all)
 	if closed == 0 || (closed-1)/k+1 < d.turns {
 		return nil, 0
 	}
@@ -218,12 +218,12 @@ func (d cycle) proven(h line, all bool) (passed []int, k int) {
 
 // passers are the places of the last holder and, backwards, of those who passed
 // the case on, to the next or to a hub that routed it there.
-func (h line) passers(all bool) []int {
+func (h chain) passers(all bool) []int {
 	i := len(h) - 1
 	list := []int{i}
 	for i > 0 {
 		switch {
-		case h.routed(i-1, all):
+		case h.isHub(i-1, all):
 			i -= 2
 		case all || h[i].Route.IsDeflection():
 			i--
@@ -235,15 +235,15 @@ func (h line) passers(all bool) []int {
 	return list
 }
 
-// routed reports whether the i-th holder got the case back and sent it out as the
+// isHub reports whether the i-th holder got the case back and sent it out as the
 // procedure wants.
-func (h line) routed(i int, all bool) bool {
+func (h chain) isHub(i int, all bool) bool {
 	return i > 0 && !all && h[i].Route == history.SentBack && !h[i+1].Route.IsDetour()
 }
 
-// cycle is the number of different units after which the last one comes again,
+// findCycle is the number of different units after which the last one comes again,
 // and how many handovers in a row have closed such a circle, 0 for none.
-func (h line) cycle(passed []int, all bool) (k, closed int) {
+func (h chain) findCycle(passed []int, all bool) (k, closed int) {
 	who := func(i int) string { return h[passed[i]].Holder }
 	end, last := passed[0], len(passed)-1
 	for k = 1; k <= last && who(k) != who(0); k++ {
@@ -262,8 +262,8 @@ func (h line) cycle(passed []int, all bool) (k, closed int) {
 	return k, closed
 }
 
-// fromFirst turns a circle of parties until the first by name stands first.
-func fromFirst(p []Party) []Party {
+// rotateToFirst turns a circle of parties until the first by name stands first.
+func rotateToFirst(p []Party) []Party {
 	first := 0
 	for i := range p {
 		if p[i].Unit < p[first].Unit {

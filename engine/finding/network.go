@@ -56,7 +56,7 @@ func (n *Network) Reciprocated() (both, all int) {
 // everyone from everyone, over edges that occur at least so often. Units
 // ascend inside; groups come by their first unit.
 func (n *Network) Components(least int) [][]UnitIndex {
-	t := tarjan{next: map[UnitIndex][]UnitIndex{}, nodes: map[UnitIndex]*node{}}
+	t := tarjan{next: map[UnitIndex][]UnitIndex{}, nodes: map[UnitIndex]*tarjanNode{}}
 	var starts []UnitIndex
 	for _, e := range n.Edges() {
 		if e.Count < least {
@@ -129,20 +129,20 @@ func (n *Network) FanOuts() []FanOut {
 		}
 		// The sum of p log 1/p over p = c/n is log n less the sum of c log c, over n.
 		whole := uint64(s.Handovers) * log2(uint64(s.Handovers))
-		s.Entropy = int(((whole-min(sum, whole))/uint64(s.Handovers)*1000 + one/2) / one)
+		s.Entropy = int(((whole-min(sum, whole))/uint64(s.Handovers)*1000 + logScale/2) / logScale)
 		spreads, edges = append(spreads, s), edges[s.Receivers:]
 	}
 	return spreads
 }
 
-// one is the 1 of log2: a fraction would differ between machines.
-const one = 1 << 20
+// logScale is the 1 of log2: a fraction would differ between machines.
+const logScale = 1 << 20
 
 // log2 is the logarithm of x >= 1 to the base 2, in parts of one, cut off.
 func log2(x uint64) uint64 {
 	whole := bits.Len64(x) - 1
-	log := uint64(whole) * one
-	for m, bit := x<<(63-whole), uint64(one/2); bit > 0; bit /= 2 { // m stands for 1 to 2
+	log := uint64(whole) * logScale
+	for m, bit := x<<(63-whole), uint64(logScale/2); bit > 0; bit /= 2 { // m stands for 1 to 2
 		high, low := bits.Mul64(m, m)
 		if high>>63 == 1 { // the square is 2 or more
 			log += bit
@@ -159,21 +159,21 @@ func log2(x uint64) uint64 {
 // must not exhaust the stack.
 type tarjan struct {
 	next  map[UnitIndex][]UnitIndex
-	nodes map[UnitIndex]*node
-	stack []*node // visited, not yet in a component
+	nodes map[UnitIndex]*tarjanNode
+	stack []*tarjanNode // visited, not yet in a component
 	found [][]UnitIndex
 }
 
-type node struct {
+type tarjanNode struct {
 	unit    UnitIndex
 	index   int // order of discovery, from 1
 	low     int // the earliest node it reaches
 	edge    int // of its edges, the next to follow
-	waiting bool
+	onStack bool
 }
 
-func (t *tarjan) discover(u UnitIndex) *node {
-	n := &node{unit: u, index: len(t.nodes) + 1, low: len(t.nodes) + 1, waiting: true}
+func (t *tarjan) discover(u UnitIndex) *tarjanNode {
+	n := &tarjanNode{unit: u, index: len(t.nodes) + 1, low: len(t.nodes) + 1, onStack: true}
 	t.nodes[u] = n
 	t.stack = append(t.stack, n)
 	return n
@@ -181,7 +181,7 @@ func (t *tarjan) discover(u UnitIndex) *node {
 
 // search finds all components that can be reached from u.
 func (t *tarjan) search(u UnitIndex) {
-	path := []*node{t.discover(u)}
+	path := []*tarjanNode{t.discover(u)}
 	for len(path) > 0 {
 		n := path[len(path)-1]
 		if n.edge < len(t.next[n.unit]) {
@@ -189,7 +189,7 @@ func (t *tarjan) search(u UnitIndex) {
 			n.edge++
 			if m := t.nodes[to]; m == nil {
 				path = append(path, t.discover(to))
-			} else if m.waiting {
+			} else if m.onStack {
 				n.low = min(n.low, m.index)
 			}
 			continue
@@ -200,20 +200,20 @@ func (t *tarjan) search(u UnitIndex) {
 			above.low = min(above.low, n.low)
 		}
 		if n.low == n.index {
-			t.close(n)
+			t.popComponent(n)
 		}
 	}
 }
 
-// close takes the component whose first node is n off the stack.
-func (t *tarjan) close(n *node) {
+// popComponent takes the component whose first node is n off the stack.
+func (t *tarjan) popComponent(n *tarjanNode) {
 	from := len(t.stack) - 1
 	for t.stack[from] != n {
 		from--
 	}
 	var units []UnitIndex
 	for _, m := range t.stack[from:] {
-		m.waiting = false
+		m.onStack = false
 		units = append(units, m.unit)
 	}
 	t.stack = t.stack[:from]
@@ -241,13 +241,13 @@ type Centrality struct {
 func (n *Network) Centralities(least int, role func(UnitIndex) string) []Centrality {
 	b := newBrandes(n.Edges(), least)
 	for s := range b.units {
-		b.from(s)
+		b.accumulate(s)
 	}
 	brokers := make([]Centrality, len(b.units))
 	for i, u := range b.units {
 		brokers[i] = Centrality{Unit: u, Role: role(u)}
 		if others := uint64(len(b.units) - 1); others > 1 {
-			brokers[i].Betweenness = int((b.between[i]/(others*(others-1)) + millionth/2) / millionth)
+			brokers[i].Betweenness = int((b.betweenness[i]/(others*(others-1)) + millionth/2) / millionth)
 		}
 	}
 	slices.SortFunc(brokers, func(a, b Centrality) int {
@@ -279,21 +279,21 @@ func rankPeers(peers []Centrality) {
 // of one pair is counted in parts of pair, cut off: a fraction would differ
 // between machines.
 type brandes struct {
-	units   []UnitIndex // sorted
-	next    [][]int
-	between []uint64
+	units       []UnitIndex // sorted
+	next        [][]int
+	betweenness []uint64
 
 	// Of one search, by the place of the unit.
-	order []int // as they were reached
-	far   []int // steps from the start, -1 not reached
-	ways  []uint64
-	share []uint64
+	order      []int // as they were reached
+	distance   []int // steps from the start, -1 not reached
+	paths      []uint64
+	dependency []uint64
 }
 
-// pair is the whole of what one pair of units gives to those between it. Sums
+// pairScale is the whole of what one pair of units gives to those between it. Sums
 // over all pairs of a million units fit.
 const (
-	pair      = 1_000_000 * millionth
+	pairScale = 1_000_000 * millionth
 	millionth = 10
 )
 
@@ -305,8 +305,8 @@ func newBrandes(edges []Edge, least int) *brandes {
 	slices.Sort(b.units)
 	b.units = slices.Compact(b.units)
 	n := len(b.units)
-	b.next, b.between = make([][]int, n), make([]uint64, n)
-	b.far, b.ways, b.share = make([]int, n), make([]uint64, n), make([]uint64, n)
+	b.next, b.betweenness = make([][]int, n), make([]uint64, n)
+	b.distance, b.paths, b.dependency = make([]int, n), make([]uint64, n), make([]uint64, n)
 	for _, e := range edges {
 		if e.Count >= least {
 			from, _ := slices.BinarySearch(b.units, e.From)
@@ -317,41 +317,41 @@ func newBrandes(edges []Edge, least int) *brandes {
 	return b
 }
 
-// from adds what the shortest ways from one unit say.
-func (b *brandes) from(start int) {
-	for i := range b.far {
-		b.far[i], b.ways[i], b.share[i] = -1, 0, 0
+// accumulate adds what the shortest ways from one unit say.
+func (b *brandes) accumulate(start int) {
+	for i := range b.distance {
+		b.distance[i], b.paths[i], b.dependency[i] = -1, 0, 0
 	}
-	b.far[start], b.ways[start] = 0, 1
+	b.distance[start], b.paths[start] = 0, 1
 	b.order = append(b.order[:0], start)
 	for at := 0; at < len(b.order); at++ {
 		u := b.order[at]
 		for _, v := range b.next[u] {
-			if b.far[v] < 0 {
-				b.far[v] = b.far[u] + 1
+			if b.distance[v] < 0 {
+				b.distance[v] = b.distance[u] + 1
 				b.order = append(b.order, v)
 			}
-			if b.far[v] == b.far[u]+1 {
-				b.ways[v] = more(b.ways[v], b.ways[u])
+			if b.distance[v] == b.distance[u]+1 {
+				b.paths[v] = saturatingAdd(b.paths[v], b.paths[u])
 			}
 		}
 	}
 	for _, u := range slices.Backward(b.order) {
 		for _, v := range b.next[u] {
-			if b.far[v] == b.far[u]+1 {
-				high, low := bits.Mul64(b.ways[u], pair+b.share[v])
-				part, _ := bits.Div64(high, low, b.ways[v]) // fits: no more ways lead to u than to v
-				b.share[u] += part
+			if b.distance[v] == b.distance[u]+1 {
+				high, low := bits.Mul64(b.paths[u], pairScale+b.dependency[v])
+				part, _ := bits.Div64(high, low, b.paths[v]) // fits: no more ways lead to u than to v
+				b.dependency[u] += part
 			}
 		}
 		if u != start {
-			b.between[u] += b.share[u]
+			b.betweenness[u] += b.dependency[u]
 		}
 	}
 }
 
-// more adds two numbers of ways, up to the largest there is.
-func more(a, b uint64) uint64 {
+// saturatingAdd adds two numbers of ways, up to the largest there is.
+func saturatingAdd(a, b uint64) uint64 {
 	if sum, over := bits.Add64(a, b, 0); over == 0 {
 		return sum
 	}

@@ -125,7 +125,7 @@ func (s *officeScan) actorUnit(preferred string) (unit string) {
 
 // isNearlyOut reports whether at most percent of a clock's time is left.
 func (s *officeScan) isNearlyOut(k *casefile.Timer, percent int) bool {
-	return spent(s.cal.Between(s.now, k.Due), s.cal.Between(k.Started, k.Due), percent)
+	return isSpent(s.cal.Between(s.now, k.Due), s.cal.Between(k.Started, k.Due), percent)
 }
 
 // dueAfter returns when a limit that starts at from ends, or from itself if the

@@ -23,14 +23,14 @@ type overdue struct{ step bool }
 func (d overdue) find(s *search) {
 	for i := range s.Entries {
 		e := &s.Entries[i]
-		if !e.IsOverdue() || d.step != (e.Deadline.Timer == procedure.VisitClock) || d.step && s.vacant(&e.Before.Holder, e.Deadline.Due) {
+		if !e.IsOverdue() || d.step != (e.Deadline.Timer == procedure.VisitClock) || d.step && s.isVacant(&e.Before.Holder, e.Deadline.Due) {
 			continue
 		}
 		f := Finding{From: e.Deadline.Due, To: e.Deadline.Due, Timer: e.Deadline.Timer}
 		if d.step {
-			f.Parties = []Party{s.slow(e)}
+			f.Parties = []Party{s.stepHolder(e)}
 		} else {
-			f.From, f.Lost, f.Cites, f.Parties = s.behind(e, e.Before.Clock(e.Deadline.Timer).Started, e.Deadline.Due)
+			f.From, f.Lost, f.Cites, f.Parties = s.worstDelay(e, e.Before.Clock(e.Deadline.Timer).Started, e.Deadline.Due)
 		}
 		if len(f.Parties) == 0 {
 			continue // it lay where nobody could act
@@ -39,26 +39,26 @@ func (d overdue) find(s *search) {
 	}
 }
 
-// slow is who answers for a step that ran over its limit.
-func (s *search) slow(e *history.Entry) Party {
+// stepHolder is who answers for a step that ran over its limit.
+func (s *search) stepHolder(e *history.Entry) Party {
 	v := &e.Before.Visit
-	return s.longest(e, v.Started, e.Deadline.Due, v.Pauses)
+	return s.longestHolder(e, v.Started, e.Deadline.Due, v.Pauses)
 }
 
-// over are the steps that ran over their limits in [since, until], by the entries
+// overdueSteps are the steps that ran over their limits in [since, until], by the entries
 // that say so, but for those that nobody could have done.
-func (s *search) over(since, until time.Time) (steps []*history.Entry) {
+func (s *search) overdueSteps(since, until time.Time) (steps []*history.Entry) {
 	for i := range s.Entries {
 		if e := &s.Entries[i]; e.IsOverdue() && e.Deadline.Timer == procedure.VisitClock &&
-			!e.Deadline.Due.Before(since) && !e.Deadline.Due.After(until) && !s.vacant(&e.Before.Holder, e.Deadline.Due) {
+			!e.Deadline.Due.Before(since) && !e.Deadline.Due.After(until) && !s.isVacant(&e.Before.Holder, e.Deadline.Due) {
 			steps = append(steps, e)
 		}
 	}
 	return steps
 }
 
-// left is when the step of an entry was left, until an instant at the latest.
-func (s *search) left(e *history.Entry, until time.Time) time.Time {
+// stepEnd is when the step of an entry was left, until an instant at the latest.
+func (s *search) stepEnd(e *history.Entry, until time.Time) time.Time {
 	for i := e.Seq; i < int64(len(s.Entries)); i++ {
 		if x := &s.Entries[i]; x.Kind.ChangesState() && x.EffectiveAt().Before(until) {
 			return x.EffectiveAt()
@@ -67,21 +67,21 @@ func (s *search) left(e *history.Entry, until time.Time) time.Time {
 	return until
 }
 
-// behind is who let a case fall behind in [since, until]: who had the step that
+// worstDelay is who let a case fall behind in [since, until]: who had the step that
 // ran over its own limit by most, from when on and by how much; with the entry
 // that says so. Who had the case before e, if it is another, has only received it; a
 // desk where nobody could act has no part in it.
-func (s *search) behind(e *history.Entry, since, until time.Time) (from time.Time, lost time.Duration, cites []int64, parties []Party) {
+func (s *search) worstDelay(e *history.Entry, since, until time.Time) (from time.Time, lost time.Duration, cites []int64, parties []Party) {
 	from = until
-	for _, x := range s.over(since, until) {
-		if over := s.Calendar.Between(x.Deadline.Due, s.left(x, until)); parties == nil || over >= lost {
-			from, lost, cites, parties = x.Deadline.Due, over, nil, []Party{s.slow(x)}
+	for _, x := range s.overdueSteps(since, until) {
+		if over := s.Calendar.Between(x.Deadline.Due, s.stepEnd(x, until)); parties == nil || over >= lost {
+			from, lost, cites, parties = x.Deadline.Due, over, nil, []Party{s.stepHolder(x)}
 			if x.Seq < e.Seq { // else it is said at the same instant
 				cites = []int64{x.Seq}
 			}
 		}
 	}
-	if h := holder(Received, e); (len(parties) == 0 || parties[0].Unit != h.Unit) && !s.vacant(&e.Before.Holder, until) {
+	if h := holder(Received, e); (len(parties) == 0 || parties[0].Unit != h.Unit) && !s.isVacant(&e.Before.Holder, until) {
 		parties = append(parties, h)
 	}
 	return from, lost, cites, parties
@@ -98,33 +98,33 @@ type latePass struct{ share, least int }
 
 func (d latePass) find(s *search) {
 	for i := range s.Entries {
-		if e := &s.Entries[i]; working(e.Before) && e.Before.Visit.Expired && e.Route != history.Relieved && !e.Holder.IsZero() &&
+		if e := &s.Entries[i]; isWorkOwed(e.Before) && e.Before.Visit.Expired && e.Route != history.Relieved && !e.Holder.IsZero() &&
 			(e.Holder.Unit != e.Before.Holder.Unit || e.Holder.Role != e.Before.Holder.Role) {
-			d.pass(s, e)
+			d.checkHandover(s, e)
 		}
 	}
 }
 
-// pass looks at an entry that hands a late step on.
-func (d latePass) pass(s *search, e *history.Entry) {
-	held, now := s.held(e), e.EffectiveAt()
+// checkHandover looks at an entry that hands a late step on.
+func (d latePass) checkHandover(s *search, e *history.Entry) {
+	held, now := s.arrivalBefore(e), e.EffectiveAt()
 	since := held.EffectiveAt()
 	for i := held.Seq; i < e.Seq-1; i++ {
 		if s.Entries[i].IsWork() {
 			return
 		}
 	}
-	late := s.over(e.Before.Visit.Started, now)
+	late := s.overdueSteps(e.Before.Visit.Started, now)
 	for i := range e.Before.Clocks {
 		k := &e.Before.Clocks[i]
 		if !k.Active || !k.Due.After(since) || len(late) == 0 {
 			continue
 		}
-		had, kept := ran(e.DayCalendar, since, k.Due, k.Pauses), ran(e.DayCalendar, since, now, k.Pauses)
-		if 100*kept < time.Duration(d.share)*had || 100*had < time.Duration(d.least)*ran(e.DayCalendar, k.Started, k.Due, k.Pauses) {
+		had, kept := runningTime(e.DayCalendar, since, k.Due, k.Pauses), runningTime(e.DayCalendar, since, now, k.Pauses)
+		if 100*kept < time.Duration(d.share)*had || 100*had < time.Duration(d.least)*runningTime(e.DayCalendar, k.Started, k.Due, k.Pauses) {
 			continue
 		}
-		f := Finding{Cites: []int64{held.Seq}, From: since, Lost: ran(s.Calendar, since, now, k.Pauses), Timer: k.Name}
+		f := Finding{Cites: []int64{held.Seq}, From: since, Lost: runningTime(s.Calendar, since, now, k.Pauses), Timer: k.Name}
 		for _, x := range late {
 			f.Cites = append(f.Cites, x.Seq)
 		}
@@ -155,10 +155,10 @@ func (lateReply) find(s *search) {
 		return
 	}
 	now := e.EffectiveAt()
-	_, _, cites, parties := s.behind(e, late.Started, now)
+	_, _, cites, parties := s.worstDelay(e, late.Started, now)
 	s.report(e, Finding{
 		Cites: cites, Parties: parties, Timer: late.Name,
-		From: late.Due, Lost: ran(s.Calendar, late.Due, now, late.Pauses),
+		From: late.Due, Lost: runningTime(s.Calendar, late.Due, now, late.Pauses),
 	})
 }
 
@@ -169,19 +169,19 @@ type noReply struct{}
 
 func (noReply) find(s *search) {
 	e := s.FinalEntry()
-	if e == nil || s.Case.Parent.Case == "" || e.Actor != casefile.Engine || !working(e.Before) ||
+	if e == nil || s.Case.Parent.Case == "" || e.Actor != casefile.Engine || !isWorkOwed(e.Before) ||
 		e.Move == nil || e.Move.After == nil || e.Move.After.Kind > procedure.TriggerExpiryOf {
 		return
 	}
 	v, now := &e.Before.Visit, e.EffectiveAt()
 	s.report(e, Finding{
-		Parties: []Party{s.longest(e, v.Started, now, v.Pauses)},
-		From:    v.Started, Lost: ran(s.Calendar, v.Started, now, v.Pauses),
+		Parties: []Party{s.longestHolder(e, v.Started, now, v.Pauses)},
+		From:    v.Started, Lost: runningTime(s.Calendar, v.Started, now, v.Pauses),
 	})
 }
 
-// vacant reports whether nobody in a unit could act just before an instant: what was due
+// isVacant reports whether nobody in a unit could act just before an instant: what was due
 // there then is nobody's doing, and the head's to solve.
-func (s *search) vacant(h *casefile.Holder, due time.Time) bool {
+func (s *search) isVacant(h *casefile.Holder, due time.Time) bool {
 	return len(s.Register.Organisation().Vacancies(h.Unit, h.Role, due.Add(-calendar.Tick), due)) > 0
 }

@@ -87,8 +87,8 @@ func (p *params) limit(name string) calendar.Limit {
 	return l
 }
 
-// word reads one of some words, and gives its place among them.
-func (p *params) word(name string, words ...string) int {
+// choice reads one of some words, and gives its place among them.
+func (p *params) choice(name string, words ...string) int {
 	s, ok := p.value(name)
 	i := slices.Index(words, s)
 	if ok && i < 0 {
@@ -98,10 +98,10 @@ func (p *params) word(name string, words ...string) int {
 	return max(i, 0)
 }
 
-// name reads the name of a procedure.
-func (p *params) name(name string) string {
+// procedure reads the name of a procedure.
+func (p *params) procedure(name string) string {
 	s, ok := p.value(name)
-	if ok && !readable.MatchString(s) {
+	if ok && !idPattern.MatchString(s) {
 		p.fault(p.path+"."+name, "cần tên một thủ tục, như «assigned-task»", "must be the name of a procedure, such as «assigned-task»")
 	}
 	return s
@@ -110,14 +110,14 @@ func (p *params) name(name string) string {
 // field reads the name of a field of a case. A procedure need not have it.
 func (p *params) field(name string) string {
 	s, ok := p.value(name)
-	if ok && !readable.MatchString(strings.ReplaceAll(s, "_", "-")) {
+	if ok && !idPattern.MatchString(strings.ReplaceAll(s, "_", "-")) {
 		p.fault(p.path+"."+name, "cần tên một trường dữ liệu, như «received_on»", "must be the name of a field, such as «received_on»")
 	}
 	return s
 }
 
 func (p *params) level() history.Level {
-	return history.Level(p.word("level", "officer", "unit", "division"))
+	return history.Level(p.choice("level", "officer", "unit", "division"))
 }
 
 // times reads a threshold of what goes to and fro.
@@ -126,8 +126,8 @@ func (p *params) times(name string) int {
 	return p.number(name, 1, most, "số nguyên từ 1 đến "+strconv.Itoa(most), "a whole number from 1 to "+strconv.Itoa(most))
 }
 
-// done reports the parameters that nobody asked for.
-func (p *params) done() {
+// checkUnknown reports the parameters that nobody asked for.
+func (p *params) checkUnknown() {
 	for _, g := range p.given {
 		if !slices.Contains(p.known, g.Name) {
 			p.fault(p.path+"."+g.Name, "không có tham số này; có: "+strings.Join(p.known, ", "), "there is no such parameter; there are: "+strings.Join(p.known, ", "))

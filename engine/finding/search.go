@@ -35,8 +35,8 @@ func (s *search) report(e *history.Entry, f Finding) {
 	s.add(e.At, f)
 }
 
-// further is report for something that goes on.
-func (s *search) further(e *history.Entry, f Finding) {
+// reportOngoing is report for something that goes on.
+func (s *search) reportOngoing(e *history.Entry, f Finding) {
 	f.Cites = append(f.Cites, e.Seq)
 	s.supersede(&f)
 	s.report(e, f)
@@ -75,8 +75,8 @@ func holder(p Part, e *history.Entry) Party {
 	return Party{Part: p, Unit: e.Before.Holder.Unit, Officer: e.Before.Holder.Officer}
 }
 
-// held is the entry since which the case has been with whom an entry found it.
-func (s *search) held(e *history.Entry) *history.Entry {
+// arrivalBefore is the entry since which the case has been with whom an entry found it.
+func (s *search) arrivalBefore(e *history.Entry) *history.Entry {
 	for i := e.Seq - 2; i > 0; i-- {
 		if s.Entries[i].IsArrival() {
 			return &s.Entries[i]
@@ -85,13 +85,13 @@ func (s *search) held(e *history.Entry) *history.Entry {
 	return &s.Entries[0]
 }
 
-// heldUntil is the unit that had the case until an instant before an entry, with
+// holderUntil is the unit that had the case until an instant before an entry, with
 // its officer if nobody else has had it since.
-func (s *search) heldUntil(until time.Time, e *history.Entry) []Party {
-	if s.held(e).EffectiveAt().Before(until) {
+func (s *search) holderUntil(until time.Time, e *history.Entry) []Party {
+	if s.arrivalBefore(e).EffectiveAt().Before(until) {
 		return []Party{holder(Held, e)}
 	}
-	for _, h := range slices.Backward(s.units(e.Seq)) {
+	for _, h := range slices.Backward(s.unitsBefore(e.Seq)) {
 		if h.At.Before(until) {
 			return []Party{{Part: Held, Unit: h.Holder}}
 		}
@@ -99,18 +99,18 @@ func (s *search) heldUntil(until time.Time, e *history.Entry) []Party {
 	return []Party{holder(Received, e)}
 }
 
-// longest is who had the case for most of the working time between two instants
+// longestHolder is who had the case for most of the working time between two instants
 // until an entry, outside the pauses: a unit, and its officer of then if most of
 // that was in their hands while they were there. So nobody answers for the time before
 // they got the case, or while they were ill.
-func (s *search) longest(e *history.Entry, from, to time.Time, pauses []calendar.Pause) Party {
-	p, most, units := Party{Part: Held}, time.Duration(-1), s.units(e.Seq)
+func (s *search) longestHolder(e *history.Entry, from, to time.Time, pauses []calendar.Pause) Party {
+	p, most, units := Party{Part: Held}, time.Duration(-1), s.unitsBefore(e.Seq)
 	for i := len(units) - 1; i >= 0; i-- {
 		var had time.Duration
 		end := to
 		for _, h := range slices.Backward(units) {
 			if h.Holder == units[i].Holder {
-				had += ran(s.Calendar, later(h.At, from), end, pauses)
+				had += runningTime(s.Calendar, later(h.At, from), end, pauses)
 			}
 			if h.At.Before(end) {
 				end = h.At
@@ -121,34 +121,34 @@ func (s *search) longest(e *history.Entry, from, to time.Time, pauses []calendar
 		}
 	}
 	if h := &e.Before.Holder; p.Unit == h.Unit && h.Officer != "" {
-		since := later(s.held(e).EffectiveAt(), from)
-		if 2*ran(s.Calendar, since, to, joined(pauses, s.Register.Organisation().Absences(h.Officer, since, to))) >= most {
+		since := later(s.arrivalBefore(e).EffectiveAt(), from)
+		if 2*runningTime(s.Calendar, since, to, joinPauses(pauses, s.Register.Organisation().Absences(h.Officer, since, to))) >= most {
 			p.Officer = h.Officer
 		}
 	}
 	return p
 }
 
-// working reports whether somebody owes work on a case: it is open, not
+// isWorkOwed reports whether somebody owes work on a case: it is open, not
 // suspended, and its state waits for nobody.
-func working(c *casefile.Case) bool {
+func isWorkOwed(c *casefile.Case) bool {
 	return c.Started() && !c.Ended() && !c.Suspended() && c.Wait == ""
 }
 
-// within reports whether the time between two instants is shorter than a limit
+// isWithin reports whether the time between two instants is shorter than a limit
 // allows, by the calendar of that day: a day that was closed later proves no haste.
-func within(cal *calendar.Calendar, l calendar.Limit, from, to time.Time) bool {
-	if to.Sub(from) < least(l) {
+func isWithin(cal *calendar.Calendar, l calendar.Limit, from, to time.Time) bool {
+	if to.Sub(from) < minDuration(l) {
 		return true
 	}
 	due, _, err := cal.Due(l, from, nil)
 	return err == nil && to.Before(due)
 }
 
-// full is one Tick after a limit that began at an instant is full, as every time
+// expiry is one Tick after a limit that began at an instant is full, as every time
 // limit expires; zero when that is after end.
-func (s *search) full(l calendar.Limit, from, end time.Time, pauses []calendar.Pause) time.Time {
-	if end.Sub(from) < least(l) {
+func (s *search) expiry(l calendar.Limit, from, end time.Time, pauses []calendar.Pause) time.Time {
+	if end.Sub(from) < minDuration(l) {
 		return time.Time{} // which spares most entries the calendar
 	}
 	due, _, err := s.Calendar.Due(l, from, pauses)
@@ -158,8 +158,8 @@ func (s *search) full(l calendar.Limit, from, end time.Time, pauses []calendar.P
 	return due.Add(calendar.Tick)
 }
 
-// least is a time before which a limit cannot be full.
-func least(l calendar.Limit) time.Duration {
+// minDuration is a time before which a limit cannot be full.
+func minDuration(l calendar.Limit) time.Duration {
 	switch l.Unit {
 	case calendar.WorkingMinute, calendar.Minute:
 		return time.Duration(l.N) * time.Minute
@@ -169,8 +169,8 @@ func least(l calendar.Limit) time.Duration {
 	return 0
 }
 
-// ran is the working time in [from, to) outside the pauses.
-func ran(cal *calendar.Calendar, from, to time.Time, pauses []calendar.Pause) time.Duration {
+// runningTime is the working time in [from, to) outside the pauses.
+func runningTime(cal *calendar.Calendar, from, to time.Time, pauses []calendar.Pause) time.Duration {
 	sum := cal.Between(from, to)
 	for _, p := range pauses {
 		if p.Open() || p.To.After(to) {
@@ -181,18 +181,18 @@ func ran(cal *calendar.Calendar, from, to time.Time, pauses []calendar.Pause) ti
 	return sum
 }
 
-// nearlyOut reports whether at an instant at most a share of what a clock allows
+// isNearlyOut reports whether at an instant at most a share of what a clock allows
 // was left, by the calendar that gave its due.
-func nearlyOut(cal *calendar.Calendar, t *casefile.Timer, at time.Time, percent int) bool {
+func isNearlyOut(cal *calendar.Calendar, t *casefile.Timer, at time.Time, percent int) bool {
 	if !t.Active || t.Paused() || t.Due.IsZero() {
 		return false
 	}
-	return spent(cal.Between(at, t.Due), ran(cal, t.Started, t.Due, t.Pauses), percent)
+	return isSpent(cal.Between(at, t.Due), runningTime(cal, t.Started, t.Due, t.Pauses), percent)
 }
 
-// spent reports whether at most so many per cent of a time are left. Where there
+// isSpent reports whether at most so many per cent of a time are left. Where there
 // was none, as on days that were declared closed later, none was spent.
-func spent(left, all time.Duration, percent int) bool {
+func isSpent(left, all time.Duration, percent int) bool {
 	return all > 0 && left*100 <= all*time.Duration(percent)
 }
 
@@ -204,7 +204,7 @@ func later(a, b time.Time) time.Time {
 	return a
 }
 
-func joined(a, b []calendar.Pause) []calendar.Pause {
+func joinPauses(a, b []calendar.Pause) []calendar.Pause {
 	if len(b) == 0 {
 		return a
 	}

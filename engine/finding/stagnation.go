@@ -10,45 +10,45 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// stretch is a time in which nothing of a kind happened to a case.
-type stretch struct {
-	from *history.Entry
-	to   *history.Entry // that ended it; nil while it lasts
-	end  time.Time
-	c    *casefile.Case // as it stood at the end
+// span is a time in which nothing of a kind happened to a case.
+type span struct {
+	from  *history.Entry
+	to    *history.Entry // that ended it; nil while it lasts
+	end   time.Time
+	state *casefile.Case // as it stood at the end
 }
 
-// stretches are the times from each entry of a kind to the next.
-func (s *search) stretches(kind func(*history.Entry) bool, look func(x stretch)) {
-	var x stretch
+// eachSpan are the times from each entry of a kind to the next.
+func (s *search) eachSpan(kind func(*history.Entry) bool, look func(x span)) {
+	var x span
 	for i := range s.Entries {
 		if e := &s.Entries[i]; kind(e) {
 			if x.from != nil {
-				x.to, x.end, x.c = e, e.At, e.Before
+				x.to, x.end, x.state = e, e.At, e.Before
 				look(x)
 			}
-			x = stretch{from: e}
+			x = span{from: e}
 		}
 	}
 	if x.from != nil && !s.Case.Ended() {
-		x.end, x.c = s.Until, s.Case
+		x.end, x.state = s.Until, s.Case
 		look(x)
 	}
 }
 
-// lasting finds a stretch that is as long as a limit, and longer than its holder may
+// reportIfLong finds a stretch that is as long as a limit, and longer than its holder may
 // take anyway. It is said when that is so, again each time it has lasted twice as
 // long, and once more by the entry that ends it, which proves how long it was: what
 // is said last stands. So a case that is left alone for months is not forgotten. Time
 // in which nobody there could work on it does not count.
-func (s *search) lasting(x stretch, l calendar.Limit, may time.Time, pauses []calendar.Pause) {
+func (s *search) reportIfLong(x span, l calendar.Limit, may time.Time, pauses []calendar.Pause) {
 	from, since, at, after := x.from.EffectiveAt(), time.Time{}, time.Time{}, l
-	if s.full(l, from, x.end, pauses).IsZero() {
+	if s.expiry(l, from, x.end, pauses).IsZero() {
 		return
 	}
-	pauses = s.manned(&x, from, pauses)
+	pauses = s.withVacancies(&x, from, pauses)
 	may = later(may, x.from.At) // nothing is true before its proof is written
-	for full := s.full(l, from, x.end, pauses); !full.IsZero() && !later(full, may).After(x.end); full = s.full(l, from, x.end, pauses) {
+	for full := s.expiry(l, from, x.end, pauses); !full.IsZero() && !later(full, may).After(x.end); full = s.expiry(l, from, x.end, pauses) {
 		if at = later(full, may); since.IsZero() {
 			since = at
 		}
@@ -57,61 +57,61 @@ func (s *search) lasting(x stretch, l calendar.Limit, may time.Time, pauses []ca
 	if at.IsZero() {
 		return
 	}
-	f := Finding{Cites: []int64{x.from.Seq}, Since: since, From: from, To: at, Parties: []Party{s.answers(&x, after, from, pauses)}}
+	f := Finding{Cites: []int64{x.from.Seq}, Since: since, From: from, To: at, Parties: []Party{s.idleParty(&x, after, from, pauses)}}
 	if x.to != nil {
 		f.To = x.to.EffectiveAt()
 	}
-	f.Lost = ran(s.Calendar, f.From, f.To, pauses)
+	f.Lost = runningTime(s.Calendar, f.From, f.To, pauses)
 	if x.to != nil {
-		s.further(x.to, f)
+		s.reportOngoing(x.to, f)
 		return
 	}
 	s.supersede(&f)
 	s.add(at, f)
 }
 
-// manned adds to the pauses of a stretch the times since an instant in which nobody of
+// withVacancies adds to the pauses of a stretch the times since an instant in which nobody of
 // the holding unit could work on the case.
-func (s *search) manned(x *stretch, since time.Time, pauses []calendar.Pause) []calendar.Pause {
-	h := &x.c.Holder
-	return joined(pauses, s.Register.Organisation().Vacancies(h.Unit, h.Role, since, x.end))
+func (s *search) withVacancies(x *span, since time.Time, pauses []calendar.Pause) []calendar.Pause {
+	h := &x.state.Holder
+	return joinPauses(pauses, s.Register.Organisation().Vacancies(h.Unit, h.Role, since, x.end))
 }
 
-// answers is who left a case alone since an instant for as long as a limit: a unit, and its
+// idleParty is who left a case alone since an instant for as long as a limit: a unit, and its
 // officer if they were there for so long.
-func (s *search) answers(x *stretch, l calendar.Limit, since time.Time, pauses []calendar.Pause) Party {
+func (s *search) idleParty(x *span, l calendar.Limit, since time.Time, pauses []calendar.Pause) Party {
 	p := x.holder()
 	away := s.Register.Organisation().Absences(p.Officer, since, x.end)
-	if len(away) > 0 && s.full(l, since, x.end, joined(pauses, away)).IsZero() {
+	if len(away) > 0 && s.expiry(l, since, x.end, joinPauses(pauses, away)).IsZero() {
 		p.Officer = ""
 	}
 	return p
 }
 
 // holder had the case at the end of a stretch.
-func (x *stretch) holder() Party {
-	return Party{Part: Held, Unit: x.c.Holder.Unit, Officer: x.c.Holder.Officer}
+func (x *span) holder() Party {
+	return Party{Part: Held, Unit: x.state.Holder.Unit, Officer: x.state.Holder.Officer}
 }
 
-// rests are the pauses in which the holder owed nothing. Once the papers are there
+// pauses are the pauses in which the holder owed nothing. Once the papers are there
 // that the visit waited for, its limit stands still, but not the holder's time.
-func (x *stretch) rests() []calendar.Pause {
-	pauses := x.c.Visit.Pauses
-	if x.c.Supplied && x.c.Visit.Paused() {
+func (x *span) pauses() []calendar.Pause {
+	pauses := x.state.Visit.Pauses
+	if x.state.Supplied && x.state.Visit.Paused() {
 		return pauses[:len(pauses)-1]
 	}
 	return pauses
 }
 
-// touched reports whether the case is not forgotten at an entry.
-func touched(e *history.Entry) bool { return e.IsActivity() || e.ChangesTurn() }
+// isTouch reports whether the case is not forgotten at an entry.
+func isTouch(e *history.Entry) bool { return e.IsActivity() || e.ChangesTurn() }
 
-// mayUntil is up to when the holder keeps to the limit of the step.
-func (x *stretch) mayUntil() time.Time {
-	if x.c.Visit.Due.IsZero() {
+// allowedUntil is up to when the holder keeps to the limit of the step.
+func (x *span) allowedUntil() time.Time {
+	if x.state.Visit.Due.IsZero() {
 		return time.Time{}
 	}
-	return x.c.Visit.Due.Add(calendar.Tick)
+	return x.state.Visit.Due.Add(calendar.Tick)
 }
 
 // idle: the holder owes work and for a time has not laid a hand on the case,
@@ -123,29 +123,29 @@ func (x *stretch) mayUntil() time.Time {
 type idle struct{ after calendar.Limit }
 
 func (d idle) find(s *search) {
-	s.stretches(touched, func(x stretch) {
-		if working(x.c) && !x.answered() {
-			s.lasting(x, d.after, x.mayUntil(), x.rests())
+	s.eachSpan(isTouch, func(x span) {
+		if isWorkOwed(x.state) && !x.followsSupply() {
+			s.reportIfLong(x, d.after, x.allowedUntil(), x.pauses())
 		}
 	})
 }
 
-// answered: the papers that a case waited for are all there, and for a time nobody
+// answeredUntouched: the papers that a case waited for are all there, and for a time nobody
 // of the unit that has it since then has looked at them: the clock runs on for the
 // applicant, who has done their part. Who takes the case on has looked; after that
 // idle counts. It cannot know whether the papers lie in another system's inbox.
-type answered struct{ after calendar.Limit }
+type answeredUntouched struct{ after calendar.Limit }
 
-func (d answered) find(s *search) {
-	s.stretches(touched, func(x stretch) {
-		if x.answered() {
-			s.lasting(x, d.after, time.Time{}, x.rests())
+func (d answeredUntouched) find(s *search) {
+	s.eachSpan(isTouch, func(x span) {
+		if x.followsSupply() {
+			s.reportIfLong(x, d.after, time.Time{}, x.pauses())
 		}
 	})
 }
 
-// answered reports whether a stretch began with the last paper asked for.
-func (x *stretch) answered() bool { return x.from.Kind == casefile.Supplied && !x.c.Ended() }
+// followsSupply reports whether a stretch began with the last paper asked for.
+func (x *span) followsSupply() bool { return x.from.Kind == casefile.Supplied && !x.state.Ended() }
 
 // unclaimed: a unit has the case, and for a time nobody in it, though there are
 // several who could. That is its head's business, not that of whoever is named in
@@ -156,16 +156,16 @@ type unclaimed struct{ after calendar.Limit }
 
 func (d unclaimed) find(s *search) {
 	came := func(e *history.Entry) bool { return e.IsArrival() || e.ChangesTurn() }
-	s.stretches(came, func(x stretch) {
-		if h := &x.c.Holder; !x.answered() && !x.c.Ended() && x.c.Wait == "" && h.Officer == "" && s.able(h, x.end.Add(-calendar.Tick)) > 1 {
-			s.lasting(x, d.after, time.Time{}, x.rests())
+	s.eachSpan(came, func(x span) {
+		if h := &x.state.Holder; !x.followsSupply() && !x.state.Ended() && x.state.Wait == "" && h.Officer == "" && s.countEligible(h, x.end.Add(-calendar.Tick)) > 1 {
+			s.reportIfLong(x, d.after, time.Time{}, x.pauses())
 		}
 	})
 }
 
-// able is how many officers of a unit could take a case, as it was manned at an
+// countEligible is how many officers of a unit could take a case, as it was manned at an
 // instant.
-func (s *search) able(h *casefile.Holder, at time.Time) (n int) {
+func (s *search) countEligible(h *casefile.Holder, at time.Time) (n int) {
 	if u := s.Register.Organisation().At(at).Unit(h.Unit); u != nil {
 		for i := range u.Officers {
 			if slices.Contains(u.Officers[i].Roles, h.Role) {
@@ -182,18 +182,18 @@ func (s *search) able(h *casefile.Holder, at time.Time) (n int) {
 type warningIgnored struct{ after calendar.Limit }
 
 func (d warningIgnored) find(s *search) {
-	s.stretches(touched, func(x stretch) {
+	s.eachSpan(isTouch, func(x span) {
 		for i := x.from.Seq; i < int64(len(s.Entries)) && &s.Entries[i] != x.to; i++ {
 			warned := &s.Entries[i]
 			if warned.Kind != casefile.Warned || warned.Refuted || warned.Before.Wait != "" {
 				continue
 			}
-			pauses := s.manned(&x, warned.At, x.rests())
-			full := s.full(d.after, warned.At, x.end, pauses)
-			if at := later(full, x.mayUntil()); !full.IsZero() && !at.After(x.end) && working(x.c) {
+			pauses := s.withVacancies(&x, warned.At, x.pauses())
+			full := s.expiry(d.after, warned.At, x.end, pauses)
+			if at := later(full, x.allowedUntil()); !full.IsZero() && !at.After(x.end) && isWorkOwed(x.state) {
 				s.add(at, Finding{
-					Cites: []int64{warned.Seq}, From: warned.At, To: at, Parties: []Party{s.answers(&x, d.after, warned.At, pauses)},
-					Lost: ran(s.Calendar, warned.At, at, pauses),
+					Cites: []int64{warned.Seq}, From: warned.At, To: at, Parties: []Party{s.idleParty(&x, d.after, warned.At, pauses)},
+					Lost: runningTime(s.Calendar, warned.At, at, pauses),
 				})
 			}
 			return
@@ -221,7 +221,7 @@ func (d parkedClock) find(s *search) {
 		if !e.ByOfficer() || !rests && (e.Wait == "" || e.Wait == procedure.WaitsForApplicant) {
 			continue
 		}
-		f := Finding{Count: 1, From: e.EffectiveAt(), Timer: d.stopped(s, e), Parties: []Party{holder(Held, e)}}
+		f := Finding{Count: 1, From: e.EffectiveAt(), Timer: d.stoppedClock(s, e), Parties: []Party{holder(Held, e)}}
 		if rests {
 			f.Count += len(stops)
 		}
@@ -238,17 +238,17 @@ func (d parkedClock) find(s *search) {
 	ends := func(e *history.Entry) bool {
 		return e.Kind == casefile.Suspended || e.Kind == casefile.Resumed || e.IsArrival()
 	}
-	s.stretches(ends, func(x stretch) {
-		if x.from.Kind == casefile.Suspended && x.from.ByOfficer() && x.c.Suspension.Due.IsZero() {
-			s.lasting(x, d.longest, time.Time{}, nil)
+	s.eachSpan(ends, func(x span) {
+		if x.from.Kind == casefile.Suspended && x.from.ByOfficer() && x.state.Suspension.Due.IsZero() {
+			s.reportIfLong(x, d.longest, time.Time{}, nil)
 		}
 	})
 }
 
-// stopped is the clock that an entry makes stand still, nearly out since the
+// stoppedClock is the clock that an entry makes stand still, nearly out since the
 // holding unit has the case.
-func (d parkedClock) stopped(s *search, e *history.Entry) string {
-	units := s.units(e.Seq)
+func (d parkedClock) stoppedClock(s *search, e *history.Entry) string {
+	units := s.unitsBefore(e.Seq)
 	if len(units) == 0 {
 		return "" // it is being opened
 	}
@@ -257,7 +257,7 @@ func (d parkedClock) stopped(s *search, e *history.Entry) string {
 		u := &e.TimerChanges[i]
 		k := e.Before.Clock(u.Timer)
 		if k != nil && !k.Expired && (u.Kind == casefile.TimerPause || u.Kind == casefile.TimerStop) &&
-			nearlyOut(e.DayCalendar, k, e.EffectiveAt(), d.left) && !nearlyOut(e.DayCalendar, k, came, d.left) {
+			isNearlyOut(e.DayCalendar, k, e.EffectiveAt(), d.left) && !isNearlyOut(e.DayCalendar, k, came, d.left) {
 			return u.Timer
 		}
 	}
@@ -277,7 +277,7 @@ func (d lateWithdrawal) find(s *search) {
 		return
 	}
 	for i := range e.Before.Clocks {
-		if k := &e.Before.Clocks[i]; !k.Expired && nearlyOut(e.DayCalendar, k, e.EffectiveAt(), d.left) {
+		if k := &e.Before.Clocks[i]; !k.Expired && isNearlyOut(e.DayCalendar, k, e.EffectiveAt(), d.left) {
 			s.report(e, Finding{From: e.EffectiveAt(), To: k.Due, Timer: k.Name, Parties: []Party{holder(Held, e)}})
 			return
 		}

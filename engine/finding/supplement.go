@@ -24,7 +24,7 @@ func (d lateSupplement) find(s *search) {
 	}
 	e, received := &s.Entries[i], s.Case.Opened
 	if due, _, err := s.Calendar.Due(d.within, received, nil); err == nil && e.EffectiveAt().After(due) {
-		s.report(e, Finding{Cites: []int64{1}, From: received, Parties: []Party{s.longest(e, received, e.EffectiveAt(), nil)}})
+		s.report(e, Finding{Cites: []int64{1}, From: received, Parties: []Party{s.longestHolder(e, received, e.EffectiveAt(), nil)}})
 	}
 }
 
@@ -44,10 +44,10 @@ func (d supplementAtDeadline) find(s *search) {
 		for j := range e.TimerChanges {
 			u := &e.TimerChanges[j]
 			t := e.Before.Clock(u.Timer)
-			if t == nil || u.Kind != casefile.TimerStop && u.Kind != casefile.TimerPause || !nearlyOut(e.DayCalendar, t, e.EffectiveAt(), d.left) {
+			if t == nil || u.Kind != casefile.TimerStop && u.Kind != casefile.TimerPause || !isNearlyOut(e.DayCalendar, t, e.EffectiveAt(), d.left) {
 				continue
 			}
-			s.report(e, Finding{Cites: []int64{1}, From: s.Case.Opened, Timer: u.Timer, Parties: []Party{s.longest(e, t.Started, e.EffectiveAt(), t.Pauses)}})
+			s.report(e, Finding{Cites: []int64{1}, From: s.Case.Opened, Timer: u.Timer, Parties: []Party{s.longestHolder(e, t.Started, e.EffectiveAt(), t.Pauses)}})
 			break
 		}
 	}
@@ -66,7 +66,7 @@ func (piecemealSupplement) find(s *search) {
 	for i := range s.Entries {
 		e := &s.Entries[i]
 		if e.RequestsSupplement() && first != nil {
-			f := Finding{Cites: []int64{first.Seq}, From: first.EffectiveAt(), Parties: s.heldUntil(first.EffectiveAt(), e)}
+			f := Finding{Cites: []int64{first.Seq}, From: first.EffectiveAt(), Parties: s.holderUntil(first.EffectiveAt(), e)}
 			for _, paper := range e.Lacks {
 				if !slices.Contains(known, paper) {
 					f.Count++
@@ -113,7 +113,7 @@ func (d repeatedSupplement) find(s *search) {
 		}
 		asked.Cites = append(slices.Clip(asked.Cites), e.Seq)
 		if asked.Parties = []Party{holder(Held, e)}; asked.Count > max(d.allowed, atMost(e)) {
-			s.further(e, asked)
+			s.reportOngoing(e, asked)
 		}
 	}
 }

@@ -42,10 +42,10 @@ type Survey struct {
 	// Accounts are those that Owner wants, by case.
 	Accounts []Account
 
-	open   map[string]*history.History
-	said   map[string][]*casefile.Entry // answers to findings, by case
-	proofs []proof                      // of the last Cases, until Finish
-	office *officeScan                  // nil while no framework is in force
+	open    map[string]*history.History
+	answers map[string][]*casefile.Entry // answers to findings, by case
+	pending []pendingFinding             // of the last Cases, until Finish
+	office  *officeScan                  // nil while no framework is in force
 }
 
 // CaseFinding is a finding with the case that it is about.
@@ -61,10 +61,10 @@ type CaseFinding struct {
 	Answers []*casefile.Entry
 }
 
-// proof is all that a case proves, and the place of one finding among it.
-type proof struct {
+// pendingFinding is all that a case proves, and the place of one finding among it.
+type pendingFinding struct {
 	found []Finding
-	at    int
+	index int
 }
 
 // Add takes in the next entry of the district's log, and keeps it.
@@ -72,10 +72,10 @@ func (s *Survey) Add(id string, e *casefile.Entry) error {
 	if e.At.After(s.To) {
 		return nil
 	}
-	if e.Kind == casefile.Answered && s.said != nil {
-		s.said[id] = append(s.said[id], e)
+	if e.Kind == casefile.Answered && s.answers != nil {
+		s.answers[id] = append(s.answers[id], e)
 	}
-	h, err := s.history(id, e)
+	h, err := s.historyOf(id, e)
 	if h == nil || err != nil { // left out, or ended: what a child still tells it changes nothing here
 		return err
 	}
@@ -93,14 +93,14 @@ func (s *Survey) Add(id string, e *casefile.Entry) error {
 	}
 	if h.Case.Ended() {
 		delete(s.open, id)
-		return s.close(h)
+		return s.finishCase(h)
 	}
 	return nil
 }
 
-// history finds that of a case, or begins it when the case is opened; nil for one
+// historyOf finds that of a case, or begins it when the case is opened; nil for one
 // that is left out.
-func (s *Survey) history(id string, e *casefile.Entry) (*history.History, error) {
+func (s *Survey) historyOf(id string, e *casefile.Entry) (*history.History, error) {
 	if e.Opening == nil {
 		return s.open[id], nil
 	}
@@ -112,7 +112,7 @@ func (s *Survey) history(id string, e *casefile.Entry) (*history.History, error)
 		return nil, err
 	}
 	if s.open == nil {
-		s.said = map[string][]*casefile.Entry{}
+		s.answers = map[string][]*casefile.Entry{}
 		s.open, s.Sum.From, s.Sum.To = map[string]*history.History{}, s.From, s.To
 	}
 	s.open[id] = history.New(s.Register, m)
@@ -123,17 +123,17 @@ func (s *Survey) history(id string, e *casefile.Entry) (*history.History, error)
 // them.
 func (s *Survey) Finish() error {
 	for _, id := range slices.Sorted(maps.Keys(s.open)) {
-		if err := s.close(s.open[id]); err != nil {
+		if err := s.finishCase(s.open[id]); err != nil {
 			return err
 		}
 	}
 	s.open = nil
 	s.finishOfficeScan(s.To)
-	for i, p := range s.proofs {
-		x := &s.Cases[len(s.Cases)-len(s.proofs)+i]
-		x.Answers = AnswersTo(p.found, p.at, s.said[x.Case])
+	for i, p := range s.pending {
+		x := &s.Cases[len(s.Cases)-len(s.pending)+i]
+		x.Answers = AnswersTo(p.found, p.index, s.answers[x.Case])
 	}
-	s.proofs = nil
+	s.pending = nil
 	slices.SortStableFunc(s.Cases, func(a, b CaseFinding) int {
 		return cmp.Or(a.At.Compare(b.At), strings.Compare(a.Case, b.Case))
 	})
@@ -141,8 +141,8 @@ func (s *Survey) Finish() error {
 	return nil
 }
 
-// close keeps what a case proves, and counts it: it has ended, or the period has.
-func (s *Survey) close(h *history.History) error {
+// finishCase keeps what a case proves, and counts it: it has ended, or the period has.
+func (s *Survey) finishCase(h *history.History) error {
 	if err := h.Settle(s.To); err != nil {
 		return err
 	}
@@ -150,7 +150,7 @@ func (s *Survey) close(h *history.History) error {
 	for i, f := range found {
 		if !f.At.Before(s.From) && (s.Unit == "" || slices.ContainsFunc(f.Parties, func(p Party) bool { return p.Unit == s.Unit })) {
 			s.Cases = append(s.Cases, CaseFinding{Finding: f, ID: ID(found, i), District: h.Case.District, UnitDistrict: measure.DistrictAt(h, f.At), Case: h.Case.ID, Procedure: h.Case.Procedure, Machine: h.Machine})
-			s.proofs = append(s.proofs, proof{found, i})
+			s.pending = append(s.pending, pendingFinding{found, i})
 		}
 	}
 	if s.Traffic != nil && !h.Case.Opened.Before(s.From) {
@@ -158,7 +158,7 @@ func (s *Survey) close(h *history.History) error {
 	}
 	had := s.Unit == "" || slices.ContainsFunc(h.Holds[history.Units], func(x history.Hold) bool { return x.Holder == s.Unit })
 	if had && s.Sum.Add(h) {
-		s.account(h)
+		s.addAccount(h)
 	}
 	return nil
 }
@@ -179,8 +179,8 @@ func (s *Survey) finishOfficeScan(at time.Time) {
 // Owner is a unit, an officer, or an officer in a unit.
 type Owner struct{ Unit, Officer string }
 
-// had reports whether they had the case in a share, if only overnight.
-func (o Owner) had(x casefile.Share) bool {
+// owns reports whether they had the case in a share, if only overnight.
+func (o Owner) owns(x casefile.Share) bool {
 	return (o.Unit == "" || o.Unit == x.Unit) && (o.Officer == "" || o.Officer == x.Officer)
 }
 
@@ -195,8 +195,8 @@ type Account struct {
 	Overdue   bool // a clock ran out, whoever had the case then
 }
 
-// account writes the owner's account of a case, if they ever had it.
-func (s *Survey) account(h *history.History) {
+// addAccount writes the owner's account of a case, if they ever had it.
+func (s *Survey) addAccount(h *history.History) {
 	if s.Owner == (Owner{}) {
 		return
 	}
@@ -208,7 +208,7 @@ func (s *Survey) account(h *history.History) {
 		overdue = overdue || e.IsOverdue() && e.Deadline.Timer != procedure.VisitClock
 	}
 	shares := ledger.Between(h.Calendar, s.From, s.To)
-	if slices.ContainsFunc(shares, s.Owner.had) {
+	if slices.ContainsFunc(shares, s.Owner.owns) {
 		s.Accounts = append(s.Accounts, Account{
 			Account: casefile.AccountOf(shares, s.Owner.Unit, s.Owner.Officer), District: h.Case.District, Case: h.Case.ID, Procedure: h.Case.Procedure,
 			Open: !h.Case.Ended(), Overdue: overdue,

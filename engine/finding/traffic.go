@@ -20,13 +20,13 @@ type Traffic struct{ Officers, Units, Divisions LevelTraffic }
 // Add takes in the handovers of a case.
 func (t *Traffic) Add(h *history.History) {
 	for l, g := range []*LevelTraffic{&t.Officers, &t.Units, &t.Divisions} {
-		holds := line(h.Holds[l])
+		holds := chain(h.Holds[l])
 		g.Begin()
 		for i := range holds {
-			if i > 0 && (holds[i-1].Seq == 1 || !holds.idle(i-1)) { // to open a case is work
+			if i > 0 && (holds[i-1].Seq == 1 || !holds.isIdle(i-1)) { // to open a case is work
 				g.Work()
 			}
-			g.Enter(g.number(holds[i].Holder, h.Entries[holds[i].Seq-1].Holder.Role), holds[i].Route.IsDeflection())
+			g.Enter(g.index(holds[i].Holder, h.Entries[holds[i].Seq-1].Holder.Role), holds[i].Route.IsDeflection())
 		}
 	}
 }
@@ -37,7 +37,7 @@ func (t *Traffic) Add(h *history.History) {
 type LevelTraffic struct {
 	Handovers
 	members []member
-	numbers map[string]UnitIndex
+	indexes map[string]UnitIndex
 }
 
 type member struct{ name, role string }
@@ -48,15 +48,15 @@ func (g *LevelTraffic) Name(u UnitIndex) string { return g.members[u].name }
 // Role is the role in which a member had a case first: whom to compare it with.
 func (g *LevelTraffic) Role(u UnitIndex) string { return g.members[u].role }
 
-// number is that of a member, a new one if need be.
-func (g *LevelTraffic) number(name, role string) UnitIndex {
-	u, known := g.numbers[name]
+// index is that of a member, a new one if need be.
+func (g *LevelTraffic) index(name, role string) UnitIndex {
+	u, known := g.indexes[name]
 	if !known {
-		if g.numbers == nil {
-			g.numbers = map[string]UnitIndex{}
+		if g.indexes == nil {
+			g.indexes = map[string]UnitIndex{}
 		}
 		u = UnitIndex(len(g.members))
-		g.numbers[name] = u
+		g.indexes[name] = u
 		g.members = append(g.members, member{name, role})
 	}
 	return u
@@ -73,7 +73,7 @@ type Handovers struct {
 	Deflected Network
 
 	walk   Walk
-	desks  []unitCounter // by unit
+	units  []unitCounter // by unit
 	cases  int
 	worked bool // in the present visit
 }
@@ -81,7 +81,7 @@ type Handovers struct {
 // unitCounter is a Desk while it is counted.
 type unitCounter struct {
 	UnitStats
-	visited, swung int // the latest case that was here; that was thrown to and fro here
+	lastCase, lastPingPongCase int // the latest case that was here; that was thrown to and fro here
 }
 
 // UnitStats is what a unit did with the cases that came to it. Every share has its
@@ -116,22 +116,22 @@ func (s *Handovers) Enter(u UnitIndex, passed bool) {
 	if !begun {
 		return
 	}
-	for int(u) >= len(s.desks) {
-		s.desks = append(s.desks, unitCounter{UnitStats: UnitStats{Unit: UnitIndex(len(s.desks))}})
+	for int(u) >= len(s.units) {
+		s.units = append(s.units, unitCounter{UnitStats: UnitStats{Unit: UnitIndex(len(s.units))}})
 	}
-	if here := &s.desks[u]; here.visited != s.cases {
-		here.visited = s.cases
+	if here := &s.units[u]; here.lastCase != s.cases {
+		here.lastCase = s.cases
 		here.Cases++
 	}
 	if step.Handover {
-		s.hand(step, u, passed)
+		s.countHandover(step, u, passed)
 	}
 	s.worked = false
 }
 
-// hand counts a handover.
-func (s *Handovers) hand(step Visit, to UnitIndex, passed bool) {
-	from := &s.desks[step.From]
+// countHandover counts a handover.
+func (s *Handovers) countHandover(step Visit, to UnitIndex, passed bool) {
+	from := &s.units[step.From]
 	from.Handovers++
 	if !s.worked {
 		from.Idle++
@@ -143,16 +143,16 @@ func (s *Handovers) hand(step Visit, to UnitIndex, passed bool) {
 	s.Deflected.Add(step.From, to)
 	if step.PingPong {
 		from.Returned++
-		s.desks[to].GotBack++
-		s.swing(from)
-		s.swing(&s.desks[to])
+		s.units[to].GotBack++
+		s.countPingPongCase(from)
+		s.countPingPongCase(&s.units[to])
 	}
 }
 
-// swing counts the case, once, among those that were thrown to and fro at a desk.
-func (s *Handovers) swing(d *unitCounter) {
-	if d.swung != s.cases {
-		d.swung = s.cases
+// countPingPongCase counts the case, once, among those that were thrown to and fro at a desk.
+func (s *Handovers) countPingPongCase(d *unitCounter) {
+	if d.lastPingPongCase != s.cases {
+		d.lastPingPongCase = s.cases
 		d.PingPongCases++
 	}
 }
@@ -163,9 +163,9 @@ func (s *Handovers) Work() { s.worked = true }
 // Stats are all units that had a case, by their numbers.
 func (s *Handovers) Stats() []UnitStats {
 	var list []UnitStats
-	for i := range s.desks {
-		if s.desks[i].Cases > 0 {
-			list = append(list, s.desks[i].UnitStats)
+	for i := range s.units {
+		if s.units[i].Cases > 0 {
+			list = append(list, s.units[i].UnitStats)
 		}
 	}
 	return list

@@ -31,68 +31,68 @@ type WalkStats struct {
 // unit was visited last. The zero value is ready; it is not for two goroutines
 // at once.
 type Walk struct {
-	sum WalkStats
+	stats WalkStats
 	// Of the sequence: its visits so far, the unit of the present one, the length of
 	// the alternation that it ends, and the visit that closed the last disjoint window.
-	visits, run, closed int
-	here                UnitIndex
+	visits, alternation, lastDisjoint int
+	current                           UnitIndex
 	// seen holds for each unit the number of its latest visit, counted over all
 	// cases, so that a new case has nothing to clear.
-	seen               []int64
-	all, opened, begun int64 // visits over all cases, before this case, before this sequence
+	seen                            []int64
+	total, caseStart, sequenceStart int64 // visits over all cases, before this case, before this sequence
 }
 
 // Begin starts a new case.
 func (w *Walk) Begin() {
-	w.sum, w.opened = WalkStats{}, w.all
+	w.stats, w.caseStart = WalkStats{}, w.total
 	w.Break()
 }
 
 // Break ends the sequence of visits within the case: what follows is no
 // handover from what was before, and no return to it. The sum goes on.
-func (w *Walk) Break() { w.visits, w.run, w.closed, w.begun = 0, 0, 0, w.all }
+func (w *Walk) Break() { w.visits, w.alternation, w.lastDisjoint, w.sequenceStart = 0, 0, 0, w.total }
 
 // Enter tells that a unit holds the case. It is false, and nothing changes,
 // when that unit held it already.
 func (w *Walk) Enter(u UnitIndex) (Visit, bool) {
-	if w.visits > 0 && w.here == u {
+	if w.visits > 0 && w.current == u {
 		return Visit{}, false
 	}
 	for int(u) >= len(w.seen) {
 		w.seen = append(w.seen, 0)
 	}
 	before := w.seen[u]
-	w.all++
-	w.seen[u] = w.all
-	if before <= w.opened {
-		w.sum.Units++
+	w.total++
+	w.seen[u] = w.total
+	if before <= w.caseStart {
+		w.stats.Units++
 	}
-	step := w.step(u, int(max(before-w.begun, 0)))
-	w.sum.add(step)
+	step := w.visit(u, int(max(before-w.sequenceStart, 0)))
+	w.stats.add(step)
 	return step, true
 }
 
-// step reads a visit of a unit whose latest one in this sequence had that number,
+// visit reads a visit of a unit whose latest one in this sequence had that number,
 // 0 for none. Windows overlap. Disjoint ones are taken greedily from the left, and
 // the last visit of one may open the next.
-func (w *Walk) step(u UnitIndex, latest int) Visit {
+func (w *Walk) visit(u UnitIndex, latest int) Visit {
 	w.visits++
 	s := Visit{Number: w.visits, Handover: w.visits > 1}
 	if s.Handover {
-		s.From = w.here
+		s.From = w.current
 	}
 	if latest > 0 {
 		s.Distance = w.visits - latest
 	}
 	if s.PingPong = s.Distance == 2; s.PingPong {
-		w.run++
-		if s.Disjoint = latest >= w.closed; s.Disjoint {
-			w.closed = w.visits
+		w.alternation++
+		if s.Disjoint = latest >= w.lastDisjoint; s.Disjoint {
+			w.lastDisjoint = w.visits
 		}
 	} else {
-		w.run = min(w.visits, 2)
+		w.alternation = min(w.visits, 2)
 	}
-	w.here, s.Alternation = u, w.run
+	w.current, s.Alternation = u, w.alternation
 	return s
 }
 
@@ -117,4 +117,4 @@ func (x *WalkStats) add(s Visit) {
 // Stats adds up the present case so far. Over several sequences all is added but
 // Units, which counts each unit once, and Longest and Farthest, which are the
 // largest of any sequence.
-func (w *Walk) Stats() WalkStats { return w.sum }
+func (w *Walk) Stats() WalkStats { return w.stats }

@@ -102,8 +102,8 @@ func IsReview(s *procedure.State) bool {
 	return slices.ContainsFunc(s.Moves, func(m *procedure.Move) bool { return len(m.NotBy) > 0 })
 }
 
-// read says what an entry means that is still to be applied.
-func (h *History) read(e *Entry) {
+// classify says what an entry means that is still to be applied.
+func (h *History) classify(e *Entry) {
 	if e.Kind.IsAnnotation() {
 		return
 	}
@@ -131,7 +131,7 @@ func (h *History) read(e *Entry) {
 	case casefile.Moved:
 		returns := false
 		if e.Move != nil {
-			e.Route, returns = wayOf(h.Machine.State(h.Case.State), e.Move, e.Branch)
+			e.Route, returns = routeOf(h.Machine.State(h.Case.State), e.Move, e.Branch)
 		}
 		e.HasFacts = e.HasFacts || byApplicant || !returns && len(e.Data) > 0
 		e.IsProgress = !returns && !slices.ContainsFunc(h.Case.StateCounts, func(t casefile.Tally) bool { return t.Name == e.To })
@@ -152,9 +152,9 @@ func (h *History) moveOf(e *Entry) *procedure.Move {
 	return nil
 }
 
-// wayOf is the way of a move. returns: the move is there to send back, though it
+// routeOf is the way of a move. returns: the move is there to send back, though it
 // may lead elsewhere the third time.
-func wayOf(state *procedure.State, m *procedure.Move, branch int) (w Route, returns bool) {
+func routeOf(state *procedure.State, m *procedure.Move, branch int) (w Route, returns bool) {
 	returns = slices.ContainsFunc(m.Branches, func(b procedure.Branch) bool { return b.SendsBack })
 	switch {
 	case !m.Branches[max(branch, 1)-1].SendsBack:
@@ -203,36 +203,36 @@ type Hold struct {
 	Worked bool
 }
 
-// handed is a handover.
-type handed struct {
-	by  int64
-	way Route
+// handover is a handover.
+type handover struct {
+	seq   int64
+	route Route
 }
 
-// follow lines up who has the case after an entry that is still to be applied.
-func (h *History) follow(e *Entry) {
+// trackHolders lines up who has the case after an entry that is still to be applied.
+func (h *History) trackHolders(e *Entry) {
 	if e.IsProgress {
-		h.brought = e.Seq
+		h.progressSeq = e.Seq
 	}
 	if n := len(h.Holds[Units]); n > 0 && e.IsWork() && e.Holder.Unit == h.Holds[Units][n-1].Holder {
 		h.Holds[Units][n-1].Worked = true
 	}
 	if e.IsArrival() {
-		h.enter(e)
+		h.beginHolds(e)
 	}
 	switch {
 	case e.Holder.Officer != "":
-		h.pool = handed{}
+		h.pool = handover{}
 	case e.Kind.ChangesState() || e.Kind == casefile.Forwarded:
-		h.pool = handed{e.Seq, e.Route}
+		h.pool = handover{e.Seq, e.Route}
 	}
 }
 
-// enter begins a hold at each level, unless it is nobody's or goes on.
-func (h *History) enter(e *Entry) {
+// beginHolds begins a hold at each level, unless it is nobody's or goes on.
+func (h *History) beginHolds(e *Entry) {
 	x := Hold{
 		Seq: e.Seq, At: e.EffectiveAt(), Unit: e.Holder.Unit, UnitLevel: e.Holder.Level,
-		Route: e.Route, HandoverSeq: e.Seq, Return: e.Handover.ReturnNumber, ProgressSeq: h.brought,
+		Route: e.Route, HandoverSeq: e.Seq, Return: e.Handover.ReturnNumber, ProgressSeq: h.progressSeq,
 	}
 	for l, who := range [NumLevels]string{e.Holder.Officer, e.Holder.Unit, e.Holder.Division} {
 		line := h.Holds[l]
@@ -242,8 +242,8 @@ func (h *History) enter(e *Entry) {
 		next := x
 		if next.Holder = who; Level(l) == Officers {
 			next.Return = 0
-			if h.pool.by > 0 {
-				next.Route, next.HandoverSeq = h.pool.way, h.pool.by
+			if h.pool.seq > 0 {
+				next.Route, next.HandoverSeq = h.pool.route, h.pool.seq
 			}
 		}
 		h.Holds[l] = append(line, next)

@@ -51,8 +51,8 @@ type History struct {
 	// be collected, or it has ended. Zero: somebody does.
 	Settled time.Time
 
-	brought int64  // last entry that brought something new
-	pool    handed // how the case came to its unit, until an officer takes it
+	progressSeq int64    // last entry that brought something new
+	pool        handover // how the case came to its unit, until an officer takes it
 }
 
 // Of makes the history of a case from its journal. Entries after until are left
@@ -83,11 +83,11 @@ func (h *History) Append(e *casefile.Entry) error {
 	if e.Kind == casefile.TakenBack {
 		return h.takeBack(e)
 	}
-	h.Entries = append(h.Entries, Entry{Entry: e, Before: h.stand(e), DayCalendar: h.Register.Calendar(e.Calendar)})
+	h.Entries = append(h.Entries, Entry{Entry: e, Before: h.snapshot(e), DayCalendar: h.Register.Calendar(e.Calendar)})
 	x := &h.Entries[len(h.Entries)-1]
 	h.Calendar = x.DayCalendar
-	h.read(x)
-	h.follow(x)
+	h.classify(x)
+	h.trackHolders(x)
 	if h.Settled.IsZero() && e.Kind.ChangesState() && (e.Outcome != "" || h.Machine != nil && settles(h.Machine, e.To, nil)) {
 		h.Settled, x.Settles = e.EffectiveAt(), true
 	}
@@ -114,10 +114,10 @@ func (h *History) takeBack(e *casefile.Entry) error {
 		}
 		*x = Entry{Entry: &silent, Before: stood, DayCalendar: x.DayCalendar}
 	}
-	h.Holds, h.Settled, h.brought, h.pool = [NumLevels][]Hold{}, time.Time{}, 0, handed{}
+	h.Holds, h.Settled, h.progressSeq, h.pool = [NumLevels][]Hold{}, time.Time{}, 0, handover{}
 	for i := range h.Entries[:from] {
 		x := &h.Entries[i]
-		if h.follow(x); x.Settles {
+		if h.trackHolders(x); x.Settles {
 			h.Settled = x.EffectiveAt()
 		}
 	}
@@ -144,9 +144,9 @@ func (h *History) Settle(until time.Time) error {
 	return nil
 }
 
-// stand is the case as it stands before an entry. Its timers are copied, as they
+// snapshot is the case as it stands before an entry. Its timers are copied, as they
 // change in place; what else changes so is left out.
-func (h *History) stand(e *casefile.Entry) *casefile.Case {
+func (h *History) snapshot(e *casefile.Entry) *casefile.Case {
 	c := *h.Case
 	c.Data, c.Documents, c.Lacks, c.StateCounts, c.EventCounts, c.Children = nil, nil, nil, nil, nil, nil
 	c.Clocks = make([]casefile.Timer, len(h.Case.Clocks))
@@ -236,13 +236,13 @@ func (h *History) Observe(o Observation) error {
 	}
 	if line := h.Holds[Units]; len(line) > 1 && line[len(line)-2].Holder == o.Holder.Unit {
 		e.Handover = casefile.Handover{From: line[len(line)-1].Holder, To: o.Holder.Unit}
-		e.Handover.ReturnNumber = returns(line, e.Handover) + 1
+		e.Handover.ReturnNumber = returnCount(line, e.Handover) + 1
 	}
 	return h.Append(e)
 }
 
-// returns is how many returns two units have made, as the last one says.
-func returns(line []Hold, between casefile.Handover) int {
+// returnCount is how many returns two units have made, as the last one says.
+func returnCount(line []Hold, between casefile.Handover) int {
 	for i := len(line) - 1; i > 0; i-- {
 		from, to := line[i-1].Holder, line[i].Holder
 		if line[i].Return > 0 && (from == between.From && to == between.To || from == between.To && to == between.From) {

@@ -29,8 +29,8 @@ func (x Index) Cost(n int) int {
 	return (2*200*n + x.Total) / (2 * x.Total)
 }
 
-// count places a dossier in the index.
-func (x *Index) count(d []Snapshot, today calendar.Date, late bool) {
+// add places a dossier in the index.
+func (x *Index) add(d []Snapshot, today calendar.Date, late bool) {
 	last := d[len(d)-1]
 	end := endForIndex(d, today)
 	x.Total++

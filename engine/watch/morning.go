@@ -118,8 +118,8 @@ type Sign struct {
 	Days           []calendar.Date // of the lists that it cites
 }
 
-// signs runs the detectors over the history that the lists give a dossier.
-func (m *Morning) signs(d []Snapshot) (all []Sign) {
+// findSigns runs the detectors over the history that the lists give a dossier.
+func (m *Morning) findSigns(d []Snapshot) (all []Sign) {
 	h := history.New(m.system, nil)
 	for _, s := range d {
 		err := h.Observe(history.Observation{
@@ -178,17 +178,17 @@ func Read(lists []List, cal *calendar.Calendar, asOf time.Time) (*Morning, error
 	}
 	m.Days = slices.Compact(m.Days)
 	if asOf.IsZero() {
-		m.AsOf = ListTime(cal, m.latest())
+		m.AsOf = ListTime(cal, m.latestDay())
 	}
 	m.AsOf = m.AsOf.In(time.FixedZone("", int(cal.Offset())*60))
-	m.dossiers = dossiers(lists)
-	m.tell()
+	m.dossiers = groupByCode(lists)
+	m.classify()
 	return m, nil
 }
 
-// dossiers puts what lists say in order by dossier. Of several files of one day the
+// groupByCode puts what lists say in order by dossier. Of several files of one day the
 // last counts.
-func dossiers(lists []List) [][]Snapshot {
+func groupByCode(lists []List) [][]Snapshot {
 	var all []Snapshot
 	for _, l := range lists {
 		for i := range l.Dossiers {
@@ -225,44 +225,44 @@ func (m *Morning) All() iter.Seq[[]Snapshot] { return slices.Values(m.dossiers) 
 // Latest is what today's list says of a dossier, nil if it does not name it.
 func (m *Morning) Latest(code string) *Dossier {
 	seen := m.Snapshots(code)
-	if len(seen) == 0 || seen[len(seen)-1].Day != m.latest() {
+	if len(seen) == 0 || seen[len(seen)-1].Day != m.latestDay() {
 		return nil
 	}
 	return seen[len(seen)-1].Dossier
 }
 
-func (m *Morning) latest() calendar.Date { return m.Days[len(m.Days)-1] }
+func (m *Morning) latestDay() calendar.Date { return m.Days[len(m.Days)-1] }
 
 // Today is the date of AsOf.
 func (m *Morning) Today() calendar.Date { return m.Calendar.DateOf(m.AsOf) }
 
-// stillDays are the working days after which an unchanged dossier lies still.
-const stillDays = 3
+// stalledDays are the working days after which an unchanged dossier lies still.
+const stalledDays = 3
 
-// tell says of each dossier, by code, what there is to say.
-func (m *Morning) tell() {
+// classify says of each dossier, by code, what there is to say.
+func (m *Morning) classify() {
 	m.Overdue, m.DueToday, m.DueTomorrow = []Owed{}, []Owed{}, []Owed{}
 	m.New, m.Closed, m.Waiting, m.SecondSupplement, m.NextIsSecond = []string{}, []string{}, []string{}, []string{}, []string{}
 	m.Moved, m.Returned, m.Stalled = []Move{}, []Return{}, []Stalled{}
 	m.Index = Index{LateOpen: []string{}, LateEnded: []string{}, Second: []string{}}
 	for _, d := range m.dossiers {
 		late := false
-		if last := d[len(d)-1]; last.Day == m.latest() {
-			late = m.owe(last.Dossier)
-			m.change(d)
+		if last := d[len(d)-1]; last.Day == m.latestDay() {
+			late = m.classifyDue(last.Dossier)
+			m.classifyChange(d)
 			if last.Condition.IsOpen() {
-				m.Signs = append(m.Signs, m.signs(d)...)
+				m.Signs = append(m.Signs, m.findSigns(d)...)
 			}
 		} else if len(m.Days) > 1 && last.Day == m.Days[len(m.Days)-2] && last.Condition.IsOpen() {
 			m.Closed = append(m.Closed, last.Code)
 		}
-		m.Index.count(d, m.latest(), late)
+		m.Index.add(d, m.latestDay(), late)
 	}
 }
 
-// owe places a dossier of today's list by its due date, and reports whether it
+// classifyDue places a dossier of today's list by its due date, and reports whether it
 // is late.
-func (m *Morning) owe(d *Dossier) bool {
+func (m *Morning) classifyDue(d *Dossier) bool {
 	if d.Condition.IsWaiting() {
 		m.Waiting = append(m.Waiting, d.Code)
 	}
@@ -270,7 +270,7 @@ func (m *Morning) owe(d *Dossier) bool {
 		return false
 	}
 	today, due := m.Today(), d.Due.Date
-	owed := Owed{d.Code, d.Unit, d.Officer, d.Due, m.days(min(due, today), max(due, today))}
+	owed := Owed{d.Code, d.Unit, d.Officer, d.Due, m.workingDays(min(due, today), max(due, today))}
 	now := m.AsOf.Hour()*60 + m.AsOf.Minute()
 	past := m.AsOf.Second() > 0 || m.AsOf.Nanosecond() > 0 // the minute of now
 	switch {
@@ -279,14 +279,14 @@ func (m *Morning) owe(d *Dossier) bool {
 		return true
 	case due == today:
 		m.DueToday = append(m.DueToday, owed)
-	case m.days(today, due-1) == 0: // no working day lies between
+	case m.workingDays(today, due-1) == 0: // no working day lies between
 		m.DueTomorrow = append(m.DueTomorrow, owed)
 	}
 	return false
 }
 
-// change compares today's list with those before it.
-func (m *Morning) change(d []Snapshot) {
+// classifyChange compares today's list with those before it.
+func (m *Morning) classifyChange(d []Snapshot) {
 	if len(m.Days) == 1 {
 		return
 	}
@@ -301,10 +301,10 @@ func (m *Morning) change(d []Snapshot) {
 		return
 	}
 	if len(before) > 0 && before[len(before)-1].Day == m.Days[len(m.Days)-2] {
-		m.move(now, before[len(before)-1], before[:len(before)-1])
+		m.classifyMove(now, before[len(before)-1], before[:len(before)-1])
 	}
 	if now.Condition == InProgress {
-		m.still(now, before)
+		m.classifyStalled(now, before)
 	}
 	switch asked := supplementRequests(d); {
 	case now.Condition == AwaitingPapers && asked > 1:
@@ -314,9 +314,9 @@ func (m *Morning) change(d []Snapshot) {
 	}
 }
 
-// move tells a dossier in hand on both lists that somebody else has now, and
+// classifyMove tells a dossier in hand on both lists that somebody else has now, and
 // whether its unit had it on an earlier one.
-func (m *Morning) move(now, last Snapshot, earlier []Snapshot) {
+func (m *Morning) classifyMove(now, last Snapshot, earlier []Snapshot) {
 	elsewhere := now.Unit != last.Unit
 	if !last.Condition.IsOpen() || !elsewhere && (now.Officer == "" || last.Officer == "" || now.Officer == last.Officer) {
 		return
@@ -327,8 +327,8 @@ func (m *Morning) move(now, last Snapshot, earlier []Snapshot) {
 	}
 }
 
-// still tells how long every list has said the same of a dossier.
-func (m *Morning) still(now Snapshot, before []Snapshot) {
+// classifyStalled tells how long every list has said the same of a dossier.
+func (m *Morning) classifyStalled(now Snapshot, before []Snapshot) {
 	since := now.Day
 	for i, day := 1, len(m.Days)-2; i <= len(before) && day >= 0; i, day = i+1, day-1 {
 		s := before[len(before)-i]
@@ -337,14 +337,14 @@ func (m *Morning) still(now Snapshot, before []Snapshot) {
 		}
 		since = s.Day
 	}
-	if days := m.days(since, m.Today()); days >= stillDays {
+	if days := m.workingDays(since, m.Today()); days >= stalledDays {
 		m.Stalled = append(m.Stalled, Stalled{now.Code, now.Unit, now.Officer, since, days})
 	}
 }
 
-// days counts the working days after one date, up to and including a later
+// workingDays counts the working days after one date, up to and including a later
 // one. Where the calendar does not hold they are Monday to Friday.
-func (m *Morning) days(from, to calendar.Date) int {
+func (m *Morning) workingDays(from, to calendar.Date) int {
 	n := 0
 	for d := from + 1; d <= to; d++ {
 		open := d.Weekday() != time.Saturday && d.Weekday() != time.Sunday

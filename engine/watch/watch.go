@@ -37,7 +37,7 @@ type List struct {
 func (l *List) Source() string {
 	count, best := map[string]int{}, ""
 	for i := range l.Dossiers {
-		o := office(l.Dossiers[i].Code)
+		o := issuingOffice(l.Dossiers[i].Code)
 		count[o]++
 		if count[o] > count[best] || count[o] == count[best] && o < best {
 			best = o
@@ -46,9 +46,9 @@ func (l *List) Source() string {
 	return best
 }
 
-// office is the province or ministry in a code: the part that begins with a letter,
+// issuingOffice is the province or ministry in a code: the part that begins with a letter,
 // "H47" of "000.00.19.H47-261217-0012".
-func office(code string) string {
+func issuingOffice(code string) string {
 	body, _, _ := strings.Cut(code, "-")
 	for part := range strings.SplitSeq(body, ".") {
 		if part != "" && (part[0] < '0' || part[0] > '9') {
@@ -161,9 +161,9 @@ func (c Condition) IsOpen() bool { return c != Settled }
 // IsWaiting reports whether the dossier waits for the applicant.
 func (c Condition) IsWaiting() bool { return c == AwaitingPapers || c == AwaitingPayment }
 
-// conditions are the status words of official systems, small and without
+// statusWords are the status words of official systems, small and without
 // "hồ sơ" in front. Every other word means that the dossier is in work.
-var conditions = [...][]string{
+var statusWords = [...][]string{
 	AwaitingPapers:  {"yêu cầu bổ sung giấy tờ", "yêu cầu bổ sung", "chờ bổ sung", "chờ bổ sung hồ sơ"},
 	AwaitingPayment: {"yêu cầu thực hiện nghĩa vụ tài chính", "chờ thực hiện nghĩa vụ tài chính", "chờ thanh toán"},
 	Suspended:       {"tạm dừng", "đang tạm dừng", "tạm dừng xử lý"},
@@ -181,5 +181,5 @@ func ConditionOf(status string, ended Moment) Condition {
 		return Settled
 	}
 	word := strings.TrimPrefix(strings.ToLower(status), "hồ sơ ")
-	return Condition(max(0, slices.IndexFunc(conditions[:], func(words []string) bool { return slices.Contains(words, word) })))
+	return Condition(max(0, slices.IndexFunc(statusWords[:], func(words []string) bool { return slices.Contains(words, word) })))
 }

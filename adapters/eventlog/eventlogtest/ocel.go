@@ -11,10 +11,10 @@ import (
 // The four parts of a log; values are text, whatever they are declared as.
 type (
 	ocelLog struct {
-		EventTypes  *[]ocelType  `json:"eventTypes"`
-		ObjectTypes *[]ocelType  `json:"objectTypes"`
-		Events      *[]ocelThing `json:"events"`
-		Objects     *[]ocelThing `json:"objects"`
+		EventTypes  *[]ocelType `json:"eventTypes"`
+		ObjectTypes *[]ocelType `json:"objectTypes"`
+		Events      *[]ocelItem `json:"events"`
+		Objects     *[]ocelItem `json:"objects"`
 	}
 	ocelType struct {
 		Name       *string `json:"name"`
@@ -23,7 +23,7 @@ type (
 			Type string `json:"type"`
 		} `json:"attributes"`
 	}
-	ocelThing struct {
+	ocelItem struct {
 		ID         string  `json:"id"`
 		Type       string  `json:"type"`
 		Time       *string `json:"time"` // of events
@@ -64,10 +64,10 @@ func CheckOCEL(b []byte) error {
 	for _, o := range *log.Objects {
 		objects[o.ID] = true
 	}
-	if err := things(*log.Events, eventTypes, objects, true); err != nil {
+	if err := checkItems(*log.Events, eventTypes, objects, true); err != nil {
 		return fmt.Errorf("event %w", err)
 	}
-	if err := things(*log.Objects, objectTypes, objects, false); err != nil {
+	if err := checkItems(*log.Objects, objectTypes, objects, false); err != nil {
 		return fmt.Errorf("object %w", err)
 	}
 	return nil
@@ -95,15 +95,15 @@ var values = map[string]func(string) error{
 	"string": kinds["string"], "time": kinds["date"], "integer": kinds["int"], "float": kinds["float"], "boolean": kinds["boolean"],
 }
 
-// things checks events, which have a time, or objects, whose values have one.
-func things(list []ocelThing, types map[string]map[string]string, objects map[string]bool, timed bool) error {
+// checkItems checks events, which have a time, or objects, whose values have one.
+func checkItems(list []ocelItem, types map[string]map[string]string, objects map[string]bool, timed bool) error {
 	ids := map[string]bool{}
 	for _, x := range list {
 		if x.ID == "" || ids[x.ID] || types[x.Type] == nil || (x.Time != nil) != timed {
 			return fmt.Errorf("%q of type %s: no id or twice, no such type, or no time", x.ID, strconv.Quote(x.Type))
 		}
 		ids[x.ID] = true
-		if err := instant(x.Time); err != nil {
+		if err := checkInstant(x.Time); err != nil {
 			return err
 		}
 		for _, a := range x.Attributes {
@@ -117,7 +117,7 @@ func things(list []ocelThing, types map[string]map[string]string, objects map[st
 			if err := values[kind](*a.Value); err != nil {
 				return fmt.Errorf("%q, %q: %w", x.ID, *a.Name, err)
 			}
-			if err := instant(a.Time); err != nil {
+			if err := checkInstant(a.Time); err != nil {
 				return err
 			}
 		}
@@ -130,7 +130,7 @@ func things(list []ocelThing, types map[string]map[string]string, objects map[st
 	return nil
 }
 
-func instant(text *string) error {
+func checkInstant(text *string) error {
 	if text == nil {
 		return nil
 	}

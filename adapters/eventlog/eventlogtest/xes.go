@@ -44,7 +44,7 @@ func CheckXES(b []byte) error {
 	if log.XMLName.Local != "log" || log.XMLName.Space != "http://www.xes-standard.org/" || log.get("xes.version") == "" || log.get("xes.features") == "" {
 		return fmt.Errorf("the root is %v with %v", log.XMLName, log.Attrs)
 	}
-	j := xesJudge{promised: map[string][]string{}}
+	j := xesChecker{globals: map[string][]string{}}
 	last := 0
 	for i := range log.Children {
 		e := &log.Children[i]
@@ -58,19 +58,19 @@ func CheckXES(b []byte) error {
 			return fmt.Errorf("<%s> stands too late", e.XMLName.Local)
 		}
 		last = place
-		if err := j.part(e); err != nil {
+		if err := j.logChild(e); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-type xesJudge struct {
+type xesChecker struct {
 	prefixes []string
-	promised map[string][]string // keys by scope
+	globals  map[string][]string // keys by scope
 }
 
-func (j *xesJudge) part(e *element) error {
+func (j *xesChecker) logChild(e *element) error {
 	switch e.XMLName.Local {
 	case "extension":
 		if e.get("name") == "" || e.get("prefix") == "" || !strings.HasPrefix(e.get("uri"), "http") {
@@ -80,30 +80,30 @@ func (j *xesJudge) part(e *element) error {
 		return nil
 	case "global":
 		for i := range e.Children {
-			j.promised[e.get("scope")] = append(j.promised[e.get("scope")], e.Children[i].get("key"))
+			j.globals[e.get("scope")] = append(j.globals[e.get("scope")], e.Children[i].get("key"))
 		}
 		return j.attributes(e.Children)
 	case "classifier":
 		for key := range strings.FieldsSeq(e.get("keys")) {
-			if !slices.Contains(j.promised["event"], key) {
+			if !slices.Contains(j.globals["event"], key) {
 				return fmt.Errorf("the classifier uses %q, which is not promised", key)
 			}
 		}
 		return nil
 	case "trace":
-		return j.bearer(e)
+		return j.traceOrEvent(e)
 	}
 	return j.attribute(e)
 }
 
-// bearer checks a trace or an event.
-func (j *xesJudge) bearer(e *element) error {
+// traceOrEvent checks a trace or an event.
+func (j *xesChecker) traceOrEvent(e *element) error {
 	var own []element
 	keys := map[string]bool{}
 	for i := range e.Children {
 		c := &e.Children[i]
 		if c.XMLName.Local == "event" && e.XMLName.Local == "trace" {
-			if err := j.bearer(c); err != nil {
+			if err := j.traceOrEvent(c); err != nil {
 				return err
 			}
 			continue
@@ -114,7 +114,7 @@ func (j *xesJudge) bearer(e *element) error {
 		keys[c.get("key")] = true
 		own = append(own, *c)
 	}
-	for _, key := range j.promised[e.XMLName.Local] {
+	for _, key := range j.globals[e.XMLName.Local] {
 		if !keys[key] {
 			return fmt.Errorf("a %s lacks %q, which is promised", e.XMLName.Local, key)
 		}
@@ -122,7 +122,7 @@ func (j *xesJudge) bearer(e *element) error {
 	return j.attributes(own)
 }
 
-func (j *xesJudge) attributes(list []element) error {
+func (j *xesChecker) attributes(list []element) error {
 	for i := range list {
 		if err := j.attribute(&list[i]); err != nil {
 			return err
@@ -157,7 +157,7 @@ func oneOf(s string, allowed ...string) error {
 	return nil
 }
 
-func (j *xesJudge) attribute(e *element) error {
+func (j *xesChecker) attribute(e *element) error {
 	kind, key := e.XMLName.Local, e.get("key")
 	check := kinds[kind]
 	if check == nil || key == "" {

@@ -14,8 +14,8 @@ import (
 type Analysis struct {
 	o        Options
 	f        Figures
-	readings []*reading
-	actors   []*reading
+	units    []*unitCounter
+	actors   []*unitCounter
 	line     timeline
 	repeats  repeats
 	duration sample
@@ -25,17 +25,17 @@ type Analysis struct {
 
 // New makes an analysis of no cases yet.
 func New(o Options) *Analysis {
-	o.fill()
+	o.setDefaults()
 	a := &Analysis{o: o, repeats: newRepeats()}
 	for _, r := range o.Units {
-		reading := newReading(r, &a.o)
+		reading := newUnitCounter(r, &a.o)
 		if o.Finding != nil {
 			reading.finder = &finder{system: finding.ForeignSystem{Hours: o.Calendar, Indicators: o.Indicators}}
 		}
-		a.readings = append(a.readings, reading)
+		a.units = append(a.units, reading)
 	}
 	for _, r := range o.Actors {
-		a.actors = append(a.actors, newReading(r, &a.o))
+		a.actors = append(a.actors, newUnitCounter(r, &a.o))
 	}
 	if o.Deadline != "" {
 		a.f.Due = &Deadline{Attribute: o.Deadline}
@@ -61,10 +61,10 @@ func (a *Analysis) Add(t *eventlog.Trace) error {
 	}
 	a.line.read(t, &a.o)
 	a.f.Cases++
-	a.f.Events += len(a.line.moments)
-	a.f.LeftOut += a.line.left
+	a.f.Events += len(a.line.events)
+	a.f.LeftOut += a.line.leftOut
 	a.f.Untimed += a.line.untimed
-	if len(a.line.moments) == 0 {
+	if len(a.line.events) == 0 {
 		a.f.EmptyCases++
 	}
 	if a.line.disordered {
@@ -73,14 +73,14 @@ func (a *Analysis) Add(t *eventlog.Trace) error {
 	if !a.o.FileOrder {
 		a.line.sort()
 	}
-	a.times(t)
-	a.repeats.add(a.line.moments, a.o.Repeats)
+	a.countTimes(t)
+	a.repeats.add(a.line.events, a.o.Repeats)
 	var course *CaseDetail
 	if a.o.Only != nil {
-		course = a.line.course(id)
+		course = a.line.detail(id)
 	}
-	for i, r := range a.readings {
-		row := r.add(t, id, a.line.moments, course)
+	for i, r := range a.units {
+		row := r.add(t, id, a.line.events, course)
 		if a.o.Row == nil {
 			continue
 		}
@@ -89,28 +89,28 @@ func (a *Analysis) Add(t *eventlog.Trace) error {
 		}
 	}
 	for _, r := range a.actors {
-		r.add(t, id, a.line.moments, course)
+		r.add(t, id, a.line.events, course)
 	}
 	if course != nil {
 		a.f.Details = append(a.f.Details, *course)
 	}
-	for _, r := range a.readings {
-		if err := r.finder.tell(a.o.Finding); err != nil {
+	for _, r := range a.units {
+		if err := r.finder.flush(a.o.Finding); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// times counts what only instants decide.
-func (a *Analysis) times(t *eventlog.Trace) {
+// countTimes counts what only instants decide.
+func (a *Analysis) countTimes(t *eventlog.Trace) {
 	timed, ties := 0, 0
 	var first, last, widest int64
-	for _, m := range a.line.moments {
+	for _, m := range a.line.events {
 		if !m.timed {
 			continue
 		}
-		if a.o.Calendar != nil && beyond(a.o.Calendar, &m) {
+		if a.o.Calendar != nil && isOutside(a.o.Calendar, &m) {
 			a.f.OutsideCalendar++
 		}
 		if timed++; timed == 1 {
@@ -153,14 +153,14 @@ func (a *Analysis) Figures(log string, but ...string) *Figures {
 	f.Times = a.line.times
 	f.Duration, f.Idle = a.duration.summary(day), a.idle.summary(day)
 	f.RepeatedCases = a.repeats.cases
-	f.RepeatedActivity, f.ImmediateSelfLoop = listed(a.repeats.repeated), listed(a.repeats.looped)
+	f.RepeatedActivity, f.ImmediateSelfLoop = sortedByCases(a.repeats.repeated), sortedByCases(a.repeats.looped)
 	if f.Due != nil {
 		due := *f.Due
 		due.Margin = a.margin.summary(day)
 		f.Due = &due
 	}
-	f.Units = tell(a.readings, but)
-	f.Actors = tell(a.actors, nil)
+	f.Units = perspectives(a.units, but)
+	f.Actors = perspectives(a.actors, nil)
 	return &f
 }
 
@@ -214,7 +214,7 @@ func AttributeRule(key string) eventlog.UnitRule {
 // Attributes are the attributes of events that the options ask for: a reader
 // need keep no others.
 func (o *Options) Attributes() []string {
-	o.fill()
+	o.setDefaults()
 	keys := append([]string{o.Instant, o.Lifecycle}, o.Activity...)
 	for _, r := range slices.Concat(o.Units, o.Actors) {
 		keys = append(keys, r.From...)
@@ -226,8 +226,8 @@ func (o *Options) Attributes() []string {
 	return slices.Compact(keys)
 }
 
-// fill replaces what is left out by what it stands for.
-func (o *Options) fill() {
+// setDefaults replaces what is left out by what it stands for.
+func (o *Options) setDefaults() {
 	if len(o.Activity) == 0 {
 		o.Activity = []string{"concept:name"}
 	}
@@ -236,12 +236,12 @@ func (o *Options) fill() {
 	o.MinEdge = max(o.MinEdge, 1)
 }
 
-// tell gives the figures of readings, but of some.
-func tell(readings []*reading, but []string) Perspectives {
+// perspectives gives the figures of readings, but of some.
+func perspectives(readings []*unitCounter, but []string) Perspectives {
 	var units Perspectives
 	for _, r := range readings {
 		if !slices.Contains(but, r.rule.Name) {
-			units = append(units, r.figures())
+			units = append(units, r.perspective())
 		}
 	}
 	return units
@@ -262,7 +262,7 @@ func newRepeats() repeats { return repeats{repeated: map[string]int{}, looped: m
 // add counts one case, its events in order. With a transition the others are
 // taken out before neighbours are compared. An event without an activity
 // repeats nothing, and stands between its neighbours.
-func (r *repeats) add(moments []moment, transition string) {
+func (r *repeats) add(moments []timedEvent, transition string) {
 	r.names, r.loops = r.names[:0], r.loops[:0]
 	before := ""
 	for i := range moments {
@@ -296,8 +296,8 @@ func (r *repeats) add(moments []moment, transition string) {
 	}
 }
 
-// listed puts the most cases first, then the names by bytes.
-func listed(counts map[string]int) []ActivityCases {
+// sortedByCases puts the most cases first, then the names by bytes.
+func sortedByCases(counts map[string]int) []ActivityCases {
 	list := make([]ActivityCases, 0, len(counts))
 	for name, n := range counts {
 		list = append(list, ActivityCases{name, n})

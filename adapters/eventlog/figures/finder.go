@@ -33,19 +33,19 @@ type Finding struct {
 // finder makes the histories of one case in one reading, and finds what they show.
 // A nil finder was not asked to.
 type finder struct {
-	system        finding.ForeignSystem
-	name, reading string
-	history       *history.History
-	events        []int // what was observed, by its place in the case
-	holder        string
-	found         []Finding
-	err           error
+	system              finding.ForeignSystem
+	caseID, perspective string
+	history             *history.History
+	events              []int // what was observed, by its place in the case
+	holder              string
+	found               []Finding
+	err                 error
 }
 
 // begin starts a case in a reading.
 func (f *finder) begin(name, reading string) {
 	if f != nil {
-		f.name, f.reading, f.holder, f.found = name, reading, "", f.found[:0]
+		f.caseID, f.perspective, f.holder, f.found = name, reading, "", f.found[:0]
 		f.start()
 	}
 }
@@ -61,19 +61,19 @@ func (f *finder) restart() {
 	}
 }
 
-// most are the events of one history. Detectors compare each handover with all
+// maxHistoryEvents are the events of one history. Detectors compare each handover with all
 // before it, and a file may call a year of work one case.
-const most = 1000
+const maxHistoryEvents = 1000
 
-// see takes in an event, and the unit that has the case since; "" for the one that
+// observe takes in an event, and the unit that has the case since; "" for the one that
 // had it. What bears no instant proves nothing and is left out. What the file has
 // behind a later event counts at that one's instant.
-func (f *finder) see(event int, m *moment, unit string) {
+func (f *finder) observe(event int, m *timedEvent, unit string) {
 	if f == nil || !m.timed || f.err != nil {
 		return
 	}
 	f.holder = cmp.Or(unit, f.holder)
-	if len(f.events) == most {
+	if len(f.events) == maxHistoryEvents {
 		f.find()
 		f.start()
 	}
@@ -89,7 +89,7 @@ func (f *finder) see(event int, m *moment, unit string) {
 func (f *finder) find() {
 	f.history.Until = f.history.Case.At
 	for _, x := range finding.Find(f.system, f.history, false) {
-		out := Finding{Case: f.name, Indicator: x.Indicator, Perspective: f.reading, Units: []string{}, From: x.From, To: x.To, Parameters: map[string]string{}}
+		out := Finding{Case: f.caseID, Indicator: x.Indicator, Perspective: f.perspective, Units: []string{}, From: x.From, To: x.To, Parameters: map[string]string{}}
 		for _, p := range x.Parties {
 			if p.Unit != "" {
 				out.Units = append(out.Units, strings.TrimSpace(p.Unit))
@@ -108,8 +108,8 @@ func (f *finder) find() {
 	}
 }
 
-// tell gives all that was found in the case.
-func (f *finder) tell(to func(Finding) error) error {
+// flush gives all that was found in the case.
+func (f *finder) flush(to func(Finding) error) error {
 	if f == nil {
 		return nil
 	}
@@ -122,14 +122,14 @@ func (f *finder) tell(to func(Finding) error) error {
 	return f.err
 }
 
-// nobody stands for the unit of events that name none, where they have one. Names
+// unnamedUnit stands for the unit of events that name none, where they have one. Names
 // of units are trimmed, so that it is no other's.
-const nobody = " "
+const unnamedUnit = " "
 
 // holder is the id of a unit in a history; "" for none.
-func (r *reading) holder(u finding.UnitIndex) string {
-	if u == none {
+func (r *unitCounter) holder(u finding.UnitIndex) string {
+	if u == noUnit {
 		return ""
 	}
-	return cmp.Or(r.names[u], nobody)
+	return cmp.Or(r.names[u], unnamedUnit)
 }

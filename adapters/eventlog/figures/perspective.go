@@ -8,18 +8,18 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 )
 
-// none is no unit.
-const none finding.UnitIndex = -1
+// noUnit is no unit.
+const noUnit finding.UnitIndex = -1
 
-// reading counts the visits of all cases in one reading of their units.
-type reading struct {
-	rule  eventlog.UnitRule
-	o     *Options
-	f     Perspective
-	names []string                     // of units, by number
-	byID  map[string]finding.UnitIndex // by name
-	texts map[string]finding.UnitIndex // by what an event writes
-	cases int
+// unitCounter counts the visits of all cases in one reading of their units.
+type unitCounter struct {
+	rule   eventlog.UnitRule
+	o      *Options
+	f      Perspective
+	names  []string                     // of units, by number
+	byName map[string]finding.UnitIndex // by name
+	byText map[string]finding.UnitIndex // by what an event writes
+	cases  int
 
 	walk      finding.Walk
 	network   finding.Network // handovers
@@ -29,83 +29,83 @@ type reading struct {
 	finder    *finder // nil: nobody asked
 }
 
-func newReading(rule eventlog.UnitRule, o *Options) *reading {
-	return &reading{
-		rule: rule, o: o, byID: map[string]finding.UnitIndex{}, texts: map[string]finding.UnitIndex{},
+func newUnitCounter(rule eventlog.UnitRule, o *Options) *unitCounter {
+	return &unitCounter{
+		rule: rule, o: o, byName: map[string]finding.UnitIndex{}, byText: map[string]finding.UnitIndex{},
 		f: Perspective{Name: rule.Name, PerCase: Histogram{}, Distances: Histogram{}, Longest: Histogram{}},
 	}
 }
 
 // unit numbers the unit of an event; false: the event has no part in this
 // reading.
-func (r *reading) unit(t *eventlog.Trace, m *moment) (finding.UnitIndex, bool) {
+func (r *unitCounter) unit(t *eventlog.Trace, m *timedEvent) (finding.UnitIndex, bool) {
 	if !r.rule.Applies(m.transition, m.activity) {
-		return none, false
+		return noUnit, false
 	}
 	text := r.rule.Text(t, m.event)
-	u, ok := r.texts[text]
+	u, ok := r.byText[text]
 	if !ok {
-		u = none
+		u = noUnit
 		if name, ok := r.rule.Unit(text); ok {
-			u = r.number(name)
+			u = r.index(name)
 		}
-		r.texts[text] = u
+		r.byText[text] = u
 	}
 	return u, true
 }
 
-func (r *reading) number(name string) finding.UnitIndex {
-	u, ok := r.byID[name]
+func (r *unitCounter) index(name string) finding.UnitIndex {
+	u, ok := r.byName[name]
 	if !ok {
 		u = finding.UnitIndex(len(r.names))
-		r.names, r.byID[name] = append(r.names, name), u
+		r.names, r.byName[name] = append(r.names, name), u
 	}
 	return u
 }
 
 // add counts one case, its events in order.
-func (r *reading) add(t *eventlog.Trace, id string, moments []moment, course *CaseDetail) Row {
+func (r *unitCounter) add(t *eventlog.Trace, id string, moments []timedEvent, course *CaseDetail) Row {
 	r.walk.Begin()
 	r.finder.begin(id, r.rule.Name)
 	row := Row{Case: id, Events: len(moments)}
-	var began *moment // the first event of the present visit
+	var began *timedEvent // the first event of the present visit
 	for i := range moments {
 		m := &moments[i]
 		u, ok := r.unit(t, m)
-		if ok && u != none {
+		if ok && u != noUnit {
 			row.WithUnit++
 		} else if ok {
 			r.f.Missing++
 			switch r.o.Missing {
 			case Break:
 				r.walk.Break()
-				r.finder.see(i, m, "")
+				r.finder.observe(i, m, "")
 				r.finder.restart()
 			case Own:
-				u = r.number("")
+				u = r.index("")
 			}
 		}
-		r.finder.see(i, m, r.holder(u))
-		if u == none {
+		r.finder.observe(i, m, r.holder(u))
+		if u == noUnit {
 			continue
 		}
 		step, entered := r.walk.Enter(u)
 		if !entered {
 			continue
 		}
-		r.step(u, step, began, m)
+		r.countVisit(u, step, began, m)
 		if course != nil {
-			r.tell(course, u, step, began, m)
+			r.appendVisit(course, u, step, began, m)
 		}
 		began = m
 	}
-	r.close(&row)
+	r.countCase(&row)
 	return row
 }
 
-// step counts a visit that begins with the event m, after one that began with
+// countVisit counts a visit that begins with the event m, after one that began with
 // the event began.
-func (r *reading) step(u finding.UnitIndex, s finding.Visit, began, m *moment) {
+func (r *unitCounter) countVisit(u finding.UnitIndex, s finding.Visit, began, m *timedEvent) {
 	if !s.Handover {
 		return
 	}
@@ -120,13 +120,13 @@ func (r *reading) step(u finding.UnitIndex, s finding.Visit, began, m *moment) {
 		return
 	}
 	r.holding = append(r.holding, m.at-began.at)
-	if took, known := between(r.o.Calendar, began, m); known {
+	if took, known := workingTime(r.o.Calendar, began, m); known {
 		r.working = append(r.working, took.Microseconds())
 	}
 }
 
-// close counts a case whose events are all told.
-func (r *reading) close(row *Row) {
+// countCase counts a case whose events are all told.
+func (r *unitCounter) countCase(row *Row) {
 	s := r.walk.Stats()
 	row.WalkStats = s
 	f := &r.f
@@ -149,8 +149,8 @@ func (r *reading) close(row *Row) {
 	}
 }
 
-// tell writes a visit into the course of a case.
-func (r *reading) tell(c *CaseDetail, u finding.UnitIndex, s finding.Visit, began, m *moment) {
+// appendVisit writes a visit into the course of a case.
+func (r *unitCounter) appendVisit(c *CaseDetail, u finding.UnitIndex, s finding.Visit, began, m *timedEvent) {
 	visits := c.Visits[r.rule.Name]
 	if s.Handover && began.timed && m.timed {
 		visits[len(visits)-1].Holding = new(Float(m.at-began.at) / second)
@@ -160,16 +160,16 @@ func (r *reading) tell(c *CaseDetail, u finding.UnitIndex, s finding.Visit, bega
 	})
 }
 
-// figures adds to the counts what is read off the network as a whole.
-func (r *reading) figures() *Perspective {
+// perspective adds to the counts what is read off the network as a whole.
+func (r *unitCounter) perspective() *Perspective {
 	f := r.f
 	f.Units = len(r.names)
 	f.Pairs = r.pairs()
-	f.PingPongPairs = r.both()
+	f.PingPongPairs = r.pingPongPairs()
 	if both, all := r.network.Reciprocated(); all > 0 {
 		f.Reciprocal = Float(both) / Float(all)
 	}
-	f.SCC = SCC{MinCount: r.o.MinEdge, Components: r.groups()}
+	f.SCC = SCC{MinCount: r.o.MinEdge, Components: r.components()}
 	f.Holding = r.holding.summary(second)
 	if r.o.Calendar != nil {
 		f.Working = new(r.working.summary(second))
@@ -178,7 +178,7 @@ func (r *reading) figures() *Perspective {
 }
 
 // pairs lists the handovers, the commonest first, then by the names' bytes.
-func (r *reading) pairs() []HandoverPair {
+func (r *unitCounter) pairs() []HandoverPair {
 	list := []HandoverPair{}
 	for _, e := range r.network.Edges() {
 		list = append(list, HandoverPair{r.names[e.From], r.names[e.To], e.Count})
@@ -189,8 +189,8 @@ func (r *reading) pairs() []HandoverPair {
 	return list
 }
 
-// both lists the windows by the two units they are between.
-func (r *reading) both() []PingPongPair {
+// pingPongPairs lists the windows by the two units they are between.
+func (r *unitCounter) pingPongPairs() []PingPongPair {
 	list := []PingPongPair{}
 	for _, d := range r.pingpongs.Dyads() {
 		a, b := r.names[d.A], r.names[d.B]
@@ -202,8 +202,8 @@ func (r *reading) both() []PingPongPair {
 	return list
 }
 
-// groups names the components: larger first, then by the first name.
-func (r *reading) groups() [][]string {
+// components names the components: larger first, then by the first name.
+func (r *unitCounter) components() [][]string {
 	list := [][]string{}
 	for _, units := range r.network.Components(r.o.MinEdge) {
 		var names []string

@@ -22,34 +22,34 @@ type Page struct {
 	Offset, Office calendar.Offset `json:"-"`
 }
 
-// text writes figures in one language.
-type text struct {
+// printer writes figures in one language.
+type printer struct {
 	view.Printer
 	Page
 }
 
 // Text tells the log as a whole, then one reading of the units after the other.
 func (p Page) Text(lang i18n.Lang) string {
-	f, t := p.Figures, &text{Printer: view.Printer{Lang: lang}, Page: p}
+	f, t := p.Figures, &printer{Printer: view.Printer{Lang: lang}, Page: p}
 	t.log()
 	t.repetition()
 	for _, u := range f.Units {
-		t.unit(t.Say("Đơn vị", "Units"), u)
+		t.perspective(t.Say("Đơn vị", "Units"), u)
 	}
 	for _, u := range f.Actors {
-		t.unit(t.Say("Người làm", "Persons"), u)
+		t.perspective(t.Say("Người làm", "Persons"), u)
 	}
 	if len(f.Units) == 0 {
 		t.Line("\n%s", t.Say("Nhật ký không có org:group; nêu --unit KHOÁ để xem hồ sơ luân chuyển giữa các đơn vị.",
 			"The log has no org:group; give --unit KEY to see how cases go between units."))
 	}
 	for _, c := range f.Details {
-		t.course(c)
+		t.detail(c)
 	}
 	return t.String()
 }
 
-func (t *text) log() {
+func (t *printer) log() {
 	f := t.Figures
 	t.Line("%s: %s, %s", f.Log, t.Cases(f.Cases), t.Count(f.Events, "sự kiện", "event", "events"))
 	note := func(n int, vi, en string) {
@@ -91,7 +91,7 @@ func (t *text) log() {
 }
 
 // summary tells a sample, its values divided by per.
-func (t *text) summary(name string, s Summary, per float64) {
+func (t *printer) summary(name string, s Summary, per float64) {
 	if s.N == 0 {
 		t.Line("%s: %s", name, t.Say("không có số liệu", "nothing to measure"))
 		return
@@ -103,7 +103,7 @@ func (t *text) summary(name string, s Summary, per float64) {
 }
 
 // number rounds for show: two digits behind the point, none for large ones.
-func (t *text) number(f float64) string {
+func (t *printer) number(f float64) string {
 	s := fmt.Sprintf("%.2f", f)
 	if f >= 100 || f <= -100 {
 		s = fmt.Sprintf("%.0f", f)
@@ -111,7 +111,7 @@ func (t *text) number(f float64) string {
 	return strings.Replace(s, ".", t.Say(",", "."), 1)
 }
 
-func (t *text) repetition() {
+func (t *printer) repetition() {
 	f := t.Figures
 	t.Line("%s: %s (%s)", t.Say("Làm lại việc đã làm", "An activity done again"), t.Cases(f.RepeatedCases), t.Percent(int64(f.RepeatedCases), int64(f.Cases)))
 	loops := map[string]int{}
@@ -119,12 +119,12 @@ func (t *text) repetition() {
 		loops[x.Activity] = x.Cases
 	}
 	printTop(t, f.RepeatedActivity, func(x ActivityCases) {
-		t.Line("  %6d  %s%s", x.Cases, x.Activity, provided(loops[x.Activity] > 0, fmt.Sprintf(t.Say(" (%d hồ sơ lặp ngay)", " (%d at once)"), loops[x.Activity])))
+		t.Line("  %6d  %s%s", x.Cases, x.Activity, textIf(loops[x.Activity] > 0, fmt.Sprintf(t.Say(" (%d hồ sơ lặp ngay)", " (%d at once)"), loops[x.Activity])))
 	})
 }
 
-// provided gives a text only if something holds.
-func provided(holds bool, text string) string {
+// textIf gives a text only if something holds.
+func textIf(holds bool, text string) string {
 	if holds {
 		return text
 	}
@@ -132,7 +132,7 @@ func provided(holds bool, text string) string {
 }
 
 // printTop prints the first t.Top items of a list, then how many were left out.
-func printTop[T any](t *text, list []T, printItem func(T)) {
+func printTop[T any](t *printer, list []T, printItem func(T)) {
 	for i, item := range list {
 		if i == t.Top {
 			t.Line(t.Say("          … còn %d dòng; --top N để xem thêm", "          … %d more; --top N shows more"), len(list)-i)
@@ -142,8 +142,8 @@ func printTop[T any](t *text, list []T, printItem func(T)) {
 	}
 }
 
-// unit tells one reading of the units.
-func (t *text) unit(what string, u *Perspective) {
+// perspective tells one reading of the units.
+func (t *printer) perspective(what string, u *Perspective) {
 	cases := 0
 	for _, n := range u.PerCase {
 		cases += n
@@ -160,8 +160,8 @@ func (t *text) unit(what string, u *Perspective) {
 			t.Percent(int64(u.Missing), int64(u.Missing+u.WithUnit)), policy)
 	}
 	t.Line("  %s: %d, %s %d %s", t.Say("Bàn giao", "Handovers"), u.Handovers, t.Say("nhiều nhất", "at most"), u.MaxHandovers,
-		provided(u.MaxHandovers > 0, t.Say("(hồ sơ ", "(case ")+u.MaxHandoversCase+")"))
-	t.bars(t.Say("số bàn giao của một hồ sơ", "handovers of a case"), u.PerCase)
+		textIf(u.MaxHandovers > 0, t.Say("(hồ sơ ", "(case ")+u.MaxHandoversCase+")"))
+	t.histogram(t.Say("số bàn giao của một hồ sơ", "handovers of a case"), u.PerCase)
 	t.Line("  %s: %s, %s", t.Say("Quay lại đơn vị đã từng giữ", "Returned to a unit that held it before"), of(u.Returning),
 		t.Count(u.Returns, "lần", "time", "times"))
 	t.Line("  %s: %s, %s, %d %s", t.Say("Chuyền qua chuyền lại (A-B-A)", "Ping-pong (A-B-A)"), of(u.PingPongCases),
@@ -169,21 +169,21 @@ func (t *text) unit(what string, u *Perspective) {
 	printTop(t, u.PingPongPairs, func(p PingPongPair) {
 		t.Line("  %6d  %s ⇄ %s", p.Count, t.name(p.A), t.name(p.B))
 	})
-	t.bars(t.Say("chuỗi A,B,A,B dài nhất của một hồ sơ, tính bằng lượt giữ", "longest A,B,A,B of a case, in visits"), u.Longest)
+	t.histogram(t.Say("chuỗi A,B,A,B dài nhất của một hồ sơ, tính bằng lượt giữ", "longest A,B,A,B of a case, in visits"), u.Longest)
 	t.Line("  %s: %d%s", t.Say("Cặp đơn vị bàn giao cho nhau, theo chiều", "Who hands over to whom, pairs"), len(u.Pairs),
-		provided(len(u.Pairs) > 0, ", "+t.Percent(int64(u.Reciprocal*1000+0.5), 1000)+t.Say(" có cả chiều ngược lại", " of them the other way, too")))
+		textIf(len(u.Pairs) > 0, ", "+t.Percent(int64(u.Reciprocal*1000+0.5), 1000)+t.Say(" có cả chiều ngược lại", " of them the other way, too")))
 	printTop(t, u.Pairs, func(p HandoverPair) {
 		t.Line("  %6d %7s  %s → %s", p.Count, t.Percent(int64(p.Count), int64(u.Handovers)), t.name(p.From), t.name(p.To))
 	})
-	t.groups(u)
+	t.components(u)
 	t.summary("  "+t.Say("Giữ trước khi bàn giao, giờ", "Held before it was handed over, hours"), u.Holding, 3600)
 	if u.Working != nil {
 		t.summary("  "+t.Say("… trong giờ làm việc", "… in working time, hours"), *u.Working, 3600)
 	}
 }
 
-// groups tells within which units work can go in circles.
-func (t *text) groups(u *Perspective) {
+// components tells within which units work can go in circles.
+func (t *printer) components(u *Perspective) {
 	if len(u.SCC.Components) == 0 {
 		t.Line("  %s", t.Say("Không có nhóm đơn vị nào mà việc có thể luân chuyển lòng vòng.", "In no group of units can work go in circles."))
 		return
@@ -194,12 +194,12 @@ func (t *text) groups(u *Perspective) {
 		for _, n := range g[:min(len(g), t.Top)] {
 			names = append(names, t.name(n))
 		}
-		t.Line("  %6d  %s%s", len(g), strings.Join(names, ", "), provided(len(g) > t.Top, ", …"))
+		t.Line("  %6d  %s%s", len(g), strings.Join(names, ", "), textIf(len(g) > t.Top, ", …"))
 	})
 }
 
 // name shows a unit; the unit of events without one has no name.
-func (t *text) name(unit string) string {
+func (t *printer) name(unit string) string {
 	if unit == "" {
 		return t.Say("(không ghi)", "(none)")
 	}
@@ -209,8 +209,8 @@ func (t *text) name(unit string) string {
 // barWidth is the length of the longest bar.
 const barWidth = 30
 
-// bars draws a histogram; numbers past the first lines stand together.
-func (t *text) bars(what string, c Histogram) {
+// histogram draws a histogram; numbers past the first lines stand together.
+func (t *printer) histogram(what string, c Histogram) {
 	keys := c.Keys()
 	lines := max(t.Top, 1)
 	highest, whole := 0, 0
@@ -240,8 +240,8 @@ func (t *text) bars(what string, c Histogram) {
 	}
 }
 
-// course tells one case, event by event and visit by visit.
-func (t *text) course(c CaseDetail) {
+// detail tells one case, event by event and visit by visit.
+func (t *printer) detail(c CaseDetail) {
 	t.Line("\n%s %s", t.Say("Hồ sơ", "Case"), c.Case)
 	for _, e := range c.Events {
 		t.Line("  %4d  %-27s %s", e.Event, t.instant(e.At), e.Activity)
@@ -265,7 +265,7 @@ func (t *text) course(c CaseDetail) {
 	}
 }
 
-func (t *text) instant(at string) string {
+func (t *printer) instant(at string) string {
 	if at == "" {
 		return t.Say("(không rõ)", "(no time)")
 	}

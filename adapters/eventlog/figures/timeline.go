@@ -13,12 +13,12 @@ import (
 	"github.com/motcua/motcua/engine/view/thread"
 )
 
-// moment is an event with what order and repetition need of it.
-type moment struct {
+// timedEvent is an event with what order and repetition need of it.
+type timedEvent struct {
 	event      *eventlog.Event
 	at         int64 // microseconds since 1970
 	timed      bool
-	place      int64 // what it is sorted by
+	sortKey    int64 // what it is sorted by
 	activity   string
 	transition string
 }
@@ -26,25 +26,25 @@ type moment struct {
 // timeline is the events of one case in order. It is used for one case after
 // the other.
 type timeline struct {
-	moments    []moment
+	events     []timedEvent
 	untimed    int
-	left       int  // events of transitions that do not count
+	leftOut    int  // events of transitions that do not count
 	disordered bool // some timed event is earlier than the one before it in the file
 	times      TimeStats
 }
 
 // read takes the events as the file has them.
 func (l *timeline) read(t *eventlog.Trace, o *Options) {
-	*l = timeline{moments: l.moments[:0], times: l.times}
+	*l = timeline{events: l.events[:0], times: l.times}
 	// What has no instant stays behind the event before it; what stands before
 	// the first instant stays first.
 	last := int64(math.MinInt64)
 	for i := range t.Events {
 		e := &t.Events[i]
-		m := moment{event: e}
+		m := timedEvent{event: e}
 		m.transition, _ = eventlog.LastText(e.Attrs, o.Lifecycle)
 		if len(o.Transitions) > 0 && m.transition != "" && !slices.Contains(o.Transitions, strings.ToLower(m.transition)) {
-			l.left++
+			l.leftOut++
 			continue
 		}
 		m.activity = activity(e, o.Activity)
@@ -58,8 +58,8 @@ func (l *timeline) read(t *eventlog.Trace, o *Options) {
 		} else {
 			l.untimed++
 		}
-		m.place = last
-		l.moments = append(l.moments, m)
+		m.sortKey = last
+		l.events = append(l.events, m)
 	}
 }
 
@@ -92,16 +92,16 @@ func activity(e *eventlog.Event, keys []string) string {
 // sort puts the events in order of time; those of one instant keep the order
 // of the file, which is the only evidence there is.
 func (l *timeline) sort() {
-	byPlace := func(a, b moment) int { return cmp.Compare(a.place, b.place) }
-	if !slices.IsSortedFunc(l.moments, byPlace) {
-		slices.SortStableFunc(l.moments, byPlace)
+	byPlace := func(a, b timedEvent) int { return cmp.Compare(a.sortKey, b.sortKey) }
+	if !slices.IsSortedFunc(l.events, byPlace) {
+		slices.SortStableFunc(l.events, byPlace)
 	}
 }
 
 // end is the latest instant of a case that has one.
 func (l *timeline) end() int64 {
 	end := int64(math.MinInt64)
-	for _, m := range l.moments {
+	for _, m := range l.events {
 		if m.timed {
 			end = max(end, m.at)
 		}
@@ -119,7 +119,7 @@ func (l *timeline) due(t *eventlog.Trace, o *Options) (int64, bool) {
 			return eventlog.ParseInstant(text, o.Local)
 		}
 	}
-	for _, m := range slices.Backward(l.moments) {
+	for _, m := range slices.Backward(l.events) {
 		if text, ok := eventlog.LastText(m.event.Attrs, o.Deadline); ok && text != "" {
 			return eventlog.ParseInstant(text, o.Local)
 		}
@@ -127,42 +127,42 @@ func (l *timeline) due(t *eventlog.Trace, o *Options) (int64, bool) {
 	return 0, false
 }
 
-// course tells the events.
-func (l *timeline) course(id string) *CaseDetail {
+// detail tells the events.
+func (l *timeline) detail(id string) *CaseDetail {
 	c := &CaseDetail{Case: id, Events: []CaseEvent{}, Visits: map[string][]CaseVisit{}}
-	for i := range l.moments {
-		m := &l.moments[i]
+	for i := range l.events {
+		m := &l.events[i]
 		c.Events = append(c.Events, CaseEvent{m.event.Seq, m.text(), m.activity})
 	}
 	return c
 }
 
 // is reports whether the event is of a transition; of "" all are.
-func (m *moment) is(transition string) bool {
+func (m *timedEvent) is(transition string) bool {
 	return transition == "" || strings.EqualFold(m.transition, transition)
 }
 
 // text is the instant as people write it; "" when there is none.
-func (m *moment) text() string {
+func (m *timedEvent) text() string {
 	if !m.timed {
 		return ""
 	}
 	return time.UnixMicro(m.at).UTC().Format(time.RFC3339Nano)
 }
 
-// between is the working time between two events, negative when the second is
+// workingTime is the working time between two events, negative when the second is
 // earlier. It is not known where one has no instant, or one in a year that the
 // calendar does not have: that nobody worked then would be no answer.
-func between(cal *calendar.Calendar, a, b *moment) (working time.Duration, known bool) {
-	if cal == nil || !a.timed || !b.timed || beyond(cal, a) || beyond(cal, b) {
+func workingTime(cal *calendar.Calendar, a, b *timedEvent) (working time.Duration, known bool) {
+	if cal == nil || !a.timed || !b.timed || isOutside(cal, a) || isOutside(cal, b) {
 		return 0, false
 	}
 	from, to := time.UnixMicro(a.at), time.UnixMicro(b.at)
 	return cal.Between(from, to) - cal.Between(to, from), true // one of them is 0
 }
 
-// beyond reports whether the calendar does not hold for an event's date.
-func beyond(cal *calendar.Calendar, m *moment) bool {
+// isOutside reports whether the calendar does not hold for an event's date.
+func isOutside(cal *calendar.Calendar, m *timedEvent) bool {
 	return !cal.Covers(cal.DateOf(time.UnixMicro(m.at)))
 }
 

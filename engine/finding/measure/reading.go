@@ -153,7 +153,7 @@ const (
 // Denominators are the words for Among in frameworks, in its order.
 var Denominators = []string{"settled", "due", "received"}
 
-var amongTexts = [...]i18n.Text{
+var denominatorLabels = [...]i18n.Text{
 	text("hồ sơ đã giải quyết", "cases settled"),
 	text("hồ sơ đến hạn (đã giải quyết, và quá hạn chưa xong)", "cases due (settled, or open and overdue)"),
 	text("hồ sơ phải giải quyết (kỳ trước chuyển sang, và mới nhận)", "cases to settle (carried over, and new)"),
@@ -163,13 +163,13 @@ var amongTexts = [...]i18n.Text{
 func (r OnTime) Values(s *Sum) []Value {
 	t := &s.Filed
 	return []Value{
-		r.by("first", text("theo hạn hẹn lần đầu", "by the first due"), t, &t.First),
-		r.by("due", text("theo hạn đang có hiệu lực", "by the due in force"), t, &t.Due),
-		r.by("promised", text("theo ngày hẹn lại", "by the date promised last"), t, &t.Promised),
+		r.rate("first", text("theo hạn hẹn lần đầu", "by the first due"), t, &t.First),
+		r.rate("due", text("theo hạn đang có hiệu lực", "by the due in force"), t, &t.Due),
+		r.rate("promised", text("theo ngày hẹn lại", "by the date promised last"), t, &t.Promised),
 	}
 }
 
-func (r OnTime) by(name string, title i18n.Text, t *Tally, x *Outcomes) Value {
+func (r OnTime) rate(name string, title i18n.Text, t *Tally, x *Outcomes) Value {
 	whole := x.Settled()
 	switch r.Among {
 	case Due:
@@ -177,7 +177,7 @@ func (r OnTime) by(name string, title i18n.Text, t *Tally, x *Outcomes) Value {
 	case Received:
 		whole = t.Received()
 	}
-	return Value{Name: name, Title: title, Unit: Percent, Part: int64(x.Early + x.InTime), Whole: int64(whole), Among: amongTexts[r.Among]}
+	return Value{Name: name, Title: title, Unit: Percent, Part: int64(x.Early + x.InTime), Whole: int64(whole), Among: denominatorLabels[r.Among]}
 }
 
 // Progress estimates the part that Decision 766/QĐ-TTg (2022) gives to time: so many points
@@ -190,7 +190,7 @@ type Progress struct{ Points int }
 func (r Progress) Values(s *Sum) []Value {
 	v := Value{
 		Name: "timely", Title: text("hồ sơ xong đúng hạn, hoặc còn trong hạn", "cases that ended in time, or are still in time"),
-		Unit: Percent, Part: int64(s.Filed.Timely), Whole: int64(s.Filed.Received()), Among: amongTexts[Received],
+		Unit: Percent, Part: int64(s.Filed.Timely), Whole: int64(s.Filed.Received()), Among: denominatorLabels[Received],
 	}
 	points := v
 	points.Name, points.Unit, points.Part = "progress", Points, v.Part*int64(r.Points)

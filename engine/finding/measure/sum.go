@@ -40,14 +40,14 @@ type Procedure struct {
 // Add counts a case by its history until To; once. It reports whether it is one of
 // the period: it was open at some time in it.
 func (s *Sum) Add(h *history.History) bool {
-	f := file{History: h}
+	f := caseCount{History: h}
 	for i := range h.Entries {
-		s.desk(&f, &h.Entries[i])
-		f.step(&h.Entries[i])
+		s.countStep(&f, &h.Entries[i])
+		f.add(&h.Entries[i])
 	}
 	if !h.Case.Ended() {
-		s.leave(&f, h.Case, s.To)
-		s.open(&f)
+		s.endSpan(&f, h.Case, s.To)
+		s.countOpenStep(&f)
 	}
 	s.charge(&f)
 	if f.settledBefore(s.From) {
@@ -68,32 +68,34 @@ func (s *Sum) Add(h *history.History) bool {
 	return true
 }
 
-// file is what is counted of one case.
-type file struct {
+// caseCount is what is counted of one case.
+type caseCount struct {
 	*history.History
 	requests int       // for a supplement
 	overdue  []string  // clocks that ran out
-	late     desk      // that had the case when the limit of the present visit ran out
+	lateUnit unitKey   // that had the case when the limit of the present visit ran out
 	district string    // whose unit has the case
 	since    time.Time // it has the case, or that was suspended or resumed
-	units    []desk    // that had it in the period
+	units    []unitKey // that had it in the period
 	worked   []span    // in the period
 }
 
 // span is a time in which a unit owed work on a case.
 type span struct {
-	unit     desk
+	unit     unitKey
 	from, to time.Time
 }
 
 // settledBefore reports whether no office owed work on the case any more.
-func (f *file) settledBefore(at time.Time) bool { return !f.Settled.IsZero() && f.Settled.Before(at) }
+func (f *caseCount) settledBefore(at time.Time) bool {
+	return !f.Settled.IsZero() && f.Settled.Before(at)
+}
 
-// step takes in an entry.
-func (f *file) step(e *history.Entry) {
+// add takes in an entry.
+func (f *caseCount) add(e *history.Entry) {
 	f.district = DistrictAt(f.History, e.At)
 	if e.IsOverdue() && e.Deadline.Timer == procedure.VisitClock {
-		f.late = desk{f.district, e.Holder.Unit}
+		f.lateUnit = unitKey{f.district, e.Holder.Unit}
 	} else if e.IsOverdue() {
 		f.overdue = append(f.overdue, e.Deadline.Timer)
 	}
@@ -101,7 +103,7 @@ func (f *file) step(e *history.Entry) {
 		f.requests++
 	}
 	if e.Kind.ChangesState() {
-		f.late = desk{}
+		f.lateUnit = unitKey{}
 	}
 }
 
@@ -128,12 +130,12 @@ func DistrictAt(h *history.History, at time.Time) string {
 	return cmp.Or(h.Register.Organisation().At(at).ContinuedBy(), h.Case.District)
 }
 
-// desk names a unit of some district.
-type desk struct{ district, unit string }
+// unitKey names a unit of some district.
+type unitKey struct{ district, unit string }
 
-// of is the desk of a unit.
-func (s *Sum) of(x desk) *UnitWork {
-	i, known := slices.BinarySearchFunc(s.Units, x, func(d UnitWork, x desk) int {
+// unit is the desk of a unit.
+func (s *Sum) unit(x unitKey) *UnitWork {
+	i, known := slices.BinarySearchFunc(s.Units, x, func(d UnitWork, x unitKey) int {
 		return cmp.Or(strings.Compare(d.Unit, x.unit), strings.Compare(d.District, x.district))
 	})
 	if !known {
@@ -142,67 +144,67 @@ func (s *Sum) of(x desk) *UnitWork {
 	return &s.Units[i]
 }
 
-// desk takes in what an entry means for the unit that had the case until then.
-func (s *Sum) desk(f *file, e *history.Entry) {
+// countStep takes in what an entry means for the unit that had the case until then.
+func (s *Sum) countStep(f *caseCount, e *history.Entry) {
 	c, moved := e.Before, e.Kind.ChangesState()
 	if !moved && e.Holder.Unit == c.Holder.Unit && e.Kind != casefile.Suspended && e.Kind != casefile.Resumed && !e.ChangesTurn() {
 		return
 	}
 	at := e.EffectiveAt()
-	s.leave(f, c, at)
-	if f.since = at; !moved || !working(c) || at.Before(s.From) {
+	s.endSpan(f, c, at)
+	if f.since = at; !moved || !isWorkState(c) || at.Before(s.From) {
 		return
 	}
-	if f.late.unit != "" {
-		s.of(f.late).Late++
+	if f.lateUnit.unit != "" {
+		s.unit(f.lateUnit).Late++
 		return
 	}
-	switch limited(&c.Visit, c.Visit.Due, e.DayCalendar, at) {
+	switch judgeTimer(&c.Visit, c.Visit.Due, e.DayCalendar, at) {
 	case early:
-		s.of(desk{f.district, c.Holder.Unit}).Early++
+		s.unit(unitKey{f.district, c.Holder.Unit}).Early++
 	case inTime:
-		s.of(desk{f.district, c.Holder.Unit}).InTime++
+		s.unit(unitKey{f.district, c.Holder.Unit}).InTime++
 	}
 }
 
-// leave notes the time since the unit got the case, or it was suspended or
+// endSpan notes the time since the unit got the case, or it was suspended or
 // resumed, until an instant.
-func (s *Sum) leave(f *file, c *casefile.Case, at time.Time) {
-	unit := desk{f.district, c.Holder.Unit}
+func (s *Sum) endSpan(f *caseCount, c *casefile.Case, at time.Time) {
+	unit := unitKey{f.district, c.Holder.Unit}
 	if unit.unit == "" || at.Before(s.From) || f.settledBefore(s.From) {
 		return // what only waits to be collected since then is no case of the period
 	}
 	if !slices.Contains(f.units, unit) {
 		f.units = append(f.units, unit)
-		s.of(unit).Cases++
+		s.unit(unit).Cases++
 	}
 	from := f.since
 	if from.Before(s.From) {
 		from = s.From
 	}
-	if working(c) && !c.Suspended() {
+	if isWorkState(c) && !c.Suspended() {
 		f.worked = append(f.worked, span{unit, from, at})
 	}
 }
 
 // charge adds the working time of a case to those who had it, by the calendar
 // that it has in the end: a day that was declared closed later was none.
-func (s *Sum) charge(f *file) {
+func (s *Sum) charge(f *caseCount) {
 	for _, x := range f.worked {
-		s.of(x.unit).Worked += f.Calendar.Between(x.from, x.to)
+		s.unit(x.unit).Worked += f.Calendar.Between(x.from, x.to)
 	}
 }
 
-// open counts the step in which a case stands.
-func (s *Sum) open(f *file) {
-	if !working(f.Case) {
+// countOpenStep counts the step in which a case stands.
+func (s *Sum) countOpenStep(f *caseCount) {
+	if !isWorkState(f.Case) {
 		return
 	}
-	s.of(desk{f.district, f.Case.Holder.Unit}).Open++
-	if f.late.unit != "" {
-		s.of(f.late).Late++
+	s.unit(unitKey{f.district, f.Case.Holder.Unit}).Open++
+	if f.lateUnit.unit != "" {
+		s.unit(f.lateUnit).Late++
 	}
-	s.stand(f)
+	s.enqueue(f)
 }
 
 // Queue is a step at which open cases wait for a unit.
@@ -218,8 +220,8 @@ type Queue struct {
 	Since time.Time
 }
 
-// stand adds an open case to those that wait at the same step.
-func (s *Sum) stand(f *file) {
+// enqueue adds an open case to those that wait at the same step.
+func (s *Sum) enqueue(f *caseCount) {
 	c := f.Case
 	x := Queue{Unit: c.Holder.Unit, Procedure: c.Procedure, State: c.State, Role: c.Holder.Role, Since: c.Visit.Started}
 	i, known := slices.BinarySearchFunc(s.Queues, &x, func(a Queue, b *Queue) int {
@@ -230,7 +232,7 @@ func (s *Sum) stand(f *file) {
 		s.Queues = slices.Insert(s.Queues, i, x)
 	}
 	at := &s.Queues[i]
-	if at.Cases++; f.late.unit != "" || f.judge(inForce, s.To) == late {
+	if at.Cases++; f.lateUnit.unit != "" || f.judge(dueInForce, s.To) == late {
 		at.Late++
 	}
 	if x.Since.Before(at.Since) {
@@ -238,5 +240,5 @@ func (s *Sum) stand(f *file) {
 	}
 }
 
-// working reports whether the state is one in which an office works.
-func working(c *casefile.Case) bool { return c.Started() && !c.Ended() && c.Wait == "" }
+// isWorkState reports whether the state is one in which an office works.
+func isWorkState(c *casefile.Case) bool { return c.Started() && !c.Ended() && c.Wait == "" }

@@ -53,25 +53,25 @@ type Outcomes struct {
 // Received is how many cases there were to settle.
 func (t *Tally) Received() int { return t.Carried + t.New }
 
-func (t *Tally) add(f *file, from, to time.Time) {
+func (t *Tally) add(f *caseCount, from, to time.Time) {
 	c := f.Case
 	if c.Opened.Before(from) {
 		t.Carried++
 	} else {
 		t.New++
 	}
-	settled, due := !f.Settled.IsZero(), f.judge(inForce, to)
-	t.Due.add(settled, answered(c), due)
+	settled, due := !f.Settled.IsZero(), f.judge(dueInForce, to)
+	t.Due.add(settled, isAnswered(c), due)
 	if due != late && f.requests < 2 {
 		t.Timely++
 	}
-	if settled && !answered(c) { // how it stood when it was given up, it stands by every due
+	if settled && !isAnswered(c) { // how it stood when it was given up, it stands by every due
 		t.First.add(settled, false, due)
 		t.Promised.add(settled, false, due)
 		return
 	}
-	t.First.add(settled, true, f.judge(first, to))
-	t.Promised.add(settled, true, f.judge(promised, to))
+	t.First.add(settled, true, f.judge(firstDue, to))
+	t.Promised.add(settled, true, f.judge(promisedDue, to))
 	if settled {
 		t.Requests[min(f.requests, 2)]++
 		t.Worked += f.Calendar.Between(c.Opened, f.Settled)
@@ -80,9 +80,9 @@ func (t *Tally) add(f *file, from, to time.Time) {
 	}
 }
 
-// answered reports whether a settled case was given what it asked for, or told
+// isAnswered reports whether a settled case was given what it asked for, or told
 // why not. One that waits to be collected has its answer.
-func answered(c *casefile.Case) bool {
+func isAnswered(c *casefile.Case) bool {
 	return c.Outcome == "" || c.Outcome == procedure.Done || c.Outcome == procedure.Refused
 }
 
@@ -111,13 +111,13 @@ func (x *Outcomes) add(settled, answered bool, v verdict) {
 	}
 }
 
-// due is one of the dues by which a case can be judged.
-type due uint8
+// dueKind is one of the dues by which a case can be judged.
+type dueKind uint8
 
 const (
-	first due = iota
-	inForce
-	promised
+	firstDue dueKind = iota
+	dueInForce
+	promisedDue
 )
 
 // verdict says how a time that has passed stands to its limit.
@@ -137,12 +137,12 @@ func SettledAt(h *history.History) (at time.Time, overdue bool) {
 	if h.Case.Parent.Case != "" {
 		return time.Time{}, false
 	}
-	f := file{History: h}
+	f := caseCount{History: h}
 	for i := range h.Entries {
-		f.step(&h.Entries[i])
+		f.add(&h.Entries[i])
 	}
-	v := f.judge(inForce, h.Until)
-	if v != late && (v == unlimited || !answered(h.Case)) {
+	v := f.judge(dueInForce, h.Until)
+	if v != late && (v == unlimited || !isAnswered(h.Case)) {
 		return time.Time{}, false
 	}
 	return h.Settled, v == late && !h.Settled.IsZero()
@@ -150,7 +150,7 @@ func SettledAt(h *history.History) (at time.Time, overdue bool) {
 
 // judge holds a case against its clocks: late when one of them ran out; early
 // when those that ran to the end stopped on a date before their due.
-func (f *file) judge(by due, now time.Time) verdict {
+func (f *caseCount) judge(by dueKind, now time.Time) verdict {
 	v, last := unlimited, time.Time{}
 	for i := range f.Case.Clocks {
 		k := &f.Case.Clocks[i]
@@ -158,7 +158,7 @@ func (f *file) judge(by due, now time.Time) verdict {
 		if !k.Active {
 			at = k.Stopped
 		}
-		one := f.clock(k, by, at)
+		one := f.judgeClock(k, by, at)
 		switch {
 		case one == late:
 			return late
@@ -172,24 +172,24 @@ func (f *file) judge(by due, now time.Time) verdict {
 	return v
 }
 
-// clock holds one clock, which ran until an instant, against one of its dues.
-func (f *file) clock(k *casefile.Timer, by due, at time.Time) verdict {
+// judgeClock holds one clock, which ran until an instant, against one of its dues.
+func (f *caseCount) judgeClock(k *casefile.Timer, by dueKind, at time.Time) verdict {
 	switch {
-	case by == first:
-		return limited(k, k.FirstDue, f.Calendar, at)
-	case by == promised && !k.Promised.IsZero():
-		return limited(k, k.Promised, f.Calendar, at)
+	case by == firstDue:
+		return judgeTimer(k, k.FirstDue, f.Calendar, at)
+	case by == promisedDue && !k.Promised.IsZero():
+		return judgeTimer(k, k.Promised, f.Calendar, at)
 	case slices.Contains(f.overdue, k.Name):
 		return late
 	case k.Due.IsZero() && !k.FirstDue.IsZero(): // it ended while it stood still
 		return inTime
 	}
-	return limited(k, k.Due, f.Calendar, at)
+	return judgeTimer(k, k.Due, f.Calendar, at)
 }
 
-// limited holds an instant against a due of a timer. A limit in hours is kept
+// judgeTimer holds an instant against a due of a timer. A limit in hours is kept
 // early by any time left, one in days by a day.
-func limited(k *casefile.Timer, due time.Time, cal *calendar.Calendar, at time.Time) verdict {
+func judgeTimer(k *casefile.Timer, due time.Time, cal *calendar.Calendar, at time.Time) verdict {
 	switch kind := k.Limit.Unit.Kind(); {
 	case due.IsZero():
 		return unlimited
