@@ -7,7 +7,6 @@ import (
 	"embed"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/jmoiron/sqlx"
@@ -179,17 +178,9 @@ func open(ctx context.Context, c Config, conn *connector, db *sqlx.DB) (*Store, 
 		conn.setup = sqlRole + "; " + conn.setup
 	}
 	s := &Store{db: db, idle: c.Conns, readOnly: c.Mode == ReadOnly, wall: c.Now}
-	columns, _, _ := strings.Cut(sqlSummaries, "from")
-	s.Reader = sqlstore.New(s.get, s.all, instantOf, sqlstore.Statements{
-		Districts: sqlDistricts, Secret: sqlSecret, Cases: sqlCases, CasesOfUnit: sqlCasesOfUnit,
-		Followers: sqlFollowers, Numbered: sqlNumbered, Ending: sqlEnding, Search: sqlSearch, Bearers: sqlBearers,
-		Journal: sqlJournal, Log: sqlLog, Command: sqlCommand, Private: sqlPrivate, Note: sqlNote, Notes: sqlNotes, AllNotes: sqlAllNotes,
-		Register: sqlRegisterPage, Cursor: sqlReader, Cursors: sqlReaders,
-		Due: sqlDue, Outdated: sqlOutdated, Asked: sqlAsked, Count: sqlCount, Summaries: sqlSummaries, Clock: sqlClock,
-		OpenSummaries: fmt.Sprintf(sqlOpen, columns, strings.Replace(sqlSummaries, "motcua.summary where district_id = $1 and", "summary where", 1)),
-		DueSummaries:  strings.Replace(sqlSummaries, "summary where", "summary where outcome = '' and", 1),
-		Sought:        sqlSought,
-		Definitions:   sqlDefinitions,
+	s.Reader = sqlstore.NewReader(sqlstore.Dialect{
+		Get: s.get, Select: s.all, Instant: instantOf, MoveSweeps: s.moveSweeps, Summaries: summariesStatement,
+		CasesByNumberEnd: sqlEnding, SearchSummaries: sqlSought, AwaitingAnswer: sqlAsked, Count: sqlCount,
 	})
 	return s, s.start(ctx, c, conn)
 }

@@ -3,6 +3,7 @@ package postgres
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -113,21 +114,19 @@ func (s *Store) PutDefinitions(ctx context.Context, ds []store.Definition) error
 	return err
 }
 
-// Due implements [store.Timers]. What the sweep passes without anything being
-// due gets its bound moved, by one short call under the district's row: a case
-// row moved beside it would make a commit see a conflict where there is none.
-func (s *Store) Due(ctx context.Context, name string, after store.PageKey, now time.Time, limit int) ([]store.Row, store.PageKey, bool, error) {
-	due, passed, next, more, err := s.Reader.Due(ctx, name, after, now, limit)
-	if err != nil || len(passed) == 0 || s.readOnly {
-		return due, next, more, err
+// moveSweeps implements [sqlstore.Dialect.MoveSweeps]. The function locks the district's row first:
+// a case row that moved during a commit would look like a conflict to that commit.
+func (s *Store) moveSweeps(ctx context.Context, name string, rows []sqlstore.SweptRow) error {
+	if s.readOnly {
+		return nil
 	}
 	cases, seqs := array{of: oid.T_uuid}, array{of: oid.T_int8}
-	for i := range passed {
-		cases.id(passed[i].CaseID.UUID)
-		seqs.int(passed[i].Seq)
+	for i := range rows {
+		cases.id(rows[i].CaseID.UUID)
+		seqs.int(rows[i].Seq)
 	}
-	_, err = call[string](ctx, s, sqlMoveSweep, sqlstore.DistrictID(name), cases.bytes(), seqs.bytes())
-	return due, next, more, err
+	_, err := call[string](ctx, s, sqlMoveSweep, sqlstore.DistrictID(name), cases.bytes(), seqs.bytes())
+	return err
 }
 
 // NextSweeps implements [store.Timers].
@@ -168,8 +167,8 @@ func instantOf(t time.Time) any {
 
 // Lease implements [store.Leases]. The wall clock is the server's.
 func (s *Store) Lease(ctx context.Context, name string, owner uuid.UUID, life time.Duration) (fence int64, err error) {
-	if owner == uuid.Nil || life < 0 {
-		return 0, fmt.Errorf("%w: a lease needs an owner and a life of at least 0", store.ErrInvalid)
+	if err := store.CheckLease(owner, life); err != nil {
+		return 0, err
 	}
 	fence, err = call[int64](ctx, s, sqlLease, sqlstore.DistrictID(name), owner, life.Microseconds())
 	switch {
@@ -181,6 +180,17 @@ func (s *Store) Lease(ctx context.Context, name string, owner uuid.UUID, life ti
 		return 0, fmt.Errorf("district %q: %w", name, store.ErrNotFound)
 	}
 	return fence, nil
+}
+
+// summariesStatement implements [sqlstore.Dialect.Summaries].
+func summariesStatement(q *store.SummaryQuery) string {
+	switch {
+	case !sqlstore.OnlyOpen(q):
+		return sqlstore.SQLSummaries
+	case q.Order == store.ByDue: // the partial index summary_due has this order
+		return strings.Replace(sqlstore.SQLSummaries, "summary where", "summary where outcome = '' and", 1)
+	}
+	return sqlOpen + strings.Replace(sqlstore.SQLSummaries, "motcua.summary where district_id = $1 and", "summary where", 1)
 }
 
 // Summarise implements [store.Summaries].

@@ -1,5 +1,7 @@
 package postgres
 
+import "github.com/motcua/motcua/adapters/internal/sqlstore"
+
 // Every statement this adapter sends, apart from the migrations. A test
 // explains each: all lead with the district (reference tables have none) and
 // all use an index. Parameters are numbered: $1 is the district wherever there
@@ -41,44 +43,23 @@ const (
 	sqlHealth = `select o_what, o_since, o_holds, o_now, o_seen from motcua.health_v1()`
 	sqlWall   = `select clock_timestamp()`
 
-	sqlDistricts = `select name, log_size, register_size, last_at from motcua.district order by name`
-
-	sqlRegisterPage = `select position, at, kind, hash, bytes from motcua.register
-		where district_id = $1 and position > $2 order by position limit $3`
 	sqlAppend = `select o_kind, o_size, o_at from motcua.append_v1($1, $2, $3, $4, $5, $6, $7)`
 
-	sqlCase = `select case_id, seq, at, outcome, unit, officer, follows, wake_at, doc, series, number
+	sqlCase = `select ` + sqlstore.CaseColumns + `
 		from motcua.cases where district_id = $1 and case_id = $2`
 	sqlRows = `select u.n, c.case_id, c.seq, c.at, c.outcome, c.unit, c.officer, c.follows, c.wake_at, c.doc, c.series, c.number
 		from unnest($1::bigint[], $2::uuid[]) with ordinality u (district_id, case_id, n) cross join lateral (
 			select k.case_id, k.seq, k.at, k.outcome, k.unit, k.officer, k.follows, k.wake_at, k.doc, k.series, k.number
 			from motcua.cases k where k.district_id = u.district_id and k.case_id = u.case_id limit 1) c`
-	sqlCases = `select case_id, seq, at, outcome, unit, officer, follows, wake_at, doc, series, number
-		from motcua.cases where district_id = $1 and case_id > $2
-		and ($4 = '' or officer = $4) and ($5 = 0 or (outcome <> '') = ($5 = 2)) order by case_id limit $3`
-	sqlCasesOfUnit = `select case_id, seq, at, outcome, unit, officer, follows, wake_at, doc, series, number
-		from motcua.cases where district_id = $1 and unit = $6 and unit <> '' and case_id > $2
-		and ($4 = '' or officer = $4) and ($5 = 0 or (outcome <> '') = ($5 = 2)) order by case_id limit $3`
-	sqlNumbered = `select case_id from motcua.numbers where district_id = $1 and series = $2 and number = $3`
-	sqlEnding   = `select case_id from motcua.numbers where district_id = $1 and lpad(number::text, 4, '0') = $2 and right(series, length($3)) = $3
+	sqlEnding = `select case_id from motcua.numbers where district_id = $1 and lpad(number::text, 4, '0') = $2 and right(series, length($3)) = $3
 		order by series desc limit $4`
-	sqlFollowers = `select case_id from motcua.cases where district_id = $1 and follows = $2 order by case_id`
 
-	sqlDue = `select case_id, seq, at, outcome, unit, officer, follows, wake_at, doc, series, number, sweep_at from motcua.cases
-		where district_id = $1 and (sweep_at, case_id) > ($2, $3) and sweep_at <= $4
-		order by sweep_at, case_id limit $5`
 	sqlNextSweep = `select u.n, c.sweep_at from unnest($1::bigint[], $2::timestamptz[], $3::uuid[]) with ordinality u (district_id, after_at, after_id, n)
 		cross join lateral (
 			select k.sweep_at from motcua.cases k where k.district_id = u.district_id and k.sweep_at >= u.after_at and (k.sweep_at, k.case_id) > (u.after_at, u.after_id)
 			order by k.sweep_at, k.case_id limit 1) c`
 	sqlMoveSweep = `select motcua.sweep_v1($1, $2, $3)`
 
-	sqlJournal = `select case_id, seq, position, command_id, hash, bytes from motcua.journal
-		where district_id = $1 and case_id = $2 and seq > $3 order by seq limit $4`
-	sqlLog = `select case_id, seq, position, command_id, hash, bytes from motcua.journal
-		where district_id = $1 and position > $2 order by position limit $3`
-	sqlCommand = `select case_id, seq, position, command_id, hash, bytes from motcua.journal
-		where district_id = $1 and command_id = $2`
 	sqlCommit = `select o_kind, o_seq, o_position, o_register, o_number
 		from motcua.commit_v1($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19,
 			$20, $21, $22, $23, $24, $25, $26, $27, $28)`
@@ -86,33 +67,17 @@ const (
 		from unnest($1::bigint[], $2::uuid[]) with ordinality u (district_id, command_id, n) cross join lateral (
 			select k.case_id, k.seq, k.position, k.command_id, k.hash, k.bytes
 			from motcua.journal k where k.district_id = u.district_id and k.command_id = u.command_id limit 1) j`
-	sqlLock    = `select motcua.lock_v1($1)`
-	sqlMark    = `savepoint one`
-	sqlBackOut = `rollback to savepoint one`
-	sqlGoOn    = `release savepoint one`
-	sqlPrivate = `select seq, name, salt, value from motcua.private where district_id = $1 and case_id = $2 order by seq, name`
-	sqlSearch  = `select case_id from motcua.private where district_id = $1 and name >= '@find' and name < '@finf' and value >= $2 and value < $3
-		order by value, case_id limit $4`
-	sqlBearers  = `select case_id from motcua.private where district_id = $1 and name = '@handle' and value = $2 order by case_id desc limit $3`
-	sqlSecret   = `select secret from motcua.district where district_id = $1`
+	sqlLock     = `select motcua.lock_v1($1)`
+	sqlMark     = `savepoint one`
+	sqlBackOut  = `rollback to savepoint one`
+	sqlGoOn     = `release savepoint one`
 	sqlAdopt    = `select motcua.adopt_v1($1, $2)`
 	sqlErase    = `select motcua.erase_v1($1, $2, $3)`
 	sqlPutNotes = `select motcua.note_v1($1, $2, $3, $4, $5)`
-	sqlNote     = `select value from motcua.note where district_id = $1 and kind = $2 and name = $3`
-	sqlNotes    = `select district, kind, name, value from motcua.note where district_id = $1 and kind = $2 order by name`
-	sqlAllNotes = `select district, kind, name, value from motcua.note where $1 in ('', kind) order by district, kind, name`
-	sqlReader   = `select position from motcua.reader where district_id = $1 and reader = $2`
-	sqlReaders  = `select name, reader, position from motcua.reader join motcua.district using (district_id)`
 	sqlMoveRead = `select motcua.cursor_v1($1, $2, $3, $4)`
 	sqlLease    = `select motcua.lease_v1($1, $2, $3)`
 
 	sqlSummarise = `select motcua.summarise_v1($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21, $22)`
-	// The reader puts other orders in place of opened_at.
-	sqlSummaries = `select case_id, seq, edition, again_at, procedure, state, outcome, unit, officer, month, opened_at, changed_at, due_at, late_at, settled_at, late, found, asked
-		from motcua.summary where district_id = $1 and (opened_at, case_id) > ($2, $3) and ($5 = '' or officer = $5) and ($6 = 0 or (outcome <> '') = ($6 = 2))
-		and ($7 = '' or unit = $7) and ($8 = '' or procedure = $8) and ($9 = '' or state = $9) and ($10 = '' or outcome = $10) and ($11::timestamptz is null or late_at < $11)
-		and due_at >= $12 and due_at < $13 and opened_at >= $14 and opened_at < $15 and changed_at >= $16 and changed_at < $17
-		order by opened_at, case_id limit $4`
 	// Summaries of cases that are sought: the reader puts other orders in place of opened_at.
 	// Those with such a value are gathered, and the index of the order is read until a page is
 	// full of them. What too many values share is not gathered: one case after the other is
@@ -121,7 +86,7 @@ const (
 	sqlSought = `with sought as materialized (select case_id from (
 			select case_id from motcua.private where district_id = $1 and name >= '@find' and name < '@finf' and value >= $18 and value < $19 union all
 			select case_id from motcua.private where district_id = $1 and name >= '@find' and name < '@finf' and value >= $20 and value < $21) h limit least($4 << 9, 10000) + 1)
-		select case_id, seq, edition, again_at, procedure, state, outcome, unit, officer, month, opened_at, changed_at, due_at, late_at, settled_at, late, found, asked
+		select ` + sqlstore.SummaryColumns + `
 		from motcua.summary o where district_id = $1 and (o.opened_at, o.case_id) > ($2, $3)
 		and (o.case_id in (select case_id from motcua.numbers where district_id = $1 and lpad(number::text, 4, '0') = $22 and right(series, length($23)) = $23)
 			or case when (select count(1) from sought) <= least($4 << 9, 10000) then o.case_id in (select case_id from sought)
@@ -133,10 +98,10 @@ const (
 		order by o.opened_at, o.case_id limit $4`
 	// Open cases apart: the planner takes them to lie evenly among the others, and would read
 	// all that ended before the first. What is read, and how, is filled in.
-	sqlOpen     = `with summary as materialized (%s from motcua.summary where district_id = $1 and outcome = '') %s`
-	sqlAsked    = `select case_id, asked from motcua.summary where district_id = $1 and asked <> ''`
-	sqlOutdated = `select case_id from motcua.summary where district_id = $1 and (edition, again_at) <= ($2, $3) order by edition, again_at limit $4`
-	sqlCount    = `select district_id, procedure, month, unit, outcome, found, sum(cases)::bigint as cases, sum(late)::bigint as late,
+	sqlOpen = `with summary as materialized (select ` + sqlstore.SummaryColumns + `
+		from motcua.summary where district_id = $1 and outcome = '') `
+	sqlAsked = `select case_id, asked from motcua.summary where district_id = $1 and asked <> ''`
+	sqlCount = `select district_id, procedure, month, unit, outcome, found, sum(cases)::bigint as cases, sum(late)::bigint as late,
 			sum(settled)::bigint as settled, sum(settledlate)::bigint as settledlate, min(late_at) as late_at from (
 			select district_id, case when $4 then procedure else '' end as procedure, case when $5 then month else '' end as month, case when $6 then unit else '' end as unit,
 				outcome, case when $7 then found else '' end as found, cases, 0 as late, settled, late as settledlate, null::timestamptz as late_at
@@ -147,10 +112,8 @@ const (
 			from motcua.summary where district_id = any (translate($1, '[]', '{}')::bigint[]) and outcome = '' and late_at < $2) q
 		group by district_id, procedure, month, unit, outcome, found`
 
-	sqlDefine      = `select motcua.define_v1($1, $2, $3, $4, $5)`
-	sqlDefinitions = `select procedure, version, identity, wording, source from motcua.definition where number > $1 order by number`
+	sqlDefine = `select motcua.define_v1($1, $2, $3, $4, $5)`
 
-	sqlClock   = `select now from motcua.clock where one = 1`
 	sqlAdvance = `select motcua.advance_v1($1)`
 	sqlVirtual = `select motcua.virtual_v1()`
 

@@ -3,15 +3,12 @@ package postgres
 import (
 	"database/sql"
 	"encoding/json"
+	"errors"
 	"fmt"
-	"go/ast"
-	"go/parser"
-	"go/token"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -22,6 +19,7 @@ import (
 	"github.com/motcua/motcua/adapters/internal/sqlstore"
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/store/storetest"
 )
 
 // reference are the tables that belong to no district.
@@ -31,28 +29,9 @@ func isReference(statement string) bool {
 	return regexp.MustCompile(`\b(from|into|update) (motcua\.)?(` + strings.Join(reference, "|") + `)\b`).MatchString(statement)
 }
 
-// statements reads the constants of sql.go.
+// statements returns the statements of this store, including the shared ones.
 func statements(t *testing.T) map[string]string {
-	t.Helper()
-	f, err := parser.ParseFile(token.NewFileSet(), "sql.go", nil, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	all := map[string]string{}
-	ast.Inspect(f, func(n ast.Node) bool {
-		if v, ok := n.(*ast.ValueSpec); ok {
-			text, err := strconv.Unquote(v.Values[0].(*ast.BasicLit).Value)
-			if err != nil {
-				t.Fatal(err)
-			}
-			all[v.Names[0].Name] = strings.Join(strings.Fields(text), " ")
-		}
-		return true
-	})
-	if len(all) < 30 {
-		t.Fatalf("%d statements found in sql.go", len(all))
-	}
-	return all
+	return storetest.Statements(t, "../internal/sqlstore/sql.go", "sql.go")
 }
 
 // migrated is the text of all migrations, without comments.
@@ -76,7 +55,7 @@ func migrated(t *testing.T) string {
 // whole are the statements that name no district: they ask about the server,
 // list districts, or move inside a transaction.
 var whole = map[string]bool{"sqlFacts": true, "sqlSchema": true, "sqlMayCreate": true, "sqlNewSchema": true, "sqlVersion": true, "sqlRole": true,
-	"sqlWall": true, "sqlHealth": true, "sqlDistricts": true, "sqlReaders": true,
+	"sqlWall": true, "sqlHealth": true, "SQLDistricts": true, "sqlCursors": true,
 	"sqlMark": true, "sqlBackOut": true, "sqlGoOn": true, "sqlDefine": true, "sqlAdvance": true, "sqlVirtual": true,
 	"sqlStray":        true,
 	"sqlOddDistricts": true, "sqlAllNotes": true}
@@ -131,14 +110,15 @@ func TestNoStatementKnowsTheCalendar(t *testing.T) {
 }
 
 func TestEveryStatementIsUsedAndStandsInSqlGo(t *testing.T) {
-	files, err := filepath.Glob("*.go")
-	if err != nil {
+	own, err := filepath.Glob("*.go")
+	shared, sharedErr := filepath.Glob("../internal/sqlstore/*.go")
+	if err := errors.Join(err, sharedErr); err != nil {
 		t.Fatal(err)
 	}
 	var code strings.Builder
 	stray := regexp.MustCompile("(?i)[\"`](select|insert|update|delete|with|create) [a-z(]+ ?[a-z_.]+[ ,(]")
-	for _, file := range files {
-		if strings.HasSuffix(file, "_test.go") || file == "sql.go" {
+	for _, file := range append(own, shared...) {
+		if strings.HasSuffix(file, "_test.go") || filepath.Base(file) == "sql.go" {
 			continue
 		}
 		b, err := os.ReadFile(file)
@@ -188,24 +168,24 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 		"sqlCase":          {"cases_pkey", []any{district, id}},
 		"sqlCases":         {"cases_pkey", []any{district, id, 5, "o", 1}},
 		"sqlCasesOfUnit":   {"cases_unit", []any{district, id, 5, "o", 1, "u"}},
-		"sqlNumbered":      {"numbers_pkey", []any{district, "s", 5}},
+		"sqlCaseByNumber":  {"numbers_pkey", []any{district, "s", 5}},
 		"sqlFollowers":     {"cases_follows", []any{district, id}},
 		"sqlDue":           {"cases_sweep", []any{district, at, id, at.Add(time.Hour), 5}},
 		"sqlRows":          {"cases_pkey", []any{districts.bytes(), cases.bytes()}},
 		"sqlNextSweep":     {"cases_sweep", []any{districts.bytes(), marks.bytes(), cases.bytes()}},
 		"sqlJournal":       {"journal_pkey", []any{district, id, 0, 5}},
 		"sqlLog":           {"journal_position", []any{district, 0, 5}},
-		"sqlCommand":       {"journal_command", []any{district, id}},
+		"SQLCommand":       {"journal_command", []any{district, id}},
 		"sqlReplays":       {"journal_command", []any{districts.bytes(), cases.bytes()}},
 		"sqlPrivate":       {"private_pkey", []any{district, id}},
 		"sqlSearch":        {"private_found", []any{district, []byte("h"), []byte("i"), 5}},
 		"sqlEnding":        {"numbers_end", []any{district, "0001", "s", 5}},
-		"sqlBearers":       {"private_handle", []any{district, []byte("h"), 5}},
+		"sqlCasesByHandle": {"private_handle", []any{district, []byte("h"), 5}},
 		"sqlSecret":        {"district_pkey", []any{district}},
 		"sqlNote":          {"note_pkey", []any{district, "k", "n"}},
 		"sqlNotes":         {"note_pkey", []any{district, "k"}},
-		"sqlReader":        {"reader_pkey", []any{district, "r"}},
-		"sqlSummaries":     {"summary_opened", []any{district, at, id, 5, "o", 0, "u", "", "s", "x", nil, at, at, at, at, at, at}},
+		"sqlCursor":        {"reader_pkey", []any{district, "r"}},
+		"SQLSummaries":     {"summary_opened", []any{district, at, id, 5, "o", 0, "u", "", "s", "x", nil, at, at, at, at, at, at}},
 		"sqlSought":        {"summary_opened", []any{district, at, id, 5, "o", 0, "u", "", "s", "x", nil, at, at, at, at, at, at, []byte("h"), []byte("i"), []byte("h"), []byte("i"), "0001", "s"}},
 		"sqlAsked":         {"summary_asked", []any{district}},
 		"sqlOutdated":      {"summary_again", []any{district, 1, at, 5}},

@@ -111,7 +111,7 @@ func (b *batch) replay(c *store.Change, d *districtRow) (*store.Record, error) {
 		return nil, nil
 	}
 	var r sqlstore.JournalRow
-	found, err := b.get(&r, sqlCommand, d.ID, id[:])
+	found, err := b.get(&r, sqlstore.SQLCommand, d.ID, id[:])
 	if err != nil || !found {
 		return nil, err
 	}

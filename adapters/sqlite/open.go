@@ -10,7 +10,6 @@ import (
 	"net/url"
 	"os"
 	"slices"
-	"strings"
 	"syscall"
 	"time"
 
@@ -112,16 +111,10 @@ func open(ctx context.Context, c Config) (*Store, error) {
 	if err != nil {
 		return nil, errors.Join(err, discard(copied))
 	}
-	s := &Store{path: c.Path, copied: copied, wall: c.Now, token: make(chan struct{}, 1), prepared: map[string]*sqlx.Stmt{}}
-	open := strings.Replace(sqlSummaries, "where", "where outcome = '' and", 1)
-	s.Reader = sqlstore.New(s.get, s.all, instantOf, sqlstore.Statements{
-		Districts: sqlDistricts, Secret: sqlSecret, CasesNamed: sqlCasesNamed, Cases: sqlCases, CasesOfUnit: sqlCasesOfUnit,
-		Followers: sqlFollowers, Numbered: sqlNumbered, Ending: sqlEnding, Search: sqlSearch, Bearers: sqlBearers,
-		Journal: sqlJournal, Log: sqlLog, Command: sqlCommand, Private: sqlPrivate, Note: sqlNote, Notes: sqlNotes, AllNotes: sqlAllNotes,
-		Register: sqlRegisterPage, Cursor: sqlReader, Cursors: sqlReaders,
-		Due: sqlDue, Outdated: sqlOutdated, Asked: sqlAsked, Count: sqlCount, Summaries: sqlSummaries, Clock: sqlClock,
-		OpenSummaries: open, DueSummaries: open, Sought: sqlSought,
-		Definitions: sqlDefinitions,
+	s := &Store{path: c.Path, copied: copied, wall: c.Now, token: make(chan struct{}, 1), prepared: map[statementKey]*sqlx.Stmt{}}
+	s.Reader = sqlstore.NewReader(sqlstore.Dialect{
+		Get: s.get, Select: s.all, Instant: instantOf, MoveSweeps: s.moveSweeps, Summaries: summariesStatement,
+		CasesByNumberEnd: sqlEnding, SearchSummaries: sqlSought, AwaitingAnswer: sqlAsked, Count: sqlCount,
 	})
 	if c.Mode != ReadOnly {
 		if s.writer, err = connect(ctx, c, false); err != nil {
@@ -348,11 +341,11 @@ func (s *Store) open(ctx context.Context) error {
 func (s *Store) makeVirtual(ctx context.Context) error {
 	return s.write(ctx, func(t *tx) error {
 		var now sql.NullInt64
-		if found, err := t.get(&now, sqlClock); found || err != nil {
+		if found, err := t.get(&now, sqlstore.SQLClock); found || err != nil {
 			return err
 		}
 		var d districtRow
-		if found, err := t.get(&d, sqlDistricts); err != nil {
+		if found, err := t.get(&d, sqlstore.SQLDistricts); err != nil {
 			return err
 		} else if found {
 			return fmt.Errorf("%w: it has districts already, whose time is real", store.ErrNotVirtual)

@@ -1,5 +1,7 @@
 package sqlite
 
+import "github.com/motcua/motcua/adapters/internal/sqlstore"
+
 // Every statement this adapter sends, apart from the pragmas of open.go and
 // the migrations. A test explains each: all lead with the district (reference
 // tables have none) and all use an index. Parameters are numbered: ?1 is the
@@ -10,29 +12,19 @@ const (
 
 	sqlDistrict = `select district_id, name, log_size, register_size, last_at, fence, lease_owner, lease_until
 		from district where name = ?1`
-	sqlDistricts    = `select name, log_size, register_size, last_at from district order by name`
 	sqlNewDistrict  = `insert into district (district_id, name) values (?1, ?2)`
 	sqlGrowLog      = `update district set log_size = ?2, last_at = ?3 where district_id = ?1`
 	sqlGrowRegister = `update district set register_size = ?2, last_at = ?3 where district_id = ?1`
 	sqlTakeLease    = `update district set fence = ?2, lease_owner = ?3, lease_until = ?4 where district_id = ?1`
 
 	sqlRegisterAfter = `select at from register where district_id = ?1 and position > ?2 order by position limit 1`
-	sqlRegisterPage  = `select position, at, kind, hash, bytes from register
-		where district_id = ?1 and position > ?2 order by position limit ?3`
-	sqlNewRegister = `insert into register (district_id, position, at, kind, hash, bytes) values (?1, ?2, ?3, ?4, ?5, ?6)`
+	sqlNewRegister   = `insert into register (district_id, position, at, kind, hash, bytes) values (?1, ?2, ?3, ?4, ?5, ?6)`
 
 	sqlSeq        = `select seq from cases where district_id = ?1 and case_id = ?2`
-	sqlCasesNamed = `select case_id, seq, at, outcome, unit, officer, follows, wake_at, doc, series, number
+	sqlCasesNamed = `select ` + sqlstore.CaseColumns + `
 		from cases where district_id = ?1 and case_id in (select unhex(value) from json_each(?2))`
-	sqlCases = `select case_id, seq, at, outcome, unit, officer, follows, wake_at, doc, series, number
-		from cases where district_id = ?1 and case_id > ?2
-		and (?4 = '' or officer = ?4) and (?5 = 0 or (outcome <> '') = (?5 = 2)) order by case_id limit ?3`
-	sqlCasesOfUnit = `select case_id, seq, at, outcome, unit, officer, follows, wake_at, doc, series, number
-		from cases where district_id = ?1 and unit = ?6 and unit <> '' and case_id > ?2
-		and (?4 = '' or officer = ?4) and (?5 = 0 or (outcome <> '') = (?5 = 2)) order by case_id limit ?3`
 	sqlEnding = `select case_id from numbers indexed by numbers_end where district_id = ?1 and number = ?2 and substr(series, length(series) - length(?3) + 1) = ?3
 		order by series desc limit ?4`
-	sqlFollowers  = `select case_id from cases where district_id = ?1 and follows = ?2 order by case_id`
 	sqlUpdateCase = `update cases set seq = ?3, at = ?4, outcome = ?5, unit = ?6, officer = ?7, follows = ?8, wake_at = ?9,
 		sweep_at = case when sweep_at > ?4 then coalesce(min(sweep_at, ?10), sweep_at) else ?10 end, doc = ?11
 		where district_id = ?1 and case_id = ?2 and seq = ?12 and at = ?13`
@@ -40,43 +32,23 @@ const (
 		values (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13) on conflict do nothing`
 	sqlLastNumber = `select number from numbers where district_id = ?1 and series = ?2 order by number desc limit 1`
 	sqlNewNumber  = `insert into numbers (district_id, series, number, case_id) values (?1, ?2, ?3, ?4)`
-	sqlNumbered   = `select case_id from numbers where district_id = ?1 and series = ?2 and number = ?3`
 
-	sqlDue = `select case_id, seq, at, outcome, unit, officer, follows, wake_at, doc, series, number, sweep_at from cases
-		where district_id = ?1 and (sweep_at, case_id) > (?2, ?3) and sweep_at <= ?4
-		order by sweep_at, case_id limit ?5`
 	sqlNextSweep = `select sweep_at from cases where district_id = ?1 and sweep_at >= ?2 and (sweep_at, case_id) > (?2, ?3)
 		order by sweep_at, case_id limit 1`
 	sqlMoveSweep = `update cases set sweep_at = max(wake_at, at) where district_id = ?1 and case_id = ?2 and seq = ?3`
 
-	sqlJournal = `select case_id, seq, position, command_id, hash, bytes from journal
-		where district_id = ?1 and case_id = ?2 and seq > ?3 order by seq limit ?4`
-	sqlLog = `select case_id, seq, position, command_id, hash, bytes from journal
-		where district_id = ?1 and position > ?2 order by position limit ?3`
-	sqlCommand = `select case_id, seq, position, command_id, hash, bytes from journal
-		where district_id = ?1 and command_id = ?2`
 	sqlNewEntry = `insert into journal (district_id, case_id, seq, position, command_id, hash, bytes)
 		values (?1, ?2, ?3, ?4, ?5, ?6, ?7)`
 
 	sqlNewPrivate = `insert into private (district_id, case_id, seq, name, salt, value) values (?1, ?2, ?3, ?4, ?5, ?6)`
-	sqlPrivate    = `select seq, name, salt, value from private where district_id = ?1 and case_id = ?2 order by seq, name`
 	sqlErase      = `delete from private where district_id = ?1 and case_id = ?2`
-	sqlSearch     = `select case_id from private where district_id = ?1 and name >= '@find' and name < '@finf' and value >= ?2 and value < ?3
-		order by value, case_id limit ?4`
-	sqlBearers    = `select case_id from private where district_id = ?1 and name = '@handle' and value = ?2 order by case_id desc limit ?3`
-	sqlSecret     = `select secret from district where district_id = ?1`
 	sqlAdopt      = `update district set secret = ?2 where district_id = ?1 and log_size = 0`
 	sqlEraseFound = `delete from private where district_id = ?1 and case_id = ?2 and name >= '@find' and name < '@finf' and (?3 = '' or substr(name, 7) = ?3)`
 	sqlEraseName  = `delete from private where district_id = ?1 and case_id = ?2 and name = ?3`
 
 	sqlPutNote   = `insert into note (district_id, district, kind, name, value) values (?1, ?2, ?3, ?4, ?5)`
 	sqlEraseNote = `delete from note where district_id = ?1 and kind = ?2 and name = ?3`
-	sqlNote      = `select value from note where district_id = ?1 and kind = ?2 and name = ?3`
-	sqlNotes     = `select district, kind, name, value from note where district_id = ?1 and kind = ?2 order by name`
-	sqlAllNotes  = `select district, kind, name, value from note where ?1 in ('', kind) order by district, kind, name`
 
-	sqlReader    = `select position from reader where district_id = ?1 and reader = ?2`
-	sqlReaders   = `select name, reader, position from reader join district using (district_id)`
 	sqlNewReader = `insert into reader (district_id, reader, position) values (?1, ?2, ?3) on conflict do nothing`
 	sqlSetReader = `update reader set position = ?3 where district_id = ?1 and reader = ?2 and position = ?4`
 
@@ -87,13 +59,6 @@ const (
 			month = excluded.month, due_at = excluded.due_at, late_at = excluded.late_at, settled_at = excluded.settled_at, late = excluded.late, found = excluded.found,
 			opened_at = excluded.opened_at, changed_at = excluded.changed_at, asked = excluded.asked
 		where seq <= excluded.seq`
-	// The reader puts other orders and indexes in place of those of the opening: the planner
-	// knows nothing of what the tables hold.
-	sqlSummaries = `select case_id, seq, edition, again_at, procedure, state, outcome, unit, officer, month, opened_at, changed_at, due_at, late_at, settled_at, late, found, asked
-		from summary indexed by summary_opened where district_id = ?1 and (opened_at, case_id) > (?2, ?3) and (?5 = '' or officer = ?5) and (?6 = 0 or (outcome <> '') = (?6 = 2))
-		and (?7 = '' or unit = ?7) and (?8 = '' or procedure = ?8) and (?9 = '' or state = ?9) and (?10 = '' or outcome = ?10) and (?11 is null or late_at < ?11)
-		and due_at >= ?12 and due_at < ?13 and opened_at >= ?14 and opened_at < ?15 and changed_at >= ?16 and changed_at < ?17
-		order by opened_at, case_id limit ?4`
 	// Summaries of cases that are sought: the reader puts other orders in place of opened_at.
 	// Those with such a value are gathered, and of o an index alone is read until a page is full
 	// of them; s has the rest of the row. What too many values share is not gathered: one case
@@ -112,9 +77,8 @@ const (
 		and (?9 = '' or s.state = ?9) and (?10 = '' or s.outcome = ?10) and (?11 is null or s.late_at < ?11) and s.due_at >= ?12 and s.due_at < ?13
 		and s.opened_at >= ?14 and s.opened_at < ?15 and s.changed_at >= ?16 and s.changed_at < ?17
 		order by o.opened_at, o.case_id limit ?4`
-	sqlAsked    = `select case_id, asked from summary indexed by summary_asked where district_id = ?1 and asked <> ''`
-	sqlOutdated = `select case_id from summary where district_id = ?1 and (edition, again_at) <= (?2, ?3) order by edition, again_at limit ?4`
-	sqlCounted  = `select procedure, month, unit, outcome, found, 1 as cases, settled_at is not null as settled, late as settledlate
+	sqlAsked   = `select case_id, asked from summary indexed by summary_asked where district_id = ?1 and asked <> ''`
+	sqlCounted = `select procedure, month, unit, outcome, found, 1 as cases, settled_at is not null as settled, late as settledlate
 		from summary where district_id = ?1 and case_id = ?2`
 	sqlTally = `insert into tally (district_id, grouping_id, procedure, month, unit, outcome, found, cases, settled, late)
 		values (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)
@@ -133,7 +97,6 @@ const (
 	sqlNewDefinition = `insert into definition (procedure, version, identity, wording, source)
 		values (?1, ?2, ?3, ?4, ?5) on conflict do nothing`
 	sqlOtherDefinition = `select count(identity) from definition where procedure = ?1 and version = ?2 and identity <> ?3`
-	sqlDefinitions     = `select procedure, version, identity, wording, source from definition where number > ?1 order by number`
 
 	// What no read meets, for an audit: they scan.
 	sqlStrayRegister = `select x'' as case_id, position as seq from register
@@ -155,7 +118,6 @@ const (
 	sqlDate   = `insert into copy (one, at, audit) values (1, ?1, ?2)`
 	sqlUndate = `delete from copy where one = 1`
 
-	sqlClock     = `select now from clock where one = 1`
 	sqlNewClock  = `insert into clock (one) values (1) on conflict do nothing`
 	sqlLiftClock = `update clock set now = ?1 where one = 1 and (now is null or now < ?1)`
 )

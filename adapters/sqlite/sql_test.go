@@ -1,44 +1,28 @@
 package sqlite
 
 import (
+	"errors"
 	"fmt"
-	"go/ast"
-	"go/parser"
-	"go/token"
 	"os"
 	"path/filepath"
 	"regexp"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/store/storetest"
 )
 
 // reference are the tables that belong to no district.
 var reference = []string{"definition", "clock", "copy", "goose_db_version", "sqlite_schema", "sqlite_sequence"}
 
-// statements reads the constants of sql.go.
+// statements returns the statements of this store, including the shared ones, as SQLite gets them.
 func statements(t *testing.T) map[string]string {
-	t.Helper()
-	f, err := parser.ParseFile(token.NewFileSet(), "sql.go", nil, 0)
-	if err != nil {
-		t.Fatal(err)
-	}
-	all := map[string]string{}
-	ast.Inspect(f, func(n ast.Node) bool {
-		if v, ok := n.(*ast.ValueSpec); ok {
-			text, err := strconv.Unquote(v.Values[0].(*ast.BasicLit).Value)
-			if err != nil {
-				t.Fatal(err)
-			}
-			all[v.Names[0].Name] = strings.Join(strings.Fields(text), " ")
-		}
-		return true
-	})
-	if len(all) < 30 {
-		t.Fatalf("%d statements found in sql.go", len(all))
+	all := storetest.Statements(t, "../internal/sqlstore/sql.go", "sql.go")
+	all["SQLSummaries"] = summariesStatement(&store.SummaryQuery{})
+	for name, s := range all {
+		all[name] = fromPostgres.Replace(s)
 	}
 	return all
 }
@@ -63,7 +47,7 @@ func TestEveryStatementLeadsWithItsDistrict(t *testing.T) {
 		into := regexp.MustCompile(`^insert into \w+ \((district_id|name)\b`).MatchString(s)
 		by := strings.Contains(s, "where district_id = ?1") || strings.Contains(s, "where district_id in (select value from json_each(?1))")
 		named := strings.Contains(s, "from district where name = ?1")
-		if !into && !by && !named && name != "sqlDistricts" && name != "sqlReaders" && name != "sqlAllNotes" && !isStray(name) {
+		if !into && !by && !named && name != "SQLDistricts" && name != "sqlCursors" && name != "sqlAllNotes" && !isStray(name) {
 			t.Errorf("%s does not lead with the district: %s", name, s)
 		}
 	}
@@ -79,14 +63,15 @@ func TestNoStatementKnowsTheCalendar(t *testing.T) {
 }
 
 func TestEveryStatementIsUsedAndStandsInSqlGo(t *testing.T) {
-	files, err := filepath.Glob("*.go")
-	if err != nil {
+	own, err := filepath.Glob("*.go")
+	shared, sharedErr := filepath.Glob("../internal/sqlstore/*.go")
+	if err := errors.Join(err, sharedErr); err != nil {
 		t.Fatal(err)
 	}
 	var code strings.Builder
 	stray := regexp.MustCompile("(?i)[\"`](select|insert|update|delete|with|create) ")
-	for _, file := range files {
-		if strings.HasSuffix(file, "_test.go") || file == "sql.go" {
+	for _, file := range append(own, shared...) {
+		if strings.HasSuffix(file, "_test.go") || filepath.Base(file) == "sql.go" {
 			continue
 		}
 		b, err := os.ReadFile(file)
@@ -110,7 +95,7 @@ func isStray(name string) bool { return strings.HasPrefix(name, "sqlStray") }
 
 // scans are the statements that read, or sort, a handful of rows, and the one that
 // counts all of a district.
-var scans = map[string]bool{"sqlCount": true, "sqlDistricts": true, "sqlReaders": true, "sqlAllNotes": true, "sqlOtherDefinition": true, "sqlVersion": true, "sqlTables": true}
+var scans = map[string]bool{"sqlCount": true, "SQLDistricts": true, "sqlCursors": true, "sqlAllNotes": true, "sqlOtherDefinition": true, "sqlVersion": true, "sqlTables": true}
 
 // explain returns the steps by which a statement is answered.
 func explain(t *testing.T, s *Store, statement string) (steps []string) {
@@ -151,7 +136,7 @@ func TestEveryStatementUsesAnIndex(t *testing.T) {
 		}
 		for table, index := range map[string]string{
 			"sqlDue": "cases_sweep", "sqlNextSweep": "cases_sweep", "sqlCasesOfUnit": "cases_unit", "sqlFollowers": "cases_follows",
-			"sqlLog": "journal_position", "sqlAsked": "summary_asked", "sqlOutdated": "summary_again", "sqlCommand": "journal_command", "sqlBearers": "private_handle",
+			"sqlLog": "journal_position", "sqlAsked": "summary_asked", "sqlOutdated": "summary_again", "SQLCommand": "journal_command", "sqlCasesByHandle": "private_handle",
 		} {
 			if name == table && !strings.Contains(fmt.Sprint(plan), index) {
 				t.Errorf("%s does not use %s: %v", name, index, plan)
@@ -186,7 +171,7 @@ func TestAListUsesTheIndexOfItsQuestion(t *testing.T) {
 			t.Fatal(name, err)
 		}
 		for statement := range s.prepared {
-			if got := strings.Join(explain(t, s, strings.TrimPrefix(statement, "r ")), "; "); !strings.Contains(got, c.plan) || strings.Contains(got, "ORDER BY") != c.sort {
+			if got := strings.Join(explain(t, s, fromPostgres.Replace(statement.text)), "; "); !strings.Contains(got, c.plan) || strings.Contains(got, "ORDER BY") != c.sort {
 				t.Errorf("%s: %s", name, got)
 			}
 		}

@@ -15,8 +15,11 @@ package sqlite
 import (
 	"context"
 	"database/sql"
+	"encoding/hex"
+	"encoding/json"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"time"
 
@@ -47,7 +50,7 @@ type Store struct {
 	token chan struct{} // holds one element while somebody writes
 
 	mu       sync.Mutex
-	prepared map[string]*sqlx.Stmt // by "r " or "w " and statement
+	prepared map[statementKey]*sqlx.Stmt
 	closed   bool
 }
 
@@ -133,7 +136,7 @@ type tx struct {
 }
 
 func (t *tx) exec(statement string, args ...any) (int64, error) {
-	st, err := t.s.statement(t.ctx, "w ", t.s.conn, statement)
+	st, err := t.s.statement(t.ctx, t.s.conn, statement)
 	if err != nil {
 		return 0, err
 	}
@@ -146,7 +149,7 @@ func (t *tx) exec(statement string, args ...any) (int64, error) {
 
 // get reads one row, and reports false when there is none.
 func (t *tx) get(dest any, statement string, args ...any) (bool, error) {
-	st, err := t.s.statement(t.ctx, "w ", t.s.conn, statement)
+	st, err := t.s.statement(t.ctx, t.s.conn, statement)
 	if err != nil {
 		return false, err
 	}
@@ -159,7 +162,7 @@ func (t *tx) get(dest any, statement string, args ...any) (bool, error) {
 
 // get reads one row outside a transaction; ErrNotFound when there is none.
 func (s *Store) get(ctx context.Context, dest any, statement string, args ...any) error {
-	st, err := s.statement(ctx, "r ", s.readers, statement)
+	st, err := s.statement(ctx, s.readers, statement)
 	if err != nil {
 		return translate(err)
 	}
@@ -168,29 +171,38 @@ func (s *Store) get(ctx context.Context, dest any, statement string, args ...any
 
 // all reads rows outside a transaction into the slice at dest.
 func (s *Store) all(ctx context.Context, dest any, statement string, args ...any) error {
-	st, err := s.statement(ctx, "r ", s.readers, statement)
+	st, err := s.statement(ctx, s.readers, statement)
 	if err != nil {
 		return translate(err)
 	}
 	return translate(st.SelectContext(ctx, dest, args...))
 }
 
-// statement prepares a statement once for the readers ("r ") and once for the
-// writer ("w ").
-func (s *Store) statement(ctx context.Context, whose string, on sqlx.PreparerContext, statement string) (*sqlx.Stmt, error) {
+// statementKey identifies a statement prepared on the readers' pool or on the writer's connection.
+type statementKey struct {
+	on   sqlx.PreparerContext
+	text string
+}
+
+// fromPostgres translates the statements of package sqlstore.
+var fromPostgres = strings.NewReplacer("motcua.", "", "$", "?")
+
+// statement returns a prepared statement, preparing it on first use.
+func (s *Store) statement(ctx context.Context, on sqlx.PreparerContext, statement string) (*sqlx.Stmt, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.closed {
 		return nil, fmt.Errorf("%w: closed", store.ErrUnavailable)
 	}
-	if st := s.prepared[whose+statement]; st != nil {
+	key := statementKey{on, statement}
+	if st := s.prepared[key]; st != nil {
 		return st, nil
 	}
-	st, err := sqlx.PreparexContext(ctx, on, statement)
+	st, err := sqlx.PreparexContext(ctx, on, fromPostgres.Replace(statement))
 	if err != nil {
 		return nil, err
 	}
-	s.prepared[whose+statement] = st
+	s.prepared[key] = st
 	return st, nil
 }
 
@@ -215,10 +227,41 @@ func (t *tx) district(name string) (districtRow, error) {
 	return d, err
 }
 
+// Rows implements [store.Cases], one district after the other.
+func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
+	ids := map[string][]string{}
+	for _, k := range keys {
+		ids[k.District] = append(ids[k.District], hex.EncodeToString(k.Case[:]))
+	}
+	there := make(map[store.Key]store.Row, len(keys))
+	for district, named := range ids {
+		list, err := json.Marshal(named)
+		if err != nil {
+			return nil, err
+		}
+		var found []sqlstore.CaseRow
+		if err := s.all(ctx, &found, sqlCasesNamed, sqlstore.DistrictID(district), string(list)); err != nil {
+			return nil, err
+		}
+		for i := range found {
+			row, err := found[i].Row(district)
+			if err != nil {
+				return nil, err
+			}
+			there[store.Key{District: district, Case: row.Case}] = row
+		}
+	}
+	rows := make([]store.Row, len(keys))
+	for i, k := range keys {
+		rows[i] = there[k]
+	}
+	return rows, nil
+}
+
 // Lease implements [store.Leases].
 func (s *Store) Lease(ctx context.Context, name string, owner uuid.UUID, life time.Duration) (fence int64, err error) {
-	if owner == uuid.Nil || life < 0 {
-		return 0, fmt.Errorf("%w: a lease needs an owner and a life of at least 0", store.ErrInvalid)
+	if err := store.CheckLease(owner, life); err != nil {
+		return 0, err
 	}
 	err = s.write(ctx, func(t *tx) error {
 		d, err := t.district(name)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"math"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/adapters/internal/sqlstore"
@@ -45,6 +46,27 @@ func (s *Store) Summarise(ctx context.Context, name, reader string, from, to int
 	})
 }
 
+// summariesStatement implements [sqlstore.Dialect.Summaries]. It names the index to use, because
+// the planner has no statistics.
+func summariesStatement(q *store.SummaryQuery) string {
+	var index string
+	switch open := sqlstore.OnlyOpen(q); {
+	case open && q.Order == store.ByDue:
+		index = "summary_due where outcome = '' and"
+	case open:
+		index = "summary_late where outcome = '' and"
+	case q.Procedure != "":
+		index = "summary_procedure where"
+	case q.Order == store.ByDue:
+		index = "sqlite_autoindex_summary_1 where" // the primary key
+	case q.Order == store.ByChange:
+		index = "summary_changed where"
+	default:
+		index = "summary_opened where"
+	}
+	return strings.Replace(sqlstore.SQLSummaries, "summary where", "summary indexed by "+index, 1)
+}
+
 // add adds n times a count to that of a group.
 func add(to map[store.Group]store.Count, g store.Group, c store.Count, n int64) {
 	sum := to[g]
@@ -71,22 +93,19 @@ func (t *tx) tally(district int64, changes map[store.Group]store.Count) error {
 	return nil
 }
 
-// Due implements [store.Timers]. What the sweep passes without anything being
-// due gets its bound moved, in one short transaction of the writer.
-func (s *Store) Due(ctx context.Context, name string, after store.PageKey, now time.Time, limit int) ([]store.Row, store.PageKey, bool, error) {
-	due, passed, next, more, err := s.Reader.Due(ctx, name, after, now, limit)
-	if err != nil || len(passed) == 0 || s.conn == nil {
-		return due, next, more, err
+// moveSweeps implements [sqlstore.Dialect.MoveSweeps] in one short transaction.
+func (s *Store) moveSweeps(ctx context.Context, name string, cases []sqlstore.SweptRow) error {
+	if s.conn == nil {
+		return nil
 	}
-	err = s.write(ctx, func(t *tx) error {
-		for i := range passed { // unless the row has changed
-			if _, err := t.exec(sqlMoveSweep, sqlstore.DistrictID(name), passed[i].CaseID.UUID[:], passed[i].Seq); err != nil {
+	return s.write(ctx, func(t *tx) error {
+		for i := range cases {
+			if _, err := t.exec(sqlMoveSweep, sqlstore.DistrictID(name), cases[i].CaseID.UUID[:], cases[i].Seq); err != nil {
 				return err
 			}
 		}
 		return nil
 	})
-	return due, next, more, err
 }
 
 // NextSweeps implements [store.Timers].

@@ -151,6 +151,22 @@ func CheckPaperName(name string) error {
 	return nil
 }
 
+// CheckLimit returns an ErrInvalid unless a page size is at least 1.
+func CheckLimit(limit int) error {
+	if limit < 1 {
+		return invalid("limit %d", limit)
+	}
+	return nil
+}
+
+// CheckLease returns an ErrInvalid if the arguments of [Leases.Lease] are malformed.
+func CheckLease(owner uuid.UUID, life time.Duration) error {
+	if owner == uuid.Nil || life < 0 {
+		return invalid("a lease needs an owner and a life of at least 0")
+	}
+	return nil
+}
+
 // CheckCursor says why a reader of a district's log can never be moved so.
 func CheckCursor(district, reader string, from, to int64) error {
 	if district == "" || reader == "" || from < 0 || to <= from {

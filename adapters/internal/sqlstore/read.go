@@ -1,16 +1,12 @@
-// Package sqlstore answers the questions that the SQL stores are asked alike: their
-// tables have the same columns, so that one question is one statement of the store
-// and one function here. A store embeds a [Reader].
+// Package sqlstore holds what the SQLite and PostgreSQL stores share: migrations, row types, and
+// the reads, which are the same because both schemas have the same columns. Writes differ between
+// the databases and stay in the stores. A store embeds a [Reader]:
 //
-//	s.Reader = sqlstore.New(s.get, s.all, sqlstore.Statements{Cases: sqlCases, …})
-//
-// Not for: what writes, and what each database does in
-// its own way, such as timers.
+//	s.Reader = sqlstore.NewReader(sqlstore.Dialect{Get: s.get, Select: s.all, …})
 package sqlstore
 
 import (
 	"context"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -29,41 +25,26 @@ import (
 // port; one row that is not there is store.ErrNotFound.
 type Query func(ctx context.Context, dest any, statement string, args ...any) error
 
-// Statements are those of a store. The number of the district is their first
-// parameter wherever there is one; ids are bytes.
-type Statements struct {
-	Districts, Secret  string
-	Cases, CasesOfUnit string
-	// CasesNamed takes ids as a JSON array of hexadecimal texts, Count the numbers of
-	// districts as one.
-	CasesNamed                                   string
-	Followers, Numbered, Ending, Search, Bearers string
-	Journal, Log, Command, Private               string
-	Note, Notes, AllNotes                        string
-	Due, Outdated, Asked, Count                  string
-	// OpenSummaries reads those of open cases alone and sorts them, DueSummaries those that
-	// come next by their dues.
-	Summaries, OpenSummaries, DueSummaries string
-	// Sought reads those of cases that are sought.
-	Sought          string
-	Clock           string
-	Register        string
-	Cursor, Cursors string
-	Definitions     string
+// Dialect is what a [Reader] needs from a store.
+type Dialect struct {
+	// Get reads one row, and Select reads all rows into a slice.
+	Get, Select Query
+	// Instant converts a time to a parameter. The zero time sorts before all others.
+	Instant func(time.Time) any
+	// MoveSweeps moves the sweep bounds of cases to their wake times, unless a case has changed
+	// since it was read. It does nothing in a read-only store.
+	MoveSweeps func(ctx context.Context, district string, cases []SweptRow) error
+	// Summaries returns [SQLSummaries] in the form that the database plans best for q.
+	Summaries func(q *store.SummaryQuery) string
+	// These statements differ between the databases. Count takes the district ids as a JSON array.
+	CasesByNumberEnd, SearchSummaries, AwaitingAnswer, Count string
 }
 
-// Reader is the part of a store that it implements.
-type Reader struct {
-	get, all Query
-	instant  func(time.Time) any
-	sql      Statements
-}
+// Reader implements the reading methods of [store.Store].
+type Reader struct{ db Dialect }
 
-// New makes the reader of a store. instant writes an instant as a parameter; the zero
-// time lies before all others.
-func New(get, all Query, instant func(time.Time) any, sql Statements) Reader {
-	return Reader{get, all, instant, sql}
-}
+// NewReader returns a Reader that reads through d.
+func NewReader(d Dialect) Reader { return Reader{d} }
 
 // PageSize is how many rows a stream reads at a time, so that no read stays open while
 // the caller works: it would keep dead rows, or the WAL, from being removed.
@@ -72,7 +53,7 @@ const PageSize = 256
 // Clock reads the virtual clock; false where time is real.
 func (r *Reader) Clock(ctx context.Context) (now time.Time, virtual bool, err error) {
 	var at Instant
-	err = r.get(ctx, &at, r.sql.Clock)
+	err = r.db.Get(ctx, &at, SQLClock)
 	if errors.Is(err, store.ErrNotFound) {
 		return now, false, nil
 	}
@@ -90,7 +71,7 @@ func (r *Reader) Districts(ctx context.Context) ([]store.District, error) {
 		RegisterSize int64   `db:"register_size"`
 		LastAt       Instant `db:"last_at"`
 	}
-	if err := r.all(ctx, &rows, r.sql.Districts); err != nil {
+	if err := r.db.Select(ctx, &rows, SQLDistricts); err != nil {
 		return nil, err
 	}
 	var all []store.District
@@ -103,48 +84,17 @@ func (r *Reader) Districts(ctx context.Context) ([]store.District, error) {
 	return all, nil
 }
 
-// Rows implements [store.Cases], one district after the other.
-func (r *Reader) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
-	ids := map[string][]string{}
-	for _, k := range keys {
-		ids[k.District] = append(ids[k.District], hex.EncodeToString(k.Case[:]))
-	}
-	there := make(map[store.Key]store.Row, len(keys))
-	for district, named := range ids {
-		list, err := json.Marshal(named)
-		if err != nil {
-			return nil, err
-		}
-		var found []CaseRow
-		if err := r.all(ctx, &found, r.sql.CasesNamed, DistrictID(district), string(list)); err != nil {
-			return nil, err
-		}
-		for i := range found {
-			row, err := found[i].Row(district)
-			if err != nil {
-				return nil, err
-			}
-			there[store.Key{District: district, Case: row.Case}] = row
-		}
-	}
-	rows := make([]store.Row, len(keys))
-	for i, k := range keys {
-		rows[i] = there[k]
-	}
-	return rows, nil
-}
-
 // List implements [store.Cases].
 func (r *Reader) List(ctx context.Context, q store.Query) ([]store.Row, error) {
-	if q.Limit < 1 {
-		return nil, fmt.Errorf("%w: limit %d", store.ErrInvalid, q.Limit)
+	if err := store.CheckLimit(q.Limit); err != nil {
+		return nil, err
 	}
-	statement, args := r.sql.Cases, []any{DistrictID(q.District), q.After[:], q.Limit, q.Officer, int(q.Status)}
+	statement, args := sqlCases, []any{DistrictID(q.District), q.After[:], q.Limit, q.Officer, int(q.Status)}
 	if q.Unit != "" {
-		statement, args = r.sql.CasesOfUnit, append(args, q.Unit)
+		statement, args = sqlCasesOfUnit, append(args, q.Unit)
 	}
 	var found []CaseRow
-	if err := r.all(ctx, &found, statement, args...); err != nil {
+	if err := r.db.Select(ctx, &found, statement, args...); err != nil {
 		return nil, err
 	}
 	var rows []store.Row
@@ -158,27 +108,28 @@ func (r *Reader) List(ctx context.Context, q store.Query) ([]store.Row, error) {
 	return rows, nil
 }
 
-// Swept is a case whose sweep bound was read.
-type Swept struct {
+// SweptRow is a case whose sweep bound was read.
+type SweptRow struct {
 	CaseRow
 	SweepAt Instant `db:"sweep_at"`
 }
 
-// Due implements [store.Timers], but for the cases that it passes without anything
-// being due: the store has to move their bounds.
-func (r *Reader) Due(ctx context.Context, district string, after store.PageKey, now time.Time, limit int) (due []store.Row, passed []Swept, next store.PageKey, more bool, err error) {
-	if limit < 1 {
-		return nil, nil, after, false, fmt.Errorf("%w: limit %d", store.ErrInvalid, limit)
+// Due implements [store.Timers]. A case that is passed without being due gets its sweep bound moved.
+func (r *Reader) Due(ctx context.Context, district string, after store.PageKey, now time.Time, limit int) (
+	due []store.Row, next store.PageKey, more bool, err error,
+) {
+	if err := store.CheckLimit(limit); err != nil {
+		return nil, after, false, err
 	}
-	var rows []Swept
-	if err := r.all(ctx, &rows, r.sql.Due, DistrictID(district), r.instant(after.At), after.Case[:], r.instant(now), limit); err != nil {
-		return nil, nil, after, false, err
+	var rows, passed []SweptRow
+	if err := r.db.Select(ctx, &rows, sqlDue, DistrictID(district), r.db.Instant(after.At), after.Case[:], r.db.Instant(now), limit); err != nil {
+		return nil, after, false, err
 	}
 	for i := range rows {
 		c := &rows[i]
 		row, err := c.Row(district)
 		if c.SweepAt.Invalid {
-			return nil, nil, after, false, &store.CorruptError{District: district, Case: row.Case, Why: InvalidColumn("cases.sweep_at")}
+			return nil, after, false, &store.CorruptError{District: district, Case: row.Case, Why: InvalidColumn("cases.sweep_at")}
 		}
 		after = store.PageKey{At: c.SweepAt.Time, Case: row.Case}
 		switch {
@@ -190,17 +141,20 @@ func (r *Reader) Due(ctx context.Context, district string, after store.PageKey, 
 			passed = append(passed, *c)
 		}
 	}
-	return due, passed, after, len(rows) == limit, nil
+	if len(passed) > 0 {
+		err = r.db.MoveSweeps(ctx, district, passed)
+	}
+	return due, after, len(rows) == limit, err
 }
 
 // Followers implements [store.Cases].
 func (r *Reader) Followers(ctx context.Context, district string, id uuid.UUID) ([]uuid.UUID, error) {
-	return r.IDs(ctx, district, r.sql.Followers, id[:])
+	return r.caseIDs(ctx, district, sqlFollowers, id[:])
 }
 
 // CaseByNumber implements [store.Cases].
 func (r *Reader) CaseByNumber(ctx context.Context, district string, n store.Number) (uuid.UUID, error) {
-	ids, err := r.IDs(ctx, district, r.sql.Numbered, n.Series, n.Count)
+	ids, err := r.caseIDs(ctx, district, sqlCaseByNumber, n.Series, n.Count)
 	if err == nil && len(ids) == 0 {
 		err = fmt.Errorf("number %s in %q: %w", n, district, store.ErrNotFound)
 	}
@@ -212,13 +166,13 @@ func (r *Reader) CaseByNumber(ctx context.Context, district string, n store.Numb
 
 // CasesByNumberEnd implements [store.Cases].
 func (r *Reader) CasesByNumberEnd(ctx context.Context, district string, n store.Number, limit int) ([]uuid.UUID, error) {
-	return r.IDs(ctx, district, r.sql.Ending, fmt.Sprintf("%04d", n.Count), n.Series, limit)
+	return r.caseIDs(ctx, district, r.db.CasesByNumberEnd, fmt.Sprintf("%04d", n.Count), n.Series, limit)
 }
 
-// IDs reads the ids of cases of a district.
-func (r *Reader) IDs(ctx context.Context, district, statement string, args ...any) ([]uuid.UUID, error) {
+// caseIDs reads the ids of cases of a district.
+func (r *Reader) caseIDs(ctx context.Context, district, statement string, args ...any) ([]uuid.UUID, error) {
 	var rows []ID
-	if err := r.all(ctx, &rows, statement, append([]any{DistrictID(district)}, args...)...); err != nil {
+	if err := r.db.Select(ctx, &rows, statement, append([]any{DistrictID(district)}, args...)...); err != nil {
 		return nil, err
 	}
 	var ids []uuid.UUID
@@ -234,21 +188,21 @@ func (r *Reader) IDs(ctx context.Context, district, statement string, args ...an
 // Journal implements [store.Cases].
 func (r *Reader) Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {
 	return pages(district, store.Record{Seq: after}, (*JournalRow).Record, func(rows *[]JournalRow, last store.Record) error {
-		return r.all(ctx, rows, r.sql.Journal, DistrictID(district), id[:], last.Seq, PageSize)
+		return r.db.Select(ctx, rows, sqlJournal, DistrictID(district), id[:], last.Seq, PageSize)
 	})
 }
 
 // Log implements [store.Cases].
 func (r *Reader) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
 	return pages(district, store.Record{Position: after}, (*JournalRow).Record, func(rows *[]JournalRow, last store.Record) error {
-		return r.all(ctx, rows, r.sql.Log, DistrictID(district), last.Position, PageSize)
+		return r.db.Select(ctx, rows, sqlLog, DistrictID(district), last.Position, PageSize)
 	})
 }
 
 // Register implements [store.Registers].
 func (r *Reader) Register(ctx context.Context, district string, after int64) iter.Seq2[store.RegisterRecord, error] {
 	return pages(district, store.RegisterRecord{Position: after}, (*registered).record, func(rows *[]registered, last store.RegisterRecord) error {
-		return r.all(ctx, rows, r.sql.Register, DistrictID(district), last.Position, PageSize)
+		return r.db.Select(ctx, rows, sqlRegisterPage, DistrictID(district), last.Position, PageSize)
 	})
 }
 
@@ -281,7 +235,7 @@ func pages[R, T any](district string, last T, value func(*R, string) (T, error),
 // Command implements [store.Cases].
 func (r *Reader) Command(ctx context.Context, district string, command uuid.UUID) (store.Record, error) {
 	var e JournalRow
-	if err := r.get(ctx, &e, r.sql.Command, DistrictID(district), command[:]); err != nil {
+	if err := r.db.Get(ctx, &e, SQLCommand, DistrictID(district), command[:]); err != nil {
 		return store.Record{}, fmt.Errorf("command %s in district %q: %w", command, district, err)
 	}
 	return e.Record(district)
@@ -289,7 +243,7 @@ func (r *Reader) Command(ctx context.Context, district string, command uuid.UUID
 
 // Cursor implements [store.Cursors].
 func (r *Reader) Cursor(ctx context.Context, district, reader string) (position int64, err error) {
-	err = r.get(ctx, &position, r.sql.Cursor, DistrictID(district), reader)
+	err = r.db.Get(ctx, &position, sqlCursor, DistrictID(district), reader)
 	if errors.Is(err, store.ErrNotFound) {
 		return 0, nil
 	}
@@ -303,7 +257,7 @@ func (r *Reader) Cursors(ctx context.Context) (map[string]map[string]int64, erro
 		Reader   string `db:"reader"`
 		Position int64  `db:"position"`
 	}
-	err := r.all(ctx, &rows, r.sql.Cursors)
+	err := r.db.Select(ctx, &rows, sqlCursors)
 	all := map[string]map[string]int64{}
 	for _, x := range rows {
 		if all[x.District] == nil {
@@ -320,7 +274,7 @@ func (r *Reader) AwaitingAnswer(ctx context.Context, district string) (map[uuid.
 		CaseID ID     `db:"case_id"`
 		Asked  string `db:"asked"`
 	}
-	err := r.all(ctx, &rows, r.sql.Asked, DistrictID(district))
+	err := r.db.Select(ctx, &rows, r.db.AwaitingAnswer, DistrictID(district))
 	asked := map[uuid.UUID]string{}
 	for _, x := range rows {
 		asked[x.CaseID.UUID] = x.Asked
@@ -330,7 +284,7 @@ func (r *Reader) AwaitingAnswer(ctx context.Context, district string) (map[uuid.
 
 // Outdated implements [store.Summaries].
 func (r *Reader) Outdated(ctx context.Context, district string, edition int64, now time.Time, limit int) ([]uuid.UUID, error) {
-	return r.IDs(ctx, district, r.sql.Outdated, edition, r.instant(now), limit)
+	return r.caseIDs(ctx, district, sqlOutdated, edition, r.db.Instant(now), limit)
 }
 
 // Count implements [store.Summaries].
@@ -348,7 +302,7 @@ func (r *Reader) Count(ctx context.Context, districts []string, now time.Time, b
 		District int64   `db:"district_id"`
 		LateAt   Instant `db:"late_at"`
 	}
-	err = r.all(ctx, &found, r.sql.Count, string(list), r.instant(now), by.StoredIndex(), by.Procedure, by.Month, by.Unit, by.Found)
+	err = r.db.Select(ctx, &found, r.db.Count, string(list), r.db.Instant(now), by.StoredIndex(), by.Procedure, by.Month, by.Unit, by.Found)
 	all := map[string][]store.Count{}
 	for i := range found {
 		f := &found[i]
@@ -359,28 +313,18 @@ func (r *Reader) Count(ctx context.Context, districts []string, now time.Time, b
 }
 
 // Private implements [store.PrivateValues].
-func (r *Reader) Private(ctx context.Context, district string, id uuid.UUID) ([]store.PrivateValue, error) {
-	var rows []struct {
-		Seq   int64  `db:"seq"`
-		Name  string `db:"name"`
-		Salt  []byte `db:"salt"`
-		Value []byte `db:"value"`
-	}
-	if err := r.all(ctx, &rows, r.sql.Private, DistrictID(district), id[:]); err != nil {
+func (r *Reader) Private(ctx context.Context, district string, id uuid.UUID) (values []store.PrivateValue, err error) {
+	if err := r.db.Select(ctx, &values, sqlPrivate, DistrictID(district), id[:]); err != nil {
 		return nil, err
 	}
-	var all []store.PrivateValue
-	for _, p := range rows {
-		all = append(all, store.PrivateValue{Seq: p.Seq, Name: p.Name, Salt: p.Salt, Value: p.Value})
-	}
-	return all, nil
+	return values, nil
 }
 
 // Search implements [store.PrivateValues].
 func (r *Reader) Search(ctx context.Context, district, text string, limit int) ([]uuid.UUID, error) {
 	from, until := prefixed(text)
 	for rows := limit; ; rows *= 4 { // a case may have several such values
-		ids, err := r.IDs(ctx, district, r.sql.Search, from, until, rows)
+		ids, err := r.caseIDs(ctx, district, sqlSearch, from, until, rows)
 		if once := store.Distinct(ids, limit); err != nil || len(once) == limit || len(ids) < rows {
 			return once, err
 		}
@@ -398,22 +342,22 @@ func prefixed(text string) (from, until []byte) {
 
 // CasesByHandle implements [store.PrivateValues].
 func (r *Reader) CasesByHandle(ctx context.Context, district string, handle []byte, limit int) ([]uuid.UUID, error) {
-	return r.IDs(ctx, district, r.sql.Bearers, handle, limit)
+	return r.caseIDs(ctx, district, sqlCasesByHandle, handle, limit)
 }
 
 // Note implements [store.Notes].
 func (r *Reader) Note(ctx context.Context, kind, district, name string) ([]byte, error) {
 	var value []byte
-	err := r.get(ctx, &value, r.sql.Note, DistrictID(district), kind, name)
+	err := r.db.Get(ctx, &value, sqlNote, DistrictID(district), kind, name)
 	return value, err
 }
 
 // Notes implements [store.Notes].
 func (r *Reader) Notes(ctx context.Context, kind, district string) (all []store.Note, err error) {
 	if district == "" {
-		err = r.all(ctx, &all, r.sql.AllNotes, kind)
+		err = r.db.Select(ctx, &all, sqlAllNotes, kind)
 	} else {
-		err = r.all(ctx, &all, r.sql.Notes, DistrictID(district), kind)
+		err = r.db.Select(ctx, &all, sqlNotes, DistrictID(district), kind)
 	}
 	return all, err
 }
@@ -421,7 +365,7 @@ func (r *Reader) Notes(ctx context.Context, kind, district string) (all []store.
 // Secret implements [store.PrivateValues].
 func (r *Reader) Secret(ctx context.Context, district string) ([]byte, error) {
 	var secret []byte
-	if err := r.get(ctx, &secret, r.sql.Secret, DistrictID(district)); err != nil {
+	if err := r.db.Get(ctx, &secret, sqlSecret, DistrictID(district)); err != nil {
 		return nil, fmt.Errorf("district %q: %w", district, err)
 	}
 	return secret, nil
@@ -430,7 +374,7 @@ func (r *Reader) Secret(ctx context.Context, district string) ([]byte, error) {
 // ListDefinitions implements [store.Definitions].
 func (r *Reader) ListDefinitions(ctx context.Context, after int) ([]store.Definition, error) {
 	var rows []definition
-	if err := r.all(ctx, &rows, r.sql.Definitions, after); err != nil {
+	if err := r.db.Select(ctx, &rows, sqlDefinitions, after); err != nil {
 		return nil, err
 	}
 	var all []store.Definition
@@ -483,8 +427,8 @@ type summary struct {
 
 // Summaries implements [store.Summaries].
 func (r *Reader) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.Summary, error) {
-	if q.Limit < 1 {
-		return nil, fmt.Errorf("%w: limit %d", store.ErrInvalid, q.Limit)
+	if err := store.CheckLimit(q.Limit); err != nil {
+		return nil, err
 	}
 	spans := [...]store.Span{store.ByOpening: q.Opened, store.ByDue: q.Due, store.ByChange: q.Changed}
 	for i := range spans {
@@ -501,12 +445,12 @@ func (r *Reader) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.S
 	case q.Descending:
 		after.At = spans[q.Order].Until
 	}
-	args := []any{DistrictID(q.District), r.instant(after.At), after.Case[:], q.Limit, q.Officer, int(q.Status), q.Unit, q.Procedure, q.State, q.Outcome, nil}
+	args := []any{DistrictID(q.District), r.db.Instant(after.At), after.Case[:], q.Limit, q.Officer, int(q.Status), q.Unit, q.Procedure, q.State, q.Outcome, nil}
 	if !q.Late.IsZero() {
-		args[10] = r.instant(q.Late)
+		args[10] = r.db.Instant(q.Late)
 	}
 	for _, by := range []store.Order{store.ByDue, store.ByOpening, store.ByChange} {
-		args = append(args, r.instant(spans[by].From), r.instant(spans[by].Until))
+		args = append(args, r.db.Instant(spans[by].From), r.db.Instant(spans[by].Until))
 	}
 	if q.Search != (store.SearchTerms{}) {
 		for _, text := range q.Search.Prefixes {
@@ -516,7 +460,7 @@ func (r *Reader) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.S
 		args = append(args, fmt.Sprintf("%04d", q.Search.NumberEnd.Count), q.Search.NumberEnd.Series)
 	}
 	var found []summary
-	if err := r.all(ctx, &found, r.ordered(&q), args...); err != nil {
+	if err := r.db.Select(ctx, &found, r.summariesStatement(&q), args...); err != nil {
 		return nil, err
 	}
 	rows := make([]store.Summary, len(found))
@@ -528,42 +472,35 @@ func (r *Reader) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.S
 	return rows, nil
 }
 
-// ordered is the statement that reads summaries, in the order of a query. Written is that
-// of the openings. A query that only open cases can match reads no others, however many
-// have ended.
-func (r *Reader) ordered(q *store.SummaryQuery) string {
-	open := q.Status == store.Open || q.Unit != "" || q.Officer != "" || !q.Late.IsZero() || q.Due != (store.Span{})
+// OnlyOpen reports whether only open cases can match q. Such a query should not read ended cases,
+// of which there are far more.
+func OnlyOpen(q *store.SummaryQuery) bool {
+	return q.Status == store.Open || q.Unit != "" || q.Officer != "" || !q.Late.IsZero() || q.Due != (store.Span{})
+}
+
+// summariesStatement returns the statement for q. Statements are written for the ascending order
+// of openings, and the order of q is substituted here.
+func (r *Reader) summariesStatement(q *store.SummaryQuery) string {
 	column := [...]string{store.ByOpening: "opened_at", store.ByDue: "due_at", store.ByChange: "changed_at"}[q.Order]
-	if q.Search != (store.SearchTerms{}) {
-		after, latest := ">", ""
-		if q.Descending {
-			after, latest = "<", " desc"
-		}
-		return strings.NewReplacer("(o.opened_at, o.case_id) >", "(o."+column+", o.case_id) "+after, "by o.opened_at, o.case_id", "by o."+column+latest+", o.case_id"+latest,
-			"s."+column+" >=", "o."+column+" >=", "s."+column+" <", "o."+column+" <").Replace(r.sql.Sought)
-	}
-	statement, index, by := r.sql.Summaries, "summary_"+strings.TrimSuffix(column, "_at"), column+", case_id"
-	switch {
-	case open && q.Order == store.ByDue:
-		statement = r.sql.DueSummaries
-	case open:
-		statement, index = r.sql.OpenSummaries, "summary_late"
-	case q.Procedure != "":
-		index = "summary_procedure"
-	case q.Order == store.ByDue:
-		index = "sqlite_autoindex_summary_1"
-		if q.Status == store.Ended { // none has a due
-			by = "case_id"
-		}
-	}
-	after := ">"
+	after, direction := ">", ""
 	if q.Descending {
-		after, by = "<", strings.Replace(by, ",", " desc,", 1)+" desc"
+		after, direction = "<", " desc"
 	}
-	procedure := "'' or procedure"
-	if q.Procedure != "" { // so that its index serves
-		procedure = "procedure and procedure"
+	if q.Search != (store.SearchTerms{}) {
+		return strings.NewReplacer(
+			"(o.opened_at, o.case_id) >", "(o."+column+", o.case_id) "+after,
+			"by o.opened_at, o.case_id", "by o."+column+direction+", o.case_id"+direction,
+			"s."+column+" >=", "o."+column+" >=", // o is read through the index of the order
+			"s."+column+" <", "o."+column+" <",
+		).Replace(r.db.SearchSummaries)
 	}
-	return strings.NewReplacer("summary_opened", index, "(opened_at, case_id) >", "("+column+", case_id) "+after,
-		"by opened_at, case_id", "by "+by, "'' or procedure", procedure).Replace(statement)
+	orderBy := column + direction + ", case_id" + direction
+	if q.Order == store.ByDue && q.Status == store.Ended && q.Procedure == "" && !OnlyOpen(q) {
+		orderBy = "case_id" + direction // ended cases have no due, so the primary key has this order
+	}
+	changes := []string{"(opened_at, case_id) >", "(" + column + ", case_id) " + after, "by opened_at, case_id", "by " + orderBy}
+	if q.Procedure != "" {
+		changes = append(changes, "$8 = '' or ", "") // an "or" would rule out the index on procedure
+	}
+	return strings.NewReplacer(changes...).Replace(r.db.Summaries(q))
 }

@@ -3,7 +3,11 @@ package storetest
 import (
 	"errors"
 	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
 	"io/fs"
+	"strings"
 	"testing"
 	"testing/fstest"
 
@@ -56,4 +60,40 @@ func Upgrade(t *testing.T, files fs.FS, step string, work func() error, open fun
 	opens(next, true, nil)
 	opens(files, true, store.ErrNewer)
 	opens(files, false, store.ErrNewer)
+}
+
+// Statements returns the SQL statements of a store by name, with white space collapsed. They are
+// the constants in the given Go files whose names begin with "sql" or "SQL". A statement may be
+// concatenated from constants that were declared before it.
+func Statements(t *testing.T, files ...string) map[string]string {
+	t.Helper()
+	constants, statements := map[string]string{}, map[string]string{}
+	for _, name := range files {
+		file, err := parser.ParseFile(token.NewFileSet(), name, nil, 0)
+		ok(t, err)
+		for node := range ast.Preorder(file) {
+			spec, isValue := node.(*ast.ValueSpec)
+			if !isValue {
+				continue
+			}
+			var text strings.Builder
+			for part := range ast.Preorder(spec.Values[0]) {
+				switch part := part.(type) {
+				case *ast.BasicLit:
+					text.WriteString(strings.Trim(part.Value, "`"))
+				case *ast.Ident:
+					text.WriteString(constants[part.Name])
+				}
+			}
+			name := spec.Names[0].Name
+			constants[name] = text.String()
+			if strings.HasPrefix(strings.ToLower(name), "sql") {
+				statements[name] = strings.Join(strings.Fields(text.String()), " ")
+			}
+		}
+	}
+	if len(statements) < 30 {
+		t.Fatalf("only %d statements found in %v", len(statements), files)
+	}
+	return statements
 }

@@ -1,0 +1,60 @@
+package sqlstore
+
+// The columns that [CaseRow], [JournalRow] and summaryRow scan.
+const (
+	CaseColumns    = `case_id, seq, at, outcome, unit, officer, follows, wake_at, doc, series, number`
+	JournalColumns = `case_id, seq, position, command_id, hash, bytes`
+	SummaryColumns = `case_id, seq, edition, again_at, procedure, state, outcome, unit, officer, month,
+		opened_at, changed_at, due_at, late_at, settled_at, late, found, asked`
+)
+
+// The statements that both stores send. They are written for PostgreSQL; the SQLite store drops
+// the schema name and writes ?1 for $1. The first parameter is the district wherever there is one.
+// The tests of each store check that every statement uses an index.
+const (
+	SQLClock     = `select now from motcua.clock where one = 1`
+	SQLDistricts = `select name, log_size, register_size, last_at from motcua.district order by name`
+	sqlSecret    = `select secret from motcua.district where district_id = $1`
+
+	sqlRegisterPage = `select position, at, kind, hash, bytes from motcua.register
+		where district_id = $1 and position > $2 order by position limit $3`
+
+	sqlCases = `select ` + CaseColumns + ` from motcua.cases where district_id = $1 and case_id > $2
+		and ($4 = '' or officer = $4) and ($5 = 0 or (outcome <> '') = ($5 = 2)) order by case_id limit $3`
+	sqlCasesOfUnit = `select ` + CaseColumns + ` from motcua.cases where district_id = $1 and unit = $6 and unit <> '' and case_id > $2
+		and ($4 = '' or officer = $4) and ($5 = 0 or (outcome <> '') = ($5 = 2)) order by case_id limit $3`
+	sqlDue = `select ` + CaseColumns + `, sweep_at from motcua.cases
+		where district_id = $1 and (sweep_at, case_id) > ($2, $3) and sweep_at <= $4 order by sweep_at, case_id limit $5`
+	sqlFollowers    = `select case_id from motcua.cases where district_id = $1 and follows = $2 order by case_id`
+	sqlCaseByNumber = `select case_id from motcua.numbers where district_id = $1 and series = $2 and number = $3`
+
+	sqlJournal = `select ` + JournalColumns + ` from motcua.journal
+		where district_id = $1 and case_id = $2 and seq > $3 order by seq limit $4`
+	sqlLog     = `select ` + JournalColumns + ` from motcua.journal where district_id = $1 and position > $2 order by position limit $3`
+	SQLCommand = `select ` + JournalColumns + ` from motcua.journal where district_id = $1 and command_id = $2`
+
+	sqlPrivate = `select seq, name, salt, value from motcua.private where district_id = $1 and case_id = $2 order by seq, name`
+	sqlSearch  = `select case_id from motcua.private
+		where district_id = $1 and name >= '@find' and name < '@finf' and value >= $2 and value < $3 order by value, case_id limit $4`
+	sqlCasesByHandle = `select case_id from motcua.private
+		where district_id = $1 and name = '@handle' and value = $2 order by case_id desc limit $3`
+
+	sqlNote     = `select value from motcua.note where district_id = $1 and kind = $2 and name = $3`
+	sqlNotes    = `select district, kind, name, value from motcua.note where district_id = $1 and kind = $2 order by name`
+	sqlAllNotes = `select district, kind, name, value from motcua.note where $1 in ('', kind) order by district, kind, name`
+
+	sqlCursor  = `select position from motcua.reader where district_id = $1 and reader = $2`
+	sqlCursors = `select name, reader, position from motcua.reader join motcua.district using (district_id)`
+
+	sqlDefinitions = `select procedure, version, identity, wording, source from motcua.definition where number > $1 order by number`
+
+	// SQLSummaries is sorted by opening. [Reader.Summaries] rewrites it for the other orders.
+	SQLSummaries = `select ` + SummaryColumns + `
+		from motcua.summary where district_id = $1 and (opened_at, case_id) > ($2, $3)
+		and ($5 = '' or officer = $5) and ($6 = 0 or (outcome <> '') = ($6 = 2)) and ($7 = '' or unit = $7) and ($8 = '' or procedure = $8)
+		and ($9 = '' or state = $9) and ($10 = '' or outcome = $10) and (late_at < $11 or $11 is null)
+		and due_at >= $12 and due_at < $13 and opened_at >= $14 and opened_at < $15 and changed_at >= $16 and changed_at < $17
+		order by opened_at, case_id limit $4`
+	sqlOutdated = `select case_id from motcua.summary
+		where district_id = $1 and (edition, again_at) <= ($2, $3) order by edition, again_at limit $4`
+)
