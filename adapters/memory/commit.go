@@ -10,17 +10,15 @@ import (
 )
 
 // Commit implements [store.Committer].
-func (s *Store) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
-	unlock, err := s.write(ctx)
-	if err != nil {
-		return nil, err
-	}
-	defer unlock()
-	outcomes := make([]store.Outcome, len(changes))
-	for i := range changes {
-		outcomes[i] = s.decide(&changes[i])
-	}
-	return outcomes, nil
+func (s *Store) Commit(ctx context.Context, changes []store.Change) (outcomes []store.Outcome, err error) {
+	err = s.write(ctx, func() error {
+		outcomes = make([]store.Outcome, len(changes))
+		for i := range changes {
+			outcomes[i] = s.decide(&changes[i])
+		}
+		return nil
+	})
+	return outcomes, err
 }
 
 // decide answers one change. Replays come before conflicts: the change of a
@@ -31,7 +29,7 @@ func (s *Store) decide(c *store.Change) store.Outcome {
 	}
 	d := s.districts[c.Row.District]
 	if d == nil {
-		return store.Outcome{Kind: store.Failed, Err: fmt.Errorf("district %q: %w", c.Row.District, store.ErrNotFound)}
+		return store.Outcome{Kind: store.Failed, Err: unknownDistrict(c.Row.District)}
 	}
 	if first := d.replay(c); first != nil {
 		return store.Outcome{Kind: store.Replayed, First: copyRecord(*first)}
@@ -51,7 +49,7 @@ func (s *Store) win(d *district, c *store.Change) store.Outcome {
 	if err != nil {
 		return store.Outcome{Kind: store.Failed, Err: err}
 	}
-	s.lift(c.Row.At)
+	s.advanceClock(c.Row.At)
 	won := store.Outcome{Kind: store.Won, Seq: c.Row.Seq, Position: d.write(c, n)}
 	if c.Expect == 0 {
 		won.Count = n.Count
@@ -105,7 +103,7 @@ func (d *district) write(c *store.Change, n store.Number) int64 {
 	first := int64(len(d.log)) + 1
 	f := d.cases[c.Row.Case]
 	if f == nil {
-		f = &file{}
+		f = &storedCase{}
 		d.cases[c.Row.Case] = f
 	}
 	f.row = copyRow(c.Row)
@@ -122,7 +120,7 @@ func (d *district) write(c *store.Change, n store.Number) int64 {
 	for _, p := range c.Private {
 		f.private = append(f.private, copyPrivate(p))
 		if p.Name == store.HandleName {
-			d.bearers[string(p.Value)] = append(d.bearers[string(p.Value)], c.Row.Case)
+			d.handles[string(p.Value)] = append(d.handles[string(p.Value)], c.Row.Case)
 		}
 	}
 	if c.Row.At.After(d.last) {

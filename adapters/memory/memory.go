@@ -1,18 +1,19 @@
-// Package memory keeps cases in memory: for tests, trials and examples. It
-// promises what every store promises except to survive the process.
+// Package memory keeps cases in memory, for tests, trials and examples. It keeps every promise of
+// a store except durability.
 //
-// It is not a cache and not a model of cost: sweeps look at every case.
+// It is not a cache, and says nothing about cost: a sweep looks at every case.
 //
 //	s := memory.New(memory.Config{})
 //	defer s.Close()
 package memory
 
 import (
-	"bytes"
+	"cmp"
 	"context"
+	"crypto/rand"
 	"fmt"
+	"maps"
 	"slices"
-	"sort"
 	"sync"
 	"time"
 
@@ -23,47 +24,65 @@ import (
 
 var _ store.Store = (*Store)(nil)
 
-// Config says how a Store is made.
+// Config configures a Store.
 type Config struct {
-	// Virtual gives it a virtual clock.
+	// Virtual gives the store a virtual clock.
 	Virtual bool
 	// Now is the wall clock; nil means time.Now.
 	Now func() time.Time
 }
 
-// Store is a store in memory, safe for concurrent use.
+// Store is an in-memory store. It is safe for concurrent use.
 type Store struct {
 	virtual bool
 	wall    func() time.Time
 
 	mu          sync.RWMutex
 	closed      bool
-	clock       time.Time // the virtual now
+	clock       time.Time // the virtual clock
 	districts   map[string]*district
 	definitions []store.Definition            // in the order they were put
-	notes       map[string]map[noteKey][]byte // by district, which may be one to come
+	notes       map[string]map[noteKey][]byte // by district, which need not exist
 }
 
-// district is one log with its cases.
 type district struct {
-	cases     map[uuid.UUID]*file
-	log       []*store.Record // position n stands at n-1
+	cases     map[uuid.UUID]*storedCase
+	log       []*store.Record // position n is at index n-1
 	commands  map[uuid.UUID]*store.Record
 	register  []store.RegisterRecord
 	last      time.Time // latest instant of any entry or record
 	cursors   map[string]int64
 	summaries map[uuid.UUID]store.Summary
 	numbers   map[string][]uuid.UUID // cases by series
+	handles   map[string][]uuid.UUID // cases by handle, including handles erased since
 	lease     lease
-	bearers   map[string][]uuid.UUID // by handle, those erased since included
 	secret    []byte
 }
 
-// file is one case: row, journal and what lies beside it.
-type file struct {
+func newDistrict() *district {
+	d := &district{
+		cases:     map[uuid.UUID]*storedCase{},
+		commands:  map[uuid.UUID]*store.Record{},
+		cursors:   map[string]int64{},
+		summaries: map[uuid.UUID]store.Summary{},
+		numbers:   map[string][]uuid.UUID{},
+		handles:   map[string][]uuid.UUID{},
+		secret:    make([]byte, 32),
+	}
+	_, _ = rand.Read(d.secret) // never fails
+	return d
+}
+
+type storedCase struct {
 	row     store.Row
 	entries []*store.Record
 	private []store.PrivateValue
+}
+
+type lease struct {
+	owner uuid.UUID
+	until time.Time
+	fence int64
 }
 
 // New returns an empty store.
@@ -74,7 +93,7 @@ func New(c Config) *Store {
 	return &Store{virtual: c.Virtual, wall: c.Now, districts: map[string]*district{}, notes: map[string]map[noteKey][]byte{}}
 }
 
-// Close forgets everything.
+// Close discards all data.
 func (s *Store) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -83,50 +102,98 @@ func (s *Store) Close() error {
 	return nil
 }
 
+// checkUsable fails if ctx has ended or the store is closed. The caller holds the lock.
+func (s *Store) checkUsable(ctx context.Context) error {
+	if err := ctx.Err(); err != nil {
+		return fmt.Errorf("%w: %w", store.ErrUnavailable, err)
+	}
+	if s.closed {
+		return fmt.Errorf("%w: closed", store.ErrUnavailable)
+	}
+	return nil
+}
+
+// read calls f under the read lock.
+func read[T any](ctx context.Context, s *Store, f func() (T, error)) (zero T, err error) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	if err := s.checkUsable(ctx); err != nil {
+		return zero, err
+	}
+	return f()
+}
+
+// emptyDistrict is what a read sees of an unknown district. It is never written to.
+var emptyDistrict district
+
+func (s *Store) districtOrEmpty(name string) *district {
+	return cmp.Or(s.districts[name], &emptyDistrict)
+}
+
+// readDistrict calls f under the read lock. An unknown district reads as an empty one.
+func readDistrict[T any](ctx context.Context, s *Store, name string, f func(*district) (T, error)) (T, error) {
+	return read(ctx, s, func() (T, error) { return f(s.districtOrEmpty(name)) })
+}
+
+// write calls f under the write lock.
+func (s *Store) write(ctx context.Context, f func() error) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err := s.checkUsable(ctx); err != nil {
+		return err
+	}
+	return f()
+}
+
+// writeDistrict calls f under the write lock. An unknown district is an error.
+func (s *Store) writeDistrict(ctx context.Context, name string, f func(*district) error) error {
+	return s.write(ctx, func() error {
+		if d := s.districts[name]; d != nil {
+			return f(d)
+		}
+		return unknownDistrict(name)
+	})
+}
+
+func unknownDistrict(name string) error {
+	return fmt.Errorf("district %q: %w", name, store.ErrNotFound)
+}
+
 // Districts implements [store.Store].
 func (s *Store) Districts(ctx context.Context) ([]store.District, error) {
-	unlock, err := s.read(ctx)
-	if err != nil {
-		return nil, err
-	}
-	defer unlock()
-	var all []store.District
-	for name, d := range s.districts {
-		all = append(all, store.District{Name: name, Log: int64(len(d.log)), Register: int64(len(d.register)), Last: d.last})
-	}
-	sort.Slice(all, func(i, j int) bool { return all[i].Name < all[j].Name })
-	return all, nil
+	return read(ctx, s, func() (all []store.District, _ error) {
+		for _, name := range slices.Sorted(maps.Keys(s.districts)) {
+			d := s.districts[name]
+			all = append(all, store.District{Name: name, Log: int64(len(d.log)), Register: int64(len(d.register)), Last: d.last})
+		}
+		return all, nil
+	})
 }
 
 // Now implements [store.Clock].
 func (s *Store) Now(ctx context.Context) (time.Time, bool, error) {
-	unlock, err := s.read(ctx)
-	if err != nil {
-		return time.Time{}, false, err
-	}
-	defer unlock()
-	if s.virtual {
-		return s.clock, true, nil
-	}
-	return s.wallNow(), false, nil
+	now, err := read(ctx, s, func() (time.Time, error) {
+		if s.virtual {
+			return s.clock, nil
+		}
+		return s.wallNow(), nil
+	})
+	return now, s.virtual && err == nil, err
 }
 
 // Advance implements [store.Clock].
 func (s *Store) Advance(ctx context.Context, to time.Time) error {
-	unlock, err := s.write(ctx)
-	if err != nil {
-		return err
-	}
-	defer unlock()
-	if !s.virtual {
-		return store.ErrNotVirtual
-	}
-	s.lift(to)
-	return nil
+	return s.write(ctx, func() error {
+		if !s.virtual {
+			return store.ErrNotVirtual
+		}
+		s.advanceClock(to)
+		return nil
+	})
 }
 
-// lift moves the virtual clock forward to t, if it has not come so far.
-func (s *Store) lift(t time.Time) {
+// advanceClock moves a virtual clock forward to t. It never moves it back.
+func (s *Store) advanceClock(t time.Time) {
 	if s.virtual && t.After(s.clock) {
 		s.clock = t
 	}
@@ -134,88 +201,23 @@ func (s *Store) lift(t time.Time) {
 
 func (s *Store) wallNow() time.Time { return s.wall().UTC().Truncate(time.Microsecond) }
 
-// read takes the lock for reading, unless the store or the caller is done.
-func (s *Store) read(ctx context.Context) (unlock func(), err error) {
-	if err := ctx.Err(); err != nil {
-		return nil, fmt.Errorf("%w: %w", store.ErrUnavailable, err)
+// Lease implements [store.Leases].
+func (s *Store) Lease(ctx context.Context, name string, owner uuid.UUID, life time.Duration) (fence int64, err error) {
+	if err := store.CheckLease(owner, life); err != nil {
+		return 0, err
 	}
-	s.mu.RLock()
-	if s.closed {
-		s.mu.RUnlock()
-		return nil, fmt.Errorf("%w: closed", store.ErrUnavailable)
-	}
-	return s.mu.RUnlock, nil
-}
-
-// write takes the lock for writing, unless the store or the caller is done.
-func (s *Store) write(ctx context.Context) (unlock func(), err error) {
-	if err := ctx.Err(); err != nil {
-		return nil, fmt.Errorf("%w: %w", store.ErrUnavailable, err)
-	}
-	s.mu.Lock()
-	if s.closed {
-		s.mu.Unlock()
-		return nil, fmt.Errorf("%w: closed", store.ErrUnavailable)
-	}
-	return s.mu.Unlock, nil
-}
-
-// The copies that keep the store's bytes and the caller's apart.
-
-func copyRow(r store.Row) store.Row {
-	r.Doc = bytes.Clone(r.Doc)
-	return r
-}
-
-func copyRecord(r store.Record) store.Record {
-	r.Bytes = bytes.Clone(r.Bytes)
-	return r
-}
-
-func copyPrivate(p store.PrivateValue) store.PrivateValue {
-	p.Salt, p.Value = bytes.Clone(p.Salt), bytes.Clone(p.Value)
-	return p
-}
-
-// PutDefinitions implements [store.Definitions].
-func (s *Store) PutDefinitions(ctx context.Context, ds []store.Definition) error {
-	if err := store.CheckDefinitions(ds); err != nil {
-		return err
-	}
-	unlock, err := s.write(ctx)
-	if err != nil {
-		return err
-	}
-	defer unlock()
-	all := slices.Clone(s.definitions)
-	for _, d := range ds {
-		if slices.ContainsFunc(all, d.Contradicts) {
-			return fmt.Errorf("procedure %q, version %s: %w", d.Procedure, d.Version, store.ErrConflict)
+	err = s.writeDistrict(ctx, name, func(d *district) error {
+		now := s.wallNow()
+		if d.lease.owner != owner {
+			if now.Before(d.lease.until) {
+				return fmt.Errorf("district %q: %w", name, store.ErrFenced)
+			}
+			d.lease.owner = owner
+			d.lease.fence++
 		}
-		known := func(o store.Definition) bool { return o.Identity == d.Identity && o.Wording == d.Wording }
-		if !slices.ContainsFunc(all, known) {
-			all = append(all, copyDefinition(d))
-		}
-	}
-	s.definitions = all
-	return nil
-}
-
-// ListDefinitions implements [store.Definitions].
-func (s *Store) ListDefinitions(ctx context.Context, after int) ([]store.Definition, error) {
-	unlock, err := s.read(ctx)
-	if err != nil {
-		return nil, err
-	}
-	defer unlock()
-	var all []store.Definition
-	for _, d := range s.definitions[min(after, len(s.definitions)):] {
-		all = append(all, copyDefinition(d))
-	}
-	return all, nil
-}
-
-func copyDefinition(d store.Definition) store.Definition {
-	d.Source = bytes.Clone(d.Source)
-	return d
+		d.lease.until = now.Add(life)
+		fence = d.lease.fence
+		return nil
+	})
+	return fence, err
 }

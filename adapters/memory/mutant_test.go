@@ -27,10 +27,8 @@ func (m *mutant) Commit(ctx context.Context, changes []store.Change) ([]store.Ou
 		}
 		return m.Store.Commit(ctx, changes)
 	}
-	if unlock, err := m.read(ctx); err != nil {
+	if _, _, err := m.Now(ctx); err != nil { // closed, or the context has ended
 		return nil, err
-	} else {
-		unlock()
 	}
 	outcomes := make([]store.Outcome, len(changes))
 	for i := range changes {
