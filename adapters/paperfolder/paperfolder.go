@@ -87,11 +87,7 @@ func (f *Folder) Open(ctx context.Context, name string) (p *store.Paper, err err
 // Attach implements [store.Papers].
 func (f *Folder) Attach(ctx context.Context, name string) error {
 	return f.find(name, func(r *os.Root, place string, kept bool) error {
-		if kept {
-			_, err := r.Stat(place)
-			return err
-		}
-		if _, err := r.Stat(place); err != nil {
+		if _, err := r.Stat(place); err != nil || kept {
 			return err
 		}
 		if err := folder(r, shelf(name)); err != nil {

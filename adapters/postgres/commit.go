@@ -39,7 +39,7 @@ func (s *Store) Commit(ctx context.Context, changes []store.Change) ([]store.Out
 	whole := args(changes, good)
 	var said answers
 	err := s.write(ctx, func(ctx context.Context) (err error) {
-		said, err = s.commit(ctx, s.db, whole, len(good))
+		said, err = callCommit(ctx, s.db, whole, len(good))
 		return err
 	})
 	if isPoison(err) {
@@ -113,8 +113,8 @@ func (s *Store) outcomes(ctx context.Context, changes []store.Change, good []int
 	return nil
 }
 
-// commit calls the function.
-func (s *Store) commit(ctx context.Context, on sqlx.QueryerContext, args []any, changes int) (said answers, err error) {
+// callCommit calls the function.
+func callCommit(ctx context.Context, on sqlx.QueryerContext, args []any, changes int) (said answers, err error) {
 	var kind, seq, position, register, number ints
 	row := on.QueryRowxContext(ctx, sqlCommit, args...)
 	if err := row.Scan(&kind, &seq, &position, &register, &number); err != nil {
@@ -148,7 +148,7 @@ func (s *Store) oneByOne(ctx context.Context, changes []store.Change, good []int
 			return err
 		}
 		for k := range single {
-			if said[k], refused[k], err = s.savepoint(ctx, t, single[k]); err != nil {
+			if said[k], refused[k], err = savepoint(ctx, t, single[k]); err != nil {
 				return err
 			}
 		}
@@ -169,11 +169,11 @@ func (s *Store) oneByOne(ctx context.Context, changes []store.Change, good []int
 
 // savepoint commits one change inside a transaction, or takes it back if the
 // server refuses it.
-func (s *Store) savepoint(ctx context.Context, t *sqlx.Tx, args []any) (said answers, refused, err error) {
+func savepoint(ctx context.Context, t *sqlx.Tx, args []any) (said answers, refused, err error) {
 	if _, err := t.ExecContext(ctx, sqlMark); err != nil {
 		return said, nil, err
 	}
-	said, err = s.commit(ctx, t, args, 1)
+	said, err = callCommit(ctx, t, args, 1)
 	switch {
 	case isPoison(err):
 		_, back := t.ExecContext(ctx, sqlBackOut)

@@ -182,14 +182,8 @@ func meaning(code string) error {
 	switch code {
 	case "3D000": // no such database
 		return store.ErrMissing
-	case "42501": // privilege: the role is not what it was at start
-		return store.ErrUnavailable
 	case "42P01", "42703", "42883", "42804", "3F000": // a table, column or function is not ours
 		return store.ErrCorrupt
-	case "25006": // a server that has become a standby
-		return store.ErrUnavailable
-	case "57014": // cancelled, or out of time
-		return store.ErrUnavailable
 	}
 	switch code[:2] {
 	case "22", "54": // a value or a size that never fits
@@ -197,7 +191,7 @@ func meaning(code string) error {
 	case "23", "XX": // a row that breaks the schema's rules was there; damaged data
 		return store.ErrCorrupt
 	}
-	return store.ErrUnavailable
+	return store.ErrUnavailable // for example a lost privilege, a failover to a standby, a timeout
 }
 
 // Pauses between attempts at something the server has rolled back.

@@ -90,7 +90,7 @@ func Open(ctx context.Context, c Config) (*Store, error) {
 	}
 	done := make(chan opened, 1)
 	go func() {
-		s, err := prepareAndOpen(ctx, c.withDefaults())
+		s, err := open(ctx, c.withDefaults())
 		done <- opened{s, err}
 	}()
 	var o opened
@@ -108,24 +108,6 @@ func Open(ctx context.Context, c Config) (*Store, error) {
 		return nil, fmt.Errorf("open the database: %w", translate(o.err))
 	}
 	return o.s, nil
-}
-
-func prepareAndOpen(ctx context.Context, c Config) (*Store, error) {
-	conn, err := newConnector(c.URL, readBound, "")
-	if err != nil {
-		return nil, err
-	}
-	db := sqlx.NewDb(sql.OpenDB(conn), "postgres")
-	db.SetMaxOpenConns(c.Conns)
-	db.SetMaxIdleConns(c.Conns)
-	db.SetConnMaxIdleTime(maxIdleTime)
-	db.SetConnMaxLifetime(maxLifetime)
-	s, err := open(ctx, c, conn, db)
-	if err != nil {
-		_ = db.Close()
-		return nil, err
-	}
-	return s, nil
 }
 
 // prepare brings the schema up to date if the URL is its owner's, and reports
@@ -167,7 +149,21 @@ func create(ctx context.Context, c Config, db *sqlx.DB) error {
 	return migrate(ctx, c)
 }
 
-func open(ctx context.Context, c Config, conn *connector, db *sqlx.DB) (*Store, error) {
+func open(ctx context.Context, c Config) (_ *Store, err error) {
+	conn, err := newConnector(c.URL, readBound, "")
+	if err != nil {
+		return nil, err
+	}
+	db := sqlx.NewDb(sql.OpenDB(conn), "postgres")
+	db.SetMaxOpenConns(c.Conns)
+	db.SetMaxIdleConns(c.Conns)
+	db.SetConnMaxIdleTime(maxIdleTime)
+	db.SetConnMaxLifetime(maxLifetime)
+	defer func() {
+		if err != nil {
+			_ = db.Close()
+		}
+	}()
 	owner, err := prepare(ctx, c, db)
 	if err != nil {
 		return nil, err
@@ -182,7 +178,10 @@ func open(ctx context.Context, c Config, conn *connector, db *sqlx.DB) (*Store, 
 		Get: s.get, Select: s.all, Instant: instantOf, MoveSweeps: s.moveSweeps, Summaries: summariesStatement,
 		CasesByNumberEnd: sqlEnding, SearchSummaries: sqlSought, AwaitingAnswer: sqlAsked, Count: sqlCount,
 	})
-	return s, s.start(ctx, c, conn)
+	if err := s.start(ctx, c, conn); err != nil {
+		return nil, err
+	}
+	return s, nil
 }
 
 // check refuses a server that is not fit, whenever a connection is opened: it

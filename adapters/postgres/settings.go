@@ -5,6 +5,7 @@ import (
 	"database/sql/driver"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -92,14 +93,7 @@ func is(wanted string) func(string, facts) bool {
 }
 
 func not(bad ...string) func(string, facts) bool {
-	return func(v string, _ facts) bool {
-		for _, b := range bad {
-			if v == b {
-				return false
-			}
-		}
-		return true
-	}
+	return func(v string, _ facts) bool { return !slices.Contains(bad, v) }
 }
 
 func counts(fits func(int64) bool) func(string, facts) bool {

@@ -306,7 +306,7 @@ func TestTheCommitNeedsReadCommitted(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := s.commit(ctx, tx, args(changes, []int{0}), 1); (err != nil) != wrong {
+		if _, err := callCommit(ctx, tx, args(changes, []int{0}), 1); (err != nil) != wrong {
 			t.Errorf("%v: error %v", level, err)
 		}
 		if err := tx.Rollback(); err != nil {

@@ -58,10 +58,11 @@ func (b *batch) decide(c *store.Change) (store.Outcome, error) {
 	if d == nil {
 		return store.Outcome{Kind: store.Failed, Err: fmt.Errorf("district %q: %w", c.Row.District, store.ErrNotFound)}, nil
 	}
-	if first, err := b.replay(c, d); first != nil || err != nil {
-		if err != nil {
-			return store.Outcome{}, err
-		}
+	first, err := b.replay(c, d)
+	if err != nil {
+		return store.Outcome{}, err
+	}
+	if first != nil {
 		return store.Outcome{Kind: store.Replayed, First: *first}, nil
 	}
 	if c.Fence != 0 && c.Fence != d.Fence {

@@ -222,7 +222,7 @@ func copyAside(path string) (folder string, err error) {
 	}
 	for _, end := range []string{"", "-wal"} {
 		if err := copyFile(filepath.Join(folder, filepath.Base(path)+end), path+end); err != nil {
-			return "", errors.Join(fmt.Errorf("copy %s to read it: %w", path+end, err), discard(folder))
+			return "", errors.Join(fmt.Errorf("copy %s to read it: %w", path+end, err), os.RemoveAll(folder))
 		}
 	}
 	return folder, nil
@@ -240,12 +240,4 @@ func copyFile(to, from string) error {
 	}
 	_, err = io.Copy(out, in)
 	return errors.Join(err, out.Close())
-}
-
-// discard removes the folder of a copy, if there is one.
-func discard(folder string) error {
-	if folder == "" {
-		return nil
-	}
-	return os.RemoveAll(folder)
 }

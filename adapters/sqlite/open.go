@@ -46,9 +46,6 @@ type Config struct {
 	// or no district yet; else Open fails with ErrNotVirtual. A database that
 	// has one keeps it, whatever this says.
 	Virtual bool
-	// Readers is the most connections that read beside the one that writes;
-	// 0 means 4.
-	Readers int
 	// Busy is how long a write waits for another process; 0 means 5 s. Then
 	// it fails with ErrUnavailable.
 	Busy time.Duration
@@ -61,9 +58,6 @@ type Config struct {
 }
 
 func (c Config) withDefaults() Config {
-	if c.Readers <= 0 {
-		c.Readers = 4
-	}
 	if c.Busy <= 0 {
 		c.Busy = 5 * time.Second
 	}
@@ -83,6 +77,9 @@ const (
 	applicationID = 0x6d746375
 	edition       = 11
 )
+
+// readConns is the size of the pool of reading connections.
+const readConns = 4
 
 // Open opens a database file. ErrMissing: there is none and Mode may not make
 // one. ErrForeign: it is another program's; ErrNewer: a newer motcua's. ErrCorrupt:
@@ -109,7 +106,7 @@ func open(ctx context.Context, c Config) (*Store, error) {
 		err = fmt.Errorf("%w: it was begun and holds no tables yet", store.ErrMissing)
 	}
 	if err != nil {
-		return nil, errors.Join(err, discard(copied))
+		return nil, errors.Join(err, os.RemoveAll(copied))
 	}
 	s := &Store{path: c.Path, copied: copied, wall: c.Now, token: make(chan struct{}, 1), prepared: map[statementKey]*sqlx.Stmt{}}
 	s.Reader = sqlstore.NewReader(sqlstore.Dialect{
@@ -149,8 +146,8 @@ func (s *Store) prepare(ctx context.Context, c Config, whole bool) (err error) {
 	if s.readers, err = connect(ctx, c, true); err != nil {
 		return err
 	}
-	s.readers.SetMaxOpenConns(c.Readers)
-	s.readers.SetMaxIdleConns(c.Readers)
+	s.readers.SetMaxOpenConns(readConns)
+	s.readers.SetMaxIdleConns(readConns)
 	if _, s.virtual, err = s.Clock(ctx); err != nil {
 		return err
 	}
@@ -199,8 +196,8 @@ func probe(ctx context.Context, c Config) (whole bool, err error) {
 	if !slices.Contains(tables, versionTable) {
 		return false, nil
 	}
-	steps, err := done(ctx, db)
-	if err != nil {
+	var steps int64
+	if err := db.GetContext(ctx, &steps, sqlVersion); err != nil {
 		return false, err
 	}
 	if whole, err = c.steps.IsComplete(steps); err == nil && !whole && steps > 0 && c.Mode == ReadOnly {
@@ -274,12 +271,6 @@ var migrations embed.FS
 
 // versionTable is where the steps already done are noted.
 const versionTable = "goose_db_version"
-
-// done is how many steps were done on a file.
-func done(ctx context.Context, db *sqlx.DB) (steps int64, err error) {
-	err = db.GetContext(ctx, &steps, sqlVersion)
-	return steps, err
-}
 
 // migrate does the steps that are left. Another process may be doing the same: who comes
 // second looks again.

@@ -130,17 +130,18 @@ func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...s
 	erased := 0
 	err := s.write(ctx, func(t *tx) error {
 		d := sqlstore.DistrictID(name)
-		for _, field := range append([]string{""}, names...)[min(len(names), 1):] {
-			if _, err := t.exec(sqlEraseFound, d, id[:], field); err != nil {
+		if len(names) == 0 {
+			if _, err := t.exec(sqlEraseFound, d, id[:], ""); err != nil {
 				return err
 			}
-		}
-		if len(names) == 0 {
 			n, err := t.exec(sqlErase, d, id[:])
 			erased = int(n)
 			return err
 		}
 		for _, field := range names {
+			if _, err := t.exec(sqlEraseFound, d, id[:], field); err != nil {
+				return err
+			}
 			n, err := t.exec(sqlEraseName, d, id[:], field)
 			if err != nil {
 				return err

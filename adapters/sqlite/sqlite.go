@@ -19,6 +19,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"os"
 	"strings"
 	"sync"
 	"time"
@@ -26,7 +27,6 @@ import (
 	"github.com/google/uuid"
 	"github.com/jmoiron/sqlx"
 	"modernc.org/sqlite"
-	_ "modernc.org/sqlite" // the driver "sqlite"
 	lib "modernc.org/sqlite/lib"
 
 	"github.com/motcua/motcua/adapters/internal/sqlstore"
@@ -76,7 +76,7 @@ func (s *Store) Close() error {
 			errs = append(errs, db.Close())
 		}
 	}
-	errs = append(errs, discard(s.copied))
+	errs = append(errs, os.RemoveAll(s.copied))
 	return translate(errors.Join(errs...))
 }
 
@@ -315,26 +315,24 @@ func translate(err error) error {
 	if err == nil || store.IsStoreError(err) {
 		return err
 	}
-	var e *sqlite.Error
-	switch {
-	case errors.Is(err, sql.ErrNoRows):
-		return fmt.Errorf("%w: %w", store.ErrNotFound, err)
-	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
-		return fmt.Errorf("%w: %w", store.ErrUnavailable, err)
-	case !errors.As(err, &e):
-		return fmt.Errorf("%w: %w", store.ErrUnavailable, err)
+	kind := store.ErrUnavailable
+	if errors.Is(err, sql.ErrNoRows) {
+		kind = store.ErrNotFound
+	} else if e, ok := errors.AsType[*sqlite.Error](err); ok && !isContextError(err) {
+		switch e.Code() & 0xff { // the primary result code
+		case lib.SQLITE_CORRUPT, lib.SQLITE_NOTADB, lib.SQLITE_MISMATCH:
+			kind = store.ErrCorrupt
+		case lib.SQLITE_CONSTRAINT: // values and keys are checked before they are written, so the stored rows are wrong
+			kind = store.ErrCorrupt
+		case lib.SQLITE_ERROR: // a table or column that a statement names is missing
+			kind = store.ErrCorrupt
+		case lib.SQLITE_READONLY:
+			kind = store.ErrReadOnly
+		}
 	}
-	switch e.Code() & 0xff { // the primary code, without its refinement
-	case lib.SQLITE_CORRUPT, lib.SQLITE_NOTADB, lib.SQLITE_MISMATCH, lib.SQLITE_CONSTRAINT:
-		// A constraint cannot fail on rows that keep the rules of the schema:
-		// every value and key is checked before it is written.
-		return fmt.Errorf("%w: %w", store.ErrCorrupt, err)
-	case lib.SQLITE_ERROR:
-		// A statement that does not fit the schema: a table or column is not ours.
-		return fmt.Errorf("%w: %w", store.ErrCorrupt, err)
-	case lib.SQLITE_READONLY:
-		return fmt.Errorf("%w: %w", store.ErrReadOnly, err)
-	default:
-		return fmt.Errorf("%w: %w", store.ErrUnavailable, err)
-	}
+	return fmt.Errorf("%w: %w", kind, err)
+}
+
+func isContextError(err error) bool {
+	return errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
 }
