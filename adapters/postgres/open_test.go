@@ -3,8 +3,10 @@ package postgres
 import (
 	"context"
 	"database/sql"
+	"database/sql/driver"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"net/url"
 	"strings"
@@ -357,3 +359,25 @@ func TestOpenEndsWithItsContext(t *testing.T) {
 
 // denied reports whether the server refused for want of a right.
 func denied(err error) bool { return pq.As(err, "42501") != nil }
+
+// brokenRows returns one fact, and then loses its connection.
+type brokenRows struct{ sent bool }
+
+func (r *brokenRows) QueryContext(context.Context, string, []driver.NamedValue) (driver.Rows, error) {
+	return r, nil
+}
+func (r *brokenRows) Columns() []string { return []string{"name", "value"} }
+func (r *brokenRows) Close() error      { return nil }
+func (r *brokenRows) Next(row []driver.Value) error {
+	if r.sent {
+		return io.ErrUnexpectedEOF
+	}
+	r.sent, row[0], row[1] = true, "server_version_num", "150000"
+	return nil
+}
+
+func TestALostConnectionIsNotBlamedOnTheSettings(t *testing.T) {
+	if err := (Config{}).withDefaults().check(ctx, &brokenRows{}); !errors.Is(err, io.ErrUnexpectedEOF) {
+		t.Errorf("error %v, want that of the connection", err)
+	}
+}

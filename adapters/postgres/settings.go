@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql/driver"
 	"fmt"
+	"io"
 	"math"
 	"slices"
 	"strings"
@@ -68,10 +69,9 @@ func look(ctx context.Context, c driver.QueryerContext) (facts, error) {
 	defer rows.Close()
 	f := facts{}
 	for row := make([]driver.Value, 2); ; {
-		if err := rows.Next(row); err != nil {
-			if len(f) > 0 {
-				return f, nil // the end of the rows
-			}
+		if err := rows.Next(row); err == io.EOF {
+			return f, nil
+		} else if err != nil {
 			return nil, err
 		}
 		if row[1] != nil {
