@@ -190,52 +190,17 @@ func renumbered(s *Store, c *store.Change, first int64) store.Outcome {
 	return o
 }
 
-// recorder is a test that may fail: it notes that it did.
-type recorder struct {
-	testing.TB
-	mu     sync.Mutex
-	failed bool
-}
-
-func (r *recorder) Helper() {}
-func (r *recorder) note() {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.failed = true
-}
-func (r *recorder) Failed() bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.failed
-}
-func (r *recorder) Error(...any)          { r.note() }
-func (r *recorder) Errorf(string, ...any) { r.note() }
-func (r *recorder) FailNow()              { r.note(); runtime.Goexit() }
-func (r *recorder) Fatal(...any)          { r.FailNow() }
-func (r *recorder) Fatalf(string, ...any) { r.FailNow() }
-
 // caught returns the names of those checks that a store fails.
 func caught(t *testing.T, checks []storetest.Check, open func() *mutant) (names []string) {
 	for _, c := range checks {
 		if c.Random || c.Virtual { // random checks write what they find to testdata
 			continue
 		}
-		r := &recorder{TB: t}
 		s := open()
 		s.Store = New(Config{})
-		done := make(chan struct{})
-		go func() {
-			defer close(done)
-			defer func() {
-				if recover() != nil { // a store so wrong that the check cannot go on
-					r.note()
-				}
-			}()
-			c.Run(r, s)
-		}()
-		<-done
+		failures := c.Failures(t, s)
 		_ = s.Close()
-		if r.Failed() {
+		if len(failures) > 0 {
 			names = append(names, c.Name)
 		}
 	}

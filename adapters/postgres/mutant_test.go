@@ -1,9 +1,7 @@
 package postgres
 
 import (
-	"runtime"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
@@ -97,33 +95,6 @@ func mutate(t testing.TB, address string, replacements []string) {
 	}
 }
 
-// recorder is a test that may fail: it notes that it did.
-type recorder struct {
-	testing.TB
-	mu   sync.Mutex
-	said []string
-}
-
-func (r *recorder) Helper() {}
-func (r *recorder) note(s string) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.said = append(r.said, s)
-}
-func (r *recorder) Failed() bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return len(r.said) > 0
-}
-func (r *recorder) Error(...any)              { r.note("error") }
-func (r *recorder) Errorf(f string, _ ...any) { r.note(f) }
-func (r *recorder) FailNow()                  { r.note("fail"); runtime.Goexit() }
-func (r *recorder) Fatal(...any)              { r.FailNow() }
-func (r *recorder) Fatalf(f string, _ ...any) {
-	r.note(f)
-	runtime.Goexit()
-}
-
 // races runs the race checks of commits against a database until one complains,
 // and returns what it said.
 func races(t *testing.T, address string) (said []string) {
@@ -136,15 +107,9 @@ func races(t *testing.T, address string) (said []string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r := &recorder{TB: t}
-		done := make(chan struct{})
-		go func() {
-			defer close(done)
-			c.Run(r, s)
-		}()
-		<-done
+		said = c.Failures(t, s)
 		_ = s.Close()
-		if said = append(said, r.said...); len(said) > 0 {
+		if len(said) > 0 {
 			return said
 		}
 	}

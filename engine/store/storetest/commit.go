@@ -395,9 +395,7 @@ func raceRegister(t testing.TB, s store.Store) {
 	var mu sync.Mutex
 	won := map[int64]int{}
 	for range raceWorkers {
-		wg.Add(1)
-		go func() {
-			defer wg.Done()
+		wg.Go(func() {
 			for expect := int64(1); expect <= 20; expect++ {
 				err := s.Append(ctx, "d1", expect, []store.RegisterRecord{record(expect+1, hour(expect))})
 				switch {
@@ -409,7 +407,7 @@ func raceRegister(t testing.TB, s store.Store) {
 					t.Errorf("append after %d: %v", expect, err)
 				}
 			}
-		}()
+		})
 	}
 	wg.Wait()
 	for _, r := range collect(t, s.Register(ctx, "d1", 1)) {

@@ -13,8 +13,6 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-var _ store.Store = (*Faulty)(nil)
-
 // ErrInjected is what a call fails with on purpose, as an ErrUnavailable.
 var ErrInjected = errors.New("injected fault")
 
@@ -43,7 +41,7 @@ type Fault struct {
 //	err := operation(f)                             // takes effect, but the result is lost
 //	retry(inner)                                    // must return the same result
 type Faulty struct {
-	inner store.Store
+	store.Store
 
 	mu     sync.Mutex
 	fault  Fault
@@ -53,7 +51,11 @@ type Faulty struct {
 }
 
 // NewFaulty returns a store that passes every call on to inner.
-func NewFaulty(inner store.Store) *Faulty { return &Faulty{inner: inner} }
+func NewFaulty(inner store.Store) *Faulty {
+	f := &Faulty{}
+	f.Store = proxy{inner, f}
+	return f
+}
 
 // Inject arms a fault, in place of any before it, and begins to count anew.
 func (s *Faulty) Inject(f Fault) {
@@ -142,49 +144,47 @@ func stream[T any](ctx context.Context, s *Faulty, op string, call iter.Seq2[T, 
 	}
 }
 
-// Commit implements [store.Committer].
-func (s *Faulty) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
-	return get(ctx, s, "Commit", func() ([]store.Outcome, error) { return s.inner.Commit(ctx, changes) })
+// proxy passes each call to the inner store unless a fault hits it. It does not embed the store, so
+// that the compiler finds a method missing here. Close is not counted and never fails on purpose.
+type proxy struct {
+	inner  store.Store
+	faulty *Faulty
 }
 
-// Rows implements [store.Cases].
-func (s *Faulty) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
-	return get(ctx, s, "Rows", func() ([]store.Row, error) { return s.inner.Rows(ctx, keys) })
+func (s proxy) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
+	return get(ctx, s.faulty, "Commit", func() ([]store.Outcome, error) { return s.inner.Commit(ctx, changes) })
 }
 
-// List implements [store.Cases].
-func (s *Faulty) List(ctx context.Context, q store.Query) ([]store.Row, error) {
-	return get(ctx, s, "List", func() ([]store.Row, error) { return s.inner.List(ctx, q) })
+func (s proxy) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
+	return get(ctx, s.faulty, "Rows", func() ([]store.Row, error) { return s.inner.Rows(ctx, keys) })
 }
 
-// CaseByNumber implements [store.Cases].
-func (s *Faulty) CaseByNumber(ctx context.Context, district string, n store.Number) (uuid.UUID, error) {
-	return get(ctx, s, "CaseByNumber", func() (uuid.UUID, error) { return s.inner.CaseByNumber(ctx, district, n) })
+func (s proxy) List(ctx context.Context, q store.Query) ([]store.Row, error) {
+	return get(ctx, s.faulty, "List", func() ([]store.Row, error) { return s.inner.List(ctx, q) })
 }
 
-// Followers implements [store.Cases].
-func (s *Faulty) Followers(ctx context.Context, district string, id uuid.UUID) ([]uuid.UUID, error) {
-	return get(ctx, s, "Followers", func() ([]uuid.UUID, error) { return s.inner.Followers(ctx, district, id) })
+func (s proxy) CaseByNumber(ctx context.Context, district string, n store.Number) (uuid.UUID, error) {
+	return get(ctx, s.faulty, "CaseByNumber", func() (uuid.UUID, error) { return s.inner.CaseByNumber(ctx, district, n) })
 }
 
-// Journal implements [store.Cases].
-func (s *Faulty) Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {
-	return stream(ctx, s, "Journal", s.inner.Journal(ctx, district, id, after))
+func (s proxy) Followers(ctx context.Context, district string, id uuid.UUID) ([]uuid.UUID, error) {
+	return get(ctx, s.faulty, "Followers", func() ([]uuid.UUID, error) { return s.inner.Followers(ctx, district, id) })
 }
 
-// Log implements [store.Cases].
-func (s *Faulty) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
-	return stream(ctx, s, "Log", s.inner.Log(ctx, district, after))
+func (s proxy) Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {
+	return stream(ctx, s.faulty, "Journal", s.inner.Journal(ctx, district, id, after))
 }
 
-// Command implements [store.Cases].
-func (s *Faulty) Command(ctx context.Context, district string, command uuid.UUID) (store.Record, error) {
-	return get(ctx, s, "Command", func() (store.Record, error) { return s.inner.Command(ctx, district, command) })
+func (s proxy) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
+	return stream(ctx, s.faulty, "Log", s.inner.Log(ctx, district, after))
 }
 
-// Due implements [store.Timers].
-func (s *Faulty) Due(ctx context.Context, district string, after store.PageKey, now time.Time, limit int) (due []store.Row, next store.PageKey, more bool, err error) {
-	err = do(ctx, s, "Due", func() (err error) {
+func (s proxy) Command(ctx context.Context, district string, command uuid.UUID) (store.Record, error) {
+	return get(ctx, s.faulty, "Command", func() (store.Record, error) { return s.inner.Command(ctx, district, command) })
+}
+
+func (s proxy) Due(ctx context.Context, district string, after store.PageKey, now time.Time, limit int) (due []store.Row, next store.PageKey, more bool, err error) {
+	err = do(ctx, s.faulty, "Due", func() (err error) {
 		due, next, more, err = s.inner.Due(ctx, district, after, now, limit)
 		return err
 	})
@@ -194,144 +194,116 @@ func (s *Faulty) Due(ctx context.Context, district string, after store.PageKey, 
 	return due, next, more, nil
 }
 
-// NextSweeps implements [store.Timers].
-func (s *Faulty) NextSweeps(ctx context.Context, sweeps []store.Sweep) ([]time.Time, error) {
-	return get(ctx, s, "NextSweeps", func() ([]time.Time, error) { return s.inner.NextSweeps(ctx, sweeps) })
+func (s proxy) NextSweeps(ctx context.Context, sweeps []store.Sweep) ([]time.Time, error) {
+	return get(ctx, s.faulty, "NextSweeps", func() ([]time.Time, error) { return s.inner.NextSweeps(ctx, sweeps) })
 }
 
-// Append implements [store.Registers].
-func (s *Faulty) Append(ctx context.Context, district string, expect int64, records []store.RegisterRecord) error {
-	return do(ctx, s, "Append", func() error { return s.inner.Append(ctx, district, expect, records) })
+func (s proxy) Append(ctx context.Context, district string, expect int64, records []store.RegisterRecord) error {
+	return do(ctx, s.faulty, "Append", func() error { return s.inner.Append(ctx, district, expect, records) })
 }
 
-// Register implements [store.Registers].
-func (s *Faulty) Register(ctx context.Context, district string, after int64) iter.Seq2[store.RegisterRecord, error] {
-	return stream(ctx, s, "Register", s.inner.Register(ctx, district, after))
+func (s proxy) Register(ctx context.Context, district string, after int64) iter.Seq2[store.RegisterRecord, error] {
+	return stream(ctx, s.faulty, "Register", s.inner.Register(ctx, district, after))
 }
 
-// PutDefinitions implements [store.Definitions].
-func (s *Faulty) PutDefinitions(ctx context.Context, ds []store.Definition) error {
-	return do(ctx, s, "PutDefinitions", func() error { return s.inner.PutDefinitions(ctx, ds) })
+func (s proxy) PutDefinitions(ctx context.Context, ds []store.Definition) error {
+	return do(ctx, s.faulty, "PutDefinitions", func() error { return s.inner.PutDefinitions(ctx, ds) })
 }
 
-// ListDefinitions implements [store.Definitions].
-func (s *Faulty) ListDefinitions(ctx context.Context, after int) ([]store.Definition, error) {
-	return get(ctx, s, "ListDefinitions", func() ([]store.Definition, error) { return s.inner.ListDefinitions(ctx, after) })
+func (s proxy) ListDefinitions(ctx context.Context, after int) ([]store.Definition, error) {
+	return get(ctx, s.faulty, "ListDefinitions", func() ([]store.Definition, error) { return s.inner.ListDefinitions(ctx, after) })
 }
 
-// Private implements [store.PrivateValues].
-func (s *Faulty) Private(ctx context.Context, district string, id uuid.UUID) ([]store.PrivateValue, error) {
-	return get(ctx, s, "Private", func() ([]store.PrivateValue, error) { return s.inner.Private(ctx, district, id) })
+func (s proxy) Private(ctx context.Context, district string, id uuid.UUID) ([]store.PrivateValue, error) {
+	return get(ctx, s.faulty, "Private", func() ([]store.PrivateValue, error) { return s.inner.Private(ctx, district, id) })
 }
 
-// Erase implements [store.PrivateValues].
-func (s *Faulty) Erase(ctx context.Context, district string, id uuid.UUID, names ...string) (int, error) {
-	return get(ctx, s, "Erase", func() (int, error) { return s.inner.Erase(ctx, district, id, names...) })
+func (s proxy) Erase(ctx context.Context, district string, id uuid.UUID, names ...string) (int, error) {
+	return get(ctx, s.faulty, "Erase", func() (int, error) { return s.inner.Erase(ctx, district, id, names...) })
 }
 
-// Search implements [store.PrivateValues].
-func (s *Faulty) Search(ctx context.Context, district, text string, limit int) ([]uuid.UUID, error) {
-	return get(ctx, s, "Search", func() ([]uuid.UUID, error) { return s.inner.Search(ctx, district, text, limit) })
+func (s proxy) Search(ctx context.Context, district, text string, limit int) ([]uuid.UUID, error) {
+	return get(ctx, s.faulty, "Search", func() ([]uuid.UUID, error) { return s.inner.Search(ctx, district, text, limit) })
 }
 
-// CasesByNumberEnd implements [store.Cases].
-func (s *Faulty) CasesByNumberEnd(ctx context.Context, district string, n store.Number, limit int) ([]uuid.UUID, error) {
-	return get(ctx, s, "CasesByNumberEnd", func() ([]uuid.UUID, error) { return s.inner.CasesByNumberEnd(ctx, district, n, limit) })
+func (s proxy) CasesByNumberEnd(ctx context.Context, district string, n store.Number, limit int) ([]uuid.UUID, error) {
+	return get(ctx, s.faulty, "CasesByNumberEnd", func() ([]uuid.UUID, error) { return s.inner.CasesByNumberEnd(ctx, district, n, limit) })
 }
 
-// CasesByHandle implements [store.PrivateValues].
-func (s *Faulty) CasesByHandle(ctx context.Context, district string, handle []byte, limit int) ([]uuid.UUID, error) {
-	return get(ctx, s, "CasesByHandle", func() ([]uuid.UUID, error) { return s.inner.CasesByHandle(ctx, district, handle, limit) })
+func (s proxy) CasesByHandle(ctx context.Context, district string, handle []byte, limit int) ([]uuid.UUID, error) {
+	return get(ctx, s.faulty, "CasesByHandle", func() ([]uuid.UUID, error) { return s.inner.CasesByHandle(ctx, district, handle, limit) })
 }
 
-// Secret implements [store.PrivateValues].
-func (s *Faulty) Secret(ctx context.Context, district string) ([]byte, error) {
-	return get(ctx, s, "Secret", func() ([]byte, error) { return s.inner.Secret(ctx, district) })
+func (s proxy) Secret(ctx context.Context, district string) ([]byte, error) {
+	return get(ctx, s.faulty, "Secret", func() ([]byte, error) { return s.inner.Secret(ctx, district) })
 }
 
-// SetSecret implements [store.PrivateValues].
-func (s *Faulty) SetSecret(ctx context.Context, district string, secret []byte) error {
-	return do(ctx, s, "SetSecret", func() error { return s.inner.SetSecret(ctx, district, secret) })
+func (s proxy) SetSecret(ctx context.Context, district string, secret []byte) error {
+	return do(ctx, s.faulty, "SetSecret", func() error { return s.inner.SetSecret(ctx, district, secret) })
 }
 
-// PutNotes implements [store.Notes].
-func (s *Faulty) PutNotes(ctx context.Context, district string, notes []store.Note) error {
-	return do(ctx, s, "PutNotes", func() error { return s.inner.PutNotes(ctx, district, notes) })
+func (s proxy) PutNotes(ctx context.Context, district string, notes []store.Note) error {
+	return do(ctx, s.faulty, "PutNotes", func() error { return s.inner.PutNotes(ctx, district, notes) })
 }
 
-// Note implements [store.Notes].
-func (s *Faulty) Note(ctx context.Context, kind, district, name string) ([]byte, error) {
-	return get(ctx, s, "Note", func() ([]byte, error) { return s.inner.Note(ctx, kind, district, name) })
+func (s proxy) Note(ctx context.Context, kind, district, name string) ([]byte, error) {
+	return get(ctx, s.faulty, "Note", func() ([]byte, error) { return s.inner.Note(ctx, kind, district, name) })
 }
 
-// Notes implements [store.Notes].
-func (s *Faulty) Notes(ctx context.Context, kind, district string) ([]store.Note, error) {
-	return get(ctx, s, "Notes", func() ([]store.Note, error) { return s.inner.Notes(ctx, kind, district) })
+func (s proxy) Notes(ctx context.Context, kind, district string) ([]store.Note, error) {
+	return get(ctx, s.faulty, "Notes", func() ([]store.Note, error) { return s.inner.Notes(ctx, kind, district) })
 }
 
-// Cursor implements [store.Cursors].
-func (s *Faulty) Cursor(ctx context.Context, district, reader string) (int64, error) {
-	return get(ctx, s, "Cursor", func() (int64, error) { return s.inner.Cursor(ctx, district, reader) })
+func (s proxy) Cursor(ctx context.Context, district, reader string) (int64, error) {
+	return get(ctx, s.faulty, "Cursor", func() (int64, error) { return s.inner.Cursor(ctx, district, reader) })
 }
 
-// Cursors implements [store.Cursors].
-func (s *Faulty) Cursors(ctx context.Context) (map[string]map[string]int64, error) {
-	return get(ctx, s, "Cursors", func() (map[string]map[string]int64, error) { return s.inner.Cursors(ctx) })
+func (s proxy) Cursors(ctx context.Context) (map[string]map[string]int64, error) {
+	return get(ctx, s.faulty, "Cursors", func() (map[string]map[string]int64, error) { return s.inner.Cursors(ctx) })
 }
 
-// SetCursor implements [store.Cursors].
-func (s *Faulty) SetCursor(ctx context.Context, district, reader string, from, to int64) error {
-	return do(ctx, s, "SetCursor", func() error { return s.inner.SetCursor(ctx, district, reader, from, to) })
+func (s proxy) SetCursor(ctx context.Context, district, reader string, from, to int64) error {
+	return do(ctx, s.faulty, "SetCursor", func() error { return s.inner.SetCursor(ctx, district, reader, from, to) })
 }
 
-// Lease implements [store.Leases].
-func (s *Faulty) Lease(ctx context.Context, district string, owner uuid.UUID, life time.Duration) (int64, error) {
-	return get(ctx, s, "Lease", func() (int64, error) { return s.inner.Lease(ctx, district, owner, life) })
+func (s proxy) Lease(ctx context.Context, district string, owner uuid.UUID, life time.Duration) (int64, error) {
+	return get(ctx, s.faulty, "Lease", func() (int64, error) { return s.inner.Lease(ctx, district, owner, life) })
 }
 
-// Now implements [store.Clock].
-func (s *Faulty) Now(ctx context.Context) (now time.Time, virtual bool, err error) {
-	err = do(ctx, s, "Now", func() (err error) { now, virtual, err = s.inner.Now(ctx); return err })
+func (s proxy) Now(ctx context.Context) (now time.Time, virtual bool, err error) {
+	err = do(ctx, s.faulty, "Now", func() (err error) { now, virtual, err = s.inner.Now(ctx); return err })
 	if err != nil {
 		return time.Time{}, false, err
 	}
 	return now, virtual, nil
 }
 
-// Advance implements [store.Clock].
-func (s *Faulty) Advance(ctx context.Context, to time.Time) error {
-	return do(ctx, s, "Advance", func() error { return s.inner.Advance(ctx, to) })
+func (s proxy) Advance(ctx context.Context, to time.Time) error {
+	return do(ctx, s.faulty, "Advance", func() error { return s.inner.Advance(ctx, to) })
 }
 
-// Districts implements [store.Store].
-func (s *Faulty) Districts(ctx context.Context) ([]store.District, error) {
-	return get(ctx, s, "Districts", func() ([]store.District, error) { return s.inner.Districts(ctx) })
+func (s proxy) Districts(ctx context.Context) ([]store.District, error) {
+	return get(ctx, s.faulty, "Districts", func() ([]store.District, error) { return s.inner.Districts(ctx) })
 }
 
-// Close closes the inner store. It never fails on purpose and does not count.
-func (s *Faulty) Close() error { return s.inner.Close() }
+func (s proxy) Close() error { return s.inner.Close() }
 
-// Summarise implements [store.Summaries].
-func (s *Faulty) Summarise(ctx context.Context, district, reader string, from, to int64, rows []store.Summary) error {
-	return do(ctx, s, "Summarise", func() error { return s.inner.Summarise(ctx, district, reader, from, to, rows) })
+func (s proxy) Summarise(ctx context.Context, district, reader string, from, to int64, rows []store.Summary) error {
+	return do(ctx, s.faulty, "Summarise", func() error { return s.inner.Summarise(ctx, district, reader, from, to, rows) })
 }
 
-// Summaries implements [store.Summaries].
-func (s *Faulty) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.Summary, error) {
-	return get(ctx, s, "Summaries", func() ([]store.Summary, error) { return s.inner.Summaries(ctx, q) })
+func (s proxy) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.Summary, error) {
+	return get(ctx, s.faulty, "Summaries", func() ([]store.Summary, error) { return s.inner.Summaries(ctx, q) })
 }
 
-// AwaitingAnswer implements [store.Summaries].
-func (s *Faulty) AwaitingAnswer(ctx context.Context, district string) (map[uuid.UUID]string, error) {
-	return get(ctx, s, "AwaitingAnswer", func() (map[uuid.UUID]string, error) { return s.inner.AwaitingAnswer(ctx, district) })
+func (s proxy) AwaitingAnswer(ctx context.Context, district string) (map[uuid.UUID]string, error) {
+	return get(ctx, s.faulty, "AwaitingAnswer", func() (map[uuid.UUID]string, error) { return s.inner.AwaitingAnswer(ctx, district) })
 }
 
-// Outdated implements [store.Summaries].
-func (s *Faulty) Outdated(ctx context.Context, district string, edition int64, now time.Time, limit int) ([]uuid.UUID, error) {
-	return get(ctx, s, "Outdated", func() ([]uuid.UUID, error) { return s.inner.Outdated(ctx, district, edition, now, limit) })
+func (s proxy) Outdated(ctx context.Context, district string, edition int64, now time.Time, limit int) ([]uuid.UUID, error) {
+	return get(ctx, s.faulty, "Outdated", func() ([]uuid.UUID, error) { return s.inner.Outdated(ctx, district, edition, now, limit) })
 }
 
-// Count implements [store.Summaries].
-func (s *Faulty) Count(ctx context.Context, districts []string, now time.Time, by store.Grouping) (map[string][]store.Count, error) {
-	return get(ctx, s, "Count", func() (map[string][]store.Count, error) { return s.inner.Count(ctx, districts, now, by) })
+func (s proxy) Count(ctx context.Context, districts []string, now time.Time, by store.Grouping) (map[string][]store.Count, error) {
+	return get(ctx, s.faulty, "Count", func() (map[string][]store.Count, error) { return s.inner.Count(ctx, districts, now, by) })
 }

@@ -3,7 +3,6 @@ package storetest
 import (
 	"context"
 	"fmt"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -103,35 +102,11 @@ func (f *faulty) one(ctx context.Context, c store.Change) (store.Outcome, error)
 	return out[0], err
 }
 
-// notes is a test that may fail: it keeps what it was told.
-type notes struct {
-	testing.TB
-	mu   sync.Mutex
-	said []string
-}
-
-func (n *notes) note(s string) {
-	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.said = append(n.said, s)
-}
-func (n *notes) Helper()                           {}
-func (n *notes) Errorf(format string, args ...any) { n.note(fmt.Sprintf(format, args...)) }
-func (n *notes) Fatalf(format string, args ...any) { n.Errorf(format, args...); runtime.Goexit() }
-func (n *notes) Fatal(args ...any)                 { n.note(fmt.Sprint(args...)); runtime.Goexit() }
-
 // ordered looks for an order of what a store answers, and returns the complaints.
 func ordered(t *testing.T, fault string, every int) []string {
 	s := &faulty{Store: memory.New(memory.Config{}), fault: fault, every: every, old: map[store.Key]store.Row{}}
-	n := &notes{TB: t}
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		explained(n, compete(n, s))
-	}()
-	<-done
-	_ = s.Close()
-	return n.said
+	defer s.Close()
+	return Check{Run: func(t testing.TB, s store.Store) { explained(t, compete(t, s)) }}.Failures(t, s)
 }
 
 func TestAStoreThatAnswersOutOfOrderIsCaught(t *testing.T) {

@@ -3,6 +3,7 @@ package storetest
 import (
 	"bytes"
 	"errors"
+	"maps"
 	"slices"
 	"testing"
 	"time"
@@ -236,11 +237,4 @@ func (m *model) compare(r *rapid.T) {
 	}
 }
 
-func (d *modelDistrict) ids() []uuid.UUID {
-	var all []uuid.UUID
-	for c := range d.cases {
-		all = append(all, c)
-	}
-	slices.SortFunc(all, func(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) })
-	return all
-}
+func (d *modelDistrict) ids() []uuid.UUID { return slices.SortedFunc(maps.Keys(d.cases), compareIDs) }

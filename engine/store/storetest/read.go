@@ -379,6 +379,8 @@ func ids(due []store.Row) []uuid.UUID {
 	for _, w := range due {
 		all = append(all, w.Case)
 	}
-	slices.SortFunc(all, func(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) })
+	slices.SortFunc(all, compareIDs)
 	return all
 }
+
+func compareIDs(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) }

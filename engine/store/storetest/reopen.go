@@ -2,6 +2,7 @@ package storetest
 
 import (
 	"errors"
+	"iter"
 	"testing"
 	"time"
 
@@ -67,25 +68,13 @@ func altered(t *testing.T, s store.Store, damage func(t testing.TB, s store.Stor
 	enrol(t, s, "d1")
 	win(t, s, change("d1", id(1), 0, 3, cmd(1)))
 	damage(t, s, "d1", 2)
-	for name, stream := range map[string]func() error{
-		"journal": func() error {
-			for _, err := range s.Journal(ctx, "d1", id(1), 0) {
-				if err != nil {
-					return err
-				}
+	for name, stream := range map[string]iter.Seq2[store.Record, error]{"journal": s.Journal(ctx, "d1", id(1), 0), "log": s.Log(ctx, "d1", 0)} {
+		var err error
+		for _, err = range stream {
+			if err != nil {
+				break
 			}
-			return nil
-		},
-		"log": func() error {
-			for _, err := range s.Log(ctx, "d1", 0) {
-				if err != nil {
-					return err
-				}
-			}
-			return nil
-		},
-	} {
-		err := stream()
+		}
 		is(t, err, store.ErrCorrupt)
 		var c *store.CorruptError
 		if !errors.As(err, &c) || c.Case != id(1) || c.Seq != 2 || c.District != "d1" {

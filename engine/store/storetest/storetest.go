@@ -17,6 +17,8 @@ import (
 	"fmt"
 	"iter"
 	"reflect"
+	"runtime"
+	"sync"
 	"testing"
 	"time"
 
@@ -54,6 +56,54 @@ type Check struct {
 	// Run fails t unless s keeps the promise.
 	Run func(t testing.TB, s store.Store)
 }
+
+// Failures runs the check without failing t, and returns the failures it reported.
+// Tests use it to show that the suite catches a store with a planted bug.
+func (c Check) Failures(t testing.TB, s store.Store) []string {
+	r := &recorder{TB: t}
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		defer func() {
+			if p := recover(); p != nil { // the store is so wrong that the check cannot go on
+				r.Errorf("panic: %v", p)
+			}
+		}()
+		c.Run(r, s)
+	}()
+	<-done
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.failures
+}
+
+// recorder is a test that records its failures instead of reporting them.
+type recorder struct {
+	testing.TB
+	mu       sync.Mutex
+	failures []string
+}
+
+func (r *recorder) Errorf(format string, args ...any) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.failures = append(r.failures, fmt.Sprintf(format, args...))
+}
+
+func (r *recorder) Failed() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.failures) > 0
+}
+
+func (r *recorder) Fatalf(format string, args ...any) {
+	r.Errorf(format, args...)
+	runtime.Goexit()
+}
+
+func (r *recorder) Error(args ...any) { r.Errorf("%s", fmt.Sprint(args...)) }
+func (r *recorder) Fatal(args ...any) { r.Fatalf("%s", fmt.Sprint(args...)) }
+func (r *recorder) FailNow()          { r.Fatalf("failed") }
 
 // Checks returns the checks that need no capability, for those who run them
 // in their own way.

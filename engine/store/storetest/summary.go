@@ -258,7 +258,7 @@ var summaryChecks = []Check{
 			t.Helper()
 			got, err := s.Outdated(ctx, "d1", edition, now, limit)
 			ok(t, err)
-			slices.SortFunc(got, func(a, b uuid.UUID) int { return slices.Compare(a[:], b[:]) })
+			slices.SortFunc(got, compareIDs)
 			same(t, "outdated", got, want)
 		}
 		outdated(1, hour(99), 9)
