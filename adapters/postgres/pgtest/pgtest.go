@@ -38,19 +38,19 @@ var shared struct {
 
 // OwnCluster starts a server for a single test, which may crash or stop it. It skips the test
 // unless [Switch] is set and PostgreSQL is installed.
-func OwnCluster(t testing.TB) *Cluster {
+func OwnCluster(t testing.TB, settings ...string) *Cluster {
 	t.Helper()
-	c, err := clusterIfAllowed()
+	c, err := clusterIfAllowed(settings...)
 	skipOrFail(t, err)
 	t.Cleanup(func() { _ = c.Close() })
 	return c
 }
 
-func clusterIfAllowed() (*Cluster, error) {
+func clusterIfAllowed(settings ...string) (*Cluster, error) {
 	if os.Getenv(EnvEnable) == "" {
 		return nil, fmt.Errorf("%w: %s is not set", ErrMissing, EnvEnable)
 	}
-	return NewCluster()
+	return NewCluster(settings...)
 }
 
 // skipOrFail skips the test on ErrMissing and fails it on any other error.
@@ -147,9 +147,10 @@ func Bouncer(t testing.TB, address, user string) string {
 	t.Helper()
 	path, err := exec.LookPath("pgbouncer")
 	if err != nil {
-		if path = "/usr/sbin/pgbouncer"; !exists(path) {
-			t.Skip("SKIPPED: no pgbouncer on this machine; install it (pgbouncer)")
-		}
+		path, err = exec.LookPath("/usr/sbin/pgbouncer")
+	}
+	if err != nil {
+		t.Skip("SKIPPED: no pgbouncer on this machine; install it (pgbouncer)")
 	}
 	u, err := url.Parse(address)
 	if err != nil {
@@ -199,9 +200,4 @@ func Bouncer(t testing.TB, address, user string) string {
 			t.Fatalf("pgbouncer does not answer: %v\n%s", err, log)
 		}
 	}
-}
-
-func exists(path string) bool {
-	_, err := os.Stat(path)
-	return err == nil
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"net"
 	"net/url"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -28,15 +29,15 @@ const linger = 2 * time.Second
 // that send a text, or any at any moment. Safe for concurrent use.
 type Proxy struct {
 	listener net.Listener
+	server   string
 	address  url.URL // as clients see it
 	cuts     atomic.Int64
 
-	mu     sync.Mutex
-	server string
-	text   []byte // nil: no text is waited for
-	how    Cut
-	pause  time.Duration // between the text and the cut
-	live   []*link       // in the order in which they were opened
+	mu    sync.Mutex
+	text  []byte // nil: no text is waited for
+	how   Cut
+	pause time.Duration // between the text and the cut
+	live  []*link       // in the order in which they were opened
 }
 
 // link is one connection through a proxy.
@@ -95,7 +96,7 @@ func (p *Proxy) CutOne(how Cut, pick func(n int) int) bool {
 // CutAll cuts every live connection and returns how many there were.
 func (p *Proxy) CutAll(how Cut) int {
 	p.mu.Lock()
-	all := append([]*link(nil), p.live...)
+	all := slices.Clone(p.live)
 	p.mu.Unlock()
 	for _, l := range all {
 		p.cut(l, how)
@@ -134,10 +135,7 @@ func (p *Proxy) serve() {
 		if err != nil {
 			return
 		}
-		p.mu.Lock()
-		to := p.server
-		p.mu.Unlock()
-		server, err := net.Dial("tcp", to)
+		server, err := net.Dial("tcp", p.server)
 		if err != nil {
 			_ = client.Close()
 			continue
@@ -214,10 +212,5 @@ func (p *Proxy) drop(l *link) {
 	_, _ = l.client.Close(), l.server.Close()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for i := range p.live {
-		if p.live[i] == l {
-			p.live = append(p.live[:i], p.live[i+1:]...)
-			return
-		}
-	}
+	p.live = slices.DeleteFunc(p.live, func(other *link) bool { return other == l })
 }
