@@ -112,14 +112,14 @@ func BenchmarkApply(b *testing.B) {
 	for _, name := range []string{"move", "claim", "note", "expiry"} {
 		b.Run(name, func(b *testing.B) {
 			var c Case
-			c.copy(w.c)
+			c.copyFrom(w.c)
 			e := *entries[name]
 			b.ReportAllocs()
 			for b.Loop() {
 				if c.Seq, c.At = e.Seq-1, w.c.At; c.Ended() {
 					b.Fatal("ended")
 				}
-				c.memory.marks = c.memory.marks[:0]
+				c.fold.deadlines = c.fold.deadlines[:0]
 				c.Visit.Run, c.Visit.Active = w.c.Visit.Run, true
 				if err := Apply(&c, &e); err != nil {
 					b.Fatal(err)

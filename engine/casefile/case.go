@@ -1,17 +1,17 @@
 package casefile
 
 import (
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Case is one run of a procedure: the fold of its journal by Apply. Read it
-// freely; only Apply changes it. Lists are sorted by name unless said
-// otherwise. A case that is to be opened is empty but for ID, District,
-// Applicant, Parent, Follows and Earlier.
+// Case is one run of a procedure: the fold of its journal by Apply. Callers may read it, but
+// only Apply changes it. Lists are sorted by name unless noted. Before the opening only ID,
+// District, Applicant, Parent, Follows and Predecessor are set.
 type Case struct {
 	ID, District string
 	Procedure    string
@@ -27,89 +27,76 @@ type Case struct {
 	Seq      int64     // of the last entry; 0 before the opening
 	At       time.Time // of the last entry
 	Opened   time.Time
-	Calendar string // version under which the dues were counted
+	Calendar string // calendar version under which the dues were counted
 
-	State   string
-	Outcome procedure.Outcome // "" while open
-	Holder  Holder
-	Wait    procedure.WaitsFor // whom the present state waits for
-	// Suspension is zero unless the case is suspended.
-	Suspension Suspension
+	State      string
+	Outcome    procedure.Outcome // "" while open
+	Holder     Holder
+	Wait       procedure.WaitsFor // whom the current state waits for
+	Suspension Suspension         // zero unless the case is suspended
 
-	// Visits counts entries into states, the present one included; it numbers
-	// the present visit.
-	Visits int
-	Visit  Timer // its name is procedure.VisitClock
+	Visits int   // number of the current visit, counted from 1 over all states
+	Visit  Timer // named procedure.VisitClock
 	Clocks []Timer
 
-	Data      []Datum    // the last value of each known field
-	Documents []Document // the last of each name
-	// Lacks are the papers asked for that the present visit still waits for.
-	// Supplied: all are there, and the holder owes the next move.
-	Lacks       []string
-	Supplied    bool
-	StateCounts []Tally // by state
-	EventCounts []Tally // by event
-	Children    []Child // in the order of their ordering
+	Data        []Datum    // the latest value of each field
+	Documents   []Document // the latest version of each document
+	Lacks       []string   // requested documents that the current visit still waits for
+	Supplied    bool       // all requested documents have arrived, and the holder owes the next move
+	StateCounts []Tally    // how often each state was entered
+	EventCounts []Tally    // how often each move was made
+	Children    []Child    // in the order in which they were requested
 
-	// Notified: the parent's end has reached this child.
-	Notified bool
+	Notified bool // this child case has been notified that its parent ended
 
-	memory memory
+	fold foldState
 }
 
-// Tally is how often something happened.
+// Tally counts how often a state was entered or a move was made.
 type Tally struct {
 	Name string
 	N    int64
 }
 
-// memory is what only the fold knows and decisions need. All of it is encoded
-// with the case.
-type memory struct {
-	firm   int64     // last entry by a person or that changed state or holder
-	floor  time.Time // earliest instant at which a child's end may take effect
-	visit  int64     // entry that began the present visit
-	fired  []fired   // automatic moves used up in this visit
-	marks  []mark    // expiries and warnings not lifted
-	deeds  []deed    // who made which event
-	desks  []desk    // last unit in each role
-	paths  []path    // last handover of each pair of units
-	backs  []back    // returns
-	policy []pair    // pairs the loop policy refused in this visit
-	bidden string    // the move by parent to be taken, once told
-	asked  bool      // the present visit began with a request for papers
-	final  string    // the unit that had the case when it ended
-	done   lastMove  // what can be taken back
+// foldState is the part of a case that only Decide reads. It is encoded with the case.
+type foldState struct {
+	minExpect    int64            // last entry made by a person or changing state or holder; a lower Command.Expect is stale
+	notBefore    time.Time        // earliest instant at which an alarm may take effect
+	visitSeq     int64            // entry that began the current visit
+	usedMoves    []usedMove       // automatic moves used up in this visit
+	deadlines    []passedDeadline // expiries, missed targets and warnings that were not lifted
+	actions      []action         // who made which move
+	lastUnits    []roleUnit       // the unit that last held the case in each role
+	handovers    []lastHandover   // the last handover between each pair of units
+	returns      []unitReturn     // every return
+	refusedPairs []unitPair       // pairs whose refusal by the loop policy was journalled in this visit
+	parentMove   string           // the move to take because the parent ended; "" for none
+	awaitsPapers bool             // the current visit began with a request for papers
+	finalUnit    string           // the unit that held the case when it ended
+	lastMove     lastMove         // the move that may be taken back
 }
 
-type (
-	fired struct {
-		event string
-		child string    // of any child
-		timer string    // of an expiry
-		due   time.Time // likewise
-	}
-	mark struct {
-		seq  int64
-		at   time.Time
-		kind Kind
-		DeadlineEvent
-		limit procedure.Limit // of the timer then
-	}
-	deed struct{ event, person string }
-	desk struct{ role, unit string }
-	pair struct{ a, b string } // a < b
-	path struct {
-		pair
-		from string
-		seq  int64
-	}
-	back struct {
-		pair
-		seq int64
-	}
-)
+// usedMove is an automatic move that must not fire again for the same trigger.
+type usedMove struct {
+	event string
+	child string    // set if a child's end triggered the move
+	timer string    // set if an expiry triggered the move
+	due   time.Time // the due that expired
+}
+
+// passedDeadline is an Expired, TargetMissed or Warned entry that is still in force.
+type passedDeadline struct {
+	seq  int64
+	at   time.Time
+	kind Kind
+	DeadlineEvent
+	limit procedure.Limit // the timer's limit at that time
+}
+
+// action records that a person made a move, for the separation of duties.
+type action struct{ event, person string }
+
+type roleUnit struct{ role, unit string }
 
 // Started reports whether the case has been opened.
 func (c *Case) Started() bool { return c.Seq > 0 }
@@ -120,7 +107,7 @@ func (c *Case) Ended() bool { return c.Outcome != "" }
 // Suspended reports whether the case is suspended.
 func (c *Case) Suspended() bool { return c.Suspension.Event != "" }
 
-// Clock returns the timer of a declared clock that was ever on, or nil.
+// Clock returns the timer of a declared clock, or nil if the clock never started.
 func (c *Case) Clock(name string) *Timer {
 	for i := range c.Clocks {
 		if c.Clocks[i].Name == name {
@@ -130,7 +117,7 @@ func (c *Case) Clock(name string) *Timer {
 	return nil
 }
 
-// Timer returns the visit's timer for procedure.VisitClock, else the clock's.
+// Timer returns the visit's timer for procedure.VisitClock and is otherwise like Clock.
 func (c *Case) Timer(name string) *Timer {
 	if name == procedure.VisitClock {
 		return &c.Visit
@@ -138,15 +125,15 @@ func (c *Case) Timer(name string) *Timer {
 	return c.Clock(name)
 }
 
-// Value returns the last value of a field; unknown for a personal one.
+// Value returns the latest value of a field. It is zero for a personal or unset field.
 func (c *Case) Value(field string) procedure.Value {
-	if d := datumOf(c.Data, field); d != nil {
+	if d := findDatum(c.Data, field); d != nil {
 		return d.Value
 	}
 	return procedure.Value{}
 }
 
-// Relatives are the parent of the case, if it has one, and its children.
+// Relatives returns the parent of the case, if it has one, and its children.
 func (c *Case) Relatives() (all []CaseRef) {
 	if c.Parent.Case != "" {
 		all = append(all, c.Parent)
@@ -157,7 +144,7 @@ func (c *Case) Relatives() (all []CaseRef) {
 	return all
 }
 
-// Child returns the child of that id, or nil.
+// Child returns the child with the given id, or nil.
 func (c *Case) Child(id string) *Child {
 	for i := range c.Children {
 		if c.Children[i].ID == id {
@@ -167,223 +154,96 @@ func (c *Case) Child(id string) *Child {
 	return nil
 }
 
-// Timer is one time limit of a case: the limit of the present visit, or a
-// declared clock. It keeps facts (started, paused, resumed, added); its dues
-// were derived from them by the calendar and copied from an entry.
-type Timer struct {
-	Name string // of the clock; procedure.VisitClock for the visit
-	// Active: a run has started and not ended; it may be paused.
-	Active bool
-	// Run counts starts from 1; 0 never started.
-	Run int
-	// Limit is what the run is allowed, extensions included; zero when there
-	// are only words. Item is the place of the limit in its list.
-	Limit      procedure.Limit
-	LimitIndex int
-	// Started and Stopped are those of the last run; Since is the start of run 1.
-	Started, Stopped, FirstStarted time.Time
-	// Pauses of the last run, sorted and disjoint; the last may be open.
-	Pauses []calendar.Pause
+// spareCapacity is the room kept free in the lists that ordinary moves append to, so
+// that applying such a move allocates nothing.
+const spareCapacity = 8
 
-	// FirstDue is the due instant of run 1 without any pause, Due the one in
-	// force, Target the district's tighter one, Promised that of an apology.
-	// Zero: none, or an open pause keeps it away, or it lies past the calendar.
-	FirstDue, Due, Target, Promised time.Time
-
-	// Expired: Due has passed and an entry says so. Missed: likewise Target.
-	Expired, TargetMissed bool
-}
-
-// Paused reports whether the timer stands still.
-func (t *Timer) Paused() bool {
-	n := len(t.Pauses)
-	return t.Active && n > 0 && t.Pauses[n-1].To.IsZero()
-}
-
-// TimerChange is what an entry does to one timer, with every result that Apply needs.
-type TimerChange struct {
-	Timer string // clock, or procedure.VisitClock
-	Kind  TimerChangeKind
-	// Run, Limit, Item and First go with a start; Limit also with an extension.
-	Run        int
-	Limit      procedure.Limit
-	LimitIndex int
-	FirstDue   time.Time
-	// Added is what an extension adds.
-	Added calendar.Limit
-	// OldDue and OldTarget are the instants before an extension, a moved date or a
-	// recomputation.
-	OldDue, OldTarget time.Time
-	// Due and Target are the instants from now on.
-	Due, Target time.Time
-	// DueAhead: the new due is still to come, so it can pass again.
-	DueAhead bool
-	// Promised is the date of an apology; Timely: given on a date before due.
-	Promised time.Time
-	Timely   bool
-}
-
-// TimerChangeKind says what happens to a timer.
-type TimerChangeKind string
-
-const (
-	// TimerStop ends a run.
-	TimerStop TimerChangeKind = "stop"
-	// TimerPause freezes what is left.
-	TimerPause TimerChangeKind = "pause"
-	// TimerResume ends a pause.
-	TimerResume TimerChangeKind = "resume"
-	// TimerStart begins a run with its full allowance.
-	TimerStart TimerChangeKind = "start"
-	// TimerExtend raises the number counted, from the same start.
-	TimerExtend TimerChangeKind = "extend"
-	// TimerMove follows a new value of the field of an until limit.
-	TimerMove TimerChangeKind = "move"
-	// TimerPromise sets the promised date and moves no due.
-	TimerPromise TimerChangeKind = "promise"
-	// TimerRecompute counts again under a corrected calendar.
-	TimerRecompute TimerChangeKind = "recompute"
-)
-
-// Status is what a screen shows of a case: who holds it, what they owe, by
-// when, or what is waited for. Everything but the title is zero once
-// ended, and the title too before the opening.
-type Status struct {
-	Title  i18n.Text // of the state
-	Duty   i18n.Text
-	Holder Holder
-	// Due is the earliest date that runs, of the visit or a clock: the date to
-	// work to. Zero: Wait and Words say why.
-	Due time.Time
-	// DueTimer is the timer whose date Due is; Own: the one that the district set
-	// itself, which makes nobody overdue.
-	DueTimer string
-	IsTarget bool
-	// Limit is the earliest date that runs without those that a district set
-	// itself: from then on an office is late. LimitTimer is its timer.
-	Limit      time.Time
-	LimitTimer string
-	// Wait is whom the case waits for, or WaitSuspended; "" when the holder works.
-	Wait string
-	// NoDueReason say why there is no due, where the procedure says it in words.
-	NoDueReason i18n.Text
-}
-
-// StatusOf tells where a case stands. m is the procedure it is pinned to, in
-// today's wording.
-func StatusOf(m *procedure.Machine, c *Case) Status {
-	if !c.Started() {
-		return Status{}
+// reserve gives those lists their spare capacity.
+func (c *Case) reserve() {
+	f := &c.fold
+	c.StateCounts, c.EventCounts = slices.Grow(c.StateCounts, spareCapacity), slices.Grow(c.EventCounts, 2*spareCapacity)
+	f.usedMoves, f.deadlines = slices.Grow(f.usedMoves, spareCapacity), slices.Grow(f.deadlines, spareCapacity)
+	f.actions, f.lastUnits = slices.Grow(f.actions, 4*spareCapacity), slices.Grow(f.lastUnits, spareCapacity)
+	f.handovers, f.returns, f.refusedPairs = slices.Grow(f.handovers, spareCapacity), slices.Grow(f.returns, spareCapacity), slices.Grow(f.refusedPairs, spareCapacity)
+	if f.lastMove.before != nil {
+		f.lastMove.before.reserve()
 	}
-	state := m.State(c.State)
-	s := Status{Title: state.Title}
-	if c.Ended() {
-		return s
-	}
-	s.Duty, s.Holder, s.Wait = state.Duty, c.Holder, string(c.Wait)
-	if c.Supplied {
-		s.Duty = m.SupplementMove(state).Title
-	}
-	if c.Suspended() {
-		s.Wait, s.NoDueReason = WaitSuspended, state.Move(c.Suspension.Event).Suspends.Reason
-		return s
-	}
-	if s.NoDueReason = state.Within.Reason; c.Supplied {
-		s.NoDueReason = wordsSupplied
-	}
-	s.runs(&c.Visit)
 	for i := range c.Clocks {
-		s.runs(&c.Clocks[i])
+		c.Clocks[i].Pauses = slices.Grow(c.Clocks[i].Pauses, spareCapacity)
 	}
-	return s
+	c.Visit.Pauses = slices.Grow(c.Visit.Pauses, spareCapacity)
 }
 
-// runs takes the dates of a timer into account. A pause that began after its due changes
-// nothing (time rule 4).
-func (s *Status) runs(t *Timer) {
-	if !t.Active || t.Paused() && (!t.Expired || t.Name == procedure.VisitClock) {
-		return
+// Clone returns a copy that shares nothing with c.
+func (c *Case) Clone() *Case {
+	var d Case
+	d.copyFrom(c)
+	d.reserve()
+	return &d
+}
+
+// copyFrom makes c a deep copy of o, reusing the slices of c.
+func (c *Case) copyFrom(o *Case) {
+	tightened, clocks, visit := c.Tightened, c.Clocks, c.Visit.Pauses
+	lacks := c.Lacks
+	data, documents, entered, made, children := c.Data, c.Documents, c.StateCounts, c.EventCounts, c.Children
+	f := c.fold
+	*c = *o
+	c.Tightened = append(tightened[:0], o.Tightened...)
+	c.Data, c.Documents = append(data[:0], o.Data...), append(documents[:0], o.Documents...)
+	c.Lacks = append(lacks[:0], o.Lacks...)
+	c.StateCounts, c.EventCounts = append(entered[:0], o.StateCounts...), append(made[:0], o.EventCounts...)
+	c.Children = append(children[:0], o.Children...)
+	c.Visit.Pauses = append(visit[:0], o.Visit.Pauses...)
+	c.Clocks = copyTimers(clocks, o.Clocks)
+	c.fold.usedMoves, c.fold.deadlines = append(f.usedMoves[:0], o.fold.usedMoves...), append(f.deadlines[:0], o.fold.deadlines...)
+	c.fold.actions, c.fold.lastUnits = append(f.actions[:0], o.fold.actions...), append(f.lastUnits[:0], o.fold.lastUnits...)
+	c.fold.handovers, c.fold.returns = append(f.handovers[:0], o.fold.handovers...), append(f.returns[:0], o.fold.returns...)
+	c.fold.refusedPairs = append(f.refusedPairs[:0], o.fold.refusedPairs...)
+	c.fold.lastMove.before = f.lastMove.before.snapshot(o.fold.lastMove.before)
+}
+
+// copyTimers is append(dst[:0], src...), except that each timer of dst keeps its own
+// slice of pauses.
+func copyTimers(dst, src []Timer) []Timer {
+	dst = slices.Grow(dst[:0], len(src))[:len(src)]
+	for i := range src {
+		var pauses []calendar.Pause = dst[i].Pauses[:0]
+		dst[i] = src[i]
+		dst[i].Pauses = append(pauses, src[i].Pauses...)
 	}
-	if !t.Due.IsZero() && (s.Limit.IsZero() || t.Due.Before(s.Limit)) {
-		s.Limit, s.LimitTimer = t.Due, t.Name
-	}
-	for _, at := range [...]time.Time{t.Due, t.Target} {
-		if !at.IsZero() && (s.Due.IsZero() || at.Before(s.Due)) {
-			s.Due, s.DueTimer, s.IsTarget = at, t.Name, at != t.Due
+	return dst
+}
+
+// upsert replaces or inserts the named item in a list sorted by name.
+func upsert[T any](list []T, name string, item T, nameOf func(*T) string) []T {
+	for i := range list {
+		switch c := strings.Compare(nameOf(&list[i]), name); {
+		case c == 0:
+			list[i] = item
+			return list
+		case c > 0:
+			return slices.Insert(list, i, item)
 		}
 	}
+	return append(list, item)
 }
 
-// Predecessor is what an opening says of the case it follows, if that was one of
-// the same procedure: how it stood then. So a file that comes again is as old as
-// it is, and its own journal shows it. It is zero after a case of another
-// procedure, as of an appeal.
-type Predecessor struct {
-	// Inferred: nobody named the case; it was found by its applicant.
-	Inferred bool
-	// FirstOpened is when the first case of the chain was opened.
-	FirstOpened time.Time
-	// Seq is the last entry of the case followed, all else is as after it.
-	Seq int64
-	// Unit and Officer are who had it last while an office had to work.
-	Unit    string
-	Officer string
-	// Outcome is how it ended, Ended when; zero while it is open.
-	Outcome procedure.Outcome
-	Ended   time.Time
-	// Due is when the next of the clocks would have run out that its end
-	// stopped, Since when that run had started; zero when none ran.
-	Since time.Time
-	Due   time.Time
-}
-
-// PredecessorBuilder reads the journal of a case that another one follows. The zero Past
-// stands before its opening.
-type PredecessorBuilder struct {
-	c    Case
-	last Holder   // while an office had to work
-	was  []Holder // last, after each entry
-}
-
-// Step takes in the next entry. The error is Apply's.
-func (p *PredecessorBuilder) Step(e *Entry) error {
-	if err := Apply(&p.c, e); err != nil {
-		return err
-	}
-	if e.Kind == TakenBack {
-		p.last = p.was[e.TakesBack-2]
-	} else if h := p.c.Holder; !h.IsZero() && p.c.Wait == "" {
-		p.last = h
-	}
-	p.was = append(p.was, p.last)
-	return nil
-}
-
-// Predecessor is what an opening of a procedure says that follows the case as it
-// stands now.
-func (p *PredecessorBuilder) Predecessor(of string) Predecessor {
-	c := &p.c
-	if c.Procedure != of {
-		return Predecessor{}
-	}
-	b := Predecessor{FirstOpened: c.Received(), Seq: c.Seq, Unit: p.last.Unit, Officer: p.last.Officer, Outcome: c.Outcome}
-	if !c.Ended() {
-		return b
-	}
-	b.Ended = c.Visit.Stopped
-	for i := range c.Clocks {
-		if t := &c.Clocks[i]; t.Stopped.Equal(b.Ended) && !t.Due.IsZero() && (b.Due.IsZero() || t.Due.Before(b.Due)) {
-			b.Since, b.Due = t.Started, t.Due
+func increment(list []Tally, name string) []Tally {
+	for i := range list {
+		if list[i].Name == name {
+			list[i].N++
+			return list
 		}
 	}
-	return b
+	return upsert(list, name, Tally{name, 1}, func(t *Tally) string { return t.Name })
 }
 
-// Received is when the case was first received: its opening, or that of the
-// first case of its procedure that it follows, and which did not count anew.
-func (c *Case) Received() time.Time {
-	if c.Predecessor.FirstOpened.IsZero() {
-		return c.Opened
+func countOf(list []Tally, name string) int64 {
+	for i := range list {
+		if list[i].Name == name {
+			return list[i].N
+		}
 	}
-	return c.Predecessor.FirstOpened
+	return 0
 }

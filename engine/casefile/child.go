@@ -7,57 +7,57 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Child is a child case as its parent knows it. Children belong to the case:
-// leaving the state that ordered them does not end them.
+// Child is a child case as its parent knows it. Children belong to the case, so leaving
+// the state that requested them does not end them.
 type Child struct {
 	ID        string
-	Name      string // as the procedure names it
+	Name      string // the name that the parent's procedure gives it
 	Procedure string
 	District  string
 	Unit      string
-	State     string // of the parent, in which it was ordered
+	State     string // the parent's state that requested it
 
-	// EndedSeq is the entry that recorded the end; 0 while open.
+	// EndedSeq is the entry that recorded the child's end, or 0 while it is open.
 	EndedSeq int64
 	EndState string
 	Outcome  procedure.Outcome
 	EndedAt  time.Time
-	// Replied: what it did when told of the parent's end is recorded.
+	// Replied is set once the child's reaction to the parent's end is recorded.
 	Replied bool
 }
 
 // Open reports whether the child's end has not been recorded.
 func (c *Child) Open() bool { return c.EndedSeq == 0 }
 
-// ChildRequest is a child to be opened: part of the entry that orders it, and of the
-// Decision. The child's opening bears that entry's instant, is made by Parent
-// and carries With as values and documents.
+// ChildRequest asks for a child case to be opened. The child's opening has the instant
+// of the requesting entry, Parent as its actor, and Data and Documents as its input.
 type ChildRequest struct {
-	ID              string // derived: the same order always names the same case
+	ID              string // derived, so that the same request always names the same case
 	Name            string
 	Procedure       string
 	District        string // of the unit
-	InOtherDistrict bool   // the unit is bound as another district's
-	Unit            string // "" leaves it to the child's own binding
+	InOtherDistrict bool   // the role is bound to a unit of another district
+	Unit            string // "" leaves the choice to the child's own binding
 	Data            []Datum
 	Documents       []Document
 }
 
-// ChildNotice is a child to be told that its parent has ended.
+// ChildNotice names a child that must be notified of its parent's end.
 type ChildNotice struct {
 	ID       string
 	District string
 }
 
-// childID derives the id of a child from its order, as a UUID of version 8: the
-// first 16 bytes of the SHA-256 of "motcua-child-1", the parent's id, the
-// child's name and the number of the visit, each ended by a zero byte, with
-// version and variant set. So an order delivered twice names one case.
+// childID derives a child's id, so that a request delivered twice names one case. The id
+// is a version 8 UUID: the first 16 bytes of the SHA-256 of "motcua-child-1", the
+// parent's id, the child's name and the visit number, each followed by a zero byte, with
+// version and variant bits set.
 func childID(parent, name string, visit int) string {
 	var text []byte
 	for _, s := range [...]string{"motcua-child-1", parent, name, strconv.Itoa(visit)} {
@@ -76,20 +76,89 @@ func childID(parent, name string, visit int) string {
 	return string(b)
 }
 
-// ErrNotRelated says that a delivery names a case that is neither child nor
-// parent of the one it was put to.
+// requestChildren adds a request for each child of the state whose guard is true.
+func (d *decider) requestChildren(e *Entry, to *procedure.State) error {
+	for _, u := range d.plan.units {
+		if !slices.ContainsFunc(to.Opens, func(c procedure.Child) bool { return c.Name == u.Child }) {
+			return d.refuse(CodeNameTheUnit, textNoUnit)
+		}
+	}
+	for i := range to.Opens {
+		ch := &to.Opens[i]
+		ok, err := d.evalGuard(ch.When)
+		if err != nil {
+			return d.refuseGuard(d.plan.move, err)
+		}
+		if !ok {
+			continue
+		}
+		req := ChildRequest{
+			ID: childID(d.c.ID, ch.Name, d.c.Visits+1), Name: ch.Name, Procedure: ch.Procedure, District: d.c.District,
+		}
+		if ch.At != "" {
+			bound := d.view.BoundUnits(d.m.Name, ch.At)
+			unit, err := d.pickUnit(bound, d.namedChildUnit(ch.Name), "", ch.At)
+			if err != nil {
+				return err
+			}
+			if district, own, ok := strings.Cut(unit, ":"); ok {
+				req.District, req.InOtherDistrict, unit = district, true, own
+			}
+			req.Unit = unit
+		}
+		d.passToChild(&req, ch)
+		e.ChildRequests = append(e.ChildRequests, req)
+	}
+	return nil
+}
+
+// namedChildUnit returns the unit that the command names for a child, or "".
+func (d *decider) namedChildUnit(child string) string {
+	for _, u := range d.plan.units {
+		if u.Child == child {
+			return u.Unit
+		}
+	}
+	return ""
+}
+
+// passToChild copies into a request the values and documents that the child starts with.
+func (d *decider) passToChild(req *ChildRequest, ch *procedure.Child) {
+	for _, p := range ch.With {
+		if found := d.facts.datum(p.From); found != nil {
+			found := *found
+			found.Name = p.To
+			req.Data = append(req.Data, found)
+			continue
+		}
+		if found := d.facts.document(p.From); found != nil {
+			req.Documents = append(req.Documents, Document{p.To, found.Commitment})
+		}
+	}
+}
+
+// notifyChildren adds a notice for each open child of a case that ends.
+func (d *decider) notifyChildren(e *Entry) {
+	for i := range d.c.Children {
+		if ch := &d.c.Children[i]; ch.Open() {
+			e.Notices = append(e.Notices, ChildNotice{ch.ID, ch.District})
+		}
+	}
+}
+
+// ErrNotRelated means that a delivery names a case that is neither a child nor the
+// parent of the case it was sent to.
 var ErrNotRelated = errors.New("casefile: the delivery is about no child or parent of this case")
 
-// delivered decides what the engine itself puts to a case; done is false for
-// every other command. A delivery that comes again finds its entry there and
-// makes none.
-func (d *decider) delivered(now time.Time) (done bool, err error) {
+// decideDelivery decides the engine's own commands, and returns done == false for any
+// other. A repeated delivery between parent and child writes no second entry.
+func (d *decider) decideDelivery(now time.Time) (done bool, err error) {
 	switch d.cmd.Event {
 	case EventErase:
 		if d.cmd.Actor != Engine {
 			return false, nil
 		}
-		return true, d.eraseToo(now)
+		return true, d.propagateErase(now)
 	case EventRecompute:
 		return true, d.recompute(now)
 	case EventChildEnded:
@@ -97,12 +166,12 @@ func (d *decider) delivered(now time.Time) (done bool, err error) {
 	case EventParentEnded:
 		return true, d.parentEnded(now)
 	case EventChildNotified:
-		return true, d.childTold(now)
+		return true, d.childNotified(now)
 	}
 	return false, nil
 }
 
-// childEnded records how a child ended, with what it returns.
+// childEnded records how a child ended and the values it returns.
 func (d *decider) childEnded(now time.Time) error {
 	end := d.cmd.End
 	if end == nil || d.c.Child(end.Case) == nil {
@@ -115,21 +184,21 @@ func (d *decider) childEnded(now time.Time) error {
 	e := d.draft(now, ChildEnded)
 	e.Event = EventChildEnded
 	e.Child = FamilyEvent{ID: ch.ID, State: end.State, Outcome: end.Outcome, EndedAt: end.At}
-	for _, p := range returns(d.m, ch) {
-		if k := datumOf(end.Data, p.From); k != nil {
-			k := *k
-			k.Name = p.To
-			e.Data = put(e.Data, k.Name, k, nameOfDatum)
+	for _, p := range returnedFields(d.m, ch) {
+		if datum := findDatum(end.Data, p.From); datum != nil {
+			datum := *datum
+			datum.Name = p.To
+			e.Data = upsert(e.Data, datum.Name, datum, nameOfDatum)
 		}
 	}
-	if err := d.followDates(e); err != nil {
+	if err := d.moveUntilDates(e); err != nil {
 		return err
 	}
-	return d.commit(e)
+	return d.emit(e)
 }
 
-// returns are what the definition takes back from a child.
-func returns(m *procedure.Machine, ch *Child) []procedure.Pair {
+// returnedFields returns the fields that the procedure copies back from a child.
+func returnedFields(m *procedure.Machine, ch *Child) []procedure.Pair {
 	state := m.State(ch.State)
 	if state == nil {
 		return nil
@@ -143,8 +212,8 @@ func returns(m *procedure.Machine, ch *Child) []procedure.Pair {
 	return nil
 }
 
-// parentEnded records in a child that its parent has ended, and which move it
-// takes: at once, or at its resume.
+// parentEnded records in a child that its parent has ended, and which move the child
+// will take, at once or when it resumes.
 func (d *decider) parentEnded(now time.Time) error {
 	if d.c.Parent.Case == "" {
 		return fmt.Errorf("%w: %s", ErrNotRelated, EventParentEnded)
@@ -160,20 +229,20 @@ func (d *decider) parentEnded(now time.Time) error {
 			e.Child.Event = mv.Event
 		}
 	}
-	return d.commit(e)
+	return d.emit(e)
 }
 
-// childTold records in the parent which move a child took when told.
-func (d *decider) childTold(now time.Time) error {
-	answer := d.cmd.Reply
-	if answer == nil || d.c.Child(answer.Case) == nil {
+// childNotified records in the parent how a child reacted to its notice.
+func (d *decider) childNotified(now time.Time) error {
+	reply := d.cmd.Reply
+	if reply == nil || d.c.Child(reply.Case) == nil {
 		return fmt.Errorf("%w: %s", ErrNotRelated, EventChildNotified)
 	}
-	if d.c.Child(answer.Case).Replied {
+	if d.c.Child(reply.Case).Replied {
 		return nil
 	}
 	e := d.draft(now, Notified)
 	e.Event = EventChildNotified
-	e.Child = FamilyEvent{ID: answer.Case, Event: answer.Event}
-	return d.commit(e)
+	e.Child = FamilyEvent{ID: reply.Case, Event: reply.Event}
+	return d.emit(e)
 }

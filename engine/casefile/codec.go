@@ -7,37 +7,38 @@ import (
 	"github.com/motcua/motcua/engine/journal"
 )
 
-// codec writes fields to canonical bytes, or reads them back. Each group is described
-// once for both ways, so that what is written is what is read. Nothing of it leaves
-// the stack, and a field that is empty, as most are, costs one comparison.
+// codec writes fields as canonical bytes or reads them back. The methods in encode.go
+// describe each group once for both directions, so reader and writer cannot disagree. A
+// codec stays on the stack, and an empty field, as most are, costs one comparison.
 type codec struct {
-	reads bool
-	next  uint64 // tag of the field to be read next in this group; 0: none, or it writes
-	depth int
-	w     journal.Writer
-	open  [nested]journal.OpenGroup // the groups being written
-	r     [nested]journal.Reader    // of the frame, and of the groups being read
+	isReading bool
+	next      uint64 // tag of the next field to read in this group; 0 at its end and when writing
+	depth     int
+	w         journal.Writer
+	open      [maxDepth]journal.OpenGroup // the groups being written
+	r         [maxDepth]journal.Reader    // the frame and the groups being read
 }
 
-// nested is how deep groups stand in each other at most, the frame included.
-const nested = 6
+// maxDepth is the deepest nesting of groups, the frame included.
+const maxDepth = 6
 
-// read begins to read a frame.
-func (c *codec) read(b []byte) {
-	c.reads = true
+func (c *codec) beginReading(b []byte) {
+	c.isReading = true
 	c.r[0].Reset(b)
 	c.next = c.r[0].NextTag()
 }
 
-// fail makes a codec that reads say why the bytes are none.
+// fail records a decoding error.
 func (c *codec) fail(format string, args ...any) {
 	c.r[c.depth].Fail(fmt.Errorf("%w: "+format, append([]any{journal.ErrNotCanonical}, args...)...))
 	c.next = 0
 }
 
-// now is the reader of the present group, whose next field is taken.
-func (c *codec) now() *journal.Reader { return &c.r[c.depth] }
+// reader returns the reader of the current group.
+func (c *codec) reader() *journal.Reader { return &c.r[c.depth] }
 
+// str codes a string. It is split from strOf so that the test for an empty field is inlined;
+// the same goes for num, instant and begin.
 func str[T ~string](c *codec, tag uint64, v *T) {
 	if c.next == tag || *v != "" {
 		strOf(c, tag, v)
@@ -45,26 +46,26 @@ func str[T ~string](c *codec, tag uint64, v *T) {
 }
 
 func strOf[T ~string](c *codec, tag uint64, v *T) {
-	if !c.reads {
+	if !c.isReading {
 		c.w.Item(tag, string(*v))
 		return
 	}
-	*v = T(c.now().Text(tag))
-	c.next = c.now().NextTag()
+	*v = T(c.reader().Text(tag))
+	c.next = c.reader().NextTag()
 }
 
 func strs[T ~string](c *codec, tag uint64, list *[]T) {
-	for i := range *list { // none when it reads
+	for i := range *list { // empty when reading
 		c.w.Item(tag, string((*list)[i]))
 	}
 	for c.next == tag {
-		s, _ := c.now().Item(tag)
+		s, _ := c.reader().Item(tag)
 		*list = append(*list, T(s))
-		c.next = c.now().NextTag()
+		c.next = c.reader().NextTag()
 	}
 }
 
-// num is for what is never negative.
+// num codes a number that is never negative.
 func num[T ~int | ~int64 | ~uint64](c *codec, tag uint64, v *T) {
 	if c.next == tag || *v != 0 {
 		numOf(c, tag, v)
@@ -72,17 +73,17 @@ func num[T ~int | ~int64 | ~uint64](c *codec, tag uint64, v *T) {
 }
 
 func numOf[T ~int | ~int64 | ~uint64](c *codec, tag uint64, v *T) {
-	if !c.reads {
+	if !c.isReading {
 		c.w.Uint(tag, uint64(*v))
 		return
 	}
-	*v = T(c.now().Uint(tag))
-	c.next = c.now().NextTag()
+	*v = T(c.reader().Uint(tag))
+	c.next = c.reader().NextTag()
 }
 
-// nums is a list of sequence numbers.
+// nums codes a list of sequence numbers.
 func (c *codec) nums(tag uint64, list *[]int64) {
-	for _, n := range *list { // none when it reads
+	for _, n := range *list { // empty when reading
 		c.w.Uint(tag, uint64(n))
 	}
 	for c.next == tag {
@@ -93,53 +94,54 @@ func (c *codec) nums(tag uint64, list *[]int64) {
 }
 
 func (c *codec) signed(tag uint64, v *int64) {
-	if !c.reads {
+	if !c.isReading {
 		c.w.Int(tag, *v)
 	} else if c.next == tag {
-		*v = c.now().Int(tag)
-		c.next = c.now().NextTag()
+		*v = c.reader().Int(tag)
+		c.next = c.reader().NextTag()
 	}
 }
 
-func (c *codec) truth(tag uint64, v *bool) {
-	if !c.reads {
+func (c *codec) boolean(tag uint64, v *bool) {
+	if !c.isReading {
 		c.w.Bool(tag, *v)
 	} else if c.next == tag {
-		*v = c.now().Bool(tag)
-		c.next = c.now().NextTag()
+		*v = c.reader().Bool(tag)
+		c.next = c.reader().NextTag()
 	}
 }
 
 func hash[T ~[32]byte](c *codec, tag uint64, v *T) {
-	if !c.reads {
+	if !c.isReading {
 		c.w.Hash(tag, *v)
 	} else if c.next == tag {
-		*v = T(c.now().Hash(tag))
-		c.next = c.now().NextTag()
+		*v = T(c.reader().Hash(tag))
+		c.next = c.reader().NextTag()
 	}
 }
 
 func (c *codec) instant(tag uint64, v *time.Time) {
-	if c.next == tag || !c.reads {
+	if c.next == tag || !c.isReading {
 		c.instantOf(tag, v)
 	}
 }
 
 func (c *codec) instantOf(tag uint64, v *time.Time) {
-	if !c.reads {
+	if !c.isReading {
 		c.w.Instant(tag, *v)
 		return
 	}
-	*v = c.now().Instant(tag)
-	c.next = c.now().NextTag()
+	*v = c.reader().Instant(tag)
+	c.next = c.reader().NextTag()
 }
 
-// begin opens a group; false when the bytes have none. Its fields follow, then end.
-func (c *codec) begin(tag uint64) bool { return (c.next == tag || !c.reads) && c.enter(tag) }
+// begin opens a group, which the caller closes with end or endOptional. It returns false
+// when reading bytes that lack the group.
+func (c *codec) begin(tag uint64) bool { return (c.next == tag || !c.isReading) && c.enter(tag) }
 
 func (c *codec) enter(tag uint64) bool {
-	if c.reads {
-		c.now().ReadGroup(tag, &c.r[c.depth+1])
+	if c.isReading {
+		c.reader().ReadGroup(tag, &c.r[c.depth+1])
 		c.next = c.r[c.depth+1].NextTag()
 	} else {
 		c.open[c.depth] = c.w.Begin(tag)
@@ -148,33 +150,33 @@ func (c *codec) enter(tag uint64) bool {
 	return true
 }
 
-// end closes an element of a list, which is written even if it is empty.
+// end closes a group that is written even if it is empty, such as a list element.
 func (c *codec) end() {
-	if c.depth--; !c.reads {
+	if c.depth--; !c.isReading {
 		c.w.End(c.open[c.depth])
 		return
 	}
-	c.now().Fail(c.r[c.depth+1].Done())
-	c.next = c.now().NextTag()
+	c.reader().Fail(c.r[c.depth+1].Done())
+	c.next = c.reader().NextTag()
 }
 
-// endOptional closes a group that is not written when it is empty.
+// endOptional closes a group that is omitted if it is empty.
 func (c *codec) endOptional() {
-	if !c.reads {
+	if !c.isReading {
 		c.depth--
 		c.w.EndOptional(c.open[c.depth])
 		return
 	}
-	if c.now().Empty() {
+	if c.reader().Empty() {
 		c.fail("a group is written though empty")
 	}
 	c.end()
 }
 
-// each opens the i-th element of a list of groups, which begins to exist when it is
-// read; false after the last.
+// each opens element i of a list of groups, appending it first when reading. It returns
+// false after the last element.
 func each[T any](c *codec, tag uint64, list *[]T, i int) bool {
-	if !c.reads {
+	if !c.isReading {
 		return i < len(*list) && c.begin(tag)
 	}
 	if c.next != tag {

@@ -7,8 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Events that no file declares: built-in commands, and what the engine itself
-// puts to a case.
+// Events that no procedure declares: the built-in commands, then the engine's own.
 const (
 	EventOpen    = procedure.OpenEvent
 	EventClaim   = "claim"
@@ -17,33 +16,32 @@ const (
 	EventForward = "forward"
 	EventNote    = "note"
 	EventResume  = "resume"
-	// EventHandBack hands back a paper that is not what was asked for.
+	// EventHandBack rejects a paper that is not the one requested.
 	EventHandBack = "hand_back"
-	// EventTakeBack takes back the last move, soon after it.
+	// EventTakeBack undoes the last move shortly after it was made.
 	EventTakeBack = "take_back"
-	// EventErase erases the personal values to which Command.Documents commits.
+	// EventErase erases the personal values whose commitments are in Command.Documents.
 	EventErase = "erase"
-	// EventAnswer answers a finding, which is Command.Question.
+	// EventAnswer answers the finding in Command.Question.
 	EventAnswer = "answer_finding"
 
 	// EventChildEnded delivers the end of a child to its parent.
 	EventChildEnded = "child_ended"
-	// EventParentEnded tells a child that its parent has ended.
+	// EventParentEnded notifies a child that its parent has ended.
 	EventParentEnded = "parent_ended"
-	// EventChildNotified reports to an ended parent what a child did when told.
+	// EventChildNotified reports to an ended parent how a child reacted to its notice.
 	EventChildNotified = "child_told"
-	// EventRecompute puts a corrected calendar to a case.
+	// EventRecompute marks the recomputation of a case's dues under a corrected calendar.
 	EventRecompute = "recompute"
 )
 
-// Command is what somebody wants done to a case. Decide reads it and keeps no
-// part of it.
+// Command is a request to change a case. Decide keeps no reference to it.
 type Command struct {
-	// ID and Digest identify the command (law 7); the door makes both. The
-	// engine's own commands have none.
+	// ID and Digest identify the command (law 7). Package engine sets both. The engine's own
+	// commands have neither.
 	ID     string
 	Digest [32]byte
-	// Channel is how the command came in; no rule looks at it.
+	// Channel is recorded in the entry, but no rule reads it.
 	Channel Channel
 
 	Event string
@@ -51,47 +49,47 @@ type Command struct {
 	Actor string
 	// For is whom an officer acts for: an officer on leave, or Applicant.
 	For string
-	// Expect is the sequence the caller saw; 0 expects nothing.
+	// Expect is the sequence number that the caller last saw. Zero skips the check.
 	Expect int64
 
-	// Unit names who holds next where several units are bound to the role; the
-	// receiver of a forward.
+	// Unit is the next holder if several units are bound to the role, or the receiver of a
+	// forward.
 	Unit string
-	// Officer is whom an assign gives the case to.
+	// Officer is the receiver of an assignment.
 	Officer string
-	// Units name the unit of a child where several are bound to its role.
+	// Units choose the unit of each child whose role is bound to several.
 	Units []ChildUnit
 
 	// Inputs are the values of fields, and the reason.
 	Inputs    []Input
 	Documents []Document
-	// Lacks are the declared documents asked for.
+	// Lacks names the declared documents that are requested from the applicant.
 	Lacks []string
-	// Amounts are how much to add to which clock; left out: as declared.
+	// Amounts extend clocks. A clock that is left out is extended by the declared amount.
 	Amounts []Amount
-	// Question is set for EventAnswer. Without parties nobody may answer.
+	// Question is set for EventAnswer. If it has no parties, nobody may answer.
 	Question *Question
 
-	// End is set for EventChildEnded, Answer for EventChildNotified.
+	// End is set for EventChildEnded, and Reply for EventChildNotified.
 	End   *ChildEnd
 	Reply *NoticeReply
 }
 
-// Channel is how a command came in, and how whoever gave it was known. The engine's own
-// commands, and those of a program that embeds it, have none.
+// Channel tells how a command arrived and how its sender was authenticated. It is empty
+// for the engine's own commands and for those of a program that embeds the engine.
 type Channel string
 
-// The doors.
+// The channels.
 const (
 	ChannelSignIn      Channel = "sign-in"      // a person, at a page of the server
 	ChannelToken       Channel = "token"        // a program, on behalf of a person
-	ChannelCommandLine Channel = "command line" // whoever may open the database
+	ChannelCommandLine Channel = "command line" // anybody who can open the database
 )
 
-// Input is one value that a command carries, as text: whole numbers in digits,
-// "true" or "false", "2026-03-01", an instant in RFC 3339. A personal value
-// (and the reason, always) bears the commitment that the journal gets; its text
-// serves to check the type and may be missing when an auditor decides again.
+// Input is one value of a command, as text: digits for a whole number, "true" or
+// "false", "2026-03-01", or an RFC 3339 instant. A personal value and the reason also
+// carry the commitment that goes into the journal. Their text is only checked against
+// the type, and may be empty when an auditor repeats the decision.
 type Input struct {
 	Name       string
 	Text       string
@@ -104,38 +102,38 @@ type Amount struct {
 	Limit calendar.Limit
 }
 
-// ChildUnit names the unit that holds a child first.
+// ChildUnit names the unit that first holds a child case.
 type ChildUnit struct{ Child, Unit string }
 
-// ChildEnd is how a child ended, for its parent. State, Outcome and At are
-// those of the child's last entry (its effective instant when it has one).
+// ChildEnd tells a parent how its child ended. State, Outcome and At come from the
+// child's last entry, and At is that entry's effective instant.
 type ChildEnd struct {
 	Case    string
 	State   string
 	Outcome procedure.Outcome
 	At      time.Time
-	Data    []Datum // all the child knows, under its own names
+	Data    []Datum // all of the child's values, under the child's field names
 }
 
-// NoticeReply is what a child did when told of its parent's end: the move it
-// took, or "" when it goes on alone.
+// NoticeReply is a child's reaction to its parent's end. Event is the move it took, or
+// "" if it continues on its own.
 type NoticeReply struct {
 	Case  string
 	Event string
 }
 
-// CommandOf gives the command that an entry records, so that an auditor can put
-// it to Decide again at the entry's instant and compare. It is nil for what the
-// engine settled by itself: a sweep at the entry's instant makes it again. What
-// the journal does not hold is left out: the text of personal values, the
-// expected sequence. c is the case before the entry; before an opening give it
-// what Entry.Opening says.
+// CommandOf rebuilds the command that an entry records, so that an auditor can decide it
+// again at the entry's instant and compare. It returns nil for an entry that the engine
+// settled by itself, which a sweep at that instant reproduces. The text of personal
+// values and Expect are not in the journal and stay empty.
+//
+// c is the case before the entry. For an opening, fill it in from Entry.Opening.
 func CommandOf(m *procedure.Machine, c *Case, e *Entry) *Command {
 	switch e.Kind {
 	case ChildEnded:
-		return endedAgain(m, c, e)
+		return childEndedCommand(m, c, e)
 	case Notified:
-		return toldAgain(e)
+		return notifiedCommand(e)
 	case Recomputed:
 		return &Command{Event: EventRecompute}
 	case Observed:
@@ -146,11 +144,11 @@ func CommandOf(m *procedure.Machine, c *Case, e *Entry) *Command {
 		}
 	}
 	if e.Actor == Engine || e.Actor == Parent && e.Kind != Opened && e.Command == "" {
-		return nil // the engine's own, or the move that a Told entry asked for
+		return nil // settled by the engine, or the move that a Notified entry called for
 	}
 	cmd := &Command{
 		ID: e.Command, Digest: e.Digest, Channel: e.Channel, Event: e.Event, Actor: e.Actor, For: e.For,
-		Documents: e.Documents, Lacks: e.Lacks, Unit: unitNamed(e), Officer: e.Holder.Officer, Question: e.Question,
+		Documents: e.Documents, Lacks: e.Lacks, Unit: namedUnit(e), Officer: e.Holder.Officer, Question: e.Question,
 	}
 	for i := range e.Data {
 		cmd.Inputs = append(cmd.Inputs, e.Data[i].Input())
@@ -159,44 +157,44 @@ func CommandOf(m *procedure.Machine, c *Case, e *Entry) *Command {
 		cmd.Inputs = append(cmd.Inputs, Input{Name: procedure.NeedReason, Commitment: e.Reason})
 	}
 	for i := range e.TimerChanges {
-		if u := &e.TimerChanges[i]; u.Kind == TimerExtend {
-			cmd.Amounts = append(cmd.Amounts, Amount{u.Timer, u.Added})
+		if change := &e.TimerChanges[i]; change.Kind == TimerExtend {
+			cmd.Amounts = append(cmd.Amounts, Amount{change.Timer, change.Added})
 		}
 	}
 	for i := range e.ChildRequests {
-		cmd.Units = append(cmd.Units, ChildUnit{e.ChildRequests[i].Name, e.ChildRequests[i].bound()})
+		cmd.Units = append(cmd.Units, ChildUnit{e.ChildRequests[i].Name, e.ChildRequests[i].boundUnit()})
 	}
 	return cmd
 }
 
-// endedAgain is the delivery that a ChildEnded entry records, what it returned
-// under the child's own names again.
-func endedAgain(m *procedure.Machine, c *Case, e *Entry) *Command {
+// childEndedCommand rebuilds the delivery behind a ChildEnded entry, with the returned
+// values under the child's field names.
+func childEndedCommand(m *procedure.Machine, c *Case, e *Entry) *Command {
 	end := &ChildEnd{Case: e.Child.ID, State: e.Child.State, Outcome: e.Child.Outcome, At: e.Child.EndedAt}
 	if ch := c.Child(e.Child.ID); ch != nil {
-		for _, p := range returns(m, ch) {
-			if k := datumOf(e.Data, p.To); k != nil {
-				k := *k
-				k.Name = p.From
-				end.Data = append(end.Data, k)
+		for _, p := range returnedFields(m, ch) {
+			if datum := findDatum(e.Data, p.To); datum != nil {
+				datum := *datum
+				datum.Name = p.From
+				end.Data = append(end.Data, datum)
 			}
 		}
 	}
 	return &Command{Event: EventChildEnded, End: end}
 }
 
-// toldAgain is the delivery that a Told entry records: with an event of the
-// engine's own it says which.
-func toldAgain(e *Entry) *Command {
+// notifiedCommand rebuilds the delivery behind a Notified entry, in a child or in its
+// parent.
+func notifiedCommand(e *Entry) *Command {
 	if e.Event == EventParentEnded {
 		return &Command{Event: EventParentEnded}
 	}
 	return &Command{Event: EventChildNotified, Reply: &NoticeReply{Case: e.Child.ID, Event: e.Child.Event}}
 }
 
-// unitNamed is a unit whose naming decides as the command did, whether that
-// named it or not.
-func unitNamed(e *Entry) string {
+// namedUnit returns a Command.Unit that leads to the same entry, whether or not the
+// original command named a unit.
+func namedUnit(e *Entry) string {
 	switch {
 	case e.Kind == RefusedByPolicy:
 		return e.Handover.To
@@ -206,11 +204,11 @@ func unitNamed(e *Entry) string {
 	return ""
 }
 
-// bound is the unit of an order as the role is bound to it: with its district
-// where that is another.
-func (o *ChildRequest) bound() string {
-	if o.InOtherDistrict {
-		return o.District + ":" + o.Unit
+// boundUnit returns the unit as a role binding spells it: "district:unit" for another
+// district.
+func (r *ChildRequest) boundUnit() string {
+	if r.InOtherDistrict {
+		return r.District + ":" + r.Unit
 	}
-	return o.Unit
+	return r.Unit
 }

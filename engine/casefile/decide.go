@@ -3,7 +3,6 @@ package casefile
 import (
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -11,30 +10,75 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// ErrCalendar says that Decide was given another calendar version than the
-// open case counts by. Only EventRecompute may bring a new one, after a sweep with
-// the old.
+// ErrCalendar means that the calendar passed in is not the version under which the open
+// case was counted.
 var ErrCalendar = errors.New("casefile: the case counts by another calendar version")
 
-// Decide settles what fell due at or before now, each at its own instant, then
-// reports in buf what cmd would do to c; nil is a sweep. It changes neither c
-// nor cmd and reads nothing else: under one rules edition the same arguments
-// give the same Decision on every machine, in every year.
+// Decision is the result of Decide and a reusable buffer. Its contents are valid until
+// the next Decide into it. The zero value is ready for use. It is not safe for
+// concurrent use.
 //
-// m must be the procedure the case is pinned to, cal the district's calendar in
-// the version the case counts by, org the district's organisation, read as of
-// each entry's own instant. now is cut to microseconds and lifted to the case's
-// last instant if behind.
+// The entries MUST be durable before their ChildRequests and Notices are acted on.
+type Decision struct {
+	// Entries holds the settled entries, then the command's one entry, then the entries that
+	// the command made due at the same instant. It is empty if nothing happened.
+	Entries []Entry
+	// Wake is the next instant at which something falls due by itself, or zero. It is
+	// derived and not part of any entry.
+	Wake time.Time
+
+	after   Case // the case after Entries
+	decider decider
+}
+
+// After returns the case with Entries applied. It belongs to the buffer: Clone it to
+// keep it.
+func (buf *Decision) After() *Case { return &buf.after }
+
+// Decide settles everything that fell due at or before now, each at its own instant,
+// then decides cmd and puts the resulting entries into buf. A nil cmd is a sweep. Decide
+// modifies neither c nor cmd.
 //
-// It is for a case that has one calendar all its life, as of a foreign log; in a
-// district whose register grows use [DecideIn].
+// m is the procedure the case is pinned to, and cal is the calendar version the case is
+// counted under. org is read as of each entry's own instant. now is truncated to
+// microseconds and raised to the case's last instant if it is earlier.
 //
-// The error is a *Refusal, beside which the settled entries (and of a
-// loop_policy one RefusedByPolicy) are in buf; or ErrCalendar, ErrNotRelated or
-// a fault of the arguments or of this package, beside which nothing in buf is
-// to be used.
+// Decide suits a case that has one calendar all its life, such as a case of a foreign
+// log. Use [DecideIn] in a district whose register changes.
+//
+// If the error is a *Refusal, buf holds the settled entries and, after the first
+// CodeLoopPolicy for a pair of units in a visit, a RefusedByPolicy entry. After any
+// other error (ErrCalendar, ErrNotRelated, ErrNeedsJournal, inconsistent arguments or a
+// bug) buf must not be used.
 func Decide(m *procedure.Machine, cal *calendar.Calendar, org *organisation.Timeline, c *Case, cmd *Command, now time.Time, buf *Decision) error {
 	return decide(m, cal, nil, org, c, cmd, now, 0, buf)
+}
+
+// Calendars gives access to the calendars in a district's register.
+type Calendars interface {
+	// CalendarAt returns the last calendar recorded strictly before an instant, or nil.
+	CalendarAt(time.Time) *calendar.Calendar
+	// Calendar returns the recorded calendar with the given version, or nil.
+	Calendar(version string) *calendar.Calendar
+}
+
+// DecideIn is Decide for a district whose register changes. It first takes the case
+// through each record made since its last entry: it settles up to the record, writes one
+// entry if the record affects the case, and continues under the new calendar and
+// organisation. The journal is therefore the same no matter who brings the case up to
+// date, or when.
+func DecideIn(m *procedure.Machine, calendars Calendars, org *organisation.Timeline, c *Case, cmd *Command, now time.Time, buf *Decision) error {
+	cal := calendars.Calendar(c.Calendar)
+	if !c.Started() {
+		cal = calendars.CalendarAt(now)
+	}
+	if cal == nil {
+		return fmt.Errorf("%w: %q is not in the register", ErrCalendar, c.Calendar)
+	}
+	if cmd != nil && cmd.Event == EventRecompute {
+		cmd = nil // the register brings it
+	}
+	return decide(m, cal, calendars, org, c, cmd, now, 0, buf)
 }
 
 func decide(m *procedure.Machine, cal *calendar.Calendar, calendars Calendars, org *organisation.Timeline, c *Case, cmd *Command, now time.Time, waive Waiver, buf *Decision) error {
@@ -46,7 +90,7 @@ func decide(m *procedure.Machine, cal *calendar.Calendar, calendars Calendars, o
 	if c.Started() && !c.Ended() && !recompute && c.Calendar != cal.Version() {
 		return fmt.Errorf("%w: %s, not %s", ErrCalendar, c.Calendar, cal.Version())
 	}
-	if !fits(m, c) {
+	if !matchesProcedure(m, c) {
 		return fmt.Errorf("casefile: case %q does not fit procedure %q", c.ID, m.Name)
 	}
 	d.m, d.cal, d.calendars, d.org, d.cmd, d.waive = m, cal, calendars, org, cmd, waive
@@ -56,9 +100,9 @@ func decide(m *procedure.Machine, cal *calendar.Calendar, calendars Calendars, o
 	return d.run(now, recompute)
 }
 
-// fits reports whether the procedure has what the case stands in. Only a case
-// read from bytes that were tampered with does not.
-func fits(m *procedure.Machine, c *Case) bool {
+// matchesProcedure reports whether the procedure declares the state, clocks and moves
+// that the case refers to. It is false only for a case decoded from tampered bytes.
+func matchesProcedure(m *procedure.Machine, c *Case) bool {
 	if !c.Started() {
 		return true
 	}
@@ -74,42 +118,42 @@ func fits(m *procedure.Machine, c *Case) bool {
 			return false
 		}
 	}
-	return c.memory.bidden == "" || s.Move(c.memory.bidden) != nil
+	return c.fold.parentMove == "" || s.Move(c.fold.parentMove) != nil
 }
 
-// decider is one decision under way. It lives in the Decision, so that
-// deciding again into the same buffer allocates nothing.
+// decider holds the state of one decision. It lives inside the Decision, so deciding
+// again into the same buffer allocates nothing.
 type decider struct {
 	m   *procedure.Machine
 	cal *calendar.Calendar
-	// calendars are those of the register, nil where only cal ever counts.
+	// calendars is nil unless the decision follows the register (see DecideIn).
 	calendars Calendars
 	org       *organisation.Timeline
 	cmd       *Command
 	waive     Waiver
 	out       *Decision
 
-	c     *Case              // working copy: c with the entries so far
-	view  *organisation.View // as of the instant being decided
-	facts facts              // of the entry being composed
-	plan  plan               // likewise
-	tight []TightenedLimit   // of an opening being composed
-	timer Timer              // scratch of pending
+	c             *Case              // working copy, with the entries decided so far applied
+	view          *organisation.View // the organisation at the instant being decided
+	facts         facts              // what guards see for the entry being drafted
+	plan          plan               // where the move being drafted leads
+	openingLimits []TightenedLimit   // the district's limits while the opening is being drafted
+	scratch       Timer              // backs the result of draftTimer
 }
 
-// begin empties the buffer and sets up a decision about c.
-func (b *Decision) begin(c *Case) *decider {
-	d := &b.work
-	b.Entries, b.Wake = b.Entries[:0], time.Time{}
-	b.after.copy(c)
-	d.out, d.c, d.tight = b, &b.after, nil
+// begin resets the buffer for a decision about c.
+func (buf *Decision) begin(c *Case) *decider {
+	d := &buf.decider
+	buf.Entries, buf.Wake = buf.Entries[:0], time.Time{}
+	buf.after.copyFrom(c)
+	d.out, d.c, d.openingLimits = buf, &buf.after, nil
 	return d
 }
 
-// run settles, decides the command and settles what that armed.
+// run settles, decides the command, and settles whatever the command made due.
 func (d *decider) run(now time.Time, recompute bool) error {
 	if !recompute {
-		if err := d.follow(now); err != nil {
+		if err := d.followRegister(now); err != nil {
 			return err
 		}
 		if err := d.settle(now); err != nil {
@@ -120,7 +164,7 @@ func (d *decider) run(now time.Time, recompute bool) error {
 		return nil
 	}
 	n := len(d.out.Entries)
-	refused := d.command(now)
+	refused := d.decideCommand(now)
 	var r *Refusal
 	if refused != nil && !errors.As(refused, &r) {
 		return refused
@@ -131,43 +175,34 @@ func (d *decider) run(now time.Time, recompute bool) error {
 		}
 	}
 	if r != nil {
-		d.advise(r, now)
+		d.listAllowed(r, now)
 	}
 	return refused
 }
 
-// draft begins an entry at an instant, made by the engine, with the present
-// holder. It is part of the decision once committed.
+// setView makes the decider read the organisation as of an instant.
+func (d *decider) setView(at time.Time) { d.view = d.org.At(at) }
+
+// draft appends a new entry with the engine as actor and the current holder. The caller
+// completes it and then calls emit or drop.
 func (d *decider) draft(at time.Time, kind Kind) *Entry {
-	d.look(at)
-	e := d.out.grow()
+	d.setView(at)
+	e := d.out.appendEntry()
 	e.Seq, e.At, e.Kind = d.c.Seq+1, at, kind
 	e.Rules, e.Register, e.Calendar = RulesEdition, d.view.Position(), d.cal.Version()
 	e.Holder = d.c.Holder
 	return e
 }
 
-// drop takes back a draft.
-func (d *decider) drop() { d.out.Entries = d.out.Entries[:len(d.out.Entries)-1] }
-
-// commit applies the draft to the working copy, its holder's unit described as
-// it is now; that of a move was found so.
-func (d *decider) commit(e *Entry) error {
-	if e.To == "" {
-		e.Holder = d.placed(e.Holder)
-	}
-	return Apply(d.c, e)
-}
-
-// grow appends an empty entry, using again the memory of an earlier one.
-func (b *Decision) grow() *Entry {
-	n := len(b.Entries)
-	if n < cap(b.Entries) {
-		b.Entries = b.Entries[:n+1]
+// appendEntry appends an empty entry, reusing the slices of an earlier decision.
+func (buf *Decision) appendEntry() *Entry {
+	n := len(buf.Entries)
+	if n < cap(buf.Entries) {
+		buf.Entries = buf.Entries[:n+1]
 	} else {
-		b.Entries = append(b.Entries, Entry{})
+		buf.Entries = append(buf.Entries, Entry{})
 	}
-	e := &b.Entries[n]
+	e := &buf.Entries[n]
 	*e = Entry{
 		Data: e.Data[:0], Documents: e.Documents[:0], Lacks: e.Lacks[:0], Issued: e.Issued[:0],
 		ChildRequests: e.ChildRequests[:0], Notices: e.Notices[:0], TimerChanges: e.TimerChanges[:0], Cites: e.Cites[:0],
@@ -176,176 +211,44 @@ func (b *Decision) grow() *Entry {
 	return e
 }
 
-// Decision is what Decide found, as data, in a buffer that the caller may use
-// again and again: its contents are valid until the next Decide into it. The
-// zero Decision is ready for use. Not safe for concurrent use.
-//
-// Entries MUST be durable before the orders and notices in them are acted upon:
-// Entry.Orders opens children, Entry.Notices tells them.
-type Decision struct {
-	// Entries are what was settled, then the command's one entry, then what fell
-	// due by it at the same instant. Empty when nothing happened.
-	Entries []Entry
-	// Wake is the next instant at which something falls due by itself; zero
-	// when nothing does. It is derived, and no part of any entry.
-	Wake time.Time
+// drop discards the latest draft.
+func (d *decider) drop() { d.out.Entries = d.out.Entries[:len(d.out.Entries)-1] }
 
-	after Case // the case after Entries
-	work  decider
+// emit applies a finished draft to the working copy. It first refreshes the division and
+// level of the holder, unless assignHolder has just done so for a move.
+func (d *decider) emit(e *Entry) error {
+	if e.To == "" {
+		e.Holder = d.withUnitDetails(e.Holder)
+	}
+	return Apply(d.c, e)
 }
 
-// After is the case with Entries applied, in the buffer's own memory: Clone it
-// to keep it.
-func (d *Decision) After() *Case { return &d.after }
-
-// Calendars are those that a district's register has put in force.
-type Calendars interface {
-	// CalendarAt is the last one recorded strictly before an instant, or nil.
-	CalendarAt(time.Time) *calendar.Calendar
-	// Calendar finds a recorded one by its version, or nil.
-	Calendar(version string) *calendar.Calendar
-}
-
-// DecideIn is Decide in a district whose register grows. What was recorded since
-// the case's last entry reaches it first, in order: all that fell due until then is
-// settled as it stood, one entry says what the record changes for this case, and
-// time goes on under the new state. So a journal is the same whoever brings a case
-// up to date, and whenever.
-func DecideIn(m *procedure.Machine, calendars Calendars, org *organisation.Timeline, c *Case, cmd *Command, now time.Time, buf *Decision) error {
-	cal := calendars.Calendar(c.Calendar)
-	if !c.Started() {
-		cal = calendars.CalendarAt(now)
-	}
-	if cal == nil {
-		return fmt.Errorf("%w: %q is not in the register", ErrCalendar, c.Calendar)
-	}
-	if cmd != nil && cmd.Event == EventRecompute {
-		cmd = nil // the register brings it
-	}
-	return decide(m, cal, calendars, org, c, cmd, now, 0, buf)
-}
-
-// follow brings the case through what was recorded from its last entry on and
-// before now.
-func (d *decider) follow(now time.Time) error {
-	if d.calendars == nil || !d.c.Started() {
-		return nil
-	}
-	settled := false
-	for r := d.org.NextChange(d.c.At); !r.IsZero() && r.Before(now) && !d.c.Ended(); r = d.org.NextChange(r.Add(calendar.Tick)) {
-		at := r.Add(calendar.Tick)
-		if wake := d.out.Wake; !settled || !wake.IsZero() && !wake.After(at) {
-			if err := d.settle(at); err != nil {
-				return err
-			}
-			settled = true
-		}
-		if d.c.Ended() {
-			break
-		}
-		touched, err := d.enact(at)
-		if err != nil {
-			return err
-		}
-		settled = settled && !touched
-	}
-	return nil
-}
-
-// enact writes what a record changes for the case, if it does: other dues by
-// another calendar, another holder.
-func (d *decider) enact(at time.Time) (touched bool, err error) {
-	d.look(at)
-	cal := d.calendars.CalendarAt(at)
-	if cal == nil {
-		return false, errors.New("casefile: the register has no calendar at " + at.String())
-	}
-	recount, h := cal.Version() != d.c.Calendar, d.heir()
-	if !recount && h == d.c.Holder {
-		return false, nil
-	}
-	d.cal = cal
-	kind := Reorganised
-	if recount {
-		kind = Recomputed
-	}
-	e := d.draft(at, kind)
-	e.Holder = h
-	if !recount {
-		return true, d.commit(e)
-	}
-	if err := d.recountAll(e); err != nil {
-		return true, err
-	}
-	return true, d.undone()
-}
-
-// IsBehindRegister reports whether the register has changed for an open case by an
-// instant: DecideIn would write so.
-func IsBehindRegister(calendars Calendars, org *organisation.Timeline, c *Case, now time.Time) bool {
-	d := decider{org: org, c: c}
-	d.look(now)
-	cal := calendars.CalendarAt(now)
-	return !c.Ended() && (cal != nil && cal.Version() != c.Calendar || d.heir() != c.Holder)
-}
-
-// heir is who holds the case now that the register has changed. A right lasts as
-// long as the post: what an officer had claimed who lost the role is their unit's
-// again.
-func (d *decider) heir() Holder {
-	h := d.c.Holder
-	if heirs := d.view.Successors(h.Unit); len(heirs) > 0 {
-		h.Unit = d.takesOver(heirs)
-		h = d.placed(h)
-	}
-	if h.Officer != "" && !d.view.HasRole(h.Officer, h.Unit, h.Role) {
-		h.Officer = ""
-	}
-	return h
-}
-
-// takesOver is the unit that gets the case of one that is no more: where its
-// officer has the role now, else the first to which the role is bound.
-func (d *decider) takesOver(heirs []string) string {
-	h := d.c.Holder
-	for _, unit := range heirs {
-		if h.Officer != "" && d.view.HasRole(h.Officer, unit, h.Role) {
-			return unit
-		}
-	}
-	for _, unit := range d.view.BoundUnits(d.c.Procedure, h.Role) {
-		if slices.Contains(heirs, unit) {
-			return unit
-		}
-	}
-	return heirs[0]
-}
-
-// Waiver leaves out checks for which a foreign log has no attribute.
+// Waiver is a set of checks to skip because a foreign log lacks the data for them.
 type Waiver uint8
 
 const (
-	// WaiveBy takes every actor for entitled.
+	// WaiveBy lets any actor make any declared move.
 	WaiveBy Waiver = 1 << iota
-	// WaiveNotBy does not compare persons.
+	// WaiveNotBy skips the separation of duties.
 	WaiveNotBy
-	// WaiveNeeds asks for nothing that a command should carry.
+	// WaiveNeeds does not require the input that a move needs.
 	WaiveNeeds
-	// WaiveTimed uses timed moves up instead of taking them: each that falls due
-	// is an entry NotTaken, Unobserved.
+	// WaiveTimed records each automatic move that falls due as NotTaken, with reason
+	// Unobserved.
 	WaiveTimed
 )
 
-// DecideObserved is Decide for the replay of a foreign log, with checks waived. No
-// store accepts what it decides.
+// DecideObserved is Decide with some checks waived, for replaying a foreign log. No
+// store accepts its entries.
 func DecideObserved(m *procedure.Machine, cal *calendar.Calendar, org *organisation.Timeline, c *Case, cmd *Command, now time.Time, waive Waiver, buf *Decision) error {
 	return decide(m, cal, nil, org, c, cmd, now, waive, buf)
 }
 
-// ForceState settles, then puts a case where a foreign log says it stands, against
-// the procedure: one entry Observed, by the command's actor under its event,
-// into the state to. Clocks, visit and holder are as on an entry by a move. A
-// case never opened is opened first by EventOpen, with everything waived.
+// ForceState settles and then puts the case into the state to, where a foreign log
+// reports it, whether or not the procedure allows that. It writes one Observed entry
+// with the command's actor and event. Clocks, visit and holder change as they would for
+// a move. The case must already be opened, if need be by DecideObserved with everything
+// waived.
 func ForceState(m *procedure.Machine, cal *calendar.Calendar, org *organisation.Timeline, c *Case, cmd *Command, to string, now time.Time, buf *Decision) error {
 	if err := decide(m, cal, nil, org, c, nil, now, WaiveTimed, buf); err != nil {
 		return err
@@ -354,23 +257,23 @@ func ForceState(m *procedure.Machine, cal *calendar.Calendar, org *organisation.
 	if state == nil || !c.Started() {
 		return fmt.Errorf("casefile: no state %q to place case %q in, or it was never opened", to, c.ID)
 	}
-	d := &buf.work
+	d := &buf.decider
 	d.cmd = cmd
 	if now = calendar.Truncate(now); now.Before(d.c.At) {
 		now = d.c.At
 	}
-	d.look(now)
-	d.plan = plan{to: state, auto: true}
+	d.setView(now)
+	d.plan = plan{to: state, isAutomatic: true}
 	if err := d.assignHolder(cmd.Unit); err != nil {
 		return err
 	}
 	e := d.draft(now, Observed)
-	d.sign(e, cmd.For)
+	d.stampCommand(e, cmd.For)
 	if err := d.arrive(e); err != nil {
 		d.drop()
 		return err
 	}
-	if err := d.commit(e); err != nil {
+	if err := d.emit(e); err != nil {
 		return err
 	}
 	return d.settle(now)

@@ -1,59 +1,64 @@
-// Package casefile is the heart of motcua: what one case is, and the two pure
-// functions that move it.
+// Package casefile defines a case and the two pure functions that change it.
 //
-// [Decide] answers a command put to a case at an instant. It settles first what
-// fell due by itself, then checks the command and returns entries, or a typed
-// [Refusal] beside the settled entries. It reads nothing but its arguments and
-// changes none of them: under one rules edition ([Rules], borne by every entry)
-// the same arguments give the same [Decision] on every machine, in every year.
+// [Decide] takes a case, a command and an instant. It first settles everything that fell
+// due by itself, then checks the command. It returns new entries, and a [Refusal] if the
+// command is not allowed. It reads only its arguments and modifies none of them, so under
+// one [RulesEdition] the same arguments give the same [Decision] on every machine, in
+// every year. [DecideIn] is the form the engine uses: it also applies the changes of the
+// district's register to the case.
 //
-// [Apply] folds one entry into the case and is the only way a case changes. It
-// evaluates no guard, counts no day and asks nobody: an entry carries every
-// result. So a journal replays without calendar, procedure or organisation.
+// [Apply] folds one entry into a case and is the only way a case changes. It evaluates no
+// guard, counts no day and looks up no officer, because the entry carries every result.
+// A journal can therefore be replayed without calendar, procedure or organisation.
 //
-// Not for: storing, sending, waiting or measuring time. A [Decision] is data;
-// its entries must be durable before its orders and notices are acted upon.
+// The package does not store, send, wait or read a clock. A Decision is plain data, and
+// its entries must be durable before their child requests and notices are acted on.
 //
-//	var c casefile.Case // empty, bearing the id under which it is to be opened
+//	c := casefile.Case{ID: id, District: district} // not opened yet
 //	var d casefile.Decision
 //	err := casefile.Decide(machine, calendar, organisation, &c, &command, now, &d)
-//	for i := range d.Entries { // also after a refusal: what was settled stands
+//	for i := range d.Entries { // also after a refusal: settled entries are kept
 //		casefile.Apply(&c, &d.Entries[i])
 //	}
 //
-// # One loop
+// # Settling
 //
-// The facts from which dues follow stand in the case: for each timer (the visit
-// to the present state, and each declared clock) when it started, was paused and
-// resumed, how much it is allowed, when it is due. Everything that happens by
-// itself is one list of candidates computed from them; settling takes the first
-// candidate at or before now, turns it into one entry, applies that to a working
-// copy and looks again. A command adds one entry of its own, and the loop runs
-// once more, because what it armed may be due at the same instant.
+// A case has one [Timer] for the visit to its current state and one for each declared
+// clock. A timer records when it started, paused and resumed, its limit and its due.
+// Everything that happens by itself (expiries, warnings, automatic moves) is computed from
+// the case as an alarm. Settling takes the earliest alarm at or before now, turns it into
+// one entry, applies that entry to a working copy of the case, and repeats. A command adds
+// one entry, and then settling runs again, because the command may have made something
+// due at the same instant. Each entry is applied once: [Decision.After] is the result.
+//
+// # What can be done next
+//
+// [Options] is the one list of what can be done to a case. [OptionsFor] keeps the options
+// of one person. [Forms] adds the fields that each option asks for and calls DecideIn on
+// every completed form, so that a form and the command it leads to cannot disagree.
 //
 // # Taking a move back
 //
-// Whoever made the last move, or the last forward, may take it back within ten minutes,
-// as long as nobody has acted since. That corrects a slip before anybody relies on it; no
-// law speaks of it, and no law is needed.
+// The person who made the last move or forward may take it back within ten minutes,
+// provided nobody has acted since. This corrects a mistake before anybody relies on it,
+// and needs no legal basis.
 //
-//   - The journal keeps the move and its taking back (law 8). The case stands as before the
-//     move: state, holder, values, papers, counts and limits. Time is charged, and dues are
-//     counted, as if the move had not been made; so it is no circulation either.
-//   - A move that others rely on at once is final: it issued a paper, ordered a child, or
-//     ended the case. So is the opening, which gave a number.
-//   - It is final, too, once a time limit has run out that the move had met: what was handed
-//     over in time never becomes late, and no case lapses by a click.
-//   - Warnings and expiries after the move hinder nobody, since only time has passed. Any
-//     other entry does: a claim, a note, a child's end, a change of the organisation.
+//   - The journal keeps both the move and its taking back (law 8). State, holder, values,
+//     papers, counts and limits return to what they were. Time is charged and dues are
+//     counted as if the move had not been made, so it does not count as circulation.
+//   - A move is final at once if others rely on it: it issued a document, requested a child
+//     case or ended the case. The opening is final too, because it gave out a number.
+//   - A move becomes final when a time limit that it met runs out. Work handed over in time
+//     never becomes late, and taking back never makes a case lapse.
+//   - Warnings and expiries after the move do not make it final, since only time has passed.
+//     Any other entry does: a claim, a note, a child's end, a change of the organisation.
 //
-// # Bytes
+// # Encoding
 //
-// [EncodeEntry] writes the canonical bytes that are hashed; its comment is the
-// format. JSON is a rendering of an entry, never hashed.
+// [EncodeEntry] writes the canonical bytes that are hashed, and its comment defines the
+// format. JSON is only a rendering of an entry and is never hashed.
 package casefile
 
-// RulesEdition is the edition of the rules in this package. Every entry bears it. A
-// change of this package that would decide some command differently is a new
-// edition, and the old one stays.
+// RulesEdition is the edition of the rules in this package. Every entry records it. A change
+// that would decide any command differently needs a new edition, and the old one must stay.
 const RulesEdition = 1

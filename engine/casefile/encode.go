@@ -5,29 +5,28 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// EncodeEntry appends the canonical bytes of an entry to dst: what is hashed,
-// stored and compared. prev is the hash of the entry before, zero for the
-// first. There is one sequence of bytes for one content.
+// EncodeEntry appends the canonical bytes of an entry to dst. These bytes are hashed, stored
+// and compared, and equal entries always give equal bytes. prev is the hash of the previous
+// entry, or zero for the first.
 //
-// The form is journal's, version 1. Tags of an entry:
+// The format is version 1 of package journal, with these tags:
 //
-//	 1 prev (hash)      12 calendar              23 wait
-//	 2 seq              13 holder {}             24 order {} *
-//	 3 at               14 datum {} *            25 tell {} *
-//	 4 kind (name)      15 reason (hash)         26 turn {} *
-//	 5 event            16 document {} *         27 handover {}
-//	 6 actor            17 lacks (text) *        28 opening {}
-//	 7 for              18 slip (name) *         29 suspension {}
-//	 8 command          19 branch                30 mark {}
-//	 9 digest (hash)    20 to                    31 child {}
-//	10 rules            21 outcome               32 cites (seq) *
-//	11 register         22 effective             33 question {}
-//	                                             34 door
-//	                                             35 takes back (seq)
+//	 1 prev (hash)      13 holder {}             25 notice {} *
+//	 2 seq              14 datum {} *            26 timer change {} *
+//	 3 at               15 reason (hash)         27 handover {}
+//	 4 kind (name)      16 document {} *         28 opening {}
+//	 5 event            17 lacks (text) *        29 suspension {}
+//	 6 actor            18 issued (name) *       30 deadline {}
+//	 7 for              19 branch                31 child {}
+//	 8 command          20 to                    32 cites (seq) *
+//	 9 digest (hash)    21 outcome               33 question {}
+//	10 rules            22 effective             34 channel
+//	11 register         23 wait                  35 takes back (seq)
+//	12 calendar         24 child request {} *
 //
-// Numbers are uvarints, limits signed where a calendar has them so; names are
-// names, never numbers; {} is a group, * a list. Each group has a method of the
-// codec, field by field in the order of their tags.
+// {} is a group and * a list. Numbers are uvarints, except that values and calendar limits are
+// signed. Enumerations are written by name, never by number. The codec's methods list the
+// fields of each group in tag order.
 func EncodeEntry(dst []byte, prev [32]byte, e *Entry) []byte {
 	var c codec
 	c.w.Reset(dst)
@@ -35,14 +34,14 @@ func EncodeEntry(dst []byte, prev [32]byte, e *Entry) []byte {
 	return c.w.Bytes()
 }
 
-// DecodeEntry reads what EncodeEntry wrote. Whatever else the bytes are, the
-// answer is an error (journal.ErrNotCanonical), never a panic: what decodes encodes to
-// the same bytes again. The entry keeps no part of b.
+// DecodeEntry reads the bytes written by EncodeEntry. Any other input gives an error
+// wrapping journal.ErrNotCanonical and never a panic, so whatever decodes also encodes
+// to the same bytes. The entry keeps no reference to b.
 func DecodeEntry(b []byte) (prev [32]byte, e Entry, err error) {
 	var c codec
-	c.read(b)
+	c.beginReading(b)
 	c.entry(&prev, &e)
-	if !e.Kind.known() {
+	if !e.Kind.isKnown() {
 		c.fail("no kind %q", e.Kind)
 	}
 	return prev, e, c.r[0].Done()
@@ -73,15 +72,15 @@ func (c *codec) entry(prev *[32]byte, e *Entry) {
 	c.instant(22, &e.Effective)
 	str(c, 23, &e.Wait)
 	for i := 0; each(c, 24, &e.ChildRequests, i); i++ {
-		o := &e.ChildRequests[i]
-		str(c, 1, &o.ID)
-		str(c, 2, &o.Name)
-		str(c, 3, &o.Procedure)
-		str(c, 4, &o.District)
-		c.truth(5, &o.InOtherDistrict)
-		str(c, 6, &o.Unit)
-		c.data(7, &o.Data)
-		c.documents(8, &o.Documents)
+		req := &e.ChildRequests[i]
+		str(c, 1, &req.ID)
+		str(c, 2, &req.Name)
+		str(c, 3, &req.Procedure)
+		str(c, 4, &req.District)
+		c.boolean(5, &req.InOtherDistrict)
+		str(c, 6, &req.Unit)
+		c.data(7, &req.Data)
+		c.documents(8, &req.Documents)
 		c.end()
 	}
 	for i := 0; each(c, 25, &e.Notices, i); i++ {
@@ -94,11 +93,11 @@ func (c *codec) entry(prev *[32]byte, e *Entry) {
 		c.end()
 	}
 	c.handover(27, &e.Handover)
-	if (c.reads || e.Opening != nil) && c.begin(28) {
+	if (c.isReading || e.Opening != nil) && c.begin(28) {
 		c.opening(&e.Opening)
 		c.end()
 	}
-	c.pending(29, &e.Suspension)
+	c.suspension(29, &e.Suspension)
 	c.deadline(30, &e.Deadline)
 	if c.begin(31) {
 		a := &e.Child
@@ -110,7 +109,7 @@ func (c *codec) entry(prev *[32]byte, e *Entry) {
 		c.endOptional()
 	}
 	c.nums(32, &e.Cites)
-	if (c.reads || e.Question != nil) && c.begin(33) {
+	if (c.isReading || e.Question != nil) && c.begin(33) {
 		c.question(&e.Question)
 		c.end()
 	}
@@ -119,7 +118,7 @@ func (c *codec) entry(prev *[32]byte, e *Entry) {
 }
 
 func (c *codec) opening(at **Opening) {
-	if c.reads {
+	if c.isReading {
 		*at = new(Opening)
 	}
 	o := *at
@@ -134,47 +133,47 @@ func (c *codec) opening(at **Opening) {
 	str(c, 9, &o.Parent.District)
 	str(c, 10, &o.Follows)
 	c.tightened(11, &o.Tightened)
-	c.earlier(12, &o.Predecessor)
+	c.predecessor(12, &o.Predecessor)
 }
 
 func (c *codec) question(at **Question) {
-	if c.reads {
+	if c.isReading {
 		*at = new(Question)
 	}
 	q := *at
 	str(c, 1, &q.Indicator)
 	c.nums(2, &q.Cites)
 	for i := 0; each(c, 3, &q.Parties, i); i++ {
-		c.fieldsOfHolder(&q.Parties[i])
+		c.holderFields(&q.Parties[i])
 		c.endOptional()
 	}
 }
 
-func (c *codec) timerChange(u *TimerChange) {
-	str(c, 1, &u.Timer)
-	str(c, 2, &u.Kind)
-	num(c, 3, &u.Run)
-	c.limit(4, &u.Limit)
-	num(c, 5, &u.LimitIndex)
-	c.instant(6, &u.FirstDue)
-	c.count(7, &u.Added)
-	c.instant(8, &u.OldDue)
-	c.instant(9, &u.OldTarget)
-	c.instant(10, &u.Due)
-	c.instant(11, &u.Target)
-	c.truth(12, &u.DueAhead)
-	c.instant(13, &u.Promised)
-	c.truth(14, &u.Timely)
+func (c *codec) timerChange(tc *TimerChange) {
+	str(c, 1, &tc.Timer)
+	str(c, 2, &tc.Kind)
+	num(c, 3, &tc.Run)
+	c.limit(4, &tc.Limit)
+	num(c, 5, &tc.LimitIndex)
+	c.instant(6, &tc.FirstDue)
+	c.calendarLimit(7, &tc.Added)
+	c.instant(8, &tc.OldDue)
+	c.instant(9, &tc.OldTarget)
+	c.instant(10, &tc.Due)
+	c.instant(11, &tc.Target)
+	c.boolean(12, &tc.DueAhead)
+	c.instant(13, &tc.Promised)
+	c.boolean(14, &tc.Timely)
 }
 
 func (c *codec) holder(tag uint64, h *Holder) {
 	if c.begin(tag) {
-		c.fieldsOfHolder(h)
+		c.holderFields(h)
 		c.endOptional()
 	}
 }
 
-func (c *codec) fieldsOfHolder(h *Holder) {
+func (c *codec) holderFields(h *Holder) {
 	str(c, 1, &h.Unit)
 	str(c, 2, &h.Division)
 	str(c, 3, &h.Level)
@@ -205,13 +204,13 @@ func (c *codec) documents(tag uint64, list *[]Document) {
 
 func (c *codec) limit(tag uint64, l *procedure.Limit) {
 	if c.begin(tag) {
-		c.count(1, &l.Limit)
+		c.calendarLimit(1, &l.Limit)
 		str(c, 2, &l.Until)
 		c.endOptional()
 	}
 }
 
-func (c *codec) count(tag uint64, l *calendar.Limit) {
+func (c *codec) calendarLimit(tag uint64, l *calendar.Limit) {
 	if !c.begin(tag) {
 		return
 	}
@@ -219,7 +218,7 @@ func (c *codec) count(tag uint64, l *calendar.Limit) {
 	c.signed(1, &l.N)
 	str(c, 2, &unit)
 	c.signed(3, &cut)
-	if c.reads {
+	if c.isReading {
 		l.CutOff = int(cut)
 		for l.Unit = calendar.Minute; l.Unit > 0 && l.Unit.String() != unit; {
 			l.Unit--
@@ -236,22 +235,22 @@ func (c *codec) tightened(tag uint64, list *[]TightenedLimit) {
 		t := &(*list)[i]
 		str(c, 1, &t.Name)
 		num(c, 2, &t.LimitIndex)
-		c.count(3, &t.Limit)
+		c.calendarLimit(3, &t.Limit)
 		c.end()
 	}
 }
 
-func (c *codec) earlier(tag uint64, b *Predecessor) {
+func (c *codec) predecessor(tag uint64, pred *Predecessor) {
 	if c.begin(tag) {
-		c.truth(1, &b.Inferred)
-		c.instant(2, &b.FirstOpened)
-		num(c, 3, &b.Seq)
-		str(c, 4, &b.Unit)
-		str(c, 5, &b.Officer)
-		str(c, 6, &b.Outcome)
-		c.instant(7, &b.Ended)
-		c.instant(8, &b.Since)
-		c.instant(9, &b.Due)
+		c.boolean(1, &pred.Inferred)
+		c.instant(2, &pred.FirstOpened)
+		num(c, 3, &pred.Seq)
+		str(c, 4, &pred.Unit)
+		str(c, 5, &pred.Officer)
+		str(c, 6, &pred.Outcome)
+		c.instant(7, &pred.Ended)
+		c.instant(8, &pred.Since)
+		c.instant(9, &pred.Due)
 		c.endOptional()
 	}
 }
@@ -266,7 +265,7 @@ func (c *codec) handover(tag uint64, h *Handover) {
 	}
 }
 
-func (c *codec) pending(tag uint64, p *Suspension) {
+func (c *codec) suspension(tag uint64, p *Suspension) {
 	if c.begin(tag) {
 		str(c, 1, &p.Event)
 		c.limit(2, &p.Limit)
@@ -290,37 +289,37 @@ func (c *codec) deadline(tag uint64, m *DeadlineEvent) {
 	}
 }
 
-// CaseCodecVersion is the edition of EncodeCase and of the fold that it caches: bytes
-// of another edition are to be folded again from the journal.
+// CaseCodecVersion is the version of EncodeCase and of the fold that it caches. A case
+// encoded under another version must be folded again from its journal.
 const CaseCodecVersion = 5
 
-// EncodeCase appends the case to dst, what only the fold knows included. The
-// bytes are a cache and never hashed; the form is journal's.
+// EncodeCase appends the case, unexported state included, to dst in the format of
+// package journal. The bytes are a cache and not part of the hash chain.
 func EncodeCase(dst []byte, c *Case) []byte {
 	var k codec
 	k.w.Reset(dst)
-	k.wholeCase(c)
+	k.caseFields(c)
 	return k.w.Bytes()
 }
 
-// DecodeCase reads what EncodeCase wrote under the same CaseCodecVersion. Whatever
-// else the bytes are, the answer is an error (journal.ErrNotCanonical), never a panic.
-// The case keeps no part of b.
+// DecodeCase reads the bytes written by EncodeCase under the same CaseCodecVersion. Any
+// other input gives an error wrapping journal.ErrNotCanonical and never a panic. The
+// case keeps no reference to b.
 func DecodeCase(b []byte) (*Case, error) {
 	var k codec
-	k.read(b)
+	k.beginReading(b)
 	c := new(Case)
-	k.wholeCase(c)
+	k.caseFields(c)
 	if err := k.r[0].Done(); err != nil {
 		return nil, err
 	}
 	return c, nil
 }
 
-func (c *codec) wholeCase(x *Case) {
-	edition := CaseCodecVersion
-	if num(c, 1, &edition); edition != CaseCodecVersion {
-		c.fail("case codec %d, not %d", edition, CaseCodecVersion)
+func (c *codec) caseFields(x *Case) {
+	version := CaseCodecVersion
+	if num(c, 1, &version); version != CaseCodecVersion {
+		c.fail("case codec %d, not %d", version, CaseCodecVersion)
 	}
 	str(c, 2, &x.ID)
 	str(c, 3, &x.District)
@@ -341,7 +340,7 @@ func (c *codec) wholeCase(x *Case) {
 	str(c, 18, &x.Outcome)
 	c.holder(19, &x.Holder)
 	str(c, 20, &x.Wait)
-	c.pending(21, &x.Suspension)
+	c.suspension(21, &x.Suspension)
 	num(c, 22, &x.Visits)
 	if !c.begin(23) {
 		c.fail("a case has a visit")
@@ -361,19 +360,19 @@ func (c *codec) wholeCase(x *Case) {
 		c.child(&x.Children[i])
 		c.end()
 	}
-	c.truth(30, &x.Notified)
+	c.boolean(30, &x.Notified)
 	if c.begin(31) {
-		c.memory(&x.memory)
+		c.foldState(&x.fold)
 		c.endOptional()
 	}
-	c.earlier(32, &x.Predecessor)
+	c.predecessor(32, &x.Predecessor)
 	strs(c, 33, &x.Lacks)
-	c.truth(34, &x.Supplied)
+	c.boolean(34, &x.Supplied)
 }
 
 func (c *codec) timer(t *Timer) {
 	str(c, 1, &t.Name)
-	c.truth(2, &t.Active)
+	c.boolean(2, &t.Active)
 	num(c, 3, &t.Run)
 	c.limit(4, &t.Limit)
 	num(c, 5, &t.LimitIndex)
@@ -389,8 +388,8 @@ func (c *codec) timer(t *Timer) {
 	c.instant(11, &t.Due)
 	c.instant(12, &t.Target)
 	c.instant(13, &t.Promised)
-	c.truth(14, &t.Expired)
-	c.truth(15, &t.TargetMissed)
+	c.boolean(14, &t.Expired)
+	c.boolean(15, &t.TargetMissed)
 }
 
 func (c *codec) tallies(tag uint64, list *[]Tally) {
@@ -412,69 +411,69 @@ func (c *codec) child(x *Child) {
 	str(c, 8, &x.EndState)
 	str(c, 9, &x.Outcome)
 	c.instant(10, &x.EndedAt)
-	c.truth(11, &x.Replied)
+	c.boolean(11, &x.Replied)
 }
 
-func (c *codec) memory(m *memory) {
-	num(c, 1, &m.firm)
-	c.instant(2, &m.floor)
-	num(c, 3, &m.visit)
-	for i := 0; each(c, 4, &m.fired, i); i++ {
-		f := &m.fired[i]
+func (c *codec) foldState(m *foldState) {
+	num(c, 1, &m.minExpect)
+	c.instant(2, &m.notBefore)
+	num(c, 3, &m.visitSeq)
+	for i := 0; each(c, 4, &m.usedMoves, i); i++ {
+		f := &m.usedMoves[i]
 		str(c, 1, &f.event)
 		str(c, 2, &f.child)
 		str(c, 3, &f.timer)
 		c.instant(4, &f.due)
 		c.end()
 	}
-	for i := 0; each(c, 5, &m.marks, i); i++ {
-		k := &m.marks[i]
-		num(c, 1, &k.seq)
-		c.instant(2, &k.at)
-		str(c, 3, &k.kind)
-		c.deadline(4, &k.DeadlineEvent)
-		c.limit(5, &k.limit)
+	for i := 0; each(c, 5, &m.deadlines, i); i++ {
+		passed := &m.deadlines[i]
+		num(c, 1, &passed.seq)
+		c.instant(2, &passed.at)
+		str(c, 3, &passed.kind)
+		c.deadline(4, &passed.DeadlineEvent)
+		c.limit(5, &passed.limit)
 		c.end()
 	}
-	for i := 0; each(c, 6, &m.deeds, i); i++ {
-		c.two(&m.deeds[i].event, &m.deeds[i].person)
+	for i := 0; each(c, 6, &m.actions, i); i++ {
+		c.stringPair(&m.actions[i].event, &m.actions[i].person)
 		c.end()
 	}
-	for i := 0; each(c, 7, &m.desks, i); i++ {
-		c.two(&m.desks[i].role, &m.desks[i].unit)
+	for i := 0; each(c, 7, &m.lastUnits, i); i++ {
+		c.stringPair(&m.lastUnits[i].role, &m.lastUnits[i].unit)
 		c.end()
 	}
-	for i := 0; each(c, 8, &m.paths, i); i++ {
-		p := &m.paths[i]
-		c.two(&p.a, &p.b)
+	for i := 0; each(c, 8, &m.handovers, i); i++ {
+		p := &m.handovers[i]
+		c.stringPair(&p.a, &p.b)
 		str(c, 3, &p.from)
 		num(c, 4, &p.seq)
 		c.end()
 	}
-	for i := 0; each(c, 9, &m.backs, i); i++ {
-		b := &m.backs[i]
-		c.two(&b.a, &b.b)
+	for i := 0; each(c, 9, &m.returns, i); i++ {
+		b := &m.returns[i]
+		c.stringPair(&b.a, &b.b)
 		num(c, 3, &b.seq)
 		c.end()
 	}
-	for i := 0; each(c, 10, &m.policy, i); i++ {
-		c.two(&m.policy[i].a, &m.policy[i].b)
+	for i := 0; each(c, 10, &m.refusedPairs, i); i++ {
+		c.stringPair(&m.refusedPairs[i].a, &m.refusedPairs[i].b)
 		c.end()
 	}
-	str(c, 11, &m.bidden)
-	c.truth(12, &m.asked)
-	str(c, 13, &m.final)
+	str(c, 11, &m.parentMove)
+	c.boolean(12, &m.awaitsPapers)
+	str(c, 13, &m.finalUnit)
 	if c.begin(14) {
-		num(c, 1, &m.done.seq)
-		c.instant(2, &m.done.at)
-		str(c, 3, &m.done.by)
-		str(c, 4, &m.done.whom)
-		c.truth(5, &m.done.final)
+		num(c, 1, &m.lastMove.seq)
+		c.instant(2, &m.lastMove.at)
+		str(c, 3, &m.lastMove.actor)
+		str(c, 4, &m.lastMove.principal)
+		c.boolean(5, &m.lastMove.isFinal)
 		c.endOptional()
 	}
 }
 
-func (c *codec) two(a, b *string) {
+func (c *codec) stringPair(a, b *string) {
 	str(c, 1, a)
 	str(c, 2, b)
 }

@@ -8,106 +8,118 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Entry is one line of a case's journal. It carries every result that Apply
-// needs; which fields are set depends on its kind (see the comments). Its
-// slices belong to whoever made it: those of a Decision are used again by the
-// next Decide with the same buffer.
+// Entry is one line of a case's journal. It carries every result that Apply needs, and
+// its Kind determines which fields are set. The slices of an entry in a Decision are
+// reused by the next Decide into that Decision.
 type Entry struct {
 	Seq  int64 // from 1, without a gap
 	At   time.Time
 	Kind Kind
-	// Event is the declared event of a move or a built-in command.
+	// Event is the event of a declared move or of a built-in command.
 	Event string
 
-	// Actor and For are persons, Applicant, Parent or Engine.
+	// Actor and For are an officer's id, Applicant, Parent or Engine.
 	Actor, For string
-	// Command and Digest are those of the command that made the entry; empty
-	// for what the engine settled.
+	// Command and Digest identify the command behind the entry. They are empty for a settled
+	// entry.
 	Command string
 	Digest  [32]byte
-	// Channel is how the command came in.
+	// Channel tells how the command arrived.
 	Channel Channel
 
-	Rules    int    // edition of the rules that decided
+	Rules    int    // the RulesEdition that decided
 	Register int64  // last register position recorded strictly before At
 	Calendar string // calendar version
 	Holder   Holder // after this entry; zero once the case has ended
 
-	// What a command or an ended child brought.
+	// Input from the command, or from a child that ended, and the documents that the move
+	// issued.
 	Data      []Datum
 	Reason    Commitment
 	Documents []Document
 	Lacks     []string
 	Issued    []procedure.IssuedDocument
 
-	// Of a move. Branch counts from 1; 0 where there was no choose. To is "" for
-	// a stay. Effective is when a move triggered by a child's end took effect;
-	// zero: At.
+	// Fields of a move. Branch counts from 1 and is 0 if the move has only one. To is "" if
+	// the state does not change. Effective is set if the entry takes effect before At, as
+	// when a child's end is delivered late.
 	Branch        int
 	To            string
 	Outcome       procedure.Outcome
 	Effective     time.Time
-	Wait          procedure.WaitsFor // in To
-	ChildRequests []ChildRequest     // children ordered
-	Notices       []ChildNotice      // children to be told of the end
-	TimerChanges  []TimerChange      // what happens to timers
+	Wait          procedure.WaitsFor // whom the state To waits for
+	ChildRequests []ChildRequest     // children to open
+	Notices       []ChildNotice      // children to notify that the case ended
+	TimerChanges  []TimerChange
 	Handover      Handover
 
-	Opening    *Opening      // of Opened only
-	Suspension Suspension    // of Suspended; of Resumed what has ended
-	Deadline   DeadlineEvent // of Expired, Warned, TargetMissed, Lifted, automatic moves
-	Child      FamilyEvent   // of ChildEnded and Told; the ID also of a move any child
-	// Cites are the returns that a RefusedByPolicy counts, by sequence.
+	Opening    *Opening      // for Opened only
+	Suspension Suspension    // for Suspended and Recomputed; for Resumed, the suspension that ended
+	Deadline   DeadlineEvent // for Expired, Warned, TargetMissed, Lifted and automatic moves
+	Child      FamilyEvent   // for ChildEnded and Notified; only the ID for a move triggered by any child
+	// Cites holds the sequence numbers of the returns that a RefusedByPolicy counts.
 	Cites []int64
-	// TakesBack is the move that a TakenBack takes back, by sequence.
+	// TakesBack is the sequence number of the move that a TakenBack undoes.
 	TakesBack int64
-	// Question is what an Answered answers, nil for any other kind.
+	// Question is set for Answered only.
 	Question *Question
 }
 
-// Handover is a change of holding unit. It is zero when the unit stays.
+// EffectiveAt returns the instant from which the entry takes effect: Effective if set,
+// else At.
+func (e *Entry) EffectiveAt() time.Time {
+	if e.Effective.IsZero() {
+		return e.At
+	}
+	return e.Effective
+}
+
+// ByOfficer reports whether an officer made the entry.
+func (e *Entry) ByOfficer() bool { return isPerson(e.Actor) && e.Actor != Applicant }
+
+// Handover is a change of the holding unit. It is zero if the unit stays the same.
 type Handover struct {
 	From string // unit
 	To   string
-	// ReturnNumber is the number of this return between the two units, from 1; 0 when
-	// it is none. Answers is the handover it answers, by sequence.
+	// ReturnNumber counts the returns between the two units from 1, and is 0 if this is not
+	// a return. Reverses is the sequence number of the handover that a return reverses.
 	ReturnNumber int
 	Reverses     int64
 }
 
-// Opening is what only the first entry of a journal carries.
+// Opening holds the fields that only the first entry of a journal has.
 type Opening struct {
 	Case        string
 	District    string
 	Procedure   string
 	Version     int
 	Identity    string // of the compiled procedure; the case is pinned to it
-	Wording     string // of the words people read that day
+	Wording     string // identifies the procedure's texts as they read that day
 	Applicant   Commitment
-	Parent      CaseRef // the case that ordered this one
-	Follows     string  // the case this one corrects, repeats or appeals
+	Parent      CaseRef // the case that requested this one
+	Follows     string  // the case that this one corrects, repeats or appeals
 	Tightened   []TightenedLimit
 	Predecessor Predecessor
 }
 
-// CaseRef is a case of a district; zero for none.
+// CaseRef refers to a case in a district. The zero value refers to none.
 type CaseRef struct {
 	Case     string
 	District string
 }
 
-// TightenedLimit is an allowance that the district tightened, as of the opening. Item
-// is the place of the limit in its list.
+// TightenedLimit is a limit that the district had shortened when the case was opened.
+// LimitIndex is its index in the procedure's list of limits.
 type TightenedLimit struct {
 	Name       string // clock or state
 	LimitIndex int
 	Limit      calendar.Limit
 }
 
-// Suspension is a suspension: at most until Due, or as long as its ground lasts
-// when Limit is zero. By are those who may resume, as in procedure.Move.By.
+// Suspension describes a suspended case. It ends at Due at the latest, or lasts until
+// somebody resumes if Limit is zero. By lists who may resume, as in procedure.Move.By.
 type Suspension struct {
-	Event string // of the move that suspended
+	Event string // the move that suspended the case
 	Limit procedure.Limit
 	Due   time.Time
 	Since time.Time
@@ -117,113 +129,114 @@ type Suspension struct {
 // IsZero reports whether nothing is suspended.
 func (p Suspension) IsZero() bool { return p.Event == "" }
 
-// DeadlineEvent is something that passed, or was taken back.
+// DeadlineEvent describes a due, target or warning that passed or was lifted.
 type DeadlineEvent struct {
-	// Timer is a clock, or procedure.VisitClock; of an automatic move the one
-	// whose expiry it waited for, else "".
+	// Timer is a clock's name or procedure.VisitClock. For an automatic move it is the timer
+	// whose expiry triggered the move, or "".
 	Timer string
 	Run   int
-	// Due is the instant that passed: of Warned the due it warns of.
+	// Due is the instant that passed. For Warned it is the due that the warning is about.
 	Due time.Time
-	// WarningIndex is the place of the warning in its list, from 0.
+	// WarningIndex is the warning's index in the procedure's list.
 	WarningIndex int
-	// Class says what an expiry means, Reason why a move was not taken.
+	// Class is set for expiries and warnings, and Reason for NotTaken.
 	Class  DeadlineClass
 	Reason NotTakenReason
-	// Lifts is the entry that a Lifted takes back.
+	// Lifts is the sequence number of the entry that a Lifted withdraws.
 	Lifts int64
 }
 
-// DeadlineClass says what an expiry or a warning means.
+// DeadlineClass tells what an expiry or a warning means.
 type DeadlineClass string
 
 const (
-	// Overdue: an office is late; the holder of that instant is named.
+	// Overdue means that an office is late. The entry names the holder at that instant.
 	Overdue DeadlineClass = "overdue"
-	// WaitOver: a wait ran out; nobody is late.
+	// WaitOver means that a wait ran out. Nobody is late.
 	WaitOver DeadlineClass = "wait_over"
-	// AdvanceWarning: a warning before due, given once a run.
+	// AdvanceWarning is a warning before the due.
 	AdvanceWarning DeadlineClass = "ahead"
-	// Reminder: a warning while late, given once for each due in force.
+	// Reminder is a warning while the case is late, given once for each due in force.
 	Reminder DeadlineClass = "reminder"
 )
 
-// NotTakenReason says why an automatic move was not taken.
+// NotTakenReason tells why an automatic move was not taken.
 type NotTakenReason string
 
 const (
-	// GuardFalse: its when was not true.
+	// GuardFalse means that the move's guard was false.
 	GuardFalse NotTakenReason = "guard"
-	// GuardFailed: a guard could not be evaluated.
+	// GuardFailed means that a guard could not be evaluated.
 	GuardFailed NotTakenReason = "guard_error"
-	// Unbound: no unit was bound to the role that would hold the case.
+	// Unbound means that no unit was bound to the role that would hold the case.
 	Unbound NotTakenReason = "unbound"
-	// Vacant: time would have ended a child case that nobody could answer.
+	// Vacant means that a timeout would have ended a child case that no officer could
+	// answer.
 	Vacant NotTakenReason = "vacant"
-	// Unobserved: a foreign log did not make the move when it was due.
+	// Unobserved means that a foreign log did not make the move when it fell due.
 	Unobserved NotTakenReason = "unobserved"
 )
 
-// FamilyEvent is what a parent learns of a child, or a child of its parent.
+// FamilyEvent is what a parent learns about a child, or a child about its parent.
 type FamilyEvent struct {
-	ID      string // the child; in a child's own Told, its parent
+	ID      string // the child; in a child's own Notified entry, the parent
 	State   string
 	Outcome procedure.Outcome
 	EndedAt time.Time
-	// Event, of Told, is the move that the child takes, at once or at its
-	// resume; "": it goes on alone.
+	// Event is set for Notified. It is the move that the child takes, at once or when it
+	// resumes, or "" if the child continues on its own.
 	Event string
 }
 
-// Kind says what an entry records. Only [Opened], [Moved] and [Observed]
-// change the state of a case.
+// Kind tells what an entry records. Only [Opened], [Moved] and [Observed] enter a state.
 type Kind string
 
 const (
-	// Opened begins a journal: the open move was made. It is entry 1 and no other.
+	// Opened records the opening move. It is always entry 1, and no other entry has this
+	// kind.
 	Opened Kind = "opened"
-	// Moved records a move that led to another state, by a person, the parent
-	// case or itself. It ends a visit and begins the next, or ends the case.
+	// Moved records a move to a state, made by a person, the parent case or the engine. It
+	// ends a visit and either begins the next one or ends the case.
 	Moved Kind = "moved"
-	// Stayed records a move without a destination: no new visit, no clock
-	// touched except by extension, promise or a new date.
+	// Stayed records a move without a destination. It begins no visit, and changes a timer
+	// only by an extension, a promise or a new date.
 	Stayed Kind = "stayed"
-	// Claimed records that an officer of the holding unit took the case on.
+	// Claimed records that an officer of the holding unit took the case.
 	Claimed Kind = "claimed"
-	// Released puts a claimed case back into its unit's pool.
+	// Released returns a claimed case to its unit's pool.
 	Released Kind = "released"
 	// Assigned records that the head gave the case to an officer of the unit.
 	Assigned Kind = "assigned"
-	// Forwarded hands over inside a visit, with the same limit still running.
+	// Forwarded hands the case to another unit within a visit. The same limit keeps running.
 	Forwarded Kind = "forwarded"
-	// Noted records a remark; it changes nothing.
+	// Noted records a remark and changes nothing.
 	Noted Kind = "noted"
-	// Suspended pauses all timers until resumed.
+	// Suspended pauses all timers until the case is resumed.
 	Suspended Kind = "suspended"
-	// Resumed ends a suspension, by a person or 1 microsecond after its limit.
+	// Resumed ends a suspension, by command or 1 microsecond after its limit.
 	Resumed Kind = "resumed"
-	// Supplied records that the last of the papers asked for is there: the wait
-	// is over, and its holder owes the move that Event names.
+	// Supplied records that the last requested paper has arrived. The wait is over, and the
+	// holder owes the move named in Event.
 	Supplied Kind = "supplied"
-	// HandedBack records that a paper was not what was asked for: the wait goes
-	// on, and it is no second request.
+	// HandedBack records that a paper was not the one requested. The wait continues, and
+	// this does not count as a second request.
 	HandedBack Kind = "handed_back"
-	// ChildEnded records, at its delivery, how a child case ended.
+	// ChildEnded records how a child case ended, at the instant the news was delivered.
 	ChildEnded Kind = "child_ended"
-	// Notified stands in a child: its parent has ended; and in the parent: which
-	// move the child took when told, if any.
+	// Notified records in a child that its parent has ended. In the parent it records which
+	// move the child then took, if any.
 	Notified Kind = "told"
-	// NotTaken uses up an automatic move that fell due while its guard was
-	// false, could not be evaluated, or nobody could hold the case there.
+	// NotTaken uses up an automatic move that fell due but could not be taken. See
+	// NotTakenReason.
 	NotTaken Kind = "not_taken"
-	// Warned records a warning before due, or a reminder while late.
+	// Warned records a warning before the due, or a reminder while late.
 	Warned Kind = "warned"
-	// Expired records, 1 microsecond after due, that a timer ran out.
+	// Expired records that a timer ran out, 1 microsecond after its due.
 	Expired Kind = "expired"
 	// TargetMissed records that the district's tighter allowance ran out.
 	TargetMissed Kind = "target_missed"
-	// Lifted takes back an Expired, Warned or TargetMissed entry that a
-	// correction, or a child's end delivered late, has undone.
+	// Lifted withdraws an Expired, Warned or TargetMissed entry that a corrected calendar or
+	// a late delivery of a child's end has refuted.
 	Lifted Kind = "lifted"
 	// RefusedByPolicy records that the loop policy refused a return. It is the
 	// only refusal that is journalled, once per pair of units and visit.
@@ -233,36 +246,34 @@ const (
 	// Reorganised records that a change of the register gave the case another
 	// holder: an officer left or lost the role, or a unit was succeeded.
 	Reorganised Kind = "reorganised"
-	// Erased records that personal values which lay beside the journal are gone:
-	// their names and commitments are its Documents. An ended case takes it, too.
+	// Erased records that private values of the case were erased. Documents holds their
+	// names and commitments. It may follow the end of the case.
 	Erased Kind = "erased"
-	// Answered records that somebody whom a finding concerns says what happened. An
-	// ended case takes it, too.
+	// Answered records the explanation of somebody whom a finding concerns. It may follow
+	// the end of the case.
 	Answered Kind = "answered"
-	// TakenBack takes back the last move, at once after it: the case stands as it did
-	// before. Both entries stay.
+	// TakenBack restores the case to what it was before its last move. Both entries stay in
+	// the journal.
 	TakenBack Kind = "taken_back"
-	// Observed puts a case where a foreign log says it stands, against the
-	// procedure. No store accepts it.
+	// Observed puts a case into the state that a foreign log reports, although the procedure
+	// does not allow it. No store accepts it.
 	Observed Kind = "observed"
 )
 
-// kinds are all kinds.
 var kinds = [...]Kind{
 	Opened, Moved, Stayed, Claimed, Released, Assigned, Forwarded, Noted,
 	Suspended, Resumed, Supplied, HandedBack, ChildEnded, Notified, NotTaken, Warned, Expired,
 	TargetMissed, Lifted, RefusedByPolicy, Recomputed, Reorganised, Erased, Answered, TakenBack, Observed,
 }
 
-// ChangesState reports whether entries of this kind may change the state.
+// ChangesState reports whether entries of this kind enter a state.
 func (k Kind) ChangesState() bool {
 	return k == Opened || k == Moved || k == Observed
 }
 
-// IsAnnotation reports whether entries of this kind speak of what was recorded: neither the time
-// that somebody had the case nor their conduct shows in them. Only [TakenBack] does something
-// to the case.
+// IsAnnotation reports whether entries of this kind refer to earlier entries and say
+// nothing about a holder's time or conduct. Among them only [TakenBack] changes the
+// case.
 func (k Kind) IsAnnotation() bool { return k == Erased || k == Answered || k == TakenBack }
 
-// known reports whether this package knows the kind.
-func (k Kind) known() bool { return slices.Contains(kinds[:], k) }
+func (k Kind) isKnown() bool { return slices.Contains(kinds[:], k) }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -13,190 +12,35 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Option is something that can be done to a case now. Guards are asked only when
-// the command comes, as they may read what it brings.
-type Option struct {
-	Event string
-	Title i18n.Text
-	// By are those who may: roles, or holder, applicant, parent; of built-in events
-	// also ByHead and ByOfficer.
-	By []string
-	// Needs are what it must carry.
-	Needs []procedure.Need
-	// Move is that of the procedure, nil for a built-in event.
-	Move *procedure.Move
-	// For is whom the person who asked acts for, "" themselves.
-	For string
-	// Fields are those of its form, and Refusal says why it is impossible, nil if it is
-	// not. Only Forms tells them.
-	Fields  []Field
-	Refusal *Refusal
-}
-
-// Who may give built-in commands, beside those whom procedures know.
-const (
-	ByHead    = "head"    // of the holding unit
-	ByOfficer = "officer" // any that has a role of the procedure
-	ByMaker   = "maker"   // whoever made the last move
-)
-
-// BuiltinTitles are the titles of the events that every case knows.
-var BuiltinTitles = map[string]i18n.Text{
-	EventClaim:    text("Nhận xử lý", "Claim"),
-	EventHandBack: text("Trả lại giấy tờ chưa đúng", "Hand back a paper"),
-	EventRelease:  text("Trả lại đơn vị", "Release"),
-	EventAssign:   text("Phân công", "Assign"),
-	EventForward:  text("Chuyển xử lý", "Forward"),
-	EventNote:     text("Ghi chú", "Note"),
-	EventErase:    text("Xóa dữ liệu cá nhân", "Erase personal data"),
-	EventAnswer:   text("Trả lời dấu hiệu cần kiểm tra", "Answer a finding"),
-	EventResume:   text("Tiếp tục giải quyết", "Resume"),
-	EventTakeBack: text("Lấy lại bước vừa làm", "Take back the last move"),
-}
-
-// Options lists what somebody can do to a case as the organisation is now: the
-// moves of its state, then the built-in events. A nil view knows no units: there
-// may be one to forward to.
-func Options(m *procedure.Machine, org *organisation.View, c *Case, now time.Time) (list []Option) {
-	builtin := func(event string, by ...string) {
-		list = append(list, Option{Event: event, Title: BuiltinTitles[event], By: by, Needs: builtinNeeds(event)})
-	}
-	switch {
-	case !c.Started():
-		return []Option{optionOf(m.Open)}
-	case c.Ended():
-		return nil
-	case c.Suspended():
-		if c.mayTakeBack(now) {
-			builtin(EventTakeBack, ByMaker)
-		}
-		builtin(EventNote, ByOfficer, procedure.ByApplicant)
-		builtin(EventResume, m.State(c.State).Move(c.Suspension.Event).By...)
-		return list
-	}
-	state := m.State(c.State)
-	for _, mv := range state.Moves {
-		if forPeople(mv) && !isUsedUp(c, mv) {
-			list = append(list, optionOf(mv))
-		}
-	}
-	if c.mayTakeBack(now) {
-		builtin(EventTakeBack, ByMaker)
-	}
-	if c.Holder.Officer == "" {
-		builtin(EventClaim, procedure.ByHolder)
-	} else {
-		builtin(EventRelease, procedure.ByHolder)
-	}
-	builtin(EventAssign, ByHead)
-	if c.Supplied {
-		builtin(EventHandBack, procedure.ByHolder)
-	}
-	if org == nil || len(receivers(m, org, state, c)) > 0 {
-		builtin(EventForward, procedure.ByHolder)
-	}
-	builtin(EventNote, ByOfficer, procedure.ByApplicant)
-	return list
-}
-
-func optionOf(mv *procedure.Move) Option {
-	return Option{Event: mv.Event, Title: mv.Title, By: mv.By, Needs: mv.Needs, Move: mv}
-}
-
-// forPeople reports whether the move is one that somebody makes.
-func forPeople(mv *procedure.Move) bool {
-	return !mv.Automatic() && !slices.Equal(mv.By, []string{procedure.ByParent})
-}
-
-// isUsedUp reports whether the move was made as often as allowed.
-func isUsedUp(c *Case, mv *procedure.Move) bool {
-	return mv.AtMost > 0 && tally(c.EventCounts, mv.Event) >= int64(mv.AtMost)
-}
-
-// closed are what Options leaves out though somebody may look for it: moves that were made as
-// often as allowed, and the taking back of a move that is final at once.
-func closed(m *procedure.Machine, c *Case, actor string, now time.Time) (list []Option) {
-	if !c.Started() || c.Ended() || c.Suspended() {
-		return nil
-	}
-	for _, mv := range m.State(c.State).Moves {
-		if forPeople(mv) && isUsedUp(c, mv) {
-			list = append(list, optionOf(mv))
-		}
-	}
-	if l := &c.memory.done; l.seq > 0 && l.by == actor && l.final && !now.After(l.at.Add(TakeBackWithin)) {
-		list = append(list, Option{Event: EventTakeBack, Title: BuiltinTitles[EventTakeBack], By: []string{ByMaker}})
-	}
-	return list
-}
-
-// builtinNeeds are what a built-in event must carry.
-func builtinNeeds(event string) []procedure.Need {
-	switch event {
-	case EventForward, EventNote, EventAnswer, EventErase:
-		return []procedure.Need{{Name: procedure.NeedReason}}
-	case EventHandBack:
-		return []procedure.Need{{Name: procedure.NeedReason}, {Name: procedure.NeedLacks}}
-	}
-	return nil
-}
-
-// OptionsFor lists the Options that a person has at now, sorted by event: what roles
-// and separation of duties leave. whom is as in Command.For.
-func OptionsFor(m *procedure.Machine, org *organisation.Timeline, c *Case, actor, whom string, now time.Time) []Option {
-	d := decider{m: m, org: org, c: c, cmd: &Command{Actor: actor, For: whom}}
-	d.look(now)
-	var allowed []Option
-	for _, o := range Options(m, d.view, c, now) {
-		d.cmd.Event = o.Event
-		if d.may(&o, now) == nil {
-			allowed = append(allowed, o)
-		}
-	}
-	slices.SortFunc(allowed, func(a, b Option) int { return strings.Compare(a.Event, b.Event) })
-	return allowed
-}
-
-// may checks roles, separation of duties and bounds, and notes for whom the actor acts.
-func (d *decider) may(o *Option, now time.Time) (err error) {
-	if o.Move == nil {
-		o.For, err = d.mayBuiltin(now)
-		return err
-	}
-	if o.For, err = d.entitled(o.By, now); err != nil {
-		return err
-	}
-	return d.unhindered(o.Move, o.For)
-}
-
-// Field is one thing that the form of an option asks for.
+// Field is one field of an option's form.
 type Field struct {
-	// Name is that of the value, the document or the clock; of a ChildUnitField
-	// the child's.
+	// Name is the name of the value, document or clock, or of the child for a
+	// ChildUnitField.
 	Name  string
 	Title i18n.Text
 	Kind  FieldKind
-	// Type is that of a ValueField.
+	// Type is set for a ValueField.
 	Type procedure.Type
 	Need FieldNeed
-	// Filled: the command has it, and of units one that is possible.
+	// Filled means that the command has a value for the field. A unit must also be one of
+	// the choices.
 	Filled bool
-	// Choices are the only values possible, where there are such.
+	// Choices are the only possible values. They are nil if any value will do.
 	Choices []Choice
-	// Min and Max bound a date, an instant and an amount, both included, and are
-	// written as these are. Whole numbers have 64 bits.
+	// Min and Max are inclusive bounds of a date, an instant or an amount, written like the
+	// value itself. Whole numbers are bounded only by 64 bits.
 	Min, Max string
-	// MaxBytes bounds a text, in UTF-8; 0: no bound.
+	// MaxBytes bounds the UTF-8 length of a text. Zero means no bound.
 	MaxBytes int
 }
 
-// Choice is a possible value. One of an enumeration has a title if its file gives any.
+// Choice is a possible value of a field. Title may be zero.
 type Choice struct {
 	Value string
 	Title i18n.Text
 }
 
-// FieldKind says where a command bears the field.
+// FieldKind tells which part of a Command holds the field's value.
 type FieldKind string
 
 // The kinds of fields.
@@ -205,37 +49,37 @@ const (
 	ReasonField    FieldKind = "reason"     // Command.Given, any text
 	DocumentField  FieldKind = "document"   // Command.Documents
 	LacksField     FieldKind = "lacks"      // Command.Lacks: one or more of the choices
-	AmountField    FieldKind = "amount"     // Command.Amounts; left out: Max
+	AmountField    FieldKind = "amount"     // Command.Amounts; defaults to Max
 	UnitField      FieldKind = "unit"       // Command.Unit
 	ChildUnitField FieldKind = "child_unit" // Command.Units
 	OfficerField   FieldKind = "officer"    // Command.Officer
-	FindingField   FieldKind = "finding"    // Command.Question; only the door knows the choices
+	FindingField   FieldKind = "finding"    // Command.Question; package engine supplies the choices
 )
 
-// FieldNeed says whether a field has to be filled in.
+// FieldNeed tells whether a field must be filled in.
 type FieldNeed string
 
-// The needs of fields.
+// The values of FieldNeed.
 const (
 	Required FieldNeed = "required"
 	Optional FieldNeed = "optional"
-	// Conditional: other fields decide whether it is asked for or refused. Ask again
-	// once they are filled in.
+	// Conditional means that other fields determine whether this one is required or refused.
+	// Call Forms again once they are filled in.
 	Conditional FieldNeed = "depends"
 )
 
-// IsMissing reports whether the field still has to be filled in.
+// IsMissing reports whether the field is required and not filled in.
 func (f *Field) IsMissing() bool { return f.Need == Required && !f.Filled }
 
-// Forms is Options for the person who acts in cmd, with the form of each, as far as
-// cmd fills it in. Where cmd names an event, only that is answered. An Option without a
-// Refusal is accepted once nothing in its form is Lacking; what the form does not ask
-// for is passed over, and must be left out of the command. The actor Engine stands for
-// anybody: then persons are not checked.
+// Forms returns the options of cmd's actor, each with its form filled in from cmd. If
+// cmd names an event, only that option is returned. An option without a Refusal will be
+// accepted once none of its fields IsMissing. Input that a form does not ask for is
+// ignored here and must be left out of the real command. The actor Engine means anybody,
+// and skips the checks of persons.
 //
-// The other arguments, and the error, are as in DecideIn.
+// The other arguments and the error are as for DecideIn.
 func Forms(m *procedure.Machine, calendars Calendars, org *organisation.Timeline, c *Case, cmd *Command, now time.Time) ([]Option, error) {
-	f := former{m: m, calendars: calendars, org: org, c: c, now: calendar.Truncate(now)}
+	f := formBuilder{m: m, calendars: calendars, org: org, c: c, now: calendar.Truncate(now)}
 	if c.Started() {
 		if err := DecideIn(m, calendars, org, c, nil, now, &f.buf); err != nil {
 			return nil, err
@@ -245,7 +89,7 @@ func Forms(m *procedure.Machine, calendars Calendars, org *organisation.Timeline
 	if f.now.Before(f.c.At) {
 		f.now = f.c.At
 	}
-	list := append(Options(m, org.At(f.now), f.c, f.now), closed(m, f.c, cmd.Actor, f.now)...)
+	list := append(Options(m, org.At(f.now), f.c, f.now), exhaustedOptions(m, f.c, cmd.Actor, f.now)...)
 	if cmd.Event != "" {
 		list = slices.DeleteFunc(list, func(o Option) bool { return o.Event != cmd.Event })
 		if len(list) == 0 {
@@ -263,8 +107,8 @@ func Forms(m *procedure.Machine, calendars Calendars, org *organisation.Timeline
 	return list, nil
 }
 
-// former fills in the forms of one case.
-type former struct {
+// formBuilder builds the forms of one case.
+type formBuilder struct {
 	m         *procedure.Machine
 	calendars Calendars
 	org       *organisation.Timeline
@@ -273,9 +117,9 @@ type former struct {
 	buf       Decision
 }
 
-// fill says what the form of an option asks for, and whether the option is possible. Once the
-// form is complete, Decide itself is asked.
-func (f *former) fill(o *Option, cmd *Command) error {
+// fill sets the option's Fields and Refusal. If the form is complete, DecideIn has the
+// last word.
+func (f *formBuilder) fill(o *Option, cmd *Command) error {
 	d := f.buf.begin(f.c)
 	d.m, d.calendars, d.org, d.waive, d.plan = f.m, f.calendars, f.org, WaiveNeeds, plan{}
 	if d.cal = f.calendars.CalendarAt(f.now); f.c.Started() {
@@ -284,17 +128,17 @@ func (f *former) fill(o *Option, cmd *Command) error {
 	if d.cal == nil {
 		return ErrCalendar
 	}
-	d.cmd = f.concerning(o, cmd)
-	d.look(f.now)
-	err := d.form(o, f.now)
+	d.cmd = f.commandFor(o, cmd)
+	d.setView(f.now)
+	err := d.buildForm(o, f.now)
 	if errors.As(err, &o.Refusal) {
-		d.advise(o.Refusal, f.now)
+		d.listAllowed(o.Refusal, f.now)
 		return nil
 	}
 	if err == nil && cmd.Actor != Engine && !slices.ContainsFunc(o.Fields, func(x Field) bool { return x.IsMissing() }) {
-		trial := asked(o, d.cmd)
+		trial := trimToForm(o, d.cmd)
 		if o.Event == EventErase {
-			trial.Documents = cmd.Documents // what is erased, which no form hands in
+			trial.Documents = cmd.Documents // the values to erase, which are not form fields
 		}
 		err = DecideIn(f.m, f.calendars, f.org, f.c, trial, f.now, &f.buf)
 	}
@@ -304,35 +148,35 @@ func (f *former) fill(o *Option, cmd *Command) error {
 	return err
 }
 
-// concerning is the command for one option, without what is meant for others. Names that the
-// procedure does not know stay, to be refused.
-func (f *former) concerning(o *Option, cmd *Command) *Command {
+// commandFor returns a copy of cmd for one option, without the input meant for other
+// options. Names that the procedure does not declare are kept, so that they are refused.
+func (f *formBuilder) commandFor(o *Option, cmd *Command) *Command {
 	out := *cmd
 	out.Event = o.Event
 	mv := o.Move
 	if mv == nil {
 		mv = &procedure.Move{Needs: o.Needs}
 	}
-	out.Inputs = slices.DeleteFunc(slices.Clone(cmd.Inputs), func(g Input) bool {
-		return !listedAnywhere(mv, g.Name) && (g.Name == procedure.NeedReason || f.m.Field(g.Name) != nil)
+	out.Inputs = slices.DeleteFunc(slices.Clone(cmd.Inputs), func(in Input) bool {
+		return !acceptsInput(mv, in.Name) && (in.Name == procedure.NeedReason || f.m.Field(in.Name) != nil)
 	})
 	out.Documents = slices.DeleteFunc(slices.Clone(cmd.Documents), func(x Document) bool {
-		return !listedAnywhere(mv, x.Name) && f.m.Document(x.Name) != nil
+		return !acceptsInput(mv, x.Name) && f.m.Document(x.Name) != nil
 	})
-	out.Amounts = slices.DeleteFunc(slices.Clone(cmd.Amounts), func(a Amount) bool { return extension(mv, a.Clock) == nil })
-	if !listedAnywhere(mv, procedure.NeedLacks) {
+	out.Amounts = slices.DeleteFunc(slices.Clone(cmd.Amounts), func(a Amount) bool { return findExtension(mv, a.Clock) == nil })
+	if !acceptsInput(mv, procedure.NeedLacks) {
 		out.Lacks = nil
 	}
 	return &out
 }
 
-// asked leaves of a command what the form of the option asks for.
-func asked(o *Option, cmd *Command) *Command {
+// trimToForm returns a copy of cmd with only the input that the option's form asks for.
+func trimToForm(o *Option, cmd *Command) *Command {
 	has := func(name string, kinds ...FieldKind) bool {
 		return slices.ContainsFunc(o.Fields, func(f Field) bool { return f.Filled && f.Name == name && slices.Contains(kinds, f.Kind) })
 	}
 	out := *cmd
-	out.Inputs = slices.DeleteFunc(slices.Clone(cmd.Inputs), func(g Input) bool { return !has(g.Name, ValueField, ReasonField) })
+	out.Inputs = slices.DeleteFunc(slices.Clone(cmd.Inputs), func(in Input) bool { return !has(in.Name, ValueField, ReasonField) })
 	out.Documents = slices.DeleteFunc(slices.Clone(cmd.Documents), func(x Document) bool { return !has(x.Name, DocumentField) })
 	out.Units = slices.DeleteFunc(slices.Clone(cmd.Units), func(u ChildUnit) bool { return !has(u.Child, ChildUnitField) })
 	if !has(procedure.NeedLacks, LacksField) {
@@ -350,63 +194,64 @@ const (
 	officerName = "officer"
 )
 
-// form lists the fields of an option and returns why it is refused, as far as
-// that is certain before the form is complete.
-func (d *decider) form(o *Option, now time.Time) error {
-	_, err := d.admit(now)
+// buildForm lists the option's fields. It returns a refusal if one is certain before the
+// form is complete.
+func (d *decider) buildForm(o *Option, now time.Time) error {
+	_, err := d.resolveEvent(now)
 	if err != nil && o.Move == nil {
 		return err
 	}
 	if err == nil && d.cmd.Actor != Engine {
-		err = d.may(o, now)
+		err = d.authoriseOption(o, now)
 	}
 	for _, n := range o.Needs {
-		o.Fields = append(o.Fields, d.field(o.Move, n, now))
+		o.Fields = append(o.Fields, d.needField(o.Move, n, now))
 	}
 	if o.Move != nil {
 		for _, n := range o.Move.Contact {
-			o.Fields = append(o.Fields, d.field(o.Move, n, now))
+			o.Fields = append(o.Fields, d.needField(o.Move, n, now))
 		}
-		return cmp.Or(err, d.foresee(o, d.draft(now, Moved)))
+		return cmp.Or(err, d.addMoveFields(o, d.draft(now, Moved)))
 	}
 	switch o.Event {
 	case EventAssign:
-		f := Field{Name: officerName, Title: wordsOfficer, Kind: OfficerField, Need: Required, Filled: d.cmd.Officer != ""}
-		for _, officer := range d.present(now) {
+		f := Field{Name: officerName, Title: labelOfficer, Kind: OfficerField, Need: Required, Filled: d.cmd.Officer != ""}
+		for _, officer := range d.presentOfficers(now) {
 			f.Choices = append(f.Choices, Choice{Value: officer})
 		}
 		o.Fields = append(o.Fields, f)
 	case EventForward:
-		f := d.units(unitName, wordsUnit, UnitField, receivers(d.m, d.view, d.m.State(d.c.State), d.c), d.cmd.Unit)
+		f := d.unitField(unitName, labelUnit, UnitField, forwardTargets(d.m, d.view, d.m.State(d.c.State), d.c), d.cmd.Unit)
 		o.Fields = append(o.Fields, f)
 		if err == nil && (d.cmd.Unit != "" || len(f.Choices) == 0) {
-			err = d.receiver(now)
+			err = d.checkReceiver(now)
 		}
 	}
 	return err
 }
 
-// foresee adds to the form of a move what the branch that it will take asks for. Where a guard
-// reads what is still to be filled in, each branch may be the one.
-func (d *decider) foresee(o *Option, e *Entry) error {
+// addMoveFields adds the fields of the move's extensions and of the branch it will take.
+// If a guard reads a field that is still missing, the fields of every branch are added
+// as Conditional.
+func (d *decider) addMoveFields(o *Option, e *Entry) error {
 	mv := o.Move
 	for i := range mv.Extends {
 		x := &mv.Extends[i]
 		most := x.Limit
 		most.CutOff = 0
-		f := Field{Name: x.Clock, Title: wordsVisit, Kind: AmountField, Need: Optional, Max: LimitText(most)}
-		if k := d.m.Clock(x.Clock); k != nil {
-			f.Title = k.Title
+		f := Field{Name: x.Clock, Title: labelVisit, Kind: AmountField, Need: Optional, Max: LimitText(most)}
+		if clock := d.m.Clock(x.Clock); clock != nil {
+			f.Title = clock.Title
 		}
 		f.Filled = slices.ContainsFunc(d.cmd.Amounts, func(a Amount) bool { return a.Clock == x.Clock })
 		o.Fields = append(o.Fields, f)
 	}
 	err := d.checkInput(e, mv)
-	if err != nil || slices.ContainsFunc(o.Fields, func(f Field) bool { return f.IsMissing() && reads(mv, f.Name) }) {
+	if err != nil || slices.ContainsFunc(o.Fields, func(f Field) bool { return f.IsMissing() && guardsRead(mv, f.Name) }) {
 		for i := range mv.Branches {
 			for _, n := range mv.Branches[i].Needs {
 				if !slices.ContainsFunc(o.Fields, func(f Field) bool { return f.Name == n.Name }) {
-					f := d.field(mv, n, e.At)
+					f := d.needField(mv, n, e.At)
 					f.Need = Conditional
 					o.Fields = append(o.Fields, f)
 				}
@@ -414,37 +259,37 @@ func (d *decider) foresee(o *Option, e *Entry) error {
 		}
 		return err
 	}
-	if err := d.choose(mv, e, e.At); err != nil {
+	if err := d.chooseBranch(mv, e, e.At); err != nil {
 		return err
 	}
 	for _, n := range d.plan.branch.Needs {
-		if listed(mv.Needs, n.Name) == nil {
-			o.Fields = append(o.Fields, d.field(mv, n, e.At))
+		if findNeed(mv.Needs, n.Name) == nil {
+			o.Fields = append(o.Fields, d.needField(mv, n, e.At))
 		}
 	}
 	if d.plan.to == nil || d.plan.to.Final() {
 		return nil
 	}
-	return d.destination(o)
+	return d.addUnitFields(o)
 }
 
-// destination asks for the units that are to be named, and checks the one that will hold
-// the case.
-func (d *decider) destination(o *Option) error {
+// addUnitFields adds a field for each unit that must be chosen, and checks the unit that
+// would hold the case.
+func (d *decider) addUnitFields(o *Option) error {
 	to := d.plan.to
 	for i := range to.Opens {
 		ch := &to.Opens[i]
 		bound := d.view.BoundUnits(d.m.Name, ch.At)
-		if ok, err := d.holds(ch.When); ch.At != "" && len(bound) > 1 && ok && err == nil {
+		if ok, err := d.evalGuard(ch.When); ch.At != "" && len(bound) > 1 && ok && err == nil {
 			d.plan.units = d.cmd.Units
 			title := i18n.Textf("Đơn vị thực hiện «%s»", "Unit for «%s»", ch.Name)
-			o.Fields = append(o.Fields, d.units(ch.Name, title, ChildUnitField, bound, d.unitOf(ch.Name)))
+			o.Fields = append(o.Fields, d.unitField(ch.Name, title, ChildUnitField, bound, d.namedChildUnit(ch.Name)))
 		}
 	}
 	named, bound := "", d.view.BoundUnits(d.m.Name, to.Owner)
 	if len(bound) > 1 {
-		f := d.units(unitName, wordsUnit, UnitField, bound, d.cmd.Unit)
-		if slices.Contains(bound, d.view.CurrentUnit(d.c.memory.desk(to.Owner))) {
+		f := d.unitField(unitName, labelUnit, UnitField, bound, d.cmd.Unit)
+		if slices.Contains(bound, d.view.CurrentUnit(d.c.fold.lastUnit(to.Owner))) {
 			f.Need = Optional
 		}
 		o.Fields = append(o.Fields, f)
@@ -458,17 +303,17 @@ func (d *decider) destination(o *Option) error {
 	if err := d.assignHolder(named); err != nil {
 		return err
 	}
-	return d.police()
+	return d.checkLoopPolicy()
 }
 
-// reads reports whether a guard of the move reads a field.
-func reads(mv *procedure.Move, field string) bool {
+// guardsRead reports whether a guard of the move reads the field.
+func guardsRead(mv *procedure.Move, field string) bool {
 	return mv.When.Reads(field) || slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return b.When.Reads(field) })
 }
 
-// units is a field for one of several units. Another field may have changed which they
-// are, so a unit that is no longer among them has to be named anew.
-func (d *decider) units(name string, title i18n.Text, kind FieldKind, bound []string, named string) Field {
+// unitField returns a field that chooses among the bound units. Another field may have
+// changed the choices, so a named unit counts as filled in only while it is among them.
+func (d *decider) unitField(name string, title i18n.Text, kind FieldKind, bound []string, named string) Field {
 	f := Field{Name: name, Title: title, Kind: kind, Need: Required, Filled: slices.Contains(bound, d.view.CurrentUnit(named))}
 	for _, id := range bound {
 		c := Choice{Value: id}
@@ -480,19 +325,19 @@ func (d *decider) units(name string, title i18n.Text, kind FieldKind, bound []st
 	return f
 }
 
-// field is what a need of a move, nil for a built-in event, asks for.
-func (d *decider) field(mv *procedure.Move, n procedure.Need, now time.Time) Field {
-	f := Field{Name: n.Name, Need: Required, Filled: d.carries(n.Name)}
+// needField returns the field for one need. mv is nil for a built-in event.
+func (d *decider) needField(mv *procedure.Move, n procedure.Need, now time.Time) Field {
+	f := Field{Name: n.Name, Need: Required, Filled: d.hasInput(n.Name)}
 	if n.Optional {
 		f.Need = Optional
 	}
 	def := d.m.Field(n.Name)
 	switch {
 	case n.Name == procedure.NeedReason:
-		f.Kind, f.Title = ReasonField, wordsReason
+		f.Kind, f.Title = ReasonField, labelReason
 		return f
 	case n.Name == procedure.NeedLacks:
-		f.Kind, f.Title = LacksField, wordsLacks
+		f.Kind, f.Title = LacksField, labelLacks
 		for i := range d.m.Documents {
 			f.Choices = append(f.Choices, Choice{d.m.Documents[i].Name, d.m.Documents[i].Title})
 		}
@@ -508,10 +353,10 @@ func (d *decider) field(mv *procedure.Move, n procedure.Need, now time.Time) Fie
 	for _, v := range def.Values {
 		f.Choices = append(f.Choices, Choice{v, def.Titles[v]})
 	}
-	ahead := mv != nil && mustLieAhead(mv)
+	ahead := mv != nil && needsFutureDates(mv)
 	switch {
 	case def.Type == procedure.String:
-		f.MaxBytes = maxText
+		f.MaxBytes = maxTextBytes
 	case def.Type == procedure.Date && ahead:
 		f.Min = d.cal.DateOf(now).String()
 	case def.Type == procedure.Instant && ahead:

@@ -110,9 +110,9 @@ func (h *history) drawForm(r *rapid.T, tb testing.TB, now time.Time) (*Command, 
 			if slices.Contains([]Code{CodeNeeds, CodePastDate, CodeClock, CodeNameTheUnit, CodeAway}, o.Refusal.Code) {
 				r.Fatalf("%+v: %v", cmd, o.Refusal)
 			}
-			return asked(&o, cmd), o.Refusal
+			return trimToForm(&o, cmd), o.Refusal
 		}
-		cmd = asked(&o, cmd)
+		cmd = trimToForm(&o, cmd)
 		if !slices.ContainsFunc(o.Fields, func(f Field) bool { return f.IsMissing() }) {
 			return cmd, nil
 		}

@@ -10,59 +10,118 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// checkInput puts what the command brings into the draft, checked against what the
-// move needs: all there, well typed, nothing beyond what it or one of its
-// branches lists; dates ahead where they must be; amounts that can be added.
-func (d *decider) checkInput(e *Entry, mv *procedure.Move) error {
-	if err := d.bring(e); err != nil {
-		return err
+// Commitment is a salted digest that represents a personal value or a document's bytes
+// in the journal.
+type Commitment [32]byte
+
+// IsZero reports whether the commitment is unset.
+func (c Commitment) IsZero() bool { return c == Commitment{} }
+
+// Datum is a field with its value or, for a personal field, the commitment to its value.
+// Exactly one of the two is set.
+type Datum struct {
+	Name       string
+	Value      procedure.Value
+	Commitment Commitment
+}
+
+// Input returns the datum as a command would carry it.
+func (d *Datum) Input() Input {
+	in := Input{Name: d.Name, Text: d.Value.Text, Commitment: d.Commitment}
+	switch d.Value.Type {
+	case procedure.Integer, procedure.Money:
+		in.Text = strconv.FormatInt(d.Value.Int, 10)
+	case procedure.Boolean:
+		in.Text = strconv.FormatBool(d.Value.Int == 1)
+	case procedure.Instant:
+		in.Text = d.Value.Time.Format(time.RFC3339Nano)
 	}
-	if err := d.required(mv.Needs); err != nil {
-		return err
-	}
-	for _, name := range d.brought(e) {
-		if d.waive&WaiveNeeds == 0 && !listedAnywhere(mv, name) {
-			return d.refuse(CodeNeeds, wordsNotNeeded(d.called(name)), name)
+	return in
+}
+
+// Document is a declared document with the commitment to its bytes.
+type Document struct {
+	Name       string
+	Commitment Commitment
+}
+
+func findDatum(list []Datum, field string) *Datum {
+	for i := range list {
+		if list[i].Name == field {
+			return &list[i]
 		}
 	}
-	if mustLieAhead(mv) {
-		if err := d.ahead(e); err != nil {
+	return nil
+}
+
+func findDocument(list []Document, name string) *Document {
+	for i := range list {
+		if list[i].Name == name {
+			return &list[i]
+		}
+	}
+	return nil
+}
+
+func nameOfDatum(d *Datum) string { return d.Name }
+
+func nameOfDocument(d *Document) string { return d.Name }
+
+// checkInput copies the command's input into the draft and checks it against the move.
+// Everything required must be present and well typed, nothing may be present that
+// neither the move nor a branch lists, dates must be in the future where the move
+// demands it, and extensions must be allowed.
+func (d *decider) checkInput(e *Entry, mv *procedure.Move) error {
+	if err := d.copyInput(e); err != nil {
+		return err
+	}
+	if err := d.checkRequired(mv.Needs); err != nil {
+		return err
+	}
+	for _, name := range d.inputNames(e) {
+		if d.waive&WaiveNeeds == 0 && !acceptsInput(mv, name) {
+			return d.refuse(CodeNeeds, textNotNeeded(d.titleOf(name)), name)
+		}
+	}
+	if needsFutureDates(mv) {
+		if err := d.checkFutureDates(e); err != nil {
 			return err
 		}
 	}
-	return d.amounts(mv)
+	return d.checkAmounts(mv)
 }
 
-// bring types the values and copies documents and lacks.
-func (d *decider) bring(e *Entry) error {
+// copyInput parses the command's values and copies them, its documents and its Lacks
+// into the draft.
+func (d *decider) copyInput(e *Entry) error {
 	for i := range d.cmd.Inputs {
-		g := &d.cmd.Inputs[i]
-		if g.Name == procedure.NeedReason {
-			if g.Commitment.IsZero() || !e.Reason.IsZero() {
-				return d.refuse(CodeNeeds, wordsNotNeeded(d.called(g.Name)), g.Name)
+		in := &d.cmd.Inputs[i]
+		if in.Name == procedure.NeedReason {
+			if in.Commitment.IsZero() || !e.Reason.IsZero() {
+				return d.refuse(CodeNeeds, textNotNeeded(d.titleOf(in.Name)), in.Name)
 			}
-			e.Reason = g.Commitment
+			e.Reason = in.Commitment
 			continue
 		}
-		f := d.m.Field(g.Name)
-		if f == nil || datumOf(e.Data, g.Name) != nil {
-			return d.refuse(CodeNeeds, wordsNotNeeded(d.called(g.Name)), g.Name)
+		f := d.m.Field(in.Name)
+		if f == nil || findDatum(e.Data, in.Name) != nil {
+			return d.refuse(CodeNeeds, textNotNeeded(d.titleOf(in.Name)), in.Name)
 		}
-		k, ok := typed(f, g)
+		datum, ok := parseInput(f, in)
 		if !ok {
-			return d.refuse(CodeNeeds, wordsIllTyped(f), g.Name)
+			return d.refuse(CodeNeeds, textIllTyped(f), in.Name)
 		}
-		e.Data = put(e.Data, k.Name, k, nameOfDatum)
+		e.Data = upsert(e.Data, datum.Name, datum, nameOfDatum)
 	}
 	for _, doc := range d.cmd.Documents {
-		if d.m.Document(doc.Name) == nil || doc.Commitment.IsZero() || documentOf(e.Documents, doc.Name) != nil {
-			return d.refuse(CodeNeeds, wordsNotNeeded(d.called(doc.Name)), doc.Name)
+		if d.m.Document(doc.Name) == nil || doc.Commitment.IsZero() || findDocument(e.Documents, doc.Name) != nil {
+			return d.refuse(CodeNeeds, textNotNeeded(d.titleOf(doc.Name)), doc.Name)
 		}
-		e.Documents = put(e.Documents, doc.Name, doc, nameOfDocument)
+		e.Documents = upsert(e.Documents, doc.Name, doc, nameOfDocument)
 	}
 	for _, name := range d.cmd.Lacks {
 		if d.m.Document(name) == nil {
-			return d.refuse(CodeNeeds, wordsNoDocument(name), name)
+			return d.refuse(CodeNeeds, textNoDocument(name), name)
 		}
 	}
 	e.Lacks = append(e.Lacks, d.cmd.Lacks...)
@@ -71,34 +130,35 @@ func (d *decider) bring(e *Entry) error {
 	return nil
 }
 
-// required checks that the command carries all that is listed and not optional.
-func (d *decider) required(needs []procedure.Need) error {
+// checkRequired refuses the command if it lacks a need that is not optional.
+func (d *decider) checkRequired(needs []procedure.Need) error {
 	if d.waive&WaiveNeeds != 0 {
 		return nil
 	}
 	var missing []string
 	for _, n := range needs {
-		if !n.Optional && !d.carries(n.Name) {
+		if !n.Optional && !d.hasInput(n.Name) {
 			missing = append(missing, n.Name)
 		}
 	}
 	if len(missing) > 0 {
-		return d.refuse(CodeNeeds, d.wordsMissing(missing), missing...)
+		return d.refuse(CodeNeeds, d.textMissing(missing), missing...)
 	}
 	return nil
 }
 
-// carries reports whether the command brings something under a name.
-func (d *decider) carries(name string) bool {
+// hasInput reports whether the command carries anything under the name.
+func (d *decider) hasInput(name string) bool {
 	if name == procedure.NeedLacks {
 		return len(d.cmd.Lacks) > 0
 	}
-	return slices.ContainsFunc(d.cmd.Inputs, func(g Input) bool { return g.Name == name }) ||
-		documentOf(d.cmd.Documents, name) != nil
+	return slices.ContainsFunc(d.cmd.Inputs, func(in Input) bool { return in.Name == name }) ||
+		findDocument(d.cmd.Documents, name) != nil
 }
 
-// brought are the names of all that the command brings, in its own order.
-func (d *decider) brought(e *Entry) []string {
+// inputNames returns the names of everything the command carries, in the command's
+// order.
+func (d *decider) inputNames(e *Entry) []string {
 	if len(e.Data)+len(e.Documents)+len(e.Lacks) == 0 && e.Reason.IsZero() {
 		return nil
 	}
@@ -115,119 +175,122 @@ func (d *decider) brought(e *Entry) []string {
 	return names
 }
 
-func listedAnywhere(mv *procedure.Move, name string) bool {
-	if listed(mv.Needs, name) != nil || listed(mv.Contact, name) != nil {
+func acceptsInput(mv *procedure.Move, name string) bool {
+	if findNeed(mv.Needs, name) != nil || findNeed(mv.Contact, name) != nil {
 		return true
 	}
-	return slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return listed(b.Needs, name) != nil })
+	return slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return findNeed(b.Needs, name) != nil })
 }
 
-// branchNeeds checks what the branch taken needs, and that nothing is brought
-// that only another lists.
-func (d *decider) branchNeeds() error {
+func findNeed(needs []procedure.Need, name string) *procedure.Need {
+	for i := range needs {
+		if needs[i].Name == name {
+			return &needs[i]
+		}
+	}
+	return nil
+}
+
+// checkBranchNeeds checks that the command carries what the chosen branch needs, and
+// nothing that only another branch lists.
+func (d *decider) checkBranchNeeds() error {
 	if d.waive&WaiveNeeds != 0 {
 		return nil
 	}
-	if err := d.required(d.plan.branch.Needs); err != nil {
+	if err := d.checkRequired(d.plan.branch.Needs); err != nil {
 		return err
 	}
 	for i := range d.plan.move.Branches {
 		for _, n := range d.plan.move.Branches[i].Needs {
-			if d.carries(n.Name) && !d.plan.needs(n.Name) {
-				return d.refuse(CodeNeeds, wordsNotNeeded(d.called(n.Name)), n.Name)
+			if d.hasInput(n.Name) && !d.plan.needs(n.Name) {
+				return d.refuse(CodeNeeds, textNotNeeded(d.titleOf(n.Name)), n.Name)
 			}
 		}
 	}
 	return nil
 }
 
-// mustLieAhead reports whether the dates that the move is given must be still to come.
-func mustLieAhead(mv *procedure.Move) bool { return mv.Suspends != nil || apologises(mv) }
+// needsFutureDates reports whether the dates given with the move must be in the future.
+func needsFutureDates(mv *procedure.Move) bool { return mv.Suspends != nil || issuesApology(mv) }
 
-// apologises reports whether the move, or a branch of it, issues an apology.
-func apologises(mv *procedure.Move) bool {
+// issuesApology reports whether the move or one of its branches issues an apology.
+func issuesApology(mv *procedure.Move) bool {
 	return slices.Contains(mv.Issues, procedure.Apology) ||
 		slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return slices.Contains(b.Issues, procedure.Apology) })
 }
 
-// ahead checks that the dates given end after now: a date at its 24:00.
-func (d *decider) ahead(e *Entry) error {
+// checkFutureDates checks that the draft's dates and instants are not in the past. A
+// date lasts until its 24:00.
+func (d *decider) checkFutureDates(e *Entry) error {
 	for i := range e.Data {
-		k := &e.Data[i]
+		datum := &e.Data[i]
 		past := false
-		switch k.Value.Type {
+		switch datum.Value.Type {
 		case procedure.Date:
-			date, _ := calendar.ParseDate(k.Value.Text)
+			date, _ := calendar.ParseDate(datum.Value.Text)
 			past = date < d.cal.DateOf(e.At)
 		case procedure.Instant:
-			past = !k.Value.Time.After(e.At)
+			past = !datum.Value.Time.After(e.At)
 		}
 		if past {
-			return d.refuse(CodePastDate, wordsPast(d.called(k.Name)), k.Name)
+			return d.refuse(CodePastDate, textPastDate(d.titleOf(datum.Name)), datum.Name)
 		}
 	}
 	return nil
 }
 
-// Commitment is a salted digest that stands in the journal for a personal
-// value or for the bytes of a document. The zero Commitment is none.
-type Commitment [32]byte
-
-// IsZero reports whether nothing is committed to.
-func (c Commitment) IsZero() bool { return c == Commitment{} }
-
-// Datum is a field with its value or, for a personal field, the commitment to
-// it; exactly one of the two is set.
-type Datum struct {
-	Name       string
-	Value      procedure.Value
-	Commitment Commitment
-}
-
-// Document is a declared document with the commitment to its bytes.
-type Document struct {
-	Name       string
-	Commitment Commitment
-}
-
-// Input is the datum as a command carries it.
-func (d *Datum) Input() Input {
-	g := Input{Name: d.Name, Text: d.Value.Text, Commitment: d.Commitment}
-	switch d.Value.Type {
-	case procedure.Integer, procedure.Money:
-		g.Text = strconv.FormatInt(d.Value.Int, 10)
-	case procedure.Boolean:
-		g.Text = strconv.FormatBool(d.Value.Int == 1)
-	case procedure.Instant:
-		g.Text = d.Value.Time.Format(time.RFC3339Nano)
-	}
-	return g
-}
-
-// maxText bounds a value, in bytes.
-const maxText = 4096
-
-// typed reads a given value as its field's type; a personal one becomes its
-// commitment, and its text, if there, is checked.
-func typed(f *procedure.Field, g *Input) (Datum, bool) {
-	k := Datum{Name: f.Name}
-	if f.Personal {
-		k.Commitment = g.Commitment
-		if g.Text != "" {
-			_, ok := parse(f, g.Text)
-			return k, ok && !k.Commitment.IsZero()
+// checkAmounts checks the command's extensions. Each must name a timer that the move
+// extends, be of the declared kind and not exceed the declared amount. All extended
+// timers must be active.
+func (d *decider) checkAmounts(mv *procedure.Move) error {
+	for _, a := range d.cmd.Amounts {
+		x := findExtension(mv, a.Clock)
+		if x == nil || a.Limit.Check() != nil || a.Limit.CutOff != 0 ||
+			a.Limit.Unit.Kind() != x.Limit.Unit.Kind() || a.Limit.N > x.Limit.N {
+			return d.refuse(CodeClock, textBadAmount(d.titleOf(a.Clock), x), a.Clock)
 		}
-		return k, !k.Commitment.IsZero()
 	}
-	v, ok := parse(f, g.Text)
-	k.Value = v
-	return k, ok
+	for i := range mv.Extends {
+		if t := d.c.Timer(mv.Extends[i].Clock); t == nil || !t.Active {
+			return d.refuse(CodeClock, textClockInactive(d.titleOf(mv.Extends[i].Clock)), mv.Extends[i].Clock)
+		}
+	}
+	return nil
 }
 
-// parse reads a text as a value of the field's type.
-func parse(f *procedure.Field, text string) (procedure.Value, bool) {
+func findExtension(mv *procedure.Move, clock string) *procedure.Extension {
+	for i := range mv.Extends {
+		if mv.Extends[i].Clock == clock {
+			return &mv.Extends[i]
+		}
+	}
+	return nil
+}
+
+// maxTextBytes bounds the text of a value.
+const maxTextBytes = 4096
+
+// parseInput converts an input to its field's type. A personal value becomes its
+// commitment, and its text is checked if present.
+func parseInput(f *procedure.Field, in *Input) (Datum, bool) {
+	datum := Datum{Name: f.Name}
+	if f.Personal {
+		datum.Commitment = in.Commitment
+		if in.Text != "" {
+			_, ok := parseValue(f, in.Text)
+			return datum, ok && !datum.Commitment.IsZero()
+		}
+		return datum, !datum.Commitment.IsZero()
+	}
+	v, ok := parseValue(f, in.Text)
+	datum.Value = v
+	return datum, ok
+}
+
+// parseValue parses text as a value of the field's type.
+func parseValue(f *procedure.Field, text string) (procedure.Value, bool) {
 	v := procedure.Value{Type: f.Type}
-	if text == "" || len(text) > maxText || !utf8.ValidString(text) {
+	if text == "" || len(text) > maxTextBytes || !utf8.ValidString(text) {
 		return v, false
 	}
 	ok := true

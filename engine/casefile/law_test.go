@@ -237,13 +237,13 @@ func TestLawsFindPlantedFaults(t *testing.T) {
 	forgetful := func(c *Case, e *Entry) error {
 		err := Apply(c, e)
 		if e.Kind == Forwarded {
-			c.memory.paths = c.memory.paths[:0]
+			c.fold.handovers = c.fold.handovers[:0]
 		}
 		return err
 	}
 	lossy := func(c *Case) (*Case, error) {
 		c, err := throughBytes(c)
-		c.memory.deeds = nil
+		c.fold.actions = nil
 		return c, err
 	}
 	headless, shortened, altered := slices.Clone(h.journal), slices.Clone(h.journal), slices.Clone(h.journal)

@@ -22,7 +22,7 @@ func TestWhatACommandCarries(t *testing.T) {
 	w.refused(t, "2026-03-02 09:00", all+"floors=3 nonsense=1", CodeNeeds)
 	w.refused(t, "2026-03-02 09:00", all+"floors=3 floors=4", CodeNeeds)
 	e := w.do(t, "2026-03-02 09:00", all+"floors=3")
-	if d := datumOf(e.Data, "owner_name"); d == nil || d.Value.Type != "" || d.Commitment.IsZero() {
+	if d := findDatum(e.Data, "owner_name"); d == nil || d.Value.Type != "" || d.Commitment.IsZero() {
 		t.Errorf("the name is not a commitment: %+v", e.Data)
 	}
 	if v := w.c.Value("floors"); v.Int != 3 {
@@ -107,7 +107,7 @@ func TestTheThirdReturnIsRefusedAndCited(t *testing.T) {
 		t.Errorf("%+v", e)
 	}
 	w.refused(t, "2026-03-02 14:10", "lam send_back reason=x", CodeLoopPolicy)
-	if len(w.journal) != before+1 || w.c.State != "sign" || tally(w.c.EventCounts, "send_back") != 2 {
+	if len(w.journal) != before+1 || w.c.State != "sign" || countOf(w.c.EventCounts, "send_back") != 2 {
 		t.Errorf("%d entries more", len(w.journal)-before)
 	}
 	// Another unit is another pair.

@@ -12,7 +12,7 @@ import (
 // entries as a store keeps them.
 func journalOf(tb testing.TB, n int) (id, district string, links []journal.Link) {
 	w, _, now := leanWorld(tb)
-	w.c.memory = w.c.Clone().memory
+	w.c.fold = w.c.Clone().fold
 	var prev [32]byte
 	for i := range 2 * n {
 		line := "duc claim"

@@ -29,8 +29,8 @@ func leavesNoTrace(journal []Entry, apply fold) error {
 			continue
 		}
 		was, is := taken[e.TakesBack], c.Clone()
-		is.Seq, is.At, is.memory.firm, is.memory.floor = was.Seq, was.At, was.memory.firm, was.memory.floor
-		is.memory.done, was.memory.done = lastMove{}, lastMove{}
+		is.Seq, is.At, is.fold.minExpect, is.fold.notBefore = was.Seq, was.At, was.fold.minExpect, was.fold.notBefore
+		is.fold.lastMove, was.fold.lastMove = lastMove{}, lastMove{}
 		if !bytes.Equal(EncodeCase(nil, is), EncodeCase(nil, was)) {
 			return fmt.Errorf("entry %d leaves %+v, not %+v", e.Seq, is, was)
 		}

@@ -73,7 +73,7 @@ func TestTheExpiryOfAClockMovesOnce(t *testing.T) {
 	w.do(t, "2026-03-02 10:00", "dao take unit=north")
 	w.c.Visit.Due = time.Time{} // as if the visit had no end, to stay past the clock's
 	w.sweep(t, "2026-03-10 10:00")
-	if n := tally(w.c.EventCounts, "late"); n != 1 {
+	if n := countOf(w.c.EventCounts, "late"); n != 1 {
 		t.Errorf("%d times", n)
 	}
 }

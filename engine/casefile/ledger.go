@@ -8,27 +8,25 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// WaitSuspended stands in place of whom a case waits for while it is suspended.
+// WaitSuspended is the value of Status.Wait and Share.Wait while a case is suspended.
 const WaitSuspended = "suspended"
 
-// Ledger charges the time of one case to the holder of each moment (time rule
-// 7). Step it through a journal from the first entry on; the zero Ledger is
-// ready for use.
+// Ledger charges the time of one case to the holder of each moment (time rule 7). Call
+// Step with every entry of the journal, in order. The zero value is ready for use.
 type Ledger struct {
 	spans []span
-	wait  string // of the present state
+	wait  string // of the current state
 }
 
-// span is a time [from, to) in which one share was charged; to is zero while
-// it lasts.
+// span is an interval [from, to) charged to one share. to is zero while it lasts.
 type span struct {
 	Share
 	seq      int64 // the entry that began it
 	from, to time.Time
 }
 
-// Share is the time for which a holder had the case, working on it or, when
-// Wait says for whom, watching. Work is open time of the case's calendar.
+// Share is the time for which one holder had the case: working on it or, if Wait is set,
+// waiting. Work is working time in the case's calendar.
 type Share struct {
 	Unit    string
 	Role    string
@@ -38,8 +36,8 @@ type Share struct {
 	Elapsed time.Duration
 }
 
-// Step charges the time up to an entry, in order of the journal. A move that
-// took effect before its entry changes hands there.
+// Step adds the next entry. A move that took effect before its entry changes the holder
+// at its effective instant.
 func (l *Ledger) Step(e *Entry) {
 	wait := l.wait
 	switch e.Kind {
@@ -52,7 +50,7 @@ func (l *Ledger) Step(e *Entry) {
 	case Suspended:
 		wait = WaitSuspended
 	case Claimed, Released, Assigned, Forwarded, Resumed:
-	case Recomputed, Reorganised: // at any time, in a suspension as well
+	case Recomputed, Reorganised: // these may also happen during a suspension
 		if n := len(l.spans); n > 0 {
 			wait = l.spans[n-1].Wait
 		}
@@ -80,14 +78,14 @@ func (l *Ledger) takeBack(e *Entry) {
 	l.wait = string(e.Wait)
 }
 
-// Shares adds up what each was charged until an instant, sorted by unit, role,
-// officer and wait. The sum of Work is exactly Whole.
+// Shares returns the time charged until an instant, sorted by unit, role, officer and
+// wait. The Work of all shares adds up to exactly Total.
 func (l *Ledger) Shares(cal *calendar.Calendar, until time.Time) []Share {
 	return l.Between(cal, time.Time{}, until)
 }
 
-// Between adds up what each was charged in [from, to), as Shares does: from a
-// due instant on, who had the case while it was late, and for how long.
+// Between is Shares for the interval [from, to). With a due as from, it tells who held
+// the case while it was late, and for how long.
 func (l *Ledger) Between(cal *calendar.Calendar, from, to time.Time) []Share {
 	var shares []Share
 	for _, s := range l.spans {
@@ -95,7 +93,7 @@ func (l *Ledger) Between(cal *calendar.Calendar, from, to time.Time) []Share {
 			continue
 		}
 		s.from = later(s.from, from)
-		from, to := s.within(to)
+		from, to := s.clip(to)
 		s.Work, s.Elapsed = cal.Between(from, to), to.Sub(from)
 		i, known := slices.BinarySearchFunc(shares, s.Share, compareShares)
 		if !known {
@@ -107,23 +105,23 @@ func (l *Ledger) Between(cal *calendar.Calendar, from, to time.Time) []Share {
 	return shares
 }
 
-// Total is the working time of the case until an instant, its end at the
-// latest; without the time between an end and a reopening that a foreign log
+// Total returns the working time of the case until an instant or its end, whichever is
+// earlier. It leaves out the time between an end and a reopening, which a foreign log
 // may have.
 func (l *Ledger) Total(cal *calendar.Calendar, until time.Time) time.Duration {
-	var whole time.Duration
+	var total time.Duration
 	for i := 0; i < len(l.spans); {
-		from, to := l.spans[i].within(until)
+		from, to := l.spans[i].clip(until)
 		for i++; i < len(l.spans) && l.spans[i].from.Equal(l.spans[i-1].to); i++ {
-			_, to = l.spans[i].within(until)
+			_, to = l.spans[i].clip(until)
 		}
-		whole += cal.Between(from, to)
+		total += cal.Between(from, to)
 	}
-	return whole
+	return total
 }
 
-// within cuts a span at an instant.
-func (s *span) within(until time.Time) (from, to time.Time) {
+// clip returns the span's bounds, cut off at until.
+func (s *span) clip(until time.Time) (from, to time.Time) {
 	from, to = s.from, s.to
 	if to.IsZero() || to.After(until) {
 		to = until
@@ -138,16 +136,17 @@ func compareShares(a, b Share) int {
 	return cmp.Or(cmp.Compare(a.Unit, b.Unit), cmp.Compare(a.Role, b.Role), cmp.Compare(a.Officer, b.Officer), cmp.Compare(a.Wait, b.Wait))
 }
 
-// Account is the working time of a case as one party answers for it.
+// Account splits the working time of a case from the point of view of one unit or
+// officer.
 type Account struct {
-	Worked  time.Duration // they had it and owed work
-	Watched time.Duration // they had it while it waited for somebody, or rested
-	Others  time.Duration // somebody else had it
+	Worked  time.Duration // they held it and owed work
+	Watched time.Duration // they held it while it was waiting or suspended
+	Others  time.Duration // somebody else held it
 }
 
-// AccountOf splits shares as a unit answers for them, or an officer, or an
-// officer in one unit; "" is any. The parts add up to the work of all shares,
-// exactly: a unit can show every hour of a case that was not its own.
+// AccountOf returns the account of a unit, an officer, or an officer in a unit; ""
+// matches any. The parts add up to exactly the Work of all shares, so a unit can show
+// every hour that was not its own.
 func AccountOf(shares []Share, unit, officer string) (a Account) {
 	for i := range shares {
 		s := &shares[i]

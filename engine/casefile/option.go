@@ -1,0 +1,142 @@
+package casefile
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// Option is something that can be done to a case now. Its guards are not evaluated yet,
+// because they may read the command's input.
+type Option struct {
+	Event string
+	Title i18n.Text
+	// By lists who may do it: roles, or holder, applicant or parent. Built-in events also
+	// use ByHead, ByOfficer and ByMaker.
+	By []string
+	// Needs lists the input that the command must carry.
+	Needs []procedure.Need
+	// Move is the declared move, or nil for a built-in event.
+	Move *procedure.Move
+	// For is whom the person would act for, or "" if they act in their own right.
+	For string
+	// Fields is the option's form, and Refusal is set if the option is impossible. Only
+	// Forms fills them in.
+	Fields  []Field
+	Refusal *Refusal
+}
+
+// Values of Option.By that only built-in events use.
+const (
+	ByHead    = "head"    // the head of the holding unit
+	ByOfficer = "officer" // any officer with a role of the procedure
+	ByMaker   = "maker"   // the person who made the last move
+)
+
+// Options lists what anybody can do to a case: the moves of its state, then the built-in
+// events.
+func Options(m *procedure.Machine, org *organisation.View, c *Case, now time.Time) (list []Option) {
+	builtin := func(event string, by ...string) {
+		list = append(list, Option{Event: event, Title: BuiltinTitles[event], By: by, Needs: builtinNeeds(event)})
+	}
+	switch {
+	case !c.Started():
+		return []Option{optionOf(m.Open)}
+	case c.Ended():
+		return nil
+	case c.Suspended():
+		if c.mayTakeBack(now) {
+			builtin(EventTakeBack, ByMaker)
+		}
+		builtin(EventNote, ByOfficer, procedure.ByApplicant)
+		builtin(EventResume, m.State(c.State).Move(c.Suspension.Event).By...)
+		return list
+	}
+	state := m.State(c.State)
+	for _, mv := range state.Moves {
+		if isManual(mv) && !isUsedUp(c, mv) {
+			list = append(list, optionOf(mv))
+		}
+	}
+	if c.mayTakeBack(now) {
+		builtin(EventTakeBack, ByMaker)
+	}
+	if c.Holder.Officer == "" {
+		builtin(EventClaim, procedure.ByHolder)
+	} else {
+		builtin(EventRelease, procedure.ByHolder)
+	}
+	builtin(EventAssign, ByHead)
+	if c.Supplied {
+		builtin(EventHandBack, procedure.ByHolder)
+	}
+	if org == nil || len(forwardTargets(m, org, state, c)) > 0 {
+		builtin(EventForward, procedure.ByHolder)
+	}
+	builtin(EventNote, ByOfficer, procedure.ByApplicant)
+	return list
+}
+
+func optionOf(mv *procedure.Move) Option {
+	return Option{Event: mv.Event, Title: mv.Title, By: mv.By, Needs: mv.Needs, Move: mv}
+}
+
+// isManual reports whether a person makes the move, rather than the engine or the parent
+// case.
+func isManual(mv *procedure.Move) bool {
+	return !mv.Automatic() && !slices.Equal(mv.By, []string{procedure.ByParent})
+}
+
+// isUsedUp reports whether the move has been made as often as allowed.
+func isUsedUp(c *Case, mv *procedure.Move) bool {
+	return mv.AtMost > 0 && countOf(c.EventCounts, mv.Event) >= int64(mv.AtMost)
+}
+
+// exhaustedOptions lists what Options omits but a person may look for: moves made as
+// often as allowed, and taking back their own recent move if it was final at once.
+func exhaustedOptions(m *procedure.Machine, c *Case, actor string, now time.Time) (list []Option) {
+	if !c.Started() || c.Ended() || c.Suspended() {
+		return nil
+	}
+	for _, mv := range m.State(c.State).Moves {
+		if isManual(mv) && isUsedUp(c, mv) {
+			list = append(list, optionOf(mv))
+		}
+	}
+	if last := &c.fold.lastMove; last.seq > 0 && last.actor == actor && last.isFinal && !now.After(last.at.Add(TakeBackWithin)) {
+		list = append(list, Option{Event: EventTakeBack, Title: BuiltinTitles[EventTakeBack], By: []string{ByMaker}})
+	}
+	return list
+}
+
+// OptionsFor returns the Options that roles and the separation of duties allow one
+// person, sorted by event. whom is as in Command.For.
+func OptionsFor(m *procedure.Machine, org *organisation.Timeline, c *Case, actor, whom string, now time.Time) []Option {
+	d := decider{m: m, org: org, c: c, cmd: &Command{Actor: actor, For: whom}}
+	d.setView(now)
+	var allowed []Option
+	for _, o := range Options(m, d.view, c, now) {
+		d.cmd.Event = o.Event
+		if d.authoriseOption(&o, now) == nil {
+			allowed = append(allowed, o)
+		}
+	}
+	slices.SortFunc(allowed, func(a, b Option) int { return strings.Compare(a.Event, b.Event) })
+	return allowed
+}
+
+// authoriseOption checks that the actor may choose the option, and sets its For.
+func (d *decider) authoriseOption(o *Option, now time.Time) (err error) {
+	if o.Move == nil {
+		o.For, err = d.authoriseBuiltin(now)
+		return err
+	}
+	if o.For, err = d.authorise(o.By, now); err != nil {
+		return err
+	}
+	return d.checkRestrictions(o.Move, o.For)
+}

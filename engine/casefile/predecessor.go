@@ -1,0 +1,80 @@
+package casefile
+
+import (
+	"time"
+
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// Predecessor is a snapshot of the earlier case that a new case follows, taken at the
+// opening. It lets a resubmitted case show its true age from its own journal. It is zero
+// if the earlier case ran another procedure, as before an appeal.
+type Predecessor struct {
+	// Inferred means that nobody named the earlier case: it was found by its applicant.
+	Inferred bool
+	// FirstOpened is when the first case of the chain was opened.
+	FirstOpened time.Time
+	// Seq is the earlier case's last entry. The other fields describe the case after that
+	// entry.
+	Seq int64
+	// Unit and Officer last held the earlier case at a time when it was not waiting.
+	Unit    string
+	Officer string
+	// Outcome and Ended tell how and when it ended. They are zero if it is still open.
+	Outcome procedure.Outcome
+	Ended   time.Time
+	// Due is the earliest due among the clocks that its end stopped, and Since is when that
+	// clock's run started. Both are zero if no clock was running.
+	Since time.Time
+	Due   time.Time
+}
+
+// PredecessorBuilder computes a Predecessor from a case's journal. The zero value is
+// ready for the first entry.
+type PredecessorBuilder struct {
+	c       Case
+	last    Holder   // the last holder at a time when the case was not waiting
+	history []Holder // the value of last after each entry
+}
+
+// Step adds the next entry. It returns the error of Apply.
+func (p *PredecessorBuilder) Step(e *Entry) error {
+	if err := Apply(&p.c, e); err != nil {
+		return err
+	}
+	if e.Kind == TakenBack {
+		p.last = p.history[e.TakesBack-2]
+	} else if h := p.c.Holder; !h.IsZero() && p.c.Wait == "" {
+		p.last = h
+	}
+	p.history = append(p.history, p.last)
+	return nil
+}
+
+// Predecessor returns the snapshot for a new case of the named procedure.
+func (p *PredecessorBuilder) Predecessor(procedureName string) Predecessor {
+	c := &p.c
+	if c.Procedure != procedureName {
+		return Predecessor{}
+	}
+	pred := Predecessor{FirstOpened: c.Received(), Seq: c.Seq, Unit: p.last.Unit, Officer: p.last.Officer, Outcome: c.Outcome}
+	if !c.Ended() {
+		return pred
+	}
+	pred.Ended = c.Visit.Stopped
+	for i := range c.Clocks {
+		if t := &c.Clocks[i]; t.Stopped.Equal(pred.Ended) && !t.Due.IsZero() && (pred.Due.IsZero() || t.Due.Before(pred.Due)) {
+			pred.Since, pred.Due = t.Started, t.Due
+		}
+	}
+	return pred
+}
+
+// Received returns when the case was first received: its opening or, if it has a
+// predecessor, the opening of the first case of the chain.
+func (c *Case) Received() time.Time {
+	if c.Predecessor.FirstOpened.IsZero() {
+		return c.Opened
+	}
+	return c.Predecessor.FirstOpened
+}

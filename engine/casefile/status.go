@@ -1,0 +1,77 @@
+package casefile
+
+import (
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// Status summarises a case for display: who holds it, what they owe and by when, or what
+// it waits for. An ended case has only a Title, and an unopened case has nothing.
+type Status struct {
+	Title  i18n.Text // of the state
+	Duty   i18n.Text
+	Holder Holder
+	// Due is the date to work to: the earliest due or target among the running timers. If it
+	// is zero, Wait and NoDueReason explain why.
+	Due time.Time
+	// DueTimer names the timer that Due comes from. IsTarget means that Due is the
+	// district's own target, and missing it makes nobody overdue.
+	DueTimer string
+	IsTarget bool
+	// Limit is like Due but ignores targets: after it, an office is late. LimitTimer names
+	// its timer.
+	Limit      time.Time
+	LimitTimer string
+	// Wait is whom the case waits for, or WaitSuspended. It is "" while the holder has to
+	// work.
+	Wait string
+	// NoDueReason explains a missing due, if the procedure gives an explanation.
+	NoDueReason i18n.Text
+}
+
+// StatusOf returns the status of c. m is the procedure the case is pinned to, in its
+// current wording.
+func StatusOf(m *procedure.Machine, c *Case) Status {
+	if !c.Started() {
+		return Status{}
+	}
+	state := m.State(c.State)
+	s := Status{Title: state.Title}
+	if c.Ended() {
+		return s
+	}
+	s.Duty, s.Holder, s.Wait = state.Duty, c.Holder, string(c.Wait)
+	if c.Supplied {
+		s.Duty = m.SupplementMove(state).Title
+	}
+	if c.Suspended() {
+		s.Wait, s.NoDueReason = WaitSuspended, state.Move(c.Suspension.Event).Suspends.Reason
+		return s
+	}
+	if s.NoDueReason = state.Within.Reason; c.Supplied {
+		s.NoDueReason = textSupplied
+	}
+	s.addTimer(&c.Visit)
+	for i := range c.Clocks {
+		s.addTimer(&c.Clocks[i])
+	}
+	return s
+}
+
+// addTimer lowers Due and Limit to the timer's dates if they are earlier. A pause that
+// began after the due changes nothing (time rule 4).
+func (s *Status) addTimer(t *Timer) {
+	if !t.Active || t.Paused() && (!t.Expired || t.Name == procedure.VisitClock) {
+		return
+	}
+	if !t.Due.IsZero() && (s.Limit.IsZero() || t.Due.Before(s.Limit)) {
+		s.Limit, s.LimitTimer = t.Due, t.Name
+	}
+	for _, at := range [...]time.Time{t.Due, t.Target} {
+		if !at.IsZero() && (s.Due.IsZero() || at.Before(s.Due)) {
+			s.Due, s.DueTimer, s.IsTarget = at, t.Name, at != t.Due
+		}
+	}
+}

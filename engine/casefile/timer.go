@@ -1,0 +1,185 @@
+package casefile
+
+import (
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// Timer is one time limit of a case: that of the current visit, or a declared clock. Its dues
+// were computed by Decide from its start, pauses and limit, and are copied from entries.
+type Timer struct {
+	Name   string // the clock's name, or procedure.VisitClock
+	Active bool   // a run has started and not stopped; it may be paused
+	Run    int    // number of the run, from 1; 0 if the timer never started
+	// Limit is the run's allowance, extensions included. It is zero if the procedure states
+	// the allowance only in words. LimitIndex is its index in the procedure's list of limits.
+	Limit      procedure.Limit
+	LimitIndex int
+	// Started and Stopped belong to the latest run. FirstStarted is the start of run 1.
+	Started, Stopped, FirstStarted time.Time
+	// Pauses belong to the latest run. They are sorted and disjoint, and the last may be open.
+	Pauses []calendar.Pause
+
+	// FirstDue is the due of run 1 without pauses, Due the one in force, Target the district's
+	// tighter one, and Promised the date given in an apology. Each is zero if it does not apply,
+	// if an open pause holds it off, or if it falls beyond the end of the calendar.
+	FirstDue, Due, Target, Promised time.Time
+
+	// Expired and TargetMissed are set once an entry records that Due or Target has passed.
+	Expired, TargetMissed bool
+}
+
+// Paused reports whether the timer is active and in an open pause.
+func (t *Timer) Paused() bool {
+	n := len(t.Pauses)
+	return t.Active && n > 0 && t.Pauses[n-1].To.IsZero()
+}
+
+// TimerChange is an entry's effect on one timer, with every result that Apply needs.
+type TimerChange struct {
+	Timer string // a clock's name, or procedure.VisitClock
+	Kind  TimerChangeKind
+	// Run, Limit, LimitIndex and FirstDue are set for a start. An extension also sets Limit,
+	// and a recomputation FirstDue.
+	Run        int
+	Limit      procedure.Limit
+	LimitIndex int
+	FirstDue   time.Time
+	// Added is the amount of an extension.
+	Added calendar.Limit
+	// OldDue and OldTarget are the instants before an extension, a moved date or a recomputation.
+	OldDue, OldTarget time.Time
+	// Due and Target are the instants in force after the change.
+	Due, Target time.Time
+	// DueAhead means that the new due is in the future, so the timer can expire again.
+	DueAhead bool
+	// Promised is the date given in an apology. Timely means it was given before the due date.
+	Promised time.Time
+	Timely   bool
+}
+
+// TimerChangeKind names a change of a timer.
+type TimerChangeKind string
+
+const (
+	// TimerStop ends a run.
+	TimerStop TimerChangeKind = "stop"
+	// TimerPause freezes the remaining time.
+	TimerPause TimerChangeKind = "pause"
+	// TimerResume ends a pause.
+	TimerResume TimerChangeKind = "resume"
+	// TimerStart begins a run with its full allowance.
+	TimerStart TimerChangeKind = "start"
+	// TimerExtend raises the limit and counts it from the same start.
+	TimerExtend TimerChangeKind = "extend"
+	// TimerMove moves an "until" limit to the new value of its field.
+	TimerMove TimerChangeKind = "move"
+	// TimerPromise sets the promised date and leaves the due alone.
+	TimerPromise TimerChangeKind = "promise"
+	// TimerRecompute recounts the dues under a corrected calendar.
+	TimerRecompute TimerChangeKind = "recompute"
+)
+
+// applyTimerChanges applies the entry's timer changes. It returns why one does not fit,
+// or "".
+func (c *Case) applyTimerChanges(e *Entry) string {
+	for i := range e.TimerChanges {
+		change := &e.TimerChanges[i]
+		t := c.Timer(change.Timer)
+		if t == nil {
+			if change.Kind != TimerStart {
+				return "turns a timer that never started"
+			}
+			c.Clocks = upsert(c.Clocks, change.Timer, Timer{Name: change.Timer}, func(t *Timer) string { return t.Name })
+			t = c.Clock(change.Timer)
+		}
+		if change.Kind != TimerStart && !t.Active {
+			return "turns a timer that is not on"
+		}
+		if t.Expired && change.Kind != TimerStart && !change.DueAhead {
+			c.fold.moveUsedDue(t, change.Due)
+		}
+		t.apply(change, e.EffectiveAt())
+	}
+	return ""
+}
+
+// moveUsedDue keeps the automatic moves of an expired timer used up when its due moves
+// to an instant that has also passed.
+func (f *foldState) moveUsedDue(t *Timer, due time.Time) {
+	for i := range f.usedMoves {
+		if f.usedMoves[i].timer == t.Name && f.usedMoves[i].due.Equal(t.Due) {
+			f.usedMoves[i].due = due
+		}
+	}
+}
+
+// apply makes one change, effective at the given instant.
+func (t *Timer) apply(change *TimerChange, at time.Time) {
+	switch change.Kind {
+	case TimerStart:
+		t.start(change, at)
+		return
+	case TimerStop:
+		t.resume(at)
+		t.Active, t.Stopped = false, at
+		return
+	case TimerPromise:
+		t.Promised = change.Promised
+		return
+	case TimerPause:
+		t.pause(at)
+	case TimerResume:
+		t.resume(at)
+	case TimerExtend:
+		t.Limit = change.Limit
+	case TimerRecompute:
+		if t.Run == 1 {
+			t.FirstDue = change.FirstDue
+		}
+	}
+	t.Due, t.Target = change.Due, change.Target
+	if change.DueAhead {
+		t.Expired = false
+	}
+}
+
+// start begins a run. The promise and the first due of run 1 are kept.
+func (t *Timer) start(change *TimerChange, at time.Time) {
+	pauses := t.Pauses[:0]
+	if cap(pauses) == 0 {
+		pauses = make([]calendar.Pause, 0, spareCapacity)
+	}
+	since, first := t.FirstStarted, t.FirstDue
+	if change.Run == 1 || change.Timer == procedure.VisitClock {
+		since, first = at, change.FirstDue
+	}
+	*t = Timer{
+		Name: change.Timer, Active: true, Run: change.Run, Limit: change.Limit, LimitIndex: change.LimitIndex, Started: at, FirstStarted: since,
+		Pauses: pauses, FirstDue: first, Due: change.Due, Target: change.Target, Promised: t.Promised,
+	}
+}
+
+// pause opens a pause, or reopens one that ended at this instant.
+func (t *Timer) pause(at time.Time) {
+	if n := len(t.Pauses); n > 0 && t.Pauses[n-1].To.Equal(at) {
+		t.Pauses[n-1].To = time.Time{}
+		return
+	}
+	t.Pauses = append(t.Pauses, calendar.Pause{From: at})
+}
+
+// resume ends an open pause. A pause of zero length is removed.
+func (t *Timer) resume(at time.Time) {
+	n := len(t.Pauses)
+	if n == 0 || !t.Pauses[n-1].To.IsZero() {
+		return
+	}
+	if t.Pauses[n-1].From.Equal(at) {
+		t.Pauses = t.Pauses[:n-1]
+		return
+	}
+	t.Pauses[n-1].To = at
+}

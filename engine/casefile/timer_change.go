@@ -1,0 +1,284 @@
+package casefile
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// draftTimer returns a copy of the named timer with the draft's changes so far applied.
+// The copy is valid until the next call.
+func (d *decider) draftTimer(e *Entry, name string) *Timer {
+	t := &d.scratch
+	pauses := t.Pauses[:0]
+	*t = Timer{Name: name}
+	if now := d.c.Timer(name); now != nil {
+		*t = *now
+		pauses = append(pauses, now.Pauses...)
+	}
+	t.Name, t.Pauses = name, pauses
+	for i := range e.TimerChanges {
+		if e.TimerChanges[i].Timer == name {
+			t.apply(&e.TimerChanges[i], e.EffectiveAt())
+		}
+	}
+	return t
+}
+
+// activeTimers returns the names of the visit's timer and of the active clocks.
+func (d *decider) activeTimers() []string {
+	names := []string{procedure.VisitClock}
+	for i := range d.c.Clocks {
+		if d.c.Clocks[i].Active {
+			names = append(names, d.c.Clocks[i].Name)
+		}
+	}
+	return names
+}
+
+// updateClocks adds to the draft the effect of entering a state on every clock.
+func (d *decider) updateClocks(e *Entry, to *procedure.State) error {
+	d.setFacts(e, to.Name, e.EffectiveAt())
+	for _, clock := range d.m.Clocks {
+		if err := d.updateClock(e, clock, to); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// updateClock adds the effect of entering a state on one clock. Stop beats pause, and
+// pause beats start.
+func (d *decider) updateClock(e *Entry, clock *procedure.Clock, to *procedure.State) error {
+	t := d.draftTimer(e, clock.Name)
+	switch {
+	case t.Active && (to.Final() || slices.Contains(clock.Stops, to.Name)):
+		e.TimerChanges = append(e.TimerChanges, TimerChange{Timer: clock.Name, Kind: TimerStop})
+		return nil
+	case t.Active && slices.Contains(clock.PausedIn, to.Name):
+		return d.pauseTimer(e, t, to.Name)
+	case t.Active:
+		return d.resumeTimer(e, t, to.Name)
+	case to.Final() || slices.Contains(clock.Stops, to.Name):
+		return nil
+	case slices.Contains(clock.Starts, to.Name) || len(clock.Starts) == 0 && !d.c.Started():
+		return d.startTimer(e, clock.Name, t.Run+1, &clock.Within, to)
+	}
+	return nil
+}
+
+// startTimer adds the start of a run of a clock or a visit, with its full allowance.
+func (d *decider) startTimer(e *Entry, name string, run int, a *procedure.Allowance, to *procedure.State) error {
+	at := e.EffectiveAt()
+	index, limit, err := d.chooseLimit(a)
+	if err != nil {
+		return err
+	}
+	change := TimerChange{Timer: name, Kind: TimerStart, Run: run, Limit: limit, LimitIndex: index}
+	if change.FirstDue, err = d.limitDue(limit, at, nil); err != nil {
+		return err
+	}
+	t := d.draftTimer(e, name)
+	t.start(&change, at)
+	change.Due = change.FirstDue
+	if change.Target, err = d.timerTarget(t, to.Name); err != nil {
+		return err
+	}
+	if run > 1 && name != procedure.VisitClock {
+		change.FirstDue = time.Time{}
+	}
+	e.TimerChanges = append(e.TimerChanges, change)
+	return nil
+}
+
+// pauseTimer adds a pause unless the timer is paused. t comes from draftTimer.
+func (d *decider) pauseTimer(e *Entry, t *Timer, state string) error {
+	if t.Paused() {
+		return nil
+	}
+	at := e.EffectiveAt()
+	t.pause(at)
+	return d.addTimerChange(e, t, TimerChange{Kind: TimerPause}, state, at)
+}
+
+// resumeTimer ends the timer's pause, if it has one. t comes from draftTimer.
+func (d *decider) resumeTimer(e *Entry, t *Timer, state string) error {
+	if !t.Paused() {
+		return nil
+	}
+	at := e.EffectiveAt()
+	t.resume(at)
+	return d.addTimerChange(e, t, TimerChange{Kind: TimerResume}, state, at)
+}
+
+// addTimerChange adds a change to the draft, with the dues of t, which already reflects
+// the change.
+func (d *decider) addTimerChange(e *Entry, t *Timer, change TimerChange, state string, at time.Time) (err error) {
+	change.Timer = t.Name
+	if change.Due, err = d.timerDue(t, at); err != nil {
+		return err
+	}
+	if change.Target, err = d.timerTarget(t, state); err != nil {
+		return err
+	}
+	e.TimerChanges = append(e.TimerChanges, change)
+	return nil
+}
+
+// extendTimers raises the limits that the move extends. They are counted from the same
+// start with the same pauses, no matter when the extension is granted.
+func (d *decider) extendTimers(e *Entry) error {
+	for i := range d.plan.move.Extends {
+		x := &d.plan.move.Extends[i]
+		added := x.Limit.Limit
+		for _, a := range d.cmd.Amounts {
+			if a.Clock == x.Clock {
+				added = a.Limit
+			}
+		}
+		t := d.draftTimer(e, x.Clock)
+		change := TimerChange{Kind: TimerExtend, Added: added, OldDue: t.Due}
+		t.Limit.N = max(t.Limit.N, 1) + max(added.N, 1)
+		change.Limit = t.Limit
+		if err := d.addTimerChange(e, t, change, d.c.State, e.At); err != nil {
+			return err
+		}
+		e.TimerChanges[len(e.TimerChanges)-1].setDueAhead(e)
+	}
+	return nil
+}
+
+func (tc *TimerChange) setDueAhead(e *Entry) { tc.DueAhead = tc.Due.After(e.At) }
+
+// moveUntilDates moves every active "until" limit whose field the draft sets.
+func (d *decider) moveUntilDates(e *Entry) error {
+	d.setFacts(e, "", e.EffectiveAt())
+	if err := d.moveUntilDate(e, &d.c.Visit); err != nil {
+		return err
+	}
+	for i := range d.c.Clocks {
+		if err := d.moveUntilDate(e, &d.c.Clocks[i]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (d *decider) moveUntilDate(e *Entry, t *Timer) error {
+	if !t.Active || t.Limit.Until == "" || findDatum(e.Data, t.Limit.Until) == nil || d.c.Suspended() {
+		return nil
+	}
+	due, err := d.limitDue(t.Limit, e.At, nil)
+	if err != nil {
+		return err
+	}
+	change := TimerChange{Timer: t.Name, Kind: TimerMove, OldDue: t.Due, Due: due}
+	change.setDueAhead(e)
+	e.TimerChanges = append(e.TimerChanges, change)
+	return nil
+}
+
+// promiseDate sets the promised date of every active clock if the move issues an
+// apology.
+func (d *decider) promiseDate(e *Entry) error {
+	if !d.plan.issues(procedure.Apology) {
+		return nil
+	}
+	for i := range e.Data {
+		datum := &e.Data[i]
+		if !d.plan.needs(datum.Name) || datum.Value.Type != procedure.Date && datum.Value.Type != procedure.Instant {
+			continue
+		}
+		promised, err := d.valueDue(datum.Value)
+		if err != nil {
+			return err
+		}
+		for j := range d.c.Clocks {
+			t := &d.c.Clocks[j]
+			if !t.Active {
+				continue
+			}
+			e.TimerChanges = append(e.TimerChanges, TimerChange{
+				Timer: t.Name, Kind: TimerPromise, Due: t.Due, Promised: promised,
+				Timely: t.Due.IsZero() || d.cal.DateOf(e.At) < dueDate(d.cal, t),
+			})
+		}
+		return nil
+	}
+	return nil
+}
+
+// suspend turns the draft into a suspension, which pauses every timer.
+func (d *decider) suspend(e *Entry) (err error) {
+	mv := d.plan.move
+	e.Kind = Suspended
+	e.Suspension.Event, e.Suspension.Limit, e.Suspension.Since = mv.Event, mv.Suspends.Limit, e.At
+	e.Suspension.By = append(e.Suspension.By, mv.By...)
+	if e.Suspension.Due, err = d.limitDue(mv.Suspends.Limit, e.At, nil); err != nil {
+		return err
+	}
+	for _, name := range d.activeTimers() {
+		if err := d.pauseTimer(e, d.draftTimer(e, name), d.c.State); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// resume completes and emits the draft of a resumption. Every timer resumes, except
+// those that the state itself or a finished wait keeps paused.
+func (d *decider) resume(e *Entry) error {
+	e.Event = EventResume
+	e.Suspension = d.c.Suspension
+	d.setFacts(nil, "", e.At)
+	state := d.c.State
+	if d.c.Supplied { // the clocks already behave as in the next state
+		state = d.stateAfterWait(e).Name
+	}
+	for _, name := range d.activeTimers() {
+		if clock := d.m.Clock(name); clock == nil && d.c.Supplied || clock != nil && slices.Contains(clock.PausedIn, state) {
+			continue
+		}
+		if err := d.resumeTimer(e, d.draftTimer(e, name), d.c.State); err != nil {
+			return err
+		}
+	}
+	return d.emit(e)
+}
+
+// endWait completes and emits a Supplied entry when the last requested paper has
+// arrived, without waiting for an officer to notice. The visit's timer pauses, and every
+// clock behaves as it will in the next state, so entering that state later restarts
+// nothing.
+func (d *decider) endWait(e *Entry) error {
+	e.Event = d.m.SupplementMove(d.m.State(d.c.State)).Event
+	if err := d.pauseTimer(e, d.draftTimer(e, procedure.VisitClock), d.c.State); err != nil {
+		return err
+	}
+	if err := d.updateClocks(e, d.stateAfterWait(e)); err != nil {
+		return err
+	}
+	return d.emit(e)
+}
+
+// resumeWait makes the draft hand a paper back. The wait continues with its remaining
+// time, and the clocks behave as in the waiting state again.
+func (d *decider) resumeWait(e *Entry) error {
+	state := d.m.State(d.c.State)
+	e.Wait = state.WaitsFor
+	if err := d.resumeTimer(e, d.draftTimer(e, procedure.VisitClock), state.Name); err != nil {
+		return err
+	}
+	return d.updateClocks(e, state)
+}
+
+// stateAfterWait returns the state that follows a finished wait: where its one onward
+// move would lead now or, if that move is not possible yet, where it may lead.
+func (d *decider) stateAfterWait(e *Entry) *procedure.State {
+	mv := d.m.SupplementMove(d.m.State(d.c.State))
+	if d.chooseBranch(mv, nil, e.EffectiveAt()) == nil && d.plan.to != nil && !d.plan.to.Final() {
+		return d.plan.to
+	}
+	return d.m.NextOpenState(mv)
+}
