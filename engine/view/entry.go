@@ -111,9 +111,11 @@ type Names struct {
 // FetchNames asks the engine for the titles that a case's entries need.
 func FetchNames(ctx context.Context, eng *engine.Engine, c *engine.Case) (n Names, err error) {
 	n.Offset, n.Units, n.People = c.Offset, map[string]i18n.Text{}, &engine.Names{}
-	if n.People, err = eng.Names(ctx, c.District); err != nil {
+	people, err := eng.Names(ctx, c.District)
+	if err != nil {
 		return n, err
 	}
+	n.People = people
 	now, former, err := eng.Units(ctx, c.District)
 	if err != nil {
 		return n, err
