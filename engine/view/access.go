@@ -128,7 +128,7 @@ var scopes = map[access.Scope]struct {
 
 // NewRights shows the table by which the server lets people ask and act.
 func NewRights(lang i18n.Lang) Rights {
-	v := Rights{Rights: []Right{}}
+	var v Rights
 	for _, r := range access.Rights {
 		v.Rights = append(v.Rights, Right{
 			Operation: string(r.Operation), Title: r.Title.In(lang), Officer: scopes[r.Officer].name, Head: scopes[r.Head].name,

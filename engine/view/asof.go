@@ -44,7 +44,7 @@ func (a AsOf) Text(lang i18n.Lang) string {
 	if n := len(a.Positions); n != 1 {
 		logs = fmt.Sprintf(p.Say("nhật ký của %d địa phương, %d mục", "logs of %d districts, %d entries"), n, last)
 	}
-	p.Line("%s %s (%s)", p.Say("Tính đến", "As of"), formatDue(a.At.Add(calendar.Tick).Truncate(time.Minute), DefaultOffset), logs)
+	p.Line("%s %s (%s)", p.Say("Tính đến", "As of"), formatAsOf(a.At), logs)
 	if a.ForAudit {
 		p.Line(p.Say("Bản sao để kiểm tra: không kèm dữ liệu cá nhân, lý do, ghi chú, giấy tờ.", "A copy for an audit: personal values, reasons, notes and documents were left out."))
 	}

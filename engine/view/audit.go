@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/replay"
 )
@@ -98,7 +97,7 @@ func NewBackup(to string, c engine.BackupResult) Backup {
 func (c Backup) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line(p.Say("%s: %s, %s, như lúc %s%s; đã đọc lại.", "%s: %s, %s, as of %s%s; read back."), c.To, p.Cases(int(c.Cases)),
-		p.Count(int(c.Entries), "mục nhật ký", "entry", "entries"), formatDue(c.At.Add(calendar.Tick).Truncate(time.Minute), DefaultOffset),
+		p.Count(int(c.Entries), "mục nhật ký", "entry", "entries"), formatAsOf(c.At),
 		textIf(c.ForAudit, p.Say("; không kèm dữ liệu cá nhân, giấy tờ, khóa bí mật", "; without personal values, papers and secrets")))
 	if c.Missing > 0 {
 		p.Line(p.Say("Bản sao thiếu %s: không có tệp trong thư mục giấy tờ (--papers).", "The copy lacks %s: no file in the folder of papers (--papers)."), p.Count(int(c.Missing), "giấy tờ", "document", "documents"))

@@ -1,6 +1,7 @@
 package view
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -43,7 +44,7 @@ func NewWorkingTime(c *calendar.Calendar, from, to string) (b WorkingTime, err e
 		return b, err
 	}
 	open := c.Between(b.From, b.To)
-	b.OpenMinutes, b.OpenTime = int64(open/time.Minute), open.String()
+	b.OpenMinutes, b.OpenTime = wholeMinutes(open), open.String()
 	b.Calendar = c.Version()
 	for y := first.Year(); y <= last.Year(); y++ {
 		d := max(first, calendar.DateOf(y, time.January, 1))
@@ -103,15 +104,11 @@ type Month struct {
 // NewYear shows a year of a calendar.
 func NewYear(c *calendar.Calendar, y calendar.Year) Year {
 	d := c.Data()
-	ans := Year{days: y,
+	return Year{
 		Year: y.Year, Calendar: c.Version(), Title: d.Title, Provisional: y.Provisional, WorkingDays: y.WorkingDays,
-		Sessions: d.Sessions, Closures: append([]calendar.Closure{}, y.Closures...), Worked: append([]calendar.WorkedDay{}, y.Worked...),
-		Source: append([]string{}, d.Source...),
+		Months:   mapSlice(y.Months[:], func(m calendar.YearMonth) Month { return Month{int(m.Month), m.WorkingDays, m.OpenMinutes} }),
+		Sessions: d.Sessions, Closures: nonNil(y.Closures), Worked: nonNil(y.Worked), Source: nonNil(slices.Clone(d.Source)), days: y,
 	}
-	for _, m := range y.Months {
-		ans.Months = append(ans.Months, Month{int(m.Month), m.WorkingDays, m.OpenMinutes})
-	}
-	return ans
 }
 
 // monthWidth is the width of one month of the grid: 7 days of 4 columns.
@@ -120,38 +117,43 @@ const monthWidth = 28
 // Text is a page to pin to the wall: three months beside each other, then the
 // closures by name, the swapped days and the hours.
 func (y Year) Text(lang i18n.Lang) string {
-	a := &Printer{Lang: lang}
-	b := &a.Builder
-	fmt.Fprintf(b, a.Say("NĂM %d: %d ngày làm việc\n", "%d: %d working days\n"), y.Year, y.WorkingDays)
-	fmt.Fprintf(b, "%s\n", y.Title.In(lang))
+	p := Printer{Lang: lang}
+	p.Line(p.Say("NĂM %d: %d ngày làm việc", "%d: %d working days"), y.Year, y.WorkingDays)
+	p.Line("%s", y.Title.In(lang))
 	if y.Provisional {
-		b.WriteString(a.Say("TẠM TÍNH: Nhà nước chưa quyết định ngày nghỉ của năm này\n", "PROVISIONAL: the days off of this year are not decided yet\n"))
+		p.Line("%s", p.Say("TẠM TÍNH: Nhà nước chưa quyết định ngày nghỉ của năm này", "PROVISIONAL: the days off of this year are not decided yet"))
 	}
-	for i := 0; i < 12; i += 3 {
-		b.WriteByte('\n')
-		columns := [3][]string{}
-		for j := range columns {
-			columns[j] = monthLines(a, y.days.Months[i+j])
-		}
-		for row := range columns[0] {
-			line := pad(columns[0][row], monthWidth) + "  " + pad(columns[1][row], monthWidth) + "  " + columns[2][row]
-			b.WriteString(strings.TrimRight(line, " ") + "\n")
+	for quarter := range slices.Chunk(y.days.Months[:], 3) {
+		p.Line("")
+		months := mapSlice(quarter, p.monthLines)
+		for row := range months[0] {
+			line := joinMapped(months, "  ", func(lines []string) string { return text.Pad(lines[row], monthWidth, ' ') })
+			p.Line("%s", strings.TrimRight(line, " "))
 		}
 	}
-	b.WriteString("\n" + a.Say("* nghỉ   + làm bù\n", "* closed   + worked by swap\n"))
-	writeClosures(a, b, y.Closures)
+	p.Line("\n%s", p.Say("* nghỉ   + làm bù", "* closed   + worked by swap"))
+	p.writeClosures(y.Closures)
 	for _, w := range y.Worked {
-		fmt.Fprintf(b, a.Say("+ %s  làm bù cho %s%s\n", "+ %s  worked for %s%s\n"), weekdayDate(a, w.Date), weekdayDate(a, w.For), textIf(len(w.Basis) > 0, " ("+strings.Join(w.Basis, "; ")+")"))
+		p.Line(p.Say("+ %s  làm bù cho %s%s", "+ %s  worked for %s%s"), p.weekdayDate(w.Date), p.weekdayDate(w.For), inParentheses(w.Basis, "; "))
 	}
-	writeHours(a, b, y.Sessions)
-	fmt.Fprintf(b, a.Say("Lịch: %s\n", "Calendar: %s\n"), y.Calendar)
-	return b.String()
+	for _, s := range y.Sessions {
+		hours := cmp.Or(joinMapped(s.Hours, ", ", calendar.Span.String), p.Say("đóng cửa", "closed"))
+		p.Line(p.Say("Giờ làm việc %s%s: %s", "Hours %s%s: %s"), s.Days, seasonNote(s), hours)
+	}
+	p.Line(p.Say("Lịch: %s", "Calendar: %s"), y.Calendar)
+	return p.String()
+}
+
+// seasonNote returns the season of s in parentheses, or "" if s applies all year.
+func seasonNote(s calendar.Sessions) string {
+	season := s.Season.String()
+	return textIf(season != "", " ("+season+")")
 }
 
 // monthLines draws one month: a title, the days of the week, six weeks.
-func monthLines(a *Printer, m calendar.YearMonth) []string {
-	title := a.Say(fmt.Sprintf("Tháng %d (%d ngày)", m.Month, m.WorkingDays), fmt.Sprintf("%s (%d days)", m.Month, m.WorkingDays))
-	lines := []string{title, a.Say(" T2  T3  T4  T5  T6  T7  CN", " Mo  Tu  We  Th  Fr  Sa  Su")}
+func (p *Printer) monthLines(m calendar.YearMonth) []string {
+	title := p.Say(fmt.Sprintf("Tháng %d (%d ngày)", m.Month, m.WorkingDays), fmt.Sprintf("%s (%d days)", m.Month, m.WorkingDays))
+	lines := []string{title, p.Say(" T2  T3  T4  T5  T6  T7  CN", " Mo  Tu  We  Th  Fr  Sa  Su")}
 	week := strings.Repeat("    ", (int(m.Days[0].Date.Weekday())+6)%7)
 	for _, d := range m.Days {
 		_, _, n := d.Date.Civil()
@@ -174,56 +176,27 @@ func monthLines(a *Printer, m calendar.YearMonth) []string {
 	return lines
 }
 
-// pad fills a text up to a width in characters.
-func pad(s string, width int) string {
-	return s + strings.Repeat(" ", max(width-text.StringWidth(s), 0))
-}
-
 // writeClosures lists closures, those of one name on dates that follow each
 // other as one.
-func writeClosures(a *Printer, b *strings.Builder, list []calendar.Closure) {
-	for i := 0; i < len(list); {
-		j := i
-		for j+1 < len(list) && list[j+1].Date == list[j].Date+1 && list[j+1].Title == list[i].Title && slices.Equal(list[j+1].Hours, list[i].Hours) {
-			j++
+func (p *Printer) writeClosures(closures []calendar.Closure) {
+	for len(closures) > 0 {
+		first, n := closures[0], 1
+		for n < len(closures) && closures[n].Date == closures[n-1].Date+1 && sameClosure(closures[n], first) {
+			n++
 		}
-		when := weekdayDate(a, list[i].Date)
-		if j > i {
-			when += " - " + weekdayDate(a, list[j].Date)
-		}
-		for _, h := range list[i].Hours {
-			when += " " + h.String()
-		}
-		basis := ""
-		if len(list[i].Basis) > 0 {
-			basis = " (" + strings.Join(list[i].Basis, "; ") + ")"
-		}
-		fmt.Fprintf(b, "* %s  %s%s\n", pad(when, 23), list[i].Title.In(a.Lang), basis)
-		i = j + 1
+		when := p.weekdayDate(first.Date) + textIf(n > 1, " - "+p.weekdayDate(closures[n-1].Date)) + formatSpans(first.Hours)
+		p.Line("* %s  %s%s", text.Pad(when, 23, ' '), first.Title.In(p.Lang), inParentheses(first.Basis, "; "))
+		closures = closures[n:]
 	}
 }
 
-func writeHours(a *Printer, b *strings.Builder, list []calendar.Sessions) {
-	for _, s := range list {
-		hours := a.Say("đóng cửa", "closed")
-		for i, h := range s.Hours {
-			if i == 0 {
-				hours = h.String()
-			} else {
-				hours += ", " + h.String()
-			}
-		}
-		season := s.Season.String()
-		if season != "" {
-			season = " (" + season + ")"
-		}
-		fmt.Fprintf(b, a.Say("Giờ làm việc %s%s: %s\n", "Hours %s%s: %s\n"), s.Days, season, hours)
-	}
+// sameClosure reports whether two closures have the same title and hours, whatever their dates.
+func sameClosure(a, b calendar.Closure) bool {
+	return a.Title == b.Title && slices.Equal(a.Hours, b.Hours)
 }
 
 // weekdayDate writes a date with its day of the week, without the year.
-func weekdayDate(a *Printer, d calendar.Date) string {
-	_, m, day := d.Civil()
-	vi := [...]string{"CN", "T2", "T3", "T4", "T5", "T6", "T7"}[d.Weekday()]
-	return a.Say(fmt.Sprintf("%s %02d/%02d", vi, day, int(m)), fmt.Sprintf("%s %02d %s", d.Weekday().String()[:3], day, m.String()[:3]))
+func (p *Printer) weekdayDate(d calendar.Date) string {
+	_, month, day := d.Civil()
+	return i18n.Textf("%s %02d/%02d", "%s %02d %.3s", i18n.ShortWeekday(d.Weekday()), day, month).In(p.Lang)
 }

@@ -71,7 +71,7 @@ func newCase(c *engine.Case, lang i18n.Lang) Case {
 	v := Case{
 		Number: c.Number, ID: c.ID, Procedure: c.Procedure, Version: c.Version, Title: c.Title.In(lang), District: c.District, DistrictTitle: c.DistrictTitle.In(lang),
 		State: c.State, StateTitle: c.StateTitle.In(lang), Outcome: orNull(c.Outcome), Ended: timeOrNull(c.Ended), Duty: orNull(c.Duty.In(lang)),
-		Due: timeOrNull(c.Due), Target: timeOrNull(c.Target), Earliest: timeOrNull(c.Earliest), EarliestOf: orNull(c.EarliestOf), Wait: orNull(c.Wait.In(lang)), WaitsFor: orNull(c.WaitsFor),
+		Due: timeOrNull(c.Due), Target: timeOrNull(c.Target), Earliest: timeOrNull(c.Earliest), EarliestOf: orNull(c.EarliestOf), Wait: orNull(c.Wait.In(lang)), WaitsFor: orNull(string(c.WaitsFor)),
 		Overdue: c.Overdue, Suspended: c.Suspended, Seq: c.Seq, At: c.At, Opened: c.Opened, Received: timeOrNull(c.Received), AgeDays: c.Age,
 		Offset: c.Offset, Follows: orNull(c.Follows), Parent: orNull(c.Parent.Case), Watched: newWatched(c), deadline: describeDeadline(c, lang),
 	}
@@ -123,7 +123,7 @@ func describeDeadline(c *engine.Case, lang i18n.Lang) string {
 		if i := slices.IndexFunc(c.Clocks, func(k engine.Clock) bool { return k.Name == of }); i >= 0 {
 			notes = append(notes, cmp.Or(c.Clocks[i].Title.In(lang), of))
 		}
-		return formatDue(at, c.Offset) + textIf(len(notes) > 0, " ("+strings.Join(notes, ", ")+")")
+		return formatDue(at, c.Offset) + inParentheses(notes, ", ")
 	}
 	if !c.EarliestOwn {
 		return date(c.Earliest, c.EarliestOf)
@@ -245,30 +245,21 @@ type Child struct {
 // ShowCase asks the engine for everything about a case that a person may know, "" for
 // who keeps the store. An empty district is looked for.
 func ShowCase(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district, id, person string) (v CaseDetail, err error) {
-	if district == "" {
-		if district, err = eng.DistrictOf(ctx, "", id); err != nil {
-			return v, err
-		}
-	}
-	c, err := eng.Case(ctx, district, id)
+	c, err := findCase(ctx, eng, district, id)
 	if err != nil {
 		return v, err
 	}
-	v = CaseDetail{Case: newCase(&c, lang), Identity: c.Identity, Recognised: c.Recognised, Clocks: []Clock{}, Documents: []CasePaper{}, Children: []Child{}, Next: []Option{}, Findings: []Finding{}, Journal: []Entry{}, Lists: []ListRow{}, Holders: []HolderTime{}}
+	v = CaseDetail{
+		Case: newCase(&c, lang), Identity: c.Identity, Recognised: c.Recognised,
+		Clocks: []Clock{}, Documents: []CasePaper{}, Children: []Child{}, Followers: []string{}, Numbers: map[string]string{},
+		Next: []Option{}, Findings: []Finding{}, Cycles: []DependencyCycle{}, Journal: []Entry{}, Lists: []ListRow{}, Holders: []HolderTime{},
+	}
 	if v.AsOf, err = fetchAsOf(ctx, eng, c.District); err != nil {
 		return v, err
 	}
 	if c.Watched != nil {
-		v.Followers, v.Numbers, v.Cycles = []string{}, map[string]string{}, []DependencyCycle{}
-		for _, s := range c.Watched.Seen {
-			v.Lists = append(v.Lists, ListRow{s.Day, s.Unit, s.Officer, s.Status, s.Due})
-		}
-		for _, s := range c.Watched.Signs {
-			f := newFinding(&engine.Finding{Finding: s.Finding, ID: s.ID, Title: s.Title, Severity: s.Severity, Message: Evidence(s)}, lang, nil)
-			v.Findings = append(v.Findings, f)
-		}
-		v.AsOf, err = fetchAsOf(ctx, eng, c.District)
-		return v, err
+		v.addWatched(&c, lang)
+		return v, nil
 	}
 	if v.Applicant, err = eng.ApplicantName(ctx, c.District, c.ID, person); err != nil {
 		return v, err
@@ -279,71 +270,102 @@ func ShowCase(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district,
 	if v.Documents, err = fetchPapers(ctx, eng, lang, c.District, c.ID); err != nil {
 		return v, err
 	}
-	n, err := FetchNames(ctx, eng, &c)
+	names, err := FetchNames(ctx, eng, &c)
 	if err != nil {
 		return v, err
 	}
+	if err := v.addFamily(ctx, eng, lang, &c, &names); err != nil {
+		return v, err
+	}
+	if err := v.addNext(ctx, eng, lang, &c, person); err != nil {
+		return v, err
+	}
+	holders, total, err := eng.HolderTimes(ctx, c.District, c.ID)
+	if err != nil {
+		return v, err
+	}
+	v.Time = total.Microseconds()
+	for _, h := range holders {
+		v.Holders = append(v.Holders, HolderTime{
+			Unit: h.Unit, UnitTitle: h.UnitTitle.In(lang), Officer: orNull(h.Officer), OfficerName: names.People.Officers[h.Officer].Name,
+			Worked: h.Worked.Microseconds(), Waited: h.Waited.Microseconds(),
+		})
+	}
+	findings, err := eng.Findings(ctx, c.District, c.ID)
+	if err != nil {
+		return v, err
+	}
+	cycles, err := eng.DependencyCycles(ctx, c.District, c.ID)
+	if err != nil {
+		return v, err
+	}
+	v.Cycles = newDependencyCycles(c.Procedure, c.Title, cycles, lang)
+	// The journal is read after the findings, so that it holds every answer they cite.
+	if v.Journal, err = names.fetchJournal(ctx, eng, &c, lang, person); err != nil {
+		return v, err
+	}
+	for i := range findings {
+		v.Findings = append(v.Findings, newFinding(&findings[i], lang, v.Journal))
+	}
+	return v, nil
+}
+
+// findCase returns a case, looking its district up if district is empty.
+func findCase(ctx context.Context, eng *engine.Engine, district, id string) (c engine.Case, err error) {
+	if district == "" {
+		if district, err = eng.DistrictOf(ctx, "", id); err != nil {
+			return c, err
+		}
+	}
+	return eng.Case(ctx, district, id)
+}
+
+// addFamily adds the children and followers of c, and the numbers of related cases.
+func (v *CaseDetail) addFamily(ctx context.Context, eng *engine.Engine, lang i18n.Lang, c *engine.Case, names *Names) error {
 	for i, ch := range c.Children {
 		vacant := false
 		if ch.Open() {
-			there, err := eng.Case(ctx, ch.District, ch.ID)
+			child, err := eng.Case(ctx, ch.District, ch.ID)
 			if err != nil && !errors.Is(err, engine.ErrNotFound) {
-				return v, err
+				return err
 			}
-			vacant = err != nil || there.Vacant
+			vacant = err != nil || child.Vacant
 		}
-		place, err := eng.Names(ctx, ch.District)
+		childDistrict, err := eng.Names(ctx, ch.District)
 		if err != nil {
-			return v, err
+			return err
 		}
 		v.Children = append(v.Children, Child{
-			Number: childNumber(&c, i), ID: ch.ID, Name: ch.Name, Procedure: ch.Procedure, Title: n.Labels.Children[ch.Procedure].Title.In(lang),
-			District: ch.District, DistrictTitle: place.District.In(lang), State: orNull(ch.EndState), Outcome: orNull(ch.Outcome), Vacant: vacant,
+			Number: childNumber(c, i), ID: ch.ID, Name: ch.Name,
+			Procedure: ch.Procedure, Title: names.Labels.Children[ch.Procedure].Title.In(lang),
+			District: ch.District, DistrictTitle: childDistrict.District.In(lang),
+			State: orNull(ch.EndState), Outcome: orNull(string(ch.Outcome)), Vacant: vacant,
 		})
-	}
-	if len(c.Next) > 0 {
-		options, err := eng.Options(ctx, engine.Opening{Command: engine.Command{District: c.District, Case: c.ID, Actor: person}})
-		if err != nil {
-			return v, err
-		}
-		for i := range options {
-			if slices.ContainsFunc(c.Next, func(n engine.Option) bool { return n.Event == options[i].Event }) {
-				v.Next = append(v.Next, newOption(&options[i], lang))
-			}
-		}
-	}
-	parts, whole, err := eng.HolderTimes(ctx, c.District, c.ID)
-	if err != nil {
-		return v, err
-	}
-	v.Time = whole.Microseconds()
-	for _, h := range parts {
-		v.Holders = append(v.Holders, HolderTime{h.Unit, h.UnitTitle.In(lang), orNull(h.Officer), n.People.Officers[h.Officer].Name, h.Worked.Microseconds(), h.Waited.Microseconds()})
 	}
 	followers, err := eng.Followers(ctx, c.District, c.ID)
 	if err != nil {
-		return v, err
+		return err
 	}
 	v.Followers = nonNil(followers)
-	if v.Numbers, err = eng.CaseNumbers(ctx, c.District, append(followers, c.Follows)...); err != nil {
-		return v, err
+	v.Numbers, err = eng.CaseNumbers(ctx, c.District, append(followers, c.Follows)...)
+	return err
+}
+
+// addNext adds the next moves of c, each with its form as person would fill it in.
+func (v *CaseDetail) addNext(ctx context.Context, eng *engine.Engine, lang i18n.Lang, c *engine.Case, person string) error {
+	if len(c.Next) == 0 {
+		return nil
 	}
-	found, err := eng.Findings(ctx, c.District, c.ID)
+	options, err := eng.Options(ctx, engine.Opening{Command: engine.Command{District: c.District, Case: c.ID, Actor: person}})
 	if err != nil {
-		return v, err
+		return err
 	}
-	circles, err := eng.DependencyCycles(ctx, c.District, c.ID)
-	if err != nil {
-		return v, err
+	for _, o := range options {
+		if slices.ContainsFunc(c.Next, func(n engine.Option) bool { return n.Event == o.Event }) {
+			v.Next = append(v.Next, newOption(&o, lang))
+		}
 	}
-	v.Cycles = newDependencyCycles(c.Procedure, c.Title, circles, lang)
-	if v.Journal, err = n.fetchJournal(ctx, eng, &c, lang, person); err != nil {
-		return v, err
-	}
-	for i := range found {
-		v.Findings = append(v.Findings, newFinding(&found[i], lang, v.Journal))
-	}
-	return v, nil
+	return nil
 }
 
 // Text answers at a glance, then tells the whole story.
@@ -359,8 +381,7 @@ func (c CaseDetail) Text(lang i18n.Lang) string {
 		rows = append(rows, []string{p.Say("Người nộp:", "Applicant:"), c.Applicant})
 	}
 	rows = append(rows, []string{p.Say("Ngày tiếp nhận:", "Received:"), formatTime(*c.Received, c.Offset) + " (" + p.Count(c.AgeDays, "ngày", "day", "days") + ")"})
-	rows = append(append(rows, c.clockRows(&p)...), c.paperRows(&p)...)
-	p.Table("", 2, append(rows, c.familyRows(&p)...)...)
+	p.Table("", 2, slices.Concat(rows, c.clockRows(&p), c.paperRows(&p), c.familyRows(&p))...)
 	if len(c.Next) > 0 {
 		p.Line("%s", p.Say("Có thể làm tiếp:", "Next:"))
 	}
@@ -370,8 +391,8 @@ func (c CaseDetail) Text(lang i18n.Lang) string {
 		rows = append(rows, []string{n.Event, n.Title + " — " + strings.Join(n.ByTitles, "; ") + needs})
 	}
 	p.Table("  ", 2, rows...)
-	c.writeFindings(&p, false, "Dấu hiệu cần kiểm tra:", "Found (to be explained, not a verdict):")
-	c.writeFindings(&p, true, "Biểu dương:", "Well done:")
+	c.writeFindings(&p, false, p.Say("Dấu hiệu cần kiểm tra:", "Found (to be explained, not a verdict):"))
+	c.writeFindings(&p, true, p.Say("Biểu dương:", "Well done:"))
 	for _, x := range c.Cycles {
 		p.Line("%s %s: %s", p.Say("Người nộp không thể có", "The applicant cannot get"), x.DocumentTitle, x.Message)
 	}
@@ -382,15 +403,12 @@ func (c CaseDetail) Text(lang i18n.Lang) string {
 }
 
 // writeFindings lists what was found in the case: praise, or what is to be explained.
-func (c *CaseDetail) writeFindings(p *Printer, praise bool, vi, en string) {
-	for _, f := range c.Findings {
-		if (f.Severity == indicator.Praise) != praise {
-			continue
-		}
-		if vi != "" {
-			p.Line("%s", p.Say(vi, en))
-			vi = "" // once
-		}
+func (c *CaseDetail) writeFindings(p *Printer, praise bool, heading string) {
+	findings := slices.DeleteFunc(slices.Clone(c.Findings), func(f Finding) bool { return (f.Severity == indicator.Praise) != praise })
+	if len(findings) > 0 {
+		p.Line("%s", heading)
+	}
+	for _, f := range findings {
 		p.Line("  %s: %s (%s)", f.Title, f.Message, p.citations(f.Entries))
 		p.writeAnswers(&f, "    ", c.Offset)
 	}
@@ -416,10 +434,7 @@ func (c *CaseDetail) writeHolderTimes(p *Printer) {
 	}
 	var allWorked, allWaited time.Duration
 	for _, h := range c.Holders {
-		officer := p.Say("chưa phân công", "not claimed")
-		if h.Officer != nil {
-			officer = cmp.Or(h.OfficerName, *h.Officer)
-		}
+		officer := cmp.Or(h.OfficerName, deref(h.Officer), p.Say("chưa phân công", "not claimed"))
 		worked := minutes(h.Worked)
 		waited := minutes(h.Waited)
 		row(h.UnitTitle, officer, worked, waited)
@@ -449,11 +464,8 @@ func (c *CaseDetail) clockRows(p *Printer) (rows [][]string) {
 		if k.Promised != nil {
 			text += p.Say("; hẹn lại: ", "; promised: ") + formatDue(*k.Promised, c.Offset)
 		}
-		title := k.Title
-		if title == "" {
-			title = k.Name
-		}
-		rows = append(rows, []string{p.Say("Thời hạn:", "Clock:"), title + ": " + text + textIf(k.Overdue, p.Say(" — quá hạn", " — overdue"))})
+		text += textIf(k.Overdue, p.Say(" — quá hạn", " — overdue"))
+		rows = append(rows, []string{p.Say("Thời hạn:", "Clock:"), cmp.Or(k.Title, k.Name) + ": " + text})
 	}
 	return rows
 }

@@ -101,12 +101,15 @@ type CaseCounts struct {
 	SettledLate int64 `json:"settled_late"`
 }
 
-func (w *CaseCounts) onTimeShare() *float64 {
-	if w.Settled == 0 {
+func (c CaseCounts) plus(o CaseCounts) CaseCounts {
+	return CaseCounts{c.Cases + o.Cases, c.Late + o.Late, c.Settled + o.Settled, c.SettledLate + o.SettledLate}
+}
+
+func (c CaseCounts) onTimeShare() *float64 {
+	if c.Settled == 0 {
 		return nil
 	}
-	share := float64(w.Settled-w.SettledLate) / float64(w.Settled)
-	return &share
+	return new(float64(c.Settled-c.SettledLate) / float64(c.Settled))
 }
 
 // minSettled settled cases tell how well a district does.
@@ -131,12 +134,12 @@ func ShowCoverage(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (Cove
 	if err != nil {
 		return doc, err
 	}
-	counts := map[[2]string]CaseCounts{}
+	type key struct{ district, procedure string }
+	counts := map[key]CaseCounts{}
 	for _, o := range overviews {
 		for _, g := range o.Groups {
-			n := counts[[2]string{o.District, g.Procedure}]
-			n.Cases, n.Late, n.Settled, n.SettledLate = n.Cases+g.Cases, n.Late+g.Late, n.Settled+g.Settled, n.SettledLate+g.SettledLate
-			counts[[2]string{o.District, g.Procedure}] = n
+			k := key{o.District, g.Procedure}
+			counts[k] = counts[k].plus(CaseCounts{g.Cases, g.Late, g.Settled, g.SettledLate})
 		}
 	}
 	for _, v := range all {
@@ -147,7 +150,7 @@ func ShowCoverage(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (Cove
 		p.Title = v.Title.In(lang)
 		for _, r := range v.Runs {
 			x := DistrictCoverage{District: r.District, Version: v.Version, Identity: v.Identity, Since: timeOrNull(r.Since), Within: map[string][]string{},
-				CaseCounts: counts[[2]string{r.District, v.Name}]}
+				CaseCounts: counts[key{r.District, v.Name}]}
 			x.OnTime = x.onTimeShare()
 			for _, t := range r.Within {
 				x.Within[t.Name], x.tightened = formatLimits(t.Tightening), append(x.tightened, describeTightened(t, lang))
@@ -190,13 +193,11 @@ func (c Coverage) Text(lang i18n.Lang) string {
 		var versions []string
 		var sum CaseCounts
 		for _, d := range x.Districts {
-			if v := fmt.Sprint(d.Version); !slices.Contains(versions, v) {
-				versions = append(versions, v)
-			}
-			sum.Cases, sum.Late, sum.Settled, sum.SettledLate = sum.Cases+d.Cases, sum.Late+d.Late, sum.Settled+d.Settled, sum.SettledLate+d.SettledLate
+			versions = append(versions, fmt.Sprint(d.Version))
+			sum = sum.plus(d.CaseCounts)
 		}
 		slices.Sort(versions)
-		rows.Row(truncate(x.Title, 48), strings.Join(versions, ", "), titleOf(c.Titles, deref(x.Best)), truncate(joinTitles(c.Titles, x.Lacking), 32), fmt.Sprintf("%d/%d", len(x.Districts), len(c.Districts)),
+		rows.Row(truncate(x.Title, 48), strings.Join(slices.Compact(versions), ", "), titleOf(c.Titles, deref(x.Best)), truncate(joinTitles(c.Titles, x.Lacking), 32), fmt.Sprintf("%d/%d", len(x.Districts), len(c.Districts)),
 			FormatCount(int(sum.Cases)), FormatCount(int(sum.Late)), p.Percent(sum.Settled-sum.SettledLate, sum.Settled))
 	}
 	p.Table("", 4, rows...)

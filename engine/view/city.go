@@ -98,18 +98,17 @@ func ShowCity(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (City, er
 			if c.Watched != nil {
 				continue
 			}
-			t := route{c: c}
+			var journal []casefile.Entry
 			for e, err := range eng.Journal(ctx, name, c.ID, 0) {
 				if err != nil {
 					return v, err
 				}
-				t.journal = append(t.journal, e)
+				journal = append(journal, e)
 			}
-			t.entries = len(t.journal)
-			for _, e := range casefile.WithoutTakenBack(t.journal) {
+			t := route{c: c, entries: len(journal)}
+			for _, e := range casefile.WithoutTakenBack(journal) {
 				t.add(&e)
 			}
-			t.journal = nil
 			sum.add(&c)
 			v.count(&c, t.entries, lang)
 			if c.Overdue {
@@ -119,7 +118,7 @@ func ShowCity(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (City, er
 			slices.SortStableFunc(most, func(a, b route) int {
 				return cmp.Or(cmp.Compare(b.handovers, a.handovers), cmp.Compare(b.entries, a.entries))
 			})
-			most = most[:min(len(most), maxTravelled)]
+			most = firstN(most, maxTravelled)
 		}
 		v.Districts = append(v.Districts, sum)
 	}
@@ -182,7 +181,6 @@ func (n *DistrictCount) add(c *engine.Case) {
 // route is what a journal says of a case's way.
 type route struct {
 	c                           engine.Case
-	journal                     []casefile.Entry
 	entries, handovers, returns int
 	visit                       casefile.DeadlineEvent   // passed in the present visit
 	clocks                      []casefile.DeadlineEvent // passed
@@ -220,7 +218,7 @@ func (t *route) overdueCase(cal *calendar.Calendar, now time.Time, lang i18n.Lan
 		}
 	}
 	return OverdueCase{
-		Case: newCase(&t.c, lang), Limit: first.Timer, LimitTitle: title.In(lang), PassedAt: first.Due, LateMinutes: int64(cal.Between(first.Due, now) / time.Minute),
+		Case: newCase(&t.c, lang), Limit: first.Timer, LimitTitle: title.In(lang), PassedAt: first.Due, LateMinutes: wholeMinutes(cal.Between(first.Due, now)),
 	}
 }
 
@@ -321,11 +319,8 @@ func (v *City) writeOverdue(p *Printer) {
 	p.Line(p.Say("\nQuá hạn: %s, trễ nhất trước (trễ tính bằng giờ làm việc):", "\nOverdue: %s, the latest first (late in working hours):"), p.Cases(len(v.Overdue)))
 	rows := [][]string{{p.Say("trễ", "late"), p.Say("hạn", "due"), p.Say("thời hạn nào", "which limit"), p.Say("người xử lý", "officer"), p.Say("đơn vị", "unit"),
 		p.Say("địa phương", "district"), p.Say("thủ tục", "procedure"), p.Say("việc", "duty")}}
-	for _, l := range v.Overdue[:min(len(v.Overdue), maxOverdue)] {
-		officer := p.Say("chưa phân công", "not claimed")
-		if l.Holder.Officer != nil {
-			officer = l.Holder.officerLabel()
-		}
+	for _, l := range firstN(v.Overdue, maxOverdue) {
+		officer := cmp.Or(l.Holder.officerLabel(), p.Say("chưa phân công", "not claimed"))
 		rows = append(rows, []string{FormatHours(time.Duration(l.LateMinutes) * time.Minute), formatDue(l.PassedAt, l.Offset), truncate(l.LimitTitle, 22), officer, truncate(l.Holder.UnitTitle, 32),
 			l.DistrictTitle, truncate(l.Title, 32), truncate(deref(l.Duty), 32)})
 	}

@@ -1,8 +1,7 @@
 package view
 
 import (
-	"fmt"
-	"strings"
+	"cmp"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -184,110 +183,98 @@ var deviationTexts = map[string]i18n.Text{
 
 // Text tells the departures first, then the time in each state.
 func (r Conformance) Text(lang i18n.Lang) string {
-	a := &Printer{Lang: lang}
-	b := &a.Builder
-	fmt.Fprintf(b, a.Say("%s phiên bản %d, lịch %s, giờ địa phương %s\n", "%s version %d, calendar %s, local time %s\n"),
+	p := Printer{Lang: lang}
+	p.Line(p.Say("%s phiên bản %d, lịch %s, giờ địa phương %s", "%s version %d, calendar %s, local time %s"),
 		r.Procedure, r.Version, r.Calendar, r.Offset)
-	fmt.Fprintf(b, "%s, %s\n", a.Cases(r.Cases), a.Count(r.Events, "sự kiện", "event", "events"))
-	fmt.Fprintf(b, "%s %s (%s)\n", a.Say("khớp:", "fitting:"), a.Cases(r.Fitting), a.Percent(int64(r.Fitting), int64(r.Cases)))
+	p.Line("%s, %s", p.Cases(r.Cases), p.Count(r.Events, "sự kiện", "event", "events"))
+	p.Line("%s %s (%s)", p.Say("khớp:", "fitting:"), p.Cases(r.Fitting), p.Percent(int64(r.Fitting), int64(r.Cases)))
 	if r.Unchecked > 0 {
-		fmt.Fprintf(b, "%s %s\n", a.Say("không đối chiếu được:", "not checked:"), a.Cases(r.Unchecked))
+		p.Line("%s %s", p.Say("không đối chiếu được:", "not checked:"), p.Cases(r.Unchecked))
 	}
-	a.printDeviations(b, r)
-	a.printApart(b, r)
-	a.printStates(b, r)
-	a.printLimits(b, r)
-	a.printHolders(b, r)
-	return a.String()
+	r.writeDeviations(&p)
+	r.writeSkipped(&p)
+	r.writeStates(&p)
+	r.writeLimits(&p)
+	r.writeHolders(&p)
+	return p.String()
 }
 
-func (a *Printer) printDeviations(b *strings.Builder, r Conformance) {
+func (r *Conformance) writeDeviations(p *Printer) {
 	if len(r.Deviations) == 0 {
-		fmt.Fprintf(b, "\n%s\n", a.Say("Không có chỗ lệch.", "No deviations."))
+		p.Line("\n%s", p.Say("Không có chỗ lệch.", "No deviations."))
 		return
 	}
-	fmt.Fprintf(b, "\n%s\n", a.Say("Chỗ lệch:", "Deviations:"))
+	p.Line("\n%s", p.Say("Chỗ lệch:", "Deviations:"))
 	for _, d := range r.Deviations {
-		fmt.Fprintf(b, "  %-21s %6d  %s, %s\n", d.Kind, d.Count, deviationTexts[d.Kind].In(a.Lang), a.Cases(d.Cases))
-		fmt.Fprintf(b, "    %s %s, %s %d «%s», %s «%s»: %s\n", a.Say("đầu tiên:", "first:"), d.FirstCase,
-			a.Say("sự kiện", "event"), d.First.Event, d.First.Activity, a.Say("ở", "in"), d.First.State, d.First.Why.In(a.Lang))
+		p.Line("  %-21s %6d  %s, %s", d.Kind, d.Count, deviationTexts[d.Kind].In(p.Lang), p.Cases(d.Cases))
+		p.Line("    %s %s, %s %d «%s», %s «%s»: %s", p.Say("đầu tiên:", "first:"), d.FirstCase,
+			p.Say("sự kiện", "event"), d.First.Event, d.First.Activity, p.Say("ở", "in"), d.First.State, d.First.Why.In(p.Lang))
 		for _, w := range d.Where {
-			fmt.Fprintf(b, "    %6d  %s «%s»\n", w.Count, w.State, w.Activity)
+			p.Line("    %6d  %s «%s»", w.Count, w.State, w.Activity)
 		}
 	}
 }
 
-func (a *Printer) printApart(b *strings.Builder, r Conformance) {
+func (r *Conformance) writeSkipped(p *Printer) {
 	for _, u := range r.Unmapped {
-		fmt.Fprintf(b, "%s «%s» %d (%s)\n", a.Say("Chưa ánh xạ:", "Unmapped:"), u.Activity, u.Count, u.FirstCase)
+		p.Line("%s «%s» %d (%s)", p.Say("Chưa ánh xạ:", "Unmapped:"), u.Activity, u.Count, u.FirstCase)
 	}
-	apart := func(vi, en string, n int, first string) {
-		if n == 0 {
-			return
+	line := func(vi, en string, n int, first string) {
+		if n > 0 {
+			p.Line("%s: %d%s", p.Say(vi, en), n, textIf(first != "", " ("+first+")"))
 		}
-		fmt.Fprintf(b, "%s: %d", a.Say(vi, en), n)
-		if first != "" {
-			fmt.Fprintf(b, " (%s)", first)
-		}
-		b.WriteByte('\n')
 	}
-	apart("Sự kiện ngoài phạm vi lịch", "Events outside the calendar", r.OutsideCalendar.Count, r.OutsideCalendar.FirstCase)
-	apart("Sự kiện không có thời điểm", "Events without an instant", r.WithoutInstant.Count, r.WithoutInstant.FirstCase)
-	apart("Sự kiện không thuộc hồ sơ nào", "Events in no case", r.WithoutCase, "")
-	apart("Sự kiện cố ý bỏ qua", "Events left out as the mapping says", r.Ignored, "")
-	apart("Sự kiện thuộc chuyển tiếp khác", "Events of other transitions", r.OtherTransitions, "")
+	line("Sự kiện ngoài phạm vi lịch", "Events outside the calendar", r.OutsideCalendar.Count, r.OutsideCalendar.FirstCase)
+	line("Sự kiện không có thời điểm", "Events without an instant", r.WithoutInstant.Count, r.WithoutInstant.FirstCase)
+	line("Sự kiện không thuộc hồ sơ nào", "Events in no case", r.WithoutCase, "")
+	line("Sự kiện cố ý bỏ qua", "Events left out as the mapping says", r.Ignored, "")
+	line("Sự kiện thuộc chuyển tiếp khác", "Events of other transitions", r.OtherTransitions, "")
 }
 
-func (a *Printer) printStates(b *strings.Builder, r Conformance) {
-	fmt.Fprintf(b, "\n%s\n", a.Say("Thời gian ở từng trạng thái, đến sự kiện cuối của mỗi hồ sơ:", "Time in each state, up to the last event of each case:"))
+func (r *Conformance) writeStates(p *Printer) {
+	p.Line("\n%s", p.Say("Thời gian ở từng trạng thái, đến sự kiện cuối của mỗi hồ sơ:", "Time in each state, up to the last event of each case:"))
 	width := 0
 	for _, s := range r.States {
 		width = max(width, len(s.State))
 	}
-	fmt.Fprintf(b, "  %-*s %9s %9s %12s %12s %9s %11s\n", width, a.Say("trạng thái", "state"),
-		a.Say("hồ sơ", "cases"), a.Say("lượt", "visits"), a.Say("giờ làm việc", "open hours"), a.Say("giờ trôi qua", "hours"), a.Say("quá hạn", "overdue"), a.Say("dừng ở đây", "end here"))
+	p.Line("  %-*s %9s %9s %12s %12s %9s %11s", width, p.Say("trạng thái", "state"),
+		p.Say("hồ sơ", "cases"), p.Say("lượt", "visits"), p.Say("giờ làm việc", "open hours"), p.Say("giờ trôi qua", "hours"), p.Say("quá hạn", "overdue"), p.Say("dừng ở đây", "end here"))
 	for _, s := range r.States {
 		if s.Visits == 0 {
 			continue
 		}
-		fmt.Fprintf(b, "  %-*s %9d %9d %12d %12d %9d %11d\n", width, s.State, s.Cases, s.Visits,
+		p.Line("  %-*s %9d %9d %12d %12d %9d %11d", width, s.State, s.Cases, s.Visits,
 			s.Open/60, s.Elapsed/60, s.Overdue, s.Ended)
 	}
 }
 
-func (a *Printer) printLimits(b *strings.Builder, r Conformance) {
-	fmt.Fprintf(b, "\n%s %d", a.Say("Hồ sơ quá thời hạn:", "Cases over a limit:"), r.OverLimit.Cases)
-	if r.OverLimit.FirstCase != "" {
-		fmt.Fprintf(b, " (%s)", r.OverLimit.FirstCase)
-	}
-	b.WriteByte('\n')
+func (r *Conformance) writeLimits(p *Printer) {
+	first := r.OverLimit.FirstCase
+	p.Line("\n%s %d%s", p.Say("Hồ sơ quá thời hạn:", "Cases over a limit:"), r.OverLimit.Cases, textIf(first != "", " ("+first+")"))
 	for _, c := range r.OverLimit.Clocks {
-		fmt.Fprintf(b, "  %s (%s): %d\n", c.Clock, c.Title.In(a.Lang), c.Cases)
+		p.Line("  %s (%s): %d", c.Clock, c.Title.In(p.Lang), c.Cases)
 	}
 }
 
-func (a *Printer) printHolders(b *strings.Builder, r Conformance) {
+func (r *Conformance) writeHolders(p *Printer) {
 	whole := int64(0)
 	for _, h := range r.Holders {
 		whole += h.Open
 	}
-	fmt.Fprintf(b, "\n%s\n", a.Say("Ai giữ, giờ làm việc:", "Who held the time, open hours:"))
+	p.Line("\n%s", p.Say("Ai giữ, giờ làm việc:", "Who held the time, open hours:"))
 	for _, h := range r.Holders {
-		title := h.Title.In(a.Lang)
+		title := h.Title.In(p.Lang)
 		if h.WaitsFor != "" {
-			title += a.Say(", chờ ", ", waiting for ") + h.WaitsFor
+			title += p.Say(", chờ ", ", waiting for ") + h.WaitsFor
 		}
-		fmt.Fprintf(b, "  %10d %7s  %s (%s)\n", h.Open/60, a.Percent(h.Open, whole), h.Role, title)
+		p.Line("  %10d %7s  %s (%s)", h.Open/60, p.Percent(h.Open, whole), h.Role, title)
 	}
 	if len(r.Units) == 0 {
 		return
 	}
-	fmt.Fprintf(b, "%s\n", a.Say("Đơn vị của sự kiện kết thúc quãng giữ:", "By the unit whose event ended the holding:"))
+	p.Line("%s", p.Say("Đơn vị của sự kiện kết thúc quãng giữ:", "By the unit whose event ended the holding:"))
 	for _, u := range r.Units {
-		name := u.Unit
-		if name == "" {
-			name = a.Say("(nhật ký không ghi)", "(not in the log)")
-		}
-		fmt.Fprintf(b, "  %10d %7s  %s\n", u.Open/60, a.Percent(u.Open, whole), name)
+		name := cmp.Or(u.Unit, p.Say("(nhật ký không ghi)", "(not in the log)"))
+		p.Line("  %10d %7s  %s", u.Open/60, p.Percent(u.Open, whole), name)
 	}
 }

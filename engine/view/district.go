@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
+	"github.com/motcua/motcua/engine/procedure/source"
 )
 
 // Districts is a list of districts.
@@ -196,21 +197,17 @@ func describeTightened(s engine.TightenedLimit, lang i18n.Lang) string {
 	return "«" + s.Title.In(lang) + "»: " + describeLimits(s.Items, lang)
 }
 
-func describeLimits(items []organisation.TightenedLimit, lang i18n.Lang) string {
-	list := make([]string, len(items))
-	for i, item := range items {
-		list[i] = textIf(item.When != "", item.When+": ") + item.Limit.Text().In(lang)
-	}
-	return strings.Join(list, "; ")
+func describeLimits(limits []organisation.TightenedLimit, lang i18n.Lang) string {
+	return joinMapped(limits, "; ", func(l organisation.TightenedLimit) string {
+		return textIf(l.When != "", l.When+": ") + l.Limit.Text().In(lang)
+	})
 }
 
 // formatLimits writes a shorter allowance as its file does, an item for each limit.
 func formatLimits(t organisation.Tightening) []string {
-	list := make([]string, len(t.Items))
-	for i, item := range t.Items {
-		list[i] = textIf(item.When != "", item.When+": ") + item.Limit.String()
-	}
-	return list
+	return mapSlice(t.Items, func(l organisation.TightenedLimit) string {
+		return textIf(l.When != "", l.When+": ") + l.Limit.String()
+	})
 }
 
 // Text writes one district after the other.
@@ -248,11 +245,7 @@ func (d *District) write(p *Printer) {
 		p.Line("%s", p.Say("Nghỉ phép:", "Leave:"))
 	}
 	for _, l := range d.Leave {
-		hours := ""
-		for _, h := range l.Hours {
-			hours += " " + h.String()
-		}
-		p.Line(p.Say("  %s  %s đến %s%s%s", "  %s  %s to %s%s%s"), titleOf(d.Names, l.Officer), formatDate(l.From), formatDate(l.To), hours,
+		p.Line(p.Say("  %s  %s đến %s%s%s", "  %s  %s to %s%s%s"), titleOf(d.Names, l.Officer), formatDate(l.From), formatDate(l.To), formatSpans(l.Hours),
 			textIf(l.Substitute != "", ", "+titleOf(d.Names, l.Substitute)+p.Say(" thay", " stands in")))
 	}
 	for _, on := range d.Planned {
@@ -281,11 +274,7 @@ func titleOf(titles map[string]string, name string) string { return cmp.Or(title
 
 // joinTitles are the titles of several names.
 func joinTitles(titles map[string]string, names []string) string {
-	list := make([]string, len(names))
-	for i, name := range names {
-		list[i] = titleOf(titles, name)
-	}
-	return strings.Join(list, ", ")
+	return joinMapped(names, ", ", func(name string) string { return titleOf(titles, name) })
 }
 
 // LoadResult is what loading district files changed.
@@ -334,16 +323,17 @@ func (l *LoadResult) Add(ctx context.Context, eng *engine.Engine, lang i18n.Lang
 	if err != nil {
 		return err
 	}
-	x := LoadedDistrict{District: d.District, Title: names.District.In(lang), Records: d.Records, Position: d.Position, Calendar: d.Calendar, Planned: nonNil(d.Planned), Reorganised: []ReorganisedCase{}, Warnings: []string{}}
+	x := LoadedDistrict{
+		District: d.District, Title: names.District.In(lang), Records: d.Records, Position: d.Position, Calendar: d.Calendar,
+		On: orNull(d.On), Planned: nonNil(d.Planned), Reorganised: []ReorganisedCase{},
+		Warnings: mapSlice(d.Warnings, func(f source.Fault) string { return f.In(lang) }),
+	}
 	for _, c := range d.Continued {
 		old, err := eng.Names(ctx, c.District)
 		if err != nil {
 			return err
 		}
 		x.Continued = append(x.Continued, ContinuedDistrict{c.District, old.District.In(lang), c.Records, c.Position})
-	}
-	if d.On != 0 {
-		x.On = &d.On
 	}
 	var now engine.District
 	if len(d.Reassigned) > 0 {
@@ -357,9 +347,6 @@ func (l *LoadResult) Add(ctx context.Context, eng *engine.Engine, lang i18n.Lang
 	for i := range d.Reassigned {
 		r := &d.Reassigned[i]
 		x.Reorganised = append(x.Reorganised, ReorganisedCase{r.Case, r.Number, holder(&r.From), holder(&r.To)})
-	}
-	for _, w := range d.Warnings {
-		x.Warnings = append(x.Warnings, w.In(lang))
 	}
 	l.Districts = append(l.Districts, x)
 	return nil

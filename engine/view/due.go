@@ -45,12 +45,7 @@ type DueChange struct {
 // ShowCaseDues asks the engine why a case is due when it is. An empty district is looked for,
 // an empty clock is all that run.
 func ShowCaseDues(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district, id, clock string) (v CaseDues, err error) {
-	if district == "" {
-		if district, err = eng.DistrictOf(ctx, "", id); err != nil {
-			return v, err
-		}
-	}
-	c, err := eng.Case(ctx, district, id)
+	c, err := findCase(ctx, eng, district, id)
 	if err != nil {
 		return v, err
 	}
@@ -66,8 +61,7 @@ func ShowCaseDues(ctx context.Context, eng *engine.Engine, lang i18n.Lang, distr
 			x.Expires = timeOrNull(x.Due.Add(calendar.Tick))
 		}
 		if d.TargetProof != nil {
-			own := newDue(*d.TargetProof)
-			x.District = &own
+			x.District = new(newDue(*d.TargetProof))
 		}
 		for _, k := range d.Changes {
 			x.Changes = append(x.Changes, DueChange{Entry: k.Seq, At: k.At, Kind: k.Kind, Added: orNull(k.Added.In(lang)), From: timeOrNull(k.Old), To: timeOrNull(k.Due)})
@@ -101,10 +95,10 @@ func (d *CaseDue) write(p *Printer, at calendar.Offset) {
 	case !d.Running:
 		state = p.Say(" — đã kết thúc", " — stopped")
 	}
-	p.Line("\n%s%s%s", d.Title, textIf(len(d.Basis) > 0, " ("+strings.Join(d.Basis, "; ")+")"), state)
+	p.Line("\n%s%s%s", d.Title, inParentheses(d.Basis, "; "), state)
 	switch {
 	case d.Proof != nil:
-		p.writeIndented(d.Proof.Text(p.Lang))
+		p.writeIndented("  ", d.Proof.Text(p.Lang))
 	case d.Until != nil && d.Due != nil:
 		p.Line("  %s %s, %s «%s»", p.Say("Hạn:", "Due:"), formatDue(*d.Due, at), p.Say("theo ngày ghi ở", "the date in"), *d.Until)
 	case d.Until != nil:
@@ -125,13 +119,13 @@ func (d *CaseDue) write(p *Printer, at calendar.Offset) {
 	}
 	if d.District != nil {
 		p.Line("  %s", p.Say("Hạn riêng của địa phương, chặt hơn:", "The district's own, tighter limit:"))
-		p.writeIndented("  " + strings.ReplaceAll(strings.TrimSuffix(d.District.Text(p.Lang), "\n"), "\n", "\n  ") + "\n")
+		p.writeIndented("    ", d.District.Text(p.Lang))
 	}
 }
 
 // writeIndented writes lines, each moved to the right.
-func (p *Printer) writeIndented(text string) {
+func (p *Printer) writeIndented(indent, text string) {
 	for line := range strings.Lines(text) {
-		p.WriteString("  " + line)
+		p.WriteString(indent + line)
 	}
 }

@@ -148,6 +148,11 @@ type childNames struct {
 // childNumber is what people call a child of a case.
 func childNumber(c *engine.Case, i int) string { return c.Number + "." + strconv.Itoa(i+1) }
 
+// eventTitle returns the title of a move of the procedure or of a built-in event.
+func (n *Names) eventTitle(event string) i18n.Text {
+	return cmp.Or(n.Labels.Events[event], casefile.BuiltinTitles[event])
+}
+
 // holderTitle is how the unit that holds a case since an entry was called then.
 func (n *Names) holderTitle(e *casefile.Entry) i18n.Text { return n.unitTitle(e.Holder.Unit, e.At) }
 
@@ -158,10 +163,7 @@ func (n *Names) unitTitle(unit string, at time.Time) i18n.Text {
 			return t
 		}
 	}
-	if t := n.Units[unit]; !t.IsZero() {
-		return t
-	}
-	return i18n.Text{VI: unit, EN: unit}
+	return cmp.Or(n.Units[unit], i18n.Text{VI: unit, EN: unit})
 }
 
 // newEntry shows an entry in one language.
@@ -183,9 +185,7 @@ func newEntry(e *casefile.Entry, n Names, lang i18n.Lang) Entry {
 		}
 		v.Data[e.Data[i].Name] = jsonValue(&e.Data[i])
 	}
-	for _, d := range e.Documents {
-		v.Documents = append(v.Documents, d.Name)
-	}
+	v.Documents = documentNames(e)
 	for i := range e.TimerChanges {
 		v.Clocks = append(v.Clocks, newTimerChange(&e.TimerChanges[i]))
 	}
@@ -209,6 +209,13 @@ func newEntry(e *casefile.Entry, n Names, lang i18n.Lang) Entry {
 	v.By = textIf(e.Actor != casefile.Engine, s.actor(e))
 	v.Message = s.describe(e)
 	return v
+}
+
+func documentNames(e *casefile.Entry) (names []string) {
+	for _, d := range e.Documents {
+		names = append(names, d.Name)
+	}
+	return names
 }
 
 // jsonValue is a value as JSON; of a personal one the commitment.
@@ -294,7 +301,7 @@ type entryDescriber struct {
 
 // title is that of a name, or the name where it has none.
 func (s *entryDescriber) title(titles map[string]i18n.Text, name string) string {
-	if t, ok := titles[name]; ok && !t.IsZero() {
+	if t := titles[name]; !t.IsZero() {
 		return t.In(s.Lang)
 	}
 	return name
@@ -317,7 +324,7 @@ func (s *entryDescriber) describe(e *casefile.Entry) string {
 		}
 	}
 	if len(e.Lacks) > 0 {
-		parts = append(parts, s.Say("thiếu: ", "lacking: ")+s.titles(s.Labels.Documents, e.Lacks))
+		parts = append(parts, s.lacking(e.Lacks))
 	}
 	if e.Kind != casefile.Opened {
 		for i := range e.Data {
@@ -329,8 +336,9 @@ func (s *entryDescriber) describe(e *casefile.Entry) string {
 	for _, d := range e.Issued {
 		parts = append(parts, issuedTitles[d].In(s.Lang))
 	}
-	for i := range e.ChildRequests {
-		parts = append(parts, s.Say("lập hồ sơ thành phần: ", "opens child: ")+cmp.Or(s.Labels.Children[e.ChildRequests[i].Procedure].Title.In(s.Lang), e.ChildRequests[i].Name))
+	for _, r := range e.ChildRequests {
+		title := cmp.Or(s.Labels.Children[r.Procedure].Title.In(s.Lang), r.Name)
+		parts = append(parts, s.Say("lập hồ sơ thành phần: ", "opens child: ")+title)
 	}
 	return strings.Join(parts, "; ")
 }
@@ -344,28 +352,22 @@ var issuedTitles = map[procedure.IssuedDocument]i18n.Text{
 	procedure.Result:            {VI: "kết quả", EN: "result"},
 }
 
-// erasedTitles names what was erased.
-func (s *entryDescriber) erasedTitles(names []string) string {
-	list := make([]string, len(names))
-	for i, name := range names {
-		switch list[i] = s.title(s.Labels.Data, name); {
-		case name == engine.Reason:
-			list[i] = s.Say("lý do và ghi chú", "reasons and notes")
-		case strings.HasPrefix(name, "@"):
-			list[i] = s.Say("người nộp hồ sơ", "who applied")
-		case list[i] == name:
-			list[i] = s.title(s.Labels.Documents, name)
-		}
+// erasedTitle names a value or document that was erased.
+func (s *entryDescriber) erasedTitle(name string) string {
+	switch title := s.title(s.Labels.Data, name); {
+	case name == engine.Reason:
+		return s.Say("lý do và ghi chú", "reasons and notes")
+	case strings.HasPrefix(name, "@"):
+		return s.Say("người nộp hồ sơ", "who applied")
+	case title != name:
+		return title
 	}
-	return strings.Join(list, ", ")
+	return s.title(s.Labels.Documents, name)
 }
 
-func (s *entryDescriber) titles(titles map[string]i18n.Text, names []string) string {
-	list := make([]string, len(names))
-	for i, name := range names {
-		list[i] = s.title(titles, name)
-	}
-	return strings.Join(list, ", ")
+// lacking lists the documents that an entry reports as missing.
+func (s *entryDescriber) lacking(documents []string) string {
+	return s.Say("thiếu: ", "lacking: ") + joinMapped(documents, ", ", func(name string) string { return s.title(s.Labels.Documents, name) })
 }
 
 // value is one that is not personal, as people write it.
@@ -374,7 +376,10 @@ func (s *entryDescriber) value(d *casefile.Datum) string {
 	case time.Time:
 		return formatTime(v, s.Offset)
 	case bool:
-		return map[bool]string{true: s.Say("có", "yes"), false: s.Say("không", "no")}[v]
+		if v {
+			return s.Say("có", "yes")
+		}
+		return s.Say("không", "no")
 	case string:
 		if day, ok := calendar.ParseDate(v); ok && d.Value.Type == procedure.Date {
 			return formatDate(day)
@@ -389,6 +394,8 @@ func (s *entryDescriber) value(d *casefile.Datum) string {
 func (s *entryDescriber) action(e *casefile.Entry) string {
 	event := s.title(s.Labels.Events, e.Event)
 	who := s.actor(e) + ": "
+	child := s.children[e.Child.ID]
+	childLabel := cmp.Or(child.number, e.Child.ID)
 	switch e.Kind {
 	case casefile.Opened, casefile.Moved, casefile.Observed:
 		return who + event + " → " + s.title(s.Labels.States, e.To)
@@ -401,12 +408,12 @@ func (s *entryDescriber) action(e *casefile.Entry) string {
 	case casefile.Supplied:
 		return s.Say("đủ giấy tờ được yêu cầu; việc tiếp theo: ", "the papers asked for are there; next: ") + event
 	case casefile.ChildEnded:
-		return s.Say("hồ sơ thành phần kết thúc: ", "child ended: ") + cmp.Or(s.children[e.Child.ID].number, e.Child.ID) + ", " + cmp.Or(s.children[e.Child.ID].labels.States[e.Child.State].In(s.Lang), s.keyword(string(e.Child.Outcome)))
+		return s.Say("hồ sơ thành phần kết thúc: ", "child ended: ") + childLabel + ", " + cmp.Or(child.labels.States[e.Child.State].In(s.Lang), s.keyword(string(e.Child.Outcome)))
 	case casefile.Notified:
 		if e.Event == casefile.EventParentEnded {
 			return s.Say("hồ sơ mẹ đã kết thúc", "the parent has ended")
 		}
-		return s.Say("hồ sơ thành phần đã được báo: ", "child was told: ") + cmp.Or(s.children[e.Child.ID].number, e.Child.ID) + ", " + s.title(s.children[e.Child.ID].labels.Events, e.Child.Event)
+		return s.Say("hồ sơ thành phần đã được báo: ", "child was told: ") + childLabel + ", " + s.title(child.labels.Events, e.Child.Event)
 	case casefile.NotTaken:
 		return event + s.Say(" không thực hiện được: ", " not taken: ") + notTakenTexts[e.Deadline.Reason].In(s.Lang)
 	case casefile.RefusedByPolicy:
@@ -416,19 +423,13 @@ func (s *entryDescriber) action(e *casefile.Entry) string {
 	case casefile.Reorganised:
 		return s.Say("tổ chức thay đổi", "the organisation changed") + s.heldBy(e)
 	case casefile.Erased:
-		var names []string
-		for _, d := range e.Documents {
-			if len(names) == 0 || names[len(names)-1] != d.Name {
-				names = append(names, d.Name)
-			}
-		}
-		return who + event + ": " + s.erasedTitles(names)
+		return who + event + ": " + joinMapped(slices.Compact(documentNames(e)), ", ", s.erasedTitle)
 	case casefile.Answered:
 		return who + event + " (" + s.citations(e.Question.Cites) + ")"
 	case casefile.TakenBack:
 		return who + event + " (" + s.citations([]int64{e.TakesBack}) + ")" + s.heldBy(e)
 	case casefile.Lifted:
-		return s.Say("bỏ ghi nhận ở mục ", "lifts entry ") + strconv.FormatInt(e.Deadline.Lifts, 10)
+		return s.Say("bỏ ghi nhận ở mục ", "lifts entry ") + formatSeq(e.Deadline.Lifts)
 	case casefile.Expired, casefile.Warned, casefile.TargetMissed:
 		return s.deadline(e)
 	}
@@ -514,44 +515,33 @@ func (s *entryDescriber) timerChange(t *casefile.TimerChange) string {
 
 // Summarise tells an entry in a few words: what was done, and where the case went by it.
 func (n *Names) Summarise(e *Entry, lang i18n.Lang) (what, to string) {
-	p := Printer{Lang: lang}
+	s := entryDescriber{Printer{Lang: lang}, *n}
 	if e.Deadline != nil && e.Deadline.Class != string(casefile.WaitOver) && e.Deadline.Due != nil {
-		s := entryDescriber{Printer: p, Names: *n}
 		limit := uncapitalise(s.limitTitle(e.Deadline.Clock))
 		switch e.Kind {
 		case casefile.Expired:
-			return p.Say("quá ", "overdue: ") + limit, ""
+			return s.Say("quá ", "overdue: ") + limit, ""
 		case casefile.Warned:
-			return p.Say("sắp đến ", "due soon: ") + limit + ", " + formatDue(*e.Deadline.Due, n.Offset), ""
+			return s.Say("sắp đến ", "due soon: ") + limit + ", " + formatDue(*e.Deadline.Due, n.Offset), ""
 		}
 	}
 	if e.Kind == casefile.Recomputed {
-		return p.Say("tính lại hạn theo lịch mới", "dues counted again by the new calendar"), ""
+		return s.Say("tính lại hạn theo lịch mới", "dues counted again by the new calendar"), ""
 	}
-	title := n.Labels.Events[e.Event]
-	if title.IsZero() {
-		title = casefile.BuiltinTitles[e.Event]
-	}
-	if what = title.In(lang); what == "" || e.Actor == casefile.Engine && e.Kind != casefile.Moved || e.Kind == casefile.RefusedByPolicy {
+	what = n.eventTitle(e.Event).In(lang)
+	if what == "" || e.Actor == casefile.Engine && e.Kind != casefile.Moved || e.Kind == casefile.RefusedByPolicy {
 		_, what, _ = strings.Cut(": "+e.Message, e.By+": ")
 		return cmp.Or(what, e.Message), ""
 	}
 	switch h := e.Handover; {
 	case e.Kind == casefile.Assigned && e.Holder != nil:
-		to = p.Say("cho ", "to ") + e.Holder.officerLabel()
+		to = s.Say("cho ", "to ") + e.Holder.officerLabel()
 	case h != nil && h.Return > 0:
-		to = p.Say("trả lại ", "back to ") + n.unit(h.To, lang)
+		to = s.Say("trả lại ", "back to ") + s.title(n.Units, h.To)
 	case h != nil:
-		to = p.Say("chuyển ", "to ") + n.unit(h.To, lang)
+		to = s.Say("chuyển ", "to ") + s.title(n.Units, h.To)
 	}
 	return what, to
-}
-
-func (n *Names) unit(id string, lang i18n.Lang) string {
-	if t := n.Units[id]; !t.IsZero() {
-		return t.In(lang)
-	}
-	return id
 }
 
 // Papers names what an entry issued, and what it says is lacking. The papers that came
@@ -563,7 +553,7 @@ func (n *Names) Papers(e *Entry, lang i18n.Lang) []string {
 		papers = append(papers, issuedTitles[d].In(lang))
 	}
 	if len(e.Lacks) > 0 {
-		papers = append(papers, s.Say("thiếu: ", "lacking: ")+s.titles(n.Labels.Documents, e.Lacks))
+		papers = append(papers, s.lacking(e.Lacks))
 	}
 	return papers
 }

@@ -1,12 +1,13 @@
 package view
 
 import (
-	"fmt"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/i18n"
@@ -41,19 +42,13 @@ type Finding struct {
 // newFinding shows a finding in one language. Its answers are taken from the journal of
 // its case.
 func newFinding(f *engine.Finding, lang i18n.Lang, journal []Entry) Finding {
-	v := Finding{
+	return Finding{
 		ID: f.ID, Indicator: f.Indicator, Framework: f.Framework, Title: f.Title.In(lang), Severity: f.Severity, Message: f.Message.In(lang),
 		At: f.At, Since: f.Since, From: f.From, To: f.To, WorkingSeconds: f.Lost.Seconds(), Count: f.Count, Designed: f.Designed, Clock: orNull(f.Timer),
 		Entries: f.Cites, Parties: f.Parties, Parameters: parameterMap(f.Parameters),
-		Asked: []string{}, Answers: []Entry{},
+		Asked:   textsIn(f.Respondents, lang),
+		Answers: mapSlice(f.Answers, func(e casefile.Entry) Entry { return journal[e.Seq-1] }),
 	}
-	for _, name := range f.Respondents {
-		v.Asked = append(v.Asked, name.In(lang))
-	}
-	for i := range f.Answers {
-		v.Answers = append(v.Answers, journal[f.Answers[i].Seq-1])
-	}
-	return v
 }
 
 // writeAnswers writes what those concerned said to a finding, or who is waited for.
@@ -77,13 +72,15 @@ func parameterMap(list []indicator.Parameter) map[string]string {
 }
 
 // citations lists the numbers of entries.
-func (p *Printer) citations(list []int64) string {
-	many := "entries "
-	if len(list) == 1 {
-		many = "entry "
+func (p *Printer) citations(seqs []int64) string {
+	word := p.Say("mục ", "entries ")
+	if len(seqs) == 1 {
+		word = p.Say("mục ", "entry ")
 	}
-	return p.Say("mục ", many) + strings.ReplaceAll(strings.Trim(fmt.Sprint(list), "[]"), " ", ", ")
+	return word + joinMapped(seqs, ", ", formatSeq)
 }
+
+func formatSeq(seq int64) string { return strconv.FormatInt(seq, 10) }
 
 // DependencyCycle is a paper that nobody can have, since procedures want each other's
 // results first.
@@ -97,10 +94,8 @@ type DependencyCycle struct {
 }
 
 // newDependencyCycles shows the circles of a procedure in one language.
-func newDependencyCycles(name string, title i18n.Text, circles []procedure.DependencyCycle, lang i18n.Lang) []DependencyCycle {
-	all := []DependencyCycle{}
-	for _, x := range circles {
-		all = append(all, DependencyCycle{name, title.In(lang), x.Document, x.Title.In(lang), x.Path, x.Text().In(lang)})
-	}
-	return all
+func newDependencyCycles(name string, title i18n.Text, cycles []procedure.DependencyCycle, lang i18n.Lang) []DependencyCycle {
+	return mapSlice(cycles, func(c procedure.DependencyCycle) DependencyCycle {
+		return DependencyCycle{name, title.In(lang), c.Document, c.Title.In(lang), c.Path, c.Text().In(lang)}
+	})
 }

@@ -1,6 +1,7 @@
 package view
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -41,7 +42,7 @@ func ShowCases(ctx context.Context, eng *engine.Engine, lang i18n.Lang, q engine
 	l = Cases{Cases: make([]ListedCase, len(page.Cases)), Next: orNull(page.Next), isWorklist: q.Mine != ""}
 	for i := range page.Cases {
 		c := &page.Cases[i]
-		l.Cases[i] = ListedCase{Case: newCase(c, lang), Why: orNull(c.Why), Asked: c.NeedsAnswer, For: orNull(c.For)}
+		l.Cases[i] = ListedCase{Case: newCase(c, lang), Why: orNull(string(c.Why)), Asked: c.NeedsAnswer, For: orNull(c.For)}
 		if c.For != "" {
 			people, err := eng.Names(ctx, c.District)
 			if err != nil {
@@ -76,7 +77,7 @@ func (l *Cases) NameApplicants(ctx context.Context, eng *engine.Engine, reader f
 // Text writes the page as a table.
 func (l Cases) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	rows := p.caseRows(l.Cases)
+	var rows [][]string
 	switch {
 	case len(l.Cases) == 0 && l.isWorklist:
 		return p.Say("Không có việc nào.\n", "There is nothing to do.\n")
@@ -84,6 +85,8 @@ func (l Cases) Text(lang i18n.Lang) string {
 		return p.Say("Không có hồ sơ nào.\n", "There are no cases.\n")
 	case l.isWorklist:
 		rows = p.taskRows(l.Cases)
+	default:
+		rows = p.caseRows(l.Cases)
 	}
 	p.Table("", len(rows[0]), rows...)
 	if l.Next != nil {
@@ -118,10 +121,7 @@ func (p *Printer) taskRows(list []ListedCase) [][]string {
 	rows := [][]string{{p.Say("HẠN", "DUE"), p.Say("HỒ SƠ", "CASE"), p.Say("THỦ TỤC", "PROCEDURE"), p.Say("VIỆC", "DUTY"), p.Say("VÌ SAO", "WHY")}}
 	for i := range list {
 		c := &list[i]
-		duty := deref(c.Duty)
-		if duty == "" {
-			duty = c.StateTitle
-		}
+		duty := cmp.Or(deref(c.Duty), c.StateTitle)
 		rows = append(rows, []string{p.dueCell(&c.Case), c.Number, truncate(c.Title, 40), duty, p.whyCell(c)})
 	}
 	return rows

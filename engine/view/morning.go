@@ -2,11 +2,10 @@ package view
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
-	"unicode"
+	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -49,50 +48,39 @@ type WorkItem struct {
 // Worklists gives what is late, due today and due by the next working day, by who
 // has it. Whoever has the longest late stands first.
 func (m Morning) Worklists() []Worklist {
-	var rows []WorkItem
-	for urgency, list := range [][]watch.Owed{Overdue: m.Overdue, DueToday: m.DueToday, DueTomorrow: m.DueTomorrow} {
-		from := len(rows)
-		for _, o := range list {
-			rows = append(rows, WorkItem{o, Urgency(urgency)})
-		}
-		if Urgency(urgency) == Overdue {
-			slices.SortStableFunc(rows[from:], func(a, b WorkItem) int { return cmp.Compare(b.Days, a.Days) })
+	overdue := slices.Clone(m.Overdue)
+	slices.SortStableFunc(overdue, func(a, b watch.Owed) int { return cmp.Compare(b.Days, a.Days) })
+	var lists []Worklist
+	index := map[watch.Holder]int{}
+	for urgency, dossiers := range [][]watch.Owed{Overdue: overdue, DueToday: m.DueToday, DueTomorrow: m.DueTomorrow} {
+		for _, d := range dossiers {
+			holder := watch.Holder{Unit: d.Unit, Officer: d.Officer}
+			i, ok := index[holder]
+			if !ok {
+				i = len(lists)
+				index[holder] = i
+				lists = append(lists, Worklist{Officer: d.Officer, Unit: d.Unit})
+			}
+			lists[i].Rows = append(lists[i].Rows, WorkItem{d, Urgency(urgency)})
 		}
 	}
-	var hands []Worklist
-	at := map[watch.Holder]int{}
-	for _, r := range rows {
-		who := watch.Holder{Unit: r.Unit, Officer: r.Officer}
-		i, known := at[who]
-		if !known {
-			i = len(hands)
-			at[who] = i
-			hands = append(hands, Worklist{Officer: r.Officer, Unit: r.Unit})
-		}
-		hands[i].Rows = append(hands[i].Rows, r)
-	}
-	return hands
+	return lists
 }
 
 // PlaceName is whose morning it is, "" if no list says so: "Xã Đồng Gió" of "UBND
 // XÃ ĐỒNG GIÓ".
 func (m Morning) PlaceName() string {
 	place := m.Place
-	for _, office := range []string{"UBND ", "ỦY BAN NHÂN DÂN ", "UỶ BAN NHÂN DÂN "} {
-		if rest := []rune(place); len(rest) > len([]rune(office)) && strings.EqualFold(string(rest[:len([]rune(office))]), office) {
-			place = string(rest[len([]rune(office)):])
+	for _, prefix := range []string{"UBND ", "ỦY BAN NHÂN DÂN ", "UỶ BAN NHÂN DÂN "} {
+		runes, n := []rune(place), utf8.RuneCountInString(prefix)
+		if len(runes) > n && strings.EqualFold(string(runes[:n]), prefix) {
+			place = string(runes[n:])
 		}
 	}
-	if place == "" || place != strings.ToUpper(place) {
+	if place != strings.ToUpper(place) {
 		return capitalise(place)
 	}
-	words := strings.Fields(strings.ToLower(place))
-	for i, w := range words {
-		r := []rune(w)
-		r[0] = unicode.ToUpper(r[0])
-		words[i] = string(r)
-	}
-	return strings.Join(words, " ")
+	return joinMapped(strings.Fields(strings.ToLower(place)), " ", capitalise)
 }
 
 // When says how late a dossier is, or when it is due: "trễ 8 ngày", "trễ 2 giờ",
@@ -104,10 +92,10 @@ func (r WorkItem) When(m Morning) i18n.Text {
 	case r.Urgency == DueTomorrow:
 		return nearDay(m.Today(), r.Due.Date)
 	case r.Days > 0:
-		return i18n.Text{VI: fmt.Sprintf("trễ %d ngày", r.Days), EN: plural(r.Days, "day") + " late"}
+		return lateBy(counted(r.Days, "ngày", "day"))
 	}
 	if hours := int(m.Calendar.Between(m.Deadline(r.Due), m.AsOf) / time.Hour); hours > 0 {
-		return i18n.Text{VI: fmt.Sprintf("trễ %d giờ", hours), EN: plural(hours, "hour") + " late"}
+		return lateBy(counted(hours, "giờ", "hour"))
 	}
 	return i18n.Text{VI: "trễ", EN: "late"}
 }
@@ -128,7 +116,8 @@ func (m Morning) Deadline(due watch.Moment) time.Time {
 // are due: "ngày mai", on a Friday "thứ hai".
 func (m Morning) nextWorkingDay() i18n.Text {
 	d := m.Today() + 1
-	for ; m.Calendar.Covers(d) && len(m.Calendar.Hours(d)) == 0; d++ {
+	for m.Calendar.Covers(d) && len(m.Calendar.Hours(d)) == 0 {
+		d++
 	}
 	return nearDay(m.Today(), d)
 }
@@ -167,12 +156,12 @@ func (m Morning) Changes() MorningChanges {
 			c.Ended++
 		}
 	}
-	back, urgent, signed := map[string]bool{}, map[string]bool{}, map[string]bool{}
+	returned, urgent, flagged := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	for _, s := range m.Signs {
-		signed[s.Code] = true
+		flagged[s.Code] = true
 	}
 	for _, r := range m.Returned {
-		back[r.Code] = true
+		returned[r.Code] = true
 	}
 	for _, list := range [][]watch.Owed{m.Overdue, m.DueToday, m.DueTomorrow} {
 		for _, o := range list {
@@ -181,8 +170,8 @@ func (m Morning) Changes() MorningChanges {
 	}
 	weight := map[string]int{} // of a move: many units, and more than any number of them if it is urgent
 	for _, x := range m.Moved {
-		if back[x.Code] {
-			if signed[x.Code] {
+		if returned[x.Code] {
+			if flagged[x.Code] {
 				c.ReturnedAbove++
 			} else {
 				c.Returned = append(c.Returned, x)
@@ -197,7 +186,7 @@ func (m Morning) Changes() MorningChanges {
 	}
 	slices.SortStableFunc(c.Moved, func(a, b watch.Move) int { return cmp.Compare(weight[b.Code], weight[a.Code]) })
 	for _, s := range m.Stalled {
-		if urgent[s.Code] || signed[s.Code] {
+		if urgent[s.Code] || flagged[s.Code] {
 			c.StalledAbove++
 		} else {
 			c.Stalled = append(c.Stalled, s)
@@ -210,22 +199,13 @@ func (m Morning) Changes() MorningChanges {
 // Evidence says what was found in the way of a dossier, and which lists show it: the
 // last five, where there are more.
 func Evidence(s watch.Sign) i18n.Text {
-	t := i18n.Text{
-		VI: fmt.Sprintf("%s, %d lần theo danh sách ", s.Message.VI, len(s.Days)),
-		EN: fmt.Sprintf("%s, %s by the lists of ", s.Message.EN, plural(len(s.Days), "handover")),
+	const maxDates = 5
+	days := s.Days[max(0, len(s.Days)-maxDates):]
+	dates := func(lang i18n.Lang) string {
+		return textIf(len(days) < len(s.Days), "…, ") + strings.Join(textsIn(mapSlice(days, ShortDate), lang), ", ")
 	}
-	const named = 5
-	days := s.Days[max(0, len(s.Days)-named):]
-	if len(days) < len(s.Days) {
-		t.VI, t.EN = t.VI+"…, ", t.EN+"…, "
-	}
-	for i, d := range days {
-		if i > 0 {
-			t.VI, t.EN = t.VI+", ", t.EN+", "
-		}
-		t.VI, t.EN = t.VI+ShortDate(d).VI, t.EN+ShortDate(d).EN
-	}
-	return t
+	return i18n.Textf("%s, %s theo danh sách %s", "%s, %s by the lists of %s",
+		s.Message, counted(len(s.Days), "lần", "handover"), i18n.Text{VI: dates(i18n.VI), EN: dates(i18n.EN)})
 }
 
 // countUnits counts the units that had a dossier.

@@ -11,40 +11,41 @@ import (
 	"github.com/motcua/motcua/engine/watch"
 )
 
-// morningRows are the rows of one list that a terminal shows; the rest is counted.
-const morningRows = 30
+// The terminal shows at most this many rows of the worklists, and of each kind of change.
+const (
+	maxWorkRows   = 30
+	maxChangeRows = 10
+)
+
+// maxReminderCodes is the number of dossiers that a reminder names.
+const maxReminderCodes = 5
 
 // morningPrinter writes a morning for a terminal.
 type morningPrinter struct {
-	strings.Builder
+	Printer
 	m Morning
-	l i18n.Lang
 }
 
 // Text is the morning for a terminal. It begins with what matters: "3 trễ, 7
 // phải xong hôm nay". What a list cannot show is not said.
-func (m Morning) Text(l i18n.Lang) string {
-	t := &morningPrinter{m: m, l: l}
-	t.printf("%d trễ, %d phải xong hôm nay", "%d late, %d due today", len(m.Overdue), len(m.DueToday))
+func (m Morning) Text(lang i18n.Lang) string {
+	p := &morningPrinter{Printer{Lang: lang}, m}
+	p.printf("%d trễ, %d phải xong hôm nay", "%d late, %d due today", len(m.Overdue), len(m.DueToday))
 	if n := len(m.DueTomorrow); n > 0 {
-		t.printf(", %d hạn %s", ", %d due %s", n, m.nextWorkingDay().In(l))
+		p.printf(", %d hạn %s", ", %d due %s", n, m.nextWorkingDay().In(lang))
 	}
-	t.WriteByte('\n')
-	if place := m.PlaceName(); place != "" {
-		t.WriteString(place + ", ")
-	}
-	t.WriteString(LongDate(m.Today()).In(l) + " " + m.AsOf.Format("15:04"))
+	p.WriteString("\n" + m.dateline(lang) + " " + m.AsOf.Format("15:04"))
 	if n := len(m.Days); n > 1 {
-		t.printf("; danh sách của %d ngày, từ %s", "; lists of %d days, since %s", n, ShortDate(m.Days[0]).In(l))
+		p.printf("; danh sách của %d ngày, từ %s", "; lists of %d days, since %s", n, ShortDate(m.Days[0]).In(lang))
 	}
-	t.WriteByte('\n')
-	t.worklists()
-	t.reminders()
+	p.WriteByte('\n')
+	p.worklists()
+	p.reminders()
 	if len(m.Days) > 1 {
-		t.changes()
+		p.changes()
 	}
 	x := m.Index
-	t.printf("\nChỉ số tiến độ (766): khoảng %s trên 20 điểm, ước tính từ %d hồ sơ", "\nProgress index (766): about %s of 20 points, estimated from %d dossiers", FormatPoints(x.Tenths(), l), x.Total)
+	p.printf("\nChỉ số tiến độ (766): khoảng %s trên 20 điểm, ước tính từ %d hồ sơ", "\nProgress index (766): about %s of 20 points, estimated from %d dossiers", FormatPoints(x.Tenths(), lang), x.Total)
 	for _, cost := range []struct {
 		codes  []string
 		vi, en string
@@ -54,58 +55,57 @@ func (m Morning) Text(l i18n.Lang) string {
 		{x.Second, "; %d yêu cầu bổ sung lần thứ hai mất %s", "; %d second requests for papers cost %s"},
 	} {
 		if n := len(cost.codes); n > 0 {
-			t.printf(cost.vi, cost.en, n, FormatPoints(x.Cost(n), l))
+			p.printf(cost.vi, cost.en, n, FormatPoints(x.Cost(n), lang))
 		}
 	}
-	t.WriteString(".\n")
-	return t.String()
+	p.WriteString(".\n")
+	return p.String()
 }
 
-func (t *morningPrinter) printf(vi, en string, args ...any) {
-	fmt.Fprintf(t, i18n.Text{VI: vi, EN: en}.In(t.l), args...)
+func (p *morningPrinter) printf(vi, en string, args ...any) {
+	fmt.Fprintf(p, p.Say(vi, en), args...)
 }
 
 // FormatPoints writes tenths of a point: "18,6", in English "18.6".
-func FormatPoints(n int, l i18n.Lang) string {
-	return fmt.Sprintf(i18n.Text{VI: "%d,%d", EN: "%d.%d"}.In(l), n/10, n%10)
+func FormatPoints(n int, lang i18n.Lang) string {
+	return fmt.Sprintf(i18n.Text{VI: "%d,%d", EN: "%d.%d"}.In(lang), n/10, n%10)
 }
 
 // worklists lists what is late, due today and next, by who has it.
-func (t *morningPrinter) worklists() {
-	left, hidden := morningRows, 0
-	for _, h := range t.m.Worklists() {
-		rows := h.Rows[:min(len(h.Rows), left)]
-		left, hidden = left-len(rows), hidden+len(h.Rows)-len(rows)
+func (p *morningPrinter) worklists() {
+	left, hidden := maxWorkRows, 0
+	for _, w := range p.m.Worklists() {
+		rows := firstN(w.Rows, left)
+		left, hidden = left-len(rows), hidden+len(w.Rows)-len(rows)
 		if len(rows) == 0 {
 			continue
 		}
-		t.WriteString("\n" + h.Name().In(t.l))
-		if h.Officer != "" && h.Unit != "" {
-			t.WriteString(", " + h.Unit)
+		p.WriteString("\n" + w.Name().In(p.Lang))
+		if w.Officer != "" && w.Unit != "" {
+			p.WriteString(", " + w.Unit)
 		}
-		t.WriteByte('\n')
+		p.WriteByte('\n')
 		for _, r := range rows {
-			t.row(r.When(t.m).In(t.l), r.Code, t.title(r.Code))
+			p.row(r.When(p.m).In(p.Lang), r.Code, p.title(r.Code))
 		}
 	}
-	t.more(hidden)
+	p.more(hidden)
 }
 
 // row writes what is said of a dossier before its code.
-func (t *morningPrinter) row(what, code, beside string) {
-	blanks := strings.Repeat(" ", max(0, 15-utf8.RuneCountInString(what)))
-	t.WriteString(strings.TrimRight("  "+what+blanks+"  "+code+"  "+beside, " ") + "\n")
+func (p *morningPrinter) row(status, code, detail string) {
+	p.Line("%s", strings.TrimRight(fmt.Sprintf("  %-15s  %s  %s", status, code, detail), " "))
 }
 
-func (t *morningPrinter) more(n int) {
+func (p *morningPrinter) more(n int) {
 	if n > 0 {
-		t.printf("  và %d hồ sơ khác\n", "  and %d more\n", n)
+		p.printf("  và %d hồ sơ khác\n", "  and %d more\n", n)
 	}
 }
 
 // title is what a dossier is about, as far as a line has room.
-func (t *morningPrinter) title(code string) string {
-	title := []rune(t.m.Latest(code).Procedure)
+func (p *morningPrinter) title(code string) string {
+	title := []rune(p.m.Latest(code).Procedure)
 	if len(title) > 48 {
 		title = append(title[:47], '…')
 	}
@@ -113,58 +113,61 @@ func (t *morningPrinter) title(code string) string {
 }
 
 // reminders says what else somebody has to see to.
-func (t *morningPrinter) reminders() {
-	m := t.m
-	t.WriteByte('\n')
+func (p *morningPrinter) reminders() {
+	m := p.m
+	p.WriteByte('\n')
 	if n := len(m.Overdue); n > 0 {
-		t.printf("Phiếu xin lỗi: %d hồ sơ trễ phải có; danh sách không ghi phiếu nào đã gửi, cần kiểm tra.\n", "Letters of apology owed: %d. Lists do not show which were sent, please check.\n", n)
+		p.printf("Phiếu xin lỗi: %d hồ sơ trễ phải có; danh sách không ghi phiếu nào đã gửi, cần kiểm tra.\n", "Letters of apology owed: %d. Lists do not show which were sent, please check.\n", n)
 	}
 	if n := len(m.DueToday) + len(m.DueTomorrow); n > 0 {
-		t.printf("Nếu không kịp %d hồ sơ sắp đến hạn: gửi phiếu trong hôm nay.\n", "Due next: %d. If one cannot be finished, send its letter today.\n", n)
+		p.printf("Nếu không kịp %d hồ sơ sắp đến hạn: gửi phiếu trong hôm nay.\n", "Due next: %d. If one cannot be finished, send its letter today.\n", n)
 	}
-	if n := len(m.SecondSupplement); n > 0 {
-		t.printf("Đang chờ bổ sung lần thứ hai: %s\n", "Waiting for papers a second time: %s\n", t.codes(m.SecondSupplement))
+	if len(m.SecondSupplement) > 0 {
+		p.printf("Đang chờ bổ sung lần thứ hai: %s\n", "Waiting for papers a second time: %s\n", joinCodes(m.SecondSupplement, maxReminderCodes, p.Lang))
 	}
-	if n := len(m.NextIsSecond); n > 0 {
-		t.printf("Đã bổ sung một lần, yêu cầu nữa là lần thứ hai: %s\n", "Sent for papers once, another request is the second: %s\n", t.codes(m.NextIsSecond))
+	if len(m.NextIsSecond) > 0 {
+		p.printf("Đã bổ sung một lần, yêu cầu nữa là lần thứ hai: %s\n", "Sent for papers once, another request is the second: %s\n", joinCodes(m.NextIsSecond, maxReminderCodes, p.Lang))
 	}
-	if n := len(m.Waiting); n > 0 {
-		t.printf("Chờ người nộp, không tính là trễ: %s\n", "Waiting for the applicant, not counted as late: %s\n", t.codes(m.Waiting))
+	if len(m.Waiting) > 0 {
+		p.printf("Chờ người nộp, không tính là trễ: %s\n", "Waiting for the applicant, not counted as late: %s\n", joinCodes(m.Waiting, maxReminderCodes, p.Lang))
 	}
 }
 
-// codes names some dossiers and counts the rest.
-func (t *morningPrinter) codes(all []string) string {
-	some := strings.Join(all[:min(len(all), 5)], ", ")
-	if n := len(all) - 5; n > 0 {
-		some += fmt.Sprintf(i18n.Text{VI: " và %d khác", EN: " and %d more"}.In(t.l), n)
+// joinCodes lists the first limit codes and counts the rest.
+func joinCodes(codes []string, limit int, lang i18n.Lang) string {
+	more := len(codes) - limit
+	switch {
+	case more <= 0:
+		return strings.Join(codes, ", ")
+	case limit == 0:
+		return counted(more, "hồ sơ", "dossier").In(lang)
 	}
-	return some
+	return strings.Join(codes[:limit], ", ") + i18n.Textf(" và %d khác", " and %d more", more).In(lang)
 }
 
 // changes compares with the lists before.
-func (t *morningPrinter) changes() {
-	m, c := t.m, t.m.Changes()
+func (p *morningPrinter) changes() {
+	m, c := p.m, p.m.Changes()
 	last := m.Days[len(m.Days)-2]
-	t.printf("\nSo với danh sách %s %s: %d mới, %d đã kết thúc, %d không còn trong danh sách\n", "\nAgainst the list of %s %s: %d new, %d ended, %d no longer on the list\n",
-		i18n.Weekday(last.Weekday()).In(t.l), ShortDate(last).In(t.l), c.New, c.Ended, c.Gone)
-	for _, s := range c.Signs[:min(len(c.Signs), morningRows/3)] {
-		t.row(i18n.Text{VI: "cần kiểm tra", EN: "to check"}.In(t.l), s.Code, Evidence(s).In(t.l))
+	p.printf("\nSo với danh sách %s %s: %d mới, %d đã kết thúc, %d không còn trong danh sách\n", "\nAgainst the list of %s %s: %d new, %d ended, %d no longer on the list\n",
+		i18n.Weekday(last.Weekday()).In(p.Lang), ShortDate(last).In(p.Lang), c.New, c.Ended, c.Gone)
+	for _, s := range firstN(c.Signs, maxChangeRows) {
+		p.row(p.Say("cần kiểm tra", "to check"), s.Code, Evidence(s).In(p.Lang))
 	}
-	t.more(len(c.Signs) - morningRows/3)
+	p.more(len(c.Signs) - maxChangeRows)
 	moved := slices.Concat(c.Returned, c.Moved)
-	for i, x := range moved[:min(len(moved), morningRows/3)] {
-		how := i18n.Text{VI: "chuyển", EN: "moved"}
+	for i, x := range firstN(moved, maxChangeRows) {
+		how := p.Say("chuyển", "moved")
 		if i < len(c.Returned) {
-			how = i18n.Text{VI: "quay lại", EN: "came back"}
+			how = p.Say("quay lại", "came back")
 		}
-		t.row(how.In(t.l), x.Code, listedHolder(x.From)+" → "+listedHolder(x.To))
+		p.row(how, x.Code, listedHolder(x.From)+" → "+listedHolder(x.To))
 	}
-	t.more(len(moved) - morningRows/3)
-	for _, x := range c.Stalled[:min(len(c.Stalled), morningRows/3)] {
-		t.row(fmt.Sprintf(i18n.Text{VI: "%d ngày chưa đổi", EN: "still %d days"}.In(t.l), x.Days), x.Code, listedHolder(watch.Holder{Unit: x.Unit, Officer: x.Officer}))
+	p.more(len(moved) - maxChangeRows)
+	for _, x := range firstN(c.Stalled, maxChangeRows) {
+		p.row(fmt.Sprintf(p.Say("%d ngày chưa đổi", "still %d days"), x.Days), x.Code, listedHolder(watch.Holder{Unit: x.Unit, Officer: x.Officer}))
 	}
-	t.more(len(c.Stalled) - morningRows/3)
+	p.more(len(c.Stalled) - maxChangeRows)
 }
 
 func listedHolder(h watch.Holder) string {
@@ -175,22 +178,20 @@ func listedHolder(h watch.Holder) string {
 // xong hôm nay", "2 hạn ngày mai". The first says whether anything is late, the
 // second what is due next, and the third is there only if it adds something.
 func (m Morning) Headline() []i18n.Text {
-	late, today, next := len(m.Overdue), len(m.DueToday), len(m.DueTomorrow)
-	answer := []i18n.Text{{VI: "Không hồ sơ nào trễ", EN: "Nothing is late"}}
-	if late > 0 {
-		answer[0] = i18n.Text{VI: fmt.Sprintf("%d hồ sơ trễ", late), EN: plural(late, "dossier") + " late"}
+	parts := []i18n.Text{{VI: "Không hồ sơ nào trễ", EN: "Nothing is late"}}
+	if n := len(m.Overdue); n > 0 {
+		parts[0] = i18n.Textf("%s trễ", "%s late", counted(n, "hồ sơ", "dossier"))
 	}
-	if today > 0 {
-		answer = append(answer, i18n.Text{VI: fmt.Sprintf("%d phải xong hôm nay", today), EN: fmt.Sprintf("%d due today", today)})
+	if n := len(m.DueToday); n > 0 {
+		parts = append(parts, i18n.Textf("%d phải xong hôm nay", "%d due today", n))
 	}
-	if next > 0 {
-		by := m.nextWorkingDay()
-		answer = append(answer, i18n.Text{VI: fmt.Sprintf("%d hạn %s", next, by.VI), EN: fmt.Sprintf("%d due %s", next, by.EN)})
+	if n := len(m.DueTomorrow); n > 0 {
+		parts = append(parts, i18n.Textf("%d hạn %s", "%d due %s", n, m.nextWorkingDay()))
 	}
-	if len(answer) == 1 {
-		answer = append(answer, i18n.Text{VI: "hôm nay không hồ sơ nào đến hạn", EN: "nothing is due today"})
+	if len(parts) == 1 {
+		parts = append(parts, i18n.Text{VI: "hôm nay không hồ sơ nào đến hạn", EN: "nothing is due today"})
 	}
-	return answer
+	return parts
 }
 
 // maxMessageLength is how many letters a message to a group may have; programs cut off what is
@@ -201,9 +202,9 @@ const maxMessageLength = 2000
 // day, the answer, and who has which dossiers, by their full codes, for people
 // search by those. Where that is too long for a message, each names fewer and counts
 // the rest.
-func (m Morning) Message(l i18n.Lang) (text string) {
-	for _, most := range []int{math.MaxInt, 10, 5, 3, 1, 0} {
-		if text = m.message(l, most); utf8.RuneCountInString(text) <= maxMessageLength {
+func (m Morning) Message(lang i18n.Lang) (text string) {
+	for _, limit := range []int{math.MaxInt, 10, 5, 3, 1, 0} {
+		if text = m.message(lang, limit); utf8.RuneCountInString(text) <= maxMessageLength {
 			break
 		}
 	}
@@ -211,78 +212,55 @@ func (m Morning) Message(l i18n.Lang) (text string) {
 }
 
 // message names at most so many dossiers of one officer and urgency.
-func (m Morning) message(l i18n.Lang, most int) string {
-	var b strings.Builder
-	head := LongDate(m.Today()).In(l)
-	if place := m.PlaceName(); place != "" {
-		head = place + ", " + head
-	}
-	b.WriteString(capitalise(head) + "\n")
-	for i, t := range m.Headline() {
-		if i > 0 {
-			b.WriteString(", ")
+func (m Morning) message(lang i18n.Lang, limit int) string {
+	p := Printer{Lang: lang}
+	p.Line("%s", capitalise(m.dateline(lang)))
+	p.Line("%s.", strings.Join(textsIn(m.Headline(), lang), ", "))
+	lists := m.Worklists()
+	titles := []string{Overdue: p.Say("Trễ", "Late"), DueToday: p.Say("Hôm nay", "Today"), DueTomorrow: capitalise(m.nextWorkingDay().In(lang))}
+	for urgency, title := range titles {
+		var lines []string
+		for _, w := range lists {
+			if codes := w.codes(m, Urgency(urgency), lang, limit); codes != "" {
+				lines = append(lines, "- "+w.Name().In(lang)+": "+codes)
+			}
 		}
-		b.WriteString(t.In(l))
-	}
-	b.WriteString(".\n")
-	hands := m.Worklists()
-	next := m.nextWorkingDay()
-	for urgency, title := range []i18n.Text{
-		Overdue: {VI: "Trễ", EN: "Late"}, DueToday: {VI: "Hôm nay", EN: "Today"}, DueTomorrow: {VI: capitalise(next.VI), EN: capitalise(next.EN)},
-	} {
-		first := true
-		for _, h := range hands {
-			codes := h.codes(m, Urgency(urgency), l, most)
-			if codes == "" {
-				continue
-			}
-			if first {
-				fmt.Fprintf(&b, "\n%s:\n", title.In(l))
-				first = false
-			}
-			fmt.Fprintf(&b, "- %s: %s\n", h.Name().In(l), codes)
+		if len(lines) > 0 {
+			p.Line("\n%s:\n%s", title, strings.Join(lines, "\n"))
 		}
 	}
-	return b.String()
+	return p.String()
+}
+
+// dateline returns the place, if a list names one, and today's date.
+func (m Morning) dateline(lang i18n.Lang) string {
+	place := m.PlaceName()
+	return textIf(place != "", place+", ") + LongDate(m.Today()).In(lang)
 }
 
 // Name is the officer, or the unit where the list names no officer.
-func (h Worklist) Name() i18n.Text {
+func (w Worklist) Name() i18n.Text {
 	switch {
-	case h.Officer != "":
-		return i18n.Text{VI: h.Officer, EN: h.Officer}
-	case h.Unit != "":
-		return i18n.Text{VI: h.Unit, EN: h.Unit}
+	case w.Officer != "":
+		return i18n.Text{VI: w.Officer, EN: w.Officer}
+	case w.Unit != "":
+		return i18n.Text{VI: w.Unit, EN: w.Unit}
 	}
 	return i18n.Text{VI: "Danh sách không ghi đơn vị", EN: "No unit on the list"}
 }
 
 // codes lists the dossiers of one urgency, late ones with how late they are, and
 // counts those above the most.
-func (h Worklist) codes(m Morning, u Urgency, l i18n.Lang, most int) string {
+func (w Worklist) codes(m Morning, u Urgency, lang i18n.Lang, limit int) string {
 	var codes []string
-	for _, r := range h.Rows {
+	for _, r := range w.Rows {
 		switch {
 		case r.Urgency != u:
 		case u == Overdue:
-			codes = append(codes, r.Code+" ("+r.When(m).In(l)+")")
+			codes = append(codes, r.Code+" ("+r.When(m).In(lang)+")")
 		default:
 			codes = append(codes, r.Code)
 		}
 	}
-	more := len(codes) - most
-	if more <= 0 {
-		return strings.Join(codes, ", ")
-	}
-	rest := i18n.Text{VI: fmt.Sprintf("%d hồ sơ", more), EN: plural(more, "dossier")}
-	if most > 0 {
-		rest = i18n.Text{VI: fmt.Sprintf(" và %d khác", more), EN: fmt.Sprintf(" and %d more", more)}
-	}
-	return strings.Join(codes[:most], ", ") + rest.In(l)
-}
-
-// capitalise makes the first letter a capital.
-func capitalise(s string) string {
-	_, n := utf8.DecodeRuneInString(s)
-	return strings.ToUpper(s[:n]) + s[n:]
+	return joinCodes(codes, limit, lang)
 }

@@ -83,8 +83,7 @@ func newNetworkLevel(g *finding.LevelTraffic, least int) NetworkLevel {
 		if whole == 0 || cases < least {
 			return nil
 		}
-		p := math.Round(1000*float64(part)/float64(whole)) / 10
-		return &p
+		return new(math.Round(1000*float64(part)/float64(whole)) / 10)
 	}
 	at := map[finding.UnitIndex]int{}
 	for _, d := range g.Stats() {
@@ -96,8 +95,7 @@ func newNetworkLevel(g *finding.LevelTraffic, least int) NetworkLevel {
 	}
 	for _, s := range g.Network.FanOuts() {
 		if m := &doc.Members[at[s.Unit]]; m.Cases >= least {
-			bits := float64(s.Entropy) / 1000
-			m.Entropy = &bits
+			m.Entropy = new(float64(s.Entropy) / 1000)
 		}
 	}
 	for _, b := range g.Network.Centralities(1, g.Role) {
@@ -106,11 +104,7 @@ func newNetworkLevel(g *finding.LevelTraffic, least int) NetworkLevel {
 	}
 	doc.addPairs(g)
 	for _, group := range g.Deflected.Components(minCyclePasses) {
-		var names []string
-		for _, u := range group {
-			names = append(names, g.Name(u))
-		}
-		doc.Cycles = append(doc.Cycles, names)
+		doc.Cycles = append(doc.Cycles, mapSlice(group, g.Name))
 	}
 	slices.SortStableFunc(doc.Members, func(a, b NetworkMember) int {
 		return cmp.Or(cmp.Compare(min(b.Cases/least, 1), min(a.Cases/least, 1)), cmp.Compare(b.Bounced*a.Cases, a.Bounced*b.Cases), cmp.Compare(b.Cases, a.Cases))

@@ -1,6 +1,7 @@
 package view
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -48,28 +49,20 @@ type Choice struct {
 
 func newOption(n *engine.Option, lang i18n.Lang) Option {
 	v := Option{
-		Event: n.Event, Title: n.Title.In(lang), By: nonNil(n.By), ByTitles: []string{}, Needs: nonNil(n.Needs),
+		Event: n.Event, Title: n.Title.In(lang), By: nonNil(n.By), ByTitles: textsIn(n.ByTitles, lang), Needs: nonNil(n.Needs),
 		For: orNull(n.For), Fields: []FormField{}, Possible: n.Refusal == nil,
 	}
-	for _, t := range n.ByTitles {
-		v.ByTitles = append(v.ByTitles, t.In(lang))
-	}
 	if n.Refusal != nil {
-		r := newRefusalDetail(n.Refusal, lang)
-		v.Refusal = &r
+		v.Refusal = new(newRefusalDetail(n.Refusal, lang))
 	}
 	for i := range n.Fields {
 		f := &n.Fields[i]
 		out := FormField{
-			Name: f.Name, Title: f.Title.In(lang), Kind: f.Kind, Type: orNull(f.Type), Need: f.Need, Given: f.Filled,
+			Name: f.Name, Title: f.Title.In(lang), Kind: f.Kind, Type: orNull(string(f.Type)), Need: f.Need, Given: f.Filled,
 			Min: orNull(f.Min), Max: orNull(f.Max), MaxBytes: f.MaxBytes,
 		}
 		for _, c := range f.Choices {
-			title := c.Title.In(lang)
-			if title == "" {
-				title = c.Value
-			}
-			out.Choices = append(out.Choices, Choice{c.Value, title})
+			out.Choices = append(out.Choices, Choice{c.Value, cmp.Or(c.Title.In(lang), c.Value)})
 		}
 		v.Fields = append(v.Fields, out)
 	}
@@ -88,10 +81,7 @@ func ShowOptions(ctx context.Context, eng *engine.Engine, lang i18n.Lang, o engi
 	if err != nil {
 		return v, err
 	}
-	v.Options = []Option{}
-	for i := range found {
-		v.Options = append(v.Options, newOption(&found[i], lang))
-	}
+	v.Options = mapSlice(found, func(o engine.Option) Option { return newOption(&o, lang) })
 	v.AsOf, err = fetchAsOf(ctx, eng, o.District)
 	return v, err
 }
@@ -107,11 +97,7 @@ func (o Options) Text(lang i18n.Lang) string {
 			continue
 		}
 		p.Line("%s — %s", n.Event, n.Title)
-		var rows [][]string
-		for j := range n.Fields {
-			rows = append(rows, n.Fields[j].row(&p))
-		}
-		p.Table("  ", 3, rows...)
+		p.Table("  ", 3, mapSlice(n.Fields, func(f FormField) []string { return f.row(&p) })...)
 	}
 	if len(not) > 0 {
 		p.Line("%s", p.Say("Không thực hiện được:", "Not possible:"))

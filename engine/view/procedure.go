@@ -1,9 +1,8 @@
 package view
 
 import (
+	"cmp"
 	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -13,10 +12,7 @@ import (
 // Procedure is a procedure as its file says it, checked. States stand in the order of
 // the file, moves in the order of their events.
 type Procedure struct {
-	Procedure  string              `json:"procedure"`
-	Version    int                 `json:"version"`
-	Identity   string              `json:"identity"`
-	Wording    string              `json:"wording"`
+	VersionRef
 	Code       string              `json:"code,omitempty"`
 	Title      i18n.Text           `json:"title"`
 	Legal      Legal               `json:"legal"`
@@ -67,13 +63,12 @@ type ProcedureField struct {
 
 // valueList lists values with their titles.
 func (f *ProcedureField) valueList(values []string, lang i18n.Lang) string {
-	list := slices.Clone(values)
-	for i, v := range list {
+	return joinMapped(values, ", ", func(v string) string {
 		if t := f.Titles[v]; !t.IsZero() {
-			list[i] = t.In(lang) + " (" + v + ")"
+			return t.In(lang) + " (" + v + ")"
 		}
-	}
-	return strings.Join(list, ", ")
+		return v
+	})
 }
 
 // ProcedureClock is a time limit of the whole case.
@@ -166,9 +161,9 @@ type Branch struct {
 // gives the order of the file.
 func NewProcedure(m *procedure.Machine, d *procedure.Definition) Procedure {
 	p := Procedure{
-		Procedure: m.Name, Version: m.Version, Identity: m.Identity, Wording: m.Wording, Code: m.Code,
-		Title: m.Title, Legal: newLegal(m.Legal), Fee: textOrNull(m.Fee),
-		Roles: showNames(d.Roles), Documents: []ProcedureDocument{},
+		VersionRef: VersionRef{m.Name, m.Version, m.Identity, m.Wording}, Code: m.Code,
+		Title: m.Title, Legal: newLegal(m.Legal), Fee: orNull(m.Fee),
+		Roles: mapSlice(d.Roles, newNamed), Documents: []ProcedureDocument{},
 		Data: []ProcedureField{}, Clocks: []ProcedureClock{}, States: []State{},
 		Open: newMove(m, m.Open), machine: m,
 	}
@@ -192,80 +187,62 @@ func NewProcedure(m *procedure.Machine, d *procedure.Definition) Procedure {
 }
 
 func newLegal(l procedure.Legal) Legal {
-	shown := Legal{Basis: l.Basis, Source: l.Source, Unverified: l.Unverified}
-	if l.From != 0 {
-		shown.From = &l.From
+	return Legal{
+		Basis: l.Basis, Source: l.Source, Unverified: l.Unverified,
+		From: orNull(l.From), To: orNull(l.To), Differs: mapSlice(l.Differs, newNamed),
 	}
-	if l.To != 0 {
-		shown.To = &l.To
-	}
-	for _, d := range l.Differs {
-		shown.Differs = append(shown.Differs, Named(d))
-	}
-	return shown
 }
 
-func showNames(names []procedure.Named) []Named {
-	list := []Named{}
-	for _, n := range names {
-		list = append(list, Named(n))
-	}
-	return list
-}
+func newNamed(n procedure.Named) Named { return Named(n) }
 
 func newProcedureClock(k *procedure.Clock) ProcedureClock {
 	return ProcedureClock{
 		Named: Named{k.Name, k.Title}, Basis: k.Basis, Allowance: k.Within.Text(), Within: newLimits(k.Within),
-		Starts: nonNil(k.Starts), Stops: nonNil(k.Stops), PausedIn: nonNil(k.PausedIn), WarnAt: formatWarnings(k.WarnAt),
+		Starts: nonNil(k.Starts), Stops: nonNil(k.Stops), PausedIn: nonNil(k.PausedIn), WarnAt: mapSlice(k.WarnAt, formatWarning),
 	}
 }
 
 func newState(m *procedure.Machine, s *procedure.State) State {
-	shown := State{Named: Named{s.Name, s.Title}, NationalStatus: int(s.NationalStatus), Outcome: string(s.Outcome)}
+	v := State{Named: Named{s.Name, s.Title}, NationalStatus: int(s.NationalStatus), Outcome: string(s.Outcome)}
 	if s.Final() {
-		return shown
+		return v
 	}
-	shown.Owner, shown.Duty, shown.WaitsFor = s.Owner, textOrNull(s.Duty), string(s.WaitsFor)
-	shown.Allowance, shown.Within = textOrNull(s.Within.Text()), newLimits(s.Within)
-	shown.WarnAt, shown.ForwardTo = formatWarnings(s.WarnAt), s.ForwardTo
+	v.Owner, v.Duty, v.WaitsFor = s.Owner, orNull(s.Duty), string(s.WaitsFor)
+	v.Allowance, v.Within = orNull(s.Within.Text()), newLimits(s.Within)
+	v.WarnAt, v.ForwardTo = mapSlice(s.WarnAt, formatWarning), s.ForwardTo
 	for _, c := range s.Opens {
-		shown.Opens = append(shown.Opens, ChildDefinition{c.Name, c.Procedure, c.At, guardSource(c.When), pairMap(c.With), pairMap(c.Returns), guardText(c.When)})
+		v.Opens = append(v.Opens, ChildDefinition{c.Name, c.Procedure, c.At, guardSource(c.When), pairMap(c.With), pairMap(c.Returns), guardText(c.When)})
 	}
-	for _, move := range s.Moves {
-		shown.Moves = append(shown.Moves, newMove(m, move))
-	}
-	return shown
+	v.Moves = mapSlice(s.Moves, func(move *procedure.Move) Move { return newMove(m, move) })
+	return v
 }
 
 func newMove(m *procedure.Machine, move *procedure.Move) Move {
-	shown := Move{
+	v := Move{
 		Event: move.Event, Title: move.Title, By: move.By, NotBy: move.NotBy, When: guardSource(move.When),
-		Needs: formatNeeds(move.Needs), AtMost: move.AtMost, Issues: toStrings(move.Issues), when: guardText(move.When), extensions: move.Extends,
+		Needs: mapSlice(move.Needs, formatNeed), AtMost: move.AtMost, Issues: toStrings(move.Issues), when: guardText(move.When), extensions: move.Extends,
 	}
 	if e := m.Event(move.Event); e != nil {
-		shown.Title = e.Title
+		v.Title = e.Title
 	}
 	if move.After != nil {
-		shown.After = textOrNull(move.After.Text())
+		v.After = orNull(move.After.Text())
 	}
 	for _, e := range move.Extends {
-		if shown.Extends == nil {
-			shown.Extends = map[string]string{}
+		if v.Extends == nil {
+			v.Extends = map[string]string{}
 		}
-		shown.Extends[e.Clock] = e.Limit.String()
+		v.Extends[e.Clock] = e.Limit.String()
 	}
 	if s := move.Suspends; s != nil {
-		shown.Suspends = textOrNull(s.Reason)
-		if s.Reason.IsZero() {
-			shown.Suspends = textOrNull(s.Limit.Text())
-		}
+		v.Suspends = orNull(cmp.Or(s.Reason, s.Limit.Text()))
 	}
 	for _, b := range move.Branches {
-		shown.Branches = append(shown.Branches, Branch{
-			guardSource(b.When), b.To, textOrNull(b.Refuse), formatNeeds(b.Needs), toStrings(b.Issues), b.SendsBack, guardText(b.When),
+		v.Branches = append(v.Branches, Branch{
+			guardSource(b.When), b.To, orNull(b.Refuse), mapSlice(b.Needs, formatNeed), toStrings(b.Issues), b.SendsBack, guardText(b.When),
 		})
 	}
-	return shown
+	return v
 }
 
 func newLimits(a procedure.Allowance) []Limit {
@@ -276,40 +253,19 @@ func newLimits(a procedure.Allowance) []Limit {
 	return list
 }
 
-func formatWarnings(warnings []procedure.Warning) []string {
-	list := []string{}
-	for _, w := range warnings {
-		switch {
-		case w.Percent > 0:
-			list = append(list, fmt.Sprintf("%d%%", w.Percent))
-		case w.After:
-			list = append(list, w.Limit.String()+" after")
-		default:
-			list = append(list, w.Limit.String()+" before")
-		}
+func formatWarning(w procedure.Warning) string {
+	switch {
+	case w.Percent > 0:
+		return fmt.Sprintf("%d%%", w.Percent)
+	case w.After:
+		return w.Limit.String() + " after"
 	}
-	return list
+	return w.Limit.String() + " before"
 }
 
-func formatNeeds(needs []procedure.Need) []string {
-	var list []string
-	for _, n := range needs {
-		if n.Optional {
-			list = append(list, n.Name+"?")
-		} else {
-			list = append(list, n.Name)
-		}
-	}
-	return list
-}
+func formatNeed(n procedure.Need) string { return n.Name + textIf(n.Optional, "?") }
 
-func toStrings[T ~string](words []T) []string {
-	var list []string
-	for _, w := range words {
-		list = append(list, string(w))
-	}
-	return list
-}
+func toStrings[T ~string](s []T) []string { return mapSlice(s, func(v T) string { return string(v) }) }
 
 func guardSource(g *procedure.Guard) string {
 	if g == nil {
@@ -332,11 +288,4 @@ func pairMap(pairs []procedure.Pair) map[string]string {
 		m[p.To] = p.From
 	}
 	return m
-}
-
-func textOrNull(t i18n.Text) *i18n.Text {
-	if t.IsZero() {
-		return nil
-	}
-	return &t
 }

@@ -3,7 +3,6 @@ package view
 import (
 	"bytes"
 	"fmt"
-	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -54,11 +53,11 @@ type Difference struct {
 // in one language; where only the other one changed, they are in that. An empty from is
 // none.
 func NewProcedureDiff(from, to Procedure, lang i18n.Lang) ProcedureDiff {
-	d := ProcedureDiff{Title: to.Title.In(lang), To: VersionRef{to.Procedure, to.Version, to.Identity, to.Wording}, Differences: []Difference{}}
+	d := ProcedureDiff{Title: to.Title.In(lang), To: to.VersionRef, Differences: []Difference{}}
 	if from.machine == nil {
 		return d
 	}
-	d.From = &VersionRef{from.Procedure, from.Version, from.Identity, from.Wording}
+	d.From = &from.VersionRef
 	d.SameRules = bytes.Equal(canonicalRules(from.machine), canonicalRules(to.machine))
 	was, is := outline(from, to, lang), outline(to, to, lang)
 	other := i18n.EN
@@ -132,10 +131,8 @@ func canonicalRules(m *procedure.Machine) []byte {
 // in every procedure, empty ones included. Names are called what they are called in
 // titled, if it has them, so that a new title is told once.
 func outline(p, titled Procedure, lang i18n.Lang) section {
-	w, own := newProcedurePrinter(titled, lang), newProcedurePrinter(p, lang)
+	w := newProcedurePrinter(lang, titled, p)
 	w.useTitles = true
-	w.roles, w.inputs, w.states, w.moves = append(w.roles, own.roles...), append(w.inputs, own.inputs...), append(w.states, own.states...), append(w.moves, own.moves...)
-	w.clocks = append(w.clocks, own.clocks...)
 	all := section{properties: []property{
 		{"title", w.Say("tên", "title"), p.Title.In(lang)},
 		{"code", w.Say("mã thủ tục", "code"), p.Code},
@@ -178,9 +175,9 @@ func outline(p, titled Procedure, lang i18n.Lang) section {
 		named("clocks.", k.Named, "thời hạn", "the time limit",
 			property{".within", "", k.Allowance.In(lang)},
 			property{".basis", w.Say("căn cứ", "basis"), strings.Join(k.Basis, "; ")},
-			property{".starts", w.Say("bắt đầu khi vào", "starts on entering"), w.stateTitles(k.Starts)},
-			property{".stops", w.Say("kết thúc khi vào", "stops on entering"), w.stateTitles(k.Stops)},
-			property{".paused_in", w.Say("tạm dừng ở", "paused in"), w.stateTitles(k.PausedIn)},
+			property{".starts", w.Say("bắt đầu khi vào", "starts on entering"), joinMapped(k.Starts, "; ", w.stateTitle)},
+			property{".stops", w.Say("kết thúc khi vào", "stops on entering"), joinMapped(k.Stops, "; ", w.stateTitle)},
+			property{".paused_in", w.Say("tạm dừng ở", "paused in"), joinMapped(k.PausedIn, "; ", w.stateTitle)},
 			property{".warn_at", w.Say("nhắc", "warnings"), strings.Join(k.WarnAt, "; ")})
 	}
 	all.children = append(all.children, w.outlineMove("open", p.Open, ""))
@@ -192,20 +189,16 @@ func outline(p, titled Procedure, lang i18n.Lang) section {
 
 func (w *procedurePrinter) outlineState(s State) section {
 	path, title := "states."+s.Name, w.stateTitle(s.Name)
-	status := ""
-	if s.NationalStatus > 0 {
-		status = fmt.Sprintf("%d %s", s.NationalStatus, procedure.NationalStatus(s.NationalStatus).Text().In(w.Lang))
-	}
 	x := section{path: path, title: title, phrase: w.Say("bước", "the step") + " «" + title + "»", properties: []property{
 		{".within", "", w.text(s.Allowance)},
 		{".owner", w.Say("người xử lý", "holder"), w.role(s.Owner)},
 		{".duty", w.Say("việc phải làm", "duty"), w.text(s.Duty)},
 		{".title", w.Say("tên", "title"), s.Title.In(w.Lang)},
-		{".waits_for", w.Say("chờ", "waits for"), strings.Join(w.keywords(some(s.WaitsFor)), "")},
-		{".outcome", w.Say("kết cục", "outcome"), strings.Join(w.keywords(some(s.Outcome)), "")},
+		{".waits_for", w.Say("chờ", "waits for"), w.keyword(s.WaitsFor)},
+		{".outcome", w.Say("kết cục", "outcome"), w.keyword(s.Outcome)},
 		{".warn_at", w.Say("nhắc", "warnings"), strings.Join(s.WarnAt, "; ")},
-		{".forward_to", w.Say("được chuyển cho", "may hand over to"), strings.Join(w.roleTitles(s.ForwardTo), "; ")},
-		{".national_status", w.Say("trạng thái trên Cổng Dịch vụ công quốc gia", "status on the national portal"), status},
+		{".forward_to", w.Say("được chuyển cho", "may hand over to"), joinMapped(s.ForwardTo, "; ", w.role)},
+		{".national_status", w.Say("trạng thái trên Cổng Dịch vụ công quốc gia", "status on the national portal"), w.nationalStatus(s)},
 	}}
 	if s.Duty != nil && s.Title == *s.Duty {
 		x.properties[3].value = "" // a step without a title is called by its duty
@@ -228,20 +221,15 @@ func (w *procedurePrinter) outlineState(s State) section {
 
 func (w *procedurePrinter) outlineMove(path string, m Move, step string) section {
 	title := m.Title.In(w.Lang)
-	who := strings.Join(w.roleTitles(m.By), ", ")
+	who := joinMapped(m.By, ", ", w.role)
 	x := section{path: path, title: title}
-	switch {
-	case m.After != nil:
+	if m.After != nil {
 		x.phrase = fmt.Sprintf(w.Say("«%s» tự động %s, khi đang «%s»", "«%s», by itself %s, while «%s»"), title, m.After.In(w.Lang), step)
-	default:
+	} else {
 		x.phrase = fmt.Sprintf(w.Say("%s được «%s» khi đang «%s»", "%s may «%s» while «%s»"), who, title, step)
 	}
 	if step != "" {
 		x.title = step + ", «" + title + "»"
-	}
-	atMost := ""
-	if m.AtMost > 0 {
-		atMost = strconv.Itoa(m.AtMost)
 	}
 	var ways, branches []string
 	for _, b := range m.Branches {
@@ -257,13 +245,13 @@ func (w *procedurePrinter) outlineMove(path string, m Move, step string) section
 		{".to", w.Say("dẫn đến", "leads to"), strings.Join(ways, "; ")},
 		{".to", w.Say("dẫn đến", "leads to"), strings.Join(branches, "; ")},
 		{".by", w.Say("người làm", "by"), who},
-		{".not_by", w.Say("không phải người đã", "not by who did"), strings.Join(w.eventTitles(m.NotBy), "; ")},
+		{".not_by", w.Say("không phải người đã", "not by who did"), joinMapped(m.NotBy, "; ", w.eventTitle)},
 		{".when", w.Say("nếu", "if"), m.when.In(w.Lang)},
 		{".when", w.Say("nếu", "if"), m.When},
-		{".needs", w.Say("cần", "needs"), strings.Join(w.needTitles(m.Needs), "; ")},
-		{".at_most", w.Say("nhiều nhất", "at most"), atMost},
+		{".needs", w.Say("cần", "needs"), joinMapped(m.Needs, "; ", w.needTitle)},
+		{".at_most", w.Say("nhiều nhất", "at most"), textIf(m.AtMost > 0, strconv.Itoa(m.AtMost))},
 		{".after", w.Say("tự động", "by itself"), w.text(m.After)},
-		{".issues", w.Say("phiếu", "issues"), strings.Join(w.keywords(m.Issues), "; ")},
+		{".issues", w.Say("phiếu", "issues"), joinMapped(m.Issues, "; ", w.keyword)},
 		{".extends", w.Say("gia hạn", "extends"), strings.Join(w.extends(m), "; ")},
 		{".extends", w.Say("gia hạn", "extends"), formatMapping(m.Extends)},
 		{".suspends", w.Say("tạm đình chỉ", "suspends"), w.text(m.Suspends)},
@@ -274,14 +262,6 @@ func (w *procedurePrinter) outlineMove(path string, m Move, step string) section
 // stateTitle is what people call a state.
 func (w *procedurePrinter) stateTitle(name string) string { return w.title(w.states, name) }
 
-func (w *procedurePrinter) stateTitles(names []string) string {
-	list := make([]string, len(names))
-	for i, name := range names {
-		list[i] = w.stateTitle(name)
-	}
-	return strings.Join(list, "; ")
-}
-
 func formatOptionalDate(d *calendar.Date) string {
 	if d == nil {
 		return ""
@@ -289,17 +269,12 @@ func formatOptionalDate(d *calendar.Date) string {
 	return formatDate(*d)
 }
 
-func (w *procedurePrinter) text(t *i18n.Text) string {
-	if t == nil {
-		return ""
-	}
-	return t.In(w.Lang)
-}
+func (w *procedurePrinter) text(t *i18n.Text) string { return deref(t).In(w.Lang) }
 
 func formatMapping(m map[string]string) string {
 	var list []string
-	for _, k := range slices.Sorted(maps.Keys(m)) {
-		list = append(list, k+" ← "+m[k])
+	for k, v := range sortedByKey(m) {
+		list = append(list, k+" ← "+v)
 	}
 	return strings.Join(list, ", ")
 }

@@ -16,30 +16,46 @@ import (
 // Products is the work that an officer did in a month, as their monthly self-assessment
 // lists it.
 type Products struct {
-	Officer     string         `json:"officer"`
-	OfficerName string         `json:"officer_name,omitempty"` // left out where nobody knows
-	Month       string         `json:"month"`                  // "2026-12"
-	Count       int            `json:"count"`
-	InTime      int            `json:"in_time"`
-	Late        int            `json:"late"`
-	LateBefore  int            `json:"late_before"` // already when it came to them; not among Late
-	NoDue       int            `json:"no_due"`
-	Kinds       []ProductCount `json:"kinds"`
-	Products    []Product      `json:"products"`
-	AsOf        AsOf           `json:"as_of"`
+	Officer     string `json:"officer"`
+	OfficerName string `json:"officer_name,omitempty"` // left out where nobody knows
+	Month       string `json:"month"`                  // "2026-12"
+	ProductTotals
+	Kinds    []ProductCount `json:"kinds"`
+	Products []Product      `json:"products"`
+	AsOf     AsOf           `json:"as_of"`
 }
 
 // ProductCount counts the work of one kind: a move of a procedure. What was late already when
 // it came to the officer is not their lateness: LateBefore counts it, and Late does not.
 type ProductCount struct {
-	Procedure  string `json:"procedure"`
-	Title      string `json:"title"`
-	Did        string `json:"did"`
-	Count      int    `json:"count"`
-	InTime     int    `json:"in_time"`
-	Late       int    `json:"late"`
-	LateBefore int    `json:"late_before"`
-	NoDue      int    `json:"no_due"`
+	Procedure string `json:"procedure"`
+	Title     string `json:"title"`
+	Did       string `json:"did"`
+	ProductTotals
+}
+
+// ProductTotals counts work by timeliness. Work that was already late when it reached the
+// officer is not their lateness: it counts in LateBefore, not in Late.
+type ProductTotals struct {
+	Count      int `json:"count"`
+	InTime     int `json:"in_time"`
+	Late       int `json:"late"`
+	LateBefore int `json:"late_before"`
+	NoDue      int `json:"no_due"`
+}
+
+func (t *ProductTotals) count(p *Product) {
+	t.Count++
+	switch {
+	case p.Due == nil:
+		t.NoDue++
+	case p.LateBefore:
+		t.LateBefore++
+	case p.Late:
+		t.Late++
+	default:
+		t.InTime++
+	}
 }
 
 // Product is a dossier received, or a step of a case brought to its end.
@@ -73,7 +89,7 @@ func ShowProducts(ctx context.Context, eng *engine.Engine, lang i18n.Lang, distr
 		return v, err
 	}
 	if month == "" {
-		month = now.Add(time.Duration(DefaultOffset) * time.Minute).Format("2006-01")
+		month = wallClock(now, DefaultOffset).Format("2006-01")
 	}
 	first, ok := calendar.ParseDate(month + "-01")
 	if !ok {
@@ -116,35 +132,16 @@ func (v *Products) add(p *engine.Product, d *engine.District, lang i18n.Lang) {
 		Late: p.Late, LateBefore: p.LateBefore, Worked: p.Worked.Seconds(), offset: d.Calendar.Offset(),
 	}
 	if p.For == engine.Applicant {
-		x.ForName = (&Printer{Lang: lang}).keyword(p.For)
+		x.ForName = keywords[p.For].In(lang)
 	}
 	v.Products = append(v.Products, x)
-	var k *ProductCount
-	for i := range v.Kinds {
-		if v.Kinds[i].Procedure == x.Procedure && v.Kinds[i].Did == x.Did {
-			k = &v.Kinds[i]
-		}
-	}
-	if k == nil {
+	i := slices.IndexFunc(v.Kinds, func(k ProductCount) bool { return k.Procedure == x.Procedure && k.Did == x.Did })
+	if i < 0 {
+		i = len(v.Kinds)
 		v.Kinds = append(v.Kinds, ProductCount{Procedure: x.Procedure, Title: x.Title, Did: x.Did})
-		k = &v.Kinds[len(v.Kinds)-1]
 	}
-	v.Count++
-	k.Count++
-	switch {
-	case x.Due == nil:
-		v.NoDue++
-		k.NoDue++
-	case x.LateBefore:
-		v.LateBefore++
-		k.LateBefore++
-	case x.Late:
-		v.Late++
-		k.Late++
-	default:
-		v.InTime++
-		k.InTime++
-	}
+	v.Kinds[i].count(&x)
+	v.count(&x)
 }
 
 // Text counts first, then lists the work with its dates.

@@ -166,13 +166,7 @@ func (r *changeDescriber) tightening(key string, old, now *[]organisation.Tighte
 }
 
 func (r *changeDescriber) leave(_ string, old, now *organisation.Leave) string {
-	when := func(l *organisation.Leave) string {
-		s := r.dateRange(l.From, l.To)
-		for _, h := range l.Hours {
-			s += " " + h.String()
-		}
-		return s
-	}
+	when := func(l *organisation.Leave) string { return r.dateRange(l.From, l.To) + formatSpans(l.Hours) }
 	instead := func(l *organisation.Leave) string {
 		return textIf(l.Substitute != "", ", "+r.people.Officer(l.Substitute)+r.Say(" thay", " stands in"))
 	}
@@ -304,34 +298,16 @@ func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
 }
 
 func (r *changeDescriber) closure(c *calendar.Closure) string {
-	s := r.dateRange(c.Date, c.Date)
-	for _, h := range c.Hours {
-		s += " " + h.String()
-	}
-	return s + textIf(!c.Title.IsZero(), " ("+c.Title.In(r.Lang)+")")
+	return r.dateRange(c.Date, c.Date) + formatSpans(c.Hours) + textIf(!c.Title.IsZero(), " ("+c.Title.In(r.Lang)+")")
 }
 
-func (r *changeDescriber) hours(list []calendar.Sessions) string {
-	parts := make([]string, len(list))
-	for i, s := range list {
-		parts[i] = s.Days.String()
-		for _, h := range s.Hours {
-			parts[i] += " " + h.String()
-		}
-		parts[i] += textIf(s.Season.String() != "", " ("+s.Season.String()+")")
-	}
-	return strings.Join(parts, "; ")
+func (r *changeDescriber) hours(sessions []calendar.Sessions) string {
+	return joinMapped(sessions, "; ", func(s calendar.Sessions) string { return s.Days.String() + formatSpans(s.Hours) + seasonNote(s) })
 }
 
 // closuresNotIn lists what stands in one list of closures and not in another.
-func closuresNotIn(these, those []calendar.Closure) (list []calendar.Closure) {
-	for _, c := range these {
-		same := func(o calendar.Closure) bool {
-			return o.Date == c.Date && o.Title == c.Title && slices.Equal(o.Hours, c.Hours)
-		}
-		if !slices.ContainsFunc(those, same) {
-			list = append(list, c)
-		}
-	}
-	return list
+func closuresNotIn(closures, others []calendar.Closure) []calendar.Closure {
+	return slices.DeleteFunc(slices.Clone(closures), func(c calendar.Closure) bool {
+		return slices.ContainsFunc(others, func(o calendar.Closure) bool { return o.Date == c.Date && sameClosure(o, c) })
+	})
 }

@@ -108,14 +108,19 @@ type DistrictReport struct {
 	score Score
 }
 
-// CaseFinding is something found in a case. Ready: it was answered, or those whom it
-// concerns have had three working days to do so.
-type CaseFinding struct {
+// CaseRef identifies a case in a report.
+type CaseRef struct {
 	Case           string `json:"case"`
 	CaseNumber     string `json:"case_number"`
 	Procedure      string `json:"procedure"`
 	ProcedureTitle string `json:"procedure_title"`
-	Ready          bool   `json:"ready"`
+}
+
+// CaseFinding is something found in a case. Ready: it was answered, or those whom it
+// concerns have had three working days to do so.
+type CaseFinding struct {
+	CaseRef
+	Ready bool `json:"ready"`
 	Finding
 }
 
@@ -233,15 +238,12 @@ type Manifestation struct {
 
 // TimeAccount is the working time of a case as one party answers for it.
 type TimeAccount struct {
-	Case           string  `json:"case"`
-	CaseNumber     string  `json:"case_number"`
-	Procedure      string  `json:"procedure"`
-	ProcedureTitle string  `json:"procedure_title"`
-	Worked         float64 `json:"worked_seconds"`
-	Watched        float64 `json:"watched_seconds"` // had it while it waited
-	Others         float64 `json:"others_seconds"`
-	Open           bool    `json:"open"`
-	Overdue        bool    `json:"overdue"`
+	CaseRef
+	Worked  float64 `json:"worked_seconds"`
+	Watched float64 `json:"watched_seconds"` // had it while it waited
+	Others  float64 `json:"others_seconds"`
+	Open    bool    `json:"open"`
+	Overdue bool    `json:"overdue"`
 }
 
 // reportBuilder makes a report in one language.
@@ -268,32 +270,14 @@ func ShowReport(ctx context.Context, eng *engine.Engine, lang i18n.Lang, q Repor
 		if q.Unit != "" && findUnit(&d, q.Unit) == nil || q.Owner != "" && owner == (finding.Owner{}) {
 			continue
 		}
-		told, err := r.fetch(ctx, eng, &d, owner)
+		result, err := r.fetch(ctx, eng, &d, owner)
 		if err != nil {
 			return doc, err
 		}
-		known = known || q.Procedure == "" || len(told.Sum.Procedures) > 0 || slices.ContainsFunc(d.Runs, func(p engine.DistrictProcedure) bool { return p.Procedure == q.Procedure })
-		journals, err := r.fetchJournals(ctx, eng, &told)
+		known = known || q.Procedure == "" || len(result.Sum.Procedures) > 0 ||
+			slices.ContainsFunc(d.Runs, func(p engine.DistrictProcedure) bool { return p.Procedure == q.Procedure })
+		part, err := r.district(ctx, eng, &d, &result)
 		if err != nil {
-			return doc, err
-		}
-		part := r.build(&d, &told, journals)
-		for i := range part.Units {
-			if u := &part.Units[i]; u.District != name {
-				was, err := eng.District(ctx, u.District)
-				if err != nil {
-					return doc, err
-				}
-				u.Title = unitTitle(&was, u.Unit, lang) + ", " + was.Names.District.In(lang)
-			}
-		}
-		at := time.Time{}
-		if q.To != "" {
-			at = told.To
-		}
-		if part.Watched, err = countSystems(ctx, eng, name, at, func(c *engine.Case) bool {
-			return q.Procedure == "" && (q.Unit == "" || q.Unit == c.Holder.Unit)
-		}); err != nil {
 			return doc, err
 		}
 		doc.Districts = append(doc.Districts, part)
@@ -321,7 +305,7 @@ func (r *reportBuilder) fetch(ctx context.Context, eng *engine.Engine, d *engine
 	if q.From, err = parseBound(r.From, d.Calendar.Offset(), 0); err != nil {
 		return engine.Report{}, err
 	}
-	if q.To, err = parseBound(r.To, d.Calendar.Offset(), 24*time.Hour-calendar.Tick); err != nil {
+	if q.To, err = ParseAsOf(r.To, d.Calendar.Offset()); err != nil {
 		return engine.Report{}, err
 	}
 	if !q.To.IsZero() && q.To.Before(q.From) {
@@ -332,6 +316,32 @@ func (r *reportBuilder) fetch(ctx context.Context, eng *engine.Engine, d *engine
 		defer q.Progress(0)
 	}
 	return eng.Report(ctx, q)
+}
+
+// district builds the report of one district, with the parts that need further queries.
+func (r *reportBuilder) district(ctx context.Context, eng *engine.Engine, d *engine.District, t *engine.Report) (DistrictReport, error) {
+	journals, err := r.fetchJournals(ctx, eng, t)
+	if err != nil {
+		return DistrictReport{}, err
+	}
+	doc := r.build(d, t, journals)
+	for i := range doc.Units {
+		if u := &doc.Units[i]; u.District != d.Name {
+			former, err := eng.District(ctx, u.District)
+			if err != nil {
+				return doc, err
+			}
+			u.Title = unitTitle(&former, u.Unit, r.lang) + ", " + former.Names.District.In(r.lang)
+		}
+	}
+	var at time.Time
+	if r.To != "" {
+		at = t.To
+	}
+	doc.Watched, err = countSystems(ctx, eng, d.Name, at, func(c *engine.Case) bool {
+		return r.Procedure == "" && (r.Unit == "" || r.Unit == c.Holder.Unit)
+	})
+	return doc, err
 }
 
 // fetchJournals are those of the cases in which a finding was answered.
@@ -431,11 +441,13 @@ func (r *reportBuilder) build(d *engine.District, t *engine.Report, journals map
 		titles[p.Name] = p.Title.In(lang)
 		doc.Procedures = append(doc.Procedures, ProcedureCount{p.Name, titles[p.Name], newCaseFlow(&p.Filed), newCaseFlow(&p.Children)})
 	}
-	title := func(procedure string) string { return cmp.Or(titles[procedure], procedure) }
+	ref := func(id, procedure string) CaseRef {
+		return CaseRef{id, t.Numbers[id], procedure, titleOf(titles, procedure)}
+	}
 	for i := range t.Findings {
 		f := &t.Findings[i]
 		doc.Findings = append(doc.Findings, CaseFinding{
-			f.Case, t.Numbers[f.Case], f.Procedure, title(f.Procedure), f.Ready(t.Calendar, t.To), newFinding(&f.Finding, lang, journals[f.Case]),
+			ref(f.Case, f.Procedure), f.Ready(t.Calendar, t.To), newFinding(&f.Finding, lang, journals[f.Case]),
 		})
 	}
 	roles := roleTitles(d, lang)
@@ -465,7 +477,7 @@ func (r *reportBuilder) build(d *engine.District, t *engine.Report, journals map
 	}
 	for i := range t.Accounts {
 		x := &t.Accounts[i]
-		doc.Accounts = append(doc.Accounts, TimeAccount{x.Case, t.Numbers[x.Case], x.Procedure, title(x.Procedure), x.Worked.Seconds(), x.Watched.Seconds(), x.Others.Seconds(), x.Open, x.Overdue})
+		doc.Accounts = append(doc.Accounts, TimeAccount{ref(x.Case, x.Procedure), x.Worked.Seconds(), x.Watched.Seconds(), x.Others.Seconds(), x.Open, x.Overdue})
 	}
 	if who := r.resolveOwner(d); who.Unit != "" {
 		doc.Owner = unitTitle(d, who.Unit, lang)
@@ -476,8 +488,7 @@ func (r *reportBuilder) build(d *engine.District, t *engine.Report, journals map
 		doc.Network = newNetwork(t.Traffic, r.MinCases)
 	}
 	if t.Indicators != nil {
-		version := t.Indicators.Version()
-		doc.Indicators = &version
+		doc.Indicators = new(t.Indicators.Version())
 		doc.addManifestations(lang, t.Indicators.Data())
 	}
 	doc.addUnits(r, d, t)
@@ -493,8 +504,7 @@ func newReading(r *finding.Reading, lang i18n.Lang) Reading {
 	for _, v := range r.Values {
 		x := ReadingValue{Name: v.Name, Title: v.Title.In(lang), Unit: v.Unit, Part: v.Part, Whole: v.Whole, Among: v.Among.In(lang), Measurable: !v.Unmeasurable}
 		if tenths, ok := v.Tenths(); ok {
-			value := float64(tenths) / 10
-			x.Value = &value
+			x.Value = new(float64(tenths) / 10)
 		}
 		doc.Values = append(doc.Values, x)
 	}
@@ -565,8 +575,7 @@ func rank[T any](list []T, least int, score func(*T) *Score) {
 	})
 	for i := range list {
 		if s := score(&list[i]); s.Cases >= least {
-			place := i + 1
-			s.Rank = &place
+			s.Rank = new(i + 1)
 		}
 	}
 }

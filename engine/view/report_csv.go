@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"strconv"
-	"strings"
 	"time"
 )
 
@@ -33,7 +32,7 @@ func (r Report) WriteCSV(out io.Writer) error {
 				unit, officer = f.Parties[0].Unit, f.Parties[0].Officer
 			}
 			row("finding", d.District, unit, officer, f.Procedure, f.Case, f.Indicator, string(f.Severity), f.Message, stamp(f.From), stamp(f.To),
-				number(f.WorkingSeconds), strings.Trim(fmt.Sprint(f.Entries), "[]"), "", "", "", f.CaseNumber, f.answerCell())
+				number(f.WorkingSeconds), joinMapped(f.Entries, " ", formatSeq), "", "", "", f.CaseNumber, f.answerCell())
 		}
 		for _, f := range d.Offices {
 			row("office", d.District, f.Unit, f.Officer, "", "", f.Indicator, string(f.Severity), f.Message, stamp(f.From), stamp(f.To), "", "", fmt.Sprint(f.Count))
@@ -57,9 +56,5 @@ func (r Report) WriteCSV(out io.Writer) error {
 
 // answerCell is what those concerned said, in one cell.
 func (f *CaseFinding) answerCell() string {
-	var all []string
-	for i := range f.Answers {
-		all = append(all, f.Answers[i].By+": "+f.Answers[i].ReasonText)
-	}
-	return strings.Join(all, "\n")
+	return joinMapped(f.Answers, "\n", func(e Entry) string { return e.By + ": " + e.ReasonText })
 }

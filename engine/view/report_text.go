@@ -24,59 +24,59 @@ type reportPrinter struct {
 // Text says how much is in time, where cases stand still, what is to be checked, and what
 // deserves praise; then the figures behind that.
 func (r Report) Text(lang i18n.Lang) string {
-	t := reportPrinter{Printer{Lang: lang}, r.query}
-	t.WriteString(r.AsOf.Text(lang))
+	p := reportPrinter{Printer{Lang: lang}, r.query}
+	p.WriteString(r.AsOf.Text(lang))
 	if len(r.Districts) == 0 {
-		t.Line("%s", t.Say("Chưa có địa phương nào.", "There are no districts."))
+		p.Line("%s", p.Say("Chưa có địa phương nào.", "There are no districts."))
 	}
-	t.ranking(r.Ranking)
+	p.ranking(r.Ranking)
 	for i := range r.Districts {
-		t.district(&r.Districts[i])
+		p.district(&r.Districts[i])
 	}
-	return t.String()
+	return p.String()
 }
 
 // heading begins a section.
-func (t *reportPrinter) heading(vi, en string) { t.Line("\n%s", t.Say(vi, en)) }
+func (p *reportPrinter) heading(vi, en string) { p.Line("\n%s", p.Say(vi, en)) }
 
-func (t *reportPrinter) district(d *DistrictReport) {
-	t.Line("\n%s, %s", strings.ToUpper(d.Title), t.period(d))
+func (p *reportPrinter) district(d *DistrictReport) {
+	p.Line("\n%s, %s", strings.ToUpper(d.Title), p.period(d))
 	switch {
-	case t.Owner != "":
-		t.accounts(d)
+	case p.Owner != "":
+		p.accounts(d)
 		return
 	case d.Network != nil:
-		t.network(d)
+		p.network(d)
 		return
 	}
 	if rates := d.selectReadings(true); len(rates) > 0 {
-		t.heading("ĐÚNG HẠN", "IN TIME")
-		t.readings(rates)
+		p.heading("ĐÚNG HẠN", "IN TIME")
+		p.readings(rates)
 	}
 	for _, x := range d.Vacant {
-		t.heading("KHUYẾT NGƯỜI: "+t.vacancy(x), "VACANT: "+t.vacancy(x))
+		p.Line("\n%s %s", p.Say("KHUYẾT NGƯỜI:", "VACANT:"), p.vacancy(x))
 	}
-	t.backlogs(d)
-	t.findings(d)
-	t.offices(d)
+	p.backlogs(d)
+	p.findings(d)
+	p.offices(d)
 	if len(d.Cycles) > 0 {
-		t.heading("LỖI CỦA DANH MỤC, không phải của địa phương", "DEFECTS OF THE CATALOGUE, not of the district")
+		p.heading("LỖI CỦA DANH MỤC, không phải của địa phương", "DEFECTS OF THE CATALOGUE, not of the district")
 		for _, x := range d.Cycles {
-			t.Line("  %s (%s): %s", x.ProcedureTitle, x.DocumentTitle, x.Message)
+			p.Line("  %s (%s): %s", x.ProcedureTitle, x.DocumentTitle, x.Message)
 		}
 	}
-	t.praise(d)
-	t.units(d)
-	t.cases(d)
+	p.praise(d)
+	p.units(d)
+	p.cases(d)
 	if len(d.Watched) > 0 {
-		t.heading("HỒ SƠ CỦA HỆ THỐNG CHÍNH THỨC (chỉ theo dõi qua danh sách, không tính ở trên)", "DOSSIERS OF OFFICIAL SYSTEMS (watched by their lists, not counted above)")
-		t.writeSystems(d.Watched)
+		p.heading("HỒ SƠ CỦA HỆ THỐNG CHÍNH THỨC (chỉ theo dõi qua danh sách, không tính ở trên)", "DOSSIERS OF OFFICIAL SYSTEMS (watched by their lists, not counted above)")
+		p.writeSystems(d.Watched)
 	}
 	if others := d.selectReadings(false); len(others) > 0 {
-		t.heading("SỐ ĐO KHÁC", "OTHER READINGS")
-		t.readings(others)
+		p.heading("SỐ ĐO KHÁC", "OTHER READINGS")
+		p.readings(others)
 	}
-	t.manifestations(d)
+	p.manifestations(d)
 }
 
 // vacancy says what nobody can take, and what to do.
@@ -86,33 +86,27 @@ func (p *reportPrinter) vacancy(x Vacancy) string {
 }
 
 // backlogs says where cases are late.
-func (t *reportPrinter) backlogs(d *DistrictReport) {
-	late := d.lateBacklogs()
+func (p *reportPrinter) backlogs(d *DistrictReport) {
+	late := slices.DeleteFunc(slices.Clone(d.Backlogs), func(b Backlog) bool { return b.Late == 0 })
 	if len(late) == 0 {
-		t.heading("Không có hồ sơ quá hạn nào đang chờ xử lý.", "No late case waits for an office.")
+		p.heading("Không có hồ sơ quá hạn nào đang chờ xử lý.", "No late case waits for an office.")
 		return
 	}
-	t.heading("HỒ SƠ QUÁ HẠN ĐANG Ở ĐÂU", "WHERE CASES STAND STILL")
-	b := Table{}
-	b.Row(t.Say("đơn vị", "unit"), t.Say("thủ tục", "procedure"), t.Say("bước", "step"), t.Say("quá hạn", "late"), t.Say("đang chờ", "waiting"), t.Say("lâu nhất từ", "the first since"))
-	for _, x := range late[:min(t.Top, len(late))] {
-		b.Row(truncate(x.UnitTitle, 40), truncate(x.ProcedureTitle, 40), truncate(x.StateTitle, 40), FormatCount(x.Late), FormatCount(x.Cases), formatTime(x.Since, d.Offset))
+	p.heading("HỒ SƠ QUÁ HẠN ĐANG Ở ĐÂU", "WHERE CASES STAND STILL")
+	rows := Table{{p.Say("đơn vị", "unit"), p.Say("thủ tục", "procedure"), p.Say("bước", "step"), p.Say("quá hạn", "late"), p.Say("đang chờ", "waiting"), p.Say("lâu nhất từ", "the first since")}}
+	for _, x := range firstN(late, p.Top) {
+		rows.Row(truncate(x.UnitTitle, 40), truncate(x.ProcedureTitle, 40), truncate(x.StateTitle, 40), FormatCount(x.Late), FormatCount(x.Cases), formatTime(x.Since, d.Offset))
 	}
-	t.Table("  ", 3, b...)
-	t.more(len(late) - t.Top)
-}
-
-// lateBacklogs are the steps at which cases are late.
-func (d DistrictReport) lateBacklogs() []Backlog {
-	return slices.DeleteFunc(slices.Clone(d.Backlogs), func(x Backlog) bool { return x.Late == 0 })
+	p.Table("  ", 3, rows...)
+	p.more(len(late) - p.Top)
 }
 
 // period says of what time a district's report tells.
-func (r *reportPrinter) period(d *DistrictReport) string {
+func (p *reportPrinter) period(d *DistrictReport) string {
 	if d.From == nil {
-		return r.Say("đến ", "until ") + formatTime(d.To, d.Offset)
+		return p.Say("đến ", "until ") + formatTime(d.To, d.Offset)
 	}
-	return r.Say("từ ", "from ") + formatTime(*d.From, d.Offset) + r.Say(" đến ", " to ") + formatTime(d.To, d.Offset)
+	return p.Say("từ ", "from ") + formatTime(*d.From, d.Offset) + p.Say(" đến ", " to ") + formatTime(d.To, d.Offset)
 }
 
 var severityTexts = map[indicator.Severity]i18n.Text{
@@ -122,13 +116,17 @@ var severityTexts = map[indicator.Severity]i18n.Text{
 	indicator.Praise:  {VI: "biểu dương", EN: "praise"},
 }
 
+// compareSeverity orders severities from the most serious to the least.
+func compareSeverity(a, b indicator.Severity) int {
+	return cmp.Compare(slices.Index(Severities, a), slices.Index(Severities, b))
+}
+
 // findingGroup is what was found by one indicator.
 type findingGroup struct {
 	title    string
 	severity indicator.Severity
 	seconds  float64 // working seconds, lost or saved
 	findings []CaseFinding
-	offset   calendar.Offset // of local time
 }
 
 // maxFindingsPerDay is how many findings of a day a unit is shown, the gravest; it is to answer
@@ -137,13 +135,13 @@ const maxFindingsPerDay = 5
 
 // visibleFindings are the findings that people see unless they ask for all, and how many they do not.
 // Above the unit, one is seen when it is ready.
-func (t *reportPrinter) visibleFindings(d *DistrictReport) (list []CaseFinding, rest int) {
-	if t.All {
+func (p *reportPrinter) visibleFindings(d *DistrictReport) (list []CaseFinding, rest int) {
+	if p.All {
 		return d.Findings, 0
 	}
 	list = slices.Clone(d.Findings)
 	slices.SortStableFunc(list, func(a, b CaseFinding) int {
-		return cmp.Or(cmp.Compare(slices.Index(Severities, a.Severity), slices.Index(Severities, b.Severity)), cmp.Compare(b.WorkingSeconds, a.WorkingSeconds))
+		return cmp.Or(compareSeverity(a.Severity, b.Severity), cmp.Compare(b.WorkingSeconds, a.WorkingSeconds))
 	})
 	type day struct{ unit, date string }
 	told := map[day]int{}
@@ -151,7 +149,7 @@ func (t *reportPrinter) visibleFindings(d *DistrictReport) (list []CaseFinding, 
 		if f.Severity == indicator.Praise {
 			return false
 		}
-		if !f.Ready && t.Unit == "" {
+		if !f.Ready && p.Unit == "" {
 			return true
 		}
 		of := day{f.Parties[0].Unit, formatTime(f.Since, d.Offset)[:len("02/01/2006")]}
@@ -163,14 +161,14 @@ func (t *reportPrinter) visibleFindings(d *DistrictReport) (list []CaseFinding, 
 
 // byIndicator are findings by indicator, the gravest first, those that cost most ahead in each
 // list; praise, or all else.
-func (d *DistrictReport) byIndicator(list []CaseFinding, praise bool) (all []findingGroup) {
+func groupByIndicator(list []CaseFinding, praise bool) (all []findingGroup) {
 	for _, f := range list {
 		if (f.Severity == indicator.Praise) != praise {
 			continue
 		}
 		i := slices.IndexFunc(all, func(x findingGroup) bool { return x.findings[0].Indicator == f.Indicator })
 		if i < 0 {
-			i, all = len(all), append(all, findingGroup{title: f.Title, severity: f.Severity, offset: d.Offset})
+			i, all = len(all), append(all, findingGroup{title: f.Title, severity: f.Severity})
 		}
 		all[i].findings = append(all[i].findings, f)
 		all[i].seconds += f.seconds()
@@ -179,66 +177,61 @@ func (d *DistrictReport) byIndicator(list []CaseFinding, praise bool) (all []fin
 		slices.SortStableFunc(x.findings, func(a, b CaseFinding) int { return cmp.Compare(b.seconds(), a.seconds()) })
 	}
 	slices.SortStableFunc(all, func(a, b findingGroup) int {
-		return cmp.Or(cmp.Compare(slices.Index(Severities, a.severity), slices.Index(Severities, b.severity)), cmp.Compare(b.seconds, a.seconds))
+		return cmp.Or(compareSeverity(a.severity, b.severity), cmp.Compare(b.seconds, a.seconds))
 	})
 	return all
 }
 
-func (t *reportPrinter) findings(d *DistrictReport) {
-	list, rest := t.visibleFindings(d)
-	all := d.byIndicator(list, false)
+func (p *reportPrinter) findings(d *DistrictReport) {
+	list, rest := p.visibleFindings(d)
+	all := groupByIndicator(list, false)
 	switch {
 	case d.Indicators == nil:
-		t.heading("Địa phương này chưa có bộ chỉ số; nạp lại tệp địa phương, hoặc dùng --indicators standard.",
+		p.heading("Địa phương này chưa có bộ chỉ số; nạp lại tệp địa phương, hoặc dùng --indicators standard.",
 			"This district has no indicators; load its file again, or use --indicators standard.")
 	case len(all)+rest == 0:
-		t.heading("Không có dấu hiệu nào cần kiểm tra.", "There is nothing to explain.")
+		p.heading("Không có dấu hiệu nào cần kiểm tra.", "There is nothing to explain.")
 	default:
-		t.heading("DẤU HIỆU CẦN KIỂM TRA", "TO BE EXPLAINED")
+		p.heading("DẤU HIỆU CẦN KIỂM TRA", "TO BE EXPLAINED")
 	}
-	t.groups(all)
+	p.groups(all, d.Offset)
 	if rest > 0 {
-		t.Line("\n  %s", t.hiddenNote(rest))
+		p.Line("\n  "+p.Say("%d dấu hiệu khác đang chờ đơn vị trả lời, hoặc quá %d dấu hiệu một ngày của một đơn vị; --all để xem",
+			"%d more wait for an answer of the unit, or are beyond %d a day for one unit; --all shows them"), rest, maxFindingsPerDay)
 	}
 }
 
-func (t *reportPrinter) praise(d *DistrictReport) {
-	if all := d.byIndicator(d.Findings, true); len(all) > 0 {
-		t.heading("BIỂU DƯƠNG", "WELL DONE")
-		t.groups(all)
+func (p *reportPrinter) praise(d *DistrictReport) {
+	if all := groupByIndicator(d.Findings, true); len(all) > 0 {
+		p.heading("BIỂU DƯƠNG", "WELL DONE")
+		p.groups(all, d.Offset)
 	}
 }
 
 // groups counts what each indicator found, then tells the first of each, and
 // where to look.
-func (t *reportPrinter) groups(all []findingGroup) {
-	b := Table{}
+func (p *reportPrinter) groups(all []findingGroup, at calendar.Offset) {
+	var rows Table
 	for _, x := range all {
-		b.Row(x.title, fmt.Sprint(len(x.findings)), severityTexts[x.severity].In(t.Lang), t.timeNote(x.severity, x.seconds))
+		rows.Row(x.title, fmt.Sprint(len(x.findings)), severityTexts[x.severity].In(p.Lang), p.timeNote(x.severity, x.seconds))
 	}
-	t.Table("  ", 1, b...)
+	p.Table("  ", 1, rows...)
 	for _, x := range all {
-		t.Line("\n  %s", x.title)
-		for _, f := range x.findings[:min(t.Top, len(x.findings))] {
-			t.Line("    %s", f.Message)
-			t.Line("      %s %s, %s; %s%s", t.Say("hồ sơ", "case"), f.CaseNumber, f.ProcedureTitle, t.citations(f.Entries), t.lost(f)+t.planned(f))
-			t.writeAnswers(&f.Finding, "      ", x.offset)
+		p.Line("\n  %s", x.title)
+		for _, f := range firstN(x.findings, p.Top) {
+			p.Line("    %s", f.Message)
+			p.Line("      %s %s, %s; %s%s", p.Say("hồ sơ", "case"), f.CaseNumber, f.ProcedureTitle, p.citations(f.Entries), p.findingNotes(f))
+			p.writeAnswers(&f.Finding, "      ", at)
 		}
-		t.more(len(x.findings) - t.Top)
+		p.more(len(x.findings) - p.Top)
 	}
 }
 
 // more says how many lines a list has besides.
-func (t *reportPrinter) more(n int) {
+func (p *reportPrinter) more(n int) {
 	if n > 0 {
-		t.Line("    %s", t.Say(fmt.Sprintf("… còn %d; --top N để xem thêm", n), fmt.Sprintf("… %d more; --top N shows more", n)))
+		p.Line("    "+p.Say("… còn %d; --top N để xem thêm", "… %d more; --top N shows more"), n)
 	}
-}
-
-// hiddenNote says why some findings are not told.
-func (p *reportPrinter) hiddenNote(n int) string {
-	return p.Say(fmt.Sprintf("%d dấu hiệu khác đang chờ đơn vị trả lời, hoặc quá %d dấu hiệu một ngày của một đơn vị; --all để xem", n, maxFindingsPerDay),
-		fmt.Sprintf("%d more wait for an answer of the unit, or are beyond %d a day for one unit; --all shows them", n, maxFindingsPerDay))
 }
 
 // seconds is how much working time a finding speaks of: what was lost or, of praise, what was
@@ -250,54 +243,46 @@ func (f *CaseFinding) seconds() float64 {
 	return f.WorkingSeconds
 }
 
-// lost says it behind the entries that prove the finding.
-func (p *reportPrinter) lost(f CaseFinding) string {
-	if s := p.timeNote(f.Severity, f.seconds()); s != "" {
-		return "; " + s
-	}
-	return ""
+// findingNotes returns the remarks that follow the citations of a finding.
+func (p *reportPrinter) findingNotes(f CaseFinding) string {
+	note := p.timeNote(f.Severity, f.seconds())
+	return textIf(note != "", "; "+note) + textIf(f.Designed, p.Say("; thủ tục đã thiết kế như vậy", "; the procedure designs it so"))
 }
 
 func (p *reportPrinter) timeNote(s indicator.Severity, seconds float64) string {
-	switch {
-	case seconds == 0:
+	if seconds == 0 {
 		return ""
-	case s == indicator.Praise:
-		return p.Say("sớm ", "early by ") + worked(seconds).In(p.Lang)
 	}
-	return p.Say("mất ", "lost ") + worked(seconds).In(p.Lang)
+	span := finding.FormatWorkingTime(fromSeconds(seconds)).In(p.Lang)
+	if s == indicator.Praise {
+		return p.Say("sớm ", "early by ") + span
+	}
+	return p.Say("mất ", "lost ") + span
 }
-
-// planned marks what the procedure designs in.
-func (p *reportPrinter) planned(f CaseFinding) string {
-	return textIf(f.Designed, p.Say("; thủ tục đã thiết kế như vậy", "; the procedure designs it so"))
-}
-
-func worked(seconds float64) i18n.Text { return finding.FormatWorkingTime(fromSeconds(seconds)) }
 
 func fromSeconds(seconds float64) time.Duration { return time.Duration(seconds * float64(time.Second)) }
 
-func (t *reportPrinter) offices(d *DistrictReport) {
+func (p *reportPrinter) offices(d *DistrictReport) {
 	if len(d.Offices) > 0 {
-		t.heading("NẾP LÀM VIỆC (thống kê của đơn vị, không phải lỗi trong một hồ sơ)", "HABITS (statistics of an office, never guilt in a case)")
+		p.heading("NẾP LÀM VIỆC (thống kê của đơn vị, không phải lỗi trong một hồ sơ)", "HABITS (statistics of an office, never guilt in a case)")
 	}
 	for _, f := range d.Offices {
-		t.Line("  %s: %s", f.Title, f.Message)
+		p.Line("  %s: %s", f.Title, f.Message)
 	}
 }
 
 // manifestations says of each conduct that an authority has named what was found,
 // or why nothing was.
-func (t *reportPrinter) manifestations(d *DistrictReport) {
+func (p *reportPrinter) manifestations(d *DistrictReport) {
 	if len(d.Manifestations) == 0 {
 		return
 	}
-	t.heading("BIỂU HIỆN (* đúng lời của văn bản; còn lại là danh mục làm việc)", "MANIFESTATIONS (* in the authority's own words; the others are a working list)")
-	b := Table{}
+	p.heading("BIỂU HIỆN (* đúng lời của văn bản; còn lại là danh mục làm việc)", "MANIFESTATIONS (* in the authority's own words; the others are a working list)")
+	var rows Table
 	for _, m := range d.Manifestations {
-		b.Row(m.ID+textIf(m.Official, "*"), m.Title, t.foundCell(m))
+		rows.Row(m.ID+textIf(m.Official, "*"), m.Title, p.foundCell(m))
 	}
-	t.Table("  ", 2, b...)
+	p.Table("  ", 2, rows...)
 }
 
 // foundCell says how often a conduct was found. What cannot be measured is not 0.
@@ -313,41 +298,35 @@ func (p *reportPrinter) foundCell(m Manifestation) string {
 	return strconv.Itoa(*m.Found)
 }
 
-func (t *reportPrinter) accounts(d *DistrictReport) {
+func (p *reportPrinter) accounts(d *DistrictReport) {
 	var sum TimeAccount
-	t.heading("HỒ SƠ ĐÃ QUA TAY "+d.Owner+" (giờ làm việc trong kỳ)", "CASES THAT "+d.Owner+" HAD (working time in the period)")
-	b := Table{}
-	b.Row("", "", t.Say("họ làm", "worked on"), t.Say("họ theo dõi, chờ", "watched"), t.Say("người khác xử lý", "not theirs"), t.Say("của họ", "their part"), "")
+	p.heading("HỒ SƠ ĐÃ QUA TAY "+d.Owner+" (giờ làm việc trong kỳ)", "CASES THAT "+d.Owner+" HAD (working time in the period)")
+	rows := Table{{"", "", p.Say("họ làm", "worked on"), p.Say("họ theo dõi, chờ", "watched"), p.Say("người khác xử lý", "not theirs"), p.Say("của họ", "their part"), ""}}
 	row := func(x TimeAccount, mark string) {
-		b.Row(x.CaseNumber, truncate(x.ProcedureTitle, 40), FormatHours(fromSeconds(x.Worked)), FormatHours(fromSeconds(x.Watched)), FormatHours(fromSeconds(x.Others)), t.part(x), mark)
+		share := p.Percent(int64(x.Worked), int64(x.Worked+x.Watched+x.Others))
+		rows.Row(x.CaseNumber, truncate(x.ProcedureTitle, 40), FormatHours(fromSeconds(x.Worked)), FormatHours(fromSeconds(x.Watched)), FormatHours(fromSeconds(x.Others)), share, mark)
 	}
 	for _, x := range d.Accounts {
-		row(x, textIf(x.Overdue, t.Say("quá hạn", "overdue")))
+		row(x, textIf(x.Overdue, p.Say("quá hạn", "overdue")))
 		sum.Worked, sum.Watched, sum.Others = sum.Worked+x.Worked, sum.Watched+x.Watched, sum.Others+x.Others
 	}
-	sum.CaseNumber = t.Say("Cộng", "Total")
+	sum.CaseNumber = p.Say("Cộng", "Total")
 	row(sum, "")
-	t.Table("  ", 2, b...)
-}
-
-// part is the share of a case's time in which its owner worked on it.
-func (p *reportPrinter) part(x TimeAccount) string {
-	return p.Percent(int64(x.Worked), int64(x.Worked+x.Watched+x.Others))
+	p.Table("  ", 2, rows...)
 }
 
 // ranking compares districts.
-func (t *reportPrinter) ranking(list []DistrictRank) {
+func (p *reportPrinter) ranking(list []DistrictRank) {
 	if len(list) < 2 {
 		return
 	}
-	t.heading("ĐỊA PHƯƠNG", "DISTRICTS")
-	b := Table{}
-	b.Row("", "", t.Say("đúng ngày hẹn đầu, trên số đã giải quyết", "by the first date promised, of those settled"), t.Say("đang quá hạn", "late and open"),
-		t.Say("hồ sơ", "cases"), t.Say("cần kiểm tra", "to explain"), t.Say("điểm/100", "points/100"), t.Say("biểu dương", "praise"))
-	for _, p := range list {
-		b.Row(p.rankText(), p.Title, t.onTime(p), FormatCount(p.Late), FormatCount(p.Cases), FormatCount(p.Findings), t.decimal(p.Per100, 1), FormatCount(p.Praise))
+	p.heading("ĐỊA PHƯƠNG", "DISTRICTS")
+	rows := Table{{"", "", p.Say("đúng ngày hẹn đầu, trên số đã giải quyết", "by the first date promised, of those settled"), p.Say("đang quá hạn", "late and open"),
+		p.Say("hồ sơ", "cases"), p.Say("cần kiểm tra", "to explain"), p.Say("điểm/100", "points/100"), p.Say("biểu dương", "praise")}}
+	for _, x := range list {
+		rows.Row(x.rankText(), x.Title, p.onTime(x), FormatCount(x.Late), FormatCount(x.Cases), FormatCount(x.Findings), p.decimal(x.Per100), FormatCount(x.Praise))
 	}
-	t.Table("  ", 2, b...)
+	p.Table("  ", 2, rows...)
 }
 
 // onTime is the share of the settled cases of a district that met their first due.
@@ -365,20 +344,19 @@ func (s Score) rankText() string {
 	return fmt.Sprint(*s.Rank)
 }
 
-func (t *reportPrinter) units(d *DistrictReport) {
+func (p *reportPrinter) units(d *DistrictReport) {
 	if len(d.Units) == 0 {
 		return
 	}
-	t.heading(fmt.Sprintf("ĐƠN VỊ (nhiều dấu hiệu cần kiểm tra nhất trên 100 hồ sơ đứng đầu; dưới %d hồ sơ thì không xếp hạng)", t.MinCases),
-		fmt.Sprintf("UNITS (most to explain for 100 cases first; no rank below %d cases)", t.MinCases))
-	b := Table{}
-	b.Row("", "", t.Say("hồ sơ", "cases"), t.Say("cần kiểm tra", "to explain"), t.Say("điểm/100", "points/100"), t.Say("biểu dương", "praise"),
-		t.Say("bước sớm", "steps early"), t.Say("đúng hạn", "in time"), t.Say("quá hạn", "late"), t.Say("đang làm", "open"), t.Say("giờ làm việc", "hours"))
+	p.heading(fmt.Sprintf("ĐƠN VỊ (nhiều dấu hiệu cần kiểm tra nhất trên 100 hồ sơ đứng đầu; dưới %d hồ sơ thì không xếp hạng)", p.MinCases),
+		fmt.Sprintf("UNITS (most to explain for 100 cases first; no rank below %d cases)", p.MinCases))
+	rows := Table{{"", "", p.Say("hồ sơ", "cases"), p.Say("cần kiểm tra", "to explain"), p.Say("điểm/100", "points/100"), p.Say("biểu dương", "praise"),
+		p.Say("bước sớm", "steps early"), p.Say("đúng hạn", "in time"), p.Say("quá hạn", "late"), p.Say("đang làm", "open"), p.Say("giờ làm việc", "hours")}}
 	for _, u := range d.Units {
-		b.Row(u.rankText(), truncate(u.Title, 40), FormatCount(u.Cases), FormatCount(u.Findings), t.decimal(u.Per100, 1), FormatCount(u.Praise),
+		rows.Row(u.rankText(), truncate(u.Title, 40), FormatCount(u.Cases), FormatCount(u.Findings), p.decimal(u.Per100), FormatCount(u.Praise),
 			FormatCount(u.Early), FormatCount(u.InTime), FormatCount(u.Late), FormatCount(u.Open), fmt.Sprint(int(u.Worked/3600)))
 	}
-	t.Table("  ", 2, b...)
+	p.Table("  ", 2, rows...)
 }
 
 // caseHeads are the columns of what became of cases.
@@ -396,9 +374,9 @@ func (c CaseFlow) cells() []string {
 // procedureRows are the cases by procedure, then all of them, then those that other
 // cases asked for.
 func (p *reportPrinter) procedureRows(d *DistrictReport) (rows []ProcedureCount) {
-	for _, p := range d.Procedures {
-		if p.Cases.Received > 0 {
-			rows = append(rows, p)
+	for _, x := range d.Procedures {
+		if x.Cases.Received > 0 {
+			rows = append(rows, x)
 		}
 	}
 	rows = append(rows, ProcedureCount{Title: p.Say("Cộng", "Total"), Cases: d.Cases})
@@ -408,39 +386,34 @@ func (p *reportPrinter) procedureRows(d *DistrictReport) (rows []ProcedureCount)
 	return rows
 }
 
-func (t *reportPrinter) cases(d *DistrictReport) {
-	t.heading("HỒ SƠ (theo hạn đang có hiệu lực)", "CASES (by the due in force)")
-	b := Table{}
-	b.Row(append([]string{""}, t.caseHeads()...)...)
-	for _, p := range t.procedureRows(d) {
-		b.Row(append([]string{truncate(p.Title, 44)}, p.Cases.cells()...)...)
+func (p *reportPrinter) cases(d *DistrictReport) {
+	p.heading("HỒ SƠ (theo hạn đang có hiệu lực)", "CASES (by the due in force)")
+	rows := Table{append([]string{""}, p.caseHeads()...)}
+	for _, x := range p.procedureRows(d) {
+		rows.Row(append([]string{truncate(x.Title, 44)}, x.Cases.cells()...)...)
 	}
-	t.Table("  ", 1, b...)
+	p.Table("  ", 1, rows...)
 }
 
-func (t *reportPrinter) readings(list []Reading) {
-	for _, rows := range groupReadings(list) {
-		b := Table{}
-		if len(rows) == 1 {
-			t.Line("  %s", rows[0].Title)
-			for _, v := range rows[0].Values {
-				b.Row("  "+v.Title, t.value(v)+t.ratio(v))
+func (p *reportPrinter) readings(list []Reading) {
+	cell := func(v ReadingValue) string {
+		return p.value(v) + textIf(v.Unit == measure.Percent, fmt.Sprintf(" (%d/%d)", v.Part, v.Whole))
+	}
+	for _, group := range groupReadings(list) {
+		var rows Table
+		if len(group) == 1 {
+			p.Line("  %s", group[0].Title)
+			for _, v := range group[0].Values {
+				rows.Row("  "+v.Title, cell(v))
 			}
 		} else {
-			head := []string{""}
-			for _, v := range rows[0].Values {
-				head = append(head, v.Title)
-			}
-			b.Row(head...)
-			for _, x := range rows {
-				cells := []string{x.Title}
-				for _, v := range x.Values {
-					cells = append(cells, t.value(v)+t.ratio(v))
-				}
-				b.Row(cells...)
+			titles := mapSlice(group[0].Values, func(v ReadingValue) string { return v.Title })
+			rows = Table{append([]string{""}, titles...)}
+			for _, r := range group {
+				rows = append(rows, append([]string{r.Title}, mapSlice(r.Values, cell)...))
 			}
 		}
-		t.Table("  ", 1, b...)
+		p.Table("  ", 1, rows...)
 	}
 }
 
@@ -454,12 +427,7 @@ func (p *reportPrinter) value(v ReadingValue) string {
 	case v.Unit == measure.Cases:
 		return fmt.Sprint(v.Part)
 	}
-	return p.decimal(*v.Value, 1) + textIf(v.Unit == measure.Percent, "%")
-}
-
-// ratio shows the two parts of a rate.
-func (p *reportPrinter) ratio(v ReadingValue) string {
-	return textIf(v.Unit == measure.Percent, fmt.Sprintf(" (%d/%d)", v.Part, v.Whole))
+	return p.decimal(*v.Value) + textIf(v.Unit == measure.Percent, "%")
 }
 
 // unitTitle is that of a unit, or its id.
@@ -472,31 +440,26 @@ func (d DistrictReport) unitTitle(unit string) string {
 	return unit
 }
 
-func (t *reportPrinter) network(d *DistrictReport) {
-	t.heading("LUÂN CHUYỂN GIỮA CÁC ĐƠN VỊ", "HOW WORK GOES BETWEEN UNITS")
+func (p *reportPrinter) network(d *DistrictReport) {
+	p.heading("LUÂN CHUYỂN GIỮA CÁC ĐƠN VỊ", "HOW WORK GOES BETWEEN UNITS")
 	units := &d.Network.Units
-	b := Table{}
-	b.Row("", t.Say("hồ sơ", "cases"), t.Say("chuyển qua chuyển lại", "thrown to and fro"), t.Say("họ trả", "returned"), t.Say("bị trả", "got back"),
-		t.Say("chuyển tiếp ngay, chưa ghi nội dung xử lý", "handed on without work"), t.Say("nơi đến kế tiếp, bit", "next unit, bits"))
+	rows := Table{{"", p.Say("hồ sơ", "cases"), p.Say("chuyển qua chuyển lại", "thrown to and fro"), p.Say("họ trả", "returned"), p.Say("bị trả", "got back"),
+		p.Say("chuyển tiếp ngay, chưa ghi nội dung xử lý", "handed on without work"), p.Say("nơi đến kế tiếp, bit", "next unit, bits")}}
 	for _, m := range units.Members {
-		b.Row(truncate(d.unitTitle(m.ID), 40), FormatCount(m.Cases), FormatCount(m.Bounced)+t.percent(m.BouncedPercent), FormatCount(m.Returned), FormatCount(m.GotBack),
-			fmt.Sprintf("%d/%d", m.Idle, m.Handed)+t.percent(m.IdlePercent), t.bits(m.Entropy))
+		rows.Row(truncate(d.unitTitle(m.ID), 40), FormatCount(m.Cases), FormatCount(m.Bounced)+p.percent(m.BouncedPercent), FormatCount(m.Returned), FormatCount(m.GotBack),
+			fmt.Sprintf("%d/%d", m.Idle, m.Handed)+p.percent(m.IdlePercent), p.bits(m.Entropy))
 	}
-	t.Table("  ", 1, b...)
-	t.Line("")
-	b = Table{}
-	b.Row("", "", t.Say("đi", "there"), t.Say("về", "back"), t.Say("chuyển tiếp, chưa xử lý", "only passed on or back"))
-	shown := units.Pairs[:min(len(units.Pairs), t.Top)]
-	for _, p := range shown {
-		b.Row(truncate(d.unitTitle(p.A), 40), truncate(d.unitTitle(p.B), 40), FormatCount(p.There), FormatCount(p.Back), FormatCount(p.Passed))
+	p.Table("  ", 1, rows...)
+	p.Line("")
+	rows = Table{{"", "", p.Say("đi", "there"), p.Say("về", "back"), p.Say("chuyển tiếp, chưa xử lý", "only passed on or back")}}
+	shown := firstN(units.Pairs, p.Top)
+	for _, x := range shown {
+		rows.Row(truncate(d.unitTitle(x.A), 40), truncate(d.unitTitle(x.B), 40), FormatCount(x.There), FormatCount(x.Back), FormatCount(x.Passed))
 	}
-	t.Table("  ", 2, b...)
-	t.more(len(units.Pairs) - len(shown))
+	p.Table("  ", 2, rows...)
+	p.more(len(units.Pairs) - len(shown))
 	for _, group := range units.Cycles {
-		for i := range group {
-			group[i] = d.unitTitle(group[i])
-		}
-		t.Line("  %s: %s", t.Say("Hồ sơ có thể luân chuyển lòng vòng giữa", "Cases can go in circles between"), strings.Join(group, ", "))
+		p.Line("  %s: %s", p.Say("Hồ sơ có thể luân chuyển lòng vòng giữa", "Cases can go in circles between"), joinMapped(group, ", ", d.unitTitle))
 	}
 }
 
@@ -505,12 +468,12 @@ func (p *reportPrinter) percent(f *float64) string {
 	if f == nil {
 		return ""
 	}
-	return " (" + p.decimal(*f, 1) + "%)"
+	return " (" + p.decimal(*f) + "%)"
 }
 
 func (p *reportPrinter) bits(f *float64) string {
 	if f == nil {
 		return "–"
 	}
-	return p.decimal(*f, 1)
+	return p.decimal(*f)
 }

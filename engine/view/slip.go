@@ -258,15 +258,17 @@ func (s *Slip) addHandovers(h *history.History, names *Names) {
 			}
 		}
 		if due := e.Before.Visit.Due; !due.IsZero() {
-			x.Result = textIf(DueDate(h.Calendar, due) == h.Calendar.DateOf(to.At), "Đúng hạn")
-			x.Result = cmp.Or(x.Result, "Trước hạn")
+			x.Result = "Trước hạn"
+			if DueDate(h.Calendar, due) == h.Calendar.DateOf(to.At) {
+				x.Result = "Đúng hạn"
+			}
 		}
 		if slices.ContainsFunc(h.Entries[from.Seq-1:to.Seq], func(e history.Entry) bool {
 			return e.Kind == casefile.Expired && !e.Refuted && e.Deadline.Timer == procedure.VisitClock && e.Deadline.Class == casefile.Overdue
 		}) {
 			x.Result = "Quá hạn"
 		}
-		x.Note = cmp.Or(names.Labels.Events[e.Event], casefile.BuiltinTitles[e.Event]).VI
+		x.Note = names.eventTitle(e.Event).VI
 		if to.Return > 0 {
 			x.Note += fmt.Sprintf(" (lần %d)", to.Return)
 		}

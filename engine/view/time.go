@@ -13,8 +13,7 @@ import (
 // nobody counts on time that is not there.
 func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	if due.Before(now) {
-		lost := describeSpan(cal, due, now)
-		return i18n.Text{VI: "trễ " + lost.VI, EN: lost.EN + " late"}
+		return lateBy(describeSpan(cal, due, now))
 	}
 	left := describeHours(cal.Between(now, due))
 	if last := DueDate(cal, due); last != cal.DateOf(now) {
@@ -22,7 +21,7 @@ func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 			left = describeDays(n)
 		}
 	}
-	return i18n.Text{VI: "còn " + left.VI, EN: left.EN + " left"}
+	return i18n.Textf("còn %s", "%s left", left)
 }
 
 // TimeSaved says how much working time a result came before its limit, measured like what
@@ -31,9 +30,10 @@ func TimeSaved(cal *calendar.Calendar, result, due time.Time) i18n.Text {
 	if due.Before(result) {
 		return TimeLeft(cal, due, result)
 	}
-	saved := describeSpan(cal, result, due)
-	return i18n.Text{VI: "sớm " + saved.VI, EN: saved.EN + " early"}
+	return i18n.Textf("sớm %s", "%s early", describeSpan(cal, result, due))
 }
+
+func lateBy(span i18n.Text) i18n.Text { return i18n.Textf("trễ %s", "%s late", span) }
 
 // workday is the working time from which on people count days.
 const workday = 8 * time.Hour
@@ -72,7 +72,7 @@ func describeHours(open time.Duration) i18n.Text {
 	case h == 0:
 		return counted(max(1, int(open/time.Minute)), "phút", "minute")
 	case half && h < 4:
-		return i18n.Text{VI: fmt.Sprintf("%d giờ rưỡi", h), EN: fmt.Sprintf("%d½ hours", h)}
+		return i18n.Textf("%d giờ rưỡi", "%d½ hours", h)
 	}
 	return counted(h, "giờ", "hour")
 }
@@ -92,12 +92,11 @@ func DueDate(cal *calendar.Calendar, due time.Time) calendar.Date {
 // LongDue writes a due instant as people say it: "17:00 thứ sáu 25/12", "hết thứ ba 15/12".
 func LongDue(cal *calendar.Calendar, due time.Time) i18n.Text {
 	d := DueDate(cal, due)
-	name, day := i18n.Weekday(d.Weekday()), ShortDate(d)
+	weekday := i18n.Weekday(d.Weekday())
 	if due.Equal(cal.Midnight(d + 1)) {
-		return i18n.Text{VI: "hết " + name.VI + " " + day.VI, EN: "the end of " + name.EN + " " + day.EN}
+		return i18n.Textf("hết %s %s", "the end of %s %s", weekday, ShortDate(d))
 	}
-	clock := cal.Local(due).Format("15:04")
-	return i18n.Text{VI: clock + " " + name.VI + " " + day.VI, EN: clock + " " + name.EN + " " + day.EN}
+	return i18n.Textf("%s %s %s", "%s %s %s", cal.Local(due).Format("15:04"), weekday, ShortDate(d))
 }
 
 // ShortDate writes a date without its year, "07/01" or "7 Jan".
@@ -108,14 +107,5 @@ func ShortDate(d calendar.Date) i18n.Text {
 
 // LongDate writes a date with its day of the week and its year.
 func LongDate(d calendar.Date) i18n.Text {
-	t, name := ShortDate(d), i18n.Weekday(d.Weekday())
-	return i18n.Text{VI: fmt.Sprintf("%s %s/%d", name.VI, t.VI, d.Year()), EN: fmt.Sprintf("%s %s %d", name.EN, t.EN, d.Year())}
-}
-
-// plural writes a number of English things.
-func plural(n int, thing string) string {
-	if n != 1 {
-		thing += "s"
-	}
-	return fmt.Sprintf("%d %s", n, thing)
+	return i18n.Textf("%s %s/%d", "%s %s %d", i18n.Weekday(d.Weekday()), ShortDate(d), d.Year())
 }

@@ -23,6 +23,7 @@ import (
 	"strings"
 	"time"
 	"unicode"
+	"unicode/utf8"
 
 	"github.com/jedib0t/go-pretty/v6/table"
 	"github.com/jedib0t/go-pretty/v6/text"
@@ -83,8 +84,8 @@ func (p *Printer) Count(n int, vi, one, many string) string {
 func (p *Printer) Cases(n int) string { return p.Count(n, "hồ sơ", "case", "cases") }
 
 // decimal writes a number with so many digits behind the point.
-func (p *Printer) decimal(f float64, digits int) string {
-	return strings.Replace(fmt.Sprintf("%.*f", digits, f), ".", p.Say(",", "."), 1)
+func (p *Printer) decimal(f float64) string {
+	return strings.Replace(fmt.Sprintf("%.1f", f), ".", p.Say(",", "."), 1)
 }
 
 // Percent is a part of a whole in percent, one digit behind the point, "-" of
@@ -93,8 +94,7 @@ func (p *Printer) Percent(part, whole int64) string {
 	if whole == 0 {
 		return "-"
 	}
-	tenths := (part*2000 + whole) / (2 * whole)
-	return fmt.Sprintf("%d%s%d%%", tenths/10, p.Say(",", "."), tenths%10)
+	return FormatPoints(int((part*2000+whole)/(2*whole)), p.Lang) + "%"
 }
 
 // Table writes rows in columns: the first so many to the left, the others,
@@ -149,16 +149,31 @@ func FormatHours(d time.Duration) string {
 
 // formatTime is an instant on the wall clock, to the minute.
 func formatTime(t time.Time, at calendar.Offset) string {
-	return t.Add(time.Duration(at) * time.Minute).UTC().Format("02/01/2006 15:04")
+	return wallClock(t, at).Format("02/01/2006 15:04")
+}
+
+// wallClock returns t shifted so that its UTC fields read as local time.
+func wallClock(t time.Time, at calendar.Offset) time.Time {
+	return t.Add(time.Duration(at) * time.Minute).UTC()
+}
+
+// formatAsOf formats the instant of an answer. The last tick of a date reads as its 24:00.
+func formatAsOf(t time.Time) string {
+	return formatDue(t.Add(calendar.Tick).Truncate(time.Minute), DefaultOffset)
+}
+
+// formatSpans formats opening hours, each with a leading space.
+func formatSpans(hours []calendar.Span) string {
+	return joinMapped(hours, "", func(h calendar.Span) string { return " " + h.String() })
 }
 
 // formatDue is a due instant on the wall clock: the end of a date is its 24:00.
 func formatDue(t time.Time, at calendar.Offset) string {
-	wall := t.Add(time.Duration(at) * time.Minute).UTC()
+	wall := wallClock(t, at)
 	if wall.Equal(wall.Truncate(24 * time.Hour)) {
 		return wall.Add(-time.Minute).Format("02/01/2006") + " 24:00"
 	}
-	return wall.Format("02/01/2006 15:04")
+	return formatTime(t, at)
 }
 
 // formatDate is a date for people.
@@ -176,12 +191,12 @@ func textIf(holds bool, text string) string {
 }
 
 // orNull is a text, or null for none.
-func orNull[T ~string](s T) *string {
-	if s == "" {
+func orNull[T comparable](v T) *T {
+	var zero T
+	if v == zero {
 		return nil
 	}
-	text := string(s)
-	return &text
+	return &v
 }
 
 // timeOrNull is an instant, or null for none.
@@ -201,11 +216,50 @@ func nonNil[T any](s []T) []T {
 }
 
 // deref is a text that may be null.
-func deref(s *string) string {
-	if s == nil {
-		return ""
+func deref[T any](p *T) (v T) {
+	if p != nil {
+		v = *p
 	}
-	return *s
+	return v
+}
+
+// mapSlice applies f to each element. The result is never nil, so it encodes as a JSON array.
+func mapSlice[T, U any](s []T, f func(T) U) []U {
+	out := make([]U, len(s))
+	for i, v := range s {
+		out[i] = f(v)
+	}
+	return out
+}
+
+// joinMapped applies f to each element and joins the results with sep.
+func joinMapped[T any](s []T, sep string, f func(T) string) string {
+	return strings.Join(mapSlice(s, f), sep)
+}
+
+// firstN returns at most the first n elements.
+func firstN[T any](s []T, n int) []T { return s[:min(len(s), n)] }
+
+// textsIn returns each text in lang.
+func textsIn(texts []i18n.Text, lang i18n.Lang) []string {
+	return mapSlice(texts, func(t i18n.Text) string { return t.In(lang) })
+}
+
+// inParentheses returns " (a; b)" for the items a and b, and "" for none.
+func inParentheses(items []string, sep string) string {
+	return textIf(len(items) > 0, " ("+strings.Join(items, sep)+")")
+}
+
+// uncapitalise puts the first letter in lower case, for use inside a sentence.
+func uncapitalise(s string) string {
+	_, n := utf8.DecodeRuneInString(s)
+	return strings.ToLower(s[:n]) + s[n:]
+}
+
+// capitalise puts the first letter in upper case.
+func capitalise(s string) string {
+	_, n := utf8.DecodeRuneInString(s)
+	return strings.ToUpper(s[:n]) + s[n:]
 }
 
 // sortedByKey walks a map in the order of its keys.

@@ -40,6 +40,17 @@ type ListRow struct {
 	Due     watch.Moment  `json:"due"`
 }
 
+// addWatched adds the list rows and findings of a watched dossier.
+func (v *CaseDetail) addWatched(c *engine.Case, lang i18n.Lang) {
+	for _, s := range c.Watched.Seen {
+		v.Lists = append(v.Lists, ListRow{s.Day, s.Unit, s.Officer, s.Status, s.Due})
+	}
+	for _, s := range c.Watched.Signs {
+		f := engine.Finding{Finding: s.Finding, ID: s.ID, Title: s.Title, Severity: s.Severity, Message: Evidence(s)}
+		v.Findings = append(v.Findings, newFinding(&f, lang, nil))
+	}
+}
+
 // writeWatched tells of a dossier that has no journal here, but what lists said.
 func (c *CaseDetail) writeWatched(p *Printer) {
 	p.Line("%s — %s (%s)", c.Title, c.ID, c.DistrictTitle)
@@ -115,9 +126,15 @@ func countSystems(ctx context.Context, eng *engine.Engine, district string, at t
 		n := found[c.Watched.System]
 		n.System, n.Listed = c.Watched.System, max(n.Listed, newWatched(c).Listed)
 		n.Cases++
-		n.Open += one(c.Outcome == "")
-		n.Overdue += one(c.Overdue)
-		n.Waiting += one(c.WaitsFor != "")
+		if c.Outcome == "" {
+			n.Open++
+		}
+		if c.Overdue {
+			n.Overdue++
+		}
+		if c.WaitsFor != "" {
+			n.Waiting++
+		}
 		found[n.System] = n
 	}
 	systems := []SystemCount{}
@@ -125,13 +142,6 @@ func countSystems(ctx context.Context, eng *engine.Engine, district string, at t
 		systems = append(systems, n)
 	}
 	return systems, err
-}
-
-func one(b bool) int {
-	if b {
-		return 1
-	}
-	return 0
 }
 
 // Text says how many dossiers there are of each system.

@@ -1,11 +1,10 @@
 package view
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
@@ -51,12 +50,9 @@ func (w *threadBuilder) laneOf(e *casefile.Entry, unit string) int {
 	if !known {
 		lane = len(w.Lanes)
 		w.lanes[unit] = lane
-		title := w.names.Units[unit]
+		title := cmp.Or(w.names.Units[unit], i18n.Text{VI: unit, EN: unit})
 		if unit == e.Holder.Unit {
 			title = w.names.holderTitle(e)
-		}
-		if title.IsZero() {
-			title = i18n.Text{VI: unit, EN: unit}
 		}
 		w.Lanes = append(w.Lanes, thread.Lane{Title: title.In(w.lang), Short: shortUnitTitle(title.In(w.lang))})
 	}
@@ -67,8 +63,7 @@ func (w *threadBuilder) laneOf(e *casefile.Entry, unit string) int {
 func shortUnitTitle(title string) string {
 	for _, kind := range []string{"Trung tâm ", "Phòng ", "Tổ ", "Bộ phận ", "Công chức "} {
 		if rest, ok := strings.CutPrefix(title, kind); ok {
-			r, n := utf8.DecodeRuneInString(rest)
-			return string(unicode.ToUpper(r)) + rest[n:]
+			return capitalise(rest)
 		}
 	}
 	return title
@@ -154,10 +149,4 @@ func AnnotateThread(t *thread.Thread, c *engine.Case, h *history.History, found 
 		}
 		t.Findings = append(t.Findings, f)
 	}
-}
-
-// uncapitalise goes on within a sentence.
-func uncapitalise(s string) string {
-	r, n := utf8.DecodeRuneInString(s)
-	return string(unicode.ToLower(r)) + s[n:]
 }
