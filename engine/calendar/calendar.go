@@ -12,34 +12,33 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Tick is the smallest step of time: a clock expires one Tick after due.
+// Tick is the smallest step of time. A clock expires one Tick after its due.
 const Tick = time.Microsecond
 
-// Truncate brings an instant to the form used everywhere: UTC, whole microseconds,
-// digits beyond dropped.
+// Truncate returns t in the form used throughout motcua: UTC, in whole microseconds.
 func Truncate(t time.Time) time.Time { return t.UTC().Truncate(Tick) }
 
-// Calendar answers questions about working time. It is immutable and safe for
-// concurrent use. Make one with New.
+// Calendar answers questions about working time. It is immutable and safe for concurrent
+// use. Create one with New.
 type Calendar struct {
-	data    Data // normalised: closures and worked days by date
+	data    Data // normalised: closures and worked days are sorted by date
 	json    string
 	version string
 
 	offset      int64      // µs
 	first, last int64      // validity in days since 1970-01-01, both included
-	shape       []uint8    // of each day of the validity: index into hours, 0 closed
-	hours       [][]Span   // the different days there are
-	rank        []int32    // open days before each day; one more than shape
-	minutes     []int32    // open minutes before each day; one more than shape
+	dayHours    []uint8    // for each day of the validity, its index in hours; 0 if closed
+	hours       [][]Span   // the distinct sets of sessions that days have
+	rank        []int32    // open days before each day; one longer than dayHours
+	minutes     []int32    // open minutes before each day; one longer than dayHours
 	open        []int32    // the open days, as days since 1970-01-01
-	undecided   [][2]int64 // spans of days of undecided years, ascending
+	provisional [][2]int64 // first and last day of each provisional year, ascending
 }
 
-// New checks the data and builds the index. The error is an *InputError. The
-// data's slices are copied.
+// New checks the data and builds a calendar from it. The error is an *InputError. The
+// data's top-level slices are copied.
 func New(d Data) (*Calendar, error) {
-	if err := check(&d); err != nil {
+	if err := checkData(&d); err != nil {
 		return nil, err
 	}
 	c := &Calendar{data: normalise(d)}
@@ -52,14 +51,14 @@ func New(d Data) (*Calendar, error) {
 	c.version = d.Name + "@" + d.Edition + "#" + hex.EncodeToString(sum[:])[:12]
 	c.offset = int64(d.Offset) * minute
 	c.first, c.last = int64(d.From), int64(d.To)
-	if err := c.index(); err != nil {
+	if err := c.buildIndex(); err != nil {
 		return nil, err
 	}
 	return c, nil
 }
 
-// normalise copies the data and puts its lists into the order of dates, so
-// that two files that say the same have one version.
+// normalise copies the data and sorts its lists by date, so that equivalent files get
+// the same version.
 func normalise(d Data) Data {
 	d.Sessions = append([]Sessions(nil), d.Sessions...)
 	d.Closures = append([]Closure(nil), d.Closures...)
@@ -71,24 +70,24 @@ func normalise(d Data) Data {
 	return d
 }
 
-// Overlay gives the calendar of a district: the base with the district's
-// sessions in place of its own, if the district has any, and its closures
-// added. On a date that the base closes, too, what either closes is closed, in
-// the district's words. A closure also closes a day worked by swap.
+// Overlay returns a district's calendar: c with the district's closures added and, if
+// the district has sessions, with those instead of its own. If both close a date, the
+// closed hours are combined under the district's title. A closure also closes a day
+// worked by swap.
 func (c *Calendar) Overlay(o Overlay) (*Calendar, error) {
 	d := c.data
 	d.Name += "+" + o.District
 	if len(o.Sessions) > 0 {
 		d.Sessions = o.Sessions
 	}
-	own := map[Date]int{} // places in the district's closures
+	own := map[Date]int{} // index in the district's closures
 	d.Closures = append([]Closure(nil), o.Closures...)
 	for i, cl := range o.Closures {
 		own[cl.Date] = i
 	}
 	for _, cl := range c.data.Closures {
 		if i, both := own[cl.Date]; both {
-			d.Closures[i] = d.Closures[i].and(cl)
+			d.Closures[i] = d.Closures[i].merge(cl)
 		} else {
 			d.Closures = append(d.Closures, cl)
 		}
@@ -102,59 +101,60 @@ func (c *Calendar) Overlay(o Overlay) (*Calendar, error) {
 	return New(d)
 }
 
-// Name is the calendar's name, without edition.
+// Name returns the calendar's name, without its edition.
 func (c *Calendar) Name() string { return c.data.Name }
 
-// Version identifies the calendar in entries: name@edition#, then the first
-// 12 hexadecimal digits of the SHA-256 of its data.
+// Version returns the string that identifies the calendar in entries: "name@edition#",
+// then the first 12 hexadecimal digits of the SHA-256 of its JSON.
 func (c *Calendar) Version() string { return c.version }
 
-// Data gives what the calendar was made of, lists by date. Do not change it.
+// Data returns the calendar's data, with lists sorted by date. The caller must not
+// modify it.
 func (c *Calendar) Data() Data { return c.data }
 
-// JSON gives the data as Version hashes it.
+// JSON returns the canonical JSON of the data, which Version hashes.
 func (c *Calendar) JSON() string { return c.json }
 
-// Offset is the distance of local time from UTC.
+// Offset returns the offset of local time from UTC.
 func (c *Calendar) Offset() Offset { return c.data.Offset }
 
-// Local gives the instant as the calendar's local wall clock shows it.
+// Local returns t in the calendar's local time.
 func (c *Calendar) Local(t time.Time) time.Time {
 	return t.In(time.FixedZone("", int(c.data.Offset)*60))
 }
 
-// DateOf gives the local date of an instant.
+// DateOf returns the local date of an instant.
 func (c *Calendar) DateOf(t time.Time) Date { return Date(dayOf(c.local(t))) }
 
-// Midnight gives the instant at which a date begins.
+// Midnight returns the instant at which a date begins.
 func (c *Calendar) Midnight(d Date) time.Time { return c.instant(int64(d) * day) }
 
-// Covers reports whether the calendar holds for the date.
-func (c *Calendar) Covers(d Date) bool { return c.within(int64(d)) }
+// Covers reports whether the date is within the calendar's validity.
+func (c *Calendar) Covers(d Date) bool { return c.covers(int64(d)) }
 
-// Hours gives the sessions of a date; none if it is closed or outside the
-// validity. Do not change it.
+// Hours returns the sessions of a date, or nil if it is closed or outside the validity.
+// The caller must not modify the result.
 func (c *Calendar) Hours(d Date) []Span { return c.hoursOf(int64(d)) }
 
-// Provisional reports whether the date is in a year not yet decided.
-func (c *Calendar) Provisional(d Date) bool { return c.reads(int64(d), int64(d)) }
+// Provisional reports whether the date is in a year whose days off are not decided yet.
+func (c *Calendar) Provisional(d Date) bool { return c.anyProvisional(int64(d), int64(d)) }
 
-// CloseOf gives the close of a date, or of the next open day if it is closed:
-// when `until DATE` is due. The error is a *RangeError.
+// CloseOf returns the close of a date or, if the date is closed, of the next open day.
+// That is when a limit "until DATE" is due. The error is a *RangeError.
 func (c *Calendar) CloseOf(year int, month time.Month, day int) (time.Time, error) {
 	d := int64(DateOf(year, month, day))
-	if !c.within(d) {
-		return time.Time{}, c.outside()
+	if !c.covers(d) {
+		return time.Time{}, c.rangeError()
 	}
 	k := c.rankOf(d)
 	if k == len(c.open) {
-		return time.Time{}, c.outside()
+		return time.Time{}, c.rangeError()
 	}
 	return c.instant(c.closeOf(int64(c.open[k]))), nil
 }
 
-// LastOpen gives the instant itself if it lies in a session or at its edge, else
-// the last close before it. Where the calendar has none it is the instant.
+// LastOpen returns t if it is in a session or on its edge, and otherwise the last close
+// before t. It returns t if the calendar has no such close.
 func (c *Calendar) LastOpen(t time.Time) time.Time {
 	at := c.local(t)
 	d := dayOf(at)
@@ -164,13 +164,13 @@ func (c *Calendar) LastOpen(t time.Time) time.Time {
 			return c.instant(min(at, to))
 		}
 	}
-	if k := c.rankOf(d); k > 0 && c.within(d) {
+	if k := c.rankOf(d); k > 0 && c.covers(d) {
 		return c.instant(c.closeOf(int64(c.open[k-1])))
 	}
 	return t
 }
 
-// NextOpen is LastOpen the other way: else the next opening after it.
+// NextOpen is like LastOpen, but looks for the next opening after t.
 func (c *Calendar) NextOpen(t time.Time) time.Time {
 	at := c.local(t)
 	d := dayOf(at)
@@ -179,39 +179,38 @@ func (c *Calendar) NextOpen(t time.Time) time.Time {
 			return c.instant(max(at, from))
 		}
 	}
-	if k := c.rankOf(d + 1); k < len(c.open) && c.within(d) {
+	if k := c.rankOf(d + 1); k < len(c.open) && c.covers(d) {
 		next := int64(c.open[k])
 		return c.instant(next*day + int64(c.hoursOf(next)[0].From)*minute)
 	}
 	return t
 }
 
-// Between gives the open time in [from, to), exact to the microsecond; 0 when
-// to is not after from. Time outside the validity counts as closed.
+// Between returns the working time in [from, to), exact to the microsecond, or 0 if to
+// is not after from. Time outside the validity counts as closed.
 func (c *Calendar) Between(from, to time.Time) time.Duration {
 	a, b := c.local(from), c.local(to)
 	if b <= a {
 		return 0
 	}
-	return time.Duration(c.opened(b)-c.opened(a)) * time.Microsecond
+	return time.Duration(c.openTimeBefore(b)-c.openTimeBefore(a)) * time.Microsecond
 }
 
-// OpenDays counts the open days d with from's local date < d <= to's. The
-// error is a *RangeError.
+// OpenDays counts the open days after the local date of from, up to and including that
+// of to. The error is a *RangeError.
 func (c *Calendar) OpenDays(from, to time.Time) (int, error) {
 	a, b := dayOf(c.local(from))+1, dayOf(c.local(to))+1
 	if a >= b {
 		return 0, nil
 	}
-	if !c.within(a) || !c.within(b-1) {
-		return 0, c.outside()
+	if !c.covers(a) || !c.covers(b-1) {
+		return 0, c.rangeError()
 	}
 	return c.rankOf(b) - c.rankOf(a), nil
 }
 
-// leaves returns the part of a day's sessions in which a closure leaves the
-// office open.
-func (c *Closure) leaves(sessions []Span) []Span {
+// remaining returns the parts of a day's sessions that the closure leaves open.
+func (c *Closure) remaining(sessions []Span) []Span {
 	if len(c.Hours) == 0 {
 		return nil
 	}
@@ -222,8 +221,8 @@ func (c *Closure) leaves(sessions []Span) []Span {
 	return open
 }
 
-// and closes what either of two closures of one date closes, in c's words.
-func (c Closure) and(o Closure) Closure {
+// merge combines two closures of one date, keeping the title and basis of c.
+func (c Closure) merge(o Closure) Closure {
 	if len(c.Hours) == 0 || len(o.Hours) == 0 {
 		c.Hours = nil
 		return c
@@ -237,7 +236,6 @@ func (c Closure) and(o Closure) Closure {
 	return c
 }
 
-// closureOn finds the closure of a date, if it has one.
 func (c *Calendar) closureOn(d Date) (Closure, bool) {
 	list := c.data.Closures
 	i := sort.Search(len(list), func(i int) bool { return list[i].Date >= d })
@@ -247,7 +245,6 @@ func (c *Calendar) closureOn(d Date) (Closure, bool) {
 	return list[i], true
 }
 
-// workedOn finds what is said of a day worked by swap.
 func (c *Calendar) workedOn(d Date) (WorkedDay, bool) {
 	list := c.data.Worked
 	i := sort.Search(len(list), func(i int) bool { return list[i].Date >= d })
@@ -257,7 +254,7 @@ func (c *Calendar) workedOn(d Date) (WorkedDay, bool) {
 	return list[i], true
 }
 
-// Year is what a wall calendar shows of a year.
+// Year is one year as a wall calendar shows it.
 type Year struct {
 	Year        int
 	Provisional bool
@@ -267,7 +264,7 @@ type Year struct {
 	Worked      []WorkedDay // by date
 }
 
-// YearMonth is one month of it.
+// YearMonth is one month of a Year.
 type YearMonth struct {
 	Month       time.Month
 	WorkingDays int
@@ -275,19 +272,19 @@ type YearMonth struct {
 	Days        []YearDay
 }
 
-// YearDay is one date.
+// YearDay is one date of a YearMonth.
 type YearDay struct {
 	Date   Date
 	Open   bool
-	Closed bool // by a closure, all day or for some hours, not weekly rest alone
-	Worked bool // open by swap
+	Closed bool // by a closure, for the whole day or some hours; not set for weekly rest
+	Worked bool // open because it is worked by swap
 }
 
-// Year gives a year's page. The error is a *RangeError when the calendar does
-// not hold for the whole of it.
+// Year returns the given year. The error is a *RangeError if the calendar does not cover
+// all of it.
 func (c *Calendar) Year(year int) (Year, error) {
 	if year < 1 || year > 9999 || !c.Covers(DateOf(year, time.January, 1)) || !c.Covers(DateOf(year, time.December, 31)) {
-		return Year{}, c.outside()
+		return Year{}, c.rangeError()
 	}
 	y := Year{Year: year}
 	for m := time.January; m <= time.December; m++ {
@@ -306,7 +303,7 @@ func (c *Calendar) Year(year int) (Year, error) {
 			}
 			if day.Open {
 				month.WorkingDays++
-				month.OpenMinutes += total(hours)
+				month.OpenMinutes += totalMinutes(hours)
 			}
 			y.Provisional = y.Provisional || c.Provisional(d)
 			month.Days = append(month.Days, day)
@@ -316,14 +313,14 @@ func (c *Calendar) Year(year int) (Year, error) {
 	return y, nil
 }
 
-// InputError refuses a question or calendar data that makes no sense.
+// InputError reports an invalid question, limit or calendar.
 type InputError struct{ text i18n.Text }
 
 func inputError(vi, en string, args ...any) error { return &InputError{i18n.Textf(vi, en, args...)} }
 
-// read sets what a text of a file says, by the parser of its kind. The sentences are for
-// the text that it cannot read.
-func read[T any](to *T, text []byte, parse func(string) (T, bool), vi, en string) error {
+// unmarshal implements UnmarshalText with parse. vi and en are the formats of the error
+// message.
+func unmarshal[T any](to *T, text []byte, parse func(string) (T, bool), vi, en string) error {
 	v, ok := parse(string(text))
 	if !ok {
 		return inputError(vi, en, text)
@@ -334,11 +331,11 @@ func read[T any](to *T, text []byte, parse func(string) (T, bool), vi, en string
 
 func (e *InputError) Error() string { return e.text.EN }
 
-// Text says what is wrong in both languages.
+// Text returns the message in both languages.
 func (e *InputError) Text() i18n.Text { return e.text }
 
-// RangeError says that a count reads a date outside the calendar's validity
-// (time rule 2), or runs past the year 9999.
+// RangeError means that a count needs a date outside the calendar's validity (time rule
+// 2), or runs past the year 9999.
 type RangeError struct {
 	Calendar string // its name
 	From, To Date   // its validity, both dates included
@@ -346,7 +343,7 @@ type RangeError struct {
 
 func (e *RangeError) Error() string { return e.Text().EN }
 
-// Text says so in both languages.
+// Text returns the message in both languages.
 func (e *RangeError) Text() i18n.Text {
 	return i18n.Textf("phép tính ra ngoài phạm vi của lịch %s (%s đến %s); cần lịch mới hơn",
 		"the count goes outside calendar %s (%s to %s); load a newer calendar", e.Calendar, e.From, e.To)

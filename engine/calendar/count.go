@@ -7,108 +7,111 @@ import (
 	"time"
 )
 
-// Due gives the earliest instant at which the limit, counted from start, is
-// full (time rules 2 and 4). Pauses are sorted and disjoint; one may begin at
-// or before start: the clock starts paused. A zero due with no error means
-// that an open pause keeps the count from filling. Provisional says that the
-// count read a year not yet decided. The error is an *InputError, or a
-// *RangeError when the count reads a date outside the calendar's validity.
+// Due returns the earliest instant at which the limit, counted from start, is used up
+// (time rules 2 and 4). Pauses must be sorted and disjoint. If one begins at or before
+// start, the clock starts paused.
+//
+// A zero due without an error means that an open pause holds the due off. provisional
+// reports that the count read a year that is not decided yet. The error is an
+// *InputError, or a *RangeError if the count needs a date outside the calendar's
+// validity.
 func (c *Calendar) Due(l Limit, start time.Time, pauses []Pause) (due time.Time, provisional bool, err error) {
 	if err := l.Check(); err != nil {
 		return time.Time{}, false, err
 	}
 	r, err := c.count(l, max(l.N, 1), c.local(start), pauses, true)
-	return c.answer(r, err)
+	return c.toInstant(r, err)
 }
 
-// AtCount gives the instant at which the running count of l reaches n of l's
-// unit: where a warning stands that is stated before due. Closed days are not
-// moved. Zero: n is below 1, or an open pause keeps the count from reaching n.
-// Pauses and errors are as for Due.
+// AtCount returns the instant at which the count of l reaches n units, which is where a
+// warning stated as "before due" falls. The result is not moved off closed days. It is
+// zero if n is below 1 or an open pause keeps the count from reaching n. Pauses and
+// errors are as for Due.
 func (c *Calendar) AtCount(l Limit, n int64, start time.Time, pauses []Pause) (time.Time, error) {
 	if err := l.Check(); err != nil || n < 1 {
 		return time.Time{}, err
 	}
 	r, err := c.count(l, n, c.local(start), pauses, false)
-	at, _, err := c.answer(r, err)
+	at, _, err := c.toInstant(r, err)
 	return at, err
 }
 
-// AfterDue gives the instant n of l's unit after a due instant, for reminders
-// while still late: the count goes on from due. The date of due, the last one
-// of the count even when due is its 24:00, is not counted again; a closed last
-// date stays.
+// AfterDue returns the instant l after a due, for reminders while late. The due's own
+// date is not counted again, even if the due is that date's 24:00. The result is not
+// moved off closed days.
 func (c *Calendar) AfterDue(l Limit, due time.Time, pauses []Pause) (time.Time, error) {
 	if l.CutOff != 0 || l.Unit == SameDay {
 		return time.Time{}, inputError("nhắc sau hạn không dùng giờ chốt hay «trong ngày»", "a reminder after due takes no cut-off and no same day")
 	}
-	if !l.Unit.duration() {
+	if !l.Unit.isDuration() {
 		due = due.Add(-Tick)
 	}
 	return c.AtCount(l, l.N, due, pauses)
 }
 
-func (c *Calendar) answer(r result, err error) (time.Time, bool, error) {
+func (c *Calendar) toInstant(r result, err error) (time.Time, bool, error) {
 	if err != nil || r.never {
 		return time.Time{}, r.provisional, err
 	}
 	if r.at-c.offset > maxInstant {
-		return time.Time{}, false, c.outside()
+		return time.Time{}, false, c.rangeError()
 	}
 	return c.instant(r.at), r.provisional, nil
 }
 
-// maxInstant is the end of the year 9999, the last that RFC 3339 can write.
+// maxInstant is the end of the year 9999, the last year that RFC 3339 can express.
 const maxInstant = 253402300799_999999
 
 // result is where a count ended, in local time.
 type result struct {
 	at          int64
-	never       bool // an open pause keeps it from filling
+	never       bool // an open pause keeps the count from ending
 	provisional bool
 }
 
-// capN bounds n: outside every calendar, and safe to multiply and add.
-const capN = 1 << 37
+// maxCount caps a count at a number that is beyond every calendar and still safe to
+// multiply and add.
+const maxCount = 1 << 37
 
-// count counts n of l's unit from the local instant start.
+// count counts n units of l from the local instant start. move says whether a last date
+// that is closed moves to the next open day.
 func (c *Calendar) count(l Limit, n, start int64, pauses []Pause, move bool) (result, error) {
-	n = min(n, capN)
+	n = min(n, maxCount)
 	switch l.Unit {
 	case WorkingMinute:
-		return c.openTime(n*minute, start, pauses)
+		return c.countOpenTime(n*minute, start, pauses)
 	case Minute:
-		return c.elapsed(n*minute, start, pauses), nil
+		return c.countElapsed(n*minute, start, pauses), nil
 	}
-	base, provisional, err := c.base(l, start)
+	base, provisional, err := c.baseDate(l, start)
 	if err != nil {
 		return result{}, err
 	}
 	var r result
 	switch l.Unit {
 	case Day:
-		r, err = c.dates(base, base+n, pauses, move)
+		r, err = c.countDates(base, base+n, pauses, move)
 	case Month:
-		r, err = c.dates(base, addMonths(base, n), pauses, move)
+		r, err = c.countDates(base, addMonths(base, n), pauses, move)
 	default:
-		r, err = c.openDays(base, n, pauses)
+		r, err = c.countOpenDays(base, n, pauses)
 	}
 	r.provisional = r.provisional || provisional
 	return r, err
 }
 
-// base gives the date that is not counted: the start's own; with a cut-off
-// perhaps the next open day; for same day the date before, when the start's
-// own still counts.
-func (c *Calendar) base(l Limit, start int64) (base int64, provisional bool, err error) {
+// baseDate returns the date after which counting begins. That is normally the start's
+// own date. A cut-off may move it to the next open day, and for same day it is the day
+// before if the start's date still counts.
+func (c *Calendar) baseDate(l Limit, start int64) (base int64, provisional bool, err error) {
 	base = dayOf(start)
 	if l.CutOff == 0 && l.Unit != SameDay {
 		return base, false, nil
 	}
-	if !c.within(base) {
-		return 0, false, c.outside()
+	if !c.covers(base) {
+		return 0, false, c.rangeError()
 	}
-	isOpen := c.shape[base-c.first] != 0
+	isOpen := c.dayHours[base-c.first] != 0
 	cut := int64(max(l.CutOff, 0)) * minute
 	if l.CutOff == 0 {
 		cut = day
@@ -116,143 +119,145 @@ func (c *Calendar) base(l Limit, start int64) (base int64, provisional bool, err
 	early := isOpen && start-base*day < cut
 	switch {
 	case l.Unit == SameDay && early && start < c.closeOf(base):
-		return base - 1, c.reads(base, base), nil
+		return base - 1, c.anyProvisional(base, base), nil
 	case l.Unit == SameDay || early:
-		return base, c.reads(base, base), nil
+		return base, c.anyProvisional(base, base), nil
 	}
 	k := c.rankOf(base + 1)
 	if k == len(c.open) {
-		return 0, false, c.outside()
+		return 0, false, c.rangeError()
 	}
 	next := int64(c.open[k])
-	return next, c.reads(base, next), nil
+	return next, c.anyProvisional(base, next), nil
 }
 
-// openDays finds the close of the nth open day after base at whose close the
-// clock runs.
-func (c *Calendar) openDays(base, n int64, pauses []Pause) (result, error) {
+// countOpenDays finds the close of the nth open day after base, counting only days at
+// whose close the clock runs.
+func (c *Calendar) countOpenDays(base, n int64, pauses []Pause) (result, error) {
 	if base+1 < c.first {
-		if c.frozen(pauses, (base+1)*day) {
+		if c.isFrozen(pauses, (base+1)*day) {
 			return result{never: true}, nil
 		}
-		return result{}, c.outside()
+		return result{}, c.rangeError()
 	}
 	first := c.rankOf(base + 1)
 	target := int64(first) + n - 1
 	for i := range pauses {
 		from := c.local(pauses[i].From)
-		lo := max(c.closing(from), first)
+		lo := max(c.firstClosing(from), first)
 		if int64(lo) > target {
 			break
 		}
 		if pauses[i].Open() {
 			if from > (c.last+1)*day {
-				return result{}, c.outside()
+				return result{}, c.rangeError()
 			}
-			return result{never: true, provisional: c.reads(base+1, dayOf(from))}, nil
+			return result{never: true, provisional: c.anyProvisional(base+1, dayOf(from))}, nil
 		}
-		target += int64(max(c.closing(c.local(pauses[i].To)), lo) - lo)
+		target += int64(max(c.firstClosing(c.local(pauses[i].To)), lo) - lo)
 	}
 	if target >= int64(len(c.open)) {
-		return result{}, c.outside()
+		return result{}, c.rangeError()
 	}
 	d := int64(c.open[target])
-	return result{at: c.closeOf(d), provisional: c.reads(base+1, d)}, nil
+	return result{at: c.closeOf(d), provisional: c.anyProvisional(base+1, d)}, nil
 }
 
-// dates finds the end of the date that is last counted, target if no pause
-// covers the 24:00 of a date after base, and moves it off closed dates.
-func (c *Calendar) dates(base, target int64, pauses []Pause, move bool) (result, error) {
+// countDates finds the end of the last counted date. That is target, plus one day for
+// each date after base whose 24:00 is paused, and moved off closed dates if move is set.
+func (c *Calendar) countDates(base, target int64, pauses []Pause, move bool) (result, error) {
 	for i := range pauses {
-		lo := max(ending(c.local(pauses[i].From)), base+1)
+		lo := max(firstEnding(c.local(pauses[i].From)), base+1)
 		if lo > target {
 			break
 		}
 		if pauses[i].Open() {
 			return result{never: true}, nil
 		}
-		target += max(ending(c.local(pauses[i].To))-lo, 0)
+		target += max(firstEnding(c.local(pauses[i].To))-lo, 0)
 	}
 	if !move && target <= maxInstant/day {
 		return result{at: (target + 1) * day}, nil
 	}
-	if !c.within(target) {
-		return result{}, c.outside()
+	if !c.covers(target) {
+		return result{}, c.rangeError()
 	}
 	d := target
-	if c.shape[d-c.first] == 0 {
+	if c.dayHours[d-c.first] == 0 {
 		var never bool
 		if d, never = c.nextRunning(d, pauses); never {
-			return result{never: true, provisional: c.reads(target, target)}, nil
+			return result{never: true, provisional: c.anyProvisional(target, target)}, nil
 		}
 		if d > c.last {
-			return result{}, c.outside()
+			return result{}, c.rangeError()
 		}
 	}
-	return result{at: (d + 1) * day, provisional: c.reads(target, d)}, nil
+	return result{at: (d + 1) * day, provisional: c.anyProvisional(target, d)}, nil
 }
 
-// nextRunning gives the first open day after d at whose 24:00 the clock runs;
-// a day after the validity if there is none, never if an open pause is why.
+// nextRunning returns the first open day after d at whose 24:00 the clock runs. If there
+// is none, never reports whether an open pause is the reason; if not, next is beyond the
+// validity.
 func (c *Calendar) nextRunning(d int64, pauses []Pause) (next int64, never bool) {
 	k := c.rankOf(d + 1)
 	for i := range pauses {
-		if k == len(c.open) || ending(c.local(pauses[i].From)) > int64(c.open[k]) {
+		if k == len(c.open) || firstEnding(c.local(pauses[i].From)) > int64(c.open[k]) {
 			break
 		}
 		if pauses[i].Open() {
 			return 0, true
 		}
-		k = max(k, c.rankOf(ending(c.local(pauses[i].To))))
+		k = max(k, c.rankOf(firstEnding(c.local(pauses[i].To))))
 	}
 	if k < len(c.open) {
 		return int64(c.open[k]), false
 	}
-	return math.MaxInt64, c.frozen(pauses, (c.last+1)*day)
+	return math.MaxInt64, c.isFrozen(pauses, (c.last+1)*day)
 }
 
-// frozen reports whether an open pause holds the clock from the local instant
-// on, so that no date from there is ever read.
-func (c *Calendar) frozen(pauses []Pause, from int64) bool {
+// isFrozen reports whether an open pause stops the clock from the local instant on, so
+// that no later date is read.
+func (c *Calendar) isFrozen(pauses []Pause, from int64) bool {
 	n := len(pauses)
 	return n > 0 && pauses[n-1].Open() && c.local(pauses[n-1].From) <= from
 }
 
-// ending gives the first date whose 24:00 is at or after the local instant.
-func ending(local int64) int64 { return floorDiv(local+day-1, day) - 1 }
+// firstEnding returns the first date whose 24:00 is at or after the local instant.
+func firstEnding(local int64) int64 { return floorDiv(local+day-1, day) - 1 }
 
-// openTime finds the instant at which the given open time after start has run.
-func (c *Calendar) openTime(need, start int64, pauses []Pause) (result, error) {
-	if !c.within(dayOf(start)) {
-		return result{}, c.outside()
+// countOpenTime finds the instant at which need microseconds of open time have run since
+// start.
+func (c *Calendar) countOpenTime(need, start int64, pauses []Pause) (result, error) {
+	if !c.covers(dayOf(start)) {
+		return result{}, c.rangeError()
 	}
-	whole := int64(c.minutes[len(c.shape)]) * minute
-	begin := c.opened(start)
+	total := int64(c.minutes[len(c.dayHours)]) * minute
+	begin := c.openTimeBefore(start)
 	target := begin + need
 	for i := range pauses {
 		from := c.local(pauses[i].From)
-		at := max(c.opened(from), begin)
+		at := max(c.openTimeBefore(from), begin)
 		if at >= target {
 			break
 		}
 		if pauses[i].Open() {
 			if from > (c.last+1)*day {
-				return result{}, c.outside()
+				return result{}, c.rangeError()
 			}
-			return result{never: true, provisional: c.reads(dayOf(start), dayOf(from))}, nil
+			return result{never: true, provisional: c.anyProvisional(dayOf(start), dayOf(from))}, nil
 		}
-		target += max(c.opened(c.local(pauses[i].To)), at) - at
+		target += max(c.openTimeBefore(c.local(pauses[i].To)), at) - at
 	}
-	if target > whole {
-		return result{}, c.outside()
+	if target > total {
+		return result{}, c.rangeError()
 	}
-	at := c.fills(target)
-	return result{at: at, provisional: c.reads(dayOf(start), dayOf(at))}, nil
+	at := c.earliestWithOpenTime(target)
+	return result{at: at, provisional: c.anyProvisional(dayOf(start), dayOf(at))}, nil
 }
 
-// elapsed finds the instant at which the given time after start has run,
-// without a calendar.
-func (c *Calendar) elapsed(need, start int64, pauses []Pause) result {
+// countElapsed finds the instant at which need microseconds have run since start,
+// ignoring the calendar.
+func (c *Calendar) countElapsed(need, start int64, pauses []Pause) result {
 	due := start + need
 	for i := range pauses {
 		from := max(c.local(pauses[i].From), start)
@@ -267,11 +272,11 @@ func (c *Calendar) elapsed(need, start int64, pauses []Pause) result {
 	return result{at: due}
 }
 
-// AtPercent gives the instant of a warning at percent of the limit (time rule 3):
-// of n counted days the close (24:00 for days and weeks) of day
-// floor(percent*n/100); of open or elapsed minutes, exact to the microsecond.
-// Zero: that day is 0, or an open pause keeps the count from reaching it. A
-// share of months and same day is an *InputError. Pauses are as for Due.
+// AtPercent returns the instant of a warning at a percentage of the limit (time rule 3).
+// For a limit of n counted days that is the close (24:00 for days and weeks) of day
+// floor(percent*n/100). For open or elapsed minutes it is exact to the microsecond. The
+// result is zero if that day is 0 or an open pause keeps the count from reaching it. A
+// percentage of months or of same day is an *InputError. Pauses are as for Due.
 func (c *Calendar) AtPercent(l Limit, percent int, start time.Time, pauses []Pause) (time.Time, error) {
 	if err := l.Check(); err != nil {
 		return time.Time{}, err
@@ -286,9 +291,9 @@ func (c *Calendar) AtPercent(l Limit, percent int, start time.Time, pauses []Pau
 	var err error
 	switch l.Unit {
 	case WorkingMinute:
-		r, err = c.openTime(min(l.N, capN)*minute/100*int64(percent), c.local(start), pauses)
+		r, err = c.countOpenTime(min(l.N, maxCount)*minute/100*int64(percent), c.local(start), pauses)
 	case Minute:
-		r = c.elapsed(min(l.N, capN)*minute/100*int64(percent), c.local(start), pauses)
+		r = c.countElapsed(min(l.N, maxCount)*minute/100*int64(percent), c.local(start), pauses)
 	default:
 		hi, lo := bits.Mul64(uint64(l.N), uint64(percent))
 		n, _ := bits.Div64(hi, lo, 100)
@@ -297,19 +302,19 @@ func (c *Calendar) AtPercent(l Limit, percent int, start time.Time, pauses []Pau
 		}
 		r, err = c.count(l, int64(n), c.local(start), pauses, false)
 	}
-	at, _, err := c.answer(r, err)
+	at, _, err := c.toInstant(r, err)
 	return at, err
 }
 
-// BeforeDue gives where a warning stands that is stated before an `until`
-// instant: the close (24:00 for days and months) of the nth counted date
-// before due's own; for minutes the latest instant from which that much runs
-// until due.
+// BeforeDue returns the instant of a warning l before the due of an "until" limit. For n
+// counted dates that is the close (24:00 for days and months) of the nth date before the
+// due's own. For minutes it is the latest instant that leaves that much time until the
+// due.
 func (c *Calendar) BeforeDue(l Limit, due time.Time) (time.Time, error) {
 	if err := l.Check(); err != nil {
 		return time.Time{}, err
 	}
-	at, n := c.local(due), min(l.N, capN)
+	at, n := c.local(due), min(l.N, maxCount)
 	d := dayOf(at)
 	switch l.Unit {
 	case Minute:
@@ -321,45 +326,44 @@ func (c *Calendar) BeforeDue(l Limit, due time.Time) (time.Time, error) {
 		at = (max(d, minInstant/day-2) + 1) * day
 	case WorkingDay:
 		k := int64(c.rankOf(d)) - n
-		if !c.within(d) || k < 0 {
-			return time.Time{}, c.outside()
+		if !c.covers(d) || k < 0 {
+			return time.Time{}, c.rangeError()
 		}
 		at = c.closeOf(int64(c.open[k]))
 	case WorkingMinute:
-		target := c.opened(at) - n*minute
-		if !c.within(d) || target < 0 {
-			return time.Time{}, c.outside()
+		target := c.openTimeBefore(at) - n*minute
+		if !c.covers(d) || target < 0 {
+			return time.Time{}, c.rangeError()
 		}
-		at = c.opens(target)
+		at = c.latestWithOpenTime(target)
 	default:
 		return time.Time{}, inputError("không nhắc trước bằng «trong ngày»", "a warning before takes no same day")
 	}
 	if at-c.offset < minInstant {
-		return time.Time{}, c.outside()
+		return time.Time{}, c.rangeError()
 	}
 	return c.instant(at), nil
 }
 
-// minInstant is the beginning of the year 1, plus a day for local time.
+// minInstant is the beginning of the year 1, plus a day of margin for local time.
 const minInstant = -62135596800_000000 + day
 
-// opens gives the latest local instant before which no more than the given
-// open time lies, which must be less than the whole of the validity: the
-// counterpart of fills.
-func (c *Calendar) opens(opened int64) int64 {
-	return c.fills(opened+1) - 1 // one microsecond further is inside a session
+// latestWithOpenTime returns the latest local instant with that much open time before
+// it. The amount must be less than the open time of the whole validity.
+func (c *Calendar) latestWithOpenTime(openTime int64) int64 {
+	return c.earliestWithOpenTime(openTime+1) - 1 // one microsecond further is inside a session
 }
 
-// Pause is a time [From, To) during which a clock does not run. A zero To is
-// a pause still open.
+// Pause is an interval [From, To) during which a clock does not run. To is zero while
+// the pause is open.
 type Pause struct{ From, To time.Time }
 
 // Open reports whether the pause has no end yet.
 func (p Pause) Open() bool { return p.To.IsZero() }
 
-// join validates the pauses of a question as time rule 4 says and gives them as Join
-// does, cut to microseconds. The question is not changed.
-func join(q *Question) ([]Pause, error) {
+// checkPauses validates the pauses of a question (time rule 4) and returns them merged
+// and truncated to microseconds. It does not modify the question.
+func checkPauses(q *Question) ([]Pause, error) {
 	pauses := make([]Pause, 0, len(q.Pauses))
 	for _, p := range q.Pauses {
 		p.From = Truncate(p.From)
@@ -377,8 +381,8 @@ func join(q *Question) ([]Pause, error) {
 	return MergePauses(pauses), nil
 }
 
-// MergePauses sorts pauses and makes overlapping or touching ones one. Those that cover
-// nothing are left out. It reuses the slice.
+// MergePauses sorts pauses, merges those that overlap or touch, and drops empty ones. It
+// works in place.
 func MergePauses(pauses []Pause) []Pause {
 	slices.SortStableFunc(pauses, func(a, b Pause) int { return a.From.Compare(b.From) })
 	joined := pauses[:0]

@@ -8,14 +8,14 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Data is a calendar as its file says it: a plain value, without an index.
+// Data is the content of a calendar file, as a plain value without an index.
 type Data struct {
 	Name        string      `json:"name"`    // "vietnam"
 	Edition     string      `json:"edition"` // of the data: "2026-09"
 	Title       i18n.Text   `json:"title"`
 	Offset      Offset      `json:"offset"`
-	From        Date        `json:"from"` // first date it holds for
-	To          Date        `json:"to"`   // last date it holds for
+	From        Date        `json:"from"` // first date of the validity
+	To          Date        `json:"to"`   // last date of the validity
 	Sessions    []Sessions  `json:"sessions"`
 	Closures    []Closure   `json:"closures,omitempty"`
 	Worked      []WorkedDay `json:"worked,omitempty"`
@@ -23,17 +23,16 @@ type Data struct {
 	Source      []string    `json:"source,omitempty"`
 }
 
-// Sessions says when an office is open on some days of the week, in a season
-// or the whole year. Of several that fit a date the first counts; Hours may be
-// empty, which closes those days.
+// Sessions gives the opening hours on some days of the week, for a season or the whole
+// year. If several match a date, the first applies. Empty Hours close those days.
 type Sessions struct {
 	Days   Weekdays `json:"days"`
 	Hours  []Span   `json:"hours"`           // ascending, disjoint
 	Season Season   `json:"season,omitzero"` // the whole year if zero
 }
 
-// Closure closes a date, or some hours of it: a holiday, its compensation, the
-// off half of a swap, or a district's own.
+// Closure closes a date or some hours of it: a holiday, a day in lieu, the day off of a
+// swap, or a district's own closure.
 type Closure struct {
 	Date  Date      `json:"date"`
 	Hours []Span    `json:"hours,omitempty"` // ascending, disjoint; the whole day if empty
@@ -41,7 +40,7 @@ type Closure struct {
 	Basis []string  `json:"basis,omitempty"`
 }
 
-// WorkedDay is a day of rest worked by swap (làm bù) for the closed day For; it
+// WorkedDay is a day of rest that is worked by swap (làm bù) for the closed day For. It
 // has the sessions of For's day of the week.
 type WorkedDay struct {
 	Date  Date      `json:"date"`
@@ -50,19 +49,19 @@ type WorkedDay struct {
 	Basis []string  `json:"basis,omitempty"`
 }
 
-// Overlay is what a district lays over its base calendar. Sessions, if any,
-// stand in place of all of the base's; closures are added.
+// Overlay holds a district's changes to its base calendar. Sessions, if any, replace all
+// of the base's, and Closures are added.
 type Overlay struct {
 	District string     `json:"district"`
 	Sessions []Sessions `json:"sessions,omitempty"`
 	Closures []Closure  `json:"closures,omitempty"`
 }
 
-// Offset is the fixed distance of local time from UTC, in minutes. In text it
-// is "+07:00".
+// Offset is the fixed offset of local time from UTC, in minutes. Its text form is
+// "+07:00".
 type Offset int
 
-// ParseOffset reads "+07:00", "-03:30".
+// ParseOffset parses "+07:00" or "-03:30".
 func ParseOffset(s string) (Offset, bool) {
 	if len(s) != 6 || s[0] != '+' && s[0] != '-' {
 		return 0, false
@@ -77,7 +76,7 @@ func ParseOffset(s string) (Offset, bool) {
 	return Offset(m), true
 }
 
-// String writes the offset as "+07:00".
+// String formats the offset as "+07:00".
 func (o Offset) String() string {
 	if o < 0 {
 		return "-" + clockText(int(-o))
@@ -85,22 +84,22 @@ func (o Offset) String() string {
 	return "+" + clockText(int(o))
 }
 
-// MarshalText writes the offset as String does.
+// MarshalText formats the offset like String.
 func (o Offset) MarshalText() ([]byte, error) { return []byte(o.String()), nil }
 
-// UnmarshalText reads what ParseOffset reads.
+// UnmarshalText parses the offset like ParseOffset.
 func (o *Offset) UnmarshalText(b []byte) error {
-	return read(o, b, ParseOffset, "độ lệch múi giờ %q không đọc được; viết như +07:00", "offset %q is not understood; write as in +07:00")
+	return unmarshal(o, b, ParseOffset, "độ lệch múi giờ %q không đọc được; viết như +07:00", "offset %q is not understood; write as in +07:00")
 }
 
-// Season is a part of every year, both days included: "04-16..10-15". It may
-// run over the new year. The zero Season is the whole year.
+// Season is a part of every year, both days included, such as "04-16..10-15". It may
+// span the new year. The zero Season is the whole year.
 type Season struct{ From, To MonthDay }
 
-// MonthDay is a day of any year, month*100 + day: 416 is 16 April.
+// MonthDay is a day of any year as month*100 + day, so 416 is 16 April.
 type MonthDay int
 
-// ParseSeason reads "04-16..10-15".
+// ParseSeason parses "04-16..10-15".
 func ParseSeason(s string) (Season, bool) {
 	if len(s) != 12 || s[5:7] != ".." {
 		return Season{}, false
@@ -110,7 +109,7 @@ func ParseSeason(s string) (Season, bool) {
 	return Season{from, to}, ok1 && ok2
 }
 
-// parseMonthDay takes a leap year for granted, so that 02-29 exists.
+// parseMonthDay assumes a leap year, so that 02-29 is valid.
 func parseMonthDay(s string) (MonthDay, bool) {
 	t, err := time.Parse(time.DateOnly, "2024-"+s)
 	return monthDay(t.Month(), t.Day()), err == nil
@@ -118,8 +117,7 @@ func parseMonthDay(s string) (MonthDay, bool) {
 
 func monthDay(m time.Month, d int) MonthDay { return MonthDay(int(m)*100 + d) }
 
-// has reports whether the day of the year is in the season.
-func (s Season) has(md MonthDay) bool {
+func (s Season) contains(md MonthDay) bool {
 	switch {
 	case s == Season{}:
 		return true
@@ -130,7 +128,7 @@ func (s Season) has(md MonthDay) bool {
 	}
 }
 
-// String writes the season as ParseSeason reads it; "" for the whole year.
+// String formats the season for ParseSeason, or returns "" for the whole year.
 func (s Season) String() string {
 	if s == (Season{}) {
 		return ""
@@ -138,25 +136,25 @@ func (s Season) String() string {
 	return fmt.Sprintf("%02d-%02d..%02d-%02d", s.From/100, s.From%100, s.To/100, s.To%100)
 }
 
-// MarshalText writes the season as String does.
+// MarshalText formats the season like String.
 func (s Season) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
 
-// UnmarshalText reads what ParseSeason reads, and "" as the whole year.
+// UnmarshalText parses the season like ParseSeason, and "" as the whole year.
 func (s *Season) UnmarshalText(b []byte) error {
 	if len(b) == 0 {
 		*s = Season{}
 		return nil
 	}
-	return read(s, b, ParseSeason, "mùa %q không đọc được; viết như 04-16..10-15", "season %q is not understood; write as in 04-16..10-15")
+	return unmarshal(s, b, ParseSeason, "mùa %q không đọc được; viết như 04-16..10-15", "season %q is not understood; write as in 04-16..10-15")
 }
 
 const minutesPerDay = 24 * 60
 
-// Span is one session of a day, in minutes after local midnight, [From, To).
-// In text it is "08:00-12:00"; the last may end at 24:00.
+// Span is one session of a day, [From, To) in minutes after local midnight. Its text
+// form is "08:00-12:00", and it may end at 24:00.
 type Span struct{ From, To int }
 
-// ParseSpan reads "08:00-12:00".
+// ParseSpan parses "08:00-12:00".
 func ParseSpan(s string) (Span, bool) {
 	a, b, found := strings.Cut(s, "-")
 	from, ok1 := parseClock(a)
@@ -164,18 +162,18 @@ func ParseSpan(s string) (Span, bool) {
 	return Span{from, to}, found && ok1 && ok2 && from < to
 }
 
-// String writes the span as "08:00-12:00".
+// String formats the span as "08:00-12:00".
 func (s Span) String() string { return clockText(s.From) + "-" + clockText(s.To) }
 
-// MarshalText writes the span as String does.
+// MarshalText formats the span like String.
 func (s Span) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
 
-// UnmarshalText reads what ParseSpan reads.
+// UnmarshalText parses the span like ParseSpan.
 func (s *Span) UnmarshalText(b []byte) error {
-	return read(s, b, ParseSpan, "buổi làm việc %q không đọc được; viết như 08:00-12:00", "session %q is not understood; write as in 08:00-12:00")
+	return unmarshal(s, b, ParseSpan, "buổi làm việc %q không đọc được; viết như 08:00-12:00", "session %q is not understood; write as in 08:00-12:00")
 }
 
-// minus returns what spans leaves of s, in their order.
+// minus returns the parts of s that the sorted spans do not cover.
 func (s Span) minus(spans []Span) []Span {
 	var left []Span
 	for _, x := range spans {
@@ -193,32 +191,32 @@ func (s Span) minus(spans []Span) []Span {
 	return left
 }
 
-// parseClock reads "00:00" to "24:00" into minutes.
+// parseClock parses "00:00" to "24:00" into minutes.
 func parseClock(s string) (int, bool) {
 	if len(s) != 5 || s[2] != ':' {
 		return 0, false
 	}
-	h, ok1 := number(s[:2])
-	m, ok2 := number(s[3:])
+	h, ok1 := parseDigits(s[:2])
+	m, ok2 := parseDigits(s[3:])
 	return h*60 + m, ok1 && ok2 && m < 60 && (h < 24 || h == 24 && m == 0)
 }
 
 func clockText(minutes int) string { return fmt.Sprintf("%02d:%02d", minutes/60, minutes%60) }
 
-// Weekdays is a set of days of the week, bit time.Weekday. In text it is a
-// list of days and ranges: "mon-fri", "tue, thu".
+// Weekdays is a set of days of the week, with one bit for each time.Weekday. Its text
+// form lists days and ranges: "mon-fri", "tue, thu".
 type Weekdays uint8
 
 // weekdayNames are in the order of the working week.
 var weekdayNames = []string{"mon", "tue", "wed", "thu", "fri", "sat", "sun"}
 
-// Has reports whether the set holds the day.
+// Has reports whether the set contains the day.
 func (w Weekdays) Has(d time.Weekday) bool { return w&(1<<d) != 0 }
 
-// weekdayAt gives the day at place i of weekdayNames.
+// weekdayAt returns the day at index i of weekdayNames.
 func weekdayAt(i int) time.Weekday { return time.Weekday((i + 1) % 7) }
 
-// ParseWeekdays reads "mon-fri", "sat", "tue, thu". Days are named once.
+// ParseWeekdays parses "mon-fri", "sat" or "tue, thu". No day may be named twice.
 func ParseWeekdays(s string) (Weekdays, bool) {
 	var set Weekdays
 	for part := range strings.SplitSeq(s, ",") {
@@ -250,7 +248,7 @@ func weekdayPlace(name string) int {
 	return -1
 }
 
-// String writes the set in the shortest form ParseWeekdays reads.
+// String formats the set in the shortest form that ParseWeekdays accepts.
 func (w Weekdays) String() string {
 	var parts []string
 	for i := 0; i < 7; i++ {
@@ -271,16 +269,16 @@ func (w Weekdays) String() string {
 	return strings.Join(parts, ", ")
 }
 
-// MarshalText writes the set as String does.
+// MarshalText formats the set like String.
 func (w Weekdays) MarshalText() ([]byte, error) { return []byte(w.String()), nil }
 
-// UnmarshalText reads what ParseWeekdays reads.
+// UnmarshalText parses the set like ParseWeekdays.
 func (w *Weekdays) UnmarshalText(b []byte) error {
-	return read(w, b, ParseWeekdays, "các thứ %q không đọc được; viết như mon-fri hoặc «tue, thu»", "weekdays %q are not understood; write as in mon-fri or «tue, thu»")
+	return unmarshal(w, b, ParseWeekdays, "các thứ %q không đọc được; viết như mon-fri hoặc «tue, thu»", "weekdays %q are not understood; write as in mon-fri or «tue, thu»")
 }
 
-// check refuses data that no calendar can be made of.
-func check(d *Data) error {
+// checkData returns an *InputError if the data does not describe a valid calendar.
+func checkData(d *Data) error {
 	switch {
 	case d.Name == "" || strings.ContainsAny(d.Name, "@# \t\n"):
 		return inputError("lịch phải có tên, không có @, # hay dấu cách", "a calendar has a name without @, # or blanks")

@@ -6,38 +6,38 @@ import (
 	"time"
 )
 
-// Date is a day of the (proleptic Gregorian) calendar, counted from 1970-01-01
-// = 0. It has no offset: a Calendar says which instants belong to it.
+// Date is a day of the proleptic Gregorian calendar, counted from 1970-01-01 as 0. It
+// has no offset: a Calendar determines which instants belong to it.
 type Date int32
 
-// DateOf gives the date of a year, month and day. Values outside their ranges
-// are carried over, as time.Date does.
+// DateOf returns the date of a year, month and day. Like time.Date, it normalises values
+// that are out of range.
 func DateOf(year int, month time.Month, day int) Date {
 	return Date(floorDiv(time.Date(year, month, day, 0, 0, 0, 0, time.UTC).Unix(), 86400))
 }
 
-// ParseDate reads "2026-11-24". It reports false for anything else, the
-// 30 February too.
+// ParseDate parses "2026-11-24". It returns false for any other form, and for a date
+// that does not exist.
 func ParseDate(s string) (Date, bool) {
 	if len(s) != len("2026-11-24") || s[4] != '-' || s[7] != '-' {
 		return 0, false
 	}
-	year, ok1 := number(s[:4])
-	month, ok2 := number(s[5:7])
-	day, ok3 := number(s[8:])
+	year, ok1 := parseDigits(s[:4])
+	month, ok2 := parseDigits(s[5:7])
+	day, ok3 := parseDigits(s[8:])
 	if !ok1 || !ok2 || !ok3 || month < 1 || month > 12 || day < 1 {
 		return 0, false
 	}
 	d := daysOf(int64(year), int64(month), int64(day))
-	if day > 28 { // a day that the month does not have is one of the next
-		_, _, is := civil(d)
-		return Date(d), is == day
+	if day > 28 { // a day past the month's end spills into the next month
+		_, _, actual := civil(d)
+		return Date(d), actual == day
 	}
 	return Date(d), true
 }
 
-// number reads digits, and nothing else.
-func number(s string) (n int, ok bool) {
+// parseDigits parses a non-empty string of ASCII digits.
+func parseDigits(s string) (n int, ok bool) {
 	for i := range len(s) {
 		if s[i] < '0' || s[i] > '9' {
 			return 0, false
@@ -47,36 +47,36 @@ func number(s string) (n int, ok bool) {
 	return n, s != ""
 }
 
-// Civil gives year, month and day.
+// Civil returns the year, month and day.
 func (d Date) Civil() (int, time.Month, int) { return civil(int64(d)) }
 
-// Year gives the year.
+// Year returns the year.
 func (d Date) Year() int {
 	y, _, _ := civil(int64(d))
 	return y
 }
 
-// Weekday gives the day of the week.
+// Weekday returns the day of the week.
 func (d Date) Weekday() time.Weekday {
 	return time.Weekday(floorMod(int64(d)+int64(time.Thursday), 7))
 }
 
-// String writes the date as "2026-11-24".
+// String formats the date as "2026-11-24".
 func (d Date) String() string {
 	y, m, day := d.Civil()
 	return fmt.Sprintf("%04d-%02d-%02d", y, int(m), day)
 }
 
-// MarshalText writes the date as String does.
+// MarshalText formats the date like String.
 func (d Date) MarshalText() ([]byte, error) { return []byte(d.String()), nil }
 
-// UnmarshalText reads what ParseDate reads.
+// UnmarshalText parses the date like ParseDate.
 func (d *Date) UnmarshalText(b []byte) error {
-	return read(d, b, ParseDate, "ngày %q không có; viết như 2026-11-24", "no date %q; write as in 2026-11-24")
+	return unmarshal(d, b, ParseDate, "ngày %q không có; viết như 2026-11-24", "no date %q; write as in 2026-11-24")
 }
 
-// civil turns days since 1970-01-01 into year, month and day, for any int64
-// that a count can reach.
+// civil converts days since 1970-01-01 to year, month and day, for any value that a
+// count can reach.
 func civil(days int64) (int, time.Month, int) {
 	z := days + 719468 // from 0000-03-01
 	era := floorDiv(z, 146097)
@@ -92,7 +92,7 @@ func civil(days int64) (int, time.Month, int) {
 	return int(year), time.Month(month), int(day)
 }
 
-// daysOf is the inverse of civil; month is 1 to 12.
+// daysOf is the inverse of civil. month is 1 to 12.
 func daysOf(year, month, day int64) int64 {
 	if month <= 2 {
 		year--
@@ -105,8 +105,8 @@ func daysOf(year, month, day int64) int64 {
 	return era*146097 + doe - 719468
 }
 
-// addMonths gives the same day number n months later, clamped to the month's
-// last day: 29 February 2024 and 12 months is 28 February 2025.
+// addMonths returns the same day number n months later, clamped to the month's last day:
+// 12 months after 29 February 2024 is 28 February 2025.
 func addMonths(days, n int64) int64 {
 	y, m, d := civil(days)
 	months := int64(y)*12 + int64(m) - 1 + n
@@ -128,10 +128,10 @@ func floorDiv(a, b int64) int64 {
 
 func floorMod(a, b int64) int64 { return a - floorDiv(a, b)*b }
 
-// ParseInstant reads "2026-03-02T08:30", "2026-03-02T08:30:15.25Z",
-// "2026-03-02 08:30+07:00": a date, a time of day with seconds if wanted, and
-// an offset, o where there is none. Digits past the microsecond are dropped.
-// False: it is no instant, or outside the years 1 to 9999.
+// ParseInstant parses a date and time with optional seconds and offset:
+// "2026-03-02T08:30", "2026-03-02T08:30:15.25Z", "2026-03-02 08:30+07:00". o is the
+// default offset. Digits past the microsecond are dropped. It returns false for any
+// other form, and outside the years 1 to 9999.
 func ParseInstant(s string, o Offset) (time.Time, bool) {
 	at, ok := ParseMicros(s, o)
 	if !ok || at < minInstant-day || at > maxInstant {
@@ -141,8 +141,9 @@ func ParseInstant(s string, o Offset) (time.Time, bool) {
 	return t, !t.IsZero()
 }
 
-// ParseMicros is ParseInstant in microseconds since 1970, and without bounds: logs
-// hold the year 1 for "unknown", which a time.Time cannot tell from none.
+// ParseMicros is like ParseInstant, but returns microseconds since 1970 and checks no
+// bounds. Logs use the year 1 for "unknown", which as a time.Time would look like the
+// zero time.
 func ParseMicros(s string, o Offset) (micros int64, ok bool) {
 	if len(s) < len("2026-03-02T08:30") || !strings.ContainsRune("Tt ", rune(s[10])) {
 		return 0, false
@@ -166,7 +167,8 @@ func ParseMicros(s string, o Offset) (micros int64, ok bool) {
 	return int64(d)*day + int64(clock-int(o))*minute + micro, true
 }
 
-// parseSeconds reads ":15.25" off the front, if it is there, in microseconds.
+// parseSeconds consumes an optional prefix such as ":15.25" and returns it in
+// microseconds.
 func parseSeconds(s string) (micro int64, rest string, ok bool) {
 	if s == "" || s[0] != ':' {
 		return 0, s, true
@@ -174,7 +176,7 @@ func parseSeconds(s string) (micro int64, rest string, ok bool) {
 	if len(s) < len(":15") {
 		return 0, "", false
 	}
-	seconds, ok := number(s[1:3])
+	seconds, ok := parseDigits(s[1:3])
 	micro, s = int64(seconds)*1_000_000, s[3:]
 	if !ok || seconds > 59 || s == "" || s[0] != '.' {
 		return micro, s, ok && seconds < 60

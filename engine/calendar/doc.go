@@ -1,14 +1,13 @@
-// Package calendar is working time as versioned values: sessions, closures,
-// days worked by swap, and what follows from them: when a limit is due, why,
-// and how much working time lies between two instants.
+// Package calendar counts working time. A versioned [Calendar] holds sessions, closures
+// and days worked by swap, and answers when a limit is due, why, and how much working time
+// lies between two instants.
 //
-// A Calendar is immutable data with an index over its validity, so every
-// question is answered in O(log years) without allocation. It knows no zone
-// database: local time is a fixed offset. It never reads a clock or a file;
-// package source reads its YAML, procedures/calendars ships the data.
-// Instants are time.Time in UTC, cut to microseconds; the zero time is "none".
-// All arithmetic is on integers; only the sub-package lunar, which proposes
-// data and decides nothing, uses floats.
+// A Calendar is immutable and indexed over its validity, so counting takes O(log years)
+// and does not allocate. Local time is a fixed offset, without a zone database. The package
+// never reads a clock or a file: package source parses calendar files, and
+// procedures/calendars holds the data. Instants are time.Time values in UTC, truncated to
+// microseconds, and the zero time means none. All arithmetic is on integers, except in
+// package lunar, which only proposes data.
 //
 //	due, provisional, err := c.Due(calendar.Limit{N: 3, Unit: calendar.WorkingDay}, start, nil)
 //
@@ -17,7 +16,7 @@
 // Legal sources: the Civil Code 2015 (Bộ luật Dân sự, BLDS), articles 144 to
 // 148, where special law is silent (145); Decree 61/2018/NĐ-CP (as kept by
 // Decree 118/2025/NĐ-CP) on the one-stop mechanism. Where the law is silent
-// the rule is motcua's own and said to be so in Unit.Source.
+// the rule is motcua's own, and Unit.Source says so.
 //
 //   - The start's local date is never counted: BLDS 147(2), (3).
 //   - Working days are due at the close of the last counted open day: a

@@ -5,20 +5,20 @@ import (
 	"time"
 )
 
-// Microseconds, the unit of all instants inside the package. Local instants
-// are microseconds since 1970-01-01T00:00 local.
+// Durations in microseconds, the unit of all instants inside this package. A local
+// instant counts microseconds since 1970-01-01T00:00 local time.
 const (
 	minute = int64(60_000_000)
 	day    = minutesPerDay * minute
 )
 
-// maxDays bounds a validity, so that open minutes fit an int32.
+// maxDays bounds the validity, so that its open minutes fit an int32.
 const maxDays = 366 * 1000
 
-// index computes shape, hours, rank, minutes, open and undecided.
-func (c *Calendar) index() error {
+// buildIndex computes the calendar's lookup tables from its data.
+func (c *Calendar) buildIndex() error {
 	n := int(c.last - c.first + 1)
-	c.shape, c.rank, c.minutes = make([]uint8, n), make([]int32, n+1), make([]int32, n+1)
+	c.dayHours, c.rank, c.minutes = make([]uint8, n), make([]int32, n+1), make([]int32, n+1)
 	c.hours = [][]Span{nil}
 	closures, worked := c.data.Closures, c.data.Worked
 	for i := range n {
@@ -35,14 +35,14 @@ func (c *Calendar) index() error {
 		}
 		spans := c.data.sessions(d, weekday)
 		if len(closures) > 0 && closures[0].Date == d {
-			spans = closures[0].leaves(spans)
+			spans = closures[0].remaining(spans)
 		}
-		s, err := c.shapeOf(spans)
+		s, err := c.internHours(spans)
 		if err != nil {
 			return err
 		}
-		c.shape[i] = s
-		c.rank[i+1], c.minutes[i+1] = c.rank[i], c.minutes[i]+int32(total(spans))
+		c.dayHours[i] = s
+		c.rank[i+1], c.minutes[i+1] = c.rank[i], c.minutes[i]+int32(totalMinutes(spans))
 		if s != 0 {
 			c.rank[i+1]++
 			c.open = append(c.open, int32(d))
@@ -51,24 +51,24 @@ func (c *Calendar) index() error {
 	for _, year := range c.data.Provisional {
 		a := max(int64(DateOf(year, time.January, 1)), c.first)
 		b := min(int64(DateOf(year, time.December, 31)), c.last)
-		c.undecided = append(c.undecided, [2]int64{a, b})
+		c.provisional = append(c.provisional, [2]int64{a, b})
 	}
 	return nil
 }
 
-// sessions finds the hours of a date as if it were on the given weekday.
+// sessions returns the hours of a date as if it fell on the given weekday.
 func (d *Data) sessions(date Date, weekday time.Weekday) []Span {
 	_, m, day := date.Civil()
 	for _, s := range d.Sessions {
-		if s.Days.Has(weekday) && s.Season.has(monthDay(m, day)) {
+		if s.Days.Has(weekday) && s.Season.contains(monthDay(m, day)) {
 			return s.Hours
 		}
 	}
 	return nil
 }
 
-// shapeOf numbers the different days.
-func (c *Calendar) shapeOf(spans []Span) (uint8, error) {
+// internHours returns the index of spans in c.hours, adding them if they are new.
+func (c *Calendar) internHours(spans []Span) (uint8, error) {
 	for i, known := range c.hours {
 		if slices.Equal(known, spans) {
 			return uint8(i), nil
@@ -81,7 +81,7 @@ func (c *Calendar) shapeOf(spans []Span) (uint8, error) {
 	return uint8(len(c.hours) - 1), nil
 }
 
-func total(spans []Span) int {
+func totalMinutes(spans []Span) int {
 	sum := 0
 	for _, s := range spans {
 		sum += s.To - s.From
@@ -91,58 +91,58 @@ func total(spans []Span) int {
 
 func (c *Calendar) local(t time.Time) int64       { return t.UnixMicro() + c.offset }
 func (c *Calendar) instant(local int64) time.Time { return time.UnixMicro(local - c.offset).UTC() }
-func (c *Calendar) within(d int64) bool           { return c.first <= d && d <= c.last }
+func (c *Calendar) covers(d int64) bool           { return c.first <= d && d <= c.last }
 
-// outside is the error of a count that leaves the validity.
-func (c *Calendar) outside() error {
+// rangeError returns the error of a count that leaves the validity.
+func (c *Calendar) rangeError() error {
 	return &RangeError{Calendar: c.data.Name, From: c.data.From, To: c.data.To}
 }
 
-// dayOf gives the day of a local instant.
+// dayOf returns the day of a local instant.
 func dayOf(local int64) int64 { return floorDiv(local, day) }
 
 func (c *Calendar) hoursOf(d int64) []Span {
-	if !c.within(d) {
+	if !c.covers(d) {
 		return nil
 	}
-	return c.hours[c.shape[d-c.first]]
+	return c.hours[c.dayHours[d-c.first]]
 }
 
-// closeOf gives the local instant at which an open day ends.
+// closeOf returns the local instant at which an open day closes.
 func (c *Calendar) closeOf(d int64) int64 {
 	spans := c.hoursOf(d)
 	return d*day + int64(spans[len(spans)-1].To)*minute
 }
 
-// rankOf gives the number of open days before d, which is also the place in
-// open of the first open day at or after d.
+// rankOf returns the number of open days before d. That is also the index in c.open of
+// the first open day at or after d.
 func (c *Calendar) rankOf(d int64) int {
-	return int(c.rank[min(max(d-c.first, 0), int64(len(c.shape)))])
+	return int(c.rank[min(max(d-c.first, 0), int64(len(c.dayHours)))])
 }
 
-// closing gives the place in open of the first open day whose close is at or
-// after the local instant.
-func (c *Calendar) closing(local int64) int {
+// firstClosing returns the index in c.open of the first open day that closes at or after
+// the local instant.
+func (c *Calendar) firstClosing(local int64) int {
 	d := dayOf(local)
 	k := c.rankOf(d)
-	if c.within(d) && c.shape[d-c.first] != 0 && c.closeOf(d) < local {
+	if c.covers(d) && c.dayHours[d-c.first] != 0 && c.closeOf(d) < local {
 		k++
 	}
 	return k
 }
 
-// opened gives the open time before a local instant, from the start of the
-// validity.
-func (c *Calendar) opened(local int64) int64 {
+// openTimeBefore returns the open time from the start of the validity to a local
+// instant.
+func (c *Calendar) openTimeBefore(local int64) int64 {
 	d := dayOf(local)
 	switch {
 	case d < c.first:
 		return 0
 	case d > c.last:
-		return int64(c.minutes[len(c.shape)]) * minute
+		return int64(c.minutes[len(c.dayHours)]) * minute
 	}
 	sum, in := int64(c.minutes[d-c.first])*minute, local-d*day
-	for _, s := range c.hours[c.shape[d-c.first]] {
+	for _, s := range c.hours[c.dayHours[d-c.first]] {
 		from, to := int64(s.From)*minute, int64(s.To)*minute
 		if in <= from {
 			break
@@ -152,21 +152,22 @@ func (c *Calendar) opened(local int64) int64 {
 	return sum
 }
 
-// fills gives the earliest local instant before which the given open time
-// lies; it must be above 0 and at most the whole of the validity.
-func (c *Calendar) fills(opened int64) int64 {
-	lo, hi := 0, len(c.open) // the last open day that begins with less
+// earliestWithOpenTime is the inverse of openTimeBefore: it returns the earliest local
+// instant with that much open time before it. The amount must be positive and within the
+// validity.
+func (c *Calendar) earliestWithOpenTime(openTime int64) int64 {
+	lo, hi := 0, len(c.open) // search for the last open day that begins with less open time
 	for hi-lo > 1 {
 		mid := int(uint(lo+hi) >> 1)
-		if int64(c.minutes[int64(c.open[mid])-c.first])*minute < opened {
+		if int64(c.minutes[int64(c.open[mid])-c.first])*minute < openTime {
 			lo = mid
 		} else {
 			hi = mid
 		}
 	}
 	d := int64(c.open[lo])
-	left := opened - int64(c.minutes[d-c.first])*minute
-	for _, s := range c.hours[c.shape[d-c.first]] {
+	left := openTime - int64(c.minutes[d-c.first])*minute
+	for _, s := range c.hours[c.dayHours[d-c.first]] {
 		length := int64(s.To-s.From) * minute
 		if left <= length {
 			return d*day + int64(s.From)*minute + left
@@ -176,9 +177,9 @@ func (c *Calendar) fills(opened int64) int64 {
 	return c.closeOf(d)
 }
 
-// reads reports whether one of the days a to b is in an undecided year.
-func (c *Calendar) reads(a, b int64) bool {
-	for _, u := range c.undecided {
+// anyProvisional reports whether any of the days a to b is in a provisional year.
+func (c *Calendar) anyProvisional(a, b int64) bool {
+	for _, u := range c.provisional {
 		if a <= b && u[0] <= b && a <= u[1] {
 			return true
 		}

@@ -1,9 +1,7 @@
-// Package i18n holds the two languages in which motcua speaks to people:
-// Vietnamese first, English beside it. A Text is one sentence in both.
+// Package i18n holds text in motcua's two languages, Vietnamese and English.
 //
-// It is not a message catalogue: each package keeps its own sentences beside
-// the code that says them, so that a change of meaning and a change of words
-// are one change.
+// It is not a message catalogue. Each package keeps its messages next to the code that
+// uses them, so that behaviour and wording change together.
 //
 //	t, ok := i18n.Parse("Ký | Sign")
 //	t.In(i18n.VI) // "Ký"
@@ -21,7 +19,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// Lang is a language people read.
+// Lang is a language of the user interface.
 type Lang string
 
 const (
@@ -31,17 +29,17 @@ const (
 	EN Lang = "en"
 )
 
-// separator stands between the two languages of a text in a file.
+// separator divides the two languages of a text in a file.
 const separator = " | "
 
-// Text is one sentence in both languages. The zero Text says nothing.
+// Text is one message in both languages.
 type Text struct {
 	VI string `json:"vi"`
 	EN string `json:"en"`
 }
 
-// Parse reads "Vietnamese | English", or one text that stands for both. It reports
-// false when a side is empty or has blanks at its ends, and for more than one "|".
+// Parse reads "Vietnamese | English", or a single text for both languages. It returns
+// false if a side is empty, begins or ends with white space, or contains "|".
 func Parse(s string) (Text, bool) {
 	vi, en, found := strings.Cut(s, separator)
 	if !found {
@@ -56,31 +54,31 @@ func Parse(s string) (Text, bool) {
 	return Text{VI: vi, EN: en}, true
 }
 
-// home is the offset of Viet Nam.
-var home = time.FixedZone("", 7*60*60)
+// vietnam is the time zone in which messages show instants.
+var vietnam = time.FixedZone("", 7*60*60)
 
-// Textf is fmt.Sprintf in both languages. A Text or an error among the arguments is said
-// in the language of the sentence, an instant by the clocks of Viet Nam.
+// Textf is fmt.Sprintf in both languages. A Text or error argument is formatted in the
+// language of each message, and a time.Time in Vietnamese local time.
 func Textf(vi, en string, args ...any) Text {
 	in := func(l Lang, format string) string {
-		said := slices.Clone(args)
+		localised := slices.Clone(args)
 		for i, arg := range args {
 			switch v := arg.(type) {
 			case Text:
-				said[i] = v.In(l)
+				localised[i] = v.In(l)
 			case error:
-				said[i] = ErrorText(v).In(l)
+				localised[i] = ErrorText(v).In(l)
 			case time.Time:
-				said[i] = v.In(home).Format("02/01/2006 15:04:05.999999")
+				localised[i] = v.In(vietnam).Format("02/01/2006 15:04:05.999999")
 			}
 		}
-		return fmt.Sprintf(format, said...)
+		return fmt.Sprintf(format, localised...)
 	}
 	return Text{VI: in(VI, vi), EN: in(EN, en)}
 }
 
-// ErrorText gives the words of an error: its own if it has a method Text, else what it says,
-// which is a technical detail in English for both languages.
+// ErrorText returns the result of the Text method of err or of an error it wraps.
+// Without one, it uses err.Error(), a technical detail in English, for both languages.
 func ErrorText(err error) Text {
 	var t interface{ Text() Text }
 	if errors.As(err, &t) {
@@ -89,7 +87,8 @@ func ErrorText(err error) Text {
 	return Text{VI: err.Error(), EN: err.Error()}
 }
 
-// In returns the text in the given language; any language but EN is VI.
+// In returns the text in the given language. Any language other than EN gives
+// Vietnamese.
 func (t Text) In(l Lang) string {
 	if l == EN {
 		return t.EN
@@ -97,11 +96,11 @@ func (t Text) In(l Lang) string {
 	return t.VI
 }
 
-// IsZero reports whether the text says nothing.
+// IsZero reports whether the text is empty in both languages.
 func (t Text) IsZero() bool { return t == Text{} }
 
-// String writes the text as files do: "Vietnamese | English", or once if they are
-// the same.
+// String formats the text as files do: "Vietnamese | English", or once if both are
+// equal.
 func (t Text) String() string {
 	if t.VI == t.EN {
 		return t.VI
@@ -116,14 +115,14 @@ var weekdays = [...]Text{
 
 var shortWeekdays = [...]Text{{"CN", "Sun"}, {"T2", "Mon"}, {"T3", "Tue"}, {"T4", "Wed"}, {"T5", "Thu"}, {"T6", "Fri"}, {"T7", "Sat"}}
 
-// Weekday names a day of the week as it stands within a sentence.
+// Weekday returns the name of a day of the week, as written within a sentence.
 func Weekday(d time.Weekday) Text { return weekdays[d] }
 
-// ShortWeekday names a day of the week where there is little room.
+// ShortWeekday returns the abbreviation of a day of the week.
 func ShortWeekday(d time.Weekday) Text { return shortWeekdays[d] }
 
-// Normalise gives the text of a file as it is meant, whatever program saved it: without a
-// byte order mark, with one kind of line end, letters and accents composed.
+// Normalise removes the differences between editors from a file's text: it strips a byte
+// order mark, converts line ends to "\n" and composes letters with their accents (NFC).
 func Normalise(text string) string {
 	text = strings.TrimPrefix(text, "\ufeff")
 	if strings.Contains(text, "\r") {
@@ -132,13 +131,13 @@ func Normalise(text string) string {
 	return norm.NFC.String(text)
 }
 
-// Fold gives a name as people compare names: letters and digits alone, small, without
-// diacritics. "Một cửa", "mot-cua" and "MOT CUA" are one.
+// Fold reduces a name to lower-case letters and digits without diacritics, for
+// comparison. "Một cửa", "mot-cua" and "MOT CUA" fold to the same string.
 func Fold(s string) string {
 	return strings.Map(func(r rune) rune {
 		switch r = unicode.ToLower(r); {
 		case r == 'đ':
-			return 'd' // no mark stands on it that could be taken away
+			return 'd' // Unicode has no decomposition for it
 		case unicode.IsLetter(r) || unicode.IsDigit(r):
 			return r
 		}
@@ -146,8 +145,8 @@ func Fold(s string) string {
 	}, norm.NFD.String(s))
 }
 
-// Distance counts the letters to insert, remove, change or swap with their
-// neighbour to make b of a.
+// Distance returns the number of insertions, deletions, substitutions and swaps of
+// adjacent letters that turn a into b.
 func Distance(a, b string) int {
 	x, y := []rune(a), []rune(b)
 	before, last, row := make([]int, len(y)+1), make([]int, len(y)+1), make([]int, len(y)+1)
@@ -171,6 +170,6 @@ func Distance(a, b string) int {
 	return row[len(y)]
 }
 
-// IsNear reports whether a name may be a slip for another: at most a third of its
-// letters differ.
+// IsNear reports whether a may be a typo of b: their Distance is at most a third of a's
+// length.
 func IsNear(a, b string) bool { return Distance(a, b) <= utf8.RuneCountInString(a)/3 }

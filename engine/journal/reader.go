@@ -7,36 +7,35 @@ import (
 	"unicode/utf8"
 )
 
-// ErrNotCanonical is what every error of a Reader is: the bytes are not the canonical
-// form of anything.
+// ErrNotCanonical is wrapped by every error that a Reader detects.
 var ErrNotCanonical = errors.New("not canonical bytes")
 
-// Reader reads one frame, field by field, in ascending order of tag. Its first
-// error stays: after it every method returns a default, so that a caller reads
-// all it knows and asks Done once. It never panics, whatever the bytes. Its
-// texts share one copy of the frame, made when the first is asked for.
+// Reader reads one frame field by field, in ascending order of tag. Its first error is
+// sticky: afterwards every method returns a default, so a caller can read all fields and
+// check Done once. It never panics on any input. The strings it returns share one copy
+// of the frame.
 type Reader struct {
 	b    []byte
-	copy string // b, once a text was asked for
+	str  string // a copy of b, made on first use
 	at   int
 	last uint64
 	err  error
 
-	// the field under the reader; tag 0 when there is none
+	// The current field. tag is 0 if there is none.
 	tag     uint64
 	start   int // of the payload in b
 	payload []byte
 }
 
-// NewReader reads the frame b, which it does not change and which must not
-// change before Done. What was read keeps no part of it.
+// NewReader returns a reader of the frame b, which must not change before Done. The
+// reader does not modify b, and the values it returns do not refer to it.
 func NewReader(b []byte) *Reader {
-	r := new(Reader) // stays on the caller's stack: this is small enough to be inlined
+	r := new(Reader) // stays on the caller's stack, because NewReader is inlined
 	r.Reset(b)
 	return r
 }
 
-// Reset begins to read another frame.
+// Reset starts reading another frame.
 func (r *Reader) Reset(b []byte) {
 	*r = Reader{b: b}
 	if len(b) == 0 || b[0] != Version {
@@ -44,10 +43,10 @@ func (r *Reader) Reset(b []byte) {
 		return
 	}
 	r.at = 1
-	r.next()
+	r.advance()
 }
 
-// Uint returns the field of that tag, or 0 when it is not there.
+// Uint returns the field with the tag, or 0 if it is absent.
 func (r *Reader) Uint(tag uint64) uint64 {
 	p, ok := r.take(tag)
 	if !ok {
@@ -61,10 +60,10 @@ func (r *Reader) Uint(tag uint64) uint64 {
 	return v
 }
 
-// Int returns the field of that tag, or 0.
+// Int returns the field with the tag, or 0.
 func (r *Reader) Int(tag uint64) int64 { return unzigzag(r.Uint(tag)) }
 
-// Bool returns whether the field of that tag is there; it is then 1.
+// Bool reports whether the field with the tag is present. Its value must be 1.
 func (r *Reader) Bool(tag uint64) bool {
 	switch r.Uint(tag) {
 	case 0:
@@ -76,7 +75,7 @@ func (r *Reader) Bool(tag uint64) bool {
 	return false
 }
 
-// Text returns the field of that tag, or "".
+// Text returns the field with the tag, or "".
 func (r *Reader) Text(tag uint64) string {
 	start := r.start
 	p, ok := r.take(tag)
@@ -89,7 +88,7 @@ func (r *Reader) Text(tag uint64) string {
 	return r.text(tag, start, p)
 }
 
-// Item returns the next element of a list of texts; ok is false after the last.
+// Item returns the next element of a list of strings. ok is false after the last.
 func (r *Reader) Item(tag uint64) (s string, ok bool) {
 	start := r.start
 	p, ok := r.take(tag)
@@ -100,7 +99,7 @@ func (r *Reader) Item(tag uint64) (s string, ok bool) {
 	return s, r.err == nil
 }
 
-// Hash returns the field of that tag, or 32 zero bytes.
+// Hash returns the field with the tag, or 32 zero bytes.
 func (r *Reader) Hash(tag uint64) (h [32]byte) {
 	p, ok := r.take(tag)
 	if !ok {
@@ -113,7 +112,7 @@ func (r *Reader) Hash(tag uint64) (h [32]byte) {
 	return [32]byte(p)
 }
 
-// Instant returns the field of that tag in UTC, or the zero time.
+// Instant returns the field with the tag in UTC, or the zero time.
 func (r *Reader) Instant(tag uint64) time.Time {
 	p, ok := r.take(tag)
 	if !ok {
@@ -140,33 +139,35 @@ func (r *Reader) Group(tag uint64) (*Reader, bool) {
 	return g, r.ReadGroup(tag, g)
 }
 
-// ReadGroup is Group with a reader of the caller's, whatever it read before.
+// ReadGroup resets g to read the group with the tag. It returns false if the group is
+// absent or a list has no more elements. The caller must check g.Done, or pass its error
+// to Fail.
 func (r *Reader) ReadGroup(tag uint64, g *Reader) bool {
 	start := r.start
 	p, ok := r.take(tag)
 	if !ok {
 		return false
 	}
-	*g = Reader{b: p, copy: r.whole()[start : start+len(p)]}
-	g.next()
+	*g = Reader{b: p, str: r.asString()[start : start+len(p)]}
+	g.advance()
 	return true
 }
 
-// NextTag returns the tag of the field that is read next, 0 after the last.
+// NextTag returns the tag of the next field, or 0 after the last.
 func (r *Reader) NextTag() uint64 { return r.tag }
 
-// Empty reports whether a group holds no field.
+// Empty reports whether a group has no fields.
 func (r *Reader) Empty() bool { return len(r.b) == 0 }
 
-// Fail makes err the reader's error unless it has one or err is nil.
+// Fail sets the reader's error, unless err is nil or an error is already set.
 func (r *Reader) Fail(err error) {
 	if r.err == nil && err != nil {
-		r.err, r.tag = err, 0 // nothing is found any more
+		r.err, r.tag = err, 0 // no field matches from here on
 	}
 }
 
-// Done returns the reader's error, or that something is left that was not
-// asked for: fields a later edition wrote are not silently lost.
+// Done returns the reader's error. An unread field is an error too, so that fields
+// written by a later edition are not silently lost.
 func (r *Reader) Done() error {
 	if r.err == nil && r.tag != 0 {
 		r.fail("field %d is unknown or out of order", r.tag)
@@ -174,22 +175,22 @@ func (r *Reader) Done() error {
 	return r.err
 }
 
-// take returns the payload of the field under the reader when it has that tag.
+// take consumes the current field and returns its payload, if it has the tag.
 func (r *Reader) take(tag uint64) ([]byte, bool) {
 	if r.tag != tag {
-		return nil, false // the common case, inlined: most fields are defaults
+		return nil, false // the common case, inlined: most fields are absent
 	}
 	return r.pop(), true
 }
 
 func (r *Reader) pop() []byte {
 	p := r.payload
-	r.next()
+	r.advance()
 	return p
 }
 
-// next puts the following field under the reader.
-func (r *Reader) next() {
+// advance parses the following field and makes it the current one.
+func (r *Reader) advance() {
 	r.tag, r.payload = 0, nil
 	if r.at == len(r.b) {
 		return
@@ -216,15 +217,15 @@ func (r *Reader) text(tag uint64, start int, p []byte) string {
 		r.fail("field %d is no text", tag)
 		return ""
 	}
-	return r.whole()[start : start+len(p)]
+	return r.asString()[start : start+len(p)]
 }
 
-// whole returns the bytes of this level as one string.
-func (r *Reader) whole() string {
-	if r.copy == "" {
-		r.copy = string(r.b)
+// asString returns the bytes of this frame or group as one string.
+func (r *Reader) asString() string {
+	if r.str == "" {
+		r.str = string(r.b)
 	}
-	return r.copy
+	return r.str
 }
 
 func (r *Reader) fail(format string, args ...any) {
@@ -233,7 +234,7 @@ func (r *Reader) fail(format string, args ...any) {
 	}
 }
 
-// uvarint reads a minimal number; n is 0 when there is none.
+// uvarint reads a minimally encoded number. n is 0 if p does not start with one.
 func uvarint(p []byte) (v uint64, n int) {
 	for i, b := range p {
 		if i == 10 || i == 9 && b > 1 {

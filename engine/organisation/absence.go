@@ -7,36 +7,37 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// Vacancies are the times in [from, to) in which nobody could work for a unit in a
-// role, sorted and disjoint: nobody had the role, or all who had it were away and so
-// was whoever stood in for them. A unit that was not there then is not looked at.
+// Vacancies returns the sorted, disjoint intervals within [from, to) in which nobody
+// could work for a unit in a role: either nobody had the role, or all who had it were on
+// leave without a present substitute. Times at which the unit did not exist are not
+// vacancies.
 func (t *Timeline) Vacancies(unit, role string, from, to time.Time) []calendar.Pause {
-	return t.lacking(from, to, func(v *View) []string {
+	return t.uncovered(from, to, func(v *View) []string {
 		if v.Unit(unit) == nil {
-			return []string{""} // nobody of that name is ever away
+			return []string{""} // a placeholder who is never on leave
 		}
 		return v.OfficersInRole(unit, role)
 	})
 }
 
-// Absences are the times in [from, to) in which an officer was away, and so was whoever
-// stood in for them; sorted and disjoint.
+// Absences returns the sorted, disjoint intervals within [from, to) in which an officer
+// was on leave without a present substitute.
 func (t *Timeline) Absences(officer string, from, to time.Time) []calendar.Pause {
-	return t.lacking(from, to, func(*View) []string { return []string{officer} })
+	return t.uncovered(from, to, func(*View) []string { return []string{officer} })
 }
 
-// lacking are the times in which none of some people was there.
-func (t *Timeline) lacking(from, to time.Time, people func(*View) []string) (all []calendar.Pause) {
+// uncovered returns the intervals in which none of the given people was covered.
+func (t *Timeline) uncovered(from, to time.Time, people func(*View) []string) (all []calendar.Pause) {
 	for from.Before(to) {
 		end, v := to, t.At(from)
 		if next := t.NextChange(from); !next.IsZero() && next.Before(to) {
-			end = next.Add(calendar.Tick) // from then on the record counts
+			end = next.Add(calendar.Tick) // a record takes effect one tick after its instant
 		}
 		who := people(v)
-		edges := v.edges(who, from, end)
-		for i, at := range edges[:len(edges)-1] {
+		bounds := v.leaveBoundaries(who, from, end)
+		for i, at := range bounds[:len(bounds)-1] {
 			if !slices.ContainsFunc(who, func(o string) bool { return v.IsCovered(o, at) }) {
-				all = append(all, calendar.Pause{From: at, To: edges[i+1]})
+				all = append(all, calendar.Pause{From: at, To: bounds[i+1]})
 			}
 		}
 		from = end
@@ -44,19 +45,19 @@ func (t *Timeline) lacking(from, to time.Time, people func(*View) []string) (all
 	return calendar.MergePauses(all)
 }
 
-// IsCovered reports whether an officer is there at an instant, or somebody in their
-// place.
+// IsCovered reports whether an officer, or a substitute for them, is present at an
+// instant.
 func (v *View) IsCovered(officer string, at time.Time) bool {
 	return v.AwayUntil(officer, at).IsZero() || slices.ContainsFunc(v.leave, func(r row[Leave]) bool {
 		l := &r.value
-		return l.Officer == officer && l.Substitute != "" && v.away(l, at) && v.AwayUntil(l.Substitute, at).IsZero()
+		return l.Officer == officer && l.Substitute != "" && v.isDuring(l, at) && v.AwayUntil(l.Substitute, at).IsZero()
 	})
 }
 
-// edges are from, to and the instants between them at which a leave of some people, or
-// of who stands in for them, begins or ends.
-func (v *View) edges(people []string, from, to time.Time) []time.Time {
-	edges := []time.Time{from, to}
+// leaveBoundaries returns, sorted, from, to and the instants between them at which a
+// leave of the people or of their substitutes begins or ends.
+func (v *View) leaveBoundaries(people []string, from, to time.Time) []time.Time {
+	bounds := []time.Time{from, to}
 	who := slices.Clone(people)
 	for i := range v.leave {
 		if l := &v.leave[i].value; slices.Contains(people, l.Officer) {
@@ -66,7 +67,7 @@ func (v *View) edges(people []string, from, to time.Time) []time.Time {
 	add := func(d calendar.Date, minute int) {
 		at := time.Unix(int64(d)*24*60*60+int64(minute-int(v.offset))*60, 0).UTC()
 		if at.After(from) && at.Before(to) {
-			edges = append(edges, at)
+			bounds = append(bounds, at)
 		}
 	}
 	for i := range v.leave {
@@ -83,6 +84,6 @@ func (v *View) edges(people []string, from, to time.Time) []time.Time {
 			}
 		}
 	}
-	slices.SortFunc(edges, time.Time.Compare)
-	return slices.CompactFunc(edges, time.Time.Equal)
+	slices.SortFunc(bounds, time.Time.Compare)
+	return slices.CompactFunc(bounds, time.Time.Equal)
 }

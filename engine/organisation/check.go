@@ -9,22 +9,21 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Fault is something a district file says wrongly. Path is dotted, as in
-// "units.mot-cua.officers"; items of lists bear their number from 0.
+// Fault is an error or a warning about a district file. Path is dotted, as in
+// "units.mot-cua.officers", and list items are numbered from 0.
 type Fault struct {
 	Path string
-	// Unknown is a name that is not declared, "" when the fault is another.
+	// Unknown is the undeclared name, if that is the fault.
 	Unknown string
-	// Warning: the file may be loaded all the same.
+	// Warning means that the file may still be loaded.
 	Warning bool
 	Text    i18n.Text
 }
 
-// Check finds what is wrong in a file by itself: names that are not declared or
-// declared twice, circles in the tree, leave that ends before it begins. What
-// needs the procedures (every role bound, shorter allowances) is not its
-// business. The faults stand in the order of the file. A file without faults, or
-// with warnings alone, gives every fact once.
+// Check returns the faults that show in the file alone, in file order: undeclared or
+// duplicate names, cycles in the tree, leave that ends before it begins. It does not
+// check what depends on the procedures, such as unbound roles or tightened limits. If it
+// returns only warnings, the file's Facts have unique keys.
 func (f *File) Check() []Fault {
 	c := checker{units: map[string]*Unit{}, officers: map[string]bool{}}
 	for i := range f.Units {
@@ -37,16 +36,16 @@ func (f *File) Check() []Fault {
 		c.fault("code", "mã «%s» có ký tự khác chữ hoa, chữ số và dấu chấm; ghi như trên giấy hẹn, ví dụ 000.00.16.H29",
 			"code «%s» has more than capitals, digits and dots; write it as on the slip, as in 000.00.16.H29", f.Code)
 	}
-	names(&c, "units.", f.Units, func(u *Unit) string { return u.ID })
+	checkNames(&c, "units.", f.Units, func(u *Unit) string { return u.ID })
 	for i := range f.Units {
-		c.unit(&f.Units[i])
+		c.checkUnit(&f.Units[i])
 	}
-	c.unled(f)
+	c.checkHeads(f)
 	begun := map[string]bool{}
 	for i, l := range f.Leave {
 		path := "leave." + strconv.Itoa(i)
-		c.leave(path, l)
-		c.absent(path, f, i)
+		c.checkLeave(path, l)
+		c.checkSubstitute(path, f, i)
 		if key := l.key(); begun[key] {
 			c.fault(path+".from", "công chức «%s» có hai lần nghỉ phép từ %s; gộp làm một",
 				"officer «%s» has two leaves from %s; make them one", l.Officer, l.From)
@@ -54,18 +53,18 @@ func (f *File) Check() []Fault {
 			begun[key] = true
 		}
 	}
-	c.bindings("roles.", f.Roles)
-	names(&c, "procedures.", f.Procedures, func(p *Procedure) string { return p.Name })
+	c.checkBindings("roles.", f.Roles)
+	checkNames(&c, "procedures.", f.Procedures, func(p *Procedure) string { return p.Name })
 	for _, p := range f.Procedures {
-		c.bindings("procedures."+p.Name+".roles.", p.Roles)
-		names(&c, "procedures."+p.Name+".within.", p.Within, func(t *Tightening) string { return t.Name })
+		c.checkBindings("procedures."+p.Name+".roles.", p.Roles)
+		checkNames(&c, "procedures."+p.Name+".within.", p.Within, func(t *Tightening) string { return t.Name })
 	}
 	return c.faults
 }
 
-// names checks the names of a list, of which keys of facts are made: each there
-// once, none empty, without what separates the parts of a key.
-func names[T any](c *checker, prefix string, list []T, name func(*T) string) {
+// checkNames checks names that become keys of facts. Each must be unique, non-empty and
+// free of the separators used in keys.
+func checkNames[T any](c *checker, prefix string, list []T, name func(*T) string) {
 	seen := map[string]bool{}
 	for i := range list {
 		n := name(&list[i])
@@ -98,12 +97,12 @@ func (c *checker) unknown(path, vi, en, name string) {
 	})
 }
 
-func (c *checker) unit(u *Unit) {
+func (c *checker) checkUnit(u *Unit) {
 	path := "units." + u.ID
 	if u.Parent != "" && c.units[u.Parent] == nil {
 		c.unknown(path+".parent", "đơn vị", "unit", u.Parent)
 	}
-	if c.circle(u) {
+	if c.isInCycle(u) {
 		c.fault(path+".parent", "đơn vị «%s» là cấp trên của chính nó; sửa parent",
 			"unit «%s» stands above itself; correct parent", u.ID)
 	}
@@ -131,21 +130,21 @@ func (c *checker) unit(u *Unit) {
 	}
 }
 
-// unled warns of a tree at whose top nobody stands: while the head of a unit in it is away,
-// nobody may hand out that unit's cases.
-func (c *checker) unled(f *File) {
+// checkHeads warns if no unit above a staffed unit has a head. While that unit's own
+// head is on leave, nobody can assign its cases.
+func (c *checker) checkHeads(f *File) {
 	warned := map[string]bool{}
 	for i := range f.Units {
 		u := &f.Units[i]
-		top, above, led := u, c.units[u.Parent], len(u.Officers) == 0
+		top, above, hasHead := u, c.units[u.Parent], len(u.Officers) == 0
 		for range len(c.units) {
-			if above == nil || led {
+			if above == nil || hasHead {
 				break
 			}
-			top, led = above, above.Head != ""
+			top, hasHead = above, above.Head != ""
 			above = c.units[above.Parent]
 		}
-		if led || above != nil || top == u || warned[top.ID] { // above is still there in a circle
+		if hasHead || above != nil || top == u || warned[top.ID] { // above is non-nil in a cycle
 			continue
 		}
 		warned[top.ID] = true
@@ -155,8 +154,8 @@ func (c *checker) unled(f *File) {
 	}
 }
 
-// circle reports whether the way up from a unit comes back to it.
-func (c *checker) circle(u *Unit) bool {
+// isInCycle reports whether a unit is its own ancestor.
+func (c *checker) isInCycle(u *Unit) bool {
 	at := u
 	for range len(c.units) {
 		if at = c.units[at.Parent]; at == nil {
@@ -166,10 +165,10 @@ func (c *checker) circle(u *Unit) bool {
 			return true
 		}
 	}
-	return false // it runs into a circle further up, which is named there
+	return false // any cycle further up is reported there
 }
 
-func (c *checker) leave(path string, l Leave) {
+func (c *checker) checkLeave(path string, l Leave) {
 	if !c.officers[l.Officer] {
 		c.unknown(path+".officer", "công chức", "officer", l.Officer)
 	}
@@ -186,29 +185,29 @@ func (c *checker) leave(path string, l Leave) {
 	}
 }
 
-// absent warns of a substitute who is away themselves, and of two who stand in
-// for each other.
-func (c *checker) absent(path string, f *File, i int) {
+// checkSubstitute warns if the substitute of leave i is on leave too, or if two officers
+// substitute for each other.
+func (c *checker) checkSubstitute(path string, f *File, i int) {
 	l := &f.Leave[i]
 	for j := range f.Leave {
 		o := &f.Leave[j]
-		each := o.Substitute == l.Officer
-		if o.Officer != l.Substitute || l.Substitute == l.Officer || !l.overlaps(o) || each && j < i {
+		mutual := o.Substitute == l.Officer
+		if o.Officer != l.Substitute || l.Substitute == l.Officer || !l.overlaps(o) || mutual && j < i {
 			continue
 		}
 		from, to := max(l.From, o.From), min(l.To, o.To)
 		who, other := f.DisplayName(l.Officer), f.DisplayName(l.Substitute)
 		c.fault(path+".substitute", "%s thay %s nhưng cũng nghỉ từ %s đến %s; ghi người khác thay",
 			"%s stands in for %s but is away, too, from %s to %s; name another", other, who, from, to)
-		said := &c.faults[len(c.faults)-1]
-		if said.Warning = true; each {
-			said.Text = i18n.Textf("%s và %s thay lẫn nhau từ %s đến %s nên không có ai; ghi người khác thay",
+		fault := &c.faults[len(c.faults)-1]
+		if fault.Warning = true; mutual {
+			fault.Text = i18n.Textf("%s và %s thay lẫn nhau từ %s đến %s nên không có ai; ghi người khác thay",
 				"%s and %s stand in for each other from %s to %s, so nobody is there; name another", who, other, from, to)
 		}
 	}
 }
 
-// overlaps reports whether two leaves have some time in common.
+// overlaps reports whether two leaves have any time in common.
 func (l *Leave) overlaps(o *Leave) bool {
 	if l.To < o.From || o.To < l.From {
 		return false
@@ -218,8 +217,8 @@ func (l *Leave) overlaps(o *Leave) bool {
 	})
 }
 
-func (c *checker) bindings(prefix string, list []Binding) {
-	names(c, prefix, list, func(b *Binding) string { return b.Role })
+func (c *checker) checkBindings(prefix string, list []Binding) {
+	checkNames(c, prefix, list, func(b *Binding) string { return b.Role })
 	for _, b := range list {
 		for _, unit := range b.Units {
 			if !strings.Contains(unit, ":") && c.units[unit] == nil {

@@ -1,21 +1,20 @@
-// Package organisation says who may hold what: the units of one district in a
-// tree, their officers and roles, leave and substitutes, and which units each
-// role of a procedure is bound to; all of it as of an instant.
+// Package organisation describes one district as of any instant: its tree of units, their
+// officers and roles, leave and substitutes, and the units that each role of a procedure is
+// bound to.
 //
-// A [File] is what the people of a district write down. Its [Facts] are the
-// same, cut into pieces that change one by one; package register keeps their
-// changes, and a [Timeline] folds those into one [View] after another. A
-// decision made at an instant reads the view of that instant, so anybody can
-// ask again years later who could have acted then.
+// A [File] is what a district writes down. [File.Facts] splits it into facts that change
+// independently. Package register stores their changes, and a [Timeline] folds them into
+// successive values of [View]. A decision reads the view of its own instant, so it is
+// possible to check years later who could have acted then.
 //
-// Not for: working time (package calendar), who acted (package casefile), and
-// not for reading files (package source).
+// The package does not count working time (see calendar), record who acted (casefile) or
+// parse files (source).
 //
 //	view := timeline.At(now)
-//	view.Bound("certified-copy", "signer")      // [lanh-dao]
-//	view.Holds("huong", "lanh-dao", "signer")   // true
+//	view.BoundUnits("certified-copy", "signer") // [lanh-dao]
+//	view.HasRole("huong", "lanh-dao", "signer") // true
 //
-// A unit's id is opaque and never reused. A unit that takes over
-// from others names them in succeeds, a district in continues: their open cases are
-// its own from then on.
+// A unit's id is opaque and never reused. A unit that takes over from dissolved units names
+// them in Succeeds, and a district that takes over from others names them in Continues. Their
+// open cases then belong to it.
 package organisation

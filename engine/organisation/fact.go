@@ -7,47 +7,37 @@ import (
 	"strings"
 )
 
-// Kind says what a fact is about.
+// Kind names the subject of a fact.
 type Kind string
 
-// The kinds of facts. A key tells the facts of one kind apart.
+// The kinds of facts. Facts of one kind are told apart by their key.
 const (
-	// CodeFact: the code with which the numbers of the district's cases begin.
-	CodeFact Kind = "code"
-	// UnitFact: a unit; key its id.
-	UnitFact Kind = "unit"
-	// LeaveFact: a leave; key "officer from".
-	LeaveFact Kind = "leave"
-	// BindingFact: the units of a role; key "role" or "procedure/role".
-	BindingFact Kind = "binding"
-	// ProcedureFact: the version of a procedure in force; key its name.
-	ProcedureFact Kind = "procedure"
-	// TighteningFact: a shorter allowance; key "procedure/name".
-	TighteningFact Kind = "tightening"
-	// ContinuesFact: a district whose open cases this one goes on with; key its name.
-	ContinuesFact Kind = "continues"
-	// ContinuedByFact: the district that goes on with this one's cases; key its name.
-	ContinuedByFact Kind = "continued by"
+	CodeFact        Kind = "code"         // the prefix of the district's case numbers; no key
+	UnitFact        Kind = "unit"         // key: the unit's id
+	LeaveFact       Kind = "leave"        // key: "officer from"
+	BindingFact     Kind = "binding"      // the units of a role; key: "role" or "procedure/role"
+	ProcedureFact   Kind = "procedure"    // the version in force; key: the procedure's name
+	TighteningFact  Kind = "tightening"   // a shorter allowance; key: "procedure/name"
+	ContinuesFact   Kind = "continues"    // key: a district whose open cases this one has taken over
+	ContinuedByFact Kind = "continued by" // key: the district that has taken over this one's cases
 )
 
-// Fact is one piece of an organisation that changes by itself. Body is JSON
-// with its keys in a fixed order, the same for the same content; empty, in a
-// change, it takes the fact back.
+// Fact is one piece of an organisation that can change independently. Body is canonical
+// JSON, equal for equal content. In a change, an empty Body removes the fact.
 type Fact struct {
 	Kind Kind
 	Key  string
 	Body string
 }
 
-// Facts cuts a file into facts, sorted by kind and key. The calendar is not
-// among them: package register keeps it whole. The file must be one that Check
-// finds no fault with.
+// Facts splits the file into facts, sorted by kind and key. The calendar is not among
+// them, because package register stores it whole. The file must have passed Check.
 func (f *File) Facts() []Fact {
 	var list []Fact
 	add := func(kind Kind, key string, v any) {
 		body, err := json.Marshal(v)
 		if err != nil {
-			panic(err) // plain structs of texts and numbers
+			panic(err) // cannot happen for plain structs of strings and numbers
 		}
 		list = append(list, Fact{kind, key, string(body)})
 	}
@@ -61,7 +51,7 @@ func (f *File) Facts() []Fact {
 		add(CodeFact, "", f.Code)
 	}
 	for _, u := range f.Units {
-		u.Succeeds = f.own(u.Succeeds)
+		u.Succeeds = f.ownUnits(u.Succeeds)
 		add(UnitFact, u.ID, u)
 	}
 	for _, l := range f.Leave {
@@ -79,24 +69,24 @@ func (f *File) Facts() []Fact {
 			add(TighteningFact, p.Name+"/"+t.Name, t.Items)
 		}
 	}
-	slices.SortFunc(list, compare)
+	slices.SortFunc(list, compareFacts)
 	return list
 }
 
-// key tells leaves apart: an officer begins one a day.
+// key identifies a leave. An officer can begin only one leave a day.
 func (l *Leave) key() string { return l.Officer + " " + l.From.String() }
 
-// Diff returns the changes that lead from old to new, both sorted as Facts
-// gives them: facts of new that are not in old, and empty bodies for those of
-// old that are gone.
+// Diff returns the changes that turn old into new: the facts that were added or changed,
+// and an empty body for each that was removed. Both must be sorted like the result of
+// Facts.
 func Diff(old, new []Fact) []Fact {
 	var list []Fact
 	for len(old) > 0 || len(new) > 0 {
 		switch {
-		case len(new) == 0 || len(old) > 0 && compare(old[0], new[0]) < 0:
+		case len(new) == 0 || len(old) > 0 && compareFacts(old[0], new[0]) < 0:
 			list = append(list, Fact{Kind: old[0].Kind, Key: old[0].Key})
 			old = old[1:]
-		case len(old) == 0 || compare(new[0], old[0]) < 0:
+		case len(old) == 0 || compareFacts(new[0], old[0]) < 0:
 			list = append(list, new[0])
 			new = new[1:]
 		default:
@@ -109,11 +99,12 @@ func Diff(old, new []Fact) []Fact {
 	return list
 }
 
-// Apply folds changes into facts sorted as Facts gives them.
+// Apply returns a copy of facts with the changes applied. facts must be sorted like the
+// result of Facts.
 func Apply(facts, changes []Fact) []Fact {
 	out := slices.Clone(facts)
 	for _, ch := range changes {
-		at, found := slices.BinarySearchFunc(out, ch, compare)
+		at, found := slices.BinarySearchFunc(out, ch, compareFacts)
 		switch {
 		case found && ch.Body == "":
 			out = slices.Delete(out, at, at+1)
@@ -126,6 +117,6 @@ func Apply(facts, changes []Fact) []Fact {
 	return out
 }
 
-func compare(a, b Fact) int {
+func compareFacts(a, b Fact) int {
 	return cmp.Or(strings.Compare(string(a.Kind), string(b.Kind)), strings.Compare(a.Key, b.Key))
 }

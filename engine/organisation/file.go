@@ -8,52 +8,52 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// File is a district as its file says it: what one district binds, nothing
-// else. Lists keep the order of the file, which only matters where it is said.
+// File is the content of a district file. Lists keep the order of the file, which
+// matters only where noted.
 type File struct {
 	District string
-	// Continues are districts that are no more, after a merger, a split or a new
-	// name. Their open cases stay in their own logs and are this district's.
+	// Continues names the districts that this one replaces after a merger, split or
+	// renaming. Their open cases stay in their own logs but belong to this district.
 	Continues []string
-	// ContinuedBy is the district that goes on with this one's cases; only a file
-	// that For gives has one.
+	// ContinuedBy is the district that has taken over this one's cases. Only ForContinued
+	// sets it.
 	ContinuedBy string
-	// Title is the name of the district for people. Like the names of officers it is
-	// no fact: it lies beside the register.
+	// Title is the district's display name. Like the names of officers it is not a fact, and
+	// is stored outside the register.
 	Title i18n.Text
-	// Code is that of the office on official papers, as "000.00.16.H29" (Circular
-	// 01/2018/TT-VPCP, art. 19): the numbers of its cases begin with it, or with the
-	// district's name where there is none.
+	// Code is the office's code on official papers, such as "000.00.16.H29" (Circular
+	// 01/2018/TT-VPCP, art. 19). Case numbers begin with it or, if it is empty, with the
+	// district's name.
 	Code string
-	// Calendar is the name of a base calendar; Sessions and Closures lie over it.
+	// Calendar names the base calendar, which Sessions and Closures overlay.
 	Calendar string
 	Sessions []calendar.Sessions
 	Closures []calendar.Closure
-	// Indicators is the name of an indicator framework, "" for the standard one.
+	// Indicators names an indicator framework, or is "" for the standard one.
 	Indicators string
 	Units      []Unit
 	Leave      []Leave
-	// Roles hold for every procedure that does not bind them itself.
+	// Roles apply to every procedure that has no binding of its own for them.
 	Roles      []Binding
 	Procedures []Procedure
 }
 
-// HasOfficer reports whether somebody is an officer or a head in the file.
+// HasOfficer reports whether the file names a person as an officer or a head.
 func (f *File) HasOfficer(officer string) bool {
-	return slices.ContainsFunc(f.Units, func(u Unit) bool { return u.Head == officer || u.has(officer) })
+	return slices.ContainsFunc(f.Units, func(u Unit) bool { return u.Head == officer || u.listsOfficer(officer) })
 }
 
-// ForContinued is the file as a district that it continues records it: the same units,
-// people, bindings and leave. before is what that district has in force.
+// ForContinued returns the file to record in a district that f continues, with the same
+// units, people, bindings and leave. before is that district's current view.
 func (f *File) ForContinued(district string, before *View) *File {
 	g := *f
 	g.District, g.ContinuedBy, g.Continues = district, f.District, before.Continues()
 	return &g
 }
 
-// own leaves of the units that are succeeded those of this district: "district:unit"
-// is another's, where two that are continued had units of one name.
-func (f *File) own(succeeded []string) []string {
+// ownUnits returns the succeeded units that belong to this district. The form
+// "district:unit" is needed when two continued districts had units with the same id.
+func (f *File) ownUnits(succeeded []string) []string {
 	var list []string
 	for _, old := range succeeded {
 		if district, unit, elsewhere := strings.Cut(old, ":"); !elsewhere {
@@ -65,8 +65,8 @@ func (f *File) own(succeeded []string) []string {
 	return list
 }
 
-// People are the officers of the file by id, each as the first unit that names them
-// does.
+// People returns the file's officers by id. The first unit that gives an officer's
+// details wins.
 func (f *File) People() map[string]Person {
 	all := map[string]Person{}
 	for _, u := range f.Units {
@@ -79,8 +79,7 @@ func (f *File) People() map[string]Person {
 	return all
 }
 
-// DisplayName is an officer as the file's reader knows them: by name, with the id that the
-// file has for them.
+// DisplayName returns an officer's name with their id, for messages about the file.
 func (f *File) DisplayName(officer string) string {
 	if name := f.People()[officer].Name; name != "" {
 		return name + " («" + officer + "»)"
@@ -88,7 +87,7 @@ func (f *File) DisplayName(officer string) string {
 	return "«" + officer + "»"
 }
 
-// Overlay is what the file lays over its base calendar.
+// Overlay returns the file's changes to its base calendar.
 func (f *File) Overlay() calendar.Overlay {
 	return calendar.Overlay{District: f.District, Sessions: f.Sessions, Closures: f.Closures}
 }
@@ -97,26 +96,25 @@ func (f *File) Overlay() calendar.Overlay {
 type Unit struct {
 	ID    string    `json:"-"`
 	Title i18n.Text `json:"title"`
-	// Parent is the superior unit, "" at a root.
+	// Parent is the superior unit, or "" at a root.
 	Parent string `json:"parent,omitempty"`
 	Level  string `json:"level,omitempty"`
-	// Division is what the unit belongs to for findings; in a View, the
-	// parent's where the file gives none, and the unit itself at a root.
+	// Division groups units for findings. In a View it defaults to the parent's division,
+	// and at a root to the unit's own id.
 	Division string `json:"division,omitempty"`
-	// Head may assign cases and take them back; an officer of any unit.
+	// Head may assign and release the unit's cases. The head may be an officer of any unit.
 	Head     string    `json:"head,omitempty"`
 	Officers []Officer `json:"officers,omitempty"`
-	// Succeeds are units that are no more, whose open cases come here: after a
-	// merger, a split, a new name, or the end of an office. "district:unit" is that
-	// of one district among those continued.
+	// Succeeds names the dissolved units whose open cases come here after a merger, split,
+	// renaming or closure. "district:unit" names the unit of one continued district.
 	Succeeds []string `json:"succeeds,omitempty"`
 }
 
-func (u *Unit) has(officer string) bool {
+func (u *Unit) listsOfficer(officer string) bool {
 	return slices.ContainsFunc(u.Officers, func(o Officer) bool { return o.ID == officer })
 }
 
-// OfficersInRole lists the officers of the unit who have a role there.
+// OfficersInRole returns the ids of the unit's officers who have the role.
 func (u *Unit) OfficersInRole(role string) []string {
 	var list []string
 	for i := range u.Officers {
@@ -133,42 +131,42 @@ func (u *Unit) HasMember(officer string) bool {
 		slices.ContainsFunc(u.Officers, func(o Officer) bool { return o.ID == officer && len(o.Roles) > 0 })
 }
 
-// Roles that no procedure declares: they let people ask, and keep the register. Units
-// of other districts may be bound to them, as of one that inspects many.
+// Roles that no procedure declares. They grant the rights to query and to maintain the
+// register. They may be bound to units of other districts, such as one that inspects
+// many.
 const (
 	Auditor       = "auditor"
 	Administrator = "administrator"
 )
 
-// Officer is a person in a unit, with the roles they hold there. The same
-// person may stand in several units.
+// Officer is a person in a unit, with the roles they have there. A person may be in
+// several units.
 type Officer struct {
 	ID    string   `json:"id"`
 	Roles []string `json:"roles,omitempty"`
-	// Person is no fact either, so that it can be erased.
+	// Person is not part of the fact, so that it can be erased.
 	Person `json:"-"`
 }
 
-// Person is how an officer is called and how they sign in.
+// Person is an officer's display name and login.
 type Person struct {
 	Name  string `json:"name,omitempty"`
 	Login string `json:"login,omitempty"`
 }
 
-// Leave says that an officer is away on some dates, both included, by the local
-// dates of the district's calendar.
+// Leave is an officer's absence from one local date to another, both included.
 type Leave struct {
 	Officer string        `json:"officer"`
 	From    calendar.Date `json:"from"`
 	To      calendar.Date `json:"to"`
-	// Hours are those of each date at which they are away; all day if empty.
+	// Hours are the hours of absence on each date. If empty, the leave lasts all day.
 	Hours []calendar.Span `json:"hours,omitempty"`
-	// Substitute stands in for them, "" nobody.
+	// Substitute is the officer who stands in, or "".
 	Substitute string `json:"substitute,omitempty"`
 }
 
-// Binding gives a role to units, the default desk first. "district:unit" is a
-// unit of another district, which may only hold a child case first.
+// Binding assigns a role to units, the default unit first. "district:unit" is a unit of
+// another district, which can only be the first holder of a child case.
 type Binding struct {
 	Role  string   `json:"role"`
 	Units []string `json:"units"`
@@ -178,21 +176,21 @@ type Binding struct {
 type Procedure struct {
 	Name    string
 	Version int
-	// Roles stand in place of the district's own bindings.
+	// Roles replace the district's own bindings of the same roles.
 	Roles []Binding
-	// Within are tightened allowances.
+	// Within lists the tightened allowances.
 	Within []Tightening
 }
 
-// Tightening is a shorter allowance of one clock or state: an item for each of
-// the procedure's list of limits, in order.
+// Tightening is a shorter allowance for one clock or state. It has one item for each
+// limit in the procedure's list, in the same order.
 type Tightening struct {
 	Name  string
 	Items []TightenedLimit
 }
 
-// TightenedLimit is one limit of a tightening; When repeats the guard's source of
-// the item it tightens, "" for one without.
+// TightenedLimit is one limit of a Tightening. When repeats the source text of the guard
+// of the limit it tightens, or is "" if that has none.
 type TightenedLimit struct {
 	When  string         `json:"when,omitempty"`
 	Limit calendar.Limit `json:"limit"`

@@ -2,12 +2,13 @@ package organisation
 
 import (
 	"cmp"
+	"errors"
 	"slices"
 	"strings"
 )
 
-// table is a list of values by a name of two parts, sorted: procedure and role,
-// or nothing and a unit. Views share those that no change touches.
+// table is a list of values sorted by a two-part key, such as procedure and role. A
+// simple key has an empty owner. Views share the tables that no change touches.
 type table[T any] []row[T]
 
 type row[T any] struct {
@@ -15,7 +16,7 @@ type row[T any] struct {
 	value       T
 }
 
-// find returns the value of a name, or nil.
+// find returns the value of a key, or nil.
 func (t table[T]) find(owner, name string) *T {
 	if at, ok := t.search(owner, name); ok {
 		return &t[at].value
@@ -23,21 +24,37 @@ func (t table[T]) find(owner, name string) *T {
 	return nil
 }
 
-// own gives a view the table for itself if it is to change, with room for that many
-// names more.
-func (t *table[T]) own(changes int) {
+// unshare copies the table, with room for that many changes, unless there are none.
+func (t *table[T]) unshare(changes int) {
 	if changes > 0 {
 		*t = append(make(table[T], 0, len(*t)+changes), *t...)
 	}
 }
 
-// put writes a value under a name.
+// put inserts or replaces the value of a key.
 func (t *table[T]) put(owner, name string, value T) {
 	at, found := t.search(owner, name)
 	if !found {
 		*t = slices.Insert(*t, at, row[T]{owner: owner, name: name})
 	}
 	(*t)[at].value = value
+}
+
+// apply stores the value of a fact's body, or deletes the row if the body is empty.
+func (t *table[T]) apply(owner, name, body string) error {
+	if body == "" {
+		at, found := t.search(owner, name)
+		if !found {
+			return errors.New("taken back, though it is not there")
+		}
+		*t = slices.Delete(*t, at, at+1)
+		return nil
+	}
+	value, err := ParseBody[T](body)
+	if err == nil {
+		t.put(owner, name, value)
+	}
+	return err
 }
 
 func (t table[T]) search(owner, name string) (int, bool) {

@@ -9,15 +9,15 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// ErrOrder: a change would take effect before one that was recorded already.
+// ErrOrder means that a change would take effect before one that is already recorded.
 var ErrOrder = errors.New("recorded out of order")
 
-// Timeline is the organisation of one district through time. It is read-only
-// once built, and safe for concurrent use; With gives a longer one, which
-// shares with it whatever did not change.
+// Timeline is the organisation of one district through time. It is immutable and safe
+// for concurrent use, and a nil Timeline is empty. With returns a longer one that shares
+// whatever did not change.
 type Timeline struct {
-	moments []moment // ascending by instant; positions ascend with them
-	facts   []Fact   // after the last
+	moments []moment // ascending by instant and by position
+	facts   []Fact   // as of the last moment
 }
 
 type moment struct {
@@ -25,18 +25,18 @@ type moment struct {
 	view *View
 }
 
-// nothing is the view before any record.
-var nothing = new(View)
+// emptyView is the view before the first record.
+var emptyView = new(View)
 
-// At returns the view as of the last record strictly before an instant: a
-// change recorded at that very instant does not count yet. Never nil.
+// At returns the view as of the last record strictly before an instant, so a change
+// recorded at that very instant does not count yet. It never returns nil.
 func (t *Timeline) At(instant time.Time) *View {
 	if t == nil {
-		return nothing
+		return emptyView
 	}
 	low, high := 0, len(t.moments)
 	if high > 0 && t.moments[high-1].at.Before(instant) {
-		low = high // mostly the present is asked for
+		low = high // most calls ask about the present
 	}
 	for low < high {
 		if mid := (low + high) / 2; t.moments[mid].at.Before(instant) {
@@ -46,23 +46,23 @@ func (t *Timeline) At(instant time.Time) *View {
 		}
 	}
 	if low == 0 {
-		return nothing
+		return emptyView
 	}
 	return t.moments[low-1].view
 }
 
-// NextChange returns the first instant, from one on, at which something was recorded;
-// zero when nothing was.
+// NextChange returns the instant of the first record at or after from, or zero if there
+// is none.
 func (t *Timeline) NextChange(from time.Time) time.Time {
 	if t == nil || len(t.moments) == 0 || t.moments[len(t.moments)-1].at.Before(from) {
-		return time.Time{} // mostly the present is asked for
+		return time.Time{} // most calls ask about the present
 	}
 	i, _ := slices.BinarySearchFunc(t.moments, from, func(m moment, at time.Time) int { return m.at.Compare(at) })
 	return t.moments[i].at
 }
 
-// InForceSince returns when the version of a procedure that is in force now was recorded;
-// zero for a procedure that does not run.
+// InForceSince returns when the current version of a procedure was recorded, or zero if
+// the district does not run it.
 func (t *Timeline) InForceSince(procedure string) (since time.Time) {
 	version := t.Latest().Version(procedure)
 	if version == 0 {
@@ -77,16 +77,16 @@ func (t *Timeline) InForceSince(procedure string) (since time.Time) {
 	return since
 }
 
-// Latest returns the view after the last record, whenever it was made.
+// Latest returns the view after the last record, whatever its instant.
 func (t *Timeline) Latest() *View {
 	if t == nil || len(t.moments) == 0 {
-		return nothing
+		return emptyView
 	}
 	return t.moments[len(t.moments)-1].view
 }
 
-// Unit is a unit as it is now or, of one that is no more, as it was last; nil for
-// none.
+// Unit returns the latest version of a unit, even a dissolved one, or nil if it never
+// existed.
 func (t *Timeline) Unit(id string) *Unit {
 	if t == nil {
 		return nil
@@ -99,7 +99,7 @@ func (t *Timeline) Unit(id string) *Unit {
 	return nil
 }
 
-// FormerUnits are the units that are no more, each as it was last, sorted by id.
+// FormerUnits returns the last version of each dissolved unit, sorted by id.
 func (t *Timeline) FormerUnits() []Unit {
 	var list []Unit
 	if t == nil {
@@ -107,8 +107,8 @@ func (t *Timeline) FormerUnits() []Unit {
 	}
 	now := t.Latest()
 	for i := len(t.moments) - 1; i >= 0; i-- {
-		units := t.moments[i].view.divided
-		if i+1 < len(t.moments) && len(units) > 0 && len(t.moments[i+1].view.divided) > 0 && &units[0] == &t.moments[i+1].view.divided[0] {
+		units := t.moments[i].view.resolved
+		if i+1 < len(t.moments) && len(units) > 0 && len(t.moments[i+1].view.resolved) > 0 && &units[0] == &t.moments[i+1].view.resolved[0] {
 			continue
 		}
 		for _, u := range units {
@@ -129,11 +129,11 @@ func (t *Timeline) Facts() []Fact {
 	return t.facts
 }
 
-// With returns the timeline with changes recorded at an instant, the last of
-// them at a register position, under a calendar of that offset. It fails with
-// ErrOrder when the instant lies before the last record's or the position does
-// not grow, and with a *ChangeError at the first change that is no fact of its
-// kind, or takes back what is not there. t stays as it is.
+// With returns a new timeline with changes recorded at an instant. position is the
+// register position of the last change, and offset that of the calendar in force. It
+// returns ErrOrder if the instant is before the last record's or the position does not
+// grow, and a *ChangeError for the first change that is malformed or removes a fact that
+// does not exist.
 func (t *Timeline) With(position int64, at time.Time, offset calendar.Offset, changes []Fact) (*Timeline, error) {
 	var moments []moment
 	if t != nil {

@@ -7,28 +7,28 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// View is an organisation as of an instant. It is read-only and safe for
-// concurrent use; what its methods return is the view's own.
+// View is an organisation as of one instant. It is immutable and safe for concurrent
+// use. Callers must not modify what its methods return.
 type View struct {
-	position   int64
-	code       string
-	offset     calendar.Offset // tells the local dates of leave
-	units      table[Unit]     // as recorded
-	divided    []Unit          // the same, each with its division
-	leave      table[Leave]
-	bindings   table[[]string]
-	procedures table[int]
-	tight      table[[]TightenedLimit]
-	heirs      table[[]string] // by a unit that is no more, those that succeeded it
-	continues  table[bool]     // districts
-	continued  table[bool]     // by a district
+	position    int64
+	code        string
+	offset      calendar.Offset // for the local dates of leave
+	units       table[Unit]     // as recorded
+	resolved    []Unit          // the same units, with their divisions resolved
+	leave       table[Leave]
+	bindings    table[[]string]
+	procedures  table[int]
+	tightenings table[[]TightenedLimit]
+	successors  table[[]string] // by dissolved unit
+	continues   table[bool]     // by district
+	continuedBy table[bool]     // by district; at most one
 }
 
-// Position is that of the last register record the view contains; 0 when it is
-// older than the register.
+// Position returns the position of the last register record in the view, or 0 before the
+// first.
 func (v *View) Position() int64 { return v.position }
 
-// Continues are the districts whose open cases this one goes on with, sorted.
+// Continues returns the districts whose open cases this one has taken over, sorted.
 func (v *View) Continues() []string {
 	var names []string
 	for i := range v.continues {
@@ -37,30 +37,29 @@ func (v *View) Continues() []string {
 	return names
 }
 
-// ContinuedBy is the district that goes on with this one's cases; "" for none.
+// ContinuedBy returns the district that has taken over this one's cases, or "".
 func (v *View) ContinuedBy() string {
-	if len(v.continued) == 0 {
+	if len(v.continuedBy) == 0 {
 		return ""
 	}
-	return v.continued[0].name
+	return v.continuedBy[0].name
 }
 
-// Code is that of the office on official papers, "" if the file gives none.
+// Code returns the office's code on official papers, or "".
 func (v *View) Code() string { return v.code }
 
-// Unit returns the unit of that id, or nil.
+// Unit returns the unit with the given id, or nil.
 func (v *View) Unit(id string) *Unit {
 	if at, ok := v.units.search("", id); ok {
-		return &v.divided[at]
+		return &v.resolved[at]
 	}
 	return nil
 }
 
-// Units are all units, sorted by id.
-func (v *View) Units() []Unit { return v.divided }
+// Units returns all units, sorted by id.
+func (v *View) Units() []Unit { return v.resolved }
 
-// Leave lists all leave that is recorded, past and to come, by officer and
-// first date.
+// Leave returns all recorded leave, past and future, sorted by officer and first date.
 func (v *View) Leave() []Leave {
 	list := make([]Leave, len(v.leave))
 	for i := range v.leave {
@@ -69,37 +68,38 @@ func (v *View) Leave() []Leave {
 	return list
 }
 
-// Successors are the units that a unit which is no more was succeeded by, and
-// that are there now; nil for a unit that is there.
-func (v *View) Successors(unit string) []string { return v.successors(unit, len(v.heirs)) }
+// Successors returns the existing units that succeeded a dissolved unit, directly or
+// indirectly. It returns nil for a unit that still exists.
+func (v *View) Successors(unit string) []string { return v.findSuccessors(unit, len(v.successors)) }
 
-func (v *View) successors(unit string, most int) []string {
-	heirs := v.heirs.find("", unit)
-	if heirs == nil || most < 0 || v.Unit(unit) != nil {
+func (v *View) findSuccessors(unit string, maxDepth int) []string {
+	units := v.successors.find("", unit)
+	if units == nil || maxDepth < 0 || v.Unit(unit) != nil {
 		return nil
 	}
 	var list []string
-	for _, h := range *heirs {
+	for _, h := range *units {
 		if v.Unit(h) != nil {
 			list = append(list, h)
 		} else {
-			list = append(list, v.successors(h, most-1)...)
+			list = append(list, v.findSuccessors(h, maxDepth-1)...)
 		}
 	}
 	return list
 }
 
-// CurrentUnit is the unit that an old name means now: itself, or its first successor.
+// CurrentUnit returns the first successor of a dissolved unit, and any other unit
+// unchanged.
 func (v *View) CurrentUnit(unit string) string {
-	if heirs := v.Successors(unit); len(heirs) > 0 {
-		return heirs[0]
+	if units := v.Successors(unit); len(units) > 0 {
+		return units[0]
 	}
 	return unit
 }
 
-// IsAbove reports whether unit a stands above unit b in the tree.
+// IsAbove reports whether unit a is an ancestor of unit b.
 func (v *View) IsAbove(a, b string) bool {
-	for range v.units { // a tree has no longer way up; a broken one ends
+	for range v.units { // bounded, in case the parents form a cycle
 		u := v.Unit(b)
 		if u == nil || u.Parent == "" {
 			return false
@@ -111,8 +111,8 @@ func (v *View) IsAbove(a, b string) bool {
 	return false
 }
 
-// BoundUnits returns the units that a role of a procedure is bound to, the default
-// desk first: the procedure's own binding if it has one, else the district's.
+// BoundUnits returns the units that a role of a procedure is bound to, the default unit
+// first. The procedure's own binding takes precedence over the district's.
 func (v *View) BoundUnits(procedure, role string) []string {
 	units := v.bindings.find(procedure, role)
 	if units == nil {
@@ -124,7 +124,7 @@ func (v *View) BoundUnits(procedure, role string) []string {
 	return *units
 }
 
-// HasRole reports whether an officer has a role in a unit, in their own right.
+// HasRole reports whether an officer has a role in a unit in their own right.
 func (v *View) HasRole(officer, unit, role string) bool {
 	u := v.Unit(unit)
 	if u == nil {
@@ -138,15 +138,15 @@ func (v *View) HasRole(officer, unit, role string) bool {
 	return false
 }
 
-// IsServing reports whether a person heads a unit or has a role in one.
+// IsServing reports whether a person heads any unit or has a role in one.
 func (v *View) IsServing(officer string) bool {
-	return slices.ContainsFunc(v.divided, func(u Unit) bool { return u.HasMember(officer) })
+	return slices.ContainsFunc(v.resolved, func(u Unit) bool { return u.HasMember(officer) })
 }
 
-// People are the ids of all who serve, sorted.
+// People returns the ids of all serving officers, sorted.
 func (v *View) People() []string {
 	var all []string
-	for _, u := range v.divided {
+	for _, u := range v.resolved {
 		if u.Head != "" {
 			all = append(all, u.Head)
 		}
@@ -160,7 +160,7 @@ func (v *View) People() []string {
 	return slices.Compact(all)
 }
 
-// IsMember reports whether a person heads a certain unit or has a role in it.
+// IsMember reports whether a person heads the unit or has a role in it.
 func (v *View) IsMember(officer, unit string) bool {
 	u := v.Unit(unit)
 	return u != nil && u.HasMember(officer)
@@ -172,9 +172,10 @@ func (v *View) IsHead(officer, unit string) bool {
 	return u != nil && officer != "" && u.Head == officer
 }
 
-// MayAssign reports whether an officer may hand out the work of a unit at an instant: its head
-// and, where it has none or while they are away with nobody in their place, the next head
-// above. So nobody's illness keeps a case from those who are there.
+// MayAssign reports whether an officer may assign a unit's cases at an instant. The
+// unit's head may. If there is no head, or the head is on leave without a present
+// substitute, so may the next head above, so that one person's absence does not hold up
+// the cases.
 func (v *View) MayAssign(officer, unit string, now time.Time) bool {
 	for u := v.Unit(unit); u != nil; u = v.Unit(u.Parent) {
 		if officer != "" && u.Head == officer {
@@ -187,16 +188,18 @@ func (v *View) MayAssign(officer, unit string, now time.Time) bool {
 	return false
 }
 
-// Leads reports whether an officer heads a unit or, if it is no more, one that succeeded it.
+// Leads reports whether an officer heads a unit or, if it was dissolved, one of its
+// successors.
 func (v *View) Leads(officer, unit string) bool {
-	return v.IsHead(officer, unit) || slices.ContainsFunc(v.Successors(unit), func(heir string) bool { return v.IsHead(officer, heir) })
+	return v.IsHead(officer, unit) || slices.ContainsFunc(v.Successors(unit), func(successor string) bool { return v.IsHead(officer, successor) })
 }
 
-// StandsInFor returns, sorted, for whom an officer stands in at an instant.
+// StandsInFor returns the officers for whom an officer substitutes at an instant,
+// sorted.
 func (v *View) StandsInFor(officer string, now time.Time) []string {
 	var list []string
 	for i := range v.leave {
-		if l := &v.leave[i].value; l.Substitute == officer && v.away(l, now) {
+		if l := &v.leave[i].value; l.Substitute == officer && v.isDuring(l, now) {
 			list = append(list, l.Officer)
 		}
 	}
@@ -204,22 +207,22 @@ func (v *View) StandsInFor(officer string, now time.Time) []string {
 	return slices.Compact(list)
 }
 
-// IsSubstitute reports whether an officer stands in for another at an instant.
+// IsSubstitute reports whether an officer substitutes for another at an instant.
 func (v *View) IsSubstitute(officer, other string, now time.Time) bool {
 	for i := range v.leave {
-		if l := &v.leave[i].value; l.Substitute == officer && l.Officer == other && v.away(l, now) {
+		if l := &v.leave[i].value; l.Substitute == officer && l.Officer == other && v.isDuring(l, now) {
 			return true
 		}
 	}
 	return false
 }
 
-// away reports whether an instant lies in a leave, by local time.
-func (v *View) away(l *Leave, now time.Time) bool { return !v.back(l, now).IsZero() }
+// isDuring reports whether an instant falls within a leave, by local time.
+func (v *View) isDuring(l *Leave, now time.Time) bool { return !v.leaveEnd(l, now).IsZero() }
 
-// back is when an officer returns who is on that leave at an instant; zero when
-// they are not.
-func (v *View) back(l *Leave, now time.Time) time.Time {
+// leaveEnd returns when the absence under l that contains now ends, or zero if now is
+// not within l.
+func (v *View) leaveEnd(l *Leave, now time.Time) time.Time {
 	offset := time.Duration(v.offset) * time.Minute
 	local := now.UTC().Add(offset)
 	d := calendar.DateOf(local.Date())
@@ -239,22 +242,22 @@ func (v *View) back(l *Leave, now time.Time) time.Time {
 	return time.Time{}
 }
 
-// AwayUntil returns when the leave ends on which an officer is at an instant; zero
-// when they are there.
+// AwayUntil returns when the leave that an officer is on at now ends, or zero if they
+// are present.
 func (v *View) AwayUntil(officer string, now time.Time) time.Time {
 	var until time.Time
 	for i := range v.leave {
 		if l := &v.leave[i].value; l.Officer == officer {
-			if back := v.back(l, now); back.After(until) {
-				until = back
+			if end := v.leaveEnd(l, now); end.After(until) {
+				until = end
 			}
 		}
 	}
 	return until
 }
 
-// OfficersInRole lists who has a role in a unit in their own right, in the order of the
-// file; nobody: what comes there in that role is vacant.
+// OfficersInRole returns, in file order, the officers who have a role in a unit in their
+// own right. If there are none, the role is vacant there.
 func (v *View) OfficersInRole(unit, role string) []string {
 	u := v.Unit(unit)
 	if u == nil {
@@ -263,8 +266,8 @@ func (v *View) OfficersInRole(unit, role string) []string {
 	return u.OfficersInRole(role)
 }
 
-// Version returns the version of a procedure that new cases get; 0 when the
-// district does not run it.
+// Version returns the version of a procedure that new cases get, or 0 if the district
+// does not run it.
 func (v *View) Version(procedure string) int {
 	if n := v.procedures.find("", procedure); n != nil {
 		return *n
@@ -272,7 +275,7 @@ func (v *View) Version(procedure string) int {
 	return 0
 }
 
-// Procedures are the names of the procedures the district runs, sorted.
+// Procedures returns the names of the procedures that the district runs, sorted.
 func (v *View) Procedures() []string {
 	names := make([]string, len(v.procedures))
 	for i := range v.procedures {
@@ -281,10 +284,10 @@ func (v *View) Procedures() []string {
 	return names
 }
 
-// Tightened returns the shorter allowance of a clock or state of a procedure,
-// an item for each of its limits; nil where the procedure's own holds.
+// Tightened returns the district's shorter limits for a clock or state of a procedure,
+// one for each declared limit, or nil if it has none.
 func (v *View) Tightened(procedure, name string) []TightenedLimit {
-	if items := v.tight.find(procedure, name); items != nil {
+	if items := v.tightenings.find(procedure, name); items != nil {
 		return *items
 	}
 	return nil

@@ -1,26 +1,26 @@
 package register
 
-// Change is a record beside what it replaced.
+// Change is a record together with the body it replaced.
 type Change struct {
 	Record
-	// Before is the body that stood under the same kind and key, "" if there was
-	// none; for a calendar or indicators, that of those in force until then.
+	// Before is the previous body under the same kind and key, or "". For a calendar or
+	// framework it is the body of the one in force until then.
 	Before string
 }
 
-// Changes sets each record of a register beside what stood there before. The
-// records are all there are, in order.
+// Changes pairs each record with the body it replaced. records must be the whole
+// register, in order.
 func Changes(records []Record) []Change {
 	type name struct{ kind, key string }
-	stands := map[name]string{}
+	current := map[name]string{}
 	list := make([]Change, len(records))
 	for i, r := range records {
-		of := name{r.Kind, r.Key}
+		id := name{r.Kind, r.Key}
 		if r.Kind == CalendarKind || r.Kind == FrameworkKind {
-			of.key = "" // one is in force at a time
+			id.key = "" // only one is in force at a time
 		}
-		list[i] = Change{Record: r, Before: stands[of]}
-		stands[of] = r.Body
+		list[i] = Change{Record: r, Before: current[id]}
+		current[id] = r.Body
 	}
 	return list
 }

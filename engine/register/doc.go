@@ -1,17 +1,15 @@
-// Package register is the append-only log of one district: its organisation,
-// its bindings, the versions of procedures in force and its calendar, each
-// change a record, chained like the entries of a case. Every decision names
-// the last record before it, so anybody can check it again with what was known
-// that day.
+// Package register is the append-only log of a district's configuration: its organisation,
+// role bindings, procedure versions, calendar and indicators. Each change is a [Record], and
+// records are hash-chained like the entries of a case. Every decision names the last record
+// before it, so it can be checked again against what was in force that day.
 //
-// A [State] is the fold of the records. [State.Load] compares it with a
-// district file and writes only the differences; a change takes effect no
-// earlier than it is recorded.
+// A [State] is the fold of the records. [State.RecordsForFile] compares it with a district
+// file and returns only the differences. A change takes effect no earlier than it is recorded.
 //
-// Not for: storing records (package store), reading district files (package
-// procedure/source), or deciding anything (package casefile).
+// The package does not store records (see store), parse district files (procedure/source)
+// or decide anything (casefile).
 //
 //	state, err := register.Fold(district, records)
-//	more, err := state.Load(file, calendar, now) // empty: nothing has changed
+//	more, err := state.RecordsForFile(file, calendar, framework, officer, now) // empty if nothing changed
 //	view := state.Timeline.At(instant)
 package register

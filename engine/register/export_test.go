@@ -1,5 +1,4 @@
 package register
 
-// Seal gives a test a record with right bytes and a right hash, whatever it
-// says.
+// Seal gives any record valid bytes and a valid hash.
 func (r *Record) Seal() { r.seal() }

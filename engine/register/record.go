@@ -8,19 +8,18 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// The kinds of records that put a calendar or an indicator framework in force.
-// All other kinds are those of organisation facts.
+// The kinds of records that put a calendar or an indicator framework in force. Every
+// other kind is an organisation.Kind.
 const (
 	CalendarKind  = "calendar"
 	FrameworkKind = "indicators"
 )
 
-// CommandLine stands in a record for whoever loaded a file without saying who
-// they are.
+// CommandLine is the Record.By of a file that was loaded without naming an officer.
 const CommandLine = "command line"
 
-// Record is one change. Bytes are what is hashed; the other fields stand in
-// them, apart from Hash.
+// Record is one change of the register. Bytes encodes all fields above it, and Hash is
+// the hash of Bytes.
 type Record struct {
 	District string
 	Position int64 // from 1, without a gap
@@ -29,18 +28,17 @@ type Record struct {
 	By string
 	// Kind is CalendarKind, FrameworkKind or an organisation.Kind.
 	Kind string
-	// Key tells the facts of a kind apart; the version, for a
-	// calendar or a framework.
+	// Key is the fact's key, or the version of a calendar or framework.
 	Key string
-	// Body is JSON: a fact's, empty to take it back; else the whole data.
+	// Body is the JSON of the fact, calendar or framework. It is empty to remove a fact.
 	Body string
-	// Prev is the hash of the record before, zero for the first.
+	// Prev is the hash of the previous record, or zero for the first.
 	Prev [32]byte
 
 	Bytes []byte
 	Hash  [32]byte
 
-	calendar *calendar.Calendar // that Body says, if it was written from one
+	calendar *calendar.Calendar // the calendar that Body was written from, to save parsing it again
 }
 
 // Tags of a record's canonical bytes (see package journal).
@@ -55,13 +53,13 @@ const (
 	tagBy
 )
 
-// seal fills in the canonical bytes of a record and their hash.
+// seal sets Bytes and Hash from the other fields.
 func (r *Record) seal() {
 	r.Bytes = r.encode(make([]byte, 0, len(r.Body)+128))
 	r.Hash = journal.Hash(r.Bytes)
 }
 
-// encode gives the canonical bytes of a record, in the memory of dst.
+// encode appends the record's canonical bytes to dst.
 func (r *Record) encode(dst []byte) []byte {
 	w := journal.NewWriter(dst)
 	w.Hash(tagPrev, r.Prev)
@@ -75,7 +73,7 @@ func (r *Record) encode(dst []byte) []byte {
 	return w.Bytes()
 }
 
-// Decode reads the canonical bytes of a record, which it keeps. The error
+// Decode reads a record from its canonical bytes and keeps b as Record.Bytes. The error
 // wraps journal.ErrNotCanonical.
 func Decode(b []byte) (Record, error) {
 	r := journal.NewReader(b)
@@ -94,7 +92,6 @@ func Decode(b []byte) (Record, error) {
 	return rec, r.Done()
 }
 
-// fact is the record as a change of the organisation.
 func (r *Record) fact() organisation.Fact {
 	return organisation.Fact{Kind: organisation.Kind(r.Kind), Key: r.Key, Body: r.Body}
 }

@@ -14,53 +14,49 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// State is a district as its register tells it. It is read-only and safe for
-// concurrent use; With gives the state after more records. The zero State, with
-// its District, is that of an empty register.
+// State is a district as its register describes it. It is immutable and safe for
+// concurrent use. A State with only District set is that of an empty register.
 type State struct {
 	District string
-	// Position, At and Head are those of the last record: 0, zero and zero
+	// Position, At and Head are the last record's position, instant and hash. They are zero
 	// before the first.
 	Position int64
 	At       time.Time
 	Head     [32]byte
 	// Timeline is the organisation through time.
 	Timeline *organisation.Timeline
-	// Peer is set, if at all, where reading begins: the register of another district, as a
-	// rule measured by the same indicators, which then are read once for both.
+	// Peer may be set on the empty state to another district's. If both use the same
+	// indicator framework, as is usual, With shares it instead of parsing it again.
 	Peer *State
 
-	eras   []era   // ascending
-	scales []scale // ascending
+	calendars  []calendarRecord  // in the order of their records
+	frameworks []frameworkRecord // likewise
 }
 
-// era is a calendar since it was recorded.
-type era struct {
+type calendarRecord struct {
 	at       time.Time
 	position int64
 	calendar *calendar.Calendar
 }
 
-// scale is an indicator framework since it was recorded.
-type scale struct {
+type frameworkRecord struct {
 	position  int64
 	framework *finding.Framework
 }
 
-// Fold reads a whole register, and checks it: every record stands in its place,
-// its bytes say what it says and give its hash, it bears the hash of the one
-// before, and what it says can be done. The error names the first that does
-// not fit: a *journal.ChainError.
+// Fold reads and verifies a whole register. Every record must be at its position, match
+// its bytes and its hash, contain the previous record's hash, and be applicable. The
+// error is a *journal.ChainError that names the first record to fail.
 func Fold(district string, records []Record) (*State, error) {
 	return (&State{District: district}).With(records)
 }
 
-// With returns the state after more records, which it checks as Fold does. They
-// may bear an instant of their own each, never before that of an earlier one.
+// With returns the state after more records, which it verifies like Fold. Their instants
+// may differ but must not decrease.
 func (s *State) With(records []Record) (*State, error) {
 	next := *s
 	for len(records) > 0 {
-		n := 1 // records of one instant change the organisation at once
+		n := 1 // records of one instant change the organisation together
 		for n < len(records) && records[n].At.Equal(records[0].At) {
 			n++
 		}
@@ -69,31 +65,31 @@ func (s *State) With(records []Record) (*State, error) {
 		}
 		records = records[n:]
 	}
-	next.Peer = nil // or each register would keep another alive
+	next.Peer = nil // otherwise each register would keep another alive
 	return &next, nil
 }
 
-// fold takes records of one instant.
+// fold applies the records of one instant.
 func (s *State) fold(records []Record) error {
 	var changes []organisation.Fact
 	var positions []int64 // of the changes
-	var sealed []byte
+	var encoded []byte
 	for i := range records {
 		r := &records[i]
-		sealed = r.encode(sealed[:0])
-		why := s.misfit(r, sealed)
-		if why.IsZero() {
+		encoded = r.encode(encoded[:0])
+		reason := s.checkRecord(r, encoded)
+		if reason.IsZero() {
 			switch r.Kind {
 			case CalendarKind:
-				why = s.enact(r)
+				reason = s.addCalendar(r)
 			case FrameworkKind:
-				why = s.measure(r)
+				reason = s.addFramework(r)
 			default:
 				changes, positions = append(changes, r.fact()), append(positions, r.Position)
 			}
 		}
-		if !why.IsZero() {
-			return &journal.ChainError{Seq: s.Position + 1, Reason: why}
+		if !reason.IsZero() {
+			return &journal.ChainError{Seq: s.Position + 1, Reason: reason}
 		}
 		s.Position, s.At, s.Head = r.Position, r.At, r.Hash
 	}
@@ -110,14 +106,14 @@ func (s *State) fold(records []Record) error {
 	return nil
 }
 
-// misfit says why a record, whose bytes should be those given, is not the next one, or not
-// whole; nothing if it is.
-func (s *State) misfit(r *Record, sealed []byte) i18n.Text {
-	hash := journal.Hash(sealed)
+// checkRecord returns why r is not the intact next record, or the zero Text. encoded is
+// what r.Bytes should be.
+func (s *State) checkRecord(r *Record, encoded []byte) i18n.Text {
+	hash := journal.Hash(encoded)
 	switch {
 	case r.Position != s.Position+1:
 		return journal.Missing
-	case !bytes.Equal(sealed, r.Bytes):
+	case !bytes.Equal(encoded, r.Bytes):
 		return journal.Differs("bytes", journal.Hash(r.Bytes), hash)
 	case hash != r.Hash:
 		return journal.Differs("hash", r.Hash, hash)
@@ -131,8 +127,8 @@ func (s *State) misfit(r *Record, sealed []byte) i18n.Text {
 	return i18n.Text{}
 }
 
-// enact puts a recorded calendar in force, or says why it cannot be one.
-func (s *State) enact(r *Record) (why i18n.Text) {
+// addCalendar puts a recorded calendar in force, or returns why it is invalid.
+func (s *State) addCalendar(r *Record) (reason i18n.Text) {
 	c := r.calendar
 	if c == nil || c.JSON() != r.Body {
 		var data calendar.Data
@@ -147,13 +143,14 @@ func (s *State) enact(r *Record) (why i18n.Text) {
 	if c.Version() != r.Key {
 		return journal.Differs("key", r.Key, c.Version())
 	}
-	s.eras = append(s.eras[:len(s.eras):len(s.eras)], era{at: r.At, position: r.Position, calendar: c})
-	return why
+	s.calendars = append(s.calendars[:len(s.calendars):len(s.calendars)], calendarRecord{at: r.At, position: r.Position, calendar: c})
+	return reason
 }
 
-// measure puts a recorded indicator framework in force, or says why it cannot be one.
-func (s *State) measure(r *Record) (why i18n.Text) {
-	f := s.Peer.known(r.Body)
+// addFramework puts a recorded indicator framework in force, or returns why it is
+// invalid.
+func (s *State) addFramework(r *Record) (reason i18n.Text) {
+	f := s.Peer.frameworkWithBody(r.Body)
 	if f == nil {
 		var data indicator.Data
 		if err := json.Unmarshal([]byte(r.Body), &data); err != nil {
@@ -167,58 +164,58 @@ func (s *State) measure(r *Record) (why i18n.Text) {
 	if f.Version() != r.Key {
 		return journal.Differs("key", r.Key, f.Version())
 	}
-	s.scales = append(s.scales[:len(s.scales):len(s.scales)], scale{r.Position, f})
-	return why
+	s.frameworks = append(s.frameworks[:len(s.frameworks):len(s.frameworks)], frameworkRecord{r.Position, f})
+	return reason
 }
 
-// known returns the framework that was read last, if a body says the same.
-func (s *State) known(body string) *finding.Framework {
-	if s == nil || len(s.scales) == 0 || s.scales[len(s.scales)-1].framework.JSON() != body {
+// frameworkWithBody returns the latest framework if its JSON equals body, and otherwise
+// nil. s may be nil.
+func (s *State) frameworkWithBody(body string) *finding.Framework {
+	if s == nil || len(s.frameworks) == 0 || s.frameworks[len(s.frameworks)-1].framework.JSON() != body {
 		return nil
 	}
-	return s.scales[len(s.scales)-1].framework
+	return s.frameworks[len(s.frameworks)-1].framework
 }
 
-// offset is local time in the latest calendar.
+// offset returns the offset of the latest calendar.
 func (s *State) offset() calendar.Offset {
-	if len(s.eras) == 0 {
+	if len(s.calendars) == 0 {
 		return 0
 	}
-	return s.eras[len(s.eras)-1].calendar.Offset()
+	return s.calendars[len(s.calendars)-1].calendar.Offset()
 }
 
-// CalendarPosition is that of the latest calendar's record, 0 if there is none.
+// CalendarPosition returns the position of the latest calendar's record, or 0.
 func (s *State) CalendarPosition() int64 {
-	if len(s.eras) == 0 {
+	if len(s.calendars) == 0 {
 		return 0
 	}
-	return s.eras[len(s.eras)-1].position
+	return s.calendars[len(s.calendars)-1].position
 }
 
-// Calendar returns a recorded calendar by its version, or nil.
+// Calendar returns the recorded calendar with the given version, or nil.
 func (s *State) Calendar(version string) *calendar.Calendar {
-	for i := range s.eras {
-		if s.eras[i].calendar.Version() == version {
-			return s.eras[i].calendar
+	for i := range s.calendars {
+		if s.calendars[i].calendar.Version() == version {
+			return s.calendars[i].calendar
 		}
 	}
 	return nil
 }
 
-// CalendarAt returns the calendar in force at an instant: the last recorded
+// CalendarAt returns the calendar in force at an instant, which is the last one recorded
 // strictly before it, or nil.
 func (s *State) CalendarAt(instant time.Time) *calendar.Calendar {
-	for i := len(s.eras) - 1; i >= 0; i-- {
-		if s.eras[i].at.Before(instant) {
-			return s.eras[i].calendar
+	for i := len(s.calendars) - 1; i >= 0; i-- {
+		if s.calendars[i].at.Before(instant) {
+			return s.calendars[i].calendar
 		}
 	}
 	return nil
 }
 
-// Series is that in which a case opened at an instant is counted: the code of the
-// office, or the name of a district without one, and the local date, as in
-// "H29.12-261201-".
+// Series returns the prefix of the number of a case opened at an instant: the office's
+// code, or else the district's name, and the local date, as in "H29.12-261201-".
 func (s *State) Series(opened time.Time) string {
 	code, cal := s.Timeline.At(opened).Code(), s.CalendarAt(opened)
 	if code == "" {
@@ -232,34 +229,34 @@ func (s *State) Series(opened time.Time) string {
 
 // LatestCalendar returns the calendar recorded last, or nil.
 func (s *State) LatestCalendar() *calendar.Calendar {
-	if len(s.eras) == 0 {
+	if len(s.calendars) == 0 {
 		return nil
 	}
-	return s.eras[len(s.eras)-1].calendar
+	return s.calendars[len(s.calendars)-1].calendar
 }
 
-// Organisation returns who may hold what, as of an instant.
+// Organisation returns the Timeline.
 func (s *State) Organisation() *organisation.Timeline { return s.Timeline }
 
-// Framework returns the indicators in force at a position, those of the last
-// such record at or before it; nil before the first.
+// Framework returns the indicator framework in force at a position, which is the last
+// one recorded at or before it, or nil.
 func (s *State) Framework(position int64) *finding.Framework {
-	for i := len(s.scales) - 1; i >= 0; i-- {
-		if s.scales[i].position <= position {
-			return s.scales[i].framework
+	for i := len(s.frameworks) - 1; i >= 0; i-- {
+		if s.frameworks[i].position <= position {
+			return s.frameworks[i].framework
 		}
 	}
 	return nil
 }
 
-// LatestFramework returns the indicators recorded last, or nil.
+// LatestFramework returns the framework recorded last, or nil.
 func (s *State) LatestFramework() *finding.Framework { return s.Framework(s.Position) }
 
-// FrameworkVersion returns recorded indicators by their version, or nil.
+// FrameworkVersion returns the recorded framework with the given version, or nil.
 func (s *State) FrameworkVersion(version string) *finding.Framework {
-	for i := range s.scales {
-		if s.scales[i].framework.Version() == version {
-			return s.scales[i].framework
+	for i := range s.frameworks {
+		if s.frameworks[i].framework.Version() == version {
+			return s.frameworks[i].framework
 		}
 	}
 	return nil

@@ -1,15 +1,13 @@
-// Package lunar computes the Vietnamese lunar calendar at UTC+7 and, from it,
-// proposes the days off of years that the Government has not decided yet.
+// Package lunar computes the Vietnamese lunar calendar at UTC+7, and from it proposes the
+// days off for years that the Government has not decided yet.
 //
-// It proposes data and checks it; nothing is ever decided from it. A proposal
-// becomes part of a calendar only as reviewed data, marked provisional. That is
-// why floats are allowed here and nowhere else under engine/calendar.
+// No due is ever computed from it. A proposal enters a calendar only as reviewed data that
+// is marked provisional, which is why this package alone under engine/calendar may use floats.
 //
-// The method is the one published by Hồ Ngọc Đức ("Thuật toán tính âm lịch"),
-// after Meeus, Astronomical Algorithms (1998): a month begins on the day of
-// the new moon at 105° East; the 11th month holds the winter solstice; in a
-// year of thirteen months the first without a principal solar term is leap.
-// Good for the years 1900 to 2100.
+// The method is the one published by Hồ Ngọc Đức ("Thuật toán tính âm lịch"), after Meeus,
+// Astronomical Algorithms (1998). A month begins on the day of the new moon at 105° East.
+// The 11th month contains the winter solstice. In a year of thirteen months, the first month
+// without a principal solar term is the leap month. It is valid for the years 1900 to 2100.
 //
 //	lunar.Of(calendar.DateOf(2030, 2, 2)) // 1/1, Tết
 package lunar
@@ -26,13 +24,13 @@ import (
 // Date is a day of the Vietnamese lunar calendar.
 type Date struct {
 	Year, Month, Day int
-	Leap             bool // the month is the leap one of that number
+	Leap             bool // the month is the leap month with that number
 }
 
 // epoch is the Julian day number of 1970-01-01.
 const epoch = 2440588
 
-// Of gives the lunar date of a date.
+// Of returns the lunar date of a Gregorian date.
 func Of(d calendar.Date) Date {
 	jd := int(d) + epoch
 	k := int((float64(jd) - 2415021.076998695) / synodic)
@@ -64,8 +62,8 @@ func Of(d calendar.Date) Date {
 	return Date{Year: year, Month: month, Day: jd - start + 1, Leap: leap}
 }
 
-// Find gives the date of a day of an ordinary (never leap) lunar month, in
-// the lunar year that begins in the given year.
+// Find returns the Gregorian date of a day in an ordinary (not leap) month of the lunar
+// year that begins in the given year.
 func Find(year, month, day int) (calendar.Date, bool) {
 	for d := calendar.DateOf(year, 1, 1); d <= calendar.DateOf(year+1, 3, 1); d++ {
 		if Of(d) == (Date{Year: year, Month: month, Day: day}) {
@@ -78,8 +76,8 @@ func Find(year, month, day int) (calendar.Date, bool) {
 // synodic is the mean length of a lunar month in days.
 const synodic = 29.530588853
 
-// month11 gives the first day of the 11th month, which holds the winter
-// solstice of the given year.
+// month11 returns the first day of the 11th month, which contains the winter solstice of
+// the year.
 func month11(year int) int {
 	off := int(calendar.DateOf(year, 12, 31)) + epoch - 2415021
 	k := int(float64(off) / synodic)
@@ -89,8 +87,9 @@ func month11(year int) int {
 	return newMoonDay(k - 1)
 }
 
-// leapOffset gives which month after an 11th month is leap, in a year of
-// thirteen: the first in which the sun enters no new twelfth of its circle.
+// leapOffset returns how many months after the 11th month a11 the leap month comes, in a
+// year of thirteen months. It is the first month in which the sun enters no new twelfth
+// of the ecliptic.
 func leapOffset(a11 int) int {
 	k := int(math.Floor((float64(a11)-2415021.076998695)/synodic + 0.5))
 	i, arc := 1, solarTerm(newMoonDay(k+1))
@@ -104,11 +103,11 @@ func leapOffset(a11 int) int {
 	}
 }
 
-// newMoonDay gives the Julian day number, at UTC+7, of the kth new moon after
-// that of 1900-01-01 13:52 UTC.
+// newMoonDay returns the Julian day number, at UTC+7, of the kth new moon after that of
+// 1900-01-01 13:52 UTC.
 func newMoonDay(k int) int { return int(math.Floor(newMoon(k) + 0.5 + 7.0/24)) }
 
-// newMoon gives the kth new moon as a Julian date in UTC.
+// newMoon returns the kth new moon as a Julian date in UTC.
 func newMoon(k int) float64 {
 	n := float64(k)
 	t := n / 1236.85 // Julian centuries from 1900-01-00.5
@@ -130,9 +129,9 @@ func newMoon(k int) float64 {
 	return jd + c - deltaT
 }
 
-// solarTerm gives in which twelfth of its circle the sun stands at local
-// midnight (UTC+7) with which the Julian day begins: 0 from the spring
-// equinox, 9 from the winter solstice.
+// solarTerm returns the twelfth of the ecliptic that the sun is in at the local midnight
+// (UTC+7) that begins the Julian day. Term 0 begins at the spring equinox and term 9 at
+// the winter solstice.
 func solarTerm(jd int) int {
 	t := (float64(jd) - 2451545.5 - 7.0/24) / 36525 // Julian centuries from 2000-01-01.5
 	t2 := t * t
@@ -145,13 +144,12 @@ func solarTerm(jd int) int {
 // sin takes degrees.
 func sin(degrees float64) float64 { return math.Sin(degrees * math.Pi / 180) }
 
-// Propose gives the days off of a year (2021 or later) that follow from the
-// law and custom, as closures by date: the statutory days of the Labour Code
-// 2019 art. 112(1), Tết as the Prime Minister usually fixes it, the adjacent
-// day of 2 September that lengthens the weekend, compensation by art. 111(3)
-// and, from 2026, 24 November (Resolution 28/2026/QH16), which is not of art.
-// 112(1) and so is not compensated. It proposes no swapped days. False: the
-// year has no proposal.
+// Propose returns the days off that law and custom imply for a year, as closures sorted
+// by date: the statutory days of the Labour Code 2019 art. 112(1), Tết as the Prime
+// Minister usually fixes it, the day next to 2 September that lengthens the weekend, and
+// compensation under art. 111(3). From 2026 it adds 24 November (Resolution
+// 28/2026/QH16), which is not a day of art. 112(1) and so is not compensated. It
+// proposes no swapped days, and returns false outside the years 2021 to 2100.
 func Propose(year int) ([]calendar.Closure, bool) {
 	tet, ok1 := Find(year, 1, 1)
 	gioTo, ok2 := Find(year, 3, 10)
@@ -196,38 +194,38 @@ var (
 	culture      = i18n.Text{VI: "Ngày Văn hóa Việt Nam", EN: "Vietnam Culture Day"}
 )
 
-// proposal is a year's days off while it is put together.
+// proposal collects a year's days off.
 type proposal map[calendar.Date]i18n.Text
 
-// add closes a date; the first name stays.
+// add closes a date. A date that is already closed keeps its title.
 func (p proposal) add(d calendar.Date, title i18n.Text) {
 	if _, taken := p[d]; !taken {
 		p[d] = title
 	}
 }
 
-// compensate makes up each holiday that falls on a Saturday or Sunday on the
-// next working day (art. 111(3)).
+// compensate gives the next working day off for each holiday that falls on a Saturday or
+// Sunday (art. 111(3)).
 func (p proposal) compensate() {
 	for _, c := range p.sorted() {
-		if !rest(c.Date) {
+		if !isWeekend(c.Date) {
 			continue
 		}
 		d := c.Date + 1
-		for p.closed(d) {
+		for p.isClosed(d) {
 			d++
 		}
 		p.add(d, i18n.Text{VI: "Nghỉ bù " + c.Title.VI, EN: "In lieu of " + c.Title.EN})
 	}
 }
 
-func rest(d calendar.Date) bool {
+func isWeekend(d calendar.Date) bool {
 	return d.Weekday() == time.Saturday || d.Weekday() == time.Sunday
 }
 
-func (p proposal) closed(d calendar.Date) bool {
+func (p proposal) isClosed(d calendar.Date) bool {
 	_, off := p[d]
-	return off || rest(d)
+	return off || isWeekend(d)
 }
 
 func (p proposal) sorted() []calendar.Closure {

@@ -10,21 +10,20 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// ErrBackdated: a change was to be recorded at an instant before the last record's.
-// A change takes effect no earlier than it is recorded.
+// ErrBackdated means that a change was dated before the last record. A change takes
+// effect no earlier than it is recorded.
 var ErrBackdated = errors.New("before the last record of the register")
 
-// ErrInvalidFile: a file that cannot be loaded, for it is another district's or
-// organisation.File.Check finds fault with it.
+// ErrInvalidFile means that a file belongs to another district or fails
+// organisation.File.Check.
 var ErrInvalidFile = errors.New("not a file of this district")
 
-// RecordsForFile returns the records that make the district what a file, its calendar and
-// its indicators say, changed by an officer, or CommandLine, at an instant, which
-// is cut to microseconds: the differences only, none when nothing has changed. The
-// calendar is the base that the file names, with the file's overlay; without a
-// framework the one in force stays. The caller appends them to the register; s stays
-// as it is. The error is an ErrInvalidFile or an ErrBackdated.
-func (s *State) RecordsForFile(f *organisation.File, cal *calendar.Calendar, scale *finding.Framework, by string, at time.Time) ([]Record, error) {
+// RecordsForFile returns the records that bring the register in line with a district
+// file, or none if nothing changed. cal is the file's base calendar with its overlay
+// applied. A nil framework keeps the one in force. by is an officer or CommandLine, and
+// at is truncated to microseconds. The caller appends the records; s is not modified.
+// The error wraps ErrInvalidFile or ErrBackdated.
+func (s *State) RecordsForFile(f *organisation.File, cal *calendar.Calendar, framework *finding.Framework, by string, at time.Time) ([]Record, error) {
 	if f.District != s.District {
 		return nil, fmt.Errorf("%w: district %q, not %q", ErrInvalidFile, f.District, s.District)
 	}
@@ -37,14 +36,14 @@ func (s *State) RecordsForFile(f *organisation.File, cal *calendar.Calendar, sca
 	if old := s.LatestCalendar(); old == nil || old.Version() != cal.Version() {
 		changes = append(changes, Record{Kind: CalendarKind, Key: cal.Version(), Body: cal.JSON(), calendar: cal})
 	}
-	if old := s.LatestFramework(); scale != nil && (old == nil || old.Version() != scale.Version()) {
-		changes = append(changes, Record{Kind: FrameworkKind, Key: scale.Version(), Body: scale.JSON()})
+	if old := s.LatestFramework(); framework != nil && (old == nil || old.Version() != framework.Version()) {
+		changes = append(changes, Record{Kind: FrameworkKind, Key: framework.Version(), Body: framework.JSON()})
 	}
 	return s.chain(append(changes, recordsOf(organisation.Diff(s.Timeline.Facts(), f.Facts()))...), by, at)
 }
 
-// RecordsForFacts returns the records of some changes of the organisation, as Load does. None of
-// them may be a fact that stands there already.
+// RecordsForFacts is like RecordsForFile for single changes of the organisation. None of
+// them may repeat a fact that is already in force.
 func (s *State) RecordsForFacts(facts []organisation.Fact, by string, at time.Time) ([]Record, error) {
 	return s.chain(recordsOf(facts), by, at)
 }
@@ -57,7 +56,7 @@ func recordsOf(facts []organisation.Fact) []Record {
 	return changes
 }
 
-// chain makes changes the next records of the register.
+// chain numbers, links and hashes changes as the next records of the register.
 func (s *State) chain(changes []Record, by string, at time.Time) ([]Record, error) {
 	at = calendar.Truncate(at)
 	if len(changes) > 0 && at.Before(s.At) {

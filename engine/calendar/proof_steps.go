@@ -1,0 +1,255 @@
+package calendar
+
+import (
+	"fmt"
+	"strings"
+	"time"
+)
+
+// walk goes through a run date by date and records the steps of its proof.
+type walk struct {
+	c          *Calendar
+	l          Limit
+	run        run
+	steps      []Step
+	soFar      int64
+	pastPauses int // pauses that ended before the current date
+}
+
+// longDays is the length of a run above which counted days are grouped by month.
+const longDays = 100
+
+func (w *walk) proof() RunProof {
+	p := RunProof{Start: w.run.start, Full: nilIfZero(w.run.due)}
+	start := w.c.local(w.run.start)
+	if w.l.Unit.isDuration() {
+		w.addDurations(start)
+		p.Steps = w.steps
+		return p
+	}
+	base, _, err := w.c.baseDate(w.l, start)
+	if err != nil { // the count itself would have failed
+		return p
+	}
+	if w.l.Unit != SameDay {
+		d := Date(base)
+		p.NotCounted, p.Moved = &d, base != dayOf(start)
+	}
+	last := w.lastDate()
+	w.addDates(base, last)
+	if n := len(w.steps); n > 0 && w.steps[n-1].Kind == StepOnward {
+		d := w.steps[n-1].From - 1
+		p.LastCounted = &d
+	}
+	p.Steps = w.steps
+	return p
+}
+
+// lastDate returns the date on which the walk ends: the due's, or the one on which the
+// clock stopped for good.
+func (w *walk) lastDate() int64 {
+	if !w.run.due.IsZero() {
+		return dayOf(w.c.local(w.run.due) - 1)
+	}
+	if n := len(w.run.pauses); n > 0 {
+		return dayOf(w.c.local(w.run.pauses[n-1].From))
+	}
+	return dayOf(w.c.local(w.run.start))
+}
+
+// pausesFrom returns the pauses that have not ended at the local instant. Successive
+// calls must not go back in time.
+func (w *walk) pausesFrom(local int64) []Pause {
+	for w.pastPauses < len(w.run.pauses) {
+		if p := w.run.pauses[w.pastPauses]; p.Open() || w.c.local(p.To) > local {
+			break
+		}
+		w.pastPauses++
+	}
+	return w.run.pauses[w.pastPauses:]
+}
+
+// isPaused reports whether the clock is paused at the local instant.
+func (w *walk) isPaused(local int64) bool {
+	pauses := w.pausesFrom(local)
+	return len(pauses) > 0 && w.c.local(pauses[0].From) <= local
+}
+
+// addDates adds the steps for the dates after base, up to and including last.
+func (w *walk) addDates(base, last int64) {
+	long := last-base > longDays
+	need := w.datesNeeded(base)
+	for d := base + 1; d <= last; d++ {
+		s := w.dateStep(d, need)
+		n := len(w.steps)
+		if n == 0 || !w.canMerge(w.steps[n-1], s, long) {
+			w.steps = append(w.steps, s)
+			continue
+		}
+		prev := &w.steps[n-1]
+		prev.To, prev.Days, prev.SoFar = s.To, prev.Days+s.Days, s.SoFar
+		if s.Kind == StepCounted && w.l.Unit.Kind() == OpenDays {
+			prev.Hours = nil
+		}
+	}
+}
+
+// datesNeeded returns how many dates the limit needs. For open days it sets no bound,
+// because their count ends with the walk.
+func (w *walk) datesNeeded(base int64) int64 {
+	switch w.l.Unit {
+	case Day:
+		return w.l.N
+	case Month:
+		return addMonths(base, min(w.l.N, maxCount)) - base
+	}
+	return 1 << 62
+}
+
+// dateStep returns the step for one date.
+func (w *walk) dateStep(d, need int64) Step {
+	s := Step{From: Date(d), To: Date(d)}
+	if w.soFar == need {
+		s.Kind = StepOnward
+		return s
+	}
+	if w.l.Unit.Kind() != OpenDays {
+		if s.Kind = StepPaused; !w.isPaused((d + 1) * day) {
+			w.soFar++
+			s.Kind, s.Days, s.SoFar = StepCounted, 1, w.soFar
+		}
+		return s
+	}
+	hours := w.c.hoursOf(d)
+	switch {
+	case len(hours) == 0:
+		w.explainClosed(&s)
+	case w.isPaused(w.c.closeOf(d)):
+		s.Kind = StepPaused
+	default:
+		w.soFar++
+		s.Kind, s.Days, s.SoFar = StepCounted, 1, w.soFar
+		for _, h := range hours {
+			s.Hours = append(s.Hours, h.String())
+		}
+		w.explainHours(&s)
+	}
+	return s
+}
+
+// explainHours notes why an open date does not have the usual hours of its weekday.
+func (w *walk) explainHours(s *Step) {
+	if x, ok := w.c.closureOn(s.From); ok {
+		s.Title, s.Basis, s.closedHours = x.Title, x.Basis, x.Hours
+	} else if x, ok := w.c.workedOn(s.From); ok {
+		s.Title, s.Basis = x.Title, x.Basis
+	}
+}
+
+// explainClosed notes why a date has no sessions.
+func (w *walk) explainClosed(s *Step) {
+	s.Kind = StepRest
+	if x, ok := w.c.closureOn(s.From); ok {
+		s.Kind, s.Title, s.Basis = StepClosed, x.Title, x.Basis
+	}
+}
+
+// canMerge reports whether a date's step continues the previous step.
+func (w *walk) canMerge(prev, next Step, long bool) bool {
+	if prev.Kind != next.Kind || prev.Title != next.Title || strings.Join(prev.Basis, "\n") != strings.Join(next.Basis, "\n") {
+		return false
+	}
+	if next.Kind != StepCounted || w.l.Unit.Kind() != OpenDays && !w.l.Unit.isDuration() {
+		return true
+	}
+	y1, m1, _ := prev.From.Civil()
+	y2, m2, _ := next.From.Civil()
+	return long && y1 == y2 && m1 == m2
+}
+
+// addDurations adds, date by date, the parts of a duration that count.
+func (w *walk) addDurations(start int64) {
+	end := w.c.local(w.run.due)
+	if w.run.due.IsZero() {
+		end = w.c.local(w.run.pauses[len(w.run.pauses)-1].From)
+	}
+	if w.l.Unit == Minute {
+		w.addElapsed(Date(dayOf(start)), Date(dayOf(end)), start, end)
+		return
+	}
+	long := dayOf(end)-dayOf(start) > longDays
+	for d := dayOf(start); d <= dayOf(end-1); d++ {
+		s := Step{From: Date(d), To: Date(d), Kind: StepCounted}
+		hours := w.c.hoursOf(d)
+		for _, h := range hours {
+			from, to := d*day+int64(h.From)*minute, d*day+int64(h.To)*minute
+			w.addUnpaused(&s, max(from, start), min(to, end))
+		}
+		switch {
+		case len(hours) == 0:
+			w.explainClosed(&s)
+		case s.Microseconds == 0:
+			s.Kind = StepPaused
+			if d == dayOf(start) && w.c.closeOf(d) <= start {
+				continue // the run started after that day's close
+			}
+		default:
+			w.explainHours(&s)
+		}
+		if n := len(w.steps); n > 0 && w.canMerge(w.steps[n-1], s, long) {
+			prev := &w.steps[n-1]
+			prev.To, prev.Microseconds, prev.Hours = s.To, prev.Microseconds+s.Microseconds, nil
+			continue
+		}
+		w.steps = append(w.steps, s)
+	}
+}
+
+// addElapsed adds elapsed time as one step, split by its pauses.
+func (w *walk) addElapsed(from, to Date, start, end int64) {
+	s := Step{From: from, To: to, Kind: StepCounted}
+	w.addUnpaused(&s, start, end)
+	w.steps = append(w.steps, s)
+}
+
+// addUnpaused adds to a step the parts of [from, to) that are outside the pauses.
+func (w *walk) addUnpaused(s *Step, from, to int64) {
+	for _, p := range w.pausesFrom(from) {
+		a := w.c.local(p.From)
+		if a >= to {
+			break
+		}
+		w.addPart(s, from, a)
+		if p.Open() {
+			return
+		}
+		from = max(from, w.c.local(p.To))
+	}
+	w.addPart(s, from, to)
+}
+
+func (w *walk) addPart(s *Step, from, to int64) {
+	if from >= to {
+		return
+	}
+	s.Microseconds += to - from
+	s.Hours = append(s.Hours, w.wallClock(from, s)+"-"+w.wallClock(to, s))
+}
+
+// wallClock formats a local instant as a time of day, with its date if the step has
+// several dates. The end of a single date is 24:00.
+func (w *walk) wallClock(local int64, s *Step) string {
+	d := dayOf(local)
+	if s.From == s.To {
+		d = int64(s.From)
+	}
+	in := local - d*day
+	text := clockText(int(in / minute))
+	if rest := in % minute; rest != 0 {
+		text += time.UnixMicro(rest).UTC().Format(":05.999999")
+	}
+	if s.From != s.To {
+		text = fmt.Sprintf("%s %s", Date(d), text)
+	}
+	return text
+}
