@@ -157,11 +157,7 @@ func (a *Access) checkCredentials(ctx context.Context, in Credentials, now time.
 // needsFactor reports whether a post asks for more than a password: that of heads,
 // auditors and administrators.
 func (a *Access) needsFactor(ctx context.Context, who Identity) (bool, error) {
-	h, err := a.loadHome(ctx, who)
-	if err != nil {
-		return false, err
-	}
-	p, err := a.loadPost(ctx, h, who.District)
+	p, err := a.postIn(ctx, who, who.District)
 	return p.isHead || p.isAuditor || p.isAdministrator, err
 }
 
@@ -414,11 +410,7 @@ func (g *limiter) take(now time.Time, of map[string]rate) bool {
 		}
 	}
 	for key, l := range of {
-		a, there := g.buckets[key]
-		if !there {
-			a = bucket{l, l.burst, now}
-		}
-		if a.tokensAt(now) < 1 {
+		if g.available(key, l, now) < 1 {
 			return false
 		}
 	}
@@ -438,15 +430,19 @@ func (g *limiter) add(now time.Time, of map[string]rate, by float64) {
 		g.buckets = map[string]bucket{}
 	}
 	for key, l := range of {
-		a, there := g.buckets[key]
-		if !there {
-			a = bucket{l, l.burst, now}
-		}
-		g.buckets[key] = bucket{l, min(l.burst, a.tokensAt(now)+by), now}
+		g.buckets[key] = bucket{l, min(l.burst, g.available(key, l, now)+by), now}
 	}
 }
 
 // tokensAt is what is left at an instant.
 func (a bucket) tokensAt(now time.Time) float64 {
 	return min(a.burst, a.tokens+float64(now.Sub(a.updated))/float64(a.interval))
+}
+
+// available returns the tokens under key at now. A bucket that was never used is full.
+func (g *limiter) available(key string, l rate, now time.Time) float64 {
+	if b, ok := g.buckets[key]; ok {
+		return b.tokensAt(now)
+	}
+	return l.burst
 }

@@ -177,11 +177,7 @@ func (a *Access) PersonalChecker(who Identity) func(ctx context.Context, distric
 	return func(ctx context.Context, district, id string) (bool, error) {
 		reach, known := reaches[district]
 		if !known {
-			h, err := a.loadHome(ctx, who)
-			if err != nil {
-				return false, err
-			}
-			p, err := a.loadPost(ctx, h, district)
+			p, err := a.postIn(ctx, who, district)
 			if err != nil {
 				return false, err
 			}
@@ -222,6 +218,15 @@ type post struct {
 	id                                            string
 	org                                           *organisation.View // nil when they are of another district
 	isOfficer, isHead, isAuditor, isAdministrator bool
+}
+
+// postIn returns the post that who holds in district.
+func (a *Access) postIn(ctx context.Context, who Identity, district string) (post, error) {
+	h, err := a.loadHome(ctx, who)
+	if err != nil {
+		return post{}, err
+	}
+	return a.loadPost(ctx, h, district)
 }
 
 func (a *Access) loadPost(ctx context.Context, h home, district string) (post, error) {
