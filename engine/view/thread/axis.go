@@ -153,7 +153,7 @@ func (a *Axis) Header(l i18n.Lang) string {
 		base, words = base-150, fmt.Sprintf("%s, %d", words, day)
 	}
 	x, long := a.x(a.now)+40, textWidth(words, textSize)
-	if x+long > a.x(a.cal.Midnight(a.cal.DateOf(a.now)+1)) {
+	if _, right := a.today(); x+long > right {
 		x -= long + 80 // late in the day there is room before now
 	}
 	p.text("strong", x, base, words)
@@ -161,21 +161,27 @@ func (a *Axis) Header(l i18n.Lang) string {
 }
 
 // drawHours writes the hours of today, if there is room for them.
-func (a *Axis) drawHours(p *canvas, line px) bool {
-	today := a.cal.DateOf(a.now)
-	if a.x(a.cal.Midnight(today+1))-a.x(a.cal.Midnight(today)) < 1000 {
+func (a *Axis) drawHours(p *canvas, baseline px) bool {
+	left, right := a.today()
+	if right-left < 1000 {
 		return false
 	}
-	last := a.x(a.cal.Midnight(today))
+	midnight := a.cal.Midnight(a.cal.DateOf(a.now))
 	for h := range 24 {
-		t := a.cal.Midnight(today).Add(time.Duration(h) * time.Hour)
-		words := strconv.Itoa(h)
-		if x, half := a.x(t), textWidth(words, numberSize)/2; a.cal.Between(t.Add(-time.Minute), t) > 0 && x-half >= last && x+half < a.x(a.cal.Midnight(today+1)) {
-			p.text("figure mid", x, line, words)
-			last = x + half + 20
+		t, label := midnight.Add(time.Duration(h)*time.Hour), strconv.Itoa(h)
+		x, half := a.x(t), textWidth(label, numberSize)/2
+		if a.cal.Between(t.Add(-time.Minute), t) > 0 && x-half >= left && x+half < right {
+			p.text("figure mid", x, baseline, label)
+			left = x + half + 20
 		}
 	}
 	return true
+}
+
+// today returns the left and right edges of today.
+func (a *Axis) today() (left, right px) {
+	d := a.cal.DateOf(a.now)
+	return a.x(a.cal.Midnight(d)), a.x(a.cal.Midnight(d + 1))
 }
 
 // drawToday draws today and now over any height: the list shows as much of it as
@@ -184,8 +190,8 @@ func (a *Axis) drawToday(p *canvas) {
 	if a.now.IsZero() {
 		return
 	}
-	today := a.cal.DateOf(a.now)
-	p.path("today", "M%v-99H%vV199H%[1]vz", a.x(a.cal.Midnight(today)), a.x(a.cal.Midnight(today+1)))
+	left, right := a.today()
+	p.path("today", "M%v-99H%vV199H%[1]vz", left, right)
 	p.path("present", "M%v-99V199", a.x(a.now))
 }
 

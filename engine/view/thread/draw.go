@@ -99,22 +99,22 @@ func (s *drawing) drawDays() {
 				break
 			}
 		}
-		s.drawHeading("day", d.x+50, words)
+		s.drawHeading(d.x+50, words)
 	}
 	s.path("rule", "M%v %vV%v", s.axis.end(), top-60, s.bottom)
 	for _, d := range s.axis.columns {
 		if words := sprintf(s.lang, "%d ngày", "%d days", d.foldedDays); d.foldedDays > 0 {
-			s.drawHeading("day", (d.x+d.end-textWidth(words, textSize))/2, words)
+			s.drawHeading((d.x+d.end-textWidth(words, textSize))/2, words)
 		}
 	}
 }
 
 // drawHeading writes words over the lanes, if nothing else stands there.
-func (s *drawing) drawHeading(class string, x px, words string) {
+func (s *drawing) drawHeading(x px, words string) {
 	b := box{x - 20, top - 230, x + textWidth(words, textSize) + 20, top - 60}
 	if b.right <= s.width && s.isFree(b) {
 		s.taken = append(s.taken, b)
-		s.text(class, x, top-100, words)
+		s.text("day", x, top-100, words)
 	}
 }
 
@@ -122,7 +122,7 @@ func (s *drawing) drawHeading(class string, x px, words string) {
 // two lines.
 func (s *drawing) drawLanes() {
 	for i, name := range s.lanes {
-		y := top + 300 + s.pitch*px(i)
+		y := s.laneY(i)
 		if !s.compact {
 			s.path("lane", "M0 %vH%v", y, s.axis.end())
 			name = truncate(name, textSize, s.gutter-30)

@@ -146,14 +146,17 @@ func (s *drawing) assignLanes(cal *calendar.Calendar) {
 		s.unitY[i] = shared
 		s.addOfficeLanes(i)
 	}
-	s.bottom = top + 300 + s.pitch*px(max(0, len(s.lanes)-1)) + 260
+	s.bottom = s.laneY(max(0, len(s.lanes)-1)) + 260
 }
 
 // addLane adds a lane and gives its height.
 func (s *drawing) addLane(name string) px {
 	s.lanes = append(s.lanes, name)
-	return top + 300 + s.pitch*px(len(s.lanes)-1)
+	return s.laneY(len(s.lanes)-1)
 }
+
+// laneY returns the y coordinate of the i-th lane from the top.
+func (s *drawing) laneY(i int) px { return top + 300 + s.pitch*px(i) }
 
 func (s *drawing) laneName(l Lane) string {
 	if s.compact && l.Short != "" {
