@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -77,3 +78,44 @@ func errUnauthenticated() error {
 }
 
 func text(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }
+
+// FindByLogin finds who has a login, as their district's file gives it: in one district or,
+// if none is named, in the only one where anybody has it. ErrUnauthenticated for nobody, and for
+// several.
+func (a *Access) FindByLogin(ctx context.Context, district, login string) (Identity, error) {
+	return a.findOfficer(ctx, district, func(_ string, p organisation.Person) bool { return login != "" && p.Login == login })
+}
+
+// findOfficer returns the only person with a post of whom something holds.
+func (a *Access) findOfficer(ctx context.Context, district string, is func(id string, p organisation.Person) bool) (who Identity, err error) {
+	all, err := a.engine.Districts(ctx)
+	if err != nil {
+		return who, err
+	}
+	for _, d := range all {
+		if district != "" && d != district {
+			continue
+		}
+		org, err := a.engine.Organisation(ctx, d)
+		if err != nil {
+			return Identity{}, err
+		}
+		names, err := a.engine.Names(ctx, d)
+		if err != nil {
+			return Identity{}, err
+		}
+		for _, id := range org.People() {
+			if !is(id, names.Officers[id]) {
+				continue
+			}
+			if who.Officer != "" {
+				return Identity{}, errUnauthenticated()
+			}
+			who = Identity{District: d, Officer: id}
+		}
+	}
+	if who.Officer == "" {
+		return who, errUnauthenticated()
+	}
+	return who, nil
+}

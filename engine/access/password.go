@@ -5,16 +5,8 @@ import (
 	"context"
 	"crypto/hmac"
 	"crypto/rand"
-	"crypto/sha1"
-	"crypto/sha256"
-	"encoding/base32"
-	"encoding/binary"
 	"errors"
-	"fmt"
-	"net/netip"
-	"net/url"
 	"strconv"
-	"sync"
 	"time"
 	"unicode/utf8"
 
@@ -154,13 +146,6 @@ func (a *Access) checkCredentials(ctx context.Context, in Credentials, now time.
 	return who, kept, err
 }
 
-// needsFactor reports whether a post asks for more than a password: that of heads,
-// auditors and administrators.
-func (a *Access) needsFactor(ctx context.Context, who Identity) (bool, error) {
-	p, err := a.postIn(ctx, who, who.District)
-	return p.isHead || p.isAuditor || p.isAdministrator, err
-}
-
 func errTooManyAttempts() error {
 	return &engine.Error{Kind: ErrTooManyAttempts, Message: text("đã nhập sai quá nhiều lần", "too many attempts failed"), Hint: text("chờ một phút rồi thử lại", "wait a minute, then try again")}
 }
@@ -206,14 +191,6 @@ func (a *Access) Invitation(ctx context.Context, secret string) (Invitation, err
 	who := Identity{District: g.district, Officer: g.Officer}
 	needed, err := a.needsFactor(ctx, who)
 	return Invitation{Identity: who, FactorURL: factorURL(deriveFactor(secret), who), NeedsFactor: needed, by: g.By}, err
-}
-
-// deriveFactor is the secret of the second factor that an invitation offers. It is made of
-// the invitation's, so that nothing is kept before somebody accepts.
-func deriveFactor(secret string) []byte {
-	mac := hmac.New(sha256.New, []byte(secret))
-	mac.Write([]byte("second factor"))
-	return mac.Sum(nil)[:factorLength]
 }
 
 // SetPassword uses an invitation up. With a code, the second factor is set up, too; it
@@ -315,134 +292,4 @@ func checkStrength(password string) error {
 		return nil
 	}
 	return &engine.Error{Kind: engine.ErrInvalid, Message: text("mật khẩu cần ít nhất 12 ký tự, không chỉ lặp lại", "a password has at least 12 characters, and not the same few again and again"), Hint: text("dùng vài từ không liên quan với nhau", "take a few words that have nothing to do with each other")}
-}
-
-// A second factor is a code that changes every 30 seconds, made by an application on the
-// officer's telephone from a secret that it shares with the server (RFC 6238, with the
-// values that every such application knows: SHA-1, six digits).
-const (
-	factorStep   = 30 * time.Second
-	factorDigits = 6
-	factorLength = 20 // bytes of the shared secret, as RFC 4226 section 4 recommends
-)
-
-// codeAt is the code of a step (RFC 4226 section 5.3).
-func codeAt(secret []byte, step int64) string {
-	mac := hmac.New(sha1.New, secret)
-	_ = binary.Write(mac, binary.BigEndian, step) // a hash never fails
-	sum := mac.Sum(nil)
-	at := sum[len(sum)-1] & 0xf
-	n := binary.BigEndian.Uint32(sum[at:]) & 0x7fffffff
-	return fmt.Sprintf("%0*d", factorDigits, n%1_000_000)
-}
-
-// matchStep returns the step whose code this is: that of now, or of a step before or after,
-// since clocks differ and people type. 0 when it is none of these.
-func matchStep(secret []byte, code string, now time.Time) int64 {
-	found, present := int64(0), now.Unix()/int64(factorStep/time.Second)
-	for step := present - 1; step <= present+1; step++ {
-		if hmac.Equal([]byte(codeAt(secret, step)), []byte(code)) {
-			found = step
-		}
-	}
-	return found
-}
-
-// factorURL is how an application is told the secret, mostly by a picture of it.
-func factorURL(secret []byte, who Identity) string {
-	u := url.URL{Scheme: "otpauth", Host: "totp", Path: "/motcua:" + who.Officer + "@" + who.District}
-	u.RawQuery = url.Values{"secret": {base32.StdEncoding.WithPadding(base32.NoPadding).EncodeToString(secret)}, "issuer": {"motcua"}}.Encode()
-	return u.String()
-}
-
-// rate is how many failures of a kind are borne: so many at once, then one each pause.
-type rate struct {
-	burst    float64
-	interval time.Duration
-}
-
-// What is guessed at: one person from one place, anybody from one place, one person from
-// everywhere. An office behind one address is not kept out by a few who mistype, nor an
-// officer by a stranger elsewhere, unless many places try at once.
-var (
-	perLoginAndAddress = rate{5, time.Minute}
-	perAddress         = rate{50, 10 * time.Second}
-	perLogin           = rate{100, time.Minute}
-)
-
-// limiter counts failures of this process; several nodes bear as many more. Safe for
-// concurrent use.
-type limiter struct {
-	mu      sync.Mutex
-	buckets map[string]bucket
-}
-
-type bucket struct {
-	rate
-	tokens  float64
-	updated time.Time
-}
-
-// addressKey is an address as guesses are counted by it: of IPv6 the network, for in theirs
-// everybody has more addresses than anybody can count.
-func addressKey(from string) string {
-	a, err := netip.ParseAddr(from)
-	if err != nil || !a.Is6() || a.Is4In6() {
-		return from
-	}
-	network, _ := a.Prefix(64) // it has that many bits
-	return network.String()
-}
-
-// maxBuckets is how many are told apart before those that have recovered are forgotten.
-const maxBuckets = 10_000
-
-// take counts a failure beforehand, so that many at once are no way around it. It reports
-// false, and counts nothing, when there were too many.
-func (g *limiter) take(now time.Time, of map[string]rate) bool {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	if len(g.buckets) > maxBuckets {
-		for key, a := range g.buckets {
-			if a.tokensAt(now) >= a.burst {
-				delete(g.buckets, key)
-			}
-		}
-	}
-	for key, l := range of {
-		if g.available(key, l, now) < 1 {
-			return false
-		}
-	}
-	g.add(now, of, -1)
-	return true
-}
-
-// refund is for what was no failure.
-func (g *limiter) refund(now time.Time, of map[string]rate) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.add(now, of, 1)
-}
-
-func (g *limiter) add(now time.Time, of map[string]rate, by float64) {
-	if g.buckets == nil {
-		g.buckets = map[string]bucket{}
-	}
-	for key, l := range of {
-		g.buckets[key] = bucket{l, min(l.burst, g.available(key, l, now)+by), now}
-	}
-}
-
-// tokensAt is what is left at an instant.
-func (a bucket) tokensAt(now time.Time) float64 {
-	return min(a.burst, a.tokens+float64(now.Sub(a.updated))/float64(a.interval))
-}
-
-// available returns the tokens under key at now. A bucket that was never used is full.
-func (g *limiter) available(key string, l rate, now time.Time) float64 {
-	if b, ok := g.buckets[key]; ok {
-		return b.tokensAt(now)
-	}
-	return l.burst
 }

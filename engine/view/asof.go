@@ -6,12 +6,8 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 )
-
-// DefaultOffset is Viet Nam's offset, for instants that say none before a district is known.
-const DefaultOffset = calendar.Offset(7 * 60)
 
 // AsOf says what an answer rests on: how things stood at an instant, as the logs of the
 // districts tell it up to these positions.
@@ -49,9 +45,4 @@ func (a AsOf) Text(lang i18n.Lang) string {
 		p.Line(p.Say("Bản sao để kiểm tra: không kèm dữ liệu cá nhân, lý do, ghi chú, giấy tờ.", "A copy for an audit: personal values, reasons, notes and documents were left out."))
 	}
 	return p.String()
-}
-
-// ParseAsOf reads an instant or a date, whose end it then is, as people type them.
-func ParseAsOf(s string, at calendar.Offset) (time.Time, error) {
-	return parseBound(s, at, 24*time.Hour-calendar.Tick)
 }

@@ -165,9 +165,6 @@ func NewConformance(file string, p *procedure.Machine, cal *calendar.Calendar, r
 	return out
 }
 
-// wholeMinutes are whole minutes, the rest dropped.
-func wholeMinutes(d time.Duration) int64 { return int64(d / time.Minute) }
-
 // deviationTexts says the kinds of deviation to people.
 var deviationTexts = map[string]i18n.Text{
 	"no_such_move":         {VI: "trạng thái không có bước này", EN: "the state has no such move"},

@@ -2,7 +2,6 @@ package view
 
 import (
 	"context"
-	"strings"
 	"time"
 
 	"github.com/motcua/motcua/engine"
@@ -120,12 +119,5 @@ func (d *CaseDue) write(p *Printer, at calendar.Offset) {
 	if d.District != nil {
 		p.Line("  %s", p.Say("Hạn riêng của địa phương, chặt hơn:", "The district's own, tighter limit:"))
 		p.writeIndented("    ", d.District.Text(p.Lang))
-	}
-}
-
-// writeIndented writes lines, each moved to the right.
-func (p *Printer) writeIndented(indent, text string) {
-	for line := range strings.Lines(text) {
-		p.WriteString(indent + line)
 	}
 }

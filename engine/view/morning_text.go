@@ -66,11 +66,6 @@ func (p *morningPrinter) printf(vi, en string, args ...any) {
 	fmt.Fprintf(p, p.Say(vi, en), args...)
 }
 
-// FormatPoints writes tenths of a point: "18,6", in English "18.6".
-func FormatPoints(n int, lang i18n.Lang) string {
-	return fmt.Sprintf(i18n.Text{VI: "%d,%d", EN: "%d.%d"}.In(lang), n/10, n%10)
-}
-
 // worklists lists what is late, due today and next, by who has it.
 func (p *morningPrinter) worklists() {
 	left, hidden := maxWorkRows, 0

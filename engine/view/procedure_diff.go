@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -261,13 +260,6 @@ func (w *procedurePrinter) outlineMove(path string, m Move, step string) section
 
 // stateTitle is what people call a state.
 func (w *procedurePrinter) stateTitle(name string) string { return w.title(w.states, name) }
-
-func formatOptionalDate(d *calendar.Date) string {
-	if d == nil {
-		return ""
-	}
-	return formatDate(*d)
-}
 
 func (w *procedurePrinter) text(t *i18n.Text) string { return deref(t).In(w.Lang) }
 

@@ -1,12 +1,10 @@
 package view
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -256,33 +254,6 @@ func (w *procedurePrinter) branchText(b Branch) string {
 	return line
 }
 
-// keywords are the words of the language, for people.
-var keywords = map[string]i18n.Text{
-	"holder":               {VI: "người đang xử lý", EN: "the holder"},
-	"applicant":            {VI: "người nộp", EN: "the applicant"},
-	"parent":               {VI: "hồ sơ mẹ", EN: "the parent case"},
-	"agency":               {VI: "cơ quan khác", EN: "another agency"},
-	"child":                {VI: "hồ sơ thành phần", EN: "child cases"},
-	"date":                 {VI: "đến ngày", EN: "a date"},
-	"visit":                {VI: "thời hạn của bước này", EN: "the limit of this step"},
-	"reason":               {VI: "lý do", EN: "the reason"},
-	"lacks":                {VI: "giấy tờ còn thiếu", EN: "the papers that are missing"},
-	"receipt":              {VI: "giấy tiếp nhận hồ sơ và hẹn trả kết quả", EN: "receipt"},
-	"supplement_request":   {VI: "yêu cầu bổ sung, hoàn thiện hồ sơ", EN: "request for a supplement"},
-	"refusal":              {VI: "văn bản từ chối", EN: "refusal"},
-	"apology":              {VI: "phiếu xin lỗi và hẹn lại", EN: "apology with a new date"},
-	"notice":               {VI: "thông báo", EN: "notice"},
-	"result":               {VI: "kết quả", EN: "result"},
-	"done":                 {VI: "xong", EN: "done"},
-	"refused":              {VI: "bị từ chối", EN: "refused"},
-	"withdrawn":            {VI: "đã rút", EN: "withdrawn"},
-	"lapsed":               {VI: "hết hạn", EN: "lapsed"},
-	"transferred":          {VI: "đã chuyển", EN: "transferred"},
-	"cancelled":            {VI: "đã hủy", EN: "cancelled"},
-	engine.OutcomeEnded:    {VI: "đã kết thúc", EN: "ended"},
-	engine.OutcomeUnlisted: {VI: "không còn trong danh sách", EN: "no longer listed"},
-}
-
 // title finds what people call a name, else the name itself.
 func (w *procedurePrinter) title(names []Named, name string) string {
 	for _, n := range names {
@@ -292,9 +263,6 @@ func (w *procedurePrinter) title(names []Named, name string) string {
 	}
 	return w.keyword(name)
 }
-
-// keyword is what people call a word of the language, or the outcome of a case.
-func (p *Printer) keyword(name string) string { return cmp.Or(keywords[name].In(p.Lang), name) }
 
 func (w *procedurePrinter) role(role string) string { return w.title(w.roles, role) }
 

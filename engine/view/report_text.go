@@ -430,50 +430,29 @@ func (p *reportPrinter) value(v ReadingValue) string {
 	return p.decimal(*v.Value) + textIf(v.Unit == measure.Percent, "%")
 }
 
-// unitTitle is that of a unit, or its id.
-func (d DistrictReport) unitTitle(unit string) string {
-	for i := range d.Units {
-		if d.Units[i].Unit == unit {
-			return d.Units[i].Title
+// selectReadings are those that say how much is in time, or all others.
+func (d DistrictReport) selectReadings(rates bool) (some []Reading) {
+	for _, x := range d.Readings {
+		if (x.Reading == "on-time" || x.Reading == "progress") == rates {
+			some = append(some, x)
 		}
 	}
-	return unit
+	return some
 }
 
-func (p *reportPrinter) network(d *DistrictReport) {
-	p.heading("LUÂN CHUYỂN GIỮA CÁC ĐƠN VỊ", "HOW WORK GOES BETWEEN UNITS")
-	units := &d.Network.Units
-	rows := Table{{"", p.Say("hồ sơ", "cases"), p.Say("chuyển qua chuyển lại", "thrown to and fro"), p.Say("họ trả", "returned"), p.Say("bị trả", "got back"),
-		p.Say("chuyển tiếp ngay, chưa ghi nội dung xử lý", "handed on without work"), p.Say("nơi đến kế tiếp, bit", "next unit, bits")}}
-	for _, m := range units.Members {
-		rows.Row(truncate(d.unitTitle(m.ID), 40), FormatCount(m.Cases), FormatCount(m.Bounced)+p.percent(m.BouncedPercent), FormatCount(m.Returned), FormatCount(m.GotBack),
-			fmt.Sprintf("%d/%d", m.Idle, m.Handed)+p.percent(m.IdlePercent), p.bits(m.Entropy))
+// groupReadings gives readings as tables: those that have the same values stand in
+// one, a row each. What became of the cases is told by procedure, in full.
+func groupReadings(list []Reading) (tables [][]Reading) {
+	same := func(a, b ReadingValue) bool { return a.Title == b.Title }
+	for _, x := range list {
+		if x.Reading == "flow" {
+			continue
+		}
+		if n := len(tables); n > 0 && slices.EqualFunc(tables[n-1][0].Values, x.Values, same) {
+			tables[n-1] = append(tables[n-1], x)
+		} else {
+			tables = append(tables, []Reading{x})
+		}
 	}
-	p.Table("  ", 1, rows...)
-	p.Line("")
-	rows = Table{{"", "", p.Say("đi", "there"), p.Say("về", "back"), p.Say("chuyển tiếp, chưa xử lý", "only passed on or back")}}
-	shown := firstN(units.Pairs, p.Top)
-	for _, x := range shown {
-		rows.Row(truncate(d.unitTitle(x.A), 40), truncate(d.unitTitle(x.B), 40), FormatCount(x.There), FormatCount(x.Back), FormatCount(x.Passed))
-	}
-	p.Table("  ", 2, rows...)
-	p.more(len(units.Pairs) - len(shown))
-	for _, group := range units.Cycles {
-		p.Line("  %s: %s", p.Say("Hồ sơ có thể luân chuyển lòng vòng giữa", "Cases can go in circles between"), joinMapped(group, ", ", d.unitTitle))
-	}
-}
-
-// percent shows a share behind its parts.
-func (p *reportPrinter) percent(f *float64) string {
-	if f == nil {
-		return ""
-	}
-	return " (" + p.decimal(*f) + "%)"
-}
-
-func (p *reportPrinter) bits(f *float64) string {
-	if f == nil {
-		return "–"
-	}
-	return p.decimal(*f)
+	return tables
 }

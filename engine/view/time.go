@@ -2,6 +2,7 @@ package view
 
 import (
 	"fmt"
+	"strconv"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -108,4 +109,79 @@ func ShortDate(d calendar.Date) i18n.Text {
 // LongDate writes a date with its day of the week and its year.
 func LongDate(d calendar.Date) i18n.Text {
 	return i18n.Textf("%s %s/%d", "%s %s %d", i18n.Weekday(d.Weekday()), ShortDate(d), d.Year())
+}
+
+// formatTime is an instant on the wall clock, to the minute.
+func formatTime(t time.Time, at calendar.Offset) string {
+	return wallClock(t, at).Format("02/01/2006 15:04")
+}
+
+// wallClock returns t shifted so that its UTC fields read as local time.
+func wallClock(t time.Time, at calendar.Offset) time.Time {
+	return t.Add(time.Duration(at) * time.Minute).UTC()
+}
+
+// formatAsOf formats the instant of an answer. The last tick of a date reads as its 24:00.
+func formatAsOf(t time.Time) string {
+	return formatDue(t.Add(calendar.Tick).Truncate(time.Minute), DefaultOffset)
+}
+
+// formatSpans formats opening hours, each with a leading space.
+func formatSpans(hours []calendar.Span) string {
+	return joinMapped(hours, "", func(h calendar.Span) string { return " " + h.String() })
+}
+
+// formatDue is a due instant on the wall clock: the end of a date is its 24:00.
+func formatDue(t time.Time, at calendar.Offset) string {
+	wall := wallClock(t, at)
+	if wall.Equal(wall.Truncate(24 * time.Hour)) {
+		return wall.Add(-time.Minute).Format("02/01/2006") + " 24:00"
+	}
+	return formatTime(t, at)
+}
+
+// formatDate is a date for people.
+func formatDate(d calendar.Date) string {
+	year, month, day := d.Civil()
+	return fmt.Sprintf("%02d/%02d/%d", day, month, year)
+}
+
+// ParseInstant reads an instant as people type it: local unless it has an offset.
+func ParseInstant(s string, at calendar.Offset) (time.Time, error) {
+	t, ok := calendar.ParseInstant(s, at)
+	if !ok {
+		return t, invalid("thời điểm "+strconv.Quote(s)+" không đọc được; viết như 2026-03-02T08:30 hoặc 2026-03-02T08:30:00+07:00",
+			"instant "+strconv.Quote(s)+" is not understood; write as in 2026-03-02T08:30 or 2026-03-02T08:30:00+07:00")
+	}
+	return t, nil
+}
+
+// ParseAsOf reads an instant or a date, whose end it then is, as people type them.
+func ParseAsOf(s string, at calendar.Offset) (time.Time, error) {
+	return parseBound(s, at, 24*time.Hour-calendar.Tick)
+}
+
+// parseBound reads a date or an instant; of a date it is so long after its 00:00.
+func parseBound(s string, at calendar.Offset, after time.Duration) (time.Time, error) {
+	if s == "" {
+		return time.Time{}, nil
+	}
+	if _, ok := calendar.ParseDate(s); ok {
+		t, err := ParseInstant(s+"T00:00", at)
+		return t.Add(after), err
+	}
+	return ParseInstant(s, at)
+}
+
+// DefaultOffset is Viet Nam's offset, for instants that say none before a district is known.
+const DefaultOffset = calendar.Offset(7 * 60)
+
+// wholeMinutes are whole minutes, the rest dropped.
+func wholeMinutes(d time.Duration) int64 { return int64(d / time.Minute) }
+
+func formatOptionalDate(d *calendar.Date) string {
+	if d == nil {
+		return ""
+	}
+	return formatDate(*d)
 }

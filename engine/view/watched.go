@@ -79,14 +79,6 @@ func (c *CaseDetail) writeWatched(p *Printer) {
 	p.Table("  ", 4, rows...)
 }
 
-// holderLabel is an officer with their unit, or whichever of them is known.
-func holderLabel(unit, officer string) string {
-	if officer == "" || unit == "" {
-		return unit + officer
-	}
-	return officer + " (" + unit + ")"
-}
-
 // SystemCount counts the watched dossiers of a system of record.
 type SystemCount struct {
 	System  string        `json:"system"`

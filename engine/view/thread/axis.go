@@ -1,13 +1,10 @@
 package thread
 
 import (
-	"fmt"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/i18n"
 )
 
 // Axis places instants from left to right. Closed hours have no width. Rows of
@@ -126,74 +123,6 @@ func (a *Axis) isAfterEnd(t time.Time) bool { return t.After(a.columns[len(a.col
 
 // isBeforeStart reports whether an instant lies before the axis.
 func (a *Axis) isBeforeStart(t time.Time) bool { return t.Before(a.columns[0].from) }
-
-// Header draws the days over a list of rows.
-func (a *Axis) Header(l i18n.Lang) string {
-	const height, line px = 320, 280
-	var p canvas
-	a.drawToday(&p)
-	for i, d := range a.columns {
-		if i > 0 && a.columns[i-1].first == d.first {
-			continue
-		}
-		class := "rule"
-		if i > 0 && d.first > a.columns[i-1].last+1 {
-			class = "rule gap"
-		}
-		p.path(class, "M%v 4v26", d.x)
-		if d.first == a.cal.DateOf(a.now) && d.end-d.x > 200 {
-			continue // its name says enough
-		}
-		_, _, day := d.first.Civil()
-		p.text("figure mid", (d.x+d.end)/2, line, px(day*10).String())
-	}
-	base, words := line, sprintf(l, "hôm nay", "today")
-	if a.drawHours(&p, line) { // over them there is room for the date
-		_, _, day := a.cal.DateOf(a.now).Civil()
-		base, words = base-150, fmt.Sprintf("%s, %d", words, day)
-	}
-	x, long := a.x(a.now)+40, textWidth(words, textSize)
-	if _, right := a.today(); x+long > right {
-		x -= long + 80 // late in the day there is room before now
-	}
-	p.text("strong", x, base, words)
-	return p.svg("thread row", a.end(), height, "")
-}
-
-// drawHours writes the hours of today, if there is room for them.
-func (a *Axis) drawHours(p *canvas, baseline px) bool {
-	left, right := a.today()
-	if right-left < 1000 {
-		return false
-	}
-	midnight := a.cal.Midnight(a.cal.DateOf(a.now))
-	for h := range 24 {
-		t, label := midnight.Add(time.Duration(h)*time.Hour), strconv.Itoa(h)
-		x, half := a.x(t), textWidth(label, numberSize)/2
-		if a.cal.Between(t.Add(-time.Minute), t) > 0 && x-half >= left && x+half < right {
-			p.text("figure mid", x, baseline, label)
-			left = x + half + 20
-		}
-	}
-	return true
-}
-
-// today returns the left and right edges of today.
-func (a *Axis) today() (left, right px) {
-	d := a.cal.DateOf(a.now)
-	return a.x(a.cal.Midnight(d)), a.x(a.cal.Midnight(d + 1))
-}
-
-// drawToday draws today and now over any height: the list shows as much of it as
-// its row is high.
-func (a *Axis) drawToday(p *canvas) {
-	if a.now.IsZero() {
-		return
-	}
-	left, right := a.today()
-	p.path("today", "M%v-99H%vV199H%[1]vz", left, right)
-	p.path("present", "M%v-99V199", a.x(a.now))
-}
 
 // isWorkingDay reports whether a date is a working day: Monday to Friday where the
 // calendar does not hold.

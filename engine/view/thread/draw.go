@@ -1,16 +1,10 @@
 package thread
 
 import (
-	_ "embed" // the style
-	"encoding/xml"
-	"fmt"
+	"cmp"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
-	"unicode"
-
-	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -198,132 +192,233 @@ func sign(v px) px {
 	return 1
 }
 
-// sprintf chooses between two languages.
-func sprintf(l i18n.Lang, vi, en string, args ...any) string {
-	return fmt.Sprintf(i18n.Text{VI: vi, EN: en}.In(l), args...)
-}
-
-// Style is the style sheet of the drawings. Its first rule names the colours,
-// which the rest of a page may use too.
-//
-//go:embed thread.css
-var Style string
-
-// px is a length in tenths of a pixel.
-type px int
-
-func (v px) String() string {
-	s := ""
-	if v < 0 {
-		s, v = "-", -v
-	}
-	s += strconv.Itoa(int(v / 10))
-	if v%10 != 0 {
-		s += "." + strconv.Itoa(int(v%10))
-	}
-	return s
-}
-
-// canvas writes the elements of a drawing.
-type canvas struct{ strings.Builder }
-
-// path draws a path. Its data is a format for lengths.
-func (p *canvas) path(class, data string, lengths ...any) {
-	p.WriteString(`<path class="` + class + `" d="`)
-	fmt.Fprintf(p, data, lengths...)
-	p.WriteString(`"/>`)
-}
-
-func (p *canvas) circle(class string, x, y, r px) {
-	fmt.Fprintf(p, `<circle class="%s" cx="%v" cy="%v" r="%v"/>`, class, x, y, r)
-}
-
-// text writes words from x on.
-func (p *canvas) text(class string, x, y px, words string) {
-	fmt.Fprintf(p, `<text class="%s" x="%v" y="%v">%s</text>`, class, x, y, escape(words))
-}
-
-// svg closes the drawing.
-func (p *canvas) svg(class string, width, height px, label string) string {
-	role := `aria-hidden="true"`
-	if label != "" {
-		role = `role="img" aria-label="` + escape(label) + `"`
-	}
-	return fmt.Sprintf(`<svg class="%s" viewBox="0 0 %v %v" width="%[2]v" height="%[3]v" %s>%s</svg>`, class, width, height, role, p.String())
-}
-
-func escape(s string) string {
-	var b strings.Builder
-	_ = xml.EscapeText(&b, []byte(s)) // a builder takes everything
-	return b.String()
-}
-
-// Standalone makes a drawing a file of its own, with its style. fonts is a style sheet with
-// Alegreya Sans; in a wider letter labels may touch.
-func Standalone(drawing, fonts string) string {
-	head, body, _ := strings.Cut(drawing, ">")
-	return head + ` xmlns="http://www.w3.org/2000/svg"><style>` + fonts + Style + "</style>" + body + "\n"
-}
-
-// Sizes of letters in a drawing, as in the style sheet.
+// Where there are more lanes than these, some share one.
 const (
-	textSize   px = 150
-	numberSize px = 130
+	maxUnitLanes   = 8
+	maxOfficeLanes = 6 // by one unit
 )
 
-// advances are the widths of the letters from the space to the tilde, in
-// thousandths of their size: Alegreya Sans 700, the widest of those used.
-var advances = [...]int{
-	151, 264, 354, 549, 450, 854, 711, 205, 295, 300, 383, 480, 229, 304, 229, 284, 475, 475, 475, 475, 475, 475, 475, 475, 475, 475, 229, 229, 480, 480, 480, 340,
-	844, 600, 579, 517, 655, 509, 456, 598, 696, 295, 335, 584, 433, 797, 695, 643, 553, 649, 590, 498, 503, 638, 587, 903, 623, 558, 547, 295, 284, 295, 441, 444,
-	389, 481, 523, 385, 526, 472, 329, 500, 533, 261, 285, 495, 263, 807, 529, 494, 518, 519, 348, 384, 338, 522, 445, 698, 461, 447, 424, 295, 307, 295, 480,
-}
-
-// textWidth is how much room words take; accents take none, and letters of other
-// scripts as much as they are high.
-func textWidth(words string, size px) px {
-	sum := 0
-	for _, r := range norm.NFD.String(words) {
-		switch {
-		case r >= ' ' && r <= '~':
-			sum += advances[r-' ']
-		case r == 'đ' || r == 'Đ':
-			sum += 680
-		case r == '\u031b': // the horn of ơ and ư
-			sum += 40
-		case !unicode.Is(unicode.Mn, r):
-			sum += 1000
+// assignLanes gives every unit its lane, in the order in which the dossier reached
+// them, and every office that was asked one right under the unit that asked.
+// In a crowd, units that had the dossier for less than an hour of working time
+// share the last lane, and offices asked by one unit share one.
+func (s *drawing) assignLanes(cal *calendar.Calendar) {
+	s.unitY, s.officeY = make([]px, len(s.t.Lanes)), make([]px, len(s.t.Consultations))
+	passed := s.transitUnits(cal)
+	for i, l := range s.t.Lanes {
+		if !passed[i] {
+			s.unitY[i] = s.addLane(s.laneName(l))
+			s.addOfficeLanes(i)
 		}
 	}
-	return px((sum*int(size) + 999) / 1000)
+	shared := px(0)
+	for i := range s.t.Lanes {
+		if !passed[i] {
+			continue
+		}
+		if shared == 0 {
+			shared = s.addLane(sprintf(s.lang, "nơi khác", "others"))
+		}
+		s.unitY[i] = shared
+		s.addOfficeLanes(i)
+	}
+	s.bottom = s.laneY(max(0, len(s.lanes)-1)) + 260
 }
 
-// twoLines breaks words at a space into two lines, of which the second is cut.
-func twoLines(words string, size, room px) (first, second string) {
-	if textWidth(words, size) <= room {
-		return words, ""
-	}
-	for i, r := range words {
-		if r == ' ' && textWidth(words[:i], size) <= room {
-			first, second = words[:i], words[i+1:]
-		}
-	}
-	if first == "" {
-		return truncate(words, size, room), ""
-	}
-	return first, truncate(second, size, room)
+// addLane adds a lane and gives its height.
+func (s *drawing) addLane(name string) px {
+	s.lanes = append(s.lanes, name)
+	return s.laneY(len(s.lanes) - 1)
 }
 
-// truncate shortens words that do not fit.
-func truncate(words string, size, room px) string {
-	if textWidth(words, size) <= room {
-		return words
+// laneY returns the y coordinate of the i-th lane from the top.
+func (s *drawing) laneY(i int) px { return top + 300 + s.pitch*px(i) }
+
+func (s *drawing) laneName(l Lane) string {
+	if s.compact && l.Short != "" {
+		return l.Short
 	}
-	whole := []rune(norm.NFC.String(words))
-	for n := len(whole) - 1; n > 0; n-- {
-		if s := strings.TrimRight(string(whole[:n]), " ,-") + "…"; textWidth(s, size) <= room {
-			return s
+	return l.Title
+}
+
+func (s *drawing) addOfficeLanes(unit int) {
+	var asked []int
+	for i, a := range s.t.Consultations {
+		if a.By == unit {
+			asked = append(asked, i)
 		}
 	}
-	return ""
+	shared := px(0)
+	if len(asked) > maxOfficeLanes {
+		shared = s.addLane(sprintf(s.lang, "%d nơi", "%d offices", len(asked)))
+	}
+	for _, i := range asked {
+		if s.officeY[i] = shared; shared == 0 {
+			s.officeY[i] = s.addLane(s.laneName(s.t.Consultations[i].Office))
+		}
+	}
+}
+
+// transitUnits tells which units only passed the dossier on, if there are so many
+// that they have to share a lane.
+func (s *drawing) transitUnits(cal *calendar.Calendar) []bool {
+	passed := make([]bool, len(s.t.Lanes))
+	if len(passed) <= maxUnitLanes {
+		return passed
+	}
+	held := make([]time.Duration, len(passed))
+	for _, v := range s.t.Segments {
+		held[v.Lane] += cal.Between(v.From, v.To)
+	}
+	n := 0
+	for i, h := range held {
+		if passed[i] = h < time.Hour; passed[i] {
+			n++
+		}
+	}
+	if n < 2 {
+		clear(passed)
+	}
+	return passed
+}
+
+// drawMarkers draws now and the limits, and writes under the lanes what they are.
+func (s *drawing) drawMarkers() {
+	type mark struct {
+		at    px
+		words string
+		class string
+	}
+	var marks []mark
+	s.height = s.bottom + 240
+	s.drawResult()
+	at, word := s.t.Now, sprintf(s.lang, "bây giờ", "now")
+	if !s.t.ViewedAt.IsZero() {
+		at, word = s.t.ViewedAt, sprintf(s.lang, "lúc đó", "then")
+	}
+	if !at.IsZero() {
+		x := s.axis.x(at)
+		s.path("now", "M%v %vV%v", x, top-60, s.bottom+40)
+		marks = append(marks, mark{x, word + " " + s.axis.cal.Local(at).Format("15:04"), "strong"})
+	}
+	for _, l := range s.t.Limits {
+		x, late := s.axis.x(l.At), ""
+		if l.Late {
+			late = " late"
+		}
+		s.drawVertical("due"+late, x, top+40, s.bottom+40)
+		s.path("flag"+late, "M%v %vh-9v9h9z", x, top+40)
+		marks = append(marks, mark{x, l.Text, "name" + late})
+	}
+	slices.SortStableFunc(marks, func(a, b mark) int { return cmp.Compare(a.at, b.at) })
+	for _, m := range marks {
+		words := truncate(m.words, textSize, s.width)
+		long := textWidth(words, textSize)
+		if x := m.at + 50; x+long <= s.width {
+			s.text(m.class, x, s.placeCaption(x, x+long), words)
+			continue
+		}
+		x := max(m.at-50, long)
+		s.text(m.class+" end", x, s.placeCaption(x-long, x), words)
+	}
+}
+
+// placeCaption finds the first line under the lanes with room for words, and gives its
+// height.
+func (s *drawing) placeCaption(left, right px) px {
+	for y := s.bottom + 170; ; y += 180 {
+		if b := (box{left - 30, y - 130, right + 30, y + 40}); s.isFree(b) {
+			s.taken = append(s.taken, b)
+			s.height = max(s.height, y+70)
+			return y
+		}
+	}
+}
+
+// drawResult measures the time between the result and its limit: time saved is as
+// long as time lost.
+func (s *drawing) drawResult() {
+	if s.t.Result.IsZero() || len(s.t.Limits) == 0 {
+		return
+	}
+	done, due, late := s.axis.x(s.t.Result), s.axis.x(s.t.Limits[0].At), ""
+	if s.t.Result.After(s.t.Limits[0].At) {
+		late = " late"
+	}
+	left, right, y := min(done, due), max(done, due), s.bottom+120
+	s.path("gain"+late, "M%v %vv12M%[1]v %[3]vH%v", done, y-60, y, due)
+	words := truncate(s.t.ResultText, textSize, left-70)
+	from := left - 70 - textWidth(words, textSize)
+	if words != "" {
+		s.text("strong"+late, from, y+50, words)
+	}
+	s.taken = append(s.taken, box{from, y - 80, right + 20, y + 90})
+}
+
+// drawEntries draws the points, and their numbers where there is room: under the line or, where
+// an upright goes down from there, over it or beside.
+func (s *drawing) drawEntries() {
+	radius := px(31)
+	if s.compact {
+		radius = 23
+	}
+	for i, e := range s.t.Entries {
+		x, y := s.axis.x(e.At), s.unitY[e.Lane]
+		if e.Refused {
+			end := y + sign(s.unitY[e.Toward]-y)*s.pitch*55/100
+			s.drawVertical("refused", x, y, end)
+			s.path("refused", "M%v %vh18", x-90, end)
+		}
+		s.circle("entry", x, y, radius)
+		if i == len(s.t.Entries)-1 && s.t.Now.IsZero() {
+			s.circle("end", x, y, radius+19)
+		}
+		if s.compact || e.Number == 0 {
+			continue
+		}
+		number := strconv.FormatInt(e.Number, 10)
+		half := textWidth(number, numberSize) / 2
+		for _, to := range [][2]px{{0, 190}, {0, -100}, {half + 50, 190}, {half + 50, -100}} {
+			at, base := x+to[0], y+to[1]
+			if b := (box{at - half - 15, base - 100, at + half + 15, base + 5}); b.right <= s.width && s.isFree(b) && !slices.ContainsFunc(s.verticals, b.overlaps) {
+				s.taken = append(s.taken, b)
+				s.text("figure mid", at, base, number)
+				break
+			}
+		}
+	}
+}
+
+// fadeLater lays a veil over what came after the instant that somebody looks at.
+func (s *drawing) fadeLater() {
+	if !s.t.ViewedAt.IsZero() {
+		s.path("later", "M%v %vH%vV%vH%[1]vz", s.axis.x(s.t.ViewedAt)+45, top-60, s.width, s.bottom+40)
+	}
+}
+
+// drawFindings draws a numbered ring at the entry that proves a finding, and small
+// ones at those it cites. A ring that finds no room is left out: the list of
+// entries has them all.
+func (s *drawing) drawFindings() {
+	const radius px = 95
+	for _, f := range s.t.Findings {
+		for _, c := range f.Cites {
+			e := s.t.Entries[c]
+			s.circle("cited", s.axis.x(e.At), s.unitY[e.Lane], 65)
+		}
+		e := s.t.Entries[f.Entry]
+		x, y := s.axis.x(e.At), s.unitY[e.Lane]
+		for _, to := range [][2]px{{170, -170}, {390, -170}, {-170, -170}, {-390, -170}, {170, 170}, {390, 170}, {-170, 170}, {-390, 170}} {
+			cx, cy := x+to[0], y+to[1]
+			b := box{cx - radius - 15, cy - radius - 15, cx + radius + 15, cy + radius + 15}
+			if b.left < 0 || b.right > s.width || !s.isFree(b) {
+				continue
+			}
+			s.taken = append(s.taken, b)
+			s.path("lead", "M%v %vL%v %v", x, y, cx, cy)
+			s.overlay.circle("ring", cx, cy, radius)
+			s.overlay.text("found mid", cx, cy+45, strconv.Itoa(f.Number))
+			break
+		}
+	}
 }

@@ -1,0 +1,94 @@
+package view
+
+import (
+	"context"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Answer is what a command did: its entry, and the case as it stood then.
+type Answer struct {
+	Case
+	Command  string `json:"command"`
+	Replayed bool   `json:"replayed"`
+	Entry    Entry  `json:"entry"`
+	// Notice is what whoever gave the command has to know besides; null: nothing.
+	Notice *string `json:"notice"`
+}
+
+// ShowAnswer shows an answer of the engine.
+func ShowAnswer(ctx context.Context, eng *engine.Engine, lang i18n.Lang, a *engine.Answer) (Answer, error) {
+	c, err := eng.CaseAfter(ctx, *a)
+	if err != nil {
+		return Answer{}, err
+	}
+	n, err := FetchNames(ctx, eng, &c)
+	v := Answer{Case: newCase(&c, lang), Command: a.Command, Replayed: a.Replayed, Entry: newEntry(&a.Entry, n, lang)}
+	if a.Entry.Kind == casefile.Erased {
+		v.Notice = orNull(i18n.Text{VI: "Bản sao lưu có từ trước vẫn còn dữ liệu này; xóa hoặc thay cả các bản ấy", EN: "Copies made before still have it; delete or replace them, too"}.In(lang))
+	}
+	return v, err
+}
+
+// Text says what the command did.
+func (a Answer) Text(lang i18n.Lang) string {
+	p := Printer{Lang: lang}
+	head := p.Say("Đã ghi", "Recorded")
+	if a.Replayed {
+		head = p.Say("Đã ghi từ trước", "Recorded before")
+	}
+	p.Line("%s: %s %s, %s %d", head, p.Say("hồ sơ", "case"), a.Number, p.Say("mục", "entry"), a.Entry.Seq)
+	p.Table("", 2, a.summaryRows(&p)...)
+	if a.Notice != nil {
+		p.Line("%s.", *a.Notice)
+	}
+	return p.String()
+}
+
+// Refusal is a command that was not accepted, and what would be.
+type Refusal struct {
+	Error RefusalDetail `json:"error"`
+}
+
+// RefusalDetail says why something is not possible, and what would be.
+type RefusalDetail struct {
+	Code    casefile.Code `json:"code"`
+	Reason  string        `json:"reason"`
+	Names   []string      `json:"names,omitempty"`
+	Allowed []string      `json:"allowed,omitempty"` // events possible now
+	Since   []Entry       `json:"since,omitempty"`   // what changed, if that is why
+}
+
+func newRefusalDetail(r *casefile.Refusal, lang i18n.Lang) RefusalDetail {
+	return RefusalDetail{Code: r.Code, Reason: r.Reason.In(lang), Names: r.Names, Allowed: r.Allowed}
+}
+
+// ShowRefusal shows a refusal of the engine. Entries whose procedure cannot be
+// read bear the names of the file in place of titles.
+func ShowRefusal(ctx context.Context, eng *engine.Engine, lang i18n.Lang, r *engine.RefusedError) (v Refusal) {
+	v.Error = newRefusalDetail(r.Refusal, lang)
+	if len(r.Since) == 0 {
+		return v
+	}
+	n := Names{People: &engine.Names{}}
+	if c, err := eng.Case(ctx, r.District, r.Case); err == nil {
+		n, _ = FetchNames(ctx, eng, &c) // the refusal is what was asked for
+	}
+	for i := range r.Since {
+		v.Error.Since = append(v.Error.Since, newEntry(&r.Since[i], n, lang))
+	}
+	return v
+}
+
+// ReceivedPaper is a document that was sent and not handed in yet. Document is what a command
+// carries; whoever has it can hand the paper in.
+type ReceivedPaper struct {
+	Document string `json:"document"`
+	Type     string `json:"type"`
+	Size     int64  `json:"size"`
+}
+
+// Text is what a command carries.
+func (r ReceivedPaper) Text(i18n.Lang) string { return r.Document + "\n" }
