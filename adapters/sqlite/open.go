@@ -15,6 +15,8 @@ import (
 
 	"github.com/jmoiron/sqlx"
 	"github.com/pressly/goose/v3"
+	"modernc.org/sqlite"
+	lib "modernc.org/sqlite/lib"
 
 	"github.com/motcua/motcua/adapters/internal/sqlstore"
 	"github.com/motcua/motcua/engine/store"
@@ -259,11 +261,22 @@ func connect(ctx context.Context, c Config, reading bool) (*sqlx.DB, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := db.PingContext(ctx); err != nil {
+	if err := ping(ctx, db, c.Busy); err != nil {
 		db.Close()
 		return nil, err
 	}
 	return db, nil
+}
+
+// ping opens the first connection. It retries while the file is locked, because SQLite ignores the
+// busy timeout when it switches a new file to WAL mode.
+func ping(ctx context.Context, db *sqlx.DB, timeout time.Duration) error {
+	for deadline := time.Now().Add(timeout); ; time.Sleep(5 * time.Millisecond) {
+		err := db.PingContext(ctx)
+		if e, ok := errors.AsType[*sqlite.Error](err); !ok || e.Code()&0xff != lib.SQLITE_BUSY || time.Now().After(deadline) {
+			return err
+		}
+	}
 }
 
 //go:embed migration/*.sql

@@ -258,6 +258,26 @@ func TestSeveralMayCreateOneFileAtOnce(t *testing.T) {
 	wg.Wait()
 }
 
+// A process that is creating the file holds its write lock before the file is in WAL mode.
+func TestCreatingWaitsForAnotherCreator(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "shared.db")
+	other, err := sql.Open("sqlite", "file:"+path+"?_txlock=immediate")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer other.Close()
+	lock, err := other.Begin()
+	if err != nil {
+		t.Fatal(err)
+	}
+	time.AfterFunc(50*time.Millisecond, func() { _ = lock.Rollback() })
+	s, err := Open(ctx, Config{Path: path, Mode: Create})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s.Close()
+}
+
 func TestReadingWritesNoRow(t *testing.T) {
 	s := create(t, false)
 	enrol(t, s)
