@@ -57,7 +57,7 @@ func (c *compiler) sure(e edge) bool {
 	if m.AtMost > 0 || m.When != nil || slices.Equal(m.By, []string{ByParent}) {
 		return false
 	}
-	if m.After != nil && (m.After.Kind == TriggerAnyChild || m.After.Kind == TriggerExpiryOf || m.After.Kind == TriggerSupplied) {
+	if m.triggeredBy(TriggerAnyChild, TriggerExpiryOf, TriggerSupplied) {
 		return false
 	}
 	return !e.branch.SendsBack || c.m.LoopPolicy == nil
@@ -75,7 +75,7 @@ func (c *compiler) checkAnswers(p *paths) {
 		}
 	}
 	for i, s := range p.states {
-		triggered := slices.ContainsFunc(s.Moves, func(m *Move) bool { return m.After != nil && m.After.Kind == TriggerSupplied })
+		triggered := slices.ContainsFunc(s.Moves, func(m *Move) bool { return m.triggeredBy(TriggerSupplied) })
 		if (triggered || asked[i] && s.WaitsFor == WaitsForApplicant) && (!asked[i] || c.m.SupplementMove(s) == nil) {
 			c.fault("C45", "states."+s.Name+".moves", s.Name)
 		}
@@ -169,9 +169,7 @@ func (p *paths) before(s int, event string) bool {
 // checkJoins holds children and the moves that wait for them together: no join
 // without a child before it (C16), no child without a join after it (C31).
 func (c *compiler) checkJoins(p *paths) {
-	joins := func(m *Move) bool {
-		return m.After != nil && (m.After.Kind == TriggerAllChildren || m.After.Kind == TriggerAnyChild)
-	}
+	joins := func(m *Move) bool { return m.triggeredBy(TriggerAllChildren, TriggerAnyChild) }
 	opened := make([]bool, len(p.states))
 	for i, s := range p.states {
 		if len(s.Opens) == 0 {
@@ -242,13 +240,7 @@ func newPaths(m *Machine) *paths {
 }
 
 // starts are the states that the opening may lead to.
-func (p *paths) starts() []int {
-	var s []int
-	for _, e := range p.first {
-		s = append(s, e.to)
-	}
-	return s
-}
+func (p *paths) starts() []int { return mapSlice(p.first, func(e edge) int { return e.to }) }
 
 // reach marks the states to which edges that use allows lead from the given
 // ones, these included. A nil use allows all.
@@ -357,11 +349,7 @@ func (p *paths) circles(use func(edge) bool) []circle {
 
 // names writes a path: "draft → sign → draft".
 func (p *paths) names(states []int) string {
-	s := make([]string, len(states))
-	for i, n := range states {
-		s[i] = p.states[n].Name
-	}
-	return strings.Join(s, " → ")
+	return strings.Join(mapSlice(states, func(s int) string { return p.states[s].Name }), " → ")
 }
 
 // checkUsed warns of roles, documents and fields that nothing mentions (C36).

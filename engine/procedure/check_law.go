@@ -22,44 +22,34 @@ var legalRules = []LegalRule{OneNewDate, OneSupplement, TimelyApology}
 
 // checkLaw holds the procedure against the general rules (L01 to L03).
 func (c *compiler) checkLaw() {
-	breaches := map[LegalRule]func() bool{
-		OneSupplement: func() bool { return c.issuedOnce(SupplementRequest, "L01") },
-		TimelyApology: c.apologyInTime,
-		OneNewDate:    func() bool { return c.issuedOnce(Apology, "L03") },
-	}
-	for _, rule := range legalRules {
-		stated := slices.ContainsFunc(c.def.Legal.Differs, func(n Named) bool { return n.Name == string(rule) })
-		before := len(c.faults)
-		kept := breaches[rule]()
-		if !stated {
-			continue
+	c.checkRule(OneSupplement, c.m.repeatedIssues(SupplementRequest, "L01"))
+	c.checkRule(TimelyApology, c.m.lateApology())
+	c.checkRule(OneNewDate, c.m.repeatedIssues(Apology, "L03"))
+}
+
+// checkRule reports the breaches of rule, unless legal.differs explains them. An explanation
+// without a breach is unused (C36).
+func (c *compiler) checkRule(rule LegalRule, breaches []Fault) {
+	switch {
+	case named(c.def.Legal.Differs, string(rule)) == nil:
+		for _, f := range breaches {
+			c.add(f)
 		}
-		c.faults = c.faults[:before] // it says why
-		if kept {
-			c.warn("C36", "legal.differs."+string(rule))
-		}
+	case len(breaches) == 0:
+		c.warn("C36", "legal.differs."+string(rule))
 	}
 }
 
-// issuedOnce reports whether a case can issue that paper once at most: by one
-// event, bounded by at_most: 1. It warns of each move that breaks this.
-func (c *compiler) issuedOnce(paper IssuedDocument, code string) bool {
-	event, kept := "", true
-	for _, s := range c.m.States {
-		for _, m := range s.Moves {
-			if !m.issues(paper) {
-				continue
-			}
-			if event == "" {
-				event = m.Event
-			}
-			if m.Event != event || m.AtMost != 1 {
-				c.warn(code, m.path)
-				kept = false
-			}
+// repeatedIssues returns a warning for each move that lets a case issue doc more than once.
+// Only one event may issue it, and that event needs at_most: 1.
+func (m *Machine) repeatedIssues(doc IssuedDocument, code string) (warnings []Fault) {
+	moves := m.movesIssuing(doc)
+	for _, move := range moves {
+		if move.Event != moves[0].Event || move.AtMost != 1 {
+			warnings = append(warnings, Fault{Code: code, Path: move.path, Warning: true})
 		}
 	}
-	return kept
+	return warnings
 }
 
 func (m *Move) issues(paper IssuedDocument) bool {
@@ -67,30 +57,28 @@ func (m *Move) issues(paper IssuedDocument) bool {
 		slices.ContainsFunc(m.Branches, func(b Branch) bool { return slices.Contains(b.Issues, paper) })
 }
 
-// apologyInTime reports whether, in a procedure that can apologise, some clock
-// warns a day or more before it is due. Clocks of a day or less cannot.
-func (c *compiler) apologyInTime() bool {
-	apologises := slices.ContainsFunc(c.m.States, func(s *State) bool {
-		return slices.ContainsFunc(s.Moves, func(m *Move) bool { return m.issues(Apology) })
-	})
+// lateApology returns a warning if the procedure can apologise but no clock warns a day or
+// more before it is due. Limits of a day or less cannot warn that early and are ignored.
+func (m *Machine) lateApology() []Fault {
 	var silent []string
-	for _, k := range c.m.Clocks {
-		long := slices.ContainsFunc(k.Within.Limits, func(l GuardedLimit) bool { return days(l.Limit.Limit) > 1 })
-		late := slices.ContainsFunc(k.Within.Limits, func(l GuardedLimit) bool {
-			return days(l.Limit.Limit) > 1 && !slices.ContainsFunc(k.WarnAt, func(w Warning) bool { return dayAhead(w, l.Limit.Limit) })
-		})
-		if long && !late {
-			return true
+	for _, k := range m.Clocks {
+		long, late := false, false
+		for _, l := range k.Within.Limits {
+			if limit := l.Limit.Limit; days(limit) > 1 {
+				long = true
+				late = late || !slices.ContainsFunc(k.WarnAt, func(w Warning) bool { return dayAhead(w, limit) })
+			}
 		}
-		if long {
+		if late {
 			silent = append(silent, k.Name)
+		} else if long {
+			return nil
 		}
 	}
-	if !apologises || len(silent) == 0 {
-		return true
+	if len(silent) == 0 || len(m.movesIssuing(Apology)) == 0 {
+		return nil
 	}
-	c.warn("L02", "clocks."+silent[0], silent[0])
-	return false
+	return []Fault{{Code: "L02", Path: "clocks." + silent[0], Args: silent[:1], Warning: true}}
 }
 
 // days is how many days a limit has at least; 0 when it counts none.
@@ -117,9 +105,7 @@ func dayAhead(w Warning, l calendar.Limit) bool {
 func (c *compiler) checkDiffers() {
 	for _, n := range c.def.Legal.Differs {
 		path := "legal.differs." + n.Name
-		if !slices.Contains(legalRules, LegalRule(n.Name)) {
-			c.fault("C04", path, n.Name, list(legalRules))
-		}
+		checkOneOf(c, path, LegalRule(n.Name), legalRules)
 		c.checkTitle(path, n.Title)
 	}
 }

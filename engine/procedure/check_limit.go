@@ -47,22 +47,10 @@ func amount(l Limit) bool {
 	return l.Until == "" && l.Check() == nil && l.Unit != calendar.SameDay && l.CutOff == 0
 }
 
-// sameKind reports whether l is of the kind of every limit of the allowance; no
-// until is.
-func sameKind(l Limit, limits []LimitDef) bool {
-	for _, o := range limits {
-		if o.Limit.Until != "" || o.Limit.Unit.Kind() != l.Unit.Kind() {
-			return false
-		}
-	}
-	return true
-}
-
 // unread reports whether a limit of the allowance, or all of it, could not be
 // read: a fault of its own, which decides nothing about kinds.
 func (a AllowanceDef) unread() bool {
-	return len(a.Limits) == 0 && a.Reason.IsZero() ||
-		slices.ContainsFunc(a.Limits, func(l LimitDef) bool { return zeroLimit(l.Limit) })
+	return !a.given() || slices.ContainsFunc(a.Limits, func(l LimitDef) bool { return l.Limit == Limit{} })
 }
 
 // checkWarnings checks warn_at against the allowance it warns of (C04).
@@ -128,9 +116,14 @@ func (c *compiler) checkClocks() {
 		} else {
 			c.checkAllowance(path+".within", k.Within)
 		}
-		c.stateSet(path+".starts", k.Starts)
-		c.stateSet(path+".stops", k.Stops)
-		c.stateSet(path+".paused_in", k.PausedIn)
+		c.checkSet(path+".starts", k.Starts, c.state)
+		c.checkSet(path+".stops", k.Stops, c.state)
+		c.checkSet(path+".paused_in", k.PausedIn, func(at, name string) {
+			c.state(at, name)
+			if s := c.def.state(name); k.Within.hasUntil() || s != nil && s.WaitsFor == "" {
+				c.fault("C25", at, name)
+			}
+		})
 		c.checkWarnings(path+".warn_at", k.WarnAt, k.Within)
 		starts := k.Starts
 		if len(starts) == 0 && c.def.Open != nil {
@@ -141,18 +134,6 @@ func (c *compiler) checkClocks() {
 				c.fault("C24", path)
 				break
 			}
-		}
-		c.checkPauses(path+".paused_in", k)
-	}
-}
-
-func (c *compiler) checkPauses(path string, k ClockDef) {
-	until := slices.ContainsFunc(k.Within.Limits, func(l LimitDef) bool { return l.Limit.Until != "" })
-	for i, name := range k.PausedIn {
-		waits := func(s StateDef) bool { return s.Name == name && s.WaitsFor != "" }
-		declared := func(s StateDef) bool { return s.Name == name }
-		if until || slices.ContainsFunc(c.def.States, declared) && !slices.ContainsFunc(c.def.States, waits) {
-			c.fault("C25", item(path, i, len(k.PausedIn)), name)
 		}
 	}
 }
@@ -177,22 +158,19 @@ func (c *compiler) checkExtensions(s *StateDef, m *Move) {
 	for _, e := range m.Extends {
 		within := s.Within
 		if e.Clock != VisitClock {
-			i := slices.IndexFunc(c.def.Clocks, func(k ClockDef) bool { return k.Name == e.Clock })
-			if i < 0 {
+			k := c.def.clock(e.Clock)
+			if k == nil {
 				continue // C03
 			}
-			within = c.def.Clocks[i].Within
+			within = k.Within
 		}
-		if within.unread() {
-			continue // C04
-		}
-		if slices.ContainsFunc(within.Limits, func(l LimitDef) bool { return l.Limit.Until != "" }) {
-			c.fault("C26 until", m.path+".extends."+e.Clock)
-		} else if e.Limit.Until != "" || len(within.Limits) == 0 || !sameKind(e.Limit, within.Limits) {
-			c.fault("C26", m.path+".extends."+e.Clock)
+		otherKind := func(l LimitDef) bool { return l.Limit.Unit.Kind() != e.Limit.Unit.Kind() }
+		switch path := m.path + ".extends." + e.Clock; {
+		case within.unread(): // C04
+		case within.hasUntil():
+			c.fault("C26 until", path)
+		case e.Limit.Until != "" || len(within.Limits) == 0 || slices.ContainsFunc(within.Limits, otherKind):
+			c.fault("C26", path)
 		}
 	}
 }
-
-// zeroLimit reports whether no limit is said.
-func zeroLimit(l Limit) bool { return l.Until == "" && l.Limit == calendar.Limit{} }

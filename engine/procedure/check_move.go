@@ -17,7 +17,7 @@ func (c *compiler) checkMoves() {
 	for i := range d.Everywhere {
 		m := &d.Everywhere[i]
 		c.checkMove("everywhere."+m.Event, m)
-		c.stateSet("everywhere."+m.Event+".except", m.Except)
+		c.checkSet("everywhere."+m.Event+".except", m.Except, c.state)
 	}
 	for _, s := range d.States {
 		for i := range s.Moves {
@@ -39,16 +39,12 @@ func (c *compiler) checkMove(path string, m *MoveDef) {
 	if m.To != "" {
 		c.state(path+".to", m.To)
 	}
-	for i, r := range m.By {
+	c.checkSet(path+".by", m.By, func(at, r string) {
 		if r != ByHolder && r != ByApplicant && r != ByParent {
-			c.role(item(path+".by", i, len(m.By)), r)
+			c.role(at, r)
 		}
-	}
-	c.checkSet(path+".by", m.By)
-	for i, e := range m.NotBy {
-		c.event(item(path+".not_by", i, len(m.NotBy)), e)
-	}
-	c.checkSet(path+".not_by", m.NotBy)
+	})
+	c.checkSet(path+".not_by", m.NotBy, c.event)
 	c.checkCarried(path, m.Needs, m.Issues)
 	if m.AtMost < 0 {
 		c.fault("C04", path+".at_most", "at_most", wantCount)
@@ -69,7 +65,7 @@ func (c *compiler) checkMove(path string, m *MoveDef) {
 	}
 	if s := m.Suspends; s != nil {
 		switch {
-		case zeroLimit(s.Limit) == s.Reason.IsZero():
+		case (s.Limit == Limit{}) == s.Reason.IsZero():
 			c.fault("C04", path+".suspends", "suspends", wantLimit)
 		case s.Reason.IsZero():
 			c.checkLimit(path+".suspends", s.Limit)
@@ -82,22 +78,14 @@ func (c *compiler) checkMove(path string, m *MoveDef) {
 
 // checkCarried checks the names of needs and issues.
 func (c *compiler) checkCarried(path string, needs []Need, issues []IssuedDocument) {
-	names := make([]string, len(needs))
-	for i, n := range needs {
-		names[i] = n.Name
-		if n.Name != NeedReason && n.Name != NeedLacks && !c.def.known(n.Name) {
-			c.fault("C03 need", item(path+".needs", i, len(needs)), n.Name)
+	c.checkSet(path+".needs", mapSlice(needs, func(n Need) string { return n.Name }), func(at, name string) {
+		if name != NeedReason && name != NeedLacks {
+			c.declared(at, name)
 		}
-	}
-	c.checkSet(path+".needs", names)
-	papers := make([]string, len(issues))
-	for i, s := range issues {
-		papers[i] = string(s)
-		if !slices.Contains(issuedDocuments, s) {
-			c.fault("C04", item(path+".issues", i, len(issues)), string(s), list(issuedDocuments))
-		}
-	}
-	c.checkSet(path+".issues", papers)
+	})
+	c.checkSet(path+".issues", words(issues), func(at, name string) {
+		checkOneOf(c, at, IssuedDocument(name), issuedDocuments)
+	})
 }
 
 func (c *compiler) checkChoose(path string, m *MoveDef) {
@@ -138,9 +126,9 @@ func (c *compiler) checkTrigger(path string, m *MoveDef) {
 	case TriggerExpiryOf:
 		c.clock(path+".after", t.Clock)
 	}
-	bound := len(m.By)+len(m.NotBy)+len(m.Needs)+len(m.Extends)+m.AtMost > 0 || m.SendsBack
+	bound := len(m.By)+len(m.NotBy)+len(m.Needs)+len(m.Extends)+m.AtMost > 0 || m.sendsBack()
 	for _, b := range m.Choose {
-		bound = bound || len(b.Needs) > 0 || b.SendsBack || !b.Refuse.IsZero()
+		bound = bound || len(b.Needs) > 0 || !b.Refuse.IsZero()
 	}
 	if bound {
 		c.fault("C14", path)
@@ -159,14 +147,12 @@ func (c *compiler) checkOpening(m *MoveDef) {
 	if m.To == "" && len(m.Choose) == 0 {
 		c.fault("C04", "open.to", "to", wantMove)
 	}
-	marked := m.SendsBack
 	for i, b := range m.Choose {
-		marked = marked || b.SendsBack
 		if b.To == "" && b.Refuse.IsZero() {
 			c.fault("C04", nth("open.choose", i), "to", wantMove)
 		}
 	}
-	if m.After != nil || len(m.NotBy)+len(m.Extends)+m.AtMost > 0 || marked || m.Suspends != nil {
+	if m.After != nil || len(m.NotBy)+len(m.Extends)+m.AtMost > 0 || m.sendsBack() || m.Suspends != nil {
 		c.fault("C14 open", "open")
 	}
 }
@@ -203,9 +189,7 @@ func (c *compiler) checkNationalStatus() {
 }
 
 func (c *compiler) checkFinal(path string, s *StateDef) {
-	if !slices.Contains(outcomes, s.Outcome) {
-		c.fault("C04", path+".outcome", string(s.Outcome), list(outcomes))
-	}
+	checkOneOf(c, path+".outcome", s.Outcome, outcomes)
 	more := s.Owner != "" || !s.Duty.IsZero() || s.Within.given() || s.WaitsFor != "" ||
 		len(s.ForwardTo)+len(s.WarnAt)+len(s.Opens)+len(s.Moves) > 0
 	if more {
@@ -231,16 +215,21 @@ func (c *compiler) checkOpen(path string, s *StateDef) {
 	if s.Owner != "" {
 		c.role(path+".owner", s.Owner)
 	}
-	if !s.WaitsFor.Valid() {
-		c.fault("C04", path+".waits_for", string(s.WaitsFor), list(waitsFor))
+	if s.WaitsFor != "" {
+		checkOneOf(c, path+".waits_for", s.WaitsFor, waitsFor)
 	}
 	c.checkAllowance(path+".within", s.Within)
 	c.checkWarnings(path+".warn_at", s.WarnAt, s.Within)
-	c.roleSet(path+".forward_to", s.ForwardTo)
+	c.checkSet(path+".forward_to", s.ForwardTo, c.role)
 }
 
 // given reports whether the key within is there.
 func (a AllowanceDef) given() bool { return len(a.Limits) > 0 || !a.Reason.IsZero() }
+
+// hasUntil reports whether one of the limits is an until.
+func (a AllowanceDef) hasUntil() bool {
+	return slices.ContainsFunc(a.Limits, func(l LimitDef) bool { return l.Limit.Until != "" })
+}
 
 // checkWritten checks a move in the state it was written into: what depends on
 // the state, and so may differ between copies of a move of everywhere.
@@ -250,11 +239,11 @@ func (c *compiler) checkWritten(def *StateDef, s *State, m *Move) {
 		if b.To == s.Name {
 			c.fault("C11", b.path+".to")
 		}
-		if b.SendsBack && b.To == "" && b.Refuse.IsZero() {
+		if b.SendsBack && b.Stays() {
 			c.fault("C29 stays", b.path)
 		}
 	}
-	if m.After != nil && m.After.Kind == TriggerExpiry && len(s.Within.Limits) == 0 {
+	if m.triggeredBy(TriggerExpiry) && len(s.Within.Limits) == 0 {
 		c.fault("C16", m.path)
 	}
 	c.checkExtensions(def, m)
@@ -270,11 +259,10 @@ func (c *compiler) checkGrounds(m *Move) {
 		if !b.Refuse.IsZero() {
 			continue
 		}
-		issues := append(slices.Clone(m.Issues), b.Issues...)
-		needs := append(slices.Clone(m.Needs), b.Needs...)
+		issues := slices.Concat(m.Issues, b.Issues)
 		has := func(s IssuedDocument) bool { return slices.Contains(issues, s) }
 		grounds, lacks, dates := false, false, 0
-		for _, n := range needs {
+		for _, n := range slices.Concat(m.Needs, b.Needs) {
 			f := c.def.field(n.Name)
 			isDate := f != nil && (f.Type == Date || f.Type == Instant)
 			switch {
@@ -310,9 +298,8 @@ func (c *compiler) checkParent(s *State) {
 			continue
 		}
 		n++
-		final := slices.ContainsFunc(c.def.States, func(d StateDef) bool {
-			return d.Name == m.Branches[0].To && d.Outcome != ""
-		})
+		to := c.def.state(m.Branches[0].To)
+		final := to != nil && to.Outcome != ""
 		if n > 1 || len(m.Branches) > 1 || !final || len(m.Needs)+len(m.NotBy)+m.AtMost > 0 || m.When != nil {
 			c.fault("C32", m.path)
 		}
@@ -346,7 +333,7 @@ func (c *compiler) checkChildren() {
 // declared reports whether name is a document or field of this procedure, and
 // reports it otherwise.
 func (c *compiler) declared(path, name string) bool {
-	if !c.def.known(name) {
+	if !hasDocument(c.def.Documents, name) && c.def.field(name) == nil {
 		c.fault("C03 need", path, name)
 		return false
 	}
@@ -362,7 +349,7 @@ func (c *compiler) checkChild(path string, o *ChildDef) {
 		c.fault("C34 missing", path, o.Procedure)
 	case !slices.Contains(d.Open.By, ByParent):
 		c.fault("C34 parent", path, o.Procedure)
-	case c.opensAgain(d, c.def.Name, &[]string{}):
+	case c.opensAgain(d, c.def.Name, map[string]bool{}):
 		c.fault("C34 itself", path, o.Procedure)
 	case !c.covers(o, d):
 		c.fault("C34", path, o.Procedure)
@@ -419,16 +406,16 @@ func alike(d *Definition, name string, e *Definition, other string) bool {
 
 // opensAgain reports whether d, or what it opens, opens the procedure name.
 // What is not in the catalogue opens nothing; seen are those it looked at.
-func (c *compiler) opensAgain(d *Definition, name string, seen *[]string) bool {
+func (c *compiler) opensAgain(d *Definition, name string, seen map[string]bool) bool {
 	for _, s := range d.States {
 		for _, o := range s.Opens {
 			if o.Procedure == name {
 				return true
 			}
-			if slices.Contains(*seen, o.Procedure) {
+			if seen[o.Procedure] {
 				continue
 			}
-			*seen = append(*seen, o.Procedure)
+			seen[o.Procedure] = true
 			if next := c.children(o.Procedure); next != nil && c.opensAgain(next, name, seen) {
 				return true
 			}

@@ -1,6 +1,7 @@
 package procedure
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -79,10 +80,7 @@ func (c *compiler) checkTitle(path string, t i18n.Text) {
 }
 
 func (c *compiler) checkResultOf(path string, names []string) {
-	for i, n := range names {
-		c.checkSlug(item(path, i, len(names)), n, "-")
-	}
-	c.checkSet(path, names)
+	c.checkSet(path, names, func(at, name string) { c.checkSlug(at, name, "-") })
 	if len(names) > maxGivers {
 		c.fault("C04", path, "result_of", wantGivers)
 	}
@@ -90,8 +88,7 @@ func (c *compiler) checkResultOf(path string, names []string) {
 
 func (c *compiler) checkField(path string, f Field) {
 	c.checkTitle(path+".title", f.Title)
-	if !slices.Contains(fieldTypes, f.Type) {
-		c.fault("C04", path+".type", string(f.Type), list(fieldTypes))
+	if !checkOneOf(c, path+".type", f.Type, fieldTypes) {
 		return
 	}
 	if (f.Type == Enum) != (len(f.Values) > 0) {
@@ -102,7 +99,7 @@ func (c *compiler) checkField(path string, f Field) {
 			c.fault("C04", nth(path+".values", i), v, wantSlug)
 		}
 	}
-	c.checkSet(path+".values", f.Values)
+	c.checkSet(path+".values", f.Values, nil)
 }
 
 func (c *compiler) checkLoopPolicy() {
@@ -110,44 +107,45 @@ func (c *compiler) checkLoopPolicy() {
 	if p == nil {
 		return
 	}
-	marked := false
-	each := func(m *MoveDef) {
-		marked = marked || m.SendsBack
-		for _, b := range m.Choose {
-			marked = marked || b.SendsBack
-		}
-	}
-	for i := range c.def.Everywhere {
-		each(&c.def.Everywhere[i])
-	}
-	for _, s := range c.def.States {
-		for i := range s.Moves {
-			each(&s.Moves[i])
-		}
-	}
 	readable := !c.unread("loop_policy.at_most") && !c.unread("loop_policy.refuse")
 	if readable && (p.AtMost < 1 || p.Refuse.IsZero()) {
 		c.fault("C30", "loop_policy")
-	} else if !marked {
-		c.fault("C30 unmarked", "loop_policy")
+		return
+	}
+	for _, m := range c.def.moves() {
+		if m.sendsBack() {
+			return
+		}
+	}
+	c.fault("C30 unmarked", "loop_policy")
+}
+
+// checkSet reports repeated names in a set (C10) and calls check, if not nil, for each name.
+func (c *compiler) checkSet(path string, names []string, check func(path, name string)) {
+	for i, name := range names {
+		at := item(path, i, len(names))
+		if check != nil {
+			check(at, name)
+		}
+		if slices.Contains(names[:i], name) {
+			c.fault("C10", at)
+		}
 	}
 }
 
-// checkSet reports names that a set holds twice.
-func (c *compiler) checkSet(path string, names []string) {
-	for i, n := range names {
-		if slices.Contains(names[:i], n) {
-			c.fault("C10", item(path, i, len(names)))
-		}
+// checkOneOf reports whether value is among valid. If not, it records a C04 that lists them.
+func checkOneOf[T ~string](c *compiler, path string, value T, valid []T) bool {
+	ok := slices.Contains(valid, value)
+	if !ok {
+		c.fault("C04", path, string(value), strings.Join(words(valid), ", "))
 	}
+	return ok
 }
 
 // checkSlug reports a name that is missing or no slug.
 func (c *compiler) checkSlug(path, name, joint string) {
-	if name == "" {
-		c.fault("C04", path, path, wantName)
-	} else if !isSlug(name, joint) {
-		c.fault("C04", path, name, wantName)
+	if !isSlug(name, joint) {
+		c.fault("C04", path, cmp.Or(name, path), wantName)
 	}
 }
 
@@ -164,9 +162,6 @@ func isSlug(name, joint string) bool {
 	}
 	return true
 }
-
-// list writes what may stand somewhere.
-func list[T ~string](named []T) string { return strings.Join(words(named), ", ") }
 
 // reservedEvents are the built-in commands and what the engine says itself.
 var reservedEvents = []string{
@@ -228,27 +223,19 @@ func (c *compiler) checkNames() {
 
 // checkEventTitles asks for one title for each event name in the whole file.
 func (c *compiler) checkEventTitles() {
-	type said struct {
-		event, path string
-		titled      bool
-	}
-	var all []said
-	for _, s := range c.def.States {
-		for _, m := range s.Moves {
-			all = append(all, said{m.Event, "states." + s.Name + ".moves." + m.Event, !m.Title.IsZero()})
+	titled := map[string]bool{}
+	for path, m := range c.def.moves() {
+		if !m.Title.IsZero() && titled[m.Event] {
+			c.fault("C05 titles", path+".title")
+		}
+		if !m.Title.IsZero() || c.unread(path+".title") {
+			titled[m.Event] = true
 		}
 	}
-	for _, m := range c.def.Everywhere {
-		all = append(all, said{m.Event, "everywhere." + m.Event, !m.Title.IsZero()})
-	}
-	for i, e := range all {
-		same := func(o said) bool { return o.event == e.event }
-		titled := func(o said) bool { return same(o) && (o.titled || c.unread(o.path+".title")) }
-		if !slices.ContainsFunc(all[:i], same) && !slices.ContainsFunc(all, titled) {
-			c.fault("C05 untitled", e.path+".title")
-		}
-		if e.titled && slices.ContainsFunc(all[:i], titled) {
-			c.fault("C05 titles", e.path+".title")
+	for path, m := range c.def.moves() {
+		if !titled[m.Event] {
+			c.fault("C05 untitled", path+".title")
+			titled[m.Event] = true // report only its first move
 		}
 	}
 	if c.def.Open != nil {
@@ -258,24 +245,16 @@ func (c *compiler) checkEventTitles() {
 
 // The look-ups below report an unknown name (C03) where it is said.
 
-func (c *compiler) state(path, name string) *StateDef {
-	for i := range c.def.States {
-		if c.def.States[i].Name == name {
-			return &c.def.States[i]
-		}
+func (c *compiler) state(path, name string) {
+	if c.def.state(name) == nil {
+		c.fault("C03 state", path, name)
 	}
-	c.fault("C03 state", path, name)
-	return nil
 }
 
-func (c *compiler) clock(path, name string) *ClockDef {
-	for i := range c.def.Clocks {
-		if c.def.Clocks[i].Name == name {
-			return &c.def.Clocks[i]
-		}
+func (c *compiler) clock(path, name string) {
+	if c.def.clock(name) == nil {
+		c.fault("C03 clock", path, name)
 	}
-	c.fault("C03 clock", path, name)
-	return nil
 }
 
 func (c *compiler) field(path, name string) *Field {
@@ -293,43 +272,16 @@ func (c *compiler) role(path, name string) {
 }
 
 func (c *compiler) event(path, name string) {
-	has := func(m MoveDef) bool { return m.Event == name }
-	if name == OpenEvent || slices.ContainsFunc(c.def.Everywhere, has) {
-		return
-	}
-	for _, s := range c.def.States {
-		if slices.ContainsFunc(s.Moves, has) {
+	for _, m := range c.def.moves() {
+		if m.Event == name {
 			return
 		}
 	}
-	c.fault("C03 event", path, name)
-}
-
-// stateSet reports unknown and repeated names of a set.
-func (c *compiler) stateSet(path string, names []string) {
-	for i, n := range names {
-		c.state(item(path, i, len(names)), n)
+	if name != OpenEvent {
+		c.fault("C03 event", path, name)
 	}
-	c.checkSet(path, names)
-}
-
-func (c *compiler) roleSet(path string, names []string) {
-	for i, n := range names {
-		c.role(item(path, i, len(names)), n)
-	}
-	c.checkSet(path, names)
-}
-
-// known reports whether name is a document or a field.
-func (d *Definition) known(name string) bool {
-	return hasDocument(d.Documents, name) || d.field(name) != nil
 }
 
 func (d *Definition) field(name string) *Field {
-	for i := range d.Data {
-		if d.Data[i].Name == name {
-			return &d.Data[i]
-		}
-	}
-	return nil
+	return find(d.Data, func(f Field) bool { return f.Name == name })
 }

@@ -56,7 +56,7 @@ func Compile(d *Definition, children func(name string) *Definition, found ...Fau
 	c.guards = newGuardEnv(d, children)
 	c.build()
 	c.checkChildren()
-	if !c.standing("C03", "C04", "C06") {
+	if !slices.ContainsFunc(slices.Concat(c.faults, found), Fault.breaksGraph) {
 		c.checkGraph()
 	}
 	if !hasErrors(c.faults) && !hasErrors(found) {
@@ -98,11 +98,8 @@ func (c *compiler) unread(path string) bool {
 	})
 }
 
-// standing reports whether a fault of one of the codes was found so far.
-func (c *compiler) standing(codes ...string) bool {
-	has := func(f Fault) bool { return slices.Contains(codes, f.Code) }
-	return slices.ContainsFunc(c.faults, has) || slices.ContainsFunc(c.found, has)
-}
+// breaksGraph reports whether f leaves a name, a value or a state too incomplete for the graph checks.
+func (f Fault) breaksGraph() bool { return f.Code == "C03" || f.Code == "C04" || f.Code == "C06" }
 
 // item is the path of item i (from 0) of the n in a list that may also be
 // written as one word.
@@ -161,8 +158,7 @@ func (c *compiler) build() {
 // contact lets the opening of a procedure that gives out a receipt take what that says of
 // the applicant.
 func (m *Machine) contact() {
-	receipt := func(mv *Move) bool { return mv.issues(Receipt) }
-	if m.Open == nil || !receipt(m.Open) && !slices.ContainsFunc(m.States, func(s *State) bool { return slices.ContainsFunc(s.Moves, receipt) }) {
+	if m.Open == nil || !m.Open.issues(Receipt) && len(m.movesIssuing(Receipt)) == 0 {
 		return
 	}
 	for _, f := range ContactFields {
@@ -175,14 +171,11 @@ func (m *Machine) contact() {
 func (c *compiler) buildState(def *StateDef) *State {
 	path := "states." + def.Name
 	s := &State{
-		Name: def.Name, Title: def.Title, Owner: def.Owner, Duty: def.Duty, WaitsFor: def.WaitsFor,
+		Name: def.Name, Title: cmp.Or(def.Title, def.Duty), Owner: def.Owner, Duty: def.Duty, WaitsFor: def.WaitsFor,
 		Within:    c.allowance(path+".within", def.Within),
 		ForwardTo: sorted(def.ForwardTo),
 		WarnAt:    sortedWarnings(def.WarnAt),
 		Outcome:   def.Outcome, NationalStatus: def.NationalStatus,
-	}
-	if s.Title.IsZero() {
-		s.Title = s.Duty
 	}
 	for _, o := range byName(def.Opens, func(o ChildDef) string { return o.Name }) {
 		s.Opens = append(s.Opens, Child{
@@ -271,20 +264,12 @@ func (c *compiler) allowance(path string, def AllowanceDef) Allowance {
 // events gathers every event of the states with its title.
 func (c *compiler) events() []Named {
 	var all []Named
-	add := func(m MoveDef) {
+	for _, m := range c.def.moves() {
 		if e := named(all, m.Event); e == nil {
 			all = append(all, Named{m.Event, m.Title})
 		} else if e.Title.IsZero() {
 			e.Title = m.Title
 		}
-	}
-	for _, s := range c.def.States {
-		for _, m := range s.Moves {
-			add(m)
-		}
-	}
-	for _, m := range c.def.Everywhere {
-		add(m)
 	}
 	return byName(all, func(n Named) string { return n.Name })
 }

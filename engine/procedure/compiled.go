@@ -1,6 +1,7 @@
 package procedure
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -264,6 +265,50 @@ func (s *State) Works() bool { return s.Outcome == "" && s.WaitsFor == "" }
 
 // Automatic reports whether the move takes itself.
 func (m *Move) Automatic() bool { return m.After != nil }
+
+// triggeredBy reports whether the move is automatic and waits for one of kinds.
+func (m *Move) triggeredBy(kinds ...TriggerKind) bool {
+	return m.After != nil && slices.Contains(kinds, m.After.Kind)
+}
+
+// movesIssuing returns the moves of all states that can issue doc.
+func (m *Machine) movesIssuing(doc IssuedDocument) []*Move {
+	var moves []*Move
+	for _, s := range m.States {
+		for _, move := range s.Moves {
+			if move.issues(doc) {
+				moves = append(moves, move)
+			}
+		}
+	}
+	return moves
+}
+
+// transition is a branch that does not refuse, together with the states it connects.
+type transition struct {
+	from, to string // from is "" for the opening; a stay has to == from
+	move     *Move
+	branch   int // index in move.Branches
+}
+
+// transitions lists the opening's transitions, then the others by state, event and branch.
+func (m *Machine) transitions() []transition {
+	var all []transition
+	add := func(from string, move *Move) {
+		for i, b := range move.Branches {
+			if b.Refuse.IsZero() {
+				all = append(all, transition{from, cmp.Or(b.To, from), move, i})
+			}
+		}
+	}
+	add("", m.Open)
+	for _, s := range m.States {
+		for _, move := range s.Moves {
+			add(s.Name, move)
+		}
+	}
+	return all
+}
 
 // Stays reports whether the branch leaves the case where it is.
 func (b *Branch) Stays() bool { return b.To == "" && b.Refuse.IsZero() }

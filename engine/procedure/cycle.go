@@ -64,7 +64,6 @@ func (m *Machine) DependencyCycles(others func(name string) *Machine) []Dependen
 
 // supplier is a procedure whose result others want, or which wants theirs.
 type supplier struct {
-	name    string
 	machine *Machine
 	ways    *paths
 	// papers are the documents that only other procedures give, with those.
@@ -82,7 +81,7 @@ type suppliers []*supplier
 // gather finds the procedure, which comes first, and all on whose results it
 // may depend.
 func gather(m *Machine, others func(string) *Machine) suppliers {
-	all := suppliers{{name: m.Name, machine: m}}
+	all := suppliers{{machine: m}}
 	known := map[string]*supplier{m.Name: all[0]}
 	find := func(name string) *supplier {
 		if s, seen := known[name]; seen {
@@ -90,7 +89,7 @@ func gather(m *Machine, others func(string) *Machine) suppliers {
 		}
 		known[name] = nil
 		if o := others(name); o != nil {
-			known[name] = &supplier{name: name, number: len(all), machine: o}
+			known[name] = &supplier{number: len(all), machine: o}
 			all = append(all, known[name])
 		}
 		return known[name]
@@ -144,8 +143,7 @@ func (s *supplier) missing(paper string) bool {
 // that a case reaches without any. None: there is a way, or there never was.
 func (s *supplier) bars() []string {
 	lacks := func(e edge) names {
-		wanted := append(required(e.move.Needs), required(e.branch.Needs)...)
-		return slices.DeleteFunc(wanted, func(n string) bool { return !s.missing(n) })
+		return slices.DeleteFunc(required(e.move.Needs, e.branch.Needs), func(n string) bool { return !s.missing(n) })
 	}
 	free := func(e edge) bool { return len(lacks(e)) == 0 }
 	var first []int
@@ -236,7 +234,7 @@ func (s *supplier) circle(paper string) (way string, titles i18n.Text) {
 		}
 	}
 	round := func(called func(name string, title i18n.Text) string) string {
-		said := []string{called(s.name, s.machine.Title)}
+		said := []string{called(s.machine.Name, s.machine.Title)}
 		for at := queue[0]; at != nil; at = at.from {
 			m := s.machine
 			if at.from != nil {

@@ -1,6 +1,7 @@
 package procedure
 
 import (
+	"iter"
 	"slices"
 	"time"
 
@@ -34,6 +35,41 @@ type Definition struct {
 	Everywhere []MoveDef   // key everywhere
 	LoopPolicy *LoopPolicy // key loop_policy
 	States     []StateDef  // key states
+}
+
+// moves yields the moves of all states and then those of everywhere, each with its path.
+// The opening is not among them.
+func (d *Definition) moves() iter.Seq2[string, *MoveDef] {
+	return func(yield func(string, *MoveDef) bool) {
+		for _, s := range d.States {
+			for i := range s.Moves {
+				if !yield("states."+s.Name+".moves."+s.Moves[i].Event, &s.Moves[i]) {
+					return
+				}
+			}
+		}
+		for i := range d.Everywhere {
+			if !yield("everywhere."+d.Everywhere[i].Event, &d.Everywhere[i]) {
+				return
+			}
+		}
+	}
+}
+
+func (d *Definition) state(name string) *StateDef {
+	return find(d.States, func(s StateDef) bool { return s.Name == name })
+}
+
+func (d *Definition) clock(name string) *ClockDef {
+	return find(d.Clocks, func(k ClockDef) bool { return k.Name == name })
+}
+
+// find returns a pointer to the first item that matches, or nil.
+func find[T any](list []T, match func(T) bool) *T {
+	if i := slices.IndexFunc(list, match); i >= 0 {
+		return &list[i]
+	}
+	return nil
 }
 
 // Named is a name and the title people see, such as a role.
@@ -133,6 +169,11 @@ type MoveDef struct {
 	Extends   []Extension
 	Suspends  *Suspension
 	Except    []string // in everywhere only
+}
+
+// sendsBack reports whether the move or one of its branches is marked sends_back.
+func (m *MoveDef) sendsBack() bool {
+	return m.SendsBack || slices.ContainsFunc(m.Choose, func(b BranchDef) bool { return b.SendsBack })
 }
 
 // BranchDef is one item of choose.
@@ -412,21 +453,20 @@ func (l Limit) Text() i18n.Text {
 func (a Allowance) Text() i18n.Text {
 	t := a.Reason
 	for i, l := range a.Limits {
-		if i > 0 {
-			t.VI, t.EN = t.VI+"; ", t.EN+"; "
-		}
 		one := l.Limit.Text()
 		if !l.UntilTitle.IsZero() {
-			one = i18n.Text{VI: "đến “" + l.UntilTitle.In(i18n.VI) + "”", EN: "until “" + l.UntilTitle.In(i18n.EN) + "”"}
+			one = i18n.Textf("đến “%s”", "until “%s”", l.UntilTitle)
 		}
-		if i > 0 && l.When == nil {
-			one.VI, one.EN = "trường hợp khác: "+one.VI, "in other cases: "+one.EN
+		switch {
+		case l.When != nil:
+			one = i18n.Textf("%s nếu %s", "%s if %s", one, l.When.Text())
+		case i > 0:
+			one = i18n.Textf("trường hợp khác: %s", "in other cases: %s", one)
 		}
-		t.VI, t.EN = t.VI+one.VI, t.EN+one.EN
-		if l.When != nil {
-			when := l.When.Text()
-			t.VI, t.EN = t.VI+" nếu "+when.VI, t.EN+" if "+when.EN
+		if i > 0 {
+			one = i18n.Textf("%s; %s", "%s; %s", t, one)
 		}
+		t = one
 	}
 	return t
 }

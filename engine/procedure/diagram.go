@@ -11,102 +11,54 @@ import (
 // A diagram depends only on the machine and the language, so it can be stored and
 // compared. It is not an exchange format: it omits refusals, needs and who may make a move.
 
-// node is a state as it is drawn.
-type node struct {
-	name  string
-	lines []string // title, then owner, allowance, wait
-	final bool
-	waits bool
-}
-
-// arrow is a branch as it is drawn; from is "" for the opening.
-type arrow struct {
-	from, to  string
-	lines     []string // title, then condition, trigger, clocks
-	automatic bool
-	sendsBack bool
-}
-
-// diagramNodes gives the states in order of name.
-func diagramNodes(m *Machine, lang i18n.Lang) []node {
-	var list []node
-	for _, s := range m.States {
-		n := node{name: s.Name, lines: []string{s.Title.In(lang)}, final: s.Final(), waits: s.WaitsFor != ""}
-		if !s.Final() {
-			n.lines = append(n.lines, m.Role(s.Owner).Title.In(lang), i18n.Text{VI: "hạn: ", EN: "limit: "}.In(lang)+s.Within.Text().In(lang))
-		}
-		if s.WaitsFor != "" {
-			n.lines = append(n.lines, waitText(s.WaitsFor).In(lang))
-		}
-		for _, c := range s.Opens {
-			line := i18n.Text{VI: "hồ sơ con ", EN: "child "}.In(lang) + c.Name + ": " + c.Procedure
-			if c.When != nil {
-				line += " [" + c.When.Text().In(lang) + "]"
-			}
-			n.lines = append(n.lines, line)
-		}
-		list = append(list, n)
+// label returns the lines written in the box of s: title, owner, allowance, wait and children.
+func (s *State) label(m *Machine, lang i18n.Lang) []string {
+	lines := []string{s.Title.In(lang)}
+	if !s.Final() {
+		lines = append(lines, m.Role(s.Owner).Title.In(lang), i18n.Textf("hạn: %s", "limit: %s", s.Within.Text()).In(lang))
 	}
-	return list
-}
-
-// waitText says for whom a state waits.
-func waitText(w WaitsFor) i18n.Text {
-	switch w {
-	case WaitsForApplicant:
-		return i18n.Text{VI: "chờ người nộp", EN: "waits for the applicant"}
-	case WaitsForAgency:
-		return i18n.Text{VI: "chờ cơ quan khác", EN: "waits for an agency"}
-	case WaitsForChild:
-		return i18n.Text{VI: "chờ hồ sơ con", EN: "waits for a child case"}
-	default:
-		return i18n.Text{VI: "chờ đến ngày", EN: "waits for a date"}
+	if s.WaitsFor != "" {
+		lines = append(lines, waitLabels[s.WaitsFor].In(lang))
 	}
+	for _, c := range s.Opens {
+		line := i18n.Textf("hồ sơ con %s: %s", "child %s: %s", c.Name, c.Procedure).In(lang)
+		if c.When != nil {
+			line += " [" + c.When.Text().In(lang) + "]"
+		}
+		lines = append(lines, line)
+	}
+	return lines
 }
 
-// diagramArrows gives the branches that do not refuse, in order of state, event and
-// branch; the opening comes first.
-func diagramArrows(m *Machine, lang i18n.Lang) []arrow {
-	list := moveArrows(m, "", m.Open, lang)
-	for _, s := range m.States {
-		for _, move := range s.Moves {
-			list = append(list, moveArrows(m, s.Name, move, lang)...)
+var waitLabels = map[WaitsFor]i18n.Text{
+	WaitsForApplicant: {VI: "chờ người nộp", EN: "waits for the applicant"},
+	WaitsForAgency:    {VI: "chờ cơ quan khác", EN: "waits for an agency"},
+	WaitsForChild:     {VI: "chờ hồ sơ con", EN: "waits for a child case"},
+	WaitsForDate:      {VI: "chờ đến ngày", EN: "waits for a date"},
+}
+
+// label returns the lines written on the arrow of t: title, conditions, trigger and clocks.
+func (t transition) label(m *Machine, lang i18n.Lang) []string {
+	move, b := t.move, &t.move.Branches[t.branch]
+	lines := []string{move.Title.In(lang)}
+	for _, g := range []*Guard{move.When, b.When} {
+		if g != nil {
+			lines = append(lines, "["+g.Text().In(lang)+"]")
 		}
 	}
-	return list
-}
-
-func moveArrows(m *Machine, from string, move *Move, lang i18n.Lang) []arrow {
-	var list []arrow
-	for i := range move.Branches {
-		b := &move.Branches[i]
-		if !b.Refuse.IsZero() {
-			continue
-		}
-		a := arrow{from: from, to: b.To, lines: []string{move.Title.In(lang)}, automatic: move.Automatic(), sendsBack: b.SendsBack}
-		if b.To == "" {
-			a.to = from
-		}
-		for _, g := range []*Guard{move.When, b.When} {
-			if g != nil {
-				a.lines = append(a.lines, "["+g.Text().In(lang)+"]")
-			}
-		}
-		if len(move.Branches) > 1 && b.When == nil {
-			a.lines = append(a.lines, i18n.Text{VI: "[còn lại]", EN: "[otherwise]"}.In(lang))
-		}
-		if move.Automatic() {
-			a.lines = append(a.lines, i18n.Text{VI: "tự động ", EN: "by itself "}.In(lang)+move.After.Text().In(lang))
-		}
-		if b.SendsBack {
-			a.lines = append(a.lines, i18n.Text{VI: "(trả lại)", EN: "(sends back)"}.In(lang))
-		}
-		if b.To != "" {
-			a.lines = append(a.lines, clockLabels(m, from, b.To, lang)...)
-		}
-		list = append(list, a)
+	if len(move.Branches) > 1 && b.When == nil {
+		lines = append(lines, i18n.Text{VI: "[còn lại]", EN: "[otherwise]"}.In(lang))
 	}
-	return list
+	if move.Automatic() {
+		lines = append(lines, i18n.Textf("tự động %s", "by itself %s", move.After.Text()).In(lang))
+	}
+	if b.SendsBack {
+		lines = append(lines, i18n.Text{VI: "(trả lại)", EN: "(sends back)"}.In(lang))
+	}
+	if b.To != "" {
+		lines = append(lines, clockLabels(m, t.from, b.To, lang)...)
+	}
+	return lines
 }
 
 // clockLabels says what happens to each clock on the way: stop beats pause beats
@@ -115,8 +67,6 @@ func clockLabels(m *Machine, from, to string, lang i18n.Lang) []string {
 	var lines []string
 	for _, k := range m.Clocks {
 		var what i18n.Text
-		limit := i18n.Text{}
-		paused := slices.Contains(k.PausedIn, from)
 		switch {
 		case slices.Contains(k.Stops, to):
 			what = i18n.Text{VI: "dừng", EN: "stops"}
@@ -124,18 +74,14 @@ func clockLabels(m *Machine, from, to string, lang i18n.Lang) []string {
 			continue // every clock ends there
 		case slices.Contains(k.PausedIn, to):
 			what = i18n.Text{VI: "tạm dừng", EN: "pauses"}
-		case paused:
+		case slices.Contains(k.PausedIn, from):
 			what = i18n.Text{VI: "chạy tiếp", EN: "runs on"}
 		case slices.Contains(k.Starts, to), len(k.Starts) == 0 && from == "":
-			what, limit = i18n.Text{VI: "chạy nếu chưa chạy", EN: "starts unless on"}, k.Within.Text()
+			what = i18n.Textf("chạy nếu chưa chạy (%s)", "starts unless on (%s)", k.Within.Text())
 		default:
 			continue
 		}
-		line := k.Title.In(lang) + ": " + what.In(lang)
-		if !limit.IsZero() {
-			line += " (" + limit.In(lang) + ")"
-		}
-		lines = append(lines, line)
+		lines = append(lines, k.Title.In(lang)+": "+what.In(lang))
 	}
 	return lines
 }
@@ -161,25 +107,25 @@ func (m *Machine) DOT(lang i18n.Lang) string {
 	b.WriteString("    node [shape=box, style=\"rounded,filled\", fillcolor=white, fontname=\"sans-serif\"];\n")
 	b.WriteString("    edge [fontname=\"sans-serif\", fontsize=10];\n")
 	b.WriteString("    \"\" [shape=point, width=0.15];\n")
-	for _, n := range diagramNodes(m, lang) {
+	for _, s := range m.States {
 		more := ""
 		switch {
-		case n.final:
+		case s.Final():
 			more = ", peripheries=2, fillcolor=\"#e8f0e8\""
-		case n.waits:
+		case s.WaitsFor != "":
 			more = ", fillcolor=\"#fff7d6\""
 		}
-		fmt.Fprintf(&b, "    \"%s\" [label=\"%s\"%s];\n", n.name, joinLabel(n.lines, `\n`, dotClean), more)
+		fmt.Fprintf(&b, "    \"%s\" [label=\"%s\"%s];\n", s.Name, joinLabel(s.label(m, lang), `\n`, dotClean), more)
 	}
-	for _, a := range diagramArrows(m, lang) {
+	for _, t := range m.transitions() {
 		more := ""
-		if a.automatic {
+		if t.move.Automatic() {
 			more += ", style=dashed"
 		}
-		if a.sendsBack {
+		if t.move.Branches[t.branch].SendsBack {
 			more += ", color=firebrick, fontcolor=firebrick"
 		}
-		fmt.Fprintf(&b, "    \"%s\" -> \"%s\" [label=\"%s\"%s];\n", a.from, a.to, joinLabel(a.lines, `\n`, dotClean), more)
+		fmt.Fprintf(&b, "    \"%s\" -> \"%s\" [label=\"%s\"%s];\n", t.from, t.to, joinLabel(t.label(m, lang), `\n`, dotClean), more)
 	}
 	b.WriteString("}\n")
 	return b.String()
@@ -196,25 +142,25 @@ func (m *Machine) Mermaid(lang i18n.Lang) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "---\ntitle: %q\n---\nstateDiagram-v2\n", m.Title.In(lang))
 	b.WriteString("    classDef waiting fill:#fff7d6,stroke:#b58900\n    classDef final fill:#e8f0e8,stroke:#4b7f52\n")
-	for _, n := range diagramNodes(m, lang) {
-		fmt.Fprintf(&b, "    state \"%s\" as s_%s\n", joinLabel(n.lines, "<br/>", mermaidClean), n.name)
+	for _, s := range m.States {
+		fmt.Fprintf(&b, "    state \"%s\" as s_%s\n", joinLabel(s.label(m, lang), "<br/>", mermaidClean), s.Name)
 		switch {
-		case n.final:
-			fmt.Fprintf(&b, "    class s_%s final\n", n.name)
-		case n.waits:
-			fmt.Fprintf(&b, "    class s_%s waiting\n", n.name)
+		case s.Final():
+			fmt.Fprintf(&b, "    class s_%s final\n", s.Name)
+		case s.WaitsFor != "":
+			fmt.Fprintf(&b, "    class s_%s waiting\n", s.Name)
 		}
 	}
-	for _, a := range diagramArrows(m, lang) {
+	for _, t := range m.transitions() {
 		from := "[*]"
-		if a.from != "" {
-			from = "s_" + a.from
+		if t.from != "" {
+			from = "s_" + t.from
 		}
-		fmt.Fprintf(&b, "    %s --> s_%s: %s\n", from, a.to, joinLabel(a.lines, "<br/>", mermaidClean))
+		fmt.Fprintf(&b, "    %s --> s_%s: %s\n", from, t.to, joinLabel(t.label(m, lang), "<br/>", mermaidClean))
 	}
-	for _, n := range diagramNodes(m, lang) {
-		if n.final {
-			fmt.Fprintf(&b, "    s_%s --> [*]\n", n.name)
+	for _, s := range m.States {
+		if s.Final() {
+			fmt.Fprintf(&b, "    s_%s --> [*]\n", s.Name)
 		}
 	}
 	return b.String()

@@ -223,9 +223,14 @@ func isIdent(e ast.Expr, name string) bool { return e.Kind() == ast.IdentKind &&
 
 // words gives named words as strings.
 func words[T ~string](named []T) []string {
-	s := make([]string, len(named))
-	for i, w := range named {
-		s[i] = string(w)
+	return mapSlice(named, func(w T) string { return string(w) })
+}
+
+// mapSlice returns the result of f for each item.
+func mapSlice[T, R any](list []T, f func(T) R) []R {
+	out := make([]R, len(list))
+	for i, x := range list {
+		out[i] = f(x)
 	}
-	return s
+	return out
 }

@@ -12,7 +12,7 @@ import (
 type names []string
 
 // and returns the names of both sets.
-func (n names) and(more ...string) names { return append(slices.Clip(slices.Clone(n)), more...) }
+func (n names) and(more ...string) names { return slices.Concat(n, more) }
 
 // checkKnown proves that what is read is known by then (C21). It is a forward
 // must-analysis: a name is known in a state when every path from the opening
@@ -69,7 +69,7 @@ func (p *paths) known() []names {
 		return changed
 	}
 	for _, e := range p.first {
-		meet(e.to, names{}.and(e.carries()...))
+		meet(e.to, e.carries())
 	}
 	for again := true; again; {
 		again = false
@@ -87,13 +87,12 @@ func (p *paths) known() []names {
 // carries is what is known for certain once the edge was taken, beside what was
 // before.
 func (e edge) carries() names {
-	n := append(required(e.move.Needs), required(e.branch.Needs)...)
-	return n.and(append(asked(e.move.When), asked(e.branch.When)...)...)
+	return slices.Concat(required(e.move.Needs, e.branch.Needs), asked(e.move.When), asked(e.branch.When))
 }
 
-func required(needs []Need) names {
+func required(needs ...[]Need) names {
 	var n names
-	for _, need := range needs {
+	for _, need := range slices.Concat(needs...) {
 		if !need.Optional {
 			n = append(n, need.Name)
 		}

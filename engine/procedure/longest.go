@@ -2,6 +2,7 @@ package procedure
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -31,7 +32,7 @@ func (c *compiler) checkRuns(p *paths) []run {
 			}
 		}
 		for _, m := range state.Moves {
-			if m.After != nil && m.After.Kind == TriggerExpiryOf && p.reached[s] {
+			if m.triggeredBy(TriggerExpiryOf) && p.reached[s] {
 				i := slices.IndexFunc(c.m.Clocks, func(k *Clock) bool { return k.Name == m.After.Clock })
 				if !runs[i].on[s] && slices.Contains(runs[i].on, true) { // else C24
 					c.fault("C16 clock", m.path)
@@ -91,15 +92,13 @@ func (c *compiler) checkIdle(p *paths, runs []run) {
 			if !slices.Contains(k.Stops, state.Name) || !state.Works() {
 				continue
 			}
-			ends, timed := false, false
+			ends := false
 			for from := range p.states {
 				for _, e := range p.out[from] {
 					ends = ends || e.to == s && runs[i].on[from]
 				}
 			}
-			for _, r := range runs {
-				timed = timed || r.running[s]
-			}
+			timed := slices.ContainsFunc(runs, func(r run) bool { return r.running[s] })
 			if ends && !timed {
 				c.warn("C41", "clocks."+k.Name+".stops", k.Name, state.Name)
 			}
@@ -230,20 +229,14 @@ func (w *walk) takes(s int) int64 {
 // one with the same guard text when there is one, else all whose guards are not
 // known to be false because the clock passed them over.
 func (w *walk) items(limits []GuardedLimit) []Limit {
-	text := func(l GuardedLimit) string {
-		if l.When == nil {
-			return ""
-		}
-		return l.When.Source
-	}
-	mine := text(w.k.Within.Limits[w.item])
+	mine := w.k.Within.Limits[w.item].When.source()
 	var all []Limit
 	for _, l := range limits {
-		guard := text(l)
+		guard := l.When.source()
 		if guard == mine && guard != "" {
 			return []Limit{l.Limit}
 		}
-		passed := slices.ContainsFunc(w.k.Within.Limits[:w.item], func(k GuardedLimit) bool { return text(k) == guard })
+		passed := slices.ContainsFunc(w.k.Within.Limits[:w.item], func(k GuardedLimit) bool { return k.When.source() == guard })
 		if !passed {
 			all = append(all, l.Limit)
 		}
@@ -254,21 +247,16 @@ func (w *walk) items(limits []GuardedLimit) []Limit {
 // bestText writes the longest path and names the dates in it that are not
 // counted.
 func (w *walk) bestText() string {
-	var t i18n.Text
-	for i, s := range w.best {
-		if i > 0 {
-			t.VI, t.EN = t.VI+" → ", t.EN+" → "
-		}
+	var vi, en []string
+	for _, s := range w.best {
 		state := w.p.states[s]
-		t.VI, t.EN = t.VI+state.Name, t.EN+state.Name
-		for _, l := range state.Within.Limits {
-			if l.Limit.Until != "" {
-				t.VI, t.EN = t.VI+" (không kể đến "+l.Limit.Until+")", t.EN+" (not counting until "+l.Limit.Until+")"
-				break
-			}
+		t := i18n.Text{VI: state.Name, EN: state.Name}
+		if l := find(state.Within.Limits, func(l GuardedLimit) bool { return l.Limit.Until != "" }); l != nil {
+			t = i18n.Textf("%s (không kể đến %s)", "%s (not counting until %s)", state.Name, l.Limit.Until)
 		}
+		vi, en = append(vi, t.VI), append(en, t.EN)
 	}
-	return t.String()
+	return i18n.Text{VI: strings.Join(vi, " → "), EN: strings.Join(en, " → ")}.String()
 }
 
 // lengthText writes the longest length in the clock's unit, rounded up.

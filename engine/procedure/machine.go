@@ -1,6 +1,7 @@
 package procedure
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strconv"
@@ -30,24 +31,12 @@ func eventName(event string, branch int) string {
 // heart evaluates.
 func newFSM(m *Machine) *fsm.FSM {
 	var events fsm.Events
-	add := func(source string, move *Move) {
-		for i := range move.Branches {
-			b := &move.Branches[i]
-			if !b.Refuse.IsZero() {
-				continue
-			}
-			to := b.To
-			if to == "" {
-				to = source
-			}
-			events = append(events, fsm.EventDesc{Name: eventName(move.Event, i), Src: []string{source}, Dst: to})
-		}
-	}
-	add(nothing, m.Open)
-	for _, s := range m.States {
-		for _, move := range s.Moves {
-			add(s.Name, move)
-		}
+	for _, t := range m.transitions() {
+		events = append(events, fsm.EventDesc{
+			Name: eventName(t.move.Event, t.branch),
+			Src:  []string{cmp.Or(t.from, nothing)},
+			Dst:  cmp.Or(t.to, nothing),
+		})
 	}
 	return fsm.NewFSM(nothing, events, fsm.Callbacks{})
 }
@@ -119,8 +108,5 @@ func (m *Machine) next(state, event string, branch int) (string, bool) {
 	if move == nil || branch >= len(move.Branches) || !move.Branches[branch].Refuse.IsZero() {
 		return "", false
 	}
-	if to := move.Branches[branch].To; to != "" {
-		return to, true
-	}
-	return state, true
+	return cmp.Or(move.Branches[branch].To, state), true
 }

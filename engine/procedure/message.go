@@ -1,6 +1,7 @@
 package procedure
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -34,18 +35,11 @@ func hasErrors(faults []Fault) bool {
 // sortFaults puts faults in order of path, then code, then arguments, and
 // drops what is said twice.
 func sortFaults(faults []Fault) []Fault {
-	slices.SortStableFunc(faults, func(a, b Fault) int {
-		if c := strings.Compare(a.Path, b.Path); c != 0 {
-			return c
-		}
-		if c := strings.Compare(a.Code, b.Code); c != 0 {
-			return c
-		}
-		return slices.Compare(a.Args, b.Args)
-	})
-	return slices.CompactFunc(faults, func(a, b Fault) bool {
-		return a.Path == b.Path && a.Code == b.Code && slices.Equal(a.Args, b.Args)
-	})
+	compare := func(a, b Fault) int {
+		return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Compare(a.Code, b.Code), slices.Compare(a.Args, b.Args))
+	}
+	slices.SortStableFunc(faults, compare)
+	return slices.CompactFunc(faults, func(a, b Fault) bool { return compare(a, b) == 0 })
 }
 
 // messages holds what is said for each code and cause: what is wrong; what to do. {0},
