@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/i18n"
 )
 
 // Bounds of a definition.
@@ -321,12 +320,4 @@ func sortedWarnings(warnings []Warning) []Warning {
 			cmp.Compare(a.Limit.Unit, b.Limit.Unit), cmp.Compare(a.Limit.N, b.Limit.N))
 	})
 	return slices.Compact(out)
-}
-
-// titleOf is the title a state has in its file.
-func (s *State) titleOf() i18n.Text {
-	if s.Title == s.Duty {
-		return i18n.Text{}
-	}
-	return s.Title
 }

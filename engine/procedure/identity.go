@@ -5,7 +5,9 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
-	"strconv"
+	"maps"
+	"reflect"
+	"slices"
 
 	"github.com/gowebpki/jcs"
 
@@ -33,110 +35,101 @@ func digest(domain string, form []byte) string {
 // Canonical returns the canonical form, whose hash is the identity. The
 // package comment has its grammar.
 func (m *Machine) Canonical() []byte {
-	o := object{}
-	o.set("language", m.Language)
-	o.set("procedure", m.Name)
-	o.set("version", m.Version)
-	o.set("roles", namesOf(m.Roles))
-	var documents array
-	for _, d := range m.Documents {
-		documents = append(documents, d.Name)
-	}
-	o.set("documents", documents)
-	data, clocks, states := object{}, object{}, object{}
-	for _, f := range m.Fields {
-		x := object{}
-		x.set("type", string(f.Type))
-		x.set("values", strs(sorted(f.Values)))
-		x.set("personal", f.Personal)
-		data[f.Name] = x
-	}
-	for _, k := range m.Clocks {
-		x := object{}
-		x.set("within", k.Within.form())
-		x.set("starts", strs(k.Starts))
-		x.set("stops", strs(k.Stops))
-		x.set("paused_in", strs(k.PausedIn))
-		x.set("warn_at", warningForms(k.WarnAt))
-		clocks[k.Name] = x
-	}
-	for _, s := range m.States {
-		states[s.Name] = s.form()
-	}
-	o.set("data", data)
-	o.set("clocks", clocks)
-	o.set("open", m.Open.form())
+	o := compact(object{
+		"language":  m.Language,
+		"procedure": m.Name,
+		"version":   m.Version,
+		"roles":     mapSlice(m.Roles, func(r Named) string { return r.Name }),
+		"documents": mapSlice(m.Documents, func(d Document) string { return d.Name }),
+		"data":      objectOf(m.Fields, func(f Field) (string, any) { return f.Name, f.form() }),
+		"clocks":    objectOf(m.Clocks, func(k *Clock) (string, any) { return k.Name, k.form() }),
+		"open":      m.Open.form(),
+		"states":    objectOf(m.States, func(s *State) (string, any) { return s.Name, s.form() }),
+	})
 	if p := m.LoopPolicy; p != nil {
-		o.set("loop_policy", object{"at_most": p.AtMost})
+		o["loop_policy"] = object{"at_most": p.AtMost}
 	}
-	o.set("states", states)
 	return encoded(o)
 }
 
+func (f Field) form() object {
+	return compact(object{"type": f.Type, "values": sorted(f.Values), "personal": f.Personal})
+}
+
+func (k *Clock) form() object {
+	return compact(object{
+		"within":    mapSlice(k.Within.Limits, GuardedLimit.form),
+		"starts":    k.Starts,
+		"stops":     k.Stops,
+		"paused_in": k.PausedIn,
+		"warn_at":   mapSlice(k.WarnAt, Warning.form),
+	})
+}
+
 func (s *State) form() object {
-	o, opens, moves := object{}, object{}, object{}
-	o.set("outcome", string(s.Outcome))
-	o.set("owner", s.Owner)
-	o.set("within", s.Within.form())
-	o.set("waits_for", string(s.WaitsFor))
-	o.set("forward_to", strs(s.ForwardTo))
-	o.set("warn_at", warningForms(s.WarnAt))
-	for _, c := range s.Opens {
-		x := object{}
-		x.set("procedure", c.Procedure)
-		x.set("at", c.At)
-		x.set("when", c.When.source())
-		x.set("with", pairForms(c.With))
-		x.set("returns", pairForms(c.Returns))
-		opens[c.Name] = x
-	}
-	for _, m := range s.Moves {
-		moves[m.Event] = m.form()
-	}
-	o.set("opens", opens)
-	o.set("moves", moves)
-	return o
+	return compact(object{
+		"outcome":    s.Outcome,
+		"owner":      s.Owner,
+		"within":     mapSlice(s.Within.Limits, GuardedLimit.form), // a stated wait has none
+		"waits_for":  s.WaitsFor,
+		"forward_to": s.ForwardTo,
+		"warn_at":    mapSlice(s.WarnAt, Warning.form),
+		"opens":      objectOf(s.Opens, func(c Child) (string, any) { return c.Name, c.form() }),
+		"moves":      objectOf(s.Moves, func(m *Move) (string, any) { return m.Event, m.form() }),
+	})
+}
+
+func (c Child) form() object {
+	pair := func(p Pair) (string, any) { return p.To, p.From }
+	return compact(object{
+		"procedure": c.Procedure,
+		"at":        c.At,
+		"when":      c.When.source(),
+		"with":      objectOf(c.With, pair),
+		"returns":   objectOf(c.Returns, pair),
+	})
 }
 
 func (m *Move) form() object {
-	o, extends := object{}, object{}
-	if len(m.By) != 1 || m.By[0] != ByHolder {
-		o.set("by", strs(m.By))
+	o := compact(object{
+		"not_by":  m.NotBy,
+		"when":    m.When.source(),
+		"needs":   mapSlice(m.Needs, Need.form),
+		"at_most": m.AtMost,
+		"issues":  m.Issues,
+		"extends": objectOf(m.Extends, func(e Extension) (string, any) { return e.Clock, e.Limit.form() }),
+	})
+	if !slices.Equal(m.By, []string{ByHolder}) {
+		o.set("by", m.By)
 	}
-	o.set("not_by", strs(m.NotBy))
-	o.set("when", m.When.source())
-	o.set("needs", needForms(m.Needs))
-	o.set("at_most", m.AtMost)
 	if m.After != nil {
 		o["after"] = m.After.form()
 	}
-	o.set("issues", strs(m.Issues))
-	for _, e := range m.Extends {
-		extends[e.Clock] = e.Limit.form()
+	if m.Suspends != nil {
+		o["suspends"] = m.Suspends.form()
 	}
-	o.set("extends", extends)
-	if s := m.Suspends; s != nil {
-		if s.Reason.IsZero() {
-			o["suspends"] = s.Limit.form()
-		} else {
-			o["suspends"] = true
-		}
-	}
-	var branches array
-	for _, b := range m.Branches {
-		x := object{}
-		x.set("when", b.When.source())
-		x.set("to", b.To)
-		x.set("refuse", !b.Refuse.IsZero())
-		x.set("needs", needForms(b.Needs))
-		x.set("issues", strs(b.Issues))
-		x.set("sends_back", b.SendsBack)
-		branches = append(branches, x)
-	}
-	if len(branches) > 1 || len(branches[0].(object)) > 0 {
+	if branches := mapSlice(m.Branches, Branch.form); len(branches) > 1 || len(branches[0]) > 0 {
 		o["branches"] = branches
 	}
 	return o
+}
+
+func (b Branch) form() object {
+	return compact(object{
+		"when":       b.When.source(),
+		"to":         b.To,
+		"refuse":     !b.Refuse.IsZero(),
+		"needs":      mapSlice(b.Needs, Need.form),
+		"issues":     b.Issues,
+		"sends_back": b.SendsBack,
+	})
+}
+
+func (s *Suspension) form() any {
+	if s.Reason.IsZero() {
+		return s.Limit.form()
+	}
+	return true
 }
 
 func (t *Trigger) form() any {
@@ -156,18 +149,6 @@ func (t *Trigger) form() any {
 	}
 }
 
-// form of an allowance is empty for a stated one: its words are not identity,
-// that it has no limit is.
-func (a Allowance) form() array {
-	var list array
-	for _, l := range a.Limits {
-		x := l.Limit.form()
-		x.set("when", l.When.source())
-		list = append(list, x)
-	}
-	return list
-}
-
 func (l Limit) form() object {
 	if l.Until != "" {
 		return object{"until": l.Until}
@@ -180,54 +161,28 @@ func (l Limit) form() object {
 	return o
 }
 
-func warningForms(warnings []Warning) array {
-	var list array
-	for _, w := range warnings {
-		switch limit := (Limit{Limit: w.Limit}); {
-		case w.Percent != 0:
-			list = append(list, object{"percent": w.Percent})
-		case w.After:
-			list = append(list, object{"after": limit.form()})
-		default:
-			list = append(list, object{"before": limit.form()})
-		}
-	}
-	return list
-}
-
-func pairForms(pairs []Pair) object {
-	o := object{}
-	for _, p := range pairs {
-		o[p.To] = p.From
-	}
+func (l GuardedLimit) form() object {
+	o := l.Limit.form()
+	o.set("when", l.When.source())
 	return o
 }
 
-func needForms(needs []Need) array {
-	var list array
-	for _, n := range needs {
-		if n.Optional {
-			n.Name += "?"
-		}
-		list = append(list, n.Name)
+func (w Warning) form() object {
+	switch limit := (Limit{Limit: w.Limit}); {
+	case w.Percent != 0:
+		return object{"percent": w.Percent}
+	case w.After:
+		return object{"after": limit.form()}
+	default:
+		return object{"before": limit.form()}
 	}
-	return list
 }
 
-func namesOf(list []Named) array {
-	var names array
-	for _, n := range list {
-		names = append(names, n.Name)
+func (n Need) form() string {
+	if n.Optional {
+		return n.Name + "?"
 	}
-	return names
-}
-
-func strs[T ~string](words []T) array {
-	var list array
-	for _, w := range words {
-		list = append(list, string(w))
-	}
-	return list
+	return n.Name
 }
 
 // source is the guard's text; a nil guard has none.
@@ -293,7 +248,9 @@ func (m *Machine) wordingForm() []byte {
 	}
 	for _, s := range m.States {
 		path := "states." + s.Name
-		text(path, s.titleOf())
+		if s.Title != s.Duty {
+			text(path, s.Title)
+		}
 		text(path+".duty", s.Duty)
 		text(path+".within", s.Within.Reason)
 		o.set(path+".national_status", int(s.NationalStatus))
@@ -313,42 +270,43 @@ func (m *Move) words(path string, text func(string, i18n.Text)) {
 		text(path+".suspends", m.Suspends.Reason)
 	}
 	for i, b := range m.Branches {
-		text(path+".branches."+strconv.Itoa(i+1)+".refuse", b.Refuse)
+		text(nth(path+".branches", i)+".refuse", b.Refuse)
 	}
 }
 
-// object is a JSON object under construction, array a list; beside them the
-// canonical form knows strings, integers and booleans.
-type (
-	object map[string]any
-	array  []any
-)
+// object is a JSON object under construction.
+type object map[string]any
+
+// objectOf returns an object with one member for each item.
+func objectOf[T any](list []T, member func(T) (key string, value any)) object {
+	o := object{}
+	for _, x := range list {
+		key, value := member(x)
+		o[key] = value
+	}
+	return o
+}
+
+// compact removes the members of o that have their default value, and returns o.
+func compact(o object) object {
+	maps.DeleteFunc(o, func(_ string, value any) bool { return isDefault(value) })
+	return o
+}
 
 // set adds a member, unless the value is the default: empty, zero or false.
 func (o object) set(key string, value any) {
-	switch v := value.(type) {
-	case string:
-		if v == "" {
-			return
-		}
-	case int:
-		if v == 0 {
-			return
-		}
-	case bool:
-		if !v {
-			return
-		}
-	case array:
-		if len(v) == 0 {
-			return
-		}
-	case object:
-		if len(v) == 0 {
-			return
-		}
+	if !isDefault(value) {
+		o[key] = value
 	}
-	o[key] = value
+}
+
+// isDefault reports whether value is zero, false or empty.
+func isDefault(value any) bool {
+	v := reflect.ValueOf(value)
+	if v.Kind() == reflect.Slice || v.Kind() == reflect.Map {
+		return v.Len() == 0
+	}
+	return v.IsZero()
 }
 
 // encoded writes the object as RFC 8785 wants it.
