@@ -357,8 +357,8 @@ func (p *paths) names(states []int) string {
 func (c *compiler) checkUsed() {
 	var roles, facts []string
 	guard := func(g *Guard) {
-		if g != nil && g.expr != nil {
-			facts = append(facts, mentions(g.expr)...)
+		if g != nil {
+			facts = append(facts, g.fields...)
 		}
 	}
 	limits := func(list []GuardedLimit) {
@@ -428,11 +428,8 @@ func (c *compiler) checkUsed() {
 
 // mentions are the fields that a guard reads or asks has() of.
 func mentions(e ast.Expr) []string {
-	var found []string
-	ast.PostOrderVisit(e, ast.NewExprVisitor(func(x ast.Expr) {
-		if x.Kind() == ast.SelectKind && isIdent(x.AsSelect().Operand(), "data") {
-			found = append(found, x.AsSelect().FieldName())
-		}
-	}))
-	return found
+	if field, ok := selectedField(e, "data"); ok {
+		return []string{field}
+	}
+	return slices.Concat(mapSlice(operands(e), mentions)...)
 }

@@ -26,7 +26,8 @@ type Guard struct {
 	Source string
 
 	program cel.Program
-	expr    ast.Expr
+	expr    ast.Expr // nil if the guard is faulty
+	fields  []string // the fields that it mentions
 	text    i18n.Text
 }
 
@@ -91,7 +92,7 @@ func (g *Guard) Eval(f Facts) (bool, error) {
 // Reads reports whether the guard reads a field, or asks whether it is known. A nil
 // guard reads nothing.
 func (g *Guard) Reads(field string) bool {
-	return g != nil && g.expr != nil && slices.Contains(mentions(g.expr), field)
+	return g != nil && slices.Contains(g.fields, field)
 }
 
 // activation gives the five roots of the language; each is the facts, and the
@@ -103,12 +104,7 @@ func (a *activation) ResolveName(name string) (any, bool) {
 	case "data", "visits", "count", "children", "clocks":
 		return a.facts, true
 	case "outcomes":
-		all := a.facts.Outcomes()
-		words := make([]string, len(all))
-		for i, o := range all {
-			words[i] = string(o)
-		}
-		return types.NewStringList(types.DefaultTypeAdapter, words), true
+		return types.NewStringList(types.DefaultTypeAdapter, words(a.facts.Outcomes())), true
 	}
 	return nil, false
 }
@@ -172,6 +168,7 @@ func (c *compiler) compileGuard(path string, g *Guard) {
 		return
 	}
 	g.program, g.expr = program, checked.NativeRep().Expr()
+	g.fields = mentions(g.expr)
 	t := teller{guardEnv: c.guards}
 	if text := t.clause(g.expr); !t.lost {
 		g.text = text
@@ -278,39 +275,30 @@ func newFactTypes(d *Definition) *factTypes {
 	p := &factTypes{map[string]map[string]*types.FieldType{
 		"data": {}, "visits": {}, "count": {}, "children": {}, "clocks": {},
 		"child": {
-			"outcome": always(types.StringType, func(t any) any { return string(t.(child).outcome) }),
-			"state":   always(types.StringType, func(t any) any { return t.(child).state }),
+			"outcome": always(types.StringType, func(c child) any { return string(c.outcome) }),
+			"state":   always(types.StringType, func(c child) any { return c.state }),
+		},
+		"clock": {
+			"overdue": always(types.BoolType, func(c clock) any { return c.facts.Overdue(c.name) }),
 		},
 	}}
 	for _, f := range d.Data {
 		p.structs["data"][f.Name] = fact(f.Name, f.Type)
 	}
 	for _, s := range d.States {
-		p.structs["visits"][s.Name] = always(types.IntType, func(t any) any { return t.(Facts).Visits(s.Name) })
-		for _, m := range s.Moves {
-			p.count(m.Event)
-		}
+		p.structs["visits"][s.Name] = always(types.IntType, func(f Facts) any { return f.Visits(s.Name) })
 		for _, o := range s.Opens {
-			p.structs["children"][o.Name] = always(types.NewObjectType("child"), func(t any) any {
-				var c child
-				c.state, c.outcome = t.(Facts).Child(o.Name)
-				return c
+			p.structs["children"][o.Name] = always(types.NewObjectType("child"), func(f Facts) any {
+				state, outcome := f.Child(o.Name)
+				return child{state, outcome}
 			})
 		}
 	}
-	for _, m := range d.Everywhere {
-		p.count(m.Event)
+	for _, m := range d.moves() {
+		p.structs["count"][m.Event] = always(types.IntType, func(f Facts) any { return f.Count(m.Event) })
 	}
 	for _, k := range d.Clocks {
-		p.structs["clocks"][k.Name] = always(types.NewObjectType("clock"), func(t any) any {
-			return clock{t.(Facts), k.Name}
-		})
-	}
-	p.structs["clock"] = map[string]*types.FieldType{
-		"overdue": always(types.BoolType, func(t any) any {
-			c := t.(clock)
-			return c.facts.Overdue(c.name)
-		}),
+		p.structs["clocks"][k.Name] = always(types.NewObjectType("clock"), func(f Facts) any { return clock{f, k.Name} })
 	}
 	return p
 }
@@ -326,16 +314,12 @@ type clock struct {
 	name  string
 }
 
-func (p *factTypes) count(event string) {
-	p.structs["count"][event] = always(types.IntType, func(t any) any { return t.(Facts).Count(event) })
-}
-
 // always is a field that every case has.
-func always(t *types.Type, get func(any) any) *types.FieldType {
+func always[T any](t *types.Type, get func(T) any) *types.FieldType {
 	return &types.FieldType{
 		Type:    t,
 		IsSet:   func(any) bool { return true },
-		GetFrom: func(target any) (any, error) { return get(target), nil },
+		GetFrom: func(target any) (any, error) { return get(target.(T)), nil },
 	}
 }
 

@@ -1,6 +1,7 @@
 package procedure
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"unicode"
@@ -47,7 +48,6 @@ var ended = map[string]i18n.Text{
 // titles are those of what guards can name, as in "data.floors".
 func titles(d *Definition, children func(string) *Definition) map[string]i18n.Text {
 	all := map[string]i18n.Text{}
-	moves := slices.Clone(d.Everywhere)
 	for _, f := range d.Data {
 		all["data."+f.Name] = f.Title
 	}
@@ -55,17 +55,14 @@ func titles(d *Definition, children func(string) *Definition) map[string]i18n.Te
 		all["clocks."+k.Name] = k.Title
 	}
 	for _, s := range d.States {
-		if all["visits."+s.Name] = s.Title; s.Title.IsZero() {
-			all["visits."+s.Name] = s.Duty
-		}
+		all["visits."+s.Name] = cmp.Or(s.Title, s.Duty)
 		for _, o := range s.Opens {
 			if child := children(o.Procedure); child != nil {
 				all["children."+o.Name] = child.Title
 			}
 		}
-		moves = append(moves, s.Moves...)
 	}
-	for _, m := range moves {
+	for _, m := range d.moves() {
 		if !m.Title.IsZero() { // it stands with one of the moves of that event
 			all["count."+m.Event] = m.Title
 		}
@@ -124,8 +121,8 @@ func (t *teller) clause(e ast.Expr) i18n.Text {
 // onlyAsks reports whether a clause only asks if the field is known that the next one reads,
 // as a guard has to. People take that for granted.
 func onlyAsks(e, next ast.Expr) bool {
-	if e.Kind() == ast.CallKind && e.AsCall().FunctionName() == operators.LogicalNot {
-		e = e.AsCall().Args()[0]
+	if operator(e) == operators.LogicalNot {
+		e = operands(e)[0]
 	}
 	return e.Kind() == ast.SelectKind && e.AsSelect().IsTestOnly() && slices.Contains(mentions(next), e.AsSelect().FieldName())
 }
@@ -158,22 +155,19 @@ func (t *teller) fact(e ast.Expr, so bool) i18n.Text {
 
 // parts says how all parts of a case ended, or one of them.
 func (t *teller) parts(l ast.ComprehensionExpr) i18n.Text {
-	words := map[string]i18n.Text{
-		operators.LogicalAnd: {VI: "mọi hồ sơ thành phần %s", EN: "every part of the case is %s"},
-		operators.LogicalOr:  {VI: "có hồ sơ thành phần %s", EN: "a part of the case is %s"},
-	}
-	if !isIdent(l.IterRange(), "outcomes") || l.LoopStep().Kind() != ast.CallKind {
+	op := operator(l.LoopStep()) // all() folds with &&, exists() with ||
+	if !isIdent(l.IterRange(), "outcomes") || op != operators.LogicalAnd && op != operators.LogicalOr {
 		return t.none()
 	}
-	step := l.LoopStep().AsCall()
-	how := words[step.FunctionName()]
-	if how.IsZero() {
+	test := operands(l.LoopStep())[1]
+	if operator(test) != operators.Equals || !isIdent(operands(test)[0], l.IterVar()) {
 		return t.none()
 	}
-	if each := step.Args()[1]; each.Kind() == ast.CallKind && each.AsCall().FunctionName() == operators.Equals && isIdent(each.AsCall().Args()[0], l.IterVar()) {
-		return i18n.Textf(how.VI, how.EN, t.outcome(each.AsCall().Args()[1]))
+	outcome := t.outcome(operands(test)[1])
+	if op == operators.LogicalAnd {
+		return i18n.Textf("mọi hồ sơ thành phần %s", "every part of the case is %s", outcome)
 	}
-	return t.none()
+	return i18n.Textf("có hồ sơ thành phần %s", "a part of the case is %s", outcome)
 }
 
 func (t *teller) outcome(e ast.Expr) i18n.Text {
@@ -212,12 +206,11 @@ func (t *teller) happened(e ast.Expr, so bool) i18n.Text {
 	if e.Kind() == ast.SelectKind {
 		return t.fact(e, so)
 	}
-	words := i18n.Text{VI: "%s và %s", EN: "%s and %s"}
+	a, b := t.happened(operands(e)[0], so), t.happened(operands(e)[1], so)
 	if so {
-		words = i18n.Text{VI: "%s hoặc %s", EN: "%s or %s"}
+		return i18n.Textf("%s hoặc %s", "%s or %s", a, b)
 	}
-	args := e.AsCall().Args()
-	return i18n.Textf(words.VI, words.EN, t.happened(args[0], so), t.happened(args[1], so))
+	return i18n.Textf("%s và %s", "%s and %s", a, b)
 }
 
 // thing says what is compared. A literal is a value of what stands on the other side.

@@ -21,7 +21,6 @@ type walker struct {
 	c      *compiler
 	path   string
 	faulty bool
-	nested bool
 }
 
 // roots are the variables of guards that only ever stand before a dot.
@@ -37,9 +36,8 @@ func (w *walker) refuse(name string) {
 	w.fault("C18", "«"+name+"» không thuộc ngôn ngữ điều kiện | "+name+" is not part of the guard language")
 }
 
-// walk visits e; loop names the variables of the comprehension around it, the
-// first of them the element when it goes over outcomes.
-func (w *walker) walk(e ast.Expr, loop []string) {
+// walk checks e. loop is the comprehension around it, or nil.
+func (w *walker) walk(e ast.Expr, loop ast.ComprehensionExpr) {
 	switch e.Kind() {
 	case ast.LiteralKind:
 		switch v := e.AsLiteral().(type) {
@@ -48,62 +46,44 @@ func (w *walker) walk(e ast.Expr, loop []string) {
 			w.refuse(v.Type().TypeName())
 		}
 	case ast.IdentKind:
-		if name := e.AsIdent(); slices.Contains(roots, name) {
-			w.refuse(name)
+		if isRoot(e) {
+			w.refuse(e.AsIdent())
 		}
 	case ast.SelectKind:
-		w.walkSelect(e, loop)
-	case ast.CallKind:
-		call := e.AsCall()
-		args := call.Args()
-		if !slices.ContainsFunc(allowed, func(o operation) bool { return o.name == call.FunctionName() }) {
-			w.refuse(strings.ReplaceAll(call.FunctionName(), "_", ""))
+		if f := w.fieldRead(e); f != nil && f.Personal {
+			w.fault("C20", f.Name)
+		}
+		if isRoot(e.AsSelect().Operand()) {
 			return
 		}
-		if call.IsMemberFunction() {
-			w.walk(call.Target(), loop)
+	case ast.CallKind:
+		if !slices.ContainsFunc(allowed, func(o operation) bool { return o.name == operator(e) }) {
+			w.refuse(strings.ReplaceAll(operator(e), "_", ""))
+			return
 		}
-		for _, a := range args {
-			w.walk(a, loop)
-		}
-		w.compare(call, loop)
-	case ast.ListKind:
-		for _, x := range e.AsList().Elements() {
-			w.walk(x, loop)
-		}
+		w.compare(e.AsCall(), loop)
 	case ast.ComprehensionKind:
-		w.walkLoop(e.AsComprehension(), loop)
+		if loop != nil {
+			w.fault("C19 nested")
+		}
+		loop = e.AsComprehension()
+	case ast.ListKind:
 	default:
 		w.refuse("{}")
 	}
+	for _, x := range operands(e) {
+		w.walk(x, loop)
+	}
 }
 
-func (w *walker) walkLoop(l ast.ComprehensionExpr, loop []string) {
-	if loop != nil && !w.nested {
-		w.nested = true
-		w.fault("C19 nested")
-	}
-	vars := []string{"", l.IterVar(), l.AccuVar()}
-	if r := l.IterRange(); r.Kind() == ast.IdentKind && r.AsIdent() == "outcomes" {
-		vars[0] = l.IterVar()
-	}
-	w.walk(l.IterRange(), vars)
-	w.walk(l.AccuInit(), vars)
-	w.walk(l.LoopCondition(), vars)
-	w.walk(l.LoopStep(), vars)
-	w.walk(l.Result(), vars)
-}
+func isRoot(e ast.Expr) bool { return e.Kind() == ast.IdentKind && slices.Contains(roots, e.AsIdent()) }
 
-func (w *walker) walkSelect(e ast.Expr, loop []string) {
-	s := e.AsSelect()
-	if s.Operand().Kind() != ast.IdentKind || !slices.Contains(roots, s.Operand().AsIdent()) {
-		w.walk(s.Operand(), loop)
-		return
+// fieldRead returns the declared field F if e is data.F, and nil otherwise, also for has(data.F).
+func (w *walker) fieldRead(e ast.Expr) *Field {
+	if name, ok := selectedField(e, "data"); ok && !e.AsSelect().IsTestOnly() {
+		return w.c.def.field(name)
 	}
-	if field := w.c.def.field(s.FieldName()); field != nil && field.Personal &&
-		s.Operand().AsIdent() == "data" && !s.IsTestOnly() {
-		w.fault("C20", field.Name)
-	}
+	return nil
 }
 
 // comparisons are the operators whose two sides must be of one type.
@@ -114,44 +94,34 @@ var comparisons = []string{
 
 // compare checks the literals on one side of a comparison, or in the list after
 // in, against the fact on the other.
-func (w *walker) compare(call ast.CallExpr, loop []string) {
+func (w *walker) compare(call ast.CallExpr, loop ast.ComprehensionExpr) {
 	args := call.Args()
 	if len(args) != 2 {
 		return
 	}
 	switch name := call.FunctionName(); {
 	case slices.Contains(comparisons, name):
-		w.fits(args[0], args[1:], loop)
-		w.fits(args[1], args[:1], loop)
+		w.literals(args[1:], w.domain(args[0], loop))
+		w.literals(args[:1], w.domain(args[1], loop))
 	case name == operators.In && args[1].Kind() == ast.ListKind:
-		w.fits(args[0], args[1].AsList().Elements(), loop)
+		w.literals(operands(args[1]), w.domain(args[0], loop))
 	case name == operators.In && isIdent(args[1], "outcomes"):
-		w.literals(args[:1], Field{Name: "outcomes", Type: Enum, Values: words(outcomes)})
+		w.literals(args[:1], outcomeField)
 	}
 }
 
-// fits checks literals against the fact that subject is, if it is one.
-func (w *walker) fits(subject ast.Expr, literals []ast.Expr, loop []string) {
-	if subject.Kind() == ast.IdentKind && len(loop) > 0 && loop[0] == subject.AsIdent() {
-		w.literals(literals, Field{Name: "outcomes", Type: Enum, Values: words(outcomes)})
-		return
+// outcomeField describes an element of the variable outcomes.
+var outcomeField = &Field{Name: "outcomes", Type: Enum, Values: words(outcomes)}
+
+// domain describes, as a field, the values that e can have. It returns nil if e is not a fact.
+func (w *walker) domain(e ast.Expr, loop ast.ComprehensionExpr) *Field {
+	if loop != nil && isIdent(loop.IterRange(), "outcomes") && isIdent(e, loop.IterVar()) {
+		return outcomeField
 	}
-	if subject.Kind() != ast.SelectKind {
-		return
+	if child, field, ok := selectedChild(e); ok {
+		return &Field{Name: "children." + child + "." + field, Type: Enum, Values: w.ends(child, field)}
 	}
-	s := subject.AsSelect()
-	if isIdent(s.Operand(), "data") && !s.IsTestOnly() {
-		if f := w.c.def.field(s.FieldName()); f != nil {
-			w.literals(literals, *f)
-		}
-		return
-	}
-	if s.Operand().Kind() == ast.SelectKind && isIdent(s.Operand().AsSelect().Operand(), "children") {
-		if values := w.ends(s.Operand().AsSelect().FieldName(), s.FieldName()); values != nil {
-			name := "children." + s.Operand().AsSelect().FieldName() + "." + s.FieldName()
-			w.literals(literals, Field{Name: name, Type: Enum, Values: values})
-		}
-	}
+	return w.fieldRead(e)
 }
 
 // ends returns what children.name.state or .outcome can be: nothing yet, an end
@@ -187,9 +157,9 @@ func (w *walker) ends(name, what string) []string {
 }
 
 // literals reports those literals that cannot be a value of f.
-func (w *walker) literals(exprs []ast.Expr, f Field) {
+func (w *walker) literals(exprs []ast.Expr, f *Field) {
 	for _, e := range exprs {
-		if e.Kind() == ast.LiteralKind && !f.holds(e.AsLiteral()) {
+		if f != nil && e.Kind() == ast.LiteralKind && !f.holds(e.AsLiteral()) {
 			w.fault("C22", fmt.Sprint(e.AsLiteral().Value()), f.Name)
 		}
 	}
@@ -220,6 +190,51 @@ func (f Field) holds(v ref.Val) bool {
 }
 
 func isIdent(e ast.Expr, name string) bool { return e.Kind() == ast.IdentKind && e.AsIdent() == name }
+
+// selectedField returns F if e is root.F or has(root.F).
+func selectedField(e ast.Expr, root string) (field string, ok bool) {
+	if e.Kind() != ast.SelectKind || !isIdent(e.AsSelect().Operand(), root) {
+		return "", false
+	}
+	return e.AsSelect().FieldName(), true
+}
+
+// selectedChild returns N and F if e is children.N.F.
+func selectedChild(e ast.Expr) (child, field string, ok bool) {
+	if e.Kind() != ast.SelectKind {
+		return "", "", false
+	}
+	child, ok = selectedField(e.AsSelect().Operand(), "children")
+	return child, e.AsSelect().FieldName(), ok
+}
+
+// operator returns CEL's name of the operator or function that e calls, or "" if e is not a call.
+func operator(e ast.Expr) string {
+	if e.Kind() != ast.CallKind {
+		return ""
+	}
+	return e.AsCall().FunctionName()
+}
+
+// operands returns the direct subexpressions of e.
+func operands(e ast.Expr) []ast.Expr {
+	switch e.Kind() {
+	case ast.SelectKind:
+		return []ast.Expr{e.AsSelect().Operand()}
+	case ast.ListKind:
+		return e.AsList().Elements()
+	case ast.ComprehensionKind:
+		l := e.AsComprehension()
+		return []ast.Expr{l.IterRange(), l.AccuInit(), l.LoopCondition(), l.LoopStep(), l.Result()}
+	case ast.CallKind:
+		call := e.AsCall()
+		if call.IsMemberFunction() {
+			return append([]ast.Expr{call.Target()}, call.Args()...)
+		}
+		return call.Args()
+	}
+	return nil
+}
 
 // words gives named words as strings.
 func words[T ~string](named []T) []string {

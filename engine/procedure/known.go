@@ -173,44 +173,24 @@ func (r reader) need(path string, known names, name string) {
 // where it is read. CEL's && and || answer from whichever side decides, so each
 // side may rely on what the other asks.
 func reads(e ast.Expr, known names, read func(string, names)) {
-	switch e.Kind() {
-	case ast.SelectKind:
-		s := e.AsSelect()
-		if !isIdent(s.Operand(), "data") {
-			reads(s.Operand(), known, read)
-		} else if !s.IsTestOnly() {
-			read(s.FieldName(), known)
+	if field, ok := selectedField(e, "data"); ok {
+		if !e.AsSelect().IsTestOnly() {
+			read(field, known)
 		}
-	case ast.ListKind:
-		for _, x := range e.AsList().Elements() {
+		return
+	}
+	switch args := operands(e); operator(e) {
+	case operators.LogicalAnd, operators.LogicalOr:
+		undecided := operator(e) == operators.LogicalAnd // the value of one side that makes the other matter
+		reads(args[0], known.and(has(args[1], undecided)...), read)
+		reads(args[1], known.and(has(args[0], undecided)...), read)
+	case operators.Conditional:
+		reads(args[0], known, read)
+		reads(args[1], known.and(has(args[0], true)...), read)
+		reads(args[2], known.and(has(args[0], false)...), read)
+	default:
+		for _, x := range args {
 			reads(x, known, read)
-		}
-	case ast.ComprehensionKind:
-		l := e.AsComprehension()
-		for _, x := range []ast.Expr{l.IterRange(), l.AccuInit(), l.LoopCondition(), l.LoopStep(), l.Result()} {
-			reads(x, known, read)
-		}
-	case ast.CallKind:
-		call := e.AsCall()
-		args := call.Args()
-		if call.IsMemberFunction() {
-			reads(call.Target(), known, read)
-		}
-		switch call.FunctionName() {
-		case operators.LogicalAnd:
-			reads(args[0], known.and(has(args[1], true)...), read)
-			reads(args[1], known.and(has(args[0], true)...), read)
-		case operators.LogicalOr:
-			reads(args[0], known.and(has(args[1], false)...), read)
-			reads(args[1], known.and(has(args[0], false)...), read)
-		case operators.Conditional:
-			reads(args[0], known, read)
-			reads(args[1], known.and(has(args[0], true)...), read)
-			reads(args[2], known.and(has(args[0], false)...), read)
-		default:
-			for _, x := range args {
-				reads(x, known, read)
-			}
 		}
 	}
 }
@@ -225,19 +205,14 @@ func asked(g *Guard) names {
 
 // has is what is known once e turned out as given.
 func has(e ast.Expr, out bool) names {
-	switch {
-	case e.Kind() == ast.SelectKind:
-		if s := e.AsSelect(); out && s.IsTestOnly() && isIdent(s.Operand(), "data") {
-			return names{s.FieldName()}
-		}
-	case e.Kind() == ast.CallKind:
-		call := e.AsCall()
-		switch name := call.FunctionName(); {
-		case name == operators.LogicalNot:
-			return has(call.Args()[0], !out)
-		case name == operators.LogicalAnd && out, name == operators.LogicalOr && !out:
-			return has(call.Args()[0], out).and(has(call.Args()[1], out)...)
-		}
+	if field, ok := selectedField(e, "data"); ok && out && e.AsSelect().IsTestOnly() {
+		return names{field}
+	}
+	switch op, args := operator(e), operands(e); {
+	case op == operators.LogicalNot:
+		return has(args[0], !out)
+	case op == operators.LogicalAnd && out, op == operators.LogicalOr && !out:
+		return has(args[0], out).and(has(args[1], out)...)
 	}
 	return nil
 }
