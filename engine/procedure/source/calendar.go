@@ -23,12 +23,8 @@ const wantOffset = "độ lệch với UTC trong ngoặc kép, như \"+07:00\" |
 //	provisional: [2027]               # years not decided
 //	source: [where the data comes from]
 func Calendar(file string, b []byte) (*calendar.Calendar, error) {
-	r, root := open(file, b)
-	if root == nil {
-		return nil, r.faults.sorted().Err()
-	}
 	d := calendar.Data{Offset: 7 * 60}
-	calendarKeys(&d).decode(r, root, "")
+	r, _ := decodeFile(file, b, calendarKeys(&d))
 	if err := r.faults.sorted().Err(); err != nil {
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package source
 
 import (
 	"encoding"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,13 +22,12 @@ type DistrictFile struct {
 // District reads a district file and checks what it says by itself. What only shows
 // beside its procedures is checked by [DistrictFile.Check].
 func District(file string, b []byte) DistrictFile {
-	r, root := open(file, b)
 	f := &organisation.File{}
+	r, parsed := decodeFile(file, b, district(f))
 	d := DistrictFile{f, r}
-	if root == nil {
+	if !parsed {
 		return d
 	}
-	district(f).decode(r, root, "")
 	// A key of a unit that is not understood may be what declares a name.
 	unread := slices.ContainsFunc(r.faults, func(f Fault) bool { return f.Code == "C01" && strings.HasPrefix(f.Path, "units.") })
 	for _, x := range f.Check() {
@@ -36,7 +36,7 @@ func District(file string, b []byte) DistrictFile {
 			continue
 		}
 		if x.Unknown != "" {
-			r.faultHint(didYouMean(x.Unknown, districtNames(f, path)), "C03", path, cut(x.Unknown))
+			r.fault("C03", path, cut(x.Unknown)).Hint = didYouMean(x.Unknown, districtNames(f, path))
 			continue
 		}
 		fault := r.fault("C04", path)
@@ -249,24 +249,19 @@ func (r *reader) id(n *node, path string) string {
 	return s
 }
 
+var validID = regexp.MustCompile(`^[a-z0-9]([a-z0-9_-]*[a-z0-9])?$`)
+
 func (r *reader) checkID(s, path string) {
-	ok := len(s) <= maxName
-	for _, part := range strings.FieldsFunc(s, func(c rune) bool { return c == '-' || c == '_' }) {
-		ok = ok && strings.Trim(part, "abcdefghijklmnopqrstuvwxyz0123456789") == ""
-	}
-	if !ok || s == "" || strings.Trim(s, "-_") != s {
+	if len(s) > maxName || !validID.MatchString(s) {
 		r.fault("C04", path, cut(s), wantID)
 	}
 }
 
 // said reports whether a fault stands at one of the paths or below the second.
 func (r *reader) said(around, path string) bool {
-	for _, f := range r.faults {
-		if f.Path == path || f.Path == around || strings.HasPrefix(f.Path, path+".") {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(r.faults, func(f Fault) bool {
+		return f.Path == path || f.Path == around || strings.HasPrefix(f.Path, path+".")
+	})
 }
 
 // fromOne turns the numbers of items, counted from 0, into ours, from 1.

@@ -124,7 +124,7 @@ func (c *districtCheck) procedure(path string, p *organisation.Procedure, m *pro
 	}
 	for _, b := range p.Roles {
 		if !slices.Contains(names, b.Role) {
-			c.faultHint(didYouMean(b.Role, names), "C03", path+".roles."+b.Role, cut(b.Role))
+			c.fault("C03", path+".roles."+b.Role, cut(b.Role)).Hint = didYouMean(b.Role, names)
 		}
 	}
 	for _, name := range names {
@@ -227,7 +227,7 @@ func (c *districtCheck) tightened(path string, p *organisation.Procedure, m *pro
 		allowance, fixed, known := allowanceOf(m, t.Name)
 		switch {
 		case !known:
-			c.faultHint(didYouMean(t.Name, allowances(m)), "C03", at, cut(t.Name))
+			c.fault("C03", at, cut(t.Name)).Hint = didYouMean(t.Name, allowances(m))
 		case fixed:
 			c.words(at, "thời hạn của «"+t.Name+"» không thuộc về địa phương (chờ, until, hoặc bằng lời); bỏ",
 				"the allowance of «"+t.Name+"» is not the district's (a wait, until, or words); remove it")
@@ -374,7 +374,7 @@ func (c *districtCheck) named() {
 	names := slices.Sorted(maps.Keys(c.roles))
 	check := func(path, role string) {
 		if !c.roles[role] {
-			c.faultHint(didYouMean(role, names), "C03", path, cut(role))
+			c.fault("C03", path, cut(role)).Hint = didYouMean(role, names)
 		}
 	}
 	for _, b := range c.file.Roles {

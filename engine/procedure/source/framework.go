@@ -1,6 +1,9 @@
 package source
 
-import "github.com/motcua/motcua/engine/finding/indicator"
+import (
+	"github.com/motcua/motcua/engine/finding/indicator"
+	"github.com/motcua/motcua/engine/i18n"
+)
 
 // Framework reads an indicator framework; file is its name in messages, check
 // finds what only the detectors know to be wrong. The error is an *Error with all
@@ -29,18 +32,13 @@ import "github.com/motcua/motcua/engine/finding/indicator"
 //	    with: {among: settled}
 //	    says: Trong số đã giải quyết | Of those settled
 func Framework(file string, b []byte, check func(indicator.Data) []indicator.Fault) (d indicator.Data, err error) {
-	r, root := open(file, b)
-	if root == nil {
-		return d, r.faults.sorted().Err()
-	}
-	frameworkKeys(&d).decode(r, root, "")
+	r, _ := decodeFile(file, b, frameworkKeys(&d))
 	if err := r.faults.sorted().Err(); err != nil {
 		return d, err
 	}
 	for _, x := range check(d) {
 		if meant := nearest(x.Name, x.Known); meant != "" {
-			h := hintMeant(meant)
-			x.Text.VI, x.Text.EN = x.Text.VI+" ("+h.VI+")", x.Text.EN+" ("+h.EN+")"
+			x.Text = i18n.Textf("%s (%s)", "%s (%s)", x.Text, hintMeant(meant))
 		}
 		r.fault("C04", x.Path).Message = x.Text
 	}

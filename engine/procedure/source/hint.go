@@ -40,7 +40,7 @@ var (
 func hint(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }
 
 func hintMeant(name string) i18n.Text {
-	return hint("có phải «"+name+"»?", "did you mean «"+name+"»?")
+	return i18n.Textf("có phải «%s»?", "did you mean «%s»?", name)
 }
 
 // hintQuote says how to write an ambiguous value.
@@ -151,26 +151,34 @@ func unclosed(s string) bool {
 
 // hintFor adds to a fault of the meaning what the reader of the file can say:
 // the nearest name that exists.
-func hintFor(d *procedure.Definition, f procedure.Fault) i18n.Text {
-	if !f.Hint.IsZero() || len(f.Args) == 0 {
-		return f.Hint
-	}
-	switch f.Code {
-	case "C03":
+func hintFor(d *procedure.Definition, f procedure.Fault, broken map[string]bool) i18n.Text {
+	switch {
+	case f.Code == "C03":
 		return didYouMean(f.Args[0], candidates(d, f.Path))
-	case "C04":
-		if len(f.Args) == 2 && !strings.Contains(f.Args[1], " | ") {
-			return didYouMean(f.Args[0], strings.Split(f.Args[1], ", "))
-		}
+	case f.Code == "C04" && !strings.Contains(f.Args[1], " | "): // a list of the valid words
+		return didYouMean(f.Args[0], strings.Split(f.Args[1], ", "))
+	case f.Code == "C34" && broken[f.Args[0]]:
+		return hintChild
+	case f.Code == "C43" && broken[f.Args[0]]:
+		return hintGiver
 	}
 	return i18n.Text{}
 }
 
 // candidates returns the names that may stand at a path.
 func candidates(d *procedure.Definition, path string) []string {
-	var names []string
-	words := strings.Split(path, ".")
-	switch key := lastKey(words); key {
+	keys := strings.Split(path, ".")
+	for _, key := range slices.Backward(keys[max(len(keys)-2, 0):]) {
+		if names, ok := namesUnder(d, key); ok {
+			return names
+		}
+	}
+	return nil
+}
+
+// namesUnder returns the names that are valid under key. It reports false if key holds no names.
+func namesUnder(d *procedure.Definition, key string) (names []string, ok bool) {
+	switch key {
 	case "to", "starts", "stops", "paused_in", "except":
 		for _, s := range d.States {
 			names = append(names, s.Name)
@@ -207,22 +215,10 @@ func candidates(d *procedure.Definition, path string) []string {
 		if key == "needs" {
 			names = append(names, procedure.NeedReason, procedure.NeedLacks)
 		}
+	default:
+		return nil, false
 	}
-	return names
-}
-
-// lastKey returns the last word of a path that is a key holding names.
-func lastKey(words []string) string {
-	holders := []string{
-		"to", "starts", "stops", "paused_in", "except", "owner", "by", "at", "forward_to", "not_by",
-		"extends", "after", "needs", "with", "returns", "within",
-	}
-	for i := len(words) - 1; i >= max(len(words)-2, 0); i-- {
-		if slices.Contains(holders, words[i]) {
-			return words[i]
-		}
-	}
-	return ""
+	return names, true
 }
 
 // didYouMean names the candidate nearest to a name that does not exist, if one

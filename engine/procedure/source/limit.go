@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"regexp"
 	"strconv"
 	"strings"
@@ -66,59 +67,42 @@ func (r *reader) limit(n *node, path, want string) (procedure.Limit, bool) {
 			return procedure.Limit{Limit: l}, true
 		}
 	}
-	if n.form == formOdd {
-		return procedure.Limit{}, false
-	}
-	said := lastWord(path)
-	if n.text != "" {
-		said = n.text
-	}
-	r.faultHint(limitHint(n), "C04", path, cut(said), want)
+	r.wrongLimit(n, path, want)
 	return procedure.Limit{}, false
 }
 
 // warnings reads warn_at: one warning or a list.
-func (r *reader) warnings(n *node, path string) []procedure.Warning {
-	var list []procedure.Warning
-	read := func(v *node, at string) {
-		if w, ok := r.warning(v, at); ok {
+func (r *reader) warnings(n *node, path string) (list []procedure.Warning) {
+	r.each(n, path, func(v *node, at string) {
+		if w, ok := parseWarning(v.text); ok && v.form == formText {
 			list = append(list, w)
+		} else {
+			r.wrongLimit(v, at, wantWarning)
 		}
-	}
-	if n.form == formList {
-		r.each(n, path, read)
-	} else {
-		read(n, path)
-	}
+	})
 	return list
 }
 
-func (r *reader) warning(n *node, path string) (procedure.Warning, bool) {
-	if n.form == formText {
-		if digits, share := strings.CutSuffix(n.text, "%"); share && number(digits) && len(digits) <= 3 {
-			p, _ := strconv.Atoi(digits)
-			if p > 0 {
-				return procedure.Warning{Percent: p}, true
-			}
-		}
-		text, before := strings.CutSuffix(n.text, " before")
-		after := false
-		if !before {
-			text, after = strings.CutSuffix(n.text, " after")
-		}
-		if l, err := calendar.ParseLimit(text); err == nil && (before || after) {
-			return procedure.Warning{Limit: l, After: after}, true
-		}
+// parseWarning parses "50%", "3 days before" or "1 day after".
+func parseWarning(s string) (procedure.Warning, bool) {
+	if digits, ok := strings.CutSuffix(s, "%"); ok && number(digits) && len(digits) <= 3 {
+		percent, _ := strconv.Atoi(digits)
+		return procedure.Warning{Percent: percent}, percent > 0
 	}
-	if n.form == formOdd {
-		return procedure.Warning{}, false
+	limit, before := strings.CutSuffix(s, " before")
+	after := false
+	if !before {
+		limit, after = strings.CutSuffix(s, " after")
 	}
-	said := lastWord(path)
-	if n.text != "" {
-		said = n.text
+	l, err := calendar.ParseLimit(limit)
+	return procedure.Warning{Limit: l, After: after}, err == nil && (before || after)
+}
+
+// wrongLimit reports a value that is not a limit, with a hint about what to write instead.
+func (r *reader) wrongLimit(n *node, path, want string) {
+	if n.form != formOdd {
+		r.fault("C04", path, cut(cmp.Or(n.text, lastWord(path))), want).Hint = limitHint(n)
 	}
-	r.faultHint(limitHint(n), "C04", path, cut(said), wantWarning)
-	return procedure.Warning{}, false
 }
 
 // bilingual reports whether a value where a limit may stand is meant as text: in two
@@ -150,22 +134,14 @@ func limitHint(n *node) i18n.Text {
 	case n.cut:
 		return hintComma
 	case n.form == formInt:
-		return hint("thiếu đơn vị; viết như «"+n.text+" working days»", "the unit is missing; write as in «"+n.text+" working days»")
+		return i18n.Textf("thiếu đơn vị; viết như «%s working days»", "the unit is missing; write as in «%s working days»", n.text)
 	case strings.Contains(s, "\u00a0"):
 		return hintSpace
 	case fraction.MatchString(s):
 		return hint("chỉ dùng số nguyên; nửa ngày làm việc là «4 working hours»", "whole numbers only; half a working day is «4 working hours»")
 	case clockTime.MatchString(s):
 		m := clockTime.FindStringSubmatch(s)
-		minutes := m[2]
-		if minutes == "" {
-			minutes = "00"
-		}
-		hour := m[1]
-		if len(hour) == 1 {
-			hour = "0" + hour
-		}
-		return hint("giờ viết như «"+hour+":"+minutes+"»", "write the time of day as «"+hour+":"+minutes+"»")
+		return i18n.Textf("giờ viết như «%02s:%02s»", "write the time of day as «%02s:%02s»", m[1], m[2])
 	case s == "trong ngày":
 		return hint("viết «same day»", "write «same day»")
 	case vietnamese.MatchString(s):
@@ -175,7 +151,7 @@ func limitHint(n *node) i18n.Text {
 				unit = strings.TrimSuffix(unit, "s")
 			}
 			order := map[string]string{"": "", "trước": " before", "sau": " after"}[m[3]]
-			return hint("viết «"+m[1]+" "+unit+order+"»", "write «"+m[1]+" "+unit+order+"»")
+			return i18n.Textf("viết «%s %s»", "write «%s %s»", m[1], unit+order)
 		}
 	}
 	return i18n.Text{}

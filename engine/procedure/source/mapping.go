@@ -61,9 +61,9 @@ func (m mapping) decode(r *reader, n *node, path string) {
 		} else if meant := nearest(key, keys); meant != "" {
 			given = append(given, meant) // misspelt, not missing
 			r.meant = append(r.meant, join(path, meant))
-			r.faultHint(hintMeant(meant), "C01", at, cut(key))
+			r.fault("C01", at, cut(key)).Hint = hintMeant(meant)
 		} else {
-			r.faultHint(r.elsewhere(key), "C01", at, cut(key))
+			r.fault("C01", at, cut(key)).Hint = r.elsewhere(key)
 		}
 	}
 	for _, f := range m {

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -61,14 +62,10 @@ func (r *reader) entries(n *node, path string, each func(name string, v *node, a
 }
 
 func (r *reader) isMap(n *node, path string) bool {
-	switch n.form {
-	case formMap:
-		return true
-	case formOdd:
-	default:
+	if n.form != formMap {
 		r.wrong(n, path, wantMap)
 	}
-	return false
+	return n.form == formMap
 }
 
 // join finds, in { }, the keys without a value that are the rest of a text
@@ -100,23 +97,15 @@ func (r *reader) join(n *node, known func(string) bool) map[*node]*node {
 // unreadable now, was reported itself.
 func (r *reader) remainder(p pair, base *node, at string) {
 	if !base.spoken {
-		r.faultHint(hintComma, "C01", at, cut(p.key.text))
+		r.fault("C01", at, cut(p.key.text)).Hint = hintComma
 	}
 }
 
 // wrong reports a value of the wrong form.
 func (r *reader) wrong(n *node, path, want string) {
-	if n.form == formOdd {
-		return
+	if n.form != formOdd {
+		r.fault("C04", path, cut(cmp.Or(n.text, lastWord(path), "YAML")), want)
 	}
-	said := lastWord(path)
-	if n.form != formNone && n.text != "" {
-		said = n.text
-	}
-	if said == "" {
-		said = "YAML"
-	}
-	r.fault("C04", path, cut(said), want)
 }
 
 // text reads «Vietnamese | English».
@@ -132,7 +121,7 @@ func (r *reader) text(n *node, path string) i18n.Text {
 		}
 	}
 	n.spoken = true
-	r.faultHint(r.textHint(n), "C05", path)
+	r.fault("C05", path).Hint = r.textHint(n)
 	return i18n.Text{}
 }
 
@@ -142,7 +131,7 @@ func (r *reader) str(n *node, path, want string) string {
 	case formText:
 		return n.text
 	case formInt, formBool:
-		r.faultHint(hintQuote(n.text), "C38", path)
+		r.fault("C38", path).Hint = hintQuote(n.text)
 		return n.text
 	case formOdd:
 		if n.plain { // as far as one can guess
@@ -165,24 +154,17 @@ func (r *reader) name(n *node, path string) string {
 }
 
 // names reads a set: one name or a list of them.
-func (r *reader) names(n *node, path string) []string {
-	if n.form != formList {
-		if n.form == formMap || n.form == formNone {
-			r.wrong(n, path, wantSet)
-			return nil
-		}
-		return some(r.name(n, path))
-	}
-	var list []string
-	r.each(n, path, func(v *node, at string) { list = append(list, some(r.name(v, at))...) })
-	return list
-}
-
-func some(s string) []string {
-	if s == "" {
+func (r *reader) names(n *node, path string) (list []string) {
+	if n.form == formMap || n.form == formNone {
+		r.wrong(n, path, wantSet)
 		return nil
 	}
-	return []string{s}
+	r.each(n, path, func(v *node, at string) {
+		if name := r.name(v, at); name != "" {
+			list = append(list, name)
+		}
+	})
+	return list
 }
 
 // strings reads a list of texts. An item with a comma must be in quotes: in
@@ -196,9 +178,11 @@ func (r *reader) strings(n *node, path string) []string {
 	r.each(n, path, func(v *node, at string) {
 		s := r.str(v, at, wantString)
 		if v.plain && v.form == formText && (strings.Contains(s, ", ") || len(list) > 0 && n.flow && provision(s)) {
-			r.faultHint(hintItem, "C38", at)
+			r.fault("C38", at).Hint = hintItem
 		}
-		list = append(list, some(s)...)
+		if s != "" {
+			list = append(list, s)
+		}
 	})
 	return list
 }
@@ -213,6 +197,10 @@ func provision(s string) bool {
 // each calls f with each item of a list. The only item of a list stands at the
 // path of the list, as one word would.
 func (r *reader) each(n *node, path string, f func(v *node, at string)) {
+	if n.form != formList {
+		f(n, path)
+		return
+	}
 	for i, v := range n.items {
 		at := path
 		if len(n.items) > 1 {
@@ -233,7 +221,7 @@ func (r *reader) whole(n *node, path string) int {
 		}
 	}
 	if n.form == formText && number(n.text) {
-		r.faultHint(hintBare, "C04", path, cut(n.text), wantNumber)
+		r.fault("C04", path, cut(n.text), wantNumber).Hint = hintBare
 		return 0
 	}
 	r.wrong(n, path, wantNumber)
@@ -246,7 +234,7 @@ func (r *reader) truth(n *node, path string) bool {
 		return n.text == "true"
 	}
 	if n.form == formText && (n.text == "true" || n.text == "false") {
-		r.faultHint(hintTruth, "C04", path, n.text, wantTruth)
+		r.fault("C04", path, n.text, wantTruth).Hint = hintTruth
 	} else {
 		r.wrong(n, path, wantTruth)
 	}

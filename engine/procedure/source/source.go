@@ -1,6 +1,7 @@
 package source
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -72,15 +73,7 @@ func (p *Parsed) Compile(file string, lookup func(name string) *Parsed) (*proced
 	others := &family{lookup: lookup, read: map[string]*procedure.Definition{}, broken: map[string]bool{}}
 	m, more := procedure.Compile(d, others.find, found...)
 	for _, f := range more {
-		f.Hint = hintFor(d, f)
-		if len(f.Args) > 0 && others.broken[f.Args[0]] {
-			switch f.Code {
-			case "C34":
-				f.Hint = hintChild
-			case "C43":
-				f.Hint = hintGiver
-			}
-		}
+		f.Hint = hintFor(d, f, others.broken)
 		pos := r.at.At(f.Path)
 		faults = append(faults, Fault{File: file, Line: pos.Line, Col: pos.Col, Fault: f})
 	}
@@ -115,7 +108,7 @@ func (k *family) find(name string) *procedure.Definition {
 		return d
 	}
 	k.read[name] = nil
-	if !slug(name) {
+	if !slug.MatchString(name) {
 		return nil
 	}
 	switch p := k.lookup(name); {
@@ -128,16 +121,8 @@ func (k *family) find(name string) *procedure.Definition {
 	return k.read[name]
 }
 
-// slug reports whether name may be a procedure's: it may become part of the
-// name of a file.
-func slug(name string) bool {
-	for i, r := range name {
-		if (r < 'a' || r > 'z') && (i == 0 || (r < '0' || r > '9') && r != '-') {
-			return false
-		}
-	}
-	return name != "" && len(name) <= 64
-}
+// slug matches the names that may be looked up as procedures, and so may become part of a file name.
+var slug = regexp.MustCompile(`^[a-z][a-z0-9-]{0,63}$`)
 
 // Position is a place in a file, both from 1; Col counts characters.
 type Position struct{ Line, Col int }

@@ -3,7 +3,6 @@ package source
 import (
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -62,7 +61,7 @@ func (r *reader) build(a ast.Node, path string) *node {
 	case *ast.SequenceNode:
 		n := &node{form: formList, pos: position(a.GetToken()), flow: a.IsFlowStyle}
 		for i, v := range capped(r, a.Values, path) {
-			at := join(path, strconv.Itoa(i+1))
+			at := nth(path, i)
 			if t := v.GetToken(); t != nil {
 				r.at[at] = position(t)
 			}
@@ -188,18 +187,7 @@ func join(path, name string) string {
 // number reports whether s is a whole number that every YAML reader takes so:
 // decimal digits without a leading zero.
 func number(s string) bool {
-	if s == "0" {
-		return true
-	}
-	if s == "" || len(s) > 18 || s[0] == '0' {
-		return false
-	}
-	for i := range len(s) {
-		if s[i] < '0' || s[i] > '9' {
-			return false
-		}
-	}
-	return true
+	return s == "0" || s != "" && len(s) <= 18 && s[0] != '0' && strings.Trim(s, "0123456789") == ""
 }
 
 // oddWords are plain words that some edition of YAML reads as a truth value or

@@ -59,6 +59,16 @@ func open(file string, b []byte) (*reader, *node) {
 	return r, r.single(f)
 }
 
+// decodeFile reads a file whose top level is keys. It reports false if the file could not be
+// parsed; the faults of the reader say why.
+func decodeFile(file string, b []byte, keys mapping) (*reader, bool) {
+	r, root := open(file, b)
+	if root != nil {
+		keys.decode(r, root, "")
+	}
+	return r, root != nil
+}
+
 // parse runs the parser; what it panics on is a file it cannot read.
 func parse(tokens token.Tokens) (f *ast.File, err error) {
 	defer func() {
@@ -191,11 +201,6 @@ func (r *reader) say(pos Position, code, path string, args ...string) *Fault {
 // fault adds a fault at the place of its path.
 func (r *reader) fault(code, path string, args ...string) *Fault {
 	return r.say(r.at.At(path), code, path, args...)
-}
-
-// faultHint is fault with a hint.
-func (r *reader) faultHint(hint i18n.Text, code, path string, args ...string) {
-	r.fault(code, path, args...).Hint = hint
 }
 
 func position(t *token.Token) Position {
