@@ -48,13 +48,6 @@ func District(file string, b []byte) DistrictFile {
 // Faults are those of what the file says by itself.
 func (d DistrictFile) Faults() Faults { return slices.Clone(d.read.faults).sorted() }
 
-// reader goes on where reading the file ended, without changing that.
-func (d DistrictFile) reader() *reader {
-	r := *d.read
-	r.faults = slices.Clone(r.faults)
-	return &r
-}
-
 func district(f *organisation.File) mapping {
 	return mapping{
 		required("language", language),

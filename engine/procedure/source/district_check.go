@@ -3,7 +3,6 @@ package source
 import (
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -25,7 +24,8 @@ type ProcedureLookup func(name string, version int) (*procedure.Machine, *proced
 // for every duty, and a successor for every unit that is gone. inForce says what
 // this district and those that it continues have now; nil: nothing.
 func (d DistrictFile) Check(running ProcedureLookup, inForce DistrictLookup, older ...*procedure.Machine) Faults {
-	r, f := d.reader(), d.File
+	r, f := new(*d.read), d.File
+	r.faults = slices.Clone(r.faults) // leave d as it is
 	if r.faults.ErrorCount() > 0 && f.District == "" {
 		return r.faults.sorted()
 	}
@@ -43,30 +43,30 @@ func (d DistrictFile) Check(running ProcedureLookup, inForce DistrictLookup, old
 	}
 	for i := range f.Procedures {
 		p := &f.Procedures[i]
-		path := "procedures." + p.Name
+		path := pathOf(p)
 		m, d := running(p.Name, p.Version)
 		if m == nil {
 			c.whole = true
 			if !r.said(path, path) {
-				version := strconv.Itoa(p.Version)
-				c.words(path, "không có phiên bản "+version+" của thủ tục «"+cut(p.Name)+"»; sửa tên hoặc phiên bản, hoặc để tệp của thủ tục bên cạnh tệp này",
-					"there is no version "+version+" of procedure «"+cut(p.Name)+"»; correct the name or the version, or put the procedure's file beside this one")
-				r.faults[len(r.faults)-1].Code = "C03" // a name that is not declared
+				c.words(path, "không có phiên bản %d của thủ tục «%s»; sửa tên hoặc phiên bản, hoặc để tệp của thủ tục bên cạnh tệp này",
+					"there is no version %d of procedure «%s»; correct the name or the version, or put the procedure's file beside this one",
+					p.Version, cut(p.Name)).Code = "C03" // a name that is not declared
 			}
 			continue
 		}
-		c.procedure(path, p, m)
-		c.tightened(path, p, m, d)
+		c.procedure(p, m)
+		c.tightened(p, m, d)
 	}
 	if by := c.now.ContinuedBy(); by != "" {
-		c.words("district", "«"+f.District+"» nay thuộc «"+by+"»; sửa và nạp tệp của «"+by+"»", "«"+f.District+"» is part of «"+by+"» now; change and load the file of «"+by+"»")
+		c.words("district", "«%[1]s» nay thuộc «%[2]s»; sửa và nạp tệp của «%[2]s»",
+			"«%[1]s» is part of «%[2]s» now; change and load the file of «%[2]s»", f.District, by)
 		return r.faults.sorted()
 	}
 	c.gone(f.District, c.now)
 	c.continued(inForce)
 	c.foreign("roles", f.Roles, inForce)
 	for _, p := range f.Procedures {
-		c.foreign("procedures."+p.Name+".roles", p.Roles, inForce)
+		c.foreign(pathOf(&p)+".roles", p.Roles, inForce)
 	}
 	c.results(running)
 	c.named()
@@ -83,28 +83,22 @@ func (d DistrictFile) Check(running ProcedureLookup, inForce DistrictLookup, old
 // CheckValidOn warns of procedures of the file whose rules do not hold for new cases on a
 // date. It says nothing of what is wrong with the file.
 func (d DistrictFile) CheckValidOn(running ProcedureLookup, on calendar.Date) Faults {
-	r := d.reader()
-	r.faults = nil
-	c := &districtCheck{reader: r, file: d.File}
+	c := &districtCheck{reader: &reader{file: d.read.file, at: d.read.at}}
 	for _, p := range d.Procedures {
 		_, def := running(p.Name, p.Version)
 		if def == nil {
 			continue
 		}
-		path, version := "procedures."+p.Name, strconv.Itoa(p.Version)
-		switch l := def.Legal; {
+		switch path, l := pathOf(&p), def.Legal; {
 		case on < l.From:
-			c.words(path, "phiên bản "+version+" của «"+p.Name+"» áp dụng từ "+l.From.String()+"; nạp tệp này với --on "+l.From.String(),
-				"version "+version+" of «"+p.Name+"» holds from "+l.From.String()+" on; load this file --on "+l.From.String())
+			c.words(path, "phiên bản %[1]d của «%[2]s» áp dụng từ %[3]s; nạp tệp này với --on %[3]s",
+				"version %[1]d of «%[2]s» holds from %[3]s on; load this file --on %[3]s", p.Version, p.Name, l.From).Warning = true
 		case l.To != 0 && on > l.To:
-			c.words(path, "phiên bản "+version+" của «"+p.Name+"» chỉ áp dụng đến "+l.To.String()+"; dùng phiên bản sau",
-				"version "+version+" of «"+p.Name+"» held until "+l.To.String()+"; run the version that follows")
+			c.words(path, "phiên bản %d của «%s» chỉ áp dụng đến %s; dùng phiên bản sau",
+				"version %d of «%s» held until %s; run the version that follows", p.Version, p.Name, l.To).Warning = true
 		}
 	}
-	for i := range r.faults {
-		r.faults[i].Warning = true
-	}
-	return r.faults.sorted()
+	return c.faults.sorted()
 }
 
 type districtCheck struct {
@@ -116,7 +110,8 @@ type districtCheck struct {
 }
 
 // procedure checks the bindings of one procedure.
-func (c *districtCheck) procedure(path string, p *organisation.Procedure, m *procedure.Machine) {
+func (c *districtCheck) procedure(p *organisation.Procedure, m *procedure.Machine) {
+	path := pathOf(p)
 	var names []string
 	for _, role := range m.Roles {
 		names = append(names, role.Name)
@@ -128,18 +123,18 @@ func (c *districtCheck) procedure(path string, p *organisation.Procedure, m *pro
 		}
 	}
 	for _, name := range names {
-		at, units := c.bound(path, p, name)
+		at, units := c.bound(p, name)
 		if units == nil {
-			if !c.reader.said(at, at) {
-				c.words(path, "vai trò «"+name+"» của thủ tục chưa gắn với đơn vị nào; ghi trong roles",
-					"role «"+name+"» of the procedure is bound to no unit; bind it in roles")
+			if !c.said(at, at) {
+				c.words(path, "vai trò «%s» của thủ tục chưa gắn với đơn vị nào; ghi trong roles",
+					"role «%s» of the procedure is bound to no unit; bind it in roles", name)
 			}
 			continue
 		}
 		for _, u := range units {
 			if strings.Contains(u, ":") && acts(m, name) {
-				c.words(at, "vai trò «"+name+"» giữ hoặc xử lý hồ sơ nên không gắn với đơn vị «"+u+"» của địa phương khác; ghi đơn vị ở đây",
-					"role «"+name+"» holds or moves cases, so it cannot be bound to «"+u+"» of another district; name a unit of this one")
+				c.words(at, "vai trò «%s» giữ hoặc xử lý hồ sơ nên không gắn với đơn vị «%s» của địa phương khác; ghi đơn vị ở đây",
+					"role «%s» holds or moves cases, so it cannot be bound to «%s» of another district; name a unit of this one", name, u)
 			}
 		}
 	}
@@ -162,20 +157,18 @@ func (c *districtCheck) foreign(path string, bindings []organisation.Binding, in
 			for _, u := range there.Units() {
 				ids = append(ids, u.ID)
 			}
-			f := c.fault("C04", path+"."+b.Role)
-			f.Warning = true
-			f.Message = i18n.Textf("«%s» không có đơn vị «%s»; hồ sơ sẽ đến đơn vị đầu tiên ở đó có vai trò phù hợp; có: %s",
-				"«%s» has no unit «%s»; cases would go to the first unit there that has the role; it has: %s", district, unit, strings.Join(ids, ", "))
+			c.words(path+"."+b.Role, "«%s» không có đơn vị «%s»; hồ sơ sẽ đến đơn vị đầu tiên ở đó có vai trò phù hợp; có: %s",
+				"«%s» has no unit «%s»; cases would go to the first unit there that has the role; it has: %s", district, unit, strings.Join(ids, ", ")).Warning = true
 		}
 	}
 }
 
 // bound returns the units of a role, its own binding in the procedure first,
 // and where that stands.
-func (c *districtCheck) bound(path string, p *organisation.Procedure, role string) (string, []string) {
+func (c *districtCheck) bound(p *organisation.Procedure, role string) (string, []string) {
 	for _, b := range p.Roles {
 		if b.Role == role {
-			return path + ".roles." + role, b.Units
+			return pathOf(p) + ".roles." + role, b.Units
 		}
 	}
 	for _, b := range c.file.Roles {
@@ -183,7 +176,7 @@ func (c *districtCheck) bound(path string, p *organisation.Procedure, role strin
 			return "roles." + role, b.Units
 		}
 	}
-	return path, nil
+	return pathOf(p), nil
 }
 
 // results warns of the district's procedures that want each other's results
@@ -200,7 +193,7 @@ func (c *districtCheck) results(running ProcedureLookup) {
 	for _, p := range c.file.Procedures {
 		if m := find(p.Name); m != nil {
 			for _, x := range m.DependencyCycles(find) {
-				c.fault("C42", "procedures."+p.Name, x.Path).Warning = true
+				c.fault("C42", pathOf(&p), x.Path).Warning = true
 			}
 		}
 	}
@@ -209,18 +202,22 @@ func (c *districtCheck) results(running ProcedureLookup) {
 // acts reports whether a role owns, moves or is handed cases of the procedure
 // itself; others only say where a child case goes.
 func acts(m *procedure.Machine, role string) bool {
-	return slices.Contains(m.Open.By, role) || slices.ContainsFunc(m.States, func(s *procedure.State) bool {
-		return s.Owner == role || slices.Contains(s.ForwardTo, role) ||
-			slices.ContainsFunc(s.Moves, func(mv *procedure.Move) bool { return slices.Contains(mv.By, role) })
-	})
+	mayMake := func(mv *procedure.Move) bool { return slices.Contains(mv.By, role) }
+	return holds(m, role) || mayMake(m.Open) ||
+		slices.ContainsFunc(m.States, func(s *procedure.State) bool { return slices.ContainsFunc(s.Moves, mayMake) })
+}
+
+// holds reports whether a unit can hold a case of the procedure in this role.
+func holds(m *procedure.Machine, role string) bool {
+	return slices.ContainsFunc(m.States, func(s *procedure.State) bool { return s.Owner == role || slices.Contains(s.ForwardTo, role) })
 }
 
 // tightened checks the shorter allowances of one procedure.
-func (c *districtCheck) tightened(path string, p *organisation.Procedure, m *procedure.Machine, d *procedure.Definition) {
+func (c *districtCheck) tightened(p *organisation.Procedure, m *procedure.Machine, d *procedure.Definition) {
 	fine := len(p.Within) > 0
 	for _, t := range p.Within {
-		at := path + ".within." + t.Name
-		if c.reader.said(at, at) {
+		at := pathOf(p) + ".within." + t.Name
+		if c.said(at, at) {
 			fine = false
 			continue
 		}
@@ -229,14 +226,14 @@ func (c *districtCheck) tightened(path string, p *organisation.Procedure, m *pro
 		case !known:
 			c.fault("C03", at, cut(t.Name)).Hint = didYouMean(t.Name, allowances(m))
 		case fixed:
-			c.words(at, "thời hạn của «"+t.Name+"» không thuộc về địa phương (chờ, until, hoặc bằng lời); bỏ",
-				"the allowance of «"+t.Name+"» is not the district's (a wait, until, or words); remove it")
+			c.words(at, "thời hạn của «%s» không thuộc về địa phương (chờ, until, hoặc bằng lời); bỏ",
+				"the allowance of «%s» is not the district's (a wait, until, or words); remove it", t.Name)
 		case !tighter(t.Items, allowance.Limits):
-			c.words(at, "thời hạn của «"+t.Name+"» dài hơn thủ tục; bỏ hoặc rút ngắn",
-				"allowance of «"+t.Name+"» is looser than the procedure; remove it or lower it")
+			f := c.words(at, "thời hạn của «%s» dài hơn thủ tục; bỏ hoặc rút ngắn",
+				"allowance of «%s» is looser than the procedure; remove it or lower it", t.Name)
 			if len(t.Items) > 0 && t.Items[0].Limit.Unit.Kind() != allowance.Limits[0].Limit.Unit.Kind() {
-				words := &c.faults[len(c.faults)-1].Message
-				*words = i18n.Textf("%v, cùng đơn vị tính với thủ tục: ngày và giờ không quy đổi cho nhau", "%v, in the unit of the procedure: days and hours are never converted", *words)
+				f.Message = i18n.Textf("%v, cùng đơn vị tính với thủ tục: ngày và giờ không quy đổi cho nhau",
+					"%v, in the unit of the procedure: days and hours are never converted", f.Message)
 			}
 		default:
 			continue
@@ -244,7 +241,7 @@ func (c *districtCheck) tightened(path string, p *organisation.Procedure, m *pro
 		fine = false
 	}
 	if fine && d != nil {
-		c.longest(path, p, d)
+		c.longest(p, d)
 	}
 }
 
@@ -323,7 +320,7 @@ func cutRank(l calendar.Limit) int {
 
 // longest compiles the procedure with the shorter allowances and passes on what
 // it then says about designed paths and did not say before.
-func (c *districtCheck) longest(path string, p *organisation.Procedure, d *procedure.Definition) {
+func (c *districtCheck) longest(p *organisation.Procedure, d *procedure.Definition) {
 	before := designed(d)
 	short := *d
 	short.Clocks, short.States = slices.Clone(d.Clocks), slices.Clone(d.States)
@@ -350,7 +347,7 @@ func (c *districtCheck) longest(path string, p *organisation.Procedure, d *proce
 		if slices.ContainsFunc(before, same) {
 			continue
 		}
-		at := path + ".within"
+		at := pathOf(p) + ".within"
 		if name := lastWord(strings.TrimSuffix(f.Path, ".within")); c.at[at+"."+name] != (Position{}) {
 			at += "." + name
 		}
@@ -387,14 +384,19 @@ func (c *districtCheck) named() {
 				if len(o.Roles) == 1 {
 					check(path, role)
 				} else {
-					check(path+"."+strconv.Itoa(i+1), role)
+					check(nth(path, i), role)
 				}
 			}
 		}
 	}
 }
 
-// words reports what no code has words for.
-func (c *districtCheck) words(path, vi, en string) {
-	c.fault("C04", path).Message = i18n.Text{VI: vi, EN: en}
+// words records a C04 at path with a message of its own, formatted as by i18n.Textf.
+func (c *districtCheck) words(path, vi, en string, args ...any) *Fault {
+	f := c.fault("C04", path)
+	f.Message = i18n.Textf(vi, en, args...)
+	return f
 }
+
+// pathOf returns the path of a procedure in a district file.
+func pathOf(p *organisation.Procedure) string { return "procedures." + p.Name }

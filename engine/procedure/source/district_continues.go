@@ -3,7 +3,6 @@ package source
 import (
 	"maps"
 	"slices"
-	"strconv"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
@@ -22,19 +21,22 @@ func (c *districtCheck) continued(inForce DistrictLookup) {
 	_, called := inForce(c.file.District)
 	c.served(served, c.file.District, c.now, called)
 	for i, name := range c.file.Continues {
-		at := "continues." + strconv.Itoa(i+1)
+		at := nth("continues", i)
 		before, called := inForce(name)
 		switch {
 		case name == c.file.District || slices.Contains(c.file.Continues[:i], name):
-			c.words(at, "bỏ «"+name+"» ở đây: một địa phương không tiếp nối chính nó, và chỉ ghi một lần", "remove «"+name+"» here: no district continues itself, and one is named once")
+			c.words(at, "bỏ «%s» ở đây: một địa phương không tiếp nối chính nó, và chỉ ghi một lần",
+				"remove «%s» here: no district continues itself, and one is named once", name)
 			continue
 		case before == nil:
-			c.words(at, "chưa có địa phương «"+name+"»; sửa tên, hoặc nạp tệp của nơi đó trước", "there is no district «"+name+"»; correct the name, or load its file first")
+			c.words(at, "chưa có địa phương «%s»; sửa tên, hoặc nạp tệp của nơi đó trước",
+				"there is no district «%s»; correct the name, or load its file first", name)
 			continue
 		}
 		if by := before.ContinuedBy(); by != "" && by != c.file.District && !slices.Contains(c.file.Continues, by) {
-			c.words(at, "«"+name+"» đã do «"+by+"» tiếp nối; ghi continues: ["+by+"] nếu «"+by+"» cũng nhập vào đây, hoặc bỏ «"+name+"»",
-				"«"+name+"» is continued by «"+by+"» already; write continues: ["+by+"] if that district is merged, too, or remove «"+name+"»")
+			c.words(at, "«%[1]s» đã do «%[2]s» tiếp nối; ghi continues: [%[2]s] nếu «%[2]s» cũng nhập vào đây, hoặc bỏ «%[1]s»",
+				"«%[1]s» is continued by «%[2]s» already; write continues: [%[2]s] if that district is merged, too, or remove «%[1]s»",
+				name, by)
 			continue
 		}
 		c.gone(name, before)
@@ -60,8 +62,9 @@ func (c *districtCheck) served(people map[string]post, district string, v *organ
 		for _, o := range units[i].Officers {
 			is, was := post{district, called[o.ID]}, people[o.ID]
 			if was.district != "" && was.district != district && (was.Person != is.Person || is.Name == "" || is.Login == "") {
-				c.words("continues", "«"+o.ID+"» là công chức ở cả «"+was.district+"» và «"+district+"»; nếu là một người, ghi cùng name và login trong tệp của cả hai nơi; nếu không, nạp lại tệp của một nơi với mã khác; rồi nạp tệp này",
-					"«"+o.ID+"» is an officer of «"+was.district+"» and of «"+district+"»; if that is one person, write the same name and login in both files; if not, load one of them again with another id; then load this one")
+				c.words("continues", "«%s» là công chức ở cả «%s» và «%s»; nếu là một người, ghi cùng name và login trong tệp của cả hai nơi; nếu không, nạp lại tệp của một nơi với mã khác; rồi nạp tệp này",
+					"«%s» is an officer of «%s» and of «%s»; if that is one person, write the same name and login in both files; if not, load one of them again with another id; then load this one",
+					o.ID, was.district, district)
 				return
 			}
 			people[o.ID] = is
@@ -76,8 +79,8 @@ func (c *districtCheck) namesakes(at, district string, called map[string]organis
 	for _, id := range slices.Sorted(maps.Keys(people)) {
 		is, was := people[id], called[id]
 		if is.Name != "" && was.Name != "" && i18n.Fold(is.Name) != i18n.Fold(was.Name) && (is.Login == "" || is.Login != was.Login) && !c.said("continues", "continues") {
-			c.words(at, "«"+id+"» là "+was.Name+" ở «"+district+"»; dùng mã khác cho "+is.Name,
-				"«"+id+"» is "+was.Name+" in «"+district+"»; give "+is.Name+" another id")
+			c.words(at, "«%s» là %s ở «%s»; dùng mã khác cho %s",
+				"«%s» is %s in «%s»; give %s another id", id, was.Name, district, is.Name)
 		}
 	}
 }
