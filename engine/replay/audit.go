@@ -124,58 +124,90 @@ func (b *Discrepancy) Error() string {
 // compared. The error is the source's, which could not be read; what is wrong with the
 // data stands in the verdict.
 func Audit(s Source) (Verdict, error) {
-	a := &audit{Source: s, read: sha256.New(), gone: map[casefile.Commitment]bool{}}
+	a := newAudit(s, store.District{})
 	err := a.run()
-	var bad *Discrepancy
-	if errors.As(err, &bad) {
-		a.verdict.FirstDiscrepancy, err = bad, nil
-	}
-	a.verdict.OK = err == nil && bad == nil
-	a.verdict.Fingerprint = hex.EncodeToString(a.read.Sum(nil))
-	return a.verdict, err
+	return a.finish(err, a.read.Sum(nil))
 }
 
 // AuditCase audits one case of a district as Audit does, but for what shows only beside
 // others: its place in the log, its number among those of the day, and what lists say of
 // it. The fingerprint is the hash of its last entry, which binds all before it.
 func AuditCase(s Source, d store.District, row *store.Row) (Verdict, error) {
-	a := &audit{Source: s, read: sha256.New(), gone: map[casefile.Commitment]bool{}, district: d, seen: map[string]int64{}}
-	a.numbers.rows, a.numbers.parts = map[string]store.Number{}, map[string]store.Number{}
-	err := a.auditDefinitions()
-	for _, step := range []func() error{a.auditSecret, a.auditRegister, func() error { return a.auditCase(row) }, a.resolve} {
-		if err == nil {
-			err = step()
+	a := newAudit(s, d)
+	err := inOrder(a.auditDefinitions, a.auditSecret, a.auditRegister, func() error { return a.auditCase(row) }, a.resolve)
+	return a.finish(err, a.head[:])
+}
+
+// inOrder runs the steps until one fails.
+func inOrder(steps ...func() error) error {
+	for _, step := range steps {
+		if err := step(); err != nil {
+			return err
 		}
 	}
-	var bad *Discrepancy
-	if errors.As(err, &bad) {
-		a.verdict.FirstDiscrepancy, err = bad, nil
-	}
-	a.verdict.OK = err == nil && bad == nil
-	a.verdict.Fingerprint = hex.EncodeToString(a.head[:])
-	return a.verdict, err
+	return nil
 }
 
 // audit is one audit under way.
 type audit struct {
 	Source
-	verdict  Verdict
-	machines map[string]*procedure.Machine // by identity, in the wording put last
-	versions map[version]bool
+	districtScope
+	verdict   Verdict
+	machines  map[string]*procedure.Machine // by identity, in the wording put last
+	versions  map[version]bool
+	latest    time.Time               // latest instant of all districts
+	parts     map[string]store.Number // of the parts of cases, by id
+	wantParts []part
+	buf       casefile.Decision
+	read      hash.Hash                    // of all that was read
+	gone      map[casefile.Commitment]bool // values that entries say were erased
+	lacking   []lacking
+	head      [32]byte // of the journal audited last
+}
+
+// districtScope is the part of an audit that starts afresh with each district.
+type districtScope struct {
 	district store.District
-	secret   []byte // the district's
+	secret   []byte
 	state    *register.State
 	last     time.Time                // latest instant met in the district
-	latest   time.Time                // latest instant of all districts
 	seen     map[string]int64         // entries by case
-	listed   map[string]store.Summary // of the district, by case; nil: they are not compared
+	listed   map[string]store.Summary // by case
+	numbers  map[string]store.Number  // of the cases that the district counts, by id
+	openings map[string]int64         // met in the log, by series
 	orphan   error                    // a case row without a journal, if the log has no better answer
-	numbers  numbers
-	buf      casefile.Decision
-	read     hash.Hash                    // of all that was read
-	gone     map[casefile.Commitment]bool // values that entries say were erased
-	lacking  []lacking
-	head     [32]byte // of the journal audited last
+}
+
+func newAudit(s Source, d store.District) *audit {
+	return &audit{
+		Source:        s,
+		districtScope: newDistrictScope(d),
+		machines:      map[string]*procedure.Machine{},
+		versions:      map[version]bool{},
+		parts:         map[string]store.Number{},
+		read:          sha256.New(),
+		gone:          map[casefile.Commitment]bool{},
+	}
+}
+
+func newDistrictScope(d store.District) districtScope {
+	return districtScope{
+		district: d,
+		seen:     map[string]int64{},
+		listed:   map[string]store.Summary{},
+		numbers:  map[string]store.Number{},
+		openings: map[string]int64{},
+	}
+}
+
+// finish completes the verdict. A discrepancy in err becomes part of it; other errors are returned.
+func (a *audit) finish(err error, fingerprint []byte) (Verdict, error) {
+	a.verdict.OK = err == nil
+	a.verdict.Fingerprint = hex.EncodeToString(fingerprint)
+	if d, ok := errors.AsType[*Discrepancy](err); ok {
+		a.verdict.FirstDiscrepancy, err = d, nil
+	}
+	return a.verdict, err
 }
 
 // lacking is a value that an entry commits to and that does not lie beside it.
@@ -189,57 +221,17 @@ func (a *audit) run() error {
 		return err
 	}
 	districts, err := a.Districts()
-	if err = a.blame(err, "", 0); err != nil {
-		return err
+	if err != nil {
+		return a.blame(err, "", 0)
 	}
-	a.numbers.parts = map[string]store.Number{}
 	for _, d := range districts {
-		a.numbers.rows, a.numbers.counts = map[string]store.Number{}, map[string]int64{}
-		a.district, a.last, a.seen, a.orphan = d, time.Time{}, map[string]int64{}, nil
-		if err := a.auditSecret(); err != nil {
+		a.districtScope = newDistrictScope(d)
+		if err := inOrder(a.auditSecret, a.auditRegister, a.auditCases, a.auditLog, a.auditLastInstant); err != nil {
 			return err
 		}
-		if err := a.auditRegister(); err != nil {
-			return err
-		}
-		a.listed = map[string]store.Summary{}
-		for s, err := range a.Summaries(d.Name) {
-			if err = a.blame(err, "", 0); err != nil {
-				return err
-			}
-			a.listed[s.Case.String()] = s
-		}
-		for row, err := range a.Cases(d.Name) {
-			if err = a.blame(err, "", 0); err != nil {
-				return err
-			}
-			if err := a.auditCase(&row); err != nil {
-				return err
-			}
-		}
-		fmt.Fprintf(a.read, "district %q\n", d.Name)
-		a.read.Write(a.state.Head[:])
-		if err := a.auditLog(); err != nil {
-			return err
-		}
-		if !a.last.Equal(d.Last) {
-			return a.bad("", 0, journal.Differs("last_at", d.Last, a.last))
-		}
-		if d.Last.After(a.latest) {
-			a.latest = d.Last
-		}
 	}
-	if err := a.auditParts(); err != nil {
-		return err
-	}
-	a.district = store.District{}
-	if err := a.blame(a.Check(), "", 0); err != nil {
-		return err
-	}
-	if err := a.auditClock(); err != nil {
-		return err
-	}
-	if err := a.resolve(); err != nil {
+	a.districtScope = districtScope{}
+	if err := inOrder(a.auditParts, a.auditStore, a.auditClock, a.resolve); err != nil {
 		return err
 	}
 	if a.verdict.Entries == 0 {
@@ -247,6 +239,39 @@ func (a *audit) run() error {
 	}
 	return nil
 }
+
+// auditCases checks every case of the district.
+func (a *audit) auditCases() error {
+	for s, err := range a.Summaries(a.district.Name) {
+		if err != nil {
+			return a.blame(err, "", 0)
+		}
+		a.listed[s.Case.String()] = s
+	}
+	for row, err := range a.Cases(a.district.Name) {
+		if err != nil {
+			return a.blame(err, "", 0)
+		}
+		if err := a.auditCase(&row); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// auditLastInstant compares the district row's latest instant with its register and journals.
+func (a *audit) auditLastInstant() error {
+	if !a.last.Equal(a.district.Last) {
+		return a.bad("", 0, journal.Differs("last_at", a.district.Last, a.last))
+	}
+	if a.last.After(a.latest) {
+		a.latest = a.last
+	}
+	return nil
+}
+
+// auditStore runs the store's own check, which finds rows that belong nowhere.
+func (a *audit) auditStore() error { return a.blame(a.Check(), "", 0) }
 
 // resolve says of values that do not lie beside their journals whether they were erased.
 func (a *audit) resolve() error {
@@ -290,9 +315,9 @@ func (a *audit) auditClock() error {
 }
 
 // bad is the first fault found.
-func (a *audit) bad(id string, seq int64, says i18n.Text) error {
+func (a *audit) bad(id string, seq int64, says i18n.Text) *Discrepancy {
 	bad := &Discrepancy{District: a.district.Name, Case: id, Seq: seq, Message: says, English: says.EN}
-	if n, known := a.numbers.rows[id]; known {
+	if n, known := a.numbers[id]; known {
 		bad.Number = n.String()
 	}
 	return bad
@@ -301,21 +326,17 @@ func (a *audit) bad(id string, seq int64, says i18n.Text) error {
 // blame turns a row that a store cannot read into a fault of the case; the
 // errors of a store that cannot be read at all stay errors.
 func (a *audit) blame(err error, id string, seq int64) error {
-	var corrupt *store.CorruptError
-	if !errors.As(err, &corrupt) {
+	corrupt, ok := errors.AsType[*store.CorruptError](err)
+	if !ok {
 		return err
-	}
-	if corrupt.Seq != 0 {
-		seq = corrupt.Seq
 	}
 	if id == "" && corrupt.Case != [16]byte{} {
 		id = corrupt.Case.String()
 	}
-	bad := Discrepancy{District: a.district.Name, Case: id, Seq: seq, Message: corrupt.Why, English: corrupt.Why.EN}
-	if bad.District == "" {
-		bad.District = corrupt.District
+	return &Discrepancy{
+		District: cmp.Or(a.district.Name, corrupt.District), Case: id, Seq: cmp.Or(corrupt.Seq, seq),
+		Message: corrupt.Why, English: corrupt.Why.EN,
 	}
-	return &bad
 }
 
 // note remembers the latest instant.
@@ -332,10 +353,9 @@ type version struct{ name, number string }
 // says.
 func (a *audit) auditDefinitions() error {
 	all, err := a.Definitions()
-	if err = a.blame(err, "", 0); err != nil {
-		return err
+	if err != nil {
+		return a.blame(err, "", 0)
 	}
-	a.machines, a.versions = map[string]*procedure.Machine{}, map[version]bool{}
 	for i := range all {
 		d := &all[i]
 		wrong := func(why i18n.Text) error {
@@ -365,22 +385,13 @@ func undefined(procedure, version string) i18n.Text {
 	return i18n.Textf("thiếu định nghĩa %s của thủ tục %q", "definition %s of procedure %q is missing", version, procedure)
 }
 
-// published checks that a version which a record puts in force is there.
-func (a *audit) published(r *register.Record) error {
-	if r.Kind == string(organisation.ProcedureFact) && r.Body != "" && !a.versions[version{r.Key, r.Body}] {
-		return a.bad("", r.Position, undefined(r.Key, r.Body))
-	}
-	return nil
-}
-
 // auditRegister checks a district's register and folds it.
 func (a *audit) auditRegister() error {
-	a.state = &register.State{District: a.district.Name}
 	var records []register.Record
 	for row, err := range a.Register(a.district.Name) {
 		seq := int64(len(records)) + 1
-		if err = a.blame(err, "", seq); err != nil {
-			return err
+		if err != nil {
+			return a.blame(err, "", seq)
 		}
 		r, err := register.Decode(row.Bytes)
 		switch {
@@ -411,21 +422,13 @@ func (a *audit) auditRegister() error {
 	case err != nil:
 		return a.bad("", int64(len(records)), journal.Unreadable(err))
 	}
-	for i := range records {
-		if err := a.published(&records[i]); err != nil {
-			return err
+	for _, r := range records { // every version that was put in force must have its definition
+		if r.Kind == string(organisation.ProcedureFact) && r.Body != "" && !a.versions[version{r.Key, r.Body}] {
+			return a.bad("", r.Position, undefined(r.Key, r.Body))
 		}
 	}
 	a.state = state
 	return nil
-}
-
-// numbers are those of the cases, as they are counted anew.
-type numbers struct {
-	rows   map[string]store.Number // of the cases that a district counts, by id
-	counts map[string]int64        // openings met in the log, by series
-	parts  map[string]store.Number // of the parts of cases, by id
-	want   []part
 }
 
 // part is the number that a part of a case must have.
@@ -440,37 +443,43 @@ func (f *file) auditNumber() error {
 	n := f.row.Number
 	for i := range f.c.Children {
 		ch := &f.c.Children[i]
-		f.numbers.want = append(f.numbers.want, part{ch.District, ch.ID, n.Part(i + 1)})
+		f.wantParts = append(f.wantParts, part{ch.District, ch.ID, n.Part(i + 1)})
 	}
 	if _, _, of := n.Parent(); of && f.c.Parent.Case != "" {
-		f.numbers.parts[f.id] = n
+		f.parts[f.id] = n
 		return nil
 	}
 	if want := f.state.Series(f.c.Opened); n.Series != want || n.Count < 1 {
 		return f.bad(1, journal.Differs("number", n, store.Number{Series: want, Count: max(n.Count, 1)}))
 	}
-	if found, err := f.NumberResolves(f.row); err != nil || !found {
-		return cmp.Or(f.blame(err, f.id, 1), f.bad(1, i18n.Textf("mã %s không dẫn đến hồ sơ này", "the number %s does not lead to it", n)))
+	found, err := f.NumberResolves(f.row)
+	if err != nil {
+		return f.blame(err, f.id, 1)
 	}
-	f.numbers.rows[f.id] = n
+	if !found {
+		return f.bad(1, i18n.Textf("mã %s không dẫn đến hồ sơ này", "the number %s does not lead to it", n))
+	}
+	f.numbers[f.id] = n
 	return nil
 }
 
-// count counts an opening in its series, in the order of the log.
-func (n *numbers) count(id string) (want store.Number, fits bool) {
-	got, known := n.rows[id]
+// auditCount checks that a case has the next number of its series. It is called for each opening, in log order.
+func (a *audit) auditCount(id string) error {
+	got, known := a.numbers[id]
 	if !known {
-		return got, true
+		return nil
 	}
-	n.counts[got.Series]++
-	want = store.Number{Series: got.Series, Count: n.counts[got.Series]}
-	return want, got == want
+	a.openings[got.Series]++
+	if want := (store.Number{Series: got.Series, Count: a.openings[got.Series]}); got != want {
+		return a.bad(id, 1, journal.Differs("number", got, want))
+	}
+	return nil
 }
 
 // auditParts checks the numbers of the parts of cases, in whatever district they are.
 func (a *audit) auditParts() error {
-	for _, p := range a.numbers.want {
-		if got, there := a.numbers.parts[p.id]; there && got != p.number {
+	for _, p := range a.wantParts {
+		if got, there := a.parts[p.id]; there && got != p.number {
 			a.district = store.District{Name: p.district}
 			return a.bad(p.id, 1, journal.Differs("number", got, p.number))
 		}

@@ -2,6 +2,7 @@ package replay
 
 import (
 	"bytes"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -72,8 +73,8 @@ func (f *file) auditListed() error {
 // or in a relative that had it, too: that shows once all cases were read.
 func (f *file) auditPrivate() error {
 	beside, err := f.Private(f.row)
-	if err = f.blame(err, f.id, f.chain.Seq()); err != nil {
-		return err
+	if err != nil {
+		return f.blame(err, f.id, f.chain.Seq())
 	}
 	there := map[casefile.Commitment]bool{}
 	for _, p := range beside {
@@ -128,7 +129,7 @@ func (f *file) auditPaper(p store.PrivateValue, to casefile.Commitment) error {
 		return err
 	case digest == nil:
 		if f.verdict.MissingPapers++; f.verdict.FirstMissingPaper == nil {
-			f.verdict.FirstMissingPaper = f.bad(p.Seq, i18n.Text{VI: p.Name, EN: p.Name}).(*Discrepancy)
+			f.verdict.FirstMissingPaper = f.bad(p.Seq, i18n.Text{VI: p.Name, EN: p.Name})
 		}
 	case !bytes.Equal(digest, p.Value):
 		return f.bad(p.Seq, i18n.Textf("tệp của giấy tờ %q không phải tệp đã nộp", "the file of the document %q is not what was handed in", p.Name))
@@ -182,12 +183,14 @@ func (f *file) misleading(p store.PrivateValue) error {
 // belongs to a case. An entry that stands past the log's end was moved away, so
 // it is to blame for the gap it left, wherever that is.
 func (a *audit) auditLog() error {
+	fmt.Fprintf(a.read, "district %q\n", a.district.Name)
+	a.read.Write(a.state.Head[:])
 	want, met := int64(1), map[string]int64{}
 	var first error
 	for rec, err := range a.Log(a.district.Name) {
 		id := rec.Case.String()
-		if err = a.blame(err, id, rec.Seq); err != nil {
-			return err
+		if err != nil {
+			return a.blame(err, id, rec.Seq)
 		}
 		switch {
 		case rec.Position > a.district.Log:
@@ -202,9 +205,7 @@ func (a *audit) auditLog() error {
 				"entries that are missing right before it in the district's log: %d", rec.Position-want))
 		}
 		if rec.Seq == 1 && first == nil {
-			if want, fits := a.numbers.count(id); !fits {
-				first = a.bad(id, 1, journal.Differs("number", a.numbers.rows[id], want))
-			}
+			first = a.auditCount(id)
 		}
 		a.read.Write(rec.Hash[:])
 		met[id] = rec.Seq

@@ -43,9 +43,8 @@ func (a *audit) auditCase(row *store.Row) error {
 		papers:  map[casefile.Commitment]bool{},
 	}
 	for rec, err := range a.Journal(row) {
-		want := f.chain.Seq() + 1
-		if err = a.blame(err, f.id, want); err != nil {
-			return err
+		if err != nil {
+			return a.blame(err, f.id, f.chain.Seq()+1)
 		}
 		if err := f.entry(rec); err != nil {
 			return err
@@ -73,20 +72,14 @@ func (a *audit) auditCase(row *store.Row) error {
 	if !f.IsCurrent(row) {
 		return nil // the row, and what lies beside, are later than the journal read
 	}
-	if err := f.auditRow(); err != nil {
-		return err
-	}
-	if err := f.auditListed(); err != nil {
-		return err
-	}
-	return f.auditPrivate()
+	return inOrder(f.auditRow, f.auditListed, f.auditPrivate)
 }
 
 // bad is a fault of the case.
-func (f *file) bad(seq int64, says i18n.Text) error {
-	err := f.audit.bad(f.id, seq, says)
-	err.(*Discrepancy).Number = f.row.Number.String()
-	return err
+func (f *file) bad(seq int64, says i18n.Text) *Discrepancy {
+	d := f.audit.bad(f.id, seq, says)
+	d.Number = f.row.Number.String()
+	return d
 }
 
 // seal tells an entry's own place in its chain.
@@ -249,8 +242,8 @@ func (f *file) follow(past *casefile.PredecessorBuilder, o *casefile.Opening, di
 		return f.bad(1, journal.Unreadable(err))
 	}
 	for rec, err := range f.Journal(&row) {
-		if err = f.blame(err, o.Follows, rec.Seq); err != nil {
-			return err
+		if err != nil {
+			return f.blame(err, o.Follows, rec.Seq)
 		}
 		if rec.Seq > o.Predecessor.Seq {
 			break
