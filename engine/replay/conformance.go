@@ -1,13 +1,13 @@
 package replay
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -44,13 +44,14 @@ type Checker struct {
 	m     *procedure.Machine
 	cal   *calendar.Calendar
 	org   *organisation.Timeline
-	needs []string // needs that the log can show, sorted
-	tally tally
+	needs []string // needs that the log can show
+	tally *tally
 
 	c       casefile.Case // the present case
 	seen    ObservedEvent // the present event
 	at      time.Time     // its instant
 	seq     int           // its place in the case
+	missed  []string      // timed moves that fell due before it and that the log has not made
 	buf     casefile.Decision
 	scratch casefile.Decision
 }
@@ -69,9 +70,7 @@ func NewChecker(m *procedure.Machine, cal *calendar.Calendar, needs []string) (*
 	if err != nil {
 		return nil, err
 	}
-	k := &Checker{m: m, cal: cal, org: org, needs: slices.Sorted(slices.Values(needs))}
-	k.tally.init(m)
-	return k, nil
+	return &Checker{m: m, cal: cal, org: org, needs: slices.Clone(needs), tally: newTally(m)}, nil
 }
 
 // CheckCase checks one case, its events in the order in which they happened. The
@@ -92,16 +91,16 @@ func (k *Checker) CheckCase(id string, events []ObservedEvent) error {
 // see takes in one event.
 func (k *Checker) see() error {
 	s := &k.seen
-	k.tally.events++
+	k.tally.totals.Events++
 	switch {
 	case len(s.Events) == 0 && s.State == "":
 		k.tally.unmapped(s.Activity)
 		return nil
 	case s.At.IsZero():
-		k.tally.apart(&k.tally.timeless)
+		k.tally.apart(&k.tally.totals.Undated)
 		return nil
 	case !k.cal.Covers(k.cal.DateOf(s.At)):
-		k.tally.apart(&k.tally.outside)
+		k.tally.apart(&k.tally.totals.OutsideCalendar)
 		return nil
 	}
 	k.at = calendar.Truncate(s.At)
@@ -110,66 +109,57 @@ func (k *Checker) see() error {
 	}
 	k.tally.checked = true
 	before := k.c.State
-	missed, err := k.settle()
-	if err != nil {
+	if err := k.settle(); err != nil {
 		return err
 	}
 	k.tally.held(k.cal, &k.c, k.at, s.Unit)
-	kind, why, err := k.judge(&missed)
+	kind, why, err := k.judge()
 	if err != nil {
 		return err
 	}
-	if len(missed) > 0 {
-		kind, why = TimedMoveMissed, said(missed[0])
+	if len(k.missed) > 0 {
+		kind, why = TimedMoveMissed, said(k.missed[0])
 	}
 	if kind != "" {
-		k.tally.deviation(kind, k.finding(before, why))
+		k.tally.deviation(kind, DeviatingEvent{Case: k.c.ID, Event: k.seq + 1, Activity: s.Activity, At: k.at, State: before, Reason: why})
 	}
 	return nil
 }
 
-// finding is the present event as a report shows it.
-func (k *Checker) finding(state string, why i18n.Text) DeviatingEvent {
-	return DeviatingEvent{Case: k.c.ID, Event: k.seq + 1, Activity: k.seen.Activity, At: k.at, State: state, Reason: why}
-}
-
-// settle lets pass what fell due until the event, and tells which timed moves
-// the log did not make.
-func (k *Checker) settle() (missed []string, err error) {
+// settle applies what fell due until the event, and lists in k.missed the timed moves that
+// the engine would have made by then.
+func (k *Checker) settle() error {
+	k.missed = nil
 	if !k.c.Started() || k.c.Ended() {
-		return nil, nil
+		return nil
 	}
 	if err := k.observe(nil, waiveAll, &k.buf); err != nil {
-		return nil, err
+		return err
 	}
-	for i := range k.buf.Entries {
-		if e := &k.buf.Entries[i]; e.Kind == casefile.NotTaken && k.timed(e.Event) {
-			missed = append(missed, e.Event)
+	if slices.ContainsFunc(k.buf.Entries, func(e casefile.Entry) bool { return e.Kind == casefile.NotTaken && k.timed(e.Event) }) {
+		// A timed move is used up either way, but it was missed only if its guard was true.
+		if err := k.observe(nil, waiveAll&^casefile.WaiveTimed, &k.scratch); err != nil {
+			return err
+		}
+		for i := range k.scratch.Entries {
+			e := &k.scratch.Entries[i]
+			moved := e.Kind == casefile.Moved || e.Kind == casefile.Stayed || e.Kind == casefile.Suspended
+			if moved && e.Actor == casefile.Engine && k.timed(e.Event) {
+				k.missed = append(k.missed, e.Event)
+			}
 		}
 	}
-	if len(missed) > 0 {
-		// Used up they are in any case; missed only if the engine would have
-		// taken them, which their guards decide.
-		if missed, err = k.taken(); err != nil {
-			return nil, err
-		}
-	}
-	return missed, k.apply(&k.buf)
+	return k.apply(&k.buf)
 }
 
-// taken tells which timed moves the engine would have taken by now.
-func (k *Checker) taken() (events []string, err error) {
-	if err := k.observe(nil, waiveAll&^casefile.WaiveTimed, &k.scratch); err != nil {
-		return nil, err
+// catchUp reports whether event is a missed timed move, and takes it off that list: the log
+// makes the move itself, when or after it fell due.
+func (k *Checker) catchUp(event string) bool {
+	i := slices.Index(k.missed, event)
+	if i >= 0 {
+		k.missed = slices.Delete(k.missed, i, i+1)
 	}
-	for i := range k.scratch.Entries {
-		e := &k.scratch.Entries[i]
-		moved := e.Kind == casefile.Moved || e.Kind == casefile.Stayed || e.Kind == casefile.Suspended
-		if moved && e.Actor == casefile.Engine && k.timed(e.Event) {
-			events = append(events, e.Event)
-		}
-	}
-	return events, nil
+	return i >= 0
 }
 
 // timed reports whether the present state has a move of that name that time
@@ -296,12 +286,8 @@ func (k *Checker) ends(event string, from []string) []string {
 	var ends []string
 	branches := func(mv *procedure.Move, own string) {
 		for _, b := range mv.Branches {
-			switch {
-			case !b.Refuse.IsZero():
-			case b.To == "":
-				ends = append(ends, own)
-			default:
-				ends = append(ends, b.To)
+			if b.Refuse.IsZero() {
+				ends = append(ends, cmp.Or(b.To, own))
 			}
 		}
 	}

@@ -13,26 +13,26 @@ import (
 // stands. The kind is empty when the event fits; why says in the engine's
 // words what is wrong. A missed timed move that the event itself records is
 // taken off the list.
-func (k *Checker) judge(missed *[]string) (kind DeviationKind, why i18n.Text, err error) {
+func (k *Checker) judge() (kind DeviationKind, why i18n.Text, err error) {
 	event := k.meant()
 	if event == "" {
-		return k.judgeState(missed)
+		return k.judgeState()
 	}
-	if i := slices.Index(*missed, event); i >= 0 {
-		// The log made the timed move itself, when or after it fell due.
-		*missed = slices.Delete(*missed, i, i+1)
+	if k.catchUp(event) {
 		return "", why, k.place(event)
 	}
 	if mv := k.move(k.c.State, event); mv != nil && mv.Automatic() && !k.timed(event) && k.waits() {
 		// Nothing but this event can tell that the children have ended.
 		return "", why, k.place(event)
 	}
-	kind, why, err = k.decide(event)
-	if err != nil || kind != "" {
-		if err == nil {
-			err = k.place(event)
-		}
-		return kind, why, err
+	if kind, why, err = k.attempt(event); err != nil {
+		return "", why, err
+	}
+	if kind != "" {
+		return kind, why, k.place(event)
+	}
+	if err := k.apply(&k.scratch); err != nil {
+		return "", why, err
 	}
 	if s := k.seen.State; s != "" && k.c.State != s {
 		return Guard, elsewhere(k.c.State), k.place(event)
@@ -75,7 +75,7 @@ func (k *Checker) waits() bool {
 
 // judgeState decides an event of which the log only says where the case
 // stands afterwards: some move must lead there, or it stands there already.
-func (k *Checker) judgeState(missed *[]string) (kind DeviationKind, why i18n.Text, err error) {
+func (k *Checker) judgeState() (kind DeviationKind, why i18n.Text, err error) {
 	to := k.seen.State
 	if k.c.State == to {
 		return "", why, nil
@@ -91,8 +91,7 @@ func (k *Checker) judgeState(missed *[]string) (kind DeviationKind, why i18n.Tex
 		if !slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return b.To == to }) {
 			continue
 		}
-		if i := slices.Index(*missed, mv.Event); i >= 0 {
-			*missed = slices.Delete(*missed, i, i+1)
+		if k.catchUp(mv.Event) {
 			return "", why, k.place(mv.Event)
 		}
 		if mv.Automatic() {
@@ -116,15 +115,6 @@ func (k *Checker) judgeState(missed *[]string) (kind DeviationKind, why i18n.Tex
 		kind, why = NoSuchMove, said(to)
 	}
 	return kind, why, k.place("")
-}
-
-// decide puts the event to the case and applies it if it fits.
-func (k *Checker) decide(event string) (DeviationKind, i18n.Text, error) {
-	kind, why, err := k.attempt(event)
-	if err != nil || kind != "" {
-		return kind, why, err
-	}
-	return "", why, k.apply(&k.scratch)
 }
 
 // attempt puts the event to the case and leaves the decision in scratch.
@@ -198,8 +188,7 @@ func (k *Checker) asOneOf(roles []string, cmd *casefile.Command) (refused *casef
 // put decides a command into scratch. An error that is no refusal is a fault.
 func (k *Checker) put(cmd *casefile.Command, w casefile.Waiver) (*casefile.Refusal, error) {
 	err := k.observe(cmd, w, &k.scratch)
-	var refused *casefile.Refusal
-	if errors.As(err, &refused) {
+	if refused, ok := errors.AsType[*casefile.Refusal](err); ok {
 		return refused, nil
 	}
 	return nil, err
@@ -239,13 +228,11 @@ func (k *Checker) lacking(event string, decided bool) string {
 		return ""
 	}
 	needs := mv.Needs
-	if decided && len(k.scratch.Entries) > 0 {
-		if n := branchOf(k.scratch.Entries, event); n > 0 {
-			needs = append(slices.Clone(needs), mv.Branches[n-1].Needs...)
-		}
+	if n := branchOf(k.scratch.Entries, event); decided && n > 0 {
+		needs = slices.Concat(needs, mv.Branches[n-1].Needs)
 	}
 	for _, n := range needs {
-		if _, mapped := slices.BinarySearch(k.needs, n.Name); mapped && !n.Optional && !k.carries(n.Name) {
+		if slices.Contains(k.needs, n.Name) && !n.Optional && !k.carries(n.Name) {
 			return n.Name
 		}
 	}

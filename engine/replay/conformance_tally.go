@@ -151,18 +151,15 @@ const (
 
 // tally counts while cases go by.
 type tally struct {
-	m                  *procedure.Machine
-	cases, events      int
-	fitting, unchecked int
-	kinds              map[DeviationKind]*Deviation
-	places             map[placeKey]int
-	strange            map[string]*Unmapped
-	states             map[string]*StateTime
-	roles              map[heldKey]time.Duration
-	units              map[string]time.Duration
-	clocks             map[string]*OverLimit
-	outside, timeless  Counter
-	late               Counter
+	m       *procedure.Machine
+	totals  Report // without its lists
+	kinds   map[DeviationKind]*Deviation
+	places  map[placeKey]int
+	strange map[string]*Unmapped
+	states  map[string]*StateTime
+	roles   map[heldKey]time.Duration
+	units   map[string]time.Duration
+	clocks  map[string]*OverLimit
 
 	// Of the present case.
 	id      string
@@ -191,8 +188,8 @@ func (a heldKey) compare(b heldKey) int {
 	return cmp.Or(cmp.Compare(a.role, b.role), cmp.Compare(a.waiting, b.waiting))
 }
 
-func (t *tally) init(m *procedure.Machine) {
-	*t = tally{
+func newTally(m *procedure.Machine) *tally {
+	t := &tally{
 		m: m, kinds: map[DeviationKind]*Deviation{}, places: map[placeKey]int{}, strange: map[string]*Unmapped{},
 		states: map[string]*StateTime{}, roles: map[heldKey]time.Duration{}, units: map[string]time.Duration{},
 		clocks: map[string]*OverLimit{}, kindIn: map[DeviationKind]bool{}, stateIn: map[string]bool{}, clockIn: map[string]bool{},
@@ -203,10 +200,11 @@ func (t *tally) init(m *procedure.Machine) {
 	for _, c := range m.Clocks {
 		t.clocks[c.Name] = &OverLimit{Clock: c.Name}
 	}
+	return t
 }
 
 func (t *tally) begin(id string) {
-	t.cases++
+	t.totals.Cases++
 	t.id, t.checked, t.last = id, false, time.Time{}
 	clear(t.kindIn)
 	clear(t.stateIn)
@@ -216,15 +214,15 @@ func (t *tally) begin(id string) {
 func (t *tally) end(c *casefile.Case) {
 	switch {
 	case !t.checked:
-		t.unchecked++
+		t.totals.Unchecked++
 	case len(t.kindIn) == 0 && c.Started():
-		t.fitting++
+		t.totals.Fitting++
 	}
 	if s := t.states[c.State]; s != nil {
 		s.Ended++
 	}
 	if len(t.clockIn) > 0 {
-		t.apart(&t.late)
+		t.apart(&t.totals.Late)
 	}
 }
 
@@ -311,14 +309,11 @@ func (t *tally) visit(state string) {
 
 // Report is what was found so far. It shares nothing with the checker.
 func (k *Checker) Report() Report {
-	t := &k.tally
-	r := Report{
-		Cases: t.cases, Events: t.events, Fitting: t.fitting, Unchecked: t.unchecked,
-		OutsideCalendar: t.outside, Undated: t.timeless, Late: t.late,
-	}
+	t := k.tally
+	r := t.totals
 	for _, kind := range deviationKinds {
 		if d := t.kinds[kind]; d != nil {
-			r.Deviations = append(r.Deviations, t.whole(*d))
+			r.Deviations = append(r.Deviations, t.located(*d))
 		}
 	}
 	for _, activity := range slices.Sorted(maps.Keys(t.strange)) {
@@ -343,7 +338,7 @@ func (k *Checker) Report() Report {
 }
 
 // whole gives a deviation its places.
-func (t *tally) whole(d Deviation) Deviation {
+func (t *tally) located(d Deviation) Deviation {
 	for _, key := range slices.SortedFunc(maps.Keys(t.places), placeKey.compare) {
 		if key.kind == d.Kind {
 			d.Where = append(d.Where, Location{key.state, key.activity, t.places[key]})
