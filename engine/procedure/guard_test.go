@@ -153,6 +153,7 @@ func BenchmarkGuard(b *testing.B) {
 func TestGuardsAreSaidInWords(t *testing.T) {
 	d := permit()
 	d.field("proposal").Titles = map[string]i18n.Text{"grant": t2("Grant it")}
+	d.Data = append(d.Data, Field{Name: "outcome", Title: t2("Result of the check"), Type: Enum, Values: []string{"done"}})
 	c := &compiler{def: d, children: func(string) *Definition { return consultation() }}
 	c.guards = newGuardEnv(d, c.children)
 	for guard, want := range map[string]string{
@@ -162,6 +163,8 @@ func TestGuardsAreSaidInWords(t *testing.T) {
 		"!has(data.remote) || data.floors == 1":                      "“Remote area” is not given or floors is 1",
 		"data.proposal == 'grant'":                                   "proposal is grant it",
 		"visits.sign + visits.check > 0":                             "it was at “Sign” or it was at “Check”",
+		"data.outcome == 'done'":                                     "result of the check is done",
+		"children.fire.outcome == 'done'":                            "“Consultation” is done",
 		"count.send_back == 0":                                       "“Send back” never happened",
 		"count.send_back < 2":                                        "the number of “Send back” is under 2",
 		"count.sign <= count.send_back + visits.sign + visits.check": "the number of “Sign” is at most the number of “Send back”, “Sign” and “Check”",

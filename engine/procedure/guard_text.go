@@ -180,8 +180,7 @@ func (t *teller) outcome(e ast.Expr) i18n.Text {
 }
 
 func (t *teller) comparison(a ast.Expr, how string, b ast.Expr) i18n.Text {
-	if a.Kind() == ast.SelectKind && a.AsSelect().FieldName() == "outcome" && how == operators.Equals {
-		child := a.AsSelect().Operand().AsSelect().FieldName()
+	if child, field, ok := selectedChild(a); ok && field == "outcome" && how == operators.Equals {
 		return i18n.Textf("hồ sơ “%s” %s", "“%s” is %s", t.titles["children."+child], t.outcome(b))
 	}
 	never := map[string]bool{operators.Greater + "0": false, operators.GreaterEquals + "1": false, operators.Equals + "0": true, operators.Less + "1": true}
