@@ -26,22 +26,22 @@ import (
 //go:embed catalogue/*.yaml districts/*.yaml calendars/*.yaml indicators/*.yaml skeletons/*.yaml
 var files embed.FS
 
-// shelf is one kind of files that ship.
-type shelf struct {
+// collection is one kind of files that ship.
+type collection struct {
 	what           i18n.Text
 	folder, suffix string
 }
 
 var (
-	catalogue  = shelf{i18n.Text{VI: "thủ tục", EN: "procedure"}, "catalogue", ".yaml"}
-	mappings   = shelf{i18n.Text{VI: "bảng ánh xạ", EN: "mapping"}, "catalogue", ".mapping.yaml"}
-	districts  = shelf{i18n.Text{VI: "địa phương mẫu", EN: "sample district"}, "districts", ".yaml"}
-	calendars  = shelf{i18n.Text{VI: "lịch", EN: "calendar"}, "calendars", ".yaml"}
-	frameworks = shelf{i18n.Text{VI: "bộ chỉ số", EN: "indicator framework"}, "indicators", ".yaml"}
+	catalogue  = collection{i18n.Text{VI: "thủ tục", EN: "procedure"}, "catalogue", ".yaml"}
+	mappings   = collection{i18n.Text{VI: "bảng ánh xạ", EN: "mapping"}, "catalogue", ".mapping.yaml"}
+	districts  = collection{i18n.Text{VI: "địa phương mẫu", EN: "sample district"}, "districts", ".yaml"}
+	calendars  = collection{i18n.Text{VI: "lịch", EN: "calendar"}, "calendars", ".yaml"}
+	frameworks = collection{i18n.Text{VI: "bộ chỉ số", EN: "indicator framework"}, "indicators", ".yaml"}
 )
 
 // names lists what stands on a shelf, sorted.
-func (s shelf) names() []string {
+func (s collection) names() []string {
 	entries, _ := files.ReadDir(s.folder) // embedded: cannot fail
 	var list []string
 	for _, e := range entries {
@@ -53,7 +53,7 @@ func (s shelf) names() []string {
 	return list
 }
 
-func (s shelf) load(name string) ([]byte, error) {
+func (s collection) load(name string) ([]byte, error) {
 	if !strings.ContainsAny(name, "./") {
 		if b, err := files.ReadFile(s.folder + "/" + name + s.suffix); err == nil {
 			return b, nil
@@ -100,7 +100,7 @@ func Calendars() []string { return calendars.names() }
 // Calendar returns a calendar that ships: the national one of Viet Nam in its versions, or
 // plain weekdays for foreign logs. The error is an *UnknownError.
 func Calendar(name string) (*calendar.Calendar, error) {
-	return read(calendars, name, source.Calendar)
+	return loadParsed(calendars, name, source.Calendar)
 }
 
 // Frameworks lists the indicator frameworks that ship, sorted.
@@ -109,7 +109,7 @@ func Frameworks() []string { return frameworks.names() }
 // Framework returns an indicator framework that ships, "standard" for a district that names
 // none. The error is an *UnknownError.
 func Framework(name string) (*finding.Framework, error) {
-	return read(frameworks, cmp.Or(name, "standard"), ReadFramework)
+	return loadParsed(frameworks, cmp.Or(name, "standard"), ReadFramework)
 }
 
 // ReadFramework reads the file of an indicator framework; file is its name in messages. The
@@ -122,13 +122,13 @@ func ReadFramework(file string, b []byte) (f *finding.Framework, err error) {
 	return f, err
 }
 
-// known are the calendars and frameworks that were read, by the names of their files: none
+// parsed are the calendars and frameworks that were read, by the names of their files: none
 // ever changes.
-var known sync.Map
+var parsed sync.Map
 
-func read[T any](s shelf, name string, parse func(file string, b []byte) (*T, error)) (*T, error) {
+func loadParsed[T any](s collection, name string, parse func(file string, b []byte) (*T, error)) (*T, error) {
 	file := s.folder + "/" + name
-	if x, there := known.Load(file); there {
+	if x, there := parsed.Load(file); there {
 		return x.(*T), nil
 	}
 	b, err := s.load(name)
@@ -137,7 +137,7 @@ func read[T any](s shelf, name string, parse func(file string, b []byte) (*T, er
 	}
 	x, err := parse(name+s.suffix, b)
 	if err == nil {
-		known.Store(file, x)
+		parsed.Store(file, x)
 	}
 	return x, err
 }

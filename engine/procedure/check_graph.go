@@ -10,24 +10,24 @@ import (
 // checkGraph proves what holds on every path, guards ignored. It runs on the
 // compiled form, with all names known.
 func (c *compiler) checkGraph() {
-	p := newPaths(c.m)
-	c.checkReached(p)
+	p := newGraph(c.m)
+	c.checkReachable(p)
 	c.checkEnds(p)
-	c.checkCircles(p)
+	c.checkCycles(p)
 	c.checkReturns(p)
 	c.checkNotBy(p)
 	c.checkJoins(p)
-	c.checkAnswers(p)
-	runs := c.checkRuns(p)
+	c.checkSupplements(p)
+	runs := c.checkClockSpans(p)
 	c.checkKnown(p)
-	c.checkLongest(p, runs)
+	c.checkDesignedPaths(p, runs)
 	c.checkUsed()
-	c.checkResults()
+	c.checkDependencies()
 	c.checkLaw()
 }
 
-// checkReached finds states to which nothing leads (C08).
-func (c *compiler) checkReached(p *paths) {
+// checkReachable finds states to which nothing leads (C08).
+func (c *compiler) checkReachable(p *graph) {
 	for i, s := range p.states {
 		if !p.reached[i] {
 			c.fault("C08", "states."+s.Name)
@@ -37,12 +37,12 @@ func (c *compiler) checkReached(p *paths) {
 
 // checkEnds finds states from which no sure way leads to an end other than
 // withdrawn or cancelled (C09).
-func (c *compiler) checkEnds(p *paths) {
+func (c *compiler) checkEnds(p *graph) {
 	ends := make([]bool, len(p.states))
 	for i, s := range p.states {
 		ends[i] = s.Final() && s.Outcome != Withdrawn && s.Outcome != Cancelled
 	}
-	sure := p.reachBack(ends, c.sure)
+	sure := p.reachBack(ends, c.isAlwaysPossible)
 	for i, s := range p.states {
 		if p.reached[i] && !s.Final() && !sure[i] {
 			c.fault("C09", "states."+s.Name)
@@ -50,9 +50,9 @@ func (c *compiler) checkEnds(p *paths) {
 	}
 }
 
-// sure reports whether the move can still be made when every bound is used up.
+// isAlwaysPossible reports whether the move can still be made when every bound is used up.
 // Whichever branch of a choose it takes counts.
-func (c *compiler) sure(e edge) bool {
+func (c *compiler) isAlwaysPossible(e edge) bool {
 	m := e.move
 	if m.AtMost > 0 || m.When != nil || slices.Equal(m.By, []string{ByParent}) {
 		return false
@@ -63,9 +63,9 @@ func (c *compiler) sure(e edge) bool {
 	return !e.branch.SendsBack || c.m.LoopPolicy == nil
 }
 
-// checkAnswers wants exactly one way on, once they are there, where papers are
+// checkSupplements wants exactly one way on, once they are there, where papers are
 // waited for (C45): it is what the holder owes from then on.
-func (c *compiler) checkAnswers(p *paths) {
+func (c *compiler) checkSupplements(p *graph) {
 	asked := make([]bool, len(p.states))
 	for i := range p.states {
 		for _, e := range p.out[i] {
@@ -82,23 +82,23 @@ func (c *compiler) checkAnswers(p *paths) {
 	}
 }
 
-// checkCircles finds circles in which nobody moves (C17), and circles in which
+// checkCycles finds circles in which nobody moves (C17), and circles in which
 // nothing is marked, bounded or waited for (C28).
-func (c *compiler) checkCircles(p *paths) {
-	for _, o := range p.circles(func(e edge) bool { return e.move.Automatic() }) {
-		c.fault("C17", o.closing.move.path, p.names(o.states))
+func (c *compiler) checkCycles(p *graph) {
+	for _, o := range p.cycles(func(e edge) bool { return e.move.Automatic() }) {
+		c.fault("C17", o.closing.move.path, p.format(o.states))
 	}
 	progress := func(e edge) bool {
 		return !e.branch.SendsBack && e.move.AtMost == 0 && p.states[e.from].WaitsFor == ""
 	}
-	for _, o := range p.circles(progress) {
-		c.fault("C28", o.closing.move.path, p.names(o.states))
+	for _, o := range p.cycles(progress) {
+		c.fault("C28", o.closing.move.path, p.format(o.states))
 	}
 }
 
 // checkReturns finds moves marked as returns that cannot be one: the case
 // cannot come back, or nothing else leads to where they return (C29).
-func (c *compiler) checkReturns(p *paths) {
+func (c *compiler) checkReturns(p *graph) {
 	for i := range p.states {
 		for _, e := range p.out[i] {
 			if !e.branch.SendsBack || !p.reached[i] {
@@ -117,12 +117,12 @@ func (c *compiler) checkReturns(p *paths) {
 
 // checkNotBy finds events in not_by that nobody can have made before (C23). A
 // move of everywhere is right when it is so in one of its states.
-func (c *compiler) checkNotBy(p *paths) {
+func (c *compiler) checkNotBy(p *graph) {
 	possible := map[string]bool{}
 	for i, s := range p.states {
 		for _, m := range s.Moves {
 			for _, e := range m.NotBy {
-				if p.before(i, e) {
+				if p.canPrecede(i, e) {
 					possible[m.path+" "+e] = true
 				}
 			}
@@ -139,9 +139,9 @@ func (c *compiler) checkNotBy(p *paths) {
 	}
 }
 
-// before reports whether a person can have made the event by the time the case
+// canPrecede reports whether a person can have made the event by the time the case
 // is in state s.
-func (p *paths) before(s int, event string) bool {
+func (p *graph) canPrecede(s int, event string) bool {
 	if event == OpenEvent {
 		return p.reached[s]
 	}
@@ -168,7 +168,7 @@ func (p *paths) before(s int, event string) bool {
 
 // checkJoins holds children and the moves that wait for them together: no join
 // without a child before it (C16), no child without a join after it (C31).
-func (c *compiler) checkJoins(p *paths) {
+func (c *compiler) checkJoins(p *graph) {
 	joins := func(m *Move) bool { return m.triggeredBy(TriggerAllChildren, TriggerAnyChild) }
 	opened := make([]bool, len(p.states))
 	for i, s := range p.states {
@@ -202,19 +202,19 @@ type edge struct {
 	branch   *Branch
 }
 
-// opening stands for the state before the first.
-const opening = -1
+// noState stands for the state before the first.
+const noState = -1
 
-// paths is the graph of all moves that change the state, guards ignored.
-type paths struct {
-	states  []*State
-	first   []edge   // out of nothing
-	out     [][]edge // by state, in order of event, then branch
-	reached []bool   // by some path from the opening
+// graph is the graph of all moves that change the state, guards ignored.
+type graph struct {
+	states   []*State
+	openings []edge   // out of nothing
+	out      [][]edge // by state, in order of event, then branch
+	reached  []bool   // by some path from the opening
 }
 
-func newPaths(m *Machine) *paths {
-	p := &paths{states: m.States, out: make([][]edge, len(m.States))}
+func newGraph(m *Machine) *graph {
+	p := &graph{states: m.States, out: make([][]edge, len(m.States))}
 	number := func(name string) int {
 		return slices.IndexFunc(m.States, func(s *State) bool { return s.Name == name })
 	}
@@ -228,7 +228,7 @@ func newPaths(m *Machine) *paths {
 		return list
 	}
 	if m.Open != nil {
-		p.first = add(nil, opening, m.Open)
+		p.openings = add(nil, noState, m.Open)
 	}
 	for i, s := range m.States {
 		for _, move := range s.Moves {
@@ -240,11 +240,11 @@ func newPaths(m *Machine) *paths {
 }
 
 // starts are the states that the opening may lead to.
-func (p *paths) starts() []int { return mapSlice(p.first, func(e edge) int { return e.to }) }
+func (p *graph) starts() []int { return mapSlice(p.openings, func(e edge) int { return e.to }) }
 
 // reach marks the states to which edges that use allows lead from the given
 // ones, these included. A nil use allows all.
-func (p *paths) reach(from []int, use func(edge) bool) []bool {
+func (p *graph) reach(from []int, use func(edge) bool) []bool {
 	seen := make([]bool, len(p.states))
 	for queue := slices.Clone(from); len(queue) > 0; queue = queue[1:] {
 		s := queue[0]
@@ -263,7 +263,7 @@ func (p *paths) reach(from []int, use func(edge) bool) []bool {
 
 // reachBack marks the states from which edges that use allows lead to one of
 // the given ones, these included.
-func (p *paths) reachBack(to []bool, use func(edge) bool) []bool {
+func (p *graph) reachBack(to []bool, use func(edge) bool) []bool {
 	seen := slices.Clone(to)
 	for again := true; again; {
 		again = false
@@ -278,11 +278,11 @@ func (p *paths) reachBack(to []bool, use func(edge) bool) []bool {
 	return seen
 }
 
-// way returns the states on a shortest path from the opening to the target over
+// shortestPath returns the states on a shortest path from the opening to the target over
 // edges that use allows, or nil.
-func (p *paths) way(target int, use func(edge) bool) []int {
+func (p *graph) shortestPath(target int, use func(edge) bool) []int {
 	var queue [][]int
-	for _, e := range p.first {
+	for _, e := range p.openings {
 		if use(e) {
 			queue = append(queue, []int{e.to})
 		}
@@ -306,17 +306,17 @@ func (p *paths) way(target int, use func(edge) bool) []int {
 	return nil
 }
 
-// circle is a circle of edges; closing is the one that leads back to its start.
-type circle struct {
+// cycle is a circle of edges; closing is the one that leads back to its start.
+type cycle struct {
 	states  []int // the first repeated at the end
 	closing edge
 }
 
-// circles finds a circle through every edge that closes one when the states
+// cycles finds a circle through every edge that closes one when the states
 // are visited depth first from the opening, so there is none exactly when the
 // answer is empty.
-func (p *paths) circles(use func(edge) bool) []circle {
-	var found []circle
+func (p *graph) cycles(use func(edge) bool) []cycle {
+	var found []cycle
 	var trail []int
 	done := make([]bool, len(p.states))
 	var visit func(s int)
@@ -327,7 +327,7 @@ func (p *paths) circles(use func(edge) bool) []circle {
 				continue
 			}
 			if i := slices.Index(trail, e.to); i >= 0 {
-				found = append(found, circle{append(slices.Clone(trail[i:]), e.to), e})
+				found = append(found, cycle{append(slices.Clone(trail[i:]), e.to), e})
 			} else if !done[e.to] {
 				visit(e.to)
 			}
@@ -347,8 +347,8 @@ func (p *paths) circles(use func(edge) bool) []circle {
 	return found
 }
 
-// names writes a path: "draft → sign → draft".
-func (p *paths) names(states []int) string {
+// format writes a path: "draft → sign → draft".
+func (p *graph) format(states []int) string {
 	return strings.Join(mapSlice(states, func(s int) string { return p.states[s].Name }), " → ")
 }
 
@@ -426,10 +426,10 @@ func (c *compiler) checkUsed() {
 	}
 }
 
-// mentions are the fields that a guard reads or asks has() of.
-func mentions(e ast.Expr) []string {
+// mentionedFields are the fields that a guard reads or asks has() of.
+func mentionedFields(e ast.Expr) []string {
 	if field, ok := selectedField(e, "data"); ok {
 		return []string{field}
 	}
-	return slices.Concat(mapSlice(operands(e), mentions)...)
+	return slices.Concat(mapSlice(operands(e), mentionedFields)...)
 }

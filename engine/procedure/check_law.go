@@ -31,7 +31,7 @@ func (c *compiler) checkLaw() {
 // without a breach is unused (C36).
 func (c *compiler) checkRule(rule LegalRule, breaches []Fault) {
 	switch {
-	case named(c.def.Legal.Differs, string(rule)) == nil:
+	case findNamed(c.def.Legal.Differs, string(rule)) == nil:
 		for _, f := range breaches {
 			c.add(f)
 		}
@@ -52,7 +52,7 @@ func (m *Machine) repeatedIssues(doc IssuedDocument, code string) (warnings []Fa
 	return warnings
 }
 
-func (m *Move) issues(paper IssuedDocument) bool {
+func (m *Move) canIssue(paper IssuedDocument) bool {
 	return slices.Contains(m.Issues, paper) ||
 		slices.ContainsFunc(m.Branches, func(b Branch) bool { return slices.Contains(b.Issues, paper) })
 }
@@ -64,9 +64,9 @@ func (m *Machine) lateApology() []Fault {
 	for _, k := range m.Clocks {
 		long, late := false, false
 		for _, l := range k.Within.Limits {
-			if limit := l.Limit.Limit; days(limit) > 1 {
+			if limit := l.Limit.Limit; minDays(limit) > 1 {
 				long = true
-				late = late || !slices.ContainsFunc(k.WarnAt, func(w Warning) bool { return dayAhead(w, limit) })
+				late = late || !slices.ContainsFunc(k.WarnAt, func(w Warning) bool { return warnsDayAhead(w, limit) })
 			}
 		}
 		if late {
@@ -81,8 +81,8 @@ func (m *Machine) lateApology() []Fault {
 	return []Fault{{Code: "L02", Path: "clocks." + silent[0], Args: silent[:1], Warning: true}}
 }
 
-// days is how many days a limit has at least; 0 when it counts none.
-func days(l calendar.Limit) int64 {
+// minDays is how many days a limit has at least; 0 when it counts none.
+func minDays(l calendar.Limit) int64 {
 	switch l.Unit {
 	case calendar.WorkingDay, calendar.Day:
 		return l.N
@@ -92,13 +92,13 @@ func days(l calendar.Limit) int64 {
 	return 0
 }
 
-// dayAhead reports whether the warning comes a day or more before the limit is
+// warnsDayAhead reports whether the warning comes a day or more before the limit is
 // full.
-func dayAhead(w Warning, l calendar.Limit) bool {
+func warnsDayAhead(w Warning, l calendar.Limit) bool {
 	if w.Percent != 0 {
 		return l.N*int64(100-w.Percent) >= 100
 	}
-	return !w.After && days(w.Limit) >= 1 && days(w.Limit) < days(l)
+	return !w.After && minDays(w.Limit) >= 1 && minDays(w.Limit) < minDays(l)
 }
 
 // checkDiffers knows the rules that a procedure says it departs from.

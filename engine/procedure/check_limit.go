@@ -14,7 +14,7 @@ func (c *compiler) checkAllowance(path string, a AllowanceDef) {
 		c.fault("C04", path, a.Reason.String(), wantLimit)
 	}
 	for i, l := range a.Limits {
-		at := item(path, i, n)
+		at := itemPath(path, i, n)
 		c.checkLimit(at, l.Limit)
 		if (l.When == "") != (i == n-1) {
 			c.fault("C15", at)
@@ -26,7 +26,7 @@ func (c *compiler) checkAllowance(path string, a AllowanceDef) {
 // instant that is not personal.
 func (c *compiler) checkLimit(path string, l Limit) {
 	if l.Until != "" {
-		f := c.field(path, l.Until)
+		f := c.resolveField(path, l.Until)
 		switch {
 		case f == nil:
 		case f.Type != Date && f.Type != Instant:
@@ -41,16 +41,16 @@ func (c *compiler) checkLimit(path string, l Limit) {
 	}
 }
 
-// amount reports whether l may be added to or taken from another limit: it is
+// isAmount reports whether l may be added to or taken from another limit: it is
 // one, neither "same day" nor an until, and has no cut-off.
-func amount(l Limit) bool {
+func isAmount(l Limit) bool {
 	return l.Until == "" && l.Check() == nil && l.Unit != calendar.SameDay && l.CutOff == 0
 }
 
-// unread reports whether a limit of the allowance, or all of it, could not be
+// isUnreadable reports whether a limit of the allowance, or all of it, could not be
 // read: a fault of its own, which decides nothing about kinds.
-func (a AllowanceDef) unread() bool {
-	return !a.given() || slices.ContainsFunc(a.Limits, func(l LimitDef) bool { return l.Limit == Limit{} })
+func (a AllowanceDef) isUnreadable() bool {
+	return !a.isSet() || slices.ContainsFunc(a.Limits, func(l LimitDef) bool { return l.Limit == Limit{} })
 }
 
 // checkWarnings checks warn_at against the allowance it warns of (C04).
@@ -63,20 +63,20 @@ func (c *compiler) checkWarnings(path string, warnings []Warning, a AllowanceDef
 		c.fault("C04", path, "warn_at", wantWarnings)
 	}
 	for i, w := range warnings {
-		at := item(path, i, len(warnings))
+		at := itemPath(path, i, len(warnings))
 		switch {
 		case w.Percent != 0:
-			if w.Percent < 1 || w.Percent > 100 || w.Limit != (calendar.Limit{}) || !shared(a.Limits) {
+			if w.Percent < 1 || w.Percent > 100 || w.Limit != (calendar.Limit{}) || !allowsPercent(a.Limits) {
 				c.fault("C04", at, "warn_at", wantPercent)
 			}
-		case !amount(Limit{Limit: w.Limit}) || !warns(w, a.Limits):
+		case !isAmount(Limit{Limit: w.Limit}) || !warningFits(w, a.Limits):
 			c.fault("C04", at, "warn_at", wantKind)
 		}
 	}
 }
 
-// shared reports whether a share of each limit can be said.
-func shared(limits []LimitDef) bool {
+// allowsPercent reports whether a share of each limit can be said.
+func allowsPercent(limits []LimitDef) bool {
 	for _, l := range limits {
 		if l.Limit.Until != "" || l.Limit.Unit == calendar.Month || l.Limit.Unit == calendar.SameDay {
 			return false
@@ -85,9 +85,9 @@ func shared(limits []LimitDef) bool {
 	return true
 }
 
-// warns reports whether a stated time before or after suits each limit: it is
+// warningFits reports whether a stated time before or after suits each limit: it is
 // of its kind; before an until it counts dates, after one anything.
-func warns(w Warning, limits []LimitDef) bool {
+func warningFits(w Warning, limits []LimitDef) bool {
 	dates := w.Limit.Unit == calendar.Day || w.Limit.Unit == calendar.WorkingDay
 	for _, l := range limits {
 		if l.Limit.Until != "" {
@@ -116,10 +116,10 @@ func (c *compiler) checkClocks() {
 		} else {
 			c.checkAllowance(path+".within", k.Within)
 		}
-		c.checkSet(path+".starts", k.Starts, c.state)
-		c.checkSet(path+".stops", k.Stops, c.state)
+		c.checkSet(path+".starts", k.Starts, c.checkStateName)
+		c.checkSet(path+".stops", k.Stops, c.checkStateName)
 		c.checkSet(path+".paused_in", k.PausedIn, func(at, name string) {
-			c.state(at, name)
+			c.checkStateName(at, name)
 			if s := c.def.state(name); k.Within.hasUntil() || s != nil && s.WaitsFor == "" {
 				c.fault("C25", at, name)
 			}
@@ -166,7 +166,7 @@ func (c *compiler) checkExtensions(s *StateDef, m *Move) {
 		}
 		otherKind := func(l LimitDef) bool { return l.Limit.Unit.Kind() != e.Limit.Unit.Kind() }
 		switch path := m.path + ".extends." + e.Clock; {
-		case within.unread(): // C04
+		case within.isUnreadable(): // C04
 		case within.hasUntil():
 			c.fault("C26 until", path)
 		case e.Limit.Until != "" || len(within.Limits) == 0 || slices.ContainsFunc(within.Limits, otherKind):

@@ -17,7 +17,7 @@ func (c *compiler) checkMoves() {
 	for i := range d.Everywhere {
 		m := &d.Everywhere[i]
 		c.checkMove("everywhere."+m.Event, m)
-		c.checkSet("everywhere."+m.Event+".except", m.Except, c.state)
+		c.checkSet("everywhere."+m.Event+".except", m.Except, c.checkStateName)
 	}
 	for _, s := range d.States {
 		for i := range s.Moves {
@@ -37,15 +37,15 @@ func (c *compiler) checkMoves() {
 
 func (c *compiler) checkMove(path string, m *MoveDef) {
 	if m.To != "" {
-		c.state(path+".to", m.To)
+		c.checkStateName(path+".to", m.To)
 	}
 	c.checkSet(path+".by", m.By, func(at, r string) {
 		if r != ByHolder && r != ByApplicant && r != ByParent {
-			c.role(at, r)
+			c.checkRoleName(at, r)
 		}
 	})
-	c.checkSet(path+".not_by", m.NotBy, c.event)
-	c.checkCarried(path, m.Needs, m.Issues)
+	c.checkSet(path+".not_by", m.NotBy, c.checkEventName)
+	c.checkNeedsAndIssues(path, m.Needs, m.Issues)
 	if m.AtMost < 0 {
 		c.fault("C04", path+".at_most", "at_most", wantCount)
 	}
@@ -54,9 +54,9 @@ func (c *compiler) checkMove(path string, m *MoveDef) {
 	for i, e := range m.Extends {
 		at := path + ".extends." + e.Clock
 		if e.Clock != VisitClock {
-			c.clock(at, e.Clock)
+			c.checkClockName(at, e.Clock)
 		}
-		if e.Limit.Until == "" && !amount(e.Limit) {
+		if e.Limit.Until == "" && !isAmount(e.Limit) {
 			c.fault("C04", at, "extends", wantKind)
 		}
 		if slices.ContainsFunc(m.Extends[:i], func(o Extension) bool { return o.Clock == e.Clock }) {
@@ -76,14 +76,14 @@ func (c *compiler) checkMove(path string, m *MoveDef) {
 	}
 }
 
-// checkCarried checks the names of needs and issues.
-func (c *compiler) checkCarried(path string, needs []Need, issues []IssuedDocument) {
+// checkNeedsAndIssues checks the names of needs and issues.
+func (c *compiler) checkNeedsAndIssues(path string, needs []Need, issues []IssuedDocument) {
 	c.checkSet(path+".needs", mapSlice(needs, func(n Need) string { return n.Name }), func(at, name string) {
 		if name != NeedReason && name != NeedLacks {
-			c.declared(at, name)
+			c.checkNeed(at, name)
 		}
 	})
-	c.checkSet(path+".issues", words(issues), func(at, name string) {
+	c.checkSet(path+".issues", toStrings(issues), func(at, name string) {
 		checkOneOf(c, at, IssuedDocument(name), issuedDocuments)
 	})
 }
@@ -92,15 +92,15 @@ func (c *compiler) checkChoose(path string, m *MoveDef) {
 	n := len(m.Choose)
 	wrong := false
 	for i, b := range m.Choose {
-		at := nth(path+".choose", i)
+		at := indexPath(path+".choose", i)
 		wrong = wrong || (b.When == "") != (i == n-1)
 		if !b.Refuse.IsZero() && (b.To != "" || b.SendsBack || len(b.Needs)+len(b.Issues) > 0) {
 			c.fault("C13 refuse", at)
 		}
 		if b.To != "" {
-			c.state(at+".to", b.To)
+			c.checkStateName(at+".to", b.To)
 		}
-		c.checkCarried(at, b.Needs, b.Issues)
+		c.checkNeedsAndIssues(at, b.Needs, b.Issues)
 	}
 	switch {
 	case n > 0 && m.To != "":
@@ -124,7 +124,7 @@ func (c *compiler) checkTrigger(path string, m *MoveDef) {
 	case TriggerLimit:
 		c.checkLimit(path+".after", t.Limit)
 	case TriggerExpiryOf:
-		c.clock(path+".after", t.Clock)
+		c.checkClockName(path+".after", t.Clock)
 	}
 	bound := len(m.By)+len(m.NotBy)+len(m.Needs)+len(m.Extends)+m.AtMost > 0 || m.sendsBack()
 	for _, b := range m.Choose {
@@ -142,14 +142,14 @@ func (c *compiler) checkOpening(m *MoveDef) {
 		c.fault("C04", "open.by", "by", wantOpener)
 	}
 	if i := slices.Index(m.By, ByHolder); i >= 0 {
-		c.fault("C04", item("open.by", i, len(m.By)), ByHolder, wantOpener)
+		c.fault("C04", itemPath("open.by", i, len(m.By)), ByHolder, wantOpener)
 	}
 	if m.To == "" && len(m.Choose) == 0 {
 		c.fault("C04", "open.to", "to", wantMove)
 	}
 	for i, b := range m.Choose {
 		if b.To == "" && b.Refuse.IsZero() {
-			c.fault("C04", nth("open.choose", i), "to", wantMove)
+			c.fault("C04", indexPath("open.choose", i), "to", wantMove)
 		}
 	}
 	if m.After != nil || len(m.NotBy)+len(m.Extends)+m.AtMost > 0 || m.sendsBack() || m.Suspends != nil {
@@ -165,9 +165,9 @@ func (c *compiler) checkStates() {
 		s := &c.def.States[i]
 		path := "states." + s.Name
 		if s.Outcome != "" {
-			c.checkFinal(path, s)
+			c.checkFinalState(path, s)
 		} else {
-			c.checkOpen(path, s)
+			c.checkOpenState(path, s)
 		}
 	}
 }
@@ -180,7 +180,7 @@ func (c *compiler) checkNationalStatus() {
 		s := &c.def.States[i]
 		path := "states." + s.Name
 		switch {
-		case s.NationalStatus == 0 && some && !c.unread(path+".national_status"):
+		case s.NationalStatus == 0 && some && !c.isUnreadable(path+".national_status"):
 			c.fault("C44", path, s.Name)
 		case s.NationalStatus != 0 && s.NationalStatus.Text().IsZero():
 			c.fault("C04", path+".national_status", strconv.Itoa(int(s.NationalStatus)), wantStatus)
@@ -188,9 +188,9 @@ func (c *compiler) checkNationalStatus() {
 	}
 }
 
-func (c *compiler) checkFinal(path string, s *StateDef) {
+func (c *compiler) checkFinalState(path string, s *StateDef) {
 	checkOneOf(c, path+".outcome", s.Outcome, outcomes)
-	more := s.Owner != "" || !s.Duty.IsZero() || s.Within.given() || s.WaitsFor != "" ||
+	more := s.Owner != "" || !s.Duty.IsZero() || s.Within.isSet() || s.WaitsFor != "" ||
 		len(s.ForwardTo)+len(s.WarnAt)+len(s.Opens)+len(s.Moves) > 0
 	if more {
 		c.fault("C06 final", path)
@@ -198,13 +198,13 @@ func (c *compiler) checkFinal(path string, s *StateDef) {
 	c.checkTitle(path+".title", s.Title)
 }
 
-func (c *compiler) checkOpen(path string, s *StateDef) {
-	missing := func(key string, given bool) bool { return !given && !c.unread(path+"."+key) }
-	waits := s.WaitsFor != "" || c.unread(path+".waits_for")
+func (c *compiler) checkOpenState(path string, s *StateDef) {
+	missing := func(key string, given bool) bool { return !given && !c.isUnreadable(path+"."+key) }
+	waits := s.WaitsFor != "" || c.isUnreadable(path+".waits_for")
 	whole := true
 	if missing("owner", s.Owner != "") || missing("duty", !s.Duty.IsZero()) ||
-		missing("moves", len(s.Moves) > 0) || waits && missing("within", s.Within.given()) {
-		whole = c.unread(path + ".outcome")
+		missing("moves", len(s.Moves) > 0) || waits && missing("within", s.Within.isSet()) {
+		whole = c.isUnreadable(path + ".outcome")
 	}
 	if !whole {
 		c.fault("C06", path)
@@ -213,27 +213,27 @@ func (c *compiler) checkOpen(path string, s *StateDef) {
 		c.fault("C07", path+".within")
 	}
 	if s.Owner != "" {
-		c.role(path+".owner", s.Owner)
+		c.checkRoleName(path+".owner", s.Owner)
 	}
 	if s.WaitsFor != "" {
-		checkOneOf(c, path+".waits_for", s.WaitsFor, waitsFor)
+		checkOneOf(c, path+".waits_for", s.WaitsFor, waitTargets)
 	}
 	c.checkAllowance(path+".within", s.Within)
 	c.checkWarnings(path+".warn_at", s.WarnAt, s.Within)
-	c.checkSet(path+".forward_to", s.ForwardTo, c.role)
+	c.checkSet(path+".forward_to", s.ForwardTo, c.checkRoleName)
 }
 
-// given reports whether the key within is there.
-func (a AllowanceDef) given() bool { return len(a.Limits) > 0 || !a.Reason.IsZero() }
+// isSet reports whether the key within is there.
+func (a AllowanceDef) isSet() bool { return len(a.Limits) > 0 || !a.Reason.IsZero() }
 
 // hasUntil reports whether one of the limits is an until.
 func (a AllowanceDef) hasUntil() bool {
 	return slices.ContainsFunc(a.Limits, func(l LimitDef) bool { return l.Limit.Until != "" })
 }
 
-// checkWritten checks a move in the state it was written into: what depends on
+// checkMoveInState checks a move in the state it was written into: what depends on
 // the state, and so may differ between copies of a move of everywhere.
-func (c *compiler) checkWritten(def *StateDef, s *State, m *Move) {
+func (c *compiler) checkMoveInState(def *StateDef, s *State, m *Move) {
 	for i := range m.Branches {
 		b := &m.Branches[i]
 		if b.To == s.Name {
@@ -289,9 +289,9 @@ func (c *compiler) checkGrounds(m *Move) {
 	}
 }
 
-// checkParent holds the moves that the end of a parent case takes to a form
+// checkParentMoves holds the moves that the end of a parent case takes to a form
 // that always works (C32).
-func (c *compiler) checkParent(s *State) {
+func (c *compiler) checkParentMoves(s *State) {
 	n := 0
 	for _, m := range s.Moves {
 		if !slices.Contains(m.By, ByParent) {
@@ -314,25 +314,25 @@ func (c *compiler) checkChildren() {
 			o := &s.Opens[i]
 			path := "states." + s.Name + ".opens." + o.Name
 			if o.At != "" {
-				c.role(path+".at", o.At)
+				c.checkRoleName(path+".at", o.At)
 			}
 			own := true
 			for _, p := range o.With {
-				own = c.declared(path+".with."+p.To, p.From) && own
+				own = c.checkNeed(path+".with."+p.To, p.From) && own
 			}
 			for _, p := range o.Returns {
-				own = c.field(path+".returns."+p.To, p.To) != nil && own
+				own = c.resolveField(path+".returns."+p.To, p.To) != nil && own
 			}
-			if own && !c.unread(path+".procedure") {
+			if own && !c.isUnreadable(path+".procedure") {
 				c.checkChild(path, o)
 			}
 		}
 	}
 }
 
-// declared reports whether name is a document or field of this procedure, and
+// checkNeed reports whether name is a document or field of this procedure, and
 // reports it otherwise.
-func (c *compiler) declared(path, name string) bool {
+func (c *compiler) checkNeed(path, name string) bool {
 	if !hasDocument(c.def.Documents, name) && c.def.field(name) == nil {
 		c.fault("C03 need", path, name)
 		return false
@@ -349,18 +349,18 @@ func (c *compiler) checkChild(path string, o *ChildDef) {
 		c.fault("C34 missing", path, o.Procedure)
 	case !slices.Contains(d.Open.By, ByParent):
 		c.fault("C34 parent", path, o.Procedure)
-	case c.opensAgain(d, c.def.Name, map[string]bool{}):
+	case c.opensTransitively(d, c.def.Name, map[string]bool{}):
 		c.fault("C34 itself", path, o.Procedure)
-	case !c.covers(o, d):
+	case !c.coversOpening(o, d):
 		c.fault("C34", path, o.Procedure)
-	case !c.takesBack(o, d):
+	case !c.returnsMatch(o, d):
 		c.fault("C34 returns", path, o.Procedure)
 	}
 }
 
-// covers reports whether with hands down everything the child's opening needs,
+// coversOpening reports whether with hands down everything the child's opening needs,
 // and nothing that it does not take or that is of another kind.
-func (c *compiler) covers(o *ChildDef, d *Definition) bool {
+func (c *compiler) coversOpening(o *ChildDef, d *Definition) bool {
 	takes := slices.Clone(d.Open.Needs)
 	for _, b := range d.Open.Choose {
 		takes = append(takes, b.Needs...)
@@ -376,37 +376,37 @@ func (c *compiler) covers(o *ChildDef, d *Definition) bool {
 	for i, p := range o.With {
 		repeated := slices.ContainsFunc(o.With[:i], func(q Pair) bool { return q.To == p.To })
 		taken := slices.ContainsFunc(takes, func(n Need) bool { return n.Name == p.To })
-		if repeated || !taken || !alike(c.def, p.From, d, p.To) {
+		if repeated || !taken || !compatible(c.def, p.From, d, p.To) {
 			return false
 		}
 	}
 	return true
 }
 
-// takesBack reports whether what returns is a field of the child, alike.
-func (c *compiler) takesBack(o *ChildDef, d *Definition) bool {
+// returnsMatch reports whether what returns is a field of the child, alike.
+func (c *compiler) returnsMatch(o *ChildDef, d *Definition) bool {
 	for i, p := range o.Returns {
 		repeated := slices.ContainsFunc(o.Returns[:i], func(q Pair) bool { return q.To == p.To })
-		if repeated || d.field(p.From) == nil || !alike(c.def, p.To, d, p.From) {
+		if repeated || d.field(p.From) == nil || !compatible(c.def, p.To, d, p.From) {
 			return false
 		}
 	}
 	return true
 }
 
-// alike reports whether name of d and other of e are both documents, or fields
+// compatible reports whether name of d and other of e are both documents, or fields
 // of one type, with the same values, equally personal.
-func alike(d *Definition, name string, e *Definition, other string) bool {
+func compatible(d *Definition, name string, e *Definition, other string) bool {
 	f, g := d.field(name), e.field(other)
 	if f == nil || g == nil {
 		return hasDocument(d.Documents, name) && hasDocument(e.Documents, other)
 	}
-	return f.Type == g.Type && f.Personal == g.Personal && slices.Equal(sorted(f.Values), sorted(g.Values))
+	return f.Type == g.Type && f.Personal == g.Personal && slices.Equal(sortedSet(f.Values), sortedSet(g.Values))
 }
 
-// opensAgain reports whether d, or what it opens, opens the procedure name.
+// opensTransitively reports whether d, or what it opens, opens the procedure name.
 // What is not in the catalogue opens nothing; seen are those it looked at.
-func (c *compiler) opensAgain(d *Definition, name string, seen map[string]bool) bool {
+func (c *compiler) opensTransitively(d *Definition, name string, seen map[string]bool) bool {
 	for _, s := range d.States {
 		for _, o := range s.Opens {
 			if o.Procedure == name {
@@ -416,7 +416,7 @@ func (c *compiler) opensAgain(d *Definition, name string, seen map[string]bool) 
 				continue
 			}
 			seen[o.Procedure] = true
-			if next := c.children(o.Procedure); next != nil && c.opensAgain(next, name, seen) {
+			if next := c.children(o.Procedure); next != nil && c.opensTransitively(next, name, seen) {
 				return true
 			}
 		}

@@ -20,7 +20,7 @@ const (
 	wantMoves     = "nhiều nhất 32 bước | at most 32 moves"
 	wantWarnings  = "nhiều nhất 64 lần nhắc | at most 64 warnings"
 	wantChildren  = "nhiều nhất 64 hồ sơ con | at most 64 child names"
-	wantGivers    = "nhiều nhất 64 thủ tục | at most 64 procedures"
+	wantSuppliers = "nhiều nhất 64 thủ tục | at most 64 procedures"
 	wantLimit     = "thời hạn như «5 working days» | a limit such as «5 working days»"
 	wantKind      = "cùng loại với thời hạn, không có cut-off | the kind of the limit, without a cut-off"
 	wantPercent   = "1% đến 100%, không dùng cho months, years, same day, until | 1% to 100%, not of months, years, same day or until"
@@ -31,9 +31,9 @@ const (
 	wantOpener    = "vai trò, applicant hoặc parent | a role, applicant or parent"
 )
 
-// checkHead checks what stands at the top of the file, and the texts of all
+// checkHeader checks what stands at the top of the file, and the texts of all
 // that has a title.
-func (c *compiler) checkHead() {
+func (c *compiler) checkHeader() {
 	d := c.def
 	switch d.Language {
 	case 1:
@@ -67,7 +67,7 @@ func (c *compiler) checkHead() {
 		c.checkResultOf("documents."+p.Name+".result_of", p.ResultOf)
 	}
 	for _, f := range d.Data {
-		c.checkField("data."+f.Name, f)
+		c.checkFieldDef("data."+f.Name, f)
 	}
 	c.checkLoopPolicy()
 	c.checkDiffers()
@@ -81,12 +81,12 @@ func (c *compiler) checkTitle(path string, t i18n.Text) {
 
 func (c *compiler) checkResultOf(path string, names []string) {
 	c.checkSet(path, names, func(at, name string) { c.checkSlug(at, name, "-") })
-	if len(names) > maxGivers {
-		c.fault("C04", path, "result_of", wantGivers)
+	if len(names) > maxSuppliers {
+		c.fault("C04", path, "result_of", wantSuppliers)
 	}
 }
 
-func (c *compiler) checkField(path string, f Field) {
+func (c *compiler) checkFieldDef(path string, f Field) {
 	c.checkTitle(path+".title", f.Title)
 	if !checkOneOf(c, path+".type", f.Type, fieldTypes) {
 		return
@@ -96,7 +96,7 @@ func (c *compiler) checkField(path string, f Field) {
 	}
 	for i, v := range f.Values {
 		if !isSlug(v, "_") {
-			c.fault("C04", nth(path+".values", i), v, wantSlug)
+			c.fault("C04", indexPath(path+".values", i), v, wantSlug)
 		}
 	}
 	c.checkSet(path+".values", f.Values, nil)
@@ -107,7 +107,7 @@ func (c *compiler) checkLoopPolicy() {
 	if p == nil {
 		return
 	}
-	readable := !c.unread("loop_policy.at_most") && !c.unread("loop_policy.refuse")
+	readable := !c.isUnreadable("loop_policy.at_most") && !c.isUnreadable("loop_policy.refuse")
 	if readable && (p.AtMost < 1 || p.Refuse.IsZero()) {
 		c.fault("C30", "loop_policy")
 		return
@@ -123,7 +123,7 @@ func (c *compiler) checkLoopPolicy() {
 // checkSet reports repeated names in a set (C10) and calls check, if not nil, for each name.
 func (c *compiler) checkSet(path string, names []string, check func(path, name string)) {
 	for i, name := range names {
-		at := item(path, i, len(names))
+		at := itemPath(path, i, len(names))
 		if check != nil {
 			check(at, name)
 		}
@@ -137,7 +137,7 @@ func (c *compiler) checkSet(path string, names []string, check func(path, name s
 func checkOneOf[T ~string](c *compiler, path string, value T, valid []T) bool {
 	ok := slices.Contains(valid, value)
 	if !ok {
-		c.fault("C04", path, string(value), strings.Join(words(valid), ", "))
+		c.fault("C04", path, string(value), strings.Join(toStrings(valid), ", "))
 	}
 	return ok
 }
@@ -228,7 +228,7 @@ func (c *compiler) checkEventTitles() {
 		if !m.Title.IsZero() && titled[m.Event] {
 			c.fault("C05 titles", path+".title")
 		}
-		if !m.Title.IsZero() || c.unread(path+".title") {
+		if !m.Title.IsZero() || c.isUnreadable(path+".title") {
 			titled[m.Event] = true
 		}
 	}
@@ -245,19 +245,19 @@ func (c *compiler) checkEventTitles() {
 
 // The look-ups below report an unknown name (C03) where it is said.
 
-func (c *compiler) state(path, name string) {
+func (c *compiler) checkStateName(path, name string) {
 	if c.def.state(name) == nil {
 		c.fault("C03 state", path, name)
 	}
 }
 
-func (c *compiler) clock(path, name string) {
+func (c *compiler) checkClockName(path, name string) {
 	if c.def.clock(name) == nil {
 		c.fault("C03 clock", path, name)
 	}
 }
 
-func (c *compiler) field(path, name string) *Field {
+func (c *compiler) resolveField(path, name string) *Field {
 	if f := c.def.field(name); f != nil {
 		return f
 	}
@@ -265,13 +265,13 @@ func (c *compiler) field(path, name string) *Field {
 	return nil
 }
 
-func (c *compiler) role(path, name string) {
-	if named(c.def.Roles, name) == nil {
+func (c *compiler) checkRoleName(path, name string) {
+	if findNamed(c.def.Roles, name) == nil {
 		c.fault("C03 role", path, name)
 	}
 }
 
-func (c *compiler) event(path, name string) {
+func (c *compiler) checkEventName(path, name string) {
 	for _, m := range c.def.moves() {
 		if m.Event == name {
 			return

@@ -11,22 +11,22 @@ import (
 
 // Bounds of a definition.
 const (
-	maxStates   = 64
-	maxMoves    = 32
-	maxChildren = 64
-	maxGivers   = 64 // of one document
-	maxWarnings = 64 // of one clock or visit
-	maxName     = 64
+	maxStates    = 64
+	maxMoves     = 32
+	maxChildren  = 64
+	maxSuppliers = 64 // of one document
+	maxWarnings  = 64 // of one clock or visit
+	maxName      = 64
 )
 
 // compiler carries one compilation.
 type compiler struct {
-	def      *Definition
-	children func(string) *Definition
-	faults   []Fault
-	found    []Fault
-	guards   *guardEnv
-	m        *Machine
+	def        *Definition
+	children   func(string) *Definition
+	faults     []Fault
+	readFaults []Fault
+	guards     *guardEnv
+	m          *Machine
 }
 
 // Compile checks what a definition means and compiles it. All faults come at
@@ -46,8 +46,8 @@ func Compile(d *Definition, children func(name string) *Definition, found ...Fau
 	if children == nil {
 		children = func(string) *Definition { return nil }
 	}
-	c := &compiler{def: d, children: children, found: found}
-	c.checkHead()
+	c := &compiler{def: d, children: children, readFaults: found}
+	c.checkHeader()
 	c.checkNames()
 	c.checkClocks()
 	c.checkStates()
@@ -59,13 +59,13 @@ func Compile(d *Definition, children func(name string) *Definition, found ...Fau
 		c.checkGraph()
 	}
 	if !hasErrors(c.faults) && !hasErrors(found) {
-		c.confirm()
+		c.checkAgainstFSM()
 	}
 	faults := sortFaults(c.faults)
 	if hasErrors(faults) || hasErrors(found) {
 		return nil, faults
 	}
-	c.m.seal()
+	c.m.computeHashes()
 	return c.m, faults
 }
 
@@ -81,14 +81,14 @@ func (c *compiler) warn(code, path string, args ...string) {
 }
 
 func (c *compiler) add(f Fault) {
-	if !c.unread(f.Path) {
+	if !c.isUnreadable(f.Path) {
 		c.faults = append(c.faults, f)
 	}
 }
 
-// unread reports whether the reader could not read what stands at path.
-func (c *compiler) unread(path string) bool {
-	return slices.ContainsFunc(c.found, func(k Fault) bool {
+// isUnreadable reports whether the reader could not read what stands at path.
+func (c *compiler) isUnreadable(path string) bool {
+	return slices.ContainsFunc(c.readFaults, func(k Fault) bool {
 		if k.Path == path {
 			return true
 		}
@@ -100,17 +100,17 @@ func (c *compiler) unread(path string) bool {
 // breaksGraph reports whether f leaves a name, a value or a state too incomplete for the graph checks.
 func (f Fault) breaksGraph() bool { return f.Code == "C03" || f.Code == "C04" || f.Code == "C06" }
 
-// item is the path of item i (from 0) of the n in a list that may also be
+// itemPath is the path of item i (from 0) of the n in a list that may also be
 // written as one word.
-func item(path string, i, n int) string {
+func itemPath(path string, i, n int) string {
 	if n == 1 {
 		return path
 	}
-	return nth(path, i)
+	return indexPath(path, i)
 }
 
-// nth is the path of item i (from 0) of a list.
-func nth(path string, i int) string { return path + "." + strconv.Itoa(i+1) }
+// indexPath is the path of item i (from 0) of a list.
+func indexPath(path string, i int) string { return path + "." + strconv.Itoa(i+1) }
 
 // build writes the definition out into its compiled form: everywhere into the
 // states, shorthand into lists, sets in order of name, guards compiled. It
@@ -120,44 +120,44 @@ func (c *compiler) build() {
 	m := &Machine{
 		Language: d.Language, Name: d.Name, Version: d.Version, Code: d.Code,
 		Title: d.Title, Legal: d.Legal, Fee: d.Fee,
-		Roles:      byName(d.Roles, func(n Named) string { return n.Name }),
-		Documents:  byName(d.Documents, func(n Document) string { return n.Name }),
-		Fields:     byName(d.Data, func(f Field) string { return f.Name }),
-		Events:     c.events(),
+		Roles:      sortedByName(d.Roles, func(n Named) string { return n.Name }),
+		Documents:  sortedByName(d.Documents, func(n Document) string { return n.Name }),
+		Fields:     sortedByName(d.Data, func(f Field) string { return f.Name }),
+		Events:     c.buildEvents(),
 		LoopPolicy: d.LoopPolicy,
 		states:     map[string]*State{},
 	}
 	for i := range m.Documents {
-		m.Documents[i].ResultOf = sorted(m.Documents[i].ResultOf)
+		m.Documents[i].ResultOf = sortedSet(m.Documents[i].ResultOf)
 	}
 	c.m = m
-	for _, k := range byName(d.Clocks, func(k ClockDef) string { return k.Name }) {
+	for _, k := range sortedByName(d.Clocks, func(k ClockDef) string { return k.Name }) {
 		m.Clocks = append(m.Clocks, &Clock{
 			Name: k.Name, Title: k.Title, Basis: k.Basis,
-			Within: c.allowance("clocks."+k.Name+".within", k.Within),
-			Starts: sorted(k.Starts), Stops: sorted(k.Stops), PausedIn: sorted(k.PausedIn),
+			Within: c.buildAllowance("clocks."+k.Name+".within", k.Within),
+			Starts: sortedSet(k.Starts), Stops: sortedSet(k.Stops), PausedIn: sortedSet(k.PausedIn),
 			WarnAt: sortedWarnings(k.WarnAt),
 		})
 	}
 	if d.Open != nil {
-		m.Open = c.move("open", d.Open)
+		m.Open = c.buildMove("open", d.Open)
 		m.Open.Event, m.Open.Title = OpenEvent, d.Open.Title
 		c.checkGrounds(m.Open)
 	}
 	for i := range d.States {
 		m.States = append(m.States, c.buildState(&d.States[i]))
 	}
-	m.States = byName(m.States, func(s *State) string { return s.Name })
+	m.States = sortedByName(m.States, func(s *State) string { return s.Name })
 	for _, s := range m.States {
 		m.states[s.Name] = s
 	}
-	m.contact()
+	m.addContactNeeds()
 }
 
-// contact lets the opening of a procedure that gives out a receipt take what that says of
+// addContactNeeds lets the opening of a procedure that gives out a receipt take what that says of
 // the applicant.
-func (m *Machine) contact() {
-	if m.Open == nil || !m.Open.issues(Receipt) && len(m.movesIssuing(Receipt)) == 0 {
+func (m *Machine) addContactNeeds() {
+	if m.Open == nil || !m.Open.canIssue(Receipt) && len(m.movesIssuing(Receipt)) == 0 {
 		return
 	}
 	for _, f := range ContactFields {
@@ -171,15 +171,15 @@ func (c *compiler) buildState(def *StateDef) *State {
 	path := "states." + def.Name
 	s := &State{
 		Name: def.Name, Title: cmp.Or(def.Title, def.Duty), Owner: def.Owner, Duty: def.Duty, WaitsFor: def.WaitsFor,
-		Within:    c.allowance(path+".within", def.Within),
-		ForwardTo: sorted(def.ForwardTo),
+		Within:    c.buildAllowance(path+".within", def.Within),
+		ForwardTo: sortedSet(def.ForwardTo),
 		WarnAt:    sortedWarnings(def.WarnAt),
 		Outcome:   def.Outcome, NationalStatus: def.NationalStatus,
 	}
-	for _, o := range byName(def.Opens, func(o ChildDef) string { return o.Name }) {
+	for _, o := range sortedByName(def.Opens, func(o ChildDef) string { return o.Name }) {
 		s.Opens = append(s.Opens, Child{
 			Name: o.Name, Procedure: o.Procedure, At: o.At,
-			When: c.guard(path+".opens."+o.Name+".when", o.When),
+			When: c.buildGuard(path+".opens."+o.Name+".when", o.When),
 			With: sortedPairs(o.With), Returns: sortedPairs(o.Returns),
 		})
 	}
@@ -187,12 +187,12 @@ func (c *compiler) buildState(def *StateDef) *State {
 		return slices.ContainsFunc(def.Moves, func(m MoveDef) bool { return m.Event == event })
 	}
 	for i := range def.Moves {
-		s.Moves = append(s.Moves, c.move(path+".moves."+def.Moves[i].Event, &def.Moves[i]))
+		s.Moves = append(s.Moves, c.buildMove(path+".moves."+def.Moves[i].Event, &def.Moves[i]))
 	}
 	for i := range c.def.Everywhere {
 		e := &c.def.Everywhere[i]
 		if !s.Final() && !slices.Contains(e.Except, s.Name) && !own(e.Event) {
-			m := c.move("everywhere."+e.Event, e)
+			m := c.buildMove("everywhere."+e.Event, e)
 			m.everywhere = true
 			s.Moves = append(s.Moves, m)
 		}
@@ -200,23 +200,23 @@ func (c *compiler) buildState(def *StateDef) *State {
 	if len(s.Moves) > maxMoves {
 		c.fault("C04", path+".moves", "moves", wantMoves)
 	}
-	s.Moves = byName(s.Moves, func(m *Move) string { return m.Event })
+	s.Moves = sortedByName(s.Moves, func(m *Move) string { return m.Event })
 	for _, m := range s.Moves {
-		if t := named(c.m.Events, m.Event); t != nil {
+		if t := findNamed(c.m.Events, m.Event); t != nil {
 			m.Title = t.Title
 		}
-		c.checkWritten(def, s, m)
+		c.checkMoveInState(def, s, m)
 	}
-	c.checkParent(s)
+	c.checkParentMoves(s)
 	return s
 }
 
-func (c *compiler) move(path string, def *MoveDef) *Move {
+func (c *compiler) buildMove(path string, def *MoveDef) *Move {
 	m := &Move{
-		Event: def.Event, By: sorted(def.By), NotBy: sorted(def.NotBy), Needs: sortedNeeds(def.Needs),
-		When:   c.guard(path+".when", def.When),
-		AtMost: def.AtMost, After: def.After, Issues: sorted(def.Issues),
-		Extends:  byName(def.Extends, func(e Extension) string { return e.Clock }),
+		Event: def.Event, By: sortedSet(def.By), NotBy: sortedSet(def.NotBy), Needs: sortedNeeds(def.Needs),
+		When:   c.buildGuard(path+".when", def.When),
+		AtMost: def.AtMost, After: def.After, Issues: sortedSet(def.Issues),
+		Extends:  sortedByName(def.Extends, func(e Extension) string { return e.Clock }),
 		Suspends: def.Suspends,
 		path:     path,
 	}
@@ -224,22 +224,22 @@ func (c *compiler) move(path string, def *MoveDef) *Move {
 		m.By = []string{ByHolder}
 	}
 	for i := range m.Extends {
-		m.Extends[i].Limit = normal(m.Extends[i].Limit)
+		m.Extends[i].Limit = normaliseLimit(m.Extends[i].Limit)
 	}
 	if t := def.After; t != nil {
-		m.After = &Trigger{Kind: t.Kind, Limit: normal(t.Limit), Clock: t.Clock}
+		m.After = &Trigger{Kind: t.Kind, Limit: normaliseLimit(t.Limit), Clock: t.Clock}
 	}
 	if s := def.Suspends; s != nil {
-		m.Suspends = &Suspension{Limit: normal(s.Limit), Reason: s.Reason}
+		m.Suspends = &Suspension{Limit: normaliseLimit(s.Limit), Reason: s.Reason}
 	}
 	if len(def.Choose) == 0 {
 		m.Branches = []Branch{{To: def.To, SendsBack: def.SendsBack, path: path}}
 	}
 	for i, b := range def.Choose {
-		at := nth(path+".choose", i)
+		at := indexPath(path+".choose", i)
 		m.Branches = append(m.Branches, Branch{
-			When: c.guard(at+".when", b.When), To: b.To, Refuse: b.Refuse,
-			Needs: sortedNeeds(b.Needs), Issues: sorted(b.Issues),
+			When: c.buildGuard(at+".when", b.When), To: b.To, Refuse: b.Refuse,
+			Needs: sortedNeeds(b.Needs), Issues: sortedSet(b.Issues),
 			SendsBack: b.SendsBack || def.SendsBack && b.To != "",
 			path:      at,
 		})
@@ -247,11 +247,11 @@ func (c *compiler) move(path string, def *MoveDef) *Move {
 	return m
 }
 
-func (c *compiler) allowance(path string, def AllowanceDef) Allowance {
+func (c *compiler) buildAllowance(path string, def AllowanceDef) Allowance {
 	a := Allowance{Reason: def.Reason}
 	for i, l := range def.Limits {
-		g := c.guard(item(path, i, len(def.Limits))+".when", l.When)
-		limit := GuardedLimit{When: g, Limit: normal(l.Limit)}
+		g := c.buildGuard(itemPath(path, i, len(def.Limits))+".when", l.When)
+		limit := GuardedLimit{When: g, Limit: normaliseLimit(l.Limit)}
 		if f := c.m.Field(l.Limit.Until); f != nil {
 			limit.UntilTitle = f.Title
 		}
@@ -260,21 +260,21 @@ func (c *compiler) allowance(path string, def AllowanceDef) Allowance {
 	return a
 }
 
-// events gathers every event of the states with its title.
-func (c *compiler) events() []Named {
+// buildEvents gathers every event of the states with its title.
+func (c *compiler) buildEvents() []Named {
 	var all []Named
 	for _, m := range c.def.moves() {
-		if e := named(all, m.Event); e == nil {
+		if e := findNamed(all, m.Event); e == nil {
 			all = append(all, Named{m.Event, m.Title})
 		} else if e.Title.IsZero() {
 			e.Title = m.Title
 		}
 	}
-	return byName(all, func(n Named) string { return n.Name })
+	return sortedByName(all, func(n Named) string { return n.Name })
 }
 
-// normal gives the one form of a limit that may be said in two.
-func normal(l Limit) Limit {
+// normaliseLimit gives the one form of a limit that may be said in two.
+func normaliseLimit(l Limit) Limit {
 	if l.Until != "" {
 		return Limit{Until: l.Until}
 	}
@@ -284,26 +284,26 @@ func normal(l Limit) Limit {
 	return l
 }
 
-// byName returns a copy in order of name.
-func byName[T any](list []T, name func(T) string) []T {
+// sortedByName returns a copy in order of name.
+func sortedByName[T any](list []T, name func(T) string) []T {
 	out := slices.Clone(list)
 	slices.SortStableFunc(out, func(a, b T) int { return strings.Compare(name(a), name(b)) })
 	return out
 }
 
-// sorted returns a set as a sorted list.
-func sorted[T ~string](set []T) []T {
+// sortedSet returns a set as a sorted list.
+func sortedSet[T ~string](set []T) []T {
 	out := slices.Clone(set)
 	slices.Sort(out)
 	return slices.Compact(out)
 }
 
 func sortedNeeds(needs []Need) []Need {
-	return byName(needs, func(n Need) string { return n.Name })
+	return sortedByName(needs, func(n Need) string { return n.Name })
 }
 
 func sortedPairs(pairs []Pair) []Pair {
-	return byName(pairs, func(p Pair) string { return p.To })
+	return sortedByName(pairs, func(p Pair) string { return p.To })
 }
 
 // sortedWarnings puts what is before due first, then what is after, then shares.

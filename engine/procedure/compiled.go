@@ -200,12 +200,12 @@ func (m *Machine) Document(name string) *Document {
 }
 
 // Role returns the role of that name, or nil.
-func (m *Machine) Role(name string) *Named { return named(m.Roles, name) }
+func (m *Machine) Role(name string) *Named { return findNamed(m.Roles, name) }
 
 // Event returns the event of that name, or nil; "open" is not among them.
-func (m *Machine) Event(name string) *Named { return named(m.Events, name) }
+func (m *Machine) Event(name string) *Named { return findNamed(m.Events, name) }
 
-func named(list []Named, name string) *Named {
+func findNamed(list []Named, name string) *Named {
 	for i := range list {
 		if list[i].Name == name {
 			return &list[i]
@@ -276,7 +276,7 @@ func (m *Machine) movesIssuing(doc IssuedDocument) []*Move {
 	var moves []*Move
 	for _, s := range m.States {
 		for _, move := range s.Moves {
-			if move.issues(doc) {
+			if move.canIssue(doc) {
 				moves = append(moves, move)
 			}
 		}

@@ -34,27 +34,27 @@ func (m *Machine) DependencyCycles(others func(name string) *Machine) []Dependen
 	if !slices.ContainsFunc(m.Documents, func(d Document) bool { return len(d.ResultOf) > 0 }) {
 		return nil
 	}
-	all := gather(m, others)
-	if !slices.ContainsFunc(all, func(s *supplier) bool { return s.wants(all[0]) }) {
+	all := collectSuppliers(m, others)
+	if !slices.ContainsFunc(all, func(s *supplier) bool { return s.needsResultOf(all[0]) }) {
 		return nil
 	}
 	for _, s := range all {
-		s.ways = newPaths(s.machine)
+		s.graph = newGraph(s.machine)
 	}
 	for again := true; again; {
 		again = false
-		all.settle()
-		knots := slices.DeleteFunc(slices.Clone(all), func(s *supplier) bool { return !all.knotted(s) })
+		all.markObtainable()
+		knots := slices.DeleteFunc(slices.Clone(all), func(s *supplier) bool { return !all.inKnot(s) })
 		if slices.Contains(knots, all[0]) {
-			for _, paper := range all[0].barred {
-				way, titles := all[0].circle(paper)
+			for _, paper := range all[0].blockers {
+				way, titles := all[0].shortestCycle(paper)
 				found = append(found, DependencyCycle{paper, m.Document(paper).Title, way, titles})
 			}
 		}
 		// Taken as mended, each shows what else is in the way.
 		for _, s := range knots {
-			for _, paper := range s.barred {
-				delete(s.papers, paper)
+			for _, paper := range s.blockers {
+				delete(s.sources, paper)
 				again = true
 			}
 		}
@@ -65,22 +65,22 @@ func (m *Machine) DependencyCycles(others func(name string) *Machine) []Dependen
 // supplier is a procedure whose result others want, or which wants theirs.
 type supplier struct {
 	machine *Machine
-	ways    *paths
-	// papers are the documents that only other procedures give, with those.
-	papers map[string][]*supplier
-	// barred are the papers that keep a case from its result, sorted; none once
+	graph   *graph
+	// sources are the documents that only other procedures give, with those.
+	sources map[string][]*supplier
+	// blockers are the papers that keep a case from its result, sorted; none once
 	// there is a way to it.
-	barred  []string
-	settled bool
-	number  int    // in suppliers
-	reach   []bool // by number: whom it waits for, at any remove
+	blockers     []string
+	obtainable   bool
+	index        int    // in suppliers
+	dependencies []bool // by number: whom it waits for, at any remove
 }
 
 type suppliers []*supplier
 
-// gather finds the procedure, which comes first, and all on whose results it
+// collectSuppliers finds the procedure, which comes first, and all on whose results it
 // may depend.
-func gather(m *Machine, others func(string) *Machine) suppliers {
+func collectSuppliers(m *Machine, others func(string) *Machine) suppliers {
 	all := suppliers{{machine: m}}
 	known := map[string]*supplier{m.Name: all[0]}
 	find := func(name string) *supplier {
@@ -89,80 +89,80 @@ func gather(m *Machine, others func(string) *Machine) suppliers {
 		}
 		known[name] = nil
 		if o := others(name); o != nil {
-			known[name] = &supplier{number: len(all), machine: o}
+			known[name] = &supplier{index: len(all), machine: o}
 			all = append(all, known[name])
 		}
 		return known[name]
 	}
 	for i := 0; i < len(all); i++ {
 		s := all[i]
-		s.papers = map[string][]*supplier{}
+		s.sources = map[string][]*supplier{}
 		for _, d := range s.machine.Documents {
 			for _, name := range d.ResultOf {
-				s.papers[d.Name] = append(s.papers[d.Name], find(name))
+				s.sources[d.Name] = append(s.sources[d.Name], find(name))
 			}
-			if slices.Contains(s.papers[d.Name], nil) {
-				delete(s.papers, d.Name)
+			if slices.Contains(s.sources[d.Name], nil) {
+				delete(s.sources, d.Name)
 			}
 		}
 	}
 	return all
 }
 
-// wants reports whether some paper may come from another supplier.
-func (s *supplier) wants(giver *supplier) bool {
-	return slices.ContainsFunc(s.machine.Documents, func(d Document) bool { return slices.Contains(s.papers[d.Name], giver) })
+// needsResultOf reports whether some paper may come from another supplier.
+func (s *supplier) needsResultOf(giver *supplier) bool {
+	return slices.ContainsFunc(s.machine.Documents, func(d Document) bool { return slices.Contains(s.sources[d.Name], giver) })
 }
 
-// settle finds out who can give a result to somebody who begins with nothing:
+// markObtainable finds out who can give a result to somebody who begins with nothing:
 // first those who want nobody's, then those who want only theirs, and so on.
-func (all suppliers) settle() {
+func (all suppliers) markObtainable() {
 	for _, s := range all {
-		s.settled, s.reach = false, nil
+		s.obtainable, s.dependencies = false, nil
 	}
 	for again := true; again; {
 		again = false
 		for _, s := range slices.Backward(all) {
-			if s.settled {
+			if s.obtainable {
 				continue
 			}
-			s.barred = s.bars()
-			s.settled = len(s.barred) == 0
-			again = again || s.settled
+			s.blockers = s.findBlockers()
+			s.obtainable = len(s.blockers) == 0
+			again = again || s.obtainable
 		}
 	}
 }
 
-// missing reports whether nobody who gives the paper can be settled so far.
-func (s *supplier) missing(paper string) bool {
-	givers, wanted := s.papers[paper]
-	return wanted && !slices.ContainsFunc(givers, func(g *supplier) bool { return g.settled })
+// lacks reports whether nobody who gives the paper can be settled so far.
+func (s *supplier) lacks(paper string) bool {
+	givers, wanted := s.sources[paper]
+	return wanted && !slices.ContainsFunc(givers, func(g *supplier) bool { return g.obtainable })
 }
 
-// bars returns the missing papers where the ways on to a result leave the states
+// findBlockers returns the missing papers where the ways on to a result leave the states
 // that a case reaches without any. None: there is a way, or there never was.
-func (s *supplier) bars() []string {
-	lacks := func(e edge) names {
-		return slices.DeleteFunc(required(e.move.Needs, e.branch.Needs), func(n string) bool { return !s.missing(n) })
+func (s *supplier) findBlockers() []string {
+	lacks := func(e edge) nameSet {
+		return slices.DeleteFunc(requiredNames(e.move.Needs, e.branch.Needs), func(n string) bool { return !s.lacks(n) })
 	}
 	free := func(e edge) bool { return len(lacks(e)) == 0 }
 	var first []int
-	for _, e := range s.ways.first {
+	for _, e := range s.graph.openings {
 		if free(e) {
 			first = append(first, e.to)
 		}
 	}
-	reached := s.ways.reach(first, free)
+	reached := s.graph.reach(first, free)
 	results := make([]bool, len(reached))
-	for i, state := range s.ways.states {
+	for i, state := range s.graph.states {
 		results[i] = state.Outcome == Done
 		if results[i] && reached[i] {
 			return nil
 		}
 	}
-	beyond := s.ways.reachBack(results, func(e edge) bool { return !reached[e.from] })
-	brink := slices.Clone(s.ways.first)
-	for i, out := range s.ways.out {
+	beyond := s.graph.reachBack(results, func(e edge) bool { return !reached[e.from] })
+	brink := slices.Clone(s.graph.openings)
+	for i, out := range s.graph.out {
 		if reached[i] {
 			brink = append(brink, out...)
 		}
@@ -173,45 +173,45 @@ func (s *supplier) bars() []string {
 			barred = append(barred, lacks(e)...)
 		}
 	}
-	return sorted(barred)
+	return sortedSet(barred)
 }
 
-// waits marks for whom s waits, at any remove.
-func (all suppliers) waits(s *supplier) []bool {
-	if s.reach != nil {
-		return s.reach
+// dependenciesOf marks for whom s waits, at any remove.
+func (all suppliers) dependenciesOf(s *supplier) []bool {
+	if s.dependencies != nil {
+		return s.dependencies
 	}
-	s.reach = make([]bool, len(all))
+	s.dependencies = make([]bool, len(all))
 	for queue := []*supplier{s}; len(queue) > 0; queue = queue[1:] {
-		for _, paper := range queue[0].barred {
-			for _, g := range queue[0].papers[paper] {
-				if !s.reach[g.number] {
-					s.reach[g.number] = true
+		for _, paper := range queue[0].blockers {
+			for _, g := range queue[0].sources[paper] {
+				if !s.dependencies[g.index] {
+					s.dependencies[g.index] = true
 					queue = append(queue, g)
 				}
 			}
 		}
 	}
-	return s.reach
+	return s.dependencies
 }
 
-// knotted reports whether all for whom s waits wait for s: a knot, as deadlocks
+// inKnot reports whether all for whom s waits wait for s: a knot, as deadlocks
 // in which any one of several would do are known by. Who only waits for a knot
 // is free once that is mended.
-func (all suppliers) knotted(s *supplier) bool {
-	if len(s.barred) == 0 {
+func (all suppliers) inKnot(s *supplier) bool {
+	if len(s.blockers) == 0 {
 		return false
 	}
-	for i, waited := range all.waits(s) {
-		if waited && !all.waits(all[i])[s.number] {
+	for i, waited := range all.dependenciesOf(s) {
+		if waited && !all.dependenciesOf(all[i])[s.index] {
 			return false
 		}
 	}
 	return true
 }
 
-// circle writes the shortest way from s over the paper back to s.
-func (s *supplier) circle(paper string) (way string, titles i18n.Text) {
+// shortestCycle writes the shortest way from s over the paper back to s.
+func (s *supplier) shortestCycle(paper string) (way string, titles i18n.Text) {
 	type step struct {
 		from  *step
 		paper string
@@ -227,10 +227,10 @@ func (s *supplier) circle(paper string) (way string, titles i18n.Text) {
 			}
 		}
 	}
-	add(nil, paper, s.papers[paper])
+	add(nil, paper, s.sources[paper])
 	for ; queue[0].to != s; queue = queue[1:] {
-		for _, paper := range queue[0].to.barred {
-			add(queue[0], paper, queue[0].to.papers[paper])
+		for _, paper := range queue[0].to.blockers {
+			add(queue[0], paper, queue[0].to.sources[paper])
 		}
 	}
 	round := func(called func(name string, title i18n.Text) string) string {
@@ -251,12 +251,12 @@ func (s *supplier) circle(paper string) (way string, titles i18n.Text) {
 	return round(func(name string, _ i18n.Text) string { return name }), i18n.Text{VI: in(i18n.VI), EN: in(i18n.EN)}
 }
 
-// checkResults looks at the papers that are results of other procedures. It
+// checkDependencies looks at the papers that are results of other procedures. It
 // warns of procedures that each want the other's result first (C42), and of one
 // that is not in the catalogue, about which that cannot be known (C43). No
 // office can mend either, and who has a paper from before is served, so cases
 // may run.
-func (c *compiler) checkResults() {
+func (c *compiler) checkDependencies() {
 	others := func(name string) *Machine {
 		d := c.children(name)
 		if d == nil {
@@ -269,7 +269,7 @@ func (c *compiler) checkResults() {
 	for _, d := range c.def.Documents {
 		for i, name := range d.ResultOf {
 			if name != c.def.Name && c.children(name) == nil {
-				c.warn("C43", item("documents."+d.Name+".result_of", i, len(d.ResultOf)), name)
+				c.warn("C43", itemPath("documents."+d.Name+".result_of", i, len(d.ResultOf)), name)
 			}
 		}
 	}

@@ -198,11 +198,11 @@ const (
 	WaitsForDate      WaitsFor = "date"
 )
 
-// waitsFor lists every WaitsFor, sorted.
-var waitsFor = []WaitsFor{WaitsForAgency, WaitsForApplicant, WaitsForChild, WaitsForDate}
+// waitTargets lists every WaitsFor, sorted.
+var waitTargets = []WaitsFor{WaitsForAgency, WaitsForApplicant, WaitsForChild, WaitsForDate}
 
 // Valid reports whether a state may wait for that, or for nobody.
-func (w WaitsFor) Valid() bool { return w == "" || slices.Contains(waitsFor, w) }
+func (w WaitsFor) Valid() bool { return w == "" || slices.Contains(waitTargets, w) }
 
 // Outcome is how a case ended; "" means that it has not.
 type Outcome string

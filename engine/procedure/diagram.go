@@ -95,15 +95,15 @@ func joinLabel(lines []string, between string, clean *strings.Replacer) string {
 	return strings.Join(safe, between)
 }
 
-// dotClean escapes what ends a string of DOT or begins an escape in it.
-var dotClean = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", " ", "\r", "")
+// dotEscaper escapes what ends a string of DOT or begins an escape in it.
+var dotEscaper = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", " ", "\r", "")
 
 // DOT draws the procedure for Graphviz: waiting states on yellow, final ones
 // with a double border, automatic moves dashed, returns in red.
 func (m *Machine) DOT(lang i18n.Lang) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "digraph \"%s\" {\n", dotClean.Replace(m.Name))
-	fmt.Fprintf(&b, "    graph [label=\"%s\", labelloc=t, fontname=\"sans-serif\"];\n", dotClean.Replace(m.Title.In(lang)))
+	fmt.Fprintf(&b, "digraph \"%s\" {\n", dotEscaper.Replace(m.Name))
+	fmt.Fprintf(&b, "    graph [label=\"%s\", labelloc=t, fontname=\"sans-serif\"];\n", dotEscaper.Replace(m.Title.In(lang)))
 	b.WriteString("    node [shape=box, style=\"rounded,filled\", fillcolor=white, fontname=\"sans-serif\"];\n")
 	b.WriteString("    edge [fontname=\"sans-serif\", fontsize=10];\n")
 	b.WriteString("    \"\" [shape=point, width=0.15];\n")
@@ -115,7 +115,7 @@ func (m *Machine) DOT(lang i18n.Lang) string {
 		case s.WaitsFor != "":
 			more = ", fillcolor=\"#fff7d6\""
 		}
-		fmt.Fprintf(&b, "    \"%s\" [label=\"%s\"%s];\n", s.Name, joinLabel(s.label(m, lang), `\n`, dotClean), more)
+		fmt.Fprintf(&b, "    \"%s\" [label=\"%s\"%s];\n", s.Name, joinLabel(s.label(m, lang), `\n`, dotEscaper), more)
 	}
 	for _, t := range m.transitions() {
 		more := ""
@@ -125,14 +125,14 @@ func (m *Machine) DOT(lang i18n.Lang) string {
 		if t.move.Branches[t.branch].SendsBack {
 			more += ", color=firebrick, fontcolor=firebrick"
 		}
-		fmt.Fprintf(&b, "    \"%s\" -> \"%s\" [label=\"%s\"%s];\n", t.from, t.to, joinLabel(t.label(m, lang), `\n`, dotClean), more)
+		fmt.Fprintf(&b, "    \"%s\" -> \"%s\" [label=\"%s\"%s];\n", t.from, t.to, joinLabel(t.label(m, lang), `\n`, dotEscaper), more)
 	}
 	b.WriteString("}\n")
 	return b.String()
 }
 
-// mermaidClean writes what Mermaid would read as its own.
-var mermaidClean = strings.NewReplacer(
+// mermaidEscaper writes what Mermaid would read as its own.
+var mermaidEscaper = strings.NewReplacer(
 	"#", "#35;", ";", "#59;", `"`, "#quot;", "<", "#lt;", ">", "#gt;", ":", "#58;", "\n", " ", "\r", "", "%", "#37;",
 )
 
@@ -143,7 +143,7 @@ func (m *Machine) Mermaid(lang i18n.Lang) string {
 	fmt.Fprintf(&b, "---\ntitle: %q\n---\nstateDiagram-v2\n", m.Title.In(lang))
 	b.WriteString("    classDef waiting fill:#fff7d6,stroke:#b58900\n    classDef final fill:#e8f0e8,stroke:#4b7f52\n")
 	for _, s := range m.States {
-		fmt.Fprintf(&b, "    state \"%s\" as s_%s\n", joinLabel(s.label(m, lang), "<br/>", mermaidClean), s.Name)
+		fmt.Fprintf(&b, "    state \"%s\" as s_%s\n", joinLabel(s.label(m, lang), "<br/>", mermaidEscaper), s.Name)
 		switch {
 		case s.Final():
 			fmt.Fprintf(&b, "    class s_%s final\n", s.Name)
@@ -156,7 +156,7 @@ func (m *Machine) Mermaid(lang i18n.Lang) string {
 		if t.from != "" {
 			from = "s_" + t.from
 		}
-		fmt.Fprintf(&b, "    %s --> s_%s: %s\n", from, t.to, joinLabel(t.label(m, lang), "<br/>", mermaidClean))
+		fmt.Fprintf(&b, "    %s --> s_%s: %s\n", from, t.to, joinLabel(t.label(m, lang), "<br/>", mermaidEscaper))
 	}
 	for _, s := range m.States {
 		if s.Final() {

@@ -60,10 +60,10 @@ func (e *GuardError) Error() string {
 	return fmt.Sprintf("guard %q: %s", e.Guard, e.Reason)
 }
 
-// unknown is what reading a field that is not known gives.
-type unknown string
+// unknownFactError is what reading a field that is not known gives.
+type unknownFactError string
 
-func (u unknown) Error() string { return "unknown fact " + string(u) }
+func (u unknownFactError) Error() string { return "unknown fact " + string(u) }
 
 // Eval answers the guard over the facts of a case. A nil guard is true. The
 // same facts give the same answer on every machine; the only error is a
@@ -77,7 +77,7 @@ func (g *Guard) Eval(f Facts) (bool, error) {
 		return out == types.True, nil
 	}
 	failed := &GuardError{Guard: g.Source}
-	var fact unknown
+	var fact unknownFactError
 	switch text := err.Error(); {
 	case errors.As(err, &fact):
 		failed.Reason, failed.Fact = UnknownFact, string(fact)
@@ -104,48 +104,48 @@ func (a *activation) ResolveName(name string) (any, bool) {
 	case "data", "visits", "count", "children", "clocks":
 		return a.facts, true
 	case "outcomes":
-		return types.NewStringList(types.DefaultTypeAdapter, words(a.facts.Outcomes())), true
+		return types.NewStringList(types.DefaultTypeAdapter, toStrings(a.facts.Outcomes())), true
 	}
 	return nil, false
 }
 
 func (a *activation) Parent() cel.Activation { return nil }
 
-// maxGuard is how many characters a guard may have.
-const maxGuard = 400
+// maxGuardLength is how many characters a guard may have.
+const maxGuardLength = 400
 
-// guard compiles the guard said at path; no source is no guard. A faulty guard
+// buildGuard compiles the guard said at path; no source is no guard. A faulty guard
 // is reported (C18 to C20, C22) and given back without a program, so that the
 // graph keeps its shape.
-func (c *compiler) guard(path, source string) *Guard {
+func (c *compiler) buildGuard(path, source string) *Guard {
 	source = strings.TrimSpace(norm.NFC.String(source))
 	if source == "" || c.guards == nil {
 		return nil
 	}
-	if g := c.guards.known[source]; g != nil {
+	if g := c.guards.compiled[source]; g != nil {
 		return g
 	}
 	g := &Guard{Source: source}
 	n := len(c.faults)
 	c.compileGuard(path, g)
 	if len(c.faults) == n {
-		c.guards.known[source] = g
+		c.guards.compiled[source] = g
 	}
 	return g
 }
 
 func (c *compiler) compileGuard(path string, g *Guard) {
-	if utf8.RuneCountInString(g.Source) > maxGuard {
+	if utf8.RuneCountInString(g.Source) > maxGuardLength {
 		c.fault("C19", path)
 		return
 	}
 	parsed, issues := c.guards.env.Parse(g.Source)
 	if issues.Err() != nil {
 		// One is enough: the others of a syntax fault only follow from it.
-		c.fault("C18", path, said(issues.Errors()[0]))
+		c.fault("C18", path, describeCELError(issues.Errors()[0]))
 		return
 	}
-	w := &walker{c: c, path: path}
+	w := &guardCheck{c: c, path: path}
 	w.walk(parsed.NativeRep().Expr(), nil)
 	if w.faulty {
 		return
@@ -153,7 +153,7 @@ func (c *compiler) compileGuard(path string, g *Guard) {
 	checked, issues := c.guards.env.Check(parsed)
 	if issues.Err() != nil {
 		for _, e := range issues.Errors() {
-			c.fault("C18", path, said(e))
+			c.fault("C18", path, describeCELError(e))
 		}
 		return
 	}
@@ -168,16 +168,16 @@ func (c *compiler) compileGuard(path string, g *Guard) {
 		return
 	}
 	g.program, g.expr = program, checked.NativeRep().Expr()
-	g.fields = mentions(g.expr)
-	t := teller{guardEnv: c.guards}
-	if text := t.clause(g.expr); !t.lost {
+	g.fields = mentionedFields(g.expr)
+	t := describer{guardEnv: c.guards}
+	if text := t.clause(g.expr); !t.failed {
 		g.text = text
 	}
 }
 
-// celWords are Vietnamese words for the commonest faults of CEL: a message that
+// celTranslations are Vietnamese words for the commonest faults of CEL: a message that
 // has the first part, then a quoted text, then the second.
-var celWords = []struct{ en, vi string }{
+var celTranslations = []struct{ en, vi string }{
 	{"undefined field ", "không có tên "},
 	{"undeclared reference to ", "không có "},
 	{"found no matching overload for ", "không dùng được với kiểu dữ liệu này: "},
@@ -189,15 +189,15 @@ var celWords = []struct{ en, vi string }{
 	{"expression of type ", "kiểu không phù hợp: "},
 }
 
-// said writes a fault of CEL with its column, in both languages.
-func said(e *common.Error) string {
+// describeCELError writes a fault of CEL with its column, in both languages.
+func describeCELError(e *common.Error) string {
 	column := strconv.Itoa(e.Location.Column() + 1)
 	en, _, _ := strings.Cut(e.Message, "\n")
 	en, _, _ = strings.Cut(en, " expecting ") // a list of the parser's own words
 	en = strings.ReplaceAll(en, "mismatched input '<EOF>'", "the guard ends too soon")
 	en = strings.ReplaceAll(strings.TrimSuffix(en, " (in container '')"), " | ", " ¦ ")
 	vi := en
-	for _, w := range celWords {
+	for _, w := range celTranslations {
 		if rest, found := strings.CutPrefix(en, w.en); found {
 			vi = w.vi + rest
 			break
@@ -206,11 +206,11 @@ func said(e *common.Error) string {
 	return "cột " + column + ": " + vi + " | column " + column + ": " + en
 }
 
-// allowed are the operators and functions of guards, by CEL's name, each with
+// operations are the operators and functions of guards, by CEL's name, each with
 // the overloads it keeps; none means all. Left out on purpose are string "+",
 // indexing, conversions, time, bytes, doubles and whatever walks further than
 // once over a list.
-var allowed = []operation{
+var operations = []operation{
 	{"_&&_", nil}, {"_||_", nil}, {"!_", nil}, {"_?_:_", nil}, {"_==_", nil}, {"_!=_", nil},
 	{"@not_strictly_false", nil},
 	{"@in", []string{"in_list"}},
@@ -236,15 +236,15 @@ type operation struct {
 
 // guardEnv compiles the guards of one definition.
 type guardEnv struct {
-	env    *cel.Env
-	def    *Definition
-	known  map[string]*Guard    // by source, so that a copied guard is one
-	titles map[string]i18n.Text // of what guards can name
+	env      *cel.Env
+	def      *Definition
+	compiled map[string]*Guard    // by source, so that a copied guard is one
+	titles   map[string]i18n.Text // of what guards can name
 }
 
 func newGuardEnv(d *Definition, children func(string) *Definition) *guardEnv {
 	subset := env.NewLibrarySubset().AddIncludedMacros("has", "all", "exists", "exists_one")
-	for _, o := range allowed {
+	for _, o := range operations {
 		f := env.NewFunction(o.name)
 		for _, id := range o.overloads {
 			f.Overloads = append(f.Overloads, &env.Overload{ID: id})
@@ -261,7 +261,7 @@ func newGuardEnv(d *Definition, children func(string) *Definition) *guardEnv {
 	if err != nil {
 		panic("procedure: the frozen environment of guards does not build: " + err.Error())
 	}
-	return &guardEnv{env: e, def: d, known: map[string]*Guard{}, titles: titles(d, children)}
+	return &guardEnv{env: e, def: d, compiled: map[string]*Guard{}, titles: guardTitles(d, children)}
 }
 
 // factTypes tells CEL which facts a procedure has: five struct types whose
@@ -275,47 +275,47 @@ func newFactTypes(d *Definition) *factTypes {
 	p := &factTypes{map[string]map[string]*types.FieldType{
 		"data": {}, "visits": {}, "count": {}, "children": {}, "clocks": {},
 		"child": {
-			"outcome": always(types.StringType, func(c child) any { return string(c.outcome) }),
-			"state":   always(types.StringType, func(c child) any { return c.state }),
+			"outcome": presentField(types.StringType, func(c childFacts) any { return string(c.outcome) }),
+			"state":   presentField(types.StringType, func(c childFacts) any { return c.state }),
 		},
 		"clock": {
-			"overdue": always(types.BoolType, func(c clock) any { return c.facts.Overdue(c.name) }),
+			"overdue": presentField(types.BoolType, func(c clockFacts) any { return c.facts.Overdue(c.name) }),
 		},
 	}}
 	for _, f := range d.Data {
-		p.structs["data"][f.Name] = fact(f.Name, f.Type)
+		p.structs["data"][f.Name] = dataField(f.Name, f.Type)
 	}
 	for _, s := range d.States {
-		p.structs["visits"][s.Name] = always(types.IntType, func(f Facts) any { return f.Visits(s.Name) })
+		p.structs["visits"][s.Name] = presentField(types.IntType, func(f Facts) any { return f.Visits(s.Name) })
 		for _, o := range s.Opens {
-			p.structs["children"][o.Name] = always(types.NewObjectType("child"), func(f Facts) any {
+			p.structs["children"][o.Name] = presentField(types.NewObjectType("child"), func(f Facts) any {
 				state, outcome := f.Child(o.Name)
-				return child{state, outcome}
+				return childFacts{state, outcome}
 			})
 		}
 	}
 	for _, m := range d.moves() {
-		p.structs["count"][m.Event] = always(types.IntType, func(f Facts) any { return f.Count(m.Event) })
+		p.structs["count"][m.Event] = presentField(types.IntType, func(f Facts) any { return f.Count(m.Event) })
 	}
 	for _, k := range d.Clocks {
-		p.structs["clocks"][k.Name] = always(types.NewObjectType("clock"), func(f Facts) any { return clock{f, k.Name} })
+		p.structs["clocks"][k.Name] = presentField(types.NewObjectType("clock"), func(f Facts) any { return clockFacts{f, k.Name} })
 	}
 	return p
 }
 
-// child is what a guard reads of children.N, clock of clocks.K.
-type child struct {
+// childFacts is what a guard reads of children.N, clock of clocks.K.
+type childFacts struct {
 	state   string
 	outcome Outcome
 }
 
-type clock struct {
+type clockFacts struct {
 	facts Facts
 	name  string
 }
 
-// always is a field that every case has.
-func always[T any](t *types.Type, get func(T) any) *types.FieldType {
+// presentField is a field that every case has.
+func presentField[T any](t *types.Type, get func(T) any) *types.FieldType {
 	return &types.FieldType{
 		Type:    t,
 		IsSet:   func(any) bool { return true },
@@ -323,15 +323,15 @@ func always[T any](t *types.Type, get func(T) any) *types.FieldType {
 	}
 }
 
-// fact is a field of data, which a case may not know yet.
-func fact(name string, t Type) *types.FieldType {
+// dataField is a field of data, which a case may not know yet.
+func dataField(name string, t Type) *types.FieldType {
 	return &types.FieldType{
 		Type:  celType(t),
 		IsSet: func(target any) bool { return target.(Facts).Has(name) },
 		GetFrom: func(target any) (any, error) {
 			switch v := target.(Facts).Value(name); v.Type {
 			case "":
-				return nil, unknown(name)
+				return nil, unknownFactError(name)
 			case Integer, Money:
 				return v.Int, nil
 			case Boolean:

@@ -106,7 +106,7 @@ func TestGuardVectors(t *testing.T) {
 			t.Fatal(err)
 		}
 		c.faults = nil
-		g := c.guard("vector", v.Guard)
+		g := c.buildGuard("vector", v.Guard)
 		if len(c.faults) > 0 {
 			t.Errorf("%s: %v", v.Guard, c.faults)
 			continue
@@ -138,7 +138,7 @@ func TestNoGuardIsTrue(t *testing.T) {
 func BenchmarkGuard(b *testing.B) {
 	d := vectorProcedure()
 	c := &compiler{def: d, children: children, guards: newGuardEnv(d, children)}
-	g := c.guard("bench", "has(data.n) && count.go < 2")
+	g := c.buildGuard("bench", "has(data.n) && count.go < 2")
 	v := facts{&vector{Count: map[string]int64{"go": 1}, Data: map[string]any{"n": "x"}}}
 	b.ReportAllocs()
 	for b.Loop() {
@@ -177,7 +177,7 @@ func TestGuardsAreSaidInWords(t *testing.T) {
 		"(data.floors > 1 ? 1 : 2) == 1":                             "(data.floors > 1 ? 1 : 2) == 1",
 		"data.floors > 1 == data.remote || true":                     "data.floors > 1 == data.remote || true",
 	} {
-		g := c.guard("at", guard)
+		g := c.buildGuard("at", guard)
 		if len(c.faults) > 0 {
 			t.Fatalf("%s: %v", guard, c.faults)
 		}

@@ -12,12 +12,12 @@ import (
 	"cel.dev/cel-go/common/types/ref"
 )
 
-// walker goes once over a guard before it is type-checked. It refuses what the
+// guardCheck goes once over a guard before it is type-checked. It refuses what the
 // language leaves out although CEL has it (C18), one comprehension inside
 // another (C19), reading a personal field (C20), and a literal that cannot be
 // a value of what it is compared with (C22), which CEL would not notice or say
 // less clearly.
-type walker struct {
+type guardCheck struct {
 	c      *compiler
 	path   string
 	faulty bool
@@ -26,28 +26,28 @@ type walker struct {
 // roots are the variables of guards that only ever stand before a dot.
 var roots = []string{"data", "visits", "count", "children", "clocks"}
 
-func (w *walker) fault(code string, args ...string) {
+func (w *guardCheck) fault(code string, args ...string) {
 	w.c.fault(code, w.path, args...)
 	w.faulty = true
 }
 
-// refuse reports something that CEL has and the language of guards has not.
-func (w *walker) refuse(name string) {
+// unsupported reports something that CEL has and the language of guards has not.
+func (w *guardCheck) unsupported(name string) {
 	w.fault("C18", "«"+name+"» không thuộc ngôn ngữ điều kiện | "+name+" is not part of the guard language")
 }
 
 // walk checks e. loop is the comprehension around it, or nil.
-func (w *walker) walk(e ast.Expr, loop ast.ComprehensionExpr) {
+func (w *guardCheck) walk(e ast.Expr, loop ast.ComprehensionExpr) {
 	switch e.Kind() {
 	case ast.LiteralKind:
 		switch v := e.AsLiteral().(type) {
 		case types.String, types.Int, types.Bool:
 		default:
-			w.refuse(v.Type().TypeName())
+			w.unsupported(v.Type().TypeName())
 		}
 	case ast.IdentKind:
 		if isRoot(e) {
-			w.refuse(e.AsIdent())
+			w.unsupported(e.AsIdent())
 		}
 	case ast.SelectKind:
 		if f := w.fieldRead(e); f != nil && f.Personal {
@@ -57,11 +57,11 @@ func (w *walker) walk(e ast.Expr, loop ast.ComprehensionExpr) {
 			return
 		}
 	case ast.CallKind:
-		if !slices.ContainsFunc(allowed, func(o operation) bool { return o.name == operator(e) }) {
-			w.refuse(strings.ReplaceAll(operator(e), "_", ""))
+		if !slices.ContainsFunc(operations, func(o operation) bool { return o.name == operator(e) }) {
+			w.unsupported(strings.ReplaceAll(operator(e), "_", ""))
 			return
 		}
-		w.compare(e.AsCall(), loop)
+		w.checkComparison(e.AsCall(), loop)
 	case ast.ComprehensionKind:
 		if loop != nil {
 			w.fault("C19 nested")
@@ -69,7 +69,7 @@ func (w *walker) walk(e ast.Expr, loop ast.ComprehensionExpr) {
 		loop = e.AsComprehension()
 	case ast.ListKind:
 	default:
-		w.refuse("{}")
+		w.unsupported("{}")
 	}
 	for _, x := range operands(e) {
 		w.walk(x, loop)
@@ -79,7 +79,7 @@ func (w *walker) walk(e ast.Expr, loop ast.ComprehensionExpr) {
 func isRoot(e ast.Expr) bool { return e.Kind() == ast.IdentKind && slices.Contains(roots, e.AsIdent()) }
 
 // fieldRead returns the declared field F if e is data.F, and nil otherwise, also for has(data.F).
-func (w *walker) fieldRead(e ast.Expr) *Field {
+func (w *guardCheck) fieldRead(e ast.Expr) *Field {
 	if name, ok := selectedField(e, "data"); ok && !e.AsSelect().IsTestOnly() {
 		return w.c.def.field(name)
 	}
@@ -92,42 +92,42 @@ var comparisons = []string{
 	operators.Greater, operators.GreaterEquals,
 }
 
-// compare checks the literals on one side of a comparison, or in the list after
+// checkComparison checks the literals on one side of a comparison, or in the list after
 // in, against the fact on the other.
-func (w *walker) compare(call ast.CallExpr, loop ast.ComprehensionExpr) {
+func (w *guardCheck) checkComparison(call ast.CallExpr, loop ast.ComprehensionExpr) {
 	args := call.Args()
 	if len(args) != 2 {
 		return
 	}
 	switch name := call.FunctionName(); {
 	case slices.Contains(comparisons, name):
-		w.literals(args[1:], w.domain(args[0], loop))
-		w.literals(args[:1], w.domain(args[1], loop))
+		w.checkLiterals(args[1:], w.domain(args[0], loop))
+		w.checkLiterals(args[:1], w.domain(args[1], loop))
 	case name == operators.In && args[1].Kind() == ast.ListKind:
-		w.literals(operands(args[1]), w.domain(args[0], loop))
+		w.checkLiterals(operands(args[1]), w.domain(args[0], loop))
 	case name == operators.In && isIdent(args[1], "outcomes"):
-		w.literals(args[:1], outcomeField)
+		w.checkLiterals(args[:1], outcomeField)
 	}
 }
 
 // outcomeField describes an element of the variable outcomes.
-var outcomeField = &Field{Name: "outcomes", Type: Enum, Values: words(outcomes)}
+var outcomeField = &Field{Name: "outcomes", Type: Enum, Values: toStrings(outcomes)}
 
 // domain describes, as a field, the values that e can have. It returns nil if e is not a fact.
-func (w *walker) domain(e ast.Expr, loop ast.ComprehensionExpr) *Field {
+func (w *guardCheck) domain(e ast.Expr, loop ast.ComprehensionExpr) *Field {
 	if loop != nil && isIdent(loop.IterRange(), "outcomes") && isIdent(e, loop.IterVar()) {
 		return outcomeField
 	}
 	if child, field, ok := selectedChild(e); ok {
-		return &Field{Name: "children." + child + "." + field, Type: Enum, Values: w.ends(child, field)}
+		return &Field{Name: "children." + child + "." + field, Type: Enum, Values: w.childValues(child, field)}
 	}
 	return w.fieldRead(e)
 }
 
-// ends returns what children.name.state or .outcome can be: nothing yet, an end
+// childValues returns what children.name.state or .outcome can be: nothing yet, an end
 // of the child's procedure, or cancelled when it could not be opened. It is nil
 // when the procedure is not known.
-func (w *walker) ends(name, what string) []string {
+func (w *guardCheck) childValues(name, what string) []string {
 	for _, s := range w.c.def.States {
 		for _, o := range s.Opens {
 			if o.Name != name {
@@ -156,17 +156,17 @@ func (w *walker) ends(name, what string) []string {
 	return nil
 }
 
-// literals reports those literals that cannot be a value of f.
-func (w *walker) literals(exprs []ast.Expr, f *Field) {
+// checkLiterals reports those literals that cannot be a value of f.
+func (w *guardCheck) checkLiterals(exprs []ast.Expr, f *Field) {
 	for _, e := range exprs {
-		if f != nil && e.Kind() == ast.LiteralKind && !f.holds(e.AsLiteral()) {
+		if f != nil && e.Kind() == ast.LiteralKind && !f.accepts(e.AsLiteral()) {
 			w.fault("C22", fmt.Sprint(e.AsLiteral().Value()), f.Name)
 		}
 	}
 }
 
-// holds reports whether a field may have the value of a literal.
-func (f Field) holds(v ref.Val) bool {
+// accepts reports whether a field may have the value of a literal.
+func (f Field) accepts(v ref.Val) bool {
 	if !slices.Contains(fieldTypes, f.Type) || f.Type == Enum && len(f.Values) == 0 {
 		return true // a fault of the field, not of the guard
 	}
@@ -236,8 +236,8 @@ func operands(e ast.Expr) []ast.Expr {
 	return nil
 }
 
-// words gives named words as strings.
-func words[T ~string](named []T) []string {
+// toStrings gives named words as strings.
+func toStrings[T ~string](named []T) []string {
 	return mapSlice(named, func(w T) string { return string(w) })
 }
 

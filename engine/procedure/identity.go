@@ -21,8 +21,8 @@ const (
 	wordingDomain  = "motcua-wording-1\n"
 )
 
-// seal computes the two hashes.
-func (m *Machine) seal() {
+// computeHashes computes the two hashes.
+func (m *Machine) computeHashes() {
 	m.Identity = digest(identityDomain, m.Canonical())
 	m.Wording = digest(wordingDomain, m.wordingForm())
 }
@@ -49,11 +49,11 @@ func (m *Machine) Canonical() []byte {
 	if p := m.LoopPolicy; p != nil {
 		o["loop_policy"] = object{"at_most": p.AtMost}
 	}
-	return encoded(o)
+	return canonicalJSON(o)
 }
 
 func (f Field) form() object {
-	return compact(object{"type": f.Type, "values": sorted(f.Values), "personal": f.Personal})
+	return compact(object{"type": f.Type, "values": sortedSet(f.Values), "personal": f.Personal})
 }
 
 func (k *Clock) form() object {
@@ -202,7 +202,7 @@ func (m *Machine) wordingForm() []byte {
 	text := func(path string, t i18n.Text) { o.set(path, t.String()) }
 	texts := func(path string, list []string) {
 		for i, s := range list {
-			o[nth(path, i)] = s
+			o[indexPath(path, i)] = s
 		}
 	}
 	o.set("code", m.Code)
@@ -242,7 +242,7 @@ func (m *Machine) wordingForm() []byte {
 		text("events."+e.Name, e.Title)
 	}
 	text("open", m.Open.Title)
-	m.Open.words("open", text)
+	m.Open.addTexts("open", text)
 	if m.LoopPolicy != nil {
 		text("loop_policy.refuse", m.LoopPolicy.Refuse)
 	}
@@ -258,19 +258,19 @@ func (m *Machine) wordingForm() []byte {
 			o[path+".opens."+c.Name] = ""
 		}
 		for _, move := range s.Moves {
-			move.words(path+".moves."+move.Event, text)
+			move.addTexts(path+".moves."+move.Event, text)
 		}
 	}
-	return encoded(o)
+	return canonicalJSON(o)
 }
 
-// words gives the texts of a move beside its title.
-func (m *Move) words(path string, text func(string, i18n.Text)) {
+// addTexts gives the texts of a move beside its title.
+func (m *Move) addTexts(path string, text func(string, i18n.Text)) {
 	if m.Suspends != nil {
 		text(path+".suspends", m.Suspends.Reason)
 	}
 	for i, b := range m.Branches {
-		text(nth(path+".branches", i)+".refuse", b.Refuse)
+		text(indexPath(path+".branches", i)+".refuse", b.Refuse)
 	}
 }
 
@@ -309,8 +309,8 @@ func isDefault(value any) bool {
 	return v.IsZero()
 }
 
-// encoded writes the object as RFC 8785 wants it.
-func encoded(o object) []byte {
+// canonicalJSON writes the object as RFC 8785 wants it.
+func canonicalJSON(o object) []byte {
 	b, err := json.Marshal(o)
 	if err == nil {
 		b, err = jcs.Transform(b)

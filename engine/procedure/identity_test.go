@@ -20,7 +20,7 @@ var update = flag.Bool("update", false, "rewrite golden files")
 func form(d *Definition) *Machine {
 	c := &compiler{def: d, children: children, guards: newGuardEnv(d, children)}
 	c.build()
-	c.m.seal()
+	c.m.computeHashes()
 	return c.m
 }
 
@@ -263,7 +263,7 @@ func leaves(v reflect.Value, path string, list []leaf) []leaf {
 		}
 	case reflect.Slice:
 		for i := range v.Len() {
-			list = leaves(v.Index(i), nth(path, i), list)
+			list = leaves(v.Index(i), indexPath(path, i), list)
 		}
 	default:
 		if v.Kind() == reflect.Bool || !v.IsZero() {

@@ -8,57 +8,57 @@ import (
 	"cel.dev/cel-go/common/operators"
 )
 
-// names is a set of documents and fields.
-type names []string
+// nameSet is a set of documents and fields.
+type nameSet []string
 
-// and returns the names of both sets.
-func (n names) and(more ...string) names { return slices.Concat(n, more) }
+// with returns the names of both sets.
+func (n nameSet) with(more ...string) nameSet { return slices.Concat(n, more) }
 
 // checkKnown proves that what is read is known by then (C21). It is a forward
 // must-analysis: a name is known in a state when every path from the opening
 // carries it in a required need or passes a guard that asks has() of it. What a
 // child returns never counts as known.
-func (c *compiler) checkKnown(p *paths) {
-	known := p.known()
+func (c *compiler) checkKnown(p *graph) {
+	known := p.knownNames()
 	for s, state := range p.states {
 		if !p.reached[s] {
 			continue
 		}
-		r := reader{c, p, s}
+		r := knownCheck{c, p, s}
 		at := "states." + state.Name
-		r.allowance(at+".within", state.Within, known[s])
+		r.checkAllowance(at+".within", state.Within, known[s])
 		for _, o := range state.Opens {
-			r.guard(at+".opens."+o.Name+".when", o.When, known[s])
-			r.handedDown(at+".opens."+o.Name, o, known[s].and(asked(o.When)...))
+			r.checkGuard(at+".opens."+o.Name+".when", o.When, known[s])
+			r.checkChild(at+".opens."+o.Name, o, known[s].with(ensuredBy(o.When)...))
 		}
 		for _, k := range c.m.Clocks {
 			if k.startsIn(p, s) {
-				r.allowance("clocks."+k.Name+".within", k.Within, known[s])
+				r.checkAllowance("clocks."+k.Name+".within", k.Within, known[s])
 			}
 		}
 		for _, m := range state.Moves {
-			r.move(m, known[s])
+			r.checkMove(m, known[s])
 		}
 	}
 	if c.m.Open != nil {
-		reader{c, p, opening}.move(c.m.Open, nil)
+		knownCheck{c, p, noState}.checkMove(c.m.Open, nil)
 	}
 }
 
 // startsIn reports whether entering the state may start the clock.
-func (k *Clock) startsIn(p *paths, s int) bool {
+func (k *Clock) startsIn(p *graph, s int) bool {
 	if len(k.Starts) == 0 {
 		return slices.Contains(p.starts(), s)
 	}
 	return slices.Contains(k.Starts, p.states[s].Name)
 }
 
-// known computes for each state what every path to it has carried. A state that
+// knownNames computes for each state what every path to it has carried. A state that
 // no path reaches knows nothing.
-func (p *paths) known() []names {
-	known := make([]names, len(p.states))
+func (p *graph) knownNames() []nameSet {
+	known := make([]nameSet, len(p.states))
 	seen := make([]bool, len(p.states))
-	meet := func(to int, n names) bool {
+	meet := func(to int, n nameSet) bool {
 		if !seen[to] {
 			seen[to], known[to] = true, n
 			return true
@@ -68,14 +68,14 @@ func (p *paths) known() []names {
 		known[to] = both
 		return changed
 	}
-	for _, e := range p.first {
-		meet(e.to, e.carries())
+	for _, e := range p.openings {
+		meet(e.to, e.provides())
 	}
 	for again := true; again; {
 		again = false
 		for s := range p.states {
 			for _, e := range p.out[s] {
-				if seen[s] && meet(e.to, known[s].and(e.carries()...)) {
+				if seen[s] && meet(e.to, known[s].with(e.provides()...)) {
 					again = true
 				}
 			}
@@ -84,14 +84,14 @@ func (p *paths) known() []names {
 	return known
 }
 
-// carries is what is known for certain once the edge was taken, beside what was
+// provides is what is known for certain once the edge was taken, beside what was
 // before.
-func (e edge) carries() names {
-	return slices.Concat(required(e.move.Needs, e.branch.Needs), asked(e.move.When), asked(e.branch.When))
+func (e edge) provides() nameSet {
+	return slices.Concat(requiredNames(e.move.Needs, e.branch.Needs), ensuredBy(e.move.When), ensuredBy(e.branch.When))
 }
 
-func required(needs ...[]Need) names {
-	var n names
+func requiredNames(needs ...[]Need) nameSet {
+	var n nameSet
 	for _, need := range slices.Concat(needs...) {
 		if !need.Optional {
 			n = append(n, need.Name)
@@ -100,67 +100,67 @@ func required(needs ...[]Need) names {
 	return n
 }
 
-// reader reports what is read in one state without being known there.
-type reader struct {
-	c *compiler
-	p *paths
-	s int
+// knownCheck reports what is read in one state without being known there.
+type knownCheck struct {
+	c     *compiler
+	g     *graph
+	state int
 }
 
-func (r reader) move(m *Move, known names) {
+func (r knownCheck) checkMove(m *Move, known nameSet) {
 	if m.After != nil && m.After.Limit.Until != "" {
-		r.need(m.path+".after", known, m.After.Limit.Until)
+		r.require(m.path+".after", known, m.After.Limit.Until)
 	}
-	known = known.and(required(m.Needs)...)
-	r.guard(m.path+".when", m.When, known)
-	known = known.and(asked(m.When)...)
+	known = known.with(requiredNames(m.Needs)...)
+	r.checkGuard(m.path+".when", m.When, known)
+	known = known.with(ensuredBy(m.When)...)
 	if m.Suspends != nil && m.Suspends.Limit.Until != "" {
-		r.need(m.path+".suspends", known, m.Suspends.Limit.Until)
+		r.require(m.path+".suspends", known, m.Suspends.Limit.Until)
 	}
 	for i := range m.Branches {
-		r.guard(m.Branches[i].path+".when", m.Branches[i].When, known)
+		r.checkGuard(m.Branches[i].path+".when", m.Branches[i].When, known)
 	}
 }
 
-func (r reader) allowance(path string, a Allowance, known names) {
+func (r knownCheck) checkAllowance(path string, a Allowance, known nameSet) {
 	for i, l := range a.Limits {
-		at := item(path, i, len(a.Limits))
-		r.guard(at+".when", l.When, known)
+		at := itemPath(path, i, len(a.Limits))
+		r.checkGuard(at+".when", l.When, known)
 		if l.Limit.Until != "" {
-			r.need(at, known.and(asked(l.When)...), l.Limit.Until)
+			r.require(at, known.with(ensuredBy(l.When)...), l.Limit.Until)
 		}
 	}
 }
 
-// handedDown wants what the opening of a child needs to be known.
-func (r reader) handedDown(path string, o Child, known names) {
+// checkChild wants what the opening of a child needs to be known.
+func (r knownCheck) checkChild(path string, o Child, known nameSet) {
 	d := r.c.children(o.Procedure)
 	if d == nil || d.Open == nil {
 		return // C34
 	}
 	for _, p := range o.With {
-		if slices.Contains(required(d.Open.Needs), p.To) {
-			r.need(path+".with."+p.To, known, p.From)
+		if slices.Contains(requiredNames(d.Open.Needs), p.To) {
+			r.require(path+".with."+p.To, known, p.From)
 		}
 	}
 }
 
-// guard wants everything that a guard reads to be known.
-func (r reader) guard(path string, g *Guard, known names) {
+// checkGuard wants everything that a guard reads to be known.
+func (r knownCheck) checkGuard(path string, g *Guard, known nameSet) {
 	if g == nil || g.expr == nil {
 		return
 	}
-	reads(g.expr, known, func(name string, known names) { r.need(path, known, name) })
+	visitReads(g.expr, known, func(name string, known nameSet) { r.require(path, known, name) })
 }
 
-func (r reader) need(path string, known names, name string) {
+func (r knownCheck) require(path string, known nameSet, name string) {
 	if slices.Contains(known, name) {
 		return
 	}
 	way := []string{OpenEvent}
-	if r.s != opening {
-		lacks := func(e edge) bool { return !slices.Contains(e.carries(), name) }
-		way = append(way, r.p.names(r.p.way(r.s, lacks)))
+	if r.state != noState {
+		lacks := func(e edge) bool { return !slices.Contains(e.provides(), name) }
+		way = append(way, r.g.format(r.g.shortestPath(r.state, lacks)))
 	}
 	same := func(f Fault) bool { return f.Code == "C21" && f.Path == path && f.Args[0] == name }
 	if slices.ContainsFunc(r.c.faults, same) {
@@ -169,10 +169,10 @@ func (r reader) need(path string, known names, name string) {
 	r.c.fault("C21", path, name, strings.Join(way, " → "))
 }
 
-// reads calls read for every field whose value e needs, with what is known
+// visitReads calls read for every field whose value e needs, with what is known
 // where it is read. CEL's && and || answer from whichever side decides, so each
 // side may rely on what the other asks.
-func reads(e ast.Expr, known names, read func(string, names)) {
+func visitReads(e ast.Expr, known nameSet, read func(string, nameSet)) {
 	if field, ok := selectedField(e, "data"); ok {
 		if !e.AsSelect().IsTestOnly() {
 			read(field, known)
@@ -182,37 +182,37 @@ func reads(e ast.Expr, known names, read func(string, names)) {
 	switch args := operands(e); operator(e) {
 	case operators.LogicalAnd, operators.LogicalOr:
 		undecided := operator(e) == operators.LogicalAnd // the value of one side that makes the other matter
-		reads(args[0], known.and(has(args[1], undecided)...), read)
-		reads(args[1], known.and(has(args[0], undecided)...), read)
+		visitReads(args[0], known.with(knownIf(args[1], undecided)...), read)
+		visitReads(args[1], known.with(knownIf(args[0], undecided)...), read)
 	case operators.Conditional:
-		reads(args[0], known, read)
-		reads(args[1], known.and(has(args[0], true)...), read)
-		reads(args[2], known.and(has(args[0], false)...), read)
+		visitReads(args[0], known, read)
+		visitReads(args[1], known.with(knownIf(args[0], true)...), read)
+		visitReads(args[2], known.with(knownIf(args[0], false)...), read)
 	default:
 		for _, x := range args {
-			reads(x, known, read)
+			visitReads(x, known, read)
 		}
 	}
 }
 
-// asked is what a true guard has asked has() of, as a conjunct.
-func asked(g *Guard) names {
+// ensuredBy is what a true guard has asked has() of, as a conjunct.
+func ensuredBy(g *Guard) nameSet {
 	if g == nil || g.expr == nil {
 		return nil
 	}
-	return has(g.expr, true)
+	return knownIf(g.expr, true)
 }
 
-// has is what is known once e turned out as given.
-func has(e ast.Expr, out bool) names {
+// knownIf is what is known once e turned out as given.
+func knownIf(e ast.Expr, out bool) nameSet {
 	if field, ok := selectedField(e, "data"); ok && out && e.AsSelect().IsTestOnly() {
-		return names{field}
+		return nameSet{field}
 	}
 	switch op, args := operator(e), operands(e); {
 	case op == operators.LogicalNot:
-		return has(args[0], !out)
+		return knownIf(args[0], !out)
 	case op == operators.LogicalAnd && out, op == operators.LogicalOr && !out:
-		return has(args[0], out).and(has(args[1], out)...)
+		return knownIf(args[0], out).with(knownIf(args[1], out)...)
 	}
 	return nil
 }

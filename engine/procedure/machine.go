@@ -9,9 +9,9 @@ import (
 	"github.com/looplab/fsm"
 )
 
-// nothing is the state of the FSM before a case is open; no state of a
+// initialState is the state of the FSM before a case is open; no state of a
 // procedure can have this name.
-const nothing = "/"
+const initialState = "/"
 
 // eventName is the FSM's name of a branch: e for the first of an event, e/2 for
 // the second, and so on.
@@ -34,23 +34,23 @@ func newFSM(m *Machine) *fsm.FSM {
 	for _, t := range m.transitions() {
 		events = append(events, fsm.EventDesc{
 			Name: eventName(t.move.Event, t.branch),
-			Src:  []string{cmp.Or(t.from, nothing)},
-			Dst:  cmp.Or(t.to, nothing),
+			Src:  []string{cmp.Or(t.from, initialState)},
+			Dst:  cmp.Or(t.to, initialState),
 		})
 	}
-	return fsm.NewFSM(nothing, events, fsm.Callbacks{})
+	return fsm.NewFSM(initialState, events, fsm.Callbacks{})
 }
 
-// ask puts one event to the FSM in a state and returns where it leads, or false
+// fireFrom puts one event to the FSM in a state and returns where it leads, or false
 // when it refuses.
-func ask(f *fsm.FSM, state, event string) (string, bool) {
+func fireFrom(f *fsm.FSM, state, event string) (string, bool) {
 	f.SetState(state)
-	return send(f, event)
+	return fire(f, event)
 }
 
-// send puts one event to the FSM where it stands. That it stays where it is, is
+// fire puts one event to the FSM where it stands. That it stays where it is, is
 // lawful and not an error here.
-func send(f *fsm.FSM, event string) (string, bool) {
+func fire(f *fsm.FSM, event string) (string, bool) {
 	err := f.Event(context.Background(), event)
 	if err != nil && !errors.As(err, &fsm.NoTransitionError{}) {
 		return "", false
@@ -58,9 +58,9 @@ func send(f *fsm.FSM, event string) (string, bool) {
 	return f.Current(), true
 }
 
-// confirm asks looplab/fsm every pair of state and event, those that the file
+// checkAgainstFSM asks looplab/fsm every pair of state and event, those that the file
 // does not have included, and reports each answer that is not the table's (C39).
-func (c *compiler) confirm() {
+func (c *compiler) checkAgainstFSM() {
 	for _, pair := range disagreements(newFSM(c.m), c.m) {
 		c.fault("C39", "states."+pair[0]+".moves", pair[0], pair[1])
 	}
@@ -74,7 +74,7 @@ func disagreements(f *fsm.FSM, m *Machine) [][2]string {
 			branches[move.Event] = max(branches[move.Event], len(move.Branches))
 		}
 	}
-	states, events := []string{nothing}, []string{OpenEvent}
+	states, events := []string{initialState}, []string{OpenEvent}
 	for _, s := range m.States {
 		states = append(states, s.Name)
 	}
@@ -85,8 +85,8 @@ func disagreements(f *fsm.FSM, m *Machine) [][2]string {
 	for _, state := range states {
 		for _, event := range events {
 			for i := range branches[event] + 1 { // one more than the table has
-				to, ok := ask(f, state, eventName(event, i))
-				want, allowed := m.next(state, event, i)
+				to, ok := fireFrom(f, state, eventName(event, i))
+				want, allowed := m.destination(state, event, i)
 				if to != want || ok != allowed {
 					found = append(found, [2]string{state, eventName(event, i)})
 				}
@@ -96,11 +96,11 @@ func disagreements(f *fsm.FSM, m *Machine) [][2]string {
 	return found
 }
 
-// next is the table's answer: where the branch of the event leads from the
+// destination is the table's answer: where the branch of the event leads from the
 // state, or false when there is no such pair.
-func (m *Machine) next(state, event string, branch int) (string, bool) {
+func (m *Machine) destination(state, event string, branch int) (string, bool) {
 	move := m.Open
-	if state != nothing {
+	if state != initialState {
 		move = m.State(state).Move(event)
 	} else if event != OpenEvent {
 		move = nil

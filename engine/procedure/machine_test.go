@@ -54,15 +54,15 @@ func TestTheTableWalksAsTheFSMDoes(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		m := machines(t)
 		f := newFSM(m)
-		at := nothing
+		at := initialState
 		for range 40 {
 			event := OpenEvent
 			if len(m.Events) > 0 && rapid.IntRange(0, 9).Draw(t, "other") > 0 {
 				event = m.Events[rapid.IntRange(0, len(m.Events)-1).Draw(t, "event")].Name
 			}
 			branch := rapid.IntRange(0, 3).Draw(t, "branch")
-			to, ok := send(f, eventName(event, branch))
-			want, allowed := m.next(at, event, branch)
+			to, ok := fire(f, eventName(event, branch))
+			want, allowed := m.destination(at, event, branch)
 			if ok != allowed || ok && to != want {
 				t.Fatalf("(%s, %s): FSM %q %v, table %q %v", at, eventName(event, branch), to, ok, want, allowed)
 			}
@@ -94,7 +94,7 @@ func TestPlantedDisagreementsAreFound(t *testing.T) {
 			s.Moves = append(s.Moves, &Move{Event: "sign", Branches: []Branch{{To: "granted"}}})
 		}, [][2]string{{"collect", "sign"}}},
 		{"a move too few", func(m *Machine) { m.State("sign").Moves = m.State("sign").Moves[1:] }, [][2]string{{"sign", "send_back"}}},
-		{"another first state", func(m *Machine) { m.Open.Branches[0].To = "draft" }, [][2]string{{nothing, "open"}}},
+		{"another first state", func(m *Machine) { m.Open.Branches[0].To = "draft" }, [][2]string{{initialState, "open"}}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			m, _ := Compile(permit(), children)
@@ -113,7 +113,7 @@ func TestADisagreementIsC39(t *testing.T) {
 	c := &compiler{}
 	m, _ := Compile(permit(), children)
 	c.m = m
-	c.confirm()
+	c.checkAgainstFSM()
 	if len(c.faults) > 0 {
 		t.Fatalf("faults: %v", c.faults)
 	}
@@ -122,7 +122,7 @@ func TestADisagreementIsC39(t *testing.T) {
 	twin := *s.Move("send_back")
 	twin.Branches = []Branch{{To: "check"}}
 	s.Moves = append(s.Moves, &twin)
-	c.confirm()
+	c.checkAgainstFSM()
 	if got := brief(c.faults); got != "C39 states.sign.moves [sign] [send_back]" {
 		t.Errorf("faults: %s", got)
 	}
@@ -138,10 +138,10 @@ func TestMannersOfTheFSM(t *testing.T) {
 	if err := f.Event(t.Context(), "fly"); !errors.As(err, &fsm.UnknownEventError{}) {
 		t.Errorf("an unknown event gives %T", err)
 	}
-	if to, ok := ask(f, "b", "go"); ok {
+	if to, ok := fireFrom(f, "b", "go"); ok {
 		t.Errorf("b allows go, to %q", to)
 	}
-	if to, ok := ask(f, "a", "go"); !ok || to != "b" {
+	if to, ok := fireFrom(f, "a", "go"); !ok || to != "b" {
 		t.Errorf("a: %q, %v", to, ok)
 	}
 }

@@ -379,16 +379,16 @@ var messages = map[string]i18n.Text{
 	},
 }
 
-// tooMany is what C35 says, with the clock alone for argument, when there are
+// tooManyPaths is what C35 says, with the clock alone for argument, when there are
 // more designed paths than are counted.
-var tooMany = i18n.Text{
+var tooManyPaths = i18n.Text{
 	EN: "more than 100000 steps of designed paths under clock «{0}», so their length was not computed; simplify the circles",
 	VI: "các đường thiết kế của thời hạn «{0}» quá 100000 bước nên chưa tính được độ dài; đơn giản hoá các vòng",
 }
 
-// inWords names the arguments that may be in both languages, by code and
+// bilingualArgs names the arguments that may be in both languages, by code and
 // position. The others are cut from the file and stand as they are.
-var inWords = map[string]map[int]bool{
+var bilingualArgs = map[string]map[int]bool{
 	"C00": {0: true},
 	"C04": {1: true},
 	"C18": {0: true},
@@ -403,13 +403,13 @@ func (f Fault) Text() i18n.Text {
 		t = messages[f.Code]
 	}
 	if f.Code == "C35" && len(f.Args) == 1 {
-		t = tooMany
+		t = tooManyPaths
 	}
 	var vi, en []string
 	for i, arg := range f.Args {
 		mark := "{" + string(rune('0'+i)) + "}"
 		a := i18n.Text{VI: arg, EN: arg}
-		if t, both := i18n.Parse(arg); both && inWords[f.Code][i] {
+		if t, both := i18n.Parse(arg); both && bilingualArgs[f.Code][i] {
 			a = t
 		}
 		vi, en = append(vi, mark, a.VI), append(en, mark, a.EN)

@@ -14,9 +14,9 @@ type catalogue map[string]*Definition
 
 func (c catalogue) find(name string) *Definition { return c[name] }
 
-// wants adds a procedure that takes a case in one state and gives its result
+// add adds a procedure that takes a case in one state and gives its result
 // there, for papers that must be carried at the opening.
-func (c catalogue) wants(name string, papers ...Document) *Definition {
+func (c catalogue) add(name string, papers ...Document) *Definition {
 	d := &Definition{
 		Language: 1, Name: name, Version: 1, Title: t2(name), Legal: Legal{Basis: []string{"Điều 1"}},
 		Roles: []Named{{"desk", t2("Desk")}},
@@ -46,8 +46,8 @@ func from(name string, procedures ...string) Document {
 	return Document{Name: name, ResultOf: procedures}
 }
 
-// said compiles a procedure of the catalogue and gives its faults.
-func (c catalogue) said(t interface{ Fatalf(string, ...any) }, name string) string {
+// faults compiles a procedure of the catalogue and gives its faults.
+func (c catalogue) faults(t interface{ Fatalf(string, ...any) }, name string) string {
 	m, faults := Compile(c[name], c.find)
 	if m == nil {
 		t.Fatalf("%s: %s", name, brief(faults))
@@ -57,11 +57,11 @@ func (c catalogue) said(t interface{ Fatalf(string, ...any) }, name string) stri
 
 func TestEachWantsTheOthersResultFirst(t *testing.T) {
 	c := catalogue{}
-	c.wants("alley", from("land_plan", "land-use"))
-	c.wants("land-use", from("alley_plan", "alley"))
-	c.wants("house", from("land_plan", "land-use")) // waits for both, and can mend neither
-	c.wants("renewal", from("old_card", "renewal"))
-	c.wants("far", from("title", "nowhere"))
+	c.add("alley", from("land_plan", "land-use"))
+	c.add("land-use", from("alley_plan", "alley"))
+	c.add("house", from("land_plan", "land-use")) // waits for both, and can mend neither
+	c.add("renewal", from("old_card", "renewal"))
+	c.add("far", from("title", "nowhere"))
 	for name, want := range map[string]string{
 		"alley":    "C42W documents.land_plan.result_of [alley (land_plan) → land-use (alley_plan) → alley]",
 		"land-use": "C42W documents.alley_plan.result_of [land-use (alley_plan) → alley (land_plan) → land-use]",
@@ -69,7 +69,7 @@ func TestEachWantsTheOthersResultFirst(t *testing.T) {
 		"renewal":  "C42W documents.old_card.result_of [renewal (old_card) → renewal]",
 		"far":      "C43W documents.title.result_of [nowhere]",
 	} {
-		if got := c.said(t, name); got != want {
+		if got := c.faults(t, name); got != want {
 			t.Errorf("%s: got %s\nwant %s", name, got, want)
 		}
 	}
@@ -80,7 +80,7 @@ func TestAWayRoundIsNoCircle(t *testing.T) {
 	opening := func(d *Definition) *MoveDef { return d.Open }
 	for name, change := range map[string]func(alley *Definition, c catalogue){
 		"another procedure gives the paper too": func(d *Definition, c catalogue) {
-			c.wants("survey")
+			c.add("survey")
 			d.Documents[0].ResultOf = []string{"land-use", "survey"}
 		},
 		"a procedure that nobody here knows gives it too": func(d *Definition, _ catalogue) {
@@ -101,14 +101,14 @@ func TestAWayRoundIsNoCircle(t *testing.T) {
 		},
 	} {
 		c := catalogue{}
-		alley := c.wants("alley", from("land_plan", "land-use"))
-		c.wants("land-use", from("alley_plan", "alley"))
-		if got := c.said(t, "alley"); !strings.HasPrefix(got, "C42W") {
+		alley := c.add("alley", from("land_plan", "land-use"))
+		c.add("land-use", from("alley_plan", "alley"))
+		if got := c.faults(t, "alley"); !strings.HasPrefix(got, "C42W") {
 			t.Fatalf("before: %s", got)
 		}
 		change(alley, c)
 		for _, p := range []string{"alley", "land-use"} {
-			if got := c.said(t, p); strings.Contains(got, "C42") {
+			if got := c.faults(t, p); strings.Contains(got, "C42") {
 				t.Errorf("%s: %s: %s", name, p, got)
 			}
 		}
@@ -118,12 +118,12 @@ func TestAWayRoundIsNoCircle(t *testing.T) {
 // A paper that only a refusal wants is not said beside one that the result wants.
 func TestOnlyWhatBarsTheResultIsSaid(t *testing.T) {
 	c := catalogue{}
-	d := c.wants("alley", from("land_plan", "land-use"), from("old_plan", "land-use"))
-	c.wants("land-use", from("alley_plan", "alley"))
+	d := c.add("alley", from("land_plan", "land-use"), from("old_plan", "land-use"))
+	c.add("land-use", from("alley_plan", "alley"))
 	d.Open.Needs = nil
 	d.moveDef("work", "finish").Needs, d.moveDef("other", "finish").Needs = needs("land_plan"), needs("land_plan")
 	d.moveDef("other", "drop").Needs = needs("old_plan")
-	if got := c.said(t, "alley"); got != "C42W documents.land_plan.result_of [alley (land_plan) → land-use (alley_plan) → alley]" {
+	if got := c.faults(t, "alley"); got != "C42W documents.land_plan.result_of [alley (land_plan) → land-use (alley_plan) → alley]" {
 		t.Error(got)
 	}
 }
@@ -135,12 +135,12 @@ func TestACircleOfAnyLength(t *testing.T) {
 		n := rapid.IntRange(1, 40).Draw(t, "length")
 		c := catalogue{}
 		for i := range n {
-			c.wants(fmt.Sprintf("ring%d", i), from("next", fmt.Sprintf("ring%d", (i+1)%n)), from("plain", "leaf"))
+			c.add(fmt.Sprintf("ring%d", i), from("next", fmt.Sprintf("ring%d", (i+1)%n)), from("plain", "leaf"))
 		}
-		c.wants("leaf")
-		c.wants("beside", from("ring", "ring0"))
+		c.add("leaf")
+		c.add("beside", from("ring", "ring0"))
 		for _, name := range []string{"leaf", "beside", "ring0", fmt.Sprintf("ring%d", n/2), fmt.Sprintf("ring%d", n-1)} {
-			got := c.said(t, name)
+			got := c.faults(t, name)
 			if ring := strings.HasPrefix(name, "ring"); ring != (strings.Count(got, "C42") == 1) || ring && strings.Count(got, "→") != n {
 				t.Fatalf("%s of %d: %s", name, n, got)
 			}
@@ -161,7 +161,7 @@ func TestCirclesAgreeWithANaiveSearch(t *testing.T) {
 				givers := rapid.SliceOfNDistinct(rapid.SampledFrom(append(names, "nowhere")), 1, 2, rapid.ID[string]).Draw(t, name+" givers")
 				papers = append(papers, from(fmt.Sprintf("p%d", i), givers...))
 			}
-			d := c.wants(name, papers...)
+			d := c.add(name, papers...)
 			places := []*[]Need{&d.Open.Needs, &d.moveDef("work", "finish").Needs, &d.moveDef("work", "pass").Needs, &d.moveDef("other", "finish").Needs, &d.moveDef("other", "drop").Needs}
 			d.Open.Needs = nil
 			for _, p := range papers {

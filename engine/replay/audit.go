@@ -126,7 +126,7 @@ func (b *Discrepancy) Error() string {
 func Audit(s Source) (Verdict, error) {
 	a := newAudit(s, store.District{})
 	err := a.run()
-	return a.finish(err, a.read.Sum(nil))
+	return a.finish(err, a.fingerprint.Sum(nil))
 }
 
 // AuditCase audits one case of a district as Audit does, but for what shows only beside
@@ -134,7 +134,7 @@ func Audit(s Source) (Verdict, error) {
 // it. The fingerprint is the hash of its last entry, which binds all before it.
 func AuditCase(s Source, d store.District, row *store.Row) (Verdict, error) {
 	a := newAudit(s, d)
-	err := inOrder(a.auditDefinitions, a.auditSecret, a.auditRegister, func() error { return a.auditCase(row) }, a.resolve)
+	err := inOrder(a.auditDefinitions, a.auditSecret, a.auditRegister, func() error { return a.auditCase(row) }, a.auditMissingValues)
 	return a.finish(err, a.head[:])
 }
 
@@ -152,30 +152,30 @@ func inOrder(steps ...func() error) error {
 type audit struct {
 	Source
 	districtScope
-	verdict   Verdict
-	machines  map[string]*procedure.Machine // by identity, in the wording put last
-	versions  map[version]bool
-	latest    time.Time               // latest instant of all districts
-	parts     map[string]store.Number // of the parts of cases, by id
-	wantParts []part
-	buf       casefile.Decision
-	read      hash.Hash                    // of all that was read
-	gone      map[casefile.Commitment]bool // values that entries say were erased
-	lacking   []lacking
-	head      [32]byte // of the journal audited last
+	verdict          Verdict
+	machines         map[string]*procedure.Machine // by identity, in the wording put last
+	versions         map[version]bool
+	latest           time.Time               // latest instant of all districts
+	childNumbers     map[string]store.Number // of the parts of cases, by id
+	wantChildNumbers []childNumber
+	buf              casefile.Decision
+	fingerprint      hash.Hash                    // of all that was read
+	erased           map[casefile.Commitment]bool // values that entries say were erased
+	missing          []missingValue
+	head             [32]byte // of the journal audited last
 }
 
 // districtScope is the part of an audit that starts afresh with each district.
 type districtScope struct {
-	district store.District
-	secret   []byte
-	state    *register.State
-	last     time.Time                // latest instant met in the district
-	seen     map[string]int64         // entries by case
-	listed   map[string]store.Summary // by case
-	numbers  map[string]store.Number  // of the cases that the district counts, by id
-	openings map[string]int64         // met in the log, by series
-	orphan   error                    // a case row without a journal, if the log has no better answer
+	district    store.District
+	secret      []byte
+	state       *register.State
+	last        time.Time                // latest instant met in the district
+	entryCounts map[string]int64         // entries by case
+	summaries   map[string]store.Summary // by case
+	numbers     map[string]store.Number  // of the cases that the district counts, by id
+	openings    map[string]int64         // met in the log, by series
+	orphan      error                    // a case row without a journal, if the log has no better answer
 }
 
 func newAudit(s Source, d store.District) *audit {
@@ -184,19 +184,19 @@ func newAudit(s Source, d store.District) *audit {
 		districtScope: newDistrictScope(d),
 		machines:      map[string]*procedure.Machine{},
 		versions:      map[version]bool{},
-		parts:         map[string]store.Number{},
-		read:          sha256.New(),
-		gone:          map[casefile.Commitment]bool{},
+		childNumbers:  map[string]store.Number{},
+		fingerprint:   sha256.New(),
+		erased:        map[casefile.Commitment]bool{},
 	}
 }
 
 func newDistrictScope(d store.District) districtScope {
 	return districtScope{
-		district: d,
-		seen:     map[string]int64{},
-		listed:   map[string]store.Summary{},
-		numbers:  map[string]store.Number{},
-		openings: map[string]int64{},
+		district:    d,
+		entryCounts: map[string]int64{},
+		summaries:   map[string]store.Summary{},
+		numbers:     map[string]store.Number{},
+		openings:    map[string]int64{},
 	}
 }
 
@@ -210,10 +210,10 @@ func (a *audit) finish(err error, fingerprint []byte) (Verdict, error) {
 	return a.verdict, err
 }
 
-// lacking is a value that an entry commits to and that does not lie beside it.
-type lacking struct {
-	to  casefile.Commitment
-	bad error
+// missingValue is a value that an entry commits to and that does not lie beside it.
+type missingValue struct {
+	commitment  casefile.Commitment
+	discrepancy error
 }
 
 func (a *audit) run() error {
@@ -222,7 +222,7 @@ func (a *audit) run() error {
 	}
 	districts, err := a.Districts()
 	if err != nil {
-		return a.blame(err, "", 0)
+		return a.attribute(err, "", 0)
 	}
 	for _, d := range districts {
 		a.districtScope = newDistrictScope(d)
@@ -231,11 +231,11 @@ func (a *audit) run() error {
 		}
 	}
 	a.districtScope = districtScope{}
-	if err := inOrder(a.auditParts, a.auditStore, a.auditClock, a.resolve); err != nil {
+	if err := inOrder(a.auditChildNumbers, a.auditStore, a.auditClock, a.auditMissingValues); err != nil {
 		return err
 	}
 	if a.verdict.Entries == 0 {
-		return a.bad("", 0, i18n.Text{VI: "không có hồ sơ nào nên chưa kiểm tra được gì", EN: "there is no case in it, so nothing was audited"})
+		return a.discrepancy("", 0, i18n.Text{VI: "không có hồ sơ nào nên chưa kiểm tra được gì", EN: "there is no case in it, so nothing was audited"})
 	}
 	return nil
 }
@@ -244,13 +244,13 @@ func (a *audit) run() error {
 func (a *audit) auditCases() error {
 	for s, err := range a.Summaries(a.district.Name) {
 		if err != nil {
-			return a.blame(err, "", 0)
+			return a.attribute(err, "", 0)
 		}
-		a.listed[s.Case.String()] = s
+		a.summaries[s.Case.String()] = s
 	}
 	for row, err := range a.Cases(a.district.Name) {
 		if err != nil {
-			return a.blame(err, "", 0)
+			return a.attribute(err, "", 0)
 		}
 		if err := a.auditCase(&row); err != nil {
 			return err
@@ -262,7 +262,7 @@ func (a *audit) auditCases() error {
 // auditLastInstant compares the district row's latest instant with its register and journals.
 func (a *audit) auditLastInstant() error {
 	if !a.last.Equal(a.district.Last) {
-		return a.bad("", 0, journal.Differs("last_at", a.district.Last, a.last))
+		return a.discrepancy("", 0, journal.Differs("last_at", a.district.Last, a.last))
 	}
 	if a.last.After(a.latest) {
 		a.latest = a.last
@@ -271,22 +271,22 @@ func (a *audit) auditLastInstant() error {
 }
 
 // auditStore runs the store's own check, which finds rows that belong nowhere.
-func (a *audit) auditStore() error { return a.blame(a.Check(), "", 0) }
+func (a *audit) auditStore() error { return a.attribute(a.Check(), "", 0) }
 
-// resolve says of values that do not lie beside their journals whether they were erased.
-func (a *audit) resolve() error {
+// auditMissingValues says of values that do not lie beside their journals whether they were erased.
+func (a *audit) auditMissingValues() error {
 	withheld, err := a.IsAuditCopy()
 	if err != nil {
 		return err
 	}
-	for _, l := range a.lacking {
+	for _, l := range a.missing {
 		switch {
-		case a.gone[l.to]:
+		case a.erased[l.commitment]:
 			a.verdict.Erased++
 		case withheld:
 			a.verdict.Withheld++
 		default:
-			return l.bad
+			return l.discrepancy
 		}
 	}
 	return nil
@@ -297,7 +297,7 @@ func (a *audit) resolve() error {
 func (a *audit) auditSecret() (err error) {
 	a.secret, err = a.Secret(a.district.Name)
 	if err == nil && len(a.secret) != sha256.Size {
-		return a.bad("", 0, journal.Differs("secret", len(a.secret), sha256.Size))
+		return a.discrepancy("", 0, journal.Differs("secret", len(a.secret), sha256.Size))
 	}
 	if errors.Is(err, store.ErrNotFound) {
 		return nil
@@ -311,11 +311,11 @@ func (a *audit) auditClock() error {
 	if err != nil || !virtual || !now.Before(a.latest) {
 		return err
 	}
-	return a.bad("", 0, i18n.Textf("đồng hồ ảo chỉ %s, trước thời điểm cuối cùng đã ghi %s", "the virtual clock stands at %s, before the latest instant %s", now, a.latest))
+	return a.discrepancy("", 0, i18n.Textf("đồng hồ ảo chỉ %s, trước thời điểm cuối cùng đã ghi %s", "the virtual clock stands at %s, before the latest instant %s", now, a.latest))
 }
 
-// bad is the first fault found.
-func (a *audit) bad(id string, seq int64, says i18n.Text) *Discrepancy {
+// discrepancy is the first fault found.
+func (a *audit) discrepancy(id string, seq int64, says i18n.Text) *Discrepancy {
 	bad := &Discrepancy{District: a.district.Name, Case: id, Seq: seq, Message: says, English: says.EN}
 	if n, known := a.numbers[id]; known {
 		bad.Number = n.String()
@@ -323,9 +323,9 @@ func (a *audit) bad(id string, seq int64, says i18n.Text) *Discrepancy {
 	return bad
 }
 
-// blame turns a row that a store cannot read into a fault of the case; the
+// attribute turns a row that a store cannot read into a fault of the case; the
 // errors of a store that cannot be read at all stay errors.
-func (a *audit) blame(err error, id string, seq int64) error {
+func (a *audit) attribute(err error, id string, seq int64) error {
 	corrupt, ok := errors.AsType[*store.CorruptError](err)
 	if !ok {
 		return err
@@ -339,8 +339,8 @@ func (a *audit) blame(err error, id string, seq int64) error {
 	}
 }
 
-// note remembers the latest instant.
-func (a *audit) note(at time.Time) {
+// noteInstant remembers the latest instant.
+func (a *audit) noteInstant(at time.Time) {
 	if at.After(a.last) {
 		a.last = at
 	}
@@ -354,12 +354,12 @@ type version struct{ name, number string }
 func (a *audit) auditDefinitions() error {
 	all, err := a.Definitions()
 	if err != nil {
-		return a.blame(err, "", 0)
+		return a.attribute(err, "", 0)
 	}
 	for i := range all {
 		d := &all[i]
 		wrong := func(why i18n.Text) error {
-			return a.bad("", int64(i)+1, i18n.Textf("định nghĩa của %q phiên bản %s: %v", "definition of %q version %s: %v", d.Procedure, d.Version, why))
+			return a.discrepancy("", int64(i)+1, i18n.Textf("định nghĩa của %q phiên bản %s: %v", "definition of %q version %s: %v", d.Procedure, d.Version, why))
 		}
 		m, err := a.Compile(all, i)
 		switch {
@@ -374,14 +374,14 @@ func (a *audit) auditDefinitions() error {
 		case m.Wording != d.Wording:
 			return wrong(journal.Differs("wording", d.Wording, m.Wording))
 		}
-		fmt.Fprintf(a.read, "definition %s %s\n", m.Identity, m.Wording)
+		fmt.Fprintf(a.fingerprint, "definition %s %s\n", m.Identity, m.Wording)
 		a.machines[m.Identity], a.versions[version{d.Procedure, d.Version}] = m, true
 	}
 	return nil
 }
 
-// undefined says that a version, or an identity, of a procedure is not there.
-func undefined(procedure, version string) i18n.Text {
+// missingDefinition says that a version, or an identity, of a procedure is not there.
+func missingDefinition(procedure, version string) i18n.Text {
 	return i18n.Textf("thiếu định nghĩa %s của thủ tục %q", "definition %s of procedure %q is missing", version, procedure)
 }
 
@@ -391,73 +391,73 @@ func (a *audit) auditRegister() error {
 	for row, err := range a.Register(a.district.Name) {
 		seq := int64(len(records)) + 1
 		if err != nil {
-			return a.blame(err, "", seq)
+			return a.attribute(err, "", seq)
 		}
 		r, err := register.Decode(row.Bytes)
 		switch {
 		case err != nil:
-			return a.bad("", seq, journal.Unreadable(err))
+			return a.discrepancy("", seq, journal.Unreadable(err))
 		case row.Position != seq:
-			return a.bad("", seq, journal.Missing)
+			return a.discrepancy("", seq, journal.Missing)
 		case r.Position != row.Position:
-			return a.bad("", seq, journal.Differs("position", row.Position, r.Position))
+			return a.discrepancy("", seq, journal.Differs("position", row.Position, r.Position))
 		case r.Hash != row.Hash:
-			return a.bad("", seq, journal.Differs("hash", row.Hash, r.Hash))
+			return a.discrepancy("", seq, journal.Differs("hash", row.Hash, r.Hash))
 		case !r.At.Equal(row.At):
-			return a.bad("", seq, journal.Differs("at", row.At, r.At))
+			return a.discrepancy("", seq, journal.Differs("at", row.At, r.At))
 		case r.Kind != row.Kind:
-			return a.bad("", seq, journal.Differs("kind", row.Kind, r.Kind))
+			return a.discrepancy("", seq, journal.Differs("kind", row.Kind, r.Kind))
 		}
-		a.note(r.At)
+		a.noteInstant(r.At)
 		records = append(records, r)
 	}
 	if n := int64(len(records)); n != a.district.Register {
-		return a.bad("", n+1, journal.Differs("register_size", a.district.Register, n))
+		return a.discrepancy("", n+1, journal.Differs("register_size", a.district.Register, n))
 	}
 	state, err := register.Fold(a.district.Name, records)
 	var broken *journal.ChainError
 	switch {
 	case errors.As(err, &broken):
-		return a.bad("", broken.Seq, broken.Reason)
+		return a.discrepancy("", broken.Seq, broken.Reason)
 	case err != nil:
-		return a.bad("", int64(len(records)), journal.Unreadable(err))
+		return a.discrepancy("", int64(len(records)), journal.Unreadable(err))
 	}
 	for _, r := range records { // every version that was put in force must have its definition
 		if r.Kind == string(organisation.ProcedureFact) && r.Body != "" && !a.versions[version{r.Key, r.Body}] {
-			return a.bad("", r.Position, undefined(r.Key, r.Body))
+			return a.discrepancy("", r.Position, missingDefinition(r.Key, r.Body))
 		}
 	}
 	a.state = state
 	return nil
 }
 
-// part is the number that a part of a case must have.
-type part struct {
+// childNumber is the number that a part of a case must have.
+type childNumber struct {
 	district, id string
 	number       store.Number
 }
 
 // auditNumber checks the series of a case, and remembers what shows only beside other
 // cases.
-func (f *file) auditNumber() error {
+func (f *caseAudit) auditNumber() error {
 	n := f.row.Number
 	for i := range f.c.Children {
 		ch := &f.c.Children[i]
-		f.wantParts = append(f.wantParts, part{ch.District, ch.ID, n.Part(i + 1)})
+		f.wantChildNumbers = append(f.wantChildNumbers, childNumber{ch.District, ch.ID, n.Part(i + 1)})
 	}
 	if _, _, of := n.Parent(); of && f.c.Parent.Case != "" {
-		f.parts[f.id] = n
+		f.childNumbers[f.id] = n
 		return nil
 	}
 	if want := f.state.Series(f.c.Opened); n.Series != want || n.Count < 1 {
-		return f.bad(1, journal.Differs("number", n, store.Number{Series: want, Count: max(n.Count, 1)}))
+		return f.discrepancy(1, journal.Differs("number", n, store.Number{Series: want, Count: max(n.Count, 1)}))
 	}
 	found, err := f.NumberResolves(f.row)
 	if err != nil {
-		return f.blame(err, f.id, 1)
+		return f.attribute(err, f.id, 1)
 	}
 	if !found {
-		return f.bad(1, i18n.Textf("mã %s không dẫn đến hồ sơ này", "the number %s does not lead to it", n))
+		return f.discrepancy(1, i18n.Textf("mã %s không dẫn đến hồ sơ này", "the number %s does not lead to it", n))
 	}
 	f.numbers[f.id] = n
 	return nil
@@ -471,17 +471,17 @@ func (a *audit) auditCount(id string) error {
 	}
 	a.openings[got.Series]++
 	if want := (store.Number{Series: got.Series, Count: a.openings[got.Series]}); got != want {
-		return a.bad(id, 1, journal.Differs("number", got, want))
+		return a.discrepancy(id, 1, journal.Differs("number", got, want))
 	}
 	return nil
 }
 
-// auditParts checks the numbers of the parts of cases, in whatever district they are.
-func (a *audit) auditParts() error {
-	for _, p := range a.wantParts {
-		if got, there := a.parts[p.id]; there && got != p.number {
+// auditChildNumbers checks the numbers of the parts of cases, in whatever district they are.
+func (a *audit) auditChildNumbers() error {
+	for _, p := range a.wantChildNumbers {
+		if got, there := a.childNumbers[p.id]; there && got != p.number {
 			a.district = store.District{Name: p.district}
-			return a.bad(p.id, 1, journal.Differs("number", got, p.number))
+			return a.discrepancy(p.id, 1, journal.Differs("number", got, p.number))
 		}
 	}
 	return nil

@@ -15,17 +15,17 @@ import (
 )
 
 // auditRow compares the case row with the fold of the journal.
-func (f *file) auditRow() error {
+func (f *caseAudit) auditRow() error {
 	n := f.chain.Seq()
 	want, err := record.EncodeCase(f.c, f.chain.Head())
 	if err != nil {
-		return f.bad(n, journal.Unreadable(err))
+		return f.discrepancy(n, journal.Unreadable(err))
 	}
 	if err := casefile.Decide(f.m, f.state.Calendar(f.c.Calendar), f.state.Timeline, f.c, nil, f.c.At, &f.buf); err != nil {
-		return f.bad(n, undecided(err))
+		return f.discrepancy(n, redecideFailed(err))
 	}
 	if len(f.buf.Entries) > 0 {
-		return f.bad(n+1, journal.Missing)
+		return f.discrepancy(n+1, journal.Missing)
 	}
 	row := f.row
 	for _, column := range []struct {
@@ -37,32 +37,32 @@ func (f *file) auditRow() error {
 		{"wake", row.Wake.UTC(), f.buf.Wake.UTC()},
 	} {
 		if column.is != column.must {
-			return f.bad(n, journal.Differs(column.name, column.is, column.must))
+			return f.discrepancy(n, journal.Differs(column.name, column.is, column.must))
 		}
 	}
 	if !record.IsOutdated(row) && !bytes.Equal(row.Doc, want.Doc) {
-		return f.bad(n, journal.Differs("doc", journal.Hash(row.Doc), journal.Hash(want.Doc)))
+		return f.discrepancy(n, journal.Differs("doc", journal.Hash(row.Doc), journal.Hash(want.Doc)))
 	}
 	return nil
 }
 
-// auditListed compares what lists say of the case, if they know its last entry, with the
+// auditSummary compares what lists say of the case, if they know its last entry, with the
 // fold of the journal.
-func (f *file) auditListed() error {
-	is, there := f.listed[f.id]
+func (f *caseAudit) auditSummary() error {
+	is, there := f.summaries[f.id]
 	if !there || is.Seq != f.row.Seq {
 		return nil
 	}
 	must, err := record.Summary(f.m, f.c)
 	if err != nil {
-		return f.bad(must.Seq, journal.Unreadable(err))
+		return f.discrepancy(must.Seq, journal.Unreadable(err))
 	}
 	for _, column := range []struct{ name, is, must string }{
 		{"procedure", is.Procedure, must.Procedure}, {"state", is.State, must.State}, {"outcome", is.Outcome, must.Outcome},
 		{"unit", is.Unit, must.Unit}, {"officer", is.Officer, must.Officer},
 	} {
 		if column.is != column.must {
-			return f.bad(must.Seq, i18n.Textf("trong danh sách, %v", "in lists %v", journal.Differs(column.name, column.is, column.must)))
+			return f.discrepancy(must.Seq, i18n.Textf("trong danh sách, %v", "in lists %v", journal.Differs(column.name, column.is, column.must)))
 		}
 	}
 	return nil
@@ -71,20 +71,20 @@ func (f *file) auditListed() error {
 // auditPrivate checks that what lies beside the journal is what the journal
 // commits to, under its name there. What is not there must have been erased, here
 // or in a relative that had it, too: that shows once all cases were read.
-func (f *file) auditPrivate() error {
+func (f *caseAudit) auditPrivate() error {
 	beside, err := f.Private(f.row)
 	if err != nil {
-		return f.blame(err, f.id, f.chain.Seq())
+		return f.attribute(err, f.id, f.chain.Seq())
 	}
 	there := map[casefile.Commitment]bool{}
 	for _, p := range beside {
 		if p.Name == store.HandleName || strings.HasPrefix(p.Name, store.SearchPrefix) {
 			continue
 		}
-		to, ok := f.commits[p.Seq][p.Name]
+		to, ok := f.commitments[p.Seq][p.Name]
 		erased := len(p.Salt) == 0 || len(p.Value) == 0
 		if !ok || !erased && (record.Commitment(p.Salt, p.Value) != to || len(p.Salt) != len(record.Salt(nil))) {
-			return f.bad(p.Seq, i18n.Textf("dữ liệu %q kèm mục này không phải dữ liệu đã ghi", "the entry does not commit to the value %q beside it", p.Name))
+			return f.discrepancy(p.Seq, i18n.Textf("dữ liệu %q kèm mục này không phải dữ liệu đã ghi", "the entry does not commit to the value %q beside it", p.Name))
 		}
 		if erased {
 			continue
@@ -99,17 +99,17 @@ func (f *file) auditPrivate() error {
 		if p.Name == store.HandleName {
 			err = f.auditHandle(p, beside)
 		} else if strings.HasPrefix(p.Name, store.SearchPrefix) {
-			err = f.auditFound(p, beside)
+			err = f.auditSearchValue(p, beside)
 		}
 		if err != nil {
 			return err
 		}
 	}
 	for seq := int64(1); seq <= f.chain.Seq(); seq++ {
-		for _, name := range slices.Sorted(maps.Keys(f.commits[seq])) {
+		for _, name := range slices.Sorted(maps.Keys(f.commitments[seq])) {
 			ofParent := name == record.ApplicantName && f.c.Parent.Case != "" // it lies there
-			if to := f.commits[seq][name]; !there[to] && !ofParent {
-				f.lacking = append(f.lacking, lacking{to, f.bad(seq,
+			if to := f.commitments[seq][name]; !there[to] && !ofParent {
+				f.missing = append(f.missing, missingValue{to, f.discrepancy(seq,
 					i18n.Textf("thiếu dữ liệu %q kèm mục này mà không có mục nào ghi là đã xóa", "the value %q beside it is missing, and no entry says that it was erased", name))})
 			}
 		}
@@ -119,7 +119,7 @@ func (f *file) auditPrivate() error {
 
 // auditPaper compares the file of a document, if it is there, with what was handed in. A
 // parent's document that a child was given is looked at once more.
-func (f *file) auditPaper(p store.PrivateValue, to casefile.Commitment) error {
+func (f *caseAudit) auditPaper(p store.PrivateValue, to casefile.Commitment) error {
 	if !f.papers[to] {
 		return nil
 	}
@@ -129,85 +129,85 @@ func (f *file) auditPaper(p store.PrivateValue, to casefile.Commitment) error {
 		return err
 	case digest == nil:
 		if f.verdict.MissingPapers++; f.verdict.FirstMissingPaper == nil {
-			f.verdict.FirstMissingPaper = f.bad(p.Seq, i18n.Text{VI: p.Name, EN: p.Name})
+			f.verdict.FirstMissingPaper = f.discrepancy(p.Seq, i18n.Text{VI: p.Name, EN: p.Name})
 		}
 	case !bytes.Equal(digest, p.Value):
-		return f.bad(p.Seq, i18n.Textf("tệp của giấy tờ %q không phải tệp đã nộp", "the file of the document %q is not what was handed in", p.Name))
+		return f.discrepancy(p.Seq, i18n.Textf("tệp của giấy tờ %q không phải tệp đã nộp", "the file of the document %q is not what was handed in", p.Name))
 	default:
 		f.verdict.Papers++
 	}
 	return nil
 }
 
-// auditFound checks that the case is found by one of its values, as long as that is
+// auditSearchValue checks that the case is found by one of its values, as long as that is
 // known.
-func (f *file) auditFound(found store.PrivateValue, beside []store.PrivateValue) error {
+func (f *caseAudit) auditSearchValue(found store.PrivateValue, beside []store.PrivateValue) error {
 	for _, p := range beside {
 		if p.Seq != found.Seq || !strings.HasSuffix(found.Name, p.Name) || len(found.Name) != len(store.SearchPrefix)+1+len(p.Name) {
 			continue
 		}
 		fits := func(w store.PrivateValue) bool { return w.Name == found.Name && bytes.Equal(w.Value, found.Value) }
-		by := append(record.SearchValues(p.Name, string(p.Value)), record.PaperSearchValue(p.Name, f.commits[p.Seq][p.Name]))
+		by := append(record.SearchValues(p.Name, string(p.Value)), record.PaperSearchValue(p.Name, f.commitments[p.Seq][p.Name]))
 		if len(p.Value) > 0 && len(found.Value) > 0 && !slices.ContainsFunc(by, fits) {
-			return f.misleading(found)
+			return f.wrongSearchValue(found)
 		}
 		return nil
 	}
-	if len(f.commits[found.Seq]) == 0 {
-		return f.misleading(found)
+	if len(f.commitments[found.Seq]) == 0 {
+		return f.wrongSearchValue(found)
 	}
 	return nil
 }
 
 // auditHandle checks that the case is found by its applicant, and by nobody else,
 // as long as it is known who that was.
-func (f *file) auditHandle(handle store.PrivateValue, beside []store.PrivateValue) error {
+func (f *caseAudit) auditHandle(handle store.PrivateValue, beside []store.PrivateValue) error {
 	if handle.Seq != 1 || len(handle.Salt) > 0 || f.c.Applicant.IsZero() {
-		return f.misleading(handle)
+		return f.wrongSearchValue(handle)
 	}
 	for _, p := range beside {
 		known := p.Name == record.ApplicantName && len(p.Value) > 0 && len(handle.Value) > 0
 		if known && !bytes.Equal(handle.Value, record.Handle(f.secret, f.c.Procedure, string(p.Value))) {
-			return f.misleading(handle)
+			return f.wrongSearchValue(handle)
 		}
 	}
 	return nil
 }
 
-// misleading names what leads people who search to a case that is not theirs.
-func (f *file) misleading(p store.PrivateValue) error {
-	return f.bad(p.Seq, i18n.Textf("mục tìm kiếm %q không khớp dữ liệu của hồ sơ", "the case is found by %q, which does not come from its values", p.Name))
+// wrongSearchValue names what leads people who search to a case that is not theirs.
+func (f *caseAudit) wrongSearchValue(p store.PrivateValue) error {
+	return f.discrepancy(p.Seq, i18n.Textf("mục tìm kiếm %q không khớp dữ liệu của hồ sơ", "the case is found by %q, which does not come from its values", p.Name))
 }
 
 // auditLog checks the places in the district's log, and that every entry there
 // belongs to a case. An entry that stands past the log's end was moved away, so
 // it is to blame for the gap it left, wherever that is.
 func (a *audit) auditLog() error {
-	fmt.Fprintf(a.read, "district %q\n", a.district.Name)
-	a.read.Write(a.state.Head[:])
+	fmt.Fprintf(a.fingerprint, "district %q\n", a.district.Name)
+	a.fingerprint.Write(a.state.Head[:])
 	want, met := int64(1), map[string]int64{}
 	var first error
 	for rec, err := range a.Log(a.district.Name) {
 		id := rec.Case.String()
 		if err != nil {
-			return a.blame(err, id, rec.Seq)
+			return a.attribute(err, id, rec.Seq)
 		}
 		switch {
 		case rec.Position > a.district.Log:
-			return a.bad(id, rec.Seq, journal.Differs("position", rec.Position, a.district.Log))
+			return a.discrepancy(id, rec.Seq, journal.Differs("position", rec.Position, a.district.Log))
 		case first != nil:
-		case a.seen[id] == 0:
-			first = a.bad(id, rec.Seq, i18n.Text{VI: "thiếu dòng của hồ sơ", EN: "its case row is missing"})
+		case a.entryCounts[id] == 0:
+			first = a.discrepancy(id, rec.Seq, i18n.Text{VI: "thiếu dòng của hồ sơ", EN: "its case row is missing"})
 		case rec.Seq != met[id]+1:
-			first = a.bad(id, met[id]+1, i18n.Text{VI: "không đúng chỗ trong nhật ký của địa phương", EN: "it is not in its place in the log"})
+			first = a.discrepancy(id, met[id]+1, i18n.Text{VI: "không đúng chỗ trong nhật ký của địa phương", EN: "it is not in its place in the log"})
 		case rec.Position != want:
-			first = a.bad(id, rec.Seq, i18n.Textf("số mục bị mất ngay trước mục này trong nhật ký của địa phương: %d",
+			first = a.discrepancy(id, rec.Seq, i18n.Textf("số mục bị mất ngay trước mục này trong nhật ký của địa phương: %d",
 				"entries that are missing right before it in the district's log: %d", rec.Position-want))
 		}
 		if rec.Seq == 1 && first == nil {
 			first = a.auditCount(id)
 		}
-		a.read.Write(rec.Hash[:])
+		a.fingerprint.Write(rec.Hash[:])
 		met[id] = rec.Seq
 		want = rec.Position + 1
 	}
@@ -217,7 +217,7 @@ func (a *audit) auditLog() error {
 	case a.orphan != nil:
 		return a.orphan
 	case want-1 != a.district.Log:
-		return a.bad("", 0, i18n.Textf("số mục bị mất ở cuối nhật ký của địa phương: %d", "entries that are missing at the end of the district's log: %d", a.district.Log-want+1))
+		return a.discrepancy("", 0, i18n.Textf("số mục bị mất ở cuối nhật ký của địa phương: %d", "entries that are missing at the end of the district's log: %d", a.district.Log-want+1))
 	}
 	return nil
 }

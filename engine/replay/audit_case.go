@@ -13,21 +13,21 @@ import (
 	"github.com/motcua/motcua/engine/store/record"
 )
 
-// file is one case under audit.
-type file struct {
+// caseAudit is one case under audit.
+type caseAudit struct {
 	*audit
-	row     *store.Row
-	id      string
-	c       *casefile.Case // the fold so far
-	m       *procedure.Machine
-	chain   journal.Chain
-	again   []again                                  // not met in the journal yet
-	commits map[int64]map[string]casefile.Commitment // of the entries, by name
-	papers  map[casefile.Commitment]bool             // among them
+	row         *store.Row
+	id          string
+	c           *casefile.Case // the fold so far
+	m           *procedure.Machine
+	chain       journal.Chain
+	redecided   []redecidedEntry                         // not met in the journal yet
+	commitments map[int64]map[string]casefile.Commitment // of the entries, by name
+	papers      map[casefile.Commitment]bool             // among them
 }
 
-// again is an entry as it is decided again.
-type again struct {
+// redecidedEntry is an entry as it is decided again.
+type redecidedEntry struct {
 	store.Record
 	kind casefile.Kind
 	at   time.Time
@@ -35,18 +35,18 @@ type again struct {
 
 // auditCase checks one case: its journal, its row, what lies beside.
 func (a *audit) auditCase(row *store.Row) error {
-	f := &file{
+	f := &caseAudit{
 		audit: a, row: row, id: row.Case.String(),
-		c:       &casefile.Case{ID: row.Case.String(), District: row.District},
-		chain:   journal.Chain{Header: seal},
-		commits: map[int64]map[string]casefile.Commitment{},
-		papers:  map[casefile.Commitment]bool{},
+		c:           &casefile.Case{ID: row.Case.String(), District: row.District},
+		chain:       journal.Chain{Header: entryHeader},
+		commitments: map[int64]map[string]casefile.Commitment{},
+		papers:      map[casefile.Commitment]bool{},
 	}
 	for rec, err := range a.Journal(row) {
 		if err != nil {
-			return a.blame(err, f.id, f.chain.Seq()+1)
+			return a.attribute(err, f.id, f.chain.Seq()+1)
 		}
-		if err := f.entry(rec); err != nil {
+		if err := f.auditEntry(rec); err != nil {
 			return err
 		}
 		a.verdict.Entries++
@@ -58,13 +58,13 @@ func (a *audit) auditCase(row *store.Row) error {
 	case n == 0:
 		// Perhaps the row was given another id: the log knows whose it was.
 		if a.orphan == nil {
-			a.orphan = f.bad(1, journal.Missing)
+			a.orphan = f.discrepancy(1, journal.Missing)
 		}
 		return nil
-	case len(f.again) > 0, f.IsCurrent(row) && row.Seq > n:
-		return f.bad(n+1, journal.Missing)
+	case len(f.redecided) > 0, f.IsCurrent(row) && row.Seq > n:
+		return f.discrepancy(n+1, journal.Missing)
 	}
-	a.seen[f.id], a.head = n, f.chain.Head()
+	a.entryCounts[f.id], a.head = n, f.chain.Head()
 	if err := f.auditNumber(); err != nil {
 		return err
 	}
@@ -72,62 +72,62 @@ func (a *audit) auditCase(row *store.Row) error {
 	if !f.IsCurrent(row) {
 		return nil // the row, and what lies beside, are later than the journal read
 	}
-	return inOrder(f.auditRow, f.auditListed, f.auditPrivate)
+	return inOrder(f.auditRow, f.auditSummary, f.auditPrivate)
 }
 
-// bad is a fault of the case.
-func (f *file) bad(seq int64, says i18n.Text) *Discrepancy {
-	d := f.audit.bad(f.id, seq, says)
+// discrepancy is a fault of the case.
+func (f *caseAudit) discrepancy(seq int64, says i18n.Text) *Discrepancy {
+	d := f.audit.discrepancy(f.id, seq, says)
 	d.Number = f.row.Number.String()
 	return d
 }
 
-// seal tells an entry's own place in its chain.
-func seal(b []byte) (int64, [32]byte, error) {
+// entryHeader tells an entry's own place in its chain.
+func entryHeader(b []byte) (int64, [32]byte, error) {
 	prev, e, err := casefile.DecodeEntry(b)
 	return e.Seq, prev, err
 }
 
-// entry checks the next entry of the journal and folds it.
-func (f *file) entry(rec store.Record) error {
+// auditEntry checks the next entry of the journal and folds it.
+func (f *caseAudit) auditEntry(rec store.Record) error {
 	head, want := f.chain.Head(), f.chain.Seq()+1
 	var broken *journal.ChainError
 	if err := f.chain.Add(journal.Link{Seq: rec.Seq, Bytes: rec.Bytes, Hash: rec.Hash}); errors.As(err, &broken) {
-		return f.bad(broken.Seq, broken.Reason)
+		return f.discrepancy(broken.Seq, broken.Reason)
 	}
 	e, err := record.DecodeEntry(rec)
 	if err != nil {
-		return f.bad(want, journal.Unreadable(err))
+		return f.discrepancy(want, journal.Unreadable(err))
 	}
-	if err := f.columns(&rec, &e, head); err != nil {
+	if err := f.auditColumns(&rec, &e, head); err != nil {
 		return err
 	}
 	if e.Seq == 1 {
-		if err := f.begin(&e); err != nil {
+		if err := f.auditOpening(&e); err != nil {
 			return err
 		}
 	}
-	if err := f.circumstances(&e); err != nil {
+	if err := f.auditEditions(&e); err != nil {
 		return err
 	}
-	if len(f.again) == 0 {
-		if err := f.decide(&e, head); err != nil {
+	if len(f.redecided) == 0 {
+		if err := f.redecide(&e, head); err != nil {
 			return err
 		}
 	}
-	if !bytes.Equal(f.again[0].Bytes, rec.Bytes) {
-		return f.bad(want, i18n.Textf("quyết định lại thì khác: «%s» lúc %s, không phải «%s» lúc %s", "decided again it is another: «%s» at %s, not «%s» at %s",
-			f.again[0].kind, f.again[0].at, e.Kind, e.At))
+	if !bytes.Equal(f.redecided[0].Bytes, rec.Bytes) {
+		return f.discrepancy(want, i18n.Textf("quyết định lại thì khác: «%s» lúc %s, không phải «%s» lúc %s", "decided again it is another: «%s» at %s, not «%s» at %s",
+			f.redecided[0].kind, f.redecided[0].at, e.Kind, e.At))
 	}
-	f.again = f.again[1:]
+	f.redecided = f.redecided[1:]
 	if err := casefile.Apply(f.c, &e); err != nil {
-		return f.bad(want, journal.Unreadable(err))
+		return f.discrepancy(want, journal.Unreadable(err))
 	}
-	f.note(e.At)
-	f.commits[e.Seq] = record.Commitments(&e)
+	f.noteInstant(e.At)
+	f.commitments[e.Seq] = record.Commitments(&e)
 	names := f.papers
 	if e.Kind == casefile.Erased {
-		names = f.gone
+		names = f.erased
 	}
 	for _, d := range e.Documents {
 		names[d.Commitment] = true
@@ -135,115 +135,115 @@ func (f *file) entry(rec store.Record) error {
 	return nil
 }
 
-// columns compares what stands beside the bytes with them.
-func (f *file) columns(rec *store.Record, e *casefile.Entry, head [32]byte) error {
+// auditColumns compares what stands beside the bytes with them.
+func (f *caseAudit) auditColumns(rec *store.Record, e *casefile.Entry, head [32]byte) error {
 	want, err := record.EncodeEntry(head, e)
 	switch {
 	case err != nil:
-		return f.bad(e.Seq, journal.Unreadable(err))
+		return f.discrepancy(e.Seq, journal.Unreadable(err))
 	case rec.Case != f.row.Case:
-		return f.bad(e.Seq, journal.Differs("case_id", rec.Case, f.row.Case))
+		return f.discrepancy(e.Seq, journal.Differs("case_id", rec.Case, f.row.Case))
 	case rec.Command != want.Command:
-		return f.bad(e.Seq, journal.Differs("command_id", rec.Command, want.Command))
+		return f.discrepancy(e.Seq, journal.Differs("command_id", rec.Command, want.Command))
 	}
 	return nil
 }
 
-// begin takes from the first entry what the case is.
-func (f *file) begin(e *casefile.Entry) error {
+// auditOpening takes from the first entry what the case is.
+func (f *caseAudit) auditOpening(e *casefile.Entry) error {
 	o := e.Opening
 	if e.Kind != casefile.Opened || o == nil {
-		return f.bad(e.Seq, journal.Differs("kind", e.Kind, casefile.Opened))
+		return f.discrepancy(e.Seq, journal.Differs("kind", e.Kind, casefile.Opened))
 	}
 	if o.Case != f.id || o.District != f.row.District {
-		return f.bad(e.Seq, journal.Differs("case_id", f.row.District+"/"+f.id, o.District+"/"+o.Case))
+		return f.discrepancy(e.Seq, journal.Differs("case_id", f.row.District+"/"+f.id, o.District+"/"+o.Case))
 	}
 	if f.m = f.machines[o.Identity]; f.m == nil {
-		return f.bad(e.Seq, undefined(o.Procedure, o.Identity))
+		return f.discrepancy(e.Seq, missingDefinition(o.Procedure, o.Identity))
 	}
 	f.c.Applicant, f.c.Parent, f.c.Follows, f.c.Predecessor = o.Applicant, o.Parent, o.Follows, o.Predecessor
-	return f.auditEarlier(o)
+	return f.auditPredecessor(o)
 }
 
-// circumstances checks the register position and calendar version of an entry.
-func (f *file) circumstances(e *casefile.Entry) error {
+// auditEditions checks the register position and calendar version of an entry.
+func (f *caseAudit) auditEditions(e *casefile.Entry) error {
 	if p := f.state.Timeline.At(e.At).Position(); p != e.Register {
-		return f.bad(e.Seq, journal.Differs("register", e.Register, p))
+		return f.discrepancy(e.Seq, journal.Differs("register", e.Register, p))
 	}
 	if e.Rules != casefile.RulesEdition {
-		return f.bad(e.Seq, i18n.Textf("theo bộ quy tắc %d, bản motcua này không biết", "decided under rules edition %d, which this program does not know", e.Rules))
+		return f.discrepancy(e.Seq, i18n.Textf("theo bộ quy tắc %d, bản motcua này không biết", "decided under rules edition %d, which this program does not know", e.Rules))
 	}
 	if e.Kind != casefile.Opened && e.Kind != casefile.Recomputed {
 		if e.Calendar != f.c.Calendar {
-			return f.bad(e.Seq, journal.Differs("calendar", e.Calendar, f.c.Calendar))
+			return f.discrepancy(e.Seq, journal.Differs("calendar", e.Calendar, f.c.Calendar))
 		}
 		return nil
 	}
 	in := f.state.CalendarAt(e.At)
 	if in == nil {
-		return f.bad(e.Seq, journal.Differs("calendar", e.Calendar, nil))
+		return f.discrepancy(e.Seq, journal.Differs("calendar", e.Calendar, nil))
 	}
 	if in.Version() != e.Calendar {
-		return f.bad(e.Seq, journal.Differs("calendar", e.Calendar, in.Version()))
+		return f.discrepancy(e.Seq, journal.Differs("calendar", e.Calendar, in.Version()))
 	}
 	return nil
 }
 
-// undecided says that what the journal tells cannot be decided again.
-func undecided(err error) i18n.Text {
+// redecideFailed says that what the journal tells cannot be decided again.
+func redecideFailed(err error) i18n.Text {
 	return i18n.Textf("quyết định lại không được: %v", "decided again it fails: %v", err)
 }
 
-// decide puts the entry's command to the case again, or sweeps it if none made
+// redecide puts the entry's command to the case again, or sweeps it if none made
 // the entry. All that follows from it must follow in the journal.
-func (f *file) decide(e *casefile.Entry, head [32]byte) error {
+func (f *caseAudit) redecide(e *casefile.Entry, head [32]byte) error {
 	cmd := casefile.CommandOf(f.m, f.c, e)
 	err := casefile.DecideIn(f.m, f.state, f.state.Timeline, f.c, cmd, e.At, &f.buf)
 	var refusal *casefile.Refusal
 	if err != nil && (!errors.As(err, &refusal) || len(f.buf.Entries) == 0) {
-		return f.bad(e.Seq, undecided(err))
+		return f.discrepancy(e.Seq, redecideFailed(err))
 	}
 	if len(f.buf.Entries) == 0 {
-		return f.bad(e.Seq, i18n.Text{VI: "quyết định lại thì không có gì xảy ra", EN: "decided again nothing happens"})
+		return f.discrepancy(e.Seq, i18n.Text{VI: "quyết định lại thì không có gì xảy ra", EN: "decided again nothing happens"})
 	}
 	for i := range f.buf.Entries {
 		rec, err := record.EncodeEntry(head, &f.buf.Entries[i])
 		if err != nil {
-			return f.bad(e.Seq, journal.Unreadable(err))
+			return f.discrepancy(e.Seq, journal.Unreadable(err))
 		}
 		head = rec.Hash
-		f.again = append(f.again, again{rec, f.buf.Entries[i].Kind, f.buf.Entries[i].At})
+		f.redecided = append(f.redecided, redecidedEntry{rec, f.buf.Entries[i].Kind, f.buf.Entries[i].At})
 	}
 	return nil
 }
 
-// auditEarlier reads again what an opening says of the case it follows.
-func (f *file) auditEarlier(o *casefile.Opening) error {
+// auditPredecessor reads again what an opening says of the case it follows.
+func (f *caseAudit) auditPredecessor(o *casefile.Opening) error {
 	if o.Predecessor == (casefile.Predecessor{}) {
 		return nil
 	}
 	var past casefile.PredecessorBuilder
 	for _, district := range append([]string{o.District}, f.state.Timeline.Latest().Continues()...) {
-		if err := f.follow(&past, o, district); err != nil {
+		if err := f.readPredecessor(&past, o, district); err != nil {
 			return err
 		}
 	}
 	want := past.Predecessor(o.Procedure)
 	if want.Inferred = o.Predecessor.Inferred; want != o.Predecessor {
-		return f.bad(1, i18n.Text{VI: "hồ sơ trước không ở trạng thái mà mục này nêu", EN: "the case it follows did not stand as it says"})
+		return f.discrepancy(1, i18n.Text{VI: "hồ sơ trước không ở trạng thái mà mục này nêu", EN: "the case it follows did not stand as it says"})
 	}
 	return nil
 }
 
-// follow reads the case that an opening follows in a district, if it lies there.
-func (f *file) follow(past *casefile.PredecessorBuilder, o *casefile.Opening, district string) error {
+// readPredecessor reads the case that an opening follows in a district, if it lies there.
+func (f *caseAudit) readPredecessor(past *casefile.PredecessorBuilder, o *casefile.Opening, district string) error {
 	row, err := record.EncodeCase(&casefile.Case{ID: o.Follows, District: district}, [32]byte{})
 	if err != nil {
-		return f.bad(1, journal.Unreadable(err))
+		return f.discrepancy(1, journal.Unreadable(err))
 	}
 	for rec, err := range f.Journal(&row) {
 		if err != nil {
-			return f.blame(err, o.Follows, rec.Seq)
+			return f.attribute(err, o.Follows, rec.Seq)
 		}
 		if rec.Seq > o.Predecessor.Seq {
 			break
@@ -253,7 +253,7 @@ func (f *file) follow(past *casefile.PredecessorBuilder, o *casefile.Opening, di
 			err = past.Step(&e)
 		}
 		if err != nil {
-			return f.audit.bad(o.Follows, rec.Seq, journal.Unreadable(err))
+			return f.audit.discrepancy(o.Follows, rec.Seq, journal.Unreadable(err))
 		}
 	}
 	return nil

@@ -48,9 +48,9 @@ type Checker struct {
 	tally *tally
 
 	c       casefile.Case // the present case
-	seen    ObservedEvent // the present event
+	event   ObservedEvent // the present event
 	at      time.Time     // its instant
-	seq     int           // its place in the case
+	index   int           // its place in the case
 	missed  []string      // timed moves that fell due before it and that the log has not made
 	buf     casefile.Decision
 	scratch casefile.Decision
@@ -66,7 +66,7 @@ func NewChecker(m *procedure.Machine, cal *calendar.Calendar, needs []string) (*
 			return nil, fmt.Errorf("replay: %s needs no %q", m.Name, n)
 		}
 	}
-	org, err := roleplay(m)
+	org, err := standInOrganisation(m)
 	if err != nil {
 		return nil, err
 	}
@@ -79,8 +79,8 @@ func (k *Checker) CheckCase(id string, events []ObservedEvent) error {
 	k.c = casefile.Case{ID: id, District: "log"}
 	k.tally.begin(id)
 	for i := range events {
-		k.seq, k.seen = i, events[i]
-		if err := k.see(); err != nil {
+		k.index, k.event = i, events[i]
+		if err := k.checkEvent(); err != nil {
 			return fmt.Errorf("replay: case %q event %d %q: %w", id, i+1, events[i].Activity, err)
 		}
 	}
@@ -88,19 +88,19 @@ func (k *Checker) CheckCase(id string, events []ObservedEvent) error {
 	return nil
 }
 
-// see takes in one event.
-func (k *Checker) see() error {
-	s := &k.seen
+// checkEvent takes in one event.
+func (k *Checker) checkEvent() error {
+	s := &k.event
 	k.tally.totals.Events++
 	switch {
 	case len(s.Events) == 0 && s.State == "":
-		k.tally.unmapped(s.Activity)
+		k.tally.countUnmapped(s.Activity)
 		return nil
 	case s.At.IsZero():
-		k.tally.apart(&k.tally.totals.Undated)
+		k.tally.count(&k.tally.totals.Undated)
 		return nil
 	case !k.cal.Covers(k.cal.DateOf(s.At)):
-		k.tally.apart(&k.tally.totals.OutsideCalendar)
+		k.tally.count(&k.tally.totals.OutsideCalendar)
 		return nil
 	}
 	k.at = calendar.Truncate(s.At)
@@ -112,16 +112,16 @@ func (k *Checker) see() error {
 	if err := k.settle(); err != nil {
 		return err
 	}
-	k.tally.held(k.cal, &k.c, k.at, s.Unit)
+	k.tally.chargeTime(k.cal, &k.c, k.at, s.Unit)
 	kind, why, err := k.judge()
 	if err != nil {
 		return err
 	}
 	if len(k.missed) > 0 {
-		kind, why = TimedMoveMissed, said(k.missed[0])
+		kind, why = TimedMoveMissed, verbatim(k.missed[0])
 	}
 	if kind != "" {
-		k.tally.deviation(kind, DeviatingEvent{Case: k.c.ID, Event: k.seq + 1, Activity: s.Activity, At: k.at, State: before, Reason: why})
+		k.tally.countDeviation(kind, DeviatingEvent{Case: k.c.ID, Event: k.index + 1, Activity: s.Activity, At: k.at, State: before, Reason: why})
 	}
 	return nil
 }
@@ -133,18 +133,18 @@ func (k *Checker) settle() error {
 	if !k.c.Started() || k.c.Ended() {
 		return nil
 	}
-	if err := k.observe(nil, waiveAll, &k.buf); err != nil {
+	if err := k.decide(nil, waiveAll, &k.buf); err != nil {
 		return err
 	}
-	if slices.ContainsFunc(k.buf.Entries, func(e casefile.Entry) bool { return e.Kind == casefile.NotTaken && k.timed(e.Event) }) {
+	if slices.ContainsFunc(k.buf.Entries, func(e casefile.Entry) bool { return e.Kind == casefile.NotTaken && k.isTimed(e.Event) }) {
 		// A timed move is used up either way, but it was missed only if its guard was true.
-		if err := k.observe(nil, waiveAll&^casefile.WaiveTimed, &k.scratch); err != nil {
+		if err := k.decide(nil, waiveAll&^casefile.WaiveTimed, &k.scratch); err != nil {
 			return err
 		}
 		for i := range k.scratch.Entries {
 			e := &k.scratch.Entries[i]
 			moved := e.Kind == casefile.Moved || e.Kind == casefile.Stayed || e.Kind == casefile.Suspended
-			if moved && e.Actor == casefile.Engine && k.timed(e.Event) {
+			if moved && e.Actor == casefile.Engine && k.isTimed(e.Event) {
 				k.missed = append(k.missed, e.Event)
 			}
 		}
@@ -162,9 +162,9 @@ func (k *Checker) catchUp(event string) bool {
 	return i >= 0
 }
 
-// timed reports whether the present state has a move of that name that time
+// isTimed reports whether the present state has a move of that name that time
 // alone brings about.
-func (k *Checker) timed(event string) bool {
+func (k *Checker) isTimed(event string) bool {
 	mv := k.move(k.c.State, event)
 	if mv == nil || !mv.Automatic() {
 		return false
@@ -190,7 +190,7 @@ func (k *Checker) move(state, event string) *procedure.Move {
 // waiveAll checks what the table and the guards say, and nothing else.
 const waiveAll = casefile.WaiveBy | casefile.WaiveNotBy | casefile.WaiveNeeds | casefile.WaiveTimed
 
-func (k *Checker) observe(cmd *casefile.Command, w casefile.Waiver, buf *casefile.Decision) error {
+func (k *Checker) decide(cmd *casefile.Command, w casefile.Waiver, buf *casefile.Decision) error {
 	return casefile.DecideObserved(k.m, k.cal, k.org, &k.c, cmd, k.at, w, buf)
 }
 
@@ -201,13 +201,13 @@ func (k *Checker) apply(d *casefile.Decision) error {
 		if err := casefile.Apply(&k.c, e); err != nil {
 			return err
 		}
-		k.tally.passed(e, k.c.State)
+		k.tally.countEntry(e, k.c.State)
 	}
 	return nil
 }
 
-// place puts the case where the log says it stands, by an observed entry.
-func (k *Checker) place(event string) error {
+// force puts the case where the log says it stands, by an observed entry.
+func (k *Checker) force(event string) error {
 	if !k.c.Started() {
 		if opened, err := k.openAnyway(); err != nil || !opened {
 			return err
@@ -222,7 +222,7 @@ func (k *Checker) place(event string) error {
 		to = k.c.State
 	}
 	if to == k.c.State && !k.c.Suspended() {
-		return k.remark(cmd)
+		return k.recordStay(cmd)
 	}
 	if err := casefile.ForceState(k.m, k.cal, k.org, &k.c, cmd, to, k.at, &k.buf); err != nil {
 		return err
@@ -230,8 +230,8 @@ func (k *Checker) place(event string) error {
 	return k.apply(&k.buf)
 }
 
-// remark records that the event happened, in the visit that goes on.
-func (k *Checker) remark(cmd *casefile.Command) error {
+// recordStay records that the event happened, in the visit that goes on.
+func (k *Checker) recordStay(cmd *casefile.Command) error {
 	return casefile.Apply(&k.c, &casefile.Entry{
 		Seq: k.c.Seq + 1, At: k.at, Kind: casefile.Observed, Event: cmd.Event, Actor: cmd.Actor,
 		Rules: casefile.RulesEdition, Calendar: k.c.Calendar, Holder: k.c.Holder,
@@ -242,9 +242,9 @@ func (k *Checker) remark(cmd *casefile.Command) error {
 // openAnyway opens a case whose log does not begin with a proper opening; with
 // what the event carries, if that can be read.
 func (k *Checker) openAnyway() (bool, error) {
-	refused, err := k.put(k.command(procedure.OpenEvent), waiveAll)
+	refused, err := k.try(k.command(procedure.OpenEvent), waiveAll)
 	if err == nil && refused != nil {
-		refused, err = k.put(&casefile.Command{Event: procedure.OpenEvent}, waiveAll)
+		refused, err = k.try(&casefile.Command{Event: procedure.OpenEvent}, waiveAll)
 	}
 	if err != nil || refused != nil {
 		return false, err
@@ -258,8 +258,8 @@ func (k *Checker) openAnyway() (bool, error) {
 // states that have it: if they all lead to one state, there; if only one has
 // it, where Decide says it leads from there; else nobody knows.
 func (k *Checker) destination(event string) (string, error) {
-	if k.seen.State != "" || event == "" {
-		return k.seen.State, nil
+	if k.event.State != "" || event == "" {
+		return k.event.State, nil
 	}
 	var from []string
 	if k.move(k.c.State, event) != nil {
@@ -271,18 +271,18 @@ func (k *Checker) destination(event string) (string, error) {
 			}
 		}
 	}
-	ends := k.ends(event, from)
+	ends := k.targets(event, from)
 	switch {
 	case len(ends) == 1:
 		return ends[0], nil
 	case len(from) == 1:
-		return k.ask(event, from[0])
+		return k.simulate(event, from[0])
 	}
 	return "", nil
 }
 
-// ends lists the states to which an event leads from others, sorted.
-func (k *Checker) ends(event string, from []string) []string {
+// targets lists the states to which an event leads from others, sorted.
+func (k *Checker) targets(event string, from []string) []string {
 	var ends []string
 	branches := func(mv *procedure.Move, own string) {
 		for _, b := range mv.Branches {
@@ -301,8 +301,8 @@ func (k *Checker) ends(event string, from []string) []string {
 	return slices.Compact(ends)
 }
 
-// ask lets Decide say where an event leads from a state.
-func (k *Checker) ask(event, from string) (string, error) {
+// simulate lets Decide say where an event leads from a state.
+func (k *Checker) simulate(event, from string) (string, error) {
 	whole := k.c
 	defer func() { k.c = whole }()
 	k.c = *whole.Clone()
@@ -313,7 +313,7 @@ func (k *Checker) ask(event, from string) (string, error) {
 		}
 		k.c = *k.scratch.After().Clone()
 	}
-	refused, err := k.put(cmd, waiveAll)
+	refused, err := k.try(cmd, waiveAll)
 	if err != nil || refused != nil {
 		return "", err
 	}
@@ -323,10 +323,10 @@ func (k *Checker) ask(event, from string) (string, error) {
 // outsider is an actor who has no role at all.
 const outsider = "-"
 
-// roleplay is the organisation in which a foreign log is read: one unit for
+// standInOrganisation is the organisation in which a foreign log is read: one unit for
 // each role, and in it one officer, both named like the role. Who really did
 // what is compared apart, as persons.
-func roleplay(m *procedure.Machine) (*organisation.Timeline, error) {
+func standInOrganisation(m *procedure.Machine) (*organisation.Timeline, error) {
 	f := organisation.File{}
 	for _, r := range m.Roles {
 		f.Units = append(f.Units, organisation.Unit{
@@ -339,8 +339,8 @@ func roleplay(m *procedure.Machine) (*organisation.Timeline, error) {
 	return nothing.With(1, time.Time{}, 0, f.Facts())
 }
 
-// suspenders are the roles that may end the present suspension.
-func (k *Checker) suspenders() []string {
+// resumeRoles are the roles that may end the present suspension.
+func (k *Checker) resumeRoles() []string {
 	mv := k.move(k.c.State, k.c.Suspension.Event)
 	if mv == nil {
 		return nil

@@ -14,74 +14,74 @@ import (
 // words what is wrong. A missed timed move that the event itself records is
 // taken off the list.
 func (k *Checker) judge() (kind DeviationKind, why i18n.Text, err error) {
-	event := k.meant()
+	event := k.resolveEvent()
 	if event == "" {
 		return k.judgeState()
 	}
 	if k.catchUp(event) {
-		return "", why, k.place(event)
+		return "", why, k.force(event)
 	}
-	if mv := k.move(k.c.State, event); mv != nil && mv.Automatic() && !k.timed(event) && k.waits() {
+	if mv := k.move(k.c.State, event); mv != nil && mv.Automatic() && !k.isTimed(event) && k.hasOpenChildren() {
 		// Nothing but this event can tell that the children have ended.
-		return "", why, k.place(event)
+		return "", why, k.force(event)
 	}
 	if kind, why, err = k.attempt(event); err != nil {
 		return "", why, err
 	}
 	if kind != "" {
-		return kind, why, k.place(event)
+		return kind, why, k.force(event)
 	}
 	if err := k.apply(&k.scratch); err != nil {
 		return "", why, err
 	}
-	if s := k.seen.State; s != "" && k.c.State != s {
-		return Guard, elsewhere(k.c.State), k.place(event)
+	if s := k.event.State; s != "" && k.c.State != s {
+		return Guard, leadsTo(k.c.State), k.force(event)
 	}
 	return "", why, nil
 }
 
-// said is a name of the procedure, which is no word of either language.
-func said(name string) i18n.Text { return i18n.Text{VI: name, EN: name} }
+// verbatim is a name of the procedure, which is no word of either language.
+func verbatim(name string) i18n.Text { return i18n.Text{VI: name, EN: name} }
 
-// elsewhere says that the engine would have gone to another state.
-func elsewhere(state string) i18n.Text {
+// leadsTo says that the engine would have gone to another state.
+func leadsTo(state string) i18n.Text {
 	return i18n.Text{VI: "theo thủ tục thì đến «" + state + "»", EN: "by the procedure it leads to «" + state + "»"}
 }
 
 // notOpened says that the first event of a case is no opening.
 var notOpened = i18n.Text{VI: "hồ sơ chưa được mở", EN: "the case was not opened"}
 
-// meant is the move that the observed event stands for: of several the first that
+// resolveEvent is the move that the observed event stands for: of several the first that
 // the present state has; if it has none, the first that could be meant. It is
 // empty when the log only names a state.
-func (k *Checker) meant() string {
-	for _, e := range k.seen.Events {
+func (k *Checker) resolveEvent() string {
+	for _, e := range k.event.Events {
 		if k.move(k.c.State, e) != nil || e == casefile.EventResume && k.c.Suspended() {
 			return e
 		}
 	}
-	for _, e := range k.seen.Events {
-		if e != procedure.OpenEvent || !k.c.Started() || len(k.seen.Events) == 1 {
+	for _, e := range k.event.Events {
+		if e != procedure.OpenEvent || !k.c.Started() || len(k.event.Events) == 1 {
 			return e
 		}
 	}
 	return ""
 }
 
-// waits reports whether children of the case are open.
-func (k *Checker) waits() bool {
+// hasOpenChildren reports whether children of the case are open.
+func (k *Checker) hasOpenChildren() bool {
 	return slices.ContainsFunc(k.c.Children, func(c casefile.Child) bool { return c.Open() })
 }
 
 // judgeState decides an event of which the log only says where the case
 // stands afterwards: some move must lead there, or it stands there already.
 func (k *Checker) judgeState() (kind DeviationKind, why i18n.Text, err error) {
-	to := k.seen.State
+	to := k.event.State
 	if k.c.State == to {
 		return "", why, nil
 	}
 	if k.c.Ended() {
-		return Closed, said(k.c.State), k.place("")
+		return Closed, verbatim(k.c.State), k.force("")
 	}
 	moves := []*procedure.Move{k.m.Open}
 	if k.c.Started() {
@@ -92,7 +92,7 @@ func (k *Checker) judgeState() (kind DeviationKind, why i18n.Text, err error) {
 			continue
 		}
 		if k.catchUp(mv.Event) {
-			return "", why, k.place(mv.Event)
+			return "", why, k.force(mv.Event)
 		}
 		if mv.Automatic() {
 			continue
@@ -105,16 +105,16 @@ func (k *Checker) judgeState() (kind DeviationKind, why i18n.Text, err error) {
 			return "", why, k.apply(&k.scratch)
 		}
 		if found == "" {
-			found, reason = Guard, elsewhere(k.scratch.After().State)
+			found, reason = Guard, leadsTo(k.scratch.After().State)
 		}
 		if kind == "" {
 			kind, why = found, reason
 		}
 	}
 	if kind == "" {
-		kind, why = NoSuchMove, said(to)
+		kind, why = NoSuchMove, verbatim(to)
 	}
-	return kind, why, k.place("")
+	return kind, why, k.force("")
 }
 
 // attempt puts the event to the case and leaves the decision in scratch.
@@ -126,8 +126,8 @@ func (k *Checker) attempt(event string) (kind DeviationKind, why i18n.Text, err 
 		return k.resume()
 	}
 	cmd := k.command(event)
-	if k.seen.HasRoles {
-		refused, err := k.asOneOf(k.seen.Roles, cmd)
+	if k.event.HasRoles {
+		refused, err := k.tryAsAny(k.event.Roles, cmd)
 		if err != nil {
 			return "", why, err
 		}
@@ -136,10 +136,10 @@ func (k *Checker) attempt(event string) (kind DeviationKind, why i18n.Text, err 
 		}
 	}
 	waive := waiveAll &^ casefile.WaiveNotBy
-	refused, err := k.put(cmd, waive)
+	refused, err := k.try(cmd, waive)
 	if err == nil && refused == nil && k.tookChildMove() {
 		// No child was ordered, so the engine goes on by itself at once.
-		refused, err = k.put(cmd, waive&^casefile.WaiveTimed)
+		refused, err = k.try(cmd, waive&^casefile.WaiveTimed)
 	}
 	if err != nil {
 		return "", why, err
@@ -148,8 +148,8 @@ func (k *Checker) attempt(event string) (kind DeviationKind, why i18n.Text, err 
 		kind, why = kindOf(refused), refused.Reason
 	}
 	if kind == "" || kind == Guard || kind == LoopPolicy {
-		if lacking := k.lacking(event, refused == nil); lacking != "" {
-			return Needs, said(lacking), nil
+		if lacking := k.missingNeed(event, refused == nil); lacking != "" {
+			return Needs, verbatim(lacking), nil
 		}
 	}
 	return kind, why, nil
@@ -158,26 +158,26 @@ func (k *Checker) attempt(event string) (kind DeviationKind, why i18n.Text, err 
 // resume ends a suspension, by one of the observed roles or, when the log
 // does not name any, by one that may.
 func (k *Checker) resume() (DeviationKind, i18n.Text, error) {
-	roles := k.seen.Roles
-	if !k.seen.HasRoles {
-		roles = k.suspenders()
+	roles := k.event.Roles
+	if !k.event.HasRoles {
+		roles = k.resumeRoles()
 	}
-	refused, err := k.asOneOf(roles, k.command(casefile.EventResume))
+	refused, err := k.tryAsAny(roles, k.command(casefile.EventResume))
 	if err != nil || refused == nil {
 		return "", i18n.Text{}, err
 	}
 	return kindOf(refused), refused.Reason, nil
 }
 
-// asOneOf puts a command as an officer in each of the roles, until one of them
+// tryAsAny puts a command as an officer in each of the roles, until one of them
 // may. The refusal is the last one's; without roles an outsider's.
-func (k *Checker) asOneOf(roles []string, cmd *casefile.Command) (refused *casefile.Refusal, err error) {
+func (k *Checker) tryAsAny(roles []string, cmd *casefile.Command) (refused *casefile.Refusal, err error) {
 	asked := *cmd
 	if len(roles) == 0 {
 		roles = []string{outsider}
 	}
 	for _, asked.Actor = range roles {
-		refused, err = k.put(&asked, waiveAll&^casefile.WaiveBy)
+		refused, err = k.try(&asked, waiveAll&^casefile.WaiveBy)
 		if err != nil || refused == nil || refused.Code != casefile.CodeNotYours {
 			return refused, err
 		}
@@ -185,9 +185,9 @@ func (k *Checker) asOneOf(roles []string, cmd *casefile.Command) (refused *casef
 	return refused, nil
 }
 
-// put decides a command into scratch. An error that is no refusal is a fault.
-func (k *Checker) put(cmd *casefile.Command, w casefile.Waiver) (*casefile.Refusal, error) {
-	err := k.observe(cmd, w, &k.scratch)
+// try decides a command into scratch. An error that is no refusal is a fault.
+func (k *Checker) try(cmd *casefile.Command, w casefile.Waiver) (*casefile.Refusal, error) {
+	err := k.decide(cmd, w, &k.scratch)
 	if refused, ok := errors.AsType[*casefile.Refusal](err); ok {
 		return refused, nil
 	}
@@ -196,16 +196,16 @@ func (k *Checker) put(cmd *casefile.Command, w casefile.Waiver) (*casefile.Refus
 
 // command is the event as somebody puts it to the engine.
 func (k *Checker) command(event string) *casefile.Command {
-	s := &k.seen
+	s := &k.event
 	cmd := &casefile.Command{Event: event, Inputs: s.Given, Documents: s.Documents, Lacks: s.Lacks}
 	if s.Person != "" {
-		cmd.Actor = person + s.Person
+		cmd.Actor = personPrefix + s.Person
 	}
 	return cmd
 }
 
-// person keeps names of a log apart from casefile.Applicant and Parent.
-const person = "log:"
+// personPrefix keeps names of a log apart from casefile.Applicant and Parent.
+const personPrefix = "log:"
 
 // tookChildMove reports whether scratch used up a move that only waited for
 // children, of which there are none.
@@ -220,9 +220,9 @@ func (k *Checker) tookChildMove() bool {
 	})
 }
 
-// lacking names a need that the log can show and does not: of the move, and
+// missingNeed names a need that the log can show and does not: of the move, and
 // of the branch that was taken.
-func (k *Checker) lacking(event string, decided bool) string {
+func (k *Checker) missingNeed(event string, decided bool) string {
 	mv := k.move(k.c.State, event)
 	if mv == nil {
 		return ""
@@ -250,7 +250,7 @@ func branchOf(entries []casefile.Entry, event string) int {
 }
 
 func (k *Checker) carries(name string) bool {
-	s := &k.seen
+	s := &k.event
 	return name == procedure.NeedLacks && len(s.Lacks) > 0 ||
 		slices.ContainsFunc(s.Given, func(g casefile.Input) bool { return g.Name == name }) ||
 		slices.ContainsFunc(s.Documents, func(d casefile.Document) bool { return d.Name == name })

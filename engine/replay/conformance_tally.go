@@ -145,32 +145,32 @@ type OverLimit struct {
 // Names that a log makes up are kept up to this number; the rest are counted
 // under the last.
 const (
-	mostNames = 10_000
+	maxNames  = 10_000
 	otherName = "…"
 )
 
 // tally counts while cases go by.
 type tally struct {
-	m       *procedure.Machine
-	totals  Report // without its lists
-	kinds   map[DeviationKind]*Deviation
-	places  map[placeKey]int
-	strange map[string]*Unmapped
-	states  map[string]*StateTime
-	roles   map[heldKey]time.Duration
-	units   map[string]time.Duration
-	clocks  map[string]*OverLimit
+	m          *procedure.Machine
+	totals     Report // without its lists
+	kinds      map[DeviationKind]*Deviation
+	locations  map[locationKey]int
+	activities map[string]*Unmapped
+	states     map[string]*StateTime
+	roles      map[heldKey]time.Duration
+	units      map[string]time.Duration
+	clocks     map[string]*OverLimit
 
 	// Of the present case.
-	id      string
-	checked bool
-	last    time.Time // of the last event checked
-	kindIn  map[DeviationKind]bool
-	stateIn map[string]bool
-	clockIn map[string]bool
+	id         string
+	checked    bool
+	last       time.Time // of the last event checked
+	seenKinds  map[DeviationKind]bool
+	seenStates map[string]bool
+	seenClocks map[string]bool
 }
 
-type placeKey struct {
+type locationKey struct {
 	kind            DeviationKind
 	state, activity string
 }
@@ -180,7 +180,7 @@ type heldKey struct {
 	waiting procedure.WaitsFor
 }
 
-func (a placeKey) compare(b placeKey) int {
+func (a locationKey) compare(b locationKey) int {
 	return cmp.Or(cmp.Compare(a.kind, b.kind), cmp.Compare(a.state, b.state), cmp.Compare(a.activity, b.activity))
 }
 
@@ -190,9 +190,9 @@ func (a heldKey) compare(b heldKey) int {
 
 func newTally(m *procedure.Machine) *tally {
 	t := &tally{
-		m: m, kinds: map[DeviationKind]*Deviation{}, places: map[placeKey]int{}, strange: map[string]*Unmapped{},
+		m: m, kinds: map[DeviationKind]*Deviation{}, locations: map[locationKey]int{}, activities: map[string]*Unmapped{},
 		states: map[string]*StateTime{}, roles: map[heldKey]time.Duration{}, units: map[string]time.Duration{},
-		clocks: map[string]*OverLimit{}, kindIn: map[DeviationKind]bool{}, stateIn: map[string]bool{}, clockIn: map[string]bool{},
+		clocks: map[string]*OverLimit{}, seenKinds: map[DeviationKind]bool{}, seenStates: map[string]bool{}, seenClocks: map[string]bool{},
 	}
 	for _, s := range m.States {
 		t.states[s.Name] = &StateTime{State: s.Name}
@@ -206,73 +206,73 @@ func newTally(m *procedure.Machine) *tally {
 func (t *tally) begin(id string) {
 	t.totals.Cases++
 	t.id, t.checked, t.last = id, false, time.Time{}
-	clear(t.kindIn)
-	clear(t.stateIn)
-	clear(t.clockIn)
+	clear(t.seenKinds)
+	clear(t.seenStates)
+	clear(t.seenClocks)
 }
 
 func (t *tally) end(c *casefile.Case) {
 	switch {
 	case !t.checked:
 		t.totals.Unchecked++
-	case len(t.kindIn) == 0 && c.Started():
+	case len(t.seenKinds) == 0 && c.Started():
 		t.totals.Fitting++
 	}
 	if s := t.states[c.State]; s != nil {
 		s.Ended++
 	}
-	if len(t.clockIn) > 0 {
-		t.apart(&t.totals.Late)
+	if len(t.seenClocks) > 0 {
+		t.count(&t.totals.Late)
 	}
 }
 
-// apart counts something of the present case.
-func (t *tally) apart(a *Counter) {
+// count counts something of the present case.
+func (t *tally) count(a *Counter) {
 	if a.Count == 0 {
 		a.FirstCase = t.id
 	}
 	a.Count++
 }
 
-func (t *tally) unmapped(activity string) {
-	if t.strange[activity] == nil && len(t.strange) >= mostNames {
+func (t *tally) countUnmapped(activity string) {
+	if t.activities[activity] == nil && len(t.activities) >= maxNames {
 		activity = otherName
 	}
-	u := t.strange[activity]
+	u := t.activities[activity]
 	if u == nil {
 		u = &Unmapped{Activity: activity, FirstCase: t.id}
-		t.strange[activity] = u
+		t.activities[activity] = u
 	}
 	u.Count++
 }
 
-func (t *tally) deviation(kind DeviationKind, f DeviatingEvent) {
+func (t *tally) countDeviation(kind DeviationKind, f DeviatingEvent) {
 	d := t.kinds[kind]
 	if d == nil {
 		d = &Deviation{Kind: kind, First: f}
 		t.kinds[kind] = d
 	}
 	d.Count++
-	if !t.kindIn[kind] {
-		t.kindIn[kind] = true
+	if !t.seenKinds[kind] {
+		t.seenKinds[kind] = true
 		d.Cases++
 	}
-	key := placeKey{kind, f.State, f.Activity}
-	if _, known := t.places[key]; !known && len(t.places) >= mostNames {
+	key := locationKey{kind, f.State, f.Activity}
+	if _, known := t.locations[key]; !known && len(t.locations) >= maxNames {
 		key.activity = otherName
 	}
-	t.places[key]++
+	t.locations[key]++
 }
 
-// held charges the time since the last event to where the case stood.
-func (t *tally) held(cal *calendar.Calendar, c *casefile.Case, now time.Time, unit string) {
+// chargeTime charges the time since the last event to where the case stood.
+func (t *tally) chargeTime(cal *calendar.Calendar, c *casefile.Case, now time.Time, unit string) {
 	if !t.last.IsZero() && now.After(t.last) && c.Started() && !c.Ended() {
 		open := cal.Between(t.last, now)
 		s := t.states[c.State]
 		s.Elapsed += now.Sub(t.last)
 		s.Open += open
 		t.roles[heldKey{c.Holder.Role, c.Wait}] += open
-		if _, known := t.units[unit]; !known && len(t.units) >= mostNames {
+		if _, known := t.units[unit]; !known && len(t.units) >= maxNames {
 			unit = otherName
 		}
 		t.units[unit] += open
@@ -280,16 +280,16 @@ func (t *tally) held(cal *calendar.Calendar, c *casefile.Case, now time.Time, un
 	t.last = now
 }
 
-// passed counts what an entry says has passed, and visits.
-func (t *tally) passed(e *casefile.Entry, state string) {
+// countEntry counts what an entry says has passed, and visits.
+func (t *tally) countEntry(e *casefile.Entry, state string) {
 	switch {
 	case e.Kind.ChangesState():
-		t.visit(e.To)
+		t.countVisit(e.To)
 	case e.Kind != casefile.Expired || e.Deadline.Class != casefile.Overdue:
 	case e.Deadline.Timer == procedure.VisitClock:
 		t.states[state].Overdue++
-	case !t.clockIn[e.Deadline.Timer]:
-		t.clockIn[e.Deadline.Timer] = true
+	case !t.seenClocks[e.Deadline.Timer]:
+		t.seenClocks[e.Deadline.Timer] = true
 		o := t.clocks[e.Deadline.Timer]
 		if o.Cases == 0 {
 			o.FirstCase = t.id
@@ -298,11 +298,11 @@ func (t *tally) passed(e *casefile.Entry, state string) {
 	}
 }
 
-func (t *tally) visit(state string) {
+func (t *tally) countVisit(state string) {
 	s := t.states[state]
 	s.Visits++
-	if !t.stateIn[state] {
-		t.stateIn[state] = true
+	if !t.seenStates[state] {
+		t.seenStates[state] = true
 		s.Cases++
 	}
 }
@@ -313,11 +313,11 @@ func (k *Checker) Report() Report {
 	r := t.totals
 	for _, kind := range deviationKinds {
 		if d := t.kinds[kind]; d != nil {
-			r.Deviations = append(r.Deviations, t.located(*d))
+			r.Deviations = append(r.Deviations, t.withLocations(*d))
 		}
 	}
-	for _, activity := range slices.Sorted(maps.Keys(t.strange)) {
-		r.Unmapped = append(r.Unmapped, *t.strange[activity])
+	for _, activity := range slices.Sorted(maps.Keys(t.activities)) {
+		r.Unmapped = append(r.Unmapped, *t.activities[activity])
 	}
 	for _, s := range t.m.States {
 		r.States = append(r.States, *t.states[s.Name])
@@ -338,10 +338,10 @@ func (k *Checker) Report() Report {
 }
 
 // whole gives a deviation its places.
-func (t *tally) located(d Deviation) Deviation {
-	for _, key := range slices.SortedFunc(maps.Keys(t.places), placeKey.compare) {
+func (t *tally) withLocations(d Deviation) Deviation {
+	for _, key := range slices.SortedFunc(maps.Keys(t.locations), locationKey.compare) {
 		if key.kind == d.Kind {
-			d.Where = append(d.Where, Location{key.state, key.activity, t.places[key]})
+			d.Where = append(d.Where, Location{key.state, key.activity, t.locations[key]})
 		}
 	}
 	return d

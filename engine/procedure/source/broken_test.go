@@ -25,7 +25,7 @@ func brokenFiles(t testing.TB) ([]string, func(string) ([]byte, error)) {
 	if err != nil || len(paths) < 60 {
 		t.Fatalf("%d broken definitions, want at least 60 (%v)", len(paths), err)
 	}
-	catalogue := from(shipped(t))
+	catalogue := lookupIn(shipped(t))
 	return paths, func(name string) ([]byte, error) {
 		if b, err := os.ReadFile(brokenFolder + "/child/" + name + ".yaml"); err == nil {
 			return b, nil
@@ -34,8 +34,8 @@ func brokenFiles(t testing.TB) ([]string, func(string) ([]byte, error)) {
 	}
 }
 
-// said writes faults as a .want file has them.
-func said(faults Faults) string {
+// formatFaults writes faults as a .want file has them.
+func formatFaults(faults Faults) string {
 	var b strings.Builder
 	for _, f := range faults {
 		fmt.Fprintf(&b, "en %s\nvi %s\n", f.In(i18n.EN), f.In(i18n.VI))
@@ -70,7 +70,7 @@ func TestBrokenDefinitionsSayWhatIsWrong(t *testing.T) {
 				t.Fatal(err)
 			}
 			m, d, faults := Procedure(filepath.Base(path), b, lookup)
-			golden(t, strings.TrimSuffix(path, ".yaml")+".want", said(faults))
+			golden(t, strings.TrimSuffix(path, ".yaml")+".want", formatFaults(faults))
 			if d == nil || (m == nil) != (faults.ErrorCount() > 0) {
 				t.Errorf("machine %v, definition %v with %d errors", m != nil, d != nil, faults.ErrorCount())
 			}
@@ -103,6 +103,6 @@ func TestWhatTheBrokenFilesWereMadeFromLintsClean(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, _, faults := Procedure("base.yaml", b, nil); len(faults) > 0 {
-		t.Error(said(faults))
+		t.Error(formatFaults(faults))
 	}
 }

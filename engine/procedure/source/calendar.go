@@ -43,24 +43,24 @@ func calendarKeys(d *calendar.Data) mapping {
 	return mapping{
 		required("language", language),
 		required("calendar", word(&d.Name)),
-		required("edition", line(&d.Edition)),
+		required("edition", str(&d.Edition)),
 		required("title", text(&d.Title)),
-		key("offset", value(&d.Offset, wantOffset)),
+		key("offset", textValue(&d.Offset, wantOffset)),
 		required("from", date(&d.From)),
 		required("to", date(&d.To)),
-		required("sessions", items(&d.Sessions, session)),
-		key("closures", to(&d.Closures, (*reader).closures)),
-		key("worked", items(&d.Worked, worked)),
-		key("provisional", items(&d.Provisional, whole[int])),
-		key("source", lines(&d.Source)),
+		required("sessions", items(&d.Sessions, sessionKeys)),
+		key("closures", with(&d.Closures, (*reader).closures)),
+		key("worked", items(&d.Worked, workedDayKeys)),
+		key("provisional", items(&d.Provisional, positiveInt[int])),
+		key("source", strs(&d.Source)),
 	}
 }
 
-func worked(w *calendar.WorkedDay) mapping {
+func workedDayKeys(w *calendar.WorkedDay) mapping {
 	return mapping{
 		required("date", date(&w.Date)),
 		required("for", date(&w.For)),
 		required("title", text(&w.Title)),
-		key("basis", lines(&w.Basis)),
+		key("basis", strs(&w.Basis)),
 	}
 }

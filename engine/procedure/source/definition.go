@@ -10,67 +10,67 @@ import (
 // Past the bounds of the language one item more is read, so that the meaning
 // can say that it is too many.
 const (
-	readStates = 65
-	readMoves  = 33
+	maxStatesRead = 65
+	maxMovesRead  = 33
 )
 
 // procedureKeys are the keys at the top of a procedure.
 func procedureKeys(d *procedure.Definition) mapping {
 	return mapping{
-		key("language", whole(&d.Language)),
+		key("language", positiveInt(&d.Language)),
 		key("procedure", word(&d.Name)),
-		key("version", whole(&d.Version)),
-		key("code", line(&d.Code)),
+		key("version", positiveInt(&d.Version)),
+		key("code", str(&d.Code)),
 		key("title", text(&d.Title)),
-		key("legal", to(&d.Legal, (*reader).legal)),
+		key("legal", with(&d.Legal, (*reader).legal)),
 		key("fee", text(&d.Fee)),
 		key("roles", entries(&d.Roles, named)),
 		key("documents", entries(&d.Documents, document)),
-		key("data", entries(&d.Data, data)),
-		key("clocks", entries(&d.Clocks, clock)),
+		key("data", entries(&d.Data, fieldKeys)),
+		key("clocks", entries(&d.Clocks, clockKeys)),
 		key("open", decodeFunc(func(r *reader, n *node, path string) {
 			d.Open = &procedure.MoveDef{}
-			move(d.Open, "").decode(r, n, path)
+			moveKeys(d.Open, "").decode(r, n, path)
 		})),
-		key("everywhere", upTo(readMoves, &d.Everywhere, everywhere)),
+		key("everywhere", entriesUpTo(maxMovesRead, &d.Everywhere, everywhereKeys)),
 		key("loop_policy", decodeFunc(func(r *reader, n *node, path string) {
 			d.LoopPolicy = &procedure.LoopPolicy{}
-			policy(d.LoopPolicy).decode(r, n, path)
+			loopPolicyKeys(d.LoopPolicy).decode(r, n, path)
 		})),
-		key("states", upTo(readStates, &d.States, state)),
+		key("states", entriesUpTo(maxStatesRead, &d.States, stateKeys)),
 	}
 }
 
 // sections are the mappings of a procedure, to say in which of them a key belongs.
 var sections = []section{
 	{procedureKeys(&procedure.Definition{}), "đầu tệp", "the top of the file"},
-	{legal(&procedure.Legal{}), "legal", "legal"},
+	{legalKeys(&procedure.Legal{}), "legal", "legal"},
 	{documentKeys(&procedure.Document{}), "một giấy tờ của documents", "a document"},
-	{data(&procedure.Field{}, ""), "một trường của data", "a field of data"},
-	{clock(&procedure.ClockDef{}, ""), "một thời hạn của clocks", "a clock"},
-	{state(&procedure.StateDef{}, ""), "một trạng thái", "a state"},
-	{move(&procedure.MoveDef{}, ""), "một bước chuyển", "a move"},
-	{everywhere(&procedure.MoveDef{}, ""), "một bước của everywhere", "a move of everywhere"},
-	{branch(&procedure.BranchDef{}), "một nhánh của choose", "a branch of choose"},
-	{child(&procedure.ChildDef{}, ""), "một hồ sơ con của opens", "a child of opens"},
-	{policy(&procedure.LoopPolicy{}), "loop_policy", "loop_policy"},
+	{fieldKeys(&procedure.Field{}, ""), "một trường của data", "a field of data"},
+	{clockKeys(&procedure.ClockDef{}, ""), "một thời hạn của clocks", "a clock"},
+	{stateKeys(&procedure.StateDef{}, ""), "một trạng thái", "a state"},
+	{moveKeys(&procedure.MoveDef{}, ""), "một bước chuyển", "a move"},
+	{everywhereKeys(&procedure.MoveDef{}, ""), "một bước của everywhere", "a move of everywhere"},
+	{branchKeys(&procedure.BranchDef{}), "một nhánh của choose", "a branch of choose"},
+	{childKeys(&procedure.ChildDef{}, ""), "một hồ sơ con của opens", "a child of opens"},
+	{loopPolicyKeys(&procedure.LoopPolicy{}), "loop_policy", "loop_policy"},
 }
 
-func legal(l *procedure.Legal) mapping {
+func legalKeys(l *procedure.Legal) mapping {
 	return mapping{
-		key("basis", lines(&l.Basis)),
-		key("source", line(&l.Source)),
+		key("basis", strs(&l.Basis)),
+		key("source", str(&l.Source)),
 		key("from", date(&l.From)),
 		key("to", date(&l.To)),
-		key("unverified", lines(&l.Unverified)),
+		key("unverified", strs(&l.Unverified)),
 		key("differs", entries(&l.Differs, named)),
 	}
 }
 
 func (r *reader) legal(n *node, path string) procedure.Legal {
 	var l procedure.Legal
-	legal(&l).decode(r, n, path)
-	if l.To != 0 && l.To < l.From && !r.said(path, path+".to") {
+	legalKeys(&l).decode(r, n, path)
+	if l.To != 0 && l.To < l.From && !r.hasFault(path, path+".to") {
 		r.fault("C04", path+".to", "to", "ngày không trước from | a date not before from")
 	}
 	return l
@@ -86,7 +86,7 @@ func named(x *procedure.Named, name string) decoder {
 func document(d *procedure.Document, name string) decoder {
 	d.Name = name
 	return decodeFunc(func(r *reader, n *node, path string) {
-		if n.form == formMap {
+		if n.kind == mapNode {
 			documentKeys(d).decode(r, n, path)
 		} else {
 			d.Title = r.text(n, path)
@@ -98,22 +98,22 @@ func documentKeys(d *procedure.Document) mapping {
 	return mapping{key("title", text(&d.Title)), key("result_of", words(&d.ResultOf))}
 }
 
-func data(f *procedure.Field, name string) mapping {
+func fieldKeys(f *procedure.Field, name string) mapping {
 	f.Name = name
 	return mapping{
 		key("type", word(&f.Type)),
-		key("values", decodeFunc(func(r *reader, n *node, path string) { f.Values, f.Titles = r.choices(n, path) })),
-		key("personal", truth(&f.Personal)),
+		key("values", decodeFunc(func(r *reader, n *node, path string) { f.Values, f.Titles = r.enumValues(n, path) })),
+		key("personal", boolean(&f.Personal)),
 		key("title", text(&f.Title)),
 	}
 }
 
-// choices reads the members of an enumeration: each with a title or, in a list, without.
-func (r *reader) choices(n *node, path string) (values []string, titles map[string]i18n.Text) {
-	switch n.form {
-	case formList:
+// enumValues reads the members of an enumeration: each with a title or, in a list, without.
+func (r *reader) enumValues(n *node, path string) (values []string, titles map[string]i18n.Text) {
+	switch n.kind {
+	case listNode:
 		return r.names(n, path), nil
-	case formMap:
+	case mapNode:
 		var list []procedure.Named
 		entries(&list, named).decode(r, n, path)
 		titles = map[string]i18n.Text{}
@@ -122,28 +122,28 @@ func (r *reader) choices(n *node, path string) (values []string, titles map[stri
 		}
 		return values, titles
 	}
-	r.wrong(n, path, wantList)
+	r.expected(n, path, wantList)
 	return nil, nil
 }
 
-func clock(k *procedure.ClockDef, name string) mapping {
+func clockKeys(k *procedure.ClockDef, name string) mapping {
 	k.Name = name
 	return mapping{
 		key("title", text(&k.Title)),
-		key("basis", lines(&k.Basis)),
+		key("basis", strs(&k.Basis)),
 		key("within", allowance(&k.Within, wantLimit)),
 		key("starts", words(&k.Starts)),
 		key("stops", words(&k.Stops)),
 		key("paused_in", words(&k.PausedIn)),
-		key("warn_at", to(&k.WarnAt, (*reader).warnings)),
+		key("warn_at", with(&k.WarnAt, (*reader).warnings)),
 	}
 }
 
-func policy(p *procedure.LoopPolicy) mapping {
-	return mapping{key("at_most", whole(&p.AtMost)), key("refuse", text(&p.Refuse))}
+func loopPolicyKeys(p *procedure.LoopPolicy) mapping {
+	return mapping{key("at_most", positiveInt(&p.AtMost)), key("refuse", text(&p.Refuse))}
 }
 
-func state(s *procedure.StateDef, name string) mapping {
+func stateKeys(s *procedure.StateDef, name string) mapping {
 	s.Name = name
 	return mapping{
 		key("title", text(&s.Title)),
@@ -151,23 +151,23 @@ func state(s *procedure.StateDef, name string) mapping {
 		key("duty", text(&s.Duty)),
 		key("waits_for", word(&s.WaitsFor)),
 		key("within", allowance(&s.Within, wantReason)),
-		key("warn_at", to(&s.WarnAt, (*reader).warnings)),
+		key("warn_at", with(&s.WarnAt, (*reader).warnings)),
 		key("forward_to", words(&s.ForwardTo)),
-		key("opens", entries(&s.Opens, child)),
-		key("moves", upTo(readMoves, &s.Moves, move)),
+		key("opens", entries(&s.Opens, childKeys)),
+		key("moves", entriesUpTo(maxMovesRead, &s.Moves, moveKeys)),
 		key("outcome", word(&s.Outcome)),
-		key("national_status", whole(&s.NationalStatus)),
+		key("national_status", positiveInt(&s.NationalStatus)),
 	}
 }
 
-func child(c *procedure.ChildDef, name string) mapping {
+func childKeys(c *procedure.ChildDef, name string) mapping {
 	c.Name = name
 	return mapping{
 		key("procedure", word(&c.Procedure)),
 		key("at", word(&c.At)),
 		key("when", guard(&c.When)),
-		key("with", to(&c.With, (*reader).pairs)),
-		key("returns", to(&c.Returns, (*reader).pairs)),
+		key("with", with(&c.With, (*reader).pairs)),
+		key("returns", with(&c.Returns, (*reader).pairs)),
 	}
 }
 
@@ -182,48 +182,48 @@ func (r *reader) pairs(n *node, path string) []procedure.Pair {
 	return list
 }
 
-func move(m *procedure.MoveDef, event string) mapping {
+func moveKeys(m *procedure.MoveDef, event string) mapping {
 	m.Event = event
 	return mapping{
 		key("title", text(&m.Title)),
 		key("by", words(&m.By)),
 		key("not_by", words(&m.NotBy)),
 		key("when", guard(&m.When)),
-		key("needs", to(&m.Needs, (*reader).needs)),
-		key("at_most", whole(&m.AtMost)),
-		key("after", to(&m.After, (*reader).trigger)),
-		key("issues", to(&m.Issues, (*reader).issues)),
-		key("sends_back", truth(&m.SendsBack)),
-		key("extends", to(&m.Extends, (*reader).extensions)),
-		key("suspends", to(&m.Suspends, (*reader).suspension)),
+		key("needs", with(&m.Needs, (*reader).needs)),
+		key("at_most", positiveInt(&m.AtMost)),
+		key("after", with(&m.After, (*reader).trigger)),
+		key("issues", with(&m.Issues, (*reader).issues)),
+		key("sends_back", boolean(&m.SendsBack)),
+		key("extends", with(&m.Extends, (*reader).extensions)),
+		key("suspends", with(&m.Suspends, (*reader).suspension)),
 		key("to", word(&m.To)),
-		key("choose", to(&m.Choose, (*reader).choose)),
+		key("choose", with(&m.Choose, (*reader).branches)),
 	}
 }
 
-// everywhere is a move from all states, but for some.
-func everywhere(m *procedure.MoveDef, event string) mapping {
-	return append(move(m, event), key("except", words(&m.Except)))
+// everywhereKeys is a move from all states, but for some.
+func everywhereKeys(m *procedure.MoveDef, event string) mapping {
+	return append(moveKeys(m, event), key("except", words(&m.Except)))
 }
 
-func (r *reader) choose(n *node, path string) []procedure.BranchDef {
-	if n.form != formList {
-		r.wrong(n, path, wantBranches)
+func (r *reader) branches(n *node, path string) []procedure.BranchDef {
+	if n.kind != listNode {
+		r.expected(n, path, wantBranches)
 		return nil
 	}
 	list := make([]procedure.BranchDef, len(n.items))
 	for i, v := range n.items {
-		branch(&list[i]).decode(r, v, nth(path, i))
+		branchKeys(&list[i]).decode(r, v, indexPath(path, i))
 	}
 	return list
 }
 
-func branch(b *procedure.BranchDef) mapping {
+func branchKeys(b *procedure.BranchDef) mapping {
 	return mapping{
 		key("when", guard(&b.When)),
-		key("needs", to(&b.Needs, (*reader).needs)),
-		key("issues", to(&b.Issues, (*reader).issues)),
-		key("sends_back", truth(&b.SendsBack)),
+		key("needs", with(&b.Needs, (*reader).needs)),
+		key("issues", with(&b.Issues, (*reader).issues)),
+		key("sends_back", boolean(&b.SendsBack)),
 		key("refuse", text(&b.Refuse)),
 		key("to", word(&b.To)),
 	}
@@ -263,7 +263,7 @@ func (r *reader) extensions(n *node, path string) []procedure.Extension {
 }
 
 func (r *reader) suspension(n *node, path string) *procedure.Suspension {
-	if bilingual(n) {
+	if isProse(n) {
 		return &procedure.Suspension{Reason: r.text(n, path)}
 	}
 	l, ok := r.limit(n, path, wantReason)
@@ -277,7 +277,7 @@ func (r *reader) suspension(n *node, path string) *procedure.Suspension {
 func (r *reader) trigger(n *node, path string) *procedure.Trigger {
 	clock, named := strings.CutPrefix(n.text, "expiry of ")
 	switch {
-	case n.form != formText:
+	case n.kind != textNode:
 	case n.text == "expiry":
 		return &procedure.Trigger{Kind: procedure.TriggerExpiry}
 	case n.text == "all children":

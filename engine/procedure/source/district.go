@@ -16,14 +16,14 @@ type DistrictFile struct {
 	// File is what could be read, never nil. With an error among the faults nothing may
 	// be taken from it.
 	*organisation.File
-	read *reader
+	reader *reader
 }
 
 // District reads a district file and checks what it says by itself. What only shows
 // beside its procedures is checked by [DistrictFile.Check].
 func District(file string, b []byte) DistrictFile {
 	f := &organisation.File{}
-	r, parsed := decodeFile(file, b, district(f))
+	r, parsed := decodeFile(file, b, districtKeys(f))
 	d := DistrictFile{f, r}
 	if !parsed {
 		return d
@@ -31,12 +31,12 @@ func District(file string, b []byte) DistrictFile {
 	// A key of a unit that is not understood may be what declares a name.
 	unread := slices.ContainsFunc(r.faults, func(f Fault) bool { return f.Code == "C01" && strings.HasPrefix(f.Path, "units.") })
 	for _, x := range f.Check() {
-		path := fromOne(x.Path)
-		if r.said(path, path) || x.Unknown != "" && unread {
+		path := countFromOne(x.Path)
+		if r.hasFault(path, path) || x.Unknown != "" && unread {
 			continue
 		}
 		if x.Unknown != "" {
-			r.fault("C03", path, cut(x.Unknown)).Hint = didYouMean(x.Unknown, districtNames(f, path))
+			r.fault("C03", path, excerpt(x.Unknown)).Hint = didYouMean(x.Unknown, districtNames(f, path))
 			continue
 		}
 		fault := r.fault("C04", path)
@@ -46,9 +46,9 @@ func District(file string, b []byte) DistrictFile {
 }
 
 // Faults are those of what the file says by itself.
-func (d DistrictFile) Faults() Faults { return slices.Clone(d.read.faults).sorted() }
+func (d DistrictFile) Faults() Faults { return slices.Clone(d.reader.faults).sorted() }
 
-func district(f *organisation.File) mapping {
+func districtKeys(f *organisation.File) mapping {
 	return mapping{
 		required("language", language),
 		required("district", id(&f.District)),
@@ -56,19 +56,19 @@ func district(f *organisation.File) mapping {
 		key("continues", words(&f.Continues)),
 		key("code", word(&f.Code)),
 		required("calendar", word(&f.Calendar)),
-		key("sessions", items(&f.Sessions, session)),
-		key("closures", to(&f.Closures, (*reader).closures)),
+		key("sessions", items(&f.Sessions, sessionKeys)),
+		key("closures", with(&f.Closures, (*reader).closures)),
 		key("indicators", word(&f.Indicators)),
 		required("units", entries(&f.Units, unit)),
-		key("leave", items(&f.Leave, leave)),
-		required("roles", to(&f.Roles, (*reader).bindings)),
-		required("procedures", entries(&f.Procedures, running)),
+		key("leave", items(&f.Leave, leaveKeys)),
+		required("roles", with(&f.Roles, (*reader).bindings)),
+		required("procedures", entries(&f.Procedures, districtProcedureKeys)),
 	}
 }
 
 func unit(u *organisation.Unit, name string) decoder {
 	u.ID = name
-	return identified(name, unitKeys(u))
+	return withID(name, unitKeys(u))
 }
 
 func unitKeys(u *organisation.Unit) mapping {
@@ -86,8 +86,8 @@ func unitKeys(u *organisation.Unit) mapping {
 // officer reads the roles of a person, or a map with their name.
 func officer(o *organisation.Officer, name string) decoder {
 	o.ID = name
-	return identified(name, decodeFunc(func(r *reader, n *node, path string) {
-		if n.form == formMap {
+	return withID(name, decodeFunc(func(r *reader, n *node, path string) {
+		if n.kind == mapNode {
 			officerKeys(o).decode(r, n, path)
 		} else {
 			o.Roles = r.names(n, path)
@@ -96,32 +96,32 @@ func officer(o *organisation.Officer, name string) decoder {
 }
 
 func officerKeys(o *organisation.Officer) mapping {
-	return mapping{key("name", line(&o.Name)), key("login", line(&o.Login)), key("roles", words(&o.Roles))}
+	return mapping{key("name", str(&o.Name)), key("login", str(&o.Login)), key("roles", words(&o.Roles))}
 }
 
-// identified reads the value of a key that is the name of a unit or a person.
-func identified(name string, value decoder) decoder {
+// withID reads the value of a key that is the name of a unit or a person.
+func withID(name string, value decoder) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) {
 		r.checkID(name, path)
 		value.decode(r, n, path)
 	})
 }
 
-func leave(l *organisation.Leave) mapping {
+func leaveKeys(l *organisation.Leave) mapping {
 	return mapping{
 		required("officer", id(&l.Officer)),
 		required("from", date(&l.From)),
 		required("to", date(&l.To)),
-		key("hours", to(&l.Hours, (*reader).hours)),
+		key("hours", with(&l.Hours, (*reader).hours)),
 		key("substitute", id(&l.Substitute)),
 	}
 }
 
-func session(s *calendar.Sessions) mapping {
+func sessionKeys(s *calendar.Sessions) mapping {
 	return mapping{
-		required("days", value(&s.Days, wantDays)),
-		required("hours", to(&s.Hours, (*reader).hours)),
-		key("season", value(&s.Season, wantSeason)),
+		required("days", textValue(&s.Days, wantDays)),
+		required("hours", with(&s.Hours, (*reader).hours)),
+		key("season", textValue(&s.Season, wantSeason)),
 	}
 }
 
@@ -130,24 +130,24 @@ func (r *reader) hours(n *node, path string) []calendar.Span {
 	var list []calendar.Span
 	r.list(n, path, func(v *node, at string) {
 		var span calendar.Span
-		if r.into(v, at, wantHours, &span) {
+		if r.unmarshal(v, at, wantHours, &span) {
 			list = append(list, span)
 		}
 	})
-	if list == nil && !r.said(path, path) {
+	if list == nil && !r.hasFault(path, path) {
 		r.fault("C04", path, "hours", wantHours)
 	}
 	return list
 }
 
-// closure closes a date, or all up to another, or the same hours of each.
-func closure(c *calendar.Closure, last *calendar.Date) mapping {
+// closureKeys closes a date, or all up to another, or the same hours of each.
+func closureKeys(c *calendar.Closure, last *calendar.Date) mapping {
 	return mapping{
 		required("date", date(&c.Date)),
 		key("to", date(last)),
-		key("hours", to(&c.Hours, (*reader).hours)),
+		key("hours", with(&c.Hours, (*reader).hours)),
 		required("title", text(&c.Title)),
-		key("basis", lines(&c.Basis)),
+		key("basis", strs(&c.Basis)),
 	}
 }
 
@@ -157,10 +157,10 @@ func (r *reader) closures(n *node, path string) []calendar.Closure {
 	r.list(n, path, func(v *node, at string) {
 		var c calendar.Closure
 		var last calendar.Date
-		closure(&c, &last).decode(r, v, at)
-		if until := at + ".to"; r.at[until] == (Position{}) {
+		closureKeys(&c, &last).decode(r, v, at)
+		if until := at + ".to"; r.positions[until] == (Position{}) {
 			last = c.Date
-		} else if (last < c.Date || last-c.Date > 366) && !r.said(at, until) && !r.said(at, at+".date") {
+		} else if (last < c.Date || last-c.Date > 366) && !r.hasFault(at, until) && !r.hasFault(at, at+".date") {
 			r.fault("C04", until, "to", "ngày sau date, trong vòng một năm | a date after date, within a year")
 		}
 		for ; c.Date <= last && last-c.Date <= 366; c.Date++ {
@@ -175,7 +175,7 @@ func (r *reader) bindings(n *node, path string) []organisation.Binding {
 	var list []organisation.Binding
 	r.entries(n, path, func(role string, v *node, at string) {
 		b := organisation.Binding{Role: role, Units: r.names(v, at)}
-		if len(b.Units) == 0 && !r.said(path, at) {
+		if len(b.Units) == 0 && !r.hasFault(path, at) {
 			r.fault("C04", at, role, "ít nhất một đơn vị | at least one unit")
 		}
 		list = append(list, b)
@@ -183,11 +183,11 @@ func (r *reader) bindings(n *node, path string) []organisation.Binding {
 	return list
 }
 
-func running(p *organisation.Procedure, name string) mapping {
+func districtProcedureKeys(p *organisation.Procedure, name string) mapping {
 	p.Name = name
 	return mapping{
-		required("version", whole(&p.Version)),
-		key("roles", to(&p.Roles, (*reader).bindings)),
+		required("version", positiveInt(&p.Version)),
+		key("roles", with(&p.Roles, (*reader).bindings)),
 		key("within", entries(&p.Within, tightening)),
 	}
 }
@@ -197,7 +197,7 @@ func tightening(t *organisation.Tightening, name string) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) {
 		limits := r.allowance(n, path, wantLimit)
 		if !limits.Reason.IsZero() {
-			r.fault("C04", path, cut(limits.Reason.String()), wantLimit)
+			r.fault("C04", path, excerpt(limits.Reason.String()), wantLimit)
 		}
 		for _, l := range limits.Limits {
 			if l.Limit.Until != "" {
@@ -211,23 +211,23 @@ func tightening(t *organisation.Tightening, name string) decoder {
 
 // list calls f with each item of a list.
 func (r *reader) list(n *node, path string, f func(v *node, at string)) {
-	if n.form != formList {
-		r.wrong(n, path, wantList)
+	if n.kind != listNode {
+		r.expected(n, path, wantList)
 		return
 	}
 	for i, v := range n.items {
-		f(v, nth(path, i))
+		f(v, indexPath(path, i))
 	}
 }
 
-// into reads a text that a type of the calendar understands.
-func (r *reader) into(n *node, path, want string, v encoding.TextUnmarshaler) bool {
+// unmarshal reads a text that a type of the calendar understands.
+func (r *reader) unmarshal(n *node, path, want string, v encoding.TextUnmarshaler) bool {
 	s := r.str(n, path, want)
-	if n.form != formText {
+	if n.kind != textNode {
 		return false
 	}
 	if err := v.UnmarshalText([]byte(s)); err != nil {
-		r.fault("C04", path, cut(s), want)
+		r.fault("C04", path, excerpt(s), want)
 		return false
 	}
 	return true
@@ -246,19 +246,19 @@ var validID = regexp.MustCompile(`^[a-z0-9]([a-z0-9_-]*[a-z0-9])?$`)
 
 func (r *reader) checkID(s, path string) {
 	if len(s) > maxName || !validID.MatchString(s) {
-		r.fault("C04", path, cut(s), wantID)
+		r.fault("C04", path, excerpt(s), wantID)
 	}
 }
 
-// said reports whether a fault stands at one of the paths or below the second.
-func (r *reader) said(around, path string) bool {
+// hasFault reports whether a fault stands at one of the paths or below the second.
+func (r *reader) hasFault(around, path string) bool {
 	return slices.ContainsFunc(r.faults, func(f Fault) bool {
 		return f.Path == path || f.Path == around || strings.HasPrefix(f.Path, path+".")
 	})
 }
 
-// fromOne turns the numbers of items, counted from 0, into ours, from 1.
-func fromOne(path string) string {
+// countFromOne turns the numbers of items, counted from 0, into ours, from 1.
+func countFromOne(path string) string {
 	words := strings.Split(path, ".")
 	for i, w := range words {
 		if n, err := strconv.Atoi(w); err == nil && i > 0 && words[0] == "leave" {

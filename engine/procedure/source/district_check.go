@@ -24,7 +24,7 @@ type ProcedureLookup func(name string, version int) (*procedure.Machine, *proced
 // for every duty, and a successor for every unit that is gone. inForce says what
 // this district and those that it continues have now; nil: nothing.
 func (d DistrictFile) Check(running ProcedureLookup, inForce DistrictLookup, older ...*procedure.Machine) Faults {
-	r, f := new(*d.read), d.File
+	r, f := new(*d.reader), d.File
 	r.faults = slices.Clone(r.faults) // leave d as it is
 	if r.faults.ErrorCount() > 0 && f.District == "" {
 		return r.faults.sorted()
@@ -33,8 +33,8 @@ func (d DistrictFile) Check(running ProcedureLookup, inForce DistrictLookup, old
 		inForce = func(string) (*organisation.View, map[string]organisation.Person) { return nil, nil }
 	}
 	c := &districtCheck{reader: r, file: f, roles: map[string]bool{organisation.Auditor: true, organisation.Administrator: true}}
-	if c.now, _ = inForce(f.District); c.now == nil {
-		c.now = new(organisation.View)
+	if c.current, _ = inForce(f.District); c.current == nil {
+		c.current = new(organisation.View)
 	}
 	for _, m := range older {
 		for _, role := range m.Roles {
@@ -46,34 +46,34 @@ func (d DistrictFile) Check(running ProcedureLookup, inForce DistrictLookup, old
 		path := pathOf(p)
 		m, d := running(p.Name, p.Version)
 		if m == nil {
-			c.whole = true
-			if !r.said(path, path) {
-				c.words(path, "không có phiên bản %d của thủ tục «%s»; sửa tên hoặc phiên bản, hoặc để tệp của thủ tục bên cạnh tệp này",
+			c.rolesIncomplete = true
+			if !r.hasFault(path, path) {
+				c.report(path, "không có phiên bản %d của thủ tục «%s»; sửa tên hoặc phiên bản, hoặc để tệp của thủ tục bên cạnh tệp này",
 					"there is no version %d of procedure «%s»; correct the name or the version, or put the procedure's file beside this one",
-					p.Version, cut(p.Name)).Code = "C03" // a name that is not declared
+					p.Version, excerpt(p.Name)).Code = "C03" // a name that is not declared
 			}
 			continue
 		}
-		c.procedure(p, m)
-		c.tightened(p, m, d)
+		c.checkBindings(p, m)
+		c.checkTightened(p, m, d)
 	}
-	if by := c.now.ContinuedBy(); by != "" {
-		c.words("district", "«%[1]s» nay thuộc «%[2]s»; sửa và nạp tệp của «%[2]s»",
+	if by := c.current.ContinuedBy(); by != "" {
+		c.report("district", "«%[1]s» nay thuộc «%[2]s»; sửa và nạp tệp của «%[2]s»",
 			"«%[1]s» is part of «%[2]s» now; change and load the file of «%[2]s»", f.District, by)
 		return r.faults.sorted()
 	}
-	c.gone(f.District, c.now)
-	c.continued(inForce)
-	c.foreign("roles", f.Roles, inForce)
+	c.checkSuccessors(f.District, c.current)
+	c.checkContinued(inForce)
+	c.checkForeignUnits("roles", f.Roles, inForce)
 	for _, p := range f.Procedures {
-		c.foreign(pathOf(&p)+".roles", p.Roles, inForce)
+		c.checkForeignUnits(pathOf(&p)+".roles", p.Roles, inForce)
 	}
-	c.results(running)
-	c.named()
+	c.checkDependencies(running)
+	c.checkRoleNames()
 	if r.faults.ErrorCount() == 0 { // else one cause would be said twice
 		for i := range f.Procedures {
 			if m, _ := running(f.Procedures[i].Name, f.Procedures[i].Version); m != nil {
-				c.people(&f.Procedures[i], m)
+				c.checkStaffing(&f.Procedures[i], m)
 			}
 		}
 	}
@@ -83,7 +83,7 @@ func (d DistrictFile) Check(running ProcedureLookup, inForce DistrictLookup, old
 // CheckValidOn warns of procedures of the file whose rules do not hold for new cases on a
 // date. It says nothing of what is wrong with the file.
 func (d DistrictFile) CheckValidOn(running ProcedureLookup, on calendar.Date) Faults {
-	c := &districtCheck{reader: &reader{file: d.read.file, at: d.read.at}}
+	c := &districtCheck{reader: &reader{file: d.reader.file, positions: d.reader.positions}}
 	for _, p := range d.Procedures {
 		_, def := running(p.Name, p.Version)
 		if def == nil {
@@ -91,10 +91,10 @@ func (d DistrictFile) CheckValidOn(running ProcedureLookup, on calendar.Date) Fa
 		}
 		switch path, l := pathOf(&p), def.Legal; {
 		case on < l.From:
-			c.words(path, "phiên bản %[1]d của «%[2]s» áp dụng từ %[3]s; nạp tệp này với --on %[3]s",
+			c.report(path, "phiên bản %[1]d của «%[2]s» áp dụng từ %[3]s; nạp tệp này với --on %[3]s",
 				"version %[1]d of «%[2]s» holds from %[3]s on; load this file --on %[3]s", p.Version, p.Name, l.From).Warning = true
 		case l.To != 0 && on > l.To:
-			c.words(path, "phiên bản %d của «%s» chỉ áp dụng đến %s; dùng phiên bản sau",
+			c.report(path, "phiên bản %d của «%s» chỉ áp dụng đến %s; dùng phiên bản sau",
 				"version %d of «%s» held until %s; run the version that follows", p.Version, p.Name, l.To).Warning = true
 		}
 	}
@@ -103,14 +103,14 @@ func (d DistrictFile) CheckValidOn(running ProcedureLookup, on calendar.Date) Fa
 
 type districtCheck struct {
 	*reader
-	file  *organisation.File
-	now   *organisation.View // in force
-	roles map[string]bool    // of the procedures
-	whole bool               // some procedure is not there, so roles may not be known
+	file            *organisation.File
+	current         *organisation.View // in force
+	roles           map[string]bool    // of the procedures
+	rolesIncomplete bool               // some procedure is not there, so roles may not be known
 }
 
-// procedure checks the bindings of one procedure.
-func (c *districtCheck) procedure(p *organisation.Procedure, m *procedure.Machine) {
+// checkBindings checks the bindings of one procedure.
+func (c *districtCheck) checkBindings(p *organisation.Procedure, m *procedure.Machine) {
 	path := pathOf(p)
 	var names []string
 	for _, role := range m.Roles {
@@ -119,30 +119,30 @@ func (c *districtCheck) procedure(p *organisation.Procedure, m *procedure.Machin
 	}
 	for _, b := range p.Roles {
 		if !slices.Contains(names, b.Role) {
-			c.fault("C03", path+".roles."+b.Role, cut(b.Role)).Hint = didYouMean(b.Role, names)
+			c.fault("C03", path+".roles."+b.Role, excerpt(b.Role)).Hint = didYouMean(b.Role, names)
 		}
 	}
 	for _, name := range names {
-		at, units := c.bound(p, name)
+		at, units := c.boundUnits(p, name)
 		if units == nil {
-			if !c.said(at, at) {
-				c.words(path, "vai trò «%s» của thủ tục chưa gắn với đơn vị nào; ghi trong roles",
+			if !c.hasFault(at, at) {
+				c.report(path, "vai trò «%s» của thủ tục chưa gắn với đơn vị nào; ghi trong roles",
 					"role «%s» of the procedure is bound to no unit; bind it in roles", name)
 			}
 			continue
 		}
 		for _, u := range units {
 			if strings.Contains(u, ":") && acts(m, name) {
-				c.words(at, "vai trò «%s» giữ hoặc xử lý hồ sơ nên không gắn với đơn vị «%s» của địa phương khác; ghi đơn vị ở đây",
+				c.report(at, "vai trò «%s» giữ hoặc xử lý hồ sơ nên không gắn với đơn vị «%s» của địa phương khác; ghi đơn vị ở đây",
 					"role «%s» holds or moves cases, so it cannot be bound to «%s» of another district; name a unit of this one", name, u)
 			}
 		}
 	}
 }
 
-// foreign warns of bindings to a unit that another district does not have. It is no error,
+// checkForeignUnits warns of bindings to a unit that another district does not have. It is no error,
 // for the file of that district may be the next one loaded.
-func (c *districtCheck) foreign(path string, bindings []organisation.Binding, inForce DistrictLookup) {
+func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.Binding, inForce DistrictLookup) {
 	for _, b := range bindings {
 		for _, bound := range b.Units {
 			district, unit, elsewhere := strings.Cut(bound, ":")
@@ -157,15 +157,15 @@ func (c *districtCheck) foreign(path string, bindings []organisation.Binding, in
 			for _, u := range there.Units() {
 				ids = append(ids, u.ID)
 			}
-			c.words(path+"."+b.Role, "«%s» không có đơn vị «%s»; hồ sơ sẽ đến đơn vị đầu tiên ở đó có vai trò phù hợp; có: %s",
+			c.report(path+"."+b.Role, "«%s» không có đơn vị «%s»; hồ sơ sẽ đến đơn vị đầu tiên ở đó có vai trò phù hợp; có: %s",
 				"«%s» has no unit «%s»; cases would go to the first unit there that has the role; it has: %s", district, unit, strings.Join(ids, ", ")).Warning = true
 		}
 	}
 }
 
-// bound returns the units of a role, its own binding in the procedure first,
+// boundUnits returns the units of a role, its own binding in the procedure first,
 // and where that stands.
-func (c *districtCheck) bound(p *organisation.Procedure, role string) (string, []string) {
+func (c *districtCheck) boundUnits(p *organisation.Procedure, role string) (string, []string) {
 	for _, b := range p.Roles {
 		if b.Role == role {
 			return pathOf(p) + ".roles." + role, b.Units
@@ -179,9 +179,9 @@ func (c *districtCheck) bound(p *organisation.Procedure, role string) (string, [
 	return pathOf(p), nil
 }
 
-// results warns of the district's procedures that want each other's results
+// checkDependencies warns of the district's procedures that want each other's results
 // first (C42), be it by way of one that others run.
-func (c *districtCheck) results(running ProcedureLookup) {
+func (c *districtCheck) checkDependencies(running ProcedureLookup) {
 	versions := map[string]int{}
 	for _, p := range c.file.Procedures {
 		versions[p.Name] = p.Version
@@ -212,24 +212,24 @@ func holds(m *procedure.Machine, role string) bool {
 	return slices.ContainsFunc(m.States, func(s *procedure.State) bool { return s.Owner == role || slices.Contains(s.ForwardTo, role) })
 }
 
-// tightened checks the shorter allowances of one procedure.
-func (c *districtCheck) tightened(p *organisation.Procedure, m *procedure.Machine, d *procedure.Definition) {
+// checkTightened checks the shorter allowances of one procedure.
+func (c *districtCheck) checkTightened(p *organisation.Procedure, m *procedure.Machine, d *procedure.Definition) {
 	fine := len(p.Within) > 0
 	for _, t := range p.Within {
 		at := pathOf(p) + ".within." + t.Name
-		if c.said(at, at) {
+		if c.hasFault(at, at) {
 			fine = false
 			continue
 		}
 		allowance, fixed, known := allowanceOf(m, t.Name)
 		switch {
 		case !known:
-			c.fault("C03", at, cut(t.Name)).Hint = didYouMean(t.Name, allowances(m))
+			c.fault("C03", at, excerpt(t.Name)).Hint = didYouMean(t.Name, tightenableNames(m))
 		case fixed:
-			c.words(at, "thời hạn của «%s» không thuộc về địa phương (chờ, until, hoặc bằng lời); bỏ",
+			c.report(at, "thời hạn của «%s» không thuộc về địa phương (chờ, until, hoặc bằng lời); bỏ",
 				"the allowance of «%s» is not the district's (a wait, until, or words); remove it", t.Name)
-		case !tighter(t.Items, allowance.Limits):
-			f := c.words(at, "thời hạn của «%s» dài hơn thủ tục; bỏ hoặc rút ngắn",
+		case !isTighter(t.Items, allowance.Limits):
+			f := c.report(at, "thời hạn của «%s» dài hơn thủ tục; bỏ hoặc rút ngắn",
 				"allowance of «%s» is looser than the procedure; remove it or lower it", t.Name)
 			if len(t.Items) > 0 && t.Items[0].Limit.Unit.Kind() != allowance.Limits[0].Limit.Unit.Kind() {
 				f.Message = i18n.Textf("%v, cùng đơn vị tính với thủ tục: ngày và giờ không quy đổi cho nhau",
@@ -241,7 +241,7 @@ func (c *districtCheck) tightened(p *organisation.Procedure, m *procedure.Machin
 		fine = false
 	}
 	if fine && d != nil {
-		c.longest(p, d)
+		c.checkDesignedPaths(p, d)
 	}
 }
 
@@ -259,7 +259,7 @@ func allowanceOf(m *procedure.Machine, name string) (a procedure.Allowance, fixe
 	return a, fixed || len(a.Limits) == 0, known
 }
 
-func allowances(m *procedure.Machine) []string {
+func tightenableNames(m *procedure.Machine) []string {
 	var names []string
 	for _, k := range m.Clocks {
 		names = append(names, k.Name)
@@ -272,9 +272,9 @@ func allowances(m *procedure.Machine) []string {
 	return names
 }
 
-// tighter reports whether no item is looser than the limit in its place, under
+// isTighter reports whether no item is looser than the limit in its place, under
 // the same guard.
-func tighter(items []organisation.TightenedLimit, limits []procedure.GuardedLimit) bool {
+func isTighter(items []organisation.TightenedLimit, limits []procedure.GuardedLimit) bool {
 	if len(items) != len(limits) {
 		return false
 	}
@@ -283,16 +283,16 @@ func tighter(items []organisation.TightenedLimit, limits []procedure.GuardedLimi
 		if l.When != nil {
 			when = l.When.Source
 		}
-		if items[i].When != when || !atMost(items[i].Limit, l.Limit.Limit) {
+		if items[i].When != when || !neverLater(items[i].Limit, l.Limit.Limit) {
 			return false
 		}
 	}
 	return true
 }
 
-// atMost reports whether a is never due later than b: the same kind, no larger
+// neverLater reports whether a is never due later than b: the same kind, no larger
 // number, and no earlier cut-off, for a later one lets more cases count today.
-func atMost(a, b calendar.Limit) bool {
+func neverLater(a, b calendar.Limit) bool {
 	if a.Unit.Kind() != b.Unit.Kind() {
 		return false
 	}
@@ -304,11 +304,11 @@ func atMost(a, b calendar.Limit) bool {
 	case a.Unit != calendar.SameDay && a.N > b.N:
 		return false
 	}
-	return cutRank(a) >= cutRank(b)
+	return cutOffRank(a) >= cutOffRank(b)
 }
 
-// cutRank orders cut-offs; none is the latest.
-func cutRank(l calendar.Limit) int {
+// cutOffRank orders cut-offs; none is the latest.
+func cutOffRank(l calendar.Limit) int {
 	switch l.CutOff {
 	case 0:
 		return 24 * 60
@@ -318,10 +318,10 @@ func cutRank(l calendar.Limit) int {
 	return l.CutOff
 }
 
-// longest compiles the procedure with the shorter allowances and passes on what
+// checkDesignedPaths compiles the procedure with the shorter allowances and passes on what
 // it then says about designed paths and did not say before.
-func (c *districtCheck) longest(p *organisation.Procedure, d *procedure.Definition) {
-	before := designed(d)
+func (c *districtCheck) checkDesignedPaths(p *organisation.Procedure, d *procedure.Definition) {
+	before := designedPathFaults(d)
 	short := *d
 	short.Clocks, short.States = slices.Clone(d.Clocks), slices.Clone(d.States)
 	for _, t := range p.Within {
@@ -340,7 +340,7 @@ func (c *districtCheck) longest(p *organisation.Procedure, d *procedure.Definiti
 			}
 		}
 	}
-	for _, f := range designed(&short) {
+	for _, f := range designedPathFaults(&short) {
 		same := func(o procedure.Fault) bool {
 			return o.Path == f.Path && o.Warning == f.Warning && slices.Equal(o.Args, f.Args)
 		}
@@ -348,30 +348,30 @@ func (c *districtCheck) longest(p *organisation.Procedure, d *procedure.Definiti
 			continue
 		}
 		at := pathOf(p) + ".within"
-		if name := lastWord(strings.TrimSuffix(f.Path, ".within")); c.at[at+"."+name] != (Position{}) {
+		if name := lastKey(strings.TrimSuffix(f.Path, ".within")); c.positions[at+"."+name] != (Position{}) {
 			at += "." + name
 		}
 		c.fault("C35", at, f.Args...).Warning = f.Warning
 	}
 }
 
-// designed returns what is said about the length of designed paths. Children
+// designedPathFaults returns what is said about the length of designed paths. Children
 // do not matter to it.
-func designed(d *procedure.Definition) []procedure.Fault {
+func designedPathFaults(d *procedure.Definition) []procedure.Fault {
 	_, faults := procedure.Compile(d, nil)
 	return slices.DeleteFunc(faults, func(f procedure.Fault) bool { return f.Code != "C35" })
 }
 
-// named checks that the roles that the district binds and its officers hold
+// checkRoleNames checks that the roles that the district binds and its officers hold
 // are roles of its procedures.
-func (c *districtCheck) named() {
-	if c.whole {
+func (c *districtCheck) checkRoleNames() {
+	if c.rolesIncomplete {
 		return
 	}
 	names := slices.Sorted(maps.Keys(c.roles))
 	check := func(path, role string) {
 		if !c.roles[role] {
-			c.fault("C03", path, cut(role)).Hint = didYouMean(role, names)
+			c.fault("C03", path, excerpt(role)).Hint = didYouMean(role, names)
 		}
 	}
 	for _, b := range c.file.Roles {
@@ -384,15 +384,15 @@ func (c *districtCheck) named() {
 				if len(o.Roles) == 1 {
 					check(path, role)
 				} else {
-					check(nth(path, i), role)
+					check(indexPath(path, i), role)
 				}
 			}
 		}
 	}
 }
 
-// words records a C04 at path with a message of its own, formatted as by i18n.Textf.
-func (c *districtCheck) words(path, vi, en string, args ...any) *Fault {
+// report records a C04 at path with a message of its own, formatted as by i18n.Textf.
+func (c *districtCheck) report(path, vi, en string, args ...any) *Fault {
 	f := c.fault("C04", path)
 	f.Message = i18n.Textf(vi, en, args...)
 	return f

@@ -9,31 +9,31 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// people checks that every duty of the procedure has somebody who can do it.
+// checkStaffing checks that every duty of the procedure has somebody who can do it.
 // What the file newly puts in force is refused where nobody could; where people
 // or roles were taken away it is a warning, for that happens, and cases wait.
-func (c *districtCheck) people(p *organisation.Procedure, m *procedure.Machine) {
+func (c *districtCheck) checkStaffing(p *organisation.Procedure, m *procedure.Machine) {
 	for _, role := range m.Roles {
-		at, units := c.bound(p, role.Name)
+		at, units := c.boundUnits(p, role.Name)
 		var empty []*organisation.Unit
 		for _, id := range units {
 			if u := c.unit(id); u != nil && len(u.OfficersInRole(role.Name)) == 0 {
 				empty = append(empty, u)
 			}
 		}
-		if len(empty) == 0 || len(empty) < len(units) && !holds(m, role.Name) || !acts(m, role.Name) || c.said(at, at) {
+		if len(empty) == 0 || len(empty) < len(units) && !holds(m, role.Name) || !acts(m, role.Name) || c.hasFault(at, at) {
 			continue // nobody has to do anything there, or somebody else can make the move
 		}
-		known := c.now.Version(p.Name) == p.Version && slices.Equal(c.now.BoundUnits(p.Name, role.Name), units)
+		known := c.current.Version(p.Name) == p.Version && slices.Equal(c.current.BoundUnits(p.Name, role.Name), units)
 		for _, u := range empty {
-			c.vacant(at, role.Name, u, known)
+			c.reportVacant(at, role.Name, u, known)
 		}
 	}
-	c.separated(p, m)
+	c.checkSeparation(p, m)
 }
 
-// vacant says that nobody in a unit has a role that is bound to it.
-func (c *districtCheck) vacant(at, role string, u *organisation.Unit, known bool) {
+// reportVacant says that nobody in a unit has a role that is bound to it.
+func (c *districtCheck) reportVacant(at, role string, u *organisation.Unit, known bool) {
 	advice := i18n.Text{VI: "thêm người có vai trò này vào đơn vị, hoặc gắn với đơn vị khác", EN: "add an officer who has it, or bind another unit"}
 	if len(u.Officers) > 0 {
 		var who []string
@@ -46,7 +46,7 @@ func (c *districtCheck) vacant(at, role string, u *organisation.Unit, known bool
 	if known {
 		advice = i18n.Textf("%s; hồ sơ đến đó phải chờ", "%s; cases that come there wait until then", advice)
 	}
-	c.words(at, "ở đơn vị «%s» không ai có vai trò «%s»; %s", "nobody in unit «%s» has role «%s»; %s", u.ID, role, advice).Warning = known
+	c.report(at, "ở đơn vị «%s» không ai có vai trò «%s»; %s", "nobody in unit «%s» has role «%s»; %s", u.ID, role, advice).Warning = known
 }
 
 // unit is a unit of the file, or nil.
@@ -59,18 +59,18 @@ func (c *districtCheck) unit(id string) *organisation.Unit {
 	return nil
 }
 
-// separated warns where the people there cannot keep two moves apart, with an
+// checkSeparation warns where the people there cannot keep two moves apart, with an
 // example: one who made the first would leave nobody for the second.
-func (c *districtCheck) separated(p *organisation.Procedure, m *procedure.Machine) {
+func (c *districtCheck) checkSeparation(p *organisation.Procedure, m *procedure.Machine) {
 	said := map[string]bool{}
 	for _, s := range m.States {
 		for _, mv := range s.Moves {
 			if len(mv.NotBy) == 0 || said[mv.Event] || slices.Contains(mv.By, procedure.ByApplicant) {
 				continue
 			}
-			able := c.able(p, s, mv)
+			able := c.officersForMove(p, s, mv)
 			for _, event := range mv.NotBy {
-				if len(able) != 1 || !slices.Contains(c.makers(p, m, event), able[0]) {
+				if len(able) != 1 || !slices.Contains(c.officersForEvent(p, m, event), able[0]) {
 					continue
 				}
 				said[mv.Event] = true
@@ -79,7 +79,7 @@ func (c *districtCheck) separated(p *organisation.Procedure, m *procedure.Machin
 					first = e.Title
 				}
 				who := c.file.DisplayName(able[0])
-				c.words(pathOf(p), "chỉ %s được làm bước «%s»; hồ sơ nào người đó đã làm bước «%s» thì không còn ai làm tiếp; thêm một người",
+				c.report(pathOf(p), "chỉ %s được làm bước «%s»; hồ sơ nào người đó đã làm bước «%s» thì không còn ai làm tiếp; thêm một người",
 					"only %s may make the move «%s»; where they also made «%s», nobody is left for it; add another officer",
 					who, mv.Title, first).Warning = true
 				break
@@ -88,28 +88,28 @@ func (c *districtCheck) separated(p *organisation.Procedure, m *procedure.Machin
 	}
 }
 
-// makers are the officers who may make an event in some state.
-func (c *districtCheck) makers(p *organisation.Procedure, m *procedure.Machine, event string) []string {
+// officersForEvent are the officers who may make an event in some state.
+func (c *districtCheck) officersForEvent(p *organisation.Procedure, m *procedure.Machine, event string) []string {
 	if event == procedure.OpenEvent {
-		return c.able(p, nil, m.Open)
+		return c.officersForMove(p, nil, m.Open)
 	}
 	var list []string
 	for _, s := range m.States {
 		if mv := s.Move(event); mv != nil {
-			list = append(list, c.able(p, s, mv)...)
+			list = append(list, c.officersForMove(p, s, mv)...)
 		}
 	}
 	return list
 }
 
-// able are the officers who may make a move by their roles.
-func (c *districtCheck) able(p *organisation.Procedure, s *procedure.State, mv *procedure.Move) []string {
+// officersForMove are the officers who may make a move by their roles.
+func (c *districtCheck) officersForMove(p *organisation.Procedure, s *procedure.State, mv *procedure.Move) []string {
 	var list []string
 	for _, role := range mv.By {
 		if role == procedure.ByHolder && s != nil {
 			role = s.Owner
 		}
-		_, units := c.bound(p, role)
+		_, units := c.boundUnits(p, role)
 		for _, id := range units {
 			if u := c.unit(id); u != nil {
 				list = append(list, u.OfficersInRole(role)...)
@@ -120,9 +120,9 @@ func (c *districtCheck) able(p *organisation.Procedure, s *procedure.State, mv *
 	return slices.Compact(list)
 }
 
-// gone refuses a file that drops a unit of its district, or of one that it
+// checkSuccessors refuses a file that drops a unit of its district, or of one that it
 // continues, without saying who takes over: its open cases would be nobody's.
-func (c *districtCheck) gone(district string, before *organisation.View) {
+func (c *districtCheck) checkSuccessors(district string, before *organisation.View) {
 	named := map[string]bool{}
 	for _, u := range c.file.Units {
 		named[u.ID] = true
@@ -135,7 +135,7 @@ func (c *districtCheck) gone(district string, before *organisation.View) {
 			if district != c.file.District {
 				id = district + ":" + id
 			}
-			c.words("units", "đơn vị «%[1]s» không còn trong tệp; ghi succeeds: [%[1]s] ở đơn vị tiếp nhận hồ sơ đang giải quyết",
+			c.report("units", "đơn vị «%[1]s» không còn trong tệp; ghi succeeds: [%[1]s] ở đơn vị tiếp nhận hồ sơ đang giải quyết",
 				"unit «%[1]s» is gone from the file; write succeeds: [%[1]s] at the unit that takes over its open cases", id)
 		}
 	}

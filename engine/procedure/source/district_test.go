@@ -23,7 +23,7 @@ func catalogue(t testing.TB) ProcedureLookup {
 	}
 	known := map[string]read{}
 	for name, b := range files {
-		m, d, faults := Procedure(name+".yaml", b, from(files))
+		m, d, faults := Procedure(name+".yaml", b, lookupIn(files))
 		if m == nil {
 			t.Fatal(faults)
 		}
@@ -84,7 +84,7 @@ func TestTheSampleDistrictsAreClean(t *testing.T) {
 // parseDistrict gives the positions of a district file.
 func parseDistrict(file string, b []byte) (string, Positions, Faults) {
 	d := District(file, b)
-	return d.District, d.read.at, d.Faults()
+	return d.District, d.reader.positions, d.Faults()
 }
 
 func TestBrokenDistrictsSayWhatIsWrong(t *testing.T) {
@@ -93,7 +93,7 @@ func TestBrokenDistrictsSayWhatIsWrong(t *testing.T) {
 		name := filepath.Base(path)
 		t.Run(strings.TrimSuffix(name, ".yaml"), func(t *testing.T) {
 			faults := District(name, b).Check(running, nil)
-			golden(t, strings.TrimSuffix(path, ".yaml")+".want", said(faults))
+			golden(t, strings.TrimSuffix(path, ".yaml")+".want", formatFaults(faults))
 			if len(faults) == 0 {
 				t.Error("nothing is said")
 			}
@@ -160,7 +160,7 @@ func TestWhichAllowanceIsTighter(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := atMost(a, b); got != c.want {
+		if got := neverLater(a, b); got != c.want {
 			t.Errorf("%s within %s: %v", c.district, c.procedure, got)
 		}
 	}

@@ -35,13 +35,13 @@ func (f Fault) In(l i18n.Lang) string {
 	if f.Path != "" {
 		at += " " + f.Path
 	}
-	return shown(at + ": " + f.Code + " " + f.Text().In(l))
+	return sanitise(at + ": " + f.Code + " " + f.Text().In(l))
 }
 
-// shown replaces what would break the line, or hide or turn parts of it.
-func shown(s string) string {
+// sanitise replaces what would break the line, or hide or turn parts of it.
+func sanitise(s string) string {
 	return strings.Map(func(c rune) rune {
-		if c == '\n' || hidden(c) {
+		if c == '\n' || isInvisible(c) {
 			return '\ufffd'
 		}
 		return c
@@ -78,14 +78,14 @@ func (fs Faults) Err() error {
 type Error struct{ Faults Faults }
 
 // Error writes all faults in English, one a line.
-func (e *Error) Error() string { return e.Faults.in(i18n.EN) }
+func (e *Error) Error() string { return e.Faults.lines(i18n.EN) }
 
 // Text writes all faults in both languages, one a line.
 func (e *Error) Text() i18n.Text {
-	return i18n.Text{VI: e.Faults.in(i18n.VI), EN: e.Faults.in(i18n.EN)}
+	return i18n.Text{VI: e.Faults.lines(i18n.VI), EN: e.Faults.lines(i18n.EN)}
 }
 
-func (fs Faults) in(l i18n.Lang) string {
+func (fs Faults) lines(l i18n.Lang) string {
 	lines := make([]string, len(fs))
 	for i, f := range fs {
 		lines[i] = f.In(l)

@@ -38,7 +38,7 @@ func Framework(file string, b []byte, check func(indicator.Data) []indicator.Fau
 	}
 	for _, x := range check(d) {
 		if meant := nearest(x.Name, x.Known); meant != "" {
-			x.Text = i18n.Textf("%s (%s)", "%s (%s)", x.Text, hintMeant(meant))
+			x.Text = i18n.Textf("%s (%s)", "%s (%s)", x.Text, hintDidYouMean(meant))
 		}
 		r.fault("C04", x.Path).Message = x.Text
 	}
@@ -49,22 +49,22 @@ func frameworkKeys(d *indicator.Data) mapping {
 	return mapping{
 		required("language", language),
 		required("framework", id(&d.Name)),
-		required("edition", line(&d.Edition)),
+		required("edition", str(&d.Edition)),
 		required("title", text(&d.Title)),
 		key("levels", words(&d.Levels)),
-		key("source", lines(&d.Source)),
-		key("manifestations", entries(&d.Manifestations, manifestation)),
+		key("source", strs(&d.Source)),
+		key("manifestations", entries(&d.Manifestations, manifestationKeys)),
 		required("indicators", entries(&d.Indicators, indicatorKeys)),
 	}
 }
 
-func manifestation(m *indicator.Manifestation, name string) mapping {
+func manifestationKeys(m *indicator.Manifestation, name string) mapping {
 	m.ID = name
 	return mapping{
 		required("title", text(&m.Title)),
 		required("measured", word(&m.Measured)),
-		key("official", truth(&m.Official)),
-		key("source", lines(&m.Source)),
+		key("official", boolean(&m.Official)),
+		key("source", strs(&m.Source)),
 	}
 }
 
@@ -77,9 +77,9 @@ func indicatorKeys(x *indicator.Indicator, name string) mapping {
 		key("with", entries(&x.Parameters, parameter)),
 		required("says", text(&x.Message)),
 		key("severity", word(&x.Severity)),
-		key("weight", whole(&x.Weight)),
+		key("weight", positiveInt(&x.Weight)),
 		key("measures", words(&x.Measures)),
-		key("source", lines(&x.Source)),
+		key("source", strs(&x.Source)),
 	}
 }
 
@@ -87,10 +87,10 @@ func indicatorKeys(x *indicator.Indicator, name string) mapping {
 func parameter(p *indicator.Parameter, name string) decoder {
 	p.Name = name
 	return decodeFunc(func(r *reader, n *node, path string) {
-		if n.form == formInt || n.form == formText {
+		if n.kind == intNode || n.kind == textNode {
 			p.Value = n.text
 		} else {
-			r.wrong(n, path, wantString)
+			r.expected(n, path, wantString)
 		}
 	})
 }

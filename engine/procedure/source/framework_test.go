@@ -35,7 +35,7 @@ func TestBrokenFrameworksSayWhatIsWrong(t *testing.T) {
 		name := strings.TrimSuffix(filepath.Base(path), ".yaml")
 		t.Run(name, func(t *testing.T) {
 			_, faults := framework(name+".yaml", b)
-			golden(t, strings.TrimSuffix(path, ".yaml")+".want", said(faults))
+			golden(t, strings.TrimSuffix(path, ".yaml")+".want", formatFaults(faults))
 			if faults.ErrorCount() == 0 {
 				t.Error("nothing is said")
 			}
@@ -50,7 +50,7 @@ func TestTheFrameworksThatShipValidate(t *testing.T) {
 	_, schema := readSchema(t, frameworkSchema)
 	for path, b := range districtFiles(t, "indicators/*.yaml") {
 		if _, faults := framework(filepath.Base(path), b); len(faults) > 0 {
-			t.Error(said(faults))
+			t.Error(formatFaults(faults))
 		}
 		if err := validate(t, schema, path, b); err != nil {
 			t.Errorf("%s: %v", path, err)

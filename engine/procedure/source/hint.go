@@ -11,35 +11,35 @@ import (
 
 // What is said beside a message when the likely slip is known.
 var (
-	hintEncoding  = hint("lưu tệp với bảng mã UTF-8", "save the file as UTF-8")
-	hintHidden    = hint("có ký tự ẩn; gõ lại đoạn này", "there is an invisible character; type this again")
-	hintDocument  = hint("tài liệu thứ hai bắt đầu ở đây; mỗi tệp chỉ một", "a second document begins here; one file holds one")
-	hintDirective = hint("bỏ dòng bắt đầu bằng %", "remove the line that begins with %")
-	hintAnchor    = hint("viết lại nội dung tại đây", "write the content out here")
-	hintTag       = hint("lời bắt đầu bằng ! phải đặt trong ngoặc kép", "a text that begins with ! must be in double quotes")
-	hintKey       = hint("viết «khóa: giá trị»", "write «key: value»")
-	hintColon     = hint("lời có dấu hai chấm phải đặt trong ngoặc kép", "a text with a colon must be in double quotes")
-	hintComma     = hint("dấu phẩy đã cắt lời; đặt cả lời trong ngoặc kép", "a comma cut the text; put the whole text in double quotes")
-	hintItem      = hint("mục có dấu phẩy phải đặt trong ngoặc kép", "an item with a comma must be in double quotes")
-	hintHash      = hint("dấu # sau khoảng trắng đã cắt lời; đặt cả lời trong ngoặc kép", "a # after a blank cut the text; put the whole text in double quotes")
-	hintBlank     = hint("cạnh dấu | là khoảng trắng không ngắt; gõ dấu cách thường", "beside the | stands a no-break space; type a plain one")
-	hintSpace     = hint("có khoảng trắng không ngắt; gõ dấu cách thường", "there is a no-break space; type a plain one")
-	hintBars      = hint("chỉ một dấu | giữa hai thứ tiếng", "one | only, between the two languages")
-	hintNarrow    = hint("một dấu cách ở mỗi bên của dấu |", "one blank on each side of the |")
-	hintLines     = hint("viết lời trên một dòng", "write the text on one line")
-	hintBracket   = hint("lời bắt đầu bằng [ hay { phải đặt trong ngoặc kép", "a text that begins with [ or { must be in double quotes")
-	hintMarked    = hint("lời bắt đầu bằng dấu đặc biệt phải đặt trong ngoặc kép", "a text that begins with a special mark must be in double quotes")
-	hintOpen      = hint("xem lại: mỗi dấu [ và { phải được đóng", "see that every [ and { is closed")
-	hintTab       = hint("thụt dòng bằng dấu cách, không dùng tab", "indent with blanks, not with tabs")
-	hintBare      = hint("viết số không có ngoặc kép", "write the number without quotes")
-	hintTruth     = hint("viết true hoặc false, không có ngoặc kép", "write true or false, without quotes")
-	hintGiver     = hint("tệp của thủ tục ấy có lỗi; chạy lint trên tệp đó", "its own file has faults; lint that file")
-	hintChild     = hint("tệp của thủ tục con có lỗi; chạy lint trên tệp đó", "the child's own file has faults; lint that file")
+	hintEncoding    = hint("lưu tệp với bảng mã UTF-8", "save the file as UTF-8")
+	hintHidden      = hint("có ký tự ẩn; gõ lại đoạn này", "there is an invisible character; type this again")
+	hintDocument    = hint("tài liệu thứ hai bắt đầu ở đây; mỗi tệp chỉ một", "a second document begins here; one file holds one")
+	hintDirective   = hint("bỏ dòng bắt đầu bằng %", "remove the line that begins with %")
+	hintAnchor      = hint("viết lại nội dung tại đây", "write the content out here")
+	hintTag         = hint("lời bắt đầu bằng ! phải đặt trong ngoặc kép", "a text that begins with ! must be in double quotes")
+	hintKey         = hint("viết «khóa: giá trị»", "write «key: value»")
+	hintColon       = hint("lời có dấu hai chấm phải đặt trong ngoặc kép", "a text with a colon must be in double quotes")
+	hintComma       = hint("dấu phẩy đã cắt lời; đặt cả lời trong ngoặc kép", "a comma cut the text; put the whole text in double quotes")
+	hintItem        = hint("mục có dấu phẩy phải đặt trong ngoặc kép", "an item with a comma must be in double quotes")
+	hintHash        = hint("dấu # sau khoảng trắng đã cắt lời; đặt cả lời trong ngoặc kép", "a # after a blank cut the text; put the whole text in double quotes")
+	hintBarNoBreak  = hint("cạnh dấu | là khoảng trắng không ngắt; gõ dấu cách thường", "beside the | stands a no-break space; type a plain one")
+	hintNoBreak     = hint("có khoảng trắng không ngắt; gõ dấu cách thường", "there is a no-break space; type a plain one")
+	hintBars        = hint("chỉ một dấu | giữa hai thứ tiếng", "one | only, between the two languages")
+	hintBarSpacing  = hint("một dấu cách ở mỗi bên của dấu |", "one blank on each side of the |")
+	hintLines       = hint("viết lời trên một dòng", "write the text on one line")
+	hintBracket     = hint("lời bắt đầu bằng [ hay { phải đặt trong ngoặc kép", "a text that begins with [ or { must be in double quotes")
+	hintSpecialMark = hint("lời bắt đầu bằng dấu đặc biệt phải đặt trong ngoặc kép", "a text that begins with a special mark must be in double quotes")
+	hintUnclosed    = hint("xem lại: mỗi dấu [ và { phải được đóng", "see that every [ and { is closed")
+	hintTab         = hint("thụt dòng bằng dấu cách, không dùng tab", "indent with blanks, not with tabs")
+	hintUnquote     = hint("viết số không có ngoặc kép", "write the number without quotes")
+	hintBool        = hint("viết true hoặc false, không có ngoặc kép", "write true or false, without quotes")
+	hintSupplier    = hint("tệp của thủ tục ấy có lỗi; chạy lint trên tệp đó", "its own file has faults; lint that file")
+	hintChild       = hint("tệp của thủ tục con có lỗi; chạy lint trên tệp đó", "the child's own file has faults; lint that file")
 )
 
 func hint(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }
 
-func hintMeant(name string) i18n.Text {
+func hintDidYouMean(name string) i18n.Text {
 	return i18n.Textf("có phải «%s»?", "did you mean «%s»?", name)
 }
 
@@ -52,10 +52,10 @@ func hintQuote(s string) i18n.Text {
 	case "~", "null":
 		return hint("bỏ khóa này; nếu là chữ, viết "+q, "leave the key out; if it is a word, write "+q)
 	}
-	if bare := strings.ReplaceAll(s, "_", ""); bare != s && number(bare) {
+	if bare := strings.ReplaceAll(s, "_", ""); bare != s && isDecimal(bare) {
 		return hint("viết "+bare+"; nếu là chữ, viết "+q, "write "+bare+"; if it is a text, "+q)
 	}
-	q = `"` + cut(s) + `"`
+	q = `"` + excerpt(s) + `"`
 	return hint("viết "+q, "write "+q)
 }
 
@@ -63,26 +63,26 @@ func hintQuote(s string) i18n.Text {
 func (r *reader) textHint(n *node) i18n.Text {
 	bare := strings.ReplaceAll(n.text, "\u00a0", " ")
 	switch {
-	case n.cut:
+	case n.splitByComma:
 		return hintComma
-	case n.form == formMap || n.form == formList:
+	case n.kind == mapNode || n.kind == listNode:
 		return hintBracket
 	case strings.Contains(n.text, "\n"):
 		return hintLines
 	case bare != n.text && strings.Contains(bare, " | ") && !strings.Contains(n.text, " | "):
-		return hintBlank
-	case n.plain && r.remark(n) != "":
+		return hintBarNoBreak
+	case n.plain && r.trailingComment(n) != "":
 		return hintHash
 	case strings.Count(n.text, " | ") > 1:
 		return hintBars
 	case strings.Count(n.text, "|") == 1:
-		return hintNarrow
+		return hintBarSpacing
 	}
 	return i18n.Text{}
 }
 
-// remark is the comment that follows a value on its line, "" for none.
-func (r *reader) remark(n *node) string {
+// trailingComment is the comment that follows a value on its line, "" for none.
+func (r *reader) trailingComment(n *node) string {
 	rest := []rune(r.line(n.pos.Line))
 	if n.pos.Col-1 > len(rest) {
 		return ""
@@ -112,23 +112,23 @@ func (r *reader) syntaxHint(at Position) i18n.Text {
 	}
 	switch {
 	case value == "":
-	case unclosed(line):
-		return hintOpen
+	case hasUnclosedBracket(line):
+		return hintUnclosed
 	case strings.ContainsRune("[{", rune(value[0])):
 		if strings.HasSuffix(value, "]") || strings.HasSuffix(value, "}") {
 			break
 		}
 		return hintBracket
 	case strings.ContainsRune("!%&*@`|>", rune(value[0])):
-		return hintMarked
+		return hintSpecialMark
 	case value[0] != '"' && value[0] != '\'' && strings.Contains(value, ": "):
 		return hintColon
 	}
 	return i18n.Text{}
 }
 
-// unclosed reports whether more brackets open than close in s, quotes aside.
-func unclosed(s string) bool {
+// hasUnclosedBracket reports whether more brackets open than close in s, quotes aside.
+func hasUnclosedBracket(s string) bool {
 	depth, quote, last := 0, rune(0), ' '
 	for _, c := range s {
 		begins := strings.ContainsRune(" [{,", last)
@@ -160,7 +160,7 @@ func hintFor(d *procedure.Definition, f procedure.Fault, broken map[string]bool)
 	case f.Code == "C34" && broken[f.Args[0]]:
 		return hintChild
 	case f.Code == "C43" && broken[f.Args[0]]:
-		return hintGiver
+		return hintSupplier
 	}
 	return i18n.Text{}
 }
@@ -225,7 +225,7 @@ func namesUnder(d *procedure.Definition, key string) (names []string, ok bool) {
 // is near.
 func didYouMean(name string, candidates []string) i18n.Text {
 	if best := nearest(name, candidates); best != "" {
-		return hintMeant(best)
+		return hintDidYouMean(best)
 	}
 	return i18n.Text{}
 }
@@ -248,9 +248,9 @@ func nearest(name string, candidates []string) string {
 	return best
 }
 
-// syntaxWords translates what the parser says. What is not here is passed on as
+// syntaxTranslations translates what the parser says. What is not here is passed on as
 // it is, in English.
-var syntaxWords = map[string]string{
+var syntaxTranslations = map[string]string{
 	"mapping value is not allowed in this context":                       "dấu hai chấm không đúng chỗ",
 	"value is not allowed in this context":                               "giá trị không đúng chỗ, có thể thụt dòng sai",
 	"value is not allowed in this context. map key-value is pre-defined": "giá trị không đúng chỗ: khóa này đã có các khóa con",
@@ -276,14 +276,14 @@ var syntaxWords = map[string]string{
 	"the parser gave up":                                                 "tệp rối quá",
 }
 
-// parserWords is the argument of C00: the parser's message in both languages.
-func parserWords(message string) string {
-	vi, known := syntaxWords[message]
+// translateSyntaxError is the argument of C00: the parser's message in both languages.
+func translateSyntaxError(message string) string {
+	vi, known := syntaxTranslations[message]
 	if strings.HasPrefix(message, "invalid header option") {
 		vi, known = "dấu mở khối đứng đầu lời", true
 	}
 	message = strings.ReplaceAll(strings.ReplaceAll(message, "\t", "\\t"), " | ", " ")
-	if message = cut(message); known {
+	if message = excerpt(message); known {
 		return vi + " | " + message
 	}
 	return "sai cú pháp: " + message + " | " + message

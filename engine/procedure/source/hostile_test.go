@@ -74,7 +74,7 @@ func checkFaults(t *testing.T, text string, faults Faults) {
 		}
 		for _, l := range []i18n.Lang{i18n.VI, i18n.EN} {
 			said := f.In(l)
-			if f.Text().In(l) == "" || len(said) > 4000 || strings.IndexFunc(said, hidden) >= 0 || strings.Contains(said, "\n") {
+			if f.Text().In(l) == "" || len(said) > 4000 || strings.IndexFunc(said, isInvisible) >= 0 || strings.Contains(said, "\n") {
 				t.Fatalf("%q", said)
 			}
 		}
@@ -119,7 +119,7 @@ func FuzzDistrict(f *testing.F) {
 func BenchmarkProcedure(b *testing.B) {
 	files := shipped(b)
 	text := files["house-construction-permit"]
-	lookup := from(files)
+	lookup := lookupIn(files)
 	b.Run("parse", func(b *testing.B) {
 		b.SetBytes(int64(len(text)))
 		b.ReportAllocs()

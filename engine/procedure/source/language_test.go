@@ -33,7 +33,7 @@ func TestTheProceduresOfTheDesignPageLintClean(t *testing.T) {
 	for _, f := range found {
 		name, _, _ := strings.Cut(strings.TrimPrefix(f[1], "language: 1\nprocedure: "), "\n")
 		t.Run(name, func(t *testing.T) {
-			m, _, faults := Procedure(name+".yaml", []byte(f[1]), from(files))
+			m, _, faults := Procedure(name+".yaml", []byte(f[1]), lookupIn(files))
 			for _, x := range faults {
 				if x.Warning {
 					t.Log(x)
@@ -52,7 +52,7 @@ func TestTheCatalogueLintsClean(t *testing.T) {
 	files := shipped(t)
 	for name, b := range files {
 		t.Run(name, func(t *testing.T) {
-			m, d, faults := Procedure(name+".yaml", b, from(files))
+			m, d, faults := Procedure(name+".yaml", b, lookupIn(files))
 			for _, x := range faults {
 				if x.Warning {
 					t.Log(x)
@@ -67,8 +67,8 @@ func TestTheCatalogueLintsClean(t *testing.T) {
 	}
 }
 
-// from looks children up among files.
-func from(files map[string][]byte) func(string) ([]byte, error) {
+// lookupIn looks children up among files.
+func lookupIn(files map[string][]byte) func(string) ([]byte, error) {
 	return func(name string) ([]byte, error) {
 		if b, ok := files[name]; ok {
 			return b, nil

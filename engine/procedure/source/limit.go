@@ -14,10 +14,10 @@ import (
 // allowance reads the value of within: a limit, a guarded list, or words; want
 // says what of it is expected.
 func (r *reader) allowance(n *node, path, want string) procedure.AllowanceDef {
-	if n.form == formList {
+	if n.kind == listNode {
 		return procedure.AllowanceDef{Limits: r.limits(n, path)}
 	}
-	if bilingual(n) {
+	if isProse(n) {
 		return procedure.AllowanceDef{Reason: r.text(n, path)}
 	}
 	l, ok := r.limit(n, path, want)
@@ -30,19 +30,19 @@ func (r *reader) allowance(n *node, path, want string) procedure.AllowanceDef {
 // limits reads a guarded list. An item is a limit, or {when, within}.
 func (r *reader) limits(n *node, path string) []procedure.LimitDef {
 	if len(n.items) == 0 {
-		r.wrong(n, path, wantLimit)
+		r.expected(n, path, wantLimit)
 	}
 	var list []procedure.LimitDef
-	r.each(n, path, func(v *node, at string) {
-		if v.form != formMap {
+	r.oneOrList(n, path, func(v *node, at string) {
+		if v.kind != mapNode {
 			if l, ok := r.limit(v, at, wantLimit); ok {
 				list = append(list, procedure.LimitDef{Limit: l})
 			}
 			return
 		}
 		var d procedure.LimitDef
-		guarded(&d).decode(r, v, at)
-		if d.Limit == (procedure.Limit{}) && !r.said(at, at+".within") {
+		guardedLimitKeys(&d).decode(r, v, at)
+		if d.Limit == (procedure.Limit{}) && !r.hasFault(at, at+".within") {
 			r.fault("C04", at, "within", wantLimit)
 		}
 		list = append(list, d)
@@ -50,7 +50,7 @@ func (r *reader) limits(n *node, path string) []procedure.LimitDef {
 	return list
 }
 
-func guarded(d *procedure.LimitDef) mapping {
+func guardedLimitKeys(d *procedure.LimitDef) mapping {
 	return mapping{
 		key("when", guard(&d.When)),
 		key("within", decodeFunc(func(r *reader, n *node, path string) { d.Limit, _ = r.limit(n, path, wantLimit) })),
@@ -59,7 +59,7 @@ func guarded(d *procedure.LimitDef) mapping {
 
 // limit reads one limit; false when it is none.
 func (r *reader) limit(n *node, path, want string) (procedure.Limit, bool) {
-	if n.form == formText {
+	if n.kind == textNode {
 		if field, until := strings.CutPrefix(n.text, "until "); until && field != "" && len(field) <= maxName {
 			return procedure.Limit{Until: field}, true
 		}
@@ -67,17 +67,17 @@ func (r *reader) limit(n *node, path, want string) (procedure.Limit, bool) {
 			return procedure.Limit{Limit: l}, true
 		}
 	}
-	r.wrongLimit(n, path, want)
+	r.expectedLimit(n, path, want)
 	return procedure.Limit{}, false
 }
 
 // warnings reads warn_at: one warning or a list.
 func (r *reader) warnings(n *node, path string) (list []procedure.Warning) {
-	r.each(n, path, func(v *node, at string) {
-		if w, ok := parseWarning(v.text); ok && v.form == formText {
+	r.oneOrList(n, path, func(v *node, at string) {
+		if w, ok := parseWarning(v.text); ok && v.kind == textNode {
 			list = append(list, w)
 		} else {
-			r.wrongLimit(v, at, wantWarning)
+			r.expectedLimit(v, at, wantWarning)
 		}
 	})
 	return list
@@ -85,7 +85,7 @@ func (r *reader) warnings(n *node, path string) (list []procedure.Warning) {
 
 // parseWarning parses "50%", "3 days before" or "1 day after".
 func parseWarning(s string) (procedure.Warning, bool) {
-	if digits, ok := strings.CutSuffix(s, "%"); ok && number(digits) && len(digits) <= 3 {
+	if digits, ok := strings.CutSuffix(s, "%"); ok && isDecimal(digits) && len(digits) <= 3 {
 		percent, _ := strconv.Atoi(digits)
 		return procedure.Warning{Percent: percent}, percent > 0
 	}
@@ -98,17 +98,17 @@ func parseWarning(s string) (procedure.Warning, bool) {
 	return procedure.Warning{Limit: l, After: after}, err == nil && (before || after)
 }
 
-// wrongLimit reports a value that is not a limit, with a hint about what to write instead.
-func (r *reader) wrongLimit(n *node, path, want string) {
-	if n.form != formOdd {
-		r.fault("C04", path, cut(cmp.Or(n.text, lastWord(path))), want).Hint = limitHint(n)
+// expectedLimit reports a value that is not a limit, with a hint about what to write instead.
+func (r *reader) expectedLimit(n *node, path, want string) {
+	if n.kind != invalidNode {
+		r.fault("C04", path, excerpt(cmp.Or(n.text, lastKey(path))), want).Hint = limitHint(n)
 	}
 }
 
-// bilingual reports whether a value where a limit may stand is meant as text: in two
+// isProse reports whether a value where a limit may stand is meant as text: in two
 // languages, or with a letter beyond those in which limits are written.
-func bilingual(n *node) bool {
-	return n.form == formText && (strings.Contains(n.text, " |") || strings.Contains(n.text, "| ") || n.cut || sentence.MatchString(n.text))
+func isProse(n *node) bool {
+	return n.kind == textNode && (strings.Contains(n.text, " |") || strings.Contains(n.text, "| ") || n.splitByComma || sentence.MatchString(n.text))
 }
 
 // sentence is a text of some words that begins with none of a limit.
@@ -116,13 +116,13 @@ var sentence = regexp.MustCompile(`^\p{Lu}\S* .*\S`)
 
 // Slips of the pen in limits.
 var (
-	fraction   = regexp.MustCompile(`^[0-9]+[.,][0-9]+ `)
-	clockTime  = regexp.MustCompile(`([0-9]{1,2})[hHg]([0-9]{2})?$`)
-	vietnamese = regexp.MustCompile(`^([0-9]+) +(\p{L}+(?: làm việc)?)(?: (trước|sau))?$`)
+	fraction        = regexp.MustCompile(`^[0-9]+[.,][0-9]+ `)
+	clockTime       = regexp.MustCompile(`([0-9]{1,2})[hHg]([0-9]{2})?$`)
+	vietnameseLimit = regexp.MustCompile(`^([0-9]+) +(\p{L}+(?: làm việc)?)(?: (trước|sau))?$`)
 )
 
-// units are Vietnamese words for units of time, with ours.
-var units = map[string]string{
+// vietnameseUnits are Vietnamese words for units of time, with ours.
+var vietnameseUnits = map[string]string{
 	"ngày làm việc": "working days", "giờ làm việc": "working hours", "phút làm việc": "working minutes",
 	"ngày": "days", "tuần": "weeks", "tháng": "months", "năm": "years", "giờ": "hours", "phút": "minutes",
 }
@@ -131,12 +131,12 @@ var units = map[string]string{
 func limitHint(n *node) i18n.Text {
 	s := strings.ToLower(n.text)
 	switch {
-	case n.cut:
+	case n.splitByComma:
 		return hintComma
-	case n.form == formInt:
+	case n.kind == intNode:
 		return i18n.Textf("thiếu đơn vị; viết như «%s working days»", "the unit is missing; write as in «%s working days»", n.text)
 	case strings.Contains(s, "\u00a0"):
-		return hintSpace
+		return hintNoBreak
 	case fraction.MatchString(s):
 		return hint("chỉ dùng số nguyên; nửa ngày làm việc là «4 working hours»", "whole numbers only; half a working day is «4 working hours»")
 	case clockTime.MatchString(s):
@@ -144,9 +144,9 @@ func limitHint(n *node) i18n.Text {
 		return i18n.Textf("giờ viết như «%02s:%02s»", "write the time of day as «%02s:%02s»", m[1], m[2])
 	case s == "trong ngày":
 		return hint("viết «same day»", "write «same day»")
-	case vietnamese.MatchString(s):
-		m := vietnamese.FindStringSubmatch(s)
-		if unit, ok := units[m[2]]; ok {
+	case vietnameseLimit.MatchString(s):
+		m := vietnameseLimit.FindStringSubmatch(s)
+		if unit, ok := vietnameseUnits[m[2]]; ok {
 			if m[1] == "1" {
 				unit = strings.TrimSuffix(unit, "s")
 			}

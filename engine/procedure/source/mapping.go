@@ -49,26 +49,26 @@ func (m mapping) decode(r *reader, n *node, path string) {
 		return
 	}
 	keys := m.keys()
-	rest := r.join(n, func(key string) bool { return slices.Contains(keys, key) })
+	rest := r.findCommaSplits(n, func(key string) bool { return slices.Contains(keys, key) })
 	var given []string
 	for _, v := range n.pairs {
-		key, at := v.key.text, join(path, v.key.text)
+		key, at := v.key.text, joinPath(path, v.key.text)
 		if i := slices.Index(keys, key); i >= 0 {
 			given = append(given, key)
 			m[i].value.decode(r, v.value, at)
 		} else if rest[v.key] != nil {
-			r.remainder(v, rest[v.key], at)
+			r.reportCommaSplit(v, rest[v.key], at)
 		} else if meant := nearest(key, keys); meant != "" {
 			given = append(given, meant) // misspelt, not missing
-			r.meant = append(r.meant, join(path, meant))
-			r.fault("C01", at, cut(key)).Hint = hintMeant(meant)
+			r.misspelt = append(r.misspelt, joinPath(path, meant))
+			r.fault("C01", at, excerpt(key)).Hint = hintDidYouMean(meant)
 		} else {
-			r.fault("C01", at, cut(key)).Hint = r.elsewhere(key)
+			r.fault("C01", at, excerpt(key)).Hint = r.sectionHint(key)
 		}
 	}
 	for _, f := range m {
 		if f.required && !slices.Contains(given, f.key) {
-			r.fault("C04", join(path, f.key), f.key, wantKey)
+			r.fault("C04", joinPath(path, f.key), f.key, wantKey)
 		}
 	}
 }
@@ -79,8 +79,8 @@ type section struct {
 	vi, en string
 }
 
-// elsewhere says where a key belongs that its mapping does not have.
-func (r *reader) elsewhere(key string) i18n.Text {
+// sectionHint says where a key belongs that its mapping does not have.
+func (r *reader) sectionHint(key string) i18n.Text {
 	var vi, en []string
 	for _, p := range r.sections {
 		if slices.Contains(p.keys(), key) {
@@ -90,17 +90,17 @@ func (r *reader) elsewhere(key string) i18n.Text {
 	if vi == nil {
 		return i18n.Text{}
 	}
-	return hint("«"+cut(key)+"» thuộc về "+strings.Join(vi, ", "), "«"+cut(key)+"» belongs to "+strings.Join(en, ", "))
+	return hint("«"+excerpt(key)+"» thuộc về "+strings.Join(vi, ", "), "«"+excerpt(key)+"» belongs to "+strings.Join(en, ", "))
 }
 
 // entries reads a map from names that the file chooses; item says how the value of
 // one is read.
 func entries[T any, R decoder](list *[]T, item func(x *T, name string) R) decoder {
-	return upTo(maxItems, list, item)
+	return entriesUpTo(maxItems, list, item)
 }
 
-// upTo is entries of which only the first are read.
-func upTo[T any, R decoder](most int, list *[]T, item func(x *T, name string) R) decoder {
+// entriesUpTo is entries of which only the first are read.
+func entriesUpTo[T any, R decoder](most int, list *[]T, item func(x *T, name string) R) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) {
 		r.entries(n, path, func(name string, v *node, at string) {
 			if len(*list) < most {
@@ -123,47 +123,47 @@ func items[T any, R decoder](list *[]T, item func(x *T) R) decoder {
 	})
 }
 
-// to reads with a method of the reader.
-func to[T any](x *T, read func(r *reader, n *node, path string) T) decoder {
+// with reads with a method of the reader.
+func with[T any](x *T, read func(r *reader, n *node, path string) T) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) { *x = read(r, n, path) })
 }
 
 // text reads «Vietnamese | English».
-func text(t *i18n.Text) decoder { return to(t, (*reader).text) }
+func text(t *i18n.Text) decoder { return with(t, (*reader).text) }
 
-// line reads a text in no particular language.
-func line(s *string) decoder {
+// str reads a text in no particular language.
+func str(s *string) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) { *s = r.str(n, path, wantString) })
 }
 
-func lines(s *[]string) decoder { return to(s, (*reader).strings) }
+func strs(s *[]string) decoder { return with(s, (*reader).strings) }
 
-// word reads a name.
+// name reads a name.
 func word[S ~string](s *S) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) { *s = S(r.name(n, path)) })
 }
 
-// words reads a set: one name or a list of them.
-func words(s *[]string) decoder { return to(s, (*reader).names) }
+// names reads a set: one name or a list of them.
+func words(s *[]string) decoder { return with(s, (*reader).names) }
 
 // id reads the name of a district, a unit or a person.
-func id(s *string) decoder { return to(s, (*reader).id) }
+func id(s *string) decoder { return with(s, (*reader).id) }
 
-// whole reads a whole number of at least 1.
-func whole[I ~int](i *I) decoder {
-	return decodeFunc(func(r *reader, n *node, path string) { *i = I(r.whole(n, path)) })
+// positiveInt reads a whole number of at least 1.
+func positiveInt[I ~int](i *I) decoder {
+	return decodeFunc(func(r *reader, n *node, path string) { *i = I(r.positiveInt(n, path)) })
 }
 
-func truth(b *bool) decoder { return to(b, (*reader).truth) }
+func boolean(b *bool) decoder { return with(b, (*reader).boolean) }
 
-// value reads a text that a type of the calendar understands.
-func value(v encoding.TextUnmarshaler, want string) decoder {
-	return decodeFunc(func(r *reader, n *node, path string) { r.into(n, path, want, v) })
+// textValue reads a text that a type of the calendar understands.
+func textValue(v encoding.TextUnmarshaler, want string) decoder {
+	return decodeFunc(func(r *reader, n *node, path string) { r.unmarshal(n, path, want, v) })
 }
 
-func date(d *calendar.Date) decoder { return value(d, wantDate) }
+func date(d *calendar.Date) decoder { return textValue(d, wantDate) }
 
-func guard(s *string) decoder { return to(s, (*reader).guard) }
+func guard(s *string) decoder { return with(s, (*reader).guard) }
 
 func allowance(a *procedure.AllowanceDef, want string) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) { *a = r.allowance(n, path, want) })
@@ -171,7 +171,7 @@ func allowance(a *procedure.AllowanceDef, want string) decoder {
 
 // language reads the key of that name in files of which there is one edition.
 var language = decodeFunc(func(r *reader, n *node, path string) {
-	if i := r.whole(n, path); i > 1 {
+	if i := r.positiveInt(n, path); i > 1 {
 		r.fault("C01 language", path, n.text)
 	}
 })

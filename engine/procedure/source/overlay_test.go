@@ -50,7 +50,7 @@ func TestADistrictOnlyTightens(t *testing.T) {
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		parsed, _, _ := Parse(name, files[name])
 		m, d := running(name, parsed.Version)
-		for _, at := range allowances(m) {
+		for _, at := range tightenableNames(m) {
 			if a, fixed, _ := allowanceOf(m, at); !fixed && len(a.Limits) == 1 && a.Limits[0].When == nil {
 				all = append(all, allowance{m, d, at, a.Limits[0].Limit.Limit})
 			}

@@ -34,7 +34,7 @@ func checkPositions(t *testing.T, b []byte, at Positions) {
 	t.Helper()
 	lines := strings.Split(strings.ReplaceAll(string(b), "\r\n", "\n"), "\n")
 	for path, p := range at {
-		word := lastWord(path)
+		word := lastKey(path)
 		if p.Line < 1 || p.Line > len(lines) {
 			t.Errorf("%s: line %d of %d", path, p.Line, len(lines))
 			continue

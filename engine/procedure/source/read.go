@@ -27,7 +27,7 @@ const (
 	wantWord      = "một tên | a name"
 	wantSet       = "một tên hoặc danh sách tên | a name or a list of names"
 	wantNumber    = "số nguyên từ 1 trở lên | a whole number of at least 1"
-	wantTruth     = "true hoặc false | true or false"
+	wantBool      = "true hoặc false | true or false"
 	wantName      = "tên dài nhất 64 ký tự | a name of at most 64 characters"
 	wantItems     = "nhiều nhất 1000 mục | at most 1000 items"
 	wantLimit     = "thời hạn như «5 working days», «3 working hours», «same day cut-off 15:00», «until TRƯỜNG» | a limit such as «5 working days», «3 working hours», «same day cut-off 15:00», «until FIELD»"
@@ -50,11 +50,11 @@ func (r *reader) entries(n *node, path string, each func(name string, v *node, a
 	if !r.isMap(n, path) {
 		return
 	}
-	rest := r.join(n, func(key string) bool { return !strings.ContainsAny(key, " |") })
+	rest := r.findCommaSplits(n, func(key string) bool { return !strings.ContainsAny(key, " |") })
 	for _, p := range n.pairs {
-		at := join(path, p.key.text)
+		at := joinPath(path, p.key.text)
 		if rest[p.key] != nil {
-			r.remainder(p, rest[p.key], at)
+			r.reportCommaSplit(p, rest[p.key], at)
 			continue
 		}
 		each(p.key.text, p.value, at)
@@ -62,15 +62,15 @@ func (r *reader) entries(n *node, path string, each func(name string, v *node, a
 }
 
 func (r *reader) isMap(n *node, path string) bool {
-	if n.form != formMap {
-		r.wrong(n, path, wantMap)
+	if n.kind != mapNode {
+		r.expected(n, path, wantMap)
 	}
-	return n.form == formMap
+	return n.kind == mapNode
 }
 
-// join finds, in { }, the keys without a value that are the rest of a text
+// findCommaSplits finds, in { }, the keys without a value that are the rest of a text
 // which a comma cut, marks the values before them, and returns those.
-func (r *reader) join(n *node, known func(string) bool) map[*node]*node {
+func (r *reader) findCommaSplits(n *node, known func(string) bool) map[*node]*node {
 	if !n.flow {
 		return nil
 	}
@@ -78,13 +78,13 @@ func (r *reader) join(n *node, known func(string) bool) map[*node]*node {
 	var base *node
 	for _, p := range n.pairs {
 		switch {
-		case base != nil && p.value.form == formNone && !known(p.key.text):
+		case base != nil && p.value.kind == emptyNode && !known(p.key.text):
 			if rest == nil {
 				rest = map[*node]*node{}
 			}
 			rest[p.key] = base
-			base.cut = true
-		case p.value.form == formText && p.value.plain:
+			base.splitByComma = true
+		case p.value.kind == textNode && p.value.plain:
 			base = p.value
 		default:
 			base = nil
@@ -93,52 +93,52 @@ func (r *reader) join(n *node, known func(string) bool) map[*node]*node {
 	return rest
 }
 
-// remainder reports the rest of a text that a comma cut, unless that text,
+// reportCommaSplit reports the rest of a text that a comma cut, unless that text,
 // unreadable now, was reported itself.
-func (r *reader) remainder(p pair, base *node, at string) {
-	if !base.spoken {
-		r.fault("C01", at, cut(p.key.text)).Hint = hintComma
+func (r *reader) reportCommaSplit(p pair, base *node, at string) {
+	if !base.reported {
+		r.fault("C01", at, excerpt(p.key.text)).Hint = hintComma
 	}
 }
 
-// wrong reports a value of the wrong form.
-func (r *reader) wrong(n *node, path, want string) {
-	if n.form != formOdd {
-		r.fault("C04", path, cut(cmp.Or(n.text, lastWord(path), "YAML")), want)
+// expected reports a value of the wrong form.
+func (r *reader) expected(n *node, path, want string) {
+	if n.kind != invalidNode {
+		r.fault("C04", path, excerpt(cmp.Or(n.text, lastKey(path), "YAML")), want)
 	}
 }
 
 // text reads «Vietnamese | English».
 func (r *reader) text(n *node, path string) i18n.Text {
-	if n.form == formOdd {
+	if n.kind == invalidNode {
 		return i18n.Text{}
 	}
-	if n.form == formText && !strings.Contains(n.text, "\n") {
+	if n.kind == textNode && !strings.Contains(n.text, "\n") {
 		// Of one language alone the other may have been cut off.
-		whole := strings.Contains(n.text, "|") || !n.cut && !(n.plain && strings.Contains(r.remark(n), "|"))
+		whole := strings.Contains(n.text, "|") || !n.splitByComma && !(n.plain && strings.Contains(r.trailingComment(n), "|"))
 		if t, ok := i18n.Parse(n.text); ok && whole {
 			return t
 		}
 	}
-	n.spoken = true
+	n.reported = true
 	r.fault("C05", path).Hint = r.textHint(n)
 	return i18n.Text{}
 }
 
 // str reads a text in no particular language.
 func (r *reader) str(n *node, path, want string) string {
-	switch n.form {
-	case formText:
+	switch n.kind {
+	case textNode:
 		return n.text
-	case formInt, formBool:
+	case intNode, boolNode:
 		r.fault("C38", path).Hint = hintQuote(n.text)
 		return n.text
-	case formOdd:
+	case invalidNode:
 		if n.plain { // as far as one can guess
 			return n.text
 		}
 	default:
-		r.wrong(n, path, want)
+		r.expected(n, path, want)
 	}
 	return ""
 }
@@ -147,7 +147,7 @@ func (r *reader) str(n *node, path, want string) string {
 func (r *reader) name(n *node, path string) string {
 	s := r.str(n, path, wantWord)
 	if utf8.RuneCountInString(s) > maxName {
-		r.fault("C04", path, cut(s), wantName)
+		r.fault("C04", path, excerpt(s), wantName)
 		return ""
 	}
 	return s
@@ -155,11 +155,11 @@ func (r *reader) name(n *node, path string) string {
 
 // names reads a set: one name or a list of them.
 func (r *reader) names(n *node, path string) (list []string) {
-	if n.form == formMap || n.form == formNone {
-		r.wrong(n, path, wantSet)
+	if n.kind == mapNode || n.kind == emptyNode {
+		r.expected(n, path, wantSet)
 		return nil
 	}
-	r.each(n, path, func(v *node, at string) {
+	r.oneOrList(n, path, func(v *node, at string) {
 		if name := r.name(v, at); name != "" {
 			list = append(list, name)
 		}
@@ -170,14 +170,14 @@ func (r *reader) names(n *node, path string) (list []string) {
 // strings reads a list of texts. An item with a comma must be in quotes: in
 // [ ] the comma would cut it, and a provision must not lose its law.
 func (r *reader) strings(n *node, path string) []string {
-	if n.form != formList {
-		r.wrong(n, path, wantList)
+	if n.kind != listNode {
+		r.expected(n, path, wantList)
 		return nil
 	}
 	var list []string
-	r.each(n, path, func(v *node, at string) {
+	r.oneOrList(n, path, func(v *node, at string) {
 		s := r.str(v, at, wantString)
-		if v.plain && v.form == formText && (strings.Contains(s, ", ") || len(list) > 0 && n.flow && provision(s)) {
+		if v.plain && v.kind == textNode && (strings.Contains(s, ", ") || len(list) > 0 && n.flow && startsProvision(s)) {
 			r.fault("C38", at).Hint = hintItem
 		}
 		if s != "" {
@@ -187,62 +187,62 @@ func (r *reader) strings(n *node, path string) []string {
 	return list
 }
 
-// provision reports whether s begins as the part of a law that follows a comma.
-func provision(s string) bool {
+// startsProvision reports whether s begins as the part of a law that follows a comma.
+func startsProvision(s string) bool {
 	word, _, _ := strings.Cut(s, " ")
 	parts := []string{"điều", "khoản", "điểm", "mục", "chương", "phụ", "article", "clause"}
 	return slices.Contains(parts, strings.ToLower(word))
 }
 
-// each calls f with each item of a list. The only item of a list stands at the
+// oneOrList calls f with each item of a list. The only item of a list stands at the
 // path of the list, as one word would.
-func (r *reader) each(n *node, path string, f func(v *node, at string)) {
-	if n.form != formList {
+func (r *reader) oneOrList(n *node, path string, f func(v *node, at string)) {
+	if n.kind != listNode {
 		f(n, path)
 		return
 	}
 	for i, v := range n.items {
 		at := path
 		if len(n.items) > 1 {
-			at = nth(path, i)
+			at = indexPath(path, i)
 		}
 		f(v, at)
 	}
 }
 
-// nth is the path of item i (from 0) of a list.
-func nth(path string, i int) string { return join(path, strconv.Itoa(i+1)) }
+// indexPath is the path of item i (from 0) of a list.
+func indexPath(path string, i int) string { return joinPath(path, strconv.Itoa(i+1)) }
 
-// whole reads a whole number of at least 1; 0 when it is none.
-func (r *reader) whole(n *node, path string) int {
-	if n.form == formInt {
+// positiveInt reads a whole number of at least 1; 0 when it is none.
+func (r *reader) positiveInt(n *node, path string) int {
+	if n.kind == intNode {
 		if i, err := strconv.Atoi(n.text); err == nil && i > 0 && i < 1<<31 {
 			return i
 		}
 	}
-	if n.form == formText && number(n.text) {
-		r.fault("C04", path, cut(n.text), wantNumber).Hint = hintBare
+	if n.kind == textNode && isDecimal(n.text) {
+		r.fault("C04", path, excerpt(n.text), wantNumber).Hint = hintUnquote
 		return 0
 	}
-	r.wrong(n, path, wantNumber)
+	r.expected(n, path, wantNumber)
 	return 0
 }
 
-// truth reads true or false.
-func (r *reader) truth(n *node, path string) bool {
-	if n.form == formBool {
+// boolean reads true or false.
+func (r *reader) boolean(n *node, path string) bool {
+	if n.kind == boolNode {
 		return n.text == "true"
 	}
-	if n.form == formText && (n.text == "true" || n.text == "false") {
-		r.fault("C04", path, n.text, wantTruth).Hint = hintTruth
+	if n.kind == textNode && (n.text == "true" || n.text == "false") {
+		r.fault("C04", path, n.text, wantBool).Hint = hintBool
 	} else {
-		r.wrong(n, path, wantTruth)
+		r.expected(n, path, wantBool)
 	}
 	return slices.Contains([]string{"true", "yes", "y", "on"}, strings.ToLower(n.text)) // as far as one can guess
 }
 
-// cut shortens what is quoted in a fault and puts it on one line.
-func cut(s string) string {
+// excerpt shortens what is quoted in a fault and puts it on one line.
+func excerpt(s string) string {
 	s = strings.Map(func(c rune) rune {
 		if unicode.IsControl(c) {
 			return ' '
@@ -255,4 +255,4 @@ func cut(s string) string {
 	return s
 }
 
-func lastWord(path string) string { return path[strings.LastIndexByte(path, '.')+1:] }
+func lastKey(path string) string { return path[strings.LastIndexByte(path, '.')+1:] }

@@ -39,24 +39,24 @@ func readSchema(t testing.TB, name string) (raw map[string]any, compiled *jsonsc
 
 // plain is the value of a node as JSON has it.
 func plain(n *node) any {
-	switch n.form {
-	case formMap:
+	switch n.kind {
+	case mapNode:
 		m := map[string]any{}
 		for _, p := range n.pairs {
 			m[p.key.text] = plain(p.value)
 		}
 		return m
-	case formList:
+	case listNode:
 		list := []any{}
 		for _, v := range n.items {
 			list = append(list, plain(v))
 		}
 		return list
-	case formInt:
+	case intNode:
 		return json.Number(n.text)
-	case formBool:
+	case boolNode:
 		return n.text == "true"
-	case formText:
+	case textNode:
 		return n.text
 	}
 	return nil
@@ -64,7 +64,7 @@ func plain(n *node) any {
 
 func validate(t *testing.T, s *jsonschema.Schema, file string, b []byte) error {
 	t.Helper()
-	r, root := open(file, b)
+	r, root := parseYAML(file, b)
 	if root == nil {
 		t.Fatalf("%s: %v", file, r.faults)
 	}
@@ -75,7 +75,7 @@ func validate(t *testing.T, s *jsonschema.Schema, file string, b []byte) error {
 var schemas = []string{"procedure.schema.json", "district.schema.json", "indicators.schema.json"}
 
 func TestTheSchemaKnowsExactlyTheKeysOfTheParser(t *testing.T) {
-	limit := guarded(&procedure.LimitDef{})
+	limit := guardedLimitKeys(&procedure.LimitDef{})
 	known := map[string]map[string]mapping{
 		"procedure.schema.json": {
 			"": sections[0].mapping, "legal": sections[1].mapping, "document": sections[2].mapping, "field": sections[3].mapping, "clock": sections[4].mapping, "state": sections[5].mapping,
@@ -83,11 +83,11 @@ func TestTheSchemaKnowsExactlyTheKeysOfTheParser(t *testing.T) {
 			"guardedLimit": limit,
 		},
 		"district.schema.json": {
-			"": district(&organisation.File{}), "unit": unitKeys(&organisation.Unit{}), "officer": officerKeys(&organisation.Officer{}), "leave": leave(&organisation.Leave{}),
-			"binding": running(&organisation.Procedure{}, ""), "session": session(&calendar.Sessions{}), "closure": closure(&calendar.Closure{}, nil), "guardedLimit": limit,
+			"": districtKeys(&organisation.File{}), "unit": unitKeys(&organisation.Unit{}), "officer": officerKeys(&organisation.Officer{}), "leave": leaveKeys(&organisation.Leave{}),
+			"binding": districtProcedureKeys(&organisation.Procedure{}, ""), "session": sessionKeys(&calendar.Sessions{}), "closure": closureKeys(&calendar.Closure{}, nil), "guardedLimit": limit,
 		},
 		"indicators.schema.json": {
-			"": frameworkKeys(&indicator.Data{}), "manifestation": manifestation(&indicator.Manifestation{}, ""), "indicator": indicatorKeys(&indicator.Indicator{}, ""),
+			"": frameworkKeys(&indicator.Data{}), "manifestation": manifestationKeys(&indicator.Manifestation{}, ""), "indicator": indicatorKeys(&indicator.Indicator{}, ""),
 		},
 	}
 	for _, name := range schemas {

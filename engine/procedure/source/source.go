@@ -34,22 +34,22 @@ type Parsed struct {
 	// Definition is never nil; of a text that is no procedure it is empty.
 	Definition *procedure.Definition
 
-	reader *reader
-	seen   bool // reading got as far as the keys of a procedure
+	reader      *reader
+	isProcedure bool // reading got as far as the keys of a procedure
 }
 
 // Read parses the text of a procedure. Its faults are told by [Parsed.Compile].
 func Read(b []byte) *Parsed {
-	r, root := open("", b)
+	r, root := parseYAML("", b)
 	p := &Parsed{Definition: &procedure.Definition{}, reader: r}
 	switch {
 	case root == nil:
-	case root.form != formMap:
-		r.wrong(root, "", wantMap)
+	case root.kind != mapNode:
+		r.expected(root, "", wantMap)
 	case !slices.ContainsFunc(root.pairs, func(p pair) bool { return p.key.text == "open" || p.key.text == "states" }):
-		r.wrong(root, "", wantProcedure) // a district's file, say, has all keys wrong
+		r.expected(root, "", wantProcedure) // a district's file, say, has all keys wrong
 	default:
-		r.sections, p.seen = sections, true
+		r.sections, p.isProcedure = sections, true
 		procedureKeys(p.Definition).decode(r, root, "")
 	}
 	return p
@@ -60,21 +60,21 @@ func Read(b []byte) *Parsed {
 func (p *Parsed) Compile(file string, lookup func(name string) *Parsed) (*procedure.Machine, *procedure.Definition, Faults) {
 	r, d := p.reader, p.Definition
 	faults := r.faultsOf(file)
-	if !p.seen {
+	if !p.isProcedure {
 		return nil, d, faults.sorted()
 	}
-	found := make([]procedure.Fault, 0, len(faults)+len(r.meant))
+	found := make([]procedure.Fault, 0, len(faults)+len(r.misspelt))
 	for _, f := range faults {
 		found = append(found, f.Fault)
 	}
-	for _, path := range r.meant {
+	for _, path := range r.misspelt {
 		found = append(found, procedure.Fault{Code: "C04", Path: path})
 	}
-	others := &family{lookup: lookup, read: map[string]*procedure.Definition{}, broken: map[string]bool{}}
+	others := &related{lookup: lookup, definitions: map[string]*procedure.Definition{}, broken: map[string]bool{}}
 	m, more := procedure.Compile(d, others.find, found...)
 	for _, f := range more {
 		f.Hint = hintFor(d, f, others.broken)
-		pos := r.at.At(f.Path)
+		pos := r.positions.At(f.Path)
 		faults = append(faults, Fault{File: file, Line: pos.Line, Col: pos.Col, Fault: f})
 	}
 	return m, d, faults.sorted()
@@ -84,7 +84,7 @@ func (p *Parsed) Compile(file string, lookup func(name string) *Parsed) (*proced
 // never nil; of a file that is no YAML it is empty.
 func Parse(file string, b []byte) (*procedure.Definition, Positions, Faults) {
 	p := Read(b)
-	return p.Definition, p.reader.at, p.reader.faultsOf(file).sorted()
+	return p.Definition, p.reader.positions, p.reader.faultsOf(file).sorted()
 }
 
 // faultsOf are the faults of the text as those of a file that has it.
@@ -96,19 +96,19 @@ func (r *reader) faultsOf(file string) Faults {
 	return faults
 }
 
-// family finds the procedures that one names and reads each once.
-type family struct {
-	lookup func(string) *Parsed
-	read   map[string]*procedure.Definition
-	broken map[string]bool // there, but with faults of its own
+// related finds the procedures that one names and reads each once.
+type related struct {
+	lookup      func(string) *Parsed
+	definitions map[string]*procedure.Definition
+	broken      map[string]bool // there, but with faults of its own
 }
 
-func (k *family) find(name string) *procedure.Definition {
-	if d, known := k.read[name]; known {
+func (k *related) find(name string) *procedure.Definition {
+	if d, known := k.definitions[name]; known {
 		return d
 	}
-	k.read[name] = nil
-	if !slug.MatchString(name) {
+	k.definitions[name] = nil
+	if !validProcedureName.MatchString(name) {
 		return nil
 	}
 	switch p := k.lookup(name); {
@@ -116,13 +116,13 @@ func (k *family) find(name string) *procedure.Definition {
 	case p.reader.faults.ErrorCount() > 0:
 		k.broken[name] = true
 	default:
-		k.read[name] = p.Definition
+		k.definitions[name] = p.Definition
 	}
-	return k.read[name]
+	return k.definitions[name]
 }
 
-// slug matches the names that may be looked up as procedures, and so may become part of a file name.
-var slug = regexp.MustCompile(`^[a-z][a-z0-9-]{0,63}$`)
+// validProcedureName matches the names that may be looked up as procedures, and so may become part of a file name.
+var validProcedureName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,63}$`)
 
 // Position is a place in a file, both from 1; Col counts characters.
 type Position struct{ Line, Col int }

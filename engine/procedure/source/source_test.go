@@ -18,7 +18,7 @@ func TestChildrenAreAskedForOnceAndOnlyBySlug(t *testing.T) {
 		"      three: {procedure: \"../../secret\", at: desk}\n"
 	text := strings.Replace(base, "    within: Lúc nào", opens+"    within: Lúc nào", 1)
 	asked := map[string]int{}
-	catalogue := from(shipped(t))
+	catalogue := lookupIn(shipped(t))
 	_, _, faults := Procedure("x.yaml", []byte(text), func(name string) ([]byte, error) {
 		asked[name]++
 		return catalogue(name)
@@ -90,7 +90,7 @@ func TestAmbiguousPlainValues(t *testing.T) {
 		"2026-03": false, "07:30-11:30": false, "mon-fri": false, "-": true, "0123 Đường": false, "e3": false,
 		"same day cut-off 15:00": false, "12/TB-UBND": false, "Điều 5": false,
 	} {
-		if got := ambiguous(s); got != want {
+		if got := isAmbiguous(s); got != want {
 			t.Errorf("%q: %v", s, got)
 		}
 	}
@@ -112,12 +112,12 @@ func TestTheNearestNameIsNamed(t *testing.T) {
 func TestAFileMeansTheSameHoweverItWasSaved(t *testing.T) {
 	files := shipped(t)
 	for name, b := range files {
-		m, _, faults := Procedure(name, b, from(files))
+		m, _, faults := Procedure(name, b, lookupIn(files))
 		if m == nil {
 			t.Fatal(faults)
 		}
 		saved := "\ufeff" + strings.ReplaceAll(norm.NFD.String(string(b)), "\n", "\r\n")
-		o, _, faults := Procedure(name, []byte(saved), from(files))
+		o, _, faults := Procedure(name, []byte(saved), lookupIn(files))
 		if o == nil || o.Identity != m.Identity || o.Wording != m.Wording {
 			t.Errorf("%s is another when saved otherwise: %v", name, faults)
 		}
@@ -127,11 +127,11 @@ func TestAFileMeansTheSameHoweverItWasSaved(t *testing.T) {
 // The members of an enumeration may have titles, which people read and no case knows.
 func TestChoicesHaveTitles(t *testing.T) {
 	permit := shipped(t)["house-construction-permit"]
-	m, _, faults := Procedure("x.yaml", permit, from(shipped(t)))
+	m, _, faults := Procedure("x.yaml", permit, lookupIn(shipped(t)))
 	if m == nil || m.Field("proposal").ValueTitle("refuse").EN != "Refuse it" || strings.Join(m.Field("proposal").Values, " ") != "grant refuse" {
 		t.Fatalf("%+v, %v", m, faults)
 	}
-	bare, _, faults := Procedure("x.yaml", []byte(strings.Replace(string(permit), "{grant: Cấp giấy phép | Grant it, refuse: Từ chối | Refuse it}", "[grant, refuse]", 1)), from(shipped(t)))
+	bare, _, faults := Procedure("x.yaml", []byte(strings.Replace(string(permit), "{grant: Cấp giấy phép | Grant it, refuse: Từ chối | Refuse it}", "[grant, refuse]", 1)), lookupIn(shipped(t)))
 	if bare == nil || bare.Identity != m.Identity || bare.Wording == m.Wording || bare.Field("proposal").ValueTitle("refuse").EN != "refuse" {
 		t.Errorf("a list of names is another procedure, or has the same words: %v", faults)
 	}

@@ -26,51 +26,51 @@ const (
 
 // reader carries the reading of one file.
 type reader struct {
-	file     string
-	lines    []string // of the file, for hints
-	at       Positions
-	faults   Faults
-	meant    []string  // paths of keys that were misspelt: they are not missing
-	sections []section // of the language of the file
+	file      string
+	lines     []string // of the file, for hints
+	positions Positions
+	faults    Faults
+	misspelt  []string  // paths of keys that were misspelt: they are not missing
+	sections  []section // of the language of the file
 }
 
-// open checks the bytes, parses them and builds the tree. The tree is nil when
+// parseYAML checks the bytes, parses them and builds the tree. The tree is nil when
 // reading cannot go on; the faults say why.
-func open(file string, b []byte) (*reader, *node) {
-	r := &reader{file: file, at: make(Positions, bytes.Count(b, []byte(":")))} // about one for each key
+func parseYAML(file string, b []byte) (*reader, *node) {
+	r := &reader{file: file, positions: make(Positions, bytes.Count(b, []byte(":")))} // about one for each key
 	if len(b) > maxBytes {
-		r.say(Position{1, 1}, "C04", "", strconv.Itoa(len(b)>>10)+" KB", "tệp nhiều nhất 256 KB | a file of at most 256 KB")
+		r.faultAt(Position{1, 1}, "C04", "", strconv.Itoa(len(b)>>10)+" KB", "tệp nhiều nhất 256 KB | a file of at most 256 KB")
 		return r, nil
 	}
-	text, ok := r.characters(b)
+	text, ok := r.checkEncoding(b)
 	if !ok {
 		return r, nil
 	}
 	r.lines = strings.Split(text, "\n")
 	tokens := lexer.Tokenize(text)
-	if !r.bounded(tokens) {
+	if !r.checkBounds(tokens) {
 		return r, nil
 	}
-	f, err := parse(tokens)
+	f, err := parseTokens(tokens)
 	if err != nil {
-		r.syntax(err)
+		r.reportSyntax(err)
 		return r, nil
 	}
-	return r, r.single(f)
+	return r, r.buildDocument(f)
 }
 
 // decodeFile reads a file whose top level is keys. It reports false if the file could not be
 // parsed; the faults of the reader say why.
 func decodeFile(file string, b []byte, keys mapping) (*reader, bool) {
-	r, root := open(file, b)
+	r, root := parseYAML(file, b)
 	if root != nil {
 		keys.decode(r, root, "")
 	}
 	return r, root != nil
 }
 
-// parse runs the parser; what it panics on is a file it cannot read.
-func parse(tokens token.Tokens) (f *ast.File, err error) {
+// parseTokens runs the parser; what it panics on is a file it cannot read.
+func parseTokens(tokens token.Tokens) (f *ast.File, err error) {
 	defer func() {
 		if recover() != nil {
 			f, err = nil, errUnreadable
@@ -81,8 +81,8 @@ func parse(tokens token.Tokens) (f *ast.File, err error) {
 
 var errUnreadable = errors.New("unreadable")
 
-// characters checks the encoding and returns the text as it is meant.
-func (r *reader) characters(b []byte) (string, bool) {
+// checkEncoding checks the encoding and returns the text as it is meant.
+func (r *reader) checkEncoding(b []byte) (string, bool) {
 	if !utf8.Valid(b) {
 		i := 0
 		for i < len(b) {
@@ -92,27 +92,27 @@ func (r *reader) characters(b []byte) (string, bool) {
 			}
 			i += n
 		}
-		r.say(after(string(b[:i])), "C38 encoding", "").Hint = hintEncoding
+		r.faultAt(positionAfter(string(b[:i])), "C38 encoding", "").Hint = hintEncoding
 		return "", false
 	}
 	text := i18n.Normalise(string(b))
 	if i := strings.IndexFunc(text, func(c rune) bool { return c < ' ' && c != '\n' && c != '\t' || c == 0x7f }); i >= 0 {
-		r.say(after(text[:i]), "C00", "", "ký tự điều khiển | control character")
+		r.faultAt(positionAfter(text[:i]), "C00", "", "ký tự điều khiển | control character")
 		return "", false
 	}
 	return text, true
 }
 
-// after is the position after the text that precedes it.
-func after(before string) Position {
+// positionAfter is the position after the text that precedes it.
+func positionAfter(before string) Position {
 	line := strings.LastIndexByte(before, '\n') + 1
 	return Position{Line: 1 + strings.Count(before, "\n"), Col: 1 + utf8.RuneCountInString(before[line:])}
 }
 
-// bounded checks size and depth over the tokens.
-func (r *reader) bounded(tokens token.Tokens) bool {
+// checkBounds checks size and depth over the tokens.
+func (r *reader) checkBounds(tokens token.Tokens) bool {
 	if len(tokens) > maxTokens {
-		r.say(Position{1, 1}, "C04", "", strconv.Itoa(len(tokens)), "nhiều nhất 65536 từ và dấu | at most 65536 words and marks")
+		r.faultAt(Position{1, 1}, "C04", "", strconv.Itoa(len(tokens)), "nhiều nhất 65536 từ và dấu | at most 65536 words and marks")
 		return false
 	}
 	var columns []int // of the block collections that are open
@@ -139,40 +139,40 @@ func (r *reader) bounded(tokens token.Tokens) bool {
 		}
 		if t.Type == token.MappingValueType && t.Prev != nil && len(t.Prev.Value) > 4*maxName {
 			// The parser repeats every key in the path of what lies below it.
-			r.say(position(t.Prev), "C04", "", cut(t.Prev.Value), wantName)
+			r.faultAt(position(t.Prev), "C04", "", excerpt(t.Prev.Value), wantName)
 			return false
 		}
 		if len(columns)+flow > maxDepth {
-			r.say(position(t), "C04", "", t.Value, "nhiều nhất 16 tầng lồng nhau | at most 16 levels of nesting")
+			r.faultAt(position(t), "C04", "", t.Value, "nhiều nhất 16 tầng lồng nhau | at most 16 levels of nesting")
 			return false
 		}
 	}
 	return true
 }
 
-// single checks that the file is one document and returns its tree.
-func (r *reader) single(f *ast.File) *node {
+// buildDocument checks that the file is one document and returns its tree.
+func (r *reader) buildDocument(f *ast.File) *node {
 	var body ast.Node
 	for _, d := range f.Docs {
 		switch {
 		case d.Body != nil && d.Body.Type() == ast.DirectiveType:
-			r.say(position(d.Body.GetToken()), "C38 directive", "").Hint = hintDirective
+			r.faultAt(position(d.Body.GetToken()), "C38 directive", "").Hint = hintDirective
 			return nil
 		case body != nil && d.Start != nil:
-			r.say(position(d.Start), "C38 document", "").Hint = hintDocument
+			r.faultAt(position(d.Start), "C38 document", "").Hint = hintDocument
 		case d.Body != nil:
 			body = d.Body
 		}
 	}
 	if body == nil {
-		r.say(Position{1, 1}, "C00", "", "tệp rỗng | the file is empty")
+		r.faultAt(Position{1, 1}, "C00", "", "tệp rỗng | the file is empty")
 		return nil
 	}
 	return r.build(body, "")
 }
 
-// syntax reports what the parser could not read.
-func (r *reader) syntax(err error) {
+// reportSyntax reports what the parser could not read.
+func (r *reader) reportSyntax(err error) {
 	pos, message := Position{1, 1}, "the parser gave up"
 	var e interface {
 		GetToken() *token.Token
@@ -184,12 +184,12 @@ func (r *reader) syntax(err error) {
 			pos = position(t)
 		}
 	}
-	r.say(pos, "C00", "", parserWords(message)).Hint = r.syntaxHint(pos)
+	r.faultAt(pos, "C00", "", translateSyntaxError(message)).Hint = r.syntaxHint(pos)
 }
 
-// say adds a fault at a place; a hint may be put into what it returns until
+// faultAt adds a fault at a place; a hint may be put into what it returns until
 // the next.
-func (r *reader) say(pos Position, code, path string, args ...string) *Fault {
+func (r *reader) faultAt(pos Position, code, path string, args ...string) *Fault {
 	code, cause, _ := strings.Cut(code, " ")
 	r.faults = append(r.faults, Fault{
 		File: r.file, Line: max(pos.Line, 1), Col: max(pos.Col, 1),
@@ -200,7 +200,7 @@ func (r *reader) say(pos Position, code, path string, args ...string) *Fault {
 
 // fault adds a fault at the place of its path.
 func (r *reader) fault(code, path string, args ...string) *Fault {
-	return r.say(r.at.At(path), code, path, args...)
+	return r.faultAt(r.positions.At(path), code, path, args...)
 }
 
 func position(t *token.Token) Position {
