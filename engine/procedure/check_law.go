@@ -52,11 +52,6 @@ func (m *Machine) repeatedIssues(doc IssuedDocument, code string) (warnings []Fa
 	return warnings
 }
 
-func (m *Move) canIssue(paper IssuedDocument) bool {
-	return slices.Contains(m.Issues, paper) ||
-		slices.ContainsFunc(m.Branches, func(b Branch) bool { return slices.Contains(b.Issues, paper) })
-}
-
 // lateApology returns a warning if the procedure can apologise but no clock warns a day or
 // more before it is due. Limits of a day or less cannot warn that early and are ignored.
 func (m *Machine) lateApology() []Fault {

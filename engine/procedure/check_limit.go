@@ -47,12 +47,6 @@ func isAmount(l Limit) bool {
 	return l.Until == "" && l.Check() == nil && l.Unit != calendar.SameDay && l.CutOff == 0
 }
 
-// isUnreadable reports whether a limit of the allowance, or all of it, could not be
-// read: a fault of its own, which decides nothing about kinds.
-func (a AllowanceDef) isUnreadable() bool {
-	return !a.isSet() || slices.ContainsFunc(a.Limits, func(l LimitDef) bool { return l.Limit == Limit{} })
-}
-
 // checkWarnings checks warn_at against the allowance it warns of (C04).
 func (c *compiler) checkWarnings(path string, warnings []Warning, a AllowanceDef) {
 	if len(warnings) > 0 && !a.Reason.IsZero() {
@@ -136,20 +130,6 @@ func (c *compiler) checkClocks() {
 			}
 		}
 	}
-}
-
-// destinations returns where a move may lead.
-func (m *MoveDef) destinations() []string {
-	var to []string
-	if m.To != "" {
-		to = append(to, m.To)
-	}
-	for _, b := range m.Choose {
-		if b.To != "" {
-			to = append(to, b.To)
-		}
-	}
-	return to
 }
 
 // checkExtensions holds what each move adds to the kind of what it adds to

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/motcua/motcua/engine/calendar"
 )
 
 // Bounds of a definition.
@@ -273,51 +271,10 @@ func (c *compiler) buildEvents() []Named {
 	return sortedByName(all, func(n Named) string { return n.Name })
 }
 
-// normaliseLimit gives the one form of a limit that may be said in two.
-func normaliseLimit(l Limit) Limit {
-	if l.Until != "" {
-		return Limit{Until: l.Until}
-	}
-	if l.Unit == calendar.SameDay {
-		l.N = 1
-	}
-	return l
-}
-
-// sortedByName returns a copy in order of name.
-func sortedByName[T any](list []T, name func(T) string) []T {
-	out := slices.Clone(list)
-	slices.SortStableFunc(out, func(a, b T) int { return strings.Compare(name(a), name(b)) })
-	return out
-}
-
-// sortedSet returns a set as a sorted list.
-func sortedSet[T ~string](set []T) []T {
-	out := slices.Clone(set)
-	slices.Sort(out)
-	return slices.Compact(out)
-}
-
 func sortedNeeds(needs []Need) []Need {
 	return sortedByName(needs, func(n Need) string { return n.Name })
 }
 
 func sortedPairs(pairs []Pair) []Pair {
 	return sortedByName(pairs, func(p Pair) string { return p.To })
-}
-
-// sortedWarnings puts what is before due first, then what is after, then shares.
-func sortedWarnings(warnings []Warning) []Warning {
-	out := slices.Clone(warnings)
-	slices.SortFunc(out, func(a, b Warning) int {
-		after := func(w Warning) int {
-			if w.After {
-				return 1
-			}
-			return 0
-		}
-		return cmp.Or(cmp.Compare(a.Percent, b.Percent), cmp.Compare(after(a), after(b)),
-			cmp.Compare(a.Limit.Unit, b.Limit.Unit), cmp.Compare(a.Limit.N, b.Limit.N))
-	})
-	return slices.Compact(out)
 }

@@ -185,14 +185,6 @@ func (n Need) form() string {
 	return n.Name
 }
 
-// source is the guard's text; a nil guard has none.
-func (g *Guard) source() string {
-	if g == nil {
-		return ""
-	}
-	return g.Source
-}
-
 // wordingForm returns what people read, as one JSON object from path to text, whose
 // hash is the wording. Paths are those of the compiled form: the title of an
 // event stands under events, the words of everywhere in each state. A child has

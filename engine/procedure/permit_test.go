@@ -1,6 +1,8 @@
 package procedure
 
 import (
+	"testing"
+
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -169,4 +171,17 @@ func (d *Definition) moveDef(state, event string) *MoveDef {
 		}
 	}
 	panic("no move " + event)
+}
+
+func TestPermitHasNoFault(t *testing.T) {
+	for _, d := range []*Definition{permit(), consultation()} {
+		m, faults := Compile(d, children)
+		for _, f := range faults {
+			t.Error(f)
+		}
+		if m == nil {
+			t.Fatal("no machine")
+		}
+		t.Logf("%s", m.Canonical())
+	}
 }

@@ -14,9 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/journal"
-	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/register"
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -165,19 +163,6 @@ type audit struct {
 	head             [32]byte // of the journal audited last
 }
 
-// districtScope is the part of an audit that starts afresh with each district.
-type districtScope struct {
-	district    store.District
-	secret      []byte
-	state       *register.State
-	last        time.Time                // latest instant met in the district
-	entryCounts map[string]int64         // entries by case
-	summaries   map[string]store.Summary // by case
-	numbers     map[string]store.Number  // of the cases that the district counts, by id
-	openings    map[string]int64         // met in the log, by series
-	orphan      error                    // a case row without a journal, if the log has no better answer
-}
-
 func newAudit(s Source, d store.District) *audit {
 	return &audit{
 		Source:        s,
@@ -190,16 +175,6 @@ func newAudit(s Source, d store.District) *audit {
 	}
 }
 
-func newDistrictScope(d store.District) districtScope {
-	return districtScope{
-		district:    d,
-		entryCounts: map[string]int64{},
-		summaries:   map[string]store.Summary{},
-		numbers:     map[string]store.Number{},
-		openings:    map[string]int64{},
-	}
-}
-
 // finish completes the verdict. A discrepancy in err becomes part of it; other errors are returned.
 func (a *audit) finish(err error, fingerprint []byte) (Verdict, error) {
 	a.verdict.OK = err == nil
@@ -208,12 +183,6 @@ func (a *audit) finish(err error, fingerprint []byte) (Verdict, error) {
 		a.verdict.FirstDiscrepancy, err = d, nil
 	}
 	return a.verdict, err
-}
-
-// missingValue is a value that an entry commits to and that does not lie beside it.
-type missingValue struct {
-	commitment  casefile.Commitment
-	discrepancy error
 }
 
 func (a *audit) run() error {
@@ -240,70 +209,8 @@ func (a *audit) run() error {
 	return nil
 }
 
-// auditCases checks every case of the district.
-func (a *audit) auditCases() error {
-	for s, err := range a.Summaries(a.district.Name) {
-		if err != nil {
-			return a.attribute(err, "", 0)
-		}
-		a.summaries[s.Case.String()] = s
-	}
-	for row, err := range a.Cases(a.district.Name) {
-		if err != nil {
-			return a.attribute(err, "", 0)
-		}
-		if err := a.auditCase(&row); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// auditLastInstant compares the district row's latest instant with its register and journals.
-func (a *audit) auditLastInstant() error {
-	if !a.last.Equal(a.district.Last) {
-		return a.discrepancy("", 0, journal.Differs("last_at", a.district.Last, a.last))
-	}
-	if a.last.After(a.latest) {
-		a.latest = a.last
-	}
-	return nil
-}
-
 // auditStore runs the store's own check, which finds rows that belong nowhere.
 func (a *audit) auditStore() error { return a.attribute(a.Check(), "", 0) }
-
-// auditMissingValues says of values that do not lie beside their journals whether they were erased.
-func (a *audit) auditMissingValues() error {
-	withheld, err := a.IsAuditCopy()
-	if err != nil {
-		return err
-	}
-	for _, l := range a.missing {
-		switch {
-		case a.erased[l.commitment]:
-			a.verdict.Erased++
-		case withheld:
-			a.verdict.Withheld++
-		default:
-			return l.discrepancy
-		}
-	}
-	return nil
-}
-
-// auditSecret reads the district's secret, by which handles are checked. A
-// district whose row is not in its place, as is found elsewhere, has none.
-func (a *audit) auditSecret() (err error) {
-	a.secret, err = a.Secret(a.district.Name)
-	if err == nil && len(a.secret) != sha256.Size {
-		return a.discrepancy("", 0, journal.Differs("secret", len(a.secret), sha256.Size))
-	}
-	if errors.Is(err, store.ErrNotFound) {
-		return nil
-	}
-	return err
-}
 
 // auditClock checks that a virtual clock has not gone back.
 func (a *audit) auditClock() error {
@@ -336,13 +243,6 @@ func (a *audit) attribute(err error, id string, seq int64) error {
 	return &Discrepancy{
 		District: cmp.Or(a.district.Name, corrupt.District), Case: id, Seq: cmp.Or(corrupt.Seq, seq),
 		Message: corrupt.Why, English: corrupt.Why.EN,
-	}
-}
-
-// noteInstant remembers the latest instant.
-func (a *audit) noteInstant(at time.Time) {
-	if at.After(a.last) {
-		a.last = at
 	}
 }
 
@@ -385,95 +285,10 @@ func missingDefinition(procedure, version string) i18n.Text {
 	return i18n.Textf("thiếu định nghĩa %s của thủ tục %q", "definition %s of procedure %q is missing", version, procedure)
 }
 
-// auditRegister checks a district's register and folds it.
-func (a *audit) auditRegister() error {
-	var records []register.Record
-	for row, err := range a.Register(a.district.Name) {
-		seq := int64(len(records)) + 1
-		if err != nil {
-			return a.attribute(err, "", seq)
-		}
-		r, err := register.Decode(row.Bytes)
-		switch {
-		case err != nil:
-			return a.discrepancy("", seq, journal.Unreadable(err))
-		case row.Position != seq:
-			return a.discrepancy("", seq, journal.Missing)
-		case r.Position != row.Position:
-			return a.discrepancy("", seq, journal.Differs("position", row.Position, r.Position))
-		case r.Hash != row.Hash:
-			return a.discrepancy("", seq, journal.Differs("hash", row.Hash, r.Hash))
-		case !r.At.Equal(row.At):
-			return a.discrepancy("", seq, journal.Differs("at", row.At, r.At))
-		case r.Kind != row.Kind:
-			return a.discrepancy("", seq, journal.Differs("kind", row.Kind, r.Kind))
-		}
-		a.noteInstant(r.At)
-		records = append(records, r)
-	}
-	if n := int64(len(records)); n != a.district.Register {
-		return a.discrepancy("", n+1, journal.Differs("register_size", a.district.Register, n))
-	}
-	state, err := register.Fold(a.district.Name, records)
-	var broken *journal.ChainError
-	switch {
-	case errors.As(err, &broken):
-		return a.discrepancy("", broken.Seq, broken.Reason)
-	case err != nil:
-		return a.discrepancy("", int64(len(records)), journal.Unreadable(err))
-	}
-	for _, r := range records { // every version that was put in force must have its definition
-		if r.Kind == string(organisation.ProcedureFact) && r.Body != "" && !a.versions[version{r.Key, r.Body}] {
-			return a.discrepancy("", r.Position, missingDefinition(r.Key, r.Body))
-		}
-	}
-	a.state = state
-	return nil
-}
-
 // childNumber is the number that a part of a case must have.
 type childNumber struct {
 	district, id string
 	number       store.Number
-}
-
-// auditNumber checks the series of a case, and remembers what shows only beside other
-// cases.
-func (f *caseAudit) auditNumber() error {
-	n := f.row.Number
-	for i := range f.c.Children {
-		ch := &f.c.Children[i]
-		f.wantChildNumbers = append(f.wantChildNumbers, childNumber{ch.District, ch.ID, n.Part(i + 1)})
-	}
-	if _, _, of := n.Parent(); of && f.c.Parent.Case != "" {
-		f.childNumbers[f.id] = n
-		return nil
-	}
-	if want := f.state.Series(f.c.Opened); n.Series != want || n.Count < 1 {
-		return f.discrepancy(1, journal.Differs("number", n, store.Number{Series: want, Count: max(n.Count, 1)}))
-	}
-	found, err := f.NumberResolves(f.row)
-	if err != nil {
-		return f.attribute(err, f.id, 1)
-	}
-	if !found {
-		return f.discrepancy(1, i18n.Textf("mã %s không dẫn đến hồ sơ này", "the number %s does not lead to it", n))
-	}
-	f.numbers[f.id] = n
-	return nil
-}
-
-// auditCount checks that a case has the next number of its series. It is called for each opening, in log order.
-func (a *audit) auditCount(id string) error {
-	got, known := a.numbers[id]
-	if !known {
-		return nil
-	}
-	a.openings[got.Series]++
-	if want := (store.Number{Series: got.Series, Count: a.openings[got.Series]}); got != want {
-		return a.discrepancy(id, 1, journal.Differs("number", got, want))
-	}
-	return nil
 }
 
 // auditChildNumbers checks the numbers of the parts of cases, in whatever district they are.

@@ -258,3 +258,83 @@ func (f *caseAudit) readPredecessor(past *casefile.PredecessorBuilder, o *casefi
 	}
 	return nil
 }
+
+// auditNumber checks the series of a case, and remembers what shows only beside other
+// cases.
+func (f *caseAudit) auditNumber() error {
+	n := f.row.Number
+	for i := range f.c.Children {
+		ch := &f.c.Children[i]
+		f.wantChildNumbers = append(f.wantChildNumbers, childNumber{ch.District, ch.ID, n.Part(i + 1)})
+	}
+	if _, _, of := n.Parent(); of && f.c.Parent.Case != "" {
+		f.childNumbers[f.id] = n
+		return nil
+	}
+	if want := f.state.Series(f.c.Opened); n.Series != want || n.Count < 1 {
+		return f.discrepancy(1, journal.Differs("number", n, store.Number{Series: want, Count: max(n.Count, 1)}))
+	}
+	found, err := f.NumberResolves(f.row)
+	if err != nil {
+		return f.attribute(err, f.id, 1)
+	}
+	if !found {
+		return f.discrepancy(1, i18n.Textf("mã %s không dẫn đến hồ sơ này", "the number %s does not lead to it", n))
+	}
+	f.numbers[f.id] = n
+	return nil
+}
+
+// auditRow compares the case row with the fold of the journal.
+func (f *caseAudit) auditRow() error {
+	n := f.chain.Seq()
+	want, err := record.EncodeCase(f.c, f.chain.Head())
+	if err != nil {
+		return f.discrepancy(n, journal.Unreadable(err))
+	}
+	if err := casefile.Decide(f.m, f.state.Calendar(f.c.Calendar), f.state.Timeline, f.c, nil, f.c.At, &f.buf); err != nil {
+		return f.discrepancy(n, redecideFailed(err))
+	}
+	if len(f.buf.Entries) > 0 {
+		return f.discrepancy(n+1, journal.Missing)
+	}
+	row := f.row
+	for _, column := range []struct {
+		name     string
+		is, must any
+	}{
+		{"seq", row.Seq, want.Seq}, {"at", row.At.UTC(), want.At.UTC()}, {"outcome", row.Outcome, want.Outcome},
+		{"unit", row.Unit, want.Unit}, {"officer", row.Officer, want.Officer}, {"follows", row.Follows, want.Follows},
+		{"wake", row.Wake.UTC(), f.buf.Wake.UTC()},
+	} {
+		if column.is != column.must {
+			return f.discrepancy(n, journal.Differs(column.name, column.is, column.must))
+		}
+	}
+	if !record.IsOutdated(row) && !bytes.Equal(row.Doc, want.Doc) {
+		return f.discrepancy(n, journal.Differs("doc", journal.Hash(row.Doc), journal.Hash(want.Doc)))
+	}
+	return nil
+}
+
+// auditSummary compares what lists say of the case, if they know its last entry, with the
+// fold of the journal.
+func (f *caseAudit) auditSummary() error {
+	is, there := f.summaries[f.id]
+	if !there || is.Seq != f.row.Seq {
+		return nil
+	}
+	must, err := record.Summary(f.m, f.c)
+	if err != nil {
+		return f.discrepancy(must.Seq, journal.Unreadable(err))
+	}
+	for _, column := range []struct{ name, is, must string }{
+		{"procedure", is.Procedure, must.Procedure}, {"state", is.State, must.State}, {"outcome", is.Outcome, must.Outcome},
+		{"unit", is.Unit, must.Unit}, {"officer", is.Officer, must.Officer},
+	} {
+		if column.is != column.must {
+			return f.discrepancy(must.Seq, i18n.Textf("trong danh sách, %v", "in lists %v", journal.Differs(column.name, column.is, column.must)))
+		}
+	}
+	return nil
+}

@@ -64,7 +64,7 @@ var impure = []string{
 
 // homes say where a library may be used, and nowhere else.
 var homes = map[string][]string{
-	"github.com/looplab/fsm":      {"engine/procedure/machine.go"},
+	"github.com/looplab/fsm":      {"engine/procedure/fsm.go"},
 	"github.com/goccy/go-yaml":    {"engine/procedure/source", "adapters/eventlog", "cmd/internal/cli"},
 	"cel.dev/cel-go":              {"engine/procedure"},
 	"database/sql":                {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore", postgresCeiling, sqliteCeiling},
@@ -122,7 +122,7 @@ func mayImport(file, imported string) bool {
 			return false
 		}
 	}
-	return !isPure(file) || !in(imported, impure) || imported == "context" && file == "engine/procedure/machine.go" // which looplab/fsm asks for
+	return !isPure(file) || !in(imported, impure) || imported == "context" && file == "engine/procedure/fsm.go" // which looplab/fsm asks for
 }
 
 func isPure(file string) bool { return in(file, pure) && !within(file, "engine/calendar/lunar") }

@@ -1,8 +1,6 @@
 package source
 
 import (
-	"encoding"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -206,54 +204,6 @@ func tightening(t *organisation.Tightening, name string) decoder {
 			}
 			t.Items = append(t.Items, organisation.TightenedLimit{When: l.When, Limit: l.Limit.Limit})
 		}
-	})
-}
-
-// list calls f with each item of a list.
-func (r *reader) list(n *node, path string, f func(v *node, at string)) {
-	if n.kind != listNode {
-		r.expected(n, path, wantList)
-		return
-	}
-	for i, v := range n.items {
-		f(v, indexPath(path, i))
-	}
-}
-
-// unmarshal reads a text that a type of the calendar understands.
-func (r *reader) unmarshal(n *node, path, want string, v encoding.TextUnmarshaler) bool {
-	s := r.str(n, path, want)
-	if n.kind != textNode {
-		return false
-	}
-	if err := v.UnmarshalText([]byte(s)); err != nil {
-		r.fault("C04", path, excerpt(s), want)
-		return false
-	}
-	return true
-}
-
-// id reads the name of a district, a unit or a person.
-func (r *reader) id(n *node, path string) string {
-	s := r.name(n, path)
-	if s != "" {
-		r.checkID(s, path)
-	}
-	return s
-}
-
-var validID = regexp.MustCompile(`^[a-z0-9]([a-z0-9_-]*[a-z0-9])?$`)
-
-func (r *reader) checkID(s, path string) {
-	if len(s) > maxName || !validID.MatchString(s) {
-		r.fault("C04", path, excerpt(s), wantID)
-	}
-}
-
-// hasFault reports whether a fault stands at one of the paths or below the second.
-func (r *reader) hasFault(around, path string) bool {
-	return slices.ContainsFunc(r.faults, func(f Fault) bool {
-		return f.Path == path || f.Path == around || strings.HasPrefix(f.Path, path+".")
 	})
 }
 

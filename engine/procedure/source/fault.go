@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
@@ -102,4 +104,50 @@ func (fs Faults) sorted() Faults {
 	return slices.CompactFunc(fs, func(a, b Fault) bool {
 		return a.Line == b.Line && a.Col == b.Col && a.Code == b.Code && a.Path == b.Path && slices.Equal(a.Args, b.Args) && a.Message == b.Message
 	})
+}
+
+// Position is a place in a file, both from 1; Col counts characters.
+type Position struct{ Line, Col int }
+
+// Positions says where each path of a file stands: a key at its first
+// character, an item of a list at its own. Paths are those of
+// [procedure.Fault].
+type Positions map[string]Position
+
+// At returns the place of the path, or of the nearest thing around it that the
+// file says; the beginning of the file if there is none.
+func (p Positions) At(path string) Position {
+	for path != "" {
+		if at, ok := p[path]; ok {
+			return at
+		}
+		path = path[:max(strings.LastIndexByte(path, '.'), 0)]
+	}
+	return Position{Line: 1, Col: 1}
+}
+
+func joinPath(path, name string) string {
+	if path == "" {
+		return name
+	}
+	return path + "." + name
+}
+
+// indexPath is the path of item i (from 0) of a list.
+func indexPath(path string, i int) string { return joinPath(path, strconv.Itoa(i+1)) }
+
+func lastKey(path string) string { return path[strings.LastIndexByte(path, '.')+1:] }
+
+// excerpt shortens what is quoted in a fault and puts it on one line.
+func excerpt(s string) string {
+	s = strings.Map(func(c rune) rune {
+		if unicode.IsControl(c) {
+			return ' '
+		}
+		return c
+	}, s)
+	if r := []rune(s); len(r) > 80 {
+		return string(r[:80]) + "…"
+	}
+	return s
 }

@@ -2,10 +2,11 @@ package source
 
 import (
 	"cmp"
+	"encoding"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -210,9 +211,6 @@ func (r *reader) oneOrList(n *node, path string, f func(v *node, at string)) {
 	}
 }
 
-// indexPath is the path of item i (from 0) of a list.
-func indexPath(path string, i int) string { return joinPath(path, strconv.Itoa(i+1)) }
-
 // positiveInt reads a whole number of at least 1; 0 when it is none.
 func (r *reader) positiveInt(n *node, path string) int {
 	if n.kind == intNode {
@@ -241,18 +239,50 @@ func (r *reader) boolean(n *node, path string) bool {
 	return slices.Contains([]string{"true", "yes", "y", "on"}, strings.ToLower(n.text)) // as far as one can guess
 }
 
-// excerpt shortens what is quoted in a fault and puts it on one line.
-func excerpt(s string) string {
-	s = strings.Map(func(c rune) rune {
-		if unicode.IsControl(c) {
-			return ' '
-		}
-		return c
-	}, s)
-	if r := []rune(s); len(r) > 80 {
-		return string(r[:80]) + "…"
+// list calls f with each item of a list.
+func (r *reader) list(n *node, path string, f func(v *node, at string)) {
+	if n.kind != listNode {
+		r.expected(n, path, wantList)
+		return
+	}
+	for i, v := range n.items {
+		f(v, indexPath(path, i))
+	}
+}
+
+// unmarshal reads a text that a type of the calendar understands.
+func (r *reader) unmarshal(n *node, path, want string, v encoding.TextUnmarshaler) bool {
+	s := r.str(n, path, want)
+	if n.kind != textNode {
+		return false
+	}
+	if err := v.UnmarshalText([]byte(s)); err != nil {
+		r.fault("C04", path, excerpt(s), want)
+		return false
+	}
+	return true
+}
+
+// id reads the name of a district, a unit or a person.
+func (r *reader) id(n *node, path string) string {
+	s := r.name(n, path)
+	if s != "" {
+		r.checkID(s, path)
 	}
 	return s
 }
 
-func lastKey(path string) string { return path[strings.LastIndexByte(path, '.')+1:] }
+var validID = regexp.MustCompile(`^[a-z0-9]([a-z0-9_-]*[a-z0-9])?$`)
+
+func (r *reader) checkID(s, path string) {
+	if len(s) > maxName || !validID.MatchString(s) {
+		r.fault("C04", path, excerpt(s), wantID)
+	}
+}
+
+// hasFault reports whether a fault stands at one of the paths or below the second.
+func (r *reader) hasFault(around, path string) bool {
+	return slices.ContainsFunc(r.faults, func(f Fault) bool {
+		return f.Path == path || f.Path == around || strings.HasPrefix(f.Path, path+".")
+	})
+}

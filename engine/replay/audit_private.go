@@ -2,71 +2,15 @@ package replay
 
 import (
 	"bytes"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/record"
 )
-
-// auditRow compares the case row with the fold of the journal.
-func (f *caseAudit) auditRow() error {
-	n := f.chain.Seq()
-	want, err := record.EncodeCase(f.c, f.chain.Head())
-	if err != nil {
-		return f.discrepancy(n, journal.Unreadable(err))
-	}
-	if err := casefile.Decide(f.m, f.state.Calendar(f.c.Calendar), f.state.Timeline, f.c, nil, f.c.At, &f.buf); err != nil {
-		return f.discrepancy(n, redecideFailed(err))
-	}
-	if len(f.buf.Entries) > 0 {
-		return f.discrepancy(n+1, journal.Missing)
-	}
-	row := f.row
-	for _, column := range []struct {
-		name     string
-		is, must any
-	}{
-		{"seq", row.Seq, want.Seq}, {"at", row.At.UTC(), want.At.UTC()}, {"outcome", row.Outcome, want.Outcome},
-		{"unit", row.Unit, want.Unit}, {"officer", row.Officer, want.Officer}, {"follows", row.Follows, want.Follows},
-		{"wake", row.Wake.UTC(), f.buf.Wake.UTC()},
-	} {
-		if column.is != column.must {
-			return f.discrepancy(n, journal.Differs(column.name, column.is, column.must))
-		}
-	}
-	if !record.IsOutdated(row) && !bytes.Equal(row.Doc, want.Doc) {
-		return f.discrepancy(n, journal.Differs("doc", journal.Hash(row.Doc), journal.Hash(want.Doc)))
-	}
-	return nil
-}
-
-// auditSummary compares what lists say of the case, if they know its last entry, with the
-// fold of the journal.
-func (f *caseAudit) auditSummary() error {
-	is, there := f.summaries[f.id]
-	if !there || is.Seq != f.row.Seq {
-		return nil
-	}
-	must, err := record.Summary(f.m, f.c)
-	if err != nil {
-		return f.discrepancy(must.Seq, journal.Unreadable(err))
-	}
-	for _, column := range []struct{ name, is, must string }{
-		{"procedure", is.Procedure, must.Procedure}, {"state", is.State, must.State}, {"outcome", is.Outcome, must.Outcome},
-		{"unit", is.Unit, must.Unit}, {"officer", is.Officer, must.Officer},
-	} {
-		if column.is != column.must {
-			return f.discrepancy(must.Seq, i18n.Textf("trong danh sách, %v", "in lists %v", journal.Differs(column.name, column.is, column.must)))
-		}
-	}
-	return nil
-}
 
 // auditPrivate checks that what lies beside the journal is what the journal
 // commits to, under its name there. What is not there must have been erased, here
@@ -179,45 +123,27 @@ func (f *caseAudit) wrongSearchValue(p store.PrivateValue) error {
 	return f.discrepancy(p.Seq, i18n.Textf("mục tìm kiếm %q không khớp dữ liệu của hồ sơ", "the case is found by %q, which does not come from its values", p.Name))
 }
 
-// auditLog checks the places in the district's log, and that every entry there
-// belongs to a case. An entry that stands past the log's end was moved away, so
-// it is to blame for the gap it left, wherever that is.
-func (a *audit) auditLog() error {
-	fmt.Fprintf(a.fingerprint, "district %q\n", a.district.Name)
-	a.fingerprint.Write(a.state.Head[:])
-	want, met := int64(1), map[string]int64{}
-	var first error
-	for rec, err := range a.Log(a.district.Name) {
-		id := rec.Case.String()
-		if err != nil {
-			return a.attribute(err, id, rec.Seq)
-		}
-		switch {
-		case rec.Position > a.district.Log:
-			return a.discrepancy(id, rec.Seq, journal.Differs("position", rec.Position, a.district.Log))
-		case first != nil:
-		case a.entryCounts[id] == 0:
-			first = a.discrepancy(id, rec.Seq, i18n.Text{VI: "thiếu dòng của hồ sơ", EN: "its case row is missing"})
-		case rec.Seq != met[id]+1:
-			first = a.discrepancy(id, met[id]+1, i18n.Text{VI: "không đúng chỗ trong nhật ký của địa phương", EN: "it is not in its place in the log"})
-		case rec.Position != want:
-			first = a.discrepancy(id, rec.Seq, i18n.Textf("số mục bị mất ngay trước mục này trong nhật ký của địa phương: %d",
-				"entries that are missing right before it in the district's log: %d", rec.Position-want))
-		}
-		if rec.Seq == 1 && first == nil {
-			first = a.auditCount(id)
-		}
-		a.fingerprint.Write(rec.Hash[:])
-		met[id] = rec.Seq
-		want = rec.Position + 1
+// missingValue is a value that an entry commits to and that does not lie beside it.
+type missingValue struct {
+	commitment  casefile.Commitment
+	discrepancy error
+}
+
+// auditMissingValues says of values that do not lie beside their journals whether they were erased.
+func (a *audit) auditMissingValues() error {
+	withheld, err := a.IsAuditCopy()
+	if err != nil {
+		return err
 	}
-	switch {
-	case first != nil:
-		return first
-	case a.orphan != nil:
-		return a.orphan
-	case want-1 != a.district.Log:
-		return a.discrepancy("", 0, i18n.Textf("số mục bị mất ở cuối nhật ký của địa phương: %d", "entries that are missing at the end of the district's log: %d", a.district.Log-want+1))
+	for _, l := range a.missing {
+		switch {
+		case a.erased[l.commitment]:
+			a.verdict.Erased++
+		case withheld:
+			a.verdict.Withheld++
+		default:
+			return l.discrepancy
+		}
 	}
 	return nil
 }

@@ -3,9 +3,6 @@ package procedure
 import (
 	"slices"
 	"strings"
-
-	"cel.dev/cel-go/common/ast"
-	"cel.dev/cel-go/common/operators"
 )
 
 // nameSet is a set of documents and fields.
@@ -167,52 +164,4 @@ func (r knownCheck) require(path string, known nameSet, name string) {
 		return // one path is enough
 	}
 	r.c.fault("C21", path, name, strings.Join(way, " → "))
-}
-
-// visitReads calls read for every field whose value e needs, with what is known
-// where it is read. CEL's && and || answer from whichever side decides, so each
-// side may rely on what the other asks.
-func visitReads(e ast.Expr, known nameSet, read func(string, nameSet)) {
-	if field, ok := selectedField(e, "data"); ok {
-		if !e.AsSelect().IsTestOnly() {
-			read(field, known)
-		}
-		return
-	}
-	switch args := operands(e); operator(e) {
-	case operators.LogicalAnd, operators.LogicalOr:
-		undecided := operator(e) == operators.LogicalAnd // the value of one side that makes the other matter
-		visitReads(args[0], known.with(knownIf(args[1], undecided)...), read)
-		visitReads(args[1], known.with(knownIf(args[0], undecided)...), read)
-	case operators.Conditional:
-		visitReads(args[0], known, read)
-		visitReads(args[1], known.with(knownIf(args[0], true)...), read)
-		visitReads(args[2], known.with(knownIf(args[0], false)...), read)
-	default:
-		for _, x := range args {
-			visitReads(x, known, read)
-		}
-	}
-}
-
-// ensuredBy is what a true guard has asked has() of, as a conjunct.
-func ensuredBy(g *Guard) nameSet {
-	if g == nil || g.expr == nil {
-		return nil
-	}
-	return knownIf(g.expr, true)
-}
-
-// knownIf is what is known once e turned out as given.
-func knownIf(e ast.Expr, out bool) nameSet {
-	if field, ok := selectedField(e, "data"); ok && out && e.AsSelect().IsTestOnly() {
-		return nameSet{field}
-	}
-	switch op, args := operator(e), operands(e); {
-	case op == operators.LogicalNot:
-		return knownIf(args[0], !out)
-	case op == operators.LogicalAnd && out, op == operators.LogicalOr && !out:
-		return knownIf(args[0], out).with(knownIf(args[1], out)...)
-	}
-	return nil
 }

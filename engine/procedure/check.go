@@ -163,11 +163,6 @@ func isSlug(name, joint string) bool {
 	return true
 }
 
-// reservedEvents are the built-in commands and what the engine says itself.
-var reservedEvents = []string{
-	"answer_finding", "assign", "child_ended", "claim", "erase", "forward", "hand_back", "loop_policy", "note", OpenEvent, "release", "resume", "take_back",
-}
-
 // checkNames holds the five namespaces apart (C10): states with clocks,
 // documents with fields, events, roles, children. Names are slugs.
 func (c *compiler) checkNames() {
@@ -282,6 +277,12 @@ func (c *compiler) checkEventName(path, name string) {
 	}
 }
 
-func (d *Definition) field(name string) *Field {
-	return find(d.Data, func(f Field) bool { return f.Name == name })
+// checkNeed reports whether name is a document or field of this procedure, and
+// reports it otherwise.
+func (c *compiler) checkNeed(path, name string) bool {
+	if !hasDocument(c.def.Documents, name) && c.def.field(name) == nil {
+		c.fault("C03 need", path, name)
+		return false
+	}
+	return true
 }

@@ -1,0 +1,108 @@
+package procedure
+
+import (
+	"time"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Field is a fact of the case.
+type Field struct {
+	Name     string
+	Title    i18n.Text
+	Type     Type
+	Values   []string             // members of an Enum, in the order of the file
+	Titles   map[string]i18n.Text // of these; of none where the file gives names alone
+	Personal bool                 // the journal gets a commitment, never the value
+}
+
+// ValueTitle is what a member of an Enum is called: its name where it has no title.
+func (f *Field) ValueTitle(value string) i18n.Text {
+	if t := f.Titles[value]; !t.IsZero() {
+		return t
+	}
+	return i18n.Text{VI: value, EN: value}
+}
+
+// Type is the type of a field.
+type Type string
+
+// The types of fields. Money is whole đồng; a measure with decimals is a
+// String.
+const (
+	String  Type = "string"
+	Integer Type = "integer"
+	Money   Type = "money"
+	Boolean Type = "boolean"
+	Date    Type = "date"
+	Instant Type = "instant"
+	Enum    Type = "enum"
+)
+
+// fieldTypes lists every Type, sorted.
+var fieldTypes = []Type{Boolean, Date, Enum, Instant, Integer, Money, String}
+
+// Text says how a value of the type is written. It is empty for a String, which is any
+// text, and for an Enum, whose field lists the values.
+func (t Type) Text() i18n.Text {
+	switch t {
+	case Integer:
+		return i18n.Text{VI: "số nguyên, như 12", EN: "a whole number, such as 12"}
+	case Money:
+		return i18n.Text{VI: "số đồng, viết liền, như 150000", EN: "whole đồng without separators, such as 150000"}
+	case Boolean:
+		return i18n.Text{VI: "true hoặc false", EN: "true or false"}
+	case Date:
+		return i18n.Text{VI: "ngày, viết như 2026-12-24", EN: "a date, written as 2026-12-24"}
+	case Instant:
+		return i18n.Text{VI: "thời điểm, viết như 2026-12-24T08:30", EN: "an instant, written as 2026-12-24T08:30"}
+	}
+	return i18n.Text{}
+}
+
+// Title is what people call the type.
+func (t Type) Title() i18n.Text {
+	switch t {
+	case Integer:
+		return i18n.Text{VI: "số nguyên", EN: "whole number"}
+	case Money:
+		return i18n.Text{VI: "số tiền", EN: "amount of money"}
+	case Boolean:
+		return i18n.Text{VI: "có hoặc không", EN: "yes or no"}
+	case Date:
+		return i18n.Text{VI: "ngày", EN: "date"}
+	case Instant:
+		return i18n.Text{VI: "thời điểm", EN: "instant"}
+	case Enum:
+		return i18n.Text{VI: "một trong", EN: "one of"}
+	}
+	return i18n.Text{VI: "văn bản", EN: "text"}
+}
+
+// Value is one known fact of a case, as guards and "until" limits read it.
+// The zero Value is an unknown fact. It is comparable.
+type Value struct {
+	Type Type
+	Text string    // String, Enum and Date (as "2026-03-01")
+	Int  int64     // Integer and Money; Boolean: 1 is true
+	Time time.Time // Instant, UTC, cut to microseconds
+}
+
+// Names of what a receipt says of the applicant beside their name.
+const (
+	Address  = "address"
+	Phone    = "phone"
+	ResultBy = "result_by" // how they want to get the result
+)
+
+// ContactFields is what the prescribed form of the receipt has of the applicant beside their name
+// (form 01 of Thông tư 03/2025/TT-VPCP and of its successor). Whoever opens a case may state
+// it wherever a receipt is given out, though no file declares it. One that does declares its
+// own.
+var ContactFields = []Field{
+	{Name: Address, Type: String, Personal: true, Title: i18n.Text{VI: "Địa chỉ", EN: "Address"}},
+	{Name: Phone, Type: String, Personal: true, Title: i18n.Text{VI: "Số điện thoại, email", EN: "Telephone, e-mail"}},
+	{Name: ResultBy, Type: Enum, Personal: true, Title: i18n.Text{VI: "Nhận kết quả", EN: "Gets the result"}, Values: []string{"desk", "post", "online"}, Titles: map[string]i18n.Text{
+		"desk": {VI: "tại Bộ phận Một cửa", EN: "at the one-stop desk"}, "post": {VI: "qua dịch vụ bưu chính", EN: "by post"}, "online": {VI: "trực tuyến", EN: "online"},
+	}},
+}
