@@ -1,39 +1,33 @@
 package store
 
 import (
-	"fmt"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/google/uuid"
 )
 
-// Change is what one decision makes of one case: the case after it, and the
-// entries that lead there.
+// Change is the result of one decision on one case: new entries, and the case row after them.
 type Change struct {
-	// Expect is the sequence of the case the decision was made on; 0 opens it.
+	// Expect is the seq of the case when the decision was made; 0 opens the case.
 	Expect int64
-	// Since is the instant of the entry at Expect, zero when the case is opened.
-	// It is compared, too: in a store that was put back to an older state and
-	// went on from there, Expect alone may be right again.
+	// Since is the instant of the entry at Expect, or zero for an opening. It is compared too,
+	// because after a restore from backup the case may reach Expect again by another path.
 	Since time.Time
-	// Register is the last position of the district's register that the decision
-	// knew of; 0 for none. No later record may lie before the last entry.
+	// Register is the last register position that the decision knew, or 0. The change conflicts if
+	// a later record is older than the change's last entry.
 	Register int64
-	// Row is the case after: Row.Seq is Expect + len(Entries).
+	// Row is the case after the change. Row.Seq is Expect + len(Entries).
 	Row Row
-	// Entries have seq Expect+1, Expect+2, … There is at least one, and at most
-	// one bears a command id.
+	// Entries have seq Expect+1, Expect+2, and so on. There is at least one, and at most one has a
+	// command id.
 	Entries []Record
-	// Private is kept beside the journal, each under the seq of one of Entries.
+	// Private holds values to store outside the hash chain, each under the seq of one of Entries.
 	Private []PrivateValue
-	// Fence is that of the district's lease for background work; 0 for
-	// anybody's change, which no lease stops.
+	// Fence is the lease's fence for background work. A change with fence 0 needs no lease.
 	Fence int64
 }
 
-// Command is the command id of the change, uuid.Nil if it has none.
+// Command returns the command id of the change, or uuid.Nil.
 func (c *Change) Command() uuid.UUID {
 	for i := range c.Entries {
 		if id := c.Entries[i].Command; id != uuid.Nil {
@@ -43,82 +37,78 @@ func (c *Change) Command() uuid.UUID {
 	return uuid.Nil
 }
 
-// Row is a case as the store keeps it. It is a cache of the fold over the
-// journal: every field repeats what an audit computes again.
+// Row is a case as the store keeps it. It caches the fold of the journal, and an audit recomputes
+// it.
 type Row struct {
 	District string
 	Case     uuid.UUID
-	// Seq is that of the last entry, At its instant.
+	// Seq and At are the seq and the instant of the last entry.
 	Seq int64
 	At  time.Time
 	// Outcome is "" while the case is open.
 	Outcome string
-	// Unit and Officer are the holder; "" once ended, Officer also while
-	// unclaimed.
+	// Unit and Officer are the holder. Both are empty once the case has ended, and Officer also
+	// while it is unclaimed.
 	Unit    string
 	Officer string
 	// Follows is the case of the same district that this one follows, or
 	// uuid.Nil.
 	Follows uuid.UUID
-	// Number is what people call the case. An opening names the series in which the
-	// store counts it, or the whole number of a part; afterwards it stands.
+	// Number is the case number. An opening gives either a series, in which the store assigns the
+	// count, or the full number of a child case. Later changes cannot alter it.
 	Number Number
-	// Wake is the next instant at which something falls due by itself; zero
-	// when nothing does.
+	// Wake is the next instant at which something falls due, or zero.
 	Wake time.Time
 	// Doc is the encoded case.
 	Doc []byte
 }
 
-// Record is one entry of a journal as the store keeps it. Bytes are what was
-// hashed, exactly; Seq and Command repeat what stands in them.
+// Record is a journal entry as the store keeps it. Bytes is exactly what was hashed; Seq and
+// Command repeat values inside it.
 type Record struct {
-	// Case and Position are filled by the store when it reads; in a Change
-	// they stay zero.
+	// Case and Position are set by the store on reading, and are zero in a Change.
 	Case     uuid.UUID
 	Position int64
 
 	Seq   int64
 	Bytes []byte
 	Hash  [32]byte
-	// Command is the id of the command that made the entry, uuid.Nil for an
-	// entry the engine settled.
+	// Command is the id of the command that created the entry, or uuid.Nil if the engine settled
+	// it.
 	Command uuid.UUID
 }
 
-// PrivateValue is a salt, with the personal value it hides or without one, kept
-// beside the entry that bears the commitment.
+// PrivateValue is a salt, and optionally a personal value, that belongs to a commitment in entry
+// Seq.
 type PrivateValue struct {
 	Seq int64
-	// Name tells the values of one entry apart.
+	// Name is unique within an entry.
 	Name  string
 	Salt  []byte
 	Value []byte
 }
 
-// SearchPrefix begins the names of those Privates by whose values people look for cases:
-// behind it stand a mark and the name of the value that they are made of, with which
-// they are erased.
+// SearchPrefix begins the name of a search value, by which people find cases. It is followed by a
+// one-byte mark and the name of the value it was derived from. Both are erased together.
 const SearchPrefix = "@find"
 
-// HandleName is the name of a Private by whose value cases are found.
+// HandleName is the name of the private value that identifies an applicant across cases.
 const HandleName = "@handle"
 
-// OutcomeKind says how a change ended.
+// OutcomeKind is the result of committing a change.
 type OutcomeKind uint8
 
 const (
-	// Won: the change is durable.
+	// Won means that the change is durable.
 	Won OutcomeKind = iota + 1
-	// Replayed: a change under the same command id won before. Compare
-	// digests: the same id with other content is no replay but a fault.
+	// Replayed means that a change with the same command id won earlier. The caller must compare
+	// the content: the same id with different content is an error.
 	Replayed
-	// Conflict: the case does not stand at Expect and Since, or a register record
-	// that was not known lies before its last entry. Load, decide again.
+	// Conflict means that the case is not at Expect and Since, or that a register record unknown to
+	// the decision is older than the last entry. Load the case and decide again.
 	Conflict
-	// Failed: this change can never win; Err says why (ErrInvalid, ErrFenced,
-	// ErrNotFound for an unknown district,
-	// ErrFull when the series of an opening has no number left). Its neighbours are unharmed.
+	// Failed means that the change can never win. Err is ErrInvalid, ErrFenced, ErrNotFound
+	// (unknown district) or ErrFull. The rest of the batch is unaffected.
 	Failed
 )
 
@@ -137,104 +127,21 @@ func (k OutcomeKind) String() string {
 	return "none"
 }
 
-// Outcome is the answer to one change.
+// Outcome is the result for one change of a batch.
 type Outcome struct {
 	Kind OutcomeKind
-	// Seq is the sequence of the case now: that of the change when it won,
-	// what stands there (0: no case) on a conflict.
+	// Seq is the current seq of the case, for Won and Conflict. It is 0 if the case does not exist.
 	Seq int64
-	// Count completes the number of a case that was opened.
+	// Count is the count in the number of a case that was opened.
 	Count int64
-	// Position is that of the first entry of a change that won; the others
-	// follow it without a gap.
+	// Position is the log position of the first entry, for Won. The other entries follow without
+	// gaps.
 	Position int64
-	// Register is the last register position of the district, on a conflict.
+	// Register is the district's last register position, for Conflict.
 	Register int64
-	// First is the entry that the command made when it was accepted, on a
-	// replay. It may belong to another case.
+	// First is the entry that the command originally created, for Replayed. It may belong to
+	// another case.
 	First Record
-	// Err is set on Failed only.
+	// Err is the reason, for Failed.
 	Err error
-}
-
-// Number is what people call a case: "H29.12-261201-0001", the first that an office
-// took in on 1 December 2026, or "H29.12-261201-0001.2", the second part of it. It
-// stands beside the hashed bytes and never changes.
-type Number struct {
-	// Series is all but the count, with the mark that ends it. The store counts the
-	// openings of a series that ends in "-", from 1; a part has its count from its
-	// parent.
-	Series string
-	Count  int64
-}
-
-// MaxPerSeries is how many cases a series has room for.
-const MaxPerSeries = 9999
-
-// String writes the number as people read it; "" for none.
-func (n Number) String() string {
-	switch {
-	case n.Count == 0:
-		return ""
-	case n.counted():
-		return fmt.Sprintf("%s%04d", n.Series, n.Count)
-	}
-	return n.Series + strconv.FormatInt(n.Count, 10)
-}
-
-// EndsWith reports whether Cases.Ending finds the case with this number by that end.
-func (n Number) EndsWith(end Number) bool {
-	return n.counted() && n.Count == end.Count && strings.HasSuffix(n.Series, end.Series)
-}
-
-// counted reports whether the store counts the series. Else it is that of the parts
-// of a case, which are found through it.
-func (n Number) counted() bool { return strings.HasSuffix(n.Series, "-") }
-
-// Parent returns the number of the case that this one is a part of, and which part it
-// is, from 1; false for a number that is no part's.
-func (n Number) Parent() (whole Number, nth int, part bool) {
-	if n.counted() || n.Series == "" {
-		return n, 0, false
-	}
-	whole, part = ParseNumber(n.Series[:len(n.Series)-1])
-	return whole, int(n.Count), part
-}
-
-// Part is the number of the nth part of a case; none if that has none.
-func (n Number) Part(nth int) Number {
-	if n.Count == 0 {
-		return Number{}
-	}
-	return Number{Series: n.String() + ".", Count: int64(nth)}
-}
-
-// ParseNumber reads a number as String writes it.
-func ParseNumber(text string) (n Number, ok bool) {
-	end := strings.LastIndexAny(text, "-.")
-	if end < 1 {
-		return n, false
-	}
-	n.Series = text[:end+1]
-	n.Count, _ = strconv.ParseInt(text[end+1:], 10, 64)
-	return n, n.String() == text
-}
-
-// check says why an opening can never get the number.
-func (n Number) check() error {
-	if n.Count < 0 || n.Series == "" && n.Count > 0 || n.Series != "" && n.counted() != (n.Count == 0) {
-		return invalid("number %d of series %q", n.Count, n.Series)
-	}
-	return checkText(n.Series)
-}
-
-// Distinct leaves out ids that came before, and all beyond a limit.
-func Distinct(ids []uuid.UUID, limit int) (once []uuid.UUID) {
-	there := make(map[uuid.UUID]bool, len(ids))
-	for _, id := range ids {
-		if len(once) < limit && !there[id] {
-			once, there[id] = append(once, id), true
-		}
-	}
-	return once
 }

@@ -2,7 +2,6 @@ package store
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,12 +9,10 @@ import (
 	"unicode/utf8"
 
 	"github.com/google/uuid"
-
-	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Check says why a change can never be stored: an ErrInvalid, or nil. Every
-// store asks it first, so that all of them refuse the same.
+// Check returns an ErrInvalid if the change can never be stored. Every store calls it first, like
+// the other Check functions here, so that all stores reject the same input.
 func (c *Change) Check() error {
 	r := &c.Row
 	if r.District == "" || r.Case == uuid.Nil || c.Expect < 0 || c.Fence < 0 || c.Register < 0 || len(c.Entries) == 0 {
@@ -73,8 +70,7 @@ func (c *Change) checkPrivate() error {
 	return nil
 }
 
-// CheckRegister says why records can never follow position expect of a
-// register: an ErrInvalid, or nil.
+// CheckRegister returns an ErrInvalid if the arguments of [Registers.Append] are malformed.
 func CheckRegister(district string, expect int64, records []RegisterRecord) error {
 	if district == "" || expect < 0 || len(records) == 0 {
 		return invalid("an append needs a district, a record and a position of at least 0")
@@ -97,8 +93,7 @@ func CheckRegister(district string, expect int64, records []RegisterRecord) erro
 	return nil
 }
 
-// CheckDefinitions says why definitions can never be kept together: an ErrInvalid, or
-// nil.
+// CheckDefinitions returns an ErrInvalid if the definitions are malformed or contradict each other.
 func CheckDefinitions(ds []Definition) error {
 	for i, d := range ds {
 		if d.Procedure == "" || len(d.Source) == 0 || !isDigest(d.Identity) || !isDigest(d.Wording) {
@@ -114,7 +109,7 @@ func CheckDefinitions(ds []Definition) error {
 	return nil
 }
 
-// CheckNotes says why notes can never be kept beside a district's register.
+// CheckNotes returns an ErrInvalid if the arguments of [Notes.PutNotes] are malformed.
 func CheckNotes(district string, notes []Note) error {
 	if district == "" {
 		return invalid("notes of no district")
@@ -134,7 +129,7 @@ func CheckNotes(district string, notes []Note) error {
 	return checkText(district)
 }
 
-// CheckSecret says why a text can never be a district's secret.
+// CheckSecret returns an ErrInvalid unless secret has 32 bytes.
 func CheckSecret(secret []byte) error {
 	if len(secret) != 32 {
 		return invalid("a secret of %d bytes instead of 32", len(secret))
@@ -142,8 +137,7 @@ func CheckSecret(secret []byte) error {
 	return nil
 }
 
-// CheckPaperName says why a text can never be the name of a paper: 64 hex digits in small
-// letters.
+// CheckPaperName returns an ErrInvalid unless name is 64 lower-case hex digits.
 func CheckPaperName(name string) error {
 	if !isDigest(name) {
 		return invalid("no name of a paper")
@@ -167,7 +161,7 @@ func CheckLease(owner uuid.UUID, life time.Duration) error {
 	return nil
 }
 
-// CheckCursor says why a reader of a district's log can never be moved so.
+// CheckCursor returns an ErrInvalid if the arguments of [Cursors.SetCursor] are malformed.
 func CheckCursor(district, reader string, from, to int64) error {
 	if district == "" || reader == "" || from < 0 || to <= from {
 		return invalid("a cursor needs a district and a reader, and moves forward only")
@@ -175,7 +169,7 @@ func CheckCursor(district, reader string, from, to int64) error {
 	return checkText(district, reader)
 }
 
-// CheckSummaries says why rows can never be kept, or a cursor never be moved so.
+// CheckSummaries returns an ErrInvalid if the arguments of [Summaries.Summarise] are malformed.
 func CheckSummaries(district, reader string, from, to int64, rows []Summary) error {
 	if from != to {
 		if err := CheckCursor(district, reader, from, to); err != nil {
@@ -209,7 +203,7 @@ func checkText(texts ...string) error {
 	return nil
 }
 
-// checkInstant refuses what would not come back equal.
+// checkInstant rejects instants that would not be read back unchanged.
 func checkInstant(instants ...time.Time) error {
 	for _, t := range instants {
 		if t.IsZero() {
@@ -228,84 +222,3 @@ func isDigest(s string) bool { return len(s) == 64 && strings.Trim(s, "012345678
 func invalid(format string, args ...any) error {
 	return fmt.Errorf("%w: "+format, append([]any{ErrInvalid}, args...)...)
 }
-
-// The errors of every store. Adapters translate their driver's errors into
-// these once; callers ask with errors.Is.
-var (
-	// ErrNotFound: no such case, command, definition or district.
-	ErrNotFound = errors.New("not found")
-	// ErrConflict: a compare-and-set found another value.
-	ErrConflict = errors.New("conflict")
-	// ErrInvalid: the argument can never be stored; nothing was written.
-	ErrInvalid = errors.New("invalid")
-	// ErrPast: a register record would take effect before it was recorded.
-	ErrPast = errors.New("in the past")
-	// ErrFenced: the lease of the district is somebody else's.
-	ErrFenced = errors.New("lease lost")
-	// ErrFull: a series has no number left.
-	ErrFull = errors.New("no number left")
-	// ErrNotVirtual: the database has no virtual clock.
-	ErrNotVirtual = errors.New("no virtual clock")
-	// ErrReadOnly: a write to a store opened for reading.
-	ErrReadOnly = errors.New("opened for reading only")
-	// ErrUnavailable: the store or its machine failed, or the context ended;
-	// after a write the outcome is unknown.
-	ErrUnavailable = errors.New("store unavailable")
-	// ErrCorrupt: what the store holds cannot be read.
-	ErrCorrupt = errors.New("corrupt")
-	// ErrMissing: there is no database where one must exist.
-	ErrMissing = errors.New("no database")
-	// ErrForeign: a database of another program.
-	ErrForeign = errors.New("not a database of this program")
-	// ErrEdition: an ErrForeign that motcua made before its first release, and from which
-	// nothing leads to the tables of this one.
-	ErrEdition = fmt.Errorf("%w: made by another edition, make it anew", ErrForeign)
-	// ErrNewer: a database of a newer motcua, which this one does not understand.
-	ErrNewer = errors.New("a database of a newer motcua")
-	// ErrOlder: a database of an older motcua, which must be brought up to date first, and
-	// may not be by who opens it, or for reading.
-	ErrOlder = errors.New("a database of an older motcua")
-)
-
-// IsStoreError reports whether an error is one of the above.
-func IsStoreError(err error) bool {
-	return slices.ContainsFunc([]error{
-		ErrNotFound, ErrConflict, ErrInvalid, ErrPast, ErrFenced, ErrFull, ErrNotVirtual, ErrReadOnly, ErrUnavailable, ErrCorrupt, ErrMissing, ErrForeign, ErrNewer, ErrOlder,
-	}, func(known error) bool { return errors.Is(err, known) })
-}
-
-// PastError is the ErrPast of Append: it names the instant before which
-// nothing can be recorded any more.
-type PastError struct {
-	District string
-	// NotBefore is the earliest instant a record can bear.
-	NotBefore time.Time
-}
-
-func (e *PastError) Error() string {
-	return fmt.Sprintf("register of %q: a record cannot bear an instant before %s", e.District, e.NotBefore.Format(time.RFC3339Nano))
-}
-
-// Is makes a PastError an ErrPast.
-func (e *PastError) Is(target error) bool { return target == ErrPast }
-
-// CorruptError is an ErrCorrupt that knows the row it met.
-type CorruptError struct {
-	District string
-	Case     uuid.UUID
-	// Seq is that of the entry, 0 when it is the case row.
-	Seq int64
-	Why i18n.Text
-}
-
-func (e *CorruptError) Error() string {
-	return fmt.Sprintf("district %q, case %s, entry %d: %s", e.District, e.Case, e.Seq, e.Why.EN)
-}
-
-// Unreadable is the CorruptError of a note whose value cannot be read.
-func (n *Note) Unreadable(err error) error {
-	return &CorruptError{District: n.District, Why: i18n.Textf("ghi chú %q không đọc được: %v", "note %q cannot be read: %v", n.Kind+" "+n.Name, err)}
-}
-
-// Is makes a CorruptError an ErrCorrupt.
-func (e *CorruptError) Is(target error) bool { return target == ErrCorrupt }

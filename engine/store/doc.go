@@ -1,34 +1,32 @@
-// Package store holds the ports through which the engine keeps cases: what a
-// store promises, and the values that cross. A store keeps bytes, compares
-// and orders; it knows no procedure, counts no day and decides nothing.
+// Package store defines the ports through which the engine keeps cases: the interfaces that a store
+// implements and the values that cross them. A store keeps, compares and sorts bytes. It knows no
+// procedure, counts no days and decides nothing.
 //
-// The write port is [Committer]. It takes a batch of changes in one durable
-// transaction and answers each alone: it wins, it is a replay of a command
-// already accepted, or it conflicts. Everything rests on unique
-// (district, case, seq) with compare-and-set, never on isolation levels.
+// The write port is [Committer]. It commits a batch of changes in one durable transaction and
+// reports an outcome for each: the change won, was a replay of an accepted command, conflicted, or
+// failed. Correctness rests on a unique (district, case, seq) and compare-and-set, never on
+// isolation levels.
 //
-// Four numbers order things, each counted from 1, so that 0 is "nothing yet"
-// and every read takes "after n":
+// Four counters give order. Each starts at 1, so 0 means "nothing yet" and reads take "after n":
 //
-//   - seq: the place of an entry in its case;
-//   - position: the place of an entry in its district's log, given inside the
-//     commit, without gaps, in commit order;
-//   - register position: the place of a record in its district's register;
-//   - fence: the number of the holder of a district's lease.
+//   - seq: the index of an entry in its case;
+//   - position: the index of an entry in its district's log, assigned inside the commit, in commit
+//     order and without gaps;
+//   - register position: the index of a record in its district's register;
+//   - fence: increases whenever a district's lease changes hands.
 //
-// Instants are UTC, cut to microseconds; the zero time means none. Strings
-// are valid UTF-8 without NUL. Byte slices given to a store are copied or
-// written before the call returns; those it returns belong to the caller.
+// Instants are UTC, truncated to microseconds; the zero time means none. Strings are valid UTF-8
+// without NUL. A store does not retain byte slices passed to it, and the slices it returns belong
+// to the caller.
 //
-// Package storetest is the one suite that every store passes, and can make a
-// store fail on purpose.
+// Package storetest has the suite that every store must pass, and a store that fails on purpose.
 //
 //	out, err := s.Commit(ctx, []store.Change{change})
-//	if err != nil { … } // unknown: send the very same change again
+//	if err != nil { … } // outcome unknown: send the same change again
 //	switch out[0].Kind {
 //	case store.Won:      // durable, at out[0].Position of the district's log
-//	case store.Replayed: // this command was accepted before: out[0].First
-//	case store.Conflict: // somebody was faster: load, decide again
-//	case store.Failed:   // out[0].Err says why this change never can
+//	case store.Replayed: // the command was accepted earlier, as out[0].First
+//	case store.Conflict: // another change came first: load and decide again
+//	case store.Failed:   // the change can never win: see out[0].Err
 //	}
 package store

@@ -10,12 +10,11 @@ import (
 	"github.com/google/uuid"
 )
 
-// Store is everything the engine asks of a database. All methods are safe for
-// concurrent use. Reads see every commit acknowledged before they began.
+// Store is everything the engine needs from a database. All methods are safe for concurrent use. A
+// read sees every commit that was acknowledged before it began.
 //
-// Any method may fail with [ErrUnavailable] (the store or its machine failed,
-// or the context ended) or [ErrCorrupt] (what it holds cannot be read); a
-// store opened for reading answers writes with [ErrReadOnly].
+// Any method may fail with [ErrUnavailable] (the store or its machine failed, or the context ended)
+// or [ErrCorrupt] (stored data cannot be read). A read-only store fails writes with [ErrReadOnly].
 type Store interface {
 	Committer
 	Cases
@@ -32,222 +31,199 @@ type Store interface {
 	// Districts lists the districts that have a register or a case, sorted by
 	// name.
 	Districts(ctx context.Context) ([]District, error)
-	// Close frees what the store holds. Calls after Close fail with
-	// ErrUnavailable.
+	// Close releases the store's resources. Later calls fail with ErrUnavailable.
 	Close() error
 }
 
 // Committer is the write port of cases.
 type Committer interface {
-	// Commit writes the changes in one durable transaction and answers each
-	// alone, outcome i for change i. Of two changes of one case, or under one
-	// command id, in a batch either may win, never both.
+	// Commit writes the changes in one durable transaction and returns outcome i for change i. If
+	// two changes in a batch are for the same case or have the same command id, either may win, but
+	// never both.
 	//
-	// An error means that the outcome of the whole batch is unknown: all of it
-	// is durable, or none. Send the same changes again: what had won is then
-	// answered as a replay, and a change without a command id as a conflict.
-	// A context that ends stops the waiting, not necessarily the commit.
+	// An error means that the outcome is unknown: the whole batch is durable, or none of it is.
+	// Send the same changes again. A change that had won then comes back as a replay, or as a
+	// conflict if it has no command id. Cancelling ctx stops the wait, but not necessarily the
+	// commit.
 	Commit(ctx context.Context, changes []Change) ([]Outcome, error)
 }
 
 // Cases reads what Commit wrote.
 type Cases interface {
-	// Rows returns the rows of several cases, row i that of key i; a zero Row
-	// where there is no such case.
+	// Rows returns row i for key i, or a zero Row if there is no such case.
 	Rows(ctx context.Context, keys []Key) ([]Row, error)
-	// List returns the rows that match q, ascending by case id, at most
-	// q.Limit. The next page begins after the last id of this one.
+	// List returns at most q.Limit rows that match q, in ascending order of case id.
 	List(ctx context.Context, q Query) ([]Row, error)
-	// Followers returns the ids of the cases of the district whose Follows is
-	// id, ascending.
+	// Followers returns the ids of the district's cases that follow case id, in ascending order.
 	Followers(ctx context.Context, district string, id uuid.UUID) ([]uuid.UUID, error)
-	// CaseByNumber returns the id of the case with a number that the store counted;
-	// ErrNotFound if there is none.
+	// CaseByNumber returns the id of the case to which the store assigned a number, or ErrNotFound.
 	CaseByNumber(ctx context.Context, district string, n Number) (uuid.UUID, error)
-	// CasesByNumberEnd returns the cases whose counted number ends so: with that count, in a
-	// series that ends with the text; those of the last series first, at most limit.
+	// CasesByNumberEnd returns at most limit cases with an assigned number that has n's count and a
+	// series that ends in n's series. Later series come first.
 	CasesByNumberEnd(ctx context.Context, district string, n Number, limit int) ([]uuid.UUID, error)
-	// Journal yields the entries of a case with a seq greater than after, in
-	// order of seq. A case that is not there yields nothing. The sequence ends
-	// at the first error; no lock is held while the caller works.
+	// Journal yields the entries of a case whose seq is greater than after, in order. An unknown
+	// case yields nothing. The sequence ends at the first error, and holds no lock while the caller
+	// works.
 	Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[Record, error]
-	// Log yields the entries of a district with a position greater than
-	// after, in order of position. It is the outbox: whoever reads it keeps a
-	// cursor. Same rules as Journal.
+	// Log is like Journal for the entries of a district whose position is greater than after. The
+	// log is the outbox: each reader keeps a cursor in it.
 	Log(ctx context.Context, district string, after int64) iter.Seq2[Record, error]
-	// Command returns the entry made by a command; ErrNotFound if there is
-	// none. Presence is a fact. Absence proves nothing while a call under the
-	// same id may still be under way: send the command again instead.
+	// Command returns the entry that a command created, or ErrNotFound. ErrNotFound proves nothing
+	// while a commit with the same id may still be in flight; send the command again instead.
 	Command(ctx context.Context, district string, command uuid.UUID) (Record, error)
 }
 
-// Timers finds the cases that something falls due in.
+// Timers finds the cases in which something falls due.
+//
+// A store indexes a sweep bound instead of the exact wake time. The bound is at or before Row.Wake,
+// but a commit never sets it before the instant of its own last entry. It moves when an earlier
+// wake time is committed, and when Due passes it and finds nothing due.
 type Timers interface {
-	// Due returns the rows of cases of the district whose Wake is at or before
-	// now, at most limit (at least 1), in order of their sweep bound, and the
-	// mark at which the next page begins; more is false when this was the last
-	// page.
-	// A page may be empty although there is more. Of a row that cannot be read
-	// only District and Case are set: Case says what is wrong with it.
+	// Due returns a page of at most limit (at least 1) rows whose Wake is at or before now, in
+	// order of sweep bound. It skips cases at or before the key after; the zero key skips none.
+	// next is the key for the next page, and more is false on the last page. A page may be empty
+	// even if more is true.
 	//
-	// The sweep bound is an instant at or before Wake that a store indexes in
-	// its stead: it moves when a nearer wake is committed, and when Due passes
-	// it and finds nothing due. A commit never writes one before the instant
-	// of its own last entry. The zero
-	// Mark sweeps everything; another skips what lies at or before it. Due
-	// holds no lock on a case.
+	// For a row that cannot be read only District and Case are set; reading that case reports the
+	// error. Due holds no lock on a case.
 	Due(ctx context.Context, district string, after PageKey, now time.Time, limit int) (due []Row, next PageKey, more bool, err error)
-	// NextSweeps returns, for each sweep, the earliest sweep bound after its mark:
-	// nothing falls due before it, though perhaps nothing at it, which Due at
-	// that instant then corrects. The zero time when no case waits for one.
+	// NextSweeps returns, for each sweep, the earliest sweep bound after its key, or the zero time
+	// if no case is waiting. Nothing falls due before that bound. Perhaps nothing falls due at it
+	// either; calling Due at that instant then moves the bound.
 	NextSweeps(ctx context.Context, sweeps []Sweep) ([]time.Time, error)
 }
 
-// Registers keeps one append-only log per district: organisation, bindings,
-// calendar versions. The store knows their order and instants only.
+// Registers keeps one append-only register per district: organisation, bindings and calendar
+// versions. The store knows only the order and the instants of the records.
 type Registers interface {
-	// Append adds records after position expect, all or none; the first
-	// append creates the district. ErrConflict when the register is longer or
-	// shorter than expect. ErrPast (a *PastError) when a record's instant lies
-	// before that of an earlier record or of any entry of the district: it
-	// would change what was decided already.
+	// Append atomically adds records after position expect. The first append creates the district.
+	// It returns ErrConflict if the register does not end at expect. It returns a *PastError if a
+	// record is older than an earlier record or than any entry of the district, because that would
+	// change past decisions.
 	Append(ctx context.Context, district string, expect int64, records []RegisterRecord) error
-	// Register yields the records with a position greater than after, in
-	// order; nothing for an unknown district.
+	// Register yields the records whose position is greater than after, in order. An unknown
+	// district yields nothing.
 	Register(ctx context.Context, district string, after int64) iter.Seq2[RegisterRecord, error]
 }
 
-// Definitions keeps the files of procedures by identity. They belong to no
-// district: content-addressed, the same everywhere.
+// Definitions keeps procedure files by identity. They are content-addressed and belong to no
+// district.
 type Definitions interface {
-	// PutDefinitions keeps definitions in this order, but for those whose identity
-	// and wording is there: all, or none. ErrConflict when a procedure and version
-	// is there with another identity.
+	// PutDefinitions atomically stores definitions in the given order, skipping those whose
+	// identity and wording are already stored. It returns ErrConflict if a procedure and version is
+	// stored with another identity.
 	PutDefinitions(ctx context.Context, ds []Definition) error
-	// ListDefinitions returns those after the first so many, in the order they were
-	// put. None is ever taken away, so whoever has read some asks for the rest.
+	// ListDefinitions returns the definitions in the order they were stored, skipping the first
+	// after of them. Definitions are never removed, so a caller can fetch just the new ones.
 	ListDefinitions(ctx context.Context, after int) ([]Definition, error)
 }
 
-// PrivateValues keeps salts and personal values beside the journal, which bears
-// only commitments to them. They come with a Change and can be erased.
+// PrivateValues keeps salts and personal values outside the hash chain; the journal holds only
+// commitments to them. They arrive with a Change and can be erased.
 type PrivateValues interface {
-	// Private returns what is left beside a case's journal, by seq, then name.
+	// Private returns the values of a case that have not been erased, sorted by seq and name.
 	Private(ctx context.Context, district string, id uuid.UUID) ([]PrivateValue, error)
-	// Erase removes the values of these names beside a case's journal, of any
-	// seq, or all if no name is given, and returns how many there were. The
-	// bytes are gone from the store's files when it returns, as far as the
-	// store can see to that. What cases are found by is erased with the value that it
-	// is made of, and not counted.
+	// Erase removes a case's values with the given names, under any seq, or all its values if no
+	// name is given. It returns how many it removed. Search values go with the value they were
+	// derived from, and are not counted. As far as the store can ensure it, the bytes have left its
+	// files when Erase returns.
 	Erase(ctx context.Context, district string, id uuid.UUID, names ...string) (int, error)
-	// Search returns the cases of the district beside whose journals a value whose
-	// name begins with SearchPrefix begins with a text, in the order of these values; at
-	// most limit, each once. "" finds nothing.
+	// Search returns at most limit distinct cases that have a search value (see SearchPrefix)
+	// beginning with text, in order of those values. The empty text finds nothing.
 	Search(ctx context.Context, district, text string, limit int) ([]uuid.UUID, error)
-	// CasesByHandle returns the cases of the district beside whose journals a value
-	// lies under HandleName, at most limit, by descending id: the latest first
-	// where ids are in the order of time.
+	// CasesByHandle returns at most limit cases whose HandleName value equals handle, in descending
+	// order of id. With time-ordered ids that is the newest first.
 	CasesByHandle(ctx context.Context, district string, handle []byte, limit int) ([]uuid.UUID, error)
-	// Secret returns the 32 random bytes that the store drew for a district when
-	// it was created. They stand in no journal or register, and leave the
-	// database with it only. ErrNotFound for an unknown district.
+	// Secret returns the 32 random bytes that the store generated when it created the district, or
+	// ErrNotFound. The secret appears in no journal or register.
 	Secret(ctx context.Context, district string) ([]byte, error)
-	// SetSecret gives a district without an entry the secret that it has in another
-	// database, of which this one becomes a copy. ErrConflict once there is an entry,
-	// ErrNotFound for an unknown district.
+	// SetSecret replaces the secret of a district that is being copied from another database. It
+	// returns ErrConflict once the district has an entry, and ErrNotFound for an unknown district.
 	SetSecret(ctx context.Context, district string, secret []byte) error
 }
 
-// Notes keeps what lies beside the register of a district and is in no hash: names
-// of people, files that wait for their date, lists of official systems. All of it
-// can be replaced and erased.
+// Notes keeps district data that is not hashed and can be replaced or erased: names of people,
+// files waiting for their date, lists from official systems.
 type Notes interface {
-	// PutNotes writes notes in place of those of the same kind and name, all or none;
-	// one without a value erases. The district need not be there yet. What is erased
-	// or replaced is gone from the store's files when it returns, as far as the store
-	// can see to that.
+	// PutNotes atomically writes notes, replacing those of the same kind and name. A note without a
+	// value erases. The district need not exist yet. As far as the store can ensure it, old values
+	// have left its files when PutNotes returns.
 	PutNotes(ctx context.Context, district string, notes []Note) error
-	// Note returns the value of one note; ErrNotFound if there is none.
+	// Note returns the value of one note, or ErrNotFound.
 	Note(ctx context.Context, kind, district, name string) ([]byte, error)
-	// Notes returns the notes of a kind, of one district or, for "", of all, by
-	// district, then name. Of all kinds they are for "" and "", by district, kind, name.
+	// Notes returns the notes of a kind, sorted by district, kind and name. An empty district means
+	// all districts, and then an empty kind means all kinds.
 	Notes(ctx context.Context, kind, district string) ([]Note, error)
 }
 
-// Cursors remembers how far a reader of a district's log has come.
+// Cursors keeps each reader's position in a district's log.
 type Cursors interface {
-	// Cursor returns the position the reader has done; 0 at first.
+	// Cursor returns the last position that a reader has processed, or 0.
 	Cursor(ctx context.Context, district, reader string) (int64, error)
-	// Cursors returns the positions of all readers that have done anything, by
-	// district, then reader.
+	// Cursors returns every cursor that has been moved, by district and reader.
 	Cursors(ctx context.Context) (map[string]map[string]int64, error)
-	// SetCursor moves it from one position to a later one. ErrConflict when
-	// it does not stand at from. ErrNotFound for an unknown district.
+	// SetCursor moves a cursor forward. It returns ErrConflict if the cursor is not at from, and
+	// ErrNotFound for an unknown district.
 	SetCursor(ctx context.Context, district, reader string, from, to int64) error
 }
 
-// Summaries keeps one row for each case, from which lists, filters and reports are
-// answered. A reader of the log makes them; nothing else rests on them, so they
-// can be thrown away and made anew at any time.
+// Summaries keeps one row per case for lists, filters and reports. A reader of the log derives the
+// rows. Nothing else depends on them, so they can be discarded and rebuilt at any time.
 type Summaries interface {
-	// Summarise writes rows in place of those of their cases, but for cases whose
-	// row is of a later entry, and moves the cursor of a reader as SetCursor does:
-	// all of it or nothing. With from equal to to no cursor is moved.
+	// Summarise atomically writes rows and moves a reader's cursor as SetCursor does. Rows must be
+	// sorted by case id. A stored row with a greater Seq is kept. If from equals to, no cursor
+	// moves.
 	Summarise(ctx context.Context, district, reader string, from, to int64, rows []Summary) error
-	// Summaries returns the rows that match q, in its order, at most q.Limit. The next
-	// page begins after the last row of this one.
+	// Summaries returns at most q.Limit rows that match q, in the order that q asks for.
 	Summaries(ctx context.Context, q SummaryQuery) ([]Summary, error)
-	// Outdated returns the cases whose row is of an edition before this one, or of
-	// this one and to be made again by now; at most limit, in no order.
+	// Outdated returns, in no order, at most limit cases whose row is of an earlier edition, or of
+	// this edition with a RefreshAt at or before now.
 	Outdated(ctx context.Context, district string, edition int64, now time.Time, limit int) ([]uuid.UUID, error)
-	// AwaitingAnswer returns what the rows of a district say under that name, by case, where they
-	// say something.
+	// AwaitingAnswer returns the non-empty values of Summary.AwaitsAnswerFrom in a district, by
+	// case.
 	AwaitingAnswer(ctx context.Context, district string) (map[uuid.UUID]string, error)
-	// Count counts, for each of the districts, the rows that are alike in outcome and in
-	// what by says, in no order. Databases keep these counts in the transaction of
-	// Summarise, so that a city is counted at a glance; who is late by now they look up,
-	// since time alone changes it.
+	// Count returns, for each district and in no order, the number of rows per outcome and per
+	// field selected in by. The SQL stores maintain these counts in Summarise, so counting a city
+	// is cheap. Only late cases are looked up, because time alone changes them.
 	Count(ctx context.Context, districts []string, now time.Time, by Grouping) (map[string][]Count, error)
 }
 
-// Leases gives the background work of a district to one node at a time. It is
-// fenced: a change that bears the fence of a lease that was lost fails.
+// Leases assigns a district's background work to one node at a time. A change that carries the
+// fence of a lost lease fails.
 type Leases interface {
-	// Lease takes, renews or, with a life of 0, gives up the lease of a
-	// district for owner, by the store's wall clock. It returns the fence,
-	// which is greater after every change of owner. ErrFenced while somebody
-	// else holds it; ErrNotFound for an unknown district.
+	// Lease takes or renews a district's lease for owner, measured by the store's wall clock; a
+	// life of 0 releases it. It returns the fence, which increases with every change of owner. It
+	// returns ErrFenced while another owner holds the lease, and ErrNotFound for an unknown
+	// district.
 	Lease(ctx context.Context, district string, owner uuid.UUID, life time.Duration) (fence int64, err error)
 }
 
 // Clock is the time by which cases are decided.
 type Clock interface {
-	// Now returns the store's clock. On a database with a virtual clock it is
-	// the last instant committed or advanced to, the zero time at first, and
-	// never moves by itself.
+	// Now returns the store's time. A virtual clock starts at the zero time, shows the latest
+	// instant committed or advanced to, and never moves by itself.
 	Now(ctx context.Context) (now time.Time, virtual bool, err error)
-	// Advance moves a virtual clock to an instant; at or before its now it
-	// does nothing. ErrNotVirtual on any other.
+	// Advance moves a virtual clock forward; an earlier instant is ignored. It returns
+	// ErrNotVirtual if the clock is real.
 	Advance(ctx context.Context, to time.Time) error
 }
 
-// CopyMarker is a store that can be a copy of another, and then shows how things stood when
-// it was made. Whoever writes to it goes on from there: with that it is a copy no more.
+// CopyMarker is a store that can be marked as a copy of another, frozen at the instant it was made.
+// The next write removes the mark.
 type CopyMarker interface {
-	// MarkAsCopy makes the store a copy. It is the last that is written to it.
+	// MarkAsCopy marks the store as a copy. It must be the last write.
 	MarkAsCopy(ctx context.Context, c Copy) error
-	// CopyInfo says what the store is a copy of; the zero value if it is none.
+	// CopyInfo returns the mark. Its At is zero if the store is not a copy.
 	CopyInfo(ctx context.Context) (Copy, error)
 }
 
-// WallClock is a store on a machine of its own, with a clock of its own that all
-// nodes go by. A store inside the process has none.
+// WallClock is a store on a server whose clock all nodes follow. An in-process store has none.
 type WallClock interface {
-	// WallTime returns that clock as it stood while the call was under way.
+	// WallTime returns the server's time at some point during the call.
 	WallTime(ctx context.Context) (time.Time, error)
 }
 
-// Case returns the row of a case; ErrNotFound if there is none.
+// Case returns the row of one case, or ErrNotFound.
 func Case(ctx context.Context, s Cases, district string, id uuid.UUID) (Row, error) {
 	rows, err := s.Rows(ctx, []Key{{District: district, Case: id}})
 	if err == nil && rows[0].Seq == 0 {
@@ -259,8 +235,8 @@ func Case(ctx context.Context, s Cases, district string, id uuid.UUID) (Row, err
 	return rows[0], nil
 }
 
-// All yields the rows that List gives for a query, however many: it asks for 500 at a time,
-// or as many as the query says. The sequence ends at the first error.
+// All yields every row that matches q. It reads q.Limit rows at a time, or 500 if that is 0. The
+// sequence ends at the first error.
 func All(ctx context.Context, s Cases, q Query) iter.Seq2[Row, error] {
 	if q.Limit == 0 {
 		q.Limit = 500
@@ -283,7 +259,7 @@ func All(ctx context.Context, s Cases, q Query) iter.Seq2[Row, error] {
 	}
 }
 
-// AllSummaries yields the summaries of a district, however many, as All does rows.
+// AllSummaries yields every summary of a district. The sequence ends at the first error.
 func AllSummaries(ctx context.Context, s Summaries, district string) iter.Seq2[Summary, error] {
 	return func(yield func(Summary, error) bool) {
 		q := SummaryQuery{District: district, Limit: 500}
@@ -305,36 +281,31 @@ func AllSummaries(ctx context.Context, s Summaries, district string) iter.Seq2[S
 	}
 }
 
-// Checker is a store that can find what no read of [Store] meets and an audit
-// must not miss: rows under a district that is not there, or columns that
-// repeat something for the store's own use. A store whose form leaves no room
-// for such rows has none. It is slow: it reads every key.
+// Checker is a store that can find damage which the reads of [Store] would not reveal to an audit:
+// rows of a district that does not exist, or wrong values in columns that only the store uses.
+// Checking is slow, because it reads every key.
 type Checker interface {
-	// Check returns a *CorruptError that names the first such row, nil when
-	// there is none.
+	// Check returns a *CorruptError for the first damaged row, or nil.
 	Check(ctx context.Context) error
 }
 
-// Papers keeps the documents that people hand in, each as one file under the name of
-// its commitment, which tells nothing of it. They lie outside the database, in a folder
-// or a store of objects. All methods are safe for concurrent use, by any number of
-// machines.
+// Papers keeps uploaded files outside the database, in a folder or an object store. A paper's name
+// is its commitment, which reveals nothing about its content. All methods are safe for concurrent
+// use, also from several machines.
 //
-// A paper is new until a case names it; new ones that nobody hands in are thrown away.
+// A paper is unattached until a case refers to it. The engine removes papers that stay unattached.
 type Papers interface {
-	// Put keeps a new paper, whole or not at all. write writes it and says its name,
-	// which is known only then; its error is returned as it is, and nothing is kept.
+	// Put atomically stores an unattached paper. write writes the content and returns the name,
+	// which is known only then. If write fails, nothing is stored and its error is returned.
 	Put(ctx context.Context, write func(io.Writer) (name string, err error)) error
-	// Open opens a paper, new or not, for the caller to close; ErrNotFound if there is
-	// none.
+	// Open opens a paper, or returns ErrNotFound. The caller must close it.
 	Open(ctx context.Context, name string) (*Paper, error)
-	// Attach says that a case names the paper. Done again it changes nothing. ErrNotFound
-	// if there is none.
+	// Attach records that a case refers to a paper, or returns ErrNotFound. It is idempotent.
 	Attach(ctx context.Context, name string) error
-	// Remove deletes a paper, new or not. Without one it does nothing.
+	// Remove deletes a paper if it exists.
 	Remove(ctx context.Context, name string) error
-	// Unattached returns the names of new papers that were put before an instant, and throws
-	// away what was broken off before it.
+	// Unattached returns the names of unattached papers stored before an instant. It also deletes
+	// incomplete uploads older than that.
 	Unattached(ctx context.Context, before time.Time) ([]string, error)
 }
 
@@ -342,7 +313,18 @@ type Papers interface {
 type Paper struct {
 	io.ReadSeekCloser
 	Size int64
-	// Stored is when it was put; Kept: a case names it.
+	// Stored is when Put stored the paper.
 	Stored   time.Time
 	Attached bool
+}
+
+// Distinct returns the first limit distinct ids, in their original order.
+func Distinct(ids []uuid.UUID, limit int) (distinct []uuid.UUID) {
+	seen := make(map[uuid.UUID]bool, len(ids))
+	for _, id := range ids {
+		if len(distinct) < limit && !seen[id] {
+			distinct, seen[id] = append(distinct, id), true
+		}
+	}
+	return distinct
 }

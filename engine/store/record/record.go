@@ -1,11 +1,11 @@
-// Package record turns entries and cases into the rows that stores keep, and
-// back: the one place that knows both. Whoever writes rows (the engine) and
-// whoever checks them (an audit) asks it.
+// Package record converts between the entries and cases of package casefile and the rows of package
+// store. The engine uses it to write rows, and an audit to check them. It also derives the private
+// values by which cases are found.
 //
-// It decides nothing, and writes to no store.
+// It decides nothing and writes to no store.
 //
-//	rec, err := record.EncodeEntry(prev, &entry)  // bytes, hash and the columns beside them
-//	row, err := record.EncodeCase(c, rec.Hash)  // the case as a cache of the fold
+//	rec, err := record.EncodeEntry(prev, &entry) // bytes, hash and indexed columns
+//	row, err := record.EncodeCase(c, rec.Hash)   // the cached fold
 package record
 
 import (
@@ -25,16 +25,16 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Codec is the edition of a row's document, its first byte: behind it stand the
-// hash of the last entry and the case as casefile encodes it.
+// Codec is the first byte of Row.Doc and gives its format. The hash of the last entry and the
+// encoded case follow it.
 const Codec = byte(casefile.CaseCodecVersion)
 
-// IsOutdated reports whether a row's document is of an edition before this one. Such
-// a case is folded again from its journal, whatever the document says.
+// IsOutdated reports whether Row.Doc has an older format. Such a case must be folded again from its
+// journal.
 func IsOutdated(row *store.Row) bool { return len(row.Doc) > 0 && row.Doc[0] < Codec }
 
-// EncodeCase writes a case, whose last entry has the hash head, as a store keeps it; its
-// wake-up apart, which no fold knows.
+// EncodeCase returns the row of a case whose last entry has the hash head. It does not set Wake,
+// which is not part of the fold.
 func EncodeCase(c *casefile.Case, head [32]byte) (store.Row, error) {
 	r := store.Row{
 		District: c.District, Seq: c.Seq, At: c.At, Outcome: string(c.Outcome),
@@ -48,8 +48,8 @@ func EncodeCase(c *casefile.Case, head [32]byte) (store.Row, error) {
 	return r, err
 }
 
-// Summary writes what the last entry of a case, c.At, settles of its summary: all but what
-// its calendar, its findings and the time of asking add.
+// Summary returns the part of a case's summary that follows from its last entry. The caller adds
+// the fields that depend on the calendar, the findings and the current time.
 func Summary(m *procedure.Machine, c *casefile.Case) (store.Summary, error) {
 	s := store.Summary{
 		Seq: c.Seq, Procedure: c.Procedure, State: c.State, Outcome: string(c.Outcome),
@@ -60,8 +60,8 @@ func Summary(m *procedure.Machine, c *casefile.Case) (store.Summary, error) {
 	return s, err
 }
 
-// DecodeCase reads the case of a row of this edition, and the hash of its last entry.
-// The error is a *store.CorruptError.
+// DecodeCase returns the case in a row of the current format, and the hash of its last entry. The
+// error is a *store.CorruptError.
 func DecodeCase(row *store.Row) (c *casefile.Case, head [32]byte, err error) {
 	err = fmt.Errorf("the document of the row is too short, or of another edition than %d", Codec)
 	if doc := row.Doc; len(doc) > 1+len(head) && doc[0] == Codec {
@@ -74,7 +74,7 @@ func DecodeCase(row *store.Row) (c *casefile.Case, head [32]byte, err error) {
 	return c, head, err
 }
 
-// EncodeEntry writes an entry as a store keeps it, after one of the given hash.
+// EncodeEntry returns the record of an entry that follows the entry with the hash prev.
 func EncodeEntry(prev [32]byte, e *casefile.Entry) (store.Record, error) {
 	r := store.Record{Seq: e.Seq}
 	if e.Command != "" {
@@ -88,7 +88,7 @@ func EncodeEntry(prev [32]byte, e *casefile.Entry) (store.Record, error) {
 	return r, nil
 }
 
-// DecodeEntry reads the entry of a record. The error is a *store.CorruptError.
+// DecodeEntry returns the entry in a record. The error is a *store.CorruptError.
 func DecodeEntry(rec store.Record) (casefile.Entry, error) {
 	_, e, err := casefile.DecodeEntry(rec.Bytes)
 	if err != nil {
@@ -97,16 +97,15 @@ func DecodeEntry(rec store.Record) (casefile.Entry, error) {
 	return e, nil
 }
 
-// ApplicantName is the name of the applicant among what lies beside an entry;
-// no field can have it.
+// ApplicantName is the name of the private value that holds the applicant. No field can have this
+// name.
 const ApplicantName = "@applicant"
 
-// ErasureName is the name of the reason of an erasure among what lies beside an entry.
-// It is another than that of the reasons that can be erased, so that this one stays.
+// ErasureName is the name of the private value that holds the reason for an erasure. It differs
+// from the name of other reasons, so that erasing those keeps it.
 const ErasureName = "@erasure"
 
-// Commitments returns what an entry commits to, by the names of what lies beside
-// it.
+// Commitments returns the commitments of an entry, keyed by the names of their private values.
 func Commitments(e *casefile.Entry) map[string]casefile.Commitment {
 	all := map[string]casefile.Commitment{}
 	commit := func(name string, to casefile.Commitment) {
@@ -118,7 +117,7 @@ func Commitments(e *casefile.Entry) map[string]casefile.Commitment {
 		commit(e.Data[i].Name, e.Data[i].Commitment)
 	}
 	for i := range e.Documents {
-		if e.Kind != casefile.Erased { // which names what others commit to
+		if e.Kind != casefile.Erased { // an erasure only lists documents of other entries
 			commit(e.Documents[i].Name, e.Documents[i].Commitment)
 		}
 	}
@@ -133,29 +132,28 @@ func Commitments(e *casefile.Entry) map[string]casefile.Commitment {
 	return all
 }
 
-// Commitment is what the journal bears for a personal value, or for the digest
-// of a document. The salt is the value's alone, so its name is not part of it:
-// handed on to another case under another name, the commitment stays.
+// Commitment returns the commitment to a personal value or to the digest of a document. The value's
+// name is not part of it, so the commitment stays the same when the value passes to another case
+// under another name.
 func Commitment(salt, value []byte) casefile.Commitment {
 	return journal.Commit(Salt(salt), "", value)
 }
 
-// Salt reads a salt as it is kept.
+// Salt converts a stored salt to an array.
 func Salt(b []byte) (salt [32]byte) {
 	copy(salt[:], b)
 	return salt
 }
 
-// mostFound is how many bytes of a value cases are found by.
-const mostFound = 80
+// maxSearchBytes is the length to which a search value is truncated.
+const maxSearchBytes = 80
 
-// SearchWords gives a text as cases are looked for: small letters and digits without
-// diacritics, one blank between words. An identity or telephone number is one word,
-// however it is written.
+// SearchWords splits text into words of lower-case letters and digits without diacritics. An
+// identity or telephone number becomes one word, however it is written.
 func SearchWords(text string) []string {
 	var words []string
-	inNumber := false                                                            // the word before is one, and no comma has ended it
-	for typed := range strings.FieldsSeq(strings.ReplaceAll(text, "+84", "0")) { // a call from abroad
+	inNumber := false                                                            // the previous word is a number that no comma has ended
+	for typed := range strings.FieldsSeq(strings.ReplaceAll(text, "+84", "0")) { // Viet Nam's country code
 		word := i18n.Fold(typed)
 		if word == "" {
 			continue
@@ -171,15 +169,14 @@ func SearchWords(text string) []string {
 	return words
 }
 
-// PaperSearchValue is by what the case is found that names a paper, under the name of a document
-// there. No text that people type begins as it does.
+// PaperSearchValue returns the search value that finds the case referring to a paper under a
+// document's name. It begins with NUL, so no typed text matches it.
 func PaperSearchValue(name string, to casefile.Commitment) store.PrivateValue {
 	return store.PrivateValue{Name: store.SearchPrefix + "#" + name, Value: append([]byte{0}, to[:]...)}
 }
 
-// SearchValues is by what a case is found by one of its personal values: its words, and the
-// same from the last to the first, since people are called by their last name. Both lie
-// beside the value and go with it.
+// SearchValues returns the search values for a personal value: its words in order, and in reverse,
+// because Vietnamese people go by the last word of their name.
 func SearchValues(name, value string) []store.PrivateValue {
 	words := SearchWords(value)
 	if len(words) == 0 {
@@ -187,7 +184,7 @@ func SearchValues(name, value string) []store.PrivateValue {
 	}
 	one := func(mark string) store.PrivateValue {
 		text := strings.Join(words, " ")
-		return store.PrivateValue{Name: store.SearchPrefix + mark + name, Value: []byte(text[:min(len(text), mostFound)])}
+		return store.PrivateValue{Name: store.SearchPrefix + mark + name, Value: []byte(text[:min(len(text), maxSearchBytes)])}
 	}
 	found := []store.PrivateValue{one(">")}
 	if len(words) > 1 {
@@ -197,11 +194,10 @@ func SearchValues(name, value string) []store.PrivateValue {
 	return found
 }
 
-// Handle is by what the cases of one applicant are found again, under one
-// procedure: an HMAC under the district's secret, so that it tells nothing to
-// whoever has it alone. Capitals, blanks and the composition of letters make no
-// difference. It lies beside the opening, is part of no journal, and is to be
-// erased with the applicant.
+// Handle returns the value that identifies an applicant's cases under one procedure. It is an HMAC
+// under the district's secret, so it reveals nothing by itself. Case, spacing and Unicode
+// composition do not affect it. It is stored as a private value of the opening, and must be erased
+// with the applicant.
 func Handle(secret []byte, procedure, applicant string) []byte {
 	w := journal.NewWriter(nil)
 	w.Text(1, procedure)

@@ -1,0 +1,92 @@
+package store
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// The errors of every store. Each adapter translates its driver's errors into these; test for them
+// with errors.Is.
+var (
+	// ErrNotFound means that a case, command, note, paper or district does not exist.
+	ErrNotFound = errors.New("not found")
+	// ErrConflict means that a compare-and-set found another value.
+	ErrConflict = errors.New("conflict")
+	// ErrInvalid means that an argument can never be stored. Nothing was written.
+	ErrInvalid = errors.New("invalid")
+	// ErrPast means that a register record would take effect before it was recorded.
+	ErrPast = errors.New("in the past")
+	// ErrFenced means that another owner holds the district's lease.
+	ErrFenced = errors.New("lease lost")
+	// ErrFull means that a series has no number left.
+	ErrFull = errors.New("no number left")
+	// ErrNotVirtual means that the database has no virtual clock.
+	ErrNotVirtual = errors.New("no virtual clock")
+	// ErrReadOnly means that a write was sent to a read-only store.
+	ErrReadOnly = errors.New("opened for reading only")
+	// ErrUnavailable means that the store or its machine failed, or that the context ended. The
+	// outcome of a write is unknown.
+	ErrUnavailable = errors.New("store unavailable")
+	// ErrCorrupt means that stored data cannot be read.
+	ErrCorrupt = errors.New("corrupt")
+	// ErrMissing means that the database does not exist.
+	ErrMissing = errors.New("no database")
+	// ErrForeign means that the database belongs to another program.
+	ErrForeign = errors.New("not a database of this program")
+	// ErrEdition is the ErrForeign for a pre-release motcua database that cannot be migrated.
+	ErrEdition = fmt.Errorf("%w: made by another edition, make it anew", ErrForeign)
+	// ErrNewer means that a newer motcua has migrated the database.
+	ErrNewer = errors.New("a database of a newer motcua")
+	// ErrOlder means that the database needs a migration, which this role or a read-only store
+	// cannot apply.
+	ErrOlder = errors.New("a database of an older motcua")
+)
+
+// IsStoreError reports whether err wraps one of the errors of this package.
+func IsStoreError(err error) bool {
+	return slices.ContainsFunc([]error{
+		ErrNotFound, ErrConflict, ErrInvalid, ErrPast, ErrFenced, ErrFull, ErrNotVirtual, ErrReadOnly,
+		ErrUnavailable, ErrCorrupt, ErrMissing, ErrForeign, ErrNewer, ErrOlder,
+	}, func(known error) bool { return errors.Is(err, known) })
+}
+
+// PastError is the ErrPast that [Registers.Append] returns.
+type PastError struct {
+	District string
+	// NotBefore is the earliest instant that a new record may have.
+	NotBefore time.Time
+}
+
+func (e *PastError) Error() string {
+	return fmt.Sprintf("register of %q: a record cannot bear an instant before %s", e.District, e.NotBefore.Format(time.RFC3339Nano))
+}
+
+// Is makes a PastError an ErrPast.
+func (e *PastError) Is(target error) bool { return target == ErrPast }
+
+// CorruptError is an ErrCorrupt that identifies the damaged row.
+type CorruptError struct {
+	District string
+	Case     uuid.UUID
+	// Seq is the seq of the entry, or 0 for the case row.
+	Seq int64
+	Why i18n.Text
+}
+
+func (e *CorruptError) Error() string {
+	return fmt.Sprintf("district %q, case %s, entry %d: %s", e.District, e.Case, e.Seq, e.Why.EN)
+}
+
+// Is makes a CorruptError an ErrCorrupt.
+func (e *CorruptError) Is(target error) bool { return target == ErrCorrupt }
+
+// Unreadable returns the CorruptError for a note whose value cannot be decoded.
+func (n *Note) Unreadable(err error) error {
+	return &CorruptError{District: n.District, Why: i18n.Textf("ghi chú %q không đọc được: %v", "note %q cannot be read: %v", n.Kind+" "+n.Name, err)}
+}

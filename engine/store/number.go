@@ -1,0 +1,77 @@
+package store
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+)
+
+// Number is the number by which people refer to a case. "H29.12-261201-0001" is the first case that
+// an office received on 1 December 2026, and "H29.12-261201-0001.2" is its second child case. It is
+// not hashed and never changes.
+type Number struct {
+	// Series is everything before the count, including the separator. The store counts from 1 in a
+	// series that ends in "-"; a child case gets its count from its parent.
+	Series string
+	Count  int64
+}
+
+// MaxPerSeries is the highest count in a series.
+const MaxPerSeries = 9999
+
+// String formats the number. It returns "" for the zero Number.
+func (n Number) String() string {
+	switch {
+	case n.Count == 0:
+		return ""
+	case n.isCounted():
+		return fmt.Sprintf("%s%04d", n.Series, n.Count)
+	}
+	return n.Series + strconv.FormatInt(n.Count, 10)
+}
+
+// EndsWith reports whether [Cases.CasesByNumberEnd] would find this number for end.
+func (n Number) EndsWith(end Number) bool {
+	return n.isCounted() && n.Count == end.Count && strings.HasSuffix(n.Series, end.Series)
+}
+
+// isCounted reports whether the store assigns the counts in this series. Other series belong to
+// child cases, which are found through their parent.
+func (n Number) isCounted() bool { return strings.HasSuffix(n.Series, "-") }
+
+// Parent returns the number of the parent case and this child's index, from 1. It reports false if
+// n is not the number of a child case.
+func (n Number) Parent() (parent Number, nth int, ok bool) {
+	if n.isCounted() || n.Series == "" {
+		return n, 0, false
+	}
+	parent, ok = ParseNumber(n.Series[:len(n.Series)-1])
+	return parent, int(n.Count), ok
+}
+
+// Part returns the number of the nth child case, or the zero Number if n is zero.
+func (n Number) Part(nth int) Number {
+	if n.Count == 0 {
+		return Number{}
+	}
+	return Number{Series: n.String() + ".", Count: int64(nth)}
+}
+
+// ParseNumber is the inverse of [Number.String].
+func ParseNumber(text string) (n Number, ok bool) {
+	end := strings.LastIndexAny(text, "-.")
+	if end < 1 {
+		return n, false
+	}
+	n.Series = text[:end+1]
+	n.Count, _ = strconv.ParseInt(text[end+1:], 10, 64)
+	return n, n.String() == text
+}
+
+// check returns an ErrInvalid if an opening cannot ask for this number.
+func (n Number) check() error {
+	if n.Count < 0 || n.Series == "" && n.Count > 0 || n.Series != "" && n.isCounted() != (n.Count == 0) {
+		return invalid("number %d of series %q", n.Count, n.Series)
+	}
+	return checkText(n.Series)
+}

@@ -1,0 +1,185 @@
+package store
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+)
+
+// Summary holds the facts about a case that lists and reports need. Unit, Officer, Due and Late are
+// zero once the case has ended.
+type Summary struct {
+	Case uuid.UUID
+	// Seq is the seq of the last entry summarised.
+	Seq int64
+	// Edition is the edition of the code that computed the row. A later edition recomputes it.
+	Edition int64
+	// RefreshAt is when the row must be recomputed because time alone may change its findings, or
+	// zero for never.
+	RefreshAt time.Time
+	Procedure string
+	State     string
+	Outcome   string // "" while open
+	Unit      string
+	Officer   string
+	// Month is the local month of the opening, such as "2026-03".
+	Month string
+	// Opened and Changed are the instants of the first and the last entry.
+	Opened, Changed time.Time
+	// Due is the earliest running due. Late is the instant after which an office is late. Each is
+	// zero if there is none.
+	Due, Late time.Time
+	// Settled is when a case brought by an applicant was settled under a time limit, or zero.
+	// SettledLate reports whether that was after the due in force.
+	Settled     time.Time
+	SettledLate bool
+	// Found lists the ids of the indicators that have findings: sorted, distinct and separated by
+	// spaces.
+	Found string
+	// AwaitsAnswerFrom lists the officers and units that owe an answer to a finding, separated by
+	// spaces. A unit is followed by "/".
+	AwaitsAnswerFrom string
+}
+
+// SummaryQuery selects summaries of one district. An empty filter matches all.
+type SummaryQuery struct {
+	District  string
+	Procedure string
+	State     string
+	Outcome   string
+	Unit      string
+	Officer   string
+	Status    Status
+	// Late selects rows whose Late is set and before this instant.
+	Late time.Time
+	// Due, Opened and Changed select rows whose field of that name is within the span.
+	Due, Opened, Changed Span
+	// Search selects the cases that match the terms.
+	Search SearchTerms
+	// Order sorts the rows, and Descending reverses that order.
+	Order      Order
+	Descending bool
+	// After is the key of the last row of the previous page, or nil.
+	After *PageKey
+	// Limit is the page size, at least 1.
+	Limit int
+}
+
+// SearchTerms selects the cases that match any of its fields. The zero value selects all cases.
+type SearchTerms struct {
+	// NumberEnd is the end of a case number, as for [Cases.CasesByNumberEnd].
+	NumberEnd Number
+	// Prefixes are beginnings of search values, as for [PrivateValues.Search].
+	Prefixes [2]string
+}
+
+// Matches reports whether p is a search value that begins with one of the prefixes.
+func (s *SearchTerms) Matches(p PrivateValue) bool {
+	return strings.HasPrefix(p.Name, SearchPrefix) && slices.ContainsFunc(s.Prefixes[:], func(text string) bool {
+		return text != "" && strings.HasPrefix(string(p.Value), text)
+	})
+}
+
+// Span is the time from From, inclusive, to Until, exclusive. A zero bound is open.
+type Span struct{ From, Until time.Time }
+
+// Contains reports whether t is within the span. Only the zero Span contains the zero time.
+func (s Span) Contains(t time.Time) bool {
+	return s == (Span{}) || !t.IsZero() && !t.Before(s.From) && (s.Until.IsZero() || t.Before(s.Until))
+}
+
+// Order sorts cases by one of their instants, with the zero time last, and then by id.
+type Order uint8
+
+const (
+	// ByOpening sorts by Summary.Opened.
+	ByOpening Order = iota
+	// ByDue sorts by Summary.Due.
+	ByDue
+	// ByChange sorts by Summary.Changed.
+	ByChange
+)
+
+// PageKey returns the summary's key in an order.
+func (s *Summary) PageKey(o Order) PageKey {
+	return PageKey{[...]time.Time{ByOpening: s.Opened, ByDue: s.Due, ByChange: s.Changed}[o], s.Case}
+}
+
+// Compare orders keys by instant, with the zero time last, and then by id.
+func (k PageKey) Compare(o PageKey) int {
+	if k.At.IsZero() != o.At.IsZero() {
+		return o.At.Compare(k.At)
+	}
+	return cmp.Or(k.At.Compare(o.At), bytes.Compare(k.Case[:], o.Case[:]))
+}
+
+// Grouping selects the fields by which cases are counted.
+type Grouping struct{ Procedure, Month, Unit, Found bool }
+
+// StoredGroupings are the groupings whose counts the SQL stores maintain, each under its index
+// here. The first two serve reports on whole cities; every other grouping is summed from the last.
+var StoredGroupings = [3]Grouping{{Found: true}, {Procedure: true}, {Procedure: true, Month: true, Unit: true, Found: true}}
+
+// StoredIndex returns the index of the stored grouping from which this one is summed.
+func (by Grouping) StoredIndex() int {
+	if i := slices.Index(StoredGroupings[:], by); i >= 0 {
+		return i
+	}
+	return len(StoredGroupings) - 1
+}
+
+// Reduce returns g without the fields that this grouping ignores.
+func (by Grouping) Reduce(g Group) Group {
+	if !by.Procedure {
+		g.Procedure = ""
+	}
+	if !by.Month {
+		g.Month = ""
+	}
+	if !by.Unit {
+		g.Unit = ""
+	}
+	if !by.Found {
+		g.Found = ""
+	}
+	return g
+}
+
+// Group returns the summary's group in the finest grouping.
+func (s *Summary) Group() Group {
+	return Group{Procedure: s.Procedure, Month: s.Month, Unit: s.Unit, Outcome: s.Outcome, Found: s.Found}
+}
+
+// Count returns the summary's contribution to its group, without Late and LateSince.
+func (s *Summary) Count() Count {
+	c := Count{Group: s.Group(), Cases: 1}
+	if !s.Settled.IsZero() {
+		c.Settled = 1
+	}
+	if s.SettledLate {
+		c.SettledLate = 1
+	}
+	return c
+}
+
+// Group holds the values that counted cases share. Outcome is always set; the other fields only if
+// the grouping selects them.
+type Group struct {
+	Procedure, Month, Unit string
+	Outcome                string
+	Found                  string
+}
+
+// Count counts a district's cases in one group. Late counts open cases in which an office is late.
+// Settled counts cases in which no office owes work any more, and SettledLate those among them that
+// were settled late.
+type Count struct {
+	Group
+	Cases, Late, Settled, SettledLate int64
+	// LateSince is when the first of the late cases became late, or zero.
+	LateSince time.Time
+}
