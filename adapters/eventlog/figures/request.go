@@ -1,0 +1,161 @@
+package figures
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/eventlog"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// defaultUnitKey is the attribute that names the unit if neither the user nor the mapping file names one.
+const defaultUnitKey = "org:group"
+
+// Request is an analysis as the user of `motcua log analyse` asks for it: a mapping file, and flags that override it.
+// Unlike an [Analysis], it checks that the log has the attributes that the user named.
+type Request struct {
+	// Options needs a Calendar. The attributes and rules in it are replaced by those of the fields below.
+	Options
+	File    string            // the name of the log, for display
+	Mapping *eventlog.Mapping // nil if there is no mapping file
+	Top     int               // see Page.Top
+
+	// UnitNames are rules of the mapping file or, failing that, attribute keys. Empty means all rules of the mapping
+	// file, or org:group if it has none.
+	UnitNames             []string
+	ActorKey, ActivityKey string
+	CaseColumn            string
+	TimeColumn            *string
+	Dates                 *eventlog.DateOrder
+}
+
+// UnitRules returns the rules by which units are read, without duplicates.
+func (r *Request) UnitRules() []eventlog.UnitRule {
+	var mapped, rules []eventlog.UnitRule
+	if r.Mapping != nil {
+		mapped = r.Mapping.Units
+	}
+	for _, name := range r.UnitNames {
+		hasName := func(rule eventlog.UnitRule) bool { return rule.Name == name }
+		if slices.ContainsFunc(rules, hasName) {
+			continue
+		}
+		if i := slices.IndexFunc(mapped, hasName); i >= 0 {
+			rules = append(rules, mapped[i])
+		} else {
+			rules = append(rules, AttributeRule(name))
+		}
+	}
+	switch {
+	case len(rules) > 0:
+		return rules
+	case len(mapped) > 0:
+		return mapped
+	}
+	return []eventlog.UnitRule{AttributeRule(defaultUnitKey)}
+}
+
+// options merges the mapping file and the flags.
+func (r *Request) options() Options {
+	o, m := r.Options, cmp.Or(r.Mapping, &eventlog.Mapping{})
+	o.Activity, o.Instant, o.Lifecycle, o.Transitions, o.Deadline = m.Activity, m.Instant, m.Lifecycle, m.Transitions, m.Deadline
+	o.Units = r.UnitRules()
+	if m.Offset != nil {
+		o.Local = *m.Offset
+	}
+	if r.ActivityKey != "" {
+		o.Activity = []string{r.ActivityKey}
+	}
+	if r.TimeColumn != nil {
+		o.Instant = *r.TimeColumn
+	}
+	if r.ActorKey != "" {
+		o.Actors = []eventlog.UnitRule{AttributeRule(r.ActorKey)}
+	}
+	o.setDefaults()
+	return o
+}
+
+// ReadOptions returns the options with which to open the log for [Request.Analyse].
+func (r *Request) ReadOptions() eventlog.Options {
+	o, m := r.options(), cmp.Or(r.Mapping, &eventlog.Mapping{})
+	read := eventlog.Options{
+		SkipTimes: true, Only: o.Attributes(), Deadline: o.Deadline,
+		Case: cmp.Or(r.CaseColumn, m.Case), Dates: cmp.Or(r.Dates, m.Dates),
+	}
+	if r.TimeColumn != nil {
+		read.Instant = *r.TimeColumn
+	} else if m.Instant != "time:timestamp" {
+		read.Instant = m.Instant
+	}
+	return read
+}
+
+// Analyse reads the whole log. It fails if the log lacks a requested attribute, or if most of its times are unreadable.
+func (r *Request) Analyse(log eventlog.Log, format eventlog.Format) (Page, error) {
+	o := r.options()
+	analysis := New(o)
+	for trace, err := range log.Traces() {
+		if err != nil {
+			return Page{}, err
+		}
+		if err := analysis.Add(trace); err != nil {
+			return Page{}, err
+		}
+	}
+	if err := r.checkKeys(&o, log, format); err != nil {
+		return Page{}, err
+	}
+	var dropped []string
+	if len(o.Units) == 1 && r.isDefault(o.Units[0]) && !log.Has(defaultUnitKey) {
+		dropped = []string{defaultUnitKey}
+	}
+	f := analysis.Figures(r.File, dropped...)
+	f.Orphans, f.Dates = log.Orphans(), log.Dates()
+	if f.Times.Unreadable > f.Times.Read {
+		return Page{}, requestError(i18n.Textf("%v; với CSV, --time-format nêu cách ghi ngày, như dd/mm/yyyy",
+			"%v; for CSV, --time-format says how dates are written, as in dd/mm/yyyy", f.Times.First.Text()))
+	}
+	return Page{Figures: f, Top: r.Top, Missing: o.Missing, FileOrder: o.FileOrder, Offset: o.Local, Office: o.Calendar.Offset()}, nil
+}
+
+// isDefault reports whether a rule is org:group and the user did not ask for it, so that the log may lack it.
+func (r *Request) isDefault(rule eventlog.UnitRule) bool {
+	return len(r.UnitNames) == 0 && rule.Name == defaultUnitKey
+}
+
+// checkKeys refuses requested attributes that no event of the log has.
+func (r *Request) checkKeys(o *Options, log eventlog.Log, format eventlog.Format) error {
+	has := func(key string) bool { return log.Has(key) || r.Mapping != nil && strings.HasPrefix(key, "case:") }
+	var unknown []string
+	for _, rule := range o.Units {
+		if !r.isDefault(rule) && !slices.ContainsFunc(rule.From, has) {
+			unknown = append(unknown, rule.From...)
+		}
+	}
+	timeColumn := *cmp.Or(r.TimeColumn, new(""))
+	for _, key := range []string{r.ActivityKey, r.ActorKey, timeColumn, o.Deadline} {
+		if key != "" && !has(key) {
+			unknown = append(unknown, key)
+		}
+	}
+	if format == eventlog.CSV && timeColumn == "" && !o.FileOrder && !has(o.Instant) {
+		unknown = append(unknown, o.Instant) // without times, any order of events would be made up
+	}
+	if len(unknown) == 0 {
+		return nil
+	}
+	for i, key := range unknown {
+		unknown[i] = strconv.Quote(key)
+	}
+	return requestError(i18n.Textf("sự kiện không có khóa %s; nhật ký có: %s", "events have no key %s; the log has: %s",
+		strings.Join(unknown, ", "), strings.Join(log.Keys(), ", ")))
+}
+
+// requestError reports that a log does not fit the request.
+type requestError i18n.Text
+
+func (e requestError) Error() string   { return e.EN }
+func (e requestError) Text() i18n.Text { return i18n.Text(e) }
