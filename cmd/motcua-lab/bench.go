@@ -2,10 +2,7 @@ package main
 
 import (
 	"context"
-	"fmt"
-	"os"
 	"os/exec"
-	"os/signal"
 	"strconv"
 	"strings"
 	"time"
@@ -83,13 +80,11 @@ With --city only motcua serve on that city is measured, by 4 callers, unless --d
 		}
 		if o.City > 0 { // else it would be missed after minutes of filling
 			if _, err := exec.LookPath(o.Program); err != nil {
-				return cli.BadInput("không có chương trình "+cli.Quote(o.Program)+" để chạy; go build ./cmd/motcua, rồi --program ./motcua",
-					"there is no program "+cli.Quote(o.Program)+" to start; go build ./cmd/motcua, then --program ./motcua")
+				return cli.BadInput("không có chương trình %q để chạy; go build ./cmd/motcua, rồi --program ./motcua",
+					"there is no program %q to start; go build ./cmd/motcua, then --program ./motcua", o.Program)
 			}
 		}
-		ctx, stop := signal.NotifyContext(c.Context(), os.Interrupt)
-		defer stop()
-		return runBench(ctx, a, o)
+		return cli.Interruptible(c.Context(), func(ctx context.Context) error { return runBench(ctx, a, o) })
 	}
 	return c
 }
@@ -99,8 +94,8 @@ func numbers(flag, list string, least, most int) (all []int, err error) {
 	for word := range strings.SplitSeq(list, ",") {
 		n, err := strconv.Atoi(strings.TrimSpace(word))
 		if err != nil || n < least || n > most {
-			return nil, cli.BadInput(fmt.Sprintf("%s cần các số từ %d đến %d, cách nhau dấu phẩy: %s", flag, least, most, cli.Quote(list)),
-				fmt.Sprintf("%s needs numbers from %d to %d with commas between: %s", flag, least, most, cli.Quote(list)))
+			return nil, cli.BadInput("%s cần các số từ %d đến %d, cách nhau dấu phẩy: %q",
+				"%s needs numbers from %d to %d with commas between: %q", flag, least, most, list)
 		}
 		all = append(all, n)
 	}
@@ -110,7 +105,8 @@ func numbers(flag, list string, least, most int) (all []int, err error) {
 // benchStores are the stores that are asked for.
 func benchStores(a *cli.App, asked, db bool, list string) (all []string, err error) {
 	if db && !cli.IsPostgres(a.DB) {
-		return nil, cli.BadInput("bench đo SQLite trong tệp tạm; --db chỉ nhận postgres://…", "bench measures SQLite in a temporary file; --db takes postgres://… only")
+		return nil, cli.BadInput("bench đo SQLite trong tệp tạm; --db chỉ nhận postgres://…",
+			"bench measures SQLite in a temporary file; --db takes postgres://… only")
 	}
 	if db && !asked {
 		return []string{"postgres"}, nil
@@ -118,7 +114,7 @@ func benchStores(a *cli.App, asked, db bool, list string) (all []string, err err
 	for word := range strings.SplitSeq(list, ",") {
 		word = strings.TrimSpace(word)
 		if word != "sqlite" && word != "postgres" {
-			return nil, cli.BadInput("không có kho "+cli.Quote(word)+"; dùng sqlite, postgres", "no store "+cli.Quote(word)+"; use sqlite, postgres")
+			return nil, cli.BadInput("không có kho %q; dùng sqlite, postgres", "no store %q; use sqlite, postgres", word)
 		}
 		all = append(all, word)
 	}
@@ -128,18 +124,17 @@ func benchStores(a *cli.App, asked, db bool, list string) (all []string, err err
 func runBench(ctx context.Context, a *cli.App, o bench.Options) error {
 	bar := a.Progress(-1, a.Say("Đo", "Measuring"))
 	defer bar.Done()
-	o.Progress = func(done, of int) { bar.Update(done, of) }
+	o.Progress = bar.Update
 	r, err := bench.Run(ctx, o)
 	bar.Done()
 	switch {
-	case ctx.Err() != nil:
-		return cli.Interrupted(ctx.Err())
 	case bench.InUse(err):
 		return cli.NotEmptyError(a.DB)
 	case bench.Missing(err):
-		return cli.Failed("chưa cài PostgreSQL trên máy này; cài đặt, hoặc dùng --db, hoặc --store sqlite", "PostgreSQL is not installed here; install it, or use --db, or --store sqlite", err)
+		return cli.Failed(err, "chưa cài PostgreSQL trên máy này; cài đặt, hoặc dùng --db, hoặc --store sqlite",
+			"PostgreSQL is not installed here; install it, or use --db, or --store sqlite")
 	case err != nil:
-		return cli.Failed("không đo được", "cannot measure", cli.RedactError(a.DB, err))
+		return cli.Failed(cli.RedactError(a.DB, err), "không đo được", "cannot measure")
 	}
 	if a.JSON {
 		return a.PrintJSON(r)

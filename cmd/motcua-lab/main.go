@@ -41,5 +41,5 @@ func main() {
 var program = cli.Program{
 	Name:  "motcua-lab",
 	Short: i18n.Text{VI: "Đo motcua: phát hiện được bao nhiêu, nhanh thế nào", EN: "Measures motcua: how much it finds, how fast it is"},
-	Verbs: []func(*cli.App) *cobra.Command{simulateCmd, benchCmd},
+	Setup: func(a *cli.App, root *cobra.Command) { root.AddCommand(simulateCmd(a), benchCmd(a)) },
 }

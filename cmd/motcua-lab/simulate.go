@@ -3,8 +3,7 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"os"
-	"os/signal"
+	"io"
 	"slices"
 	"strings"
 
@@ -64,13 +63,7 @@ It runs in memory; with --db (still empty) it is kept there to be looked at.`),
 		if err := s.check(); err != nil {
 			return err
 		}
-		ctx, stop := signal.NotifyContext(c.Context(), os.Interrupt)
-		defer stop()
-		err := s.run(ctx)
-		if ctx.Err() != nil {
-			return cli.Interrupted(ctx.Err())
-		}
-		return err
+		return cli.Interruptible(c.Context(), s.run)
 	}
 	_ = c.RegisterFlagCompletionFunc("only", func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 		scale, err := procedures.Framework("")
@@ -89,18 +82,19 @@ func (s *simulate) check() (err error) {
 	known := judged(s.scale)
 	switch {
 	case s.weeks < 2 || s.weeks > 52:
-		return cli.BadInput("--weeks phải từ 2 đến 52", "--weeks must be 2 to 52")
+		return cli.OutOfRange("--weeks", 2, 52)
 	case s.rate < 0 || s.rate > 50:
-		return cli.BadInput("--rate phải từ 0 đến 50", "--rate must be 0 to 50")
+		return cli.OutOfRange("--rate", 0, 50)
 	case s.daily < 1 || s.daily > 100:
-		return cli.BadInput("--daily phải từ 1 đến 100", "--daily must be 1 to 100")
+		return cli.OutOfRange("--daily", 1, 100)
 	case s.runs < 1 || s.runs > 1000:
-		return cli.BadInput("--runs phải từ 1 đến 1000", "--runs must be 1 to 1000")
+		return cli.OutOfRange("--runs", 1, 1000)
 	case s.runs > 1 && (!s.score || s.keep):
-		return cli.BadInput("--runs nhiều hơn 1 chỉ đi với --score, không đi với --db", "--runs above 1 goes with --score, and not with --db")
+		return cli.BadInput("--runs nhiều hơn 1 chỉ đi với --score, không đi với --db",
+			"--runs above 1 goes with --score, and not with --db")
 	case s.only != "" && !slices.Contains(known, s.only):
 		list := strings.Join(known, ", ")
-		return cli.BadInput("không có chỉ số "+cli.Quote(s.only)+" để phát hiện; có: "+list, "no indicator "+cli.Quote(s.only)+" finds anything; there are: "+list)
+		return cli.BadInput("không có chỉ số %q để phát hiện; có: %s", "no indicator %q finds anything; there are: %s", s.only, list)
 	}
 	return nil
 }
@@ -169,26 +163,26 @@ func (s *simulate) playIn(ctx context.Context, files []city.File, seed uint64, d
 	}
 	eng, err := city.NewEngine(ctx, st, nil, seed, load)
 	if err != nil {
-		return one, cli.Failing(err)
+		return one, err
 	}
 	town, err := city.New(ctx, city.Config{
 		Engine: eng, Indicators: s.scale, Procedures: load, Seed: seed, From: city.Start, Weeks: s.weeks,
 		Rate: s.rate, ControlRate: seeming, Only: s.only, Daily: s.daily, Progress: day,
 	}, files)
 	if err != nil {
-		return one, cli.Failing(err)
+		return one, err
 	}
 	tally, err := town.Run(ctx)
 	if err != nil {
-		return one, cli.Failing(err)
+		return one, err
 	}
 	if one.found, err = found(ctx, eng); err != nil {
-		return one, cli.Failing(err)
+		return one, err
 	}
 	one.commands, one.labels = tally.Accepted, town.Labels()
 	one.cases, err = casesIn(ctx, st)
 	one.verdict = Judge(s.looked(), one.labels, one.found)
-	return one, cli.Failing(err)
+	return one, err
 }
 
 // looked are the indicators that are scored: of cases, and of offices.
@@ -247,16 +241,13 @@ func (s *simulate) write(labels []city.Label) error {
 	if s.labelsFile == "" {
 		return nil
 	}
-	f, err := cli.NewOutput(s.labelsFile)
-	if err != nil {
-		return err
-	}
-	defer f.Discard()
-	lines := json.NewEncoder(f)
-	for i := range labels {
-		if err := lines.Encode(&labels[i]); err != nil {
-			return cli.WriteError(s.labelsFile, err)
+	return cli.WriteFile(s.labelsFile, func(w io.Writer) error {
+		lines := json.NewEncoder(w)
+		for i := range labels {
+			if err := lines.Encode(&labels[i]); err != nil {
+				return cli.WriteError(s.labelsFile, err)
+			}
 		}
-	}
-	return cli.WriteError(s.labelsFile, f.Finish())
+		return nil
+	})
 }

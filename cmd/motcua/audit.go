@@ -28,12 +28,12 @@ func auditReplayCmd(a *app) *cobra.Command {
 			defer st.Close()
 			v, err := engine.AuditStore(c.Context(), st, a.Papers(a.DB))
 			if err != nil {
-				return cli.Failing(err)
+				return err
 			}
 			if err := a.Print(view.Audit{Verdict: v}); err != nil || v.OK {
 				return err
 			}
-			return cli.Wrong("", "")
+			return cli.ErrRejected
 		},
 	}
 }

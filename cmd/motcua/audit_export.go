@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
-	"os/signal"
 
 	"github.com/google/uuid"
 
@@ -22,12 +20,12 @@ import (
 
 // auditExport is `motcua audit export` with its flags.
 type auditExport struct {
-	a                              *app
+	*app
 	format, out, district, oneCase string
 }
 
 func auditExportCmd(a *app) *cobra.Command {
-	x := &auditExport{a: a}
+	x := &auditExport{app: a}
 	c := &cobra.Command{
 		Use:   "export",
 		Short: a.Say("Ghi nhật ký thành XES hoặc OCEL 2.0 cho công cụ khai phá quy trình", "Write the journal as XES or OCEL 2.0, for tools of process mining"),
@@ -57,25 +55,21 @@ Names of units and officers begin with their district. Activities are named afte
 		case a.JSON && x.out == "-" && x.format == "xes":
 			return cli.BadInput("XES không phải JSON: --json cần --out TỆP", "XES is no JSON: --json needs --out FILE")
 		}
-		ctx, stop := signal.NotifyContext(c.Context(), os.Interrupt)
-		defer stop()
-		err := a.session(ctx, cli.ReadOnly, func(s *session) error { return x.run(ctx, s) })
-		if ctx.Err() != nil {
-			return cli.Interrupted(ctx.Err())
-		}
-		return err
+		return cli.Interruptible(c.Context(), func(ctx context.Context) error {
+			return a.session(ctx, cli.ReadOnly, func(s *session) error { return x.run(ctx, s) })
+		})
 	}
 	return c
 }
 
 // run writes the log and says what was written.
 func (x *auditExport) run(ctx context.Context, s *session) (err error) {
-	bar := x.a.Progress(-1, x.a.Say("Ghi nhật ký", "Writing the journal"))
+	bar := x.Progress(-1, x.Say("Ghi nhật ký", "Writing the journal"))
 	defer bar.Done()
 	if err := s.whichCase(ctx, &x.district, &x.oneCase); err != nil {
 		return err
 	}
-	j, err := newExport(ctx, s.Engine, s.store, x.a.Lang, x.district)
+	j, err := newExport(ctx, s.Engine, s.store, x.Lang, x.district)
 	if err == nil && x.oneCase != "" && x.district == "" {
 		x.district, err = s.DistrictOf(ctx, "", x.oneCase)
 	}
@@ -91,24 +85,16 @@ func (x *auditExport) run(ctx context.Context, s *session) (err error) {
 	}
 	j.Progress = bar.Update
 	if x.out == "-" {
-		return x.write(ctx, j, x.a.Out)
+		return x.write(ctx, j, x.Out)
 	}
-	file, err := cli.NewOutput(x.out)
-	if err != nil {
+	if err := cli.WriteFile(x.out, func(w io.Writer) error { return x.write(ctx, j, w) }); err != nil {
 		return err
 	}
-	defer file.Discard()
-	if err := x.write(ctx, j, file); err != nil {
-		return err
+	if x.JSON {
+		return x.PrintJSON(map[string]any{"file": x.out, "format": x.format, "cases": j.Cases, "events": j.Entries})
 	}
-	if err := cli.WriteError(x.out, file.Finish()); err != nil {
-		return err
-	}
-	if x.a.JSON {
-		return x.a.PrintJSON(map[string]any{"file": x.out, "format": x.format, "cases": j.Cases, "events": j.Entries})
-	}
-	p := view.Printer{Lang: x.a.Lang}
-	_, err = fmt.Fprintf(x.a.Out, "%s: %s, %s\n", x.out, p.Cases(j.Cases), p.Count(j.Entries, "sự kiện", "event", "events"))
+	p := view.Printer{Lang: x.Lang}
+	_, err = fmt.Fprintf(x.Out, "%s: %s, %s\n", x.out, p.Cases(j.Cases), p.Count(j.Entries, "sự kiện", "event", "events"))
 	return err
 }
 
@@ -124,10 +110,8 @@ func (x *auditExport) write(ctx context.Context, j *eventlog.Export, to io.Write
 		defer spool.Discard()
 		err = j.OCEL(ctx, to, spool)
 	}
-	var unread *eventlog.ReadError
-	if errors.As(err, &unread) {
-		name := cli.Quote(cli.Redact(x.a.DB))
-		return cli.Failed("không đọc được cơ sở dữ liệu "+name, "cannot read database "+name, cli.RedactError(x.a.DB, unread.Err))
+	if e, ok := errors.AsType[*eventlog.ReadError](err); ok {
+		return cli.Failed(cli.RedactError(x.DB, e.Err), "không đọc được cơ sở dữ liệu %q", "cannot read database %q", cli.Redact(x.DB))
 	}
 	return cli.WriteError(x.out, err)
 }

@@ -1,9 +1,8 @@
 package main
 
 import (
+	"context"
 	"fmt"
-	"os"
-	"os/signal"
 
 	"github.com/spf13/cobra"
 
@@ -35,23 +34,19 @@ To restore, put it, and the folder with documents, in the place of what was lost
 	}
 	c.Flags().BoolVar(&forAudit, "for-audit", false, a.Say("không kèm dữ liệu cá nhân, giấy tờ, khóa bí mật", "without personal values, papers and secrets"))
 	c.RunE = func(c *cobra.Command, args []string) error {
-		ctx, stop := signal.NotifyContext(c.Context(), os.Interrupt)
-		defer stop()
-		err := a.open(ctx, a.DB, cli.ReadOnly, func(s *session) error {
-			made, err := a.Backup(ctx, s.Engine, args[0], forAudit)
-			if err != nil {
-				return err
-			}
-			if !made.ForAudit && a.SharesPapers(args[0]) {
-				fmt.Fprintln(a.Err, a.Say("Bản sao dùng chung thư mục motcua-papers với bản gốc: giấy tờ mất hay bị xóa ở một bên thì bên kia cũng mất. Nên sao lưu sang thư mục khác.",
-					"The copy shares the folder motcua-papers with the original: a paper that is lost or erased in one is gone from both. Better copy into another folder."))
-			}
-			return a.Print(view.NewBackup(cli.Redact(args[0]), made))
+		return cli.Interruptible(c.Context(), func(ctx context.Context) error {
+			return a.open(ctx, a.DB, cli.ReadOnly, func(s *session) error {
+				made, err := a.Backup(ctx, s.Engine, args[0], forAudit)
+				if err != nil {
+					return err
+				}
+				if !made.ForAudit && a.SharesPapers(args[0]) {
+					fmt.Fprintln(a.Err, a.Say("Bản sao dùng chung thư mục motcua-papers với bản gốc: giấy tờ mất hay bị xóa ở một bên thì bên kia cũng mất. Nên sao lưu sang thư mục khác.",
+						"The copy shares the folder motcua-papers with the original: a paper that is lost or erased in one is gone from both. Better copy into another folder."))
+				}
+				return a.Print(view.NewBackup(cli.Redact(args[0]), made))
+			})
 		})
-		if ctx.Err() != nil {
-			return cli.Interrupted(ctx.Err())
-		}
-		return err
 	}
 	return c
 }

@@ -70,7 +70,7 @@ func calendarShowCmd(a *app) *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		year, err := strconv.Atoi(args[0])
 		if err != nil {
-			return cli.BadInput("năm "+cli.Quote(args[0])+" không đọc được; viết như 2026", "year "+cli.Quote(args[0])+" is not understood; write as in 2026")
+			return cli.BadInput("năm %q không đọc được; viết như 2026", "year %q is not understood; write as in 2026", args[0])
 		}
 		c, err := a.calendar(cmd.Context(), *name)
 		if err != nil {

@@ -53,7 +53,7 @@ func calendarDueCmd(a *app) *cobra.Command {
 		if c.Flags().Changed("file") {
 			for _, other := range []string{"rule", "n", "start", "pause", "cutoff", "on-supplement"} {
 				if c.Flags().Changed(other) {
-					return cli.BadInput("--file không đi với --"+other, "--file does not go with --"+other)
+					return cli.BadInput("--file không đi với --%s", "--file does not go with --%s", other)
 				}
 			}
 			return a.AnswerLines(f.file, func(line []byte) (any, error) {
@@ -78,7 +78,7 @@ func (f *dueFlags) question(given func(string) bool) (view.DueQuestion, error) {
 	q := view.DueQuestion{Rule: &f.rule, Start: &f.start, OnSupplement: &f.onSupplement}
 	for _, need := range []string{"rule", "start"} {
 		if !given(need) {
-			return q, cli.BadInput("thiếu --"+need, "--"+need+" is missing")
+			return q, cli.MissingFlag("--" + need)
 		}
 	}
 	if given("n") {
@@ -90,7 +90,8 @@ func (f *dueFlags) question(given func(string) bool) (view.DueQuestion, error) {
 	for _, s := range f.pauses {
 		switch from, to, found := strings.Cut(s, ".."); {
 		case !found:
-			return q, cli.BadInput("quãng dừng "+cli.Quote(s)+" không đọc được; viết TỪ..ĐẾN hoặc TỪ..", "pause "+cli.Quote(s)+" is not understood; write FROM..TO or FROM..")
+			return q, cli.BadInput("quãng dừng %q không đọc được; viết TỪ..ĐẾN hoặc TỪ..",
+				"pause %q is not understood; write FROM..TO or FROM..", s)
 		case to == "":
 			q.Pauses = append(q.Pauses, []*string{&from, nil})
 		default:

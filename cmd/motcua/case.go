@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"os"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
@@ -60,9 +59,9 @@ func (s *session) procedure(ctx context.Context, district, arg string) (string, 
 	if !isPath(arg) {
 		return s.Resolve(ctx, engine.NounProcedure, engine.Scope{District: district}, arg)
 	}
-	b, err := os.ReadFile(arg)
+	b, err := cli.ReadFile(arg)
 	if err != nil {
-		return "", cli.ReadError(arg, err)
+		return "", err
 	}
 	p, err := s.Publish(ctx, beside(filepath.Dir(arg)), engine.File{Name: arg, Text: b})
 	if err != nil {

@@ -53,7 +53,7 @@ func (s *session) sort(ctx context.Context, cmd *engine.Command) error {
 		switch {
 		case m.Field(name) != nil:
 		case m.Document(name) != nil:
-			return cli.BadInput(cli.Quote(name)+" là giấy tờ: nộp bằng --doc "+name+"=TỆP", cli.Quote(name)+" is a paper: hand it in with --doc "+name+"=FILE")
+			return cli.BadInput("%q là giấy tờ: nộp bằng --doc %s=TỆP", "%q is a paper: hand it in with --doc %s=FILE", name, name)
 		case name == procedure.VisitClock || m.Clock(name) != nil:
 			if cmd.Amounts == nil {
 				cmd.Amounts = map[string]string{}
@@ -86,7 +86,7 @@ func caseForwardCmd(a *app) *cobra.Command {
 		a.Say("Chuyển cho đơn vị khác trong cùng bước (--set reason=…)", "Hand over inside the step (--set reason=…)"),
 		func(ctx context.Context, s *session, cmd engine.Command, _ []string) (engine.Answer, error) {
 			if cmd.Unit == "" {
-				return engine.Answer{}, cli.BadInput("thiếu --unit", "--unit is missing")
+				return engine.Answer{}, cli.MissingFlag("--unit")
 			}
 			cmd.Event = engine.Forward
 			return s.Do(ctx, cmd)
@@ -124,7 +124,7 @@ func caseAnswerCmd(a *app) *cobra.Command {
 		a.Say("Trả lời một dấu hiệu cần kiểm tra: việc gì đã xảy ra", "Answer a finding: say what happened"),
 		func(ctx context.Context, s *session, cmd engine.Command, args []string) (engine.Answer, error) {
 			if strings.TrimSpace(text) == "" {
-				return engine.Answer{}, cli.BadInput("thiếu --text", "--text is missing")
+				return engine.Answer{}, cli.MissingFlag("--text")
 			}
 			cmd.Event, cmd.Finding, cmd.Values[engine.Reason] = engine.AnswerFinding, args[1], text
 			if err := s.attempt(ctx, engine.NounFinding, engine.Scope{District: cmd.District, Case: cmd.Case}, &cmd.Finding); err != nil {

@@ -2,9 +2,7 @@ package main
 
 import (
 	"context"
-	"os"
 	"strings"
-	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -38,9 +36,7 @@ func (f *commandFlags) addContent(a *app, c *cobra.Command) {
 	p.StringArrayVar(&f.sets, "set", nil, a.Say("TRƯỜNG=GIÁ-TRỊ; reason=…, lacks=a,b", "FIELD=VALUE; reason=…, lacks=a,b"))
 	p.StringArrayVar(&f.docs, "doc", nil, a.Say("GIẤY-TỜ=TỆP", "NAME=FILE"))
 	p.StringVar(&f.officer, "officer", "", a.Say("giao cho ai (assign)", "to whom (assign)"))
-	if err := c.MarkFlagRequired("as"); err != nil {
-		panic(err) // the flag stands above
-	}
+	cli.Require(c, "as")
 }
 
 // command makes the command that the flags say, for a case or, without one,
@@ -120,7 +116,7 @@ func (f *commandFlags) values(cmd *engine.Command) error {
 		_, twice := cmd.Values[name]
 		switch {
 		case !ok || name == "" || twice:
-			return cli.BadInput("--set "+cli.Quote(set)+": viết TRƯỜNG=GIÁ-TRỊ, mỗi trường một lần", "--set "+cli.Quote(set)+": write FIELD=VALUE, each field once")
+			return cli.BadInput("--set %q: viết TRƯỜNG=GIÁ-TRỊ, mỗi trường một lần", "--set %q: write FIELD=VALUE, each field once", set)
 		case name == "lacks":
 			cmd.Lacks = append(cmd.Lacks, strings.Split(value, ",")...)
 		default:
@@ -135,7 +131,7 @@ func (f *commandFlags) papers(ctx context.Context, s *session, cmd *engine.Comma
 	for _, doc := range f.docs {
 		name, file, ok := strings.Cut(doc, "=")
 		if _, twice := cmd.Documents[name]; !ok || name == "" || twice {
-			return cli.BadInput("--doc "+cli.Quote(doc)+": viết GIẤY-TỜ=TỆP, mỗi giấy tờ một lần", "--doc "+cli.Quote(doc)+": write NAME=FILE, each paper once")
+			return cli.BadInput("--doc %q: viết GIẤY-TỜ=TỆP, mỗi giấy tờ một lần", "--doc %q: write NAME=FILE, each paper once", doc)
 		}
 		paper, err := s.receive(ctx, file)
 		if err != nil {
@@ -148,19 +144,12 @@ func (f *commandFlags) papers(ctx context.Context, s *session, cmd *engine.Comma
 
 // receive takes in the paper of a file.
 func (s *session) receive(ctx context.Context, name string) (engine.Paper, error) {
-	file, err := os.Open(name)
+	file, size, err := cli.OpenFile(name)
 	if err != nil {
-		return engine.Paper{}, cli.ReadError(name, err)
+		return engine.Paper{}, err
 	}
 	defer file.Close()
-	info, err := file.Stat()
-	if err == nil && info.IsDir() {
-		err = syscall.EISDIR
-	}
-	if err != nil {
-		return engine.Paper{}, cli.ReadError(name, err)
-	}
-	bar := s.app.ByteProgress(info.Size(), name)
+	bar := s.app.ByteProgress(size, name)
 	defer bar.Done()
 	return s.Receive(ctx, bar.Reader(file))
 }

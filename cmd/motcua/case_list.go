@@ -24,9 +24,7 @@ func caseMineCmd(a *app) *cobra.Command {
 	c := f.command(a, "mine",
 		a.Say("Việc của tôi: đang xử lý, chưa phân công, làm thay, đang chờ; hạn gần nhất trước", "One's own work: held, unclaimed, as a substitute, waiting; the earliest due first"), cobra.NoArgs)
 	c.Flags().StringVar(&f.Mine, "as", "", a.Say("công chức nào", "which officer"))
-	if err := c.MarkFlagRequired("as"); err != nil {
-		panic(err) // the flag stands above
-	}
+	cli.Require(c, "as")
 	f.add(a, c, 0)
 	return c
 }

@@ -39,15 +39,10 @@ func casePaperCmd(a *app) *cobra.Command {
 					_, err := io.Copy(a.Out, paper)
 					return err
 				}
-				file, err := cli.NewOutput(out)
-				if err != nil {
-					return err
-				}
-				defer file.Discard()
-				if _, err = io.Copy(file, paper); err == nil {
-					err = file.Finish()
-				}
-				return cli.WriteError(out, err)
+				return cli.WriteFile(out, func(w io.Writer) error {
+					_, err := io.Copy(w, paper)
+					return cli.WriteError(out, err)
+				})
 			})
 		},
 	}

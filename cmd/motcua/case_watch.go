@@ -13,7 +13,7 @@ import (
 // caseWatchCmd is `motcua case watch`: dossiers of official systems beside our own
 // cases.
 func caseWatchCmd(a *app) *cobra.Command {
-	t := &today{a: a, format: "text"}
+	t := &today{app: a, format: "text"}
 	var f commandFlags
 	var system string
 	c := &cobra.Command{

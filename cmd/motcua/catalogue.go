@@ -122,7 +122,7 @@ func catalogueVerifyCmd(a *app) *cobra.Command {
 			if err := a.Print(doc); err != nil || len(doc.Divergences) == 0 {
 				return err
 			}
-			return cli.Wrong("", "")
+			return cli.ErrRejected
 		},
 	}
 }

@@ -52,7 +52,7 @@ func (s *session) version(ctx context.Context, arg string) (view.Procedure, erro
 	name, number, _ := strings.Cut(arg, "@")
 	version, err := strconv.Atoi(number)
 	if number != "" && (err != nil || version < 1) {
-		return view.Procedure{}, cli.BadInput("phiên bản "+cli.Quote(number)+" không phải số từ 1 trở lên", "the version "+cli.Quote(number)+" is no number of at least 1")
+		return view.Procedure{}, cli.BadInput("phiên bản %q không phải số từ 1 trở lên", "the version %q is no number of at least 1", number)
 	}
 	if !isPath(arg) {
 		id, err := s.Resolve(ctx, engine.NounProcedure, engine.Scope{}, name)
@@ -72,7 +72,7 @@ func (s *session) version(ctx context.Context, arg string) (view.Procedure, erro
 		return view.Procedure{}, err
 	}
 	if version > 0 && r.machine.Version != version {
-		return view.Procedure{}, cli.BadInput("không có "+name+", phiên bản "+number, "there is no version "+number+" of "+name)
+		return view.Procedure{}, cli.BadInput("không có %[1]s, phiên bản %[2]s", "there is no version %[2]s of %[1]s", name, number)
 	}
 	return view.NewProcedure(r.machine, r.definition), nil
 }

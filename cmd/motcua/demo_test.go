@@ -64,7 +64,7 @@ func TestDemoSpeaksEnglish(t *testing.T) {
 // allowed to write into it again.
 func TestDemoKeepsADatabaseThatIsSound(t *testing.T) {
 	db := filepath.Join(t.TempDir(), "city.db")
-	var doc story
+	var doc view.Demo
 	if err := json.Unmarshal([]byte(demoOf(t, "--json", "--weeks", "4", "--db", db)), &doc); err != nil {
 		t.Fatal(err)
 	}

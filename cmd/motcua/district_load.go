@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -29,7 +28,7 @@ func districtLoadCmd(a *app) *cobra.Command {
 		RunE: func(c *cobra.Command, args []string) error {
 			begins, ok := calendar.ParseDate(on)
 			if on != "" && !ok {
-				return cli.BadInput("ngày "+cli.Quote(on)+" không đọc được; viết như 2026-07-01", "date "+cli.Quote(on)+" is not understood; write as in 2026-07-01")
+				return cli.BadInput("ngày %q không đọc được; viết như 2026-07-01", "date %q is not understood; write as in 2026-07-01", on)
 			}
 			files, err := readDistricts(args)
 			if err != nil {
@@ -74,8 +73,8 @@ func readDistricts(args []string) (f districtFiles, err error) {
 			if dir := filepath.Dir(arg); !slices.Contains(known, dir) {
 				known, folders = append(known, dir), append(folders, beside(dir))
 			}
-			if b, err = os.ReadFile(arg); err != nil {
-				return f, cli.ReadError(arg, err)
+			if b, err = cli.ReadFile(arg); err != nil {
+				return f, err
 			}
 		}
 		if err != nil {

@@ -94,9 +94,9 @@ type reading struct {
 // readProcedureFile reads a definition from a file. Another procedure that it
 // names is looked up beside it, then with given, then in the shipped catalogue.
 func readProcedureFile(file string, given ...engine.Lookup) (reading, error) {
-	b, err := os.ReadFile(file)
+	b, err := cli.ReadFile(file)
 	if err != nil {
-		return reading{}, cli.ReadError(file, err)
+		return reading{}, err
 	}
 	var r reading
 	r.machine, r.definition, r.faults = source.Procedure(file, b, anyOf(beside(filepath.Dir(file)), anyOf(given...), procedures.Load))
@@ -123,20 +123,20 @@ func readProcedure(arg string) (reading, error) {
 // catalogueFiles reads the procedures in a folder.
 func catalogueFiles(folder string) ([]engine.File, error) {
 	if info, err := os.Stat(folder); err != nil || !info.IsDir() {
-		return nil, cli.BadInput("không có thư mục "+cli.Quote(folder), "there is no folder "+cli.Quote(folder))
+		return nil, cli.BadInput("không có thư mục %q", "there is no folder %q", folder)
 	}
 	var files []engine.File
 	for _, path := range yamlFiles(folder) {
-		b, err := os.ReadFile(path)
+		b, err := cli.ReadFile(path)
 		if err != nil {
-			return nil, cli.ReadError(path, err)
+			return nil, err
 		}
 		if source.KindOf(b) == source.KindProcedure {
 			files = append(files, engine.File{Name: path, Text: b})
 		}
 	}
 	if len(files) == 0 {
-		return nil, cli.BadInput("không có thủ tục nào trong "+cli.Quote(folder), "there is no procedure in "+cli.Quote(folder))
+		return nil, cli.BadInput("không có thủ tục nào trong %q", "there is no procedure in %q", folder)
 	}
 	return files, nil
 }
@@ -164,9 +164,9 @@ func loadIndicators(name string) (*finding.Framework, error) {
 	if !errors.As(err, &unknown) {
 		return f, err
 	}
-	b, err := os.ReadFile(name)
+	b, err := cli.ReadFile(name)
 	if err != nil {
-		return nil, cli.ReadError(name, err)
+		return nil, err
 	}
 	return procedures.ReadFramework(name, b)
 }

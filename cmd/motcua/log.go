@@ -18,11 +18,14 @@ func logCmd(a *app) *cobra.Command {
 		logAnalyseCmd(a), logCheckCmd(a))
 }
 
-// inFile names the file in which something is wrong.
-func inFile(file string, err error) error {
-	var t interface{ Text() i18n.Text }
-	if errors.As(err, &t) {
-		return cli.BadInput(file+": "+t.Text().VI, file+": "+t.Text().EN)
+// logError adds the file's name to an error from reading a log.
+func logError(file string, err error) error {
+	if _, isFinal := errors.AsType[*cli.ExitError](err); isFinal {
+		return err
+	}
+	var translated interface{ Text() i18n.Text }
+	if errors.As(err, &translated) {
+		return cli.BadInput("%s: %v", "%s: %v", file, translated.Text())
 	}
 	return cli.ReadError(file, err)
 }

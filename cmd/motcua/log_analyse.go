@@ -2,9 +2,7 @@ package main
 
 import (
 	"fmt"
-	"os"
-	"slices"
-	"strings"
+	"io"
 
 	"github.com/spf13/cobra"
 
@@ -12,27 +10,21 @@ import (
 	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/adapters/eventlog/figures"
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/view/thread"
 )
 
-// logAnalyse is `motcua log analyse` with its flags.
+// logAnalyse is `motcua log analyse`. Flags that need no parsing are bound to the request directly.
 type logAnalyse struct {
-	a                                            *app
-	file                                         string
-	units                                        []string
-	actor, activity, lifecycle, missing, order   string
-	calendar, oneCase, caseColumn, timeColumn    string
-	timeFormat                                   string
-	offset, office                               calendar.Offset // of times that bear none, of the calendar
+	*app
+	request                                      figures.Request
+	missing, order, timeColumn, timeFormat       string
+	calendar, oneCase                            string
 	mapFile, casesFile, findingsFile, indicators string
-	minEdge, top                                 int
-	draw                                         bool
-	givenUnits, givenCase, givenAt               bool
+	drawThread                                   bool
 }
 
 func logAnalyseCmd(a *app) *cobra.Command {
-	l := &logAnalyse{a: a}
+	l := &logAnalyse{app: a}
 	cmd := &cobra.Command{
 		Use: a.Say("analyse TỆP", "analyse FILE"),
 		Short: a.Say("Đo hồ sơ chuyền qua chuyền lại và nằm chờ trong nhật ký của hệ thống khác",
@@ -52,262 +44,162 @@ events that prove it, a JSON object a line, as it is found in motcua's own journ
 		Args: cobra.ExactArgs(1),
 	}
 	fl := cmd.Flags()
-	fl.StringArrayVar(&l.units, "unit", nil, a.Say("KHOÁ của đơn vị, hoặc tên trong bảng ánh xạ; lặp lại được", "KEY of the unit, or a name of the mapping file; repeatable"))
-	fl.StringVar(&l.actor, "actor", "", a.Say("KHOÁ của người làm: đo thêm theo người, ở mục actors", "KEY of the person: measured, too, under actors"))
-	fl.StringVar(&l.activity, "activity", "", a.Say("KHOÁ của việc làm (mặc định concept:name)", "KEY of the activity (default concept:name)"))
-	fl.StringVar(&l.lifecycle, "lifecycle", "", a.Say("chỉ đếm việc lặp lại trên chuyển tiếp này", "count repetition on this transition only"))
+	fl.StringArrayVar(&l.request.UnitNames, "unit", nil, a.Say("KHOÁ của đơn vị, hoặc tên trong bảng ánh xạ; lặp lại được", "KEY of the unit, or a name of the mapping file; repeatable"))
+	fl.StringVar(&l.request.ActorKey, "actor", "", a.Say("KHOÁ của người làm: đo thêm theo người, ở mục actors", "KEY of the person: measured, too, under actors"))
+	fl.StringVar(&l.request.ActivityKey, "activity", "", a.Say("KHOÁ của việc làm (mặc định concept:name)", "KEY of the activity (default concept:name)"))
+	fl.StringVar(&l.request.Repeats, "lifecycle", "", a.Say("chỉ đếm việc lặp lại trên chuyển tiếp này", "count repetition on this transition only"))
 	fl.StringVar(&l.missing, "missing", "skip", a.Say("sự kiện không có đơn vị: skip, break hoặc own", "events without a unit: skip, break or own"))
 	fl.StringVar(&l.order, "order", "time", a.Say("thứ tự sự kiện: file hoặc time", "order of events: file or time"))
-	fl.IntVar(&l.minEdge, "min-edge", 1, a.Say("nhóm quay vòng: chỉ kể cặp có ít nhất N bàn giao", "circles: count pairs with at least N handovers"))
+	fl.IntVar(&l.request.MinEdge, "min-edge", 1, a.Say("nhóm quay vòng: chỉ kể cặp có ít nhất N bàn giao", "circles: count pairs with at least N handovers"))
 	fl.StringVar(&l.calendar, "calendar", "", a.Say("lịch để tính giờ làm việc (mặc định: của bảng ánh xạ, hoặc weekdays)", "calendar by which working time counts (default: the mapping's, or weekdays)"))
 	fl.StringVar(&l.oneCase, "case", "", a.Say("chỉ hồ sơ này, kể từng lượt", "this case only, told visit by visit"))
 	fl.StringVar(&l.oneCase, "thread", "", a.Say("vẽ đường đi của HỒ SƠ này qua các đơn vị, dạng SVG", "draw the way of this CASE through the units, as SVG"))
 	cmd.MarkFlagsMutuallyExclusive("thread", "case")
-	fl.IntVar(&l.top, "top", 10, a.Say("bản chữ: số dòng của mỗi danh sách", "text: lines of each list"))
-	fl.StringVar(&l.caseColumn, "case-column", "", a.Say("CSV: cột của hồ sơ (mặc định case:concept:name); OCEL: loại đối tượng (mặc định case, hoặc loại duy nhất)", "CSV: column of the case (default case:concept:name); OCEL: type of object (default case, or the only one)"))
+	fl.IntVar(&l.request.Top, "top", 10, a.Say("bản chữ: số dòng của mỗi danh sách", "text: lines of each list"))
+	fl.StringVar(&l.request.CaseColumn, "case-column", "", a.Say("CSV: cột của hồ sơ (mặc định case:concept:name); OCEL: loại đối tượng (mặc định case, hoặc loại duy nhất)", "CSV: column of the case (default case:concept:name); OCEL: type of object (default case, or the only one)"))
 	fl.StringVar(&l.timeColumn, "time-column", "", a.Say("CSV: cột thời điểm (mặc định time:timestamp); không ghi múi giờ là UTC", "CSV: column of the time (default time:timestamp); without an offset it is UTC"))
 	fl.StringVar(&l.timeFormat, "time-format", "", a.Say("CSV: cách ghi ngày, như dd/mm/yyyy hay mm/dd/yyyy (mặc định: xét cả cột, ngày trước tháng)", "CSV: how dates are written, as dd/mm/yyyy or mm/dd/yyyy (default: by the whole column, day before month)"))
 	fl.StringVar(&l.mapFile, "map", "", a.Say("TỆP ánh xạ nói điều các cờ không nói được", "mapping FILE that says what flags cannot"))
 	fl.StringVar(&l.casesFile, "cases", "", a.Say("ghi TỆP CSV, mỗi hồ sơ và cách đọc đơn vị một dòng", "write a CSV FILE, a row for each case and unit reading"))
 	fl.StringVar(&l.findingsFile, "findings", "", a.Say("ghi TỆP, mỗi chỗ đáng xem một dòng JSON", "write a FILE, a line of JSON for each place worth a look"))
 	fl.StringVar(&l.indicators, "indicators", "logs", a.Say("bộ chỉ số, hay TỆP, theo đó --findings tìm", "framework, or FILE, by which --findings looks"))
-	cmd.RunE = func(c *cobra.Command, args []string) error {
-		l.file = args[0]
-		l.givenUnits = fl.Changed("unit")
-		l.draw = fl.Changed("thread")
-		l.givenCase, l.givenAt = l.draw || fl.Changed("case"), fl.Changed("time-column")
-		if l.draw && a.JSON {
-			return cli.BadInput("--thread vẽ hình, không dùng cùng --json; --case --json kể cùng đường đi đó", "--thread draws a picture and does not go with --json; --case --json tells the same way")
+	cmd.RunE = func(_ *cobra.Command, args []string) error {
+		if err := l.parseFlags(args[0], fl.Changed); err != nil {
+			return err
 		}
 		return l.run()
 	}
 	return cmd
 }
 
-// run reads the log once, case by case, and prints what was counted.
-func (l *logAnalyse) run() error {
-	o, r, err := l.options()
-	if err != nil {
-		return err
+var missingPolicies = map[string]figures.MissingPolicy{"skip": figures.Skip, "break": figures.Break, "own": figures.Own}
+
+// parseFlags checks the flags and completes the request.
+func (l *logAnalyse) parseFlags(file string, changed func(flag string) bool) (err error) {
+	r := &l.request
+	policy, isPolicy := missingPolicies[l.missing]
+	l.drawThread = changed("thread")
+	switch {
+	case l.drawThread && l.JSON:
+		return cli.BadInput("--thread vẽ hình, không dùng cùng --json; --case --json kể cùng đường đi đó",
+			"--thread draws a picture and does not go with --json; --case --json tells the same way")
+	case !isPolicy:
+		return cli.BadInput("--missing phải là skip, break hoặc own", "--missing must be skip, break or own")
+	case l.order != "time" && l.order != "file":
+		return cli.BadInput("--order phải là file hoặc time", "--order must be file or time")
+	case r.MinEdge < 1:
+		return cli.TooSmall("--min-edge", 1)
+	case r.Top < 0:
+		return cli.TooSmall("--top", 0)
 	}
-	rows, err := newCaseRows(l.casesFile, o.Units)
-	if err != nil {
-		return err
+	r.File, r.Missing, r.FileOrder = file, policy, l.order == "file"
+	if l.drawThread || changed("case") {
+		r.Only = &l.oneCase
 	}
-	defer rows.discard()
-	if rows != nil {
-		o.Row = rows.add
+	if changed("time-column") {
+		r.TimeColumn = &l.timeColumn
 	}
-	findings, err := newFindingLines(l.findingsFile)
-	if err != nil {
-		return err
-	}
-	defer findings.discard()
-	if findings != nil {
-		o.Finding = findings.add
-		if o.Indicators, err = loadIndicators(l.indicators); err != nil {
+	if l.mapFile != "" {
+		b, err := cli.ReadFile(l.mapFile)
+		if err != nil {
+			return err
+		}
+		if r.Mapping, err = eventlog.ParseAnalysisMapping(l.mapFile, b); err != nil {
 			return err
 		}
 	}
-	analysis := figures.New(o)
-	log, err := l.read(r, analysis, &o)
-	if err != nil {
+	if r.Calendar, err = logCalendar(l.calendar, r.Mapping); err != nil || l.timeFormat == "" {
 		return err
 	}
-	var dropped []string
-	if !l.givenUnits && len(o.Units) == 1 && o.Units[0].Name == usual && !log.Has(usual) {
-		dropped = append(dropped, usual)
+	order, ok := eventlog.ParseDateOrder(l.timeFormat)
+	if !ok {
+		return cli.BadInput("--time-format phải nêu ngày, tháng và năm, như dd/mm/yyyy",
+			"--time-format must have day, month and year, as in dd/mm/yyyy")
 	}
-	f := analysis.Figures(l.file, dropped...)
-	f.Orphans = log.Orphans()
-	f.Dates = log.Dates()
-	if f.Times.Unreadable > f.Times.Read {
-		says := f.Times.First.Text()
-		return cli.BadInput(l.file+": "+says.VI+"; với CSV, --time-format nêu cách ghi ngày, như dd/mm/yyyy",
-			l.file+": "+says.EN+"; for CSV, --time-format says how dates are written, as in dd/mm/yyyy")
-	}
-	if l.givenCase && f.Cases == 0 {
-		return cli.BadInput("nhật ký không có hồ sơ "+cli.Quote(l.oneCase), "the log has no case "+cli.Quote(l.oneCase))
-	}
-	if err := rows.finish(len(dropped) == 0); err != nil {
-		return err
-	}
-	if err := findings.finish(); err != nil {
-		return err
-	}
-	if f.Times.First != nil {
-		fmt.Fprintln(l.a.Err, l.file+": "+f.Times.First.Text().In(l.a.Lang))
-	}
-	if l.draw {
-		way := f.Details[0].Thread(o.Units[0].Name, l.a.Lang)
-		if len(way.Segments) == 0 {
-			return cli.BadInput("hồ sơ "+cli.Quote(l.oneCase)+" không có sự kiện nào có cả thời điểm và đơn vị", "case "+cli.Quote(l.oneCase)+" has no event with both a time and a unit")
-		}
-		_, err := fmt.Fprint(l.a.Out, thread.Standalone(thread.Draw(&way, o.Calendar, thread.Wide, l.a.Lang), console.Fonts()))
-		return err
-	}
-	return l.a.Print(figures.Page{Figures: f, Top: l.top, Missing: policies[l.missing], FileOrder: l.order == "file", Offset: l.offset, Office: l.office})
+	r.Dates = &order
+	return nil
 }
 
-// read streams the log through the analysis, and refuses keys that it does
-// not have.
-func (l *logAnalyse) read(r eventlog.Options, analysis *figures.Analysis, o *figures.Options) (eventlog.Log, error) {
-	in, size, err := l.a.OpenInput(l.file)
+func (l *logAnalyse) run() error {
+	page, err := l.analyseWithFindings()
 	if err != nil {
-		return nil, err
+		return err
+	}
+	if unreadable := page.Times.First; unreadable != nil {
+		fmt.Fprintln(l.Err, l.request.File+": "+unreadable.Text().In(l.Lang))
+	}
+	if !l.drawThread {
+		return l.Print(page)
+	}
+	path := page.Details[0].Thread(l.request.UnitRules()[0].Name, l.Lang)
+	if len(path.Segments) == 0 {
+		return cli.BadInput("hồ sơ %q không có sự kiện nào có cả thời điểm và đơn vị",
+			"case %q has no event with both a time and a unit", l.oneCase)
+	}
+	_, err = fmt.Fprint(l.Out, thread.Standalone(thread.Draw(&path, l.request.Calendar, thread.Wide, l.Lang), console.Fonts()))
+	return err
+}
+
+// analyseWithFindings streams findings to the file of --findings, if there is one, while the log is analysed.
+func (l *logAnalyse) analyseWithFindings() (page figures.Page, err error) {
+	if l.findingsFile == "" {
+		return l.analyseWithCases()
+	}
+	err = cli.WriteFile(l.findingsFile, func(w io.Writer) (err error) {
+		lines := cli.NewJSONEncoder(w)
+		l.request.Finding = func(f figures.Finding) error { return cli.WriteError(l.findingsFile, lines.Encode(f)) }
+		if l.request.Indicators, err = loadIndicators(l.indicators); err != nil {
+			return err
+		}
+		page, err = l.analyseWithCases()
+		return err
+	})
+	return page, err
+}
+
+// analyseWithCases analyses the log and writes the file of --cases, if there is one.
+func (l *logAnalyse) analyseWithCases() (figures.Page, error) {
+	if l.casesFile == "" {
+		return l.analyse()
+	}
+	var table figures.CaseTable
+	for _, rule := range l.request.UnitRules() {
+		spool, err := cli.NewSpool()
+		if err != nil {
+			return figures.Page{}, err
+		}
+		defer spool.Discard()
+		table.AddRule(rule.Name, spool)
+	}
+	l.request.Row = func(rule int, row figures.Row) error { return cli.WriteError(l.casesFile, table.AddRow(rule, row)) }
+	page, err := l.analyse()
+	if err != nil {
+		return page, err
+	}
+	return page, cli.WriteFile(l.casesFile, func(w io.Writer) error { return cli.WriteError(l.casesFile, table.Write(w, page.Figures)) })
+}
+
+func (l *logAnalyse) analyse() (page figures.Page, err error) {
+	r := &l.request
+	in, size, err := l.OpenInput(r.File)
+	if err != nil {
+		return page, err
 	}
 	defer in.Close()
-	bar := l.a.ByteProgress(size, l.a.Say("đọc nhật ký", "reading the log"))
+	bar := l.ByteProgress(size, l.Say("đọc nhật ký", "reading the log"))
 	defer bar.Done()
-	log, format, err := eventlog.Open(bar.Reader(in), l.file, r)
+	log, format, err := eventlog.Open(bar.Reader(in), r.File, r.ReadOptions())
 	if err != nil {
-		return nil, inFile(l.file, err)
+		return page, logError(r.File, err)
 	}
-	if format == eventlog.XES && l.caseColumn != "" {
-		return nil, cli.BadInput("--case-column chỉ dùng cho CSV và OCEL", "--case-column is for CSV and OCEL")
+	if format == eventlog.XES && r.CaseColumn != "" {
+		return page, cli.BadInput("--case-column chỉ dùng cho CSV và OCEL", "--case-column is for CSV and OCEL")
 	}
-	for trace, err := range log.Traces() {
-		if err != nil {
-			return nil, inFile(l.file, err)
-		}
-		if err := analysis.Add(trace); err != nil {
-			return nil, err
-		}
+	if page, err = r.Analyse(log, format); err != nil {
+		return page, logError(r.File, err)
 	}
-	return log, l.known(log, format, o)
-}
-
-// known refuses keys that were asked for and that no event has.
-func (l *logAnalyse) known(log eventlog.Log, format eventlog.Format, o *figures.Options) error {
-	has := func(key string) bool {
-		return log.Has(key) || l.mapFile != "" && strings.HasPrefix(key, "case:")
+	if r.Only != nil && page.Cases == 0 {
+		return page, cli.BadInput("nhật ký không có hồ sơ %q", "the log has no case %q", l.oneCase)
 	}
-	var unknown []string
-	for _, r := range o.Units {
-		if (l.givenUnits || r.Name != usual) && !slices.ContainsFunc(r.From, has) {
-			unknown = append(unknown, r.From...)
-		}
-	}
-	for _, key := range []string{l.activity, l.actor, l.timeColumn, o.Deadline} {
-		if key != "" && !has(key) {
-			unknown = append(unknown, key)
-		}
-	}
-	if format == eventlog.CSV && l.timeColumn == "" && !o.FileOrder && !has(o.Instant) {
-		unknown = append(unknown, o.Instant) // every order would be made up
-	}
-	if len(unknown) == 0 {
-		return nil
-	}
-	for i, key := range unknown {
-		unknown[i] = cli.Quote(key)
-	}
-	asked, there := strings.Join(unknown, ", "), strings.Join(log.Keys(), ", ")
-	return cli.BadInput(l.file+": sự kiện không có khóa "+asked+"; nhật ký có: "+there, l.file+": events have no key "+asked+"; the log has: "+there)
-}
-
-// policies are the values of --missing.
-var policies = map[string]figures.MissingPolicy{"skip": figures.Skip, "break": figures.Break, "own": figures.Own}
-
-// options turns flags and mapping file into what figures and readers take.
-func (l *logAnalyse) options() (figures.Options, eventlog.Options, error) {
-	o, r := figures.Options{MinEdge: l.minEdge, Repeats: l.lifecycle, FileOrder: l.order == "file"}, eventlog.Options{SkipTimes: true}
-	policy, ok := policies[l.missing]
-	switch {
-	case !ok:
-		return o, r, cli.BadInput("--missing phải là skip, break hoặc own", "--missing must be skip, break or own")
-	case l.order != "time" && l.order != "file":
-		return o, r, cli.BadInput("--order phải là file hoặc time", "--order must be file or time")
-	case l.minEdge < 1:
-		return o, r, cli.BadInput("--min-edge phải từ 1 trở lên", "--min-edge must be at least 1")
-	case l.top < 0:
-		return o, r, cli.BadInput("--top phải từ 0 trở lên", "--top must be at least 0")
-	}
-	o.Missing = policy
-	m, err := l.mapping()
-	if err != nil {
-		return o, r, err
-	}
-	if o.Calendar, err = logCalendar(l.calendar, m); err != nil {
-		return o, r, err
-	}
-	l.office = o.Calendar.Offset()
-	if m != nil {
-		o.Activity, o.Instant, o.Lifecycle, o.Transitions, o.Deadline = m.Activity, m.Instant, m.Lifecycle, m.Transitions, m.Deadline
-		r.Case = m.Case
-		r.Dates = m.Dates
-		if m.Offset != nil {
-			l.offset, o.Local = *m.Offset, *m.Offset
-		}
-	}
-	if l.timeFormat != "" {
-		order, ok := eventlog.ParseDateOrder(l.timeFormat)
-		if !ok {
-			return o, r, cli.BadInput("--time-format phải nêu ngày, tháng và năm, như dd/mm/yyyy", "--time-format must have day, month and year, as in dd/mm/yyyy")
-		}
-		r.Dates = &order
-	}
-	if l.activity != "" {
-		o.Activity = []string{l.activity}
-	}
-	if l.givenAt {
-		o.Instant = l.timeColumn
-	}
-	if l.caseColumn != "" {
-		r.Case = l.caseColumn
-	}
-	if l.givenCase {
-		o.Only = &l.oneCase
-	}
-	o.Units = l.readings(m)
-	if l.actor != "" {
-		o.Actors = []eventlog.UnitRule{figures.AttributeRule(l.actor)}
-	}
-	r.Only, r.Deadline = o.Attributes(), o.Deadline
-	r.Instant = l.timeColumn
-	if m != nil && !l.givenAt && m.Instant != "time:timestamp" {
-		r.Instant = m.Instant
-	}
-	return o, r, nil
-}
-
-// usual is the key of the unit when none is given.
-const usual = "org:group"
-
-// readings are those asked for, each once: a name of the mapping file before a
-// key of the log. Without --unit they are those of the mapping file, and
-// without that the usual key.
-func (l *logAnalyse) readings(m *eventlog.Mapping) []eventlog.UnitRule {
-	if !l.givenUnits && m != nil && len(m.Units) > 0 {
-		return m.Units
-	}
-	if !l.givenUnits {
-		return []eventlog.UnitRule{figures.AttributeRule(usual)}
-	}
-	var rules []eventlog.UnitRule
-	for _, name := range l.units {
-		if slices.ContainsFunc(rules, func(r eventlog.UnitRule) bool { return r.Name == name }) {
-			continue
-		}
-		rule := figures.AttributeRule(name)
-		if m != nil {
-			if i := slices.IndexFunc(m.Units, func(r eventlog.UnitRule) bool { return r.Name == name }); i >= 0 {
-				rule = m.Units[i]
-			}
-		}
-		rules = append(rules, rule)
-	}
-	return rules
-}
-
-// mapping reads the mapping file; nil when there is none.
-func (l *logAnalyse) mapping() (*eventlog.Mapping, error) {
-	if l.mapFile == "" {
-		return nil, nil
-	}
-	b, err := os.ReadFile(l.mapFile)
-	if err != nil {
-		return nil, cli.ReadError(l.mapFile, err)
-	}
-	return eventlog.ParseAnalysisMapping(l.mapFile, b)
+	return page, nil
 }

@@ -1,9 +1,9 @@
 package main
 
 import (
-	"os"
+	"cmp"
+	"errors"
 	"path/filepath"
-	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -12,20 +12,19 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
-	"github.com/motcua/motcua/engine/replay"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
 )
 
 // logCheck is `motcua log check` with its flags.
 type logCheck struct {
-	a                                    *app
+	*app
 	procedure, mapping, calendar, offset string
 	failOn                               int
 }
 
 func logCheckCmd(a *app) *cobra.Command {
-	l := &logCheck{a: a}
+	l := &logCheck{app: a}
 	cmd := &cobra.Command{
 		Use: a.Say("check TỆP --procedure TÊN|TỆP", "check FILE --procedure NAME|FILE"),
 		Short: a.Say("Cho từng hồ sơ trong nhật ký XES chạy qua thủ tục, nêu chỗ lệch",
@@ -49,10 +48,10 @@ Time is counted up to the last event of each case. Exit status 0, or 1 when ther
 	fl.IntVar(&l.failOn, "fail-on", -1, a.Say("thoát với mã 1 khi có hơn N chỗ lệch", "exit 1 when there are more than N deviations"))
 	cmd.RunE = func(c *cobra.Command, args []string) error {
 		if l.procedure == "" {
-			return cli.BadInput("thiếu --procedure", "--procedure is missing")
+			return cli.MissingFlag("--procedure")
 		}
 		if c.Flags().Changed("fail-on") && l.failOn < 0 {
-			return cli.BadInput("--fail-on phải từ 0 trở lên", "--fail-on must be at least 0")
+			return cli.TooSmall("--fail-on", 0)
 		}
 		return l.run(args[0])
 	}
@@ -80,87 +79,57 @@ func (l *logCheck) run(file string) error {
 	if err != nil {
 		return err
 	}
-	zone := cal.Offset()
-	m.Offset = &zone
 	report, err := l.check(file, r.machine, m, cal)
 	if err != nil {
 		return err
 	}
-	if err := l.a.Print(report); err != nil {
+	if err := l.Print(report); err != nil {
 		return err
 	}
 	if l.failOn >= 0 && report.Total() > l.failOn {
-		return cli.Wrong("", "")
+		return cli.ErrRejected
 	}
 	return nil
 }
 
-// readMapping finds the mapping: the file named, else the one beside the
-// procedure's file, else the one that ships.
+// readMapping reads the file of --mapping, or else the mapping next to the procedure's file, or else the shipped one.
 func (l *logCheck) readMapping(p *procedure.Machine) (*eventlog.Mapping, error) {
 	name := l.mapping
-	if name == "" && isFile(l.procedure) {
-		beside := strings.TrimSuffix(l.procedure, filepath.Ext(l.procedure)) + ".mapping.yaml"
-		if isFile(beside) {
-			name = beside
-		}
+	sibling := strings.TrimSuffix(l.procedure, filepath.Ext(l.procedure)) + ".mapping.yaml"
+	if name == "" && isFile(l.procedure) && isFile(sibling) {
+		name = sibling
 	}
 	var b []byte
 	var err error
 	if name != "" {
-		if b, err = os.ReadFile(name); err != nil {
-			return nil, cli.ReadError(name, err)
+		if b, err = cli.ReadFile(name); err != nil {
+			return nil, err
 		}
 	} else if b, err = procedures.Mapping(p.Name); err != nil {
-		return nil, cli.BadInput("thủ tục "+cli.Quote(p.Name)+" chưa có bảng ánh xạ; nêu --mapping TỆP",
-			"there is no mapping for procedure "+cli.Quote(p.Name)+"; give --mapping FILE")
+		return nil, cli.BadInput("thủ tục %q chưa có bảng ánh xạ; nêu --mapping TỆP",
+			"there is no mapping for procedure %q; give --mapping FILE", p.Name)
 	}
-	if name == "" {
-		name = p.Name + ".mapping.yaml"
-	}
-	m, err := eventlog.ParseMapping(name, b)
+	m, err := eventlog.ParseMapping(cmp.Or(name, p.Name+".mapping.yaml"), b)
 	if err != nil {
 		return nil, err
 	}
 	return m, m.Check(p)
 }
 
-// check streams the file through the checker.
 func (l *logCheck) check(file string, p *procedure.Machine, m *eventlog.Mapping, cal *calendar.Calendar) (view.Conformance, error) {
-	in, size, err := l.a.OpenInput(file)
+	in, size, err := l.OpenInput(file)
 	if err != nil {
 		return view.Conformance{}, err
 	}
 	defer in.Close()
-	checker, err := replay.NewChecker(p, cal, m.NeedNames())
+	bar := l.ByteProgress(size, l.Say("đối chiếu", "checking"))
+	defer bar.Done()
+	report, err := eventlog.CheckConformance(bar.Reader(in), file, p, *m, cal)
+	if _, isUnreadable := errors.AsType[*eventlog.Error](err); isUnreadable {
+		return report, logError(file, err)
+	}
 	if err != nil {
-		return view.Conformance{}, cli.Failed("không đối chiếu được", "cannot check", err)
+		return report, cli.Failed(err, "không đối chiếu được", "cannot check")
 	}
-	bar := l.a.ByteProgress(size, l.a.Say("đối chiếu", "checking"))
-	reader := eventlog.NewXESReader(bar.Reader(in), eventlog.Options{Offset: m.Offset})
-	translator := eventlog.NewTranslator(m, p)
-	for trace, err := range reader.Traces() {
-		if err != nil {
-			bar.Done()
-			return view.Conformance{}, inFile(file, err)
-		}
-		if err := checker.CheckCase(traceID(trace), translator.Translate(trace)); err != nil {
-			bar.Done()
-			return view.Conformance{}, cli.Failed("không đối chiếu được", "cannot check", err)
-		}
-	}
-	bar.Done()
-	v := view.NewConformance(file, p, cal, checker.Report())
-	v.WithoutCase, v.Ignored, v.OtherTransitions = reader.Orphans(), translator.Skipped.Ignored, translator.Skipped.Transitions
-	v.Events += v.WithoutCase + v.Ignored + v.OtherTransitions
-	return v, nil
-}
-
-// traceID is the id of a case; one that the file leaves out is made of its
-// place.
-func traceID(t *eventlog.Trace) string {
-	if id := t.ID(); id != "" {
-		return id
-	}
-	return "#" + strconv.Itoa(t.Index+1)
+	return report, nil
 }

@@ -31,17 +31,15 @@ func main() {
 var program = cli.Program{
 	Name:  "motcua",
 	Short: i18n.Text{VI: "Theo dõi hồ sơ một cửa: ai đang xử lý, việc phải làm, thời hạn", EN: "One-stop workflow engine: who holds a case, what they owe, by when"},
-	Verbs: []func(*cli.App) *cobra.Command{
-		verb(auditCmd), verb(backupCmd), verb(calendarCmd), verb(caseCmd), verb(catalogueCmd), verb(demoCmd), verb(districtCmd), verb(logCmd),
-		verb(migrateCmd), verb(passwordCmd), verb(procedureCmd), verb(productsCmd), verb(reportCmd), verb(serveCmd), verb(todayCmd), verb(tokenCmd),
-		verb(versionCmd),
+	Setup: func(base *cli.App, root *cobra.Command) {
+		a := &app{base}
+		root.Args, root.RunE = onDisk, a.bare
+		root.AddCommand(
+			auditCmd(a), backupCmd(a), calendarCmd(a), caseCmd(a), catalogueCmd(a), demoCmd(a), districtCmd(a), logCmd(a), migrateCmd(a),
+			passwordCmd(a), procedureCmd(a), productsCmd(a), reportCmd(a), serveCmd(a), todayCmd(a), tokenCmd(a), versionCmd(a),
+		)
 	},
-	Root: withoutVerb,
 }
 
 // app is what the verbs of this program share.
 type app struct{ *cli.App }
-
-func verb(make func(*app) *cobra.Command) func(*cli.App) *cobra.Command {
-	return func(a *cli.App) *cobra.Command { return make(&app{a}) }
-}

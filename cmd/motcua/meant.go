@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // resolve puts an id in place of what people call something, if they said anything.
@@ -81,5 +82,6 @@ func (s *session) inDistrict(ctx context.Context, typed string) (string, error) 
 		}
 		vi, en = append(vi, n.District.VI), append(en, n.District.EN)
 	}
-	return "", cli.BadInput("có nhiều địa phương ("+strings.Join(vi, ", ")+"); nêu --district", "there are several districts ("+strings.Join(en, ", ")+"); name one with --district")
+	names := i18n.Text{VI: strings.Join(vi, ", "), EN: strings.Join(en, ", ")}
+	return "", cli.BadInput("có nhiều địa phương (%v); nêu --district", "there are several districts (%v); name one with --district", names)
 }

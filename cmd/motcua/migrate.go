@@ -41,12 +41,12 @@ func (a *app) migrate(ctx context.Context, virtual bool) error {
 	defer st.Close()
 	now, isVirtual, err := st.Now(ctx)
 	if err != nil {
-		return cli.Failed("không đọc được đồng hồ", "cannot read the clock", err)
+		return cli.Failed(err, "không đọc được đồng hồ", "cannot read the clock")
 	}
 	var warnings []postgres.Setting
 	if server, ok := st.(*postgres.Store); ok {
 		if warnings, err = server.Warnings(ctx); err != nil {
-			return cli.Failed("không đọc được tình trạng máy chủ", "cannot read how the server does", err)
+			return cli.Failed(err, "không đọc được tình trạng máy chủ", "cannot read how the server does")
 		}
 	}
 	if a.JSON {

@@ -35,7 +35,7 @@ func calendarNewCmd(a *app) *cobra.Command {
 		func(name string) ([]byte, string, error) {
 			text, err := procedures.CalendarSkeleton(name, a.Lang, first)
 			if err != nil {
-				err = cli.BadInput(fmt.Sprintf("không có ngày nghỉ của năm %d và năm sau", first), fmt.Sprintf("the days off of %d and the next year are not known", first))
+				err = cli.BadInput("không có ngày nghỉ của năm %d và năm sau", "the days off of %d and the next year are not known", first)
 			}
 			return text, fmt.Sprintf("calendar show %d --calendar ", first), err
 		})
@@ -74,8 +74,8 @@ func (a *app) newCmd(short string, skeleton func(name string) (text []byte, next
 		RunE: func(_ *cobra.Command, args []string) error {
 			name := strings.TrimSuffix(args[0], ".yaml")
 			if !fileName.MatchString(name) || len(name) > 64 {
-				return cli.BadInput("tên "+cli.Quote(name)+" không dùng được; chữ thường không dấu, số và -, như «certified-copy»",
-					"name "+cli.Quote(name)+" cannot be used; lower-case letters, digits and -, such as «certified-copy»")
+				return cli.BadInput("tên %q không dùng được; chữ thường không dấu, số và -, như «certified-copy»",
+					"name %q cannot be used; lower-case letters, digits and -, such as «certified-copy»", name)
 			}
 			text, next, err := skeleton(name)
 			if err != nil {
@@ -98,7 +98,7 @@ func (a *app) newCmd(short string, skeleton func(name string) (text []byte, next
 func writeNew(file string, text []byte) error {
 	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
 	if errors.Is(err, fs.ErrExist) {
-		return cli.BadInput("tệp "+cli.Quote(file)+" đã có; không ghi đè", "file "+cli.Quote(file)+" exists; it is not overwritten")
+		return cli.BadInput("tệp %q đã có; không ghi đè", "file %q exists; it is not overwritten", file)
 	}
 	if err == nil {
 		_, err = f.Write(text)

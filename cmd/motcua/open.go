@@ -43,9 +43,9 @@ func (a *app) open(ctx context.Context, where string, access cli.OpenMode, do fu
 	defer st.Close()
 	eng, err := engine.Open(ctx, engine.Config{Store: st, Papers: a.Papers(where), Procedures: procedures.Load, Calendars: procedures.Calendar, Indicators: procedures.Framework})
 	if err != nil {
-		return cli.Failing(err)
+		return err
 	}
-	return cli.Failing(do(&session{Engine: eng, app: a, store: st}))
+	return do(&session{Engine: eng, app: a, store: st})
 }
 
 // question says as of when somebody asks.
@@ -137,5 +137,5 @@ func (a *app) rehearse(ctx context.Context, try func(*engine.Engine) error) erro
 	if err == nil {
 		err = try(eng)
 	}
-	return cli.Failing(err)
+	return err
 }

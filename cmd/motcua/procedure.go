@@ -49,7 +49,7 @@ func procedureGraphCmd(a *app) *cobra.Command {
 			case "dot":
 				draw = (*procedure.Machine).DOT
 			default:
-				return cli.BadInput("dạng sơ đồ "+cli.Quote(format)+" không có; dùng mermaid hoặc dot", "no graph format "+cli.Quote(format)+"; use mermaid or dot")
+				return cli.BadInput("dạng sơ đồ %q không có; dùng mermaid hoặc dot", "no graph format %q; use mermaid or dot", format)
 			}
 			r, err := readProcedure(args[0])
 			if err != nil {

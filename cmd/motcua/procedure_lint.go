@@ -35,9 +35,9 @@ func procedureLintCmd(a *app) *cobra.Command {
 			}
 			switch {
 			case report.Errors > 0:
-				return cli.BadInput("", "")
+				return cli.ErrBadInput
 			case strict && report.Warnings > 0:
-				return cli.Wrong("", "")
+				return cli.ErrRejected
 			}
 			return nil
 		},

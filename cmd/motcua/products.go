@@ -3,6 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -37,9 +38,7 @@ that was late already when it came says so. Notes, claims and cases passed on ar
 	f.StringVar(&officer, "as", "", a.Say("mã công chức", "the officer's id"))
 	f.StringVar(&month, "month", "", a.Say("tháng, như 2026-12 (mặc định: tháng này)", "the month, as in 2026-12 (default: this one)"))
 	f.StringVar(&district, "district", "", a.Say("chỉ địa phương này", "this district only"))
-	if err := c.MarkFlagRequired("as"); err != nil {
-		panic(err) // the flag stands above
-	}
+	cli.Require(c, "as")
 	q.add(a, c)
 	return c
 }

@@ -54,15 +54,15 @@ A finding accuses nobody: it is to be explained. A date in --from and --to count
 	c.RunE = func(c *cobra.Command, _ []string) (err error) {
 		switch {
 		case a.JSON && f.Changed("format") && format != "json":
-			return cli.BadInput("--json và --format "+format+" không đi cùng nhau", "--json and --format "+format+" do not go together")
+			return cli.BadInput("--json và --format %s không đi cùng nhau", "--json and --format %s do not go together", format)
 		case !slices.Contains(formats, format):
-			return cli.BadInput("--format phải là "+strings.Join(formats, ", "), "--format must be one of "+strings.Join(formats, ", "))
+			return cli.BadInput("--format phải là %s", "--format must be one of %s", strings.Join(formats, ", "))
 		case failOn != "" && !slices.Contains(severities, failOn):
 			return cli.BadInput("--fail-on phải là serious, warning hoặc note", "--fail-on must be serious, warning or note")
 		case q.MinCases < 1:
-			return cli.BadInput("--min-cases phải từ 1 trở lên", "--min-cases must be at least 1")
+			return cli.TooSmall("--min-cases", 1)
 		case q.Top < 0:
-			return cli.BadInput("--top phải từ 0 trở lên", "--top must be at least 0")
+			return cli.TooSmall("--top", 0)
 		case indicators != "":
 			if q.Indicators, err = loadIndicators(indicators); err != nil {
 				return err
@@ -97,7 +97,7 @@ A finding accuses nobody: it is to be explained. A date in --from and --to count
 				err = a.Print(doc)
 			}
 			if err == nil && failOn != "" && doc.HasFindings(indicator.Severity(failOn)) {
-				return cli.Wrong("", "")
+				return cli.ErrRejected
 			}
 			return err
 		})

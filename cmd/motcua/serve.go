@@ -30,7 +30,7 @@ import (
 
 // serve is `motcua serve` with its flags.
 type serve struct {
-	a *app
+	*app
 
 	listen, publicURL, certificate, key string
 	backups                             string
@@ -42,7 +42,7 @@ type serve struct {
 }
 
 func serveCmd(a *app) *cobra.Command {
-	s := &serve{a: a}
+	s := &serve{app: a}
 	c := &cobra.Command{
 		Use:   "serve",
 		Short: a.Say("Chạy máy chủ: hồ sơ, thời hạn và API trong một chương trình", "Run the server: cases, deadlines and the API in one program"),
@@ -119,27 +119,27 @@ func (s *serve) check() (faults []i18n.Text) {
 func (s *serve) run(ctx context.Context, settings []cli.Setting, keep bool) error {
 	l, err := (&net.ListenConfig{}).Listen(ctx, "tcp", s.listen)
 	if err != nil {
-		return cli.Failed("không nghe được ở "+s.listen, "cannot listen at "+s.listen, err)
+		return cli.Failed(err, "không nghe được ở %s", "cannot listen at %s", s.listen)
 	}
 	defer l.Close()
-	s.a.PrintSettings(s.a.Err, settings)
-	log := slog.New(slog.NewJSONHandler(s.a.Err, nil))
+	s.PrintSettings(s.Err, settings)
+	log := slog.New(slog.NewJSONHandler(s.Err, nil))
 	if s.demo {
 		return s.city(ctx, keep, log, func(ctx context.Context, eng *engine.Engine, st store.Store) error {
 			return s.serve(ctx, l, eng, st, log)
 		})
 	}
-	st, err := s.a.OpenStore(ctx, s.a.DB, cli.Create, false)
+	st, err := s.OpenStore(ctx, s.DB, cli.Create, false)
 	if err != nil {
 		return err
 	}
 	defer st.Close()
-	if s.backups == "" && !cli.IsPostgres(s.a.DB) {
-		s.backups = filepath.Join(filepath.Dir(s.a.DB), "backups")
+	if s.backups == "" && !cli.IsPostgres(s.DB) {
+		s.backups = filepath.Join(filepath.Dir(s.DB), "backups")
 	}
-	eng, err := engine.Open(ctx, engine.Config{Store: st, Papers: s.a.Papers(s.a.DB), Procedures: procedures.Load, Calendars: procedures.Calendar, Indicators: procedures.Framework, Log: log})
+	eng, err := engine.Open(ctx, engine.Config{Store: st, Papers: s.Papers(s.DB), Procedures: procedures.Load, Calendars: procedures.Calendar, Indicators: procedures.Framework, Log: log})
 	if err != nil {
-		return cli.Failing(err)
+		return err
 	}
 	return s.serve(ctx, l, eng, st, log)
 }
@@ -148,17 +148,17 @@ func (s *serve) run(ctx context.Context, settings []cli.Setting, keep bool) erro
 func (s *serve) serve(ctx context.Context, l net.Listener, eng *engine.Engine, st store.Store, log *slog.Logger) error {
 	metrics := server.NewMetrics()
 	copies := server.Backups{Folder: s.backups, Write: func(ctx context.Context, file string) error {
-		_, err := s.a.Backup(ctx, eng, file, false)
+		_, err := s.Backup(ctx, eng, file, false)
 		return err
 	}}
 	doors, err := s.doors(ctx, eng, st, log, metrics)
 	if err != nil {
-		return cli.Failing(err)
+		return err
 	}
 	s.started(l.Addr())
 	err = server.Run(ctx, server.Config{Engine: eng, Handler: doors, Listener: l, Certificate: s.certificate, Key: s.key, Log: log, Metrics: metrics, Backups: copies})
 	if err != nil {
-		return cli.Failed("máy chủ đã dừng vì lỗi", "the server stopped at a fault", err)
+		return cli.Failed(err, "máy chủ đã dừng vì lỗi", "the server stopped at a fault")
 	}
 	return nil
 }
@@ -173,11 +173,11 @@ func (s *serve) started(at net.Addr) {
 	if s.publicURL != "" {
 		where = s.publicURL
 	}
-	if s.a.JSON {
-		_ = s.a.PrintJSON(map[string]string{"url": where, "listen": at.String()}) // nobody reads it: the server runs all the same
+	if s.JSON {
+		_ = s.PrintJSON(map[string]string{"url": where, "listen": at.String()}) // nobody reads it: the server runs all the same
 		return
 	}
-	fmt.Fprintf(s.a.Out, s.a.Say("Đang chạy ở %s\n", "Running at %s\n"), where)
+	fmt.Fprintf(s.Out, s.Say("Đang chạy ở %s\n", "Running at %s\n"), where)
 }
 
 // doors is what people and programs reach. Feeds end with ctx.

@@ -7,7 +7,6 @@ import (
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/city"
-	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/procedures"
@@ -31,19 +30,19 @@ func (s *serve) city(ctx context.Context, keep bool, log *slog.Logger, do func(c
 	var papers store.Papers = &memory.Papers{}
 	var err error
 	if keep {
-		if st, err = s.a.OpenEmptyStore(ctx, s.a.DB); err != nil {
+		if st, err = s.OpenEmptyStore(ctx, s.DB); err != nil {
 			return err
 		}
-		papers = s.a.Papers(s.a.DB)
+		papers = s.Papers(s.DB)
 	}
 	defer st.Close()
 	eng, err := city.NewEngine(ctx, st, papers, 1, procedures.Load)
 	if err != nil {
-		return cli.Failing(err)
+		return err
 	}
 	town, grown, err := s.found(ctx, eng)
 	if err != nil {
-		return cli.Failing(err)
+		return err
 	}
 
 	ctx, stop := context.WithCancel(ctx)
@@ -59,7 +58,7 @@ func (s *serve) city(ctx context.Context, keep bool, log *slog.Logger, do func(c
 	select {
 	case err := <-ended:
 		ended <- err
-		return cli.Failing(err)
+		return err
 	case <-grown:
 	}
 	return do(ctx, eng, st)
@@ -77,7 +76,7 @@ func (s *serve) found(ctx context.Context, eng *engine.Engine) (town *city.City,
 	}
 	grown = make(chan struct{})
 	morning := city.Start.AddDate(0, 0, daysBefore).Add(9 * time.Hour)
-	bar := s.a.Progress(daysBefore, s.a.Say("Dựng thành phố mẫu", "Building the sample city"))
+	bar := s.Progress(daysBefore, s.Say("Dựng thành phố mẫu", "Building the sample city"))
 	var last time.Time
 	town, err = city.New(ctx, city.Config{
 		Engine: eng, Procedures: procedures.Load, Seed: 1, From: city.Start, Weeks: weeksInAll, Indicators: scale, Rate: demoRate, Daily: demoDaily, Contact: true,

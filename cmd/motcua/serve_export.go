@@ -37,7 +37,7 @@ func (s *serve) copy(ctx context.Context, eng *engine.Engine, to io.Writer) erro
 	}
 	defer os.RemoveAll(folder)
 	name := filepath.Join(folder, "audit.db")
-	if _, err := s.a.Backup(ctx, eng, name, true); err != nil {
+	if _, err := s.Backup(ctx, eng, name, true); err != nil {
 		return err
 	}
 	file, err := os.Open(name)

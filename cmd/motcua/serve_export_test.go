@@ -36,7 +36,7 @@ func TestAnAuditorTakesTheJournalAlong(t *testing.T) {
 		District: "phuong-hoan-kiem", Actor: "diep", Values: map[string]string{"requester": "Nguyễn Văn A", "copies": "2"}, Documents: map[string]string{"original": scan, "copy": scan},
 	}})
 	must(err)
-	s := &serve{a: &app{&cli.App{Out: io.Discard, Err: io.Discard}}}
+	s := &serve{app: &app{&cli.App{Out: io.Discard, Err: io.Discard}}}
 	var log, db bytes.Buffer
 	must(s.exporter(eng, st)(t.Context(), &log, "xes", "phuong-hoan-kiem", i18n.VI))
 	must(s.exporter(eng, st)(t.Context(), &db, "db", "phuong-hoan-kiem", i18n.VI))
@@ -50,7 +50,7 @@ func TestAnAuditorTakesTheJournalAlong(t *testing.T) {
 	}
 	name := filepath.Join(t.TempDir(), "a.db")
 	must(os.WriteFile(name, db.Bytes(), 0o600))
-	there, err := s.a.OpenStore(t.Context(), name, cli.ReadOnly, false)
+	there, err := s.OpenStore(t.Context(), name, cli.ReadOnly, false)
 	must(err)
 	defer there.Close()
 	if v, err := engine.AuditStore(t.Context(), there, nil); err != nil || !v.OK || v.Cases != 1 {

@@ -21,7 +21,7 @@ import (
 
 // today is what `motcua today` was asked.
 type today struct {
-	a       *app
+	*app
 	now     string
 	format  string
 	explain bool
@@ -31,7 +31,7 @@ type today struct {
 // todayCmd is `motcua today`: the lists that a ward exports from official
 // systems, as one page.
 func todayCmd(a *app) *cobra.Command {
-	t := &today{a: a}
+	t := &today{app: a}
 	c := &cobra.Command{
 		Use:   a.Say("today [TỆP|THƯ-MỤC...]", "today [FILE|FOLDER...]"),
 		Short: a.Say("Danh sách hồ sơ sáng nay: gì trễ, gì đến hạn, ai giữ", "This morning's lists of dossiers: what is late, what is due, who has it"),
@@ -61,7 +61,7 @@ Without a file it shows itself on a sample. Nothing leaves this machine.`),
 
 // reading adds the flags that say how lists are read.
 func (t *today) reading(c *cobra.Command) {
-	f, a := c.Flags(), t.a
+	f, a := c.Flags(), t.app
 	f.BoolVar(&t.explain, "explain", false, a.Say("cho biết mỗi cột được hiểu là gì", "say what each column was taken for"))
 	f.StringArrayVar(&t.columns, "column", nil, a.Say(`"TIÊU ĐỀ=nghĩa" của một cột, ghi nhớ cạnh danh sách`, `"HEADING=meaning" of a column, kept beside the lists`))
 }
@@ -71,13 +71,13 @@ var mornings = []string{"text", "html", "message"}
 
 func (t *today) run(names []string) error {
 	if !slices.Contains(mornings, t.format) {
-		return cli.BadInput("--format phải là "+strings.Join(mornings, ", "), "--format must be one of "+strings.Join(mornings, ", "))
+		return cli.BadInput("--format phải là %s", "--format must be one of %s", strings.Join(mornings, ", "))
 	}
 	m, err := t.read(names)
 	if err != nil {
 		return err
 	}
-	a := t.a
+	a := t.app
 	switch {
 	case a.JSON:
 		return a.PrintJSON(m)
@@ -114,7 +114,7 @@ func (t *today) read(names []string) (*watch.Morning, error) {
 	}
 	m, err := watch.Read(folder.WatchLists(), cal, now)
 	if errors.Is(err, watch.ErrNoList) { // of the sample; Open has looked
-		return nil, cli.BadInput("danh sách mẫu có từ "+folder.Lists[0].Day.String(), "the sample begins on "+folder.Lists[0].Day.String())
+		return nil, cli.BadInput("danh sách mẫu có từ %s", "the sample begins on %s", folder.Lists[0].Day.String())
 	}
 	if err != nil {
 		return nil, err
@@ -143,15 +143,15 @@ func (t *today) open(names []string, day calendar.Date) (*dossierlist.Folder, []
 		return nil, nil, err
 	}
 	if t.explain {
-		out := t.a.Out
-		if t.a.JSON || t.format != "text" {
-			out = t.a.Err // a page or a document stays whole
+		out := t.Out
+		if t.JSON || t.format != "text" {
+			out = t.Err // a page or a document stays whole
 		}
-		fmt.Fprintln(out, folder.Explain(t.a.Lang))
+		fmt.Fprintln(out, folder.Explain(t.Lang))
 	}
 	notes := folder.Notes(err)
 	for _, n := range notes {
-		fmt.Fprintf(t.a.Err, "motcua: %s\n", n.In(t.a.Lang))
+		fmt.Fprintf(t.Err, "motcua: %s\n", n.In(t.Lang))
 	}
 	if err == nil && len(fix) > 0 {
 		t.keep(fix, names)
@@ -165,9 +165,9 @@ func (t *today) keep(fix dossierlist.Corrections, names []string) {
 	for _, name := range names {
 		file, err := fix.Save(name)
 		if err != nil {
-			fmt.Fprintf(t.a.Err, "motcua: %s: %v\n", t.a.Say("không ghi nhớ được cột", "the column cannot be kept"), err)
+			fmt.Fprintf(t.Err, "motcua: %s: %v\n", t.Say("không ghi nhớ được cột", "the column cannot be kept"), err)
 			continue
 		}
-		fmt.Fprintf(t.a.Err, "motcua: %s %s\n", t.a.Say("đã ghi nhớ cột trong", "the column is kept in"), file)
+		fmt.Fprintf(t.Err, "motcua: %s %s\n", t.Say("đã ghi nhớ cột trong", "the column is kept in"), file)
 	}
 }

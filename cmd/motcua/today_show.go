@@ -24,9 +24,6 @@ func init() {
 	cobra.MousetrapHelpText = "" // else cobra stops a program that was started by a double click
 }
 
-// withoutVerb lets the program take lists and folders without a verb.
-func withoutVerb(a *cli.App, root *cobra.Command) { root.Args, root.RunE = onDisk, (&app{a}).bare }
-
 // bare is the program without a verb. Lists or folders that are dropped on its
 // icon open as a page in the browser. A double click opens a window to drag them
 // into; in a terminal, the program says what it can do.
@@ -92,7 +89,7 @@ func onDisk(c *cobra.Command, names []string) error {
 // is none.
 func (a *app) show(names []string) error {
 	var page bytes.Buffer
-	m, wrong := (&today{a: a}).read(names)
+	m, wrong := (&today{app: a}).read(names)
 	var refused *dossierlist.FileError
 	switch {
 	case wrong == nil:
@@ -112,7 +109,7 @@ func (a *app) show(names []string) error {
 		return wrong
 	}
 	if err := a.browse(page.Bytes()); err != nil {
-		return cli.Failed("không mở được trình duyệt", "the browser cannot be opened", err)
+		return cli.Failed(err, "không mở được trình duyệt", "the browser cannot be opened")
 	}
 	return wrong
 }

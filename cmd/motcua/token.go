@@ -39,9 +39,7 @@ type officerFlags struct{ as, district string }
 func (f *officerFlags) add(a *app, c *cobra.Command) {
 	c.Flags().StringVar(&f.as, "as", "", a.Say("mã hoặc họ tên công chức", "the officer's id or name"))
 	c.Flags().StringVar(&f.district, "district", "", a.Say("địa phương; có thể bỏ qua nếu chỉ có một", "the district; not needed if there is one only"))
-	if err := c.MarkFlagRequired("as"); err != nil {
-		panic(err) // the flag stands above
-	}
+	cli.Require(c, "as")
 }
 
 func (f *officerFlags) mean(ctx context.Context, s *session) (err error) {

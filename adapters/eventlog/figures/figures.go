@@ -138,19 +138,6 @@ type Row struct {
 	finding.WalkStats
 }
 
-// RowHeader is the first line of a CSV file of [Row.Cells].
-const RowHeader = "unit_key,case,events,events_with_unit,handovers,distinct_units,returns," +
-	"strict_pingpong_windows,strict_pingpong_nonoverlapping,longest_alternation,max_return_distance\n"
-
-// Cells is the row as a record of CSV, led by the name of its reading.
-func (r Row) Cells(reading string) []string {
-	cells := []string{reading, r.Case}
-	for _, n := range []int{r.Events, r.WithUnit, r.Handovers, r.Units, r.Returns, r.PingPongs, r.Disjoint, r.LongestAlternation, r.MaxDistance} {
-		cells = append(cells, strconv.Itoa(n))
-	}
-	return cells
-}
-
 // CaseDetail is one case, told event by event.
 type CaseDetail struct {
 	Case   string                 `json:"case"`

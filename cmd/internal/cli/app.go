@@ -2,11 +2,12 @@
 // every verb has, both languages, exit statuses, databases, files and progress
 // bars. It knows no verb and says nothing about cases.
 //
-//	program := cli.Program{Name: "motcua", Short: short, Verbs: verbs}
+//	program := cli.Program{Name: "motcua", Short: short, Setup: addVerbs}
 //	os.Exit(program.Run(os.Args[1:], os.Stdin, os.Stdout, os.Stderr, os.Getenv))
 package cli
 
 import (
+	"cmp"
 	"encoding/json"
 	"io"
 	"strings"
@@ -21,10 +22,8 @@ import (
 type Program struct {
 	Name  string
 	Short i18n.Text
-	// Verbs build the commands below it. Help lists them by name.
-	Verbs []func(*App) *cobra.Command
-	// Root, if set, says what the program does without a verb, which is to help.
-	Root func(*App, *cobra.Command)
+	// Setup adds the verbs to the root command, which prints the help unless Setup changes that.
+	Setup func(a *App, root *cobra.Command)
 }
 
 // App is what every verb needs of its surroundings. Verbs read and write only
@@ -46,7 +45,7 @@ type App struct {
 // Run parses args, runs one verb and returns the exit status.
 func (p Program) Run(args []string, in io.Reader, out, errw io.Writer, getenv func(string) string) int {
 	a := &App{Name: p.Name, In: in, Out: out, Err: errw, Lang: language(args, getenv), Getenv: getenv}
-	root := p.root(a, getenv("MOTCUA_DB"))
+	root := p.root(a)
 	root.SetArgs(args)
 	root.SetIn(in)
 	root.SetOut(out)
@@ -58,18 +57,10 @@ func (p Program) Run(args []string, in io.Reader, out, errw io.Writer, getenv fu
 // language is known before. place is where cases are kept unless --db says
 // otherwise; it comes from the environment, so that no password need stand on
 // the command line.
-func (p Program) root(a *App, place string) *cobra.Command {
-	root := &cobra.Command{
-		Use:           p.Name,
-		Short:         p.Short.In(a.Lang),
-		SilenceErrors: true,
-		SilenceUsage:  true,
-		Args:          cobra.NoArgs,
-		RunE:          func(c *cobra.Command, _ []string) error { return c.Help() },
-	}
-	if place == "" {
-		place = "motcua.db"
-	}
+func (p Program) root(a *App) *cobra.Command {
+	root := Group(p.Name, p.Short.In(a.Lang))
+	root.SilenceErrors, root.SilenceUsage = true, true
+	place := cmp.Or(a.Getenv("MOTCUA_DB"), "motcua.db") // the environment keeps passwords off the command line
 	f := root.PersistentFlags()
 	f.String("lang", "", a.Say("ngôn ngữ: vi hoặc en", "language: vi or en"))
 	f.BoolVar(&a.JSON, "json", false, a.Say("in ra JSON", "print JSON"))
@@ -78,13 +69,7 @@ func (p Program) root(a *App, place string) *cobra.Command {
 	f.StringVar(&a.PaperDir, "papers", a.Getenv("MOTCUA_PAPERS"), a.Say("thư mục chứa giấy tờ; mặc định là motcua-papers cạnh cơ sở dữ liệu", "folder with the documents; by default motcua-papers beside the database"))
 	f.BoolVar(&a.Unsafe, "unsafe", false, a.Say("chấp nhận máy chủ PostgreSQL có cấu hình không an toàn", "accept a PostgreSQL server with unsafe settings"))
 	root.PersistentPreRunE = func(c *cobra.Command, _ []string) error { return checkLang(c) }
-	root.SetFlagErrorFunc(func(_ *cobra.Command, err error) error { return usageError(err) })
-	if p.Root != nil {
-		p.Root(a, root)
-	}
-	for _, verb := range p.Verbs {
-		root.AddCommand(verb(a))
-	}
+	p.Setup(a, root)
 	a.localiseHelp(root)
 	return root
 }
@@ -95,7 +80,7 @@ func checkLang(c *cobra.Command) error {
 	if l == "" || l == string(i18n.VI) || l == string(i18n.EN) {
 		return nil
 	}
-	return BadInput("ngôn ngữ "+Quote(l)+" không có; dùng vi hoặc en", "no language "+Quote(l)+"; use vi or en")
+	return BadInput("ngôn ngữ %q không có; dùng vi hoặc en", "no language %q; use vi or en", l)
 }
 
 // language decides the language before flags are parsed: --lang, then
@@ -132,11 +117,17 @@ func flagValue(args []string, name string) string {
 // Say chooses between the two languages.
 func (a *App) Say(vi, en string) string { return i18n.Text{VI: vi, EN: en}.In(a.Lang) }
 
+// NewJSONEncoder returns an encoder that does not escape HTML characters.
+func NewJSONEncoder(w io.Writer) *json.Encoder {
+	enc := json.NewEncoder(w)
+	enc.SetEscapeHTML(false)
+	return enc
+}
+
 // PrintJSON writes v as one indented JSON document, names of people and
 // places as they are.
 func (a *App) PrintJSON(v any) error {
-	enc := json.NewEncoder(a.Out)
-	enc.SetEscapeHTML(false)
+	enc := NewJSONEncoder(a.Out)
 	enc.SetIndent("", "  ")
 	return enc.Encode(v)
 }
@@ -172,6 +163,13 @@ func Complete[T ~string](c *cobra.Command, flag string, values ...T) {
 		words = append(words, string(v))
 	}
 	if err := c.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp)); err != nil {
+		panic(err)
+	}
+}
+
+// Require marks a flag as required. It panics if c has no such flag.
+func Require(c *cobra.Command, flag string) {
+	if err := c.MarkFlagRequired(flag); err != nil {
 		panic(err)
 	}
 }

@@ -50,10 +50,12 @@ func (a *App) Backup(ctx context.Context, from *engine.Engine, to string, forAud
 	err = sqlite.WriteAtomically(ctx, sqlite.Config{Path: to, Virtual: virtual}, forAudit,
 		func(s *sqlite.Store) error { return fill(s) }, func(s *sqlite.Store) error { return check(s) })
 	if errors.Is(err, fs.ErrExist) && forAudit {
-		return made, BadInput(Quote(to)+" đã có và không phải bản sao để kiểm tra, không ghi đè; chọn tên khác", Quote(to)+" is there already and is no copy for an audit: it is left alone; choose another name")
+		return made, BadInput("%q đã có và không phải bản sao để kiểm tra, không ghi đè; chọn tên khác",
+			"%q is there already and is no copy for an audit: it is left alone; choose another name", to)
 	}
 	if errors.Is(err, fs.ErrExist) {
-		return made, BadInput(Quote(to)+" đã có và không phải bản sao, không ghi đè; chọn tên khác", Quote(to)+" is there already and is no copy: it is left alone; choose another name")
+		return made, BadInput("%q đã có và không phải bản sao, không ghi đè; chọn tên khác",
+			"%q is there already and is no copy: it is left alone; choose another name", to)
 	}
 	var known *engine.Error
 	switch {

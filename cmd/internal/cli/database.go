@@ -47,9 +47,8 @@ func (a *App) OpenStore(ctx context.Context, where string, access OpenMode, virt
 func (a *App) openPostgres(ctx context.Context, where string, access OpenMode, virtual bool) (store.Store, error) {
 	mode := map[OpenMode]postgres.Mode{Existing: postgres.Existing, Create: postgres.Create, ReadOnly: postgres.ReadOnly}[access]
 	st, err := postgres.Open(ctx, postgres.Config{URL: where, Mode: mode, Virtual: virtual, Unsafe: a.Unsafe})
-	var unfit *postgres.SettingsError
-	if errors.As(err, &unfit) {
-		return nil, unsafeServerError(unfit)
+	if unsafe, ok := errors.AsType[*postgres.SettingsError](err); ok {
+		return nil, unsafeServerError(unsafe)
 	}
 	if err != nil {
 		return nil, openError(where, access, err)
@@ -85,31 +84,27 @@ func (a *App) SharesPapers(other string) bool {
 	return os.SameFile(ours, theirs) // false if one is not there
 }
 
-// OpenEmptyStore opens an empty database with a virtual clock, for a city to be
-// played in. One that holds data is left alone.
+// OpenEmptyStore opens a database with a virtual clock for a simulation. It refuses a database that holds data.
 func (a *App) OpenEmptyStore(ctx context.Context, where string) (store.Store, error) {
 	st, err := a.OpenStore(ctx, where, Create, true)
 	if err != nil {
 		return nil, err
 	}
-	there, err := st.Districts(ctx)
-	name := Quote(Redact(where))
-	switch {
-	case err != nil:
-		err = Failed("không đọc được cơ sở dữ liệu "+name, "cannot read database "+name, err)
-	case len(there) > 0:
-		err = NotEmptyError(where)
-	default:
+	districts, err := st.Districts(ctx)
+	if err == nil && len(districts) == 0 {
 		return st, nil
 	}
-	_ = st.Close() // what went wrong is told
-	return nil, err
+	_ = st.Close() // the first error is the one to report
+	if err != nil {
+		return nil, Failed(err, "không đọc được cơ sở dữ liệu %q", "cannot read database %q", Redact(where))
+	}
+	return nil, NotEmptyError(where)
 }
 
 // NotEmptyError refuses a database that was to be empty.
 func NotEmptyError(where string) error {
-	name := Quote(Redact(where))
-	return BadInput(name+" đã có dữ liệu, không ghi đè; chọn nơi khác", name+" holds data already and is left alone; choose another place")
+	return BadInput("%q đã có dữ liệu, không ghi đè; chọn nơi khác",
+		"%q holds data already and is left alone; choose another place", Redact(where))
 }
 
 // IsStoreMissing reports whether there is no database at --db yet. What else may be
@@ -138,42 +133,45 @@ func unsafeServerError(e *postgres.SettingsError) error {
 
 // openError says why a database could not be opened.
 func openError(where string, access OpenMode, err error) error {
-	name := Quote(Redact(where))
+	name := Redact(where)
 	switch {
 	case sqlState(err) == "3D000":
-		return BadInput("không có cơ sở dữ liệu "+name+" trên máy chủ; tạo bằng createdb", "no database "+name+" on its server; make it with createdb")
+		return BadInput("không có cơ sở dữ liệu %q trên máy chủ; tạo bằng createdb",
+			"no database %q on its server; make it with createdb", name)
 	case errors.Is(err, store.ErrMissing) && access == Create:
-		return BadInput(name+" chưa có bảng, và chỉ chủ sở hữu được tạo; chạy motcua migrate với địa chỉ của chủ sở hữu",
-			name+" holds no tables yet, and only its owner may make them; run motcua migrate with the owner's address")
+		return BadInput("%q chưa có bảng, và chỉ chủ sở hữu được tạo; chạy motcua migrate với địa chỉ của chủ sở hữu",
+			"%q holds no tables yet, and only its owner may make them; run motcua migrate with the owner's address", name)
 	case errors.Is(err, store.ErrMissing):
-		return BadInput("không có cơ sở dữ liệu "+name+"; tạo bằng motcua district load, hoặc motcua migrate",
-			"no database "+name+"; make it with motcua district load, or motcua migrate")
+		return BadInput("không có cơ sở dữ liệu %q; tạo bằng motcua district load, hoặc motcua migrate",
+			"no database %q; make it with motcua district load, or motcua migrate", name)
 	case errors.Is(err, sqlite.ErrUnfinished):
-		return BadInput(name+" nằm trong thư mục chỉ đọc, và tệp -wal bên cạnh còn dữ liệu chưa ghi vào tệp chính; chép cả hai sang thư mục ghi được rồi hỏi ở đó",
-			name+" lies in a read-only folder, and the -wal beside it holds data that is not in the file yet; copy both to a folder that can be written to and ask there")
+		return BadInput("%q nằm trong thư mục chỉ đọc, và tệp -wal bên cạnh còn dữ liệu chưa ghi vào tệp chính; chép cả hai sang thư mục ghi được rồi hỏi ở đó",
+			"%q lies in a read-only folder, and the -wal beside it holds data that is not in the file yet; copy both to a folder that can be written to and ask there", name)
 	case errors.Is(err, sqlite.ErrForAudit):
-		return BadInput(name+" là bản sao để kiểm tra, thiếu dữ liệu cá nhân: chỉ xem được", name+" is a copy for an audit, without personal values: it can only be read")
+		return BadInput("%q là bản sao để kiểm tra, thiếu dữ liệu cá nhân: chỉ xem được",
+			"%q is a copy for an audit, without personal values: it can only be read", name)
 	case errors.Is(err, store.ErrNotVirtual):
-		return BadInput(name+" đã có dữ liệu theo giờ thật; đồng hồ ảo cần cơ sở dữ liệu mới",
-			name+" holds data in real time already; a virtual clock needs a new database")
+		return BadInput("%q đã có dữ liệu theo giờ thật; đồng hồ ảo cần cơ sở dữ liệu mới",
+			"%q holds data in real time already; a virtual clock needs a new database", name)
 	case errors.Is(err, store.ErrInvalid):
-		return BadInput(name+" không phải địa chỉ đúng; ví dụ postgres://motcua@localhost/motcua",
-			name+" is no valid address; an example: postgres://motcua@localhost/motcua")
+		return BadInput("%q không phải địa chỉ đúng; ví dụ postgres://motcua@localhost/motcua",
+			"%q is no valid address; an example: postgres://motcua@localhost/motcua", name)
 	case errors.Is(err, store.ErrNewer):
-		return BadInput(name+" là của một bản motcua mới hơn; hãy dùng bản đó", name+" is of a newer motcua; use that one")
+		return BadInput("%q là của một bản motcua mới hơn; hãy dùng bản đó", "%q is of a newer motcua; use that one", name)
 	case errors.Is(err, store.ErrOlder):
-		return BadInput(name+" là của một bản motcua cũ hơn; nâng cấp bằng motcua migrate, với PostgreSQL bằng địa chỉ của chủ sở hữu",
-			name+" is of an older motcua; bring it up to date with motcua migrate, on PostgreSQL with the owner's address")
+		return BadInput("%q là của một bản motcua cũ hơn; nâng cấp bằng motcua migrate, với PostgreSQL bằng địa chỉ của chủ sở hữu",
+			"%q is of an older motcua; bring it up to date with motcua migrate, on PostgreSQL with the owner's address", name)
 	case errors.Is(err, store.ErrEdition):
-		return Failed(name+" do một bản thử nghiệm khác của motcua tạo, bản này không đọc được; tạo cơ sở dữ liệu mới, hoặc dùng lại bản cũ",
-			name+" was made by another trial edition of motcua, which this one cannot read; make a new database, or use the old edition", RedactError(where, err))
+		return Failed(RedactError(where, err), "%q do một bản thử nghiệm khác của motcua tạo, bản này không đọc được; tạo cơ sở dữ liệu mới, hoặc dùng lại bản cũ",
+			"%q was made by another trial edition of motcua, which this one cannot read; make a new database, or use the old edition", name)
 	case errors.Is(err, store.ErrForeign):
-		return Failed(name+" không phải cơ sở dữ liệu của bản motcua này", name+" is no database of this motcua", RedactError(where, err))
+		return Failed(RedactError(where, err), "%q không phải cơ sở dữ liệu của bản motcua này",
+			"%q is no database of this motcua", name)
 	case sqlState(err) == "42501":
-		return Failed("vai của "+name+" thiếu quyền; quản trị viên chạy create role motcua_app nologin (một lần), rồi grant motcua_app to vai ấy",
-			"the role of "+name+" lacks a right; an administrator runs create role motcua_app nologin (once), then grant motcua_app to that role", RedactError(where, err))
+		return Failed(RedactError(where, err), "vai của %q thiếu quyền; quản trị viên chạy create role motcua_app nologin (một lần), rồi grant motcua_app to vai ấy",
+			"the role of %q lacks a right; an administrator runs create role motcua_app nologin (once), then grant motcua_app to that role", name)
 	}
-	return Failed("không mở được cơ sở dữ liệu "+name, "cannot open database "+name, RedactError(where, err))
+	return Failed(RedactError(where, err), "không mở được cơ sở dữ liệu %q", "cannot open database %q", name)
 }
 
 // sqlState is the SQLSTATE of an error, "" if the server did not say one.

@@ -1,8 +1,10 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -21,11 +23,7 @@ func (a *App) localiseHelp(root *cobra.Command) {
 		return err
 	})
 	root.SetHelpFunc(func(c *cobra.Command, _ []string) {
-		about := c.Long
-		if about == "" {
-			about = c.Short
-		}
-		fmt.Fprint(c.OutOrStdout(), strings.TrimRight(about, "\n"), "\n\n", a.usage(c))
+		fmt.Fprint(c.OutOrStdout(), strings.TrimRight(cmp.Or(c.Long, c.Short), "\n"), "\n\n", a.usage(c))
 	})
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd()
@@ -105,7 +103,7 @@ func printFlags(p *view.Printer, set *pflag.FlagSet) {
 		default:
 			name += p.Say(" GIÁ-TRỊ", " VALUE")
 		}
-		if f.DefValue != "" && f.DefValue != "0" && f.DefValue != "false" && f.DefValue != "[]" && f.DefValue != "0s" {
+		if !slices.Contains([]string{"", "0", "false", "[]", "0s"}, f.DefValue) {
 			about += p.Say(" (mặc định: ", " (default: ") + f.DefValue + ")"
 		}
 		rows = append(rows, []string{name, about})

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"errors"
 	"io"
 	"strings"
 	"testing"
@@ -33,20 +32,17 @@ func TestComplaintsAreTranslated(t *testing.T) {
 		"verb x --one --two", "verb x --two", "verb x",
 	} {
 		a := &App{Lang: i18n.VI, Out: io.Discard, Err: io.Discard, Getenv: func(string) string { return "" }}
-		root := Program{Name: "program", Verbs: []func(*App) *cobra.Command{verb}}.root(a, "")
+		root := Program{Name: "program", Setup: func(a *App, root *cobra.Command) { root.AddCommand(verb(a)) }}.root(a)
 		root.SetArgs(strings.Fields(line))
 		err := root.Execute()
-		var f *ExitError
 		if err == nil {
 			t.Errorf("%q is accepted", line)
 			continue
 		}
-		if !errors.As(err, &f) {
-			f = usageError(err).(*ExitError)
-		}
+		_, message := classify(err)
 		for _, word := range []string{"flag", "arg", "unknown", "required", "group", "command"} {
-			if strings.Contains(f.Message.VI, word) {
-				t.Errorf("%q: %s", line, f.Message.VI)
+			if strings.Contains(message.VI, word) {
+				t.Errorf("%q: %s", line, message.VI)
 			}
 		}
 	}

@@ -2,7 +2,6 @@ package cli
 
 import (
 	"bufio"
-	"encoding/json"
 	"errors"
 	"io"
 	"os"
@@ -15,6 +14,11 @@ func (a *App) OpenInput(file string) (io.ReadCloser, int64, error) {
 	if file == "-" {
 		return io.NopCloser(a.In), -1, nil
 	}
+	return OpenFile(file)
+}
+
+// OpenFile opens a file for reading and returns its size in bytes, or -1 if the size is unknown. It refuses a directory.
+func OpenFile(file string) (io.ReadCloser, int64, error) {
 	f, err := os.Open(file)
 	if err != nil {
 		return nil, 0, ReadError(file, err)
@@ -22,12 +26,21 @@ func (a *App) OpenInput(file string) (io.ReadCloser, int64, error) {
 	info, err := f.Stat()
 	switch {
 	case err == nil && info.IsDir():
-		_ = f.Close() // nothing was read of it
+		_ = f.Close() // nothing was read
 		return nil, 0, ReadError(file, syscall.EISDIR)
 	case err == nil && info.Mode().IsRegular():
 		return f, info.Size(), nil
 	}
 	return f, -1, nil
+}
+
+// ReadFile is [os.ReadFile] with an error for the user.
+func ReadFile(file string) ([]byte, error) {
+	b, err := os.ReadFile(file)
+	if err != nil {
+		return nil, ReadError(file, err)
+	}
+	return b, nil
 }
 
 // maxLine is the most bytes that a line may have.
@@ -42,8 +55,7 @@ func (a *App) AnswerLines(file string, answer func(line []byte) (any, error)) er
 	}
 	defer in.Close()
 	r, w := bufio.NewReaderSize(in, 1<<16), bufio.NewWriterSize(a.Out, 1<<16)
-	out := json.NewEncoder(w)
-	out.SetEscapeHTML(false)
+	out := NewJSONEncoder(w)
 	var line []byte
 	for err != io.EOF {
 		if line, err = readLine(r, line[:0]); err != nil && err != io.EOF {
@@ -57,7 +69,7 @@ func (a *App) AnswerLines(file string, answer func(line []byte) (any, error)) er
 			failed = w.Flush()
 		}
 		if failed != nil {
-			return Failed("không ghi được", "cannot write", failed)
+			return Failed(failed, "không ghi được", "cannot write")
 		}
 	}
 	return nil
@@ -69,8 +81,8 @@ func (a *App) answerLine(line []byte, answer func([]byte) (any, error)) any {
 	}
 	doc, err := answer(line)
 	if err != nil {
-		_, text := a.describe(err)
-		return map[string]string{"error": text}
+		_, message := classify(err)
+		return map[string]string{"error": message.In(a.Lang)}
 	}
 	return doc
 }

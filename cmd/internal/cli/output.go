@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"bufio"
+	"cmp"
 	"compress/gzip"
 	"errors"
 	"io"
@@ -17,83 +19,62 @@ func WriteError(name string, err error) error {
 	if err == nil {
 		return nil
 	}
-	return Failed("không ghi được "+Quote(name), "cannot write "+Quote(name), err)
+	return Failed(err, "không ghi được %q", "cannot write %q", name)
 }
 
-// Output is a file that takes its place when it is whole: until then it stands
-// beside it. What is there and is no file, as a pipe, is written at once. A
-// name that ends in .gz is compressed.
-type Output struct {
-	io.Writer
-	name string // of the place
-	file *os.File
-	zip  *gzip.Writer
-}
-
-// NewOutput begins a file; its errors are the user's.
-func NewOutput(name string) (*Output, error) {
-	o := &Output{name: name}
-	if real, err := filepath.EvalSymlinks(name); err == nil {
-		o.name = real // a link stays one
+// WriteFile calls write to produce a file atomically: the data goes to a temporary file in the same directory, which is
+// synced and renamed if write succeeds. An existing file keeps its permissions, and a symbolic link stays a link.
+// A pipe or device is written directly. A name that ends in .gz is compressed.
+//
+// The error of write is returned as it is.
+func WriteFile(name string, write func(io.Writer) error) error {
+	target := name
+	if resolved, err := filepath.EvalSymlinks(name); err == nil {
+		target = resolved
 	}
-	mode := os.FileMode(0o666)
-	place := o.name + "." + strconv.Itoa(os.Getpid()) + ".part"
-	if info, err := os.Stat(o.name); err == nil {
+	mode, path := os.FileMode(0o666), target+"."+strconv.Itoa(os.Getpid())+".part"
+	if info, err := os.Stat(target); err == nil {
 		mode = info.Mode().Perm()
 		if !info.Mode().IsRegular() {
-			place = o.name
+			path = target
 		}
 	}
-	var err error
-	if o.file, err = os.OpenFile(place, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, mode); err != nil {
-		var path *os.PathError
-		if errors.As(err, &path) {
-			err = path.Err // which does not name the place beside
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, mode)
+	if err != nil {
+		if e, ok := errors.AsType[*os.PathError](err); ok {
+			err = e.Err // hides the temporary name
 		}
-		return nil, &ExitError{Status: StatusBadInput, Message: withCause(i18n.Textf("không ghi được tệp %q", "cannot write file %q", name), err), Cause: err}
+		message := i18n.Textf("không ghi được tệp %q", "cannot write file %q", name)
+		return &ExitError{Status: StatusBadInput, Message: withCause(message, err), Cause: err}
 	}
-	o.Writer = o.file
-	if strings.HasSuffix(name, ".gz") {
-		o.zip = gzip.NewWriter(o.file)
-		o.Writer = o.zip
+	if path != target {
+		defer os.Remove(path) // finds nothing after the rename
 	}
-	return o, nil
+	defer file.Close() // closes early returns; a second Close is harmless
+
+	if err := writeBuffered(file, name, write); err != nil {
+		return err
+	}
+	if path == target {
+		return WriteError(name, file.Close())
+	}
+	if err := cmp.Or(file.Sync(), file.Close()); err != nil {
+		return WriteError(name, err)
+	}
+	return WriteError(name, os.Rename(path, target))
 }
 
-// Finish puts the file in its place, on disk.
-func (o *Output) Finish() error {
-	if o.zip != nil {
-		if err := o.zip.Close(); err != nil {
-			return err
-		}
+// writeBuffered calls write with a buffer over file, and with compression if name ends in .gz.
+func writeBuffered(file io.Writer, name string, write func(io.Writer) error) error {
+	buffer := bufio.NewWriter(file)
+	if !strings.HasSuffix(name, ".gz") {
+		return cmp.Or(write(buffer), WriteError(name, buffer.Flush()))
 	}
-	file := o.file
-	if file.Name() == o.name {
-		o.file = nil
-		return file.Close()
-	}
-	if err := file.Sync(); err != nil {
+	zip := gzip.NewWriter(buffer)
+	if err := write(zip); err != nil {
 		return err
 	}
-	if err := file.Close(); err != nil {
-		return err
-	}
-	if err := os.Rename(file.Name(), o.name); err != nil {
-		return err
-	}
-	o.file = nil
-	return nil
-}
-
-// Discard takes away what is not finished. Of none it does nothing.
-func (o *Output) Discard() {
-	if o == nil || o.file == nil {
-		return
-	}
-	_ = o.file.Close() // nothing of it is wanted any more
-	if o.file.Name() != o.name {
-		_ = os.Remove(o.file.Name())
-	}
+	return WriteError(name, cmp.Or(zip.Close(), buffer.Flush()))
 }
 
 // Spool is a temporary file: it is written, then read, then gone.
@@ -103,7 +84,7 @@ type Spool struct{ *os.File }
 func NewSpool() (Spool, error) {
 	f, err := os.CreateTemp("", "motcua-*")
 	if err != nil {
-		return Spool{}, Failed("không ghi được tệp tạm", "cannot write a temporary file", err)
+		return Spool{}, Failed(err, "không ghi được tệp tạm", "cannot write a temporary file")
 	}
 	return Spool{f}, nil
 }

@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"cmp"
+	"errors"
 	"io"
 	"os"
 	"path/filepath"
@@ -10,18 +12,15 @@ import (
 // put writes a whole file, or only half of it.
 func put(t *testing.T, name, text string, whole bool) {
 	t.Helper()
-	o, err := NewOutput(name)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer o.Discard()
-	if _, err := io.WriteString(o, text); err != nil {
-		t.Fatal(err)
-	}
+	var failure error
 	if !whole {
-		return
+		failure = errors.New("stopped half-way")
 	}
-	if err := o.Finish(); err != nil {
+	err := WriteFile(name, func(w io.Writer) error {
+		_, err := io.WriteString(w, text)
+		return cmp.Or(err, failure)
+	})
+	if err != failure {
 		t.Fatal(err)
 	}
 }
@@ -58,7 +57,7 @@ func TestOutputTakesItsPlaceWhenWhole(t *testing.T) {
 	if info, err := os.Stat(os.DevNull); err != nil || info.Mode().IsRegular() {
 		t.Errorf("a file stands in the place of a device: %v, %v", info, err)
 	}
-	if _, err := NewOutput(dir); err == nil {
+	if err := WriteFile(dir, func(io.Writer) error { return nil }); err == nil {
 		t.Error("a folder is overwritten")
 	}
 }

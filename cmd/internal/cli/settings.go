@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"os"
 	"slices"
 	"strings"
 
@@ -66,7 +65,7 @@ func (a *App) LoadSettings(c *cobra.Command, file string, check func() []i18n.Te
 		}
 		if value != "" {
 			if err := c.Flags().Set(f.Name, value); err != nil {
-				faults = append(faults, i18n.Text{VI: source.VI + ": " + f.Name + " không nhận giá trị này", EN: source.EN + ": " + f.Name + " does not take this value"})
+				faults = append(faults, i18n.Textf("%v: %s không nhận giá trị này", "%v: %s does not take this value", source, f.Name))
 			}
 		}
 		all = append(all, Setting{Name: f.Name, Value: printableValue(f), Source: source})
@@ -74,29 +73,24 @@ func (a *App) LoadSettings(c *cobra.Command, file string, check func() []i18n.Te
 	for _, name := range slices.Sorted(maps.Keys(inFile)) {
 		faults = append(faults, unknownSetting(file, name, all))
 	}
-	return all, faulty(append(faults, check()...))
+	if faults = append(faults, check()...); len(faults) == 0 {
+		return all, nil
+	}
+	message := faults[0]
+	for _, fault := range faults[1:] {
+		message = i18n.Textf("%v\n  %v", "%v\n  %v", message, fault)
+	}
+	return all, &ExitError{Status: StatusBadInput, Message: message}
 }
 
 func unknownSetting(file, name string, all []Setting) i18n.Text {
-	t := i18n.Text{VI: "tệp " + file + ": không có thiết lập " + Quote(name), EN: "file " + file + ": no setting " + Quote(name)}
+	t := i18n.Textf("tệp %s: không có thiết lập %q", "file %s: no setting %q", file, name)
 	for _, s := range all {
 		if i18n.IsNear(name, s.Name) {
-			t.VI, t.EN = t.VI+"; có "+s.Name, t.EN+"; there is "+s.Name
+			t = i18n.Textf("%v; có %s", "%v; there is %s", t, s.Name)
 		}
 	}
 	return t
-}
-
-// faulty refuses bad input for several reasons, a line for each; nil for none.
-func faulty(all []i18n.Text) error {
-	if len(all) == 0 {
-		return nil
-	}
-	vi, en := make([]string, len(all)), make([]string, len(all))
-	for i, t := range all {
-		vi[i], en[i] = t.VI, t.EN
-	}
-	return BadInput(strings.Join(vi, "\n  "), strings.Join(en, "\n  "))
 }
 
 func readSettings(file string) (map[string]string, error) {
@@ -104,17 +98,17 @@ func readSettings(file string) (map[string]string, error) {
 	if file == "" {
 		return in, nil
 	}
-	b, err := os.ReadFile(file)
+	b, err := ReadFile(file)
 	if err != nil {
-		return nil, ReadError(file, err)
+		return nil, err
 	}
 	if err := yaml.Unmarshal(b, &in); err != nil {
 		why := ""
-		var syntax yaml.Error
-		if errors.As(err, &syntax) && syntax.GetToken() != nil {
+		if syntax, ok := errors.AsType[yaml.Error](err); ok && syntax.GetToken() != nil {
 			why = fmt.Sprintf(":%d", syntax.GetToken().Position.Line)
 		}
-		return nil, BadInput("tệp "+file+why+" không phải danh sách thiết lập; viết như listen: 127.0.0.1:8080", "file "+file+why+" is no list of settings; write as in listen: 127.0.0.1:8080")
+		return nil, BadInput("tệp %s%s không phải danh sách thiết lập; viết như listen: 127.0.0.1:8080",
+			"file %s%s is no list of settings; write as in listen: 127.0.0.1:8080", file, why)
 	}
 	return in, nil
 }

@@ -1,15 +1,14 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"os"
+	"os/signal"
 	"regexp"
-	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -34,25 +33,31 @@ func (f *ExitError) Unwrap() error { return f.Cause }
 // Text says it in both languages, without the cause.
 func (f *ExitError) Text() i18n.Text { return f.Message }
 
-// BadInput refuses the input: exit 2.
-func BadInput(vi, en string) error {
-	return &ExitError{Status: StatusBadInput, Message: i18n.Text{VI: vi, EN: en}}
+// These errors set the exit status and print nothing. A verb returns one when its output already shows the problem.
+var (
+	ErrRejected error = &ExitError{Status: StatusRejected}
+	ErrBadInput error = &ExitError{Status: StatusBadInput}
+)
+
+// BadInput returns an error with [StatusBadInput]. The message is formatted by [i18n.Textf].
+func BadInput(vi, en string, args ...any) error {
+	return &ExitError{Status: StatusBadInput, Message: i18n.Textf(vi, en, args...)}
 }
 
-// Wrong says that something was found wrong: exit 1. Without words nothing
-// more is printed, the verb has said it all.
-func Wrong(vi, en string) error {
-	return &ExitError{Status: StatusRejected, Message: i18n.Text{VI: vi, EN: en}}
+// Failed returns an error with [StatusFailed]. The message is formatted by [i18n.Textf] and followed by the cause.
+func Failed(cause error, vi, en string, args ...any) error {
+	return &ExitError{Status: StatusFailed, Message: withCause(i18n.Textf(vi, en, args...), cause), Cause: cause}
 }
 
-// Failed says that the store or the machine failed, and why: exit 3.
-func Failed(vi, en string, cause error) error {
-	return &ExitError{Status: StatusFailed, Message: withCause(i18n.Text{VI: vi, EN: en}, cause), Cause: cause}
-}
-
-// Interrupted is the error of a verb that somebody interrupted.
-func Interrupted(cause error) error {
-	return &ExitError{Status: StatusFailed, Message: i18n.Text{VI: "đã dừng giữa chừng", EN: "stopped half-way"}, Cause: cause}
+// Interruptible calls run with a context that Ctrl-C cancels, and reports an interrupted run as a failure.
+func Interruptible(ctx context.Context, run func(context.Context) error) error {
+	ctx, stop := signal.NotifyContext(ctx, os.Interrupt)
+	defer stop()
+	err := run(ctx)
+	if ctx.Err() != nil {
+		return &ExitError{Status: StatusFailed, Message: i18n.Text{VI: "đã dừng giữa chừng", EN: "stopped half-way"}, Cause: ctx.Err()}
+	}
+	return err
 }
 
 // ReadError refuses a file that cannot be read, and says why.
@@ -60,62 +65,32 @@ func ReadError(file string, cause error) error {
 	return &ExitError{Status: StatusBadInput, Message: withCause(i18n.Textf("không đọc được tệp %q", "cannot read file %q", file), cause), Cause: cause}
 }
 
-// usageError wraps an error of the command line.
-func usageError(err error) error {
-	return &ExitError{Status: StatusBadInput, Message: translateUsageError(err), Cause: err}
-}
-
-// Failing gives an error of the engine its exit status.
-func Failing(err error) error {
-	var f *ExitError
-	var t interface{ Text() i18n.Text }
-	if err == nil || errors.As(err, &f) || !errors.As(err, &t) {
-		return err
+// classify gives any error its exit status and message. An error without a translated text comes from cobra.
+func classify(err error) (status int, message i18n.Text) {
+	if e, ok := errors.AsType[*ExitError](err); ok {
+		return e.Status, e.Message
 	}
-	text := t.Text()
-	var failed *engine.Error
+	var translated interface{ Text() i18n.Text }
+	if !errors.As(err, &translated) {
+		return StatusBadInput, translateUsageError(err)
+	}
+	message = translated.Text()
 	switch {
 	case errors.Is(err, engine.ErrRefused), errors.Is(err, engine.ErrConflict):
-		return &ExitError{Status: StatusRejected, Message: instead(text, err), Cause: err}
+		if r, ok := errors.AsType[*engine.RefusedError](err); ok {
+			message = view.WithAlternatives(message, r.Refusal)
+		}
+		return StatusRejected, message
 	case errors.Is(err, engine.ErrCorrupt), errors.Is(err, engine.ErrUnavailable):
-		if errors.As(err, &failed) {
-			text = withCause(failed.Message, failed.Err)
-			if !failed.Hint.IsZero() {
-				text = i18n.Textf("%v\n  %v", "%v\n  %v", text, failed.Hint)
+		if e, ok := errors.AsType[*engine.Error](err); ok {
+			message = withCause(e.Message, e.Err)
+			if !e.Hint.IsZero() {
+				message = i18n.Textf("%v\n  %v", "%v\n  %v", message, e.Hint)
 			}
 		}
-		return &ExitError{Status: StatusFailed, Message: text, Cause: err}
+		return StatusFailed, message
 	}
-	return &ExitError{Status: StatusBadInput, Message: text, Cause: err}
-}
-
-// instead adds to a refusal what would be possible.
-func instead(text i18n.Text, err error) i18n.Text {
-	var r *engine.RefusedError
-	if !errors.As(err, &r) {
-		return text
-	}
-	add := func(vi, en string, names []string) i18n.Text {
-		list := func(l i18n.Lang) string {
-			items := slices.Clone(names)
-			for i, name := range names {
-				if title := r.Refusal.Titles[name]; !title.IsZero() {
-					items[i] += " (" + title.In(l) + ")"
-				}
-			}
-			return strings.Join(items, ", ")
-		}
-		return i18n.Text{VI: text.VI + "\n  " + vi + ": " + list(i18n.VI), EN: text.EN + "\n  " + en + ": " + list(i18n.EN)}
-	}
-	switch code := r.Refusal.Code; {
-	case code == casefile.CodeNameTheUnit && len(r.Refusal.Names) > 0:
-		return add("đơn vị", "units", r.Refusal.Names)
-	case code == casefile.CodeNeeds && len(r.Refusal.Names) > 0:
-		return add("tên trong lệnh", "as the command calls it", r.Refusal.Names)
-	case len(r.Refusal.Allowed) > 0:
-		return add("hiện có thể", "possible now", r.Refusal.Allowed)
-	}
-	return text
+	return StatusBadInput, message
 }
 
 // PrintError prints what went wrong and returns the exit status.
@@ -123,29 +98,12 @@ func (a *App) PrintError(err error) int {
 	if err == nil {
 		return 0
 	}
-	status, text := a.describe(err)
-	if text != "" {
+	status, message := classify(err)
+	if text := message.In(a.Lang); text != "" {
 		fmt.Fprintf(a.Err, "%s: %s\n", a.Name, view.Sanitise(scrubPasswords(text)))
 	}
 	return status
 }
-
-// describe finds the exit status and the words of an error. An error that no
-// verb has placed comes from the command line itself.
-func (a *App) describe(err error) (int, string) {
-	var f *ExitError
-	if errors.As(err, &f) {
-		return f.Status, f.Message.In(a.Lang)
-	}
-	var t interface{ Text() i18n.Text }
-	if errors.As(err, &t) {
-		return StatusBadInput, t.Text().In(a.Lang)
-	}
-	return StatusBadInput, usageError(err).(*ExitError).Message.In(a.Lang)
-}
-
-// Quote shows what somebody typed.
-func Quote(s string) string { return strconv.Quote(s) }
 
 var (
 	passwordInAddress = regexp.MustCompile(`(?i)(postgres(?:ql)?://[^\s"':/@]*:)[^\s"']*@`)
@@ -158,3 +116,16 @@ func scrubPasswords(text string) string {
 	text = passwordInAddress.ReplaceAllString(text, "${1}"+redacted+"@")
 	return passwordInQuery.ReplaceAllString(text, "${1}"+redacted)
 }
+
+// TooSmall refuses the value of a flag that is below its minimum.
+func TooSmall(flag string, least int) error {
+	return BadInput("%s phải từ %d trở lên", "%s must be at least %d", flag, least)
+}
+
+// OutOfRange refuses the value of a flag that is outside its bounds.
+func OutOfRange(flag string, least, most int) error {
+	return BadInput("%s phải từ %d đến %d", "%s must be %d to %d", flag, least, most)
+}
+
+// MissingFlag refuses a command line that lacks a flag.
+func MissingFlag(flag string) error { return BadInput("thiếu %s", "%s is missing", flag) }

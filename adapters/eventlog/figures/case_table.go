@@ -1,0 +1,55 @@
+package figures
+
+import (
+	"encoding/csv"
+	"io"
+	"strconv"
+)
+
+const caseTableHeader = "unit_key,case,events,events_with_unit,handovers,distinct_units,returns," +
+	"strict_pingpong_windows,strict_pingpong_nonoverlapping,longest_alternation,max_return_distance\n"
+
+// CaseTable writes a CSV file with one row per case and unit rule, grouped by rule. A log is read only once and its
+// cases are not held in memory, so the rows of each rule wait in a spool until the end. The zero value has no rules.
+type CaseTable struct{ groups []rowGroup }
+
+type rowGroup struct {
+	rule  string
+	spool io.ReadWriteSeeker
+	rows  *csv.Writer
+}
+
+// AddRule adds the next rule of Options.Units. The spool must be empty, and the caller owns it.
+func (t *CaseTable) AddRule(name string, spool io.ReadWriteSeeker) {
+	t.groups = append(t.groups, rowGroup{name, spool, csv.NewWriter(spool)})
+}
+
+// AddRow spools a row. It has the signature of Options.Row.
+func (t *CaseTable) AddRow(rule int, r Row) error {
+	g := &t.groups[rule]
+	cells := []string{g.rule, r.Case}
+	for _, n := range []int{r.Events, r.WithUnit, r.Handovers, r.Units, r.Returns, r.PingPongs, r.Disjoint, r.LongestAlternation, r.MaxDistance} {
+		cells = append(cells, strconv.Itoa(n))
+	}
+	return g.rows.Write(cells)
+}
+
+// Write writes the header and the rows. If the figures have no units, it writes only the header.
+func (t *CaseTable) Write(w io.Writer, f *Figures) error {
+	if _, err := io.WriteString(w, caseTableHeader); err != nil || len(f.Units) == 0 {
+		return err
+	}
+	for _, g := range t.groups {
+		g.rows.Flush()
+		if err := g.rows.Error(); err != nil {
+			return err
+		}
+		if _, err := g.spool.Seek(0, io.SeekStart); err != nil {
+			return err
+		}
+		if _, err := io.Copy(w, g.spool); err != nil {
+			return err
+		}
+	}
+	return nil
+}
