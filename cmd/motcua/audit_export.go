@@ -56,7 +56,7 @@ Names of units and officers begin with their district. Activities are named afte
 			return cli.BadInput("XES không phải JSON: --json cần --out TỆP", "XES is no JSON: --json needs --out FILE")
 		}
 		return cli.Interruptible(c.Context(), func(ctx context.Context) error {
-			return a.session(ctx, cli.ReadOnly, func(s *session) error { return x.run(ctx, s) })
+			return a.openForUpdate(ctx, cli.ReadOnly, func(s *session) error { return x.run(ctx, s) })
 		})
 	}
 	return c
@@ -66,7 +66,7 @@ Names of units and officers begin with their district. Activities are named afte
 func (x *auditExport) run(ctx context.Context, s *session) (err error) {
 	bar := x.Progress(-1, x.Say("Ghi nhật ký", "Writing the journal"))
 	defer bar.Done()
-	if err := s.whichCase(ctx, &x.district, &x.oneCase); err != nil {
+	if err := s.resolveCase(ctx, &x.district, &x.oneCase); err != nil {
 		return err
 	}
 	j, err := newExport(ctx, s.Engine, s.store, x.Lang, x.district)

@@ -25,13 +25,13 @@ func calendarFlag(a *app, cmd *cobra.Command) *string {
 		"calendar: vietnam, weekdays, another that ships, a FILE, or a version that a journal in --db names"))
 }
 
-// calendar finds a calendar: by the version that a journal of --db names, which has a #,
+// findCalendar finds a calendar: by the version that a journal of --db names, which has a #,
 // by the name it ships under, else as a file.
-func (a *app) calendar(ctx context.Context, name string) (c *calendar.Calendar, err error) {
+func (a *app) findCalendar(ctx context.Context, name string) (c *calendar.Calendar, err error) {
 	if _, err := os.Stat(name); err == nil || !strings.Contains(name, "#") {
 		return loadCalendar(name)
 	}
-	err = a.ask(ctx, &question{}, func(s *session) (err error) {
+	err = a.openAsOf(ctx, &asOfFlags{}, func(s *session) (err error) {
 		c, err = s.Calendar(ctx, name)
 		return err
 	})
@@ -49,7 +49,7 @@ func calendarBetweenCmd(a *app) *cobra.Command {
 	}
 	name := calendarFlag(a, cmd)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		c, err := a.calendar(cmd.Context(), *name)
+		c, err := a.findCalendar(cmd.Context(), *name)
 		if err != nil {
 			return err
 		}
@@ -72,7 +72,7 @@ func calendarShowCmd(a *app) *cobra.Command {
 		if err != nil {
 			return cli.BadInput("năm %q không đọc được; viết như 2026", "year %q is not understood; write as in 2026", args[0])
 		}
-		c, err := a.calendar(cmd.Context(), *name)
+		c, err := a.findCalendar(cmd.Context(), *name)
 		if err != nil {
 			return err
 		}

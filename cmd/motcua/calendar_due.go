@@ -46,7 +46,7 @@ func calendarDueCmd(a *app) *cobra.Command {
 	cli.Complete(cmd, "on-supplement", "resume", "restart")
 	f.calendar = calendarFlag(a, cmd)
 	cmd.RunE = func(c *cobra.Command, _ []string) error {
-		cal, err := a.calendar(c.Context(), *f.calendar)
+		cal, err := a.findCalendar(c.Context(), *f.calendar)
 		if err != nil {
 			return err
 		}

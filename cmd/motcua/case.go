@@ -28,12 +28,12 @@ func caseOpenCmd(a *app) *cobra.Command {
 		Short: a.Say("Tiếp nhận hồ sơ của một thủ tục (tên trong danh mục, hoặc tệp)", "Open a case of a procedure (a name of the catalogue, or a file)"),
 		Args:  cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			return a.session(c.Context(), cli.Existing, func(s *session) error {
+			return a.openForUpdate(c.Context(), cli.Existing, func(s *session) error {
 				cmd, err := f.command(c.Context(), s, "")
 				if err != nil {
 					return err
 				}
-				name, err := s.procedure(c.Context(), cmd.District, args[0])
+				name, err := s.resolveProcedure(c.Context(), cmd.District, args[0])
 				if err != nil {
 					return err
 				}
@@ -41,7 +41,7 @@ func caseOpenCmd(a *app) *cobra.Command {
 					return err
 				}
 				answer, err := s.OpenCase(c.Context(), engine.Opening{Command: cmd, Procedure: name, Follows: follows, Applicant: applicant})
-				return s.answer(c.Context(), answer, err)
+				return s.printAnswer(c.Context(), answer, err)
 			})
 		},
 	}
@@ -51,8 +51,8 @@ func caseOpenCmd(a *app) *cobra.Command {
 	return c
 }
 
-// procedure finds which procedure is meant. A file is published first.
-func (s *session) procedure(ctx context.Context, district, arg string) (string, error) {
+// resolveProcedure finds which procedure is meant. A file is published first.
+func (s *session) resolveProcedure(ctx context.Context, district, arg string) (string, error) {
 	if _, err := procedures.Load(arg); err == nil {
 		return arg, nil
 	}
@@ -63,15 +63,15 @@ func (s *session) procedure(ctx context.Context, district, arg string) (string, 
 	if err != nil {
 		return "", err
 	}
-	p, err := s.Publish(ctx, beside(filepath.Dir(arg)), engine.File{Name: arg, Text: b})
+	p, err := s.Publish(ctx, lookupInFolder(filepath.Dir(arg)), engine.File{Name: arg, Text: b})
 	if err != nil {
 		return "", err
 	}
 	return p[0].Name, nil
 }
 
-// answer prints what a command did, after what it set off has happened.
-func (s *session) answer(ctx context.Context, answer engine.Answer, err error) error {
+// printAnswer prints what a command did, after what it set off has happened.
+func (s *session) printAnswer(ctx context.Context, answer engine.Answer, err error) error {
 	var refused *engine.RefusedError
 	if s.app.JSON && errors.As(err, &refused) {
 		return errors.Join(s.app.PrintJSON(view.ShowRefusal(ctx, s.Engine, s.app.Lang, refused)), err)

@@ -14,30 +14,30 @@ import (
 )
 
 func caseDoCmd(a *app) *cobra.Command {
-	return a.move(a.Say("do HỒ-SƠ SỰ-KIỆN", "do CASE EVENT"), 2,
+	return a.commandVerb(a.Say("do HỒ-SƠ SỰ-KIỆN", "do CASE EVENT"), 2,
 		a.Say("Thực hiện một bước (kể cả assign, note, resume, take_back)", "Make a move (assign, note, resume and take_back too)"),
 		func(ctx context.Context, s *session, cmd engine.Command, args []string) (engine.Answer, error) {
 			cmd.Event = args[1]
-			if err := s.attempt(ctx, engine.NounMove, engine.Scope{District: cmd.District, Case: cmd.Case}, &cmd.Event); err != nil {
+			if err := s.resolveLeniently(ctx, engine.NounMove, engine.Scope{District: cmd.District, Case: cmd.Case}, &cmd.Event); err != nil {
 				return engine.Answer{}, err
 			}
 			if officer, set := cmd.Values["officer"]; set && cmd.Event == engine.Assign && cmd.Officer == "" {
 				cmd.Officer = officer
 				delete(cmd.Values, "officer")
-				if err := s.attempt(ctx, engine.NounOfficer, engine.Scope{District: cmd.District}, &cmd.Officer); err != nil {
+				if err := s.resolveLeniently(ctx, engine.NounOfficer, engine.Scope{District: cmd.District}, &cmd.Officer); err != nil {
 					return engine.Answer{}, err
 				}
 			}
-			if err := s.sort(ctx, &cmd); err != nil {
+			if err := s.splitAmounts(ctx, &cmd); err != nil {
 				return engine.Answer{}, err
 			}
 			return s.Do(ctx, cmd)
 		})
 }
 
-// sort puts what --set names where a command bears it: time limits, which are extended.
+// splitAmounts puts what --set names where a command bears it: time limits, which are extended.
 // A paper comes as a file.
-func (s *session) sort(ctx context.Context, cmd *engine.Command) error {
+func (s *session) splitAmounts(ctx context.Context, cmd *engine.Command) error {
 	if len(cmd.Values) == 0 {
 		return nil
 	}
@@ -66,7 +66,7 @@ func (s *session) sort(ctx context.Context, cmd *engine.Command) error {
 }
 
 func caseClaimCmd(a *app) *cobra.Command {
-	return a.move(a.Say("claim HỒ-SƠ", "claim CASE"), 1, a.Say("Nhận xử lý hồ sơ của đơn vị mình", "Take a case of one's unit on"),
+	return a.commandVerb(a.Say("claim HỒ-SƠ", "claim CASE"), 1, a.Say("Nhận xử lý hồ sơ của đơn vị mình", "Take a case of one's unit on"),
 		func(ctx context.Context, s *session, cmd engine.Command, _ []string) (engine.Answer, error) {
 			cmd.Event = engine.Claim
 			return s.Do(ctx, cmd)
@@ -74,7 +74,7 @@ func caseClaimCmd(a *app) *cobra.Command {
 }
 
 func caseReleaseCmd(a *app) *cobra.Command {
-	return a.move(a.Say("release HỒ-SƠ", "release CASE"), 1, a.Say("Trả hồ sơ đã nhận về đơn vị", "Put a claimed case back into its unit"),
+	return a.commandVerb(a.Say("release HỒ-SƠ", "release CASE"), 1, a.Say("Trả hồ sơ đã nhận về đơn vị", "Put a claimed case back into its unit"),
 		func(ctx context.Context, s *session, cmd engine.Command, _ []string) (engine.Answer, error) {
 			cmd.Event = engine.Release
 			return s.Do(ctx, cmd)
@@ -82,7 +82,7 @@ func caseReleaseCmd(a *app) *cobra.Command {
 }
 
 func caseForwardCmd(a *app) *cobra.Command {
-	return a.move(a.Say("forward HỒ-SƠ --unit ĐƠN-VỊ", "forward CASE --unit UNIT"), 1,
+	return a.commandVerb(a.Say("forward HỒ-SƠ --unit ĐƠN-VỊ", "forward CASE --unit UNIT"), 1,
 		a.Say("Chuyển cho đơn vị khác trong cùng bước (--set reason=…)", "Hand over inside the step (--set reason=…)"),
 		func(ctx context.Context, s *session, cmd engine.Command, _ []string) (engine.Answer, error) {
 			if cmd.Unit == "" {
@@ -95,7 +95,7 @@ func caseForwardCmd(a *app) *cobra.Command {
 
 func caseExtendCmd(a *app) *cobra.Command {
 	var add string
-	c := a.move(a.Say("extend HỒ-SƠ THỜI-HẠN", "extend CASE CLOCK"), 2,
+	c := a.commandVerb(a.Say("extend HỒ-SƠ THỜI-HẠN", "extend CASE CLOCK"), 2,
 		a.Say("Gia hạn một thời hạn (visit: hạn của bước)", "Extend a clock (visit: the limit of the step)"),
 		func(ctx context.Context, s *session, cmd engine.Command, args []string) (engine.Answer, error) {
 			return s.Extend(ctx, cmd, args[1], add)
@@ -106,7 +106,7 @@ func caseExtendCmd(a *app) *cobra.Command {
 
 func caseEraseCmd(a *app) *cobra.Command {
 	var why string
-	c := a.move(a.Say("erase HỒ-SƠ TRƯỜNG --reason …", "erase CASE FIELD --reason …"), 2,
+	c := a.commandVerb(a.Say("erase HỒ-SƠ TRƯỜNG --reason …", "erase CASE FIELD --reason …"), 2,
 		a.Say("Xóa một dữ liệu cá nhân (applicant: người nộp; reason: mọi lý do, ghi chú)", "Erase a personal value (applicant: who applied; reason: all reasons and notes)"),
 		func(ctx context.Context, s *session, cmd engine.Command, args []string) (engine.Answer, error) {
 			if why != "" {
@@ -120,14 +120,14 @@ func caseEraseCmd(a *app) *cobra.Command {
 
 func caseAnswerCmd(a *app) *cobra.Command {
 	var text string
-	c := a.move(a.Say("answer HỒ-SƠ DẤU-HIỆU --text …", "answer CASE FINDING --text …"), 2,
+	c := a.commandVerb(a.Say("answer HỒ-SƠ DẤU-HIỆU --text …", "answer CASE FINDING --text …"), 2,
 		a.Say("Trả lời một dấu hiệu cần kiểm tra: việc gì đã xảy ra", "Answer a finding: say what happened"),
 		func(ctx context.Context, s *session, cmd engine.Command, args []string) (engine.Answer, error) {
 			if strings.TrimSpace(text) == "" {
 				return engine.Answer{}, cli.MissingFlag("--text")
 			}
 			cmd.Event, cmd.Finding, cmd.Values[engine.Reason] = engine.AnswerFinding, args[1], text
-			if err := s.attempt(ctx, engine.NounFinding, engine.Scope{District: cmd.District, Case: cmd.Case}, &cmd.Finding); err != nil {
+			if err := s.resolveLeniently(ctx, engine.NounFinding, engine.Scope{District: cmd.District, Case: cmd.Case}, &cmd.Finding); err != nil {
 				return engine.Answer{}, err
 			}
 			return s.Do(ctx, cmd)
@@ -141,19 +141,19 @@ case show.`)
 	return c
 }
 
-// move builds a verb that puts one command to one case.
-func (a *app) move(use string, args int, short string, do func(context.Context, *session, engine.Command, []string) (engine.Answer, error)) *cobra.Command {
+// commandVerb builds a verb that puts one command to one case.
+func (a *app) commandVerb(use string, args int, short string, do func(context.Context, *session, engine.Command, []string) (engine.Answer, error)) *cobra.Command {
 	var f commandFlags
 	c := &cobra.Command{
 		Use: use, Short: short, Args: cobra.ExactArgs(args),
 		RunE: func(c *cobra.Command, args []string) error {
-			return a.session(c.Context(), cli.Existing, func(s *session) error {
+			return a.openForUpdate(c.Context(), cli.Existing, func(s *session) error {
 				cmd, err := f.command(c.Context(), s, args[0])
 				if err != nil {
 					return err
 				}
 				answer, err := do(c.Context(), s, cmd, args)
-				return s.answer(c.Context(), answer, err)
+				return s.printAnswer(c.Context(), answer, err)
 			})
 		},
 	}

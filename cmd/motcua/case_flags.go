@@ -13,9 +13,9 @@ import (
 
 // commandFlags are those of every verb that puts a command to a case.
 type commandFlags struct {
-	district, as, whom, officer, id, at string
-	units, sets, docs                   []string
-	expect                              int64
+	district, as, onBehalfOf, officer, id, at string
+	units, sets, docs                         []string
+	expect                                    int64
 }
 
 func (f *commandFlags) add(a *app, c *cobra.Command) {
@@ -31,7 +31,7 @@ func (f *commandFlags) addContent(a *app, c *cobra.Command) {
 	p := c.Flags()
 	p.StringVar(&f.district, "district", "", a.Say("địa phương; bỏ trống nếu chỉ có một", "the district; may be left out if there is one"))
 	p.StringVar(&f.as, "as", "", a.Say("ai làm: mã công chức, hoặc applicant", "who acts: an officer's id, or applicant"))
-	p.StringVar(&f.whom, "for", "", a.Say("làm thay ai: công chức vắng mặt, hoặc applicant", "for whom: an officer on leave, or applicant"))
+	p.StringVar(&f.onBehalfOf, "for", "", a.Say("làm thay ai: công chức vắng mặt, hoặc applicant", "for whom: an officer on leave, or applicant"))
 	p.StringArrayVar(&f.units, "unit", nil, a.Say("đơn vị giữ tiếp theo; THÀNH-PHẦN=ĐƠN-VỊ cho hồ sơ thành phần", "the unit that holds next; CHILD=UNIT for a child"))
 	p.StringArrayVar(&f.sets, "set", nil, a.Say("TRƯỜNG=GIÁ-TRỊ; reason=…, lacks=a,b", "FIELD=VALUE; reason=…, lacks=a,b"))
 	p.StringArrayVar(&f.docs, "doc", nil, a.Say("GIẤY-TỜ=TỆP", "NAME=FILE"))
@@ -43,7 +43,7 @@ func (f *commandFlags) addContent(a *app, c *cobra.Command) {
 // for an opening.
 func (f *commandFlags) command(ctx context.Context, s *session, id string) (engine.Command, error) {
 	cmd := engine.Command{
-		ID: f.id, Case: id, Channel: engine.CommandLine, Actor: f.as, For: f.whom, Officer: f.officer, Expect: f.expect,
+		ID: f.id, Case: id, Channel: engine.CommandLine, Actor: f.as, For: f.onBehalfOf, Officer: f.officer, Expect: f.expect,
 		ChildUnits: map[string]string{}, Values: map[string]string{}, Documents: map[string]string{},
 	}
 	if f.expect < 0 {
@@ -56,10 +56,10 @@ func (f *commandFlags) command(ctx context.Context, s *session, id string) (engi
 			cmd.Unit = u
 		}
 	}
-	if err := f.values(&cmd); err != nil {
+	if err := f.parseValues(&cmd); err != nil {
 		return cmd, err
 	}
-	if err := f.papers(ctx, s, &cmd); err != nil {
+	if err := f.receiveDocuments(ctx, s, &cmd); err != nil {
 		return cmd, err
 	}
 	if f.at != "" {
@@ -72,13 +72,13 @@ func (f *commandFlags) command(ctx context.Context, s *session, id string) (engi
 			return cmd, err
 		}
 	}
-	return cmd, f.mean(ctx, s, &cmd)
+	return cmd, f.resolveNames(ctx, s, &cmd)
 }
 
-// mean puts ids in place of what people call things.
-func (f *commandFlags) mean(ctx context.Context, s *session, cmd *engine.Command) (err error) {
+// resolveNames puts ids in place of what people call things.
+func (f *commandFlags) resolveNames(ctx context.Context, s *session, cmd *engine.Command) (err error) {
 	if f.district != "" || cmd.Case == "" {
-		if cmd.District, err = s.inDistrict(ctx, f.district); err != nil {
+		if cmd.District, err = s.resolveDistrict(ctx, f.district); err != nil {
 			return err
 		}
 	}
@@ -95,7 +95,7 @@ func (f *commandFlags) mean(ctx context.Context, s *session, cmd *engine.Command
 		if *who == engine.Applicant {
 			continue
 		}
-		if err := s.attempt(ctx, engine.NounOfficer, in, who); err != nil {
+		if err := s.resolveLeniently(ctx, engine.NounOfficer, in, who); err != nil {
 			return err
 		}
 	}
@@ -110,7 +110,7 @@ func (f *commandFlags) mean(ctx context.Context, s *session, cmd *engine.Command
 	return s.resolve(ctx, engine.NounUnit, in, &cmd.Unit)
 }
 
-func (f *commandFlags) values(cmd *engine.Command) error {
+func (f *commandFlags) parseValues(cmd *engine.Command) error {
 	for _, set := range f.sets {
 		name, value, ok := strings.Cut(set, "=")
 		_, twice := cmd.Values[name]
@@ -126,14 +126,14 @@ func (f *commandFlags) values(cmd *engine.Command) error {
 	return nil
 }
 
-// papers takes in the files that the command hands in.
-func (f *commandFlags) papers(ctx context.Context, s *session, cmd *engine.Command) error {
+// receiveDocuments takes in the files that the command hands in.
+func (f *commandFlags) receiveDocuments(ctx context.Context, s *session, cmd *engine.Command) error {
 	for _, doc := range f.docs {
 		name, file, ok := strings.Cut(doc, "=")
 		if _, twice := cmd.Documents[name]; !ok || name == "" || twice {
 			return cli.BadInput("--doc %q: viết GIẤY-TỜ=TỆP, mỗi giấy tờ một lần", "--doc %q: write NAME=FILE, each paper once", doc)
 		}
-		paper, err := s.receive(ctx, file)
+		paper, err := s.receiveFile(ctx, file)
 		if err != nil {
 			return err
 		}
@@ -142,8 +142,8 @@ func (f *commandFlags) papers(ctx context.Context, s *session, cmd *engine.Comma
 	return nil
 }
 
-// receive takes in the paper of a file.
-func (s *session) receive(ctx context.Context, name string) (engine.Paper, error) {
+// receiveFile takes in the paper of a file.
+func (s *session) receiveFile(ctx context.Context, name string) (engine.Paper, error) {
 	file, size, err := cli.OpenFile(name)
 	if err != nil {
 		return engine.Paper{}, err

@@ -14,14 +14,14 @@ import (
 
 func caseListCmd(a *app) *cobra.Command {
 	var f listFlags
-	c := f.command(a, "list", a.Say("Danh sách hồ sơ: ai đang xử lý, thời hạn", "List cases: who holds them, by when"), cobra.NoArgs)
+	c := f.newCmd(a, "list", a.Say("Danh sách hồ sơ: ai đang xử lý, thời hạn", "List cases: who holds them, by when"), cobra.NoArgs)
 	f.add(a, c, 0)
 	return c
 }
 
 func caseMineCmd(a *app) *cobra.Command {
 	var f listFlags
-	c := f.command(a, "mine",
+	c := f.newCmd(a, "mine",
 		a.Say("Việc của tôi: đang xử lý, chưa phân công, làm thay, đang chờ; hạn gần nhất trước", "One's own work: held, unclaimed, as a substitute, waiting; the earliest due first"), cobra.NoArgs)
 	c.Flags().StringVar(&f.Mine, "as", "", a.Say("công chức nào", "which officer"))
 	cli.Require(c, "as")
@@ -31,9 +31,9 @@ func caseMineCmd(a *app) *cobra.Command {
 
 func caseFindCmd(a *app) *cobra.Command {
 	var f listFlags
-	c := f.command(a, a.Say("find TỪ-KHÓA", "find TEXT"),
+	c := f.newCmd(a, a.Say("find TỪ-KHÓA", "find TEXT"),
 		a.Say("Tìm theo mã hồ sơ (phần cuối là đủ), tên người nộp không dấu, số định danh, điện thoại", "Find by number (its end suffices), applicant's name without diacritics, identity or telephone number"), cobra.MinimumNArgs(1))
-	c.Flags().StringVar(&f.reader, "as", "", a.Say("ai xem: tên người nộp chỉ hiện với người được xem (bỏ trống: người giữ cơ sở dữ liệu)", "who looks: applicants are named to whom may read them (default: who keeps the database)"))
+	c.Flags().StringVar(&f.viewer, "as", "", a.Say("ai xem: tên người nộp chỉ hiện với người được xem (bỏ trống: người giữ cơ sở dữ liệu)", "who looks: applicants are named to whom may read them (default: who keeps the database)"))
 	f.add(a, c, 20)
 	return c
 }
@@ -41,20 +41,20 @@ func caseFindCmd(a *app) *cobra.Command {
 // listFlags are those of every verb that lists cases.
 type listFlags struct {
 	engine.Query
-	when            question
+	when            asOfFlags
 	order, waitsFor string
-	reader          string // who looks for a case; "" keeps the database
-	spans           view.DateFilters
+	viewer          string // who looks for a case; "" keeps the database
+	dates           view.DateFilters
 }
 
-// command builds a verb that lists cases.
-func (f *listFlags) command(a *app, use, short string, args cobra.PositionalArgs) *cobra.Command {
+// newCmd builds a verb that lists cases.
+func (f *listFlags) newCmd(a *app, use, short string, args cobra.PositionalArgs) *cobra.Command {
 	return &cobra.Command{
 		Use: use, Short: short, Args: args,
 		RunE: func(c *cobra.Command, args []string) error {
 			f.Text = strings.Join(args, " ")
-			return a.ask(c.Context(), &f.when, func(s *session) error {
-				if err := f.read(c.Context(), s); err != nil {
+			return a.openAsOf(c.Context(), &f.when, func(s *session) error {
+				if err := f.resolve(c.Context(), s); err != nil {
 					return err
 				}
 				doc, err := view.ShowCases(c.Context(), s.Engine, a.Lang, f.Query)
@@ -62,19 +62,19 @@ func (f *listFlags) command(a *app, use, short string, args cobra.PositionalArgs
 					return err
 				}
 				if f.Text != "" {
-					if err := doc.NameApplicants(c.Context(), s.Engine, func(string, string) (string, error) { return f.reader, nil }); err != nil {
+					if err := doc.NameApplicants(c.Context(), s.Engine, func(string, string) (string, error) { return f.viewer, nil }); err != nil {
 						return err
 					}
 				}
-				return s.tell(doc, doc.AsOf)
+				return s.printAsOf(doc, doc.AsOf)
 			})
 		},
 	}
 }
 
-// read puts ids in place of what people call things, and instants in place of dates.
-func (f *listFlags) read(ctx context.Context, s *session) error {
-	if err := s.filters(ctx, &f.District, &f.Procedure, &f.State, &f.Unit, &f.Officer); err != nil {
+// resolve puts ids in place of what people call things, and instants in place of dates.
+func (f *listFlags) resolve(ctx context.Context, s *session) error {
+	if err := s.resolveFilters(ctx, &f.District, &f.Procedure, &f.State, &f.Unit, &f.Officer); err != nil {
 		return err
 	}
 	if f.Mine != "" {
@@ -82,14 +82,14 @@ func (f *listFlags) read(ctx context.Context, s *session) error {
 			return err
 		}
 	}
-	if f.reader != "" {
+	if f.viewer != "" {
 		of := f.District // cases of other wards are found, too
-		if err := s.ResolveOfficer(ctx, &of, &f.reader); err != nil {
+		if err := s.ResolveOfficer(ctx, &of, &f.viewer); err != nil {
 			return err
 		}
 	}
 	f.Order, f.WaitsFor = engine.Order(f.order), procedure.WaitsFor(f.waitsFor)
-	return f.spans.Apply(&f.Query, view.DefaultOffset)
+	return f.dates.Apply(&f.Query, view.DefaultOffset)
 }
 
 func (f *listFlags) add(a *app, c *cobra.Command, limit int) {
@@ -110,9 +110,9 @@ func (f *listFlags) add(a *app, c *cobra.Command, limit int) {
 		from, until  *string
 		name, vi, en string
 	}{
-		{&f.spans.DueFrom, &f.spans.DueUntil, "due", "hạn", "due"},
-		{&f.spans.OpenedFrom, &f.spans.OpenedUntil, "opened", "tiếp nhận", "opened"},
-		{&f.spans.ChangedFrom, &f.spans.ChangedUntil, "changed", "có thay đổi gần nhất", "changed last"},
+		{&f.dates.DueFrom, &f.dates.DueUntil, "due", "hạn", "due"},
+		{&f.dates.OpenedFrom, &f.dates.OpenedUntil, "opened", "tiếp nhận", "opened"},
+		{&f.dates.ChangedFrom, &f.dates.ChangedUntil, "changed", "có thay đổi gần nhất", "changed last"},
 	} {
 		p.StringVar(of.from, of.name+"-from", "", a.Say(of.vi+" từ ngày hoặc thời điểm này", of.en+" on this date, at this instant, or later"))
 		p.StringVar(of.until, of.name+"-until", "", a.Say(of.vi+" đến hết ngày hoặc thời điểm này", of.en+" on this date, at this instant, or earlier"))
@@ -123,5 +123,5 @@ func (f *listFlags) add(a *app, c *cobra.Command, limit int) {
 	cli.Complete(c, "order", engine.Orders...)
 	cli.Complete(c, "waits-for", "applicant", "agency", "child", "date")
 	c.MarkFlagsMutuallyExclusive("open", "ended")
-	f.when.add(a, c)
+	f.when.addAt(a, c)
 }

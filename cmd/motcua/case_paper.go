@@ -11,7 +11,7 @@ import (
 // casePaperCmd is `motcua case paper`: gives a document of a case back, as it was handed
 // in.
 func casePaperCmd(a *app) *cobra.Command {
-	var q question
+	var q asOfFlags
 	var district, out string
 	c := &cobra.Command{
 		Use:     a.Say("paper HỒ-SƠ GIẤY-TỜ --out TỆP", "paper CASE NAME --out FILE"),
@@ -19,9 +19,9 @@ func casePaperCmd(a *app) *cobra.Command {
 		Example: "  motcua case paper 0001 application --out application.pdf",
 		Args:    cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
-			q.district, q.id = district, args[0]
-			return a.ask(c.Context(), &q, func(s *session) error {
-				if err := s.whichCase(c.Context(), &district, &args[0]); err != nil {
+			q.district, q.caseID = district, args[0]
+			return a.openAsOf(c.Context(), &q, func(s *session) error {
+				if err := s.resolveCase(c.Context(), &district, &args[0]); err != nil {
 					return err
 				}
 				if district == "" {
@@ -48,7 +48,7 @@ func casePaperCmd(a *app) *cobra.Command {
 	}
 	c.Flags().StringVar(&district, "district", "", a.Say("địa phương của hồ sơ", "the case's district"))
 	c.Flags().StringVar(&out, "out", "", a.Say("tệp; bỏ trống: in ra", "the file; standard output when left out"))
-	q.add(a, c)
+	q.addAt(a, c)
 	q.addEntry(a, c)
 	return c
 }

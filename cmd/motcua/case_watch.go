@@ -29,12 +29,12 @@ Names, telephone numbers and addresses of citizens are not kept, unless you ask:
   motcua case watch dat-dai.xlsx --district ward --system "Đất đai"`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, names []string) error {
-			return a.session(c.Context(), cli.Existing, func(s *session) error {
-				district, err := s.inDistrict(c.Context(), f.district)
+			return a.openForUpdate(c.Context(), cli.Existing, func(s *session) error {
+				district, err := s.resolveDistrict(c.Context(), f.district)
 				if err != nil {
 					return err
 				}
-				folder, _, err := t.open(names, 0)
+				folder, _, err := t.openLists(names, 0)
 				if err != nil {
 					return err
 				}
@@ -54,6 +54,6 @@ Names, telephone numbers and addresses of citizens are not kept, unless you ask:
 	p := c.Flags()
 	p.StringVar(&f.district, "district", "", a.Say("địa phương; bỏ trống nếu chỉ có một", "the district; may be left out if there is one"))
 	p.StringVar(&system, "system", "", a.Say("tên hệ thống đã xuất danh sách, lần nào cũng ghi như nhau (mặc định: theo mã hồ sơ)", "the system that exported the lists, named the same each time (default: by their codes)"))
-	t.reading(c)
+	t.addListFlags(c)
 	return c
 }

@@ -24,7 +24,7 @@ func catalogueListCmd(a *app) *cobra.Command {
 		Short: a.Say("Các phiên bản đã công bố, và địa phương đang dùng", "The versions that are published, and who runs them"),
 		Args:  cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return a.published(c.Context(), func(s *session) error {
+			return a.openCatalogue(c.Context(), func(s *session) error {
 				all, err := s.Catalogue(c.Context())
 				if err != nil {
 					return err
@@ -35,13 +35,13 @@ func catalogueListCmd(a *app) *cobra.Command {
 	}
 }
 
-// published has do use --db or, when there is none yet, an empty one in which the
+// openCatalogue has do use --db or, when there is none yet, an empty one in which the
 // procedures that ship are published.
-func (a *app) published(ctx context.Context, do func(*session) error) error {
+func (a *app) openCatalogue(ctx context.Context, do func(*session) error) error {
 	if !a.IsStoreMissing(ctx) {
 		return a.open(ctx, a.DB, cli.ReadOnly, do)
 	}
-	return a.rehearse(ctx, func(eng *engine.Engine) error {
+	return a.dryRun(ctx, func(eng *engine.Engine) error {
 		var files []engine.File
 		for _, name := range procedures.Names() {
 			b, err := procedures.Load(name)
@@ -63,7 +63,7 @@ func catalogueCoverageCmd(a *app) *cobra.Command {
 		Short: a.Say("Địa phương nào có thủ tục nào, phiên bản nào, làm ra sao", "Which district runs what, in which version, and how well"),
 		Args:  cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return a.ask(c.Context(), &question{}, func(s *session) error {
+			return a.openAsOf(c.Context(), &asOfFlags{}, func(s *session) error {
 				return a.PrintResult(view.ShowCoverage(c.Context(), s.Engine, a.Lang))
 			})
 		},
@@ -80,13 +80,13 @@ func cataloguePublishCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := a.rehearse(c.Context(), func(e *engine.Engine) error {
+			if err := a.dryRun(c.Context(), func(e *engine.Engine) error {
 				_, err := e.PublishCatalogue(c.Context(), files...)
 				return err
 			}); err != nil {
 				return err
 			}
-			return a.session(c.Context(), cli.Create, func(s *session) error {
+			return a.openForUpdate(c.Context(), cli.Create, func(s *session) error {
 				published, err := s.PublishCatalogue(c.Context(), files...)
 				if err != nil {
 					return err

@@ -26,16 +26,16 @@ One FILE alone: what publishing it would change. One NAME alone: what its last v
 		Example: "  motcua catalogue diff birth-registration\n  motcua catalogue diff birth-registration@1 new.yaml",
 		Args:    cobra.RangeArgs(1, 2),
 		RunE: func(c *cobra.Command, args []string) error {
-			return a.published(c.Context(), func(s *session) error {
-				to, err := s.version(c.Context(), args[len(args)-1])
+			return a.openCatalogue(c.Context(), func(s *session) error {
+				to, err := s.findVersion(c.Context(), args[len(args)-1])
 				if err != nil {
 					return err
 				}
 				var from view.Procedure
 				if len(args) == 2 {
-					from, err = s.version(c.Context(), args[0])
+					from, err = s.findVersion(c.Context(), args[0])
 				} else {
-					from, err = s.before(c.Context(), to, isPath(args[0]))
+					from, err = s.previousVersion(c.Context(), to, isPath(args[0]))
 				}
 				if err != nil {
 					return err
@@ -46,9 +46,9 @@ One FILE alone: what publishing it would change. One NAME alone: what its last v
 	}
 }
 
-// version finds a version of a procedure: a file, or one that is published, or, of
+// findVersion finds a version of a procedure: a file, or one that is published, or, of
 // those that are not, one that ships.
-func (s *session) version(ctx context.Context, arg string) (view.Procedure, error) {
+func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, error) {
 	name, number, _ := strings.Cut(arg, "@")
 	version, err := strconv.Atoi(number)
 	if number != "" && (err != nil || version < 1) {
@@ -77,10 +77,10 @@ func (s *session) version(ctx context.Context, arg string) (view.Procedure, erro
 	return view.NewProcedure(r.machine, r.definition), nil
 }
 
-// before finds what a version is compared with when none is named: the latest one that
+// previousVersion finds what a version is compared with when none is named: the latest one that
 // is published or, if it is published itself, the one before it. The result is empty
 // where there is none.
-func (s *session) before(ctx context.Context, to view.Procedure, draft bool) (view.Procedure, error) {
+func (s *session) previousVersion(ctx context.Context, to view.Procedure, draft bool) (view.Procedure, error) {
 	versions, err := s.Versions(ctx, to.Procedure)
 	if !draft {
 		versions = slices.DeleteFunc(versions, func(v int) bool { return v >= to.Version })

@@ -85,7 +85,7 @@ func (d *demo) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	tally, err := d.live(ctx, eng)
+	tally, err := d.simulate(ctx, eng)
 	if err != nil {
 		return err
 	}
@@ -102,13 +102,13 @@ func (d *demo) run(ctx context.Context) error {
 		return err
 	}
 	if !d.JSON {
-		d.next(&found)
+		d.printNextSteps(&found)
 	}
 	return nil
 }
 
-// live plays the story, with a bar on a terminal.
-func (d *demo) live(ctx context.Context, eng *engine.Engine) (city.Stats, error) {
+// simulate plays the story, with a bar on a terminal.
+func (d *demo) simulate(ctx context.Context, eng *engine.Engine) (city.Stats, error) {
 	files, err := city.SampleDistricts(d.districts)
 	if err != nil {
 		return city.Stats{}, err
@@ -129,9 +129,9 @@ func (d *demo) live(ctx context.Context, eng *engine.Engine) (city.Stats, error)
 	return town.Run(ctx)
 }
 
-// next says what to type next, beside the story: that is the same
+// printNextSteps says what to type next, beside the story: that is the same
 // wherever it is kept.
-func (d *demo) next(found *view.City) {
+func (d *demo) printNextSteps(found *view.City) {
 	a, place := d.app, " --db city.db"
 	switch {
 	case !d.keep:
@@ -140,7 +140,7 @@ func (d *demo) next(found *view.City) {
 		place = ""
 		fmt.Fprintf(a.Err, "\n%s\n", a.Say("Làm tiếp, với MOTCUA_DB là địa chỉ ấy:", "What to type next, with MOTCUA_DB set to that address:"))
 	default:
-		place = " --db " + shellWord(a.DB)
+		place = " --db " + shellQuote(a.DB)
 		fmt.Fprintf(a.Err, "\n%s\n", a.Say("Làm tiếp:", "What to type next:"))
 	}
 	fmt.Fprintf(a.Err, "  motcua case list --overdue%s\n", place)
@@ -150,8 +150,8 @@ func (d *demo) next(found *view.City) {
 	fmt.Fprintf(a.Err, "  motcua audit replay%s\n", place)
 }
 
-// shellWord quotes a file's name where a shell needs it.
-func shellWord(s string) string {
+// shellQuote quotes a file's name where a shell needs it.
+func shellQuote(s string) string {
 	if strings.ContainsFunc(s, func(c rune) bool {
 		return !strings.ContainsRune("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./", c)
 	}) {

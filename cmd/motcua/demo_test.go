@@ -145,7 +145,7 @@ func TestDemoRefusesNonsense(t *testing.T) {
 
 func TestShellWordsAreQuoted(t *testing.T) {
 	for in, want := range map[string]string{"a/b-1.db": "a/b-1.db", "my city.db": "'my city.db'", "o'clock": `'o'\''clock'`} {
-		if got := shellWord(in); got != want {
+		if got := shellQuote(in); got != want {
 			t.Errorf("shellWord(%q) = %s, want %s", in, got, want)
 		}
 	}

@@ -15,13 +15,13 @@ func districtCmd(a *app) *cobra.Command {
 }
 
 func districtShowCmd(a *app) *cobra.Command {
-	var q question
+	var q asOfFlags
 	c := &cobra.Command{
 		Use:   a.Say("show [ĐỊA-PHƯƠNG]", "show [DISTRICT]"),
 		Short: a.Say("Ai được giao việc gì, lịch nào", "Who is bound to what, by which calendar"),
 		Args:  cobra.MaximumNArgs(1),
 		RunE: func(c *cobra.Command, names []string) error {
-			return a.ask(c.Context(), &q, func(s *session) error {
+			return a.openAsOf(c.Context(), &q, func(s *session) error {
 				for i := range names {
 					if err := s.resolve(c.Context(), engine.NounDistrict, engine.Scope{}, &names[i]); err != nil {
 						return err
@@ -31,22 +31,22 @@ func districtShowCmd(a *app) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				return s.tell(doc, doc.AsOf)
+				return s.printAsOf(doc, doc.AsOf)
 			})
 		},
 	}
-	q.add(a, c)
+	q.addAt(a, c)
 	return c
 }
 
 func districtHistoryCmd(a *app) *cobra.Command {
-	var q question
+	var q asOfFlags
 	c := &cobra.Command{
 		Use:   a.Say("history ĐỊA-PHƯƠNG", "history DISTRICT"),
 		Short: a.Say("Ai đã thay đổi những gì, lúc nào, trước đó ra sao", "Who changed what, when, and what stood there before"),
 		Args:  cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, names []string) error {
-			return a.ask(c.Context(), &q, func(s *session) error {
+			return a.openAsOf(c.Context(), &q, func(s *session) error {
 				if err := s.resolve(c.Context(), engine.NounDistrict, engine.Scope{}, &names[0]); err != nil {
 					return err
 				}
@@ -54,7 +54,7 @@ func districtHistoryCmd(a *app) *cobra.Command {
 			})
 		},
 	}
-	q.add(a, c)
+	q.addAt(a, c)
 	return c
 }
 
@@ -64,7 +64,7 @@ func districtEraseCmd(a *app) *cobra.Command {
 		Short: a.Say("Xóa họ tên và tên đăng nhập của một người; nhật ký chỉ còn mã", "Erase the name and login of a person; the journals keep the id alone"),
 		Args:  cobra.ExactArgs(2),
 		RunE: func(c *cobra.Command, args []string) error {
-			return a.session(c.Context(), cli.Existing, func(s *session) error {
+			return a.openForUpdate(c.Context(), cli.Existing, func(s *session) error {
 				if err := s.resolve(c.Context(), engine.NounDistrict, engine.Scope{}, &args[0]); err != nil {
 					return err
 				}

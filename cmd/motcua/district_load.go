@@ -34,11 +34,11 @@ func districtLoadCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			err = a.rehearse(c.Context(), func(eng *engine.Engine) error {
-				_, err := eng.Publish(c.Context(), files.beside, files.procedures...)
+			err = a.dryRun(c.Context(), func(eng *engine.Engine) error {
+				_, err := eng.Publish(c.Context(), files.lookup, files.procedures...)
 				for _, d := range files.districts {
 					if err == nil {
-						_, err = eng.Load(c.Context(), d.Name, d.Text, files.beside)
+						_, err = eng.Load(c.Context(), d.Name, d.Text, files.lookup)
 					}
 				}
 				return err
@@ -46,8 +46,8 @@ func districtLoadCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.session(c.Context(), cli.Create, func(s *session) error {
-				return s.load(c.Context(), files, cmp.Or(as, register.CommandLine), at, begins)
+			return a.openForUpdate(c.Context(), cli.Create, func(s *session) error {
+				return s.loadDistricts(c.Context(), files, cmp.Or(as, register.CommandLine), at, begins)
 			})
 		},
 	}
@@ -60,7 +60,7 @@ func districtLoadCmd(a *app) *cobra.Command {
 // districtFiles are what load is given: districts, and procedures that they run.
 type districtFiles struct {
 	districts, procedures []engine.File
-	beside                engine.Lookup
+	lookup                engine.Lookup
 }
 
 // readDistricts reads all files before anything is made.
@@ -71,7 +71,7 @@ func readDistricts(args []string) (f districtFiles, err error) {
 		b, err := procedures.District(arg)
 		if isPath(arg) {
 			if dir := filepath.Dir(arg); !slices.Contains(known, dir) {
-				known, folders = append(known, dir), append(folders, beside(dir))
+				known, folders = append(known, dir), append(folders, lookupInFolder(dir))
 			}
 			if b, err = cli.ReadFile(arg); err != nil {
 				return f, err
@@ -88,20 +88,20 @@ func readDistricts(args []string) (f districtFiles, err error) {
 		}
 		*to = append(*to, engine.File{Name: arg, Text: b})
 	}
-	f.beside = anyOf(folders...)
+	f.lookup = firstOf(folders...)
 	return f, nil
 }
 
-func (s *session) load(ctx context.Context, f districtFiles, by, at string, on calendar.Date) error {
-	if err := s.begin(ctx, at); err != nil {
+func (s *session) loadDistricts(ctx context.Context, f districtFiles, by, at string, on calendar.Date) error {
+	if err := s.advanceTo(ctx, at); err != nil {
 		return err
 	}
 	doc := view.LoadResult{Districts: []view.LoadedDistrict{}}
-	if _, err := s.Publish(ctx, f.beside, f.procedures...); err != nil {
+	if _, err := s.Publish(ctx, f.lookup, f.procedures...); err != nil {
 		return err
 	}
 	for _, d := range f.districts {
-		l, err := s.loadOne(ctx, d, f.beside, by, on)
+		l, err := s.loadDistrict(ctx, d, f.lookup, by, on)
 		if err != nil {
 			return err
 		}
@@ -115,15 +115,15 @@ func (s *session) load(ctx context.Context, f districtFiles, by, at string, on c
 	return s.app.Print(doc)
 }
 
-func (s *session) loadOne(ctx context.Context, f engine.File, beside engine.Lookup, by string, on calendar.Date) (engine.LoadResult, error) {
+func (s *session) loadDistrict(ctx context.Context, f engine.File, beside engine.Lookup, by string, on calendar.Date) (engine.LoadResult, error) {
 	if on != 0 {
 		return s.Plan(ctx, on, by, f.Name, f.Text, beside)
 	}
 	return s.LoadAs(ctx, by, f.Name, f.Text, beside)
 }
 
-// begin moves a virtual clock to where a flag says.
-func (s *session) begin(ctx context.Context, at string) error {
+// advanceTo moves a virtual clock to where a flag says.
+func (s *session) advanceTo(ctx context.Context, at string) error {
 	if at == "" {
 		return nil
 	}

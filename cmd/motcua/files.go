@@ -39,10 +39,10 @@ func yamlFiles(folder string) (files []string) {
 	return files
 }
 
-// beside looks procedures up in a folder: NAME.yaml, else any definition there
+// lookupInFolder looks procedures up in a folder: NAME.yaml, else any definition there
 // that says it is NAME.
-func beside(folder string) engine.Lookup {
-	others := among(func() []string { return yamlFiles(folder) })
+func lookupInFolder(folder string) engine.Lookup {
+	others := lookupInFiles(func() []string { return yamlFiles(folder) })
 	return func(name string) ([]byte, error) {
 		if strings.Contains(name, "@") {
 			return others(name)
@@ -54,9 +54,9 @@ func beside(folder string) engine.Lookup {
 	}
 }
 
-// among looks NAME or NAME@VERSION up among files. They are read once, when it is first
+// lookupInFiles looks NAME or NAME@VERSION up among files. They are read once, when it is first
 // asked: a folder may have the files of a whole province.
-func among(files func() []string) engine.Lookup {
+func lookupInFiles(files func() []string) engine.Lookup {
 	texts, twice := map[string][]byte{}, map[string]error{}
 	read := sync.OnceFunc(func() {
 		first := map[string]string{} // files, by what they declare
@@ -84,8 +84,8 @@ func among(files func() []string) engine.Lookup {
 	}
 }
 
-// reading is a definition as read: the machine is nil when it has faults.
-type reading struct {
+// parsedProcedure is a definition as read: the machine is nil when it has faults.
+type parsedProcedure struct {
 	machine    *procedure.Machine
 	definition *procedure.Definition
 	faults     source.Faults
@@ -93,29 +93,29 @@ type reading struct {
 
 // readProcedureFile reads a definition from a file. Another procedure that it
 // names is looked up beside it, then with given, then in the shipped catalogue.
-func readProcedureFile(file string, given ...engine.Lookup) (reading, error) {
+func readProcedureFile(file string, given ...engine.Lookup) (parsedProcedure, error) {
 	b, err := cli.ReadFile(file)
 	if err != nil {
-		return reading{}, err
+		return parsedProcedure{}, err
 	}
-	var r reading
-	r.machine, r.definition, r.faults = source.Procedure(file, b, anyOf(beside(filepath.Dir(file)), anyOf(given...), procedures.Load))
+	var r parsedProcedure
+	r.machine, r.definition, r.faults = source.Procedure(file, b, firstOf(lookupInFolder(filepath.Dir(file)), firstOf(given...), procedures.Load))
 	return r, nil
 }
 
 // readProcedure reads FILE, or the shipped procedure NAME. A faulty definition
 // is an error that says all its faults.
-func readProcedure(arg string) (reading, error) {
-	var r reading
+func readProcedure(arg string) (parsedProcedure, error) {
+	var r parsedProcedure
 	if b, err := procedures.Load(arg); err == nil && !isFile(arg) {
 		r.machine, r.definition, r.faults = source.Procedure(arg+".yaml", b, procedures.Load)
 	} else if !isPath(arg) {
-		return reading{}, err
+		return parsedProcedure{}, err
 	} else if r, err = readProcedureFile(arg); err != nil {
-		return reading{}, err
+		return parsedProcedure{}, err
 	}
 	if r.machine == nil {
-		return reading{}, r.faults.Err()
+		return parsedProcedure{}, r.faults.Err()
 	}
 	return r, nil
 }
@@ -171,8 +171,8 @@ func loadIndicators(name string) (*finding.Framework, error) {
 	return procedures.ReadFramework(name, b)
 }
 
-// anyOf asks lookups in turn until one has an answer.
-func anyOf(lookups ...engine.Lookup) engine.Lookup {
+// firstOf asks lookups in turn until one has an answer.
+func firstOf(lookups ...engine.Lookup) engine.Lookup {
 	return func(name string) ([]byte, error) {
 		for _, look := range lookups {
 			if b, err := look(name); b != nil {

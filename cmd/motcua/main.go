@@ -33,7 +33,7 @@ var program = cli.Program{
 	Short: i18n.Text{VI: "Theo dõi hồ sơ một cửa: ai đang xử lý, việc phải làm, thời hạn", EN: "One-stop workflow engine: who holds a case, what they owe, by when"},
 	Setup: func(base *cli.App, root *cobra.Command) {
 		a := &app{base}
-		root.Args, root.RunE = onDisk, a.bare
+		root.Args, root.RunE = existingPaths, a.runWithoutVerb
 		root.AddCommand(
 			auditCmd(a), backupCmd(a), calendarCmd(a), caseCmd(a), catalogueCmd(a), demoCmd(a), districtCmd(a), logCmd(a), migrateCmd(a),
 			passwordCmd(a), procedureCmd(a), productsCmd(a), reportCmd(a), serveCmd(a), todayCmd(a), tokenCmd(a), versionCmd(a),

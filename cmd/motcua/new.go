@@ -17,12 +17,12 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-var fileName = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
+var validName = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
 
 // procedureNewCmd is `motcua procedure new`: a commented file to begin from,
 // which lints clean. It never overwrites.
 func procedureNewCmd(a *app) *cobra.Command {
-	return a.newCmd(a.Say("Tạo tệp TÊN.yaml để bắt đầu một thủ tục", "Write NAME.yaml to begin a procedure from"),
+	return a.newVerb(a.Say("Tạo tệp TÊN.yaml để bắt đầu một thủ tục", "Write NAME.yaml to begin a procedure from"),
 		func(name string) ([]byte, string, error) {
 			return procedures.Skeleton(name, a.Lang), "procedure lint ", nil
 		})
@@ -31,7 +31,7 @@ func procedureNewCmd(a *app) *cobra.Command {
 // calendarNewCmd is `motcua calendar new`: two years with the national days off.
 func calendarNewCmd(a *app) *cobra.Command {
 	first := time.Now().Year()
-	c := a.newCmd(a.Say("Tạo tệp TÊN.yaml để bắt đầu một lịch làm việc", "Write NAME.yaml to begin a working calendar from"),
+	c := a.newVerb(a.Say("Tạo tệp TÊN.yaml để bắt đầu một lịch làm việc", "Write NAME.yaml to begin a working calendar from"),
 		func(name string) ([]byte, string, error) {
 			text, err := procedures.CalendarSkeleton(name, a.Lang, first)
 			if err != nil {
@@ -46,7 +46,7 @@ func calendarNewCmd(a *app) *cobra.Command {
 // districtNewCmd is `motcua district new`: a small ward that runs the procedures that
 // lie in the folder, by the calendar there; else certified copies by the national one.
 func districtNewCmd(a *app) *cobra.Command {
-	return a.newCmd(a.Say("Tạo tệp TÊN.yaml để bắt đầu một địa phương, với thủ tục và lịch có trong thư mục này",
+	return a.newVerb(a.Say("Tạo tệp TÊN.yaml để bắt đầu một địa phương, với thủ tục và lịch có trong thư mục này",
 		"Write NAME.yaml to begin a district from, with the procedures and the calendar of this folder"),
 		func(name string) ([]byte, string, error) {
 			calendar := "vietnam"
@@ -64,16 +64,16 @@ func districtNewCmd(a *app) *cobra.Command {
 		})
 }
 
-// newCmd is the verb `new` of a noun: it writes a commented file, and says with which
+// newVerb is the verb `new` of a noun: it writes a commented file, and says with which
 // command on it to go on.
-func (a *app) newCmd(short string, skeleton func(name string) (text []byte, next string, err error)) *cobra.Command {
+func (a *app) newVerb(short string, skeleton func(name string) (text []byte, next string, err error)) *cobra.Command {
 	return &cobra.Command{
 		Use:   a.Say("new TÊN", "new NAME"),
 		Short: short,
 		Args:  cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			name := strings.TrimSuffix(args[0], ".yaml")
-			if !fileName.MatchString(name) || len(name) > 64 {
+			if !validName.MatchString(name) || len(name) > 64 {
 				return cli.BadInput("tên %q không dùng được; chữ thường không dấu, số và -, như «certified-copy»",
 					"name %q cannot be used; lower-case letters, digits and -, such as «certified-copy»", name)
 			}

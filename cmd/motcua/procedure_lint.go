@@ -19,7 +19,7 @@ func procedureLintCmd(a *app) *cobra.Command {
 		Args:  cobra.MinimumNArgs(1),
 		RunE: func(_ *cobra.Command, files []string) error {
 			report := view.Lint{}
-			others := among(func() []string { return files })
+			others := lookupInFiles(func() []string { return files })
 			for _, file := range files {
 				r, err := readProcedureFile(file, others)
 				var unread *cli.ExitError

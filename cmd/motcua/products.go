@@ -10,7 +10,7 @@ import (
 
 // productsCmd is `motcua products`: what an officer did in a month.
 func productsCmd(a *app) *cobra.Command {
-	var q question
+	var q asOfFlags
 	var district, officer, month string
 	c := &cobra.Command{
 		Use:   "products",
@@ -22,7 +22,7 @@ that was late already when it came says so. Notes, claims and cases passed on ar
 		Example: "  motcua products --as dung --month 2026-12",
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return a.ask(c.Context(), &q, func(s *session) error {
+			return a.openAsOf(c.Context(), &q, func(s *session) error {
 				if err := s.resolve(c.Context(), engine.NounDistrict, engine.Scope{}, &district); err != nil {
 					return err
 				}
@@ -30,7 +30,7 @@ that was late already when it came says so. Notes, claims and cases passed on ar
 				if err != nil {
 					return err
 				}
-				return s.tell(doc, doc.AsOf)
+				return s.printAsOf(doc, doc.AsOf)
 			})
 		},
 	}
@@ -39,6 +39,6 @@ that was late already when it came says so. Notes, claims and cases passed on ar
 	f.StringVar(&month, "month", "", a.Say("tháng, như 2026-12 (mặc định: tháng này)", "the month, as in 2026-12 (default: this one)"))
 	f.StringVar(&district, "district", "", a.Say("chỉ địa phương này", "this district only"))
 	cli.Require(c, "as")
-	q.add(a, c)
+	q.addAt(a, c)
 	return c
 }

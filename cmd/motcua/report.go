@@ -14,7 +14,7 @@ import (
 )
 
 func reportCmd(a *app) *cobra.Command {
-	var when question
+	var when asOfFlags
 	var q view.ReportQuery
 	var format, indicators, failOn string
 	c := &cobra.Command{
@@ -46,7 +46,7 @@ A finding accuses nobody: it is to be explained. A date in --from and --to count
 	f.StringVar(&q.Owner, "not-mine", "", a.Say("ĐƠN VỊ hoặc NGƯỜI: từng hồ sơ, giờ họ xử lý và giờ người khác xử lý", "UNIT or OFFICER: of each case, the time they had it and the time they did not"))
 	f.BoolVar(&q.Network, "network", false, a.Say("hồ sơ luân chuyển giữa các đơn vị thế nào", "how work goes between units"))
 	f.BoolVar(&q.Designed, "include-designed", false, a.Say("kể cả vòng đi lại mà thủ tục đã thiết kế sẵn", "show rounds, too, that the procedure designs in"))
-	when.add(a, c)
+	when.addAt(a, c)
 	c.MarkFlagsMutuallyExclusive("not-mine", "network")
 	formats, severities := []string{"text", "csv", "json"}, []string{"serious", "warning", "note"}
 	cli.Complete(c, "format", formats...)
@@ -78,12 +78,12 @@ A finding accuses nobody: it is to be explained. A date in --from and --to count
 				bar.Set(n)
 			}
 		}
-		return a.ask(c.Context(), &when, func(s *session) error {
+		return a.openAsOf(c.Context(), &when, func(s *session) error {
 			none := ""
-			if err := s.filters(c.Context(), &q.District, &q.Procedure, &none, &q.Unit, &none); err != nil {
+			if err := s.resolveFilters(c.Context(), &q.District, &q.Procedure, &none, &q.Unit, &none); err != nil {
 				return err
 			}
-			if err := s.owner(c.Context(), &q.District, &q.Owner); err != nil {
+			if err := s.resolveOwner(c.Context(), &q.District, &q.Owner); err != nil {
 				return err
 			}
 			doc, err := view.ShowReport(c.Context(), s.Engine, a.Lang, q)
@@ -105,8 +105,8 @@ A finding accuses nobody: it is to be explained. A date in --from and --to count
 	return c
 }
 
-// owner finds the unit, else the officer, whose account is asked for.
-func (s *session) owner(ctx context.Context, district, typed *string) error {
+// resolveOwner finds the unit, else the officer, whose account is asked for.
+func (s *session) resolveOwner(ctx context.Context, district, typed *string) error {
 	unit := *typed
 	if s.resolve(ctx, engine.NounUnit, engine.Scope{District: *district}, &unit) == nil {
 		*typed = unit

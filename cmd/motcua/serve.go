@@ -125,7 +125,7 @@ func (s *serve) run(ctx context.Context, settings []cli.Setting, keep bool) erro
 	s.PrintSettings(s.Err, settings)
 	log := slog.New(slog.NewJSONHandler(s.Err, nil))
 	if s.demo {
-		return s.city(ctx, keep, log, func(ctx context.Context, eng *engine.Engine, st store.Store) error {
+		return s.runDemo(ctx, keep, log, func(ctx context.Context, eng *engine.Engine, st store.Store) error {
 			return s.serve(ctx, l, eng, st, log)
 		})
 	}
@@ -151,11 +151,11 @@ func (s *serve) serve(ctx context.Context, l net.Listener, eng *engine.Engine, s
 		_, err := s.Backup(ctx, eng, file, false)
 		return err
 	}}
-	doors, err := s.doors(ctx, eng, st, log, metrics)
+	doors, err := s.handler(ctx, eng, st, log, metrics)
 	if err != nil {
 		return err
 	}
-	s.started(l.Addr())
+	s.printAddress(l.Addr())
 	err = server.Run(ctx, server.Config{Engine: eng, Handler: doors, Listener: l, Certificate: s.certificate, Key: s.key, Log: log, Metrics: metrics, Backups: copies})
 	if err != nil {
 		return cli.Failed(err, "máy chủ đã dừng vì lỗi", "the server stopped at a fault")
@@ -163,9 +163,9 @@ func (s *serve) serve(ctx context.Context, l net.Listener, eng *engine.Engine, s
 	return nil
 }
 
-// started says where to go, on standard output: a script that waits for the server
+// printAddress says where to go, on standard output: a script that waits for the server
 // reads one line.
-func (s *serve) started(at net.Addr) {
+func (s *serve) printAddress(at net.Addr) {
 	where := "http://" + at.String()
 	if s.certificate != "" {
 		where = "https://" + at.String()
@@ -180,8 +180,8 @@ func (s *serve) started(at net.Addr) {
 	fmt.Fprintf(s.Out, s.Say("Đang chạy ở %s\n", "Running at %s\n"), where)
 }
 
-// doors is what people and programs reach. Feeds end with ctx.
-func (s *serve) doors(ctx context.Context, eng *engine.Engine, st store.Store, log *slog.Logger, metrics *server.Metrics) (http.Handler, error) {
+// handler is what people and programs reach. Feeds end with ctx.
+func (s *serve) handler(ctx context.Context, eng *engine.Engine, st store.Store, log *slog.Logger, metrics *server.Metrics) (http.Handler, error) {
 	var sessions access.Config
 	if s.demo { // there an hour is over in a minute
 		sessions = access.Config{Session: demoSession, Idle: demoSession}

@@ -15,17 +15,17 @@ import (
 // The sample city has lived for some days when its first visitor comes, at nine in the
 // morning. From then on a minute there takes a second, and nobody waits for a night to end.
 const (
-	daysBefore  = 11
-	demoDaily   = 24 // cases that a district gets on a day
-	weeksInAll  = 40
-	quicker     = 60
-	longestWait = 2 * time.Second
-	demoSession = weeksInAll * 7 * 24 * time.Hour
+	demoWarmUpDays = 11
+	demoDaily      = 24 // cases that a district gets on a day
+	demoWeeks      = 40
+	demoSpeedUp    = 60
+	demoMaxWait    = 2 * time.Second
+	demoSession    = demoWeeks * 7 * 24 * time.Hour
 )
 
-// city has do use a sample city that goes on living meanwhile. Without --db it is gone
+// runDemo has do use a sample city that goes on living meanwhile. Without --db it is gone
 // afterwards.
-func (s *serve) city(ctx context.Context, keep bool, log *slog.Logger, do func(context.Context, *engine.Engine, store.Store) error) error {
+func (s *serve) runDemo(ctx context.Context, keep bool, log *slog.Logger, do func(context.Context, *engine.Engine, store.Store) error) error {
 	var st store.Store = memory.New(memory.Config{Virtual: true})
 	var papers store.Papers = &memory.Papers{}
 	var err error
@@ -75,11 +75,11 @@ func (s *serve) found(ctx context.Context, eng *engine.Engine) (town *city.City,
 		return nil, nil, err
 	}
 	grown = make(chan struct{})
-	morning := city.Start.AddDate(0, 0, daysBefore).Add(9 * time.Hour)
-	bar := s.Progress(daysBefore, s.Say("Dựng thành phố mẫu", "Building the sample city"))
+	morning := city.Start.AddDate(0, 0, demoWarmUpDays).Add(9 * time.Hour)
+	bar := s.Progress(demoWarmUpDays, s.Say("Dựng thành phố mẫu", "Building the sample city"))
 	var last time.Time
 	town, err = city.New(ctx, city.Config{
-		Engine: eng, Procedures: procedures.Load, Seed: 1, From: city.Start, Weeks: weeksInAll, Indicators: scale, Rate: demoRate, Daily: demoDaily, Contact: true,
+		Engine: eng, Procedures: procedures.Load, Seed: 1, From: city.Start, Weeks: demoWeeks, Indicators: scale, Rate: demoRate, Daily: demoDaily, Contact: true,
 		Pace: func(ctx context.Context, at time.Time) error {
 			if at.Before(morning) {
 				bar.Set(int(at.Sub(city.Start) / (24 * time.Hour)))
@@ -90,7 +90,7 @@ func (s *serve) found(ctx context.Context, eng *engine.Engine) (town *city.City,
 				bar.Done()
 				close(grown)
 			}
-			wait := time.NewTimer(min(at.Sub(last)/quicker, longestWait))
+			wait := time.NewTimer(min(at.Sub(last)/demoSpeedUp, demoMaxWait))
 			defer wait.Stop()
 			last = at
 			select {

@@ -18,7 +18,7 @@ import (
 func (s *serve) exporter(eng *engine.Engine, st store.Store) func(ctx context.Context, to io.Writer, as, district string, lang i18n.Lang) error {
 	return func(ctx context.Context, to io.Writer, as, district string, lang i18n.Lang) (err error) {
 		if as == "db" {
-			return s.copy(ctx, eng, to)
+			return s.exportDatabase(ctx, eng, to)
 		}
 		j, err := newExport(ctx, eng, st, lang, district)
 		if err != nil {
@@ -29,8 +29,8 @@ func (s *serve) exporter(eng *engine.Engine, st store.Store) func(ctx context.Co
 	}
 }
 
-// copy makes a copy for an audit beside, and hands it over once it is whole.
-func (s *serve) copy(ctx context.Context, eng *engine.Engine, to io.Writer) error {
+// exportDatabase makes a copy for an audit beside, and hands it over once it is whole.
+func (s *serve) exportDatabase(ctx context.Context, eng *engine.Engine, to io.Writer) error {
 	folder, err := os.MkdirTemp("", "motcua-audit-")
 	if err != nil {
 		return err

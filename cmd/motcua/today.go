@@ -54,26 +54,26 @@ Without a file it shows itself on a sample. Nothing leaves this machine.`),
 	f := c.Flags()
 	f.StringVar(&t.now, "now", "", a.Say("THỜI ĐIỂM xem (mặc định: 08:00 ngày của danh sách mới nhất)", "INSTANT to look at (default: 08:00 on the day of the latest list)"))
 	f.StringVar(&t.format, "format", "text", a.Say("text, html hoặc message (tin nhắn cho nhóm)", "text, html or message (to paste into a group)"))
-	t.reading(c)
-	cli.Complete(c, "format", mornings...)
+	t.addListFlags(c)
+	cli.Complete(c, "format", morningFormats...)
 	return c
 }
 
-// reading adds the flags that say how lists are read.
-func (t *today) reading(c *cobra.Command) {
+// addListFlags adds the flags that say how lists are read.
+func (t *today) addListFlags(c *cobra.Command) {
 	f, a := c.Flags(), t.app
 	f.BoolVar(&t.explain, "explain", false, a.Say("cho biết mỗi cột được hiểu là gì", "say what each column was taken for"))
 	f.StringArrayVar(&t.columns, "column", nil, a.Say(`"TIÊU ĐỀ=nghĩa" của một cột, ghi nhớ cạnh danh sách`, `"HEADING=meaning" of a column, kept beside the lists`))
 }
 
-// mornings are the forms that a morning has.
-var mornings = []string{"text", "html", "message"}
+// morningFormats are the forms that a morning has.
+var morningFormats = []string{"text", "html", "message"}
 
 func (t *today) run(names []string) error {
-	if !slices.Contains(mornings, t.format) {
-		return cli.BadInput("--format phải là %s", "--format must be one of %s", strings.Join(mornings, ", "))
+	if !slices.Contains(morningFormats, t.format) {
+		return cli.BadInput("--format phải là %s", "--format must be one of %s", strings.Join(morningFormats, ", "))
 	}
-	m, err := t.read(names)
+	m, err := t.readMorning(names)
 	if err != nil {
 		return err
 	}
@@ -91,8 +91,8 @@ func (t *today) run(names []string) error {
 	return err
 }
 
-// read reads the lists and finds out what they tell.
-func (t *today) read(names []string) (*watch.Morning, error) {
+// readMorning reads the lists and finds out what they tell.
+func (t *today) readMorning(names []string) (*watch.Morning, error) {
 	cal, err := loadCalendar("vietnam")
 	if err != nil {
 		return nil, err
@@ -108,7 +108,7 @@ func (t *today) read(names []string) (*watch.Morning, error) {
 		}
 		day = cal.DateOf(now)
 	}
-	folder, notes, err := t.open(names, day)
+	folder, notes, err := t.openLists(names, day)
 	if err != nil {
 		return nil, err
 	}
@@ -123,9 +123,9 @@ func (t *today) read(names []string) (*watch.Morning, error) {
 	return m, nil
 }
 
-// open reads the lists until a day, 0 for all, and says on standard error what of
+// openLists reads the lists until a day, 0 for all, and says on standard error what of
 // them could not be read. Without names it reads the sample.
-func (t *today) open(names []string, day calendar.Date) (*dossierlist.Folder, []i18n.Text, error) {
+func (t *today) openLists(names []string, day calendar.Date) (*dossierlist.Folder, []i18n.Text, error) {
 	fix := dossierlist.Corrections{}
 	for _, c := range t.columns {
 		if err := fix.Add(c); err != nil {
@@ -154,14 +154,14 @@ func (t *today) open(names []string, day calendar.Date) (*dossierlist.Folder, []
 		fmt.Fprintf(t.Err, "motcua: %s\n", n.In(t.Lang))
 	}
 	if err == nil && len(fix) > 0 {
-		t.keep(fix, names)
+		t.saveCorrections(fix, names)
 	}
 	return folder, notes, err
 }
 
-// keep writes corrections beside the lists. That a folder cannot be written to
+// saveCorrections writes corrections beside the lists. That a folder cannot be written to
 // is said, and spoils nothing.
-func (t *today) keep(fix dossierlist.Corrections, names []string) {
+func (t *today) saveCorrections(fix dossierlist.Corrections, names []string) {
 	for _, name := range names {
 		file, err := fix.Save(name)
 		if err != nil {

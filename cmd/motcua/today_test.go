@@ -66,7 +66,7 @@ func TestDraggedIntoTheWindow(t *testing.T) {
 	for _, line := range []string{dir, `"` + dir + `"`, "'" + dir + "' ", escaped, ""} {
 		var out, errs strings.Builder
 		a := &app{&cli.App{In: strings.NewReader(line + "\n"), Out: &out, Err: &errs}}
-		if err := a.dragged(); err != nil || errs.Len() > 0 {
+		if err := a.promptForFiles(); err != nil || errs.Len() > 0 {
 			t.Errorf("%s: %v %s", line, err, errs.String())
 		}
 		if want := map[bool]string{true: "A-261201-0001", false: "H88.07-"}[line != ""]; !strings.Contains(out.String(), want) {

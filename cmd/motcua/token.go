@@ -22,8 +22,8 @@ func tokenCmd(a *app) *cobra.Command {
 		tokenNewCmd(a), tokenListCmd(a), tokenRevokeCmd(a), tokenRightsCmd(a))
 }
 
-// people opens --db to say who is let in.
-func (a *app) people(ctx context.Context, mode cli.OpenMode, do func(*session, *access.Access) error) error {
+// openAccess opens --db to say who is let in.
+func (a *app) openAccess(ctx context.Context, mode cli.OpenMode, do func(*session, *access.Access) error) error {
 	return a.open(ctx, a.DB, mode, func(s *session) error {
 		known, err := access.New(s.Engine, access.Config{})
 		if err != nil {
@@ -42,8 +42,8 @@ func (f *officerFlags) add(a *app, c *cobra.Command) {
 	cli.Require(c, "as")
 }
 
-func (f *officerFlags) mean(ctx context.Context, s *session) (err error) {
-	if f.district, err = s.inDistrict(ctx, f.district); err != nil {
+func (f *officerFlags) resolve(ctx context.Context, s *session) (err error) {
+	if f.district, err = s.resolveDistrict(ctx, f.district); err != nil {
 		return err
 	}
 	return s.resolve(ctx, engine.NounOfficer, engine.Scope{District: f.district}, &f.as)
@@ -62,12 +62,12 @@ over, when it is revoked (token revoke), or when they have no post any more.`),
 		Example: "  motcua token new --as an --for 90d",
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			lasts, err := span(life)
+			lasts, err := parseLifetime(life)
 			if err != nil {
 				return err
 			}
-			return a.people(c.Context(), cli.Existing, func(s *session, known *access.Access) error {
-				if err := who.mean(c.Context(), s); err != nil {
+			return a.openAccess(c.Context(), cli.Existing, func(s *session, known *access.Access) error {
+				if err := who.resolve(c.Context(), s); err != nil {
 					return err
 				}
 				secret, made, err := known.NewToken(c.Context(), who.district, who.as, lasts)
@@ -89,8 +89,8 @@ over, when it is revoked (token revoke), or when they have no post any more.`),
 	return c
 }
 
-// span reads how long something lasts: days, or what Go calls a duration.
-func span(typed string) (time.Duration, error) {
+// parseLifetime reads how long something lasts: days, or what Go calls a duration.
+func parseLifetime(typed string) (time.Duration, error) {
 	if days, ok := strings.CutSuffix(typed, "d"); ok {
 		if n, err := strconv.Atoi(days); err == nil && n > 0 && n <= 3660 {
 			return time.Duration(n) * 24 * time.Hour, nil
@@ -108,7 +108,7 @@ func tokenListCmd(a *app) *cobra.Command {
 		Short: a.Say("Các khóa còn hiệu lực", "The tokens that are good"),
 		Args:  cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return a.people(c.Context(), cli.ReadOnly, func(s *session, known *access.Access) error {
+			return a.openAccess(c.Context(), cli.ReadOnly, func(s *session, known *access.Access) error {
 				if err := s.resolve(c.Context(), engine.NounDistrict, engine.Scope{}, &district); err != nil {
 					return err
 				}
@@ -126,7 +126,7 @@ func tokenRevokeCmd(a *app) *cobra.Command {
 		Short: a.Say("Thu hồi ngay một khóa, trên mọi máy chủ", "End a token at once, on every server"),
 		Args:  cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, ids []string) error {
-			return a.people(c.Context(), cli.Existing, func(s *session, known *access.Access) error {
+			return a.openAccess(c.Context(), cli.Existing, func(s *session, known *access.Access) error {
 				if err := known.RevokeToken(c.Context(), "", ids[0]); err != nil {
 					return err
 				}
@@ -162,8 +162,8 @@ Heads of units, auditors and administrators also need an authenticator applicati
 			if address, err := url.Parse(server); err != nil || address.Host == "" {
 				return cli.BadInput("--server phải như https://motcua.phuong.example", "--server must be as in https://motcua.ward.example")
 			}
-			return a.people(c.Context(), cli.Existing, func(s *session, known *access.Access) error {
-				if err := who.mean(c.Context(), s); err != nil {
+			return a.openAccess(c.Context(), cli.Existing, func(s *session, known *access.Access) error {
+				if err := who.resolve(c.Context(), s); err != nil {
 					return err
 				}
 				secret, until, err := known.Invite(c.Context(), who.district, who.as, access.Identity{})

@@ -15,7 +15,7 @@ func versionCmd(a *app) *cobra.Command {
 		Short: a.Say("Phiên bản chương trình", "Version of the program"),
 		Args:  cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
-			v := readVersion()
+			v := readBuildInfo()
 			if a.JSON {
 				return a.PrintJSON(v)
 			}
@@ -25,15 +25,15 @@ func versionCmd(a *app) *cobra.Command {
 	}
 }
 
-// build is what the binary knows of itself.
-type build struct {
+// buildInfo is what the binary knows of itself.
+type buildInfo struct {
 	Version  string `json:"version"`
 	Revision string `json:"revision,omitempty"`
 	Go       string `json:"go"`
 }
 
-func readVersion() build {
-	b := build{Version: "(devel)", Go: runtime.Version()}
+func readBuildInfo() buildInfo {
+	b := buildInfo{Version: "(devel)", Go: runtime.Version()}
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		return b

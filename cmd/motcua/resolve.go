@@ -19,17 +19,17 @@ func (s *session) resolve(ctx context.Context, noun engine.Noun, in engine.Scope
 	return err
 }
 
-// whichCase puts ids in place of a district, which may be left out, and a case.
-func (s *session) whichCase(ctx context.Context, district, id *string) error {
+// resolveCase puts ids in place of a district, which may be left out, and a case.
+func (s *session) resolveCase(ctx context.Context, district, id *string) error {
 	if err := s.resolve(ctx, engine.NounDistrict, engine.Scope{}, district); err != nil {
 		return err
 	}
 	return s.resolve(ctx, engine.NounCase, engine.Scope{District: *district}, id)
 }
 
-// attempt is resolve for what a command is refused for, if nobody knows it, in the words
+// resolveLeniently is resolve for what a command is refused for, if nobody knows it, in the words
 // of the procedure and with what would be possible. The nearest names are told before.
-func (s *session) attempt(ctx context.Context, noun engine.Noun, in engine.Scope, typed *string) error {
+func (s *session) resolveLeniently(ctx context.Context, noun engine.Noun, in engine.Scope, typed *string) error {
 	asked := *typed
 	err := s.resolve(ctx, noun, in, typed)
 	var unknown *engine.Error
@@ -47,16 +47,16 @@ func (s *session) attempt(ctx context.Context, noun engine.Noun, in engine.Scope
 	return nil
 }
 
-// filters puts ids in place of what cases are chosen by.
-func (s *session) filters(ctx context.Context, district, procedure, state, unit, officer *string) error {
+// resolveFilters puts ids in place of what cases are chosen by.
+func (s *session) resolveFilters(ctx context.Context, district, procedure, state, unit, officer *string) error {
 	if err := s.resolve(ctx, engine.NounDistrict, engine.Scope{}, district); err != nil {
 		return err
 	}
 	return s.ResolveFilters(ctx, district, procedure, state, unit, officer)
 }
 
-// inDistrict is the district that somebody means, or the only one there is.
-func (s *session) inDistrict(ctx context.Context, typed string) (string, error) {
+// resolveDistrict is the district that somebody means, or the only one there is.
+func (s *session) resolveDistrict(ctx context.Context, typed string) (string, error) {
 	if typed != "" {
 		return s.Resolve(ctx, engine.NounDistrict, engine.Scope{}, typed)
 	}

@@ -24,28 +24,28 @@ func init() {
 	cobra.MousetrapHelpText = "" // else cobra stops a program that was started by a double click
 }
 
-// bare is the program without a verb. Lists or folders that are dropped on its
+// runWithoutVerb is the program without a verb. Lists or folders that are dropped on its
 // icon open as a page in the browser. A double click opens a window to drag them
 // into; in a terminal, the program says what it can do.
-func (a *app) bare(c *cobra.Command, names []string) error {
+func (a *app) runWithoutVerb(c *cobra.Command, names []string) error {
 	// Finder gives Terminal the whole path of what was clicked; nobody types that.
 	clicked := mousetrap.StartedByExplorer() || runtime.GOOS == "darwin" && filepath.IsAbs(os.Args[0])
 	switch {
 	case len(names) == 0 && !clicked:
 		return c.Help()
 	case len(names) > 0:
-		err := a.show(names)
+		err := a.showInBrowser(names)
 		if err == nil || !clicked {
 			return err
 		}
 		a.PrintError(err) // and stay, for the window closes with the program
 	}
-	return a.dragged()
+	return a.promptForFiles()
 }
 
-// dragged asks for lists: terminals of all systems write the name of a file that
+// promptForFiles asks for lists: terminals of all systems write the name of a file that
 // is dragged into their window. It ends with its input.
-func (a *app) dragged() error {
+func (a *app) promptForFiles() error {
 	lines := bufio.NewScanner(a.In)
 	for {
 		fmt.Fprintln(a.Out, a.Say("Kéo một danh sách hoặc thư mục vào cửa sổ này rồi nhấn Enter. Chỉ nhấn Enter: xem danh sách mẫu.", "Drag a list or a folder into this window and press Enter. Enter alone shows a sample."))
@@ -53,18 +53,18 @@ func (a *app) dragged() error {
 			return lines.Err()
 		}
 		var names []string
-		if name := dropped(lines.Text()); name != "" {
+		if name := unquotePath(lines.Text()); name != "" {
 			names = []string{name}
 		}
-		if err := a.show(names); err != nil {
+		if err := a.showInBrowser(names); err != nil {
 			a.PrintError(err)
 		}
 	}
 }
 
-// dropped gives the name that a terminal wrote: in quotation marks, or with a
+// unquotePath gives the name that a terminal wrote: in quotation marks, or with a
 // backslash before what a shell would not take as it is.
-func dropped(line string) string {
+func unquotePath(line string) string {
 	name := strings.TrimSpace(line)
 	if n := len(name); n > 1 && name[0] == name[n-1] && (name[0] == '"' || name[0] == '\'') {
 		return name[1 : n-1]
@@ -75,8 +75,8 @@ func dropped(line string) string {
 	return regexp.MustCompile(`\\(.)`).ReplaceAllString(name, "$1")
 }
 
-// onDisk refuses what is neither a verb nor a file or folder.
-func onDisk(c *cobra.Command, names []string) error {
+// existingPaths refuses what is neither a verb nor a file or folder.
+func existingPaths(c *cobra.Command, names []string) error {
 	for _, name := range names {
 		if _, err := os.Stat(name); err != nil {
 			return cobra.NoArgs(c, names)
@@ -85,11 +85,11 @@ func onDisk(c *cobra.Command, names []string) error {
 	return nil
 }
 
-// show opens the morning's page in the browser, or the page that says why there
+// showInBrowser opens the morning's page in the browser, or the page that says why there
 // is none.
-func (a *app) show(names []string) error {
+func (a *app) showInBrowser(names []string) error {
 	var page bytes.Buffer
-	m, wrong := (&today{app: a}).read(names)
+	m, wrong := (&today{app: a}).readMorning(names)
 	var refused *dossierlist.FileError
 	switch {
 	case wrong == nil:
@@ -108,15 +108,15 @@ func (a *app) show(names []string) error {
 	default:
 		return wrong
 	}
-	if err := a.browse(page.Bytes()); err != nil {
+	if err := a.openBrowser(page.Bytes()); err != nil {
 		return cli.Failed(err, "không mở được trình duyệt", "the browser cannot be opened")
 	}
 	return wrong
 }
 
-// browse shows a page in the browser. There is one file for it, replaced each
+// openBrowser shows a page in the browser. There is one file for it, replaced each
 // time, where only its user can read it.
-func (a *app) browse(page []byte) error {
+func (a *app) openBrowser(page []byte) error {
 	dir, err := os.UserCacheDir()
 	if err != nil {
 		return err

@@ -8,16 +8,16 @@ import (
 )
 
 func caseShowCmd(a *app) *cobra.Command {
-	var q question
+	var q asOfFlags
 	var district, person string
 	c := &cobra.Command{
 		Use:   a.Say("show HỒ-SƠ", "show CASE"),
 		Short: a.Say("Ai đang xử lý, việc phải làm, thời hạn, làm gì tiếp, đã qua những đâu", "Who holds it, what they owe, by when, what is next, where it has been"),
 		Args:  cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			q.district, q.id = district, args[0]
-			return a.ask(c.Context(), &q, func(s *session) error {
-				if err := s.whichCase(c.Context(), &district, &args[0]); err != nil {
+			q.district, q.caseID = district, args[0]
+			return a.openAsOf(c.Context(), &q, func(s *session) error {
+				if err := s.resolveCase(c.Context(), &district, &args[0]); err != nil {
 					return err
 				}
 				if person != engine.Applicant {
@@ -29,19 +29,19 @@ func caseShowCmd(a *app) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				return s.tell(doc, doc.AsOf)
+				return s.printAsOf(doc, doc.AsOf)
 			})
 		},
 	}
 	c.Flags().StringVar(&person, "as", "", a.Say("ai xem: lý do và ghi chú chỉ hiện với người được xem (bỏ trống: người giữ cơ sở dữ liệu)", "who looks: reasons and notes show to whom may read them (default: who keeps the database)"))
-	q.add(a, c)
+	q.addAt(a, c)
 	q.addEntry(a, c)
 	c.Flags().StringVar(&district, "district", "", a.Say("địa phương của hồ sơ", "the case's district"))
 	return c
 }
 
 func caseOptionsCmd(a *app) *cobra.Command {
-	var when question
+	var when asOfFlags
 	var f commandFlags
 	var o engine.Opening
 	c := &cobra.Command{
@@ -54,7 +54,7 @@ func caseOptionsCmd(a *app) *cobra.Command {
 			return cobra.RangeArgs(1, 2)(c, args)
 		},
 		RunE: func(c *cobra.Command, args []string) error {
-			return a.ask(c.Context(), &when, func(s *session) (err error) {
+			return a.openAsOf(c.Context(), &when, func(s *session) (err error) {
 				args = append(args, "", "")
 				if o.Command, err = f.command(c.Context(), s, args[0]); err != nil {
 					return err
@@ -64,7 +64,7 @@ func caseOptionsCmd(a *app) *cobra.Command {
 					return err
 				}
 				if o.Event = args[1]; o.Event != "" {
-					if err := s.attempt(c.Context(), engine.NounMove, in, &o.Event); err != nil {
+					if err := s.resolveLeniently(c.Context(), engine.NounMove, in, &o.Event); err != nil {
 						return err
 					}
 				}
@@ -72,40 +72,40 @@ func caseOptionsCmd(a *app) *cobra.Command {
 				if err != nil {
 					return err
 				}
-				return s.tell(doc, doc.AsOf)
+				return s.printAsOf(doc, doc.AsOf)
 			})
 		},
 	}
 	f.addContent(a, c)
 	c.Flags().StringVar(&o.Procedure, "open", "", a.Say("để tiếp nhận hồ sơ mới của thủ tục này", "to open a case of this procedure"))
-	when.add(a, c)
+	when.addAt(a, c)
 	return c
 }
 
 func caseDueCmd(a *app) *cobra.Command {
-	var q question
+	var q asOfFlags
 	var district, clock string
 	c := &cobra.Command{
 		Use:   a.Say("due HỒ-SƠ", "due CASE"),
 		Short: a.Say("Vì sao đến hạn ngày này: từng ngày được tính, ngày nghỉ, tạm dừng, gia hạn, căn cứ", "Why this date: every day counted, closures, pauses, extensions, the law"),
 		Args:  cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
-			q.district, q.id = district, args[0]
-			return a.ask(c.Context(), &q, func(s *session) error {
-				if err := s.whichCase(c.Context(), &district, &args[0]); err != nil {
+			q.district, q.caseID = district, args[0]
+			return a.openAsOf(c.Context(), &q, func(s *session) error {
+				if err := s.resolveCase(c.Context(), &district, &args[0]); err != nil {
 					return err
 				}
 				doc, err := view.ShowCaseDues(c.Context(), s.Engine, a.Lang, district, args[0], clock)
 				if err != nil {
 					return err
 				}
-				return s.tell(doc, doc.AsOf)
+				return s.printAsOf(doc, doc.AsOf)
 			})
 		},
 	}
 	c.Flags().StringVar(&district, "district", "", a.Say("địa phương của hồ sơ", "the case's district"))
 	c.Flags().StringVar(&clock, "clock", "", a.Say("chỉ thời hạn này (visit: hạn của bước)", "this clock only (visit: the limit of the step)"))
-	q.add(a, c)
+	q.addAt(a, c)
 	q.addEntry(a, c)
 	return c
 }
