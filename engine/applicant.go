@@ -27,28 +27,28 @@ const (
 // caller named a case to follow, c follows the last one of this applicant and
 // procedure that was given back shortly before: what comes again is no new
 // matter. It may be one all the same, which only people can tell.
-func (x *request) recognise(ctx context.Context, c *casefile.Case) error {
-	handle, err := x.handle(ctx, c.District)
+func (e *Engine) recognise(ctx context.Context, r *request, c *casefile.Case) error {
+	handle, err := e.handle(ctx, r, c.District)
 	if errors.Is(err, store.ErrNotFound) {
 		return nil // nor will the case be opened
 	}
 	if err != nil {
 		return err
 	}
-	x.private = append(x.private, store.PrivateValue{Name: store.HandleName, Value: handle})
+	r.private = append(r.private, store.PrivateValue{Name: store.HandleName, Value: handle})
 	if c.Follows != "" {
 		return nil
 	}
-	logs, err := x.Logs(ctx, c.District)
+	logs, err := e.Logs(ctx, c.District)
 	if err != nil {
 		return err
 	}
 	var keys []store.Key
 	for _, name := range logs {
-		if handle, err = x.handle(ctx, name); err != nil { // each log has a secret of its own
+		if handle, err = e.handle(ctx, r, name); err != nil { // each log has a secret of its own
 			return err
 		}
-		ids, err := x.store.CasesByHandle(ctx, name, handle, maxApplicantCases)
+		ids, err := e.store.CasesByHandle(ctx, name, handle, maxApplicantCases)
 		if err != nil {
 			return err
 		}
@@ -59,37 +59,37 @@ func (x *request) recognise(ctx context.Context, c *casefile.Case) error {
 	if len(keys) == 0 {
 		return nil
 	}
-	rows, err := x.store.Rows(ctx, keys)
+	rows, err := e.store.Rows(ctx, keys)
 	if err != nil {
 		return err
 	}
-	return x.inferPredecessor(ctx, c, rows)
+	return e.inferPredecessor(ctx, r, c, rows)
 }
 
 // handle is what the cases of the applicant and procedure bear in a district.
-func (x *request) handle(ctx context.Context, district string) ([]byte, error) {
-	secret, err := x.secret(ctx, district)
+func (e *Engine) handle(ctx context.Context, r *request, district string) ([]byte, error) {
+	secret, err := e.secret(ctx, district)
 	if err != nil {
 		return nil, err
 	}
-	return record.Handle(secret, x.opening.Procedure, x.opening.Applicant), nil
+	return record.Handle(secret, r.opening.Procedure, r.opening.Applicant), nil
 }
 
 // inferPredecessor lets c follow the case among rows that it goes on with, if there is
 // one.
-func (x *request) inferPredecessor(ctx context.Context, c *casefile.Case, rows []store.Row) error {
+func (e *Engine) inferPredecessor(ctx context.Context, r *request, c *casefile.Case, rows []store.Row) error {
 	slices.SortFunc(rows, func(a, b store.Row) int { return b.At.Compare(a.At) })
 	for _, row := range rows {
-		ending := !row.Wake.IsZero() && !row.Wake.After(x.now) // perhaps, and nobody swept
-		ended := mayResubmit(procedure.Outcome(row.Outcome)) && x.now.Sub(row.At) <= resubmissionWindow
-		if !ending && !ended || slices.ContainsFunc(rows, func(r store.Row) bool { return r.Follows == row.Case }) {
+		ending := !row.Wake.IsZero() && !row.Wake.After(r.now) // perhaps, and nobody swept
+		ended := mayResubmit(procedure.Outcome(row.Outcome)) && r.now.Sub(row.At) <= resubmissionWindow
+		if !ending && !ended || slices.ContainsFunc(rows, func(other store.Row) bool { return other.Follows == row.Case }) {
 			continue
 		}
-		b, err := x.node.Predecessor(ctx, row.District, row.Case, x.opening.Procedure, x.now)
+		b, err := e.node.Predecessor(ctx, row.District, row.Case, r.opening.Procedure, r.now)
 		if err != nil {
 			return err
 		}
-		if ago := x.now.Sub(b.Ended); mayResubmit(b.Outcome) && ago >= 0 && ago <= resubmissionWindow {
+		if ago := r.now.Sub(b.Ended); mayResubmit(b.Outcome) && ago >= 0 && ago <= resubmissionWindow {
 			b.Inferred = true
 			c.Follows, c.Predecessor = row.Case.String(), b
 			return nil

@@ -13,30 +13,67 @@ import (
 	"github.com/motcua/motcua/engine/store/record"
 )
 
-// Do puts a command to a case. What fell due before is settled first and
-// stands even if the command is refused. When Do returns without an error the
-// command's entry is durable.
+// Do executes a command on a case. Whatever fell due before the command is settled first,
+// and stays committed even if the command is refused. When Do returns without an error,
+// the command's entry is durable.
 func (e *Engine) Do(ctx context.Context, cmd Command) (Answer, error) {
-	x, err := e.newRequest(ctx, cmd, nil)
+	r, err := e.newRequest(ctx, cmd, nil)
 	if err != nil {
 		return Answer{}, err
 	}
-	k, err := e.locateOwn(ctx, cmd.District, cmd.Case)
-	if err != nil {
-		return Answer{}, err
-	}
-	x.cmd.District, x.cmd.Case = k.District, k.Case.String()
-	if !cmd.At.IsZero() {
-		if err := e.node.SettleFamily(ctx, k.District, k.Case, x.now); err != nil {
+	if !cmd.At.IsZero() { // the command moves a virtual clock, so nobody has swept up to it
+		if err := e.node.SettleFamily(ctx, r.key.District, r.key.Case, r.now); err != nil {
 			return Answer{}, wrap(err)
 		}
 	}
 	if cmd.Event == AnswerFinding {
-		if x.question, err = x.questionFor(ctx); err != nil {
+		if r.question, err = e.questionFor(ctx, r); err != nil {
 			return Answer{}, err
 		}
 	}
-	return x.execute(ctx, node.Request{District: k.District, Case: k.Case, At: x.now})
+	return e.execute(ctx, r)
+}
+
+// execute is the write path of every command: load, prepare, decide, commit, answer.
+func (e *Engine) execute(ctx context.Context, r *request) (Answer, error) {
+	if err := e.checkPapers(ctx, r); err != nil {
+		return Answer{}, err
+	}
+
+	// Load the case with its procedure, calendar and register.
+	tx, err := e.node.Load(ctx, r.target())
+	if err != nil {
+		return Answer{}, e.requestError(ctx, r, err)
+	}
+	defer tx.Close()
+
+	// Prepare the command: parse its values and replace personal ones with commitments.
+	cmd, err := r.prepare(tx.Loaded.Machine, tx.Loaded.Calendar)
+	if err != nil {
+		return Answer{}, wrap(err)
+	}
+
+	// Decide and commit. If another writer was faster, Commit reloads the case.
+	for done := false; !done; {
+		tx.Decide(cmd)
+		if done, err = tx.Commit(ctx, r.private); err != nil {
+			return Answer{}, e.requestError(ctx, r, err)
+		}
+	}
+
+	// Answer from the decision, without reading the case again.
+	switch res := &tx.Result; {
+	case res.First != nil:
+		return e.replay(ctx, r, *res.First)
+	case res.Refusal != nil:
+		return Answer{}, e.refusalError(ctx, r, res.Refusal)
+	default:
+		e.node.AttachPapers(ctx, res.Entry)
+		return Answer{
+			Command: cmd.ID, District: r.key.District, Case: r.key.Case.String(), Number: res.Number.String(),
+			Entry: *res.Entry, after: res.After, machine: tx.Loaded.Machine,
+		}, nil
+	}
 }
 
 // OpenCase opens a case of a procedure that the district runs. The case's id
@@ -48,31 +85,31 @@ func (e *Engine) OpenCase(ctx context.Context, o Opening) (Answer, error) {
 		return Answer{}, &Error{Kind: ErrInvalid, Message: bilingual("lệnh tiếp nhận hồ sơ không nêu hồ sơ hay sự kiện", "an opening names neither a case nor an event")}
 	}
 	o.Event = casefile.EventOpen
-	x, err := e.newRequest(ctx, o.Command, &o)
+	r, err := e.newRequest(ctx, o.Command, &o)
 	if err != nil {
 		return Answer{}, err
 	}
-	c := &casefile.Case{ID: x.id.String(), District: o.District}
+	c := r.newCase
 	if o.Follows != "" {
 		k, err := e.locate(ctx, o.District, o.Follows)
 		if err != nil {
 			return Answer{}, err
 		}
-		if c.Predecessor, err = e.node.Predecessor(ctx, k.District, k.Case, o.Procedure, x.now); err != nil {
+		if c.Predecessor, err = e.node.Predecessor(ctx, k.District, k.Case, o.Procedure, r.now); err != nil {
 			return Answer{}, notFound(err, noCase(o.District, o.Follows))
 		}
 		o.Follows, c.Follows = k.Case.String(), k.Case.String()
 	}
 	if o.Applicant != "" {
-		if c.Applicant, err = x.commitTo(record.ApplicantName, []byte(o.Applicant)); err != nil {
+		if c.Applicant, err = r.commitTo(record.ApplicantName, []byte(o.Applicant)); err != nil {
 			return Answer{}, err
 		}
-		x.private = append(x.private, record.SearchValues(record.ApplicantName, o.Applicant)...)
-		if err := x.recognise(ctx, c); err != nil {
+		r.private = append(r.private, record.SearchValues(record.ApplicantName, o.Applicant)...)
+		if err := e.recognise(ctx, r, c); err != nil {
 			return Answer{}, wrap(err)
 		}
 	}
-	return x.execute(ctx, node.Request{District: o.District, Case: x.id, At: x.now, Open: c, Procedure: o.Procedure})
+	return e.execute(ctx, r)
 }
 
 // Extend makes the move of the present state that extends a clock ("visit" for
@@ -128,106 +165,80 @@ func (e *Engine) extensionEvent(ctx context.Context, cmd Command, clock string) 
 	}}
 }
 
-// execute has the command decided and makes the answer.
-func (x *request) execute(ctx context.Context, o node.Request) (Answer, error) {
-	if err := x.checkPapers(ctx); err != nil {
-		return Answer{}, err
-	}
-	o.Prepare, o.Whole = x.prepare, x.cmd.Event == TakeBack
-	o.Keep = func(*casefile.Entry) []store.PrivateValue { return x.private }
-	res, err := x.node.Execute(ctx, o)
-	if errors.Is(err, node.ErrOvertaken) {
-		return Answer{}, &Error{Kind: ErrConflict, Message: bilingual("hồ sơ đang bị nhiều người cùng sửa", "too many others are changing the case"), Hint: bilingual("thử lại", "try again"), Err: err}
-	}
-	if err != nil && x.opening != nil {
-		return Answer{}, x.openingError(ctx, err)
-	}
-	if err != nil {
-		return Answer{}, notFound(err, noCase(o.District, o.Case.String()))
-	}
-	switch {
-	case res.First != nil:
-		return x.replay(ctx, *res.First)
-	case res.Refusal != nil:
-		return Answer{}, x.refusalError(ctx, o, res.Refusal)
-	}
-	a := Answer{Command: x.id.String(), District: o.District, Case: o.Case.String(), Number: res.Number.String(), Entry: res.Entries[res.Made]}
-	x.node.AttachPapers(ctx, &a.Entry)
-	a.after, a.machine = res.After, res.Machine
-	return a, nil
-}
-
 // replay answers a command that was accepted before: with the entry it made
 // then, if it is the same command.
-func (x *request) replay(ctx context.Context, first store.Record) (Answer, error) {
+func (e *Engine) replay(ctx context.Context, r *request, first store.Record) (Answer, error) {
 	entry, err := record.DecodeEntry(first)
 	if err != nil {
 		return Answer{}, wrap(err)
 	}
-	beside, err := x.store.Private(ctx, x.cmd.District, first.Case)
+	beside, err := e.store.Private(ctx, r.cmd.District, first.Case)
 	if err != nil {
 		return Answer{}, wrap(err)
 	}
 	beside = slices.DeleteFunc(beside, func(p store.PrivateValue) bool { return p.Seq != first.Seq })
 	// Once something was erased the commands cannot be compared any more.
-	if digest, hidden := x.digest(beside); digest != entry.Digest && hidden == len(record.Commitments(&entry)) {
-		x.config.Log.WarnContext(ctx, "a command id came again with other content", "district", x.cmd.District, "case", first.Case.String(), "command", x.id.String())
+	if digest, hidden := r.digest(beside); digest != entry.Digest && hidden == len(record.Commitments(&entry)) {
+		e.config.Log.WarnContext(ctx, "a command id came again with other content", "district", r.cmd.District, "case", first.Case.String(), "command", r.id.String())
 		return Answer{}, &Error{Kind: ErrConflict,
 			Message: bilingual("mã của lệnh này đã dùng cho một lệnh khác", "the id of this command was used for another command"),
 			Hint:    bilingual("dùng mã mới cho lệnh mới", "use a new id for a new command")}
 	}
 	if entry.Kind == casefile.RefusedByPolicy {
-		return Answer{}, x.loopPolicyError(ctx, first.Case, &entry)
+		return Answer{}, e.loopPolicyError(ctx, r, first.Case, &entry)
 	}
-	row, err := x.node.CaseRow(ctx, x.cmd.District, first.Case)
+	row, err := e.node.CaseRow(ctx, r.cmd.District, first.Case)
 	if err != nil {
 		return Answer{}, wrap(err)
 	}
-	return Answer{Command: x.id.String(), District: x.cmd.District, Case: first.Case.String(), Number: row.Number.String(), Entry: entry, Replayed: true}, nil
+	return Answer{Command: r.id.String(), District: r.cmd.District, Case: first.Case.String(), Number: row.Number.String(), Entry: entry, Replayed: true}, nil
 }
 
 // loopPolicyError is the refusal that an entry of that kind records.
-func (x *request) loopPolicyError(ctx context.Context, id uuid.UUID, entry *casefile.Entry) error {
-	c, m, err := x.loadCase(ctx, x.cmd.District, id.String())
+func (e *Engine) loopPolicyError(ctx context.Context, r *request, id uuid.UUID, entry *casefile.Entry) error {
+	c, m, err := e.loadCase(ctx, r.cmd.District, id.String())
 	if err != nil {
 		return err
 	}
-	r := &casefile.Refusal{Code: casefile.CodeLoopPolicy, Event: entry.Event, State: c.State, Names: []string{entry.Handover.From, entry.Handover.To}}
+	refusal := &casefile.Refusal{Code: casefile.CodeLoopPolicy, Event: entry.Event, State: c.State, Names: []string{entry.Handover.From, entry.Handover.To}}
 	if m.LoopPolicy != nil {
-		r.Reason = m.LoopPolicy.Refuse
+		refusal.Reason = m.LoopPolicy.Refuse
 	}
-	return &RefusedError{District: c.District, Case: c.ID, Refusal: r}
+	return &RefusedError{District: c.District, Case: c.ID, Refusal: refusal}
 }
 
-// refusalError makes the error of a refusal; of an overtaken command with what
-// changed since.
-func (x *request) refusalError(ctx context.Context, o node.Request, r *casefile.Refusal) error {
-	out := &RefusedError{District: o.District, Case: o.Case.String(), Refusal: r}
-	x.useDisplayNames(ctx, o.District, r)
-	if r.Code != casefile.CodeStale {
-		return out
+// refusalError returns a refusal as an error. If the caller's Expect was stale, the error
+// carries the entries that the caller has not seen.
+func (e *Engine) refusalError(ctx context.Context, r *request, refusal *casefile.Refusal) error {
+	refused := &RefusedError{District: r.key.District, Case: r.key.Case.String(), Refusal: refusal}
+	e.useDisplayNames(ctx, r.key.District, refusal)
+	if refusal.Code != casefile.CodeStale {
+		return refused
 	}
-	for rec, err := range x.store.Journal(ctx, o.District, o.Case, x.cmd.Expect) {
+	for rec, err := range e.store.Journal(ctx, r.key.District, r.key.Case, r.cmd.Expect) {
 		if err != nil {
-			break // the refusal stands; what changed can be asked for again
+			break // the refusal holds; the caller can read the journal later
 		}
 		if entry, err := record.DecodeEntry(rec); err == nil {
-			out.Since = append(out.Since, entry)
+			refused.Since = append(refused.Since, entry)
 		}
 	}
-	return out
+	return refused
 }
 
-// openingError says that a district does not run a procedure, or is not there.
-func (x *request) openingError(ctx context.Context, err error) error {
-	district, name := x.opening.District, x.opening.Procedure
-	if errors.Is(err, node.ErrNoDistrict) {
-		return &Error{Kind: ErrNotFound, Message: noDistrict(district),
+// requestError explains an error of the node in terms of the request.
+func (e *Engine) requestError(ctx context.Context, r *request, err error) error {
+	switch {
+	case errors.Is(err, node.ErrOvertaken):
+		return &Error{Kind: ErrConflict, Message: bilingual("hồ sơ đang bị nhiều người cùng sửa", "too many others are changing the case"), Hint: bilingual("thử lại", "try again"), Err: err}
+	case r.newCase == nil:
+		return notFound(err, noCase(r.cmd.District, r.cmd.Case))
+	case errors.Is(err, node.ErrNoDistrict):
+		return &Error{Kind: ErrNotFound, Message: noDistrict(r.cmd.District),
 			Hint: bilingual("nạp bằng motcua district load TỆP", "load it with motcua district load FILE")}
-	}
-	if errors.Is(err, store.ErrNotFound) {
-		here := x.districtTitle(ctx, district)
-		return &Error{Kind: ErrNotFound, Message: bilingual(here.VI+" không thực hiện thủ tục «"+name+"»", here.EN+" does not run procedure «"+name+"»"),
+	case errors.Is(err, store.ErrNotFound):
+		district, name := e.districtTitle(ctx, r.cmd.District), r.opening.Procedure
+		return &Error{Kind: ErrNotFound, Message: bilingual(district.VI+" không thực hiện thủ tục «"+name+"»", district.EN+" does not run procedure «"+name+"»"),
 			Hint: bilingual("ghi thủ tục vào tệp địa phương rồi nạp lại", "list it in the district file and load that again")}
 	}
 	return wrap(err)

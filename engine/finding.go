@@ -134,9 +134,9 @@ func questionOf(f *finding.Finding, parties []finding.Party) *casefile.Question 
 
 // questionFor is the question that the command answers. Nobody can answer what the case does not
 // show, or shows no more; but the same command sent again gets its first answer.
-func (x *request) questionFor(ctx context.Context) (*casefile.Question, error) {
-	v, err := x.loadEvidence(ctx, x.cmd.District, x.cmd.Case, x.now)
-	if i := finding.IndexByID(v.found, x.cmd.Finding); i >= 0 {
+func (e *Engine) questionFor(ctx context.Context, r *request) (*casefile.Question, error) {
+	v, err := e.loadEvidence(ctx, r.cmd.District, r.cmd.Case, r.now)
+	if i := finding.IndexByID(v.found, r.cmd.Finding); i >= 0 {
 		return questionOf(&v.found[i], v.found[i].Parties), err
 	}
 	return &casefile.Question{}, err
@@ -173,26 +173,28 @@ func (f *Finding) Ready(cal *calendar.Calendar, at time.Time) bool {
 	return err == nil && due.Before(at)
 }
 
-// addAnswerOption adds to what can be done to a case the answer that somebody is waited for, with
-// its form.
-func (x *request) addAnswerOption(ctx context.Context, r node.Request, c *casefile.Case, options []casefile.Option) ([]casefile.Option, error) {
-	choices, err := x.unansweredFindings(ctx, c, x.cmd.Actor, x.cmd.For, r.At)
-	given := x.cmd.Finding
-	if err != nil || len(choices) == 0 && given == "" {
+// addAnswerOption adds the option to answer a finding, with its form, if a finding waits
+// for the actor or the request names one.
+func (e *Engine) addAnswerOption(ctx context.Context, r *request, c *node.LoadedCase, options []casefile.Option) ([]casefile.Option, error) {
+	choices, err := e.unansweredFindings(ctx, c.Case, r.cmd.Actor, r.cmd.For, r.now)
+	isChosen := r.cmd.Finding != ""
+	if err != nil || len(choices) == 0 && !isChosen {
 		return options, err
 	}
-	if x.cmd.Event = AnswerFinding; given == "" {
-		x.cmd.Finding = choices[0].Value // whoever may answer this one is asked for a choice
+	r.cmd.Event = AnswerFinding
+	if !isChosen {
+		r.cmd.Finding = choices[0].Value // any finding that they may answer yields the form
 	}
-	if x.question, err = x.questionFor(ctx); err != nil {
+	if r.question, err = e.questionFor(ctx, r); err != nil {
 		return nil, err
 	}
-	_, _, form, err := x.node.Options(ctx, r)
+	form, err := r.forms(c)
 	if err != nil {
 		return nil, wrap(err)
 	}
-	form[0].Fields = append([]casefile.Field{{
-		Name: "finding", Title: bilingual("Dấu hiệu cần kiểm tra", "Finding"), Kind: casefile.FindingField, Need: casefile.Required, Filled: given != "", Choices: choices,
-	}}, form[0].Fields...)
+	form[0].Fields = slices.Insert(slices.Clip(form[0].Fields), 0, casefile.Field{
+		Name: "finding", Title: bilingual("Dấu hiệu cần kiểm tra", "Finding"),
+		Kind: casefile.FindingField, Need: casefile.Required, Filled: isChosen, Choices: choices,
+	})
 	return append(slices.DeleteFunc(options, func(o casefile.Option) bool { return o.Event == AnswerFinding }), form...), nil
 }

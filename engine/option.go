@@ -10,6 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/store"
 )
 
 // Option is an event that the procedure offers now.
@@ -49,46 +50,54 @@ func (e *Engine) Options(ctx context.Context, o Opening) ([]Option, error) {
 	if err != nil {
 		return nil, err
 	}
-	x := &request{Engine: e, cmd: o.Command, opening: &o, now: now}
-	r := node.Request{District: o.District, At: now, Prepare: x.prepare}
+	r := &request{cmd: o.Command, opening: &o, now: now, random: e.config.Random, key: store.Key{District: o.District}}
 	if o.Case == "" {
-		r.Open, r.Procedure = &casefile.Case{ID: r.Case.String(), District: o.District}, o.Procedure
+		r.newCase = &casefile.Case{ID: r.key.Case.String(), District: o.District}
 	} else {
-		k, err := e.locateOwn(ctx, o.District, o.Case)
+		r.key, err = e.locateOwn(ctx, o.District, o.Case)
 		if err == nil {
-			err = e.project(ctx, k)
+			err = e.project(ctx, r.key)
 		}
 		if err == nil && o.Event == casefile.EventErase && len(o.Lacks) == 1 {
-			_, err = x.selectErased(ctx, k, o.Lacks[0])
+			_, err = e.selectErased(ctx, r, o.Lacks[0])
 		}
 		if err != nil {
 			return nil, err
 		}
-		r.District, r.Case = k.District, k.Case
 	}
-	m, c, options, err := e.node.Options(ctx, r)
-	if err != nil && r.Open != nil {
-		return nil, x.openingError(ctx, err)
-	}
+	c, err := e.node.Peek(ctx, r.target())
 	if err != nil {
-		return nil, notFound(err, noCase(o.District, o.Case))
+		return nil, e.requestError(ctx, r, err)
+	}
+	options, err := r.forms(c)
+	if err != nil {
+		return nil, e.requestError(ctx, r, err)
 	}
 	if o.Case != "" && (o.Event == "" || o.Event == AnswerFinding) {
-		if options, err = x.addAnswerOption(ctx, r, c, options); err != nil {
+		if options, err = e.addAnswerOption(ctx, r, c, options); err != nil {
 			return nil, err
 		}
 	}
-	names, err := e.Names(ctx, r.District)
+	names, err := e.Names(ctx, r.key.District)
 	if err != nil {
 		return nil, err
 	}
-	list := describeOptions(m, names, c, options)
+	list := describeOptions(c.Machine, names, c.Case, options)
 	for i := range list {
 		if refusal := list[i].Refusal; refusal != nil {
-			e.useDisplayNames(ctx, r.District, refusal)
+			e.useDisplayNames(ctx, r.key.District, refusal)
 		}
 	}
-	return list, e.sortOptions(ctx, m, c.State, list)
+	return list, e.sortOptions(ctx, c.Machine, c.Case.State, list)
+}
+
+// forms returns the options of a case, given what the request has filled in so far.
+func (r *request) forms(c *node.LoadedCase) ([]casefile.Option, error) {
+	cmd, err := r.prepare(c.Machine, c.Calendar)
+	if err != nil {
+		return nil, err
+	}
+	return c.Forms(cmd, r.now)
 }
 
 // sortOptions puts what can be done, and what its forms ask for, into the order of the

@@ -156,20 +156,20 @@ func (p *paperID) name() string { return node.PaperName(record.Commitment(p.salt
 
 // checkPapers refuses a command with papers that were not received, were handed in before,
 // or are about to be thrown away. One that was accepted before is answered all the same.
-func (x *request) checkPapers(ctx context.Context) error {
-	if x.node.Papers == nil {
+func (e *Engine) checkPapers(ctx context.Context, r *request) error {
+	if e.node.Papers == nil {
 		return nil
 	}
-	for _, name := range sortedKeys(x.cmd.Documents) {
-		id, ok := parsePaperID(x.cmd.Documents[name])
+	for _, name := range sortedKeys(r.cmd.Documents) {
+		id, ok := parsePaperID(r.cmd.Documents[name])
 		if !ok {
 			continue // which is said when the command is prepared
 		}
 		says := bilingual("giấy tờ «"+name+"» chưa gửi lên, hoặc gửi đã quá một ngày", "the document «"+name+"» was not received, or more than a day ago")
-		p, err := x.node.Papers.Open(ctx, id.name())
+		p, err := e.node.Papers.Open(ctx, id.name())
 		if err == nil {
 			err = p.Close()
-			if !p.Attached && x.config.Now().Sub(p.Stored) < node.PaperLife {
+			if !p.Attached && e.config.Now().Sub(p.Stored) < node.PaperLife {
 				continue
 			}
 			if p.Attached {
@@ -179,7 +179,7 @@ func (x *request) checkPapers(ctx context.Context) error {
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
 			return paperStoreError(err)
 		}
-		if _, err := x.store.Command(ctx, x.cmd.District, x.id); !errors.Is(err, store.ErrNotFound) {
+		if _, err := e.store.Command(ctx, r.cmd.District, r.id); !errors.Is(err, store.ErrNotFound) {
 			return wrap(err)
 		}
 		return &Error{Kind: ErrInvalid, Message: says, Hint: bilingual("gửi lại tệp", "send the file again")}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/record"
@@ -22,43 +21,38 @@ import (
 // still have the value.
 func (e *Engine) Erase(ctx context.Context, cmd Command, field string) (Answer, error) {
 	cmd.Event, cmd.Lacks = casefile.EventErase, []string{field}
-	x, err := e.newRequest(ctx, cmd, nil)
+	r, err := e.newRequest(ctx, cmd, nil)
 	if err != nil {
 		return Answer{}, err
 	}
-	k, err := e.locateOwn(ctx, cmd.District, cmd.Case)
+	left, err := e.selectErased(ctx, r, field)
 	if err != nil {
 		return Answer{}, err
 	}
-	x.cmd.District, x.cmd.Case = k.District, k.Case.String()
-	left, err := x.selectErased(ctx, k, field)
-	if err != nil {
-		return Answer{}, err
-	}
-	a, err := x.execute(ctx, node.Request{District: k.District, Case: k.Case, At: x.now})
+	a, err := e.execute(ctx, r)
 	var refused *RefusedError
-	if errors.As(err, &refused) && refused.Refusal.Code == casefile.CodeNeeds && len(x.erase) == 0 && len(left) > 0 {
+	if errors.As(err, &refused) && refused.Refusal.Code == casefile.CodeNeeds && len(r.erase) == 0 && len(left) > 0 {
 		refused.Refusal.Reason = i18n.Textf("%v; còn: %v", "%v; there are: %v", refused.Refusal.Reason, bilingual(left.format(i18n.VI), left.format(i18n.EN)))
 	}
 	if err != nil {
 		return a, err
 	}
 	// Whoever reads the log does so, too, should this be cut short.
-	return a, wrap(e.node.Erase(ctx, k.District, k.Case, &a.Entry))
+	return a, wrap(e.node.Erase(ctx, r.key.District, r.key.Case, &a.Entry))
 }
 
 // selectErased makes the request one that erases the values of a field. It returns all that
 // could be erased.
-func (x *request) selectErased(ctx context.Context, k store.Key, field string) (candidates, error) {
-	_, m, err := x.loadCase(ctx, k.District, k.Case.String())
+func (e *Engine) selectErased(ctx context.Context, r *request, field string) (candidates, error) {
+	_, m, err := e.loadCase(ctx, r.key.District, r.key.Case.String())
 	if err != nil {
 		return nil, err
 	}
-	applied, err := x.applicantField(ctx, m)
+	applied, err := e.applicantField(ctx, m)
 	if err != nil {
 		return nil, err
 	}
-	beside, err := x.store.Private(ctx, k.District, k.Case)
+	beside, err := e.store.Private(ctx, r.key.District, r.key.Case)
 	if err != nil {
 		return nil, wrap(err)
 	}
@@ -66,11 +60,11 @@ func (x *request) selectErased(ctx context.Context, k store.Key, field string) (
 	if known, err := left.find(Noun{}, field); err == nil {
 		field = known
 	}
-	x.erase = []casefile.Document{}
+	r.erase = []casefile.Document{}
 	for _, p := range beside {
 		meant := p.Name == field || field == Applicant && (p.Name == record.ApplicantName || p.Name == applied)
 		if meant && len(p.Value) > 0 {
-			x.erase = append(x.erase, casefile.Document{Name: p.Name, Commitment: record.Commitment(p.Salt, p.Value)})
+			r.erase = append(r.erase, casefile.Document{Name: p.Name, Commitment: record.Commitment(p.Salt, p.Value)})
 		}
 	}
 	return left, nil

@@ -22,49 +22,74 @@ import (
 	"github.com/motcua/motcua/engine/store/record"
 )
 
-// request is one command on its way through the door.
+// request is a caller's command with everything that the engine adds to it before the
+// decision.
 type request struct {
-	*Engine
-	cmd     Command
-	opening *Opening // nil for a case that exists
-	id      uuid.UUID
-	now     time.Time
+	cmd    Command
+	id     uuid.UUID // of the command
+	now    time.Time
+	key    store.Key // the case, and the district in whose log it is
+	random io.Reader // for salts
+	// private are the values to store with the command's entry, outside the hash chain.
 	private []store.PrivateValue
-	erase   []casefile.Document // what is to be erased, not nil if that is the command
-	// question is what the command answers, nil for any other.
-	question *casefile.Question
+
+	opening  *Opening            // only for OpenCase and Options
+	newCase  *casefile.Case      // the empty case to open; nil for an existing case
+	erase    []casefile.Document // the values to erase; non-nil only for Erase
+	question *casefile.Question  // the finding to answer; only for AnswerFinding
 }
 
-// newRequest checks what can be checked of a command without its case, and takes
-// its id and its instant.
-func (e *Engine) newRequest(ctx context.Context, cmd Command, o *Opening) (*request, error) {
-	x := &request{Engine: e, cmd: cmd, opening: o}
-	if cmd.District == "" {
-		return nil, &Error{Kind: ErrInvalid, Message: bilingual("lệnh không nêu địa phương", "the command names no district"), Hint: bilingual("đặt District", "set District")}
-	}
-	if cmd.Expect < 0 {
-		return nil, &Error{Kind: ErrInvalid, Message: bilingual("số thứ tự mong đợi không được âm", "the expected sequence cannot be negative")}
-	}
-	if !slices.Contains([]Channel{"", SignedIn, WithToken, CommandLine}, cmd.Channel) {
-		return nil, &Error{Kind: ErrInvalid, Message: bilingual("không có lối vào ấy", "there is no such door"), Hint: bilingual("để trống Channel", "leave Channel empty")}
-	}
-	var err error
-	if x.now, err = e.commandTime(ctx, cmd.At); err != nil {
+// newRequest validates a command as far as that is possible without its case, and fixes
+// its instant, its id and the key of its case. o is nil unless the command opens a case.
+func (e *Engine) newRequest(ctx context.Context, cmd Command, o *Opening) (r *request, err error) {
+	if err := cmd.validate(); err != nil {
 		return nil, err
 	}
-	if e.tryApplyPlans(ctx, x.now) && cmd.At.IsZero() {
-		if x.now, err = e.commandTime(ctx, cmd.At); err != nil {
+	r = &request{cmd: cmd, opening: o, random: e.config.Random}
+	if r.now, err = e.commandTime(ctx, cmd.At); err != nil {
+		return nil, err
+	}
+	if e.tryApplyPlans(ctx, r.now) && cmd.At.IsZero() { // the command must come after the new records
+		if r.now, err = e.commandTime(ctx, cmd.At); err != nil {
 			return nil, err
 		}
 	}
-	if x.cmd.ID == "" {
-		if x.id, err = node.NewID(x.now, e.config.Random); err != nil {
-			return nil, err
-		}
-	} else {
-		x.id = node.ParseID(cmd.ID)
+	if cmd.ID != "" {
+		r.id = node.ParseID(cmd.ID)
+	} else if r.id, err = node.NewID(r.now, r.random); err != nil {
+		return nil, err
 	}
-	return x, nil
+	if o != nil {
+		r.key = store.Key{District: cmd.District, Case: r.id}
+		r.newCase = &casefile.Case{ID: r.id.String(), District: cmd.District}
+		return r, nil
+	}
+	if r.key, err = e.locateOwn(ctx, cmd.District, cmd.Case); err != nil {
+		return nil, err
+	}
+	r.cmd.District, r.cmd.Case = r.key.District, r.key.Case.String()
+	return r, nil
+}
+
+func (c *Command) validate() error {
+	switch {
+	case c.District == "":
+		return &Error{Kind: ErrInvalid, Message: bilingual("lệnh không nêu địa phương", "the command names no district"), Hint: bilingual("đặt District", "set District")}
+	case c.Expect < 0:
+		return &Error{Kind: ErrInvalid, Message: bilingual("số thứ tự mong đợi không được âm", "the expected sequence cannot be negative")}
+	case !slices.Contains([]Channel{"", SignedIn, WithToken, CommandLine}, c.Channel):
+		return &Error{Kind: ErrInvalid, Message: bilingual("không có lối vào ấy", "there is no such door"), Hint: bilingual("để trống Channel", "leave Channel empty")}
+	}
+	return nil
+}
+
+// target tells the node which case to load.
+func (r *request) target() node.Request {
+	t := node.Request{District: r.key.District, Case: r.key.Case, At: r.now, Refold: r.cmd.Event == TakeBack}
+	if r.newCase != nil {
+		t.Open, t.Procedure = r.newCase, r.opening.Procedure
+	}
+	return t
 }
 
 // commandTime is now, or what a command says on a virtual clock.
@@ -84,61 +109,61 @@ func (e *Engine) commandTime(ctx context.Context, at time.Time) (time.Time, erro
 
 // commitTo commits to a personal value and keeps it, with its salt, to lie beside
 // the entry.
-func (x *request) commitTo(name string, value []byte) (casefile.Commitment, error) {
+func (r *request) commitTo(name string, value []byte) (casefile.Commitment, error) {
 	var salt [32]byte
-	if _, err := io.ReadFull(x.config.Random, salt[:]); err != nil {
+	if _, err := io.ReadFull(r.random, salt[:]); err != nil {
 		return casefile.Commitment{}, fmt.Errorf("no randomness for a salt: %w", err)
 	}
-	x.private = append(x.private, store.PrivateValue{Name: name, Salt: salt[:], Value: value})
+	r.private = append(r.private, store.PrivateValue{Name: name, Salt: salt[:], Value: value})
 	return record.Commitment(salt[:], value), nil
 }
 
 // prepare turns the command into the one that is decided, once the procedure
 // and its calendar are known.
-func (x *request) prepare(m *procedure.Machine, cal *calendar.Calendar) (*casefile.Command, error) {
+func (r *request) prepare(m *procedure.Machine, cal *calendar.Calendar) (*casefile.Command, error) {
 	out := &casefile.Command{
-		ID: x.id.String(), Event: x.cmd.Event,
-		Actor: x.cmd.Actor, For: x.cmd.For, Channel: x.cmd.Channel, Expect: x.cmd.Expect,
-		Unit: x.cmd.Unit, Officer: x.cmd.Officer, Lacks: x.cmd.Lacks, Question: x.question,
+		ID: r.id.String(), Event: r.cmd.Event,
+		Actor: r.cmd.Actor, For: r.cmd.For, Channel: r.cmd.Channel, Expect: r.cmd.Expect,
+		Unit: r.cmd.Unit, Officer: r.cmd.Officer, Lacks: r.cmd.Lacks, Question: r.question,
 	}
-	for _, child := range sortedKeys(x.cmd.ChildUnits) {
-		out.Units = append(out.Units, casefile.ChildUnit{Child: child, Unit: x.cmd.ChildUnits[child]})
+	for _, child := range sortedKeys(r.cmd.ChildUnits) {
+		out.Units = append(out.Units, casefile.ChildUnit{Child: child, Unit: r.cmd.ChildUnits[child]})
 	}
-	for _, name := range sortedKeys(x.cmd.Values) {
-		if strings.TrimSpace(x.cmd.Values[name]) == "" {
+	for _, name := range sortedKeys(r.cmd.Values) {
+		if strings.TrimSpace(r.cmd.Values[name]) == "" {
 			continue // blanks are no value
 		}
-		g, err := x.input(m, cal, name)
+		g, err := r.input(m, cal, name)
 		if err != nil {
 			return nil, err
 		}
 		out.Inputs = append(out.Inputs, g)
 	}
-	for _, name := range sortedKeys(x.cmd.Documents) {
-		p, ok := parsePaperID(x.cmd.Documents[name])
+	for _, name := range sortedKeys(r.cmd.Documents) {
+		p, ok := parsePaperID(r.cmd.Documents[name])
 		if !ok {
 			return nil, &Error{Kind: ErrInvalid, Message: bilingual("giấy tờ «"+name+"» không có mã của tệp đã gửi lên", "the document «"+name+"» lacks the id of a file that was received"), Hint: bilingual("gửi tệp lên trước", "send the file first")}
 		}
 		to := record.Commitment(p.salt[:], p.digest[:])
-		x.private = append(x.private, store.PrivateValue{Name: name, Salt: p.salt[:], Value: p.digest[:]}, record.PaperSearchValue(name, to))
+		r.private = append(r.private, store.PrivateValue{Name: name, Salt: p.salt[:], Value: p.digest[:]}, record.PaperSearchValue(name, to))
 		out.Documents = append(out.Documents, casefile.Document{Name: name, Commitment: to})
 	}
-	for _, clock := range sortedKeys(x.cmd.Amounts) {
-		l, err := calendar.ParseLimit(x.cmd.Amounts[clock])
+	for _, clock := range sortedKeys(r.cmd.Amounts) {
+		l, err := calendar.ParseLimit(r.cmd.Amounts[clock])
 		if err != nil {
 			return nil, &Error{Kind: ErrInvalid, Message: i18n.ErrorText(err), Err: err}
 		}
 		out.Amounts = append(out.Amounts, casefile.Amount{Clock: clock, Limit: l})
 	}
-	if x.erase != nil {
-		out.Documents, out.Lacks = x.erase, nil
+	if r.erase != nil {
+		out.Documents, out.Lacks = r.erase, nil
 	}
-	out.Digest, _ = x.digest(x.private)
+	out.Digest, _ = r.digest(r.private)
 	return out, nil
 }
 
-func (x *request) input(m *procedure.Machine, cal *calendar.Calendar, name string) (g casefile.Input, err error) {
-	g = casefile.Input{Name: name, Text: x.cmd.Values[name]}
+func (r *request) input(m *procedure.Machine, cal *calendar.Calendar, name string) (g casefile.Input, err error) {
+	g = casefile.Input{Name: name, Text: r.cmd.Values[name]}
 	f := m.Field(name)
 	if f != nil && f.Type == procedure.Instant {
 		if at, ok := calendar.ParseInstant(g.Text, cal.Offset()); ok {
@@ -147,12 +172,12 @@ func (x *request) input(m *procedure.Machine, cal *calendar.Calendar, name strin
 	}
 	if name == Reason || f != nil && f.Personal {
 		beside := name
-		if name == Reason && x.erase != nil {
+		if name == Reason && r.erase != nil {
 			beside = record.ErasureName
 		}
-		g.Commitment, err = x.commitTo(beside, []byte(g.Text))
+		g.Commitment, err = r.commitTo(beside, []byte(g.Text))
 		if name != Reason && f.Type == procedure.String {
-			x.private = append(x.private, record.SearchValues(name, g.Text)...)
+			r.private = append(r.private, record.SearchValues(name, g.Text)...)
 		}
 	}
 	return g, err
@@ -164,7 +189,7 @@ func (x *request) input(m *procedure.Machine, cal *calendar.Calendar, name strin
 // one of them is erased nobody can guess the value from the digest. A command
 // without any needs no salt, for the journal says all of it in the open. hidden
 // is how many there are.
-func (x *request) digest(beside []store.PrivateValue) (digest [32]byte, hidden int) {
+func (r *request) digest(beside []store.PrivateValue) (digest [32]byte, hidden int) {
 	var salts [][]byte
 	for _, p := range beside {
 		if len(p.Salt) > 0 { // a handle has none
@@ -176,7 +201,7 @@ func (x *request) digest(beside []store.PrivateValue) (digest [32]byte, hidden i
 	if len(salts) > 0 {
 		salt = sha256.Sum256(bytes.Join(salts, nil))
 	}
-	content := x.cmd.contentHash(x.opening)
+	content := r.cmd.contentHash(r.opening)
 	return journal.Digest(salt, content[:]), len(salts)
 }
 

@@ -437,7 +437,7 @@ func (c *copier) rowAfter(ctx context.Context, district string, m *copiedChange)
 		return store.Row{}, err
 	}
 	var next casefile.Decision
-	if err := casefile.Decide(f.machine, state.Calendar(f.Calendar), state.Timeline, f.Case, nil, f.At, &next); err != nil {
+	if err := casefile.Decide(f.Machine, state.Calendar(f.Case.Calendar), state.Timeline, f.Case, nil, f.Case.At, &next); err != nil {
 		return store.Row{}, err
 	}
 	row, err := record.EncodeCase(f.Case, f.head)

@@ -61,15 +61,15 @@ func (m *cache) remove(k store.Key) {
 	m.removeLocked(k)
 }
 
-// markShared drops a row that another node has replaced.
-func (m *cache) markShared(k store.Key, now time.Time) {
+// markShared stops caching the rows of a district for a while, because another node
+// has replaced one of them.
+func (m *cache) markShared(district string, now time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.removeLocked(k)
 	if m.sharedUntil == nil {
 		m.sharedUntil = map[string]time.Time{}
 	}
-	m.sharedUntil[k.District] = now.Add(sharedPause)
+	m.sharedUntil[district] = now.Add(sharedPause)
 }
 
 func (m *cache) removeLocked(k store.Key) {

@@ -75,10 +75,8 @@ func (n *Node) createChild(ctx context.Context, district string, parent uuid.UUI
 		Parent: casefile.CaseRef{Case: c.ID, District: district},
 	}
 	nth := slices.IndexFunc(c.Children, func(ch casefile.Child) bool { return ch.ID == o.ID }) + 1
-	res, err := n.Execute(ctx, Request{
-		District: o.District, Case: id, At: at, Open: child, Procedure: o.Procedure, Number: row.Number.Part(nth),
-		Prepare: fixed(cmd), Keep: inherited(beside),
-	})
+	r := Request{District: o.District, Case: id, At: at, Open: child, Procedure: o.Procedure, Number: row.Number.Part(nth)}
+	res, err := n.execute(ctx, r, &cmd, beside)
 	if err == nil && res.Refusal != nil {
 		return res.Refusal
 	}
@@ -108,7 +106,7 @@ func (n *Node) reportChildEnd(ctx context.Context, c *casefile.Case, e *casefile
 	}
 	end := &casefile.ChildEnd{Case: c.ID, State: c.State, Outcome: c.Outcome, At: at, Data: c.Data}
 	cmd := casefile.Command{Event: casefile.EventChildEnded, Actor: casefile.Engine, End: end}
-	return n.send(ctx, c.Parent.District, c.Parent.Case, cmd, e, inherited(beside))
+	return n.send(ctx, c.Parent.District, c.Parent.Case, cmd, e, beside)
 }
 
 // replyToParent reports to an ended parent what its child did when told.
@@ -117,37 +115,27 @@ func (n *Node) replyToParent(ctx context.Context, c *casefile.Case, e *casefile.
 	return n.send(ctx, c.Parent.District, c.Parent.Case, cmd, e, nil)
 }
 
-// inherited keeps beside an entry the personal values that its commitments
-// hide, taken from what lies beside the journal they come from.
-func inherited(beside []store.PrivateValue) func(*casefile.Entry) []store.PrivateValue {
-	return func(e *casefile.Entry) []store.PrivateValue {
-		var out []store.PrivateValue
-		for i := range e.Data {
-			if e.Data[i].Commitment.IsZero() {
-				continue
-			}
-			for _, p := range beside {
-				if record.Commitment(p.Salt, p.Value) == e.Data[i].Commitment {
-					out = append(out, store.PrivateValue{Name: e.Data[i].Name, Salt: p.Salt, Value: p.Value})
-					break
-				}
-			}
-		}
-		for i := range e.Documents {
-			for _, p := range beside {
-				if record.Commitment(p.Salt, p.Value) == e.Documents[i].Commitment {
-					out = append(out, store.PrivateValue{Name: e.Documents[i].Name, Salt: p.Salt, Value: p.Value})
-					break
-				}
-			}
-		}
-		return out
+// committedTo returns the values to which an entry commits, under the names that they
+// have in the entry. e may be nil.
+func committedTo(e *casefile.Entry, values []store.PrivateValue) (found []store.PrivateValue) {
+	if e == nil {
+		return nil
 	}
-}
-
-// fixed is a command that needs nothing prepared.
-func fixed(cmd casefile.Command) func(*procedure.Machine, *calendar.Calendar) (*casefile.Command, error) {
-	return func(*procedure.Machine, *calendar.Calendar) (*casefile.Command, error) { return &cmd, nil }
+	add := func(name string, commitment casefile.Commitment) {
+		i := slices.IndexFunc(values, func(p store.PrivateValue) bool { return record.Commitment(p.Salt, p.Value) == commitment })
+		if i >= 0 {
+			found = append(found, store.PrivateValue{Name: name, Salt: values[i].Salt, Value: values[i].Value})
+		}
+	}
+	for _, d := range e.Data {
+		if !d.Commitment.IsZero() {
+			add(d.Name, d.Commitment)
+		}
+	}
+	for _, d := range e.Documents {
+		add(d.Name, d.Commitment)
+	}
+	return found
 }
 
 // deferredChildKind is the kind of the notes that keep ordered children in mind, under their

@@ -222,7 +222,7 @@ func (n *Node) deliverMessage(ctx context.Context, l *message) (acted bool, _ er
 
 // send puts a message between cases to one of them. A refusal means that it
 // has no place there any more, or has reached it before: that is its end.
-func (n *Node) send(ctx context.Context, district, id string, cmd casefile.Command, at *casefile.Entry, keep func(*casefile.Entry) []store.PrivateValue) error {
+func (n *Node) send(ctx context.Context, district, id string, cmd casefile.Command, at *casefile.Entry, inherited []store.PrivateValue) error {
 	caseID, err := uuid.Parse(id)
 	if err != nil {
 		return fmt.Errorf("case id %q: %w", id, err)
@@ -236,7 +236,7 @@ func (n *Node) send(ctx context.Context, district, id string, cmd casefile.Comma
 	if now.Before(at.At) {
 		now = at.At
 	}
-	_, err = n.Execute(ctx, Request{District: district, Case: caseID, At: now, Keep: keep, Prepare: fixed(cmd)})
+	_, err = n.execute(ctx, Request{District: district, Case: caseID, At: now}, &cmd, inherited)
 	if errors.Is(err, casefile.ErrNotRelated) {
 		n.Log.ErrorContext(ctx, "a message between cases that are not related", "district", district, "case", id, "error", err)
 		return nil

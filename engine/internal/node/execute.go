@@ -8,337 +8,373 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/register"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/record"
 )
 
-// Retries is how often a command is decided again that others overtook between load and
-// commit.
+// Retries is how often a command is decided again after another writer changed the
+// case between load and commit.
 const Retries = 64
 
-// ErrOvertaken: others changed the case faster than it could be decided, as
-// often as Retries allows.
+// ErrOvertaken is returned when other writers won more than Retries times in a row.
 var ErrOvertaken = errors.New("overtaken too often")
 
-// Request is one command put to one case at one instant.
+// Request names the case to decide about, and the instant.
 type Request struct {
 	District string
 	Case     uuid.UUID
-	// Row is the case as it was just read, nil when it is to be.
-	Row *store.Row
-	// At is when it is decided, over all tries; a case whose last instant is later
-	// is decided at that.
+	// At is the instant of the decision, the same for all retries. A case whose last
+	// entry is later is decided at the instant of that entry.
 	At time.Time
-	// Prepare makes the command, once the procedure of the case is known. It is
-	// asked once. Nil: a sweep.
-	Prepare func(*procedure.Machine, *calendar.Calendar) (*casefile.Command, error)
-	// Keep says what lies beside the entry that the command makes; its Seq is
-	// filled in. Nil: nothing.
-	Keep func(*casefile.Entry) []store.PrivateValue
-	// Open says how the case is to be opened, of a Procedure in the version in
-	// force; nil for a case that exists.
+	// Row is the case row if the caller has just read it, else nil.
+	Row *store.Row
+	// Open is the empty case to open under the version of Procedure that is in force.
+	// It is nil for an existing case.
 	Open      *casefile.Case
 	Procedure string
-	// Number is that of a part of another case. Other cases are counted.
+	// Number is the number of a child case to open. The store numbers all other cases.
 	Number store.Number
-	// Whole: its bytes are not enough, and the case is folded from its journal.
-	Whole bool
-	// Fence is that of the lease under which a sweep is made, else 0.
+	// Refold builds the case from its journal, because the row lacks what taking a move
+	// back needs.
+	Refold bool
+	// Fence is the fence of the lease under which background work is done, else 0.
 	Fence int64
 }
 
-// Result is what became of a request.
+// Result is the outcome of a transaction. A refused command is a result, not an error.
 type Result struct {
-	// Entries are the new ones, settled ones included. Made is the place of the
-	// command's own among them, -1 if it made none.
+	// Entries are the committed entries, including those that fell due before the command.
 	Entries []casefile.Entry
-	Made    int
-	// After is the case with Entries applied, Machine its procedure; nil when
-	// nothing was written.
-	After   *casefile.Case
-	Machine *procedure.Machine
-	// Wake is when something falls due next by itself; zero for never.
-	Wake time.Time
-	// Number is that of the case.
+	// Entry points to the command's own entry in Entries. It is nil if there is none.
+	Entry *casefile.Entry
+	// After is the case with Entries applied and Number is its number. Both are zero if
+	// nothing was committed.
+	After  *casefile.Case
 	Number store.Number
-	// First is the entry the command made when it was accepted before.
+	// Wake is the next instant at which something falls due, or zero for never.
+	Wake time.Time
+	// First is the command's entry if its id had been accepted before.
 	First *store.Record
-	// Refusal: the command was refused; Entries were settled before it.
+	// Refusal is set if the command was refused.
 	Refusal *casefile.Refusal
 }
 
-// Execute loads a case, prepares the command, has it decided, and commits what
-// comes of it; all of that again whenever somebody else was faster. A refused
-// command is no error but a Result with a Refusal.
-func (n *Node) Execute(ctx context.Context, r Request) (Result, error) {
-	give, err := n.caseLocks.lock(ctx, store.Key{District: r.District, Case: r.Case})
+// Txn takes one case from load to commit:
+//
+//	tx, err := n.Load(ctx, request)
+//	defer tx.Close()
+//	for done := false; !done && err == nil; {
+//		tx.Decide(cmd)
+//		done, err = tx.Commit(ctx, private)
+//	}
+//
+// It is optimistic. It locks the case within this process only, and the store detects
+// other writers at the commit. A Txn is not safe for concurrent use.
+type Txn struct {
+	// Loaded is the case on which Decide works.
+	Loaded *LoadedCase
+	// Result is valid once Commit has reported done.
+	Result Result
+
+	node     *Node
+	request  Request
+	unlock   func()
+	reloads  int
+	command  *casefile.Command
+	decision casefile.Decision
+	rejected error // the refusal or error of the last Decide
+}
+
+// Load locks the case of a request and loads it, from the cache if possible. The caller
+// must close the transaction.
+func (n *Node) Load(ctx context.Context, r Request) (*Txn, error) {
+	unlock, err := n.caseLocks.lock(ctx, store.Key{District: r.District, Case: r.Case})
 	if err != nil {
-		return Result{}, err
+		return nil, err
 	}
-	defer give()
-	return (&attempt{Node: n, Request: r}).run(ctx)
+	c, err := n.load(ctx, &r, false)
+	if err != nil {
+		unlock()
+		return nil, err
+	}
+	return &Txn{Loaded: c, node: n, request: r, unlock: unlock}, nil
 }
 
-// attempt is one request under way.
-type attempt struct {
-	*Node
-	Request
-	command *casefile.Command // once prepared
-	buf     casefile.Decision
-	// look: the store has to be asked how the case stands, for what was known of it
-	// was not the last.
-	look bool
+// Close unlocks the case. It may be called more than once.
+func (tx *Txn) Close() {
+	if tx.unlock != nil {
+		tx.unlock()
+		tx.unlock = nil
+	}
 }
 
-func (a *attempt) run(ctx context.Context) (Result, error) {
-	for range 2 + Retries { // the first may only have shown that it has to be read
-		c, err := a.load(ctx)
-		if err != nil {
-			return Result{}, err
-		}
-		res, again, err := a.try(ctx, c)
-		if err != nil || !again {
-			return res, err
-		}
-		if err := ctx.Err(); err != nil {
-			return Result{}, fmt.Errorf("%w: %w", store.ErrUnavailable, err)
-		}
-	}
-	return Result{}, fmt.Errorf("case %s: %w", a.Case, ErrOvertaken)
+// Decide settles what fell due in the loaded case and then decides cmd. A nil cmd only
+// settles. Decide neither reads nor writes the store.
+func (tx *Txn) Decide(cmd *casefile.Command) {
+	c := tx.Loaded
+	now := afterLastRecord(c.register, tx.request.At)
+	tx.command = cmd
+	tx.rejected = casefile.DecideIn(c.Machine, c.register, c.register.Timeline, c.Case, cmd, now, &tx.decision)
+	tx.Result = Result{Wake: tx.decision.Wake, Entry: entryOf(cmd, tx.decision.Entries)}
 }
 
-// try decides once and commits. again: what it was decided on has changed.
-func (a *attempt) try(ctx context.Context, c *loaded) (res Result, again bool, err error) {
-	if a.Prepare != nil && a.command == nil {
-		if a.command, err = a.Prepare(c.machine, c.calendar); err != nil {
-			return res, false, err
-		}
+// Commit makes the decision durable, and stores private with the command's entry. If the
+// decision rested on a stale case or register, Commit reloads the case and reports not
+// done: the caller must decide again. Otherwise it closes the transaction.
+func (tx *Txn) Commit(ctx context.Context, private []store.PrivateValue) (done bool, err error) {
+	stale, err := tx.tryCommit(ctx, private)
+	if stale && err == nil {
+		return false, tx.reload(ctx)
 	}
-	now := afterLastRecord(c.district, a.At)
-	refused := casefile.DecideIn(c.machine, c.district, c.district.Timeline, c.Case, a.command, now, &a.buf)
-	if refused != nil || len(a.buf.Entries) == 0 {
-		if again, err = a.doubt(ctx, c, refused, &res); again || err != nil || res.First != nil {
-			return res, again, err
-		}
-	}
-	if refused != nil && !errors.As(refused, &res.Refusal) {
-		return Result{}, false, refused
-	}
-	res.Wake = a.buf.Wake
-	if res.Made = made(a.buf.Entries, a.command); len(a.buf.Entries) == 0 {
-		return res, false, nil
-	}
-	out, err := a.commit(ctx, c, res.Made) // which gives c its number
-	switch {
-	case err != nil:
-		return Result{}, false, err
-	case out.Kind == store.Replayed:
-		return Result{First: &out.First, Made: -1}, false, nil
-	case out.Kind == store.Conflict:
-		a.look = true
-		_, err := a.Districts.Refresh(ctx, a.District)
-		return Result{}, true, err
-	}
-	res.Entries, res.After, res.Machine, res.Number = a.buf.Entries, a.buf.After(), c.machine, c.number
-	return res, false, nil
+	tx.Close()
+	return err == nil, err
 }
 
-// doubt looks whether an answer can be believed that leads to no commit, which
-// would have shown whether the case stood so. The case may have changed since this
-// node left it. The command may have been accepted before, which is why it does
-// not fit any more: then res gets its first entry. Or the register may have grown
-// since it was read.
-func (a *attempt) doubt(ctx context.Context, c *loaded, refused error, res *Result) (again bool, err error) {
-	if !c.read {
-		a.look = true
-		return true, nil
+// tryCommit commits the decision, if it has entries, and completes Result.
+func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (stale bool, err error) {
+	isEmpty := len(tx.decision.Entries) == 0
+	if tx.rejected != nil || isEmpty {
+		if stale, err = tx.verify(ctx); stale || err != nil || tx.Result.First != nil {
+			return stale, err
+		}
 	}
-	if refused == nil {
+	if tx.rejected != nil && !errors.As(tx.rejected, &tx.Result.Refusal) {
+		return false, tx.rejected
+	}
+	if isEmpty {
 		return false, nil
 	}
-	if a.command != nil && a.command.ID != "" {
-		first, err := a.Store.Command(ctx, a.District, uuid.MustParse(a.command.ID))
+	change, err := tx.encode(private)
+	if err != nil {
+		return false, err
+	}
+	n, key := tx.node, store.Key{District: tx.request.District, Case: tx.request.Case}
+	out, err := n.committer.commit(ctx, change)
+	if err != nil || out.Kind != store.Won {
+		n.cache.remove(key)
+	}
+	switch {
+	case err != nil:
+		return false, err
+	case out.Kind == store.Replayed:
+		tx.Result = Result{First: new(out.First)}
+		return false, nil
+	case out.Kind == store.Conflict:
+		if tx.Loaded.fromCache {
+			n.cache.markShared(key.District, n.LocalNow())
+		}
+		_, err := n.Districts.Refresh(ctx, key.District)
+		return true, err
+	}
+	if change.Expect == 0 {
+		change.Row.Number.Count = out.Count
+	}
+	tx.Result.Entries, tx.Result.After, tx.Result.Number = tx.decision.Entries, tx.decision.After(), change.Row.Number
+	n.cache.put(change.Row, n.LocalNow())
+	n.wakeLoop(change.Row.Wake, n.written(&change, out.Position, tx.Result.After, tx.Result.Entries))
+	return false, nil
+}
+
+// verify rechecks a refusal or an empty decision, because otherwise only a commit
+// detects stale input. The case may have changed since it was cached, or the register
+// may have grown. A command may also be refused because it was accepted before; then
+// verify sets Result.First.
+func (tx *Txn) verify(ctx context.Context) (stale bool, err error) {
+	if !tx.Loaded.fromStore {
+		return true, nil
+	}
+	if tx.rejected == nil {
+		return false, nil
+	}
+	if tx.command != nil && tx.command.ID != "" {
+		first, err := tx.node.Store.Command(ctx, tx.request.District, uuid.MustParse(tx.command.ID))
 		if err == nil {
-			res.First, res.Made = &first, -1
+			tx.Result = Result{First: &first}
 			return false, nil
 		}
 		if !errors.Is(err, store.ErrNotFound) {
 			return false, err
 		}
 	}
-	now, err := a.Districts.Refresh(ctx, a.District)
-	return now != c.district, err
+	latest, err := tx.node.Districts.Refresh(ctx, tx.request.District)
+	return latest != tx.Loaded.register, err
 }
 
-// commit makes the decision durable, and remembers what it leaves.
-func (a *attempt) commit(ctx context.Context, c *loaded, made int) (store.Outcome, error) {
-	change := store.Change{Expect: c.Seq, Since: c.At, Register: c.district.Position, Fence: a.Fence}
+// encode turns the decision into a change for the store.
+func (tx *Txn) encode(private []store.PrivateValue) (change store.Change, err error) {
+	c, entries := tx.Loaded, tx.decision.Entries
+	change = store.Change{Expect: c.Case.Seq, Since: c.Case.At, Register: c.register.Position, Fence: tx.request.Fence}
 	head := c.head
-	for i := range a.buf.Entries {
-		rec, err := record.EncodeEntry(head, &a.buf.Entries[i])
+	for i := range entries {
+		rec, err := record.EncodeEntry(head, &entries[i])
 		if err != nil {
-			return store.Outcome{}, err
+			return change, err
 		}
 		head = rec.Hash
 		change.Entries = append(change.Entries, rec)
 	}
-	var err error
-	if change.Row, err = record.EncodeCase(a.buf.After(), head); err != nil {
-		return store.Outcome{}, err
+	if change.Row, err = record.EncodeCase(tx.decision.After(), head); err != nil {
+		return change, err
 	}
-	if c.Seq == 0 {
-		if c.number = a.Number; c.number.Count == 0 {
-			c.number.Series = c.district.Series(a.buf.Entries[0].At)
+	change.Row.Wake, change.Row.Number = tx.decision.Wake, c.Number
+	if change.Expect == 0 {
+		if change.Row.Number = tx.request.Number; change.Row.Number.Count == 0 {
+			change.Row.Number.Series = c.register.Series(entries[0].At)
 		}
 	}
-	change.Row.Wake, change.Row.Number = a.buf.Wake, c.number
-	if made >= 0 && a.Keep != nil {
-		change.Private = a.Keep(&a.buf.Entries[made])
-		for i := range change.Private {
-			change.Private[i].Seq = a.buf.Entries[made].Seq
+	if own := tx.Result.Entry; own != nil {
+		change.Private = private
+		for i := range private {
+			private[i].Seq = own.Seq
 		}
 	}
-	out, err := a.committer.commit(ctx, change)
-	if err == nil && out.Kind == store.Won && c.Seq == 0 {
-		c.number.Count = out.Count
-		change.Row.Number = c.number
-	}
-	switch key := (store.Key{District: a.District, Case: a.Case}); {
-	case err == nil && out.Kind == store.Won:
-		a.cache.put(change.Row, a.LocalNow())
-		a.wakeLoop(change.Row.Wake, a.written(&change, out.Position, a.buf.After(), a.buf.Entries))
-	case err == nil && out.Kind == store.Conflict && c.own:
-		a.cache.markShared(key, a.LocalNow())
-	default:
-		a.cache.remove(key)
-	}
-	return out, err
+	return change, nil
 }
 
-// made is the place of the entry that the command made, -1 for none.
-func made(entries []casefile.Entry, cmd *casefile.Command) int {
+// reload reads the case from the store for another decision.
+func (tx *Txn) reload(ctx context.Context) (err error) {
+	if err := ctx.Err(); err != nil {
+		return fmt.Errorf("%w: %w", store.ErrUnavailable, err)
+	}
+	if tx.reloads > Retries { // the first reload may only have replaced a cached row
+		return fmt.Errorf("case %s: %w", tx.request.Case, ErrOvertaken)
+	}
+	tx.reloads++
+	tx.Loaded, err = tx.node.load(ctx, &tx.request, true)
+	return err
+}
+
+// execute runs a transaction for the node's own work: a sweep (nil cmd) or a message
+// between cases. inherited are the sender's private values; those to which the command's
+// entry commits are stored with it.
+func (n *Node) execute(ctx context.Context, r Request, cmd *casefile.Command, inherited []store.PrivateValue) (Result, error) {
+	tx, err := n.Load(ctx, r)
+	if err != nil {
+		return Result{}, err
+	}
+	defer tx.Close()
+	for done := false; !done; {
+		tx.Decide(cmd)
+		if done, err = tx.Commit(ctx, committedTo(tx.Result.Entry, inherited)); err != nil {
+			return Result{}, err
+		}
+	}
+	return tx.Result, nil
+}
+
+// entryOf returns the entry that cmd made, or nil. A message between cases has no command
+// id, so its entry is recognised by kind and event.
+func entryOf(cmd *casefile.Command, entries []casefile.Entry) *casefile.Entry {
 	if cmd == nil {
-		return -1
+		return nil
 	}
 	for i := range entries {
-		if cmd.ID != "" && entries[i].Command == cmd.ID || cmd.ID == "" && delivered(&entries[i], cmd) {
-			return i
+		e := &entries[i]
+		if cmd.ID != "" {
+			if e.Command == cmd.ID {
+				return e
+			}
+			continue
+		}
+		switch e.Kind {
+		case casefile.Opened, casefile.ChildEnded, casefile.Notified, casefile.Erased:
+			if e.Event == cmd.Event {
+				return e
+			}
 		}
 	}
-	return -1
+	return nil
 }
 
-// delivered reports whether an entry records what the engine itself put to the
-// case.
-func delivered(e *casefile.Entry, cmd *casefile.Command) bool {
-	switch e.Kind {
-	case casefile.Opened, casefile.ChildEnded, casefile.Notified, casefile.Erased:
-		return e.Event == cmd.Event
+// Peek loads the case of a request and its register from the store, without a lock, for
+// a caller that only asks for [LoadedCase.Forms].
+func (n *Node) Peek(ctx context.Context, r Request) (*LoadedCase, error) {
+	if _, err := n.Districts.Refresh(ctx, r.District); err != nil {
+		return nil, err
 	}
-	return false
+	r.Refold = true // perhaps the last move can be taken back
+	return n.load(ctx, &r, true)
 }
 
-// loaded is a case with all that deciding about it reads.
-type loaded struct {
-	*casefile.Case
-	number   store.Number
-	head     [32]byte // hash of the last entry; zero before the opening
-	machine  *procedure.Machine
-	calendar *calendar.Calendar
-	district *register.State
-	// read: it was read from the store for this decision. Else it is as this node
-	// left it (own), as a sweep met it, or new, if nobody has changed it since.
-	read, own bool
+// Forms returns [casefile.Forms] for a case that Peek returned.
+func (c *LoadedCase) Forms(cmd *casefile.Command, at time.Time) ([]casefile.Option, error) {
+	return casefile.Forms(c.Machine, c.register, c.register.Timeline, c.Case, cmd, afterLastRecord(c.register, at))
 }
 
-// load finds the case of the request, or makes the empty one to be opened.
-func (a *attempt) load(ctx context.Context) (*loaded, error) {
-	district, err := a.Districts.Get(ctx, a.District)
+// load returns the case of a request. Unless mustRead is set it avoids the store where it
+// can: it trusts the cache and r.Row, and assumes that a case to be opened does not exist.
+func (n *Node) load(ctx context.Context, r *Request, mustRead bool) (*LoadedCase, error) {
+	reg, err := n.Districts.Get(ctx, r.District)
 	if err != nil {
 		return nil, err
 	}
-	row, own := a.cache.get(store.Key{District: a.District, Case: a.Case})
-	read := a.look || !own && a.Row == nil
+	row, cached := n.cache.get(store.Key{District: r.District, Case: r.Case})
+	fromStore := mustRead || !cached && r.Row == nil && r.Open == nil
 	switch {
-	case read && a.Open != nil && !a.look: // its id is new, and so will the case be
-		return a.empty(ctx, district)
-	case read:
-		row, err = a.CaseRow(ctx, a.District, a.Case)
-	case !own:
-		row, a.Row = *a.Row, nil
+	case fromStore:
+		row, err = n.CaseRow(ctx, r.District, r.Case)
+	case cached:
+	case r.Row != nil:
+		row = *r.Row
 	}
-	if errors.Is(err, store.ErrNotFound) && a.Open != nil {
-		return a.empty(ctx, district)
+	var c *LoadedCase
+	switch {
+	case row.Seq == 0 && r.Open != nil && (err == nil || errors.Is(err, store.ErrNotFound)):
+		c, err = n.newCase(ctx, r, reg)
+	case err == nil:
+		c, err = n.existingCase(ctx, r, reg, &row)
 	}
 	if err != nil {
 		return nil, err
 	}
-	open := a.open
-	if a.Whole {
-		open = a.refold
+	c.fromStore, c.fromCache = fromStore, cached && !fromStore
+	return c, nil
+}
+
+// existingCase decodes a row and finds the calendar of its case.
+func (n *Node) existingCase(ctx context.Context, r *Request, reg *register.State, row *store.Row) (c *LoadedCase, err error) {
+	if r.Refold {
+		c, err = n.refold(ctx, row)
+	} else {
+		c, err = n.decode(ctx, row)
 	}
-	c, err := open(ctx, &row)
 	if err != nil {
 		return nil, err
 	}
-	c.read, c.own, c.district = read, own && !read, district
-	if c.calendar = district.Calendar(c.Calendar); c.calendar == nil { // another node may have seen more of the register
-		if c.district, err = a.Districts.Refresh(ctx, a.District); err != nil {
+	version := c.Case.Calendar
+	if reg.Calendar(version) == nil { // another node may have seen more of the register
+		if reg, err = n.Districts.Refresh(ctx, r.District); err != nil {
 			return nil, err
 		}
-		c.calendar = c.district.Calendar(c.Calendar)
 	}
-	if c.calendar == nil {
-		return nil, &store.CorruptError{District: a.District, Case: a.Case, Why: i18n.Textf("không có lịch %s trong sổ đăng ký của địa phương", "calendar %s is not in the district's register", c.Calendar)}
+	if c.register, c.Calendar = reg, reg.Calendar(version); c.Calendar == nil {
+		why := i18n.Textf("không có lịch %s trong sổ đăng ký của địa phương", "calendar %s is not in the district's register", version)
+		return nil, &store.CorruptError{District: r.District, Case: r.Case, Why: why}
 	}
 	return c, nil
 }
 
-// empty is a case before its opening: of the version in force, counted by the
-// calendar in force.
-func (a *attempt) empty(ctx context.Context, district *register.State) (*loaded, error) {
-	now := afterLastRecord(district, a.At)
-	version := district.Timeline.At(now).Version(a.Procedure)
-	if version == 0 { // perhaps it was recorded since
-		var err error
-		if district, err = a.Districts.Refresh(ctx, a.District); err != nil {
+// newCase returns r.Open with the procedure version and the calendar that are in force.
+func (n *Node) newCase(ctx context.Context, r *Request, reg *register.State) (c *LoadedCase, err error) {
+	now := afterLastRecord(reg, r.At)
+	version := reg.Timeline.At(now).Version(r.Procedure)
+	if version == 0 { // perhaps the procedure was recorded since the register was read
+		if reg, err = n.Districts.Refresh(ctx, r.District); err != nil {
 			return nil, err
 		}
-		now = afterLastRecord(district, a.At)
-		version = district.Timeline.At(now).Version(a.Procedure)
+		now = afterLastRecord(reg, r.At)
+		version = reg.Timeline.At(now).Version(r.Procedure)
 	}
-	cal := district.CalendarAt(now)
+	cal := reg.CalendarAt(now)
 	if cal == nil {
-		return nil, fmt.Errorf("%q had no calendar at %s: %w", a.District, now, ErrNoDistrict)
+		return nil, fmt.Errorf("%q had no calendar at %s: %w", r.District, now, ErrNoDistrict)
 	}
 	if version == 0 {
-		return nil, fmt.Errorf("%q does not run %q: %w", a.District, a.Procedure, store.ErrNotFound)
+		return nil, fmt.Errorf("%q does not run %q: %w", r.District, r.Procedure, store.ErrNotFound)
 	}
-	machine, err := a.Machines.Find(ctx, a.Procedure, version)
-	return &loaded{Case: a.Open.Clone(), machine: machine.Machine, calendar: cal, district: district, read: a.look}, err
-}
-
-// Options answers casefile.Forms for a request, which is not executed, and returns what
-// it was answered for.
-func (n *Node) Options(ctx context.Context, r Request) (*procedure.Machine, *casefile.Case, []casefile.Option, error) {
-	if _, err := n.Districts.Refresh(ctx, r.District); err != nil {
-		return nil, nil, nil, err
-	}
-	r.Whole = true // perhaps the last move can be taken back
-	a := attempt{Node: n, Request: r, look: true}
-	c, err := a.load(ctx)
-	if err != nil {
-		return nil, nil, nil, err
-	}
-	cmd, err := a.Prepare(c.machine, c.calendar)
-	if err != nil {
-		return nil, nil, nil, err
-	}
-	options, err := casefile.Forms(c.machine, c.district, c.district.Timeline, c.Case, cmd, afterLastRecord(c.district, a.At))
-	return c.machine, c.Case, options, err
+	published, err := n.Machines.Find(ctx, r.Procedure, version)
+	return &LoadedCase{Case: r.Open.Clone(), Machine: published.Machine, Calendar: cal, register: reg}, err
 }

@@ -330,7 +330,7 @@ func (f *family) refresh(ctx context.Context) error {
 // settle lets happen in a member what is due at or before an instant.
 func (f *family) settle(ctx context.Context, i int, now time.Time) (changed bool, err error) {
 	m := &f.members[i]
-	res, err := f.node.Execute(ctx, Request{District: m.key.District, Case: m.key.Case, At: now})
+	res, err := f.node.execute(ctx, Request{District: m.key.District, Case: m.key.Case, At: now}, nil, nil)
 	if err != nil {
 		return false, err
 	}

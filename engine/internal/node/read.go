@@ -9,42 +9,57 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/register"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/record"
 )
 
-// open reads a row: the case it holds, and the procedure the case is pinned
-// to. A row of an older edition is folded again.
-func (n *Node) open(ctx context.Context, row *store.Row) (c *loaded, err error) {
+// LoadedCase is a case with everything that a decision about it reads.
+type LoadedCase struct {
+	Case    *casefile.Case
+	Machine *procedure.Machine
+	Number  store.Number
+	// Calendar is set only by Load and Peek, like the unexported fields after head.
+	Calendar *calendar.Calendar
+
+	head      [32]byte // hash of the last entry; zero before the opening
+	register  *register.State
+	fromStore bool // the row was read for this decision, so it is not stale
+	fromCache bool // the row is the one that this node wrote last
+}
+
+// decode returns the case that a row holds. It refolds a row of an older encoding.
+func (n *Node) decode(ctx context.Context, row *store.Row) (c *LoadedCase, err error) {
 	if record.IsOutdated(row) {
 		return n.refold(ctx, row)
 	}
-	c = &loaded{number: row.Number}
+	c = &LoadedCase{Number: row.Number}
 	if c.Case, c.head, err = record.DecodeCase(row); err == nil {
-		c.machine, err = n.Machines.Get(ctx, c.Identity)
+		c.Machine, err = n.Machines.Get(ctx, c.Case.Identity)
 	}
 	return c, err
 }
 
 // refold makes the case of a row anew from its journal.
-func (n *Node) refold(ctx context.Context, row *store.Row) (*loaded, error) {
+func (n *Node) refold(ctx context.Context, row *store.Row) (*LoadedCase, error) {
 	c, err := n.fold(ctx, row.District, row.Case, row.Seq)
 	if err == nil {
-		c.number = row.Number
+		c.Number = row.Number
 	}
 	return c, err
 }
 
 // Read returns the case that a row holds, and its procedure.
 func (n *Node) Read(ctx context.Context, row *store.Row) (*casefile.Case, *procedure.Machine, error) {
-	c, err := n.open(ctx, row)
+	c, err := n.decode(ctx, row)
 	if err != nil {
 		return nil, nil, err
 	}
-	return c.Case, c.machine, nil
+	return c.Case, c.Machine, nil
 }
 
 // Fold returns a case as it stood after an entry, made anew from its journal,
@@ -54,20 +69,20 @@ func (n *Node) Fold(ctx context.Context, district string, id uuid.UUID, seq int6
 	if err != nil {
 		return nil, nil, err
 	}
-	return c.Case, c.machine, nil
+	return c.Case, c.Machine, nil
 }
 
-func (n *Node) fold(ctx context.Context, district string, id uuid.UUID, seq int64) (*loaded, error) {
-	c := &loaded{Case: &casefile.Case{ID: id.String(), District: district}}
+func (n *Node) fold(ctx context.Context, district string, id uuid.UUID, seq int64) (*LoadedCase, error) {
+	c := &LoadedCase{Case: &casefile.Case{ID: id.String(), District: district}}
 	err := n.follow(ctx, district, id, seq, func(e *casefile.Entry, head [32]byte) error {
 		c.head = head
 		return casefile.Apply(c.Case, e)
 	})
-	if err == nil && (c.Seq == 0 || c.Seq < seq) {
+	if err == nil && (c.Case.Seq == 0 || c.Case.Seq < seq) {
 		err = fmt.Errorf("entry %d of case %s: %w", seq, id, store.ErrNotFound)
 	}
 	if err == nil {
-		c.machine, err = n.Machines.Get(ctx, c.Identity)
+		c.Machine, err = n.Machines.Get(ctx, c.Case.Identity)
 	}
 	return c, err
 }

@@ -92,7 +92,7 @@ func (s *sweeping) settle(ctx context.Context, due []store.Row) {
 		s.node.sweepSlots <- struct{}{}
 		s.all.Go(func() {
 			defer func() { <-s.node.sweepSlots }()
-			res, err := s.node.Execute(ctx, Request{District: s.district, Case: row.Case, Row: row, At: s.now, Fence: s.fence})
+			res, err := s.node.execute(ctx, Request{District: s.district, Case: row.Case, Row: row, At: s.now, Fence: s.fence}, nil, nil)
 			s.note(row.Case, len(res.Entries) > 0, err)
 		})
 	}
@@ -125,6 +125,6 @@ func (s *sweeping) goesOn(ctx context.Context) bool {
 
 // settle lets happen in one case what is due at or before now.
 func (n *Node) settle(ctx context.Context, district string, id uuid.UUID, now time.Time) error {
-	_, err := n.Execute(ctx, Request{District: district, Case: id, At: now})
+	_, err := n.execute(ctx, Request{District: district, Case: id, At: now}, nil, nil)
 	return err
 }
