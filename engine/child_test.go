@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/store/storetest"
 )
 
 // consult brings a case to the state that orders a child, and returns both.
@@ -195,4 +196,23 @@ func TestAStuckMessageHoldsNothingBack(t *testing.T) {
 		t.Errorf("the stuck one, later: %s", got)
 	}
 	c.sound()
+}
+
+// A failed message is remembered by its position in the log. It must not be forgotten
+// when reading it again fails, too.
+func TestAFailedMessageSurvivesAFailedRetry(t *testing.T) {
+	s := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
+	c := newCity(t, s, nil)
+	parent := c.open("").Case
+	c.do(parent, "consult", "an", monday.Add(time.Hour))
+	for _, op := range []string{"Private", "Log"} { // opening the child, then the retry
+		s.Inject(storetest.Fault{Op: op, Call: 1})
+		if err := c.Settle(t.Context()); !errors.Is(err, engine.ErrUnavailable) {
+			t.Fatalf("%s fails: %v", op, err)
+		}
+	}
+	if err := c.Settle(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	c.see("police", c.see("ward", parent).Children[0].ID)
 }

@@ -60,6 +60,7 @@ func (n *Node) deliver(ctx context.Context, d *districtWorker, end int64) (acted
 	p.failed = nil
 	for _, pos := range again {
 		for rec, err := range n.Store.Log(ctx, d.district, pos-1) {
+			rec.Position = pos // an error comes without a record
 			letters := d.open(rec, err, &faults)
 			acted = n.post(ctx, d, letters, &faults) || acted
 			break
