@@ -84,7 +84,8 @@ func (e *Engine) Run(ctx context.Context) error {
 	var all sync.WaitGroup
 	defer all.Wait()
 	all.Go(func() { e.watchPlans(ctx) })
-	return e.node.Loop(ctx, e.config.Poll)
+	e.node.Loop(ctx, e.config.Poll)
+	return nil
 }
 
 // Settle does now, once and to the end, what Run does all the time. Whether,

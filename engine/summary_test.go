@@ -2,6 +2,7 @@ package engine_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"iter"
 	"maps"
@@ -16,11 +17,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/adapters/sqlite"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/record"
+	"github.com/motcua/motcua/engine/store/storetest"
 )
 
 // listed are the cases of the ward that a query finds, in its order.
@@ -437,4 +440,21 @@ func copied(model []casefile.Entry, id uuid.UUID) (ch store.Change, err error) {
 	}
 	ch.Row, err = record.EncodeCase(c, head)
 	return ch, err
+}
+
+// A summary that could not be built is built by the next pass of the same engine.
+func TestAFailedSummaryIsTriedAgain(t *testing.T) {
+	s := storetest.NewFaulty(memory.New(memory.Config{Virtual: true}))
+	c := newCity(t, s, nil)
+	c.open("")
+	s.Inject(storetest.Fault{Op: "Journal", Call: 1})
+	if err := c.Settle(t.Context()); !errors.Is(err, engine.ErrUnavailable) {
+		t.Fatal(err)
+	}
+	if err := c.Settle(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if o, n, _ := c.overview(); n != 1 || o.Behind != 0 {
+		t.Errorf("%d cases counted, %d entries behind", n, o.Behind)
+	}
 }

@@ -233,7 +233,7 @@ func (c *copier) copyLog(ctx context.Context, l *copiedLog, after, all int64) er
 		}
 		l.sum.log.Write(rec.Bytes)
 		if e.Kind == casefile.Erased {
-			c.erased = append(c.erased, message{position: rec.Position, district: l.Name, from: rec.Case, entry: e})
+			c.erased = append(c.erased, message{from: store.Key{District: l.Name, Case: rec.Case}, entry: e})
 		}
 		if c.Papers != nil && e.Kind != casefile.Erased {
 			if err := c.copyPapers(ctx, &e); err != nil {
@@ -463,10 +463,10 @@ func (c *copier) finish(ctx context.Context) error {
 	}
 	for i := range c.erased {
 		if m := &c.erased[i]; !c.options.ForAudit {
-			if err := c.to.eraseOwn(ctx, m.district, m.from, &m.entry); err != nil {
+			if err := c.to.eraseOwn(ctx, m.from.District, m.from.Case, &m.entry); err != nil {
 				return err
 			}
-			if err := c.to.removePapers(ctx, c.options.Papers, m.from, &m.entry); err != nil {
+			if err := c.to.removePapers(ctx, c.options.Papers, m.from.Case, &m.entry); err != nil {
 				return err
 			}
 			for _, d := range m.entry.Documents {
@@ -534,7 +534,7 @@ func (c *copier) copySummaries(ctx context.Context, l *copiedLog) error {
 		return err
 	}
 	upTo := l.Log
-	rows := c.to.buildSummaries(ctx, state, sortedIDs(lacking), c.result.At, func(_ uuid.UUID, err error) {
+	rows := c.to.buildSummaries(ctx, state, sortedIDs(maps.Keys(lacking)), c.result.At, func(_ uuid.UUID, err error) {
 		upTo = l.cursors[summaryReader] // whoever asks looks at what lies behind
 		c.Log.WarnContext(ctx, "a case could not be summarised", "district", l.Name, "error", err)
 	})

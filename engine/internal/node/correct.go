@@ -4,17 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/register"
 	"github.com/motcua/motcua/engine/store"
 )
-
-// correctionReader is the name of the cursor up to which a district's register was
-// put to its open cases.
-const correctionReader = "correct"
 
 // Reassignment is a case that a change of the register gave another holder.
 type Reassignment struct {
@@ -23,75 +19,71 @@ type Reassignment struct {
 	From, To casefile.Holder
 }
 
-// Correct brings what was recorded since the last time to the open cases that it
-// concerns, one by one, and returns those that have another holder now. Whether
-// and when it is called changes no journal. Broken off anywhere it begins again,
-// and finds the cases done by then done.
+// Correct applies new register records to the open cases that they concern, and returns
+// the cases that have another holder as a result. Whether and when it is called changes
+// no journal. An interrupted call can be repeated: it skips the cases that are done.
 func (n *Node) Correct(ctx context.Context, district string, now time.Time) ([]Reassignment, error) {
-	d := n.workers.get(district)
-	d.working.Lock()
-	defer d.working.Unlock()
-	return n.correct(ctx, d, now)
+	w := n.workers.get(district)
+	w.working.Lock()
+	defer w.working.Unlock()
+	return n.correct(ctx, w, now)
 }
 
-func (n *Node) correct(ctx context.Context, d *districtWorker, now time.Time) (all []Reassignment, err error) {
-	state, err := n.Districts.Refresh(ctx, d.district)
+// correct runs the correction reader of a district. One pass over the open cases handles
+// all new records of the register.
+func (n *Node) correct(ctx context.Context, w *districtWorker, now time.Time) (moved []Reassignment, err error) {
+	state, err := n.Districts.Refresh(ctx, w.district)
 	if err != nil {
 		return nil, err
 	}
 	now = afterLastRecord(state, now)
-	done, err := n.Store.Cursor(ctx, d.district, correctionReader)
-	if err != nil || !state.At.Before(now) {
+	r := &w.correction
+	r.loaded = false // a process that loads a district file moves this cursor without the lease
+	if err := r.load(ctx); err != nil || !state.At.Before(now) {
 		return nil, err
 	}
-	if done < state.Position {
-		if all, err = n.correctOpenCases(ctx, d, state, now); err == nil {
-			err = n.openDeferredChildren(ctx, d.district)
+	if r.value < state.Position {
+		if moved, err = n.correctOpenCases(ctx, w, state, now); err == nil {
+			err = n.openDeferredChildren(ctx, w.district)
 		}
 		if err == nil {
-			err = n.Store.SetCursor(ctx, d.district, correctionReader, done, state.Position)
+			err = r.moveTo(ctx, state.Position)
 		}
 	}
-	if err == nil || errors.Is(err, store.ErrConflict) { // another process has come as far
-		d.corrected(state.Position)
-		return all, nil
+	if err == nil {
+		r.progress.advanceTo(state.Position)
 	}
-	return all, err
+	return moved, err
 }
 
 // correctOpenCases brings the open cases of a district up to date.
-func (n *Node) correctOpenCases(ctx context.Context, d *districtWorker, state *register.State, now time.Time) (all []Reassignment, err error) {
-	var faults []error
-	q := store.Query{District: d.district, Status: store.Open, Limit: casePage}
-	for more := true; more; {
+func (n *Node) correctOpenCases(ctx context.Context, w *districtWorker, state *register.State, now time.Time) (all []Reassignment, err error) {
+	var errs errorList
+	q := store.Query{District: w.district, Status: store.Open, Limit: casePage}
+	for {
 		rows, err := n.Store.List(ctx, q)
-		if err == nil && d.fence != 0 {
-			err = n.lease(ctx, d)
+		if err == nil && w.fence != 0 {
+			err = n.lease(ctx, w)
 		}
 		if err != nil {
-			return all, errors.Join(append(faults, err)...)
+			return all, errors.Join(errs.join(), err)
 		}
-		moved, errs := make([][]Reassignment, len(rows)), make([]error, len(rows))
-		var group sync.WaitGroup
-		places := n.places(maxParallelCases) // so that one commit serves many
-		for i := range rows {
-			places <- struct{}{}
-			group.Go(func() {
-				defer func() { <-places }()
-				moved[i], errs[i] = n.correctCase(ctx, &rows[i], state, now, d.fence)
-			})
-			q.After = rows[i].Case
-		}
-		group.Wait()
-		for i, err := range errs {
-			if err != nil && len(faults) < maxErrors {
-				faults = append(faults, fmt.Errorf("case %s: %w", rows[i].Case, err))
+		moved := make([][]Reassignment, len(rows))
+		n.parallel(len(rows), maxParallelCases, func(i int) {
+			var err error
+			if moved[i], err = n.correctCase(ctx, &rows[i], state, now, w.fence); err != nil {
+				errs.add(fmt.Errorf("case %s: %w", rows[i].Case, err))
 			}
-			all = append(all, moved[i]...)
+		})
+		all = append(all, slices.Concat(moved...)...)
+		if len(rows) < casePage {
+			return all, errs.join()
 		}
-		more = len(rows) == casePage && ctx.Err() == nil
+		if err := ctx.Err(); err != nil {
+			return all, errors.Join(errs.join(), err)
+		}
+		q.After = rows[len(rows)-1].Case
 	}
-	return all, errors.Join(faults...)
 }
 
 // correctCase sweeps a case if the register has changed for it.

@@ -174,7 +174,7 @@ func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (sta
 	}
 	tx.Result.Entries, tx.Result.After, tx.Result.Number = tx.decision.Entries, tx.decision.After(), change.Row.Number
 	n.cache.put(change.Row, n.LocalNow())
-	n.wakeLoop(change.Row.Wake, n.written(&change, out.Position, tx.Result.After, tx.Result.Entries))
+	n.wakeLoop(change.Row.Wake, n.feedReaders(&change, out.Position, tx.Result.After, tx.Result.Entries))
 	return false, nil
 }
 

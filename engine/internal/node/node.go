@@ -11,11 +11,14 @@
 package node
 
 import (
+	"context"
 	"crypto/sha256"
 	"encoding/binary"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -72,9 +75,9 @@ func New(n *Node) *Node {
 	n.committer = newCommitter(n.Store, maxCommitters)
 	n.rows = newRowLoader(n.Store)
 	n.caseLocks.held = map[store.Key]*caseLock{}
-	n.workers.known = map[string]*districtWorker{}
+	n.workers = districtWorkers{store: n.Store, byName: map[string]*districtWorker{}}
 	n.wakeup = make(chan struct{}, 1)
-	n.sweepSlots = n.places(maxSettling)
+	n.sweepSlots = n.semaphore(maxSettling)
 	return n
 }
 
@@ -117,4 +120,62 @@ func ParseID(text string) uuid.UUID {
 		return id
 	}
 	return deriveID("id", text)
+}
+
+// maxParallelCases is how many cases of a district are delivered or corrected at a time,
+// so that one commit serves many.
+const maxParallelCases = 256
+
+// semaphore returns a semaphore with the given number of slots. On a virtual clock it has
+// one slot, so that a scenario writes the same log every time.
+func (n *Node) semaphore(slots int) chan struct{} {
+	if n.Virtual {
+		slots = 1
+	}
+	return make(chan struct{}, slots)
+}
+
+// parallel calls f for 0 to count-1, at most limit at a time, and waits for all calls.
+func (n *Node) parallel(count, limit int, f func(i int)) {
+	var calls sync.WaitGroup
+	slots := n.semaphore(limit)
+	for i := range count {
+		slots <- struct{}{}
+		calls.Go(func() {
+			defer func() { <-slots }()
+			f(i)
+		})
+	}
+	calls.Wait()
+}
+
+// maxErrors is how many errors an errorList keeps.
+const maxErrors = 20
+
+// errorList collects the first errors of work that goes on after a failure. It is safe
+// for concurrent use.
+type errorList struct {
+	mu   sync.Mutex
+	errs []error
+}
+
+func (l *errorList) add(err error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if len(l.errs) < maxErrors {
+		l.errs = append(l.errs, err)
+	}
+}
+
+func (l *errorList) join() error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return errors.Join(l.errs...)
+}
+
+// logError logs a failure of background work, unless the cause is that ctx has ended.
+func (n *Node) logError(ctx context.Context, message, district string, err error) {
+	if ctx.Err() == nil {
+		n.Log.ErrorContext(ctx, message, "district", district, "error", err)
+	}
 }

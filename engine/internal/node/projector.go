@@ -31,7 +31,7 @@ type Projector struct {
 	districtDone map[string]bool
 	delivered    map[string]int64 // up to where a log is known to be delivered
 	registerEnds map[string]int64 // where they end
-	faults       []error
+	errs         errorList
 }
 
 // NewProjector returns one for a node. With past nothing is known of which cases were due.
@@ -40,11 +40,7 @@ func NewProjector(n *Node, until time.Time, past bool) *Projector {
 }
 
 // Err are what could not be reckoned. Such cases stand as they were written down.
-func (r *Projector) Err() error {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return errors.Join(r.faults...)
-}
+func (r *Projector) Err() error { return r.errs.join() }
 
 // Case brings a case, and all that may have a say in it, up to the instant.
 func (r *Projector) Case(ctx context.Context, k store.Key) error {
@@ -171,8 +167,8 @@ func (r *Projector) project(ctx context.Context, k store.Key) error {
 	if errors.Is(err, store.ErrUnavailable) || ctx.Err() != nil {
 		return err
 	}
-	if err != nil && len(r.faults) < maxErrors {
-		r.faults = append(r.faults, fmt.Errorf("case %s: %w", k.Case, err))
+	if err != nil {
+		r.errs.add(fmt.Errorf("case %s: %w", k.Case, err))
 	}
 	return nil
 }
@@ -305,7 +301,7 @@ func (f *family) newMessages(ctx context.Context) (letters []message, err error)
 				return nil, err
 			}
 			if isMessage(&e, m.hasParent) {
-				letters = append(letters, message{position: rec.Position, district: m.key.District, from: m.key.Case, entry: e})
+				letters = append(letters, message{from: m.key, entry: e})
 			}
 		}
 	}
@@ -382,7 +378,7 @@ func (n *Node) SettleFamily(ctx context.Context, district string, id uuid.UUID, 
 			return &store.CorruptError{District: district, Case: id, Why: journal.Unreadable(err)}
 		}
 		if _, err := n.CaseRow(ctx, ch.District, child); errors.Is(err, store.ErrNotFound) { // ordered, and not opened yet
-			if _, err := n.deliverAll(ctx, district); err != nil {
+			if err := n.deliverAll(ctx, district); err != nil {
 				return err
 			}
 		}
@@ -392,7 +388,7 @@ func (n *Node) SettleFamily(ctx context.Context, district string, id uuid.UUID, 
 		if err := n.settle(ctx, ch.District, child, now); err != nil && !errors.Is(err, store.ErrNotFound) {
 			return err
 		}
-		if _, err := n.deliverAll(ctx, ch.District); err != nil {
+		if err := n.deliverAll(ctx, ch.District); err != nil {
 			return err
 		}
 	}

@@ -1,69 +1,101 @@
 package node
 
 import (
+	"context"
+	"iter"
 	"slices"
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/motcua/motcua/engine/store"
 )
 
-// What is said to be done holds no message that was not delivered, and none is
-// delivered twice, whoever writes the log and in whatever order a node hears of
-// its own commits.
-func TestAnOutboxMissesNothing(t *testing.T) {
-	rapid.Check(t, func(r *rapid.T) {
-		o := outbox{done: -1}
-		var log []bool                // by position from 1: whether it holds a message
-		unsaid := map[int64]stretch{} // own commits that the node has not noted yet
-		var delivered []int64
-		read := int64(0)
-		deliver := func() {
-			letters, to := o.after(read)
-			for _, l := range letters {
-				delivered = append(delivered, l.position)
-			}
-			for read = to; read < int64(len(log)); read++ { // the rest from the store
-				if log[read] {
-					delivered = append(delivered, read+1)
-				}
-			}
-			o.delivered(read)
-		}
-		write := func(own bool) {
-			first := int64(len(log)) + 1
-			s := stretch{}
-			for range rapid.IntRange(1, 3).Draw(r, "entries") {
-				log = append(log, rapid.IntRange(0, 4).Draw(r, "letter") == 0)
-				if at := int64(len(log)); log[at-1] {
-					s.letters = append(s.letters, message{position: at})
-				}
-			}
-			if s.to = int64(len(log)); own {
-				unsaid[first] = s
+// fakeLog is a store with one log, in which a record with bytes is a message.
+type fakeLog struct {
+	store.Store
+	records []store.Record
+}
+
+func (*fakeLog) Cursor(context.Context, string, string) (int64, error) { return 0, nil }
+
+func (l *fakeLog) Log(_ context.Context, _ string, after int64) iter.Seq2[store.Record, error] {
+	return func(yield func(store.Record, error) bool) {
+		for _, rec := range l.records[after:] {
+			if !yield(rec, nil) {
+				return
 			}
 		}
-		hear := func() {
-			for first := range int64(len(log)) + 1 {
-				if s, ok := unsaid[first]; ok && rapid.Bool().Draw(r, "heard") {
-					delete(unsaid, first)
-					o.wrote(first, s)
+	}
+}
+
+// A reader handles every message once, whoever writes the log, in whatever order the node
+// hears of its own commits, and whichever attempts fail. It never counts a position as
+// done while a message before it is not.
+func TestAReaderMissesNothing(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		log := &fakeLog{}
+		r := reader{cursor: cursor{store: log}, wants: func(rec store.Record) bool { return rec.Bytes != nil }}
+		unheard := map[int64]span{} // own commits that the reader has not been given yet
+		var handled []int64
+		write := func(isOwn bool) {
+			first := int64(len(log.records)) + 1
+			var s span
+			for range rapid.IntRange(1, 3).Draw(t, "entries") {
+				s.last = int64(len(log.records)) + 1
+				rec := store.Record{Position: s.last}
+				if rapid.IntRange(0, 4).Draw(t, "message") == 0 {
+					rec.Bytes = []byte("message")
+					s.records = append(s.records, rec)
 				}
+				log.records = append(log.records, rec)
+			}
+			if isOwn {
+				unheard[first] = s
 			}
 		}
-		r.Repeat(map[string]func(*rapid.T){
-			"own":     func(*rapid.T) { write(true) },
-			"other":   func(*rapid.T) { write(false) },
-			"hear":    func(*rapid.T) { hear() },
-			"deliver": func(*rapid.T) { deliver() },
-			"": func(r *rapid.T) {
-				var due []int64
-				for i, letter := range log {
-					if at := int64(i) + 1; letter && at <= max(o.done, read) {
-						due = append(due, at)
+		t.Repeat(map[string]func(*rapid.T){
+			"own":   func(*rapid.T) { write(true) },
+			"other": func(*rapid.T) { write(false) },
+			"hear": func(t *rapid.T) {
+				for first := range int64(len(log.records)) + 1 {
+					if s, ok := unheard[first]; ok && rapid.Bool().Draw(t, "heard") {
+						delete(unheard, first)
+						r.progress.addOwn(first, s)
 					}
 				}
-				if !slices.Equal(due, delivered) {
-					r.Fatalf("done up to %d, read up to %d: delivered %v, there were %v", o.done, read, delivered, due)
+			},
+			"catch up": func(t *rapid.T) {
+				end := rapid.Int64Range(0, int64(len(log.records))).Draw(t, "end")
+				err := r.catchUp(t.Context(), end, func(page []store.Record) error {
+					if !slices.IsSortedFunc(page, func(a, b store.Record) int { return int(a.Position - b.Position) }) {
+						t.Fatalf("out of order: %v", page)
+					}
+					for _, rec := range page {
+						if rapid.IntRange(0, 4).Draw(t, "failure") == 4 {
+							r.fail(rec.Position)
+						} else {
+							handled = append(handled, rec.Position)
+						}
+					}
+					return nil
+				})
+				if err != nil || r.read < end {
+					t.Fatalf("read up to %d of %d: %v", r.read, end, err)
+				}
+			},
+			"": func(t *rapid.T) {
+				var want []int64
+				for _, rec := range log.records[:max(r.progress.done, r.read)] {
+					if r.wants(rec) {
+						want = append(want, rec.Position)
+					}
+				}
+				if got := slices.Sorted(slices.Values(slices.Concat(handled, r.failed))); !slices.Equal(got, want) {
+					t.Fatalf("done up to %d, read up to %d: handled %v and failed %v, of %v", r.progress.done, r.read, handled, r.failed, want)
+				}
+				if len(r.failed) > 0 && slices.Min(r.failed) <= max(r.progress.done, r.reached()) {
+					t.Fatalf("done up to %d, although %v failed", r.progress.done, r.failed)
 				}
 			},
 		})

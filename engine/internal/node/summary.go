@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"maps"
 	"math"
 	"slices"
@@ -24,75 +25,10 @@ import (
 	"github.com/motcua/motcua/engine/store/record"
 )
 
-// Readers of a district's log.
-const (
-	deliveryReader = "deliver" // opens children, and tells relatives what became of each other
-	summaryReader  = "summary" // keeps a row for each case, which lists and reports ask
-
-	// Not positions in the log, but when and by which edition summaries were last
-	// renewed: see saveRenewal.
-	renewalTimeCursor    = "renewal-time"
-	renewalEditionCursor = "renewal-edition"
-)
-
-// cursorSaveInterval is how long the cursor in the store may lag behind. After a restart
-// what lies between is done again, with no effect.
-const cursorSaveInterval = time.Second
-
-// reader does what must happen behind the commit: it goes through a district's log
-// in order, under the district's lease. Its position is in the store, at the latest
-// soon after the effect, so that everything is done at least once; doing it again
-// changes nothing. Whoever holds the district's working lock may use it.
-type reader struct {
-	name   string
-	loaded bool
-	cursor int64     // its position as the store has it
-	noted  time.Time // when it was written there
-	read   int64     // how far it has come
-	failed []int64   // positions up to read that have to be done again, ascending
-}
-
-// loadReader reads the reader's position from the store, if it is not known.
-func (n *Node) loadReader(ctx context.Context, district string, r *reader) error {
-	if r.loaded {
-		return nil
-	}
-	cursor, err := n.Store.Cursor(ctx, district, r.name)
-	if err == nil {
-		*r = reader{name: r.name, loaded: true, cursor: cursor, read: cursor}
-	}
-	return err
-}
-
-// reached is how far everything is done: just before the first failure.
-func (r *reader) reached() int64 {
-	if len(r.failed) > 0 {
-		return r.failed[0] - 1
-	}
-	return r.read
-}
-
-// note takes down what the store said when the cursor was moved. If it does not
-// stand where it was left, another node reads this log, too: the reader goes on
-// from there.
-func (r *reader) note(to int64, err error) error {
-	if err != nil {
-		r.loaded = false
-		if errors.Is(err, store.ErrConflict) {
-			return nil
-		}
-		return err
-	}
-	r.cursor, r.noted = to, time.Now()
-	return nil
-}
-
 const (
 	// summaryEdition is that of the functions below and of the detectors behind them.
 	// A program with another one makes all summaries anew, while work goes on.
 	summaryEdition = 2
-	// summaryPage is how many entries, or cases, are summarised at a time.
-	summaryPage = 256
 	// summaryPause is how long a busy node lets entries gather: what happens to a
 	// case meanwhile is summarised once.
 	summaryPause = 20 * time.Second
@@ -108,99 +44,72 @@ func editionOf(d *register.State) int64 { return summaryEdition<<40 | d.Calendar
 // needs no register to be read.
 func editionUpTo(register int64) int64 { return summaryEdition<<40 | register }
 
-// saveRenewal keeps in the store that all summaries of a district are up to date: by which
-// edition, and when, in microseconds since 1970. The time may lag behind by renewal; then
-// the next process renews them sooner than it must.
-func (n *Node) saveRenewal(ctx context.Context, d *districtWorker, register int64, now time.Time) error {
-	note := func(r *reader, to, step int64) error {
-		if err := n.loadReader(ctx, d.district, r); err != nil || to-r.cursor < step {
-			return err
-		}
-		return r.note(to, n.Store.SetCursor(ctx, d.district, r.name, r.cursor, to))
-	}
-	return errors.Join(note(&d.renewalTime, now.UnixMicro(), renewalInterval.Microseconds()), note(&d.renewalEdition, editionUpTo(register), 1))
-}
-
-// summarise brings the summaries of a district up to date: those of cases in which
-// something was recorded since the last time, then those that are out of date.
-func (n *Node) summarise(ctx context.Context, d *districtWorker, now time.Time) error {
-	r := &d.summary
-	if err := n.loadReader(ctx, d.district, r); err != nil {
-		return err
-	}
-	state, err := n.Districts.Refresh(ctx, d.district)
+// summarise runs the summary reader of a district, and then renews outdated summaries.
+func (n *Node) summarise(ctx context.Context, w *districtWorker, now time.Time) error {
+	state, err := n.Districts.Refresh(ctx, w.district)
 	if err != nil {
 		return err
 	}
-	var faults []error
-	for ctx.Err() == nil {
-		first, to, err := n.touched(ctx, d, r.read)
-		if err != nil {
-			return errors.Join(append(faults, err)...)
+	r := &w.summary
+	var errs errorList
+	err = r.catchUp(ctx, w.end(), func(page []store.Record) error {
+		positions := map[uuid.UUID]int64{} // of each case's first record
+		for _, rec := range slices.Backward(page) {
+			positions[rec.Case] = rec.Position
 		}
-		if to == r.read {
-			break
-		}
-		r.read = to
-		rows := n.buildSummaries(ctx, state, sortedIDs(first), now, func(id uuid.UUID, err error) {
-			r.failed, faults = append(r.failed, first[id]), append(faults, err)
+		rows := n.buildSummaries(ctx, state, sortedIDs(maps.Keys(positions)), now, func(id uuid.UUID, err error) {
+			r.fail(positions[id])
+			errs.add(err)
 		})
-		slices.Sort(r.failed)
-		to = max(r.cursor, r.reached())
-		if err := r.note(to, n.Store.Summarise(ctx, d.district, r.name, r.cursor, to, rows)); err != nil || !r.loaded {
-			return errors.Join(append(faults, err)...)
-		}
+		to := max(r.value, r.reached())
+		return r.moved(to, n.Store.Summarise(ctx, w.district, r.name, r.value, to, rows))
+	})
+	if err != nil || !r.loaded {
+		return errors.Join(errs.join(), err)
 	}
-	for more := true; more && ctx.Err() == nil; {
-		ids, err := n.Store.Outdated(ctx, d.district, editionOf(state), now, summaryPage)
-		if err != nil {
-			return errors.Join(append(faults, err)...)
-		}
-		slices.SortFunc(ids, func(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) })
-		rows := n.buildSummaries(ctx, state, ids, now, func(_ uuid.UUID, err error) { faults = append(faults, err) })
-		if more = len(ids) == summaryPage && len(rows) > 0; len(rows) > 0 {
-			if err := n.Store.Summarise(ctx, d.district, r.name, 0, 0, rows); err != nil {
-				return errors.Join(append(faults, err)...)
-			}
-		}
+	if err := n.renewSummaries(ctx, state, now, &errs); err != nil {
+		w.setRenewed(time.Time{}) // so that the next round tries again
+		return errors.Join(errs.join(), err)
 	}
-	d.mu.Lock()
-	d.summed, d.renewedAt = r.read, now
-	d.mu.Unlock()
-	if len(faults) == 0 && ctx.Err() == nil {
-		return n.saveRenewal(ctx, d, state.Position, now)
+	w.setRenewed(now)
+	if err := errs.join(); err != nil || ctx.Err() != nil {
+		return err
 	}
-	return errors.Join(faults[:min(len(faults), maxErrors)]...)
+	return w.saveRenewal(ctx, state.Position, now)
 }
 
-// touched finds the next cases in which something was recorded after a position,
-// each with the position of an entry, and how far that leads: in what this node wrote
-// itself, or in the log, up to where it ended when it was last looked at.
-func (n *Node) touched(ctx context.Context, d *districtWorker, after int64) (first map[uuid.UUID]int64, to int64, err error) {
-	first, to = map[uuid.UUID]int64{}, after
-	d.mu.Lock()
-	d.recent.delivered(after)
-	own, _ := d.recent.after(after)
-	end := d.end
-	d.mu.Unlock()
-	for _, m := range own[:min(len(own), summaryPage)] {
-		first[m.from], to = m.position, m.position
-	}
-	if len(own) > 0 {
-		return first, to, nil
-	}
-	for rec, err := range n.logAfter(ctx, d.district, after, end) {
+// renewSummaries rebuilds the summaries that are of an older edition or due for renewal.
+func (n *Node) renewSummaries(ctx context.Context, state *register.State, now time.Time, errs *errorList) error {
+	for ctx.Err() == nil {
+		ids, err := n.Store.Outdated(ctx, state.District, editionOf(state), now, readerPage)
 		if err != nil {
-			return nil, after, err
+			return err
 		}
-		if _, there := first[rec.Case]; !there {
-			first[rec.Case] = rec.Position
-		}
-		if to = rec.Position; to-after >= summaryPage {
+		rows := n.buildSummaries(ctx, state, sortedIDs(slices.Values(ids)), now, func(_ uuid.UUID, err error) { errs.add(err) })
+		if len(rows) == 0 {
 			break
 		}
+		if err := n.Store.Summarise(ctx, state.District, summaryReader, 0, 0, rows); err != nil || len(ids) < readerPage {
+			return err
+		}
 	}
-	return first, to, nil
+	return nil
+}
+
+// saveRenewal stores when (in microseconds since 1970) and under which edition all
+// summaries of the district were up to date. The stored time may lag by renewalInterval;
+// then the next process renews sooner than it must.
+func (w *districtWorker) saveRenewal(ctx context.Context, registerEnd int64, now time.Time) error {
+	save := func(c *cursor, to, minStep int64) error {
+		if err := c.load(ctx); err != nil || to-c.value < minStep {
+			return err
+		}
+		return c.moveTo(ctx, to)
+	}
+	return errors.Join(
+		save(&w.renewalTime, now.UnixMicro(), renewalInterval.Microseconds()),
+		save(&w.renewalEdition, editionUpTo(registerEnd), 1),
+	)
 }
 
 // Unsummarised returns the cases, by id, of which the summaries of a district do not
@@ -210,23 +119,23 @@ func (n *Node) Unsummarised(ctx context.Context, district string) ([]uuid.UUID, 
 	if err != nil {
 		return nil, err
 	}
-	cases := map[uuid.UUID]int64{}
+	cases := map[uuid.UUID]bool{}
 	for rec, err := range n.Store.Log(ctx, district, cursor) {
 		if err != nil {
 			return nil, err
 		}
-		cases[rec.Case] = rec.Position
+		cases[rec.Case] = true
 	}
 	// Nor do those that another program made, before somebody who may write renews them.
 	others, err := n.Store.Outdated(ctx, district, summaryEdition<<40, time.Time{}, math.MaxInt32)
 	for _, id := range others {
-		cases[id] = 0
+		cases[id] = true
 	}
-	return sortedIDs(cases), err
+	return sortedIDs(maps.Keys(cases)), err
 }
 
-func sortedIDs(cases map[uuid.UUID]int64) []uuid.UUID {
-	return slices.SortedFunc(maps.Keys(cases), func(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) })
+func sortedIDs(ids iter.Seq[uuid.UUID]) []uuid.UUID {
+	return slices.SortedFunc(ids, func(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) })
 }
 
 // buildSummaries makes those of several cases, in their order. Of a case that cannot be
@@ -329,30 +238,6 @@ func lateAfter(m *procedure.Machine, c *casefile.Case) (first time.Time) {
 		}
 	}
 	return first
-}
-
-// Lag is how far a reader has come in a district's log, and how many entries it has
-// still to read.
-type Lag struct {
-	District, Reader string
-	// Position is that of the last entry it is done with.
-	Position, Behind int64
-}
-
-// Lags tells it of every reader of every district.
-func (n *Node) Lags(ctx context.Context) (lags []Lag, err error) {
-	cursors, err := n.Store.Cursors(ctx) // before the logs go on
-	if err != nil {
-		return nil, err
-	}
-	all, err := n.Store.Districts(ctx)
-	for _, d := range all {
-		for _, reader := range []string{deliveryReader, summaryReader} {
-			at := cursors[d.Name][reader]
-			lags = append(lags, Lag{District: d.Name, Reader: reader, Position: at, Behind: d.Log - at})
-		}
-	}
-	return lags, err
 }
 
 // Summarised is how far the summaries of each district tell.

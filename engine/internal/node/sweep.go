@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/google/uuid"
@@ -13,117 +14,83 @@ import (
 )
 
 const (
-	// sweepOverlap is by how much a sweep begins before the end of the last one: no
-	// commit takes so long to write a wake that lies behind it. Every trail a
-	// sweep begins at the beginning all the same.
+	// sweepOverlap is how far before the end of the last sweep the next one starts. No
+	// commit takes so long that it writes an earlier timer. To be safe, a sweep starts at
+	// the very beginning once in every sweepOverlap.
 	sweepOverlap = 10 * time.Minute
-	// maxSettling is how many cases are settled at a time, in all districts: two
-	// batches, one decided while the other is committed.
+	// maxSettling is how many cases all sweeps together settle at a time: two batches, one
+	// being decided while the other is committed.
 	maxSettling = 2 * maxBatchChanges
-	// casePage is how many due cases a sweep reads at a time.
+	// casePage is how many case rows are read at a time.
 	casePage = 500
 )
 
-// sweepStart is where the next sweep of a district begins. What lies before was
-// swept, and dead entries of an index there are not walked again.
-func (n *Node) sweepStart(d *districtWorker, now time.Time) store.PageKey {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if n.Virtual || d.sweptAt.IsZero() || now.Sub(d.fullySweptAt) >= sweepOverlap {
+// sweepStart returns where the next sweep of a district starts. Skipping the part that
+// was swept spares the store a walk over the dead entries of its index.
+func (n *Node) sweepStart(w *districtWorker, now time.Time) store.PageKey {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if n.Virtual || w.sweptAt.IsZero() || now.Sub(w.fullySweptAt) >= sweepOverlap {
 		return store.PageKey{}
 	}
-	return store.PageKey{At: d.sweptAt.Add(-sweepOverlap)}
+	return store.PageKey{At: w.sweptAt.Add(-sweepOverlap)}
 }
 
-// recordSweep notes a sweep that came to its end.
-func (d *districtWorker) recordSweep(from store.PageKey, now time.Time) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.sweptAt = now
+// recordSweep records a sweep that was completed without an error.
+func (w *districtWorker) recordSweep(from store.PageKey, now time.Time) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.sweptAt = now
 	if from.At.IsZero() {
-		d.fullySweptAt = now
+		w.fullySweptAt = now
 	}
 }
 
-// sweep fires what is due in a district at or before now, case by case, each a
-// decision without a command. It returns how many cases it changed. A case
-// that cannot be decided is named in the error and does not hold back others.
-func (n *Node) sweep(ctx context.Context, d *districtWorker, now time.Time) (fired int, err error) {
-	from := n.sweepStart(d, now)
-	s := sweeping{node: n, district: d.district, now: now}
-	mark, more := from, true
-	for more && err == nil && s.goesOn(ctx) {
-		if d.fence != 0 {
-			if err = n.lease(ctx, d); err != nil {
+// sweep settles every case of a district in which something is due at or before now, and
+// reports whether it changed any. A case that fails is named in the error and does not
+// hold back the others.
+func (n *Node) sweep(ctx context.Context, w *districtWorker, now time.Time) (fired bool, err error) {
+	var (
+		settling        sync.WaitGroup
+		changed, fenced atomic.Bool
+		errs            errorList
+	)
+	settle := func(row *store.Row, fence int64) {
+		defer func() { <-n.sweepSlots }()
+		res, err := n.execute(ctx, Request{District: w.district, Case: row.Case, Row: row, At: now, Fence: fence}, nil, nil)
+		if len(res.Entries) > 0 {
+			changed.Store(true)
+		}
+		if err != nil && !(errors.Is(err, store.ErrFenced) && fenced.Swap(true)) { // a lost lease is reported once
+			errs.add(fmt.Errorf("case %s: %w", row.Case, err))
+		}
+	}
+	from := n.sweepStart(w, now)
+	after, more := from, true
+	for more && ctx.Err() == nil && !fenced.Load() {
+		if w.fence != 0 {
+			if err = n.lease(ctx, w); err != nil {
 				break
 			}
 		}
-		s.fence = d.fence
 		var due []store.Row
-		if due, mark, more, err = n.Store.Due(ctx, d.district, mark, now, casePage); err == nil {
-			s.settle(ctx, due)
+		if due, after, more, err = n.Store.Due(ctx, w.district, after, now, casePage); err != nil {
+			break
+		}
+		fence := w.fence // the next page may renew the lease while these cases are settled
+		for i := range due {
+			n.sweepSlots <- struct{}{}
+			settling.Go(func() { settle(&due[i], fence) })
 		}
 	}
-	s.all.Wait()
-	if err == nil && !more && len(s.faults) == 0 {
-		d.recordSweep(from, now)
+	settling.Wait()
+	if err = errors.Join(errs.join(), err); err == nil && !more {
+		w.recordSweep(from, now)
 	}
-	return s.fired, errors.Join(append(s.faults, err)...)
+	return changed.Load(), err
 }
 
-// sweeping is one sweep under way.
-type sweeping struct {
-	node     *Node
-	district string
-	now      time.Time
-	fence    int64
-	all      sync.WaitGroup
-
-	mu     sync.Mutex
-	fired  int
-	faults []error
-	fenced bool
-}
-
-// settle begins to settle the cases of a page.
-func (s *sweeping) settle(ctx context.Context, due []store.Row) {
-	for i := range due {
-		row := &due[i]
-		s.node.sweepSlots <- struct{}{}
-		s.all.Go(func() {
-			defer func() { <-s.node.sweepSlots }()
-			res, err := s.node.execute(ctx, Request{District: s.district, Case: row.Case, Row: row, At: s.now, Fence: s.fence}, nil, nil)
-			s.note(row.Case, len(res.Entries) > 0, err)
-		})
-	}
-}
-
-// maxErrors is how many cases that cannot be settled are named at a time.
-const maxErrors = 20
-
-func (s *sweeping) note(c uuid.UUID, changed bool, err error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if changed {
-		s.fired++
-	}
-	if errors.Is(err, store.ErrFenced) && s.fenced {
-		return // said already
-	}
-	s.fenced = s.fenced || errors.Is(err, store.ErrFenced)
-	if err != nil && len(s.faults) < maxErrors {
-		s.faults = append(s.faults, fmt.Errorf("case %s: %w", c, err))
-	}
-}
-
-// goesOn reports whether the sweep may go on.
-func (s *sweeping) goesOn(ctx context.Context) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return ctx.Err() == nil && !s.fenced
-}
-
-// settle lets happen in one case what is due at or before now.
+// settle commits whatever is due in one case at or before now.
 func (n *Node) settle(ctx context.Context, district string, id uuid.UUID, now time.Time) error {
 	_, err := n.execute(ctx, Request{District: district, Case: id, At: now}, nil, nil)
 	return err
