@@ -159,8 +159,6 @@ func (d *decider) decideDelivery(now time.Time) (done bool, err error) {
 			return false, nil
 		}
 		return true, d.propagateErase(now)
-	case EventRecompute:
-		return true, d.recompute(now)
 	case EventChildEnded:
 		return true, d.childEnded(now)
 	case EventParentEnded:

@@ -31,7 +31,7 @@ const (
 	EventParentEnded = "parent_ended"
 	// EventChildNotified reports to an ended parent how a child reacted to its notice.
 	EventChildNotified = "child_told"
-	// EventRecompute marks the recomputation of a case's dues under a corrected calendar.
+	// EventRecompute is the event of a Recomputed entry. It is not a command.
 	EventRecompute = "recompute"
 )
 
@@ -134,9 +134,7 @@ func CommandOf(m *procedure.Machine, c *Case, e *Entry) *Command {
 		return childEndedCommand(m, c, e)
 	case Notified:
 		return notifiedCommand(e)
-	case Recomputed:
-		return &Command{Event: EventRecompute}
-	case Observed:
+	case Recomputed, Observed:
 		return nil
 	case Erased:
 		if e.Actor == Engine {

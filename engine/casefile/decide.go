@@ -75,9 +75,6 @@ func DecideIn(m *procedure.Machine, calendars Calendars, org *organisation.Timel
 	if cal == nil {
 		return fmt.Errorf("%w: %q is not in the register", ErrCalendar, c.Calendar)
 	}
-	if cmd != nil && cmd.Event == EventRecompute {
-		cmd = nil // the register brings it
-	}
 	return decide(m, cal, calendars, org, c, cmd, now, 0, buf)
 }
 
@@ -86,8 +83,7 @@ func decide(m *procedure.Machine, cal *calendar.Calendar, calendars Calendars, o
 	if c.Started() && c.Identity != m.Identity {
 		return fmt.Errorf("casefile: case %q is pinned to procedure %s, not %s", c.ID, c.Identity, m.Identity)
 	}
-	recompute := cmd != nil && cmd.Event == EventRecompute
-	if c.Started() && !c.Ended() && !recompute && c.Calendar != cal.Version() {
+	if c.Started() && !c.Ended() && c.Calendar != cal.Version() {
 		return fmt.Errorf("%w: %s, not %s", ErrCalendar, c.Calendar, cal.Version())
 	}
 	if !matchesProcedure(m, c) {
@@ -97,7 +93,7 @@ func decide(m *procedure.Machine, cal *calendar.Calendar, calendars Calendars, o
 	if now = calendar.Truncate(now); now.Before(c.At) {
 		now = c.At
 	}
-	return d.run(now, recompute)
+	return d.run(now)
 }
 
 // matchesProcedure reports whether the procedure declares the state, clocks and moves
@@ -151,14 +147,12 @@ func (buf *Decision) begin(c *Case) *decider {
 }
 
 // run settles, decides the command, and settles whatever the command made due.
-func (d *decider) run(now time.Time, recompute bool) error {
-	if !recompute {
-		if err := d.followRegister(now); err != nil {
-			return err
-		}
-		if err := d.settle(now); err != nil {
-			return err
-		}
+func (d *decider) run(now time.Time) error {
+	if err := d.followRegister(now); err != nil {
+		return err
+	}
+	if err := d.settle(now); err != nil {
+		return err
 	}
 	if d.cmd == nil {
 		return nil
@@ -169,7 +163,7 @@ func (d *decider) run(now time.Time, recompute bool) error {
 	if refused != nil && !errors.As(refused, &r) {
 		return refused
 	}
-	if len(d.out.Entries) > n || recompute {
+	if len(d.out.Entries) > n {
 		if err := d.settle(now); err != nil {
 			return err
 		}

@@ -3,17 +3,30 @@ package casefile
 import (
 	"errors"
 	"testing"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
 )
 
-// correct puts a corrected calendar to the case, as the engine does: a sweep
-// with the old one, then the command with the new.
+// correction is the Calendars of a district that has just replaced its calendar.
+type correction struct{ old, corrected *calendar.Calendar }
+
+func (c correction) CalendarAt(time.Time) *calendar.Calendar { return c.corrected }
+func (c correction) Calendar(string) *calendar.Calendar      { return c.old }
+
+// correct records a calendar with the given closures, in force from when, and sweeps the case.
 func (w *world) correct(tb testing.TB, when string, closed ...string) {
 	tb.Helper()
-	w.sweep(tb, when)
-	w.cal = weekdays(tb, closed...)
-	if err := w.put(tb, &Command{Event: EventRecompute}, at(when)); err != nil {
+	org, err := w.org.With(w.org.Latest().Position()+1, at(when).Add(-calendar.Tick), 420, nil)
+	if err != nil {
 		tb.Fatal(err)
 	}
+	calendars := correction{w.cal, weekdays(tb, closed...)}
+	w.org, w.cal = org, calendars.corrected
+	if err := DecideIn(w.m, calendars, w.org, w.c, nil, at(when), &w.buf); err != nil {
+		tb.Fatal(err)
+	}
+	w.take(tb)
 }
 
 func TestACorrectedCalendarMovesOpenDues(t *testing.T) {
@@ -86,7 +99,7 @@ func TestNobodyElseBringsAnotherCalendar(t *testing.T) {
 	if err := w.put(t, w.cmd("han checked"), at("2026-03-02 10:00")); !errors.Is(err, ErrCalendar) {
 		t.Errorf("%v", err)
 	}
-	// A correction that comes before the sweep would hide an expiry.
+	// No command brings a correction, which could otherwise hide an expiry.
 	if err := w.put(t, &Command{Event: EventRecompute}, at("2026-03-05 10:00")); !errors.Is(err, ErrCalendar) {
 		t.Errorf("%v", err)
 	}

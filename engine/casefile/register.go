@@ -2,7 +2,6 @@ package casefile
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -106,33 +105,6 @@ func (d *decider) pickSuccessor(successors []string) string {
 		}
 	}
 	return successors[0]
-}
-
-// recompute counts every running timer again under a corrected calendar, and
-// lifts what the correction undoes. It says nothing of runs that have ended:
-// what was handed over in time never becomes late, nor the other way round.
-func (d *decider) recompute(now time.Time) error {
-	if d.c.Ended() || d.c.Calendar == d.cal.Version() {
-		return nil
-	}
-	if d.unsettled(now) {
-		return fmt.Errorf("%w: sweep with %s before it is corrected", ErrCalendar, d.c.Calendar)
-	}
-	if err := d.recomputeTimers(d.draft(now, Recomputed)); err != nil {
-		return err
-	}
-	return d.liftCorrected()
-}
-
-// unsettled reports whether a due that the old calendar gave has passed and is
-// not said: a correction may not hide it.
-func (d *decider) unsettled(now time.Time) bool {
-	for _, name := range d.activeTimers() {
-		if t := d.c.Timer(name); !t.Due.IsZero() && !t.Expired && t.Due.Before(now) {
-			return true
-		}
-	}
-	return false
 }
 
 // recomputeTimers recounts every due under the corrected calendar and emits the draft.

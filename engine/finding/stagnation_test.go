@@ -258,7 +258,6 @@ func (w *world) count(id string) (n int) {
 // correct puts a calendar with more closures to the case, as the engine does.
 func (w *world) correct(when string, closed ...string) {
 	w.t.Helper()
-	w.do(when)
 	data := w.calendar.Data()
 	data.Edition += "+"
 	for _, date := range closed {
@@ -269,7 +268,7 @@ func (w *world) correct(when string, closed ...string) {
 		w.t.Fatal(err)
 	}
 	w.calendar, w.calendars[next.Version()] = next, next
-	w.put(&casefile.Command{Event: casefile.EventRecompute}, at(when))
+	w.recompute(at(when))
 }
 
 // A desk of one needs nobody to be named.

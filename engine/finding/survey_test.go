@@ -98,7 +98,10 @@ func TestADayClosedAfterwardsIsNobodysWork(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.before, w.calendar = w.calendar, closed
-	w.do("c", at("04/03/2026 09:00"), "", casefile.EventRecompute)
+	if w.org, err = w.org.With(8, at("04/03/2026 09:00").Add(-calendar.Tick), 420, nil); err != nil {
+		t.Fatal(err)
+	}
+	w.do("c", at("04/03/2026 09:00"))
 	s := w.survey(finding.Survey{To: at("04/03/2026 10:00"), Owner: finding.Owner{Unit: "expert"}})
 	if desk := s.Sum.Units[0]; desk.Unit != "expert" || desk.Worked != 3*time.Hour || s.Accounts[0].Worked != desk.Worked {
 		t.Errorf("%+v, by its own account %+v", desk, s.Accounts)

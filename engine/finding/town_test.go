@@ -118,7 +118,7 @@ func (w *town) do(id string, now time.Time, words ...string) {
 	}
 	c := w.cases[id]
 	m := w.machines[c.Procedure]
-	if err := casefile.Decide(m, w.calendar, w.org, c, cmd, now, &w.buf); err != nil {
+	if err := casefile.DecideIn(m, w, w.org, c, cmd, now, &w.buf); err != nil {
 		w.t.Fatalf("%s %s %v: %v", id, now, words, err)
 	}
 	for i := range w.buf.Entries {

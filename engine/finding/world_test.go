@@ -168,6 +168,13 @@ func (w *world) command(line string) *casefile.Command {
 func (w *world) put(cmd *casefile.Command, now time.Time) error {
 	w.t.Helper()
 	refused := casefile.Decide(w.machine, w.calendar, w.org, w.c, cmd, now, &w.buf)
+	w.keep(now)
+	return refused
+}
+
+// keep applies the entries of the last decision and appends them to the journal.
+func (w *world) keep(now time.Time) {
+	w.t.Helper()
 	for i := range w.buf.Entries {
 		_, e, err := casefile.DecodeEntry(casefile.EncodeEntry(nil, [32]byte{}, &w.buf.Entries[i]))
 		if err != nil {
@@ -179,7 +186,6 @@ func (w *world) put(cmd *casefile.Command, now time.Time) error {
 		}
 	}
 	w.now = now
-	return refused
 }
 
 // story puts a command a line.
@@ -253,9 +259,20 @@ func (w *world) close(recorded string, dates ...string) {
 		w.t.Fatal(err)
 	}
 	w.calendars[w.calendar.Version()] = w.calendar
-	if err := w.put(&casefile.Command{Event: casefile.EventRecompute}, at(recorded)); err != nil {
+	w.recompute(at(recorded))
+}
+
+// recompute records that w.calendar is in force from now, and sweeps the case.
+func (w *world) recompute(now time.Time) {
+	w.t.Helper()
+	var err error
+	if w.org, err = w.org.With(w.org.Latest().Position()+1, now.Add(-calendar.Tick), 420, nil); err != nil {
 		w.t.Fatal(err)
 	}
+	if err := casefile.DecideIn(w.machine, w, w.org, w.c, nil, now, &w.buf); err != nil {
+		w.t.Fatal(err)
+	}
+	w.keep(now)
 }
 
 // follow begins another case of the same applicant, which follows the one there
