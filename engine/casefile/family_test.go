@@ -264,6 +264,18 @@ func TestChildrenAreToldOfTheEnd(t *testing.T) {
 	}
 }
 
+func TestCallersCannotSendTheEnginesEvents(t *testing.T) {
+	_, fire, _ := consulting(t)
+	for _, actor := range []string{"phuc", "stranger", Applicant, Parent} {
+		for _, event := range []string{EventParentEnded, EventChildEnded, EventChildNotified, EventRecompute} {
+			fire.refused(t, "2026-03-03 10:00", actor+" "+event, CodeNoSuchMove)
+		}
+	}
+	if fire.c.Notified || fire.c.State != "asked" {
+		t.Errorf("%s %s", fire.c.State, fire.kinds(len(fire.journal)))
+	}
+}
+
 func TestSilenceOfAChildCounts(t *testing.T) {
 	w, fire, water := consulting(t)
 	fire.sweep(t, "2026-03-20 10:00")
