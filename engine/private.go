@@ -132,7 +132,7 @@ func (e *Engine) MayRead(ctx context.Context, district, id, person string) (bool
 	if _, err := parseCaseID(id); err != nil {
 		return e.mayReadWatched(ctx, district, id, person)
 	}
-	c, m, err := e.loadCase(ctx, district, id)
+	c, _, err := e.loadCase(ctx, district, id)
 	if err != nil {
 		return false, err
 	}
@@ -147,7 +147,7 @@ func (e *Engine) MayRead(ctx context.Context, district, id, person string) (bool
 	if now.Before(c.At) {
 		now = c.At
 	}
-	return casefile.MayRead(m, d.Timeline, c, person, now), nil
+	return casefile.MayRead(d.Timeline, c, person, now), nil
 }
 
 // PersonalValues returns the personal values and the reasons that lie beside a

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -21,43 +22,49 @@ const (
 // isPerson reports whether an actor is an officer or the applicant.
 func isPerson(actor string) bool { return actor != Engine && actor != Parent }
 
-// authorise checks that the actor may act under the by list, and returns whom they act
-// for.
-func (d *decider) authorise(by []string, now time.Time) (string, error) {
-	return d.acting(now, func(person string) bool { return d.allows(by, person) }, by)
+func isOfficer(actor string) bool { return isPerson(actor) && actor != Applicant }
+
+// authorise checks that the actor may act under the by list, and returns whom they act for.
+func (d *decider) authorise(by []string, now time.Time) (whom string, err error) {
+	actor := d.cmd.Actor
+	if d.cmd.For == Applicant && isOfficer(actor) && slices.Contains(by, procedure.ByApplicant) && d.allows(by, actor) {
+		return Applicant, nil
+	}
+	if whom, ok := d.findPrincipal(now, func(person string) bool { return d.allows(by, person) }); ok {
+		return whom, nil
+	}
+	return "", d.refuseActor(by)
 }
 
-// acting finds for whom the actor acts so that ok holds of that person.
-func (d *decider) acting(now time.Time, ok func(person string) bool, by []string) (string, error) {
-	actor, whom := d.cmd.Actor, d.cmd.For
+// findPrincipal returns whom the actor acts for, such that this person passes the test: the
+// officer in Command.For, else the actor ("" is returned), else the first officer that the
+// actor substitutes for.
+func (d *decider) findPrincipal(now time.Time, test func(person string) bool) (whom string, ok bool) {
+	actor, named := d.cmd.Actor, d.cmd.For
 	switch {
-	case actor == Engine:
-		return "", d.refuse(CodeNotYours, textNotYours(d.m, by))
-	case actor == Applicant || actor == Parent:
-		if whom == "" && ok(actor) {
-			return "", nil
-		}
-	case whom == Applicant:
-		if slices.Contains(by, procedure.ByApplicant) && d.allows(rolesOf(by), actor) {
-			return Applicant, nil
-		}
-	case whom != "":
-		if d.view.IsSubstitute(actor, whom, now) && ok(whom) {
-			return whom, nil
-		}
-	case ok(actor):
-		return "", nil
-	default:
-		for _, principal := range d.view.StandsInFor(actor, now) {
-			if ok(principal) {
-				return principal, nil
-			}
+	case actor == Engine || named == Applicant:
+		return "", false
+	case !isOfficer(actor):
+		return "", named == "" && test(actor)
+	case named != "":
+		return named, d.view.IsSubstitute(actor, named, now) && test(named)
+	case test(actor):
+		return "", true
+	}
+	for _, absent := range d.view.StandsInFor(actor, now) {
+		if test(absent) {
+			return absent, true
 		}
 	}
-	if d.cmd.For == "" && actor != Applicant && actor != Parent && !d.view.IsServing(actor) {
-		return "", d.refuseWithNames(CodeNotYours, textNotServing(actor))
+	return "", false
+}
+
+// refuseActor returns the refusal for an actor whom the by list does not include.
+func (d *decider) refuseActor(by []string) error {
+	if actor := d.cmd.Actor; d.cmd.For == "" && isOfficer(actor) && !d.view.IsServing(actor) {
+		return d.refuseWithNames(CodeNotYours, textNotServing(actor))
 	}
-	return "", d.refuse(CodeNotYours, textNotYours(d.m, by))
+	return d.refuse(CodeNotYours, textNotYours(d.m, by))
 }
 
 // allows reports whether the by list includes a person in their own right.
@@ -97,17 +104,6 @@ func (d *decider) hasRole(officer, role string) bool {
 	return false
 }
 
-// rolesOf leaves the roles proper of by.
-func rolesOf(by []string) []string {
-	roles := make([]string, 0, len(by))
-	for _, b := range by {
-		if b != procedure.ByApplicant && b != procedure.ByParent {
-			roles = append(roles, b)
-		}
-	}
-	return roles
-}
-
 // checkRestrictions checks the separation of duties (not_by) for the actor and the
 // person they act for, and that the move is not used up (at_most).
 func (d *decider) checkRestrictions(mv *procedure.Move, whom string) error {
@@ -127,6 +123,13 @@ func (d *decider) checkRestrictions(mv *procedure.Move, whom string) error {
 // they act for.
 func (d *decider) authoriseBuiltin(now time.Time) (string, error) {
 	h := d.c.Holder
+	mayAssign := func(officer string) bool { return d.view.MayAssign(officer, h.Unit, now) }
+	require := func(test func(person string) bool, otherwise i18n.Text) (string, error) {
+		if whom, ok := d.findPrincipal(now, test); ok {
+			return whom, nil
+		}
+		return "", d.refuse(CodeNotYours, otherwise)
+	}
 	switch d.cmd.Event {
 	case EventClaim:
 		if h.Officer != "" {
@@ -137,52 +140,30 @@ func (d *decider) authoriseBuiltin(now time.Time) (string, error) {
 		if h.Officer == "" {
 			return "", d.refuse(CodeNoSuchMove, textUnclaimed)
 		}
-		return d.acting(now, func(p string) bool { return p == h.Officer || d.mayAssign(now)(p) }, byHolder)
-	case EventAssign:
-		whom, err := d.acting(now, d.mayAssign(now), byHolder)
-		if err != nil {
-			err = d.refuse(CodeNotYours, textHeadOnly)
+		if whom, ok := d.findPrincipal(now, func(p string) bool { return p == h.Officer || mayAssign(p) }); ok {
+			return whom, nil
 		}
-		return whom, err
+		return "", d.refuseActor(byHolder)
+	case EventAssign:
+		return require(mayAssign, textHeadOnly)
 	case EventForward, EventHandBack:
 		return d.authorise(byHolder, now)
 	case EventResume:
 		return d.authorise(d.m.State(d.c.State).Move(d.c.Suspension.Event).By, now)
 	case EventErase:
-		if whom, err := d.acting(now, d.leadsHoldingUnit, byHolder); err == nil {
-			return whom, nil
-		}
-		return "", d.refuse(CodeNotYours, textMayNotErase)
+		return require(d.leadsHoldingUnit, textMayNotErase)
 	case EventTakeBack:
 		return d.authoriseTakeBack()
 	case EventAnswer:
 		if q := d.cmd.Question; q == nil || len(q.Parties) == 0 {
 			return "", d.refuse(CodeNoFinding, textNoFinding)
 		}
-		whom, err := d.acting(now, d.isConcerned, byHolder)
-		if err != nil {
-			err = d.refuse(CodeNotYours, textNotConcerned)
-		}
-		return whom, err
+		return require(d.isConcerned, textNotConcerned)
 	}
-	whom, err := d.acting(now, d.mayNote, byAnyone)
-	if err != nil {
-		err = d.refuse(CodeNotYours, textMayNotNote)
-	}
-	return whom, err
+	return require(d.mayNote, textMayNotNote)
 }
 
-// By lists of built-in commands, for the checks and the words of a refusal.
-var (
-	byHolder = []string{procedure.ByHolder}
-	byAnyone = []string{procedure.ByApplicant}
-)
-
-// mayAssign returns a test of whether an officer may assign the holding unit's cases at
-// now.
-func (d *decider) mayAssign(now time.Time) func(officer string) bool {
-	return func(officer string) bool { return d.view.MayAssign(officer, d.c.Holder.Unit, now) }
-}
+var byHolder = []string{procedure.ByHolder}
 
 // mayNote reports whether a person is the applicant or has a role of the procedure.
 func (d *decider) mayNote(person string) bool {
@@ -227,20 +208,17 @@ func MayAnswer(m *procedure.Machine, org *organisation.Timeline, c *Case, q *Que
 
 // MayRead reports whether a person may read the personal values, reasons and notes of a
 // case. The applicant may, and so may the members of any unit that holds or once held
-// the case, and their substitutes.
-func MayRead(m *procedure.Machine, org *organisation.Timeline, c *Case, person string, now time.Time) bool {
-	d := decider{m: m, org: org, c: c, cmd: &Command{Event: EventNote, Actor: person}}
+// the case, or of its successors, and their substitutes.
+func MayRead(org *organisation.Timeline, c *Case, person string, now time.Time) bool {
+	d := decider{org: org, cmd: &Command{Actor: person}}
 	d.setView(now)
-	_, err := d.acting(now, func(p string) bool {
-		serves := func(unit string) bool { return d.view.IsMember(p, unit) }
-		return p == Applicant || d.inUnitOrSuccessor(c.Holder.Unit, serves) || d.inUnitOrSuccessor(c.fold.finalUnit, serves) ||
-			slices.ContainsFunc(c.fold.handovers, func(h lastHandover) bool {
-				return d.inUnitOrSuccessor(h.a, serves) || d.inUnitOrSuccessor(h.b, serves)
-			})
-	}, byAnyone)
-	return err == nil
-}
-
-func (d *decider) inUnitOrSuccessor(unit string, ok func(unit string) bool) bool {
-	return ok(unit) || slices.ContainsFunc(d.view.Successors(unit), ok)
+	_, ok := d.findPrincipal(now, func(p string) bool {
+		isMember := func(unit string) bool { return d.view.IsMember(p, unit) }
+		belongs := func(unit string) bool {
+			return isMember(unit) || slices.ContainsFunc(d.view.Successors(unit), isMember)
+		}
+		return p == Applicant || belongs(c.Holder.Unit) || belongs(c.fold.finalUnit) ||
+			slices.ContainsFunc(c.fold.handovers, func(h lastHandover) bool { return belongs(h.a) || belongs(h.b) })
+	})
+	return ok
 }

@@ -75,7 +75,7 @@ func (e *Entry) EffectiveAt() time.Time {
 }
 
 // ByOfficer reports whether an officer made the entry.
-func (e *Entry) ByOfficer() bool { return isPerson(e.Actor) && e.Actor != Applicant }
+func (e *Entry) ByOfficer() bool { return isOfficer(e.Actor) }
 
 // Handover is a change of the holding unit. It is zero if the unit stays the same.
 type Handover struct {
