@@ -241,19 +241,14 @@ func (c *Case) recordActivity(e *Entry) {
 	}
 	if person || e.Kind.ChangesState() || e.Kind == Stayed || e.Kind == Resumed || e.Kind == Supplied ||
 		e.Kind == Recomputed || e.Kind == Reorganised || e.Kind == Notified {
-		if at := e.EffectiveAt(); at.After(f.notBefore) {
-			f.notBefore = at
-		}
+		f.notBefore = later(f.notBefore, e.EffectiveAt())
 	}
 }
 
 func (f *foldState) recordAction(event, person string) {
-	for i := range f.actions {
-		if f.actions[i].event == event && f.actions[i].person == person {
-			return
-		}
+	if a := (action{event, person}); !slices.Contains(f.actions, a) {
+		f.actions = append(f.actions, a)
 	}
-	f.actions = append(f.actions, action{event, person})
 }
 
 // useUp marks an automatic move as used in this visit. A move that changed the state

@@ -113,7 +113,7 @@ func (d *decider) checkRestrictions(mv *procedure.Move, whom string) error {
 			return d.refuseWithNames(CodeSeparation, textSeparation(d.m, a), a.event)
 		}
 	}
-	if n := countOf(d.c.EventCounts, mv.Event); mv.AtMost > 0 && n >= int64(mv.AtMost) {
+	if isUsedUp(d.c, mv) {
 		return d.refuse(CodeAtMost, textAtMost(mv))
 	}
 	return nil

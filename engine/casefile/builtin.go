@@ -1,6 +1,7 @@
 package casefile
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -34,13 +35,9 @@ func builtinNeeds(event string) []procedure.Need {
 	return nil
 }
 
-// decideBuiltin decides a command that no procedure declares. None of them enters a
-// state.
+// decideBuiltin decides a command that no procedure declares. None of them enters a state.
 func (d *decider) decideBuiltin(now time.Time) error {
 	d.plan = plan{}
-	if d.cmd.Event == EventErase {
-		return d.erase(now)
-	}
 	whom, err := d.authoriseBuiltin(now)
 	if err != nil {
 		return err
@@ -50,16 +47,23 @@ func (d *decider) decideBuiltin(now time.Time) error {
 	}
 	e := d.draft(now, Noted)
 	d.stampCommand(e, whom)
-	if err := d.checkBuiltinInput(e); err != nil {
+	if err = d.takeBuiltin(e); err != nil {
 		d.drop()
+	}
+	return err
+}
+
+// takeBuiltin checks the input of a built-in command, completes its draft and emits it.
+func (d *decider) takeBuiltin(e *Entry) error {
+	if d.cmd.Event == EventErase {
+		return d.erase(e)
+	}
+	if err := d.checkBuiltinInput(e); err != nil {
 		return err
 	}
 	switch d.cmd.Event {
 	case EventClaim:
-		e.Kind, e.Holder.Officer = Claimed, e.Actor
-		if whom != "" {
-			e.Holder.Officer = whom
-		}
+		e.Kind, e.Holder.Officer = Claimed, cmp.Or(e.For, e.Actor)
 	case EventRelease:
 		e.Kind, e.Holder.Officer = Released, ""
 	case EventAssign:
@@ -72,18 +76,13 @@ func (d *decider) decideBuiltin(now time.Time) error {
 	case EventHandBack:
 		e.Kind = HandedBack
 		if err := d.resumeWait(e); err != nil {
-			d.drop()
 			return err
 		}
 	case EventTakeBack:
 		return d.takeBack(e)
 	case EventResume:
 		e.Kind = Resumed
-		if err := d.resume(e); err != nil {
-			d.drop()
-			return err
-		}
-		return nil
+		return d.resume(e)
 	}
 	return d.emit(e)
 }
@@ -114,7 +113,8 @@ func (d *decider) checkReceiver(now time.Time) error {
 	switch d.cmd.Event {
 	case EventAssign:
 		if d.cmd.Officer == "" || !d.view.HasRole(d.cmd.Officer, h.Unit, h.Role) {
-			return d.refuseWithNames(CodeNeeds, textBadAssignee(d.unitTitle(h.Unit), d.m.Role(h.Role).Title, d.presentOfficers(now)), "officer")
+			reason := textBadAssignee(d.unitTitle(h.Unit), d.m.Role(h.Role).Title, d.presentOfficers(now))
+			return d.refuseWithNames(CodeNeeds, reason, officerName)
 		}
 		if back := BackAtWork(d.view, d.cal, d.cmd.Officer, now); !back.IsZero() {
 			present := d.presentOfficers(now)
@@ -180,26 +180,16 @@ func (q *Question) clone() *Question {
 	return &Question{Indicator: q.Indicator, Cites: slices.Clone(q.Cites), Parties: slices.Clone(q.Parties)}
 }
 
-// erase decides a person's command to erase personal values.
-func (d *decider) erase(now time.Time) error {
-	whom, err := d.authoriseBuiltin(now)
-	if err != nil {
-		return err
-	}
+// erase completes and emits the draft of a person's command to erase personal values.
+func (d *decider) erase(e *Entry) error {
 	if len(d.cmd.Documents) == 0 {
 		return d.refuse(CodeNeeds, textNoneToErase)
 	}
-	e := d.draft(now, Erased)
-	d.stampCommand(e, whom)
-	for _, in := range d.cmd.Inputs {
-		if in.Name == procedure.NeedReason {
-			e.Reason = in.Commitment
-		}
-	}
-	if e.Reason.IsZero() || len(d.cmd.Inputs) > 1 {
-		d.drop()
+	inputs := d.cmd.Inputs
+	if len(inputs) != 1 || inputs[0].Name != procedure.NeedReason || inputs[0].Commitment.IsZero() {
 		return d.refuse(CodeNeeds, d.textMissing([]string{procedure.NeedReason}), procedure.NeedReason)
 	}
+	e.Kind, e.Reason = Erased, inputs[0].Commitment
 	e.Documents = append(e.Documents, d.cmd.Documents...)
 	return d.emit(e)
 }

@@ -5,7 +5,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -208,7 +207,7 @@ func (c *Case) copyFrom(o *Case) {
 func copyTimers(dst, src []Timer) []Timer {
 	dst = slices.Grow(dst[:0], len(src))[:len(src)]
 	for i := range src {
-		var pauses []calendar.Pause = dst[i].Pauses[:0]
+		pauses := dst[i].Pauses[:0]
 		dst[i] = src[i]
 		dst[i].Pauses = append(pauses, src[i].Pauses...)
 	}

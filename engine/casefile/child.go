@@ -202,10 +202,9 @@ func returnedFields(m *procedure.Machine, ch *Child) []procedure.Pair {
 	if state == nil {
 		return nil
 	}
-	opens := state.Opens
-	for i := range opens {
-		if opens[i].Name == ch.Name {
-			return opens[i].Returns
+	for i := range state.Opens {
+		if state.Opens[i].Name == ch.Name {
+			return state.Opens[i].Returns
 		}
 	}
 	return nil

@@ -68,14 +68,19 @@ type Calendars interface {
 // organisation. The journal is therefore the same no matter who brings the case up to
 // date, or when.
 func DecideIn(m *procedure.Machine, calendars Calendars, org *organisation.Timeline, c *Case, cmd *Command, now time.Time, buf *Decision) error {
-	cal := calendars.Calendar(c.Calendar)
-	if !c.Started() {
-		cal = calendars.CalendarAt(now)
-	}
+	cal := calendarOf(calendars, c, now)
 	if cal == nil {
 		return fmt.Errorf("%w: %q is not in the register", ErrCalendar, c.Calendar)
 	}
 	return decide(m, cal, calendars, org, c, cmd, now, 0, buf)
+}
+
+// calendarOf returns the calendar that the case is counted under or would be opened under, or nil.
+func calendarOf(calendars Calendars, c *Case, now time.Time) *calendar.Calendar {
+	if c.Started() {
+		return calendars.Calendar(c.Calendar)
+	}
+	return calendars.CalendarAt(now)
 }
 
 func decide(m *procedure.Machine, cal *calendar.Calendar, calendars Calendars, org *organisation.Timeline, c *Case, cmd *Command, now time.Time, waive Waiver, buf *Decision) error {
@@ -90,10 +95,7 @@ func decide(m *procedure.Machine, cal *calendar.Calendar, calendars Calendars, o
 		return fmt.Errorf("casefile: case %q does not fit procedure %q", c.ID, m.Name)
 	}
 	d.m, d.cal, d.calendars, d.org, d.cmd, d.waive = m, cal, calendars, org, cmd, waive
-	if now = calendar.Truncate(now); now.Before(c.At) {
-		now = c.At
-	}
-	return d.run(now)
+	return d.run(later(calendar.Truncate(now), c.At))
 }
 
 // matchesProcedure reports whether the procedure declares the state, clocks and moves
@@ -159,8 +161,8 @@ func (d *decider) run(now time.Time) error {
 	}
 	n := len(d.out.Entries)
 	refused := d.decideCommand(now)
-	var r *Refusal
-	if refused != nil && !errors.As(refused, &r) {
+	r, isRefusal := errors.AsType[*Refusal](refused)
+	if refused != nil && !isRefusal {
 		return refused
 	}
 	if len(d.out.Entries) > n {
@@ -168,7 +170,7 @@ func (d *decider) run(now time.Time) error {
 			return err
 		}
 	}
-	if r != nil {
+	if isRefusal {
 		d.listAllowed(r, now)
 	}
 	return refused
@@ -253,9 +255,7 @@ func ForceState(m *procedure.Machine, cal *calendar.Calendar, org *organisation.
 	}
 	d := &buf.decider
 	d.cmd = cmd
-	if now = calendar.Truncate(now); now.Before(d.c.At) {
-		now = d.c.At
-	}
+	now = later(calendar.Truncate(now), d.c.At)
 	d.setView(now)
 	d.plan = plan{to: state, isAutomatic: true}
 	if err := d.assignHolder(cmd.Unit); err != nil {

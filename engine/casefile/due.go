@@ -25,10 +25,10 @@ func (d *decider) limitDue(l procedure.Limit, start time.Time, pauses []calendar
 	}
 	base, n := splitLimit(l.Limit)
 	if n != base.N && l.Unit == calendar.SameDay {
-		return d.ignoreRange(d.cal.AtCount(base, n, start, pauses))
+		return ignoreRange(d.cal.AtCount(base, n, start, pauses))
 	}
 	at, _, err := d.cal.Due(l.Limit, start, pauses)
-	return d.ignoreRange(at, err)
+	return ignoreRange(at, err)
 }
 
 // splitLimit returns a limit that the calendar accepts and how many of its units to
@@ -44,11 +44,11 @@ func splitLimit(l calendar.Limit) (calendar.Limit, int64) {
 
 // ignoreRange turns a *calendar.RangeError into the zero instant: a limit that ends
 // beyond the calendar has no due yet.
-func (d *decider) ignoreRange(at time.Time, err error) (time.Time, error) {
+func ignoreRange(at time.Time, err error) (time.Time, error) {
 	if err == nil {
 		return at, nil
 	}
-	if outside := (*calendar.RangeError)(nil); errors.As(err, &outside) {
+	if _, ok := errors.AsType[*calendar.RangeError](err); ok {
 		return time.Time{}, nil
 	}
 	return time.Time{}, err
@@ -62,7 +62,7 @@ func (d *decider) valueDue(v procedure.Value) (time.Time, error) {
 		return v.Time, nil
 	case procedure.Date:
 		date, _ := calendar.ParseDate(v.Text)
-		return d.ignoreRange(d.cal.CloseOf(date.Civil()))
+		return ignoreRange(d.cal.CloseOf(date.Civil()))
 	}
 	return time.Time{}, nil
 }
@@ -115,18 +115,16 @@ func dueDate(cal *calendar.Calendar, t *Timer) calendar.Date {
 // states, each sorted by name.
 func (d *decider) tightenedLimits() []TightenedLimit {
 	var list []TightenedLimit
+	add := func(name string) {
+		for i, item := range d.view.Tightened(d.m.Name, name) {
+			list = append(list, TightenedLimit{Name: name, LimitIndex: i, Limit: item.Limit})
+		}
+	}
 	for _, clock := range d.m.Clocks {
-		list = d.appendTightened(list, clock.Name)
+		add(clock.Name)
 	}
-	for _, s := range d.m.States {
-		list = d.appendTightened(list, s.Name)
-	}
-	return list
-}
-
-func (d *decider) appendTightened(list []TightenedLimit, name string) []TightenedLimit {
-	for i, item := range d.view.Tightened(d.m.Name, name) {
-		list = append(list, TightenedLimit{Name: name, LimitIndex: i, Limit: item.Limit})
+	for _, state := range d.m.States {
+		add(state.Name)
 	}
 	return list
 }

@@ -126,9 +126,6 @@ type Suspension struct {
 	By    []string
 }
 
-// IsZero reports whether nothing is suspended.
-func (p Suspension) IsZero() bool { return p.Event == "" }
-
 // DeadlineEvent describes a due, target or warning that passed or was lifted.
 type DeadlineEvent struct {
 	// Timer is a clock's name or procedure.VisitClock. For an automatic move it is the timer

@@ -86,9 +86,7 @@ func Forms(m *procedure.Machine, calendars Calendars, org *organisation.Timeline
 		}
 		f.c = f.buf.After().Clone()
 	}
-	if f.now.Before(f.c.At) {
-		f.now = f.c.At
-	}
+	f.now = later(f.now, f.c.At)
 	list := append(Options(m, org.At(f.now), f.c, f.now), exhaustedOptions(m, f.c, cmd.Actor, f.now)...)
 	if cmd.Event != "" {
 		list = slices.DeleteFunc(list, func(o Option) bool { return o.Event != cmd.Event })
@@ -122,10 +120,7 @@ type formBuilder struct {
 func (f *formBuilder) fill(o *Option, cmd *Command) error {
 	d := f.buf.begin(f.c)
 	d.m, d.calendars, d.org, d.waive, d.plan = f.m, f.calendars, f.org, WaiveNeeds, plan{}
-	if d.cal = f.calendars.CalendarAt(f.now); f.c.Started() {
-		d.cal = f.calendars.Calendar(f.c.Calendar)
-	}
-	if d.cal == nil {
+	if d.cal = calendarOf(f.calendars, f.c, f.now); d.cal == nil {
 		return ErrCalendar
 	}
 	d.cmd = f.commandFor(o, cmd)
@@ -263,7 +258,7 @@ func (d *decider) addMoveFields(o *Option, e *Entry) error {
 		return err
 	}
 	for _, n := range d.plan.branch.Needs {
-		if findNeed(mv.Needs, n.Name) == nil {
+		if !hasNeed(mv.Needs, n.Name) {
 			o.Fields = append(o.Fields, d.needField(mv, n, e.At))
 		}
 	}

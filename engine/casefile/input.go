@@ -175,20 +175,14 @@ func (d *decider) inputNames(e *Entry) []string {
 	return names
 }
 
+// acceptsInput reports whether the move or any of its branches lists the name.
 func acceptsInput(mv *procedure.Move, name string) bool {
-	if findNeed(mv.Needs, name) != nil || findNeed(mv.Contact, name) != nil {
-		return true
-	}
-	return slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return findNeed(b.Needs, name) != nil })
+	return hasNeed(mv.Needs, name) || hasNeed(mv.Contact, name) ||
+		slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return hasNeed(b.Needs, name) })
 }
 
-func findNeed(needs []procedure.Need, name string) *procedure.Need {
-	for i := range needs {
-		if needs[i].Name == name {
-			return &needs[i]
-		}
-	}
-	return nil
+func hasNeed(needs []procedure.Need, name string) bool {
+	return slices.ContainsFunc(needs, func(n procedure.Need) bool { return n.Name == name })
 }
 
 // checkBranchNeeds checks that the command carries what the chosen branch needs, and

@@ -110,7 +110,7 @@ type plan struct {
 
 // needs reports whether the planned move or branch lists the name among its needs.
 func (p *plan) needs(name string) bool {
-	return findNeed(p.move.Needs, name) != nil || p.branch != nil && findNeed(p.branch.Needs, name) != nil
+	return hasNeed(p.move.Needs, name) || p.branch != nil && hasNeed(p.branch.Needs, name)
 }
 
 // issues reports whether the planned move or branch issues the document.

@@ -74,7 +74,7 @@ func Options(m *procedure.Machine, org *organisation.View, c *Case, now time.Tim
 	if c.Supplied {
 		builtin(EventHandBack, procedure.ByHolder)
 	}
-	if org == nil || len(forwardTargets(m, org, state, c)) > 0 {
+	if len(forwardTargets(m, org, state, c)) > 0 {
 		builtin(EventForward, procedure.ByHolder)
 	}
 	builtin(EventNote, ByOfficer, procedure.ByApplicant)

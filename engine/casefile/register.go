@@ -132,7 +132,7 @@ func (d *decider) recomputeTimers(e *Entry) error {
 // recomputeTimer adds the change of one timer under the corrected calendar.
 func (d *decider) recomputeTimer(e *Entry, t *Timer) (err error) {
 	change := TimerChange{Timer: t.Name, Kind: TimerRecompute, OldDue: t.Due, OldTarget: t.Target, FirstDue: t.FirstDue}
-	if change.Due, err = d.recomputedDue(t, t.Limit); err != nil {
+	if change.Due, err = d.recomputedDue(t); err != nil {
 		return err
 	}
 	if change.Target, err = d.timerTarget(t, d.c.State); err != nil {
@@ -157,11 +157,11 @@ func (d *decider) allowance(name string) *procedure.Allowance {
 
 // recomputedDue returns the due of a timer under the corrected calendar. An "until"
 // limit that has expired or is paused keeps its due.
-func (d *decider) recomputedDue(t *Timer, l procedure.Limit) (time.Time, error) {
-	if l.Until != "" && (t.Expired || t.Paused()) {
+func (d *decider) recomputedDue(t *Timer) (time.Time, error) {
+	if t.Limit.Until != "" && (t.Expired || t.Paused()) {
 		return t.Due, nil
 	}
-	return d.limitDue(l, t.Started, t.Pauses)
+	return d.limitDue(t.Limit, t.Started, t.Pauses)
 }
 
 // liftCorrected lifts the expiries and missed targets of current runs whose due the

@@ -17,7 +17,7 @@ const maxSettled = 100_000
 // settle fires the alarms at or before now, one entry at a time, and sets Wake to the
 // next one.
 func (d *decider) settle(now time.Time) error {
-	for n := 0; n < maxSettled; n++ {
+	for range maxSettled {
 		d.setFacts(nil, "", d.c.At)
 		next, err := d.nextAlarm(true)
 		if err != nil {
@@ -106,14 +106,14 @@ func (d *decider) takeAutomatic(a *alarm) error {
 // could work on. Silence counts as an answer only if somebody could have answered.
 func (d *decider) endsAtVacantDesk(a *alarm) bool {
 	timed := !a.byParent && (a.move.After.Kind == procedure.TriggerLimit || d.triggerTimer(a.move) != nil)
-	return timed && d.c.Parent.Case != "" && d.c.Wait != procedure.WaitsForApplicant && d.c.Wait != procedure.WaitsForDate && d.plan.to != nil && d.plan.to.Final() &&
-		len(d.view.OfficersInRole(d.c.Holder.Unit, d.c.Holder.Role)) == 0
+	return timed && d.c.Parent.Case != "" && d.c.Wait != procedure.WaitsForApplicant && d.c.Wait != procedure.WaitsForDate &&
+		d.plan.to != nil && d.plan.to.Final() && len(d.view.OfficersInRole(d.c.Holder.Unit, d.c.Holder.Role)) == 0
 }
 
 // skipIfRefused uses the move up if err is a refusal, and otherwise returns err.
 func (d *decider) skipIfRefused(a *alarm, err error) error {
-	var r *Refusal
-	if !errors.As(err, &r) {
+	r, ok := errors.AsType[*Refusal](err)
+	if !ok {
 		return err
 	}
 	reason := GuardFalse
@@ -265,9 +265,7 @@ func (d *decider) nextAlarm(warnings bool) (alarm, error) {
 // offer replaces first by a if a is earlier. No alarm takes effect before
 // foldState.notBefore.
 func (d *decider) offer(first *alarm, a alarm) {
-	if a.at.Before(d.c.fold.notBefore) {
-		a.at = d.c.fold.notBefore
-	}
+	a.at = later(a.at, d.c.fold.notBefore)
 	if first.rank == rankNone || a.before(first) {
 		*first = a
 	}
@@ -308,7 +306,7 @@ func (d *decider) warningAt(t *Timer, w *procedure.Warning, index int) (time.Tim
 	var at time.Time
 	var err error
 	if w.After {
-		if at, err = d.ignoreRange(d.cal.AfterDue(w.Limit, t.Due, pausesAfter(t))); !at.IsZero() {
+		if at, err = ignoreRange(d.cal.AfterDue(w.Limit, t.Due, pausesAfter(t))); !at.IsZero() {
 			at = d.cal.NextOpen(at)
 		}
 	} else if at, err = d.advanceWarningAt(t, w); !at.IsZero() {
@@ -328,14 +326,14 @@ func (d *decider) advanceWarningAt(t *Timer, w *procedure.Warning) (time.Time, e
 		if t.Due.IsZero() {
 			return time.Time{}, nil
 		}
-		return d.ignoreRange(d.cal.BeforeDue(w.Limit, t.Due))
+		return ignoreRange(d.cal.BeforeDue(w.Limit, t.Due))
 	case t.Limit.N == 0:
 		return time.Time{}, nil
 	case w.Percent > 0:
-		return d.ignoreRange(d.cal.AtPercent(t.Limit.Limit, w.Percent, t.Started, t.Pauses))
+		return ignoreRange(d.cal.AtPercent(t.Limit.Limit, w.Percent, t.Started, t.Pauses))
 	}
 	base, n := splitLimit(t.Limit.Limit)
-	return d.ignoreRange(d.cal.AtCount(base, n-w.Limit.N, t.Started, t.Pauses))
+	return ignoreRange(d.cal.AtCount(base, n-w.Limit.N, t.Started, t.Pauses))
 }
 
 // hasWarned reports whether a warning was given for the due in force, and whether it was
@@ -428,9 +426,7 @@ func (d *decider) allChildrenEndedAt(event string) time.Time {
 		if ch.Open() {
 			return time.Time{}
 		}
-		if ch.EndedAt.After(last) {
-			last = ch.EndedAt
-		}
+		last = later(last, ch.EndedAt)
 	}
 	if d.isUsed(event, "", time.Time{}) {
 		return time.Time{}
@@ -441,10 +437,7 @@ func (d *decider) allChildrenEndedAt(event string) time.Time {
 // afterExpiry returns the instant 1 microsecond after the due that triggers the move,
 // once for each due, or zero.
 func (d *decider) afterExpiry(mv *procedure.Move) time.Time {
-	t := &d.c.Visit
-	if mv.After.Kind == procedure.TriggerExpiryOf {
-		t = d.c.Clock(mv.After.Clock)
-	}
+	t := d.triggerTimer(mv)
 	if t == nil || !t.Active || t.Due.IsZero() || d.isUsed(mv.Event, "", t.Due) {
 		return time.Time{}
 	}

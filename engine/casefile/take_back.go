@@ -104,6 +104,7 @@ func (d *decider) checkTakeBack(now time.Time) error {
 	if last.before == nil || !last.before.Started() {
 		return ErrNeedsJournal
 	}
+	// Look at the case as it was before the move: has a limit run out, or its holder gone, since?
 	current := d.c
 	d.c = last.before
 	d.setFacts(nil, "", d.c.At)
@@ -162,15 +163,15 @@ func (d *decider) takeBack(e *Entry) error {
 // WithoutTakenBack returns a journal without its TakenBack entries, the moves they undo
 // and the entries in between. The result has gaps in its sequence numbers.
 func WithoutTakenBack(entries []Entry) []Entry {
-	var left []Entry
+	var kept []Entry
 	for _, e := range entries {
 		if e.Kind != TakenBack {
-			left = append(left, e)
+			kept = append(kept, e)
 			continue
 		}
-		for n := len(left); n > 0 && left[n-1].Seq >= e.TakesBack; n = len(left) {
-			left = left[:n-1]
+		for len(kept) > 0 && kept[len(kept)-1].Seq >= e.TakesBack {
+			kept = kept[:len(kept)-1]
 		}
 	}
-	return left
+	return kept
 }
