@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"slices"
-	"sort"
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -60,13 +59,14 @@ func New(d Data) (*Calendar, error) {
 // normalise copies the data and sorts its lists by date, so that equivalent files get
 // the same version.
 func normalise(d Data) Data {
+	// Unlike slices.Clone, these copies make an empty list nil, which changes its JSON.
 	d.Sessions = append([]Sessions(nil), d.Sessions...)
 	d.Closures = append([]Closure(nil), d.Closures...)
 	d.Worked = append([]WorkedDay(nil), d.Worked...)
 	d.Provisional = append([]int(nil), d.Provisional...)
-	sort.Slice(d.Closures, func(i, j int) bool { return d.Closures[i].Date < d.Closures[j].Date })
-	sort.Slice(d.Worked, func(i, j int) bool { return d.Worked[i].Date < d.Worked[j].Date })
-	sort.Ints(d.Provisional)
+	slices.SortFunc(d.Closures, func(a, b Closure) int { return cmp.Compare(a.Date, b.Date) })
+	slices.SortFunc(d.Worked, func(a, b WorkedDay) int { return cmp.Compare(a.Date, b.Date) })
+	slices.Sort(d.Provisional)
 	return d
 }
 
@@ -237,21 +237,19 @@ func (c Closure) merge(o Closure) Closure {
 }
 
 func (c *Calendar) closureOn(d Date) (Closure, bool) {
-	list := c.data.Closures
-	i := sort.Search(len(list), func(i int) bool { return list[i].Date >= d })
-	if i == len(list) || list[i].Date != d {
+	i, ok := slices.BinarySearchFunc(c.data.Closures, d, func(x Closure, d Date) int { return cmp.Compare(x.Date, d) })
+	if !ok {
 		return Closure{}, false
 	}
-	return list[i], true
+	return c.data.Closures[i], true
 }
 
 func (c *Calendar) workedOn(d Date) (WorkedDay, bool) {
-	list := c.data.Worked
-	i := sort.Search(len(list), func(i int) bool { return list[i].Date >= d })
-	if i == len(list) || list[i].Date != d {
+	i, ok := slices.BinarySearchFunc(c.data.Worked, d, func(x WorkedDay, d Date) int { return cmp.Compare(x.Date, d) })
+	if !ok {
 		return WorkedDay{}, false
 	}
-	return list[i], true
+	return c.data.Worked[i], true
 }
 
 // Year is one year as a wall calendar shows it.

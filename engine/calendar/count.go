@@ -320,8 +320,10 @@ func (c *Calendar) BeforeDue(l Limit, due time.Time) (time.Time, error) {
 	case Minute:
 		at -= n * minute
 	case Day, Month:
-		if d -= n; l.Unit == Month {
-			d = addMonths(d+n, -n)
+		if l.Unit == Month {
+			d = addMonths(d, -n)
+		} else {
+			d -= n
 		}
 		at = (max(d, minInstant/day-2) + 1) * day
 	case WorkingDay:

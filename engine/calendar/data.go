@@ -2,6 +2,7 @@ package calendar
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -224,7 +225,7 @@ func ParseWeekdays(s string) (Weekdays, bool) {
 		if !isRange {
 			b = a
 		}
-		from, to := weekdayPlace(a), weekdayPlace(b)
+		from, to := slices.Index(weekdayNames, a), slices.Index(weekdayNames, b)
 		if from < 0 || to < from || isRange && from == to {
 			return 0, false
 		}
@@ -237,15 +238,6 @@ func ParseWeekdays(s string) (Weekdays, bool) {
 		}
 	}
 	return set, true
-}
-
-func weekdayPlace(name string) int {
-	for i, n := range weekdayNames {
-		if n == name {
-			return i
-		}
-	}
-	return -1
 }
 
 // String formats the set in the shortest form that ParseWeekdays accepts.
@@ -274,7 +266,8 @@ func (w Weekdays) MarshalText() ([]byte, error) { return []byte(w.String()), nil
 
 // UnmarshalText parses the set like ParseWeekdays.
 func (w *Weekdays) UnmarshalText(b []byte) error {
-	return unmarshal(w, b, ParseWeekdays, "các thứ %q không đọc được; viết như mon-fri hoặc «tue, thu»", "weekdays %q are not understood; write as in mon-fri or «tue, thu»")
+	return unmarshal(w, b, ParseWeekdays, "các thứ %q không đọc được; viết như mon-fri hoặc «tue, thu»",
+		"weekdays %q are not understood; write as in mon-fri or «tue, thu»")
 }
 
 // checkData returns an *InputError if the data does not describe a valid calendar.

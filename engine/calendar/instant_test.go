@@ -4,8 +4,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"pgregory.net/rapid"
+
+	"github.com/motcua/motcua/engine/calendar"
 )
 
 func TestParseInstant(t *testing.T) {

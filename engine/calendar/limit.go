@@ -62,13 +62,8 @@ func ParseLimit(s string) (Limit, error) {
 }
 
 func parseAmount(digits, word string) (Limit, bool) {
-	for _, r := range digits {
-		if r < '0' || r > '9' {
-			return Limit{}, false
-		}
-	}
 	n, err := strconv.ParseInt(digits, 10, 64)
-	if err != nil {
+	if err != nil || digits[0] == '+' || digits[0] == '-' {
 		return Limit{}, false
 	}
 	for _, w := range unitSpellings {
@@ -101,7 +96,8 @@ func (l Limit) Check() error {
 	case l.Unit != SameDay && l.N < 1:
 		return inputError("số lượng phải là số nguyên từ 1 trở lên", "the number must be a whole number of at least 1")
 	case l.CutOff != 0 && l.Unit.isDuration():
-		return inputError("giờ chốt chỉ dùng cho thời hạn đếm ngày, không dùng cho giờ hay phút", "a cut-off goes with a count of dates, not with hours or minutes")
+		return inputError("giờ chốt chỉ dùng cho thời hạn đếm ngày, không dùng cho giờ hay phút",
+			"a cut-off goes with a count of dates, not with hours or minutes")
 	case l.CutOff < CutOffMidnight || l.CutOff >= minutesPerDay:
 		return inputError("giờ chốt phải từ 00:00 đến 23:59", "the cut-off must be from 00:00 to 23:59")
 	}

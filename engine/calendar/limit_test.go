@@ -3,8 +3,9 @@ package calendar_test
 import (
 	"testing"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"pgregory.net/rapid"
+
+	"github.com/motcua/motcua/engine/calendar"
 )
 
 func TestParseLimit(t *testing.T) {

@@ -6,8 +6,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"pgregory.net/rapid"
+
+	"github.com/motcua/motcua/engine/calendar"
 )
 
 // stretches lists the open time of a calendar as stretches of UTC instants,

@@ -1,9 +1,7 @@
 package calendar
 
 import (
-	"fmt"
 	"strings"
-	"time"
 )
 
 // walk goes through a run date by date and records the steps of its proof.
@@ -174,7 +172,10 @@ func (w *walk) addDurations(start int64) {
 		end = w.c.local(w.run.pauses[len(w.run.pauses)-1].From)
 	}
 	if w.l.Unit == Minute {
-		w.addElapsed(Date(dayOf(start)), Date(dayOf(end)), start, end)
+		// Elapsed time is one step, split only by its pauses.
+		s := Step{From: Date(dayOf(start)), To: Date(dayOf(end)), Kind: StepCounted}
+		w.addUnpaused(&s, start, end)
+		w.steps = append(w.steps, s)
 		return
 	}
 	long := dayOf(end)-dayOf(start) > longDays
@@ -205,13 +206,6 @@ func (w *walk) addDurations(start int64) {
 	}
 }
 
-// addElapsed adds elapsed time as one step, split by its pauses.
-func (w *walk) addElapsed(from, to Date, start, end int64) {
-	s := Step{From: from, To: to, Kind: StepCounted}
-	w.addUnpaused(&s, start, end)
-	w.steps = append(w.steps, s)
-}
-
 // addUnpaused adds to a step the parts of [from, to) that are outside the pauses.
 func (w *walk) addUnpaused(s *Step, from, to int64) {
 	for _, p := range w.pausesFrom(from) {
@@ -239,17 +233,9 @@ func (w *walk) addPart(s *Step, from, to int64) {
 // wallClock formats a local instant as a time of day, with its date if the step has
 // several dates. The end of a single date is 24:00.
 func (w *walk) wallClock(local int64, s *Step) string {
-	d := dayOf(local)
 	if s.From == s.To {
-		d = int64(s.From)
+		return formatTimeOfDay(local - int64(s.From)*day)
 	}
-	in := local - d*day
-	text := clockText(int(in / minute))
-	if rest := in % minute; rest != 0 {
-		text += time.UnixMicro(rest).UTC().Format(":05.999999")
-	}
-	if s.From != s.To {
-		text = fmt.Sprintf("%s %s", Date(d), text)
-	}
-	return text
+	d := dayOf(local)
+	return Date(d).String() + " " + formatTimeOfDay(local-d*day)
 }

@@ -7,9 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"pgregory.net/rapid"
+
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"pgregory.net/rapid"
 )
 
 // A proof counts what the answer counted: its days, or its minutes, and on the

@@ -42,8 +42,11 @@ type proofWriter struct {
 	offset Offset
 }
 
+// pick returns the text in the writer's language.
+func (w *proofWriter) pick(vi, en string) string { return i18n.Text{VI: vi, EN: en}.In(w.lang) }
+
 func (w *proofWriter) line(vi, en string, args ...any) {
-	fmt.Fprintf(&w.b, i18n.Text{VI: vi, EN: en}.In(w.lang)+"\n", args...)
+	fmt.Fprintf(&w.b, w.pick(vi, en)+"\n", args...)
 }
 
 func (w *proofWriter) head(p Proof) {
@@ -62,7 +65,8 @@ func (w *proofWriter) run(p Proof, i int, r RunProof) {
 	}
 	if r.NotCounted != nil {
 		if r.Moved {
-			w.line("  %s  sau giờ chốt hoặc ngày nghỉ: coi như nhận ngày này, không tính", "  %s  after the cut-off or on a closed day: counts as received this day, not counted", w.day(*r.NotCounted))
+			w.line("  %s  sau giờ chốt hoặc ngày nghỉ: coi như nhận ngày này, không tính",
+				"  %s  after the cut-off or on a closed day: counts as received this day, not counted", w.day(*r.NotCounted))
 		} else {
 			w.line("  %s  ngày bắt đầu, không tính", "  %s  day of the start, not counted", w.day(*r.NotCounted))
 		}
@@ -79,32 +83,35 @@ func (w *proofWriter) run(p Proof, i int, r RunProof) {
 }
 
 func (w *proofWriter) step(s Step) string {
-	pick := func(vi, en string) string { return i18n.Text{VI: vi, EN: en}.In(w.lang) }
 	var text string
 	switch s.Kind {
 	case StepCounted:
 		switch {
 		case s.Microseconds > 0:
-			text = pick("tính ", "counted ") + formatHours(s.Microseconds) + pick(" giờ", " hours")
+			text = w.pick("tính ", "counted ") + formatHours(s.Microseconds) + w.pick(" giờ", " hours")
 		case s.Days == 1:
-			text = fmt.Sprintf(pick("ngày thứ %d", "day %d"), s.SoFar)
+			text = fmt.Sprintf(w.pick("ngày thứ %d", "day %d"), s.SoFar)
 		default:
-			text = fmt.Sprintf(pick("%d ngày, đến ngày thứ %d", "%d days, up to day %d"), s.Days, s.SoFar)
+			text = fmt.Sprintf(w.pick("%d ngày, đến ngày thứ %d", "%d days, up to day %d"), s.Days, s.SoFar)
 		}
 	case StepRest:
-		text = pick("nghỉ hằng tuần", "weekly rest")
+		text = w.pick("nghỉ hằng tuần", "weekly rest")
 	case StepClosed:
-		text = pick("nghỉ", "closed")
+		text = w.pick("nghỉ", "closed")
 	case StepPaused:
-		text = pick("tạm dừng, không tính", "paused, not counted")
+		text = w.pick("tạm dừng, không tính", "paused, not counted")
 	case StepOnward:
-		text = pick("chuyển sang ngày làm việc", "on to the next open day")
+		text = w.pick("chuyển sang ngày làm việc", "on to the next open day")
 	}
 	if len(s.Hours) > 0 {
 		text += "  " + strings.Join(s.Hours, ", ")
 	}
 	for i, hours := range s.closedHours {
-		text += [2]string{pick("; nghỉ ", "; closed "), ", "}[min(i, 1)] + hours.String()
+		separator := ", "
+		if i == 0 {
+			separator = w.pick("; nghỉ ", "; closed ")
+		}
+		text += separator + hours.String()
 	}
 	if !s.Title.IsZero() {
 		text += ": " + s.Title.In(w.lang)
@@ -116,28 +123,34 @@ func (w *proofWriter) step(s Step) string {
 }
 
 func (w *proofWriter) pause(p PauseProof) {
-	until := i18n.Text{VI: "chưa kết thúc", EN: "still open"}.In(w.lang)
+	until := w.pick("chưa kết thúc", "still open")
 	if p.To != nil {
 		until = w.instant(*p.To)
 	}
 	took := ""
 	switch {
 	case p.Uncounted > 0:
-		took = fmt.Sprintf(i18n.Text{VI: ": số ngày không tính %d", EN: ": days not counted %d"}.In(w.lang), p.Uncounted)
+		took = fmt.Sprintf(w.pick(": số ngày không tính %d", ": days not counted %d"), p.Uncounted)
 	case p.Microseconds > 0:
-		took = fmt.Sprintf(i18n.Text{VI: ": số giờ không tính %s", EN: ": hours not counted %s"}.In(w.lang), formatHours(p.Microseconds))
+		took = fmt.Sprintf(w.pick(": số giờ không tính %s", ": hours not counted %s"), formatHours(p.Microseconds))
 	}
 	w.line("Tạm dừng từ %s đến %s%s", "Paused from %s to %s%s", w.instant(p.From), until, took)
 }
 
 // formatHours formats microseconds as hours: "7:30", "0:00:30.5".
 func formatHours(us int64) string {
-	h, m, rest := us/(60*minute), us/minute%60, us%minute
-	text := fmt.Sprintf("%d:%02d", h, m)
-	if rest != 0 {
-		text += time.UnixMicro(rest).UTC().Format(":05.999999")
+	return fmt.Sprintf("%d:%02d", us/(60*minute), us/minute%60) + formatSeconds(us)
+}
+
+// formatTimeOfDay formats microseconds since midnight: "07:30", "24:00", "00:00:30.5".
+func formatTimeOfDay(us int64) string { return clockText(int(us/minute)) + formatSeconds(us) }
+
+// formatSeconds formats what exceeds whole minutes as ":30.5", or returns "" if nothing does.
+func formatSeconds(us int64) string {
+	if us%minute == 0 {
+		return ""
 	}
-	return text
+	return time.UnixMicro(us % minute).UTC().Format(":05.999999")
 }
 
 // instant formats an instant in local time.
@@ -154,21 +167,17 @@ func (w *proofWriter) endInstant(t time.Time) string {
 
 // timeOn formats a local instant as a time on the day d.
 func (w *proofWriter) timeOn(d, local int64) string {
-	in := local - d*day
-	text := clockText(int(in / minute))
-	if rest := in % minute; rest != 0 {
-		text += time.UnixMicro(rest).UTC().Format(":05.999999")
-	}
-	return w.day(Date(d)) + " " + text
+	return w.day(Date(d)) + " " + formatTimeOfDay(local-d*day)
 }
 
 // day formats a date with its day of the week.
 func (w *proofWriter) day(d Date) string {
 	y, m, day := d.Civil()
+	weekday := i18n.ShortWeekday(d.Weekday()).In(w.lang)
 	if w.lang == i18n.EN {
-		return fmt.Sprintf("%s %02d %s %04d", d.Weekday().String()[:3], day, m.String()[:3], y)
+		return fmt.Sprintf("%s %02d %s %04d", weekday, day, m.String()[:3], y)
 	}
-	return fmt.Sprintf("%s %02d/%02d/%04d", weekdaysVI[d.Weekday()], day, int(m), y)
+	return fmt.Sprintf("%s %02d/%02d/%04d", weekday, day, int(m), y)
 }
 
 // days formats a span of dates.
@@ -178,5 +187,3 @@ func (w *proofWriter) days(a, b Date) string {
 	}
 	return w.day(a) + " - " + w.day(b)
 }
-
-var weekdaysVI = [...]string{"CN", "T2", "T3", "T4", "T5", "T6", "T7"}

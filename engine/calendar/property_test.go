@@ -5,8 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"pgregory.net/rapid"
+
+	"github.com/motcua/motcua/engine/calendar"
 )
 
 func must(t interface{ Fatal(...any) }, d calendar.Data) *calendar.Calendar {

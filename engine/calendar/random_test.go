@@ -4,9 +4,10 @@ import (
 	"sort"
 	"time"
 
+	"pgregory.net/rapid"
+
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
-	"pgregory.net/rapid"
 )
 
 var someWords = i18n.Text{VI: "nghỉ", EN: "closed"}

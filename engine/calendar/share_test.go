@@ -4,8 +4,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"pgregory.net/rapid"
+
+	"github.com/motcua/motcua/engine/calendar"
 )
 
 // Reach of n is where a limit of n would be full, its closed date not moved.

@@ -13,8 +13,9 @@
 package lunar
 
 import (
+	"maps"
 	"math"
-	"sort"
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -230,9 +231,8 @@ func (p proposal) isClosed(d calendar.Date) bool {
 
 func (p proposal) sorted() []calendar.Closure {
 	all := make([]calendar.Closure, 0, len(p))
-	for d, title := range p {
-		all = append(all, calendar.Closure{Date: d, Title: title})
+	for _, d := range slices.Sorted(maps.Keys(p)) {
+		all = append(all, calendar.Closure{Date: d, Title: p[d]})
 	}
-	sort.Slice(all, func(i, j int) bool { return all[i].Date < all[j].Date })
 	return all
 }
