@@ -33,17 +33,18 @@ func TestGroups(t *testing.T) {
 		t.Errorf("frame\n got %s\nwant %s", got, want)
 	}
 	r := journal.NewReader(w.Bytes())
-	g, ok := r.Group(7)
+	var g journal.Reader
+	ok := r.ReadGroup(7, &g)
 	a, _ := g.Item(1)
 	b, _ := g.Item(1)
 	if _, more := g.Item(1); !ok || a != "" || b != "a" || more || g.Done() != nil {
 		t.Errorf("group 7: %q %q %v %v", a, b, more, g.Done())
 	}
-	if _, ok := r.Group(8); ok {
+	if r.ReadGroup(8, &g) {
 		t.Error("an optional group is there though empty")
 	}
 	n := 0
-	for g, ok := r.Group(9); ok; g, ok = r.Group(9) {
+	for r.ReadGroup(9, &g) {
 		r.Fail(g.Done())
 		n++
 	}
@@ -96,7 +97,8 @@ func write(c content) []byte {
 func read(b []byte) (c content, err error) {
 	r := journal.NewReader(b)
 	c.Text, c.Int, c.Uint, c.Bool, c.At = r.Text(1), r.Int(2), r.Uint(3), r.Bool(4), r.Instant(5)
-	if g, ok := r.Group(6); ok {
+	var g journal.Reader
+	if r.ReadGroup(6, &g) {
 		for s, ok := g.Item(1); ok; s, ok = g.Item(1) {
 			c.Items = append(c.Items, s)
 		}
@@ -201,7 +203,8 @@ func TestReadingAllocatesOnce(t *testing.T) {
 	if n := testing.AllocsPerRun(100, func() {
 		r := journal.NewReader(b)
 		_, _ = r.Text(1), r.Text(2)
-		g, _ := r.Group(3)
+		var g journal.Reader
+		r.ReadGroup(3, &g)
 		_ = g.Text(1)
 		r.Fail(g.Done())
 		if r.Done() != nil {

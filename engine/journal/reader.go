@@ -131,14 +131,6 @@ func (r *Reader) Instant(tag uint64) time.Time {
 	return t
 }
 
-// Group returns a reader of the group of that tag, or false when it is not
-// there (or there are no more elements, for a list). The caller must ask Done
-// of the group's reader, or hand its error on with Fail.
-func (r *Reader) Group(tag uint64) (*Reader, bool) {
-	g := new(Reader) // on the caller's stack, as in NewReader
-	return g, r.ReadGroup(tag, g)
-}
-
 // ReadGroup resets g to read the group with the tag. It returns false if the group is
 // absent or a list has no more elements. The caller must check g.Done, or pass its error
 // to Fail.

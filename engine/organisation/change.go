@@ -96,7 +96,7 @@ func (v *View) addSuccessor(old, unit string) {
 		units = *known
 	}
 	if !slices.Contains(units, unit) {
-		v.successors.put("", old, append(units[:len(units):len(units)], unit))
+		v.successors.put("", old, append(slices.Clip(units), unit))
 	}
 }
 
@@ -105,7 +105,8 @@ func (v *View) addSuccessor(old, unit string) {
 func ParseBody[T any](body string) (value T, err error) {
 	switch v := any(&value).(type) {
 	case *int, *[]string: // most facts; they need no Decoder
-		return value, json.Unmarshal([]byte(body), v)
+		err = json.Unmarshal([]byte(body), v)
+		return value, err
 	}
 	// Unknown fields are errors: an older program must not decide without facts that it
 	// cannot read.

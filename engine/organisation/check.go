@@ -46,12 +46,12 @@ func (f *File) Check() []Fault {
 		path := "leave." + strconv.Itoa(i)
 		c.checkLeave(path, l)
 		c.checkSubstitute(path, f, i)
-		if key := l.key(); begun[key] {
+		key := l.key()
+		if begun[key] {
 			c.fault(path+".from", "công chức «%s» có hai lần nghỉ phép từ %s; gộp làm một",
 				"officer «%s» has two leaves from %s; make them one", l.Officer, l.From)
-		} else {
-			begun[key] = true
 		}
+		begun[key] = true
 	}
 	c.checkBindings("roles.", f.Roles)
 	checkNames(&c, "procedures.", f.Procedures, func(p *Procedure) string { return p.Name })

@@ -31,34 +31,31 @@ var emptyView = new(View)
 // At returns the view as of the last record strictly before an instant, so a change
 // recorded at that very instant does not count yet. It never returns nil.
 func (t *Timeline) At(instant time.Time) *View {
-	if t == nil {
-		return emptyView
+	if n := t.countBefore(instant); n > 0 {
+		return t.moments[n-1].view
 	}
-	low, high := 0, len(t.moments)
-	if high > 0 && t.moments[high-1].at.Before(instant) {
-		low = high // most calls ask about the present
-	}
-	for low < high {
-		if mid := (low + high) / 2; t.moments[mid].at.Before(instant) {
-			low = mid + 1
-		} else {
-			high = mid
-		}
-	}
-	if low == 0 {
-		return emptyView
-	}
-	return t.moments[low-1].view
+	return emptyView
 }
 
 // NextChange returns the instant of the first record at or after from, or zero if there
 // is none.
 func (t *Timeline) NextChange(from time.Time) time.Time {
-	if t == nil || len(t.moments) == 0 || t.moments[len(t.moments)-1].at.Before(from) {
-		return time.Time{} // most calls ask about the present
+	if n := t.countBefore(from); t != nil && n < len(t.moments) {
+		return t.moments[n].at
 	}
-	i, _ := slices.BinarySearchFunc(t.moments, from, func(m moment, at time.Time) int { return m.at.Compare(at) })
-	return t.moments[i].at
+	return time.Time{}
+}
+
+// countBefore returns the number of moments strictly before an instant.
+func (t *Timeline) countBefore(instant time.Time) int {
+	if t == nil {
+		return 0
+	}
+	if n := len(t.moments); n == 0 || t.moments[n-1].at.Before(instant) {
+		return n // most calls ask about the present
+	}
+	n, _ := slices.BinarySearchFunc(t.moments, instant, func(m moment, at time.Time) int { return m.at.Compare(at) })
+	return n
 }
 
 // InForceSince returns when the current version of a procedure was recorded, or zero if
@@ -91,8 +88,8 @@ func (t *Timeline) Unit(id string) *Unit {
 	if t == nil {
 		return nil
 	}
-	for i := len(t.moments) - 1; i >= 0; i-- {
-		if u := t.moments[i].view.Unit(id); u != nil {
+	for _, m := range slices.Backward(t.moments) {
+		if u := m.view.Unit(id); u != nil {
 			return u
 		}
 	}
@@ -101,16 +98,17 @@ func (t *Timeline) Unit(id string) *Unit {
 
 // FormerUnits returns the last version of each dissolved unit, sorted by id.
 func (t *Timeline) FormerUnits() []Unit {
-	var list []Unit
 	if t == nil {
 		return nil
 	}
+	var list, seen []Unit
 	now := t.Latest()
-	for i := len(t.moments) - 1; i >= 0; i-- {
-		units := t.moments[i].view.resolved
-		if i+1 < len(t.moments) && len(units) > 0 && len(t.moments[i+1].view.resolved) > 0 && &units[0] == &t.moments[i+1].view.resolved[0] {
-			continue
+	for _, m := range slices.Backward(t.moments) {
+		units := m.view.resolved
+		if len(units) > 0 && len(seen) > 0 && &units[0] == &seen[0] {
+			continue // this view shares its units with the one just read
 		}
+		seen = units
 		for _, u := range units {
 			at, known := slices.BinarySearchFunc(list, u.ID, func(x Unit, id string) int { return strings.Compare(x.ID, id) })
 			if !known && now.Unit(u.ID) == nil {
@@ -147,5 +145,5 @@ func (t *Timeline) With(position int64, at time.Time, offset calendar.Offset, ch
 	if err != nil {
 		return nil, err
 	}
-	return &Timeline{moments: append(moments[:n:n], moment{at, view}), facts: Apply(t.Facts(), changes)}, nil
+	return &Timeline{moments: append(slices.Clip(moments), moment{at, view}), facts: Apply(t.Facts(), changes)}, nil
 }

@@ -2,8 +2,10 @@ package register
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -96,8 +98,7 @@ func (s *State) fold(records []Record) error {
 	t, err := s.Timeline.With(s.Position, s.At, s.offset(), changes)
 	if err != nil {
 		seq := records[0].Position
-		var change *organisation.ChangeError
-		if errors.As(err, &change) {
+		if change, ok := errors.AsType[*organisation.ChangeError](err); ok {
 			seq = positions[change.Index]
 		}
 		return &journal.ChainError{Seq: seq, Reason: journal.Unreadable(err)}
@@ -143,7 +144,7 @@ func (s *State) addCalendar(r *Record) (reason i18n.Text) {
 	if c.Version() != r.Key {
 		return journal.Differs("key", r.Key, c.Version())
 	}
-	s.calendars = append(s.calendars[:len(s.calendars):len(s.calendars)], calendarRecord{at: r.At, position: r.Position, calendar: c})
+	s.calendars = append(slices.Clip(s.calendars), calendarRecord{at: r.At, position: r.Position, calendar: c})
 	return reason
 }
 
@@ -158,13 +159,13 @@ func (s *State) addFramework(r *Record) (reason i18n.Text) {
 		}
 		var faults []indicator.Fault
 		if f, faults = finding.NewFramework(data); len(faults) > 0 {
-			return i18n.Text{VI: faults[0].Path + ": " + faults[0].Text.VI, EN: faults[0].Path + ": " + faults[0].Text.EN}
+			return i18n.Textf("%s: %s", "%s: %s", faults[0].Path, faults[0].Text)
 		}
 	}
 	if f.Version() != r.Key {
 		return journal.Differs("key", r.Key, f.Version())
 	}
-	s.frameworks = append(s.frameworks[:len(s.frameworks):len(s.frameworks)], frameworkRecord{r.Position, f})
+	s.frameworks = append(slices.Clip(s.frameworks), frameworkRecord{r.Position, f})
 	return reason
 }
 
@@ -217,11 +218,8 @@ func (s *State) CalendarAt(instant time.Time) *calendar.Calendar {
 // Series returns the prefix of the number of a case opened at an instant: the office's
 // code, or else the district's name, and the local date, as in "H29.12-261201-".
 func (s *State) Series(opened time.Time) string {
-	code, cal := s.Timeline.At(opened).Code(), s.CalendarAt(opened)
-	if code == "" {
-		code = s.District
-	}
-	if cal != nil {
+	code := cmp.Or(s.Timeline.At(opened).Code(), s.District)
+	if cal := s.CalendarAt(opened); cal != nil {
 		opened = cal.Local(opened)
 	}
 	return code + opened.Format("-060102-")
