@@ -21,8 +21,8 @@ func (s *Store) Commit(ctx context.Context, changes []store.Change) (outcomes []
 	return outcomes, err
 }
 
-// decide answers one change. Replays come before conflicts: the change of a
-// command that won before expects a sequence long gone.
+// decide returns the outcome of one change and applies it if it wins. Replays are checked before
+// conflicts, because a replayed change expects an outdated seq.
 func (s *Store) decide(c *store.Change) store.Outcome {
 	if err := c.Check(); err != nil {
 		return store.Outcome{Kind: store.Failed, Err: err}
@@ -37,15 +37,15 @@ func (s *Store) decide(c *store.Change) store.Outcome {
 	if c.Fence != 0 && c.Fence != d.lease.fence {
 		return store.Outcome{Kind: store.Failed, Err: fmt.Errorf("district %q, fence %d: %w", c.Row.District, c.Fence, store.ErrFenced)}
 	}
-	if !d.stands(c) || !d.registered(c) {
+	if !d.isCurrent(c) || !d.knewRegister(c) {
 		return store.Outcome{Kind: store.Conflict, Seq: d.seq(c.Row.Case), Register: int64(len(d.register))}
 	}
-	return s.win(d, c)
+	return s.apply(d, c)
 }
 
-// win writes a change that nothing speaks against.
-func (s *Store) win(d *district, c *store.Change) store.Outcome {
-	n, err := d.number(c)
+// apply writes a change that has passed all checks.
+func (s *Store) apply(d *district, c *store.Change) store.Outcome {
+	n, err := d.assignNumber(c)
 	if err != nil {
 		return store.Outcome{Kind: store.Failed, Err: err}
 	}
@@ -57,7 +57,7 @@ func (s *Store) win(d *district, c *store.Change) store.Outcome {
 	return won
 }
 
-// replay returns the entry that the change's command made before, or nil.
+// replay returns the entry that the change's command created earlier, or nil.
 func (d *district) replay(c *store.Change) *store.Record { return d.commands[c.Command()] }
 
 func (d *district) seq(id uuid.UUID) int64 {
@@ -67,8 +67,8 @@ func (d *district) seq(id uuid.UUID) int64 {
 	return 0
 }
 
-// stands reports whether the case is the one that was decided on.
-func (d *district) stands(c *store.Change) bool {
+// isCurrent reports whether the case is unchanged since the decision.
+func (d *district) isCurrent(c *store.Change) bool {
 	var row store.Row
 	if f := d.cases[c.Row.Case]; f != nil {
 		row = f.row
@@ -76,14 +76,14 @@ func (d *district) stands(c *store.Change) bool {
 	return row.Seq == c.Expect && row.At.Equal(c.Since)
 }
 
-// registered reports whether all records before the last entry were known.
-func (d *district) registered(c *store.Change) bool {
+// knewRegister reports whether the decision knew every record older than its last entry.
+func (d *district) knewRegister(c *store.Change) bool {
 	n := int64(len(d.register))
 	return c.Register == n || c.Register < n && !d.register[c.Register].At.Before(c.Row.At)
 }
 
-// number is that of the case after a change.
-func (d *district) number(c *store.Change) (store.Number, error) {
+// assignNumber returns the number of the case, and counts it in its series if the change opens it.
+func (d *district) assignNumber(c *store.Change) (store.Number, error) {
 	if c.Expect > 0 {
 		return d.cases[c.Row.Case].row.Number, nil
 	}

@@ -62,7 +62,7 @@ func (g steps) guard(s *Store, c *store.Change) (store.Outcome, bool) {
 	if f := d.cases[c.Row.Case]; f != nil && !g.compare {
 		same.Expect, same.Since = f.row.Seq, f.row.At
 	}
-	if !d.stands(&same) || g.register && !d.registered(c) {
+	if !d.isCurrent(&same) || g.register && !d.knewRegister(c) {
 		return store.Outcome{Kind: store.Conflict, Seq: d.seq(c.Row.Case), Register: int64(len(d.register))}, true
 	}
 	return store.Outcome{}, false
@@ -95,7 +95,7 @@ func late(before, behind steps) func(*Store, *store.Change) store.Outcome {
 	}
 }
 
-func won(s *Store, c *store.Change) store.Outcome { return s.win(s.districts[c.Row.District], c) }
+func won(s *Store, c *store.Change) store.Outcome { return s.apply(s.districts[c.Row.District], c) }
 
 var mutants = map[string]func() *mutant{
 	"does not compare the sequence":         func() *mutant { return &mutant{commit: without(steps{true, true, false, true})} },
@@ -135,7 +135,7 @@ var mutants = map[string]func() *mutant{
 			d := s.districts[c.Row.District]
 			if o, done := all.guard(s, c); done {
 				if d != nil && c.Row.Number.Series != "" {
-					_, _ = d.number(c)
+					_, _ = d.assignNumber(c)
 				}
 				return o
 			}

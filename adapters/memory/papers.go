@@ -15,22 +15,23 @@ import (
 
 var _ store.Papers = (*Papers)(nil)
 
-// Papers keeps documents in memory, for tests and sample cities. The zero value has none.
+// Papers keeps papers in memory, for tests and sample cities. The zero value is empty and ready to
+// use.
 type Papers struct {
 	mu  sync.Mutex
 	all map[string]*paper
 }
 
 type paper struct {
-	text []byte
-	put  time.Time
-	kept bool
+	content  []byte
+	stored   time.Time
+	attached bool
 }
 
 // Put implements [store.Papers].
 func (p *Papers) Put(_ context.Context, write func(io.Writer) (string, error)) error {
-	var text bytes.Buffer
-	name, err := write(&text)
+	var content bytes.Buffer
+	name, err := write(&content)
 	if err == nil {
 		err = store.CheckPaperName(name)
 	}
@@ -42,26 +43,26 @@ func (p *Papers) Put(_ context.Context, write func(io.Writer) (string, error)) e
 	if p.all == nil {
 		p.all = map[string]*paper{}
 	}
-	p.all[name] = &paper{text: text.Bytes(), put: time.Now()}
+	p.all[name] = &paper{content: content.Bytes(), stored: time.Now()}
 	return nil
 }
 
 // Open implements [store.Papers].
 func (p *Papers) Open(_ context.Context, name string) (found *store.Paper, err error) {
 	err = p.with(name, func(x *paper) {
-		found = &store.Paper{ReadSeekCloser: open{bytes.NewReader(x.text)}, Size: int64(len(x.text)), Stored: x.put, Attached: x.kept}
+		found = &store.Paper{ReadSeekCloser: nopCloser{bytes.NewReader(x.content)}, Size: int64(len(x.content)), Stored: x.stored, Attached: x.attached}
 	})
 	return found, err
 }
 
-// open is a paper that nobody needs to close.
-type open struct{ *bytes.Reader }
+// nopCloser is a reader whose Close does nothing.
+type nopCloser struct{ *bytes.Reader }
 
-func (open) Close() error { return nil }
+func (nopCloser) Close() error { return nil }
 
 // Attach implements [store.Papers].
 func (p *Papers) Attach(_ context.Context, name string) error {
-	return p.with(name, func(x *paper) { x.kept = true })
+	return p.with(name, func(x *paper) { x.attached = true })
 }
 
 func (p *Papers) with(name string, do func(*paper)) error {
@@ -91,7 +92,7 @@ func (p *Papers) Unattached(_ context.Context, before time.Time) (names []string
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, name := range slices.Sorted(maps.Keys(p.all)) {
-		if x := p.all[name]; !x.kept && x.put.Before(before) {
+		if x := p.all[name]; !x.attached && x.stored.Before(before) {
 			names = append(names, name)
 		}
 	}

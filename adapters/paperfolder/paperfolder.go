@@ -1,7 +1,8 @@
-// Package paperfolder keeps papers in a folder, each in a file of its own: new ones in
-// the folder "new", those that cases name in one of 256 others. Machines may share the
-// folder over a network, and databases, too, as no two papers have one name. Copies of it
-// are made with any program, at any time: no file ever changes.
+// Package paperfolder keeps each paper as a file: unattached papers in the subfolder "new",
+// attached ones in one of 256 others. Several machines and databases may share the folder, because
+// names are unique. No file ever changes, so any program can back it up at any time.
+//
+// It keeps only the files; which case refers to a paper is recorded in the database.
 //
 //	papers := paperfolder.New("/var/lib/motcua/papers")
 package paperfolder
@@ -25,52 +26,52 @@ import (
 
 var _ store.Papers = (*Folder)(nil)
 
-// Folder is a folder with papers. It is made when the first one comes.
+// Folder is a folder of papers. It is created by the first Put.
 type Folder struct{ dir string }
 
-// New returns the papers in a folder, which need not be there.
+// New returns the papers in dir, which need not exist.
 func New(dir string) *Folder { return &Folder{dir} }
 
 const (
-	incoming = "new"
-	part     = ".part" // how the name of an unfinished file ends
+	incoming   = "new"
+	partSuffix = ".part" // ends the name of an incomplete upload
 )
 
 // Put implements [store.Papers].
 func (f *Folder) Put(ctx context.Context, write func(io.Writer) (string, error)) error {
 	if err := os.MkdirAll(f.dir, 0o700); err != nil {
-		return failed(err)
+		return translate(err)
 	}
-	return f.in(func(r *os.Root) error {
-		if err := folder(r, incoming); err != nil {
-			return failed(err)
+	return f.withRoot(func(r *os.Root) error {
+		if err := ensureDir(r, incoming); err != nil {
+			return translate(err)
 		}
-		draft := path.Join(incoming, uuid.NewString()+part)
+		draft := path.Join(incoming, uuid.NewString()+partSuffix)
 		file, err := r.OpenFile(draft, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 		if err != nil {
-			return failed(err)
+			return translate(err)
 		}
 		name, err := write(file)
 		if err == nil {
 			err = store.CheckPaperName(name)
 		}
 		if err == nil {
-			err = failed(file.Sync())
+			err = translate(file.Sync())
 		}
-		if err = errors.Join(err, failed(file.Close())); err == nil {
-			err = failed(r.Rename(draft, path.Join(incoming, name)))
+		if err = errors.Join(err, translate(file.Close())); err == nil {
+			err = translate(r.Rename(draft, path.Join(incoming, name)))
 		}
 		if err != nil {
 			return errors.Join(err, r.Remove(draft))
 		}
-		return failed(sync(r, incoming))
+		return translate(syncDir(r, incoming))
 	})
 }
 
 // Open implements [store.Papers].
 func (f *Folder) Open(ctx context.Context, name string) (p *store.Paper, err error) {
-	err = f.find(name, func(r *os.Root, place string, kept bool) error {
-		file, err := r.Open(place)
+	err = f.find(name, func(r *os.Root, relPath string, attached bool) error {
+		file, err := r.Open(relPath)
 		if err != nil {
 			return err
 		}
@@ -78,7 +79,7 @@ func (f *Folder) Open(ctx context.Context, name string) (p *store.Paper, err err
 		if err != nil {
 			return errors.Join(err, file.Close())
 		}
-		p = &store.Paper{ReadSeekCloser: file, Size: info.Size(), Stored: info.ModTime(), Attached: kept}
+		p = &store.Paper{ReadSeekCloser: file, Size: info.Size(), Stored: info.ModTime(), Attached: attached}
 		return nil
 	})
 	return p, err
@@ -86,24 +87,24 @@ func (f *Folder) Open(ctx context.Context, name string) (p *store.Paper, err err
 
 // Attach implements [store.Papers].
 func (f *Folder) Attach(ctx context.Context, name string) error {
-	return f.find(name, func(r *os.Root, place string, kept bool) error {
-		if _, err := r.Stat(place); err != nil || kept {
+	return f.find(name, func(r *os.Root, relPath string, attached bool) error {
+		if _, err := r.Stat(relPath); err != nil || attached {
 			return err
 		}
-		if err := folder(r, shelf(name)); err != nil {
+		if err := ensureDir(r, shard(name)); err != nil {
 			return err
 		}
-		if err := r.Rename(place, path.Join(shelf(name), name)); err != nil {
+		if err := r.Rename(relPath, path.Join(shard(name), name)); err != nil {
 			return err
 		}
-		return sync(r, shelf(name))
+		return syncDir(r, shard(name))
 	})
 }
 
 // Remove implements [store.Papers].
 func (f *Folder) Remove(ctx context.Context, name string) error {
 	for {
-		err := f.find(name, func(r *os.Root, place string, _ bool) error { return r.Remove(place) })
+		err := f.find(name, func(r *os.Root, relPath string, _ bool) error { return r.Remove(relPath) })
 		if errors.Is(err, store.ErrNotFound) {
 			return nil
 		}
@@ -115,7 +116,7 @@ func (f *Folder) Remove(ctx context.Context, name string) error {
 
 // Unattached implements [store.Papers].
 func (f *Folder) Unattached(ctx context.Context, before time.Time) (names []string, err error) {
-	err = f.in(func(r *os.Root) error {
+	err = f.withRoot(func(r *os.Root) error {
 		files, err := fs.ReadDir(r.FS(), incoming)
 		for _, file := range files {
 			info, err := file.Info()
@@ -123,68 +124,68 @@ func (f *Folder) Unattached(ctx context.Context, before time.Time) (names []stri
 				continue
 			}
 			if err != nil {
-				return failed(err)
+				return translate(err)
 			}
-			if strings.HasSuffix(file.Name(), part) {
+			if strings.HasSuffix(file.Name(), partSuffix) {
 				err = r.Remove(path.Join(incoming, file.Name()))
 			} else if store.CheckPaperName(file.Name()) == nil {
 				names = append(names, file.Name())
 			}
 			if err != nil && !errors.Is(err, fs.ErrNotExist) {
-				return failed(err)
+				return translate(err)
 			}
 		}
-		return failed(err)
+		return translate(err)
 	})
-	if errors.Is(err, store.ErrNotFound) { // nobody ever brought one
+	if errors.Is(err, store.ErrNotFound) { // the folder has not been created yet
 		err = nil
 	}
 	return names, err
 }
 
-// find has do look for a paper in its places, until it is there. A paper may be moved
-// from the first to the second meanwhile.
-func (f *Folder) find(name string, do func(r *os.Root, place string, kept bool) error) error {
+// find calls do with the unattached path of a paper and, if that does not exist, with the attached
+// one. In this order it also finds a paper that is being attached concurrently.
+func (f *Folder) find(name string, do func(r *os.Root, relPath string, attached bool) error) error {
 	if err := store.CheckPaperName(name); err != nil {
 		return err
 	}
-	return f.in(func(r *os.Root) error {
+	return f.withRoot(func(r *os.Root) error {
 		err := do(r, path.Join(incoming, name), false)
 		if errors.Is(err, fs.ErrNotExist) {
-			err = do(r, path.Join(shelf(name), name), true)
+			err = do(r, path.Join(shard(name), name), true)
 		}
-		return failed(err)
+		return translate(err)
 	})
 }
 
-// in opens the folder, out of which no name leads.
-func (f *Folder) in(do func(*os.Root) error) error {
+// withRoot calls do with the folder opened as a root, which no path can escape.
+func (f *Folder) withRoot(do func(*os.Root) error) error {
 	r, err := os.OpenRoot(f.dir)
 	if err != nil {
-		return failed(err)
+		return translate(err)
 	}
 	defer r.Close()
 	return do(r)
 }
 
-// shelf is the folder of a paper that a case names.
-func shelf(name string) string { return name[:2] }
+// shard returns the subfolder of an attached paper.
+func shard(name string) string { return name[:2] }
 
-// folder makes a folder if it is not there.
-func folder(r *os.Root, name string) error {
+// ensureDir durably creates a subfolder unless it exists.
+func ensureDir(r *os.Root, name string) error {
 	err := r.Mkdir(name, 0o700)
 	if errors.Is(err, fs.ErrExist) {
 		return nil
 	}
 	if err == nil {
-		err = sync(r, ".")
+		err = syncDir(r, ".")
 	}
 	return err
 }
 
-// sync brings the names in a folder to the disk.
-func sync(r *os.Root, name string) error {
-	if runtime.GOOS == "windows" { // where a folder cannot be synced, and need not be
+// syncDir flushes a folder's entries to disk.
+func syncDir(r *os.Root, name string) error {
+	if runtime.GOOS == "windows" { // Windows cannot sync a folder, and does not need to
 		return nil
 	}
 	d, err := r.Open(name)
@@ -194,8 +195,8 @@ func sync(r *os.Root, name string) error {
 	return errors.Join(d.Sync(), d.Close())
 }
 
-// failed gives an error of the machine the kind that callers know it by.
-func failed(err error) error {
+// translate wraps a file system error in an error of package store.
+func translate(err error) error {
 	switch {
 	case err == nil:
 		return nil

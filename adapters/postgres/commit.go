@@ -2,10 +2,7 @@ package postgres
 
 import (
 	"context"
-	"encoding/binary"
 	"fmt"
-	"math"
-	"time"
 
 	"github.com/google/uuid"
 	"github.com/jmoiron/sqlx"
@@ -17,76 +14,74 @@ import (
 
 // Commit implements [store.Committer].
 //
-// A change that the server refuses, though the port allows it, is found by
-// doing the batch again one by one, in one transaction with a savepoint for
-// each: its neighbours are unharmed, and still all of them are durable or none.
+// If the server rejects a change that [store.Change.Check] allows, the batch is repeated in one
+// transaction with a savepoint per change. Only that change fails, and the batch is still atomic.
 func (s *Store) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
 	if len(changes) == 0 {
-		return nil, s.open(ctx)
+		return nil, s.checkUsable(ctx)
 	}
 	outcomes := make([]store.Outcome, len(changes))
-	var good []int // the changes that can be stored, by their place
+	var valid []int // indexes of the changes that pass Check
 	for i := range changes {
 		if err := changes[i].Check(); err != nil {
 			outcomes[i] = store.Outcome{Kind: store.Failed, Err: err}
 		} else {
-			good = append(good, i)
+			valid = append(valid, i)
 		}
 	}
-	if len(good) == 0 {
-		return outcomes, s.open(ctx)
+	if len(valid) == 0 {
+		return outcomes, s.checkUsable(ctx)
 	}
-	whole := args(changes, good)
-	var said answers
+	args := commitArgs(changes, valid)
+	var result commitResult
 	err := s.write(ctx, func(ctx context.Context) (err error) {
-		said, err = callCommit(ctx, s.db, whole, len(good))
+		result, err = callCommit(ctx, s.db, args, len(valid))
 		return err
 	})
 	if isPoison(err) {
-		return s.oneByOne(ctx, changes, good, outcomes)
+		return s.commitOneByOne(ctx, changes, valid, outcomes)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return outcomes, s.outcomes(ctx, changes, good, said, outcomes)
+	return outcomes, s.fillOutcomes(ctx, changes, valid, result, outcomes)
 }
 
-// answers are what commit_v1 says, one element of each for each change. The
-// sequence is that of the case as it stood.
-type answers struct{ kind, seq, position, register, number []int64 }
+// commitResult is what commit_v1 returns: one element of each slice per change. seq is that of the
+// case before the change.
+type commitResult struct{ kind, seq, position, register, number []int64 }
 
-// Kinds of answers.
+// The values of commitResult.kind.
 const (
-	answerWon = iota + 1
-	answerReplayed
-	answerConflict
-	answerUnknown
-	answerFenced
+	kindWon = iota + 1
+	kindReplayed
+	kindConflict
+	kindUnknownDistrict
+	kindFenced
 )
 
-// outcomes writes the answers down in the places of their changes. The first
-// answers to commands that were sent again are read apart: they are in the
-// journal for ever, and are seldom asked for.
-func (s *Store) outcomes(ctx context.Context, changes []store.Change, good []int, said answers, outcomes []store.Outcome) error {
-	districts, commands := array{of: oid.T_int8}, array{of: oid.T_uuid}
+// fillOutcomes converts a result to the outcomes of the changes at the indexes valid. The original
+// entries of replayed commands take a second query: replays are rare, and entries never change.
+func (s *Store) fillOutcomes(ctx context.Context, changes []store.Change, valid []int, result commitResult, outcomes []store.Outcome) error {
+	districts, commands := array{elem: oid.T_int8}, array{elem: oid.T_uuid}
 	var replays []int
-	for k, i := range good {
+	for k, i := range valid {
 		c := &changes[i]
-		switch said.kind[k] {
-		case answerWon:
-			outcomes[i] = store.Outcome{Kind: store.Won, Seq: c.Row.Seq, Count: said.number[k], Position: said.position[k]}
-		case answerReplayed:
+		switch result.kind[k] {
+		case kindWon:
+			outcomes[i] = store.Outcome{Kind: store.Won, Seq: c.Row.Seq, Count: result.number[k], Position: result.position[k]}
+		case kindReplayed:
 			districts.int(sqlstore.DistrictID(c.Row.District))
 			commands.id(c.Command())
 			replays = append(replays, i)
-		case answerConflict:
-			outcomes[i] = store.Outcome{Kind: store.Conflict, Seq: said.seq[k], Register: said.register[k]}
-		case answerUnknown:
+		case kindConflict:
+			outcomes[i] = store.Outcome{Kind: store.Conflict, Seq: result.seq[k], Register: result.register[k]}
+		case kindUnknownDistrict:
 			outcomes[i] = store.Outcome{Kind: store.Failed, Err: fmt.Errorf("district %q: %w", c.Row.District, store.ErrNotFound)}
-		case answerFenced:
+		case kindFenced:
 			outcomes[i] = store.Outcome{Kind: store.Failed, Err: fmt.Errorf("district %q, fence %d: %w", c.Row.District, c.Fence, store.ErrFenced)}
 		default:
-			return fmt.Errorf("%w: the commit function answers %d", store.ErrCorrupt, said.kind[k])
+			return fmt.Errorf("%w: the commit function answers %d", store.ErrCorrupt, result.kind[k])
 		}
 	}
 	if len(replays) == 0 {
@@ -113,42 +108,41 @@ func (s *Store) outcomes(ctx context.Context, changes []store.Change, good []int
 	return nil
 }
 
-// callCommit calls the function.
-func callCommit(ctx context.Context, on sqlx.QueryerContext, args []any, changes int) (said answers, err error) {
-	var kind, seq, position, register, number ints
+// callCommit calls commit_v1.
+func callCommit(ctx context.Context, on sqlx.QueryerContext, args []any, changes int) (result commitResult, err error) {
+	var kind, seq, position, register, number intArray
 	row := on.QueryRowxContext(ctx, sqlCommit, args...)
 	if err := row.Scan(&kind, &seq, &position, &register, &number); err != nil {
-		return said, err
+		return result, err
 	}
 	if len(kind) != changes || len(seq) != changes || len(position) != changes || len(register) != changes || len(number) != changes {
-		return said, fmt.Errorf("%w: the commit function gives %d answers to %d changes", store.ErrCorrupt, len(kind), changes)
+		return result, fmt.Errorf("%w: the commit function gives %d answers to %d changes", store.ErrCorrupt, len(kind), changes)
 	}
-	return answers{kind, seq, position, register, number}, nil
+	return commitResult{kind, seq, position, register, number}, nil
 }
 
-// oneByOne commits the changes of a batch in one transaction, each under a
-// savepoint. All districts are held first, in the order in which everybody
-// takes them.
-func (s *Store) oneByOne(ctx context.Context, changes []store.Change, good []int, outcomes []store.Outcome) ([]store.Outcome, error) {
-	districts := array{of: oid.T_int8}
-	single := make([][]any, len(good))
-	for k, i := range good {
+// commitOneByOne commits a batch in one transaction, with a savepoint for each change. It locks all
+// districts first, in the order that every writer uses.
+func (s *Store) commitOneByOne(ctx context.Context, changes []store.Change, valid []int, outcomes []store.Outcome) ([]store.Outcome, error) {
+	districts := array{elem: oid.T_int8}
+	single := make([][]any, len(valid))
+	for k, i := range valid {
 		districts.int(sqlstore.DistrictID(changes[i].Row.District))
-		single[k] = args(changes, good[k:k+1])
+		single[k] = commitArgs(changes, valid[k:k+1])
 	}
-	said := make([]answers, len(good))
-	refused := make([]error, len(good))
+	result := make([]commitResult, len(valid))
+	refused := make([]error, len(valid))
 	err := s.write(ctx, func(ctx context.Context) error {
 		t, err := s.db.BeginTxx(ctx, nil)
 		if err != nil {
 			return err
 		}
-		defer func() { _ = t.Rollback() }() // after a commit it does nothing
+		defer func() { _ = t.Rollback() }() // a no-op after Commit
 		if _, err := t.ExecContext(ctx, sqlLock, districts.bytes()); err != nil {
 			return err
 		}
 		for k := range single {
-			if said[k], refused[k], err = savepoint(ctx, t, single[k]); err != nil {
+			if result[k], refused[k], err = commitInSavepoint(ctx, t, single[k]); err != nil {
 				return err
 			}
 		}
@@ -157,46 +151,46 @@ func (s *Store) oneByOne(ctx context.Context, changes []store.Change, good []int
 	if err != nil {
 		return nil, err
 	}
-	for k, i := range good {
+	for k, i := range valid {
 		if refused[k] != nil {
 			outcomes[i] = store.Outcome{Kind: store.Failed, Err: translate(refused[k])}
-		} else if err := s.outcomes(ctx, changes, good[k:k+1], said[k], outcomes); err != nil {
+		} else if err := s.fillOutcomes(ctx, changes, valid[k:k+1], result[k], outcomes); err != nil {
 			return nil, err
 		}
 	}
 	return outcomes, nil
 }
 
-// savepoint commits one change inside a transaction, or takes it back if the
-// server refuses it.
-func savepoint(ctx context.Context, t *sqlx.Tx, args []any) (said answers, refused, err error) {
-	if _, err := t.ExecContext(ctx, sqlMark); err != nil {
-		return said, nil, err
+// commitInSavepoint applies one change inside t. If the server rejects the change, it rolls back to
+// the savepoint and returns the reason as refused.
+func commitInSavepoint(ctx context.Context, t *sqlx.Tx, args []any) (result commitResult, refused, err error) {
+	if _, err := t.ExecContext(ctx, sqlSavepoint); err != nil {
+		return result, nil, err
 	}
-	said, err = callCommit(ctx, t, args, 1)
+	result, err = callCommit(ctx, t, args, 1)
 	switch {
 	case isPoison(err):
-		_, back := t.ExecContext(ctx, sqlBackOut)
-		return said, err, back
+		_, rollbackErr := t.ExecContext(ctx, sqlRollbackSavepoint)
+		return result, err, rollbackErr
 	case err != nil:
-		return said, nil, err
+		return result, nil, err
 	}
-	_, err = t.ExecContext(ctx, sqlGoOn)
-	return said, nil, err
+	_, err = t.ExecContext(ctx, sqlReleaseSavepoint)
+	return result, nil, err
 }
 
-// args writes changes as the parameters of commit_v1, in its order. Nothing
-// of the changes is kept.
-func args(changes []store.Change, which []int) []any {
-	arrays := make([]array, len(shape))
-	for i, of := range shape {
-		arrays[i] = array{of: of, room: usual * len(which)}
+// commitArgs encodes the changes at the indexes which as the parameters of commit_v1. The result
+// shares no memory with the changes.
+func commitArgs(changes []store.Change, which []int) []any {
+	arrays := make([]array, len(commitTypes))
+	for i, elem := range commitTypes {
+		arrays[i] = array{elem: elem, sizeHint: typicalElement * len(which)}
 	}
-	docs, bytes := &arrays[15], &arrays[22] // the long ones
+	docs, bytes := &arrays[15], &arrays[22] // the two large arrays
 	for _, i := range which {
-		docs.room += len(changes[i].Row.Doc)
+		docs.sizeHint += len(changes[i].Row.Doc)
 		for k := range changes[i].Entries {
-			bytes.room += usual + len(changes[i].Entries[k].Bytes)
+			bytes.sizeHint += typicalElement + len(changes[i].Entries[k].Bytes)
 		}
 	}
 	for n, i := range which {
@@ -215,11 +209,11 @@ func args(changes []store.Change, which []int) []any {
 	return all
 }
 
-// usual is the length of an element with a hash in it; most are shorter.
-const usual = 4 + 32
+// typicalElement is the encoded size of a hash; most elements are shorter.
+const typicalElement = 4 + 32
 
-// shape is the element type of each array of commit_v1.
-var shape = []oid.Oid{
+// commitTypes are the element types of the parameters of commit_v1.
+var commitTypes = []oid.Oid{
 	oid.T_int8,
 	oid.T_int8, oid.T_uuid, oid.T_int8, oid.T_timestamptz, oid.T_int8, oid.T_uuid, oid.T_int8,
 	oid.T_int8, oid.T_timestamptz, oid.T_text, oid.T_text, oid.T_text, oid.T_uuid, oid.T_timestamptz, oid.T_bytea, oid.T_text, oid.T_int8,
@@ -270,8 +264,8 @@ func putPrivate(a []array, n int64, c *store.Change) {
 	}
 }
 
-// segments cuts a batch before every change that names a case or a command
-// again, and returns the number of the last change of each segment.
+// segments splits a batch before each change that repeats a case or a command id, and returns the
+// 1-based index of the last change of each segment.
 func segments(changes []store.Change, which []int) []int64 {
 	type key struct {
 		district string
@@ -282,132 +276,13 @@ func segments(changes []store.Change, which []int) []int64 {
 	seen := make(map[key]bool, 2*len(which))
 	for n, i := range which {
 		c := &changes[i]
-		one := key{c.Row.District, c.Row.Case, false}
-		two := key{c.Row.District, c.Command(), true}
-		if seen[one] || two.id != uuid.Nil && seen[two] {
+		caseKey := key{c.Row.District, c.Row.Case, false}
+		commandKey := key{c.Row.District, c.Command(), true}
+		if seen[caseKey] || commandKey.id != uuid.Nil && seen[commandKey] {
 			ends = append(ends, int64(n))
 			clear(seen)
 		}
-		seen[one], seen[two] = true, true
+		seen[caseKey], seen[commandKey] = true, true
 	}
 	return append(ends, int64(len(which)))
-}
-
-// array is a one-dimensional array in the wire format of PostgreSQL. It is
-// sent as it stands: no text, no quoting, a quarter less work.
-type array struct {
-	of    oid.Oid
-	room  int // bytes that its elements will take, as far as known: a long array is then not copied as it grows
-	n     uint32
-	nulls uint32 // 1 when an element is NULL
-	body  []byte // the header, left empty until bytes, then the elements
-}
-
-// header is the length of: dimensions, nulls, element type, length, lower bound.
-const header = 5 * 4
-
-// bytes is the parameter.
-func (a *array) bytes() []byte {
-	if a.body == nil {
-		a.body = make([]byte, header)
-	}
-	for i, v := range [...]uint32{1, a.nulls, uint32(a.of), a.n, 1} {
-		binary.BigEndian.PutUint32(a.body[4*i:], v)
-	}
-	return a.body
-}
-
-func (a *array) size(n int) {
-	if a.body == nil {
-		a.body = make([]byte, header, header+max(a.room, 4+n))
-	}
-	a.n++
-	a.body = binary.BigEndian.AppendUint32(a.body, uint32(n))
-}
-
-func (a *array) null() {
-	a.nulls = 1
-	a.size(-1)
-}
-
-func (a *array) int(v int64) {
-	a.size(8)
-	a.body = binary.BigEndian.AppendUint64(a.body, uint64(v))
-}
-
-func (a *array) bool(b bool) {
-	a.size(1)
-	if b {
-		a.body = append(a.body, 1)
-	} else {
-		a.body = append(a.body, 0)
-	}
-}
-
-func (a *array) text(s string) {
-	a.size(len(s))
-	a.body = append(a.body, s...)
-}
-
-func (a *array) blob(b []byte) {
-	a.size(len(b))
-	a.body = append(a.body, b...)
-}
-
-// id adds an id; uuid.Nil is NULL.
-func (a *array) id(u uuid.UUID) {
-	if u == uuid.Nil {
-		a.null()
-		return
-	}
-	a.blob(u[:])
-}
-
-// epoch is where the server counts its microseconds from: 2000-01-01, UTC.
-var epoch = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC).UnixMicro()
-
-// bound adds an instant after which something begins; the zero time is
-// before all others.
-func (a *array) bound(t time.Time) {
-	if t.IsZero() {
-		a.int(math.MinInt64) // -infinity
-		return
-	}
-	a.instant(t)
-}
-
-// instant adds an instant; the zero time is NULL.
-func (a *array) instant(t time.Time) {
-	if t.IsZero() {
-		a.null()
-		return
-	}
-	a.int(t.UnixMicro() - epoch)
-}
-
-// ints is an array of whole numbers as the server writes it: {1,2,3}.
-type ints []int64
-
-// Scan implements [sql.Scanner].
-func (a *ints) Scan(value any) error {
-	b, ok := value.([]byte)
-	if !ok || len(b) < 2 || b[0] != '{' {
-		return fmt.Errorf("%w: %T where an array of numbers was asked for", store.ErrCorrupt, value)
-	}
-	*a = make(ints, 0, len(b)/2)
-	n, sign := int64(0), int64(1)
-	for _, c := range b[1:] {
-		switch {
-		case c == '-':
-			sign = -1
-		case c >= '0' && c <= '9':
-			n = 10*n + int64(c-'0')
-		case c == ',' || c == '}':
-			*a = append(*a, sign*n)
-			n, sign = 0, 1
-		default:
-			return fmt.Errorf("%w: %.40q is no array of numbers", store.ErrCorrupt, b)
-		}
-	}
-	return nil
 }

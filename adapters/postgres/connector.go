@@ -2,12 +2,10 @@ package postgres
 
 import (
 	"context"
-	"database/sql"
 	"database/sql/driver"
 	"errors"
 	"fmt"
 	"io"
-	"math/rand/v2"
 	"net"
 	"net/url"
 	"time"
@@ -17,30 +15,28 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Bounds of a session. Each is below the one after it: the server gives up
-// first, and says so.
+// The timeouts of a session. Each is shorter than the next, so that the server gives up first and
+// reports why.
 const (
 	lockTimeout      = 2 * time.Second
 	statementTimeout = 10 * time.Second
-	readBound        = 15 * time.Second // without a byte from the server
-	migrationBound   = 10 * time.Minute
+	readTimeout      = 15 * time.Second // without a byte from the server
+	migrationTimeout = 10 * time.Minute
 )
 
-// connector opens connections that never lose an outcome silently. The
-// driver takes an end of file for a connection that did nothing, and
-// database/sql then sends the statement a second time; and it waits for ever
-// on a network that swallows packets.
+// connector opens connections that work around two hazards of lib/pq. The driver treats an EOF as
+// if the statement had not been sent, so database/sql executes it a second time. And it waits for
+// ever on a network that drops packets.
 type connector struct {
 	inner *pq.Connector
 	setup string // sent once on every new connection
-	// check looks at a new connection before it is used; nil looks at nothing.
+	// check, if not nil, vets each new connection.
 	check func(ctx context.Context, c driver.QueryerContext) error
 }
 
-// newConnector reads a URL. sslmode, unless it is given, is verify-full, and
-// disable on this machine.
-func newConnector(rawURL string, bound time.Duration, setup string) (*connector, error) {
-	dsn, err := complete(rawURL)
+// newConnector returns a connector whose reads time out after timeout.
+func newConnector(rawURL string, timeout time.Duration, setup string) (*connector, error) {
+	dsn, err := completeURL(rawURL)
 	if err != nil {
 		return nil, err
 	}
@@ -48,12 +44,13 @@ func newConnector(rawURL string, bound time.Duration, setup string) (*connector,
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", store.ErrInvalid, err)
 	}
-	inner.Dialer(dialer{bound: bound})
+	inner.Dialer(dialer{timeout: timeout})
 	return &connector{inner: inner, setup: setup}, nil
 }
 
-// complete adds to a URL what every connection needs.
-func complete(rawURL string) (string, error) {
+// completeURL adds the parameters that every connection needs. sslmode defaults to verify-full, or
+// to disable for this machine.
+func completeURL(rawURL string) (string, error) {
 	u, err := url.Parse(rawURL)
 	if err != nil || u.Scheme != "postgres" && u.Scheme != "postgresql" {
 		return "", fmt.Errorf("%w: the address of the database begins with postgres://", store.ErrInvalid)
@@ -109,8 +106,8 @@ func (c *connector) prepare(ctx context.Context, conn driver.Conn) error {
 // Driver implements [driver.Connector].
 func (c *connector) Driver() driver.Driver { return c.inner.Driver() }
 
-// dialer opens network connections that are never waited for without bound.
-type dialer struct{ bound time.Duration }
+// dialer opens a deadlineConn.
+type dialer struct{ timeout time.Duration }
 
 // Dial implements [pq.Dialer].
 func (d dialer) Dial(network, address string) (net.Conn, error) {
@@ -131,115 +128,30 @@ func (d dialer) DialContext(ctx context.Context, network, address string) (net.C
 	if err != nil {
 		return nil, err
 	}
-	return &bounded{Conn: conn, bound: d.bound}, nil
+	return &deadlineConn{Conn: conn, timeout: d.timeout}, nil
 }
 
-// bounded is a network connection on which an answer must begin, and go on,
-// within a bound; and whose end is an error like any other.
-type bounded struct {
+// deadlineConn is a connection that fails if the server is silent for longer than timeout. It turns
+// an EOF into an ordinary network error.
+type deadlineConn struct {
 	net.Conn
-	bound time.Duration
+	timeout time.Duration
 }
 
-func (b *bounded) Write(p []byte) (int, error) {
-	if err := b.SetDeadline(time.Now().Add(b.bound)); err != nil {
+func (b *deadlineConn) Write(p []byte) (int, error) {
+	if err := b.SetDeadline(time.Now().Add(b.timeout)); err != nil {
 		return 0, err
 	}
 	return b.Conn.Write(p)
 }
 
-func (b *bounded) Read(p []byte) (int, error) {
+func (b *deadlineConn) Read(p []byte) (int, error) {
 	n, err := b.Conn.Read(p)
 	if err == nil {
-		return n, b.SetReadDeadline(time.Now().Add(b.bound)) // a long answer goes on
+		return n, b.SetReadDeadline(time.Now().Add(b.timeout)) // a long result may take longer than the timeout
 	}
 	if errors.Is(err, io.EOF) {
 		err = &net.OpError{Op: "read", Net: "tcp", Addr: b.RemoteAddr(), Err: io.ErrUnexpectedEOF}
 	}
 	return n, err
 }
-
-// translate turns what the driver says into the errors of the port, once.
-// What is one already stays as it is.
-func translate(err error) error {
-	if err == nil || store.IsStoreError(err) {
-		return err
-	}
-	switch e := pq.As(err); {
-	case errors.Is(err, sql.ErrNoRows):
-		return fmt.Errorf("%w: %w", store.ErrNotFound, err)
-	case e != nil && e.Constraint == "numbers_full":
-		return fmt.Errorf("%w: %w", store.ErrFull, err)
-	case e == nil: // the network, the pool, the context
-		return fmt.Errorf("%w: %w", store.ErrUnavailable, err)
-	default:
-		return fmt.Errorf("%w: %w", meaning(string(e.Code)), err)
-	}
-}
-
-// meaning is what an SQLSTATE is to the port.
-func meaning(code string) error {
-	switch code {
-	case "3D000": // no such database
-		return store.ErrMissing
-	case "42P01", "42703", "42883", "42804", "3F000": // a table, column or function is not ours
-		return store.ErrCorrupt
-	}
-	switch code[:2] {
-	case "22", "54": // a value or a size that never fits
-		return store.ErrInvalid
-	case "23", "XX": // a row that breaks the schema's rules was there; damaged data
-		return store.ErrCorrupt
-	}
-	return store.ErrUnavailable // for example a lost privilege, a failover to a standby, a timeout
-}
-
-// Pauses between attempts at something the server has rolled back.
-const (
-	attempts   = 5
-	shortPause = 5 * time.Millisecond
-	longPause  = 200 * time.Millisecond
-)
-
-// rolledBack reports whether the server undid the statement for a reason that
-// passes: a serialization failure, a deadlock, a lock not to be had.
-func rolledBack(err error) bool {
-	return pq.As(err, "40001", "40P01", "55P03") != nil
-}
-
-// isPoison reports whether the server refused what it was sent: doing it
-// again without one of the changes may well succeed.
-func isPoison(err error) bool {
-	e := pq.As(err)
-	return e != nil && (e.Code.Class() == "22" || e.Code.Class() == "23" || e.Code.Class() == "54")
-}
-
-// isLost reports whether the connection broke, or never came to be: others of
-// the pool that are idle may have broken with it.
-func isLost(err error) bool {
-	e := pq.As(err)
-	if e == nil {
-		return !errors.Is(err, sql.ErrNoRows) && !errors.Is(err, context.Canceled) && !errors.Is(err, context.DeadlineExceeded)
-	}
-	return e.Code.Class() == "08" || e.Code.Class() == "57" && e.Code != "57014" || e.Code == "25006"
-}
-
-// retry does something again that was rolled back, a few times.
-func retry(ctx context.Context, do func() error) error {
-	pause := shortPause
-	for i := 1; ; i++ {
-		err := do()
-		if err == nil || i == attempts || !rolledBack(err) {
-			return err
-		}
-		select {
-		case <-time.After(rand.N(pause)):
-		case <-ctx.Done():
-			return err
-		}
-		pause = min(2*pause, longPause)
-	}
-}
-
-// isDuplicate reports whether somebody was faster with the same key.
-func isDuplicate(err error) bool { return pq.As(err, "23505", "42P06") != nil }

@@ -12,16 +12,16 @@ import (
 // later judges what the server says now as if so much time had gone by.
 func later(t *testing.T, s *Store, by time.Duration) map[string]Setting {
 	t.Helper()
-	var rows []holder
+	var rows []vacuumBlocker
 	if err := s.all(ctx, &rows, sqlHealth); err != nil {
 		t.Fatal(err)
 	}
-	_, met := judgeHolders(rows, nil)
+	_, met := evaluateBlockers(rows, nil)
 	for i := range rows {
 		rows[i].Now = rows[i].Now.Add(by)
 	}
 	found := map[string]Setting{}
-	settings, _ := judgeHolders(rows, met)
+	settings, _ := evaluateBlockers(rows, met)
 	for _, f := range settings {
 		found[f.Name] = f
 	}
@@ -52,7 +52,7 @@ func TestHealthNamesWhatHoldsOldSnapshots(t *testing.T) {
 	}
 
 	other := login(t, address, "")
-	conn, err := newConnector(other, readBound, "begin isolation level repeatable read; select 1")
+	conn, err := newConnector(other, readTimeout, "begin isolation level repeatable read; select 1")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -94,8 +94,8 @@ func TestHealthNamesWhatHoldsOldSnapshots(t *testing.T) {
 	if found, err := s.Health(ctx); err != nil || len(found) > 0 {
 		t.Errorf("at once: %v, %v", found, err)
 	}
-	for key, since := range s.holders {
-		s.holders[key] = since.Add(-2 * time.Minute)
+	for key, since := range s.blockersSeen {
+		s.blockersSeen[key] = since.Add(-2 * time.Minute)
 	}
 	if found, err := s.Health(ctx); err != nil || len(found) != 1 || found[0].Alarm {
 		t.Errorf("met two minutes ago: %v, %v", found, err)

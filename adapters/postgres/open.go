@@ -21,39 +21,33 @@ import (
 type Mode uint8
 
 const (
-	// Existing opens a database that must hold a schema; without one it is
-	// ErrMissing. An owner brings it up to date.
+	// Existing opens a database that has the schema, or returns ErrMissing. With the owner's URL it
+	// applies pending migrations.
 	Existing Mode = iota
-	// Create makes the schema first if it is missing.
+	// Create is like Existing, but creates a missing schema.
 	Create
-	// ReadOnly opens a database that must hold a schema, up to date, for an audit:
-	// nothing is written.
+	// ReadOnly opens a database with an up-to-date schema and never writes to it.
 	ReadOnly
 )
 
-// Config says which database to open and how. The zero values but URL are fit
-// for use.
+// Config says which database to open and how. Only URL is required.
 type Config struct {
-	// URL begins with postgres://. An owner's migrates, then works as the
-	// application role; another must be of a member of that role, and finds
-	// the schema up to date. sslmode is verify-full unless it says otherwise
-	// (disable on this machine). Through a pooler in transaction mode it must
-	// not be the owner's.
+	// URL begins with postgres://, and names the owner or a member of the application role. See the
+	// package comment.
 	URL  string
 	Mode Mode
-	// Virtual gives the database a virtual clock, which must have one already
-	// or no district yet; else Open fails with ErrNotVirtual. A database that
-	// has one keeps it, whatever this says.
+	// Virtual gives the database a virtual clock. Open fails with ErrNotVirtual if the database
+	// already has districts on a real clock. A database keeps its virtual clock even if this is
+	// false.
 	Virtual bool
-	// Conns is the most connections at a time; 0 means 16.
+	// Conns is the size of the pool; 0 means 16.
 	Conns int
-	// Unsafe opens a server whose settings are refused; Refused then names them.
+	// Unsafe accepts a server with unsafe settings, which [Store.Refused] then lists.
 	Unsafe bool
-	// Now is the wall clock of commit instants, compared with the server's;
-	// nil means time.Now.
+	// Now is this machine's clock, which is compared with the server's; nil means time.Now.
 	Now func() time.Time
 
-	steps sqlstore.Migrations
+	migrations sqlstore.Migrations
 }
 
 func (c Config) withDefaults() Config {
@@ -63,26 +57,27 @@ func (c Config) withDefaults() Config {
 	if c.Now == nil {
 		c.Now = time.Now
 	}
-	if c.steps.FS == nil {
-		c.steps.FS = migrations
+	if c.migrations.FS == nil {
+		c.migrations.FS = migrations
 	}
 	return c
 }
 
-// Connections are replaced before a network or a balancer forgets them.
+// Connections are replaced before a firewall or load balancer drops them.
 const (
 	maxIdleTime = time.Minute
 	maxLifetime = 15 * time.Minute
 )
 
-// Open opens a database. ErrMissing: there is no database, or no schema and
-// Mode may not make one. ErrForeign: its schema is another program's; ErrNewer: a newer
-// motcua's; ErrOlder: an older one's, and neither this role nor Mode may bring it up to
-// date. ErrUnavailable: it cannot be reached. A *SettingsError: the server's
-// settings are refused.
+// Open opens a database. It returns
 //
-// It returns when ctx ends, though a network that swallows packets may keep
-// what it began for a while.
+//   - ErrMissing if there is no database, or no schema and it may not create one;
+//   - ErrForeign if the schema belongs to another program, and ErrNewer if to a newer motcua;
+//   - ErrOlder if migrations are pending that the role or Mode does not allow;
+//   - ErrUnavailable if the server cannot be reached;
+//   - a *SettingsError if the server's settings are unsafe.
+//
+// It returns when ctx ends, even if a connection attempt is still hanging in the background.
 func Open(ctx context.Context, c Config) (*Store, error) {
 	type opened struct {
 		s   *Store
@@ -110,47 +105,47 @@ func Open(ctx context.Context, c Config) (*Store, error) {
 	return o.s, nil
 }
 
-// prepare brings the schema up to date if the URL is its owner's, and reports
-// whether it is.
-func prepare(ctx context.Context, c Config, db *sqlx.DB) (owner bool, err error) {
-	var there struct{ Owner, Begun, Used bool }
-	err = db.GetContext(ctx, &there, sqlSchema)
+// prepareSchema checks the schema, migrates it if it may, and reports whether the URL is the
+// owner's.
+func prepareSchema(ctx context.Context, c Config, db *sqlx.DB) (owner bool, err error) {
+	var schema struct{ Owner, Begun, Used bool }
+	err = db.GetContext(ctx, &schema, sqlSchema)
 	switch {
 	case errors.Is(err, sql.ErrNoRows):
-		return true, create(ctx, c, db)
+		return true, createSchema(ctx, c, db)
 	case err != nil:
 		return false, err
-	case !there.Begun && there.Used:
+	case !schema.Begun && schema.Used:
 		return false, store.ErrForeign
-	case !there.Begun && (!there.Owner || c.Mode == ReadOnly):
+	case !schema.Begun && (!schema.Owner || c.Mode == ReadOnly):
 		return false, fmt.Errorf("%w: it holds no schema yet", store.ErrMissing)
-	case !there.Begun:
+	case !schema.Begun:
 		return true, migrate(ctx, c)
 	}
-	whole, err := upToDate(ctx, c.steps, db)
+	upToDate, err := isUpToDate(ctx, c.migrations, db)
 	switch {
-	case err != nil || whole:
-		return there.Owner, err
-	case !there.Owner || c.Mode == ReadOnly:
+	case err != nil || upToDate:
+		return schema.Owner, err
+	case !schema.Owner || c.Mode == ReadOnly:
 		return false, store.ErrOlder
 	}
 	return true, migrate(ctx, c)
 }
 
-// create makes the schema and what stands in it.
-func create(ctx context.Context, c Config, db *sqlx.DB) error {
-	var may bool
-	if err := db.GetContext(ctx, &may, sqlMayCreate); err != nil {
+// createSchema creates the schema if the mode and the role allow it.
+func createSchema(ctx context.Context, c Config, db *sqlx.DB) error {
+	var allowed bool
+	if err := db.GetContext(ctx, &allowed, sqlMayCreate); err != nil {
 		return err
 	}
-	if c.Mode != Create || !may {
+	if c.Mode != Create || !allowed {
 		return fmt.Errorf("%w: it holds no schema yet", store.ErrMissing)
 	}
 	return migrate(ctx, c)
 }
 
 func open(ctx context.Context, c Config) (_ *Store, err error) {
-	conn, err := newConnector(c.URL, readBound, "")
+	conn, err := newConnector(c.URL, readTimeout, "")
 	if err != nil {
 		return nil, err
 	}
@@ -164,7 +159,7 @@ func open(ctx context.Context, c Config) (_ *Store, err error) {
 			_ = db.Close()
 		}
 	}()
-	owner, err := prepare(ctx, c, db)
+	owner, err := prepareSchema(ctx, c, db)
 	if err != nil {
 		return nil, err
 	}
@@ -175,8 +170,8 @@ func open(ctx context.Context, c Config) (_ *Store, err error) {
 	}
 	s := &Store{db: db, idle: c.Conns, readOnly: c.Mode == ReadOnly, wall: c.Now}
 	s.Reader = sqlstore.NewReader(sqlstore.Dialect{
-		Get: s.get, Select: s.all, Instant: instantOf, MoveSweeps: s.moveSweeps, Summaries: summariesStatement,
-		CasesByNumberEnd: sqlEnding, SearchSummaries: sqlSought, AwaitingAnswer: sqlAsked, Count: sqlCount,
+		Get: s.get, Select: s.all, Instant: sortableInstant, MoveSweeps: s.moveSweeps, Summaries: summariesStatement,
+		CasesByNumberEnd: sqlCasesByNumberEnd, SearchSummaries: sqlSearchSummaries, AwaitingAnswer: sqlAwaitingAnswer, Count: sqlCount,
 	})
 	if err := s.start(ctx, c, conn); err != nil {
 		return nil, err
@@ -184,24 +179,24 @@ func open(ctx context.Context, c Config) (_ *Store, err error) {
 	return s, nil
 }
 
-// check refuses a server that is not fit, whenever a connection is opened: it
-// may have been started again with other settings.
-func (c Config) check(ctx context.Context, conn driver.QueryerContext) error {
+// checkServer rejects a server with unsafe settings. It runs on every new connection, because the
+// server may have been restarted with other settings.
+func (c Config) checkServer(ctx context.Context, conn driver.QueryerContext) error {
 	if c.Unsafe {
 		return nil
 	}
-	f, err := look(ctx, conn)
+	f, err := readFacts(ctx, conn)
 	if err != nil {
 		return err
 	}
-	if refused, _ := f.judge(c.Now()); len(refused) > 0 {
+	if refused, _ := f.evaluate(c.Now()); len(refused) > 0 {
 		return &SettingsError{Settings: refused}
 	}
 	return nil
 }
 
-// start looks at the server, the role and the clock. The connection that prepare left in
-// the pool becomes like all that follow it: another would double what a short command costs.
+// start checks the server, the role and the clock. It sets up and reuses the connection that
+// prepareSchema left in the pool, because a second one would double the cost of a short command.
 func (s *Store) start(ctx context.Context, c Config, conn *connector) error {
 	first, err := s.db.Conn(ctx)
 	if err != nil {
@@ -212,15 +207,15 @@ func (s *Store) start(ctx context.Context, c Config, conn *connector) error {
 		if err := conn.prepare(ctx, raw.(driver.Conn)); err != nil {
 			return err
 		}
-		f, err = look(ctx, raw.(driver.QueryerContext))
+		f, err = readFacts(ctx, raw.(driver.QueryerContext))
 		return err
 	})
 	_ = first.Close()
 	if err != nil {
 		return err
 	}
-	conn.check = c.check
-	refused, warned := f.judge(c.Now())
+	conn.check = c.checkServer
+	refused, warned := f.evaluate(c.Now())
 	if len(refused) > 0 && !c.Unsafe {
 		return &SettingsError{Settings: refused}
 	}
@@ -237,16 +232,16 @@ func (s *Store) start(ctx context.Context, c Config, conn *connector) error {
 //go:embed migration/*.sql
 var migrations embed.FS
 
-// versionTable is where the steps already done are noted.
+// versionTable is where goose records applied migrations.
 const versionTable = "motcua.goose_db_version"
 
-// edition is what the first migration writes down: it changes when steps already
-// done change, which is over with the first release.
+// edition is the schema's comment, set by the first migration. It counts changes to existing
+// migrations, which stop with the first release.
 const edition = "motcua, edition 11"
 
-// upToDate reports whether every step is done. ErrNewer: more are done than this program
-// knows. ErrForeign: others.
-func upToDate(ctx context.Context, steps sqlstore.Migrations, db *sqlx.DB) (bool, error) {
+// isUpToDate reports whether all migrations are applied. It returns ErrNewer if the database has
+// more than this program knows, and ErrEdition if it has different ones.
+func isUpToDate(ctx context.Context, steps sqlstore.Migrations, db *sqlx.DB) (bool, error) {
 	var done struct {
 		Steps   int64
 		Edition string
@@ -260,9 +255,9 @@ func upToDate(ctx context.Context, steps sqlstore.Migrations, db *sqlx.DB) (bool
 	return steps.IsComplete(done.Steps)
 }
 
-// migrate does the steps that are left. Only one node does so at a time.
+// migrate applies the pending migrations. A lock lets only one node do so at a time.
 func migrate(ctx context.Context, c Config) error {
-	conn, err := newConnector(c.URL, migrationBound, "") // a migration may be long without a word
+	conn, err := newConnector(c.URL, migrationTimeout, "") // a migration may be silent for long
 	if err != nil {
 		return err
 	}
@@ -275,11 +270,11 @@ func migrate(ctx context.Context, c Config) error {
 	if err := newSchema(ctx, db); err != nil {
 		return err
 	}
-	return c.steps.Apply(ctx, goose.DialectPostgres, db, goose.WithTableName(versionTable), goose.WithSessionLocker(locker))
+	return c.migrations.Apply(ctx, goose.DialectPostgres, db, goose.WithTableName(versionTable), goose.WithSessionLocker(locker))
 }
 
-// newSchema makes the schema. Of several nodes that do so at once some fail
-// on the catalogue's own index, and find it there.
+// newSchema creates the empty schema. If several nodes do so at once, some hit a unique index of
+// the system catalogue, and find the schema on the second attempt.
 func newSchema(ctx context.Context, db *sql.DB) error {
 	_, err := db.ExecContext(ctx, sqlNewSchema)
 	if isDuplicate(err) {
@@ -287,43 +282,3 @@ func newSchema(ctx context.Context, db *sql.DB) error {
 	}
 	return err
 }
-
-// Now implements [store.Clock]. A real clock is this machine's, which Open
-// and every new connection compare with the server's: it costs no round trip.
-func (s *Store) Now(ctx context.Context) (time.Time, bool, error) {
-	if !s.virtual {
-		if err := s.open(ctx); err != nil {
-			return time.Time{}, false, err
-		}
-		return s.wallNow(), false, nil
-	}
-	return s.Clock(ctx)
-}
-
-// Advance implements [store.Clock].
-func (s *Store) Advance(ctx context.Context, to time.Time) error {
-	there, err := call[bool](ctx, s, sqlAdvance, instantOf(to)) // the zero time moves nothing
-	if err == nil && !there {
-		err = store.ErrNotVirtual
-	}
-	return err
-}
-
-// WallTime implements [store.WallClock].
-func (s *Store) WallTime(ctx context.Context) (time.Time, error) {
-	var server time.Time
-	err := s.get(ctx, &server, sqlWall)
-	return server.UTC(), err
-}
-
-// makeVirtual gives a database that has no district yet a virtual clock.
-func (s *Store) makeVirtual(ctx context.Context) error {
-	made, err := call[bool](ctx, s, sqlVirtual)
-	if err == nil && !made {
-		err = fmt.Errorf("%w: it has districts already, whose time is real", store.ErrNotVirtual)
-	}
-	return err
-}
-
-// wallNow is the wall clock, cut to microseconds.
-func (s *Store) wallNow() time.Time { return s.wall().UTC().Truncate(time.Microsecond) }

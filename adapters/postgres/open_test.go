@@ -113,7 +113,7 @@ func TestTheNextReleaseBringsADatabaseUpToDate(t *testing.T) {
 		_, err := s.Commit(ctx, []store.Change{move("d1", uuid.New(), 0)})
 		return err
 	}, func(files fs.FS, reading bool) error {
-		c := Config{URL: address(s), steps: sqlstore.Migrations{FS: files}}
+		c := Config{URL: address(s), migrations: sqlstore.Migrations{FS: files}}
 		if reading {
 			c.Mode = ReadOnly
 		}
@@ -177,7 +177,7 @@ func TestTheApplicationNeedsNoOwner(t *testing.T) {
 	}
 	// A stranger sees nothing, whatever he is granted by mistake.
 	stranger := login(t, owned, "", "grant usage on schema motcua to $", "grant select on all tables in schema motcua to $")
-	conn, err := newConnector(stranger, readBound, "")
+	conn, err := newConnector(stranger, readTimeout, "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -260,7 +260,7 @@ func TestEveryRuleRefuses(t *testing.T) {
 		f["clock"] = fmt.Sprint(now.UnixMicro())
 		return f
 	}
-	if refused, warned := good().judge(now); len(refused)+len(warned) > 0 {
+	if refused, warned := good().evaluate(now); len(refused)+len(warned) > 0 {
 		t.Fatalf("a fit server: %v, %v", refused, warned)
 	}
 	for name, bad := range map[string]string{
@@ -271,25 +271,25 @@ func TestEveryRuleRefuses(t *testing.T) {
 	} {
 		f := good()
 		f[name] = bad
-		if refused, _ := f.judge(now); len(refused) != 1 {
+		if refused, _ := f.evaluate(now); len(refused) != 1 {
 			t.Errorf("%s = %s: refused %v", name, bad, refused)
 		}
 	}
 	for name, bad := range map[string]string{"server_version_num": "190000", "autovacuum_naptime": "60", "max_wal_size": "1024", "checkpoint_timeout": "300", "wal_compression": "off"} {
 		f := good()
 		f[name] = bad
-		if refused, warned := f.judge(now); len(refused) != 0 || len(warned) != 1 {
+		if refused, warned := f.evaluate(now); len(refused) != 0 || len(warned) != 1 {
 			t.Errorf("%s = %s: refused %v, warned %v", name, bad, refused, warned)
 		}
 	}
 	f := good()
 	f["synchronous_commit"], f["synchronous_standby_names"] = "local", "b"
-	if refused, _ := f.judge(now); len(refused) != 1 {
+	if refused, _ := f.evaluate(now); len(refused) != 1 {
 		t.Errorf("local with a synchronous standby: refused %v", refused)
 	}
 	f = good()
 	f["max_prepared_transactions"], f["citus"] = "10", "true"
-	if refused, _ := f.judge(now); len(refused) != 0 {
+	if refused, _ := f.evaluate(now); len(refused) != 0 {
 		t.Errorf("prepared transactions of Citus: refused %v", refused)
 	}
 }
@@ -330,7 +330,7 @@ func TestAddressesAreCompleted(t *testing.T) {
 		"postgres://u@db.example/d?timezone=Asia/Saigon": "timezone=UTC",
 		"postgres://u@[::1]/d":                           "binary_parameters=yes",
 	} {
-		if got, err := complete(in); err != nil || !strings.Contains(got, want) {
+		if got, err := completeURL(in); err != nil || !strings.Contains(got, want) {
 			t.Errorf("%s becomes %s (%v), want %s", in, got, err, want)
 		}
 	}
@@ -377,7 +377,7 @@ func (r *brokenRows) Next(row []driver.Value) error {
 }
 
 func TestALostConnectionIsNotBlamedOnTheSettings(t *testing.T) {
-	if err := (Config{}).withDefaults().check(ctx, &brokenRows{}); !errors.Is(err, io.ErrUnexpectedEOF) {
+	if err := (Config{}).withDefaults().checkServer(ctx, &brokenRows{}); !errors.Is(err, io.ErrUnexpectedEOF) {
 		t.Errorf("error %v, want that of the connection", err)
 	}
 }

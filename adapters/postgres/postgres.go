@@ -1,18 +1,16 @@
-// Package postgres keeps cases in PostgreSQL 15 or later: the store of many
-// districts and many nodes. What it has acknowledged is on the server's disk.
+// Package postgres keeps cases in PostgreSQL 15 or later, for many districts and many nodes. An
+// acknowledged commit is on the server's disk.
 //
-// A batch is one call of one function, one transaction, one round trip. The
-// function holds the rows of the batch's districts, in ascending order, and
-// gives the entries their positions under them. Everything else that writes
-// is a function too: the application role may call functions and read tables,
-// and can change no row by itself. Functions bear a version, so that two
-// versions of this program can work on one database.
+// A batch is one call of one SQL function: one transaction and one round trip. The function locks
+// the rows of the batch's districts in ascending order, and assigns log positions under those
+// locks. Every other write is a function too: the application role may call functions and read
+// tables, but cannot change a row directly. Function names carry a version, so that two releases
+// can share a database.
 //
-// It does no retrying of what may have happened: when a connection breaks the
-// outcome is unknown, and the caller sends the same batch again. What the
-// server has certainly rolled back (a deadlock, a lock not to be had) is done
-// again here. No session state is relied on, so that a pooler in transaction
-// mode may stand between, as long as the URL is not the owner's.
+// The store never retries a write that may have happened. If a connection breaks, the outcome is
+// unknown and the caller sends the same batch again. It does retry what the server has certainly
+// rolled back, such as a deadlock or a lock timeout. It relies on no session state, so it works
+// through a pooler in transaction mode, unless the URL is the owner's.
 //
 //	s, err := postgres.Open(ctx, postgres.Config{URL: "postgres://motcua@db/motcua", Mode: postgres.Create})
 //	if err != nil { … }
@@ -20,41 +18,38 @@
 //
 // # Setting up a server
 //
-// An administrator makes the owner, the database and the role at work:
+// An administrator creates the owner, the application role and the database:
 //
 //	create role motcua login password '…';      -- owns the tables
-//	create role motcua_app nologin;             -- what the program works as
+//	create role motcua_app nologin;             -- the application role
 //	grant motcua_app to motcua;
 //	create database motcua owner motcua template template0 encoding 'UTF8';
 //	create role motcua_node login password '…' in role motcua_app;   -- for machines that never migrate
 //
-// The owner's address migrates, then works as motcua_app; that of motcua_node
-// works as it is. sslmode is verify-full unless the address says otherwise, and
-// disable on the same machine. Only the address of motcua_node may go through a
-// pooler in transaction mode: the role that the owner takes on would stay with a
-// connection that others use. Addresses with passwords belong in MOTCUA_DB, as
-// anybody on a machine can see its command lines; they are never printed.
+// With the owner's URL the store migrates and then switches to motcua_app. With the URL of
+// motcua_node it does neither. Only that URL may go through a pooler in transaction mode, because
+// the owner's switch of role would stay on a connection that others use. sslmode defaults to
+// verify-full, or to disable for a server on the same machine. Put a URL with a password in
+// MOTCUA_DB, because every user of a machine can see command lines. Passwords are never printed.
 //
 // # Settings
 //
-// Each new connection is looked at. [Open] refuses a server ([SettingsError], with
-// setting, value, wanted value and reason) unless
+// Every new connection checks the server. [Open] returns a [SettingsError], with each setting, its
+// value, the wanted value and the reason, unless
 //
-//   - fsync and full_page_writes are on, and synchronous_commit is on (local
-//     without standbys) for the role and the database, too: else a power cut loses
-//     what was acknowledged;
-//   - default_transaction_isolation is read committed, on which the commit function
-//     rests, and the server is no standby;
+//   - fsync and full_page_writes are on, and synchronous_commit is on (or local, without standbys),
+//     also for the role and the database; otherwise a power cut loses acknowledged commits;
+//   - default_transaction_isolation is read committed, which the commit function needs, and the
+//     server is not a standby;
 //   - server_encoding is UTF8;
-//   - max_prepared_transactions is 0, but with Citus: a forgotten one holds its locks
-//     for ever;
+//   - max_prepared_transactions is 0, except with Citus, because a forgotten prepared transaction
+//     holds its locks for ever;
 //   - autovacuum and track_counts are on;
-//   - the role at work is no superuser, has no BYPASSRLS, owns no table, and may not
-//     change the journal;
-//   - the clocks of machine and server are at most 2 s apart.
+//   - the application role is not a superuser, has no BYPASSRLS, owns no table, and cannot change
+//     the journal;
+//   - the clocks of this machine and the server are at most 2 s apart.
 //
-// Config.Unsafe goes ahead all the same. [Store.Warnings] names what only costs
-// speed.
+// Config.Unsafe skips these refusals. [Store.Warnings] lists settings that only cost speed.
 package postgres
 
 import (
@@ -66,7 +61,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/google/uuid"
 	"github.com/jmoiron/sqlx"
 	"github.com/lib/pq/oid"
 
@@ -91,21 +85,20 @@ type Store struct {
 	warned   []Setting
 	closed   atomic.Bool
 
-	holdersLock sync.Mutex
-	holders     map[string]time.Time // see judgeHolders
+	blockersMu   sync.Mutex
+	blockersSeen map[string]time.Time // see evaluateBlockers
 }
 
-// Warnings are the settings of the server that cost speed, as they stood when the
-// store was opened, and what Health finds.
+// Warnings returns the settings that cost speed, as they were at Open, and the findings of Health.
 func (s *Store) Warnings(ctx context.Context) ([]Setting, error) {
-	held, err := s.Health(ctx)
-	return slices.Concat(s.warned, held), err
+	blockers, err := s.Health(ctx)
+	return slices.Concat(s.warned, blockers), err
 }
 
-// Refused are the settings that cost safety, which Config.Unsafe let pass.
+// Refused returns the unsafe settings that Config.Unsafe let pass.
 func (s *Store) Refused() []Setting { return s.refused }
 
-// Close frees the connections. A write under way is finished by the server.
+// Close closes the connections. The server finishes a write in progress.
 func (s *Store) Close() error {
 	if s.closed.Swap(true) {
 		return nil
@@ -113,15 +106,15 @@ func (s *Store) Close() error {
 	return translate(s.db.Close())
 }
 
-// open says whether the store can still be used.
-func (s *Store) open(ctx context.Context) error {
+// checkUsable fails if the store is closed or ctx has ended.
+func (s *Store) checkUsable(ctx context.Context) error {
 	if s.closed.Load() {
 		return fmt.Errorf("%w: closed", store.ErrUnavailable)
 	}
 	return translate(ctx.Err())
 }
 
-// get reads one row; ErrNotFound when there is none.
+// get reads one row. It returns ErrNotFound if there is none.
 func (s *Store) get(ctx context.Context, dest any, statement string, args ...any) error {
 	return s.read(ctx, func() error { return s.db.GetContext(ctx, dest, statement, args...) })
 }
@@ -131,37 +124,35 @@ func (s *Store) all(ctx context.Context, dest any, statement string, args ...any
 	return s.read(ctx, func() error { return s.db.SelectContext(ctx, dest, statement, args...) })
 }
 
-// read reads once more when the connection was one that had broken while it
-// lay idle.
+// read runs a query, and repeats it once if the connection turns out to be broken.
 func (s *Store) read(ctx context.Context, do func() error) error {
-	if err := s.open(ctx); err != nil {
+	if err := s.checkUsable(ctx); err != nil {
 		return err
 	}
 	err := retry(ctx, do)
-	if err != nil && s.lost(err) {
+	if err != nil && s.dropIdleIfLost(err) {
 		err = retry(ctx, do)
 	}
 	return translate(err)
 }
 
-// write does something that changes rows. The context ends the waiting; what
-// was sent runs to its end, so that a caller who gives up does not tear a
-// batch of others, and costs no connection. do must not touch what the caller
-// still uses.
+// write runs do, which changes rows. Cancelling ctx only stops the wait: do runs to its end, so
+// that one caller neither aborts a batch of others nor costs a connection. do may therefore outlive
+// the call, and must not touch memory that the caller still uses.
 func (s *Store) write(ctx context.Context, do func(context.Context) error) error {
 	if s.readOnly {
 		return store.ErrReadOnly
 	}
-	if err := s.open(ctx); err != nil {
+	if err := s.checkUsable(ctx); err != nil {
 		return err
 	}
 	run := func() error {
-		// Bounded by the server and the network. A context that can end would cost
-		// a timer and two goroutines for each call.
-		free := context.WithoutCancel(ctx)
-		err := retry(free, func() error { return do(free) })
+		// The server's timeouts and the read deadline bound the call. A cancellable context would
+		// cost a timer and two goroutines each time.
+		detached := context.WithoutCancel(ctx)
+		err := retry(detached, func() error { return do(detached) })
 		if err != nil {
-			s.lost(err)
+			s.dropIdleIfLost(err)
 		}
 		return translate(err)
 	}
@@ -178,19 +169,19 @@ func (s *Store) write(ctx context.Context, do func(context.Context) error) error
 	}
 }
 
-// call calls a function that writes and answers with one value.
-func call[T any](ctx context.Context, s *Store, statement string, args ...any) (answer T, err error) {
+// call calls an SQL function that writes, and returns its result.
+func call[T any](ctx context.Context, s *Store, statement string, args ...any) (result T, err error) {
 	var got T
 	err = s.write(ctx, func(ctx context.Context) error { return s.db.GetContext(ctx, &got, statement, args...) })
 	if err == nil {
-		answer = got
+		result = got
 	}
-	return answer, err
+	return result, err
 }
 
-// lost reports whether an error means a broken connection. Those that lie
-// idle are then closed: they broke with it, and each would cost an error.
-func (s *Store) lost(err error) bool {
+// dropIdleIfLost reports whether err means a broken connection, and if so closes the idle ones.
+// They have probably broken too, and each would cause another error.
+func (s *Store) dropIdleIfLost(err error) bool {
 	if !isLost(err) || s.closed.Load() {
 		return false
 	}
@@ -202,7 +193,7 @@ func (s *Store) lost(err error) bool {
 // Rows implements [store.Cases].
 func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
 	if len(keys) == 0 {
-		return nil, s.open(ctx)
+		return nil, s.checkUsable(ctx)
 	}
 	if len(keys) == 1 { // the server plans this in half the time
 		var c sqlstore.CaseRow
@@ -216,7 +207,7 @@ func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error)
 		row, err := c.Row(keys[0].District)
 		return []store.Row{row}, err
 	}
-	districts, cases := array{of: oid.T_int8}, array{of: oid.T_uuid}
+	districts, cases := array{elem: oid.T_int8}, array{elem: oid.T_uuid}
 	for _, k := range keys {
 		districts.int(sqlstore.DistrictID(k.District))
 		cases.id(k.Case)
@@ -237,31 +228,4 @@ func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error)
 		}
 	}
 	return rows, nil
-}
-
-// Erase implements [store.PrivateValues]. No statement can read the values again.
-// Their bytes leave the table's file with its next vacuum, and the write-ahead
-// log, its archive and the backups when those are thrown away.
-func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...string) (int, error) {
-	list := array{of: oid.T_text}
-	for _, field := range names {
-		list.text(field)
-	}
-	return call[int](ctx, s, sqlErase, sqlstore.DistrictID(name), id, list.bytes())
-}
-
-// SetSecret implements [store.PrivateValues].
-func (s *Store) SetSecret(ctx context.Context, name string, secret []byte) error {
-	if err := store.CheckSecret(secret); err != nil {
-		return err
-	}
-	switch said, err := call[int](ctx, s, sqlAdopt, sqlstore.DistrictID(name), secret); {
-	case err != nil:
-		return err
-	case said == saidUnknown:
-		return fmt.Errorf("district %q: %w", name, store.ErrNotFound)
-	case said != saidDone:
-		return fmt.Errorf("district %q has entries: %w", name, store.ErrConflict)
-	}
-	return nil
 }

@@ -2,10 +2,9 @@ package postgres
 
 import "github.com/motcua/motcua/adapters/internal/sqlstore"
 
-// Every statement this adapter sends, apart from the migrations. A test
-// explains each: all lead with the district (reference tables have none) and
-// all use an index. Parameters are numbered: $1 is the district wherever there
-// is one.
+// The statements of this store, apart from the shared ones and the migrations. $1 is the district
+// wherever there is one. Tests check that every statement filters by district first, unless its
+// table has none, and uses an index.
 const (
 	sqlFacts = `select name, current_setting(name) from unnest(array['server_version_num', 'fsync', 'full_page_writes',
 			'synchronous_commit', 'synchronous_standby_names', 'default_transaction_isolation', 'default_transaction_read_only',
@@ -51,7 +50,7 @@ const (
 		from unnest($1::bigint[], $2::uuid[]) with ordinality u (district_id, case_id, n) cross join lateral (
 			select k.case_id, k.seq, k.at, k.outcome, k.unit, k.officer, k.follows, k.wake_at, k.doc, k.series, k.number
 			from motcua.cases k where k.district_id = u.district_id and k.case_id = u.case_id limit 1) c`
-	sqlEnding = `select case_id from motcua.numbers where district_id = $1 and lpad(number::text, 4, '0') = $2 and right(series, length($3)) = $3
+	sqlCasesByNumberEnd = `select case_id from motcua.numbers where district_id = $1 and lpad(number::text, 4, '0') = $2 and right(series, length($3)) = $3
 		order by series desc limit $4`
 
 	sqlNextSweep = `select u.n, c.sweep_at from unnest($1::bigint[], $2::timestamptz[], $3::uuid[]) with ordinality u (district_id, after_at, after_id, n)
@@ -67,23 +66,23 @@ const (
 		from unnest($1::bigint[], $2::uuid[]) with ordinality u (district_id, command_id, n) cross join lateral (
 			select k.case_id, k.seq, k.position, k.command_id, k.hash, k.bytes
 			from motcua.journal k where k.district_id = u.district_id and k.command_id = u.command_id limit 1) j`
-	sqlLock     = `select motcua.lock_v1($1)`
-	sqlMark     = `savepoint one`
-	sqlBackOut  = `rollback to savepoint one`
-	sqlGoOn     = `release savepoint one`
-	sqlAdopt    = `select motcua.adopt_v1($1, $2)`
-	sqlErase    = `select motcua.erase_v1($1, $2, $3)`
-	sqlPutNotes = `select motcua.note_v1($1, $2, $3, $4, $5)`
-	sqlMoveRead = `select motcua.cursor_v1($1, $2, $3, $4)`
-	sqlLease    = `select motcua.lease_v1($1, $2, $3)`
+	sqlLock              = `select motcua.lock_v1($1)`
+	sqlSavepoint         = `savepoint one`
+	sqlRollbackSavepoint = `rollback to savepoint one`
+	sqlReleaseSavepoint  = `release savepoint one`
+	sqlSetSecret         = `select motcua.adopt_v1($1, $2)`
+	sqlErase             = `select motcua.erase_v1($1, $2, $3)`
+	sqlPutNotes          = `select motcua.note_v1($1, $2, $3, $4, $5)`
+	sqlSetCursor         = `select motcua.cursor_v1($1, $2, $3, $4)`
+	sqlLease             = `select motcua.lease_v1($1, $2, $3)`
 
 	sqlSummarise = `select motcua.summarise_v1($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21, $22)`
-	// Summaries of cases that are sought: the reader puts other orders in place of opened_at.
-	// Those with such a value are gathered, and the index of the order is read until a page is
-	// full of them. What too many values share is not gathered: one case after the other is
-	// looked at, and a page is soon full. Behind an "or" no subquery becomes a join, so no
-	// estimate chooses another way.
-	sqlSought = `with sought as materialized (select case_id from (
+	// Summaries of the cases that match search terms; sqlstore substitutes other orders for
+	// opened_at. The matching cases are collected first, and then the index of the order is scanned
+	// until the page is full. If too many values match, they are not collected: each case is tested
+	// in turn, and the page soon fills. A subquery under "or" never becomes a join, so estimates
+	// cannot change this plan.
+	sqlSearchSummaries = `with sought as materialized (select case_id from (
 			select case_id from motcua.private where district_id = $1 and name >= '@find' and name < '@finf' and value >= $18 and value < $19 union all
 			select case_id from motcua.private where district_id = $1 and name >= '@find' and name < '@finf' and value >= $20 and value < $21) h limit least($4 << 9, 10000) + 1)
 		select ` + sqlstore.SummaryColumns + `
@@ -96,12 +95,12 @@ const (
 		and ($9 = '' or state = $9) and ($10 = '' or outcome = $10) and ($11::timestamptz is null or late_at < $11) and due_at >= $12 and due_at < $13
 		and opened_at >= $14 and opened_at < $15 and changed_at >= $16 and changed_at < $17
 		order by o.opened_at, o.case_id limit $4`
-	// Open cases apart: the planner takes them to lie evenly among the others, and would read
-	// all that ended before the first. What is read, and how, is filled in.
-	sqlOpen = `with summary as materialized (select ` + sqlstore.SummaryColumns + `
+	// A prefix that selects the open cases first. The planner assumes that they are spread evenly,
+	// and would otherwise read all ended cases before reaching the first open one.
+	sqlOpenCasesFirst = `with summary as materialized (select ` + sqlstore.SummaryColumns + `
 		from motcua.summary where district_id = $1 and outcome = '') `
-	sqlAsked = `select case_id, asked from motcua.summary where district_id = $1 and asked <> ''`
-	sqlCount = `select district_id, procedure, month, unit, outcome, found, sum(cases)::bigint as cases, sum(late)::bigint as late,
+	sqlAwaitingAnswer = `select case_id, asked from motcua.summary where district_id = $1 and asked <> ''`
+	sqlCount          = `select district_id, procedure, month, unit, outcome, found, sum(cases)::bigint as cases, sum(late)::bigint as late,
 			sum(settled)::bigint as settled, sum(settledlate)::bigint as settledlate, min(late_at) as late_at from (
 			select district_id, case when $4 then procedure else '' end as procedure, case when $5 then month else '' end as month, case when $6 then unit else '' end as unit,
 				outcome, case when $7 then found else '' end as found, cases, 0 as late, settled, late as settledlate, null::timestamptz as late_at
@@ -117,16 +116,15 @@ const (
 	sqlAdvance = `select motcua.advance_v1($1)`
 	sqlVirtual = `select motcua.virtual_v1()`
 
-	// What no read meets, for an audit. Districts are found by leaps from one to
-	// the next, not by reading every key.
-	// Table, id of the case, sequence number and order are filled in.
+	// The statements of Check. sqlStray skips from one district id to the next instead of reading
+	// every key; its format arguments are the table, the case id, the seq and the order.
 	sqlStray = `with recursive t (id) as (
 			(select k.district_id from motcua.%[1]s k order by k.district_id limit 1) union all
 			select (select k.district_id from motcua.%[1]s k where k.district_id > t.id order by k.district_id limit 1) from t where t.id is not null)
 		select x.case_id, x.seq from t cross join lateral (
 			select %[2]s as case_id, %[3]s as seq from motcua.%[1]s k where k.district_id = t.id order by %[4]s limit 1) x
 		where not exists (select from motcua.district d where d.district_id = t.id) order by t.id limit 1`
-	sqlOddDistricts = `select d.district_id, d.name, case
+	sqlCheckDistricts = `select d.district_id, d.name, case
 			when exists (select from motcua.reader r where r.district_id = d.district_id and r.reader not like 'renewal-%'
 				and r.position not between 1 and greatest(d.log_size, d.register_size))
 				then 'reader.position'
@@ -146,7 +144,7 @@ const (
 				where c.district_id = n.district_id and c.case_id = n.case_id and c.series = n.series and c.number = n.number limit 1)
 			then 'numbers.number' else '' end as wrong
 		from motcua.numbers n where district_id = $1 and (series, number) > ($3, $4) order by series, number limit $2`
-	sqlOddDefinitions = `select abs(c.size - d.most) + abs(c.size - d.number) + case when d.least = 1 then 0 else d.number end
+	sqlCheckDefinitions = `select abs(c.size - d.most) + abs(c.size - d.number) + case when d.least = 1 then 0 else d.number end
 		from (select coalesce(sum(size), -1)::bigint as size from motcua.catalogue) c,
 			(select coalesce(max(number), 0) as most, coalesce(min(number), 0) as least, count(number) as number from motcua.definition) d`
 )

@@ -56,9 +56,9 @@ func migrated(t *testing.T) string {
 // list districts, or move inside a transaction.
 var whole = map[string]bool{"sqlFacts": true, "sqlSchema": true, "sqlMayCreate": true, "sqlNewSchema": true, "sqlVersion": true, "sqlRole": true,
 	"sqlWall": true, "sqlHealth": true, "SQLDistricts": true, "sqlCursors": true,
-	"sqlMark": true, "sqlBackOut": true, "sqlGoOn": true, "sqlDefine": true, "sqlAdvance": true, "sqlVirtual": true,
-	"sqlStray":        true,
-	"sqlOddDistricts": true, "sqlAllNotes": true}
+	"sqlSavepoint": true, "sqlRollbackSavepoint": true, "sqlReleaseSavepoint": true, "sqlDefine": true, "sqlAdvance": true, "sqlVirtual": true,
+	"sqlStray":          true,
+	"sqlCheckDistricts": true, "sqlAllNotes": true}
 
 func TestEveryStatementLeadsWithItsDistrict(t *testing.T) {
 	for name, s := range statements(t) {
@@ -156,43 +156,43 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 		t.Fatal(err)
 	}
 	district, id, at := sqlstore.DistrictID("d1"), batch[0].Row.Case, start
-	districts, cases, marks := array{of: oid.T_int8}, array{of: oid.T_uuid}, array{of: oid.T_timestamptz}
+	districts, cases, marks := array{elem: oid.T_int8}, array{elem: oid.T_uuid}, array{elem: oid.T_timestamptz}
 	districts.int(district)
 	cases.id(id)
-	marks.bound(time.Time{})
+	marks.lowerBound(time.Time{})
 	for name, c := range map[string]struct {
 		index string
 		args  []any
 	}{
-		"sqlRegisterPage":  {"register_pkey", []any{district, 0, 5}},
-		"sqlCase":          {"cases_pkey", []any{district, id}},
-		"sqlCases":         {"cases_pkey", []any{district, id, 5, "o", 1}},
-		"sqlCasesOfUnit":   {"cases_unit", []any{district, id, 5, "o", 1, "u"}},
-		"sqlCaseByNumber":  {"numbers_pkey", []any{district, "s", 5}},
-		"sqlFollowers":     {"cases_follows", []any{district, id}},
-		"sqlDue":           {"cases_sweep", []any{district, at, id, at.Add(time.Hour), 5}},
-		"sqlRows":          {"cases_pkey", []any{districts.bytes(), cases.bytes()}},
-		"sqlNextSweep":     {"cases_sweep", []any{districts.bytes(), marks.bytes(), cases.bytes()}},
-		"sqlJournal":       {"journal_pkey", []any{district, id, 0, 5}},
-		"sqlLog":           {"journal_position", []any{district, 0, 5}},
-		"SQLCommand":       {"journal_command", []any{district, id}},
-		"sqlReplays":       {"journal_command", []any{districts.bytes(), cases.bytes()}},
-		"sqlPrivate":       {"private_pkey", []any{district, id}},
-		"sqlSearch":        {"private_found", []any{district, []byte("h"), []byte("i"), 5}},
-		"sqlEnding":        {"numbers_end", []any{district, "0001", "s", 5}},
-		"sqlCasesByHandle": {"private_handle", []any{district, []byte("h"), 5}},
-		"sqlSecret":        {"district_pkey", []any{district}},
-		"sqlNote":          {"note_pkey", []any{district, "k", "n"}},
-		"sqlNotes":         {"note_pkey", []any{district, "k"}},
-		"sqlCursor":        {"reader_pkey", []any{district, "r"}},
-		"SQLSummaries":     {"summary_opened", []any{district, at, id, 5, "o", 0, "u", "", "s", "x", nil, at, at, at, at, at, at}},
-		"sqlSought":        {"summary_opened", []any{district, at, id, 5, "o", 0, "u", "", "s", "x", nil, at, at, at, at, at, at, []byte("h"), []byte("i"), []byte("h"), []byte("i"), "0001", "s"}},
-		"sqlAsked":         {"summary_asked", []any{district}},
-		"sqlOutdated":      {"summary_again", []any{district, 1, at, 5}},
-		"sqlCount":         {"tally_pkey", []any{"[1]", at, 1, true, false, false, false}},
-		"sqlKeysOfCases":   {"cases_pkey", []any{district, 5, id}},
-		"sqlKeysOfNumbers": {"numbers_pkey", []any{district, 5, "s", 0}},
-		"sqlKeysOfPrivate": {"private_pkey", []any{district, 5, id, 0, "n"}},
+		"sqlRegisterPage":     {"register_pkey", []any{district, 0, 5}},
+		"sqlCase":             {"cases_pkey", []any{district, id}},
+		"sqlCases":            {"cases_pkey", []any{district, id, 5, "o", 1}},
+		"sqlCasesOfUnit":      {"cases_unit", []any{district, id, 5, "o", 1, "u"}},
+		"sqlCaseByNumber":     {"numbers_pkey", []any{district, "s", 5}},
+		"sqlFollowers":        {"cases_follows", []any{district, id}},
+		"sqlDue":              {"cases_sweep", []any{district, at, id, at.Add(time.Hour), 5}},
+		"sqlRows":             {"cases_pkey", []any{districts.bytes(), cases.bytes()}},
+		"sqlNextSweep":        {"cases_sweep", []any{districts.bytes(), marks.bytes(), cases.bytes()}},
+		"sqlJournal":          {"journal_pkey", []any{district, id, 0, 5}},
+		"sqlLog":              {"journal_position", []any{district, 0, 5}},
+		"SQLCommand":          {"journal_command", []any{district, id}},
+		"sqlReplays":          {"journal_command", []any{districts.bytes(), cases.bytes()}},
+		"sqlPrivate":          {"private_pkey", []any{district, id}},
+		"sqlSearch":           {"private_found", []any{district, []byte("h"), []byte("i"), 5}},
+		"sqlCasesByNumberEnd": {"numbers_end", []any{district, "0001", "s", 5}},
+		"sqlCasesByHandle":    {"private_handle", []any{district, []byte("h"), 5}},
+		"sqlSecret":           {"district_pkey", []any{district}},
+		"sqlNote":             {"note_pkey", []any{district, "k", "n"}},
+		"sqlNotes":            {"note_pkey", []any{district, "k"}},
+		"sqlCursor":           {"reader_pkey", []any{district, "r"}},
+		"SQLSummaries":        {"summary_opened", []any{district, at, id, 5, "o", 0, "u", "", "s", "x", nil, at, at, at, at, at, at}},
+		"sqlSearchSummaries":  {"summary_opened", []any{district, at, id, 5, "o", 0, "u", "", "s", "x", nil, at, at, at, at, at, at, []byte("h"), []byte("i"), []byte("h"), []byte("i"), "0001", "s"}},
+		"sqlAwaitingAnswer":   {"summary_asked", []any{district}},
+		"sqlOutdated":         {"summary_again", []any{district, 1, at, 5}},
+		"sqlCount":            {"tally_pkey", []any{"[1]", at, 1, true, false, false, false}},
+		"sqlKeysOfCases":      {"cases_pkey", []any{district, 5, id}},
+		"sqlKeysOfNumbers":    {"numbers_pkey", []any{district, 5, "s", 0}},
+		"sqlKeysOfPrivate":    {"private_pkey", []any{district, 5, id, 0, "n"}},
 	} {
 		tx := s.db.MustBegin()
 		if _, err := tx.Exec("set local enable_seqscan = off; set local enable_bitmapscan = off"); err != nil {
@@ -206,7 +206,7 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 		if !json.Valid([]byte(text)) || !strings.Contains(text, `"Index Name": "`+c.index+`"`) {
 			t.Errorf("%s does not use %s:\n%s", name, c.index, text)
 		}
-		if strings.Contains(text, `"Seq Scan"`) || strings.Contains(text, `"Sort"`) && name != "sqlCount" && name != "sqlEnding" || strings.Contains(text, "One-Time Filter") ||
+		if strings.Contains(text, `"Seq Scan"`) || strings.Contains(text, `"Sort"`) && name != "sqlCount" && name != "sqlCasesByNumberEnd" || strings.Contains(text, "One-Time Filter") ||
 			!regexp.MustCompile(`"Index Cond": "\(*district_id = `).MatchString(text) {
 			t.Errorf("%s:\n%s", name, text)
 		}
@@ -292,8 +292,8 @@ func TestFunctionsNeverReadAWholeTable(t *testing.T) {
 	}
 }
 
-func one(id uuid.UUID) []byte { a := array{of: shape[2]}; a.id(id); return a.bytes() }
-func oneInt(n int64) []byte   { a := array{of: shape[0]}; a.int(n); return a.bytes() }
+func one(id uuid.UUID) []byte { a := array{elem: commitTypes[2]}; a.id(id); return a.bytes() }
+func oneInt(n int64) []byte   { a := array{elem: commitTypes[0]}; a.int(n); return a.bytes() }
 
 // The function looks again after it has waited. Under another isolation it
 // would not see what it waited for, and refuses to begin.
@@ -306,7 +306,7 @@ func TestTheCommitNeedsReadCommitted(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := callCommit(ctx, tx, args(changes, []int{0}), 1); (err != nil) != wrong {
+		if _, err := callCommit(ctx, tx, commitArgs(changes, []int{0}), 1); (err != nil) != wrong {
 			t.Errorf("%v: error %v", level, err)
 		}
 		if err := tx.Rollback(); err != nil {

@@ -35,23 +35,22 @@ func (s *Store) Commit(ctx context.Context, changes []store.Change) ([]store.Out
 	return outcomes, nil
 }
 
-// batch is a commit under way. It reads each district's row once, numbers the
-// entries from there, and writes the row back once.
+// batch is a commit in progress. It reads each district's row once, assigns positions from it, and
+// writes it back once.
 type batch struct {
 	*tx
 	districts map[string]*districtRow
-	grown     []*districtRow // those whose log grew, in order of their first change
+	grown     []*districtRow // districts whose log grew, in order of their first change
 	latest    time.Time
 }
 
-// decide answers one change and writes it if it wins. Replays come before
-// conflicts: the change of a command that won before expects a sequence long
-// gone. An error is the store's and fails the batch.
+// decide returns the outcome of one change and writes it if it wins. Replays are checked before
+// conflicts, because a replayed change expects an outdated seq. An error fails the whole batch.
 func (b *batch) decide(c *store.Change) (store.Outcome, error) {
 	if err := c.Check(); err != nil {
 		return store.Outcome{Kind: store.Failed, Err: err}, nil
 	}
-	d, err := b.row(c.Row.District)
+	d, err := b.cachedDistrict(c.Row.District)
 	if err != nil {
 		return store.Outcome{}, err
 	}
@@ -68,31 +67,31 @@ func (b *batch) decide(c *store.Change) (store.Outcome, error) {
 	if c.Fence != 0 && c.Fence != d.Fence {
 		return store.Outcome{Kind: store.Failed, Err: fmt.Errorf("district %q, fence %d: %w", d.Name, c.Fence, store.ErrFenced)}, nil
 	}
-	registered, err := b.registered(c, d)
+	known, err := b.knewRegister(c, d)
 	if err != nil {
 		return store.Outcome{}, err
 	}
-	var n store.Number // that of a case it opens
-	stands := false
-	if registered {
-		if stands, err = b.put(c, d, &n); errors.Is(err, store.ErrFull) {
+	var n store.Number // set if the change opens the case
+	written := false
+	if known {
+		if written, err = b.putCase(c, d, &n); errors.Is(err, store.ErrFull) {
 			return store.Outcome{Kind: store.Failed, Err: err}, nil
 		}
 		if err != nil {
 			return store.Outcome{}, err
 		}
 	}
-	if !stands {
+	if !written {
 		var seq int64
 		_, err := b.get(&seq, sqlSeq, d.ID, c.Row.Case[:])
 		return store.Outcome{Kind: store.Conflict, Seq: seq, Register: d.RegisterSize}, err
 	}
 	won := store.Outcome{Kind: store.Won, Seq: c.Row.Seq, Count: n.Count, Position: d.LogSize + 1}
-	return won, b.append(c, d)
+	return won, b.appendEntries(c, d)
 }
 
-// row returns the district as this batch has left it; nil when unknown.
-func (b *batch) row(name string) (*districtRow, error) {
+// cachedDistrict returns the district as this batch has left it, or nil if it is unknown.
+func (b *batch) cachedDistrict(name string) (*districtRow, error) {
 	if d, ok := b.districts[name]; ok {
 		return d, nil
 	}
@@ -105,7 +104,7 @@ func (b *batch) row(name string) (*districtRow, error) {
 	return &d, nil
 }
 
-// replay returns the entry that the change's command made before, or nil.
+// replay returns the entry that the change's command created earlier, or nil.
 func (b *batch) replay(c *store.Change, d *districtRow) (*store.Record, error) {
 	id := c.Command()
 	if id == uuid.Nil {
@@ -120,9 +119,9 @@ func (b *batch) replay(c *store.Change, d *districtRow) (*store.Record, error) {
 	return &first, err
 }
 
-// registered reports whether all records before the last entry were known. Most
-// changes know them all.
-func (b *batch) registered(c *store.Change, d *districtRow) (bool, error) {
+// knewRegister reports whether the decision knew every record older than its last entry. Most
+// decisions know the whole register, which needs no query.
+func (b *batch) knewRegister(c *store.Change, d *districtRow) (bool, error) {
 	if c.Register >= d.RegisterSize {
 		return c.Register == d.RegisterSize, nil
 	}
@@ -131,9 +130,9 @@ func (b *batch) registered(c *store.Change, d *districtRow) (bool, error) {
 	return next >= c.Row.At.UnixMicro(), err
 }
 
-// put writes the case row if the case is the one that was decided on, and
-// reports whether it was. A case that it opens gets its number, which n becomes.
-func (b *batch) put(c *store.Change, d *districtRow, n *store.Number) (bool, error) {
+// putCase writes the case row if the case is unchanged since the decision, and reports whether it
+// did. For an opening it assigns the case number and sets n.
+func (b *batch) putCase(c *store.Change, d *districtRow, n *store.Number) (bool, error) {
 	r := &c.Row
 	sweep := micros(r.Wake)
 	if sweep.Valid {
@@ -141,11 +140,11 @@ func (b *batch) put(c *store.Change, d *districtRow, n *store.Number) (bool, err
 	}
 	args := []any{
 		d.ID, r.Case[:], r.Seq, r.At.UnixMicro(), r.Outcome,
-		r.Unit, r.Officer, blob(r.Follows), micros(r.Wake), sweep, bytesOf(r.Doc),
+		r.Unit, r.Officer, nullableID(r.Follows), micros(r.Wake), sweep, notNull(r.Doc),
 	}
 	if c.Expect > 0 {
-		done, err := b.exec(sqlUpdateCase, append(args, c.Expect, c.Since.UnixMicro())...)
-		return done == 1, err
+		rows, err := b.exec(sqlUpdateCase, append(args, c.Expect, c.Since.UnixMicro())...)
+		return rows == 1, err
 	}
 	*n = r.Number
 	counted := n.Series != "" && n.Count == 0
@@ -155,34 +154,34 @@ func (b *batch) put(c *store.Change, d *districtRow, n *store.Number) (bool, err
 		}
 		if n.Count++; n.Count > store.MaxPerSeries {
 			var seq int64
-			if there, err := b.get(&seq, sqlSeq, d.ID, r.Case[:]); there || err != nil {
+			if exists, err := b.get(&seq, sqlSeq, d.ID, r.Case[:]); exists || err != nil {
 				return false, err
 			}
 			return false, fmt.Errorf("series %q: %w", n.Series, store.ErrFull)
 		}
 	}
-	done, err := b.exec(sqlNewCase, append(args, n.Series, n.Count)...)
-	if err != nil || done == 0 || !counted {
-		return done == 1, err
+	rows, err := b.exec(sqlNewCase, append(args, n.Series, n.Count)...)
+	if err != nil || rows == 0 || !counted {
+		return rows == 1, err
 	}
 	_, err = b.exec(sqlNewNumber, d.ID, n.Series, n.Count, r.Case[:])
 	return true, err
 }
 
-// append writes the entries of a change that won, and what lies beside them.
-func (b *batch) append(c *store.Change, d *districtRow) error {
+// appendEntries writes the entries and private values of a change that won.
+func (b *batch) appendEntries(c *store.Change, d *districtRow) error {
 	if !slices.Contains(b.grown, d) {
 		b.grown = append(b.grown, d)
 	}
 	for i := range c.Entries {
 		e := &c.Entries[i]
 		d.LogSize++
-		if _, err := b.exec(sqlNewEntry, d.ID, c.Row.Case[:], e.Seq, d.LogSize, blob(e.Command), e.Hash[:], e.Bytes); err != nil {
+		if _, err := b.exec(sqlNewEntry, d.ID, c.Row.Case[:], e.Seq, d.LogSize, nullableID(e.Command), e.Hash[:], e.Bytes); err != nil {
 			return err
 		}
 	}
 	for _, p := range c.Private {
-		if _, err := b.exec(sqlNewPrivate, d.ID, c.Row.Case[:], p.Seq, p.Name, bytesOf(p.Salt), bytesOf(p.Value)); err != nil {
+		if _, err := b.exec(sqlNewPrivate, d.ID, c.Row.Case[:], p.Seq, p.Name, notNull(p.Salt), notNull(p.Value)); err != nil {
 			return err
 		}
 	}
@@ -202,37 +201,5 @@ func (b *batch) finish() error {
 			return err
 		}
 	}
-	return b.lift(b.latest)
-}
-
-var _ store.Checker = (*Store)(nil)
-
-// strayRow is a row that no read meets.
-type strayRow struct {
-	CaseID []byte `db:"case_id"`
-	Seq    int64  `db:"seq"`
-}
-
-// Check implements [store.Checker]: rows of a district that has no row, what
-// lies beside an entry that is not there, and the numbers of definitions, which
-// leave no gap.
-func (s *Store) Check(ctx context.Context) error {
-	for _, c := range []struct{ statement, column string }{
-		{sqlStrayRegister, "register.district_id"},
-		{sqlStrayCases, "cases.district_id"},
-		{sqlStrayJournal, "journal.district_id"},
-		{sqlStrayPrivate, "private.seq"},
-		{sqlStrayNumber, "numbers.number"},
-		{sqlStrayDefinition, "definition.number"},
-	} {
-		var rows []strayRow
-		if err := s.all(ctx, &rows, c.statement); err != nil {
-			return err
-		}
-		for _, r := range rows {
-			id, _ := uuid.FromBytes(r.CaseID) // one of another length names no case
-			return &store.CorruptError{Case: id, Seq: r.Seq, Why: sqlstore.InvalidColumn(c.column)}
-		}
-	}
-	return nil
+	return b.advanceClock(b.latest)
 }

@@ -26,37 +26,34 @@ import (
 type Mode uint8
 
 const (
-	// Existing opens a database that must be there; a missing one is
-	// ErrMissing and nothing is created. A half-done migration is finished.
+	// Existing opens a database and applies pending migrations. A missing file is ErrMissing.
 	Existing Mode = iota
-	// Create opens a database and makes it first if it is missing.
+	// Create is like Existing, but creates a missing file.
 	Create
-	// ReadOnly opens a database that must be there to ask it: no byte of the file
-	// changes, and nothing is left beside it, also in a folder where nobody may
-	// write. One whose migration was interrupted holds nothing yet: ErrMissing. One of an
-	// older motcua must be opened to write first: ErrOlder.
+	// ReadOnly opens a database without changing a byte of it or leaving files next to it, and
+	// works in a read-only folder. A file whose first migration was interrupted is ErrMissing. One
+	// with pending migrations is ErrOlder.
 	ReadOnly
 )
 
-// Config says which file to open and how. The zero values but Path are fit
-// for use.
+// Config says which file to open and how. Only Path is required.
 type Config struct {
 	// Path is the file. It is never a URI and never ":memory:".
 	Path string
 	Mode Mode
-	// Virtual gives the database a virtual clock, which must have one already
-	// or no district yet; else Open fails with ErrNotVirtual. A database that
-	// has one keeps it, whatever this says.
+	// Virtual gives the database a virtual clock. Open fails with ErrNotVirtual if the database
+	// already has districts on a real clock. A database keeps its virtual clock even if this is
+	// false.
 	Virtual bool
-	// Busy is how long a write waits for another process; 0 means 5 s. Then
-	// it fails with ErrUnavailable.
+	// Busy is how long a write waits for another process before it fails with ErrUnavailable; 0
+	// means 5 s.
 	Busy time.Duration
-	// Now is the wall clock of leases and commit instants; nil means time.Now.
+	// Now is the wall clock, for leases and for a real [Store.Now]; nil means time.Now.
 	Now func() time.Time
 
-	reading string // mode of the connections that read, see [Config.traceless]
-	draft   bool   // the file is nobody's yet, see [Write]: a crash may spoil it
-	steps   sqlstore.Migrations
+	readMode   string // SQLite's mode for reading connections; see chooseReadMode
+	draft      bool   // trades durability for speed; see WriteAtomically
+	migrations sqlstore.Migrations
 }
 
 func (c Config) withDefaults() Config {
@@ -66,15 +63,15 @@ func (c Config) withDefaults() Config {
 	if c.Now == nil {
 		c.Now = time.Now
 	}
-	if c.steps.FS == nil {
-		c.steps.FS = migrations
+	if c.migrations.FS == nil {
+		c.migrations.FS = migrations
 	}
-	c.reading = "ro"
+	c.readMode = "ro"
 	return c
 }
 
-// What the first migration sets: applicationID is "mtcu"; edition changes when
-// steps already done change, which is over with the first release.
+// The first migration sets these two values. applicationID spells "mtcu". edition counts changes to
+// existing migrations, which stop with the first release.
 const (
 	applicationID = 0x6d746375
 	edition       = 11
@@ -83,9 +80,12 @@ const (
 // readConns is the size of the pool of reading connections.
 const readConns = 4
 
-// Open opens a database file. ErrMissing: there is none and Mode may not make
-// one. ErrForeign: it is another program's; ErrNewer: a newer motcua's. ErrCorrupt:
-// it is no database, or damaged. ErrUnavailable: it cannot be opened.
+// Open opens a database file. It returns
+//
+//   - ErrMissing if there is none and Mode is not Create;
+//   - ErrForeign if it belongs to another program, and ErrNewer if to a newer motcua;
+//   - ErrCorrupt if it is damaged or not a database;
+//   - ErrUnavailable if it cannot be opened.
 func Open(ctx context.Context, c Config) (*Store, error) {
 	c = c.withDefaults()
 	s, err := open(ctx, c)
@@ -96,24 +96,24 @@ func Open(ctx context.Context, c Config) (*Store, error) {
 }
 
 func open(ctx context.Context, c Config) (*Store, error) {
-	var copied string
+	var tempDir string
 	if c.Mode == ReadOnly {
 		var err error
-		if copied, err = c.traceless(); err != nil {
+		if tempDir, err = c.chooseReadMode(); err != nil {
 			return nil, err
 		}
 	}
-	whole, err := probe(ctx, c)
-	if err == nil && !whole && c.Mode == ReadOnly {
+	upToDate, err := probe(ctx, c)
+	if err == nil && !upToDate && c.Mode == ReadOnly {
 		err = fmt.Errorf("%w: it was begun and holds no tables yet", store.ErrMissing)
 	}
 	if err != nil {
-		return nil, errors.Join(err, os.RemoveAll(copied))
+		return nil, errors.Join(err, os.RemoveAll(tempDir))
 	}
-	s := &Store{path: c.Path, copied: copied, wall: c.Now, token: make(chan struct{}, 1), prepared: map[statementKey]*sqlx.Stmt{}}
+	s := &Store{path: c.Path, tempDir: tempDir, wall: c.Now, writeLock: make(chan struct{}, 1), prepared: map[statementKey]*sqlx.Stmt{}}
 	s.Reader = sqlstore.NewReader(sqlstore.Dialect{
-		Get: s.get, Select: s.all, Instant: instantOf, MoveSweeps: s.moveSweeps, Summaries: summariesStatement,
-		CasesByNumberEnd: sqlEnding, SearchSummaries: sqlSought, AwaitingAnswer: sqlAsked, Count: sqlCount,
+		Get: s.get, Select: s.all, Instant: sortableInstant, MoveSweeps: s.moveSweeps, Summaries: summariesStatement,
+		CasesByNumberEnd: sqlCasesByNumberEnd, SearchSummaries: sqlSearchSummaries, AwaitingAnswer: sqlAwaitingAnswer, Count: sqlCount,
 	})
 	if c.Mode != ReadOnly {
 		if s.writer, err = connect(ctx, c, false); err != nil {
@@ -121,7 +121,7 @@ func open(ctx context.Context, c Config) (*Store, error) {
 		}
 		s.writer.SetMaxOpenConns(1)
 	}
-	if err := s.prepare(ctx, c, whole); err != nil {
+	if err := s.prepare(ctx, c, upToDate); err != nil {
 		s.Close()
 		return nil, err
 	}
@@ -129,9 +129,9 @@ func open(ctx context.Context, c Config) (*Store, error) {
 }
 
 // prepare brings the schema up to date and opens the readers.
-func (s *Store) prepare(ctx context.Context, c Config, whole bool) (err error) {
-	if !whole {
-		if err := migrate(ctx, c.steps, s.writer.DB); err != nil {
+func (s *Store) prepare(ctx context.Context, c Config, upToDate bool) (err error) {
+	if !upToDate {
+		if err := migrate(ctx, c.migrations, s.writer.DB); err != nil {
 			return err
 		}
 	}
@@ -157,9 +157,8 @@ func (s *Store) prepare(ctx context.Context, c Config, whole bool) (err error) {
 	return err
 }
 
-// probe looks at the file before anything is done to it, and reports whether
-// its schema is this program's, up to date.
-func probe(ctx context.Context, c Config) (whole bool, err error) {
+// probe inspects the file without changing it, and reports whether its schema is up to date.
+func probe(ctx context.Context, c Config) (upToDate bool, err error) {
 	info, err := os.Stat(c.Path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist) && c.Mode == Create:
@@ -178,22 +177,22 @@ func probe(ctx context.Context, c Config) (whole bool, err error) {
 		return false, err
 	}
 	defer db.Close()
-	var id, made int64
+	var id, fileEdition int64
 	var tables []string
 	if err := db.GetContext(ctx, &id, "pragma application_id"); err != nil {
 		return false, err
 	}
-	if err := db.GetContext(ctx, &made, "pragma user_version"); err != nil {
+	if err := db.GetContext(ctx, &fileEdition, "pragma user_version"); err != nil {
 		return false, err
 	}
 	if err := db.SelectContext(ctx, &tables, sqlTables); err != nil {
 		return false, err
 	}
-	if id != applicationID && (id != 0 || !begun(tables)) {
+	if id != applicationID && (id != 0 || !onlyBookkeeping(tables)) {
 		return false, store.ErrForeign
 	}
-	if id == applicationID && made != edition {
-		return false, fmt.Errorf("%w (edition %d of the schema, this is %d)", store.ErrEdition, made, edition)
+	if id == applicationID && fileEdition != edition {
+		return false, fmt.Errorf("%w (edition %d of the schema, this is %d)", store.ErrEdition, fileEdition, edition)
 	}
 	if !slices.Contains(tables, versionTable) {
 		return false, nil
@@ -202,22 +201,21 @@ func probe(ctx context.Context, c Config) (whole bool, err error) {
 	if err := db.GetContext(ctx, &steps, sqlVersion); err != nil {
 		return false, err
 	}
-	if whole, err = c.steps.IsComplete(steps); err == nil && !whole && steps > 0 && c.Mode == ReadOnly {
+	if upToDate, err = c.migrations.IsComplete(steps); err == nil && !upToDate && steps > 0 && c.Mode == ReadOnly {
 		err = store.ErrOlder
 	}
-	if err != nil || !whole || c.Mode == ReadOnly {
-		return whole, err
+	if err != nil || !upToDate || c.Mode == ReadOnly {
+		return upToDate, err
 	}
-	is, err := copyIn(ctx, db)
-	if err == nil && is.ForAudit {
+	mark, err := readCopyMark(ctx, db)
+	if err == nil && mark.ForAudit {
 		err = ErrForAudit
 	}
-	return whole, err
+	return upToDate, err
 }
 
-// begun reports whether these are the tables of a migration that was
-// interrupted before its first step was done.
-func begun(tables []string) bool {
+// onlyBookkeeping reports whether the tables are just those that exist before the first migration.
+func onlyBookkeeping(tables []string) bool {
 	for _, t := range tables {
 		if t != versionTable && t != "sqlite_sequence" {
 			return false
@@ -226,16 +224,16 @@ func begun(tables []string) bool {
 	return true
 }
 
-// connect opens a pool over the file. Pragmas stand in the name, so that each
-// new connection has them. Only Create lets SQLite make a file.
+// connect opens a pool. The pragmas are part of the DSN, so that every new connection gets them.
+// Only Create lets SQLite create the file.
 func connect(ctx context.Context, c Config, reading bool) (*sqlx.DB, error) {
 	q := url.Values{}
 	q.Add("_pragma", fmt.Sprintf("busy_timeout(%d)", c.Busy.Milliseconds()))
 	q.Add("_pragma", "foreign_keys(1)")
 	switch {
 	case reading:
-		q.Set("mode", c.reading)
-		if c.reading == immutable {
+		q.Set("mode", c.readMode)
+		if c.readMode == immutable {
 			q.Set("mode", "ro")
 			q.Set("immutable", "1")
 		}
@@ -254,7 +252,7 @@ func connect(ctx context.Context, c Config, reading bool) (*sqlx.DB, error) {
 			q.Add("_pragma", "journal_mode(WAL)")
 			q.Add("_pragma", "synchronous(FULL)")
 		}
-		q.Add("_pragma", "secure_delete(ON)") // what is erased leaves the file
+		q.Add("_pragma", "secure_delete(ON)") // overwrite erased values
 	}
 	name := url.URL{Path: c.Path}
 	db, err := sqlx.Open("sqlite", "file:"+name.EscapedPath()+"?"+q.Encode())
@@ -282,11 +280,11 @@ func ping(ctx context.Context, db *sqlx.DB, timeout time.Duration) error {
 //go:embed migration/*.sql
 var migrations embed.FS
 
-// versionTable is where the steps already done are noted.
+// versionTable is where goose records applied migrations.
 const versionTable = "goose_db_version"
 
-// migrate does the steps that are left. Another process may be doing the same: who comes
-// second looks again.
+// migrate applies the pending migrations. It retries, because another process may be doing the
+// same.
 func migrate(ctx context.Context, steps sqlstore.Migrations, db *sql.DB) (err error) {
 	const attempts = 5
 	for range attempts {
@@ -295,66 +293,4 @@ func migrate(ctx context.Context, steps sqlstore.Migrations, db *sql.DB) (err er
 		}
 	}
 	return err
-}
-
-// Now implements [store.Clock]. Time stands still in a copy that is only read.
-func (s *Store) Now(ctx context.Context) (time.Time, bool, error) {
-	if s.conn == nil && !s.copy.At.IsZero() {
-		return s.copy.At, true, s.open(ctx)
-	}
-	if !s.virtual {
-		if err := s.open(ctx); err != nil {
-			return time.Time{}, false, err
-		}
-		return s.wallNow(), false, nil
-	}
-	return s.Clock(ctx)
-}
-
-// Advance implements [store.Clock].
-func (s *Store) Advance(ctx context.Context, to time.Time) error {
-	return s.write(ctx, func(t *tx) error {
-		if !s.virtual {
-			return store.ErrNotVirtual
-		}
-		return t.lift(to)
-	})
-}
-
-// lift moves a virtual clock forward to an instant, if there is one and it
-// has not come so far.
-func (t *tx) lift(to time.Time) error {
-	if !t.s.virtual || to.IsZero() {
-		return nil
-	}
-	_, err := t.exec(sqlLiftClock, to.UnixMicro())
-	return err
-}
-
-// open says whether the store can still be used.
-func (s *Store) open(ctx context.Context) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.closed {
-		return fmt.Errorf("%w: closed", store.ErrUnavailable)
-	}
-	return translate(ctx.Err())
-}
-
-// makeVirtual gives a database that has no district yet a virtual clock.
-func (s *Store) makeVirtual(ctx context.Context) error {
-	return s.write(ctx, func(t *tx) error {
-		var now sql.NullInt64
-		if found, err := t.get(&now, sqlstore.SQLClock); found || err != nil {
-			return err
-		}
-		var d districtRow
-		if found, err := t.get(&d, sqlstore.SQLDistricts); err != nil {
-			return err
-		} else if found {
-			return fmt.Errorf("%w: it has districts already, whose time is real", store.ErrNotVirtual)
-		}
-		_, err := t.exec(sqlNewClock)
-		return err
-	})
 }

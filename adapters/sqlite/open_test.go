@@ -224,7 +224,7 @@ func TestTheNextReleaseBringsAFileUpToDate(t *testing.T) {
 		_, err := s.Commit(ctx, []store.Change{change(uuid.New(), 0, uuid.Nil)})
 		return err
 	}, func(files fs.FS, reading bool) error {
-		c := Config{Path: s.path, steps: sqlstore.Migrations{FS: files}}
+		c := Config{Path: s.path, migrations: sqlstore.Migrations{FS: files}}
 		if reading {
 			c.Mode = ReadOnly
 		}

@@ -2,10 +2,9 @@ package sqlite
 
 import "github.com/motcua/motcua/adapters/internal/sqlstore"
 
-// Every statement this adapter sends, apart from the pragmas of open.go and
-// the migrations. A test explains each: all lead with the district (reference
-// tables have none) and all use an index. Parameters are numbered: ?1 is the
-// district wherever there is one.
+// The statements of this store, apart from the shared ones, pragmas and migrations. ?1 is the
+// district wherever there is one. Tests check that every statement filters by district first,
+// unless its table has none, and uses an index.
 const (
 	sqlTables  = `select name from sqlite_schema where type = 'table' order by name`
 	sqlVersion = `select coalesce(max(version_id), 0) from goose_db_version where is_applied`
@@ -20,10 +19,10 @@ const (
 	sqlRegisterAfter = `select at from register where district_id = ?1 and position > ?2 order by position limit 1`
 	sqlNewRegister   = `insert into register (district_id, position, at, kind, hash, bytes) values (?1, ?2, ?3, ?4, ?5, ?6)`
 
-	sqlSeq        = `select seq from cases where district_id = ?1 and case_id = ?2`
-	sqlCasesNamed = `select ` + sqlstore.CaseColumns + `
+	sqlSeq       = `select seq from cases where district_id = ?1 and case_id = ?2`
+	sqlCasesByID = `select ` + sqlstore.CaseColumns + `
 		from cases where district_id = ?1 and case_id in (select unhex(value) from json_each(?2))`
-	sqlEnding = `select case_id from numbers indexed by numbers_end where district_id = ?1 and number = ?2 and substr(series, length(series) - length(?3) + 1) = ?3
+	sqlCasesByNumberEnd = `select case_id from numbers indexed by numbers_end where district_id = ?1 and number = ?2 and substr(series, length(series) - length(?3) + 1) = ?3
 		order by series desc limit ?4`
 	sqlUpdateCase = `update cases set seq = ?3, at = ?4, outcome = ?5, unit = ?6, officer = ?7, follows = ?8, wake_at = ?9,
 		sweep_at = case when sweep_at > ?4 then coalesce(min(sweep_at, ?10), sweep_at) else ?10 end, doc = ?11
@@ -40,17 +39,17 @@ const (
 	sqlNewEntry = `insert into journal (district_id, case_id, seq, position, command_id, hash, bytes)
 		values (?1, ?2, ?3, ?4, ?5, ?6, ?7)`
 
-	sqlNewPrivate = `insert into private (district_id, case_id, seq, name, salt, value) values (?1, ?2, ?3, ?4, ?5, ?6)`
-	sqlErase      = `delete from private where district_id = ?1 and case_id = ?2`
-	sqlAdopt      = `update district set secret = ?2 where district_id = ?1 and log_size = 0`
-	sqlEraseFound = `delete from private where district_id = ?1 and case_id = ?2 and name >= '@find' and name < '@finf' and (?3 = '' or substr(name, 7) = ?3)`
-	sqlEraseName  = `delete from private where district_id = ?1 and case_id = ?2 and name = ?3`
+	sqlNewPrivate        = `insert into private (district_id, case_id, seq, name, salt, value) values (?1, ?2, ?3, ?4, ?5, ?6)`
+	sqlErase             = `delete from private where district_id = ?1 and case_id = ?2`
+	sqlSetSecret         = `update district set secret = ?2 where district_id = ?1 and log_size = 0`
+	sqlEraseSearchValues = `delete from private where district_id = ?1 and case_id = ?2 and name >= '@find' and name < '@finf' and (?3 = '' or substr(name, 7) = ?3)`
+	sqlEraseName         = `delete from private where district_id = ?1 and case_id = ?2 and name = ?3`
 
 	sqlPutNote   = `insert into note (district_id, district, kind, name, value) values (?1, ?2, ?3, ?4, ?5)`
 	sqlEraseNote = `delete from note where district_id = ?1 and kind = ?2 and name = ?3`
 
-	sqlNewReader = `insert into reader (district_id, reader, position) values (?1, ?2, ?3) on conflict do nothing`
-	sqlSetReader = `update reader set position = ?3 where district_id = ?1 and reader = ?2 and position = ?4`
+	sqlNewCursor = `insert into reader (district_id, reader, position) values (?1, ?2, ?3) on conflict do nothing`
+	sqlSetCursor = `update reader set position = ?3 where district_id = ?1 and reader = ?2 and position = ?4`
 
 	sqlSummarise = `insert into summary (district_id, case_id, seq, edition, again_at, procedure, state, outcome, unit, officer, month, due_at, late_at, settled_at, late, found, opened_at, changed_at, asked)
 		values (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17, ?18, ?19)
@@ -59,11 +58,11 @@ const (
 			month = excluded.month, due_at = excluded.due_at, late_at = excluded.late_at, settled_at = excluded.settled_at, late = excluded.late, found = excluded.found,
 			opened_at = excluded.opened_at, changed_at = excluded.changed_at, asked = excluded.asked
 		where seq <= excluded.seq`
-	// Summaries of cases that are sought: the reader puts other orders in place of opened_at.
-	// Those with such a value are gathered, and of o an index alone is read until a page is full
-	// of them; s has the rest of the row. What too many values share is not gathered: one case
-	// after the other is looked at, and a page is soon full.
-	sqlSought = `with sought as materialized (select case_id from (
+	// Summaries of the cases that match search terms; sqlstore substitutes other orders for
+	// opened_at. The matching cases are collected first. Then only the index of the order is
+	// scanned (o) until the page is full, and s supplies the other columns. If too many values
+	// match, they are not collected: each case is tested in turn, and the page soon fills.
+	sqlSearchSummaries = `with sought as materialized (select case_id from (
 			select case_id from private where district_id = ?1 and name >= '@find' and name < '@finf' and value >= ?18 and value < ?19 union all
 			select case_id from private where district_id = ?1 and name >= '@find' and name < '@finf' and value >= ?20 and value < ?21) limit min(?4 << 9, 10000) + 1)
 		select s.case_id, s.seq, s.edition, s.again_at, s.procedure, s.state, s.outcome, s.unit, s.officer, s.month, s.opened_at, s.changed_at, s.due_at, s.late_at, s.settled_at, s.late, s.found, s.asked
@@ -77,8 +76,8 @@ const (
 		and (?9 = '' or s.state = ?9) and (?10 = '' or s.outcome = ?10) and (?11 is null or s.late_at < ?11) and s.due_at >= ?12 and s.due_at < ?13
 		and s.opened_at >= ?14 and s.opened_at < ?15 and s.changed_at >= ?16 and s.changed_at < ?17
 		order by o.opened_at, o.case_id limit ?4`
-	sqlAsked   = `select case_id, asked from summary indexed by summary_asked where district_id = ?1 and asked <> ''`
-	sqlCounted = `select procedure, month, unit, outcome, found, 1 as cases, settled_at is not null as settled, late as settledlate
+	sqlAwaitingAnswer = `select case_id, asked from summary indexed by summary_asked where district_id = ?1 and asked <> ''`
+	sqlSummaryCount   = `select procedure, month, unit, outcome, found, 1 as cases, settled_at is not null as settled, late as settledlate
 		from summary where district_id = ?1 and case_id = ?2`
 	sqlTally = `insert into tally (district_id, grouping_id, procedure, month, unit, outcome, found, cases, settled, late)
 		values (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)
@@ -98,7 +97,7 @@ const (
 		values (?1, ?2, ?3, ?4, ?5) on conflict do nothing`
 	sqlOtherDefinition = `select count(identity) from definition where procedure = ?1 and version = ?2 and identity <> ?3`
 
-	// What no read meets, for an audit: they scan.
+	// These statements of Check scan whole tables.
 	sqlStrayRegister = `select x'' as case_id, position as seq from register
 		where district_id not in (select district_id from district) order by district_id, position limit 1`
 	sqlStrayCases = `select case_id, seq from cases
@@ -114,10 +113,10 @@ const (
 	sqlStrayDefinition = `select x'' as case_id, 0 as seq
 		from (select max(number) - count(number) as missing, min(number) as least from definition) where missing <> 0 or least <> 1`
 
-	sqlCopy   = `select at, audit from copy where one = 1`
-	sqlDate   = `insert into copy (one, at, audit) values (1, ?1, ?2)`
-	sqlUndate = `delete from copy where one = 1`
+	sqlCopy       = `select at, audit from copy where one = 1`
+	sqlMarkCopy   = `insert into copy (one, at, audit) values (1, ?1, ?2)`
+	sqlUnmarkCopy = `delete from copy where one = 1`
 
-	sqlNewClock  = `insert into clock (one) values (1) on conflict do nothing`
-	sqlLiftClock = `update clock set now = ?1 where one = 1 and (now is null or now < ?1)`
+	sqlNewClock     = `insert into clock (one) values (1) on conflict do nothing`
+	sqlAdvanceClock = `update clock set now = ?1 where one = 1 and (now is null or now < ?1)`
 )

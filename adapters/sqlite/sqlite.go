@@ -1,11 +1,9 @@
-// Package sqlite keeps cases in one SQLite file: the store of a single
-// machine. What it has acknowledged survives kill -9 and power loss (WAL,
-// synchronous FULL), and several processes may share the file.
+// Package sqlite keeps cases in one SQLite file, for a single machine. An acknowledged commit
+// survives kill -9 and power loss (WAL, synchronous FULL). Several processes may share the file.
 //
-// One connection writes, in transactions begun as writers (_txlock=immediate:
-// a transaction that begins as a reader and turns writer fails in spite of
-// the busy timeout), some others read. A copy is made by the engine ([Write] keeps
-// it from being half there), never of the file without its WAL.
+// One connection writes and a small pool reads. Write transactions begin as writers
+// (_txlock=immediate), because upgrading a read transaction fails regardless of the busy timeout.
+// Never back up the file without its WAL: let the engine make a copy, with [WriteAtomically].
 //
 //	s, err := sqlite.Open(ctx, sqlite.Config{Path: "motcua.db", Mode: sqlite.Create})
 //	if err != nil { … }
@@ -19,6 +17,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"strings"
 	"sync"
@@ -39,25 +38,25 @@ var _ store.Store = (*Store)(nil)
 type Store struct {
 	sqlstore.Reader
 	path    string
-	copied  string     // folder of a copy that is read in its stead, "" for none
+	tempDir string     // temporary folder of a copy that is read instead of the file, or ""
 	writer  *sqlx.DB   // nil when opened for reading
-	conn    *sqlx.Conn // its one connection, on which everything is written
+	conn    *sqlx.Conn // the writer's only connection
 	readers *sqlx.DB
 	virtual bool
-	copy    store.Copy // what the file was when it was opened; whoever writes has the token
+	copy    store.Copy // the file's mark as a copy; guarded by writeLock
 	wall    func() time.Time
 
-	token chan struct{} // holds one element while somebody writes
+	writeLock chan struct{} // a mutex that can be waited for with a context
 
 	mu       sync.Mutex
 	prepared map[statementKey]*sqlx.Stmt
 	closed   bool
 }
 
-// Close waits for the write under way, then frees the file.
+// Close waits for a write in progress and closes the file.
 func (s *Store) Close() error {
-	s.token <- struct{}{}
-	defer func() { <-s.token }()
+	s.writeLock <- struct{}{}
+	defer func() { <-s.writeLock }()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.closed {
@@ -76,15 +75,14 @@ func (s *Store) Close() error {
 			errs = append(errs, db.Close())
 		}
 	}
-	errs = append(errs, os.RemoveAll(s.copied))
+	errs = append(errs, os.RemoveAll(s.tempDir))
 	return translate(errors.Join(errs...))
 }
 
-// write runs do in one durable transaction. The context ends the waiting for
-// the writer's turn; a transaction once begun runs to its end, so that a
-// caller who gives up does not tear a batch of others.
+// write runs do in one durable transaction. Cancelling ctx only stops the wait for the write lock.
+// A transaction that has begun runs to its end, so that one caller cannot abort a batch of others.
 func (s *Store) write(ctx context.Context, do func(*tx) error) error {
-	release, err := s.turn(ctx)
+	release, err := s.lockWriter(ctx)
 	if err != nil {
 		return err
 	}
@@ -95,14 +93,14 @@ func (s *Store) write(ctx context.Context, do func(*tx) error) error {
 		return translate(err)
 	}
 	w := &tx{ctx: ctx, s: s}
-	if !s.copy.At.IsZero() { // no more: somebody goes on from it
-		_, err = w.exec(sqlUndate)
+	if !s.copy.At.IsZero() { // the first write removes the mark of a copy
+		_, err = w.exec(sqlUnmarkCopy)
 	}
 	if err == nil {
 		err = do(w)
 	}
 	if err != nil {
-		_ = t.Rollback() // what made it fail says more
+		_ = t.Rollback() // the original error is more useful
 		return translate(err)
 	}
 	if err := t.Commit(); err != nil {
@@ -112,24 +110,24 @@ func (s *Store) write(ctx context.Context, do func(*tx) error) error {
 	return nil
 }
 
-// turn waits until nobody else writes.
-func (s *Store) turn(ctx context.Context) (release func(), err error) {
+// lockWriter takes the write lock.
+func (s *Store) lockWriter(ctx context.Context) (release func(), err error) {
 	if s.conn == nil {
 		return nil, store.ErrReadOnly
 	}
-	if err := s.open(ctx); err != nil {
+	if err := s.checkUsable(ctx); err != nil {
 		return nil, err
 	}
 	select {
-	case s.token <- struct{}{}:
-		return func() { <-s.token }, nil
+	case s.writeLock <- struct{}{}:
+		return func() { <-s.writeLock }, nil
 	case <-ctx.Done():
 		return nil, translate(ctx.Err())
 	}
 }
 
-// tx is a write transaction. Its statements are prepared on the connection,
-// which is inside the transaction while there is one.
+// tx is a write transaction. Its statements are prepared on the writer's connection, on which the
+// transaction runs.
 type tx struct {
 	ctx context.Context
 	s   *Store
@@ -160,7 +158,7 @@ func (t *tx) get(dest any, statement string, args ...any) (bool, error) {
 	return err == nil, err
 }
 
-// get reads one row outside a transaction; ErrNotFound when there is none.
+// get reads one row outside a transaction. It returns ErrNotFound if there is none.
 func (s *Store) get(ctx context.Context, dest any, statement string, args ...any) error {
 	st, err := s.statement(ctx, s.readers, statement)
 	if err != nil {
@@ -217,7 +215,7 @@ type districtRow struct {
 	LeaseUntil   sqlstore.Instant `db:"lease_until"`
 }
 
-// district reads a district's row inside a transaction, where it stays so.
+// district reads a district's row, which cannot change until the transaction ends.
 func (t *tx) district(name string) (districtRow, error) {
 	var d districtRow
 	found, err := t.get(&d, sqlDistrict, name)
@@ -227,20 +225,20 @@ func (t *tx) district(name string) (districtRow, error) {
 	return d, err
 }
 
-// Rows implements [store.Cases], one district after the other.
+// Rows implements [store.Cases] with one statement per district.
 func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
 	ids := map[string][]string{}
 	for _, k := range keys {
 		ids[k.District] = append(ids[k.District], hex.EncodeToString(k.Case[:]))
 	}
-	there := make(map[store.Key]store.Row, len(keys))
-	for district, named := range ids {
-		list, err := json.Marshal(named)
+	byKey := make(map[store.Key]store.Row, len(keys))
+	for district, hexIDs := range ids {
+		list, err := json.Marshal(hexIDs)
 		if err != nil {
 			return nil, err
 		}
 		var found []sqlstore.CaseRow
-		if err := s.all(ctx, &found, sqlCasesNamed, sqlstore.DistrictID(district), string(list)); err != nil {
+		if err := s.all(ctx, &found, sqlCasesByID, sqlstore.DistrictID(district), string(list)); err != nil {
 			return nil, err
 		}
 		for i := range found {
@@ -248,69 +246,38 @@ func (s *Store) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error)
 			if err != nil {
 				return nil, err
 			}
-			there[store.Key{District: district, Case: row.Case}] = row
+			byKey[store.Key{District: district, Case: row.Case}] = row
 		}
 	}
 	rows := make([]store.Row, len(keys))
 	for i, k := range keys {
-		rows[i] = there[k]
+		rows[i] = byKey[k]
 	}
 	return rows, nil
 }
 
-// Lease implements [store.Leases].
-func (s *Store) Lease(ctx context.Context, name string, owner uuid.UUID, life time.Duration) (fence int64, err error) {
-	if err := store.CheckLease(owner, life); err != nil {
-		return 0, err
-	}
-	err = s.write(ctx, func(t *tx) error {
-		d, err := t.district(name)
-		if err != nil {
-			return err
-		}
-		now := s.wallNow()
-		if string(d.LeaseOwner) != string(owner[:]) {
-			if now.Before(d.LeaseUntil.Time) {
-				return fmt.Errorf("district %q: %w", name, store.ErrFenced)
-			}
-			d.Fence++
-		}
-		fence = d.Fence
-		_, err = t.exec(sqlTakeLease, d.ID, fence, owner[:], micros(now.Add(life)))
-		return err
-	})
-	if err != nil {
-		return 0, err
-	}
-	return fence, nil
-}
-
-// wallNow is the wall clock, cut to microseconds.
-func (s *Store) wallNow() time.Time { return s.wall().UTC().Truncate(time.Microsecond) }
-
-// micros writes an instant; the zero time is NULL.
+// micros converts an instant to a parameter; the zero time becomes NULL.
 func micros(t time.Time) sql.NullInt64 {
 	return sql.NullInt64{Int64: t.UnixMicro(), Valid: !t.IsZero()}
 }
 
-// blob writes an id; uuid.Nil is NULL.
-func blob(id uuid.UUID) any {
+// nullableID converts an id to a parameter; uuid.Nil becomes NULL.
+func nullableID(id uuid.UUID) any {
 	if id == uuid.Nil {
 		return nil
 	}
 	return id[:]
 }
 
-// bytesOf writes bytes that are not nullable.
-func bytesOf(b []byte) []byte {
+// notNull converts nil, which would become NULL, to an empty slice.
+func notNull(b []byte) []byte {
 	if b == nil {
 		return []byte{}
 	}
 	return b
 }
 
-// translate turns what the driver says into the errors of the port, once.
-// What is one already stays as it is.
+// translate wraps a driver error in an error of package store, unless it already is one.
 func translate(err error) error {
 	if err == nil || store.IsStoreError(err) {
 		return err
@@ -335,4 +302,22 @@ func translate(err error) error {
 
 func isContextError(err error) bool {
 	return errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
+}
+
+// sortableInstant converts an instant to a parameter; the zero time sorts before all others.
+func sortableInstant(t time.Time) any {
+	if t.IsZero() {
+		return int64(math.MinInt64)
+	}
+	return t.UnixMicro()
+}
+
+// checkUsable fails if the store is closed or ctx has ended.
+func (s *Store) checkUsable(ctx context.Context) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.closed {
+		return fmt.Errorf("%w: closed", store.ErrUnavailable)
+	}
+	return translate(ctx.Err())
 }

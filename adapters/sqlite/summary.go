@@ -2,10 +2,7 @@ package sqlite
 
 import (
 	"context"
-	"errors"
-	"math"
 	"strings"
-	"time"
 
 	"github.com/motcua/motcua/adapters/internal/sqlstore"
 	"github.com/motcua/motcua/engine/store"
@@ -19,7 +16,7 @@ func (s *Store) Summarise(ctx context.Context, name, reader string, from, to int
 	return s.write(ctx, func(t *tx) error {
 		d, err := t.district(name)
 		if err == nil && from != to {
-			err = t.move(d, reader, from, to)
+			err = t.moveCursor(d, reader, from, to)
 		}
 		if err != nil {
 			return err
@@ -28,18 +25,19 @@ func (s *Store) Summarise(ctx context.Context, name, reader string, from, to int
 		for i := range rows {
 			r := &rows[i]
 			var old store.Count
-			if _, err := t.get(&old, sqlCounted, d.ID, r.Case[:]); err != nil {
+			if _, err := t.get(&old, sqlSummaryCount, d.ID, r.Case[:]); err != nil {
 				return err
 			}
-			n, err := t.exec(sqlSummarise, d.ID, r.Case[:], r.Seq, r.Edition, sqlstore.OrNever(r.RefreshAt).UnixMicro(), r.Procedure, r.State, r.Outcome,
-				r.Unit, r.Officer, r.Month, sqlstore.OrNever(r.Due).UnixMicro(), micros(r.Late), micros(r.Settled), r.SettledLate, r.Found,
+			n, err := t.exec(sqlSummarise, d.ID, r.Case[:], r.Seq, r.Edition, sqlstore.OrNever(r.RefreshAt).UnixMicro(),
+				r.Procedure, r.State, r.Outcome, r.Unit, r.Officer, r.Month,
+				sqlstore.OrNever(r.Due).UnixMicro(), micros(r.Late), micros(r.Settled), r.SettledLate, r.Found,
 				r.Opened.UnixMicro(), r.Changed.UnixMicro(), r.AwaitsAnswerFrom)
 			if err != nil {
 				return err
 			}
-			if n > 0 { // the one there was is not of a later entry
-				add(changes, r.Group(), r.Count(), 1)
-				add(changes, old.Group, old, -1)
+			if n > 0 { // the stored row was not newer
+				addCount(changes, r.Group(), r.Count(), 1)
+				addCount(changes, old.Group, old, -1)
 			}
 		}
 		return t.tally(d.ID, changes)
@@ -67,19 +65,18 @@ func summariesStatement(q *store.SummaryQuery) string {
 	return strings.Replace(sqlstore.SQLSummaries, "summary where", "summary indexed by "+index, 1)
 }
 
-// add adds n times a count to that of a group.
-func add(to map[store.Group]store.Count, g store.Group, c store.Count, n int64) {
+// addCount adds n times c to the count of group g.
+func addCount(to map[store.Group]store.Count, g store.Group, c store.Count, n int64) {
 	sum := to[g]
 	to[g] = store.Count{Cases: sum.Cases + n*c.Cases, Settled: sum.Settled + n*c.Settled, SettledLate: sum.SettledLate + n*c.SettledLate}
 }
 
-// tally adds changes, told by all there is to group by, to the counts of each
-// grouping.
+// tally adds changes, keyed by the finest grouping, to the counts of every stored grouping.
 func (t *tx) tally(district int64, changes map[store.Group]store.Count) error {
 	for id, by := range store.StoredGroupings {
 		sums := map[store.Group]store.Count{}
 		for g, c := range changes {
-			add(sums, by.Reduce(g), c, 1)
+			addCount(sums, by.Reduce(g), c, 1)
 		}
 		for g, c := range sums {
 			if c == (store.Count{}) {
@@ -91,44 +88,4 @@ func (t *tx) tally(district int64, changes map[store.Group]store.Count) error {
 		}
 	}
 	return nil
-}
-
-// moveSweeps implements [sqlstore.Dialect.MoveSweeps] in one short transaction.
-func (s *Store) moveSweeps(ctx context.Context, name string, cases []sqlstore.SweptRow) error {
-	if s.conn == nil {
-		return nil
-	}
-	return s.write(ctx, func(t *tx) error {
-		for i := range cases {
-			if _, err := t.exec(sqlMoveSweep, sqlstore.DistrictID(name), cases[i].CaseID.UUID[:], cases[i].Seq); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-}
-
-// NextSweeps implements [store.Timers].
-func (s *Store) NextSweeps(ctx context.Context, sweeps []store.Sweep) ([]time.Time, error) {
-	next := make([]time.Time, len(sweeps))
-	for i, w := range sweeps {
-		var at int64
-		err := s.get(ctx, &at, sqlNextSweep, sqlstore.DistrictID(w.District), instantOf(w.After.At), w.After.Case[:])
-		if errors.Is(err, store.ErrNotFound) {
-			continue
-		}
-		if err != nil {
-			return nil, err
-		}
-		next[i] = time.UnixMicro(at).UTC()
-	}
-	return next, nil
-}
-
-// instantOf writes an instant; the zero time lies before all others.
-func instantOf(t time.Time) any {
-	if t.IsZero() {
-		return int64(math.MinInt64)
-	}
-	return t.UnixMicro()
 }

@@ -11,31 +11,31 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Migrations are the SQL files of a store in the folder migration, numbered from 1. A released step
-// never changes. A later step keeps whatever the previous release uses, because nodes of that
+// Migrations are a store's SQL files in the folder migration, numbered from 1. A released migration
+// never changes. A later one keeps whatever the previous release uses, because nodes of that
 // release may keep working while it is applied.
 type Migrations struct{ fs.FS }
 
-// Count is how many steps there are.
-func (s Migrations) Count() (int64, error) {
-	files, err := fs.Glob(s, "migration/*.sql")
+// Count returns the number of migrations.
+func (m Migrations) Count() (int64, error) {
+	files, err := fs.Glob(m, "migration/*.sql")
 	return int64(len(files)), err
 }
 
-// IsComplete reports whether a database in which so many steps are done lacks none.
-// ErrNewer: it has more than there are here.
-func (s Migrations) IsComplete(done int64) (bool, error) {
-	known, err := s.Count()
+// IsComplete reports whether a database with done migrations applied is up to date. It returns
+// ErrNewer if the database has more than this program knows.
+func (m Migrations) IsComplete(done int64) (bool, error) {
+	known, err := m.Count()
 	if err == nil && done > known {
 		err = fmt.Errorf("%w: %d steps are done on its schema, this one knows %d", store.ErrNewer, done, known)
 	}
 	return done == known, err
 }
 
-// Apply does the steps that are left, each in a transaction of its own, so that whatever was
-// interrupted is finished by the next.
-func (s Migrations) Apply(ctx context.Context, dialect goose.Dialect, db *sql.DB, options ...goose.ProviderOption) error {
-	files, err := fs.Sub(s, "migration")
+// Apply applies the pending migrations, each in its own transaction, so that the next call finishes
+// an interrupted run.
+func (m Migrations) Apply(ctx context.Context, dialect goose.Dialect, db *sql.DB, options ...goose.ProviderOption) error {
+	files, err := fs.Sub(m, "migration")
 	if err != nil {
 		return err
 	}

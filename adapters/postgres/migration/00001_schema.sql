@@ -1,11 +1,10 @@
--- The application role; districts with their registers; cases with their journals;
--- and what belongs to no district. district_id is computed from the name and leads
--- every key. Instants are timestamptz, cut to microseconds by whoever sends them.
+-- The application role, districts with their registers, cases with their journals, and tables that
+-- belong to no district. district_id is derived from the name and begins every key. Instants are
+-- timestamptz, truncated to microseconds by the sender.
 --
--- The role belongs to the whole server, so several databases share it; whoever
--- runs the migrations must be able to act as it. A server on which the owner may
--- not make roles needs it made by hand before:
---   create role motcua_app nologin; grant motcua_app to <owner>;
+-- Roles are server-wide, so several databases share motcua_app, and the owner must be a member of
+-- it. If the owner may not create roles, an administrator runs this first:
+--	create role motcua_app nologin; grant motcua_app to <owner>;
 
 -- +goose Up
 -- +goose StatementBegin
@@ -29,7 +28,7 @@ end
 $$;
 -- +goose StatementEnd
 grant usage on schema motcua to motcua_app;
--- Tells this schema from those made by steps that are no longer these.
+-- The edition counts changes to existing migrations.
 comment on schema motcua is 'motcua, edition 11';
 
 create table motcua.district (
@@ -41,7 +40,7 @@ create table motcua.district (
     fence         bigint not null default 0,
     lease_owner   uuid,
     lease_until   timestamptz,
-    -- The key of handles. Roles for reports are not to read this column.
+    -- The key of handles. Reporting roles must not be able to read this column.
     secret        bytea  not null default decode(replace(gen_random_uuid()::text || gen_random_uuid()::text, '-', ''), 'hex')
 ) with (fillfactor = 10); -- one row, updated by every commit
 
@@ -55,7 +54,7 @@ create table motcua.register (
     primary key (district_id, position)
 );
 
--- How far the readers of a district's log have come.
+-- The cursors of the readers of a district's log.
 create table motcua.reader (
     district_id bigint not null,
     reader      text   not null collate "C",
@@ -63,11 +62,10 @@ create table motcua.reader (
     primary key (district_id, reader)
 );
 
--- A case row is a cache of the fold over its journal, sweep_at aside: the lazy
--- bound of wake_at that sweeps read. The exact wake stands in no index, so that a
--- later one costs none. The indexes beside the key are partial: no look-up by the
--- key alone can be planned over them, which on tables still empty would seem as
--- cheap.
+-- A case row caches the fold of its journal. sweep_at is the exception: it is a lazily updated
+-- lower bound of wake_at, which sweeps read. wake_at is not indexed, so postponing it updates no
+-- index. The secondary indexes are partial, so that a lookup by primary key cannot be planned over
+-- them; on empty tables they would look just as cheap.
 create table motcua.cases (
     district_id bigint      not null,
     case_id     uuid        not null,
@@ -89,7 +87,7 @@ create index cases_sweep on motcua.cases (district_id, sweep_at, case_id) where 
 create index cases_unit on motcua.cases (district_id, unit, case_id) where unit <> '';
 create index cases_follows on motcua.cases (district_id, follows, case_id) where follows is not null;
 
--- The cases of the series that are counted here, without a gap.
+-- The numbers that the store has assigned, without gaps.
 create table motcua.numbers (
     district_id bigint not null,
     series      text   not null collate "C",
@@ -98,7 +96,7 @@ create table motcua.numbers (
     primary key (district_id, series, number)
 );
 
--- As people read it: no look-up by the key can be planned over an expression.
+-- An expression index, so that a lookup by primary key cannot be planned over it.
 create index numbers_end on motcua.numbers (district_id, lpad(number::text, 4, '0'), series);
 
 create table motcua.journal (
@@ -112,14 +110,12 @@ create table motcua.journal (
     primary key (district_id, case_id, seq)
 ) with (autovacuum_vacuum_insert_scale_factor = 0.02, autovacuum_analyze_scale_factor = 0.02);
 
--- The index on command ids stays: with ids in the order of time (UUID v7) its
--- cost is flat in history. Batches of 64 changes of one entry, at 200,000 and
--- 2,000,000 entries: 1,589 and 1,588 B of WAL a change, 3,630 and 4,981 changes
--- per second with it; 1,468 and 1,410 B, 4,345 and 4,844 per second without it,
--- replays being looked up along their case, on a busy machine. Random ids touch
--- it everywhere: 1,993 B at 200,000. Without it nothing would keep a command
--- unique in its district, nor find it by its id alone. BenchmarkHistory measures
--- it.
+-- journal_command keeps a command id unique in its district and finds it by id alone. With
+-- time-ordered ids (UUID v7) its cost does not grow with the journal. BenchmarkHistory, on a busy
+-- machine, with batches of 64 one-entry changes, at 200,000 and 2,000,000 entries:
+--	with the index:  1,589 and 1,588 B of WAL per change, 3,630 and 4,981 changes per second
+--	without it:      1,468 and 1,410 B, 4,345 and 4,844 per second (replays looked up by case)
+--	with random ids: 1,993 B at 200,000
 create unique index journal_position on motcua.journal (district_id, position);
 create unique index journal_command on motcua.journal (district_id, command_id) where command_id is not null;
 
@@ -136,15 +132,14 @@ create table motcua.private (
 create index private_handle on motcua.private (district_id, value, case_id) where name = '@handle';
 create index private_found on motcua.private (district_id, value, case_id) where name >= '@find' and name < '@finf';
 
--- What lists and reports ask of a case, kept by a reader. It can be emptied at any
--- time, with the cursor of that reader. A month is the local one of the opening;
--- late_at is after which an office is late; found has the ids of indicators.
+-- One row per case for lists and reports, maintained by a reader. The table can be emptied at any
+-- time, together with that reader's cursor. See store.Summary for the columns.
 create table motcua.summary (
     district_id bigint      not null,
     case_id     uuid        not null,
-    seq         bigint      not null, -- of the last entry it speaks of
-    edition     bigint      not null, -- of the functions that made it
-    again_at    timestamptz not null, -- when they are to make it again; the end of the year 9999 for never
+    seq         bigint      not null, -- of the last entry summarised
+    edition     bigint      not null, -- of the code that computed the row
+    again_at    timestamptz not null, -- when to recompute it; the end of the year 9999 for never
     procedure   text        not null,
     state       text        not null,
     outcome     text        not null,
@@ -153,12 +148,12 @@ create table motcua.summary (
     month       text        not null,
     opened_at   timestamptz not null,
     changed_at  timestamptz not null,
-    due_at      timestamptz not null, -- likewise
+    due_at      timestamptz not null, -- the end of the year 9999 for none
     late_at     timestamptz,
     settled_at  timestamptz,
-    late        boolean     not null, -- when it was settled
+    late        boolean     not null, -- whether it was settled late
     found       text        not null,
-    asked       text        not null, -- who is still to say what happened
+    asked       text        not null, -- who owes an answer to a finding
     primary key (district_id, case_id)
 ) with (fillfactor = 80);
 
@@ -170,24 +165,24 @@ create index summary_late on motcua.summary (district_id, late_at) where outcome
 create index summary_due on motcua.summary (district_id, due_at, case_id) where outcome = '';
 create index summary_asked on motcua.summary (district_id) where asked <> '';
 
--- How many summaries are alike, for each way of grouping them: what is not grouped
--- by is ''. It changes with the summaries and says nothing that time alone changes.
+-- Counts of summaries for each stored grouping; a column that is not grouped by is ''. They change
+-- with the summaries, and hold nothing that time alone changes.
 create table motcua.tally (
     district_id bigint  not null,
-    grouping_id integer not null, -- an index of store.Groupings
+    grouping_id integer not null, -- index into store.StoredGroupings
     procedure   text    not null,
     month       text    not null,
     unit        text    not null,
     outcome     text    not null,
     found       text    not null,
     cases       bigint  not null,
-    settled     bigint  not null, -- of them
-    late        bigint  not null, -- of these, when they were settled
+    settled     bigint  not null, -- cases that are settled
+    late        bigint  not null, -- cases that were settled late
     primary key (district_id, grouping_id, procedure, month, unit, outcome, found)
 ) with (fillfactor = 50);
 
--- What lies beside the register of a district, in no hash, to be replaced and
--- erased. The district may be one that is still to come, so its name stands here.
+-- District data that is not hashed and can be replaced or erased. The district need not exist yet,
+-- so its name is repeated here.
 create table motcua.note (
     district_id bigint not null,
     district    text   not null collate "C",
@@ -198,7 +193,7 @@ create table motcua.note (
 );
 
 create table motcua.definition (
-    number    bigint not null unique, -- order of being put
+    number    bigint not null unique, -- insertion order
     procedure text   not null,
     version   text   not null,
     identity  bytea  not null,
@@ -207,7 +202,7 @@ create table motcua.definition (
     primary key (identity, wording)
 );
 
--- One row, locked by whoever puts a definition.
+-- One row, which define_v1 locks.
 create table motcua.catalogue (
     one  integer primary key check (one = 1),
     size bigint  not null
@@ -221,7 +216,7 @@ create table motcua.clock (
     now timestamptz
 );
 
--- Roles for reports see no row of a district until they get a policy of their own.
+-- Row-level security hides all district rows from a reporting role until it gets its own policy.
 grant select on all tables in schema motcua to motcua_app;
 
 alter table motcua.district enable row level security;

@@ -1,23 +1,21 @@
--- What the application may do is call these functions: they write, it reads.
+-- The application role writes only through these functions.
 --
--- The commit of a batch: one call, one transaction. Changes are numbered from
--- 1. a_end cuts the batch into segments in which no case and no command comes
--- twice; segments are done one after the other, so a batch is answered as if
--- its changes had come one by one.
+-- commit_v1 commits a batch in one call and one transaction. Changes are numbered from 1. a_end
+-- splits the batch into segments in which no case and no command id repeats. Segments run in order,
+-- so the outcomes are the same as if the changes had arrived one by one.
 --
--- o_kind: 1 won, 2 replayed, 3 conflict, 4 unknown district, 5 fence lost; one
--- element of each array for each change.
+-- Each output array has one element per change. o_kind is 1 won, 2 replayed, 3 conflict, 4 unknown
+-- district or 5 fence lost.
 --
--- Each statement sees what was committed before it began, and all that write a
--- district hold its row: what the look reads after the first statement stays
--- so, places of rows included, until the end. That needs read committed.
--- Subqueries with limit 1 keep the planner from turning a join round on tables
--- that were empty when it looked. Arrays are unnested in select lists, which
--- stores no rows in between as it would in from.
+-- Every writer locks the district's row, and under read committed each statement sees all earlier
+-- commits. So whatever is read after taking that lock, including ctids, stays valid to the end.
+-- Subqueries with "limit 1" keep the planner from reversing a join on tables that were empty at
+-- planning time. Arrays are unnested in select lists, because in "from" the rows would be
+-- materialised.
 --
--- What sets cost to begin with is more than a change alone is worth. If nothing
--- speaks against it and its case is there, it is written by key, ahead of all
--- that; else nothing was written, and the look says what it is.
+-- The set-based statements have a start-up cost that is too high for a single change. So a batch of
+-- one first tries a fast path by primary key. If that does not win, it has written nothing, and the
+-- general path finds the outcome.
 
 -- +goose Up
 -- +goose StatementBegin
@@ -40,19 +38,19 @@ as $$
 declare
     lo bigint := 1;
     hi bigint;
-    kinds bigint[];     -- of the changes of a segment, as below
-    seqs bigint[];      -- where their cases stand
-    positions bigint[]; -- of the first entries of those that win
-    registers bigint[]; -- last positions of their districts' registers
-    given bigint[];     -- numbers of the cases that they open, in their series
-    places tid[];       -- rows of their cases
-    homes tid[];        -- rows of their districts
+    kinds bigint[];     -- o_kind of each change in the segment
+    seqs bigint[];      -- current seq of each case
+    positions bigint[]; -- position of the first entry, if the change wins
+    registers bigint[]; -- last register position of each district
+    given bigint[];     -- count in the series, if the change opens a case
+    places tid[];       -- ctid of each case
+    homes tid[];        -- ctid of each district
     wins bigint;
     opens bigint;       -- wins that open their case
     moved bigint;
-    home record;        -- the district of a change alone
-    sweep timestamptz;  -- its sweep bound
-    counted bigint;     -- its number, if it opens a case
+    home record;        -- fast path: the district
+    sweep timestamptz;  -- fast path: the sweep bound
+    counted bigint;     -- fast path: the count, if the change opens a case
 begin
     if current_setting('transaction_isolation') <> 'read committed' then
         raise exception 'commit_v1 needs read committed' using errcode = 'MC001';
@@ -103,8 +101,7 @@ begin
     end if;
     perform 1 from district d where d.district_id = any (a_district) order by d.district_id for no key update;
     foreach hi in array a_end loop
-        -- The look. Replays come before everything else that could be said of a
-        -- change. The place in the district's log is given here, under its row.
+        -- Decide each outcome, replays first, and assign log positions under the district's lock.
         select array_agg(r.kind), array_agg(r.seq), array_agg(r.position), array_agg(r.register), array_agg(r.place), array_agg(r.home),
             count(r.n) filter (where r.kind = 1), count(r.n) filter (where r.kind = 1 and r.seq = 0)
         into kinds, seqs, positions, registers, places, homes, wins, opens
@@ -118,7 +115,7 @@ begin
                         when d.fence is null then 4
                         when u.fence not in (0, d.fence) then 5
                         when u.expect <> coalesce(c.seq, 0) or u.since <> c.at or u.register > d.register_size
-                            or u.register < d.register_size and ( -- does what was not known lie before the last entry?
+                            or u.register < d.register_size and ( -- is the first unknown record older than the last entry?
                                 select r.at < u.at from register r where r.district_id = u.district_id and r.position = u.register + 1) then 3
                         else 1 end::bigint as kind
                 from (
@@ -136,7 +133,7 @@ begin
 
         given := array_fill(0::bigint, array[cardinality(kinds)]);
         if opens > 0 then
-            -- Openings of one series follow each other in the order of the log.
+            -- Openings in one series are numbered in log order.
             select array_agg(case when u.counts then coalesce(k.number, 0) + u.nth else u.number end order by u.n) into given
             from (
                 select q.n, q.district_id, q.series, q.number, q.counts, row_number() over (partition by q.district_id, q.series, q.counts order by q.n) as nth
@@ -232,14 +229,15 @@ $$;
 -- +goose StatementEnd
 
 -- +goose StatementBegin
--- o_kind: 1 appended, 2 not at a_expect but at o_size, 3 before o_at, 4 the name of another district.
+-- o_kind: 1 appended, 2 the register ends at o_size instead of a_expect, 3 a record is older than
+-- o_at, 4 the id belongs to another district.
 create function motcua.append_v1(
     a_district bigint, a_name text, a_expect bigint, a_at timestamptz[], a_kind text[], a_hash bytea[], a_bytes bytea[]
 ) returns table (o_kind integer, o_size bigint, o_at timestamptz)
 language plpgsql volatile security definer set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off as $$
 declare
     d record;
-    back timestamptz; -- what a record that runs backwards follows
+    back timestamptz; -- the instant before the first record that goes back in time
 begin
     select k.name, k.register_size, k.last_at into d from district k where k.district_id = a_district for no key update;
     if not found and a_expect > 0 then
@@ -294,9 +292,8 @@ $$;
 -- +goose StatementEnd
 
 -- +goose StatementBegin
--- Keeps summaries with their tally, and moves a cursor as cursor_v1 does, whose
--- answer it gives: unless that is 1 nothing is kept. With a_from equal to a_to no
--- cursor is moved.
+-- Writes summaries, updates their tally, and moves a cursor unless a_from equals a_to. It returns
+-- what cursor_v1 does, and writes nothing unless that is 1.
 create function motcua.summarise_v1(a_district bigint, a_reader text, a_from bigint, a_to bigint,
     s_case uuid[], s_seq bigint[], s_edition bigint[], s_again timestamptz[], s_procedure text[], s_state text[], s_outcome text[],
     s_unit text[], s_officer text[], s_month text[], s_due timestamptz[], s_late timestamptz[],
@@ -346,8 +343,8 @@ $$;
 -- +goose StatementEnd
 
 -- +goose StatementBegin
--- The fence; 0 while another owner holds the lease, -1 in an unknown district.
--- a_life is in microseconds, by the clock of this server.
+-- Returns the fence, 0 while another owner holds the lease, or -1 for an unknown district. a_life
+-- is in microseconds, by this server's clock.
 create function motcua.lease_v1(a_district bigint, a_owner uuid, a_life bigint) returns bigint
 language plpgsql volatile security definer set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off as $$
 declare
@@ -356,7 +353,7 @@ declare
 begin
     select k.fence, k.lease_owner, k.lease_until into d from district k where k.district_id = a_district;
     if d.lease_owner <> a_owner and clock_timestamp() < d.lease_until then
-        return 0; -- whoever only looks locks nothing, and writes nothing
+        return 0; -- polling for a held lease takes no lock
     end if;
     select k.fence, k.lease_owner, k.lease_until into d from district k where k.district_id = a_district for no key update;
     if not found then
@@ -377,7 +374,7 @@ $$;
 -- +goose StatementEnd
 
 -- +goose StatementBegin
--- Moves the sweep bound of cases to their wakes, unless a case has changed.
+-- Moves the sweep bounds of cases to their wake times, unless a case has changed.
 create function motcua.sweep_v1(a_district bigint, a_case uuid[], a_seq bigint[]) returns void
 language plpgsql volatile security definer set search_path = pg_catalog, motcua, pg_temp
 set plan_cache_mode = force_generic_plan
@@ -400,7 +397,7 @@ $$;
 -- +goose StatementEnd
 
 -- +goose StatementBegin
--- Removes the values of these names, or all if there is none, and counts them.
+-- Removes the named values, or all if no name is given, and returns their number.
 create function motcua.erase_v1(a_district bigint, a_case uuid, a_name text[]) returns bigint
 language plpgsql volatile security definer set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off as $$
 declare
@@ -418,7 +415,7 @@ $$;
 -- +goose StatementEnd
 
 -- +goose StatementBegin
--- Gives a district a secret: 1 done, 2 it has entries, 4 unknown district.
+-- Sets a district's secret: 1 done, 2 it has entries, 4 unknown district.
 create function motcua.adopt_v1(a_district bigint, a_secret bytea) returns integer
 language plpgsql volatile security definer set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off as $$
 begin
@@ -433,8 +430,8 @@ $$;
 -- +goose StatementEnd
 
 -- +goose StatementBegin
--- Writes notes in place of those of the same kind and name; one without a value
--- erases. Names are written in order, so that two callers do not wait for each other.
+-- Writes or replaces notes; a null value erases. Rows are written in sorted order, so that two
+-- callers do not deadlock.
 create function motcua.note_v1(a_district bigint, a_called text, a_kind text[], a_name text[], a_value bytea[]) returns void
 language plpgsql volatile security definer set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off as $$
 begin
@@ -449,8 +446,8 @@ $$;
 -- +goose StatementEnd
 
 -- +goose StatementBegin
--- Keeps definitions; false, and none is kept, if a procedure and version is there with
--- another identity.
+-- Stores definitions. Returns false and stores none if a procedure and version exists with another
+-- identity.
 create function motcua.define_v1(a_procedure text[], a_version text[], a_identity bytea[], a_wording bytea[], a_source bytea[]) returns boolean
 language plpgsql volatile security definer set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off as $$
 declare
@@ -476,7 +473,7 @@ $$;
 -- +goose StatementEnd
 
 -- +goose StatementBegin
--- Moves a virtual clock forward; false where there is none.
+-- Moves a virtual clock forward. Returns false if the clock is real.
 create function motcua.advance_v1(a_to timestamptz) returns boolean
 language plpgsql volatile security definer set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off as $$
 begin
@@ -487,8 +484,7 @@ $$;
 -- +goose StatementEnd
 
 -- +goose StatementBegin
--- Gives a database that has no district a virtual clock; false where a
--- district lives in real time already.
+-- Gives a database a virtual clock. Returns false if it already has districts on a real clock.
 create function motcua.virtual_v1() returns boolean
 language plpgsql volatile security definer set search_path = pg_catalog, motcua, pg_temp set enable_seqscan = off set jit = off as $$
 begin
@@ -506,10 +502,10 @@ $$;
 -- +goose StatementEnd
 
 -- +goose StatementBegin
--- What keeps dead rows from being removed, the oldest of each kind: since when,
--- or, of what bears no instant, the transaction it holds on to. It says no more
--- than that of other users' sessions, of which the application sees nothing by
--- itself; nor does the owner unless it may read all statistics (o_seen).
+-- Lists what keeps dead rows from being removed: the oldest session and prepared transaction with
+-- their start times, and slots and standbys with the transaction they hold. It reveals no more than
+-- that about other users' sessions, which the application cannot see by itself. o_seen is false if
+-- the owner cannot see them either, for lack of pg_read_all_stats.
 create function motcua.health_v1() returns table (o_what text, o_since timestamptz, o_holds text, o_now timestamptz, o_seen boolean)
 language sql volatile security definer set search_path = pg_catalog, pg_temp as $$
     select w.what, w.since, w.holds, clock_timestamp(), pg_has_role(current_user, 'pg_read_all_stats', 'usage')

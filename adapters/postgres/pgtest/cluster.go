@@ -22,25 +22,24 @@ import (
 	_ "github.com/lib/pq" // the driver "postgres"
 )
 
-// ErrMissing: PostgreSQL is not installed here, or nobody here may run it.
+// ErrMissing means that PostgreSQL is not installed, or may not be run here.
 var ErrMissing = errors.New("no PostgreSQL on this machine")
 
-// Cluster is a server of its own. It runs as the user postgres when the
-// process runs as root, which PostgreSQL refuses to do.
+// Cluster is a throw-away server with its own folder and loopback port. PostgreSQL refuses to run
+// as root, so under root it runs as the user postgres.
 type Cluster struct {
-	port int
-	dir  string
-	bin  string
-	as   *syscall.Credential
-	keep io.WriteCloser // the keeper's input: closing it ends the server
-	said *bufio.Reader  // its answers
-	done chan error
+	port   int
+	dir    string
+	bin    string
+	user   *syscall.Credential
+	stdin  io.WriteCloser // the supervisor's input; closing it ends the server
+	stdout *bufio.Reader  // the supervisor's output
+	done   chan error
 }
 
-// keeper runs the server as its child and does as it is told, a word a line.
-// When its input ends, because the test has ended in whatever way, it stops
-// the server and removes the files.
-const keeper = `
+// supervisor is a script that runs the server and takes one command per line. Its input ends when
+// this process does, however that happens; it then stops the server and removes the files.
+const supervisor = `
 start() { "$1/postgres" -D "$2/data" >>"$2/log" 2>&1 </dev/null & pid=$!; }
 stop() { kill -"$1" $pid 2>/dev/null; wait $pid; }
 while read -r word; do
@@ -55,8 +54,8 @@ stop QUIT
 rm -rf "$2"
 `
 
-// settings are put behind what initdb wrote: nothing that makes it less safe.
-const settings = `
+// baseSettings are appended to the defaults of initdb. None of them weakens durability.
+const baseSettings = `
 listen_addresses = '127.0.0.1'
 port = %d
 unix_socket_directories = '%s'
@@ -67,16 +66,16 @@ log_min_messages = warning
 log_min_error_statement = panic
 `
 
-// NewCluster makes a cluster and starts it, with these lines at the end of its
-// settings. Close ends it; the end of the process does so too.
+// NewCluster creates and starts a cluster, with lines appended to its configuration. It lasts until
+// Close or the end of the process.
 func NewCluster(lines ...string) (*Cluster, error) {
-	bin, err := binaries()
+	bin, err := findBinaries()
 	if err != nil {
 		return nil, err
 	}
 	c := &Cluster{bin: bin, done: make(chan error, 1)}
 	if os.Getuid() == 0 {
-		if c.as, err = serverUser(); err != nil {
+		if c.user, err = serverUser(); err != nil {
 			return nil, err
 		}
 	}
@@ -84,15 +83,15 @@ func NewCluster(lines ...string) (*Cluster, error) {
 		_ = os.RemoveAll(c.dir)
 		return nil, err
 	}
-	if err := c.run(); err != nil {
+	if err := c.startSupervisor(); err != nil {
 		_ = os.RemoveAll(c.dir)
 		return nil, err
 	}
 	return c, c.Start()
 }
 
-// binaries finds the newest installed version.
-func binaries() (string, error) {
+// findBinaries returns the folder of the newest installed version.
+func findBinaries() (string, error) {
 	found, err := filepath.Glob("/usr/lib/postgresql/*/bin/initdb")
 	if err != nil {
 		return "", err
@@ -110,7 +109,7 @@ func binaries() (string, error) {
 	return filepath.Dir(slices.MaxFunc(found, func(a, b string) int { return version(a) - version(b) })), nil
 }
 
-// serverUser is who runs a server for root: postgres. ErrMissing if there is none.
+// serverUser returns the user postgres, or ErrMissing.
 func serverUser() (*syscall.Credential, error) {
 	u, err := user.Lookup("postgres")
 	if err != nil {
@@ -124,13 +123,13 @@ func serverUser() (*syscall.Credential, error) {
 	return &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}, err
 }
 
-// init makes the folder and the cluster's files in it.
+// init creates the cluster's folder and files.
 func (c *Cluster) init(lines []string) (err error) {
 	if c.dir, err = os.MkdirTemp("", "motcua-postgres-"); err != nil {
 		return err
 	}
-	if c.as != nil {
-		if err := os.Chown(c.dir, int(c.as.Uid), int(c.as.Gid)); err != nil {
+	if c.user != nil {
+		if err := os.Chown(c.dir, int(c.user.Uid), int(c.user.Gid)); err != nil {
 			return err
 		}
 	}
@@ -146,7 +145,7 @@ func (c *Cluster) init(lines []string) (err error) {
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(f, settings+strings.Join(lines, "\n")+"\n", c.port, c.dir)
+	_, err = fmt.Fprintf(f, baseSettings+strings.Join(lines, "\n")+"\n", c.port, c.dir)
 	return errors.Join(err, f.Close())
 }
 
@@ -156,45 +155,44 @@ func (c *Cluster) command(name string, args ...string) *exec.Cmd {
 	}
 	cmd := exec.Command(name, args...)
 	cmd.Dir = c.dir
-	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: c.as}
+	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: c.user}
 	return cmd
 }
 
-// run starts the keeper.
-func (c *Cluster) run() error {
-	cmd := c.command("/bin/sh", "-c", keeper, "sh", c.bin, c.dir)
-	cmd.SysProcAttr.Setpgid = true // an interrupt of the test is not the server's
-	keep, err := cmd.StdinPipe()
+func (c *Cluster) startSupervisor() error {
+	cmd := c.command("/bin/sh", "-c", supervisor, "sh", c.bin, c.dir)
+	cmd.SysProcAttr.Setpgid = true // keep the test's interrupt from reaching the server
+	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		return err
 	}
-	said, err := cmd.StdoutPipe()
+	stdout, err := cmd.StdoutPipe()
 	if err != nil {
 		return err
 	}
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	c.keep, c.said = keep, bufio.NewReader(said)
-	pipes = append(pipes, c.keep)
+	c.stdin, c.stdout = stdin, bufio.NewReader(stdout)
+	pipes = append(pipes, c.stdin)
 	go func() { c.done <- cmd.Wait() }()
 	return nil
 }
 
-// pipes keeps the inputs of keepers from being collected, and so closed.
+// pipes keeps the supervisors' inputs from being garbage collected, which would close them.
 var pipes []io.WriteCloser
 
-func (c *Cluster) tell(word string) error {
-	if _, err := fmt.Fprintln(c.keep, word); err != nil {
+func (c *Cluster) send(word string) error {
+	if _, err := fmt.Fprintln(c.stdin, word); err != nil {
 		return err
 	}
-	_, err := c.said.ReadString('\n')
+	_, err := c.stdout.ReadString('\n')
 	return err
 }
 
 // Start starts the server and waits until it answers.
 func (c *Cluster) Start() error {
-	if err := c.tell("start"); err != nil {
+	if err := c.send("start"); err != nil {
 		return err
 	}
 	var err error
@@ -207,21 +205,20 @@ func (c *Cluster) Start() error {
 	return fmt.Errorf("the server does not answer: %w\n%s", err, log)
 }
 
-// Crash stops the server at once, as a power cut would: it does not finish
-// what it is doing, and recovers when it is started again.
-func (c *Cluster) Crash() error { return c.tell("crash") }
+// Crash stops the server immediately, like a power cut. It recovers at the next Start.
+func (c *Cluster) Crash() error { return c.send("crash") }
 
-// Stop ends every session and stops the server in order.
-func (c *Cluster) Stop() error { return c.tell("stop") }
+// Stop ends every session and shuts the server down cleanly.
+func (c *Cluster) Stop() error { return c.send("stop") }
 
-// Address is where a database of the cluster is, as its superuser.
+// Address returns the superuser's URL of a database in the cluster.
 func (c *Cluster) Address(database string) string {
 	return fmt.Sprintf("postgres://postgres@127.0.0.1:%d/%s?sslmode=disable", c.port, database)
 }
 
 // Close stops the server and removes its files.
 func (c *Cluster) Close() error {
-	if err := c.keep.Close(); err != nil {
+	if err := c.stdin.Close(); err != nil {
 		return err
 	}
 	return <-c.done
@@ -240,8 +237,8 @@ func Exec(address, statement string, args ...any) error {
 	return err
 }
 
-// FreePort is a loopback port that nobody listens on. It lies below those that systems
-// give to outgoing connections, of which one could else take it before a server does.
+// FreePort returns an unused loopback port. It is below the ephemeral range, so that no outgoing
+// connection takes it before the server does.
 func FreePort() (int, error) {
 	for {
 		port := 20000 + rand.IntN(10000)

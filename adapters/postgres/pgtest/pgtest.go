@@ -1,9 +1,9 @@
-// Package pgtest gives tests a PostgreSQL to themselves: a new, empty database
-// for each, on the server of MOTCUA_TEST_POSTGRES_DSN or on a throw-away
-// cluster that it starts from the binaries installed on this machine. It is
-// for tests only, and keeps nothing.
+// Package pgtest provides PostgreSQL for tests and benchmarks: an empty database per test,
+// throw-away servers, a pooler, and a proxy that cuts connections. It uses the server in
+// MOTCUA_TEST_POSTGRES_DSN, or starts one from the binaries installed on this machine. It keeps no
+// data.
 //
-//	url := pgtest.Start(t) // skips t where there is no PostgreSQL
+//	url := pgtest.Start(t) // skips t if PostgreSQL is not available
 //	s, err := postgres.Open(ctx, postgres.Config{URL: url, Mode: postgres.Create})
 package pgtest
 
@@ -22,11 +22,11 @@ import (
 	"time"
 )
 
-// EnvDSN is the environment variable with the address of a server on which
-// tests may create databases and roles.
+// EnvDSN names the environment variable with the URL of a server on which tests may create
+// databases and roles.
 const EnvDSN = "MOTCUA_TEST_POSTGRES_DSN"
 
-// EnvEnable, set to anything, lets tests start a server of their own.
+// EnvEnable names the environment variable that, if not empty, lets tests start their own server.
 const EnvEnable = "MOTCUA_TEST_POSTGRES"
 
 var shared struct {
@@ -37,7 +37,7 @@ var shared struct {
 }
 
 // OwnCluster starts a server for a single test, which may crash or stop it. It skips the test
-// unless [Switch] is set and PostgreSQL is installed.
+// unless [EnvEnable] is set and PostgreSQL is installed.
 func OwnCluster(t testing.TB, settings ...string) *Cluster {
 	t.Helper()
 	c, err := clusterIfAllowed(settings...)
@@ -64,10 +64,9 @@ func skipOrFail(t testing.TB, err error) {
 	}
 }
 
-// Start returns the address of a new, empty database, as its owner. The
-// cluster behind it serves the whole process and goes, with its databases,
-// when that ends, however it ends; on another server the database is dropped
-// when the test ends.
+// Start returns the owner's URL of a new, empty database. All tests of the process share one
+// cluster, which is removed when the process ends, however it ends. On an external server the
+// database is dropped when the test ends.
 func Start(t testing.TB) string {
 	t.Helper()
 	shared.once.Do(func() {
@@ -83,8 +82,8 @@ func Start(t testing.TB) string {
 	return create(t, shared.address, "")
 }
 
-// Copy returns the address of a new database that holds what the one at
-// address does, to which nobody may be connected: quicker than making it again.
+// Copy returns the URL of a copy of the database at address, which must have no connections. This
+// is faster than migrating a new one.
 func Copy(t testing.TB, address string) string {
 	t.Helper()
 	u, err := url.Parse(address)
@@ -107,7 +106,7 @@ func create(t testing.TB, address, how string) string {
 	if err := Exec(server, `create database `+name+how); err != nil {
 		t.Fatal(err)
 	}
-	if os.Getenv(EnvDSN) != "" { // else it goes with the cluster
+	if os.Getenv(EnvDSN) != "" { // otherwise it is removed with the cluster
 		t.Cleanup(func() {
 			if err := Exec(server, `drop database if exists `+name+` with (force)`); err != nil {
 				t.Logf("drop: %v", err)
@@ -118,9 +117,9 @@ func create(t testing.TB, address, how string) string {
 	return u.String()
 }
 
-// bouncerKeeper runs the pooler as its child until its input ends. It keeps
-// nothing, and a shell makes its children deaf to the gentler signals.
-const bouncerKeeper = `"$1" "$2/pgbouncer.ini" >>"$2/log" 2>&1 </dev/null & pid=$!
+// bouncerSupervisor runs pgbouncer until its input ends. It uses KILL because a shell's background
+// jobs ignore the gentler signals, and pgbouncer has nothing to save.
+const bouncerSupervisor = `"$1" "$2/pgbouncer.ini" >>"$2/log" 2>&1 </dev/null & pid=$!
 while read -r word; do :; done
 kill -KILL $pid 2>/dev/null; wait $pid
 rm -rf "$2"
@@ -140,9 +139,9 @@ max_client_conn = 200
 ignore_startup_parameters = extra_float_digits
 `
 
-// Bouncer puts a pgbouncer in transaction mode in front of the database at
-// address, which it reaches as user, with fewer connections than a test opens.
-// It skips the test where pgbouncer is not installed.
+// Bouncer starts pgbouncer in transaction mode in front of the database at address, and returns its
+// URL. It connects as user, with fewer connections than a test opens. It skips the test if
+// pgbouncer is not installed.
 func Bouncer(t testing.TB, address, user string) string {
 	t.Helper()
 	path, err := exec.LookPath("pgbouncer")
@@ -168,7 +167,7 @@ func Bouncer(t testing.TB, address, user string) string {
 	if err := os.WriteFile(filepath.Join(dir, "pgbouncer.ini"), []byte(ini), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.Command("/bin/sh", "-c", bouncerKeeper, "sh", path, dir)
+	cmd := exec.Command("/bin/sh", "-c", bouncerSupervisor, "sh", path, dir)
 	cmd.Dir = dir
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	if os.Getuid() == 0 {
@@ -179,7 +178,7 @@ func Bouncer(t testing.TB, address, user string) string {
 			t.Fatal(err)
 		}
 	}
-	keep, err := cmd.StdinPipe()
+	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -187,7 +186,7 @@ func Bouncer(t testing.TB, address, user string) string {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		_ = keep.Close()
+		_ = stdin.Close()
 		_ = cmd.Wait()
 	})
 	u.Host = fmt.Sprintf("127.0.0.1:%d", port)

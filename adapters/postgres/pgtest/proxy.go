@@ -13,20 +13,18 @@ import (
 // Cut is how a connection ends.
 type Cut int
 
-// The ways of a network with a connection. In all of them what the server
-// answers is lost.
+// The ways to cut a connection. In all of them the server's reply is lost.
 const (
-	CutEOF        Cut = iota // an end of file, as from a balancer that goes
+	CutEOF        Cut = iota // a clean close, as when a load balancer goes away
 	CutReset                 // a reset
-	CutBlackHole             // what is sent on never arrives anywhere: no byte comes back
-	CutBeforeSend            // the statement itself is swallowed: the server never sees it
+	CutBlackHole             // the connection stays open, but nothing passes any more
+	CutBeforeSend            // the server never receives the statement
 )
 
-// linger is how long the server does not know that a client was cut off.
+// linger is how long the server takes to notice that a client was cut off.
 const linger = 2 * time.Second
 
-// Proxy stands between clients and their server, and cuts connections: those
-// that send a text, or any at any moment. Safe for concurrent use.
+// Proxy forwards connections to a server and cuts them on demand. It is safe for concurrent use.
 type Proxy struct {
 	listener net.Listener
 	server   string
@@ -34,21 +32,20 @@ type Proxy struct {
 	cuts     atomic.Int64
 
 	mu    sync.Mutex
-	text  []byte // nil: no text is waited for
+	text  []byte // cut the connection that sends this; nil for none
 	how   Cut
 	pause time.Duration // between the text and the cut
-	live  []*link       // in the order in which they were opened
+	live  []*link       // oldest first
 }
 
 // link is one connection through a proxy.
 type link struct {
 	client, server net.Conn
-	deaf           atomic.Bool // what the server says is lost
-	dumb           atomic.Bool // what the client says is lost
+	dropReplies    atomic.Bool // drop what the server sends
+	dropRequests   atomic.Bool // drop what the client sends
 }
 
-// NewProxy starts a proxy before the database at address, on a free loopback
-// port. Close ends it.
+// NewProxy starts a proxy for the database at address on a free loopback port.
 func NewProxy(address string) (*Proxy, error) {
 	u, err := url.Parse(address)
 	if err != nil {
@@ -64,11 +61,11 @@ func NewProxy(address string) (*Proxy, error) {
 	return p, nil
 }
 
-// URL is the address of the database through the proxy.
+// URL returns the address of the database through the proxy.
 func (p *Proxy) URL() string { return p.address.String() }
 
-// CutOn cuts the next connection that sends a text, a pause after it did, once.
-// A text that is not met is forgotten with the next call; "" waits for none.
+// CutOn cuts the next connection that sends text, pause after it did so. It fires once, and
+// replaces the previous call; "" cancels.
 func (p *Proxy) CutOn(text string, how Cut, pause time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -78,9 +75,8 @@ func (p *Proxy) CutOn(text string, how Cut, pause time.Duration) {
 	}
 }
 
-// CutOne cuts one of the live connections, the one that pick says of so many,
-// wherever it stands: idle, waiting for an answer, or in the middle of one. It
-// reports whether there was any.
+// CutOne cuts one of the n live connections, chosen by pick, whatever it is doing. It reports
+// whether there was one.
 func (p *Proxy) CutOne(how Cut, pick func(n int) int) bool {
 	p.mu.Lock()
 	if len(p.live) == 0 {
@@ -104,10 +100,10 @@ func (p *Proxy) CutAll(how Cut) int {
 	return len(all)
 }
 
-// Cuts is how many connections were cut until now.
+// Cuts returns how many connections have been cut.
 func (p *Proxy) Cuts() int { return int(p.cuts.Load()) }
 
-// Close ends the proxy and what is left of its connections.
+// Close stops the proxy and closes its connections.
 func (p *Proxy) Close() error {
 	err := p.listener.Close()
 	p.mu.Lock()
@@ -118,8 +114,8 @@ func (p *Proxy) Close() error {
 	return err
 }
 
-// met reports whether the text is in what was sent, once.
-func (p *Proxy) met(sent []byte) (Cut, time.Duration, bool) {
+// trigger reports whether sent contains the text of CutOn, and clears the text if so.
+func (p *Proxy) trigger(sent []byte) (Cut, time.Duration, bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.text == nil || !bytes.Contains(sent, p.text) {
@@ -144,13 +140,12 @@ func (p *Proxy) serve() {
 		p.mu.Lock()
 		p.live = append(p.live, l)
 		p.mu.Unlock()
-		go p.answers(l)
-		go p.calls(l)
+		go p.forwardReplies(l)
+		go p.forwardRequests(l)
 	}
 }
 
-// answers carries what the server says.
-func (p *Proxy) answers(l *link) {
+func (p *Proxy) forwardReplies(l *link) {
 	defer p.drop(l)
 	b := make([]byte, 1<<16)
 	for {
@@ -158,44 +153,43 @@ func (p *Proxy) answers(l *link) {
 		if err != nil {
 			return
 		}
-		if !l.deaf.Load() {
+		if !l.dropReplies.Load() {
 			_, _ = l.client.Write(b[:n])
 		}
 	}
 }
 
-// calls carries what the client says.
-func (p *Proxy) calls(l *link) {
+func (p *Proxy) forwardRequests(l *link) {
 	b := make([]byte, 1<<20)
 	for {
 		n, err := l.client.Read(b)
 		if err != nil {
-			if l.deaf.Load() { // the server hears of it later
+			if l.dropReplies.Load() { // the server notices later
 				time.AfterFunc(linger, func() { _ = l.server.Close() })
 			} else {
 				_ = l.server.Close()
 			}
 			return
 		}
-		how, pause, met := p.met(b[:n])
-		if met {
-			l.deaf.Store(true) // the answer is lost, however soon it comes
+		how, pause, triggered := p.trigger(b[:n])
+		if triggered {
+			l.dropReplies.Store(true) // drop the reply, however soon it comes
 		}
-		if !l.dumb.Load() && (!met || how != CutBeforeSend) {
+		if !l.dropRequests.Load() && (!triggered || how != CutBeforeSend) {
 			_, _ = l.server.Write(b[:n])
 		}
-		if met {
+		if triggered {
 			time.Sleep(pause)
 			p.cut(l, how)
 		}
 	}
 }
 
-// cut ends a connection for its client. The server does not know yet.
+// cut ends a connection on the client's side. The server does not notice yet.
 func (p *Proxy) cut(l *link, how Cut) {
 	p.cuts.Add(1)
-	l.deaf.Store(true)
-	l.dumb.Store(true)
+	l.dropReplies.Store(true)
+	l.dropRequests.Store(true)
 	switch how {
 	case CutBlackHole:
 		return

@@ -1,14 +1,13 @@
--- Districts with their registers, cases with their journals, and what belongs to
--- no district. Instants are microseconds since 1970, UTC. district_id leads every
--- key. The application id is "mtcu": it tells our files from other programs'. The
--- user version tells them from those made by steps that are no longer these.
+-- Districts with their registers, cases with their journals, and tables that belong to no district.
+-- Instants are microseconds since 1970, UTC. Every key begins with district_id. The application id
+-- spells "mtcu" and marks the file as ours. The user version counts changes to existing migrations.
 
 -- +goose Up
 PRAGMA application_id = 0x6d746375;
 PRAGMA user_version = 11;
 
 CREATE TABLE district (
-    district_id   INTEGER PRIMARY KEY, -- made of the name
+    district_id   INTEGER PRIMARY KEY, -- derived from the name
     name          TEXT    NOT NULL UNIQUE,
     log_size      INTEGER NOT NULL DEFAULT 0, -- position of the last entry
     register_size INTEGER NOT NULL DEFAULT 0, -- position of the last record
@@ -29,7 +28,7 @@ CREATE TABLE register (
     PRIMARY KEY (district_id, position)
 ) STRICT;
 
--- How far the readers of a district's log have come.
+-- The cursors of the readers of a district's log.
 CREATE TABLE reader (
     district_id INTEGER NOT NULL,
     reader      TEXT    NOT NULL,
@@ -37,8 +36,8 @@ CREATE TABLE reader (
     PRIMARY KEY (district_id, reader)
 ) STRICT, WITHOUT ROWID;
 
--- A case row is a cache of the fold over its journal, sweep_at aside: the lazy
--- bound of wake_at that sweeps read.
+-- A case row caches the fold of its journal. sweep_at is the exception: it is a lazily updated
+-- lower bound of wake_at, which sweeps read.
 CREATE TABLE cases (
     district_id INTEGER NOT NULL,
     case_id     BLOB    NOT NULL,
@@ -60,7 +59,7 @@ CREATE INDEX cases_sweep ON cases (district_id, sweep_at, case_id) WHERE sweep_a
 CREATE INDEX cases_unit ON cases (district_id, unit, case_id) WHERE unit <> '';
 CREATE INDEX cases_follows ON cases (district_id, follows, case_id) WHERE follows IS NOT NULL;
 
--- The cases of the series that are counted here, without a gap.
+-- The numbers that the store has assigned, without gaps.
 CREATE TABLE numbers (
     district_id INTEGER NOT NULL,
     series      TEXT    NOT NULL,
@@ -98,15 +97,14 @@ CREATE TABLE private (
 CREATE INDEX private_handle ON private (district_id, value, case_id) WHERE name = '@handle';
 CREATE INDEX private_found ON private (district_id, value, case_id) WHERE name >= '@find' AND name < '@finf';
 
--- What lists and reports ask of a case, kept by a reader. It can be emptied at any
--- time, with the cursor of that reader. A month is the local one of the opening;
--- late_at is after which an office is late; found has the ids of indicators.
+-- One row per case for lists and reports, maintained by a reader. The table can be emptied at any
+-- time, together with that reader's cursor. See store.Summary for the columns.
 CREATE TABLE summary (
     district_id INTEGER NOT NULL,
     case_id     BLOB    NOT NULL,
-    seq         INTEGER NOT NULL, -- of the last entry it speaks of
-    edition     INTEGER NOT NULL, -- of the functions that made it
-    again_at    INTEGER NOT NULL, -- when they are to make it again; the end of the year 9999 for never
+    seq         INTEGER NOT NULL, -- of the last entry summarised
+    edition     INTEGER NOT NULL, -- of the code that computed the row
+    again_at    INTEGER NOT NULL, -- when to recompute it; the end of the year 9999 for never
     procedure   TEXT    NOT NULL,
     state       TEXT    NOT NULL,
     outcome     TEXT    NOT NULL,
@@ -115,12 +113,12 @@ CREATE TABLE summary (
     month       TEXT    NOT NULL,
     opened_at   INTEGER NOT NULL,
     changed_at  INTEGER NOT NULL,
-    due_at      INTEGER NOT NULL, -- likewise
+    due_at      INTEGER NOT NULL, -- the end of the year 9999 for none
     late_at     INTEGER,
     settled_at  INTEGER,
-    late        INTEGER NOT NULL, -- when it was settled
+    late        INTEGER NOT NULL, -- whether it was settled late
     found       TEXT    NOT NULL,
-    asked       TEXT    NOT NULL, -- who is still to say what happened
+    asked       TEXT    NOT NULL, -- who owes an answer to a finding
     PRIMARY KEY (district_id, case_id)
 ) STRICT, WITHOUT ROWID;
 
@@ -132,24 +130,23 @@ CREATE INDEX summary_late ON summary (district_id, late_at) WHERE outcome = '';
 CREATE INDEX summary_due ON summary (district_id, due_at, case_id) WHERE outcome = '';
 CREATE INDEX summary_asked ON summary (district_id) WHERE asked <> '';
 
--- How many summaries are alike, for each way of grouping them: what is not grouped
--- by is ''. It changes with the summaries and says nothing that time alone changes.
+-- Counts of summaries for each stored grouping; a column that is not grouped by is ''. They change
+-- with the summaries, and hold nothing that time alone changes.
 CREATE TABLE tally (
     district_id INTEGER NOT NULL,
-    grouping_id INTEGER NOT NULL, -- an index of store.Groupings
+    grouping_id INTEGER NOT NULL, -- index into store.StoredGroupings
     procedure   TEXT    NOT NULL,
     month       TEXT    NOT NULL,
     unit        TEXT    NOT NULL,
     outcome     TEXT    NOT NULL,
     found       TEXT    NOT NULL,
     cases       INTEGER NOT NULL,
-    settled     INTEGER NOT NULL, -- of them
-    late        INTEGER NOT NULL, -- of these, when they were settled
+    settled     INTEGER NOT NULL, -- cases that are settled
+    late        INTEGER NOT NULL, -- cases that were settled late
     PRIMARY KEY (district_id, grouping_id, procedure, month, unit, outcome, found)
 ) STRICT, WITHOUT ROWID;
 
--- What lies beside the register of a district, in no hash, to be replaced and
--- erased. The district may be one that is still to come.
+-- District data that is not hashed and can be replaced or erased. The district need not exist yet.
 CREATE TABLE note (
     district_id INTEGER NOT NULL,
     district    TEXT    NOT NULL,
@@ -174,8 +171,8 @@ CREATE TABLE clock (
     now INTEGER
 ) STRICT;
 
--- One row in a database that is a copy, until somebody writes to it: as of when it
--- was made, and whether it leaves out what an auditor is not to see.
+-- A copy has one row here until it is written to: the instant as of which it was made, and whether
+-- it omits what an auditor must not see.
 CREATE TABLE copy (
     one   INTEGER PRIMARY KEY CHECK (one = 1),
     at    INTEGER NOT NULL,

@@ -13,12 +13,12 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Answers of the functions, apart from the commit's.
+// The results of the SQL functions other than commit_v1.
 const (
-	saidDone     = 1
-	saidConflict = 2
-	saidPast     = 3
-	saidUnknown  = 4 // or, of a first record, that the number is another's
+	resultDone     = 1
+	resultConflict = 2
+	resultPast     = 3
+	resultUnknown  = 4 // unknown district; from append_v1, the district id belongs to another name
 )
 
 // Append implements [store.Registers].
@@ -26,8 +26,8 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 	if err := store.CheckRegister(name, expect, records); err != nil {
 		return err
 	}
-	at, kind := array{of: oid.T_timestamptz}, array{of: oid.T_text}
-	hash, bytes := array{of: oid.T_bytea}, array{of: oid.T_bytea}
+	at, kind := array{elem: oid.T_timestamptz}, array{elem: oid.T_text}
+	hash, bytes := array{elem: oid.T_bytea}, array{elem: oid.T_bytea}
 	for i := range records {
 		r := &records[i]
 		at.instant(r.At)
@@ -35,7 +35,7 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 		hash.blob(r.Hash[:])
 		bytes.blob(r.Bytes)
 	}
-	said, err := call[struct {
+	result, err := call[struct {
 		Kind int              `db:"o_kind"`
 		Size int64            `db:"o_size"`
 		At   sqlstore.Instant `db:"o_at"`
@@ -43,11 +43,11 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 	switch {
 	case err != nil:
 		return err
-	case said.Kind == saidConflict:
-		return fmt.Errorf("register of %q at %d, not %d: %w", name, said.Size, expect, store.ErrConflict)
-	case said.Kind == saidPast:
-		return &store.PastError{District: name, NotBefore: said.At.Time}
-	case said.Kind == saidUnknown:
+	case result.Kind == resultConflict:
+		return fmt.Errorf("register of %q at %d, not %d: %w", name, result.Size, expect, store.ErrConflict)
+	case result.Kind == resultPast:
+		return &store.PastError{District: name, NotBefore: result.At.Time}
+	case result.Kind == resultUnknown:
 		return fmt.Errorf("%w: the number of district %q is that of another name", store.ErrInvalid, name)
 	}
 	return nil
@@ -58,29 +58,29 @@ func (s *Store) SetCursor(ctx context.Context, name, reader string, from, to int
 	if err := store.CheckCursor(name, reader, from, to); err != nil {
 		return err
 	}
-	said, err := call[int](ctx, s, sqlMoveRead, sqlstore.DistrictID(name), reader, from, to)
-	return cursorMoved(said, err, name, reader, from)
+	result, err := call[int](ctx, s, sqlSetCursor, sqlstore.DistrictID(name), reader, from, to)
+	return cursorError(result, err, name, reader, from)
 }
 
-// cursorMoved says what the answer of a function that moves a cursor means.
-func cursorMoved(said int, err error, name, reader string, from int64) error {
+// cursorError converts the result of a function that moves a cursor.
+func cursorError(result int, err error, name, reader string, from int64) error {
 	switch {
 	case err != nil:
 		return err
-	case said == saidUnknown:
+	case result == resultUnknown:
 		return fmt.Errorf("district %q: %w", name, store.ErrNotFound)
-	case said != saidDone:
+	case result != resultDone:
 		return fmt.Errorf("cursor %q of district %q is not at %d: %w", reader, name, from, store.ErrConflict)
 	}
 	return nil
 }
 
-// PutNotes implements [store.Notes]. Old values leave the files as with Erase.
+// PutNotes implements [store.Notes]. Old values leave the files as described at Erase.
 func (s *Store) PutNotes(ctx context.Context, district string, notes []store.Note) error {
 	if err := store.CheckNotes(district, notes); err != nil || len(notes) == 0 {
 		return err
 	}
-	kind, name, value := array{of: oid.T_text}, array{of: oid.T_text}, array{of: oid.T_bytea}
+	kind, name, value := array{elem: oid.T_text}, array{elem: oid.T_text}, array{elem: oid.T_bytea}
 	for _, n := range notes {
 		kind.text(n.Kind)
 		name.text(n.Name)
@@ -99,7 +99,7 @@ func (s *Store) PutDefinitions(ctx context.Context, ds []store.Definition) error
 	if err := store.CheckDefinitions(ds); err != nil || len(ds) == 0 {
 		return err
 	}
-	a := [5]array{{of: oid.T_text}, {of: oid.T_text}, {of: oid.T_bytea}, {of: oid.T_bytea}, {of: oid.T_bytea}}
+	a := [5]array{{elem: oid.T_text}, {elem: oid.T_text}, {elem: oid.T_bytea}, {elem: oid.T_bytea}, {elem: oid.T_bytea}}
 	for _, d := range ds {
 		a[0].text(d.Procedure)
 		a[1].text(d.Version)
@@ -107,62 +107,11 @@ func (s *Store) PutDefinitions(ctx context.Context, ds []store.Definition) error
 		a[3].blob(sqlstore.HexBytes(d.Wording))
 		a[4].blob(d.Source)
 	}
-	fits, err := call[bool](ctx, s, sqlDefine, a[0].bytes(), a[1].bytes(), a[2].bytes(), a[3].bytes(), a[4].bytes())
-	if err == nil && !fits {
+	stored, err := call[bool](ctx, s, sqlDefine, a[0].bytes(), a[1].bytes(), a[2].bytes(), a[3].bytes(), a[4].bytes())
+	if err == nil && !stored {
 		err = fmt.Errorf("a procedure and version that is there: %w", store.ErrConflict)
 	}
 	return err
-}
-
-// moveSweeps implements [sqlstore.Dialect.MoveSweeps]. The function locks the district's row first:
-// a case row that moved during a commit would look like a conflict to that commit.
-func (s *Store) moveSweeps(ctx context.Context, name string, rows []sqlstore.SweptRow) error {
-	if s.readOnly {
-		return nil
-	}
-	cases, seqs := array{of: oid.T_uuid}, array{of: oid.T_int8}
-	for i := range rows {
-		cases.id(rows[i].CaseID.UUID)
-		seqs.int(rows[i].Seq)
-	}
-	_, err := call[string](ctx, s, sqlMoveSweep, sqlstore.DistrictID(name), cases.bytes(), seqs.bytes())
-	return err
-}
-
-// NextSweeps implements [store.Timers].
-func (s *Store) NextSweeps(ctx context.Context, sweeps []store.Sweep) ([]time.Time, error) {
-	if len(sweeps) == 0 {
-		return nil, s.open(ctx)
-	}
-	districts, marks, cases := array{of: oid.T_int8}, array{of: oid.T_timestamptz}, array{of: oid.T_uuid}
-	for _, w := range sweeps {
-		districts.int(sqlstore.DistrictID(w.District))
-		marks.bound(w.After.At)
-		cases.blob(w.After.Case[:])
-	}
-	var found []struct {
-		N       int64            `db:"n"`
-		SweepAt sqlstore.Instant `db:"sweep_at"`
-	}
-	if err := s.all(ctx, &found, sqlNextSweep, districts.bytes(), marks.bytes(), cases.bytes()); err != nil {
-		return nil, err
-	}
-	next := make([]time.Time, len(sweeps))
-	for _, f := range found {
-		if f.SweepAt.Invalid {
-			return nil, &store.CorruptError{District: sweeps[f.N-1].District, Why: sqlstore.InvalidColumn("cases.sweep_at")}
-		}
-		next[f.N-1] = f.SweepAt.Time
-	}
-	return next, nil
-}
-
-// instantOf writes an instant; the zero time lies before all others.
-func instantOf(t time.Time) any {
-	if t.IsZero() {
-		return "-infinity"
-	}
-	return t
 }
 
 // Lease implements [store.Leases]. The wall clock is the server's.
@@ -190,7 +139,7 @@ func summariesStatement(q *store.SummaryQuery) string {
 	case q.Order == store.ByDue: // the partial index summary_due has this order
 		return strings.Replace(sqlstore.SQLSummaries, "summary where", "summary where outcome = '' and", 1)
 	}
-	return sqlOpen + strings.Replace(sqlstore.SQLSummaries, "motcua.summary where district_id = $1 and", "summary where", 1)
+	return sqlOpenCasesFirst + strings.Replace(sqlstore.SQLSummaries, "motcua.summary where district_id = $1 and", "summary where", 1)
 }
 
 // Summarise implements [store.Summaries].
@@ -199,12 +148,12 @@ func (s *Store) Summarise(ctx context.Context, name, reader string, from, to int
 		return err
 	}
 	a := make([]array, 18)
-	for i, of := range []oid.Oid{
+	for i, elem := range []oid.Oid{
 		oid.T_uuid, oid.T_int8, oid.T_int8, oid.T_timestamptz, oid.T_text, oid.T_text, oid.T_text,
 		oid.T_text, oid.T_text, oid.T_text, oid.T_timestamptz, oid.T_timestamptz,
 		oid.T_timestamptz, oid.T_bool, oid.T_text, oid.T_timestamptz, oid.T_timestamptz, oid.T_text,
 	} {
-		a[i] = array{of: of, room: usual * len(rows)}
+		a[i] = array{elem: elem, sizeHint: typicalElement * len(rows)}
 	}
 	for i := range rows {
 		r := &rows[i]
@@ -229,5 +178,31 @@ func (s *Store) Summarise(ctx context.Context, name, reader string, from, to int
 		args = append(args, a[i].bytes())
 	}
 	moved, err := call[int](ctx, s, sqlSummarise, args...)
-	return cursorMoved(moved, err, name, reader, from)
+	return cursorError(moved, err, name, reader, from)
+}
+
+// Erase implements [store.PrivateValues]. The values become unreadable at once. Their bytes leave
+// the table at its next vacuum, and the write-ahead log, its archive and backups when those expire.
+func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...string) (int, error) {
+	list := array{elem: oid.T_text}
+	for _, field := range names {
+		list.text(field)
+	}
+	return call[int](ctx, s, sqlErase, sqlstore.DistrictID(name), id, list.bytes())
+}
+
+// SetSecret implements [store.PrivateValues].
+func (s *Store) SetSecret(ctx context.Context, name string, secret []byte) error {
+	if err := store.CheckSecret(secret); err != nil {
+		return err
+	}
+	switch result, err := call[int](ctx, s, sqlSetSecret, sqlstore.DistrictID(name), secret); {
+	case err != nil:
+		return err
+	case result == resultUnknown:
+		return fmt.Errorf("district %q: %w", name, store.ErrNotFound)
+	case result != resultDone:
+		return fmt.Errorf("district %q has entries: %w", name, store.ErrConflict)
+	}
+	return nil
 }

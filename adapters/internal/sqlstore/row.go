@@ -12,23 +12,23 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// DistrictID is the district_id of a name: the first eight bytes of its SHA-256. It
-// needs no look-up and no sequence, and is the same in every database.
+// DistrictID returns the district_id for a name: the first eight bytes of its SHA-256. It needs no
+// lookup and no sequence, and is the same in every database.
 func DistrictID(district string) int64 {
 	h := sha256.Sum256([]byte(district))
 	return int64(binary.BigEndian.Uint64(h[:]))
 }
 
-// InvalidColumn says that a column holds what no store writes.
+// InvalidColumn returns the message for a column that holds a value no store writes.
 func InvalidColumn(column string) i18n.Text {
 	return i18n.Textf("«%s» chứa giá trị không thể có", "«%s» holds what cannot be", column)
 }
 
-// ID is a column of an id. NULL is uuid.Nil. Rows may hold what no store wrote:
-// whoever reads the row says where it stands.
+// ID scans a column of ids; NULL becomes uuid.Nil. A bad value sets Invalid instead of failing the
+// scan, so that the caller can name the damaged row.
 type ID struct {
 	uuid.UUID
-	Invalid bool // no id, or zeroes instead of NULL
+	Invalid bool // not an id, or all zeroes instead of NULL
 }
 
 // Scan implements [sql.Scanner].
@@ -42,12 +42,12 @@ func (id *ID) Scan(value any) error {
 	return nil
 }
 
-// Instant is a column of an instant, or of microseconds since 1970. NULL is the
-// zero time. It may be wrong as an [ID] may: infinity is no time.
+// Instant scans a timestamp, or microseconds since 1970; NULL becomes the zero time. As with [ID],
+// a bad value such as infinity sets Invalid.
 type Instant struct {
 	time.Time
-	NotNull bool // not NULL
-	Invalid bool // no instant, or the zero time instead of NULL
+	NotNull bool
+	Invalid bool // not an instant, or the zero time instead of NULL
 }
 
 // Scan implements [sql.Scanner].
@@ -78,7 +78,7 @@ type CaseRow struct {
 	Number  int64   `db:"number"`
 }
 
-// Row is what the row says; a *store.CorruptError for one that no store wrote.
+// Row converts the row. It returns a *store.CorruptError if a column is invalid.
 func (r *CaseRow) Row(district string) (store.Row, error) {
 	row := store.Row{
 		District: district, Case: r.CaseID.UUID, Seq: r.Seq, At: r.At.Time, Outcome: r.Outcome, Unit: r.Unit, Officer: r.Officer,
@@ -100,7 +100,7 @@ type JournalRow struct {
 	Bytes     []byte `db:"bytes"`
 }
 
-// Record is what the row says; a *store.CorruptError for one that no store wrote.
+// Record converts the row. It returns a *store.CorruptError if a column is invalid.
 func (r *JournalRow) Record(district string) (store.Record, error) {
 	rec := store.Record{Case: r.CaseID.UUID, Position: r.Position, Seq: r.Seq, Bytes: r.Bytes, Command: r.CommandID.UUID}
 	copy(rec.Hash[:], r.Hash)
@@ -110,8 +110,8 @@ func (r *JournalRow) Record(district string) (store.Record, error) {
 	return rec, nil
 }
 
-// registered is a row of the table register.
-type registered struct {
+// registerRow is a row of the table register.
+type registerRow struct {
 	Position int64   `db:"position"`
 	At       Instant `db:"at"`
 	Kind     string  `db:"kind"`
@@ -119,7 +119,7 @@ type registered struct {
 	Bytes    []byte  `db:"bytes"`
 }
 
-func (r *registered) record(district string) (store.RegisterRecord, error) {
+func (r *registerRow) record(district string) (store.RegisterRecord, error) {
 	rec := store.RegisterRecord{Position: r.Position, At: r.At.Time, Kind: r.Kind, Bytes: r.Bytes}
 	copy(rec.Hash[:], r.Hash)
 	if r.At.Invalid || len(r.Hash) != len(rec.Hash) {
@@ -128,8 +128,8 @@ func (r *registered) record(district string) (store.RegisterRecord, error) {
 	return rec, nil
 }
 
-// definition is a row of the table definition.
-type definition struct {
+// definitionRow is a row of the table definition.
+type definitionRow struct {
 	Procedure string `db:"procedure"`
 	Version   string `db:"version"`
 	Identity  []byte `db:"identity"`
@@ -137,14 +137,14 @@ type definition struct {
 	Source    []byte `db:"source"`
 }
 
-func (r *definition) definition() store.Definition {
+func (r *definitionRow) definition() store.Definition {
 	return store.Definition{
 		Procedure: r.Procedure, Version: r.Version,
 		Identity: hex.EncodeToString(r.Identity), Wording: hex.EncodeToString(r.Wording), Source: r.Source,
 	}
 }
 
-// HexBytes writes 64 hex digits as 32 bytes, never NULL; the port has checked them.
+// HexBytes decodes a digest that package store has checked. It never returns nil, which is NULL.
 func HexBytes(s string) []byte {
 	b, _ := hex.DecodeString(s)
 	return append([]byte{}, b...)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -23,7 +24,7 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 				d, err = t.district(name)
 			}
 		} else if errors.Is(err, store.ErrNotFound) {
-			err = nil // an empty register, which does not stand at expect
+			err = nil // reported as a conflict below
 		}
 		if err != nil {
 			return err
@@ -45,7 +46,7 @@ func (s *Store) Append(ctx context.Context, name string, expect int64, records [
 		if _, err := t.exec(sqlGrowRegister, d.ID, expect+int64(len(records)), micros(last)); err != nil {
 			return err
 		}
-		return t.lift(last)
+		return t.advanceClock(last)
 	})
 }
 
@@ -59,17 +60,17 @@ func (s *Store) SetCursor(ctx context.Context, name, reader string, from, to int
 		if err != nil {
 			return err
 		}
-		return t.move(d, reader, from, to)
+		return t.moveCursor(d, reader, from, to)
 	})
 }
 
-// move moves a cursor that stands at from.
-func (t *tx) move(d districtRow, reader string, from, to int64) (err error) {
+// moveCursor moves a cursor if it is at from.
+func (t *tx) moveCursor(d districtRow, reader string, from, to int64) (err error) {
 	var n int64
 	if from == 0 {
-		n, err = t.exec(sqlNewReader, d.ID, reader, to)
+		n, err = t.exec(sqlNewCursor, d.ID, reader, to)
 	} else {
-		n, err = t.exec(sqlSetReader, d.ID, reader, to, from)
+		n, err = t.exec(sqlSetCursor, d.ID, reader, to, from)
 	}
 	if err == nil && n == 0 {
 		err = fmt.Errorf("cursor %q of district %q is not at %d: %w", reader, d.Name, from, store.ErrConflict)
@@ -77,7 +78,7 @@ func (t *tx) move(d districtRow, reader string, from, to int64) (err error) {
 	return err
 }
 
-// PutNotes implements [store.Notes]. What was there is overwritten, as by Erase.
+// PutNotes implements [store.Notes]. Old values are overwritten as in Erase.
 func (s *Store) PutNotes(ctx context.Context, district string, notes []store.Note) error {
 	if err := store.CheckNotes(district, notes); err != nil || len(notes) == 0 {
 		return err
@@ -85,14 +86,14 @@ func (s *Store) PutNotes(ctx context.Context, district string, notes []store.Not
 	id, erased := sqlstore.DistrictID(district), int64(0)
 	err := s.write(ctx, func(t *tx) error {
 		for _, n := range notes {
-			gone, err := t.exec(sqlEraseNote, id, n.Kind, n.Name)
+			removed, err := t.exec(sqlEraseNote, id, n.Kind, n.Name)
 			if err == nil && len(n.Value) > 0 {
 				_, err = t.exec(sqlPutNote, id, district, n.Kind, n.Name, n.Value)
 			}
 			if err != nil {
 				return err
 			}
-			erased += gone
+			erased += removed
 		}
 		return nil
 	})
@@ -124,14 +125,14 @@ func (s *Store) PutDefinitions(ctx context.Context, ds []store.Definition) error
 	})
 }
 
-// Erase implements [store.PrivateValues]. Freed pages are overwritten, and the WAL,
-// which holds older copies of them, is emptied into the file.
+// Erase implements [store.PrivateValues]. SQLite overwrites the freed pages, and the WAL, which
+// holds older copies of them, is emptied.
 func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...string) (int, error) {
 	erased := 0
 	err := s.write(ctx, func(t *tx) error {
 		d := sqlstore.DistrictID(name)
 		if len(names) == 0 {
-			if _, err := t.exec(sqlEraseFound, d, id[:], ""); err != nil {
+			if _, err := t.exec(sqlEraseSearchValues, d, id[:], ""); err != nil {
 				return err
 			}
 			n, err := t.exec(sqlErase, d, id[:])
@@ -139,7 +140,7 @@ func (s *Store) Erase(ctx context.Context, name string, id uuid.UUID, names ...s
 			return err
 		}
 		for _, field := range names {
-			if _, err := t.exec(sqlEraseFound, d, id[:], field); err != nil {
+			if _, err := t.exec(sqlEraseSearchValues, d, id[:], field); err != nil {
 				return err
 			}
 			n, err := t.exec(sqlEraseName, d, id[:], field)
@@ -166,7 +167,7 @@ func (s *Store) SetSecret(ctx context.Context, name string, secret []byte) error
 		if err != nil {
 			return err
 		}
-		n, err := t.exec(sqlAdopt, d.ID, secret)
+		n, err := t.exec(sqlSetSecret, d.ID, secret)
 		if err == nil && n == 0 {
 			err = fmt.Errorf("district %q has entries: %w", name, store.ErrConflict)
 		}
@@ -174,11 +175,10 @@ func (s *Store) SetSecret(ctx context.Context, name string, secret []byte) error
 	})
 }
 
-// emptyWAL moves the WAL into the file and cuts it to nothing. A reader that
-// holds an old snapshot for longer than the busy timeout makes it fail: the
-// values are erased, their old copies leave with the next checkpoint.
+// emptyWAL checkpoints and truncates the WAL. It fails if a reader holds an old snapshot for longer
+// than the busy timeout; the old copies of erased values then stay until the next checkpoint.
 func (s *Store) emptyWAL(ctx context.Context) error {
-	release, err := s.turn(ctx)
+	release, err := s.lockWriter(ctx)
 	if err != nil {
 		return err
 	}
@@ -192,4 +192,31 @@ func (s *Store) emptyWAL(ctx context.Context) error {
 		return fmt.Errorf("%w: erased, but a reader keeps the WAL with the old bytes", store.ErrUnavailable)
 	}
 	return nil
+}
+
+// Lease implements [store.Leases].
+func (s *Store) Lease(ctx context.Context, name string, owner uuid.UUID, life time.Duration) (fence int64, err error) {
+	if err := store.CheckLease(owner, life); err != nil {
+		return 0, err
+	}
+	err = s.write(ctx, func(t *tx) error {
+		d, err := t.district(name)
+		if err != nil {
+			return err
+		}
+		now := s.wallNow()
+		if string(d.LeaseOwner) != string(owner[:]) {
+			if now.Before(d.LeaseUntil.Time) {
+				return fmt.Errorf("district %q: %w", name, store.ErrFenced)
+			}
+			d.Fence++
+		}
+		fence = d.Fence
+		_, err = t.exec(sqlTakeLease, d.ID, fence, owner[:], micros(now.Add(life)))
+		return err
+	})
+	if err != nil {
+		return 0, err
+	}
+	return fence, nil
 }

@@ -1,0 +1,131 @@
+package postgres
+
+import (
+	"encoding/binary"
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/lib/pq/oid"
+
+	"github.com/motcua/motcua/engine/store"
+)
+
+// array is a one-dimensional array in PostgreSQL's binary format. It takes a quarter less work than
+// the text format.
+type array struct {
+	elem     oid.Oid
+	sizeHint int // expected size of the elements in bytes, to avoid regrowing
+	n        uint32
+	nulls    uint32 // 1 when an element is NULL
+	body     []byte // the header, which the method bytes fills in, and the elements
+}
+
+// headerSize covers five words: dimensions, null flag, element type, length and lower bound.
+const headerSize = 5 * 4
+
+// bytes returns the encoded array.
+func (a *array) bytes() []byte {
+	if a.body == nil {
+		a.body = make([]byte, headerSize)
+	}
+	for i, v := range [...]uint32{1, a.nulls, uint32(a.elem), a.n, 1} {
+		binary.BigEndian.PutUint32(a.body[4*i:], v)
+	}
+	return a.body
+}
+
+func (a *array) beginElement(n int) {
+	if a.body == nil {
+		a.body = make([]byte, headerSize, headerSize+max(a.sizeHint, 4+n))
+	}
+	a.n++
+	a.body = binary.BigEndian.AppendUint32(a.body, uint32(n))
+}
+
+func (a *array) null() {
+	a.nulls = 1
+	a.beginElement(-1)
+}
+
+func (a *array) int(v int64) {
+	a.beginElement(8)
+	a.body = binary.BigEndian.AppendUint64(a.body, uint64(v))
+}
+
+func (a *array) bool(b bool) {
+	a.beginElement(1)
+	if b {
+		a.body = append(a.body, 1)
+	} else {
+		a.body = append(a.body, 0)
+	}
+}
+
+func (a *array) text(s string) {
+	a.beginElement(len(s))
+	a.body = append(a.body, s...)
+}
+
+func (a *array) blob(b []byte) {
+	a.beginElement(len(b))
+	a.body = append(a.body, b...)
+}
+
+// id adds an id; uuid.Nil is NULL.
+func (a *array) id(u uuid.UUID) {
+	if u == uuid.Nil {
+		a.null()
+		return
+	}
+	a.blob(u[:])
+}
+
+// epoch is the origin of PostgreSQL's timestamps, in microseconds since 1970.
+var epoch = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC).UnixMicro()
+
+// lowerBound adds an instant; the zero time sorts before all others.
+func (a *array) lowerBound(t time.Time) {
+	if t.IsZero() {
+		a.int(math.MinInt64) // -infinity
+		return
+	}
+	a.instant(t)
+}
+
+// instant adds an instant; the zero time is NULL.
+func (a *array) instant(t time.Time) {
+	if t.IsZero() {
+		a.null()
+		return
+	}
+	a.int(t.UnixMicro() - epoch)
+}
+
+// intArray scans an array of integers in the text format: {1,2,3}.
+type intArray []int64
+
+// Scan implements [sql.Scanner].
+func (a *intArray) Scan(value any) error {
+	b, ok := value.([]byte)
+	if !ok || len(b) < 2 || b[0] != '{' {
+		return fmt.Errorf("%w: %T where an array of numbers was asked for", store.ErrCorrupt, value)
+	}
+	*a = make(intArray, 0, len(b)/2)
+	n, sign := int64(0), int64(1)
+	for _, c := range b[1:] {
+		switch {
+		case c == '-':
+			sign = -1
+		case c >= '0' && c <= '9':
+			n = 10*n + int64(c-'0')
+		case c == ',' || c == '}':
+			*a = append(*a, sign*n)
+			n, sign = 0, 1
+		default:
+			return fmt.Errorf("%w: %.40q is no array of numbers", store.ErrCorrupt, b)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,103 @@
+package postgres
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/lib/pq/oid"
+
+	"github.com/motcua/motcua/adapters/internal/sqlstore"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// Now implements [store.Clock]. A real clock is this machine's, so it costs no round trip. Every
+// new connection compares it with the server's.
+func (s *Store) Now(ctx context.Context) (time.Time, bool, error) {
+	if !s.virtual {
+		if err := s.checkUsable(ctx); err != nil {
+			return time.Time{}, false, err
+		}
+		return s.wallNow(), false, nil
+	}
+	return s.Clock(ctx)
+}
+
+// Advance implements [store.Clock].
+func (s *Store) Advance(ctx context.Context, to time.Time) error {
+	virtual, err := call[bool](ctx, s, sqlAdvance, sortableInstant(to)) // the zero time moves nothing
+	if err == nil && !virtual {
+		err = store.ErrNotVirtual
+	}
+	return err
+}
+
+// WallTime implements [store.WallClock].
+func (s *Store) WallTime(ctx context.Context) (time.Time, error) {
+	var server time.Time
+	err := s.get(ctx, &server, sqlWall)
+	return server.UTC(), err
+}
+
+// makeVirtual gives a database that has no district yet a virtual clock.
+func (s *Store) makeVirtual(ctx context.Context) error {
+	made, err := call[bool](ctx, s, sqlVirtual)
+	if err == nil && !made {
+		err = fmt.Errorf("%w: it has districts already, whose time is real", store.ErrNotVirtual)
+	}
+	return err
+}
+
+// wallNow returns the wall clock, truncated to microseconds.
+func (s *Store) wallNow() time.Time { return s.wall().UTC().Truncate(time.Microsecond) }
+
+// moveSweeps implements [sqlstore.Dialect.MoveSweeps]. The function locks the district's row first:
+// a case row that moved during a commit would look like a conflict to that commit.
+func (s *Store) moveSweeps(ctx context.Context, name string, rows []sqlstore.SweptRow) error {
+	if s.readOnly {
+		return nil
+	}
+	cases, seqs := array{elem: oid.T_uuid}, array{elem: oid.T_int8}
+	for i := range rows {
+		cases.id(rows[i].CaseID.UUID)
+		seqs.int(rows[i].Seq)
+	}
+	_, err := call[string](ctx, s, sqlMoveSweep, sqlstore.DistrictID(name), cases.bytes(), seqs.bytes())
+	return err
+}
+
+// NextSweeps implements [store.Timers].
+func (s *Store) NextSweeps(ctx context.Context, sweeps []store.Sweep) ([]time.Time, error) {
+	if len(sweeps) == 0 {
+		return nil, s.checkUsable(ctx)
+	}
+	districts, marks, cases := array{elem: oid.T_int8}, array{elem: oid.T_timestamptz}, array{elem: oid.T_uuid}
+	for _, w := range sweeps {
+		districts.int(sqlstore.DistrictID(w.District))
+		marks.lowerBound(w.After.At)
+		cases.blob(w.After.Case[:])
+	}
+	var found []struct {
+		N       int64            `db:"n"`
+		SweepAt sqlstore.Instant `db:"sweep_at"`
+	}
+	if err := s.all(ctx, &found, sqlNextSweep, districts.bytes(), marks.bytes(), cases.bytes()); err != nil {
+		return nil, err
+	}
+	next := make([]time.Time, len(sweeps))
+	for _, f := range found {
+		if f.SweepAt.Invalid {
+			return nil, &store.CorruptError{District: sweeps[f.N-1].District, Why: sqlstore.InvalidColumn("cases.sweep_at")}
+		}
+		next[f.N-1] = f.SweepAt.Time
+	}
+	return next, nil
+}
+
+// sortableInstant converts an instant to a parameter; the zero time sorts before all others.
+func sortableInstant(t time.Time) any {
+	if t.IsZero() {
+		return "-infinity"
+	}
+	return t
+}

@@ -1,0 +1,97 @@
+package postgres
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"time"
+
+	"github.com/lib/pq"
+
+	"github.com/motcua/motcua/engine/store"
+)
+
+// translate wraps a driver error in an error of package store, unless it already is one.
+func translate(err error) error {
+	if err == nil || store.IsStoreError(err) {
+		return err
+	}
+	switch e := pq.As(err); {
+	case errors.Is(err, sql.ErrNoRows):
+		return fmt.Errorf("%w: %w", store.ErrNotFound, err)
+	case e != nil && e.Constraint == "numbers_full":
+		return fmt.Errorf("%w: %w", store.ErrFull, err)
+	case e == nil: // the network, the pool, the context
+		return fmt.Errorf("%w: %w", store.ErrUnavailable, err)
+	default:
+		return fmt.Errorf("%w: %w", errorForCode(string(e.Code)), err)
+	}
+}
+
+// errorForCode returns the error of package store for an SQLSTATE.
+func errorForCode(code string) error {
+	switch code {
+	case "3D000": // no such database
+		return store.ErrMissing
+	case "42P01", "42703", "42883", "42804", "3F000": // a table, column or function is missing or different
+		return store.ErrCorrupt
+	}
+	switch code[:2] {
+	case "22", "54": // an invalid value, or one too large
+		return store.ErrInvalid
+	case "23", "XX": // a stored row violates a constraint, or data is damaged
+		return store.ErrCorrupt
+	}
+	return store.ErrUnavailable // for example a lost privilege, a failover to a standby, a timeout
+}
+
+// The retry policy for statements that the server has rolled back.
+const (
+	attempts   = 5
+	shortPause = 5 * time.Millisecond
+	longPause  = 200 * time.Millisecond
+)
+
+// isTransient reports whether the server rolled the statement back for a temporary reason: a
+// serialization failure, a deadlock or a lock timeout.
+func isTransient(err error) bool {
+	return pq.As(err, "40001", "40P01", "55P03") != nil
+}
+
+// isPoison reports whether the server rejected the data, so that the batch may succeed without one
+// of its changes.
+func isPoison(err error) bool {
+	e := pq.As(err)
+	return e != nil && (e.Code.Class() == "22" || e.Code.Class() == "23" || e.Code.Class() == "54")
+}
+
+// isLost reports whether the connection broke or could not be opened.
+func isLost(err error) bool {
+	e := pq.As(err)
+	if e == nil {
+		return !errors.Is(err, sql.ErrNoRows) && !errors.Is(err, context.Canceled) && !errors.Is(err, context.DeadlineExceeded)
+	}
+	return e.Code.Class() == "08" || e.Code.Class() == "57" && e.Code != "57014" || e.Code == "25006"
+}
+
+// retry repeats do, with jittered pauses, while it fails with a transient error.
+func retry(ctx context.Context, do func() error) error {
+	pause := shortPause
+	for i := 1; ; i++ {
+		err := do()
+		if err == nil || i == attempts || !isTransient(err) {
+			return err
+		}
+		select {
+		case <-time.After(rand.N(pause)):
+		case <-ctx.Done():
+			return err
+		}
+		pause = min(2*pause, longPause)
+	}
+}
+
+// isDuplicate reports whether another session created the same object first.
+func isDuplicate(err error) bool { return pq.As(err, "23505", "42P06") != nil }

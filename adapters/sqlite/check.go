@@ -1,0 +1,41 @@
+package sqlite
+
+import (
+	"context"
+
+	"github.com/google/uuid"
+
+	"github.com/motcua/motcua/adapters/internal/sqlstore"
+	"github.com/motcua/motcua/engine/store"
+)
+
+var _ store.Checker = (*Store)(nil)
+
+// strayRow identifies a row that no read would return.
+type strayRow struct {
+	CaseID []byte `db:"case_id"`
+	Seq    int64  `db:"seq"`
+}
+
+// Check implements [store.Checker]. It looks for rows of a district that does not exist, private
+// values without an entry, numbers without a case, and gaps in the numbering of definitions.
+func (s *Store) Check(ctx context.Context) error {
+	for _, c := range []struct{ statement, column string }{
+		{sqlStrayRegister, "register.district_id"},
+		{sqlStrayCases, "cases.district_id"},
+		{sqlStrayJournal, "journal.district_id"},
+		{sqlStrayPrivate, "private.seq"},
+		{sqlStrayNumber, "numbers.number"},
+		{sqlStrayDefinition, "definition.number"},
+	} {
+		var rows []strayRow
+		if err := s.all(ctx, &rows, c.statement); err != nil {
+			return err
+		}
+		for _, r := range rows {
+			id, _ := uuid.FromBytes(r.CaseID) // a malformed id is reported as uuid.Nil
+			return &store.CorruptError{Case: id, Seq: r.Seq, Why: sqlstore.InvalidColumn(c.column)}
+		}
+	}
+	return nil
+}
