@@ -14,7 +14,7 @@ import (
 // mutant is the store of this package with one guard of its commit removed.
 type mutant struct {
 	*Store
-	commit func(s *Store, c *store.Change) store.Outcome // answers one change, and locks as wrongly as it likes
+	commit func(s *Store, c *store.Change) store.Outcome // commits one change, with its own locking
 	whole  bool                                          // a bad change fails its batch
 }
 
@@ -37,13 +37,12 @@ func (m *mutant) Commit(ctx context.Context, changes []store.Change) ([]store.Ou
 	return outcomes, nil
 }
 
-// steps are the guards of a commit, in order, and the write. A mutant leaves
-// some out, or does them under another lock.
+// steps selects the checks of a commit. A mutant omits some, or runs them under another lock.
 type steps struct{ replay, fence, compare, register bool }
 
 var all = steps{true, true, true, true}
 
-// guard answers a change that must not win, as decide does.
+// guard returns the outcome of a change that must not win, as decide does.
 func (g steps) guard(s *Store, c *store.Change) (store.Outcome, bool) {
 	if err := c.Check(); err != nil {
 		return store.Outcome{Kind: store.Failed, Err: err}, true
@@ -58,7 +57,7 @@ func (g steps) guard(s *Store, c *store.Change) (store.Outcome, bool) {
 	if g.fence && c.Fence != 0 && c.Fence != d.lease.fence {
 		return store.Outcome{Kind: store.Failed, Err: store.ErrFenced}, true
 	}
-	same := *c // as it would be, had the removed guards nothing to say
+	same := *c // altered so that it passes the omitted checks
 	if f := d.cases[c.Row.Case]; f != nil && !g.compare {
 		same.Expect, same.Since = f.row.Seq, f.row.At
 	}
@@ -68,7 +67,7 @@ func (g steps) guard(s *Store, c *store.Change) (store.Outcome, bool) {
 	return store.Outcome{}, false
 }
 
-// without is a commit that lacks guards, all under one lock.
+// without returns a commit that runs only the given checks, under one lock.
 func without(g steps) func(*Store, *store.Change) store.Outcome {
 	return func(s *Store, c *store.Change) store.Outcome {
 		s.mu.Lock()
@@ -80,8 +79,7 @@ func without(g steps) func(*Store, *store.Change) store.Outcome {
 	}
 }
 
-// late is a commit with some guards before the lock that it writes under, and
-// some behind it.
+// late returns a commit that runs some checks before it takes the write lock, and some after.
 func late(before, behind steps) func(*Store, *store.Change) store.Outcome {
 	return func(s *Store, c *store.Change) store.Outcome {
 		s.mu.RLock()
@@ -207,9 +205,9 @@ func caught(t *testing.T, checks []storetest.Check, open func() *mutant) (names 
 	return names
 }
 
-// TestSuiteCatchesMutants shows that the suite is able to fail: each store
-// with one guard removed fails a check, and the one with all of them, run the
-// same way, none. What fails only under load is given some attempts.
+// TestSuiteCatchesMutants shows that the suite can fail: every mutant fails a check, and the
+// correct store, run the same way, fails none. Mutants that fail only in a race get several
+// attempts.
 func TestSuiteCatchesMutants(t *testing.T) {
 	whole := func() *mutant { return &mutant{commit: without(all)} }
 	if names := caught(t, storetest.Checks(), whole); len(names) > 0 {
@@ -229,8 +227,8 @@ func TestSuiteCatchesMutants(t *testing.T) {
 	}
 }
 
-// TestRaceChecksCatchRaces shows that the shapes that are right with a single
-// caller fail the race checks themselves.
+// TestRaceChecksCatchRaces shows that the race checks alone catch the mutants that are correct with
+// a single caller.
 func TestRaceChecksCatchRaces(t *testing.T) {
 	for _, name := range []string{"looks, then locks", "numbers the log outside the lock", "asks for replays before it locks"} {
 		t.Run(name, func(t *testing.T) {

@@ -20,8 +20,7 @@ import (
 
 const ward = "phuong-nho"
 
-// small is a district that runs no more than is needed: each audit compiles all
-// its procedures.
+// small is a minimal district, because each audit compiles all its procedures.
 const small = `
 language: 1
 district: phuong-nho
@@ -34,22 +33,21 @@ roles: {one_stop: [trung-tam], signer: [lanh-dao], clerk: [van-thu]}
 procedures: {certified-copy: {version: 1}, certified-signature: {version: 1}}
 `
 
-// unchecked are the columns, by table, for which an audit cannot answer: what
-// they hold, a store could have written. Tampering with them must not be
-// called an error either.
+// unchecked are the columns, by table, in which an audit cannot detect a change, because a store
+// could have written the new value. Altering them must not make the audit itself fail.
 var unchecked = map[string]string{
-	"summary":  "case_id seq edition again_at month opened_at changed_at due_at late_at settled_at late found asked", // made anew
+	"summary":  "case_id seq edition again_at month opened_at changed_at due_at late_at settled_at late found asked", // recomputed
 	"tally":    "grouping_id procedure month unit outcome found cases settled late",
 	"reader":   "reader",                        // others keep it
 	"district": "fence lease_owner lease_until", // who works on the district
 }
 
-// lost are the tables of which a row may go unnoticed: values that were
-// erased, cursors, and what is made anew.
+// lost are the tables from which a row may vanish unnoticed: private values, cursors and recomputed
+// data.
 var lost = map[string]bool{"private": true, "reader": true, "summary": true, "tally": true}
 
-// archive is a database with everything in it that a district has, a store
-// that audits it, and a way around the store.
+// archive is a database with one fully populated district, a store that audits it, and a direct
+// connection.
 type archive struct {
 	*testing.T
 	address string
@@ -182,7 +180,7 @@ func (a *archive) tampered(table, change string) (v replay.Verdict) {
 	return v
 }
 
-// finds tampers and expects to hear of it, in words that hold why.
+// finds tampers with a table and expects an audit failure that mentions why.
 func (a *archive) finds(table, change, why string) {
 	a.Helper()
 	v := a.tampered(table, change)
@@ -220,9 +218,9 @@ func TestEveryAlteredColumnIsFound(t *testing.T) {
 					where := fmt.Sprintf("(%[1]s) = (select %[1]s from public.kept_%[2]s order by %[1]s limit 1 offset %[3]d)", key, table, offset)
 					if column == "sweep_at" {
 						if strings.Contains(value, "-infinity") {
-							continue // too early: swept in vain, once
+							continue // too early only costs one needless sweep
 						}
-						where = "wake_at is not null" // the bound of nothing bounds nothing
+						where = "wake_at is not null" // without a wake time the bound does not matter
 					}
 					change := fmt.Sprintf("update motcua.%s set %s = %s where %s", table, column, strings.ReplaceAll(value, "@", column), where)
 					hidden := strings.Contains(" "+unchecked[table]+" ", " "+column+" ")
@@ -249,7 +247,7 @@ func TestEveryDeletedRowIsFound(t *testing.T) {
 		rows := a.query(fmt.Sprintf("select md5(row(%[1]s)::text) from motcua.%[2]s order by 1", columns, table))
 		for i, row := range rows {
 			if len(rows) > 20 && i%4 != 0 && i != len(rows)-1 {
-				continue // a register is long, and each of its records as good as another
+				continue // the register is long, and its records are all alike
 			}
 			change := fmt.Sprintf("delete from motcua.%s where md5(row(%s)::text) = '%s'", table, columns, row)
 			if v := a.tampered(table, change); v.OK && !lost[table] {

@@ -15,9 +15,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// rowsVariable is how many entries the journals of BenchmarkHistory hold at
-// first, 200,000 unless it is set; onlyVariable is part of the names of those
-// that take part.
+// rowsVariable sets the initial number of entries for BenchmarkHistory (default 200,000).
+// onlyVariable selects contenders by a part of their name.
 const (
 	rowsVariable = "MOTCUA_BENCH_ROWS"
 	onlyVariable = "MOTCUA_BENCH_ONLY"

@@ -20,7 +20,7 @@ func TestStoreThroughAPooler(t *testing.T) {
 		}
 		t.Run(c.Name, func(t *testing.T) {
 			empty(t, own)
-			var s store.Store = reach(t, pooled, c.Virtual)
+			var s store.Store = connectTo(t, pooled, c.Virtual)
 			c.Run(t, s)
 		})
 	}

@@ -13,15 +13,14 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// told is what one caller knows: changes that were acknowledged, and the one
-// whose outcome is unknown.
-type told struct {
+// callerLog holds one caller's acknowledged changes, and the one whose outcome is unknown.
+type callerLog struct {
 	won     []store.Change
 	unknown *store.Change
 }
 
 // work moves cases of its own until the store fails.
-func work(t *testing.T, s *Store, district string) (w told) {
+func work(t *testing.T, s *Store, district string) (w callerLog) {
 	var c store.Change
 	for i := 0; ; i++ {
 		if i%5 == 0 {
@@ -45,23 +44,22 @@ func work(t *testing.T, s *Store, district string) (w told) {
 	}
 }
 
-// TestACrashLosesNothingAcknowledged stops the server as a power cut would,
-// under load, several times. What was acknowledged is there afterwards, what
-// was unknown becomes known by sending it again, the log has no gap, and the
-// store that was open goes on working.
+// TestACrashLosesNothingAcknowledged crashes the server under load several times. Acknowledged
+// changes survive, resending resolves unknown outcomes, the log has no gap, and the open store
+// keeps working.
 func TestACrashLosesNothingAcknowledged(t *testing.T) {
 	pgtest.Start(t) // skips where there is no PostgreSQL
 	if os.Getenv(pgtest.EnvDSN) != "" {
 		t.Skip("SKIPPED: the server is not this test's to crash")
 	}
 	cluster := pgtest.OwnCluster(t)
-	own := reach(t, cluster.Address("postgres"), false)
+	own := connectTo(t, cluster.Address("postgres"), false)
 	districts := []string{"d1", "d2"}
 	enrol(t, own, districts...)
 	entries := map[string]int{}
 	for round := range 3 {
 		const callers = 6
-		results := make([]told, callers)
+		results := make([]callerLog, callers)
 		var wg sync.WaitGroup
 		for w := range callers {
 			wg.Add(1)

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 )
 
-// later judges what the server says now as if so much time had gone by.
+// later evaluates the server's current blockers as if the given time had passed.
 func later(t *testing.T, s *Store, by time.Duration) map[string]Setting {
 	t.Helper()
 	var rows []vacuumBlocker
@@ -28,8 +28,7 @@ func later(t *testing.T, s *Store, by time.Duration) map[string]Setting {
 	return found
 }
 
-// What holds an old snapshot is worth a word after a minute and an alarm after
-// five, whoever holds it.
+// Any holder of an old snapshot causes a warning after a minute and an alarm after five.
 func TestHealthNamesWhatHoldsOldSnapshots(t *testing.T) {
 	pgtest.Start(t) // skips where there is no PostgreSQL
 	c, err := pgtest.NewCluster("max_prepared_transactions = 2", "wal_level = logical")
@@ -89,8 +88,8 @@ func TestHealthNamesWhatHoldsOldSnapshots(t *testing.T) {
 	if found := later(t, s, 6*time.Minute); len(found) != 1 || !found["replication slot nobody"].Alarm {
 		t.Errorf("a slot that nobody reads: %v", found)
 	}
-	// A slot bears no instant: it counts from when it was first met, as long
-	// as it stands still.
+	// A slot has no start time. It is timed from when it was first seen, as long as it does not
+	// advance.
 	if found, err := s.Health(ctx); err != nil || len(found) > 0 {
 		t.Errorf("at once: %v, %v", found, err)
 	}
@@ -102,7 +101,7 @@ func TestHealthNamesWhatHoldsOldSnapshots(t *testing.T) {
 	}
 }
 
-// An owner that may not look at the sessions of others says so.
+// Health warns if the owner cannot see other users' sessions.
 func TestHealthSaysWhatItCannotSee(t *testing.T) {
 	s := fresh(t, false)
 	login(t, address(s), "", "alter function motcua.health_v1() owner to $")

@@ -12,8 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// A node that asks for a lease another one holds is answered though the
-// district's row is locked: it only looks.
+// Polling for a lease that another node holds does not wait for the district's row lock.
 func TestLookingAtALeaseWaitsForNobody(t *testing.T) {
 	s := fresh(t, false)
 	enrol(t, s, "d1")
@@ -34,8 +33,7 @@ func TestLookingAtALeaseWaitsForNobody(t *testing.T) {
 	}
 }
 
-// A row that cannot be read is handed to the sweep by its id, so that it holds
-// up no other.
+// Due returns just the id of an unreadable row, so that it does not block the others.
 func TestASweepPassesARowThatCannotBeRead(t *testing.T) {
 	s := fresh(t, false)
 	enrol(t, s, "d1")

@@ -27,9 +27,8 @@ const (
 	sequence = "create sequence if not exists motcua.wrong_position; grant usage on sequence motcua.wrong_position to public;\n"
 )
 
-// keyless takes the unique keys of the journal away. With them a wrong shape
-// fails whole batches, which are then done again one by one, under the lock:
-// slow, and right.
+// keyless drops the journal's unique keys. With them a mutant would fail whole batches, which are
+// then repeated one by one under the lock: slow, but correct.
 const keyless = `
 alter table motcua.journal drop constraint journal_pkey;
 create index journal_pkey on motcua.journal (district_id, case_id, seq);
@@ -38,12 +37,11 @@ create index journal_position on motcua.journal (district_id, position);
 drop index motcua.journal_command;
 create index journal_command on motcua.journal (district_id, command_id) where command_id is not null;`
 
-// hasty ends a deadlock soon, which wrong shapes run into: it is looked for after a
-// second otherwise.
+// hasty shortens the deadlock timeout from one second, because mutants run into deadlocks.
 const hasty = `do $$ begin execute format('alter database %I set deadlock_timeout = 10', current_database()); end $$`
 
-// mutants are commit functions that are right with a single caller. Each is
-// the right one with texts replaced.
+// mutants are commit functions that are correct only with a single caller. Each is given as text
+// replacements in the real function.
 var mutants = map[string][]string{
 	"locks and reads in one statement": {
 		lockStep, "",
@@ -95,9 +93,8 @@ func mutate(t testing.TB, address string, replacements []string) {
 	}
 }
 
-// races runs the race checks of commits against a database until one complains,
-// and returns what it said.
-func races(t *testing.T, address string) (said []string) {
+// races runs the race checks until one fails, and returns its failures.
+func races(t *testing.T, address string) (failures []string) {
 	for _, c := range storetest.Races() {
 		if strings.Contains(c.Name, "register") {
 			continue
@@ -107,18 +104,17 @@ func races(t *testing.T, address string) (said []string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		said = c.Failures(t, s)
+		failures = c.Failures(t, s)
 		_ = s.Close()
-		if len(said) > 0 {
-			return said
+		if len(failures) > 0 {
+			return failures
 		}
 	}
 	return nil
 }
 
-// TestRaceChecksCatchWrongShapes shows that the race checks are able to fail:
-// each wrong shape of the commit fails one, and the right one, run the same
-// way, none.
+// TestRaceChecksCatchWrongShapes shows that the race checks can fail: every mutant fails one, and
+// the real function, run the same way, fails none.
 func TestRaceChecksCatchWrongShapes(t *testing.T) {
 	own := address(fresh(t, false))
 	for _, statement := range []string{keyless, hasty} {
@@ -127,16 +123,16 @@ func TestRaceChecksCatchWrongShapes(t *testing.T) {
 		}
 	}
 	mutate(t, own, nil)
-	if said := races(t, own); len(said) > 0 {
-		t.Fatalf("the right function fails: %q", said)
+	if failures := races(t, own); len(failures) > 0 {
+		t.Fatalf("the right function fails: %q", failures)
 	}
 	for name, replacements := range mutants {
 		t.Run(name, func(t *testing.T) {
 			mutate(t, own, replacements)
 			const attempts = 10 // the wrong interleaving has to happen
 			for n := range attempts {
-				if said := races(t, own); len(said) > 0 {
-					t.Logf("noticed in attempt %d: %q", n+1, said[0])
+				if failures := races(t, own); len(failures) > 0 {
+					t.Logf("noticed in attempt %d: %q", n+1, failures[0])
 					return
 				}
 			}

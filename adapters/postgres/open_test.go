@@ -23,7 +23,7 @@ import (
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
-// as is an address for another user of the same server.
+// as returns the address for another user of the same server.
 func as(t *testing.T, address, name string) string {
 	t.Helper()
 	u, err := url.Parse(address)
@@ -43,7 +43,7 @@ func userOf(t *testing.T, address string) string {
 	return u.User.Username()
 }
 
-// login makes a role that goes when the test ends.
+// login creates a role that is dropped when the test ends.
 func login(t *testing.T, address, rights string, after ...string) string {
 	t.Helper()
 	name := "motcua_test_" + strings.ReplaceAll(uuid.NewString(), "-", "")
@@ -140,7 +140,7 @@ func TestAnOwnerMigratesAndWorksAsTheApplication(t *testing.T) {
 	bare := pgtest.Start(t)
 	u, _ := url.Parse(bare)
 	owner := login(t, bare, "createrole", "alter database "+strings.TrimPrefix(u.Path, "/")+" owner to $", "grant motcua_app to $ with admin option")
-	s := reach(t, owner, false)
+	s := connectTo(t, owner, false)
 	var role string
 	if err := s.db.Get(&role, "select current_user"); err != nil || role != "motcua_app" {
 		t.Fatalf("it works as %q (%v)", role, err)
@@ -160,7 +160,7 @@ func TestAnOwnerMigratesAndWorksAsTheApplication(t *testing.T) {
 func TestTheApplicationNeedsNoOwner(t *testing.T) {
 	owned := address(fresh(t, false))
 	member := login(t, owned, "in role motcua_app")
-	s := reach(t, member, false)
+	s := connectTo(t, member, false)
 	enrol(t, s, "d1")
 	if out, err := s.Commit(ctx, []store.Change{move("d1", uuid.New(), 0)}); err != nil || out[0].Kind != store.Won {
 		t.Fatal(out, err)
@@ -175,7 +175,7 @@ func TestTheApplicationNeedsNoOwner(t *testing.T) {
 	if err := try(Config{URL: member}); !errors.Is(err, store.ErrOlder) {
 		t.Errorf("an older schema: %v, want older", err)
 	}
-	// A stranger sees nothing, whatever he is granted by mistake.
+	// Another role sees no rows, whatever it is granted by mistake.
 	stranger := login(t, owned, "", "grant usage on schema motcua to $", "grant select on all tables in schema motcua to $")
 	conn, err := newConnector(stranger, readTimeout, "")
 	if err != nil {
@@ -336,8 +336,7 @@ func TestAddressesAreCompleted(t *testing.T) {
 	}
 }
 
-// A network that swallows everything is waited for no longer than the caller
-// says.
+// Open returns when its context ends, even if the network drops everything.
 func TestOpenEndsWithItsContext(t *testing.T) {
 	p, err := pgtest.NewProxy(pgtest.Start(t))
 	if err != nil {
@@ -357,7 +356,7 @@ func TestOpenEndsWithItsContext(t *testing.T) {
 	}
 }
 
-// denied reports whether the server refused for want of a right.
+// denied reports whether the server refused for lack of a privilege.
 func denied(err error) bool { return pq.As(err, "42501") != nil }
 
 // brokenRows returns one fact, and then loses its connection.

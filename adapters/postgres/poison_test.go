@@ -24,8 +24,7 @@ func enrol(t testing.TB, s *Store, districts ...string) {
 	}
 }
 
-// move is a change of one entry on a case that stands at expect, by a command
-// of its own.
+// move returns a change with one entry and a new command id, for a case at seq expect.
 func move(district string, c uuid.UUID, expect int64) store.Change {
 	at, since := start.Add(time.Duration(expect+1)*time.Hour), time.Time{}
 	if expect > 0 {
@@ -38,7 +37,7 @@ func move(district string, c uuid.UUID, expect int64) store.Change {
 	}
 }
 
-// noise is text that no compression makes short.
+// noise returns incompressible text.
 func noise(n int) string {
 	b := make([]byte, n)
 	for i := range b {
@@ -47,8 +46,8 @@ func noise(n int) string {
 	return string(b)
 }
 
-// What the port allows and the server refuses fails alone, whatever stands
-// beside it: the batch is done again one by one.
+// A change that passes Check but is rejected by the server fails alone, because the batch is
+// repeated one change at a time.
 func TestAChangeTheServerRefusesHarmsNoNeighbour(t *testing.T) {
 	s := fresh(t, false)
 	enrol(t, s, "d1", "d2")

@@ -14,7 +14,7 @@ import (
 
 var ctx = context.Background()
 
-// addresses of the databases behind stores, so that tests can reach around.
+// addresses maps each store to the URL of its database, so that tests can bypass the store.
 var addresses sync.Map
 
 // template is a database with the schema, from which others are copied.
@@ -23,7 +23,7 @@ var template struct {
 	address string
 }
 
-// fresh opens a new database of its own for one test, and says where it is.
+// fresh opens a new database for one test.
 func fresh(t testing.TB, virtual bool) *Store {
 	t.Helper()
 	template.once.Do(func() {
@@ -36,17 +36,17 @@ func fresh(t testing.TB, virtual bool) *Store {
 			t.Fatal(err)
 		}
 		template.address = address
-		if os.Getenv(pgtest.EnvDSN) != "" { // there it goes with this test
+		if os.Getenv(pgtest.EnvDSN) != "" { // an external server drops it when this test ends
 			t.Cleanup(func() { template.once, template.address = sync.Once{}, "" })
 		}
 	})
 	if template.address == "" {
 		t.Skip("SKIPPED: no PostgreSQL")
 	}
-	return reach(t, pgtest.Copy(t, template.address), virtual)
+	return connectTo(t, pgtest.Copy(t, template.address), virtual)
 }
 
-func reach(t testing.TB, address string, virtual bool) *Store {
+func connectTo(t testing.TB, address string, virtual bool) *Store {
 	t.Helper()
 	s, err := Open(ctx, Config{URL: address, Mode: Create, Virtual: virtual, Conns: 8})
 	if err != nil {
@@ -57,7 +57,7 @@ func reach(t testing.TB, address string, virtual bool) *Store {
 	return s
 }
 
-// address is that of the database behind a store, as its owner.
+// address returns the owner's URL of a store's database.
 func address(s store.Store) string {
 	a, _ := addresses.Load(s)
 	return a.(string)
@@ -78,7 +78,7 @@ func TestStore(t *testing.T) {
 	one := address(fresh(t, false)) // one database for all checks, emptied before each
 	open := func(t testing.TB, virtual bool) store.Store {
 		empty(t, one)
-		return reach(t, one, virtual)
+		return connectTo(t, one, virtual)
 	}
 	storetest.Run(t, open, storetest.Capabilities{
 		Reopen: func(t testing.TB, s store.Store) store.Store {

@@ -24,9 +24,9 @@ func startProxy(t *testing.T, address string) *pgtest.Proxy {
 	return p
 }
 
-// TestACutConnectionExecutesOnce cuts connections after the statement was
-// sent. The caller is told that the outcome is unknown, and never a success
-// that was a second execution; the same change sent again finds the truth.
+// TestACutConnectionExecutesOnce cuts connections after the statement was sent. The caller must get
+// an unknown outcome, never the success of a second execution, and resending must reveal what
+// happened.
 func TestACutConnectionExecutesOnce(t *testing.T) {
 	direct := fresh(t, false)
 	enrol(t, direct, "d1")
@@ -70,8 +70,8 @@ func TestACutConnectionExecutesOnce(t *testing.T) {
 	}
 }
 
-// TestTheDriverAloneExecutesTwice shows what the connector is for. When it
-// fails, the driver has changed: read what it does now before it is upgraded.
+// TestTheDriverAloneExecutesTwice shows why the connector exists. If it fails, lib/pq has changed:
+// review the new behaviour before upgrading.
 func TestTheDriverAloneExecutesTwice(t *testing.T) {
 	direct := fresh(t, false)
 	enrol(t, direct, "d1")

@@ -52,9 +52,9 @@ func migrated(t *testing.T) string {
 	return all.String()
 }
 
-// whole are the statements that name no district: they ask about the server,
-// list districts, or move inside a transaction.
-var whole = map[string]bool{"sqlFacts": true, "sqlSchema": true, "sqlMayCreate": true, "sqlNewSchema": true, "sqlVersion": true, "sqlRole": true,
+// global are the statements without a district: they query the server, list districts, or control a
+// transaction.
+var global = map[string]bool{"sqlFacts": true, "sqlSchema": true, "sqlMayCreate": true, "sqlNewSchema": true, "sqlVersion": true, "sqlRole": true,
 	"sqlWall": true, "sqlHealth": true, "SQLDistricts": true, "sqlCursors": true,
 	"sqlSavepoint": true, "sqlRollbackSavepoint": true, "sqlReleaseSavepoint": true, "sqlDefine": true, "sqlAdvance": true, "sqlVirtual": true,
 	"sqlStray":          true,
@@ -63,12 +63,11 @@ var whole = map[string]bool{"sqlFacts": true, "sqlSchema": true, "sqlMayCreate":
 func TestEveryStatementLeadsWithItsDistrict(t *testing.T) {
 	for name, s := range statements(t) {
 		by := strings.Contains(s, "where district_id = $1") || strings.Contains(s, "where k.district_id = u.district_id and") || strings.Contains(s, "where district_id = any (") || regexp.MustCompile(`motcua\.\w+_v\d+\(\$1`).MatchString(s)
-		if !by && !whole[name] && !isReference(s) {
+		if !by && !global[name] && !isReference(s) {
 			t.Errorf("%s does not lead with the district: %s", name, s)
 		}
 	}
-	// Inside the functions every table is reached by its district, or by the
-	// place of a row that was.
+	// The functions reach every row by its district, or by a ctid that was found that way.
 	flat := strings.Join(strings.Fields(migrated(t)), " ")
 	reached := 0
 	for _, at := range regexp.MustCompile(`\b(from|update|join) (district|register|reader|cases|journal|private|summary|note|tally|numbers) (\w+) `).FindAllStringSubmatchIndex(flat, -1) {
@@ -227,12 +226,11 @@ func scans(t *testing.T, s *Store) (seq, rows int64) {
 	return seq, rows
 }
 
-// The functions plan on tables that are still empty, and must not then read
-// whole tables for ever. What they do grows with the batch, not with what is
-// there.
+// The functions are planned on empty tables, and must not keep scanning them as they grow. Their
+// work depends on the batch, not on the size of the tables.
 func TestFunctionsNeverReadAWholeTable(t *testing.T) {
 	s := fresh(t, false)
-	watch := reach(t, address(s), false)
+	watch := connectTo(t, address(s), false)
 	before, _ := scans(t, watch)
 	enrol(t, s, "d1", "d2")
 	var last []store.Change
@@ -282,7 +280,7 @@ func TestFunctionsNeverReadAWholeTable(t *testing.T) {
 	if after != before {
 		t.Errorf("%d scans of whole tables", after-before)
 	}
-	var other []string // indexes beside the key that a commit was planned over
+	var other []string // secondary indexes that a commit was planned over
 	if err := watch.db.Select(&other, `select indexrelname from pg_stat_user_indexes where schemaname = 'motcua' and idx_scan > 0
 		and indexrelname in ('cases_unit', 'cases_sweep', 'cases_follows')`); err != nil || len(other) > 0 {
 		t.Errorf("cases are looked up over %v (%v)", other, err)
@@ -295,8 +293,7 @@ func TestFunctionsNeverReadAWholeTable(t *testing.T) {
 func one(id uuid.UUID) []byte { a := array{elem: commitTypes[2]}; a.id(id); return a.bytes() }
 func oneInt(n int64) []byte   { a := array{elem: commitTypes[0]}; a.int(n); return a.bytes() }
 
-// The function looks again after it has waited. Under another isolation it
-// would not see what it waited for, and refuses to begin.
+// The function must see what it waited for, so it refuses any other isolation level.
 func TestTheCommitNeedsReadCommitted(t *testing.T) {
 	s := fresh(t, false)
 	enrol(t, s, "d1")

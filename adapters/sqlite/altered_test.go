@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// everything is what an audit can read: it must show any change to a row of a
-// case or a journal, as another value or as an ErrCorrupt.
+// everything is what an audit can read. Any change to a case or journal row must show up in it, as
+// a different value or as ErrCorrupt.
 type everything struct {
 	Rows     []store.Row
 	Journals map[uuid.UUID][]store.Record
@@ -56,7 +56,7 @@ func TestEveryAlteredColumnIsSeen(t *testing.T) {
 		s.Close()
 		statements := map[string]string{"row deleted": "delete from " + table + " where rowid = 1"}
 		for _, c := range columns {
-			if c.Name != "sweep_at" { // a lazy bound, which says nothing about a case
+			if c.Name != "sweep_at" { // a lazy bound, not a fact about the case
 				statements[c.Name] = "update " + table + " set " + fmt.Sprintf(alter[c.Type], c.Name) + " where rowid = 1"
 			}
 		}

@@ -77,9 +77,8 @@ func crashChange(id uuid.UUID, n int64) store.Change {
 	return c
 }
 
-// TestCrash kills a process that commits as fast as it can, at a random
-// moment, and looks at what it left: every acknowledged change there once, at
-// the position that was told, whole or not at all.
+// TestCrash kills a busy process at a random moment. Every acknowledged change must be there
+// exactly once, at the acknowledged position, and no change may be there in part.
 func TestCrash(t *testing.T) {
 	rounds := 20
 	if testing.Short() {
@@ -91,7 +90,7 @@ func TestCrash(t *testing.T) {
 	seed := time.Now().UnixNano()
 	rnd := rand.New(rand.NewSource(seed))
 	path := filepath.Join(t.TempDir(), "crash.db")
-	acked := map[uuid.UUID]int64{} // position told, by command
+	acked := map[uuid.UUID]int64{} // acknowledged position, by command
 	for round := range rounds {
 		// From the middle of the migrations to the middle of a long load.
 		life := time.Duration(rnd.Int63n(int64(150 * time.Millisecond)))
@@ -116,9 +115,9 @@ func TestCrash(t *testing.T) {
 	t.Logf("%d rounds, %d changes acknowledged", rounds, len(acked))
 }
 
-// killed runs the child for a while, kills it, and returns what it was told.
-// Its life begins when it starts, so that opening and migrating are killed too;
-// a longer one when it first acknowledges, so that a slow machine gets there.
+// killed runs the child for a while, kills it, and returns the acknowledged commands. A short life
+// counts from the start, so that opening and migrating get killed too. A longer one counts from the
+// first acknowledgement, so that a slow machine gets that far.
 func killed(t *testing.T, path string, life time.Duration) map[uuid.UUID]int64 {
 	t.Helper()
 	cmd := exec.Command(os.Args[0])
@@ -138,7 +137,7 @@ func killed(t *testing.T, path string, life time.Duration) map[uuid.UUID]int64 {
 		r := bufio.NewReader(out)
 		for once := true; ; {
 			line, err := r.ReadString('\n')
-			if err != nil { // a last line without an end was not said whole
+			if err != nil { // ignore an incomplete last line
 				if err != io.EOF && !errors.Is(err, os.ErrClosed) {
 					done <- err
 				}
@@ -179,7 +178,7 @@ func killed(t *testing.T, path string, life time.Duration) map[uuid.UUID]int64 {
 	return told
 }
 
-// crashed opens what was left and compares it with what was told.
+// crashed opens the file after a kill and compares it with the acknowledgements.
 func crashed(t *testing.T, path string, acked map[uuid.UUID]int64) {
 	t.Helper()
 	s, err := Open(ctx, Config{Path: path})

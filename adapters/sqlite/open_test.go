@@ -158,8 +158,7 @@ func TestADamagedFileIsCorrupt(t *testing.T) {
 	}
 }
 
-// A migration that was interrupted after any step is finished by whoever
-// opens the file next to write; to read, nobody does so.
+// The next writer finishes an interrupted migration. A reader does not.
 func TestAHalfDoneMigrationIsFinished(t *testing.T) {
 	known, err := sqlstore.Migrations{FS: migrations}.Count()
 	if err != nil || known < 1 {
@@ -371,7 +370,7 @@ func TestAWriterThatWaitsTooLongIsUnavailable(t *testing.T) {
 	win(t, other, change(uuid.New(), 0, uuid.Nil))
 }
 
-// What is erased is in no file of the database any more.
+// Erased values are in none of the database's files.
 func TestErasedBytesLeaveTheFiles(t *testing.T) {
 	s := create(t, false)
 	defer s.Close()
@@ -413,8 +412,7 @@ func TestTheFileIsSetAsPromised(t *testing.T) {
 	}
 }
 
-// A row that cannot be read is handed to the sweep by its id, so that it holds
-// up no other.
+// Due returns just the id of an unreadable row, so that it does not block the others.
 func TestASweepPassesARowThatCannotBeRead(t *testing.T) {
 	s := create(t, false)
 	defer s.Close()

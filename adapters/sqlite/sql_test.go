@@ -93,11 +93,10 @@ func TestEveryStatementIsUsedAndStandsInSqlGo(t *testing.T) {
 // isStray reports whether a statement looks for rows of no district.
 func isStray(name string) bool { return strings.HasPrefix(name, "sqlStray") }
 
-// scans are the statements that read, or sort, a handful of rows, and the one that
-// counts all of a district.
+// scans are the statements that may scan or sort: they read few rows, or count a whole district.
 var scans = map[string]bool{"sqlCount": true, "SQLDistricts": true, "sqlCursors": true, "sqlAllNotes": true, "sqlOtherDefinition": true, "sqlVersion": true, "sqlTables": true}
 
-// explain returns the steps by which a statement is answered.
+// explain returns the query plan of a statement.
 func explain(t *testing.T, s *Store, statement string) (steps []string) {
 	t.Helper()
 	var args []any
@@ -145,7 +144,7 @@ func TestEveryStatementUsesAnIndex(t *testing.T) {
 	}
 }
 
-// A list costs what it shows, or what is open, however many cases have ended.
+// The cost of a list depends on its page or on the open cases, never on the number of ended cases.
 func TestAListUsesTheIndexOfItsQuestion(t *testing.T) {
 	s := create(t, false)
 	defer s.Close()

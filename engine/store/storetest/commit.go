@@ -27,7 +27,7 @@ var commitChecks = []Check{
 		row, err := store.Case(ctx, s, "d1", id(1))
 		ok(t, err)
 		same(t, "case row", row, c.Row)
-		same(t, "journal", journal(t, s, "d1", id(1)), as(&c, 1))
+		same(t, "journal", journal(t, s, "d1", id(1)), asStored(&c, 1))
 	}},
 	{Name: "the row is replaced whole", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
@@ -40,14 +40,14 @@ var commitChecks = []Check{
 		row, err := store.Case(ctx, s, "d1", id(1))
 		ok(t, err)
 		same(t, "case row", row, b.Row)
-		same(t, "journal", journal(t, s, "d1", id(1)), append(as(&a, 1), as(&b, 2)...))
+		same(t, "journal", journal(t, s, "d1", id(1)), append(asStored(&a, 1), asStored(&b, 2)...))
 	}},
 	{Name: "a stale expectation conflicts and writes nothing", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		win(t, s, change("d1", id(1), 0, 2, cmd(1)))
 		for _, expect := range []int64{0, 1, 3} {
 			o := commit(t, s, change("d1", id(1), expect, 1, cmd(9)))[0]
-			kind(t, o, store.Conflict)
+			wantKind(t, o, store.Conflict)
 			if o.Seq != 2 || o.Register != 1 {
 				t.Errorf("conflict at sequence %d, register %d, want 2 and 1", o.Seq, o.Register)
 			}
@@ -56,24 +56,24 @@ var commitChecks = []Check{
 			t.Errorf("%d entries after conflicts, want 2", len(got))
 		}
 		_, err := s.Command(ctx, "d1", cmd(9))
-		is(t, err, store.ErrNotFound)
+		wantError(t, err, store.ErrNotFound)
 		win(t, s, change("d1", id(1), 2, 1, cmd(9))) // an id whose change conflicted may win later
 	}},
-	{Name: "the right sequence of another past conflicts", Run: func(t testing.TB, s store.Store) {
+	{Name: "the right sequence with another instant conflicts", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		win(t, s, change("d1", id(1), 0, 2, cmd(1)))
 		for _, since := range []time.Time{hour(1), hour(2).Add(time.Microsecond)} {
 			c := change("d1", id(1), 2, 1, cmd(2))
 			c.Since = since
-			kind(t, commit(t, s, c)[0], store.Conflict)
-			kind(t, commit(t, s, c, change("d1", id(2), 0, 1, uuid.Nil))[0], store.Conflict)
+			wantKind(t, commit(t, s, c)[0], store.Conflict)
+			wantKind(t, commit(t, s, c, change("d1", id(2), 0, 1, uuid.Nil))[0], store.Conflict)
 		}
 		win(t, s, change("d1", id(1), 2, 1, cmd(2)))
 	}},
 	{Name: "a change of a case that is not there conflicts at 0", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		o := commit(t, s, change("d1", id(1), 4, 1, cmd(1)))[0]
-		kind(t, o, store.Conflict)
+		wantKind(t, o, store.Conflict)
 		if o.Seq != 0 {
 			t.Errorf("conflict at sequence %d, want 0", o.Seq)
 		}
@@ -82,20 +82,20 @@ var commitChecks = []Check{
 		enrol(t, s, "d1", "d2")
 		a, b := change("d1", id(1), 0, 1, cmd(1)), change("d2", id(1), 0, 2, cmd(1))
 		win(t, s, a, b)
-		same(t, "journal of d1", journal(t, s, "d1", id(1)), as(&a, 1))
-		same(t, "journal of d2", journal(t, s, "d2", id(1)), as(&b, 1))
+		same(t, "journal of d1", journal(t, s, "d1", id(1)), asStored(&a, 1))
+		same(t, "journal of d2", journal(t, s, "d2", id(1)), asStored(&b, 1))
 	}},
 	{Name: "a change of an unknown district fails", Run: func(t testing.TB, s store.Store) {
 		o := commit(t, s, change("nowhere", id(1), 0, 1, cmd(1)))[0]
-		kind(t, o, store.Failed)
-		is(t, o.Err, store.ErrNotFound)
+		wantKind(t, o, store.Failed)
+		wantError(t, o.Err, store.ErrNotFound)
 	}},
 	{Name: "every record before the last entry must have been known", Run: commitAgainstRegister},
 	{Name: "the bytes given stay the caller's", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		c := change("d1", id(1), 0, 1, cmd(1))
 		win(t, s, c)
-		want := as(&c, 1)[0]
+		want := asStored(&c, 1)[0]
 		want.Bytes = append([]byte(nil), c.Entries[0].Bytes...)
 		clear(c.Entries[0].Bytes)
 		got := journal(t, s, "d1", id(1))
@@ -103,20 +103,20 @@ var commitChecks = []Check{
 		clear(got[0].Bytes)
 		same(t, "journal", journal(t, s, "d1", id(1)), []store.Record{want})
 	}},
-	{Name: "a caller who gave up gets unavailable", Run: func(t testing.TB, s store.Store) {
+	{Name: "a cancelled context is unavailable", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		gone, cancel := context.WithCancel(ctx)
 		cancel()
 		_, err := s.Commit(gone, []store.Change{change("d1", id(1), 0, 1, cmd(1))})
-		is(t, err, store.ErrUnavailable)
+		wantError(t, err, store.ErrUnavailable)
 	}},
 	{Name: "a closed store is unavailable", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		ok(t, s.Close())
 		_, err := s.Commit(ctx, []store.Change{change("d1", id(1), 0, 1, cmd(1))})
-		is(t, err, store.ErrUnavailable)
+		wantError(t, err, store.ErrUnavailable)
 		_, err = store.Case(ctx, s, "d1", id(1))
-		is(t, err, store.ErrUnavailable)
+		wantError(t, err, store.ErrUnavailable)
 		ok(t, s.Close())
 	}},
 	{Name: "no change at all is answered by nothing", Run: func(t testing.TB, s store.Store) { commit(t, s) }},
@@ -172,21 +172,21 @@ var batchChecks = []Check{
 				t.Errorf("change %d: %v, want %v", i, out[i].Kind, want)
 			}
 		}
-		gapless(t, s, "d1", 5)
-		gapless(t, s, "d2", 3)
+		wantGapless(t, s, "d1", 5)
+		wantGapless(t, s, "d2", 3)
 	}},
 	{Name: "two changes of one case in a batch: one wins", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
-		one(t, commit(t, s, change("d1", id(1), 0, 1, cmd(1)), change("d1", id(1), 0, 1, cmd(2))), store.Conflict)
-		one(t, commit(t, s, change("d1", id(1), 1, 1, cmd(3)), change("d1", id(1), 1, 2, cmd(4))), store.Conflict)
-		gapless(t, s, "d1", int64(len(journal(t, s, "d1", id(1)))))
+		exactlyOneWins(t, commit(t, s, change("d1", id(1), 0, 1, cmd(1)), change("d1", id(1), 0, 1, cmd(2))), store.Conflict)
+		exactlyOneWins(t, commit(t, s, change("d1", id(1), 1, 1, cmd(3)), change("d1", id(1), 1, 2, cmd(4))), store.Conflict)
+		wantGapless(t, s, "d1", int64(len(journal(t, s, "d1", id(1)))))
 	}},
 	{Name: "one command id twice in a batch: one wins", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
-		one(t, commit(t, s, change("d1", id(1), 0, 1, cmd(1)), change("d1", id(2), 0, 1, cmd(1))), store.Replayed)
-		gapless(t, s, "d1", 1)
+		exactlyOneWins(t, commit(t, s, change("d1", id(1), 0, 1, cmd(1)), change("d1", id(2), 0, 1, cmd(1))), store.Replayed)
+		wantGapless(t, s, "d1", 1)
 	}},
-	{Name: "one poison change among 64 harms none of them", Run: poison},
+	{Name: "one poison change among 64 harms none of them", Run: checkPoison},
 	{Name: "a batch of 300 changes over three districts is one commit", Run: func(t testing.TB, s store.Store) {
 		names := []string{"d1", "d2", "d3"}
 		enrol(t, s, names...)
@@ -196,20 +196,20 @@ var batchChecks = []Check{
 		}
 		win(t, s, changes...)
 		for _, d := range names {
-			gapless(t, s, d, 200)
+			wantGapless(t, s, d, 200)
 		}
 	}},
 }
 
-// one fails unless exactly one outcome won and the rest are of kind other.
-func one(t testing.TB, out []store.Outcome, other store.OutcomeKind) {
+// exactlyOneWins fails unless one outcome is Won and the rest are of kind other.
+func exactlyOneWins(t testing.TB, out []store.Outcome, other store.OutcomeKind) {
 	t.Helper()
 	won := 0
 	for _, o := range out {
 		if o.Kind == store.Won {
 			won++
 		} else {
-			kind(t, o, other)
+			wantKind(t, o, other)
 		}
 	}
 	if won != 1 {
@@ -217,9 +217,9 @@ func one(t testing.TB, out []store.Outcome, other store.OutcomeKind) {
 	}
 }
 
-// gapless fails unless the district's log is 1..n, each entry of a case after
+// wantGapless fails unless the district's log is 1..n, each entry of a case after
 // the one before.
-func gapless(t testing.TB, s store.Store, district string, n int64) {
+func wantGapless(t testing.TB, s store.Store, district string, n int64) {
 	t.Helper()
 	position, seqs := int64(0), map[uuid.UUID]int64{}
 	for r, err := range s.Log(ctx, district, 0) {
@@ -235,8 +235,8 @@ func gapless(t testing.TB, s store.Store, district string, n int64) {
 	}
 }
 
-// poison puts each kind of malformed change into a batch of good ones.
-func poison(t testing.TB, s store.Store) {
+// checkPoison puts each kind of malformed change into a batch of valid ones.
+func checkPoison(t testing.TB, s store.Store) {
 	enrol(t, s, "d1")
 	breaks := map[string]func(*store.Change){
 		"a NUL in a text":                   func(c *store.Change) { c.Row.Officer = "a\x00b" },
@@ -272,11 +272,11 @@ func poison(t testing.TB, s store.Store) {
 				t.Fatalf("%s: its neighbour %d: %v (%v)", name, i, o.Kind, o.Err)
 			}
 		}
-		kind(t, out[at], store.Failed)
-		is(t, out[at].Err, store.ErrInvalid)
+		wantKind(t, out[at], store.Failed)
+		wantError(t, out[at].Err, store.ErrInvalid)
 		entries += 63 * 2
 	}
-	gapless(t, s, "d1", entries)
+	wantGapless(t, s, "d1", entries)
 }
 
 var replayChecks = []Check{
@@ -287,12 +287,12 @@ var replayChecks = []Check{
 		again := func(c store.Change) {
 			t.Helper()
 			o := commit(t, s, c)[0]
-			kind(t, o, store.Replayed)
-			same(t, "first answer", o.First, as(&first, 1)[1])
+			wantKind(t, o, store.Replayed)
+			same(t, "first answer", o.First, asStored(&first, 1)[1])
 		}
 		again(first)
 		win(t, s, change("d1", id(1), 2, 1, cmd(2)))
-		again(first)                             // a replay comes before the conflict it would be
+		again(first)                             // a replay takes precedence over a conflict
 		again(change("d1", id(1), 3, 1, cmd(1))) // decided again after a conflict
 		if got := journal(t, s, "d1", id(1)); len(got) != 3 {
 			t.Errorf("%d entries, want 3", len(got))
@@ -305,7 +305,7 @@ var replayChecks = []Check{
 		other := change("d1", id(1), 1, 1, cmd(1))
 		other.Entries[0].Bytes = []byte("other")
 		o := commit(t, s, other)[0]
-		kind(t, o, store.Replayed)
+		wantKind(t, o, store.Replayed)
 		if !bytes.Equal(o.First.Bytes, first.Entries[0].Bytes) {
 			t.Error("the entry shown is not the first one")
 		}
@@ -315,19 +315,19 @@ var replayChecks = []Check{
 		first := change("d1", id(1), 0, 1, cmd(1))
 		win(t, s, first)
 		o := commit(t, s, change("d1", id(2), 0, 1, cmd(1)))[0]
-		kind(t, o, store.Replayed)
+		wantKind(t, o, store.Replayed)
 		if o.First.Case != id(1) {
 			t.Errorf("first answer of case %s, want %s", o.First.Case, id(1))
 		}
 		_, err := store.Case(ctx, s, "d1", id(2))
-		is(t, err, store.ErrNotFound)
+		wantError(t, err, store.ErrNotFound)
 		win(t, s, change("d2", id(2), 0, 1, cmd(1)))
 	}},
 	{Name: "a change without a command never replays", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		c := change("d1", id(1), 0, 1, [16]byte{})
 		win(t, s, c)
-		kind(t, commit(t, s, c)[0], store.Conflict)
+		wantKind(t, commit(t, s, c)[0], store.Conflict)
 		win(t, s, change("d1", id(2), 0, 1, [16]byte{}))
 	}},
 	{Name: "the command is found by its id", Run: func(t testing.TB, s store.Store) {
@@ -336,20 +336,20 @@ var replayChecks = []Check{
 		win(t, s, c)
 		got, err := s.Command(ctx, "d1", cmd(1))
 		ok(t, err)
-		same(t, "entry", got, as(&c, 1)[1])
+		same(t, "entry", got, asStored(&c, 1)[1])
 		_, err = s.Command(ctx, "d1", cmd(2))
-		is(t, err, store.ErrNotFound)
+		wantError(t, err, store.ErrNotFound)
 		_, err = s.Command(ctx, "d2", cmd(1))
-		is(t, err, store.ErrNotFound)
+		wantError(t, err, store.ErrNotFound)
 		_, err = s.Command(ctx, "nowhere", cmd(1))
-		is(t, err, store.ErrNotFound)
+		wantError(t, err, store.ErrNotFound)
 	}},
 }
 
 var raceChecks = []Check{
 	{Name: "one command sent by several at once wins once and replays for the rest", Run: raceCommand},
-	{Name: "concurrent appends to a register: one wins each place", Run: raceRegister},
-	{Name: "an order of all calls explains what concurrent callers were told, and what the logs hold", Run: linear},
+	{Name: "concurrent appends to a register: one wins each position", Run: raceRegister},
+	{Name: "an order of all calls explains the results of concurrent callers, and the logs", Run: checkLinearizable},
 }
 
 const (
@@ -357,18 +357,18 @@ const (
 	raceRounds  = 60
 )
 
-// raceCommand sends the very same change from several callers at once. A
-// conflict would tell a caller that he was beaten by himself.
+// raceCommand sends one change from several callers at once. None may get a conflict with its own
+// command.
 func raceCommand(t testing.TB, s store.Store) {
 	enrol(t, s, "d1")
 	for n := range raceRounds {
 		c := change("d1", id(n/2), int64(n%2), 1, cmd(n)) // an opening, then a move
-		one(t, together(t, s, slices.Repeat([]store.Change{c}, raceWorkers)), store.Replayed)
+		exactlyOneWins(t, commitConcurrently(t, s, slices.Repeat([]store.Change{c}, raceWorkers)), store.Replayed)
 	}
 }
 
-// together commits each change on its own, all at once.
-func together(t testing.TB, s store.Store, changes []store.Change) []store.Outcome {
+// commitConcurrently commits each change in a separate call, all at once.
+func commitConcurrently(t testing.TB, s store.Store, changes []store.Change) []store.Outcome {
 	t.Helper()
 	out := make([]store.Outcome, len(changes))
 	var ready, all sync.WaitGroup

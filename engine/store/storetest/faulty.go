@@ -13,21 +13,20 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// ErrInjected is what a call fails with on purpose, as an ErrUnavailable.
+// ErrInjected is the error of an injected fault. It is returned together with store.ErrUnavailable.
 var ErrInjected = errors.New("injected fault")
 
-// Fault says which call goes wrong, and how.
+// Fault describes which call fails, and how.
 type Fault struct {
-	// Call is which one, counted from 1 at Inject. 0 injects nothing.
+	// Call is the number of the call, counted from 1 since Inject. 0 injects nothing.
 	Call int
-	// Op is the name of the method that counts ("Commit"); "" counts all.
+	// Op restricts the count to one method, such as "Commit".
 	Op string
-	// After lets the effect take place and loses the answer.
+	// After lets the call take effect and loses its result.
 	After bool
-	// Hang waits until the context of the call ends, instead of failing at
-	// once. A call whose context cannot end would hang for ever.
+	// Hang delays the failure until the call's context ends, so that context must be able to end.
 	Hang bool
-	// Persistent fails every later call, too, as a store that is gone does.
+	// Persistent fails every later call too, like a store that is down.
 	Persistent bool
 }
 
@@ -43,11 +42,11 @@ type Fault struct {
 type Faulty struct {
 	store.Store
 
-	mu     sync.Mutex
-	fault  Fault
-	seen   int // calls that count for the fault, since Inject
-	ops    []string
-	struck bool
+	mu    sync.Mutex
+	fault Fault
+	seen  int // calls that count for the fault, since Inject
+	ops   []string
+	fired bool
 }
 
 // NewFaulty returns a store that passes every call on to inner.
@@ -57,11 +56,11 @@ func NewFaulty(inner store.Store) *Faulty {
 	return f
 }
 
-// Inject arms a fault, in place of any before it, and begins to count anew.
+// Inject replaces the fault and restarts the count.
 func (s *Faulty) Inject(f Fault) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.fault, s.seen, s.ops, s.struck = f, 0, nil, false
+	s.fault, s.seen, s.ops, s.fired = f, 0, nil, false
 }
 
 // Calls returns the names of the methods called since Inject, in order.
@@ -71,14 +70,14 @@ func (s *Faulty) Calls() []string {
 	return append([]string(nil), s.ops...)
 }
 
-// Fired reports whether the fault has taken place since Inject.
+// Fired reports whether the fault has hit a call since Inject.
 func (s *Faulty) Fired() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.struck
+	return s.fired
 }
 
-// enter counts a call and returns the fault that it meets, if any.
+// enter counts a call and returns the fault if it hits this call.
 func (s *Faulty) enter(op string) (Fault, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -90,11 +89,11 @@ func (s *Faulty) enter(op string) (Fault, bool) {
 	if s.seen != s.fault.Call && (!s.fault.Persistent || s.seen < s.fault.Call) {
 		return Fault{}, false
 	}
-	s.struck = true
+	s.fired = true
 	return s.fault, true
 }
 
-// fail is the error of a faulty call, after the wait if it hangs.
+// fail returns the error of a faulty call, after waiting if the fault hangs.
 func (f Fault) fail(ctx context.Context, op string) error {
 	if f.Hang {
 		<-ctx.Done()
@@ -103,20 +102,19 @@ func (f Fault) fail(ctx context.Context, op string) error {
 	return fmt.Errorf("%s: %w: %w", op, store.ErrUnavailable, ErrInjected)
 }
 
-// do makes one call. What the inner store answers is lost when the fault
-// comes after it.
+// do makes a call, unless a fault hits it before its effect.
 func do(ctx context.Context, s *Faulty, op string, call func() error) error {
 	f, hit := s.enter(op)
 	if !hit {
 		return call()
 	}
 	if f.After {
-		_ = call() // its answer is what gets lost
+		_ = call() // the result is lost
 	}
 	return f.fail(ctx, op)
 }
 
-// get makes one call that returns a value.
+// get is do for a call that returns a value.
 func get[T any](ctx context.Context, s *Faulty, op string, call func() (T, error)) (T, error) {
 	var v, none T
 	err := do(ctx, s, op, func() (err error) { v, err = call(); return err })
@@ -126,7 +124,7 @@ func get[T any](ctx context.Context, s *Faulty, op string, call func() (T, error
 	return v, nil
 }
 
-// stream makes one call that yields: before it yields anything, or after all.
+// stream is do for an iterator. The fault comes before the first element or after the last.
 func stream[T any](ctx context.Context, s *Faulty, op string, call iter.Seq2[T, error]) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		f, hit := s.enter(op)

@@ -19,61 +19,59 @@ import (
 const (
 	linearWorkers = 6
 	linearRounds  = 60
-	linearCases   = 2 // in each district: hot
-	// linearBound is how long the search for an order may take. It takes
-	// milliseconds.
-	linearBound = 20 * time.Second
+	linearCases   = 2 // per district; few, so that callers collide
+	// linearTimeout limits the search for a linearization, which normally takes milliseconds.
+	linearTimeout = 20 * time.Second
 )
 
 var linearDistricts = []string{"d1", "d2"}
 
-// clerk is one of the callers: what it believes, and what it was told.
-type clerk struct {
+// caller is one of the concurrent clients.
+type caller struct {
 	worker  int
-	r       *office
+	shared  *workload
 	rnd     *rand.Rand
-	seen    map[store.Key]store.Row // the sequence and findings it heard of last
+	seen    map[store.Key]store.Row // the latest state it knows of each case
 	history []porcupine.Operation
 }
 
-// office is what the clerks share.
-type office struct {
+// workload is the state that the callers share.
+type workload struct {
 	s     store.Store
 	begun time.Time
 
 	mu   sync.Mutex
-	sent []store.Change // by all of them, to be sent again
+	sent []store.Change // by any caller, for resending
 }
 
-// linear lets callers commit and read on a few cases. Each log is followed as it grows,
-// and holds in the end what was acknowledged; and there is an order of all the calls. It
-// is the check that wrong shapes of a commit fail: looking before locking, numbering
-// outside the lock, asking for conflicts before replays.
-func linear(t testing.TB, s store.Store) {
-	history := compete(t, s)
-	recorded(t, s, history)
-	if !t.Failed() { // no order explains a wrong log, and to look for one takes long
-		explained(t, history)
+// checkLinearizable has concurrent callers commit and read a few cases. Each log must grow without
+// gaps and end up with exactly the acknowledged entries, and the calls must be linearizable. This
+// catches a commit that reads before it locks, assigns positions outside the lock, or checks for
+// conflicts before replays.
+func checkLinearizable(t testing.TB, s store.Store) {
+	history := runCallers(t, s)
+	wantLogged(t, s, history)
+	if !t.Failed() { // with a wrong log the search would only fail slowly
+		wantLinearizable(t, history)
 	}
 }
 
-// compete lets callers loose on a few cases of an empty store, and returns what each
-// asked and was told.
-func compete(t testing.TB, s store.Store) []porcupine.Operation {
+// runCallers runs the callers against an empty store and returns the history of their calls.
+func runCallers(t testing.TB, s store.Store) []porcupine.Operation {
 	enrol(t, s, linearDistricts...)
-	o := &office{s: s, begun: time.Now()}
-	clerks := make([]*clerk, linearWorkers)
+	o := &workload{s: s, begun: time.Now()}
+	callers := make([]*caller, linearWorkers)
 	errs := make([]error, linearWorkers)
 	var all, readers sync.WaitGroup
 	stop := make(chan struct{})
 	for _, d := range linearDistricts {
 		readers.Go(func() { follow(t, s, d, stop) })
 	}
-	for w := range clerks {
-		clerks[w] = &clerk{worker: w, r: o, rnd: rand.New(rand.NewSource(int64(w))), seen: map[store.Key]store.Row{}}
+	for w := range callers {
+		callers[w] = &caller{worker: w, shared: o, rnd: rand.New(rand.NewSource(int64(w))), seen: map[store.Key]store.Row{}}
 		all.Go(func() {
 			for range linearRounds {
-				if errs[w] = clerks[w].call(); errs[w] != nil {
+				if errs[w] = callers[w].call(); errs[w] != nil {
 					return
 				}
 			}
@@ -84,24 +82,24 @@ func compete(t testing.TB, s store.Store) []porcupine.Operation {
 	readers.Wait()
 	ok(t, errors.Join(errs...))
 	var history []porcupine.Operation
-	for _, c := range clerks {
+	for _, c := range callers {
 		history = append(history, c.history...)
 	}
 	return history
 }
 
-// explained fails unless there is an order of all the calls, each between its start and
-// its return, in which a store with a single caller would have given the same answers.
-func explained(t testing.TB, history []porcupine.Operation) {
-	for _, part := range cases.Partition(history) {
-		if got := porcupine.CheckOperationsTimeout(cases, part, linearBound); got != porcupine.Ok {
-			k := part[0].Input.(sent).key
+// wantLinearizable fails unless the calls can be ordered, each between its start and its return, so
+// that a sequential store would give the same results.
+func wantLinearizable(t testing.TB, history []porcupine.Operation) {
+	for _, part := range caseModel.Partition(history) {
+		if got := porcupine.CheckOperationsTimeout(caseModel, part, linearTimeout); got != porcupine.Ok {
+			k := part[0].Input.(opInput).key
 			t.Errorf("no order of the %d calls on case %s of %s explains the answers: %s", len(part), k.Case, k.District, got)
 		}
 	}
 }
 
-// follow reads a log as it grows: an entry never appears behind one seen.
+// follow reads a log as it grows, and fails if it sees a gap.
 func follow(t testing.TB, s store.Store, district string, stop <-chan struct{}) {
 	seen := int64(0)
 	for last := false; ; {
@@ -124,50 +122,50 @@ func follow(t testing.TB, s store.Store, district string, stop <-chan struct{}) 
 	}
 }
 
-// recorded fails unless the logs hold the entries that were acknowledged, each where
-// its caller was told, and no other.
-func recorded(t testing.TB, s store.Store, history []porcupine.Operation) {
+// wantLogged fails unless the logs hold exactly the acknowledged entries, at the acknowledged
+// positions.
+func wantLogged(t testing.TB, s store.Store, history []porcupine.Operation) {
 	acknowledged := map[string]map[int64]store.Record{}
 	for _, d := range linearDistricts {
 		acknowledged[d] = map[int64]store.Record{}
 	}
 	for _, op := range history {
-		in, out := op.Input.(sent), op.Output.(told).outcome
+		in, out := op.Input.(opInput), op.Output.(opOutput).outcome
 		if in.change != nil && out.Kind == store.Won {
-			for _, e := range as(in.change, out.Position) {
+			for _, e := range asStored(in.change, out.Position) {
 				acknowledged[in.key.District][e.Position] = e
 			}
 		}
 	}
 	for d, entries := range acknowledged {
-		gapless(t, s, d, int64(len(entries)))
+		wantGapless(t, s, d, int64(len(entries)))
 		for _, e := range collect(t, s.Log(ctx, d, 0)) {
 			same(t, "an entry of "+d, e, entries[e.Position])
 		}
 	}
 }
 
-// call makes one call: most write.
-func (c *clerk) call() error {
+// call makes one random call, usually a commit.
+func (c *caller) call() error {
 	switch c.rnd.Intn(8) {
 	case 0:
-		return c.look(c.key())
+		return c.readRow(c.key())
 	case 1:
-		return c.list()
+		return c.readRows()
 	case 2:
-		return c.recall()
+		return c.readCommand()
 	}
 	return c.commit()
 }
 
-func (c *clerk) key() store.Key {
+func (c *caller) key() store.Key {
 	return store.Key{District: linearDistricts[c.rnd.Intn(len(linearDistricts))], Case: id(c.rnd.Intn(linearCases))}
 }
 
-func (c *clerk) now() int64 { return int64(time.Since(c.r.begun)) }
+func (c *caller) now() int64 { return int64(time.Since(c.shared.begun)) }
 
-// note keeps what one call was told, and believes it.
-func (c *clerk) note(in sent, called int64, out told, returned int64) {
+// observe adds a call to the history and updates what the caller knows.
+func (c *caller) observe(in opInput, called int64, out opOutput, returned int64) {
 	c.history = append(c.history, porcupine.Operation{ClientId: c.worker, Input: in, Call: called, Output: out, Return: returned})
 	now := c.seen[in.key]
 	switch {
@@ -185,52 +183,52 @@ func (c *clerk) note(in sent, called int64, out told, returned int64) {
 	c.seen[in.key] = now
 }
 
-func (c *clerk) look(k store.Key) error {
+func (c *caller) readRow(k store.Key) error {
 	called := c.now()
-	row, err := store.Case(ctx, c.r.s, k.District, k.Case)
+	row, err := store.Case(ctx, c.shared.s, k.District, k.Case)
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return fmt.Errorf("read: %w", err)
 	}
-	c.note(sent{key: k}, called, told{row: row}, c.now())
+	c.observe(opInput{key: k}, called, opOutput{row: row}, c.now())
 	return nil
 }
 
-func (c *clerk) list() error {
+func (c *caller) readRows() error {
 	keys := []store.Key{c.key(), c.key()}
 	called := c.now()
-	rows, err := c.r.s.Rows(ctx, keys)
+	rows, err := c.shared.s.Rows(ctx, keys)
 	if err != nil || len(rows) != len(keys) {
 		return fmt.Errorf("%d rows of %d: %w", len(rows), len(keys), err)
 	}
 	returned := c.now()
 	for i, k := range keys {
-		c.note(sent{key: k}, called, told{row: rows[i]}, returned)
+		c.observe(opInput{key: k}, called, opOutput{row: rows[i]}, returned)
 	}
 	return nil
 }
 
-// recall asks for a command that somebody sent lately, or is sending.
-func (c *clerk) recall() error {
-	ch, there := c.resent()
+// readCommand looks up a command that was sent recently, or is still in flight.
+func (c *caller) readCommand() error {
+	ch, found := c.recentChange()
 	command := uuid.Nil
-	if there {
-		command = commanded(&ch).Command
+	if found {
+		command = lastEntry(&ch).Command
 	}
 	if command == uuid.Nil {
-		return c.look(c.key())
+		return c.readRow(c.key())
 	}
 	k := store.Key{District: ch.Row.District, Case: ch.Row.Case}
 	called := c.now()
-	entry, err := c.r.s.Command(ctx, k.District, command)
+	entry, err := c.shared.s.Command(ctx, k.District, command)
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return fmt.Errorf("command: %w", err)
 	}
-	c.note(sent{key: k, command: command}, called, told{entry: entry}, c.now())
+	c.observe(opInput{key: k, command: command}, called, opOutput{entry: entry}, c.now())
 	return nil
 }
 
-// commit sends one change, or up to four at once, on what it believes.
-func (c *clerk) commit() error {
+// commit sends one to four changes based on what the caller knows.
+func (c *caller) commit() error {
 	n := 1
 	if c.rnd.Intn(3) == 0 {
 		n = 2 + c.rnd.Intn(3)
@@ -243,7 +241,7 @@ func (c *clerk) commit() error {
 		runtime.Gosched() // let the knowledge grow stale
 	}
 	called := c.now()
-	outs, err := c.r.s.Commit(ctx, batch)
+	outs, err := c.shared.s.Commit(ctx, batch)
 	if err != nil || len(outs) != len(batch) {
 		return fmt.Errorf("commit: %d outcomes of %d changes: %w", len(outs), len(batch), err)
 	}
@@ -253,85 +251,83 @@ func (c *clerk) commit() error {
 		if o.Kind == store.Failed {
 			return fmt.Errorf("failed: %w", o.Err)
 		}
-		c.note(sent{key: store.Key{District: ch.Row.District, Case: ch.Row.Case}, change: ch}, called, told{outcome: o}, returned)
+		c.observe(opInput{key: store.Key{District: ch.Row.District, Case: ch.Row.Case}, change: ch}, called, opOutput{outcome: o}, returned)
 	}
-	if ch := &batch[0]; outs[0].Kind == store.Conflict { // it does not say how many findings there are
-		return c.look(store.Key{District: ch.Row.District, Case: ch.Row.Case})
+	if ch := &batch[0]; outs[0].Kind == store.Conflict { // refresh the stale row
+		return c.readRow(store.Key{District: ch.Row.District, Case: ch.Row.Case})
 	}
 	return nil
 }
 
-// resent takes a change that some clerk sent lately.
-func (c *clerk) resent() (store.Change, bool) {
-	c.r.mu.Lock()
-	defer c.r.mu.Unlock()
-	n := len(c.r.sent)
+// recentChange picks a change that some caller sent recently.
+func (c *caller) recentChange() (store.Change, bool) {
+	c.shared.mu.Lock()
+	defer c.shared.mu.Unlock()
+	n := len(c.shared.sent)
 	if n == 0 {
 		return store.Change{}, false
 	}
-	return c.r.sent[n-1-c.rnd.Intn(min(n, 2*linearWorkers))], true
+	return c.shared.sent[n-1-c.rnd.Intn(min(n, 2*linearWorkers))], true
 }
 
-// draw makes a change of a case that stands, as far as the clerk knows, where
-// it expects; or takes one that some clerk sent before. Each writes a row that
-// tells it from all others.
-func (c *clerk) draw() store.Change {
+// draw returns a change based on what the caller knows, or sometimes an earlier change again. Every
+// new change has a unique Doc.
+func (c *caller) draw() store.Change {
 	if c.rnd.Intn(5) == 0 {
-		if ch, there := c.resent(); there {
+		if ch, found := c.recentChange(); found {
 			return ch
 		}
 	}
-	c.r.mu.Lock()
-	defer c.r.mu.Unlock()
-	k, command := c.key(), cmd(1+len(c.r.sent))
+	c.shared.mu.Lock()
+	defer c.shared.mu.Unlock()
+	k, command := c.key(), cmd(1+len(c.shared.sent))
 	if c.rnd.Intn(8) == 0 {
 		command = uuid.Nil
 	}
 	ch := change(k.District, k.Case, c.seen[k].Seq, 1+c.rnd.Intn(3), command)
-	ch.Row.Doc = fmt.Appendf(nil, "change %d", len(c.r.sent))
-	c.r.sent = append(c.r.sent, ch)
+	ch.Row.Doc = fmt.Appendf(nil, "change %d", len(c.shared.sent))
+	c.shared.sent = append(c.shared.sent, ch)
 	return ch
 }
 
-// sent is the input of an operation: a change of a case; or, without one, a
-// question for a command that was only ever put to this case; or, without that,
-// a read of the case's row.
-type sent struct {
+// opInput is a commit if change is set, else a lookup if command is set, else a read of the row. A
+// command id is only ever used for one case.
+type opInput struct {
 	key     store.Key
 	change  *store.Change
 	command uuid.UUID
 }
 
-// told is its output: the outcome of the change, the entry of the command (zero:
-// there is none), or the row that was read (zero: there is none).
-type told struct {
+// opOutput is the outcome of a commit, the entry of a command, or a row. The last two are zero if
+// not found.
+type opOutput struct {
 	outcome store.Outcome
 	entry   store.Record
 	row     store.Row
 }
 
-// standing is a case as the model knows it: the row of the last change that
-// won, the position of its last entry, and all commands that won.
-type standing struct {
+// caseState is the model of a case: its row, the position of its last entry, and its accepted
+// commands.
+type caseState struct {
 	row      store.Row // zero before the opening
 	position int64
-	last     *victory
+	last     *accepted
 }
 
-// victory is the entry of a command that won, and those before it.
-type victory struct {
+// accepted is an immutable list of the entries of accepted commands, newest first.
+type accepted struct {
 	entry  store.Record
-	before *victory
+	before *accepted
 }
 
-func (v *victory) of(command uuid.UUID) *victory {
+func (v *accepted) find(command uuid.UUID) *accepted {
 	for v != nil && v.entry.Command != command {
 		v = v.before
 	}
 	return v
 }
 
-func (v *victory) equal(w *victory) bool {
+func (v *accepted) equal(w *accepted) bool {
 	for v != w {
 		if v == nil || w == nil || !sameEntry(&v.entry, &w.entry) {
 			return false
@@ -341,39 +337,37 @@ func (v *victory) equal(w *victory) bool {
 	return true
 }
 
-// step says whether a store with one caller at a time would have answered so,
-// and how the case stands afterwards.
-func (s standing) step(in sent, out told) (bool, standing) {
+// step reports whether a sequential store could return out for in, and returns the next state.
+func (s caseState) step(in opInput, out opOutput) (bool, caseState) {
 	if in.change == nil && in.command == uuid.Nil {
 		return sameRow(&s.row, &out.row), s
 	}
 	if in.change == nil {
-		if v := s.last.of(in.command); v != nil {
+		if v := s.last.find(in.command); v != nil {
 			return sameEntry(&v.entry, &out.entry), s
 		}
 		return out.entry.Command == uuid.Nil, s
 	}
 	c, o := in.change, out.outcome
-	last := commanded(c)
+	last := lastEntry(c)
 	if last.Command != uuid.Nil {
-		if v := s.last.of(last.Command); v != nil {
+		if v := s.last.find(last.Command); v != nil {
 			return o.Kind == store.Replayed && sameEntry(&v.entry, &o.First), s
 		}
 	}
 	if s.row.Seq != c.Expect || !s.row.At.Equal(c.Since) {
 		return o.Kind == store.Conflict && o.Seq == s.row.Seq && o.Register == 1, s
 	}
-	next := standing{c.Row, o.Position + int64(len(c.Entries)) - 1, s.last}
+	next := caseState{c.Row, o.Position + int64(len(c.Entries)) - 1, s.last}
 	if last.Command != uuid.Nil {
 		last.Case, last.Position = in.key.Case, next.position
-		next.last = &victory{last, s.last}
+		next.last = &accepted{last, s.last}
 	}
 	return o.Kind == store.Won && o.Seq == c.Row.Seq && o.Position > s.position, next
 }
 
-// commanded is the last entry of a change, which bears its command if it has
-// one.
-func commanded(c *store.Change) store.Record { return c.Entries[len(c.Entries)-1] }
+// lastEntry returns the last entry of a change, which carries its command id, if any.
+func lastEntry(c *store.Change) store.Record { return c.Entries[len(c.Entries)-1] }
 
 func sameEntry(a, b *store.Record) bool {
 	return a.Case == b.Case && a.Position == b.Position && a.Seq == b.Seq && a.Command == b.Command && a.Hash == b.Hash
@@ -383,30 +377,29 @@ func sameRow(a, b *store.Row) bool {
 	return a.District == b.District && a.Case == b.Case && a.Seq == b.Seq && bytes.Equal(a.Doc, b.Doc)
 }
 
-// cases is the sequential model of the ports Committer and Cases, for each
-// case alone.
-var cases = porcupine.Model{
+// caseModel is the sequential model of the ports Committer and Cases, partitioned by case.
+var caseModel = porcupine.Model{
 	Partition: func(history []porcupine.Operation) [][]porcupine.Operation {
 		var parts [][]porcupine.Operation
-		place := map[store.Key]int{}
+		index := map[store.Key]int{}
 		for _, op := range history {
-			k := op.Input.(sent).key
-			n, there := place[k]
-			if !there {
-				n, place[k] = len(parts), len(parts)
+			k := op.Input.(opInput).key
+			n, found := index[k]
+			if !found {
+				n, index[k] = len(parts), len(parts)
 				parts = append(parts, nil)
 			}
 			parts[n] = append(parts[n], op)
 		}
 		return parts
 	},
-	Init: func() any { return standing{} },
+	Init: func() any { return caseState{} },
 	Step: func(state, input, output any) (bool, any) {
-		return state.(standing).step(input.(sent), output.(told))
+		return state.(caseState).step(input.(opInput), output.(opOutput))
 	},
 	Equal: func(a, b any) bool {
-		v, w := a.(standing), b.(standing)
+		v, w := a.(caseState), b.(caseState)
 		return sameRow(&v.row, &w.row) && v.position == w.position && v.last.equal(w.last)
 	},
-	Hash: func(state any) uint64 { row := state.(standing).row; return uint64(row.Seq) },
+	Hash: func(state any) uint64 { row := state.(caseState).row; return uint64(row.Seq) },
 }

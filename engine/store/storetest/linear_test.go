@@ -14,12 +14,11 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// faulty is a store in memory with a fault planted into some of its answers.
-// Without one it only counts.
-type faulty struct {
+// buggyStore is an in-memory store with a bug planted in some of its results.
+type buggyStore struct {
 	*memory.Store
 	fault string
-	every int // one in so many is wrong
+	every int // one call in every is wrong
 
 	mu    sync.Mutex
 	calls int
@@ -34,7 +33,7 @@ const (
 )
 
 // wrong reports whether this call is one of those with the fault.
-func (f *faulty) wrong(fault string) bool {
+func (f *buggyStore) wrong(fault string) bool {
 	if f.fault != fault {
 		return false
 	}
@@ -42,7 +41,7 @@ func (f *faulty) wrong(fault string) bool {
 	return f.calls%f.every == 0
 }
 
-func (f *faulty) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
+func (f *buggyStore) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	rows, err := f.Store.Rows(ctx, keys)
@@ -56,7 +55,7 @@ func (f *faulty) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error
 	return rows, err
 }
 
-func (f *faulty) Command(ctx context.Context, district string, command uuid.UUID) (store.Record, error) {
+func (f *buggyStore) Command(ctx context.Context, district string, command uuid.UUID) (store.Record, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	r, err := f.Store.Command(ctx, district, command)
@@ -66,7 +65,7 @@ func (f *faulty) Command(ctx context.Context, district string, command uuid.UUID
 	return r, err
 }
 
-func (f *faulty) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
+func (f *buggyStore) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	var all []store.Outcome
@@ -80,7 +79,7 @@ func (f *faulty) Commit(ctx context.Context, changes []store.Change) ([]store.Ou
 	return all, nil
 }
 
-func (f *faulty) one(ctx context.Context, c store.Change) (store.Outcome, error) {
+func (f *buggyStore) one(ctx context.Context, c store.Change) (store.Outcome, error) {
 	row, _ := store.Case(ctx, f.Store, c.Row.District, c.Row.Case) // a zero row: not opened
 	if row.Seq == c.Expect && f.wrong(dropped) {
 		all, err := f.Districts(ctx)
@@ -102,69 +101,69 @@ func (f *faulty) one(ctx context.Context, c store.Change) (store.Outcome, error)
 	return out[0], err
 }
 
-// ordered looks for an order of what a store answers, and returns the complaints.
-func ordered(t *testing.T, fault string, every int) []string {
-	s := &faulty{Store: memory.New(memory.Config{}), fault: fault, every: every, old: map[store.Key]store.Row{}}
+// linearize checks a store with a planted bug for linearizability, and returns the failures.
+func linearize(t *testing.T, fault string, every int) []string {
+	s := &buggyStore{Store: memory.New(memory.Config{}), fault: fault, every: every, old: map[store.Key]store.Row{}}
 	defer s.Close()
-	return Check{Run: func(t testing.TB, s store.Store) { explained(t, compete(t, s)) }}.Failures(t, s)
+	return Check{Run: func(t testing.TB, s store.Store) { wantLinearizable(t, runCallers(t, s)) }}.Failures(t, s)
 }
 
 func TestAStoreThatAnswersOutOfOrderIsCaught(t *testing.T) {
-	if said := ordered(t, "", 1); len(said) > 0 {
-		t.Fatalf("the store without a fault: %q", said)
+	if failures := linearize(t, "", 1); len(failures) > 0 {
+		t.Fatalf("the store without a fault: %q", failures)
 	}
 	for _, fault := range []string{staleReads, dropped, twoWin, lateIDs} {
 		for _, every := range []int{3, 10} {
 			t.Run(fmt.Sprintf("%s, one in %d", fault, every), func(t *testing.T) {
-				var said []string
+				var failures []string
 				caught := func(s string) bool { return strings.Contains(s, "no order of the") && !strings.Contains(s, "Unknown") }
-				for i := 0; i < 20 && !slices.ContainsFunc(said, caught); i++ { // a wrong answer may fit by chance
-					said = ordered(t, fault, every)
+				for i := 0; i < 20 && !slices.ContainsFunc(failures, caught); i++ { // a wrong answer may fit by chance
+					failures = linearize(t, fault, every)
 				}
-				if !slices.ContainsFunc(said, caught) {
-					t.Fatalf("not caught: %q", said)
+				if !slices.ContainsFunc(failures, caught) {
+					t.Fatalf("not caught: %q", failures)
 				}
 			})
 		}
 	}
 }
 
-// The model itself says no to each answer that a single caller cannot get.
+// The model rejects every result that a single caller cannot get.
 func TestTheSequentialModel(t *testing.T) {
 	k := store.Key{District: "d1", Case: id(1)}
 	opening, move := change("d1", k.Case, 0, 2, cmd(1)), change("d1", k.Case, 2, 1, cmd(2))
-	yes, opened := standing{}.step(sent{key: k, change: &opening}, told{outcome: store.Outcome{Kind: store.Won, Seq: 2, Position: 5}})
+	yes, opened := caseState{}.step(opInput{key: k, change: &opening}, opOutput{outcome: store.Outcome{Kind: store.Won, Seq: 2, Position: 5}})
 	if !yes || opened.row.Seq != 2 {
 		t.Fatalf("the opening: %v, %+v", yes, opened)
 	}
-	first := as(&opening, 5)[1]
+	first := asStored(&opening, 5)[1]
 	elsewhere := first
 	elsewhere.Position = 5
 	stale := change("d1", k.Case, 0, 1, cmd(3))
 	for _, c := range []struct {
 		name string
-		in   sent
-		out  told
+		in   opInput
+		out  opOutput
 		want bool
 	}{
-		{"a replay", sent{key: k, change: &opening}, told{outcome: store.Outcome{Kind: store.Replayed, First: first}}, true},
-		{"a replay of another entry", sent{key: k, change: &opening}, told{outcome: store.Outcome{Kind: store.Replayed, First: elsewhere}}, false},
-		{"a command that wins twice", sent{key: k, change: &opening}, told{outcome: store.Outcome{Kind: store.Won, Seq: 2, Position: 7}}, false},
-		{"a replay of what never won", sent{key: k, change: &move}, told{outcome: store.Outcome{Kind: store.Replayed, First: first}}, false},
-		{"a move", sent{key: k, change: &move}, told{outcome: store.Outcome{Kind: store.Won, Seq: 3, Position: 7}}, true},
-		{"a move ahead of the opening", sent{key: k, change: &move}, told{outcome: store.Outcome{Kind: store.Won, Seq: 3, Position: 6}}, false},
-		{"a needless conflict", sent{key: k, change: &move}, told{outcome: store.Outcome{Kind: store.Conflict, Seq: 2, Register: 1}}, false},
-		{"a conflict", sent{key: k, change: &stale}, told{outcome: store.Outcome{Kind: store.Conflict, Seq: 2, Register: 1}}, true},
-		{"a conflict with what never stood there", sent{key: k, change: &stale}, told{outcome: store.Outcome{Kind: store.Conflict, Seq: 1, Register: 1}}, false},
-		{"a stale change that wins", sent{key: k, change: &stale}, told{outcome: store.Outcome{Kind: store.Won, Seq: 1, Position: 7}}, false},
-		{"the row", sent{key: k}, told{row: opening.Row}, true},
-		{"another's row", sent{key: k}, told{row: move.Row}, false},
-		{"no row", sent{key: k}, told{}, false},
-		{"a command", sent{key: k, command: cmd(1)}, told{entry: first}, true},
-		{"a command elsewhere", sent{key: k, command: cmd(1)}, told{entry: elsewhere}, false},
-		{"a command forgotten", sent{key: k, command: cmd(1)}, told{}, false},
-		{"a command that never won", sent{key: k, command: cmd(2)}, told{}, true},
-		{"a command out of nowhere", sent{key: k, command: cmd(2)}, told{entry: first}, false},
+		{"a replay", opInput{key: k, change: &opening}, opOutput{outcome: store.Outcome{Kind: store.Replayed, First: first}}, true},
+		{"a replay of another entry", opInput{key: k, change: &opening}, opOutput{outcome: store.Outcome{Kind: store.Replayed, First: elsewhere}}, false},
+		{"a command that wins twice", opInput{key: k, change: &opening}, opOutput{outcome: store.Outcome{Kind: store.Won, Seq: 2, Position: 7}}, false},
+		{"a replay of what never won", opInput{key: k, change: &move}, opOutput{outcome: store.Outcome{Kind: store.Replayed, First: first}}, false},
+		{"a move", opInput{key: k, change: &move}, opOutput{outcome: store.Outcome{Kind: store.Won, Seq: 3, Position: 7}}, true},
+		{"a move ahead of the opening", opInput{key: k, change: &move}, opOutput{outcome: store.Outcome{Kind: store.Won, Seq: 3, Position: 6}}, false},
+		{"a needless conflict", opInput{key: k, change: &move}, opOutput{outcome: store.Outcome{Kind: store.Conflict, Seq: 2, Register: 1}}, false},
+		{"a conflict", opInput{key: k, change: &stale}, opOutput{outcome: store.Outcome{Kind: store.Conflict, Seq: 2, Register: 1}}, true},
+		{"a conflict with what never stood there", opInput{key: k, change: &stale}, opOutput{outcome: store.Outcome{Kind: store.Conflict, Seq: 1, Register: 1}}, false},
+		{"a stale change that wins", opInput{key: k, change: &stale}, opOutput{outcome: store.Outcome{Kind: store.Won, Seq: 1, Position: 7}}, false},
+		{"the row", opInput{key: k}, opOutput{row: opening.Row}, true},
+		{"another's row", opInput{key: k}, opOutput{row: move.Row}, false},
+		{"no row", opInput{key: k}, opOutput{}, false},
+		{"a command", opInput{key: k, command: cmd(1)}, opOutput{entry: first}, true},
+		{"a command elsewhere", opInput{key: k, command: cmd(1)}, opOutput{entry: elsewhere}, false},
+		{"a command forgotten", opInput{key: k, command: cmd(1)}, opOutput{}, false},
+		{"a command that never won", opInput{key: k, command: cmd(2)}, opOutput{}, true},
+		{"a command out of nowhere", opInput{key: k, command: cmd(2)}, opOutput{entry: first}, false},
 	} {
 		if got, _ := opened.step(c.in, c.out); got != c.want {
 			t.Errorf("%s: %v, want %v", c.name, got, c.want)

@@ -18,11 +18,11 @@ var modelChecks = []Check{
 	{Name: "any sequence of operations agrees with a simple model", Random: true, Run: func(t testing.TB, s store.Store) {
 		run := 0
 		rapid.Check(t, func(r *rapid.T) {
-			run++ // a run has districts of its own: the store is not emptied between them
+			run++ // each run has its own districts, because the store is not emptied
 			m := &model{s: s, districts: map[string]*modelDistrict{}}
 			for _, name := range []string{"a", "b"} {
 				name += string(rune('0'+run%10)) + fullHex(string(rune(run)))[:8]
-				ok(r2t{t, r}, s.Append(ctx, name, 0, []store.RegisterRecord{record(1, start)}))
+				ok(rapidTB{t, r}, s.Append(ctx, name, 0, []store.RegisterRecord{record(1, start)}))
 				m.names = append(m.names, name)
 				m.districts[name] = &modelDistrict{register: []time.Time{start}, last: start, cases: map[uuid.UUID]*modelCase{}, commands: map[uuid.UUID]store.Record{}}
 			}
@@ -34,20 +34,19 @@ var modelChecks = []Check{
 	}},
 }
 
-// r2t sends failures to rapid, which makes the sequence shorter, and the rest
-// to the test.
-type r2t struct {
+// rapidTB reports failures to rapid, which then shrinks the sequence.
+type rapidTB struct {
 	testing.TB
 	r *rapid.T
 }
 
-func (x r2t) Helper()                   { x.r.Helper() }
-func (x r2t) Fatal(a ...any)            { x.r.Fatal(a...) }
-func (x r2t) Fatalf(f string, a ...any) { x.r.Fatalf(f, a...) }
-func (x r2t) Errorf(f string, a ...any) { x.r.Errorf(f, a...) }
-func (x r2t) Error(a ...any)            { x.r.Error(a...) }
+func (x rapidTB) Helper()                   { x.r.Helper() }
+func (x rapidTB) Fatal(a ...any)            { x.r.Fatal(a...) }
+func (x rapidTB) Fatalf(f string, a ...any) { x.r.Fatalf(f, a...) }
+func (x rapidTB) Errorf(f string, a ...any) { x.r.Errorf(f, a...) }
+func (x rapidTB) Error(a ...any)            { x.r.Error(a...) }
 
-// model is what a store is, said in the plainest way.
+// model is the simplest possible description of a store.
 type model struct {
 	s         store.Store
 	names     []string
@@ -72,10 +71,10 @@ func (m *model) district(r *rapid.T) (string, *modelDistrict) {
 	return name, m.districts[name]
 }
 
-// commit sends a batch of one to four changes, some of them stale, replayed,
-// behind the register or malformed, and works out what each must become.
+// commit sends one to four changes, some of them stale, replayed, behind the register or malformed,
+// and compares their outcomes with the model's.
 func (m *model) commit(r *rapid.T) {
-	t := r2t{nil, r}
+	t := rapidTB{nil, r}
 	var batch []store.Change
 	var want []store.Outcome
 	for range rapid.IntRange(1, 4).Draw(r, "changes") {
@@ -114,7 +113,7 @@ func (m *model) draw(r *rapid.T, name string, d *modelDistrict) store.Change {
 	if row := d.row(c); expect > 0 && rapid.IntRange(0, 9).Draw(r, "another past") > 0 {
 		ch.Since = row.At
 	}
-	if ch.Since.IsZero() != (expect == 0) || ch.Row.At.Before(ch.Since) { // what no store takes is drawn below
+	if ch.Since.IsZero() != (expect == 0) || ch.Row.At.Before(ch.Since) { // malformed changes are drawn separately below
 		ch.Since, ch.Row.At = hour(expect), hour(expect+1)
 	}
 	if rapid.IntRange(0, 3).Draw(r, "private") == 0 {
@@ -126,7 +125,7 @@ func (m *model) draw(r *rapid.T, name string, d *modelDistrict) store.Change {
 	return ch
 }
 
-// row is that of a case, zero before its opening.
+// row returns the row of a case, or the zero Row before its opening.
 func (d *modelDistrict) row(c uuid.UUID) (row store.Row) {
 	if mc := d.cases[c]; mc != nil {
 		row = mc.row
@@ -138,19 +137,19 @@ func (d *modelDistrict) decide(c *store.Change) store.Outcome {
 	if c.Row.Officer == "\x00" {
 		return store.Outcome{Kind: store.Failed, Err: store.ErrInvalid}
 	}
-	if first, known := d.commands[commanded(c).Command]; known {
+	if first, known := d.commands[lastEntry(c).Command]; known {
 		return store.Outcome{Kind: store.Replayed, First: first}
 	}
 	was := d.row(c.Row.Case)
-	stands := was.Seq == c.Expect && was.At.Equal(c.Since)
+	current := was.Seq == c.Expect && was.At.Equal(c.Since)
 	for _, at := range d.register[min(int(c.Register), len(d.register)):] {
-		stands = stands && !at.Before(c.Row.At)
+		current = current && !at.Before(c.Row.At)
 	}
-	if !stands {
+	if !current {
 		return store.Outcome{Kind: store.Conflict, Seq: was.Seq, Register: int64(len(d.register))}
 	}
 	first := int64(len(d.log)) + 1
-	for _, e := range as(c, first) {
+	for _, e := range asStored(c, first) {
 		d.log = append(d.log, e)
 		if e.Command != uuid.Nil {
 			d.commands[e.Command] = e
@@ -175,11 +174,11 @@ func (m *model) append(r *rapid.T) {
 	err := m.s.Append(ctx, name, expect, []store.RegisterRecord{record(expect+1, at)})
 	switch {
 	case expect != int64(len(d.register)):
-		is(r2t{nil, r}, err, store.ErrConflict)
+		wantError(rapidTB{nil, r}, err, store.ErrConflict)
 	case at.Before(d.last):
-		is(r2t{nil, r}, err, store.ErrPast)
+		wantError(rapidTB{nil, r}, err, store.ErrPast)
 	default:
-		ok(r2t{nil, r}, err)
+		ok(rapidTB{nil, r}, err)
 		d.register, d.last = append(d.register, at), at
 	}
 }
@@ -187,7 +186,7 @@ func (m *model) append(r *rapid.T) {
 func (m *model) due(r *rapid.T) {
 	name, d := m.district(r)
 	now := d.last.Add(time.Duration(rapid.IntRange(-5, 20).Draw(r, "minutes")) * time.Minute)
-	got := sweep(r2t{nil, r}, m.s, name, now, rapid.IntRange(1, 3).Draw(r, "limit"))
+	got := sweep(rapidTB{nil, r}, m.s, name, now, rapid.IntRange(1, 3).Draw(r, "limit"))
 	slices.SortFunc(got, func(a, b store.Row) int { return bytes.Compare(a.Case[:], b.Case[:]) })
 	var want []store.Row
 	for _, c := range d.ids() {
@@ -196,25 +195,24 @@ func (m *model) due(r *rapid.T) {
 			want = append(want, row)
 		}
 	}
-	same(r2t{nil, r}, "due", got, want)
+	same(rapidTB{nil, r}, "due", got, want)
 }
 
 func (m *model) erase(r *rapid.T) {
 	name, d := m.district(r)
 	c := id(rapid.IntRange(1, 5).Draw(r, "case"))
 	n, err := m.s.Erase(ctx, name, c)
-	ok(r2t{nil, r}, err)
+	ok(rapidTB{nil, r}, err)
 	want := 0
 	if mc := d.cases[c]; mc != nil {
 		want, mc.private = len(mc.private), nil
 	}
-	same(r2t{nil, r}, "erased", n, want)
+	same(rapidTB{nil, r}, "erased", n, want)
 }
 
-// compare reads everything: now and then, and in the end. After each step it would
-// take a store with a server most of the time.
+// compare reads the whole state. It does not run after every step, which would be slow on a server.
 func (m *model) compare(r *rapid.T) {
-	t := r2t{nil, r}
+	t := rapidTB{nil, r}
 	for _, name := range m.names {
 		d := m.districts[name]
 		same(t, "log", collect(t, m.s.Log(ctx, name, 0)), d.log)
@@ -228,7 +226,7 @@ func (m *model) compare(r *rapid.T) {
 		got, err := m.s.List(ctx, store.Query{District: name, Limit: 100})
 		ok(t, err)
 		same(t, "rows", got, want)
-		next := soonest(t, m.s, name, store.PageKey{})
+		next := nextSweep(t, m.s, name, store.PageKey{})
 		for _, row := range want {
 			if bound := row.Wake; !bound.IsZero() && (next.IsZero() || next.After(bound) && next.After(row.At)) {
 				t.Fatalf("next bound %v, after the wake %v of %s", next, row.Wake, row.Case)

@@ -15,7 +15,7 @@ import (
 )
 
 var privateChecks = []Check{
-	{Name: "private values come and go beside the journal", Run: func(t testing.TB, s store.Store) {
+	{Name: "private values are stored and erased without changing the journal", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1", "d2")
 		a := change("d1", id(1), 0, 2, cmd(1))
 		name := store.PrivateValue{Seq: 1, Name: "name", Salt: []byte{0, 1}, Value: []byte("Nguyễn Thị Lan")}
@@ -50,7 +50,7 @@ var privateChecks = []Check{
 		left("d1")
 		left("d2", name)
 		same(t, "journal after erasure", journal(t, s, "d1", id(1)), entries)
-		kind(t, commit(t, s, a)[0], store.Replayed) // a replay brings nothing back
+		wantKind(t, commit(t, s, a)[0], store.Replayed) // a replay brings nothing back
 		left("d1")
 	}},
 	{Name: "a change that did not win leaves no private value", Run: func(t testing.TB, s store.Store) {
@@ -58,7 +58,7 @@ var privateChecks = []Check{
 		win(t, s, change("d1", id(1), 0, 1, cmd(1)))
 		stale := change("d1", id(1), 0, 1, cmd(2))
 		stale.Private = []store.PrivateValue{{Seq: 1, Name: "name", Value: []byte("x")}}
-		kind(t, commit(t, s, stale)[0], store.Conflict)
+		wantKind(t, commit(t, s, stale)[0], store.Conflict)
 		for _, district := range []string{"d1", "nowhere"} {
 			got, err := s.Private(ctx, district, id(1))
 			ok(t, err)
@@ -86,7 +86,7 @@ var privateChecks = []Check{
 			t.Helper()
 			got, err := s.CasesByHandle(ctx, district, handle, limit)
 			ok(t, err)
-			same(t, "bearers", got, want)
+			same(t, "cases", got, want)
 		}
 		found("d1", h, 10, id(6), id(3), id(1))
 		found("d1", h, 2, id(6), id(3))
@@ -98,7 +98,7 @@ var privateChecks = []Check{
 		same(t, "erased", n, 1)
 		found("d1", h, 10, id(6), id(1))
 	}},
-	{Name: "cases are looked for by what their values begin with, until it is erased", Run: func(t testing.TB, s store.Store) {
+	{Name: "cases are found by a prefix of a value until it is erased", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1", "d2")
 		for i, c := range []struct{ district, name, value string }{
 			{"d1", "@find>name", "nguyen van a"}, {"d1", "@find>name", "nguyen thi b"}, {"d1", "name", "nguyen"},
@@ -157,20 +157,20 @@ var privateChecks = []Check{
 		ok(t, err)
 		same(t, "the secret later", again, a)
 		_, err = s.Secret(ctx, "nowhere")
-		is(t, err, store.ErrNotFound)
+		wantError(t, err, store.ErrNotFound)
 	}},
-	{Name: "a district without an entry adopts the secret that it has elsewhere", Run: func(t testing.TB, s store.Store) {
+	{Name: "a district without an entry can be given another secret", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1", "d2")
 		theirs, err := s.Secret(ctx, "d2")
 		ok(t, err)
 		ok(t, s.SetSecret(ctx, "d1", theirs))
 		win(t, s, change("d1", id(1), 0, 1, cmd(1)))
-		is(t, s.SetSecret(ctx, "d1", bytes.Repeat([]byte{7}, 32)), store.ErrConflict)
+		wantError(t, s.SetSecret(ctx, "d1", bytes.Repeat([]byte{7}, 32)), store.ErrConflict)
 		got, err := s.Secret(ctx, "d1")
 		ok(t, err)
 		same(t, "the secret", got, theirs)
-		is(t, s.SetSecret(ctx, "nowhere", theirs), store.ErrNotFound)
-		is(t, s.SetSecret(ctx, "d2", theirs[:31]), store.ErrInvalid)
+		wantError(t, s.SetSecret(ctx, "nowhere", theirs), store.ErrNotFound)
+		wantError(t, s.SetSecret(ctx, "d2", theirs[:31]), store.ErrInvalid)
 	}},
 }
 
@@ -202,7 +202,7 @@ var definitionChecks = []Check{
 		a := def("copy", "1", "a")
 		ok(t, s.PutDefinitions(ctx, []store.Definition{a}))
 		next := def("copy", "2", "b")
-		is(t, s.PutDefinitions(ctx, []store.Definition{next, def("copy", "1", "c")}), store.ErrConflict)
+		wantError(t, s.PutDefinitions(ctx, []store.Definition{next, def("copy", "1", "c")}), store.ErrConflict)
 		got, err := s.ListDefinitions(ctx, 0)
 		ok(t, err)
 		same(t, "definitions after a conflict", got, []store.Definition{a})
@@ -222,18 +222,18 @@ var definitionChecks = []Check{
 		} {
 			d := good
 			spoil(&d)
-			is(t, s.PutDefinitions(ctx, []store.Definition{good, d}), store.ErrInvalid)
+			wantError(t, s.PutDefinitions(ctx, []store.Definition{good, d}), store.ErrInvalid)
 		}
 		other := good
 		other.Identity = fullHex("b")
-		is(t, s.PutDefinitions(ctx, []store.Definition{good, other}), store.ErrInvalid)
+		wantError(t, s.PutDefinitions(ctx, []store.Definition{good, other}), store.ErrInvalid)
 		got, err := s.ListDefinitions(ctx, 0)
 		ok(t, err)
 		same(t, "definitions", got, nil)
 	}},
 }
 
-// RunPapers checks that papers are kept as the port promises; p has none yet.
+// RunPapers checks the promises of [store.Papers]. p must be empty.
 func RunPapers(t *testing.T, p store.Papers) {
 	a, b, c := strings.Repeat("a1", 32), strings.Repeat("b2", 32), strings.Repeat("c3", 32)
 	put := func(name, text string) {
@@ -243,7 +243,7 @@ func RunPapers(t *testing.T, p store.Papers) {
 			return name, err
 		}))
 	}
-	says := func(name, text string, kept bool) {
+	wantPaper := func(name, text string, kept bool) {
 		t.Helper()
 		got, err := p.Open(ctx, name)
 		ok(t, err)
@@ -254,45 +254,45 @@ func RunPapers(t *testing.T, p store.Papers) {
 			t.Errorf("%.4s is %q, %+v", name, read, got)
 		}
 	}
-	isNew := func(before time.Time, want ...string) {
+	wantUnattached := func(before time.Time, want ...string) {
 		t.Helper()
 		got, err := p.Unattached(ctx, before)
 		ok(t, err)
 		same(t, "new papers", got, want)
 	}
 	soon := time.Now().Add(time.Minute)
-	isNew(soon)
+	wantUnattached(soon)
 	_, err := p.Open(ctx, a)
-	is(t, err, store.ErrNotFound)
+	wantError(t, err, store.ErrNotFound)
 
 	put(a, "scan")
 	put(b, strings.Repeat("long", 1<<18))
-	put(a, "scan") // as it happens when an answer was lost
-	says(a, "scan", false)
-	isNew(soon, a, b)
-	isNew(soon.Add(-time.Hour))
+	put(a, "scan") // a retry after a lost response
+	wantPaper(a, "scan", false)
+	wantUnattached(soon, a, b)
+	wantUnattached(soon.Add(-time.Hour))
 
 	ok(t, p.Attach(ctx, a))
 	ok(t, p.Attach(ctx, a))
-	says(a, "scan", true)
-	isNew(soon, b)
-	is(t, p.Attach(ctx, c), store.ErrNotFound)
+	wantPaper(a, "scan", true)
+	wantUnattached(soon, b)
+	wantError(t, p.Attach(ctx, c), store.ErrNotFound)
 
 	torn := errors.New("the line was cut")
-	is(t, p.Put(ctx, func(w io.Writer) (string, error) {
+	wantError(t, p.Put(ctx, func(w io.Writer) (string, error) {
 		_, err := io.WriteString(w, "half")
 		ok(t, err)
 		return c, torn
 	}), torn)
-	is(t, p.Put(ctx, func(io.Writer) (string, error) { return "../../" + c, nil }), store.ErrInvalid)
+	wantError(t, p.Put(ctx, func(io.Writer) (string, error) { return "../../" + c, nil }), store.ErrInvalid)
 	_, err = p.Open(ctx, "../"+c)
-	is(t, err, store.ErrInvalid)
-	isNew(soon, b)
+	wantError(t, err, store.ErrInvalid)
+	wantUnattached(soon, b)
 
 	for _, name := range []string{a, b, c} {
 		ok(t, p.Remove(ctx, name))
 		_, err = p.Open(ctx, name)
-		is(t, err, store.ErrNotFound)
+		wantError(t, err, store.ErrNotFound)
 	}
-	isNew(soon)
+	wantUnattached(soon)
 }

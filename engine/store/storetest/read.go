@@ -16,9 +16,9 @@ var readChecks = []Check{
 	{Name: "what is not there is not found", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		_, err := store.Case(ctx, s, "d1", id(1))
-		is(t, err, store.ErrNotFound)
+		wantError(t, err, store.ErrNotFound)
 		_, err = store.Case(ctx, s, "nowhere", id(1))
-		is(t, err, store.ErrNotFound)
+		wantError(t, err, store.ErrNotFound)
 		same(t, "journal", journal(t, s, "d1", id(1)), nil)
 		same(t, "journal", journal(t, s, "nowhere", id(1)), nil)
 	}},
@@ -69,7 +69,7 @@ var readChecks = []Check{
 				break
 			}
 		}
-		win(t, s, change("d1", id(1), n, 1, uuid.Nil)) // no stream left open stands in the way
+		win(t, s, change("d1", id(1), n, 1, uuid.Nil)) // an abandoned stream must not block this
 	}},
 	{Name: "a caller may write while a stream is open", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
@@ -118,10 +118,10 @@ var readChecks = []Check{
 }
 
 var listChecks = []Check{
-	{Name: "cases are listed by id, page by page, filtered", Run: list},
+	{Name: "cases are listed by id, page by page, filtered", Run: checkList},
 }
 
-func list(t testing.TB, s store.Store) {
+func checkList(t testing.TB, s store.Store) {
 	enrol(t, s, "d1", "d2")
 	var rows []store.Row
 	for i := range 40 {
@@ -177,7 +177,7 @@ func list(t testing.TB, s store.Store) {
 	ok(t, err)
 	same(t, "cases of an unknown district", none, nil)
 	_, err = s.List(ctx, store.Query{District: "d1"})
-	is(t, err, store.ErrInvalid)
+	wantError(t, err, store.ErrInvalid)
 }
 
 var logChecks = []Check{
@@ -193,7 +193,7 @@ var logChecks = []Check{
 			if o[0].Position != int64(len(want))+1 {
 				t.Fatalf("change %d at position %d, want %d", i, o[0].Position, len(want)+1)
 			}
-			want = append(want, as(&c, o[0].Position)...)
+			want = append(want, asStored(&c, o[0].Position)...)
 		}
 		for _, after := range []int64{0, 1, 256, int64(len(want)), int64(len(want)) + 5} {
 			same(t, "log", collect(t, s.Log(ctx, "d1", after)), want[min(after, int64(len(want))):])
@@ -207,7 +207,7 @@ var logChecks = []Check{
 		for i := range 20 {
 			commit(t, s, change("d1", id(1), 0, 3, cmd(1)), change("d1", id(1), 77, 1, cmd(2)), bad, change("d1", id(10+i), 0, 1, cmd(10+i)))
 		}
-		gapless(t, s, "d1", 23)
+		wantGapless(t, s, "d1", 23)
 	}},
 }
 
@@ -215,40 +215,40 @@ var dueChecks = []Check{
 	{Name: "what falls due is found at its instant and not before", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1", "d2")
 		for i, wake := range []time.Time{hour(10), hour(20), {}, hour(10), hour(30)} {
-			sleeper(t, s, "d1", i, 0, wake)
+			setWake(t, s, "d1", i, 0, wake)
 		}
-		sleeper(t, s, "d2", 9, 0, hour(10))
-		wakes(t, s, hour(10).Add(-time.Microsecond))
-		wakes(t, s, hour(10), 0, 3)
-		wakes(t, s, hour(25), 0, 1, 3)
-		wakes(t, s, hour(99), 0, 1, 3, 4)
+		setWake(t, s, "d2", 9, 0, hour(10))
+		wantDue(t, s, hour(10).Add(-time.Microsecond))
+		wantDue(t, s, hour(10), 0, 3)
+		wantDue(t, s, hour(25), 0, 1, 3)
+		wantDue(t, s, hour(99), 0, 1, 3, 4)
 		due, _, more, err := s.Due(ctx, "nowhere", store.PageKey{}, hour(99), 5)
 		ok(t, err)
 		if len(due) != 0 || more {
 			t.Errorf("%v due in an unknown district", due)
 		}
 		_, _, _, err = s.Due(ctx, "d1", store.PageKey{}, hour(99), 0)
-		is(t, err, store.ErrInvalid)
+		wantError(t, err, store.ErrInvalid)
 	}},
 	{Name: "a wake that moves is found where it is", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
-		sleeper(t, s, "d1", 1, 0, hour(10))
-		sleeper(t, s, "d1", 1, 1, hour(20)) // later
-		wakes(t, s, hour(15))
-		wakes(t, s, hour(20), 1)
-		sleeper(t, s, "d1", 1, 2, hour(12)) // nearer
-		wakes(t, s, hour(11))
-		wakes(t, s, hour(12), 1)
-		sleeper(t, s, "d1", 1, 3, time.Time{}) // none
-		wakes(t, s, hour(99))
-		sleeper(t, s, "d1", 1, 4, hour(40)) // again
-		wakes(t, s, hour(39))
-		wakes(t, s, hour(40), 1)
+		setWake(t, s, "d1", 1, 0, hour(10))
+		setWake(t, s, "d1", 1, 1, hour(20)) // later
+		wantDue(t, s, hour(15))
+		wantDue(t, s, hour(20), 1)
+		setWake(t, s, "d1", 1, 2, hour(12)) // nearer
+		wantDue(t, s, hour(11))
+		wantDue(t, s, hour(12), 1)
+		setWake(t, s, "d1", 1, 3, time.Time{}) // none
+		wantDue(t, s, hour(99))
+		setWake(t, s, "d1", 1, 4, hour(40)) // again
+		wantDue(t, s, hour(39))
+		wantDue(t, s, hour(40), 1)
 	}},
 	{Name: "a sweep with a lower mark misses nothing that falls due after it", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		for i := range 6 {
-			sleeper(t, s, "d1", i, 0, hour(int64(10*(i+1))))
+			setWake(t, s, "d1", i, 0, hour(int64(10*(i+1))))
 		}
 		due, _, _, err := s.Due(ctx, "d1", store.PageKey{At: hour(20), Case: id(999)}, hour(45), 100)
 		ok(t, err)
@@ -265,36 +265,36 @@ var dueChecks = []Check{
 		next := func(want time.Time) {
 			t.Helper()
 			for range 10 { // a stale bound is corrected by sweeping at it
-				at := soonest(t, s, "d1", store.PageKey{})
+				at := nextSweep(t, s, "d1", store.PageKey{})
 				if at.Equal(want) {
 					return
 				}
 				if want.IsZero() && at.IsZero() || !want.IsZero() && (at.IsZero() || at.After(want)) {
 					t.Fatalf("next bound %v, want at or before %v", at, want)
 				}
-				wakes(t, s, at)
+				wantDue(t, s, at)
 			}
 			t.Fatalf("the next bound never comes to %v", want)
 		}
 		next(time.Time{})
-		sleeper(t, s, "d1", 1, 0, hour(10))
-		sleeper(t, s, "d1", 2, 0, hour(30))
+		setWake(t, s, "d1", 1, 0, hour(10))
+		setWake(t, s, "d1", 2, 0, hour(30))
 		next(hour(10))
-		sleeper(t, s, "d1", 1, 1, hour(20))
+		setWake(t, s, "d1", 1, 1, hour(20))
 		next(hour(20))
-		sleeper(t, s, "d1", 1, 2, time.Time{})
+		setWake(t, s, "d1", 1, 2, time.Time{})
 		next(hour(30))
-		sleeper(t, s, "d1", 2, 1, time.Time{})
+		setWake(t, s, "d1", 2, 1, time.Time{})
 		next(time.Time{})
-		if at := soonest(t, s, "nowhere", store.PageKey{}); !at.IsZero() {
+		if at := nextSweep(t, s, "nowhere", store.PageKey{}); !at.IsZero() {
 			t.Errorf("next bound %v of an unknown district", at)
 		}
 	}},
 	{Name: "the next bounds of several districts come in the order asked, each after its mark", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1", "d2", "d3")
 		for i, d := range []string{"d1", "d2"} {
-			sleeper(t, s, d, 1, 0, hour(int64(10+i)))
-			sleeper(t, s, d, 2, 0, hour(int64(20+i)))
+			setWake(t, s, d, 1, 0, hour(int64(10+i)))
+			setWake(t, s, d, 2, 0, hour(int64(20+i)))
 		}
 		next, err := s.NextSweeps(ctx, []store.Sweep{
 			{District: "d2", After: store.PageKey{At: hour(11), Case: id(1)}}, {District: "nowhere"}, {District: "d1"},
@@ -308,13 +308,13 @@ var dueChecks = []Check{
 	}},
 	{Name: "a wake at or before its own entry is due at once", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
-		sleeper(t, s, "d1", 1, 0, start.Add(-time.Hour))
-		wakes(t, s, hour(1), 1)
+		setWake(t, s, "d1", 1, 0, start.Add(-time.Hour))
+		wantDue(t, s, hour(1), 1)
 	}},
 }
 
-// soonest is the next bound of one district.
-func soonest(t testing.TB, s store.Store, district string, after store.PageKey) time.Time {
+// nextSweep returns the next sweep bound of one district.
+func nextSweep(t testing.TB, s store.Store, district string, after store.PageKey) time.Time {
 	t.Helper()
 	next, err := s.NextSweeps(ctx, []store.Sweep{{District: district, After: after}})
 	ok(t, err)
@@ -324,17 +324,17 @@ func soonest(t testing.TB, s store.Store, district string, after store.PageKey) 
 	return next[0]
 }
 
-// sleeper commits one entry on case n, whose next wake is then at.
-func sleeper(t testing.TB, s store.Store, district string, n int, expect int64, at time.Time) {
+// setWake commits one entry on case n and sets its wake time.
+func setWake(t testing.TB, s store.Store, district string, n int, expect int64, at time.Time) {
 	t.Helper()
 	c := change(district, id(n), expect, 1, uuid.Nil)
 	c.Row.Wake = at
 	win(t, s, c)
 }
 
-// wakes fails unless exactly these cases of d1 are due at now, whatever the
-// size of the pages, each with its sequence and wake.
-func wakes(t testing.TB, s store.Store, now time.Time, cases ...int) {
+// wantDue fails unless exactly these cases of d1 are due at now, with their current rows, at any
+// page size.
+func wantDue(t testing.TB, s store.Store, now time.Time, cases ...int) {
 	t.Helper()
 	var want []uuid.UUID
 	for _, n := range cases {
@@ -351,7 +351,7 @@ func wakes(t testing.TB, s store.Store, now time.Time, cases ...int) {
 	}
 }
 
-// sweep reads all that is due, page by page.
+// sweep reads all due cases, page by page.
 func sweep(t testing.TB, s store.Store, district string, now time.Time, limit int) []store.Row {
 	t.Helper()
 	var all []store.Row

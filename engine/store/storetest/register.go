@@ -26,9 +26,9 @@ var registerChecks = []Check{
 	}},
 	{Name: "an append elsewhere than at the end conflicts", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
-		is(t, s.Append(ctx, "d1", 0, []store.RegisterRecord{record(1, hour(9))}), store.ErrConflict)
-		is(t, s.Append(ctx, "d1", 2, []store.RegisterRecord{record(3, hour(9))}), store.ErrConflict)
-		is(t, s.Append(ctx, "d2", 1, []store.RegisterRecord{record(2, hour(9))}), store.ErrConflict)
+		wantError(t, s.Append(ctx, "d1", 0, []store.RegisterRecord{record(1, hour(9))}), store.ErrConflict)
+		wantError(t, s.Append(ctx, "d1", 2, []store.RegisterRecord{record(3, hour(9))}), store.ErrConflict)
+		wantError(t, s.Append(ctx, "d2", 1, []store.RegisterRecord{record(2, hour(9))}), store.ErrConflict)
 		same(t, "register", collect(t, s.Register(ctx, "d1", 0)), []store.RegisterRecord{record(1, start)})
 		got, err := s.Districts(ctx)
 		ok(t, err)
@@ -42,7 +42,7 @@ var registerChecks = []Check{
 		early := func(at time.Time) {
 			t.Helper()
 			err := s.Append(ctx, "d1", 1, []store.RegisterRecord{record(2, at)})
-			is(t, err, store.ErrPast)
+			wantError(t, err, store.ErrPast)
 			var past *store.PastError
 			if !errors.As(err, &past) || !past.NotBefore.Equal(hour(3)) || past.District != "d1" {
 				t.Errorf("error %#v, want a PastError of d1 at %v", err, hour(3))
@@ -51,12 +51,12 @@ var registerChecks = []Check{
 		early(start)
 		early(hour(3).Add(-time.Microsecond))
 		ok(t, s.Append(ctx, "d1", 1, []store.RegisterRecord{record(2, hour(3))}))
-		ok(t, s.Append(ctx, "d2", 1, []store.RegisterRecord{record(2, start)})) // another district's entries bind nobody
+		ok(t, s.Append(ctx, "d2", 1, []store.RegisterRecord{record(2, start)})) // entries of other districts do not matter
 	}},
 	{Name: "records that run backwards are refused whole", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
-		is(t, s.Append(ctx, "d1", 1, []store.RegisterRecord{record(2, hour(5)), record(3, hour(4))}), store.ErrPast)
-		is(t, s.Append(ctx, "d1", 1, []store.RegisterRecord{record(2, start.Add(-1*time.Hour))}), store.ErrPast)
+		wantError(t, s.Append(ctx, "d1", 1, []store.RegisterRecord{record(2, hour(5)), record(3, hour(4))}), store.ErrPast)
+		wantError(t, s.Append(ctx, "d1", 1, []store.RegisterRecord{record(2, start.Add(-1*time.Hour))}), store.ErrPast)
 		same(t, "register", len(collect(t, s.Register(ctx, "d1", 0))), 1)
 		win(t, s, change("d1", id(1), 0, 1, cmd(1)))
 	}},
@@ -73,25 +73,25 @@ var registerChecks = []Check{
 				t.Errorf("%s: error %v, want invalid", name, err)
 			}
 		}
-		is(t, s.Append(ctx, "d1", 0, nil), store.ErrInvalid)
-		is(t, s.Append(ctx, "", 0, []store.RegisterRecord{record(1, start)}), store.ErrInvalid)
+		wantError(t, s.Append(ctx, "d1", 0, nil), store.ErrInvalid)
+		wantError(t, s.Append(ctx, "", 0, []store.RegisterRecord{record(1, start)}), store.ErrInvalid)
 	}},
 	{Name: "a record that overtakes a decision makes it conflict", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		decided := change("d1", id(1), 0, 1, cmd(1)) // at hour 1, knowing record 1
 		ok(t, s.Append(ctx, "d1", 1, []store.RegisterRecord{record(2, hour(1).Add(-time.Second))}))
 		o := commit(t, s, decided)[0]
-		kind(t, o, store.Conflict)
+		wantKind(t, o, store.Conflict)
 		if o.Register != 2 || o.Seq != 0 {
 			t.Errorf("conflict at sequence %d, register %d, want 0 and 2", o.Seq, o.Register)
 		}
 		_, err := store.Case(ctx, s, "d1", id(1))
-		is(t, err, store.ErrNotFound)
+		wantError(t, err, store.ErrNotFound)
 	}},
 }
 
 var cursorChecks = []Check{
-	{Name: "a cursor moves forward from where it stands", Run: func(t testing.TB, s store.Store) {
+	{Name: "a cursor moves only forward, from its position", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1", "d2")
 		at := func(district, reader string, want int64) {
 			t.Helper()
@@ -102,12 +102,12 @@ var cursorChecks = []Check{
 		at("d1", "deliverer", 0)
 		ok(t, s.SetCursor(ctx, "d1", "deliverer", 0, 5))
 		ok(t, s.SetCursor(ctx, "d1", "deliverer", 5, 6))
-		is(t, s.SetCursor(ctx, "d1", "deliverer", 5, 7), store.ErrConflict)
-		is(t, s.SetCursor(ctx, "d1", "deliverer", 0, 7), store.ErrConflict)
-		is(t, s.SetCursor(ctx, "d1", "deliverer", 6, 6), store.ErrInvalid)
-		is(t, s.SetCursor(ctx, "d1", "deliverer", 6, 5), store.ErrInvalid)
-		is(t, s.SetCursor(ctx, "d1", "feed", 3, 5), store.ErrConflict)
-		is(t, s.SetCursor(ctx, "nowhere", "feed", 0, 5), store.ErrNotFound)
+		wantError(t, s.SetCursor(ctx, "d1", "deliverer", 5, 7), store.ErrConflict)
+		wantError(t, s.SetCursor(ctx, "d1", "deliverer", 0, 7), store.ErrConflict)
+		wantError(t, s.SetCursor(ctx, "d1", "deliverer", 6, 6), store.ErrInvalid)
+		wantError(t, s.SetCursor(ctx, "d1", "deliverer", 6, 5), store.ErrInvalid)
+		wantError(t, s.SetCursor(ctx, "d1", "feed", 3, 5), store.ErrConflict)
+		wantError(t, s.SetCursor(ctx, "nowhere", "feed", 0, 5), store.ErrNotFound)
 		at("d1", "deliverer", 6)
 		at("d1", "feed", 0)
 		at("d2", "deliverer", 0)
@@ -134,7 +134,7 @@ var leaseChecks = []Check{
 			t.Fatalf("a renewed lease keeps its fence, at least 1; got %d", first)
 		}
 		_, err := s.Lease(ctx, "d1", id(2), time.Hour)
-		is(t, err, store.ErrFenced)
+		wantError(t, err, store.ErrFenced)
 		fenced := func(n int, fence int64) store.Change {
 			c := change("d1", id(n), 0, 1, cmd(n))
 			c.Fence = fence
@@ -152,28 +152,28 @@ var leaseChecks = []Check{
 				t.Errorf("change %d: %v, want %v", i, out[i].Kind, want)
 			}
 		}
-		is(t, out[0].Err, store.ErrFenced)
-		gapless(t, s, "d1", 4)
+		wantError(t, out[0].Err, store.ErrFenced)
+		wantGapless(t, s, "d1", 4)
 		if _, err := s.Lease(ctx, "d2", id(1), time.Hour); err != nil {
 			t.Errorf("the lease of another district: %v", err)
 		}
 		_, err = s.Lease(ctx, "nowhere", id(1), time.Hour)
-		is(t, err, store.ErrNotFound)
+		wantError(t, err, store.ErrNotFound)
 		_, err = s.Lease(ctx, "d1", uuid.Nil, time.Hour)
-		is(t, err, store.ErrInvalid)
+		wantError(t, err, store.ErrInvalid)
 		_, err = s.Lease(ctx, "d1", id(1), -1)
-		is(t, err, store.ErrInvalid)
+		wantError(t, err, store.ErrInvalid)
 	}},
 }
 
 var noteChecks = []Check{
-	{Name: "notes beside a register are replaced and erased by kind and name", Run: func(t testing.TB, s store.Store) {
+	{Name: "notes are replaced and erased by kind and name", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		note := func(district, kind, name, value string) store.Note {
 			return store.Note{District: district, Kind: kind, Name: name, Value: []byte(value)}
 		}
 		a, b, plan := note("d1", "name", "an", "Nguyễn Văn An"), note("d1", "name", "binh", "Bình"), note("d1", "plan", "an", "x")
-		early := note("d2", "name", "an", "An") // of a district that is still to come
+		early := note("d2", "name", "an", "An") // of a district that does not exist yet
 		ok(t, s.PutNotes(ctx, "d1", []store.Note{b, plan, a}))
 		ok(t, s.PutNotes(ctx, "d2", []store.Note{early}))
 		left := func(kind, district string, want ...store.Note) {
@@ -190,7 +190,7 @@ var noteChecks = []Check{
 		same(t, "value", string(value), string(a.Value))
 		for _, at := range [][3]string{{"name", "d1", "chi"}, {"name", "d2", "binh"}, {"plan", "d1", "binh"}} {
 			_, err := s.Note(ctx, at[0], at[1], at[2])
-			is(t, err, store.ErrNotFound)
+			wantError(t, err, store.ErrNotFound)
 		}
 		left("name", "nowhere")
 		left("other", "")
@@ -215,9 +215,9 @@ var noteChecks = []Check{
 		} {
 			bad := good
 			spoil(&bad)
-			is(t, s.PutNotes(ctx, "d1", []store.Note{good, bad}), store.ErrInvalid)
+			wantError(t, s.PutNotes(ctx, "d1", []store.Note{good, bad}), store.ErrInvalid)
 		}
-		is(t, s.PutNotes(ctx, "", []store.Note{good}), store.ErrInvalid)
+		wantError(t, s.PutNotes(ctx, "", []store.Note{good}), store.ErrInvalid)
 		got, err := s.Notes(ctx, "name", "")
 		ok(t, err)
 		same(t, "notes", got, nil)
@@ -253,8 +253,8 @@ var numberChecks = []Check{
 		}
 		out := commit(t, s, batch...)
 		counts(out, 2, 0, 2, 1, 1, 3, 0, 0, 4)
-		kind(t, out[1], store.Conflict)
-		kind(t, commit(t, s, opening("d1", 2, "A-261201-"))[0], store.Replayed)
+		wantKind(t, out[1], store.Conflict)
+		wantKind(t, commit(t, s, opening("d1", 2, "A-261201-"))[0], store.Replayed)
 		counts(win(t, s, opening("d1", 10, "A-261201-")), 5)
 		for c, want := range map[int]string{1: "A-261201-0001", 2: "A-261201-0002", 4: "A-261202-0001", 6: "A-261201-0003", 7: "", 10: "A-261201-0005"} {
 			row, err := store.Case(ctx, s, "d1", id(c))
@@ -282,15 +282,15 @@ var numberChecks = []Check{
 		ending(store.Number{Count: 77}, 9)
 		for _, none := range []store.Number{{Series: "A-261201-", Count: 6}, {Series: "A-261203-", Count: 1}, row.Number, {}} {
 			_, err := s.CaseByNumber(ctx, "d1", none)
-			is(t, err, store.ErrNotFound)
+			wantError(t, err, store.ErrNotFound)
 		}
 		for _, bad := range []store.Number{{Count: 1}, {Series: "A-", Count: 1}, {Series: "A."}, {Series: "A-", Count: -1}} {
 			ch := opening("d1", 20, "")
 			ch.Row.Number = bad
-			is(t, commit(t, s, ch)[0].Err, store.ErrInvalid)
+			wantError(t, commit(t, s, ch)[0].Err, store.ErrInvalid)
 		}
 	}},
-	{Name: "what comes after the last number of a series fails alone", Run: func(t testing.TB, s store.Store) {
+	{Name: "an opening in a full series fails alone", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		for done := 0; done < store.MaxPerSeries; {
 			var batch []store.Change
@@ -300,18 +300,18 @@ var numberChecks = []Check{
 			win(t, s, batch...)
 		}
 		out := commit(t, s, opening("d1", 10001, "B-"), opening("d1", 10002, "A-"), opening("d1", 10003, "B-"))
-		kind(t, out[0], store.Won)
-		is(t, out[1].Err, store.ErrFull)
-		kind(t, out[2], store.Won)
+		wantKind(t, out[0], store.Won)
+		wantError(t, out[1].Err, store.ErrFull)
+		wantKind(t, out[2], store.Won)
 		same(t, "the next of another series", out[2].Count, int64(2))
-		is(t, commit(t, s, opening("d1", 10004, "A-"))[0].Err, store.ErrFull)
+		wantError(t, commit(t, s, opening("d1", 10004, "A-"))[0].Err, store.ErrFull)
 		_, err := store.Case(ctx, s, "d1", id(10002))
-		is(t, err, store.ErrNotFound)
+		wantError(t, err, store.ErrNotFound)
 		last, err := s.CaseByNumber(ctx, "d1", store.Number{Series: "A-", Count: store.MaxPerSeries})
 		ok(t, err)
 		same(t, "the last", last, id(store.MaxPerSeries-1))
 	}},
-	{Name: "of many who open at once each gets a number of their own", Run: func(t testing.TB, s store.Store) {
+	{Name: "concurrent openings get distinct numbers", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		const each, callers = 10, 10
 		wait := make(chan error, callers)

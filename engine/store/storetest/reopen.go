@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// reopen fills a store, opens it again, and looks at everything.
-func reopen(t *testing.T, s store.Store, again func(testing.TB, store.Store) store.Store) {
+// checkReopen fills a store, reopens it, and reads everything back.
+func checkReopen(t *testing.T, s store.Store, again func(testing.TB, store.Store) store.Store) {
 	ok(t, s.Append(ctx, "d1", 0, []store.RegisterRecord{record(1, start)}))
 	c := change("d1", id(1), 0, 2, cmd(1))
 	c.Row.Wake, c.Row.Follows = hour(9), id(8)
@@ -32,8 +32,8 @@ func reopen(t *testing.T, s store.Store, again func(testing.TB, store.Store) sto
 	row, err := store.Case(ctx, s, "d1", id(1))
 	ok(t, err)
 	same(t, "row", row, c.Row)
-	same(t, "journal", journal(t, s, "d1", id(1)), as(&c, 1))
-	same(t, "log", collect(t, s.Log(ctx, "d1", 0)), as(&c, 1))
+	same(t, "journal", journal(t, s, "d1", id(1)), asStored(&c, 1))
+	same(t, "log", collect(t, s.Log(ctx, "d1", 0)), asStored(&c, 1))
 	same(t, "register", collect(t, s.Register(ctx, "d1", 0)), []store.RegisterRecord{record(1, start)})
 	private, err := s.Private(ctx, "d1", id(1))
 	ok(t, err)
@@ -53,9 +53,9 @@ func reopen(t *testing.T, s store.Store, again func(testing.TB, store.Store) sto
 		t.Errorf("clock %v (virtual %v), want %v", now, virtual, hour(5))
 	}
 	_, err = s.Lease(ctx, "d1", id(2), time.Hour)
-	is(t, err, store.ErrFenced)
-	wakes(t, s, hour(9), 1)
-	kind(t, commit(t, s, c)[0], store.Replayed)
+	wantError(t, err, store.ErrFenced)
+	wantDue(t, s, hour(9), 1)
+	wantKind(t, commit(t, s, c)[0], store.Replayed)
 	next := change("d1", id(1), 2, 1, uuid.Nil)
 	next.Fence = fence
 	if o := win(t, s, next)[0]; o.Position != 3 {
@@ -63,8 +63,8 @@ func reopen(t *testing.T, s store.Store, again func(testing.TB, store.Store) sto
 	}
 }
 
-// altered damages one entry and reads everything that leads to it.
-func altered(t *testing.T, s store.Store, damage func(t testing.TB, s store.Store, district string, position int64)) {
+// checkCorrupt damages one entry and reads it through both streams.
+func checkCorrupt(t *testing.T, s store.Store, damage func(t testing.TB, s store.Store, district string, position int64)) {
 	enrol(t, s, "d1")
 	win(t, s, change("d1", id(1), 0, 3, cmd(1)))
 	damage(t, s, "d1", 2)
@@ -75,7 +75,7 @@ func altered(t *testing.T, s store.Store, damage func(t testing.TB, s store.Stor
 				break
 			}
 		}
-		is(t, err, store.ErrCorrupt)
+		wantError(t, err, store.ErrCorrupt)
 		var c *store.CorruptError
 		if !errors.As(err, &c) || c.Case != id(1) || c.Seq != 2 || c.District != "d1" {
 			t.Errorf("%s: error %#v, want one that names entry 2 of case %s", name, err, id(1))

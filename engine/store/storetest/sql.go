@@ -14,9 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Upgrade has the next release, which knows one step more than the files of this one, open
-// a database of this one while nodes work on it: work commits something by a node that
-// goes on, open opens the database anew and closes it.
+// Upgrade checks a rolling upgrade of an SQL store. The next release, whose migrations are files
+// plus step, migrates the database while a node of this release keeps working. work commits a
+// change on that node. open opens the database with the given migrations and closes it again.
 func Upgrade(t *testing.T, files fs.FS, step string, work func() error, open func(steps fs.FS, reading bool) error) {
 	t.Helper()
 	next := fstest.MapFS{}

@@ -1,12 +1,11 @@
-// Package storetest is the one suite that every store passes: what the ports
-// of package store promise, as checks. An adapter's test is two lines:
+// Package storetest has the conformance suite for the ports of package store, and [Faulty], a store
+// that fails on purpose. It is for tests only. An adapter runs the suite like this:
 //
 //	func TestStore(t *testing.T) {
 //		storetest.Run(t, open, storetest.Capabilities{Reopen: reopen})
 //	}
 //
-// There is one file per port. A check that only some stores can pass asks the
-// Capabilities, never which store it is.
+// A check that only some stores can pass depends on [Capabilities], never on which store it is.
 package storetest
 
 import (
@@ -29,29 +28,27 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Open returns an empty store for one check, with a virtual clock if asked.
-// The suite closes it.
+// Open returns an empty store for one check, with a virtual clock if requested. The suite closes
+// it.
 type Open func(t testing.TB, virtual bool) store.Store
 
-// Capabilities says what a store can do beyond what all of them must. The
-// zero value claims nothing.
+// Capabilities enables the optional checks. The zero value enables none.
 type Capabilities struct {
-	// Reopen closes a store and opens what it has kept; nil for a store that
-	// keeps nothing.
+	// Reopen closes a store and opens its database again. It is nil for a store that is not
+	// durable.
 	Reopen func(t testing.TB, s store.Store) store.Store
-	// Corrupt damages the journal row of an entry behind the store's back;
-	// nil when nothing can reach it. Reading it must then be ErrCorrupt.
+	// Corrupt damages an entry's row, bypassing the store. Reading the entry must then fail with
+	// ErrCorrupt. It is nil if the rows cannot be reached.
 	Corrupt func(t testing.TB, s store.Store, district string, position int64)
 }
 
-// Check is one promise.
+// Check tests one promise of the ports.
 type Check struct {
 	// Name reads as a sentence.
 	Name string
 	// Virtual asks for a store with a virtual clock.
 	Virtual bool
-	// Random marks a check that draws its own operations, and may write what
-	// it found to testdata.
+	// Random marks a property test, which may write failing cases to testdata.
 	Random bool
 	// Run fails t unless s keeps the promise.
 	Run func(t testing.TB, s store.Store)
@@ -105,8 +102,7 @@ func (r *recorder) Error(args ...any) { r.Errorf("%s", fmt.Sprint(args...)) }
 func (r *recorder) Fatal(args ...any) { r.Fatalf("%s", fmt.Sprint(args...)) }
 func (r *recorder) FailNow()          { r.Fatalf("failed") }
 
-// Checks returns the checks that need no capability, for those who run them
-// in their own way.
+// Checks returns the checks that need no capability.
 func Checks() []Check {
 	var all []Check
 	for _, port := range [][]Check{
@@ -118,7 +114,7 @@ func Checks() []Check {
 	return all
 }
 
-// Races returns those of Checks that set callers against each other.
+// Races returns the checks with concurrent callers.
 func Races() []Check { return raceChecks }
 
 // Run runs every check against stores from open.
@@ -131,13 +127,13 @@ func Run(t *testing.T, open Open, can Capabilities) {
 		})
 	}
 	if can.Reopen != nil {
-		t.Run("what was acknowledged is there after reopening", func(t *testing.T) { reopen(t, open(t, true), can.Reopen) })
+		t.Run("what was acknowledged is there after reopening", func(t *testing.T) { checkReopen(t, open(t, true), can.Reopen) })
 	}
 	if can.Corrupt != nil {
 		t.Run("an altered row is corrupt and named", func(t *testing.T) {
 			s := open(t, false)
 			t.Cleanup(func() { _ = s.Close() })
-			altered(t, s, can.Corrupt)
+			checkCorrupt(t, s, can.Corrupt)
 		})
 	}
 }
@@ -150,7 +146,7 @@ var clockChecks = []Check{
 		if virtual || now.Before(before) || now.After(time.Now()) || now.Location() != time.UTC {
 			t.Errorf("clock %v (virtual %v), want between %v and now, in UTC", now, virtual, before)
 		}
-		is(t, s.Advance(ctx, hour(1)), store.ErrNotVirtual)
+		wantError(t, s.Advance(ctx, hour(1)), store.ErrNotVirtual)
 	}},
 	{Name: "a virtual clock stands at the last instant and never goes back", Virtual: true, Run: func(t testing.TB, s store.Store) {
 		at := func(want time.Time) {
@@ -172,7 +168,7 @@ var clockChecks = []Check{
 		at(hour(7))
 		ok(t, s.Advance(ctx, hour(5)))
 		at(hour(7))
-		kind(t, commit(t, s, change("d1", id(1), 0, 9, cmd(3)))[0], store.Conflict)
+		wantKind(t, commit(t, s, change("d1", id(1), 0, 9, cmd(3)))[0], store.Conflict)
 		at(hour(7))
 	}},
 }
@@ -180,7 +176,7 @@ var clockChecks = []Check{
 // start is the instant of the first register record of every district here.
 var start = time.Date(2026, 3, 2, 1, 0, 0, 0, time.UTC)
 
-// hour returns the instant n hours after start. Entry n of a case bears it.
+// hour returns the instant n hours after start, which is that of entry n of every test case.
 func hour(n int64) time.Time { return start.Add(time.Duration(n) * time.Hour) }
 
 var ctx = context.Background()
@@ -199,9 +195,8 @@ func cmd(n int) uuid.UUID {
 	return u
 }
 
-// change returns a change of k entries on a case that stands at expect, in a
-// district with one register record. The last entry bears the command, if it
-// is one.
+// change returns a change with k entries for a case at seq expect, in a district with one register
+// record. The last entry carries the command id, if there is one.
 func change(district string, c uuid.UUID, expect int64, k int, command uuid.UUID) store.Change {
 	ch := store.Change{Expect: expect, Register: 1}
 	if expect > 0 {
@@ -223,7 +218,7 @@ func change(district string, c uuid.UUID, expect int64, k int, command uuid.UUID
 	return ch
 }
 
-// seal gives an entry the bytes and hash that its place deserves.
+// seal gives an entry unique bytes and their hash.
 func seal(e *store.Record, district string, c uuid.UUID) {
 	e.Bytes = []byte(fmt.Sprintf("%s\x00%s\x00%d\x00%s", district, c, e.Seq, e.Command))
 	e.Hash = sha256.Sum256(e.Bytes)
@@ -254,12 +249,12 @@ func commit(t testing.TB, s store.Store, changes ...store.Change) []store.Outcom
 	return out
 }
 
-// win commits changes that must all win.
+// win commits changes and fails the test unless all win.
 func win(t testing.TB, s store.Store, changes ...store.Change) []store.Outcome {
 	t.Helper()
 	out := commit(t, s, changes...)
 	for i, o := range out {
-		kind(t, o, store.Won)
+		wantKind(t, o, store.Won)
 		if o.Seq != changes[i].Row.Seq {
 			t.Errorf("change %d won at sequence %d, want %d", i, o.Seq, changes[i].Row.Seq)
 		}
@@ -267,8 +262,8 @@ func win(t testing.TB, s store.Store, changes ...store.Change) []store.Outcome {
 	return out
 }
 
-// kind fails unless the outcome is of that kind.
-func kind(t testing.TB, o store.Outcome, want store.OutcomeKind) {
+// wantKind fails unless the outcome is of that kind.
+func wantKind(t testing.TB, o store.Outcome, want store.OutcomeKind) {
 	t.Helper()
 	if o.Kind != want {
 		t.Fatalf("outcome %v (%v), want %v", o.Kind, o.Err, want)
@@ -278,8 +273,8 @@ func kind(t testing.TB, o store.Outcome, want store.OutcomeKind) {
 	}
 }
 
-// as returns what the change's entries look like when read back.
-func as(c *store.Change, first int64) []store.Record {
+// asStored returns the change's entries as a store returns them, the first at position first.
+func asStored(c *store.Change, first int64) []store.Record {
 	var all []store.Record
 	for i, e := range c.Entries {
 		e.Case, e.Position = c.Row.Case, first+int64(i)
@@ -305,10 +300,10 @@ func collect[T any](t testing.TB, stream iter.Seq2[T, error]) []T {
 	return all
 }
 
-// same fails unless two values are equal; nil and empty are.
+// same fails unless two values are equal. Nil equals empty.
 func same[T any](t testing.TB, what string, got, want T) {
 	t.Helper()
-	if reflect.DeepEqual(got, want) { // a hundred times faster than the comparison that explains
+	if reflect.DeepEqual(got, want) { // a hundred times faster than cmp.Diff
 		return
 	}
 	if diff := cmp.Diff(want, got, cmpopts.EquateEmpty()); diff != "" {
@@ -323,8 +318,8 @@ func ok(t testing.TB, err error) {
 	}
 }
 
-// is fails unless err is the sentinel.
-func is(t testing.TB, err, sentinel error) {
+// wantError fails unless err is the sentinel.
+func wantError(t testing.TB, err, sentinel error) {
 	t.Helper()
 	if !errors.Is(err, sentinel) {
 		t.Fatalf("error %v, want %v", err, sentinel)

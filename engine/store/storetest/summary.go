@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// summary is one of a case that stands at seq.
+// summary returns the summary of case c at seq.
 func summary(c int, seq int64) store.Summary {
 	return store.Summary{
 		Case: id(c), Seq: seq, Edition: 1, Procedure: "copy", State: "check", Unit: "một-cửa", Officer: "lan",
@@ -55,17 +55,17 @@ var summaryChecks = []Check{
 		same(t, "asked", asked, map[uuid.UUID]string{a.Case: a.AwaitsAnswerFrom})
 		later := summary(2, 4)
 		later.Opened = hour(1)
-		is(t, s.Summarise(ctx, "d1", "summary", 0, 9, []store.Summary{later}), store.ErrConflict)
-		is(t, s.Summarise(ctx, "d1", "summary", 4, 9, []store.Summary{later}), store.ErrConflict)
-		is(t, s.Summarise(ctx, "nowhere", "summary", 0, 9, []store.Summary{later}), store.ErrNotFound)
-		is(t, s.Summarise(ctx, "nowhere", "summary", 0, 0, []store.Summary{later}), store.ErrNotFound)
-		is(t, s.Summarise(ctx, "d1", "summary", 5, 4, nil), store.ErrInvalid)
-		is(t, s.Summarise(ctx, "d1", "summary", 5, 5, []store.Summary{later, later}), store.ErrInvalid)
+		wantError(t, s.Summarise(ctx, "d1", "summary", 0, 9, []store.Summary{later}), store.ErrConflict)
+		wantError(t, s.Summarise(ctx, "d1", "summary", 4, 9, []store.Summary{later}), store.ErrConflict)
+		wantError(t, s.Summarise(ctx, "nowhere", "summary", 0, 9, []store.Summary{later}), store.ErrNotFound)
+		wantError(t, s.Summarise(ctx, "nowhere", "summary", 0, 0, []store.Summary{later}), store.ErrNotFound)
+		wantError(t, s.Summarise(ctx, "d1", "summary", 5, 4, nil), store.ErrInvalid)
+		wantError(t, s.Summarise(ctx, "d1", "summary", 5, 5, []store.Summary{later, later}), store.ErrInvalid)
 		kept(a, b)
-		ok(t, s.Summarise(ctx, "d1", "summary", 5, 5, []store.Summary{summary(1, 2), later})) // one of an earlier entry
+		ok(t, s.Summarise(ctx, "d1", "summary", 5, 5, []store.Summary{summary(1, 2), later})) // the first is older than the stored row
 		kept(a, later)
 		a.State = "sign"
-		ok(t, s.Summarise(ctx, "d1", "", 5, 5, []store.Summary{a})) // the same entry, made anew
+		ok(t, s.Summarise(ctx, "d1", "", 5, 5, []store.Summary{a})) // the same entry, recomputed
 		kept(a, later)
 	}},
 	{Name: "summaries are chosen, page by page", Run: func(t testing.TB, s store.Store) {
@@ -114,7 +114,7 @@ var summaryChecks = []Check{
 			}
 		}
 		_, err := s.Summaries(ctx, store.SummaryQuery{District: "d1"})
-		is(t, err, store.ErrInvalid)
+		wantError(t, err, store.ErrInvalid)
 		for by, groups := range map[store.Grouping]int{{Found: true}: 2, {Procedure: true}: 4, {Month: true, Found: true}: 2, {Procedure: true, Month: true, Unit: true}: 6} {
 			all, err := s.Count(ctx, []string{"d1"}, hour(20), by)
 			ok(t, err)
@@ -131,7 +131,7 @@ var summaryChecks = []Check{
 			}
 		}
 	}},
-	{Name: "summaries are chosen by what a case is found by, however many share it", Run: func(t testing.TB, s store.Store) {
+	{Name: "summaries are selected by search terms, however many cases match", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1", "d2")
 		names := []string{"nguyen van an", "nguyen thi binh", "an van nguyen", "le an"}
 		var cases []store.Change
@@ -195,7 +195,7 @@ var summaryChecks = []Check{
 	{Name: "counts are those of the rows, whatever was written", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1", "d2")
 		pick := rand.New(rand.NewPCG(1, 2))
-		any := func(of ...string) string { return of[pick.IntN(len(of))] }
+		oneOf := func(of ...string) string { return of[pick.IntN(len(of))] }
 		for range 40 {
 			var page []store.Summary
 			for c := range 12 {
@@ -203,17 +203,17 @@ var summaryChecks = []Check{
 					continue
 				}
 				r := summary(c, pick.Int64N(9)+1)
-				r.Procedure, r.Month, r.Unit = any("copy", "birth"), any("2026-03", "2026-04"), any("một-cửa", "tư-pháp")
-				r.Found, r.Late = any("", "idle", "idle overdue"), hour(pick.Int64N(9))
+				r.Procedure, r.Month, r.Unit = oneOf("copy", "birth"), oneOf("2026-03", "2026-04"), oneOf("một-cửa", "tư-pháp")
+				r.Found, r.Late = oneOf("", "idle", "idle overdue"), hour(pick.Int64N(9))
 				if pick.IntN(3) == 0 {
-					r.Outcome, r.Unit, r.Officer, r.Due, r.Late = any("granted", "refused"), "", "", time.Time{}, time.Time{}
+					r.Outcome, r.Unit, r.Officer, r.Due, r.Late = oneOf("granted", "refused"), "", "", time.Time{}, time.Time{}
 				}
 				if r.Outcome != "" || pick.IntN(3) == 0 {
 					r.Settled, r.SettledLate = hour(7), pick.IntN(2) == 0
 				}
 				page = append(page, r)
 			}
-			district, now := any("d1", "d2"), hour(pick.Int64N(9))
+			district, now := oneOf("d1", "d2"), hour(pick.Int64N(9))
 			ok(t, s.Summarise(ctx, district, "r", 0, 0, page))
 			rows, err := s.Summaries(ctx, store.SummaryQuery{District: district, Limit: 99})
 			ok(t, err)
@@ -248,7 +248,7 @@ var summaryChecks = []Check{
 			}
 		}
 	}},
-	{Name: "summaries of an earlier edition, and those whose time has come, are made again", Run: func(t testing.TB, s store.Store) {
+	{Name: "summaries of an earlier edition, or past their refresh time, are outdated", Run: func(t testing.TB, s store.Store) {
 		enrol(t, s, "d1")
 		old, soon, later, never := summary(1, 1), summary(2, 1), summary(3, 1), summary(4, 1)
 		old.RefreshAt, soon.Edition, later.Edition, never.Edition = time.Time{}, 2, 2, 2

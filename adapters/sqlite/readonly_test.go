@@ -17,8 +17,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// listing is what stands in a folder: names, and a hash of each file but the -shm,
-// which is memory that processes share.
+// listing returns the names in a folder, with a hash of each file except the -shm, which is shared
+// memory.
 func listing(t *testing.T, folder string) (all []string) {
 	t.Helper()
 	files, err := os.ReadDir(folder)
@@ -38,7 +38,7 @@ func listing(t *testing.T, folder string) (all []string) {
 	return all
 }
 
-// ask opens a file to read and wants the case to be there.
+// ask opens a file read-only and fails unless the case is there.
 func ask(path string, id uuid.UUID) error {
 	s, err := Open(ctx, Config{Path: path, Mode: ReadOnly})
 	if err != nil {
@@ -123,7 +123,7 @@ func TestAskingInASealedFolder(t *testing.T) {
 		cmd := exec.Command(program, "-test.run", "^TestAskingInASealedFolder$")
 		cmd.Dir = folder
 		cmd.Env = append(os.Environ(), "SEALED="+path, "SEALED_CASE="+c.Row.Case.String())
-		if os.Geteuid() == 0 { // whom no permission stops
+		if os.Geteuid() == 0 { // root ignores permissions
 			cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: 65534, Gid: 65534}}
 		}
 		out, err := cmd.CombinedOutput()
