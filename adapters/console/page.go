@@ -1,7 +1,6 @@
 package console
 
 import (
-	"crypto/sha256"
 	"embed"
 	"encoding/base64"
 	"fmt"
@@ -10,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view/thread"
 )
@@ -70,17 +70,11 @@ func Fonts() string { return faces(inline, "normal", 500, 700) }
 // and its script. The policy admits these very texts and nothing else.
 var head = sync.OnceValue(func() template.HTML {
 	css := sheet(inline)
-	policy := "default-src 'none'; font-src data:; style-src " + digest(css) + "; script-src " + digest(script) + "; base-uri 'none'; form-action 'none'"
+	policy := "default-src 'none'; font-src data:; style-src " + httpapi.HashSource(css) + "; script-src " + httpapi.HashSource(script) + "; base-uri 'none'; form-action 'none'"
 	return template.HTML(`<meta http-equiv="Content-Security-Policy" content="` + policy + `">
 <style>` + css + `</style>
 <script type="module">` + script + `</script>`)
 })
-
-// digest names an inline text in a policy.
-func digest(text string) string {
-	sum := sha256.Sum256([]byte(text))
-	return "'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'"
-}
 
 // templates are the pages by language, parsed when the first one is written: a program
 // that writes none starts in half the time. In them, say chooses between the two

@@ -11,8 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/text/language"
-
+	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/i18n"
@@ -199,19 +198,13 @@ type faultView struct {
 	Words string
 }
 
-var languages = language.NewMatcher([]language.Tag{language.Vietnamese, language.English})
-
 // languageOf is the language that somebody chose, or that their browser asks for;
 // otherwise Vietnamese.
 func languageOf(r *http.Request) i18n.Lang {
 	if c, err := r.Cookie("lang"); err == nil {
 		return known(c.Value)
 	}
-	wanted, _, err := language.ParseAcceptLanguage(r.Header.Get("Accept-Language"))
-	if _, i, _ := languages.Match(wanted...); err == nil && i == 1 {
-		return i18n.EN
-	}
-	return i18n.VI
+	return httpapi.Language(r)
 }
 
 func known(lang string) i18n.Lang {

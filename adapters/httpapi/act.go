@@ -96,7 +96,7 @@ func (c *call) open(in *struct {
 	if err != nil {
 		return doc, err
 	}
-	a, err := c.OpenCase(c.r.Context(), o)
+	a, err := c.OpenCase(c.ctx(), o)
 	return c.answer(&a, err)
 }
 
@@ -105,7 +105,7 @@ func (c *call) answer(a *engine.Answer, err error) (doc view.Answer, _ error) {
 		return doc, err
 	}
 	c.id = a.Case
-	doc, err = view.ShowAnswer(c.r.Context(), c.Engine, c.lang, a)
+	doc, err = view.ShowAnswer(c.ctx(), c.Engine, c.lang, a)
 	c.seq = doc.Seq
 	return doc, err
 }
@@ -121,7 +121,7 @@ func (c *call) openingForm(in *struct{ Body Opening }) (doc view.Options, err er
 // possible tells what can be done, without what was typed. An event that the procedure
 // does not have is a mistake, one that it has elsewhere is answered.
 func (c *call) possible(o engine.Opening) (view.Options, error) {
-	doc, err := view.ShowOptions(c.r.Context(), c.Engine, c.lang, o)
+	doc, err := view.ShowOptions(c.ctx(), c.Engine, c.lang, o)
 	known := c.declared(o.District, o.Case)
 	for i := range doc.Options {
 		r := doc.Options[i].Refusal
@@ -170,15 +170,13 @@ func (c *call) command(in *struct {
 	if seen := sequence.FindStringSubmatch(in.Match); seen != nil {
 		cmd.Expect, _ = strconv.ParseInt(seen[1], 10, 64) // at most 18 digits
 	} else if in.Match != "" && in.Match != "*" {
-		p := newProblem(codeInvalid, c.lang)
-		p.Place, p.Detail = "header.If-Match", say(`phải là một ETag của hồ sơ, như "3"`, `it must be an ETag of the case, as in "3"`).In(c.lang)
-		return doc, p
+		return doc, c.invalid("header.If-Match", `phải là một ETag của hồ sơ, như "3"`, `it must be an ETag of the case, as in "3"`)
 	}
 	var a engine.Answer
 	if cmd.Event == casefile.EventErase && len(cmd.Lacks) == 1 {
-		a, err = c.Erase(c.r.Context(), cmd, cmd.Lacks[0])
+		a, err = c.Erase(c.ctx(), cmd, cmd.Lacks[0])
 	} else {
-		a, err = c.Do(c.r.Context(), cmd)
+		a, err = c.Do(c.ctx(), cmd)
 	}
 	return c.answer(&a, err)
 }
@@ -194,9 +192,7 @@ func (c *call) load(in *struct {
 	name := in.District + ".yaml"
 	f := source.District(name, in.RawBody)
 	if f.District != "" && f.District != in.District {
-		p := newProblem(codeInvalid, c.lang)
-		p.Place, p.Detail = "path.district", say("tệp là của địa phương khác", "the file is that of another district").In(c.lang)
-		return doc, p
+		return doc, c.invalid("path.district", "tệp là của địa phương khác", "the file is that of another district")
 	}
 	for _, other := range f.Continues { // the file takes their place, with all their cases
 		if err := c.may(other, ""); err != nil {
@@ -205,18 +201,16 @@ func (c *call) load(in *struct {
 	}
 	var l engine.LoadResult
 	if in.On == "" {
-		l, err = c.LoadAs(c.r.Context(), c.person(in.District), name, in.RawBody, nil)
+		l, err = c.LoadAs(c.ctx(), c.person(in.District), name, in.RawBody, nil)
 	} else if on, ok := calendar.ParseDate(in.On); ok {
-		l, err = c.Plan(c.r.Context(), on, c.person(in.District), name, in.RawBody, nil)
+		l, err = c.Plan(c.ctx(), on, c.person(in.District), name, in.RawBody, nil)
 	} else {
-		p := newProblem(codeInvalid, c.lang)
-		p.Place, p.Detail = "query.on", say("viết ngày như 2027-01-01", "write a date as in 2027-01-01").In(c.lang)
-		return doc, p
+		return doc, c.invalid("query.on", "viết ngày như 2027-01-01", "write a date as in 2027-01-01")
 	}
 	if err != nil {
 		return doc, err
 	}
-	return doc, doc.Add(c.r.Context(), c.Engine, c.lang, &l)
+	return doc, doc.Add(c.ctx(), c.Engine, c.lang, &l)
 }
 
 func (c *call) forget(in *struct {
@@ -224,12 +218,12 @@ func (c *call) forget(in *struct {
 	Officer string `path:"officer" maxLength:"64" doc:"The id of an officer"`
 }) (doc view.Districts, err error) {
 	if err = c.may(in.District, ""); err == nil {
-		err = c.ForgetOfficer(c.r.Context(), in.District, in.Officer)
+		err = c.ForgetOfficer(c.ctx(), in.District, in.Officer)
 	}
 	if err != nil {
 		return doc, err
 	}
-	return view.ShowDistricts(c.r.Context(), c.Engine, c.lang, in.District)
+	return view.ShowDistricts(c.ctx(), c.Engine, c.lang, in.District)
 }
 
 // watch keeps lists. A date to come would have everything late until then.
@@ -243,25 +237,23 @@ func (c *call) watch(in *struct {
 	if err := c.may(in.District, ""); err != nil {
 		return doc, err
 	}
-	now, err := c.Now(c.r.Context())
+	now, err := c.Now(c.ctx())
 	if err != nil {
 		return doc, err
 	}
-	d, err := c.District(c.r.Context(), in.District)
+	d, err := c.District(c.ctx(), in.District)
 	if err != nil {
 		return doc, err
 	}
 	for i, l := range in.Body.Lists {
 		if l.Day > d.Calendar.DateOf(now) {
-			p := newProblem(codeInvalid, c.lang)
-			p.Place, p.Detail = fmt.Sprintf("body.lists[%d].day", i), say("ngày này chưa đến", "this day has not come yet").In(c.lang)
-			return doc, p
+			return doc, c.invalid(fmt.Sprintf("body.lists[%d].day", i), "ngày này chưa đến", "this day has not come yet")
 		}
 	}
-	if err := c.Watch(c.r.Context(), in.District, norm.NFC.String(in.Body.System), in.Body.Lists); err != nil {
+	if err := c.Watch(c.ctx(), in.District, norm.NFC.String(in.Body.System), in.Body.Lists); err != nil {
 		return doc, err
 	}
-	return view.ShowWatchedDistrict(c.r.Context(), c.Engine, c.lang, in.District)
+	return view.ShowWatchedDistrict(c.ctx(), c.Engine, c.lang, in.District)
 }
 
 func (c *call) publish(in *struct {
@@ -270,18 +262,18 @@ func (c *call) publish(in *struct {
 	if err := c.may("", ""); err != nil {
 		return doc, err
 	}
-	published, err := c.PublishCatalogue(c.r.Context(), engine.File{Name: "procedure.yaml", Text: in.RawBody})
+	published, err := c.PublishCatalogue(c.ctx(), engine.File{Name: "procedure.yaml", Text: in.RawBody})
 	if err != nil {
 		return doc, err
 	}
-	return view.ShowPublished(c.r.Context(), c.Engine, c.lang, published)
+	return view.ShowPublished(c.ctx(), c.Engine, c.lang, published)
 }
 
 func (c *call) lint(in *struct {
 	RawBody []byte `contentType:"application/yaml"`
 }) (doc view.Lint, err error) {
 	f := engine.File{Name: "procedure.yaml", Text: in.RawBody}
-	m, d, faults, err := c.Lint(c.r.Context(), f)
+	m, d, faults, err := c.Lint(c.ctx(), f)
 	if err == nil {
 		doc.Add(f.Name, m, d, faults)
 	}

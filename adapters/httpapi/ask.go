@@ -19,11 +19,11 @@ type CaseParam struct {
 }
 
 func (c *call) districts(*struct{ AsOfParam }) (view.Districts, error) {
-	names, err := c.Access.AllowedDistricts(c.r.Context(), c.who, access.DistrictShow)
+	names, err := c.Access.AllowedDistricts(c.ctx(), c.who, access.DistrictShow)
 	if err != nil || len(names) == 0 {
 		return view.Districts{Districts: []view.District{}}, err
 	}
-	return view.ShowDistricts(c.r.Context(), c.Engine, c.lang, names...)
+	return view.ShowDistricts(c.ctx(), c.Engine, c.lang, names...)
 }
 
 func (c *call) district(in *struct {
@@ -33,7 +33,7 @@ func (c *call) district(in *struct {
 	if err := c.may(in.District, ""); err != nil {
 		return doc, err
 	}
-	return view.ShowDistricts(c.r.Context(), c.Engine, c.lang, in.District)
+	return view.ShowDistricts(c.ctx(), c.Engine, c.lang, in.District)
 }
 
 func (c *call) history(in *struct {
@@ -43,7 +43,7 @@ func (c *call) history(in *struct {
 	if err := c.may(in.District, ""); err != nil {
 		return doc, err
 	}
-	return view.ShowRegisterHistory(c.r.Context(), c.Engine, c.lang, in.District)
+	return view.ShowRegisterHistory(c.ctx(), c.Engine, c.lang, in.District)
 }
 
 func (c *call) calendar(in *struct {
@@ -54,16 +54,16 @@ func (c *call) calendar(in *struct {
 	if err := c.may(in.District, ""); err != nil {
 		return doc, err
 	}
-	d, err := c.District(c.r.Context(), in.District)
+	d, err := c.District(c.ctx(), in.District)
 	if err != nil {
 		return doc, err
 	}
 	if in.Version != "" {
-		if d.Calendar, err = c.Calendar(c.r.Context(), in.Version); err != nil {
+		if d.Calendar, err = c.Calendar(c.ctx(), in.Version); err != nil {
 			return doc, err
 		}
 	}
-	now, err := c.Now(c.r.Context())
+	now, err := c.Now(c.ctx())
 	if err != nil {
 		return doc, err
 	}
@@ -78,7 +78,7 @@ func (c *call) audit(in *struct{ DistrictParam }) (doc view.Audit, err error) {
 	if err := c.may(in.District, ""); err != nil {
 		return doc, err
 	}
-	doc.Verdict, err = c.AuditDistrict(c.r.Context(), in.District)
+	doc.Verdict, err = c.AuditDistrict(c.ctx(), in.District)
 	return doc, err
 }
 
@@ -90,11 +90,11 @@ func (c *call) auditCase(in *struct{ CaseParam }) (doc view.CaseAudit, err error
 	if err != nil {
 		return doc, err
 	}
-	return view.ShowCaseAudit(c.r.Context(), c.Engine, district, id)
+	return view.ShowCaseAudit(c.ctx(), c.Engine, district, id)
 }
 
 func (c *call) procedures(*struct{}) (view.Catalogue, error) {
-	all, err := c.Catalogue(c.r.Context())
+	all, err := c.Catalogue(c.ctx())
 	return view.NewCatalogue(all, c.lang), err
 }
 
@@ -102,7 +102,7 @@ func (c *call) procedure(in *struct {
 	Procedure string `path:"procedure" maxLength:"64" doc:"The name of a procedure" example:"certified-copy"`
 	Version   int    `query:"version" minimum:"1" doc:"The version; the last if it is left out"`
 }) (doc view.Procedure, err error) {
-	m, d, err := c.Procedure(c.r.Context(), in.Procedure, in.Version)
+	m, d, err := c.Procedure(c.ctx(), in.Procedure, in.Version)
 	if err != nil {
 		return doc, err
 	}
@@ -112,11 +112,11 @@ func (c *call) procedure(in *struct {
 // coverage tells everybody what runs where, and how well only of the districts whose
 // reports they may see.
 func (c *call) coverage(*struct{ AsOfParam }) (doc view.Coverage, err error) {
-	seen, err := c.Access.AllowedDistricts(c.r.Context(), c.who, access.Report)
+	seen, err := c.Access.AllowedDistricts(c.ctx(), c.who, access.Report)
 	if err != nil {
 		return doc, err
 	}
-	doc, err = view.ShowCoverage(c.r.Context(), c.Engine, c.lang)
+	doc, err = view.ShowCoverage(c.ctx(), c.Engine, c.lang)
 	for _, p := range doc.Procedures {
 		for i := range p.Districts {
 			if d := &p.Districts[i]; !slices.Contains(seen, d.District) {
@@ -137,7 +137,7 @@ func (c *call) show(in *struct {
 		return doc, err
 	}
 	if in.Entry > 0 {
-		if c.Engine, err = c.engine.AsOfEntry(c.r.Context(), district, id, in.Entry); err != nil {
+		if c.Engine, err = c.engine.AsOfEntry(c.ctx(), district, id, in.Entry); err != nil {
 			return doc, err
 		}
 	}
@@ -145,7 +145,7 @@ func (c *call) show(in *struct {
 	if err != nil {
 		return doc, err
 	}
-	doc, err = view.ShowCase(c.r.Context(), c.Engine, c.lang, district, id, reader)
+	doc, err = view.ShowCase(c.ctx(), c.Engine, c.lang, district, id, reader)
 	if in.At == "" && in.Entry == 0 {
 		c.seq = doc.Seq
 	}
@@ -163,12 +163,12 @@ func (c *call) due(in *struct {
 }) (doc view.CaseDues, err error) {
 	district, id, err := c.find(in.Case)
 	if err == nil && in.Entry > 0 {
-		c.Engine, err = c.engine.AsOfEntry(c.r.Context(), district, id, in.Entry)
+		c.Engine, err = c.engine.AsOfEntry(c.ctx(), district, id, in.Entry)
 	}
 	if err != nil {
 		return doc, err
 	}
-	return view.ShowCaseDues(c.r.Context(), c.Engine, c.lang, district, id, in.Clock)
+	return view.ShowCaseDues(c.ctx(), c.Engine, c.lang, district, id, in.Clock)
 }
 
 func (c *call) values(in *struct{ CaseParam }) (doc view.PersonalValues, err error) {
@@ -179,7 +179,7 @@ func (c *call) values(in *struct{ CaseParam }) (doc view.PersonalValues, err err
 	if err := c.personal(district, id); err != nil {
 		return doc, err
 	}
-	return view.ShowPersonalValues(c.r.Context(), c.Engine, c.lang, district, id)
+	return view.ShowPersonalValues(c.ctx(), c.Engine, c.lang, district, id)
 }
 
 func (c *call) products(in *struct {
@@ -192,7 +192,7 @@ func (c *call) products(in *struct {
 	if err != nil {
 		return doc, err
 	}
-	return view.ShowProducts(c.r.Context(), c.Engine, c.lang, district, officer, in.Month)
+	return view.ShowProducts(c.ctx(), c.Engine, c.lang, district, officer, in.Month)
 }
 
 // worker is whose work somebody asks about.
@@ -220,7 +220,7 @@ func (c *call) report(in *struct {
 	if err := c.filters(in.District, &in.Procedure, &none, &in.Unit, &none); err != nil {
 		return doc, err
 	}
-	return view.ShowReport(c.r.Context(), c.Engine, c.lang, view.ReportQuery{
+	return view.ShowReport(c.ctx(), c.Engine, c.lang, view.ReportQuery{
 		District: in.District, Unit: in.Unit, Procedure: in.Procedure, From: in.From, To: in.To, Owner: in.Owner,
 		Network: in.Network, Designed: in.Designed, MinCases: in.Least, Reader: c.reader,
 	})

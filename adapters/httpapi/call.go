@@ -37,29 +37,29 @@ type call struct {
 	seq int64
 }
 
+func (c *call) ctx() context.Context { return c.r.Context() }
+
 // callKey finds the call in the context of its request.
 type callKey struct{}
 
 // receive lets nobody in whom Access does not know, and reads what they sent.
 func (s *server) receive(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
-	c := &call{server: s, Engine: s.engine, operation: ctx.Operation(), r: r, w: w, lang: languageOf(r)}
+	c := &call{server: s, Engine: s.engine, operation: ctx.Operation(), r: r, w: w, lang: Language(r)}
 	c.right = c.operation.Metadata["right"].(access.Operation)
 	var there bool
 	if c.who, there = Caller(r.Context()); !there {
-		s.fail(w, r, newProblem(codeUnknown, c.lang))
+		s.reject(w, r, codeUnknown)
 		return
 	}
 	for name, values := range r.URL.Query() {
 		if len(values) > 1 { // another program on the way may take another of them
-			p := newProblem(codeInvalid, c.lang)
-			p.Place, p.Detail = c.visible("query."+name), say("có hai lần", "it stands twice").In(c.lang)
-			s.fail(w, r, p)
+			s.fail(w, r, c.invalid(c.visible("query."+name), "có hai lần", "it stands twice"))
 			return
 		}
 	}
 	if sent := c.operation.RequestBody; sent != nil && sent.Content["application/octet-stream"] == nil {
-		if err := c.read(w, sent.Content["application/json"] != nil); err != nil {
+		if err := c.read(sent.Content["application/json"] != nil); err != nil {
 			s.fail(w, r, err)
 			return
 		}
@@ -118,7 +118,7 @@ func (c *call) ask(in any) error {
 	}
 	at, err := view.ParseAsOf(d.instant(), view.DefaultOffset)
 	if err == nil {
-		c.Engine, err = c.engine.AsOf(c.r.Context(), at)
+		c.Engine, err = c.engine.AsOf(c.ctx(), at)
 	}
 	return err
 }
@@ -126,7 +126,7 @@ func (c *call) ask(in any) error {
 // may asks whether the caller has the right that the operation needs, in a district and
 // about an officer; "" is who asks.
 func (c *call) may(district, officer string) error {
-	return c.Access.Authorise(c.r.Context(), c.who, c.right, access.Target{District: district, Officer: officer})
+	return c.Access.Authorise(c.ctx(), c.who, c.right, access.Target{District: district, Officer: officer})
 }
 
 // in is the district that somebody asks about, their own if they name none.
@@ -138,7 +138,7 @@ func (c *call) in(district string) (string, error) {
 // person is the caller as a district knows people: their id, if it is of their ward.
 // Elsewhere that id is somebody else's, and they are a stranger.
 func (c *call) person(district string) string {
-	ctx, home := c.r.Context(), c.who.District
+	ctx, home := c.ctx(), c.who.District
 	if org, err := c.engine.Organisation(ctx, home); err == nil {
 		home = cmp.Or(org.ContinuedBy(), home)
 	}
@@ -151,7 +151,7 @@ func (c *call) person(district string) string {
 // reader is who reads a case, as package view knows them: "", from whom nothing is hidden,
 // or a stranger.
 func (c *call) reader(district, id string) (string, error) {
-	personal, err := c.Access.CanReadPersonal(c.r.Context(), c.who, district, id)
+	personal, err := c.Access.CanReadPersonal(c.ctx(), c.who, district, id)
 	if personal {
 		visited(c.r).personal = true
 	}
@@ -182,7 +182,7 @@ func (c *call) find(typed string) (district, id string, err error) {
 // seek finds a case by its number, its id or the code that an official system gave it,
 // first where the caller works.
 func (c *call) seek(typed string) (district, id string, err error) {
-	ctx := c.r.Context()
+	ctx := c.ctx()
 	for _, in := range []string{c.who.District, ""} {
 		if district, id, err = c.ResolveNumber(ctx, in, typed); !errors.Is(err, engine.ErrNotFound) {
 			return district, id, err

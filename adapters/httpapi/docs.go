@@ -3,9 +3,7 @@ package httpapi
 import (
 	"bytes"
 	"cmp"
-	"crypto/sha256"
 	_ "embed"
-	"encoding/base64"
 	"encoding/json"
 	"html/template"
 	"net/http"
@@ -53,28 +51,18 @@ func (s *server) serveDocs(shown map[string]example) error {
 		data.Operations = append(data.Operations, d)
 	}
 	pages := map[i18n.Lang][]byte{}
-	for _, lang := range []i18n.Lang{i18n.VI, i18n.EN} {
-		t, err := template.New("").Funcs(template.FuncMap{
-			"say":  func(vi, en string) string { return say(vi, en).In(lang) },
-			"in":   func(t i18n.Text) string { return t.In(lang) },
-			"lang": func() i18n.Lang { return lang },
-			"type": typeOf,
-		}).Parse(docsPage)
-		if err != nil {
-			return err
-		}
+	for lang, t := range parsePage(docsPage, template.FuncMap{"type": typeOf}) {
 		var page bytes.Buffer
 		if err := t.Execute(&page, data); err != nil {
 			return err
 		}
 		pages[lang] = page.Bytes()
 	}
-	sum := sha256.Sum256([]byte(docsStyle))
-	policy := "default-src 'none'; style-src 'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+	policy := "default-src 'none'; style-src " + HashSource(docsStyle) + "; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 	s.mux.HandleFunc("GET "+prefix+"/docs", func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "text/html; charset=utf-8")
 		w.Header().Set("Content-Security-Policy", policy)
-		_, _ = w.Write(pages[languageOf(r)]) // who does not listen gets nothing
+		_, _ = w.Write(pages[Language(r)]) // who does not listen gets nothing
 	})
 	return nil
 }

@@ -110,7 +110,6 @@ func (o *operation) section() string { return strings.Split(o.path, "/")[1] }
 var examples []byte
 
 type example struct {
-	Path     string          `json:"path"` // with its query
 	Request  json.RawMessage `json:"request,omitempty"`
 	Response json.RawMessage `json:"response"`
 }

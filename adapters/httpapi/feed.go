@@ -68,9 +68,6 @@ func (s *server) follow(k tailKey, from int64) (t *tail, leave func()) {
 	if t = s.tails.all[k]; t == nil {
 		ctx, stop := context.WithCancel(context.Background())
 		t = &tail{stop: stop, end: from, grown: make(chan struct{})}
-		if s.tails.all == nil {
-			s.tails.all = map[tailKey]*tail{}
-		}
 		s.tails.all[k] = t
 		go t.read(ctx, s, k)
 	}
@@ -176,7 +173,7 @@ func following(s *server, op huma.Operation) {
 // stream sends what comes into a log behind a position until the reader leaves, may no
 // longer follow it, or the server stops.
 func (c *call) stream(w http.ResponseWriter, district string, position int64) {
-	ctx, control, k := c.r.Context(), http.NewResponseController(w), tailKey{district, c.lang}
+	ctx, control, k := c.ctx(), http.NewResponseController(w), tailKey{district, c.lang}
 	t, leave := c.follow(k, position)
 	defer leave()
 	w.Header().Set("Content-Type", "text/event-stream")

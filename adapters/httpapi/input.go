@@ -36,10 +36,10 @@ type typed struct {
 
 // read takes the body in, so that whatever is wrong with how it was sent is told here,
 // and nothing of it is taken for something else.
-func (c *call) read(w http.ResponseWriter, isJSON bool) error {
-	control := http.NewResponseController(w)
+func (c *call) read(isJSON bool) error {
+	control := http.NewResponseController(c.w)
 	_ = control.SetReadDeadline(time.Now().Add(bodyTime)) // not all connections can
-	body, err := io.ReadAll(http.MaxBytesReader(w, c.r.Body, mostBytes))
+	body, err := io.ReadAll(http.MaxBytesReader(c.w, c.r.Body, mostBytes))
 	if err != nil {
 		return c.unread(err) // the deadline stays: net/http reads what is left
 	}
@@ -71,15 +71,13 @@ func (c *call) read(w http.ResponseWriter, isJSON bool) error {
 
 // unread says why a body could not be read to its end.
 func (c *call) unread(err error) error {
-	var large *http.MaxBytesError
-	var slow net.Error
-	var known *engine.Error
-	switch {
-	case errors.As(err, &known):
+	if _, ok := errors.AsType[*engine.Error](err); ok {
 		return err
-	case errors.As(err, &large):
+	}
+	if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
 		return newProblem(codeLarge, c.lang)
-	case errors.As(err, &slow) && slow.Timeout():
+	}
+	if e, ok := errors.AsType[net.Error](err); ok && e.Timeout() {
 		return newProblem(codeSlow, c.lang)
 	}
 	return newProblem(codeBody, c.lang)
@@ -205,7 +203,7 @@ func (c *call) discreet(words string, known map[string]bool) (shown, place strin
 // declared are the names that the procedure of a case gives to things; without a case that
 // of which one is to be opened. They may be repeated to whoever typed them.
 func (c *call) declared(district, id string) map[string]bool {
-	ctx, identity := c.r.Context(), ""
+	ctx, identity := c.ctx(), ""
 	if found, err := c.engine.Case(ctx, district, id); err == nil {
 		identity = found.Identity
 	} else if m, _, err := c.engine.Procedure(ctx, c.opens, 0); err == nil {

@@ -46,7 +46,7 @@ func (c *call) list(in *ListParams, district string, q engine.Query) (doc view.C
 	if err := c.filters(district, &q.Procedure, &q.State, &q.Unit, &q.Officer); err != nil {
 		return doc, err
 	}
-	doc, err = view.ShowCases(c.r.Context(), c.Engine, c.lang, q)
+	doc, err = view.ShowCases(c.ctx(), c.Engine, c.lang, q)
 	for i := range doc.Cases { // who reads a watched dossier of others has its applicant in the case itself
 		if w := doc.Cases[i].Watched; w != nil && q.Mine == "" {
 			w.Applicant, w.Phone = "", ""
@@ -58,7 +58,7 @@ func (c *call) list(in *ListParams, district string, q engine.Query) (doc view.C
 // filters finds what cases are chosen by. A name that nobody knows is a mistake in the
 // question, not one that no case matches.
 func (c *call) filters(district string, procedure, state, unit, officer *string) error {
-	err := c.ResolveFilters(c.r.Context(), &district, procedure, state, unit, officer)
+	err := c.ResolveFilters(c.ctx(), &district, procedure, state, unit, officer)
 	if !errors.Is(err, engine.ErrNotFound) {
 		return err
 	}
@@ -87,7 +87,7 @@ func (c *call) lookup(in *struct {
 	if err != nil {
 		return doc, err
 	}
-	return doc, doc.NameApplicants(c.r.Context(), c.Engine, c.reader)
+	return doc, doc.NameApplicants(c.ctx(), c.Engine, c.reader)
 }
 
 func (c *call) mine(in *struct {

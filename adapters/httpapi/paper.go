@@ -41,7 +41,7 @@ func (c *call) receivePaper(*struct{}) (doc view.ReceivedPaper, err error) {
 	control := http.NewResponseController(c.w)
 	_ = control.SetReadDeadline(time.Now().Add(paperTime)) // not all connections can
 	_ = control.SetWriteDeadline(time.Now().Add(paperTime))
-	p, err := c.Receive(c.r.Context(), http.MaxBytesReader(c.w, c.r.Body, mostPaper))
+	p, err := c.Receive(c.ctx(), http.MaxBytesReader(c.w, c.r.Body, mostPaper))
 	if err != nil {
 		return doc, c.unread(err)
 	}

@@ -20,7 +20,7 @@ func (c *call) tokens(in *struct {
 
 // tokensOf are those of a district that the caller may know of.
 func (c *call) tokensOf(district string) (view.Tokens, error) {
-	doc, err := view.ShowTokens(c.r.Context(), c.Engine, c.lang, c.Access, district)
+	doc, err := view.ShowTokens(c.ctx(), c.Engine, c.lang, c.Access, district)
 	doc.Tokens = slices.DeleteFunc(doc.Tokens, func(t view.Token) bool { return c.may(district, t.Officer) != nil })
 	return doc, err
 }
@@ -34,11 +34,11 @@ func (c *call) newToken(in *struct {
 	if err != nil {
 		return doc, err
 	}
-	secret, made, err := c.Access.NewToken(c.r.Context(), district, c.who.Officer, time.Duration(in.Body.Days)*24*time.Hour)
+	secret, made, err := c.Access.NewToken(c.ctx(), district, c.who.Officer, time.Duration(in.Body.Days)*24*time.Hour)
 	if err != nil {
 		return doc, err
 	}
-	doc, err = view.ShowToken(c.r.Context(), c.Engine, c.lang, made)
+	doc, err = view.ShowToken(c.ctx(), c.Engine, c.lang, made)
 	doc.Secret = secret
 	return doc, err
 }
@@ -58,7 +58,7 @@ func (c *call) revoke(in *struct {
 	if !slices.ContainsFunc(doc.Tokens, func(t view.Token) bool { return t.ID == in.Token }) {
 		return doc, newProblem(codeMissing, c.lang)
 	}
-	if err := c.Access.RevokeToken(c.r.Context(), district, in.Token); err != nil {
+	if err := c.Access.RevokeToken(c.ctx(), district, in.Token); err != nil {
 		return doc, err
 	}
 	return c.tokensOf(district)
@@ -78,7 +78,7 @@ func (c *call) newPassword(in *struct {
 	if err != nil {
 		return doc, err
 	}
-	doc, err = view.ShowTokens(c.r.Context(), c.Engine, c.lang, c.Access, district)
+	doc, err = view.ShowTokens(c.ctx(), c.Engine, c.lang, c.Access, district)
 	doc.Tokens = slices.DeleteFunc(doc.Tokens, func(t view.Token) bool { return t.Officer != c.who.Officer })
 	return doc, err
 }
@@ -94,7 +94,7 @@ func (c *call) newInvitation(in *struct {
 		return doc, err
 	}
 	visited(c.r).invited = district + "/" + in.Body.Officer
-	secret, until, err := c.Access.Invite(c.r.Context(), district, in.Body.Officer, c.who)
+	secret, until, err := c.Access.Invite(c.ctx(), district, in.Body.Officer, c.who)
 	if err != nil {
 		return doc, err
 	}

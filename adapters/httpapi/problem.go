@@ -9,7 +9,6 @@ import (
 	"slices"
 
 	"github.com/danielgtaylor/huma/v2"
-	"golang.org/x/text/language"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
@@ -125,42 +124,63 @@ func newProblem(code string, lang i18n.Lang) *Problem {
 	return &Problem{Type: prefix + "/docs#" + code, Title: title, Status: kind.Status, Code: code, Detail: title}
 }
 
-// problem is an error in the caller's language.
-func (c *call) problem(err error) *Problem {
-	var known *Problem
-	var refused *engine.RefusedError
-	switch {
-	case errors.As(err, &known):
-		return known
-	case errors.As(err, &refused):
-		return c.refusal(refused)
-	}
-	code := codeFailed
-	for _, k := range []struct {
-		kind error
-		code string
-	}{
-		{access.ErrUnauthenticated, codeUnknown}, {access.ErrDenied, codeDenied}, {access.ErrTooManyAttempts, codeGuessing}, {engine.ErrNotFound, codeMissing}, {engine.ErrConflict, codeConflict},
-		{engine.ErrInvalid, codeInvalid}, {engine.ErrCorrupt, codeCorrupt}, {engine.ErrUnavailable, codeBusy},
-	} {
+// errorCodes maps the kinds of errors to problem codes. The first match wins.
+var errorCodes = []struct {
+	kind error
+	code string
+}{
+	{access.ErrUnauthenticated, codeUnknown},
+	{access.ErrDenied, codeDenied},
+	{access.ErrTooManyAttempts, codeGuessing},
+	{engine.ErrNotFound, codeMissing},
+	{engine.ErrConflict, codeConflict},
+	{engine.ErrInvalid, codeInvalid},
+	{engine.ErrCorrupt, codeCorrupt},
+	{engine.ErrUnavailable, codeBusy},
+}
+
+// localisedError is an error with a message in both languages.
+type localisedError interface {
+	error
+	Text() i18n.Text
+}
+
+// codeOf returns the problem code for an error.
+func codeOf(err error) string {
+	for _, k := range errorCodes {
 		if errors.Is(err, k.kind) {
-			code = k.code
-			break
+			return k.code
 		}
 	}
-	var said interface{ Text() i18n.Text }
-	if code == codeFailed && errors.As(err, &said) {
-		code = codeInvalid // what view could not read
+	if _, ok := errors.AsType[localisedError](err); ok {
+		return codeInvalid // input that package view could not parse
 	}
-	p := newProblem(code, c.lang)
+	return codeFailed
+}
+
+// invalid returns the problem for a bad value at the given place in the input.
+func (c *call) invalid(place, vi, en string) *Problem {
+	p := newProblem(codeInvalid, c.lang)
+	p.Place, p.Detail = place, say(vi, en).In(c.lang)
+	return p
+}
+
+// problem is an error in the caller's language.
+func (c *call) problem(err error) *Problem {
+	if p, ok := errors.AsType[*Problem](err); ok {
+		return p
+	}
+	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
+		return c.refusal(refused)
+	}
+	p := newProblem(codeOf(err), c.lang)
 	if p.Status >= http.StatusInternalServerError {
-		if c.r.Context().Err() == nil { // else whoever asked has left
-			c.Log.ErrorContext(c.r.Context(), "a request failed", "operation", c.operation.OperationID, "error", err)
+		if c.ctx().Err() == nil { // else whoever asked has left
+			c.Log.ErrorContext(c.ctx(), "a request failed", "operation", c.operation.OperationID, "error", err)
 		}
 		return p
 	}
-	var faulty *source.Error
-	if errors.As(err, &faulty) {
+	if faulty, ok := errors.AsType[*source.Error](err); ok {
 		for _, f := range faulty.Faults {
 			words, _ := c.discreet(f.Text().In(c.lang), nil)
 			p.Faults = append(p.Faults, InvalidInput{Place: fmt.Sprintf("body:%d:%d", f.Line, f.Col), Code: f.Code, Detail: words})
@@ -169,11 +189,10 @@ func (c *call) problem(err error) *Problem {
 		return p
 	}
 	words := p.Detail
-	var e *engine.Error
-	if errors.As(err, &e) {
+	if e, ok := errors.AsType[*engine.Error](err); ok {
 		words = e.Message.In(c.lang) // its hint speaks of the command line
-	} else if errors.As(err, &said) {
-		words = said.Text().In(c.lang)
+	} else if e, ok := errors.AsType[localisedError](err); ok {
+		words = e.Text().In(c.lang)
 	}
 	p.Detail, p.Place = c.discreet(words, nil)
 	return p
@@ -181,7 +200,7 @@ func (c *call) problem(err error) *Problem {
 
 // refusal is what a procedure answers to a command that it does not allow.
 func (c *call) refusal(r *engine.RefusedError) *Problem {
-	v := view.ShowRefusal(c.r.Context(), c.engine, c.lang, r).Error
+	v := view.ShowRefusal(c.ctx(), c.engine, c.lang, r).Error
 	p := newProblem(string(v.Code), c.lang)
 	p.Place = c.hush(&v, c.declared(r.District, r.Case))
 	p.Detail, p.Names, p.Allowed, p.Since = v.Reason, v.Names, v.Allowed, v.Since
@@ -238,9 +257,20 @@ func (s *server) transform(ctx huma.Context, _ string, v any) (any, error) {
 	return p, nil
 }
 
+// problemFor converts an error that occurred outside any operation.
+func (s *server) problemFor(r *http.Request, err error) *Problem {
+	c := &call{server: s, r: r, lang: Language(r), operation: &huma.Operation{}}
+	return c.problem(err)
+}
+
+// reject responds with the plain problem for a code.
+func (s *server) reject(w http.ResponseWriter, r *http.Request, code string) {
+	s.fail(w, r, newProblem(code, Language(r)))
+}
+
 // fail answers with a problem, outside of any operation.
 func (s *server) fail(w http.ResponseWriter, r *http.Request, err error) {
-	p := (&call{server: s, r: r, lang: languageOf(r), operation: &huma.Operation{}}).problem(err)
+	p := s.problemFor(r, err)
 	h := w.Header()
 	h.Set("Content-Type", p.ContentType(""))
 	if r.ContentLength != 0 {
@@ -262,16 +292,4 @@ func (p *Problem) GetHeaders() http.Header {
 		return http.Header{"Retry-After": {"1"}}
 	}
 	return nil
-}
-
-var languages = language.NewMatcher([]language.Tag{language.Vietnamese, language.English})
-
-// languageOf is the language in which somebody wants to read, Vietnamese unless they
-// say otherwise.
-func languageOf(r *http.Request) i18n.Lang {
-	wanted, _, err := language.ParseAcceptLanguage(r.Header.Get("Accept-Language"))
-	if _, i, _ := languages.Match(wanted...); err == nil && i == 1 {
-		return i18n.EN
-	}
-	return i18n.VI
 }

@@ -80,6 +80,7 @@ func New(e *engine.Engine, c Config) (http.Handler, error) {
 		c.Log = slog.New(slog.DiscardHandler)
 	}
 	s := &server{Config: c, engine: e, mux: http.NewServeMux(), origins: http.NewCrossOriginProtection()}
+	s.tails.all = map[tailKey]*tail{}
 	if c.PublicURL != "" {
 		u, err := url.Parse(c.PublicURL)
 		if err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" || strings.Trim(u.Path, "/") != "" {
@@ -134,13 +135,13 @@ func (s *server) guard(next http.Handler) http.Handler {
 			if w.status != 0 {
 				panic(http.ErrAbortHandler) // half an answer is none
 			}
-			s.fail(w, r, newProblem(codeFailed, languageOf(r)))
+			s.reject(w, r, codeFailed)
 		}()
 		switch {
 		case !s.answers(r.Host):
-			s.fail(w, r, newProblem(codeHost, languageOf(r)))
+			s.reject(w, r, codeHost)
 		case s.origins.Check(r) != nil:
-			s.fail(w, r, newProblem(codeOrigin, languageOf(r)))
+			s.reject(w, r, codeOrigin)
 		default:
 			next.ServeHTTP(w, r)
 		}
@@ -184,7 +185,7 @@ func loopback(host string) bool {
 // and send a request with a strange path elsewhere.
 func (s *server) route(w http.ResponseWriter, r *http.Request) {
 	if path.Clean(r.URL.Path) != r.URL.Path {
-		s.fail(w, r, newProblem(codeNoRoute, languageOf(r)))
+		s.reject(w, r, codeNoRoute)
 		return
 	}
 	h, pattern := s.mux.Handler(r)
@@ -200,10 +201,10 @@ func (s *server) route(w http.ResponseWriter, r *http.Request) {
 	h.ServeHTTP(probe, r)
 	if allow := probe.header.Get("Allow"); allow != "" {
 		w.Header().Set("Allow", allow)
-		s.fail(w, r, newProblem(codeMethod, languageOf(r)))
+		s.reject(w, r, codeMethod)
 		return
 	}
-	s.fail(w, r, newProblem(codeNoRoute, languageOf(r)))
+	s.reject(w, r, codeNoRoute)
 }
 
 func isAPI(r *http.Request) bool { return strings.HasPrefix(r.URL.Path, "/api/") }

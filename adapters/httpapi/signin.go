@@ -135,6 +135,13 @@ func (s *server) cookie(r *http.Request, name, value string) *http.Cookie {
 	return &http.Cookie{Name: name, Value: value, Path: "/", HttpOnly: true, Secure: s.secure(r), SameSite: http.SameSiteLaxMode}
 }
 
+// clearCookie tells the browser to delete a cookie.
+func (s *server) clearCookie(w http.ResponseWriter, r *http.Request, name string) {
+	c := s.cookie(r, name, "")
+	c.MaxAge = -1
+	http.SetCookie(w, c)
+}
+
 // letIn gives a browser its session, in place of the one it had.
 func (s *server) letIn(w http.ResponseWriter, r *http.Request, secret string, who access.Identity) error {
 	if err := s.leave(r); err != nil {

@@ -120,9 +120,7 @@ func (s *server) toProvider(w http.ResponseWriter, r *http.Request) {
 }
 
 func (s *server) fromProvider(w http.ResponseWriter, r *http.Request) {
-	gone := s.cookie(r, s.cookieName(r)+trip, "")
-	gone.MaxAge = -1
-	http.SetCookie(w, gone)
+	s.clearCookie(w, r, s.cookieName(r)+trip)
 	next, who, err := s.proven(r)
 	var secret string
 	if err == nil {
@@ -158,8 +156,7 @@ func (s *server) proven(r *http.Request) (next string, who access.Identity, err 
 		return next, who, err
 	}
 	tokens, err := config.Exchange(client(r.Context()), r.URL.Query().Get("code"), oauth2.VerifierOption(parts[2]))
-	var refused *oauth2.RetrieveError
-	if errors.As(err, &refused) {
+	if _, refused := errors.AsType[*oauth2.RetrieveError](err); refused {
 		return next, who, notProven(err)
 	}
 	if err != nil {

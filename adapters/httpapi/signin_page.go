@@ -4,9 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"crypto/sha256"
 	_ "embed"
-	"encoding/base64"
 	"errors"
 	"html/template"
 	"maps"
@@ -16,8 +14,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
@@ -33,20 +29,10 @@ var (
 )
 
 // signInPolicy admits the page's own style, and the fonts of the pages behind it.
-var signInPolicy = func() string {
-	sum := sha256.Sum256([]byte(signInStyle))
-	return "default-src 'none'; font-src 'self'; style-src 'self' 'sha256-" + base64.StdEncoding.EncodeToString(sum[:]) + "'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
-}()
+var signInPolicy = "default-src 'none'; font-src 'self'; style-src 'self' " + HashSource(signInStyle) +
+	"; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
 
-var signInPages = map[i18n.Lang]*template.Template{i18n.VI: signInIn(i18n.VI), i18n.EN: signInIn(i18n.EN)}
-
-func signInIn(l i18n.Lang) *template.Template {
-	return template.Must(template.New("").Funcs(template.FuncMap{
-		"say":   func(vi, en string) string { return say(vi, en).In(l) },
-		"lang":  func() i18n.Lang { return l },
-		"style": func() template.CSS { return template.CSS(signInStyle) },
-	}).Parse(signInPage))
-}
+var signInPages = parsePage(signInPage, template.FuncMap{"style": func() template.CSS { return template.CSS(signInStyle) }})
 
 // door is what the sign-in page shows.
 type door struct {
@@ -147,9 +133,7 @@ func (s *server) signOut(w http.ResponseWriter, r *http.Request) {
 		s.fail(w, r, err)
 		return
 	}
-	gone := s.cookie(r, s.cookieName(r), "")
-	gone.MaxAge = -1
-	http.SetCookie(w, gone)
+	s.clearCookie(w, r, s.cookieName(r))
 	http.Redirect(w, r, "/sign-in", http.StatusSeeOther)
 }
 
@@ -169,7 +153,7 @@ func (s *server) showChange(w http.ResponseWriter, r *http.Request, fault error)
 		http.Redirect(w, r, "/sign-in?next=/password", http.StatusSeeOther)
 		return
 	}
-	d, lang := door{}, languageOf(r)
+	d, lang := door{}, Language(r)
 	has, err := s.Access.PasswordInfo(r.Context(), who)
 	if err == nil {
 		d.Since = has.Since.In(time.FixedZone("", int(view.DefaultOffset)*60)).Format("02/01/2006 15:04")
@@ -263,15 +247,15 @@ func (s *server) invite(w http.ResponseWriter, r *http.Request, secret string, f
 		return
 	}
 	d := door{Invitation: secret, Login: cmp.Or(names.Officers[in.Officer].Login, in.Officer), Needed: in.NeedsFactor, Picture: template.HTML(picture), Key: factor.Query().Get("secret")}
-	d.Name, d.Place = called(names, in.Identity, languageOf(r))
+	d.Name, d.Place = called(names, in.Identity, Language(r))
 	s.showDoor(w, r, http.StatusOK, d, fault)
 }
 
 // showDoor writes the page, with what went wrong if something did.
 func (s *server) showDoor(w http.ResponseWriter, r *http.Request, status int, d door, fault error) {
-	lang := languageOf(r)
+	lang := Language(r)
 	if fault != nil {
-		p := (&call{server: s, r: r, lang: lang, operation: &huma.Operation{}}).problem(fault)
+		p := s.problemFor(r, fault)
 		status, d.Fault = p.Status, p.Detail
 		var said *engine.Error
 		if errors.As(fault, &said) && slices.Contains([]error{access.ErrUnauthenticated, access.ErrDenied, access.ErrTooManyAttempts, engine.ErrInvalid}, said.Kind) {
@@ -301,15 +285,16 @@ func (s *server) furnish(r *http.Request, d *door) (err error) {
 	if d.Invitation != "" {
 		return nil
 	}
+	lang := Language(r)
 	if who, there := Caller(r.Context()); there && (d.Fault == "" || d.Since != "") {
 		names, err := s.engine.Names(r.Context(), who.District)
 		if err == nil {
-			d.Name, d.Place = called(names, who, languageOf(r))
+			d.Name, d.Place = called(names, who, lang)
 		}
 		return err
 	}
 	if s.ids != nil {
-		d.Provider = cmp.Or(s.ids.Title.In(languageOf(r)), "OpenID")
+		d.Provider = cmp.Or(s.ids.Title.In(lang), "OpenID")
 	}
 	if s.plays(r) && s.Scenarios != nil {
 		told, err := s.Scenarios(r.Context())
@@ -317,7 +302,7 @@ func (s *server) furnish(r *http.Request, d *door) (err error) {
 			return err
 		}
 		for _, t := range told {
-			d.Stories = append(d.Stories, player{District: t.District, ID: t.Officer, Title: t.Title.In(languageOf(r)), Does: t.Summary.In(languageOf(r)), Next: t.StartURL})
+			d.Stories = append(d.Stories, player{District: t.District, ID: t.Officer, Title: t.Title.In(lang), Does: t.Summary.In(lang), Next: t.StartURL})
 		}
 	}
 	all, err := s.engine.Districts(r.Context())
@@ -329,9 +314,9 @@ func (s *server) furnish(r *http.Request, d *door) (err error) {
 		if err != nil {
 			return err
 		}
-		p := place{ID: id, Title: names.District.In(languageOf(r))}
+		p := place{ID: id, Title: names.District.In(lang)}
 		if d.Plays = s.plays(r); d.Plays {
-			if p.Units, err = s.players(r.Context(), id, names, languageOf(r)); err != nil {
+			if p.Units, err = s.players(r.Context(), id, names, lang); err != nil {
 				return err
 			}
 		}
@@ -379,10 +364,10 @@ func (s *server) form(w http.ResponseWriter, r *http.Request) bool {
 		return true
 	}
 	code := codeBody
-	if large := new(http.MaxBytesError); errors.As(err, &large) {
+	if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
 		code = codeLarge
 	}
-	s.fail(w, r, newProblem(code, languageOf(r)))
+	s.reject(w, r, code)
 	return false
 }
 
