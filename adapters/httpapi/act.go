@@ -143,12 +143,8 @@ func (c *call) options(in *struct {
 	AsOfParam
 	Body Draft
 }) (doc view.Options, err error) {
-	district, id, err := c.find(in.Case)
-	if err != nil {
-		return doc, err
-	}
-	cmd := c.form(district, &in.Body.Form, "")
-	cmd.Case, cmd.Event = id, in.Body.Event
+	cmd := c.form(in.district, &in.Body.Form, "")
+	cmd.Case, cmd.Event = in.id, in.Body.Event
 	return c.possible(engine.Opening{Command: cmd})
 }
 
@@ -161,12 +157,8 @@ func (c *call) command(in *struct {
 	Match string `header:"If-Match" maxLength:"64" doc:"The ETag of the case as the caller saw it; refused with 412 if somebody changed it since" example:"\"3\""`
 	Body  Command
 }) (doc view.Answer, err error) {
-	district, id, err := c.find(in.Case)
-	if err != nil {
-		return doc, err
-	}
-	cmd := c.form(district, &in.Body.Form, in.Key)
-	cmd.Case, cmd.Event = id, in.Body.Event
+	cmd := c.form(in.district, &in.Body.Form, in.Key)
+	cmd.Case, cmd.Event = in.id, in.Body.Event
 	if seen := sequence.FindStringSubmatch(in.Match); seen != nil {
 		cmd.Expect, _ = strconv.ParseInt(seen[1], 10, 64) // at most 18 digits
 	} else if in.Match != "" && in.Match != "*" {
@@ -186,9 +178,6 @@ func (c *call) load(in *struct {
 	On      string `query:"on" maxLength:"10" doc:"The date on which the file begins; it is recorded then" example:"2027-01-01"`
 	RawBody []byte `contentType:"application/yaml"`
 }) (doc view.LoadResult, err error) {
-	if err := c.may(in.District, ""); err != nil {
-		return doc, err
-	}
 	name := in.District + ".yaml"
 	f := source.District(name, in.RawBody)
 	if f.District != "" && f.District != in.District {
@@ -217,10 +206,7 @@ func (c *call) forget(in *struct {
 	DistrictParam
 	Officer string `path:"officer" maxLength:"64" doc:"The id of an officer"`
 }) (doc view.Districts, err error) {
-	if err = c.may(in.District, ""); err == nil {
-		err = c.ForgetOfficer(c.ctx(), in.District, in.Officer)
-	}
-	if err != nil {
+	if err := c.ForgetOfficer(c.ctx(), in.District, in.Officer); err != nil {
 		return doc, err
 	}
 	return view.ShowDistricts(c.ctx(), c.Engine, c.lang, in.District)
@@ -234,9 +220,6 @@ func (c *call) watch(in *struct {
 		Lists  []watch.List `json:"lists" minItems:"1" maxItems:"100" doc:"What each list says; it takes the place of the one of the same day and file. A long one is sent in parts, each a file of its own"`
 	}
 }) (doc view.WatchedDistrict, err error) {
-	if err := c.may(in.District, ""); err != nil {
-		return doc, err
-	}
 	now, err := c.Now(c.ctx())
 	if err != nil {
 		return doc, err

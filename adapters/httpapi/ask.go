@@ -13,9 +13,26 @@ type DistrictParam struct {
 	District string `path:"district" maxLength:"64" doc:"The id of a district" example:"phuong-hoan-kiem"`
 }
 
+func (p *DistrictParam) resolve(c *call) error { return c.may(p.District, "") }
+
 // CaseParam is a question about one case.
 type CaseParam struct {
 	Case string `path:"case" maxLength:"64" doc:"The number of a case, its id, or the code that an official system gave it" example:"000.00.16.H29-261116-0001"`
+
+	district, id string // set by resolve
+}
+
+func (p *CaseParam) resolve(c *call) (err error) {
+	p.district, p.id, err = c.find(p.Case)
+	return err
+}
+
+// rewind makes the call read the case as it was after a journal entry. Entry 0 changes nothing.
+func (c *call) rewind(p *CaseParam, entry int64) (err error) {
+	if entry > 0 {
+		c.Engine, err = c.engine.AsOfEntry(c.ctx(), p.district, p.id, entry)
+	}
+	return err
 }
 
 func (c *call) districts(*struct{ AsOfParam }) (view.Districts, error) {
@@ -30,9 +47,6 @@ func (c *call) district(in *struct {
 	DistrictParam
 	AsOfParam
 }) (doc view.Districts, err error) {
-	if err := c.may(in.District, ""); err != nil {
-		return doc, err
-	}
 	return view.ShowDistricts(c.ctx(), c.Engine, c.lang, in.District)
 }
 
@@ -40,9 +54,6 @@ func (c *call) history(in *struct {
 	DistrictParam
 	AsOfParam
 }) (doc view.RegisterHistory, err error) {
-	if err := c.may(in.District, ""); err != nil {
-		return doc, err
-	}
 	return view.ShowRegisterHistory(c.ctx(), c.Engine, c.lang, in.District)
 }
 
@@ -51,9 +62,6 @@ func (c *call) calendar(in *struct {
 	Year    int    `query:"year" minimum:"1" maximum:"9999" doc:"The year; this one if it is left out" example:"2026"`
 	Version string `query:"version" maxLength:"256" doc:"The version that an entry names; the one in force if it is left out"`
 }) (doc view.Year, err error) {
-	if err := c.may(in.District, ""); err != nil {
-		return doc, err
-	}
 	d, err := c.District(c.ctx(), in.District)
 	if err != nil {
 		return doc, err
@@ -75,22 +83,12 @@ func (c *call) calendar(in *struct {
 }
 
 func (c *call) audit(in *struct{ DistrictParam }) (doc view.Audit, err error) {
-	if err := c.may(in.District, ""); err != nil {
-		return doc, err
-	}
 	doc.Verdict, err = c.AuditDistrict(c.ctx(), in.District)
 	return doc, err
 }
 
 func (c *call) auditCase(in *struct{ CaseParam }) (doc view.CaseAudit, err error) {
-	district, id, err := c.find(in.Case)
-	if err == nil {
-		err = c.may(district, "")
-	}
-	if err != nil {
-		return doc, err
-	}
-	return view.ShowCaseAudit(c.ctx(), c.Engine, district, id)
+	return view.ShowCaseAudit(c.ctx(), c.Engine, in.district, in.id)
 }
 
 func (c *call) procedures(*struct{}) (view.Catalogue, error) {
@@ -132,20 +130,14 @@ func (c *call) show(in *struct {
 	AsOfParam
 	Entry int64 `query:"entry" minimum:"1" doc:"As it stood after this entry of its journal"`
 }) (doc view.CaseDetail, err error) {
-	district, id, err := c.find(in.Case)
+	if err := c.rewind(&in.CaseParam, in.Entry); err != nil {
+		return doc, err
+	}
+	reader, err := c.reader(in.district, in.id)
 	if err != nil {
 		return doc, err
 	}
-	if in.Entry > 0 {
-		if c.Engine, err = c.engine.AsOfEntry(c.ctx(), district, id, in.Entry); err != nil {
-			return doc, err
-		}
-	}
-	reader, err := c.reader(district, id)
-	if err != nil {
-		return doc, err
-	}
-	doc, err = view.ShowCase(c.ctx(), c.Engine, c.lang, district, id, reader)
+	doc, err = view.ShowCase(c.ctx(), c.Engine, c.lang, in.district, in.id, reader)
 	if in.At == "" && in.Entry == 0 {
 		c.seq = doc.Seq
 	}
@@ -161,25 +153,17 @@ func (c *call) due(in *struct {
 	Entry int64  `query:"entry" minimum:"1" doc:"As it stood after this entry of its journal"`
 	Clock string `query:"clock" maxLength:"64" doc:"This time limit only; visit is that of the step"`
 }) (doc view.CaseDues, err error) {
-	district, id, err := c.find(in.Case)
-	if err == nil && in.Entry > 0 {
-		c.Engine, err = c.engine.AsOfEntry(c.ctx(), district, id, in.Entry)
-	}
-	if err != nil {
+	if err := c.rewind(&in.CaseParam, in.Entry); err != nil {
 		return doc, err
 	}
-	return view.ShowCaseDues(c.ctx(), c.Engine, c.lang, district, id, in.Clock)
+	return view.ShowCaseDues(c.ctx(), c.Engine, c.lang, in.district, in.id, in.Clock)
 }
 
 func (c *call) values(in *struct{ CaseParam }) (doc view.PersonalValues, err error) {
-	district, id, err := c.find(in.Case)
-	if err != nil {
+	if err := c.personal(in.district, in.id); err != nil {
 		return doc, err
 	}
-	if err := c.personal(district, id); err != nil {
-		return doc, err
-	}
-	return view.ShowPersonalValues(c.ctx(), c.Engine, c.lang, district, id)
+	return view.ShowPersonalValues(c.ctx(), c.Engine, c.lang, in.district, in.id)
 }
 
 func (c *call) products(in *struct {
@@ -213,9 +197,6 @@ func (c *call) report(in *struct {
 	Designed  bool   `query:"include_designed" doc:"Rounds, too, that the procedure designs in"`
 	Least     int    `query:"min_cases" minimum:"1" default:"20" doc:"Rank units with at least so many cases only"`
 }) (doc view.Report, err error) {
-	if err := c.may(in.District, ""); err != nil {
-		return doc, err
-	}
 	none := ""
 	if err := c.filters(in.District, &in.Procedure, &none, &in.Unit, &none); err != nil {
 		return doc, err

@@ -68,15 +68,18 @@ func (s *server) receive(ctx huma.Context, next func(huma.Context)) {
 	next(huma.WithValue(ctx, callKey{}, c))
 }
 
-// dated is an input that asks how things stood at an instant.
-type dated interface{ instant() string }
-
 // AsOfParam is part of every question.
 type AsOfParam struct {
 	At string `query:"at" doc:"As of this instant, or the end of this date; now if it is left out" example:"2026-12-01"`
 }
 
-func (w AsOfParam) instant() string { return w.At }
+func (p *AsOfParam) apply(c *call) error {
+	at, err := view.ParseAsOf(p.At, view.DefaultOffset)
+	if err == nil {
+		c.Engine, err = c.engine.AsOf(c.ctx(), at)
+	}
+	return err
+}
 
 // reply is an answer with a document.
 type reply[O any] struct {
@@ -91,7 +94,7 @@ func answering[I, O any](do func(*call, *I) (O, error)) func(*server, huma.Opera
 	return func(s *server, op huma.Operation) {
 		huma.Register(s.api, op, func(ctx context.Context, in *I) (*reply[O], error) {
 			c := ctx.Value(callKey{}).(*call)
-			err := c.ask(in)
+			err := c.prepare(in)
 			out := &reply[O]{Status: op.DefaultStatus}
 			if err == nil {
 				out.Body, err = do(c, in)
@@ -110,17 +113,18 @@ func answering[I, O any](do func(*call, *I) (O, error)) func(*server, huma.Opera
 	}
 }
 
-// ask takes the engine that answers as of the instant that is asked about.
-func (c *call) ask(in any) error {
-	d, ok := in.(dated)
-	if !ok {
-		return nil
+// prepare handles the parameters that an input embeds, before its handler runs: first
+// [AsOfParam], then [DistrictParam] or [CaseParam], which check the caller's right.
+func (c *call) prepare(in any) error {
+	if p, ok := in.(interface{ apply(*call) error }); ok {
+		if err := p.apply(c); err != nil {
+			return err
+		}
 	}
-	at, err := view.ParseAsOf(d.instant(), view.DefaultOffset)
-	if err == nil {
-		c.Engine, err = c.engine.AsOf(c.ctx(), at)
+	if p, ok := in.(interface{ resolve(*call) error }); ok {
+		return p.resolve(c)
 	}
-	return err
+	return nil
 }
 
 // may asks whether the caller has the right that the operation needs, in a district and

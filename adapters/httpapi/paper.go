@@ -57,14 +57,14 @@ func giving(s *server, op huma.Operation) {
 		Name string `path:"name" maxLength:"64" doc:"The name of the document in the procedure" example:"original"`
 	}) (*huma.StreamResponse, error) {
 		c := ctx.Value(callKey{}).(*call)
-		district, id, err := c.find(in.Case)
+		err := c.prepare(in)
 		if err == nil {
-			err = c.personal(district, id)
+			err = c.personal(in.district, in.id)
 		}
 		if err != nil {
 			return nil, c.problem(err)
 		}
-		paper, err := c.engine.OpenPaper(ctx, district, id, in.Name)
+		paper, err := c.engine.OpenPaper(ctx, in.district, in.id, in.Name)
 		if err != nil {
 			return nil, c.problem(err)
 		}
