@@ -45,11 +45,8 @@ const most = 64 << 20
 // do gives a command to the engine, then sends the browser on to a page that tells so: who
 // reloads it does nothing twice. What is refused comes back as the form, with the reason.
 func (v *visit) do() error {
-	c, err := v.found(v.r.PathValue("case"))
+	c, err := v.findOwnCase(v.r.PathValue("case"))
 	if err != nil {
-		return err
-	}
-	if err := v.mine(&c); err != nil {
 		return err
 	}
 	if err := v.readForm(); err != nil {
@@ -64,16 +61,14 @@ func (v *visit) do() error {
 		if v.r.PostFormValue("from") == "desk" {
 			to = "/?" + url.Values{"case": {c.Number}, "do": {event}}.Encode() + "#" + c.Number
 		}
-		http.Redirect(v.w, v.r, to, http.StatusSeeOther)
-		return nil
+		return v.redirect(to)
 	}
 	cmd, err := v.command(&c)
 	if err != nil {
 		return err
 	}
 	answer, err := v.once(cmd)
-	var refused *engine.RefusedError
-	if errors.As(err, &refused) {
+	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
 		return v.refused(&c, refused)
 	}
 	if err != nil {
@@ -87,8 +82,7 @@ func (v *visit) do() error {
 	if v.r.PostFormValue("from") == "desk" {
 		to = "/"
 	}
-	http.Redirect(v.w, v.r, to+"?"+q.Encode(), http.StatusSeeOther)
-	return nil
+	return v.redirect(to + "?" + q.Encode())
 }
 
 // readForm reads what was sent, if it is not too much.
@@ -99,14 +93,19 @@ func (v *visit) readForm() error {
 		err = v.r.ParseMultipartForm(8 << 20)
 	}
 	if err != nil && !errors.Is(err, http.ErrNotMultipart) {
-		return &engine.Error{Kind: engine.ErrInvalid, Message: text("nội dung gửi lên không đọc được, hoặc quá lớn", "what was sent cannot be read, or is too large"), Err: err}
+		return badRequest(err, "nội dung gửi lên không đọc được, hoặc quá lớn", "what was sent cannot be read, or is too large")
 	}
 	return nil
 }
 
-// mine refuses to act in another district, where the id of an officer is somebody else's.
-func (v *visit) mine(c *engine.Case) error {
-	return v.Access.Authorise(v.ctx(), v.who, access.CaseDo, access.Target{District: c.District})
+// findOwnCase is found for commands. It refuses a case of another district, where the
+// user's officer id would name somebody else.
+func (v *visit) findOwnCase(number string) (engine.Case, error) {
+	c, err := v.found(number)
+	if err != nil {
+		return c, err
+	}
+	return c, v.authorise(access.CaseDo, c.District)
 }
 
 // found is a case by its number, its id or, of a watched dossier, its official code. A part
@@ -124,7 +123,7 @@ func (v *visit) found(number string) (engine.Case, error) {
 	}
 	c, err := v.Case(v.ctx(), district, id)
 	if err == nil {
-		err = v.Access.Authorise(v.ctx(), v.who, access.CaseShow, access.Target{District: c.District})
+		err = v.authorise(access.CaseShow, c.District)
 	}
 	if errors.Is(err, engine.ErrNotFound) || errors.Is(err, access.ErrDenied) {
 		return engine.Case{}, &engine.Error{Kind: engine.ErrNotFound, Message: text("không có hồ sơ «"+number+"»", "no case «"+number+"»")}
@@ -134,7 +133,7 @@ func (v *visit) found(number string) (engine.Case, error) {
 
 // refused shows the form again with the reason, or what changed meanwhile.
 func (v *visit) refused(c *engine.Case, r *engine.RefusedError) error {
-	said := view.ShowRefusal(v.ctx(), v.Engine, v.lang, r).Error
+	said := v.describeRefusal(r)
 	now, err := v.Case(v.ctx(), c.District, c.ID)
 	if err != nil {
 		return err
@@ -147,18 +146,21 @@ func (v *visit) refused(c *engine.Case, r *engine.RefusedError) error {
 	if err := v.fill(form, &now, v.r.PostForm); err != nil {
 		return err
 	}
-	notice := &noticeView{Words: v.because(&said, form), Fault: true, Number: watch.Number(c.Number), Address: caseAddress(c), Who: who, Since: said.Since}
-	if len(said.Since) > 0 {
-		notice.Words, notice.Fault = v.say("Hồ sơ đã thay đổi trong lúc đó, nên chưa ghi gì:", "The case changed meanwhile, so nothing was recorded:"), false
-	}
+	notice := &noticeView{Words: v.because(said, form), Fault: true, Number: watch.Number(c.Number), Address: caseAddress(c), Who: who, Since: said.Since}
 	status := http.StatusUnprocessableEntity
 	if len(said.Since) > 0 {
-		status = http.StatusConflict
+		status, notice.Fault = http.StatusConflict, false
+		notice.Words = v.say("Hồ sơ đã thay đổi trong lúc đó, nên chưa ghi gì:", "The case changed meanwhile, so nothing was recorded:")
 	}
 	if form.From == "desk" {
 		return v.showDesk(status, notice, form)
 	}
 	return v.writeCase(status, &now, notice, form)
+}
+
+// describeRefusal puts a refusal into the user's language.
+func (v *visit) describeRefusal(r *engine.RefusedError) *view.RefusalDetail {
+	return new(view.ShowRefusal(v.ctx(), v.Engine, v.lang, r).Error)
 }
 
 // because says why something was refused. What a form lacks is named as the form does.
@@ -172,7 +174,7 @@ func (v *visit) because(r *view.RefusalDetail, f *formView) string {
 	if r.Code == casefile.CodeNeeds && len(lacks) == len(r.Names) && len(lacks) > 0 {
 		return v.say("Cần xem lại: %s.", "To be checked: %s.", strings.Join(lacks, ", "))
 	}
-	return upper(r.Reason) + "."
+	return sentence(r.Reason)
 }
 
 // done tells what somebody has just done, as the address says.
@@ -223,11 +225,22 @@ func (v *visit) done() (*noticeView, error) {
 	return nil, nil
 }
 
+// newCommand returns a command of the user for a case.
+func (v *visit) newCommand(c *engine.Case, event string) engine.Command {
+	return engine.Command{District: c.District, Case: c.ID, Event: event, Actor: v.who.Officer, Channel: v.who.Channel}
+}
+
+// commandID returns an idempotency key that cannot collide with those of other users.
+func (v *visit) commandID(parts ...string) string {
+	return v.who.District + "/" + v.who.Officer + "/" + strings.Join(parts, "/")
+}
+
 // command reads a form. Empty fields are left out, as the engine wants it.
 func (v *visit) command(c *engine.Case) (engine.Command, error) {
 	form := v.r.PostForm
-	seq, _ := strconv.ParseInt(form.Get("seq"), 10, 64) // 0 expects nothing
-	cmd := engine.Command{District: c.District, Case: c.ID, Event: form.Get("do"), Actor: v.who.Officer, For: form.Get("for"), Expect: seq, Channel: v.who.Channel}
+	cmd := v.newCommand(c, form.Get("do"))
+	cmd.For = form.Get("for")
+	cmd.Expect, _ = strconv.ParseInt(form.Get("seq"), 10, 64) // 0 expects nothing
 	read(&cmd, form)
 	return cmd, v.papers(&cmd)
 }
@@ -237,7 +250,7 @@ func (v *visit) command(c *engine.Case) (engine.Command, error) {
 // command: as the case has moved on since the form was shown, the engine refuses it and
 // tells what happened.
 func (v *visit) once(cmd engine.Command) (engine.Answer, error) {
-	cmd.ID = strings.Join([]string{v.who.District, v.who.Officer, cmd.Case, strconv.FormatInt(cmd.Expect, 10), cmd.Event}, "/")
+	cmd.ID = v.commandID(cmd.Case, strconv.FormatInt(cmd.Expect, 10), cmd.Event)
 	answer, err := v.Do(v.ctx(), cmd)
 	if again, err := v.outdated(&answer, err); err != nil || !again {
 		return answer, err

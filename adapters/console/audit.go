@@ -2,9 +2,7 @@ package console
 
 import (
 	"cmp"
-	"fmt"
 	"net/http"
-	"slices"
 
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/replay"
@@ -31,12 +29,12 @@ type checkedView struct {
 // exportView is something that an auditor can take along.
 type exportView struct{ As, Title, Says string }
 
-// exports are the kinds of files that Config.Export writes.
-var exports = []struct{ as, name string }{{"xes", "%s.xes.gz"}, {"db", "%s.db"}}
+// exportExtensions maps the formats that Config.Export writes to file name extensions.
+var exportExtensions = map[string]string{"xes": ".xes.gz", "db": ".db"}
 
 // audit checks the journals of the district again when it is asked to.
 func (v *visit) audit() error {
-	if err := v.mayAudit(v.audited()); err != nil {
+	if err := v.authorise(access.Audit, v.audited()); err != nil {
 		return err
 	}
 	p := auditView{frameView: v.frame(v.say("Kiểm tra", "Audit"), "/audit"), Of: v.audited()}
@@ -62,16 +60,11 @@ func (v *visit) audit() error {
 	}
 	if v.Export != nil {
 		p.Exports = append(p.Exports, exportView{"xes", v.say("Nhật ký của địa phương", "The journal of the district"), v.say("cho công cụ khai phá quy trình (XES), không có dữ liệu cá nhân", "for tools of process mining (XES), without personal data")})
-		if v.Access.Authorise(v.ctx(), v.who, access.Audit, access.Target{}) == nil {
+		if v.authorise(access.Audit, allDistricts) == nil {
 			p.Exports = append(p.Exports, exportView{"db", v.say("Bản sao để kiểm tra", "A copy for an audit"), v.say("kiểm tra lại được ở máy khác, không cần máy chủ này; không có dữ liệu cá nhân, giấy tờ", "can be audited on another machine, without this server; without personal data and papers")})
 		}
 	}
 	return v.show(http.StatusOK, "audit.html", p)
-}
-
-// mayAudit refuses whoever is neither an auditor of a district nor the head of a unit there.
-func (v *visit) mayAudit(district string) error {
-	return v.Access.Authorise(v.ctx(), v.who, access.Audit, access.Target{District: district})
 }
 
 // audited is the district that the address names, else that of the reader.
@@ -94,20 +87,20 @@ func (v *visit) checked(found *replay.Verdict) *checkedView {
 // export writes what an auditor takes along.
 func (v *visit) export() error {
 	as := v.r.PathValue("as")
-	of := access.Target{District: v.audited()}
+	scope := v.audited()
 	if as == "db" {
-		of.District = "" // it has the journals of all
+		scope = allDistricts // the database holds every district's journals
 	}
-	if err := v.Access.Authorise(v.ctx(), v.who, access.Audit, of); err != nil {
+	if err := v.authorise(access.Audit, scope); err != nil {
 		return err
 	}
-	i := slices.IndexFunc(exports, func(x struct{ as, name string }) bool { return x.as == as })
-	if i < 0 || v.Export == nil {
+	extension, ok := exportExtensions[as]
+	if !ok || v.Export == nil {
 		return errNoPage
 	}
 	v.w.Header().Set("Content-Type", "application/octet-stream")
-	v.w.Header().Set("Content-Disposition", `attachment; filename="`+fmt.Sprintf(exports[i].name, v.audited())+`"`)
-	if err := v.Config.Export(v.ctx(), v.w, as, v.audited(), v.lang); err != nil {
+	v.w.Header().Set("Content-Disposition", `attachment; filename="`+v.audited()+extension+`"`)
+	if err := v.Export(v.ctx(), v.w, as, v.audited(), v.lang); err != nil {
 		v.Log.ErrorContext(v.ctx(), "an export broke off", "as", as, "error", err)
 		panic(http.ErrAbortHandler) // so that nobody takes what came for the whole
 	}

@@ -50,6 +50,7 @@ type caseView struct {
 	Values                []view.PersonalValue
 	System, Away          string // of a dossier that is only watched
 	Listed                []listedView
+	findings              []view.Finding
 }
 
 // cannotView is something that somebody may look for, and why it is impossible.
@@ -153,7 +154,7 @@ func (v *visit) tell(c *engine.Case) (p caseView, err error) {
 	}
 	cal := district.Calendar
 	p = caseView{
-		Name: doc.Title, Number: watch.Number(c.Number), Vacant: c.Vacant, Applicant: doc.Applicant, Trial: v.trial,
+		Name: doc.Title, Number: watch.Number(c.Number), Vacant: c.Vacant, Applicant: doc.Applicant, Trial: v.trial, findings: doc.Findings,
 		Received: received(c, cal), Control: caseAddress(c) + "/" + string(view.SlipControl),
 		Holder: c.UnitTitle.In(v.lang), Officer: c.OfficerName, Duty: lower(c.Duty.In(v.lang)), Wait: lower(c.Wait.In(v.lang)),
 	}
@@ -176,7 +177,7 @@ func (v *visit) tell(c *engine.Case) (p caseView, err error) {
 	}
 	may := false
 	if !v.trial {
-		if may, err = v.Access.CanReadPersonal(v.ctx(), v.who, c.District, c.ID); err != nil {
+		if may, err = v.canReadPersonal(c); err != nil {
 			return p, err
 		}
 	}
@@ -238,7 +239,7 @@ func (v *visit) options(p *caseView, c *engine.Case, open *formView) error {
 	for i := range doc.Options {
 		n := &doc.Options[i]
 		if !n.Possible {
-			p.Cannot = append(p.Cannot, cannotView{n.Title, upper(n.Refusal.Reason) + "."})
+			p.Cannot = append(p.Cannot, cannotView{n.Title, sentence(n.Refusal.Reason)})
 			continue
 		}
 		m := moveView{Event: n.Event, Title: brief(n.Title), Case: c.Number, Seq: c.Seq, Usual: len(p.Moves) == 0 && offer(c, n.Event).Onward}
@@ -326,7 +327,7 @@ func (p *caseView) book(doc *view.CaseDetail, h *history.History, names *view.Na
 			Refused: e.Kind == casefile.RefusedByPolicy, Auto: e.Actor == casefile.Engine,
 		}
 		if d := cal.DateOf(e.At); d != last {
-			x.Day, last = i18n.ShortWeekday(d.Weekday()).In(lang)+" "+view.ShortDate(d).In(lang), d
+			x.Day, last = dayLabel(d, lang), d
 		}
 		x.Title, x.To = names.Summarise(e, lang)
 		x.Title = upper(x.Title)
@@ -368,43 +369,39 @@ func (p *caseView) book(doc *view.CaseDetail, h *history.History, names *view.Na
 // notes puts each finding beside the entries that prove it. Findings whose entries overlap
 // share a note.
 func (p *caseView) notes(doc *view.CaseDetail) {
-	type span struct{ from, to int }
+	type span struct {
+		from, to int   // rows; to is exclusive
+		findings []int // indexes into doc.Findings
+	}
 	var spans []span
-	where := make([]int, len(doc.Findings))
 	for i := range doc.Findings {
 		cited := doc.Findings[i].Entries
 		if len(cited) == 0 || int(slices.Max(cited)) > len(p.Rows) {
-			where[i] = -1
 			continue
 		}
-		s := span{int(slices.Min(cited)) - 1, int(slices.Max(cited))}
 		for _, seq := range cited {
 			p.Rows[seq-1].Cited = true
 		}
-		spans = append(spans, s)
+		spans = append(spans, span{int(slices.Min(cited)) - 1, int(slices.Max(cited)), []int{i}})
 	}
-	slices.SortFunc(spans, func(a, b span) int { return cmp.Or(a.from-b.from, a.to-b.to) })
+	slices.SortFunc(spans, func(a, b span) int { return a.from - b.from })
 	var joined []span
 	for _, s := range spans {
 		if n := len(joined) - 1; n >= 0 && s.from < joined[n].to {
-			joined[n].to = max(joined[n].to, s.to)
+			joined[n].to, joined[n].findings = max(joined[n].to, s.to), append(joined[n].findings, s.findings...)
 			continue
 		}
 		joined = append(joined, s)
 	}
 	for _, s := range joined {
 		note := &noteView{Rows: s.to - s.from}
-		p.Rows[s.from].Note = note
+		slices.Sort(s.findings)
+		for _, i := range s.findings {
+			note.Findings = append(note.Findings, newFinding(i, &doc.Findings[i]))
+		}
+		p.Rows[s.from].Note, p.Rows[s.to-1].Last = note, true
 		for i := s.from + 1; i < s.to; i++ {
 			p.Rows[i].Beside = true
-		}
-		p.Rows[s.to-1].Last = true
-		for i := range doc.Findings {
-			f := &doc.Findings[i]
-			if where[i] < 0 || int(slices.Min(f.Entries))-1 < s.from || int(slices.Max(f.Entries)) > s.to {
-				continue
-			}
-			note.Findings = append(note.Findings, newFinding(i, f))
 		}
 	}
 	p.Notes = len(joined) > 0
@@ -423,7 +420,7 @@ func newFinding(i int, f *view.Finding) findingView {
 func (v *visit) relatives(p *caseView, c *engine.Case, doc *view.CaseDetail) {
 	add := func(vi, en, district, number, state string) {
 		r := relativeView{v.say(vi, en), number, watch.Number(number), state}
-		if !v.trial && v.Access.Authorise(v.ctx(), v.who, access.CaseShow, access.Target{District: district}) != nil {
+		if !v.trial && v.authorise(access.CaseShow, district) != nil {
 			r.Case = "" // named, but not theirs to open
 		}
 		p.Relatives = append(p.Relatives, r)
@@ -468,7 +465,7 @@ func (v *visit) listedApplicant(c *engine.Case) (string, error) {
 	if name == "" || c.Why == engine.WhyListed { // they have it
 		return name, nil
 	}
-	may, err := v.Access.CanReadPersonal(v.ctx(), v.who, c.District, c.ID)
+	may, err := v.canReadPersonal(c)
 	if err != nil || !may {
 		return "", err
 	}
@@ -486,9 +483,9 @@ func (v *visit) watched(p *caseView, c *engine.Case, doc *view.CaseDetail, cal *
 		v.draw(p, &line, cal)
 	}
 	for _, s := range slices.Backward(c.Watched.Seen) {
-		p.Listed = append(p.Listed, listedView{i18n.ShortWeekday(s.Day.Weekday()).In(v.lang) + " " + view.ShortDate(s.Day).In(v.lang), s.Unit, s.Officer, s.Status})
+		p.Listed = append(p.Listed, listedView{dayLabel(s.Day, v.lang), s.Unit, s.Officer, s.Status})
 	}
 	for i := range doc.Findings {
-		p.Cannot = append(p.Cannot, cannotView{doc.Findings[i].Title, upper(doc.Findings[i].Message) + "."})
+		p.Cannot = append(p.Cannot, cannotView{doc.Findings[i].Title, sentence(doc.Findings[i].Message)})
 	}
 }

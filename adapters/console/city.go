@@ -36,7 +36,6 @@ const (
 type cityView struct {
 	frameView
 	Late, Circling  int64
-	LateAt          string // the address of these cases
 	InTime, Settled int64
 	Ask, Praise     []scaleView
 	Places          []string
@@ -90,7 +89,7 @@ func (v *visit) city() error {
 	}
 	x := v.town()
 	x.watched = len(names) <= sideBySide
-	x.page = cityView{frameView: v.frame(v.say("Điều hành", "Overview"), "/city"), LateAt: "/cases", Wall: v.r.URL.Query().Has("wall")}
+	x.page = cityView{frameView: v.frame(v.say("Điều hành", "Overview"), "/city"), Wall: v.r.URL.Query().Has("wall")}
 	counted := make([]counted, len(sums))
 	for i := range sums {
 		if counted[i], err = x.count(&sums[i]); err != nil {
@@ -100,15 +99,27 @@ func (v *visit) city() error {
 	if err := x.read(counted); err != nil {
 		return err
 	}
+	x.rank()
+	if len(names) == 1 { // the header already names the district
+		x.page.hideDistricts()
+	}
+	if x.page.Wall {
+		v.w.Header().Set("Refresh", "120")
+	}
+	return v.show(http.StatusOK, "city.html", x.page)
+}
+
+// rank sorts the lists of the page and keeps the top rows of each.
+func (x *town) rank() {
 	for _, list := range []*[]scaleView{&x.page.Ask, &x.page.Praise} {
 		slices.SortStableFunc(*list, func(a, b scaleView) int { return cmp.Compare(b.order, a.order) })
-		*list = (*list)[:min(len(*list), scaleRows)]
+		*list = firstN(*list, scaleRows)
 	}
 	x.round = slices.DeleteFunc(x.round, func(s scaleView) bool {
 		return slices.ContainsFunc(x.page.Ask, func(late scaleView) bool { return late.Address == s.Address })
 	})
-	x.page.Ask = slices.Concat(x.round[:min(len(x.round), roundRows)], x.page.Ask)
-	x.page.Ask = x.page.Ask[:min(len(x.page.Ask), scaleRows)]
+	x.page.Ask = slices.Concat(firstN(x.round, roundRows), x.page.Ask)
+	x.page.Ask = firstN(x.page.Ask, scaleRows)
 	for _, r := range x.rows {
 		for len(r.Cells) < len(x.page.Places) {
 			r.Cells = append(r.Cells, cellView{})
@@ -119,23 +130,22 @@ func (v *visit) city() error {
 		return cmp.Or(cmp.Compare(b.cases, a.cases), cmp.Compare(a.Title, b.Title))
 	})
 	slices.SortStableFunc(x.page.Trips, func(a, b tripView) int { return cmp.Or(cmp.Compare(b.Empty, a.Empty), cmp.Compare(b.Trips, a.Trips)) })
-	x.page.Trips = x.page.Trips[:min(len(x.page.Trips), tripRows)]
-	if len(names) == 1 { // the frame names it
-		for i := range x.page.Ask {
-			x.page.Ask[i].Place = ""
-		}
-		for i := range x.page.Praise {
-			x.page.Praise[i].Place = ""
-		}
-		for i := range x.page.Trips {
-			x.page.Trips[i].Place = ""
-		}
-	}
-	if x.page.Wall {
-		v.w.Header().Set("Refresh", "120")
-	}
-	return v.show(http.StatusOK, "city.html", x.page)
+	x.page.Trips = firstN(x.page.Trips, tripRows)
 }
+
+func (p *cityView) hideDistricts() {
+	for i := range p.Ask {
+		p.Ask[i].Place = ""
+	}
+	for i := range p.Praise {
+		p.Praise[i].Place = ""
+	}
+	for i := range p.Trips {
+		p.Trips[i].Place = ""
+	}
+}
+
+func firstN[T any](s []T, n int) []T { return s[:min(len(s), n)] }
 
 func btoi(b bool) int {
 	if b {
@@ -196,7 +206,7 @@ func (x *town) count(sum *engine.Overview) (counted, error) {
 func (x *town) read(all []counted) error {
 	late := slices.DeleteFunc(slices.Clone(all), func(c counted) bool { return c.late == 0 })
 	slices.SortStableFunc(late, func(a, b counted) int { return a.since.Compare(b.since) })
-	for _, c := range late[:min(len(late), scaleRows)] {
+	for _, c := range firstN(late, scaleRows) {
 		if err := x.ask(c.name); err != nil {
 			return err
 		}
@@ -518,7 +528,7 @@ func (x *town) progress(p *place, column int, groups []engine.Group) {
 			cells[g.Procedure] = c
 		}
 	}
-	lists := x.Access.Authorise(x.ctx(), x.who, access.CaseList, access.Target{District: p.Name}) == nil
+	lists := x.authorise(access.CaseList, p.Name) == nil
 	for name, c := range cells {
 		r := x.rows[name]
 		if r == nil {

@@ -259,7 +259,7 @@ func (d *desk) leaf(day calendar.Date) leafView {
 		l.Class, l.Name = "now", d.say("hôm nay", "today")
 	}
 	if _, this, _ := today.Civil(); month != this {
-		l.Name += d.say(", tháng %d", ", %.3s", map[bool]any{true: month, false: int(month)}[d.lang == i18n.EN])
+		l.Name += d.say(", tháng "+strconv.Itoa(int(month)), ", "+month.String()[:3])
 	}
 	return l
 }

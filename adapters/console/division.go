@@ -109,14 +109,11 @@ func (v *visit) many() error {
 	notice := &noticeView{Fault: true}
 	for _, picked := range form["case"] {
 		number, seq, _ := strings.Cut(picked, " ")
-		c, err := v.found(number)
-		if err == nil {
-			err = v.mine(&c)
-		}
+		c, err := v.findOwnCase(number)
 		if err != nil {
 			return err
 		}
-		cmd := engine.Command{District: c.District, Case: c.ID, Event: form.Get("do"), Actor: v.who.Officer, Channel: v.who.Channel, Values: map[string]string{}}
+		cmd := v.newCommand(&c, form.Get("do"))
 		cmd.Expect, _ = strconv.ParseInt(seq, 10, 64) // 0 expects nothing
 		switch cmd.Event {
 		case casefile.EventAssign:
@@ -124,14 +121,14 @@ func (v *visit) many() error {
 		case casefile.EventForward:
 			cmd.Unit = form.Get("unit")
 			if reason := strings.TrimSpace(form.Get(inValue + engine.Reason)); reason != "" {
-				cmd.Values[engine.Reason] = reason
+				cmd.Values = map[string]string{engine.Reason: reason}
 			}
 		}
 		_, err = v.once(cmd)
 		var refused *engine.RefusedError
 		switch {
 		case errors.As(err, &refused):
-			said := view.ShowRefusal(v.ctx(), v.Engine, v.lang, refused).Error
+			said := v.describeRefusal(refused)
 			notice.Lines = append(notice.Lines, watch.Number(c.Number)+": "+lower(said.Reason))
 		case err != nil:
 			return err
@@ -140,8 +137,7 @@ func (v *visit) many() error {
 		}
 	}
 	if len(notice.Lines) == 0 {
-		http.Redirect(v.w, v.r, "/?"+url.Values{"many": {"1"}, "recorded": {strconv.Itoa(done)}}.Encode(), http.StatusSeeOther)
-		return nil
+		return v.redirect("/?" + url.Values{"many": {"1"}, "recorded": {strconv.Itoa(done)}}.Encode())
 	}
 	notice.Words = v.say("Đã ghi %d hồ sơ; %d hồ sơ chưa ghi được:", "Recorded for %d case(s); not for %d:", done, len(notice.Lines))
 	return v.showDesk(http.StatusUnprocessableEntity, notice, nil)

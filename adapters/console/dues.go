@@ -1,6 +1,7 @@
 package console
 
 import (
+	"strconv"
 	"time"
 
 	"github.com/motcua/motcua/engine"
@@ -112,13 +113,13 @@ func wall(p *calendar.Proof, cal *calendar.Calendar, l i18n.Lang) [][7]day {
 				if d < s.From || d > s.To || d <= start {
 					continue
 				}
-				if week[i].Class = "shut"; s.Kind == calendar.StepCounted {
-					week[i].Class, week[i].Words = "in", say(l, "%d", "%d", s.SoFar-int64(s.To-d))
-				} else {
-					week[i].Words = map[string]string{calendar.StepPaused: say(l, "dừng", "stop")}[s.Kind]
-					if week[i].Words == "" {
-						week[i].Words = say(l, "nghỉ", "off")
-					}
+				switch s.Kind {
+				case calendar.StepCounted:
+					week[i].Class, week[i].Words = "in", strconv.FormatInt(s.SoFar-int64(s.To-d), 10)
+				case calendar.StepPaused:
+					week[i].Class, week[i].Words = "shut", say(l, "dừng", "stop")
+				default:
+					week[i].Class, week[i].Words = "shut", say(l, "nghỉ", "off")
 				}
 			}
 			if d == due {

@@ -70,7 +70,7 @@ const blank = "thu-tuc-moi"
 // file is the one that a request is about: what somebody wrote, else a copy of a
 // procedure that is published, as its next version, else a skeleton.
 func (v *visit) file() (engine.File, error) {
-	if err := v.Access.Authorise(v.ctx(), v.who, access.ProcedureLint, access.Target{}); err != nil {
+	if err := v.authorise(access.ProcedureLint, allDistricts); err != nil {
 		return engine.File{}, err
 	}
 	if v.r.Method == http.MethodPost {
@@ -141,7 +141,7 @@ func packed(form url.Values) string {
 func unpacked(s string) (form url.Values, err error) {
 	long := flate.NewReader(base64.NewDecoder(base64.RawURLEncoding, strings.NewReader(s)))
 	if err = json.NewDecoder(io.LimitReader(long, mostDraft)).Decode(&form); err != nil {
-		err = &engine.Error{Kind: engine.ErrInvalid, Message: text("địa chỉ này không trọn vẹn; hãy sao chép lại cả địa chỉ", "this address is not whole; copy all of it again"), Err: err}
+		err = badRequest(err, "địa chỉ này không trọn vẹn; hãy sao chép lại cả địa chỉ", "this address is not whole; copy all of it again")
 	}
 	return form, err
 }
@@ -179,10 +179,10 @@ func (v *visit) edit(f engine.File, notice *noticeView, found ...source.Fault) e
 		p.Lines = append(p.Lines, i+1)
 	}
 	for _, x := range faults {
-		p.Faults = append(p.Faults, faultLine{x.Line, x.Col, x.Code, x.Path, upper(x.Text().In(v.lang)) + ".", x.Warning})
+		p.Faults = append(p.Faults, faultLine{x.Line, x.Col, x.Code, x.Path, sentence(x.Text().In(v.lang)), x.Warning})
 	}
 	p.Sure = notice != nil && !notice.Fault
-	p.Notice, p.Publish = notice, v.Access.Authorise(v.ctx(), v.who, access.ProcedurePublish, access.Target{}) == nil
+	p.Notice, p.Publish = notice, v.authorise(access.ProcedurePublish, allDistricts) == nil
 	p.Errors = faults.ErrorCount()
 	p.Warnings = len(faults) - p.Errors
 	if m != nil {
@@ -210,7 +210,7 @@ func (v *visit) published() (list []view.Choice, err error) {
 			list = append(list, view.Choice{Value: all[i].Name, Title: all[i].Title.In(v.lang)})
 		}
 	}
-	slices.SortFunc(list, func(a, b view.Choice) int { return strings.Compare(i18n.Fold(a.Title), i18n.Fold(b.Title)) })
+	slices.SortFunc(list, func(a, b view.Choice) int { return compareTitles(a.Title, b.Title) })
 	return list, err
 }
 
@@ -239,7 +239,7 @@ func untouched(f engine.File) (left []source.Fault) {
 func (v *visit) publish() error {
 	f, err := v.file()
 	if err == nil {
-		err = v.Access.Authorise(v.ctx(), v.who, access.ProcedurePublish, access.Target{})
+		err = v.authorise(access.ProcedurePublish, allDistricts)
 	}
 	if err != nil {
 		return err
@@ -265,12 +265,11 @@ func (v *visit) publish() error {
 	case errors.As(err, &faulty):
 		return v.edit(f, nil, faulty.Faults...)
 	case errors.Is(err, engine.ErrInvalid) && errors.As(err, &said):
-		return v.edit(f, &noticeView{Fault: true, Words: upper(said.Message.In(v.lang)) + "."})
+		return v.edit(f, &noticeView{Fault: true, Words: sentence(said.Message.In(v.lang))})
 	case err != nil:
 		return err
 	}
-	http.Redirect(v.w, v.r, "/procedures/"+all[0].Name+"?version="+strconv.Itoa(all[0].Version), http.StatusSeeOther)
-	return nil
+	return v.redirect("/procedures/" + all[0].Name + "?version=" + strconv.Itoa(all[0].Version))
 }
 
 // download sends the file back, to be kept.

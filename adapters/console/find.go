@@ -49,7 +49,7 @@ func (v *visit) listing() (l *listing, err error) {
 		return l, err
 	}
 	l.districts = []string{named}
-	return l, v.Access.Authorise(v.ctx(), v.who, access.CaseList, access.Target{District: named})
+	return l, v.authorise(access.CaseList, named)
 }
 
 // districts are those in which the reader may do something, their own first. If there
@@ -57,7 +57,7 @@ func (v *visit) listing() (l *listing, err error) {
 func (v *visit) districts(op access.Operation) ([]string, error) {
 	names, err := v.Access.AllowedDistricts(v.ctx(), v.who, op)
 	if err == nil && len(names) == 0 {
-		err = v.Access.Authorise(v.ctx(), v.who, op, access.Target{District: v.who.District})
+		err = v.authorise(op, v.who.District)
 	}
 	slices.SortStableFunc(names, func(a, b string) int { return cmp.Compare(btoi(b == v.who.District), btoi(a == v.who.District)) })
 	return names, err
@@ -142,8 +142,7 @@ func (v *visit) find() error {
 		return err
 	}
 	if len(l.page.Rows) == 1 && !v.r.URL.Query().Has("part") {
-		http.Redirect(v.w, v.r, l.page.Rows[0].Address, http.StatusSeeOther)
-		return nil
+		return v.redirect(l.page.Rows[0].Address)
 	}
 	return v.show(http.StatusOK, "find.html", l.page)
 }

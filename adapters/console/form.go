@@ -32,7 +32,6 @@ type fieldView struct {
 	Given       []string
 	Choices     []view.Choice
 	Min, Max    string
-	MaxBytes    int
 }
 
 // Has reports whether a choice is the one that was made.
@@ -103,7 +102,7 @@ func (v *visit) warn(f *formView, c *engine.Case) error {
 func (v *visit) form(f *formView, n *view.Option, given url.Values) {
 	f.Title = n.Title
 	if n.Refusal != nil {
-		f.Refusal = upper(n.Refusal.Reason) + "."
+		f.Refusal = sentence(n.Refusal.Reason)
 	}
 	for i := range n.Fields {
 		x := v.field(&n.Fields[i])
@@ -113,7 +112,7 @@ func (v *visit) form(f *formView, n *view.Option, given url.Values) {
 }
 
 func (v *visit) field(f *view.FormField) fieldView {
-	x := fieldView{Name: inValue + f.Name, Title: f.Title, Input: "text", Optional: f.Need != casefile.Required, Choices: f.Choices, MaxBytes: f.MaxBytes}
+	x := fieldView{Name: inValue + f.Name, Title: f.Title, Input: "text", Optional: f.Need != casefile.Required, Choices: f.Choices}
 	if f.Min != nil {
 		x.Min = *f.Min
 	}

@@ -1,7 +1,6 @@
 package console
 
 import (
-	"net/http"
 	"net/url"
 	"slices"
 	"strconv"
@@ -9,6 +8,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/view"
@@ -60,11 +61,10 @@ func (v *visit) help(tab int, says i18n.Text) string {
 		seen = c.Value
 	}
 	mark := strconv.Itoa(tab)
-	if strings.Contains(seen, mark) && !v.r.URL.Query().Has("help") {
-		return ""
-	}
 	if !strings.Contains(seen, mark) {
-		http.SetCookie(v.w, &http.Cookie{Name: helped, Value: seen + mark, Path: "/", MaxAge: 1 << 25, HttpOnly: true, SameSite: http.SameSiteLaxMode})
+		setCookie(v.w, helped, seen+mark, "/", aboutAYear)
+	} else if !v.r.URL.Query().Has("help") {
+		return ""
 	}
 	return says.In(v.lang)
 }
@@ -98,7 +98,7 @@ func (v *visit) frame(title, tab string) frameView {
 			}
 		}
 		switch {
-		case t.address == "/reception" && len(v.opens) == 0 || t.address == "/audit" && v.mayAudit(v.who.District) != nil:
+		case t.address == "/reception" && len(v.opens) == 0 || t.address == "/audit" && v.authorise(access.Audit, v.who.District) != nil:
 		case t.title.IsZero():
 			last := &f.Tabs[len(f.Tabs)-1]
 			last.Here = last.Here || here
@@ -106,8 +106,7 @@ func (v *visit) frame(title, tab string) frameView {
 			f.Tabs = append(f.Tabs, tabView{t.address, t.title.In(v.lang), here})
 		}
 	}
-	q.Set("lang", string(map[i18n.Lang]i18n.Lang{i18n.VI: i18n.EN, i18n.EN: i18n.VI}[v.lang]))
-	f.Other = address(v.r.URL.Path, q)
+	f.Other = v.otherLanguageURL(q)
 	return f
 }
 
@@ -116,6 +115,9 @@ func upper(s string) string {
 	r, n := utf8.DecodeRuneInString(s)
 	return string(unicode.ToUpper(r)) + s[n:]
 }
+
+// sentence capitalises a phrase and ends it with a full stop.
+func sentence(s string) string { return upper(s) + "." }
 
 // lower goes on within a sentence, unless the word is written in capitals.
 func lower(s string) string {
@@ -130,4 +132,12 @@ func lower(s string) string {
 func brief(title string) string {
 	title, _, _ = strings.Cut(title, " (")
 	return title
+}
+
+// compareTitles orders titles alphabetically, ignoring case and diacritics.
+func compareTitles(a, b string) int { return strings.Compare(i18n.Fold(a), i18n.Fold(b)) }
+
+// dayLabel returns a date with its short weekday.
+func dayLabel(d calendar.Date, lang i18n.Lang) string {
+	return i18n.ShortWeekday(d.Weekday()).In(lang) + " " + view.ShortDate(d).In(lang)
 }

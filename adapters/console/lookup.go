@@ -11,7 +11,6 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -57,32 +56,26 @@ func (s *server) lookUp(w http.ResponseWriter, r *http.Request) {
 	if chosen(w, r) {
 		return
 	}
-	v, q := &visit{server: s, w: w, r: r, lang: languageOf(r)}, r.URL.Query()
+	v, q := s.newRequest(w, r), r.URL.Query()
 	p := lookUpView{Number: q.Get("number"), Letters: q.Get("letters")}
 	status, err := http.StatusOK, error(nil)
-	if v.now, err = s.Now(r.Context()); err == nil && p.Number != "" {
+	if v.now, err = v.Now(v.ctx()); err == nil && p.Number != "" {
 		err = v.whereabouts(&p)
 	}
 	if err != nil {
-		status = http.StatusServiceUnavailable
-		p.Fault = v.say("Chưa tra cứu được. Hãy thử lại.", "No answer now. Please try again.")
-		var said *engine.Error
-		switch known := errors.As(err, &said); {
-		case known && said.Kind == access.ErrUnauthenticated:
-			status = http.StatusNotFound
-		case known && said.Kind == access.ErrTooManyAttempts:
-			status = http.StatusTooManyRequests
+		e, known := errors.AsType[*engine.Error](err)
+		switch {
+		case known && e.Kind == access.ErrUnauthenticated:
+			status, p.Fault = http.StatusNotFound, sentence(e.Text().In(v.lang))
+		case known && e.Kind == access.ErrTooManyAttempts:
+			status, p.Fault = http.StatusTooManyRequests, sentence(e.Text().In(v.lang))
 			w.Header().Set("Retry-After", "60")
 		default:
+			status, p.Fault = http.StatusServiceUnavailable, v.say("Chưa tra cứu được. Hãy thử lại.", "No answer now. Please try again.")
 			s.Log.ErrorContext(r.Context(), "a page failed", "route", r.Pattern, "error", err)
 		}
-		if status != http.StatusServiceUnavailable {
-			p.Fault = upper(said.Text().In(v.lang)) + "."
-		}
 	}
-	other := r.URL.Query()
-	other.Set("lang", string(map[i18n.Lang]i18n.Lang{i18n.VI: i18n.EN, i18n.EN: i18n.VI}[v.lang]))
-	p.Other = address(r.URL.Path, other)
+	p.Other = v.otherLanguageURL(q)
 	if err := v.show(status, "lookup.html", p); err != nil {
 		http.Error(w, p.Fault, http.StatusInternalServerError)
 	}

@@ -10,7 +10,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -45,7 +44,7 @@ func (v *visit) catalogue() error {
 		*list = append(*list, catalogueRow{c.Name, c.Title.In(v.lang), c.Code, c.Version})
 	}
 	for _, list := range [][]catalogueRow{p.Own, p.Others} {
-		slices.SortFunc(list, func(a, b catalogueRow) int { return strings.Compare(i18n.Fold(a.Title), i18n.Fold(b.Title)) })
+		slices.SortFunc(list, func(a, b catalogueRow) int { return compareTitles(a.Title, b.Title) })
 	}
 	return v.show(http.StatusOK, "catalogue.html", p)
 }
@@ -129,10 +128,10 @@ func (v *visit) procedure() error {
 		return err
 	}
 	for i := range all {
+		if all[i].Name != m.Name {
+			continue
+		}
 		for _, r := range all[i].Runs {
-			if all[i].Name != m.Name {
-				break
-			}
 			if err := v.runs(&p, &all[i], &r); err != nil {
 				return err
 			}

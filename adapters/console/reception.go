@@ -37,14 +37,14 @@ const lastProcedure = "procedure"
 func (v *visit) reception() error { return v.showReception(http.StatusOK, nil, nil) }
 
 func (v *visit) showReception(status int, notice *noticeView, open *formView) error {
-	if err := v.Access.Authorise(v.ctx(), v.who, access.CaseOpen, access.Target{District: v.who.District}); err != nil {
+	if err := v.authorise(access.CaseOpen, v.who.District); err != nil {
 		return err
 	}
 	p := receptionView{frameView: v.frame(v.say("Tiếp nhận", "Reception"), "/reception"), Notice: notice}
 	for _, r := range v.opens {
 		p.Procedures = append(p.Procedures, view.Choice{Value: r.Procedure, Title: r.Title.In(v.lang)})
 	}
-	slices.SortFunc(p.Procedures, func(a, b view.Choice) int { return strings.Compare(i18n.Fold(a.Title), i18n.Fold(b.Title)) })
+	slices.SortFunc(p.Procedures, func(a, b view.Choice) int { return compareTitles(a.Title, b.Title) })
 	p.choose(v.r.FormValue("procedure"))
 	if c, err := v.r.Cookie(lastProcedure); err == nil && !v.r.Form.Has("procedure") {
 		p.choose(c.Value)
@@ -143,7 +143,7 @@ func issues(mv *procedure.Move) bool {
 // receive opens a case and, unless it is to be checked later, receives it: what is one deed
 // at the counter is one press here, and nobody has to claim it first.
 func (v *visit) receive() error {
-	if err := v.Access.Authorise(v.ctx(), v.who, access.CaseOpen, access.Target{District: v.who.District}); err != nil {
+	if err := v.authorise(access.CaseOpen, v.who.District); err != nil {
 		return err
 	}
 	if err := v.readForm(); err != nil {
@@ -151,7 +151,7 @@ func (v *visit) receive() error {
 	}
 	name := v.r.PostFormValue("procedure")
 	o := v.opening(name, v.r.PostForm)
-	o.ID = v.who.District + "/" + v.who.Officer + "/" + v.r.PostFormValue("id")
+	o.ID = v.commandID(v.r.PostFormValue("id"))
 	if err := v.papers(&o.Command); err != nil {
 		return err
 	}
@@ -170,13 +170,13 @@ func (v *visit) receive() error {
 				"Chưa ghi gì: trang này đã dùng để tiếp nhận một hồ sơ có nội dung khác. Nếu đây là hồ sơ mới, hãy bấm tiếp nhận lần nữa.",
 				"Nothing was recorded: this page was used to receive a case with other content. If this is a new case, press the button again.")}, form)
 		}
-		said := view.ShowRefusal(v.ctx(), v.Engine, v.lang, refused).Error
-		return v.showReception(http.StatusUnprocessableEntity, &noticeView{Words: v.because(&said, form), Fault: true}, form)
+		said := v.describeRefusal(refused)
+		return v.showReception(http.StatusUnprocessableEntity, &noticeView{Words: v.because(said, form), Fault: true}, form)
 	}
 	if err != nil {
 		return err
 	}
-	http.SetCookie(v.w, &http.Cookie{Name: lastProcedure, Value: name, Path: "/reception", MaxAge: 1 << 20, HttpOnly: true, SameSite: http.SameSiteLaxMode})
+	setCookie(v.w, lastProcedure, name, "/reception", aboutTwelveDays)
 	c, err := v.Case(v.ctx(), answer.District, answer.Case)
 	if err != nil {
 		return err
@@ -191,8 +191,7 @@ func (v *visit) receive() error {
 	if received {
 		to += "/receipt"
 	}
-	http.Redirect(v.w, v.r, to, http.StatusSeeOther)
-	return nil
+	return v.redirect(to)
 }
 
 // accept makes the move that issues the receipt. Where it needs more than a press, the
@@ -206,11 +205,10 @@ func (v *visit) accept(c *engine.Case) (bool, error) {
 	if event == "" {
 		return false, nil
 	}
-	_, err = v.Do(v.ctx(), engine.Command{
-		ID: strings.Join([]string{v.who.District, v.who.Officer, c.ID, event}, "/"), District: c.District, Case: c.ID, Event: event, Actor: v.who.Officer, Channel: v.who.Channel,
-	})
-	var refused *engine.RefusedError
-	if errors.As(err, &refused) && refused.Refusal.Code != casefile.CodeClosed {
+	cmd := v.newCommand(c, event)
+	cmd.ID = v.commandID(c.ID, event)
+	_, err = v.Do(v.ctx(), cmd)
+	if refused, ok := errors.AsType[*engine.RefusedError](err); ok && refused.Refusal.Code != casefile.CodeClosed {
 		return false, nil
 	}
 	return err == nil, err

@@ -55,8 +55,8 @@ func (v *visit) replay(c *engine.Case, q url.Values) error {
 	if err != nil {
 		return err
 	}
-	past, s := *v, *v.server
-	s.Engine, past.server = then, &s
+	past := *v
+	past.Engine = then
 	if past.now, err = then.Now(v.ctx()); err != nil {
 		return err
 	}
@@ -98,7 +98,7 @@ func (v *visit) then(c *engine.Case, q url.Values) (*engine.Engine, error) {
 	if q.Get("at") != "" {
 		at, err := view.ParseAsOf(q.Get("at"), v.home.Calendar.Offset())
 		if err != nil {
-			return nil, &engine.Error{Kind: engine.ErrInvalid, Message: text("không đọc được ngày «"+q.Get("at")+"»", "no date can be read in «"+q.Get("at")+"»")}
+			return nil, badDate(q.Get("at"))
 		}
 		return v.AsOf(v.ctx(), at)
 	}
@@ -117,20 +117,16 @@ func (v *visit) whole(past *visit, p *replayView, was *engine.Case) error {
 	if err != nil {
 		return err
 	}
-	doc, err := view.ShowCase(v.ctx(), past.Engine, v.lang, was.District, was.ID, v.who.Officer)
-	if err != nil {
-		return err
-	}
 	names, err := view.FetchNames(v.ctx(), v.Engine, was)
 	if err != nil {
 		return err
 	}
 	way := view.NewThread(h, &names, v.lang)
-	view.AnnotateThread(&way, was, then, doc.Findings, v.lang)
+	view.AnnotateThread(&way, was, then, p.findings, v.lang)
 	way.Limits, way.Result, way.ViewedAt = nil, time.Time{}, past.now
 	v.draw(&p.caseView, &way, h.Calendar)
-	for i := range doc.Findings {
-		if f := &doc.Findings[i]; len(f.Entries) > 0 && slices.Max(f.Entries) == p.Entry {
+	for i := range p.findings {
+		if f := &p.findings[i]; len(f.Entries) > 0 && slices.Max(f.Entries) == p.Entry {
 			p.Found = append(p.Found, newFinding(i, f))
 		}
 	}

@@ -42,8 +42,8 @@ type Config struct {
 // server makes the pages. It keeps nothing between two requests.
 type server struct {
 	Config
-	*engine.Engine
-	lately *sync.Map // by district and language, *place: what happened there last
+	engine *engine.Engine
+	lately sync.Map // by district and language, *place: what happened there last
 }
 
 // New returns the signed-in console, to be served behind a sign-in that also turns away
@@ -56,7 +56,7 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	if c.Log == nil {
 		c.Log = slog.New(slog.DiscardHandler)
 	}
-	s, mux := &server{Config: c, Engine: eng, lately: new(sync.Map)}, http.NewServeMux()
+	s, mux := &server{Config: c, engine: eng}, http.NewServeMux()
 	mux.Handle("GET "+assets, http.HandlerFunc(asset))
 	mux.HandleFunc("GET /lookup", s.lookUp) // for anybody
 	mux.Handle("GET /{$}", s.page((*visit).desk))
@@ -93,6 +93,8 @@ var errNoPage = &engine.Error{Kind: engine.ErrNotFound, Message: i18n.Text{VI: "
 // visit is one request of somebody who is signed in.
 type visit struct {
 	*server
+	// Engine is the server's, except in a replay or a trial run.
+	*engine.Engine
 	w    http.ResponseWriter
 	r    *http.Request
 	who  access.Identity
@@ -105,9 +107,74 @@ type visit struct {
 	trial bool
 }
 
+func (s *server) newRequest(w http.ResponseWriter, r *http.Request) *visit {
+	return &visit{server: s, Engine: s.engine, w: w, r: r, lang: languageOf(r)}
+}
+
+// load reads what every signed-in page needs.
+func (v *visit) load() (err error) {
+	if v.now, err = v.Now(v.ctx()); err != nil {
+		return err
+	}
+	if v.home, err = v.District(v.ctx(), v.who.District); err != nil {
+		return err
+	}
+	v.opens, err = v.mayOpen()
+	return err
+}
+
 func (v *visit) ctx() context.Context { return v.r.Context() }
 
 func (v *visit) say(vi, en string, args ...any) string { return say(v.lang, vi, en, args...) }
+
+// allDistricts is the district to pass to authorise for an operation that concerns them all.
+const allDistricts = ""
+
+// authorise returns an error unless the user may perform an operation in a district.
+func (v *visit) authorise(op access.Operation, district string) error {
+	return v.Access.Authorise(v.ctx(), v.who, op, access.Target{District: district})
+}
+
+// canReadPersonal reports whether the user may see the personal values of a case.
+func (v *visit) canReadPersonal(c *engine.Case) (bool, error) {
+	return v.Access.CanReadPersonal(v.ctx(), v.who, c.District, c.ID)
+}
+
+// redirect sends the browser to another page. It returns nil, so that a handler can end with it.
+func (v *visit) redirect(to string) error {
+	http.Redirect(v.w, v.r, to, http.StatusSeeOther)
+	return nil
+}
+
+// Cookie lifetimes in seconds.
+const (
+	aboutAYear      = 1 << 25
+	aboutTwelveDays = 1 << 20
+)
+
+// setCookie sets a cookie that scripts cannot read. maxAge is as in [http.Cookie].
+func setCookie(w http.ResponseWriter, name, value, path string, maxAge int) {
+	http.SetCookie(w, &http.Cookie{Name: name, Value: value, Path: path, MaxAge: maxAge, HttpOnly: true, SameSite: http.SameSiteLaxMode})
+}
+
+// otherLanguageURL returns the URL of the current page in the other language. It modifies q.
+func (v *visit) otherLanguageURL(q url.Values) string {
+	other := i18n.EN
+	if v.lang == i18n.EN {
+		other = i18n.VI
+	}
+	q.Set("lang", string(other))
+	return address(v.r.URL.Path, q)
+}
+
+// badRequest returns an error that is shown with status 400. The cause may be nil.
+func badRequest(cause error, vi, en string) error {
+	return &engine.Error{Kind: engine.ErrInvalid, Message: text(vi, en), Err: cause}
+}
+
+func badDate(input string) error {
+	return badRequest(nil, "không đọc được ngày «"+input+"»", "no date can be read in «"+input+"»")
+}
 
 // page answers with what a function writes, or says what is wrong.
 func (s *server) page(write func(*visit) error) http.HandlerFunc {
@@ -115,18 +182,13 @@ func (s *server) page(write func(*visit) error) http.HandlerFunc {
 		if chosen(w, r) {
 			return
 		}
-		v := &visit{server: s, w: w, r: r, lang: languageOf(r)}
+		v := s.newRequest(w, r)
 		var signedIn bool
 		if v.who, signedIn = s.Caller(r.Context()); !signedIn {
 			http.Redirect(w, r, "/sign-in?next="+url.QueryEscape(r.URL.RequestURI()), http.StatusSeeOther)
 			return
 		}
-		var err error
-		if v.now, err = s.Now(r.Context()); err == nil {
-			if v.home, err = s.District(r.Context(), v.who.District); err == nil {
-				v.opens, err = v.mayOpen()
-			}
-		}
+		err := v.load()
 		if err == nil {
 			err = write(v)
 		}
@@ -142,7 +204,7 @@ func chosen(w http.ResponseWriter, r *http.Request) bool {
 	if !q.Has("lang") {
 		return false
 	}
-	http.SetCookie(w, &http.Cookie{Name: "lang", Value: string(known(q.Get("lang"))), Path: "/", MaxAge: 1 << 25, HttpOnly: true, SameSite: http.SameSiteLaxMode})
+	setCookie(w, "lang", string(known(q.Get("lang"))), "/", aboutAYear)
 	q.Del("lang")
 	http.Redirect(w, r, address(r.URL.Path, q), http.StatusSeeOther)
 	return true
@@ -184,7 +246,7 @@ func (v *visit) fail(err error) {
 	}
 	var said *engine.Error
 	if status < http.StatusInternalServerError && errors.As(err, &said) {
-		words = upper(said.Message.In(v.lang)) + "." // its hint speaks of the command line
+		words = sentence(said.Message.In(v.lang)) // its hint speaks of the command line
 	} else if status >= http.StatusInternalServerError {
 		v.Log.ErrorContext(v.ctx(), "a page failed", "route", v.r.Pattern, "error", err)
 	}

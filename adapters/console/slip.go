@@ -59,7 +59,7 @@ func (v *visit) slip() error {
 		return err
 	}
 	if kind != view.SlipControl { // which names no applicant
-		may, err := v.Access.CanReadPersonal(v.ctx(), v.who, c.District, c.ID)
+		may, err := v.canReadPersonal(&c)
 		if err != nil {
 			return err
 		}
@@ -92,7 +92,7 @@ const mostEntered = 200
 // register shows the cases that the district received on a day or in a month, today unless
 // the address says otherwise.
 func (v *visit) register() error {
-	if err := v.Access.Authorise(v.ctx(), v.who, access.CaseList, access.Target{District: v.who.District}); err != nil {
+	if err := v.authorise(access.CaseList, v.who.District); err != nil {
 		return err
 	}
 	q := v.r.URL.Query()
@@ -105,7 +105,7 @@ func (v *visit) register() error {
 	if !isDay {
 		var isMonth bool
 		if from, isMonth = calendar.ParseDate(on + "-01"); !isMonth {
-			return &engine.Error{Kind: engine.ErrInvalid, Message: text("không đọc được ngày «"+on+"»", "no date can be read in «"+on+"»")}
+			return badDate(on)
 		}
 		year, month, _ := from.Civil()
 		until = calendar.DateOf(year, month+1, 1)

@@ -2,7 +2,6 @@ package console
 
 import (
 	"context"
-	"net/http"
 	"net/url"
 	"path"
 	"slices"
@@ -148,10 +147,9 @@ func (v *visit) latest() (string, error) {
 
 // doubtful is the oldest case that has a sign to check.
 func (v *visit) doubtful() (string, error) {
-	return v.caseFor(engine.Query{}, func(c *engine.Case) (bool, error) {
-		seq, err := v.doubt(c)
-		return seq > 0, err
-	})
+	link, err := v.proof()
+	link, _, _ = strings.Cut(link, "?")
+	return link, err
 }
 
 // proof is that case as it stood when the sign came true.
@@ -237,8 +235,7 @@ func (v *visit) follow() error {
 		}
 		if address != "" {
 			v.keepStory(s, n)
-			http.Redirect(v.w, v.r, address, http.StatusSeeOther)
-			return nil
+			return v.redirect(address)
 		}
 	}
 	return v.leave()
@@ -247,8 +244,7 @@ func (v *visit) follow() error {
 // leave ends the story.
 func (v *visit) leave() error {
 	v.keepStory(nil, 0)
-	http.Redirect(v.w, v.r, "/", http.StatusSeeOther)
-	return nil
+	return v.redirect("/")
 }
 
 // part finds a step of a story; nil if there is none.
@@ -263,11 +259,11 @@ func part(name, step string) (*story, int) {
 
 // keepStory remembers a step, or forgets the story for nil.
 func (v *visit) keepStory(s *story, n int) {
-	c := &http.Cookie{Name: inStory, Path: "/", MaxAge: -1, HttpOnly: true, SameSite: http.SameSiteLaxMode}
-	if s != nil {
-		c.Value, c.MaxAge = s.name+"."+strconv.Itoa(n)+"."+v.who.Officer, 0
+	if s == nil {
+		setCookie(v.w, inStory, "", "/", -1)
+		return
 	}
-	http.SetCookie(v.w, c)
+	setCookie(v.w, inStory, s.name+"."+strconv.Itoa(n)+"."+v.who.Officer, "/", 0)
 }
 
 // told is the line of the story that the reader is in, nil for none. Who arrives where the

@@ -9,7 +9,6 @@ import (
 	"net/url"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
@@ -53,7 +52,7 @@ type run struct {
 func (v *visit) walk() error {
 	f, err := v.file()
 	if err == nil {
-		err = v.Access.Authorise(v.ctx(), v.who, access.DistrictShow, access.Target{District: v.who.District})
+		err = v.authorise(access.DistrictShow, v.who.District)
 	}
 	if err != nil || v.addressed() {
 		return err
@@ -67,7 +66,8 @@ func (v *visit) walk() error {
 	if err != nil {
 		return err
 	}
-	t := &run{visit: &visit{server: &server{Config: v.Config, Engine: trial, lately: new(sync.Map)}, w: v.w, r: v.r.WithContext(ctx), who: v.who, lang: v.lang, now: v.now, home: v.home, trial: true}}
+	t := &run{visit: new(*v)}
+	t.Engine, t.r, t.trial = trial, v.r.WithContext(ctx), true
 	t.c.District, t.c.Procedure = v.who.District, strings.TrimSuffix(f.Name, ".yaml")
 	p, err := t.goOn(v.r.PostForm)
 	if err != nil {
@@ -86,13 +86,13 @@ func (t *run) goOn(form url.Values) (p walkView, err error) {
 		steps = steps[:len(steps)-1]
 	}
 	if len(steps) >= mostSteps {
-		return p, &engine.Error{Kind: engine.ErrInvalid, Message: text("lần chạy thử đã quá dài; hãy bắt đầu lại", "the trial run is too long; begin anew")}
+		return p, badRequest(nil, "lần chạy thử đã quá dài; hãy bắt đầu lại", "the trial run is too long; begin anew")
 	}
 	var notice *noticeView
 	for i, s := range steps {
 		step, err := url.ParseQuery(s)
 		if err != nil {
-			return p, &engine.Error{Kind: engine.ErrInvalid, Message: text("trang gửi lên không đúng; hãy bắt đầu lại", "what the page sent is damaged; begin anew"), Err: err}
+			return p, badRequest(err, "trang gửi lên không đúng; hãy bắt đầu lại", "what the page sent is damaged; begin anew")
 		}
 		err = t.take(step)
 		if said, err := t.refusal(err, nil); err != nil {
@@ -242,15 +242,15 @@ func (t *run) refusal(err error, f *formView) (string, error) {
 	var said *engine.Error
 	switch {
 	case errors.As(err, &refused):
-		why := view.ShowRefusal(t.ctx(), t.Engine, t.lang, refused).Error
+		why := t.describeRefusal(refused)
 		if f == nil {
 			f = &formView{}
 		}
-		return t.because(&why, f), nil
+		return t.because(why, f), nil
 	case errors.Is(t.ctx().Err(), context.DeadlineExceeded):
 		return t.say("Lần chạy thử kéo dài quá lâu; hãy chọn lúc gần hơn.", "The trial run takes too long; choose an earlier time."), nil
 	case errors.As(err, &said) && (errors.Is(err, engine.ErrInvalid) || errors.Is(err, engine.ErrNotFound)):
-		return upper(said.Message.In(t.lang)) + ".", nil
+		return sentence(said.Message.In(t.lang)), nil
 	}
 	return "", err
 }
