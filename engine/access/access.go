@@ -13,29 +13,29 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// What can be wrong with whoever asks; kinds of [engine.Error].
+// The kinds of [engine.Error] that this package adds.
 var (
-	// ErrUnauthenticated: nobody is known by this. It is the one answer to what was never
-	// given out, has expired, was revoked, or belongs to somebody who left.
+	// ErrUnauthenticated is the one answer to a credential that was never issued, has
+	// expired, was revoked, or belongs to someone who left.
 	ErrUnauthenticated = errors.New("unknown identity")
-	// ErrDenied: they are known, and may not do this.
+	// ErrDenied means that the officer is known but lacks the right.
 	ErrDenied = errors.New("denied")
-	// ErrTooManyAttempts: too many attempts to sign in failed. Wait a minute.
+	// ErrTooManyAttempts means that too many attempts failed recently. Retry after a minute.
 	ErrTooManyAttempts = errors.New("too many attempts")
 )
 
-// Identity is who asks: an officer of a district.
+// Identity is the officer who makes a request.
 type Identity struct {
 	District string
-	Officer  string         // their id in the register of the district
+	Officer  string         // the id in the district's register
 	Channel  engine.Channel `json:"Door"` // the key under which invitations and accounts store it
 }
 
-// Config says how people stay signed in.
+// Config sets the lifetime of sessions.
 type Config struct {
-	// Session is how long somebody is signed in at most. 0: DefaultSession.
+	// Session is the maximum length of a session. Zero means DefaultSession.
 	Session time.Duration
-	// Idle is after how long without a request they must sign in again. 0: DefaultIdle.
+	// Idle is the time without a request after which a session ends. Zero means DefaultIdle.
 	Idle time.Duration
 }
 
@@ -45,17 +45,17 @@ const (
 	DefaultIdle    = time.Hour
 )
 
-// Access knows people, and what they may do. Safe for concurrent use; several may
+// Access authenticates and authorises officers. It is safe for concurrent use, and several may
 // share a store.
 type Access struct {
 	engine    *engine.Engine
 	notes     store.Notes
 	config    Config
 	limiter   limiter
-	hashSlots chan struct{} // holds an element for each password that is being tried
+	hashSlots chan struct{} // semaphore for concurrent password hashing
 }
 
-// New returns an Access to what an engine does.
+// New returns an Access for the districts of e.
 func New(e *engine.Engine, c Config) (*Access, error) {
 	if c.Session < 0 || c.Idle < 0 {
 		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: text("Session, Idle không được âm", "Session and Idle cannot be negative")}
@@ -64,7 +64,7 @@ func New(e *engine.Engine, c Config) (*Access, error) {
 	return &Access{engine: e, notes: e.Notes(), config: c, hashSlots: make(chan struct{}, max(2, runtime.GOMAXPROCS(0)))}, nil
 }
 
-// hasPost reports whether somebody has a post in a district now.
+// hasPost reports whether an officer currently has a post in a district.
 func (a *Access) hasPost(ctx context.Context, district, officer string) (bool, error) {
 	org, err := a.engine.Organisation(ctx, district)
 	if errors.Is(err, engine.ErrNotFound) {
@@ -79,15 +79,14 @@ func errUnauthenticated() error {
 
 func text(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }
 
-// FindByLogin finds who has a login, as their district's file gives it: in one district or,
-// if none is named, in the only one where anybody has it. ErrUnauthenticated for nobody, and for
-// several.
+// FindByLogin returns the officer to whom a district file gives a login. An empty district
+// searches all. It returns ErrUnauthenticated unless exactly one officer matches.
 func (a *Access) FindByLogin(ctx context.Context, district, login string) (Identity, error) {
 	return a.findOfficer(ctx, district, func(_ string, p organisation.Person) bool { return login != "" && p.Login == login })
 }
 
-// findOfficer returns the only person with a post of whom something holds.
-func (a *Access) findOfficer(ctx context.Context, district string, is func(id string, p organisation.Person) bool) (who Identity, err error) {
+// findOfficer returns the only serving officer that matches, or ErrUnauthenticated.
+func (a *Access) findOfficer(ctx context.Context, district string, match func(id string, p organisation.Person) bool) (who Identity, err error) {
 	all, err := a.engine.Districts(ctx)
 	if err != nil {
 		return who, err
@@ -105,7 +104,7 @@ func (a *Access) findOfficer(ctx context.Context, district string, is func(id st
 			return Identity{}, err
 		}
 		for _, id := range org.People() {
-			if !is(id, names.Officers[id]) {
+			if !match(id, names.Officers[id]) {
 				continue
 			}
 			if who.Officer != "" {

@@ -17,9 +17,9 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// In the ward, An heads the desk, Binh works there, Chi works at the north team, which
-// Dung heads and which stands under the desk; Em audits and Gam administers. Huong of the
-// province is bound to audit the ward, and nobody sent Khoa.
+// In the ward, An heads the desk and Binh works there. Dung heads the north team, which is
+// below the desk, and Chi works there. Em is the auditor and Gam the administrator. Huong of
+// the province is bound to audit the ward; Khoa is not.
 const ward = `language: 1
 district: ward
 calendar: vietnam
@@ -98,7 +98,7 @@ func (o *office) load(file string) {
 	must(o, err)
 }
 
-// replaced is a file with another text in place of one that is there.
+// replaced returns file with old, which must occur in it, replaced by new.
 func replaced(file, old, new string) string {
 	if !strings.Contains(file, old) {
 		panic(old + " is not in the file")
@@ -113,13 +113,13 @@ func must(t testing.TB, err error) {
 	}
 }
 
-// Every operation is tried by everybody, about themselves, a colleague, somebody they lead
-// and another district: what the table says is what they may, and nothing else.
+// Everyone tries every operation on themselves, a colleague, a subordinate and another
+// district. Exactly the operations in the table succeed.
 func TestTheTableOfRightsIsWhatHolds(t *testing.T) {
 	o := newOffice(t)
 	people := []struct {
 		district, officer string
-		reach             func(*access.Right) access.Scope
+		scope             func(*access.Right) access.Scope
 		led, colleague    string
 	}{
 		{"ward", "chi", func(r *access.Right) access.Scope { return r.Officer }, "", "binh"},
@@ -138,15 +138,15 @@ func TestTheTableOfRightsIsWhatHolds(t *testing.T) {
 		}
 		everywhere := r.Officer == access.Everywhere
 		for _, p := range people {
-			who, reach := access.Identity{District: p.district, Officer: p.officer}, p.reach(r)
-			if reach == access.AllDistricts { // none of them is that everywhere
-				reach = access.Nothing
+			who, scope := access.Identity{District: p.district, Officer: p.officer}, p.scope(r)
+			if scope == access.AllDistricts { // nobody has the post in every district
+				scope = access.Nothing
 			}
-			try(reach >= access.Own, who, access.Target{District: "ward"})
-			try(reach >= access.Own, who, access.Target{District: "ward", Officer: p.officer})
-			try(reach >= access.District, who, access.Target{District: "ward", Officer: p.colleague})
+			try(scope >= access.Own, who, access.Target{District: "ward"})
+			try(scope >= access.Own, who, access.Target{District: "ward", Officer: p.officer})
+			try(scope >= access.District, who, access.Target{District: "ward", Officer: p.colleague})
 			if p.led != "" {
-				try(reach >= access.Units, who, access.Target{District: "ward", Officer: p.led})
+				try(scope >= access.Units, who, access.Target{District: "ward", Officer: p.led})
 			}
 			for _, elsewhere := range []string{"province", "nowhere", ""} {
 				try(everywhere, who, access.Target{District: elsewhere})
@@ -162,7 +162,7 @@ func TestTheTableOfRightsIsWhatHolds(t *testing.T) {
 	}
 }
 
-// What concerns all districts is for an administrator whom each of them has.
+// An operation on all districts requires an administrator of each.
 func TestWhatConcernsAllDistricts(t *testing.T) {
 	o := newOffice(t)
 	gam := access.Identity{District: "ward", Officer: "gam"}
@@ -173,7 +173,7 @@ func TestWhatConcernsAllDistricts(t *testing.T) {
 	must(t, o.Authorise(t.Context(), gam, access.ProcedurePublish, access.Target{}))
 }
 
-// An operation that has no row, or a row that lets nobody in, was forgotten.
+// Every operation has a row, and every row admits someone.
 func TestEveryOperationHasItsRow(t *testing.T) {
 	var rows []string
 	for _, r := range access.Rights {
@@ -239,9 +239,9 @@ func TestPersonalValuesAreForTheUnitsOfTheCase(t *testing.T) {
 	see("binh em huong ")
 	_, err = o.engine.Do(t.Context(), engine.Command{District: "ward", Case: opened.Case, Event: "pass", Actor: "an", At: monday.Add(time.Hour)})
 	must(t, err)
-	see("binh chi em huong ") // who had it may still be asked about it
+	see("binh chi em huong ") // former holders may still have to explain it
 
-	for range 501 { // as many others as are read at a time, who come first by their name
+	for range 501 { // more than a page of other cases that sort first
 		_, err := o.engine.OpenCase(t.Context(), engine.Opening{Procedure: "leaflet", Command: engine.Command{
 			District: "ward", Actor: "an", At: monday.Add(2 * time.Hour), Values: map[string]string{"name": "Nguyễn Văn An"},
 		}})

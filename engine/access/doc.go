@@ -1,43 +1,43 @@
-// Package access says who somebody is, and what they may ask and do.
+// Package access authenticates officers and decides what they may do.
 //
-// Whoever comes through a door of the server has an [Identity]: an officer of a
-// district, known by a token or by a session. What they may do is in one table,
-// [Rights], which `motcua token rights` prints; whether a case may be moved is the
-// procedure's decision alone. A right lasts as long as the post: each request looks
-// the officer up in the register.
+// Every request to the server has an [Identity]: an officer of a district, known by a token
+// or a session. Permissions are in one table, [Rights], which `motcua token rights` prints.
+// The package does not decide whether a case may be moved; only its procedure does. A right
+// lasts as long as the post, because each request looks the officer up in the register.
 //
 //	a, err := access.New(eng, access.Config{})
 //	secret, token, err := a.NewToken(ctx, "ward", "an", 90*24*time.Hour)
-//	who, err := a.Token(ctx, secret)
-//	err = a.May(ctx, who, access.CaseList, access.Target{District: "ward"})
+//	who, err := a.AuthenticateToken(ctx, secret)
+//	err = a.Authorise(ctx, who, access.CaseList, access.Target{District: "ward"})
 //
-// # What is promised
+// # Guarantees
 //
-//   - The database holds no secret that signs somebody in: of tokens, sessions and
-//     invitations it has hashes, of passwords what argon2id makes of them. The secrets of
-//     second factors are the exception, for codes are made from them.
-//   - Revoking, signing out, a new password and the end of a post count from the next
-//     request on, on every node. So does a post that asks for a second factor: it ends the
-//     sessions that a password alone began.
-//   - What a token opens ends with it: it gives out no other token, and no link to set a
-//     password. A page that is left open keeps no session from ending.
-//   - Who is there cannot be found out by guessing: unknown people, wrong passwords and
-//     wrong codes get one answer after the same time, and are slowed down alike.
-//   - An officer's id means nothing in another district: nobody moves a case there. A
-//     district continues another only by somebody who administers both.
+//   - The database holds no secret that signs anyone in. It stores hashes of tokens,
+//     sessions and invitations, and argon2id keys of passwords. The secrets of second
+//     factors are the exception, because codes are computed from them.
+//   - Revocation, sign-out, a new password and the end of a post take effect with the next
+//     request, on every node. Gaining a post that requires a second factor likewise ends the
+//     sessions that were started with a password alone.
+//   - Access by token ends with the token: a token cannot create another token or an
+//     invitation. A page left open does not keep a session alive.
+//   - Accounts cannot be discovered by guessing. Unknown logins, wrong passwords and wrong
+//     codes get the same answer after the same time, and are rate-limited alike.
+//   - An officer's id means nothing in another district, so nobody moves a case there. Only
+//     an administrator of both districts can make one continue the other.
 //
-// Tests try each operation by each role, about what is theirs, another's and another
-// district's, with no token, an expired and a revoked one; here and over HTTP.
+// Tests, here and over HTTP, try each operation in each role, on the officer's own data,
+// a colleague's and another district's, and with missing, expired and revoked tokens.
 //
-// # What is not covered
+// # Not covered
 //
-// Who can open the database file is trusted, as with any file: the command line asks this
-// package nothing. An administrator who signed in can let themselves in as somebody else,
-// by an invitation. That person is then signed out, and neither their password nor their
-// tokens are good any more; the server's log names both, and the page on which they
-// change their password says whose invitation set it. They can also give anybody a post,
-// themselves included; the register names who did, and everybody in the district can read
-// it. Guesses are counted by each node for itself. A stolen session is good until it
-// ends: no device is recognised. A token has the rights that its officer gains later. Lists
-// of official systems are believed as officers send them.
+//   - Anyone who can open the database is trusted. The command line checks no rights.
+//   - A signed-in administrator can take over an account with an invitation. The officer is
+//     then signed out and loses their password and tokens. The server's log names both
+//     people, and the page for changing a password shows whose invitation set it.
+//   - An administrator can give anyone a post, themselves included. The register records
+//     who did, and everyone in the district can read it.
+//   - Each node counts failed attempts separately.
+//   - A stolen session is valid until it ends; devices are not recognised.
+//   - A token gains the rights that its officer gains later.
+//   - Lists from official systems are trusted as officers upload them.
 package access

@@ -2,7 +2,7 @@ package access
 
 import "time"
 
-// Code is what an application on a telephone shows.
+// Code returns the code that an authenticator app shows.
 func Code(secret []byte, now time.Time) string { return codeAt(secret, now.Unix()/30) }
 
-func init() { cost.Passes, cost.Memory = 1, 8 } // what is derived is the same kind of key
+func init() { cost.Passes, cost.Memory = 1, 8 } // the same algorithm, cheap enough for tests

@@ -16,29 +16,29 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Kinds of notes. A grant lies under the hash of its secret, an account under the id of
-// its officer.
+// The kinds of notes in the store. A grant is stored under the hash of its secret, and an
+// account under the officer's id.
 const (
 	tokenKind      = "token"
 	sessionKind    = "session"
-	seenKind       = "seen" // the last sign of life of a session, under the same hash
+	seenKind       = "seen" // a session's last activity, under the same hash; also used TOTP codes
 	invitationKind = "invitation"
 	accountKind    = "password"
 )
 
-// grant is what a secret is good for, as it is kept.
+// grant is the stored form of a token, a session or an invitation.
 type grant struct {
 	Officer string    `json:"officer"`
 	Created time.Time `json:"made"`
 	Expires time.Time `json:"until"`
-	By      Identity  `json:"by,omitzero"` // who gave an invitation; nobody is the command line
-	// PasswordOnly is set for a session that began without a second factor.
+	By      Identity  `json:"by,omitzero"` // who issued an invitation; zero for the command line
+	// PasswordOnly marks a session that started without a second factor.
 	PasswordOnly bool `json:"password_only,omitempty"`
 
 	district, name string
 }
 
-// listGrants reads those of a kind in a district, good or not.
+// listGrants returns the grants of a kind in a district, including expired ones.
 func (a *Access) listGrants(ctx context.Context, kind, district string) ([]grant, error) {
 	notes, err := a.notes.Notes(ctx, kind, district)
 	if err != nil {
@@ -54,15 +54,15 @@ func (a *Access) listGrants(ctx context.Context, kind, district string) ([]grant
 	return all, nil
 }
 
-// issue keeps a grant that lasts so long and returns the secret that it is known by, of
-// which only the hash is kept.
+// issue stores g under the hash of a new secret, and returns the secret. It also deletes the
+// district's expired grants of that kind.
 func (a *Access) issue(ctx context.Context, kind string, g grant, life time.Duration) (secret string, _ grant, err error) {
 	district, officer := g.district, g.Officer
-	there, err := a.hasPost(ctx, district, officer)
+	serving, err := a.hasPost(ctx, district, officer)
 	if err != nil {
 		return "", g, err
 	}
-	if !there {
+	if !serving {
 		names, err := a.engine.Names(ctx, district)
 		if err != nil {
 			return "", g, err
@@ -80,7 +80,7 @@ func (a *Access) issue(ctx context.Context, kind string, g grant, life time.Dura
 	return secret, g, a.deleteGrants(ctx, kind, district, func(old *grant) bool { return !g.Created.Before(old.Expires) })
 }
 
-// saveGrant writes a grant that lasts so long from now on.
+// saveGrant stores g, valid for life from now.
 func (a *Access) saveGrant(ctx context.Context, kind string, g grant, life time.Duration) (grant, error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
@@ -90,7 +90,7 @@ func (a *Access) saveGrant(ctx context.Context, kind string, g grant, life time.
 	return g, a.writeNote(ctx, kind, g.district, g.name, g)
 }
 
-// writeNote keeps a value as a note.
+// writeNote stores v as JSON.
 func (a *Access) writeNote(ctx context.Context, kind, district, name string, v any) error {
 	value, err := json.Marshal(v)
 	if err != nil {
@@ -99,15 +99,15 @@ func (a *Access) writeNote(ctx context.Context, kind, district, name string, v a
 	return a.notes.PutNotes(ctx, district, []store.Note{{Kind: kind, Name: name, Value: value}})
 }
 
-// deleteGrants ends the grants of a kind in a district of which something holds.
-func (a *Access) deleteGrants(ctx context.Context, kind, district string, over func(*grant) bool) error {
+// deleteGrants deletes the matching grants of a kind in a district.
+func (a *Access) deleteGrants(ctx context.Context, kind, district string, match func(*grant) bool) error {
 	all, err := a.listGrants(ctx, kind, district)
 	if err != nil {
 		return err
 	}
 	var gone []store.Note
 	for i := range all {
-		if over(&all[i]) {
+		if match(&all[i]) {
 			gone = append(gone, store.Note{Kind: kind, Name: all[i].name})
 		}
 	}
@@ -117,11 +117,11 @@ func (a *Access) deleteGrants(ctx context.Context, kind, district string, over f
 	return a.notes.PutNotes(ctx, district, gone)
 }
 
-// secretPattern is how a secret looks: the district, a dot and 256 random bits.
+// secretPattern matches a secret: the district, a dot and 256 random bits.
 var secretPattern = regexp.MustCompile(`^[a-z0-9]+([-_][a-z0-9]+)*\.[A-Za-z0-9_-]{43}$`)
 
-// authenticate finds the grant of a secret, if it is good and its officer has a post;
-// ErrUnauthenticated for none.
+// authenticate returns the grant of a secret. It returns ErrUnauthenticated if the grant is
+// missing or expired, or its officer has no post.
 func (a *Access) authenticate(ctx context.Context, kind, secret string) (grant, error) {
 	if !secretPattern.MatchString(secret) {
 		return grant{}, errUnauthenticated()
@@ -131,14 +131,14 @@ func (a *Access) authenticate(ctx context.Context, kind, secret string) (grant, 
 	if err != nil {
 		return grant{}, err
 	}
-	there, err := a.hasPost(ctx, district, g.Officer)
-	if err == nil && !there {
+	serving, err := a.hasPost(ctx, district, g.Officer)
+	if err == nil && !serving {
 		err = errUnauthenticated()
 	}
 	return g, err
 }
 
-// loadGrant returns a grant that is there and has not run out; ErrUnauthenticated for none.
+// loadGrant returns a grant by name, or ErrUnauthenticated if it is missing or expired.
 func (a *Access) loadGrant(ctx context.Context, kind, district, name string) (grant, error) {
 	g := grant{district: district, name: name}
 	if err := a.readNote(ctx, kind, district, name, &g); err != nil {
@@ -154,7 +154,7 @@ func (a *Access) loadGrant(ctx context.Context, kind, district, name string) (gr
 	return g, nil
 }
 
-// readNote reads one note; ErrUnauthenticated for none.
+// readNote decodes a note into v, or returns ErrUnauthenticated if it is missing.
 func (a *Access) readNote(ctx context.Context, kind, district, name string, v any) error {
 	value, err := a.notes.Note(ctx, kind, district, name)
 	if errors.Is(err, engine.ErrNotFound) {

@@ -6,23 +6,23 @@ import (
 	"time"
 )
 
-// rate is how many failures of a kind are borne: so many at once, then one each pause.
+// rate allows a burst of failures, then one per interval.
 type rate struct {
 	burst    float64
 	interval time.Duration
 }
 
-// What is guessed at: one person from one place, anybody from one place, one person from
-// everywhere. An office behind one address is not kept out by a few who mistype, nor an
-// officer by a stranger elsewhere, unless many places try at once.
+// Failures are limited per login and address, per address, and per login. A few typos do not
+// lock out an office behind one address, and a stranger cannot lock out an officer except from
+// many addresses at once.
 var (
 	perLoginAndAddress = rate{5, time.Minute}
 	perAddress         = rate{50, 10 * time.Second}
 	perLogin           = rate{100, time.Minute}
 )
 
-// limiter counts failures of this process; several nodes bear as many more. Safe for
-// concurrent use.
+// limiter counts failed attempts in token buckets. Each process counts separately, so n nodes
+// allow n times as many. It is safe for concurrent use.
 type limiter struct {
 	mu      sync.Mutex
 	buckets map[string]bucket
@@ -34,66 +34,65 @@ type bucket struct {
 	updated time.Time
 }
 
-// addressKey is an address as guesses are counted by it: of IPv6 the network, for in theirs
-// everybody has more addresses than anybody can count.
+// addressKey returns the key under which failures from an address are counted. For IPv6 it is
+// the /64 network, because one user controls all its addresses.
 func addressKey(from string) string {
 	a, err := netip.ParseAddr(from)
 	if err != nil || !a.Is6() || a.Is4In6() {
 		return from
 	}
-	network, _ := a.Prefix(64) // it has that many bits
+	network, _ := a.Prefix(64) // cannot fail for IPv6
 	return network.String()
 }
 
-// maxBuckets is how many are told apart before those that have recovered are forgotten.
+// maxBuckets is the number of buckets above which full ones are dropped.
 const maxBuckets = 10_000
 
-// take counts a failure beforehand, so that many at once are no way around it. It reports
-// false, and counts nothing, when there were too many.
-func (g *limiter) take(now time.Time, of map[string]rate) bool {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	if len(g.buckets) > maxBuckets {
-		for key, a := range g.buckets {
-			if a.tokensAt(now) >= a.burst {
-				delete(g.buckets, key)
+// take charges an attempt as a failure in advance, so that parallel attempts cannot evade the
+// limit. If any bucket is empty, it charges nothing and returns false.
+func (l *limiter) take(now time.Time, rates map[string]rate) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if len(l.buckets) > maxBuckets {
+		for key, b := range l.buckets {
+			if b.tokensAt(now) >= b.burst {
+				delete(l.buckets, key)
 			}
 		}
 	}
-	for key, l := range of {
-		if g.available(key, l, now) < 1 {
+	for key, r := range rates {
+		if l.available(key, r, now) < 1 {
 			return false
 		}
 	}
-	g.add(now, of, -1)
+	l.add(now, rates, -1)
 	return true
 }
 
-// refund is for what was no failure.
-func (g *limiter) refund(now time.Time, of map[string]rate) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.add(now, of, 1)
+// refund undoes take for an attempt that did not fail.
+func (l *limiter) refund(now time.Time, rates map[string]rate) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.add(now, rates, 1)
 }
 
-func (g *limiter) add(now time.Time, of map[string]rate, by float64) {
-	if g.buckets == nil {
-		g.buckets = map[string]bucket{}
+func (l *limiter) add(now time.Time, rates map[string]rate, delta float64) {
+	if l.buckets == nil {
+		l.buckets = map[string]bucket{}
 	}
-	for key, l := range of {
-		g.buckets[key] = bucket{l, min(l.burst, g.available(key, l, now)+by), now}
+	for key, r := range rates {
+		l.buckets[key] = bucket{r, min(r.burst, l.available(key, r, now)+delta), now}
 	}
 }
 
-// tokensAt is what is left at an instant.
-func (a bucket) tokensAt(now time.Time) float64 {
-	return min(a.burst, a.tokens+float64(now.Sub(a.updated))/float64(a.interval))
+func (b bucket) tokensAt(now time.Time) float64 {
+	return min(b.burst, b.tokens+float64(now.Sub(b.updated))/float64(b.interval))
 }
 
 // available returns the tokens under key at now. A bucket that was never used is full.
-func (g *limiter) available(key string, l rate, now time.Time) float64 {
-	if b, ok := g.buckets[key]; ok {
+func (l *limiter) available(key string, r rate, now time.Time) float64 {
+	if b, ok := l.buckets[key]; ok {
 		return b.tokensAt(now)
 	}
-	return l.burst
+	return r.burst
 }

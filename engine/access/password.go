@@ -17,38 +17,39 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// account is how an officer proves who they are, as it is kept.
+// account is the stored form of an officer's credentials.
 type account struct {
 	Salt   []byte `json:"salt"`
-	Key    []byte `json:"key"` // what argon2id makes of the password
+	Key    []byte `json:"key"` // argon2id of the password
 	Passes uint32 `json:"passes"`
 	Memory uint32 `json:"memory"`           // KiB
-	Factor []byte `json:"factor,omitempty"` // the secret shared with their telephone
+	Factor []byte `json:"factor,omitempty"` // the TOTP secret
 	PasswordInfo
 }
 
-// PasswordInfo is what officers may know of theirs: when it was set, and who gave the link by
-// which it was. By is nobody where they changed it themselves, or the link came from the
-// command line.
+// PasswordInfo tells an officer when their password was set, and whose invitation set it. By
+// is zero if they changed it themselves or the invitation came from the command line.
 type PasswordInfo struct {
 	Since time.Time `json:"since"`
 	By    Identity  `json:"by,omitzero"`
 }
 
-// PasswordInfo tells an officer of their password; ErrUnauthenticated for who has none.
+// PasswordInfo describes the officer's password, or returns ErrUnauthenticated if they have
+// none.
 func (a *Access) PasswordInfo(ctx context.Context, who Identity) (PasswordInfo, error) {
-	var kept account
-	err := a.readNote(ctx, accountKind, who.District, who.Officer, &kept)
-	return kept.PasswordInfo, err
+	var acc account
+	err := a.readNote(ctx, accountKind, who.District, who.Officer, &acc)
+	return acc.PasswordInfo, err
 }
 
-// cost is what OWASP recommends for argon2id, in its form with the least memory: 19 MiB.
+// cost is OWASP's recommendation for argon2id, in the variant with 19 MiB of memory.
 var cost = account{Passes: 2, Memory: 19 * 1024}
 
-// deriveKey derives what is kept of a password. Letters are composed first: keyboards differ.
+// deriveKey hashes a password with the salt and cost of c. It normalises the password to NFC
+// first, because keyboards differ.
 func (a *Access) deriveKey(ctx context.Context, c *account, password string) ([]byte, error) {
 	select {
-	case a.hashSlots <- struct{}{}: // so that a crowd at the door takes time, not memory
+	case a.hashSlots <- struct{}{}: // many sign-ins at once cost time, not memory
 		defer func() { <-a.hashSlots }()
 		return argon2.IDKey([]byte(norm.NFC.String(password)), c.Salt, c.Passes, c.Memory, 1, 32), nil
 	case <-ctx.Done():
@@ -56,18 +57,19 @@ func (a *Access) deriveKey(ctx context.Context, c *account, password string) ([]
 	}
 }
 
-// Credentials is what somebody types to sign in.
+// Credentials is the input of a sign-in.
 type Credentials struct {
-	District string // "" where the login is known in one district only
-	Login    string // that of the district's file, or the officer's id
+	District string // may be "" if the login is unique across districts
+	Login    string // the login in the district file, or the id of an officer without one
 	Password string
-	Code     string // of the second factor; "" for who has none
-	Address  string // the address that they come from, by which guessing is slowed down
+	Code     string // the TOTP code; "" without a second factor
+	Address  string // the client's address, for rate limiting
 }
 
-// Credentials signs somebody in and returns the secret for their cookie. An unknown person, a
-// wrong password and a wrong code get one answer, ErrUnauthenticated, after the same time. Who has
-// the right password, but lacks the second factor that their post asks for, is ErrDenied.
+// SignIn starts a session and returns the secret for its cookie. An unknown login, a wrong
+// password and a wrong code all return ErrUnauthenticated after the same time. It returns
+// ErrDenied if the password is right but the officer has not set up the second factor that
+// their post requires.
 func (a *Access) SignIn(ctx context.Context, in Credentials) (secret string, who Identity, err error) {
 	who, _, err = a.verify(ctx, in)
 	if err != nil {
@@ -76,74 +78,76 @@ func (a *Access) SignIn(ctx context.Context, in Credentials) (secret string, who
 	return a.StartPasswordSession(ctx, who)
 }
 
-// StartPasswordSession is [Access.Admit] for an officer who has just set or proven their
-// password. Without a second factor, the session ends once their post asks for one.
+// StartPasswordSession is [Access.StartSession] for an officer who has just set or proven
+// their password. Without a second factor, the session ends as soon as their post requires
+// one.
 func (a *Access) StartPasswordSession(ctx context.Context, who Identity) (secret string, _ Identity, err error) {
-	var kept account
-	if err := a.readNote(ctx, accountKind, who.District, who.Officer, &kept); err != nil {
+	var acc account
+	if err := a.readNote(ctx, accountKind, who.District, who.Officer, &acc); err != nil {
 		return "", Identity{}, err
 	}
-	return a.startSession(ctx, who.District, who.Officer, kept.Factor == nil)
+	return a.startSession(ctx, who.District, who.Officer, acc.Factor == nil)
 }
 
-// verify returns who it is and how they proved it, unless too many attempts failed.
-func (a *Access) verify(ctx context.Context, in Credentials) (who Identity, by account, err error) {
+// verify is checkCredentials with rate limiting.
+func (a *Access) verify(ctx context.Context, in Credentials) (who Identity, acc account, err error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
-		return who, by, err
+		return who, acc, err
 	}
-	called, from := in.District+"/"+in.Login, addressKey(in.Address)
-	tries := map[string]rate{from + " " + called: perLoginAndAddress, from: perAddress, called: perLogin}
+	login, from := in.District+"/"+in.Login, addressKey(in.Address)
+	rates := map[string]rate{from + " " + login: perLoginAndAddress, from: perAddress, login: perLogin}
 	if len(in.Login) > 200 || len(in.Password) > maxPasswordBytes {
-		return who, by, errBadCredentials()
+		return who, acc, errBadCredentials()
 	}
-	if !a.limiter.take(now, tries) {
-		return who, by, errTooManyAttempts()
+	if !a.limiter.take(now, rates) {
+		return who, acc, errTooManyAttempts()
 	}
-	who, by, err = a.checkCredentials(ctx, in, now)
+	who, acc, err = a.checkCredentials(ctx, in, now)
 	if errors.Is(err, ErrUnauthenticated) {
 		return Identity{}, account{}, errBadCredentials()
 	}
-	a.limiter.refund(now, tries)
-	return who, by, err
+	a.limiter.refund(now, rates)
+	return who, acc, err
 }
 
-// checkCredentials returns who it is, if password and code are theirs.
-func (a *Access) checkCredentials(ctx context.Context, in Credentials, now time.Time) (who Identity, kept account, err error) {
+// checkCredentials returns the officer and their account if the password and code are right.
+// It hashes the password even for an unknown login, so that timing reveals nothing.
+func (a *Access) checkCredentials(ctx context.Context, in Credentials, now time.Time) (who Identity, acc account, err error) {
 	who, err = a.FindByLogin(ctx, in.District, in.Login)
 	if errors.Is(err, ErrUnauthenticated) {
 		who, err = a.findOfficer(ctx, in.District, func(id string, p organisation.Person) bool { return p.Login == "" && id == in.Login })
 	}
 	if err != nil && !errors.Is(err, ErrUnauthenticated) {
-		return who, kept, err
+		return who, acc, err
 	}
-	kept = cost
+	acc = cost
 	if err == nil {
-		if err := a.readNote(ctx, accountKind, who.District, who.Officer, &kept); err != nil && !errors.Is(err, ErrUnauthenticated) {
-			return who, kept, err
+		if err := a.readNote(ctx, accountKind, who.District, who.Officer, &acc); err != nil && !errors.Is(err, ErrUnauthenticated) {
+			return who, acc, err
 		}
 	}
-	key, err := a.deriveKey(ctx, &kept, in.Password)
-	if err != nil || !hmac.Equal(key, kept.Key) {
-		return who, kept, cmp.Or(err, errUnauthenticated())
+	key, err := a.deriveKey(ctx, &acc, in.Password)
+	if err != nil || !hmac.Equal(key, acc.Key) {
+		return who, acc, cmp.Or(err, errUnauthenticated())
 	}
-	if kept.Factor == nil {
+	if acc.Factor == nil {
 		needs, err := a.needsFactor(ctx, who)
 		if err == nil && needs {
 			err = &engine.Error{Kind: ErrDenied, Message: text("vị trí này cần mã xác thực trên điện thoại, và chưa cài đặt", "this post asks for a code from a telephone, and none was set up"), Hint: text("xin quản trị viên liên kết đặt mật khẩu mới", "ask an administrator for a new link to set a password")}
 		}
-		return who, kept, err
+		return who, acc, err
 	}
-	step := matchStep(kept.Factor, in.Code, now)
+	step := matchStep(acc.Factor, in.Code, now)
 	if step == 0 {
-		return who, kept, errUnauthenticated()
+		return who, acc, errUnauthenticated()
 	}
 	used := grant{Officer: who.Officer, district: who.District, name: hash(who.Officer + " " + strconv.FormatInt(step, 10))}
 	if _, err := a.loadGrant(ctx, seenKind, who.District, used.name); !errors.Is(err, ErrUnauthenticated) {
-		return who, kept, errors.Join(err, errUnauthenticated()) // a code is good once
+		return who, acc, errors.Join(err, errUnauthenticated()) // a code is valid only once
 	}
 	_, err = a.saveGrant(ctx, seenKind, used, 4*factorStep)
-	return who, kept, err
+	return who, acc, err
 }
 
 func errTooManyAttempts() error {
@@ -154,12 +158,12 @@ func errBadCredentials() error {
 	return &engine.Error{Kind: ErrUnauthenticated, Message: text("tên đăng nhập, mật khẩu hoặc mã xác thực không đúng", "login, password or code is wrong")}
 }
 
-// invitationLife is for how long a password can be set by an invitation.
+// invitationLife is how long an invitation is valid.
 const invitationLife = 3 * 24 * time.Hour
 
-// Invite lets an officer set a password, by a secret that is good once, for three days.
-// Until they do, their old password holds; an invitation given before does not. by is who
-// gives it, nobody for whoever keeps the store.
+// Invite returns a secret with which an officer can set a password once, within three days. It
+// cancels their earlier invitations; their old password stays valid until they use it. by is
+// the issuer, or zero for the command line.
 func (a *Access) Invite(ctx context.Context, district, officer string, by Identity) (secret string, until time.Time, err error) {
 	secret, g, err := a.issue(ctx, invitationKind, grant{district: district, Officer: officer, By: by}, invitationLife)
 	if err == nil {
@@ -171,18 +175,18 @@ func (a *Access) Invite(ctx context.Context, district, officer string, by Identi
 	return secret, g.Expires, nil
 }
 
-// Invitation is what an officer is shown who sets a password.
+// Invitation holds the details for the page on which an officer sets a password.
 type Invitation struct {
 	Identity
-	// FactorURL tells an application on their telephone the secret of the second factor, as
-	// an otpauth address. Needed: their post asks for it.
+	// FactorURL is the otpauth URL that sets up the second factor. NeedsFactor reports that
+	// the officer's post requires one.
 	FactorURL   string
 	NeedsFactor bool
 
 	by Identity
 }
 
-// Invitation tells whom an invitation is for; ErrUnauthenticated for nobody.
+// Invitation returns the invitation with this secret, or ErrUnauthenticated.
 func (a *Access) Invitation(ctx context.Context, secret string) (Invitation, error) {
 	g, err := a.authenticate(ctx, invitationKind, secret)
 	if err != nil {
@@ -193,11 +197,10 @@ func (a *Access) Invitation(ctx context.Context, secret string) (Invitation, err
 	return Invitation{Identity: who, FactorURL: factorURL(deriveFactor(secret), who), NeedsFactor: needed, by: g.By}, err
 }
 
-// SetPassword uses an invitation up. With a code, the second factor is set up, too; it
-// must be where the post asks for it. Whoever was signed in as this officer is signed in
-// no more. If there was a password before, the officer's tokens end as well: whoever had
-// it may have made them. What is wrong with the password or the code is an ErrInvalid, and
-// can be tried again.
+// SetPassword redeems an invitation. A code also sets up the second factor, and is mandatory
+// if the post requires one. The officer's sessions end. If they had a password before, their
+// tokens end too, because whoever knew it may have created them. A weak password or a wrong
+// code returns ErrInvalid and leaves the invitation valid.
 func (a *Access) SetPassword(ctx context.Context, secret, password, code string) (Identity, error) {
 	in, err := a.Invitation(ctx, secret)
 	if err != nil {
@@ -227,11 +230,10 @@ func (a *Access) SetPassword(ctx context.Context, secret, password, code string)
 	return in.Identity, a.saveAccount(ctx, in.Identity, password, account{Factor: factor, PasswordInfo: PasswordInfo{now, in.by}})
 }
 
-// ChangePassword gives an officer another password, who proves with the present one and the
-// code of their second factor that they could sign in now; in.Login is not regarded. The
-// second factor stays, and so do their tokens. Whoever was signed in as them is signed in no
-// more. What is wrong with a password or the code is an ErrInvalid, and so is the present
-// password as the new one.
+// ChangePassword sets a new password for an officer who proves the current one, and their
+// second factor, as for a sign-in. in.District and in.Login are ignored. Their sessions end;
+// their second factor and tokens remain. It returns ErrInvalid if the credentials are wrong,
+// or if the new password is weak or unchanged.
 func (a *Access) ChangePassword(ctx context.Context, who Identity, in Credentials, password string) error {
 	if err := checkStrength(password); err != nil {
 		return err
@@ -244,7 +246,7 @@ func (a *Access) ChangePassword(ctx context.Context, who Identity, in Credential
 		return err
 	}
 	in.District, in.Login = who.District, cmp.Or(names.Officers[who.Officer].Login, who.Officer)
-	_, by, err := a.verify(ctx, in)
+	_, acc, err := a.verify(ctx, in)
 	if errors.Is(err, ErrUnauthenticated) {
 		return &engine.Error{Kind: engine.ErrInvalid, Message: text("mật khẩu hiện tại hoặc mã xác thực không đúng", "the present password or the code is wrong")}
 	}
@@ -255,34 +257,35 @@ func (a *Access) ChangePassword(ctx context.Context, who Identity, in Credential
 	if err != nil {
 		return err
 	}
-	return a.saveAccount(ctx, who, password, account{Factor: by.Factor, PasswordInfo: PasswordInfo{Since: now}})
+	return a.saveAccount(ctx, who, password, account{Factor: acc.Factor, PasswordInfo: PasswordInfo{Since: now}})
 }
 
-// saveAccount completes and keeps an account, and ends what its officer was let in by.
-func (a *Access) saveAccount(ctx context.Context, who Identity, password string, kept account) (err error) {
-	kept.Passes, kept.Memory, kept.Salt = cost.Passes, cost.Memory, make([]byte, 16)
-	rand.Read(kept.Salt) // never fails
-	if kept.Key, err = a.deriveKey(ctx, &kept, password); err != nil {
+// saveAccount hashes the password into acc and stores it. It ends the officer's invitations
+// and sessions.
+func (a *Access) saveAccount(ctx context.Context, who Identity, password string, acc account) (err error) {
+	acc.Passes, acc.Memory, acc.Salt = cost.Passes, cost.Memory, make([]byte, 16)
+	rand.Read(acc.Salt) // never fails
+	if acc.Key, err = a.deriveKey(ctx, &acc, password); err != nil {
 		return err
 	}
 	theirs := func(g *grant) bool { return g.Officer == who.Officer }
 	if err := a.deleteGrants(ctx, invitationKind, who.District, theirs); err != nil {
 		return err
 	}
-	if err := a.writeNote(ctx, accountKind, who.District, who.Officer, kept); err != nil {
+	if err := a.writeNote(ctx, accountKind, who.District, who.Officer, acc); err != nil {
 		return err
 	}
 	return a.deleteGrants(ctx, sessionKind, who.District, theirs)
 }
 
-// A password has at least so many characters, and at most so many bytes.
+// The bounds on the length of a password.
 const (
 	minPasswordRunes = 12
 	maxPasswordBytes = 1000
 )
 
-// checkStrength says what is wrong with a password: length counts, not what kinds of letters it is
-// made of.
+// checkStrength requires a password of valid length with at least five distinct characters. It
+// has no rules about character classes.
 func checkStrength(password string) error {
 	different := map[rune]bool{}
 	for _, r := range password {

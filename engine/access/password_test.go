@@ -16,7 +16,7 @@ const password = "ngựa đúng pin ghim"
 
 var gam = access.Identity{District: "ward", Officer: "gam"}
 
-// accept has somebody set a password, and returns the secret of their second factor.
+// accept has an officer redeem an invitation, and returns the secret of their second factor.
 func (o *office) accept(officer, code string) []byte {
 	o.Helper()
 	secret, _, err := o.Invite(o.Context(), "ward", officer, gam)
@@ -44,7 +44,7 @@ func (o *office) now() time.Time {
 	return now
 }
 
-// refused wants a sign-in to fail so.
+// refused asserts that a sign-in fails with an error of that kind.
 func (o *office) refused(kind error, in access.Credentials) {
 	o.Helper()
 	if secret, who, err := o.SignIn(o.Context(), in); !errors.Is(err, kind) || secret != "" || who.Officer != "" {
@@ -96,7 +96,7 @@ func TestASessionEndsByItself(t *testing.T) {
 	after(30*time.Minute, idle, access.ErrUnauthenticated)
 	after(0, busy, nil)
 	feed := in()
-	for range 3 { // which nobody looks at
+	for range 3 { // a page left open
 		if _, err := o.PeekSession(t.Context(), feed); err != nil {
 			t.Error(err)
 		}
@@ -111,7 +111,7 @@ func TestASessionEndsByItself(t *testing.T) {
 	after(30*time.Minute, busy, access.ErrUnauthenticated) // a working day
 	old := in()
 	o.accept("binh", "")
-	after(0, old, access.ErrUnauthenticated) // another password
+	after(0, old, access.ErrUnauthenticated) // the password was changed
 }
 
 func TestHeadsNeedASecondFactor(t *testing.T) {
@@ -133,10 +133,10 @@ func TestHeadsNeedASecondFactor(t *testing.T) {
 	if _, _, err := o.SignIn(t.Context(), in); err != nil {
 		t.Error(err)
 	}
-	o.refused(access.ErrUnauthenticated, in) // a code is good once
+	o.refused(access.ErrUnauthenticated, in) // a code is valid only once
 }
 
-// Whoever becomes a head signs in with a password alone no more.
+// An officer who becomes a head can no longer sign in with a password alone.
 func TestAPostBringsASecondFactor(t *testing.T) {
 	o := newOffice(t)
 	o.accept("chi", "")
@@ -150,8 +150,8 @@ func TestAPostBringsASecondFactor(t *testing.T) {
 	o.refused(access.ErrUnauthenticated, access.Credentials{Login: "chi", Password: "another password"})
 }
 
-// Whoever can sign in may have another password. Their second factor stays, and so does what
-// their programs have; a link of an administrator ends that, too, and is told of.
+// Changing a password keeps the second factor and the tokens. An administrator's invitation
+// ends the tokens too, and the officer can see who issued it.
 func TestAPasswordIsChanged(t *testing.T) {
 	o := newOffice(t)
 	an := access.Identity{District: "ward", Officer: "an"}
@@ -210,8 +210,8 @@ func TestGuessingIsSlowedDown(t *testing.T) {
 	for range 5 {
 		o.refused(access.ErrUnauthenticated, nobody)
 	}
-	o.refused(access.ErrTooManyAttempts, nobody) // which tells nothing of who is there
-	for i := range 6 {                           // from as many addresses of one network
+	o.refused(access.ErrTooManyAttempts, nobody) // the same as for a real login
+	for i := range 6 {                           // from different addresses of one network
 		nobody.Login, nobody.Address = "nobody else", fmt.Sprintf("2001:db8::%d", i)
 		if i < 5 {
 			o.refused(access.ErrUnauthenticated, nobody)

@@ -9,39 +9,38 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
-// CaseByReceipt finds the case of whoever has its receipt, by the number and the letters on it.
-// A number that there is not and letters that are another's get one answer, ErrUnauthenticated.
-// from is the address that they come from, by which guessing is slowed down. Whom the
-// receipt names, and who works on the case, is not for them to be shown.
-func (a *Access) CaseByReceipt(ctx context.Context, number, letters, from string) (c engine.Case, err error) {
+// CaseByReceipt returns the case with the number and the code printed on a receipt. An unknown
+// number and a wrong code both return ErrUnauthenticated. from is the client's address, for
+// rate limiting. The caller must not reveal the applicant or the officers of the case.
+func (a *Access) CaseByReceipt(ctx context.Context, number, code, from string) (c engine.Case, err error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
 		return c, err
 	}
-	number, letters = strings.TrimSpace(number), strings.ToUpper(strings.Join(strings.Fields(letters), ""))
-	if len(number) > 100 || len(letters) > 100 {
+	number, code = strings.TrimSpace(number), strings.ToUpper(strings.Join(strings.Fields(code), ""))
+	if len(number) > 100 || len(code) > 100 {
 		return c, errBadReceipt()
 	}
-	tries := map[string]rate{"receipts " + addressKey(from): perAddress, "receipt " + number: perLogin}
-	if !a.limiter.take(now, tries) {
+	rates := map[string]rate{"receipts " + addressKey(from): perAddress, "receipt " + number: perLogin}
+	if !a.limiter.take(now, rates) {
 		return c, errTooManyAttempts()
 	}
-	if c, err = a.checkReceipt(ctx, number, letters); !errors.Is(err, ErrUnauthenticated) {
-		a.limiter.refund(now, tries)
+	if c, err = a.checkReceipt(ctx, number, code); !errors.Is(err, ErrUnauthenticated) {
+		a.limiter.refund(now, rates)
 	}
 	return c, err
 }
 
-func (a *Access) checkReceipt(ctx context.Context, number, letters string) (engine.Case, error) {
+func (a *Access) checkReceipt(ctx context.Context, number, code string) (engine.Case, error) {
 	district, id, err := a.engine.ResolveNumber(ctx, "", number)
-	if errors.Is(err, engine.ErrNotFound) || errors.Is(err, engine.ErrInvalid) { // of none, or of several
+	if errors.Is(err, engine.ErrNotFound) || errors.Is(err, engine.ErrInvalid) { // no case, or several
 		return engine.Case{}, errBadReceipt()
 	}
 	if err != nil {
 		return engine.Case{}, err
 	}
-	right, err := a.engine.ReceiptCode(ctx, district, id)
-	if err == nil && !hmac.Equal([]byte(right), []byte(letters)) {
+	want, err := a.engine.ReceiptCode(ctx, district, id)
+	if err == nil && !hmac.Equal([]byte(want), []byte(code)) {
 		err = errBadReceipt()
 	}
 	if err != nil {

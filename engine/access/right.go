@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// Operation is something that a door of the server offers.
+// Operation is an action that the API or the console offers.
 type Operation string
 
 // The operations.
@@ -42,35 +42,35 @@ const (
 	PasswordReset    Operation = "password.reset"
 )
 
-// Scope is how far a right goes, the shortest first.
+// Scope is the extent of a right. Scopes are ordered from the narrowest to the widest.
 type Scope uint8
 
-// The reaches.
+// The scopes.
 const (
 	Nothing      Scope = iota
-	Own                // what is theirs: their work, their tokens
-	Units              // what is of their units: cases that these have or had; people whom a head leads
-	District           // all of the district in which they are what the column says
-	AllDistricts       // it concerns all of them: whoever is what the column says in each
-	AsProcedure        // there, and only as the procedure of the case allows: the engine decides
-	Everywhere         // it concerns no district
+	Own                // the officer's own work and tokens
+	Units              // cases that their units hold or held; officers whom a head leads
+	District           // the whole district in which they have the post
+	AllDistricts       // affects all districts, so it requires the post in each
+	AsProcedure        // in their district, as far as the case's procedure allows; the engine decides
+	Everywhere         // does not depend on a district
 )
 
-// Right says who may do one operation: officers who do the work of a district, heads of
-// its units, and those who have the role "auditor" or "administrator" there. Somebody
-// who is several of these may do what any of them may.
+// Right gives the scope of one operation for each kind of post: working officers, heads of
+// units, and holders of the roles "auditor" and "administrator". Someone with several posts
+// gets the widest of their scopes.
 type Right struct {
 	Operation Operation
 	Title     i18n.Text
 	Officer   Scope
 	Head      Scope
 	Auditor   Scope
-	// Administrator keeps the register and lets people in; they see no cases.
+	// Administrators maintain the register and manage access. They see no cases.
 	Administrator Scope
 }
 
-// Rights is the whole answer to who may do what. Where somebody is none of the four
-// they may do nothing but what reaches everywhere.
+// Rights is the complete table of permissions. In a district where they have no post, an
+// officer may perform only the operations with scope Everywhere.
 var Rights = []Right{
 	{ProcedureShow, text("Xem thủ tục, phiên bản, nơi áp dụng", "See procedures, their versions, and where they run"), Everywhere, Everywhere, Everywhere, Everywhere},
 	{ProcedureLint, text("Kiểm tra tệp thủ tục", "Check the file of a procedure"), Everywhere, Everywhere, Everywhere, Everywhere},
@@ -98,13 +98,13 @@ var Rights = []Right{
 	{PasswordReset, text("Cấp liên kết đặt mật khẩu", "Give out a link to set a password"), Nothing, Nothing, Nothing, District},
 }
 
-// Target is what an operation is asked about.
+// Target is the object of an operation.
 type Target struct {
-	District string // "" for all there are
-	Officer  string // whose work or token it is; "" whoever asks
+	District string // "" for all districts
+	Officer  string // whose work or token it is; "" for the caller's own
 }
 
-// findRight is the line of an operation; nil for one that there is not.
+// findRight returns the row of Rights for op, or nil.
 func findRight(op Operation) *Right {
 	i := slices.IndexFunc(Rights, func(r Right) bool { return r.Operation == op })
 	if i < 0 {
@@ -113,39 +113,40 @@ func findRight(op Operation) *Right {
 	return &Rights[i]
 }
 
-// Authorise returns nil when somebody may do an operation, and else an ErrDenied that says
-// why not. It lets a move through to the engine, which decides it, and whoever may read
-// some cases in full: [Access.Personal] says whether it is this one.
-func (a *Access) Authorise(ctx context.Context, who Identity, op Operation, of Target) error {
+// Authorise returns nil if who may perform op on target, and otherwise an ErrDenied with the
+// reason, or ErrUnauthenticated for the zero Identity. Two checks are left to the caller's
+// next step: the engine decides whether a move is allowed, and [Access.CanReadPersonal]
+// whether a particular case may be read in full.
+func (a *Access) Authorise(ctx context.Context, who Identity, op Operation, target Target) error {
 	r := findRight(op)
 	switch {
 	case who.Officer == "":
 		return errUnauthenticated()
 	case r == nil:
 		return errDenied(i18n.Text{VI: string(op), EN: string(op)})
-	case (op == TokenNew || op == PasswordReset) && who.Channel == engine.WithToken: // it would outlast its own end
+	case (op == TokenNew || op == PasswordReset) && who.Channel == engine.WithToken: // the result would outlive the token
 		return &engine.Error{Kind: ErrDenied, Message: text("khóa truy cập không cấp được khóa hay liên kết đặt mật khẩu; hãy đăng nhập", "a token gives out no token and no link to set a password; sign in")}
 	case r.Officer == Everywhere:
 		return nil
 	case r.Administrator == AllDistricts:
-		of.District = ""
+		target.District = ""
 	}
-	districts := []string{of.District}
-	if of.District == "" {
+	districts := []string{target.District}
+	if target.District == "" {
 		all, err := a.engine.Districts(ctx)
 		if err != nil {
 			return err
 		}
 		districts = all
 	}
-	allowed, err := a.filterDistricts(ctx, who, r, of.Officer, districts)
+	allowed, err := a.filterDistricts(ctx, who, r, target.Officer, districts)
 	if err == nil && len(allowed) < len(districts) {
 		err = errDenied(r.Title)
 	}
 	return err
 }
 
-// filterDistricts are those of some districts in which somebody has the right of a row.
+// filterDistricts returns the districts in which who has right r for the data of officer.
 func (a *Access) filterDistricts(ctx context.Context, who Identity, r *Right, officer string, districts []string) ([]string, error) {
 	h, err := a.loadHome(ctx, who)
 	if err != nil {
@@ -164,34 +165,35 @@ func (a *Access) filterDistricts(ctx context.Context, who Identity, r *Right, of
 	return all, nil
 }
 
-// CanReadPersonal reports whether somebody may see what lies beside the journal of a case:
-// personal values, reasons and papers.
+// CanReadPersonal reports whether who may see the personal values, reasons and papers of a
+// case.
 func (a *Access) CanReadPersonal(ctx context.Context, who Identity, district, id string) (bool, error) {
 	return a.PersonalChecker(who)(ctx, district, id)
 }
 
-// PersonalChecker is Personal for one person and one question, as [engine.Query] takes it: it looks
-// their posts up once, however many cases there are.
+// PersonalChecker returns CanReadPersonal for one officer, in the form that [engine.Query]
+// takes. The function caches the officer's posts, so use it for one request and from one
+// goroutine.
 func (a *Access) PersonalChecker(who Identity) func(ctx context.Context, district, id string) (bool, error) {
-	reaches := map[string]Scope{}
+	scopes := map[string]Scope{}
 	return func(ctx context.Context, district, id string) (bool, error) {
-		reach, known := reaches[district]
+		scope, known := scopes[district]
 		if !known {
 			p, err := a.postIn(ctx, who, district)
 			if err != nil {
 				return false, err
 			}
-			reach = p.scope(findRight(CasePersonal))
-			reaches[district] = reach
+			scope = p.scope(findRight(CasePersonal))
+			scopes[district] = scope
 		}
-		if reach != Units {
-			return reach >= District, nil
+		if scope != Units {
+			return scope >= District, nil
 		}
 		return a.engine.MayRead(ctx, district, id, who.Officer)
 	}
 }
 
-// AllowedDistricts lists those in which somebody may do an operation.
+// AllowedDistricts returns the districts in which who may perform op.
 func (a *Access) AllowedDistricts(ctx context.Context, who Identity, op Operation) ([]string, error) {
 	all, err := a.engine.Districts(ctx)
 	if r := findRight(op); err == nil && r != nil && who.Officer != "" {
@@ -200,7 +202,7 @@ func (a *Access) AllowedDistricts(ctx context.Context, who Identity, op Operatio
 	return nil, err
 }
 
-// home is the ward that somebody is of.
+// home is an officer with the ward that they belong to.
 type home struct {
 	who  Identity
 	ward string
@@ -213,10 +215,10 @@ func (a *Access) loadHome(ctx context.Context, who Identity) (h home, err error)
 	return h, err
 }
 
-// post is what somebody is in a district.
+// post holds the kinds of post that an officer has in a district.
 type post struct {
 	id                                            string
-	org                                           *organisation.View // nil when they are of another district
+	org                                           *organisation.View // nil if the officer belongs to another ward
 	isOfficer, isHead, isAuditor, isAdministrator bool
 }
 
@@ -231,21 +233,21 @@ func (a *Access) postIn(ctx context.Context, who Identity, district string) (pos
 
 func (a *Access) loadPost(ctx context.Context, h home, district string) (post, error) {
 	who, org := h.who, h.org
-	there, given, err := a.resolveWard(ctx, district)
+	ward, wardOrg, err := a.resolveWard(ctx, district)
 	if errors.Is(err, engine.ErrNotFound) {
 		return post{}, nil
 	}
 	if err != nil {
 		return post{}, err
 	}
-	if there != h.ward {
-		sent := func(role string) bool {
-			return slices.ContainsFunc(given.BoundUnits("", role), func(bound string) bool {
-				of, unit, _ := strings.Cut(bound, ":")
-				return (of == h.ward || slices.Contains(org.Continues(), of)) && org.HasRole(who.Officer, org.CurrentUnit(unit), role)
+	if ward != h.ward {
+		delegated := func(role string) bool {
+			return slices.ContainsFunc(wardOrg.BoundUnits("", role), func(bound string) bool {
+				unitDistrict, unit, _ := strings.Cut(bound, ":")
+				return (unitDistrict == h.ward || slices.Contains(org.Continues(), unitDistrict)) && org.HasRole(who.Officer, org.CurrentUnit(unit), role)
 			})
 		}
-		return post{id: who.Officer, isAuditor: sent(organisation.Auditor), isAdministrator: sent(organisation.Administrator)}, nil
+		return post{id: who.Officer, isAuditor: delegated(organisation.Auditor), isAdministrator: delegated(organisation.Administrator)}, nil
 	}
 	p := post{id: who.Officer, org: org}
 	for _, u := range org.Units() {
@@ -269,8 +271,8 @@ func (a *Access) loadPost(ctx context.Context, h home, district string) (post, e
 	return p, nil
 }
 
-// resolveWard is the district that goes on with the cases of this one, or itself: people have
-// one id in both.
+// resolveWard returns the district that continues district, or district itself, with its
+// organisation. Officers have the same id in both.
 func (a *Access) resolveWard(ctx context.Context, district string) (string, *organisation.View, error) {
 	org, err := a.engine.Organisation(ctx, district)
 	if err != nil || org.ContinuedBy() == "" {
@@ -281,28 +283,28 @@ func (a *Access) resolveWard(ctx context.Context, district string) (string, *org
 	return district, org, err
 }
 
-// scope is how far the post reaches by a row.
+// scope returns the widest scope that r gives to this post.
 func (p *post) scope(r *Right) Scope {
-	reach := Nothing
+	scope := Nothing
 	for _, c := range []struct {
 		is    bool
-		reach Scope
+		scope Scope
 	}{{p.isOfficer, r.Officer}, {p.isHead, r.Head}, {p.isAuditor, r.Auditor}, {p.isAdministrator, r.Administrator}} {
 		if c.is {
-			reach = max(reach, c.reach)
+			scope = max(scope, c.scope)
 		}
 	}
-	return reach
+	return scope
 }
 
-// allows reports whether the post gives the right of a row, about an officer.
+// allows reports whether the post has right r for the data of officer.
 func (p *post) allows(r *Right, officer string) bool {
-	reach := p.scope(r)
+	scope := p.scope(r)
 	own := p.org != nil && (officer == "" || officer == p.id)
-	return reach >= District || reach >= Own && own || reach == Units && p.leads(officer)
+	return scope >= District || scope >= Own && own || scope == Units && p.leads(officer)
 }
 
-// leads reports whether they head a unit of an officer, or one above it.
+// leads reports whether the post's holder heads a unit of officer, or a unit above one.
 func (p *post) leads(officer string) bool {
 	if p.org == nil {
 		return false
@@ -310,8 +312,8 @@ func (p *post) leads(officer string) bool {
 	units := p.org.Units()
 	return slices.ContainsFunc(units, func(u organisation.Unit) bool {
 		in := u.Head == officer || slices.ContainsFunc(u.Officers, func(o organisation.Officer) bool { return o.ID == officer })
-		return in && (u.Head == p.id || slices.ContainsFunc(units, func(over organisation.Unit) bool {
-			return over.Head == p.id && p.org.IsAbove(over.ID, u.ID)
+		return in && (u.Head == p.id || slices.ContainsFunc(units, func(above organisation.Unit) bool {
+			return above.Head == p.id && p.org.IsAbove(above.ID, u.ID)
 		}))
 	})
 }

@@ -8,17 +8,17 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
-// AuthenticateSession tells who a browser asks for by the secret in its cookie; ErrUnauthenticated for
-// nobody. Each request keeps the session from ending by idleness.
+// AuthenticateSession returns the officer of a session cookie, or ErrUnauthenticated. Each
+// call postpones the idle timeout.
 func (a *Access) AuthenticateSession(ctx context.Context, secret string) (Identity, error) {
 	who, seen, err := a.loadSession(ctx, secret)
 	if err != nil {
 		return Identity{}, err
 	}
 	now, err := a.engine.Now(ctx)
-	if err == nil && now.Sub(seen.Created) > a.config.Idle/8 { // not a write for each request
-		// A sign of life is a note of its own: written while somebody signs out, it does
-		// not bring the session back.
+	if err == nil && now.Sub(seen.Created) > a.config.Idle/8 { // avoid a write on every request
+		// Activity is a separate note, so that a write racing with a sign-out cannot
+		// revive the session.
 		_, err = a.saveGrant(ctx, seenKind, seen, a.config.Idle)
 	}
 	if err != nil {
@@ -27,14 +27,14 @@ func (a *Access) AuthenticateSession(ctx context.Context, secret string) (Identi
 	return who, nil
 }
 
-// PeekSession is Session for what a browser sends by itself, with nobody in front of it:
-// the session ends when it would have ended without the request.
+// PeekSession is AuthenticateSession for requests that a page sends by itself. It does not
+// postpone the idle timeout.
 func (a *Access) PeekSession(ctx context.Context, secret string) (Identity, error) {
 	who, _, err := a.loadSession(ctx, secret)
 	return who, err
 }
 
-// loadSession finds a session that goes on, with its last sign of life.
+// loadSession returns the officer of a live session, and its last activity.
 func (a *Access) loadSession(ctx context.Context, secret string) (who Identity, seen grant, err error) {
 	g, err := a.authenticate(ctx, sessionKind, secret)
 	if err == nil {
@@ -44,7 +44,7 @@ func (a *Access) loadSession(ctx context.Context, secret string) (who Identity, 
 		return who, seen, err
 	}
 	who = Identity{District: g.district, Officer: g.Officer, Channel: engine.SignedIn}
-	if g.PasswordOnly { // they may have been given a higher post since
+	if g.PasswordOnly { // the officer may have gained a post that needs a second factor
 		if needs, err := a.needsFactor(ctx, who); err != nil || needs {
 			return Identity{}, seen, cmp.Or(err, errUnauthenticated())
 		}
@@ -52,8 +52,8 @@ func (a *Access) loadSession(ctx context.Context, secret string) (who Identity, 
 	return who, seen, nil
 }
 
-// StartSession signs in an officer whom somebody else has proven: an identity provider, or
-// nobody at all in a demonstration. It returns the secret for their cookie.
+// StartSession starts a session without checking credentials, and returns the secret for its
+// cookie. It is for officers whom an identity provider has authenticated, and for the demo.
 func (a *Access) StartSession(ctx context.Context, district, officer string) (secret string, who Identity, err error) {
 	return a.startSession(ctx, district, officer, false)
 }
@@ -72,7 +72,7 @@ func (a *Access) startSession(ctx context.Context, district, officer string, pas
 	return secret, Identity{District: district, Officer: officer, Channel: engine.SignedIn}, nil
 }
 
-// SignOut ends a session. One that has ended already is no error.
+// SignOut ends a session. It is not an error if the session has already ended.
 func (a *Access) SignOut(ctx context.Context, secret string) error {
 	g, err := a.authenticate(ctx, sessionKind, secret)
 	if errors.Is(err, ErrUnauthenticated) {

@@ -10,27 +10,26 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Token is what a program signs in with on behalf of an officer. Its secret is told
-// once, when it is made, and kept nowhere.
+// Token lets a program act as an officer. Its secret is returned once, on creation, and is
+// never stored.
 type Token struct {
-	// ID tells it from the others of the district; it says nothing about the secret.
+	// ID identifies the token within its district. It reveals nothing about the secret.
 	ID       string
 	District string
 	Officer  string
 	Created  time.Time
-	Expires  time.Time // from then on it is worth nothing
+	Expires  time.Time // the first instant at which it is invalid
 }
 
-// idLength is how many digits of a hash tell a token from others.
+// idLength is the number of hex digits of the hash that form a token's id.
 const idLength = 12
 
 func (g *grant) token() Token {
 	return Token{ID: g.name[:idLength], District: g.district, Officer: g.Officer, Created: g.Created, Expires: g.Expires}
 }
 
-// NewToken makes a token for an officer of a district and returns its secret, which
-// nobody can be told again. It is good for life, or until it is revoked or the officer
-// has no post any more.
+// NewToken creates a token for an officer and returns its secret, which cannot be retrieved
+// later. The token is valid for life, unless it is revoked or the officer loses their post.
 func (a *Access) NewToken(ctx context.Context, district, officer string, life time.Duration) (secret string, t Token, err error) {
 	if life <= 0 {
 		return "", t, &engine.Error{Kind: engine.ErrInvalid, Message: text("khóa truy cập phải có thời hạn", "a token must last for some time")}
@@ -42,42 +41,41 @@ func (a *Access) NewToken(ctx context.Context, district, officer string, life ti
 	return secret, g.token(), nil
 }
 
-// Tokens lists the tokens of a district, or of all for "", that are good; the oldest
+// Tokens returns the unexpired tokens of a district, or of all districts for "", the oldest
 // first.
 func (a *Access) Tokens(ctx context.Context, district string) ([]Token, error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {
 		return nil, err
 	}
-	kept, err := a.listGrants(ctx, tokenKind, district)
+	grants, err := a.listGrants(ctx, tokenKind, district)
 	if err != nil {
 		return nil, err
 	}
 	var all []Token
-	for i := range kept {
-		if now.Before(kept[i].Expires) {
-			all = append(all, kept[i].token())
+	for i := range grants {
+		if now.Before(grants[i].Expires) {
+			all = append(all, grants[i].token())
 		}
 	}
 	slices.SortFunc(all, func(x, y Token) int { return cmp.Or(x.Created.Compare(y.Created), cmp.Compare(x.ID, y.ID)) })
 	return all, nil
 }
 
-// RevokeToken ends a token of a district, or of any for "", at once and for every node.
+// RevokeToken ends a token at once on every node. An empty district searches all.
 func (a *Access) RevokeToken(ctx context.Context, district, id string) error {
-	kept, err := a.listGrants(ctx, tokenKind, district)
+	grants, err := a.listGrants(ctx, tokenKind, district)
 	if err != nil {
 		return err
 	}
-	i := slices.IndexFunc(kept, func(g grant) bool { return g.name[:idLength] == id })
+	i := slices.IndexFunc(grants, func(g grant) bool { return g.name[:idLength] == id })
 	if i < 0 {
 		return &engine.Error{Kind: engine.ErrNotFound, Message: text("không có khóa truy cập mang mã ấy", "there is no token of that id"), Hint: text("xem token list", "see token list")}
 	}
-	return a.notes.PutNotes(ctx, kept[i].district, []store.Note{{Kind: tokenKind, Name: kept[i].name}})
+	return a.notes.PutNotes(ctx, grants[i].district, []store.Note{{Kind: tokenKind, Name: grants[i].name}})
 }
 
-// AuthenticateToken tells who a program asks for by what it sends as "Authorization: Bearer";
-// ErrUnauthenticated for nobody.
+// AuthenticateToken returns the officer of a bearer token, or ErrUnauthenticated.
 func (a *Access) AuthenticateToken(ctx context.Context, secret string) (Identity, error) {
 	g, err := a.authenticate(ctx, tokenKind, secret)
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 
 const day = 24 * time.Hour
 
-// unknown wants one answer, whatever is wrong with a secret.
+// unknown asserts that a bad secret gets the one generic error.
 func (o *office) unknown(why, secret string) {
 	o.Helper()
 	who, err := o.AuthenticateToken(o.Context(), secret)
@@ -53,7 +53,7 @@ func TestATokenEndsWithItsOfficersPostOrWhenRevoked(t *testing.T) {
 	must(t, err)
 	chi, _, err := o.NewToken(t.Context(), "ward", "chi", day)
 	must(t, err)
-	other, err := access.New(o.engine, access.Config{}) // of another node
+	other, err := access.New(o.engine, access.Config{}) // as on another node
 	must(t, err)
 	if err := other.RevokeToken(t.Context(), "province", made.ID); !errors.Is(err, engine.ErrNotFound) {
 		t.Error("revoked from another district:", err)

@@ -12,13 +12,12 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Tokens are what programs sign in with.
+// Tokens is a list of API tokens.
 type Tokens struct {
 	Tokens []Token `json:"tokens"`
 }
 
-// Token lets a program ask and act as an officer. Secret is what the program sends, told
-// once: when the token is made.
+// Token lets a program act as an officer. Secret is set only once, when the token is created.
 type Token struct {
 	ID            string    `json:"id"`
 	District      string    `json:"district"`
@@ -30,7 +29,7 @@ type Token struct {
 	Secret        string    `json:"secret,omitempty"`
 }
 
-// ShowToken shows a token.
+// ShowToken returns the document of t, with the names of its district and officer.
 func ShowToken(ctx context.Context, eng *engine.Engine, lang i18n.Lang, t access.Token) (Token, error) {
 	names, err := eng.Names(ctx, t.District)
 	if err != nil {
@@ -39,7 +38,7 @@ func ShowToken(ctx context.Context, eng *engine.Engine, lang i18n.Lang, t access
 	return Token{ID: t.ID, District: t.District, DistrictTitle: names.District.In(lang), Officer: t.Officer, Name: names.Officer(t.Officer), Made: t.Created, Until: t.Expires}, nil
 }
 
-// ShowTokens lists the tokens of a district, or of all for "", that are good.
+// ShowTokens returns the unexpired tokens of a district, or of all districts for "".
 func ShowTokens(ctx context.Context, eng *engine.Engine, lang i18n.Lang, a *access.Access, district string) (Tokens, error) {
 	v := Tokens{Tokens: []Token{}}
 	all, err := a.Tokens(ctx, district)
@@ -56,10 +55,10 @@ func ShowTokens(ctx context.Context, eng *engine.Engine, lang i18n.Lang, a *acce
 	return v, nil
 }
 
-// Text writes the secret alone, so that a script can take it as it is.
+// Text returns only the secret, so that a script can use the output as it is.
 func (t Token) Text(i18n.Lang) string { return t.Secret + "\n" }
 
-// Text writes a token a line.
+// Text returns a table with one row per token.
 func (v Tokens) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	if len(v.Tokens) == 0 {
@@ -82,27 +81,27 @@ type Invitation struct {
 	Address  string    `json:"address"`
 }
 
-// NewInvitation shows an invitation to a page of the server at an address.
+// NewInvitation returns an invitation that links to the password page of server.
 func NewInvitation(district, officer, server, secret string, until time.Time) Invitation {
 	return Invitation{District: district, Officer: officer, Until: until, Address: strings.TrimSuffix(server, "/") + "/password?invitation=" + url.QueryEscape(secret)}
 }
 
-// Text writes the address alone, so that it can be sent on as it is.
+// Text returns only the link, so that it can be forwarded as it is.
 func (v Invitation) Text(i18n.Lang) string { return v.Address + "\n" }
 
-// Rights is who may do what: a line for each operation that the server offers.
+// Rights is the table of permissions, with one row per operation of the server.
 type Rights struct {
 	Rights []Right `json:"rights"`
 }
 
-// The roles that are no procedure's.
+// These two roles belong to the district, not to a procedure.
 var (
 	auditor       = i18n.Text{VI: "Người kiểm tra", EN: "Auditor"}
 	administrator = i18n.Text{VI: "Quản trị viên", EN: "Administrator"}
 )
 
-// Right says how far an operation is open to whom: "none", "own", "units", "district",
-// "all districts", "procedure" (as the procedure of the case says) or "everywhere".
+// Right gives the scope of an operation for each kind of post: "none", "own", "units",
+// "district", "districts", "procedure" (the case's procedure decides) or "everywhere".
 type Right struct {
 	Operation     string `json:"operation"`
 	Title         string `json:"title"`
@@ -112,10 +111,10 @@ type Right struct {
 	Administrator string `json:"administrator"`
 }
 
-// scopes are the names of reaches in documents, and their words.
+// scopes holds the JSON name and the label of each scope.
 var scopes = map[access.Scope]struct {
-	name string
-	says i18n.Text
+	name  string
+	label i18n.Text
 }{
 	access.Nothing:      {"none", i18n.Text{VI: "–", EN: "–"}},
 	access.Own:          {"own", i18n.Text{VI: "của mình", EN: "their own"}},
@@ -126,7 +125,7 @@ var scopes = map[access.Scope]struct {
 	access.Everywhere:   {"everywhere", i18n.Text{VI: "có", EN: "yes"}},
 }
 
-// NewRights shows the table by which the server lets people ask and act.
+// NewRights returns [access.Rights] as a document.
 func NewRights(lang i18n.Lang) Rights {
 	var v Rights
 	for _, r := range access.Rights {
@@ -138,16 +137,16 @@ func NewRights(lang i18n.Lang) Rights {
 	return v
 }
 
-// Text writes the table.
+// Text returns the table, with a note on where rights apply.
 func (v Rights) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	words := map[string]string{}
+	labels := map[string]string{}
 	for _, r := range scopes {
-		words[r.name] = r.says.In(lang)
+		labels[r.name] = r.label.In(lang)
 	}
 	rows := Table{{"", p.Say("Công chức", "Officer"), p.Say("Người đứng đầu đơn vị", "Head of a unit"), auditor.In(lang), administrator.In(lang)}}
 	for _, r := range v.Rights {
-		rows.Row(r.Title, words[r.Officer], words[r.Head], words[r.Auditor], words[r.Administrator])
+		rows.Row(r.Title, labels[r.Officer], labels[r.Head], labels[r.Auditor], labels[r.Administrator])
 	}
 	p.Table("", len(rows[0]), rows...)
 	p.Line("")
@@ -156,23 +155,22 @@ func (v Rights) Text(lang i18n.Lang) string {
 	return p.String()
 }
 
-// PersonalValues are the personal values that lie beside the journal of a case. Those
-// that were erased are not there.
+// PersonalValues holds the personal values of a case, except those that were erased.
 type PersonalValues struct {
 	Number string          `json:"number"`
 	ID     string          `json:"id"`
 	Values []PersonalValue `json:"values"`
 }
 
-// PersonalValue is one of them, the last that was given.
+// PersonalValue is the latest value of a personal field.
 type PersonalValue struct {
 	Name  string `json:"name"`
 	Title string `json:"title"`
 	Value string `json:"value"`
 }
 
-// ShowPersonalValues asks the engine for the personal values of a case. Whether the reader may
-// see them is for the caller to ask.
+// ShowPersonalValues returns the personal values of a case. The caller must check that the
+// user may read them.
 func ShowPersonalValues(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district, id string) (v PersonalValues, err error) {
 	c, err := eng.Case(ctx, district, id)
 	if err != nil {
@@ -183,16 +181,16 @@ func ShowPersonalValues(ctx context.Context, eng *engine.Engine, lang i18n.Lang,
 	if err != nil {
 		return v, err
 	}
-	words, err := eng.Labels(ctx, c.Identity)
+	labels, err := eng.Labels(ctx, c.Identity)
 	for name, value := range sortedByKey(values) {
-		if name != engine.Reason { // the journal tells reasons, each with its entry
-			v.Values = append(v.Values, PersonalValue{name, words.Data[name].In(lang), cmp.Or(words.Choices[name][value].In(lang), value)})
+		if name != engine.Reason { // reasons are shown in the journal, with their entries
+			v.Values = append(v.Values, PersonalValue{name, labels.Data[name].In(lang), cmp.Or(labels.Choices[name][value].In(lang), value)})
 		}
 	}
 	return v, err
 }
 
-// Text has a line for each value.
+// Text returns one line per value.
 func (v PersonalValues) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	var rows [][]string

@@ -8,17 +8,17 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Answer is what a command did: its entry, and the case as it stood then.
+// Answer is the result of a command: its entry, and the case right after it.
 type Answer struct {
 	Case
 	Command  string `json:"command"`
 	Replayed bool   `json:"replayed"`
 	Entry    Entry  `json:"entry"`
-	// Notice is what whoever gave the command has to know besides; null: nothing.
+	// Notice is a warning for the sender of the command, or null.
 	Notice *string `json:"notice"`
 }
 
-// ShowAnswer shows an answer of the engine.
+// ShowAnswer returns the document of the engine's answer to a command.
 func ShowAnswer(ctx context.Context, eng *engine.Engine, lang i18n.Lang, a *engine.Answer) (Answer, error) {
 	c, err := eng.CaseAfter(ctx, *a)
 	if err != nil {
@@ -32,7 +32,7 @@ func ShowAnswer(ctx context.Context, eng *engine.Engine, lang i18n.Lang, a *engi
 	return v, err
 }
 
-// Text says what the command did.
+// Text confirms the command and summarises the case.
 func (a Answer) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	head := p.Say("Đã ghi", "Recorded")
@@ -47,26 +47,26 @@ func (a Answer) Text(lang i18n.Lang) string {
 	return p.String()
 }
 
-// Refusal is a command that was not accepted, and what would be.
+// Refusal is the result of a command that was refused.
 type Refusal struct {
 	Error RefusalDetail `json:"error"`
 }
 
-// RefusalDetail says why something is not possible, and what would be.
+// RefusalDetail explains why a command is not possible, and lists the events that are.
 type RefusalDetail struct {
 	Code    casefile.Code `json:"code"`
 	Reason  string        `json:"reason"`
 	Names   []string      `json:"names,omitempty"`
 	Allowed []string      `json:"allowed,omitempty"` // events possible now
-	Since   []Entry       `json:"since,omitempty"`   // what changed, if that is why
+	Since   []Entry       `json:"since,omitempty"`   // the entries that overtook the command, if any
 }
 
 func newRefusalDetail(r *casefile.Refusal, lang i18n.Lang) RefusalDetail {
 	return RefusalDetail{Code: r.Code, Reason: r.Reason.In(lang), Names: r.Names, Allowed: r.Allowed}
 }
 
-// ShowRefusal shows a refusal of the engine. Entries whose procedure cannot be
-// read bear the names of the file in place of titles.
+// ShowRefusal returns the document of a refusal. If titles cannot be read, its entries use the
+// names from the procedure file.
 func ShowRefusal(ctx context.Context, eng *engine.Engine, lang i18n.Lang, r *engine.RefusedError) (v Refusal) {
 	v.Error = newRefusalDetail(r.Refusal, lang)
 	if len(r.Since) == 0 {
@@ -74,7 +74,7 @@ func ShowRefusal(ctx context.Context, eng *engine.Engine, lang i18n.Lang, r *eng
 	}
 	n := Names{People: &engine.Names{}}
 	if c, err := eng.Case(ctx, r.District, r.Case); err == nil {
-		n, _ = FetchNames(ctx, eng, &c) // the refusal is what was asked for
+		n, _ = FetchNames(ctx, eng, &c) // a failure must not hide the refusal
 	}
 	for i := range r.Since {
 		v.Error.Since = append(v.Error.Since, newEntry(&r.Since[i], n, lang))
@@ -82,13 +82,13 @@ func ShowRefusal(ctx context.Context, eng *engine.Engine, lang i18n.Lang, r *eng
 	return v
 }
 
-// ReceivedPaper is a document that was sent and not handed in yet. Document is what a command
-// carries; whoever has it can hand the paper in.
+// ReceivedPaper is an uploaded file that no command has handed in yet. Document is the id to
+// put in a command; anyone who has it can hand the paper in.
 type ReceivedPaper struct {
 	Document string `json:"document"`
 	Type     string `json:"type"`
 	Size     int64  `json:"size"`
 }
 
-// Text is what a command carries.
+// Text returns only the id.
 func (r ReceivedPaper) Text(i18n.Lang) string { return r.Document + "\n" }

@@ -9,36 +9,35 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// AsOf says what an answer rests on: how things stood at an instant, as the logs of the
-// districts tell it up to these positions.
+// AsOf states the basis of a document: an instant, and the positions up to which the district
+// logs were read.
 type AsOf struct {
 	At        time.Time        `json:"at"`
 	Positions map[string]int64 `json:"positions"` // by district
-	// ForAudit: the database is a copy for an audit, without personal values, reasons and
-	// documents.
+	// ForAudit reports that the database is an audit copy, which lacks personal values,
+	// reasons and papers.
 	ForAudit bool `json:"for_audit,omitempty"`
 }
 
-// fetchAsOf asks the engine what its answers rest on. Of a named district only its own log
-// counts.
+// fetchAsOf returns the engine's current position, limited to district if it is a known one.
 func fetchAsOf(ctx context.Context, eng *engine.Engine, district string) (AsOf, error) {
 	s, err := eng.Status(ctx)
-	if _, there := s.Positions[district]; there {
+	if _, ok := s.Positions[district]; ok {
 		s.Positions = map[string]int64{district: s.Positions[district]}
 	}
 	return AsOf(s), err
 }
 
-// Text says it in a line.
+// Text returns one line, and a second one for an audit copy.
 func (a AsOf) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	last := int64(0) // of all logs: they only grow, so the sum says how far each of them is read
+	total := int64(0) // logs only grow, so the sum of their positions identifies the state
 	for _, position := range a.Positions {
-		last += position
+		total += position
 	}
-	logs := fmt.Sprintf(p.Say("nhật ký đến mục %d", "log up to entry %d"), last)
+	logs := fmt.Sprintf(p.Say("nhật ký đến mục %d", "log up to entry %d"), total)
 	if n := len(a.Positions); n != 1 {
-		logs = fmt.Sprintf(p.Say("nhật ký của %d địa phương, %d mục", "logs of %d districts, %d entries"), n, last)
+		logs = fmt.Sprintf(p.Say("nhật ký của %d địa phương, %d mục", "logs of %d districts, %d entries"), n, total)
 	}
 	p.Line("%s %s (%s)", p.Say("Tính đến", "As of"), formatAsOf(a.At), logs)
 	if a.ForAudit {

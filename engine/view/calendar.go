@@ -13,19 +13,19 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// WorkingTime is the working time between two instants: the open minutes in [From,
-// To), and the open days after the date of From, up to that of To.
+// WorkingTime is the working time between two instants: the open minutes in [From, To), and
+// the open days after the date of From up to and including the date of To.
 type WorkingTime struct {
 	From        time.Time `json:"from"`
 	To          time.Time `json:"to"`
-	OpenMinutes int64     `json:"open_minutes"` // whole ones
+	OpenMinutes int64     `json:"open_minutes"` // rounded down
 	OpenTime    string    `json:"open_time"`    // exact: "7h30m0.5s"
 	OpenDays    int       `json:"open_days"`
 	Calendar    string    `json:"calendar"`
 	Provisional bool      `json:"provisional"`
 }
 
-// NewWorkingTime counts between two instants as people type them.
+// NewWorkingTime counts the working time between two instants typed by a user.
 func NewWorkingTime(c *calendar.Calendar, from, to string) (b WorkingTime, err error) {
 	if b.From, err = ParseInstant(from, c.Offset()); err != nil {
 		return b, err
@@ -53,7 +53,7 @@ func NewWorkingTime(c *calendar.Calendar, from, to string) (b WorkingTime, err e
 	return b, nil
 }
 
-// Text says it for scripts, too: a name, a colon and a number.
+// Text starts with "name: number" lines that scripts can parse.
 func (b WorkingTime) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line("open_minutes: %d\nopen_days: %d", b.OpenMinutes, b.OpenDays)
@@ -64,18 +64,17 @@ func (b WorkingTime) Text(lang i18n.Lang) string {
 	return p.String()
 }
 
-// Due is when a limit is due, and why. Due is null while an open pause keeps the
-// count from filling.
+// Due is a due instant with its proof. The instant is null while an open pause stops the
+// count.
 type Due struct {
 	Due     *time.Time      `json:"due"`
 	Expires *time.Time      `json:"expires"`
 	Proof   *calendar.Proof `json:"proof"`
 }
 
-// newDue shows a proof.
 func newDue(p calendar.Proof) Due { return Due{Due: p.Due, Expires: p.Expires, Proof: &p} }
 
-// Text is the proof, day by day.
+// Text returns the proof, day by day.
 func (d Due) Text(lang i18n.Lang) string { return d.Proof.Text(lang) }
 
 // Year is one year of a calendar.
@@ -91,17 +90,17 @@ type Year struct {
 	Worked      []calendar.WorkedDay `json:"worked"`
 	Source      []string             `json:"source"`
 
-	days calendar.Year // day by day
+	days calendar.Year // for the grid of Text
 }
 
-// Month counts a month.
+// Month holds the totals of one month.
 type Month struct {
 	Month       int `json:"month"`
 	WorkingDays int `json:"working_days"`
 	OpenMinutes int `json:"open_minutes"`
 }
 
-// NewYear shows a year of a calendar.
+// NewYear returns the document of year y of calendar c.
 func NewYear(c *calendar.Calendar, y calendar.Year) Year {
 	d := c.Data()
 	return Year{
@@ -114,8 +113,8 @@ func NewYear(c *calendar.Calendar, y calendar.Year) Year {
 // monthWidth is the width of one month of the grid: 7 days of 4 columns.
 const monthWidth = 28
 
-// Text is a page to pin to the wall: three months beside each other, then the
-// closures by name, the swapped days and the hours.
+// Text returns a wall calendar with three months per row, followed by the closures, the
+// swapped days and the opening hours.
 func (y Year) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line(p.Say("NĂM %d: %d ngày làm việc", "%d: %d working days"), y.Year, y.WorkingDays)
@@ -150,7 +149,7 @@ func seasonNote(s calendar.Sessions) string {
 	return textIf(season != "", " ("+season+")")
 }
 
-// monthLines draws one month: a title, the days of the week, six weeks.
+// monthLines returns the eight lines of one month: title, weekdays and six weeks.
 func (p *Printer) monthLines(m calendar.YearMonth) []string {
 	title := p.Say(fmt.Sprintf("Tháng %d (%d ngày)", m.Month, m.WorkingDays), fmt.Sprintf("%s (%d days)", m.Month, m.WorkingDays))
 	lines := []string{title, p.Say(" T2  T3  T4  T5  T6  T7  CN", " Mo  Tu  We  Th  Fr  Sa  Su")}
@@ -176,8 +175,7 @@ func (p *Printer) monthLines(m calendar.YearMonth) []string {
 	return lines
 }
 
-// writeClosures lists closures, those of one name on dates that follow each
-// other as one.
+// writeClosures lists closures, merging equal ones on consecutive dates into a range.
 func (p *Printer) writeClosures(closures []calendar.Closure) {
 	for len(closures) > 0 {
 		first, n := closures[0], 1
@@ -195,7 +193,7 @@ func sameClosure(a, b calendar.Closure) bool {
 	return a.Title == b.Title && slices.Equal(a.Hours, b.Hours)
 }
 
-// weekdayDate writes a date with its day of the week, without the year.
+// weekdayDate formats a date with its short weekday and without the year.
 func (p *Printer) weekdayDate(d calendar.Date) string {
 	_, month, day := d.Civil()
 	return i18n.Textf("%s %02d/%02d", "%s %02d %.3s", i18n.ShortWeekday(d.Weekday()), day, month).In(p.Lang)

@@ -10,9 +10,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Case is a case as lists show it.
+// Case is the summary of a case, as lists show it.
 type Case struct {
-	Number        string          `json:"number"` // what people call it
+	Number        string          `json:"number"` // the public case number
 	ID            string          `json:"id"`
 	Procedure     string          `json:"procedure"`
 	Version       int             `json:"version"`
@@ -27,8 +27,8 @@ type Case struct {
 	Duty          *string         `json:"duty"`
 	Due           *time.Time      `json:"due"`
 	Target        *time.Time      `json:"target"`
-	Earliest      *time.Time      `json:"earliest"`    // the first date that runs, of any limit
-	EarliestOf    *string         `json:"earliest_of"` // visit, or the clock
+	Earliest      *time.Time      `json:"earliest"`    // the first date of any running limit
+	EarliestOf    *string         `json:"earliest_of"` // "visit", or the name of a clock
 	Wait          *string         `json:"wait"`
 	WaitsFor      *string         `json:"waits_for"`
 	Overdue       bool            `json:"overdue"`
@@ -36,32 +36,32 @@ type Case struct {
 	Seq           int64           `json:"seq"`
 	At            time.Time       `json:"at"`
 	Opened        time.Time       `json:"opened"`
-	Received      *time.Time      `json:"received"` // by the first of the cases it follows; null where no list says
-	AgeDays       int             `json:"age_days"` // since then
+	Received      *time.Time      `json:"received"` // when the first case in its Follows chain was received; null if no list says
+	AgeDays       int             `json:"age_days"` // since Received
 	Offset        calendar.Offset `json:"offset"`   // of local time
 	Follows       *string         `json:"follows"`
 	Parent        *string         `json:"parent"`
-	Watched       *Watched        `json:"watched"` // null for our own cases
+	Watched       *Watched        `json:"watched"` // null unless it is a dossier of an official system
 
-	deadline string // what deadline says
+	deadline string // see describeDeadline
 }
 
-// Holder is who has a case. Officer is null until somebody claims it.
+// Holder is the unit, role and officer that hold a case. Officer is null until the case is
+// claimed.
 type Holder struct {
 	Unit      string  `json:"unit"`
 	UnitTitle string  `json:"unit_title,omitempty"`
 	Role      string  `json:"role"`
 	RoleTitle string  `json:"role_title,omitempty"`
 	Officer   *string `json:"officer"`
-	// OfficerName is how they are called, left out where nobody knows.
+	// OfficerName is omitted if the name is unknown.
 	OfficerName string `json:"officer_name,omitempty"`
-	// Vacant: nobody in the unit has the role. Back is when the officer returns
-	// from leave, null while they are there.
+	// Vacant reports that nobody in the unit has the role. Back is when the officer returns
+	// from leave, or null if they are not on leave.
 	Vacant bool       `json:"vacant"`
 	Back   *time.Time `json:"back"`
 }
 
-// newCase shows a case in one language.
 func newCase(c *engine.Case, lang i18n.Lang) Case {
 	v := Case{
 		Number: c.Number, ID: c.ID, Procedure: c.Procedure, Version: c.Version, Title: c.Title.In(lang), District: c.District, DistrictTitle: c.DistrictTitle.In(lang),
@@ -86,15 +86,15 @@ func (c *Case) holderCell() string {
 	return c.Holder.label()
 }
 
-// label is the officer with their unit, or the unit alone.
+// label returns the officer with their unit, or the unit alone.
 func (h *Holder) label() string {
 	return holderLabel(cmp.Or(h.UnitTitle, h.Unit), h.officerLabel())
 }
 
-// officerLabel is who has claimed the case, by name if it is known.
+// officerLabel returns the officer's name, their id if the name is unknown, or "".
 func (h *Holder) officerLabel() string { return cmp.Or(h.OfficerName, deref(h.Officer)) }
 
-// absenceNote says that nobody can act: the desk is vacant, or its officer is away.
+// absenceNote returns a suffix if the role is vacant or the officer is on leave.
 func (c *Case) absenceNote(p *Printer) string {
 	switch {
 	case c.Holder == nil:
@@ -106,9 +106,9 @@ func (c *Case) absenceNote(p *Printer) string {
 	return ""
 }
 
-// describeDeadline is the date to work to, with the name of its limit unless that is the step's,
-// or "". Behind a date that the district set itself comes the one from which an office is
-// late.
+// describeDeadline formats the earliest running date, or returns "". It names the limit unless
+// that is the visit's. A district's own tighter date is followed by the date from which the
+// office counts as late.
 func describeDeadline(c *engine.Case, lang i18n.Lang) string {
 	if c.Earliest.IsZero() {
 		return ""
@@ -126,7 +126,7 @@ func describeDeadline(c *engine.Case, lang i18n.Lang) string {
 	return date(c.Earliest, c.EarliestOf, p.Say("địa phương", "district")) + ", " + date(c.Limit, c.LimitOf)
 }
 
-// dueCell says by when, or why there is no such instant, in a few words.
+// dueCell returns the deadline of c for a table, or the reason why it has none.
 func (p *Printer) dueCell(c *Case) string {
 	late := textIf(c.Overdue, p.Say(" QUÁ HẠN", " OVERDUE"))
 	switch {
@@ -142,7 +142,7 @@ func (p *Printer) dueCell(c *Case) string {
 	return p.Say("không quy định thời hạn", "no due") + late
 }
 
-// summaryRows says who holds the case, what they owe, and by when.
+// summaryRows returns the rows for the holder, the duty and the deadline, or for the outcome.
 func (c *Case) summaryRows(p *Printer) (rows [][]string) {
 	row := func(vi, en, text string) { rows = append(rows, []string{p.Say(vi, en) + ":", text}) }
 	if c.Outcome != nil {
@@ -155,20 +155,20 @@ func (c *Case) summaryRows(p *Printer) (rows [][]string) {
 	if c.Watched != nil {
 		row("Người xử lý", "Holder", c.holderCell())
 	} else {
-		who := c.Holder.UnitTitle + " (" + c.Holder.RoleTitle + ")"
+		holder := c.Holder.UnitTitle + " (" + c.Holder.RoleTitle + ")"
 		if c.Holder.Officer == nil {
-			who += p.Say(", chưa phân công", ", not claimed")
+			holder += p.Say(", chưa phân công", ", not claimed")
 		} else {
-			who = c.Holder.officerLabel() + ", " + who
+			holder = c.Holder.officerLabel() + ", " + holder
 		}
-		row("Người xử lý", "Holder", who+c.absenceNote(p))
+		row("Người xử lý", "Holder", holder+c.absenceNote(p))
 		row("Việc", "Duty", deref(c.Duty))
 	}
 	row("Hạn", "Due", cmp.Or(c.deadline, deref(c.Wait))+textIf(c.Overdue, p.Say(" — QUÁ HẠN", " — OVERDUE")))
 	return rows
 }
 
-// holderLabel is an officer with their unit, or whichever of them is known.
+// holderLabel returns "officer (unit)", or whichever of the two is known.
 func holderLabel(unit, officer string) string {
 	if officer == "" || unit == "" {
 		return unit + officer

@@ -13,41 +13,40 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// CaseDetail is a case with everything about it.
+// CaseDetail is a case with its clocks, papers, family, findings and journal.
 type CaseDetail struct {
 	Case
 	Identity   string      `json:"identity"`
-	Applicant  string      `json:"applicant,omitempty"` // left out for those who may not read it
-	Recognised bool        `json:"recognised"`          // the case it follows was found by the applicant
+	Applicant  string      `json:"applicant,omitempty"` // omitted unless the person may read it
+	Recognised bool        `json:"recognised"`          // the case it follows was matched by applicant
 	Clocks     []Clock     `json:"clocks"`
-	Documents  []CasePaper `json:"documents"` // the last of each name
+	Documents  []CasePaper `json:"documents"` // the latest paper of each document
 	Children   []Child     `json:"children"`
 	Followers  []string    `json:"followers"`
-	// Numbers are what people call the cases that it follows and that follow it, by id.
+	// Numbers maps the ids in Follows and Followers to case numbers.
 	Numbers  map[string]string `json:"numbers"`
 	Next     []Option          `json:"next"`
 	Findings []Finding         `json:"findings"`
-	Cycles   []DependencyCycle `json:"circles"` // papers it lacks that its applicant cannot get
+	Cycles   []DependencyCycle `json:"circles"` // missing documents that the applicant cannot obtain
 	Journal  []Entry           `json:"journal"`
-	Lists    []ListRow         `json:"lists"` // what they said of a watched dossier, day by day; its findings cite them
+	Lists    []ListRow         `json:"lists"` // the daily rows of a watched dossier, which its findings cite
 	AsOf     AsOf              `json:"as_of"`
-	// Holders are those who had it, in the order in which they first did. Their times add
-	// up to Time.
+	// Holders are in the order in which they first held the case. Their times add up to Time.
 	Holders []HolderTime `json:"holders"`
 	Time    int64        `json:"working_microseconds"`
 }
 
-// HolderTime is the working time for which a unit, or an officer there, had a case.
+// HolderTime is the working time for which a unit, or one of its officers, held a case.
 type HolderTime struct {
 	Unit        string  `json:"unit"`
 	UnitTitle   string  `json:"unit_title"`
-	Officer     *string `json:"officer"`                // null: nobody had claimed it
+	Officer     *string `json:"officer"`                // null while unclaimed
 	OfficerName string  `json:"officer_name,omitempty"` // as in Holder
-	Worked      int64   `json:"worked_microseconds"`    // they owed work
-	Waited      int64   `json:"waiting_microseconds"`   // it waited for others, or rested
+	Worked      int64   `json:"worked_microseconds"`    // while the holder owed work
+	Waited      int64   `json:"waiting_microseconds"`   // while the case waited or was suspended
 }
 
-// Clock is a time limit that was ever on. Title is that of the procedure.
+// Clock is a time limit of a case that is running or has run. Title comes from the procedure.
 type Clock struct {
 	Name     string     `json:"name"`
 	Title    string     `json:"title"`
@@ -68,7 +67,7 @@ func newClock(k *engine.Clock, lang i18n.Lang) Clock {
 	}
 }
 
-// Child is a case that this one ordered. Outcome is null while it is open.
+// Child is a child case. Outcome is null while it is open.
 type Child struct {
 	Number        string  `json:"number"`
 	ID            string  `json:"id"`
@@ -76,14 +75,14 @@ type Child struct {
 	Procedure     string  `json:"procedure"`
 	Title         string  `json:"title,omitempty"` // of the procedure
 	District      string  `json:"district"`
-	DistrictTitle string  `json:"district_title,omitempty"` // left out in entries
+	DistrictTitle string  `json:"district_title,omitempty"` // omitted in entries
 	State         *string `json:"state"`
 	Outcome       *string `json:"outcome"`
-	Vacant        bool    `json:"vacant"` // it is open, and nobody there can take it
+	Vacant        bool    `json:"vacant"` // it is open, and nobody in its district can take it
 }
 
-// ShowCase asks the engine for everything about a case that a person may know, "" for
-// who keeps the store. An empty district is looked for.
+// ShowCase returns everything about a case that person may read. If district is empty, it is
+// looked up.
 func ShowCase(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district, id, person string) (v CaseDetail, err error) {
 	c, err := findCase(ctx, eng, district, id)
 	if err != nil {
@@ -208,56 +207,56 @@ func (v *CaseDetail) addNext(ctx context.Context, eng *engine.Engine, lang i18n.
 	return nil
 }
 
-// Text answers at a glance, then tells the whole story.
-func (c CaseDetail) Text(lang i18n.Lang) string {
+// Text starts with the holder, duty and deadline, and ends with the journal.
+func (v CaseDetail) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	if c.Watched != nil {
-		c.writeWatched(&p)
+	if v.Watched != nil {
+		v.writeWatched(&p)
 		return p.String()
 	}
-	p.Line("%s — %s (%s)", c.Number, c.Title, c.DistrictTitle)
-	rows := c.summaryRows(&p)
-	if c.Applicant != "" {
-		rows = append(rows, []string{p.Say("Người nộp:", "Applicant:"), c.Applicant})
+	p.Line("%s — %s (%s)", v.Number, v.Title, v.DistrictTitle)
+	rows := v.summaryRows(&p)
+	if v.Applicant != "" {
+		rows = append(rows, []string{p.Say("Người nộp:", "Applicant:"), v.Applicant})
 	}
-	rows = append(rows, []string{p.Say("Ngày tiếp nhận:", "Received:"), formatTime(*c.Received, c.Offset) + " (" + p.Count(c.AgeDays, "ngày", "day", "days") + ")"})
-	p.Table("", 2, slices.Concat(rows, c.clockRows(&p), c.paperRows(&p), c.familyRows(&p))...)
-	if len(c.Next) > 0 {
+	rows = append(rows, []string{p.Say("Ngày tiếp nhận:", "Received:"), formatTime(*v.Received, v.Offset) + " (" + p.Count(v.AgeDays, "ngày", "day", "days") + ")"})
+	p.Table("", 2, slices.Concat(rows, v.clockRows(&p), v.paperRows(&p), v.familyRows(&p))...)
+	if len(v.Next) > 0 {
 		p.Line("%s", p.Say("Có thể làm tiếp:", "Next:"))
 	}
 	rows = nil
-	for _, n := range c.Next {
+	for _, n := range v.Next {
 		needs := textIf(len(n.Needs) > 0, " ["+strings.Join(n.Needs, ", ")+"]")
 		rows = append(rows, []string{n.Event, n.Title + " — " + strings.Join(n.ByTitles, "; ") + needs})
 	}
 	p.Table("  ", 2, rows...)
-	c.writeFindings(&p, false, p.Say("Dấu hiệu cần kiểm tra:", "Found (to be explained, not a verdict):"))
-	c.writeFindings(&p, true, p.Say("Biểu dương:", "Well done:"))
-	for _, x := range c.Cycles {
+	v.writeFindings(&p, false, p.Say("Dấu hiệu cần kiểm tra:", "Found (to be explained, not a verdict):"))
+	v.writeFindings(&p, true, p.Say("Biểu dương:", "Well done:"))
+	for _, x := range v.Cycles {
 		p.Line("%s %s: %s", p.Say("Người nộp không thể có", "The applicant cannot get"), x.DocumentTitle, x.Message)
 	}
-	c.writeHolderTimes(&p)
+	v.writeHolderTimes(&p)
 	p.Line("%s", p.Say("Nhật ký:", "Journal:"))
-	p.writeJournal(c.Journal, c.Offset)
+	p.writeJournal(v.Journal, v.Offset)
 	return p.String()
 }
 
-// writeFindings lists what was found in the case: praise, or what is to be explained.
-func (c *CaseDetail) writeFindings(p *Printer, praise bool, heading string) {
-	findings := slices.DeleteFunc(slices.Clone(c.Findings), func(f Finding) bool { return (f.Severity == indicator.Praise) != praise })
+// writeFindings lists either the praise or the other findings, if there are any.
+func (v *CaseDetail) writeFindings(p *Printer, praise bool, heading string) {
+	findings := slices.DeleteFunc(slices.Clone(v.Findings), func(f Finding) bool { return (f.Severity == indicator.Praise) != praise })
 	if len(findings) > 0 {
 		p.Line("%s", heading)
 	}
 	for _, f := range findings {
 		p.Line("  %s: %s (%s)", f.Title, f.Message, p.citations(f.Entries))
-		p.writeAnswers(&f, "    ", c.Offset)
+		p.writeAnswers(&f, "    ", v.Offset)
 	}
 }
 
-// writeHolderTimes is the table of who had the case for how long. Minutes are rounded so that those
-// that are shown add up, too.
-func (c *CaseDetail) writeHolderTimes(p *Printer) {
-	if len(c.Holders) == 0 {
+// writeHolderTimes writes the table of working time by holder. It rounds the running sum, so
+// that the minutes shown add up to the total.
+func (v *CaseDetail) writeHolderTimes(p *Printer) {
+	if len(v.Holders) == 0 {
 		return
 	}
 	p.Line("%s", p.Say("Thời gian làm việc theo nơi xử lý (giờ:phút):", "Working time by holder (hours:minutes):"))
@@ -273,7 +272,7 @@ func (c *CaseDetail) writeHolderTimes(p *Printer) {
 		rows = append(rows, []string{unit, officer, FormatHours(worked), FormatHours(waited), FormatHours(worked + waited)})
 	}
 	var allWorked, allWaited time.Duration
-	for _, h := range c.Holders {
+	for _, h := range v.Holders {
 		officer := cmp.Or(h.OfficerName, deref(h.Officer), p.Say("chưa phân công", "not claimed"))
 		worked := minutes(h.Worked)
 		waited := minutes(h.Waited)
@@ -284,25 +283,24 @@ func (c *CaseDetail) writeHolderTimes(p *Printer) {
 	p.Table("  ", 2, rows...)
 }
 
-// microsPerMinute is one in microseconds.
 const microsPerMinute = int64(time.Minute / time.Microsecond)
 
-func (c *CaseDetail) clockRows(p *Printer) (rows [][]string) {
-	for _, k := range c.Clocks {
+func (v *CaseDetail) clockRows(p *Printer) (rows [][]string) {
+	for _, k := range v.Clocks {
 		text := p.Say("đã kết thúc", "stopped")
 		switch {
 		case k.Running && k.Paused:
 			text = p.Say("tạm dừng", "paused")
 		case k.Running && k.Due != nil:
-			text = p.Say("đến ", "until ") + formatDue(*k.Due, c.Offset)
+			text = p.Say("đến ", "until ") + formatDue(*k.Due, v.Offset)
 		case k.Running:
 			text = p.Say("đang tính, chưa có hạn", "running, no due yet")
 		}
 		if k.Target != nil {
-			text += p.Say("; địa phương: ", "; district: ") + formatDue(*k.Target, c.Offset)
+			text += p.Say("; địa phương: ", "; district: ") + formatDue(*k.Target, v.Offset)
 		}
 		if k.Promised != nil {
-			text += p.Say("; hẹn lại: ", "; promised: ") + formatDue(*k.Promised, c.Offset)
+			text += p.Say("; hẹn lại: ", "; promised: ") + formatDue(*k.Promised, v.Offset)
 		}
 		text += textIf(k.Overdue, p.Say(" — quá hạn", " — overdue"))
 		rows = append(rows, []string{p.Say("Thời hạn:", "Clock:"), cmp.Or(k.Title, k.Name) + ": " + text})
@@ -310,12 +308,12 @@ func (c *CaseDetail) clockRows(p *Printer) (rows [][]string) {
 	return rows
 }
 
-// familyRows are the cases that have to do with this one.
-func (c *CaseDetail) familyRows(p *Printer) (rows [][]string) {
-	if c.Parent != nil {
-		rows = append(rows, []string{p.Say("Hồ sơ mẹ:", "Parent:"), c.Number[:max(0, strings.LastIndex(c.Number, "."))]})
+// familyRows returns rows for the parent, the children, the predecessor and the followers.
+func (v *CaseDetail) familyRows(p *Printer) (rows [][]string) {
+	if v.Parent != nil {
+		rows = append(rows, []string{p.Say("Hồ sơ mẹ:", "Parent:"), v.Number[:max(0, strings.LastIndex(v.Number, "."))]})
 	}
-	for _, ch := range c.Children {
+	for _, ch := range v.Children {
 		end := p.Say("đang giải quyết", "open")
 		if ch.Outcome != nil {
 			end = p.keyword(*ch.Outcome)
@@ -325,17 +323,17 @@ func (c *CaseDetail) familyRows(p *Printer) (rows [][]string) {
 		}
 		rows = append(rows, []string{p.Say("Hồ sơ thành phần:", "Child:"), cmp.Or(ch.Title, ch.Name) + " " + ch.Number + " (" + ch.DistrictTitle + "): " + end})
 	}
-	if c.Follows != nil {
-		rows = append(rows, []string{p.Say("Tiếp nối:", "Follows:"), c.Numbers[*c.Follows] + textIf(c.Recognised, p.Say(" (nhận ra qua người nộp)", " (recognised by the applicant)"))})
+	if v.Follows != nil {
+		rows = append(rows, []string{p.Say("Tiếp nối:", "Follows:"), v.Numbers[*v.Follows] + textIf(v.Recognised, p.Say(" (nhận ra qua người nộp)", " (recognised by the applicant)"))})
 	}
-	for _, id := range c.Followers {
-		rows = append(rows, []string{p.Say("Có tiếp:", "Followed by:"), c.Numbers[id]})
+	for _, id := range v.Followers {
+		rows = append(rows, []string{p.Say("Có tiếp:", "Followed by:"), v.Numbers[id]})
 	}
 	return rows
 }
 
-// CasePaper is a document of a case, by its name there. Type and size are null when it was
-// erased, or its file is not here.
+// CasePaper is a document that was handed in. Type and Size are null if it was erased or its
+// file is not here.
 type CasePaper struct {
 	Name   string  `json:"name"`
 	Title  string  `json:"title"`
@@ -357,10 +355,10 @@ func fetchPapers(ctx context.Context, eng *engine.Engine, lang i18n.Lang, distri
 	return all, err
 }
 
-// paperRows is a row with the documents of the case.
-func (c *CaseDetail) paperRows(p *Printer) (rows [][]string) {
+// paperRows returns one row that lists the documents, or none.
+func (v *CaseDetail) paperRows(p *Printer) (rows [][]string) {
 	var names []string
-	for _, d := range c.Documents {
+	for _, d := range v.Documents {
 		state := textIf(d.Type == nil, p.Say(", không có tệp ở đây", ", its file is not here"))
 		if d.Erased {
 			state = p.Say(", đã xóa", ", erased")

@@ -12,20 +12,20 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Catalogue is every version of a procedure that a store holds.
+// Catalogue lists every procedure version in the store.
 type Catalogue struct {
 	Procedures []CatalogueVersion `json:"procedures"`
 }
 
-// CatalogueVersion is one of them, with the districts that give it to new cases.
+// CatalogueVersion is one version, with the districts that use it for new cases.
 type CatalogueVersion struct {
 	VersionRef
 	Title     string   `json:"title"`
-	Code      string   `json:"code"` // of the national catalogue, "" if it has none
+	Code      string   `json:"code"` // in the national catalogue; "" if it has none
 	Districts []string `json:"districts"`
 }
 
-// NewCatalogue shows what a store holds in one language.
+// NewCatalogue returns the document of the given versions.
 func NewCatalogue(all []engine.CatalogueVersion, lang i18n.Lang) Catalogue {
 	v := Catalogue{Procedures: []CatalogueVersion{}}
 	for _, p := range all {
@@ -38,7 +38,7 @@ func NewCatalogue(all []engine.CatalogueVersion, lang i18n.Lang) Catalogue {
 	return v
 }
 
-// ShowPublished shows what was published just now, as the catalogue has it.
+// ShowPublished returns the part of the catalogue that was just published.
 func ShowPublished(ctx context.Context, eng *engine.Engine, lang i18n.Lang, published []engine.Published) (Catalogue, error) {
 	all, err := eng.Catalogue(ctx)
 	return NewCatalogue(slices.DeleteFunc(all, func(v engine.CatalogueVersion) bool {
@@ -46,7 +46,7 @@ func ShowPublished(ctx context.Context, eng *engine.Engine, lang i18n.Lang, publ
 	}), lang), err
 }
 
-// Text has a line for each version.
+// Text returns one row per version.
 func (c Catalogue) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	rows := Table{{p.Say("thủ tục", "procedure"), p.Say("mã", "code"), p.Say("tên", "title"), p.Say("phiên bản", "version"), p.Say("địa phương", "districts")}}
@@ -57,44 +57,44 @@ func (c Catalogue) Text(lang i18n.Lang) string {
 	return p.String()
 }
 
-// Coverage says which districts run which procedures, and how well.
+// Coverage reports which districts run which procedures, and how well.
 type Coverage struct {
 	Districts  []string            `json:"districts"`
 	Titles     map[string]string   `json:"district_titles"`
 	Procedures []ProcedureCoverage `json:"procedures"`
-	Common     []string            `json:"common"` // procedures that all districts run in one version
+	Common     []string            `json:"common"` // procedures that all districts run in the same version
 }
 
-// ProcedureCoverage is a procedure with what districts make of it.
+// ProcedureCoverage is one procedure across all districts.
 type ProcedureCoverage struct {
 	Procedure string             `json:"procedure"`
 	Title     string             `json:"title"`
 	Districts []DistrictCoverage `json:"districts"`
 	Lacking   []string           `json:"lacking"` // districts that do not run it
-	// Best has the highest share on time of those with enough cases to tell; null
-	// if none has.
+	// Best is the district with the highest on-time share among those with enough settled
+	// cases, or null.
 	Best *string `json:"best"`
 }
 
-// DistrictCoverage is how a district runs a procedure.
+// DistrictCoverage is one procedure in one district.
 type DistrictCoverage struct {
 	District string              `json:"district"`
 	Version  int                 `json:"version"`
 	Identity string              `json:"identity"`
 	Since    *time.Time          `json:"since"`  // null: from the beginning
-	Within   map[string][]string `json:"within"` // the allowances that it made shorter
+	Within   map[string][]string `json:"within"` // the allowances that the district tightened
 	CaseCounts
-	OnTime *float64 `json:"on_time"` // share of what was settled; null for nothing
+	OnTime *float64 `json:"on_time"` // share of the settled cases; null if there are none
 
-	tightened []string // within, for people
+	tightened []string // Within as text
 }
 
-// CaseCounts counts cases.
+// CaseCounts counts the cases of a procedure.
 type CaseCounts struct {
 	Cases int64 `json:"cases"`
-	Late  int64 `json:"late"` // in hand, and an office is late
-	// Settled are those that people brought and that were settled under a time limit,
-	// SettledLate those of them that were settled after the due in force.
+	Late  int64 `json:"late"` // open, and an office is late
+	// Settled counts cases that people filed and that were settled under a time limit.
+	// SettledLate counts those settled after the due in force.
 	Settled     int64 `json:"settled"`
 	SettledLate int64 `json:"settled_late"`
 }
@@ -110,10 +110,10 @@ func (c CaseCounts) onTimeShare() *float64 {
 	return new(float64(c.Settled-c.SettledLate) / float64(c.Settled))
 }
 
-// minSettled settled cases tell how well a district does.
+// minSettled is the number of settled cases that a district needs to be compared.
 const minSettled = 20
 
-// ShowCoverage asks the engine which districts run what.
+// ShowCoverage returns the coverage of all procedures and districts.
 func ShowCoverage(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (Coverage, error) {
 	doc := Coverage{Procedures: []ProcedureCoverage{}, Common: []string{}}
 	var err error
@@ -177,8 +177,8 @@ func ShowCoverage(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (Cove
 	return doc, nil
 }
 
-// Text has a line for each procedure, then the common core, then the allowances that
-// districts made shorter.
+// Text returns one row per procedure, followed by the differing versions and the tightened
+// allowances.
 func (c Coverage) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	if len(c.Districts) == 0 {

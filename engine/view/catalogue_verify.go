@@ -11,23 +11,26 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Verification says where databases part that should hold and run the same catalogue.
+// Verification compares databases that should hold and run the same catalogue. Call Add for
+// each database, then Compare.
 type Verification struct {
 	Sources     []string     `json:"sources"`
-	Procedures  int          `json:"procedures"` // whose latest version all sources hold
+	Procedures  int          `json:"procedures"` // procedures whose latest version every source holds
 	Divergences []Divergence `json:"divergences"`
-	// Reworded are procedures of which one version runs alike everywhere but has other
-	// titles, fees, legal sources or national statuses.
+	// Reworded lists procedures of which one version has the same rules everywhere but differs
+	// in titles, fees, legal sources or national statuses.
 	Reworded []string `json:"reworded"`
 
 	copies   map[string][]VersionCopy // by procedure
 	readable []string                 // the sources that could be read
 }
 
-// Divergence is a procedure in which they part. Kind is "missing" when a database lacks
-// the latest version that another holds, "rules" when one version has different rules,
-// "version" when districts give different versions to new cases, "unreadable" when a
-// database holds what is not what it says it is.
+// Divergence is one difference between the databases. Kind is one of:
+//
+//   - "missing": a database lacks the latest version that another holds
+//   - "rules": the same version has different rules
+//   - "version": districts use different versions for new cases
+//   - "unreadable": a database is corrupt
 type Divergence struct {
 	Kind      string        `json:"kind"`
 	Procedure string        `json:"procedure"`
@@ -35,7 +38,8 @@ type Divergence struct {
 	Copies    []VersionCopy `json:"copies"`
 }
 
-// VersionCopy is a version of a procedure as a database holds it, or a district there runs it.
+// VersionCopy is a procedure version as a database holds it, or as one of its districts runs
+// it.
 type VersionCopy struct {
 	Source   string `json:"source"`
 	District string `json:"district"` // "": the database itself
@@ -45,8 +49,8 @@ type VersionCopy struct {
 	wording string
 }
 
-// Add takes a database into the comparison. Catalogue is what it holds; an error that
-// is an engine.ErrCorrupt is a divergence itself, any other is returned.
+// Add adds a database, given the results of its [engine.Engine.Catalogue]. It records an
+// engine.ErrCorrupt as a divergence and returns any other error.
 func (v *Verification) Add(source string, all []engine.CatalogueVersion, err error) error {
 	v.Sources = append(v.Sources, source)
 	if errors.Is(err, engine.ErrCorrupt) {
@@ -69,7 +73,7 @@ func (v *Verification) Add(source string, all []engine.CatalogueVersion, err err
 	return nil
 }
 
-// Compare names what differs in what was added.
+// Compare finds the divergences between the databases that were added.
 func (v *Verification) Compare(lang i18n.Lang) {
 	p := Printer{Lang: lang}
 	v.Reworded = []string{}
@@ -96,25 +100,25 @@ func (v *Verification) Compare(lang i18n.Lang) {
 			v.Divergences = append(v.Divergences, Divergence{"missing", name,
 				fmt.Sprintf(p.Say("phiên bản %d không có trong %s", "version %d is not in %s"), latest, strings.Join(where, ", ")), lacking})
 		}
-		part := func(kind, says string, differ func(a, b *VersionCopy) bool) {
-			var apart []VersionCopy
+		check := func(kind, message string, differ func(a, b *VersionCopy) bool) {
+			var differing []VersionCopy
 			for i := range copies {
 				if slices.ContainsFunc(copies, func(o VersionCopy) bool { return differ(&copies[i], &o) }) {
-					apart = append(apart, copies[i])
+					differing = append(differing, copies[i])
 				}
 			}
-			if apart != nil {
-				v.Divergences = append(v.Divergences, Divergence{kind, name, says, apart})
+			if differing != nil {
+				v.Divergences = append(v.Divergences, Divergence{kind, name, message, differing})
 			}
 		}
-		part("rules", p.Say("cùng một phiên bản mà quy tắc khác nhau", "one version has different rules"),
+		check("rules", p.Say("cùng một phiên bản mà quy tắc khác nhau", "one version has different rules"),
 			func(a, b *VersionCopy) bool { return a.Version == b.Version && a.Identity != b.Identity })
-		part("version", p.Say("các địa phương đang dùng phiên bản khác nhau", "districts give different versions to new cases"),
+		check("version", p.Say("các địa phương đang dùng phiên bản khác nhau", "districts give different versions to new cases"),
 			func(a, b *VersionCopy) bool { return a.District != "" && b.District != "" && a.Version != b.Version })
 	}
 }
 
-// Text names each divergence, and who has what.
+// Text lists each divergence with the versions involved.
 func (v Verification) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	for _, d := range v.Divergences {

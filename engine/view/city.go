@@ -13,8 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// City is how the cases of all districts stand: counted, the overdue ones, and
-// those that changed hands most.
+// City is an overview of all districts: case counts, overdue cases, and the cases that changed
+// hands most often.
 type City struct {
 	Until     time.Time       `json:"until"`
 	Cases     int             `json:"cases"`
@@ -22,11 +22,11 @@ type City struct {
 	Entries   int             `json:"entries"`
 	Districts []DistrictCount `json:"districts"`
 	States    []StateCount    `json:"states"`
-	Overdue   []OverdueCase   `json:"overdue"`   // the latest first
-	Travelled []TravelledCase `json:"travelled"` // the most travelled first
+	Overdue   []OverdueCase   `json:"overdue"`   // the longest overdue first
+	Travelled []TravelledCase `json:"travelled"` // the most handovers first
 }
 
-// DistrictCount counts the cases of a district by how they stand.
+// DistrictCount counts the cases of a district by status.
 type DistrictCount struct {
 	District  string `json:"district"`
 	Title     string `json:"title"`
@@ -34,7 +34,7 @@ type DistrictCount struct {
 	Working   int    `json:"working"`
 	Waiting   int    `json:"waiting"`
 	Suspended int    `json:"suspended"`
-	Overdue   int    `json:"overdue"` // among the open ones
+	Overdue   int    `json:"overdue"` // also counted under their status
 	Done      int    `json:"done"`
 	Refused   int    `json:"refused"`
 	Withdrawn int    `json:"withdrawn"`
@@ -53,8 +53,8 @@ type StateCount struct {
 	Overdue        int     `json:"overdue"`
 }
 
-// OverdueCase is an overdue case. Limit is the clock that passed first among those
-// that still stand, or "visit".
+// OverdueCase is an overdue case. Limit is the clock, or "visit", that expired first among
+// those still overdue.
 type OverdueCase struct {
 	Case
 	Limit       string    `json:"limit"`
@@ -63,7 +63,7 @@ type OverdueCase struct {
 	LateMinutes int64     `json:"late_minutes"` // of working time
 }
 
-// TravelledCase is a case with how often it changed hands.
+// TravelledCase is a case with its numbers of handovers and returns.
 type TravelledCase struct {
 	Case
 	Handovers int     `json:"handovers"`
@@ -71,10 +71,10 @@ type TravelledCase struct {
 	Journal   []Entry `json:"journal"`
 }
 
-// maxTravelled is how many of the most travelled cases are shown.
+// maxTravelled is the length of [City.Travelled].
 const maxTravelled = 3
 
-// ShowCity reads the journal of every case; watched dossiers have none.
+// ShowCity reads the journal of every case. It skips watched dossiers, which have none.
 func ShowCity(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (City, error) {
 	v := City{Districts: []DistrictCount{}, States: []StateCount{}, Overdue: []OverdueCase{}}
 	names, err := eng.Districts(ctx)
@@ -105,16 +105,16 @@ func ShowCity(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (City, er
 				}
 				journal = append(journal, e)
 			}
-			t := route{c: c, entries: len(journal)}
+			r := route{c: c, entries: len(journal)}
 			for _, e := range casefile.WithoutTakenBack(journal) {
-				t.add(&e)
+				r.add(&e)
 			}
 			sum.add(&c)
-			v.count(&c, t.entries, lang)
+			v.count(&c, r.entries, lang)
 			if c.Overdue {
-				v.Overdue = append(v.Overdue, t.overdueCase(d.Calendar, v.Until, lang))
+				v.Overdue = append(v.Overdue, r.overdueCase(d.Calendar, v.Until, lang))
 			}
-			most = append(most, t)
+			most = append(most, r)
 			slices.SortStableFunc(most, func(a, b route) int {
 				return cmp.Or(cmp.Compare(b.handovers, a.handovers), cmp.Compare(b.entries, a.entries))
 			})
@@ -127,12 +127,12 @@ func ShowCity(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (City, er
 	})
 	slices.SortStableFunc(v.Overdue, func(a, b OverdueCase) int { return cmp.Compare(b.LateMinutes, a.LateMinutes) })
 	v.Travelled = make([]TravelledCase, len(most))
-	for i, t := range most {
-		journal, err := fetchJournal(ctx, eng, &t.c, lang, "")
+	for i, r := range most {
+		journal, err := fetchJournal(ctx, eng, &r.c, lang, "")
 		if err != nil {
 			return v, err
 		}
-		v.Travelled[i] = TravelledCase{Case: newCase(&t.c, lang), Handovers: t.handovers, Returns: t.returns, Journal: journal}
+		v.Travelled[i] = TravelledCase{Case: newCase(&r.c, lang), Handovers: r.handovers, Returns: r.returns, Journal: journal}
 	}
 	return v, nil
 }
@@ -178,59 +178,59 @@ func (n *DistrictCount) add(c *engine.Case) {
 	}
 }
 
-// route is what a journal says of a case's way.
+// route accumulates the handovers and missed deadlines of one case from its journal.
 type route struct {
 	c                           engine.Case
 	entries, handovers, returns int
-	visit                       casefile.DeadlineEvent   // passed in the present visit
-	clocks                      []casefile.DeadlineEvent // passed
+	visit                       casefile.DeadlineEvent   // missed in the current visit
+	clocks                      []casefile.DeadlineEvent // missed
 }
 
-func (t *route) add(e *casefile.Entry) {
+func (r *route) add(e *casefile.Entry) {
 	if e.Kind == casefile.RefusedByPolicy {
 		return // the case stayed where it was
 	}
 	if e.Handover != (casefile.Handover{}) {
-		t.handovers++
+		r.handovers++
 	}
 	if e.Handover.ReturnNumber > 0 {
-		t.returns++
+		r.returns++
 	}
 	switch {
 	case e.Kind.ChangesState():
-		t.visit = casefile.DeadlineEvent{}
+		r.visit = casefile.DeadlineEvent{}
 	case e.Kind != casefile.Expired || e.Deadline.Class != casefile.Overdue:
 	case e.Deadline.Timer == procedure.VisitClock:
-		t.visit = e.Deadline
+		r.visit = e.Deadline
 	default:
-		t.clocks = append(t.clocks, e.Deadline)
+		r.clocks = append(r.clocks, e.Deadline)
 	}
 }
 
-// overdueCase finds the limit that passed first among those that still stand.
-func (t *route) overdueCase(cal *calendar.Calendar, now time.Time, lang i18n.Lang) OverdueCase {
-	first, title := t.visit, i18n.Text{VI: "hạn của bước", EN: "this step"}
-	for _, x := range t.clocks {
-		for _, k := range t.c.Clocks {
+// overdueCase returns the case with the limit that expired first among those still overdue.
+func (r *route) overdueCase(cal *calendar.Calendar, now time.Time, lang i18n.Lang) OverdueCase {
+	first, title := r.visit, i18n.Text{VI: "hạn của bước", EN: "this step"}
+	for _, x := range r.clocks {
+		for _, k := range r.c.Clocks {
 			if k.Name == x.Timer && k.Run == x.Run && k.On && k.Overdue && (first.Due.IsZero() || x.Due.Before(first.Due)) {
 				first, title = x, k.Title
 			}
 		}
 	}
 	return OverdueCase{
-		Case: newCase(&t.c, lang), Limit: first.Timer, LimitTitle: title.In(lang), PassedAt: first.Due, LateMinutes: wholeMinutes(cal.Between(first.Due, now)),
+		Case: newCase(&r.c, lang), Limit: first.Timer, LimitTitle: title.In(lang), PassedAt: first.Due, LateMinutes: wholeMinutes(cal.Between(first.Due, now)),
 	}
 }
 
-// maxOverdue is how many overdue cases are told one by one, maxDistrictColumns how many
-// districts have a column of their own.
+// The text lists at most maxOverdue cases, and gives each district a column only if there are
+// at most maxDistrictColumns.
 const (
 	maxOverdue         = 20
 	maxDistrictColumns = 4
 )
 
-// Text tells the cases by district and state, the overdue ones with their holder,
-// and the way of those that changed hands most.
+// Text returns the counts by district and state, the overdue cases with their holders, and the
+// journals of the most travelled cases.
 func (v City) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	v.writeDistricts(&p)
@@ -271,8 +271,7 @@ func (n *DistrictCount) cells() []string {
 		FormatCount(n.Overdue), FormatCount(n.Done), FormatCount(n.Refused), FormatCount(n.Withdrawn), FormatCount(n.Other)}
 }
 
-// writeStates shows where the open cases stand: the districts side by side, or their
-// sum when they are many.
+// writeStates counts open cases by state, with a column per district if there are few.
 func (v *City) writeStates(p *Printer) {
 	p.Line("\n%s", p.Say("Hồ sơ đang giải quyết theo trạng thái:", "Open cases by state:"))
 	open := slices.DeleteFunc(slices.Clone(v.States), func(s StateCount) bool { return s.Outcome != nil })

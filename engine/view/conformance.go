@@ -10,8 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/replay"
 )
 
-// Conformance is how the cases of a foreign log fit a procedure. Outside, Timeless
-// and Loose are events that could not be checked.
+// Conformance reports how well the cases of a foreign log fit a procedure. OutsideCalendar,
+// WithoutInstant and WithoutCase count events that could not be checked.
 type Conformance struct {
 	File             string             `json:"file"`
 	Procedure        string             `json:"procedure"`
@@ -22,12 +22,12 @@ type Conformance struct {
 	Cases            int                `json:"cases"`
 	Events           int                `json:"events"`
 	Fitting          int                `json:"fitting_cases"`
-	Unchecked        int                `json:"unchecked_cases"` // no event of which could be checked
+	Unchecked        int                `json:"unchecked_cases"` // cases with no checkable event
 	Deviations       []Deviation        `json:"deviations"`
 	Unmapped         []UnmappedActivity `json:"unmapped"`
 	OutsideCalendar  SkippedEvents      `json:"outside_calendar"`
 	WithoutInstant   SkippedEvents      `json:"without_instant"`
-	WithoutCase      int                `json:"outside_cases"` // events in no case
+	WithoutCase      int                `json:"outside_cases"`
 	Ignored          int                `json:"ignored"`
 	OtherTransitions int                `json:"other_transitions"`
 	States           []StateTime        `json:"states"`
@@ -36,7 +36,7 @@ type Conformance struct {
 	Units            []UnitTime         `json:"units"`
 }
 
-// Deviation is one kind of departure: how often, the first one, and where.
+// Deviation is one kind of departure from the procedure, with its first occurrence.
 type Deviation struct {
 	Kind      string          `json:"kind"`
 	Count     int             `json:"count"`
@@ -46,16 +46,16 @@ type Deviation struct {
 	Where     []DeviationSite `json:"where"`
 }
 
-// DeviatingEvent is an event that departed. Event is its place in the case, from 1.
+// DeviatingEvent is an event that departed from the procedure.
 type DeviatingEvent struct {
-	Event    int       `json:"event"` // place in the case, from 1
+	Event    int       `json:"event"` // position in the case, from 1
 	Activity string    `json:"activity"`
 	At       time.Time `json:"at"`
 	State    string    `json:"state"`
 	Why      i18n.Text `json:"why"`
 }
 
-// DeviationSite is where a kind of departure happened.
+// DeviationSite counts the deviations of one kind for a state and an activity.
 type DeviationSite struct {
 	State    string `json:"state"`
 	Activity string `json:"activity"`
@@ -69,13 +69,13 @@ type UnmappedActivity struct {
 	FirstCase string `json:"first_case"`
 }
 
-// SkippedEvents counts events that were set apart.
+// SkippedEvents counts events that were not checked.
 type SkippedEvents struct {
 	Count     int    `json:"count"`
 	FirstCase string `json:"first_case,omitempty"`
 }
 
-// StateTime is how long cases stood in a state.
+// StateTime is the time that cases spent in a state.
 type StateTime struct {
 	State   string    `json:"state"`
 	Title   i18n.Text `json:"title"`
@@ -87,14 +87,14 @@ type StateTime struct {
 	Overdue int       `json:"overdue_visits"`
 }
 
-// OverLimit are the cases that took longer than a time limit.
+// OverLimit counts the cases that exceeded a time limit.
 type OverLimit struct {
 	Cases     int          `json:"cases"`
 	FirstCase string       `json:"first_case,omitempty"`
 	Clocks    []LimitCount `json:"clocks"`
 }
 
-// LimitCount are the cases over one limit.
+// LimitCount counts the cases that exceeded one clock.
 type LimitCount struct {
 	Clock     string    `json:"clock"`
 	Title     i18n.Text `json:"title"`
@@ -102,21 +102,21 @@ type LimitCount struct {
 	FirstCase string    `json:"first_case,omitempty"`
 }
 
-// RoleTime is the working time that a role had.
+// RoleTime is the working time for which a role held cases.
 type RoleTime struct {
 	Role     string    `json:"role"`
 	Title    i18n.Text `json:"title"`
-	WaitsFor string    `json:"waits_for,omitempty"` // the owner watched
+	WaitsFor string    `json:"waits_for,omitempty"` // set if the owner was only waiting
 	Open     int64     `json:"open_minutes"`
 }
 
-// UnitTime is the working time that ended by an event of a unit.
+// UnitTime is the total working time of the visits that a unit's events ended.
 type UnitTime struct {
 	Unit string `json:"unit"`
 	Open int64  `json:"open_minutes"`
 }
 
-// Total is the number of deviations.
+// Total returns the number of deviations.
 func (r *Conformance) Total() int {
 	n := 0
 	for _, d := range r.Deviations {
@@ -125,7 +125,8 @@ func (r *Conformance) Total() int {
 	return n
 }
 
-// NewConformance shows a report. The caller adds the events that it passed over.
+// NewConformance returns the document of a replay report. The caller fills in the counts of
+// events that it skipped itself.
 func NewConformance(file string, p *procedure.Machine, cal *calendar.Calendar, r replay.Report) Conformance {
 	out := Conformance{
 		File: file, Procedure: p.Name, Version: p.Version, Identity: p.Identity,
@@ -165,7 +166,7 @@ func NewConformance(file string, p *procedure.Machine, cal *calendar.Calendar, r
 	return out
 }
 
-// deviationTexts says the kinds of deviation to people.
+// deviationTexts describes each kind of deviation.
 var deviationTexts = map[string]i18n.Text{
 	"no_such_move":         {VI: "trạng thái không có bước này", EN: "the state has no such move"},
 	"guard":                {VI: "điều kiện không đạt", EN: "a condition was false"},
@@ -178,7 +179,7 @@ var deviationTexts = map[string]i18n.Text{
 	"timed_move_missed":    {VI: "bỏ lỡ bước theo thời gian", EN: "a timed move was missed"},
 }
 
-// Text tells the departures first, then the time in each state.
+// Text lists the deviations, then the time spent by state and by holder.
 func (r Conformance) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line(p.Say("%s phiên bản %d, lịch %s, giờ địa phương %s", "%s version %d, calendar %s, local time %s"),

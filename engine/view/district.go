@@ -20,7 +20,7 @@ type Districts struct {
 	AsOf      AsOf       `json:"as_of"`
 }
 
-// ShowDistricts asks the engine for districts, all if none is named.
+// ShowDistricts returns the named districts, or all if none is named.
 func ShowDistricts(ctx context.Context, eng *engine.Engine, lang i18n.Lang, names ...string) (l Districts, err error) {
 	l.Districts = []District{}
 	one := ""
@@ -53,12 +53,12 @@ func ShowDistricts(ctx context.Context, eng *engine.Engine, lang i18n.Lang, name
 	return l, err
 }
 
-// District is who is bound to what in a district, and by which calendar it works.
+// District is the organisation of a district, with its calendar and the procedures it runs.
 type District struct {
 	District string `json:"district"`
 	Title    string `json:"title"`
-	// Continues are the districts whose cases are this one's, ContinuedBy the one
-	// whose cases this one's are.
+	// Continues lists the districts whose cases this one took over. ContinuedBy is the
+	// district that took over this one's.
 	Continues   []string `json:"continues,omitempty"`
 	ContinuedBy string   `json:"continued_by,omitempty"`
 
@@ -66,25 +66,26 @@ type District struct {
 	Calendar string          `json:"calendar"`
 	Units    []Unit          `json:"units"`
 	Leave    []Leave         `json:"leave"`
-	Planned  []calendar.Date `json:"planned"` // for which files are kept
-	// Names are how officers are called, as far as is known, those who left included.
+	Planned  []calendar.Date `json:"planned"` // dates on which stored district files take effect
+	// Names maps officer ids to known names, former officers included.
 	Names map[string]string `json:"names"`
 	Roles map[string]string `json:"role_titles"`
-	// Elsewhere is how other districts that are named here are called, and units of theirs.
+	// Elsewhere holds the titles of other districts, and of their units, that this one refers
+	// to.
 	Elsewhere  map[string]string   `json:"elsewhere"`
 	Procedures []DistrictProcedure `json:"procedures"`
 }
 
-// Leave is from one date to another, both included.
+// Leave is an officer's absence. Both dates are included.
 type Leave struct {
 	Officer    string          `json:"officer"`
 	From       calendar.Date   `json:"from"`
 	To         calendar.Date   `json:"to"`
-	Hours      []calendar.Span `json:"hours,omitempty"` // all day if none
+	Hours      []calendar.Span `json:"hours,omitempty"` // empty: all day
 	Substitute string          `json:"substitute,omitempty"`
 }
 
-// Unit is an office; Officers have their roles.
+// Unit is an office. Officers maps each officer to their roles.
 type Unit struct {
 	ID       string              `json:"id"`
 	Title    string              `json:"title"`
@@ -95,8 +96,8 @@ type Unit struct {
 	Officers map[string][]string `json:"officers"`
 }
 
-// DistrictProcedure is a procedure that a district runs: the units of each role, and the
-// allowances that it made shorter.
+// DistrictProcedure is a procedure as a district runs it: the units bound to each role, and
+// the allowances that the district tightened.
 type DistrictProcedure struct {
 	Procedure    string              `json:"procedure"`
 	Version      int                 `json:"version"`
@@ -105,26 +106,26 @@ type DistrictProcedure struct {
 	Roles        map[string][]string `json:"roles"`
 	Within       map[string][]string `json:"within"`
 	WithinTitles map[string]string   `json:"within_titles"`
-	Unverified   []string            `json:"unverified"` // what no jurist has confirmed
+	Unverified   []string            `json:"unverified"` // points that no jurist has confirmed
 
-	tightened []string // within, for people
+	tightened []string // Within as text
 }
 
-// externalTitles is how people call other districts, and units there, by the names that the file of
-// a district gives them: "ward" and "ward:desk". Its own units, which have no colon, and none
-// are left out.
+// externalTitles returns the titles of other districts and of their units, keyed as a district
+// file names them: "ward" and "ward:desk". It skips empty names, and local units, which have
+// no colon.
 func externalTitles(ctx context.Context, eng *engine.Engine, lang i18n.Lang, districts, units []string) (map[string]string, error) {
 	titles := map[string]string{}
 	for _, name := range slices.Concat(districts, units) {
-		district, unit, there := strings.Cut(name, ":")
-		if name == "" || titles[name] != "" || !there && !slices.Contains(districts, name) {
+		district, unit, isUnit := strings.Cut(name, ":")
+		if name == "" || titles[name] != "" || !isUnit && !slices.Contains(districts, name) {
 			continue
 		}
 		names, err := eng.Names(ctx, district)
 		if err != nil {
 			return nil, err
 		}
-		if titles[name] = names.District.In(lang); !there {
+		if titles[name] = names.District.In(lang); !isUnit {
 			continue
 		}
 		org, err := eng.Organisation(ctx, district)
@@ -139,7 +140,7 @@ func externalTitles(ctx context.Context, eng *engine.Engine, lang i18n.Lang, dis
 	return titles, nil
 }
 
-// roleTitles are the titles of the roles in a district.
+// roleTitles returns the titles of all roles in a district.
 func roleTitles(d *engine.District, lang i18n.Lang) map[string]string {
 	titles := map[string]string{
 		organisation.Auditor: auditor.In(lang), organisation.Administrator: administrator.In(lang),
@@ -152,7 +153,6 @@ func roleTitles(d *engine.District, lang i18n.Lang) map[string]string {
 	return titles
 }
 
-// newDistrict shows a district in one language.
 func newDistrict(d *engine.District, lang i18n.Lang) District {
 	v := District{
 		District: d.Name, Title: d.Names.District.In(lang), Continues: d.Continues, ContinuedBy: d.ContinuedBy, Position: d.Position, Calendar: d.Calendar.Version(),
@@ -190,7 +190,7 @@ func newDistrict(d *engine.District, lang i18n.Lang) District {
 	return v
 }
 
-// describeTightened is a shorter allowance in words, under what it is called.
+// describeTightened describes a tightened allowance under its title.
 func describeTightened(s engine.TightenedLimit, lang i18n.Lang) string {
 	return "«" + s.Title.In(lang) + "»: " + describeLimits(s.Items, lang)
 }
@@ -201,14 +201,14 @@ func describeLimits(limits []organisation.TightenedLimit, lang i18n.Lang) string
 	})
 }
 
-// formatLimits writes a shorter allowance as its file does, an item for each limit.
+// formatLimits formats each limit of a tightened allowance as a district file does.
 func formatLimits(t organisation.Tightening) []string {
 	return mapSlice(t.Items, func(l organisation.TightenedLimit) string {
 		return textIf(l.When != "", l.When+": ") + l.Limit.String()
 	})
 }
 
-// Text writes one district after the other.
+// Text describes each district in turn.
 func (l Districts) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	if len(l.Districts) == 0 {
@@ -267,15 +267,15 @@ func (d *District) write(p *Printer) {
 	p.Line("")
 }
 
-// titleOf is the title of a name, or the name where it has none.
+// titleOf returns the title of name, or name itself if it has none.
 func titleOf(titles map[string]string, name string) string { return cmp.Or(titles[name], name) }
 
-// joinTitles are the titles of several names.
+// joinTitles lists the titles of names.
 func joinTitles(titles map[string]string, names []string) string {
 	return joinMapped(names, ", ", func(name string) string { return titleOf(titles, name) })
 }
 
-// findUnit is a unit that a district has or had, or nil.
+// findUnit returns a current or former unit of d, or nil.
 func findUnit(d *engine.District, id string) *organisation.Unit {
 	for _, list := range [][]organisation.Unit{d.Units, d.Former} {
 		if i := slices.IndexFunc(list, func(u organisation.Unit) bool { return u.ID == id }); i >= 0 {
@@ -285,7 +285,7 @@ func findUnit(d *engine.District, id string) *organisation.Unit {
 	return nil
 }
 
-// unitTitle is how a unit is called, or was last.
+// unitTitle returns the latest title of a unit, or its id if d never had it.
 func unitTitle(d *engine.District, id string, lang i18n.Lang) string {
 	if u := findUnit(d, id); u != nil {
 		return u.Title.In(lang)

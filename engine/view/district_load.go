@@ -10,31 +10,31 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// LoadResult is what loading district files changed.
+// LoadResult reports the changes made by loading district files.
 type LoadResult struct {
 	Districts []LoadedDistrict `json:"districts"`
 }
 
-// LoadedDistrict is what one file changed: how many records its register took,
-// and where it stands since.
+// LoadedDistrict reports the changes made by one file: the number of records added to the
+// register, and its new position.
 type LoadedDistrict struct {
 	District string `json:"district"`
 	Title    string `json:"title"`
 	Records  int    `json:"records"`
 	Position int64  `json:"position"`
 	Calendar string `json:"calendar"`
-	// Continued is the same of each district that this one continues.
+	// Continued reports the same for each district that this one continues.
 	Continued []ContinuedDistrict `json:"continued,omitempty"`
-	// On is the date for which the file was kept, null if it was recorded. Planned are
-	// all dates for which files are kept.
+	// On is the date on which the file takes effect, or null if it was recorded at once.
+	// Planned lists the dates of all stored files.
 	On      *calendar.Date  `json:"on"`
 	Planned []calendar.Date `json:"planned"`
-	// Reorganised are the open cases that have another holder by it.
+	// Reorganised lists the open cases whose holder changed as a result.
 	Reorganised []ReorganisedCase `json:"reorganised"`
 	Warnings    []string          `json:"warnings"`
 }
 
-// ContinuedDistrict is a district whose register took the same file.
+// ContinuedDistrict is a continued district whose register the same file changed.
 type ContinuedDistrict struct {
 	District string `json:"district"`
 	Title    string `json:"title"`
@@ -42,7 +42,7 @@ type ContinuedDistrict struct {
 	Position int64  `json:"position"`
 }
 
-// ReorganisedCase is a case that went to another unit, or back to its own.
+// ReorganisedCase is a case that moved to another unit, or back to its unit's queue.
 type ReorganisedCase struct {
 	Case   string `json:"case"`
 	Number string `json:"number"`
@@ -50,7 +50,7 @@ type ReorganisedCase struct {
 	To     Holder `json:"to"`
 }
 
-// Add adds what the engine says of one file.
+// Add adds the result of loading one file.
 func (l *LoadResult) Add(ctx context.Context, eng *engine.Engine, lang i18n.Lang, d *engine.LoadResult) error {
 	names, err := eng.Names(ctx, d.District)
 	if err != nil {
@@ -85,7 +85,7 @@ func (l *LoadResult) Add(ctx context.Context, eng *engine.Engine, lang i18n.Lang
 	return nil
 }
 
-// Text writes a line for each district.
+// Text summarises the changes of each district.
 func (l LoadResult) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	for _, d := range l.Districts {

@@ -10,16 +10,16 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// CaseDues is why the dates of a case are what they are, the earliest first.
+// CaseDues explains the due dates of a case, the earliest first.
 type CaseDues struct {
 	Case
 	Dues []CaseDue `json:"dues"`
 	AsOf AsOf      `json:"as_of"`
 }
 
-// CaseDue is a time limit of a case with its proof, in the shape of `calendar due`. Proof
-// is null where nothing is counted; then Words say why, or Until names the field that has
-// the date.
+// CaseDue is one time limit of a case, with a proof in the format of `calendar due`. Proof is
+// null if nothing is counted; then Explanation gives the reason, or Until names the field that
+// holds the date.
 type CaseDue struct {
 	Clock
 	Expires     *time.Time      `json:"expires"`
@@ -27,11 +27,11 @@ type CaseDue struct {
 	Proof       *calendar.Proof `json:"proof"`
 	Explanation *string         `json:"words"`
 	Until       *string         `json:"until"`
-	District    *Due            `json:"district_due"` // its own tighter date; null: none
+	District    *Due            `json:"district_due"` // the district's tighter date, or null
 	Changes     []DueChange     `json:"changes"`
 }
 
-// DueChange is an entry that moved a due.
+// DueChange is an entry that moved a due date.
 type DueChange struct {
 	Entry int64                    `json:"entry"`
 	At    time.Time                `json:"at"`
@@ -41,8 +41,8 @@ type DueChange struct {
 	To    *time.Time               `json:"to"`
 }
 
-// ShowCaseDues asks the engine why a case is due when it is. An empty district is looked for,
-// an empty clock is all that run.
+// ShowCaseDues explains one clock of a case, or all running limits if clock is empty. If
+// district is empty, it is looked up.
 func ShowCaseDues(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district, id, clock string) (v CaseDues, err error) {
 	c, err := findCase(ctx, eng, district, id)
 	if err != nil {
@@ -71,7 +71,7 @@ func ShowCaseDues(ctx context.Context, eng *engine.Engine, lang i18n.Lang, distr
 	return v, err
 }
 
-// Text tells each due day by day.
+// Text returns the proof of each due date, day by day.
 func (v CaseDues) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line("%s — %s (%s)", v.Title, v.Number, v.DistrictTitle)

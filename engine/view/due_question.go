@@ -10,21 +10,20 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// DueQuestion asks a calendar when a limit is due, in the words that people type. A nil
-// field was left out.
+// DueQuestion is a request to compute a due date, as a user typed it. Omitted fields are nil.
 type DueQuestion struct {
 	Rule  *string // one of [calendar.Rules]
 	N     *int64  // not needed for same_day
 	Start *string
-	// Pauses are pairs of instants. The second is nil while the pause lasts.
+	// Pauses holds pairs of instants. The second is nil for a pause that has not ended.
 	Pauses       [][]*string
 	Cutoff       *string // as in 15:00
 	OnSupplement *string // resume, the default, or restart
 }
 
-// ParseDueQuestion reads a JSON object with rule, n, start, pauses, cutoff and
-// on_supplement. Unlike encoding/json, it refuses a name that is unknown, repeated or in
-// other letters: a question that was misread would get a plausible, wrong date.
+// ParseDueQuestion parses a JSON object with the keys rule, n, start, pauses, cutoff and
+// on_supplement. Unlike encoding/json it rejects keys that are unknown, repeated or in another
+// letter case, because a misread question would get a plausible but wrong date.
 func ParseDueQuestion(line []byte) (q DueQuestion, err error) {
 	if len(bytes.TrimSpace(line)) == 0 {
 		return q, invalid("dòng trống", "the line is blank")
@@ -39,7 +38,7 @@ func ParseDueQuestion(line []byte) (q DueQuestion, err error) {
 	}
 	unread := map[string]any{"rule": &q.Rule, "n": &q.N, "start": &q.Start, "pauses": &q.Pauses, "cutoff": &q.Cutoff, "on_supplement": &q.OnSupplement}
 	for dec.More() {
-		t, _ := dec.Token() // a name, as the line is valid
+		t, _ := dec.Token() // a key, because the line is valid JSON
 		name := t.(string)
 		switch field, known := unread[name]; {
 		case !known:
@@ -64,27 +63,27 @@ func typeError(field string) error {
 	return invalid(field+" phải là chuỗi", field+" must be a string")
 }
 
-// Answer counts by a calendar. Instants without an offset have the calendar's. Errors say
-// in both languages what is wrong with the question.
+// Answer computes the due date with cal. Instants without an offset are local to cal. Errors
+// describe the mistake in both languages.
 func (q *DueQuestion) Answer(cal *calendar.Calendar) (due Due, err error) {
-	var asked calendar.Question
-	if asked.Limit, err = q.limit(); err != nil {
+	var question calendar.Question
+	if question.Limit, err = q.limit(); err != nil {
 		return due, err
 	}
 	if q.Start == nil {
 		return due, invalid("thiếu start", "start is missing")
 	}
-	if asked.Start, err = ParseInstant(*q.Start, cal.Offset()); err != nil {
+	if question.Start, err = ParseInstant(*q.Start, cal.Offset()); err != nil {
 		return due, err
 	}
-	if asked.Pauses, err = q.pauses(cal.Offset()); err != nil {
+	if question.Pauses, err = q.pauses(cal.Offset()); err != nil {
 		return due, err
 	}
-	if then := q.OnSupplement; then != nil && *then != "resume" && *then != "restart" {
-		return due, invalid("on_supplement "+strconv.Quote(*then)+" không có; dùng resume hoặc restart", "no on_supplement "+strconv.Quote(*then)+"; use resume or restart")
+	if mode := q.OnSupplement; mode != nil && *mode != "resume" && *mode != "restart" {
+		return due, invalid("on_supplement "+strconv.Quote(*mode)+" không có; dùng resume hoặc restart", "no on_supplement "+strconv.Quote(*mode)+"; use resume or restart")
 	}
-	asked.Restart = deref(q.OnSupplement) == "restart"
-	proof, err := cal.Proof(asked)
+	question.Restart = deref(q.OnSupplement) == "restart"
+	proof, err := cal.Proof(question)
 	return newDue(proof), err
 }
 

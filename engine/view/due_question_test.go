@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// Whatever is asked gets a date with its proof, or an error in both languages.
+// Every input gets either a date with its proof or an error in both languages.
 func FuzzDueQuestion(f *testing.F) {
 	cal, err := procedures.Calendar("vietnam")
 	if err != nil {

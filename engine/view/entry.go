@@ -11,17 +11,17 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Entry is one line of a journal. What it does not bear is left out. Says is the
-// same in a sentence.
+// Entry is one entry of a journal. Empty fields are omitted. Message describes the entry in a
+// sentence.
 type Entry struct {
 	Seq        int64                      `json:"seq"`
 	At         time.Time                  `json:"at"`
 	Kind       casefile.Kind              `json:"kind"`
 	Event      string                     `json:"event,omitempty"`
 	Actor      string                     `json:"actor,omitempty"`
-	By         string                     `json:"by,omitempty"` // who acted, and for whom, as people call them
+	By         string                     `json:"by,omitempty"` // display names of the actor and whom they acted for
 	For        string                     `json:"for,omitempty"`
-	Channel    engine.Channel             `json:"door,omitempty"` // how the command came in
+	Channel    engine.Channel             `json:"door,omitempty"`
 	Command    string                     `json:"command,omitempty"`
 	Rules      int                        `json:"rules"`
 	Register   int64                      `json:"register"`
@@ -31,10 +31,10 @@ type Entry struct {
 	Outcome    string                     `json:"outcome,omitempty"`
 	Branch     int                        `json:"branch,omitempty"`
 	Effective  *time.Time                 `json:"effective,omitempty"`
-	Data       map[string]any             `json:"data,omitempty"`   // of a personal value its commitment
-	HasReason  bool                       `json:"reason,omitempty"` // one was given
-	ReasonText string                     `json:"said,omitempty"`   // that reason, or the note, to whom may read it
-	Erased     bool                       `json:"erased,omitempty"` // it is not there any more
+	Data       map[string]any             `json:"data,omitempty"` // a personal value appears as its commitment
+	HasReason  bool                       `json:"reason,omitempty"`
+	ReasonText string                     `json:"said,omitempty"`   // the reason or note, if the person may read it
+	Erased     bool                       `json:"erased,omitempty"` // the reason was erased
 	Documents  []string                   `json:"documents,omitempty"`
 	Lacks      []string                   `json:"lacks,omitempty"`
 	Slips      []procedure.IssuedDocument `json:"slips,omitempty"`
@@ -44,12 +44,13 @@ type Entry struct {
 	Children   []Child                    `json:"children,omitempty"`
 	Child      *ChildUpdate               `json:"child,omitempty"`
 	Cites      []int64                    `json:"cites,omitempty"`
-	TakesBack  int64                      `json:"takes_back,omitempty"` // the move, by sequence, which has no effect any more
-	Finding    string                     `json:"finding,omitempty"`    // the indicator of what is answered; Cites prove it
+	TakesBack  int64                      `json:"takes_back,omitempty"` // sequence number of the move that is undone
+	Finding    string                     `json:"finding,omitempty"`    // indicator of the finding answered; Cites are its evidence
 	Message    string                     `json:"says"`
 }
 
-// TimerChange is what an entry does to a time limit: "visit" is that of the step.
+// TimerChange is the effect of an entry on a time limit. The name "visit" is the limit of the
+// current state.
 type TimerChange struct {
 	Name     string     `json:"name"`
 	Kind     string     `json:"kind"`
@@ -62,8 +63,8 @@ type TimerChange struct {
 	Promised *time.Time `json:"promised,omitempty"`
 }
 
-// Handover is a change of the holding unit. Return counts those between the two,
-// Answers is the handover that this one sends back, by sequence.
+// Handover is a change of the holding unit. Return numbers the returns between the two units,
+// and Answers is the sequence number of the handover that this one reverses.
 type Handover struct {
 	From    string `json:"from"`
 	To      string `json:"to"`
@@ -71,7 +72,7 @@ type Handover struct {
 	Answers int64  `json:"answers,omitempty"`
 }
 
-// DeadlineEvent is a due instant that passed, or was taken back.
+// DeadlineEvent is a deadline that passed or was lifted.
 type DeadlineEvent struct {
 	Clock  string     `json:"clock,omitempty"`
 	Run    int        `json:"run,omitempty"`
@@ -81,7 +82,7 @@ type DeadlineEvent struct {
 	Lifts  int64      `json:"lifts,omitempty"`
 }
 
-// ChildUpdate is what a parent learnt of a child, or a child of its parent.
+// ChildUpdate is what a parent learnt about a child, or told it.
 type ChildUpdate struct {
 	ID      string     `json:"id"`
 	State   string     `json:"state,omitempty"`
@@ -90,7 +91,6 @@ type ChildUpdate struct {
 	Event   string     `json:"event,omitempty"`
 }
 
-// newEntry shows an entry in one language.
 func newEntry(e *casefile.Entry, n Names, lang i18n.Lang) Entry {
 	v := Entry{
 		Seq: e.Seq, At: e.At, Kind: e.Kind, Event: e.Event, Actor: e.Actor, For: e.For, Channel: e.Channel, Command: e.Command,
@@ -142,7 +142,7 @@ func documentNames(e *casefile.Entry) (names []string) {
 	return names
 }
 
-// jsonValue is a value as JSON; of a personal one the commitment.
+// jsonValue returns the JSON form of a value, or of its commitment if it is personal.
 func jsonValue(d *casefile.Datum) any {
 	switch d.Value.Type {
 	case "":
@@ -171,7 +171,7 @@ func newTimerChange(t *casefile.TimerChange) TimerChange {
 	return v
 }
 
-// fetchJournal shows the whole journal of a case to a person, "" for who keeps the store.
+// fetchJournal returns the journal of a case, with the reasons that person may read.
 func fetchJournal(ctx context.Context, eng *engine.Engine, c *engine.Case, lang i18n.Lang, person string) ([]Entry, error) {
 	n, err := FetchNames(ctx, eng, c)
 	if err != nil {
@@ -180,8 +180,9 @@ func fetchJournal(ctx context.Context, eng *engine.Engine, c *engine.Case, lang 
 	return n.fetchJournal(ctx, eng, c, lang, person)
 }
 
+// fetchJournal is like the function fetchJournal, for a caller that already has the names.
 func (n Names) fetchJournal(ctx context.Context, eng *engine.Engine, c *engine.Case, lang i18n.Lang, person string) ([]Entry, error) {
-	said, readable, err := eng.Reasons(ctx, c.District, c.ID, person)
+	reasons, readable, err := eng.Reasons(ctx, c.District, c.ID, person)
 	if err != nil {
 		return nil, err
 	}
@@ -191,7 +192,7 @@ func (n Names) fetchJournal(ctx context.Context, eng *engine.Engine, c *engine.C
 			return nil, err
 		}
 		v := newEntry(&e, n, lang)
-		v.ReasonText = said[e.Seq]
+		v.ReasonText = reasons[e.Seq]
 		v.Erased = readable && v.HasReason && v.ReasonText == ""
 		journal = append(journal, v)
 	}

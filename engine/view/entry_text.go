@@ -15,7 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// writeJournal writes entries, a line each.
+// writeJournal writes one line per entry, each followed by its reason.
 func (p *Printer) writeJournal(entries []Entry, at calendar.Offset) {
 	for i := range entries {
 		e := &entries[i]
@@ -24,7 +24,7 @@ func (p *Printer) writeJournal(entries []Entry, at calendar.Offset) {
 	}
 }
 
-// writeReason quotes the reason, the note or the answer of an entry.
+// writeReason quotes the reason, note or answer of an entry.
 func (p *Printer) writeReason(e *Entry, indent string) {
 	for line := range strings.Lines(e.ReasonText) {
 		p.Line("%s“%s”", indent, strings.TrimRight(line, "\r\n"))
@@ -34,52 +34,52 @@ func (p *Printer) writeReason(e *Entry, indent string) {
 	}
 }
 
-// entryDescriber tells entries in words.
+// entryDescriber describes entries in sentences.
 type entryDescriber struct {
 	Printer
 	Names
 }
 
-// title is that of a name, or the name where it has none.
-func (s *entryDescriber) title(titles map[string]i18n.Text, name string) string {
+// title returns the title of name, or name itself if it has none.
+func (p *entryDescriber) title(titles map[string]i18n.Text, name string) string {
 	if t := titles[name]; !t.IsZero() {
-		return t.In(s.Lang)
+		return t.In(p.Lang)
 	}
 	return name
 }
 
-func (s *entryDescriber) describe(e *casefile.Entry) string {
-	parts := []string{s.action(e)}
+func (p *entryDescriber) describe(e *casefile.Entry) string {
+	parts := []string{p.action(e)}
 	if e.Channel == engine.WithToken {
-		parts = append(parts, s.Say("qua một chương trình", "by a program"))
+		parts = append(parts, p.Say("qua một chương trình", "by a program"))
 	}
 	if e.Kind.ChangesState() && e.Outcome == "" {
-		parts = append(parts, s.Say("đơn vị xử lý: ", "held by ")+s.holderTitle(e).In(s.Lang))
+		parts = append(parts, p.Say("đơn vị xử lý: ", "held by ")+p.holderTitle(e).In(p.Lang))
 	}
 	if h := e.Handover; h.ReturnNumber > 0 {
-		parts = append(parts, s.Say("trả lại lần ", "return no. ")+strconv.Itoa(h.ReturnNumber))
+		parts = append(parts, p.Say("trả lại lần ", "return no. ")+strconv.Itoa(h.ReturnNumber))
 	}
 	for i := range e.TimerChanges {
-		if t := s.timerChange(&e.TimerChanges[i]); t != "" {
+		if t := p.timerChange(&e.TimerChanges[i]); t != "" {
 			parts = append(parts, t)
 		}
 	}
 	if len(e.Lacks) > 0 {
-		parts = append(parts, s.lacking(e.Lacks))
+		parts = append(parts, p.lacking(e.Lacks))
 	}
 	if e.Kind != casefile.Opened {
 		for i := range e.Data {
 			if d := &e.Data[i]; d.Commitment.IsZero() {
-				parts = append(parts, s.title(s.Labels.Data, d.Name)+": "+s.value(d))
+				parts = append(parts, p.title(p.Labels.Data, d.Name)+": "+p.value(d))
 			}
 		}
 	}
 	for _, d := range e.Issued {
-		parts = append(parts, issuedTitles[d].In(s.Lang))
+		parts = append(parts, issuedTitles[d].In(p.Lang))
 	}
 	for _, r := range e.ChildRequests {
-		title := cmp.Or(s.Labels.Children[r.Procedure].Title.In(s.Lang), r.Name)
-		parts = append(parts, s.Say("lập hồ sơ thành phần: ", "opens child: ")+title)
+		title := cmp.Or(p.Labels.Children[r.Procedure].Title.In(p.Lang), r.Name)
+		parts = append(parts, p.Say("lập hồ sơ thành phần: ", "opens child: ")+title)
 	}
 	return strings.Join(parts, "; ")
 }
@@ -94,167 +94,168 @@ var issuedTitles = map[procedure.IssuedDocument]i18n.Text{
 }
 
 // erasedTitle names a value or document that was erased.
-func (s *entryDescriber) erasedTitle(name string) string {
-	switch title := s.title(s.Labels.Data, name); {
+func (p *entryDescriber) erasedTitle(name string) string {
+	switch title := p.title(p.Labels.Data, name); {
 	case name == engine.Reason:
-		return s.Say("lý do và ghi chú", "reasons and notes")
+		return p.Say("lý do và ghi chú", "reasons and notes")
 	case strings.HasPrefix(name, "@"):
-		return s.Say("người nộp hồ sơ", "who applied")
+		return p.Say("người nộp hồ sơ", "who applied")
 	case title != name:
 		return title
 	}
-	return s.title(s.Labels.Documents, name)
+	return p.title(p.Labels.Documents, name)
 }
 
 // lacking lists the documents that an entry reports as missing.
-func (s *entryDescriber) lacking(documents []string) string {
-	return s.Say("thiếu: ", "lacking: ") + joinMapped(documents, ", ", func(name string) string { return s.title(s.Labels.Documents, name) })
+func (p *entryDescriber) lacking(documents []string) string {
+	return p.Say("thiếu: ", "lacking: ") + joinMapped(documents, ", ", func(name string) string { return p.title(p.Labels.Documents, name) })
 }
 
-// value is one that is not personal, as people write it.
-func (s *entryDescriber) value(d *casefile.Datum) string {
+// value formats a value that is not personal.
+func (p *entryDescriber) value(d *casefile.Datum) string {
 	switch v := jsonValue(d).(type) {
 	case time.Time:
-		return formatTime(v, s.Offset)
+		return formatTime(v, p.Offset)
 	case bool:
 		if v {
-			return s.Say("có", "yes")
+			return p.Say("có", "yes")
 		}
-		return s.Say("không", "no")
+		return p.Say("không", "no")
 	case string:
 		if day, ok := calendar.ParseDate(v); ok && d.Value.Type == procedure.Date {
 			return formatDate(day)
 		}
-		return s.title(s.Labels.Choices[d.Name], v)
+		return p.title(p.Labels.Choices[d.Name], v)
 	default:
 		return fmt.Sprint(v)
 	}
 }
 
-// action says who did what, or what happened by itself.
-func (s *entryDescriber) action(e *casefile.Entry) string {
-	event := s.title(s.Labels.Events, e.Event)
-	who := s.actor(e) + ": "
-	child := s.children[e.Child.ID]
+// action describes who did what, or what happened automatically.
+func (p *entryDescriber) action(e *casefile.Entry) string {
+	event := p.title(p.Labels.Events, e.Event)
+	who := p.actor(e) + ": "
+	child := p.children[e.Child.ID]
 	childLabel := cmp.Or(child.number, e.Child.ID)
 	switch e.Kind {
 	case casefile.Opened, casefile.Moved, casefile.Observed:
-		return who + event + " → " + s.title(s.Labels.States, e.To)
+		return who + event + " → " + p.title(p.Labels.States, e.To)
 	case casefile.Assigned:
-		return who + event + " → " + s.People.Officer(e.Holder.Officer)
+		return who + event + " → " + p.People.Officer(e.Holder.Officer)
 	case casefile.Forwarded:
-		return who + event + " → " + s.holderTitle(e).In(s.Lang)
+		return who + event + " → " + p.holderTitle(e).In(p.Lang)
 	case casefile.Suspended:
-		return who + event + s.Say(" (tạm đình chỉ)", " (suspended)")
+		return who + event + p.Say(" (tạm đình chỉ)", " (suspended)")
 	case casefile.Supplied:
-		return s.Say("đủ giấy tờ được yêu cầu; việc tiếp theo: ", "the papers asked for are there; next: ") + event
+		return p.Say("đủ giấy tờ được yêu cầu; việc tiếp theo: ", "the papers asked for are there; next: ") + event
 	case casefile.ChildEnded:
-		return s.Say("hồ sơ thành phần kết thúc: ", "child ended: ") + childLabel + ", " + cmp.Or(child.labels.States[e.Child.State].In(s.Lang), s.keyword(string(e.Child.Outcome)))
+		return p.Say("hồ sơ thành phần kết thúc: ", "child ended: ") + childLabel + ", " + cmp.Or(child.labels.States[e.Child.State].In(p.Lang), p.keyword(string(e.Child.Outcome)))
 	case casefile.Notified:
 		if e.Event == casefile.EventParentEnded {
-			return s.Say("hồ sơ mẹ đã kết thúc", "the parent has ended")
+			return p.Say("hồ sơ mẹ đã kết thúc", "the parent has ended")
 		}
-		return s.Say("hồ sơ thành phần đã được báo: ", "child was told: ") + childLabel + ", " + s.title(child.labels.Events, e.Child.Event)
+		return p.Say("hồ sơ thành phần đã được báo: ", "child was told: ") + childLabel + ", " + p.title(child.labels.Events, e.Child.Event)
 	case casefile.NotTaken:
-		return event + s.Say(" không thực hiện được: ", " not taken: ") + notTakenTexts[e.Deadline.Reason].In(s.Lang)
+		return event + p.Say(" không thực hiện được: ", " not taken: ") + notTakenTexts[e.Deadline.Reason].In(p.Lang)
 	case casefile.RefusedByPolicy:
-		return who + event + s.Say(" bị từ chối theo giới hạn trả qua trả lại", " refused by the loop policy")
+		return who + event + p.Say(" bị từ chối theo giới hạn trả qua trả lại", " refused by the loop policy")
 	case casefile.Recomputed:
-		return s.Say("tính lại hạn theo lịch ", "dues counted again by calendar ") + e.Calendar + s.heldBy(e)
+		return p.Say("tính lại hạn theo lịch ", "dues counted again by calendar ") + e.Calendar + p.heldBy(e)
 	case casefile.Reorganised:
-		return s.Say("tổ chức thay đổi", "the organisation changed") + s.heldBy(e)
+		return p.Say("tổ chức thay đổi", "the organisation changed") + p.heldBy(e)
 	case casefile.Erased:
-		return who + event + ": " + joinMapped(slices.Compact(documentNames(e)), ", ", s.erasedTitle)
+		return who + event + ": " + joinMapped(slices.Compact(documentNames(e)), ", ", p.erasedTitle)
 	case casefile.Answered:
-		return who + event + " (" + s.citations(e.Question.Cites) + ")"
+		return who + event + " (" + p.citations(e.Question.Cites) + ")"
 	case casefile.TakenBack:
-		return who + event + " (" + s.citations([]int64{e.TakesBack}) + ")" + s.heldBy(e)
+		return who + event + " (" + p.citations([]int64{e.TakesBack}) + ")" + p.heldBy(e)
 	case casefile.Lifted:
-		return s.Say("bỏ ghi nhận ở mục ", "lifts entry ") + formatSeq(e.Deadline.Lifts)
+		return p.Say("bỏ ghi nhận ở mục ", "lifts entry ") + formatSeq(e.Deadline.Lifts)
 	case casefile.Expired, casefile.Warned, casefile.TargetMissed:
-		return s.deadline(e)
+		return p.deadline(e)
 	}
 	return who + event
 }
 
-func (s *entryDescriber) actor(e *casefile.Entry) string {
-	who := s.People.Officer(e.Actor)
+func (p *entryDescriber) actor(e *casefile.Entry) string {
+	who := p.People.Officer(e.Actor)
 	switch e.Actor {
 	case casefile.Engine:
-		return s.Say("tự động", "by itself")
+		return p.Say("tự động", "by itself")
 	case casefile.Applicant:
-		who = s.Say("người nộp", "applicant")
+		who = p.Say("người nộp", "applicant")
 	case casefile.Parent:
-		who = s.Say("hồ sơ mẹ", "parent case")
+		who = p.Say("hồ sơ mẹ", "parent case")
 	}
 	switch e.For {
 	case "":
 		return who
 	case casefile.Applicant:
-		return who + s.Say(" (thay người nộp)", " (for the applicant)")
+		return who + p.Say(" (thay người nộp)", " (for the applicant)")
 	}
-	return who + s.Say(" (thay ", " (for ") + s.People.Officer(e.For) + ")"
+	return who + p.Say(" (thay ", " (for ") + p.People.Officer(e.For) + ")"
 }
 
-// heldBy says who has the case since an entry.
-func (s *entryDescriber) heldBy(e *casefile.Entry) string {
-	return s.Say("; đơn vị xử lý: ", "; held by ") + textIf(e.Holder.Officer != "", s.People.Officer(e.Holder.Officer)+", ") + s.holderTitle(e).In(s.Lang)
+// heldBy names the holder after an entry.
+func (p *entryDescriber) heldBy(e *casefile.Entry) string {
+	return p.Say("; đơn vị xử lý: ", "; held by ") + textIf(e.Holder.Officer != "", p.People.Officer(e.Holder.Officer)+", ") + p.holderTitle(e).In(p.Lang)
 }
 
-// deadline says which limit passed, or is about to.
-func (s *entryDescriber) deadline(e *casefile.Entry) string {
-	what := s.limitTitle(e.Deadline.Timer)
-	due := formatDue(e.Deadline.Due, s.Offset)
-	holder := s.holderTitle(e).In(s.Lang)
+// deadline describes a limit that expired or is about to.
+func (p *entryDescriber) deadline(e *casefile.Entry) string {
+	what := p.limitTitle(e.Deadline.Timer)
+	due := formatDue(e.Deadline.Due, p.Offset)
+	holder := p.holderTitle(e).In(p.Lang)
 	switch {
 	case e.Kind == casefile.TargetMissed:
-		return s.Say("quá hạn của địa phương (", "the district's limit missed (") + what + ", " + due + "): " + holder
+		return p.Say("quá hạn của địa phương (", "the district's limit missed (") + what + ", " + due + "): " + holder
 	case e.Kind == casefile.Warned && e.Deadline.Class == casefile.Reminder:
-		return s.Say("nhắc: vẫn quá hạn ", "reminder: still late, ") + what + ", " + due + ": " + holder
+		return p.Say("nhắc: vẫn quá hạn ", "reminder: still late, ") + what + ", " + due + ": " + holder
 	case e.Kind == casefile.Warned:
-		return s.Say("sắp đến hạn ", "due soon: ") + what + ", " + due + ": " + holder
+		return p.Say("sắp đến hạn ", "due soon: ") + what + ", " + due + ": " + holder
 	case e.Deadline.Class == casefile.WaitOver:
-		return s.Say("hết thời gian chờ, ", "the wait is over, ") + due
+		return p.Say("hết thời gian chờ, ", "the wait is over, ") + due
 	}
-	return s.Say("QUÁ HẠN ", "OVERDUE ") + what + ", " + due + ": " + holder
+	return p.Say("QUÁ HẠN ", "OVERDUE ") + what + ", " + due + ": " + holder
 }
 
-func (s *entryDescriber) limitTitle(timer string) string {
+func (p *entryDescriber) limitTitle(timer string) string {
 	if timer == procedure.VisitClock {
-		return s.Say("hạn của bước", "this step")
+		return p.Say("hạn của bước", "this step")
 	}
-	return s.title(s.Labels.Clocks, timer)
+	return p.title(p.Labels.Clocks, timer)
 }
 
-// timerChange says what an entry does to a time limit, where people care.
-func (s *entryDescriber) timerChange(t *casefile.TimerChange) string {
-	what := s.limitTitle(t.Timer)
-	due := s.Say("chưa có hạn", "no due")
+// timerChange describes the effect of an entry on a time limit, or returns "" if it is not
+// worth mentioning.
+func (p *entryDescriber) timerChange(t *casefile.TimerChange) string {
+	what := p.limitTitle(t.Timer)
+	due := p.Say("chưa có hạn", "no due")
 	if !t.Due.IsZero() {
-		due = formatDue(t.Due, s.Offset)
+		due = formatDue(t.Due, p.Offset)
 	}
 	switch t.Kind {
 	case casefile.TimerStart, casefile.TimerResume:
 		if t.Due.IsZero() {
 			return ""
 		}
-		return what + s.Say(" đến ", " until ") + due
+		return what + p.Say(" đến ", " until ") + due
 	case casefile.TimerPause:
-		return what + s.Say(" tạm dừng", " paused")
+		return what + p.Say(" tạm dừng", " paused")
 	case casefile.TimerExtend:
-		return what + s.Say(" gia hạn đến ", " extended until ") + due
+		return what + p.Say(" gia hạn đến ", " extended until ") + due
 	case casefile.TimerMove, casefile.TimerRecompute:
 		if t.Due.Equal(t.OldDue) {
 			return ""
 		}
-		return what + s.Say(" điều chỉnh đến ", " moved to ") + due
+		return what + p.Say(" điều chỉnh đến ", " moved to ") + due
 	case casefile.TimerPromise:
-		return what + s.Say(" hẹn lại ", " promised for ") + formatDue(t.Promised, s.Offset)
+		return what + p.Say(" hẹn lại ", " promised for ") + formatDue(t.Promised, p.Offset)
 	}
 	return ""
 }
 
-// notTakenTexts says why an automatic move was not taken.
+// notTakenTexts describes why an automatic move was not taken.
 var notTakenTexts = map[casefile.NotTakenReason]i18n.Text{
 	casefile.GuardFalse:  {VI: "chưa đủ điều kiện", EN: "its condition was not met"},
 	casefile.GuardFailed: {VI: "không tính được điều kiện", EN: "its condition could not be evaluated"},

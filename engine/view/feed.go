@@ -7,9 +7,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// FeedEvent is an entry in the log of a district. Reasons and notes are not in it.
+// FeedEvent is an entry in the log of a district. It has no reasons or notes.
 type FeedEvent struct {
-	Position  int64  `json:"position"` // in the log; whoever has it goes on from there
+	Position  int64  `json:"position"` // in the log; a client resumes after it
 	District  string `json:"district"`
 	Case      string `json:"case"`
 	Number    string `json:"number"`
@@ -18,8 +18,8 @@ type FeedEvent struct {
 	Entry     Entry  `json:"entry"`
 }
 
-// ShowFeedEvents asks the engine for what came into the log of a district behind a position,
-// at most so many.
+// ShowFeedEvents returns at most limit events of a district's log that follow the position
+// after.
 func ShowFeedEvents(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district string, after int64, limit int) ([]FeedEvent, error) {
 	var events []FeedEvent
 	cases, names := map[string]engine.Case{}, map[string]Names{}
@@ -51,7 +51,7 @@ func ShowFeedEvents(ctx context.Context, eng *engine.Engine, lang i18n.Lang, dis
 	return events, nil
 }
 
-// Text is a line: when, which case, what.
+// Text returns one line: position, time, case number and description.
 func (e FeedEvent) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line("%6d  %s  %s  %s", e.Position, formatTime(e.Entry.At, DefaultOffset), e.Number, e.Entry.Message)

@@ -14,33 +14,33 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Finding is a sign to be checked in a case. It accuses nobody. Entries are
-// cited by sequence.
+// Finding is something in a case that should be checked. It is not an accusation. Entries
+// holds the sequence numbers of its evidence.
 type Finding struct {
-	ID             string             `json:"id"` // what people call it, as "idle:7"
+	ID             string             `json:"id"` // such as "idle:7"
 	Indicator      string             `json:"indicator"`
 	Framework      string             `json:"framework"`
 	Title          string             `json:"title"`
 	Severity       indicator.Severity `json:"severity"`
 	Message        string             `json:"says"`
 	At             time.Time          `json:"at"`
-	Since          time.Time          `json:"since"` // when it was said first, of what goes on
+	Since          time.Time          `json:"since"` // when an ongoing finding first applied
 	From           time.Time          `json:"from"`
 	To             time.Time          `json:"to"`
 	WorkingSeconds float64            `json:"working_seconds"`
 	Count          int                `json:"count"`
-	Designed       bool               `json:"designed"` // by the procedure
+	Designed       bool               `json:"designed"` // the procedure prescribes this path
 	Clock          *string            `json:"clock"`
 	Entries        []int64            `json:"entries"`
 	Parties        []finding.Party    `json:"parties"`
 	Parameters     map[string]string  `json:"parameters"`
-	// Asked names those who are to say what happened, Answers are the entries that do.
+	// Asked names the parties that should explain the finding. Answers holds their
+	// explanations.
 	Asked   []string `json:"asked"`
 	Answers []Entry  `json:"answers"`
 }
 
-// newFinding shows a finding in one language. Its answers are taken from the journal of
-// its case.
+// newFinding returns the document of f. It takes the answers from the journal of f's case.
 func newFinding(f *engine.Finding, lang i18n.Lang, journal []Entry) Finding {
 	return Finding{
 		ID: f.ID, Indicator: f.Indicator, Framework: f.Framework, Title: f.Title.In(lang), Severity: f.Severity, Message: f.Message.In(lang),
@@ -51,7 +51,7 @@ func newFinding(f *engine.Finding, lang i18n.Lang, journal []Entry) Finding {
 	}
 }
 
-// writeAnswers writes what those concerned said to a finding, or who is waited for.
+// writeAnswers writes the answers to a finding, or whose answer is awaited.
 func (p *Printer) writeAnswers(f *Finding, indent string, at calendar.Offset) {
 	for i := range f.Answers {
 		e := &f.Answers[i]
@@ -71,7 +71,7 @@ func parameterMap(list []indicator.Parameter) map[string]string {
 	return out
 }
 
-// citations lists the numbers of entries.
+// citations formats sequence numbers: "entries 3, 7".
 func (p *Printer) citations(seqs []int64) string {
 	word := p.Say("mục ", "entries ")
 	if len(seqs) == 1 {
@@ -82,8 +82,8 @@ func (p *Printer) citations(seqs []int64) string {
 
 func formatSeq(seq int64) string { return strconv.FormatInt(seq, 10) }
 
-// DependencyCycle is a paper that nobody can have, since procedures want each other's
-// results first.
+// DependencyCycle is a document that nobody can obtain, because procedures require each
+// other's results.
 type DependencyCycle struct {
 	Procedure      string `json:"procedure"`
 	ProcedureTitle string `json:"procedure_title"`
@@ -93,7 +93,6 @@ type DependencyCycle struct {
 	Message        string `json:"says"`
 }
 
-// newDependencyCycles shows the circles of a procedure in one language.
 func newDependencyCycles(name string, title i18n.Text, cycles []procedure.DependencyCycle, lang i18n.Lang) []DependencyCycle {
 	return mapSlice(cycles, func(c procedure.DependencyCycle) DependencyCycle {
 		return DependencyCycle{name, title.In(lang), c.Document, c.Title.In(lang), c.Path, c.Text().In(lang)}

@@ -20,12 +20,12 @@ var page = template.Must(template.New("").Parse(`<h1>{{.Title}}</h1><form method
 {{end}}<button>{{.Title}}</button></form>
 `))
 
-// form opens cases of any procedure: the engine says what each asks for.
+// form serves the opening form of any procedure, with the fields that the engine reports.
 type form struct{ *engine.Engine }
 
 func (f form) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	o := engine.Opening{Procedure: strings.Trim(r.URL.Path, "/"), Command: engine.Command{District: "phuong-hoan-kiem", Actor: "uy", Values: map[string]string{}}}
-	_ = r.ParseForm() // what cannot be read is missing
+	_ = r.ParseForm() // unreadable values count as missing
 	for name := range r.Form {
 		o.Values[name] = r.Form.Get(name)
 	}

@@ -11,24 +11,23 @@ import (
 	"testing"
 )
 
-// speaking are the folders whose sentences people read.
-var speaking = []string{
+// userFacing lists the folders whose strings users read.
+var userFacing = []string{
 	"engine", "engine/access", "engine/finding", "engine/finding/measure", "engine/replay", "engine/view", "engine/view/thread", "engine/watch",
 	"adapters/console", "adapters/dossierlist", "adapters/eventlog", "cmd/motcua", "cmd/internal/cli",
 }
 
-// technical are functions whose English no reader of the program meets, or only as a
-// detail below a sentence of their own.
+// technical lists functions whose English users never see, or see only as a detail below a
+// translated message.
 var technical = map[string]bool{
 	"Errorf": true, "New": true, "panic": true, "MustCompile": true,
 	"Info": true, "InfoContext": true, "Warn": true, "WarnContext": true, "Error": true, "ErrorContext": true, "log": true,
 }
 
-// Whatever the program says, it says in both languages: beside each sentence in English
-// stands one in Vietnamese.
+// Every English sentence has a Vietnamese one next to it.
 func TestEverySentenceStandsInBothLanguages(t *testing.T) {
 	sentences := 0
-	for _, folder := range speaking {
+	for _, folder := range userFacing {
 		names, err := filepath.Glob(filepath.Join("../..", folder, "*.go"))
 		if err != nil || len(names) == 0 {
 			t.Fatalf("%s: %d files, %v", folder, len(names), err)
@@ -42,7 +41,7 @@ func TestEverySentenceStandsInBothLanguages(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			sentences += unsaid(tree, func(at ast.Node, wrong string) { t.Errorf("%s:%d %s", name, files.Position(at.Pos()).Line, wrong) })
+			sentences += checkTranslations(tree, func(at ast.Node, wrong string) { t.Errorf("%s:%d %s", name, files.Position(at.Pos()).Line, wrong) })
 		}
 	}
 	if sentences < 600 {
@@ -65,7 +64,7 @@ func TestASentenceInOneLanguageIsNoticed(t *testing.T) {
 			t.Fatal(err)
 		}
 		found := 0
-		unsaid(tree, func(ast.Node, string) { found++ })
+		checkTranslations(tree, func(ast.Node, string) { found++ })
 		if found != wrong {
 			t.Errorf("%s: %d faults, want %d", text, found, wrong)
 		}
@@ -78,32 +77,32 @@ var (
 	verbs      = regexp.MustCompile(`%[-+# 0-9.*]*[a-zA-Z]`)
 )
 
-// unsaid tells of English sentences that stand among the arguments, elements or values of
-// one place without a Vietnamese one, and counts all that are English.
-func unsaid(tree *ast.File, tell func(ast.Node, string)) (sentences int) {
+// checkTranslations reports each English sentence that has no Vietnamese one among the same arguments,
+// elements or values. It returns the number of English sentences.
+func checkTranslations(tree *ast.File, report func(ast.Node, string)) (sentences int) {
 	ast.Inspect(tree, func(n ast.Node) bool {
-		var beside []ast.Expr
+		var siblings []ast.Expr
 		switch n := n.(type) {
 		case *ast.CallExpr:
-			switch name := called(n); {
+			switch name := calleeName(n); {
 			case technical[name]:
 				return false
-			case name != "Sprintf": // whose text is a part of what stands outside
-				beside = n.Args
+			case name != "Sprintf": // its format belongs to the enclosing expression
+				siblings = n.Args
 			}
 		case *ast.CompositeLit:
-			beside = n.Elts
+			siblings = n.Elts
 		case *ast.AssignStmt:
-			beside = n.Rhs
+			siblings = n.Rhs
 		case *ast.ReturnStmt:
-			beside = n.Results
+			siblings = n.Results
 		case *ast.ValueSpec:
-			beside = n.Values
+			siblings = n.Values
 		}
 		vi, en := "", ""
 		var at ast.Expr
-		for _, e := range beside {
-			switch text := words(e); {
+		for _, e := range siblings {
+			switch text := literalText(e); {
 			case vietnamese.MatchString(text):
 				vi = text
 			case english.MatchString(text) && strings.Contains(text, " "):
@@ -114,38 +113,38 @@ func unsaid(tree *ast.File, tell func(ast.Node, string)) (sentences int) {
 		switch {
 		case at == nil:
 		case vi == "":
-			tell(at, "is said in English alone: "+en)
+			report(at, "is said in English alone: "+en)
 		case len(verbs.FindAllString(vi, -1)) != len(verbs.FindAllString(en, -1)):
-			tell(at, "tells another thing in each language: "+vi+" | "+en)
+			report(at, "tells another thing in each language: "+vi+" | "+en)
 		}
 		return true
 	})
 	return sentences
 }
 
-// words are the literal parts of a text.
-func words(e ast.Expr) string {
+// literalText returns the string literals of an expression, concatenated.
+func literalText(e ast.Expr) string {
 	switch e := e.(type) {
 	case *ast.BasicLit:
-		text, _ := strconv.Unquote(e.Value) // a number has no words
+		text, _ := strconv.Unquote(e.Value) // "" for a number
 		return text
 	case *ast.BinaryExpr:
-		return words(e.X) + words(e.Y)
+		return literalText(e.X) + literalText(e.Y)
 	case *ast.KeyValueExpr:
 		if key, ok := e.Key.(*ast.Ident); ok && key.Name == "Qualifier" {
 			return "" // an identifier in exported OCEL files, not a sentence
 		}
-		return words(e.Value)
+		return literalText(e.Value)
 	case *ast.CallExpr:
-		if called(e) == "Sprintf" {
-			return words(e.Args[0])
+		if calleeName(e) == "Sprintf" {
+			return literalText(e.Args[0])
 		}
 	}
 	return ""
 }
 
-// called is the name of the function of a call, without its package or value.
-func called(c *ast.CallExpr) string {
+// calleeName returns the unqualified name of the function that c calls.
+func calleeName(c *ast.CallExpr) string {
 	switch f := c.Fun.(type) {
 	case *ast.SelectorExpr:
 		return f.Sel.Name

@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// Lint is what is wrong with some procedure files.
+// Lint holds the faults found in procedure files.
 type Lint struct {
 	OK       bool       `json:"ok"`
 	Errors   int        `json:"errors"`
@@ -15,7 +15,7 @@ type Lint struct {
 	Files    []LintFile `json:"files"`
 }
 
-// LintFile is one file. It is OK without errors, perhaps with warnings.
+// LintFile is the result for one file. It is OK if it has no errors; warnings are allowed.
 type LintFile struct {
 	File      string     `json:"file"`
 	OK        bool       `json:"ok"`
@@ -23,12 +23,12 @@ type LintFile struct {
 	Version   int        `json:"version,omitempty"`
 	Identity  string     `json:"identity,omitempty"`
 	Faults    []Fault    `json:"faults"`
-	Error     *i18n.Text `json:"error,omitempty"` // the file cannot be read
+	Error     *i18n.Text `json:"error,omitempty"` // why the file cannot be read
 
-	faults source.Faults // as printed
+	faults source.Faults // for Text
 }
 
-// Fault is a fault and its place.
+// Fault is an error or warning, with its position in the file.
 type Fault struct {
 	File    string    `json:"file"`
 	Line    int       `json:"line"`
@@ -39,12 +39,13 @@ type Fault struct {
 	Text    i18n.Text `json:"text"`
 }
 
-// Add adds a file that was read. m is nil when it has errors.
+// Add adds a file that was read. m is nil if the file has errors. A second file with the same
+// procedure and version is an error.
 func (l *Lint) Add(file string, m *procedure.Machine, d *procedure.Definition, faults source.Faults) {
 	for _, f := range l.Files {
 		if f.File != file && d.Name != "" && f.Procedure == d.Name && f.Version == d.Version {
-			twice := engine.DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{f.File, file}}
-			faults = append(faults, source.Fault{File: file, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C40", Path: "version"}, Message: twice.Text()})
+			duplicate := engine.DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{f.File, file}}
+			faults = append(faults, source.Fault{File: file, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C40", Path: "version"}, Message: duplicate.Text()})
 			m = nil
 			break
 		}
@@ -69,7 +70,7 @@ func (l *Lint) AddUnreadable(file string, why i18n.Text) {
 	l.OK = false
 }
 
-// Text writes one fault a line, as compilers do.
+// Text returns one fault per line, as compilers do.
 func (l Lint) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	for _, f := range l.Files {

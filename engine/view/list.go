@@ -11,29 +11,29 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Cases is a page of cases. Next is the cursor of the next page, null when this is the
-// last.
+// Cases is a page of cases. Next is the cursor of the next page, or null on the last.
 type Cases struct {
 	Cases []ListedCase `json:"cases"`
 	Next  *string      `json:"next"`
 	AsOf  AsOf         `json:"as_of"`
 
-	isWorklist bool // somebody's
+	isWorklist bool // the page lists one officer's work
 }
 
-// ListedCase is a case in a list. In that of somebody's work Why says for what reason it is
-// there: held, unclaimed, substitute, waiting, listed, vacant, absent or asked; For is whom they stand in for.
+// ListedCase is a case in a list. In an officer's worklist, Why is the reason it is there:
+// held, unclaimed, substitute, waiting, listed, vacant, absent or asked. For is the officer
+// whom they stand in for.
 type ListedCase struct {
 	Case
-	Asked   bool    `json:"asked"` // a finding waits for their answer
+	Asked   bool    `json:"asked"` // a finding awaits the officer's answer
 	Why     *string `json:"why"`
 	For     *string `json:"for"`
 	ForName string  `json:"for_name,omitempty"`
-	// Applicant is left out unless NameApplicants was asked.
+	// Applicant is set only by [Cases.NameApplicants].
 	Applicant string `json:"applicant,omitempty"`
 }
 
-// ShowCases asks the engine for a page of the cases that match.
+// ShowCases returns a page of the cases that match q.
 func ShowCases(ctx context.Context, eng *engine.Engine, lang i18n.Lang, q engine.Query) (l Cases, err error) {
 	page, err := eng.Page(ctx, q)
 	if err != nil {
@@ -55,13 +55,13 @@ func ShowCases(ctx context.Context, eng *engine.Engine, lang i18n.Lang, q engine
 	return l, err
 }
 
-// NameApplicants tells who applied for each case, as far as its reader may know it; "" is
-// who keeps the store.
+// NameApplicants fills in the applicant of each case, where that may be read. reader returns
+// the person as whom a case is read.
 func (l *Cases) NameApplicants(ctx context.Context, eng *engine.Engine, reader func(district, id string) (string, error)) error {
 	for i := range l.Cases {
 		c := &l.Cases[i]
 		if c.Watched != nil {
-			continue // the list named them
+			continue // Watched has the applicant from the list
 		}
 		person, err := reader(c.District, c.ID)
 		if err != nil {
@@ -74,7 +74,7 @@ func (l *Cases) NameApplicants(ctx context.Context, eng *engine.Engine, reader f
 	return nil
 }
 
-// Text writes the page as a table.
+// Text returns the page as a table.
 func (l Cases) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	var rows [][]string
@@ -153,11 +153,11 @@ func (p *Printer) whyListed(c *ListedCase) string {
 	return p.Say("thay ", "for ") + c.ForName
 }
 
-// DateFilters choose cases by their dates, as people type them: a date, of which the whole day
-// is part of the span, or an instant; "" is no bound.
+// DateFilters selects cases by date, as a user typed the bounds. Each is an instant, a date,
+// which includes the whole day, or "" for no bound.
 type DateFilters struct{ DueFrom, DueUntil, OpenedFrom, OpenedUntil, ChangedFrom, ChangedUntil string }
 
-// Apply puts the spans into a query.
+// Apply parses the bounds into q.
 func (s DateFilters) Apply(q *engine.Query, at calendar.Offset) (err error) {
 	read := func(text string, after time.Duration) (t time.Time) {
 		if err == nil {
@@ -168,12 +168,12 @@ func (s DateFilters) Apply(q *engine.Query, at calendar.Offset) (err error) {
 	until := func(text string, after time.Duration) time.Time {
 		t := read(text, after)
 		if !t.IsZero() {
-			t = t.Add(calendar.Tick) // the instant itself is part of it
+			t = t.Add(calendar.Tick) // the bound is inclusive
 		}
 		return t
 	}
 	const day = 24 * time.Hour
-	q.Due = engine.Span{From: read(s.DueFrom, calendar.Tick), Until: until(s.DueUntil, day)} // what is due at 24:00 is due on that date
+	q.Due = engine.Span{From: read(s.DueFrom, calendar.Tick), Until: until(s.DueUntil, day)} // 24:00 belongs to the date it ends
 	q.Opened = engine.Span{From: read(s.OpenedFrom, 0), Until: until(s.OpenedUntil, day-calendar.Tick)}
 	q.Changed = engine.Span{From: read(s.ChangedFrom, 0), Until: until(s.ChangedUntil, day-calendar.Tick)}
 	return err

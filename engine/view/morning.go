@@ -22,31 +22,31 @@ type Morning struct{ *watch.Morning }
 // NewMorning returns the digest of m.
 func NewMorning(m *watch.Morning) Morning { return Morning{m} }
 
-// Urgency orders dossiers by what their due date asks of today.
+// Urgency classifies a dossier by its due date.
 type Urgency uint8
 
-// From the most urgent on.
+// The urgencies, the most urgent first.
 const (
-	Overdue     Urgency = iota
-	DueToday            // due today
-	DueTomorrow         // due by the next working day
+	Overdue Urgency = iota
+	DueToday
+	DueTomorrow // due by the next working day
 )
 
-// Worklist is what one officer has to finish, or a unit where the list names
-// nobody: then Officer is "".
+// Worklist holds the dossiers that one officer must finish. Officer is "" if the list names
+// only a unit.
 type Worklist struct {
 	Officer, Unit string
-	Rows          []WorkItem // the most urgent first; never none
+	Rows          []WorkItem // the most urgent first; never empty
 }
 
-// WorkItem is a dossier that somebody has to finish.
+// WorkItem is a dossier in a worklist.
 type WorkItem struct {
 	watch.Owed
 	Urgency Urgency
 }
 
-// Worklists gives what is late, due today and due by the next working day, by who
-// has it. Whoever has the longest late stands first.
+// Worklists groups the dossiers that are overdue, due today or due by the next working day by
+// holder. The holder of the longest overdue dossier comes first.
 func (m Morning) Worklists() []Worklist {
 	overdue := slices.Clone(m.Overdue)
 	slices.SortStableFunc(overdue, func(a, b watch.Owed) int { return cmp.Compare(b.Days, a.Days) })
@@ -67,8 +67,8 @@ func (m Morning) Worklists() []Worklist {
 	return lists
 }
 
-// PlaceName is whose morning it is, "" if no list says so: "Xã Đồng Gió" of "UBND
-// XÃ ĐỒNG GIÓ".
+// PlaceName returns the place that the lists belong to, or "" if none names it. "UBND XÃ ĐỒNG
+// GIÓ" becomes "Xã Đồng Gió".
 func (m Morning) PlaceName() string {
 	place := m.Place
 	for _, prefix := range []string{"UBND ", "ỦY BAN NHÂN DÂN ", "UỶ BAN NHÂN DÂN "} {
@@ -83,8 +83,8 @@ func (m Morning) PlaceName() string {
 	return joinMapped(strings.Fields(strings.ToLower(place)), " ", capitalise)
 }
 
-// When says how late a dossier is, or when it is due: "trễ 8 ngày", "trễ 2 giờ",
-// "hôm nay", "ngày mai", "thứ hai".
+// When describes how late the dossier is or when it is due: "trễ 8 ngày", "trễ 2 giờ", "hôm
+// nay", "ngày mai", "thứ hai".
 func (r WorkItem) When(m Morning) i18n.Text {
 	switch {
 	case r.Urgency == DueToday:
@@ -100,8 +100,8 @@ func (r WorkItem) When(m Morning) i18n.Text {
 	return i18n.Text{VI: "trễ", EN: "late"}
 }
 
-// Deadline is the instant from which on a dossier is late: a date without an hour
-// ends at midnight. None is the zero time.
+// Deadline returns the instant after which a dossier is late, or the zero time if it has no
+// due date. A date without a time of day ends at midnight.
 func (m Morning) Deadline(due watch.Moment) time.Time {
 	switch {
 	case due.IsZero():
@@ -112,8 +112,7 @@ func (m Morning) Deadline(due watch.Moment) time.Time {
 	return m.Calendar.Midnight(due.Date).Add(time.Duration(due.Clock) * time.Minute)
 }
 
-// nextWorkingDay names the working day after today, by which the dossiers of DueTomorrow
-// are due: "ngày mai", on a Friday "thứ hai".
+// nextWorkingDay names the next working day: "ngày mai", or "thứ hai" on a Friday.
 func (m Morning) nextWorkingDay() i18n.Text {
 	d := m.Today() + 1
 	for m.Calendar.Covers(d) && len(m.Calendar.Hours(d)) == 0 {
@@ -129,24 +128,23 @@ func nearDay(today, d calendar.Date) i18n.Text {
 	return i18n.Weekday(d.Weekday())
 }
 
-// MorningChanges are what is different from the last list, in the order in which it
-// matters.
+// MorningChanges holds the differences from the previous list, the most important first.
 type MorningChanges struct {
 	New   int
-	Ended int          // still on the list, as ended
-	Gone  int          // no longer on it: finished, or the list was filtered in another way
-	Signs []watch.Sign // to check
-	// Returned came back to a unit that had it before; Moved are all other moves,
-	// first what is late or due soon, then what has been through many units.
+	Ended int // still listed, with a final status
+	Gone  int // no longer listed: finished, or the list was filtered differently
+	Signs []watch.Sign
+	// Returned holds moves back to a unit that had the dossier before. Moved holds all other
+	// moves: urgent dossiers first, then those that passed through many units.
 	Returned, Moved []watch.Move
-	// Stalled has not changed for days, the longest first.
+	// Stalled holds dossiers that have not changed for days, the longest first.
 	Stalled []watch.Stalled
-	// What stands above already is only counted: those of Signs that returned,
-	// and those that lie still and are named by Worklists or Signs.
+	// Dossiers that the digest already shows are only counted: returned ones that are in
+	// Signs, and stalled ones that are in Signs or in a worklist.
 	ReturnedAbove, StalledAbove int
 }
 
-// Changes compares today's list with those before it.
+// Changes compares today's list with the earlier ones.
 func (m Morning) Changes() MorningChanges {
 	c := MorningChanges{New: len(m.New), Signs: m.Signs}
 	for _, code := range m.Closed {
@@ -168,7 +166,7 @@ func (m Morning) Changes() MorningChanges {
 			urgent[o.Code] = true
 		}
 	}
-	weight := map[string]int{} // of a move: many units, and more than any number of them if it is urgent
+	weight := map[string]int{} // the number of units; urgency outweighs any number of them
 	for _, x := range m.Moved {
 		if returned[x.Code] {
 			if flagged[x.Code] {
@@ -196,8 +194,8 @@ func (m Morning) Changes() MorningChanges {
 	return c
 }
 
-// Evidence says what was found in the way of a dossier, and which lists show it: the
-// last five, where there are more.
+// Evidence describes a sign in a dossier's path, with the dates of the last five lists that
+// show it.
 func Evidence(s watch.Sign) i18n.Text {
 	const maxDates = 5
 	days := s.Days[max(0, len(s.Days)-maxDates):]
@@ -208,7 +206,7 @@ func Evidence(s watch.Sign) i18n.Text {
 		s.Message, counted(len(s.Days), "lần", "handover"), i18n.Text{VI: dates(i18n.VI), EN: dates(i18n.EN)})
 }
 
-// countUnits counts the units that had a dossier.
+// countUnits counts the distinct units that held a dossier.
 func countUnits(seen []watch.Snapshot) int {
 	names := map[string]bool{}
 	for _, s := range seen {

@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// read says what one list tells at an hour of its day.
+// read returns the morning of a single list, at an hour of its day.
 func read(t *testing.T, day calendar.Date, hour int, place string, dossiers ...watch.Dossier) view.Morning {
 	t.Helper()
 	cal, err := procedures.Calendar("vietnam")
@@ -77,8 +77,8 @@ Monday:
 func TestWhenOnTheSameDay(t *testing.T) {
 	day := calendar.DateOf(2026, time.December, 17)
 	m := read(t, day, 16, "", watch.Dossier{Code: "H99.31-261201-0001", Due: watch.Moment{Date: day, Clock: 14 * 60}})
-	hands := m.Worklists()
-	if got := hands[0].Rows[0].When(m).VI; got != "trễ 2 giờ" {
+	lists := m.Worklists()
+	if got := lists[0].Rows[0].When(m).VI; got != "trễ 2 giờ" {
 		t.Errorf("due at 14:00, at 16:00 it says %q", got)
 	}
 	if text := m.Message(i18n.VI); !strings.HasPrefix(text, "Thứ năm 17/12/2026\n1 hồ sơ trễ, hôm nay không hồ sơ nào đến hạn.\n") {
@@ -133,7 +133,7 @@ func TestMorningChanges(t *testing.T) {
 	}
 }
 
-// A message fits into a chat, however much is late.
+// The message fits into a chat, however many dossiers are late.
 func TestALongMessageCounts(t *testing.T) {
 	day := calendar.DateOf(2026, time.December, 18)
 	for n, want := range map[int]string{

@@ -26,8 +26,8 @@ type morningPrinter struct {
 	m Morning
 }
 
-// Text is the morning for a terminal. It begins with what matters: "3 trễ, 7
-// phải xong hôm nay". What a list cannot show is not said.
+// Text returns the digest for a terminal, starting with the counts: "3 trễ, 7 phải xong hôm
+// nay". It claims nothing that the lists cannot show.
 func (m Morning) Text(lang i18n.Lang) string {
 	p := &morningPrinter{Printer{Lang: lang}, m}
 	p.printf("%d trễ, %d phải xong hôm nay", "%d late, %d due today", len(m.Overdue), len(m.DueToday))
@@ -66,7 +66,6 @@ func (p *morningPrinter) printf(vi, en string, args ...any) {
 	fmt.Fprintf(p, p.Say(vi, en), args...)
 }
 
-// worklists lists what is late, due today and next, by who has it.
 func (p *morningPrinter) worklists() {
 	left, hidden := maxWorkRows, 0
 	for _, w := range p.m.Worklists() {
@@ -87,7 +86,6 @@ func (p *morningPrinter) worklists() {
 	p.more(hidden)
 }
 
-// row writes what is said of a dossier before its code.
 func (p *morningPrinter) row(status, code, detail string) {
 	p.Line("%s", strings.TrimRight(fmt.Sprintf("  %-15s  %s  %s", status, code, detail), " "))
 }
@@ -98,7 +96,7 @@ func (p *morningPrinter) more(n int) {
 	}
 }
 
-// title is what a dossier is about, as far as a line has room.
+// title returns the procedure of a dossier, shortened to fit a line.
 func (p *morningPrinter) title(code string) string {
 	title := []rune(p.m.Latest(code).Procedure)
 	if len(title) > 48 {
@@ -107,7 +105,7 @@ func (p *morningPrinter) title(code string) string {
 	return string(title)
 }
 
-// reminders says what else somebody has to see to.
+// reminders writes the apologies owed and the dossiers that wait for applicants.
 func (p *morningPrinter) reminders() {
 	m := p.m
 	p.WriteByte('\n')
@@ -140,7 +138,7 @@ func joinCodes(codes []string, limit int, lang i18n.Lang) string {
 	return strings.Join(codes[:limit], ", ") + i18n.Textf(" và %d khác", " and %d more", more).In(lang)
 }
 
-// changes compares with the lists before.
+// changes writes the differences from the previous list.
 func (p *morningPrinter) changes() {
 	m, c := p.m, p.m.Changes()
 	last := m.Days[len(m.Days)-2]
@@ -169,9 +167,8 @@ func listedHolder(h watch.Holder) string {
 	return strings.Trim(h.Unit+", "+h.Officer, ", ")
 }
 
-// Answer says in a few words what matters this morning: "5 hồ sơ trễ", "1 phải
-// xong hôm nay", "2 hạn ngày mai". The first says whether anything is late, the
-// second what is due next, and the third is there only if it adds something.
+// Headline summarises the morning in two or three phrases: "5 hồ sơ trễ", "1 phải xong hôm
+// nay", "2 hạn ngày mai". The first covers late dossiers, and the others those due next.
 func (m Morning) Headline() []i18n.Text {
 	parts := []i18n.Text{{VI: "Không hồ sơ nào trễ", EN: "Nothing is late"}}
 	if n := len(m.Overdue); n > 0 {
@@ -189,14 +186,13 @@ func (m Morning) Headline() []i18n.Text {
 	return parts
 }
 
-// maxMessageLength is how many letters a message to a group may have; programs cut off what is
-// longer.
+// maxMessageLength is the number of characters after which chat applications cut a message
+// off.
 const maxMessageLength = 2000
 
-// Message is the morning as plain text to paste into a group: the place, the
-// day, the answer, and who has which dossiers, by their full codes, for people
-// search by those. Where that is too long for a message, each names fewer and counts
-// the rest.
+// Message returns the digest as plain text for a chat group: place, date, headline and each
+// holder's dossiers. Codes are given in full, because people search by them. If the message
+// would be too long, it names fewer dossiers and counts the rest.
 func (m Morning) Message(lang i18n.Lang) (text string) {
 	for _, limit := range []int{math.MaxInt, 10, 5, 3, 1, 0} {
 		if text = m.message(lang, limit); utf8.RuneCountInString(text) <= maxMessageLength {
@@ -206,7 +202,7 @@ func (m Morning) Message(lang i18n.Lang) (text string) {
 	return text
 }
 
-// message names at most so many dossiers of one officer and urgency.
+// message names at most limit dossiers per holder and urgency.
 func (m Morning) message(lang i18n.Lang, limit int) string {
 	p := Printer{Lang: lang}
 	p.Line("%s", capitalise(m.dateline(lang)))
@@ -233,7 +229,7 @@ func (m Morning) dateline(lang i18n.Lang) string {
 	return textIf(place != "", place+", ") + LongDate(m.Today()).In(lang)
 }
 
-// Name is the officer, or the unit where the list names no officer.
+// Name returns the officer, or the unit if the list names no officer.
 func (w Worklist) Name() i18n.Text {
 	switch {
 	case w.Officer != "":
@@ -244,8 +240,7 @@ func (w Worklist) Name() i18n.Text {
 	return i18n.Text{VI: "Danh sách không ghi đơn vị", EN: "No unit on the list"}
 }
 
-// codes lists the dossiers of one urgency, late ones with how late they are, and
-// counts those above the most.
+// codes lists at most limit dossiers of one urgency, overdue ones with their delay.
 func (w Worklist) codes(m Morning, u Urgency, lang i18n.Lang, limit int) string {
 	var codes []string
 	for _, r := range w.Rows {

@@ -14,19 +14,20 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Names are the titles that entries of one case are told with.
+// Names holds the display names needed to describe the entries of one case.
 type Names struct {
 	Labels engine.Labels
-	Units  map[string]i18n.Text // as they are called now, or were last
+	Units  map[string]i18n.Text // the latest titles, former units included
 	People *engine.Names
 
-	// unitTitleAt says how a unit was called at an instant.
+	// unitTitleAt returns the title that a unit had at an instant. It may be nil.
 	unitTitleAt func(unit string, at time.Time) i18n.Text
 	children    map[string]childNames // by id
 	Offset      calendar.Offset
 }
 
-// FetchNames asks the engine for the titles that a case's entries need.
+// FetchNames queries the engine for the names of c. After an error the result is incomplete
+// but usable: missing names fall back to ids.
 func FetchNames(ctx context.Context, eng *engine.Engine, c *engine.Case) (n Names, err error) {
 	n.Offset, n.Units, n.People = c.Offset, map[string]i18n.Text{}, &engine.Names{}
 	people, err := eng.Names(ctx, c.District)
@@ -48,7 +49,7 @@ func FetchNames(ctx context.Context, eng *engine.Engine, c *engine.Case) (n Name
 	return n.forCase(c), err
 }
 
-// forCase are the names for another case of the same procedure and district.
+// forCase returns the names for another case of the same procedure and district.
 func (n Names) forCase(c *engine.Case) Names {
 	n.children = map[string]childNames{}
 	for i, ch := range c.Children {
@@ -57,13 +58,13 @@ func (n Names) forCase(c *engine.Case) Names {
 	return n
 }
 
-// childNames is what people call a child of a case, with the words of its procedure.
+// childNames holds the number of a child case and the labels of its procedure.
 type childNames struct {
 	number string
 	labels engine.Labels
 }
 
-// childNumber is what people call a child of a case.
+// childNumber returns the case number of the i-th child of c.
 func childNumber(c *engine.Case, i int) string { return c.Number + "." + strconv.Itoa(i+1) }
 
 // eventTitle returns the title of a move of the procedure or of a built-in event.
@@ -71,10 +72,11 @@ func (n *Names) eventTitle(event string) i18n.Text {
 	return cmp.Or(n.Labels.Events[event], casefile.BuiltinTitles[event])
 }
 
-// holderTitle is how the unit that holds a case since an entry was called then.
+// holderTitle returns the title that the holding unit had at the time of e.
 func (n *Names) holderTitle(e *casefile.Entry) i18n.Text { return n.unitTitle(e.Holder.Unit, e.At) }
 
-// unitTitle is how a unit was called at an instant.
+// unitTitle returns the title that a unit had at an instant, else its latest title, else its
+// id.
 func (n *Names) unitTitle(unit string, at time.Time) i18n.Text {
 	if n.unitTitleAt != nil {
 		if t := n.unitTitleAt(unit, at); !t.IsZero() {
@@ -84,20 +86,20 @@ func (n *Names) unitTitle(unit string, at time.Time) i18n.Text {
 	return cmp.Or(n.Units[unit], i18n.Text{VI: unit, EN: unit})
 }
 
-// Summarise tells an entry in a few words: what was done, and where the case went by it.
+// Summarise describes an entry in a few words: the action, and where it sent the case.
 func (n *Names) Summarise(e *Entry, lang i18n.Lang) (what, to string) {
-	s := entryDescriber{Printer{Lang: lang}, *n}
+	p := entryDescriber{Printer{Lang: lang}, *n}
 	if e.Deadline != nil && e.Deadline.Class != string(casefile.WaitOver) && e.Deadline.Due != nil {
-		limit := uncapitalise(s.limitTitle(e.Deadline.Clock))
+		limit := uncapitalise(p.limitTitle(e.Deadline.Clock))
 		switch e.Kind {
 		case casefile.Expired:
-			return s.Say("quá ", "overdue: ") + limit, ""
+			return p.Say("quá ", "overdue: ") + limit, ""
 		case casefile.Warned:
-			return s.Say("sắp đến ", "due soon: ") + limit + ", " + formatDue(*e.Deadline.Due, n.Offset), ""
+			return p.Say("sắp đến ", "due soon: ") + limit + ", " + formatDue(*e.Deadline.Due, n.Offset), ""
 		}
 	}
 	if e.Kind == casefile.Recomputed {
-		return s.Say("tính lại hạn theo lịch mới", "dues counted again by the new calendar"), ""
+		return p.Say("tính lại hạn theo lịch mới", "dues counted again by the new calendar"), ""
 	}
 	what = n.eventTitle(e.Event).In(lang)
 	if what == "" || e.Actor == casefile.Engine && e.Kind != casefile.Moved || e.Kind == casefile.RefusedByPolicy {
@@ -106,25 +108,25 @@ func (n *Names) Summarise(e *Entry, lang i18n.Lang) (what, to string) {
 	}
 	switch h := e.Handover; {
 	case e.Kind == casefile.Assigned && e.Holder != nil:
-		to = s.Say("cho ", "to ") + e.Holder.officerLabel()
+		to = p.Say("cho ", "to ") + e.Holder.officerLabel()
 	case h != nil && h.Return > 0:
-		to = s.Say("trả lại ", "back to ") + s.title(n.Units, h.To)
+		to = p.Say("trả lại ", "back to ") + p.title(n.Units, h.To)
 	case h != nil:
-		to = s.Say("chuyển ", "to ") + s.title(n.Units, h.To)
+		to = p.Say("chuyển ", "to ") + p.title(n.Units, h.To)
 	}
 	return what, to
 }
 
-// Papers names what an entry issued, and what it says is lacking. The papers that came
-// with it are [Entry.Documents].
+// Papers names the documents that an entry issued and those it reports as missing. The
+// documents handed in with it are in [Entry.Documents].
 func (n *Names) Papers(e *Entry, lang i18n.Lang) []string {
-	s := entryDescriber{Printer: Printer{Lang: lang}, Names: *n}
+	p := entryDescriber{Printer: Printer{Lang: lang}, Names: *n}
 	var papers []string
 	for _, d := range e.Slips {
 		papers = append(papers, issuedTitles[d].In(lang))
 	}
 	if len(e.Lacks) > 0 {
-		papers = append(papers, s.lacking(e.Lacks))
+		papers = append(papers, p.lacking(e.Lacks))
 	}
 	return papers
 }

@@ -9,49 +9,50 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 )
 
-// Network is how work goes, at each level of an organisation.
+// Network describes how cases circulate at each level of an organisation.
 type Network struct {
 	Units     NetworkLevel `json:"units"`
 	Divisions NetworkLevel `json:"divisions"`
 	Officers  NetworkLevel `json:"officers"`
 }
 
-// NetworkLevel is one level.
+// NetworkLevel is the network of units, of divisions or of officers.
 type NetworkLevel struct {
 	Members []NetworkMember `json:"members"`
-	Pairs   []NetworkPair   `json:"pairs"` // those that pass most on ahead
-	// Cycles are groups within which cases can be passed round, over pairs that
-	// did it at least twice.
+	Pairs   []NetworkPair   `json:"pairs"` // the highest Passed first; officers by id
+	// Cycles holds groups in which a case can go round, along pairs that passed cases on at
+	// least twice.
 	Cycles [][]string `json:"circles"`
 }
 
-// NetworkMember is what somebody does with the cases that come to them. Shares are
-// null below --min-cases.
+// NetworkMember describes what a unit, division or officer does with the cases it gets.
+// Percentages and Entropy are null below --min-cases.
 type NetworkMember struct {
 	ID    string `json:"id"`
 	Role  string `json:"role"`
 	Cases int    `json:"cases"`
-	// Bounced are cases that went to and fro here; Returned and GotBack how often
-	// it was the one who gave a case back, or who had sent it.
+	// Bounced counts cases that went back and forth here. Returned counts the times this
+	// member sent a case back, and GotBack the times a case was sent back to it.
 	Bounced  int `json:"thrown"`
 	Returned int `json:"returned"`
 	GotBack  int `json:"got_back"`
-	// Handed are visits that ended by a handover, Idle those of them without work.
+	// Handed counts visits that ended in a handover, and Idle those of them without any work.
 	Handed int `json:"handed"`
 	Idle   int `json:"idle"`
-	// BouncedPercent is Thrown of Cases, IdlePercent Idle of Handed.
+	// BouncedPercent is Bounced over Cases, and IdlePercent is Idle over Handed.
 	BouncedPercent *float64 `json:"thrown_percent"`
 	IdlePercent    *float64 `json:"pass_through_percent"`
-	// Entropy says how sure the next one is, in bits; Between how much of the work
-	// of others leads through here, with the place among those of its role.
+	// Entropy measures how unpredictable the next holder is, in bits. Betweenness measures how
+	// much of the others' work passes through here, and Rank compares it among the Peers with
+	// the same role.
 	Entropy     *float64 `json:"next_entropy_bits"`
 	Betweenness float64  `json:"betweenness"`
-	Rank        int      `json:"place_in_role,omitempty"` // of a unit or a division
+	Rank        int      `json:"place_in_role,omitempty"` // not for officers
 	Peers       int      `json:"of_role,omitempty"`
 }
 
-// NetworkPair are two between whom work goes. Passed are handovers that brought a
-// case no further.
+// NetworkPair is two members that exchange cases. Passed counts the handovers that did not
+// advance a case.
 type NetworkPair struct {
 	A           string `json:"a"`
 	B           string `json:"b"`
@@ -61,14 +62,14 @@ type NetworkPair struct {
 	Reciprocity int    `json:"reciprocity_percent"`
 }
 
-// minCyclePasses is how often a pair must have passed cases on to count for a circle.
+// minCyclePasses is how often a pair must pass cases on to be part of a cycle.
 const minCyclePasses = 2
 
-func newNetwork(t *finding.Traffic, least int) *Network {
-	return &Network{Units: newNetworkLevel(&t.Units, least), Divisions: newNetworkLevel(&t.Divisions, least), Officers: newNetworkLevel(&t.Officers, least).unranked()}
+func newNetwork(t *finding.Traffic, minCases int) *Network {
+	return &Network{Units: newNetworkLevel(&t.Units, minCases), Divisions: newNetworkLevel(&t.Divisions, minCases), Officers: newNetworkLevel(&t.Officers, minCases).unranked()}
 }
 
-// unranked puts persons in the order of their ids, without places: nobody is ranked.
+// unranked sorts officers by id and clears their ranks: people are never ranked.
 func (doc NetworkLevel) unranked() NetworkLevel {
 	slices.SortFunc(doc.Members, func(a, b NetworkMember) int { return cmp.Compare(a.ID, b.ID) })
 	slices.SortFunc(doc.Pairs, func(a, b NetworkPair) int { return cmp.Or(cmp.Compare(a.A, b.A), cmp.Compare(a.B, b.B)) })
@@ -78,10 +79,10 @@ func (doc NetworkLevel) unranked() NetworkLevel {
 	return doc
 }
 
-func newNetworkLevel(g *finding.LevelTraffic, least int) NetworkLevel {
+func newNetworkLevel(g *finding.LevelTraffic, minCases int) NetworkLevel {
 	doc := NetworkLevel{Members: []NetworkMember{}, Pairs: []NetworkPair{}, Cycles: [][]string{}}
 	percent := func(part, whole, cases int) *float64 {
-		if whole == 0 || cases < least {
+		if whole == 0 || cases < minCases {
 			return nil
 		}
 		return new(math.Round(1000*float64(part)/float64(whole)) / 10)
@@ -95,7 +96,7 @@ func newNetworkLevel(g *finding.LevelTraffic, least int) NetworkLevel {
 		})
 	}
 	for _, s := range g.Network.FanOuts() {
-		if m := &doc.Members[at[s.Unit]]; m.Cases >= least {
+		if m := &doc.Members[at[s.Unit]]; m.Cases >= minCases {
 			m.Entropy = new(float64(s.Entropy) / 1000)
 		}
 	}
@@ -108,7 +109,7 @@ func newNetworkLevel(g *finding.LevelTraffic, least int) NetworkLevel {
 		doc.Cycles = append(doc.Cycles, mapSlice(group, g.Name))
 	}
 	slices.SortStableFunc(doc.Members, func(a, b NetworkMember) int {
-		return cmp.Or(cmp.Compare(min(b.Cases/least, 1), min(a.Cases/least, 1)), cmp.Compare(b.Bounced*a.Cases, a.Bounced*b.Cases), cmp.Compare(b.Cases, a.Cases))
+		return cmp.Or(cmp.Compare(min(b.Cases/minCases, 1), min(a.Cases/minCases, 1)), cmp.Compare(b.Bounced*a.Cases, a.Bounced*b.Cases), cmp.Compare(b.Cases, a.Cases))
 	})
 	return doc
 }
@@ -129,7 +130,7 @@ func (doc *NetworkLevel) addPairs(g *finding.LevelTraffic) {
 	})
 }
 
-// unitTitle is that of a unit, or its id.
+// unitTitle returns the title of a unit, or its id.
 func (d DistrictReport) unitTitle(unit string) string {
 	for i := range d.Units {
 		if d.Units[i].Unit == unit {
@@ -162,7 +163,7 @@ func (p *reportPrinter) network(d *DistrictReport) {
 	}
 }
 
-// percent shows a share behind its parts.
+// percent formats a percentage in parentheses, or returns "" for nil.
 func (p *reportPrinter) percent(f *float64) string {
 	if f == nil {
 		return ""

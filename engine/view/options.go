@@ -12,22 +12,23 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Option is something that can be done now. By are roles, or holder, applicant,
-// head, officer; Needs that end in "?" may be left out.
+// Option is a command that can be tried now. By holds roles, or holder, applicant, head or
+// officer. Needs that end in "?" are optional.
 type Option struct {
 	Event    string         `json:"event"`
 	Title    string         `json:"title"`
 	By       []string       `json:"by"`
 	ByTitles []string       `json:"by_titles"`
 	Needs    []string       `json:"needs"`
-	For      *string        `json:"for"`      // whom the person who asked acts for
-	Fields   []FormField    `json:"fields"`   // of its form, given what is filled in so far
+	For      *string        `json:"for"`      // whom the user would act for
+	Fields   []FormField    `json:"fields"`   // its form, given the values filled in so far
 	Possible bool           `json:"possible"` // once all required fields are given
-	Refusal  *RefusalDetail `json:"refusal"`  // why not, null if it is possible
+	Refusal  *RefusalDetail `json:"refusal"`  // null if it is possible
 }
 
-// FormField is one thing that a form asks for. Kind says where a command bears it, Need
-// whether it is required, optional, or depends on other fields: then ask again.
+// FormField is one input of a form. Kind is the part of the command that carries it. Need is
+// required, optional, or dependent on other fields; in the last case, query again once they
+// are filled in.
 type FormField struct {
 	Name     string             `json:"name"`
 	Title    string             `json:"title"`
@@ -69,13 +70,13 @@ func newOption(n *engine.Option, lang i18n.Lang) Option {
 	return v
 }
 
-// Options is what can be done to a case, or to open one.
+// Options lists the commands for a case, or for opening one.
 type Options struct {
 	Options []Option `json:"options"`
 	AsOf    AsOf     `json:"as_of"`
 }
 
-// ShowOptions asks the engine what can be done, given what is filled in so far.
+// ShowOptions returns the options, given the values filled in so far.
 func ShowOptions(ctx context.Context, eng *engine.Engine, lang i18n.Lang, o engine.Opening) (v Options, err error) {
 	found, err := eng.Options(ctx, o)
 	if err != nil {
@@ -86,22 +87,22 @@ func ShowOptions(ctx context.Context, eng *engine.Engine, lang i18n.Lang, o engi
 	return v, err
 }
 
-// Text writes what is possible with its form, then the rest with the reasons.
+// Text lists the possible commands with their forms, then the others with the reasons.
 func (o Options) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	var not [][]string
+	var refused [][]string
 	for i := range o.Options {
 		n := &o.Options[i]
 		if !n.Possible {
-			not = append(not, []string{n.Event, n.Title + ": " + n.Refusal.Reason})
+			refused = append(refused, []string{n.Event, n.Title + ": " + n.Refusal.Reason})
 			continue
 		}
 		p.Line("%s — %s", n.Event, n.Title)
 		p.Table("  ", 3, mapSlice(n.Fields, func(f FormField) []string { return f.row(&p) })...)
 	}
-	if len(not) > 0 {
+	if len(refused) > 0 {
 		p.Line("%s", p.Say("Không thực hiện được:", "Not possible:"))
-		p.Table("  ", 2, not...)
+		p.Table("  ", 2, refused...)
 	}
 	if len(o.Options) == 0 {
 		p.Line("%s", p.Say("Hồ sơ đã kết thúc.", "The case has ended."))
@@ -138,7 +139,7 @@ func (f *FormField) row(p *Printer) []string {
 	if f.Max != nil {
 		most := *f.Max
 		if limit, err := calendar.ParseLimit(most); err == nil && f.Kind == casefile.AmountField && p.Lang == i18n.VI {
-			most = limit.Text().VI + " (" + most + ")" // as it is typed
+			most = limit.Text().VI + " (" + most + ")" // followed by the form to type
 		}
 		about += p.Say(", nhiều nhất ", ", at most ") + most
 	}

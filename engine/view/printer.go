@@ -14,17 +14,17 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Printer writes text for people in one language.
+// Printer builds text in one language.
 type Printer struct {
 	strings.Builder
 	Lang i18n.Lang
 }
 
-// String is what was written, as [Visible].
+// String returns the text written so far, passed through [Sanitise].
 func (p *Printer) String() string { return Sanitise(p.Builder.String()) }
 
-// Sanitise shows characters that would drive a terminal, or turn round what stands beside
-// them, as signs: people typed some of the text. A carriage return is left out.
+// Sanitise makes user input safe to print. It replaces control characters and bidirectional
+// overrides with visible symbols, keeps newlines and tabs, and drops carriage returns.
 func Sanitise(s string) string {
 	return strings.Map(func(c rune) rune {
 		switch {
@@ -33,7 +33,7 @@ func Sanitise(s string) string {
 		case c == '\r':
 			return -1
 		case c < ' ':
-			return '\u2400' + c // its control picture
+			return '\u2400' + c // the Unicode control picture
 		case unicode.IsControl(c) || unicode.Is(unicode.Bidi_Control, c):
 			return unicode.ReplacementChar
 		}
@@ -41,13 +41,13 @@ func Sanitise(s string) string {
 	}, s)
 }
 
-// Say chooses between the two languages.
+// Say returns vi or en, according to the printer's language.
 func (p *Printer) Say(vi, en string) string { return i18n.Text{VI: vi, EN: en}.In(p.Lang) }
 
-// Line writes a line.
+// Line writes a formatted line.
 func (p *Printer) Line(format string, args ...any) { fmt.Fprintf(p, format+"\n", args...) }
 
-// Count writes a number and what is counted; English has a form for one.
+// Count formats n with a noun. English has a singular and a plural.
 func (p *Printer) Count(n int, vi, one, many string) string {
 	if n == 1 {
 		many = one
@@ -55,16 +55,15 @@ func (p *Printer) Count(n int, vi, one, many string) string {
 	return fmt.Sprintf("%d %s", n, p.Say(vi, many))
 }
 
-// Cases counts cases.
+// Cases formats a number of cases.
 func (p *Printer) Cases(n int) string { return p.Count(n, "hồ sơ", "case", "cases") }
 
-// decimal writes a number with so many digits behind the point.
+// decimal formats f with one decimal place and the language's separator.
 func (p *Printer) decimal(f float64) string {
 	return strings.Replace(fmt.Sprintf("%.1f", f), ".", p.Say(",", "."), 1)
 }
 
-// Percent is a part of a whole in percent, one digit behind the point, "-" of
-// nothing.
+// Percent formats part/whole as a percentage with one decimal place, or "-" if whole is 0.
 func (p *Printer) Percent(part, whole int64) string {
 	if whole == 0 {
 		return "-"
@@ -72,8 +71,8 @@ func (p *Printer) Percent(part, whole int64) string {
 	return FormatPoints(int((part*2000+whole)/(2*whole)), p.Lang) + "%"
 }
 
-// Table writes rows in columns: the first so many to the left, the others,
-// which are numbers, to the right. Every line begins with indent.
+// Table writes rows in columns, starting each line with indent. The first left columns are
+// left-aligned; the others hold numbers and are right-aligned.
 func (p *Printer) Table(indent string, left int, rows ...[]string) {
 	w := table.NewWriter()
 	w.SetStyle(table.Style{Box: table.BoxStyle{PaddingRight: "  "}, Options: table.OptionsNoBordersAndSeparators})
@@ -95,13 +94,13 @@ func (p *Printer) Table(indent string, left int, rows ...[]string) {
 	}
 }
 
-// Table is rows of cells.
+// Table holds rows of cells for [Printer.Table].
 type Table [][]string
 
-// Row adds a row.
+// Row appends a row.
 func (t *Table) Row(cells ...string) { *t = append(*t, cells) }
 
-// FormatCount writes a number, and nothing as a dot.
+// FormatCount formats n for a table, with a dot for zero.
 func FormatCount(n int) string {
 	if n == 0 {
 		return "·"
@@ -109,7 +108,7 @@ func FormatCount(n int) string {
 	return fmt.Sprint(n)
 }
 
-// truncate shortens a text to so many characters.
+// truncate shortens s to n columns, ending with an ellipsis.
 func truncate(s string, n int) string {
 	if text.StringWidth(s) <= n {
 		return s
@@ -117,17 +116,17 @@ func truncate(s string, n int) string {
 	return strings.TrimRight(text.Trim(s, n-1), " ,;") + "…"
 }
 
-// FormatHours writes working time as hours and minutes.
+// FormatHours formats a duration as hours and minutes: "7:05".
 func FormatHours(d time.Duration) string {
 	return fmt.Sprintf("%d:%02d", d/time.Hour, d%time.Hour/time.Minute)
 }
 
-// FormatPoints writes tenths of a point: "18,6", in English "18.6".
+// FormatPoints formats a number given in tenths: "18,6" in Vietnamese, "18.6" in English.
 func FormatPoints(n int, lang i18n.Lang) string {
 	return fmt.Sprintf(i18n.Text{VI: "%d,%d", EN: "%d.%d"}.In(lang), n/10, n%10)
 }
 
-// keywords are the words of the language, for people.
+// keywords holds the display names of outcomes and of the keywords of procedure files.
 var keywords = map[string]i18n.Text{
 	"holder":               {VI: "người đang xử lý", EN: "the holder"},
 	"applicant":            {VI: "người nộp", EN: "the applicant"},
@@ -154,10 +153,10 @@ var keywords = map[string]i18n.Text{
 	engine.OutcomeUnlisted: {VI: "không còn trong danh sách", EN: "no longer listed"},
 }
 
-// keyword is what people call a word of the language, or the outcome of a case.
+// keyword returns the display name of a keyword or outcome, or name itself.
 func (p *Printer) keyword(name string) string { return cmp.Or(keywords[name].In(p.Lang), name) }
 
-// writeIndented writes lines, each moved to the right.
+// writeIndented writes text with indent before each line.
 func (p *Printer) writeIndented(indent, text string) {
 	for line := range strings.Lines(text) {
 		p.WriteString(indent + line)

@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Procedure is a procedure as its file says it, checked. States stand in the order of
-// the file, moves in the order of their events.
+// Procedure is a compiled procedure. States are in file order, and moves in the order of their
+// events.
 type Procedure struct {
 	VersionRef
 	Code       string              `json:"code,omitempty"`
@@ -28,15 +28,16 @@ type Procedure struct {
 	machine *procedure.Machine
 }
 
-// Legal is what the procedure rests on. Unverified is what no jurist has confirmed.
+// Legal is the legal basis of a procedure. Unverified lists points that no jurist has
+// confirmed.
 type Legal struct {
 	Basis      []string `json:"basis"`
 	Source     string   `json:"source,omitempty"`
 	Unverified []string `json:"unverified,omitempty"`
-	// From and To are the dates between which the rules hold for new cases.
+	// From and To bound the dates on which the rules apply to new cases.
 	From *calendar.Date `json:"from,omitempty"`
 	To   *calendar.Date `json:"to,omitempty"`
-	// Differs says, by rule, why the procedure departs from it.
+	// Differs gives, for each general rule, the reason why the procedure departs from it.
 	Differs []Named `json:"differs,omitempty"`
 }
 
@@ -46,18 +47,18 @@ type Named struct {
 	Title i18n.Text `json:"title"`
 }
 
-// ProcedureDocument is a document that is handed in.
+// ProcedureDocument is a document that can be handed in.
 type ProcedureDocument struct {
 	Named
-	ResultOf []string `json:"result_of,omitempty"` // procedures, any of which gives it
+	ResultOf []string `json:"result_of,omitempty"` // procedures, any of which produces it
 }
 
-// ProcedureField is a value that is asked for.
+// ProcedureField is a data field.
 type ProcedureField struct {
 	Named
 	Type     string               `json:"type"`
 	Values   []string             `json:"values,omitempty"`
-	Titles   map[string]i18n.Text `json:"value_titles,omitempty"` // of those that have one
+	Titles   map[string]i18n.Text `json:"value_titles,omitempty"` // by value, where a value has one
 	Personal bool                 `json:"personal"`
 }
 
@@ -77,31 +78,31 @@ type ProcedureClock struct {
 	Basis     []string  `json:"basis"`
 	Allowance i18n.Text `json:"allowance"`
 	Within    []Limit   `json:"within"`
-	Starts    []string  `json:"starts"` // empty: the opening
+	Starts    []string  `json:"starts"` // empty: when the case is opened
 	Stops     []string  `json:"stops"`
 	PausedIn  []string  `json:"paused_in"`
 	WarnAt    []string  `json:"warn_at"`
 }
 
-// Limit is an allowance under a condition.
+// Limit is an allowance that applies under a condition.
 type Limit struct {
 	When  string `json:"when,omitempty"`
 	Limit string `json:"limit"`
 }
 
-// LoopPolicy bounds returns between two units.
+// LoopPolicy limits the returns between two units.
 type LoopPolicy struct {
 	AtMost int       `json:"at_most"`
 	Refuse i18n.Text `json:"refuse"`
 }
 
-// State is a state: who holds the case there, what they owe, by when, and the ways on.
+// State is a state of a procedure, with its owner, duty, allowance and moves.
 type State struct {
 	Named
-	// NationalStatus is what the national portal shows of a case here.
+	// NationalStatus is the status that the national portal shows for a case in this state.
 	NationalStatus int `json:"national_status,omitempty"`
 
-	Outcome   string            `json:"outcome,omitempty"` // of a final state, which has nothing below
+	Outcome   string            `json:"outcome,omitempty"` // set for a final state, which has none of the fields below
 	Owner     string            `json:"owner,omitempty"`
 	Duty      *i18n.Text        `json:"duty,omitempty"`
 	WaitsFor  string            `json:"waits_for,omitempty"`
@@ -113,7 +114,7 @@ type State struct {
 	Moves     []Move            `json:"moves,omitempty"`
 }
 
-// ChildDefinition is a case that is opened on entering a state.
+// ChildDefinition declares a child case that is opened on entering a state.
 type ChildDefinition struct {
 	Name      string            `json:"name"`
 	Procedure string            `json:"procedure"`
@@ -122,14 +123,14 @@ type ChildDefinition struct {
 	With      map[string]string `json:"with,omitempty"`
 	Returns   map[string]string `json:"returns,omitempty"`
 
-	when i18n.Text // for people
+	when i18n.Text // When as text
 }
 
-// Move is a way on.
+// Move is a transition that an event triggers.
 type Move struct {
 	Event    string            `json:"event"`
 	Title    i18n.Text         `json:"title"`
-	By       []string          `json:"by,omitempty"` // empty: the move takes itself
+	By       []string          `json:"by,omitempty"` // empty: the move is automatic
 	NotBy    []string          `json:"not_by,omitempty"`
 	When     string            `json:"when,omitempty"`
 	Needs    []string          `json:"needs,omitempty"`
@@ -140,25 +141,24 @@ type Move struct {
 	Suspends *i18n.Text        `json:"suspends,omitempty"`
 	Branches []Branch          `json:"branches"`
 
-	// When and Extends, for people.
+	// When and Extends, for Text.
 	when       i18n.Text
 	extensions []procedure.Extension
 }
 
-// Branch is where a move leads under a condition.
+// Branch is the target of a move under a condition.
 type Branch struct {
 	When      string     `json:"when,omitempty"`
-	To        string     `json:"to,omitempty"` // empty: stays, or refuses
+	To        string     `json:"to,omitempty"` // empty: the case stays, or the move is refused
 	Refuse    *i18n.Text `json:"refuse,omitempty"`
 	Needs     []string   `json:"needs,omitempty"`
 	Issues    []string   `json:"issues,omitempty"`
 	SendsBack bool       `json:"sends_back,omitempty"`
 
-	when i18n.Text // for people
+	when i18n.Text // When as text
 }
 
-// NewProcedure shows a compiled procedure. The definition
-// gives the order of the file.
+// NewProcedure returns the document of a compiled procedure. d supplies the order of the file.
 func NewProcedure(m *procedure.Machine, d *procedure.Definition) Procedure {
 	p := Procedure{
 		VersionRef: VersionRef{m.Name, m.Version, m.Identity, m.Wording}, Code: m.Code,
@@ -274,7 +274,7 @@ func guardSource(g *procedure.Guard) string {
 	return g.Source
 }
 
-// guardText is a guard in words.
+// guardText describes a guard, which may be nil.
 func guardText(g *procedure.Guard) i18n.Text {
 	if g == nil {
 		return i18n.Text{}

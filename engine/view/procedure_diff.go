@@ -11,18 +11,19 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// ProcedureDiff says how two versions of a procedure differ, as a jurist would.
+// ProcedureDiff describes the differences between two versions of a procedure in a jurist's
+// terms.
 type ProcedureDiff struct {
 	Title string      `json:"title"` // of To
-	From  *VersionRef `json:"from"`  // null: To is the first version, and no differences are told
+	From  *VersionRef `json:"from"`  // null if To is the first version; then there are no differences
 	To    VersionRef  `json:"to"`
-	// SameRules: cases run alike, whatever else the texts say.
+	// SameRules reports that cases run the same way in both, even if texts differ.
 	SameRules   bool         `json:"same_rules"`
 	Differences []Difference `json:"differences"`
 	SameSteps   int          `json:"same_steps"` // states without any difference
 }
 
-// VersionRef names a version of a procedure.
+// VersionRef identifies a version of a procedure.
 type VersionRef struct {
 	Procedure string `json:"procedure"`
 	Version   int    `json:"version"`
@@ -30,27 +31,26 @@ type VersionRef struct {
 	Wording   string `json:"wording"`
 }
 
-// What became of something.
+// The values of Difference.Change.
 const (
 	added   = "new"
 	gone    = "gone"
 	changed = "changed"
 )
 
-// Difference is one thing that is not as it was. Path is where the file says it. Was
-// and Is are empty where there was, or is, nothing.
+// Difference is one change. Path is its location in the file. Was and Is are empty where there
+// was or is no value.
 type Difference struct {
 	Change string `json:"change"` // new, gone, changed
 	Path   string `json:"path"`
-	Of     string `json:"of"`   // title of the step, move, clock, …; empty: the procedure itself
-	What   string `json:"what"` // of it; empty when it is new or gone
+	Of     string `json:"of"`   // title of the state, move, clock etc.; empty for the procedure itself
+	What   string `json:"what"` // the property that changed; empty if Of is new or gone
 	Was    string `json:"was"`
 	Is     string `json:"is"`
 }
 
-// NewProcedureDiff compares two compiled procedures with their definitions. Words are
-// in one language; where only the other one changed, they are in that. An empty from is
-// none.
+// NewProcedureDiff compares two versions; from is the zero value if to is the first.
+// Differences are in lang, except where only the other language changed.
 func NewProcedureDiff(from, to Procedure, lang i18n.Lang) ProcedureDiff {
 	d := ProcedureDiff{Title: to.Title.In(lang), To: to.VersionRef, Differences: []Difference{}}
 	if from.machine == nil {
@@ -79,20 +79,19 @@ func NewProcedureDiff(from, to Procedure, lang i18n.Lang) ProcedureDiff {
 	return d
 }
 
-// section is a piece of a procedure: what people call it, what is said of it, and the
-// pieces it has.
+// section is a node in the outline of a procedure, such as a state or a move.
 type section struct {
 	path, title string
-	phrase      string // how it is told of when it is new or gone
+	phrase      string // describes the section when it is new or gone
 	properties  []property
 	children    []section
 }
 
-// property is something that is said of a piece. One that follows under the same key says
-// it as the file does: it is told of where both versions have the same words for it.
+// property is one attribute of a section. Two properties may share a key: the first is prose,
+// and the second is the file's notation, reported only if the prose did not change.
 type property struct{ key, label, value string }
 
-// differences compares two pieces of one path, which have the same facts.
+// differences compares two sections with the same path, which have the same properties.
 func differences(was, is section) []Difference {
 	var all []Difference
 	for i, f := range is.properties {
@@ -119,16 +118,16 @@ func differences(was, is section) []Difference {
 	return all
 }
 
-// canonicalRules are what cases run by, whatever the version is called.
+// canonicalRules encodes the rules of m without its name and version.
 func canonicalRules(m *procedure.Machine) []byte {
 	x := *m
 	x.Name, x.Version = "", 0
 	return x.Canonical()
 }
 
-// outline cuts a procedure into pieces in one language. Each piece has the same facts
-// in every procedure, empty ones included. Names are called what they are called in
-// titled, if it has them, so that a new title is told once.
+// outline splits p into sections in one language. Sections of a kind have the same properties
+// in every procedure, empty ones included. References use the titles in titled where it has
+// them, so that a changed title is reported only once.
 func outline(p, titled Procedure, lang i18n.Lang) section {
 	w := newProcedurePrinter(lang, titled, p)
 	w.useTitles = true
@@ -200,7 +199,7 @@ func (w *procedurePrinter) outlineState(s State) section {
 		{".national_status", w.Say("trạng thái trên Cổng Dịch vụ công quốc gia", "status on the national portal"), w.nationalStatus(s)},
 	}}
 	if s.Duty != nil && s.Title == *s.Duty {
-		x.properties[3].value = "" // a step without a title is called by its duty
+		x.properties[3].value = "" // a state without a title uses its duty
 	}
 	for _, c := range s.Opens {
 		x.children = append(x.children, section{path: path + ".opens." + c.Name, title: c.Name, phrase: w.Say("hồ sơ thành phần", "the child case") + " " + c.Name, properties: []property{
@@ -230,18 +229,18 @@ func (w *procedurePrinter) outlineMove(path string, m Move, step string) section
 	if step != "" {
 		x.title = step + ", «" + title + "»"
 	}
-	var ways, branches []string
+	var targets, branches []string
 	for _, b := range m.Branches {
 		branches = append(branches, strings.TrimSpace(b.When+" → "+b.To))
-		way := w.arrow(b)
+		target := w.arrow(b)
 		if len(m.Branches) > 1 {
-			way = w.branchText(b)
+			target = w.branchText(b)
 		}
-		ways = append(ways, strings.TrimSpace(way))
+		targets = append(targets, strings.TrimSpace(target))
 	}
 	x.properties = []property{
 		{".title", w.Say("tên", "title"), title},
-		{".to", w.Say("dẫn đến", "leads to"), strings.Join(ways, "; ")},
+		{".to", w.Say("dẫn đến", "leads to"), strings.Join(targets, "; ")},
 		{".to", w.Say("dẫn đến", "leads to"), strings.Join(branches, "; ")},
 		{".by", w.Say("người làm", "by"), who},
 		{".not_by", w.Say("không phải người đã", "not by who did"), joinMapped(m.NotBy, "; ", w.eventTitle)},
@@ -258,7 +257,6 @@ func (w *procedurePrinter) outlineMove(path string, m Move, step string) section
 	return x
 }
 
-// stateTitle is what people call a state.
 func (w *procedurePrinter) stateTitle(name string) string { return w.title(w.states, name) }
 
 func (w *procedurePrinter) text(t *i18n.Text) string { return deref(t).In(w.Lang) }
@@ -271,7 +269,7 @@ func formatMapping(m map[string]string) string {
 	return strings.Join(list, ", ")
 }
 
-// Text says what changed, then how much did not.
+// Text lists the differences, then counts the unchanged states.
 func (d ProcedureDiff) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	name := func(v VersionRef) string {
@@ -313,15 +311,15 @@ func (x *Difference) sentence(p *Printer) string {
 	} else {
 		of += x.What
 	}
-	if strings.HasSuffix(x.Path, ".not_by") { // the words for a list would hide that one person may now do both
-		var says []string
+	if strings.HasSuffix(x.Path, ".not_by") { // "no longer" alone would hide that one person may now do both
+		var parts []string
 		if was != "" {
-			says = append(says, fmt.Sprintf(p.Say("người đã %s nay được làm cả bước này", "who did %s may now do this, too"), was))
+			parts = append(parts, fmt.Sprintf(p.Say("người đã %s nay được làm cả bước này", "who did %s may now do this, too"), was))
 		}
 		if is != "" {
-			says = append(says, fmt.Sprintf(p.Say("người đã %s không còn được làm bước này", "who did %s may no longer do this"), is))
+			parts = append(parts, fmt.Sprintf(p.Say("người đã %s không còn được làm bước này", "who did %s may no longer do this"), is))
 		}
-		return x.Of + ": " + strings.Join(says, "; ")
+		return x.Of + ": " + strings.Join(parts, "; ")
 	}
 	switch {
 	case was == "":
@@ -332,8 +330,8 @@ func (x *Difference) sentence(p *Printer) string {
 	return of + ": " + is + p.Say(" thay vì ", " instead of ") + was
 }
 
-// withoutCommon leaves out of two lists what both have; of two that differ only in their order
-// it leaves all.
+// withoutCommon removes the items that two "; "-separated lists share. If they differ only in
+// order, it returns both unchanged.
 func withoutCommon(was, is string) (string, string) {
 	a, b := strings.Split(was, "; "), strings.Split(is, "; ")
 	without := func(list, other []string) string {

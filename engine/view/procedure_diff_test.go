@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-func shown(name string, text []byte) (view.Procedure, bool) {
+func compile(name string, text []byte) (view.Procedure, bool) {
 	m, d, _ := source.Procedure(name, text, procedures.Load)
 	if m == nil {
 		return view.Procedure{}, false
@@ -20,15 +20,14 @@ func shown(name string, text []byte) (view.Procedure, bool) {
 	return view.NewProcedure(m, d), true
 }
 
-// Whatever is changed in a file, the difference tells of it if the hashes do, and of
-// nothing if they are the same.
+// After any edit of a file, the diff reports a difference if and only if the hashes differ.
 func TestADifferenceIsToldIfAndOnlyIfThereIsOne(t *testing.T) {
 	all := map[string]view.Procedure{}
 	for _, name := range procedures.Names() {
 		text, _ := procedures.Load(name)
-		all[name], _ = shown(name, text)
+		all[name], _ = compile(name, text)
 	}
-	told := 0
+	reported := 0
 	rapid.Check(t, func(t *rapid.T) {
 		name := rapid.SampledFrom(procedures.Names()).Draw(t, "procedure")
 		text, _ := procedures.Load(name)
@@ -48,7 +47,7 @@ func TestADifferenceIsToldIfAndOnlyIfThereIsOne(t *testing.T) {
 				lines[i] = strings.Replace(lines[i], word, rapid.SampledFrom(strings.Fields(string(text))).Draw(t, "other"), 1)
 			}
 		}
-		after, ok := shown(name, []byte(strings.Join(lines, "\n")))
+		after, ok := compile(name, []byte(strings.Join(lines, "\n")))
 		before := all[name]
 		if !ok || before.Procedure != after.Procedure || before.Version != after.Version {
 			return
@@ -61,10 +60,10 @@ func TestADifferenceIsToldIfAndOnlyIfThereIsOne(t *testing.T) {
 			}
 		}
 		if !same {
-			told++
+			reported++
 		}
 	})
-	if told == 0 {
+	if reported == 0 {
 		t.Error("nothing was ever changed")
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// procedurePrinter writes a procedure for people, line by line.
+// procedurePrinter writes a procedure as text.
 type procedurePrinter struct {
 	Printer
 	roles     []Named
@@ -17,7 +17,7 @@ type procedurePrinter struct {
 	states    []Named
 	moves     []Named
 	clocks    []Named
-	useTitles bool // steps are called by their titles, for their names stand nowhere
+	useTitles bool // refer to states by title, where their names are not shown
 }
 
 // newProcedurePrinter collects the titles of the procedures. Where several have a title for
@@ -45,9 +45,8 @@ func newProcedurePrinter(lang i18n.Lang, procedures ...Procedure) *procedurePrin
 	return w
 }
 
-// Text is the page a jurist reads: what the procedure rests on, its
-// time limits, and for every state who holds the case, what they owe, by when,
-// and the ways on.
+// Text returns the procedure as a jurist reads it: the legal basis, the clocks, and each state
+// with its holder, duty, allowance and moves.
 func (p Procedure) Text(lang i18n.Lang) string {
 	w := newProcedurePrinter(lang, p)
 	w.writeHeader(p)
@@ -204,7 +203,7 @@ func (w *procedurePrinter) writeMove(m Move) {
 	}
 }
 
-// extends says by how much a move extends which time limits.
+// extends describes the extensions that a move grants.
 func (w *procedurePrinter) extends(m Move) []string {
 	var list []string
 	for _, e := range m.extensions {
@@ -214,7 +213,7 @@ func (w *procedurePrinter) extends(m Move) []string {
 	return list
 }
 
-// target says where a move without choose leads.
+// target describes the target of a move that has a single branch.
 func (w *procedurePrinter) target(branches []Branch) string {
 	if len(branches) != 1 {
 		return ""
@@ -235,7 +234,7 @@ func (w *procedurePrinter) arrow(b Branch) string {
 	return " → " + b.To + back
 }
 
-// branchText says where a move leads under a condition, and what it then needs.
+// branchText describes the condition, target and needs of a branch.
 func (w *procedurePrinter) branchText(b Branch) string {
 	when := w.Say("còn lại", "otherwise")
 	if b.When != "" {
@@ -254,7 +253,7 @@ func (w *procedurePrinter) branchText(b Branch) string {
 	return line
 }
 
-// title finds what people call a name, else the name itself.
+// title returns the title of name among names, falling back to the keywords.
 func (w *procedurePrinter) title(names []Named, name string) string {
 	for _, n := range names {
 		if n.Name == name {

@@ -13,11 +13,10 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Products is the work that an officer did in a month, as their monthly self-assessment
-// lists it.
+// Products is an officer's work in one month, as their self-assessment lists it.
 type Products struct {
 	Officer     string `json:"officer"`
-	OfficerName string `json:"officer_name,omitempty"` // left out where nobody knows
+	OfficerName string `json:"officer_name,omitempty"` // omitted if unknown
 	Month       string `json:"month"`                  // "2026-12"
 	ProductTotals
 	Kinds    []ProductCount `json:"kinds"`
@@ -25,8 +24,7 @@ type Products struct {
 	AsOf     AsOf           `json:"as_of"`
 }
 
-// ProductCount counts the work of one kind: a move of a procedure. What was late already when
-// it came to the officer is not their lateness: LateBefore counts it, and Late does not.
+// ProductCount counts one kind of work: one move of one procedure.
 type ProductCount struct {
 	Procedure string `json:"procedure"`
 	Title     string `json:"title"`
@@ -58,31 +56,31 @@ func (t *ProductTotals) count(p *Product) {
 	}
 }
 
-// Product is a dossier received, or a step of a case brought to its end.
+// Product is one piece of work: a case received or a step completed.
 type Product struct {
 	Case       string                     `json:"case"`
 	Number     string                     `json:"number"`
 	District   string                     `json:"district"`
 	Procedure  string                     `json:"procedure"`
 	Title      string                     `json:"title"`
-	Duty       *string                    `json:"duty"` // null: it was the receipt
+	Duty       *string                    `json:"duty"` // null for the receipt of a case
 	Did        string                     `json:"did"`
 	Entry      int64                      `json:"entry"`
 	For        *string                    `json:"for"`
-	ForName    string                     `json:"for_name,omitempty"` // left out where nobody knows
+	ForName    string                     `json:"for_name,omitempty"` // omitted if unknown
 	Issued     []procedure.IssuedDocument `json:"issued"`
 	Received   time.Time                  `json:"received"`
 	Due        *time.Time                 `json:"due"`
 	Done       time.Time                  `json:"done"`
 	Late       bool                       `json:"late"`
-	LateBefore bool                       `json:"late_before"` // already when it came to them
+	LateBefore bool                       `json:"late_before"` // it was already late when it reached the officer
 	Worked     float64                    `json:"worked_seconds"`
 
 	offset calendar.Offset
 }
 
-// ShowProducts asks the engine what an officer did in a month, "2026-12"; empty: the
-// present one. An empty district is found by the officer, see [engine.Engine.Officer].
+// ShowProducts returns an officer's work in a month such as "2026-12", or in the current month
+// for "". An empty district is resolved by [engine.Engine.ResolveOfficer].
 func ShowProducts(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district, officer, month string) (v Products, err error) {
 	now, err := eng.Now(ctx)
 	if err != nil {
@@ -144,7 +142,7 @@ func (v *Products) add(p *engine.Product, d *engine.District, lang i18n.Lang) {
 	v.count(&x)
 }
 
-// Text counts first, then lists the work with its dates.
+// Text returns the totals, then each piece of work with its dates.
 func (v Products) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line("%s, %s: %s", cmp.Or(v.OfficerName, v.Officer), p.Say("tháng "+v.Month[5:]+"/"+v.Month[:4], "month "+v.Month), p.Count(v.Count, "sản phẩm công việc", "piece of work", "pieces of work"))

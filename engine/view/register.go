@@ -17,8 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/register"
 )
 
-// RegisterHistory is who changed the register of a district, when, and what stood there
-// before.
+// RegisterHistory lists the changes to the register of a district.
 type RegisterHistory struct {
 	District string           `json:"district"`
 	Title    string           `json:"title"`
@@ -28,14 +27,14 @@ type RegisterHistory struct {
 	people *engine.Names
 }
 
-// RegisterChange is one record of a register. Before and After are what it says of its kind
-// and key, null for nothing; of a calendar and of indicators the version alone. Says
-// is the same in a sentence.
+// RegisterChange is one record of a register. Before and After are the values for its kind and
+// key, or null; for a calendar or an indicator framework they hold only the version. Message
+// describes the change in a sentence.
 type RegisterChange struct {
 	Position int64           `json:"position"`
 	At       time.Time       `json:"at"`
 	By       string          `json:"by"`
-	ByName   string          `json:"by_name,omitempty"` // of an officer, where it is known
+	ByName   string          `json:"by_name,omitempty"` // omitted unless By is an officer whose name is known
 	Kind     string          `json:"kind"`
 	Key      string          `json:"key"`
 	Before   json.RawMessage `json:"before"`
@@ -43,7 +42,7 @@ type RegisterChange struct {
 	Message  string          `json:"says"`
 }
 
-// ShowRegisterHistory shows the register of a district in one language.
+// ShowRegisterHistory returns the history of a district's register.
 func ShowRegisterHistory(ctx context.Context, eng *engine.Engine, lang i18n.Lang, name string) (RegisterHistory, error) {
 	v := RegisterHistory{District: name, Changes: []RegisterChange{}}
 	changes, err := eng.RegisterChanges(ctx, name)
@@ -55,20 +54,20 @@ func ShowRegisterHistory(ctx context.Context, eng *engine.Engine, lang i18n.Lang
 		return v, err
 	}
 	v.Title, v.offset, v.people = d.Names.District.In(lang), d.Calendar.Offset(), d.Names
-	tell, err := newChangeDescriber(ctx, eng, &d, changes, lang)
+	describer, err := newChangeDescriber(ctx, eng, &d, changes, lang)
 	if err != nil {
 		return v, err
 	}
-	versions := map[string]string{} // in force, of calendar and indicators
+	versions := map[string]string{} // the calendar and the framework in force, by kind
 	for i := range changes {
 		ch := &changes[i]
 		x := RegisterChange{Position: ch.Position, At: ch.At, By: ch.By, ByName: d.Names.Officers[ch.By].Name, Kind: ch.Kind, Key: ch.Key, Before: rawJSON(ch.Before), After: rawJSON(ch.Body)}
 		if ch.Kind == register.CalendarKind || ch.Kind == register.FrameworkKind {
-			after, _ := json.Marshal(ch.Key) // a string
+			after, _ := json.Marshal(ch.Key) // cannot fail for a string
 			x.Before, x.After = rawJSON(versions[ch.Kind]), after
 			versions[ch.Kind] = string(after)
 		}
-		if x.Message, err = tell.describe(ch); err != nil {
+		if x.Message, err = describer.describe(ch); err != nil {
 			return v, err
 		}
 		v.Changes = append(v.Changes, x)
@@ -76,7 +75,7 @@ func ShowRegisterHistory(ctx context.Context, eng *engine.Engine, lang i18n.Lang
 	return v, nil
 }
 
-// rawJSON is JSON, or null for none.
+// rawJSON returns body as JSON, or null if it is empty.
 func rawJSON(body string) json.RawMessage {
 	if body == "" {
 		return nil
@@ -84,7 +83,7 @@ func rawJSON(body string) json.RawMessage {
 	return json.RawMessage(body)
 }
 
-// Text writes who changed something, and when, over what they changed.
+// Text lists the changes, grouped by time and author.
 func (h RegisterHistory) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line("%s — %s", h.Title, p.Count(len(h.Changes), "thay đổi trong sổ đăng ký", "change of the register", "changes of the register"))
@@ -101,13 +100,13 @@ func (h RegisterHistory) Text(lang i18n.Lang) string {
 	return p.String()
 }
 
-// changeDescriber tells the changes of a register in sentences, in order: "what: how it is
-// now; before: how it was".
+// changeDescriber describes register changes as "subject: new value; before: old value". It
+// must be given the changes in order.
 type changeDescriber struct {
 	Printer
-	units             map[string]string // titles, the first, then as of the last change told
-	roles, procedures map[string]string // titles of today
-	limits            map[string]string // of "procedure/limit"
+	units             map[string]string // each unit's first title, updated as changes are described
+	roles, procedures map[string]string // current titles
+	limits            map[string]string // titles by "procedure/limit"
 	people            *engine.Names
 }
 
@@ -131,11 +130,11 @@ func newChangeDescriber(ctx context.Context, eng *engine.Engine, d *engine.Distr
 	}
 	for _, run := range d.Runs {
 		r.procedures[run.Procedure] = run.Title.In(lang)
-		words, err := eng.Labels(ctx, run.Identity)
+		labels, err := eng.Labels(ctx, run.Identity)
 		if err != nil {
 			return nil, err
 		}
-		for _, titles := range []map[string]i18n.Text{words.States, words.Clocks} {
+		for _, titles := range []map[string]i18n.Text{labels.States, labels.Clocks} {
 			for name, title := range titles {
 				r.limits[run.Procedure+"/"+name] = title.In(lang)
 			}
@@ -188,8 +187,9 @@ func (r *changeDescriber) describe(ch *register.Change) (string, error) {
 	return "", fmt.Errorf("record %d is of an unknown kind %q", ch.Position, ch.Kind)
 }
 
-// describeAs reads what a record says and what stood there before, nil for nothing.
-func describeAs[T any](ch *register.Change, tell func(key string, old, now *T) string) (string, error) {
+// describeAs decodes the old and new values of a record as T, nil where absent, and describes
+// them.
+func describeAs[T any](ch *register.Change, describe func(key string, old, now *T) string) (string, error) {
 	var both [2]*T
 	for i, body := range [...]string{ch.Before, ch.Body} {
 		if body == "" {
@@ -200,10 +200,10 @@ func describeAs[T any](ch *register.Change, tell func(key string, old, now *T) s
 			return "", fmt.Errorf("record %d: %w", ch.Position, err)
 		}
 	}
-	return tell(ch.Key, both[0], both[1]), nil
+	return describe(ch.Key, both[0], both[1]), nil
 }
 
-// nowAndBefore puts what something is now beside what it was; "" for nothing.
+// nowAndBefore describes a change of value. An empty string means no value.
 func (r *changeDescriber) nowAndBefore(what, old, now string) string {
 	was := r.Say("; trước đó: ", "; before: ")
 	switch {
@@ -215,7 +215,7 @@ func (r *changeDescriber) nowAndBefore(what, old, now string) string {
 	return what + ": " + now + was + old
 }
 
-// titleList are the titles of several names.
+// titleList lists the titles of names, or returns "" for nil.
 func (r *changeDescriber) titleList(names *[]string, titles map[string]string) string {
 	if names == nil {
 		return ""
@@ -223,10 +223,10 @@ func (r *changeDescriber) titleList(names *[]string, titles map[string]string) s
 	return cmp.Or(joinTitles(titles, *names), r.Say("không có", "none"))
 }
 
-// role names the role of a binding: "role" or "procedure/role".
+// role describes the key of a binding: "role" or "procedure/role".
 func (r *changeDescriber) role(key string) string {
-	procedure, role, of := strings.Cut(key, "/")
-	if !of {
+	procedure, role, ok := strings.Cut(key, "/")
+	if !ok {
 		return r.Say("vai trò ", "role ") + titleOf(r.roles, key)
 	}
 	return r.Say("vai trò ", "role ") + titleOf(r.roles, role) + r.Say(" của ", " of ") + titleOf(r.procedures, procedure)
@@ -252,20 +252,20 @@ func (r *changeDescriber) tightening(key string, old, now *[]organisation.Tighte
 
 func (r *changeDescriber) leave(_ string, old, now *organisation.Leave) string {
 	when := func(l *organisation.Leave) string { return r.dateRange(l.From, l.To) + formatSpans(l.Hours) }
-	instead := func(l *organisation.Leave) string {
+	substitute := func(l *organisation.Leave) string {
 		return textIf(l.Substitute != "", ", "+r.people.Officer(l.Substitute)+r.Say(" thay", " stands in"))
 	}
 	what := r.Say("nghỉ phép của ", "leave of ")
 	switch {
 	case old == nil:
-		return r.Say("thêm ", "") + what + r.people.Officer(now.Officer) + " " + when(now) + r.Say("", " added") + instead(now) + r.Say("; trước đó: chưa có", "; before: none")
+		return r.Say("thêm ", "") + what + r.people.Officer(now.Officer) + " " + when(now) + r.Say("", " added") + substitute(now) + r.Say("; trước đó: chưa có", "; before: none")
 	case now == nil:
-		return r.Say("bỏ ", "") + what + r.people.Officer(old.Officer) + " " + when(old) + instead(old) + r.Say("", ": taken back")
+		return r.Say("bỏ ", "") + what + r.people.Officer(old.Officer) + " " + when(old) + substitute(old) + r.Say("", ": taken back")
 	}
-	return r.nowAndBefore(what+r.people.Officer(now.Officer), when(old)+instead(old), when(now)+instead(now))
+	return r.nowAndBefore(what+r.people.Officer(now.Officer), when(old)+substitute(old), when(now)+substitute(now))
 }
 
-// dateRange says from which date to which, both included.
+// dateRange formats an inclusive range of dates.
 func (r *changeDescriber) dateRange(from, to calendar.Date) string {
 	y, m, d := from.Civil()
 	y2, m2, d2 := to.Civil()
@@ -281,7 +281,7 @@ func (r *changeDescriber) dateRange(from, to calendar.Date) string {
 	return r.Say(fmt.Sprintf("từ %d đến ", d)+vi, fmt.Sprintf("from %d to ", d)+en)
 }
 
-// unit tells what is new about a unit, piece by piece.
+// unit describes each change to a unit.
 func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
 	if now == nil {
 		return r.Say("đơn vị ", "unit ") + titleOf(r.units, id) + r.Say(": thôi hoạt động", " is no more")
@@ -316,13 +316,13 @@ func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
 	parts = append(parts, r.officers(old.Officers, now.Officers)...)
 	what := titleOf(r.units, id)
 	r.units[id] = title
-	if len(parts) == 0 { // only the other language, or an order
+	if len(parts) == 0 { // only the other language or an ordering changed
 		return what + r.Say(": sửa cách ghi", ": written differently")
 	}
 	return what + ": " + strings.Join(parts, "; ")
 }
 
-// officers tells who came, who left and whose roles changed.
+// officers describes who joined, who left and whose roles changed.
 func (r *changeDescriber) officers(old, now []organisation.Officer) (parts []string) {
 	find := func(list []organisation.Officer, id string) *organisation.Officer {
 		if i := slices.IndexFunc(list, func(o organisation.Officer) bool { return o.ID == id }); i >= 0 {
@@ -356,7 +356,7 @@ func (r *changeDescriber) indicators(_ string, old, now *indicator.Data) string 
 	return r.nowAndBefore(r.Say("bộ chỉ số", "indicators"), edition(old), edition(now))
 }
 
-// calendar tells which days and hours changed.
+// calendar describes changes of edition, hours and closures.
 func (r *changeDescriber) calendar(_ string, old, now *calendar.Data) string {
 	edition := func(d *calendar.Data) string { return d.Title.In(r.Lang) + r.Say(", bản ", ", edition ") + d.Edition }
 	what := r.Say("lịch làm việc", "calendar")
@@ -390,7 +390,7 @@ func (r *changeDescriber) hours(sessions []calendar.Sessions) string {
 	return joinMapped(sessions, "; ", func(s calendar.Sessions) string { return s.Days.String() + formatSpans(s.Hours) + seasonNote(s) })
 }
 
-// closuresNotIn lists what stands in one list of closures and not in another.
+// closuresNotIn returns the closures that others lacks.
 func closuresNotIn(closures, others []calendar.Closure) []calendar.Closure {
 	return slices.DeleteFunc(slices.Clone(closures), func(c calendar.Closure) bool {
 		return slices.ContainsFunc(others, func(o calendar.Closure) bool { return o.Date == c.Date && sameClosure(o, c) })

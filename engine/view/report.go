@@ -14,8 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/finding/measure"
 )
 
-// Report is what the logs of some districts say of a period. Words are in the
-// language asked for; seconds are working time.
+// Report analyses the logs of one or more districts over a period. Its texts are in the
+// requested language, and its seconds are working time.
 type Report struct {
 	Districts []DistrictReport `json:"districts"`
 	Ranking   []DistrictRank   `json:"ranking"` // of the districts
@@ -24,78 +24,77 @@ type Report struct {
 	query ReportQuery
 }
 
-// ReportQuery says what a report is to tell of, and how.
+// ReportQuery selects the content and the form of a report.
 type ReportQuery struct {
-	// District, Unit and Procedure leave out everything else. Empty: all.
+	// District, Unit and Procedure restrict the report. Empty means all.
 	District, Unit, Procedure string
-	// From and To bound the period: dates, which count whole, or instants, both
-	// local to the district. Empty: from the beginning, until now.
+	// From and To bound the period. Each is an instant or a whole date, local to the district.
+	// Empty means from the beginning and until now.
 	From, To string
-	// Owner is a unit or an officer who wants an account of their cases.
+	// Owner is a unit or an officer for whom to report time accounts.
 	Owner string
-	// Network wants to know how cases go between units, Designed shows rounds,
-	// too, that the procedure designs in.
+	// Network reports how cases circulate between units. Designed includes the round trips
+	// that a procedure prescribes.
 	Network, Designed bool
-	// Reader says who looks at a case, as [ShowCase] takes them: answers show to whom may read
-	// them. Nil: who keeps the store.
+	// Reader returns the person as whom a case is read, which decides whether answers are
+	// shown. Nil means the operator of the store.
 	Reader func(district, id string) (string, error)
-	// Indicators, if set, are looked for in place of the district's own.
+	// Indicators, if set, replaces the district's own framework.
 	Indicators *finding.Framework
-	// MinCases is how many cases a unit must have to be ranked, at least 1; Top how
-	// many lines of each list the text has.
+	// MinCases is the number of cases that a unit needs to be ranked, at least 1. Top is the
+	// number of lines that the text shows of each list.
 	MinCases, Top int
-	// All has the text tell every finding, also one that still waits for its
-	// answer.
+	// All makes the text show every finding, even those that still await an answer.
 	All bool
-	// Progress, if set, is asked when a district's log begins to be read. What it
-	// returns hears how many entries have been read, and 0 at the end.
+	// Progress, if set, is called before a district's log is read. The function it returns
+	// receives the number of entries read so far, and 0 at the end.
 	Progress func(district string) func(entries int)
 }
 
-// Score adds up what was found of somebody. Rank is null below --min-cases.
+// Score sums up the findings of a unit or district. Rank is null below --min-cases.
 type Score struct {
 	Cases    int `json:"cases"`
 	Findings int `json:"findings"`
-	Weight   int `json:"weight"` // of the findings, by their indicators
+	Weight   int `json:"weight"` // the sum of the findings' indicator weights
 	Praise   int `json:"praise"`
-	// Per100 is the weight for each hundred cases. Of those ranked, 1 has the most.
+	// Per100 is the weight per hundred cases. Rank 1 has the highest.
 	Per100 float64 `json:"weight_per_100_cases"`
 	Rank   *int    `json:"rank"`
 }
 
-// DistrictRank is the place of a district among the others.
+// DistrictRank is a district's row in the ranking.
 type DistrictRank struct {
 	District string           `json:"district"`
 	Title    string           `json:"title"`
 	First    measure.Outcomes `json:"by_first_due"`
-	Late     int              `json:"late"` // open cases that are late now, as in DistrictReport.Standing
+	Late     int              `json:"late"` // open cases that are late, summed over DistrictReport.Backlogs
 	Score
 }
 
-// DistrictReport is what the log of one district says.
+// DistrictReport is the report of one district.
 type DistrictReport struct {
 	District   string     `json:"district"`
 	Title      string     `json:"title"`
 	From       *time.Time `json:"from"` // null: from the beginning
 	To         time.Time  `json:"to"`
-	Indicators *string    `json:"indicators"` // null: the district looks for nothing
+	Indicators *string    `json:"indicators"` // null: the district has no framework
 	Calendar   string     `json:"calendar"`
 
-	Backlogs []Backlog         `json:"standing"` // where open cases wait for an office, the most late first
-	Vacant   []Vacancy         `json:"vacant"`   // now; none of a past period
+	Backlogs []Backlog         `json:"standing"` // those with the most late cases first
+	Vacant   []Vacancy         `json:"vacant"`   // current vacancies; empty for a past period
 	Findings []CaseFinding     `json:"findings"`
 	Offices  []OfficeFinding   `json:"offices"`
 	Cycles   []DependencyCycle `json:"circles"` // defects of the catalogue, not of the district
 	Units    []UnitReport      `json:"units"`
 
 	Cases      CaseFlow         `json:"cases"`   // filed by people
-	Children   CaseFlow         `json:"ordered"` // by other cases
+	Children   CaseFlow         `json:"ordered"` // opened by other cases
 	Procedures []ProcedureCount `json:"procedures"`
 	Readings   []Reading        `json:"readings"`
-	Watched    []SystemCount    `json:"watched"` // of official systems, counted nowhere else
+	Watched    []SystemCount    `json:"watched"` // dossiers of official systems, counted only here
 
 	Manifestations []Manifestation `json:"manifestations"`
-	Owner          string          `json:"owner,omitempty"`    // the name of whose accounts these are
+	Owner          string          `json:"owner,omitempty"`    // the name of the owner of Accounts
 	Accounts       []TimeAccount   `json:"accounts,omitempty"` // --not-mine
 	Network        *Network        `json:"network,omitempty"`  // --network
 
@@ -112,16 +111,16 @@ type CaseRef struct {
 	ProcedureTitle string `json:"procedure_title"`
 }
 
-// CaseFinding is something found in a case. Ready: it was answered, or those whom it
-// concerns have had three working days to do so.
+// CaseFinding is a finding with its case. Ready reports that it was answered, or that its
+// parties have had three working days to answer.
 type CaseFinding struct {
 	CaseRef
 	Ready bool `json:"ready"`
 	Finding
 }
 
-// Backlog is a step at which open cases wait for a unit. Late are those of which the step,
-// or the whole case, is late; Since is when the first of all came there.
+// Backlog counts the open cases that wait for a unit in one state. Late counts those whose
+// visit or case is late. Since is when the oldest arrived.
 type Backlog struct {
 	Unit           string    `json:"unit"`
 	UnitTitle      string    `json:"unit_title"`
@@ -134,8 +133,8 @@ type Backlog struct {
 	Since          time.Time `json:"since"`
 }
 
-// Vacancy is a role that nobody in a unit has, though cases wait there for it. It is nobody's
-// fault that they lie.
+// Vacancy is a role that nobody in a unit has, although cases wait for it. The delay is
+// nobody's fault.
 type Vacancy struct {
 	Unit      string `json:"unit"`
 	UnitTitle string `json:"unit_title"`
@@ -144,7 +143,7 @@ type Vacancy struct {
 	Cases     int    `json:"cases"`
 }
 
-// OfficeFinding is something found about how an office works.
+// OfficeFinding is a finding about the habits of an office rather than about one case.
 type OfficeFinding struct {
 	Indicator  string             `json:"indicator"`
 	Title      string             `json:"title"`
@@ -159,14 +158,14 @@ type OfficeFinding struct {
 	Parameters map[string]string  `json:"parameters"`
 }
 
-// UnitReport is what a unit did, and what was found of it.
+// UnitReport holds the workload and the score of a unit.
 type UnitReport struct {
-	// District is whose unit it was then: before a merger another one's.
+	// District is the district that the unit belonged to, which differs before a merger.
 	District string `json:"district"`
 	Unit     string `json:"unit"`
 	Title    string `json:"title"`
 	Score
-	Early  int     `json:"early"` // steps
+	Early  int     `json:"early"` // Early to Open count visits
 	InTime int     `json:"in_time"`
 	Late   int     `json:"late"`
 	Open   int     `json:"open"`
@@ -181,9 +180,9 @@ type ProcedureCount struct {
 	Children  CaseFlow `json:"ordered"`
 }
 
-// CaseFlow counts cases by each of their dues.
+// CaseFlow counts the cases of a period, and their outcomes against each kind of due date.
 type CaseFlow struct {
-	Received int              `json:"received"` // carried over, and new
+	Received int              `json:"received"` // Carried plus New
 	Carried  int              `json:"carried"`
 	New      int              `json:"new"`
 	First    measure.Outcomes `json:"by_first_due"`
@@ -191,7 +190,7 @@ type CaseFlow struct {
 	Promised measure.Outcomes `json:"by_promised_date"`
 }
 
-// Reading is an indicator that counts, with its values.
+// Reading is a measuring indicator with its values.
 type Reading struct {
 	Indicator   string         `json:"indicator"`
 	Reading     string         `json:"reading"`
@@ -200,7 +199,7 @@ type Reading struct {
 	Values      []ReadingValue `json:"values"`
 }
 
-// ReadingValue is one number. Value is null when there is none to say.
+// ReadingValue is one number of a reading. Value is null if there is no data.
 type ReadingValue struct {
 	Name       string       `json:"name"`
 	Title      string       `json:"title"`
@@ -212,8 +211,8 @@ type ReadingValue struct {
 	Measurable bool         `json:"measurable"`
 }
 
-// Manifestation says what the indicators found of a conduct. Found is null
-// when nothing looks for it.
+// Manifestation counts the findings for one kind of conduct. Found is null if no indicator
+// measures it.
 type Manifestation struct {
 	ID         string             `json:"id"`
 	Title      string             `json:"title"`
@@ -223,39 +222,38 @@ type Manifestation struct {
 	Found      *int               `json:"found"`
 }
 
-// TimeAccount is the working time of a case as one party answers for it.
+// TimeAccount splits the working time of a case from the viewpoint of one unit or officer.
 type TimeAccount struct {
 	CaseRef
 	Worked  float64 `json:"worked_seconds"`
-	Watched float64 `json:"watched_seconds"` // had it while it waited
+	Watched float64 `json:"watched_seconds"` // they held the case while it waited
 	Others  float64 `json:"others_seconds"`
 	Open    bool    `json:"open"`
 	Overdue bool    `json:"overdue"`
 }
 
-// Severities are those of findings, the gravest first.
+// Severities lists the severities other than praise, the most serious first.
 var Severities = []indicator.Severity{indicator.Serious, indicator.Warning, indicator.Note}
 
-// HasFindings reports whether something was found that is at least so grave.
+// HasFindings reports whether any finding is at least as serious as least.
 func (r Report) HasFindings(least indicator.Severity) bool {
-	grave := Severities[:slices.Index(Severities, least)+1]
+	serious := Severities[:slices.Index(Severities, least)+1]
 	return slices.ContainsFunc(r.Districts, func(d DistrictReport) bool {
-		return slices.ContainsFunc(d.Findings, func(f CaseFinding) bool { return slices.Contains(grave, f.Severity) }) ||
-			slices.ContainsFunc(d.Offices, func(f OfficeFinding) bool { return slices.Contains(grave, f.Severity) })
+		return slices.ContainsFunc(d.Findings, func(f CaseFinding) bool { return slices.Contains(serious, f.Severity) }) ||
+			slices.ContainsFunc(d.Offices, func(f OfficeFinding) bool { return slices.Contains(serious, f.Severity) })
 	})
 }
 
-// reportColumns are those of the CSV: a row for each finding, value and account, told apart by
-// the first.
+// reportColumns is the CSV header. The first column gives the kind of each row.
 var reportColumns = []string{
 	"record", "district", "unit", "officer", "procedure", "case", "indicator", "severity", "title", "from", "to", "working_seconds", "entries", "part", "whole", "value",
 	"number", "answer", "as_of",
 }
 
-// WriteCSV writes a row for each finding, value and account.
+// WriteCSV writes one row per finding, reading value and time account.
 func (r Report) WriteCSV(out io.Writer) error {
 	w := csv.NewWriter(out)
-	_ = w.Write(reportColumns) // Error tells in the end
+	_ = w.Write(reportColumns) // w.Error reports failures at the end
 	stamp := func(t time.Time) string { return t.Format(time.RFC3339) }
 	row := func(cells ...string) {
 		cells = append(cells, make([]string, len(reportColumns)-1-len(cells))...)
@@ -291,7 +289,7 @@ func (r Report) WriteCSV(out io.Writer) error {
 	return w.Error()
 }
 
-// answerCell is what those concerned said, in one cell.
+// answerCell joins the answers to a finding into one cell.
 func (f *CaseFinding) answerCell() string {
 	return joinMapped(f.Answers, "\n", func(e Entry) string { return e.By + ": " + e.ReasonText })
 }

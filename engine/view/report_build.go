@@ -17,7 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// addVacancy adds cases that wait for a role which nobody has.
+// addVacancy adds x, merging it with a vacancy of the same unit and role.
 func (d *DistrictReport) addVacancy(x Vacancy) {
 	if i := slices.IndexFunc(d.Vacant, func(o Vacancy) bool { return o.Unit == x.Unit && o.Role == x.Role }); i >= 0 {
 		d.Vacant[i].Cases += x.Cases
@@ -26,14 +26,13 @@ func (d *DistrictReport) addVacancy(x Vacancy) {
 	d.Vacant = append(d.Vacant, x)
 }
 
-// reportBuilder makes a report in one language.
+// reportBuilder builds a report in one language.
 type reportBuilder struct {
 	ReportQuery
 	lang i18n.Lang
 }
 
-// ShowReport asks the engine for a report of each district that knows the names
-// asked for.
+// ShowReport returns a report of every district that has the unit and owner named in q.
 func ShowReport(ctx context.Context, eng *engine.Engine, lang i18n.Lang, q ReportQuery) (Report, error) {
 	r, doc := reportBuilder{q, lang}, Report{Districts: []DistrictReport{}, Ranking: []DistrictRank{}, query: q}
 	names, err := reportDistricts(ctx, eng, q.District)
@@ -78,7 +77,7 @@ func ShowReport(ctx context.Context, eng *engine.Engine, lang i18n.Lang, q Repor
 	return doc, err
 }
 
-// fetch has the engine read the log of one district.
+// fetch has the engine analyse the log of one district.
 func (r *reportBuilder) fetch(ctx context.Context, eng *engine.Engine, d *engine.District, owner finding.Owner) (engine.Report, error) {
 	q := engine.ReportOptions{District: d.Name, Procedure: r.Procedure, Unit: r.Unit, Indicators: r.Indicators, Owner: owner, Traffic: r.Network, Designed: r.Designed}
 	var err error
@@ -124,7 +123,7 @@ func (r *reportBuilder) district(ctx context.Context, eng *engine.Engine, d *eng
 	return doc, err
 }
 
-// fetchJournals are those of the cases in which a finding was answered.
+// fetchJournals returns the journals of the cases with an answered finding, by case id.
 func (r *reportBuilder) fetchJournals(ctx context.Context, eng *engine.Engine, t *engine.Report) (map[string][]Entry, error) {
 	all := map[string][]Entry{}
 	for i := range t.Findings {
@@ -149,7 +148,7 @@ func (r *reportBuilder) fetchJournals(ctx context.Context, eng *engine.Engine, t
 	return all, nil
 }
 
-// resolveOwner finds whom Owner means in a district: a unit, else an officer.
+// resolveOwner resolves Owner in a district, as a unit or else as an officer.
 func (r *reportBuilder) resolveOwner(d *engine.District) (o finding.Owner) {
 	for _, u := range slices.Concat(d.Units, d.Former) {
 		if u.ID == r.Owner {
@@ -162,7 +161,7 @@ func (r *reportBuilder) resolveOwner(d *engine.District) (o finding.Owner) {
 	return o
 }
 
-// build puts the report of a district into the document.
+// build converts the engine's report of a district.
 func (r *reportBuilder) build(d *engine.District, t *engine.Report, journals map[string][]Entry) DistrictReport {
 	lang := r.lang
 	doc := DistrictReport{
@@ -249,7 +248,7 @@ func newReading(r *finding.Reading, lang i18n.Lang) Reading {
 	return doc
 }
 
-// addManifestations says of each manifestation what was found; praise is none.
+// addManifestations counts the findings of each manifestation, leaving out praise.
 func (doc *DistrictReport) addManifestations(lang i18n.Lang, d indicator.Data) {
 	found := map[string]int{}
 	for i := range doc.Findings {
@@ -271,16 +270,15 @@ func (doc *DistrictReport) addManifestations(lang i18n.Lang, d indicator.Data) {
 	}
 }
 
-// addUnits tells what each unit did and what was found of it, and the same of the
-// district.
+// addUnits adds and ranks the units, and scores the district.
 func (doc *DistrictReport) addUnits(r *reportBuilder, d *engine.District, t *engine.Report) {
-	for _, desk := range t.Sum.Units {
-		if r.Unit != "" && desk.Unit != r.Unit {
+	for _, u := range t.Sum.Units {
+		if r.Unit != "" && u.Unit != r.Unit {
 			continue
 		}
-		x := UnitReport{District: desk.District, Unit: desk.Unit, Title: unitTitle(d, desk.Unit, r.lang), Early: desk.Early, InTime: desk.InTime, Late: desk.Late, Open: desk.Open, Worked: desk.Worked.Seconds()}
-		x.add(desk.Cases, t.Findings, func(f *engine.CaseFinding) bool {
-			return len(f.Parties) > 0 && f.Parties[0].Unit == desk.Unit && f.District == desk.District // the first is answerable
+		x := UnitReport{District: u.District, Unit: u.Unit, Title: unitTitle(d, u.Unit, r.lang), Early: u.Early, InTime: u.InTime, Late: u.Late, Open: u.Open, Worked: u.Worked.Seconds()}
+		x.add(u.Cases, t.Findings, func(f *engine.CaseFinding) bool {
+			return len(f.Parties) > 0 && f.Parties[0].Unit == u.Unit && f.District == u.District // the first party is responsible
 		})
 		doc.Units = append(doc.Units, x)
 	}
@@ -288,12 +286,12 @@ func (doc *DistrictReport) addUnits(r *reportBuilder, d *engine.District, t *eng
 	rank(doc.Units, r.MinCases, func(u *UnitReport) *Score { return &u.Score })
 }
 
-// add counts so many cases, and the findings that are somebody's.
-func (s *Score) add(cases int, list []engine.CaseFinding, theirs func(*engine.CaseFinding) bool) {
+// add sets the number of cases and adds the findings that match.
+func (s *Score) add(cases int, list []engine.CaseFinding, matches func(*engine.CaseFinding) bool) {
 	s.Cases = cases
 	for i := range list {
 		switch f := &list[i]; {
-		case !theirs(f):
+		case !matches(f):
 		case f.Severity == indicator.Praise:
 			s.Praise++
 		default:
@@ -304,22 +302,22 @@ func (s *Score) add(cases int, list []engine.CaseFinding, theirs func(*engine.Ca
 	s.Per100 = math.Round(1000*float64(s.Weight)/float64(max(cases, 1))) / 10
 }
 
-// rank puts those that had cases enough first, the most to explain for each case
-// ahead.
-func rank[T any](list []T, least int, score func(*T) *Score) {
+// rank sorts by weight per case, the highest first, and numbers the elements. Those with fewer
+// than minCases cases come last and get no rank.
+func rank[T any](list []T, minCases int, score func(*T) *Score) {
 	slices.SortStableFunc(list, func(a, b T) int {
 		x, y := score(&a), score(&b)
-		return cmp.Or(cmp.Compare(min(y.Cases/least, 1), min(x.Cases/least, 1)), cmp.Compare(y.Per100, x.Per100), cmp.Compare(y.Cases, x.Cases))
+		return cmp.Or(cmp.Compare(min(y.Cases/minCases, 1), min(x.Cases/minCases, 1)), cmp.Compare(y.Per100, x.Per100), cmp.Compare(y.Cases, x.Cases))
 	})
 	for i := range list {
-		if s := score(&list[i]); s.Cases >= least {
+		if s := score(&list[i]); s.Cases >= minCases {
 			s.Rank = new(i + 1)
 		}
 	}
 }
 
-// reportDistricts are the districts that a report is about: all for "", else the one named or, as of
-// a day before it began, those that have since become it.
+// reportDistricts returns the districts to report on: all for "", else the named one. As of a
+// date before that district existed, it returns its predecessors.
 func reportDistricts(ctx context.Context, eng *engine.Engine, district string) ([]string, error) {
 	if district == "" {
 		return eng.Districts(ctx)

@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Above the unit a finding is seen when it is ready, and at most five of a day for a unit,
-// the gravest. Programs get all of them.
+// A district's report shows a finding once it is ready, and only the five most serious per
+// unit and day. The JSON has all of them.
 func TestWhatAReportTellsOfFindings(t *testing.T) {
 	monday, version := time.Date(2026, 3, 2, 2, 0, 0, 0, time.UTC), "x"
 	d := DistrictReport{District: "ward", Title: "ward", Indicators: &version, Offset: DefaultOffset}
@@ -24,33 +24,33 @@ func TestWhatAReportTellsOfFindings(t *testing.T) {
 	for i := range 5 {
 		add(fmt.Sprint("warning", i), "north", indicator.Warning, monday, true)
 	}
-	add("note", "north", indicator.Note, monday, true) // the sixth of the gravest
+	add("note", "north", indicator.Note, monday, true) // not among the five most serious
 	add("serious", "north", indicator.Serious, monday, true)
 	add("tuesday", "north", indicator.Note, monday.Add(24*time.Hour), true)
 	add("south", "south", indicator.Note, monday, true)
 	add("fresh", "south", indicator.Serious, monday, false)
 	add("praise", "south", indicator.Praise, monday, true)
 	for _, c := range []struct {
-		ask  ReportQuery
-		told string // what is not
+		query  ReportQuery
+		hidden string
 	}{
 		{ReportQuery{}, "fresh note warning4"},
 		{ReportQuery{Unit: "south"}, "note warning4"},
 		{ReportQuery{All: true}, ""},
 	} {
-		c.ask.Top = 3
-		text := Report{Districts: []DistrictReport{d}, query: c.ask}.Text(i18n.EN)
+		c.query.Top = 3
+		text := Report{Districts: []DistrictReport{d}, query: c.query}.Text(i18n.EN)
 		var missing []string
 		for _, name := range []string{"fresh", "note", "praise", "serious", "south", "tuesday", "warning0", "warning4"} {
 			if !strings.Contains(text, "\n  "+name+"\n") {
 				missing = append(missing, name)
 			}
 		}
-		if got := strings.Join(missing, " "); got != c.told {
-			t.Errorf("%+v leaves out %q, want %q:\n%s", c.ask, got, c.told, text)
+		if got := strings.Join(missing, " "); got != c.hidden {
+			t.Errorf("%+v leaves out %q, want %q:\n%s", c.query, got, c.hidden, text)
 		}
-		if n := strings.Count(c.told, " ") + 1; c.told != "" && !strings.Contains(text, fmt.Sprintf("\n  %d more wait for an answer", n)) {
-			t.Errorf("%+v does not say that %d are left out:\n%s", c.ask, n, text)
+		if n := strings.Count(c.hidden, " ") + 1; c.hidden != "" && !strings.Contains(text, fmt.Sprintf("\n  %d more wait for an answer", n)) {
+			t.Errorf("%+v does not say that %d are left out:\n%s", c.query, n, text)
 		}
 	}
 }

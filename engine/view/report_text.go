@@ -15,14 +15,14 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// reportPrinter writes a report for people.
+// reportPrinter writes a report as text.
 type reportPrinter struct {
 	Printer
 	ReportQuery
 }
 
-// Text says how much is in time, where cases stand still, what is to be checked, and what
-// deserves praise; then the figures behind that.
+// Text starts with on-time rates, backlogs, findings and praise, followed by the underlying
+// figures.
 func (r Report) Text(lang i18n.Lang) string {
 	p := reportPrinter{Printer{Lang: lang}, r.query}
 	p.WriteString(r.AsOf.Text(lang))
@@ -36,7 +36,7 @@ func (r Report) Text(lang i18n.Lang) string {
 	return p.String()
 }
 
-// heading begins a section.
+// heading starts a section.
 func (p *reportPrinter) heading(vi, en string) { p.Line("\n%s", p.Say(vi, en)) }
 
 func (p *reportPrinter) district(d *DistrictReport) {
@@ -79,13 +79,13 @@ func (p *reportPrinter) district(d *DistrictReport) {
 	p.manifestations(d)
 }
 
-// vacancy says what nobody can take, and what to do.
+// vacancy describes a vacancy and its remedy.
 func (p *reportPrinter) vacancy(x Vacancy) string {
 	return fmt.Sprintf(p.Say("%s chưa có ai giữ vai trò «%s»; %s đang chờ, cần phân công người", "nobody in %s has the role «%s»; %s waiting, somebody has to be named"),
 		x.UnitTitle, x.RoleTitle, p.Cases(x.Cases))
 }
 
-// backlogs says where cases are late.
+// backlogs lists the backlogs that have late cases.
 func (p *reportPrinter) backlogs(d *DistrictReport) {
 	late := slices.DeleteFunc(slices.Clone(d.Backlogs), func(b Backlog) bool { return b.Late == 0 })
 	if len(late) == 0 {
@@ -101,7 +101,6 @@ func (p *reportPrinter) backlogs(d *DistrictReport) {
 	p.more(len(late) - p.Top)
 }
 
-// period says of what time a district's report tells.
 func (p *reportPrinter) period(d *DistrictReport) string {
 	if d.From == nil {
 		return p.Say("đến ", "until ") + formatTime(d.To, d.Offset)
@@ -121,21 +120,21 @@ func compareSeverity(a, b indicator.Severity) int {
 	return cmp.Compare(slices.Index(Severities, a), slices.Index(Severities, b))
 }
 
-// findingGroup is what was found by one indicator.
+// findingGroup holds the findings of one indicator.
 type findingGroup struct {
 	title    string
 	severity indicator.Severity
-	seconds  float64 // working seconds, lost or saved
+	seconds  float64 // working time lost or saved
 	findings []CaseFinding
 }
 
-// maxFindingsPerDay is how many findings of a day a unit is shown, the gravest; it is to answer
-// them, not to count them.
+// maxFindingsPerDay limits the text to a unit's most serious findings of each day, so that the
+// unit can answer them all.
 const maxFindingsPerDay = 5
 
-// visibleFindings are the findings that people see unless they ask for all, and how many they do not.
-// Above the unit, one is seen when it is ready.
-func (p *reportPrinter) visibleFindings(d *DistrictReport) (list []CaseFinding, rest int) {
+// visibleFindings returns the findings that the text shows, and the number that it hides.
+// Unless the report is for one unit, a finding is shown only once it is ready.
+func (p *reportPrinter) visibleFindings(d *DistrictReport) (list []CaseFinding, hidden int) {
 	if p.All {
 		return d.Findings, 0
 	}
@@ -144,7 +143,7 @@ func (p *reportPrinter) visibleFindings(d *DistrictReport) (list []CaseFinding, 
 		return cmp.Or(compareSeverity(a.Severity, b.Severity), cmp.Compare(b.WorkingSeconds, a.WorkingSeconds))
 	})
 	type day struct{ unit, date string }
-	told := map[day]int{}
+	shown := map[day]int{}
 	list = slices.DeleteFunc(list, func(f CaseFinding) bool {
 		if f.Severity == indicator.Praise {
 			return false
@@ -152,15 +151,15 @@ func (p *reportPrinter) visibleFindings(d *DistrictReport) (list []CaseFinding, 
 		if !f.Ready && p.Unit == "" {
 			return true
 		}
-		of := day{f.Parties[0].Unit, formatTime(f.Since, d.Offset)[:len("02/01/2006")]}
-		told[of]++
-		return told[of] > maxFindingsPerDay
+		key := day{f.Parties[0].Unit, formatTime(f.Since, d.Offset)[:len("02/01/2006")]}
+		shown[key]++
+		return shown[key] > maxFindingsPerDay
 	})
 	return list, len(d.Findings) - len(list)
 }
 
-// byIndicator are findings by indicator, the gravest first, those that cost most ahead in each
-// list; praise, or all else.
+// groupByIndicator groups either the praise or the other findings. The most serious group
+// comes first, and within a group the finding with the most working time.
 func groupByIndicator(list []CaseFinding, praise bool) (all []findingGroup) {
 	for _, f := range list {
 		if (f.Severity == indicator.Praise) != praise {
@@ -183,21 +182,21 @@ func groupByIndicator(list []CaseFinding, praise bool) (all []findingGroup) {
 }
 
 func (p *reportPrinter) findings(d *DistrictReport) {
-	list, rest := p.visibleFindings(d)
+	list, hidden := p.visibleFindings(d)
 	all := groupByIndicator(list, false)
 	switch {
 	case d.Indicators == nil:
 		p.heading("Địa phương này chưa có bộ chỉ số; nạp lại tệp địa phương, hoặc dùng --indicators standard.",
 			"This district has no indicators; load its file again, or use --indicators standard.")
-	case len(all)+rest == 0:
+	case len(all)+hidden == 0:
 		p.heading("Không có dấu hiệu nào cần kiểm tra.", "There is nothing to explain.")
 	default:
 		p.heading("DẤU HIỆU CẦN KIỂM TRA", "TO BE EXPLAINED")
 	}
 	p.groups(all, d.Offset)
-	if rest > 0 {
+	if hidden > 0 {
 		p.Line("\n  "+p.Say("%d dấu hiệu khác đang chờ đơn vị trả lời, hoặc quá %d dấu hiệu một ngày của một đơn vị; --all để xem",
-			"%d more wait for an answer of the unit, or are beyond %d a day for one unit; --all shows them"), rest, maxFindingsPerDay)
+			"%d more wait for an answer of the unit, or are beyond %d a day for one unit; --all shows them"), hidden, maxFindingsPerDay)
 	}
 }
 
@@ -208,8 +207,7 @@ func (p *reportPrinter) praise(d *DistrictReport) {
 	}
 }
 
-// groups counts what each indicator found, then tells the first of each, and
-// where to look.
+// groups writes a summary table, then the top findings of each group with their evidence.
 func (p *reportPrinter) groups(all []findingGroup, at calendar.Offset) {
 	var rows Table
 	for _, x := range all {
@@ -227,15 +225,14 @@ func (p *reportPrinter) groups(all []findingGroup, at calendar.Offset) {
 	}
 }
 
-// more says how many lines a list has besides.
+// more notes that n lines of a list were left out.
 func (p *reportPrinter) more(n int) {
 	if n > 0 {
 		p.Line("    "+p.Say("… còn %d; --top N để xem thêm", "… %d more; --top N shows more"), n)
 	}
 }
 
-// seconds is how much working time a finding speaks of: what was lost or, of praise, what was
-// left until the case was due.
+// seconds returns the working time lost or, for praise, the time left before the due date.
 func (f *CaseFinding) seconds() float64 {
 	if f.Severity == indicator.Praise && !f.To.After(f.At) {
 		return 0
@@ -271,8 +268,7 @@ func (p *reportPrinter) offices(d *DistrictReport) {
 	}
 }
 
-// manifestations says of each conduct that an authority has named what was found,
-// or why nothing was.
+// manifestations lists each kind of conduct with its count, or the reason why it has none.
 func (p *reportPrinter) manifestations(d *DistrictReport) {
 	if len(d.Manifestations) == 0 {
 		return
@@ -285,7 +281,8 @@ func (p *reportPrinter) manifestations(d *DistrictReport) {
 	p.Table("  ", 2, rows...)
 }
 
-// foundCell says how often a conduct was found. What cannot be measured is not 0.
+// foundCell formats the count of a manifestation. One that cannot be measured must not read as
+// 0.
 func (p *reportPrinter) foundCell(m Manifestation) string {
 	switch {
 	case m.Measured == indicator.Never:
@@ -315,7 +312,7 @@ func (p *reportPrinter) accounts(d *DistrictReport) {
 	p.Table("  ", 2, rows...)
 }
 
-// ranking compares districts.
+// ranking compares districts, if there are several.
 func (p *reportPrinter) ranking(list []DistrictRank) {
 	if len(list) < 2 {
 		return
@@ -329,14 +326,14 @@ func (p *reportPrinter) ranking(list []DistrictRank) {
 	p.Table("  ", 2, rows...)
 }
 
-// onTime is the share of the settled cases of a district that met their first due.
+// onTime formats the share of settled cases that met their first due date.
 func (p *reportPrinter) onTime(x DistrictRank) string {
 	settled := x.First.Settled()
 	timely := settled - x.First.Late
 	return fmt.Sprintf("%s (%d/%d)", p.Percent(int64(timely), int64(settled)), timely, settled)
 }
 
-// rankText is the rank in a list, or a dash.
+// rankText returns the rank, or a dash.
 func (s Score) rankText() string {
 	if s.Rank == nil {
 		return "–"
@@ -359,20 +356,18 @@ func (p *reportPrinter) units(d *DistrictReport) {
 	p.Table("  ", 2, rows...)
 }
 
-// caseHeads are the columns of what became of cases.
+// caseHeads returns the column headings for [CaseFlow.cells].
 func (p *reportPrinter) caseHeads() []string {
 	return []string{p.Say("kỳ trước chuyển sang", "carried"), p.Say("tiếp nhận mới", "new"), p.Say("sớm", "early"), p.Say("đúng hạn", "in time"), p.Say("quá hạn", "late"),
 		p.Say("không quy định thời hạn", "no limit"), p.Say("rút, dừng", "stopped"), p.Say("đang làm", "open"), p.Say("đã quá hạn", "overdue")}
 }
 
-// cells are the numbers under caseHeads.
 func (c CaseFlow) cells() []string {
 	x := &c.Due
 	return []string{FormatCount(c.Carried), FormatCount(c.New), FormatCount(x.Early), FormatCount(x.InTime), FormatCount(x.Late), FormatCount(x.Unlimited), FormatCount(x.Stopped), FormatCount(x.Within), FormatCount(x.Overdue)}
 }
 
-// procedureRows are the cases by procedure, then all of them, then those that other
-// cases asked for.
+// procedureRows returns a row per procedure, the total, and a row for child cases.
 func (p *reportPrinter) procedureRows(d *DistrictReport) (rows []ProcedureCount) {
 	for _, x := range d.Procedures {
 		if x.Cases.Received > 0 {
@@ -417,7 +412,7 @@ func (p *reportPrinter) readings(list []Reading) {
 	}
 }
 
-// value writes a number with its unit, or why there is none.
+// value formats a number with its unit, or the reason why there is none.
 func (p *reportPrinter) value(v ReadingValue) string {
 	switch {
 	case !v.Measurable:
@@ -430,7 +425,7 @@ func (p *reportPrinter) value(v ReadingValue) string {
 	return p.decimal(*v.Value) + textIf(v.Unit == measure.Percent, "%")
 }
 
-// selectReadings are those that say how much is in time, or all others.
+// selectReadings returns either the on-time rates or all other readings.
 func (d DistrictReport) selectReadings(rates bool) (some []Reading) {
 	for _, x := range d.Readings {
 		if (x.Reading == "on-time" || x.Reading == "progress") == rates {
@@ -440,8 +435,8 @@ func (d DistrictReport) selectReadings(rates bool) (some []Reading) {
 	return some
 }
 
-// groupReadings gives readings as tables: those that have the same values stand in
-// one, a row each. What became of the cases is told by procedure, in full.
+// groupReadings groups consecutive readings with the same values into one table. It skips the
+// reading "flow", which the table of cases shows in full.
 func groupReadings(list []Reading) (tables [][]Reading) {
 	same := func(a, b ReadingValue) bool { return a.Title == b.Title }
 	for _, x := range list {

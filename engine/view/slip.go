@@ -18,11 +18,11 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// SlipKind names an official paper of the one-stop offices. One that a move issues has the
-// name of its [procedure.IssuedDocument].
+// SlipKind identifies a printed form of the one-stop offices. A slip that a move issues has
+// the name of its [procedure.IssuedDocument].
 type SlipKind string
 
-// The papers that have a prescribed form.
+// The slips that have a prescribed form.
 const (
 	SlipReceipt    = SlipKind(procedure.Receipt)
 	SlipSupplement = SlipKind(procedure.SupplementRequest)
@@ -33,8 +33,8 @@ const (
 	SlipRegister   = SlipKind("register")
 )
 
-// SlipForm is a prescribed form. Source is the circular that prescribes it, Title the heading
-// of the paper. Heads: the head of the office signs, not who wrote it.
+// SlipForm is a prescribed form. Source is the circular that prescribes it, and Title is its
+// heading. HeadSigns means that the head of the office signs, rather than the author.
 type SlipForm struct {
 	Kind          SlipKind
 	Number        string
@@ -42,7 +42,7 @@ type SlipForm struct {
 	HeadSigns     bool
 }
 
-// forms are what the forms have in common from one circular to the next.
+// forms holds the parts of each form that are the same in every circular.
 var forms = []SlipForm{
 	{Kind: SlipReceipt, Title: "Giấy tiếp nhận hồ sơ và hẹn trả kết quả"},
 	{Kind: SlipSupplement, Title: "Phiếu yêu cầu bổ sung, hoàn thiện hồ sơ"},
@@ -53,10 +53,10 @@ var forms = []SlipForm{
 	{Kind: SlipRegister, Title: "Sổ theo dõi hồ sơ"},
 }
 
-// circulars prescribe the forms for cases received from a day on, until the next one does.
-// Numbers are those of forms, in their order. The circular of 2026 inserts the applicant's
-// own request to stop as form 05; the numbers after 06 follow from that, and no jurist has
-// confirmed them.
+// circulars prescribe the forms for cases received from their date until the next circular.
+// Their numbers are in the order of forms. The 2026 circular inserts the applicant's request
+// to stop as form 05; the numbers after 06 are inferred from that, and no jurist has confirmed
+// them.
 var circulars = []struct {
 	from    calendar.Date
 	source  string
@@ -66,8 +66,8 @@ var circulars = []struct {
 	{calendar.DateOf(2026, time.October, 10), "Thông tư 13/2026/TT-BTP", [7]string{"01", "02", "03", "04", "06", "07", "08"}},
 }
 
-// slipForm is the form of a paper for a case received on a day. Before the first circular
-// that is known here, it is the form of that one.
+// slipForm returns the form in force for a case received on a date. Earlier dates get the
+// first circular.
 func slipForm(kind SlipKind, received calendar.Date) (SlipForm, bool) {
 	i := slices.IndexFunc(forms, func(f SlipForm) bool { return f.Kind == kind })
 	if i < 0 {
@@ -83,9 +83,8 @@ func slipForm(kind SlipKind, received calendar.Date) (SlipForm, bool) {
 	return f, true
 }
 
-// IssuedSlips are the papers with a prescribed form that an entry gives out. The applicant who
-// withdraws gets the notice of stopping, whether or not the procedure says so (Circular
-// 03/2025/TT-VPCP art. 7).
+// IssuedSlips returns the slips that an entry issues. An applicant who withdraws always gets
+// the stop notice, even if the procedure does not issue it (Circular 03/2025/TT-VPCP art. 7).
 func IssuedSlips(e *casefile.Entry) (kinds []SlipKind) {
 	for _, d := range e.Issued {
 		if d != procedure.Notice && d != procedure.Result {
@@ -98,51 +97,51 @@ func IssuedSlips(e *casefile.Entry) (kinds []SlipKind) {
 	return kinds
 }
 
-// Slip is an official paper, filled in. Its form is prescribed, so its words are Vietnamese
-// for every reader. What is not known is "".
+// Slip is a form, filled in. The form is prescribed, so its text is always Vietnamese. Unknown
+// values are "".
 type Slip struct {
 	SlipForm
-	Case         string // its number
-	Ward, Office string // who gives it out
-	Day          string // on which it does
+	Case         string // the case number
+	Ward, Office string // the issuer
+	Day          string // the date of issue
 	Applicant    string
 	Address      string
 	Phone        string
 	ResultBy     string // how the applicant wants to get the result
 	Procedure    string
-	Papers       []string // handed in until then, or those that a supplement request asks for
+	Papers       []string // handed in so far, or asked for by a supplement request
 	Reason       string
 	Limit        string // the time that the procedure allows
 	Received     string
-	Due          string // when the result is promised, or the papers are awaited
-	Before       string // for when it was promised before an apology
+	Due          string // when the result is promised, or the papers are due
+	Before       string // the date promised before an apology
 	Signer       string
 	Handovers    []SlipHandover
 	Cases        []SlipCase
 }
 
-// SlipHandover is a row of a control sheet: a unit gives the case to another.
+// SlipHandover is a row of the control sheet: one unit hands the case to another.
 type SlipHandover struct {
 	From, To     string
-	Giver, Taker string // the officers, "" where none is known
+	Giver, Taker string // officers; "" if unknown
 	At           string
 	Result       string // whether the giver was early, on time or late
 	Note         string
 }
 
-// ShowSlip fills in a paper about a case, on the form in force on the day of its receipt.
-// seq is the entry that gives it out, 0 for the last that does. Of the control sheet, which
-// every case has, it is not regarded. The error is engine.ErrNotFound where there is no such
-// paper. Whether the reader may see personal values is for the caller to ask; a control
-// sheet has none.
+// ShowSlip fills in a slip for a case, on the form in force when the case was received. seq is
+// the entry that issued the slip, or 0 for the latest one; it is ignored for the control
+// sheet, which every case has. If there is no such slip, the error is engine.ErrNotFound.
+//
+// The caller must check that the user may read personal values. A control sheet has none.
 func ShowSlip(ctx context.Context, eng *engine.Engine, kind SlipKind, district, id string, seq int64) (s Slip, err error) {
-	none := &engine.Error{Kind: engine.ErrNotFound, Message: i18n.Text{VI: "hồ sơ này không có giấy tờ ấy", EN: "this case has no such paper"}}
+	notFound := &engine.Error{Kind: engine.ErrNotFound, Message: i18n.Text{VI: "hồ sơ này không có giấy tờ ấy", EN: "this case has no such paper"}}
 	c, err := eng.Case(ctx, district, id)
 	if err != nil {
 		return s, err
 	}
-	if c.Watched != nil { // its official system prints them
-		return s, none
+	if c.Watched != nil { // the official system prints its slips
+		return s, notFound
 	}
 	h, err := eng.History(ctx, c.District, c.ID)
 	if err != nil {
@@ -158,7 +157,7 @@ func ShowSlip(ctx context.Context, eng *engine.Engine, kind SlipKind, district, 
 	}
 	form, known := slipForm(kind, h.Calendar.DateOf(c.Opened))
 	if !known || at < 0 {
-		return s, none
+		return s, notFound
 	}
 	e := &h.Entries[at]
 	s = Slip{SlipForm: form, Case: c.Number, Ward: c.DistrictTitle.VI, Procedure: c.Title.VI, Received: slipTime(h.Calendar, c.Opened), Day: slipDay(h.Calendar.DateOf(e.At))}
@@ -207,24 +206,25 @@ func ShowSlip(ctx context.Context, eng *engine.Engine, kind SlipKind, district, 
 	if s.Address, s.Phone, s.ResultBy, err = fetchContact(ctx, eng, &c); err != nil {
 		return s, err
 	}
-	said, _, err := eng.Reasons(ctx, c.District, c.ID, "")
-	s.Reason = said[e.Seq]
+	reasons, _, err := eng.Reasons(ctx, c.District, c.ID, "")
+	s.Reason = reasons[e.Seq]
 	return s, err
 }
 
-// fetchContact is where the applicant can be reached, and how they want to get the result.
+// fetchContact returns the applicant's contact details, and how they want to get the result.
 func fetchContact(ctx context.Context, eng *engine.Engine, c *engine.Case) (address, phone, resultBy string, err error) {
 	values, err := eng.PersonalValues(ctx, c.District, c.ID)
 	if err != nil {
 		return "", "", "", err
 	}
-	words, err := eng.Labels(ctx, c.Identity)
+	labels, err := eng.Labels(ctx, c.Identity)
 	by := values[procedure.ResultBy]
-	return values[procedure.Address], values[procedure.Phone], cmp.Or(words.Choices[procedure.ResultBy][by].VI, by), err
+	return values[procedure.Address], values[procedure.Phone], cmp.Or(labels.Choices[procedure.ResultBy][by].VI, by), err
 }
 
-// promisedDue is when the result is promised by the time limits of a case: the last date of
-// those that run, or of all once none does. That of an apology counts, too.
+// promisedDue returns the date by which the result is promised, and the limit that sets it.
+// That is the latest date among the running clocks, or among all if none runs, including a
+// date promised in an apology.
 func promisedDue(clocks []casefile.Timer) (due time.Time, limit string) {
 	runs := slices.ContainsFunc(clocks, func(k casefile.Timer) bool { return k.Active })
 	for i := range clocks {
@@ -240,8 +240,8 @@ func promisedDue(clocks []casefile.Timer) (due time.Time, limit string) {
 	return due, limit
 }
 
-// addHandovers are the rows of the control sheet. A unit was late if a step of its own ran
-// over while it had the case.
+// addHandovers adds the rows of the control sheet. A unit was late if a visit expired while it
+// held the case.
 func (s *Slip) addHandovers(h *history.History, names *Names) {
 	holds := h.Holds[history.Units]
 	for i := 1; i < len(holds); i++ {
@@ -284,14 +284,14 @@ type SlipCase struct {
 	ResultBy          string
 	Received          string
 	Due, Ended        string
-	Note              string // how it ended
+	Note              string // the final state
 }
 
-// ShowRegisterSlip fills in the register of the cases that a district received from one day
-// until before another, in their order, on the form in force on the first. It names the
-// applicants whom a person may read; "" is who keeps the store. after is the cursor that the
-// page before returned, "" for the first page, as next is on the last. Parts of other cases
-// and dossiers of official systems are not received here.
+// ShowRegisterSlip fills in the register of the cases that a district received in [from,
+// until), in order of receipt, on the form in force on from. It names only the applicants that
+// person may read, and leaves out child cases and watched dossiers.
+//
+// after is the cursor of the page, "" for the first. next is "" on the last page.
 func ShowRegisterSlip(ctx context.Context, eng *engine.Engine, district, person string, from, until calendar.Date, after string, limit int) (s Slip, next string, err error) {
 	d, err := eng.District(ctx, district)
 	if err != nil {
@@ -316,7 +316,7 @@ func ShowRegisterSlip(ctx context.Context, eng *engine.Engine, district, person 
 		if x.Applicant, err = eng.ApplicantName(ctx, c.District, c.ID, person); err != nil {
 			return s, "", err
 		}
-		if x.Applicant != "" { // the reader may know
+		if x.Applicant != "" { // person may read this case
 			address, phone, by, err := fetchContact(ctx, eng, c)
 			if err != nil {
 				return s, "", err
@@ -338,14 +338,14 @@ func ShowRegisterSlip(ctx context.Context, eng *engine.Engine, district, person 
 	return s, page.Next, nil
 }
 
-// slipDay is a date as official papers write it.
+// slipDay formats a date as official forms do.
 func slipDay(d calendar.Date) string {
 	year, month, day := d.Civil()
 	return fmt.Sprintf("ngày %02d tháng %02d năm %d", day, month, year)
 }
 
-// slipTime is an instant as official papers write it, "" for none. The end of a day is that
-// day.
+// slipTime formats an instant as official forms do, or returns "" for zero. Midnight is
+// written as the date that it ends.
 func slipTime(cal *calendar.Calendar, t time.Time) string {
 	if t.IsZero() {
 		return ""
@@ -358,7 +358,7 @@ func slipTime(cal *calendar.Calendar, t time.Time) string {
 	return cal.Local(t).Format("15 giờ 04, ") + day
 }
 
-// QRCode draws a text as a QR code that cameras read, as SVG with a margin.
+// QRCode encodes text as a QR code in SVG, with the margin that scanners need.
 func QRCode(text string) (string, error) {
 	code, err := qr.Encode(text, qr.M)
 	if err != nil {

@@ -14,52 +14,52 @@ import (
 	"github.com/motcua/motcua/engine/view/thread"
 )
 
-// NewThread is the way of a case through the units that had it, as its history tells it, to be
-// drawn by package thread: the line, its entries, and what was asked elsewhere.
+// NewThread converts the history of a case into a model that package thread can draw: its path
+// through the units, its entries and its consultations.
 func NewThread(h *history.History, n *Names, lang i18n.Lang) thread.Thread {
-	w := threadBuilder{names: n, lang: lang, lanes: map[string]int{}}
+	b := threadBuilder{names: n, lang: lang, lanes: map[string]int{}}
 	for i := range h.Entries {
 		after, end := h.Case, h.Until
 		if i+1 < len(h.Entries) {
 			after, end = h.Entries[i+1].Before, h.Entries[i+1].At
 		}
-		w.addEntry(&h.Entries[i])
+		b.addEntry(&h.Entries[i])
 		if !after.Ended() {
-			w.addSegment(&h.Entries[i], after, end)
+			b.addSegment(&h.Entries[i], after, end)
 		}
 	}
 	if !h.Case.Ended() {
-		w.Now = h.Until
+		b.Now = h.Until
 	}
-	return w.Thread
+	return b.Thread
 }
 
-// threadBuilder is a thread in the making.
+// threadBuilder accumulates a thread, entry by entry.
 type threadBuilder struct {
 	thread.Thread
 	names    *Names
 	lang     i18n.Lang
 	lanes    map[string]int
-	lane     int      // where the case is
-	childIDs []string // the children, in the order of Asked
+	lane     int      // the current lane
+	childIDs []string // in the order of Consultations
 }
 
-// laneOf gives the lane of a unit, a new one if the case was never there.
-func (w *threadBuilder) laneOf(e *casefile.Entry, unit string) int {
-	lane, known := w.lanes[unit]
+// laneOf returns the lane of a unit, adding one on the first visit.
+func (b *threadBuilder) laneOf(e *casefile.Entry, unit string) int {
+	lane, known := b.lanes[unit]
 	if !known {
-		lane = len(w.Lanes)
-		w.lanes[unit] = lane
-		title := cmp.Or(w.names.Units[unit], i18n.Text{VI: unit, EN: unit})
+		lane = len(b.Lanes)
+		b.lanes[unit] = lane
+		title := cmp.Or(b.names.Units[unit], i18n.Text{VI: unit, EN: unit})
 		if unit == e.Holder.Unit {
-			title = w.names.holderTitle(e)
+			title = b.names.holderTitle(e)
 		}
-		w.Lanes = append(w.Lanes, thread.Lane{Title: title.In(w.lang), Short: shortUnitTitle(title.In(w.lang))})
+		b.Lanes = append(b.Lanes, thread.Lane{Title: title.In(b.lang), Short: shortUnitTitle(title.In(b.lang))})
 	}
 	return lane
 }
 
-// shortUnitTitle is what tells a unit from others where there is little room.
+// shortUnitTitle drops the generic first words of a unit's title, for narrow screens.
 func shortUnitTitle(title string) string {
 	for _, kind := range []string{"Trung tâm ", "Phòng ", "Tổ ", "Bộ phận ", "Công chức "} {
 		if rest, ok := strings.CutPrefix(title, kind); ok {
@@ -69,40 +69,40 @@ func shortUnitTitle(title string) string {
 	return title
 }
 
-func (w *threadBuilder) addEntry(e *history.Entry) {
-	lane := w.lane
+func (b *threadBuilder) addEntry(e *history.Entry) {
+	lane := b.lane
 	if e.Kind == casefile.Opened {
-		lane = w.laneOf(e.Entry, e.Holder.Unit)
+		lane = b.laneOf(e.Entry, e.Holder.Unit)
 	}
 	x := thread.Entry{Lane: lane, At: e.At, Number: e.Seq}
 	if e.Kind == casefile.RefusedByPolicy {
-		x.Refused, x.Toward = true, w.laneOf(e.Entry, e.Handover.To)
+		x.Refused, x.Toward = true, b.laneOf(e.Entry, e.Handover.To)
 	}
-	w.Entries = append(w.Entries, x)
+	b.Entries = append(b.Entries, x)
 	for i := range e.ChildRequests {
 		title := e.ChildRequests[i].Procedure
-		if t := w.names.Units[e.ChildRequests[i].Unit]; !t.IsZero() && !e.ChildRequests[i].InOtherDistrict {
-			title = t.In(w.lang)
+		if t := b.names.Units[e.ChildRequests[i].Unit]; !t.IsZero() && !e.ChildRequests[i].InOtherDistrict {
+			title = t.In(b.lang)
 		}
-		w.Consultations = append(w.Consultations, thread.Consultation{Office: thread.Lane{Title: title}, By: lane, From: e.At})
-		w.childIDs = append(w.childIDs, e.ChildRequests[i].ID)
+		b.Consultations = append(b.Consultations, thread.Consultation{Office: thread.Lane{Title: title}, By: lane, From: e.At})
+		b.childIDs = append(b.childIDs, e.ChildRequests[i].ID)
 	}
-	if i := slices.Index(w.childIDs, e.Child.ID); i >= 0 && e.Kind == casefile.ChildEnded {
-		w.Consultations[i].To = e.At
+	if i := slices.Index(b.childIDs, e.Child.ID); i >= 0 && e.Kind == casefile.ChildEnded {
+		b.Consultations[i].To = e.At
 	}
 }
 
-// addSegment adds the time after an entry: who had the case then, and whether they worked.
-func (w *threadBuilder) addSegment(e *history.Entry, c *casefile.Case, end time.Time) {
-	w.lane = w.laneOf(e.Entry, c.Holder.Unit)
+// addSegment adds the time from e until end, during which the case was c.
+func (b *threadBuilder) addSegment(e *history.Entry, c *casefile.Case, end time.Time) {
+	b.lane = b.laneOf(e.Entry, c.Holder.Unit)
 	if !end.After(e.At) {
 		return
 	}
-	s := thread.Segment{Lane: w.lane, From: e.At, To: end, Due: c.Visit.Due, Returned: e.Handover.ReturnNumber > 0}
+	s := thread.Segment{Lane: b.lane, From: e.At, To: end, Due: c.Visit.Due, Returned: e.Handover.ReturnNumber > 0}
 	switch {
 	case c.Suspended():
 		s.Kind = thread.Suspended
-	case c.Supplied && c.Holder.Officer != "": // they came, and the holder goes on
+	case c.Supplied && c.Holder.Officer != "": // the papers arrived, so the holder is working again
 	case c.Supplied:
 		s.Kind = thread.Unclaimed
 	case c.Wait == procedure.WaitsForApplicant || c.Wait == procedure.WaitsForDate:
@@ -112,11 +112,11 @@ func (w *threadBuilder) addSegment(e *history.Entry, c *casefile.Case, end time.
 	case c.Holder.Officer == "":
 		s.Kind = thread.Unclaimed
 	}
-	w.Segments = append(w.Segments, s)
+	b.Segments = append(b.Segments, s)
 }
 
-// AnnotateThread marks on the way of a case when it is due, what was found in it, numbered as in
-// the list, and, once the result is there, how early or late that was.
+// AnnotateThread adds to t the due dates of the case, its findings, numbered as in found, and
+// how early or late its result was.
 func AnnotateThread(t *thread.Thread, c *engine.Case, h *history.History, found []Finding, lang i18n.Lang) {
 	cal := h.Calendar
 	mark := func(title i18n.Text, due time.Time, late bool) {
@@ -131,7 +131,7 @@ func AnnotateThread(t *thread.Thread, c *engine.Case, h *history.History, found 
 		} else if !k.Active && k.Stopped.Equal(h.Settled) && t.Result.IsZero() && !k.Due.IsZero() {
 			mark(title, k.Due, false)
 			t.Result, t.ResultText = h.Settled, TimeSaved(cal, h.Settled, k.Due).In(lang)
-			t.Limits[0], t.Limits[len(t.Limits)-1] = t.Limits[len(t.Limits)-1], t.Limits[0] // the one that it is measured by
+			t.Limits[0], t.Limits[len(t.Limits)-1] = t.Limits[len(t.Limits)-1], t.Limits[0] // the result is measured against the first limit
 		}
 	}
 	if c.Outcome == "" && h.Settled.IsZero() {

@@ -9,9 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// TimeLeft says how much working time there is until a due instant, or by how much it was
-// missed: "còn 1 giờ rưỡi", "còn 3 ngày", "trễ 2 ngày". Time left is rounded down, so that
-// nobody counts on time that is not there.
+// TimeLeft describes the working time until due, or by how much due was missed: "còn 1 giờ
+// rưỡi", "còn 3 ngày", "trễ 2 ngày". Remaining time is rounded down, so that nobody counts on
+// time they do not have.
 func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	if due.Before(now) {
 		return lateBy(describeSpan(cal, due, now))
@@ -25,8 +25,8 @@ func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 	return i18n.Textf("còn %s", "%s left", left)
 }
 
-// TimeSaved says how much working time a result came before its limit, measured like what
-// comes after it: "sớm 2 ngày", "trễ 3 giờ".
+// TimeSaved describes how much working time a result came before or after due: "sớm 2 ngày",
+// "trễ 3 giờ". Both directions are measured the same way.
 func TimeSaved(cal *calendar.Calendar, result, due time.Time) i18n.Text {
 	if due.Before(result) {
 		return TimeLeft(cal, due, result)
@@ -36,7 +36,7 @@ func TimeSaved(cal *calendar.Calendar, result, due time.Time) i18n.Text {
 
 func lateBy(span i18n.Text) i18n.Text { return i18n.Textf("trễ %s", "%s late", span) }
 
-// workday is the working time from which on people count days.
+// workday is the shortest working time that is described in days.
 const workday = 8 * time.Hour
 
 func describeSpan(cal *calendar.Calendar, from, to time.Time) i18n.Text {
@@ -47,8 +47,8 @@ func describeSpan(cal *calendar.Calendar, from, to time.Time) i18n.Text {
 	return describeHours(open)
 }
 
-// openDays counts working days after the first date. Where the calendar does not reach,
-// every date counts.
+// openDays counts the working days after the date of from. Outside the calendar's range it
+// counts every date.
 func openDays(cal *calendar.Calendar, from, to time.Time) int {
 	n, err := cal.OpenDays(from, to)
 	if err != nil {
@@ -57,7 +57,7 @@ func openDays(cal *calendar.Calendar, from, to time.Time) int {
 	return n
 }
 
-// minDaysForMonths are so many working days that months say more.
+// minDaysForMonths is the number of working days from which a span is described in months.
 const minDaysForMonths = 60
 
 func describeDays(n int) i18n.Text {
@@ -78,6 +78,7 @@ func describeHours(open time.Duration) i18n.Text {
 	return counted(h, "giờ", "hour")
 }
 
+// counted formats n with a noun. The English plural adds an s.
 func counted(n int, vi, en string) i18n.Text {
 	if n != 1 {
 		en += "s"
@@ -85,12 +86,12 @@ func counted(n int, vi, en string) i18n.Text {
 	return i18n.Text{VI: fmt.Sprintf("%d %s", n, vi), EN: fmt.Sprintf("%d %s", n, en)}
 }
 
-// DueDate is the date to which a due instant belongs: one at midnight ends the day before.
+// DueDate returns the date of a due instant. Midnight belongs to the day that it ends.
 func DueDate(cal *calendar.Calendar, due time.Time) calendar.Date {
 	return cal.DateOf(due.Add(-calendar.Tick))
 }
 
-// LongDue writes a due instant as people say it: "17:00 thứ sáu 25/12", "hết thứ ba 15/12".
+// LongDue formats a due instant with its weekday: "17:00 thứ sáu 25/12", "hết thứ ba 15/12".
 func LongDue(cal *calendar.Calendar, due time.Time) i18n.Text {
 	d := DueDate(cal, due)
 	weekday := i18n.Weekday(d.Weekday())
@@ -100,18 +101,18 @@ func LongDue(cal *calendar.Calendar, due time.Time) i18n.Text {
 	return i18n.Textf("%s %s %s", "%s %s %s", cal.Local(due).Format("15:04"), weekday, ShortDate(d))
 }
 
-// ShortDate writes a date without its year, "07/01" or "7 Jan".
+// ShortDate formats a date without its year: "07/01" or "7 Jan".
 func ShortDate(d calendar.Date) i18n.Text {
 	_, month, day := d.Civil()
 	return i18n.Text{VI: fmt.Sprintf("%02d/%02d", day, int(month)), EN: fmt.Sprintf("%d %s", day, month.String()[:3])}
 }
 
-// LongDate writes a date with its day of the week and its year.
+// LongDate formats a date with its weekday and year.
 func LongDate(d calendar.Date) i18n.Text {
 	return i18n.Textf("%s %s/%d", "%s %s %d", i18n.Weekday(d.Weekday()), ShortDate(d), d.Year())
 }
 
-// formatTime is an instant on the wall clock, to the minute.
+// formatTime formats t in local time, to the minute.
 func formatTime(t time.Time, at calendar.Offset) string {
 	return wallClock(t, at).Format("02/01/2006 15:04")
 }
@@ -131,7 +132,7 @@ func formatSpans(hours []calendar.Span) string {
 	return joinMapped(hours, "", func(h calendar.Span) string { return " " + h.String() })
 }
 
-// formatDue is a due instant on the wall clock: the end of a date is its 24:00.
+// formatDue is formatTime for due instants: midnight reads as 24:00 of the day before.
 func formatDue(t time.Time, at calendar.Offset) string {
 	wall := wallClock(t, at)
 	if wall.Equal(wall.Truncate(24 * time.Hour)) {
@@ -140,13 +141,12 @@ func formatDue(t time.Time, at calendar.Offset) string {
 	return formatTime(t, at)
 }
 
-// formatDate is a date for people.
 func formatDate(d calendar.Date) string {
 	year, month, day := d.Civil()
 	return fmt.Sprintf("%02d/%02d/%d", day, month, year)
 }
 
-// ParseInstant reads an instant as people type it: local unless it has an offset.
+// ParseInstant parses an instant typed by a user. Without an offset it is local to at.
 func ParseInstant(s string, at calendar.Offset) (time.Time, error) {
 	t, ok := calendar.ParseInstant(s, at)
 	if !ok {
@@ -156,12 +156,14 @@ func ParseInstant(s string, at calendar.Offset) (time.Time, error) {
 	return t, nil
 }
 
-// ParseAsOf reads an instant or a date, whose end it then is, as people type them.
+// ParseAsOf parses an instant, or a date as the last instant of that day. An empty string
+// gives the zero time.
 func ParseAsOf(s string, at calendar.Offset) (time.Time, error) {
 	return parseBound(s, at, 24*time.Hour-calendar.Tick)
 }
 
-// parseBound reads a date or an instant; of a date it is so long after its 00:00.
+// parseBound parses an instant, or a date as its midnight plus after. An empty string gives
+// the zero time.
 func parseBound(s string, at calendar.Offset, after time.Duration) (time.Time, error) {
 	if s == "" {
 		return time.Time{}, nil
@@ -173,10 +175,9 @@ func parseBound(s string, at calendar.Offset, after time.Duration) (time.Time, e
 	return ParseInstant(s, at)
 }
 
-// DefaultOffset is Viet Nam's offset, for instants that say none before a district is known.
+// DefaultOffset is Viet Nam's UTC offset. It applies where no district is known.
 const DefaultOffset = calendar.Offset(7 * 60)
 
-// wholeMinutes are whole minutes, the rest dropped.
 func wholeMinutes(d time.Duration) int64 { return int64(d / time.Minute) }
 
 func formatOptionalDate(d *calendar.Date) string {

@@ -1,17 +1,19 @@
-// Package view shows what the engine knows: one document and one text for each
-// noun (case, entry, finding, district, report, procedure, calendar). The
-// command line, the API and screens show these and nothing else.
+// Package view presents the engine's data: one document and one text for each noun (case,
+// entry, finding, district, report, procedure, calendar, morning). The command line, the API
+// and the console show these. The package makes no decisions and writes nothing.
 //
-// A document is a plain struct whose JSON is what `--json` prints. Its names are
-// stable; instants are RFC 3339 in UTC; what there is not is null. Its Text says
-// the same to people and is written from the document alone, so that programs
-// get whatever people can read.
+// A document is a plain struct, and its JSON is what `--json` prints. JSON names are stable,
+// instants are RFC 3339 in UTC, and an absent value is null. The Text method renders the
+// document for people and makes no further query.
 //
-// The package decides nothing and writes nothing: it asks the engine.
+// NewX builds the document X from values that the caller has. ShowX queries the engine for it.
 //
-//	doc, err := view.ShowCase(ctx, eng, i18n.EN, "ward", id)
-//	json.NewEncoder(w).Encode(doc)    // for programs
-//	fmt.Print(doc.Text(i18n.EN))      // for people
+// Functions that take a person include only the personal values that this officer may read.
+// An empty person is the operator of the store, who may read everything.
+//
+//	doc, err := view.ShowCase(ctx, eng, i18n.EN, "ward", id, "")
+//	json.NewEncoder(w).Encode(doc) // for programs
+//	fmt.Print(doc.Text(i18n.EN))   // for people
 package view
 
 import (
@@ -25,22 +27,22 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Document is something to be shown.
+// Document is a value that can be encoded as JSON and rendered as text.
 type Document interface {
-	// Text says it to people. Words that the document bears in one language
-	// stay in that language.
+	// Text renders the document in a language. Titles that the document holds in only one
+	// language stay in that language.
 	Text(i18n.Lang) string
 }
 
-// textIf gives a text only if something holds.
-func textIf(holds bool, text string) string {
-	if holds {
+// textIf returns text if cond is true, and "" otherwise.
+func textIf(cond bool, text string) string {
+	if cond {
 		return text
 	}
 	return ""
 }
 
-// orNull is a text, or null for none.
+// orNull returns a pointer to v, or nil if v is the zero value.
 func orNull[T comparable](v T) *T {
 	var zero T
 	if v == zero {
@@ -49,7 +51,7 @@ func orNull[T comparable](v T) *T {
 	return &v
 }
 
-// timeOrNull is an instant, or null for none.
+// timeOrNull returns a pointer to t, or nil if t is zero.
 func timeOrNull(t time.Time) *time.Time {
 	if t.IsZero() {
 		return nil
@@ -57,7 +59,7 @@ func timeOrNull(t time.Time) *time.Time {
 	return &t
 }
 
-// nonNil is a list that is never null.
+// nonNil returns s, or an empty slice for nil, so that it encodes as a JSON array.
 func nonNil[T any](s []T) []T {
 	if s == nil {
 		return []T{}
@@ -65,7 +67,7 @@ func nonNil[T any](s []T) []T {
 	return s
 }
 
-// deref is a text that may be null.
+// deref returns *p, or the zero value if p is nil.
 func deref[T any](p *T) (v T) {
 	if p != nil {
 		v = *p
@@ -112,7 +114,7 @@ func capitalise(s string) string {
 	return strings.ToUpper(s[:n]) + s[n:]
 }
 
-// sortedByKey walks a map in the order of its keys.
+// sortedByKey iterates over m in key order.
 func sortedByKey[T any](m map[string]T) iter.Seq2[string, T] {
 	return func(yield func(string, T) bool) {
 		for _, name := range slices.Sorted(maps.Keys(m)) {
@@ -123,7 +125,7 @@ func sortedByKey[T any](m map[string]T) iter.Seq2[string, T] {
 	}
 }
 
-// inputError refuses what somebody asked for.
+// inputError reports invalid input in both languages.
 type inputError struct{ message i18n.Text }
 
 func (e inputError) Error() string   { return e.message.EN }

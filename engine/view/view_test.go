@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Vietnamese letters are as wide as others, however they are put together.
+// Vietnamese letters take one column, whether composed or decomposed.
 func TestTablesLineUp(t *testing.T) {
 	p := Printer{Lang: i18n.VI}
 	p.Table("  ", 1, []string{"", "hồ sơ"}, []string{"Ủy ban", "3"}, []string{norm.NFD.String("Ủy ban"), "12"})
@@ -19,7 +19,7 @@ func TestTablesLineUp(t *testing.T) {
 	}
 }
 
-// What somebody typed cannot clear the reader's screen or turn its words round.
+// User input cannot clear the screen or reverse the direction of text.
 func TestTextDrivesNoTerminal(t *testing.T) {
 	var p Printer
 	p.Line("%s", "ok\x1b[2J\a\r\n\tnhé \u202egnp.\u009b")
@@ -29,10 +29,10 @@ func TestTextDrivesNoTerminal(t *testing.T) {
 	}
 }
 
-func TestCut(t *testing.T) {
+func TestTruncate(t *testing.T) {
 	for in, want := range map[string]string{"Ủy ban": "Ủy ban", "Ủy ban nhân dân": "Ủy ban nh…", "Ủy ban, nhân dân": "Ủy ban, n…", "Ủy ban n, dân": "Ủy ban n…"} {
 		if got := truncate(in, 10); got != want {
-			t.Errorf("Cut(%q) = %q, want %q", in, got, want)
+			t.Errorf("truncate(%q) = %q, want %q", in, got, want)
 		}
 	}
 }

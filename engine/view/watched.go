@@ -12,13 +12,13 @@ import (
 	"github.com/motcua/motcua/engine/watch"
 )
 
-// Watched says that a case lives in an official system, and only that moves it.
+// Watched marks a case as a dossier of an official system, which alone can move it.
 type Watched struct {
-	System string        `json:"system"` // of record
-	Code   string        `json:"code"`   // that the system gave it
-	Listed calendar.Date `json:"listed"` // of the last list that names it
+	System string        `json:"system"` // the system of record
+	Code   string        `json:"code"`   // the dossier's code in that system
+	Listed calendar.Date `json:"listed"` // date of the latest list that includes it
 
-	// Applicant and Phone are there if somebody asked to keep them.
+	// Applicant and Phone are set only if the user chose to store them.
 	Applicant string `json:"applicant,omitempty"`
 	Phone     string `json:"phone,omitempty"`
 }
@@ -31,7 +31,7 @@ func newWatched(c *engine.Case) *Watched {
 	return &Watched{c.Watched.System, c.ID, last.Day, last.Applicant, last.Phone}
 }
 
-// ListRow is what the list of a day said of a watched dossier.
+// ListRow is a watched dossier as one day's list shows it.
 type ListRow struct {
 	Day     calendar.Date `json:"day"`
 	Unit    string        `json:"unit"`
@@ -51,25 +51,25 @@ func (v *CaseDetail) addWatched(c *engine.Case, lang i18n.Lang) {
 	}
 }
 
-// writeWatched tells of a dossier that has no journal here, but what lists said.
-func (c *CaseDetail) writeWatched(p *Printer) {
-	p.Line("%s — %s (%s)", c.Title, c.ID, c.DistrictTitle)
-	rows := append([][]string{{p.Say("Hệ thống chính thức:", "Official system:"), c.Watched.System}}, c.summaryRows(p)...)
-	if who := strings.TrimSpace(c.Watched.Applicant + " " + c.Watched.Phone); who != "" {
+// writeWatched describes a watched dossier, which has list rows instead of a journal.
+func (v *CaseDetail) writeWatched(p *Printer) {
+	p.Line("%s — %s (%s)", v.Title, v.ID, v.DistrictTitle)
+	rows := append([][]string{{p.Say("Hệ thống chính thức:", "Official system:"), v.Watched.System}}, v.summaryRows(p)...)
+	if who := strings.TrimSpace(v.Watched.Applicant + " " + v.Watched.Phone); who != "" {
 		rows = append(rows, []string{p.Say("Người nộp:", "Applicant:"), who})
 	}
 	p.Table("", 2, rows...)
 	p.Line("%s", p.Say("Ở đây chỉ theo dõi: không lệnh nào chuyển được hồ sơ này, hãy xử lý trên hệ thống chính thức.",
 		"It is only watched here: no command moves it. Move it in the official system."))
-	if len(c.Findings) > 0 {
+	if len(v.Findings) > 0 {
 		p.Line("%s", p.Say("Dấu hiệu cần kiểm tra, suy ra từ danh sách:", "Inferred from lists (to be explained, not a verdict):"))
 	}
-	for _, f := range c.Findings {
+	for _, f := range v.Findings {
 		p.Line("  %s: %s", f.Title, f.Message)
 	}
 	p.Line("%s", p.Say("Các danh sách đã ghi:", "What the lists said:"))
 	rows = nil
-	for _, s := range c.Lists {
+	for _, s := range v.Lists {
 		due := ""
 		if !s.Due.IsZero() {
 			due = p.Say("hạn ", "due ") + formatDate(s.Due.Date) + textIf(s.Due.Clock > 0, fmt.Sprintf(" %02d:%02d", s.Due.Clock/60, s.Due.Clock%60))
@@ -82,21 +82,21 @@ func (c *CaseDetail) writeWatched(p *Printer) {
 // SystemCount counts the watched dossiers of a system of record.
 type SystemCount struct {
 	System  string        `json:"system"`
-	Listed  calendar.Date `json:"listed"` // day of the latest list
+	Listed  calendar.Date `json:"listed"` // date of the latest list
 	Cases   int           `json:"cases"`
 	Open    int           `json:"open"`
 	Overdue int           `json:"overdue"`
 	Waiting int           `json:"waiting"` // for the applicant
 }
 
-// WatchedDistrict is what is watched in a district.
+// WatchedDistrict counts the watched dossiers of a district.
 type WatchedDistrict struct {
 	District string        `json:"district"`
 	Title    string        `json:"title"`
 	Systems  []SystemCount `json:"systems"`
 }
 
-// ShowWatchedDistrict asks the engine what is watched in a district.
+// ShowWatchedDistrict returns the counts of a district's watched dossiers.
 func ShowWatchedDistrict(ctx context.Context, eng *engine.Engine, lang i18n.Lang, district string) (WatchedDistrict, error) {
 	names, err := eng.Names(ctx, district)
 	if err != nil {
@@ -106,13 +106,13 @@ func ShowWatchedDistrict(ctx context.Context, eng *engine.Engine, lang i18n.Lang
 	return WatchedDistrict{district, names.District.In(lang), systems}, err
 }
 
-// countSystems counts the watched dossiers that pass, as of an instant.
-func countSystems(ctx context.Context, eng *engine.Engine, district string, at time.Time, pass func(*engine.Case) bool) ([]SystemCount, error) {
+// countSystems counts the watched dossiers that match, by system, as of an instant.
+func countSystems(ctx context.Context, eng *engine.Engine, district string, at time.Time, match func(*engine.Case) bool) ([]SystemCount, error) {
 	all, err := eng.WatchedCases(ctx, district, at)
 	found := map[string]SystemCount{}
 	for i := range all {
 		c := &all[i]
-		if !pass(c) {
+		if !match(c) {
 			continue
 		}
 		n := found[c.Watched.System]
@@ -136,7 +136,7 @@ func countSystems(ctx context.Context, eng *engine.Engine, district string, at t
 	return systems, err
 }
 
-// Text says how many dossiers there are of each system.
+// Text returns one row per system.
 func (w WatchedDistrict) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line("%s: %s", w.Title, p.Say("theo dõi hồ sơ của hệ thống chính thức", "dossiers of official systems that are watched"))
@@ -145,9 +145,9 @@ func (w WatchedDistrict) Text(lang i18n.Lang) string {
 }
 
 func (p *Printer) writeSystems(systems []SystemCount) {
-	b := Table{{"", p.Say("danh sách ngày", "list of"), p.Say("hồ sơ", "dossiers"), p.Say("đang giải quyết", "open"), p.Say("quá hạn", "overdue"), p.Say("chờ người nộp", "applicant's turn")}}
+	rows := Table{{"", p.Say("danh sách ngày", "list of"), p.Say("hồ sơ", "dossiers"), p.Say("đang giải quyết", "open"), p.Say("quá hạn", "overdue"), p.Say("chờ người nộp", "applicant's turn")}}
 	for _, s := range systems {
-		b.Row(s.System, formatDate(s.Listed), FormatCount(s.Cases), FormatCount(s.Open), FormatCount(s.Overdue), FormatCount(s.Waiting))
+		rows.Row(s.System, formatDate(s.Listed), FormatCount(s.Cases), FormatCount(s.Open), FormatCount(s.Overdue), FormatCount(s.Waiting))
 	}
-	p.Table("  ", 2, b...)
+	p.Table("  ", 2, rows...)
 }

@@ -13,9 +13,9 @@ import (
 	"testing"
 )
 
-// offices are words that readers who know the offices put right, in small letters, and
-// theirs. "=" stands before what is wrong only as a text of its own, such as the title of a
-// column or a button.
+// offices maps wordings, in lower case, that reviewers from the offices corrected to their
+// corrections. A leading "=" marks one that is wrong only as a whole text, such as a column
+// heading or a button.
 var offices = map[string]string{
 	"động cơ quy trình một cửa":       "Theo dõi hồ sơ một cửa",
 	"mở hồ sơ":                        "tiếp nhận hồ sơ",
@@ -68,14 +68,13 @@ var offices = map[string]string{
 	"xoá":                             "xóa",
 }
 
-// verdicts are words that decide guilt, where there is only a sign to be checked.
+// verdicts lists words that assign guilt, where there is only something to check.
 var verdicts = []string{
 	"đùn đẩy", "né tránh", "ngâm hồ sơ", "cố tình", "đổ lỗi", "thủ phạm", "kẻ ",
 	"buck", "evasion", "culprit", "guilty", "to blame", "shelved", "shirk", "on purpose", "unlawfully",
 }
 
-// Whatever the program and its data say to people uses the words of the offices, and
-// decides no guilt.
+// All texts in the program and its data use the offices' terms and assign no guilt.
 func TestTheWordsAreThoseOfTheOffices(t *testing.T) {
 	texts := 0
 	for _, top := range []string{"engine", "cmd", "adapters", "procedures"} {
@@ -84,14 +83,14 @@ func TestTheWordsAreThoseOfTheOffices(t *testing.T) {
 				return err
 			}
 			if d.IsDir() && (d.Name() == "testdata" || filepath.ToSlash(name) == "../../engine/procedure") {
-				return filepath.SkipDir // faults of files speak as the specification of the language does
+				return filepath.SkipDir // diagnostics use the terms of the language specification
 			}
 			if d.IsDir() || strings.HasSuffix(name, "_test.go") {
 				return nil
 			}
-			return said(name, func(line int, text string) {
+			return walkTexts(name, func(line int, text string) {
 				texts++
-				for _, wrong := range misspoken(text) {
+				for _, wrong := range wordingMistakes(text) {
 					t.Errorf("%s:%d %s: %.200s", name, line, wrong, text)
 				}
 			})
@@ -109,15 +108,15 @@ func TestWrongWordsAreNoticed(t *testing.T) {
 	for text, wrong := range map[string]int{
 		"Nằm im": 1, "để hồ sơ NẰM IM": 1, "Thôi": 1, "thôi giữ vai trò": 0, "Uỷ ban huỷ": 2, "He was to blame": 1, "Chưa phân công": 0,
 	} {
-		if got := misspoken(text); len(got) != wrong {
+		if got := wordingMistakes(text); len(got) != wrong {
 			t.Errorf("%q: %q", text, got)
 		}
 	}
 }
 
-// misspoken says what is wrong with a text.
-func misspoken(text string) (wrong []string) {
-	if text == "UỶ BAN NHÂN DÂN " { // which is recognised in lists, and not said
+// wordingMistakes returns the wording mistakes in a text.
+func wordingMistakes(text string) (wrong []string) {
+	if text == "UỶ BAN NHÂN DÂN " { // matched in lists, never printed
 		return nil
 	}
 	small := strings.ToLower(text)
@@ -135,12 +134,12 @@ func misspoken(text string) (wrong []string) {
 	return wrong
 }
 
-// quoted is a conduct as an authority calls it, which a framework repeats.
+// quoted matches the lines in which a framework quotes an authority's name for a conduct.
 var quoted = regexp.MustCompile(`^  [HW]\d+: `)
 
-// said gives all texts of a file that may reach people: the strings of a program, the lines
-// of data and pages; no comments.
-func said(name string, tell func(line int, text string)) error {
+// walkTexts calls visit for each text of a file that users may see: string literals of Go files,
+// and lines of data files and pages, without comments.
+func walkTexts(name string, visit func(line int, text string)) error {
 	b, err := os.ReadFile(name)
 	if err != nil {
 		return err
@@ -150,7 +149,7 @@ func said(name string, tell func(line int, text string)) error {
 		n := 0
 		for line := range strings.Lines(string(b)) {
 			if n++; !strings.HasPrefix(strings.TrimSpace(line), "#") && !quoted.MatchString(line) {
-				tell(n, strings.TrimSpace(line))
+				visit(n, strings.TrimSpace(line))
 			}
 		}
 	case ".go":
@@ -163,7 +162,7 @@ func said(name string, tell func(line int, text string)) error {
 			if s, ok := n.(*ast.BasicLit); ok && s.Kind == token.STRING {
 				text, err := strconv.Unquote(s.Value)
 				if err == nil {
-					tell(files.Position(s.Pos()).Line, text)
+					visit(files.Position(s.Pos()).Line, text)
 				}
 			}
 			return true

@@ -7,47 +7,44 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// Axis places instants from left to right. Closed hours have no width. Rows of
-// one list share an axis, so that what is due at one time stands in one column.
+// Axis maps instants to x coordinates. Closed hours have no width. The rows of a list share an
+// axis, so that equal instants line up.
 type Axis struct {
 	cal     *calendar.Calendar
 	columns []column
-	now     time.Time // zero for what is over
+	now     time.Time // zero for a case that has ended
 }
 
-// column is a piece of an axis that has a scale of its own: a day, or many.
+// column is a part of an axis with its own scale: one day, a part of today, or a fold.
 type column struct {
 	from, to   time.Time
 	x, end     px
-	first      calendar.Date // the first of it
+	first      calendar.Date
 	last       calendar.Date
-	foldedDays int // open days that are left out of the drawing
+	foldedDays int // the number of working days in a fold; 0 otherwise
 }
 
-// scale says how wide the days of an axis are, and how many there are.
+// scale sets the number of days before and after today, and their widths.
 type scale struct {
 	back, ahead int
-	past        px // a day before today
-	elapsed     px // today until now; 0 shares out the whole of today by working time
+	past        px // each day before today
+	elapsed     px // today until now; if 0, today is a single column
 	today       px
-	future      px // a day after today
+	future      px // each day after today
 }
 
-// ListAxis is the axis of daily lists: a column for each of the last fifteen days,
-// today's for this morning's list, then what is left of today, then the next
-// working day. A day is shown if it is a working day or one of those given.
+// ListAxis returns the axis for daily lists: fourteen past days, today until now, the rest of
+// today and the next working day. It shows working days and the given days.
 func ListAxis(cal *calendar.Calendar, days []calendar.Date, now time.Time) *Axis {
 	return newAxis(cal, days, now, scale{back: 14, past: 160, elapsed: 160, today: 580, ahead: 1, future: 220})
 }
 
-// DeskAxis is the axis of work to be done: four days back, a wide today, and seven
-// days ahead.
+// DeskAxis returns the axis for a worklist: four past days, a wide today and seven days ahead.
 func DeskAxis(cal *calendar.Calendar, now time.Time) *Axis {
 	return newAxis(cal, nil, now, scale{back: 4, past: 330, today: 1320, ahead: 7, future: 160})
 }
 
-// SpanAxis is the axis of one dossier that stands alone, with nothing left out and
-// no days marked. Its width is in pixels.
+// SpanAxis returns an axis for a single case, without folds or day marks. width is in pixels.
 func SpanAxis(cal *calendar.Calendar, from, to time.Time, width int) *Axis {
 	return &Axis{cal: cal, columns: []column{{from: from, to: to, x: 10, end: px(width)*10 - 30}}}
 }
@@ -55,7 +52,7 @@ func SpanAxis(cal *calendar.Calendar, from, to time.Time, width int) *Axis {
 func newAxis(cal *calendar.Calendar, days []calendar.Date, now time.Time, s scale) *Axis {
 	today := cal.DateOf(now)
 	if dawn := cal.Midnight(today).Add(time.Minute); now.Before(dawn) {
-		now = dawn // a list of today needs room before now
+		now = dawn // today's list needs some width before now
 	}
 	a := &Axis{cal: cal, now: now}
 	shown := map[calendar.Date]bool{today: true}
@@ -93,7 +90,7 @@ func (a *Axis) add(day calendar.Date, from, to time.Time, width px) {
 	a.columns = append(a.columns, column{from: from, to: to, x: x, end: x + width, first: day, last: day})
 }
 
-// end is where the axis ends.
+// end returns the x coordinate of the right edge.
 func (a *Axis) end() px {
 	if len(a.columns) == 0 {
 		return 0
@@ -101,31 +98,29 @@ func (a *Axis) end() px {
 	return a.columns[len(a.columns)-1].end
 }
 
-// x places an instant; what lies outside the axis stands at its ends.
+// x returns the coordinate of t, clamped to the axis.
 func (a *Axis) x(t time.Time) px {
-	for _, p := range a.columns {
-		if !t.After(p.from) {
-			return p.x
+	for _, c := range a.columns {
+		if !t.After(c.from) {
+			return c.x
 		}
-		if t.Before(p.to) {
-			done, whole := a.cal.Between(p.from, t), a.cal.Between(p.from, p.to)
+		if t.Before(c.to) {
+			done, whole := a.cal.Between(c.from, t), a.cal.Between(c.from, c.to)
 			if whole == 0 { // a closed day on which something happened
-				done, whole = t.Sub(p.from), p.to.Sub(p.from)
+				done, whole = t.Sub(c.from), c.to.Sub(c.from)
 			}
-			return p.x + px(int64(p.end-p.x)*int64(done/time.Millisecond)/max(1, int64(whole/time.Millisecond)))
+			return c.x + px(int64(c.end-c.x)*int64(done/time.Millisecond)/max(1, int64(whole/time.Millisecond)))
 		}
 	}
 	return a.end()
 }
 
-// isAfterEnd reports whether an instant lies after the axis.
 func (a *Axis) isAfterEnd(t time.Time) bool { return t.After(a.columns[len(a.columns)-1].to) }
 
-// isBeforeStart reports whether an instant lies before the axis.
 func (a *Axis) isBeforeStart(t time.Time) bool { return t.Before(a.columns[0].from) }
 
-// isWorkingDay reports whether a date is a working day: Monday to Friday where the
-// calendar does not hold.
+// isWorkingDay reports whether d is a working day. Outside the calendar's range it assumes
+// Monday to Friday.
 func isWorkingDay(cal *calendar.Calendar, d calendar.Date) bool {
 	if !cal.Covers(d) {
 		return d.Weekday() != time.Saturday && d.Weekday() != time.Sunday
@@ -133,22 +128,22 @@ func isWorkingDay(cal *calendar.Calendar, d calendar.Date) bool {
 	return len(cal.Hours(d)) > 0
 }
 
-// maxQuietDays is how many open days in a row without anything to show keep their
-// width. More become a fold.
+// maxQuietDays is the longest run of working days without events that is drawn in full. A
+// longer run becomes a fold.
 const maxQuietDays = 3
 
-// foldWidth is the width of a fold, unless there are many.
+// foldWidth is the width of a fold, unless there are too many to fit.
 const foldWidth px = 520
 
-// threadAxis is the axis of a whole thread. Days on which something happened are as
-// wide as they were open; long quiet times are folded.
+// threadAxis returns the axis of a whole thread. Each day is as wide as its working time, and
+// long quiet periods are folded.
 func threadAxis(t *Thread, cal *calendar.Calendar, from, to px) *Axis {
 	busy := busyDates(t, cal)
 	a := &Axis{cal: cal, now: t.Now}
 	if len(busy) == 0 {
 		busy = []calendar.Date{0}
 	}
-	var run []calendar.Date // quiet open days
+	var run []calendar.Date // consecutive working days without events
 	add := func(first, last calendar.Date, folded int) {
 		a.columns = append(a.columns, column{from: cal.Midnight(first), to: cal.Midnight(last + 1), first: first, last: last, foldedDays: folded})
 	}
@@ -172,43 +167,42 @@ func threadAxis(t *Thread, cal *calendar.Calendar, from, to px) *Axis {
 	return a
 }
 
-// distribute shares out a width: folds take theirs, and never more than half; days
-// take the rest by their working time.
+// distribute divides the range among the columns. Folds take at most half, and the days share
+// the rest by working time.
 func (a *Axis) distribute(from, to px) {
 	var folds, whole, done int64
-	for _, p := range a.columns {
-		if p.foldedDays > 0 {
+	for _, c := range a.columns {
+		if c.foldedDays > 0 {
 			folds++
 		} else {
-			whole += a.weight(p)
+			whole += a.weight(c)
 		}
 	}
 	each := min(foldWidth, (to-from)/2/px(max(1, folds)))
 	room, x, n := int64(to-from-each*px(folds)), from, px(0)
 	for i := range a.columns {
-		p := &a.columns[i]
-		p.x = x
-		if p.foldedDays > 0 {
+		c := &a.columns[i]
+		c.x = x
+		if c.foldedDays > 0 {
 			n++
 		} else {
-			done += a.weight(*p)
+			done += a.weight(*c)
 		}
 		x = from + each*n + px(room*done/whole)
-		p.end = x
+		c.end = x
 	}
 }
 
-// weight is the working time of a day in minutes. A closed day on which something
-// happened, or one that the calendar does not know, counts like a day of eight
-// hours.
-func (a *Axis) weight(p column) int64 {
-	if open := a.cal.Between(p.from, p.to); open > 0 {
+// weight returns the working minutes of a column. A closed day with events, or a day outside
+// the calendar, counts as eight hours.
+func (a *Axis) weight(c column) int64 {
+	if open := a.cal.Between(c.from, c.to); open > 0 {
 		return int64(open / time.Minute)
 	}
 	return 8 * 60
 }
 
-// busyDates gives the dates on which something is to be seen, in order.
+// busyDates returns the dates that have something to draw, in order.
 func busyDates(t *Thread, cal *calendar.Calendar) []calendar.Date {
 	var dates []calendar.Date
 	at := func(instants ...time.Time) {
@@ -229,7 +223,7 @@ func busyDates(t *Thread, cal *calendar.Calendar) []calendar.Date {
 		at(a.From, a.To)
 	}
 	for _, l := range t.Limits {
-		at(l.At.Add(-calendar.Tick)) // what ends at midnight ends its day
+		at(l.At.Add(-calendar.Tick)) // midnight belongs to the day it ends
 	}
 	slices.Sort(dates)
 	return slices.Compact(dates)

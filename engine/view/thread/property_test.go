@@ -16,7 +16,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// anyThread draws a thread that no office would believe.
+// anyThread generates an arbitrary thread, however implausible.
 func anyThread(t *rapid.T) *Thread {
 	now := time.Date(2026, time.December, 1, 1, 0, 0, 0, time.UTC).Add(time.Duration(rapid.IntRange(0, 1e6).Draw(t, "start")) * time.Minute)
 	title := rapid.OneOf(rapid.String(), rapid.SampledFrom([]string{"Tổ Một cửa", `"Phòng" <b>&amp;`, strings.Repeat("Ủy ban nhân dân ", 9)}))
@@ -101,8 +101,8 @@ func TestFaultsAreSeen(t *testing.T) {
 	}
 }
 
-// faults reads a drawing and says what is wrong with it: words that lie on each
-// other or outside, or what no browser reads.
+// faults parses a drawing and describes its defects: labels that overlap or lie outside it, or
+// invalid SVG.
 func faults(svg string) string {
 	type written struct {
 		box

@@ -9,16 +9,15 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Row draws a thread in a list, as wide as the axis and height pixels high:
-// the past up to now, then a thin line to the limit. It has no names and no
-// points.
+// Row draws a thread as a row of a list, as wide as the axis and height pixels high. It shows
+// the past up to now and a thin line to the limit, without names or entries.
 func (a *Axis) Row(t *Thread, height int) string {
 	const thick px = 50
-	var p canvas
-	a.drawToday(&p)
+	var c canvas
+	a.drawToday(&c)
 	line := a.visible(t)
 	if len(line) == 0 {
-		return p.svg("thread row", a.end(), px(height)*10, t.Label)
+		return c.svg("thread row", a.end(), px(height)*10, t.Label)
 	}
 	var lanes []int
 	for _, s := range line {
@@ -31,19 +30,19 @@ func (a *Axis) Row(t *Thread, height int) string {
 		return (px(height)*10-pitch*px(len(lanes)-1))/2 + pitch*px(slices.Index(lanes, lane))
 	}
 	for i, s := range line {
-		p.segment(a, s, y(s.Lane), thick)
+		c.segment(a, s, y(s.Lane), thick)
 		if i > 0 && line[i-1].Lane != s.Lane && a.x(line[i-1].To) == a.x(s.From) {
-			p.path("move", "M%v %vV%v", a.x(s.From), y(line[i-1].Lane), y(s.Lane))
+			c.path("move", "M%v %vV%v", a.x(s.From), y(line[i-1].Lane), y(s.Lane))
 		}
 	}
 	if a.isBeforeStart(t.Segments[0].From) {
-		p.path("more", "M5 %vl-4 4l4 4", y(line[0].Lane)-40)
+		c.path("more", "M5 %vl-4 4l4 4", y(line[0].Lane)-40)
 	}
-	a.drawLimit(&p, line, y)
-	return p.svg("thread row", a.end(), px(height)*10, t.Label)
+	a.drawLimit(&c, line, y)
+	return c.svg("thread row", a.end(), px(height)*10, t.Label)
 }
 
-// visible gives the stretches that the axis shows, equal neighbours as one.
+// visible returns the segments within the axis, merging equal neighbours.
 func (a *Axis) visible(t *Thread) []Segment {
 	var line []Segment
 	for _, s := range t.Segments {
@@ -63,12 +62,11 @@ func (a *Axis) visible(t *Thread) []Segment {
 	return line
 }
 
-// isOverdue reports whether a limit, if there is one, lies before an instant.
+// isOverdue reports whether due is set and lies before at.
 func isOverdue(due, at time.Time) bool { return !due.IsZero() && due.Before(at) }
 
-// drawLimit marks the limit of the last stretch: where it was passed, or how far
-// away it is.
-func (a *Axis) drawLimit(p *canvas, line []Segment, y func(int) px) {
+// drawLimit marks the limit of the last segment: where it was passed, or how far away it is.
+func (a *Axis) drawLimit(c *canvas, line []Segment, y func(int) px) {
 	last, until := line[len(line)-1], a.now
 	if last.Due.IsZero() || last.Kind > Unknown {
 		return
@@ -83,7 +81,7 @@ func (a *Axis) drawLimit(p *canvas, line []Segment, y func(int) px) {
 			then = line[i]
 		}
 		if !a.isBeforeStart(last.Due) {
-			p.path("due late", "M%v %vv18", max(x, 10), y(then.Lane)-90)
+			c.path("due late", "M%v %vv18", max(x, 10), y(then.Lane)-90)
 		}
 		return
 	}
@@ -92,19 +90,19 @@ func (a *Axis) drawLimit(p *canvas, line []Segment, y func(int) px) {
 	}
 	here := y(last.Lane)
 	if a.isAfterEnd(last.Due) {
-		p.path("left", "M%v %vH%vm-5-5l5 5l-5 5", a.x(a.now), here, x-10)
+		c.path("left", "M%v %vH%vm-5-5l5 5l-5 5", a.x(a.now), here, x-10)
 		return
 	}
 	x = min(x, a.end()-10)
-	p.path("left", "M%v %vH%v", a.x(a.now), here, x)
-	p.path("due", "M%v %vv16", x, here-80)
+	c.path("left", "M%v %vH%v", a.x(a.now), here, x)
+	c.path("due", "M%v %vv16", x, here-80)
 }
 
-// Header draws the days over a list of rows.
+// Header draws the day headings for a list of rows.
 func (a *Axis) Header(l i18n.Lang) string {
 	const height, line px = 320, 280
-	var p canvas
-	a.drawToday(&p)
+	var c canvas
+	a.drawToday(&c)
 	for i, d := range a.columns {
 		if i > 0 && a.columns[i-1].first == d.first {
 			continue
@@ -113,28 +111,28 @@ func (a *Axis) Header(l i18n.Lang) string {
 		if i > 0 && d.first > a.columns[i-1].last+1 {
 			class = "rule gap"
 		}
-		p.path(class, "M%v 4v26", d.x)
+		c.path(class, "M%v 4v26", d.x)
 		if d.first == a.cal.DateOf(a.now) && d.end-d.x > 200 {
-			continue // its name says enough
+			continue // today is labelled below
 		}
 		_, _, day := d.first.Civil()
-		p.text("figure mid", (d.x+d.end)/2, line, px(day*10).String())
+		c.text("figure mid", (d.x+d.end)/2, line, px(day*10).String())
 	}
-	base, words := line, sprintf(l, "hôm nay", "today")
-	if a.drawHours(&p, line) { // over them there is room for the date
+	base, label := line, sprintf(l, "hôm nay", "today")
+	if a.drawHours(&c, line) { // the label moves up and gains the date
 		_, _, day := a.cal.DateOf(a.now).Civil()
-		base, words = base-150, fmt.Sprintf("%s, %d", words, day)
+		base, label = base-150, fmt.Sprintf("%s, %d", label, day)
 	}
-	x, long := a.x(a.now)+40, textWidth(words, textSize)
+	x, long := a.x(a.now)+40, textWidth(label, textSize)
 	if _, right := a.today(); x+long > right {
-		x -= long + 80 // late in the day there is room before now
+		x -= long + 80 // late in the day, put the label left of now
 	}
-	p.text("strong", x, base, words)
-	return p.svg("thread row", a.end(), height, "")
+	c.text("strong", x, base, label)
+	return c.svg("thread row", a.end(), height, "")
 }
 
-// drawHours writes the hours of today, if there is room for them.
-func (a *Axis) drawHours(p *canvas, baseline px) bool {
+// drawHours labels the hours of today, and reports whether there was room.
+func (a *Axis) drawHours(c *canvas, baseline px) bool {
 	left, right := a.today()
 	if right-left < 1000 {
 		return false
@@ -144,7 +142,7 @@ func (a *Axis) drawHours(p *canvas, baseline px) bool {
 		t, label := midnight.Add(time.Duration(h)*time.Hour), strconv.Itoa(h)
 		x, half := a.x(t), textWidth(label, numberSize)/2
 		if a.cal.Between(t.Add(-time.Minute), t) > 0 && x-half >= left && x+half < right {
-			p.text("figure mid", x, baseline, label)
+			c.text("figure mid", x, baseline, label)
 			left = x + half + 20
 		}
 	}
@@ -157,13 +155,12 @@ func (a *Axis) today() (left, right px) {
 	return a.x(a.cal.Midnight(d)), a.x(a.cal.Midnight(d + 1))
 }
 
-// drawToday draws today and now over any height: the list shows as much of it as
-// its row is high.
-func (a *Axis) drawToday(p *canvas) {
+// drawToday shades today and marks now. Both extend beyond the row, which clips them.
+func (a *Axis) drawToday(c *canvas) {
 	if a.now.IsZero() {
 		return
 	}
 	left, right := a.today()
-	p.path("today", "M%v-99H%vV199H%[1]vz", left, right)
-	p.path("present", "M%v-99V199", a.x(a.now))
+	c.path("today", "M%v-99H%vV199H%[1]vz", left, right)
+	c.path("present", "M%v-99V199", a.x(a.now))
 }

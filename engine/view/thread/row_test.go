@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/view/thread"
 )
 
-// listed is a dossier on the lists of some days of December, by their units.
+// listed returns a dossier that appears on the lists of the given days of December.
 func listed(cal *calendar.Calendar, due time.Time, days ...int) *thread.Thread {
 	t := &thread.Thread{Lanes: lanes("Tổ Thẩm định", "Phòng Kinh tế"), Label: "261207-0027"}
 	for i, d := range days {
@@ -33,7 +33,7 @@ func TestRow(t *testing.T) {
 	golden(t, "alone", thread.SpanAxis(cal, at(18, 10, 0), at(29, 9, 0), 200).Row(parallel(0), 30))
 }
 
-// What stands in one column is due at one time, whoever has it.
+// Equal due instants line up in one column, whoever holds the dossier.
 func TestRowsShareTheirDays(t *testing.T) {
 	cal := national(t)
 	axis := thread.ListAxis(cal, nil, at(17, 8, 0))

@@ -1,20 +1,19 @@
-// Package thread draws the way of one dossier as an SVG picture: one line that
-// runs through the units that held it, from left to right in working time.
+// Package thread draws the path of one case as an SVG timeline: a line that runs from left
+// to right, in working time, through a lane for each unit that held the case.
 //
-// The line says by its form what state the dossier was in, and by its colour
-// whether it was late; handovers are uprights between the lanes of the units.
-// The same model is drawn over the width of a page (Draw), on a phone, or as a
-// row of a list (Axis.Row), and it can be filled from our own journals, from
-// logs of other systems and from daily lists alike. What is shown here is shown
-// in words elsewhere: a drawing is never the only place of a fact.
+// The style of the line shows what the case was doing, and its colour whether it was late.
+// Handovers are vertical lines between lanes. [Draw] renders a [Thread] for a page or a
+// phone, and [Axis.Row] as a row of a list. Pages need the style sheet [Style], and should
+// also give every fact of a drawing as text.
 //
-// The package reads no journal, decides nothing and knows no page. It computes
-// in tenths of a pixel, so every machine draws the same. Style has the rules of
-// style that a page needs to show its drawings.
+// The package reads no journals and knows no pages: callers fill a Thread from journals,
+// foreign logs or daily lists. It computes in whole tenths of a pixel, so the output is the
+// same on every machine.
 //
-//	t := thread.Thread{Lanes: []thread.Lane{{Title: "Văn phòng"}}, Stretches: []thread.Segment{
-//		{From: monday, To: tuesday, Kind: thread.Claimed, Due: monday.Add(6 * time.Hour)},
-//	}}
+//	t := thread.Thread{
+//		Lanes:    []thread.Lane{{Title: "Văn phòng"}},
+//		Segments: []thread.Segment{{From: monday, To: tuesday, Due: monday.Add(6 * time.Hour)}},
+//	}
 //	svg := thread.Draw(&t, cal, thread.Wide, i18n.VI)
 package thread
 
@@ -22,63 +21,63 @@ import (
 	"time"
 )
 
-// Thread is the way of one dossier. Lanes are referred to by their index.
+// Thread is the path of one case. Other fields refer to lanes by index.
 type Thread struct {
-	// Lanes are the units, in the order in which the dossier first reached them.
+	// Lanes are the units, in the order in which the case first reached them.
 	Lanes []Lane
-	// Segments are the line, the earliest first. Where one begins at the instant
-	// the last one ended, the line goes on, if need be to another lane.
+	// Segments form the line, the earliest first. A segment that starts where the previous one
+	// ends is joined to it, across lanes if necessary.
 	Segments []Segment
-	// Consultations are other offices whose answer it waited for, all at the same time.
+	// Consultations are requests to other offices, which may overlap.
 	Consultations []Consultation
 	// Entries are the points on the line, the earliest first.
 	Entries []Entry
-	// Limits are the due instants to be marked.
+	// Limits are the due instants to mark.
 	Limits []Limit
-	// Findings are signs to check, each at the entry that proves it.
+	// Findings are marked at the entries that prove them.
 	Findings []Finding
-	// Result is when the result was there, if its distance to the first limit is to
-	// be measured; ResultText say how long that is, "sớm 10 giờ".
+	// Result, if set, is when the result was ready. The drawing marks its distance from the
+	// first limit and labels it with ResultText, such as "sớm 10 giờ".
 	Result     time.Time
 	ResultText string
-	// Now is the instant as of which this is drawn; zero for a dossier that has ended.
+	// Now is the instant of the drawing, or zero if the case has ended.
 	Now time.Time
-	// ViewedAt is an earlier instant that somebody looks at: what came later is faint. Zero: the
-	// whole counts.
+	// ViewedAt, if set, is an earlier instant that the user is looking at. Everything after it
+	// is faded.
 	ViewedAt time.Time
-	// Label says the whole in a sentence, for whoever cannot see it.
+	// Label describes the drawing in a sentence, for screen readers.
 	Label string
 }
 
-// Lane is a unit. Short names it on a phone; without one its title is cut.
+// Lane is a unit. Short is its name on a phone; if it is empty, Title is truncated.
 type Lane struct{ Title, Short string }
 
-// Kind is how a dossier spent a stretch of time.
+// Kind is the status of the case during a segment.
 type Kind uint8
 
-// Only the first three can be late.
+// Only the first three kinds can be late.
 const (
-	Claimed           Kind = iota // an officer has it: solid
-	Unclaimed                     // the unit has it, and nobody claimed it: hollow
-	Unknown                       // nobody knows who had it: a thin line
-	WaitsForApplicant             // waits for the applicant, or for a date: dashed
-	WaitsForOffice                // waits for another office: dotted
-	Suspended                     // suspended, charged to nobody: sparse dots
+	Claimed           Kind = iota // an officer holds it: solid
+	Unclaimed                     // a unit holds it, but no officer: hollow
+	Unknown                       // the holder is unknown: thin
+	WaitsForApplicant             // or for a date: dashed
+	WaitsForOffice                // dotted
+	Suspended                     // charged to nobody: sparse dots
 )
 
-// Segment is a time that a dossier spent in one lane and in one way.
+// Segment is a period that the case spent in one lane with one status.
 type Segment struct {
 	Lane     int
 	From, To time.Time
 	Kind     Kind
-	// Due is the limit for this stretch, from which on it is late; zero for none.
+	// Due is the instant after which the segment is late, or zero.
 	Due time.Time
-	// Returned: the dossier was sent back here to be done again.
+	// Returned reports that the case was sent back to this lane for rework.
 	Returned bool
 }
 
-// Consultation is another office that the unit of a lane asked. To is zero while it
-// has not answered.
+// Consultation is a request from the unit in lane By to another office. To is zero until the
+// office answers.
 type Consultation struct {
 	Office   Lane
 	By       int
@@ -89,22 +88,21 @@ type Consultation struct {
 type Entry struct {
 	Lane   int
 	At     time.Time
-	Number int64 // in its journal; 0 is not written
-	// Refused: the move did not go through. Toward is the lane it was meant for.
+	Number int64 // the sequence number; 0 is not drawn
+	// Refused marks a move that was refused. Toward is the lane that it was aimed at.
 	Refused bool
 	Toward  int
 }
 
-// Limit is a due instant with the words that say what is due: "hạn bước này hết
-// thứ ba 15/12".
+// Limit is a due instant with its caption: "hạn bước này hết thứ ba 15/12".
 type Limit struct {
 	At   time.Time
 	Text string
 	Late bool
 }
 
-// Finding is a sign to check, by the number it bears in the page. Entry and
-// Cites are indexes of entries: the last that proves it, and the others.
+// Finding marks a finding with the number that it has on the page. Entry and Cites are indexes
+// into Entries: the last entry that proves it, and the others.
 type Finding struct {
 	Number int
 	Entry  int

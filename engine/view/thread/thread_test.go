@@ -26,7 +26,7 @@ func national(t interface{ Fatal(...any) }) *calendar.Calendar {
 	return cal
 }
 
-// at is an instant of December 2026 in Viet Nam.
+// at returns an instant of December 2026 in Viet Nam.
 func at(day, hour, minute int) time.Time {
 	return time.Date(2026, time.December, day, hour-7, minute, 0, 0, time.UTC)
 }
@@ -39,18 +39,18 @@ func lanes(titles ...string) []thread.Lane {
 	return l
 }
 
-// through passes a dossier from lane to lane, with an entry at each instant.
-func through(t *thread.Thread, times []time.Time, way ...int) {
-	for i, lane := range way {
+// through moves a case from lane to lane, with an entry at each instant.
+func through(t *thread.Thread, times []time.Time, route ...int) {
+	for i, lane := range route {
 		t.Segments = append(t.Segments, thread.Segment{
-			Lane: lane, From: times[i], To: times[i+1], Kind: thread.Kind(i % 3 / 2), Returned: i > 0 && lane < way[i-1],
+			Lane: lane, From: times[i], To: times[i+1], Kind: thread.Kind(i % 3 / 2), Returned: i > 0 && lane < route[i-1],
 		})
-		t.Entries = append(t.Entries, thread.Entry{Lane: way[max(0, i-1)], At: times[i], Number: int64(i + 1)})
+		t.Entries = append(t.Entries, thread.Entry{Lane: route[max(0, i-1)], At: times[i], Number: int64(i + 1)})
 	}
-	t.Entries = append(t.Entries, thread.Entry{Lane: way[len(way)-1], At: times[len(way)], Number: int64(len(way) + 1)})
+	t.Entries = append(t.Entries, thread.Entry{Lane: route[len(route)-1], At: times[len(route)], Number: int64(len(route) + 1)})
 }
 
-// complaint is a dossier that was sent back twice, and could not be a third time.
+// complaint returns a case that was sent back twice and refused a third return.
 func complaint() *thread.Thread {
 	t := &thread.Thread{
 		Lanes:  []thread.Lane{{Title: "Văn phòng"}, {Title: "Lãnh đạo Ủy ban nhân dân", Short: "Lãnh đạo"}, {Title: "Công chức Tư pháp - Hộ tịch", Short: "Tư pháp"}},
@@ -67,7 +67,7 @@ func complaint() *thread.Thread {
 	return t
 }
 
-// parallel is a dossier that asked three offices at once, and was early.
+// parallel returns a case that consulted several offices at once and finished early.
 func parallel(offices int) *thread.Thread {
 	t := &thread.Thread{
 		Lanes: lanes("Trung tâm Phục vụ hành chính công", "Tổ Hộ tịch", "Lãnh đạo Ủy ban nhân dân"),
@@ -90,7 +90,7 @@ func parallel(offices int) *thread.Thread {
 	return t
 }
 
-// passed is a dossier that many units had in turn, for some hours each.
+// passed returns a case that many units held in turn.
 func passed(times, units int, each time.Duration) *thread.Thread {
 	cal, _ := procedures.Calendar("vietnam")
 	t := &thread.Thread{Label: "Chuyển nhiều lần"}
@@ -109,15 +109,15 @@ func passed(times, units int, each time.Duration) *thread.Thread {
 	return t
 }
 
-// months is a dossier of which nothing is heard for weeks.
+// months returns a case without events for weeks.
 func months() *thread.Thread {
 	t := &thread.Thread{Lanes: lanes("Trung tâm Phục vụ hành chính công", "Phòng Kinh tế", "Tổ Văn thư"), Label: "Chín tháng"}
 	through(t, []time.Time{at(1, 9, 0), at(2, 14, 0), at(56, 9, 0), at(57, 11, 0), at(132, 15, 0), at(203, 9, 0), at(270, 10, 0)}, 0, 1, 2, 1, 0, 2)
 	return t
 }
 
-// crowd passes thirteen units, most of which only pass it on, the last two at
-// one instant.
+// crowd returns a case that passes through thirteen units, most of them briefly, and the last
+// two at the same instant.
 func crowd() *thread.Thread {
 	t := &thread.Thread{Label: "Mười ba đơn vị"}
 	var times []time.Time
@@ -149,7 +149,7 @@ func TestDraw(t *testing.T) {
 	}
 }
 
-// golden compares a drawing with the one that was looked at.
+// golden compares a drawing with its reviewed file.
 func golden(t *testing.T, name, svg string) {
 	t.Helper()
 	file, got := filepath.Join("testdata", name+".svg"), thread.Standalone(svg, "")
