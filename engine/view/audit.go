@@ -12,34 +12,31 @@ import (
 	"github.com/motcua/motcua/engine/replay"
 )
 
-// Audit is what an audit found: all sound, or the first thing that is not.
+// Audit is the result of an audit: success, or the first discrepancy.
 type Audit struct{ replay.Verdict }
 
-// Text says it in a line.
+// Text returns the totals and the fingerprint, or the first discrepancy.
 func (v Audit) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	b, says := v.FirstDiscrepancy, ""
+	b, message := v.FirstDiscrepancy, ""
 	if b != nil {
-		says = b.Message.In(lang)
+		message = b.Message.In(lang)
 	}
 	switch {
 	case v.OK:
-		p.Line("%s: %s, %s%s.", p.Say("Khớp", "Sound"), p.Cases(int(v.Cases)), p.Count(int(v.Entries), "mục nhật ký", "entry", "entries"),
-			textIf(v.MissingPapers > 0, ", "+p.Count(int(v.MissingPapers), "giấy tờ không có tệp ở đây", "document whose file is not here", "documents whose files are not here"))+
-				textIf(v.Erased > 0, ", "+p.Count(int(v.Erased), "dữ liệu cá nhân đã xóa", "personal value erased", "personal values erased"))+
-				textIf(v.Withheld > 0, ", "+p.Count(int(v.Withheld), "dữ liệu cá nhân không có trong bản sao này", "personal value left out of this copy", "personal values left out of this copy")))
+		p.Line("%s: %s.", p.Say("Khớp", "Sound"), strings.Join(v.totals(&p), ", "))
 		p.Line("%s: %s", p.Say("Dấu đối chiếu", "Fingerprint"), ShortFingerprint(v.Fingerprint))
 		if m := v.FirstMissingPaper; m != nil {
 			p.Line(p.Say("Giấy tờ đầu tiên không có tệp: hồ sơ %s, mục %d: %s", "The first document without a file: case %s, entry %d: %s"), m.Number, m.Seq, m.Message.In(lang))
 		}
 	case b.Case == "" && b.District == "":
-		p.Line(p.Say("SAI: %s", "WRONG: %s"), says)
+		p.Line(p.Say("SAI: %s", "WRONG: %s"), message)
 	case b.Case == "" && b.Seq == 0:
-		p.Line(p.Say("SAI: địa phương %s: %s", "WRONG: district %s: %s"), b.District, says)
+		p.Line(p.Say("SAI: địa phương %s: %s", "WRONG: district %s: %s"), b.District, message)
 	case b.Case == "":
-		p.Line(p.Say("SAI: sổ đăng ký của địa phương %s, mục %d: %s", "WRONG: register of district %s, record %d: %s"), b.District, b.Seq, says)
+		p.Line(p.Say("SAI: sổ đăng ký của địa phương %s, mục %d: %s", "WRONG: register of district %s, record %d: %s"), b.District, b.Seq, message)
 	default:
-		p.Line(p.Say("SAI: hồ sơ %s, mục %d: %s", "WRONG: case %s, entry %d: %s"), cmp.Or(b.Number, b.Case), b.Seq, says)
+		p.Line(p.Say("SAI: hồ sơ %s, mục %d: %s", "WRONG: case %s, entry %d: %s"), cmp.Or(b.Number, b.Case), b.Seq, message)
 		if b.Number != "" {
 			p.Line("  "+p.Say("mã nội bộ: %s", "internal id: %s"), b.Case)
 		}
@@ -47,14 +44,28 @@ func (v Audit) Text(lang i18n.Lang) string {
 	return p.String()
 }
 
-// CaseAudit is what an audit of one case found.
+// totals counts what was audited, and what was not available to check.
+func (v Audit) totals(p *Printer) []string {
+	totals := []string{p.Cases(int(v.Cases)), p.Count(int(v.Entries), "mục nhật ký", "entry", "entries")}
+	add := func(n int64, vi, one, many string) {
+		if n > 0 {
+			totals = append(totals, p.Count(int(n), vi, one, many))
+		}
+	}
+	add(v.MissingPapers, "giấy tờ không có tệp ở đây", "document whose file is not here", "documents whose files are not here")
+	add(v.Erased, "dữ liệu cá nhân đã xóa", "personal value erased", "personal values erased")
+	add(v.Withheld, "dữ liệu cá nhân không có trong bản sao này", "personal value left out of this copy", "personal values left out of this copy")
+	return totals
+}
+
+// CaseAudit is the result of auditing one case.
 type CaseAudit struct {
 	Audit
-	// Hashes are those of its entries, in hex and in their order. Each binds all before it.
+	// Hashes holds the hex hashes of the entries, in order. Each covers all earlier entries.
 	Hashes []string `json:"hashes"`
 }
 
-// ShowCaseAudit audits a case.
+// ShowCaseAudit audits one case.
 func ShowCaseAudit(ctx context.Context, eng *engine.Engine, district, id string) (v CaseAudit, err error) {
 	if v.Audit.Verdict, err = eng.AuditCase(ctx, district, id); err != nil {
 		return v, err
@@ -66,8 +77,8 @@ func ShowCaseAudit(ctx context.Context, eng *engine.Engine, district, id string)
 	return v, err
 }
 
-// ShortFingerprint is the beginning of a fingerprint in groups that can be read out over the
-// telephone: 80 bits, which nobody meets by chance or by trying.
+// ShortFingerprint returns the first 80 bits of a hex fingerprint, in groups that can be read
+// out over the telephone. That is too many to match by chance or by search.
 func ShortFingerprint(fingerprint string) string {
 	var groups []string
 	for i := 0; i+4 <= min(20, len(fingerprint)); i += 4 {
@@ -76,7 +87,7 @@ func ShortFingerprint(fingerprint string) string {
 	return strings.Join(groups, " ")
 }
 
-// Backup is a copy of a database that was made and read back.
+// Backup describes a copy of the database that was written and read back.
 type Backup struct {
 	To        string    `json:"to"`
 	At        time.Time `json:"at"`
@@ -84,16 +95,16 @@ type Backup struct {
 	Districts int64     `json:"districts"`
 	Cases     int64     `json:"cases"`
 	Entries   int64     `json:"entries"`
-	Missing   int64     `json:"documents_missing"` // that cases name, and whose files were not found
-	Documents int64     `json:"documents"`         // that were copied, and not there already
+	Missing   int64     `json:"documents_missing"` // papers that cases refer to but that were not found
+	Documents int64     `json:"documents"`         // papers copied, not counting those already there
 }
 
-// NewBackup shows a copy that lies somewhere.
+// NewBackup returns the document of a backup that was written to the path to.
 func NewBackup(to string, c engine.BackupResult) Backup {
 	return Backup{To: to, At: c.At, ForAudit: c.ForAudit, Districts: c.Districts, Cases: c.Cases, Entries: c.Entries, Missing: c.Missing, Documents: c.Papers}
 }
 
-// Text says it in a line.
+// Text returns one line, and a second one if papers are missing.
 func (c Backup) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	p.Line(p.Say("%s: %s, %s, như lúc %s%s; đã đọc lại.", "%s: %s, %s, as of %s%s; read back."), c.To, p.Cases(int(c.Cases)),
