@@ -6,17 +6,17 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// What a file may hold at most. The largest real lists have a tenth of it.
+// Limits on a file. The largest real lists reach a tenth of them.
 const (
 	maxFile    = 32 << 20  // bytes of the file
-	maxUnzip   = 128 << 20 // bytes once unpacked
-	maxText    = 32 << 20  // bytes of text kept of a file
-	maxCells   = 2 << 20   // cells kept of a file
-	maxColumns = 256       // cells further right are not read
+	maxUnzip   = 128 << 20 // bytes after unpacking
+	maxText    = 32 << 20  // bytes of text kept from a file
+	maxCells   = 2 << 20   // cells kept from a file
+	maxColumns = 256       // columns beyond this are ignored
 	maxLine    = 1 << 20   // bytes of a line of text
 )
 
-// textError is why a file cannot be read.
+// textError explains in both languages why a file cannot be read.
 type textError struct{ text i18n.Text }
 
 func (f *textError) Error() string   { return f.text.EN }
@@ -29,15 +29,14 @@ var (
 	errDamaged = newError("tệp bị hỏng hoặc bị cắt; hãy xuất lại từ hệ thống", "the file is damaged or cut; export it again")
 )
 
-// book is a file as text: its sheets, and of those the rows that are not empty.
+// book is the text of a file in any format: its sheets with their non-empty rows.
 type book struct {
 	sheets []sheet
-	// epoch is the day number 0 of dates that are numbers, counted from
-	// 30 December 1899; some workbooks count from 1904.
+	// epoch is day 0 of serial dates, in days since 30 December 1899.
 	epoch       int
-	truncated   bool // ends inside a row
-	active      int  // the sheet that is being read
-	cells, text int  // kept so far
+	truncated   bool // the file ends inside a row
+	active      int  // the index of the sheet being read
+	cells, text int  // cells and bytes of text kept so far
 }
 
 // epoch1904 is the epoch of workbooks that count dates from 1904.
@@ -49,8 +48,7 @@ type sheet struct {
 	merged []span
 }
 
-// row has the text of each cell as the file writes it. Line is its number in
-// the sheet, from 1.
+// row holds the raw text of each cell. line is its number in the sheet, from 1.
 type row struct {
 	line  int
 	cells []string
@@ -64,16 +62,16 @@ func (r *row) set(column int, text string) (added int) {
 	return added
 }
 
-// span is a cell merged over several rows, both included.
+// span is a cell merged over the rows from and to, inclusive.
 type span struct{ column, from, to int }
 
-// addSheet begins a sheet.
+// addSheet starts a new sheet and makes it current.
 func (b *book) addSheet(name string) {
 	b.active = len(b.sheets)
 	b.sheets = append(b.sheets, sheet{name: name})
 }
 
-// current is the sheet that is being read.
+// current returns the sheet being read, adding one if there is none.
 func (b *book) current() *sheet {
 	if len(b.sheets) == 0 {
 		b.addSheet("")
@@ -81,14 +79,14 @@ func (b *book) current() *sheet {
 	return &b.sheets[b.active]
 }
 
-// merge notes a cell of the sheet that is merged over several rows.
+// merge records a merged cell in the current sheet.
 func (b *book) merge(m span) {
 	s := b.current()
 	s.merged = append(s.merged, m)
 }
 
-// put places a text in the sheet. Lines come in order; a column is counted
-// from 0.
+// put writes a cell of the current sheet. Lines must come in order; columns count from
+// 0.
 func (b *book) put(line, column int, text string) error {
 	if text == "" || column < 0 || column >= maxColumns {
 		return nil
@@ -106,7 +104,7 @@ func (b *book) put(line, column int, text string) error {
 	return nil
 }
 
-// fillMerged gives each row the cells that are merged over it.
+// fillMerged copies the text of each merged cell into all its rows.
 func (b *book) fillMerged() error {
 	steps := 0
 	for _, s := range b.sheets {

@@ -11,15 +11,14 @@ import (
 	"strings"
 )
 
-// Corrections are corrections: what headings mean, by heading. They go before the
-// table.
+// Corrections are the user's meanings for headings. They override the built-in table.
 type Corrections map[string]Meaning
 
-// correctable are the words that a heading can be given.
+// correctable lists the meanings that a correction can give.
 const correctable = "code, due, unit, officer, status, received, filed, ended, procedure, field, applicant, phone, none"
 
-// Add reads a correction, "Hạn xử lý=due". The error says in both languages
-// how to write one.
+// Add parses and adds a correction such as "Hạn xử lý=due". The error explains the
+// syntax in both languages.
 func (c Corrections) Add(correction string) error {
 	i := max(0, strings.LastIndexByte(correction, '='))
 	heading, word := clean(correction[:i]), strings.TrimSpace(correction[min(i+1, len(correction)):])
@@ -31,7 +30,7 @@ func (c Corrections) Add(correction string) error {
 	return nil
 }
 
-// merge takes corrections over, each in place of one for the same heading.
+// merge adds other corrections, replacing any for the same heading.
 func (c Corrections) merge(others Corrections) {
 	for heading, word := range others {
 		maps.DeleteFunc(c, func(old string, _ Meaning) bool { return headingKey(old) == headingKey(heading) })
@@ -49,10 +48,11 @@ func (c Corrections) lookup(heading string) rankedMeaning {
 	return knownHeadings[key]
 }
 
-// correctionsFile is the file beside the lists that keeps them, a line each.
+// correctionsFile is the file in the lists' folder that stores corrections, one per
+// line.
 const correctionsFile = "motcua-columns.txt"
 
-// loadCorrections gives the corrections that stand in a folder.
+// loadCorrections reads the corrections stored in a folder.
 func loadCorrections(dir string) (Corrections, error) {
 	c, name := Corrections{}, filepath.Join(dir, correctionsFile)
 	b, err := os.ReadFile(name)
@@ -73,8 +73,8 @@ func loadCorrections(dir string) (Corrections, error) {
 	return c, nil
 }
 
-// Save writes corrections beside the lists, where Open finds them again, and
-// gives the name of the file. A name may be that of a list or of its folder.
+// Save adds the corrections to those stored in the lists' folder, where Open finds them,
+// and returns the name of that file. name is a list or its folder.
 func (c Corrections) Save(name string) (string, error) {
 	if info, err := os.Stat(name); err == nil && !info.IsDir() {
 		name = filepath.Dir(name)

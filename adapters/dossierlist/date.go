@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/watch"
 )
 
-// Dates as people write them and as machines do; and a time of day, which stands
-// right before its date or right after it: "còn 2 giờ" is none.
+// Patterns for dates as people and as machines write them. A time of day counts only
+// directly before or after its date, so "còn 2 giờ" (2 hours left) is not one.
 var (
 	dayFirst    = regexp.MustCompile(`(?:^|\D)((\d{1,2}) ?(?:[/.-]|tháng|thg) ?(\d{1,2}),? ?(?:[/.-]|năm|thg| ) ?(\d{4}|\d{2}))(?:\D|$)`)
 	yearFirst   = regexp.MustCompile(`(?:^|\D)((\d{4})[/._-](\d{1,2})[/._-](\d{1,2}))(?:\D|$)`)
@@ -27,10 +27,10 @@ const clock = `(\d{1,2}) ?(?::|h|giờ) ?(\d{2})?(?::\d{2}(?:[.,]\d+)?)? ?(sa|ch
 // 1/1/1900 for "no date".
 func isPlausible(d calendar.Date) bool { return 2000 <= d.Year() && d.Year() <= 2099 }
 
-// parseMoment reads a date in any form that lists have: 17/12/2026 16:30, 14:46
-// 17/12/2026, 2026-12-17, or the number of a spreadsheet. Day comes before
-// month. No text, and a year without dossiers, is no date; false: the text is
-// none.
+// parseMoment parses a date in any form that lists use: 17/12/2026 16:30, 14:46
+// 17/12/2026, 2026-12-17 or a spreadsheet's serial number. The day precedes the month.
+// An empty text or an implausible written year gives the zero Moment. The result is
+// false if the text is not a date.
 func parseMoment(s string, epoch int) (watch.Moment, bool) {
 	none := watch.Moment{}
 	if s == "" {
@@ -42,7 +42,7 @@ func parseMoment(s string, epoch int) (watch.Moment, bool) {
 		}
 		return fromSerial(v, epoch)
 	}
-	if at, err := time.Parse(time.RFC3339, s); err == nil { // the only form that tells its distance from UTC
+	if at, err := time.Parse(time.RFC3339, s); err == nil { // the only form with an offset
 		at = at.UTC().Add(7 * time.Hour)
 		return watch.Moment{Date: calendar.DateOf(at.Date()), Clock: at.Hour()*60 + at.Minute()}, true
 	}
@@ -52,7 +52,7 @@ func parseMoment(s string, epoch int) (watch.Moment, bool) {
 		return none, false
 	}
 	if _, again, _ := findDate(s[:from] + " " + s[to:]); again >= 0 {
-		return none, false // which of the two?
+		return none, false // two dates are ambiguous
 	}
 	if !isPlausible(d) {
 		return none, true
@@ -61,7 +61,8 @@ func parseMoment(s string, epoch int) (watch.Moment, bool) {
 	return watch.Moment{Date: d, Clock: at}, ok
 }
 
-// findDate finds a date in small letters, and where it stands: -1 for none.
+// findDate finds a date in lower-case text and returns its byte range, or -1 if there is
+// none.
 func findDate(s string) (d calendar.Date, from, to int) {
 	at := yearFirst.FindStringSubmatchIndex(s)
 	part := func(i int) int { n, _ := strconv.Atoi(s[at[2*i]:at[2*i+1]]); return n }
@@ -83,8 +84,8 @@ func findDate(s string) (d calendar.Date, from, to int) {
 	return d, at[2], at[3]
 }
 
-// timeOfDay reads the minutes after 00:00 in what stands around a date: 0 if
-// there are none, and for 24:00, which is the end of the date.
+// timeOfDay parses the minutes after 00:00 from the text around a date. It returns 0 if
+// there is no time, and for 24:00, the end of the date.
 func timeOfDay(left, right string) (int, bool) {
 	at := clockAfter.FindStringSubmatch(right)
 	if at == nil {
@@ -104,8 +105,8 @@ func timeOfDay(left, right string) (int, bool) {
 	return (hour*60 + minute) % (24 * 60), hour < 24 && minute < 60 || hour == 24 && minute == 0
 }
 
-// fromSerial reads the number by which spreadsheets write a date: days since 30
-// December 1899, and the time of day as their fraction.
+// fromSerial converts a spreadsheet's serial date: days since the epoch, with the time
+// of day as the fraction.
 func fromSerial(v float64, epoch int) (watch.Moment, bool) {
 	days, part := math.Modf(v)
 	if days < 1 && days >= 0 {
@@ -119,7 +120,8 @@ func fromSerial(v float64, epoch int) (watch.Moment, bool) {
 	return watch.Moment{Date: d, Clock: seconds / 60 % (24 * 60)}, true
 }
 
-// parseDigits reads "20261217" or "17122026". Only one of them can be a date.
+// parseDigits parses "20261217" or "17122026". Eight digits can be a plausible date in
+// only one of the two forms.
 func parseDigits(s string) (calendar.Date, bool) {
 	if len(s) != 8 {
 		return 0, false
@@ -131,9 +133,9 @@ func parseDigits(s string) (calendar.Date, bool) {
 	return d, ok && isPlausible(d)
 }
 
-// dateInName finds the date in the name of a file: 2026-12-17, 17-12-2026, 20261217
-// or 17122026, digits with the hour behind them too. Of several, as in "from …
-// to …", the last counts.
+// dateInName finds the date in a file name: 2026-12-17, 17-12-2026, 20261217 or
+// 17122026, the last two also followed by a time. If there are several, as in "from … to
+// …", the last counts.
 func dateInName(name string) (day calendar.Date, found bool) {
 	runs := digitRun.FindAllStringIndex(name, -1)
 	for i := 0; i < len(runs); i++ {

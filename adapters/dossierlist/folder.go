@@ -21,32 +21,31 @@ import (
 	"github.com/motcua/motcua/engine/watch"
 )
 
-// Folder is what was read of the files asked for and of those beside them.
+// Folder holds the lists that Open has read.
 type Folder struct {
-	Lists   []List      // by day and name
-	Skipped []FileError // files that are no lists, by day and name
-	// Siblings are files of the latest day that were not asked for: where a ward has
-	// several systems, their dossiers would seem to have left the list.
+	Lists   []List      // sorted by day, then name
+	Skipped []FileError // files that are not lists, in the same order
+	// Siblings are files of the latest day that were not asked for. If a ward uses several
+	// systems, their dossiers would appear to have left the list.
 	Siblings []string
 }
 
-// FileError is a file that could not be read, and why.
+// FileError is a file that could not be read.
 type FileError struct {
 	File string
-	Day  calendar.Date // 0 for what may be anything
+	Day  calendar.Date // 0 if the file is probably unrelated
 	Err  error
 }
 
-// Error names the file.
 func (r *FileError) Error() string { return r.Text().EN }
 
-// Text names the file, and says in both languages why it was left out.
+// Text returns the file name and the reason in both languages.
 func (r *FileError) Text() i18n.Text { return i18n.Textf("%s: %s", "%s: %s", r.File, r.Reason()) }
 
-// Reason is the reason alone.
+// Reason returns the reason without the file name.
 func (r *FileError) Reason() i18n.Text { return i18n.ErrorText(r.Err) }
 
-// WatchLists gives the lists as package watch reads them.
+// WatchLists returns the lists for package watch.
 func (f *Folder) WatchLists() []watch.List {
 	lists := make([]watch.List, len(f.Lists))
 	for i := range f.Lists {
@@ -55,54 +54,55 @@ func (f *Folder) WatchLists() []watch.List {
 	return lists
 }
 
-// file is one to be read.
+// file is a file to read.
 type file struct {
 	name string
 	day  calendar.Date
-	// incidental: it lies in a folder that was asked for, and its name bears no date. If it
-	// is no list, it may be anything.
+	// incidental is set for a file without a date in its name that was found in a requested
+	// folder. If it is not a list, it is probably unrelated.
 	incidental bool
 }
 
-// Open reads lists. A folder gives all that are in it, a file also those of
-// earlier days beside it: the folder is the memory. A list is of the day in its
-// name, else of today if that is given, else of its last change; what is later
-// than today is not read. Corrections hold for all and go before those that
-// stand in the folder.
+// Open reads lists. A folder stands for all lists in it, and a file also brings in the
+// lists of earlier days in its folder. A list's day is the date in its name, or else
+// today if that is not 0, or else the day of its last change. Lists after today are not
+// read. The corrections apply to all files and override those stored in a folder.
 //
-// The error is a *Refusal when there is nothing to read, or when no file of the
-// latest day is a list: what is said to be this morning must not be older. A table of
-// something else that lies in a folder by chance, without a date in its name, makes
-// no day.
-func Open(names []string, today calendar.Date, fix Corrections) (*Folder, error) {
+// The error is a *FileError if there is nothing to read, or if no file of the latest day
+// is a list: an older list must not pass for this morning's. An unrelated table without
+// a date in its name does not count as a day.
+func Open(names []string, today calendar.Date, corrections Corrections) (*Folder, error) {
 	asked, err := listFiles(names, today)
 	if err != nil {
 		return nil, err
 	}
 	if len(asked) == 0 {
-		return nil, &FileError{File: strings.Join(names, ", "), Err: newError("không có tệp .xlsx, .xls hoặc .csv nào", "there is no .xlsx, .xls or .csv file")}
+		return nil, &FileError{File: strings.Join(names, ", "),
+			Err: newError("không có tệp .xlsx, .xls hoặc .csv nào", "there is no .xlsx, .xls or .csv file")}
 	}
 	if asked = slices.DeleteFunc(asked, func(f file) bool { return today != 0 && f.day > today }); len(asked) == 0 {
-		return nil, &FileError{File: strings.Join(names, ", "), Err: newError("chưa có danh sách nào đến ngày "+today.String(), "there is no list until "+today.String())}
+		return nil, &FileError{File: strings.Join(names, ", "),
+			Err: newError("chưa có danh sách nào đến ngày "+today.String(), "there is no list until "+today.String())}
 	}
 	latest := slices.MaxFunc(asked, func(a, b file) int { return cmp.Compare(a.day, b.day) }).day
 	files, missed := slices.Clone(asked), []string(nil)
 	for _, name := range names {
-		beside, err := listFiles([]string{filepath.Dir(name)}, today)
+		siblings, err := listFiles([]string{filepath.Dir(name)}, today)
 		if info, e := os.Stat(name); err != nil || e != nil || info.IsDir() {
-			continue // what was asked for can be read though its folder cannot
+			continue // a requested file may be readable even if its folder is not
 		}
-		for _, f := range beside {
+		for _, f := range siblings {
 			if f.day < latest {
 				files = append(files, f)
-			} else if f.day == latest && !slices.ContainsFunc(asked, func(a file) bool { return a.name == f.name }) && !slices.Contains(missed, f.name) {
+			} else if f.day == latest && !slices.ContainsFunc(asked, func(a file) bool { return a.name == f.name }) &&
+				!slices.Contains(missed, f.name) {
 				missed = append(missed, f.name)
 			}
 		}
 	}
 	slices.SortFunc(files, func(a, b file) int { return cmp.Or(cmp.Compare(a.day, b.day), cmp.Compare(a.name, b.name)) })
 	files = slices.CompactFunc(files, func(a, b file) bool { return a.name == b.name })
-	f, err := readAll(files, fix)
+	f, err := readAll(files, corrections)
 	if err != nil {
 		return nil, err
 	}
@@ -116,7 +116,7 @@ func Open(names []string, today calendar.Date, fix Corrections) (*Folder, error)
 	return f, nil
 }
 
-// listFiles finds the files of folders, and the day of each.
+// listFiles expands folders to their files and determines the day of each.
 func listFiles(names []string, today calendar.Date) ([]file, error) {
 	var files []file
 	add := func(name string, info fs.FileInfo, inside bool) {
@@ -142,8 +142,9 @@ func listFiles(names []string, today calendar.Date) ([]file, error) {
 			return nil, statError(name, err)
 		}
 		for _, e := range entries {
-			hidden := strings.HasPrefix(e.Name(), ".") || strings.HasPrefix(e.Name(), "~$") // of the system, or open in Excel
-			if info, err := os.Stat(filepath.Join(name, e.Name())); err == nil && info.Mode().IsRegular() && !hidden && slices.Contains(extensions, strings.ToLower(filepath.Ext(e.Name()))) {
+			hidden := strings.HasPrefix(e.Name(), ".") || strings.HasPrefix(e.Name(), "~$") // system files and Excel's lock files
+			isList := !hidden && slices.Contains(extensions, strings.ToLower(filepath.Ext(e.Name())))
+			if info, err := os.Stat(filepath.Join(name, e.Name())); err == nil && info.Mode().IsRegular() && isList {
 				add(filepath.Join(name, e.Name()), info, true)
 			}
 		}
@@ -151,7 +152,7 @@ func listFiles(names []string, today calendar.Date) ([]file, error) {
 	return files, nil
 }
 
-// extensions are those of the files that a folder is searched for.
+// extensions are the file types that a folder is searched for.
 var extensions = []string{".xlsx", ".xlsm", ".xls", ".csv"}
 
 func statError(name string, err error) error {
@@ -161,28 +162,28 @@ func statError(name string, err error) error {
 	return &FileError{File: name, Err: err}
 }
 
-// readAll reads files side by side, as many as there are processors.
-func readAll(files []file, fix Corrections) (*Folder, error) {
-	fixes := map[string]Corrections{} // by folder
+// readAll reads files concurrently.
+func readAll(files []file, corrections Corrections) (*Folder, error) {
+	byFolder := map[string]Corrections{} // by folder
 	for _, f := range files {
 		dir := filepath.Dir(f.name)
-		if _, ok := fixes[dir]; ok {
+		if _, ok := byFolder[dir]; ok {
 			continue
 		}
-		kept, err := loadCorrections(dir)
+		stored, err := loadCorrections(dir)
 		if err != nil {
 			return nil, err
 		}
-		kept.merge(fix)
-		fixes[dir] = kept
+		stored.merge(corrections)
+		byFolder[dir] = stored
 	}
 	lists, errs := make([]*List, len(files)), make([]error, len(files))
 	next := make(chan int)
 	var readers sync.WaitGroup
-	for range min(runtime.GOMAXPROCS(0), 4) { // each may need the memory of a whole list
+	for range min(runtime.GOMAXPROCS(0), 4) { // each needs memory for a whole list
 		readers.Go(func() {
 			for i := range next {
-				lists[i], errs[i] = readFile(files[i].name, fixes[filepath.Dir(files[i].name)])
+				lists[i], errs[i] = readFile(files[i].name, byFolder[filepath.Dir(files[i].name)])
 			}
 		})
 	}
@@ -206,7 +207,7 @@ func readAll(files []file, fix Corrections) (*Folder, error) {
 	return out, nil
 }
 
-func readFile(name string, fix Corrections) (*List, error) {
+func readFile(name string, corrections Corrections) (*List, error) {
 	f, err := os.Open(name)
 	if err != nil {
 		return nil, err
@@ -216,23 +217,23 @@ func readFile(name string, fix Corrections) (*List, error) {
 	if err != nil {
 		return nil, err
 	}
-	return parseFile(b, fix)
+	return parseFile(b, corrections)
 }
 
-// parseFile reads the content of a file.
-func parseFile(b []byte, fix Corrections) (*List, error) {
+// parseFile parses the content of a file in any format.
+func parseFile(b []byte, corrections Corrections) (*List, error) {
 	book, err := readBook(b)
 	if err != nil {
 		return nil, err
 	}
-	return parse(book, fix)
+	return parse(book, corrections)
 }
 
 //go:embed sample/*.csv
 var sample embed.FS
 
-// Sample gives the lists of five mornings of a ward that does not exist, for
-// whoever has none at hand.
+// Sample returns five days of lists from a fictitious ward, for users who have none at
+// hand.
 func Sample() (*Folder, error) {
 	f := &Folder{}
 	names, err := fs.Glob(sample, "sample/*.csv")
@@ -255,12 +256,11 @@ func Sample() (*Folder, error) {
 	return f, nil
 }
 
-// maxWarnings are named of one list; the rest is counted.
+// maxWarnings is the number of warnings shown for one list. The rest are only counted.
 const maxWarnings = 5
 
-// Notes says which files were left out, but for the one that err of [Open] names, and
-// what could not be read in the latest lists. Those of earlier days have said so
-// on their morning.
+// Notes describes the skipped files, except the one that err from [Open] names, and the
+// warnings of the latest lists. Warnings of earlier lists were shown on their own day.
 func (f *Folder) Notes(err error) []i18n.Text {
 	var notes []i18n.Text
 	for i := range f.Skipped {
@@ -268,9 +268,9 @@ func (f *Folder) Notes(err error) []i18n.Text {
 			notes = append(notes, left.Text())
 		}
 	}
-	if beside := strings.Join(f.Siblings, ", "); beside != "" {
+	if siblings := strings.Join(f.Siblings, ", "); siblings != "" {
 		notes = append(notes, i18n.Textf("cùng ngày còn có %s; đưa cả thư mục để đọc chung",
-			"of the same day there is also %s; give the folder to read them together", beside))
+			"of the same day there is also %s; give the folder to read them together", siblings))
 	}
 	for _, l := range f.Lists {
 		if l.Day != f.Lists[len(f.Lists)-1].Day {
@@ -287,7 +287,8 @@ func (f *Folder) Notes(err error) []i18n.Text {
 	return notes
 }
 
-// Explain says what each column was taken for, once for lists that are alike.
+// Explain describes how each column was interpreted, once for consecutive lists with the
+// same columns.
 func (f *Folder) Explain(lang i18n.Lang) string {
 	p := view.Printer{Lang: lang}
 	var last []Column

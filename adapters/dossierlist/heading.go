@@ -6,11 +6,11 @@ import (
 	"strings"
 )
 
-// Meaning is what a column can mean. It is how a correction names it.
+// Meaning is what a column contains, by the name that corrections use.
 type Meaning string
 
-// The words of a list. Personal is known so that it can be left behind. No heading
-// means Applicant or Phone by itself: who wants to keep them says so by a correction.
+// The meanings. Personal columns are recognised so that they can be left out. No heading
+// means Applicant or Phone by default: keeping those takes a correction.
 const (
 	Code      Meaning = "code"
 	Due       Meaning = "due"
@@ -25,31 +25,39 @@ const (
 	Personal  Meaning = "personal"
 	Applicant Meaning = "applicant"
 	Phone     Meaning = "phone"
-	// None is what a heading means that is said to mean nothing.
+	// None marks a column that a correction says to ignore.
 	None Meaning = "none"
 )
 
-// headings are the headings of official systems. Of several for one word that a
-// list has, the one named first here is meant. "Ngày trả kết quả" is missing on
-// purpose: it is the appointment in some systems and the hand-over in others.
+// headings lists the headings that official systems use. If a list has several for one
+// meaning, the one listed first here wins. "Ngày trả kết quả" is deliberately absent: it
+// is the appointment in some systems and the actual hand-over in others.
 var headings = []struct {
-	word  Meaning
-	names []string
+	meaning Meaning
+	names   []string
 }{
 	{Code, []string{"Số hồ sơ", "Mã hồ sơ", "Mã số hồ sơ", "Số HS", "Mã HS", "Mã tiếp nhận", "Số biên nhận"}},
 	{Due, []string{"Ngày hẹn trả", "Ngày hẹn trả kết quả", "Hẹn trả", "Hạn trả kết quả", "Hạn trả", "Hạn giải quyết", "Hạn xử lý"}},
-	{Unit, []string{"Phòng ban", "Bộ phận đang xử lý", "Đơn vị giải quyết", "Đơn vị xử lý", "Địa bàn xử lý", "Cơ quan thực hiện", "Cơ quan/đơn vị", "Đơn vị tiếp nhận", "Địa bàn tiếp nhận"}},
-	{Officer, []string{"Cán bộ xử lý hiện tại", "Cán bộ đang xử lý", "Người xử lý", "Cán bộ xử lý", "Cán bộ thụ lý", "Chuyên viên", "Cán bộ tiếp nhận"}},
+	{Unit, []string{
+		"Phòng ban", "Bộ phận đang xử lý", "Đơn vị giải quyết", "Đơn vị xử lý", "Địa bàn xử lý",
+		"Cơ quan thực hiện", "Cơ quan/đơn vị", "Đơn vị tiếp nhận", "Địa bàn tiếp nhận",
+	}},
+	{Officer, []string{"Cán bộ xử lý hiện tại", "Cán bộ đang xử lý", "Người xử lý",
+		"Cán bộ xử lý", "Cán bộ thụ lý", "Chuyên viên", "Cán bộ tiếp nhận"}},
 	{Status, []string{"Trạng thái hồ sơ", "Trạng thái", "Tình trạng"}},
 	{Received, []string{"Ngày tiếp nhận", "Ngày nhận"}},
 	{Filed, []string{"Ngày nộp hồ sơ", "Ngày nộp"}},
 	{Ended, []string{"Ngày kết thúc xử lý", "Ngày kết thúc", "Ngày hoàn tất"}},
 	{Procedure, []string{"Tên thủ tục hành chính", "Thủ tục hành chính", "Tên thủ tục", "Thủ tục", "Tên hồ sơ", "Loại hồ sơ"}},
 	{Field, []string{"Tên lĩnh vực", "Lĩnh vực"}},
-	{Personal, []string{"Chủ hồ sơ", "Tên chủ hồ sơ", "Họ và tên", "Người nộp", "Chủ sử dụng", "Số điện thoại", "Điện thoại", "Địa chỉ", "Số ĐDCN", "CCCD"}},
+	{Personal, []string{
+		"Chủ hồ sơ", "Tên chủ hồ sơ", "Họ và tên", "Người nộp", "Chủ sử dụng",
+		"Số điện thoại", "Điện thoại", "Địa chỉ", "Số ĐDCN", "CCCD",
+	}},
 }
 
-// rankedMeaning is what a heading is taken for, and how soon the table names it.
+// rankedMeaning is the meaning of a heading with its precedence: the lowest rank wins,
+// and corrections have rank 0.
 type rankedMeaning struct {
 	meaning Meaning
 	rank    int
@@ -59,7 +67,7 @@ var knownHeadings = func() map[string]rankedMeaning {
 	m := map[string]rankedMeaning{}
 	for _, h := range headings {
 		for i, name := range h.names {
-			m[headingKey(name)] = rankedMeaning{h.word, i + 1}
+			m[headingKey(name)] = rankedMeaning{h.meaning, i + 1}
 		}
 	}
 	return m
@@ -71,33 +79,34 @@ var spellings = strings.NewReplacer("lí", "lý", "kí", "ký", "kì", "kỳ", "
 // headingKey returns the key by which headings are compared.
 func headingKey(heading string) string { return spellings.Replace(fold(heading)) }
 
-// Column is a heading of a list and what it is taken for: "" if unknown.
-// Used tells whether its cells are read; another column may have come first.
+// Column is a heading of a list and its meaning, "" if unknown. Used says whether its
+// cells are read; another column with that meaning may take precedence.
 type Column struct {
 	Heading string  `json:"heading"`
 	Meaning Meaning `json:"means"`
 	Used    bool    `json:"used"`
 }
 
-// layout says where what stands.
+// layout describes the columns under one header row.
 type layout struct {
-	columns     []Column        // from the left, also those without a heading
-	at          map[Meaning]int // column of a word, from 0
-	hasDossiers bool            // dossiers stand under it
+	columns     []Column        // from the left, including those without a heading
+	at          map[Meaning]int // the column index of each meaning
+	hasDossiers bool            // a dossier has been read with this layout
 }
 
-// findLayout takes a row for headings if it has one for the code and two more that
-// are known. Where its cells are empty those of the row above count.
-func findLayout(above, r []string, fix Corrections) *layout {
-	if !slices.ContainsFunc(r, func(c string) bool { return fix.lookup(c).meaning != "" }) {
-		return nil // as most rows that are no dossier
+// findLayout returns the layout of a header row, which has a heading for the code and
+// two more known ones, or nil for any other row. Empty cells take their heading from the
+// row above.
+func findLayout(above, r []string, corrections Corrections) *layout {
+	if !slices.ContainsFunc(r, func(c string) bool { return corrections.lookup(c).meaning != "" }) {
+		return nil // the common case
 	}
 	l := &layout{at: map[Meaning]int{}}
 	all := 0
 	rank := map[Meaning]int{}
 	for i := range max(len(above), len(r)) {
 		heading := cmp.Or(cell(r, i), cell(above, i))
-		m := fix.lookup(heading)
+		m := corrections.lookup(heading)
 		l.columns = append(l.columns, Column{Heading: heading, Meaning: m.meaning})
 		if m.meaning == "" || m.meaning == None {
 			continue
@@ -116,7 +125,7 @@ func findLayout(above, r []string, fix Corrections) *layout {
 	return l
 }
 
-// cell gives the clean text of a cell, "" where the row has none.
+// cell returns the clean text of a cell, or "" if the row is too short.
 func cell(r []string, i int) string {
 	if i >= len(r) {
 		return ""
@@ -124,7 +133,7 @@ func cell(r []string, i int) string {
 	return clean(r[i])
 }
 
-// raw gives what a row has for a word, as the file writes it.
+// raw returns the raw text of the row's cell with a meaning.
 func (l *layout) raw(r []string, w Meaning) string {
 	if i, ok := l.at[w]; ok && i < len(r) {
 		return r[i]
@@ -132,5 +141,5 @@ func (l *layout) raw(r []string, w Meaning) string {
 	return ""
 }
 
-// value gives the clean text of what a row has for a word.
+// value returns the clean text of the row's cell with a meaning.
 func (l *layout) value(r []string, w Meaning) string { return clean(l.raw(r, w)) }

@@ -92,7 +92,7 @@ func sheets(t *rapid.T, kind string, list []watch.Dossier) [][][]string {
 	columns := []column{{"STT", constant("1")}, {"Ngày trả kết quả", constant("01/01/2026")}, {"", constant("")}}
 	for _, h := range headings {
 		i := rapid.IntRange(0, len(h.names)-1).Draw(t, "heading")
-		columns = append(columns, column{h.names[i], values[h.word]})
+		columns = append(columns, column{h.names[i], values[h.meaning]})
 		if i+1 < len(h.names) && flip("another heading") { // named later, it does not count
 			columns = append(columns, column{h.names[i+1], constant("khác")})
 		}

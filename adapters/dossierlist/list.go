@@ -13,31 +13,32 @@ import (
 	"github.com/motcua/motcua/engine/watch"
 )
 
-// codePattern is the form of a code: office, day of filing, number.
+// codePattern matches an official code: office, day of filing, serial number.
 var codePattern = regexp.MustCompile(`^\S+-\d{6}-\d{4,7}$`)
 
-// List is a file that was read.
+// List is a file that was read as a list.
 type List struct {
 	watch.List
-	Columns  []Column  // that dossiers stand under, from the left
-	Warnings []Warning // in the order of lines
+	Columns  []Column  // of the headers that have dossiers, from the left
+	Warnings []Warning // in file order
 }
 
-// Warning is something in a list that could not be read. All else counts.
+// Warning is something in a list that could not be read. The rest of the list still
+// counts.
 type Warning struct {
 	Sheet string // "" in a file without sheets
 	Line  int    // from 1
 	Text  i18n.Text
 }
 
-// NoListError says that a file has rows, but no headings of a list of dossiers.
+// NoListError means that a file has no header row of a list of dossiers.
 type NoListError struct {
-	Columns []string // what stands in the row that is most like headings
+	Columns []string // the row that looks most like a header
 }
 
 func (e *NoListError) Error() string { return e.Text().EN }
 
-// Text says what was looked for and what was found.
+// Text describes what was expected and what was found.
 func (e *NoListError) Text() i18n.Text {
 	if len(e.Columns) == 0 {
 		return i18n.Text{VI: "tệp không có bảng nào", EN: "the file has no table"}
@@ -46,23 +47,27 @@ func (e *NoListError) Text() i18n.Text {
 		"no list of dossiers: it needs a column for the code and two more that are known. Its columns: %s", strings.Join(e.Columns, ", "))
 }
 
-// parser goes through the rows of a file.
+// parser finds the dossiers in the rows of a file.
 type parser struct {
 	corrections Corrections
-	layout      *layout // none before the first headings
+	layout      *layout // nil before the first header
 	list        *List
-	indexByCode map[string]int // of a code among the dossiers
+	indexByCode map[string]int // into list.Dossiers
 	epoch       int
-	notCodes    bool   // rows have something else where the code should stand
-	codeHeading string // another heading that codes stand under
-	// The same few texts and dates come back in every row.
+	notCodes    bool   // the code column holds something else in some rows
+	codeHeading string // another heading under which codes were seen
+	// Caches by raw text: the same few texts and dates recur in every row.
 	texts map[string]string
 	dates map[string]watch.Moment
 }
 
-// parse finds the dossiers in a file. The error is a *NoListError.
-func parse(b *book, fix Corrections) (*List, error) {
-	r := &parser{corrections: fix, list: &List{}, indexByCode: map[string]int{}, epoch: b.epoch, texts: map[string]string{}, dates: map[string]watch.Moment{}}
+// parse finds the dossiers in a file. The error is a *NoListError, or a hint if the
+// codes are under another heading.
+func parse(b *book, corrections Corrections) (*List, error) {
+	r := &parser{
+		corrections: corrections, list: &List{}, indexByCode: map[string]int{}, epoch: b.epoch,
+		texts: map[string]string{}, dates: map[string]watch.Moment{},
+	}
 	for _, s := range b.sheets {
 		var above []string
 		for _, row := range s.rows {
@@ -73,7 +78,8 @@ func parse(b *book, fix Corrections) (*List, error) {
 	empty := len(r.list.Dossiers) == 0
 	if empty && r.codeHeading != "" {
 		own, other := r.layout.columns[r.layout.at[Code]].Heading, r.codeHeading
-		return nil, newError(fmt.Sprintf(`mã hồ sơ nằm dưới cột %q, không phải %q; thêm --column "%s=code"`, other, own, other), fmt.Sprintf(`codes stand under %q, not under %q; add --column "%s=code"`, other, own, other))
+		return nil, newError(fmt.Sprintf(`mã hồ sơ nằm dưới cột %q, không phải %q; thêm --column "%s=code"`, other, own, other),
+			fmt.Sprintf(`codes stand under %q, not under %q; add --column "%s=code"`, other, own, other))
 	}
 	if r.layout == nil || empty && r.notCodes {
 		return nil, &NoListError{likelyHeadings(b)}
@@ -84,7 +90,7 @@ func parse(b *book, fix Corrections) (*List, error) {
 	return r.list, nil
 }
 
-// addColumns adds the columns of a layout that are not there yet.
+// addColumns adds the columns of a layout that the list does not have yet.
 func (l *List) addColumns(under *layout) {
 	for _, c := range under.columns {
 		if c.Heading != "" && !slices.Contains(l.Columns, c) {
@@ -122,7 +128,8 @@ func (r *parser) parseRow(sheet string, row row, above []string) {
 	if _, err := strconv.Atoi(code); err == nil {
 		r.notCodes = true
 	} else if due, ok := parseMoment(r.layout.value(row.cells, Due), r.epoch); ok && code != "" && !due.IsZero() {
-		r.warn(sheet, row.line, "mã hồ sơ "+strconv.Quote(code)+" không đúng dạng, bỏ qua dòng này", "the code "+strconv.Quote(code)+" has not the form of one, the row is left out")
+		r.warn(sheet, row.line, "mã hồ sơ "+strconv.Quote(code)+" không đúng dạng, bỏ qua dòng này",
+			"the code "+strconv.Quote(code)+" has not the form of one, the row is left out")
 	}
 }
 
@@ -130,11 +137,11 @@ func (r *parser) warn(sheet string, line int, vi, en string) {
 	r.list.Warnings = append(r.list.Warnings, Warning{sheet, line, i18n.Text{VI: vi, EN: en}})
 }
 
-// addDossier takes a row over. Of several rows of one code the last counts.
+// addDossier adds the dossier in a row. Among rows with the same code, the last counts.
 func (r *parser) addDossier(code, sheet string, row row) {
 	date := func(w Meaning) watch.Moment {
 		m, ok := r.date(r.layout.raw(row.cells, w))
-		if !ok && (w == Due || w == Ended) { // nothing rests on the others
+		if !ok && (w == Due || w == Ended) { // no result depends on the other dates
 			s := strconv.Quote(r.layout.value(row.cells, w))
 			r.warn(sheet, row.line, "không đọc được ngày "+s+" của hồ sơ "+code, "cannot read the date "+s+" of "+code)
 		}
@@ -155,8 +162,8 @@ func (r *parser) addDossier(code, sheet string, row row) {
 	r.list.Dossiers = append(r.list.Dossiers, d)
 }
 
-// text gives a clean text that shares its memory with the same text of every
-// other list, and holds on to no line that it was cut from.
+// text cleans and interns a text, so that all lists share one copy and none retains the
+// line that it came from.
 func (r *parser) text(raw string) string {
 	s, ok := r.texts[raw]
 	if !ok {
@@ -179,8 +186,8 @@ func (r *parser) date(raw string) (watch.Moment, bool) {
 // committee lists the folded ways to write "People's Committee".
 var committee = []string{"ubnd", "ủybannhândân", "uỷbannhândân"}
 
-// findPlace finds in a title whose list it is. An office may stand under the one
-// above it, so the last counts.
+// findPlace looks for the name of the office in a title row. An office is often printed
+// below its superior, so the last one counts.
 func (r *parser) findPlace(cells []string) {
 	for i := range cells {
 		title := cell(cells, i)
@@ -191,8 +198,8 @@ func (r *parser) findPlace(cells []string) {
 	}
 }
 
-// likelyHeadings gives the texts of the row that is most like headings: the fullest
-// one without a number or a date.
+// likelyHeadings returns the texts of the row that looks most like a header: the one
+// with the most short cells without digits.
 func likelyHeadings(b *book) []string {
 	var best []string
 	for _, s := range b.sheets {
@@ -211,7 +218,7 @@ func likelyHeadings(b *book) []string {
 	return best
 }
 
-// hasHeadings reports whether a file is a list without any correction.
+// hasHeadings reports whether a file has a header row, ignoring corrections.
 func (b *book) hasHeadings() bool {
 	for _, s := range b.sheets {
 		var above []string

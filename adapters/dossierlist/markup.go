@@ -9,11 +9,11 @@ import (
 	"golang.org/x/net/html"
 )
 
-// markup is one step through XML or HTML. Names are small letters, without the
-// prefix of their name space.
+// markup is the current token of an XML or HTML document. Names are in lower case,
+// without a namespace prefix.
 type markup struct {
 	*html.Tokenizer
-	isHTML bool // HTML, not XML
+	isHTML bool
 	kind   html.TokenType
 	name   []byte
 	empty  bool // <name/>
@@ -22,9 +22,9 @@ type markup struct {
 
 type attribute struct{ key, value []byte }
 
-// walk shows each step to visit until it fails or the markup ends.
-func walk(r io.Reader, page bool, visit func(*markup) error) error {
-	m := &markup{Tokenizer: html.NewTokenizer(r), isHTML: page}
+// walk calls visit for each token until it fails or the document ends.
+func walk(r io.Reader, isHTML bool, visit func(*markup) error) error {
+	m := &markup{Tokenizer: html.NewTokenizer(r), isHTML: isHTML}
 	m.SetMaxBuf(maxText)
 	m.AllowCDATA(true)
 	for {
@@ -56,7 +56,7 @@ func (m *markup) readTag() {
 		m.attrs = append(m.attrs, a)
 	}
 	if !m.isHTML {
-		m.NextIsNotRawText() // a Style of a workbook is no style sheet
+		m.NextIsNotRawText() // a workbook's Style element is not a style sheet
 	}
 }
 
@@ -70,7 +70,7 @@ func (m *markup) closes(name string) bool {
 	return string(m.name) == name && m.kind == html.EndTagToken
 }
 
-// attr gives an attribute by its small name, with or without prefix.
+// attr returns an attribute by its lower-case name, ignoring any prefix.
 func (m *markup) attr(name string) string {
 	for _, a := range m.attrs {
 		if key := a.key; string(key[bytes.IndexByte(key, ':')+1:]) == name {
@@ -80,17 +80,17 @@ func (m *markup) attr(name string) string {
 	return ""
 }
 
-// number gives an attribute as a number, or what it is without one.
-func (m *markup) number(name string, without int) int {
+// number returns an attribute as an integer, or the fallback if it is not one.
+func (m *markup) number(name string, fallback int) int {
 	if s := strings.TrimSpace(m.attr(name)); s != "" {
 		if n, err := strconv.Atoi(s); err == nil {
 			return n
 		}
 	}
-	return without
+	return fallback
 }
 
-// readXML reads an XML spreadsheet of Excel 2003.
+// readXML reads an Excel 2003 XML spreadsheet.
 func readXML(text string) (*book, error) {
 	out := &book{}
 	line, column, next, down := 0, 0, 0, 0
@@ -137,8 +137,8 @@ func readXML(text string) (*book, error) {
 	return out, out.fillMerged()
 }
 
-// readHTML reads the tables of a web page, which many systems name .xls. Each
-// is a sheet, also one that stands in a cell of another.
+// readHTML reads the tables of a web page, which many systems name .xls. Each table,
+// even a nested one, becomes a sheet.
 func readHTML(text string) (*book, error) {
 	out := &book{}
 	var open []*table
@@ -190,12 +190,12 @@ func readHTML(text string) (*book, error) {
 	return out, nil
 }
 
-// table is one that is being read. Cells that span several rows move those of
-// the next rows to the right.
+// table is an HTML table being read. A cell that spans rows shifts the cells of the
+// following rows to the right.
 type table struct {
 	book             *book
-	sheet            int // its sheet
-	line, column     int // of the cell, from 0
+	sheet            int // the index in book.sheets
+	line, column     int // of the current cell, from 0
 	begun            bool
 	inside           bool
 	colspan, rowspan int
@@ -203,20 +203,20 @@ type table struct {
 	above            []spanningCell // by column
 }
 
-// spanningCell is a cell of a row above that reaches down over so many more rows.
+// spanningCell is a cell of an earlier row that covers a number of further rows.
 type spanningCell struct {
 	rows int
 	text string
 }
 
-func (t *table) openCell(wide, high int) error {
+func (t *table) openCell(colspan, rowspan int) error {
 	t.begun, t.inside = true, true
-	t.colspan, t.rowspan = min(max(wide, 1), maxColumns), max(high, 1)
+	t.colspan, t.rowspan = min(max(colspan, 1), maxColumns), max(rowspan, 1)
 	t.text.Reset()
 	return t.fillSpanned()
 }
 
-// fillSpanned passes over the columns that a cell of a row above takes.
+// fillSpanned fills and skips the next columns that cells from above cover.
 func (t *table) fillSpanned() error {
 	for ; t.column < len(t.above) && t.above[t.column].rows > 0; t.column++ {
 		t.above[t.column].rows--
@@ -232,7 +232,7 @@ func (t *table) put(text string) error {
 	return t.book.put(t.line+1, t.column, text)
 }
 
-// closeCell ends a cell, if one is open.
+// closeCell ends the open cell, if any.
 func (t *table) closeCell() error {
 	if !t.inside {
 		return nil
@@ -250,12 +250,12 @@ func (t *table) closeCell() error {
 			t.above = append(t.above, spanningCell{})
 		}
 		t.above[t.column] = spanningCell{t.rowspan - 1, text}
-		text = "" // it stands in the first of its columns
+		text = "" // only its first column gets the text
 	}
 	return nil
 }
 
-// endRow ends a row, if one has begun.
+// endRow ends the current row, if any.
 func (t *table) endRow() error {
 	if err := t.closeCell(); err != nil || !t.begun {
 		return err

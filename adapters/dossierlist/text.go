@@ -15,7 +15,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// readBook finds out by its content what a file is, whatever its name says.
+// readBook reads a file, detecting the format from its content, not its name.
 func readBook(b []byte) (*book, error) {
 	switch {
 	case len(b) > maxFile:
@@ -30,7 +30,8 @@ func readBook(b []byte) (*book, error) {
 	switch {
 	case strings.ContainsRune(start, 0):
 		return nil, newError("tệp không phải danh sách; hãy xuất lại thành .xlsx hoặc .csv", "the file is no list; export it again as .xlsx or .csv")
-	case strings.HasPrefix(start, "<") && strings.Contains(start, "urn:schemas-microsoft-com:office:spreadsheet") && !strings.Contains(start, "<html"):
+	case strings.HasPrefix(start, "<") && strings.Contains(start, "urn:schemas-microsoft-com:office:spreadsheet") &&
+		!strings.Contains(start, "<html"):
 		return readXML(text)
 	case strings.HasPrefix(start, "<"):
 		return readHTML(text)
@@ -38,8 +39,8 @@ func readBook(b []byte) (*book, error) {
 	return readCSV(text)
 }
 
-// decode gives the text of a file in UTF-8, UTF-16 or, failing that, the old
-// code page of Windows for Vietnamese.
+// decode returns the text of a file in UTF-8, UTF-16 or, failing that, Windows-1258, the
+// old Vietnamese code page.
 func decode(b []byte) string {
 	order := xunicode.LittleEndian
 	half := len(b) / 2
@@ -52,14 +53,14 @@ func decode(b []byte) string {
 	case utf8.Valid(b[:len(b)-partialRuneLen(b)]):
 		return string(b)
 	default:
-		b, _ = charmap.Windows1258.NewDecoder().Bytes(b) // every byte is a letter of it
+		b, _ = charmap.Windows1258.NewDecoder().Bytes(b) // cannot fail: every byte decodes
 		return string(b)
 	}
-	b, _ = xunicode.UTF16(order, xunicode.UseBOM).NewDecoder().Bytes(b) // what is none becomes U+FFFD
+	b, _ = xunicode.UTF16(order, xunicode.UseBOM).NewDecoder().Bytes(b) // invalid input becomes U+FFFD
 	return string(b)
 }
 
-// partialRuneLen gives the length of a letter at the end that is not whole.
+// partialRuneLen returns the length of an incomplete UTF-8 sequence at the end of b.
 func partialRuneLen(b []byte) int {
 	for i := 1; i <= min(len(b), utf8.UTFMax-1); i++ {
 		if utf8.RuneStart(b[len(b)-i]) {
@@ -72,8 +73,8 @@ func partialRuneLen(b []byte) int {
 	return 0
 }
 
-// readCSV reads text whose cells are parted by whatever makes a list of it:
-// what "sep=" says, else semicolons, commas, tabs or bars.
+// readCSV reads delimited text. It uses the separator that "sep=" declares, or else the
+// first of semicolon, comma, tab and bar that yields a header row.
 func readCSV(text string) (*book, error) {
 	separators := ";,\t|"
 	if first, rest, _ := strings.Cut(text, "\n"); len(first) >= 5 && strings.EqualFold(first[:4], "sep=") {
@@ -97,7 +98,7 @@ func readCSV(text string) (*book, error) {
 			best = b
 		}
 		if b.hasHeadings() {
-			if b.truncated { // what is missing would be said to have left the list
+			if b.truncated { // the missing dossiers would be reported as closed
 				return nil, errDamaged
 			}
 			return b, nil
@@ -120,11 +121,12 @@ func splitCSV(text string, separator rune) (*book, error) {
 		if err != nil {
 			return nil, errDamaged
 		}
-		out.truncated = len(cells) < width && (slices.ContainsFunc(cells, codePattern.MatchString) || cells[0] != "" && strings.Trim(cells[0], "0123456789") == "")
+		out.truncated = len(cells) < width &&
+			(slices.ContainsFunc(cells, codePattern.MatchString) || cells[0] != "" && strings.Trim(cells[0], "0123456789") == "")
 		width = len(cells)
 		line, _ := r.FieldPos(0)
 		for i, c := range cells {
-			if inner, ok := strings.CutPrefix(c, `="`); ok { // a text that must not become a number
+			if inner, ok := strings.CutPrefix(c, `="`); ok { // Excel's way to keep text from becoming a number
 				c = strings.TrimSuffix(inner, `"`)
 			}
 			if err := out.put(line, i, c); err != nil {
@@ -134,10 +136,10 @@ func splitCSV(text string, separator rune) (*book, error) {
 	}
 }
 
-// clean gives a text as it is repeated and compared: letters composed, blanks
-// of every kind single, none at the ends, nothing that a screen would obey.
+// clean normalises a text for display and comparison: NFC, single spaces, none at the
+// ends, and no control or format characters.
 func clean(s string) string {
-	simple := true // and most are
+	simple := true // the common case
 	for i := 0; i < len(s) && simple; i++ {
 		simple = s[i] > ' ' && s[i] < 0x7f || s[i] == ' ' && i > 0 && i < len(s)-1 && s[i-1] != ' '
 	}
@@ -153,7 +155,7 @@ func clean(s string) string {
 	return norm.NFC.String(strings.Join(strings.Fields(s), " "))
 }
 
-// fold gives a heading as headings are compared: letters and figures, small.
+// fold reduces a heading to its lower-case letters and digits.
 func fold(s string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsLetter(r) || unicode.IsDigit(r) {

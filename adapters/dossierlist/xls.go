@@ -11,8 +11,8 @@ import (
 	"github.com/richardlehane/mscfb"
 )
 
-// readXLS reads a binary workbook of Excel 97 to 2003 (BIFF8, [MS-XLS]): texts,
-// numbers, stored values of formulas, merged cells. Nothing in it is run.
+// readXLS reads an Excel 97-2003 binary workbook (BIFF8, [MS-XLS]): texts, numbers, the
+// stored values of formulas and merged cells. Nothing in it is executed.
 func readXLS(b []byte) (*book, error) {
 	files, err := mscfb.New(bytes.NewReader(b))
 	if err != nil {
@@ -21,8 +21,8 @@ func readXLS(b []byte) (*book, error) {
 	for f, err := files.Next(); err == nil; f, err = files.Next() {
 		switch f.Name {
 		case "Workbook":
-			// No stream is longer than its file, unless it goes in a circle. The
-			// library takes time with the square of what is asked at once.
+			// A stream can be longer than its file only if its sectors form a cycle. The library's
+			// time is quadratic in the size of one read, so keep reads small.
 			var stream bytes.Buffer
 			if _, err := io.CopyBuffer(struct{ io.Writer }{&stream}, io.LimitReader(f, int64(len(b))), make([]byte, 32<<10)); err != nil {
 				return nil, errDamaged
@@ -36,12 +36,13 @@ func readXLS(b []byte) (*book, error) {
 			return nil, errLocked
 		}
 	}
-	return nil, newError("tệp .xls quá cũ hoặc không phải bảng tính; hãy mở bằng Excel và lưu thành .xlsx", "the .xls file is too old or no spreadsheet; open it in Excel and save it as .xlsx")
+	return nil, newError("tệp .xls quá cũ hoặc không phải bảng tính; hãy mở bằng Excel và lưu thành .xlsx",
+		"the .xls file is too old or no spreadsheet; open it in Excel and save it as .xlsx")
 }
 
 var errLocked = newError("tệp có mật khẩu; hãy bỏ mật khẩu rồi lưu lại", "the file has a password; save it without one")
 
-// Records of the format.
+// BIFF8 record types.
 const (
 	recFormula  = 0x0006
 	recEnd      = 0x000A
@@ -61,13 +62,13 @@ const (
 	recBegin    = 0x0809
 )
 
-// workbook is a stream of records that is being read.
+// workbook is the state of reading a BIFF8 record stream.
 type workbook struct {
 	book   *book
-	names  map[int]string // of sheets, by where they begin
+	names  map[int]string // sheet names by stream offset
 	shared []string
-	depth  int // of parts in parts: charts stand inside sheets
-	// line and column of a formula whose text follows
+	depth  int // of nested substreams: charts are inside sheets
+	// The position of the last cell, for a formula whose text follows in the next record.
 	line, column int
 }
 
@@ -111,8 +112,8 @@ func (w *workbook) read(stream []byte) error {
 	return nil
 }
 
-// recordAt gives the record at a place and where the next begins, -1 if it is
-// not whole. Some writers fill the end with zeros.
+// recordAt returns the record at an offset and the offset of the next, or -1 if the
+// record is truncated. Some writers pad the end with zeros.
 func recordAt(stream []byte, at int) (id int, data []byte, next int) {
 	if at+4 > len(stream) {
 		return 0, nil, len(stream)
@@ -164,7 +165,7 @@ func (w *workbook) readRecord(id int, p *recordReader) error {
 	return nil
 }
 
-// readCell reads what stands in a cell, or in several side by side.
+// readCell reads the value of a cell, or of several adjacent cells.
 func (w *workbook) readCell(id int, p *recordReader) error {
 	if id == recRKs {
 		for column := w.column; p.left() >= 6; column++ {
@@ -191,7 +192,7 @@ func (w *workbook) readCell(id int, p *recordReader) error {
 	case recRK:
 		text = formatRK(p.u32())
 	case recFormula:
-		if v := p.f64(); math.Float64bits(v)>>48 != 0xFFFF { // else a text, which follows, or no value
+		if v := p.f64(); math.Float64bits(v)>>48 != 0xFFFF { // 0xFFFF marks a text, which follows, or no value
 			text = formatNumber(v)
 		}
 	}
@@ -203,8 +204,8 @@ func (w *workbook) readCell(id int, p *recordReader) error {
 
 func formatNumber(v float64) string { return strconv.FormatFloat(v, 'f', -1, 64) }
 
-// formatRK is a number in 30 bits: whole, or the upper part of a fraction, and
-// perhaps a hundred times what is meant.
+// formatRK formats an RK number: 30 bits that are an integer or the top of a float64,
+// optionally multiplied by 100.
 func formatRK(n int) string {
 	v := math.Float64frombits(uint64(n&^3) << 32)
 	if n&2 != 0 {
@@ -216,15 +217,16 @@ func formatRK(n int) string {
 	return formatNumber(v)
 }
 
-// recordReader reads a record that others continue.
+// recordReader reads a record together with its CONTINUE records.
 type recordReader struct {
 	parts [][]byte
-	short bool // more was asked for than there is
+	short bool // a read went past the end
 }
 
 func (p *recordReader) left() int { return len(p.parts[0]) }
 
-// bytes gives the next n bytes, which may not be split, or zeros.
+// bytes returns the next n bytes, which must lie in one part. Otherwise it sets short
+// and returns zeros.
 func (p *recordReader) bytes(n int) []byte {
 	for len(p.parts[0]) == 0 && len(p.parts) > 1 {
 		p.parts = p.parts[1:]
@@ -245,7 +247,7 @@ func (p *recordReader) f64() float64 {
 	return math.Float64frombits(binary.LittleEndian.Uint64(p.bytes(8)))
 }
 
-// skip passes over n bytes, split or not.
+// skip skips n bytes, even across parts.
 func (p *recordReader) skip(n int) {
 	for n > len(p.parts[0]) && len(p.parts) > 1 {
 		n -= len(p.parts[0])
@@ -254,23 +256,23 @@ func (p *recordReader) skip(n int) {
 	p.bytes(n)
 }
 
-// text reads a text with what may be said of its looks.
+// text reads a string and skips its formatting runs and phonetic data.
 func (p *recordReader) text() string {
 	length, flags := p.u16(), p.u8()
-	behind := 0
+	trailer := 0
 	if flags&8 != 0 {
-		behind += 4 * p.u16()
+		trailer += 4 * p.u16()
 	}
 	if flags&4 != 0 {
-		behind += p.u32()
+		trailer += p.u32()
 	}
 	text := p.chars(length, flags)
-	p.skip(behind)
+	p.skip(trailer)
 	return text
 }
 
-// chars reads so many letters, of one byte or two. Where a text goes on in the
-// next piece, that says anew which.
+// chars reads length characters of one or two bytes each. Where a string continues in
+// the next part, that part starts with new flags.
 func (p *recordReader) chars(length, flags int) string {
 	units := make([]uint16, 0, length)
 	for len(units) < length && !p.short {

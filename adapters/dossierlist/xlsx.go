@@ -9,15 +9,14 @@ import (
 	"strings"
 )
 
-// archive is the parts of an .xlsx file, and how many bytes may still be
-// unpacked.
+// archive is an .xlsx file with a budget of bytes that may still be unpacked.
 type archive struct {
 	*zip.Reader
 	left io.LimitedReader
 }
 
-// walkPart walks through the markup of a part, whose name may be written in any
-// case. A part that is missing is none.
+// walkPart walks the XML of a part, matching its name in any case. A missing part is
+// treated as empty.
 func (a *archive) walkPart(name string, visit func(*markup) error) error {
 	for _, f := range a.File {
 		if !strings.EqualFold(strings.ReplaceAll(f.Name, `\`, "/"), name) {
@@ -38,8 +37,8 @@ func (a *archive) walkPart(name string, visit func(*markup) error) error {
 	return nil
 }
 
-// relations gives what a part refers to: parts by the name it has for them, and
-// by their kind, the last word of their type.
+// relations returns the parts that a part refers to, keyed both by relationship id and
+// by the last segment of the relationship type.
 func (a *archive) relations(part string) (map[string]string, error) {
 	dir, base := path.Split(part)
 	targets := map[string]string{}
@@ -57,8 +56,8 @@ func (a *archive) relations(part string) (map[string]string, error) {
 	return targets, err
 }
 
-// readXLSX reads a workbook of Excel 2007 and later. Formulas are not computed:
-// the value stored with them counts. Macros are never looked at.
+// readXLSX reads a workbook of Excel 2007 or later. It uses the stored values of
+// formulas and ignores macros.
 func readXLSX(b []byte) (*book, error) {
 	z, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
 	if err != nil {
@@ -75,28 +74,28 @@ func readXLSX(b []byte) (*book, error) {
 	if err != nil {
 		return nil, err
 	}
-	type place struct{ name, part string }
-	var places []place
+	type sheetRef struct{ name, part string }
+	var sheets []sheetRef
 	err = a.walkPart(workbook, func(m *markup) error {
 		switch {
 		case m.opens("workbookpr") && (m.attr("date1904") == "1" || m.attr("date1904") == "true"):
 			out.epoch = epoch1904
 		case m.opens("sheet"):
-			places = append(places, place{m.attr("name"), targets[m.attr("id")]})
+			sheets = append(sheets, sheetRef{m.attr("name"), targets[m.attr("id")]})
 		}
 		return nil
 	})
 	if err != nil {
 		return nil, err
 	}
-	if len(places) == 0 {
+	if len(sheets) == 0 {
 		return nil, newError("tệp không phải bảng tính; hãy lưu thành .xlsx hoặc .csv", "the file is no spreadsheet; save it as .xlsx or .csv")
 	}
 	shared, err := a.sharedStrings(targets["sharedStrings"])
 	if err != nil {
 		return nil, err
 	}
-	for _, p := range places {
+	for _, p := range sheets {
 		out.addSheet(p.name)
 		if err := a.walkPart(p.part, (&sheetReader{book: out, shared: shared}).visit); err != nil {
 			return nil, err
@@ -105,22 +104,22 @@ func readXLSX(b []byte) (*book, error) {
 	return out, out.fillMerged()
 }
 
-// sharedStrings are the texts that cells refer to by number. Readings in small print
-// beside them (phonetics) are no part of them.
+// sharedStrings reads the table of strings that cells refer to by index, without
+// phonetic runs.
 func (a *archive) sharedStrings(part string) ([]string, error) {
 	var shared []string
 	var text strings.Builder
-	inside, beside, size := false, false, 0
+	inside, phonetic, size := false, false, 0
 	err := a.walkPart(part, func(m *markup) error {
 		switch {
 		case m.opens("t"):
-			inside = !beside && !m.empty
+			inside = !phonetic && !m.empty
 		case m.closes("t"):
 			inside = false
 		case m.opens("rph"):
-			beside = !m.empty
+			phonetic = !m.empty
 		case m.closes("rph"):
-			beside = false
+			phonetic = false
 		case m.isText() && inside:
 			text.Write(m.Text())
 		case m.closes("si"), m.opens("si") && m.empty:
@@ -140,9 +139,9 @@ type sheetReader struct {
 	book         *book
 	shared       []string
 	line, column int
-	kind         string // of the cell: "s" refers to the shared texts
+	kind         string // the cell's type; "s" is a shared string
 	value        strings.Builder
-	inside       bool // a value or text of the cell
+	inside       bool // within the cell's value or text
 }
 
 func (c *sheetReader) visit(m *markup) error {
@@ -186,7 +185,8 @@ func (c *sheetReader) visit(m *markup) error {
 	return nil
 }
 
-// parseCellRef reads "AB12" as column 27 and line 12. What it is not gives -1 or 0.
+// parseCellRef parses "AB12" as column 27 and line 12. A missing column is -1, a missing
+// line 0.
 func parseCellRef(at string) (column, line int) {
 	i := 0
 	for ; i < len(at) && i < 4 && at[i]|' ' >= 'a' && at[i]|' ' <= 'z'; i++ {
@@ -196,5 +196,5 @@ func parseCellRef(at string) (column, line int) {
 	return column - 1, line
 }
 
-// unescapeCR takes out the line ends that workbooks write in words.
+// unescapeCR replaces the escaped carriage returns of workbooks with spaces.
 func unescapeCR(s string) string { return strings.ReplaceAll(s, "_x000D_", " ") }

@@ -13,30 +13,29 @@ import (
 	"unicode/utf8"
 )
 
-// csvReader reads a log in CSV after RFC 4180, or with semicolons or tabs for
-// commas: a header, then one event a line. The events of a case may be
-// scattered, so all cells that are wanted are held before the first case is
-// given; equal short texts are held once.
+// csvReader reads a CSV log (RFC 4180, also with semicolons or tabs): a header, then one
+// event per line. The events of a case may be scattered, so all wanted cells are
+// buffered before the first case is yielded. Equal short strings are stored once.
 type csvReader struct {
 	in         io.Reader
 	o          Options
 	limiter    *recordLimiter
 	csv        *csv.Reader
-	line       int // where the last line that was read begins
+	line       int // where the last record began
 	skipped    int // lines before the header
 	order      DateOrder
 	table      table
 	names      interner
-	columns    []string // the columns
-	keys       []string // those that are held, in their order
-	keyColumns []int    // where each of them stands in a line
+	columns    []string // the header
+	keys       []string // the columns that are kept, in file order
+	keyColumns []int    // the index of each key in a record
 	timeKey    string   // the name of the column of instants
-	caseColumn int      // the column of the case
+	caseColumn int      // the index of the column of case ids
 	trace      Trace
 	attrs      []Attribute
 }
 
-// The columns that a flattened XES file has.
+// The default columns, which are those of a flattened XES file.
 const (
 	csvCase    = "case:concept:name"
 	csvInstant = "time:timestamp"
@@ -46,16 +45,16 @@ func newCSV(r io.Reader, o Options) *csvReader {
 	return &csvReader{in: r, o: o, names: interner{}, table: table{byID: map[string]int32{}}, timeKey: cmp.Or(o.Instant, csvInstant)}
 }
 
-// Orphans is 0: every line has a case, if only the one without a name.
+// Orphans returns 0: every line belongs to a case, if only the unnamed one.
 func (s *csvReader) Orphans() int { return 0 }
 
-// Keys are the columns, sorted.
+// Keys returns the column names, sorted.
 func (s *csvReader) Keys() []string { return slices.Compact(slices.Sorted(slices.Values(s.columns))) }
 
-// Has says whether there is such a column.
+// Has reports whether the column exists.
 func (s *csvReader) Has(key string) bool { return slices.Contains(s.columns, key) }
 
-// Traces reads the whole file, then gives its cases.
+// Traces reads the whole file, then yields its cases.
 func (s *csvReader) Traces() iter.Seq2[*Trace, error] {
 	return func(yield func(*Trace, error) bool) {
 		if err := s.read(); err != nil {
@@ -76,20 +75,20 @@ func (s *csvReader) Traces() iter.Seq2[*Trace, error] {
 
 func (s *csvReader) read() error {
 	br := bufio.NewReaderSize(s.in, 64<<10)
-	head, _ := br.Peek(4) // an error comes again
+	head, _ := br.Peek(4) // an error recurs on the next read
 	if e := checkMagic(head); e != nil {
 		return e.at(1, 1)
 	}
 	skipByteOrderMark(br)
 	s.limiter = &recordLimiter{r: br, limit: s.o.Limits.Token}
-	head, _ = br.Peek(br.Size()) // an error comes again
-	comma, told := declaredSeparator(head)
-	if told > 0 {
-		_, _ = br.Discard(told) // just peeked at
-		s.skipped, head = 1, head[told:]
+	head, _ = br.Peek(br.Size()) // an error recurs on the next read
+	comma, declared := declaredSeparator(head)
+	if declared > 0 {
+		_, _ = br.Discard(declared) // cannot fail after Peek
+		s.skipped, head = 1, head[declared:]
 	}
 	s.csv = csv.NewReader(&crEscaper{r: s.limiter, bareCR: !bytes.Contains(head, []byte("\n"))})
-	if s.csv.Comma = comma; told == 0 {
+	if s.csv.Comma = comma; declared == 0 {
 		s.csv.Comma = guessSeparator(string(head))
 	}
 	s.csv.ReuseRecord = true
@@ -117,24 +116,24 @@ func (s *csvReader) read() error {
 	}
 }
 
-// readRecord reads one line of cells.
+// readRecord reads one record and checks that it is UTF-8.
 func (s *csvReader) readRecord() ([]string, error) {
 	s.limiter.left = s.limiter.limit
 	record, err := s.csv.Read()
-	var broken *csv.ParseError
-	var ours *Error
+	var parseErr *csv.ParseError
+	var logErr *Error
 	switch {
 	case err == nil:
 		s.line, _ = s.csv.FieldPos(0)
 		s.line += s.skipped
 	case err == io.EOF:
-	case errors.As(err, &ours):
-		if ours.Line == 0 {
-			ours.Line, ours.Col = s.line+1, 1
+	case errors.As(err, &logErr):
+		if logErr.Line == 0 {
+			logErr.Line, logErr.Col = s.line+1, 1
 		}
-		return nil, ours
-	case errors.As(err, &broken):
-		return nil, csvError(broken.Err).at(broken.Line+s.skipped, broken.Column)
+		return nil, logErr
+	case errors.As(err, &parseErr):
+		return nil, csvError(parseErr.Err).at(parseErr.Line+s.skipped, parseErr.Column)
 	default:
 		return nil, errRead(err)
 	}
@@ -150,21 +149,21 @@ func (s *csvReader) readRecord() ([]string, error) {
 	return record, err
 }
 
-// declaredSeparator reads the line "sep=;" by which spreadsheets are told what
-// stands between the cells, and how long it is; 0 if there is none.
+// declaredSeparator parses a first line such as "sep=;", which tells spreadsheets the
+// separator. length is that line's length, or 0 if there is none.
 func declaredSeparator(head []byte) (comma rune, length int) {
 	line, _, found := bytes.Cut(head, []byte("\n"))
 	if !found {
 		line, _, found = bytes.Cut(head, []byte("\r"))
 	}
 	text := strings.Trim(strings.ToLower(string(line)), "\"\r")
-	if char, told := strings.CutPrefix(text, "sep="); found && told && len(char) == 1 && strings.Contains(",;\t|", char) {
+	if char, declared := strings.CutPrefix(text, "sep="); found && declared && len(char) == 1 && strings.Contains(",;\t|", char) {
 		return rune(char[0]), len(line) + 1
 	}
 	return 0, 0
 }
 
-// normaliseDates brings the columns that hold times to the standard form.
+// normaliseDates rewrites the time columns in the standard form.
 func (s *csvReader) normaliseDates() {
 	for i, key := range s.keys {
 		if key == s.timeKey {
@@ -175,11 +174,11 @@ func (s *csvReader) normaliseDates() {
 	}
 }
 
-// Dates is the order that was found, or given.
+// Dates returns the date order that was given or detected.
 func (s *csvReader) Dates() DateOrder { return s.order }
 
-// guessSeparator finds what stands between the cells: a comma, or what spreadsheets
-// write where a comma stands in numbers, if the header has none.
+// guessSeparator returns a comma if the header has one. Otherwise it returns the first
+// semicolon or tab, which spreadsheets use in locales with a decimal comma.
 func guessSeparator(head string) rune {
 	found, quoted := ',', false
 	for _, c := range head {
@@ -208,8 +207,8 @@ func csvError(err error) *Error {
 	return wrapError(err, "dòng CSV không đọc được", "a line that is no CSV")
 }
 
-// readHeader reads the names of the columns and finds those that are wanted. Of
-// equal names the last counts, as everywhere.
+// readHeader reads the column names and selects the wanted columns. Among columns with
+// the same name, the last counts.
 func (s *csvReader) readHeader() error {
 	record, err := s.readRecord()
 	if err == io.EOF {
@@ -248,10 +247,11 @@ func (s *csvReader) column(name string) int {
 }
 
 func (s *csvReader) errNoColumn(name, flag string) *Error {
-	return newError("không có cột %q; nêu %s, nhật ký có: %s", "there is no column %q; give %s, the log has: %s", name, flag, strings.Join(s.Keys(), ", "))
+	return newError("không có cột %q; nêu %s, nhật ký có: %s",
+		"there is no column %q; give %s, the log has: %s", name, flag, strings.Join(s.Keys(), ", "))
 }
 
-// assemble puts a case together.
+// assemble builds the trace of case c.
 func (s *csvReader) assemble(c int) error {
 	t := &s.trace
 	*t = Trace{Index: c, Events: t.Events[:0], Attrs: append(t.Attrs[:0], Attribute{Key: "concept:name", Text: s.table.ids[c]})}
@@ -281,13 +281,13 @@ func (s *csvReader) assemble(c int) error {
 	return nil
 }
 
-// crEscaper saves each \r within quotes from the CSV reader, which drops those of
-// line ends there: on its way it is kept, a byte that is in no text in UTF-8. One
-// that the file has becomes another such byte.
+// crEscaper protects \r inside quotes from encoding/csv, which would drop it before \n.
+// It replaces the byte with escapedCR, which valid UTF-8 never contains. If the file
+// itself has that byte, it becomes another invalid one.
 type crEscaper struct {
 	r      io.Reader
-	quoted bool // the next byte stands within quotes
-	bareCR bool // lines end in \r alone, as some exports for the Mac have it
+	quoted bool // the next byte is inside quotes
+	bareCR bool // lines end in \r alone, as in some Mac exports
 }
 
 const escapedCR = "\xff"
@@ -309,24 +309,23 @@ func (r *crEscaper) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// table holds the cells of events, and which case each belongs to. Cells
-// stand in slabs, so that a table that grows is not copied.
+// table buffers the cells of all events, with a linked list of rows for each case. Cells
+// are stored in slabs, so that growing the table copies nothing.
 type table struct {
 	ids   []string
 	byID  map[string]int32
 	width int     // cells in a row
-	first []int32 // row of each case's first event
+	first []int32 // the first row of each case
 	last  []int32
-	next  []int32 // the row of the same case after each row, -1: none
-	lines []int32 // of the file, by row
+	next  []int32 // by row: the next row of the same case, or -1
+	lines []int32 // by row: the line in the file
 	slabs [][]string
 }
 
-// slabRows are the rows of one slab.
+// slabRows is the number of rows in a slab.
 const slabRows = 4096
 
-// add appends a row to a case, and gives its cells to be filled. line
-// is where the file has it.
+// add appends a row to a case and returns its cells for the caller to fill.
 func (t *table) add(id string, line int) []string {
 	row := int32(len(t.next))
 	c, ok := t.byID[id]
@@ -349,7 +348,7 @@ func (t *table) row(row int32) []string {
 	return t.slabs[row/slabRows][from : from+t.width]
 }
 
-// rows gives the rows of a case in the order they came, with their lines.
+// rows yields the line number and cells of each row of a case, in file order.
 func (t *table) rows(c int) iter.Seq2[int, []string] {
 	return func(yield func(int, []string) bool) {
 		for row := t.first[c]; row >= 0; row = t.next[row] {

@@ -1,33 +1,30 @@
-// Package eventlog reads event logs that other systems wrote and says them in
-// the engine's words: one case at a time, its events in order, each with the
-// move it stands for, who made it and when. It also writes logs for others.
+// Package eventlog reads and writes the event logs of process mining.
 //
-// It reads XES (IEEE 1849), CSV (RFC 4180) and OCEL 2.0 in JSON, plain or
-// compressed with gzip; [Open] finds out which. It trusts nothing: a tag, a
-// line, a trace, the depth of nesting and the size after decompression are
-// bounded, document types and entities are refused, and a file that ends early
-// or breaks the format gives an [*Error], where it can with line and column,
-// never half a case. Of XES, whatever the size of the file, one trace stands
-// in memory. The cases of CSV and OCEL may be scattered over the file: of them
-// what is wanted is held, up to a bound.
+// It reads XES (IEEE 1849), CSV (RFC 4180) and OCEL 2.0 in JSON, plain or gzipped, one
+// [Trace] at a time. [Open] detects the format:
 //
-// It does not decide whether a case fits a procedure: package replay does; and
-// it counts nothing, which package figures does. It guesses nothing either:
-// globals are not taken as defaults, a missing attribute stays missing, and
-// case ids are kept byte for byte.
-//
-//	r := eventlog.NewXESReader(file, eventlog.Options{})
-//	for trace, err := range r.Traces() {
+//	log, _, err := eventlog.Open(file, "receipt.xes.gz", eventlog.Options{})
+//	for trace, err := range log.Traces() {
 //		if err != nil {
 //			return err
 //		}
 //		fmt.Println(trace.ID(), len(trace.Events))
 //	}
 //
-// What is written is the same [Trace], in XES or OCEL 2.0, and is read back as
-// it was given. The writers know no journal: whoever has one makes traces of it.
+// Input is untrusted. [Limits] bound the size of a tag, a line and a trace, the nesting
+// depth and the size after decompression, and document types and entities are refused. A
+// truncated or malformed file gives an [*Error], with line and column where possible,
+// and never half a case. XES needs memory for one trace, whatever the size of the file.
+// In CSV and OCEL the events of a case may be scattered, so the wanted attributes of the
+// whole file are buffered, up to a limit.
 //
-//	w := eventlog.NewXESWriter(file)
-//	err := w.Write(trace)
-//	err = w.Close()
+// The readers guess nothing: globals are not used as defaults, a missing attribute stays
+// missing, and case ids are kept byte for byte. A [Mapping] and a [Translator] express a
+// trace in the terms of a procedure.
+//
+// [XESWriter] and [OCELWriter] write traces that read back unchanged, and [Export]
+// writes our own journals with them.
+//
+// The package does not check whether a case conforms to a procedure (package replay
+// does) and computes no statistics (package figures does).
 package eventlog

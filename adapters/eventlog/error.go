@@ -4,9 +4,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Error says where a file is wrong, and what. Line and column count from 1,
-// the column in bytes; both are 0 when the file has no lines, as in a broken
-// archive.
+// Error describes what is wrong with a file, and where. Line and Col count from 1, Col
+// in bytes. Both are 0 if there is no position, as in a damaged archive.
 type Error struct {
 	Line, Col int
 	text      i18n.Text
@@ -15,7 +14,7 @@ type Error struct {
 
 func (e *Error) Error() string { return e.Text().EN }
 
-// Text is the error in both languages.
+// Text returns the message in both languages.
 func (e *Error) Text() i18n.Text {
 	if e.Line == 0 {
 		return e.text
@@ -23,7 +22,7 @@ func (e *Error) Text() i18n.Text {
 	return i18n.Textf("dòng %d, cột %d: %s", "line %d, column %d: %s", e.Line, e.Col, e.text)
 }
 
-// Unwrap gives the error of the reader below, if one caused this.
+// Unwrap returns the underlying error, if any.
 func (e *Error) Unwrap() error { return e.cause }
 
 // at sets the position of the error and returns it.
@@ -32,10 +31,10 @@ func (e *Error) at(line, col int) *Error {
 	return e
 }
 
-// newError makes an Error without a position; the scanner adds it.
+// newError returns an Error without a position.
 func newError(vi, en string, args ...any) *Error { return &Error{text: i18n.Textf(vi, en, args...)} }
 
-// wrapError is fault with the error that caused it.
+// wrapError returns an Error without a position that wraps cause.
 func wrapError(cause error, vi, en string) *Error {
 	return &Error{text: i18n.Textf(vi+": %s", en+": %s", cause), cause: cause}
 }

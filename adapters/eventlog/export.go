@@ -16,19 +16,24 @@ import (
 	"github.com/motcua/motcua/engine/store/record"
 )
 
-// Export reads the cases of a store as traces. It takes them as they stood when
-// it began, so that a case never refers to one that was opened too late to be
-// read.
+// Export writes the journals of a store as an event log for process mining tools. It
+// reads each district's log as it was when the export began, so that a case never refers
+// to one that was opened too late to be included.
+//
+// The actor is not the holder: org:resource is the officer who acted, while org:group
+// and org:role are the unit and role that hold the case after the entry. Values, papers
+// and the applicant are not exported.
 type Export struct {
 	Store store.Store
-	// Districts and Case leave out all others; a Case needs its district alone.
+	// Districts and Case, if set, restrict the export. With Case, Districts must name only
+	// its district.
 	Districts []string
 	Case      uuid.UUID
-	// Titles finds the titles of events by the identity of their procedure, which
-	// name activities in Lang.
+	// Titles returns the titles of a procedure's events, given its identity. They name the
+	// activities, in Lang.
 	Titles func(ctx context.Context, identity string) (map[string]i18n.Text, error)
 	Lang   i18n.Lang
-	// Progress, if set, hears how many entries of how many have been read.
+	// Progress, if set, is called with the number of entries read and the total.
 	Progress func(entries, of int)
 
 	// Cases and Entries count what was written.
@@ -37,12 +42,12 @@ type Export struct {
 	titles map[string]map[string]i18n.Text
 }
 
-// ReadError is an error of the store, and none of writing.
+// ReadError is an error in reading the store, as opposed to writing the log.
 type ReadError struct{ Err error }
 
 func (e *ReadError) Error() string { return e.Err.Error() }
 
-// Unwrap gives the store's error.
+// Unwrap returns the store's error.
 func (e *ReadError) Unwrap() error { return e.Err }
 
 func readError(err error) error {
@@ -52,8 +57,8 @@ func readError(err error) error {
 	return &ReadError{err}
 }
 
-// eachTrace gives every case with the cases it belongs to. A trace is valid until
-// the next.
+// eachTrace calls do with every case and its related cases. The trace is valid only
+// during the call.
 func (j *Export) eachTrace(ctx context.Context, do func(*Trace, []Relation) error) error {
 	all, err := j.Store.Districts(ctx)
 	if err != nil {
@@ -76,7 +81,7 @@ func (j *Export) eachTrace(ctx context.Context, do func(*Trace, []Relation) erro
 				return err
 			}
 			if len(trace.Events) == 0 {
-				continue // opened since
+				continue // opened after the export began
 			}
 			if err := do(trace, relatives); err != nil {
 				return err
@@ -90,7 +95,7 @@ func (j *Export) eachTrace(ctx context.Context, do func(*Trace, []Relation) erro
 	return nil
 }
 
-// rows are those of all cases of a district, or of the one that was asked for.
+// rows yields the rows of a district's cases, or only that of j.Case.
 func (j *Export) rows(ctx context.Context, district string) iter.Seq2[store.Row, error] {
 	if j.Case == uuid.Nil {
 		return store.All(ctx, j.Store, store.Query{District: district})
@@ -98,8 +103,8 @@ func (j *Export) rows(ctx context.Context, district string) iter.Seq2[store.Row,
 	return func(yield func(store.Row, error) bool) { yield(store.Case(ctx, j.Store, district, j.Case)) }
 }
 
-// readTrace folds the journal of a case up to a position of the district's log, and
-// writes down each entry with how the case stood after it.
+// readTrace fills t with a case's entries up to a position in the district's log, and
+// returns the case's relatives.
 func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, t *Trace) ([]Relation, error) {
 	c := &casefile.Case{ID: row.Case.String(), District: row.District}
 	var titles map[string]i18n.Text
@@ -125,7 +130,7 @@ func (j *Export) readTrace(ctx context.Context, row *store.Row, until int64, t *
 			}
 		}
 		if !entry.Holder.IsZero() {
-			held = entry.Holder // an ended case stays with whoever held it last
+			held = entry.Holder // an ended case stays with its last holder
 		}
 		t.Events = append(t.Events, Event{Seq: len(t.Events), Attrs: j.eventAttributes(&entry, c, held, titles)})
 	}
@@ -148,7 +153,7 @@ func (j *Export) titlesOf(ctx context.Context, identity string) (map[string]i18n
 	return j.titles[identity], nil
 }
 
-// relatives are the cases that a case belongs to, as far as they are read, too.
+// relatives returns the parent and the predecessor of a case, if they are exported too.
 func (j *Export) relatives(c *casefile.Case) (relatives []Relation) {
 	if j.Case != uuid.Nil {
 		return nil
@@ -162,7 +167,7 @@ func (j *Export) relatives(c *casefile.Case) (relatives []Relation) {
 	return relatives
 }
 
-// XES writes the cases as IEEE 1849.
+// XES writes the cases in XES (IEEE 1849).
 func (j *Export) XES(ctx context.Context, to io.Writer) error {
 	w := NewXESWriter(to, motcuaExtension)
 	err := j.eachTrace(ctx, func(t *Trace, _ []Relation) error { return w.Write(t) })
@@ -172,8 +177,8 @@ func (j *Export) XES(ctx context.Context, to io.Writer) error {
 	return w.Close()
 }
 
-// OCEL writes the cases as OCEL 2.0 in JSON. Objects come after all events there,
-// and wait in spool until then, which must be empty and is the caller's.
+// OCEL writes the cases in OCEL 2.0 JSON. Objects follow all events in that format and
+// are kept in spool until then. The spool must be empty, and the caller disposes of it.
 func (j *Export) OCEL(ctx context.Context, to io.Writer, spool io.ReadWriteSeeker) error {
 	w := NewOCELWriter(to, spool, exportObjects...)
 	err := j.eachTrace(ctx, func(t *Trace, relatives []Relation) error { return w.Write(t, relatives...) })
@@ -183,19 +188,18 @@ func (j *Export) OCEL(ctx context.Context, to io.Writer, spool io.ReadWriteSeeke
 	return w.Close()
 }
 
-// motcuaExtension declares the keys that begin with motcua:.
+// motcuaExtension declares the keys that begin with "motcua:". The file motcua.xesext in
+// this directory defines them; the URI only identifies the extension.
 var motcuaExtension = Extension{Name: "motcua", Prefix: "motcua", URI: "https://github.com/motcua/motcua/adapters/eventlog/journals/motcua.xesext"}
 
-// exportObjects are the attributes of events that name objects in OCEL.
+// exportObjects are the event attributes that name objects in OCEL.
 var exportObjects = []ObjectKey{
 	{Key: "org:group", Type: "unit", Qualifier: "holder"},
 	{Key: "org:resource", Type: "officer", Qualifier: "actor"},
 	{Key: "motcua:holder", Type: "officer", Qualifier: "holder"},
 }
 
-// The attributes of traces and events. motcua.xesext says what our own mean.
-
-// traceAttributes says what a case is; its data is not told.
+// traceAttributes appends the attributes of a case, without its field values.
 func traceAttributes(attrs []Attribute, c *casefile.Case) []Attribute {
 	attrs = appendString(attrs, "concept:name", c.ID)
 	attrs = appendString(attrs, "motcua:district", c.District)
@@ -206,7 +210,8 @@ func traceAttributes(attrs []Attribute, c *casefile.Case) []Attribute {
 	return appendString(attrs, "motcua:follows", c.Follows)
 }
 
-// eventAttributes says an entry, after which the case is c and held by held.
+// eventAttributes returns the attributes of an entry. c is the case after the entry, and
+// held its holder.
 func (j *Export) eventAttributes(e *casefile.Entry, c *casefile.Case, held casefile.Holder, titles map[string]i18n.Text) []Attribute {
 	attrs := make([]Attribute, 0, 14)
 	attrs = appendString(attrs, "concept:name", j.activity(e, titles))
@@ -240,8 +245,8 @@ func (j *Export) eventAttributes(e *casefile.Entry, c *casefile.Case, held casef
 	return attrs
 }
 
-// qualify is the name of a unit or an officer, of whom another district may have
-// one that is called the same.
+// qualify prefixes the id of a unit or an officer with its district, because ids are
+// unique only within one.
 func qualify(district, name string) string {
 	if name == "" {
 		return ""
@@ -249,7 +254,7 @@ func qualify(district, name string) string {
 	return district + "/" + name
 }
 
-// appendString adds an attribute that says something.
+// appendString appends a string attribute unless the value is empty.
 func appendString(attrs []Attribute, key, value string) []Attribute {
 	if value == "" {
 		return attrs
@@ -257,7 +262,7 @@ func appendString(attrs []Attribute, key, value string) []Attribute {
 	return append(attrs, Attribute{Key: key, Text: value})
 }
 
-// appendDate adds an instant, always to the microsecond.
+// appendDate appends an instant with microseconds unless it is zero.
 func appendDate(attrs []Attribute, key string, when time.Time) []Attribute {
 	if when.IsZero() {
 		return attrs
@@ -265,8 +270,8 @@ func appendDate(attrs []Attribute, key string, when time.Time) []Attribute {
 	return append(attrs, Attribute{Key: key, Kind: Date, Text: when.UTC().Format("2006-01-02T15:04:05.000000Z")})
 }
 
-// lifecycleTransitions are those of the standard's lifecycle, where one is true of the
-// entry. What falls due by itself completes nothing.
+// lifecycleTransitions maps entry kinds to the transitions of the standard lifecycle
+// model. Entries that the engine writes by itself have none.
 var lifecycleTransitions = map[casefile.Kind]string{
 	casefile.Opened:     "complete",
 	casefile.Moved:      "complete",
@@ -284,7 +289,7 @@ var lifecycleTransitions = map[casefile.Kind]string{
 	casefile.Resumed:    "resume",
 }
 
-// activity names what happened: the event, if somebody or something did it.
+// activity returns the activity name of an entry.
 func (j *Export) activity(e *casefile.Entry, titles map[string]i18n.Text) string {
 	if lifecycleTransitions[e.Kind] != "" {
 		return j.title(titles, e.Event)
@@ -299,8 +304,8 @@ func (j *Export) activity(e *casefile.Entry, titles map[string]i18n.Text) string
 	return j.title(systemActivities, what)
 }
 
-// systemActivities are the names of entries that record no event of a procedure, by
-// kind, or what says more: the class of a mark, who was told.
+// systemActivities names the entries that record no event of a procedure. The key is the
+// entry's kind or, where that says more, its deadline class or its event.
 var systemActivities = map[string]i18n.Text{
 	string(casefile.ChildEnded):      {VI: "Hồ sơ thành phần kết thúc", EN: "Child case ended"},
 	casefile.EventParentEnded:        {VI: "Hồ sơ mẹ đã kết thúc", EN: "Parent case ended"},
@@ -318,7 +323,7 @@ var systemActivities = map[string]i18n.Text{
 	string(casefile.Recomputed):      {VI: "Tính lại hạn", EN: "Dues counted again"},
 }
 
-// title is the title of a name, or the name where it has none.
+// title returns the title of a name, or the name itself if it has none.
 func (j *Export) title(titles map[string]i18n.Text, name string) string {
 	if t := titles[name]; !t.IsZero() {
 		return t.In(j.Lang)

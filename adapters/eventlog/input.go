@@ -12,13 +12,13 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// interner keeps one copy of short strings that come again and again, by how they were
-// read: letters that a program took apart are put together, so that a name is one.
+// interner keeps one copy of short, recurring strings. It also normalises them to NFC,
+// so that a name is the same however a program encoded its accents.
 type interner map[string]string
 
 const (
-	maxInterned    = 1 << 14 // strings kept
-	maxInternedLen = 64      // bytes of the longest kept
+	maxInterned    = 1 << 14 // the most strings kept
+	maxInternedLen = 64      // the longest string kept, in bytes
 )
 
 func (in interner) fromBytes(b []byte) string {
@@ -36,7 +36,7 @@ func (in interner) keep(t string) string {
 	return s
 }
 
-// fromString is string for a text that stands in a longer one, which is not kept.
+// fromString interns a substring without retaining the string that contains it.
 func (in interner) fromString(t string) string {
 	if s, ok := in[t]; ok {
 		return s
@@ -44,14 +44,14 @@ func (in interner) fromString(t string) string {
 	return in.keep(strings.Clone(t))
 }
 
-// keySet knows which keys of event attributes are wanted, and which were met.
+// keySet tracks which event attribute keys are wanted and which have occurred.
 type keySet struct {
-	only   []string            // nil: all are wanted
-	seen   []bool              // by only
-	others map[string]struct{} // the others that were met
+	only   []string            // the wanted keys; nil means all
+	seen   []bool              // indexed like only
+	others map[string]struct{} // the other keys that occurred
 }
 
-// What a file may make us remember of its keys.
+// Bounds on the number and length of the keys that a keySet remembers.
 const (
 	maxKeys   = 10_000
 	maxKeyLen = 1 << 10
@@ -61,7 +61,7 @@ func newKeySet(only []string) *keySet {
 	return &keySet{only: only, seen: make([]bool, len(only)), others: map[string]struct{}{}}
 }
 
-// note remembers a key and says whether it is wanted.
+// note records a key and reports whether it is wanted.
 func (k *keySet) note(key []byte) bool {
 	for i, o := range k.only {
 		if string(key) == o {
@@ -94,7 +94,8 @@ func (k *keySet) sorted() []string {
 	return slices.Compact(keys)
 }
 
-// decompress gives the bytes of a log, decompressed when the first two say gzip.
+// decompress returns the content of a log within the limits, gunzipped if it starts with
+// the gzip magic number.
 func decompress(r io.Reader, l Limits) (io.Reader, error) {
 	br := bufio.NewReaderSize(r, 64<<10)
 	head, err := br.Peek(2)
@@ -112,7 +113,8 @@ func decompress(r io.Reader, l Limits) (io.Reader, error) {
 	return &limitedReader{r: &gunzip{z: z, packed: packed, ratio: l.Ratio}, left: l.Total, total: l.Total}, nil
 }
 
-// countingReader counts what passes, and lets gzip read bytes from its buffer.
+// countingReader counts the bytes read. It is an io.ByteReader, so that gzip does not
+// add a buffer and read ahead.
 type countingReader struct {
 	r *bufio.Reader
 	n int64
@@ -132,8 +134,7 @@ func (c *countingReader) ReadByte() (byte, error) {
 	return b, err
 }
 
-// gunzip turns errors of decompression into ours, and stops when the file
-// swells without measure.
+// gunzip converts decompression errors to *Error and stops a decompression bomb.
 type gunzip struct {
 	z      *gzip.Reader
 	packed *countingReader
@@ -141,14 +142,15 @@ type gunzip struct {
 	ratio  int64
 }
 
-// ratioThreshold is what may come out before the ratio is watched.
+// ratioThreshold is the number of bytes that may come out before Limits.Ratio applies.
 const ratioThreshold = 16 << 20
 
 func (g *gunzip) Read(p []byte) (int, error) {
 	n, err := g.z.Read(p)
 	g.out += int64(n)
 	if g.out > ratioThreshold && g.out/g.ratio > g.packed.n {
-		return 0, newError("tệp nén nở ra hơn %d lần sau %d byte: có thể là bom nén", "the file swells more than %d times after %d compressed bytes: this may be a bomb", g.ratio, g.packed.n)
+		return 0, newError("tệp nén nở ra hơn %d lần sau %d byte: có thể là bom nén",
+			"the file swells more than %d times after %d compressed bytes: this may be a bomb", g.ratio, g.packed.n)
 	}
 	switch {
 	case err == nil || errors.Is(err, io.EOF):
@@ -159,14 +161,14 @@ func (g *gunzip) Read(p []byte) (int, error) {
 	return n, wrapError(err, "tệp gzip hỏng", "the gzip file is damaged")
 }
 
-// limitedReader refuses to give more than total bytes.
+// limitedReader fails once more than total bytes have been read.
 type limitedReader struct {
 	r           io.Reader
 	left, total int64
 }
 
 func (l *limitedReader) Read(p []byte) (int, error) {
-	if int64(len(p)) > l.left+1 { // one more, to see whether there is one
+	if int64(len(p)) > l.left+1 { // one extra byte shows whether the limit is exceeded
 		p = p[:l.left+1]
 	}
 	n, err := l.r.Read(p)
@@ -176,8 +178,9 @@ func (l *limitedReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// recordLimiter lets so many bytes pass for one record, give or take a buffer: the CSV
-// reader itself would hold a record of any length.
+// recordLimiter bounds the bytes read for one record, give or take a buffer, because the
+// CSV and JSON decoders would buffer a record of any length. Its user resets left before
+// each record.
 type recordLimiter struct {
 	r           io.Reader
 	left, limit int

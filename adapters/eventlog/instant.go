@@ -14,7 +14,8 @@ var (
 	errZone = errors.New("an instant without an offset")
 )
 
-// parseTime is [Instant] as a time. Nil: what bears no offset is errZone.
+// parseTime is ParseInstant with a time.Time result. If local is nil, a text without an
+// offset gives errZone.
 func parseTime(s string, local *calendar.Offset) (time.Time, error) {
 	var o calendar.Offset
 	if local != nil {
@@ -30,13 +31,13 @@ func parseTime(s string, local *calendar.Offset) (time.Time, error) {
 	return time.UnixMicro(micros).UTC(), nil
 }
 
-// HasOffset reports whether a text that Instant reads bears an offset.
+// HasOffset reports whether a text that [ParseInstant] accepts has an offset.
 func HasOffset(s string) bool { return strings.ContainsAny(s[len("2026-03-02T08:30:00"):], "Z+-") }
 
-// ParseInstant reads an instant strictly, as microseconds since 1970 in UTC: RFC
-// 3339 with T or a blank before the time, a fraction of up to nine digits, and
-// an offset written Z, +01:00 or +0100; without one the time is local. What is
-// finer than a microsecond is cut off.
+// ParseInstant parses an instant strictly and returns microseconds since 1970 UTC. It
+// accepts RFC 3339 with T or a space before the time, a fraction of up to nine digits,
+// and an offset written Z, +01:00 or +0100. Without an offset the time is local.
+// Anything finer than a microsecond is truncated.
 func ParseInstant(s string, local calendar.Offset) (micros int64, ok bool) {
 	const whole = len("2026-03-02T08:30:00")
 	if len(s) < whole || s[10] == 't' || s[16] != ':' || s[len(s)-1] == 'z' {
@@ -56,15 +57,15 @@ func ParseInstant(s string, local calendar.Offset) (micros int64, ok bool) {
 }
 
 // DateOrder is the order in which a file writes day, month and year, such as
-// "dd/mm/yyyy". "" is that of the standard, yyyy-mm-dd.
+// "dd/mm/yyyy". The zero value is the standard yyyy-mm-dd.
 type DateOrder string
 
-// dateOrders are those that occur. Where several of them read a whole column,
-// the first one is meant: in Viet Nam the day comes before the month.
+// dateOrders lists the supported orders. If several fit a column equally well, the first
+// wins: in Viet Nam the day precedes the month.
 var dateOrders = []DateOrder{"", "dd/mm/yyyy", "mm/dd/yyyy", "yyyy/dd/mm"}
 
-// ParseDateOrder reads an order as people write it: dd/mm/yyyy, MM-DD-YYYY, or
-// d.m.yyyy hh:mm, of which the time of day says nothing.
+// ParseDateOrder parses an order as people write it: dd/mm/yyyy, MM-DD-YYYY or d.m.yyyy
+// hh:mm. The time of day is ignored.
 func ParseDateOrder(s string) (DateOrder, bool) {
 	s, _, _ = strings.Cut(strings.ToLower(s), "h")
 	var order []byte
@@ -77,15 +78,15 @@ func ParseDateOrder(s string) (DateOrder, bool) {
 	return found, ok
 }
 
-// reformat writes a time in the form that Instant reads: 2/3/2026 8:05 becomes
-// 2026-03-02T08:05:00. A date alone is its midnight. False: it is no time in
-// this order.
+// reformat rewrites a time in the form that ParseInstant accepts: 2/3/2026 8:05 becomes
+// 2026-03-02T08:05:00, and a date alone becomes its midnight. It returns false if s is
+// not a time in this order.
 func (o DateOrder) reformat(s string) (string, bool) {
 	date, rest := strings.TrimSpace(s), ""
 	if i := strings.IndexAny(date, " Tt"); i >= 0 {
 		date, rest = date[:i], strings.TrimSpace(date[i+1:])
 	}
-	if strings.Contains(date, ":") { // 08:05 2/3/2026, as it is said in Viet Nam
+	if strings.Contains(date, ":") { // 08:05 2/3/2026, the Vietnamese order
 		date, rest = rest, date
 	}
 	rest = to24Hour(rest)
@@ -129,10 +130,11 @@ func (o DateOrder) reformat(s string) (string, bool) {
 	return text, ok
 }
 
-// meridiems are the marks of a 12-hour clock in both languages, with the hour they begin at.
+// meridiems maps the English and Vietnamese marks of a 12-hour clock to the hour at
+// which they begin.
 var meridiems = map[string]int{"AM": 0, "SA": 0, "PM": 12, "CH": 12}
 
-// to24Hour writes 8:05 PM as 20:05. Any other text stays as it is.
+// to24Hour rewrites 8:05 PM as 20:05 and returns any other text unchanged.
 func to24Hour(clock string) string {
 	mark := max(0, len(clock)-len("PM"))
 	from, marked := meridiems[strings.ToUpper(clock[mark:])]
@@ -144,8 +146,8 @@ func to24Hour(clock string) string {
 	return strconv.Itoa(from+n%12) + ":" + strings.TrimSpace(rest)
 }
 
-// normaliseDates finds the order in which a column writes its dates and brings its cells
-// to the standard form. What no order reads stays as it is.
+// normaliseDates rewrites a column in the standard form and returns its date order: the
+// given one, or else the one that fits most cells. Cells that do not fit are unchanged.
 func (t *table) normaliseDates(column int, given *DateOrder) DateOrder {
 	unread := func(o DateOrder) (n int) {
 		for row := range t.next {
@@ -176,7 +178,7 @@ func (t *table) normaliseDates(column int, given *DateOrder) DateOrder {
 	return found
 }
 
-// normalise is standard, with a fast path for text that has the standard form already.
+// normalise is reformat with a fast path for text that is already in the standard form.
 func (o DateOrder) normalise(text string) (string, bool) {
 	if _, ok := ParseInstant(text, 0); ok && o == "" {
 		return text, true

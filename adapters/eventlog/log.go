@@ -12,35 +12,34 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// Log gives the cases of a log, whatever its format.
+// Log is an event log in any format.
 type Log interface {
-	// Traces gives the cases in the order of the file, of scattered ones in
-	// that of their first events. Each is valid until the next. After an
-	// error, which is an [*Error], nothing follows.
+	// Traces yields the cases in file order; scattered cases come in the order of their
+	// first events. A trace is valid until the next is yielded. An error, always an
+	// [*Error], ends the sequence.
 	Traces() iter.Seq2[*Trace, error]
-	// Orphans is how many events stood outside any case so far.
+	// Orphans returns the number of events so far that belong to no case.
 	Orphans() int
-	// Keys are the keys of event attributes that the log has, sorted; those
-	// read so far, if it is read as it goes.
+	// Keys returns the sorted keys of the event attributes read so far.
 	Keys() []string
-	// Has says whether the log has the key.
+	// Has reports whether an event read so far has the key.
 	Has(key string) bool
-	// Dates is how the log writes dates, once it is read.
+	// Dates returns how the log writes dates, once it has been read.
 	Dates() DateOrder
 }
 
-// Format is how a log is written.
+// Format is the file format of a log.
 type Format uint8
 
-// The formats that are read.
+// The supported formats.
 const (
 	XES Format = iota
 	CSV
 	OCEL
 )
 
-// Open finds the format of a log, by its name and else by its first bytes,
-// and makes a reader for it. The caller closes the file.
+// Open returns a reader for a log. It detects the format from the name or, failing that,
+// from the first bytes. The caller closes r.
 func Open(r io.Reader, name string, o Options) (Log, Format, error) {
 	o.Limits = o.Limits.withDefaults()
 	in, err := decompress(r, o.Limits)
@@ -50,7 +49,7 @@ func Open(r io.Reader, name string, o Options) (Log, Format, error) {
 	br := bufio.NewReaderSize(in, 64<<10)
 	f, ok := formatByExtension[path.Ext(strings.TrimSuffix(strings.ToLower(name), ".gz"))]
 	if !ok {
-		// An error comes again to whoever reads on.
+		// An error recurs on the next read.
 		head, _ := br.Peek(512)
 		f = sniff(head)
 	}
@@ -66,21 +65,20 @@ func Open(r io.Reader, name string, o Options) (Log, Format, error) {
 	return x, XES, nil
 }
 
-// byteOrderMark is the byte order mark that some programs put before UTF-8.
+// byteOrderMark is what some programs put before UTF-8 text.
 const byteOrderMark = "\xef\xbb\xbf"
 
-// skipByteOrderMark drops it.
 func skipByteOrderMark(br *bufio.Reader) {
-	if head, _ := br.Peek(len(byteOrderMark)); string(head) == byteOrderMark { // an error comes again
-		_, _ = br.Discard(len(byteOrderMark)) // just peeked at
+	if head, _ := br.Peek(len(byteOrderMark)); string(head) == byteOrderMark { // an error recurs on the next read
+		_, _ = br.Discard(len(byteOrderMark)) // cannot fail after Peek
 	}
 }
 
 // formatByExtension maps the ends of file names, before any ".gz", to formats.
 var formatByExtension = map[string]Format{".xes": XES, ".xml": XES, ".csv": CSV, ".json": OCEL, ".jsonocel": OCEL}
 
-// sniff guesses the format from the first bytes: XML begins with a tag, JSON
-// with a brace, and nothing else is known of CSV.
+// sniff guesses the format from the first bytes: a tag means XES, a brace OCEL, and
+// other text CSV.
 func sniff(head []byte) Format {
 	head = bytes.TrimLeft(bytes.TrimPrefix(head, []byte(byteOrderMark)), " \t\r\n")
 	switch {
@@ -92,7 +90,8 @@ func sniff(head []byte) Format {
 	return CSV
 }
 
-// checkMagic names the commonest files that are no log at all.
+// checkMagic returns a helpful error for the commonest files that cannot be read as a
+// log.
 func checkMagic(head []byte) *Error {
 	switch {
 	case bytes.HasPrefix(head, []byte("PK\x03\x04")):
@@ -105,41 +104,41 @@ func checkMagic(head []byte) *Error {
 	return nil
 }
 
-// Options of a reader. The zero value reads any XES file whose instants bear
-// an offset.
+// Options configure a reader. The zero value reads any XES file whose instants have an
+// offset.
 type Options struct {
-	Offset *calendar.Offset // of instants that bear none; nil: they are an error
-	Limits Limits           // fields that are 0 take the default
-	// Only names the attributes of events that are kept; nil: all are. The
-	// others are read past, which is faster, and still listed by Keys.
+	Offset *calendar.Offset // for instants without one; if nil, they are an error
+	Limits Limits           // zero fields take the default
+	// Only names the event attributes to keep; nil keeps all. The others are skipped, which
+	// is faster, but Keys still lists them.
 	Only []string
-	// SkipTimes leaves the instant of every event zero. It is for callers who read
-	// them themselves, by Instant, and to whom a bad one is none.
+	// SkipTimes leaves Event.At zero. It is for callers that use ParseInstant themselves and
+	// treat an unreadable time as missing.
 	SkipTimes bool
-	// Case names the column of a CSV file that holds the case, or the type of
-	// the objects of OCEL that are the cases; "" is the only type, or "case".
+	// Case names the CSV column with the case id, or the OCEL object type of the cases. The
+	// default is case:concept:name for CSV, and the only type or else "case" for OCEL.
 	Case string
-	// Instant names the column of a CSV file that holds the time; "" is
-	// time:timestamp. XES has no choice.
+	// Instant names the CSV column with the time. The default, and the only choice for XES,
+	// is time:timestamp.
 	Instant string
-	// Deadline names a further column of a CSV file that holds times.
+	// Deadline names another CSV column that holds times.
 	Deadline string
-	// Dates is how a CSV file writes its dates; nil: found by the whole column.
+	// Dates is how a CSV file writes dates. If nil, it is detected from the whole column.
 	Dates *DateOrder
 }
 
-// Limits bound what a file may ask of the machine.
+// Limits bound the resources that a file may consume.
 type Limits struct {
 	Token    int   // bytes of one tag, comment or run of text
-	Depth    int   // elements inside each other
+	Depth    int   // nesting depth of elements
 	Trace    int   // bytes of the keys and values of one trace
 	Total    int64 // bytes after decompression
-	Buffered int64 // bytes of a log whose cases are scattered, and which is held for that
-	Ratio    int64 // bytes after decompression for each byte before
+	Buffered int64 // bytes buffered for a log whose cases are scattered
+	Ratio    int64 // decompressed bytes per compressed byte
 }
 
-// DefaultLimits let every log pass that we know of: the largest public ones
-// have traces of some megabytes and compress to a hundredth.
+// DefaultLimits admit every log that we know of. The largest public logs have traces of
+// a few megabytes and compress to a hundredth.
 var DefaultLimits = Limits{Token: 1 << 20, Depth: 64, Trace: 64 << 20, Total: 64 << 30, Buffered: 1 << 30, Ratio: 500}
 
 // withDefaults replaces the limits that are 0 by the defaults.

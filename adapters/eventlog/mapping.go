@@ -14,64 +14,61 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Mapping says how the log of a foreign system reads as cases of a procedure.
-// MAPPING.md describes its file. What it does not name is not checked.
+// Mapping describes how to read a foreign log as cases of a procedure. MAPPING.md
+// documents its file. Whatever it does not name is not checked.
 type Mapping struct {
 	Procedure string
 	Calendar  string           // name of the calendar; "" leaves it to the caller
-	Offset    *calendar.Offset // of local time; nil: the calendar's own
-	Dates     *DateOrder       // how a CSV file writes dates; nil: found by the whole column
+	Offset    *calendar.Offset // of local time; nil means the calendar's
+	Dates     *DateOrder       // of a CSV file; nil means detected from the whole column
 
 	Activity  []string // attributes that name the activity, joined by "+"
 	Instant   string
 	Lifecycle string
-	// Transitions are those that count, in lower case; none: all do.
+	// Transitions are the lifecycle transitions that count, in lower case. If empty, all do.
 	Transitions []string
-	Officer     string // attribute that names the person; "" none
+	Officer     string // the attribute that names the person, or ""
 	Role        string
 	Unit        string
-	// Roles gives the values of the role attribute their roles; nil: each
-	// value is the name of a role itself.
+	// Roles maps values of the role attribute to roles. If nil, each value is a role name.
 	Roles map[string][]string
-	// Needs gives documents and fields, reason and lacks, the attribute that
-	// shows them.
+	// Needs maps documents, fields, "reason" and "lacks" to the attributes that show them.
 	Needs map[string]Source
-	// Activities says what each activity stands for.
+	// Activities maps activity names to their meaning.
 	Activities map[string]Meaning
 
-	// Case is the column of CSV, or the type of objects of OCEL, that is the
-	// case; "" leaves it to the caller.
+	// Case is the CSV column or OCEL object type of the case. "" leaves it to the caller.
 	Case string
-	// Units are readings of who holds a case, by name, for analysis.
+	// Units are named rules for who holds a case, for analysis.
 	Units []UnitRule
-	// Deadline is the attribute that says by when a case was due; "" none.
+	// Deadline is the attribute with a case's due, or "".
 	Deadline string
 
 	positions positions
-	file      string // names it in faults
+	file      string // the file name, for faults
 }
 
-// Meaning is what an activity stands for: a move, of several the first that
-// the present state has, or the state in which the case stands afterwards, or
-// both. Ignored activities mean nothing, and are known to.
+// Meaning is what an activity stands for: a move (the first of Events that the current
+// state has), the state of the case afterwards, or both. Ignore marks an activity that
+// is known to be irrelevant.
 type Meaning struct {
 	Events []string
 	State  string
 	Ignore bool
 }
 
-// Source is the attribute that shows a document or field; Values translates
-// what it says, where the procedure says it otherwise.
+// Source is the attribute that shows a document or field. Values translates the
+// attribute's values to the procedure's where they differ.
 type Source struct {
 	Attribute string
 	Values    map[string]string
 }
 
-// positions are places in the file, by path.
+// positions maps dotted paths to their line and column in the file.
 type positions map[string][2]int
 
-// Check finds names that the procedure does not have. The error is a
-// *MappingError with all of them.
+// Check reports the names in the mapping that the procedure does not have, all in one
+// *MappingError.
 func (m *Mapping) Check(p *procedure.Machine) error {
 	f := &faults{}
 	if m.Procedure != p.Name {
@@ -103,18 +100,18 @@ func (m *Mapping) Check(p *procedure.Machine) error {
 	return f.err(m.file)
 }
 
-// NeedNames are the needs that the log can show, sorted.
+// NeedNames returns the sorted names of the needs that the log can show.
 func (m *Mapping) NeedNames() []string { return sortedKeys(m.Needs) }
 
-// MappingError is everything wrong with a mapping, one fault a line.
+// MappingError lists all faults of a mapping, one per line.
 type MappingError struct{ text i18n.Text }
 
 func (e *MappingError) Error() string { return e.text.EN }
 
-// Text says it in both languages.
+// Text returns the message in both languages.
 func (e *MappingError) Text() i18n.Text { return e.text }
 
-// faults gathers what is wrong with a mapping.
+// faults collects the faults of a mapping.
 type faults struct{ list []locatedFault }
 
 type locatedFault struct {
@@ -122,7 +119,7 @@ type locatedFault struct {
 	text      i18n.Text
 }
 
-// add says what is wrong at a path of the file.
+// add records a fault at a path of the file.
 func (f *faults) add(m *Mapping, path, vi, en string, args ...any) {
 	at := m.positions[path]
 	text := i18n.Textf(vi, en, args...)
@@ -132,7 +129,7 @@ func (f *faults) add(m *Mapping, path, vi, en string, args ...any) {
 	f.list = append(f.list, locatedFault{at[0], at[1], text})
 }
 
-// err is nil when nothing was wrong.
+// err returns the faults in file order, or nil if there are none.
 func (f *faults) err(file string) error {
 	if len(f.list) == 0 {
 		return nil
@@ -140,7 +137,7 @@ func (f *faults) err(file string) error {
 	slices.SortStableFunc(f.list, func(a, b locatedFault) int { return cmp.Or(a.line-b.line, a.col-b.col) })
 	var vi, en []string
 	for _, p := range f.list {
-		where := fmt.Sprintf("%d:%d ", max(p.line, 1), max(p.col, 1)) // what is missing: at the start
+		where := fmt.Sprintf("%d:%d ", max(p.line, 1), max(p.col, 1)) // a missing key is reported at 1:1
 		if file != "" {
 			where = file + ":" + where
 		}
@@ -151,35 +148,33 @@ func (f *faults) err(file string) error {
 
 func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }
 
-// UnitRule says how an event shows the unit that holds the case. MAPPING.md
-// describes it; a rule of one attribute and nothing else reads that attribute.
+// UnitRule describes how to read the holding unit from an event. MAPPING.md documents
+// it. A rule with only one From attribute reads that attribute as it is.
 type UnitRule struct {
 	Name   string
-	From   []string // attributes, of which the first counts that says something
+	From   []string // attributes; the first with a value counts
 	Match  *regexp.Regexp
 	As     string
 	Values map[string]string
-	Else   *string // nil: what Match and Values do not know stays as it is
-	// Transitions, in lower case, and Activities are those of the events that
-	// tell of the unit; none: all do.
+	Else   *string // replaces text unknown to Match and Values; nil keeps it
+	// Transitions (in lower case) and Activities restrict the rule to such events. If empty,
+	// all events count.
 	Transitions []string
 	Activities  []string
 }
 
-// Applies says whether an event of that transition and activity has a part in
-// the reading.
+// Applies reports whether the rule covers an event with that transition and activity.
 func (u *UnitRule) Applies(transition, activity string) bool {
 	return (len(u.Transitions) == 0 || slices.Contains(u.Transitions, strings.ToLower(transition))) &&
 		(len(u.Activities) == 0 || slices.Contains(u.Activities, activity))
 }
 
-// Text finds what an event of a case writes of its unit, untouched; "" when it
-// writes nothing.
+// Text returns the raw text with which an event names its unit, or "".
 func (u *UnitRule) Text(t *Trace, e *Event) string {
 	for _, key := range u.From {
 		attrs := e.Attrs
 		if own, ok := strings.CutPrefix(key, "case:"); ok {
-			if _, ok := LastText(attrs, key); !ok { // a column of CSV may be called so
+			if _, ok := LastText(attrs, key); !ok { // a CSV column may have this very name
 				attrs, key = t.Attrs, own
 			}
 		}
@@ -190,7 +185,8 @@ func (u *UnitRule) Text(t *Trace, e *Event) string {
 	return ""
 }
 
-// Unit makes the name of the unit of what an event writes; false: it has none.
+// Unit converts the raw text of an event to a unit name. ok is false if it names no
+// unit.
 func (u *UnitRule) Unit(text string) (name string, ok bool) {
 	text = strings.TrimSpace(text)
 	if IsMissing(text) {

@@ -21,18 +21,21 @@ const (
 	maxMappingDepth = 32
 )
 
-// ParseMapping reads a mapping file. file only names it in faults; the error
-// is a *MappingError with all of them.
+// ParseMapping parses a mapping file. file is used only in messages. The error is a
+// *MappingError with all faults.
 func ParseMapping(file string, b []byte) (*Mapping, error) { return parseMapping(file, b, true) }
 
-// ParseAnalysisMapping is ParseMapping for a file that may name no procedure and no
-// activities: it is for reading a log, not for checking it.
+// ParseAnalysisMapping is like ParseMapping, but the procedure and the activities are
+// optional: the mapping is for analysing a log, not for checking it.
 func ParseAnalysisMapping(file string, b []byte) (*Mapping, error) {
 	return parseMapping(file, b, false)
 }
 
-func parseMapping(file string, b []byte, checks bool) (*Mapping, error) {
-	r := &mappingReader{m: &Mapping{Activity: []string{"concept:name"}, Instant: "time:timestamp", Lifecycle: "lifecycle:transition", positions: positions{}, file: file}, needsProcedure: checks}
+func parseMapping(file string, b []byte, needsProcedure bool) (*Mapping, error) {
+	r := &mappingReader{needsProcedure: needsProcedure, m: &Mapping{
+		Activity: []string{"concept:name"}, Instant: "time:timestamp", Lifecycle: "lifecycle:transition",
+		positions: positions{}, file: file,
+	}}
 	if root := r.parse(b); root != nil {
 		r.root(root)
 	}
@@ -50,7 +53,7 @@ type mappingReader struct {
 
 func (r *mappingReader) fault(path, vi, en string, args ...any) { r.f.add(r.m, path, vi, en, args...) }
 
-// parse makes the tree of the file; nil when a fault stands alone.
+// parse returns the syntax tree of the file, or nil after a fault.
 func (r *mappingReader) parse(b []byte) ast.Node {
 	if len(b) > maxMappingBytes || isTooDeep(b) {
 		r.fault("", "bảng ánh xạ dài quá 256 KB hoặc lồng nhau quá sâu", "the mapping is longer than 256 KB or nested too deep")
@@ -78,7 +81,7 @@ func (r *mappingReader) parse(b []byte) ast.Node {
 	return nil
 }
 
-// parseYAML runs the parser; what it panics on is a file it cannot read.
+// parseYAML runs the parser and converts its panics on malformed input to an error.
 func parseYAML(b []byte) (f *ast.File, err error) {
 	defer func() {
 		if recover() != nil {
@@ -88,8 +91,8 @@ func parseYAML(b []byte) (f *ast.File, err error) {
 	return parser.ParseBytes(b, 0)
 }
 
-// isTooDeep reports whether brackets are open deeper than any mapping needs. Those
-// inside quotes count too: no name has so many.
+// isTooDeep reports whether brackets nest deeper than any mapping needs. It counts those
+// inside quotes too: no name has that many.
 func isTooDeep(b []byte) bool {
 	open := 0
 	for _, c := range b {
@@ -246,7 +249,8 @@ func isMap(n ast.Node) bool {
 	return false
 }
 
-// pairs reads a map, each key once.
+// pairs calls each for the pairs of a map, records their positions and reports duplicate
+// keys.
 func (r *mappingReader) pairs(n ast.Node, path string, each func(key string, v ast.Node)) {
 	var values []*ast.MappingValueNode
 	switch n := n.(type) {
@@ -276,7 +280,7 @@ func (r *mappingReader) pairs(n ast.Node, path string, each func(key string, v a
 	}
 }
 
-// scalar reads a scalar as the file writes it, so that 0010 stays 0010.
+// scalar reads a scalar as written, so that 0010 stays 0010.
 func (r *mappingReader) scalar(n ast.Node, path string) string {
 	switch n := n.(type) {
 	case *ast.StringNode:
@@ -303,11 +307,11 @@ func (r *mappingReader) scalars(n ast.Node, path string) []string {
 		}
 		return nil
 	}
-	var words []string
+	var texts []string
 	for _, v := range list.Values {
-		words = append(words, r.scalar(v, path))
+		texts = append(texts, r.scalar(v, path))
 	}
-	return words
+	return texts
 }
 
 // scalarMap reads a map of scalars.
@@ -326,7 +330,7 @@ func (r *mappingReader) transitions(n ast.Node, path string) []string {
 	return list
 }
 
-// unit reads an attribute, or a map of what UnitRule has.
+// unit reads one or more attributes, or a map with the fields of a UnitRule.
 func (r *mappingReader) unit(name string, n ast.Node, path string) UnitRule {
 	u := UnitRule{Name: name}
 	if !isMap(n) {

@@ -14,24 +14,23 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// ocelReader reads OCEL 2.0 in JSON. Its events belong to objects of many
-// types; the cases are the objects of one type, in the order of the file, and
-// an event that concerns several of them stands in each. What an event says
-// besides its attributes becomes attributes too: concept:name is its type,
-// time:timestamp its time, and for each object it concerns the type of that
-// object gives the object's id, as does "type:qualifier".
+// ocelReader reads OCEL 2.0 in JSON, where events relate to objects of many types. The
+// cases are the objects of one type, in file order, and an event related to several of
+// them appears in each. An event's other parts become attributes too: concept:name is
+// its type and time:timestamp its time, and each related object's id appears under the
+// keys "type" and "type:qualifier".
 //
-// Objects may stand behind the events that name them, so both are held.
+// Objects may follow the events that name them, so both are buffered.
 type ocelReader struct {
 	o        Options
 	limiter  *recordLimiter
 	json     *json.Decoder
 	names    interner
 	keys     *keySet
-	types    map[string]string  // of objects, by id
-	order    []string           // ids of objects
-	events   []ocelEvent        // as read
-	cases    map[string][]int32 // events by the id of their case
+	types    map[string]string  // object types by id
+	order    []string           // object ids in file order
+	events   []ocelEvent        // in file order
+	cases    map[string][]int32 // indexes in events, by case id
 	buffered int64
 	orphans  int
 	trace    Trace
@@ -49,7 +48,7 @@ type ocelValue struct {
 	Value any    `json:"value"`
 }
 
-// Relation names an object, and what it is to whatever bears the relation.
+// Relation is a qualified reference from an event or an object to an object.
 type Relation struct {
 	Object    string `json:"objectId"`
 	Qualifier string `json:"qualifier"`
@@ -68,19 +67,19 @@ func newOCEL(r io.Reader, o Options) *ocelReader {
 	return s
 }
 
-// Orphans is how many events concern no object of the type of the cases.
+// Orphans returns the number of events that relate to no case.
 func (s *ocelReader) Orphans() int { return s.orphans }
 
-// Keys are the keys that events have, sorted.
+// Keys returns the sorted keys of event attributes.
 func (s *ocelReader) Keys() []string { return s.keys.sorted() }
 
-// Has says whether some event has the key.
+// Has reports whether some event has the key.
 func (s *ocelReader) Has(key string) bool { return s.keys.has(key) }
 
-// Dates is "": OCEL has the standard form.
+// Dates returns "": OCEL uses the standard form.
 func (s *ocelReader) Dates() DateOrder { return "" }
 
-// Traces reads the whole file, then gives its cases.
+// Traces reads the whole file, then yields its cases.
 func (s *ocelReader) Traces() iter.Seq2[*Trace, error] {
 	return func(yield func(*Trace, error) bool) {
 		kind, err := s.read()
@@ -104,7 +103,7 @@ func (s *ocelReader) Traces() iter.Seq2[*Trace, error] {
 	}
 }
 
-// read reads the file and finds the type of the objects that are the cases.
+// read reads the file and returns the object type of the cases.
 func (s *ocelReader) read() (kind string, err error) {
 	if err := s.expect('{'); err != nil {
 		return "", err
@@ -121,7 +120,7 @@ func (s *ocelReader) read() (kind string, err error) {
 			err = s.readArray(s.readObject)
 		case strings.HasPrefix(name, "ocel:"):
 			return "", newError("đây là OCEL 1.0; chỉ đọc được OCEL 2.0", "this is OCEL 1.0; only OCEL 2.0 is read")
-		default: // types are declared there; what is declared is no value
+		default: // type declarations, which hold no values
 			var skipped json.RawMessage
 			err = s.decode(&skipped)
 		}
@@ -135,7 +134,8 @@ func (s *ocelReader) read() (kind string, err error) {
 	return s.groupByCase()
 }
 
-// groupByCase is the type that was asked for, or the only one, or the usual one.
+// groupByCase assigns the events to cases and returns the cases' object type: the
+// requested one, the only one, or caseType.
 func (s *ocelReader) groupByCase() (string, error) {
 	kinds := slices.Compact(slices.Sorted(maps.Values(s.types)))
 	kind := cmp.Or(s.o.Case, caseType)
@@ -143,10 +143,11 @@ func (s *ocelReader) groupByCase() (string, error) {
 		kind = kinds[0]
 	}
 	if !slices.Contains(kinds, kind) {
-		return "", newError("cần --case-column LOẠI, loại đối tượng nào là hồ sơ; nhật ký có: %s", "give --case-column TYPE, which objects are the cases; the log has: %s", strings.Join(kinds, ", "))
+		return "", newError("cần --case-column LOẠI, loại đối tượng nào là hồ sơ; nhật ký có: %s",
+			"give --case-column TYPE, which objects are the cases; the log has: %s", strings.Join(kinds, ", "))
 	}
 	for i, e := range s.events {
-		loose := true
+		orphan := true
 		for _, r := range e.Relationships {
 			t, ok := s.types[r.Object]
 			if !ok {
@@ -155,10 +156,10 @@ func (s *ocelReader) groupByCase() (string, error) {
 			of := s.cases[r.Object]
 			if t == kind && (len(of) == 0 || of[len(of)-1] != int32(i)) {
 				s.cases[r.Object] = append(of, int32(i))
-				loose = false
+				orphan = false
 			}
 		}
-		if loose {
+		if orphan {
 			s.orphans++
 		}
 	}
@@ -194,7 +195,7 @@ func (s *ocelReader) readObject() error {
 	if err := s.decode(&o); err != nil {
 		return err
 	}
-	o.ID = norm.NFC.String(o.ID) // as events name it
+	o.ID = norm.NFC.String(o.ID) // references in events are normalised too
 	if _, twice := s.types[o.ID]; twice {
 		return newError("hai đối tượng cùng id %q", "two objects have the id %q", o.ID)
 	}
@@ -243,29 +244,29 @@ func (s *ocelReader) expect(want json.Delim) error {
 	return err
 }
 
-// decodeError turns errors of the decoder into ours.
+// decodeError converts an error of the JSON decoder to an *Error.
 func (s *ocelReader) decodeError(err error) error {
-	var ours *Error
+	var logErr *Error
 	switch {
 	case err == nil:
 		return nil
-	case errors.As(err, &ours):
-		return ours
+	case errors.As(err, &logErr):
+		return logErr
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
 		return newError("tệp JSON kết thúc giữa chừng", "the JSON file ends early")
 	}
 	return newError("JSON hỏng sau byte %d: %s", "the JSON is broken after byte %d: %s", s.json.InputOffset(), err.Error())
 }
 
-// assemble puts the case of one object together.
+// assemble builds the trace of one object.
 func (s *ocelReader) assemble(id string) error {
 	t := &s.trace
 	*t = Trace{Index: t.Index, Events: t.Events[:0], Attrs: append(t.Attrs[:0], Attribute{Key: "concept:name", Text: id})}
 	size := 0
-	for i, place := range s.cases[id] {
-		e := Event{Seq: i, Attrs: s.attributes(&s.events[place])}
+	for i, index := range s.cases[id] {
+		e := Event{Seq: i, Attrs: s.attributes(&s.events[index])}
 		if !s.o.SkipTimes {
-			e.At, _ = parseTime(s.events[place].Time, s.o.Offset)
+			e.At, _ = parseTime(s.events[index].Time, s.o.Offset)
 		}
 		for _, a := range e.Attrs {
 			size += len(a.Key) + len(a.Text) + 64
@@ -278,7 +279,7 @@ func (s *ocelReader) assemble(id string) error {
 	return nil
 }
 
-// attributes says an event in keys and values.
+// attributes flattens an event to its wanted attributes.
 func (s *ocelReader) attributes(e *ocelEvent) []Attribute {
 	var attrs []Attribute
 	add := func(a Attribute) {

@@ -11,28 +11,28 @@ import (
 	"unicode/utf8"
 )
 
-// ObjectKey says that an attribute of events names an object: of which type,
-// and what it is to the event.
+// ObjectKey declares that the event attribute Key names an object of a Type, related to
+// the event by Qualifier.
 type ObjectKey struct{ Key, Type, Qualifier string }
 
-// OCELWriter writes a log in OCEL 2.0 (JSON), case by case. The cases are
-// objects of type "case"; other objects are what attributes of events name.
-// Memory grows with the names that occur, not with the cases or events.
+// OCELWriter writes a log in OCEL 2.0 JSON, case by case. Cases are objects of type
+// "case", and event attributes name the other objects. Memory grows with the number of
+// distinct names, not of cases or events.
 //
-// An event keeps the attributes that name objects, so that the log reads like
-// the same one in XES.
+// Events keep the attributes that name objects, so that the log reads the same as in
+// XES.
 type OCELWriter struct {
 	events  arrayEncoder
-	objects arrayEncoder // of cases, in the spool
+	objects arrayEncoder // writes to spool
 	spool   io.ReadWriteSeeker
 	keys    []ObjectKey
-	named   map[ocelObject]bool // objects that are no cases
+	named   map[ocelObject]bool // the objects other than cases
 
 	eventTypes, objectTypes ocelTypes
 }
 
-// NewOCELWriter begins a log. Objects stand behind the events, so the cases
-// are kept in the spool, an empty temporary file, until the log is closed.
+// NewOCELWriter starts a log. Objects follow the events, so the cases are kept in spool,
+// an empty temporary file, until Close.
 func NewOCELWriter(w io.Writer, spool io.ReadWriteSeeker, keys ...ObjectKey) *OCELWriter {
 	o := &OCELWriter{
 		events: newArrayEncoder(w), objects: newArrayEncoder(spool), spool: spool, keys: keys,
@@ -42,11 +42,10 @@ func NewOCELWriter(w io.Writer, spool io.ReadWriteSeeker, keys ...ObjectKey) *OC
 	return o
 }
 
-// caseType is the type of the objects that are cases, unless a log says
-// otherwise.
+// caseType is the default object type of cases.
 const caseType = "case"
 
-// What is written beyond what is read.
+// These types add the fields that the reader ignores.
 type (
 	ocelWholeEvent struct {
 		ID string `json:"id"`
@@ -63,12 +62,11 @@ type (
 	}
 )
 
-// unixEpoch is the instant of a value that never changes.
+// unixEpoch is the time of an attribute value that never changes.
 const unixEpoch = "1970-01-01T00:00:00Z"
 
-// Write adds a case. Its ids and those of all other cases must differ; relatives are
-// cases that are written to this log, too. OCEL has no lists, nor attributes of
-// attributes.
+// Write adds a case. Case ids must be unique, and relatives must be written to this log
+// too. OCEL cannot hold lists or nested attributes.
 func (o *OCELWriter) Write(t *Trace, relatives ...Relation) error {
 	if err := checkComplete(t); err != nil {
 		return err
@@ -93,9 +91,9 @@ func (o *OCELWriter) Write(t *Trace, relatives ...Relation) error {
 	return nil
 }
 
-// event writes the event at a place of a case.
-func (o *OCELWriter) event(id string, place int, attrs []Attribute) (err error) {
-	e := ocelWholeEvent{ID: id + "." + strconv.Itoa(place+1)}
+// event writes the event with an index in a case.
+func (o *OCELWriter) event(id string, index int, attrs []Attribute) (err error) {
+	e := ocelWholeEvent{ID: id + "." + strconv.Itoa(index+1)}
 	e.Type, e.Time = toValidUTF8(textOf(attrs, "concept:name")), textOf(attrs, "time:timestamp")
 	if e.Attributes, err = o.eventTypes.values(e.Type, attrs, "concept:name", "time:timestamp"); err != nil {
 		return err
@@ -111,8 +109,8 @@ func (o *OCELWriter) event(id string, place int, attrs []Attribute) (err error) 
 	return o.events.add(e)
 }
 
-// Close writes the objects and what types there are, and ends the log. The
-// files below stay open.
+// Close writes the objects and type declarations and ends the log. It does not close the
+// underlying files.
 func (o *OCELWriter) Close() error {
 	for _, object := range slices.SortedFunc(maps.Keys(o.named), func(a, b ocelObject) int { return cmp.Compare(a.ID, b.ID) }) {
 		o.objectTypes.of(object.Type)
@@ -142,12 +140,11 @@ func (o *OCELWriter) Close() error {
 	return o.events.b.Flush()
 }
 
-// ocelTypes are the types of events or objects met so far, with what their
-// attributes are.
+// ocelTypes maps each event or object type seen so far to the OCEL kinds of its
+// attributes.
 type ocelTypes map[string]map[string]string
 
-// ocelKinds are the names that OCEL has for kinds; what it cannot hold has
-// none.
+// ocelKinds has the OCEL name of each kind that OCEL can hold.
 var ocelKinds = map[Kind]string{String: "string", ID: "string", Date: "time", Int: "integer", Float: "float", Boolean: "boolean"}
 
 func (t ocelTypes) of(name string) map[string]string {
@@ -157,14 +154,15 @@ func (t ocelTypes) of(name string) map[string]string {
 	return t[name]
 }
 
-// values turns the attributes of something of a type into values, but for some
-// that are said elsewhere. All are written as text, as the schema of the
-// standard wants it; so an attribute that is met in two kinds is a string.
-func (t ocelTypes) values(name string, attrs []Attribute, but ...string) ([]ocelValue, error) {
+// values converts the attributes of an event or object of the named type, except the
+// listed keys, and records their kinds. All values are written as text, as the
+// standard's schema requires, so an attribute that occurs with two kinds can be declared
+// a string.
+func (t ocelTypes) values(name string, attrs []Attribute, except ...string) ([]ocelValue, error) {
 	known, values := t.of(name), []ocelValue{}
 	for i := range attrs {
 		a := &attrs[i]
-		if a.NoValue || slices.Contains(but, a.Key) {
+		if a.NoValue || slices.Contains(except, a.Key) {
 			continue
 		}
 		kind := ocelKinds[a.Kind]
@@ -181,8 +179,8 @@ func (t ocelTypes) values(name string, attrs []Attribute, but ...string) ([]ocel
 	return values, nil
 }
 
-// toValidUTF8 is a name as JSON will have it, so that two that become one are
-// declared once.
+// toValidUTF8 replaces invalid bytes as the JSON encoder will, so that two names that
+// become equal are declared once.
 func toValidUTF8(name string) string {
 	if utf8.ValidString(name) {
 		return name
@@ -201,7 +199,7 @@ type (
 	}
 )
 
-// declared lists the types and their attributes by name.
+// declared returns the type declarations, sorted by name.
 func (t ocelTypes) declared() []ocelDeclared {
 	list := []ocelDeclared{}
 	for _, name := range slices.Sorted(maps.Keys(t)) {
@@ -214,7 +212,7 @@ func (t ocelTypes) declared() []ocelDeclared {
 	return list
 }
 
-// arrayEncoder writes the elements of an array, a line each.
+// arrayEncoder writes the elements of a JSON array, one per line.
 type arrayEncoder struct {
 	b       *bufio.Writer
 	json    *json.Encoder
@@ -236,5 +234,5 @@ func (e *arrayEncoder) add(v any) error {
 	return e.json.Encode(v)
 }
 
-// raw writes what is JSON already. The buffer remembers an error.
+// raw writes literal JSON. The buffer keeps any error until Flush.
 func (e *arrayEncoder) raw(s string) { _, _ = e.b.WriteString(s) }

@@ -9,16 +9,16 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// Trace is one case. It belongs to the reader and is overwritten by the next:
-// a caller that keeps it makes a Clone.
+// Trace is one case with its events. The reader reuses it, so a caller that keeps a
+// trace must Clone it.
 type Trace struct {
-	Index  int // place in the file, from 0
+	Index  int // position in the file, from 0
 	Line   int // where it begins
 	Attrs  []Attribute
 	Events []Event
 }
 
-// Clone is a copy that the reader does not overwrite.
+// Clone returns a copy that the reader does not overwrite.
 func (t *Trace) Clone() *Trace {
 	c := &Trace{Index: t.Index, Line: t.Line, Attrs: slices.Clone(t.Attrs), Events: slices.Clone(t.Events)}
 	for i := range c.Events {
@@ -27,23 +27,22 @@ func (t *Trace) Clone() *Trace {
 	return c
 }
 
-// Sort orders the events by their instants. Events of one instant keep the
-// order of the file, which is the only evidence there is, and an event
-// without an instant stays behind the one it follows in the file.
+// Sort orders the events by instant. Ties keep file order, which is the only evidence,
+// and an event without an instant stays after the event that precedes it in the file.
 func (t *Trace) Sort() {
-	type placed struct {
+	type keyed struct {
 		at    time.Time
 		event Event
 	}
-	order := make([]placed, len(t.Events))
+	order := make([]keyed, len(t.Events))
 	var last time.Time
 	for i, e := range t.Events {
 		if !e.At.IsZero() {
 			last = e.At
 		}
-		order[i] = placed{last, e}
+		order[i] = keyed{last, e}
 	}
-	byInstant := func(a, b placed) int { return a.at.Compare(b.at) }
+	byInstant := func(a, b keyed) int { return a.at.Compare(b.at) }
 	if slices.IsSortedFunc(order, byInstant) {
 		return
 	}
@@ -53,27 +52,27 @@ func (t *Trace) Sort() {
 	}
 }
 
-// ID is the case's id, byte for byte; empty when the file gives none.
+// ID returns the case id byte for byte, or "" if the file has none.
 func (t *Trace) ID() string { return textOf(t.Attrs, "concept:name") }
 
-// Get finds a direct attribute of the case.
+// Get returns a top-level attribute of the case, the first if the key is repeated.
 func (t *Trace) Get(key string) (Attribute, bool) { return find(t.Attrs, key) }
 
-// Event is one line of a case's history.
+// Event is one event of a trace.
 type Event struct {
-	Seq   int       // place in the trace as the file has it, from 0
-	Line  int       // of the file; 0: not known
-	At    time.Time // its time:timestamp in UTC; zero: the file gives none
+	Seq   int       // position in the trace in file order, from 0
+	Line  int       // in the file; 0 if unknown
+	At    time.Time // time:timestamp in UTC; zero if the file has none
 	Attrs []Attribute
 }
 
-// Get finds a direct attribute; the first one if the file repeats the key.
+// Get returns a top-level attribute, the first if the key is repeated.
 func (e *Event) Get(key string) (Attribute, bool) { return find(e.Attrs, key) }
 
 // Kind is the type of an attribute, as the file declares it.
 type Kind uint8
 
-// The kinds of XES. A list keeps an order, a container is a bag of keys.
+// The kinds of XES. A list is ordered; a container is a bag of keys.
 const (
 	String Kind = iota
 	Date
@@ -87,7 +86,7 @@ const (
 
 var kindNames = [...]string{"string", "date", "int", "float", "boolean", "id", "list", "container"}
 
-// String is the name of the kind in XES.
+// String returns the XES name of the kind.
 func (k Kind) String() string { return kindNames[k] }
 
 func kindOf(element []byte) (Kind, bool) {
@@ -99,18 +98,18 @@ func kindOf(element []byte) (Kind, bool) {
 	return 0, false
 }
 
-// Attribute is one key with its value, as the file writes it. Children are
-// the elements of a list or container, or what the file says about the
-// attribute itself; they are never attributes of the event.
+// Attribute is a key and its value as written in the file. Children are the elements of
+// a list or container, or meta-attributes of the attribute itself. They are never
+// attributes of the event.
 type Attribute struct {
 	Key      string
 	Kind     Kind
 	Text     string // the value as written, empty for lists and containers
-	NoValue  bool   // the file gives no value, not even an empty one
+	NoValue  bool   // the file has no value, not even an empty one
 	Children []Attribute
 }
 
-// Int is the value as a whole number; 12.0 and 1.2E1 count as 12.
+// Int parses the value as an integer. 12.0 and 1.2E1 count as 12.
 func (a Attribute) Int() (int64, bool) {
 	s := strings.TrimSpace(a.Text)
 	if n, err := strconv.ParseInt(s, 10, 64); err == nil {
@@ -123,7 +122,7 @@ func (a Attribute) Int() (int64, bool) {
 	return 0, false
 }
 
-// Bool is the value as true or false, whatever its case; 1 and 0 count.
+// Bool parses the value as true or false, ignoring case, or as 1 or 0.
 func (a Attribute) Bool() (value, ok bool) {
 	switch strings.ToLower(strings.TrimSpace(a.Text)) {
 	case "true", "1":
@@ -134,8 +133,8 @@ func (a Attribute) Bool() (value, ok bool) {
 	return false, false
 }
 
-// Time is the value as an instant in UTC. A value without an offset is local;
-// with nil it is none.
+// Time parses the value as an instant in UTC. A value without an offset is local time,
+// or invalid if local is nil.
 func (a Attribute) Time(local *calendar.Offset) (time.Time, bool) {
 	t, err := parseTime(strings.TrimSpace(a.Text), local)
 	return t, err == nil
@@ -150,8 +149,8 @@ func find(attrs []Attribute, key string) (Attribute, bool) {
 	return Attribute{}, false
 }
 
-// LastText finds a direct attribute among those of an event or a case: the last one
-// if the key is repeated, and false if that one has no value.
+// LastText returns the text of the last attribute with a key. ok is false if there is
+// none or it has no value.
 func LastText(attrs []Attribute, key string) (text string, ok bool) {
 	for i := len(attrs) - 1; i >= 0; i-- {
 		if attrs[i].Key == key {
@@ -166,8 +165,8 @@ func textOf(attrs []Attribute, key string) string {
 	return a.Text
 }
 
-// IsMissing says whether the text of a unit, a role or a person means that
-// there is none. Which of these a log uses differs; the raw text is kept.
+// IsMissing reports whether the text of a unit, a role or a person is one of the markers
+// that logs use for "none".
 func IsMissing(text string) bool {
 	switch strings.TrimSpace(text) {
 	case "", "-", "EMPTY", "UNKNOWN", "MISSING", "NA", "NaN", "nan", "?":

@@ -12,13 +12,13 @@ import (
 	"github.com/motcua/motcua/engine/replay"
 )
 
-// Skipped counts the events that a mapping passes over on purpose.
+// Skipped counts the events that a mapping deliberately skips.
 type Skipped struct {
 	Ignored     int // activities marked ignore
-	Transitions int // other transitions than those that count
+	Transitions int // lifecycle transitions that do not count
 }
 
-// Translator says the events of a log in the words of a procedure.
+// Translator converts the events of a log to the terms of a procedure.
 type Translator struct {
 	m       *Mapping
 	p       *procedure.Machine
@@ -26,11 +26,11 @@ type Translator struct {
 	events  []replay.ObservedEvent // reused
 }
 
-// NewTranslator makes a translator; the mapping must have passed Check.
+// NewTranslator returns a translator. The mapping must have passed Check.
 func NewTranslator(m *Mapping, p *procedure.Machine) *Translator { return &Translator{m: m, p: p} }
 
-// Translate translates one trace: its events in the order of time, ties as in the
-// file. The result is valid until the next call.
+// Translate sorts a trace in place with [Trace.Sort] and converts its events. The result
+// is valid until the next call.
 func (t *Translator) Translate(trace *Trace) []replay.ObservedEvent {
 	t.retime(trace)
 	trace.Sort()
@@ -82,7 +82,8 @@ func (t *Translator) activity(e *Event) string {
 	return strings.Join(parts, "+")
 }
 
-// lookup finds an attribute of the event or, with the prefix case:, of the case.
+// lookup returns an attribute of the event or, if the key begins with "case:", of the
+// case.
 func lookup(trace *Trace, e *Event, key string) (Attribute, bool) {
 	if own, ok := strings.CutPrefix(key, "case:"); ok {
 		return trace.Get(own)
@@ -90,7 +91,8 @@ func lookup(trace *Trace, e *Event, key string) (Attribute, bool) {
 	return e.Get(key)
 }
 
-// lookupText is the text of an attribute that says something.
+// lookupText returns the text of an attribute, or "" if it is absent or a marker for
+// "none".
 func lookupText(trace *Trace, e *Event, key string) string {
 	if key == "" {
 		return ""
@@ -114,7 +116,7 @@ func (t *Translator) setActor(s *replay.ObservedEvent, trace *Trace, e *Event) {
 	}
 }
 
-// setInput gives the observed event what the log shows of documents and fields.
+// setInput adds the documents and fields that the log shows to an observed event.
 func (t *Translator) setInput(s *replay.ObservedEvent, trace *Trace, e *Event) {
 	for _, need := range t.m.NeedNames() {
 		source := t.m.Needs[need]
@@ -138,8 +140,8 @@ func (t *Translator) setInput(s *replay.ObservedEvent, trace *Trace, e *Event) {
 	}
 }
 
-// fakeCommitment stands for the salted commitments of the engine, which a foreign log
-// does not have.
+// fakeCommitment stands in for the engine's salted commitments, which a foreign log does
+// not have.
 func fakeCommitment(text string, wanted bool) casefile.Commitment {
 	if !wanted {
 		return casefile.Commitment{}
@@ -147,8 +149,8 @@ func fakeCommitment(text string, wanted bool) casefile.Commitment {
 	return sha256.Sum256([]byte(text))
 }
 
-// value writes an attribute as a command writes a field of that type; what
-// cannot be read as such stays as it is, for Decide to refuse.
+// value formats an attribute as a command would give a field of that type. An unparsable
+// value is left as it is, for Decide to refuse.
 func (t *Translator) value(f *procedure.Field, a Attribute) string {
 	switch f.Type {
 	case procedure.Integer, procedure.Money:

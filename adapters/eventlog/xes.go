@@ -5,48 +5,47 @@ import (
 	"iter"
 )
 
-// XESReader reads one XES file from front to back, once.
+// XESReader streams one XES file, once.
 type XESReader struct {
 	in           io.Reader
-	decompressed bool // in has passed through plain already
+	decompressed bool // Open has already applied decompress to in
 	o            Options
 	s            *scanner
 	trace        Trace
-	traceAttrs   []Attribute // attributes of the present trace
-	eventAttrs   []Attribute // attributes of its events
-	spans        []span      // which of flat belong to which event
-	size         int         // bytes kept for the present trace
+	traceAttrs   []Attribute // of the current trace
+	eventAttrs   []Attribute // of all its events
+	spans        []span      // each event's range in eventAttrs
+	size         int         // bytes kept for the current trace
 	names        interner
 	keys         *keySet
 	orphans      int
 	index        int
 }
 
-// span is a half-open range of Reader.flat.
+// span is a half-open range of indexes.
 type span struct{ from, to int }
 
-// NewXESReader makes a reader over a file that the caller opens and closes.
+// NewXESReader returns a reader for a plain or gzipped file. The caller closes r.
 func NewXESReader(r io.Reader, o Options) *XESReader {
 	o.Limits = o.Limits.withDefaults()
 	return &XESReader{in: r, o: o, names: interner{}, keys: newKeySet(o.Only)}
 }
 
-// Orphans is how many events stood outside any trace so far. They belong to no
-// case that the file names, and are passed over.
+// Orphans returns the number of events so far outside any trace. They are skipped.
 func (r *XESReader) Orphans() int { return r.orphans }
 
-// Keys are the keys of the attributes of events read so far, sorted; of very
-// many, some.
+// Keys returns the sorted keys of the event attributes read so far, or some of them if
+// there are very many.
 func (r *XESReader) Keys() []string { return r.keys.sorted() }
 
-// Has says whether some event so far had the attribute.
+// Has reports whether an event read so far has the attribute.
 func (r *XESReader) Has(key string) bool { return r.keys.has(key) }
 
-// Dates is "": XES has the standard form.
+// Dates returns "": XES uses the standard form.
 func (r *XESReader) Dates() DateOrder { return "" }
 
-// Traces gives the traces in the order of the file. Each one is valid until
-// the next. After an error, which is an [*Error], nothing follows.
+// Traces yields the traces in file order. A trace is valid until the next is yielded. An
+// error, always an [*Error], ends the sequence.
 func (r *XESReader) Traces() iter.Seq2[*Trace, error] {
 	return func(yield func(*Trace, error) bool) {
 		if err := r.start(); err != nil {
@@ -86,7 +85,7 @@ func (r *XESReader) start() error {
 	return nil
 }
 
-// next reads the next trace of the log; false: there is none.
+// next reads the next trace and reports whether there was one.
 func (r *XESReader) next() (bool, error) {
 	for {
 		kind, err := r.s.next()
@@ -96,15 +95,15 @@ func (r *XESReader) next() (bool, error) {
 		switch {
 		case kind == tokenEnd:
 			return false, nil
-		case kind == tokenClose: // </log>: what follows must be empty
+		case kind == tokenClose: // </log>: the scanner checks that nothing follows
 			continue
 		case string(r.s.name) == "trace":
 			return true, r.readTrace()
 		case string(r.s.name) == "event":
 			r.orphans++
 		}
-		// Extensions, globals, classifiers and attributes of the log: globals
-		// are promises, not values, and nothing here depends on the others.
+		// Skip extensions, globals, classifiers and log attributes. Globals are declarations,
+		// not values, and nothing here needs the others.
 		if err := r.skip(); err != nil {
 			return false, err
 		}
@@ -189,8 +188,8 @@ func badTime(text string, err error) *Error {
 	return newError("%q không phải thời điểm", "%q is no instant", text)
 }
 
-// isWanted says whether the attribute of an event whose start tag was just read
-// is kept, and notes its key. What is malformed is wanted: read finds it out.
+// isWanted records the key of the event attribute whose start tag was just read, and
+// reports whether to keep it. Malformed elements are left to readAttribute.
 func (r *XESReader) isWanted() bool {
 	if _, ok := kindOf(r.s.name); !ok {
 		return true
@@ -199,8 +198,8 @@ func (r *XESReader) isWanted() bool {
 	return !ok || r.keys.note(key)
 }
 
-// readAttribute appends the attribute whose start tag was just read, and passes over
-// elements that are none. Inside a list keys may be missing.
+// readAttribute appends the attribute whose start tag was just read, and skips any other
+// element. Keys are optional inside a list.
 func (r *XESReader) readAttribute(to []Attribute, listed bool) ([]Attribute, error) {
 	kind, ok := kindOf(r.s.name)
 	if !ok {
@@ -239,7 +238,7 @@ func (r *XESReader) readAttribute(to []Attribute, listed bool) ([]Attribute, err
 	}
 }
 
-// readValues reads what stands inside <values>.
+// readValues reads the content of <values>.
 func (r *XESReader) readValues(to []Attribute) ([]Attribute, error) {
 	for {
 		token, err := r.s.next()
@@ -252,7 +251,7 @@ func (r *XESReader) readValues(to []Attribute) ([]Attribute, error) {
 	}
 }
 
-// skip passes over the element whose start tag was just read.
+// skip skips the element whose start tag was just read.
 func (r *XESReader) skip() error {
 	for level := 1; level > 0; {
 		kind, err := r.s.next()
@@ -268,7 +267,7 @@ func (r *XESReader) skip() error {
 	return nil
 }
 
-// charge counts what the present trace keeps in memory.
+// charge adds n bytes to the size of the current trace and enforces its limit.
 func (r *XESReader) charge(n int) error {
 	if r.size += n; r.size > r.o.Limits.Trace {
 		return r.s.locate(errTraceTooLong(r.o.Limits.Trace))

@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// Extension says where the keys that begin with a prefix are defined.
+// Extension declares where the keys with a prefix are defined.
 type Extension struct{ Name, Prefix, URI string }
 
 // standardExtensions are the extensions that every log declares.
@@ -18,17 +18,15 @@ var standardExtensions = []Extension{
 	{"Time", "time", "http://www.xes-standard.org/time.xesext"},
 }
 
-// XESWriter writes a log in XES (IEEE 1849), case by case, and keeps nothing
-// of a case that is written. It promises a name to every case, and a name and
-// an instant to every event.
+// XESWriter streams a log in XES (IEEE 1849), case by case. Its globals declare that
+// every case has a name, and every event a name and an instant.
 type XESWriter struct {
 	b       *bufio.Writer
 	scratch []byte
 }
 
-// NewXESWriter begins a log. Keys under other prefixes than those of the
-// standard need the extensions that define them. An error shows at the latest
-// when the log is closed.
+// NewXESWriter starts a log. Keys with non-standard prefixes need extensions that define
+// them. A write error is returned by Close at the latest.
 func NewXESWriter(w io.Writer, more ...Extension) *XESWriter {
 	x := &XESWriter{b: bufio.NewWriterSize(w, 64<<10)}
 	x.raw("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n" +
@@ -36,7 +34,7 @@ func NewXESWriter(w io.Writer, more ...Extension) *XESWriter {
 	for _, e := range slices.Concat(standardExtensions, more) {
 		x.raw("\t<extension name=\"", e.Name, "\" prefix=\"", e.Prefix, "\" uri=\"", e.URI, "\"/>\n")
 	}
-	// The values are those of events that lack them, which no event does.
+	// The values of globals are defaults, which are never needed: see checkComplete.
 	x.raw("\t<global scope=\"trace\">\n\t\t<string key=\"concept:name\" value=\"UNKNOWN\"/>\n\t</global>\n" +
 		"\t<global scope=\"event\">\n\t\t<string key=\"concept:name\" value=\"UNKNOWN\"/>\n" +
 		"\t\t<date key=\"time:timestamp\" value=\"1970-01-01T00:00:00Z\"/>\n\t</global>\n" +
@@ -45,10 +43,9 @@ func NewXESWriter(w io.Writer, more ...Extension) *XESWriter {
 	return x
 }
 
-// Write adds a case: its attributes, then its events in their order. Values
-// stand as they are, but for characters that XML cannot hold, in whose place
-// stands U+FFFD; an attribute without a value is left out. Of an event only
-// Attrs count.
+// Write adds a case: its attributes, then its events in order. Characters that XML
+// cannot hold become U+FFFD, and an attribute without a value is omitted. Only the Attrs
+// of an event are written.
 func (x *XESWriter) Write(t *Trace) error {
 	if err := checkComplete(t); err != nil {
 		return err
@@ -68,13 +65,13 @@ func (x *XESWriter) Write(t *Trace) error {
 	return err
 }
 
-// Close ends the log. The file below stays open.
+// Close ends the log. It does not close the underlying writer.
 func (x *XESWriter) Close() error {
 	x.raw("</log>\n")
 	return x.b.Flush()
 }
 
-// checkComplete checks that a case has what writers promise of every case.
+// checkComplete checks that a case has a name, and its events a name and an instant.
 func checkComplete(t *Trace) error {
 	if t.ID() == "" {
 		return newError("hồ sơ thứ %d không có concept:name", "case %d has no concept:name", t.Index+1)
@@ -89,7 +86,7 @@ func checkComplete(t *Trace) error {
 	return nil
 }
 
-// attribute writes one attribute with what it holds.
+// attribute writes an attribute and its children.
 func (x *XESWriter) attribute(indent string, a *Attribute) {
 	if a.NoValue {
 		return
@@ -120,15 +117,15 @@ func (x *XESWriter) attribute(indent string, a *Attribute) {
 	x.raw("</", kind, ">\n")
 }
 
-// raw writes what is XML already. The buffer remembers an error.
+// raw writes literal XML. The buffer keeps any error until Flush.
 func (x *XESWriter) raw(parts ...string) {
 	for _, p := range parts {
 		_, _ = x.b.WriteString(p)
 	}
 }
 
-// text writes a value between quotes.
+// text writes an escaped attribute value.
 func (x *XESWriter) text(s string) {
 	x.scratch = append(x.scratch[:0], s...)
-	_ = xml.EscapeText(x.b, x.scratch) // the buffer remembers an error
+	_ = xml.EscapeText(x.b, x.scratch) // the buffer keeps the error
 }

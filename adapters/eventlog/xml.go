@@ -10,37 +10,37 @@ import (
 	"unicode/utf8"
 )
 
-// scanner splits XML into tags. It knows what a log needs: elements, their
-// attributes, comments, instructions and text, which no log uses and which is
-// skipped. It never holds more than one tag, and no more than max bytes.
+// scanner splits XML into tags. It supports what logs need: elements and their
+// attributes. Comments, processing instructions and text, which no log uses, are
+// skipped. It holds one tag at a time, of at most max bytes.
 type scanner struct {
 	r        *bufio.Reader
 	max      int // bytes of one token
 	maxDepth int
 
 	line, col       int // of the next byte
-	tagLine, tagCol int // of the present tag
+	tagLine, tagCol int // of the current tag
 
-	raw   []byte // the present tag without < and >, reused
-	name  []byte // local name of the present tag, within raw
+	raw   []byte // the current tag without < and >; reused
+	name  []byte // the current tag's local name, within raw
 	attrs []xmlAttr
-	text  []byte // values with references, decoded
+	text  []byte // backing store of decoded values
 
-	open   []byte // names of open elements, one after the other
+	open   []byte // the names of the open elements, concatenated
 	starts []int  // where each begins in open
 	seen   bool   // an element was seen
-	empty  bool   // the present tag closes itself: its end is still to come
-	begun  bool   // something was read
+	empty  bool   // the current tag is self-closing and its tokenClose is pending
+	begun  bool   // input has been read
 }
 
-// xmlAttr is one attribute of a tag: local name and decoded value. Both are
-// valid until the next tag.
+// xmlAttr is an attribute of a tag with its decoded value. Both slices are valid until
+// the next tag.
 type xmlAttr struct{ name, value []byte }
 
 type tokenKind uint8
 
 const (
-	tokenEnd   tokenKind = iota // the file is over
+	tokenEnd   tokenKind = iota // end of file
 	tokenOpen                   // <name …>, and the first half of <name …/>
 	tokenClose                  // </name>, and the second half of <name …/>
 )
@@ -49,8 +49,7 @@ func newScanner(r io.Reader, max, maxDepth int) *scanner {
 	return &scanner{r: bufio.NewReaderSize(r, 64<<10), max: max, maxDepth: maxDepth, line: 1, col: 1}
 }
 
-// next reads up to the next tag. After tokenOpen, name and attrs are those of
-// the tag.
+// next reads the next tag. After tokenOpen, name and attrs describe it.
 func (s *scanner) next() (tokenKind, error) {
 	if s.empty {
 		s.empty = false
@@ -89,7 +88,7 @@ func (s *scanner) pop() {
 	s.starts = s.starts[:last]
 }
 
-// locate gives an error the position of the present tag, unless it has one.
+// locate gives an *Error the position of the current tag, unless it has one.
 func (s *scanner) locate(err error) error {
 	if err == nil {
 		return nil
@@ -112,7 +111,7 @@ func (s *scanner) finish() error {
 	return nil
 }
 
-// skipText passes over what stands between tags.
+// skipText skips the text before the next tag. over is true at the end of the file.
 func (s *scanner) skipText() (over bool, err error) {
 	s.tagLine, s.tagCol = s.line, s.col
 	size := 0
@@ -129,7 +128,8 @@ func (s *scanner) skipText() (over bool, err error) {
 		body := bytes.TrimSuffix(chunk, []byte("<"))
 		if len(s.starts) == 0 && len(bytes.Trim(body, " \t\r\n")) > 0 {
 			s.tagLine, s.tagCol = s.line, s.col
-			return false, s.locate(newError("đây không phải XML: có chữ ngoài phần tử gốc", "this is not XML: there is text outside the root element"))
+			return false, s.locate(newError("đây không phải XML: có chữ ngoài phần tử gốc",
+				"this is not XML: there is text outside the root element"))
 		}
 		if size > s.max {
 			return false, s.tooLong()
@@ -146,8 +146,8 @@ func (s *scanner) skipText() (over bool, err error) {
 	}
 }
 
-// checkStart looks at the first bytes of a file: it drops a byte order mark, and
-// names the commonest files that are not XML.
+// checkStart strips a byte order mark from the first chunk and recognises the commonest
+// files that are not XML.
 func (s *scanner) checkStart(chunk []byte, err error) ([]byte, error) {
 	chunk = bytes.TrimPrefix(chunk, []byte(byteOrderMark))
 	s.tagLine, s.tagCol = 1, 1
@@ -157,8 +157,8 @@ func (s *scanner) checkStart(chunk []byte, err error) ([]byte, error) {
 	return chunk, err
 }
 
-// readTag reads up to the > that ends the tag, comment or instruction whose <
-// was just read.
+// readTag reads up to the > that ends the tag, comment or instruction whose < was just
+// read.
 func (s *scanner) readTag() error {
 	s.tagLine, s.tagCol = s.line, s.col-1
 	s.raw = s.raw[:0]
@@ -207,7 +207,8 @@ func (s *scanner) readTag() error {
 	return nil
 }
 
-// isSpecialComplete says whether raw, which begins with ! or ?, is complete.
+// isSpecialComplete reports whether raw, which begins with ! or ?, is a complete
+// comment, CDATA section or instruction. Declarations are an error.
 func isSpecialComplete(raw []byte) (done bool, err error) {
 	ends := func(head, tail string) bool {
 		return len(raw) >= len(head)+len(tail) && bytes.HasSuffix(raw, []byte(tail))
@@ -229,7 +230,8 @@ func (s *scanner) tooLong() error {
 	return s.locate(newError("một thẻ hay đoạn chữ dài quá %d byte", "a tag or text is longer than %d bytes", s.max))
 }
 
-// readError places an error of the reader below.
+// readError converts an error of the underlying reader and gives it the current
+// position.
 func (s *scanner) readError(err error) error {
 	if _, ok := errors.AsType[*Error](err); !ok {
 		err = errRead(err)
@@ -248,7 +250,7 @@ func (s *scanner) advance(chunk []byte) {
 	s.col += len(chunk)
 }
 
-// parseStartTag reads name and attributes of the tag in raw.
+// parseStartTag parses the name and attributes of the tag in raw.
 func (s *scanner) parseStartTag() error {
 	raw := s.raw
 	s.empty = raw[len(raw)-1] == '/'
@@ -322,7 +324,7 @@ func (s *scanner) parseAttributes(rest []byte) error {
 	}
 }
 
-// attr gives the value of the XML attribute with this local name.
+// attr returns the value of the XML attribute with a local name.
 func (s *scanner) attr(name string) ([]byte, bool) {
 	for _, a := range s.attrs {
 		if string(localName(a.name)) == name && !bytes.HasPrefix(a.name, []byte("xmlns:")) {
@@ -332,9 +334,9 @@ func (s *scanner) attr(name string) ([]byte, bool) {
 	return nil, false
 }
 
-// decodeValue decodes references, and refuses characters that XML does not know. Tabs
-// and line ends that stand in it as they are become blanks, as XML 1.0 section
-// 3.3.3 has it. Without anything to change it returns raw itself.
+// decodeValue decodes references and rejects characters that XML forbids. Literal tabs
+// and line ends become spaces (XML 1.0 section 3.3.3). If nothing changes, it returns
+// raw itself.
 func (s *scanner) decodeValue(raw []byte) ([]byte, error) {
 	plain := true
 	for _, c := range raw {
@@ -378,7 +380,8 @@ func (s *scanner) decodeValue(raw []byte) ([]byte, error) {
 	return s.text[from:len(s.text):len(s.text)], nil
 }
 
-// decodeReference decodes &lt; or &#10; at the start of raw and says how long it is.
+// decodeReference decodes a reference such as &lt; or &#10; at the start of raw and
+// returns its length.
 func decodeReference(raw []byte) (rune, int, error) {
 	end := bytes.IndexByte(raw[:min(len(raw), 16)], ';')
 	if end < 0 {
@@ -410,12 +413,12 @@ func decodeReference(raw []byte) (rune, int, error) {
 	return 0, 0, newError("thực thể &%s; không được chấp nhận", "the entity &%s; is refused", name)
 }
 
-// isXMLChar says whether XML 1.0 knows the character.
+// isXMLChar reports whether XML 1.0 allows the character.
 func isXMLChar(r rune) bool {
 	return r == '\t' || r == '\n' || r == '\r' || r >= 0x20 && r <= 0xD7FF || r >= 0xE000 && r <= 0xFFFD || r >= 0x10000 && r <= utf8.MaxRune
 }
 
-// parseDeclaration reads <?xml …?>, for the encoding; other instructions pass.
+// parseDeclaration checks the encoding in <?xml …?> and ignores other instructions.
 func (s *scanner) parseDeclaration() error {
 	name, rest := cutName(s.raw[1:])
 	if string(name) != "xml" {
@@ -426,15 +429,15 @@ func (s *scanner) parseDeclaration() error {
 	}
 	for _, a := range s.attrs {
 		if string(a.name) == "encoding" && !bytes.EqualFold(a.value, []byte("utf-8")) && !bytes.EqualFold(a.value, []byte("us-ascii")) {
-			return newError("bảng mã %q không được hỗ trợ: chuyển sang UTF-8", "the encoding %q is not read: convert the file to UTF-8", clip(a.value))
+			return newError("bảng mã %q không được hỗ trợ: chuyển sang UTF-8",
+				"the encoding %q is not read: convert the file to UTF-8", clip(a.value))
 		}
 	}
 	return nil
 }
 
-// cutName splits a tag behind the name it begins with. It is a plain loop, as
-// is trimLeft: these run for every tag, and package bytes builds a set of the
-// characters each time.
+// cutName splits a tag after its leading name. Like trimLeft it is a plain loop, because
+// it runs for every tag and package bytes would build a character set on each call.
 func cutName(raw []byte) (name, rest []byte) {
 	for i, c := range raw {
 		switch c {
@@ -445,7 +448,7 @@ func cutName(raw []byte) (name, rest []byte) {
 	return raw, nil
 }
 
-// trimLeft drops blanks from the front.
+// trimLeft removes leading white space.
 func trimLeft(b []byte) []byte {
 	for len(b) > 0 && (b[0] == ' ' || b[0] == '\t' || b[0] == '\r' || b[0] == '\n') {
 		b = b[1:]
@@ -467,14 +470,14 @@ func validName(name []byte) bool {
 	return true
 }
 
-// localName is the name without its namespace prefix.
+// localName strips the namespace prefix.
 func localName(name []byte) []byte { return name[bytes.IndexByte(name, ':')+1:] }
 
-// clip shortens what a message quotes.
+// clip shortens input that is quoted in a message.
 func clip(b []byte) []byte { return b[:min(len(b), 60)] }
 
-// Tokenise reads an XES file, decompressing it if need be, and does nothing
-// with it but count its elements: what no reader of the file can fall below.
+// Tokenise decompresses and scans an XES file and only counts its elements. Benchmarks
+// use it as the lower bound for the cost of reading.
 func Tokenise(r io.Reader, l Limits) (elements int, err error) {
 	l = l.withDefaults()
 	in, err := decompress(r, l)

@@ -10,12 +10,12 @@ import (
 	"github.com/motcua/motcua/engine/history"
 )
 
-// A finding is a question, and people have to say which. Its place in a list will not do:
-// what is refuted goes, and what is new may stand before it. So it is called by its
-// indicator and an entry that proves it, as in "idle:7". What goes on cites the same
-// entries and more, and keeps the name.
+// People need to refer to a finding when they answer it. Its position in a list is not
+// stable, because refuted findings disappear and new ones may sort before it. An id
+// therefore consists of the indicator and entries that prove it, as in "idle:7". An
+// ongoing finding cites the same entries and more, so it keeps its id.
 
-// ID is how people call the i-th of the findings of a case.
+// ID returns the shortest id of found[i], where found are all findings of one case.
 func ID(found []Finding, i int) string {
 	f := &found[i]
 	for n := 1; n < len(f.Cites); n++ {
@@ -34,7 +34,7 @@ func formatID(indicator string, cites []int64) string {
 	return indicator + ":" + strings.Join(seqs, ",")
 }
 
-// IndexByID is the place of the finding that has, or once had, an id; -1 if there is none.
+// IndexByID returns the index of the finding that has or once had an id, or -1.
 func IndexByID(found []Finding, id string) int {
 	indicator, list, _ := strings.Cut(id, ":")
 	var cites []int64
@@ -48,21 +48,21 @@ func IndexByID(found []Finding, id string) int {
 	return indexByCites(found, indicator, cites)
 }
 
-// indexByCites is the place of the finding that an indicator has proven by these entries, or of
-// the one that goes on from it and cites more; -1 if it was refuted.
+// indexByCites returns the index of the indicator's finding that cites these entries and
+// the fewest others, or -1 if that finding was refuted.
 func indexByCites(found []Finding, indicator string, cites []int64) int {
 	best := -1
 	for i := range found {
 		f := &found[i]
-		goesOn := f.Indicator == indicator && !slices.ContainsFunc(cites, func(seq int64) bool { return !slices.Contains(f.Cites, seq) })
-		if goesOn && (best < 0 || len(f.Cites) < len(found[best].Cites)) {
+		continues := f.Indicator == indicator && !slices.ContainsFunc(cites, func(seq int64) bool { return !slices.Contains(f.Cites, seq) })
+		if continues && (best < 0 || len(f.Cites) < len(found[best].Cites)) {
 			best = i
 		}
 	}
 	return best
 }
 
-// AnswerEntries are all answers that were given in a case.
+// AnswerEntries returns all answers to findings that were given in a case.
 func AnswerEntries(h *history.History) (answers []*casefile.Entry) {
 	for i := range h.Entries {
 		if h.Entries[i].Kind == casefile.Answered {
@@ -72,20 +72,21 @@ func AnswerEntries(h *history.History) (answers []*casefile.Entry) {
 	return answers
 }
 
-// Unanswered are the places of the findings that nobody has answered. Praise needs none.
-func Unanswered(r interface{ FrameworkVersion(string) *Framework }, found []Finding, said []*casefile.Entry) (places []int) {
+// Unanswered returns the indexes of the findings that nobody has answered. Praise needs
+// no answer.
+func Unanswered(r interface{ FrameworkVersion(string) *Framework }, found []Finding, given []*casefile.Entry) (indexes []int) {
 	for i := range found {
 		x := r.FrameworkVersion(found[i].Framework).Indicator(found[i].Indicator)
-		if x.Severity != indicator.Praise && len(AnswersTo(found, i, said)) == 0 {
-			places = append(places, i)
+		if x.Severity != indicator.Praise && len(AnswersTo(found, i, given)) == 0 {
+			indexes = append(indexes, i)
 		}
 	}
-	return places
+	return indexes
 }
 
-// AnswersTo are those, among all that were given in a case, to its i-th finding.
-func AnswersTo(found []Finding, i int, said []*casefile.Entry) (answers []*casefile.Entry) {
-	for _, e := range said {
+// AnswersTo selects the answers to found[i] from all answers given in the case.
+func AnswersTo(found []Finding, i int, given []*casefile.Entry) (answers []*casefile.Entry) {
+	for _, e := range given {
 		at := indexByCites(found, e.Question.Indicator, e.Question.Cites)
 		if at == i || at >= 0 && found[at].Indicator == found[i].Indicator && slices.Equal(found[at].Cites, found[i].Cites) {
 			answers = append(answers, e)
@@ -94,8 +95,8 @@ func AnswersTo(found []Finding, i int, said []*casefile.Entry) (answers []*casef
 	return answers
 }
 
-// Answerable are those who are to say what happened: who had a part in it against whom
-// something speaks, else everybody concerned. Nobody has to explain praise.
+// Answerable returns the parties who should explain the finding: those it speaks against
+// or, if there are none, all parties.
 func (f *Finding) Answerable() []Party {
 	answerable := slices.DeleteFunc(slices.Clone(f.Parties), func(p Party) bool { return p.Part == Received || p.Part == Routed })
 	if len(answerable) == 0 {

@@ -10,12 +10,12 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Decree 61/2018 art. 19.9: an office that will be late says so at least a day
-// before, in writing, with the reason and a new date; once. None is owed for a
-// limit so short that no whole day lay between its begin and its end.
+// Under Decree 61/2018 art. 19.9, an office that will be late must apologise in writing
+// at least a day before, with the reason and a new date, and may do so only once. No
+// apology is owed for a limit so short that no whole day lies between its start and end.
 
-// apologyDeadline is the close of the last day on which an apology for a clock that is
-// due at an instant would be in time; zero when none is owed.
+// apologyDeadline returns the close of the last day on which an apology for a clock with
+// that due is in time. It is zero if no apology is owed.
 func apologyDeadline(cal *calendar.Calendar, t *casefile.Timer, due time.Time) time.Time {
 	if due.IsZero() {
 		return due
@@ -27,8 +27,8 @@ func apologyDeadline(cal *calendar.Calendar, t *casefile.Timer, due time.Time) t
 	return last
 }
 
-// lateApology: the apology came, but too late. Who had the case when it was due
-// answers.
+// lateApology finds an apology that came too late. The unit that held the case at the
+// apology's deadline is answerable.
 type lateApology struct{}
 
 func (lateApology) find(s *search) {
@@ -41,8 +41,7 @@ func (lateApology) find(s *search) {
 	})
 }
 
-// secondApology: a date was promised, and then another one for the same run of
-// the clock.
+// secondApology finds a second promised date within one run of a clock.
 type secondApology struct{}
 
 func (secondApology) find(s *search) {
@@ -54,8 +53,8 @@ func (secondApology) find(s *search) {
 	})
 }
 
-// eachPromise looks at each date that was promised, with the last apology before it,
-// and reports at most one finding for an entry.
+// eachPromise calls look for each promised date, with the last apology before it, and
+// reports at most one finding for an entry.
 func (s *search) eachPromise(look func(e *history.Entry, u *casefile.TimerChange, last *history.Entry) (f Finding, found bool)) {
 	for i := range s.Entries {
 		e := &s.Entries[i]
@@ -73,7 +72,7 @@ func (s *search) eachPromise(look func(e *history.Entry, u *casefile.TimerChange
 	}
 }
 
-// lastApology is the last one before an entry, or nil.
+// lastApology returns the last apology before an entry, or nil.
 func (s *search) lastApology(before *history.Entry) *history.Entry {
 	for i := before.Seq - 2; i >= 0; i-- {
 		if e := &s.Entries[i]; slices.Contains(e.Issued, procedure.Apology) {
@@ -83,13 +82,13 @@ func (s *search) lastApology(before *history.Entry) *history.Entry {
 	return nil
 }
 
-// hasApologised reports whether the last apology was given in a clock's present run.
+// hasApologised reports whether the last apology was given in a clock's current run.
 func hasApologised(last *history.Entry, t *casefile.Timer) bool {
 	return last != nil && !last.EffectiveAt().Before(t.Started)
 }
 
-// missingApology: a clock ran out in silence, where the procedure offered an
-// apology to the holder.
+// missingApology finds a clock that ran out without an apology although the procedure
+// let the holder issue one.
 type missingApology struct{}
 
 func (missingApology) find(s *search) {
@@ -106,7 +105,7 @@ func (missingApology) find(s *search) {
 	}
 }
 
-// offers reports whether a person can issue a slip in a state.
+// offers reports whether a person can issue the document in a state.
 func offers(state *procedure.State, slip procedure.IssuedDocument) bool {
 	return slices.ContainsFunc(state.Moves, func(m *procedure.Move) bool {
 		return !m.Automatic() && (slices.Contains(m.Issues, slip) ||

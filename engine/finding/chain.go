@@ -6,10 +6,10 @@ import (
 	"github.com/motcua/motcua/engine/history"
 )
 
-// chain is who had a case at a level, one after the other.
+// chain is the sequence of a case's holders at one level.
 type chain []history.Hold
 
-// unitsBefore are those that had the case before an entry.
+// unitsBefore returns the units that held the case before an entry.
 func (s *search) unitsBefore(before int64) chain {
 	h := chain(s.Holds[history.Units])
 	for len(h) > 0 && h[len(h)-1].Seq >= before {
@@ -18,9 +18,9 @@ func (s *search) unitsBefore(before int64) chain {
 	return h
 }
 
-// eachHandover looks at each handover at a level: the line that look is given ends
-// with who got the case by it. What goes on is one finding. If so wished, and
-// nothing was found, it looks once more with all that the procedure designs in.
+// eachHandover calls look for each handover at a level, with the chain up to the
+// receiver, and reports what it finds as an ongoing finding. If the search includes
+// designed rounds and look finds nothing, it is called again with all set.
 func (s *search) eachHandover(l history.Level, look func(h chain, all bool) (f Finding, found bool)) {
 	h := chain(s.Holds[l])
 	for end := 1; end < len(h); end++ {
@@ -35,19 +35,19 @@ func (s *search) eachHandover(l history.Level, look func(h chain, all bool) (f F
 	}
 }
 
-// entryOf is the entry that began a hold.
+// entryOf returns the entry that began a hold.
 func (s *search) entryOf(h *history.Hold) *history.Entry { return &s.Entries[h.Seq-1] }
 
-// isIdle reports whether nothing new came to the case while the i-th, who is not
-// the last, had it.
+// isIdle reports whether the case made no progress during hold i, which must not be the
+// last.
 func (h chain) isIdle(i int) bool { return h[i+1].ProgressSeq <= h[i].Seq }
 
-// has reports whether somebody stands in the line.
-func (h chain) has(who string) bool {
-	return slices.ContainsFunc(h, func(x history.Hold) bool { return x.Holder == who })
+// has reports whether a holder occurs in the chain.
+func (h chain) has(holder string) bool {
+	return slices.ContainsFunc(h, func(x history.Hold) bool { return x.Holder == holder })
 }
 
-// cites are the entries that handed the case to the i-th and all after.
+// cites returns the entries that handed the case to holder i and to all later ones.
 func (h chain) cites(i int) []int64 {
 	var seqs []int64
 	for _, x := range h[i:] {
@@ -56,8 +56,7 @@ func (h chain) cites(i int) []int64 {
 	return seqs
 }
 
-// passedOn is the finding that everybody from the i-th on passed the case on to
-// the next.
+// passedOn builds the finding that every holder from i on passed the case to the next.
 func (h chain) passedOn(i int) Finding {
 	end := len(h) - 1
 	f := Finding{Count: end - i, Cites: h.cites(i + 1), From: h[i].At}
@@ -70,7 +69,7 @@ func (h chain) passedOn(i int) Finding {
 	return f
 }
 
-// party names a holder of a level.
+// party returns the holder of h, a hold at level l, as a party.
 func party(l history.Level, part Part, h *history.Hold) Party {
 	if l == history.Officers {
 		return Party{Part: part, Unit: h.Unit, Officer: h.Holder}

@@ -10,10 +10,10 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// hotPotato: several units in a row, none of them twice, had the case only for a
-// moment of working time each, did nothing with it and passed it on. A registry
-// passes on by design, and is no part of the row; nor is who did real work, were
-// it quick.
+// hotPotato finds several different units in a row that each held the case for only a
+// moment of working time, did nothing and passed it on. A registry, which passes cases
+// on by design, is not part of the run, nor is a unit that did real work, however
+// quickly.
 //
 // It cannot know what was said on the telephone.
 type hotPotato struct {
@@ -32,23 +32,23 @@ func (d hotPotato) find(s *search) {
 	})
 }
 
-// runLength counts the different units that got rid of the case at once, one after the
-// other, until the last holder got it.
+// runLength counts the different units, directly before the last holder, that passed the
+// case on at once.
 func (d hotPotato) runLength(s *search, h chain) int {
 	end := len(h) - 1
 	i := end
-	for i > 0 && h[i].Route.IsDeflection() && h.isIdle(i-1) && !h[i:end].has(h[i-1].Holder) && isWithin(s.entryOf(&h[i]).DayCalendar, d.within, h[i-1].At, h[i].At) {
+	for i > 0 && h[i].Route.IsDeflection() && h.isIdle(i-1) && !h[i:end].has(h[i-1].Holder) &&
+		isWithin(s.entryOf(&h[i]).DayCalendar, d.within, h[i-1].At, h[i].At) {
 		i--
 	}
 	return end - i
 }
 
-// rework: a case is sent back into the same state again and again, by whomever
-// and for whatever reason (a loop of the process, in the literature on rework).
-// One correction is silent. When another unit returned it every time, that is a
-// ping-pong and not said twice.
+// rework finds a case that is repeatedly sent back into the same state, by anybody and
+// for any reason (a rework loop in process mining). A single correction is not reported.
+// If one other unit returned the case every time, pingPong reports it instead.
 //
-// It cannot know whether the work was bad, or what was asked for unclear.
+// It cannot know whether the work was bad or the request unclear.
 type rework struct{ times int }
 
 func (d rework) find(s *search) {
@@ -72,8 +72,8 @@ func (d rework) find(s *search) {
 	}
 }
 
-// loopRefused: the loop policy of the procedure refused one more return between
-// two units. The entry names both and the returns that it counts.
+// loopRefused finds a return that the procedure's loop policy refused. The entry names
+// the two units and the earlier returns.
 type loopRefused struct{}
 
 func (loopRefused) find(s *search) {
@@ -93,12 +93,12 @@ func (loopRefused) find(s *search) {
 	}
 }
 
-// loopBroken is praise: a case had been passed on or back some times with nothing
-// new, until somebody took it who had not passed it on, and did something, or
-// decided; and it came to a decision.
+// loopBroken is praise. The case was passed on or back several times without progress,
+// until a unit that had not passed it on took it and worked on it or decided it, and the
+// case ended with a decision.
 //
-// Withdrawn, lapsed and cancelled cases were decided by nobody, nor is silence a
-// decision.
+// A withdrawn, lapsed or cancelled case was decided by nobody, and silence is not a
+// decision either.
 type loopBroken struct{ returns int }
 
 func (d loopBroken) find(s *search) {
@@ -106,13 +106,13 @@ func (d loopBroken) find(s *search) {
 	if e == nil || e.Outcome != procedure.Done && e.Outcome != procedure.Refused || !e.ByOfficer() {
 		return
 	}
-	// While nothing new comes, all holds bear the same news.
+	// Holds with no progress between them have the same ProgressSeq.
 	h, from, to := s.Holds[history.Units], 0, -1
 	for first, i := 0, 0; i < len(h); i++ {
 		if i+1 < len(h) && h[i+1].ProgressSeq == h[i].ProgressSeq {
 			continue
 		}
-		if n, threw := countDeflections(h, first, i); n >= d.returns && !threw {
+		if n, byLast := countDeflections(h, first, i); n >= d.returns && !byLast {
 			from, to = first, i
 		}
 		first = i + 1
@@ -130,27 +130,26 @@ func (d loopBroken) find(s *search) {
 	s.report(e, f)
 }
 
-// countDeflections counts how often a case was passed on or back to the holders from the
-// first to the last, and tells whether the last had done so, too.
-func countDeflections(h chain, first, last int) (n int, threw bool) {
+// countDeflections counts the holds from first to last that began with a deflection, and
+// reports whether the last holder made one of these deflections.
+func countDeflections(h chain, first, last int) (n int, byLast bool) {
 	for i := first; i <= last; i++ {
 		if h[i].Route.IsDeflection() {
 			n++
-			threw = threw || i > 0 && h[i-1].Holder == h[last].Holder
+			byLast = byLast || i > 0 && h[i-1].Holder == h[last].Holder
 		}
 	}
-	return n, threw
+	return n, byLast
 }
 
-// repeatedConsultation: a unit that has answered is asked again by the same
-// child case, and nothing has come to the case since but the question. Each time
-// is told. Units that are asked side by side are asked once each. A case that was
-// sent back in between has to go the same way again; and what the procedure
-// bounds by at_most, it foresees.
+// repeatedConsultation finds a unit that has answered and is consulted again through the
+// same child case, although nothing new has come to the case since. Each repetition is
+// reported. Units consulted in parallel count once each. It ignores a case that was sent
+// back in between, which has to take the same path again, and repetitions that the
+// procedure foresees with at_most.
 //
-// It cannot know whether the new letter asks the same question, whether the unit
-// had anything to say in the matter, or whom it asked in its turn: that stands
-// in other journals.
+// It cannot know whether the question is the same, whether the unit had a say in the
+// matter, or whom that unit consulted in turn: those are in other journals.
 type repeatedConsultation struct{}
 
 func (repeatedConsultation) find(s *search) {
@@ -161,7 +160,8 @@ func (repeatedConsultation) find(s *search) {
 			f := Finding{Count: 1, Parties: []Party{holder(Held, e), {Part: Received, Unit: o.Unit}}}
 			var last int64
 			for _, c := range s.Case.Children {
-				if c.Open() || c.EndedSeq > e.Seq || c.Name != o.Name || c.Unit != o.Unit || c.District != o.District || c.Outcome == procedure.Cancelled {
+				if c.Open() || c.EndedSeq > e.Seq || c.Name != o.Name || c.Unit != o.Unit ||
+					c.District != o.District || c.Outcome == procedure.Cancelled {
 					continue
 				}
 				if c.EndedSeq > last {
@@ -178,16 +178,16 @@ func (repeatedConsultation) find(s *search) {
 	}
 }
 
-// pushUp: a unit forwards a case to a higher level and has done nothing with it;
-// or it asks a higher unit again that gave the case back, with nothing new
-// since. Levels are the framework's, the lowest first.
+// pushUp finds a unit that forwards a case to a higher level without having worked on
+// it, or that goes back to a higher unit that returned the case, with no progress since.
+// The framework lists the levels, the lowest first.
 //
-// Who adds a written position before the case goes up has done something: a
-// declared disagreement is no push. Nor is what the procedure sends up, the
-// first time, or after a correction.
+// Adding a written position before the case goes up is work, so a declared disagreement
+// does not count. Neither does a move upwards that the procedure prescribes, the first
+// time or after a correction.
 //
-// It cannot know whether the matter was the unit's own to decide, nor what was
-// asked beside the case.
+// It cannot know whether the matter was the unit's own to decide, nor what was asked
+// outside the case.
 type pushUp struct{ times int }
 
 func (d pushUp) find(s *search) {
@@ -196,7 +196,7 @@ func (d pushUp) find(s *search) {
 		if s.rise(h, end) <= 0 {
 			return f, false
 		}
-		asked := []int{end} // the same unit, backwards
+		asked := []int{end} // holds of the same higher unit, the latest first
 		for i := end - 2; i > 0; i-- {
 			if h[i].Holder != h[end].Holder || s.rise(h, i) <= 0 {
 				continue
@@ -221,8 +221,8 @@ func (d pushUp) find(s *search) {
 	})
 }
 
-// rise is how many levels the i-th holder stands above who had the case before;
-// 0 also when the framework does not know their levels.
+// rise returns how many levels holder i is above the previous holder. It is 0 if the
+// framework does not list both levels.
 func (s *search) rise(h chain, i int) int {
 	levels := s.framework.data.Levels
 	from, to := slices.Index(levels, h[i-1].UnitLevel), slices.Index(levels, h[i].UnitLevel)
@@ -232,9 +232,9 @@ func (s *search) rise(h chain, i int) int {
 	return to - from
 }
 
-// pushAcross: a unit forwards a case sideways, to another of its level, and has
-// done nothing with it; and who gets it does nothing either and passes it on, or
-// back. One lawful transfer to the right place ends there and is silent.
+// pushAcross finds a unit that forwards a case to another unit of its level without
+// having worked on it, where the receiver also does nothing and passes it on or back. A
+// single lawful transfer to the right place is not reported.
 //
 // It cannot know which of them was the right place.
 type pushAcross struct{ passes int }
@@ -256,14 +256,13 @@ func (d pushAcross) find(s *search) {
 	})
 }
 
-// passThrough: a unit clicks a case on to the next by a move of progress, a
-// moment after it came, and has left no trace of work: no paper, no fact, no
-// slip. It is looked for where the procedure expects work: the step is allowed
-// at least `of`. A registry has minutes or hours for its step; whoever signs
-// after somebody else's work may do so at once (four eyes); and what came back
-// may have lacked a comma.
+// passThrough finds a unit that moves a case forward a moment after receiving it and
+// leaves no trace of work: no paper, fact or issued document. It looks only at steps
+// where the procedure expects work, those that allow at least the limit "of". That
+// exempts a registry, whose step has minutes or hours. It also exempts a reviewer, who
+// may sign at once, and a case that came back, which may have lacked only a comma.
 //
-// It cannot know what was read, or done before on paper.
+// It cannot know what was read, or done beforehand on paper.
 type passThrough struct{ within, of calendar.Limit }
 
 func (d passThrough) find(s *search) {
@@ -274,7 +273,8 @@ func (d passThrough) find(s *search) {
 			last.Worked || last.Seq == 1 || last.Route != history.Designed || len(e.Documents)+len(e.Data)+len(e.Issued) > 0 {
 			continue
 		}
-		if isWithin(e.DayCalendar, d.within, last.At, e.EffectiveAt()) && !isWithin(e.DayCalendar, d.of, last.At, c.Visit.Due) && !history.IsReview(s.Machine.State(c.State)) {
+		if isWithin(e.DayCalendar, d.within, last.At, e.EffectiveAt()) &&
+			!isWithin(e.DayCalendar, d.of, last.At, c.Visit.Due) && !history.IsReview(s.Machine.State(c.State)) {
 			s.report(e, Finding{
 				Cites: []int64{last.Seq}, From: last.At,
 				Parties: []Party{holder(Held, e), {Part: Received, Unit: h[end].Holder}},
@@ -283,11 +283,11 @@ func (d passThrough) find(s *search) {
 	}
 }
 
-// returnToSender: a unit gives a case back to whom it came from so soon that
-// nobody can have read it, and not for the first time (a bounce, with a limit on
-// its dwell). One lawful "not ours" is silent, and so is a correction.
+// returnToSender finds a unit that repeatedly gives a case back to its sender so soon
+// that nobody can have read it (a bounce with a short dwell time). A single lawful "not
+// ours" is not reported, nor is a correction.
 //
-// It cannot know whether the paper that was missing was missing at first sight.
+// It cannot know whether the missing paper was obvious at first sight.
 type returnToSender struct {
 	within calendar.Limit
 	times  int
@@ -303,9 +303,9 @@ func (d returnToSender) find(s *search) {
 	})
 }
 
-// repeatedReturn: one unit sends the case back again and again instead of
-// deciding, however far back it goes each time. It speaks of the time since the
-// first of these returns. It cannot know whose the mistakes were.
+// repeatedReturn finds a unit that keeps sending the case back, however far, instead of
+// deciding it. The finding covers the time since the first of these returns. It cannot
+// know whose the mistakes were.
 type repeatedReturn struct{ returns int }
 
 func (d repeatedReturn) find(s *search) {
@@ -314,8 +314,9 @@ func (d repeatedReturn) find(s *search) {
 	})
 }
 
-// findReturns finds units that gave the case back at least so often. Which handovers
-// count, and since when one speaks, says counts of the last one of a line.
+// findReturns reports units that gave the case back at least so many times. counts
+// decides whether the last handover of a chain is such a return, and when its period
+// begins.
 func (s *search) findReturns(least int, counts func(h chain) (from time.Time, counts bool)) {
 	h, before := chain(s.Holds[history.Units]), map[string]Finding{}
 	for end := 1; end < len(h); end++ {

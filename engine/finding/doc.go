@@ -1,29 +1,31 @@
-// Package finding says what nobody would report: a case thrown back and forth
-// between offices, one that lies still, a clock stopped just before it ran out; and
-// what deserves praise.
+// Package finding detects what nobody would report: a case thrown back and forth between
+// offices, a case that lies still, a clock stopped just before it ran out. It also
+// detects work that deserves praise.
 //
-// A [Finding] is a statement about one case, with the entries that prove it, who
-// is concerned, and the working time lost. A [Framework] is data: the indicators
-// that an authority measures by, each with a detector of this package, its
-// parameters, and the official manifestation it stands for.
-//
-// A detector is a function of one case's history and remembers nothing. So whoever
-// asks as of an instant gets the same (law 5), and what a later entry or a corrected
-// calendar refutes is no longer said: a day that is closed afterwards acquits, and
-// never accuses.
+// A [Finding] is a statement about one case, with the entries that prove it, the parties
+// concerned and the working time lost. A [Framework] is data: the indicators that an
+// authority measures by, each with a detector of this package, its parameters and the
+// official manifestation it stands for.
 //
 //	found, err := finding.Of(register, machine, entries, now)
 //
-// The holder is answerable, never who clicked (law 4). What a procedure designs
-// in is no finding: only moves marked sends_back and forwards are circulation,
-// and a round that brings something new to the case is work. [Find] shows what was
-// left out so. A finding accuses nobody: it is a question, which those concerned can
-// answer. [Answers] are no evidence, and change nothing that is found.
+// A case detector is a stateless function of one history. Every caller therefore gets
+// the same findings as of an instant (law 5), and a finding disappears when a later
+// entry or a corrected calendar refutes it: a day that is declared closed afterwards can
+// acquit but never accuse. The same detectors read our journals and, through
+// [ForeignSystem], the logs and lists of other systems.
 //
-// What needs more than one case stands beside: package office finds habits,
-// package measure counts, and package survey gives both, and findings, for the log
-// of a district. A Framework has the indicators of all.
+// The holder is answerable, never the person who clicked (law 4). Rounds that the
+// procedure designs in are not findings: only forwards and moves marked sends_back count
+// as circulation, and a round that brings progress is work. [Find] can show the rounds
+// left out for that reason. A finding accuses nobody. It is a question that the parties
+// can answer, and answers are not evidence: they never change what is found.
 //
-// Not for: what a procedure forbids (casefile refuses it), and the figures of
-// foreign logs, whose handovers package circulation counts.
+// # Many cases
+//
+// A [Survey] reads a district's log once and collects, for a period, the findings of all
+// cases, the habits of offices ([OfficeFinding]) and the counts of package measure.
+// [Traffic], [Walk] and [Network] analyse the handover of work between units.
+//
+// The package does not enforce a procedure: casefile refuses what it forbids.
 package finding

@@ -11,28 +11,27 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// placeholders are what a sentence may have filled in, by its name in braces: who
-// had which part, how often, how long, until when.
+// placeholders are the names that an indicator's message may use in braces.
 var placeholders = []string{"holder", "sender", "returner", "receiver", "hub", "breaker", "units", "count", "lost", "from", "to", "timer"}
 
 var (
 	placeholderPattern = regexp.MustCompile(`\{[^{}]*\}`)
-	// optionalPattern is a part of a sentence that is left out when a place in it would
-	// stay empty: "[, through {hub}]".
+	// optionalPattern matches a part of a message that is dropped if a placeholder in it is
+	// empty: "[, through {hub}]".
 	optionalPattern = regexp.MustCompile(`\[[^\[\]]*\]`)
 )
 
-// Names are the words that a sentence needs from elsewhere.
+// Names supplies the display names and local times that a message needs.
 type Names interface {
-	// Party names a unit or an officer, Timer a clock, in both languages.
+	// Party returns the name of a unit or an officer, Timer the name of a clock.
 	Party(Party) i18n.Text
 	Timer(name string) i18n.Text
-	// Local is an instant as the district's wall clock shows it.
+	// Local converts an instant to the district's local time.
 	Local(time.Time) time.Time
 }
 
-// Explain says the finding in one sentence, in both languages. x is its
-// indicator, as its framework has it.
+// Explain describes the finding in one sentence in both languages, by filling in the
+// message of x, its indicator.
 func (f *Finding) Explain(x *indicator.Indicator, names Names) i18n.Text {
 	fill := func(text string, in i18n.Lang) string {
 		at := func(p string) string { return f.placeholderText(strings.Trim(p, "{}"), names).In(in) }
@@ -47,7 +46,8 @@ func (f *Finding) Explain(x *indicator.Indicator, names Names) i18n.Text {
 	return i18n.Text{VI: fill(x.Message.VI, i18n.VI), EN: fill(x.Message.EN, i18n.EN)}
 }
 
-// partByPlaceholder are the places of parties.
+// partByPlaceholder maps the placeholders that name parties to their part. "units" is
+// absent and so names all parties.
 var partByPlaceholder = map[string]Part{"holder": Held, "sender": Sent, "returner": Returned, "receiver": Received, "hub": Routed, "breaker": Broke}
 
 func (f *Finding) placeholderText(name string, names Names) i18n.Text {
@@ -73,12 +73,12 @@ func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 	return i18n.Text{VI: strings.Join(vi, ", "), EN: strings.Join(en, ", ")}
 }
 
-// instantLayout is how people of the place write an instant.
+// instantLayout is the Vietnamese way to write a date and time.
 const instantLayout = "02/01/2006 15:04"
 
 func untranslated(s string) i18n.Text { return i18n.Text{VI: s, EN: s} }
 
-// FormatWorkingTime writes a working time in hours and minutes, cut to whole ones.
+// FormatWorkingTime formats a duration in hours and minutes, truncated to the minute.
 func FormatWorkingTime(d time.Duration) i18n.Text {
 	h, m := int(d/time.Hour), int(d%time.Hour/time.Minute)
 	switch {

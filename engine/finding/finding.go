@@ -15,72 +15,73 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Finding is one statement about a case. It is a plain value: what it says can
-// be checked with the journal, the framework and the calendar alone.
+// Finding is a statement about one case. It is a plain value that can be verified with
+// the journal, the framework and the calendar alone.
 type Finding struct {
-	// Indicator is the id of the indicator, Framework the version that has it.
+	// Indicator is the indicator's id, Framework the version that defines it.
 	Indicator string `json:"indicator"`
 	Framework string `json:"framework"`
-	// Seq is the entry that proves it, the last of Cites; At is when it became true:
-	// that entry's instant, or the later one at which only time had to pass.
+	// Seq is the last of Cites. At is when the finding became true: the instant of that
+	// entry, or a later one if only time had to pass.
 	Seq   int64     `json:"seq"`
 	At    time.Time `json:"at"`
-	Cites []int64   `json:"cites"` // entries, ascending
-	// Since is when it was said first: what goes on is said again. Else it is At.
+	Cites []int64   `json:"cites"` // the entries that prove it, ascending
+	// Since is when an ongoing finding first became true. For others it equals At.
 	Since time.Time `json:"since"`
-	// From and To bound the time it speaks of; Lost is the working time in it.
+	// From and To bound the period concerned. Lost is the working time lost in it.
 	From time.Time     `json:"from"`
 	To   time.Time     `json:"to"`
 	Lost time.Duration `json:"lost"`
-	// Count is how often it happened, where the indicator counts; else 0.
+	// Count is how often it happened, or 0 if the indicator does not count.
 	Count int `json:"count,omitempty"`
-	// Designed: the procedure designs it in, and it was asked for all the same.
+	// Designed marks a round that the procedure designs in. See [Find].
 	Designed bool `json:"designed,omitempty"`
 	// Timer is the clock concerned, procedure.VisitClock for a visit's limit.
 	Timer string `json:"timer,omitempty"`
-	// Parties are who had a part in it; the first is answerable, if anybody is.
+	// Parties are the units and officers involved. If anybody is answerable, it is the
+	// first.
 	Parties []Party `json:"parties"`
-	// Parameters are those of the indicator.
+	// Parameters are the indicator's thresholds.
 	Parameters []indicator.Parameter `json:"parameters"`
 }
 
-// Party is a unit, or one of its officers, in its part of a finding.
+// Party is a unit, or one of its officers, involved in a finding.
 type Party struct {
 	Part    Part   `json:"part"`
 	Unit    string `json:"unit"`
 	Officer string `json:"officer,omitempty"`
 }
 
-// Part is the part somebody had in a finding.
+// Part is how a party is involved in a finding.
 type Part string
 
 // The parts.
 const (
-	// Held: had the case all the time the finding speaks of.
+	// Held means that the party had the case throughout the period.
 	Held Part = "held"
-	// Sent: handed it over.
+	// Sent means that the party handed the case over.
 	Sent Part = "sent"
-	// Returned: gave it back to who had sent it.
+	// Returned means that the party gave the case back to its sender.
 	Returned Part = "returned"
-	// Received: has it since; nothing is said against them.
+	// Received means that the party has had the case since. This is no reproach.
 	Received Part = "received"
-	// Routed: the hub through which it went, as the procedure wants.
+	// Routed means that the party is the hub through which the procedure sends the case.
 	Routed Part = "routed"
-	// Broke: ended it, which is praise.
+	// Broke means that the party ended the loop, which is praise.
 	Broke Part = "broke"
 )
 
-// Register is what findings need of a district's register, whose state is one.
+// Register is the part of a district's register that findings read. *register.State
+// implements it.
 type Register interface {
 	history.Register
-	// Framework returns the indicators in force at a register position, nil for
-	// none.
+	// Framework returns the indicators in force at a register position, or nil.
 	Framework(position int64) *Framework
 }
 
-// Of finds all that the journal of one case proves until an instant, in the order
-// in which it became true. The indicators are those in force at the last entry
-// until then. The error is that of history.Of.
+// Of returns the findings that a case's journal proves until an instant, in the order in
+// which they became true. It uses the indicators in force at the last entry until then.
+// Errors come from history.Of.
 func Of(r Register, m *procedure.Machine, entries []casefile.Entry, until time.Time) ([]Finding, error) {
 	h, err := history.Of(r, m, entries, until)
 	if err != nil {
@@ -89,15 +90,15 @@ func Of(r Register, m *procedure.Machine, entries []casefile.Entry, until time.T
 	return Find(r, h, false), nil
 }
 
-// Find says what a history proves that was settled until an instant. designed has
-// rounds counted that the procedure designs in, too: what is found only so is
-// marked, all else is found as without it.
+// Find is like [Of] for a history that is already settled. If designed is set, rounds
+// that the procedure designs in count too. The additional findings are marked Designed,
+// and the others stay the same.
 func Find(r Register, h *history.History, designed bool) []Finding {
 	if len(h.Entries) == 0 {
 		return nil
 	}
 	last := len(h.Entries) - 1
-	for last > 0 && h.Entries[last].Kind.IsAnnotation() { // else an answer might change the question
+	for last > 0 && h.Entries[last].Kind.IsAnnotation() { // an answer must not change the indicators
 		last--
 	}
 	f := r.Framework(h.Entries[last].Register)
@@ -113,12 +114,12 @@ func Find(r Register, h *history.History, designed bool) []Finding {
 	return s.found
 }
 
-// ForeignSystem stands in for the register of a system whose cases are only observed,
-// through its lists or its log. Units and people are called as it calls them. It is
-// a [Register] and [Names].
+// ForeignSystem is the [Register] and the [Names] of a system whose cases are only
+// observed through its lists or its log. Units and people keep the names that the system
+// gives them.
 type ForeignSystem struct {
 	Hours      *calendar.Calendar
-	Indicators *Framework // that observations can show
+	Indicators *Framework // those that observations can show
 }
 
 // Calendar implements [Register].
@@ -127,7 +128,7 @@ func (o ForeignSystem) Calendar(string) *calendar.Calendar { return o.Hours }
 // CalendarAt implements [Register].
 func (o ForeignSystem) CalendarAt(time.Time) *calendar.Calendar { return o.Hours }
 
-// Organisation implements [Register]: nobody knows it.
+// Organisation implements [Register]. The organisation is unknown.
 func (o ForeignSystem) Organisation() *organisation.Timeline { return nil }
 
 // Framework implements [Register].

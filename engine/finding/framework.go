@@ -13,7 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Framework is a framework ready for use: immutable, safe for concurrent use.
+// Framework is a checked set of indicators with their detectors. It is immutable and
+// safe for concurrent use.
 type Framework struct {
 	data    indicator.Data
 	json    string
@@ -31,8 +32,8 @@ type configured[D any] struct {
 	detector  D
 }
 
-// NewFramework checks the data and prepares its detectors. The faults, if there are any,
-// stand in the order of the data.
+// NewFramework checks the data and builds its detectors. If there are faults, it returns
+// no framework; those of indicators come first, by id.
 func NewFramework(d indicator.Data) (*Framework, []indicator.Fault) {
 	d.Indicators = slices.Clone(d.Indicators)
 	slices.SortFunc(d.Indicators, func(a, b indicator.Indicator) int { return strings.Compare(a.ID, b.ID) })
@@ -64,7 +65,7 @@ func NewFramework(d indicator.Data) (*Framework, []indicator.Fault) {
 	}
 	canonical, err := json.Marshal(d)
 	if err != nil {
-		panic(err) // plain structs of texts and numbers
+		panic(err) // cannot happen: d has only strings, numbers and booleans
 	}
 	sum := sha256.Sum256(canonical)
 	f.json = string(canonical)
@@ -76,13 +77,14 @@ func NewFramework(d indicator.Data) (*Framework, []indicator.Fault) {
 // 12 hexadecimal digits of the SHA-256 of its data.
 func (f *Framework) Version() string { return f.version }
 
-// Data gives what the framework was made of, indicators by id. Do not change it.
+// Data returns the framework's data with the indicators sorted by id. The caller must
+// not change it.
 func (f *Framework) Data() indicator.Data { return f.data }
 
-// JSON gives the data as Version hashes it.
+// JSON returns the canonical form of the data, which Version hashes.
 func (f *Framework) JSON() string { return f.json }
 
-// Indicator returns the indicator of that id, or nil. Do not change it.
+// Indicator returns the indicator with an id, or nil. The caller must not change it.
 func (f *Framework) Indicator(id string) *indicator.Indicator {
 	i, found := slices.BinarySearchFunc(f.data.Indicators, id, func(x indicator.Indicator, id string) int { return strings.Compare(x.ID, id) })
 	if !found {
@@ -119,7 +121,7 @@ func (f *Framework) Readings(sum *measure.Sum) (readings []Reading) {
 	return readings
 }
 
-// checker checks a framework's data and makes its detectors.
+// checker collects the faults of a framework's data while it builds the detectors.
 type checker struct {
 	data   *indicator.Data
 	faults []indicator.Fault
@@ -129,22 +131,25 @@ func (c *checker) fault(path, vi, en string) {
 	c.faults = append(c.faults, indicator.Fault{Path: path, Text: i18n.Text{VI: vi, EN: en}})
 }
 
-// idPattern is the form of ids: words that people read, joined by hyphens.
+// idPattern matches ids: lower-case words joined by hyphens.
 var idPattern = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
 
-// buildIndicator checks an indicator and makes its detector; nil when it is none of
-// cases, or faulty.
+// buildIndicator checks an indicator and builds its detector or reading. It returns nil
+// if the indicator names neither, or an unknown one.
 func (c *checker) buildIndicator(x *indicator.Indicator) any {
 	path := "indicators." + x.ID
 	if !idPattern.MatchString(x.ID) {
-		c.fault(path, "mã chỉ số gồm chữ thường không dấu và số, nối bằng «-»", "the id of an indicator is lower-case letters and digits, joined by hyphens")
+		c.fault(path, "mã chỉ số gồm chữ thường không dấu và số, nối bằng «-»",
+			"the id of an indicator is lower-case letters and digits, joined by hyphens")
 	}
 	for _, id := range x.Measures {
 		switch i := slices.IndexFunc(c.data.Manifestations, func(m indicator.Manifestation) bool { return m.ID == id }); {
 		case i < 0:
-			c.fault(path+".measures", "không có biểu hiện «"+id+"»; ghi nó trong manifestations", "there is no manifestation «"+id+"»; name it under manifestations")
+			c.fault(path+".measures", "không có biểu hiện «"+id+"»; ghi nó trong manifestations",
+				"there is no manifestation «"+id+"»; name it under manifestations")
 		case c.data.Manifestations[i].Measured == indicator.Never:
-			c.fault(path+".measures", "«"+id+"» được ghi là không đo được; sửa measured của nó, hoặc bỏ ở đây", "«"+id+"» is said to be never measurable; change its measured, or remove it here")
+			c.fault(path+".measures", "«"+id+"» được ghi là không đo được; sửa measured của nó, hoặc bỏ ở đây",
+				"«"+id+"» is said to be never measurable; change its measured, or remove it here")
 		}
 	}
 	if x.Reading != "" {
@@ -164,7 +169,7 @@ func (c *checker) buildIndicator(x *indicator.Indicator) any {
 		i18n.Text{VI: "bộ phát hiện", EN: "detector"})
 }
 
-// buildReading checks an indicator that counts.
+// buildReading checks an indicator that counts and builds its reading.
 func (c *checker) buildReading(x *indicator.Indicator, path string) any {
 	if x.Detector != "" {
 		c.fault(path+".reading", "ghi detector hoặc reading, không cả hai", "write detector or reading, not both")
@@ -181,12 +186,13 @@ func (c *checker) buildReading(x *indicator.Indicator, path string) any {
 		i18n.Text{VI: "số đo", EN: "reading"})
 }
 
-// build makes the detector or reading of that name, with its parameters; what it
-// is called stands in what.
+// build builds the kind with that name from the given parameters. at and with are the
+// paths of the name and of the parameters in faults, and what is the word for the kind.
 func (c *checker) build(known []kind, name, at, with string, given []indicator.Parameter, what i18n.Text) any {
 	i := kindIndex(known, name)
 	if i < 0 {
-		c.fault(at, "không có "+what.VI+" «"+name+"»; indicators.schema.json ghi đủ các tên", "there is no "+what.EN+" «"+name+"»; indicators.schema.json lists them")
+		c.fault(at, "không có "+what.VI+" «"+name+"»; indicators.schema.json ghi đủ các tên",
+			"there is no "+what.EN+" «"+name+"»; indicators.schema.json lists them")
 		last := &c.faults[len(c.faults)-1]
 		last.Name, last.Known = name, kindNames(known)
 		return nil
@@ -209,7 +215,7 @@ func (c *checker) checkManifestations() {
 	}
 }
 
-// checkMessage checks the places of an indicator's sentence.
+// checkMessage checks that an indicator has a message and that its placeholders exist.
 func (c *checker) checkMessage(path string, t i18n.Text) {
 	if t.IsZero() {
 		c.fault(path, "thiếu câu giải thích", "the sentence that explains a finding is missing")

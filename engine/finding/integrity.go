@@ -11,16 +11,16 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// dueMoved: the due of a clock was put off, by an extension or a new date,
-// after it had passed, or more often than lawful, or without any ground where
-// the procedure asks for one. A move that the procedure itself allows several
-// times may put it off as often. It cannot know whether a ground is good.
+// dueMoved finds a due that was postponed, by an extension or a new date, after it had
+// passed, more often than is lawful, or without a ground where the procedure asks for
+// one. A move that the procedure allows several times may postpone it as often. It
+// cannot know whether a ground is good.
 type dueMoved struct{ times int }
 
 func (d dueMoved) find(s *search) {
-	moved := map[string][]int64{} // entries, by clock, in its present run
+	moved := map[string][]int64{} // by clock, the entries that postponed its current run
 	for i := range s.Entries {
-		e, told := &s.Entries[i], false
+		e, reported := &s.Entries[i], false
 		for j := range e.TimerChanges {
 			u := &e.TimerChanges[j]
 			if u.Kind == casefile.TimerStart {
@@ -32,24 +32,24 @@ func (d dueMoved) find(s *search) {
 			before := moved[u.Timer]
 			moved[u.Timer] = append(before, e.Seq)
 			f := Finding{Count: len(before) + 1, From: u.OldDue, To: u.Due, Timer: u.Timer, Parties: []Party{holder(Held, e)}}
-			if told || !e.Before.Clock(u.Timer).Expired && f.Count <= max(d.times, atMost(e)) && !lacksGround(e) {
+			if reported || !e.Before.Clock(u.Timer).Expired && f.Count <= max(d.times, atMost(e)) && !lacksGround(e) {
 				continue
 			}
 			if len(before) > 0 {
 				f.Cites = []int64{before[len(before)-1]}
 			}
-			if f.From.IsZero() || f.To.IsZero() { // it stands still
+			if f.From.IsZero() || f.To.IsZero() { // the clock is paused
 				f.From, f.To = e.EffectiveAt(), e.EffectiveAt()
 			}
 			s.report(e, f)
-			told = true
+			reported = true
 		}
 	}
 }
 
-// postpones reports whether somebody gives a clock of the case a later due by an
-// entry: an extension, or a later date. One set while the case waited makes good
-// what the office lost by it.
+// postpones reports whether a timer change gives a clock a later due, by an extension or
+// a later date. A date set while the case waited only makes up for the time that the
+// office lost.
 func postpones(e *history.Entry, u *casefile.TimerChange) bool {
 	if u.Timer == procedure.VisitClock || e.Kind == casefile.ChildEnded {
 		return false
@@ -57,16 +57,15 @@ func postpones(e *history.Entry, u *casefile.TimerChange) bool {
 	return u.Kind == casefile.TimerExtend || u.Kind == casefile.TimerMove && e.Before.Wait == "" && !u.OldDue.IsZero() && u.Due.After(u.OldDue)
 }
 
-// lacksGround reports whether a move could have carried a ground, and did not.
+// lacksGround reports whether a move could have carried a ground but did not.
 func lacksGround(e *history.Entry) bool {
 	return e.Move != nil && len(e.Move.Needs) > 0 && e.Reason.IsZero() && len(e.Documents)+len(e.Data) == 0
 }
 
-// liftedOverdue: a clock had run out, and a calendar corrected only afterwards
-// gave it more time. A closure recorded before the days it closes lifts nothing,
-// nor does one after which the case is late all the same. Nobody is at fault by
-// it; it is to be seen. It cannot know when a closure was decided, only when it
-// was recorded.
+// liftedOverdue finds a clock that had run out and was given more time by a calendar
+// corrected afterwards. A closure recorded in advance lifts nothing, nor does one after
+// which the case is still late. Nobody is at fault, but it should be visible. It cannot
+// know when a closure was decided, only when it was recorded.
 type liftedOverdue struct{}
 
 func (liftedOverdue) find(s *search) {
@@ -75,23 +74,23 @@ func (liftedOverdue) find(s *search) {
 		if e.Kind != casefile.Lifted || e.Deadline.Class != casefile.Overdue {
 			continue
 		}
-		// What is lifted because a child's end came late has kept its due.
+		// An overdue that is lifted because a child's end was reported late keeps its due.
 		if t := e.Before.Clock(e.Deadline.Timer); t != nil && t.Due.After(e.EffectiveAt()) {
 			s.report(e, Finding{Cites: []int64{e.Deadline.Lifts}, From: e.Deadline.Due, Timer: t.Name, Parties: s.holderUntil(e.Deadline.Due, e)})
 		}
 	}
 }
 
-// emptyStep: a unit clicked a step on within minutes, without the papers or
-// facts that the procedure lets it add, so that the step looks done in time;
-// later, with the work still before it or sent back to it, it ran over a limit.
-// Quick work that adds something is none, nor a step that has nothing to add,
-// nor lateness at others. It cannot know whether an optional paper was needed.
+// emptyStep finds a unit that completed a step within minutes, without the papers or
+// facts that the procedure lets it add, so that the step looks done in time, and that
+// later overran a limit with the work still before it or sent back to it. Quick work
+// that adds something does not count, nor does a step with nothing to add, nor lateness
+// elsewhere. It cannot know whether an optional paper was needed.
 type emptyStep struct{ under calendar.Limit }
 
 func (d emptyStep) find(s *search) {
-	var empty *history.Entry // the last such step, until its unit was late
-	brought := false         // the present visit has added papers or facts to the case
+	var empty *history.Entry // the last empty step, until its unit is late
+	brought := false         // the current visit has added papers or facts
 	for i := range s.Entries {
 		e := &s.Entries[i]
 		brought = brought || len(e.Documents)+len(e.Data) > 0
@@ -106,7 +105,10 @@ func (d emptyStep) find(s *search) {
 		case empty != nil && e.IsOverdue() && e.Before.Holder.Unit == empty.Before.Holder.Unit:
 			since := empty.Before.Visit.Started
 			if long, _, err := empty.DayCalendar.Due(d.under, since, nil); err == nil && !empty.EffectiveAt().After(long) {
-				s.report(e, Finding{Cites: []int64{empty.Seq}, From: since, To: e.Deadline.Due, Timer: e.Deadline.Timer, Parties: []Party{holder(Held, empty)}})
+				s.report(e, Finding{
+					Cites: []int64{empty.Seq}, From: since, To: e.Deadline.Due, Timer: e.Deadline.Timer,
+					Parties: []Party{holder(Held, empty)},
+				})
 			}
 			empty = nil
 		}
@@ -120,9 +122,9 @@ func canCarryInput(mv *procedure.Move) bool {
 	})
 }
 
-// early is praise: a case came to its result with much of each clock left, a
-// working day at least, and nothing was found against it. It speaks of the time
-// that was saved. It cannot know whether the result is right.
+// early is praise: a case reached its result with much of every clock left, at least the
+// limit "least", and nothing was found against it. The finding covers the time saved. It
+// cannot know whether the result is right.
 type early struct {
 	left  int
 	least calendar.Limit
@@ -158,13 +160,13 @@ func (d early) find(s *search) {
 	s.report(e, f)
 }
 
-// isAdverse reports whether a finding speaks against a case.
+// isAdverse reports whether a finding speaks against the case.
 func (s *search) isAdverse(f Finding) bool {
 	g := s.framework.Indicator(f.Indicator).Severity
 	return g == indicator.Serious || g == indicator.Warning
 }
 
-// hasMuchLeft reports whether a clock that stopped at an instant had much left.
+// hasMuchLeft reports whether a clock that stopped at an instant had enough time left.
 func (d early) hasMuchLeft(s *search, t *casefile.Timer, at time.Time) bool {
 	if t.Due.IsZero() {
 		return false
@@ -174,26 +176,26 @@ func (d early) hasMuchLeft(s *search, t *casefile.Timer, at time.Time) bool {
 	return err == nil && !ahead.After(t.Due) && left*100 >= runningTime(s.Calendar, t.Started, t.Due, t.Pauses)*time.Duration(d.left)
 }
 
-// misdated: an officer wrote a date of receipt that lies further from the
-// opening of the case than a limit allows. Clocks run from the opening,
-// whatever is written. Who wrote it answers; what is lost is the working time
-// between the two dates.
+// misdated finds a date of receipt, entered by an officer, that is further from the
+// opening of the case than a limit allows. Clocks run from the opening whatever is
+// entered. The officer is answerable, and the time lost is the working time between the
+// two dates.
 //
-// Before the opening (backdated), the dossier lay about for a time that no
-// clock has counted; after it (postdated), the result was promised later than
-// the law gives. A working day either way is lawful: what comes as the desk
-// closes, or on a closed day, is entered on the next open one, and what comes
-// after the cut-off is received on the next. So is the date of an earlier case
-// that this one follows, and that of papers the applicant was asked for. A date
-// that was corrected is no longer spoken of.
+// A date before the opening (backdated) means that the dossier lay around for a time
+// that no clock counted. A date after it (postdated) means that the result was promised
+// later than the law allows. One working day either way is lawful: papers that come as
+// the desk closes or on a closed day are entered on the next open day, and those that
+// come after the cut-off count as received on the next. The date of an earlier case that
+// this one follows is lawful too, as is the date of papers that the applicant was asked
+// for. A date that has been corrected is no longer reported.
 //
-// A procedure without that field, or where it is no date or instant, is not
-// measured. It cannot know why a dossier was entered late: a system may have
+// A procedure in which the field is missing, or is not a date or an instant, is not
+// measured. The detector cannot know why a dossier was entered late: a system may have
 // been down for days.
 type misdated struct {
 	field string
 	apart calendar.Limit
-	after bool // the opening; else before it
+	after bool // look for dates after the opening instead of before it
 }
 
 func (d misdated) find(s *search) {
@@ -202,7 +204,7 @@ func (d misdated) find(s *search) {
 		if i < 0 || e.Kind == casefile.RefusedByPolicy || e.Data[i].Value == s.ValueBefore(d.field, e.Seq) {
 			continue
 		}
-		if f, wrong := d.compare(s, &e, e.Data[i].Value); wrong && e.ByOfficer() {
+		if f, isMisdated := d.compare(s, &e, e.Data[i].Value); isMisdated && e.ByOfficer() {
 			f.Parties = []Party{s.author(&e)}
 			s.report(&e, f)
 		}
@@ -210,14 +212,14 @@ func (d misdated) find(s *search) {
 	}
 }
 
-// compare holds a date of receipt against the opening of the case.
-func (d misdated) compare(s *search, e *history.Entry, written procedure.Value) (f Finding, wrong bool) {
+// compare checks a date of receipt against the opening of the case.
+func (d misdated) compare(s *search, e *history.Entry, written procedure.Value) (f Finding, isMisdated bool) {
 	date, ok := s.dateOf(written)
 	if !ok {
 		return f, false
 	}
-	// Papers were received from the opening of the case on, or of the first that it
-	// follows; until now, once the applicant was asked for some.
+	// A lawful date lies between the opening of the first case that this one follows and the
+	// opening of this one, or this entry once the applicant has been asked for papers.
 	f.From, f.To = s.endOf(date), s.Case.Received()
 	if d.after {
 		f.From, f.To = s.Case.Opened, f.From
@@ -234,8 +236,8 @@ func (d misdated) compare(s *search, e *history.Entry, written procedure.Value) 
 	return f, err == nil && s.Calendar.DateOf(full.Add(-calendar.Tick)) < to
 }
 
-// dateOf is the date that a value says, the calendar's first or last for one
-// beyond it; false when it says none.
+// dateOf returns the date of a value, clamped to the calendar's validity. ok is false if
+// the value is not a date or an instant.
 func (s *search) dateOf(v procedure.Value) (d calendar.Date, ok bool) {
 	switch v.Type {
 	case procedure.Date:
@@ -249,14 +251,14 @@ func (s *search) dateOf(v procedure.Value) (d calendar.Date, ok bool) {
 	return min(max(d, valid.From), valid.To), true
 }
 
-// endOf is the last instant of a date.
+// endOf returns the last instant of a date.
 func (s *search) endOf(d calendar.Date) time.Time {
 	year, month, day := d.Civil()
 	return time.Date(year, month, day+1, 0, -int(s.Calendar.Offset()), 0, 0, time.UTC).Add(-calendar.Tick)
 }
 
-// author is the officer who made an entry, in the unit for which they may; the
-// holder's, if the move is theirs.
+// author returns the officer who made an entry, with the unit that entitles them to the
+// move. For a move of the holder that is the holding unit.
 func (s *search) author(e *history.Entry) Party {
 	p := Party{Part: Held, Unit: e.Before.Holder.Unit, Officer: e.Actor}
 	if e.Move == nil || slices.Contains(e.Move.By, procedure.ByHolder) {
@@ -274,11 +276,11 @@ func (s *search) author(e *history.Entry) Party {
 	return p
 }
 
-// refiled: a case was withdrawn or refused when its time was nearly out, and
-// filed again soon, so that the clock began anew. Who had it last answers. It
-// speaks of the time since the first receipt. A file given back early costs
-// nobody a clock. It cannot know whether the papers are the same, nor who wished
-// the withdrawal.
+// refiled finds a case that was withdrawn or refused when its time was nearly out and
+// soon filed again, which restarts the clock. The last holder of the earlier case is
+// answerable, and the finding covers the time since the first receipt. A dossier given
+// back early gains nobody a clock. It cannot know whether the papers are the same, nor
+// who wanted the withdrawal.
 type refiled struct {
 	within calendar.Limit
 	left   int
@@ -294,10 +296,10 @@ func (d refiled) find(s *search) {
 	}
 }
 
-// mutualRefusal: two offices refused one matter, one after the other, each soon
-// after it came: either says that it is the other's, and nobody has it. A file
-// that one office refuses twice wants something; that is no matter of whose it
-// is. It cannot know the grounds: two refusals may both be lawful.
+// mutualRefusal finds two offices that refused the same matter one after the other, each
+// soon after it came: each says that it is the other's, so nobody handles it. Two
+// refusals by one office are not about competence and do not count. It cannot know the
+// grounds: both refusals may be lawful.
 type mutualRefusal struct{ within calendar.Limit }
 
 func (d mutualRefusal) find(s *search) {
@@ -313,9 +315,9 @@ func (d mutualRefusal) find(s *search) {
 // turnsAway reports whether an outcome sends the applicant elsewhere.
 func turnsAway(o procedure.Outcome) bool { return o == procedure.Refused || o == procedure.Transferred }
 
-// reopened: a case came to its result, and soon somebody opened another of the
-// same procedure to go on with it: the result was none. An appeal is another
-// procedure. It cannot know whose fault the new work is.
+// reopened finds a case that reached its result and was soon continued by another case
+// of the same procedure, which suggests that the result was not one. An appeal is a
+// different procedure. It cannot know whose fault the new work is.
 type reopened struct{ within calendar.Limit }
 
 func (d reopened) find(s *search) {
@@ -324,8 +326,8 @@ func (d reopened) find(s *search) {
 	}
 }
 
-// predecessor is the case of the same procedure that this one follows, if it ended no
-// longer ago than a limit.
+// predecessor returns the case of the same procedure that this one follows, if it ended
+// within the limit before the opening, and otherwise nil.
 func (s *search) predecessor(within calendar.Limit) *casefile.Predecessor {
 	b, e := &s.Case.Predecessor, &s.Entries[0]
 	if b.Ended.IsZero() {
@@ -337,7 +339,7 @@ func (s *search) predecessor(within calendar.Limit) *casefile.Predecessor {
 	return b
 }
 
-// lastHolder is who had an earlier case last while an office had to work.
+// lastHolder returns the last holder who owed work on an earlier case.
 func lastHolder(b *casefile.Predecessor) []Party {
 	return []Party{{Part: Held, Unit: b.Unit, Officer: b.Officer}}
 }

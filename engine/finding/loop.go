@@ -6,45 +6,43 @@ import (
 	"github.com/motcua/motcua/engine/history"
 )
 
-// pingPong: two holders throw a case back and forth (strict ping-pong, A-B-A,
-// in the literature on ticket routing). It is proven in two ways:
+// pingPong finds two holders who throw a case back and forth (strict ping-pong, A-B-A,
+// in the literature on ticket routing). There are two ways to prove it:
 //
-//   - The case goes out once more to who returned it, after `returns` returns
-//     in a row and with nothing new since the first of them: both sides have
-//     only passed it on.
-//   - One has returned it to the other for the `worked`-th time, whatever was
-//     done in between. Returns of units are counted by casefile, in the entry:
-//     the loop policy reads the same number.
+//  1. After "returns" returns in a row, with no progress since the first, the case goes
+//     out once more to the holder who returned it. Both sides have only passed it on.
+//  2. One has returned it to the other for the "worked"-th time, whatever was done in
+//     between. Between units this is the count that casefile writes in the entry, which
+//     the loop policy also reads.
 //
-// Four eyes may well send a draft back once or twice: what comes back for
-// correction (Corrected) counts for the second way only. So does a round with
-// which a paper or a fact came. Releases, claims and assignments hand over
-// within a unit and are design, and so are all of leave and substitutes: the
-// holder stays the same.
+// A reviewer may well send a draft back once or twice, so a correction
+// (history.Corrected) counts only for the second way, as does a round that brought a
+// paper or a fact. Releases, claims and assignments hand over within a unit by design,
+// and with leave and substitutes the holder stays the same.
 //
-// Each level speaks of what the units do not show already: officers throw a
-// case inside their unit, divisions do it through changing units.
+// Each level reports only what the unit level does not show: officers throw a case
+// within their unit, and divisions do so through changing units.
 //
-// It cannot know who is right: the one who refuses, or the one who sends to the
-// wrong place. Nor does it see officers who act on a case that nobody claimed.
+// It cannot know who is right, the one who refuses or the one who sends to the wrong
+// place. Nor does it see officers who act on a case that nobody claimed.
 type pingPong struct {
 	level           history.Level
 	returns, worked int
 }
 
-// rally is what a handover proves by itself.
+// rally is the ping-pong that ends with one handover.
 type rally struct {
-	count   int  // of returns; 0: nothing
-	first   int  // who came by the first handover of them
-	sentOut bool // the last one sent the case out again
+	count   int  // the number of returns; 0 if there is no rally
+	first   int  // the index of the hold that its first handover began
+	sentOut bool // the last handover sent the case out again
 }
 
 func (d pingPong) find(s *search) {
-	var said [2][]rally // by each handover, without and with what is designed in
+	var rallies [2][]rally // by handover: without and with designed rounds
 	s.eachHandover(d.level, func(h chain, all bool) (f Finding, found bool) {
-		known := &said[0]
+		known := &rallies[0]
 		if all {
-			known = &said[1]
+			known = &rallies[1]
 		}
 		for len(*known) < len(h) {
 			*known = append(*known, d.newRally(s, h[:len(*known)+1], all))
@@ -61,7 +59,7 @@ func (d pingPong) find(s *search) {
 		if d.level == history.Officers && returner.Unit != sender.Unit {
 			return f, false
 		}
-		// It goes on from what was said of the two before, if that overlaps.
+		// Merge with earlier rallies of the same two holders that overlap this one.
 		first := last.first
 		for i := end - 1; i >= first; i-- {
 			if before := (*known)[i]; before.count > 0 && h.isBetweenLastTwo(i) {
@@ -79,8 +77,8 @@ func (d pingPong) find(s *search) {
 	})
 }
 
-// newRally is what is proven with the last handover of a line; nothing for divisions
-// when the units show it.
+// newRally is rallyAt for the detector's level, except that it drops a rally of
+// divisions that the units already show.
 func (d pingPong) newRally(s *search, h chain, all bool) rally {
 	b := d.rallyAt(d.level, h, all)
 	if b.count > 0 && d.level == history.Divisions && d.rallyAt(history.Units, s.unitsBefore(h[len(h)-1].Seq+1), all).count > 0 {
@@ -89,7 +87,7 @@ func (d pingPong) newRally(s *search, h chain, all bool) rally {
 	return b
 }
 
-// rallyAt is what the last handover of a line proves of the two between whom it is.
+// rallyAt returns the rally that the last handover of a chain proves.
 func (d pingPong) rallyAt(l history.Level, h chain, all bool) rally {
 	if len(h) < 3 {
 		return rally{}
@@ -107,10 +105,9 @@ func (d pingPong) rallyAt(l history.Level, h chain, all bool) rally {
 	return rally{count, first, false}
 }
 
-// rallyLength is how many handovers in a row, until the last, went to and fro between two
-// holders with nothing new since the first return. back: the last one is taken for
-// a return. Of forwards it may as well have sent the case out. All rounds count if
-// so wished.
+// rallyLength counts the consecutive handovers between the last two holders, back from
+// the end, with no progress since the first return. back says whether to take the last
+// handover as a return; a forward may be either. If all is set, every round counts.
 func (h chain) rallyLength(back, all bool) (n int) {
 	end := len(h) - 1
 	for i := end; i > 0; i-- {
@@ -122,14 +119,15 @@ func (h chain) rallyLength(back, all bool) (n int) {
 		back = !back
 	}
 	if !back && n > 0 {
-		n-- // it began by being sent out
+		n-- // a rally begins with a return, not with sending out
 	}
 	return n
 }
 
-// countReturns is the number of the return with which the line ends, 0 if it ends
-// with none: a move marked sends_back between two whose last handover went the
-// other way. first is who came by the handover that the first return answers.
+// countReturns returns the number of the return that ends the chain, or 0 if it does not
+// end with one. A return is a move marked sends_back between two holders whose previous
+// handover went the other way. first is the index of the hold from which the first
+// return came.
 func (h chain) countReturns() (n, first int) {
 	if !h[len(h)-1].Route.IsReturn() {
 		return 0, 0
@@ -152,8 +150,8 @@ func (h chain) countReturns() (n, first int) {
 	return n, first
 }
 
-// isBetweenLastTwo reports whether the i-th got the case from one of the last two
-// holders, and is the other.
+// isBetweenLastTwo reports whether the handover that began hold i was between the
+// chain's last two holders, in either direction.
 func (h chain) isBetweenLastTwo(i int) bool {
 	if i == 0 {
 		return false
@@ -162,20 +160,20 @@ func (h chain) isBetweenLastTwo(i int) bool {
 	return h[i-1].Holder == a && h[i].Holder == b || h[i-1].Holder == b && h[i].Holder == a
 }
 
-// cycle: a case comes again to a unit that had passed it on, after others have
-// passed it on in their turn, and nothing new has come to it since (a k-cycle of
-// the literature, k >= 3; two units are a ping-pong).
+// cycle finds a case that comes back to a unit that had passed it on, after others have
+// passed it on in turn, with no progress since (a k-cycle with k >= 3; two units are a
+// ping-pong).
 //
-// Often the units do not hand to each other but back to a hub: who assigns the
-// work sends it to A, which returns it, then to B, which returns it, then to A
-// again. The hub only routes, as the procedure wants: it is skipped for the
-// reading and shown, and what remains is a cycle from k = 2 on.
+// Units often do not hand over to each other but back to a hub: the assigner sends the
+// case to A, which returns it, then to B, which returns it, then to A again. The hub
+// only routes, as the procedure prescribes. It is skipped when looking for the cycle but
+// named in the finding, and the remainder is a cycle from k = 2 on.
 //
-// Rotations are one cycle: its units are named beginning with the first in the
-// alphabet, and whichever gets the case next, the finding goes on. A loop of
-// progress is design. So is a consultation: it never hands the case over.
+// All rotations are the same cycle: its units are listed from the alphabetically first,
+// and the finding continues whichever of them gets the case next. A loop with progress
+// is by design, and so is a consultation, which never hands the case over.
 //
-// It cannot know whose the case is: only that nobody has said so.
+// It cannot know whose case it is, only that nobody has said so.
 type cycle struct{ turns int }
 
 func (d cycle) find(s *search) {
@@ -190,7 +188,7 @@ func (d cycle) find(s *search) {
 			f.From = h[first+1].At
 		}
 		var hubs []Party
-		for at := k; at > 0; at-- { // before that it was the same units
+		for at := k; at > 0; at-- { // earlier turns have the same units
 			i := passed[at]
 			f.Parties = append(f.Parties, Party{Part: Sent, Unit: h[i].Holder})
 			if hub := (Party{Part: Routed, Unit: h[i+1].Holder}); passed[at-1] > i+1 && !slices.Contains(hubs, hub) {
@@ -202,8 +200,8 @@ func (d cycle) find(s *search) {
 	})
 }
 
-// cycleAt are the places of the last holder and, backwards, of those who passed
-// the case on in a cycle of k different units; k is 0 when there is none.
+// cycleAt returns the passers that form a cycle of k different units. k is 0 if there is
+// no cycle with enough turns.
 func (d cycle) cycleAt(h chain, all bool) (passed []int, k int) {
 	if len(h) < 4 {
 		return nil, 0
@@ -216,8 +214,8 @@ func (d cycle) cycleAt(h chain, all bool) (passed []int, k int) {
 	return passed[:closed+k], k
 }
 
-// passers are the places of the last holder and, backwards, of those who passed
-// the case on, to the next or to a hub that routed it there.
+// passers returns the index of the last holder and then, going backwards, those of the
+// holders who passed the case on, directly or through a hub.
 func (h chain) passers(all bool) []int {
 	i := len(h) - 1
 	list := []int{i}
@@ -235,21 +233,21 @@ func (h chain) passers(all bool) []int {
 	return list
 }
 
-// isHub reports whether the i-th holder got the case back and sent it out as the
-// procedure wants.
+// isHub reports whether holder i got the case back and sent it out again as the
+// procedure prescribes.
 func (h chain) isHub(i int, all bool) bool {
 	return i > 0 && !all && h[i].Route == history.SentBack && !h[i+1].Route.IsDetour()
 }
 
-// findCycle is the number of different units after which the last one comes again,
-// and how many handovers in a row have closed such a circle, 0 for none.
+// findCycle returns k, the number of different units after which the last holder recurs,
+// and how many consecutive handovers have closed such a cycle (0 for none).
 func (h chain) findCycle(passed []int, all bool) (k, closed int) {
 	who := func(i int) string { return h[passed[i]].Holder }
 	end, last := passed[0], len(passed)-1
 	for k = 1; k <= last && who(k) != who(0); k++ {
 		for i := 1; i < k; i++ {
 			if who(i) == who(k) {
-				return 0, 0 // a smaller circle inside
+				return 0, 0 // it contains a smaller cycle
 			}
 		}
 	}
@@ -262,7 +260,7 @@ func (h chain) findCycle(passed []int, all bool) (k, closed int) {
 	return k, closed
 }
 
-// rotateToFirst turns a circle of parties until the first by name stands first.
+// rotateToFirst rotates a cycle of parties so that the alphabetically first unit leads.
 func rotateToFirst(p []Party) []Party {
 	first := 0
 	for i := range p {

@@ -11,14 +11,15 @@ import (
 // Pair is an ordered pair of units.
 type Pair struct{ From, To UnitIndex }
 
-// Edge is a pair and how often work went that way.
+// Edge is an ordered pair of units with its number of handovers.
 type Edge struct {
 	Pair
 	Count int
 }
 
-// Network counts handovers between units. Its memory is bounded by the pairs
-// that occur, not by the handovers. The zero value is ready.
+// Network is a handover-of-work network: a directed graph of units, weighted by
+// handovers. Its memory is bounded by the number of distinct pairs. The zero value is
+// ready to use.
 type Network struct{ counts map[Pair]int }
 
 // Add counts one handover.
@@ -29,7 +30,7 @@ func (n *Network) Add(from, to UnitIndex) {
 	n.counts[Pair{from, to}]++
 }
 
-// Edges are all pairs that occur, by the numbers of their units.
+// Edges returns all edges, sorted by From, then To.
 func (n *Network) Edges() []Edge {
 	edges := make([]Edge, 0, len(n.counts))
 	for _, p := range slices.SortedFunc(maps.Keys(n.counts), comparePairs) {
@@ -42,7 +43,8 @@ func comparePairs(a, b Pair) int {
 	return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To))
 }
 
-// Reciprocated counts the ordered pairs whose opposite occurs too, and all.
+// Reciprocated returns the number of edges whose reverse also occurs, and the number of
+// all edges.
 func (n *Network) Reciprocated() (both, all int) {
 	for _, e := range n.Edges() {
 		if n.counts[Pair{e.To, e.From}] > 0 {
@@ -52,14 +54,14 @@ func (n *Network) Reciprocated() (both, all int) {
 	return both, len(n.counts)
 }
 
-// Components are the groups of more than one unit within which work can reach
-// everyone from everyone, over edges that occur at least so often. Units
-// ascend inside; groups come by their first unit.
-func (n *Network) Components(least int) [][]UnitIndex {
+// Components returns the strongly connected components with more than one unit, over the
+// edges with at least minCount handovers. Units ascend within a component, and
+// components are sorted by their first unit.
+func (n *Network) Components(minCount int) [][]UnitIndex {
 	t := tarjan{next: map[UnitIndex][]UnitIndex{}, nodes: map[UnitIndex]*tarjanNode{}}
 	var starts []UnitIndex
 	for _, e := range n.Edges() {
-		if e.Count < least {
+		if e.Count < minCount {
 			continue
 		}
 		if t.next[e.From] == nil {
@@ -76,19 +78,18 @@ func (n *Network) Components(least int) [][]UnitIndex {
 	return t.found
 }
 
-// Dyad is a pair of units and how often work went either way; A is the lower
-// number.
+// Dyad is an unordered pair of units, A < B, with the handovers in each direction.
 type Dyad struct {
 	A, B  UnitIndex
 	There int // from A to B
 	Back  int
 }
 
-// Reciprocity is how far work goes both ways, in percent: the smaller number of
-// handovers of the larger. It is high where one is asked for an opinion.
+// Reciprocity returns the smaller count as a percentage of the larger. It is high where
+// one unit consults the other.
 func (t Dyad) Reciprocity() int { return 100 * min(t.There, t.Back) / max(t.There, t.Back) }
 
-// Dyads are all pairs that occur, by the numbers of their units.
+// Dyads returns all pairs with a handover, sorted by A, then B.
 func (n *Network) Dyads() []Dyad {
 	var ties []Dyad
 	for _, e := range n.Edges() {
@@ -103,18 +104,18 @@ func (n *Network) Dyads() []Dyad {
 	return ties
 }
 
-// FanOut is how sure it is where a unit's work goes next.
+// FanOut describes how predictable the next holder after a unit is.
 type FanOut struct {
 	Unit      UnitIndex
-	Handovers int // handovers it rests on; few say little
-	Receivers int // different next units
-	// Entropy is that of the next unit, in thousandths of a bit: 0 is always the
-	// same, 1000 like a coin. It is low on a fixed way, and high at a desk from
-	// which nobody knows where to send.
+	Handovers int // the sample size
+	Receivers int // distinct next units
+	// Entropy is the entropy of the next unit in thousandths of a bit: 0 if it is always the
+	// same, 1000 for a coin toss. It is low on a fixed path and high where nobody knows
+	// where to send a case.
 	Entropy int
 }
 
-// FanOuts are those of all units that handed work over, by their numbers.
+// FanOuts returns the fan-out of every unit that handed work over, sorted by unit.
 func (n *Network) FanOuts() []FanOut {
 	var spreads []FanOut
 	edges := n.Edges()
@@ -127,7 +128,7 @@ func (n *Network) FanOuts() []FanOut {
 			s.Receivers++
 			sum += uint64(c) * log2(uint64(c))
 		}
-		// The sum of p log 1/p over p = c/n is log n less the sum of c log c, over n.
+		// With p = c/n, the sum of p log(1/p) is (n log n - sum of c log c) / n.
 		whole := uint64(s.Handovers) * log2(uint64(s.Handovers))
 		s.Entropy = int(((whole-min(sum, whole))/uint64(s.Handovers)*1000 + logScale/2) / logScale)
 		spreads, edges = append(spreads, s), edges[s.Receivers:]
@@ -135,14 +136,14 @@ func (n *Network) FanOuts() []FanOut {
 	return spreads
 }
 
-// logScale is the 1 of log2: a fraction would differ between machines.
+// logScale is the fixed-point 1 of log2. Floating point would differ between machines.
 const logScale = 1 << 20
 
-// log2 is the logarithm of x >= 1 to the base 2, in parts of one, cut off.
+// log2 returns the binary logarithm of x >= 1 times logScale, truncated.
 func log2(x uint64) uint64 {
 	whole := bits.Len64(x) - 1
 	log := uint64(whole) * logScale
-	for m, bit := x<<(63-whole), uint64(logScale/2); bit > 0; bit /= 2 { // m stands for 1 to 2
+	for m, bit := x<<(63-whole), uint64(logScale/2); bit > 0; bit /= 2 { // m is the mantissa, in [1, 2)
 		high, low := bits.Mul64(m, m)
 		if high>>63 == 1 { // the square is 2 or more
 			log += bit
@@ -154,9 +155,8 @@ func log2(x uint64) uint64 {
 	return log
 }
 
-// tarjan finds strongly connected components by Tarjan's algorithm of 1972,
-// with a path of its own in place of recursion: a chain of a million units
-// must not exhaust the stack.
+// tarjan finds strongly connected components (Tarjan 1972). It keeps an explicit path
+// instead of recursing, so that a chain of a million units cannot exhaust the stack.
 type tarjan struct {
 	next  map[UnitIndex][]UnitIndex
 	nodes map[UnitIndex]*tarjanNode
@@ -167,8 +167,8 @@ type tarjan struct {
 type tarjanNode struct {
 	unit    UnitIndex
 	index   int // order of discovery, from 1
-	low     int // the earliest node it reaches
-	edge    int // of its edges, the next to follow
+	low     int // the lowest index it can reach
+	edge    int // the next of its edges to follow
 	onStack bool
 }
 
@@ -179,7 +179,7 @@ func (t *tarjan) discover(u UnitIndex) *tarjanNode {
 	return n
 }
 
-// search finds all components that can be reached from u.
+// search finds all components reachable from u.
 func (t *tarjan) search(u UnitIndex) {
 	path := []*tarjanNode{t.discover(u)}
 	for len(path) > 0 {
@@ -205,7 +205,7 @@ func (t *tarjan) search(u UnitIndex) {
 	}
 }
 
-// popComponent takes the component whose first node is n off the stack.
+// popComponent pops the component whose root is n.
 func (t *tarjan) popComponent(n *tarjanNode) {
 	from := len(t.stack) - 1
 	for t.stack[from] != n {
@@ -223,23 +223,23 @@ func (t *tarjan) popComponent(n *tarjanNode) {
 	}
 }
 
-// Centrality is a unit through which the work of others goes.
+// Centrality measures how much of other units' work passes through a unit.
 type Centrality struct {
 	Unit UnitIndex
 	Role string
-	// Betweenness is the unit's betweenness (Freeman 1977): the share of the
-	// shortest ways between two others that lead through it, in millionths.
+	// Betweenness is the share of shortest paths between two other units that lead through
+	// this one (Freeman 1977), in millionths.
 	Betweenness int
-	// Rank is that among the Of units of its role, from 1; equals share one. A
-	// registry is always on top of an office: only its like can be compared.
+	// Rank is the unit's rank, from 1, among the Peers units of its role; equal units share
+	// a rank. Only units of one role are comparable: a registry always tops an office.
 	Rank, Peers int
 }
 
-// Centralities are all units of the network, those of a role together, the one with
-// most in between first. Handovers count that occur at least so often. It takes
-// time with the units times the pairs.
-func (n *Network) Centralities(least int, role func(UnitIndex) string) []Centrality {
-	b := newBrandes(n.Edges(), least)
+// Centralities returns the centrality of every unit, sorted by role and then by
+// descending betweenness, over the edges with at least minCount handovers. It takes
+// O(units × edges) time.
+func (n *Network) Centralities(minCount int, role func(UnitIndex) string) []Centrality {
+	b := newBrandes(n.Edges(), minCount)
 	for s := range b.units {
 		b.accumulate(s)
 	}
@@ -264,7 +264,7 @@ func (n *Network) Centralities(least int, role func(UnitIndex) string) []Central
 	return brokers
 }
 
-// rankPeers numbers the units of one role.
+// rankPeers ranks the sorted units of one role.
 func rankPeers(peers []Centrality) {
 	for i := range peers {
 		peers[i].Rank, peers[i].Peers = i+1, len(peers)
@@ -274,30 +274,29 @@ func rankPeers(peers []Centrality) {
 	}
 }
 
-// brandes computes betweenness by the algorithm of Brandes, 2001: one breadth-
-// first search from each unit, and the shares added up on the way back. A share
-// of one pair is counted in parts of pair, cut off: a fraction would differ
-// between machines.
+// brandes computes betweenness (Brandes 2001): a breadth-first search from each unit,
+// then dependencies summed on the way back. It uses truncated fixed point, because
+// floating point would differ between machines.
 type brandes struct {
 	units       []UnitIndex // sorted
 	next        [][]int
 	betweenness []uint64
 
-	// Of one search, by the place of the unit.
-	order      []int // as they were reached
-	distance   []int // steps from the start, -1 not reached
+	// State of one search, indexed like units.
+	order      []int // in order of discovery
+	distance   []int // from the start; -1 if not reached
 	paths      []uint64
 	dependency []uint64
 }
 
-// pairScale is the whole of what one pair of units gives to those between it. Sums
-// over all pairs of a million units fit.
+// pairScale is the total that one pair of units contributes to the units between them.
+// Sums over all pairs of a million units fit in a uint64.
 const (
 	pairScale = 1_000_000 * millionth
 	millionth = 10
 )
 
-func newBrandes(edges []Edge, least int) *brandes {
+func newBrandes(edges []Edge, minCount int) *brandes {
 	b := &brandes{}
 	for _, e := range edges {
 		b.units = append(b.units, e.From, e.To)
@@ -308,7 +307,7 @@ func newBrandes(edges []Edge, least int) *brandes {
 	b.next, b.betweenness = make([][]int, n), make([]uint64, n)
 	b.distance, b.paths, b.dependency = make([]int, n), make([]uint64, n), make([]uint64, n)
 	for _, e := range edges {
-		if e.Count >= least {
+		if e.Count >= minCount {
 			from, _ := slices.BinarySearch(b.units, e.From)
 			to, _ := slices.BinarySearch(b.units, e.To)
 			b.next[from] = append(b.next[from], to)
@@ -317,7 +316,7 @@ func newBrandes(edges []Edge, least int) *brandes {
 	return b
 }
 
-// accumulate adds what the shortest ways from one unit say.
+// accumulate adds the contribution of the shortest paths from one unit.
 func (b *brandes) accumulate(start int) {
 	for i := range b.distance {
 		b.distance[i], b.paths[i], b.dependency[i] = -1, 0, 0
@@ -340,7 +339,7 @@ func (b *brandes) accumulate(start int) {
 		for _, v := range b.next[u] {
 			if b.distance[v] == b.distance[u]+1 {
 				high, low := bits.Mul64(b.paths[u], pairScale+b.dependency[v])
-				part, _ := bits.Div64(high, low, b.paths[v]) // fits: no more ways lead to u than to v
+				part, _ := bits.Div64(high, low, b.paths[v]) // cannot overflow: paths[u] <= paths[v]
 				b.dependency[u] += part
 			}
 		}
@@ -350,7 +349,7 @@ func (b *brandes) accumulate(start int) {
 	}
 }
 
-// saturatingAdd adds two numbers of ways, up to the largest there is.
+// saturatingAdd returns a+b, or the largest uint64 on overflow.
 func saturatingAdd(a, b uint64) uint64 {
 	if sum, over := bits.Add64(a, b, 0); over == 0 {
 		return sum

@@ -9,15 +9,15 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// overdue: a time limit ran out. One of a visit speaks of the step, one of a
-// clock of the whole case.
+// overdue finds a time limit that ran out: that of a step (a visit) if step is set, and
+// otherwise a clock of the whole case.
 //
-// Who answers for a step is who had it for most of its time. For a case it is
-// who ran over the limit of a step by most since the clock began, not whoever
-// had the bad luck to hold it in the end; if all kept to theirs, nobody does.
-// What is lost is the time beyond that step's limit. Time after due is charged to
-// the holders of each moment by casefile.Ledger, and is no finding. It cannot know
-// an objective cause.
+// For a step, the holder who had it for most of its time is answerable. For a case it is
+// the holder who overran a step's limit by most since the clock started, not the one who
+// happened to hold it at the end; if all kept their limits, nobody is. The time lost is
+// the time beyond that step's limit. Time after the due is not a finding:
+// casefile.Ledger charges it to the holder of each moment. It cannot know an objective
+// cause.
 type overdue struct{ step bool }
 
 func (d overdue) find(s *search) {
@@ -33,20 +33,20 @@ func (d overdue) find(s *search) {
 			f.From, f.Lost, f.Cites, f.Parties = s.worstDelay(e, e.Before.Clock(e.Deadline.Timer).Started, e.Deadline.Due)
 		}
 		if len(f.Parties) == 0 {
-			continue // it lay where nobody could act
+			continue // the case lay at a vacant desk
 		}
 		s.report(e, f)
 	}
 }
 
-// stepHolder is who answers for a step that ran over its limit.
+// stepHolder returns the party answerable for the step that e records as overdue.
 func (s *search) stepHolder(e *history.Entry) Party {
 	v := &e.Before.Visit
 	return s.longestHolder(e, v.Started, e.Deadline.Due, v.Pauses)
 }
 
-// overdueSteps are the steps that ran over their limits in [since, until], by the entries
-// that say so, but for those that nobody could have done.
+// overdueSteps returns the entries that record a step's expiry in [since, until], except
+// steps at a vacant desk.
 func (s *search) overdueSteps(since, until time.Time) (steps []*history.Entry) {
 	for i := range s.Entries {
 		if e := &s.Entries[i]; e.IsOverdue() && e.Deadline.Timer == procedure.VisitClock &&
@@ -57,7 +57,7 @@ func (s *search) overdueSteps(since, until time.Time) (steps []*history.Entry) {
 	return steps
 }
 
-// stepEnd is when the step of an entry was left, until an instant at the latest.
+// stepEnd returns when the case left the step of an entry, but no later than until.
 func (s *search) stepEnd(e *history.Entry, until time.Time) time.Time {
 	for i := e.Seq; i < int64(len(s.Entries)); i++ {
 		if x := &s.Entries[i]; x.Kind.ChangesState() && x.EffectiveAt().Before(until) {
@@ -67,16 +67,16 @@ func (s *search) stepEnd(e *history.Entry, until time.Time) time.Time {
 	return until
 }
 
-// worstDelay is who let a case fall behind in [since, until]: who had the step that
-// ran over its own limit by most, from when on and by how much; with the entry
-// that says so. Who had the case before e, if it is another, has only received it; a
-// desk where nobody could act has no part in it.
+// worstDelay finds the step that overran its limit by most in [since, until] and returns
+// the start and length of the overrun, the entry that records it, and its holder. The
+// holder before e is added as Received if it is another unit, unless its desk was
+// vacant.
 func (s *search) worstDelay(e *history.Entry, since, until time.Time) (from time.Time, lost time.Duration, cites []int64, parties []Party) {
 	from = until
 	for _, x := range s.overdueSteps(since, until) {
 		if over := s.Calendar.Between(x.Deadline.Due, s.stepEnd(x, until)); parties == nil || over >= lost {
 			from, lost, cites, parties = x.Deadline.Due, over, nil, []Party{s.stepHolder(x)}
-			if x.Seq < e.Seq { // else it is said at the same instant
+			if x.Seq < e.Seq { // otherwise it is written after e, at the same instant
 				cites = []int64{x.Seq}
 			}
 		}
@@ -87,13 +87,12 @@ func (s *search) worstDelay(e *history.Entry, since, until time.Time) (from time
 	return from, lost, cites, parties
 }
 
-// latePass: a holder ran over the step's limit without doing anything, let most
-// of what was left of a clock pass so, and then handed the case on: whoever
-// received it inherits a dying clock (literature: shelving, late pass). Who kept
-// to the limit of the step has shelved nothing, nor has who got the case when
-// little was left; handing it round inside a unit is for its head to know, and
-// a unit that lost the task had to hand it on. It cannot know of work that left
-// no entry.
+// latePass finds a holder who overran the step's limit without doing anything, used up
+// most of what was left of a clock, and then handed the case on, so that the receiver
+// inherits a dying clock (shelving, or late pass, in the literature). It ignores a
+// holder who kept the step's limit or got the case with little time left, handovers
+// within a unit, which are its head's business, and a unit that was relieved of the
+// task. It cannot know of work that left no entry.
 type latePass struct{ share, least int }
 
 func (d latePass) find(s *search) {
@@ -105,7 +104,7 @@ func (d latePass) find(s *search) {
 	}
 }
 
-// checkHandover looks at an entry that hands a late step on.
+// checkHandover examines an entry that hands a late step on.
 func (d latePass) checkHandover(s *search, e *history.Entry) {
 	held, now := s.arrivalBefore(e), e.EffectiveAt()
 	since := held.EffectiveAt()
@@ -134,10 +133,9 @@ func (d latePass) checkHandover(s *search, e *history.Entry) {
 	}
 }
 
-// lateReply: a unit that another case had asked answered after its limit. What is
-// lost is the time from due to the answer. An answer nobody needed any more, or
-// one that a procedure gives by itself, is none. It cannot know what the answer
-// was worth.
+// lateReply finds a consulted unit that answered after its limit. The time lost runs
+// from the due to the answer. An answer that was no longer needed does not count, nor
+// does an automatic one. It cannot know what the answer was worth.
 type lateReply struct{}
 
 func (lateReply) find(s *search) {
@@ -162,9 +160,8 @@ func (lateReply) find(s *search) {
 	})
 }
 
-// noReply: a unit that another case had asked said nothing until the procedure
-// went on without it, whatever its silence then means. It cannot know whether the
-// question had reached anybody.
+// noReply finds a consulted unit that stayed silent until the procedure went on without
+// it, whatever that silence means. It cannot know whether the question reached anybody.
 type noReply struct{}
 
 func (noReply) find(s *search) {
@@ -180,8 +177,8 @@ func (noReply) find(s *search) {
 	})
 }
 
-// isVacant reports whether nobody in a unit could act just before an instant: what was due
-// there then is nobody's doing, and the head's to solve.
+// isVacant reports whether nobody in the holding unit could act just before a due.
+// Missing that due is nobody's fault, and is for the unit's head to solve.
 func (s *search) isVacant(h *casefile.Holder, due time.Time) bool {
 	return len(s.Register.Organisation().Vacancies(h.Unit, h.Role, due.Add(-calendar.Tick), due)) > 0
 }

@@ -11,8 +11,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// params gives a detector its parameters, and keeps account of them: every one
-// must be given, and none that the detector does not know.
+// params reads the parameters of one indicator. Every parameter that is read must be
+// given, and every one given must be read. After a fault the methods return a harmless
+// value.
 type params struct {
 	*checker
 	path  string
@@ -20,7 +21,7 @@ type params struct {
 	known []string
 }
 
-// value is the text of a parameter.
+// value returns the text of a parameter and whether it is given.
 func (p *params) value(name string) (string, bool) {
 	p.known = append(p.known, name)
 	for _, g := range p.given {
@@ -59,7 +60,7 @@ func (p *params) number(name string, least, most int, vi, en string) int {
 	return n
 }
 
-// counts reads whole numbers that ascend, such as "5, 10, 20".
+// counts reads ascending whole numbers, such as "5, 10, 20".
 func (p *params) counts(name string) (list []int) {
 	s, ok := p.value(name)
 	for word := range strings.SplitSeq(s, ",") {
@@ -73,7 +74,7 @@ func (p *params) counts(name string) (list []int) {
 	return list
 }
 
-// limit reads a limit of time such as "8 working hours".
+// limit reads a time limit such as "8 working hours".
 func (p *params) limit(name string) calendar.Limit {
 	s, ok := p.value(name)
 	if !ok {
@@ -87,7 +88,7 @@ func (p *params) limit(name string) calendar.Limit {
 	return l
 }
 
-// choice reads one of some words, and gives its place among them.
+// choice reads one of several words and returns its index.
 func (p *params) choice(name string, words ...string) int {
 	s, ok := p.value(name)
 	i := slices.Index(words, s)
@@ -107,7 +108,7 @@ func (p *params) procedure(name string) string {
 	return s
 }
 
-// field reads the name of a field of a case. A procedure need not have it.
+// field reads the name of a case field. A procedure need not have that field.
 func (p *params) field(name string) string {
 	s, ok := p.value(name)
 	if ok && !idPattern.MatchString(strings.ReplaceAll(s, "_", "-")) {
@@ -120,17 +121,18 @@ func (p *params) level() history.Level {
 	return history.Level(p.choice("level", "officer", "unit", "division"))
 }
 
-// times reads a threshold of what goes to and fro.
+// times reads a small number of repetitions.
 func (p *params) times(name string) int {
 	const most = 7
 	return p.number(name, 1, most, "số nguyên từ 1 đến "+strconv.Itoa(most), "a whole number from 1 to "+strconv.Itoa(most))
 }
 
-// checkUnknown reports the parameters that nobody asked for.
+// checkUnknown reports the parameters that were given but not read.
 func (p *params) checkUnknown() {
 	for _, g := range p.given {
 		if !slices.Contains(p.known, g.Name) {
-			p.fault(p.path+"."+g.Name, "không có tham số này; có: "+strings.Join(p.known, ", "), "there is no such parameter; there are: "+strings.Join(p.known, ", "))
+			p.fault(p.path+"."+g.Name, "không có tham số này; có: "+strings.Join(p.known, ", "),
+				"there is no such parameter; there are: "+strings.Join(p.known, ", "))
 		}
 	}
 }

@@ -10,23 +10,22 @@ import (
 	"github.com/motcua/motcua/engine/history"
 )
 
-// caseDetector finds what a history shows of one thing.
+// caseDetector finds one pattern in a single history.
 type caseDetector interface{ find(*search) }
 
-// search looks for one indicator after the other in one history.
+// search runs the case detectors of a framework over one history, one after the other.
 type search struct {
 	*history.History
-	designed  bool // count what the procedure designs in, too
+	designed  bool // also count rounds that the procedure designs in
 	framework *Framework
 	indicator *indicator.Indicator
 
 	found []Finding
-	first int // of the present indicator
+	first int // the index in found where the current indicator's findings begin
 }
 
-// report adds a finding that an entry proves. The indicator's part of it, the
-// instant and, unless they are set, its end and the lost working time are filled
-// in; the entry is cited, too.
+// report adds a finding that is proven by e, and cites e. To defaults to the instant at
+// which e took effect.
 func (s *search) report(e *history.Entry, f Finding) {
 	f.Cites = append(f.Cites, e.Seq)
 	if f.To.IsZero() {
@@ -35,19 +34,22 @@ func (s *search) report(e *history.Entry, f Finding) {
 	s.add(e.At, f)
 }
 
-// reportOngoing is report for something that goes on.
+// reportOngoing is like report, but replaces the earlier findings that f continues.
 func (s *search) reportOngoing(e *history.Entry, f Finding) {
 	f.Cites = append(f.Cites, e.Seq)
 	s.supersede(&f)
 	s.report(e, f)
 }
 
-// supersede drops what was said of the same before: findings of the indicator whose
-// entries f cites as well.
+// supersede removes the current indicator's findings whose entries f also cites, and
+// carries their Since over to f.
 func (s *search) supersede(f *Finding) {
 	slices.Sort(f.Cites)
 	s.found = append(s.found[:s.first], slices.DeleteFunc(s.found[s.first:], func(o Finding) bool {
-		same := o.Designed == f.Designed && !slices.ContainsFunc(o.Cites, func(seq int64) bool { _, cited := slices.BinarySearch(f.Cites, seq); return !cited })
+		same := o.Designed == f.Designed && !slices.ContainsFunc(o.Cites, func(seq int64) bool {
+			_, cited := slices.BinarySearch(f.Cites, seq)
+			return !cited
+		})
 		if same && (f.Since.IsZero() || o.Since.Before(f.Since)) {
 			f.Since = o.Since
 		}
@@ -55,7 +57,8 @@ func (s *search) supersede(f *Finding) {
 	})...)
 }
 
-// add adds a finding that became true at an instant.
+// add adds a finding that became true at an instant and fills in its indicator. Lost
+// defaults to the working time from From to To.
 func (s *search) add(at time.Time, f Finding) {
 	f.Indicator, f.Framework, f.Parameters, f.At = s.indicator.ID, s.framework.version, s.indicator.Parameters, at
 	slices.Sort(f.Cites)
@@ -70,12 +73,12 @@ func (s *search) add(at time.Time, f Finding) {
 	s.found = append(s.found, f)
 }
 
-// holder is who had the case before an entry, in a part of a finding.
+// holder returns the holder just before an entry as a party.
 func holder(p Part, e *history.Entry) Party {
 	return Party{Part: p, Unit: e.Before.Holder.Unit, Officer: e.Before.Holder.Officer}
 }
 
-// arrivalBefore is the entry since which the case has been with whom an entry found it.
+// arrivalBefore returns the last arrival before an entry.
 func (s *search) arrivalBefore(e *history.Entry) *history.Entry {
 	for i := e.Seq - 2; i > 0; i-- {
 		if s.Entries[i].IsArrival() {
@@ -85,8 +88,8 @@ func (s *search) arrivalBefore(e *history.Entry) *history.Entry {
 	return &s.Entries[0]
 }
 
-// holderUntil is the unit that had the case until an instant before an entry, with
-// its officer if nobody else has had it since.
+// holderUntil returns the unit that held the case until an instant before e. The officer
+// is named only if the case has not changed hands since.
 func (s *search) holderUntil(until time.Time, e *history.Entry) []Party {
 	if s.arrivalBefore(e).EffectiveAt().Before(until) {
 		return []Party{holder(Held, e)}
@@ -99,10 +102,10 @@ func (s *search) holderUntil(until time.Time, e *history.Entry) []Party {
 	return []Party{holder(Received, e)}
 }
 
-// longestHolder is who had the case for most of the working time between two instants
-// until an entry, outside the pauses: a unit, and its officer of then if most of
-// that was in their hands while they were there. So nobody answers for the time before
-// they got the case, or while they were ill.
+// longestHolder returns the unit that held the case for most of the working time between
+// two instants before e, excluding pauses. Its current officer is named if they held the
+// case, and were present, for at least half of that time. Nobody thus answers for the
+// time before they got the case or while they were ill.
 func (s *search) longestHolder(e *history.Entry, from, to time.Time, pauses []calendar.Pause) Party {
 	p, most, units := Party{Part: Held}, time.Duration(-1), s.unitsBefore(e.Seq)
 	for i := len(units) - 1; i >= 0; i-- {
@@ -129,14 +132,14 @@ func (s *search) longestHolder(e *history.Entry, from, to time.Time, pauses []ca
 	return p
 }
 
-// isWorkOwed reports whether somebody owes work on a case: it is open, not
-// suspended, and its state waits for nobody.
+// isWorkOwed reports whether an office owes work on a case: it is open, not suspended
+// and not waiting.
 func isWorkOwed(c *casefile.Case) bool {
 	return c.Started() && !c.Ended() && !c.Suspended() && c.Wait == ""
 }
 
-// isWithin reports whether the time between two instants is shorter than a limit
-// allows, by the calendar of that day: a day that was closed later proves no haste.
+// isWithin reports whether the time between two instants is shorter than a limit.
+// Callers pass the calendar of the day, so that a day closed later cannot prove haste.
 func isWithin(cal *calendar.Calendar, l calendar.Limit, from, to time.Time) bool {
 	if to.Sub(from) < minDuration(l) {
 		return true
@@ -145,11 +148,11 @@ func isWithin(cal *calendar.Calendar, l calendar.Limit, from, to time.Time) bool
 	return err == nil && to.Before(due)
 }
 
-// expiry is one Tick after a limit that began at an instant is full, as every time
-// limit expires; zero when that is after end.
+// expiry returns when a limit that starts at from expires, one Tick after its due. It is
+// zero if that is after end.
 func (s *search) expiry(l calendar.Limit, from, end time.Time, pauses []calendar.Pause) time.Time {
 	if end.Sub(from) < minDuration(l) {
-		return time.Time{} // which spares most entries the calendar
+		return time.Time{} // spares most entries the calendar lookup
 	}
 	due, _, err := s.Calendar.Due(l, from, pauses)
 	if err != nil || due.IsZero() || !due.Before(end) {
@@ -158,7 +161,7 @@ func (s *search) expiry(l calendar.Limit, from, end time.Time, pauses []calendar
 	return due.Add(calendar.Tick)
 }
 
-// minDuration is a time before which a limit cannot be full.
+// minDuration returns a lower bound on the elapsed time that a limit takes.
 func minDuration(l calendar.Limit) time.Duration {
 	switch l.Unit {
 	case calendar.WorkingMinute, calendar.Minute:
@@ -169,7 +172,7 @@ func minDuration(l calendar.Limit) time.Duration {
 	return 0
 }
 
-// runningTime is the working time in [from, to) outside the pauses.
+// runningTime returns the working time in [from, to) outside the pauses.
 func runningTime(cal *calendar.Calendar, from, to time.Time, pauses []calendar.Pause) time.Duration {
 	sum := cal.Between(from, to)
 	for _, p := range pauses {
@@ -181,8 +184,8 @@ func runningTime(cal *calendar.Calendar, from, to time.Time, pauses []calendar.P
 	return sum
 }
 
-// isNearlyOut reports whether at an instant at most a share of what a clock allows
-// was left, by the calendar that gave its due.
+// isNearlyOut reports whether a running clock has at most percent of its time left at an
+// instant. cal must be the calendar that gave its due.
 func isNearlyOut(cal *calendar.Calendar, t *casefile.Timer, at time.Time, percent int) bool {
 	if !t.Active || t.Paused() || t.Due.IsZero() {
 		return false
@@ -190,13 +193,12 @@ func isNearlyOut(cal *calendar.Calendar, t *casefile.Timer, at time.Time, percen
 	return isSpent(cal.Between(at, t.Due), runningTime(cal, t.Started, t.Due, t.Pauses), percent)
 }
 
-// isSpent reports whether at most so many per cent of a time are left. Where there
-// was none, as on days that were declared closed later, none was spent.
+// isSpent reports whether left is at most percent of all. It is false if there was no
+// time at all, as on days that were declared closed later.
 func isSpent(left, all time.Duration, percent int) bool {
 	return all > 0 && left*100 <= all*time.Duration(percent)
 }
 
-// later is the later of two instants.
 func later(a, b time.Time) time.Time {
 	if a.Before(b) {
 		return b
@@ -211,7 +213,7 @@ func joinPauses(a, b []calendar.Pause) []calendar.Pause {
 	return calendar.MergePauses(slices.Concat(a, b))
 }
 
-// atMost is how often the procedure allows an entry's move, 0 for no bound.
+// atMost returns how often the procedure allows an entry's move, or 0 for no bound.
 func atMost(e *history.Entry) int {
 	if e.Move == nil {
 		return 0

@@ -10,19 +10,20 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// span is a time in which nothing of a kind happened to a case.
+// span is the period between two consecutive entries of some kind.
 type span struct {
 	from  *history.Entry
-	to    *history.Entry // that ended it; nil while it lasts
+	to    *history.Entry // nil while the span lasts
 	end   time.Time
-	state *casefile.Case // as it stood at the end
+	state *casefile.Case // the case at the end of the span
 }
 
-// eachSpan are the times from each entry of a kind to the next.
-func (s *search) eachSpan(kind func(*history.Entry) bool, look func(x span)) {
+// eachSpan calls look for the span from each entry that isBoundary accepts to the next,
+// and for the last span if the case is open.
+func (s *search) eachSpan(isBoundary func(*history.Entry) bool, look func(x span)) {
 	var x span
 	for i := range s.Entries {
-		if e := &s.Entries[i]; kind(e) {
+		if e := &s.Entries[i]; isBoundary(e) {
 			if x.from != nil {
 				x.to, x.end, x.state = e, e.At, e.Before
 				look(x)
@@ -36,20 +37,23 @@ func (s *search) eachSpan(kind func(*history.Entry) bool, look func(x span)) {
 	}
 }
 
-// reportIfLong finds a stretch that is as long as a limit, and longer than its holder may
-// take anyway. It is said when that is so, again each time it has lasted twice as
-// long, and once more by the entry that ends it, which proves how long it was: what
-// is said last stands. So a case that is left alone for months is not forgotten. Time
-// in which nobody there could work on it does not count.
-func (s *search) reportIfLong(x span, l calendar.Limit, may time.Time, pauses []calendar.Pause) {
+// reportIfLong reports a span that lasts as long as the limit l and beyond allowedUntil.
+// The finding is renewed each time the span has doubled, so that a case left alone for
+// months is not forgotten, and once more by the entry that ends it. Only the last
+// version stands. Time in which the desk was vacant does not count.
+func (s *search) reportIfLong(x span, l calendar.Limit, allowedUntil time.Time, pauses []calendar.Pause) {
 	from, since, at, after := x.from.EffectiveAt(), time.Time{}, time.Time{}, l
 	if s.expiry(l, from, x.end, pauses).IsZero() {
 		return
 	}
 	pauses = s.withVacancies(&x, from, pauses)
-	may = later(may, x.from.At) // nothing is true before its proof is written
-	for full := s.expiry(l, from, x.end, pauses); !full.IsZero() && !later(full, may).After(x.end); full = s.expiry(l, from, x.end, pauses) {
-		if at = later(full, may); since.IsZero() {
+	allowedUntil = later(allowedUntil, x.from.At) // a finding cannot precede its proof
+	for {
+		expires := s.expiry(l, from, x.end, pauses)
+		if expires.IsZero() || later(expires, allowedUntil).After(x.end) {
+			break
+		}
+		if at = later(expires, allowedUntil); since.IsZero() {
 			since = at
 		}
 		l.N *= 2
@@ -70,15 +74,15 @@ func (s *search) reportIfLong(x span, l calendar.Limit, may time.Time, pauses []
 	s.add(at, f)
 }
 
-// withVacancies adds to the pauses of a stretch the times since an instant in which nobody of
-// the holding unit could work on the case.
+// withVacancies adds to pauses the periods of a span, since an instant, in which nobody
+// in the holding unit could work on the case.
 func (s *search) withVacancies(x *span, since time.Time, pauses []calendar.Pause) []calendar.Pause {
 	h := &x.state.Holder
 	return joinPauses(pauses, s.Register.Organisation().Vacancies(h.Unit, h.Role, since, x.end))
 }
 
-// idleParty is who left a case alone since an instant for as long as a limit: a unit, and its
-// officer if they were there for so long.
+// idleParty returns the unit that left a case alone for as long as a limit. Its officer
+// is named only if they were present for that long.
 func (s *search) idleParty(x *span, l calendar.Limit, since time.Time, pauses []calendar.Pause) Party {
 	p := x.holder()
 	away := s.Register.Organisation().Absences(p.Officer, since, x.end)
@@ -88,13 +92,13 @@ func (s *search) idleParty(x *span, l calendar.Limit, since time.Time, pauses []
 	return p
 }
 
-// holder had the case at the end of a stretch.
+// holder returns the holder at the end of the span.
 func (x *span) holder() Party {
 	return Party{Part: Held, Unit: x.state.Holder.Unit, Officer: x.state.Holder.Officer}
 }
 
-// pauses are the pauses in which the holder owed nothing. Once the papers are there
-// that the visit waited for, its limit stands still, but not the holder's time.
+// pauses returns the periods in which the holder owed nothing. Once the awaited papers
+// are complete, the visit's limit stays paused but the holder's time runs.
 func (x *span) pauses() []calendar.Pause {
 	pauses := x.state.Visit.Pauses
 	if x.state.Supplied && x.state.Visit.Paused() {
@@ -103,10 +107,10 @@ func (x *span) pauses() []calendar.Pause {
 	return pauses
 }
 
-// isTouch reports whether the case is not forgotten at an entry.
+// isTouch reports whether an entry shows that the case is not forgotten.
 func isTouch(e *history.Entry) bool { return e.IsActivity() || e.ChangesTurn() }
 
-// allowedUntil is up to when the holder keeps to the limit of the step.
+// allowedUntil returns when the step's limit expires, or zero if it has none.
 func (x *span) allowedUntil() time.Time {
 	if x.state.Visit.Due.IsZero() {
 		return time.Time{}
@@ -114,12 +118,12 @@ func (x *span) allowedUntil() time.Time {
 	return x.state.Visit.Due.Add(calendar.Tick)
 }
 
-// idle: the holder owes work and for a time has not laid a hand on the case,
-// though the step's own limit has passed as well (literature: no event for
-// longer than a threshold, in business time). What is lost is the whole
-// stillness. Waiting and suspended time does not count, and each holder starts
-// afresh. It cannot know of work that leaves no entry, nor whether a remark was
-// more than a way to look busy.
+// idle finds a holder who owes work and has not touched the case for a time, after the
+// step's own limit has passed (in the literature: no event for longer than a threshold
+// of business time). A holder who keeps the step's limit is never to blame, however
+// still the case lies. The time lost is the whole span. Waiting and suspended time do
+// not count, and each holder starts afresh. It cannot know of work that leaves no entry,
+// nor whether a remark was only a way to look busy.
 type idle struct{ after calendar.Limit }
 
 func (d idle) find(s *search) {
@@ -130,10 +134,10 @@ func (d idle) find(s *search) {
 	})
 }
 
-// answeredUntouched: the papers that a case waited for are all there, and for a time nobody
-// of the unit that has it since then has looked at them: the clock runs on for the
-// applicant, who has done their part. Who takes the case on has looked; after that
-// idle counts. It cannot know whether the papers lie in another system's inbox.
+// answeredUntouched finds a case whose awaited papers are complete but which nobody in
+// the holding unit has looked at for a time, while the applicant, who has done their
+// part, keeps waiting. Claiming the case counts as looking; from then on idle applies.
+// It cannot know whether the papers lie in another system's inbox.
 type answeredUntouched struct{ after calendar.Limit }
 
 func (d answeredUntouched) find(s *search) {
@@ -144,26 +148,26 @@ func (d answeredUntouched) find(s *search) {
 	})
 }
 
-// followsSupply reports whether a stretch began with the last paper asked for.
+// followsSupply reports whether the span began with the last requested paper.
 func (x *span) followsSupply() bool { return x.from.Kind == casefile.Supplied && !x.state.Ended() }
 
-// unclaimed: a unit has the case, and for a time nobody in it, though there are
-// several who could. That is its head's business, not that of whoever is named in
-// the end, and the step's limit is no excuse: naming somebody is the first thing
-// to do. A committee names its secretary. It cannot know who was told by word of
-// mouth.
+// unclaimed finds a case that lies in a unit for a time without an officer, although
+// several could take it. The unit's head is answerable, not the officer who is named in
+// the end, and the step's limit is no excuse: naming somebody comes first. A committee
+// names its secretary. It cannot know who was told by word of mouth.
 type unclaimed struct{ after calendar.Limit }
 
 func (d unclaimed) find(s *search) {
 	came := func(e *history.Entry) bool { return e.IsArrival() || e.ChangesTurn() }
 	s.eachSpan(came, func(x span) {
-		if h := &x.state.Holder; !x.followsSupply() && !x.state.Ended() && x.state.Wait == "" && h.Officer == "" && s.countEligible(h, x.end.Add(-calendar.Tick)) > 1 {
+		if h := &x.state.Holder; !x.followsSupply() && !x.state.Ended() && x.state.Wait == "" &&
+			h.Officer == "" && s.countEligible(h, x.end.Add(-calendar.Tick)) > 1 {
 			s.reportIfLong(x, d.after, time.Time{}, x.pauses())
 		}
 	})
 }
 
-// countEligible is how many officers of a unit could take a case, as it was manned at an
+// countEligible counts the officers of the holding unit who had the holder's role at an
 // instant.
 func (s *search) countEligible(h *casefile.Holder, at time.Time) (n int) {
 	if u := s.Register.Organisation().At(at).Unit(h.Unit); u != nil {
@@ -176,9 +180,9 @@ func (s *search) countEligible(h *casefile.Holder, at time.Time) (n int) {
 	return n
 }
 
-// warningIgnored: a warning was given, and for a time the holder did nothing at
-// all, not even take the case, though the step's own limit has passed as well.
-// It is said once until somebody acts. It cannot know who read the warning.
+// warningIgnored finds a warning after which the holder did nothing for a time, not even
+// claim the case, and the step's own limit passed as well. It is reported once until
+// somebody acts. It cannot know who read the warning.
 type warningIgnored struct{ after calendar.Limit }
 
 func (d warningIgnored) find(s *search) {
@@ -189,8 +193,8 @@ func (d warningIgnored) find(s *search) {
 				continue
 			}
 			pauses := s.withVacancies(&x, warned.At, x.pauses())
-			full := s.expiry(d.after, warned.At, x.end, pauses)
-			if at := later(full, x.allowedUntil()); !full.IsZero() && !at.After(x.end) && isWorkOwed(x.state) {
+			expires := s.expiry(d.after, warned.At, x.end, pauses)
+			if at := later(expires, x.allowedUntil()); !expires.IsZero() && !at.After(x.end) && isWorkOwed(x.state) {
 				s.add(at, Finding{
 					Cites: []int64{warned.Seq}, From: warned.At, To: at, Parties: []Party{s.idleParty(&x, d.after, warned.At, pauses)},
 					Lost: runningTime(s.Calendar, warned.At, at, pauses),
@@ -201,13 +205,13 @@ func (d warningIgnored) find(s *search) {
 	})
 }
 
-// parkedClock: an office made a clock stand still when it was nearly out, made
-// the case rest again and again, or lets it rest without end (one-stop systems:
-// "dừng xử lý" minutes before due; literature: clock stopping misuse). One early
-// stop is lawful, and so is one that ends at the procedure's own limit. Waiting
-// for the applicant is none: other indicators look at requests for papers. A unit
-// that got the case with the clock nearly out has to do then what it has to do. It
-// cannot know whether the ground was good.
+// parkedClock finds an office that stopped a clock when it was nearly out, suspended the
+// case repeatedly, or leaves it suspended indefinitely ("dừng xử lý" minutes before the
+// due in one-stop systems; clock-stopping misuse in the literature). One early stop is
+// lawful, and so is one that ends at the procedure's own limit. Waits for the applicant
+// are left to the supplement detectors. A unit that received the case with the clock
+// already nearly out has no choice of timing and is not reported. It cannot know whether
+// the ground was good.
 type parkedClock struct {
 	left, times int
 	longest     calendar.Limit
@@ -217,12 +221,12 @@ func (d parkedClock) find(s *search) {
 	var stops []int64
 	for i := range s.Entries {
 		e := &s.Entries[i]
-		rests := e.Kind == casefile.Suspended
-		if !e.ByOfficer() || !rests && (e.Wait == "" || e.Wait == procedure.WaitsForApplicant) {
+		suspends := e.Kind == casefile.Suspended
+		if !e.ByOfficer() || !suspends && (e.Wait == "" || e.Wait == procedure.WaitsForApplicant) {
 			continue
 		}
 		f := Finding{Count: 1, From: e.EffectiveAt(), Timer: d.stoppedClock(s, e), Parties: []Party{holder(Held, e)}}
-		if rests {
+		if suspends {
 			f.Count += len(stops)
 		}
 		if f.Count >= d.times {
@@ -231,7 +235,7 @@ func (d parkedClock) find(s *search) {
 		if f.Timer != "" || f.Count >= d.times {
 			s.report(e, f)
 		}
-		if rests {
+		if suspends {
 			stops = append(stops, e.Seq)
 		}
 	}
@@ -245,12 +249,12 @@ func (d parkedClock) find(s *search) {
 	})
 }
 
-// stoppedClock is the clock that an entry makes stand still, nearly out since the
-// holding unit has the case.
+// stoppedClock returns the name of a clock that an entry stops or pauses and that became
+// nearly out while the unit held the case, or "".
 func (d parkedClock) stoppedClock(s *search, e *history.Entry) string {
 	units := s.unitsBefore(e.Seq)
 	if len(units) == 0 {
-		return "" // it is being opened
+		return "" // e is the opening
 	}
 	came := units[len(units)-1].At
 	for i := range e.TimerChanges {
@@ -264,11 +268,11 @@ func (d parkedClock) stoppedClock(s *search, e *history.Entry) string {
 	return ""
 }
 
-// lateWithdrawal: an officer recorded that the applicant withdraws, with a clock
-// nearly out: the case leaves the figures before it is late. The holder gained by
-// it and answers, whoever typed it. What is said to be lost is the time that was
-// left. It cannot know whether the applicant wished it; a withdrawal of their own
-// hand is none, nor one once the case was late.
+// lateWithdrawal finds a withdrawal that an officer recorded with a clock nearly out,
+// which takes the case out of the statistics before it is late. The holder gains by it
+// and is answerable, whoever typed it. Lost is the time that was left. It cannot know
+// whether the applicant wanted it. A withdrawal by the applicant does not count, nor
+// does one after the case became late.
 type lateWithdrawal struct{ left int }
 
 func (d lateWithdrawal) find(s *search) {

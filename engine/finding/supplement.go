@@ -9,12 +9,11 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// lateSupplement: the office asked the applicant for papers for the first time
-// when the law no longer let it: what is missing is to be said within 3 working
-// days of receipt (Decree 61/2018 art. 19.4). A case is received when it is
-// opened; leaving it on the desk does not stop the time. Who had it longest
-// until then answers. It cannot know a special law with another time: that is
-// a parameter.
+// lateSupplement finds a first request for papers that came later than the law allows:
+// within 3 working days of receipt (Decree 61/2018 art. 19.4). A case is received when
+// it is opened, so leaving it on the desk does not stop the time. The longest holder
+// until the request is answerable. It cannot know of a special law with another limit;
+// the limit is a parameter.
 type lateSupplement struct{ within calendar.Limit }
 
 func (d lateSupplement) find(s *search) {
@@ -28,11 +27,11 @@ func (d lateSupplement) find(s *search) {
 	}
 }
 
-// supplementAtDeadline: a request for papers stopped or paused a clock that was
-// nearly out, or past it: the restart of Decree 61/2018 art. 19.4 used to win
-// time. It speaks of the time since receipt, which no restart takes back. It
-// cannot know whether the paper could have been missed earlier; the 3 working
-// days say that it could not.
+// supplementAtDeadline finds a request for papers that stopped or paused a clock that
+// was nearly out or past due: the restart of Decree 61/2018 art. 19.4, used to gain
+// time. The finding covers the time since receipt, which no restart takes back. It
+// cannot know whether the need for the paper was visible earlier; the law's 3 working
+// days assume that it was.
 type supplementAtDeadline struct{ left int }
 
 func (d supplementAtDeadline) find(s *search) {
@@ -47,22 +46,25 @@ func (d supplementAtDeadline) find(s *search) {
 			if t == nil || u.Kind != casefile.TimerStop && u.Kind != casefile.TimerPause || !isNearlyOut(e.DayCalendar, t, e.EffectiveAt(), d.left) {
 				continue
 			}
-			s.report(e, Finding{Cites: []int64{1}, From: s.Case.Opened, Timer: u.Timer, Parties: []Party{s.longestHolder(e, t.Started, e.EffectiveAt(), t.Pauses)}})
+			s.report(e, Finding{
+				Cites: []int64{1}, From: s.Case.Opened, Timer: u.Timer,
+				Parties: []Party{s.longestHolder(e, t.Started, e.EffectiveAt(), t.Pauses)},
+			})
 			break
 		}
 	}
 }
 
-// piecemealSupplement: a further request names a paper that could have been
-// asked for at the first: all that is missing is to be said once, fully and
-// exactly (Decree 61/2018 art. 11 and 15). Not so a paper asked for before, one
-// that an answer brought, and any once an answer has changed a fact of the case.
-// It cannot know a need that shows only inside a paper that was brought.
+// piecemealSupplement finds a further request for a paper that the first request could
+// have named: an office must list everything that is missing once, fully and exactly
+// (Decree 61/2018 art. 11 and 15). It ignores papers requested before or brought by an
+// answer, and all requests after an answer changed a fact of the case. It cannot know a
+// need that shows only inside a supplied paper.
 type piecemealSupplement struct{}
 
 func (piecemealSupplement) find(s *search) {
-	var first *history.Entry // request
-	var known []string       // papers asked for since then, or brought by an answer
+	var first *history.Entry // the first request
+	var known []string       // papers requested since then, or brought by an answer
 	for i := range s.Entries {
 		e := &s.Entries[i]
 		if e.RequestsSupplement() && first != nil {
@@ -94,11 +96,11 @@ func (piecemealSupplement) find(s *search) {
 	}
 }
 
-// repeatedSupplement: the applicant is asked for more papers again, though the
-// law allows it once (Decree 61/2018, articles 11, 15 and 17: once, fully and
-// exactly). A procedure whose law allows more says so by at_most.
+// repeatedSupplement finds that the applicant is asked for papers again, although the
+// law allows it only once (Decree 61/2018 art. 11, 15 and 17). A procedure whose law
+// allows more declares that with at_most.
 //
-// It cannot know whether the second paper was wanted only because of the first.
+// It cannot know whether the second paper was needed only because of the first.
 type repeatedSupplement struct{ allowed int }
 
 func (d repeatedSupplement) find(s *search) {

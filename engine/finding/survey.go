@@ -13,61 +13,73 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Survey follows all cases of one district. Set the first group of fields, and
-// read the second after Finish.
+// Survey reads a district's log once, in order, and collects the findings and counts of
+// a period. It keeps only open cases in memory, and its result is a function of the log,
+// the register and the period (law 5).
+//
+// Set the first group of fields, and read the second after Finish:
+//
+//	s := finding.Survey{Register: district, Machine: lookup, From: from, To: to}
+//	for each entry of the log {
+//		err = s.Add(caseID, &entry)
+//	}
+//	err = s.Finish()
+//
+// Another log may follow with its own Register, and the results add up.
 type Survey struct {
 	Register Register
-	// Machine finds a procedure by its identity.
+	// Machine looks a procedure up by its identity.
 	Machine func(identity string) (*procedure.Machine, error)
-	// From and To bound the period, both included. What comes after To is left
-	// out, as if nobody knew it yet.
+	// From and To bound the period, both inclusive. Entries after To are ignored.
 	From, To time.Time
-	// Procedure and Unit, where they are not empty, leave out all other cases:
-	// those of another procedure, and those that the unit never had.
+	// Procedure and Unit, if set, restrict the survey to the cases of that procedure and to
+	// cases that the unit held at some time.
 	Procedure, Unit string
-	// Designed is that of Find.
+	// Designed is passed to Find.
 	Designed bool
-	// Owner, unless it is nobody, wants an account of every case that they had.
+	// Owner, if set, requests an Account of every case that they held.
 	Owner Owner
-	// Traffic, if it is set, counts the handovers of the cases opened in the period.
+	// Traffic, if set, receives the handovers of the cases opened in the period.
 	Traffic *Traffic
 
-	// Cases are the findings that stand, each as it was said last in the period,
-	// by instant, then case.
+	// Cases are the unrefuted findings, each in its last version of the period, sorted by
+	// instant, then case.
 	Cases []CaseFinding
-	// Offices are those about offices, in the order in which they were proven.
+	// Offices are the findings about offices, in the order in which they were proven.
 	Offices []OfficeFinding
-	// Sum is what was counted.
+	// Sum holds the counts.
 	Sum measure.Sum
-	// Accounts are those that Owner wants, by case.
+	// Accounts are Owner's accounts, sorted by case.
 	Accounts []Account
 
 	open    map[string]*history.History
-	answers map[string][]*casefile.Entry // answers to findings, by case
-	pending []pendingFinding             // of the last Cases, until Finish
+	answers map[string][]*casefile.Entry // to findings, by case
+	pending []pendingFinding             // one for each of the last Cases, until Finish
 	office  *officeScan                  // nil while no framework is in force
 }
 
-// CaseFinding is a finding with the case that it is about.
+// CaseFinding is a finding together with its case.
 type CaseFinding struct {
 	Finding
-	ID           string // among those of the case
-	District     string // whose log has the case
-	UnitDistrict string // the district whose unit the first party was when it was proven
+	ID           string // unique within the case
+	District     string // the district whose log has the case
+	UnitDistrict string // the district of the first party's unit when the finding was proven
 	Case         string
 	Procedure    string
 	Machine      *procedure.Machine
-	// Answers are those given until the end of the period.
+	// Answers are the answers given until the end of the period.
 	Answers []*casefile.Entry
 }
 
-// pendingFinding is all that a case proves, and the place of one finding among it.
+// pendingFinding is a finding whose answers are attached by Finish, because they may
+// come after the case has ended. It is found[index], among all findings of its case.
 type pendingFinding struct {
 	found []Finding
 	index int
 }
 
-// Add takes in the next entry of the district's log, and keeps it.
+// Add takes in the next entry of the log, which belongs to case id, and keeps the
+// pointer.
 func (s *Survey) Add(id string, e *casefile.Entry) error {
 	if e.At.After(s.To) {
 		return nil
@@ -76,7 +88,7 @@ func (s *Survey) Add(id string, e *casefile.Entry) error {
 		s.answers[id] = append(s.answers[id], e)
 	}
 	h, err := s.historyOf(id, e)
-	if h == nil || err != nil { // left out, or ended: what a child still tells it changes nothing here
+	if h == nil || err != nil { // filtered out, or ended: a late notice from a child changes nothing
 		return err
 	}
 	if err := h.Append(e); err != nil {
@@ -98,8 +110,8 @@ func (s *Survey) Add(id string, e *casefile.Entry) error {
 	return nil
 }
 
-// historyOf finds that of a case, or begins it when the case is opened; nil for one
-// that is left out.
+// historyOf returns the history of a case, and starts one at its opening. It returns nil
+// for a case that is filtered out or has ended.
 func (s *Survey) historyOf(id string, e *casefile.Entry) (*history.History, error) {
 	if e.Opening == nil {
 		return s.open[id], nil
@@ -119,8 +131,7 @@ func (s *Survey) historyOf(id string, e *casefile.Entry) (*history.History, erro
 	return s.open[id], nil
 }
 
-// Finish says what is proven until To of the cases that are open then, and counts
-// them.
+// Finish evaluates the cases that are still open at To and sorts the results.
 func (s *Survey) Finish() error {
 	for _, id := range slices.Sorted(maps.Keys(s.open)) {
 		if err := s.finishCase(s.open[id]); err != nil {
@@ -141,7 +152,7 @@ func (s *Survey) Finish() error {
 	return nil
 }
 
-// finishCase keeps what a case proves, and counts it: it has ended, or the period has.
+// finishCase collects the findings and counts of a case that has ended or is open at To.
 func (s *Survey) finishCase(h *history.History) error {
 	if err := h.Settle(s.To); err != nil {
 		return err
@@ -149,7 +160,10 @@ func (s *Survey) finishCase(h *history.History) error {
 	found := Find(s.Register, h, s.Designed)
 	for i, f := range found {
 		if !f.At.Before(s.From) && (s.Unit == "" || slices.ContainsFunc(f.Parties, func(p Party) bool { return p.Unit == s.Unit })) {
-			s.Cases = append(s.Cases, CaseFinding{Finding: f, ID: ID(found, i), District: h.Case.District, UnitDistrict: measure.DistrictAt(h, f.At), Case: h.Case.ID, Procedure: h.Case.Procedure, Machine: h.Machine})
+			s.Cases = append(s.Cases, CaseFinding{
+				Finding: f, ID: ID(found, i), District: h.Case.District, UnitDistrict: measure.DistrictAt(h, f.At),
+				Case: h.Case.ID, Procedure: h.Case.Procedure, Machine: h.Machine,
+			})
 			s.pending = append(s.pending, pendingFinding{found, i})
 		}
 	}
@@ -179,23 +193,23 @@ func (s *Survey) finishOfficeScan(at time.Time) {
 // Owner is a unit, an officer, or an officer in a unit.
 type Owner struct{ Unit, Officer string }
 
-// owns reports whether they had the case in a share, if only overnight.
+// owns reports whether the owner held the case in a share, even if only overnight.
 func (o Owner) owns(x casefile.Share) bool {
 	return (o.Unit == "" || o.Unit == x.Unit) && (o.Officer == "" || o.Officer == x.Officer)
 }
 
-// Account is the working time of a case in the period, as its owner answers for
-// it: the time that they had it, and the time that they did not.
+// Account splits a case's working time in the period into the time that the owner held
+// it and the time that others did.
 type Account struct {
 	casefile.Account
-	District  string // whose log has the case
+	District  string // the district whose log has the case
 	Case      string
 	Procedure string
 	Open      bool
-	Overdue   bool // a clock ran out, whoever had the case then
+	Overdue   bool // a clock ran out, whoever held the case then
 }
 
-// addAccount writes the owner's account of a case, if they ever had it.
+// addAccount adds the owner's account of a case if they held it in the period.
 func (s *Survey) addAccount(h *history.History) {
 	if s.Owner == (Owner{}) {
 		return
@@ -210,7 +224,8 @@ func (s *Survey) addAccount(h *history.History) {
 	shares := ledger.Between(h.Calendar, s.From, s.To)
 	if slices.ContainsFunc(shares, s.Owner.owns) {
 		s.Accounts = append(s.Accounts, Account{
-			Account: casefile.AccountOf(shares, s.Owner.Unit, s.Owner.Officer), District: h.Case.District, Case: h.Case.ID, Procedure: h.Case.Procedure,
+			Account:  casefile.AccountOf(shares, s.Owner.Unit, s.Owner.Officer),
+			District: h.Case.District, Case: h.Case.ID, Procedure: h.Case.Procedure,
 			Open: !h.Case.Ended(), Overdue: overdue,
 		})
 	}

@@ -4,26 +4,26 @@ import (
 	"github.com/motcua/motcua/engine/history"
 )
 
-// Traffic is how the cases of a district go between its people, units and
-// divisions: the view of the organisation, where a finding is that of a case. Its
-// memory is bounded by who occurs. The zero Traffic is ready.
+// Traffic describes how a district's cases move between officers, units and divisions.
+// Its memory is bounded by the members and pairs that occur. The zero value is ready to
+// use.
 //
-//	var t Traffic
-//	for each case {
-//		t.Add(h) // its history
+//	var t finding.Traffic
+//	for _, h := range histories {
+//		t.Add(h)
 //	}
-//	for _, d := range t.Units.Desks() {
-//		fmt.Println(t.Units.Name(d.Unit), d.Swung, "of", d.Cases)
+//	for _, u := range t.Units.Stats() {
+//		fmt.Println(t.Units.Name(u.Unit), u.PingPongCases, "of", u.Cases)
 //	}
 type Traffic struct{ Officers, Units, Divisions LevelTraffic }
 
-// Add takes in the handovers of a case.
+// Add counts the handovers of a case.
 func (t *Traffic) Add(h *history.History) {
 	for l, g := range []*LevelTraffic{&t.Officers, &t.Units, &t.Divisions} {
 		holds := chain(h.Holds[l])
 		g.Begin()
 		for i := range holds {
-			if i > 0 && (holds[i-1].Seq == 1 || !holds.isIdle(i-1)) { // to open a case is work
+			if i > 0 && (holds[i-1].Seq == 1 || !holds.isIdle(i-1)) { // opening a case is work
 				g.Work()
 			}
 			g.Enter(g.index(holds[i].Holder, h.Entries[holds[i].Seq-1].Holder.Role), holds[i].Route.IsDeflection())
@@ -31,9 +31,8 @@ func (t *Traffic) Add(h *history.History) {
 	}
 }
 
-// LevelTraffic is a survey of one level, with the names behind its numbers. Handovers
-// count as passed when somebody forwarded or returned a case who was to work on
-// it; a visit counts as idle when nothing new came to the case in it.
+// LevelTraffic holds the handovers of one level and the names behind its unit indexes. A
+// visit is idle if the case made no progress in it.
 type LevelTraffic struct {
 	Handovers
 	members []member
@@ -42,13 +41,13 @@ type LevelTraffic struct {
 
 type member struct{ name, role string }
 
-// Name is the id of a member.
+// Name returns the id of a member.
 func (g *LevelTraffic) Name(u UnitIndex) string { return g.members[u].name }
 
-// Role is the role in which a member had a case first: whom to compare it with.
+// Role returns the role in which a member first held a case, which defines its peers.
 func (g *LevelTraffic) Role(u UnitIndex) string { return g.members[u].role }
 
-// index is that of a member, a new one if need be.
+// index returns the index of a member, adding the member if it is new.
 func (g *LevelTraffic) index(name, role string) UnitIndex {
 	u, known := g.indexes[name]
 	if !known {
@@ -62,43 +61,41 @@ func (g *LevelTraffic) index(name, role string) UnitIndex {
 	return u
 }
 
-// Handovers adds up over many cases what units do with the work that comes to them.
-// Whoever feeds it knows the procedure: which handovers pass a case on or back,
-// and which visits saw any work. Its memory is bounded by the units and the pairs
-// of them that occur. The zero value is ready; it is not for two goroutines at
-// once.
+// Handovers sums up, over many cases, what units do with the work that reaches them. The
+// caller knows the procedure and says which handovers are deflections and which visits
+// saw work. Memory is bounded by the units and pairs that occur. The zero value is ready
+// to use; it is not safe for concurrent use.
 type Handovers struct {
-	// Network has all handovers, Passed those that passed a case on or back.
+	// Network has all handovers, Deflected those that passed a case on or back.
 	Network   Network
 	Deflected Network
 
 	walk   Walk
-	units  []unitCounter // by unit
+	units  []unitCounter // by UnitIndex
 	cases  int
-	worked bool // in the present visit
+	worked bool // in the current visit
 }
 
-// unitCounter is a Desk while it is counted.
+// unitCounter is a UnitStats with the state that counts each case only once.
 type unitCounter struct {
 	UnitStats
-	lastCase, lastPingPongCase int // the latest case that was here; that was thrown to and fro here
+	lastCase, lastPingPongCase int // the latest case counted in Cases, and in PingPongCases
 }
 
-// UnitStats is what a unit did with the cases that came to it. Every share has its
-// denominator beside it: rank none below a caseload that means something.
+// UnitStats describes what a unit did with the cases that reached it. Every share comes
+// with its denominator, so that callers can avoid ranking units with few cases.
 type UnitStats struct {
 	Unit  UnitIndex
-	Cases int // that were here
-	// Handovers is how many visits ended by a handover, Idle how many of them
-	// without any work: the pass-through ratio is Idle / Handed.
+	Cases int // that it held
+	// Handovers counts the visits that ended with a handover, Idle those of them without any
+	// work. The pass-through ratio is Idle / Handovers.
 	Handovers int
 	Idle      int
-	// PingPongCases is how many of the cases were thrown A-B-A with the unit in it: the
-	// ping-pong share is Swung / Cases.
+	// PingPongCases counts the cases with an A-B-A that involves the unit. The ping-pong
+	// share is PingPongCases / Cases.
 	PingPongCases int
-	// Returned counts the windows A-B-A in which the unit was B, who returned the
-	// case; End those in which it was A, who had sent it and got it back. A log
-	// cannot say which of them was wrong.
+	// Returned counts the A-B-A windows in which the unit was B, GotBack those in which it
+	// was A. A log cannot say which of the two was wrong.
 	Returned int
 	GotBack  int
 }
@@ -109,10 +106,10 @@ func (s *Handovers) Begin() {
 	s.walk.Begin()
 }
 
-// Enter tells that a unit holds the case, and whether it was passed there, on or
-// back; else the procedure brought it.
-func (s *Handovers) Enter(u UnitIndex, passed bool) {
-	step, begun := s.walk.Enter(u)
+// Enter records that a unit holds the case, and whether the case was deflected to it
+// rather than brought by the procedure.
+func (s *Handovers) Enter(u UnitIndex, deflected bool) {
+	visit, begun := s.walk.Enter(u)
 	if !begun {
 		return
 	}
@@ -123,25 +120,24 @@ func (s *Handovers) Enter(u UnitIndex, passed bool) {
 		here.lastCase = s.cases
 		here.Cases++
 	}
-	if step.Handover {
-		s.countHandover(step, u, passed)
+	if visit.Handover {
+		s.countHandover(visit, u, deflected)
 	}
 	s.worked = false
 }
 
-// countHandover counts a handover.
-func (s *Handovers) countHandover(step Visit, to UnitIndex, passed bool) {
-	from := &s.units[step.From]
+func (s *Handovers) countHandover(visit Visit, to UnitIndex, deflected bool) {
+	from := &s.units[visit.From]
 	from.Handovers++
 	if !s.worked {
 		from.Idle++
 	}
-	s.Network.Add(step.From, to)
-	if !passed {
+	s.Network.Add(visit.From, to)
+	if !deflected {
 		return
 	}
-	s.Deflected.Add(step.From, to)
-	if step.PingPong {
+	s.Deflected.Add(visit.From, to)
+	if visit.PingPong {
 		from.Returned++
 		s.units[to].GotBack++
 		s.countPingPongCase(from)
@@ -149,7 +145,7 @@ func (s *Handovers) countHandover(step Visit, to UnitIndex, passed bool) {
 	}
 }
 
-// countPingPongCase counts the case, once, among those that were thrown to and fro at a desk.
+// countPingPongCase counts the current case for a unit, at most once.
 func (s *Handovers) countPingPongCase(d *unitCounter) {
 	if d.lastPingPongCase != s.cases {
 		d.lastPingPongCase = s.cases
@@ -157,10 +153,10 @@ func (s *Handovers) countPingPongCase(d *unitCounter) {
 	}
 }
 
-// Work tells that something was done in the present visit.
+// Work records that work was done in the current visit.
 func (s *Handovers) Work() { s.worked = true }
 
-// Stats are all units that had a case, by their numbers.
+// Stats returns the statistics of all units that held a case, sorted by index.
 func (s *Handovers) Stats() []UnitStats {
 	var list []UnitStats
 	for i := range s.units {

@@ -1,45 +1,52 @@
 package finding
 
-// UnitIndex is the number of a unit. Whoever follows cases numbers the units met,
-// from 0 up and without gaps: memory is as large as the highest number.
+// UnitIndex identifies a unit in a Walk or a Network. Callers number units from 0
+// without gaps, because memory grows with the highest index.
 type UnitIndex int32
 
-// Visit is what one visit adds to its sequence.
+// Visit describes one visit within its sequence.
 type Visit struct {
-	Number      int  // its number, from 1
-	Handover    bool // another unit held the case before: From
+	Number      int  // from 1
+	Handover    bool // another unit, From, held the case before
 	From        UnitIndex
-	Distance    int  // visits back to the latest visit of the same unit, 0: its first; any other is a return
-	PingPong    bool // it closes a strict ping-pong: A-B-A
-	Disjoint    bool // and that window shares no handover with the last disjoint one
-	Alternation int  // length of the alternation it ends: 1 the first visit, 2 a plain handover, 3 A-B-A
+	Distance    int  // visits since this unit's previous visit; 0 for its first, otherwise this is a return
+	PingPong    bool // it closes a strict ping-pong window, A-B-A
+	Disjoint    bool // that window shares no handover with the last disjoint one
+	Alternation int  // the length of the alternation it ends: 1 for the first visit, 2 for a plain handover, 3 for A-B-A
 }
 
-// WalkStats is what the visits of one case add up to.
+// WalkStats sums up the visits of one case.
 type WalkStats struct {
 	Visits             int
 	Handovers          int
-	Units              int // different units
-	Returns            int // visits of a unit visited before
-	PingPongs          int // A-B-A, overlapping
-	Disjoint           int // A-B-A, greedily from the left
-	LongestAlternation int // longest alternation: 0 no visit, 1 one unit only, 2 a plain handover
-	MaxDistance        int // largest distance of a return, 0 without one
+	Units              int // distinct units
+	Returns            int // visits to a unit that was visited before
+	PingPongs          int // A-B-A windows, overlapping
+	Disjoint           int // A-B-A windows, taken greedily from the left
+	LongestAlternation int // 0 without a visit, 1 with one unit only, 2 with plain handovers
+	MaxDistance        int // the largest distance of a return, 0 without one
 }
 
-// Walk follows the visits of one case after the other and remembers when each
-// unit was visited last. The zero value is ready; it is not for two goroutines
-// at once.
+// Walk follows the visits of one case after another. A visit is a run of consecutive
+// events of one unit. Its memory is bounded by the number of units, however long the
+// log.
+//
+// The terms are those of the literature on ticket routing and handover of work. Strict
+// ping-pong is A-B-A with overlapping windows, so A-B-A-B has two. A return is any
+// revisit, and its distance is counted in visits: 2 for A-B-A, 3 for a triangle. A Walk
+// knows nothing of time or procedures and blames nobody.
+//
+// The zero value is ready to use. It is not safe for concurrent use.
 type Walk struct {
 	stats WalkStats
-	// Of the sequence: its visits so far, the unit of the present one, the length of
-	// the alternation that it ends, and the visit that closed the last disjoint window.
+	// Within the current sequence: the number of visits, the length of the current
+	// alternation, and the visit that closed the last disjoint window.
 	visits, alternation, lastDisjoint int
 	current                           UnitIndex
-	// seen holds for each unit the number of its latest visit, counted over all
+	// seen holds the number of each unit's latest visit. Visits are numbered across all
 	// cases, so that a new case has nothing to clear.
 	seen                            []int64
-	total, caseStart, sequenceStart int64 // visits over all cases, before this case, before this sequence
+	total, caseStart, sequenceStart int64 // visits in all, before this case, before this sequence
 }
 
 // Begin starts a new case.
@@ -48,12 +55,12 @@ func (w *Walk) Begin() {
 	w.Break()
 }
 
-// Break ends the sequence of visits within the case: what follows is no
-// handover from what was before, and no return to it. The sum goes on.
+// Break ends the current sequence of visits: the next visit is neither a handover from
+// nor a return to an earlier one. The case's statistics continue.
 func (w *Walk) Break() { w.visits, w.alternation, w.lastDisjoint, w.sequenceStart = 0, 0, 0, w.total }
 
-// Enter tells that a unit holds the case. It is false, and nothing changes,
-// when that unit held it already.
+// Enter records that a unit holds the case. If the unit already held it, nothing changes
+// and the result is false.
 func (w *Walk) Enter(u UnitIndex) (Visit, bool) {
 	if w.visits > 0 && w.current == u {
 		return Visit{}, false
@@ -72,9 +79,9 @@ func (w *Walk) Enter(u UnitIndex) (Visit, bool) {
 	return step, true
 }
 
-// visit reads a visit of a unit whose latest one in this sequence had that number,
-// 0 for none. Windows overlap. Disjoint ones are taken greedily from the left, and
-// the last visit of one may open the next.
+// visit describes a visit to u, whose previous visit in this sequence had the number
+// latest (0 for none). Disjoint windows are taken greedily from the left, and the last
+// visit of one may open the next.
 func (w *Walk) visit(u UnitIndex, latest int) Visit {
 	w.visits++
 	s := Visit{Number: w.visits, Handover: w.visits > 1}
@@ -96,7 +103,6 @@ func (w *Walk) visit(u UnitIndex, latest int) Visit {
 	return s
 }
 
-// add counts a visit.
 func (x *WalkStats) add(s Visit) {
 	x.Visits++
 	if s.Handover {
@@ -114,7 +120,7 @@ func (x *WalkStats) add(s Visit) {
 	x.LongestAlternation, x.MaxDistance = max(x.LongestAlternation, s.Alternation), max(x.MaxDistance, s.Distance)
 }
 
-// Stats adds up the present case so far. Over several sequences all is added but
-// Units, which counts each unit once, and Longest and Farthest, which are the
-// largest of any sequence.
+// Stats returns the statistics of the current case so far. Across several sequences,
+// counts add up, each unit is counted once, and the two maxima are those of any
+// sequence.
 func (w *Walk) Stats() WalkStats { return w.stats }

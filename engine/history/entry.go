@@ -9,79 +9,80 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Entry is an entry of the journal with what it meant for its case.
+// Entry is a journal entry together with its meaning for the case.
 type Entry struct {
 	*casefile.Entry
-	// Before is the case as it stood before the entry, without values, papers,
-	// children and counts.
+	// Before is the case just before the entry, without values, papers, children and counts.
 	Before *casefile.Case
-	// DayCalendar is the calendar of that day, which may have been corrected since.
+	// DayCalendar is the calendar in force on the entry's day. It may have been corrected
+	// since.
 	DayCalendar *calendar.Calendar
-	// Move is what the procedure says of it, nil for anything but a move.
+	// Move is the procedure's definition of the move. It is nil for other kinds of entry.
 	Move *procedure.Move
-	// Refuted: a later entry takes back what this one said.
+	// Refuted is set if a later entry lifts this one.
 	Refuted bool
-	// Settles: no office owes work on the case from here on.
+	// Settles is set if no office owes work on the case from this entry on.
 	Settles bool
-	// Route is how the case went on by it.
+	// Route is how the entry passed the case on.
 	Route Route
-	// HasFacts: a paper came, a fact with some progress, or the applicant. A reason is
-	// no fact, nor is what comes with a return ("ask them").
+	// HasFacts is set if the entry brings a paper or a field value, or comes from the
+	// applicant. A reason is not a fact, nor is a value that accompanies a return.
 	HasFacts bool
-	// IsProgress: facts, the answer of a child, a state in which the case had never been,
-	// or work that needs no paper. More time is none. A case that goes round without
-	// news has only been passed.
+	// IsProgress is set if the entry brings facts, a child's answer, a state that the case
+	// has never been in, or work that needs no paper. Granting more time is not progress. A
+	// case that circulates without progress has merely been passed around.
 	IsProgress bool
 }
 
 // Route is how a case gets from one holder to the next.
 type Route uint8
 
-// The ways.
+// The routes.
 const (
-	// Designed: by a move that the procedure takes for progress, or the opening.
+	// Designed is the opening, or a move that the procedure regards as progress.
 	Designed Route = iota
-	// SentBack: by a move marked sends_back.
+	// SentBack is a move marked sends_back.
 	SentBack
-	// Forwarded: by a forward.
+	// Forwarded is a forward to another unit.
 	Forwarded
-	// Corrected: by a move marked sends_back too, but out of a state where the
-	// procedure has one person look at the work of another (not_by): four eyes.
+	// Corrected is a move marked sends_back out of a review state, where one person checks
+	// another's work (not_by, the four-eyes principle).
 	Corrected
-	// Relieved: from a unit that the district had relieved of this work, by the change
-	// itself or by a forward, as when units are abolished overnight. Nobody passed
-	// anything on.
+	// Relieved means that the district took this work away from the unit, as when units are
+	// abolished overnight. The case leaves by the reorganisation itself or by a forward;
+	// nobody passed the buck.
 	Relieved
 )
 
-// IsDetour reports whether the case was passed on or back, and brought no further.
-func (w Route) IsDetour() bool { return w.IsDeflection() || w == Corrected }
+// IsDetour reports whether the case was passed on or back without advancing.
+func (r Route) IsDetour() bool { return r.IsDeflection() || r == Corrected }
 
-// IsDeflection reports whether it was passed by somebody who was to work on it.
-func (w Route) IsDeflection() bool { return w == SentBack || w == Forwarded }
+// IsDeflection reports whether the case was passed on or back by somebody who should
+// have worked on it.
+func (r Route) IsDeflection() bool { return r == SentBack || r == Forwarded }
 
-// IsReturn reports whether a move marked sends_back was made.
-func (w Route) IsReturn() bool { return w == SentBack || w == Corrected }
+// IsReturn reports whether the move is marked sends_back.
+func (r Route) IsReturn() bool { return r == SentBack || r == Corrected }
 
-// IsArrival reports whether the entry begins a visit, or brings the case to another
+// IsArrival reports whether the entry begins a visit or brings the case to another
 // holder.
 func (e *Entry) IsArrival() bool {
 	was, is := &e.Before.Holder, &e.Holder
 	return e.Kind.ChangesState() || is.Unit != was.Unit || is.Officer != was.Officer
 }
 
-// IsActivity reports whether the entry shows that the case is not forgotten: an
-// officer made it, or it is an arrival.
+// IsActivity reports whether the entry shows that the case is not forgotten: it is an
+// arrival, or an officer made it.
 func (e *Entry) IsActivity() bool { return e.ByOfficer() && !e.Kind.IsAnnotation() || e.IsArrival() }
 
-// ChangesTurn reports whether, in the same state, the wait for the applicant's papers ends
-// by the entry, or goes on: it is another's turn.
+// ChangesTurn reports whether the turn passes between the applicant and the office
+// within a state: the requested papers are complete, or were handed back.
 func (e *Entry) ChangesTurn() bool {
 	return e.Kind == casefile.Supplied || e.Kind == casefile.HandedBack
 }
 
-// IsWork reports whether an officer did some of the work by it: brought the case
-// further, or added something to it. Taking it, passing it on and remarks do not.
+// IsWork reports whether an officer advanced the case or added something to it. Claiming
+// it, passing it on and remarks are not work.
 func (e *Entry) IsWork() bool {
 	switch {
 	case !e.ByOfficer():
@@ -97,12 +98,12 @@ func (e *Entry) RequestsSupplement() bool {
 	return slices.Contains(e.Issued, procedure.SupplementRequest)
 }
 
-// IsReview reports whether a state is there to look at what others did.
+// IsReview reports whether the purpose of a state is to check the work of others.
 func IsReview(s *procedure.State) bool {
 	return slices.ContainsFunc(s.Moves, func(m *procedure.Move) bool { return len(m.NotBy) > 0 })
 }
 
-// classify says what an entry means that is still to be applied.
+// classify fills in the meaning of an entry that has not been applied yet.
 func (h *History) classify(e *Entry) {
 	if e.Kind.IsAnnotation() {
 		return
@@ -123,7 +124,7 @@ func (h *History) classify(e *Entry) {
 	case casefile.Stayed:
 		e.HasFacts = e.HasFacts || byApplicant || len(e.Data) > 0
 		e.IsProgress = len(e.TimerChanges) == 0
-	case casefile.Observed: // why it moved, nobody knows who only looks at it
+	case casefile.Observed: // an observer cannot know why the case moved
 		e.Route, e.HasFacts = Forwarded, e.HasFacts || byApplicant
 		if e.Handover.ReturnNumber > 0 {
 			e.Route = SentBack
@@ -152,9 +153,9 @@ func (h *History) moveOf(e *Entry) *procedure.Move {
 	return nil
 }
 
-// routeOf is the way of a move. returns: the move is there to send back, though it
-// may lead elsewhere the third time.
-func routeOf(state *procedure.State, m *procedure.Move, branch int) (w Route, returns bool) {
+// routeOf returns the route of a move's branch. returns is true if any branch of the
+// move sends back, even if the one taken does not (as on a third return).
+func routeOf(state *procedure.State, m *procedure.Move, branch int) (r Route, returns bool) {
 	returns = slices.ContainsFunc(m.Branches, func(b procedure.Branch) bool { return b.SendsBack })
 	switch {
 	case !m.Branches[max(branch, 1)-1].SendsBack:
@@ -165,12 +166,13 @@ func routeOf(state *procedure.State, m *procedure.Move, branch int) (w Route, re
 	return SentBack, true
 }
 
-// IsOverdue reports whether the entry says that an office is late, and that stands.
+// IsOverdue reports whether the entry records that an office is late and has not been
+// refuted.
 func (e *Entry) IsOverdue() bool {
 	return e.Kind == casefile.Expired && e.Deadline.Class == casefile.Overdue && !e.Refuted
 }
 
-// Level says how holders are told apart.
+// Level is the granularity at which holders are distinguished.
 type Level int
 
 // The levels.
@@ -178,38 +180,38 @@ const (
 	Officers Level = iota
 	Units
 	Divisions
-	NumLevels // how many there are
+	NumLevels // the number of levels
 )
 
-// Hold is a time during which one officer, one unit or one division had a case. It
-// ends where the next one begins.
+// Hold is a period in which one officer, unit or division had a case. It ends where the
+// next hold begins.
 type Hold struct {
-	// Seq is the entry that began it, At the instant from which that holds.
+	// Seq is the entry that began the hold, At the instant at which that entry took effect.
 	Seq int64
 	At  time.Time
-	// Holder is the id of the holder, Unit that of the unit or, of an officer, of
-	// theirs. Rank is the unit's level in the administration, "commune".
+	// Holder is the id of the officer, unit or division. Unit is the holding unit, and
+	// UnitLevel its level in the administration, such as "commune".
 	Holder, Unit, UnitLevel string
-	// Route is how the case got here. By is the entry that handed it over: Seq, but
-	// for an officer who took it from the pool of the unit.
+	// Route is how the case arrived. HandoverSeq is the entry that handed it over. It equals
+	// Seq except for an officer who took the case from the unit's pool.
 	Route       Route
 	HandoverSeq int64
-	// Return is the number of this return between two units, as casefile counts
-	// them; 0 when it is none.
+	// Return is the number of this return between two units as casefile counts it, or 0 if
+	// the handover is not a return.
 	Return int
-	// ProgressSeq is the last entry until then with which something new had come.
+	// ProgressSeq is the last entry with progress, up to and including Seq.
 	ProgressSeq int64
-	// Worked: something of substance was done here, before it was handed on.
+	// Worked is set if the holder did substantive work before handing the case on.
 	Worked bool
 }
 
-// handover is a handover.
+// handover is the entry that brought a case to a unit, and its route.
 type handover struct {
 	seq   int64
 	route Route
 }
 
-// trackHolders lines up who has the case after an entry that is still to be applied.
+// trackHolders updates Holds for an entry that has not been applied yet.
 func (h *History) trackHolders(e *Entry) {
 	if e.IsProgress {
 		h.progressSeq = e.Seq
@@ -228,24 +230,24 @@ func (h *History) trackHolders(e *Entry) {
 	}
 }
 
-// beginHolds begins a hold at each level, unless it is nobody's or goes on.
+// beginHolds begins a hold at each level at which the entry names a new holder.
 func (h *History) beginHolds(e *Entry) {
 	x := Hold{
 		Seq: e.Seq, At: e.EffectiveAt(), Unit: e.Holder.Unit, UnitLevel: e.Holder.Level,
 		Route: e.Route, HandoverSeq: e.Seq, Return: e.Handover.ReturnNumber, ProgressSeq: h.progressSeq,
 	}
-	for l, who := range [NumLevels]string{e.Holder.Officer, e.Holder.Unit, e.Holder.Division} {
-		line := h.Holds[l]
-		if who == "" || len(line) > 0 && line[len(line)-1].Holder == who {
+	for l, holder := range [NumLevels]string{e.Holder.Officer, e.Holder.Unit, e.Holder.Division} {
+		holds := h.Holds[l]
+		if holder == "" || len(holds) > 0 && holds[len(holds)-1].Holder == holder {
 			continue
 		}
 		next := x
-		if next.Holder = who; Level(l) == Officers {
+		if next.Holder = holder; Level(l) == Officers {
 			next.Return = 0
 			if h.pool.seq > 0 {
 				next.Route, next.HandoverSeq = h.pool.route, h.pool.seq
 			}
 		}
-		h.Holds[l] = append(line, next)
+		h.Holds[l] = append(holds, next)
 	}
 }

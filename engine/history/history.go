@@ -1,18 +1,17 @@
-// Package history tells what one case went through until an instant: what was
-// done, how the case stood each time, and who had it one after the other. These
-// are facts, without any threshold. Findings, counts, networks and exports are
-// functions of histories.
+// Package history describes what one case went through until an instant: what was done,
+// the state of the case before each entry, and who held it in turn. A history has facts
+// and no thresholds. Findings, counts, networks and exports are functions of histories.
 //
-// A [History] is made from the journal of the case whenever somebody asks, and is
-// the same whoever asks, and whenever. What fell due by itself until then is part
-// of it, whether or not a sweep has written it yet.
+// A [History] is built from the case's journal on demand and is the same for every
+// caller at any time. It includes the deadlines that have passed until the instant,
+// whether or not a sweep has written them yet.
 //
 //	h, err := history.Of(register, machine, entries, until)
 //	for _, hold := range h.Holds[history.Units] {
-//		fmt.Println(hold.Who, "had it since", hold.At)
+//		fmt.Println(hold.Holder, "had it since", hold.At)
 //	}
 //
-// Not for: judging (package finding does), or several cases (package survey).
+// The package does not judge a case or look at several: package finding does both.
 package history
 
 import (
@@ -26,10 +25,11 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Register is what a history reads of a district's register, whose state is one.
+// Register is the part of a district's register that a history reads. *register.State
+// implements it.
 type Register interface {
 	casefile.Calendars
-	// Organisation is the district's units and people through time.
+	// Organisation returns the district's units and people over time.
 	Organisation() *organisation.Timeline
 }
 
@@ -37,27 +37,27 @@ type Register interface {
 type History struct {
 	Register Register
 	Until    time.Time
-	Machine  *procedure.Machine // the procedure to which the case is pinned
-	// Case is how it stood then. Calendar is the one by which it counts, with all
-	// corrections that have reached it.
+	Machine  *procedure.Machine // the procedure the case is pinned to; nil for an observed case
+	// Case is the state at Until. Calendar is the calendar by which the case counts time,
+	// with all corrections that have reached it.
 	Case     *casefile.Case
 	Calendar *calendar.Calendar
-	// Entries are those of the journal: the i-th has the sequence number i+1.
+	// Entries are the journal's entries. Entries[i] has sequence number i+1.
 	Entries []Entry
-	// Holds are who had the case, one after the other, at each level.
+	// Holds lists the successive holders of the case at each level.
 	Holds [NumLevels][]Hold
 
-	// Settled is since when no office owes work on the case: its result is there to
-	// be collected, or it has ended. Zero: somebody does.
+	// Settled is the instant since which no office owes work on the case, because its result
+	// is ready for collection or it has ended. It is zero while work is owed.
 	Settled time.Time
 
-	progressSeq int64    // last entry that brought something new
-	pool        handover // how the case came to its unit, until an officer takes it
+	progressSeq int64    // the last entry with progress
+	pool        handover // how the case reached its unit, until an officer takes it
 }
 
-// Of makes the history of a case from its journal. Entries after until are left
-// out. It keeps the entries, which nobody may change afterwards. The error is
-// that of casefile.Apply, or of casefile.DecideIn.
+// Of builds the history of a case from its journal, ignoring entries after until. It
+// keeps the entries, so the caller must not change them afterwards. Errors come from
+// casefile.Apply or from [History.Settle].
 func Of(r Register, m *procedure.Machine, entries []casefile.Entry, until time.Time) (*History, error) {
 	h := New(r, m)
 	for i := range entries {
@@ -71,14 +71,14 @@ func Of(r Register, m *procedure.Machine, entries []casefile.Entry, until time.T
 	return h, h.Settle(until)
 }
 
-// New begins a history that has no entries yet, for readers of a log that has
-// the journals of many cases.
+// New returns an empty history, for callers that read a log with the interleaved
+// journals of many cases.
 func New(r Register, m *procedure.Machine) *History {
 	return &History{Machine: m, Case: &casefile.Case{}, Register: r}
 }
 
-// Append takes in the next entry, and keeps it. The error is that of casefile.Apply,
-// after which the history is of no use.
+// Append adds the next entry and keeps the pointer. After an error, which comes from
+// casefile.Apply, the history is unusable.
 func (h *History) Append(e *casefile.Entry) error {
 	if e.Kind == casefile.TakenBack {
 		return h.takeBack(e)
@@ -97,22 +97,22 @@ func (h *History) Append(e *casefile.Entry) error {
 	return casefile.Apply(h.Case, e)
 }
 
-// takeBack takes in an entry that takes a move back. The move, and what followed from it,
-// stay in their places but say nothing any more: the case went through none of it.
+// takeBack adds an entry that undoes a move. The move and its consequences keep their
+// positions but are blanked, as if the case had gone through none of them.
 func (h *History) takeBack(e *casefile.Entry) error {
 	if err := casefile.Apply(h.Case, e); err != nil {
 		return err
 	}
 	h.Entries = append(h.Entries, Entry{Entry: e, DayCalendar: h.Register.Calendar(e.Calendar)})
 	from := e.TakesBack - 1
-	stood := h.Entries[from].Before
+	before := h.Entries[from].Before
 	for i := range h.Entries[from:] {
 		x := &h.Entries[from:][i]
-		silent := casefile.Entry{
+		blank := casefile.Entry{
 			Seq: x.Seq, At: x.At, Kind: casefile.TakenBack, Event: x.Event, Actor: x.Actor, For: x.For,
-			Rules: x.Rules, Register: x.Register, Calendar: x.Calendar, Holder: stood.Holder, Wait: stood.Wait, TakesBack: e.TakesBack,
+			Rules: x.Rules, Register: x.Register, Calendar: x.Calendar, Holder: before.Holder, Wait: before.Wait, TakesBack: e.TakesBack,
 		}
-		*x = Entry{Entry: &silent, Before: stood, DayCalendar: x.DayCalendar}
+		*x = Entry{Entry: &blank, Before: before, DayCalendar: x.DayCalendar}
 	}
 	h.Holds, h.Settled, h.progressSeq, h.pool = [NumLevels][]Hold{}, time.Time{}, 0, handover{}
 	for i := range h.Entries[:from] {
@@ -124,9 +124,8 @@ func (h *History) takeBack(e *casefile.Entry) error {
 	return nil
 }
 
-// Settle adds what falls due by itself until an instant and is not written yet,
-// exactly as the next sweep will write it. The error is that of
-// casefile.DecideIn.
+// Settle appends the entries that fall due until an instant and are not written yet,
+// exactly as the next sweep will write them. Errors come from deciding or applying them.
 func (h *History) Settle(until time.Time) error {
 	h.Until = until
 	if h.Machine == nil || !h.Case.Started() || h.Case.Ended() || !until.After(h.Case.At) {
@@ -144,8 +143,8 @@ func (h *History) Settle(until time.Time) error {
 	return nil
 }
 
-// snapshot is the case as it stands before an entry. Its timers are copied, as they
-// change in place; what else changes so is left out.
+// snapshot copies the current case. Apply changes timers in place, so they are cloned;
+// the other fields that it changes in place are dropped.
 func (h *History) snapshot(e *casefile.Entry) *casefile.Case {
 	c := *h.Case
 	c.Data, c.Documents, c.Lacks, c.StateCounts, c.EventCounts, c.Children = nil, nil, nil, nil, nil, nil
@@ -158,7 +157,8 @@ func (h *History) snapshot(e *casefile.Entry) *casefile.Case {
 	return &c
 }
 
-// ValueBefore is the last value of a field before an entry; unknown for a personal one.
+// ValueBefore returns the last value that a field was given before the entry with that
+// sequence number. The value of a personal field is unknown.
 func (h *History) ValueBefore(field string, before int64) procedure.Value {
 	for i := before - 2; i >= 0; i-- {
 		e := &h.Entries[i]
@@ -174,7 +174,7 @@ func (h *History) ValueBefore(field string, before int64) procedure.Value {
 	return procedure.Value{}
 }
 
-// FinalEntry is the entry that ended the case, or nil.
+// FinalEntry returns the entry that ended the case, or nil.
 func (h *History) FinalEntry() *Entry {
 	if !h.Case.Ended() {
 		return nil
@@ -187,9 +187,9 @@ func (h *History) FinalEntry() *Entry {
 	return nil
 }
 
-// settles reports whether a case that comes to a state has its result: the state is
-// final, or waits for the applicant while no way on leads to an office that would
-// have to work again. seen are the states on the way there.
+// settles reports whether a case that reaches a state has its result: the state is
+// final, or it waits for the applicant and no path from it leads to more work for an
+// office. seen holds the states on the path so far.
 func settles(m *procedure.Machine, name string, seen []string) bool {
 	s := m.State(name)
 	if s == nil || s.Final() || slices.Contains(seen, name) {
@@ -209,20 +209,20 @@ func settles(m *procedure.Machine, name string, seen []string) bool {
 	return true
 }
 
-// Observation is what an onlooker sees of a case: a line in the list of another
-// system, or an event in its log. It says who has the case, and not why.
+// Observation is a sighting of a case in another system: a row of its list or an event
+// in its log. It shows who has the case, but not why.
 type Observation struct {
-	At     time.Time // no earlier than the observation before it
-	State  string    // in the words of that system; may be empty
+	At     time.Time // not earlier than the previous observation
+	State  string    // as the other system names it; may be empty
 	Holder casefile.Holder
-	// WaitsForApplicant for the applicant. When that is over, they have done their part.
+	// WaitsForApplicant is set while the case waits for the applicant. The end of the wait
+	// counts as the applicant's action.
 	WaitsForApplicant bool
 }
 
-// Observe takes in the next observation of a case that no procedure explains. A
-// history has observations or the entries of a journal, never both. What comes
-// straight back to the unit that had it before counts as a return. The error is that
-// of casefile.Apply.
+// Observe appends the next observation of a case that has no procedure. A history has
+// either observations or journal entries, never both. A case that goes straight back to
+// the previous unit counts as returned. Errors come from casefile.Apply.
 func (h *History) Observe(o Observation) error {
 	e := &casefile.Entry{Seq: h.Case.Seq + 1, At: o.At, Kind: casefile.Observed, To: cmp.Or(o.State, "?"), Holder: o.Holder}
 	if o.WaitsForApplicant {
@@ -234,19 +234,19 @@ func (h *History) Observe(o Observation) error {
 	case h.Case.Wait != "" && !o.WaitsForApplicant:
 		e.Actor = casefile.Applicant
 	}
-	if line := h.Holds[Units]; len(line) > 1 && line[len(line)-2].Holder == o.Holder.Unit {
-		e.Handover = casefile.Handover{From: line[len(line)-1].Holder, To: o.Holder.Unit}
-		e.Handover.ReturnNumber = returnCount(line, e.Handover) + 1
+	if holds := h.Holds[Units]; len(holds) > 1 && holds[len(holds)-2].Holder == o.Holder.Unit {
+		e.Handover = casefile.Handover{From: holds[len(holds)-1].Holder, To: o.Holder.Unit}
+		e.Handover.ReturnNumber = returnCount(holds, e.Handover) + 1
 	}
 	return h.Append(e)
 }
 
-// returnCount is how many returns two units have made, as the last one says.
-func returnCount(line []Hold, between casefile.Handover) int {
-	for i := len(line) - 1; i > 0; i-- {
-		from, to := line[i-1].Holder, line[i].Holder
-		if line[i].Return > 0 && (from == between.From && to == between.To || from == between.To && to == between.From) {
-			return line[i].Return
+// returnCount returns the number of returns between two units so far.
+func returnCount(holds []Hold, between casefile.Handover) int {
+	for i := len(holds) - 1; i > 0; i-- {
+		from, to := holds[i-1].Holder, holds[i].Holder
+		if holds[i].Return > 0 && (from == between.From && to == between.To || from == between.To && to == between.From) {
+			return holds[i].Return
 		}
 	}
 	return 0

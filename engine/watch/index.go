@@ -4,24 +4,23 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// Index estimates the progress part of the national index (Decision 766/QĐ-TTg):
-// 20 points times the share of dossiers that ended in time or are still in time.
-// It rests on public accounts of the decision and on the dossiers that the
-// lists name, so it is only ever an estimate. Codes are sorted, and each stands
-// in one list at most.
+// Index estimates the progress score of the national index (Decision 766/QĐ-TTg): 20
+// points times the share of dossiers that ended in time or are still in time. It is only
+// an estimate, because it rests on public accounts of the decision and on the dossiers
+// that the lists name. Each slice is sorted, and a code is in at most one.
 type Index struct {
 	Total     int      // dossiers that any list names
-	LateOpen  []string // in work and late
-	LateEnded []string // ended, or sent to the applicant, after they were due
-	Second    []string // sent for papers more than once, which counts as late
+	LateOpen  []string // in progress and late
+	LateEnded []string // ended, or passed to the applicant, after their due
+	Second    []string // papers were requested more than once, which counts as late
 }
 
-// Tenths are the estimated points in tenths, 0 to 200, rounded.
+// Tenths returns the estimated score in tenths of a point, 0 to 200.
 func (x Index) Tenths() int {
 	return 200 - x.Cost(len(x.LateOpen)+len(x.LateEnded)+len(x.Second))
 }
 
-// Cost is what n dossiers take from the index, in tenths of a point, rounded.
+// Cost returns what n late dossiers take off the score, rounded to tenths of a point.
 func (x Index) Cost(n int) int {
 	if x.Total == 0 {
 		return 0
@@ -29,7 +28,7 @@ func (x Index) Cost(n int) int {
 	return (2*200*n + x.Total) / (2 * x.Total)
 }
 
-// add places a dossier in the index.
+// add counts a dossier. late says whether it is overdue on today's list.
 func (x *Index) add(d []Snapshot, today calendar.Date, late bool) {
 	last := d[len(d)-1]
 	end := endForIndex(d, today)
@@ -44,7 +43,7 @@ func (x *Index) add(d []Snapshot, today calendar.Date, late bool) {
 	}
 }
 
-// supplementRequests is how often papers were asked for, as far as lists show.
+// supplementRequests counts the requests for papers that the lists show.
 func supplementRequests(d []Snapshot) int {
 	n, waits := 0, false
 	for _, s := range d {
@@ -58,9 +57,10 @@ func supplementRequests(d []Snapshot) int {
 	return n
 }
 
-// endForIndex is when the index takes a dossier for ended: when it did, or when the
-// applicant was asked for something. None: it is in hand on today's list. What
-// the list does not date is dated by the first list that shows it.
+// endForIndex returns when the index regards a dossier as ended: when it did end, or
+// when the applicant was asked for something. It is zero if an office still has the
+// dossier today. An event that the list does not date gets the day of the first list
+// that shows it.
 func endForIndex(d []Snapshot, today calendar.Date) Moment {
 	last := d[len(d)-1]
 	over := func(s Snapshot) bool { return !s.Condition.IsOpen() || s.Condition.IsWaiting() }
@@ -69,7 +69,7 @@ func endForIndex(d []Snapshot, today calendar.Date) Moment {
 		return last.Ended
 	case !over(last) && last.Day == today:
 		return Moment{}
-	case !over(last): // it left the list since
+	case !over(last): // it has left the list
 		return Moment{Date: last.Day}
 	}
 	since := len(d) - 1

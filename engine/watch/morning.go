@@ -17,52 +17,52 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// Morning is everything that lists tell as of an instant. Its JSON is what
-// `motcua today --json` prints; what has no place there is for people. Slices
-// are by code and never nil. "Today" is the date of AsOf, "today's list" the
-// latest one, "the previous list" that of the latest day before it.
+// Morning is everything that the lists show as of an instant. Its JSON is the output of
+// `motcua today --json`; the other fields are only for display. Slices that appear in
+// the JSON are sorted by code and never nil. "Today" is the date of AsOf, "today's list"
+// is the latest list, and "the previous list" is that of the latest day before it.
 type Morning struct {
 	AsOf time.Time `json:"as_of"`
-	// Overdue is in work and past due. Whoever has no letter of apology yet is
-	// owed one; lists do not show which were sent.
+	// Overdue dossiers are in progress and past due. Each applicant is owed a letter of
+	// apology, but lists do not show which were sent.
 	Overdue []Owed `json:"overdue"`
-	// DueToday is in work and due on the date of AsOf, not overdue yet.
+	// DueToday dossiers are in progress and due today, but not yet overdue.
 	DueToday []Owed `json:"due_today"`
-	// DueTomorrow is in work and due after today, by the next working day.
+	// DueTomorrow dossiers are in progress and due after today, by the next working day.
 	DueTomorrow []Owed   `json:"due_tomorrow"`
-	New         []string `json:"new"` // in today's list and in none before
-	// Closed ended since the previous list, or is missing today (then Latest
-	// gives nil) though it was in hand.
+	New         []string `json:"new"` // on today's list and on no earlier one
+	// Closed dossiers ended since the previous list, or were open on it and are missing
+	// today, in which case Latest returns nil.
 	Closed   []string  `json:"closed"`
 	Moved    []Move    `json:"moved"`
-	Returned []Return  `json:"returned"` // those moved back to a unit that had it before
+	Returned []Return  `json:"returned"` // moved back to a unit that had them before
 	Stalled  []Stalled `json:"still"`
 	Waiting  []string  `json:"waiting"` // for the applicant
-	// SecondSupplement waits for papers for the second time or more.
+	// SecondSupplement dossiers wait for papers for at least the second time.
 	SecondSupplement []string `json:"second_supplement"`
 
-	// NextIsSecond is in hand and was sent for papers once: another request
-	// would be the second, which the index counts as late.
+	// NextIsSecond dossiers are open and have had one request for papers. Another would make
+	// the index count them as late.
 	NextIsSecond []string `json:"-"`
-	// Signs are of dossiers in hand.
+	// Signs are the findings about open dossiers.
 	Signs []Sign `json:"-"`
 	Index Index  `json:"-"`
-	// Place is whose lists these are, as the title of the latest says; or "".
+	// Place is the office named in the title of the latest list that has one, or "".
 	Place string `json:"-"`
-	// Days are the days of which there are lists, the earliest first.
+	// Days are the days that have lists, ascending.
 	Days []calendar.Date `json:"-"`
-	// Notes are for whoever made the lists: a file that is none, a date that
-	// cannot be read. Read leaves them to the reader of the files.
+	// Notes are warnings about the input, such as a file that is not a list or an unreadable
+	// date. Read leaves them empty for the caller to fill in.
 	Notes []i18n.Text `json:"-"`
-	// Calendar has counted the working days.
+	// Calendar is the calendar that counted the working days.
 	Calendar *calendar.Calendar `json:"-"`
 
-	dossiers [][]Snapshot          // by code
-	system   finding.ForeignSystem // that made the lists
+	dossiers [][]Snapshot          // sorted by code, then day; none is empty
+	system   finding.ForeignSystem // the system that made the lists
 }
 
-// Owed is a dossier with a due date that is past or near. Days are the working
-// days between that date and today.
+// Owed is a dossier whose due is past or near. Days is the number of working days
+// between that date and today.
 type Owed struct {
 	Code    string `json:"code"`
 	Unit    string `json:"unit"`
@@ -71,13 +71,13 @@ type Owed struct {
 	Days    int    `json:"days"`
 }
 
-// Holder is who has a dossier; a list may name no officer, or nobody.
+// Holder is who has a dossier. A list may name no officer, or nobody at all.
 type Holder struct {
 	Unit    string `json:"unit"`
 	Officer string `json:"officer"`
 }
 
-// Move is a dossier in hand that somebody else had on the previous list.
+// Move is an open dossier that had another holder on the previous list.
 type Move struct {
 	Code string `json:"code"`
 	From Holder `json:"from"`
@@ -90,8 +90,8 @@ type Return struct {
 	Unit string `json:"unit"`
 }
 
-// Stalled is a dossier in work of which every list since a day says the same
-// unit, officer and status. Days are the working days since, 3 or more.
+// Stalled is a dossier in progress whose unit, officer and status are the same on every
+// list since a day. Days is the number of working days since then, at least 3.
 type Stalled struct {
 	Code    string        `json:"code"`
 	Unit    string        `json:"unit"`
@@ -100,22 +100,22 @@ type Stalled struct {
 	Days    int           `json:"days"`
 }
 
-// Snapshot is what the list of a day says of a dossier.
+// Snapshot is a dossier as one day's list shows it.
 type Snapshot struct {
 	Day calendar.Date
 	*Dossier
 }
 
-// Sign is something to check in the way of a dossier, found by the detectors that
-// read our own journals. It is inferred from lists, and accuses nobody.
+// Sign is something to check about a dossier, found by the same detectors that read our
+// own journals. It is inferred from lists and accuses nobody.
 type Sign struct {
 	Code string
-	ID   string // among those of the dossier
-	// Finding cites lists by their place among those that name the dossier, from 1.
+	ID   string // unique within the dossier
+	// Finding cites snapshots of the dossier by their position, from 1.
 	finding.Finding
 	Title, Message i18n.Text
 	Severity       indicator.Severity
-	Days           []calendar.Date // of the lists that it cites
+	Days           []calendar.Date // of the cited lists
 }
 
 // findSigns runs the detectors over the history that the lists give a dossier.
@@ -143,18 +143,18 @@ func (m *Morning) findSigns(d []Snapshot) (all []Sign) {
 	return all
 }
 
-// ErrNoList says that there is no list until the instant asked about.
+// ErrNoList means that no list exists up to the requested instant.
 var ErrNoList = errors.New("no list until then")
 
-// ListTime is when the list of a day is taken to be made: at 08:00.
+// ListTime returns when a day's list is assumed to have been made: at 08:00.
 func ListTime(cal *calendar.Calendar, day calendar.Date) time.Time {
 	return cal.Midnight(day).Add(8 * time.Hour)
 }
 
-// Read says what lists tell as of an instant; the zero instant is 08:00 on the
-// day of the latest list. Lists may come in any order; those of later days are
-// not known yet at that instant and left out. The calendar counts the working
-// days. The error is ErrNoList. What is returned refers to the dossiers given.
+// Read analyses lists as of an instant, or as of 08:00 on the day of the latest list if
+// asOf is zero. The lists may come in any order, and those of later days are ignored; if
+// none is left, the error is ErrNoList. cal counts the working days. The result points
+// into the given dossiers.
 func Read(lists []List, cal *calendar.Calendar, asOf time.Time) (*Morning, error) {
 	lists = slices.Clone(lists)
 	slices.SortStableFunc(lists, func(a, b List) int {
@@ -167,11 +167,11 @@ func Read(lists []List, cal *calendar.Calendar, asOf time.Time) (*Morning, error
 	if len(lists) == 0 {
 		return nil, ErrNoList
 	}
-	shows, err := procedures.Framework("lists")
+	framework, err := procedures.Framework("lists")
 	if err != nil {
 		return nil, err
 	}
-	m := &Morning{AsOf: asOf, Calendar: cal, system: finding.ForeignSystem{Hours: cal, Indicators: shows}}
+	m := &Morning{AsOf: asOf, Calendar: cal, system: finding.ForeignSystem{Hours: cal, Indicators: framework}}
 	for _, l := range lists {
 		m.Days = append(m.Days, l.Day)
 		m.Place = cmp.Or(l.Place, m.Place)
@@ -186,8 +186,8 @@ func Read(lists []List, cal *calendar.Calendar, asOf time.Time) (*Morning, error
 	return m, nil
 }
 
-// groupByCode puts what lists say in order by dossier. Of several files of one day the
-// last counts.
+// groupByCode groups the rows of sorted lists by dossier. Among several files of one
+// day, the last counts.
 func groupByCode(lists []List) [][]Snapshot {
 	var all []Snapshot
 	for _, l := range lists {
@@ -209,8 +209,8 @@ func groupByCode(lists []List) [][]Snapshot {
 	return out
 }
 
-// Snapshots is what each list said of a dossier, the earliest first; none if no list
-// names it. Do not change it.
+// Snapshots returns a dossier as each list shows it, the earliest first, or nil if no
+// list names it. The caller must not change the result.
 func (m *Morning) Snapshots(code string) []Snapshot {
 	i, ok := slices.BinarySearchFunc(m.dossiers, code, func(d []Snapshot, code string) int { return cmp.Compare(d[0].Code, code) })
 	if !ok {
@@ -219,27 +219,27 @@ func (m *Morning) Snapshots(code string) []Snapshot {
 	return m.dossiers[i]
 }
 
-// All yields what the lists said of each dossier, by code, as Seen does.
+// All yields the snapshots of each dossier, sorted by code.
 func (m *Morning) All() iter.Seq[[]Snapshot] { return slices.Values(m.dossiers) }
 
-// Latest is what today's list says of a dossier, nil if it does not name it.
+// Latest returns a dossier as today's list shows it, or nil if it is not on that list.
 func (m *Morning) Latest(code string) *Dossier {
-	seen := m.Snapshots(code)
-	if len(seen) == 0 || seen[len(seen)-1].Day != m.latestDay() {
+	snapshots := m.Snapshots(code)
+	if len(snapshots) == 0 || snapshots[len(snapshots)-1].Day != m.latestDay() {
 		return nil
 	}
-	return seen[len(seen)-1].Dossier
+	return snapshots[len(snapshots)-1].Dossier
 }
 
 func (m *Morning) latestDay() calendar.Date { return m.Days[len(m.Days)-1] }
 
-// Today is the date of AsOf.
+// Today returns the date of AsOf.
 func (m *Morning) Today() calendar.Date { return m.Calendar.DateOf(m.AsOf) }
 
-// stalledDays are the working days after which an unchanged dossier lies still.
+// stalledDays is the number of working days after which an unchanged dossier is stalled.
 const stalledDays = 3
 
-// classify says of each dossier, by code, what there is to say.
+// classify sorts every dossier into the morning's categories.
 func (m *Morning) classify() {
 	m.Overdue, m.DueToday, m.DueTomorrow = []Owed{}, []Owed{}, []Owed{}
 	m.New, m.Closed, m.Waiting, m.SecondSupplement, m.NextIsSecond = []string{}, []string{}, []string{}, []string{}, []string{}
@@ -260,8 +260,7 @@ func (m *Morning) classify() {
 	}
 }
 
-// classifyDue places a dossier of today's list by its due date, and reports whether it
-// is late.
+// classifyDue files a dossier of today's list by its due and reports whether it is late.
 func (m *Morning) classifyDue(d *Dossier) bool {
 	if d.Condition.IsWaiting() {
 		m.Waiting = append(m.Waiting, d.Code)
@@ -272,20 +271,20 @@ func (m *Morning) classifyDue(d *Dossier) bool {
 	today, due := m.Today(), d.Due.Date
 	owed := Owed{d.Code, d.Unit, d.Officer, d.Due, m.workingDays(min(due, today), max(due, today))}
 	now := m.AsOf.Hour()*60 + m.AsOf.Minute()
-	past := m.AsOf.Second() > 0 || m.AsOf.Nanosecond() > 0 // the minute of now
+	past := m.AsOf.Second() > 0 || m.AsOf.Nanosecond() > 0 // past the start of the minute
 	switch {
 	case due < today, due == today && d.Due.Clock > 0 && (d.Due.Clock < now || d.Due.Clock == now && past):
 		m.Overdue = append(m.Overdue, owed)
 		return true
 	case due == today:
 		m.DueToday = append(m.DueToday, owed)
-	case m.workingDays(today, due-1) == 0: // no working day lies between
+	case m.workingDays(today, due-1) == 0: // no working day in between
 		m.DueTomorrow = append(m.DueTomorrow, owed)
 	}
 	return false
 }
 
-// classifyChange compares today's list with those before it.
+// classifyChange compares a dossier on today's list with the earlier lists.
 func (m *Morning) classifyChange(d []Snapshot) {
 	if len(m.Days) == 1 {
 		return
@@ -314,8 +313,8 @@ func (m *Morning) classifyChange(d []Snapshot) {
 	}
 }
 
-// classifyMove tells a dossier in hand on both lists that somebody else has now, and
-// whether its unit had it on an earlier one.
+// classifyMove records a dossier that is open on both lists and has changed holder, and
+// whether its unit had it on an earlier list.
 func (m *Morning) classifyMove(now, last Snapshot, earlier []Snapshot) {
 	elsewhere := now.Unit != last.Unit
 	if !last.Condition.IsOpen() || !elsewhere && (now.Officer == "" || last.Officer == "" || now.Officer == last.Officer) {
@@ -327,7 +326,7 @@ func (m *Morning) classifyMove(now, last Snapshot, earlier []Snapshot) {
 	}
 }
 
-// classifyStalled tells how long every list has said the same of a dossier.
+// classifyStalled records a dossier that has been the same on every list for too long.
 func (m *Morning) classifyStalled(now Snapshot, before []Snapshot) {
 	since := now.Day
 	for i, day := 1, len(m.Days)-2; i <= len(before) && day >= 0; i, day = i+1, day-1 {
@@ -342,8 +341,8 @@ func (m *Morning) classifyStalled(now Snapshot, before []Snapshot) {
 	}
 }
 
-// workingDays counts the working days after one date, up to and including a later
-// one. Where the calendar does not hold they are Monday to Friday.
+// workingDays counts the working days in (from, to]. Outside the calendar's validity
+// they are Monday to Friday.
 func (m *Morning) workingDays(from, to calendar.Date) int {
 	n := 0
 	for d := from + 1; d <= to; d++ {

@@ -1,14 +1,14 @@
-// Package watch says what the daily lists of an official system tell about the
-// dossiers that live there: what is late, what is due, who has it, and, from
-// the lists of earlier days, what came, ended, moved, returned or lies still.
-//
-// A list holds states, not events, and nothing is said here that a list cannot
-// show. The package reads no file (see adapters/dossierlist), draws nothing and
-// moves no dossier: what it says is a function of lists, calendar and instant.
-// A citizen's name and telephone number are there only if asked for, and in no Morning.
+// Package watch analyses the daily lists of dossiers that an official system exports.
+// The latest list shows what is late, what is due and who has it; earlier lists add what
+// is new, ended, moved, returned or stalled.
 //
 //	m, err := watch.Read(lists, cal, time.Time{}) // as of 08:00 on the day of the latest list
-//	len(m.Overdue)
+//	fmt.Println(len(m.Overdue))
+//
+// A list holds states, not events, and the package reports only what lists can show. Its
+// results are a function of the lists, a calendar and an instant. It reads no files
+// (adapters/dossierlist does), draws nothing and moves no dossier. A citizen's name and
+// telephone number are kept only on request, and never in a Morning's JSON.
 package watch
 
 import (
@@ -21,19 +21,18 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// List is what one file says on one day.
+// List is the content of one file on one day.
 type List struct {
 	Day  calendar.Date `json:"day"`
-	File string        `json:"file"` // its name, with slashes: of several on one day the one that sorts last counts
-	// Place is whose list it is, as its title says: "UBND XÃ ĐỒNG GIÓ"; "" if it does not.
+	File string        `json:"file"` // with slashes; among several of one day, the last in sort order counts
+	// Place is the office named in the title, such as "UBND XÃ ĐỒNG GIÓ", or "".
 	Place    string    `json:"place,omitempty"`
 	Dossiers []Dossier `json:"dossiers"` // each code once, in any order
 }
 
-// Source is the office that gave most of the codes: "H99" of
-// "H99.31-261217-0012". Provinces and ministries each run a system of their own,
-// so it stands for the system of record where nobody names that. "" if the list is
-// empty.
+// Source returns the office that issued most of the codes, "H99" for
+// "H99.31-261217-0012", or "" for an empty list. Each province and ministry runs its own
+// system, so the result identifies the system of record when nobody names it.
 func (l *List) Source() string {
 	count, best := map[string]int{}, ""
 	for i := range l.Dossiers {
@@ -46,8 +45,8 @@ func (l *List) Source() string {
 	return best
 }
 
-// issuingOffice is the province or ministry in a code: the part that begins with a letter,
-// "H47" of "000.00.19.H47-261217-0012".
+// issuingOffice returns the province or ministry in a code, which is the part that
+// begins with a letter: "H47" for "000.00.19.H47-261217-0012".
 func issuingOffice(code string) string {
 	body, _, _ := strings.Cut(code, "-")
 	for part := range strings.SplitSeq(body, ".") {
@@ -58,28 +57,28 @@ func issuingOffice(code string) string {
 	return body
 }
 
-// Dossier is what a list says of one dossier, words as the list writes them.
-// What the list has no column for is zero.
+// Dossier is one row of a list, in the list's own words. Fields that the list has no
+// column for are zero.
 type Dossier struct {
 	Code      string    `json:"code"`           // "H99.31-261217-0012"
-	Unit      string    `json:"unit,omitempty"` // who has it
+	Unit      string    `json:"unit,omitempty"` // the holding unit
 	Officer   string    `json:"officer,omitempty"`
 	Status    string    `json:"status,omitempty"`
-	Condition Condition `json:"-"` // what Means says
+	Condition Condition `json:"-"` // see ConditionOf
 	Due       Moment    `json:"due,omitzero"`
 	Received  Moment    `json:"received,omitzero"`
 	Filed     Moment    `json:"filed,omitzero"`
 	Ended     Moment    `json:"ended,omitzero"`
 	Procedure string    `json:"procedure,omitempty"`
-	Field     string    `json:"field,omitempty"` // of work, which the procedure belongs to
+	Field     string    `json:"field,omitempty"` // the field of work that the procedure belongs to
 
-	// Applicant and Phone are those of a citizen: "" unless somebody asked to keep them.
+	// Applicant and Phone identify a citizen. They are empty unless the user asked to keep
+	// them.
 	Applicant string `json:"applicant,omitempty"`
 	Phone     string `json:"phone,omitempty"`
 }
 
-// UnmarshalJSON reads what a dossier's JSON says, and finds out what its status
-// means.
+// UnmarshalJSON decodes a dossier and derives its Condition.
 func (d *Dossier) UnmarshalJSON(b []byte) error {
 	type plain Dossier
 	err := json.Unmarshal(b, (*plain)(d))
@@ -87,7 +86,8 @@ func (d *Dossier) UnmarshalJSON(b []byte) error {
 	return err
 }
 
-// Number is the day and the number at the end of an official code.
+// Number returns the day and serial number at the end of an official code, by which
+// people refer to a dossier within their ward: "261217-0012".
 func Number(code string) string {
 	if i := strings.LastIndexByte(code, '-'); i > 0 {
 		return code[strings.LastIndexByte(code[:i], '-')+1:]
@@ -95,24 +95,24 @@ func Number(code string) string {
 	return code
 }
 
-// Moment is a date as lists write it, with the time of day if they have one.
-// The zero Moment is none.
+// Moment is a date from a list, with the time of day if the list has one. The zero
+// Moment means no date.
 type Moment struct {
 	Date  calendar.Date
-	Clock int // minutes after 00:00; 0 is no time of day, for so lists write a date without one
+	Clock int // minutes after 00:00; 0 means no time of day, which lists write as midnight
 }
 
 // IsZero reports whether there is no date.
 func (m Moment) IsZero() bool { return m == Moment{} }
 
-// After reports whether m is later than o. Two moments of one date are told
-// apart only if both have a time of day.
+// After reports whether m is later than o. Moments of the same date are ordered only if
+// both have a time of day.
 func (m Moment) After(o Moment) bool {
 	return m.Date > o.Date || m.Date == o.Date && m.Clock > o.Clock && o.Clock > 0
 }
 
-// MarshalText writes "2026-12-17", or "2026-12-17T16:30:00+07:00" if there is
-// a time of day: official lists are in the time of Viet Nam. None is "".
+// MarshalText writes "2026-12-17" or, with a time of day, "2026-12-17T16:30:00+07:00":
+// official lists use Vietnamese time. The zero Moment is "".
 func (m Moment) MarshalText() ([]byte, error) {
 	switch {
 	case m.IsZero():
@@ -140,19 +140,19 @@ func (m *Moment) UnmarshalText(b []byte) error {
 	return m.Date.UnmarshalText([]byte(day))
 }
 
-// offset is the time of Viet Nam.
+// offset is Viet Nam's offset from UTC.
 const offset calendar.Offset = 7 * 60
 
-// Condition is what a status word means for the time of a dossier.
+// Condition is what a status means for a dossier's time.
 type Condition uint8
 
-// A dossier that has not ended is in hand.
+// The conditions. Every one but Settled is open.
 const (
 	InProgress      Condition = iota
-	AwaitingPapers            // waits for papers of the applicant
-	AwaitingPayment           // waits for money of the applicant
-	Suspended                 // suspended: nobody's time runs
-	Settled                   // ended: done, refused or withdrawn, fetched or not
+	AwaitingPapers            // from the applicant
+	AwaitingPayment           // from the applicant
+	Suspended                 // nobody's time runs
+	Settled                   // done, refused or withdrawn, whether collected or not
 )
 
 // IsOpen reports whether the dossier has not ended.
@@ -161,8 +161,8 @@ func (c Condition) IsOpen() bool { return c != Settled }
 // IsWaiting reports whether the dossier waits for the applicant.
 func (c Condition) IsWaiting() bool { return c == AwaitingPapers || c == AwaitingPayment }
 
-// statusWords are the status words of official systems, small and without
-// "hồ sơ" in front. Every other word means that the dossier is in work.
+// statusWords lists the statuses of official systems, in lower case and without a
+// leading "hồ sơ". Any other status means InProgress.
 var statusWords = [...][]string{
 	AwaitingPapers:  {"yêu cầu bổ sung giấy tờ", "yêu cầu bổ sung", "chờ bổ sung", "chờ bổ sung hồ sơ"},
 	AwaitingPayment: {"yêu cầu thực hiện nghĩa vụ tài chính", "chờ thực hiện nghĩa vụ tài chính", "chờ thanh toán"},
@@ -174,8 +174,8 @@ var statusWords = [...][]string{
 	},
 }
 
-// ConditionOf gives the condition of a status word, whatever its case. Without a
-// word a dossier is in work, or has ended if the list has a date for that.
+// ConditionOf returns the condition of a status, ignoring case. A dossier without a
+// status is settled if it has an end date and in progress otherwise.
 func ConditionOf(status string, ended Moment) Condition {
 	if status == "" && !ended.IsZero() {
 		return Settled

@@ -1,7 +1,6 @@
-// Package eventlogtest tells whether the bytes of an event log are what the
-// standards ask for. It reads them with the decoders of Go's library and
-// shares no code with the readers and writers it judges. And it writes logs of any
-// size, to measure readers with.
+// Package eventlogtest checks that event logs conform to their standards, and generates
+// logs of any size for benchmarks. It uses the standard library's decoders and shares no
+// code with the readers and writers under test. It is not for production code.
 //
 //	if err := eventlogtest.CheckXES(file); err != nil {
 //		t.Error(err)

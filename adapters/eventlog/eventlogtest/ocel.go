@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// The four parts of a log; values are text, whatever they are declared as.
+// The four parts of a log. Values are text, whatever their declared type.
 type (
 	ocelLog struct {
 		EventTypes  *[]ocelType `json:"eventTypes"`
@@ -39,9 +39,9 @@ type (
 	}
 )
 
-// CheckOCEL says what is wrong with an OCEL 2.0 file in JSON; nil: nothing. It
-// checks the four parts, that types and attributes are declared and values are
-// of them, that ids are unique, and that every object that is named is there.
+// CheckOCEL returns the first violation of OCEL 2.0 in a JSON file, or nil. It checks
+// that the four parts exist, that types and attributes are declared and values match
+// them, that ids are unique, and that every referenced object exists.
 func CheckOCEL(b []byte) error {
 	var log ocelLog
 	d := json.NewDecoder(bytes.NewReader(b))
@@ -73,7 +73,7 @@ func CheckOCEL(b []byte) error {
 	return nil
 }
 
-// typesOf gives the types of attributes by the type of their bearers.
+// typesOf returns the type of each attribute, by event or object type.
 func typesOf(list []ocelType) (map[string]map[string]string, error) {
 	types := map[string]map[string]string{}
 	for _, t := range list {
@@ -95,7 +95,8 @@ var values = map[string]func(string) error{
 	"string": kinds["string"], "time": kinds["date"], "integer": kinds["int"], "float": kinds["float"], "boolean": kinds["boolean"],
 }
 
-// checkItems checks events, which have a time, or objects, whose values have one.
+// checkItems checks events (timed), which have a time, or objects, whose values have
+// one.
 func checkItems(list []ocelItem, types map[string]map[string]string, objects map[string]bool, timed bool) error {
 	ids := map[string]bool{}
 	for _, x := range list {

@@ -29,13 +29,12 @@ func (e *element) get(name string) string {
 	return ""
 }
 
-// order is that of the children of a log in the schema of XES; attributes
-// stand between classifiers and traces.
+// order is the order of a log's children in the XES schema. "" stands for attributes.
 var order = []string{"extension", "global", "classifier", "", "trace"}
 
-// CheckXES says what is wrong with an XES file; nil: nothing. It checks the order of
-// elements, the types of values, that every prefix has its extension, and that
-// every trace and event has what the globals promise.
+// CheckXES returns the first violation of XES in a file, or nil. It checks the order of
+// elements, the types of values, that every prefix has an extension, and that every
+// trace and event has the attributes that the globals declare.
 func CheckXES(b []byte) error {
 	var log element
 	if err := xml.Unmarshal(b, &log); err != nil {
@@ -133,7 +132,8 @@ func (j *xesChecker) attributes(list []element) error {
 
 var uuid = regexp.MustCompile(`^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$`)
 
-// kinds check the values of attributes; those of lists and containers are none.
+// kinds has a check for the value of each attribute kind. Lists and containers have no
+// value.
 var kinds = map[string]func(string) error{
 	"string":  func(string) error { return nil },
 	"date":    func(s string) error { _, err := time.Parse(time.RFC3339Nano, s); return err },
@@ -187,10 +187,10 @@ const head = `<?xml version="1.0" encoding="UTF-8" ?>
 	</global>
 `
 
-// GenerateXES writes an XES log: so many cases of so many events each, the same
-// bytes every time. The procedure is a walk at random, so that returns, ping-pong
-// and ties occur. Each event has an instant, an activity, a person of 400,
-// an office of 40 or EMPTY, a transition and an instance.
+// GenerateXES writes a deterministic XES log with the given number of cases and of
+// events per case. Cases take a random walk, so that returns, ping-pong and ties occur.
+// Each event has an instant, an activity, one of 400 persons, one of 40 offices or
+// EMPTY, a transition and an instance.
 func GenerateXES(w io.Writer, cases, events int) error {
 	b := bufio.NewWriterSize(w, 1<<16)
 	dice := rand.New(rand.NewPCG(7, 11))

@@ -10,7 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 )
 
-// Analysis counts the cases added to it. It is not for two goroutines at once.
+// Analysis accumulates the figures of the cases added to it. It is not safe for
+// concurrent use.
 type Analysis struct {
 	o        Options
 	f        Figures
@@ -23,16 +24,16 @@ type Analysis struct {
 	margin   sample
 }
 
-// New makes an analysis of no cases yet.
+// New returns an empty analysis.
 func New(o Options) *Analysis {
 	o.setDefaults()
 	a := &Analysis{o: o, repeats: newRepeats()}
 	for _, r := range o.Units {
-		reading := newUnitCounter(r, &a.o)
+		counter := newUnitCounter(r, &a.o)
 		if o.Finding != nil {
-			reading.finder = &finder{system: finding.ForeignSystem{Hours: o.Calendar, Indicators: o.Indicators}}
+			counter.finder = &finder{system: finding.ForeignSystem{Hours: o.Calendar, Indicators: o.Indicators}}
 		}
-		a.units = append(a.units, reading)
+		a.units = append(a.units, counter)
 	}
 	for _, r := range o.Actors {
 		a.actors = append(a.actors, newUnitCounter(r, &a.o))
@@ -43,7 +44,7 @@ func New(o Options) *Analysis {
 	return a
 }
 
-// TraceID is the name of a case; one that the log leaves out is its place among all
+// TraceID returns the id of a case or, if the log gives none, its position among all
 // cases, from 0.
 func TraceID(t *eventlog.Trace) string {
 	if id, ok := eventlog.LastText(t.Attrs, "concept:name"); ok {
@@ -52,8 +53,8 @@ func TraceID(t *eventlog.Trace) string {
 	return strconv.Itoa(t.Index)
 }
 
-// Add counts one case. It keeps nothing of it. The error is that of
-// Options.Row or Options.Finding.
+// Add counts one case and does not keep the trace. Errors come from Options.Row and
+// Options.Finding, or from building a history for the latter.
 func (a *Analysis) Add(t *eventlog.Trace) error {
 	id := TraceID(t)
 	if a.o.Only != nil && *a.o.Only != id {
@@ -75,12 +76,12 @@ func (a *Analysis) Add(t *eventlog.Trace) error {
 	}
 	a.countTimes(t)
 	a.repeats.add(a.line.events, a.o.Repeats)
-	var course *CaseDetail
+	var detail *CaseDetail
 	if a.o.Only != nil {
-		course = a.line.detail(id)
+		detail = a.line.detail(id)
 	}
 	for i, r := range a.units {
-		row := r.add(t, id, a.line.events, course)
+		row := r.add(t, id, a.line.events, detail)
 		if a.o.Row == nil {
 			continue
 		}
@@ -89,10 +90,10 @@ func (a *Analysis) Add(t *eventlog.Trace) error {
 		}
 	}
 	for _, r := range a.actors {
-		r.add(t, id, a.line.events, course)
+		r.add(t, id, a.line.events, detail)
 	}
-	if course != nil {
-		a.f.Details = append(a.f.Details, *course)
+	if detail != nil {
+		a.f.Details = append(a.f.Details, *detail)
 	}
 	for _, r := range a.units {
 		if err := r.finder.flush(a.o.Finding); err != nil {
@@ -102,7 +103,7 @@ func (a *Analysis) Add(t *eventlog.Trace) error {
 	return nil
 }
 
-// countTimes counts what only instants decide.
+// countTimes updates the figures that depend only on instants.
 func (a *Analysis) countTimes(t *eventlog.Trace) {
 	timed, ties := 0, 0
 	var first, last, widest int64
@@ -145,9 +146,9 @@ func (a *Analysis) countTimes(t *eventlog.Trace) {
 	}
 }
 
-// Figures are those of the cases added so far. log is the name they bear.
-// Readings whose names are given are left out.
-func (a *Analysis) Figures(log string, but ...string) *Figures {
+// Figures returns the figures of the cases added so far, labelled with the name of the
+// log. Unit perspectives named in except are left out.
+func (a *Analysis) Figures(log string, except ...string) *Figures {
 	f := a.f
 	f.Log = log
 	f.Times = a.line.times
@@ -159,60 +160,59 @@ func (a *Analysis) Figures(log string, but ...string) *Figures {
 		due.Margin = a.margin.summary(day)
 		f.Due = &due
 	}
-	f.Units = perspectives(a.units, but)
+	f.Units = perspectives(a.units, except)
 	f.Actors = perspectives(a.actors, nil)
 	return &f
 }
 
-// MissingPolicy is what an event without a unit does to the visits of its case.
+// MissingPolicy says how an event without a unit affects the visits of its case.
 type MissingPolicy uint8
 
-// The policies. Skip is the usual one.
+// The policies. Skip is the default.
 const (
-	Skip  MissingPolicy = iota // it is passed over, and breaks no visit
-	Break                      // it ends the sequence: nothing spans it
-	Own                        // all such events have one unit more, whose name is empty
+	Skip  MissingPolicy = iota // ignore the event; the visit continues
+	Break                      // end the sequence, so that nothing spans the event
+	Own                        // treat all such events as one more unit, with an empty name
 )
 
-// Options say how a log is read. The zero value counts no units.
+// Options configure an analysis. Each rule in Units and Actors gives one Perspective;
+// the zero value has none.
 type Options struct {
 	Units    []eventlog.UnitRule
-	Actors   []eventlog.UnitRule // readings of persons, told apart from those of units
-	Activity []string            // attributes, joined by "+"; none: concept:name
-	Instant  string              // attribute; "": time:timestamp
-	// Lifecycle is the attribute of the transition; "": lifecycle:transition.
+	Actors   []eventlog.UnitRule // like Units, but for persons and reported separately
+	Activity []string            // attributes, joined by "+"; default concept:name
+	Instant  string              // attribute; default time:timestamp
+	// Lifecycle is the attribute with the transition. The default is lifecycle:transition.
 	Lifecycle string
-	// Transitions, in lower case, are those of the events that count; none:
-	// all do. The others are left out of every figure.
+	// Transitions, in lower case, selects the events that count. The others are left out of
+	// every figure. If empty, all count.
 	Transitions []string
-	// Repeats is the transition, in any case, on which repetition is counted;
-	// "": on all. It affects no other figure.
+	// Repeats, if set, counts repetition only on events with this transition, ignoring case.
+	// It affects no other figure.
 	Repeats   string
 	Missing   MissingPolicy
-	FileOrder bool // every figure follows the file, and may be negative
-	MinEdge   int  // handovers of a pair that counts for components; 0: 1
-	// Calendar gives working time; nil: none is told.
+	FileOrder bool // do not sort events by time; durations may be negative
+	MinEdge   int  // the fewest handovers of an edge in components; default 1
+	// Calendar, if set, adds working time to the figures.
 	Calendar *calendar.Calendar
-	Local    calendar.Offset // offset of times that bear none
-	Deadline string          // attribute, with case: of the case; "" none
-	Only     *string         // the one case that is looked at, and told event by event
-	// Row, if there is one, is told of each case in each reading; r counts
-	// Readings from 0.
+	Local    calendar.Offset // for times without an offset
+	Deadline string          // the attribute with the due; "case:" selects one of the case
+	Only     *string         // if set, the only case to analyse, in detail
+	// Row, if set, is called for each case and each rule; r is the rule's index in Units.
 	Row func(r int, row Row) error
-	// Finding, if there is one, is told what the Indicators find in each case, by
-	// reading as in Readings, then in the order in which it became true. It needs a
-	// Calendar.
+	// Finding, if set, is called with what the Indicators find in each case, ordered by rule
+	// of Units, then by when it became true. It requires a Calendar.
 	Finding    func(Finding) error
 	Indicators *finding.Framework
 }
 
-// AttributeRule is the reading of one attribute as it stands.
+// AttributeRule returns the rule that takes the unit from one attribute as it is.
 func AttributeRule(key string) eventlog.UnitRule {
 	return eventlog.UnitRule{Name: key, From: []string{key}}
 }
 
-// Attributes are the attributes of events that the options ask for: a reader
-// need keep no others.
+// Attributes returns the event attributes that the options need. A reader may skip all
+// others.
 func (o *Options) Attributes() []string {
 	o.setDefaults()
 	keys := append([]string{o.Instant, o.Lifecycle}, o.Activity...)
@@ -226,7 +226,6 @@ func (o *Options) Attributes() []string {
 	return slices.Compact(keys)
 }
 
-// setDefaults replaces what is left out by what it stands for.
 func (o *Options) setDefaults() {
 	if len(o.Activity) == 0 {
 		o.Activity = []string{"concept:name"}
@@ -236,37 +235,37 @@ func (o *Options) setDefaults() {
 	o.MinEdge = max(o.MinEdge, 1)
 }
 
-// perspectives gives the figures of readings, but of some.
-func perspectives(readings []*unitCounter, but []string) Perspectives {
+// perspectives returns the figures of all counters except the named ones.
+func perspectives(counters []*unitCounter, except []string) Perspectives {
 	var units Perspectives
-	for _, r := range readings {
-		if !slices.Contains(but, r.rule.Name) {
+	for _, r := range counters {
+		if !slices.Contains(except, r.rule.Name) {
 			units = append(units, r.perspective())
 		}
 	}
 	return units
 }
 
-// repeats counts the cases in which activities occur again. It remembers only
+// repeats counts rework: the cases in which an activity occurs again. It remembers only
 // activities that do.
 type repeats struct {
 	cases    int
-	repeated map[string]int // cases in which it occurs twice or more
-	looped   map[string]int // cases in which it follows itself at once
-	names    []string       // of one case, reused
+	repeated map[string]int // by activity: cases in which it occurs at least twice
+	looped   map[string]int // by activity: cases in which it directly follows itself
+	names    []string       // scratch space for one case
 	loops    []string
 }
 
 func newRepeats() repeats { return repeats{repeated: map[string]int{}, looped: map[string]int{}} }
 
-// add counts one case, its events in order. With a transition the others are
-// taken out before neighbours are compared. An event without an activity
-// repeats nothing, and stands between its neighbours.
-func (r *repeats) add(moments []timedEvent, transition string) {
+// add counts one case, given its events in order. If transition is set, other events are
+// removed before neighbours are compared. An event without an activity repeats nothing
+// but separates its neighbours.
+func (r *repeats) add(events []timedEvent, transition string) {
 	r.names, r.loops = r.names[:0], r.loops[:0]
 	before := ""
-	for i := range moments {
-		m := &moments[i]
+	for i := range events {
+		m := &events[i]
 		if !m.is(transition) {
 			continue
 		}
@@ -278,7 +277,7 @@ func (r *repeats) add(moments []timedEvent, transition string) {
 		}
 		before = m.activity
 	}
-	// Sorted, equal names are neighbours: no map of names must be held.
+	// Sorting makes equal names adjacent, which saves a map.
 	slices.Sort(r.names)
 	again := false
 	for i := 1; i < len(r.names); i++ {
@@ -296,7 +295,7 @@ func (r *repeats) add(moments []timedEvent, transition string) {
 	}
 }
 
-// sortedByCases puts the most cases first, then the names by bytes.
+// sortedByCases lists the counts in descending order, then by activity.
 func sortedByCases(counts map[string]int) []ActivityCases {
 	list := make([]ActivityCases, 0, len(counts))
 	for name, n := range counts {

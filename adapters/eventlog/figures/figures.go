@@ -12,14 +12,14 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Figures are those of a whole log.
+// Figures are the statistics of a whole log.
 type Figures struct {
-	Log               string          `json:"log"` // the file as its user named it
+	Log               string          `json:"log"` // the file name as the user gave it
 	Cases             int             `json:"cases"`
 	Events            int             `json:"events"`
 	EmptyCases        int             `json:"empty_cases"`
 	Untimed           int             `json:"events_untimed"`
-	Ties              int             `json:"timestamp_ties"` // n timed events of one instant in a row are n-1
+	Ties              int             `json:"timestamp_ties"` // n consecutive timed events at one instant count n-1
 	CasesWithTies     int             `json:"cases_with_ties"`
 	OutOfOrder        int             `json:"cases_file_order_not_time_order"`
 	Duration          Summary         `json:"duration_days"`     // last minus first timed event of each case
@@ -31,31 +31,31 @@ type Figures struct {
 
 	Actors          Perspectives `json:"actors,omitempty"`
 	Orphans         int          `json:"events_outside_cases"`
-	OutsideCalendar int          `json:"events_outside_calendar"` // working time from or to them is not known
-	LeftOut         int          `json:"events_left_out"`         // of transitions that the mapping file does not want
+	OutsideCalendar int          `json:"events_outside_calendar"` // their working time is unknown
+	LeftOut         int          `json:"events_left_out"`         // with transitions that the mapping excludes
 	Due             *Deadline    `json:"deadline,omitempty"`
 	Details         []CaseDetail `json:"case,omitempty"`
-	// Dates is how the log writes dates, if not as RFC 3339 does.
+	// Dates is how the log writes dates, unless it follows RFC 3339.
 	Dates eventlog.DateOrder `json:"dates,omitempty"`
 	Times TimeStats          `json:"-"`
 }
 
-// TimeStats say how well the times of a log could be read.
+// TimeStats describes how well the times of a log could be parsed.
 type TimeStats struct {
-	Local      bool // some bear no offset
+	Local      bool // some have no offset
 	Read       int
-	Unreadable int // among Untimed
+	Unreadable int // included in Figures.Untimed
 	First      *BadTime
 }
 
-// BadTime is a time that could not be read.
+// BadTime is a time that could not be parsed.
 type BadTime struct {
-	Line int // of the file; 0: not known
+	Line int // in the file; 0 if unknown
 	Case string
 	Time string
 }
 
-// Text says it in both languages.
+// Text returns the message in both languages.
 func (u *BadTime) Text() i18n.Text {
 	where := i18n.Textf("hồ sơ %s", "case %s", u.Case)
 	if u.Line > 0 {
@@ -66,22 +66,21 @@ func (u *BadTime) Text() i18n.Text {
 
 func (u *BadTime) Error() string { return u.Text().EN }
 
-// ActivityCases says in how many cases an activity did something.
+// ActivityCases is a number of cases for an activity.
 type ActivityCases struct {
 	Activity string `json:"activity"`
 	Cases    int    `json:"cases"`
 }
 
-// Deadline compares the last event of each case with the attribute that says
-// when it was due.
+// Deadline compares the last event of each case with the attribute that holds its due.
 type Deadline struct {
 	Attribute string  `json:"attribute"`
-	Cases     int     `json:"cases"` // that have a deadline and a timed event
-	Late      int     `json:"late"`  // their last event was after it
+	Cases     int     `json:"cases"` // with a deadline and a timed event
+	Late      int     `json:"late"`  // whose last event is after the deadline
 	Margin    Summary `json:"margin_days"`
 }
 
-// Perspective are the figures of one reading of who held the cases.
+// Perspective holds the handover figures under one rule for who held the cases.
 type Perspective struct {
 	Name string `json:"-"`
 
@@ -90,7 +89,7 @@ type Perspective struct {
 	Missing          int            `json:"events_missing_unit"`
 	Handovers        int            `json:"handovers_total"`
 	MaxHandovers     int            `json:"max_handovers"`
-	MaxHandoversCase string         `json:"max_handovers_case"` // the first in the file among equals
+	MaxHandoversCase string         `json:"max_handovers_case"` // among equals, the first in the file
 	PerCase          Histogram      `json:"handovers_per_case_histogram"`
 	Returning        int            `json:"cases_with_return"`
 	Returns          int            `json:"returns_total"`
@@ -105,32 +104,32 @@ type Perspective struct {
 	SCC              SCC            `json:"scc"`
 	// Holding is the time from the first event of a visit to that of the next.
 	Holding Summary `json:"holding_seconds"`
-	// Working is that time as a calendar counts it.
+	// Working is the same in working time.
 	Working *Summary `json:"holding_working_seconds,omitempty"`
 }
 
-// PingPongPair is an unordered pair of units, A before B by bytes.
+// PingPongPair counts the A-B-A windows between two units, with A < B.
 type PingPongPair struct {
 	A     string `json:"a"`
 	B     string `json:"b"`
 	Count int    `json:"count"`
 }
 
-// HandoverPair is how often one unit handed over to another.
+// HandoverPair counts the handovers from one unit to another.
 type HandoverPair struct {
 	From  string `json:"from"`
 	To    string `json:"to"`
 	Count int    `json:"count"`
 }
 
-// SCC are the groups of units in which work can go in circles, over pairs with
-// at least Least handovers.
+// SCC lists the strongly connected components of the handover network, the groups of
+// units in which work can circulate, over edges with at least MinCount handovers.
 type SCC struct {
 	MinCount   int        `json:"min_count"`
 	Components [][]string `json:"components"`
 }
 
-// Row is one case in one reading.
+// Row holds the figures of one case in one perspective.
 type Row struct {
 	Case     string
 	Events   int
@@ -138,34 +137,34 @@ type Row struct {
 	finding.WalkStats
 }
 
-// CaseDetail is one case, told event by event.
+// CaseDetail lists the events and visits of one case.
 type CaseDetail struct {
 	Case   string                 `json:"case"`
 	Events []CaseEvent            `json:"events"`
-	Visits map[string][]CaseVisit `json:"visits"` // by reading
+	Visits map[string][]CaseVisit `json:"visits"` // by perspective
 }
 
-// CaseEvent is one event of a Course, in the order that was asked for.
+// CaseEvent is an event of a CaseDetail. Events are in the order that Options ask for.
 type CaseEvent struct {
-	Event    int    `json:"event"` // its place in the file's case, from 0
+	Event    int    `json:"event"` // position in the trace in file order, from 0
 	At       string `json:"at,omitempty"`
 	Activity string `json:"activity"`
 }
 
-// CaseVisit is one visit of a Course.
+// CaseVisit is a visit of a CaseDetail.
 type CaseVisit struct {
 	Unit     string `json:"unit"`
-	Event    int    `json:"event"` // the one that begins it
+	Event    int    `json:"event"` // the event that begins it
 	At       string `json:"at,omitempty"`
 	Distance int    `json:"return_distance,omitempty"`
 	PingPong bool   `json:"strict_pingpong,omitempty"`
-	Holding  *Float `json:"holding_seconds,omitempty"` // unless it is the last, or not known
+	Holding  *Float `json:"holding_seconds,omitempty"` // nil for the last visit, or if unknown
 }
 
-// Float is a number of full precision, always written as a decimal.
+// Float is a float64 whose JSON always looks like a floating-point number.
 type Float float64
 
-// MarshalJSON writes 0 as 0.0, so that its type can be seen.
+// MarshalJSON writes 0 as 0.0.
 func (f Float) MarshalJSON() ([]byte, error) {
 	b, err := json.Marshal(float64(f))
 	if err == nil && !bytes.ContainsAny(b, ".e") {
@@ -174,13 +173,13 @@ func (f Float) MarshalJSON() ([]byte, error) {
 	return b, err
 }
 
-// Histogram is how often each number occurred; those that did not are not there.
+// Histogram counts how often each number occurred. It has no zero counts.
 type Histogram map[int]int
 
-// Keys are the numbers that occurred, ascending.
+// Keys returns the numbers that occurred, ascending.
 func (c Histogram) Keys() []int { return slices.Sorted(maps.Keys(c)) }
 
-// MarshalJSON writes an object with the numbers in their order.
+// MarshalJSON writes an object with its keys in numeric order.
 func (c Histogram) MarshalJSON() ([]byte, error) {
 	b := []byte{'{'}
 	for i, k := range c.Keys() {
@@ -193,10 +192,10 @@ func (c Histogram) MarshalJSON() ([]byte, error) {
 	return append(b, '}'), nil
 }
 
-// Perspectives are readings in the order they were asked for.
+// Perspectives is a list of perspectives in the order of their rules.
 type Perspectives []*Perspective
 
-// MarshalJSON writes an object with the names of the readings in their order.
+// MarshalJSON writes an object keyed by name that keeps the order of the list.
 func (u Perspectives) MarshalJSON() ([]byte, error) {
 	var b bytes.Buffer
 	enc := json.NewEncoder(&b)

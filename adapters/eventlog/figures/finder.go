@@ -10,49 +10,48 @@ import (
 	"github.com/motcua/motcua/engine/history"
 )
 
-// Finding is one stretch of a case in which work went round, or stood still, found
-// by the detectors that read our own journals. It charges nobody: the procedure may
-// ask for it.
+// Finding is a part of a case in which work circulated or stood still, found by the same
+// detectors that read our own journals. It blames nobody: the procedure may require it.
 type Finding struct {
 	Case        string `json:"case"`
 	Indicator   string `json:"indicator"` // its id in the framework
 	Perspective string `json:"unit_key"`
-	// Units had a part in it.
+	// Units are the units involved.
 	Units []string `json:"units"`
-	// Events prove it. Each is told by its place in the case, from 0, in the order
-	// that was asked for.
+	// Events are the positions, from 0, of the events that prove it, in the order that
+	// Options ask for.
 	Events []int `json:"events"`
-	// Working is the working time from From to To; null when the calendar does not
-	// know those years.
+	// Working is the working time lost from From to To. It is null if the calendar does not
+	// cover those years.
 	From       time.Time         `json:"from"`
 	To         time.Time         `json:"to"`
 	Working    *Float            `json:"working_seconds"`
 	Parameters map[string]string `json:"parameters"`
 }
 
-// finder makes the histories of one case in one reading, and finds what they show.
-// A nil finder was not asked to.
+// finder builds the history of one case in one perspective and runs the detectors on it.
+// A nil finder does nothing.
 type finder struct {
 	system              finding.ForeignSystem
 	caseID, perspective string
 	history             *history.History
-	events              []int // what was observed, by its place in the case
+	events              []int // for each history entry, the event's position in the case
 	holder              string
 	found               []Finding
 	err                 error
 }
 
-// begin starts a case in a reading.
-func (f *finder) begin(name, reading string) {
+// begin starts a case.
+func (f *finder) begin(name, perspective string) {
 	if f != nil {
-		f.caseID, f.perspective, f.holder, f.found = name, reading, "", f.found[:0]
+		f.caseID, f.perspective, f.holder, f.found = name, perspective, "", f.found[:0]
 		f.start()
 	}
 }
 
 func (f *finder) start() { f.history, f.events = history.New(f.system, nil), f.events[:0] }
 
-// restart starts anew within a case: nothing is found that spans this.
+// restart starts a new history within a case, so that no finding spans this point.
 func (f *finder) restart() {
 	if f != nil {
 		f.find()
@@ -61,13 +60,13 @@ func (f *finder) restart() {
 	}
 }
 
-// maxHistoryEvents are the events of one history. Detectors compare each handover with all
-// before it, and a file may call a year of work one case.
+// maxHistoryEvents bounds the length of one history. Detectors compare each handover
+// with all earlier ones, and a log may treat a year of work as one case.
 const maxHistoryEvents = 1000
 
-// observe takes in an event, and the unit that has the case since; "" for the one that
-// had it. What bears no instant proves nothing and is left out. What the file has
-// behind a later event counts at that one's instant.
+// observe adds an event and the unit that holds the case from then on; "" keeps the
+// current holder. An event without an instant proves nothing and is ignored. One that is
+// earlier than its predecessor gets the predecessor's instant.
 func (f *finder) observe(event int, m *timedEvent, unit string) {
 	if f == nil || !m.timed || f.err != nil {
 		return
@@ -85,11 +84,14 @@ func (f *finder) observe(event int, m *timedEvent, unit string) {
 	f.err = f.history.Observe(history.Observation{At: at, State: m.activity, Holder: casefile.Holder{Unit: f.holder}})
 }
 
-// find keeps what the history shows so far.
+// find collects the findings of the current history.
 func (f *finder) find() {
 	f.history.Until = f.history.Case.At
 	for _, x := range finding.Find(f.system, f.history, false) {
-		out := Finding{Case: f.caseID, Indicator: x.Indicator, Perspective: f.perspective, Units: []string{}, From: x.From, To: x.To, Parameters: map[string]string{}}
+		out := Finding{
+			Case: f.caseID, Indicator: x.Indicator, Perspective: f.perspective,
+			Units: []string{}, From: x.From, To: x.To, Parameters: map[string]string{},
+		}
 		for _, p := range x.Parties {
 			if p.Unit != "" {
 				out.Units = append(out.Units, strings.TrimSpace(p.Unit))
@@ -108,7 +110,7 @@ func (f *finder) find() {
 	}
 }
 
-// flush gives all that was found in the case.
+// flush ends the case and passes its findings to a callback.
 func (f *finder) flush(to func(Finding) error) error {
 	if f == nil {
 		return nil
@@ -122,11 +124,11 @@ func (f *finder) flush(to func(Finding) error) error {
 	return f.err
 }
 
-// unnamedUnit stands for the unit of events that name none, where they have one. Names
-// of units are trimmed, so that it is no other's.
+// unnamedUnit is the id that a history gives the empty unit of policy Own. Unit names
+// are trimmed, so it cannot collide with one.
 const unnamedUnit = " "
 
-// holder is the id of a unit in a history; "" for none.
+// holder returns the id of a unit in a history, or "" for noUnit.
 func (r *unitCounter) holder(u finding.UnitIndex) string {
 	if u == noUnit {
 		return ""

@@ -8,25 +8,25 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 )
 
-// noUnit is no unit.
+// noUnit marks an event that names no unit.
 const noUnit finding.UnitIndex = -1
 
-// unitCounter counts the visits of all cases in one reading of their units.
+// unitCounter accumulates the Perspective of one rule.
 type unitCounter struct {
 	rule   eventlog.UnitRule
 	o      *Options
 	f      Perspective
-	names  []string                     // of units, by number
-	byName map[string]finding.UnitIndex // by name
-	byText map[string]finding.UnitIndex // by what an event writes
+	names  []string // by unit index
+	byName map[string]finding.UnitIndex
+	byText map[string]finding.UnitIndex // caches the rule's result for each raw text
 	cases  int
 
 	walk      finding.Walk
 	network   finding.Network // handovers
-	pingpongs finding.Network // windows: from the unit in the middle
+	pingpongs finding.Network // one edge for each A-B-A window, from B to A
 	holding   sample
 	working   sample
-	finder    *finder // nil: nobody asked
+	finder    *finder // nil unless findings are wanted
 }
 
 func newUnitCounter(rule eventlog.UnitRule, o *Options) *unitCounter {
@@ -36,8 +36,7 @@ func newUnitCounter(rule eventlog.UnitRule, o *Options) *unitCounter {
 	}
 }
 
-// unit numbers the unit of an event; false: the event has no part in this
-// reading.
+// unit returns the unit of an event, or false if the rule does not apply to it.
 func (r *unitCounter) unit(t *eventlog.Trace, m *timedEvent) (finding.UnitIndex, bool) {
 	if !r.rule.Applies(m.transition, m.activity) {
 		return noUnit, false
@@ -63,14 +62,14 @@ func (r *unitCounter) index(name string) finding.UnitIndex {
 	return u
 }
 
-// add counts one case, its events in order.
-func (r *unitCounter) add(t *eventlog.Trace, id string, moments []timedEvent, course *CaseDetail) Row {
+// add counts one case, given its events in order.
+func (r *unitCounter) add(t *eventlog.Trace, id string, events []timedEvent, detail *CaseDetail) Row {
 	r.walk.Begin()
 	r.finder.begin(id, r.rule.Name)
-	row := Row{Case: id, Events: len(moments)}
-	var began *timedEvent // the first event of the present visit
-	for i := range moments {
-		m := &moments[i]
+	row := Row{Case: id, Events: len(events)}
+	var began *timedEvent // the first event of the current visit
+	for i := range events {
+		m := &events[i]
 		u, ok := r.unit(t, m)
 		if ok && u != noUnit {
 			row.WithUnit++
@@ -94,8 +93,8 @@ func (r *unitCounter) add(t *eventlog.Trace, id string, moments []timedEvent, co
 			continue
 		}
 		r.countVisit(u, step, began, m)
-		if course != nil {
-			r.appendVisit(course, u, step, began, m)
+		if detail != nil {
+			r.appendVisit(detail, u, step, began, m)
 		}
 		began = m
 	}
@@ -103,8 +102,8 @@ func (r *unitCounter) add(t *eventlog.Trace, id string, moments []timedEvent, co
 	return row
 }
 
-// countVisit counts a visit that begins with the event m, after one that began with
-// the event began.
+// countVisit counts a visit that begins with the event m. began is the first event of
+// the previous visit.
 func (r *unitCounter) countVisit(u finding.UnitIndex, s finding.Visit, began, m *timedEvent) {
 	if !s.Handover {
 		return
@@ -125,7 +124,7 @@ func (r *unitCounter) countVisit(u finding.UnitIndex, s finding.Visit, began, m 
 	}
 }
 
-// countCase counts a case whose events are all told.
+// countCase completes the row of a case and adds it to the totals.
 func (r *unitCounter) countCase(row *Row) {
 	s := r.walk.Stats()
 	row.WalkStats = s
@@ -149,7 +148,7 @@ func (r *unitCounter) countCase(row *Row) {
 	}
 }
 
-// appendVisit writes a visit into the course of a case.
+// appendVisit adds a visit to the detail of a case.
 func (r *unitCounter) appendVisit(c *CaseDetail, u finding.UnitIndex, s finding.Visit, began, m *timedEvent) {
 	visits := c.Visits[r.rule.Name]
 	if s.Handover && began.timed && m.timed {
@@ -160,7 +159,8 @@ func (r *unitCounter) appendVisit(c *CaseDetail, u finding.UnitIndex, s finding.
 	})
 }
 
-// perspective adds to the counts what is read off the network as a whole.
+// perspective returns the counts together with the figures derived from the whole
+// network.
 func (r *unitCounter) perspective() *Perspective {
 	f := r.f
 	f.Units = len(r.names)
@@ -177,7 +177,7 @@ func (r *unitCounter) perspective() *Perspective {
 	return &f
 }
 
-// pairs lists the handovers, the commonest first, then by the names' bytes.
+// pairs lists the handover pairs by descending count, then by name.
 func (r *unitCounter) pairs() []HandoverPair {
 	list := []HandoverPair{}
 	for _, e := range r.network.Edges() {
@@ -189,7 +189,7 @@ func (r *unitCounter) pairs() []HandoverPair {
 	return list
 }
 
-// pingPongPairs lists the windows by the two units they are between.
+// pingPongPairs lists the pairs with A-B-A windows by descending count, then by name.
 func (r *unitCounter) pingPongPairs() []PingPongPair {
 	list := []PingPongPair{}
 	for _, d := range r.pingpongs.Dyads() {
@@ -202,7 +202,7 @@ func (r *unitCounter) pingPongPairs() []PingPongPair {
 	return list
 }
 
-// components names the components: larger first, then by the first name.
+// components lists the components by descending size, then by first name.
 func (r *unitCounter) components() [][]string {
 	list := [][]string{}
 	for _, units := range r.network.Components(r.o.MinEdge) {

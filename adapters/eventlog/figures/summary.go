@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// Summary describes a sample. Quantiles are by nearest rank: the smallest
-// value with at least that share of the sample at or below it.
+// Summary describes a sample. Quantiles use the nearest rank: the smallest value with at
+// least that share of the sample at or below it.
 type Summary struct {
 	N    int   `json:"n"`
 	Min  Float `json:"min"`
@@ -22,10 +22,10 @@ type Summary struct {
 	P99  Float `json:"p99"`
 }
 
-// A sample gathers microseconds.
+// sample is a list of durations in microseconds.
 type sample []int64
 
-// Microseconds of the units in which samples are told.
+// Units of a summary, in microseconds.
 const (
 	second = 1_000_000
 	day    = 86_400 * second
@@ -47,7 +47,7 @@ func (s sample) summary(unit int64) Summary {
 	}
 }
 
-// sum is exact: samples of some thousand years each may exceed an int64.
+// sum returns the exact total, which can exceed an int64 when durations span millennia.
 func (s sample) sum() *big.Int {
 	var whole, rest int64
 	for _, v := range s {
@@ -58,13 +58,13 @@ func (s sample) sum() *big.Int {
 	return sum.Add(sum.Mul(sum, big.NewInt(second)), big.NewInt(rest))
 }
 
-// ratio is the float nearest to a/b.
+// ratio returns the float nearest to a/b.
 func ratio(a, b *big.Int) Float {
 	f, _ := new(big.Rat).SetFrac(a, b).Float64()
 	return Float(f)
 }
 
-// MarshalJSON writes an empty sample as its size alone: it has no smallest.
+// MarshalJSON writes only the size of an empty sample, which has no quantiles.
 func (s Summary) MarshalJSON() ([]byte, error) {
 	if s.N == 0 {
 		return []byte(`{"n":0}`), nil

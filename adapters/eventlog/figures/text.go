@@ -11,14 +11,13 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Page is the figures of a log as people read them.
+// Page presents the figures of a log as text.
 type Page struct {
 	*Figures
-	Top       int           `json:"-"` // lines of a list
+	Top       int           `json:"-"` // the most lines of a list
 	Missing   MissingPolicy `json:"-"` // as in Options
 	FileOrder bool          `json:"-"`
-	// Offset is what times without one were taken to have, Office that of the
-	// calendar.
+	// Offset was assumed for times without one. Office is the calendar's offset.
 	Offset, Office calendar.Offset `json:"-"`
 }
 
@@ -28,7 +27,7 @@ type printer struct {
 	Page
 }
 
-// Text tells the log as a whole, then one reading of the units after the other.
+// Text describes the whole log, then each perspective.
 func (p Page) Text(lang i18n.Lang) string {
 	f, t := p.Figures, &printer{Printer: view.Printer{Lang: lang}, Page: p}
 	t.log()
@@ -79,18 +78,19 @@ func (t *printer) log() {
 		if t.FileOrder {
 			order = t.Say("giữ như tệp", "left as in the file")
 		}
-		t.Line("  %s: %d; %s", t.Say("hồ sơ mà tệp không ghi theo thời gian", "cases that the file has in another order than time"), f.OutOfOrder, order)
+		t.Line("  %s: %d; %s",
+			t.Say("hồ sơ mà tệp không ghi theo thời gian", "cases that the file has in another order than time"), f.OutOfOrder, order)
 	}
 	t.Line("")
 	t.summary(t.Say("Từ đầu đến cuối, ngày", "First to last event, days"), f.Duration, 1)
 	t.summary(t.Say("Lúc nằm chờ lâu nhất, ngày", "Longest wait in a case, days"), f.Idle, 1)
 	if d := f.Due; d != nil {
-		t.Line("%s (%s): %s %s %d (%s)", t.Say("Quá hạn", "After the deadline"), d.Attribute, t.Cases(d.Cases), t.Say("có hạn, trễ", "have one, late"),
-			d.Late, t.Percent(int64(d.Late), int64(d.Cases)))
+		t.Line("%s (%s): %s %s %d (%s)", t.Say("Quá hạn", "After the deadline"),
+			d.Attribute, t.Cases(d.Cases), t.Say("có hạn, trễ", "have one, late"), d.Late, t.Percent(int64(d.Late), int64(d.Cases)))
 	}
 }
 
-// summary tells a sample, its values divided by per.
+// summary prints a sample with its values divided by per.
 func (t *printer) summary(name string, s Summary, per float64) {
 	if s.N == 0 {
 		t.Line("%s: %s", name, t.Say("không có số liệu", "nothing to measure"))
@@ -102,7 +102,7 @@ func (t *printer) summary(name string, s Summary, per float64) {
 		t.Say("dài nhất", "longest"), v(s.Max), t.Say("trung bình", "mean"), v(s.Mean), s.N)
 }
 
-// number rounds for show: two digits behind the point, none for large ones.
+// number formats with two decimals, or with none from 100 up.
 func (t *printer) number(f float64) string {
 	s := fmt.Sprintf("%.2f", f)
 	if f >= 100 || f <= -100 {
@@ -113,17 +113,19 @@ func (t *printer) number(f float64) string {
 
 func (t *printer) repetition() {
 	f := t.Figures
-	t.Line("%s: %s (%s)", t.Say("Làm lại việc đã làm", "An activity done again"), t.Cases(f.RepeatedCases), t.Percent(int64(f.RepeatedCases), int64(f.Cases)))
+	t.Line("%s: %s (%s)", t.Say("Làm lại việc đã làm", "An activity done again"),
+		t.Cases(f.RepeatedCases), t.Percent(int64(f.RepeatedCases), int64(f.Cases)))
 	loops := map[string]int{}
 	for _, x := range f.ImmediateSelfLoop {
 		loops[x.Activity] = x.Cases
 	}
 	printTop(t, f.RepeatedActivity, func(x ActivityCases) {
-		t.Line("  %6d  %s%s", x.Cases, x.Activity, textIf(loops[x.Activity] > 0, fmt.Sprintf(t.Say(" (%d hồ sơ lặp ngay)", " (%d at once)"), loops[x.Activity])))
+		t.Line("  %6d  %s%s", x.Cases, x.Activity,
+			textIf(loops[x.Activity] > 0, fmt.Sprintf(t.Say(" (%d hồ sơ lặp ngay)", " (%d at once)"), loops[x.Activity])))
 	})
 }
 
-// textIf gives a text only if something holds.
+// textIf returns text if the condition holds, and otherwise "".
 func textIf(holds bool, text string) string {
 	if holds {
 		return text
@@ -142,7 +144,6 @@ func printTop[T any](t *printer, list []T, printItem func(T)) {
 	}
 }
 
-// perspective tells one reading of the units.
 func (t *printer) perspective(what string, u *Perspective) {
 	cases := 0
 	for _, n := range u.PerCase {
@@ -182,13 +183,14 @@ func (t *printer) perspective(what string, u *Perspective) {
 	}
 }
 
-// components tells within which units work can go in circles.
+// components prints the groups of units in which work can circulate.
 func (t *printer) components(u *Perspective) {
 	if len(u.SCC.Components) == 0 {
 		t.Line("  %s", t.Say("Không có nhóm đơn vị nào mà việc có thể luân chuyển lòng vòng.", "In no group of units can work go in circles."))
 		return
 	}
-	t.Line("  %s (%s ≥ %d):", t.Say("Nhóm mà việc có thể luân chuyển lòng vòng", "Groups in which work can go in circles"), t.Say("bàn giao", "handovers"), u.SCC.MinCount)
+	t.Line("  %s (%s ≥ %d):", t.Say("Nhóm mà việc có thể luân chuyển lòng vòng", "Groups in which work can go in circles"),
+		t.Say("bàn giao", "handovers"), u.SCC.MinCount)
 	printTop(t, u.SCC.Components, func(g []string) {
 		names := make([]string, 0, t.Top)
 		for _, n := range g[:min(len(g), t.Top)] {
@@ -198,7 +200,7 @@ func (t *printer) components(u *Perspective) {
 	})
 }
 
-// name shows a unit; the unit of events without one has no name.
+// name returns the display name of a unit, which for the empty unit is "(none)".
 func (t *printer) name(unit string) string {
 	if unit == "" {
 		return t.Say("(không ghi)", "(none)")
@@ -209,7 +211,7 @@ func (t *printer) name(unit string) string {
 // barWidth is the length of the longest bar.
 const barWidth = 30
 
-// histogram draws a histogram; numbers past the first lines stand together.
+// histogram draws a bar chart. Keys beyond the first t.Top share one bar.
 func (t *printer) histogram(what string, c Histogram) {
 	keys := c.Keys()
 	lines := max(t.Top, 1)
@@ -240,7 +242,7 @@ func (t *printer) histogram(what string, c Histogram) {
 	}
 }
 
-// detail tells one case, event by event and visit by visit.
+// detail prints the events and visits of one case.
 func (t *printer) detail(c CaseDetail) {
 	t.Line("\n%s %s", t.Say("Hồ sơ", "Case"), c.Case)
 	for _, e := range c.Events {

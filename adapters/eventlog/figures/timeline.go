@@ -13,31 +13,30 @@ import (
 	"github.com/motcua/motcua/engine/view/thread"
 )
 
-// timedEvent is an event with what order and repetition need of it.
+// timedEvent is an event with its parsed instant, activity and transition.
 type timedEvent struct {
 	event      *eventlog.Event
 	at         int64 // microseconds since 1970
 	timed      bool
-	sortKey    int64 // what it is sorted by
+	sortKey    int64 // at, or that of the last timed event before it
 	activity   string
 	transition string
 }
 
-// timeline is the events of one case in order. It is used for one case after
-// the other.
+// timeline holds the events of one case in order. It is reused for each case.
 type timeline struct {
 	events     []timedEvent
 	untimed    int
-	leftOut    int  // events of transitions that do not count
-	disordered bool // some timed event is earlier than the one before it in the file
+	leftOut    int  // events whose transition does not count
+	disordered bool // the file's order is not the order of time
 	times      TimeStats
 }
 
-// read takes the events as the file has them.
+// read loads the events of a trace in file order.
 func (l *timeline) read(t *eventlog.Trace, o *Options) {
 	*l = timeline{events: l.events[:0], times: l.times}
-	// What has no instant stays behind the event before it; what stands before
-	// the first instant stays first.
+	// An event without an instant sorts after its predecessor, or first if no instant
+	// precedes it.
 	last := int64(math.MinInt64)
 	for i := range t.Events {
 		e := &t.Events[i]
@@ -63,7 +62,7 @@ func (l *timeline) read(t *eventlog.Trace, o *Options) {
 	}
 }
 
-// note keeps what is to be said of the time of an event.
+// note counts whether the time of an event could be parsed.
 func (t *TimeStats) note(trace *eventlog.Trace, e *eventlog.Event, text string, timed bool) {
 	switch {
 	case timed:
@@ -76,7 +75,7 @@ func (t *TimeStats) note(trace *eventlog.Trace, e *eventlog.Event, text string, 
 	}
 }
 
-// activity is the text of an attribute, or of several joined.
+// activity returns the text of one attribute, or of several joined by "+".
 func activity(e *eventlog.Event, keys []string) string {
 	if len(keys) == 1 {
 		text, _ := eventlog.LastText(e.Attrs, keys[0])
@@ -89,8 +88,7 @@ func activity(e *eventlog.Event, keys []string) string {
 	return strings.Join(parts, "+")
 }
 
-// sort puts the events in order of time; those of one instant keep the order
-// of the file, which is the only evidence there is.
+// sort orders the events by time. Ties keep file order, which is the only evidence.
 func (l *timeline) sort() {
 	byPlace := func(a, b timedEvent) int { return cmp.Compare(a.sortKey, b.sortKey) }
 	if !slices.IsSortedFunc(l.events, byPlace) {
@@ -98,7 +96,7 @@ func (l *timeline) sort() {
 	}
 }
 
-// end is the latest instant of a case that has one.
+// end returns the latest instant of the case, which must have a timed event.
 func (l *timeline) end() int64 {
 	end := int64(math.MinInt64)
 	for _, m := range l.events {
@@ -109,7 +107,8 @@ func (l *timeline) end() int64 {
 	return end
 }
 
-// due is when the case was to be done with, by the last event that says it.
+// due returns the deadline of the case, from its own attribute or from the last event
+// that has one.
 func (l *timeline) due(t *eventlog.Trace, o *Options) (int64, bool) {
 	if o.Deadline == "" {
 		return 0, false
@@ -127,7 +126,7 @@ func (l *timeline) due(t *eventlog.Trace, o *Options) (int64, bool) {
 	return 0, false
 }
 
-// detail tells the events.
+// detail lists the events. The visits are added by each unitCounter.
 func (l *timeline) detail(id string) *CaseDetail {
 	c := &CaseDetail{Case: id, Events: []CaseEvent{}, Visits: map[string][]CaseVisit{}}
 	for i := range l.events {
@@ -137,12 +136,12 @@ func (l *timeline) detail(id string) *CaseDetail {
 	return c
 }
 
-// is reports whether the event is of a transition; of "" all are.
+// is reports whether the event has a transition. "" matches every event.
 func (m *timedEvent) is(transition string) bool {
 	return transition == "" || strings.EqualFold(m.transition, transition)
 }
 
-// text is the instant as people write it; "" when there is none.
+// text returns the instant in RFC 3339, or "" if there is none.
 func (m *timedEvent) text() string {
 	if !m.timed {
 		return ""
@@ -150,9 +149,9 @@ func (m *timedEvent) text() string {
 	return time.UnixMicro(m.at).UTC().Format(time.RFC3339Nano)
 }
 
-// workingTime is the working time between two events, negative when the second is
-// earlier. It is not known where one has no instant, or one in a year that the
-// calendar does not have: that nobody worked then would be no answer.
+// workingTime returns the working time between two events, negative if b is earlier. It
+// is unknown, rather than 0, if either has no instant or lies outside the calendar's
+// validity.
 func workingTime(cal *calendar.Calendar, a, b *timedEvent) (working time.Duration, known bool) {
 	if cal == nil || !a.timed || !b.timed || isOutside(cal, a) || isOutside(cal, b) {
 		return 0, false
@@ -161,17 +160,17 @@ func workingTime(cal *calendar.Calendar, a, b *timedEvent) (working time.Duratio
 	return cal.Between(from, to) - cal.Between(to, from), true // one of them is 0
 }
 
-// isOutside reports whether the calendar does not hold for an event's date.
+// isOutside reports whether an event's date is outside the calendar's validity.
 func isOutside(cal *calendar.Calendar, m *timedEvent) bool {
 	return !cal.Covers(cal.DateOf(time.UnixMicro(m.at)))
 }
 
-// Thread is the way of the case through the units of a reading, to be drawn. Events
-// without a time are left out; the case ends with the last one.
-func (c *CaseDetail) Thread(reading string, l i18n.Lang) thread.Thread {
+// Thread returns the path of the case through the units of a perspective, for drawing.
+// Events without a time are left out, and the case ends with its last event.
+func (c *CaseDetail) Thread(perspective string, l i18n.Lang) thread.Thread {
 	t := thread.Thread{}
 	lanes := map[string]int{}
-	visits := c.Visits[reading]
+	visits := c.Visits[perspective]
 	var end time.Time
 	lane := 0
 	for _, e := range c.Events {

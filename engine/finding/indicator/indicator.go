@@ -1,97 +1,100 @@
-// Package indicator is the form of an indicator framework: what an authority
-// measures evasion, stagnation and good work by, as data that people write and
-// a district's register keeps.
+// Package indicator defines the data of an indicator framework, by which an authority
+// measures evasion, stagnation and good work. People write frameworks as files, and a
+// district's register stores them.
 //
-// It knows no detector and finds nothing; package finding does, and checks
-// names and parameters. Files are read by package procedure/source.
-//
-//	indicator.Indicator{
-//		ID: "idle", Detector: "idle", With: []indicator.Parameter{{Name: "after", Value: "5 working days"}},
-//		Severity: indicator.Warning, Measures: []string{"W13"}, …
+//	idle := indicator.Indicator{
+//		ID: "idle", Detector: "idle", Severity: indicator.Warning, Measures: []string{"W13"},
+//		Parameters: []indicator.Parameter{{Name: "after", Value: "5 working days"}},
 //	}
+//
+// The package detects nothing. Package finding has the detectors and checks their names
+// and parameters; package procedure/source reads the files.
 package indicator
 
 import "github.com/motcua/motcua/engine/i18n"
 
-// Data is an indicator framework as its file says it.
+// Data is an indicator framework as written in its file.
 type Data struct {
 	Name    string    `json:"name"`    // "standard"
 	Edition string    `json:"edition"` // "2026-12"
 	Title   i18n.Text `json:"title"`
-	// Levels are those of the units, the lowest first: up is to a later one.
+	// Levels are the administrative levels of units, the lowest first.
 	Levels []string `json:"levels,omitempty"`
 	Source []string `json:"source,omitempty"`
-	// Manifestations are what an authority wants seen, measurable or not.
+	// Manifestations are the kinds of conduct that the authority wants to see, measurable or
+	// not.
 	Manifestations []Manifestation `json:"manifestations,omitempty"`
 	Indicators     []Indicator     `json:"indicators"`
 }
 
-// Manifestation is a conduct that an authority has named.
+// Manifestation is a kind of conduct that an authority has named.
 type Manifestation struct {
 	ID    string    `json:"id"`
 	Title i18n.Text `json:"title"`
-	// Measured says how far a history of transitions shows it.
+	// Measured says how far histories can show it.
 	Measured Measured `json:"measured"`
-	// Official: the authority's own words were seen; else a working list's.
+	// Official is set if the title is the authority's own wording, not that of a working
+	// list.
 	Official bool     `json:"official,omitempty"`
 	Source   []string `json:"source,omitempty"`
 }
 
-// Measured says how far histories show a manifestation.
+// Measured says how far histories can show a manifestation.
 type Measured string
 
-// How far.
+// The values of Measured.
 const (
 	Fully  Measured = "fully"
 	Partly Measured = "partly"
 	Never  Measured = "never"
 )
 
-// Indicator is one thing to be looked for.
+// Indicator is one thing to detect or count.
 type Indicator struct {
-	ID    string    `json:"id"` // readable words: "ping-pong"
+	ID    string    `json:"id"` // such as "ping-pong"
 	Title i18n.Text `json:"title"`
-	// Detector looks for it and finds it, or Reading counts it: one of the two.
+	// Exactly one of Detector and Reading is set. It names the detector that finds the
+	// indicator, or the reading that counts it.
 	Detector string `json:"detector,omitempty"`
 	Reading  string `json:"reading,omitempty"`
-	// Parameters are the parameters of either, by name.
+	// Parameters configure the detector or reading.
 	Parameters []Parameter `json:"with,omitempty"`
-	// Message is one sentence about a finding, with places to be filled: see
-	// Explain. Of a reading it says what is counted, without places.
+	// Message is the sentence that explains a finding, with placeholders in braces. For a
+	// reading it says what is counted and has no placeholders.
 	Message i18n.Text `json:"says"`
-	// Severity is that of a finding; a reading has none.
+	// Severity applies to findings. A reading has none.
 	Severity Severity `json:"severity,omitempty"`
 	// Weight is how much a finding counts where findings are added up.
 	Weight int `json:"weight,omitempty"`
-	// Measures are the manifestations it stands for.
+	// Measures are the ids of the manifestations that it stands for.
 	Measures []string `json:"measures,omitempty"`
 	Source   []string `json:"source,omitempty"`
 }
 
-// Parameter is a value given to a detector or a reading: numbers, a percentage,
-// a limit of time or a word.
+// Parameter is a value given to a detector or a reading: numbers, a percentage, a time
+// limit or a word.
 type Parameter struct {
 	Name  string `json:"name"`
 	Value string `json:"value"`
 }
 
-// Severity says how a finding is to be taken.
+// Severity says how serious a finding is.
 type Severity string
 
 // The severities, the gravest first.
 const (
 	Serious Severity = "serious"
 	Warning Severity = "warning"
-	Note    Severity = "note" // worth knowing, nobody's fault by itself
+	Note    Severity = "note" // worth knowing, but nobody's fault by itself
 	Praise  Severity = "praise"
 )
 
-// Fault is something that a framework says wrongly. Path is dotted, as in
+// Fault is an error in a framework. Path is dotted, as in
 // "indicators.ping-pong.with.returns".
 type Fault struct {
 	Path string
 	Text i18n.Text
-	// Name is one that nobody knows; Known are those that there are.
+	// Name is an unknown name, if that is the fault, and Known are the valid ones.
 	Name  string
 	Known []string
 }

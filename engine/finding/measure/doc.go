@@ -1,21 +1,19 @@
-// Package measure counts the cases of a district in a period: what came in,
-// what was settled in time, what is open and late, and what each unit did; and
-// the official rates over these counts, each with its denominator named.
+// Package measure counts a district's cases in a period: how many came in, were settled
+// in time, or are open and late, and what each unit did. It derives the official rates
+// from these counts and names the denominator of each.
 //
-// A [Sum] adds up the histories of cases, and is a function of them and of the
-// period alone (law 5). Everything is counted in whole numbers; a rate is a [Value]
-// with both parts.
+// A [Sum] adds up case histories and depends only on them and the period (law 5). All
+// counts are integers; a rate is a [Value] with numerator and denominator.
 //
-// Three dues are kept apart everywhere, because each of them alone can be made
-// to look well: the first that was ever given, the one in force after lawful
-// pauses, restarts and extensions, and the one promised in an apology.
+// Three dues are kept apart throughout, because each alone can be made to look good: the
+// first due, the due in force after lawful pauses, restarts and extensions, and the date
+// promised in an apology.
 //
 //	sum := measure.Sum{From: from, To: to}
-//	for each case {
-//		h, err := history.Of(register, machine, entries, to)
+//	for _, h := range histories { // each until to
 //		sum.Add(h)
 //	}
-//	sum.Filed.Due.Late // cases settled after the due in force
+//	fmt.Println(sum.Filed.Due.Late) // cases settled after the due in force
 //
-// Not for: what is wrong with a case, which findings say.
+// The package does not say what is wrong with a case: package finding does.
 package measure

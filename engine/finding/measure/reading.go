@@ -9,27 +9,28 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Reading is one thing that a framework wants counted, with its parameters.
+// Reading is a statistic that a framework can ask for, with its parameters.
 type Reading interface {
-	// Values reads it off a sum, always the same values in the same order.
+	// Values computes the reading from a sum. It always returns the same names in the same
+	// order.
 	Values(*Sum) []Value
 }
 
 // Value is one number of a reading.
 type Value struct {
-	Name  string    `json:"name"` // stable
+	Name  string    `json:"name"` // stable, for programs
 	Title i18n.Text `json:"title"`
 	Unit  Unit      `json:"unit"`
-	// Part is how many. Of a ratio it is the upper part, and Whole the lower, of
-	// which Among says what it counts; a ratio to 0 is no number.
+	// Part is the count, or the numerator of a ratio. Whole is the denominator, and Among
+	// describes what it counts. A ratio with Whole 0 has no value.
 	Part  int64     `json:"part"`
 	Whole int64     `json:"whole"`
 	Among i18n.Text `json:"among,omitzero"`
-	// Unmeasurable: no journal shows it. It is not 0.
+	// Unmeasurable is set if no journal can show the value, which is not the same as 0.
 	Unmeasurable bool `json:"unseen,omitempty"`
 }
 
-// Unit says what a value is in.
+// Unit is the unit of a Value.
 type Unit string
 
 // The units.
@@ -38,14 +39,14 @@ const (
 	Cases Unit = "cases"
 	// Percent is 100 times the ratio.
 	Percent Unit = "percent"
-	// Points is the ratio itself: a mean, or a share of the points to be had.
+	// Points is the ratio itself: a mean, or a share of the attainable points.
 	Points Unit = "points"
 	// Hours is the ratio itself, in working hours.
 	Hours Unit = "hours"
 )
 
-// Tenths is the value in tenths of its unit, halves rounded up; false when there
-// is none.
+// Tenths returns the value in tenths of its unit, with halves rounded up, or false if
+// there is no value.
 func (v Value) Tenths() (int64, bool) {
 	factor := int64(10)
 	switch {
@@ -67,8 +68,8 @@ func count(name string, title i18n.Text, n int) Value {
 	return Value{Name: name, Title: title, Unit: Cases, Part: int64(n)}
 }
 
-// Flow is the row of the official reports: carried over and new are as many as
-// settled, stopped and open.
+// Flow is the row of the official reports, in which carried-over plus new cases equal
+// settled, stopped and open ones.
 type Flow struct{}
 
 // Values implements Reading.
@@ -87,8 +88,8 @@ func (Flow) Values(s *Sum) []Value {
 	}
 }
 
-// Tasks are the four statuses in which assigned tasks are reported. Procedure is
-// the one by which tasks are assigned.
+// Tasks counts assigned tasks in the four statuses of official reports. Procedure names
+// the procedure by which tasks are assigned.
 type Tasks struct{ Procedure string }
 
 // Values implements Reading.
@@ -105,8 +106,8 @@ func (r Tasks) Values(s *Sum) []Value {
 	}
 }
 
-// Ageing are the open cases by working days since receipt. Days are the last
-// ones of each class but the open-ended one, ascending.
+// Ageing counts open cases by working days since receipt. Days are the ascending,
+// inclusive upper bounds of the classes; a last class is open-ended.
 type Ageing struct{ Days []int }
 
 // Values implements Reading.
@@ -132,25 +133,26 @@ func (r Ageing) Values(s *Sum) []Value {
 	return values
 }
 
-// OnTime is the share of cases settled in time, on each due. The same office has
-// as many rates as there are denominators, so that each is named (Decree
-// 61/2018/NĐ-CP art. 30(2)(c) divides by all that was received).
+// OnTime is the share of cases settled in time, by each of the three dues. The same
+// office has a different rate for each denominator, so the denominator is always named.
+// Decree 61/2018/NĐ-CP art. 30(2)(c) divides by all cases received.
 type OnTime struct{ Among Denominator }
 
-// Denominator says by what a rate divides.
+// Denominator selects the cases that a rate divides by.
 type Denominator int
 
 // The denominators.
 const (
-	// Settled under a time limit.
+	// Settled counts the cases settled under a time limit.
 	Settled Denominator = iota
-	// Due are the settled ones, and those open that are overdue.
+	// Due counts those and the open cases that are overdue.
 	Due
-	// Received is all there was to settle.
+	// Received counts all cases that there were to settle.
 	Received
 )
 
-// Denominators are the words for Among in frameworks, in its order.
+// Denominators are the names of the denominators in framework files, indexed by
+// Denominator.
 var Denominators = []string{"settled", "due", "received"}
 
 var denominatorLabels = [...]i18n.Text{
@@ -180,10 +182,10 @@ func (r OnTime) rate(name string, title i18n.Text, t *Tally, x *Outcomes) Value 
 	return Value{Name: name, Title: title, Unit: Percent, Part: int64(x.Early + x.InTime), Whole: int64(whole), Among: denominatorLabels[r.Among]}
 }
 
-// Progress estimates the part that Decision 766/QĐ-TTg (2022) gives to time: so many points
-// times the share of the cases to settle that ended in time or are still in time. A second
-// request for papers counts as late. Public notices count so; the decision itself has not
-// been seen.
+// Progress estimates the timeliness score of Decision 766/QĐ-TTg (2022): Points times
+// the share of received cases that ended in time or are still in time. A second request
+// for papers counts as late. This follows public notices; the decision's own text was
+// not available.
 type Progress struct{ Points int }
 
 // Values implements Reading.
@@ -213,10 +215,9 @@ func (HandlingTime) Values(s *Sum) []Value {
 	}}
 }
 
-// OneStop are the nine indices of Circular 01/2018/TT-VPCP art. 13, each 2, 1
-// or 0 points a case, here as their mean. Journals show the first three; the
-// others ask for what happens at the desk, in public or in the applicant's mind,
-// and are said to be unseen.
+// OneStop gives the nine indices of Circular 01/2018/TT-VPCP art. 13 as means of the 2,
+// 1 or 0 points of each case. Journals show the first three. The others concern the
+// desk, the public or the applicant's opinion and are marked unmeasurable.
 type OneStop struct{}
 
 // Values implements Reading.
@@ -230,15 +231,17 @@ func (OneStop) Values(s *Sum) []Value {
 	r := s.Filed.Requests
 	cases, visits := text("hồ sơ đã giải quyết", "cases settled"), text("lượt xử lý của các đơn vị", "steps of the units")
 	values := []Value{
-		{Name: "1", Title: text("tổng thời gian giải quyết", "time in all"), Part: points(x.Early, x.InTime), Whole: int64(x.Settled()), Among: cases},
+		{Name: "1", Title: text("tổng thời gian giải quyết", "time in all"),
+			Part: points(x.Early, x.InTime), Whole: int64(x.Settled()), Among: cases},
 		{Name: "2", Title: text("thời gian của từng đơn vị tham gia", "time of each unit taking part"), Part: points(steps.Early, steps.InTime),
 			Whole: int64(steps.Early + steps.InTime + steps.Late), Among: visits},
-		{Name: "3", Title: text("số lần phải liên hệ để hoàn thiện hồ sơ", "times the applicant had to come back to complete it"), Part: points(r[0], r[1]),
-			Whole: int64(r[0] + r[1] + r[2]), Among: text("hồ sơ có kết quả", "cases with a result")},
+		{Name: "3", Title: text("số lần phải liên hệ để hoàn thiện hồ sơ", "times the applicant had to come back to complete it"),
+			Part: points(r[0], r[1]), Whole: int64(r[0] + r[1] + r[2]), Among: text("hồ sơ có kết quả", "cases with a result")},
 		{Name: "4", Title: text("số cơ quan phải liên hệ để hoàn thiện hồ sơ", "bodies the applicant had to turn to"), Unmeasurable: true},
 		{Name: "5", Title: text("tổ chức tiếp nhận, trả kết quả tại bộ phận một cửa", "how the one-stop desk is run"), Unmeasurable: true},
 		{Name: "6", Title: text("công khai thủ tục hành chính", "procedures made public"), Unmeasurable: true},
-		{Name: "7", Title: text("thái độ của người hướng dẫn, tiếp nhận, giải quyết", "conduct of those at the desk and behind it"), Unmeasurable: true},
+		{Name: "7", Title: text("thái độ của người hướng dẫn, tiếp nhận, giải quyết",
+			"conduct of those at the desk and behind it"), Unmeasurable: true},
 		{Name: "8", Title: text("tiếp thu, giải trình phản ánh, kiến nghị", "answers to complaints and proposals"), Unmeasurable: true},
 		{Name: "9", Title: text("dịch vụ công trực tuyến", "services online"), Unmeasurable: true},
 	}
@@ -248,5 +251,5 @@ func (OneStop) Values(s *Sum) []Value {
 	return values
 }
 
-// points are 2 for each case of the best class and 1 for the next.
+// points gives 2 points for each case of the best class and 1 for each of the next.
 func points(two, one int) int64 { return int64(2*two + one) }

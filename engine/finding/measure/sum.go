@@ -12,33 +12,33 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Sum adds up the cases of a district from one instant to another, both
-// included. Set From and To, then add every case.
+// Sum adds up a district's cases in a period. Set From and To, both inclusive, then add
+// every case.
 type Sum struct {
 	From, To time.Time
-	// Filed are the cases that people brought, Ordered those that other cases
-	// asked for: opinions, verifications, parts of a group. They are kept apart,
-	// as many quick answers would make any rate look well.
+	// Filed counts the cases that people brought, Children those that other cases opened:
+	// opinions, verifications, parts of a group. They are kept apart because many quick
+	// answers would make any rate look good.
 	Filed, Children Tally
-	// Procedures are the same by procedure, sorted by name.
+	// Procedures has the same tallies for each procedure, sorted by name.
 	Procedures []Procedure
-	// Units are the units, sorted by id, then district.
+	// Units is sorted by unit, then district.
 	Units []UnitWork
-	// Queues are where open cases wait for an office, by unit, procedure and state.
+	// Queues is sorted by unit, procedure and state.
 	Queues []Queue
 }
 
-// Procedure is what became of the cases of one procedure.
+// Procedure holds the tallies of one procedure.
 type Procedure struct {
 	Name  string    `json:"procedure"`
 	Title i18n.Text `json:"title"`
 	Filed Tally     `json:"filed"`
-	// Children by other cases.
+	// Children counts the cases that other cases opened.
 	Children Tally `json:"ordered"`
 }
 
-// Add counts a case by its history until To; once. It reports whether it is one of
-// the period: it was open at some time in it.
+// Add counts a case, given its history until To. Each case must be added only once. Add
+// reports whether the case belongs to the period, that is, was not settled before it.
 func (s *Sum) Add(h *history.History) bool {
 	f := caseCount{History: h}
 	for i := range h.Entries {
@@ -68,30 +68,29 @@ func (s *Sum) Add(h *history.History) bool {
 	return true
 }
 
-// caseCount is what is counted of one case.
+// caseCount is the state kept while one case is counted.
 type caseCount struct {
 	*history.History
-	requests int       // for a supplement
+	requests int       // requests for a supplement
 	overdue  []string  // clocks that ran out
-	lateUnit unitKey   // that had the case when the limit of the present visit ran out
-	district string    // whose unit has the case
-	since    time.Time // it has the case, or that was suspended or resumed
-	units    []unitKey // that had it in the period
+	lateUnit unitKey   // the holder when the current visit's limit ran out
+	district string    // the district of the holding unit
+	since    time.Time // the start of the current span
+	units    []unitKey // the holders in the period
 	worked   []span    // in the period
 }
 
-// span is a time in which a unit owed work on a case.
+// span is a period in which a unit owed work on a case.
 type span struct {
 	unit     unitKey
 	from, to time.Time
 }
 
-// settledBefore reports whether no office owed work on the case any more.
+// settledBefore reports whether the case was settled before an instant.
 func (f *caseCount) settledBefore(at time.Time) bool {
 	return !f.Settled.IsZero() && f.Settled.Before(at)
 }
 
-// add takes in an entry.
 func (f *caseCount) add(e *history.Entry) {
 	f.district = DistrictAt(f.History, e.At)
 	if e.IsOverdue() && e.Deadline.Timer == procedure.VisitClock {
@@ -107,33 +106,34 @@ func (f *caseCount) add(e *history.Entry) {
 	}
 }
 
-// UnitWork is what one unit did with the cases that it had. A step is a visit to a
+// UnitWork describes what one unit did with the cases it held. A step is a visit to a
 // state in which an office works, with the limit that the procedure gives it.
 type UnitWork struct {
-	// District is whose unit it was then: after a merger another than the log's.
+	// District is the unit's district at the time. After a merger it differs from the log's.
 	District string `json:"district"`
 	Unit     string `json:"unit"`
-	Cases    int    `json:"cases"` // it had in the period, for however long
-	// Early and InTime are steps that it ended so; Late those whose limit ran out
-	// while it had the case, whoever ended them.
+	Cases    int    `json:"cases"` // held in the period, however briefly
+	// Early and InTime count the steps that the unit ended so. Late counts those whose limit
+	// ran out while it held the case, whoever ended them.
 	Early  int `json:"early"`
 	InTime int `json:"in_time"`
 	Late   int `json:"late"`
-	Open   int `json:"open"` // steps it has now
-	// Worked is the working time in which it owed work, added up over its cases.
+	Open   int `json:"open"` // steps that it holds now
+	// Worked is the working time in which it owed work, summed over its cases.
 	Worked time.Duration `json:"worked"`
 }
 
-// DistrictAt is whose units had a case at an instant: those of the district in whose log it
-// stands, or of the one that goes on with that.
+// DistrictAt returns the district whose units handled a case at an instant: the district
+// whose log has the case, or the one that continues it.
 func DistrictAt(h *history.History, at time.Time) string {
 	return cmp.Or(h.Register.Organisation().At(at).ContinuedBy(), h.Case.District)
 }
 
-// unitKey names a unit of some district.
+// unitKey identifies a unit across districts.
 type unitKey struct{ district, unit string }
 
-// unit is the desk of a unit.
+// unit returns the record of a unit, adding it if needed. The pointer is valid until the
+// next call.
 func (s *Sum) unit(x unitKey) *UnitWork {
 	i, known := slices.BinarySearchFunc(s.Units, x, func(d UnitWork, x unitKey) int {
 		return cmp.Or(strings.Compare(d.Unit, x.unit), strings.Compare(d.District, x.district))
@@ -144,7 +144,7 @@ func (s *Sum) unit(x unitKey) *UnitWork {
 	return &s.Units[i]
 }
 
-// countStep takes in what an entry means for the unit that had the case until then.
+// countStep charges an entry to the unit that held the case until then.
 func (s *Sum) countStep(f *caseCount, e *history.Entry) {
 	c, moved := e.Before, e.Kind.ChangesState()
 	if !moved && e.Holder.Unit == c.Holder.Unit && e.Kind != casefile.Suspended && e.Kind != casefile.Resumed && !e.ChangesTurn() {
@@ -167,12 +167,12 @@ func (s *Sum) countStep(f *caseCount, e *history.Entry) {
 	}
 }
 
-// endSpan notes the time since the unit got the case, or it was suspended or
-// resumed, until an instant.
+// endSpan records the span from f.since, when the case last changed hands or was
+// suspended or resumed, until an instant.
 func (s *Sum) endSpan(f *caseCount, c *casefile.Case, at time.Time) {
 	unit := unitKey{f.district, c.Holder.Unit}
 	if unit.unit == "" || at.Before(s.From) || f.settledBefore(s.From) {
-		return // what only waits to be collected since then is no case of the period
+		return // a case that only awaits collection is not part of the period
 	}
 	if !slices.Contains(f.units, unit) {
 		f.units = append(f.units, unit)
@@ -187,15 +187,15 @@ func (s *Sum) endSpan(f *caseCount, c *casefile.Case, at time.Time) {
 	}
 }
 
-// charge adds the working time of a case to those who had it, by the calendar
-// that it has in the end: a day that was declared closed later was none.
+// charge adds a case's working time to its holders. It uses the final calendar, so that
+// a day declared closed later does not count.
 func (s *Sum) charge(f *caseCount) {
 	for _, x := range f.worked {
 		s.unit(x.unit).Worked += f.Calendar.Between(x.from, x.to)
 	}
 }
 
-// countOpenStep counts the step in which a case stands.
+// countOpenStep counts the current step of an open case.
 func (s *Sum) countOpenStep(f *caseCount) {
 	if !isWorkState(f.Case) {
 		return
@@ -207,20 +207,20 @@ func (s *Sum) countOpenStep(f *caseCount) {
 	s.enqueue(f)
 }
 
-// Queue is a step at which open cases wait for a unit.
+// Queue describes the open cases that wait for a unit at one step.
 type Queue struct {
 	Unit, Procedure, State string
-	Role                   string // of those who can go on
-	// Title is that of the procedure, Step that of the state.
+	Role                   string // the role that can act
+	// Title is the procedure's title, Step the state's.
 	Title, Step i18n.Text
 	Cases       int
-	// Late are those of which the step, or the whole case, is late.
+	// Late counts the cases whose step or whole case is late.
 	Late int
-	// Since is when the first of them came there.
+	// Since is when the oldest of them arrived.
 	Since time.Time
 }
 
-// enqueue adds an open case to those that wait at the same step.
+// enqueue adds an open case to the queue of its step.
 func (s *Sum) enqueue(f *caseCount) {
 	c := f.Case
 	x := Queue{Unit: c.Holder.Unit, Procedure: c.Procedure, State: c.State, Role: c.Holder.Role, Since: c.Visit.Started}
@@ -240,5 +240,6 @@ func (s *Sum) enqueue(f *caseCount) {
 	}
 }
 
-// isWorkState reports whether the state is one in which an office works.
+// isWorkState reports whether the case is in a state in which an office works, even if
+// it is suspended.
 func isWorkState(c *casefile.Case) bool { return c.Started() && !c.Ended() && c.Wait == "" }

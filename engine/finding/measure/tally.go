@@ -10,47 +10,48 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Tally says what became of some cases. For each due, Carried + New is the sum
-// of its Course.
+// Tally counts what became of a group of cases. The fields of each of its Outcomes add
+// up to Carried + New.
 type Tally struct {
 	Carried int `json:"carried"` // open when the period began
 	New     int `json:"new"`
-	// First, Due and Promised judge by the first due, the one in force, and the
-	// one promised in an apology, where there is one.
+	// First, Due and Promised judge the cases by the first due, by the due in force, and by
+	// the date promised in an apology if there is one.
 	First    Outcomes `json:"first"`
 	Due      Outcomes `json:"due"`
 	Promised Outcomes `json:"promised"`
-	// Requests are the settled cases by how often the applicant was asked for a
+	// Requests counts the settled cases by how often the applicant was asked for a
 	// supplement: never, once, more often.
 	Requests [3]int `json:"requests"`
-	// Timely are those that the index of Decision 766 takes for being in time, as Progress
-	// says.
+	// Timely counts the cases that are in time for the index of Decision 766. See
+	// [Progress].
 	Timely int `json:"timely"`
-	// Worked is the working time from receipt to result of all settled cases.
+	// Worked is the total working time from receipt to result of the settled cases.
 	Worked time.Duration `json:"worked"`
-	// Ages are the working days since each open case was first received: one that
-	// was given back and filed again is as old as it is.
+	// Ages holds the working days since each open case was first received. A case that was
+	// given back and filed again keeps its age.
 	Ages []int `json:"-"`
 }
 
-// Outcomes is where cases stand by one of their dues.
+// Outcomes counts cases by their status against one of the dues.
 type Outcomes struct {
-	// Early, InTime and Late were settled. Whoever withdraws a case that is late
-	// already leaves it late.
+	// Early, InTime and Late count settled cases. A case that is withdrawn when already late
+	// stays late.
 	Early  int `json:"early"`
 	InTime int `json:"in_time"`
 	Late   int `json:"late"`
-	// Unlimited were settled without any clock, as those turned down at the desk.
+	// Unlimited counts cases settled without any clock, such as those turned down at the
+	// desk.
 	Unlimited int `json:"unlimited"`
-	// Stopped ended without an answer, and not late: withdrawn, lapsed,
-	// cancelled, passed to another authority.
+	// Stopped counts cases that ended in time but without an answer: withdrawn, lapsed,
+	// cancelled or passed to another authority.
 	Stopped int `json:"stopped"`
-	// Within and Overdue are open.
+	// Within and Overdue count open cases.
 	Within  int `json:"within"`
 	Overdue int `json:"overdue"`
 }
 
-// Received is how many cases there were to settle.
+// Received returns the number of cases that there were to settle.
 func (t *Tally) Received() int { return t.Carried + t.New }
 
 func (t *Tally) add(f *caseCount, from, to time.Time) {
@@ -65,7 +66,7 @@ func (t *Tally) add(f *caseCount, from, to time.Time) {
 	if due != late && f.requests < 2 {
 		t.Timely++
 	}
-	if settled && !isAnswered(c) { // how it stood when it was given up, it stands by every due
+	if settled && !isAnswered(c) { // an abandoned case has the same verdict for every due
 		t.First.add(settled, false, due)
 		t.Promised.add(settled, false, due)
 		return
@@ -80,16 +81,16 @@ func (t *Tally) add(f *caseCount, from, to time.Time) {
 	}
 }
 
-// isAnswered reports whether a settled case was given what it asked for, or told
-// why not. One that waits to be collected has its answer.
+// isAnswered reports whether a settled case was granted or refused. A case that awaits
+// collection has its answer.
 func isAnswered(c *casefile.Case) bool {
 	return c.Outcome == "" || c.Outcome == procedure.Done || c.Outcome == procedure.Refused
 }
 
-// Settled is how many were settled under a time limit.
+// Settled returns the number of cases settled under a time limit.
 func (c *Outcomes) Settled() int { return c.Early + c.InTime + c.Late }
 
-// Open is how many wait for an office, or for somebody on its behalf.
+// Open returns the number of unsettled cases.
 func (c *Outcomes) Open() int { return c.Within + c.Overdue }
 
 func (x *Outcomes) add(settled, answered bool, v verdict) {
@@ -111,7 +112,7 @@ func (x *Outcomes) add(settled, answered bool, v verdict) {
 	}
 }
 
-// dueKind is one of the dues by which a case can be judged.
+// dueKind selects the due by which a case is judged.
 type dueKind uint8
 
 const (
@@ -120,19 +121,19 @@ const (
 	promisedDue
 )
 
-// verdict says how a time that has passed stands to its limit.
+// verdict compares the time taken with its limit.
 type verdict uint8
 
 const (
-	unlimited verdict = iota // there was none
+	unlimited verdict = iota // there was no limit
 	early
 	inTime
 	late
 )
 
-// SettledAt is when a case that people brought was settled under a time limit, zero if it
-// was not, and whether that was after the due in force: as Sum.Filed counts it in
-// Course.Settled and Course.Late.
+// SettledAt returns when a filed case was settled under a time limit, or zero if it was
+// not, and whether that was after the due in force. It agrees with Settled and Late of
+// Sum.Filed.Due.
 func SettledAt(h *history.History) (at time.Time, overdue bool) {
 	if h.Case.Parent.Case != "" {
 		return time.Time{}, false
@@ -148,8 +149,8 @@ func SettledAt(h *history.History) (at time.Time, overdue bool) {
 	return h.Settled, v == late && !h.Settled.IsZero()
 }
 
-// judge holds a case against its clocks: late when one of them ran out; early
-// when those that ran to the end stopped on a date before their due.
+// judge returns late if any clock of the case ran out, and otherwise the worst verdict
+// among the clocks that ran until last.
 func (f *caseCount) judge(by dueKind, now time.Time) verdict {
 	v, last := unlimited, time.Time{}
 	for i := range f.Case.Clocks {
@@ -172,7 +173,7 @@ func (f *caseCount) judge(by dueKind, now time.Time) verdict {
 	return v
 }
 
-// judgeClock holds one clock, which ran until an instant, against one of its dues.
+// judgeClock compares a clock that ran until an instant with one of its dues.
 func (f *caseCount) judgeClock(k *casefile.Timer, by dueKind, at time.Time) verdict {
 	switch {
 	case by == firstDue:
@@ -181,14 +182,14 @@ func (f *caseCount) judgeClock(k *casefile.Timer, by dueKind, at time.Time) verd
 		return judgeTimer(k, k.Promised, f.Calendar, at)
 	case slices.Contains(f.overdue, k.Name):
 		return late
-	case k.Due.IsZero() && !k.FirstDue.IsZero(): // it ended while it stood still
+	case k.Due.IsZero() && !k.FirstDue.IsZero(): // the case ended while the clock was paused
 		return inTime
 	}
 	return judgeTimer(k, k.Due, f.Calendar, at)
 }
 
-// judgeTimer holds an instant against a due of a timer. A limit in hours is kept
-// early by any time left, one in days by a day.
+// judgeTimer compares an instant with a due of a timer. Any time left is early for a
+// limit in hours; for a limit in days it takes an earlier date.
 func judgeTimer(k *casefile.Timer, due time.Time, cal *calendar.Calendar, at time.Time) verdict {
 	switch kind := k.Limit.Unit.Kind(); {
 	case due.IsZero():
@@ -199,7 +200,7 @@ func judgeTimer(k *casefile.Timer, due time.Time, cal *calendar.Calendar, at tim
 		if at.Before(due) {
 			return early
 		}
-	case cal.DateOf(at) < cal.DateOf(due.Add(-calendar.Tick)): // 24:00 belongs to the date it ends
+	case cal.DateOf(at) < cal.DateOf(due.Add(-calendar.Tick)): // 24:00 belongs to the date that it ends
 		return early
 	}
 	return inTime
