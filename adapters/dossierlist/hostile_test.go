@@ -59,10 +59,9 @@ var (
 	listRow  = inline("A-261201-0001", "Tạm dừng", "17/12/2026")
 )
 
-const listTold = "A-261201-0001|||Tạm dừng|2026-12-17\n"
+const listDescribed = "A-261201-0001|||Tạm dừng|2026-12-17\n"
 
-// Whatever a file holds or claims, there is an answer in words, soon, in
-// bounded memory.
+// Any file gives a result or a readable error, quickly and in bounded memory.
 func TestHostileFiles(t *testing.T) {
 	repeat := func(s string, n int) func(io.Writer) {
 		return func(w io.Writer) {
@@ -89,14 +88,14 @@ func TestHostileFiles(t *testing.T) {
 	const large, damaged = "the file is too large for a list of dossiers", "the file is damaged or cut; export it again"
 	const csvHead = "STT;Mã hồ sơ;Trạng thái;Hẹn trả\n"
 	for name, c := range map[string]struct{ file, want string }{
-		"a list": {list, listTold},
+		"a list": {list, listDescribed},
 		"a million empty rows": {workbookOf(t, func(w io.Writer) {
 			io.WriteString(w, listHead)
 			repeat("<row></row>", 1e6)(w)
 			io.WriteString(w, listRow)
-		}), listTold},
+		}), listDescribed},
 		"cells without end":       {workbookOf(t, repeat("<row><c><v>1</v></c></row>", 1e6)), large},
-		"a cell far to the right": {workbookOf(t, func(w io.Writer) { io.WriteString(w, listHead+listRow+`<row><c r="XFD1048576"><v>1</v></c></row>`) }), listTold},
+		"a cell far to the right": {workbookOf(t, func(w io.Writer) { io.WriteString(w, listHead+listRow+`<row><c r="XFD1048576"><v>1</v></c></row>`) }), listDescribed},
 		"a bomb of rows":          {workbookOf(t, repeat("<row></row>", 1.3e7)), large},
 		"a bomb of one text":      {workbookOf(t, repeat(strings.Repeat(" ", 100), 1e6)), damaged},
 		"all merged over all": {workbookOf(t, func(w io.Writer) {
@@ -106,7 +105,7 @@ func TestHostileFiles(t *testing.T) {
 		}), large},
 		"formulas": {workbookOf(t, func(w io.Writer) {
 			io.WriteString(w, listHead+strings.Replace(listRow, `<c t="inlineStr"><is><t>A-261201-0001</t></is></c>`, `<c t="str"><f>cmd|'/C calc'!A0</f><v>A-261201-0001</v></c>`, 1))
-		}), listTold},
+		}), listDescribed},
 		"a text that is not there":   {workbookOf(t, func(w io.Writer) { io.WriteString(w, `<row><c t="s"><v>99999</v></c></row>`) }), damaged},
 		"a cut workbook":             {list[:len(list)/2], damaged},
 		"a workbook with a password": {string(locked), "the file has a password; save it without one"},
@@ -116,7 +115,7 @@ func TestHostileFiles(t *testing.T) {
 		"a cut XML spreadsheet":      {strings.TrimSuffix(spreadsheet(csvHead), "</Workbook>"), damaged},
 		"a cut text":                 {csvHead + "1;A-261201-0001;Tạm dừng;17/12/2026\n2;A-2612", damaged},
 		"cut inside a letter":        {csvHead + "1;A-261201-0001;Tạm dừng;17/12/2026\n2;A-261201-0002;T\xe1\xba", damaged},
-		"a sum without a line end":   {csvHead + "1;A-261201-0001;Tạm dừng;17/12/2026\n;Tổng cộng: 1", listTold},
+		"a sum without a line end":   {csvHead + "1;A-261201-0001;Tạm dừng;17/12/2026\n;Tổng cộng: 1", listDescribed},
 		"another archive":            {"PK\x05\x06" + strings.Repeat("\x00", 18), "the file is no spreadsheet; save it as .xlsx or .csv"},
 		"a picture":                  {"\x89PNG\r\n\x1a\n\x00\x00\x00\rIHDR\x00\x00", "the file is no list; export it again as .xlsx or .csv"},
 		"a line without end":         {strings.Repeat(";", 20<<20), large},
@@ -126,7 +125,7 @@ func TestHostileFiles(t *testing.T) {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
 		start := time.Now()
-		if got := told(t, c.file, nil); got != c.want {
+		if got := describe(t, c.file, nil); got != c.want {
 			t.Errorf("%s: %.200q, want %q", name, got, c.want)
 		}
 		runtime.ReadMemStats(&after)

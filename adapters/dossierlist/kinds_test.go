@@ -210,7 +210,7 @@ func TestBinaryWorkbook(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	lines := strings.Split(told(t, string(b), nil), "\n")
+	lines := strings.Split(describe(t, string(b), nil), "\n")
 	if len(lines) != 151 || lines[149] != "H99.31-261201-0149|Tổ Thẩm định số 147, nơi có tên dài để chuỗi tràn sang bản ghi sau|Nguyễn Văn 149|Đang xử lý|2026-12-17T16:30:00+07:00" {
 		t.Errorf("%d lines, the last %q", len(lines), lines[max(0, len(lines)-2)])
 	}

@@ -11,9 +11,9 @@ import (
 	"github.com/motcua/motcua/engine/watch"
 )
 
-// told is what a file says, a line for each dossier: code, unit, officer,
-// status, due. An error is its words.
-func told(t *testing.T, content string, fix Corrections) string {
+// describe returns one line for each dossier of a file (code, unit, officer, status, due),
+// or the text of the error.
+func describe(t *testing.T, content string, fix Corrections) string {
 	t.Helper()
 	b, err := readBook([]byte(content))
 	if err != nil {
@@ -31,7 +31,7 @@ func told(t *testing.T, content string, fix Corrections) string {
 	return out.String()
 }
 
-// Each sentence of how lists are read, and what lists in the field look like.
+// Each rule of how lists are read, on lists as they occur in practice.
 func TestListsAreReadByMeaning(t *testing.T) {
 	const head = "Mã hồ sơ;Đơn vị xử lý;Cán bộ thụ lý;Trạng thái;Ngày hẹn trả\n"
 	const row = "H1.2-261201-0001;Một cửa;Lan;Đang xử lý;17/12/2026\n"
@@ -79,7 +79,7 @@ func TestListsAreReadByMeaning(t *testing.T) {
 		"an XML spreadsheet":           {spreadsheet(head + row), want},
 		"an XML spreadsheet with gaps": {`<?xml version="1.0"?><?mso-application progid="Excel.Sheet"?><Workbook xmlns="urn:schemas-microsoft-com:office:spreadsheet" xmlns:ss="urn:schemas-microsoft-com:office:spreadsheet"><Styles><Style ss:ID="a"/></Styles><Worksheet ss:Name="A"><Table><Row ss:Index="3"><Cell ss:MergeAcross="1"><Data ss:Type="String">Mã hồ sơ</Data></Cell><Cell><Data ss:Type="String">Trạng thái</Data></Cell><Cell ss:Index="5"><Data ss:Type="String">Hẹn trả</Data></Cell></Row><Row><Cell><Data ss:Type="String">A-261201-0001</Data></Cell><Cell ss:Index="3" ss:MergeDown="1"><Data ss:Type="String">Tạm dừng</Data></Cell><Cell ss:Index="5"><Data ss:Type="DateTime">2026-12-17T16:30:00.000</Data></Cell></Row><Row><Cell><Data ss:Type="String">A-261201-0002</Data></Cell></Row></Table></Worksheet></Workbook>`, "A-261201-0001|||Tạm dừng|2026-12-17T16:30:00+07:00\nA-261201-0002|||Tạm dừng\n"},
 	} {
-		if diff := cmp.Diff(c.want, told(t, c.file, nil)); diff != "" {
+		if diff := cmp.Diff(c.want, describe(t, c.file, nil)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
 	}
@@ -101,7 +101,7 @@ func TestListsOfKnownSystems(t *testing.T) {
 		"a land office": {"MÃ HỒ SƠ;CHỦ SỬ DỤNG;SỐ ĐIỆN THOẠI;NGÀY TIẾP NHẬN;NGÀY HẸN TRẢ;NGƯỜI XỬ LÝ;TRẠNG THÁI\nH1-261201-0001;Ai Kín;0100;2026-12-01;2026-12-20;LAN;Đang xử lý\n",
 			"H1-261201-0001||LAN|Đang xử lý|2026-12-20\n"},
 	} {
-		if diff := cmp.Diff(c.want, told(t, c.file, nil)); diff != "" {
+		if diff := cmp.Diff(c.want, describe(t, c.file, nil)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
 	}
@@ -116,7 +116,8 @@ func utf16le(s string) string {
 	return b.String()
 }
 
-// page and spreadsheet write rows parted by semicolons as systems do.
+// page and spreadsheet convert semicolon-separated rows to the formats that systems
+// export.
 func page(rows string) string {
 	var b strings.Builder
 	b.WriteString("<meta charset=utf-8><table border=1>")
@@ -181,7 +182,7 @@ func TestColumnsCanBeCorrected(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if got := told(t, file, fix); got != "A-261201-0001|Một cửa|||2026-12-17\n" {
+	if got := describe(t, file, fix); got != "A-261201-0001|Một cửa|||2026-12-17\n" {
 		t.Error(got)
 	}
 	for _, c := range []string{"", "=", "=due", "Hạn", "Hạn=", "Hạn=personal", "Hạn=due, unit"} {
@@ -191,7 +192,7 @@ func TestColumnsCanBeCorrected(t *testing.T) {
 	}
 }
 
-// Nothing of the citizen in a list is in what was read.
+// No personal data of a citizen appears in the result.
 func TestPersonalDataIsLeftBehind(t *testing.T) {
 	b, err := readBook([]byte("UBND xã A\nMã hồ sơ;Chủ hồ sơ;Số điện thoại;Địa chỉ;Số ĐDCN;Trạng thái;Tên hồ sơ\nA-261201-0001;Nguyễn Văn Kín;0100123456;Thôn Kín;001099000001;Đang xử lý;Khai sinh\n"))
 	if err != nil {

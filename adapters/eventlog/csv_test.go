@@ -142,7 +142,7 @@ func TestHostileCSVIsRefused(t *testing.T) {
 	}
 }
 
-// What is held of a log is what is wanted of it, and equal cells once.
+// Only the wanted columns are buffered, and equal cells only once.
 func TestCSVHoldsLittle(t *testing.T) {
 	const rows = 100_000
 	in := &repeat{head: "case:concept:name,a,b,c\n", unit: "12,the same text,some other text that nobody wants,and more of it\n", n: rows}
@@ -204,7 +204,7 @@ func TestScatteredRowsComeTogether(t *testing.T) {
 	})
 }
 
-// A name is one, whether a program keeps its letters whole or takes them apart.
+// A name is the same in composed and in decomposed Unicode.
 func TestLettersTakenApartArePutTogether(t *testing.T) {
 	text := "case,activity,time," + norm.NFD.String("Đơn vị") + "\r\n1,a,2026-03-02 09:00," + norm.NFD.String("Một cửa") + "\r\n1,b,2026-03-03 09:00,Một cửa\r\n"
 	got, _, err := openAll(strings.NewReader("\ufeff"+text), "x.csv", Options{Case: "case", Instant: "time"})

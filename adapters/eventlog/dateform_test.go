@@ -12,11 +12,11 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// lines leaves out of a comparison where a file has its events.
+// lines ignores the line numbers of events in a comparison.
 var lines = cmpopts.IgnoreFields(Event{}, "Line")
 
-// Whatever way a program writes times, a column of them reads as what it meant,
-// if some day is past the 12th.
+// A column of times in any format is read correctly, provided that some day is past the
+// 12th.
 func TestTimesAreReadAsTheColumnWritesThem(t *testing.T) {
 	layouts := map[string]DateOrder{
 		"2006-01-02 15:04:05": "", "2006/01/02 15:04": "", "2006-01-02T15:04:05.000+07:00": "",

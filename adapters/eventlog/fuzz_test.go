@@ -12,9 +12,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// FuzzXES: whatever the bytes, the reader ends with an answer or an *Error.
-// What it accepts as plain XML, Go's own decoder accepts too, and both read
-// the same attributes, but that Go's leaves tabs and line ends in them.
+// FuzzXES checks that any input gives a result or an *Error. Whatever the reader
+// accepts, encoding/xml accepts too and finds the same attributes, except that it keeps
+// tabs and line ends.
 func FuzzXES(f *testing.F) {
 	f.Add([]byte(good))
 	f.Add([]byte(`<?xml version="1.0"?><a:log xmlns:a="u"><!-- c --><trace><list key="l"><values><int key="n" value="1"/></values></list></trace></a:log>`))
@@ -53,7 +53,7 @@ func FuzzXES(f *testing.F) {
 	})
 }
 
-// blanks takes every tab and line end for a blank.
+// blanks replaces tabs and line ends with spaces.
 func blanks(lines []string) []string {
 	for i := range lines {
 		lines[i] = strings.NewReplacer("\t", " ", "\n", " ", "\r", " ").Replace(lines[i])

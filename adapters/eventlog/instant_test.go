@@ -51,7 +51,7 @@ func TestInstant(t *testing.T) {
 	}
 }
 
-// The readers of cases know the zone of what bears no offset, or refuse it.
+// A time without an offset is read in the given zone, or refused if there is none.
 func TestTimesInAZone(t *testing.T) {
 	home := calendar.Offset(7 * 60)
 	at, err := parseTime("2011-10-11T13:45:40.5", &home)
@@ -66,7 +66,7 @@ func TestTimesInAZone(t *testing.T) {
 	}
 }
 
-// What is written of any instant, in any offset, is read as that instant.
+// Any instant, written with any offset, parses to that instant.
 func TestInstantReadsWhatIsWritten(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		zone := time.FixedZone("", 60*rapid.IntRange(-1439, 1439).Draw(t, "minutes"))

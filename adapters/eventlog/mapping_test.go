@@ -84,7 +84,7 @@ func permitMachine(t testing.TB) *procedure.Machine {
 	return m
 }
 
-// Whatever program saved a mapping file, it says the same.
+// A mapping file means the same whatever program saved it.
 func TestParseMappingAsItIsMeant(t *testing.T) {
 	text := strings.Replace(full, "Group 1", "Tổ một cửa", 1)
 	got, err := ParseMapping("permit.mapping.yaml", []byte("\ufeff"+strings.ReplaceAll(norm.NFD.String(text), "\n", "\r\n")))

@@ -98,7 +98,7 @@ func naiveTime(t *testing.T, s string) time.Time {
 	return at
 }
 
-// Who may do what: the group of an event, by its number in the log.
+// The role of each group in the log.
 var naiveGroups = map[string]string{
 	"Group 1": "handler", "Group 7": "handler", "Group 2": "dispatch", "Group 3": "authoriser", "Group 4": "checker",
 	"Group 12": "expert", "Group 13": "expert", "Group 14": "expert", "Group 15": "expert",
@@ -117,7 +117,7 @@ var naiveSteps = map[[2]string]string{
 	{"x3", "T15"}: "end", {"assess", "T16"}: "y1", {"y1", "T17"}: "y2", {"y2", "T18"}: "y1", {"y2", "T19"}: "y3", {"y3", "T20"}: "hold",
 }
 
-// Where a case stands after a step that it could not make.
+// The state of a case after a step that the procedure does not allow.
 var naiveLands = map[string]string{
 	"Confirmation": "check", "T02": "determine", "T03": "check", "T04": "send", "T11": "x1", "T12": "x2", "T13": "x1",
 	"T14": "x3", "T15": "end", "T16": "y1", "T17": "y2", "T18": "y1", "T19": "y3", "T20": "hold",
@@ -181,7 +181,7 @@ func naiveMay(activity, role string) bool {
 	return naiveWho[activity] == role
 }
 
-// naiveStep says where a case stands after an activity, and what was wrong.
+// naiveStep returns the state after an activity, and the deviation if there is one.
 func naiveStep(state, activity string, made map[string]int) (to, kind string) {
 	sum := func(prefix string) (n int) {
 		for a, k := range made {

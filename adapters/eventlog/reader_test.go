@@ -93,8 +93,7 @@ func TestReadEverythingXESCanSay(t *testing.T) {
 	}
 }
 
-// A line end that stands in a value is a blank, one that is written as a
-// reference stays.
+// A literal line end in a value becomes a space; a character reference stays.
 func TestBlanksInValues(t *testing.T) {
 	traces, err := readAll("<log><trace><string key='concept:name' value='a\r\nb\tc\rd&#13;&#10;e'/></trace></log>", Options{})
 	if err != nil || traces[0].ID() != "a b c d\r\ne" {

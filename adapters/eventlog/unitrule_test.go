@@ -76,7 +76,7 @@ func TestUnitRulesThatCannotBe(t *testing.T) {
 	}
 }
 
-// What MAPPING.md shows can be read.
+// The examples of MAPPING.md parse.
 func TestMappingOfTheDescription(t *testing.T) {
 	b, err := os.ReadFile("MAPPING.md")
 	if err != nil {

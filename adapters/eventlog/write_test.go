@@ -19,9 +19,9 @@ import (
 	"github.com/motcua/motcua/adapters/eventlog/eventlogtest"
 )
 
-// said draws what people write: Vietnamese, quotes, markup, what XML cannot
-// hold, bytes that are no text.
-var said = rapid.Custom(func(t *rapid.T) string {
+// awkwardText generates awkward text: Vietnamese, quotes, markup, characters that XML cannot
+// hold, invalid UTF-8.
+var awkwardText = rapid.Custom(func(t *rapid.T) string {
 	odd := rapid.SampledFrom([]string{"Nguyễn Thị Ánh", `"`, "'", "<a&b>", "&#x1;", "\x01", "\x7f", "\t", "\n", "\r", "\u2028", "\ufffe", "\xff", "😀", "]]>", " "})
 	return strings.Join(rapid.SliceOfN(rapid.OneOf(odd, rapid.String()), 0, 4).Draw(t, "text"), "")
 })
@@ -36,10 +36,10 @@ func attributes(t *rapid.T, flat bool) []Attribute {
 	var attrs []Attribute
 	for i := range rapid.IntRange(0, 4).Draw(t, "attributes") {
 		kind := rapid.SampledFrom([]Kind{String, String, Date, Int, Float, Boolean, ID, List, Container}).Draw(t, "kind")
-		a := Attribute{Key: "k" + strconv.Itoa(i) + strings.ReplaceAll(said.Draw(t, "key"), ":", ""), Kind: kind}
+		a := Attribute{Key: "k" + strconv.Itoa(i) + strings.ReplaceAll(awkwardText.Draw(t, "key"), ":", ""), Kind: kind}
 		switch kind {
 		case String:
-			a.Text = said.Draw(t, "value")
+			a.Text = awkwardText.Draw(t, "value")
 		case Date:
 			a.Text = instants.Draw(t, "value")
 		case Int:
@@ -66,9 +66,9 @@ func traces(t *rapid.T, flat bool) []*Trace {
 	var all []*Trace
 	for c := range rapid.IntRange(0, 4).Draw(t, "cases") {
 		trace := &Trace{Index: c}
-		trace.Attrs = append([]Attribute{{Key: "concept:name", Text: strconv.Itoa(c) + said.Draw(t, "id")}}, attributes(t, flat)...)
+		trace.Attrs = append([]Attribute{{Key: "concept:name", Text: strconv.Itoa(c) + awkwardText.Draw(t, "id")}}, attributes(t, flat)...)
 		for e := range rapid.IntRange(0, 5).Draw(t, "events") {
-			name, at := "n"+said.Draw(t, "name"), instants.Draw(t, "at")
+			name, at := "n"+awkwardText.Draw(t, "name"), instants.Draw(t, "at")
 			trace.Events = append(trace.Events, Event{Seq: e, Attrs: append(
 				[]Attribute{{Key: "concept:name", Text: name}, {Key: "time:timestamp", Kind: Date, Text: at}}, attributes(t, flat)...)})
 		}
@@ -77,8 +77,8 @@ func traces(t *rapid.T, flat bool) []*Trace {
 	return all
 }
 
-// told is what a format can hold of a text.
-func told(attrs []Attribute, holds func(rune) bool) []Attribute {
+// representable returns attributes reduced to the characters that a format can hold.
+func representable(attrs []Attribute, holds func(rune) bool) []Attribute {
 	text := func(s string) string {
 		return strings.Map(func(r rune) rune {
 			if holds(r) {
@@ -89,7 +89,7 @@ func told(attrs []Attribute, holds func(rune) bool) []Attribute {
 	}
 	attrs = slices.Clone(attrs)
 	for i := range attrs {
-		attrs[i].Key, attrs[i].Text, attrs[i].Children = text(attrs[i].Key), text(attrs[i].Text), told(attrs[i].Children, holds)
+		attrs[i].Key, attrs[i].Text, attrs[i].Children = text(attrs[i].Key), text(attrs[i].Text), representable(attrs[i].Children, holds)
 	}
 	return attrs
 }
@@ -98,8 +98,7 @@ func inXML(r rune) bool {
 	return r == '\t' || r == '\n' || r == '\r' || r >= ' ' && r != '\ufffe' && r != '\uffff'
 }
 
-// What is written in XES is what our own reader reads, and what the standard
-// asks for.
+// Written XES conforms to the standard and reads back the same.
 func TestWrittenXESIsReadBack(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var b bytes.Buffer
@@ -124,9 +123,9 @@ func TestWrittenXESIsReadBack(t *testing.T) {
 			got[i].Line = 0
 		}
 		for _, trace := range want {
-			trace.Attrs = told(trace.Attrs, inXML)
+			trace.Attrs = representable(trace.Attrs, inXML)
 			for i := range trace.Events {
-				trace.Events[i].Attrs = told(trace.Events[i].Attrs, inXML)
+				trace.Events[i].Attrs = representable(trace.Events[i].Attrs, inXML)
 			}
 		}
 		if diff := cmp.Diff(want, got, cmpopts.EquateEmpty(), lines, composed); diff != "" {
@@ -191,7 +190,7 @@ func TestWrittenOCELIsReadBack(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, trace := range want {
-			trace.Attrs = told(trace.Attrs[:1], func(rune) bool { return true })
+			trace.Attrs = representable(trace.Attrs[:1], func(rune) bool { return true })
 			for i := range trace.Events {
 				trace.Events[i].Attrs = asOCEL(trace.ID(), trace.Events[i].Attrs)
 			}
@@ -202,12 +201,12 @@ func TestWrittenOCELIsReadBack(t *testing.T) {
 	})
 }
 
-// composed compares texts as they are read: letters taken apart are put together.
+// composed compares texts in NFC, as the readers return them.
 var composed = cmp.Comparer(func(a, b string) bool { return norm.NFC.String(a) == norm.NFC.String(b) })
 
 // asOCEL is how the attributes of an event come back.
 func asOCEL(id string, attrs []Attribute) []Attribute {
-	attrs = told(attrs, func(rune) bool { return true })
+	attrs = representable(attrs, func(rune) bool { return true })
 	for i := range attrs {
 		attrs[i].Kind = String
 	}
@@ -219,7 +218,7 @@ func asOCEL(id string, attrs []Attribute) []Attribute {
 	return append(out, attrs[:2]...)
 }
 
-// Names that are no text become one in JSON, and are then declared once.
+// Invalid names that become equal in JSON are declared once.
 func TestNamesThatBecomeOneAreDeclaredOnce(t *testing.T) {
 	var b bytes.Buffer
 	w := NewOCELWriter(&b, spool(t), ObjectKey{"org:group", "office", "holder"})

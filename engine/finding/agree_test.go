@@ -14,9 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 )
 
-// ways are what a holder of a task may do with it, by its state; each unit is
-// tried now and then, and each may add something or nothing.
-var ways = map[string][]string{
+// commandsByState lists the commands that a task's holder may give in each state: to every unit,
+// with and without adding something.
+var commandsByState = map[string][]string{
 	"route": {"place"},
 	"work":  {"not_ours reason", "forward reason", "forward reason", "ask reason", "submit", "record position", "ask reason position", "submit draft", "show"},
 	"asked": {"answer reason"},
@@ -26,7 +26,8 @@ var ways = map[string][]string{
 	"shown": {"redo reason", "fine"},
 }
 
-// wander lets a task wander between its units. A refusal is as good as a move.
+// wander moves a task at random between its units. Refused commands are part of the
+// test.
 func wander(t *rapid.T, w *world, most int) {
 	now := at("02/03/2026 08:00")
 	w.do("02/03/2026 08:00 office open")
@@ -36,16 +37,16 @@ func wander(t *rapid.T, w *world, most int) {
 			break
 		}
 		now = now.Add(rapid.SampledFrom([]time.Duration{time.Minute, 20 * time.Minute, 20 * time.Minute, 26 * time.Hour}).Draw(t, "gap"))
-		move := rapid.SampledFrom(ways[w.c.State]).Draw(t, "move")
+		move := rapid.SampledFrom(commandsByState[w.c.State]).Draw(t, "move")
 		if strings.HasPrefix(move, "place") || strings.HasPrefix(move, "forward") || strings.HasPrefix(move, "name") {
 			move += " unit=" + rapid.SampledFrom(units).Draw(t, "unit")
 		}
-		_ = w.put(w.command(w.c.Holder.Unit+" "+move), now)
+		_ = w.execute(w.command(w.c.Holder.Unit+" "+move), now)
 	}
 }
 
-// What the detectors find is what a reader finds who knows the words of the
-// definitions only, and begins anew with every entry.
+// The detectors agree with a naive reader that follows the written definitions and
+// starts again at every entry.
 func TestNaiveReadersAgree(t *testing.T) {
 	compared := []string{"ping-pong", "cycle", "hot-potato", "return-to-sender", "push-across", "push-up", "loop-broken"}
 	seen := map[string]int{}
@@ -74,30 +75,30 @@ func TestNaiveReadersAgree(t *testing.T) {
 				r.Fatal(diff)
 			}
 		}
-		w.asked(r)
-		w.once(r)
+		w.checkDesigned(r)
+		w.checkReportedOnce(r)
 	})
 	if len(seen) < 4 { // each has a story of its own in TestCirculation
 		t.Errorf("hardly anything was found: %v", seen)
 	}
 }
 
-// asked checks that who asks for what the procedure designs in gets the same
-// findings as without, and others that are marked.
-func (w *world) asked(r *rapid.T) {
+// checkDesigned checks that including designed rounds keeps all other findings and marks the
+// additional ones.
+func (w *world) checkDesigned(r *rapid.T) {
 	w.designed = true
-	all := slices.DeleteFunc(w.said(), func(f finding.Finding) bool { return f.Designed })
+	all := slices.DeleteFunc(w.findings(), func(f finding.Finding) bool { return f.Designed })
 	w.designed = false
-	if diff := cmp.Diff(w.said(), all, cmpopts.EquateEmpty()); diff != "" {
+	if diff := cmp.Diff(w.findings(), all, cmpopts.EquateEmpty()); diff != "" {
 		r.Fatal(diff)
 	}
 }
 
-// once checks that what goes on is one finding: no two of an indicator begin with
-// the same entry.
-func (w *world) once(r *rapid.T) {
+// checkReportedOnce checks that an ongoing finding is reported once: no two of an indicator begin
+// with the same entry.
+func (w *world) checkReportedOnce(r *rapid.T) {
 	begun := map[string]bool{}
-	for _, f := range w.said() {
+	for _, f := range w.findings() {
 		key := fmt.Sprint(f.Indicator, f.Cites[0])
 		if begun[key] {
 			r.Fatalf("%s is said twice: %+v", key, f)

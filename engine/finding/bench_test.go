@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// BenchmarkSurvey reads the log of a thousand permits; what an entry costs is
-// reported beside.
+// BenchmarkSurvey reads the log of a thousand permits and also reports the cost per
+// entry.
 func BenchmarkSurvey(b *testing.B) {
 	w := newTown(b)
 	for i := range 1000 {

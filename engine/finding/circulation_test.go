@@ -59,12 +59,11 @@ func newTask(t testing.TB) *world {
 	return w
 }
 
-// all compares all findings that stand: "indicator entries count working-time:
-// who".
-func (w *world) all(want ...string) {
+// wantAll compares all findings, written as "indicator entries count working-time: parties".
+func (w *world) wantAll(want ...string) {
 	w.t.Helper()
 	var got []string
-	for _, f := range w.said() {
+	for _, f := range w.findings() {
 		line := fmt.Sprint(f.Indicator, " ", cites(f.Cites), " ", f.Count, " ", f.Lost.Truncate(time.Minute), ":")
 		for _, p := range f.Parties {
 			line += fmt.Sprint(" ", p.Part, "=", p.Unit)
@@ -82,11 +81,11 @@ func (w *world) all(want ...string) {
 	}
 }
 
-// replied lets the child of the case that was ordered n-th end at an instant.
+// replied ends the n-th child case at an instant.
 func (w *world) replied(when string, n int) {
 	w.t.Helper()
 	end := &casefile.ChildEnd{Case: w.c.Children[n].ID, State: "answered", Outcome: procedure.Done, At: at(when)}
-	if err := w.put(&casefile.Command{Event: casefile.EventChildEnded, End: end}, at(when)); err != nil {
+	if err := w.execute(&casefile.Command{Event: casefile.EventChildEnded, End: end}, at(when)); err != nil {
 		w.t.Fatal(err)
 	}
 }
@@ -96,8 +95,8 @@ const begun = `
 	02/03/2026 08:00 office open
 	02/03/2026 08:05 office place unit=a`
 
-// Each story is told as it was, with all that must be said of it and nothing
-// else. Those that say nothing are the honest twins.
+// Each scenario lists exactly the findings that it must produce. Those without any are
+// the honest twins.
 func TestCirculation(t *testing.T) {
 	for name, c := range map[string]struct{ story, want string }{
 		"a slip of the hand, three times taken back": {begun + `
@@ -391,34 +390,34 @@ func TestCirculation(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := newTask(t)
 			w.designed = strings.HasPrefix(name, "designed")
-			w.story(c.story)
+			w.play(c.story)
 			var want []string
 			if c.want != "" {
 				want = strings.Split(c.want, "\n")
 			}
-			w.all(want...)
+			w.wantAll(want...)
 		})
 	}
 }
 
-// J14: who appraised a case may not sign it, whatever they have become. Another
-// does; nothing is to be said of anybody.
+// J14: the officer who appraised a case may not sign it, even after a promotion. Another
+// one signs, and nothing is found.
 func TestWhoWorkedDoesNotSign(t *testing.T) {
 	w := newTask(t)
-	w.story(begun + `
+	w.play(begun + `
 		06/03/2026 09:00 a submit draft`)
 	var refusal *casefile.Refusal
-	if err := w.put(w.command("a sign"), at("06/03/2026 10:00")); !errors.As(err, &refusal) || refusal.Code != casefile.CodeSeparation {
+	if err := w.execute(w.command("a sign"), at("06/03/2026 10:00")); !errors.As(err, &refusal) || refusal.Code != casefile.CodeSeparation {
 		t.Fatalf("%v", err)
 	}
 	w.do("06/03/2026 11:00 head sign")
-	w.all()
+	w.wantAll()
 }
 
 // Units that are abolished overnight hand their cases on because they must.
 func TestAbolishedOvernight(t *testing.T) {
 	w := newTask(t)
-	w.story(begun)
+	w.play(begun)
 	for i, unit := range []string{"a", "b", "c"} {
 		next := string(unit[0] + 1)
 		w.reorganise(fmt.Sprintf("0%d/03/2026 00:00", i+3), func(f *organisation.File) {
@@ -428,33 +427,33 @@ func TestAbolishedOvernight(t *testing.T) {
 		})
 		w.do(fmt.Sprintf("0%d/03/2026 08:00 %s forward unit=%s reason", i+3, unit, next))
 	}
-	w.all()
+	w.wantAll()
 }
 
-// Two units are asked side by side, as planned; asked again at once, they have
-// been asked twice. There is reason to ask again after the applicant has brought
-// a paper, after a correction, and where the procedure foresees it.
+// Two units are consulted in parallel, as planned. Consulting them again at once is a
+// repetition, but not after the applicant brought a paper, after a correction, or where
+// the procedure foresees it.
 func TestAskedAgain(t *testing.T) {
 	w := newTask(t)
-	w.story(begun + `
+	w.play(begun + `
 		03/03/2026 09:00 a consult question`)
 	w.replied("04/03/2026 09:00", 1)
 	w.replied("05/03/2026 09:00", 0)
-	w.story(`
+	w.play(`
 		05/03/2026 10:00 a request reason lacks=paper
 		06/03/2026 09:00 applicant supplied paper
 		06/03/2026 10:00 a consult question`)
 	w.replied("09/03/2026 09:00", 2)
 	w.replied("09/03/2026 10:00", 3)
-	w.story(`
+	w.play(`
 		09/03/2026 11:00 a submit
 		09/03/2026 12:00 head send_back reason
 		10/03/2026 09:00 a consult question`)
 	w.replied("10/03/2026 10:00", 4)
 	w.replied("10/03/2026 11:00", 5)
-	w.all()
+	w.wantAll()
 	w.do("10/03/2026 14:00 a consult question")
-	w.all("repeated-consultation 5,10,16,19 4 3h0m0s: held=a received=dept",
+	w.wantAll("repeated-consultation 5,10,16,19 4 3h0m0s: held=a received=dept",
 		"repeated-consultation 4,11,17,19 4 2h0m0s: held=a received=head")
 }
 
@@ -466,10 +465,10 @@ func TestAskedAsOftenAsForeseen(t *testing.T) {
 	w.replied("04/03/2026 09:00", 0)
 	w.replied("04/03/2026 09:00", 1)
 	w.do("04/03/2026 10:00 a consult_twice question")
-	w.all()
+	w.wantAll()
 }
 
-// What goes on for ever is one finding of each kind.
+// An endless cycle is one finding of each indicator.
 func TestRoundAndRound(t *testing.T) {
 	w := newTask(t)
 	w.do("02/03/2026 08:00 office open")
@@ -478,12 +477,12 @@ func TestRoundAndRound(t *testing.T) {
 	for range 5 {
 		for _, line := range []string{"a forward unit=b reason", "b forward unit=c reason", "c forward unit=e reason", "e forward unit=a reason"} {
 			now = now.Add(time.Minute)
-			if err := w.put(w.command(line), now); err != nil {
+			if err := w.execute(w.command(line), now); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
-	w.all(
+	w.wantAll(
 		"hot-potato 4,5,6,7 4 4m0s: sent=b sent=c sent=e sent=a received=b",
 		"ping-pong-divisions 3,5,7,9,11,13,15,17,19,21 5 18m0s: returned=west sent=east",
 		"cycle 3,4,5,6,7,8,9,10,11,12,13,14,15,16,17,18,19,20,21,22 5 9h15m0s: sent=a sent=b sent=c sent=e",
@@ -491,7 +490,7 @@ func TestRoundAndRound(t *testing.T) {
 	)
 }
 
-// Two who throw a case at each other for ever are told of once, too.
+// An endless ping-pong is also reported once.
 func TestToAndFro(t *testing.T) {
 	w := newTask(t)
 	w.do("02/03/2026 08:00 office open")
@@ -500,12 +499,12 @@ func TestToAndFro(t *testing.T) {
 	for range 9 {
 		for _, line := range []string{"a forward unit=b reason", "b forward unit=a reason"} {
 			now = now.Add(time.Minute)
-			if err := w.put(w.command(line), now); err != nil {
+			if err := w.execute(w.command(line), now); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
-	w.all(
+	w.wantAll(
 		"return-to-sender 5,7,9,11,13,15,17,19 8 15m0s: returned=a sent=b",
 		"ping-pong 3,4,5,6,7,8,9,10,11,12,13,14,15,16,17,18,19,20 9 17m0s: returned=b sent=a",
 		"push-across 3,4,5,6,7,8,9,10,11,12,13,14,15,16,17,18,19,20 18 23m0s: sent=a sent=b received=a",
@@ -513,10 +512,10 @@ func TestToAndFro(t *testing.T) {
 	)
 }
 
-// The third return of one unit counts, however long the way was in between.
+// The third return of one unit counts, however long the path in between was.
 func TestReturnsAreNotForgotten(t *testing.T) {
 	w := newTask(t)
-	w.story(begun + `
+	w.play(begun + `
 		03/03/2026 09:00 a submit draft
 		03/03/2026 10:00 head send_back reason
 		04/03/2026 09:00 a submit draft
@@ -525,35 +524,35 @@ func TestReturnsAreNotForgotten(t *testing.T) {
 	for range 6 {
 		for _, line := range []string{"a record position", "a forward unit=b reason", "b record position", "b forward unit=a reason"} {
 			now = now.Add(time.Hour)
-			if err := w.put(w.command(line), now); err != nil {
+			if err := w.execute(w.command(line), now); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
-	w.story(`
+	w.play(`
 		10/03/2026 09:00 a submit draft
 		10/03/2026 10:00 head send_back reason`)
-	w.all("ping-pong 3,4,5,6,31,32 3 41h0m0s: returned=head sent=a")
+	w.wantAll("ping-pong 3,4,5,6,31,32 3 41h0m0s: returned=head sent=a")
 }
 
-// Who opens a case has seen it, and may send it on at once.
+// The officer who opens a case has seen it and may send it on at once.
 func TestOpenedAndSent(t *testing.T) {
 	w := newWorld(t, "policy", circulating(t))
-	w.story(`
+	w.play(`
 		04/03/2026 08:00 ward open
 		04/03/2026 08:01 ward send`)
-	w.all()
+	w.wantAll()
 }
 
 func TestRefusedByPolicy(t *testing.T) {
 	w := newWorld(t, "policy", circulating(t))
-	w.story(`
+	w.play(`
 		04/03/2026 08:00 ward open
 		04/03/2026 09:00 ward send
 		06/03/2026 15:00 branch return reason
 		10/03/2026 10:00 ward send`)
-	if err := w.put(w.command("branch return reason"), at("13/03/2026 11:00")); err == nil {
+	if err := w.execute(w.command("branch return reason"), at("13/03/2026 11:00")); err == nil {
 		t.Fatal("a second return was accepted")
 	}
-	w.all("loop-refused 3,5 1 37h0m0s: returned=branch sent=ward")
+	w.wantAll("loop-refused 3,5 1 37h0m0s: returned=branch sent=ward")
 }

@@ -16,8 +16,8 @@ func (plain) Party(p finding.Party) i18n.Text { return i18n.Text{VI: p.Unit, EN:
 func (plain) Timer(name string) i18n.Text     { return i18n.Text{VI: name, EN: name} }
 func (plain) Local(t time.Time) time.Time     { return t.UTC() }
 
-// What stands in brackets is said only when there is something to fill in.
-func TestAsides(t *testing.T) {
+// Text in brackets appears only if its placeholders have values.
+func TestOptionalParts(t *testing.T) {
 	x := indicator.Indicator{Message: i18n.Text{VI: "{sender}[ qua {hub}]", EN: "{sender}[ through {hub}]"}}
 	f := finding.Finding{Parties: []finding.Party{{Part: finding.Sent, Unit: "a"}, {Part: finding.Sent, Unit: "b"}}}
 	if got := f.Explain(&x, plain{}); got.VI != "a, b" || got.EN != "a, b" {

@@ -14,10 +14,10 @@ import (
 
 type unit = finding.UnitIndex
 
-// gap stands in a random walk for the end of a sequence.
+// gap marks the end of a sequence in a random walk.
 const gap unit = -1
 
-// naiveWalkStats reads a whole case at once, by the words of the definitions.
+// naiveWalkStats computes the statistics of a whole case straight from the definitions.
 func naiveWalkStats(events []unit) finding.WalkStats {
 	var sum finding.WalkStats
 	var known []unit
@@ -59,7 +59,7 @@ func naiveWalkStats(events []unit) finding.WalkStats {
 	return sum
 }
 
-// collapse makes sequences of visits of the units of events.
+// collapse turns the units of events into sequences of visits.
 func collapse(events []unit) [][]unit {
 	sequences := [][]unit{nil}
 	for _, u := range events {
@@ -132,8 +132,8 @@ func TestSteps(t *testing.T) {
 	}
 }
 
-// Two units are in one component when each reaches the other: by the closure
-// of the relation, in cubic time.
+// Two units are in one component if each reaches the other. The oracle is the transitive
+// closure.
 func TestNetworkAgreesWithTheDefinitions(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		const size = 7

@@ -14,8 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// What the trail remembers is enough: on random histories the detectors find
-// what a reader of the whole journal finds.
+// On random histories the detectors agree with a naive reader of the whole journal.
 func TestWhatAReaderOfTheWholeJournalFinds(t *testing.T) {
 	w := newWorld(t, "permit", standard(t))
 	papers := []string{"drawings", "title", "consent"}
@@ -44,7 +43,7 @@ func TestWhatAReaderOfTheWholeJournalFinds(t *testing.T) {
 			}
 		}
 		got := map[string][]int64{}
-		for _, f := range w.said() {
+		for _, f := range w.findings() {
 			if _, read := readings[f.Indicator]; read {
 				got[f.Indicator] = append(got[f.Indicator], f.Seq)
 			}
@@ -63,8 +62,8 @@ func TestWhatAReaderOfTheWholeJournalFinds(t *testing.T) {
 	})
 }
 
-// readings say by indicator whether an entry proves it, from all entries before
-// it.
+// readings decide for each indicator whether an entry proves it, given all earlier
+// entries.
 var readings = map[string]func(w *world, past []casefile.Entry, e *casefile.Entry) bool{
 	"late-supplement": func(w *world, past []casefile.Entry, e *casefile.Entry) bool {
 		if !asked(e) || slices.ContainsFunc(past, func(p casefile.Entry) bool { return asked(&p) }) {

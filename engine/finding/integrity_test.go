@@ -7,25 +7,25 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 )
 
-// tale is a story and what an indicator says of it, in the form of world.found.
-// Nothing else may be found of the family it belongs to, unless beside has it.
-type tale struct {
+// scenario is a scenario with the findings of one indicator, in the form of world.wantFindings. No
+// other indicator of its family may find anything, except those in beside.
+type scenario struct {
 	name, story string
 	indicator   string
 	says        []string
 	beside      []string
 }
 
-// tell plays tales on the permit; a family's indicators are those that no tale
-// may find by chance.
-func tell(t *testing.T, family []string, tales []tale) {
+// runScenarios runs scenarios on the permit procedure. family lists the indicators that must not
+// fire by chance.
+func runScenarios(t *testing.T, family []string, tales []scenario) {
 	t.Helper()
 	for _, x := range tales {
 		t.Run(x.name, func(t *testing.T) {
 			w := newWorld(t, "permit", standard(t))
-			w.story(x.story)
-			w.found(x.indicator, x.says...)
-			for _, f := range w.said() {
+			w.play(x.story)
+			w.wantFindings(x.indicator, x.says...)
+			for _, f := range w.findings() {
 				if f.Indicator != x.indicator && slices.Contains(family, f.Indicator) && !slices.Contains(x.beside, f.Indicator) {
 					t.Errorf("%s found beside: %v", f.Indicator, f.Cites)
 				}
@@ -34,15 +34,14 @@ func tell(t *testing.T, family []string, tales []tale) {
 	}
 }
 
-// integrity are the indicators of clocks that were stopped, moved or started
-// anew.
+// integrity lists the indicators of clocks that were stopped, moved or restarted.
 var integrity = []string{
 	"due-moved", "early", "empty-step", "late-apology", "late-supplement", "lifted-overdue", "missing-apology",
 	"piecemeal-supplement", "second-apology", "supplement-at-deadline",
 }
 
 func TestPapersAskedFor(t *testing.T) {
-	tell(t, integrity, []tale{{
+	runScenarios(t, integrity, []scenario{{
 		name: "the fourth day is late", indicator: "late-supplement",
 		story: `
 			04/03/2026 08:00 desk open title
@@ -96,7 +95,7 @@ func TestPapersAskedFor(t *testing.T) {
 }
 
 func TestApologies(t *testing.T) {
-	tell(t, integrity, []tale{{
+	runScenarios(t, integrity, []scenario{{
 		name: "late and silent", indicator: "missing-apology",
 		story: `
 			15/01/2026 09:00 desk open title
@@ -142,7 +141,7 @@ func TestApologies(t *testing.T) {
 // Nobody owes an apology for a limit with no whole day in it.
 func TestNoDayBefore(t *testing.T) {
 	w := newWorld(t, "copy", standard(t))
-	w.story(`
+	w.play(`
 		15/01/2026 15:20 desk open
 		15/01/2026 15:21 desk accept
 		16/01/2026 17:30
@@ -150,13 +149,13 @@ func TestNoDayBefore(t *testing.T) {
 	if w.c.Clock("day").Due.After(w.now) || w.c.Clock("hours").Due.After(w.now) {
 		t.Fatal("it is not late yet")
 	}
-	w.found("missing-apology")
-	w.found("late-apology")
-	w.found("empty-step") // accepting adds nothing
+	w.wantFindings("missing-apology")
+	w.wantFindings("late-apology")
+	w.wantFindings("empty-step") // accepting adds nothing
 }
 
 func TestDuesPutOff(t *testing.T) {
-	tell(t, integrity, []tale{{
+	runScenarios(t, integrity, []scenario{{
 		name: "after it had passed", indicator: "due-moved",
 		story: `
 			04/03/2026 08:00 desk open title
@@ -185,7 +184,7 @@ func TestDuesPutOff(t *testing.T) {
 }
 
 func TestStepsAndResults(t *testing.T) {
-	tell(t, integrity, []tale{{
+	runScenarios(t, integrity, []scenario{{
 		name: "clicked on, sent back, late", indicator: "empty-step",
 		story: `
 			04/03/2026 08:00 desk open title
@@ -238,7 +237,7 @@ func TestStepsAndResults(t *testing.T) {
 	}})
 }
 
-// What an entry proves against a case is known before the case is praised for it.
+// Findings against a case are known before praise is considered.
 func TestPraiseComesLast(t *testing.T) {
 	w := newWorld(t, "permit", `
 language: 1
@@ -249,17 +248,17 @@ indicators:
   a: {title: Khen | Praise, detector: early, with: {left: 1%, least: 1 working day}, says: "{units} | {units}", severity: praise}
   b: {title: Chê | Blame, detector: early, with: {left: 1%, least: 1 working day}, says: "{units} | {units}", severity: warning}
 `)
-	w.story(`
+	w.play(`
 		04/03/2026 08:00 desk open
 		04/03/2026 09:00 appraiser submit
 		04/03/2026 10:00 signer sign
 		04/03/2026 11:00 desk hand`)
-	w.found("a")
-	w.found("b", "4 04/03/2026 11:00 126h0m0s")
+	w.wantFindings("a")
+	w.wantFindings("b", "4 04/03/2026 11:00 126h0m0s")
 }
 
-// A closure that is recorded only when the case is late takes the lateness
-// back, and what it proved; one announced ahead moves the due before it passes.
+// A closure recorded only after the case is late lifts the lateness and the findings
+// that rested on it. One announced in advance moves the due before it passes.
 func TestCalendarCorrectedLater(t *testing.T) {
 	for _, x := range []struct {
 		recorded     string
@@ -272,17 +271,16 @@ func TestCalendarCorrectedLater(t *testing.T) {
 			[]string{"6 31/03/2026 09:00 8h0m0s"}},
 	} {
 		w := newWorld(t, "permit", standard(t))
-		w.story("04/03/2026 08:00 desk open title")
+		w.play("04/03/2026 08:00 desk open title")
 		w.do(x.recorded)
 		w.close(x.recorded, "2026-03-23", "2026-03-24")
 		w.do("02/04/2026 09:00")
-		w.found("lifted-overdue", x.says...)
-		w.found("missing-apology", x.silent...)
+		w.wantFindings("lifted-overdue", x.says...)
+		w.wantFindings("missing-apology", x.silent...)
 	}
 }
 
-// Who answers is who had the case while it should have been done, not who was
-// there in the end.
+// The answerable party is the holder while the work was due, not the last holder.
 func TestWhoAnswers(t *testing.T) {
 	for _, x := range []struct{ story, indicator, unit, officer string }{
 		{`
@@ -302,12 +300,12 @@ func TestWhoAnswers(t *testing.T) {
 			26/03/2026 08:00`, "missing-apology", "appraiser", ""},
 	} {
 		w := newWorld(t, "permit", standard(t))
-		w.story(x.story)
-		i := slices.IndexFunc(w.said(), func(f finding.Finding) bool { return f.Indicator == x.indicator })
+		w.play(x.story)
+		i := slices.IndexFunc(w.findings(), func(f finding.Finding) bool { return f.Indicator == x.indicator })
 		if i < 0 {
 			t.Fatalf("no %s", x.indicator)
 		}
-		if got := w.said()[i].Parties; len(got) != 1 || got[0].Unit != x.unit || got[0].Officer != x.officer {
+		if got := w.findings()[i].Parties; len(got) != 1 || got[0].Unit != x.unit || got[0].Officer != x.officer {
 			t.Errorf("%s: %v, want %s %s", x.indicator, got, x.unit, x.officer)
 		}
 	}

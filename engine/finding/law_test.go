@@ -17,9 +17,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Law 5, for every indicator of the standard framework: as of any instant whoever
-// asks gets the same, whatever has happened since, and whether or not somebody has
-// swept until then. The register changes all the while.
+// Law 5, for every indicator of the standard framework: the findings as of an instant
+// are the same whatever has happened since and whether or not anybody swept, while the
+// register keeps changing.
 func TestAsOfAnInstantTheSame(t *testing.T) {
 	all := machines(t)
 	seen := map[string]int{}
@@ -54,7 +54,7 @@ func TestAsOfAnInstantTheSame(t *testing.T) {
 		}
 		for i := range now {
 			seen[now[i].Indicator]++
-			if err := sound(&now[i], w.entries[:n], until); err != nil {
+			if err := checkInvariants(&now[i], w.entries[:n], until); err != nil {
 				r.Fatalf("%v: %+v", err, now[i])
 			}
 			says := w.register.LatestFramework().Indicator(now[i].Indicator).Message
@@ -69,7 +69,7 @@ func TestAsOfAnInstantTheSame(t *testing.T) {
 	t.Log(seen)
 }
 
-// found is what entries prove until an instant.
+// found returns the findings of entries until an instant.
 func (w *walk) found(entries []casefile.Entry, until time.Time) []finding.Finding {
 	found, err := finding.Of(w.register, w.machine, entries, until)
 	if err != nil {
@@ -78,8 +78,8 @@ func (w *walk) found(entries []casefile.Entry, until time.Time) []finding.Findin
 	return found
 }
 
-// sound checks what holds of every finding.
-func sound(f *finding.Finding, entries []casefile.Entry, until time.Time) error {
+// checkInvariants checks the invariants of a finding.
+func checkInvariants(f *finding.Finding, entries []casefile.Entry, until time.Time) error {
 	cited := func(seq int64) bool { return 1 <= seq && seq <= int64(len(entries)) }
 	switch {
 	case len(f.Cites) == 0 || !slices.IsSorted(f.Cites) || len(slices.Compact(slices.Clone(f.Cites))) != len(f.Cites) || f.Seq != f.Cites[len(f.Cites)-1]:
@@ -94,7 +94,7 @@ func sound(f *finding.Finding, entries []casefile.Entry, until time.Time) error 
 	return nil
 }
 
-// names are any words.
+// names supplies arbitrary display names.
 type names struct{}
 
 func (names) Party(p finding.Party) i18n.Text { return i18n.Text{EN: p.Unit + p.Officer} }

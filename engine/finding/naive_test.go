@@ -9,16 +9,16 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 )
 
-// naive reads the journal of a task again from its first entry for every
-// question, by the words of the definitions: no history, no procedure, no memory.
-// What the events of the procedure mean is written down here once more.
+// naive answers every question by rereading a task's journal from its first entry,
+// straight from the definitions, without a history, a procedure or state. It has its own
+// copy of what the procedure's events mean.
 type naive struct {
 	calendar *calendar.Calendar
 	entries  []casefile.Entry // until now
 	visits   []int            // entries that gave the case to another unit
 }
 
-// later is the reader after one more entry.
+// later returns the reader after one more entry.
 func (h naive) later(e casefile.Entry) naive {
 	h.entries = append(h.entries[:len(h.entries):len(h.entries)], e)
 	if n := len(h.visits); e.Holder.Unit != "" && (n == 0 || h.unit(n-1) != e.Holder.Unit) {
@@ -39,7 +39,7 @@ func (h naive) seqs(visits ...int) string {
 	return cites(s)
 }
 
-// dodged: the visit began because somebody who was to work passed the case on.
+// dodged reports whether visit v began with a deflection.
 func (h naive) dodged(v int) bool {
 	return slices.Contains([]string{"not_ours", "redo", "answer", "forward"}, h.event(v)) && h.entries[h.visits[v]].To != "ruled"
 }
@@ -48,7 +48,7 @@ func (h naive) sentBack(v int) bool {
 	return h.dodged(v) && h.event(v) != "forward" || h.event(v) == "send_back"
 }
 
-// fresh: something new came to the case after visit v began, until visit w did.
+// fresh reports whether the case made progress between the starts of visits v and w.
 func (h naive) fresh(v, w int) bool {
 	for i := h.visits[v] + 1; i <= h.visits[w]; i++ {
 		e := h.entries[i]
@@ -61,10 +61,10 @@ func (h naive) fresh(v, w int) bool {
 	return false
 }
 
-// quick: a visit that has ended took less than a working hour.
+// quick reports whether an ended visit took less than a working hour.
 func (h naive) quick(v int) bool { return h.calendar.Between(h.at(v), h.at(v+1)) < time.Hour }
 
-// found is what the last entry proves, as "indicator cites count".
+// found returns the findings that the last entry proves, as "indicator cites count".
 func (h naive) found() (found []string) {
 	last := len(h.visits) - 1
 	add := func(indicator string, count int, visits ...int) {
@@ -103,8 +103,8 @@ func (h naive) found() (found []string) {
 	return found
 }
 
-// told is a number that has reached its threshold, else 0.
-func told(n, threshold int) int {
+// atLeast returns n if it has reached the threshold, and otherwise 0.
+func atLeast(n, threshold int) int {
 	if n < threshold {
 		return 0
 	}
@@ -120,7 +120,7 @@ func between(from, to int) (list []int) {
 
 func (h naive) hotPotato(last int) (int, []int) {
 	if n := h.row(last); n > h.row(last-1) {
-		return told(n, 3), between(last-n+1, last)
+		return atLeast(n, 3), between(last-n+1, last)
 	}
 	return 0, nil
 }
@@ -150,7 +150,7 @@ func (h naive) returnedUnread(last int) (int, []int) {
 	if len(back) == 0 || back[len(back)-1] != last {
 		return 0, nil
 	}
-	return told(len(back), 2), back
+	return atLeast(len(back), 2), back
 }
 
 func (h naive) pushedAcross(last int) (int, []int) {
@@ -164,7 +164,7 @@ func (h naive) pushedAcross(last int) (int, []int) {
 	if v == last {
 		return 0, nil
 	}
-	return told(last-v+1, 2), between(v, last)
+	return atLeast(last-v+1, 2), between(v, last)
 }
 
 func (h naive) pushedUp(last int) (int, []int) {
@@ -184,7 +184,7 @@ func (h naive) pushedUp(last int) (int, []int) {
 	if len(asked) == 1 && (h.event(last) != "forward" || h.fresh(last-1, last)) {
 		return 0, nil
 	}
-	return told(len(asked), 1), asked
+	return atLeast(len(asked), 1), asked
 }
 
 // cycle looks for full turns of the same units, without those that only routed.
@@ -224,9 +224,9 @@ func (h naive) cycle(last int) (int, []int) {
 	return 0, nil
 }
 
-// toAndFro reports whether a visit and all until the last began by handovers of
-// the same two units, the second, fourth ... of which are returns of somebody who
-// was to work on the case, with nothing new since the first of them.
+// toAndFro reports whether the visits from first to last began with handovers between
+// the same two units, of which every second is a deflection, with no progress since the
+// first of those.
 func (h naive) toAndFro(first, last int) bool {
 	for v := first; v <= last; v++ {
 		if v > first && h.unit(v) != h.unit(v-2) || (v-first)%2 == 1 && !h.dodged(v) {
@@ -236,8 +236,8 @@ func (h naive) toAndFro(first, last int) bool {
 	return first == last || !h.fresh(first+1, last)
 }
 
-// pingPong is what is proven with the last handover, together with all that was
-// proven before of the same two and shares a handover with it.
+// pingPong returns the ping-pong of the last handover, merged with earlier ones of the
+// same two units that share a handover with it.
 func (h naive) pingPong(last int) (count int, visits []int) {
 	if n, _ := h.thrown(last); n == 0 {
 		return 0, nil
@@ -256,7 +256,8 @@ func (h naive) pingPong(last int) (count int, visits []int) {
 	return count, visits
 }
 
-// handovers are those between the two of the last one, in either direction.
+// handovers returns the handovers between the two units of the last one, in either
+// direction.
 func (h naive) handovers(last int) (both []int) {
 	for v := 1; v <= last; v++ {
 		from, to := h.unit(v-1), h.unit(v)
@@ -267,7 +268,7 @@ func (h naive) handovers(last int) (both []int) {
 	return both
 }
 
-// thrown is what the last handover proves by itself.
+// thrown returns the ping-pong that the last handover proves by itself.
 func (h naive) thrown(last int) (int, []int) {
 	for first := 1; first+4 <= last; first++ {
 		if h.toAndFro(first, last) {

@@ -17,8 +17,8 @@ type visit struct {
 	passed, worked bool
 }
 
-// naiveDesks reads whole cases, once for each unit and question.
-func naiveDesks(cases [][]visit) []finding.UnitStats {
+// naiveUnitStats reads whole cases, once for each unit and question.
+func naiveUnitStats(cases [][]visit) []finding.UnitStats {
 	var desks []finding.UnitStats
 	for u := range unit(5) {
 		d := finding.UnitStats{Unit: u}
@@ -86,7 +86,7 @@ func TestSurveyAgreesWithTheDefinitions(t *testing.T) {
 			}
 			cases = append(cases, c)
 		}
-		if diff := gocmp.Diff(naiveDesks(cases), s.Stats()); diff != "" {
+		if diff := gocmp.Diff(naiveUnitStats(cases), s.Stats()); diff != "" {
 			t.Fatalf("%v: %s", cases, diff)
 		}
 		if a, b := total(&s.Network), total(&s.Deflected); a != handovers || b != passed {
@@ -116,9 +116,9 @@ func drawNetwork(t *rapid.T, size int32) (*finding.Network, map[[2]unit]int) {
 	return &n, counts
 }
 
-// A unit is between two others as far as the shortest ways lead through it: by
-// the distances and numbers of ways of all pairs.
-func TestBrokersAgreeWithTheDefinition(t *testing.T) {
+// Betweenness agrees with the definition, computed from the distances and path counts of
+// all pairs.
+func TestCentralitiesAgreeWithTheDefinition(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		const size = 7
 		n, counts := drawNetwork(t, size)

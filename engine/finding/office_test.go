@@ -14,8 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 )
 
-// offices compares what is found about offices until an instant, as "indicator
-// unit officer count from-to".
+// offices compares the office findings until an instant, written as "indicator unit
+// officer count from-to".
 func (w *town) offices(to string, want ...string) {
 	w.t.Helper()
 	local := func(t time.Time) string { return t.In(time.FixedZone("", 7*3600)).Format("02/01 15:04") }
@@ -28,7 +28,7 @@ func (w *town) offices(to string, want ...string) {
 	}
 }
 
-// letters opens so many at an instant, and gives what ends them.
+// letters opens n letters at an instant and returns a function that issues one.
 func (w *town) letters(prefix string, n int, now time.Time) (issue func(i int, now time.Time)) {
 	for i := range n {
 		w.open(fmt.Sprintf("%s%03d", prefix, i), "letter", now)
@@ -103,8 +103,8 @@ func TestTheSameLimitIsNoEasierInTheAfternoon(t *testing.T) {
 	w.offices("06/03/2026 17:00")
 }
 
-// A series is long wherever it begins: an office has worked as things came, and
-// changes its habit.
+// A series may begin anywhere: an office that used to work as things came changes its
+// habit.
 func TestARateThatBecomesTooGood(t *testing.T) {
 	w := newTown(t)
 	for day := range 40 {
@@ -250,8 +250,8 @@ func TestVoidedLate(t *testing.T) {
 	}
 }
 
-// What is found is a function of what people did: it is the same whether somebody
-// looked, and let time pass in all cases, every evening or never before.
+// Office findings depend only on what people did. They are the same whether the cases
+// were swept every evening or never.
 func TestLookingChangesNothingInOffices(t *testing.T) {
 	found := func(looks bool) []finding.OfficeFinding {
 		w := newTown(t)

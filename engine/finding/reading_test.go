@@ -71,7 +71,7 @@ func TestThreeRatesOfOneOffice(t *testing.T) {
 	w.reads(s, "ageing", "0-5 6/0=6.0", "6-10 0/0=0.0", "11-20 0/0=0.0", "21-60 57/0=57.0", "61 0/0=0.0")
 }
 
-// What was given back and filed again is as old as it is.
+// A case that was given back and filed again keeps its age.
 func TestTheAgeSurvivesRefiling(t *testing.T) {
 	w := newTown(t)
 	w.cases["again"] = &casefile.Case{
@@ -82,8 +82,8 @@ func TestTheAgeSurvivesRefiling(t *testing.T) {
 	w.reads(s, "ageing", "0-5 0/0=0.0", "6-10 0/0=0.0", "11-20 0/0=0.0", "21-60 1/0=1.0", "61 0/0=0.0")
 }
 
-// One case whose due is moved by a supplement, an extension and an apology, and
-// what each due says of it.
+// One case whose due is moved by a supplement, an extension and an apology, judged by
+// each of the three dues.
 func TestEachDueTellsItsOwnStory(t *testing.T) {
 	w := newTown(t)
 	w.open("c", "permit", at("02/03/2026 09:00")) // first due 16/03

@@ -8,7 +8,7 @@ import (
 var receipts = []string{"backdated-receipt", "postdated-receipt"}
 
 func TestDatesOfReceipt(t *testing.T) {
-	tell(t, receipts, []tale{{
+	runScenarios(t, receipts, []scenario{{
 		name: "a paper that lay about for three days", indicator: "backdated-receipt",
 		story: "11/03/2026 10:00 desk open received_on=2026-03-06",
 		says:  []string{"1 11/03/2026 10:00 24h0m0s"},
@@ -58,7 +58,7 @@ func TestLawfulDatesOfReceipt(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, "permit", standard(t))
-			w.story(story)
+			w.play(story)
 			w.nothingBut()
 		})
 	}
@@ -67,46 +67,45 @@ func TestLawfulDatesOfReceipt(t *testing.T) {
 // A typing error is taken back by the true date, also after another.
 func TestDateOfReceiptCorrected(t *testing.T) {
 	w := newWorld(t, "permit", standard(t))
-	w.story(`
+	w.play(`
 		06/03/2026 10:00 desk open received_on=2026-02-06
 		06/03/2026 10:05 desk correct received_on=2026-03-02`)
-	if stand := w.said(); len(stand) != 1 || stand[0].Seq != 2 {
+	if stand := w.findings(); len(stand) != 1 || stand[0].Seq != 2 {
 		t.Errorf("of two errors the last one stands: %+v", stand)
 	}
 	w.do("06/03/2026 10:10 desk correct received_on=2026-03-06")
-	if stand := w.said(); len(stand) > 0 {
+	if stand := w.findings(); len(stand) > 0 {
 		t.Errorf("corrected, and still there: %+v", stand)
 	}
 }
 
-// The desk answers for what it wrote, also when others have the case by then.
+// The desk is answerable for the date it entered, even if others hold the case by then.
 func TestWhoWroteTheDateOfReceipt(t *testing.T) {
 	w := newWorld(t, "permit", standard(t))
 	w.do("11/03/2026 10:00 desk2 open received_on=2026-03-02")
-	w.answer("backdated-receipt", "held desk/desk2")
+	w.wantParties("backdated-receipt", "held desk/desk2")
 	w.do("11/03/2026 10:05 desk correct received_on=2026-03-16")
-	w.answer("postdated-receipt", "held desk/desk")
+	w.wantParties("postdated-receipt", "held desk/desk")
 }
 
 // A dossier that is entered again has the date on which it was first received.
 func TestDateOfTheFirstReceipt(t *testing.T) {
 	w := newWorld(t, "permit", standard(t))
-	w.story(`
+	w.play(`
 		04/03/2026 08:00 desk open received_on=2026-03-04
 		05/03/2026 09:00 desk withdraw`)
 	w.follow()
 	w.do("12/03/2026 09:00 desk open received_on=2026-03-04")
-	w.found("backdated-receipt")
+	w.wantFindings("backdated-receipt")
 }
 
-// The indicator says which field it is; in one that is no date there is nothing
-// to see.
+// The indicator names the field. A field that is not a date gives no finding.
 func TestFieldsOfReceipt(t *testing.T) {
 	for field, found := range map[string]int{"came": 1, "floors": 0, "unheard_of": 0} {
 		w := newWorld(t, "permit", strings.ReplaceAll(standard(t), "field: received_on", "field: "+field))
 		w.do("11/03/2026 10:00 desk open came=2026-03-06T16:00:00+07:00 floors=2 received_on=2026-03-02")
-		if len(w.said()) != found {
-			t.Errorf("%s: %+v", field, w.said())
+		if len(w.findings()) != found {
+			t.Errorf("%s: %+v", field, w.findings())
 		}
 	}
 }

@@ -52,12 +52,12 @@ func TestFiledAgain(t *testing.T) {
 	}} {
 		t.Run(x.name, func(t *testing.T) {
 			w := newWorld(t, "permit", standard(t))
-			w.story(x.first)
+			w.play(x.first)
 			w.follow()
-			w.story(x.second)
-			w.found("refiled", some(x.refiled)...)
-			w.found("reopened", some(x.reopened)...)
-			for _, f := range w.said() {
+			w.play(x.second)
+			w.wantFindings("refiled", some(x.refiled)...)
+			w.wantFindings("reopened", some(x.reopened)...)
+			for _, f := range w.findings() {
 				if want := (finding.Party{Part: finding.Held, Unit: x.unit, Officer: x.officer}); f.Parties[0] != want {
 					t.Errorf("%v answers, not %v", f.Parties, want)
 				}
@@ -66,10 +66,11 @@ func TestFiledAgain(t *testing.T) {
 	}
 }
 
-// Of days that were declared closed later no time is left, nor ever was.
+// A limit whose days were all declared closed later had no time, so it was not nearly
+// out.
 func TestFiledAgainAfterClosedDays(t *testing.T) {
 	w := newWorld(t, "permit", standard(t))
-	w.story(`
+	w.play(`
 		04/03/2026 08:00 desk open
 		04/03/2026 08:05 applicant withdraw`)
 	var closed []string
@@ -79,7 +80,7 @@ func TestFiledAgainAfterClosedDays(t *testing.T) {
 	w.close("05/03/2026 09:00", closed...)
 	w.follow()
 	w.do("27/03/2026 09:00 desk open")
-	w.found("refiled")
+	w.wantFindings("refiled")
 }
 
 func some(s string) []string {

@@ -88,13 +88,13 @@ func TestStandingStillAndItsHonestTwin(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := newWorld(t, "licence", standard(t))
-			w.story(c.story)
-			w.found(c.indicator, c.want...)
+			w.play(c.story)
+			w.wantFindings(c.indicator, c.want...)
 		})
 	}
 }
 
-// The clock is made to stand still, or the case leaves the figures.
+// The clock is stopped, or the case is taken out of the statistics.
 func TestAClockParkedAndItsHonestTwin(t *testing.T) {
 	for _, c := range []struct {
 		name, indicator, story string
@@ -147,37 +147,37 @@ func TestAClockParkedAndItsHonestTwin(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			w := newWorld(t, "licence", standard(t))
-			w.story(c.story)
-			w.found(c.indicator, c.want...)
+			w.play(c.story)
+			w.wantFindings(c.indicator, c.want...)
 		})
 	}
 }
 
-// Who got a case late is not blamed for the time before, nor is who kept to the
-// limit of their step.
+// A holder who got the case late is not blamed for the time before, nor is one who kept
+// the step's limit.
 func TestWhoMadeItLate(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
-	w.story(`
+	w.play(`
 		04/05/2026 08:00 desk open
 		04/05/2026 09:00 expert claim
 		22/05/2026 09:00 expert assign officer=expert2
 		22/05/2026 16:00 expert2 submit draft
 		25/05/2026 15:00 leader forward unit=desk reason=x
 		29/05/2026 15:00 desk sign`)
-	w.answer("overdue-step", "held expert/expert", "held leader")
-	w.answer("overdue", "held expert/expert, received desk")
-	w.answer("late-pass")
+	w.wantParties("overdue-step", "held expert/expert", "held leader")
+	w.wantParties("overdue", "held expert/expert, received desk")
+	w.wantParties("late-pass")
 }
 
-// All kept to their limits, and the case is late all the same: nobody answers.
+// Every holder kept the step's limit, yet the case is late: nobody is answerable.
 func TestLateByNobody(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
-	w.story(`
+	w.play(`
 		04/05/2026 08:00 desk open
 		15/05/2026 16:00 expert submit draft
 		18/05/2026 15:00 leader return reason=x
 		26/05/2026 08:00 expert submit draft`)
-	w.answer("overdue", "received expert")
+	w.wantParties("overdue", "received expert")
 }
 
 // A signing desk that sends a draft back once more each time.
@@ -187,12 +187,12 @@ func TestSentBackInsteadOfDecided(t *testing.T) {
 	for _, day := range []string{"05", "06", "07", "08", "11"} {
 		w.do(day + "/05/2026 09:00 expert submit draft")
 		if day == "07" {
-			w.answer("repeated-return")
+			w.wantParties("repeated-return")
 		}
 		w.do(day + "/05/2026 10:00 leader return reason=x")
 	}
-	w.found("repeated-return", "3,5,7,9,11 11/05/2026 10:00 32h0m0s")
-	w.answer("repeated-return", "returned leader, sent expert")
+	w.wantFindings("repeated-return", "3,5,7,9,11 11/05/2026 10:00 32h0m0s")
+	w.wantParties("repeated-return", "returned leader, sent expert")
 }
 
 // The consulted body is silent until the procedure goes on without it.
@@ -206,16 +206,16 @@ func TestNoAnswer(t *testing.T) {
 	}
 	w := open(t)
 	w.do("01/06/2026 09:00")
-	w.found("no-reply", "6 19/05/2026 00:00 87h0m0s")
-	w.answer("no-reply", "held consulted/consulted")
-	w.found("late-reply")
+	w.wantFindings("no-reply", "6 19/05/2026 00:00 87h0m0s")
+	w.wantParties("no-reply", "held consulted/consulted")
+	w.wantFindings("late-reply")
 
 	w = open(t)
 	w.do("14/05/2026 09:00 consulted agree opinion")
 	w.nothingBut()
 }
 
-// A closure recorded afterwards takes back what was said of the days it closes.
+// A closure recorded afterwards refutes the findings about the days it closes.
 func TestALiftedOverdueStandsNoMore(t *testing.T) {
 	w := newWorld(t, "land", standard(t))
 	w.do("04/05/2026 08:00 ward open")
@@ -233,10 +233,10 @@ func TestALiftedOverdueStandsNoMore(t *testing.T) {
 	}
 }
 
-// One unit leaves a case in its pool, then the next does: that is said of both.
+// One unit leaves a case in its pool, then the next does: both are reported.
 func TestTwoStillnessesInARowStand(t *testing.T) {
 	w := newWorld(t, "permit", standard(t))
-	w.story(`
+	w.play(`
 		04/05/2026 08:00 desk open
 		08/05/2026 09:00 appraiser submit
 		19/05/2026 09:00 signer sign`)
@@ -245,9 +245,9 @@ func TestTwoStillnessesInARowStand(t *testing.T) {
 	}
 }
 
-// count is how many findings of an indicator stand.
+// count returns the number of findings of an indicator.
 func (w *world) count(id string) (n int) {
-	for _, f := range w.said() {
+	for _, f := range w.findings() {
 		if f.Indicator == id {
 			n++
 		}
@@ -255,7 +255,7 @@ func (w *world) count(id string) (n int) {
 	return n
 }
 
-// correct puts a calendar with more closures to the case, as the engine does.
+// correct applies a calendar with more closures to the case, as the engine does.
 func (w *world) correct(when string, closed ...string) {
 	w.t.Helper()
 	data := w.calendar.Data()
@@ -271,7 +271,7 @@ func (w *world) correct(when string, closed ...string) {
 	w.recompute(at(when))
 }
 
-// A desk of one needs nobody to be named.
+// A unit with a single officer need not assign the case.
 func TestADeskOfOne(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
 	w.reorganise("01/05/2026 08:00", func(f *organisation.File) {
@@ -279,8 +279,8 @@ func TestADeskOfOne(t *testing.T) {
 			f.Units[i].Officers = f.Units[i].Officers[:1]
 		}
 	})
-	w.story(`
+	w.play(`
 		04/05/2026 08:00 desk open
 		15/05/2026 08:00 expert submit draft`)
-	w.found("unclaimed")
+	w.wantFindings("unclaimed")
 }

@@ -87,8 +87,8 @@ func TestWhatWasNotTheirs(t *testing.T) {
 	}
 }
 
-// A day that is declared closed after the office has passed the case on is no
-// working time of it, neither in its own account nor in what is counted.
+// A day declared closed after the office passed the case on is not its working time, in
+// its account or in the counts.
 func TestADayClosedAfterwardsIsNobodysWork(t *testing.T) {
 	w := newTown(t)
 	w.open("c", "permit", at("02/03/2026 08:00"))
@@ -142,9 +142,9 @@ func wanderTown(t *rapid.T, w *town) {
 	}
 }
 
-// Every case of the period stands in exactly one column of each due; the
-// procedures add up to the whole; and when somebody swept, or in which order
-// cases that have nothing to do with each other were written, changes nothing.
+// Every case of the period is in exactly one column for each due, and the procedures add
+// up to the whole. Neither the times of sweeps nor the order of unrelated cases in the
+// log changes anything.
 func TestEveryCaseIsCountedOnce(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		w := newTown(t)

@@ -98,7 +98,7 @@ func (w *town) receive(id, procedure string, now time.Time, actor string) {
 	w.do(id, now, actor, "open")
 }
 
-// do puts a command that must be accepted; without an event time passes.
+// do executes a command that must be accepted. Without words it only lets time pass.
 func (w *town) do(id string, now time.Time, words ...string) {
 	w.t.Helper()
 	var cmd *casefile.Command
@@ -133,7 +133,7 @@ func (w *town) do(id string, now time.Time, words ...string) {
 	}
 }
 
-// after is so many working hours later.
+// after returns the instant some working hours later.
 func (w *town) after(from time.Time, hours int) time.Time {
 	if hours == 0 {
 		return from
@@ -145,7 +145,7 @@ func (w *town) after(from time.Time, hours int) time.Time {
 	return due
 }
 
-// survey reads the log, in the order of time, as it stands at an instant.
+// survey runs a survey over the log in order of time.
 func (w *town) survey(s finding.Survey) *finding.Survey {
 	w.t.Helper()
 	for _, c := range w.cases {

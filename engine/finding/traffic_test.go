@@ -26,7 +26,7 @@ func TestTraffic(t *testing.T) {
 		05/03/2026 16:30 office stamped`,
 	} {
 		w := newTask(t)
-		w.story(begun + story)
+		w.play(begun + story)
 		h, err := history.Of(w, w.machine, w.entries, w.now)
 		if err != nil {
 			t.Fatal(err)

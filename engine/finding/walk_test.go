@@ -21,8 +21,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// machines are the procedures that walks go through: all that ship, and those of
-// testdata.
+// machines returns all shipped procedures and those of testdata.
 func machines(t testing.TB) []*procedure.Machine {
 	var list []*procedure.Machine
 	for _, name := range append(procedures.Names(), "land", "licence", "reply") {
@@ -75,8 +74,8 @@ func newWalk(t *rapid.T, m *procedure.Machine) *walk {
 	return w
 }
 
-// load records what the district is to be from now on: with its closures, and one
-// of two editions of the indicators.
+// load records the district's state from now on, with its closures and one of two
+// editions of the indicators.
 func (w *walk) load(at time.Time) {
 	cal, err := vietnam().Overlay(calendar.Overlay{District: "d1", Closures: w.closed})
 	if err != nil {
@@ -137,7 +136,7 @@ func (w *walk) step() {
 	w.decide(w.command())
 }
 
-// decide puts a command to the case, which may refuse it.
+// decide executes a command, which may be refused.
 func (w *walk) decide(cmd *casefile.Command) {
 	err := casefile.DecideIn(w.machine, w.register, w.register.Timeline, w.c, cmd, w.now, &w.buf)
 	if _, refused := err.(*casefile.Refusal); err != nil && !refused {
@@ -155,8 +154,8 @@ func (w *walk) decide(cmd *casefile.Command) {
 	}
 }
 
-// command is the end of a child, or what somebody may do just now, with what its
-// move may need.
+// command returns the end of a child, or a command that somebody may give now with the
+// input that its move needs.
 func (w *walk) command() *casefile.Command {
 	for i := range w.c.Children {
 		if ch := &w.c.Children[i]; ch.Open() && rapid.Bool().Draw(w.T, "ends") {
@@ -232,7 +231,7 @@ func (w *walk) furnish(cmd *casefile.Command, mv *procedure.Move) {
 	}
 }
 
-// text is some value of a field.
+// text returns a valid value for a field.
 func (w *walk) text(f *procedure.Field) string {
 	day := w.now.AddDate(0, 0, rapid.IntRange(0, 20).Draw(w.T, "in days"))
 	switch f.Type {

@@ -45,8 +45,8 @@ func (w *world) Framework(int64) *finding.Framework         { return w.framework
 
 func (w *world) Organisation() *organisation.Timeline { return w.org }
 
-// said is what the journal proves by now.
-func (w *world) said() []finding.Finding {
+// findings returns the findings until now.
+func (w *world) findings() []finding.Finding {
 	w.t.Helper()
 	h, err := history.Of(w, w.machine, w.entries, w.now)
 	if err != nil {
@@ -55,7 +55,7 @@ func (w *world) said() []finding.Finding {
 	return finding.Find(w, h, w.designed)
 }
 
-// lookup gives the file of a procedure of testdata, or of one that ships.
+// lookup returns the file of a procedure from testdata or from the catalogue.
 func lookup(name string) ([]byte, error) {
 	if b, err := os.ReadFile("testdata/" + name + ".yaml"); err == nil {
 		return b, nil
@@ -119,21 +119,20 @@ func at(s string) time.Time {
 	return t.UTC()
 }
 
-// do puts a command, "02/03/2026 09:00 officer event name=value …", that must be
-// accepted, and keeps the entries. Values are those of fields, reason,
-// lacks (a list with commas), unit, officer; any other name is a document's.
-// Without officer and event time passes.
+// do executes a command that must be accepted, written "02/03/2026 09:00 officer event
+// name=value …". A name is a field, reason, lacks (a comma-separated list), unit or
+// officer; any other is a document. Without officer and event it only lets time pass.
 func (w *world) do(line string) {
 	w.t.Helper()
 	day, rest, _ := strings.Cut(line, " ")
 	hour, rest, _ := strings.Cut(rest, " ")
-	if err := w.put(w.command(rest), at(day+" "+hour)); err != nil {
+	if err := w.execute(w.command(rest), at(day+" "+hour)); err != nil {
 		w.t.Fatalf("%s: %v", line, err)
 	}
 }
 
-// command reads "officer event", then documents and key=value for all else that
-// it carries; nil for nothing.
+// command parses "officer event", followed by documents and key=value pairs. It returns
+// nil for an empty line.
 func (w *world) command(line string) *casefile.Command {
 	words := strings.Fields(line)
 	if len(words) == 0 {
@@ -163,9 +162,8 @@ func (w *world) command(line string) *casefile.Command {
 	return cmd
 }
 
-// put has a command decided and keeps the entries. The error is a
-// refusal.
-func (w *world) put(cmd *casefile.Command, now time.Time) error {
+// execute decides a command and keeps the entries. The error is a refusal.
+func (w *world) execute(cmd *casefile.Command, now time.Time) error {
 	w.t.Helper()
 	refused := casefile.Decide(w.machine, w.calendar, w.org, w.c, cmd, now, &w.buf)
 	w.keep(now)
@@ -188,8 +186,8 @@ func (w *world) keep(now time.Time) {
 	w.now = now
 }
 
-// story puts a command a line.
-func (w *world) story(lines string) {
+// play executes one command per line.
+func (w *world) play(lines string) {
 	w.t.Helper()
 	for line := range strings.Lines(lines) {
 		if line = strings.TrimSpace(line); line != "" {
@@ -198,11 +196,12 @@ func (w *world) story(lines string) {
 	}
 }
 
-// found compares what an indicator found: "entries local-time working-time".
-func (w *world) found(id string, want ...string) {
+// wantFindings compares the findings of an indicator, written "entries local-time
+// working-time".
+func (w *world) wantFindings(id string, want ...string) {
 	w.t.Helper()
 	var got []string
-	for _, f := range w.said() {
+	for _, f := range w.findings() {
 		if f.Indicator != id {
 			continue
 		}
@@ -213,12 +212,12 @@ func (w *world) found(id string, want ...string) {
 	}
 }
 
-// answer compares whom the findings of an indicator name, in their parts: "held
-// expert/an, received leader".
-func (w *world) answer(id string, want ...string) {
+// wantParties compares the parties of an indicator's findings, written "held expert/an,
+// received leader".
+func (w *world) wantParties(id string, want ...string) {
 	w.t.Helper()
 	var got []string
-	for _, f := range w.said() {
+	for _, f := range w.findings() {
 		if f.Indicator != id {
 			continue
 		}
@@ -233,10 +232,10 @@ func (w *world) answer(id string, want ...string) {
 	}
 }
 
-// nothingBut reports findings of other indicators than these; praise is welcome.
+// nothingBut fails on findings of other indicators, except praise.
 func (w *world) nothingBut(ids ...string) {
 	w.t.Helper()
-	for _, f := range w.said() {
+	for _, f := range w.findings() {
 		if !slices.Contains(ids, f.Indicator) && w.framework.Indicator(f.Indicator).Severity != indicator.Praise {
 			w.t.Errorf("found %s: %+v", f.Indicator, f)
 		}
@@ -275,8 +274,7 @@ func (w *world) recompute(now time.Time) {
 	w.keep(now)
 }
 
-// follow begins another case of the same applicant, which follows the one there
-// is.
+// follow starts another case of the same applicant that follows the current one.
 func (w *world) follow() {
 	w.t.Helper()
 	var past casefile.PredecessorBuilder

@@ -2,5 +2,5 @@ package history
 
 import "github.com/motcua/motcua/engine/procedure"
 
-// Settles is settles.
+// Settles exports settles to the tests.
 func Settles(m *procedure.Machine, state string) bool { return settles(m, state, nil) }

@@ -59,8 +59,8 @@ func newDistrict(t *testing.T) *district {
 
 var begin = time.Date(2026, 3, 2, 1, 0, 0, 0, time.UTC)
 
-// wander gives the journal of a random case, and the instant until which it was
-// swept. A refusal is as good as a move.
+// wander returns the journal of a random case and the instant until which it was swept.
+// Refused commands are part of the test.
 func (d *district) wander(t *rapid.T) (entries []casefile.Entry, now time.Time) {
 	c, now := &casefile.Case{ID: "c1", District: "d1"}, begin
 	var buf casefile.Decision
@@ -93,8 +93,8 @@ func (d *district) wander(t *rapid.T) (entries []casefile.Entry, now time.Time) 
 	return entries, now
 }
 
-// A history knows how the case stood before each entry and who had it, and what
-// has happened since, or who has swept, changes nothing of it.
+// A history has the state of the case before each entry and its holders. Neither later
+// entries nor sweeps change it.
 func TestAHistoryIsTheFoldOfItsJournal(t *testing.T) {
 	d := newDistrict(t)
 	stood := cmp.Options{
@@ -146,7 +146,7 @@ func TestAHistoryIsTheFoldOfItsJournal(t *testing.T) {
 	})
 }
 
-// last is who had a case after an entry, if anybody.
+// last returns the holder after an entry, or "".
 func last(line []history.Hold, seq int64) (who string) {
 	for _, h := range line {
 		if h.Seq <= seq {
@@ -156,8 +156,8 @@ func last(line []history.Hold, seq int64) (who string) {
 	return who
 }
 
-// A case has its result where it only waits to be collected, and not where the
-// applicant's answer brings an office work.
+// A case is settled where it only awaits collection, but not where the applicant's
+// answer gives an office more work.
 func TestWhereACaseHasItsResult(t *testing.T) {
 	collected := 0
 	for _, name := range procedures.Names() {

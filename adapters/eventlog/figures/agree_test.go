@@ -32,7 +32,7 @@ func itoa(n int) string { return strconv.Itoa(n) }
 // extra are figures beyond those that are agreed on.
 var extra = []string{"log", "events_outside_cases", "events_outside_calendar", "events_left_out"}
 
-// analyse reads a log and gives its figures as JSON says them.
+// analyse reads a log and returns its figures as decoded JSON.
 func analyse(t failer, r io.Reader, name string, o nOptions) object {
 	t.Helper()
 	return analyseAll(t, r, name, o)[0]
@@ -156,8 +156,8 @@ func sharedLog(t testing.TB, name string) []byte {
 	return b
 }
 
-// Every figure of the public logs, in every reading, agrees with the second computation.
-// The largest only adds time; TestKnownFigures has it.
+// Every figure of the public logs, in every perspective, agrees with the second
+// computation. The largest log would only add time; TestKnownFigures covers it.
 func TestRealLogsAgree(t *testing.T) {
 	for file, units := range map[string][]string{
 		"wabo_receipt.xes.gz":             {"org:group", "org:resource", "concept:name"},
@@ -233,7 +233,7 @@ func attribute(t *rapid.T, b *strings.Builder, tag, key string, value *rapid.Gen
 	}
 }
 
-// Logs that are wild in every way that was settled agree, too.
+// Random logs with every irregularity that the definitions cover agree too.
 func TestRandomLogsAgree(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var b strings.Builder
@@ -266,8 +266,8 @@ func TestRandomLogsAgree(t *testing.T) {
 	})
 }
 
-// Groups in which work goes in circles: larger first, then by the first name,
-// whatever the order in which they were met; what one step joins is no circle.
+// Components are sorted by size, then by first name, whatever their order in the log. An
+// edge in one direction makes no component.
 func TestGroupsInOrder(t *testing.T) {
 	doc := "case:concept:name,time:timestamp,u\n"
 	for i, walk := range []string{"FGF", "aBa", "EDCE", "AE"} {

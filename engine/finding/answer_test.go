@@ -14,8 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// An answer stands beside its finding, changes none, and its name stays true whatever
-// happens to the case.
+// An answer is attached to its finding and changes none, and the finding's id stays
+// valid whatever happens to the case.
 func TestAnAnswerIsNoEvidence(t *testing.T) {
 	all, answered, later := machines(t), 0, 0
 	rapid.Check(t, func(r *rapid.T) {

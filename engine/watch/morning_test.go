@@ -71,8 +71,8 @@ func date(t failer, day string) calendar.Date {
 	return calendar.DateOf(2026, time.December, n)
 }
 
-// said is a morning in few words: what it says of whom.
-func said(m *watch.Morning) string {
+// summarise summarises a morning: each category with its dossiers.
+func summarise(m *watch.Morning) string {
 	var out []string
 	add := func(word string, codes ...string) {
 		if len(codes) > 0 {
@@ -109,7 +109,7 @@ func said(m *watch.Morning) string {
 	return strings.Join(out, "; ")
 }
 
-// Each word of the morning, with the case beside it that it must not take.
+// Each category of the morning, with a near miss that it must not include.
 func TestWords(t *testing.T) {
 	cal := vietnam(t)
 	for name, c := range map[string]struct{ lists, want string }{
@@ -139,7 +139,7 @@ func TestWords(t *testing.T) {
 			t.Fatal(err)
 		}
 		want := strings.ReplaceAll(c.want, "a(11,3),c(11,3)", "a(11,3); still c(11,3)")
-		if diff := cmp.Diff(want, said(m)); diff != "" {
+		if diff := cmp.Diff(want, summarise(m)); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", name, diff)
 		}
 	}
@@ -154,7 +154,7 @@ func TestSeveralFilesOfOneDay(t *testing.T) {
 	for range 6 {
 		rand.Shuffle(len(lists), func(i, j int) { lists[i], lists[j] = lists[j], lists[i] })
 		m, err := watch.Read(lists, cal, time.Time{})
-		if got := said(m); err != nil || got != "new b,c; moved a(kt/>vp/)" {
+		if got := summarise(m); err != nil || got != "new b,c; moved a(kt/>vp/)" {
 			t.Errorf("%v %s", err, got)
 		}
 	}
@@ -164,10 +164,10 @@ func TestAsOf(t *testing.T) {
 	cal := vietnam(t)
 	lists := december(t, "16: a kt x 17\n17: a vp x 17")
 	at := time.Date(2026, time.December, 16, 20, 0, 0, 0, time.UTC) // 03:00 on the 17th
-	if m, err := watch.Read(lists, cal, at); err != nil || said(m) != "today a(0); moved a(kt/>vp/)" || m.AsOf.Format(time.RFC3339) != "2026-12-17T03:00:00+07:00" {
+	if m, err := watch.Read(lists, cal, at); err != nil || summarise(m) != "today a(0); moved a(kt/>vp/)" || m.AsOf.Format(time.RFC3339) != "2026-12-17T03:00:00+07:00" {
 		t.Errorf("%v %+v", err, m)
 	}
-	if m, err := watch.Read(lists, cal, at.AddDate(0, 0, -1)); err != nil || said(m) != "tomorrow a(1)" {
+	if m, err := watch.Read(lists, cal, at.AddDate(0, 0, -1)); err != nil || summarise(m) != "tomorrow a(1)" {
 		t.Errorf("a list of tomorrow is known today: %v %+v", err, m)
 	}
 	if m, err := watch.Read(lists, cal, at.AddDate(0, 0, -2)); err != watch.ErrNoList {
@@ -189,8 +189,8 @@ func TestIndex(t *testing.T) {
 	}
 }
 
-// Whatever lists say: their order changes nothing, every statement is about a
-// dossier that they name, and the document has no null.
+// For any lists, their order changes nothing, every result is about a dossier that they
+// name, and the JSON has no null.
 func TestOrderChangesNothing(t *testing.T) {
 	cal := vietnam(t)
 	rapid.Check(t, func(t *rapid.T) {
@@ -215,7 +215,7 @@ func TestOrderChangesNothing(t *testing.T) {
 			if err != nil || strings.Contains(string(b), "null") {
 				t.Fatalf("%v %s", err, b)
 			}
-			docs = append(docs, string(b)+said(m))
+			docs = append(docs, string(b)+summarise(m))
 			slices.Reverse(lists)
 		}
 		if docs[0] != docs[1] {
@@ -224,7 +224,7 @@ func TestOrderChangesNothing(t *testing.T) {
 	})
 }
 
-// Lists are kept as JSON and come back whole.
+// Lists survive a round trip through JSON.
 func TestListsComeBack(t *testing.T) {
 	lists := december(t, "16: a kt/L x 16-17:00; b vp p 17; c - e\n17:")
 	lists[0].Dossiers[1].Received = watch.Moment{Date: 5}
@@ -258,7 +258,7 @@ func TestSource(t *testing.T) {
 	}
 }
 
-// failer is what a test and a property have in common.
+// failer is the common part of testing.T and rapid.T.
 type failer interface {
 	Helper()
 	Fatal(...any)

@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// late is who had the case after the due of its clock, and for how long.
+// late returns who held the case after its clock was due, and for how long.
 func (w *world) late(clock, until string) map[string]string {
 	var l casefile.Ledger
 	for i := range w.entries {
@@ -28,19 +28,19 @@ func (w *world) late(clock, until string) map[string]string {
 // who got the case at 16:40 and signed the next morning.
 func TestShelvedThenSignedInAHurry(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
-	w.story(`
+	w.play(`
 		04/05/2026 08:00 desk open
 		05/05/2026 08:10 expert claim
 		25/05/2026 16:40 expert submit
 		26/05/2026 08:10 leader sign`)
-	w.found("late-pass", "2,4,6 25/05/2026 16:40 119h30m0s")
-	w.answer("late-pass", "held expert/expert, received leader")
-	w.found("overdue", "4,7 25/05/2026 17:00 39h40m0s")
-	w.answer("overdue", "held expert/expert, received leader")
+	w.wantFindings("late-pass", "2,4,6 25/05/2026 16:40 119h30m0s")
+	w.wantParties("late-pass", "held expert/expert, received leader")
+	w.wantFindings("overdue", "4,7 25/05/2026 17:00 39h40m0s")
+	w.wantParties("overdue", "held expert/expert, received leader")
 	if diff := cmp.Diff(map[string]string{"leader": "10m0s"}, w.late("legal", "01/06/2026 08:00")); diff != "" {
 		t.Error(diff)
 	}
-	for _, f := range w.said() {
+	for _, f := range w.findings() {
 		if f.Parties[0].Unit != "expert" {
 			t.Errorf("%s of %v", f.Indicator, f.Parties)
 		}
@@ -50,11 +50,11 @@ func TestShelvedThenSignedInAHurry(t *testing.T) {
 // Late over Tết: three working days, not twelve.
 func TestLateAndSilentOverTheHolidays(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
-	w.story(`
+	w.play(`
 		15/01/2026 09:00 desk open complex=true
 		15/01/2026 10:00 expert claim
 		24/02/2026 17:00`)
-	w.found("overdue", "4,6 12/02/2026 17:00 80h0m0s")
+	w.wantFindings("overdue", "4,6 12/02/2026 17:00 80h0m0s")
 	if diff := cmp.Diff(map[string]string{"expert": "24h0m0s"}, w.late("legal", "24/02/2026 17:00")); diff != "" {
 		t.Error(diff)
 	}
@@ -67,7 +67,7 @@ func TestLateAndSilentOverTheHolidays(t *testing.T) {
 // Lateness until then is the old unit's, stillness afterwards the new one's.
 func TestInheritedOvernight(t *testing.T) {
 	w := newWorld(t, "land", standard(t))
-	w.story(`
+	w.play(`
 		02/06/2025 08:00 ward open
 		02/06/2025 09:00 ward claim`)
 	w.reorganise("30/06/2025 20:00", func(f *organisation.File) {
@@ -78,16 +78,16 @@ func TestInheritedOvernight(t *testing.T) {
 			}
 		}
 	})
-	w.story(`
+	w.play(`
 		01/07/2025 00:00 ward forward unit=commune reason=x
 		18/07/2025 17:00`)
-	w.answer("late-pass")
-	for _, f := range w.said() {
+	w.wantParties("late-pass")
+	for _, f := range w.findings() {
 		if who, before := f.Parties[0].Unit, f.To.Before(at("01/07/2025 00:01")); before != (who == "ward") {
 			t.Errorf("%s until %v is the doing of %s", f.Indicator, f.To, who)
 		}
 	}
-	w.found("idle",
+	w.wantFindings("idle",
 		"2,5 01/07/2025 00:00 167h0m0s", "5 15/07/2025 17:00 88h0m0s")
 	if diff := cmp.Diff(map[string]string{"ward": "40h0m0s", "commune": "112h0m0s"}, w.late("legal", "18/07/2025 17:00")); diff != "" {
 		t.Error(diff)
@@ -97,7 +97,7 @@ func TestInheritedOvernight(t *testing.T) {
 // A leader signs on Friday what came in the week, each in time.
 func TestFridayBatch(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
-	w.story(`
+	w.play(`
 		04/05/2026 08:00 desk open
 		05/05/2026 08:10 expert claim
 		07/05/2026 16:00 expert submit draft
@@ -106,19 +106,20 @@ func TestFridayBatch(t *testing.T) {
 	w.nothingBut()
 }
 
-// Another body answers four working days late; who waits for it shelves nothing.
+// Another body answers four working days late. The unit that waits for it has shelved
+// nothing.
 func TestPlannedConsultation(t *testing.T) {
 	w := newWorld(t, "reply", standard(t))
 	w.c.Parent = casefile.CaseRef{Case: "p1", District: "d1"}
-	w.story(`
+	w.play(`
 		04/05/2026 09:00 parent open
 		05/05/2026 09:00 asked claim
 		15/05/2026 17:00 asked answer`)
-	w.found("late-reply", "4,5 15/05/2026 17:00 32h0m0s")
-	w.answer("late-reply", "held asked/asked")
+	w.wantFindings("late-reply", "4,5 15/05/2026 17:00 32h0m0s")
+	w.wantParties("late-reply", "held asked/asked")
 
 	lead := newWorld(t, "licence", standard(t))
-	lead.story(`
+	lead.play(`
 		04/05/2026 08:00 desk open
 		04/05/2026 08:10 expert claim
 		04/05/2026 09:00 expert ask
@@ -132,12 +133,12 @@ func TestPlannedConsultation(t *testing.T) {
 // officer named later.
 func TestNobodyNamed(t *testing.T) {
 	w := newWorld(t, "licence", standard(t))
-	w.story(`
+	w.play(`
 		05/10/2026 08:00 desk open
 		08/10/2026 16:00 expert claim
 		13/10/2026 10:00 expert submit draft`)
-	w.found("unclaimed", "1,2 08/10/2026 16:00 31h0m0s")
-	w.answer("unclaimed", "held expert")
+	w.wantFindings("unclaimed", "1,2 08/10/2026 16:00 31h0m0s")
+	w.wantParties("unclaimed", "held expert")
 }
 
 // A copy asked for on Friday after the cut-off is due on the Saturday that is
@@ -150,8 +151,8 @@ func TestSwappedSaturday(t *testing.T) {
 		w := newWorld(t, "certified-copy", standard(t))
 		w.do(c.received + " one_stop open original copy requester=An copies=2")
 		w.do("24/08/2026 08:00")
-		f := w.said()[0]
-		for _, g := range w.said() {
+		f := w.findings()[0]
+		for _, g := range w.findings() {
 			if g.Indicator == "overdue" {
 				f = g
 			}
