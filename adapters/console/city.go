@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"html/template"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -285,8 +286,8 @@ func (x *town) district(name string, column int, end int64) error {
 	x.page.Places = append(x.page.Places, p.title)
 	x.progress(p, column, sums[0].Groups)
 	x.page.Praise, x.round = append(x.page.Praise, p.praise...), append(x.round, p.round...)
-	for _, t := range p.trips {
-		if t.Trips > 1 {
+	for _, key := range slices.SortedFunc(maps.Keys(p.trips), func(a, b [2]string) int { return slices.Compare(a[:], b[:]) }) {
+		if t := p.trips[key]; t.Trips > 1 {
 			x.page.Trips = append(x.page.Trips, *t)
 		}
 	}

@@ -431,6 +431,31 @@ func TestCityShowsWhatGoesRound(t *testing.T) {
 	}
 }
 
+// Pairs of units with equal counts are listed in the same order on every request.
+func TestCityOrdersEqualPairsTheSameWay(t *testing.T) {
+	p := newPlace(t)
+	twoDesks := strings.Replace(wardFile, "roles: {desk: [mot-cua],",
+		"  tiep-dan: {title: Tiếp dân | Reception, level: commune, head: nga, officers: {nga: {name: Ngô Nga, roles: [desk]}}}\n"+
+			"roles: {desk: [mot-cua, tiep-dan],", 1)
+	_, err := p.Load(t.Context(), "xa-a.yaml", []byte(twoDesks), nil)
+	p.check(err)
+	p.check(p.Advance(t.Context(), monday.Add(time.Hour)))
+	for officer, unit := range map[string]string{"an": "mot-cua", "nga": "tiep-dan"} {
+		cmd := engine.Command{District: "xa-a", Actor: officer, Unit: unit, Values: map[string]string{"owner": "Lê Văn Tám"}}
+		opened, err := p.OpenCase(t.Context(), engine.Opening{Procedure: "permit", Command: cmd})
+		p.check(err)
+		p.move(opened.Number, officer, "submit")
+		p.move(opened.Number, "chi", "send_back")
+	}
+	first := p.get("chi", "/city")
+	p.has(first, 200, "và <b>Một cửa</b>", "và <b>Tiếp dân</b>")
+	for range 50 {
+		if again := p.get("chi", "/city"); again.text != first.text {
+			t.Fatal("the same request got another page")
+		}
+	}
+}
+
 // A refusal may be early, but nobody is praised for it.
 func TestCityPraisesNoRefusal(t *testing.T) {
 	p := placeWith(t, strings.Replace(permit, "outcome: withdrawn", "outcome: refused", 1))
