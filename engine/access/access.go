@@ -74,7 +74,12 @@ func (a *Access) hasPost(ctx context.Context, district, officer string) (bool, e
 }
 
 func errUnauthenticated() error {
-	return &engine.Error{Kind: ErrUnauthenticated, Message: text("chưa đăng nhập, hoặc phiên hay khóa truy cập đã hết hiệu lực", "not signed in, or the session or token is no longer valid"), Hint: text("đăng nhập lại", "sign in again")}
+	return &engine.Error{
+		Kind: ErrUnauthenticated,
+		Message: text("chưa đăng nhập, hoặc phiên hay khóa truy cập đã hết hiệu lực",
+			"not signed in, or the session or token is no longer valid"),
+		Hint: text("đăng nhập lại", "sign in again"),
+	}
 }
 
 func text(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }

@@ -67,7 +67,11 @@ func (a *Access) issue(ctx context.Context, kind string, g grant, life time.Dura
 		if err != nil {
 			return "", g, err
 		}
-		return "", g, &engine.Error{Kind: engine.ErrNotFound, Message: text("«"+officer+"» không giữ vị trí nào ở "+names.District.VI, "«"+officer+"» has no post in "+names.District.EN), Hint: text("xem district show", "see district show")}
+		return "", g, &engine.Error{
+			Kind:    engine.ErrNotFound,
+			Message: text("«"+officer+"» không giữ vị trí nào ở "+names.District.VI, "«"+officer+"» has no post in "+names.District.EN),
+			Hint:    text("xem district show", "see district show"),
+		}
 	}
 	var random [32]byte
 	rand.Read(random[:]) // never fails
@@ -175,6 +179,9 @@ func hash(secret string) string {
 }
 
 func errUnreadable(n *store.Note, err error) error {
-	return &engine.Error{Kind: engine.ErrCorrupt, Message: text("dữ liệu đăng nhập ở «"+n.District+"» không đọc được", "what signs people in to «"+n.District+"» cannot be read"),
-		Err: n.Unreadable(err)}
+	return &engine.Error{
+		Kind:    engine.ErrCorrupt,
+		Message: text("dữ liệu đăng nhập ở «"+n.District+"» không đọc được", "what signs people in to «"+n.District+"» cannot be read"),
+		Err:     n.Unreadable(err),
+	}
 }

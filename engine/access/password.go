@@ -53,7 +53,12 @@ func (a *Access) deriveKey(ctx context.Context, c *account, password string) ([]
 		defer func() { <-a.hashSlots }()
 		return argon2.IDKey([]byte(norm.NFC.String(password)), c.Salt, c.Passes, c.Memory, 1, 32), nil
 	case <-ctx.Done():
-		return nil, &engine.Error{Kind: engine.ErrUnavailable, Message: text("đang có quá nhiều người đăng nhập", "too many sign in at once"), Hint: text("thử lại", "try again"), Err: ctx.Err()}
+		return nil, &engine.Error{
+			Kind:    engine.ErrUnavailable,
+			Message: text("đang có quá nhiều người đăng nhập", "too many sign in at once"),
+			Hint:    text("thử lại", "try again"),
+			Err:     ctx.Err(),
+		}
 	}
 }
 
@@ -134,7 +139,12 @@ func (a *Access) checkCredentials(ctx context.Context, in Credentials, now time.
 	if acc.Factor == nil {
 		needs, err := a.needsFactor(ctx, who)
 		if err == nil && needs {
-			err = &engine.Error{Kind: ErrDenied, Message: text("vị trí này cần mã xác thực trên điện thoại, và chưa cài đặt", "this post asks for a code from a telephone, and none was set up"), Hint: text("xin quản trị viên liên kết đặt mật khẩu mới", "ask an administrator for a new link to set a password")}
+			err = &engine.Error{
+				Kind: ErrDenied,
+				Message: text("vị trí này cần mã xác thực trên điện thoại, và chưa cài đặt",
+					"this post asks for a code from a telephone, and none was set up"),
+				Hint: text("xin quản trị viên liên kết đặt mật khẩu mới", "ask an administrator for a new link to set a password"),
+			}
 		}
 		return who, acc, err
 	}
@@ -151,11 +161,18 @@ func (a *Access) checkCredentials(ctx context.Context, in Credentials, now time.
 }
 
 func errTooManyAttempts() error {
-	return &engine.Error{Kind: ErrTooManyAttempts, Message: text("đã nhập sai quá nhiều lần", "too many attempts failed"), Hint: text("chờ một phút rồi thử lại", "wait a minute, then try again")}
+	return &engine.Error{
+		Kind:    ErrTooManyAttempts,
+		Message: text("đã nhập sai quá nhiều lần", "too many attempts failed"),
+		Hint:    text("chờ một phút rồi thử lại", "wait a minute, then try again"),
+	}
 }
 
 func errBadCredentials() error {
-	return &engine.Error{Kind: ErrUnauthenticated, Message: text("tên đăng nhập, mật khẩu hoặc mã xác thực không đúng", "login, password or code is wrong")}
+	return &engine.Error{
+		Kind:    ErrUnauthenticated,
+		Message: text("tên đăng nhập, mật khẩu hoặc mã xác thực không đúng", "login, password or code is wrong"),
+	}
 }
 
 // invitationLife is how long an invitation is valid.
@@ -217,7 +234,12 @@ func (a *Access) SetPassword(ctx context.Context, secret, password, code string)
 	if code != "" || in.NeedsFactor {
 		factor = deriveFactor(secret)
 		if matchStep(factor, code, now) == 0 {
-			return Identity{}, &engine.Error{Kind: engine.ErrInvalid, Message: text("mã xác thực không đúng", "the code is wrong"), Hint: text("quét lại hình bằng ứng dụng xác thực; kiểm tra giờ trên điện thoại", "scan the picture with an authenticator application; look at the telephone's clock")}
+			return Identity{}, &engine.Error{
+				Kind:    engine.ErrInvalid,
+				Message: text("mã xác thực không đúng", "the code is wrong"),
+				Hint: text("quét lại hình bằng ứng dụng xác thực; kiểm tra giờ trên điện thoại",
+					"scan the picture with an authenticator application; look at the telephone's clock"),
+			}
 		}
 	}
 	err = a.readNote(ctx, accountKind, in.District, in.Officer, new(account))
@@ -239,7 +261,10 @@ func (a *Access) ChangePassword(ctx context.Context, who Identity, in Credential
 		return err
 	}
 	if password == in.Password {
-		return &engine.Error{Kind: engine.ErrInvalid, Message: text("mật khẩu mới phải khác mật khẩu hiện tại", "the new password must differ from the present one")}
+		return &engine.Error{
+			Kind:    engine.ErrInvalid,
+			Message: text("mật khẩu mới phải khác mật khẩu hiện tại", "the new password must differ from the present one"),
+		}
 	}
 	names, err := a.engine.Names(ctx, who.District)
 	if err != nil {
@@ -248,7 +273,10 @@ func (a *Access) ChangePassword(ctx context.Context, who Identity, in Credential
 	in.District, in.Login = who.District, cmp.Or(names.Officers[who.Officer].Login, who.Officer)
 	_, acc, err := a.verify(ctx, in)
 	if errors.Is(err, ErrUnauthenticated) {
-		return &engine.Error{Kind: engine.ErrInvalid, Message: text("mật khẩu hiện tại hoặc mã xác thực không đúng", "the present password or the code is wrong")}
+		return &engine.Error{
+			Kind:    engine.ErrInvalid,
+			Message: text("mật khẩu hiện tại hoặc mã xác thực không đúng", "the present password or the code is wrong"),
+		}
 	}
 	if err != nil {
 		return err
@@ -294,5 +322,10 @@ func checkStrength(password string) error {
 	if utf8.RuneCountInString(password) >= minPasswordRunes && len(password) <= maxPasswordBytes && len(different) > 4 {
 		return nil
 	}
-	return &engine.Error{Kind: engine.ErrInvalid, Message: text("mật khẩu cần ít nhất 12 ký tự, không chỉ lặp lại", "a password has at least 12 characters, and not the same few again and again"), Hint: text("dùng vài từ không liên quan với nhau", "take a few words that have nothing to do with each other")}
+	return &engine.Error{
+		Kind: engine.ErrInvalid,
+		Message: text("mật khẩu cần ít nhất 12 ký tự, không chỉ lặp lại",
+			"a password has at least 12 characters, and not the same few again and again"),
+		Hint: text("dùng vài từ không liên quan với nhau", "take a few words that have nothing to do with each other"),
+	}
 }

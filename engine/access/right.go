@@ -125,7 +125,11 @@ func (a *Access) Authorise(ctx context.Context, who Identity, op Operation, targ
 	case r == nil:
 		return errDenied(i18n.Text{VI: string(op), EN: string(op)})
 	case (op == TokenNew || op == PasswordReset) && who.Channel == engine.WithToken: // the result would outlive the token
-		return &engine.Error{Kind: ErrDenied, Message: text("khóa truy cập không cấp được khóa hay liên kết đặt mật khẩu; hãy đăng nhập", "a token gives out no token and no link to set a password; sign in")}
+		return &engine.Error{
+			Kind: ErrDenied,
+			Message: text("khóa truy cập không cấp được khóa hay liên kết đặt mật khẩu; hãy đăng nhập",
+				"a token gives out no token and no link to set a password; sign in"),
+		}
 	case r.Officer == Everywhere:
 		return nil
 	case r.Administrator == AllDistricts:
@@ -244,7 +248,8 @@ func (a *Access) loadPost(ctx context.Context, h home, district string) (post, e
 		delegated := func(role string) bool {
 			return slices.ContainsFunc(wardOrg.BoundUnits("", role), func(bound string) bool {
 				unitDistrict, unit, _ := strings.Cut(bound, ":")
-				return (unitDistrict == h.ward || slices.Contains(org.Continues(), unitDistrict)) && org.HasRole(who.Officer, org.CurrentUnit(unit), role)
+				return (unitDistrict == h.ward || slices.Contains(org.Continues(), unitDistrict)) &&
+					org.HasRole(who.Officer, org.CurrentUnit(unit), role)
 			})
 		}
 		return post{id: who.Officer, isAuditor: delegated(organisation.Auditor), isAdministrator: delegated(organisation.Administrator)}, nil
@@ -319,5 +324,9 @@ func (p *post) leads(officer string) bool {
 }
 
 func errDenied(what i18n.Text) error {
-	return &engine.Error{Kind: ErrDenied, Message: text("không có quyền ở đây: "+what.VI, "you may not do this here: "+what.EN), Hint: text("quyền theo vị trí công tác; hỏi quản trị viên", "rights follow from posts; ask an administrator")}
+	return &engine.Error{
+		Kind:    ErrDenied,
+		Message: text("không có quyền ở đây: "+what.VI, "you may not do this here: "+what.EN),
+		Hint:    text("quyền theo vị trí công tác; hỏi quản trị viên", "rights follow from posts; ask an administrator"),
+	}
 }

@@ -70,7 +70,11 @@ func (a *Access) RevokeToken(ctx context.Context, district, id string) error {
 	}
 	i := slices.IndexFunc(grants, func(g grant) bool { return g.name[:idLength] == id })
 	if i < 0 {
-		return &engine.Error{Kind: engine.ErrNotFound, Message: text("không có khóa truy cập mang mã ấy", "there is no token of that id"), Hint: text("xem token list", "see token list")}
+		return &engine.Error{
+			Kind:    engine.ErrNotFound,
+			Message: text("không có khóa truy cập mang mã ấy", "there is no token of that id"),
+			Hint:    text("xem token list", "see token list"),
+		}
 	}
 	return a.notes.PutNotes(ctx, grants[i].district, []store.Note{{Kind: tokenKind, Name: grants[i].name}})
 }

@@ -35,7 +35,10 @@ func ShowToken(ctx context.Context, eng *engine.Engine, lang i18n.Lang, t access
 	if err != nil {
 		return Token{}, err
 	}
-	return Token{ID: t.ID, District: t.District, DistrictTitle: names.District.In(lang), Officer: t.Officer, Name: names.Officer(t.Officer), Made: t.Created, Until: t.Expires}, nil
+	return Token{
+		ID: t.ID, District: t.District, DistrictTitle: names.District.In(lang), Officer: t.Officer,
+		Name: names.Officer(t.Officer), Made: t.Created, Until: t.Expires,
+	}, nil
 }
 
 // ShowTokens returns the unexpired tokens of a district, or of all districts for "".
@@ -65,7 +68,9 @@ func (v Tokens) Text(lang i18n.Lang) string {
 		p.Line("%s", p.Say("Chưa có khóa truy cập nào.", "There are no tokens."))
 		return p.String()
 	}
-	rows := Table{{p.Say("Mã", "ID"), p.Say("Công chức", "Officer"), p.Say("Địa phương", "District"), p.Say("Cấp ngày", "Made"), p.Say("Dùng đến", "Until")}}
+	rows := Table{{
+		p.Say("Mã", "ID"), p.Say("Công chức", "Officer"), p.Say("Địa phương", "District"), p.Say("Cấp ngày", "Made"), p.Say("Dùng đến", "Until"),
+	}}
 	for _, t := range v.Tokens {
 		rows.Row(t.ID, t.Name, t.DistrictTitle, formatTime(t.Made, DefaultOffset), formatTime(t.Until, DefaultOffset))
 	}
@@ -83,7 +88,10 @@ type Invitation struct {
 
 // NewInvitation returns an invitation that links to the password page of server.
 func NewInvitation(district, officer, server, secret string, until time.Time) Invitation {
-	return Invitation{District: district, Officer: officer, Until: until, Address: strings.TrimSuffix(server, "/") + "/password?invitation=" + url.QueryEscape(secret)}
+	return Invitation{
+		District: district, Officer: officer, Until: until,
+		Address: strings.TrimSuffix(server, "/") + "/password?invitation=" + url.QueryEscape(secret),
+	}
 }
 
 // Text returns only the link, so that it can be forwarded as it is.
@@ -144,7 +152,9 @@ func (v Rights) Text(lang i18n.Lang) string {
 	for _, r := range scopes {
 		labels[r.name] = r.label.In(lang)
 	}
-	rows := Table{{"", p.Say("Công chức", "Officer"), p.Say("Người đứng đầu đơn vị", "Head of a unit"), auditor.In(lang), administrator.In(lang)}}
+	rows := Table{{
+		"", p.Say("Công chức", "Officer"), p.Say("Người đứng đầu đơn vị", "Head of a unit"), auditor.In(lang), administrator.In(lang),
+	}}
 	for _, r := range v.Rights {
 		rows.Row(r.Title, labels[r.Officer], labels[r.Head], labels[r.Auditor], labels[r.Administrator])
 	}

@@ -27,7 +27,8 @@ func ShowAnswer(ctx context.Context, eng *engine.Engine, lang i18n.Lang, a *engi
 	n, err := FetchNames(ctx, eng, &c)
 	v := Answer{Case: newCase(&c, lang), Command: a.Command, Replayed: a.Replayed, Entry: newEntry(&a.Entry, n, lang)}
 	if a.Entry.Kind == casefile.Erased {
-		v.Notice = orNull(i18n.Text{VI: "Bản sao lưu có từ trước vẫn còn dữ liệu này; xóa hoặc thay cả các bản ấy", EN: "Copies made before still have it; delete or replace them, too"}.In(lang))
+		v.Notice = orNull(i18n.Text{VI: "Bản sao lưu có từ trước vẫn còn dữ liệu này; xóa hoặc thay cả các bản ấy",
+			EN: "Copies made before still have it; delete or replace them, too"}.In(lang))
 	}
 	return v, err
 }

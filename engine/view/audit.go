@@ -27,14 +27,16 @@ func (v Audit) Text(lang i18n.Lang) string {
 		p.Line("%s: %s.", p.Say("Khớp", "Sound"), strings.Join(v.totals(&p), ", "))
 		p.Line("%s: %s", p.Say("Dấu đối chiếu", "Fingerprint"), ShortFingerprint(v.Fingerprint))
 		if m := v.FirstMissingPaper; m != nil {
-			p.Line(p.Say("Giấy tờ đầu tiên không có tệp: hồ sơ %s, mục %d: %s", "The first document without a file: case %s, entry %d: %s"), m.Number, m.Seq, m.Message.In(lang))
+			p.Line(p.Say("Giấy tờ đầu tiên không có tệp: hồ sơ %s, mục %d: %s", "The first document without a file: case %s, entry %d: %s"),
+				m.Number, m.Seq, m.Message.In(lang))
 		}
 	case b.Case == "" && b.District == "":
 		p.Line(p.Say("SAI: %s", "WRONG: %s"), message)
 	case b.Case == "" && b.Seq == 0:
 		p.Line(p.Say("SAI: địa phương %s: %s", "WRONG: district %s: %s"), b.District, message)
 	case b.Case == "":
-		p.Line(p.Say("SAI: sổ đăng ký của địa phương %s, mục %d: %s", "WRONG: register of district %s, record %d: %s"), b.District, b.Seq, message)
+		p.Line(p.Say("SAI: sổ đăng ký của địa phương %s, mục %d: %s", "WRONG: register of district %s, record %d: %s"),
+			b.District, b.Seq, message)
 	default:
 		p.Line(p.Say("SAI: hồ sơ %s, mục %d: %s", "WRONG: case %s, entry %d: %s"), cmp.Or(b.Number, b.Case), b.Seq, message)
 		if b.Number != "" {
@@ -54,7 +56,8 @@ func (v Audit) totals(p *Printer) []string {
 	}
 	add(v.MissingPapers, "giấy tờ không có tệp ở đây", "document whose file is not here", "documents whose files are not here")
 	add(v.Erased, "dữ liệu cá nhân đã xóa", "personal value erased", "personal values erased")
-	add(v.Withheld, "dữ liệu cá nhân không có trong bản sao này", "personal value left out of this copy", "personal values left out of this copy")
+	add(v.Withheld, "dữ liệu cá nhân không có trong bản sao này",
+		"personal value left out of this copy", "personal values left out of this copy")
 	return totals
 }
 
@@ -101,7 +104,10 @@ type Backup struct {
 
 // NewBackup returns the document of a backup that was written to the path to.
 func NewBackup(to string, c engine.BackupResult) Backup {
-	return Backup{To: to, At: c.At, ForAudit: c.ForAudit, Districts: c.Districts, Cases: c.Cases, Entries: c.Entries, Missing: c.Missing, Documents: c.Papers}
+	return Backup{
+		To: to, At: c.At, ForAudit: c.ForAudit, Districts: c.Districts, Cases: c.Cases,
+		Entries: c.Entries, Missing: c.Missing, Documents: c.Papers,
+	}
 }
 
 // Text returns one line, and a second one if papers are missing.
@@ -111,7 +117,8 @@ func (c Backup) Text(lang i18n.Lang) string {
 		p.Count(int(c.Entries), "mục nhật ký", "entry", "entries"), formatAsOf(c.At),
 		textIf(c.ForAudit, p.Say("; không kèm dữ liệu cá nhân, giấy tờ, khóa bí mật", "; without personal values, papers and secrets")))
 	if c.Missing > 0 {
-		p.Line(p.Say("Bản sao thiếu %s: không có tệp trong thư mục giấy tờ (--papers).", "The copy lacks %s: no file in the folder of papers (--papers)."), p.Count(int(c.Missing), "giấy tờ", "document", "documents"))
+		p.Line(p.Say("Bản sao thiếu %s: không có tệp trong thư mục giấy tờ (--papers).",
+			"The copy lacks %s: no file in the folder of papers (--papers)."), p.Count(int(c.Missing), "giấy tờ", "document", "documents"))
 	}
 	return p.String()
 }

@@ -120,7 +120,8 @@ func (y Year) Text(lang i18n.Lang) string {
 	p.Line(p.Say("NĂM %d: %d ngày làm việc", "%d: %d working days"), y.Year, y.WorkingDays)
 	p.Line("%s", y.Title.In(lang))
 	if y.Provisional {
-		p.Line("%s", p.Say("TẠM TÍNH: Nhà nước chưa quyết định ngày nghỉ của năm này", "PROVISIONAL: the days off of this year are not decided yet"))
+		p.Line("%s", p.Say("TẠM TÍNH: Nhà nước chưa quyết định ngày nghỉ của năm này",
+			"PROVISIONAL: the days off of this year are not decided yet"))
 	}
 	for quarter := range slices.Chunk(y.days.Months[:], 3) {
 		p.Line("")
@@ -133,7 +134,8 @@ func (y Year) Text(lang i18n.Lang) string {
 	p.Line("\n%s", p.Say("* nghỉ   + làm bù", "* closed   + worked by swap"))
 	p.writeClosures(y.Closures)
 	for _, w := range y.Worked {
-		p.Line(p.Say("+ %s  làm bù cho %s%s", "+ %s  worked for %s%s"), p.weekdayDate(w.Date), p.weekdayDate(w.For), inParentheses(w.Basis, "; "))
+		p.Line(p.Say("+ %s  làm bù cho %s%s", "+ %s  worked for %s%s"), p.weekdayDate(w.Date),
+			p.weekdayDate(w.For), inParentheses(w.Basis, "; "))
 	}
 	for _, s := range y.Sessions {
 		hours := cmp.Or(joinMapped(s.Hours, ", ", calendar.Span.String), p.Say("đóng cửa", "closed"))

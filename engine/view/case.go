@@ -64,15 +64,18 @@ type Holder struct {
 
 func newCase(c *engine.Case, lang i18n.Lang) Case {
 	v := Case{
-		Number: c.Number, ID: c.ID, Procedure: c.Procedure, Version: c.Version, Title: c.Title.In(lang), District: c.District, DistrictTitle: c.DistrictTitle.In(lang),
+		Number: c.Number, ID: c.ID, Procedure: c.Procedure, Version: c.Version, Title: c.Title.In(lang),
+		District: c.District, DistrictTitle: c.DistrictTitle.In(lang),
 		State: c.State, StateTitle: c.StateTitle.In(lang), Outcome: orNull(c.Outcome), Ended: timeOrNull(c.Ended), Duty: orNull(c.Duty.In(lang)),
-		Due: timeOrNull(c.Due), Target: timeOrNull(c.Target), Earliest: timeOrNull(c.Earliest), EarliestOf: orNull(c.EarliestOf), Wait: orNull(c.Wait.In(lang)), WaitsFor: orNull(string(c.WaitsFor)),
+		Due: timeOrNull(c.Due), Target: timeOrNull(c.Target), Earliest: timeOrNull(c.Earliest),
+		EarliestOf: orNull(c.EarliestOf), Wait: orNull(c.Wait.In(lang)), WaitsFor: orNull(string(c.WaitsFor)),
 		Overdue: c.Overdue, Suspended: c.Suspended, Seq: c.Seq, At: c.At, Opened: c.Opened, Received: timeOrNull(c.Received), AgeDays: c.Age,
 		Offset: c.Offset, Follows: orNull(c.Follows), Parent: orNull(c.Parent.Case), Watched: newWatched(c), deadline: describeDeadline(c, lang),
 	}
 	if !c.Holder.IsZero() {
 		v.Holder = &Holder{
-			Unit: c.Holder.Unit, UnitTitle: c.UnitTitle.In(lang), Role: c.Holder.Role, RoleTitle: c.RoleTitle.In(lang), Officer: orNull(c.Holder.Officer), OfficerName: c.OfficerName,
+			Unit: c.Holder.Unit, UnitTitle: c.UnitTitle.In(lang), Role: c.Holder.Role, RoleTitle: c.RoleTitle.In(lang),
+			Officer: orNull(c.Holder.Officer), OfficerName: c.OfficerName,
 			Vacant: c.Vacant, Back: timeOrNull(c.OfficerBackAt),
 		}
 	}

@@ -219,7 +219,9 @@ func (v CaseDetail) Text(lang i18n.Lang) string {
 	if v.Applicant != "" {
 		rows = append(rows, []string{p.Say("Người nộp:", "Applicant:"), v.Applicant})
 	}
-	rows = append(rows, []string{p.Say("Ngày tiếp nhận:", "Received:"), formatTime(*v.Received, v.Offset) + " (" + p.Count(v.AgeDays, "ngày", "day", "days") + ")"})
+	rows = append(rows, []string{
+		p.Say("Ngày tiếp nhận:", "Received:"), formatTime(*v.Received, v.Offset) + " (" + p.Count(v.AgeDays, "ngày", "day", "days") + ")",
+	})
 	p.Table("", 2, slices.Concat(rows, v.clockRows(&p), v.paperRows(&p), v.familyRows(&p))...)
 	if len(v.Next) > 0 {
 		p.Line("%s", p.Say("Có thể làm tiếp:", "Next:"))
@@ -260,7 +262,10 @@ func (v *CaseDetail) writeHolderTimes(p *Printer) {
 		return
 	}
 	p.Line("%s", p.Say("Thời gian làm việc theo nơi xử lý (giờ:phút):", "Working time by holder (hours:minutes):"))
-	rows := [][]string{{p.Say("ĐƠN VỊ", "UNIT"), p.Say("CÔNG CHỨC", "OFFICER"), p.Say("XỬ LÝ", "WORKED"), p.Say("CHỜ NƠI KHÁC", "WAITED FOR OTHERS"), p.Say("CỘNG", "TOGETHER")}}
+	rows := [][]string{{
+		p.Say("ĐƠN VỊ", "UNIT"), p.Say("CÔNG CHỨC", "OFFICER"), p.Say("XỬ LÝ", "WORKED"),
+		p.Say("CHỜ NƠI KHÁC", "WAITED FOR OTHERS"), p.Say("CỘNG", "TOGETHER"),
+	}}
 	var sum, shown int64
 	minutes := func(part int64) time.Duration {
 		sum += part
@@ -321,10 +326,15 @@ func (v *CaseDetail) familyRows(p *Printer) (rows [][]string) {
 		if ch.Vacant {
 			end = p.Say("chưa có người nhận được; cần địa phương ấy phân công", "nobody there can take it; that district has to name somebody")
 		}
-		rows = append(rows, []string{p.Say("Hồ sơ thành phần:", "Child:"), cmp.Or(ch.Title, ch.Name) + " " + ch.Number + " (" + ch.DistrictTitle + "): " + end})
+		rows = append(rows, []string{
+			p.Say("Hồ sơ thành phần:", "Child:"), cmp.Or(ch.Title, ch.Name) + " " + ch.Number + " (" + ch.DistrictTitle + "): " + end,
+		})
 	}
 	if v.Follows != nil {
-		rows = append(rows, []string{p.Say("Tiếp nối:", "Follows:"), v.Numbers[*v.Follows] + textIf(v.Recognised, p.Say(" (nhận ra qua người nộp)", " (recognised by the applicant)"))})
+		rows = append(rows, []string{
+			p.Say("Tiếp nối:", "Follows:"), v.Numbers[*v.Follows] +
+				textIf(v.Recognised, p.Say(" (nhận ra qua người nộp)", " (recognised by the applicant)")),
+		})
 	}
 	for _, id := range v.Followers {
 		rows = append(rows, []string{p.Say("Có tiếp:", "Followed by:"), v.Numbers[id]})

@@ -29,7 +29,9 @@ type CatalogueVersion struct {
 func NewCatalogue(all []engine.CatalogueVersion, lang i18n.Lang) Catalogue {
 	v := Catalogue{Procedures: []CatalogueVersion{}}
 	for _, p := range all {
-		x := CatalogueVersion{VersionRef: VersionRef{p.Name, p.Version, p.Identity, p.Wording}, Title: p.Title.In(lang), Code: p.Code, Districts: []string{}}
+		x := CatalogueVersion{
+			VersionRef: VersionRef{p.Name, p.Version, p.Identity, p.Wording}, Title: p.Title.In(lang), Code: p.Code, Districts: []string{},
+		}
 		for _, r := range p.Runs {
 			x.Districts = append(x.Districts, r.District)
 		}
@@ -49,7 +51,10 @@ func ShowPublished(ctx context.Context, eng *engine.Engine, lang i18n.Lang, publ
 // Text returns one row per version.
 func (c Catalogue) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	rows := Table{{p.Say("thủ tục", "procedure"), p.Say("mã", "code"), p.Say("tên", "title"), p.Say("phiên bản", "version"), p.Say("địa phương", "districts")}}
+	rows := Table{{
+		p.Say("thủ tục", "procedure"), p.Say("mã", "code"), p.Say("tên", "title"),
+		p.Say("phiên bản", "version"), p.Say("địa phương", "districts"),
+	}}
 	for _, v := range c.Procedures {
 		rows.Row(v.Procedure, v.Code, truncate(v.Title, 60), fmt.Sprint(v.Version), FormatCount(len(v.Districts)))
 	}
@@ -147,7 +152,8 @@ func ShowCoverage(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (Cove
 		p := &doc.Procedures[len(doc.Procedures)-1]
 		p.Title = v.Title.In(lang)
 		for _, r := range v.Runs {
-			x := DistrictCoverage{District: r.District, Version: v.Version, Identity: v.Identity, Since: timeOrNull(r.Since), Within: map[string][]string{},
+			x := DistrictCoverage{District: r.District, Version: v.Version, Identity: v.Identity,
+				Since: timeOrNull(r.Since), Within: map[string][]string{},
 				CaseCounts: counts[key{r.District, v.Name}]}
 			x.OnTime = x.onTimeShare()
 			for _, t := range r.Within {
@@ -170,7 +176,8 @@ func ShowCoverage(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (Cove
 				best, p.Best = d, &d.District
 			}
 		}
-		if len(p.Lacking) == 0 && len(doc.Districts) > 0 && !slices.ContainsFunc(p.Districts, func(r DistrictCoverage) bool { return r.Identity != p.Districts[0].Identity }) {
+		if len(p.Lacking) == 0 && len(doc.Districts) > 0 &&
+			!slices.ContainsFunc(p.Districts, func(r DistrictCoverage) bool { return r.Identity != p.Districts[0].Identity }) {
 			doc.Common = append(doc.Common, p.Procedure)
 		}
 	}
@@ -182,10 +189,12 @@ func ShowCoverage(ctx context.Context, eng *engine.Engine, lang i18n.Lang) (Cove
 func (c Coverage) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	if len(c.Districts) == 0 {
-		p.Line("%s", p.Say("Chưa có địa phương nào; nạp bằng motcua district load", "There is no district yet; load one with motcua district load"))
+		p.Line("%s", p.Say("Chưa có địa phương nào; nạp bằng motcua district load",
+			"There is no district yet; load one with motcua district load"))
 		return p.String()
 	}
-	rows := Table{{p.Say("thủ tục", "procedure"), p.Say("phiên bản", "version"), p.Say("làm tốt nhất", "best"), p.Say("địa phương chưa có", "lacking in"), p.Say("địa phương", "districts"),
+	rows := Table{{p.Say("thủ tục", "procedure"), p.Say("phiên bản", "version"), p.Say("làm tốt nhất", "best"),
+		p.Say("địa phương chưa có", "lacking in"), p.Say("địa phương", "districts"),
 		p.Say("hồ sơ", "cases"), p.Say("đang trễ", "late now"), p.Say("đúng hạn", "on time")}}
 	for _, x := range c.Procedures {
 		var versions []string
@@ -195,12 +204,14 @@ func (c Coverage) Text(lang i18n.Lang) string {
 			sum = sum.plus(d.CaseCounts)
 		}
 		slices.Sort(versions)
-		rows.Row(truncate(x.Title, 48), strings.Join(slices.Compact(versions), ", "), titleOf(c.Titles, deref(x.Best)), truncate(joinTitles(c.Titles, x.Lacking), 32), fmt.Sprintf("%d/%d", len(x.Districts), len(c.Districts)),
+		rows.Row(truncate(x.Title, 48), strings.Join(slices.Compact(versions), ", "), titleOf(c.Titles, deref(x.Best)),
+			truncate(joinTitles(c.Titles, x.Lacking), 32), fmt.Sprintf("%d/%d", len(x.Districts), len(c.Districts)),
 			FormatCount(int(sum.Cases)), FormatCount(int(sum.Late)), p.Percent(sum.Settled-sum.SettledLate, sum.Settled))
 	}
 	p.Table("", 4, rows...)
 	p.Line("")
-	p.Line("%s: %s", p.Say("Mọi địa phương giải quyết như nhau", "Every district runs alike"), p.Count(len(c.Common), "thủ tục", "procedure", "procedures"))
+	p.Line("%s: %s", p.Say("Mọi địa phương giải quyết như nhau", "Every district runs alike"),
+		p.Count(len(c.Common), "thủ tục", "procedure", "procedures"))
 	for _, x := range c.Procedures {
 		runs := map[int][]string{}
 		for _, d := range x.Districts {

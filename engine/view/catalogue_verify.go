@@ -139,7 +139,8 @@ func (v Verification) Text(lang i18n.Lang) string {
 		p.Table("  ", 3, rows...)
 	}
 	for _, name := range v.Reworded {
-		p.Line("%s: %s", name, p.Say("cùng quy tắc, nhưng khác tên gọi, phí, căn cứ hoặc mã trạng thái", "the same rules, but other titles, fees, legal sources or national statuses"))
+		p.Line("%s: %s", name, p.Say("cùng quy tắc, nhưng khác tên gọi, phí, căn cứ hoặc mã trạng thái",
+			"the same rules, but other titles, fees, legal sources or national statuses"))
 	}
 	if len(v.Divergences) == 0 && len(v.Reworded) == 0 {
 		p.Line("%s", p.Say("Giống nhau: ", "The same: ")+p.Count(v.Procedures, "thủ tục", "procedure", "procedures"))

@@ -147,7 +147,10 @@ func (v *City) count(c *engine.Case, entries int, lang i18n.Lang) {
 		return s.District == c.District && s.Procedure == c.Procedure && s.State == c.State
 	})
 	if i < 0 {
-		i, v.States = len(v.States), append(v.States, StateCount{District: c.District, Procedure: c.Procedure, ProcedureTitle: c.Title.In(lang), State: c.State, Title: c.StateTitle.In(lang), Outcome: orNull(c.Outcome)})
+		i, v.States = len(v.States), append(v.States, StateCount{
+			District: c.District, Procedure: c.Procedure, ProcedureTitle: c.Title.In(lang),
+			State: c.State, Title: c.StateTitle.In(lang), Outcome: orNull(c.Outcome),
+		})
 	}
 	v.States[i].Cases++
 	if c.Overdue {
@@ -218,7 +221,8 @@ func (r *route) overdueCase(cal *calendar.Calendar, now time.Time, lang i18n.Lan
 		}
 	}
 	return OverdueCase{
-		Case: newCase(&r.c, lang), Limit: first.Timer, LimitTitle: title.In(lang), PassedAt: first.Due, LateMinutes: wholeMinutes(cal.Between(first.Due, now)),
+		Case: newCase(&r.c, lang), Limit: first.Timer, LimitTitle: title.In(lang),
+		PassedAt: first.Due, LateMinutes: wholeMinutes(cal.Between(first.Due, now)),
 	}
 }
 
@@ -239,7 +243,8 @@ func (v City) Text(lang i18n.Lang) string {
 	p.Line("\n%s", p.Say("Luân chuyển nhiều nhất:", "Most travelled:"))
 	for i, t := range v.Travelled {
 		p.Line("\n%d. %s (%s), %s", i+1, t.Title, t.DistrictTitle, t.Number)
-		p.Line(p.Say("   %s đổi đơn vị xử lý, %s trả lại, %s", "   changed hands %s, returned %s, %s"), p.Count(t.Handovers, "lần", "time", "times"),
+		p.Line(p.Say("   %s đổi đơn vị xử lý, %s trả lại, %s", "   changed hands %s, returned %s, %s"),
+			p.Count(t.Handovers, "lần", "time", "times"),
 			p.Count(t.Returns, "lần", "time", "times"), p.Count(len(t.Journal), "mục nhật ký", "entry", "entries"))
 		p.writeJournal(t.Journal, t.Offset)
 	}
@@ -248,7 +253,8 @@ func (v City) Text(lang i18n.Lang) string {
 
 func (v *City) writeDistricts(p *Printer) {
 	p.Line("\n%s", p.Say("Hồ sơ theo địa phương:", "Cases by district:"))
-	rows := [][]string{{"", p.Say("tất cả", "all"), p.Say("đang làm", "working"), p.Say("đang chờ", "waiting"), p.Say("tạm đình chỉ", "suspended"),
+	rows := [][]string{{"", p.Say("tất cả", "all"), p.Say("đang làm", "working"),
+		p.Say("đang chờ", "waiting"), p.Say("tạm đình chỉ", "suspended"),
 		p.Say("quá hạn", "overdue"), p.Say("xong", "done"), p.Say("từ chối", "refused"), p.Say("rút", "withdrawn"), p.Say("khác", "other")}}
 	sum := DistrictCount{Title: p.Say("cộng", "total")}
 	for _, d := range v.Districts {
@@ -315,12 +321,15 @@ func (v *City) writeOverdue(p *Printer) {
 		p.Line("\n%s", p.Say("Không có hồ sơ quá hạn.", "No case is overdue."))
 		return
 	}
-	p.Line(p.Say("\nQuá hạn: %s, trễ nhất trước (trễ tính bằng giờ làm việc):", "\nOverdue: %s, the latest first (late in working hours):"), p.Cases(len(v.Overdue)))
-	rows := [][]string{{p.Say("trễ", "late"), p.Say("hạn", "due"), p.Say("thời hạn nào", "which limit"), p.Say("người xử lý", "officer"), p.Say("đơn vị", "unit"),
+	p.Line(p.Say("\nQuá hạn: %s, trễ nhất trước (trễ tính bằng giờ làm việc):", "\nOverdue: %s, the latest first (late in working hours):"),
+		p.Cases(len(v.Overdue)))
+	rows := [][]string{{p.Say("trễ", "late"), p.Say("hạn", "due"), p.Say("thời hạn nào", "which limit"),
+		p.Say("người xử lý", "officer"), p.Say("đơn vị", "unit"),
 		p.Say("địa phương", "district"), p.Say("thủ tục", "procedure"), p.Say("việc", "duty")}}
 	for _, l := range firstN(v.Overdue, maxOverdue) {
 		officer := cmp.Or(l.Holder.officerLabel(), p.Say("chưa phân công", "not claimed"))
-		rows = append(rows, []string{FormatHours(time.Duration(l.LateMinutes) * time.Minute), formatDue(l.PassedAt, l.Offset), truncate(l.LimitTitle, 22), officer, truncate(l.Holder.UnitTitle, 32),
+		rows = append(rows, []string{FormatHours(time.Duration(l.LateMinutes) * time.Minute), formatDue(l.PassedAt, l.Offset),
+			truncate(l.LimitTitle, 22), officer, truncate(l.Holder.UnitTitle, 32),
 			l.DistrictTitle, truncate(l.Title, 32), truncate(deref(l.Duty), 32)})
 	}
 	p.Table("  ", len(rows[0]), rows...)

@@ -230,13 +230,15 @@ func (r *Conformance) writeSkipped(p *Printer) {
 }
 
 func (r *Conformance) writeStates(p *Printer) {
-	p.Line("\n%s", p.Say("Thời gian ở từng trạng thái, đến sự kiện cuối của mỗi hồ sơ:", "Time in each state, up to the last event of each case:"))
+	p.Line("\n%s", p.Say("Thời gian ở từng trạng thái, đến sự kiện cuối của mỗi hồ sơ:",
+		"Time in each state, up to the last event of each case:"))
 	width := 0
 	for _, s := range r.States {
 		width = max(width, len(s.State))
 	}
 	p.Line("  %-*s %9s %9s %12s %12s %9s %11s", width, p.Say("trạng thái", "state"),
-		p.Say("hồ sơ", "cases"), p.Say("lượt", "visits"), p.Say("giờ làm việc", "open hours"), p.Say("giờ trôi qua", "hours"), p.Say("quá hạn", "overdue"), p.Say("dừng ở đây", "end here"))
+		p.Say("hồ sơ", "cases"), p.Say("lượt", "visits"), p.Say("giờ làm việc", "open hours"),
+		p.Say("giờ trôi qua", "hours"), p.Say("quá hạn", "overdue"), p.Say("dừng ở đây", "end here"))
 	for _, s := range r.States {
 		if s.Visits == 0 {
 			continue

@@ -155,8 +155,10 @@ func roleTitles(d *engine.District, lang i18n.Lang) map[string]string {
 
 func newDistrict(d *engine.District, lang i18n.Lang) District {
 	v := District{
-		District: d.Name, Title: d.Names.District.In(lang), Continues: d.Continues, ContinuedBy: d.ContinuedBy, Position: d.Position, Calendar: d.Calendar.Version(),
-		Units: []Unit{}, Leave: []Leave{}, Names: map[string]string{}, Roles: roleTitles(d, lang), Planned: nonNil(d.Planned), Procedures: []DistrictProcedure{},
+		District: d.Name, Title: d.Names.District.In(lang), Continues: d.Continues,
+		ContinuedBy: d.ContinuedBy, Position: d.Position, Calendar: d.Calendar.Version(),
+		Units: []Unit{}, Leave: []Leave{}, Names: map[string]string{}, Roles: roleTitles(d, lang),
+		Planned: nonNil(d.Planned), Procedures: []DistrictProcedure{},
 	}
 	for id, p := range d.Names.Officers {
 		if p.Name != "" {
@@ -177,7 +179,10 @@ func newDistrict(d *engine.District, lang i18n.Lang) District {
 		v.Leave = append(v.Leave, Leave{Officer: l.Officer, From: l.From, To: l.To, Hours: l.Hours, Substitute: l.Substitute})
 	}
 	for _, r := range d.Runs {
-		x := DistrictProcedure{Procedure: r.Procedure, Version: r.Version, Identity: r.Identity, Title: r.Title.In(lang), Roles: map[string][]string{}, Within: map[string][]string{}, WithinTitles: map[string]string{}, Unverified: nonNil(r.Unverified)}
+		x := DistrictProcedure{
+			Procedure: r.Procedure, Version: r.Version, Identity: r.Identity, Title: r.Title.In(lang), Roles: map[string][]string{},
+			Within: map[string][]string{}, WithinTitles: map[string]string{}, Unverified: nonNil(r.Unverified),
+		}
 		for _, t := range r.Within {
 			x.Within[t.Name], x.WithinTitles[t.Name] = formatLimits(t.Tightening), t.Title.In(lang)
 			x.tightened = append(x.tightened, describeTightened(t, lang))
@@ -221,7 +226,8 @@ func (l Districts) Text(lang i18n.Lang) string {
 }
 
 func (d *District) write(p *Printer) {
-	p.Line("%s — %s %s, %s %d", d.Title+textIf(d.Title != d.District, " ("+d.District+")"), p.Say("lịch", "calendar"), d.Calendar, p.Say("sổ đăng ký đến mục", "register at record"), d.Position)
+	p.Line("%s — %s %s, %s %d", d.Title+textIf(d.Title != d.District, " ("+d.District+")"), p.Say("lịch", "calendar"),
+		d.Calendar, p.Say("sổ đăng ký đến mục", "register at record"), d.Position)
 	if len(d.Continues) > 0 {
 		p.Line("%s %s", p.Say("Tiếp nối:", "Continues:"), joinTitles(d.Elsewhere, d.Continues))
 	}
@@ -243,7 +249,8 @@ func (d *District) write(p *Printer) {
 		p.Line("%s", p.Say("Nghỉ phép:", "Leave:"))
 	}
 	for _, l := range d.Leave {
-		p.Line(p.Say("  %s  %s đến %s%s%s", "  %s  %s to %s%s%s"), titleOf(d.Names, l.Officer), formatDate(l.From), formatDate(l.To), formatSpans(l.Hours),
+		p.Line(p.Say("  %s  %s đến %s%s%s", "  %s  %s to %s%s%s"), titleOf(d.Names, l.Officer),
+			formatDate(l.From), formatDate(l.To), formatSpans(l.Hours),
 			textIf(l.Substitute != "", ", "+titleOf(d.Names, l.Substitute)+p.Say(" thay", " stands in")))
 	}
 	for _, on := range d.Planned {

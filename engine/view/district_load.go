@@ -75,7 +75,10 @@ func (l *LoadResult) Add(ctx context.Context, eng *engine.Engine, lang i18n.Lang
 		}
 	}
 	holder := func(h *casefile.Holder) Holder {
-		return Holder{Unit: h.Unit, UnitTitle: unitTitle(&now, h.Unit, lang), Role: h.Role, Officer: orNull(h.Officer), OfficerName: names.Officers[h.Officer].Name}
+		return Holder{
+			Unit: h.Unit, UnitTitle: unitTitle(&now, h.Unit, lang), Role: h.Role,
+			Officer: orNull(h.Officer), OfficerName: names.Officers[h.Officer].Name,
+		}
 	}
 	for i := range d.Reassigned {
 		r := &d.Reassigned[i]
@@ -90,7 +93,8 @@ func (l LoadResult) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
 	for _, d := range l.Districts {
 		if d.On != nil {
-			p.Line(p.Say("%s: tệp chờ đến ngày %s; khi đó mới ghi vào sổ đăng ký", "%s: the file waits for %s, and is recorded then"), d.Title, formatDate(*d.On))
+			p.Line(p.Say("%s: tệp chờ đến ngày %s; khi đó mới ghi vào sổ đăng ký", "%s: the file waits for %s, and is recorded then"),
+				d.Title, formatDate(*d.On))
 			continue
 		}
 		p.Line(p.Say("%s: %s, sổ đăng ký đến mục %d, lịch %s", "%s: %s, register at record %d, calendar %s"),
@@ -103,7 +107,8 @@ func (l LoadResult) Text(lang i18n.Lang) string {
 		}
 		for _, on := range d.Planned {
 			p.Line(p.Say("  tệp chờ đến ngày %s sẽ thay toàn bộ nội dung này; nếu tệp ấy còn thiếu thay đổi vừa nạp, hãy sửa và nạp lại với --on",
-				"  the file that waits for %s will stand in place of all this; if it lacks what changed now, load it again with --on"), formatDate(on))
+				"  the file that waits for %s will stand in place of all this; if it lacks what changed now, load it again with --on"),
+				formatDate(on))
 		}
 	}
 	return p.String()

@@ -55,7 +55,10 @@ func ShowCaseDues(ctx context.Context, eng *engine.Engine, lang i18n.Lang, distr
 	}
 	for i := range dues {
 		d := &dues[i]
-		x := CaseDue{Clock: newClock(&d.Clock, lang), Basis: nonNil(d.Basis), Proof: d.Proof, Explanation: orNull(d.Explanation.In(lang)), Until: orNull(d.Until), Changes: []DueChange{}}
+		x := CaseDue{
+			Clock: newClock(&d.Clock, lang), Basis: nonNil(d.Basis), Proof: d.Proof,
+			Explanation: orNull(d.Explanation.In(lang)), Until: orNull(d.Until), Changes: []DueChange{},
+		}
 		if x.Due != nil {
 			x.Expires = timeOrNull(x.Due.Add(calendar.Tick))
 		}
@@ -63,7 +66,9 @@ func ShowCaseDues(ctx context.Context, eng *engine.Engine, lang i18n.Lang, distr
 			x.District = new(newDue(*d.TargetProof))
 		}
 		for _, k := range d.Changes {
-			x.Changes = append(x.Changes, DueChange{Entry: k.Seq, At: k.At, Kind: k.Kind, Added: orNull(k.Added.In(lang)), From: timeOrNull(k.Old), To: timeOrNull(k.Due)})
+			x.Changes = append(x.Changes, DueChange{
+				Entry: k.Seq, At: k.At, Kind: k.Kind, Added: orNull(k.Added.In(lang)), From: timeOrNull(k.Old), To: timeOrNull(k.Due),
+			})
 		}
 		v.Dues = append(v.Dues, x)
 	}

@@ -36,7 +36,9 @@ func ParseDueQuestion(line []byte) (q DueQuestion, err error) {
 	if t, _ := dec.Token(); t != json.Delim('{') || !json.Valid(line) {
 		return q, invalid("dòng không phải một đối tượng JSON", "the line is not one JSON object")
 	}
-	unread := map[string]any{"rule": &q.Rule, "n": &q.N, "start": &q.Start, "pauses": &q.Pauses, "cutoff": &q.Cutoff, "on_supplement": &q.OnSupplement}
+	unread := map[string]any{
+		"rule": &q.Rule, "n": &q.N, "start": &q.Start, "pauses": &q.Pauses, "cutoff": &q.Cutoff, "on_supplement": &q.OnSupplement,
+	}
 	for dec.More() {
 		t, _ := dec.Token() // a key, because the line is valid JSON
 		name := t.(string)
@@ -80,7 +82,8 @@ func (q *DueQuestion) Answer(cal *calendar.Calendar) (due Due, err error) {
 		return due, err
 	}
 	if mode := q.OnSupplement; mode != nil && *mode != "resume" && *mode != "restart" {
-		return due, invalid("on_supplement "+strconv.Quote(*mode)+" không có; dùng resume hoặc restart", "no on_supplement "+strconv.Quote(*mode)+"; use resume or restart")
+		return due, invalid("on_supplement "+strconv.Quote(*mode)+" không có; dùng resume hoặc restart",
+			"no on_supplement "+strconv.Quote(*mode)+"; use resume or restart")
 	}
 	question.Restart = deref(q.OnSupplement) == "restart"
 	proof, err := cal.Proof(question)
@@ -103,7 +106,8 @@ func (q *DueQuestion) limit() (calendar.Limit, error) {
 	}
 	var ok bool
 	if l.CutOff, ok = calendar.ParseCutOff(*q.Cutoff); !ok {
-		return l, invalid("giờ chốt "+strconv.Quote(*q.Cutoff)+" không đọc được; viết như 15:00", "cut-off "+strconv.Quote(*q.Cutoff)+" is not understood; write as in 15:00")
+		return l, invalid("giờ chốt "+strconv.Quote(*q.Cutoff)+" không đọc được; viết như 15:00",
+			"cut-off "+strconv.Quote(*q.Cutoff)+" is not understood; write as in 15:00")
 	}
 	return l, l.Check()
 }

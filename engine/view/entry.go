@@ -100,7 +100,9 @@ func newEntry(e *casefile.Entry, n Names, lang i18n.Lang) Entry {
 	}
 	if !e.Holder.IsZero() {
 		v.Holder = &Holder{
-			Unit: e.Holder.Unit, UnitTitle: n.holderTitle(e).In(lang), Role: e.Holder.Role, RoleTitle: n.Labels.Roles[e.Holder.Role].In(lang), Officer: orNull(e.Holder.Officer), OfficerName: n.People.Officers[e.Holder.Officer].Name,
+			Unit: e.Holder.Unit, UnitTitle: n.holderTitle(e).In(lang), Role: e.Holder.Role,
+			RoleTitle: n.Labels.Roles[e.Holder.Role].In(lang), Officer: orNull(e.Holder.Officer),
+			OfficerName: n.People.Officers[e.Holder.Officer].Name,
 		}
 	}
 	for i := range e.Data {
@@ -117,11 +119,15 @@ func newEntry(e *casefile.Entry, n Names, lang i18n.Lang) Entry {
 		v.Handover = &Handover{From: h.From, To: h.To, Return: h.ReturnNumber, Answers: h.Reverses}
 	}
 	if m := e.Deadline; m != (casefile.DeadlineEvent{}) {
-		v.Deadline = &DeadlineEvent{Clock: m.Timer, Run: m.Run, Due: timeOrNull(m.Due), Class: string(m.Class), Reason: string(m.Reason), Lifts: m.Lifts}
+		v.Deadline = &DeadlineEvent{
+			Clock: m.Timer, Run: m.Run, Due: timeOrNull(m.Due), Class: string(m.Class), Reason: string(m.Reason), Lifts: m.Lifts,
+		}
 	}
 	for i := range e.ChildRequests {
 		o := &e.ChildRequests[i]
-		v.Children = append(v.Children, Child{ID: o.ID, Name: o.Name, Procedure: o.Procedure, Title: n.Labels.Children[o.Procedure].Title.In(lang), District: o.District})
+		v.Children = append(v.Children, Child{
+			ID: o.ID, Name: o.Name, Procedure: o.Procedure, Title: n.Labels.Children[o.Procedure].Title.In(lang), District: o.District,
+		})
 	}
 	if c := e.Child; c.ID != "" {
 		v.Child = &ChildUpdate{ID: c.ID, State: c.State, Outcome: string(c.Outcome), EndedAt: timeOrNull(c.EndedAt), Event: c.Event}

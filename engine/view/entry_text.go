@@ -149,7 +149,8 @@ func (p *entryDescriber) action(e *casefile.Entry) string {
 	case casefile.Supplied:
 		return p.Say("đủ giấy tờ được yêu cầu; việc tiếp theo: ", "the papers asked for are there; next: ") + event
 	case casefile.ChildEnded:
-		return p.Say("hồ sơ thành phần kết thúc: ", "child ended: ") + childLabel + ", " + cmp.Or(child.labels.States[e.Child.State].In(p.Lang), p.keyword(string(e.Child.Outcome)))
+		return p.Say("hồ sơ thành phần kết thúc: ", "child ended: ") + childLabel + ", " +
+			cmp.Or(child.labels.States[e.Child.State].In(p.Lang), p.keyword(string(e.Child.Outcome)))
 	case casefile.Notified:
 		if e.Event == casefile.EventParentEnded {
 			return p.Say("hồ sơ mẹ đã kết thúc", "the parent has ended")
@@ -198,7 +199,8 @@ func (p *entryDescriber) actor(e *casefile.Entry) string {
 
 // heldBy names the holder after an entry.
 func (p *entryDescriber) heldBy(e *casefile.Entry) string {
-	return p.Say("; đơn vị xử lý: ", "; held by ") + textIf(e.Holder.Officer != "", p.People.Officer(e.Holder.Officer)+", ") + p.holderTitle(e).In(p.Lang)
+	return p.Say("; đơn vị xử lý: ", "; held by ") +
+		textIf(e.Holder.Officer != "", p.People.Officer(e.Holder.Officer)+", ") + p.holderTitle(e).In(p.Lang)
 }
 
 // deadline describes a limit that expired or is about to.

@@ -42,7 +42,8 @@ func ShowFeedEvents(ctx context.Context, eng *engine.Engine, lang i18n.Lang, dis
 			names[c.Identity] = n
 		}
 		events = append(events, FeedEvent{
-			Position: l.Position, District: district, Case: c.ID, Number: c.Number, Procedure: c.Procedure, Title: c.Title.In(lang), Entry: newEntry(&l.Entry, n.forCase(&c), lang),
+			Position: l.Position, District: district, Case: c.ID, Number: c.Number, Procedure: c.Procedure,
+			Title: c.Title.In(lang), Entry: newEntry(&l.Entry, n.forCase(&c), lang),
 		})
 		if len(events) == limit {
 			break

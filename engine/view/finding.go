@@ -44,7 +44,8 @@ type Finding struct {
 func newFinding(f *engine.Finding, lang i18n.Lang, journal []Entry) Finding {
 	return Finding{
 		ID: f.ID, Indicator: f.Indicator, Framework: f.Framework, Title: f.Title.In(lang), Severity: f.Severity, Message: f.Message.In(lang),
-		At: f.At, Since: f.Since, From: f.From, To: f.To, WorkingSeconds: f.Lost.Seconds(), Count: f.Count, Designed: f.Designed, Clock: orNull(f.Timer),
+		At: f.At, Since: f.Since, From: f.From, To: f.To, WorkingSeconds: f.Lost.Seconds(),
+		Count: f.Count, Designed: f.Designed, Clock: orNull(f.Timer),
 		Entries: f.Cites, Parties: f.Parties, Parameters: parameterMap(f.Parameters),
 		Asked:   textsIn(f.Respondents, lang),
 		Answers: mapSlice(f.Answers, func(e casefile.Entry) Entry { return journal[e.Seq-1] }),

@@ -45,7 +45,9 @@ func (l *Lint) Add(file string, m *procedure.Machine, d *procedure.Definition, f
 	for _, f := range l.Files {
 		if f.File != file && d.Name != "" && f.Procedure == d.Name && f.Version == d.Version {
 			duplicate := engine.DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{f.File, file}}
-			faults = append(faults, source.Fault{File: file, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C40", Path: "version"}, Message: duplicate.Text()})
+			faults = append(faults, source.Fault{
+				File: file, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C40", Path: "version"}, Message: duplicate.Text(),
+			})
 			m = nil
 			break
 		}
@@ -78,6 +80,7 @@ func (l Lint) Text(lang i18n.Lang) string {
 			p.Line("%s", x.In(lang))
 		}
 	}
-	p.Line("%s, %s, %s", p.Count(len(l.Files), "tệp", "file", "files"), p.Count(l.Errors, "lỗi", "error", "errors"), p.Count(l.Warnings, "cảnh báo", "warning", "warnings"))
+	p.Line("%s, %s, %s", p.Count(len(l.Files), "tệp", "file", "files"), p.Count(l.Errors, "lỗi", "error", "errors"),
+		p.Count(l.Warnings, "cảnh báo", "warning", "warnings"))
 	return p.String()
 }

@@ -97,7 +97,8 @@ func (l Cases) Text(lang i18n.Lang) string {
 
 func (p *Printer) caseRows(list []ListedCase) [][]string {
 	rows := [][]string{{
-		p.Say("HỒ SƠ", "CASE"), p.Say("ĐỊA PHƯƠNG", "DISTRICT"), p.Say("THỦ TỤC", "PROCEDURE"), p.Say("TRẠNG THÁI", "STATE"), p.Say("NGƯỜI XỬ LÝ", "HOLDER"), p.Say("HẠN", "DUE"),
+		p.Say("HỒ SƠ", "CASE"), p.Say("ĐỊA PHƯƠNG", "DISTRICT"), p.Say("THỦ TỤC", "PROCEDURE"),
+		p.Say("TRẠNG THÁI", "STATE"), p.Say("NGƯỜI XỬ LÝ", "HOLDER"), p.Say("HẠN", "DUE"),
 	}}
 	named := slices.ContainsFunc(list, func(c ListedCase) bool { return c.Applicant != "" })
 	if named {
@@ -118,7 +119,9 @@ func (p *Printer) caseRows(list []ListedCase) [][]string {
 }
 
 func (p *Printer) taskRows(list []ListedCase) [][]string {
-	rows := [][]string{{p.Say("HẠN", "DUE"), p.Say("HỒ SƠ", "CASE"), p.Say("THỦ TỤC", "PROCEDURE"), p.Say("VIỆC", "DUTY"), p.Say("VÌ SAO", "WHY")}}
+	rows := [][]string{{
+		p.Say("HẠN", "DUE"), p.Say("HỒ SƠ", "CASE"), p.Say("THỦ TỤC", "PROCEDURE"), p.Say("VIỆC", "DUTY"), p.Say("VÌ SAO", "WHY"),
+	}}
 	for i := range list {
 		c := &list[i]
 		duty := cmp.Or(deref(c.Duty), c.StateTitle)

@@ -45,7 +45,8 @@ func (m Morning) Text(lang i18n.Lang) string {
 		p.changes()
 	}
 	x := m.Index
-	p.printf("\nChỉ số tiến độ (766): khoảng %s trên 20 điểm, ước tính từ %d hồ sơ", "\nProgress index (766): about %s of 20 points, estimated from %d dossiers", FormatPoints(x.Tenths(), lang), x.Total)
+	p.printf("\nChỉ số tiến độ (766): khoảng %s trên 20 điểm, ước tính từ %d hồ sơ",
+		"\nProgress index (766): about %s of 20 points, estimated from %d dossiers", FormatPoints(x.Tenths(), lang), x.Total)
 	for _, cost := range []struct {
 		codes  []string
 		vi, en string
@@ -110,19 +111,24 @@ func (p *morningPrinter) reminders() {
 	m := p.m
 	p.WriteByte('\n')
 	if n := len(m.Overdue); n > 0 {
-		p.printf("Phiếu xin lỗi: %d hồ sơ trễ phải có; danh sách không ghi phiếu nào đã gửi, cần kiểm tra.\n", "Letters of apology owed: %d. Lists do not show which were sent, please check.\n", n)
+		p.printf("Phiếu xin lỗi: %d hồ sơ trễ phải có; danh sách không ghi phiếu nào đã gửi, cần kiểm tra.\n",
+			"Letters of apology owed: %d. Lists do not show which were sent, please check.\n", n)
 	}
 	if n := len(m.DueToday) + len(m.DueTomorrow); n > 0 {
-		p.printf("Nếu không kịp %d hồ sơ sắp đến hạn: gửi phiếu trong hôm nay.\n", "Due next: %d. If one cannot be finished, send its letter today.\n", n)
+		p.printf("Nếu không kịp %d hồ sơ sắp đến hạn: gửi phiếu trong hôm nay.\n",
+			"Due next: %d. If one cannot be finished, send its letter today.\n", n)
 	}
 	if len(m.SecondSupplement) > 0 {
-		p.printf("Đang chờ bổ sung lần thứ hai: %s\n", "Waiting for papers a second time: %s\n", joinCodes(m.SecondSupplement, maxReminderCodes, p.Lang))
+		p.printf("Đang chờ bổ sung lần thứ hai: %s\n", "Waiting for papers a second time: %s\n",
+			joinCodes(m.SecondSupplement, maxReminderCodes, p.Lang))
 	}
 	if len(m.NextIsSecond) > 0 {
-		p.printf("Đã bổ sung một lần, yêu cầu nữa là lần thứ hai: %s\n", "Sent for papers once, another request is the second: %s\n", joinCodes(m.NextIsSecond, maxReminderCodes, p.Lang))
+		p.printf("Đã bổ sung một lần, yêu cầu nữa là lần thứ hai: %s\n", "Sent for papers once, another request is the second: %s\n",
+			joinCodes(m.NextIsSecond, maxReminderCodes, p.Lang))
 	}
 	if len(m.Waiting) > 0 {
-		p.printf("Chờ người nộp, không tính là trễ: %s\n", "Waiting for the applicant, not counted as late: %s\n", joinCodes(m.Waiting, maxReminderCodes, p.Lang))
+		p.printf("Chờ người nộp, không tính là trễ: %s\n", "Waiting for the applicant, not counted as late: %s\n",
+			joinCodes(m.Waiting, maxReminderCodes, p.Lang))
 	}
 }
 
@@ -142,7 +148,8 @@ func joinCodes(codes []string, limit int, lang i18n.Lang) string {
 func (p *morningPrinter) changes() {
 	m, c := p.m, p.m.Changes()
 	last := m.Days[len(m.Days)-2]
-	p.printf("\nSo với danh sách %s %s: %d mới, %d đã kết thúc, %d không còn trong danh sách\n", "\nAgainst the list of %s %s: %d new, %d ended, %d no longer on the list\n",
+	p.printf("\nSo với danh sách %s %s: %d mới, %d đã kết thúc, %d không còn trong danh sách\n",
+		"\nAgainst the list of %s %s: %d new, %d ended, %d no longer on the list\n",
 		i18n.Weekday(last.Weekday()).In(p.Lang), ShortDate(last).In(p.Lang), c.New, c.Ended, c.Gone)
 	for _, s := range firstN(c.Signs, maxChangeRows) {
 		p.row(p.Say("cần kiểm tra", "to check"), s.Code, Evidence(s).In(p.Lang))
@@ -158,7 +165,8 @@ func (p *morningPrinter) changes() {
 	}
 	p.more(len(moved) - maxChangeRows)
 	for _, x := range firstN(c.Stalled, maxChangeRows) {
-		p.row(fmt.Sprintf(p.Say("%d ngày chưa đổi", "still %d days"), x.Days), x.Code, listedHolder(watch.Holder{Unit: x.Unit, Officer: x.Officer}))
+		p.row(fmt.Sprintf(p.Say("%d ngày chưa đổi", "still %d days"), x.Days), x.Code,
+			listedHolder(watch.Holder{Unit: x.Unit, Officer: x.Officer}))
 	}
 	p.more(len(c.Stalled) - maxChangeRows)
 }

@@ -66,7 +66,10 @@ type NetworkPair struct {
 const minCyclePasses = 2
 
 func newNetwork(t *finding.Traffic, minCases int) *Network {
-	return &Network{Units: newNetworkLevel(&t.Units, minCases), Divisions: newNetworkLevel(&t.Divisions, minCases), Officers: newNetworkLevel(&t.Officers, minCases).unranked()}
+	return &Network{
+		Units: newNetworkLevel(&t.Units, minCases), Divisions: newNetworkLevel(&t.Divisions, minCases),
+		Officers: newNetworkLevel(&t.Officers, minCases).unranked(),
+	}
 }
 
 // unranked sorts officers by id and clears their ranks: people are never ranked.
@@ -91,7 +94,8 @@ func newNetworkLevel(g *finding.LevelTraffic, minCases int) NetworkLevel {
 	for _, d := range g.Stats() {
 		at[d.Unit] = len(doc.Members)
 		doc.Members = append(doc.Members, NetworkMember{
-			ID: g.Name(d.Unit), Role: g.Role(d.Unit), Cases: d.Cases, Bounced: d.PingPongCases, Returned: d.Returned, GotBack: d.GotBack, Handed: d.Handovers, Idle: d.Idle,
+			ID: g.Name(d.Unit), Role: g.Role(d.Unit), Cases: d.Cases, Bounced: d.PingPongCases,
+			Returned: d.Returned, GotBack: d.GotBack, Handed: d.Handovers, Idle: d.Idle,
 			BouncedPercent: percent(d.PingPongCases, d.Cases, d.Cases), IdlePercent: percent(d.Idle, d.Handovers, d.Cases),
 		})
 	}
@@ -109,7 +113,8 @@ func newNetworkLevel(g *finding.LevelTraffic, minCases int) NetworkLevel {
 		doc.Cycles = append(doc.Cycles, mapSlice(group, g.Name))
 	}
 	slices.SortStableFunc(doc.Members, func(a, b NetworkMember) int {
-		return cmp.Or(cmp.Compare(min(b.Cases/minCases, 1), min(a.Cases/minCases, 1)), cmp.Compare(b.Bounced*a.Cases, a.Bounced*b.Cases), cmp.Compare(b.Cases, a.Cases))
+		return cmp.Or(cmp.Compare(min(b.Cases/minCases, 1), min(a.Cases/minCases, 1)),
+			cmp.Compare(b.Bounced*a.Cases, a.Bounced*b.Cases), cmp.Compare(b.Cases, a.Cases))
 	})
 	return doc
 }
@@ -143,10 +148,12 @@ func (d DistrictReport) unitTitle(unit string) string {
 func (p *reportPrinter) network(d *DistrictReport) {
 	p.heading("LUÂN CHUYỂN GIỮA CÁC ĐƠN VỊ", "HOW WORK GOES BETWEEN UNITS")
 	units := &d.Network.Units
-	rows := Table{{"", p.Say("hồ sơ", "cases"), p.Say("chuyển qua chuyển lại", "thrown to and fro"), p.Say("họ trả", "returned"), p.Say("bị trả", "got back"),
+	rows := Table{{"", p.Say("hồ sơ", "cases"), p.Say("chuyển qua chuyển lại", "thrown to and fro"),
+		p.Say("họ trả", "returned"), p.Say("bị trả", "got back"),
 		p.Say("chuyển tiếp ngay, chưa ghi nội dung xử lý", "handed on without work"), p.Say("nơi đến kế tiếp, bit", "next unit, bits")}}
 	for _, m := range units.Members {
-		rows.Row(truncate(d.unitTitle(m.ID), 40), FormatCount(m.Cases), FormatCount(m.Bounced)+p.percent(m.BouncedPercent), FormatCount(m.Returned), FormatCount(m.GotBack),
+		rows.Row(truncate(d.unitTitle(m.ID), 40), FormatCount(m.Cases), FormatCount(m.Bounced)+p.percent(m.BouncedPercent),
+			FormatCount(m.Returned), FormatCount(m.GotBack),
 			fmt.Sprintf("%d/%d", m.Idle, m.Handed)+p.percent(m.IdlePercent), p.bits(m.Entropy))
 	}
 	p.Table("  ", 1, rows...)
@@ -154,12 +161,14 @@ func (p *reportPrinter) network(d *DistrictReport) {
 	rows = Table{{"", "", p.Say("đi", "there"), p.Say("về", "back"), p.Say("chuyển tiếp, chưa xử lý", "only passed on or back")}}
 	shown := firstN(units.Pairs, p.Top)
 	for _, x := range shown {
-		rows.Row(truncate(d.unitTitle(x.A), 40), truncate(d.unitTitle(x.B), 40), FormatCount(x.There), FormatCount(x.Back), FormatCount(x.Passed))
+		rows.Row(truncate(d.unitTitle(x.A), 40), truncate(d.unitTitle(x.B), 40),
+			FormatCount(x.There), FormatCount(x.Back), FormatCount(x.Passed))
 	}
 	p.Table("  ", 2, rows...)
 	p.more(len(units.Pairs) - len(shown))
 	for _, group := range units.Cycles {
-		p.Line("  %s: %s", p.Say("Hồ sơ có thể luân chuyển lòng vòng giữa", "Cases can go in circles between"), joinMapped(group, ", ", d.unitTitle))
+		p.Line("  %s: %s", p.Say("Hồ sơ có thể luân chuyển lòng vòng giữa", "Cases can go in circles between"),
+			joinMapped(group, ", ", d.unitTitle))
 	}
 }
 

@@ -211,7 +211,9 @@ func newState(m *procedure.Machine, s *procedure.State) State {
 	v.Allowance, v.Within = orNull(s.Within.Text()), newLimits(s.Within)
 	v.WarnAt, v.ForwardTo = mapSlice(s.WarnAt, formatWarning), s.ForwardTo
 	for _, c := range s.Opens {
-		v.Opens = append(v.Opens, ChildDefinition{c.Name, c.Procedure, c.At, guardSource(c.When), pairMap(c.With), pairMap(c.Returns), guardText(c.When)})
+		v.Opens = append(v.Opens, ChildDefinition{
+			c.Name, c.Procedure, c.At, guardSource(c.When), pairMap(c.With), pairMap(c.Returns), guardText(c.When),
+		})
 	}
 	v.Moves = mapSlice(s.Moves, func(move *procedure.Move) Move { return newMove(m, move) })
 	return v
@@ -220,7 +222,8 @@ func newState(m *procedure.Machine, s *procedure.State) State {
 func newMove(m *procedure.Machine, move *procedure.Move) Move {
 	v := Move{
 		Event: move.Event, Title: move.Title, By: move.By, NotBy: move.NotBy, When: guardSource(move.When),
-		Needs: mapSlice(move.Needs, formatNeed), AtMost: move.AtMost, Issues: toStrings(move.Issues), when: guardText(move.When), extensions: move.Extends,
+		Needs: mapSlice(move.Needs, formatNeed), AtMost: move.AtMost, Issues: toStrings(move.Issues),
+		when: guardText(move.When), extensions: move.Extends,
 	}
 	if e := m.Event(move.Event); e != nil {
 		v.Title = e.Title

@@ -150,22 +150,27 @@ func outline(p, titled Procedure, lang i18n.Lang) section {
 		loops.value = strconv.Itoa(l.AtMost) + " (" + l.Refuse.In(lang) + ")"
 	}
 	all.properties = append(all.properties, differs, loops)
-	named := func(path string, n Named, vi, en string, facts ...property) {
+	named := func(path string, n Named, vi, en string, properties ...property) {
 		title := n.Title.In(lang)
-		added := w.Say(vi, en) + " «" + title + "»"
+		phrase := w.Say(vi, en) + " «" + title + "»"
 		if n.Title.IsZero() {
-			title, added = n.Name, w.Say(vi, en)+" "+n.Name
+			title, phrase = n.Name, w.Say(vi, en)+" "+n.Name
 		}
-		all.children = append(all.children, section{path: path + n.Name, title: title, phrase: added, properties: append(facts, property{".title", w.Say("tên", "title"), n.Title.In(lang)})})
+		all.children = append(all.children, section{
+			path: path + n.Name, title: title, phrase: phrase,
+			properties: append(properties, property{".title", w.Say("tên", "title"), n.Title.In(lang)}),
+		})
 	}
 	for _, r := range p.Roles {
 		named("roles.", r, "vai trò", "the role")
 	}
 	for _, f := range p.Documents {
-		named("documents.", f.Named, "giấy tờ", "the paper", property{".result_of", w.Say("là kết quả của", "result of"), strings.Join(slices.Sorted(slices.Values(f.ResultOf)), ", ")})
+		named("documents.", f.Named, "giấy tờ", "the paper",
+			property{".result_of", w.Say("là kết quả của", "result of"), strings.Join(slices.Sorted(slices.Values(f.ResultOf)), ", ")})
 	}
 	for _, f := range p.Data {
-		kind := procedure.Type(f.Type).Title().In(lang) + textIf(len(f.Values) > 0, " "+f.valueList(slices.Sorted(slices.Values(f.Values)), lang)) +
+		kind := procedure.Type(f.Type).Title().In(lang) +
+			textIf(len(f.Values) > 0, " "+f.valueList(slices.Sorted(slices.Values(f.Values)), lang)) +
 			textIf(f.Personal, w.Say(", cá nhân", ", personal"))
 		named("data.", f.Named, "dữ kiện", "the field", property{".type", w.Say("loại", "kind"), kind})
 	}
@@ -202,7 +207,8 @@ func (w *procedurePrinter) outlineState(s State) section {
 		x.properties[3].value = "" // a state without a title uses its duty
 	}
 	for _, c := range s.Opens {
-		x.children = append(x.children, section{path: path + ".opens." + c.Name, title: c.Name, phrase: w.Say("hồ sơ thành phần", "the child case") + " " + c.Name, properties: []property{
+		phrase := w.Say("hồ sơ thành phần", "the child case") + " " + c.Name
+		x.children = append(x.children, section{path: path + ".opens." + c.Name, title: c.Name, phrase: phrase, properties: []property{
 			{".procedure", w.Say("thủ tục", "procedure"), c.Procedure},
 			{".at", w.Say("tại", "at"), w.role(c.At)},
 			{".when", w.Say("nếu", "if"), c.when.In(w.Lang)},

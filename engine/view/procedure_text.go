@@ -57,7 +57,8 @@ func (p Procedure) Text(lang i18n.Lang) string {
 	w.writeMove(p.Open)
 	if l := p.LoopPolicy; l != nil {
 		w.Line("")
-		w.Line(w.Say("Trả qua trả lại giữa hai đơn vị: nhiều nhất %d lần. %s", "Returns between two units: at most %d. %s"), l.AtMost, l.Refuse.In(w.Lang))
+		w.Line(w.Say("Trả qua trả lại giữa hai đơn vị: nhiều nhất %d lần. %s", "Returns between two units: at most %d. %s"),
+			l.AtMost, l.Refuse.In(w.Lang))
 	}
 	w.Line("\n%s", w.Say("TRẠNG THÁI", "STATES"))
 	for _, s := range p.States {

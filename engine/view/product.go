@@ -125,8 +125,10 @@ func ShowProducts(ctx context.Context, eng *engine.Engine, lang i18n.Lang, distr
 
 func (v *Products) add(p *engine.Product, d *engine.District, lang i18n.Lang) {
 	x := Product{
-		Case: p.Case, Number: p.Number, District: p.District, Procedure: p.Procedure, Title: p.Title.In(lang), Duty: orNull(p.Duty.In(lang)), Did: p.Move.In(lang),
-		Entry: p.Entry, For: orNull(p.For), ForName: d.Names.Officers[p.For].Name, Issued: nonNil(p.Issued), Received: p.Received, Due: timeOrNull(p.Due), Done: p.Done,
+		Case: p.Case, Number: p.Number, District: p.District, Procedure: p.Procedure,
+		Title: p.Title.In(lang), Duty: orNull(p.Duty.In(lang)), Did: p.Move.In(lang),
+		Entry: p.Entry, For: orNull(p.For), ForName: d.Names.Officers[p.For].Name, Issued: nonNil(p.Issued),
+		Received: p.Received, Due: timeOrNull(p.Due), Done: p.Done,
 		Late: p.Late, LateBefore: p.LateBefore, Worked: p.Worked.Seconds(), offset: d.Calendar.Offset(),
 	}
 	if p.For == engine.Applicant {
@@ -145,21 +147,28 @@ func (v *Products) add(p *engine.Product, d *engine.District, lang i18n.Lang) {
 // Text returns the totals, then each piece of work with its dates.
 func (v Products) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	p.Line("%s, %s: %s", cmp.Or(v.OfficerName, v.Officer), p.Say("tháng "+v.Month[5:]+"/"+v.Month[:4], "month "+v.Month), p.Count(v.Count, "sản phẩm công việc", "piece of work", "pieces of work"))
+	p.Line("%s, %s: %s", cmp.Or(v.OfficerName, v.Officer), p.Say("tháng "+v.Month[5:]+"/"+v.Month[:4], "month "+v.Month),
+		p.Count(v.Count, "sản phẩm công việc", "piece of work", "pieces of work"))
 	if v.Count == 0 {
 		return p.String()
 	}
-	p.Line("%s %d, %s %d, %s %d", p.Say("Đúng hạn", "In time"), v.InTime, p.Say("trễ hạn", "late"), v.Late, p.Say("không quy định thời hạn", "no due"), v.NoDue)
+	p.Line("%s %d, %s %d, %s %d", p.Say("Đúng hạn", "In time"), v.InTime, p.Say("trễ hạn", "late"),
+		v.Late, p.Say("không quy định thời hạn", "no due"), v.NoDue)
 	if v.LateBefore > 0 {
 		p.Line(p.Say("Đã quá hạn từ trước khi nhận: %d", "Late already when it came: %d"), v.LateBefore)
 	}
-	rows := [][]string{{p.Say("THỦ TỤC", "PROCEDURE"), p.Say("CÔNG VIỆC", "WORK"), p.Say("SỐ LƯỢNG", "NUMBER"), p.Say("ĐÚNG HẠN", "IN TIME"), p.Say("TRỄ HẠN", "LATE")}}
+	rows := [][]string{{
+		p.Say("THỦ TỤC", "PROCEDURE"), p.Say("CÔNG VIỆC", "WORK"), p.Say("SỐ LƯỢNG", "NUMBER"),
+		p.Say("ĐÚNG HẠN", "IN TIME"), p.Say("TRỄ HẠN", "LATE"),
+	}}
 	for _, k := range v.Kinds {
 		rows = append(rows, []string{k.Title, k.Did, FormatCount(k.Count), FormatCount(k.InTime), FormatCount(k.Late)})
 	}
 	p.Line("")
 	p.Table("", 2, rows...)
-	rows = [][]string{{p.Say("HỒ SƠ", "CASE"), p.Say("CÔNG VIỆC", "WORK"), p.Say("NHẬN", "RECEIVED"), p.Say("HẠN", "DUE"), p.Say("XONG", "DONE"), ""}}
+	rows = [][]string{{
+		p.Say("HỒ SƠ", "CASE"), p.Say("CÔNG VIỆC", "WORK"), p.Say("NHẬN", "RECEIVED"), p.Say("HẠN", "DUE"), p.Say("XONG", "DONE"), "",
+	}}
 	for _, x := range v.Products {
 		due, progress := "-", ""
 		if x.Due != nil {

@@ -61,7 +61,10 @@ func ShowRegisterHistory(ctx context.Context, eng *engine.Engine, lang i18n.Lang
 	versions := map[string]string{} // the calendar and the framework in force, by kind
 	for i := range changes {
 		ch := &changes[i]
-		x := RegisterChange{Position: ch.Position, At: ch.At, By: ch.By, ByName: d.Names.Officers[ch.By].Name, Kind: ch.Kind, Key: ch.Key, Before: rawJSON(ch.Before), After: rawJSON(ch.Body)}
+		x := RegisterChange{
+			Position: ch.Position, At: ch.At, By: ch.By, ByName: d.Names.Officers[ch.By].Name,
+			Kind: ch.Kind, Key: ch.Key, Before: rawJSON(ch.Before), After: rawJSON(ch.Body),
+		}
 		if ch.Kind == register.CalendarKind || ch.Kind == register.FrameworkKind {
 			after, _ := json.Marshal(ch.Key) // cannot fail for a string
 			x.Before, x.After = rawJSON(versions[ch.Kind]), after
@@ -111,7 +114,9 @@ type changeDescriber struct {
 }
 
 func newChangeDescriber(ctx context.Context, eng *engine.Engine, d *engine.District, changes []register.Change, lang i18n.Lang) (r *changeDescriber, err error) {
-	r = &changeDescriber{Printer: Printer{Lang: lang}, roles: roleTitles(d, lang), procedures: map[string]string{}, limits: map[string]string{}, people: d.Names}
+	r = &changeDescriber{
+		Printer: Printer{Lang: lang}, roles: roleTitles(d, lang), procedures: map[string]string{}, limits: map[string]string{}, people: d.Names,
+	}
 	var districts, bound []string
 	for _, ch := range changes {
 		switch organisation.Kind(ch.Kind) {
@@ -247,7 +252,8 @@ func (r *changeDescriber) tightening(key string, old, now *[]organisation.Tighte
 		return describeLimits(*items, r.Lang)
 	}
 	procedure, name, _ := strings.Cut(key, "/")
-	return r.nowAndBefore(r.Say("thời hạn «", "limit «")+cmp.Or(r.limits[key], name)+r.Say("» của ", "» of ")+titleOf(r.procedures, procedure), limits(old), limits(now))
+	return r.nowAndBefore(r.Say("thời hạn «", "limit «")+cmp.Or(r.limits[key], name)+
+		r.Say("» của ", "» of ")+titleOf(r.procedures, procedure), limits(old), limits(now))
 }
 
 func (r *changeDescriber) leave(_ string, old, now *organisation.Leave) string {
@@ -258,7 +264,8 @@ func (r *changeDescriber) leave(_ string, old, now *organisation.Leave) string {
 	what := r.Say("nghỉ phép của ", "leave of ")
 	switch {
 	case old == nil:
-		return r.Say("thêm ", "") + what + r.people.Officer(now.Officer) + " " + when(now) + r.Say("", " added") + substitute(now) + r.Say("; trước đó: chưa có", "; before: none")
+		return r.Say("thêm ", "") + what + r.people.Officer(now.Officer) + " " + when(now) +
+			r.Say("", " added") + substitute(now) + r.Say("; trước đó: chưa có", "; before: none")
 	case now == nil:
 		return r.Say("bỏ ", "") + what + r.people.Officer(old.Officer) + " " + when(old) + substitute(old) + r.Say("", ": taken back")
 	}
@@ -299,7 +306,8 @@ func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
 		for _, o := range now.Officers {
 			parts = append(parts, r.people.Officer(o.ID)+" ("+r.titleList(&o.Roles, r.roles)+")")
 		}
-		return r.Say("thêm đơn vị ", "unit ") + title + r.Say("", " added") + textIf(len(parts) > 0, ": "+strings.Join(parts, ", ")) + r.Say("; trước đó: chưa có", "; before: none")
+		return r.Say("thêm đơn vị ", "unit ") + title + r.Say("", " added") +
+			textIf(len(parts) > 0, ": "+strings.Join(parts, ", ")) + r.Say("; trước đó: chưa có", "; before: none")
 	}
 	var parts []string
 	differs := func(vi, en, was, is string) {
@@ -308,7 +316,8 @@ func (r *changeDescriber) unit(id string, old, now *organisation.Unit) string {
 		}
 	}
 	differs("tên", "title", old.Title.In(r.Lang), title)
-	differs("trực thuộc", "part of", textIf(old.Parent != "", titleOf(r.units, old.Parent)), textIf(now.Parent != "", titleOf(r.units, now.Parent)))
+	differs("trực thuộc", "part of", textIf(old.Parent != "", titleOf(r.units, old.Parent)),
+		textIf(now.Parent != "", titleOf(r.units, now.Parent)))
 	differs("cấp", "level", old.Level, now.Level)
 	differs("khối", "division", old.Division, now.Division)
 	differs("trưởng", "head", r.people.Officer(old.Head), r.people.Officer(now.Head))
@@ -335,7 +344,8 @@ func (r *changeDescriber) officers(old, now []organisation.Officer) (parts []str
 		case was == nil:
 			parts = append(parts, r.Say("thêm ", "")+r.people.Officer(o.ID)+" ("+r.titleList(&o.Roles, r.roles)+")"+r.Say("", " added"))
 		case !slices.Equal(was.Roles, o.Roles):
-			parts = append(parts, r.nowAndBefore(r.Say("vai trò của ", "roles of ")+r.people.Officer(o.ID), r.titleList(&was.Roles, r.roles), r.titleList(&o.Roles, r.roles)))
+			parts = append(parts, r.nowAndBefore(r.Say("vai trò của ", "roles of ")+r.people.Officer(o.ID),
+				r.titleList(&was.Roles, r.roles), r.titleList(&o.Roles, r.roles)))
 		}
 	}
 	for _, o := range old {

@@ -246,7 +246,8 @@ func (r Report) HasFindings(least indicator.Severity) bool {
 
 // reportColumns is the CSV header. The first column gives the kind of each row.
 var reportColumns = []string{
-	"record", "district", "unit", "officer", "procedure", "case", "indicator", "severity", "title", "from", "to", "working_seconds", "entries", "part", "whole", "value",
+	"record", "district", "unit", "officer", "procedure", "case", "indicator", "severity",
+	"title", "from", "to", "working_seconds", "entries", "part", "whole", "value",
 	"number", "answer", "as_of",
 }
 
@@ -266,11 +267,13 @@ func (r Report) WriteCSV(out io.Writer) error {
 			if len(f.Parties) > 0 {
 				unit, officer = f.Parties[0].Unit, f.Parties[0].Officer
 			}
-			row("finding", d.District, unit, officer, f.Procedure, f.Case, f.Indicator, string(f.Severity), f.Message, stamp(f.From), stamp(f.To),
+			row("finding", d.District, unit, officer, f.Procedure, f.Case, f.Indicator,
+				string(f.Severity), f.Message, stamp(f.From), stamp(f.To),
 				number(f.WorkingSeconds), joinMapped(f.Entries, " ", formatSeq), "", "", "", f.CaseNumber, f.answerCell())
 		}
 		for _, f := range d.Offices {
-			row("office", d.District, f.Unit, f.Officer, "", "", f.Indicator, string(f.Severity), f.Message, stamp(f.From), stamp(f.To), "", "", fmt.Sprint(f.Count))
+			row("office", d.District, f.Unit, f.Officer, "", "", f.Indicator, string(f.Severity),
+				f.Message, stamp(f.From), stamp(f.To), "", "", fmt.Sprint(f.Count))
 		}
 		for _, x := range d.Readings {
 			for _, v := range x.Values {
@@ -278,11 +281,13 @@ func (r Report) WriteCSV(out io.Writer) error {
 				if v.Value != nil {
 					value = number(*v.Value)
 				}
-				row("reading", d.District, r.query.Unit, "", r.query.Procedure, "", x.Indicator, "", x.Title+": "+v.Title, "", stamp(d.To), "", "", fmt.Sprint(v.Part), fmt.Sprint(v.Whole), value)
+				row("reading", d.District, r.query.Unit, "", r.query.Procedure, "", x.Indicator, "", x.Title+": "+v.Title,
+					"", stamp(d.To), "", "", fmt.Sprint(v.Part), fmt.Sprint(v.Whole), value)
 			}
 		}
 		for _, x := range d.Accounts {
-			row("account", d.District, r.query.Owner, "", x.Procedure, x.Case, "", "", "", "", stamp(d.To), number(x.Worked), "", number(x.Worked), number(x.Worked+x.Watched+x.Others), "", x.CaseNumber)
+			row("account", d.District, r.query.Owner, "", x.Procedure, x.Case, "", "", "", "", stamp(d.To),
+				number(x.Worked), "", number(x.Worked), number(x.Worked+x.Watched+x.Others), "", x.CaseNumber)
 		}
 	}
 	w.Flush()

@@ -79,7 +79,9 @@ func ShowReport(ctx context.Context, eng *engine.Engine, lang i18n.Lang, q Repor
 
 // fetch has the engine analyse the log of one district.
 func (r *reportBuilder) fetch(ctx context.Context, eng *engine.Engine, d *engine.District, owner finding.Owner) (engine.Report, error) {
-	q := engine.ReportOptions{District: d.Name, Procedure: r.Procedure, Unit: r.Unit, Indicators: r.Indicators, Owner: owner, Traffic: r.Network, Designed: r.Designed}
+	q := engine.ReportOptions{
+		District: d.Name, Procedure: r.Procedure, Unit: r.Unit, Indicators: r.Indicators, Owner: owner, Traffic: r.Network, Designed: r.Designed,
+	}
 	var err error
 	if q.From, err = parseBound(r.From, d.Calendar.Offset(), 0); err != nil {
 		return engine.Report{}, err
@@ -165,8 +167,10 @@ func (r *reportBuilder) resolveOwner(d *engine.District) (o finding.Owner) {
 func (r *reportBuilder) build(d *engine.District, t *engine.Report, journals map[string][]Entry) DistrictReport {
 	lang := r.lang
 	doc := DistrictReport{
-		District: t.District, Title: d.Names.District.In(lang), From: timeOrNull(t.From), To: t.To, Calendar: t.Calendar.Version(), Offset: t.Calendar.Offset(),
-		Backlogs: []Backlog{}, Vacant: []Vacancy{}, Findings: []CaseFinding{}, Offices: []OfficeFinding{}, Cycles: []DependencyCycle{}, Units: []UnitReport{}, Procedures: []ProcedureCount{}, Readings: []Reading{},
+		District: t.District, Title: d.Names.District.In(lang), From: timeOrNull(t.From),
+		To: t.To, Calendar: t.Calendar.Version(), Offset: t.Calendar.Offset(),
+		Backlogs: []Backlog{}, Vacant: []Vacancy{}, Findings: []CaseFinding{}, Offices: []OfficeFinding{},
+		Cycles: []DependencyCycle{}, Units: []UnitReport{}, Procedures: []ProcedureCount{}, Readings: []Reading{},
 		Manifestations: []Manifestation{}, Cases: newCaseFlow(&t.Sum.Filed), Children: newCaseFlow(&t.Sum.Children),
 	}
 	titles := map[string]string{}
@@ -190,9 +194,13 @@ func (r *reportBuilder) build(d *engine.District, t *engine.Report, journals map
 	roles := roleTitles(d, lang)
 	for _, x := range t.Sum.Queues {
 		if r.Unit == "" || r.Unit == x.Unit {
-			doc.Backlogs = append(doc.Backlogs, Backlog{x.Unit, unitTitle(d, x.Unit, lang), x.Procedure, x.Title.In(lang), x.State, x.Step.In(lang), x.Cases, x.Late, x.Since})
+			doc.Backlogs = append(doc.Backlogs, Backlog{
+				x.Unit, unitTitle(d, x.Unit, lang), x.Procedure, x.Title.In(lang), x.State, x.Step.In(lang), x.Cases, x.Late, x.Since,
+			})
 			if u := findUnit(d, x.Unit); r.To == "" && u != nil && len(u.OfficersInRole(x.Role)) == 0 {
-				doc.addVacancy(Vacancy{Unit: x.Unit, UnitTitle: u.Title.In(lang), Role: x.Role, RoleTitle: titleOf(roles, x.Role), Cases: x.Cases})
+				doc.addVacancy(Vacancy{
+					Unit: x.Unit, UnitTitle: u.Title.In(lang), Role: x.Role, RoleTitle: titleOf(roles, x.Role), Cases: x.Cases,
+				})
 			}
 		}
 	}
@@ -214,7 +222,9 @@ func (r *reportBuilder) build(d *engine.District, t *engine.Report, journals map
 	}
 	for i := range t.Accounts {
 		x := &t.Accounts[i]
-		doc.Accounts = append(doc.Accounts, TimeAccount{ref(x.Case, x.Procedure), x.Worked.Seconds(), x.Watched.Seconds(), x.Others.Seconds(), x.Open, x.Overdue})
+		doc.Accounts = append(doc.Accounts, TimeAccount{
+			ref(x.Case, x.Procedure), x.Worked.Seconds(), x.Watched.Seconds(), x.Others.Seconds(), x.Open, x.Overdue,
+		})
 	}
 	if who := r.resolveOwner(d); who.Unit != "" {
 		doc.Owner = unitTitle(d, who.Unit, lang)
@@ -237,9 +247,14 @@ func newCaseFlow(t *measure.Tally) CaseFlow {
 }
 
 func newReading(r *finding.Reading, lang i18n.Lang) Reading {
-	doc := Reading{Indicator: r.Indicator.ID, Reading: r.Indicator.Reading, Title: r.Indicator.Title.In(lang), Description: r.Indicator.Message.In(lang)}
+	doc := Reading{
+		Indicator: r.Indicator.ID, Reading: r.Indicator.Reading, Title: r.Indicator.Title.In(lang), Description: r.Indicator.Message.In(lang),
+	}
 	for _, v := range r.Values {
-		x := ReadingValue{Name: v.Name, Title: v.Title.In(lang), Unit: v.Unit, Part: v.Part, Whole: v.Whole, Among: v.Among.In(lang), Measurable: !v.Unmeasurable}
+		x := ReadingValue{
+			Name: v.Name, Title: v.Title.In(lang), Unit: v.Unit, Part: v.Part,
+			Whole: v.Whole, Among: v.Among.In(lang), Measurable: !v.Unmeasurable,
+		}
 		if tenths, ok := v.Tenths(); ok {
 			x.Value = new(float64(tenths) / 10)
 		}
@@ -276,7 +291,10 @@ func (doc *DistrictReport) addUnits(r *reportBuilder, d *engine.District, t *eng
 		if r.Unit != "" && u.Unit != r.Unit {
 			continue
 		}
-		x := UnitReport{District: u.District, Unit: u.Unit, Title: unitTitle(d, u.Unit, r.lang), Early: u.Early, InTime: u.InTime, Late: u.Late, Open: u.Open, Worked: u.Worked.Seconds()}
+		x := UnitReport{
+			District: u.District, Unit: u.Unit, Title: unitTitle(d, u.Unit, r.lang), Early: u.Early,
+			InTime: u.InTime, Late: u.Late, Open: u.Open, Worked: u.Worked.Seconds(),
+		}
 		x.add(u.Cases, t.Findings, func(f *engine.CaseFinding) bool {
 			return len(f.Parties) > 0 && f.Parties[0].Unit == u.Unit && f.District == u.District // the first party is responsible
 		})
@@ -307,7 +325,8 @@ func (s *Score) add(cases int, list []engine.CaseFinding, matches func(*engine.C
 func rank[T any](list []T, minCases int, score func(*T) *Score) {
 	slices.SortStableFunc(list, func(a, b T) int {
 		x, y := score(&a), score(&b)
-		return cmp.Or(cmp.Compare(min(y.Cases/minCases, 1), min(x.Cases/minCases, 1)), cmp.Compare(y.Per100, x.Per100), cmp.Compare(y.Cases, x.Cases))
+		return cmp.Or(cmp.Compare(min(y.Cases/minCases, 1), min(x.Cases/minCases, 1)),
+			cmp.Compare(y.Per100, x.Per100), cmp.Compare(y.Cases, x.Cases))
 	})
 	for i := range list {
 		if s := score(&list[i]); s.Cases >= minCases {

@@ -69,7 +69,8 @@ func (p *reportPrinter) district(d *DistrictReport) {
 	p.units(d)
 	p.cases(d)
 	if len(d.Watched) > 0 {
-		p.heading("HỒ SƠ CỦA HỆ THỐNG CHÍNH THỨC (chỉ theo dõi qua danh sách, không tính ở trên)", "DOSSIERS OF OFFICIAL SYSTEMS (watched by their lists, not counted above)")
+		p.heading("HỒ SƠ CỦA HỆ THỐNG CHÍNH THỨC (chỉ theo dõi qua danh sách, không tính ở trên)",
+			"DOSSIERS OF OFFICIAL SYSTEMS (watched by their lists, not counted above)")
 		p.writeSystems(d.Watched)
 	}
 	if others := d.selectReadings(false); len(others) > 0 {
@@ -81,7 +82,8 @@ func (p *reportPrinter) district(d *DistrictReport) {
 
 // vacancy describes a vacancy and its remedy.
 func (p *reportPrinter) vacancy(x Vacancy) string {
-	return fmt.Sprintf(p.Say("%s chưa có ai giữ vai trò «%s»; %s đang chờ, cần phân công người", "nobody in %s has the role «%s»; %s waiting, somebody has to be named"),
+	return fmt.Sprintf(p.Say("%s chưa có ai giữ vai trò «%s»; %s đang chờ, cần phân công người",
+		"nobody in %s has the role «%s»; %s waiting, somebody has to be named"),
 		x.UnitTitle, x.RoleTitle, p.Cases(x.Cases))
 }
 
@@ -93,9 +95,13 @@ func (p *reportPrinter) backlogs(d *DistrictReport) {
 		return
 	}
 	p.heading("HỒ SƠ QUÁ HẠN ĐANG Ở ĐÂU", "WHERE CASES STAND STILL")
-	rows := Table{{p.Say("đơn vị", "unit"), p.Say("thủ tục", "procedure"), p.Say("bước", "step"), p.Say("quá hạn", "late"), p.Say("đang chờ", "waiting"), p.Say("lâu nhất từ", "the first since")}}
+	rows := Table{{
+		p.Say("đơn vị", "unit"), p.Say("thủ tục", "procedure"), p.Say("bước", "step"), p.Say("quá hạn", "late"),
+		p.Say("đang chờ", "waiting"), p.Say("lâu nhất từ", "the first since"),
+	}}
 	for _, x := range firstN(late, p.Top) {
-		rows.Row(truncate(x.UnitTitle, 40), truncate(x.ProcedureTitle, 40), truncate(x.StateTitle, 40), FormatCount(x.Late), FormatCount(x.Cases), formatTime(x.Since, d.Offset))
+		rows.Row(truncate(x.UnitTitle, 40), truncate(x.ProcedureTitle, 40), truncate(x.StateTitle, 40),
+			FormatCount(x.Late), FormatCount(x.Cases), formatTime(x.Since, d.Offset))
 	}
 	p.Table("  ", 3, rows...)
 	p.more(len(late) - p.Top)
@@ -261,7 +267,8 @@ func fromSeconds(seconds float64) time.Duration { return time.Duration(seconds *
 
 func (p *reportPrinter) offices(d *DistrictReport) {
 	if len(d.Offices) > 0 {
-		p.heading("NẾP LÀM VIỆC (thống kê của đơn vị, không phải lỗi trong một hồ sơ)", "HABITS (statistics of an office, never guilt in a case)")
+		p.heading("NẾP LÀM VIỆC (thống kê của đơn vị, không phải lỗi trong một hồ sơ)",
+			"HABITS (statistics of an office, never guilt in a case)")
 	}
 	for _, f := range d.Offices {
 		p.Line("  %s: %s", f.Title, f.Message)
@@ -273,7 +280,8 @@ func (p *reportPrinter) manifestations(d *DistrictReport) {
 	if len(d.Manifestations) == 0 {
 		return
 	}
-	p.heading("BIỂU HIỆN (* đúng lời của văn bản; còn lại là danh mục làm việc)", "MANIFESTATIONS (* in the authority's own words; the others are a working list)")
+	p.heading("BIỂU HIỆN (* đúng lời của văn bản; còn lại là danh mục làm việc)",
+		"MANIFESTATIONS (* in the authority's own words; the others are a working list)")
 	var rows Table
 	for _, m := range d.Manifestations {
 		rows.Row(m.ID+textIf(m.Official, "*"), m.Title, p.foundCell(m))
@@ -298,10 +306,14 @@ func (p *reportPrinter) foundCell(m Manifestation) string {
 func (p *reportPrinter) accounts(d *DistrictReport) {
 	var sum TimeAccount
 	p.heading("HỒ SƠ ĐÃ QUA TAY "+d.Owner+" (giờ làm việc trong kỳ)", "CASES THAT "+d.Owner+" HAD (working time in the period)")
-	rows := Table{{"", "", p.Say("họ làm", "worked on"), p.Say("họ theo dõi, chờ", "watched"), p.Say("người khác xử lý", "not theirs"), p.Say("của họ", "their part"), ""}}
+	rows := Table{{
+		"", "", p.Say("họ làm", "worked on"), p.Say("họ theo dõi, chờ", "watched"),
+		p.Say("người khác xử lý", "not theirs"), p.Say("của họ", "their part"), "",
+	}}
 	row := func(x TimeAccount, mark string) {
 		share := p.Percent(int64(x.Worked), int64(x.Worked+x.Watched+x.Others))
-		rows.Row(x.CaseNumber, truncate(x.ProcedureTitle, 40), FormatHours(fromSeconds(x.Worked)), FormatHours(fromSeconds(x.Watched)), FormatHours(fromSeconds(x.Others)), share, mark)
+		rows.Row(x.CaseNumber, truncate(x.ProcedureTitle, 40), FormatHours(fromSeconds(x.Worked)),
+			FormatHours(fromSeconds(x.Watched)), FormatHours(fromSeconds(x.Others)), share, mark)
 	}
 	for _, x := range d.Accounts {
 		row(x, textIf(x.Overdue, p.Say("quá hạn", "overdue")))
@@ -318,10 +330,12 @@ func (p *reportPrinter) ranking(list []DistrictRank) {
 		return
 	}
 	p.heading("ĐỊA PHƯƠNG", "DISTRICTS")
-	rows := Table{{"", "", p.Say("đúng ngày hẹn đầu, trên số đã giải quyết", "by the first date promised, of those settled"), p.Say("đang quá hạn", "late and open"),
+	rows := Table{{"", "", p.Say("đúng ngày hẹn đầu, trên số đã giải quyết", "by the first date promised, of those settled"),
+		p.Say("đang quá hạn", "late and open"),
 		p.Say("hồ sơ", "cases"), p.Say("cần kiểm tra", "to explain"), p.Say("điểm/100", "points/100"), p.Say("biểu dương", "praise")}}
 	for _, x := range list {
-		rows.Row(x.rankText(), x.Title, p.onTime(x), FormatCount(x.Late), FormatCount(x.Cases), FormatCount(x.Findings), p.decimal(x.Per100), FormatCount(x.Praise))
+		rows.Row(x.rankText(), x.Title, p.onTime(x), FormatCount(x.Late), FormatCount(x.Cases),
+			FormatCount(x.Findings), p.decimal(x.Per100), FormatCount(x.Praise))
 	}
 	p.Table("  ", 2, rows...)
 }
@@ -347,8 +361,10 @@ func (p *reportPrinter) units(d *DistrictReport) {
 	}
 	p.heading(fmt.Sprintf("ĐƠN VỊ (nhiều dấu hiệu cần kiểm tra nhất trên 100 hồ sơ đứng đầu; dưới %d hồ sơ thì không xếp hạng)", p.MinCases),
 		fmt.Sprintf("UNITS (most to explain for 100 cases first; no rank below %d cases)", p.MinCases))
-	rows := Table{{"", "", p.Say("hồ sơ", "cases"), p.Say("cần kiểm tra", "to explain"), p.Say("điểm/100", "points/100"), p.Say("biểu dương", "praise"),
-		p.Say("bước sớm", "steps early"), p.Say("đúng hạn", "in time"), p.Say("quá hạn", "late"), p.Say("đang làm", "open"), p.Say("giờ làm việc", "hours")}}
+	rows := Table{{"", "", p.Say("hồ sơ", "cases"), p.Say("cần kiểm tra", "to explain"),
+		p.Say("điểm/100", "points/100"), p.Say("biểu dương", "praise"),
+		p.Say("bước sớm", "steps early"), p.Say("đúng hạn", "in time"), p.Say("quá hạn", "late"),
+		p.Say("đang làm", "open"), p.Say("giờ làm việc", "hours")}}
 	for _, u := range d.Units {
 		rows.Row(u.rankText(), truncate(u.Title, 40), FormatCount(u.Cases), FormatCount(u.Findings), p.decimal(u.Per100), FormatCount(u.Praise),
 			FormatCount(u.Early), FormatCount(u.InTime), FormatCount(u.Late), FormatCount(u.Open), fmt.Sprint(int(u.Worked/3600)))
@@ -358,13 +374,17 @@ func (p *reportPrinter) units(d *DistrictReport) {
 
 // caseHeads returns the column headings for [CaseFlow.cells].
 func (p *reportPrinter) caseHeads() []string {
-	return []string{p.Say("kỳ trước chuyển sang", "carried"), p.Say("tiếp nhận mới", "new"), p.Say("sớm", "early"), p.Say("đúng hạn", "in time"), p.Say("quá hạn", "late"),
+	return []string{p.Say("kỳ trước chuyển sang", "carried"), p.Say("tiếp nhận mới", "new"),
+		p.Say("sớm", "early"), p.Say("đúng hạn", "in time"), p.Say("quá hạn", "late"),
 		p.Say("không quy định thời hạn", "no limit"), p.Say("rút, dừng", "stopped"), p.Say("đang làm", "open"), p.Say("đã quá hạn", "overdue")}
 }
 
 func (c CaseFlow) cells() []string {
 	x := &c.Due
-	return []string{FormatCount(c.Carried), FormatCount(c.New), FormatCount(x.Early), FormatCount(x.InTime), FormatCount(x.Late), FormatCount(x.Unlimited), FormatCount(x.Stopped), FormatCount(x.Within), FormatCount(x.Overdue)}
+	return []string{
+		FormatCount(c.Carried), FormatCount(c.New), FormatCount(x.Early), FormatCount(x.InTime), FormatCount(x.Late),
+		FormatCount(x.Unlimited), FormatCount(x.Stopped), FormatCount(x.Within), FormatCount(x.Overdue),
+	}
 }
 
 // procedureRows returns a row per procedure, the total, and a row for child cases.

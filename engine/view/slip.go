@@ -135,7 +135,10 @@ type SlipHandover struct {
 //
 // The caller must check that the user may read personal values. A control sheet has none.
 func ShowSlip(ctx context.Context, eng *engine.Engine, kind SlipKind, district, id string, seq int64) (s Slip, err error) {
-	notFound := &engine.Error{Kind: engine.ErrNotFound, Message: i18n.Text{VI: "hồ sơ này không có giấy tờ ấy", EN: "this case has no such paper"}}
+	notFound := &engine.Error{
+		Kind:    engine.ErrNotFound,
+		Message: i18n.Text{VI: "hồ sơ này không có giấy tờ ấy", EN: "this case has no such paper"},
+	}
 	c, err := eng.Case(ctx, district, id)
 	if err != nil {
 		return s, err
@@ -160,7 +163,10 @@ func ShowSlip(ctx context.Context, eng *engine.Engine, kind SlipKind, district, 
 		return s, notFound
 	}
 	e := &h.Entries[at]
-	s = Slip{SlipForm: form, Case: c.Number, Ward: c.DistrictTitle.VI, Procedure: c.Title.VI, Received: slipTime(h.Calendar, c.Opened), Day: slipDay(h.Calendar.DateOf(e.At))}
+	s = Slip{
+		SlipForm: form, Case: c.Number, Ward: c.DistrictTitle.VI, Procedure: c.Title.VI,
+		Received: slipTime(h.Calendar, c.Opened), Day: slipDay(h.Calendar.DateOf(e.At)),
+	}
 	after := h.Case
 	if at+1 < len(h.Entries) {
 		after = h.Entries[at+1].Before
@@ -247,7 +253,9 @@ func (s *Slip) addHandovers(h *history.History, names *Names) {
 	for i := 1; i < len(holds); i++ {
 		from, to := &holds[i-1], &holds[i]
 		e := &h.Entries[to.Seq-1]
-		x := SlipHandover{From: names.unitTitle(from.Holder, to.At).VI, To: names.unitTitle(to.Holder, to.At).VI, At: slipTime(h.Calendar, to.At)}
+		x := SlipHandover{
+			From: names.unitTitle(from.Holder, to.At).VI, To: names.unitTitle(to.Holder, to.At).VI, At: slipTime(h.Calendar, to.At),
+		}
 		if e.ByOfficer() {
 			x.Giver = names.People.Officer(e.Actor)
 		}
@@ -303,7 +311,10 @@ func ShowRegisterSlip(ctx context.Context, eng *engine.Engine, district, person 
 	if d.Names != nil {
 		s.Ward = d.Names.District.VI
 	}
-	page, err := eng.Page(ctx, engine.Query{District: district, Opened: engine.Span{From: cal.Midnight(from), Until: cal.Midnight(until)}, Own: true, After: after, Limit: limit, Brief: true})
+	page, err := eng.Page(ctx, engine.Query{
+		District: district, Opened: engine.Span{From: cal.Midnight(from), Until: cal.Midnight(until)},
+		Own: true, After: after, Limit: limit, Brief: true,
+	})
 	if err != nil {
 		return s, "", err
 	}

@@ -72,7 +72,8 @@ func (v *CaseDetail) writeWatched(p *Printer) {
 	for _, s := range v.Lists {
 		due := ""
 		if !s.Due.IsZero() {
-			due = p.Say("hạn ", "due ") + formatDate(s.Due.Date) + textIf(s.Due.Clock > 0, fmt.Sprintf(" %02d:%02d", s.Due.Clock/60, s.Due.Clock%60))
+			due = p.Say("hạn ", "due ") + formatDate(s.Due.Date) +
+				textIf(s.Due.Clock > 0, fmt.Sprintf(" %02d:%02d", s.Due.Clock/60, s.Due.Clock%60))
 		}
 		rows = append(rows, []string{formatDate(s.Day), s.Status, holderLabel(s.Unit, s.Officer), due})
 	}
@@ -145,7 +146,10 @@ func (w WatchedDistrict) Text(lang i18n.Lang) string {
 }
 
 func (p *Printer) writeSystems(systems []SystemCount) {
-	rows := Table{{"", p.Say("danh sách ngày", "list of"), p.Say("hồ sơ", "dossiers"), p.Say("đang giải quyết", "open"), p.Say("quá hạn", "overdue"), p.Say("chờ người nộp", "applicant's turn")}}
+	rows := Table{{
+		"", p.Say("danh sách ngày", "list of"), p.Say("hồ sơ", "dossiers"), p.Say("đang giải quyết", "open"),
+		p.Say("quá hạn", "overdue"), p.Say("chờ người nộp", "applicant's turn"),
+	}}
 	for _, s := range systems {
 		rows.Row(s.System, formatDate(s.Listed), FormatCount(s.Cases), FormatCount(s.Open), FormatCount(s.Overdue), FormatCount(s.Waiting))
 	}

@@ -145,7 +145,9 @@ func threadAxis(t *Thread, cal *calendar.Calendar, from, to px) *Axis {
 	}
 	var run []calendar.Date // consecutive working days without events
 	add := func(first, last calendar.Date, folded int) {
-		a.columns = append(a.columns, column{from: cal.Midnight(first), to: cal.Midnight(last + 1), first: first, last: last, foldedDays: folded})
+		a.columns = append(a.columns, column{
+			from: cal.Midnight(first), to: cal.Midnight(last + 1), first: first, last: last, foldedDays: folded,
+		})
 	}
 	for i, d := range busy {
 		run = run[:0]

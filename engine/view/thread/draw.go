@@ -87,7 +87,11 @@ func (d *drawing) drawDays() {
 		_, month, day := c.first.Civil()
 		date := sprintf(d.lang, "%02d/%02d", "%d %.3s", day, month)
 		label, name := date, c.first.Weekday() // the longest form that fits; else the date, if drawHeading finds room
-		for _, w := range []string{i18n.Weekday(name).In(d.lang) + " " + date, i18n.ShortWeekday(name).In(d.lang) + " " + date, date, strconv.Itoa(day)} {
+		forms := []string{
+			i18n.Weekday(name).In(d.lang) + " " + date,
+			i18n.ShortWeekday(name).In(d.lang) + " " + date, date, strconv.Itoa(day),
+		}
+		for _, w := range forms {
 			if textWidth(w, textSize)+80 <= c.end-c.x {
 				label = w
 				break
@@ -377,7 +381,8 @@ func (d *drawing) drawEntries() {
 		half := textWidth(number, numberSize) / 2
 		for _, to := range [][2]px{{0, 190}, {0, -100}, {half + 50, 190}, {half + 50, -100}} {
 			at, base := x+to[0], y+to[1]
-			if b := (box{at - half - 15, base - 100, at + half + 15, base + 5}); b.right <= d.width && d.isFree(b) && !slices.ContainsFunc(d.verticals, b.overlaps) {
+			b := box{at - half - 15, base - 100, at + half + 15, base + 5}
+			if b.right <= d.width && d.isFree(b) && !slices.ContainsFunc(d.verticals, b.overlaps) {
 				d.taken = append(d.taken, b)
 				d.text("figure mid", at, base, number)
 				break
