@@ -7,8 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// asked are the questions that allocation and speed are measured on.
-func asked(t testing.TB) []struct {
+// measured returns the questions on which allocation and speed are measured.
+func measured(t testing.TB) []struct {
 	name   string
 	limit  calendar.Limit
 	pauses []calendar.Pause
@@ -35,7 +35,7 @@ func asked(t testing.TB) []struct {
 func TestNoAllocation(t *testing.T) {
 	c := shipped(t, "vietnam")
 	start := at("2026-03-02T09:30")
-	for _, q := range asked(t) {
+	for _, q := range measured(t) {
 		allocs := testing.AllocsPerRun(100, func() {
 			if due, _, err := c.Due(q.limit, start, q.pauses); err != nil || due.IsZero() {
 				t.Fatal(due, err)
@@ -72,7 +72,7 @@ func BenchmarkDue(b *testing.B) {
 	for _, name := range []string{"vietnam", "weekdays"} {
 		c := shipped(b, name)
 		start := at("2026-03-02T09:30")
-		for _, q := range asked(b) {
+		for _, q := range measured(b) {
 			b.Run(name+"/"+q.name, func(b *testing.B) {
 				b.ReportAllocs()
 				for b.Loop() {

@@ -128,7 +128,7 @@ func TestOverlay(t *testing.T) {
 	}
 }
 
-// The first sessions that fit count; a season may run over the new year.
+// The first matching sessions apply, and a season may span the new year.
 func TestSeasons(t *testing.T) {
 	d := shipped(t, "weekdays").Data()
 	winter, ok := calendar.ParseSeason("10-16..04-15")

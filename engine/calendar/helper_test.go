@@ -50,9 +50,9 @@ func outside(err error) bool {
 	return errors.As(err, &e)
 }
 
-// row is one counted example. Due is local; "-" while a pause keeps the count
-// from filling, "outside" or "refused" for an error. Pauses are "FROM..TO",
-// separated by blanks; a limit with "restart" in front restarts.
+// row is one counted example. Due is in local time, "-" while a pause holds it off, and
+// "outside" or "refused" for an error. Pauses are "FROM..TO", separated by spaces. A
+// limit prefixed with "restart" restarts after a pause.
 type row struct{ why, limit, start, pauses, due string }
 
 func (r row) question(t testing.TB) calendar.Question {

@@ -94,8 +94,8 @@ func TestJuristMinutes(t *testing.T) {
 	}
 }
 
-// The press stories whose dates are the calendar's to get right.
-func TestStories(t *testing.T) {
+// Dates from cases reported in the press.
+func TestPressCases(t *testing.T) {
 	check(t, shipped(t, "vietnam"), []row{
 		{"shelved", "15 working days", "2026-05-04T09:00", "", "2026-05-25T17:00"},
 		{"late and silent", "20 working days", "2026-01-15T09:00", "", "2026-02-12T17:00"},

@@ -11,9 +11,9 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// stretches lists the open time of a calendar as stretches of UTC instants,
-// less the pauses: what runs.
-func stretches(o *oracle, pauses []calendar.Pause) [][2]time.Time {
+// runningSpans lists the open time of a calendar, minus the pauses, as spans of UTC
+// instants.
+func runningSpans(o *oracle, pauses []calendar.Pause) [][2]time.Time {
 	var all [][2]time.Time
 	from, _ := time.Parse(time.DateOnly, o.data.From.String())
 	for d := from; d.Format(time.DateOnly) <= o.data.To.String(); d = d.AddDate(0, 0, 1) {
@@ -58,7 +58,7 @@ func later(a, b time.Time) time.Time {
 	return b
 }
 
-// clip gives how much of the stretches lies in [from, to).
+// clip returns how much of the spans is in [from, to).
 func clip(all [][2]time.Time, from, to time.Time) time.Duration {
 	sum := time.Duration(0)
 	for _, s := range all {
@@ -80,7 +80,7 @@ func TestMicroseconds(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawData(t)
 		c, o := must(t, d), newOracle(d)
-		open := stretches(o, nil)
+		open := runningSpans(o, nil)
 		for range 6 {
 			q := drawQuestion(t, d)
 			q.Restart, q.Start = false, drawMicro(t, q.Start)
@@ -110,7 +110,7 @@ func TestMicroseconds(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			running := stretches(o, q.Pauses)
+			running := runningSpans(o, q.Pauses)
 			need := time.Duration(q.Limit.N) * time.Minute
 			if full := clip(running, q.Start, got.Due); full != need || clip(running, q.Start, got.Due.Add(-time.Microsecond)) != need-time.Microsecond {
 				t.Fatalf("%v from %v, pauses %v: due %v, by then %v", q.Limit, q.Start, q.Pauses, got.Due, full)
@@ -121,7 +121,7 @@ func TestMicroseconds(t *testing.T) {
 			if err != nil || clip(running, q.Start, share) != part || clip(running, q.Start, share.Add(-time.Microsecond)) != part-time.Microsecond {
 				t.Fatalf("%d%% of %v from %v, pauses %v: %v %v", percent, q.Limit, q.Start, q.Pauses, share, err)
 			}
-			// Before: the latest instant from which that much is open until due.
+			// BeforeDue is the latest instant that leaves that much open time until the due.
 			before, err := c.BeforeDue(q.Limit, got.Due)
 			if err == nil && (clip(open, before, got.Due) != need || clip(open, before.Add(time.Microsecond), got.Due) != need-time.Microsecond) {
 				t.Fatalf("%v before %v: %v", q.Limit, got.Due, before)
@@ -131,7 +131,7 @@ func TestMicroseconds(t *testing.T) {
 }
 
 // OpenDays counts the open dates after from's, up to to's.
-func TestOpenDaysEqualsPencil(t *testing.T) {
+func TestOpenDaysEqualsOracle(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawData(t)
 		c, o := must(t, d), newOracle(d)

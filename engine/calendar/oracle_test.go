@@ -131,7 +131,7 @@ func (o *oracle) forever(at time.Time, pauses []calendar.Pause) bool {
 	return false
 }
 
-// due answers in UTC; zero: an open pause keeps the count from filling.
+// due answers in UTC, or returns zero if an open pause holds the due off.
 func (o *oracle) due(l calendar.Limit, start time.Time, pauses []calendar.Pause) (time.Time, error) {
 	at, err := time.Time{}, error(nil)
 	switch l.Unit {

@@ -13,8 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// A proof counts what the answer counted: its days, or its minutes, and on the
-// dates the pencil would name.
+// A proof counts the same days or minutes as the answer, on the dates that the oracle
+// names.
 func TestProofAddsUp(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawData(t)
@@ -71,7 +71,7 @@ func TestProofAddsUp(t *testing.T) {
 			for _, x := range p.Pauses {
 				took += x.Uncounted + x.Microseconds
 			}
-			open := stretches(o, nil)
+			open := runningSpans(o, nil)
 			switch q.Limit.Unit {
 			case calendar.WorkingMinute:
 				days = clip(open, q.Start, a.Due).Microseconds() - q.Limit.N*60_000_000
@@ -186,7 +186,7 @@ func TestProofSaysProvisional(t *testing.T) {
 	}
 }
 
-// A century of days, ten thousand pauses: still an answer, soon.
+// A century of days with ten thousand pauses is still answered quickly.
 func TestProofOfALongCount(t *testing.T) {
 	c := shipped(t, "weekdays")
 	start := at("1970-01-05T09:00")

@@ -18,7 +18,7 @@ func must(t interface{ Fatal(...any) }, d calendar.Data) *calendar.Calendar {
 	return c
 }
 
-// differs says in words how the calendar and the pencil disagree; "" if not.
+// differs describes how the calendar and the oracle disagree, or returns "".
 func differs(o *oracle, q calendar.Question, got calendar.Answer, err error) string {
 	o.read = map[int]bool{}
 	want, wantErr := o.answer(q)
@@ -45,7 +45,7 @@ func errText(err error) string {
 	return err.Error()
 }
 
-func TestAnswerEqualsPencil(t *testing.T) {
+func TestAnswerEqualsOracle(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawData(t)
 		c := must(t, d)
@@ -59,9 +59,9 @@ func TestAnswerEqualsPencil(t *testing.T) {
 	})
 }
 
-// The pencil must notice a rule that is broken: with each of these broken in
-// the pencil instead of the calendar, some question tells them apart.
-func TestPencilNoticesBrokenRules(t *testing.T) {
+// The comparison must notice a broken rule: with each of these rules broken in the
+// oracle, some question tells it from the calendar.
+func TestOracleNoticesBrokenRules(t *testing.T) {
 	broken := []string{"pause includes its end", "start's date counted", "cut-off inclusive", "closed end stays", "due at the next opening", "pause at the last close counts"}
 	left := map[string]bool{}
 	for _, w := range broken {
@@ -145,8 +145,8 @@ func TestPausesAreTheTimeTheyCover(t *testing.T) {
 	})
 }
 
-// What falls outside office hours goes back to the last close, or on to the next
-// opening, over closed time alone.
+// An instant outside office hours moves back to the last close or on to the next
+// opening, across closed time only.
 func TestIntoOfficeHours(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawData(t)

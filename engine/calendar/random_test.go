@@ -76,7 +76,8 @@ func drawHours(t *rapid.T) []calendar.Span {
 	return hours
 }
 
-// drawInstant gives a whole local minute: anywhere, or where rules turn.
+// drawInstant returns a whole local minute, either anywhere or at a boundary of the
+// rules.
 func drawInstant(t *rapid.T, d calendar.Data, from, to int) time.Time {
 	date := rapid.IntRange(from, to).Draw(t, "date")
 	tod := rapid.OneOf(

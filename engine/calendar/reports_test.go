@@ -26,7 +26,7 @@ func TestReportedFaults(t *testing.T) {
 	})
 }
 
-// A day closed from an hour on could not be said.
+// Reported: a day could not be closed from a given hour on.
 func TestClosedInPart(t *testing.T) {
 	date := calendar.DateOf(2026, 3, 5) // a Thursday
 	afternoon := []calendar.Closure{{Date: date, Hours: []calendar.Span{{From: 780, To: 1020}}, Title: someWords}}
@@ -54,7 +54,7 @@ func TestClosedInPart(t *testing.T) {
 	}
 }
 
-// Right only when Monday and Thursday are open, it was reported.
+// Reported: counting was right only if Monday and Thursday were open.
 func TestOfficeOpenTuesdayAndThursday(t *testing.T) {
 	days, _ := calendar.ParseWeekdays("tue, thu")
 	base := shipped(t, "weekdays")
@@ -65,7 +65,7 @@ func TestOfficeOpenTuesdayAndThursday(t *testing.T) {
 	check(t, c, []row{{"2 working days", "2 working days", "2026-03-03T10:00", "", "2026-03-10T17:00"}})
 }
 
-// Hours in fields shared by all tenants, it was reported.
+// Reported: all tenants shared one set of opening hours.
 func TestDistrictsInParallel(t *testing.T) {
 	base := shipped(t, "weekdays")
 	days, _ := calendar.ParseWeekdays("mon-fri")
@@ -92,7 +92,7 @@ func TestDistrictsInParallel(t *testing.T) {
 	wg.Wait()
 }
 
-// An offset relabelled instead of converted, it was reported.
+// Reported: an offset was relabelled instead of converted.
 func TestOffsetsAreConverted(t *testing.T) {
 	c := shipped(t, "weekdays")
 	if got := c.Between(at("2026-03-02T08:30:00+07:00"), at("2026-03-02T02:00:00Z")); got != 30*time.Minute {

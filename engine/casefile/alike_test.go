@@ -15,11 +15,11 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// elsewhere stands before whatever has another name in the other district.
+// elsewhere is the prefix of every name in the other district.
 const elsewhere = "zz-"
 
-// abroad is the district of a world with other offices and people under other names,
-// which closes on other days.
+// abroad returns the world's district with other names for its offices and people, and
+// other closed days.
 func abroad(tb testing.TB, m *procedure.Machine) func() *world {
 	f := everyRole(m)
 	f.District = elsewhere + f.District
@@ -41,8 +41,9 @@ func abroad(tb testing.TB, m *procedure.Machine) func() *world {
 	}
 }
 
-// meant is a command as the other district would put it, whose day is so much later.
-func meant(c *Command, later time.Duration) *Command {
+// translated returns the command as the other district would send it, with its dates
+// shifted.
+func translated(c *Command, later time.Duration) *Command {
 	if c == nil {
 		return nil
 	}
@@ -72,11 +73,11 @@ func meant(c *Command, later time.Duration) *Command {
 	return &o
 }
 
-// instants are what entries of two districts may differ in, beside names.
+// instants matches what entries of two districts may differ in, apart from names.
 var instants = regexp.MustCompile(`"\d{4}-\d\d-\d\d[^"]*"|"(DueAhead|Timely)":(true|false)|"Calendar":"[^"]*"`)
 
-// said is what entries say, up to names and instants.
-func said(tb testing.TB, entries []Entry) (out []string) {
+// normalised renders entries without their names and instants.
+func normalised(tb testing.TB, entries []Entry) (out []string) {
 	for i := range entries {
 		b, err := json.Marshal(&entries[i])
 		if err != nil {
@@ -87,9 +88,9 @@ func said(tb testing.TB, entries []Entry) (out []string) {
 	return out
 }
 
-// compared drives the same random commands through a case here and there, and returns
-// the first difference. Which limit ends first may depend on what days are closed: there
-// the walk is over. steps counts the commands.
+// compared drives the same random commands through a case in both districts and returns
+// the first difference. Which limit ends first may depend on the closed days, and the
+// walk stops there. steps counts the commands.
 func (h *history) compared(r *rapid.T, tb testing.TB, other *world, steps *int) string {
 	now, there := at("2026-03-02 09:00"), at("2026-03-02 09:00")
 	put := func(c *Command) (here, away string) {
@@ -100,8 +101,8 @@ func (h *history) compared(r *rapid.T, tb testing.TB, other *world, steps *int) 
 			}
 			return fmt.Sprint(err)
 		}
-		a, b := code(h.put(tb, c, now)), code(other.put(tb, meant(c, there.Sub(now)), there))
-		return strings.Join(append(said(tb, h.journal[was:]), a), "\n"), strings.Join(append(said(tb, other.journal[were:]), b), "\n")
+		a, b := code(h.send(tb, c, now)), code(other.send(tb, translated(c, there.Sub(now)), there))
+		return strings.Join(append(normalised(tb, h.journal[was:]), a), "\n"), strings.Join(append(normalised(tb, other.journal[were:]), b), "\n")
 	}
 	for n := rapid.IntRange(1, 20).Draw(r, "steps"); n > 0; n-- {
 		cmd := h.drawEnd(r, now)
@@ -109,7 +110,7 @@ func (h *history) compared(r *rapid.T, tb testing.TB, other *world, steps *int) 
 			cmd = h.drawMove(r, now)
 		}
 		if cmd != nil && cmd.End != nil {
-			cmd.End.At = now // some days ago is another working time in each district
+			cmd.End.At = now // an earlier end would be a different working time in each district
 		}
 		if here, away := put(cmd); here != away {
 			return fmt.Sprintf("%+v:\n%s\nelsewhere:\n%s", cmd, here, away)
@@ -145,7 +146,7 @@ func TestEveryDistrictRunsAProcedureAlike(t *testing.T) {
 	}
 }
 
-// A district whose procedure was changed in one place only is told apart.
+// The comparison notices a procedure that was changed in one district only.
 func TestAnAlteredProcedureRunsOtherwise(t *testing.T) {
 	text, err := os.ReadFile(catalogue + "/certified-copy.yaml")
 	if err != nil {

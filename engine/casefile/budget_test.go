@@ -57,7 +57,8 @@ func TestDecideAllocatesAtMostTwice(t *testing.T) {
 	}
 }
 
-// entries that have a budget, each after the same case.
+// budgeted returns the entries that have an allocation budget, each following the same
+// case.
 func budgeted(tb testing.TB) (w *world, entries map[string]*Entry) {
 	w, _, _ = leanWorld(tb)
 	entries = map[string]*Entry{}

@@ -22,13 +22,13 @@ const catalogue = "../../procedures/catalogue"
 func TestLawsOnTheCatalogue(t *testing.T) {
 	onTheCatalogue(t, func(r *rapid.T, h *history) {
 		if h.wander(r, t); h.c.Started() {
-			h.hold(r, t)
+			h.checkLaws(r, t)
 		}
 	})
 }
 
-// onTheCatalogue checks a property of new cases of each shipped procedure, a fifth as
-// often as of one alone: they are many, and have much in common.
+// onTheCatalogue checks a property on new cases of each shipped procedure. It runs a
+// fifth of the usual checks for each, because they are many and alike.
 func onTheCatalogue(t *testing.T, property func(*rapid.T, *history)) {
 	const checks = "rapid.checks"
 	usual := flag.Lookup(checks).Value.String()

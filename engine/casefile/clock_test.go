@@ -27,7 +27,8 @@ func TestASupplementPausesTheClock(t *testing.T) {
 	if e.Holder.Unit != "north" {
 		t.Errorf("back to %q, not to the unit that had it", e.Holder.Unit)
 	}
-	// 3 March counted; 4, 5, 6 at whose close it stood still did not.
+	// 3 March counted. 4, 5 and 6 March did not, because the clock was paused at their
+	// close.
 	w.due(t, "legal", "2026-03-19 17:00")
 	if first := w.c.Clock("legal").FirstDue; !first.Equal(at("2026-03-16 17:00")) {
 		t.Errorf("first due moved to %v", first.In(local))
@@ -106,7 +107,7 @@ func TestAnExtensionCountsFromTheSameStart(t *testing.T) {
 	}
 }
 
-func TestAnExtensionAfterExpiryArmsItAgain(t *testing.T) {
+func TestAnExtensionAfterExpiryCanExpireAgain(t *testing.T) {
 	w := newWorld(t, lateExtension)
 	w.do(t, "2026-03-02 09:00", "dao open")
 	w.do(t, "2026-03-06 09:00", "dao more")
@@ -124,7 +125,7 @@ func TestAnExtensionAfterExpiryArmsItAgain(t *testing.T) {
 	if expiries != 2 || reminders != 2 {
 		t.Errorf("%d expiries, %d reminders: %s", expiries, reminders, w.kinds(len(w.journal)))
 	}
-	// Granted when the new due has passed as well, nothing is said again.
+	// If the new due has already passed too, no second expiry is recorded.
 	w.do(t, "2026-03-20 09:00", "dao more")
 	before := len(w.journal)
 	w.sweep(t, "2026-03-30 09:00")
@@ -244,7 +245,7 @@ func TestADatePassedInASuspensionIsDueAtTheResume(t *testing.T) {
 	}
 }
 
-func TestWhatIsFullWhenASuspensionBeginsHasPassed(t *testing.T) {
+func TestWhatIsDueWhenASuspensionBeginsHasPassed(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.do(t, "2026-03-04 09:00", "lam suspend reason=x") // the due instant of the visit
 	w.due(t, "visit", "2026-03-04 09:00")

@@ -19,8 +19,8 @@ import (
 
 var update = flag.Bool("update", false, "rewrite golden files")
 
-// fill sets every field of a value to something of its own, so that a field
-// that the encoding forgets is seen.
+// fill sets every field of a value to a distinct value, so that a field the encoding
+// forgets is noticed.
 func fill(v reflect.Value, n *int) {
 	*n++
 	switch v.Interface().(type) {
@@ -34,7 +34,7 @@ func fill(v reflect.Value, n *int) {
 		v.SetString(string(Moved))
 		return
 	case *Case:
-		return // its journal tells it
+		return // the snapshot is not encoded
 	}
 	switch v.Kind() {
 	case reflect.String:
@@ -107,7 +107,7 @@ func TestAnEmptyEntryAndCaseHaveBytesToo(t *testing.T) {
 // an earlier version must read, fold and decide the same.
 func TestGoldenJournal(t *testing.T) {
 	const file = "testdata/golden/story.txt"
-	w := newStory(t)
+	w := newScenario(t)
 	var got strings.Builder
 	var prev [32]byte
 	for i := range w.journal {
@@ -136,8 +136,8 @@ func TestGoldenJournal(t *testing.T) {
 	}
 }
 
-// newStory is a journal with an entry of nearly every kind.
-func newStory(tb testing.TB) *world {
+// newScenario returns a journal with an entry of nearly every kind.
+func newScenario(tb testing.TB) *world {
 	w, fire, water := consulting(tb)
 	fire.do(tb, "2026-03-03 10:00", "phuc agree finding=safe")
 	water.do(tb, "2026-03-04 10:00", "phuc agree finding=wet")
@@ -186,7 +186,7 @@ func TestTheSameArgumentsDecideTheSame(t *testing.T) {
 }
 
 func TestApplyRefusesWhatDoesNotFollow(t *testing.T) {
-	w := newStory(t)
+	w := newScenario(t)
 	last := len(w.journal) - 1
 	for name, spoil := range map[string]func(e *Entry){
 		"a gap":           func(e *Entry) { e.Seq++ },
@@ -233,7 +233,7 @@ func TestLimitsAreWrittenAsProceduresDo(t *testing.T) {
 }
 
 func FuzzDecodeEntry(f *testing.F) {
-	for _, b := range newStory(f).bytes {
+	for _, b := range newScenario(f).bytes {
 		f.Add(b)
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
@@ -252,7 +252,7 @@ func FuzzDecodeEntry(f *testing.F) {
 }
 
 func FuzzDecodeCase(f *testing.F) {
-	w := newStory(f)
+	w := newScenario(f)
 	c := new(Case)
 	for i := range w.journal {
 		if err := Apply(c, &w.journal[i]); err != nil {

@@ -13,18 +13,18 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// only is a register that has had one calendar ever.
-type only struct{ cal *calendar.Calendar }
+// fixedCalendar is the Calendars of a register that only ever had one.
+type fixedCalendar struct{ cal *calendar.Calendar }
 
-func (o only) CalendarAt(time.Time) *calendar.Calendar { return o.cal }
+func (o fixedCalendar) CalendarAt(time.Time) *calendar.Calendar { return o.cal }
 
-func (o only) Calendar(string) *calendar.Calendar { return o.cal }
+func (o fixedCalendar) Calendar(string) *calendar.Calendar { return o.cal }
 
 // forms asks what can be done, which must not change the case.
 func (w *world) forms(tb testing.TB, cmd *Command, now time.Time) []Option {
 	tb.Helper()
 	before := EncodeCase(nil, w.c)
-	list, err := Forms(w.m, only{w.cal}, w.org, w.c, cmd, now)
+	list, err := Forms(w.m, fixedCalendar{w.cal}, w.org, w.c, cmd, now)
 	if err != nil {
 		tb.Fatal(err)
 	}
@@ -47,7 +47,7 @@ func TestAFormIsNeverRefusedForItsFields(t *testing.T) {
 			if cmd == nil {
 				break
 			}
-			err := h.put(t, cmd, now)
+			err := h.send(t, cmd, now)
 			if (err == nil) != (refusal == nil) {
 				r.Fatalf("%s by %s: the form says %v, the engine %v", cmd.Event, cmd.Actor, refusal, err)
 			}

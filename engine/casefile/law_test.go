@@ -13,8 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Each law is a function of a history that says how it is broken. Each is run
-// on random histories, then on one with a planted fault that it must find.
+// Each law is a function that returns how a history breaks it. Each is run on random
+// histories, and on one with a planted fault that it must find.
 
 type fold func(*Case, *Entry) error
 
@@ -40,7 +40,7 @@ func prefixPlusRest(h *history, cut int, keep func(*Case) (*Case, error)) error 
 	var whole Case
 	prefix := &Case{}
 	for i := range h.journal {
-		if i == cut && !slices.ContainsFunc(h.journal[i:], func(e Entry) bool { return e.Kind == TakenBack && e.TakesBack <= int64(i) }) { // bytes do not tell what was before
+		if i == cut && !slices.ContainsFunc(h.journal[i:], func(e Entry) bool { return e.Kind == TakenBack && e.TakesBack <= int64(i) }) { // an encoded case cannot take a move back
 			kept, err := keep(prefix)
 			if err != nil {
 				return err
@@ -103,8 +103,7 @@ func chargeAddsUp(h *history, journal []Entry, until time.Time) error {
 	return nil
 }
 
-// sameWithSweeps: putting the same steps with sweeps between makes the same
-// bytes.
+// sameWithSweeps: the same steps give the same bytes with sweeps in between.
 func sameWithSweeps(tb testing.TB, h *history, sweeps []time.Time, sweep func(*world, time.Time)) error {
 	w := h.fresh()
 	all := slices.Clone(h.steps)
@@ -117,7 +116,7 @@ func sameWithSweeps(tb testing.TB, h *history, sweeps []time.Time, sweep func(*w
 			sweep(w, s.at)
 			continue
 		}
-		_ = w.put(tb, s.cmd, s.at)
+		_ = w.send(tb, s.cmd, s.at)
 	}
 	last := h.steps[len(h.steps)-1].at
 	w.sweep(tb, last.In(local).Format("2006-01-02 15:04:05.999999"))
@@ -148,8 +147,8 @@ func fourEyes(journal []Entry) error {
 	return nil
 }
 
-// decidedAgain: an auditor who puts each recorded command again, at its
-// instant, gets the recorded bytes.
+// decidedAgain: an auditor who decides each recorded command again, at its instant, gets
+// the recorded bytes.
 func decidedAgain(h *history, journal []Entry) error {
 	o := journal[0].Opening
 	c := &Case{ID: o.Case, District: o.District, Applicant: o.Applicant, Parent: o.Parent, Follows: o.Follows, Predecessor: o.Predecessor}
@@ -178,8 +177,8 @@ func decidedAgain(h *history, journal []Entry) error {
 	return nil
 }
 
-// hold runs all laws on a drawn history.
-func (h *history) hold(r *rapid.T, tb testing.TB) {
+// checkLaws runs all laws on a drawn history.
+func (h *history) checkLaws(r *rapid.T, tb testing.TB) {
 	until := h.c.At.Add(gap(r))
 	first, last := h.steps[0].at, h.steps[len(h.steps)-1].at
 	sweeps := make([]time.Time, rapid.IntRange(0, 8).Draw(r, "sweeps"))
@@ -195,7 +194,7 @@ func (h *history) hold(r *rapid.T, tb testing.TB) {
 		{"prefix", prefixPlusRest(h, rapid.IntRange(0, len(h.journal)-1).Draw(r, "cut"), throughBytes)},
 		{"holder", oneHolder(h)},
 		{"charge", chargeAddsUp(h, h.journal, until)},
-		{"sweeps", sameWithSweeps(tb, h, sweeps, func(w *world, at time.Time) { _ = w.put(tb, nil, at) })},
+		{"sweeps", sameWithSweeps(tb, h, sweeps, func(w *world, at time.Time) { _ = w.send(tb, nil, at) })},
 		{"eyes", fourEyes(h.journal)},
 		{"again", decidedAgain(h, h.journal)},
 		{"taken back", leavesNoTrace(h.journal, Apply)},
@@ -207,11 +206,11 @@ func (h *history) hold(r *rapid.T, tb testing.TB) {
 }
 
 func TestLaws(t *testing.T) {
-	rapid.Check(t, func(r *rapid.T) { walk(r, t).hold(r, t) })
+	rapid.Check(t, func(r *rapid.T) { walk(r, t).checkLaws(r, t) })
 }
 
-// told is a history in which everything that the planted faults touch happens.
-func told(t *testing.T) *history {
+// fixedHistory returns a history with everything that the planted faults affect.
+func fixedHistory(t *testing.T) *history {
 	h := permitHistory(t)
 	for _, s := range []struct{ at, line string }{
 		{"2026-03-02 09:00", "dao open application owner_name=An floors=9 unit=north"},
@@ -230,7 +229,7 @@ func told(t *testing.T) *history {
 }
 
 func TestLawsFindPlantedFaults(t *testing.T) {
-	h := told(t)
+	h := fixedHistory(t)
 	if h.c.State != "collect" {
 		t.Fatalf("%s: %s", h.c.State, h.kinds(len(h.journal)))
 	}
@@ -251,7 +250,7 @@ func TestLawsFindPlantedFaults(t *testing.T) {
 	shortened = slices.DeleteFunc(shortened, func(e Entry) bool { return e.Kind == Opened })
 	altered[4].Deadline.Due = altered[4].Deadline.Due.Add(time.Hour)
 	lazy := func(w *world, at time.Time) { // settles at the sweep, not at its own instant
-		_ = w.put(t, nil, at)
+		_ = w.send(t, nil, at)
 		if n := len(w.bytes); n > 0 && w.journal[n-1].Kind == Expired {
 			e := w.journal[n-1]
 			e.At = at
@@ -266,7 +265,7 @@ func TestLawsFindPlantedFaults(t *testing.T) {
 		if err := DecideObserved(lenient.m, lenient.cal, lenient.org, lenient.c, lenient.cmd(s.line), at(s.at), WaiveNotBy, &lenient.buf); err != nil {
 			t.Fatal(err)
 		}
-		lenient.take(t)
+		lenient.applyEntries(t)
 	}
 	headlessWorld := *h.world
 	headlessWorld.journal = headless
@@ -288,7 +287,7 @@ func TestLawsFindPlantedFaults(t *testing.T) {
 		"prefix": prefixPlusRest(h, len(h.journal)-1, throughBytes),
 		"holder": oneHolder(h),
 		"charge": chargeAddsUp(h, h.journal, at("2026-03-20 10:00")),
-		"sweeps": sameWithSweeps(t, h, []time.Time{at("2026-03-05 12:00")}, func(w *world, at time.Time) { _ = w.put(t, nil, at) }),
+		"sweeps": sameWithSweeps(t, h, []time.Time{at("2026-03-05 12:00")}, func(w *world, at time.Time) { _ = w.send(t, nil, at) }),
 		"eyes":   fourEyes(h.journal),
 		"again":  decidedAgain(h, h.journal),
 	} {

@@ -49,9 +49,8 @@ func TestTimeIsChargedToTheHolderOfEachMoment(t *testing.T) {
 	}
 }
 
-// Whoever asks, the parts of their account are the whole working time of the
-// case; and any instant cuts what everybody was charged into two parts that add
-// up.
+// The parts of anybody's account add up to the case's whole working time, and any
+// instant splits everybody's share into two parts that add up.
 func TestEveryAccountAddsUp(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
 		h := walk(r, t)

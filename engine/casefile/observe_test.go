@@ -9,7 +9,7 @@ func TestAForeignLogIsReplayedWithChecksWaived(t *testing.T) {
 	w := newWorld(t, "permit")
 	observe := func(line, when string, waive Waiver) error {
 		err := DecideObserved(w.m, w.cal, w.org, w.c, w.cmd(line), at(when), waive, &w.buf)
-		w.take(t)
+		w.applyEntries(t)
 		return err
 	}
 	all := WaiveBy | WaiveNotBy | WaiveNeeds | WaiveTimed
@@ -34,7 +34,7 @@ func TestAForeignLogIsReplayedWithChecksWaived(t *testing.T) {
 		if err := ForceState(w.m, w.cal, w.org, w.c, cmd, to, at(when), &w.buf); err != nil {
 			t.Fatal(err)
 		}
-		w.take(t)
+		w.applyEntries(t)
 	}
 	place("check", "2026-04-20 10:00")
 	if e := w.journal[len(w.journal)-1]; e.Kind != Observed || w.c.State != "check" || w.c.Holder.Unit != "south" || w.c.Visit.Due.IsZero() {

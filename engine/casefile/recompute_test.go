@@ -26,7 +26,7 @@ func (w *world) correct(tb testing.TB, when string, closed ...string) {
 	if err := DecideIn(w.m, calendars, w.org, w.c, nil, at(when), &w.buf); err != nil {
 		tb.Fatal(err)
 	}
-	w.take(tb)
+	w.applyEntries(tb)
 }
 
 func TestACorrectedCalendarMovesOpenDues(t *testing.T) {
@@ -54,7 +54,7 @@ func TestACorrectedCalendarMovesOpenDues(t *testing.T) {
 	if !w.buf.Wake.Equal(at("2026-03-04 16:00")) {
 		t.Errorf("wakes at %v", w.buf.Wake.In(local))
 	}
-	// An ended case has no dues left to recompute, and hears its children still.
+	// An ended case has no dues left to recompute, and accepts any calendar.
 	w.do(t, "2026-03-02 13:00", "applicant withdraw")
 	w.cal = weekdays(t)
 	w.refused(t, "2026-03-02 14:00", "han checked", CodeClosed)
@@ -73,7 +73,7 @@ func TestACorrectionLiftsTheOverdueItUndoes(t *testing.T) {
 	}
 }
 
-func TestWhatIsLateAllTheSameIsSaidAgain(t *testing.T) {
+func TestAnExpiryThatSurvivesACorrectionIsRecordedAgain(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.correct(t, "2026-03-05 12:00", "2026-03-03")
 	e := w.journal[len(w.journal)-1]
@@ -96,11 +96,11 @@ func TestACorrectionTheOtherWayKeepsTheOverdue(t *testing.T) {
 func TestNobodyElseBringsAnotherCalendar(t *testing.T) {
 	w := opened(t, "floors=3")
 	w.cal = weekdays(t, "2026-03-03")
-	if err := w.put(t, w.cmd("han checked"), at("2026-03-02 10:00")); !errors.Is(err, ErrCalendar) {
+	if err := w.send(t, w.cmd("han checked"), at("2026-03-02 10:00")); !errors.Is(err, ErrCalendar) {
 		t.Errorf("%v", err)
 	}
 	// No command brings a correction, which could otherwise hide an expiry.
-	if err := w.put(t, &Command{Event: EventRecompute}, at("2026-03-05 10:00")); !errors.Is(err, ErrCalendar) {
+	if err := w.send(t, &Command{Event: EventRecompute}, at("2026-03-05 10:00")); !errors.Is(err, ErrCalendar) {
 		t.Errorf("%v", err)
 	}
 }

@@ -53,7 +53,7 @@ type town struct {
 	file   organisation.File
 	closed []calendar.Closure
 	state  *register.State
-	units  int // that ever were
+	units  int // number of units ever created
 }
 
 func (w *town) name() string { w.units++; return fmt.Sprint("unit-", w.units) }
@@ -125,15 +125,15 @@ func (w *town) load(at time.Time) {
 	}
 }
 
-// journal is a case that somebody decides about.
+// journal is a case together with its encoded entries and its ledger.
 type journal struct {
-	c     *casefile.Case
-	bytes []byte
-	book  casefile.Ledger
-	buf   casefile.Decision
+	c      *casefile.Case
+	bytes  []byte
+	ledger casefile.Ledger
+	buf    casefile.Decision
 }
 
-func (j *journal) put(w *town, m *procedure.Machine, cmd *casefile.Command, now time.Time) {
+func (j *journal) send(w *town, m *procedure.Machine, cmd *casefile.Command, now time.Time) {
 	err := casefile.DecideIn(m, w.state, w.state.Timeline, j.c, cmd, now, &j.buf)
 	if refused := (*casefile.Refusal)(nil); err != nil && !errors.As(err, &refused) {
 		w.Fatal(err)
@@ -141,17 +141,17 @@ func (j *journal) put(w *town, m *procedure.Machine, cmd *casefile.Command, now 
 	for i := range j.buf.Entries {
 		e := &j.buf.Entries[i]
 		j.bytes = casefile.EncodeEntry(j.bytes, [32]byte{}, e)
-		j.book.Step(e)
+		j.ledger.Step(e)
 		if err := casefile.Apply(j.c, e); err != nil {
 			w.Fatal(err)
 		}
 	}
 }
 
-// People come and go, units merge, split and are renamed, offices close, in any
-// order with a case open. It always has a unit that is there, and whoever claimed it
-// still has the role; its time adds up; and its journal is the same whether somebody
-// sweeps after every change or nobody does.
+// People come and go, units merge, split and are renamed, and offices close, in any
+// order while a case is open. The case is always held by an existing unit, an officer
+// who claimed it still has the role, its time adds up, and its journal is the same with
+// or without a sweep after every change.
 func TestTheRegisterReachesACaseTheSameWhoeverLooks(t *testing.T) {
 	m, _, faults := source.Procedure("dossier.yaml", []byte(dossier), nil)
 	if m == nil {
@@ -167,14 +167,14 @@ func TestTheRegisterReachesACaseTheSameWhoeverLooks(t *testing.T) {
 		w.load(now)
 		now = now.Add(time.Hour)
 		busy, idle := &journal{c: &casefile.Case{ID: "c", District: "town"}}, &journal{c: &casefile.Case{ID: "c", District: "town"}}
-		both := func(cmd *casefile.Command) { busy.put(w, m, cmd, now); idle.put(w, m, cmd, now) }
+		both := func(cmd *casefile.Command) { busy.send(w, m, cmd, now); idle.send(w, m, cmd, now) }
 		both(&casefile.Command{Event: casefile.EventOpen, Actor: "an", Unit: "unit-1"})
 		for range rapid.IntRange(1, 25).Draw(r, "steps") {
 			now = now.Add(time.Duration(rapid.IntRange(1, 60).Draw(r, "hours")) * time.Hour)
 			if rapid.IntRange(0, 2).Draw(r, "register") > 0 {
 				w.change(now)
 				now = now.Add(calendar.Tick * time.Duration(rapid.IntRange(1, 3).Draw(r, "ticks")))
-				busy.put(w, m, nil, now)
+				busy.send(w, m, nil, now)
 			} else {
 				actor := rapid.SampledFrom([]string{"an", "binh", "chi", "dao"}).Draw(r, "actor")
 				event := rapid.SampledFrom([]string{casefile.EventClaim, casefile.EventClaim, casefile.EventRelease, "extend"}).Draw(r, "event")
@@ -195,10 +195,10 @@ func TestTheRegisterReachesACaseTheSameWhoeverLooks(t *testing.T) {
 		}
 		var sum time.Duration
 		cal := w.state.LatestCalendar()
-		for _, s := range busy.book.Shares(cal, now) {
+		for _, s := range busy.ledger.Shares(cal, now) {
 			sum += s.Work
 		}
-		if whole := busy.book.Total(cal, now); sum != whole || whole != cal.Between(busy.c.Opened, now) {
+		if whole := busy.ledger.Total(cal, now); sum != whole || whole != cal.Between(busy.c.Opened, now) {
 			r.Fatalf("%v charged, %v in all", sum, whole)
 		}
 	})

@@ -36,8 +36,8 @@ func journalOf(tb testing.TB, n int) (id, district string, links []journal.Link)
 	return w.c.ID, w.c.District, links
 }
 
-// BenchmarkReplay reads a journal from its bytes and folds it, beside the bare
-// SHA-256 of the same bytes: the price of knowing a case again.
+// BenchmarkReplay decodes and folds a journal, and compares that with only hashing the
+// same bytes.
 func BenchmarkReplay(b *testing.B) {
 	start, _, _ := leanWorld(b)
 	_, _, links := journalOf(b, 500)

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// leavesNoTrace: after a move was taken back, the case stands as before it. Only the last
-// entry differs, and since when a caller is stale.
+// leavesNoTrace: after a move is taken back, the case is as it was before the move,
+// except for its last entry and minExpect.
 func leavesNoTrace(journal []Entry, apply fold) error {
 	taken := map[int64]*Case{}
 	for i := range journal {
@@ -38,8 +38,8 @@ func leavesNoTrace(journal []Entry, apply fold) error {
 	return nil
 }
 
-// slip is a case that was passed on by mistake, and taken back ten minutes later.
-func slip(t *testing.T) *world {
+// mistake returns a case that was passed on by mistake and taken back ten minutes later.
+func mistake(t *testing.T) *world {
 	w := newWorld(t, lean)
 	w.do(t, "2026-03-02 09:00", "dao open")
 	w.do(t, "2026-03-02 09:05", "dao claim")
@@ -49,7 +49,7 @@ func slip(t *testing.T) *world {
 }
 
 func TestAMoveTakenBackLeavesNoTrace(t *testing.T) {
-	w := slip(t)
+	w := mistake(t)
 	if err := leavesNoTrace(w.journal, Apply); err != nil {
 		t.Error(err)
 	}
@@ -99,7 +99,7 @@ func TestWhatCannotBeTakenBack(t *testing.T) {
 		w, err := newWorld(t, lean), error(nil)
 		w.do(t, "2026-03-02 09:00", "dao open")
 		for _, p := range x.puts {
-			err = w.put(t, w.cmd(p.line), at("2026-03-"+p.at))
+			err = w.send(t, w.cmd(p.line), at("2026-03-"+p.at))
 		}
 		var r *Refusal
 		if errors.As(err, &r); (r == nil) != (x.code == "") || r != nil && r.Code != x.code {

@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// timedWorld is the procedure timed; above its expert stands boss, bound to
-// the leaders, or as told.
+// timedWorld runs the procedure "timed". Its role boss is bound to the leaders, or to
+// the given units.
 func timedWorld(tb testing.TB, more string, boss ...string) *world {
 	f := district
 	if boss == nil {

@@ -11,13 +11,13 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// step is one thing put to a case: a command, a delivery, or nil for a sweep.
+// step is one command or delivery sent to a case, or nil for a sweep.
 type step struct {
 	at  time.Time
 	cmd *Command
 }
 
-// history is a case with all that was put to it, accepted or not.
+// history is a case with every step sent to it, accepted or not.
 type history struct {
 	*world
 	steps []step
@@ -26,7 +26,7 @@ type history struct {
 
 var people = []string{"applicant", "dao", "duc", "han", "hoa", "sy", "sinh", "le", "lam", "phuc"}
 
-// carried is what a command of a walk brings; %d is a day of March or April.
+// carried holds the possible inputs of each event. %d is a day of March or April.
 var carried = map[string][]string{
 	"request": {"reason=x lacks=drawings"}, "supplied": {"drawings"},
 	"plan": {"inspect_on=2026-03-%02d", "inspect_on=2026-04-%02d"}, "postpone": {"reason=x inspect_on=2026-03-%02d", "reason=x inspect_on=2026-04-%02d"},
@@ -36,7 +36,7 @@ var carried = map[string][]string{
 	"assign": {"officer=hoa", "officer=le", "officer=duc"}, "forward": {"reason=x unit=desk", "reason=x unit=south", "reason=x unit=north"},
 }
 
-// rare events end or freeze a walk; they are mostly passed over.
+// rare events end or freeze a walk, so they are mostly skipped.
 var rare = map[string]bool{"withdraw": true, "suspend": true, "give": true, "note": true, "apologise": true, "extend": true}
 
 // walk draws the history of one permit.
@@ -65,7 +65,7 @@ func gap(t *rapid.T) time.Duration {
 	return unit * time.Duration(rapid.IntRange(0, 9).Draw(t, "times"))
 }
 
-// draw makes a command that has some chance, or the end of a child.
+// draw returns a command that is likely to be accepted, or the end of a child.
 func (h *history) draw(t *rapid.T, now time.Time) *Command {
 	if end := h.drawEnd(t, now); end != nil {
 		return end
@@ -92,7 +92,7 @@ func (h *history) draw(t *rapid.T, now time.Time) *Command {
 	return h.cmd(line)
 }
 
-// drawEnd lets a child have ended some time ago, or makes nothing.
+// drawEnd returns the delivery of a child that ended some time ago, or nil.
 func (h *history) drawEnd(t *rapid.T, now time.Time) *Command {
 	for i := range h.c.Children {
 		ch := &h.c.Children[i]
@@ -109,11 +109,11 @@ func (h *history) drawEnd(t *rapid.T, now time.Time) *Command {
 	return nil
 }
 
-// step puts a step to the case; a refusal is as good as an acceptance.
+// step sends a step to the case. A refusal is not an error.
 func (h *history) step(tb testing.TB, s step) {
 	tb.Helper()
 	h.steps = append(h.steps, s)
-	if err := h.put(tb, s.cmd, s.at); err != nil {
+	if err := h.send(tb, s.cmd, s.at); err != nil {
 		if _, refused := err.(*Refusal); !refused {
 			tb.Fatal(err)
 		}

@@ -152,7 +152,7 @@ func newWorld(tb testing.TB, procedure string) *world {
 	}
 }
 
-// committed is a commitment of tests: not secret, only different.
+// committed returns a commitment for tests, which is distinct but not secret.
 func committed(s string) (c Commitment) {
 	copy(c[:], s)
 	c[31] = 1
@@ -199,17 +199,17 @@ func (w *world) cmd(line string) *Command {
 	return c
 }
 
-// put puts a command (nil: a sweep) to the case and applies what it decides,
-// through the bytes.
-func (w *world) put(tb testing.TB, cmd *Command, now time.Time) error {
+// send decides a command (nil for a sweep) and applies its entries after encoding and
+// decoding them.
+func (w *world) send(tb testing.TB, cmd *Command, now time.Time) error {
 	tb.Helper()
 	err := Decide(w.m, w.cal, w.org, w.c, cmd, now, &w.buf)
-	w.take(tb)
+	w.applyEntries(tb)
 	return err
 }
 
-// take applies the buffer's entries to the case through their bytes.
-func (w *world) take(tb testing.TB) {
+// applyEntries encodes, decodes and applies the buffer's entries.
+func (w *world) applyEntries(tb testing.TB) {
 	tb.Helper()
 	for i := range w.buf.Entries {
 		b := EncodeEntry(nil, [32]byte{}, &w.buf.Entries[i])
@@ -224,10 +224,10 @@ func (w *world) take(tb testing.TB) {
 	}
 }
 
-// do puts a command that must be accepted.
+// do sends a command that must be accepted.
 func (w *world) do(tb testing.TB, when, line string) *Entry {
 	tb.Helper()
-	if err := w.put(tb, w.cmd(line), at(when)); err != nil {
+	if err := w.send(tb, w.cmd(line), at(when)); err != nil {
 		tb.Fatalf("%s %s: %v", when, line, err)
 	}
 	for i := len(w.journal) - 1; i >= 0; i-- {
@@ -239,10 +239,10 @@ func (w *world) do(tb testing.TB, when, line string) *Entry {
 	return nil
 }
 
-// refused puts a command that must be refused.
+// refused sends a command that must be refused.
 func (w *world) refused(tb testing.TB, when, line string, code Code) *Refusal {
 	tb.Helper()
-	err := w.put(tb, w.cmd(line), at(when))
+	err := w.send(tb, w.cmd(line), at(when))
 	r, ok := err.(*Refusal)
 	if !ok || r.Code != code {
 		tb.Fatalf("%s %s: %v, want %s", when, line, err, code)
@@ -256,7 +256,7 @@ func (w *world) refused(tb testing.TB, when, line string, code Code) *Refusal {
 // sweep settles until an instant.
 func (w *world) sweep(tb testing.TB, when string) {
 	tb.Helper()
-	if err := w.put(tb, nil, at(when)); err != nil {
+	if err := w.send(tb, nil, at(when)); err != nil {
 		tb.Fatal(err)
 	}
 }

@@ -19,13 +19,13 @@ func TestFoldComparesNamesAsPeopleDo(t *testing.T) {
 	}
 }
 
-func TestPlainIsWhatWasMeant(t *testing.T) {
+func TestNormalise(t *testing.T) {
 	if got := i18n.Normalise("\ufeff" + norm.NFD.String("Một cửa") + "\r\nMột\rcửa\n"); got != "Một cửa\nMột\ncửa\n" {
 		t.Errorf("%q", got)
 	}
 }
 
-func TestNearIsASlipOfFewLetters(t *testing.T) {
+func TestIsNear(t *testing.T) {
 	for _, c := range []struct {
 		a, b     string
 		distance int

@@ -18,7 +18,7 @@ func frame(seq int64, prev [32]byte, text string) []byte {
 	return w.Bytes()
 }
 
-func seal(b []byte) (int64, [32]byte, error) {
+func header(b []byte) (int64, [32]byte, error) {
 	r := journal.NewReader(b)
 	prev, seq := r.Hash(1), r.Int(2)
 	r.Text(3)
@@ -37,7 +37,7 @@ func chain(n int) []journal.Link {
 }
 
 func verify(links []journal.Link) error {
-	c := journal.Chain{Header: seal}
+	c := journal.Chain{Header: header}
 	for _, l := range links {
 		if err := c.Add(l); err != nil {
 			return err
@@ -83,7 +83,7 @@ func TestEveryChangeIsNamed(t *testing.T) {
 			expect("swapped", links, int64(i+1))
 		}
 	}
-	// Rewritten with a right hash of its own, the next link tells.
+	// If a link is rewritten with a valid hash, the next link exposes it.
 	links := chain(n)
 	links[1].Bytes = frame(2, links[0].Hash, "another text")
 	links[1].Hash = journal.Hash(links[1].Bytes)

@@ -152,8 +152,8 @@ func TestChangesComeInOrder(t *testing.T) {
 	}
 }
 
-// A binding of a file drawn at random, and of another: the differences lead
-// from the facts of one to those of the other, and are empty only for the same.
+// For two random files, Diff leads from the facts of one to those of the other, and is
+// empty only if they are equal.
 func TestDiffLeadsFromOneFileToTheOther(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		a, b := draw(t, "a").Facts(), draw(t, "b").Facts()

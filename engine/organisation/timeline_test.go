@@ -69,7 +69,7 @@ func BenchmarkTimeline(b *testing.B) {
 	})
 }
 
-// answers is everything a view says about the names that the tests use.
+// answers holds everything that a view returns for the names used in the tests.
 type answers struct {
 	Position int64
 	Units    []organisation.Unit
@@ -103,9 +103,9 @@ func ask(v *organisation.View, now time.Time) answers {
 	return a
 }
 
-// Whatever files come one after another, each instant's view says what its own
-// file says by itself, also after all later ones: views share what did not
-// change, and no change reaches back.
+// For any sequence of files, the view of each instant equals that of its own file alone,
+// even after all later files are loaded. Views share what did not change, and no change
+// may affect an earlier view.
 func TestEveryViewIsThatOfItsOwnFile(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		start := instant("2026-11-30T01:00:00Z")
@@ -151,7 +151,7 @@ func TestChangesThatCannotBeMadeAreNamed(t *testing.T) {
 		"a field nobody knows":   {Kind: organisation.UnitFact, Key: "ubnd", Body: `{"colour":"red"}`},
 		"a limit not understood": {Kind: organisation.TighteningFact, Key: "p/legal", Body: `[{"limit":"3 moons"}]`},
 	} {
-		// A fact put right by a later one of the same instant is still no fact.
+		// An invalid fact is an error even if a later one of the same instant corrects it.
 		after := organisation.Fact{Kind: bad.Kind, Key: bad.Key, Body: "1"}
 		_, err := line.With(4, instant("2026-03-03T00:00:00Z"), vietnam, []organisation.Fact{good, bad, after})
 		var change *organisation.ChangeError
@@ -164,9 +164,9 @@ func TestChangesThatCannotBeMadeAreNamed(t *testing.T) {
 	}
 }
 
-// Nobody is there for a unit while all who have the role are away with nobody in their
-// place, and while nobody has it. Half a day counts as half.
-func TestUnmanned(t *testing.T) {
+// A role is vacant while nobody has it, and while all who have it are on leave without a
+// present substitute. Half a day counts as half.
+func TestVacancies(t *testing.T) {
 	f := ward() // an and binh are at the desk; an stands in for binh from the 1st to the 5th
 	f.Leave = append(f.Leave,
 		organisation.Leave{Officer: "an", From: calendar.DateOf(2026, 12, 3), To: calendar.DateOf(2026, 12, 3)},

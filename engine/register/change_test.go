@@ -7,9 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/register"
 )
 
-// Whatever a record changes, what stood there before is what the register said
-// until then.
-func TestChangesTellWhatStoodThereBefore(t *testing.T) {
+// The Before of each change is the body that was in force until then.
+func TestChangesHoldThePreviousBody(t *testing.T) {
 	records := twoLoads(t)
 	replaced := 0
 	for i, ch := range register.Changes(records) {

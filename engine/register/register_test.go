@@ -46,7 +46,7 @@ func plain(t interface{ Fatal(...any) }, edition string, closed ...calendar.Date
 	return c
 }
 
-// load makes the state what the file says and returns it with all records.
+// load records a file and returns the new state with all records.
 func load(t interface{ Fatal(...any) }, s *register.State, f *organisation.File, c *calendar.Calendar, at time.Time) (*register.State, []register.Record) {
 	records, err := s.RecordsForFile(f, c, nil, register.CommandLine, at)
 	if err != nil {
@@ -71,8 +71,8 @@ func TestLoadingTwiceWritesNothing(t *testing.T) {
 	}
 }
 
-// Whatever files are loaded one after another, the fold of all records gives
-// what the last file says, in steps or at once, and names every instant's own.
+// For any sequence of files, folding all records, in steps or at once, gives the last
+// file, and each instant has the file that was in force then.
 func TestFoldGivesTheLastFile(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		s := &register.State{District: "d"}
@@ -141,8 +141,8 @@ func TestWhatCannotBeLoadedIsRefused(t *testing.T) {
 	}
 }
 
-// register of two loads: a calendar, two units and a procedure; then the
-// procedure's new version and a third unit.
+// twoLoads returns a register of two loads: a calendar, two units and a procedure, then
+// the procedure's new version and a third unit.
 func twoLoads(t *testing.T) []register.Record {
 	s, a := load(t, &register.State{District: "d"}, file(2, 1), plain(t, "1"), start)
 	_, b := load(t, s, file(3, 2), plain(t, "1"), start.Add(time.Hour))
@@ -157,7 +157,7 @@ func named(t *testing.T, what string, records []register.Record, seq int64) {
 	}
 }
 
-// Each way to alter a kept record is named at the record where it is.
+// Every alteration of a stored record is reported at that record.
 func TestAlteredRegistersAreNamed(t *testing.T) {
 	for name, alter := range map[string]func([]register.Record) ([]register.Record, int64){
 		"dropped":          func(r []register.Record) ([]register.Record, int64) { return append(r[:1:1], r[2:]...), 2 },
@@ -193,8 +193,8 @@ func TestAlteredRegistersAreNamed(t *testing.T) {
 	}
 }
 
-// A record with right bytes and a right hash that says what cannot be is named,
-// also when a later one of the same instant puts it right.
+// An invalid record with valid bytes and hash is reported, even if a later one of the
+// same instant corrects it.
 func TestSealedNonsenseIsNamed(t *testing.T) {
 	for name, c := range map[string]struct {
 		seq   int64

@@ -16,7 +16,7 @@ func following(t *testing.T, w *world, procedure string) *world {
 	return next
 }
 
-func TestACaseThatComesAgainIsAsOldAsItIs(t *testing.T) {
+func TestAResubmittedCaseKeepsItsAge(t *testing.T) {
 	const open = "applicant open application owner_name=An floors=3 unit=north"
 	first := newWorld(t, "permit")
 	first.do(t, "2026-03-02 09:00", open)

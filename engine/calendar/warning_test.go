@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// Reach of n is where a limit of n would be full, its closed date not moved.
-func TestReachAndShareOfDays(t *testing.T) {
+// AtCount of n is where a limit of n would be due, without moving off a closed date.
+func TestAtCountAndAtPercentOfDays(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		d := drawData(t)
 		c := must(t, d)
@@ -48,14 +48,13 @@ func TestReachAndShareOfDays(t *testing.T) {
 	})
 }
 
-// agree compares an answer with the oracle's. Of a count that an open pause stops
-// where the calendar ends both may be said: that it never gets there, and that
-// nobody knows.
+// agree compares an answer with the oracle's. If an open pause stops a count where the
+// calendar ends, both a zero due and a range error are correct.
 func agree(got time.Time, err error, want time.Time) bool {
 	return want.IsZero() && outside(err) || err == nil && got.Equal(want)
 }
 
-func TestShareRefuses(t *testing.T) {
+func TestAtPercentRefuses(t *testing.T) {
 	c := shipped(t, "weekdays")
 	start := at("2026-03-02T08:00")
 	for _, l := range []string{"2 months", "1 year", "same day"} {

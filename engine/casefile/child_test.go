@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// child opens the child of that name as the deliverer would, at the instant of
-// the entry that orders it.
+// child opens the named child as the engine would, at the instant of the entry that
+// requests it.
 func (w *world) child(tb testing.TB, name string) *world {
 	tb.Helper()
 	for i := range w.journal {
@@ -35,7 +35,7 @@ func (w *world) openChild(tb testing.TB, e *Entry, o ChildRequest) *world {
 	for _, k := range o.Data {
 		cmd.Inputs = append(cmd.Inputs, k.Input())
 	}
-	if err := c.put(tb, cmd, e.At); err != nil {
+	if err := c.send(tb, cmd, e.At); err != nil {
 		tb.Fatal(err)
 	}
 	return c
@@ -47,7 +47,7 @@ func (w *world) ended(tb testing.TB, when string, child *world) {
 	c := child.c
 	last := &child.journal[len(child.journal)-1]
 	cmd := &Command{Event: EventChildEnded, End: &ChildEnd{Case: c.ID, State: c.State, Outcome: c.Outcome, At: last.EffectiveAt(), Data: c.Data}}
-	if err := w.put(tb, cmd, at(when)); err != nil {
+	if err := w.send(tb, cmd, at(when)); err != nil {
 		tb.Fatal(err)
 	}
 }
@@ -63,7 +63,7 @@ func consulting(tb testing.TB) (w, fire, water *world) {
 	return w, w.child(tb, "fire"), w.child(tb, "water")
 }
 
-func TestChildrenAreOrderedAndJoined(t *testing.T) {
+func TestChildrenAreRequestedAndJoined(t *testing.T) {
 	w, fire, water := consulting(t)
 	if fire.c.ID == water.c.ID || fire.c.Holder.Unit != "fire" || !fire.c.At.Equal(at("2026-03-02 10:00")) {
 		t.Errorf("%+v", fire.c)
@@ -117,15 +117,15 @@ func joined(tb testing.TB, ended, delivered [2]time.Time, sweeps []time.Time) *w
 	}
 	slices.SortStableFunc(steps, func(a, b step) int { return a.at.Compare(b.at) })
 	for _, s := range steps {
-		if err := w.put(tb, s.cmd, s.at); err != nil {
+		if err := w.send(tb, s.cmd, s.at); err != nil {
 			tb.Fatal(err)
 		}
 	}
 	return w
 }
 
-// sameJoin says in what two cases differ that the delivery of their children's
-// ends may not touch: state, dues, what passed, and who is charged.
+// sameJoin reports where two cases differ in what the delivery of their children's ends
+// must not affect: state, dues, passed deadlines and charged time.
 func sameJoin(prompt, late *world) error {
 	if prompt.c.State != late.c.State {
 		return fmt.Errorf("prompt in %s, late in %s", prompt.c.State, late.c.State)
@@ -184,7 +184,7 @@ func TestNoDeliveryMovesADue(t *testing.T) {
 	})
 }
 
-// unlifted says what passed when, as far as it still stands, in order.
+// unlifted lists, in order, the deadlines that passed and were not lifted.
 func unlifted(journal []Entry) []string {
 	lifted := map[int64]bool{}
 	for _, e := range journal {
@@ -219,7 +219,7 @@ func TestASuspendedParentMovesAtItsResume(t *testing.T) {
 	}
 }
 
-func TestChildrenAreToldOfTheEnd(t *testing.T) {
+func TestChildrenAreNotifiedOfTheEnd(t *testing.T) {
 	w, fire, water := consulting(t)
 	water.do(t, "2026-03-03 09:00", "phuc hold reason=x")
 	e := w.do(t, "2026-03-03 10:00", "applicant withdraw")
@@ -228,7 +228,7 @@ func TestChildrenAreToldOfTheEnd(t *testing.T) {
 	}
 	tell := &Command{Event: EventParentEnded}
 	for range 2 {
-		if err := fire.put(t, tell, at("2026-03-03 10:00")); err != nil {
+		if err := fire.send(t, tell, at("2026-03-03 10:00")); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -236,7 +236,7 @@ func TestChildrenAreToldOfTheEnd(t *testing.T) {
 		t.Errorf("%s %s", fire.c.State, fire.kinds(2))
 	}
 	for range 2 {
-		if err := water.put(t, tell, at("2026-03-03 10:00")); err != nil {
+		if err := water.send(t, tell, at("2026-03-03 10:00")); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -249,7 +249,7 @@ func TestChildrenAreToldOfTheEnd(t *testing.T) {
 	}
 	for range 2 {
 		answer := &Command{Event: EventChildNotified, Reply: &NoticeReply{Case: fire.c.ID, Event: "recall"}}
-		if err := w.put(t, answer, at("2026-03-03 10:00")); err != nil {
+		if err := w.send(t, answer, at("2026-03-03 10:00")); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -296,7 +296,7 @@ func TestADeliveryAboutAStrangerIsAFault(t *testing.T) {
 		{Event: EventChildEnded, End: &ChildEnd{Case: "x"}}, {Event: EventChildEnded},
 		{Event: EventParentEnded}, {Event: EventChildNotified, Reply: &NoticeReply{Case: "x"}}, {Event: EventChildNotified},
 	} {
-		if err := w.put(t, cmd, at("2026-03-03 10:00")); err == nil {
+		if err := w.send(t, cmd, at("2026-03-03 10:00")); err == nil {
 			t.Errorf("%s is taken", cmd.Event)
 		}
 	}

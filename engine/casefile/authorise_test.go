@@ -133,7 +133,7 @@ func TestACallerIsStaleWhenSomebodyWasFaster(t *testing.T) {
 	w.refused(t, "2026-03-05 10:00", "applicant note reason=x expect=2", CodeStale)
 }
 
-func TestAllowedIsWhatWouldNotBeRefused(t *testing.T) {
+func TestOptionsForIsWhatWouldNotBeRefused(t *testing.T) {
 	w := opened(t, "floors=3")
 	events := func(actor, now string) (list []string) {
 		for _, o := range OptionsFor(w.m, w.org, w.c, actor, "", at(now)) {
