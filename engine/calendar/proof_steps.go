@@ -112,7 +112,8 @@ func (w *walk) dateStep(d, need int64) Step {
 		return s
 	}
 	if w.l.Unit.Kind() != OpenDays {
-		if s.Kind = StepPaused; !w.isPaused((d + 1) * day) {
+		s.Kind = StepPaused
+		if !w.isPaused((d + 1) * day) {
 			w.soFar++
 			s.Kind, s.Days, s.SoFar = StepCounted, 1, w.soFar
 		}

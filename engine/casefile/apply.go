@@ -109,9 +109,11 @@ func checkOrder(c *Case, e *Entry) string {
 func checkReferences(c *Case, e *Entry) string {
 	switch e.Kind {
 	case TakenBack:
-		if last := &c.fold.lastMove; e.TakesBack != last.seq || last.isFinal {
+		last := &c.fold.lastMove
+		if e.TakesBack != last.seq || last.isFinal {
 			return "takes back what is final"
-		} else if last.before == nil || !last.before.Started() {
+		}
+		if last.before == nil || !last.before.Started() {
 			return ErrNeedsJournal.Error()
 		}
 	case Suspended, Resumed:
@@ -127,7 +129,7 @@ func checkReferences(c *Case, e *Entry) string {
 			return "neither parent nor child"
 		}
 	case Expired, Warned, TargetMissed:
-		if t := c.Timer(e.Deadline.Timer); t == nil || !t.Active || t.Run != e.Deadline.Run {
+		if !c.Timer(e.Deadline.Timer).isInRun(e.Deadline.Run) {
 			return "no such timer is on"
 		}
 	case Lifted:
@@ -165,7 +167,8 @@ func (c *Case) applyData(e *Entry) {
 // applyWait begins or continues the entry's wait, with the papers that it requests.
 func (c *Case) applyWait(e *Entry) {
 	c.Wait, c.Supplied, c.Lacks = e.Wait, false, c.Lacks[:0]
-	if c.fold.awaitsPapers = e.Wait == procedure.WaitsForApplicant && len(e.Lacks) > 0; c.fold.awaitsPapers {
+	c.fold.awaitsPapers = e.Wait == procedure.WaitsForApplicant && len(e.Lacks) > 0
+	if c.fold.awaitsPapers {
 		c.Lacks = append(c.Lacks, e.Lacks...)
 	}
 }
@@ -201,7 +204,8 @@ func (c *Case) enterState(e *Entry) {
 			ID: req.ID, Name: req.Name, Procedure: req.Procedure, District: req.District, Unit: req.Unit, State: e.To,
 		})
 	}
-	if f.finalUnit = ""; c.Ended() {
+	f.finalUnit = ""
+	if c.Ended() {
 		f.finalUnit = c.Holder.Unit
 	}
 	c.applyHolder(e)
@@ -269,7 +273,9 @@ func (c *Case) applyDeadline(e *Entry) {
 	case TargetMissed:
 		t.TargetMissed = true
 	}
-	c.fold.deadlines = append(c.fold.deadlines, passedDeadline{seq: e.Seq, at: e.EffectiveAt(), kind: e.Kind, DeadlineEvent: e.Deadline, limit: t.Limit})
+	c.fold.deadlines = append(c.fold.deadlines, passedDeadline{
+		seq: e.Seq, at: e.EffectiveAt(), kind: e.Kind, DeadlineEvent: e.Deadline, limit: t.Limit,
+	})
 }
 
 // liftDeadline forgets a passed deadline, so that it can be recorded again.
@@ -279,7 +285,7 @@ func (c *Case) liftDeadline(e *Entry) {
 	passed := f.deadlines[i]
 	f.deadlines = append(f.deadlines[:i], f.deadlines[i+1:]...)
 	t := c.Timer(passed.Timer)
-	if t == nil || !t.Active || t.Run != passed.Run {
+	if !t.isInRun(passed.Run) {
 		return
 	}
 	switch passed.kind {
@@ -306,9 +312,7 @@ func (f *foldState) indexOfDeadline(seq int64) int {
 func (f *foldState) pruneDeadlines(c *Case) {
 	kept := f.deadlines[:0]
 	for _, passed := range f.deadlines {
-		t := c.Timer(passed.Timer)
-		present := t != nil && t.Active && t.Run == passed.Run
-		if present || passed.kind == Expired && passed.Timer != procedure.VisitClock {
+		if c.Timer(passed.Timer).isInRun(passed.Run) || passed.kind == Expired && passed.Timer != procedure.VisitClock {
 			kept = append(kept, passed)
 		}
 	}

@@ -159,18 +159,23 @@ const spareCapacity = 8
 
 // reserve gives those lists their spare capacity.
 func (c *Case) reserve() {
-	f := &c.fold
-	c.StateCounts, c.EventCounts = slices.Grow(c.StateCounts, spareCapacity), slices.Grow(c.EventCounts, 2*spareCapacity)
-	f.usedMoves, f.deadlines = slices.Grow(f.usedMoves, spareCapacity), slices.Grow(f.deadlines, spareCapacity)
-	f.actions, f.lastUnits = slices.Grow(f.actions, 4*spareCapacity), slices.Grow(f.lastUnits, spareCapacity)
-	f.handovers, f.returns, f.refusedPairs = slices.Grow(f.handovers, spareCapacity), slices.Grow(f.returns, spareCapacity), slices.Grow(f.refusedPairs, spareCapacity)
-	if f.lastMove.before != nil {
-		f.lastMove.before.reserve()
-	}
+	c.StateCounts = slices.Grow(c.StateCounts, spareCapacity)
+	c.EventCounts = slices.Grow(c.EventCounts, 2*spareCapacity)
+	c.Visit.Pauses = slices.Grow(c.Visit.Pauses, spareCapacity)
 	for i := range c.Clocks {
 		c.Clocks[i].Pauses = slices.Grow(c.Clocks[i].Pauses, spareCapacity)
 	}
-	c.Visit.Pauses = slices.Grow(c.Visit.Pauses, spareCapacity)
+	f := &c.fold
+	f.usedMoves = slices.Grow(f.usedMoves, spareCapacity)
+	f.deadlines = slices.Grow(f.deadlines, spareCapacity)
+	f.actions = slices.Grow(f.actions, 4*spareCapacity)
+	f.lastUnits = slices.Grow(f.lastUnits, spareCapacity)
+	f.handovers = slices.Grow(f.handovers, spareCapacity)
+	f.returns = slices.Grow(f.returns, spareCapacity)
+	f.refusedPairs = slices.Grow(f.refusedPairs, spareCapacity)
+	if f.lastMove.before != nil {
+		f.lastMove.before.reserve()
+	}
 }
 
 // Clone returns a copy that shares nothing with c.
@@ -183,23 +188,25 @@ func (c *Case) Clone() *Case {
 
 // copyFrom makes c a deep copy of o, reusing the slices of c.
 func (c *Case) copyFrom(o *Case) {
-	tightened, clocks, visit := c.Tightened, c.Clocks, c.Visit.Pauses
-	lacks := c.Lacks
-	data, documents, entered, made, children := c.Data, c.Documents, c.StateCounts, c.EventCounts, c.Children
-	f := c.fold
+	old := *c
 	*c = *o
-	c.Tightened = append(tightened[:0], o.Tightened...)
-	c.Data, c.Documents = append(data[:0], o.Data...), append(documents[:0], o.Documents...)
-	c.Lacks = append(lacks[:0], o.Lacks...)
-	c.StateCounts, c.EventCounts = append(entered[:0], o.StateCounts...), append(made[:0], o.EventCounts...)
-	c.Children = append(children[:0], o.Children...)
-	c.Visit.Pauses = append(visit[:0], o.Visit.Pauses...)
-	c.Clocks = copyTimers(clocks, o.Clocks)
-	c.fold.usedMoves, c.fold.deadlines = append(f.usedMoves[:0], o.fold.usedMoves...), append(f.deadlines[:0], o.fold.deadlines...)
-	c.fold.actions, c.fold.lastUnits = append(f.actions[:0], o.fold.actions...), append(f.lastUnits[:0], o.fold.lastUnits...)
-	c.fold.handovers, c.fold.returns = append(f.handovers[:0], o.fold.handovers...), append(f.returns[:0], o.fold.returns...)
-	c.fold.refusedPairs = append(f.refusedPairs[:0], o.fold.refusedPairs...)
-	c.fold.lastMove.before = f.lastMove.before.snapshot(o.fold.lastMove.before)
+	c.Tightened = append(old.Tightened[:0], o.Tightened...)
+	c.Data = append(old.Data[:0], o.Data...)
+	c.Documents = append(old.Documents[:0], o.Documents...)
+	c.Lacks = append(old.Lacks[:0], o.Lacks...)
+	c.StateCounts = append(old.StateCounts[:0], o.StateCounts...)
+	c.EventCounts = append(old.EventCounts[:0], o.EventCounts...)
+	c.Children = append(old.Children[:0], o.Children...)
+	c.Visit.Pauses = append(old.Visit.Pauses[:0], o.Visit.Pauses...)
+	c.Clocks = copyTimers(old.Clocks, o.Clocks)
+	c.fold.usedMoves = append(old.fold.usedMoves[:0], o.fold.usedMoves...)
+	c.fold.deadlines = append(old.fold.deadlines[:0], o.fold.deadlines...)
+	c.fold.actions = append(old.fold.actions[:0], o.fold.actions...)
+	c.fold.lastUnits = append(old.fold.lastUnits[:0], o.fold.lastUnits...)
+	c.fold.handovers = append(old.fold.handovers[:0], o.fold.handovers...)
+	c.fold.returns = append(old.fold.returns[:0], o.fold.returns...)
+	c.fold.refusedPairs = append(old.fold.refusedPairs[:0], o.fold.refusedPairs...)
+	c.fold.lastMove.before = old.fold.lastMove.before.snapshot(o.fold.lastMove.before)
 }
 
 // copyTimers is append(dst[:0], src...), except that each timer of dst keeps its own

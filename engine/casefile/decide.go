@@ -83,7 +83,8 @@ func calendarOf(calendars Calendars, c *Case, now time.Time) *calendar.Calendar 
 	return calendars.CalendarAt(now)
 }
 
-func decide(m *procedure.Machine, cal *calendar.Calendar, calendars Calendars, org *organisation.Timeline, c *Case, cmd *Command, now time.Time, waive Waiver, buf *Decision) error {
+func decide(m *procedure.Machine, cal *calendar.Calendar, calendars Calendars, org *organisation.Timeline,
+	c *Case, cmd *Command, now time.Time, waive Waiver, buf *Decision) error {
 	d := buf.begin(c)
 	if c.Started() && c.Identity != m.Identity {
 		return fmt.Errorf("casefile: case %q is pinned to procedure %s, not %s", c.ID, c.Identity, m.Identity)

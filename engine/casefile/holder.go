@@ -41,7 +41,8 @@ func (d *decider) assignHolder(named string) error {
 		return nil
 	}
 	bound := d.view.BoundUnits(d.m.Name, to.Owner)
-	if named = d.view.CurrentUnit(named); d.plan.isAutomatic && !slices.Contains(bound, named) {
+	named = d.view.CurrentUnit(named)
+	if d.plan.isAutomatic && !slices.Contains(bound, named) {
 		named = "" // the parent named a unit that is not bound here
 	}
 	unit, err := d.pickUnit(bound, named, d.view.CurrentUnit(d.c.fold.lastUnit(to.Owner)), to.Owner)

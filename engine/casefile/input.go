@@ -293,7 +293,8 @@ func parseValue(f *procedure.Field, text string) (procedure.Value, bool) {
 		n, err := strconv.ParseInt(text, 10, 64)
 		v.Int, ok = n, err == nil && strconv.FormatInt(n, 10) == text
 	case procedure.Boolean:
-		if ok = text == "true" || text == "false"; text == "true" {
+		ok = text == "true" || text == "false"
+		if text == "true" {
 			v.Int = 1
 		}
 	case procedure.Date:

@@ -16,7 +16,7 @@ func (d *decider) followRegister(now time.Time) error {
 	if d.calendars == nil || !d.c.Started() {
 		return nil
 	}
-	settled := false
+	settled := false // while true, Wake is valid and settling before it would find nothing
 	for r := d.org.NextChange(d.c.At); !r.IsZero() && r.Before(now) && !d.c.Ended(); r = d.org.NextChange(r.Add(calendar.Tick)) {
 		at := r.Add(calendar.Tick)
 		if wake := d.out.Wake; !settled || !wake.IsZero() && !wake.After(at) {
@@ -50,15 +50,12 @@ func (d *decider) applyRegisterChange(at time.Time) (changed bool, err error) {
 		return false, nil
 	}
 	d.cal = cal
-	kind := Reorganised
-	if recount {
-		kind = Recomputed
-	}
-	e := d.draft(at, kind)
+	e := d.draft(at, Reorganised)
 	e.Holder = h
 	if !recount {
 		return true, d.emit(e)
 	}
+	e.Kind = Recomputed
 	if err := d.recomputeTimers(e); err != nil {
 		return true, err
 	}
@@ -171,7 +168,7 @@ func (d *decider) liftCorrected() error {
 		passed := &d.c.fold.deadlines[i]
 		t := d.c.Timer(passed.Timer)
 		due := passed.Due
-		if t.Active && t.Run == passed.Run {
+		if t.isInRun(passed.Run) {
 			switch passed.kind {
 			case Expired:
 				if passed.limit.Until != "" {

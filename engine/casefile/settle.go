@@ -85,7 +85,8 @@ func (d *decider) takeAutomatic(a *alarm) error {
 	if err == nil && d.endsAtVacantDesk(a) {
 		return d.skipMove(a, Vacant)
 	}
-	if d.plan.isAutomatic = true; err == nil && d.plan.to != nil {
+	d.plan.isAutomatic = true
+	if err == nil && d.plan.to != nil {
 		if err = d.assignHolder(""); err == nil {
 			err = d.liftAfter(a.at)
 		}

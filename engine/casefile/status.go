@@ -50,7 +50,8 @@ func StatusOf(m *procedure.Machine, c *Case) Status {
 		s.Wait, s.NoDueReason = WaitSuspended, state.Move(c.Suspension.Event).Suspends.Reason
 		return s
 	}
-	if s.NoDueReason = state.Within.Reason; c.Supplied {
+	s.NoDueReason = state.Within.Reason
+	if c.Supplied {
 		s.NoDueReason = textSupplied
 	}
 	s.addTimer(&c.Visit)

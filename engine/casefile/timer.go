@@ -37,6 +37,9 @@ func (t *Timer) Paused() bool {
 	return t.Active && n > 0 && t.Pauses[n-1].To.IsZero()
 }
 
+// isInRun reports whether t, which may be nil, is active in the given run.
+func (t *Timer) isInRun(run int) bool { return t != nil && t.Active && t.Run == run }
+
 // TimerChange is an entry's effect on one timer, with every result that Apply needs.
 type TimerChange struct {
 	Timer string // a clock's name, or procedure.VisitClock

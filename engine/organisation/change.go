@@ -1,6 +1,7 @@
 package organisation
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -67,7 +68,8 @@ func (v *View) apply(f Fact) (err error) {
 			}
 		}
 	case CodeFact:
-		if v.code = ""; f.Body != "" {
+		v.code = ""
+		if f.Body != "" {
 			v.code, err = ParseBody[string](f.Body)
 		}
 	case LeaveFact:
@@ -132,9 +134,7 @@ func (v *View) resolveDivisions() {
 			}
 			at = up
 		}
-		if u.Division = at.Division; u.Division == "" {
-			u.Division = at.ID
-		}
+		u.Division = cmp.Or(at.Division, at.ID)
 		v.resolved[i] = u
 	}
 }

@@ -200,7 +200,8 @@ func (c *checker) checkSubstitute(path string, f *File, i int) {
 		c.fault(path+".substitute", "%s thay %s nhưng cũng nghỉ từ %s đến %s; ghi người khác thay",
 			"%s stands in for %s but is away, too, from %s to %s; name another", other, who, from, to)
 		fault := &c.faults[len(c.faults)-1]
-		if fault.Warning = true; mutual {
+		fault.Warning = true
+		if mutual {
 			fault.Text = i18n.Textf("%s và %s thay lẫn nhau từ %s đến %s nên không có ai; ghi người khác thay",
 				"%s and %s stand in for each other from %s to %s, so nobody is there; name another", who, other, from, to)
 		}
