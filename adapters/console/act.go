@@ -15,82 +15,82 @@ import (
 	"github.com/motcua/motcua/engine/watch"
 )
 
-// moveView is a button that does something to a case. Form is the address under which its
+// moveButton is a button that does something to a case. Form is the address under which its
 // form opens, "" if it needs nothing and ends nothing.
-type moveView struct {
+type moveButton struct {
 	Case         string
 	Seq          int64 // as whoever presses it saw the case
 	Event, Title string
 	For          string
 	From         string // the page to come back to: desk, or the case
-	Form         string
-	Usual        bool // the first that leads on to the result
+	FormURL      string
+	Primary      bool // the first that leads on to the result
 }
 
-// noticeView says at the top of a page what just happened.
-type noticeView struct {
-	Words   string
-	Fault   bool
-	Number  string
-	Address string
-	Who     string
-	Since   []view.Entry // what others did meanwhile
-	Lines   []string     // of many cases, those that were refused
-	Undo    *moveView
+// banner says at the top of a page what just happened.
+type banner struct {
+	Text      string
+	IsError   bool
+	Number    string
+	URL       string
+	Applicant string
+	Since     []view.Entry // what others did meanwhile
+	Lines     []string     // of many cases, those that were refused
+	Undo      *moveButton
 }
 
-// most is how many bytes a form may have, papers included.
-const most = 64 << 20
+// maxFormBytes is how many bytes a form may have, papers included.
+const maxFormBytes = 64 << 20
 
-// do gives a command to the engine, then sends the browser on to a page that tells so: who
+// postCommand gives a command to the engine, then sends the browser on to a page that tells so: who
 // reloads it does nothing twice. What is refused comes back as the form, with the reason.
-func (v *visit) do() error {
-	c, err := v.findOwnCase(v.r.PathValue("case"))
+func (req *request) postCommand() error {
+	c, err := req.findOwnCase(req.r.PathValue("case"))
 	if err != nil {
 		return err
 	}
-	if err := v.readForm(); err != nil {
+	if err := req.parseForm(); err != nil {
 		return err
 	}
-	if v.r.PostFormValue("draft") != "" {
-		event := v.r.PostFormValue("do")
-		if err := v.keep(&c, event); err != nil {
+	if req.r.PostFormValue("draft") != "" {
+		event := req.r.PostFormValue("do")
+		if err := req.saveDraft(&c, event); err != nil {
 			return err
 		}
-		to := caseAddress(&c) + "?do=" + url.QueryEscape(event) + "#do"
-		if v.r.PostFormValue("from") == "desk" {
+		to := caseURL(&c) + "?do=" + url.QueryEscape(event) + "#do"
+		if req.r.PostFormValue("from") == "desk" {
 			to = "/?" + url.Values{"case": {c.Number}, "do": {event}}.Encode() + "#" + c.Number
 		}
-		return v.redirect(to)
+		return req.redirect(to)
 	}
-	cmd, err := v.command(&c)
+	cmd, err := req.parseCommand(&c)
 	if err != nil {
 		return err
 	}
-	answer, err := v.once(cmd)
+	answer, err := req.doOnce(cmd)
 	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
-		return v.refused(&c, refused)
+		return req.renderRefusal(&c, refused)
 	}
 	if err != nil {
 		return err
 	}
-	if err := v.sent(&c, cmd.Event); err != nil {
+	if err := req.deleteDraft(&c, cmd.Event); err != nil {
 		return err
 	}
 	q := url.Values{"done": {c.Number}, "seq": {strconv.FormatInt(answer.Entry.Seq, 10)}}
-	to := caseAddress(&c)
-	if v.r.PostFormValue("from") == "desk" {
+	to := caseURL(&c)
+	if req.r.PostFormValue("from") == "desk" {
 		to = "/"
 	}
-	return v.redirect(to + "?" + q.Encode())
+	return req.redirect(to + "?" + q.Encode())
 }
 
-// readForm reads what was sent, if it is not too much.
-func (v *visit) readForm() error {
-	v.r.Body = http.MaxBytesReader(v.w, v.r.Body, most)
-	err := v.r.ParseForm()
+// parseForm reads what was sent, if it is not too much.
+func (req *request) parseForm() error {
+	req.r.Body = http.MaxBytesReader(req.w, req.r.Body, maxFormBytes)
+	err := req.r.ParseForm()
 	if err == nil {
-		err = v.r.ParseMultipartForm(8 << 20)
+		err = req.r.ParseMultipartForm(8 << 20)
 	}
 	if err != nil && !errors.Is(err, http.ErrNotMultipart) {
 		return badRequest(err, "nội dung gửi lên không đọc được, hoặc quá lớn", "what was sent cannot be read, or is too large")
@@ -100,30 +100,30 @@ func (v *visit) readForm() error {
 
 // findOwnCase is found for commands. It refuses a case of another district, where the
 // user's officer id would name somebody else.
-func (v *visit) findOwnCase(number string) (engine.Case, error) {
-	c, err := v.found(number)
+func (req *request) findOwnCase(number string) (engine.Case, error) {
+	c, err := req.findCase(number)
 	if err != nil {
 		return c, err
 	}
-	return c, v.authorise(access.CaseDo, c.District)
+	return c, req.authorise(access.CaseDo, c.District)
 }
 
-// found is a case by its number, its id or, of a watched dossier, its official code. A part
+// findCase is a case by its number, its id or, of a watched dossier, its official code. A part
 // of a case can lie in another district. One that they may not see is not there for them.
-func (v *visit) found(number string) (engine.Case, error) {
-	district, id, err := v.ResolveNumber(v.ctx(), v.who.District, number)
+func (req *request) findCase(number string) (engine.Case, error) {
+	district, id, err := req.ResolveNumber(req.ctx(), req.user.District, number)
 	if errors.Is(err, engine.ErrNotFound) { // an auditor's are elsewhere
-		district, id, err = v.ResolveNumber(v.ctx(), "", number)
+		district, id, err = req.ResolveNumber(req.ctx(), "", number)
 	}
 	if errors.Is(err, engine.ErrNotFound) {
-		district, id, err = v.who.District, number, nil
+		district, id, err = req.user.District, number, nil
 	}
 	if err != nil {
 		return engine.Case{}, err
 	}
-	c, err := v.Case(v.ctx(), district, id)
+	c, err := req.Case(req.ctx(), district, id)
 	if err == nil {
-		err = v.authorise(access.CaseShow, c.District)
+		err = req.authorise(access.CaseShow, c.District)
 	}
 	if errors.Is(err, engine.ErrNotFound) || errors.Is(err, access.ErrDenied) {
 		return engine.Case{}, &engine.Error{Kind: engine.ErrNotFound, Message: text("không có hồ sơ «"+number+"»", "no case «"+number+"»")}
@@ -131,71 +131,71 @@ func (v *visit) found(number string) (engine.Case, error) {
 	return c, err
 }
 
-// refused shows the form again with the reason, or what changed meanwhile.
-func (v *visit) refused(c *engine.Case, r *engine.RefusedError) error {
-	said := v.describeRefusal(r)
-	now, err := v.Case(v.ctx(), c.District, c.ID)
+// renderRefusal shows the form again with the reason, or what changed meanwhile.
+func (req *request) renderRefusal(c *engine.Case, r *engine.RefusedError) error {
+	refusal := req.describeRefusal(r)
+	current, err := req.Case(req.ctx(), c.District, c.ID)
 	if err != nil {
 		return err
 	}
-	who, err := v.ApplicantName(v.ctx(), c.District, c.ID, v.who.Officer)
+	applicant, err := req.ApplicantName(req.ctx(), c.District, c.ID, req.user.Officer)
 	if err != nil {
 		return err
 	}
-	form := &formView{moveView: moveView{Case: now.Number, Seq: now.Seq, Event: v.r.PostFormValue("do"), For: v.r.PostFormValue("for"), From: v.r.PostFormValue("from")}}
-	if err := v.fill(form, &now, v.r.PostForm); err != nil {
+	form := &moveForm{moveButton: moveButton{Case: current.Number, Seq: current.Seq, Event: req.r.PostFormValue("do"), For: req.r.PostFormValue("for"), From: req.r.PostFormValue("from")}}
+	if err := req.loadForm(form, &current, req.r.PostForm); err != nil {
 		return err
 	}
-	notice := &noticeView{Words: v.because(said, form), Fault: true, Number: watch.Number(c.Number), Address: caseAddress(c), Who: who, Since: said.Since}
+	notice := &banner{Text: req.explainRefusal(refusal, form), IsError: true, Number: watch.Number(c.Number), URL: caseURL(c), Applicant: applicant, Since: refusal.Since}
 	status := http.StatusUnprocessableEntity
-	if len(said.Since) > 0 {
-		status, notice.Fault = http.StatusConflict, false
-		notice.Words = v.say("Hồ sơ đã thay đổi trong lúc đó, nên chưa ghi gì:", "The case changed meanwhile, so nothing was recorded:")
+	if len(refusal.Since) > 0 {
+		status, notice.IsError = http.StatusConflict, false
+		notice.Text = req.say("Hồ sơ đã thay đổi trong lúc đó, nên chưa ghi gì:", "The case changed meanwhile, so nothing was recorded:")
 	}
 	if form.From == "desk" {
-		return v.showDesk(status, notice, form)
+		return req.renderDesk(status, notice, form)
 	}
-	return v.writeCase(status, &now, notice, form)
+	return req.renderCase(status, &current, notice, form)
 }
 
 // describeRefusal puts a refusal into the user's language.
-func (v *visit) describeRefusal(r *engine.RefusedError) *view.RefusalDetail {
-	return new(view.ShowRefusal(v.ctx(), v.Engine, v.lang, r).Error)
+func (req *request) describeRefusal(r *engine.RefusedError) *view.RefusalDetail {
+	return new(view.ShowRefusal(req.ctx(), req.Engine, req.lang, r).Error)
 }
 
-// because says why something was refused. What a form lacks is named as the form does.
-func (v *visit) because(r *view.RefusalDetail, f *formView) string {
+// explainRefusal says why something was refused. What a form lacks is named as the form does.
+func (req *request) explainRefusal(r *view.RefusalDetail, f *moveForm) string {
 	var lacks []string
 	for _, name := range r.Names {
-		if i := slices.IndexFunc(f.Fields, func(x fieldView) bool { return strings.HasSuffix("."+x.Name, "."+name) }); i >= 0 {
-			lacks = append(lacks, lower(f.Fields[i].Title))
+		if i := slices.IndexFunc(f.Fields, func(x formField) bool { return strings.HasSuffix("."+x.Name, "."+name) }); i >= 0 {
+			lacks = append(lacks, uncapitalise(f.Fields[i].Title))
 		}
 	}
 	if r.Code == casefile.CodeNeeds && len(lacks) == len(r.Names) && len(lacks) > 0 {
-		return v.say("Cần xem lại: %s.", "To be checked: %s.", strings.Join(lacks, ", "))
+		return req.say("Cần xem lại: %s.", "To be checked: %s.", strings.Join(lacks, ", "))
 	}
 	return sentence(r.Reason)
 }
 
-// done tells what somebody has just done, as the address says.
-func (v *visit) done() (*noticeView, error) {
-	q := v.r.URL.Query()
+// successBanner tells what somebody has just done, as the address says.
+func (req *request) successBanner() (*banner, error) {
+	q := req.r.URL.Query()
 	if n, err := strconv.Atoi(q.Get("recorded")); err == nil {
-		return &noticeView{Words: v.say("Đã ghi %d hồ sơ.", "Recorded for %d case(s).", n)}, nil
+		return &banner{Text: req.say("Đã ghi %d hồ sơ.", "Recorded for %d case(s).", n)}, nil
 	}
 	seq, err := strconv.ParseInt(q.Get("seq"), 10, 64)
 	if err != nil || seq < 1 {
 		return nil, nil
 	}
-	c, err := v.found(q.Get("done"))
+	c, err := req.findCase(q.Get("done"))
 	if err != nil || c.Watched != nil {
 		return nil, nil //nolint:nilerr // an old address tells nothing
 	}
-	for e, err := range v.Journal(v.ctx(), c.District, c.ID, seq-1) {
-		if err != nil || e.Actor != v.who.Officer {
+	for e, err := range req.Journal(req.ctx(), c.District, c.ID, seq-1) {
+		if err != nil || e.Actor != req.user.Officer {
 			return nil, err
 		}
-		names, err := view.FetchNames(v.ctx(), v.Engine, &c)
+		names, err := view.FetchNames(req.ctx(), req.Engine, &c)
 		if err != nil {
 			return nil, err
 		}
@@ -203,22 +203,22 @@ func (v *visit) done() (*noticeView, error) {
 		if title.IsZero() {
 			title = casefile.BuiltinTitles[e.Event]
 		}
-		n := &noticeView{Words: v.say("Đã ghi “%s”", "Recorded “%s”", brief(title.In(v.lang))), Number: watch.Number(c.Number), Address: caseAddress(&c)}
-		if n.Who, err = v.ApplicantName(v.ctx(), c.District, c.ID, v.who.Officer); err != nil {
+		n := &banner{Text: req.say("Đã ghi “%s”", "Recorded “%s”", shortTitle(title.In(req.lang))), Number: watch.Number(c.Number), URL: caseURL(&c)}
+		if n.Applicant, err = req.ApplicantName(req.ctx(), c.District, c.ID, req.user.Officer); err != nil {
 			return nil, err
 		}
 		if to := names.Units[e.Handover.To]; !to.IsZero() {
-			n.Words += v.say(", chuyển %s", ", handed to %s", to.In(v.lang))
+			n.Text += req.say(", chuyển %s", ", handed to %s", to.In(req.lang))
 		}
-		n.Words += ":"
+		n.Text += ":"
 		undo := ""
-		if c.Seq == seq && offer(&c, engine.TakeBack).Event != "" {
+		if c.Seq == seq && nextMove(&c, engine.TakeBack).Event != "" {
 			undo = engine.TakeBack
-		} else if e.Event == engine.Claim && c.Holder.Officer == v.who.Officer {
+		} else if e.Event == engine.Claim && c.Holder.Officer == req.user.Officer {
 			undo = engine.Release
 		}
 		if undo != "" {
-			n.Undo = &moveView{Case: c.Number, Seq: c.Seq, Event: undo, Title: casefile.BuiltinTitles[undo].In(v.lang), From: "desk"}
+			n.Undo = &moveButton{Case: c.Number, Seq: c.Seq, Event: undo, Title: casefile.BuiltinTitles[undo].In(req.lang), From: "desk"}
 		}
 		return n, nil
 	}
@@ -226,42 +226,42 @@ func (v *visit) done() (*noticeView, error) {
 }
 
 // newCommand returns a command of the user for a case.
-func (v *visit) newCommand(c *engine.Case, event string) engine.Command {
-	return engine.Command{District: c.District, Case: c.ID, Event: event, Actor: v.who.Officer, Channel: v.who.Channel}
+func (req *request) newCommand(c *engine.Case, event string) engine.Command {
+	return engine.Command{District: c.District, Case: c.ID, Event: event, Actor: req.user.Officer, Channel: req.user.Channel}
 }
 
 // commandID returns an idempotency key that cannot collide with those of other users.
-func (v *visit) commandID(parts ...string) string {
-	return v.who.District + "/" + v.who.Officer + "/" + strings.Join(parts, "/")
+func (req *request) commandID(parts ...string) string {
+	return req.user.District + "/" + req.user.Officer + "/" + strings.Join(parts, "/")
 }
 
-// command reads a form. Empty fields are left out, as the engine wants it.
-func (v *visit) command(c *engine.Case) (engine.Command, error) {
-	form := v.r.PostForm
-	cmd := v.newCommand(c, form.Get("do"))
+// parseCommand reads a form. Empty fields are left out, as the engine wants it.
+func (req *request) parseCommand(c *engine.Case) (engine.Command, error) {
+	form := req.r.PostForm
+	cmd := req.newCommand(c, form.Get("do"))
 	cmd.For = form.Get("for")
 	cmd.Expect, _ = strconv.ParseInt(form.Get("seq"), 10, 64) // 0 expects nothing
-	read(&cmd, form)
-	return cmd, v.papers(&cmd)
+	readFields(&cmd, form)
+	return cmd, req.receivePapers(&cmd)
 }
 
-// once gives the command of a form to the engine. Pressed twice, a button does one thing.
+// doOnce gives the command of a form to the engine. Pressed twice, a button does one thing.
 // A form that comes again with other content, or after its move was taken back, is a new
 // command: as the case has moved on since the form was shown, the engine refuses it and
 // tells what happened.
-func (v *visit) once(cmd engine.Command) (engine.Answer, error) {
-	cmd.ID = v.commandID(cmd.Case, strconv.FormatInt(cmd.Expect, 10), cmd.Event)
-	answer, err := v.Do(v.ctx(), cmd)
-	if again, err := v.outdated(&answer, err); err != nil || !again {
+func (req *request) doOnce(cmd engine.Command) (engine.Answer, error) {
+	cmd.ID = req.commandID(cmd.Case, strconv.FormatInt(cmd.Expect, 10), cmd.Event)
+	answer, err := req.Do(req.ctx(), cmd)
+	if stale, err := req.isStaleID(&answer, err); err != nil || !stale {
 		return answer, err
 	}
 	cmd.ID = ""
-	return v.Do(v.ctx(), cmd)
+	return req.Do(req.ctx(), cmd)
 }
 
-// outdated reports whether the id of a command stands for another one, or for a move that
+// isStaleID reports whether the id of a command stands for another one, or for a move that
 // was taken back. Any other error is returned.
-func (v *visit) outdated(answer *engine.Answer, err error) (bool, error) {
+func (req *request) isStaleID(answer *engine.Answer, err error) (bool, error) {
 	var refused *engine.RefusedError
 	if errors.Is(err, engine.ErrConflict) && !errors.As(err, &refused) {
 		return true, nil
@@ -269,7 +269,7 @@ func (v *visit) outdated(answer *engine.Answer, err error) (bool, error) {
 	if err != nil || !answer.Replayed {
 		return false, err
 	}
-	for e, err := range v.Journal(v.ctx(), answer.District, answer.Case, answer.Entry.Seq) {
+	for e, err := range req.Journal(req.ctx(), answer.District, answer.Case, answer.Entry.Seq) {
 		if err != nil || e.TakesBack == answer.Entry.Seq {
 			return err == nil, err
 		}

@@ -9,99 +9,99 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// auditView is the journal of a district under the eyes of an auditor.
-type auditView struct {
-	frameView
-	Places  []view.Choice // of which they may audit any, nil for one alone
-	Of      string        // the district that is audited
-	Checked *checkedView
-	Exports []exportView
+// auditPage is the journal of a district under the eyes of an auditor.
+type auditPage struct {
+	layout
+	Districts []view.Choice // of which they may audit any, nil for one alone
+	Audited   string        // the district that is audited
+	Result    *auditResult
+	Exports   []exportLink
 }
 
-// checkedView is what an audit found: all as it was decided, or the first thing that is not.
-type checkedView struct {
+// auditResult is what an audit found: all as it was decided, or the first thing that is not.
+type auditResult struct {
 	Entries, Cases int64
 	Fingerprint    string
-	Wrong          string
-	Address        string // of the case that is wrong
+	Discrepancy    string
+	CaseURL        string // of the case that is wrong
 }
 
-// exportView is something that an auditor can take along.
-type exportView struct{ As, Title, Says string }
+// exportLink is something that an auditor can take along.
+type exportLink struct{ Format, Title, Description string }
 
 // exportExtensions maps the formats that Config.Export writes to file name extensions.
 var exportExtensions = map[string]string{"xes": ".xes.gz", "db": ".db"}
 
-// audit checks the journals of the district again when it is asked to.
-func (v *visit) audit() error {
-	if err := v.authorise(access.Audit, v.audited()); err != nil {
+// showAudit checks the journals of the district again when it is asked to.
+func (req *request) showAudit() error {
+	if err := req.authorise(access.Audit, req.auditedDistrict()); err != nil {
 		return err
 	}
-	p := auditView{frameView: v.frame(v.say("Kiểm tra", "Audit"), "/audit"), Of: v.audited()}
-	all, err := v.Access.AllowedDistricts(v.ctx(), v.who, access.Audit)
+	p := auditPage{layout: req.newLayout(req.say("Kiểm tra", "Audit"), "/audit"), Audited: req.auditedDistrict()}
+	all, err := req.Access.AllowedDistricts(req.ctx(), req.user, access.Audit)
 	if err != nil {
 		return err
 	}
 	for _, name := range all {
-		names, err := v.Names(v.ctx(), name)
+		names, err := req.Names(req.ctx(), name)
 		if err != nil {
 			return err
 		}
 		if len(all) > 1 {
-			p.Places = append(p.Places, view.Choice{Value: name, Title: names.District.In(v.lang)})
+			p.Districts = append(p.Districts, view.Choice{Value: name, Title: names.District.In(req.lang)})
 		}
 	}
-	if v.r.URL.Query().Has("now") {
-		found, err := v.AuditDistrict(v.ctx(), p.Of)
+	if req.r.URL.Query().Has("now") {
+		verdict, err := req.AuditDistrict(req.ctx(), p.Audited)
 		if err != nil {
 			return err
 		}
-		p.Checked = v.checked(&found)
+		p.Result = req.newAuditResult(&verdict)
 	}
-	if v.Export != nil {
-		p.Exports = append(p.Exports, exportView{"xes", v.say("Nhật ký của địa phương", "The journal of the district"), v.say("cho công cụ khai phá quy trình (XES), không có dữ liệu cá nhân", "for tools of process mining (XES), without personal data")})
-		if v.authorise(access.Audit, allDistricts) == nil {
-			p.Exports = append(p.Exports, exportView{"db", v.say("Bản sao để kiểm tra", "A copy for an audit"), v.say("kiểm tra lại được ở máy khác, không cần máy chủ này; không có dữ liệu cá nhân, giấy tờ", "can be audited on another machine, without this server; without personal data and papers")})
+	if req.Export != nil {
+		p.Exports = append(p.Exports, exportLink{"xes", req.say("Nhật ký của địa phương", "The journal of the district"), req.say("cho công cụ khai phá quy trình (XES), không có dữ liệu cá nhân", "for tools of process mining (XES), without personal data")})
+		if req.authorise(access.Audit, allDistricts) == nil {
+			p.Exports = append(p.Exports, exportLink{"db", req.say("Bản sao để kiểm tra", "A copy for an audit"), req.say("kiểm tra lại được ở máy khác, không cần máy chủ này; không có dữ liệu cá nhân, giấy tờ", "can be audited on another machine, without this server; without personal data and papers")})
 		}
 	}
-	return v.show(http.StatusOK, "audit.html", p)
+	return req.render(http.StatusOK, "audit.html", p)
 }
 
-// audited is the district that the address names, else that of the reader.
-func (v *visit) audited() string {
-	return cmp.Or(v.r.URL.Query().Get("district"), v.who.District)
+// auditedDistrict is the district that the address names, else that of the reader.
+func (req *request) auditedDistrict() string {
+	return cmp.Or(req.r.URL.Query().Get("district"), req.user.District)
 }
 
-func (v *visit) checked(found *replay.Verdict) *checkedView {
-	c := &checkedView{Entries: found.Entries, Cases: found.Cases, Fingerprint: view.ShortFingerprint(found.Fingerprint)}
-	if b := found.FirstDiscrepancy; b != nil {
-		c.Wrong = b.Message.In(v.lang)
+func (req *request) newAuditResult(verdict *replay.Verdict) *auditResult {
+	result := &auditResult{Entries: verdict.Entries, Cases: verdict.Cases, Fingerprint: view.ShortFingerprint(verdict.Fingerprint)}
+	if b := verdict.FirstDiscrepancy; b != nil {
+		result.Discrepancy = b.Message.In(req.lang)
 		if b.Case != "" {
-			c.Wrong = v.say("hồ sơ %s, mục %d: ", "case %s, entry %d: ", cmp.Or(b.Number, b.Case), b.Seq) + c.Wrong
-			c.Address = "/cases/" + cmp.Or(b.Number, b.Case)
+			result.Discrepancy = req.say("hồ sơ %s, mục %d: ", "case %s, entry %d: ", cmp.Or(b.Number, b.Case), b.Seq) + result.Discrepancy
+			result.CaseURL = "/cases/" + cmp.Or(b.Number, b.Case)
 		}
 	}
-	return c
+	return result
 }
 
 // export writes what an auditor takes along.
-func (v *visit) export() error {
-	as := v.r.PathValue("as")
-	scope := v.audited()
-	if as == "db" {
+func (req *request) export() error {
+	format := req.r.PathValue("as")
+	scope := req.auditedDistrict()
+	if format == "db" {
 		scope = allDistricts // the database holds every district's journals
 	}
-	if err := v.authorise(access.Audit, scope); err != nil {
+	if err := req.authorise(access.Audit, scope); err != nil {
 		return err
 	}
-	extension, ok := exportExtensions[as]
-	if !ok || v.Export == nil {
+	extension, ok := exportExtensions[format]
+	if !ok || req.Export == nil {
 		return errNoPage
 	}
-	v.w.Header().Set("Content-Type", "application/octet-stream")
-	v.w.Header().Set("Content-Disposition", `attachment; filename="`+v.audited()+extension+`"`)
-	if err := v.Export(v.ctx(), v.w, as, v.audited(), v.lang); err != nil {
-		v.Log.ErrorContext(v.ctx(), "an export broke off", "as", as, "error", err)
+	req.w.Header().Set("Content-Type", "application/octet-stream")
+	req.w.Header().Set("Content-Disposition", `attachment; filename="`+req.auditedDistrict()+extension+`"`)
+	if err := req.Export(req.ctx(), req.w, format, req.auditedDistrict(), req.lang); err != nil {
+		req.Log.ErrorContext(req.ctx(), "an export broke off", "as", format, "error", err)
 		panic(http.ErrAbortHandler) // so that nobody takes what came for the whole
 	}
 	return nil

@@ -24,125 +24,127 @@ import (
 // What the city page reads closely: what happened last in a few districts, however many
 // there are. Figures are of all cases, from their summaries.
 const (
-	lastEntries = 1000
-	lastCases   = 150
-	scaleRows   = 5 // of what to ask, and of what to praise
-	roundRows   = 2 // of what to ask, for cases that are passed round
-	tripRows    = 7
-	sideBySide  = 4 // districts that are read closely, each with a column of its own
+	recentEntries  = 1000
+	recentCases    = 150
+	maxHighlights  = 5 // of what to ask, and of what to praise
+	maxCirculating = 2 // of what to ask, for cases that are passed round
+	maxUnitPairs   = 7
+	maxColumns     = 4 // districts that are read closely, each with a column of its own
 )
 
-// cityView is how the work of some districts goes: what to ask today beside what to
+// cityPage is how the work of some districts goes: what to ask today beside what to
 // praise, the same procedure in each of them, and who sends work to whom.
-type cityView struct {
-	frameView
-	Late, Circling  int64
-	InTime, Settled int64
-	Ask, Praise     []scaleView
-	Places          []string
-	Rows            []progressView
-	Trips           []tripView
-	Wall            bool
+type cityPage struct {
+	layout
+	Late, Circulating int64
+	InTime, Settled   int64
+	FollowUp, Praise  []highlight
+	Districts         []string
+	Rows              []progressRow
+	Pairs             []unitPair
+	Wall              bool
 }
 
-// scaleView is a case that somebody should ask about, or praise.
-type scaleView struct {
-	Address     string
-	Thread      template.HTML
-	Unit, Words string
-	Place       string // where several districts are shown
-	Much        string
-	order       time.Duration
+// highlight is a case that somebody should ask about, or praise.
+type highlight struct {
+	URL        string
+	Thread     template.HTML
+	Unit, Text string
+	District   string // where several districts are shown
+	Badge      string
+	weight     time.Duration
 }
 
-// progressView is a procedure in each district. Cells are in the order of Places.
-type progressView struct {
+// progressRow is a procedure in each district. Cells are in the order of Places.
+type progressRow struct {
 	Title string
-	Cells []cellView
+	Cells []progressCell
 	cases int64
 }
 
-// cellView has a stroke for each of the last cases: left of the line by the share of its
+// progressCell has a stroke for each of the last cases: left of the line by the share of its
 // time that was left, right of it where it was late. Its figures are of all cases.
-type cellView struct {
+type progressCell struct {
 	Strip           template.HTML
-	Address         string // of these cases, "" for whoever may not list them
+	URL             string // of these cases, "" for whoever may not list them
 	InTime, Settled int64
 }
 
-// tripView are two units between whom work goes.
-type tripView struct {
-	A, B, Place  string
-	Drawing      template.HTML
-	Trips, Empty int    // Empty ones brought the case no further
-	Address      string // of the list of cases
-	cases        []string
+// unitPair are two units between whom work goes.
+type unitPair struct {
+	A, B, District     string
+	Drawing            template.HTML
+	Handovers, Detours int    // Empty ones brought the case no further
+	URL                string // of the list of cases
+	cases              []string
 }
 
-func (v *visit) city() error {
-	names, err := v.districts(access.Report)
+func (req *request) showCity() error {
+	names, err := req.allowedDistricts(access.Report)
 	if err != nil {
 		return err
 	}
-	sums, err := v.Overview(v.ctx(), engine.Grouping{Found: true}, names...)
+	sums, err := req.Overview(req.ctx(), engine.Grouping{Found: true}, names...)
 	if err != nil {
 		return err
 	}
-	x := v.town()
-	x.watched = len(names) <= sideBySide
-	x.page = cityView{frameView: v.frame(v.say("Điều hành", "Overview"), "/city"), Wall: v.r.URL.Query().Has("wall")}
-	counted := make([]counted, len(sums))
+	cb := req.newCityBuilder()
+	cb.countWatched = len(names) <= maxColumns
+	cb.page = cityPage{layout: req.newLayout(req.say("Điều hành", "Overview"), "/city"), Wall: req.r.URL.Query().Has("wall")}
+	counts := make([]lateCount, len(sums))
 	for i := range sums {
-		if counted[i], err = x.count(&sums[i]); err != nil {
+		if counts[i], err = cb.addTotals(&sums[i]); err != nil {
 			return err
 		}
 	}
-	if err := x.read(counted); err != nil {
+	if err := cb.addDetails(counts); err != nil {
 		return err
 	}
-	x.rank()
+	cb.rank()
 	if len(names) == 1 { // the header already names the district
-		x.page.hideDistricts()
+		cb.page.hideDistricts()
 	}
-	if x.page.Wall {
-		v.w.Header().Set("Refresh", "120")
+	if cb.page.Wall {
+		req.w.Header().Set("Refresh", "120")
 	}
-	return v.show(http.StatusOK, "city.html", x.page)
+	return req.render(http.StatusOK, "city.html", cb.page)
 }
 
 // rank sorts the lists of the page and keeps the top rows of each.
-func (x *town) rank() {
-	for _, list := range []*[]scaleView{&x.page.Ask, &x.page.Praise} {
-		slices.SortStableFunc(*list, func(a, b scaleView) int { return cmp.Compare(b.order, a.order) })
-		*list = firstN(*list, scaleRows)
+func (cb *cityBuilder) rank() {
+	for _, list := range []*[]highlight{&cb.page.FollowUp, &cb.page.Praise} {
+		slices.SortStableFunc(*list, func(a, b highlight) int { return cmp.Compare(b.weight, a.weight) })
+		*list = firstN(*list, maxHighlights)
 	}
-	x.round = slices.DeleteFunc(x.round, func(s scaleView) bool {
-		return slices.ContainsFunc(x.page.Ask, func(late scaleView) bool { return late.Address == s.Address })
+	cb.circulating = slices.DeleteFunc(cb.circulating, func(s highlight) bool {
+		return slices.ContainsFunc(cb.page.FollowUp, func(late highlight) bool { return late.URL == s.URL })
 	})
-	x.page.Ask = slices.Concat(firstN(x.round, roundRows), x.page.Ask)
-	x.page.Ask = firstN(x.page.Ask, scaleRows)
-	for _, r := range x.rows {
-		for len(r.Cells) < len(x.page.Places) {
-			r.Cells = append(r.Cells, cellView{})
+	cb.page.FollowUp = slices.Concat(firstN(cb.circulating, maxCirculating), cb.page.FollowUp)
+	cb.page.FollowUp = firstN(cb.page.FollowUp, maxHighlights)
+	for _, r := range cb.rows {
+		for len(r.Cells) < len(cb.page.Districts) {
+			r.Cells = append(r.Cells, progressCell{})
 		}
-		x.page.Rows = append(x.page.Rows, *r)
+		cb.page.Rows = append(cb.page.Rows, *r)
 	}
-	slices.SortFunc(x.page.Rows, func(a, b progressView) int {
+	slices.SortFunc(cb.page.Rows, func(a, b progressRow) int {
 		return cmp.Or(cmp.Compare(b.cases, a.cases), cmp.Compare(a.Title, b.Title))
 	})
-	slices.SortStableFunc(x.page.Trips, func(a, b tripView) int { return cmp.Or(cmp.Compare(b.Empty, a.Empty), cmp.Compare(b.Trips, a.Trips)) })
-	x.page.Trips = firstN(x.page.Trips, tripRows)
+	slices.SortStableFunc(cb.page.Pairs, func(a, b unitPair) int {
+		return cmp.Or(cmp.Compare(b.Detours, a.Detours), cmp.Compare(b.Handovers, a.Handovers))
+	})
+	cb.page.Pairs = firstN(cb.page.Pairs, maxUnitPairs)
 }
 
-func (p *cityView) hideDistricts() {
-	for i := range p.Ask {
-		p.Ask[i].Place = ""
+func (p *cityPage) hideDistricts() {
+	for i := range p.FollowUp {
+		p.FollowUp[i].District = ""
 	}
 	for i := range p.Praise {
-		p.Praise[i].Place = ""
+		p.Praise[i].District = ""
 	}
-	for i := range p.Trips {
-		p.Trips[i].Place = ""
+	for i := range p.Pairs {
+		p.Pairs[i].District = ""
 	}
 }
 
@@ -155,227 +157,227 @@ func btoi(b bool) int {
 	return 0
 }
 
-// town gathers what the page says.
-type town struct {
-	*visit
-	page   cityView
-	rows   map[string]*progressView // by procedure
-	places map[string]*place        // that were read
-	round  []scaleView              // what is passed round
-	// watched: dossiers of official systems count, too. They have no summaries, so a whole
+// cityBuilder gathers what the page says.
+type cityBuilder struct {
+	*request
+	page        cityPage
+	rows        map[string]*progressRow      // by procedure
+	districts   map[string]*districtActivity // that were read
+	circulating []highlight                  // what is passed round
+	// countWatched: dossiers of official systems count, too. They have no summaries, so a whole
 	// city cannot be asked for them while somebody waits.
-	watched bool
+	countWatched bool
 }
 
-func (v *visit) town() *town {
-	return &town{visit: v, rows: map[string]*progressView{}, places: map[string]*place{}}
+func (req *request) newCityBuilder() *cityBuilder {
+	return &cityBuilder{request: req, rows: map[string]*progressRow{}, districts: map[string]*districtActivity{}}
 }
 
-// counted is how many cases of a district are late, the first of them since an instant.
-type counted struct {
-	name  string
-	late  int64
-	since time.Time
+// lateCount is how many cases of a district are late, the first of them since an instant.
+type lateCount struct {
+	district string
+	late     int64
+	since    time.Time
 }
 
-// count adds a district to the figures.
-func (x *town) count(sum *engine.Overview) (counted, error) {
-	c := counted{name: sum.District}
+// addTotals adds a district to the figures.
+func (cb *cityBuilder) addTotals(sum *engine.Overview) (lateCount, error) {
+	c := lateCount{district: sum.District}
 	for _, g := range sum.Groups {
-		x.page.Settled, x.page.InTime = x.page.Settled+g.Settled, x.page.InTime+g.Settled-g.SettledLate
-		if g.Outcome == "" && slices.ContainsFunc(g.Found, circulates) {
-			x.page.Circling += g.Cases
+		cb.page.Settled, cb.page.InTime = cb.page.Settled+g.Settled, cb.page.InTime+g.Settled-g.SettledLate
+		if g.Outcome == "" && slices.ContainsFunc(g.Found, isCirculation) {
+			cb.page.Circulating += g.Cases
 		}
 		if c.late += g.Late; c.since.IsZero() || !g.LateSince.IsZero() && g.LateSince.Before(c.since) {
 			c.since = g.LateSince
 		}
 	}
-	if x.watched {
-		late, err := x.Page(x.ctx(), engine.Query{District: c.name, Watched: true, Overdue: true})
+	if cb.countWatched {
+		late, err := cb.Page(cb.ctx(), engine.Query{District: c.district, Watched: true, Overdue: true})
 		if err != nil {
 			return c, err
 		}
 		c.late += int64(len(late.Cases))
 	}
-	x.page.Late += c.late
+	cb.page.Late += c.late
 	return c, nil
 }
 
-// read looks closely at some of the districts. What has been late for longest lies in those
+// addDetails looks closely at some of the districts. What has been late for longest lies in those
 // whose first late case is the oldest. Beside each other stand the reader's own and, of more
 // than there is room for, those with most late.
-func (x *town) read(all []counted) error {
-	late := slices.DeleteFunc(slices.Clone(all), func(c counted) bool { return c.late == 0 })
-	slices.SortStableFunc(late, func(a, b counted) int { return a.since.Compare(b.since) })
-	for _, c := range firstN(late, scaleRows) {
-		if err := x.ask(c.name); err != nil {
+func (cb *cityBuilder) addDetails(all []lateCount) error {
+	late := slices.DeleteFunc(slices.Clone(all), func(c lateCount) bool { return c.late == 0 })
+	slices.SortStableFunc(late, func(a, b lateCount) int { return a.since.Compare(b.since) })
+	for _, c := range firstN(late, maxHighlights) {
+		if err := cb.addLateCases(c.district); err != nil {
 			return err
 		}
 	}
-	if len(all) > sideBySide {
-		slices.SortStableFunc(all[1:], func(a, b counted) int { return cmp.Compare(b.late, a.late) })
-		all = all[:sideBySide]
+	if len(all) > maxColumns {
+		slices.SortStableFunc(all[1:], func(a, b lateCount) int { return cmp.Compare(b.late, a.late) })
+		all = all[:maxColumns]
 	}
-	now, err := x.Status(x.ctx())
+	status, err := cb.Status(cb.ctx())
 	if err != nil {
 		return err
 	}
 	for i, c := range all {
-		if err := x.district(c.name, i, now.Positions[c.name]); err != nil {
+		if err := cb.addColumn(c.district, i, status.Positions[c.district]); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// place is one district, and what happened there last.
-type place struct {
+// districtActivity is one district, and what happened there last.
+type districtActivity struct {
 	engine.District
-	title  string
-	names  view.Names
-	strips map[string][]float64 // by procedure: the share of their time that was left
-	trips  map[[2]string]*tripView
-	praise []scaleView
-	round  []scaleView // open cases that are passed round
-	read   time.Time
+	title       string
+	names       view.Names
+	margins     map[string][]float64 // by procedure: the share of their time that was left
+	pairs       map[[2]string]*unitPair
+	praise      []highlight
+	circulating []highlight // open cases that are passed round
+	readAt      time.Time
 }
 
-// latelyLasts is for how long what happened last in a district is not looked for anew.
-const latelyLasts = time.Minute
+// activityTTL is for how long what happened last in a district is not looked for anew.
+const activityTTL = time.Minute
 
-func (x *town) place(name string) (*place, error) {
-	if p := x.places[name]; p != nil {
-		return p, nil
+func (cb *cityBuilder) district(name string) (*districtActivity, error) {
+	if act := cb.districts[name]; act != nil {
+		return act, nil
 	}
-	d, err := x.District(x.ctx(), name)
+	d, err := cb.District(cb.ctx(), name)
 	if err != nil {
 		return nil, err
 	}
-	p := &place{District: d, title: d.Names.District.In(x.lang), strips: map[string][]float64{}, trips: map[[2]string]*tripView{}, read: x.now}
-	p.names = view.Names{People: d.Names, Units: map[string]i18n.Text{}, Offset: d.Calendar.Offset()}
+	act := &districtActivity{District: d, title: d.Names.District.In(cb.lang), margins: map[string][]float64{}, pairs: map[[2]string]*unitPair{}, readAt: cb.now}
+	act.names = view.Names{People: d.Names, Units: map[string]i18n.Text{}, Offset: d.Calendar.Offset()}
 	for _, u := range slices.Concat(d.Former, d.Units) {
-		p.names.Units[u.ID] = u.Title
+		act.names.Units[u.ID] = u.Title
 	}
-	x.places[name] = p
-	return p, nil
+	cb.districts[name] = act
+	return act, nil
 }
 
-// ask adds the cases of a district that have been late for longest.
-func (x *town) ask(name string) error {
-	p, err := x.place(name)
+// addLateCases adds the cases of a district that have been late for longest.
+func (cb *cityBuilder) addLateCases(name string) error {
+	act, err := cb.district(name)
 	if err != nil {
 		return err
 	}
-	found, err := x.Page(x.ctx(), engine.Query{District: name, Open: true, Overdue: true, Own: !x.watched, Order: engine.ByDue, Limit: scaleRows, Brief: true})
+	found, err := cb.Page(cb.ctx(), engine.Query{District: name, Open: true, Overdue: true, Own: !cb.countWatched, Order: engine.ByDue, Limit: maxHighlights, Brief: true})
 	for i := 0; err == nil && i < len(found.Cases); i++ {
-		err = x.late(p, &found.Cases[i])
+		err = cb.addLateCase(act, &found.Cases[i])
 	}
 	return err
 }
 
-// district gives one a column, and tells what went on there up to a position of its log.
-func (x *town) district(name string, column int, end int64) error {
-	p, err := x.last(name, end)
+// addColumn gives one a column, and tells what went on there up to a position of its log.
+func (cb *cityBuilder) addColumn(name string, column int, end int64) error {
+	act, err := cb.cachedActivity(name, end)
 	if err != nil {
 		return err
 	}
-	sums, err := x.Overview(x.ctx(), engine.Grouping{Procedure: true}, name)
+	sums, err := cb.Overview(cb.ctx(), engine.Grouping{Procedure: true}, name)
 	if err != nil {
 		return err
 	}
-	x.page.Places = append(x.page.Places, p.title)
-	x.progress(p, column, sums[0].Groups)
-	x.page.Praise, x.round = append(x.page.Praise, p.praise...), append(x.round, p.round...)
-	for _, key := range slices.SortedFunc(maps.Keys(p.trips), func(a, b [2]string) int { return slices.Compare(a[:], b[:]) }) {
-		if t := p.trips[key]; t.Trips > 1 {
-			x.page.Trips = append(x.page.Trips, *t)
+	cb.page.Districts = append(cb.page.Districts, act.title)
+	cb.addProgress(act, column, sums[0].Groups)
+	cb.page.Praise, cb.circulating = append(cb.page.Praise, act.praise...), append(cb.circulating, act.circulating...)
+	for _, key := range slices.SortedFunc(maps.Keys(act.pairs), func(a, b [2]string) int { return slices.Compare(a[:], b[:]) }) {
+		if pair := act.pairs[key]; pair.Handovers > 1 {
+			cb.page.Pairs = append(cb.page.Pairs, *pair)
 		}
 	}
 	return nil
 }
 
-// circulates tells the indicators that find cases passed round.
-func circulates(id string) bool {
+// isCirculation tells the indicators that find cases passed round.
+func isCirculation(id string) bool {
 	return slices.Contains([]string{"ping-pong", "ping-pong-divisions", "cycle", "return-to-sender", "push-across", "push-up", "hot-potato", "pass-through"}, id)
 }
 
-// goesRound reports whether one of them finds something in a case.
-func (v *visit) goesRound(district, id string) (bool, error) {
-	found, err := v.Findings(v.ctx(), district, id)
-	return slices.ContainsFunc(found, func(f engine.Finding) bool { return circulates(f.Indicator) }), err
+// isCirculating reports whether one of them finds something in a case.
+func (req *request) isCirculating(district, id string) (bool, error) {
+	found, err := req.Findings(req.ctx(), district, id)
+	return slices.ContainsFunc(found, func(f engine.Finding) bool { return isCirculation(f.Indicator) }), err
 }
 
-// late adds an overdue case to what is to be asked, if it is among the latest.
-func (x *town) late(p *place, c *engine.Case) error {
-	due := dueOf(c, x.now)
-	s := scaleView{Address: caseAddress(c), Place: p.title, Unit: c.UnitTitle.In(x.lang), order: p.Calendar.Between(due, x.now), Much: view.TimeLeft(p.Calendar, due, x.now).In(x.lang)}
-	if !due.Before(x.now) { // another limit passed
-		s.order, s.Much = 0, x.say("quá hạn", "overdue")
+// addLateCase adds an overdue case to what is to be asked, if it is among the latest.
+func (cb *cityBuilder) addLateCase(act *districtActivity, c *engine.Case) error {
+	due := workingDue(c, cb.now)
+	s := highlight{URL: caseURL(c), District: act.title, Unit: c.UnitTitle.In(cb.lang), weight: act.Calendar.Between(due, cb.now), Badge: view.TimeLeft(act.Calendar, due, cb.now).In(cb.lang)}
+	if !due.Before(cb.now) { // another limit passed
+		s.weight, s.Badge = 0, cb.say("quá hạn", "overdue")
 	}
-	if len(x.page.Ask) >= scaleRows && s.order <= slices.MinFunc(x.page.Ask, func(a, b scaleView) int { return cmp.Compare(a.order, b.order) }).order {
+	if len(cb.page.FollowUp) >= maxHighlights && s.weight <= slices.MinFunc(cb.page.FollowUp, func(a, b highlight) int { return cmp.Compare(a.weight, b.weight) }).weight {
 		return nil
 	}
 	if c.Watched != nil {
-		way, _ := listed(p.Calendar, c.Watched.Seen, c.Due, x.now)
-		s.Words = x.say("%s, theo danh sách của %s.", "%s, by the lists of %s.", c.Title.In(x.lang), c.Watched.System)
-		s.Thread = template.HTML(thread.SpanAxis(p.Calendar, slices.MinFunc([]time.Time{c.Opened, due}, time.Time.Compare), x.now, 230).Row(&way, 30)) // the drawing escapes its words
-		x.page.Ask = append(x.page.Ask, s)
+		t, _ := watchedThread(act.Calendar, c.Watched.Seen, c.Due, cb.now)
+		s.Text = cb.say("%s, theo danh sách của %s.", "%s, by the lists of %s.", c.Title.In(cb.lang), c.Watched.System)
+		s.Thread = template.HTML(thread.SpanAxis(act.Calendar, slices.MinFunc([]time.Time{c.Opened, due}, time.Time.Compare), cb.now, 230).Row(&t, 30)) // the drawing escapes its words
+		cb.page.FollowUp = append(cb.page.FollowUp, s)
 		return nil
 	}
-	holder := x.say("chưa phân công", "not claimed")
+	holder := cb.say("chưa phân công", "not claimed")
 	if c.OfficerName != "" {
-		holder = x.say("%s đang xử lý", "%s has it", c.OfficerName)
+		holder = cb.say("%s đang xử lý", "%s has it", c.OfficerName)
 	}
-	s.Words = c.Duty.In(x.lang) + ", " + holder + "."
-	h, err := x.History(x.ctx(), c.District, c.ID)
+	s.Text = c.Duty.In(cb.lang) + ", " + holder + "."
+	h, err := cb.History(cb.ctx(), c.District, c.ID)
 	if err != nil {
 		return err
 	}
-	s.Thread = x.alone(p, h, due)
-	x.page.Ask = append(x.page.Ask, s)
+	s.Thread = cb.drawThread(act, h, due)
+	cb.page.FollowUp = append(cb.page.FollowUp, s)
 	return nil
 }
 
-// alone draws the way of a case that stands alone in a list.
-func (x *town) alone(p *place, h *history.History, due time.Time) template.HTML {
-	way := view.NewThread(h, &p.names, x.lang)
-	if n := len(way.Segments); n > 0 && !due.IsZero() {
-		way.Segments[n-1].Due = due
+// drawThread draws the way of a case that stands alone in a list.
+func (cb *cityBuilder) drawThread(act *districtActivity, h *history.History, due time.Time) template.HTML {
+	t := view.NewThread(h, &act.names, cb.lang)
+	if n := len(t.Segments); n > 0 && !due.IsZero() {
+		t.Segments[n-1].Due = due
 	}
 	until := h.Until
 	if h.Case.Ended() {
 		until = h.Case.At
 	}
-	return template.HTML(thread.SpanAxis(p.Calendar, h.Entries[0].At, until, 230).Row(&way, 30)) // the drawing escapes its words
+	return template.HTML(thread.SpanAxis(act.Calendar, h.Entries[0].At, until, 230).Row(&t, 30)) // the drawing escapes its words
 }
 
-// last is a district with what happened there last, which nobody changes any more: all who
+// cachedActivity is a district with what happened there last, which nobody changes any more: all who
 // look at it within a minute share it.
-func (x *town) last(name string, end int64) (*place, error) {
-	key := [2]string{name, string(x.lang)}
-	if kept, there := x.server.lately.Load(key); there {
-		if p := kept.(*place); !x.now.Before(p.read) && x.now.Sub(p.read) < latelyLasts {
-			return p, nil
+func (cb *cityBuilder) cachedActivity(name string, end int64) (*districtActivity, error) {
+	key := [2]string{name, string(cb.lang)}
+	if cached, ok := cb.server.activity.Load(key); ok {
+		if act := cached.(*districtActivity); !cb.now.Before(act.readAt) && cb.now.Sub(act.readAt) < activityTTL {
+			return act, nil
 		}
 	}
-	p, err := x.place(name)
+	act, err := cb.district(name)
 	if err == nil {
-		err = x.lately(p, end)
+		err = cb.readActivity(act, end)
 	}
 	if err != nil {
 		return nil, err
 	}
-	for _, t := range p.trips {
-		t.Drawing = zigzag(t.Trips, t.Empty)
+	for _, pair := range act.pairs {
+		pair.Drawing = drawHandovers(pair.Handovers, pair.Detours)
 	}
-	x.server.lately.Store(key, p)
-	return p, nil
+	cb.server.activity.Store(key, act)
+	return act, nil
 }
 
-// lately reads the cases that changed last.
-func (x *town) lately(p *place, end int64) error {
+// readActivity reads the cases that changed last.
+func (cb *cityBuilder) readActivity(act *districtActivity, end int64) error {
 	var ids []string
-	for l, err := range x.Feed(x.ctx(), p.Name, max(0, end-lastEntries)) {
+	for l, err := range cb.Feed(cb.ctx(), act.Name, max(0, end-recentEntries)) {
 		if err != nil {
 			return err
 		}
@@ -387,46 +389,46 @@ func (x *town) lately(p *place, end int64) error {
 		if seen[id] {
 			continue
 		}
-		if seen[id] = true; len(seen) > lastCases {
+		if seen[id] = true; len(seen) > recentCases {
 			break
 		}
-		h, err := x.History(x.ctx(), p.Name, id)
+		h, err := cb.History(cb.ctx(), act.Name, id)
 		if err != nil || h == nil || h.Machine == nil {
 			return err
 		}
-		x.travelled(p, h)
-		if err := x.circles(p, h); err != nil {
+		cb.noteHandovers(act, h)
+		if err := cb.noteCirculation(act, h); err != nil {
 			return err
 		}
-		if err := x.settled(p, h); err != nil {
+		if err := cb.noteResult(act, h); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// circles notes an open case that is passed round.
-func (x *town) circles(p *place, h *history.History) error {
+// noteCirculation notes an open case that is passed round.
+func (cb *cityBuilder) noteCirculation(act *districtActivity, h *history.History) error {
 	if h.Case.Ended() || !slices.ContainsFunc(h.Holds[history.Units], func(hold history.Hold) bool { return hold.Route.IsDetour() }) {
 		return nil
 	}
-	if round, err := x.goesRound(p.Name, h.Case.ID); err != nil || !round {
+	if circulating, err := cb.isCirculating(act.Name, h.Case.ID); err != nil || !circulating {
 		return err
 	}
-	c, err := x.Case(x.ctx(), p.Name, h.Case.ID)
+	c, err := cb.Case(cb.ctx(), act.Name, h.Case.ID)
 	if err != nil {
 		return err
 	}
-	p.round = append(p.round, scaleView{
-		Address: caseAddress(&c), Place: p.title, Unit: c.UnitTitle.In(x.lang), Thread: x.alone(p, h, time.Time{}), Much: x.say("luân chuyển lòng vòng", "going round"),
-		Words: x.say("%s, đã qua %d đơn vị.", "%s, went through %d units.", h.Machine.Title.In(x.lang), len(unitsOf(h))),
+	act.circulating = append(act.circulating, highlight{
+		URL: caseURL(&c), District: act.title, Unit: c.UnitTitle.In(cb.lang), Thread: cb.drawThread(act, h, time.Time{}), Badge: cb.say("luân chuyển lòng vòng", "going round"),
+		Text: cb.say("%s, đã qua %d đơn vị.", "%s, went through %d units.", h.Machine.Title.In(cb.lang), len(unitsOf(h))),
 	})
 	return nil
 }
 
-// settled notes how much of its time a case had left when its result was there. What counts,
+// noteResult notes how much of its time a case had left when its result was there. What counts,
 // and what is late, is as in a report.
-func (x *town) settled(p *place, h *history.History) error {
+func (cb *cityBuilder) noteResult(act *districtActivity, h *history.History) error {
 	at, late := measure.SettledAt(h)
 	if at.IsZero() {
 		return nil
@@ -447,45 +449,45 @@ func (x *town) settled(p *place, h *history.History) error {
 	} else {
 		share = max(share, 0)
 	}
-	p.strips[h.Machine.Name] = append(p.strips[h.Machine.Name], share)
-	if !late && h.Case.Outcome != procedure.Refused && left >= workingDay && x.now.Sub(at) < 7*24*time.Hour {
-		return x.praise(p, h, left, due)
+	act.margins[h.Machine.Name] = append(act.margins[h.Machine.Name], share)
+	if !late && h.Case.Outcome != procedure.Refused && left >= minPraisedMargin && cb.now.Sub(at) < 7*24*time.Hour {
+		return cb.notePraise(act, h, left, due)
 	}
 	return nil
 }
 
-// workingDay is the least time saved that is told.
-const workingDay = 8 * time.Hour
+// minPraisedMargin is the least time saved that is told.
+const minPraisedMargin = 8 * time.Hour
 
-// praise adds a case that was early.
-func (x *town) praise(p *place, h *history.History, left time.Duration, due time.Time) error {
-	if len(p.praise) >= 4*scaleRows && left < p.praise[len(p.praise)-1].order {
+// notePraise adds a case that was early.
+func (cb *cityBuilder) notePraise(act *districtActivity, h *history.History, left time.Duration, due time.Time) error {
+	if len(act.praise) >= 4*maxHighlights && left < act.praise[len(act.praise)-1].weight {
 		return nil
 	}
-	c, err := x.Case(x.ctx(), p.Name, h.Case.ID)
+	c, err := cb.Case(cb.ctx(), act.Name, h.Case.ID)
 	if err != nil {
 		return err
 	}
-	s := scaleView{Address: caseAddress(&c), Place: p.title, order: left, Much: view.TimeSaved(p.Calendar, h.Settled, due).In(x.lang), Words: h.Machine.Title.In(x.lang)}
+	s := highlight{URL: caseURL(&c), District: act.title, weight: left, Badge: view.TimeSaved(act.Calendar, h.Settled, due).In(cb.lang), Text: h.Machine.Title.In(cb.lang)}
 	units := unitsOf(h)
-	s.Unit = p.unit(units[0], x.lang)
+	s.Unit = act.unitTitle(units[0], cb.lang)
 	if n := len(units) - 1; n > 0 {
-		s.Words += x.say(", cùng %d đơn vị khác", ", with %d other unit(s)", n)
+		s.Text += cb.say(", cùng %d đơn vị khác", ", with %d other unit(s)", n)
 	}
-	s.Words += "."
-	if i := slices.IndexFunc(p.praise, func(o scaleView) bool { return o.Unit == s.Unit }); i >= 0 { // a unit is praised once
-		if p.praise[i].order >= left {
+	s.Text += "."
+	if i := slices.IndexFunc(act.praise, func(o highlight) bool { return o.Unit == s.Unit }); i >= 0 { // a unit is praised once
+		if act.praise[i].weight >= left {
 			return nil
 		}
-		p.praise = slices.Delete(p.praise, i, i+1)
+		act.praise = slices.Delete(act.praise, i, i+1)
 	}
-	s.Thread = x.alone(p, h, time.Time{})
-	p.praise = append(p.praise, s)
+	s.Thread = cb.drawThread(act, h, time.Time{})
+	act.praise = append(act.praise, s)
 	return nil
 }
 
-func (p *place) unit(id string, l i18n.Lang) string {
-	if t := p.names.Units[id]; !t.IsZero() {
+func (act *districtActivity) unitTitle(id string, l i18n.Lang) string {
+	if t := act.names.Units[id]; !t.IsZero() {
 		return t.In(l)
 	}
 	return id
@@ -501,58 +503,58 @@ func unitsOf(h *history.History) (units []string) {
 	return units
 }
 
-// travelled counts how a case went between units.
-func (x *town) travelled(p *place, h *history.History) {
+// noteHandovers counts how a case went between units.
+func (cb *cityBuilder) noteHandovers(act *districtActivity, h *history.History) {
 	holds := h.Holds[history.Units]
 	for i := 1; i < len(holds); i++ {
-		a, b := holds[i-1].Holder, holds[i].Holder
-		pair := [2]string{min(a, b), max(a, b)}
-		t := p.trips[pair]
-		if t == nil {
-			t = &tripView{A: p.unit(pair[0], x.lang), B: p.unit(pair[1], x.lang), Place: p.title}
-			t.Address = address("/cases", url.Values{"district": {p.Name}, "between": pair[:1], "and": pair[1:]})
-			p.trips[pair] = t
+		from, to := holds[i-1].Holder, holds[i].Holder
+		key := [2]string{min(from, to), max(from, to)}
+		pair := act.pairs[key]
+		if pair == nil {
+			pair = &unitPair{A: act.unitTitle(key[0], cb.lang), B: act.unitTitle(key[1], cb.lang), District: act.title}
+			pair.URL = buildURL("/cases", url.Values{"district": {act.Name}, "between": key[:1], "and": key[1:]})
+			act.pairs[key] = pair
 		}
-		t.cases = slices.Compact(append(t.cases, h.Case.ID))
-		if t.Trips++; holds[i].Route.IsDetour() {
-			t.Empty++
+		pair.cases = slices.Compact(append(pair.cases, h.Case.ID))
+		if pair.Handovers++; holds[i].Route.IsDetour() {
+			pair.Detours++
 		}
 	}
 }
 
-// progress adds a district's column to the comparison.
-func (x *town) progress(p *place, column int, groups []engine.Group) {
-	cells := map[string]cellView{}
+// addProgress adds a district's column to the comparison.
+func (cb *cityBuilder) addProgress(act *districtActivity, column int, groups []engine.Group) {
+	cells := map[string]progressCell{}
 	for _, g := range groups {
 		if c := cells[g.Procedure]; g.Settled > 0 {
 			c.Settled, c.InTime = c.Settled+g.Settled, c.InTime+g.Settled-g.SettledLate
 			cells[g.Procedure] = c
 		}
 	}
-	lists := x.authorise(access.CaseList, p.Name) == nil
+	mayList := cb.authorise(access.CaseList, act.Name) == nil
 	for name, c := range cells {
-		r := x.rows[name]
+		r := cb.rows[name]
 		if r == nil {
-			r = &progressView{Title: name}
-			if i := slices.IndexFunc(p.Runs, func(run engine.DistrictProcedure) bool { return run.Procedure == name }); i >= 0 {
-				r.Title = p.Runs[i].Title.In(x.lang)
+			r = &progressRow{Title: name}
+			if i := slices.IndexFunc(act.Runs, func(run engine.DistrictProcedure) bool { return run.Procedure == name }); i >= 0 {
+				r.Title = act.Runs[i].Title.In(cb.lang)
 			}
-			x.rows[name] = r
+			cb.rows[name] = r
 		}
 		for len(r.Cells) < column {
-			r.Cells = append(r.Cells, cellView{})
+			r.Cells = append(r.Cells, progressCell{})
 		}
-		c.Strip = strip(p.strips[name])
-		if lists {
-			c.Address = address("/cases", url.Values{"district": {p.Name}, "settled": {name}})
+		c.Strip = drawMargins(act.margins[name])
+		if mayList {
+			c.URL = buildURL("/cases", url.Values{"district": {act.Name}, "settled": {name}})
 		}
 		r.cases += c.Settled
 		r.Cells = append(r.Cells, c)
 	}
 }
 
-// strip draws a stroke for each case by the share of its time that was left.
-func strip(shares []float64) template.HTML {
+// drawMargins draws a stroke for each case by the share of its time that was left.
+func drawMargins(shares []float64) template.HTML {
 	const line = 102
 	var b strings.Builder
 	b.WriteString(`<svg class="strip" viewBox="0 0 134 18" width="134" height="18" preserveAspectRatio="none" aria-hidden="true"><path class="base" d="M0 9H134"/>`)
@@ -567,12 +569,12 @@ func strip(shares []float64) template.HTML {
 	return template.HTML(b.String())
 }
 
-// zigzag draws a stroke for each time that work crossed between two units, red for those
+// drawHandovers draws a stroke for each time that work crossed between two units, red for those
 // that brought it no further.
-func zigzag(trips, empty int) template.HTML {
+func drawHandovers(handovers, detours int) template.HTML {
 	const most = 40
-	shown := min(trips, most)
-	red := min(shown, (empty*shown+trips-1)/trips)
+	shown := min(handovers, most)
+	red := min(shown, (detours*shown+handovers-1)/handovers)
 	stroke := func(class string, from, to int) string {
 		d := fmt.Sprintf("M%d %d", 2+from*7, 2+from%2*12)
 		for i := from + 1; i <= to; i++ {

@@ -29,122 +29,122 @@ const (
 )
 
 // Heights of a row's thread in pixels: of what is late or due today, and of the rest.
-const tallRow, flatRow = 46, 32
+const tallRowHeight, flatRowHeight = 46, 32
 
-// deskView is somebody's work: by the time left, on one axis.
-type deskView struct {
-	frameView
-	Notice  *noticeView
-	Counter bool // they receive new cases
-	Held    int
-	Late    int
-	Longest string // by how much the first is late
-	Today   int
+// deskPage is somebody's work: by the time left, on one axis.
+type deskPage struct {
+	layout
+	Notice     *banner
+	CanReceive bool // they receive new cases
+	Held       int
+	Late       int
+	Longest    string // by how much the first is late
+	Today      int
 
 	Questions int
 
-	Head    template.HTML
-	Lists   []listView // what they hold, then what waits in their units
-	Asked   []rowView  // in which a finding waits for their answer, the first of so many Questions
-	Waiting int
-	Waits   []waitView
-	Several bool            // there are cases enough to do something to many at once
-	Many    *manyView       // then their rows have boxes instead of moves
-	Team    []colleagueView // whom the officer leads
+	AxisHeader template.HTML
+	Lists      []deskList // what they hold, then what waits in their units
+	Asked      []caseRow  // in which a finding waits for their answer, the first of so many Questions
+	Waiting    int
+	WaitGroups []waitGroup
+	CanSelect  bool        // there are cases enough to do something to many at once
+	Bulk       *bulkForm   // then their rows have boxes instead of moves
+	Team       []colleague // whom the officer leads
 }
 
-// listView is a list on the desk. Earlier and Later are the addresses of its other parts.
-type listView struct {
-	Pool           bool
-	Title          string
-	Leaves         []leafView
-	Earlier, Later string
-	Before, After  int // how many cases these have
+// deskList is a list on the desk. Earlier and Later are the addresses of its other parts.
+type deskList struct {
+	Pool                 bool
+	Title                string
+	Days                 []dayGroup
+	PreviousURL, NextURL string
+	Before, Remaining    int // how many cases these have
 }
 
-// leafView is a day by which something is due.
-type leafView struct {
+// dayGroup is a day by which something is due.
+type dayGroup struct {
 	Class string // past, now, next, or none for no date
 	Day   string
 	Name  string
-	Rows  []rowView
+	Rows  []caseRow
 }
 
-// rowView is a case on the desk.
-type rowView struct {
-	Address, Number, Anchor string
-	Who, Title, Duty        string
-	Class                   string // late, today, later
-	Tall                    bool
-	Left, Clock             string
-	Thread                  template.HTML
-	Moves                   []moveView
-	Form                    *formView
-	Pick                    string // the case and its sequence, where many are chosen
-	System, Away            string // of a dossier that is only watched
+// caseRow is a case on the desk.
+type caseRow struct {
+	URL, Number, Anchor    string
+	Applicant, Title, Duty string
+	Class                  string // late, today, later
+	Tall                   bool
+	Left, Clock            string
+	Thread                 template.HTML
+	Moves                  []moveButton
+	Form                   *moveForm
+	CheckboxValue          string // the case and its sequence, where many are chosen
+	System, SystemURL      string // of a dossier that is only watched
 }
 
-// waitView are cases that wait for the same thing.
-type waitView struct {
+// waitGroup are cases that wait for the same thing.
+type waitGroup struct {
 	For  string
-	Rows []rowView
+	Rows []caseRow
 	More int
 }
 
-func (v *visit) desk() error { return v.showDesk(http.StatusOK, nil, nil) }
+func (req *request) showDesk() error { return req.renderDesk(http.StatusOK, nil, nil) }
 
-// showDesk writes the desk. open is the form that stands open on it, if not the one that
+// renderDesk writes the desk. open is the form that stands open on it, if not the one that
 // the address names.
-func (v *visit) showDesk(status int, notice *noticeView, open *formView) error {
-	work, err := v.Page(v.ctx(), engine.Query{District: v.who.District, Mine: v.who.Officer, Brief: true})
+func (req *request) renderDesk(status int, notice *banner, open *moveForm) error {
+	work, err := req.Page(req.ctx(), engine.Query{District: req.user.District, Mine: req.user.Officer, Brief: true})
 	if err != nil {
 		return err
 	}
-	d := &desk{visit: v, axis: thread.DeskAxis(v.home.Calendar, v.now), open: open, names: view.Names{People: v.home.Names, Offset: v.home.Calendar.Offset()}}
-	page := deskView{frameView: v.frame(v.say("Việc của tôi", "My work"), "/"), Notice: notice, Counter: len(v.opens) > 0, Head: template.HTML(d.axis.Header(v.lang))}
+	b := &deskBuilder{request: req, axis: thread.DeskAxis(req.home.Calendar, req.now), open: open, names: view.Names{People: req.home.Names, Offset: req.home.Calendar.Offset()}}
+	page := deskPage{layout: req.newLayout(req.say("Việc của tôi", "My work"), "/"), Notice: notice, CanReceive: len(req.openable) > 0, AxisHeader: template.HTML(b.axis.Header(req.lang))}
 	if page.Notice == nil {
-		if page.Notice, err = v.done(); err != nil {
+		if page.Notice, err = req.successBanner(); err != nil {
 			return err
 		}
 	}
 	var held, pool, waiting []engine.Case
-	for _, t := range work.Cases {
-		if t.NeedsAnswer {
+	for _, c := range work.Cases {
+		if c.NeedsAnswer {
 			page.Questions++
 		}
-		if t.NeedsAnswer && len(page.Asked) < waitingRows {
-			r, err := v.named(&t)
+		if c.NeedsAnswer && len(page.Asked) < waitingRows {
+			r, err := req.newCaseRow(&c)
 			if err != nil {
 				return err
 			}
-			r.Address += "?do=" + engine.AnswerFinding + "#do"
+			r.URL += "?do=" + engine.AnswerFinding + "#do"
 			page.Asked = append(page.Asked, r)
 		}
-		switch t.Why {
+		switch c.Why {
 		case engine.WhyAsked: // with others now
 		case engine.WhyWaiting, engine.WhyVacant, engine.WhyAbsent:
-			waiting = append(waiting, t)
+			waiting = append(waiting, c)
 		case engine.WhyUnclaimed:
-			pool = append(pool, t)
+			pool = append(pool, c)
 		default:
-			held = append(held, t)
+			held = append(held, c)
 		}
 	}
 	for _, tasks := range [][]engine.Case{held, pool} { // by the dates that are shown, then as they came
 		slices.SortFunc(tasks, func(a, b engine.Case) int {
-			x, y := dueOf(&a, v.now), dueOf(&b, v.now)
+			x, y := workingDue(&a, req.now), workingDue(&b, req.now)
 			return cmp.Or(cmp.Compare(btoi(x.IsZero()), btoi(y.IsZero())), x.Compare(y), cmp.Compare(a.Number, b.Number))
 		})
 	}
-	today := v.home.Calendar.DateOf(v.now)
+	today := req.home.Calendar.DateOf(req.now)
 	for i := range held {
-		switch due := dueOf(&held[i], v.now); {
+		switch due := workingDue(&held[i], req.now); {
 		case due.IsZero():
-		case due.Before(v.now):
+		case due.Before(req.now):
 			if page.Late++; page.Longest == "" {
-				page.Longest = view.TimeLeft(v.home.Calendar, due, v.now).In(v.lang)
+				page.Longest = view.TimeLeft(req.home.Calendar, due, req.now).In(req.lang)
 			}
-		case view.DueDate(v.home.Calendar, due) == today:
+		case view.DueDate(req.home.Calendar, due) == today:
 			page.Today++
 		}
 	}
@@ -157,34 +157,34 @@ func (v *visit) showDesk(status int, notice *noticeView, open *formView) error {
 		if len(list.tasks) == 0 {
 			continue
 		}
-		l, err := d.list(list.name, list.tasks, list.rows)
+		l, err := b.buildList(list.name, list.tasks, list.rows)
 		if err != nil {
 			return err
 		}
-		if l.Title = v.say("Đang giữ", "Held"); list.name == "pool" {
-			l.Pool, l.Title = true, v.poolTitle(pool)
+		if l.Title = req.say("Đang giữ", "Held"); list.name == "pool" {
+			l.Pool, l.Title = true, req.poolTitle(pool)
 		}
 		page.Lists = append(page.Lists, l)
 	}
-	page.Several = len(held)+len(pool) > 1
-	if page.Team, err = v.team(); err != nil {
+	page.CanSelect = len(held)+len(pool) > 1
+	if page.Team, err = req.team(); err != nil {
 		return err
 	}
-	if page.Several && (v.r.URL.Query().Has("many") || v.r.URL.Path == "/many") {
-		if page.Many, err = v.choices(page.Team, slices.Concat(held, pool)); err != nil {
+	if page.CanSelect && (req.r.URL.Query().Has("many") || req.r.URL.Path == "/many") {
+		if page.Bulk, err = req.newBulkForm(page.Team, slices.Concat(held, pool)); err != nil {
 			return err
 		}
 	}
 	page.Waiting = len(waiting)
-	if page.Waits, err = d.waits(waiting); err != nil {
+	if page.WaitGroups, err = b.waitGroups(waiting); err != nil {
 		return err
 	}
-	return v.show(status, "desk.html", page)
+	return req.render(status, "desk.html", page)
 }
 
-// dueOf is the date to work to. One that the district set itself counts until it has
+// workingDue is the date to work to. One that the district set itself counts until it has
 // passed: nobody is late by it.
-func dueOf(c *engine.Case, now time.Time) time.Time {
+func workingDue(c *engine.Case, now time.Time) time.Time {
 	if c.EarliestOwn && c.Earliest.Before(now) {
 		return c.Limit
 	}
@@ -192,91 +192,91 @@ func dueOf(c *engine.Case, now time.Time) time.Time {
 }
 
 // poolTitle says where cases wait for somebody to take them.
-func (v *visit) poolTitle(pool []engine.Case) string {
+func (req *request) poolTitle(pool []engine.Case) string {
 	var units []string
 	for i := range pool {
-		if t := pool[i].UnitTitle.In(v.lang); !slices.Contains(units, t) {
+		if t := pool[i].UnitTitle.In(req.lang); !slices.Contains(units, t) {
 			units = append(units, t)
 		}
 	}
-	return v.say("Chưa phân công tại %s: %d hồ sơ", "Not claimed at %s: %d", strings.Join(units, ", "), len(pool))
+	return req.say("Chưa phân công tại %s: %d hồ sơ", "Not claimed at %s: %d", strings.Join(units, ", "), len(pool))
 }
 
-// desk makes the rows of one page.
-type desk struct {
-	*visit
+// deskBuilder makes the rows of one page.
+type deskBuilder struct {
+	*request
 	axis  *thread.Axis
-	open  *formView
+	open  *moveForm
 	names view.Names
 }
 
-// list is the part of a list that the address asks for, under the days by which things
+// buildList is the part of a list that the address asks for, under the days by which things
 // are due.
-func (d *desk) list(name string, tasks []engine.Case, most int) (l listView, err error) {
-	q := d.r.URL.Query()
+func (b *deskBuilder) buildList(name string, cases []engine.Case, pageSize int) (l deskList, err error) {
+	q := b.r.URL.Query()
 	from, _ := strconv.Atoi(q.Get(name)) // what is no number is the beginning
-	from = min(max(0, from), max(0, len(tasks)-1))
-	until := min(from+most, len(tasks))
-	part := func(at int) string {
+	from = min(max(0, from), max(0, len(cases)-1))
+	until := min(from+pageSize, len(cases))
+	pageURL := func(at int) string {
 		q.Set(name, strconv.Itoa(at))
 		return "/?" + q.Encode() + "#" + name
 	}
 	if l.Before = from; from > 0 {
-		l.Earlier = part(max(0, from-most))
+		l.PreviousURL = pageURL(max(0, from-pageSize))
 	}
-	if l.After = len(tasks) - until; l.After > 0 {
-		l.Later = part(until)
+	if l.Remaining = len(cases) - until; l.Remaining > 0 {
+		l.NextURL = pageURL(until)
 	}
 	last := calendar.Date(-1)
-	for i := range tasks[from:until] {
-		t := &tasks[from+i]
-		row, day, err := d.row(t)
+	for i := range cases[from:until] {
+		c := &cases[from+i]
+		row, day, err := b.buildRow(c)
 		if err != nil {
 			return l, err
 		}
-		if len(l.Leaves) == 0 || day != last {
-			l.Leaves = append(l.Leaves, d.leaf(day))
+		if len(l.Days) == 0 || day != last {
+			l.Days = append(l.Days, b.newDayGroup(day))
 			last = day
 		}
-		leaf := &l.Leaves[len(l.Leaves)-1]
-		leaf.Rows = append(leaf.Rows, row)
+		group := &l.Days[len(l.Days)-1]
+		group.Rows = append(group.Rows, row)
 	}
 	return l, nil
 }
 
-// leaf is the day by which something is due, 0 for none.
-func (d *desk) leaf(day calendar.Date) leafView {
-	today := d.home.Calendar.DateOf(d.now)
+// newDayGroup is the day by which something is due, 0 for none.
+func (b *deskBuilder) newDayGroup(day calendar.Date) dayGroup {
+	today := b.home.Calendar.DateOf(b.now)
 	if day == 0 {
-		return leafView{Name: d.say("không có hạn", "no date")}
+		return dayGroup{Name: b.say("không có hạn", "no date")}
 	}
 	_, month, n := day.Civil()
-	l := leafView{Class: "next", Day: strconv.Itoa(n), Name: i18n.ShortWeekday(day.Weekday()).In(d.lang)}
+	l := dayGroup{Class: "next", Day: strconv.Itoa(n), Name: i18n.ShortWeekday(day.Weekday()).In(b.lang)}
 	switch {
 	case day < today:
-		l.Class, l.Name = "past", d.say("đã qua", "past")
+		l.Class, l.Name = "past", b.say("đã qua", "past")
 	case day == today:
-		l.Class, l.Name = "now", d.say("hôm nay", "today")
+		l.Class, l.Name = "now", b.say("hôm nay", "today")
 	}
 	if _, this, _ := today.Civil(); month != this {
-		l.Name += d.say(", tháng "+strconv.Itoa(int(month)), ", "+month.String()[:3])
+		l.Name += b.say(", tháng "+strconv.Itoa(int(month)), ", "+month.String()[:3])
 	}
 	return l
 }
 
-// row shows a case with its usual move, and the day by which it is due.
-func (d *desk) row(t *engine.Case) (rowView, calendar.Date, error) {
-	r, err := d.named(t)
+// buildRow shows a case with its usual move, and the day by which it is due.
+func (b *deskBuilder) buildRow(c *engine.Case) (caseRow, calendar.Date, error) {
+	r, err := b.newCaseRow(c)
 	if err != nil {
 		return r, 0, err
 	}
-	cal, due, day := d.home.Calendar, dueOf(t, d.now), calendar.Date(0)
-	r.Left, r.Class = d.say("không có hạn", "no date"), "later"
+	cal, due, day := b.home.Calendar, workingDue(c, b.now), calendar.Date(0)
+	r.Left, r.Class = b.say("không có hạn", "no date"), "later"
 	if !due.IsZero() {
 		day = view.DueDate(cal, due)
-		r.Left = view.TimeLeft(cal, due, d.now).In(d.lang)
-		switch today := day == cal.DateOf(d.now); {
-		case due.Before(d.now):
+		r.Left = view.TimeLeft(cal, due, b.now).In(b.lang)
+		switch today := day == cal.DateOf(b.now); {
+		case due.Before(b.now):
 			r.Class, r.Tall = "late", true
 		case today:
 			r.Class, r.Tall, r.Clock = "today", true, cal.Local(due).Format("15:04")
@@ -285,81 +285,81 @@ func (d *desk) row(t *engine.Case) (rowView, calendar.Date, error) {
 			}
 		}
 	}
-	if t.For != "" {
-		r.Duty = d.say("Thay %s: %s", "For %s: %s", d.home.Names.Officer(t.For), lower(r.Duty))
+	if c.For != "" {
+		r.Duty = b.say("Thay %s: %s", "For %s: %s", b.home.Names.Officer(c.For), uncapitalise(r.Duty))
 	}
-	var line thread.Thread
-	if t.Watched != nil {
-		line, _ = listed(cal, t.Watched.Seen, due, d.now)
+	var t thread.Thread
+	if c.Watched != nil {
+		t, _ = watchedThread(cal, c.Watched.Seen, due, b.now)
 	} else {
-		h, err := d.History(d.ctx(), t.District, t.ID)
+		h, err := b.History(b.ctx(), c.District, c.ID)
 		if err != nil {
 			return r, day, err
 		}
-		line = view.NewThread(h, &d.names, d.lang)
-		now, err := d.Case(d.ctx(), t.District, t.ID)
+		t = view.NewThread(h, &b.names, b.lang)
+		full, err := b.Case(b.ctx(), c.District, c.ID)
 		if err != nil {
 			return r, day, err
 		}
-		t.Next = now.Next // of the few that are shown
-		r.Moves, r.Form = d.moves(t)
-		r.Pick = t.Number + " " + strconv.FormatInt(t.Seq, 10)
-		if r.Form != nil && d.open == nil {
-			if err := d.fill(r.Form, t, nil); err != nil {
+		c.Next = full.Next // of the few that are shown
+		r.Moves, r.Form = b.moveButtons(c)
+		r.CheckboxValue = c.Number + " " + strconv.FormatInt(c.Seq, 10)
+		if r.Form != nil && b.open == nil {
+			if err := b.loadForm(r.Form, c, nil); err != nil {
 				return r, day, err
 			}
 		}
 	}
-	if n := len(line.Segments); n > 0 {
-		line.Segments[n-1].Due = due
+	if n := len(t.Segments); n > 0 {
+		t.Segments[n-1].Due = due
 	}
-	height := flatRow
+	height := flatRowHeight
 	if r.Tall {
-		height = tallRow
+		height = tallRowHeight
 	}
-	line.Label = d.say("Đường đi hồ sơ %s, %s", "The way of case %s, %s", r.Number, r.Left)
-	r.Thread = template.HTML(d.axis.Row(&line, height)) // the drawing escapes its words
+	t.Label = b.say("Đường đi hồ sơ %s, %s", "The way of case %s, %s", r.Number, r.Left)
+	r.Thread = template.HTML(b.axis.Row(&t, height)) // the drawing escapes its words
 	return r, day, nil
 }
 
-// named says which case it is, by who applied where that may be read.
-func (v *visit) named(c *engine.Case) (r rowView, err error) {
-	r = rowView{Address: caseAddress(c), Number: watch.Number(c.Number), Anchor: c.Number, Title: c.Title.In(v.lang), Duty: c.Duty.In(v.lang)}
+// newCaseRow says which case it is, by who applied where that may be read.
+func (req *request) newCaseRow(c *engine.Case) (r caseRow, err error) {
+	r = caseRow{URL: caseURL(c), Number: watch.Number(c.Number), Anchor: c.Number, Title: c.Title.In(req.lang), Duty: c.Duty.In(req.lang)}
 	if c.Watched != nil {
 		r.System = c.Watched.System
-		r.Away = v.Systems[r.System]
-		r.Duty = cmp.Or(c.StateTitle.In(v.lang), r.Duty)
-		r.Who, err = v.listedApplicant(c)
+		r.SystemURL = req.Systems[r.System]
+		r.Duty = cmp.Or(c.StateTitle.In(req.lang), r.Duty)
+		r.Applicant, err = req.watchedApplicant(c)
 	} else {
-		r.Who, err = v.ApplicantName(v.ctx(), c.District, c.ID, v.who.Officer)
+		r.Applicant, err = req.ApplicantName(req.ctx(), c.District, c.ID, req.user.Officer)
 	}
-	if r.Who != "" {
-		r.Title = lower(r.Title)
+	if r.Applicant != "" {
+		r.Title = uncapitalise(r.Title)
 	}
 	return r, err
 }
 
-func caseAddress(c *engine.Case) string { return "/cases/" + url.PathEscape(c.Number) }
+func caseURL(c *engine.Case) string { return "/cases/" + url.PathEscape(c.Number) }
 
-// moves are the usual move of a task and, where there is room, the next. One whose form
+// moveButtons are the usual move of a task and, where there is room, the next. One whose form
 // is open gives it.
-func (d *desk) moves(t *engine.Case) (moves []moveView, open *formView) {
-	q, room := d.r.URL.Query(), 32
-	for i := range t.Next {
-		n := &t.Next[i]
-		if t.Why == engine.WhyUnclaimed && n.Event != casefile.EventClaim || t.Why != engine.WhyUnclaimed && !offered(t, n) {
+func (b *deskBuilder) moveButtons(c *engine.Case) (moves []moveButton, open *moveForm) {
+	q, room := b.r.URL.Query(), 32
+	for i := range c.Next {
+		n := &c.Next[i]
+		if c.Why == engine.WhyUnclaimed && n.Event != casefile.EventClaim || c.Why != engine.WhyUnclaimed && !isHolderMove(c, n) {
 			continue
 		}
-		m := moveView{Event: n.Event, Title: brief(n.Title.In(d.lang)), Case: t.Number, Seq: t.Seq, For: t.For, From: "desk", Usual: len(moves) == 0 && (n.Onward || n.Event == casefile.EventClaim)}
+		m := moveButton{Event: n.Event, Title: shortTitle(n.Title.In(b.lang)), Case: c.Number, Seq: c.Seq, For: c.For, From: "desk", Primary: len(moves) == 0 && (n.Onward || n.Event == casefile.EventClaim)}
 		if len(n.Ends) > 0 || slices.ContainsFunc(n.Needs, func(need string) bool { return !strings.HasSuffix(need, "?") }) {
-			q.Set("case", t.Number)
+			q.Set("case", c.Number)
 			q.Set("do", n.Event)
-			m.Form = "/?" + q.Encode() + "#" + t.Number
+			m.FormURL = "/?" + q.Encode() + "#" + c.Number
 		}
-		if d.open != nil && d.open.Case == t.Number && d.open.Event == n.Event {
-			open = d.open
-		} else if d.open == nil && d.r.URL.Query().Get("case") == t.Number && d.r.URL.Query().Get("do") == n.Event {
-			open = &formView{moveView: m}
+		if b.open != nil && b.open.Case == c.Number && b.open.Event == n.Event {
+			open = b.open
+		} else if b.open == nil && b.r.URL.Query().Get("case") == c.Number && b.r.URL.Query().Get("do") == n.Event {
+			open = &moveForm{moveButton: m}
 		}
 		if room -= utf8.RuneCountInString(m.Title); len(moves) == 0 || len(moves) == 1 && room >= 0 {
 			moves = append(moves, m)
@@ -368,40 +368,40 @@ func (d *desk) moves(t *engine.Case) (moves []moveView, open *formView) {
 	return moves, open
 }
 
-// offered reports whether a move is among what the holder does; what every case knows is
+// isHolderMove reports whether a move is among what the holder does; what every case knows is
 // on its own page.
-func offered(t *engine.Case, n *engine.Option) bool {
-	return casefile.BuiltinTitles[n.Event].IsZero() && (slices.Contains(n.By, procedure.ByHolder) || slices.Contains(n.By, t.Holder.Role))
+func isHolderMove(c *engine.Case, n *engine.Option) bool {
+	return casefile.BuiltinTitles[n.Event].IsZero() && (slices.Contains(n.By, procedure.ByHolder) || slices.Contains(n.By, c.Holder.Role))
 }
 
-// waits groups what waits for others by what it waits for.
-func (d *desk) waits(tasks []engine.Case) ([]waitView, error) {
-	var waits []waitView
-	for i := range tasks {
-		c := &tasks[i]
-		duty := cmp.Or(c.Duty, c.StateTitle).In(d.lang)
+// waitGroups groups what waits for others by what it waits for.
+func (b *deskBuilder) waitGroups(cases []engine.Case) ([]waitGroup, error) {
+	var groups []waitGroup
+	for i := range cases {
+		c := &cases[i]
+		duty := cmp.Or(c.Duty, c.StateTitle).In(b.lang)
 		if c.Why == engine.WhyVacant {
-			duty = d.say("Khuyết người, cần phân công: ", "Vacant, somebody has to be named: ") + c.UnitTitle.In(d.lang)
+			duty = b.say("Khuyết người, cần phân công: ", "Vacant, somebody has to be named: ") + c.UnitTitle.In(b.lang)
 		}
 		if c.Why == engine.WhyAbsent {
-			duty = d.say("%s đang nghỉ, có thể phân công người khác", "%s is away, somebody else can be named", c.OfficerName)
+			duty = b.say("%s đang nghỉ, có thể phân công người khác", "%s is away, somebody else can be named", c.OfficerName)
 		}
-		at := slices.IndexFunc(waits, func(w waitView) bool { return w.For == duty })
+		at := slices.IndexFunc(groups, func(w waitGroup) bool { return w.For == duty })
 		if at < 0 {
-			at, waits = len(waits), append(waits, waitView{For: duty})
+			at, groups = len(groups), append(groups, waitGroup{For: duty})
 		}
-		if w := &waits[at]; len(w.Rows) == waitingRows {
+		if w := &groups[at]; len(w.Rows) == waitingRows {
 			w.More++
 			continue
 		}
-		r, err := d.named(c)
+		r, err := b.newCaseRow(c)
 		if err != nil {
 			return nil, err
 		}
-		if due := dueOf(c, d.now); !due.IsZero() {
-			r.Left = view.TimeLeft(d.home.Calendar, due, d.now).In(d.lang)
+		if due := workingDue(c, b.now); !due.IsZero() {
+			r.Left = view.TimeLeft(b.home.Calendar, due, b.now).In(b.lang)
 		}
-		waits[at].Rows = append(waits[at].Rows, r)
+		groups[at].Rows = append(groups[at].Rows, r)
 	}
-	return waits, nil
+	return groups, nil
 }

@@ -16,7 +16,7 @@ import (
 // them, and what is erased is gone.
 const (
 	draftKind = "draft"
-	draftLife = 7 * 24 * time.Hour
+	draftTTL  = 7 * 24 * time.Hour
 )
 
 // draft is what somebody filled in and has not sent.
@@ -26,32 +26,32 @@ type draft struct {
 }
 
 // draftName is where the draft of a form lies. Only its author has it.
-func (v *visit) draftName(c *engine.Case, event string) string {
-	return strings.Join([]string{v.who.Officer, c.ID, event}, "/")
+func (req *request) draftName(c *engine.Case, event string) string {
+	return strings.Join([]string{req.user.Officer, c.ID, event}, "/")
 }
 
-// keep saves a draft, and drops those of the ward that are too old. Files are not kept.
-func (v *visit) keep(c *engine.Case, event string) error {
-	value, err := json.Marshal(draft{At: v.now, Form: filled(v.r.PostForm)})
+// saveDraft saves a draft, and drops those of the ward that are too old. Files are not kept.
+func (req *request) saveDraft(c *engine.Case, event string) error {
+	value, err := json.Marshal(draft{At: req.now, Form: commandFields(req.r.PostForm)})
 	if err != nil {
 		return fmt.Errorf("console: a draft: %w", err)
 	}
-	notes := []store.Note{{Kind: draftKind, Name: v.draftName(c, event), Value: value}}
-	all, err := v.Notes().Notes(v.ctx(), draftKind, v.home.Name)
+	notes := []store.Note{{Kind: draftKind, Name: req.draftName(c, event), Value: value}}
+	all, err := req.Notes().Notes(req.ctx(), draftKind, req.home.Name)
 	if err != nil {
 		return err
 	}
 	for _, n := range all {
 		var old draft
-		if json.Unmarshal(n.Value, &old) != nil || v.now.Sub(old.At) > draftLife {
+		if json.Unmarshal(n.Value, &old) != nil || req.now.Sub(old.At) > draftTTL {
 			notes = append(notes, store.Note{Kind: draftKind, Name: n.Name})
 		}
 	}
-	return v.Notes().PutNotes(v.ctx(), v.home.Name, notes)
+	return req.Notes().PutNotes(req.ctx(), req.home.Name, notes)
 }
 
-// filled are the fields of a form that a command bears.
-func filled(form url.Values) url.Values {
+// commandFields are the fields of a form that a command bears.
+func commandFields(form url.Values) url.Values {
 	fields := url.Values{}
 	for name, values := range form {
 		if strings.Contains(name, ".") || name == "unit" || name == "officer" || name == "lacks" || name == "finding" {
@@ -61,24 +61,24 @@ func filled(form url.Values) url.Values {
 	return fields
 }
 
-// kept is the draft of a form, nil if there is none.
-func (v *visit) kept(c *engine.Case, event string) (url.Values, error) {
-	value, err := v.Notes().Note(v.ctx(), draftKind, v.home.Name, v.draftName(c, event))
+// loadDraft is the draft of a form, nil if there is none.
+func (req *request) loadDraft(c *engine.Case, event string) (url.Values, error) {
+	value, err := req.Notes().Note(req.ctx(), draftKind, req.home.Name, req.draftName(c, event))
 	if errors.Is(err, engine.ErrNotFound) || errors.Is(err, store.ErrNotFound) {
 		return nil, nil
 	}
 	var d draft
-	if err != nil || json.Unmarshal(value, &d) != nil || v.now.Sub(d.At) > draftLife {
+	if err != nil || json.Unmarshal(value, &d) != nil || req.now.Sub(d.At) > draftTTL {
 		return nil, err
 	}
 	return d.Form, nil
 }
 
-// sent drops the draft of what was done.
-func (v *visit) sent(c *engine.Case, event string) error {
-	form, err := v.kept(c, event)
+// deleteDraft drops the draft of what was done.
+func (req *request) deleteDraft(c *engine.Case, event string) error {
+	form, err := req.loadDraft(c, event)
 	if form == nil || err != nil {
 		return err
 	}
-	return v.Notes().PutNotes(v.ctx(), v.home.Name, []store.Note{{Kind: draftKind, Name: v.draftName(c, event)}})
+	return req.Notes().PutNotes(req.ctx(), req.home.Name, []store.Note{{Kind: draftKind, Name: req.draftName(c, event)}})
 }

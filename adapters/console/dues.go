@@ -12,101 +12,101 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// dueView is a date that explains itself.
-type dueView struct {
+// dueDetail is a date that explains itself.
+type dueDetail struct {
 	Title, Limit string
-	From, Until  string
+	From, Due    string
 	Left         string
 	Late, Paused bool
-	Words        string    // why there is no date, or which field names it
-	Weeks        [][7]day  // the days that were counted
-	Days         [7]string // their names
-	Proof        string    // where no wall shows it
+	Explanation  string            // why there is no date, or which field names it
+	Weeks        [][7]calendarCell // the days that were counted
+	Weekdays     [7]string         // their names
+	Proof        string            // where no wall shows it
 	Basis        []string
 	Changes      []string
 	Ended        string // when it stopped, and how early or late that was
 	Open         bool
 }
 
-// day is a date on the wall calendar of a count. Class is out, start, in, shut or due.
-type day struct {
+// calendarCell is a date on the wall calendar of a count. Class is out, start, in, shut or due.
+type calendarCell struct {
 	Class  string
 	Number int
-	Words  string
+	Label  string
 }
 
-// mostWeeks is how long a wall calendar may be. Longer counts are told in words.
-const mostWeeks = 8
+// maxWeeks is how long a wall calendar may be. Longer counts are told in words.
+const maxWeeks = 8
 
-func (v *visit) dues(c *engine.Case, h *history.History, cal *calendar.Calendar) ([]dueView, error) {
-	doc, err := view.ShowCaseDues(v.ctx(), v.Engine, v.lang, c.District, c.ID, "")
+func (req *request) dueDetails(c *engine.Case, h *history.History, cal *calendar.Calendar) ([]dueDetail, error) {
+	doc, err := view.ShowCaseDues(req.ctx(), req.Engine, req.lang, c.District, c.ID, "")
 	if err != nil {
 		return nil, err
 	}
-	var dues []dueView
+	var dues []dueDetail
 	for i := range doc.Dues {
 		d := &doc.Dues[i]
-		x := dueView{Title: d.Title, Late: d.Overdue, Paused: d.Paused, Basis: d.Basis, Open: i == 0 && c.Outcome == ""}
+		due := dueDetail{Title: d.Title, Late: d.Overdue, Paused: d.Paused, Basis: d.Basis, Open: i == 0 && c.Outcome == ""}
 		if d.Name == procedure.VisitClock {
-			x.Title = v.say("Hạn của bước này", "This step")
+			due.Title = req.say("Hạn của bước này", "This step")
 		}
 		if d.Explanation != nil {
-			x.Words = *d.Explanation
+			due.Explanation = *d.Explanation
 		}
 		if d.Due != nil {
-			x.Until = view.LongDue(cal, *d.Due).In(v.lang)
+			due.Due = view.LongDue(cal, *d.Due).In(req.lang)
 			if d.Running && c.Outcome == "" {
-				x.Left = view.TimeLeft(cal, *d.Due, v.now).In(v.lang)
+				due.Left = view.TimeLeft(cal, *d.Due, req.now).In(req.lang)
 			}
 		}
 		if d.Proof != nil {
 			if l, err := calendar.ParseLimit(d.Proof.Limit); err == nil {
-				x.Limit = l.Text().In(v.lang)
+				due.Limit = l.Text().In(req.lang)
 			}
-			x.From = cal.Local(d.Proof.Start).Format("15:04 02/01")
-			if x.Weeks = wall(d.Proof, cal, v.lang); x.Weeks == nil {
-				x.Proof = d.Proof.Text(v.lang)
+			due.From = cal.Local(d.Proof.Start).Format("15:04 02/01")
+			if due.Weeks = calendarGrid(d.Proof, cal, req.lang); due.Weeks == nil {
+				due.Proof = d.Proof.Text(req.lang)
 			}
-			for w := range x.Days {
-				x.Days[w] = i18n.ShortWeekday(time.Weekday((w + 1) % 7)).In(v.lang)
+			for w := range due.Weekdays {
+				due.Weekdays[w] = i18n.ShortWeekday(time.Weekday((w + 1) % 7)).In(req.lang)
 			}
 		}
 		for j := range h.Case.Clocks {
 			if k := &h.Case.Clocks[j]; k.Name == d.Name && !k.Active && !k.Stopped.IsZero() && !k.Due.IsZero() {
-				x.Ended = v.say("Kết thúc %s, %s", "It ended at %s, %s", cal.Local(k.Stopped).Format("15:04 02/01"), view.TimeSaved(cal, k.Stopped, k.Due).In(v.lang))
+				due.Ended = req.say("Kết thúc %s, %s", "It ended at %s, %s", cal.Local(k.Stopped).Format("15:04 02/01"), view.TimeSaved(cal, k.Stopped, k.Due).In(req.lang))
 			}
 		}
 		for _, ch := range d.Changes {
 			if ch.From != nil && ch.To != nil {
-				x.Changes = append(x.Changes, v.say("Mục %d: %s, trước là %s", "Entry %d: %s, before it was %s", ch.Entry, view.LongDue(cal, *ch.To).In(v.lang), view.LongDue(cal, *ch.From).In(v.lang)))
+				due.Changes = append(due.Changes, req.say("Mục %d: %s, trước là %s", "Entry %d: %s, before it was %s", ch.Entry, view.LongDue(cal, *ch.To).In(req.lang), view.LongDue(cal, *ch.From).In(req.lang)))
 			}
 		}
-		dues = append(dues, x)
+		dues = append(dues, due)
 	}
 	return dues, nil
 }
 
-// wall is the count of a due instant on a wall calendar: whoever doubts the date counts
+// calendarGrid is the count of a due instant on a wall calendar: whoever doubts the date counts
 // along. It is nil where hours are counted, the count is long, or began anew.
-func wall(p *calendar.Proof, cal *calendar.Calendar, l i18n.Lang) [][7]day {
+func calendarGrid(p *calendar.Proof, cal *calendar.Calendar, l i18n.Lang) [][7]calendarCell {
 	if p.Due == nil || len(p.Runs) != 1 || p.Runs[0].NotCounted == nil {
 		return nil
 	}
 	run := &p.Runs[0]
 	start, due := *run.NotCounted, view.DueDate(cal, *p.Due)
 	monday := start - calendar.Date((int(start.Weekday())+6)%7)
-	if due-monday >= 7*mostWeeks {
+	if due-monday >= 7*maxWeeks {
 		return nil
 	}
-	var weeks [][7]day
+	var weeks [][7]calendarCell
 	for first := monday; first <= due; first += 7 {
-		var week [7]day
+		var week [7]calendarCell
 		for i := range week {
 			d := first + calendar.Date(i)
 			_, _, n := d.Civil()
-			week[i] = day{Class: "out", Number: n}
+			week[i] = calendarCell{Class: "out", Number: n}
 			if d == start {
-				week[i].Class, week[i].Words = "start", say(l, "nhận", "start")
+				week[i].Class, week[i].Label = "start", say(l, "nhận", "start")
 			}
 			for j := range run.Steps {
 				s := &run.Steps[j]
@@ -115,11 +115,11 @@ func wall(p *calendar.Proof, cal *calendar.Calendar, l i18n.Lang) [][7]day {
 				}
 				switch s.Kind {
 				case calendar.StepCounted:
-					week[i].Class, week[i].Words = "in", strconv.FormatInt(s.SoFar-int64(s.To-d), 10)
+					week[i].Class, week[i].Label = "in", strconv.FormatInt(s.SoFar-int64(s.To-d), 10)
 				case calendar.StepPaused:
-					week[i].Class, week[i].Words = "shut", say(l, "dừng", "stop")
+					week[i].Class, week[i].Label = "shut", say(l, "dừng", "stop")
 				default:
-					week[i].Class, week[i].Words = "shut", say(l, "nghỉ", "off")
+					week[i].Class, week[i].Label = "shut", say(l, "nghỉ", "off")
 				}
 			}
 			if d == due {
@@ -131,6 +131,6 @@ func wall(p *calendar.Proof, cal *calendar.Calendar, l i18n.Lang) [][7]day {
 	return weeks
 }
 
-func duration(microseconds int64) time.Duration {
+func micros(microseconds int64) time.Duration {
 	return time.Duration(microseconds) * time.Microsecond
 }

@@ -31,13 +31,13 @@ func sent(on answer, more url.Values) url.Values {
 }
 
 // submit sends a form as a browser does: what is seen then has an address of its own.
-func (p *place) submit(officer, address string, form url.Values) answer {
-	p.t.Helper()
-	got := p.send(officer, address, form)
+func (act *place) submit(officer, address string, form url.Values) answer {
+	act.t.Helper()
+	got := act.send(officer, address, form)
 	if got.Code != http.StatusSeeOther {
-		p.t.Fatalf("%s answers the form itself, so Back would ask to send it again: %d", address, got.Code)
+		act.t.Fatalf("%s answers the form itself, so Back would ask to send it again: %d", address, got.Code)
 	}
-	return p.get(officer, got.Header().Get("Location"))
+	return act.get(officer, got.Header().Get("Location"))
 }
 
 // What the linter says of a file leads to its lines; a copy becomes the next version.

@@ -16,16 +16,16 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// formView is what a move asks for before it is made.
-type formView struct {
-	moveView
-	Fields  []fieldView
+// moveForm is what a move asks for before it is made.
+type moveForm struct {
+	moveButton
+	Fields  []formField
 	Warning string // what somebody should know before
 	Refusal string // why it is impossible, whatever is filled in
 }
 
-// fieldView is one thing that a form asks for. Name says where a command bears it.
-type fieldView struct {
+// formField is one thing that a form asks for. Name says where a command bears it.
+type formField struct {
 	Name, Title string
 	Input       string // text, long, number, date, instant, file, one, many
 	Optional    bool
@@ -35,127 +35,127 @@ type fieldView struct {
 }
 
 // Has reports whether a choice is the one that was made.
-func (f *fieldView) Has(value string) bool { return slices.Contains(f.Given, value) }
+func (f *formField) Has(value string) bool { return slices.Contains(f.Given, value) }
 
 // The names of fields begin with where a command bears them.
 const (
-	inValue    = "value."
-	inNumber   = "number." // a value that people write with dots: 1.000.000
-	inAmount   = "amount."
-	inChild    = "child."
-	inDocument = "document."
+	valuePrefix    = "value."
+	numberPrefix   = "number." // a value that people write with dots: 1.000.000
+	amountPrefix   = "amount."
+	childPrefix    = "child."
+	documentPrefix = "document."
 )
 
-// fill asks the engine for the form of a move, given what is filled in so far.
-func (v *visit) fill(f *formView, c *engine.Case, given url.Values) error {
-	o := engine.Opening{Procedure: c.Procedure, Command: engine.Command{District: c.District, Case: c.ID, Event: f.Event, Actor: v.who.Officer, For: f.For}}
+// loadForm asks the engine for the form of a move, given what is filled in so far.
+func (req *request) loadForm(f *moveForm, c *engine.Case, given url.Values) error {
+	o := engine.Opening{Procedure: c.Procedure, Command: engine.Command{District: c.District, Case: c.ID, Event: f.Event, Actor: req.user.Officer, For: f.For}}
 	if given == nil {
 		var err error
-		if given, err = v.kept(c, f.Event); err != nil {
+		if given, err = req.loadDraft(c, f.Event); err != nil {
 			return err
 		}
 	}
-	read(&o.Command, given)
-	options, err := view.ShowOptions(v.ctx(), v.Engine, v.lang, o)
+	readFields(&o.Command, given)
+	options, err := view.ShowOptions(req.ctx(), req.Engine, req.lang, o)
 	if err != nil || len(options.Options) == 0 {
 		return err
 	}
-	v.form(f, &options.Options[0], given)
-	return v.warn(f, c)
+	req.addFields(f, &options.Options[0], given)
+	return req.addWarning(f, c)
 }
 
-// offer is what a case offers now under the name of an event, the zero Next for nothing.
-func offer(c *engine.Case, event string) engine.Option {
+// nextMove is what a case offers now under the name of an event, the zero Next for nothing.
+func nextMove(c *engine.Case, event string) engine.Option {
 	if i := slices.IndexFunc(c.Next, func(n engine.Option) bool { return n.Event == event }); i >= 0 {
 		return c.Next[i]
 	}
 	return engine.Option{}
 }
 
-// warn tells who is about to end a case, or to ask the applicant for papers again, what
+// addWarning tells who is about to end a case, or to ask the applicant for papers again, what
 // that means.
-func (v *visit) warn(f *formView, c *engine.Case) error {
+func (req *request) addWarning(f *moveForm, c *engine.Case) error {
 	var ends []string
-	for _, t := range offer(c, f.Event).Ends {
-		ends = append(ends, lower(t.In(v.lang)))
+	for _, t := range nextMove(c, f.Event).Ends {
+		ends = append(ends, uncapitalise(t.In(req.lang)))
 	}
 	if len(ends) > 0 {
-		f.Warning = v.say("Hồ sơ sẽ kết thúc (%s), không mở lại được.", "This ends the case (%s). It cannot be opened again.", strings.Join(ends, v.say(" hoặc ", " or ")))
+		f.Warning = req.say("Hồ sơ sẽ kết thúc (%s), không mở lại được.", "This ends the case (%s). It cannot be opened again.", strings.Join(ends, req.say(" hoặc ", " or ")))
 		return nil
 	}
-	if !slices.ContainsFunc(f.Fields, func(x fieldView) bool { return x.Name == "lacks" }) {
+	if !slices.ContainsFunc(f.Fields, func(x formField) bool { return x.Name == "lacks" }) {
 		return nil
 	}
-	for e, err := range v.Journal(v.ctx(), c.District, c.ID, 0) {
+	for e, err := range req.Journal(req.ctx(), c.District, c.ID, 0) {
 		if err != nil {
 			return err
 		}
 		if len(e.Lacks) > 0 && e.Event != casefile.EventErase {
-			f.Warning = v.say("Hồ sơ đã yêu cầu bổ sung một lần (mục %d). Yêu cầu lần thứ hai bị Cổng Dịch vụ công quốc gia tính là trễ.", "Papers were asked for before (entry %d). The national portal counts a second request as late.", e.Seq)
+			f.Warning = req.say("Hồ sơ đã yêu cầu bổ sung một lần (mục %d). Yêu cầu lần thứ hai bị Cổng Dịch vụ công quốc gia tính là trễ.", "Papers were asked for before (entry %d). The national portal counts a second request as late.", e.Seq)
 			return nil
 		}
 	}
 	return nil
 }
 
-// form shows the form of something that can be done.
-func (v *visit) form(f *formView, n *view.Option, given url.Values) {
-	f.Title = n.Title
-	if n.Refusal != nil {
-		f.Refusal = sentence(n.Refusal.Reason)
+// addFields shows the form of something that can be done.
+func (req *request) addFields(f *moveForm, option *view.Option, given url.Values) {
+	f.Title = option.Title
+	if option.Refusal != nil {
+		f.Refusal = sentence(option.Refusal.Reason)
 	}
-	for i := range n.Fields {
-		x := v.field(&n.Fields[i])
-		x.Given = given[x.Name]
-		f.Fields = append(f.Fields, x)
+	for i := range option.Fields {
+		field := req.newField(&option.Fields[i])
+		field.Given = given[field.Name]
+		f.Fields = append(f.Fields, field)
 	}
 }
 
-func (v *visit) field(f *view.FormField) fieldView {
-	x := fieldView{Name: inValue + f.Name, Title: f.Title, Input: "text", Optional: f.Need != casefile.Required, Choices: f.Choices}
+func (req *request) newField(f *view.FormField) formField {
+	field := formField{Name: valuePrefix + f.Name, Title: f.Title, Input: "text", Optional: f.Need != casefile.Required, Choices: f.Choices}
 	if f.Min != nil {
-		x.Min = *f.Min
+		field.Min = *f.Min
 	}
 	if f.Max != nil {
-		x.Max = *f.Max
+		field.Max = *f.Max
 	}
 	switch f.Kind {
 	case casefile.ReasonField:
-		x.Input = "long"
+		field.Input = "long"
 	case casefile.DocumentField:
-		x.Name, x.Input = inDocument+f.Name, "file"
+		field.Name, field.Input = documentPrefix+f.Name, "file"
 	case casefile.LacksField:
-		x.Name, x.Input = "lacks", "many"
+		field.Name, field.Input = "lacks", "many"
 	case casefile.AmountField:
-		x.Name = inAmount + f.Name
+		field.Name = amountPrefix + f.Name
 	case casefile.UnitField:
-		x.Name = "unit"
+		field.Name = "unit"
 	case casefile.ChildUnitField:
-		x.Name = inChild + f.Name
+		field.Name = childPrefix + f.Name
 	case casefile.OfficerField:
-		x.Name = "officer"
+		field.Name = "officer"
 	case casefile.FindingField:
-		x.Name = "finding"
+		field.Name = "finding"
 	case casefile.ValueField:
 		switch procedure.Type(*f.Type) {
 		case procedure.Integer, procedure.Money:
-			x.Name, x.Input = inNumber+f.Name, "number"
+			field.Name, field.Input = numberPrefix+f.Name, "number"
 		case procedure.Date:
-			x.Input = "date"
+			field.Input = "date"
 		case procedure.Instant:
-			x.Input = "instant"
+			field.Input = "instant"
 		case procedure.Boolean:
-			x.Choices = []view.Choice{{Value: "true", Title: v.say("Có", "Yes")}, {Value: "false", Title: v.say("Không", "No")}}
+			field.Choices = []view.Choice{{Value: "true", Title: req.say("Có", "Yes")}, {Value: "false", Title: req.say("Không", "No")}}
 		}
 	}
-	if len(x.Choices) > 0 && x.Input != "many" {
-		x.Input = "one"
+	if len(field.Choices) > 0 && field.Input != "many" {
+		field.Input = "one"
 	}
-	return x
+	return field
 }
 
-// read puts the fields of a form into a command.
-func read(cmd *engine.Command, form url.Values) {
+// readFields puts the fields of a form into a command.
+func readFields(cmd *engine.Command, form url.Values) {
 	cmd.Values, cmd.Amounts, cmd.ChildUnits = map[string]string{}, map[string]string{}, map[string]string{}
 	for name, all := range form {
 		value := norm.NFC.String(strings.TrimSpace(all[0])) // the same words are the same letters
@@ -165,9 +165,9 @@ func read(cmd *engine.Command, form url.Values) {
 		for _, in := range []struct {
 			prefix string
 			values map[string]string
-		}{{inValue, cmd.Values}, {inNumber, cmd.Values}, {inAmount, cmd.Amounts}, {inChild, cmd.ChildUnits}} {
+		}{{valuePrefix, cmd.Values}, {numberPrefix, cmd.Values}, {amountPrefix, cmd.Amounts}, {childPrefix, cmd.ChildUnits}} {
 			if field, ok := strings.CutPrefix(name, in.prefix); ok {
-				if in.prefix == inNumber {
+				if in.prefix == numberPrefix {
 					value = strings.NewReplacer(".", "", ",", "", " ", "", "\u00a0", "").Replace(value)
 				}
 				in.values[field] = value
@@ -177,14 +177,14 @@ func read(cmd *engine.Command, form url.Values) {
 	cmd.Unit, cmd.Officer, cmd.Finding, cmd.Lacks = form.Get("unit"), form.Get("officer"), form.Get("finding"), form["lacks"]
 }
 
-// papers adds the files of a form to a command.
-func (v *visit) papers(cmd *engine.Command) error {
+// receivePapers adds the files of a form to a command.
+func (req *request) receivePapers(cmd *engine.Command) error {
 	cmd.Documents = map[string]string{}
-	if v.r.MultipartForm == nil {
+	if req.r.MultipartForm == nil {
 		return nil
 	}
-	for name, files := range v.r.MultipartForm.File {
-		field, ok := strings.CutPrefix(name, inDocument)
+	for name, files := range req.r.MultipartForm.File {
+		field, ok := strings.CutPrefix(name, documentPrefix)
 		if !ok || files[0].Size == 0 {
 			continue
 		}
@@ -192,7 +192,7 @@ func (v *visit) papers(cmd *engine.Command) error {
 		if err != nil {
 			return fmt.Errorf("console: a paper: %w", err)
 		}
-		paper, err := v.Receive(v.ctx(), file)
+		paper, err := req.Receive(req.ctx(), file)
 		if err := errors.Join(err, file.Close()); err != nil {
 			return err
 		}

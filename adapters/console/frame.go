@@ -15,25 +15,25 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// frameView is what stands around every page.
-type frameView struct {
-	Title      string
-	Place      string
-	Who, Unit  string
-	Tabs       []tabView
-	Day, Clock string
-	Sought     string // what somebody looks for
-	Story      *storyView
-	Help       string // what the page is for, on a first visit
-	Helps      string // the address at which it is asked for again, "" where there is none
-	Other      string // the address of this page in the other language
-	Demo       bool   // nobody has a password
+// layout is what stands around every page.
+type layout struct {
+	Title            string
+	District         string
+	User, Unit       string
+	Tabs             []navTab
+	Day, Clock       string
+	SearchText       string // what somebody looks for
+	Scenario         *scenarioHint
+	Help             string // what the page is for, on a first visit
+	HelpURL          string // the address at which it is asked for again, "" where there is none
+	OtherLanguageURL string // the address of this page in the other language
+	Demo             bool   // nobody has a password
 }
 
-// tabView is a page that stands in the frame.
-type tabView struct {
-	Address, Title string
-	Here           bool
+// navTab is a page that stands in the frame.
+type navTab struct {
+	URL, Title string
+	Current    bool
 }
 
 // tabs are the pages that stand in the frame, each with a sentence for a first visit, and
@@ -51,76 +51,76 @@ var tabs = []struct {
 	{"/audit", text("Kiểm tra", "Audit"), text("Kiểm tra xem có ai sửa nhật ký không; trang này chỉ đọc, không ghi gì.", "See whether anybody altered the journal; this page only reads.")},
 }
 
-// helped is the cookie that remembers which pages have explained themselves.
-const helped = "helped"
+// helpCookie is the cookie that remembers which pages have explained themselves.
+const helpCookie = "helped"
 
-// help is the sentence of a page on a first visit, or when somebody asks for it.
-func (v *visit) help(tab int, says i18n.Text) string {
+// helpText is the sentence of a page on a first visit, or when somebody asks for it.
+func (req *request) helpText(tab int, help i18n.Text) string {
 	seen := ""
-	if c, err := v.r.Cookie(helped); err == nil {
+	if c, err := req.r.Cookie(helpCookie); err == nil {
 		seen = c.Value
 	}
 	mark := strconv.Itoa(tab)
 	if !strings.Contains(seen, mark) {
-		setCookie(v.w, helped, seen+mark, "/", aboutAYear)
-	} else if !v.r.URL.Query().Has("help") {
+		setCookie(req.w, helpCookie, seen+mark, "/", aboutAYear)
+	} else if !req.r.URL.Query().Has("help") {
 		return ""
 	}
-	return says.In(v.lang)
+	return help.In(req.lang)
 }
 
-// frame is that of a page under a tab, "" for none.
-func (v *visit) frame(title, tab string) frameView {
-	f := frameView{
-		Title: title, Demo: v.Demo, Story: v.told(), Place: v.home.Name, Who: v.home.Name,
-		Day: view.LongDate(v.home.Calendar.DateOf(v.now)).In(v.lang), Clock: v.home.Calendar.Local(v.now).Format("15:04"),
+// newLayout is that of a page under a tab, "" for none.
+func (req *request) newLayout(title, tab string) layout {
+	l := layout{
+		Title: title, Demo: req.Demo, Scenario: req.currentHint(), District: req.home.Name, User: req.home.Name,
+		Day: view.LongDate(req.home.Calendar.DateOf(req.now)).In(req.lang), Clock: req.home.Calendar.Local(req.now).Format("15:04"),
 	}
-	if v.home.Names != nil {
-		f.Who, f.Place = v.home.Names.Officer(v.who.Officer), v.home.Names.District.In(v.lang)
+	if req.home.Names != nil {
+		l.User, l.District = req.home.Names.Officer(req.user.Officer), req.home.Names.District.In(req.lang)
 	}
-	if i := slices.IndexFunc(v.home.Units, func(u organisation.Unit) bool {
-		return slices.ContainsFunc(u.Officers, func(o organisation.Officer) bool { return o.ID == v.who.Officer })
+	if i := slices.IndexFunc(req.home.Units, func(u organisation.Unit) bool {
+		return slices.ContainsFunc(u.Officers, func(o organisation.Officer) bool { return o.ID == req.user.Officer })
 	}); i >= 0 {
-		f.Unit = v.home.Units[i].Title.In(v.lang)
+		l.Unit = req.home.Units[i].Title.In(req.lang)
 	}
 	q := url.Values{}
-	if v.r.Method == "GET" {
-		q = v.r.URL.Query()
+	if req.r.Method == "GET" {
+		q = req.r.URL.Query()
 	}
 	for i, t := range tabs {
-		here := t.address == tab
-		if here {
+		current := t.address == tab
+		if current {
 			q.Set("help", "")
-			f.Helps = address(v.r.URL.Path, q)
+			l.HelpURL = buildURL(req.r.URL.Path, q)
 			q.Del("help")
-			if f.Story == nil {
-				f.Help = v.help(i, t.help)
+			if l.Scenario == nil {
+				l.Help = req.helpText(i, t.help)
 			}
 		}
 		switch {
-		case t.address == "/reception" && len(v.opens) == 0 || t.address == "/audit" && v.authorise(access.Audit, v.who.District) != nil:
+		case t.address == "/reception" && len(req.openable) == 0 || t.address == "/audit" && req.authorise(access.Audit, req.user.District) != nil:
 		case t.title.IsZero():
-			last := &f.Tabs[len(f.Tabs)-1]
-			last.Here = last.Here || here
+			last := &l.Tabs[len(l.Tabs)-1]
+			last.Current = last.Current || current
 		default:
-			f.Tabs = append(f.Tabs, tabView{t.address, t.title.In(v.lang), here})
+			l.Tabs = append(l.Tabs, navTab{t.address, t.title.In(req.lang), current})
 		}
 	}
-	f.Other = v.otherLanguageURL(q)
-	return f
+	l.OtherLanguageURL = req.otherLanguageURL(q)
+	return l
 }
 
-// upper begins a text with a capital letter.
-func upper(s string) string {
+// capitalise begins a text with a capital letter.
+func capitalise(s string) string {
 	r, n := utf8.DecodeRuneInString(s)
 	return string(unicode.ToUpper(r)) + s[n:]
 }
 
 // sentence capitalises a phrase and ends it with a full stop.
-func sentence(s string) string { return upper(s) + "." }
+func sentence(s string) string { return capitalise(s) + "." }
 
-// lower goes on within a sentence, unless the word is written in capitals.
-func lower(s string) string {
+// uncapitalise goes on within a sentence, unless the word is written in capitals.
+func uncapitalise(s string) string {
 	r, n := utf8.DecodeRuneInString(s)
 	if next, _ := utf8.DecodeRuneInString(s[n:]); unicode.IsUpper(next) {
 		return s
@@ -128,8 +128,8 @@ func lower(s string) string {
 	return string(unicode.ToLower(r)) + s[n:]
 }
 
-// brief is a title without what stands in parentheses behind it.
-func brief(title string) string {
+// shortTitle is a title without what stands in parentheses behind it.
+func shortTitle(title string) string {
 	title, _, _ = strings.Cut(title, " (")
 	return title
 }

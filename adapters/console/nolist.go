@@ -16,7 +16,7 @@ type UnreadableFile struct {
 // RenderUnreadable writes the page that stands where the morning would: what was found,
 // what is needed, and how to point at a column that was not known.
 func RenderUnreadable(w io.Writer, u UnreadableFile, l i18n.Lang) error {
-	return write(w, "nolist.html", l, struct {
+	return execute(w, "nolist.html", l, struct {
 		File, Why string
 		Columns   []string
 	}{u.File, u.Reason.In(l), u.Columns})

@@ -16,9 +16,9 @@ import (
 
 var (
 	//go:embed *.html
-	pages embed.FS
+	templateFiles embed.FS
 	//go:embed font/*.woff2
-	fonts embed.FS
+	fontFiles embed.FS
 	//go:embed console.css
 	style string
 	//go:embed console.js
@@ -27,49 +27,53 @@ var (
 	icon []byte
 )
 
-// ranges are the letters of each part of the font. Browsers take from a part
+// unicodeRanges are the letters of each part of the font. Browsers take from a part
 // only what falls into its range.
-var ranges = [...][2]string{
+var unicodeRanges = [...][2]string{
 	{"latin", "U+0-FF,U+2000-206F,U+2191,U+2193,U+2212"},
 	{"vietnamese", "U+102-103,U+110-111,U+128-129,U+168-169,U+1A0-1A1,U+1AF-1B0,U+300-303,U+309,U+323,U+1EA0-1EF9,U+20AB"},
 }
 
-// sheet is the whole style, with the upright fonts where source says they are.
-func sheet(source func(file string) string) string { return upright(source) + thread.Style + style }
+// styleSheet is the whole style, with the upright fonts where source says they are.
+func styleSheet(urlOf func(file string) string) string {
+	return uprightFaces(urlOf) + thread.Style + style
+}
 
-func upright(source func(file string) string) string { return faces(source, "normal", 500, 700, 800) }
+func uprightFaces(urlOf func(file string) string) string {
+	return fontFaces(urlOf, "normal", 500, 700, 800)
+}
 
-func faces(source func(file string) string, slant string, weights ...int) string {
+func fontFaces(urlOf func(file string) string, slant string, weights ...int) string {
 	var css strings.Builder
 	for _, weight := range weights {
-		for _, r := range ranges {
+		for _, r := range unicodeRanges {
 			fmt.Fprintf(&css, "@font-face{font-family:\"Alegreya Sans\";font-style:%s;font-weight:%d;font-display:swap;src:url(%s);unicode-range:%s}\n",
-				slant, weight, source(fmt.Sprintf("font/alegreya-sans-%s-%d-%s.woff2", r[0], weight, slant)), r[1])
+				slant, weight, urlOf(fmt.Sprintf("font/alegreya-sans-%s-%d-%s.woff2", r[0], weight, slant)), r[1])
 		}
 	}
 	return css.String()
 }
 
-func font(file string) []byte {
-	b, err := fonts.ReadFile(file)
+func readFont(file string) []byte {
+	b, err := fontFiles.ReadFile(file)
 	if err != nil {
 		panic(err) // it is embedded: only a wrong name does this
 	}
 	return b
 }
 
-func inline(file string) string {
-	return "data:font/woff2;base64," + base64.StdEncoding.EncodeToString(font(file))
+func fontDataURL(file string) string {
+	return "data:font/woff2;base64," + base64.StdEncoding.EncodeToString(readFont(file))
 }
 
 // Fonts is a style sheet that holds the letters of the pages, for a drawing that is to
 // stand alone: its labels are placed by their widths.
-func Fonts() string { return faces(inline, "normal", 500, 700) }
+func Fonts() string { return fontFaces(fontDataURL, "normal", 500, 700) }
 
-// head is what a page begins with that is one file: its policy, its style with the fonts,
+// inlineHead is what a page begins with that is one file: its policy, its style with the fonts,
 // and its script. The policy admits these very texts and nothing else.
-var head = sync.OnceValue(func() template.HTML {
-	css := sheet(inline)
+var inlineHead = sync.OnceValue(func() template.HTML {
+	css := styleSheet(fontDataURL)
 	policy := "default-src 'none'; font-src data:; style-src " + httpapi.HashSource(css) + "; script-src " + httpapi.HashSource(script) + "; base-uri 'none'; form-action 'none'"
 	return template.HTML(`<meta http-equiv="Content-Security-Policy" content="` + policy + `">
 <style>` + css + `</style>
@@ -79,16 +83,16 @@ var head = sync.OnceValue(func() template.HTML {
 // templates are the pages by language, parsed when the first one is written: a program
 // that writes none starts in half the time. In them, say chooses between the two
 // languages, which stand side by side.
-var templates = map[i18n.Lang]func() *template.Template{i18n.VI: parsed(i18n.VI), i18n.EN: parsed(i18n.EN)}
+var templates = map[i18n.Lang]func() *template.Template{i18n.VI: lazyTemplates(i18n.VI), i18n.EN: lazyTemplates(i18n.EN)}
 
-func parsed(l i18n.Lang) func() *template.Template {
+func lazyTemplates(l i18n.Lang) func() *template.Template {
 	return sync.OnceValue(func() *template.Template {
 		return template.Must(template.New("").Funcs(template.FuncMap{
-			"say":  func(vi, en string, args ...any) string { return say(l, vi, en, args...) },
-			"lang": func() i18n.Lang { return l },
-			"head": head,
-			"link": link,
-		}).ParseFS(pages, "*.html"))
+			"say":        func(vi, en string, args ...any) string { return say(l, vi, en, args...) },
+			"lang":       func() i18n.Lang { return l },
+			"inlineHead": inlineHead,
+			"linkedHead": linkedHead,
+		}).ParseFS(templateFiles, "*.html"))
 	})
 }
 
@@ -109,12 +113,12 @@ func say(l i18n.Lang, vi, en string, args ...any) string {
 	return fmt.Sprintf(text, args...)
 }
 
-// write fills a page. Every language but English is Vietnamese.
-func write(w io.Writer, page string, l i18n.Lang, view any) error {
+// execute fills a page. Every language but English is Vietnamese.
+func execute(w io.Writer, name string, l i18n.Lang, model any) error {
 	if l != i18n.EN {
 		l = i18n.VI
 	}
-	if err := templates[l]().ExecuteTemplate(w, page, view); err != nil {
+	if err := templates[l]().ExecuteTemplate(w, name, model); err != nil {
 		return fmt.Errorf("không viết được trang | the page cannot be written: %w", err)
 	}
 	return nil

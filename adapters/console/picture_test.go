@@ -42,15 +42,15 @@ var (
 
 // pictures keeps each page as it looks on a phone, on a desk and on a wall, side by side, if
 // a folder is named.
-func (p *place) pictures(who string, pages ...string) {
+func (act *place) pictures(who string, pages ...string) {
 	if *album == "" {
 		return
 	}
-	p.check(os.MkdirAll(*album, 0o755))
+	act.check(os.MkdirAll(*album, 0o755))
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		r.Header.Set("Accept-Language", "vi")
 		if r.URL.Path != "/album" {
-			p.ServeHTTP(framed{w}, r.WithContext(context.WithValue(r.Context(), whoKey{}, who)))
+			act.ServeHTTP(framed{w}, r.WithContext(context.WithValue(r.Context(), whoKey{}, who)))
 			return
 		}
 		for _, width := range []int{390, 1366, 1920} { // no window is as narrow as a phone, but a frame is
@@ -60,8 +60,8 @@ func (p *place) pictures(who string, pages ...string) {
 	defer s.Close()
 	for _, page := range pages {
 		file, err := filepath.Abs(filepath.Join(*album, strings.Trim(regexp.MustCompile(`[^a-z0-9]+`).ReplaceAllString(page, "-")+"-"+who, "-")+".png"))
-		p.check(err)
-		browse(p.t, s.URL+"/album?page="+url.QueryEscape(page), "--hide-scrollbars", "--window-size=3720,1720", "--screenshot="+file)
+		act.check(err)
+		browse(act.t, s.URL+"/album?page="+url.QueryEscape(page), "--hide-scrollbars", "--window-size=3720,1720", "--screenshot="+file)
 	}
 }
 
@@ -128,17 +128,17 @@ func counter(t *testing.T) *place {
 }
 
 // fileAs opens a case with whatever its form asks for, and gives its id.
-func (p *place) fileAs(officer, name, applicant string) string {
-	p.t.Helper()
+func (act *place) fileAs(officer, name, applicant string) string {
+	act.t.Helper()
 	o := engine.Opening{Procedure: name, Command: engine.Command{District: "phuong-hoan-kiem", Actor: officer, Values: map[string]string{}, Documents: map[string]string{}}}
-	options, err := p.Options(p.t.Context(), o)
-	p.check(err)
+	options, err := act.Options(act.t.Context(), o)
+	act.check(err)
 	for _, f := range options[0].Fields {
 		switch {
 		case f.Need == casefile.Optional:
 		case f.Kind == casefile.DocumentField:
-			paper, err := p.Receive(p.t.Context(), strings.NewReader(f.Name+applicant))
-			p.check(err)
+			paper, err := act.Receive(act.t.Context(), strings.NewReader(f.Name+applicant))
+			act.check(err)
 			o.Documents[f.Name] = paper.ID
 		case len(f.Choices) > 0:
 			o.Values[f.Name] = f.Choices[0].Value
@@ -149,8 +149,8 @@ func (p *place) fileAs(officer, name, applicant string) string {
 			}
 		}
 	}
-	a, err := p.OpenCase(p.t.Context(), o)
-	p.check(err)
+	a, err := act.OpenCase(act.t.Context(), o)
+	act.check(err)
 	return a.Case
 }
 

@@ -14,9 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// catalogueView is what the districts run.
-type catalogueView struct {
-	frameView
+// cataloguePage is what the districts run.
+type cataloguePage struct {
+	layout
 	Own, Others []catalogueRow
 }
 
@@ -26,104 +26,104 @@ type catalogueRow struct {
 	Version           int
 }
 
-func (v *visit) catalogue() error {
-	all, err := v.Catalogue(v.ctx())
+func (req *request) showCatalogue() error {
+	all, err := req.Catalogue(req.ctx())
 	if err != nil {
 		return err
 	}
-	p := catalogueView{frameView: v.frame(v.say("Thủ tục", "Procedures"), "/procedures")}
+	p := cataloguePage{layout: req.newLayout(req.say("Thủ tục", "Procedures"), "/procedures")}
 	for i := range all {
 		c := &all[i]
 		if i+1 < len(all) && all[i+1].Name == c.Name && len(c.Runs) == 0 {
 			continue // a later one follows, and nobody runs this one
 		}
 		list := &p.Others
-		if slices.ContainsFunc(c.Runs, func(r engine.Adoption) bool { return r.District == v.home.Name }) {
+		if slices.ContainsFunc(c.Runs, func(r engine.Adoption) bool { return r.District == req.home.Name }) {
 			list = &p.Own
 		}
-		*list = append(*list, catalogueRow{c.Name, c.Title.In(v.lang), c.Code, c.Version})
+		*list = append(*list, catalogueRow{c.Name, c.Title.In(req.lang), c.Code, c.Version})
 	}
 	for _, list := range [][]catalogueRow{p.Own, p.Others} {
 		slices.SortFunc(list, func(a, b catalogueRow) int { return compareTitles(a.Title, b.Title) })
 	}
-	return v.show(http.StatusOK, "catalogue.html", p)
+	return req.render(http.StatusOK, "catalogue.html", p)
 }
 
-// procedureView is a procedure that is published.
-type procedureView struct {
-	frameView
-	roadView
-	ID, Code      string
-	Version       int
-	Identity      string
-	Clocks        []clockRule
-	Runs          []inForceView
-	Basis, Unsure []string
-	Papers        []string
+// procedurePage is a procedure that is published.
+type procedurePage struct {
+	layout
+	procedureSteps
+	ID, Code          string
+	Version           int
+	Identity          string
+	Clocks            []clockRule
+	Runs              []districtUse
+	Basis, Unverified []string
+	Papers            []string
 }
 
-// roadView is a procedure as a road with its rules beside it: neither can say what the
+// procedureSteps is a procedure as a road with its rules beside it: neither can say what the
 // other does not.
-type roadView struct {
-	Name         string
-	Within       string // the one time limit of the whole, if there is one
-	Dated        bool   // it is a date of the case, and Within its title
-	Steps        int
-	Rows         []stateView
-	Last         string // what it comes to
-	Ends         []string
-	Always       []ruleView // what can be done at almost any step
-	End, ThinEnd template.HTML
+type procedureSteps struct {
+	Name               string
+	Within             string // the one time limit of the whole, if there is one
+	Dated              bool   // it is a date of the case, and Within its title
+	Steps              int
+	Rows               []stateRow
+	Result             string // what it comes to
+	OtherEnds          []string
+	CommonMoves        []moveRule // what can be done at almost any step
+	WideEnd, NarrowEnd template.HTML
 }
 
-// inForceView is a district that runs the procedure: this version or, if Version is set,
+// districtUse is a district that runs the procedure: this version or, if Version is set,
 // another.
-type inForceView struct {
-	Place, Since, Shorter string
-	Version               int
+type districtUse struct {
+	District, Since, Tightened string
+	Version                    int
 }
 
-// stateView is a state: the piece of the road that runs beside it, and its rules.
-type stateView struct {
-	Name          string // in the file
-	Number, Title string
-	Who, Limit    string
-	Beside        bool     // the limit is short enough to stand on the road
-	Shorter       []string // where districts allow less
-	Waits         string
-	Moves         []ruleView
-	Road, Thin    template.HTML // on a desk and on a phone
+// stateRow is a state: the piece of the road that runs beside it, and its rules.
+type stateRow struct {
+	Name                       string // in the file
+	Number, Title              string
+	Owner, Limit               string
+	LimitInMargin              bool     // the limit is short enough to stand on the road
+	Tightened                  []string // where districts allow less
+	Waits                      string
+	Moves                      []moveRule
+	WideDiagram, NarrowDiagram template.HTML // on a desk and on a phone
 }
 
-// ruleView is a way on. On: it leads along the road.
-type ruleView struct {
-	Title, Says string
-	On          bool
+// moveRule is a way on. On: it leads along the road.
+type moveRule struct {
+	Title, Text string
+	OnMainPath  bool
 }
 
-func (v *visit) procedure() error {
-	version, _ := strconv.Atoi(v.r.URL.Query().Get("version")) // 0 is the last
+func (req *request) showProcedure() error {
+	version, _ := strconv.Atoi(req.r.URL.Query().Get("version")) // 0 is the last
 	if version == 0 {
-		if i := slices.IndexFunc(v.home.Runs, func(r engine.DistrictProcedure) bool { return r.Procedure == v.r.PathValue("name") }); i >= 0 {
-			version = v.home.Runs[i].Version
+		if i := slices.IndexFunc(req.home.Runs, func(r engine.DistrictProcedure) bool { return r.Procedure == req.r.PathValue("name") }); i >= 0 {
+			version = req.home.Runs[i].Version
 		}
 	}
-	m, d, err := v.Procedure(v.ctx(), v.r.PathValue("name"), version)
+	m, d, err := req.Procedure(req.ctx(), req.r.PathValue("name"), version)
 	if err != nil {
 		return err
 	}
 	doc := view.NewProcedure(m, d)
-	p := procedureView{
-		frameView: v.frame(m.Title.In(v.lang), "/procedures"), roadView: v.road(m, d), ID: m.Name, Code: cmp.Or(m.Code, m.Name), Version: m.Version, Identity: m.Identity[:8],
-		Basis: m.Legal.Basis, Unsure: m.Legal.Unverified,
+	p := procedurePage{
+		layout: req.newLayout(m.Title.In(req.lang), "/procedures"), procedureSteps: req.describeSteps(m, d), ID: m.Name, Code: cmp.Or(m.Code, m.Name), Version: m.Version, Identity: m.Identity[:8],
+		Basis: m.Legal.Basis, Unverified: m.Legal.Unverified,
 	}
 	for _, k := range doc.Clocks {
-		p.Clocks = append(p.Clocks, clockRule{k.Title.In(v.lang), k.Allowance.In(v.lang)})
+		p.Clocks = append(p.Clocks, clockRule{k.Title.In(req.lang), k.Allowance.In(req.lang)})
 	}
 	for _, f := range doc.Documents {
-		p.Papers = append(p.Papers, f.Title.In(v.lang))
+		p.Papers = append(p.Papers, f.Title.In(req.lang))
 	}
-	all, err := v.Catalogue(v.ctx())
+	all, err := req.Catalogue(req.ctx())
 	if err != nil {
 		return err
 	}
@@ -132,128 +132,128 @@ func (v *visit) procedure() error {
 			continue
 		}
 		for _, r := range all[i].Runs {
-			if err := v.runs(&p, &all[i], &r); err != nil {
+			if err := req.addDistrictUse(&p, &all[i], &r); err != nil {
 				return err
 			}
 		}
 	}
-	return v.show(http.StatusOK, "procedure.html", p)
+	return req.render(http.StatusOK, "procedure.html", p)
 }
 
-// runs says that a district runs a version, since when, and which of the limits it made
+// addDistrictUse says that a district runs a version, since when, and which of the limits it made
 // shorter: those of a step stand with the step.
-func (v *visit) runs(p *procedureView, c *engine.CatalogueVersion, r *engine.Adoption) error {
-	names, err := v.Names(v.ctx(), r.District)
+func (req *request) addDistrictUse(p *procedurePage, c *engine.CatalogueVersion, r *engine.Adoption) error {
+	names, err := req.Names(req.ctx(), r.District)
 	if err != nil {
 		return err
 	}
-	x := inForceView{Place: names.District.In(v.lang)}
+	use := districtUse{District: names.District.In(req.lang)}
 	if r.Since.Year() > 1970 { // a sample city has always been there
-		x.Since = v.home.Calendar.Local(r.Since).Format("02/01/2006")
+		use.Since = req.home.Calendar.Local(r.Since).Format("02/01/2006")
 	}
 	if c.Version != p.Version {
-		x.Version = c.Version
-		p.Runs = append(p.Runs, x)
+		use.Version = c.Version
+		p.Runs = append(p.Runs, use)
 		return nil
 	}
 	for _, t := range r.Within {
 		var limits []string
 		for _, item := range t.Items {
-			limits = append(limits, item.Limit.Text().In(v.lang))
+			limits = append(limits, item.Limit.Text().In(req.lang))
 		}
-		shorter := strings.Join(limits, v.say(" hoặc ", " or "))
-		if i := slices.IndexFunc(p.Rows, func(s stateView) bool { return s.Name == t.Name }); i >= 0 {
-			p.Rows[i].Shorter = append(p.Rows[i].Shorter, v.say("Rút ngắn ở %s: %s", "Shorter in %s: %s", x.Place, shorter))
+		tightened := strings.Join(limits, req.say(" hoặc ", " or "))
+		if i := slices.IndexFunc(p.Rows, func(s stateRow) bool { return s.Name == t.Name }); i >= 0 {
+			p.Rows[i].Tightened = append(p.Rows[i].Tightened, req.say("Rút ngắn ở %s: %s", "Shorter in %s: %s", use.District, tightened))
 		} else {
-			x.Shorter = shorter
+			use.Tightened = tightened
 		}
 	}
-	p.Runs = append(p.Runs, x)
+	p.Runs = append(p.Runs, use)
 	return nil
 }
 
-// road draws a procedure and writes the rules of each state beside its piece of the road.
-func (v *visit) road(m *procedure.Machine, d *procedure.Definition) roadView {
-	doc, r, p := view.NewProcedure(m, d), newRoad(m, d), roadView{Name: m.Title.In(v.lang)}
+// describeSteps draws a procedure and writes the rules of each state beside its piece of the road.
+func (req *request) describeSteps(m *procedure.Machine, d *procedure.Definition) procedureSteps {
+	doc, g, p := view.NewProcedure(m, d), newDiagram(m, d), procedureSteps{Name: m.Title.In(req.lang)}
 	if len(doc.Clocks) == 1 && len(doc.Clocks[0].Within) == 1 {
-		p.Within = strings.TrimPrefix(doc.Clocks[0].Allowance.In(v.lang), "trong ") // as the sentence says
+		p.Within = strings.TrimPrefix(doc.Clocks[0].Allowance.In(req.lang), "trong ") // as the sentence says
 		if date := m.Clocks[0].Within.Limits[0].UntilTitle; !date.IsZero() {
-			p.Within, p.Dated = lower(date.In(v.lang)), true
+			p.Within, p.Dated = uncapitalise(date.In(req.lang)), true
 		}
 	}
-	t, small := rules{visit: v, road: r, doc: &doc}, r.in(thin)
-	for i := range r.rows {
-		s := r.state(i)
-		x := stateView{Name: s.Name, Number: r.rows[i].number, Title: s.Duty.In(v.lang), Who: t.role(s.Owner)}
+	describer, narrow := moveDescriber{request: req, diagram: g, doc: &doc}, g.withGeometry(phoneGeometry)
+	for i := range g.rows {
+		s := g.state(i)
+		row := stateRow{Name: s.Name, Number: g.rows[i].number, Title: s.Duty.In(req.lang), Owner: describer.roleTitle(s.Owner)}
 		at := slices.IndexFunc(doc.States, func(o view.State) bool { return o.Name == s.Name })
 		if a := doc.States[at].Allowance; a != nil {
-			x.Limit = a.In(v.lang)
-			x.Beside = r.rows[i].on && utf8.RuneCountInString(x.Limit) <= 18
+			row.Limit = a.In(req.lang)
+			row.LimitInMargin = g.rows[i].onMainPath && utf8.RuneCountInString(row.Limit) <= 18
 		}
 		switch s.WaitsFor {
 		case procedure.WaitsForApplicant:
-			x.Waits = v.say("Chờ người nộp", "Waits for the applicant")
+			row.Waits = req.say("Chờ người nộp", "Waits for the applicant")
 		case procedure.WaitsForDate:
-			x.Waits = v.say("Chờ đến ngày", "Waits for a date")
+			row.Waits = req.say("Chờ đến ngày", "Waits for a date")
 		case procedure.WaitsForAgency, procedure.WaitsForChild:
-			x.Waits = v.say("Chờ nơi khác", "Waits for another office")
+			row.Waits = req.say("Chờ nơi khác", "Waits for another office")
 		}
-		for _, def := range r.def(s.Name).Moves {
+		for _, def := range g.stateDef(s.Name).Moves {
 			if mv := s.Move(def.Event); mv != nil {
-				x.Moves = append(x.Moves, t.move(i, mv))
+				row.Moves = append(row.Moves, describer.describe(i, mv))
 			}
 		}
-		x.Road, x.Thin = r.draw(i), small.draw(i)
-		p.Rows = append(p.Rows, x)
-		if r.rows[i].on {
+		row.WideDiagram, row.NarrowDiagram = g.drawRow(i), narrow.drawRow(i)
+		p.Rows = append(p.Rows, row)
+		if g.rows[i].onMainPath {
 			p.Steps++
 		}
 	}
 	for _, def := range d.Everywhere {
-		p.Always = append(p.Always, t.always(def.Event))
+		p.CommonMoves = append(p.CommonMoves, describer.describeCommon(def.Event))
 	}
-	p.Last, p.End, p.ThinEnd = r.last.Title.In(v.lang), r.end(), small.end()
-	for _, s := range r.m.States {
-		if s.Final() && s != r.last {
-			p.Ends = append(p.Ends, lower(s.Title.In(v.lang)))
+	p.Result, p.WideEnd, p.NarrowEnd = g.result.Title.In(req.lang), g.drawEnd(), narrow.drawEnd()
+	for _, s := range g.m.States {
+		if s.Final() && s != g.result {
+			p.OtherEnds = append(p.OtherEnds, uncapitalise(s.Title.In(req.lang)))
 		}
 	}
 	return p
 }
 
-// rules puts ways on into words.
-type rules struct {
-	*visit
-	road *road
-	doc  *view.Procedure
+// moveDescriber puts ways on into words.
+type moveDescriber struct {
+	*request
+	diagram *diagram
+	doc     *view.Procedure
 }
 
-func (t *rules) role(name string) string {
-	if r := t.road.m.Role(name); r != nil {
-		return r.Title.In(t.lang)
+func (d *moveDescriber) roleTitle(name string) string {
+	if r := d.diagram.m.Role(name); r != nil {
+		return r.Title.In(d.lang)
 	}
-	return map[string]string{procedure.ByApplicant: t.say("người nộp", "the applicant"), procedure.ByParent: t.say("hồ sơ phối hợp", "the parent case")}[name]
+	return map[string]string{procedure.ByApplicant: d.say("người nộp", "the applicant"), procedure.ByParent: d.say("hồ sơ phối hợp", "the parent case")}[name]
 }
 
-// always is a move that stands at almost any step, and where it does not.
-func (t *rules) always(event string) (rule ruleView) {
-	var but []string
-	for i := range t.road.rows {
-		if mv := t.road.state(i).Move(event); mv == nil {
-			but = append(but, t.road.rows[i].number)
+// describeCommon is a move that stands at almost any step, and where it does not.
+func (d *moveDescriber) describeCommon(event string) (rule moveRule) {
+	var except []string
+	for i := range d.diagram.rows {
+		if mv := d.diagram.state(i).Move(event); mv == nil {
+			except = append(except, d.diagram.rows[i].number)
 		} else if rule.Title == "" {
-			rule = t.move(i, mv)
+			rule = d.describe(i, mv)
 		}
 	}
-	if len(but) > 0 {
-		rule.Says += t.say("; trừ bước ", "; but for step ") + strings.Join(but, ", ")
+	if len(except) > 0 {
+		rule.Text += d.say("; trừ bước ", "; but for step ") + strings.Join(except, ", ")
 	}
 	return rule
 }
 
-func (t *rules) move(row int, mv *procedure.Move) ruleView {
-	r := ruleView{Title: mv.Title.In(t.lang)}
-	var says, to, with, tell []string
+func (d *moveDescriber) describe(row int, mv *procedure.Move) moveRule {
+	r := moveRule{Title: mv.Title.In(d.lang)}
+	var parts, targets, papers, values []string
 	add := func(list *[]string, s string) {
 		if s != "" && !slices.Contains(*list, s) {
 			*list = append(*list, s)
@@ -262,52 +262,52 @@ func (t *rules) move(row int, mv *procedure.Move) ruleView {
 	needs := slices.Clone(mv.Needs)
 	for _, b := range mv.Branches {
 		needs = append(needs, b.Needs...)
-		s := t.road.m.State(b.To)
-		switch at := t.road.row(b.To); {
+		s := d.diagram.m.State(b.To)
+		switch at := d.diagram.rowOf(b.To); {
 		case s == nil:
 		case s.Final():
-			add(&to, t.say("kết thúc: %s", "ends: %s", lower(s.Title.In(t.lang))))
-			r.On = r.On || s == t.road.last
+			add(&targets, d.say("kết thúc: %s", "ends: %s", uncapitalise(s.Title.In(d.lang))))
+			r.OnMainPath = r.OnMainPath || s == d.diagram.result
 		case at > row:
-			add(&to, t.say("sang bước %s", "on to step %s", t.road.rows[at].number))
-			r.On = r.On || t.road.rows[row].on && t.road.next(row) == at
+			add(&targets, d.say("sang bước %s", "on to step %s", d.diagram.rows[at].number))
+			r.OnMainPath = r.OnMainPath || d.diagram.rows[row].onMainPath && d.diagram.nextOnMainPath(row) == at
 		case at >= 0 && at < row:
-			add(&to, t.say("về bước %s", "back to step %s", t.road.rows[at].number))
+			add(&targets, d.say("về bước %s", "back to step %s", d.diagram.rows[at].number))
 		}
 	}
 	for _, n := range needs {
-		title := map[string]string{procedure.NeedReason: t.say("lý do", "the reason"), procedure.NeedLacks: t.say("giấy tờ còn thiếu", "the papers that lack")}[n.Name]
-		list := &tell
-		if f := t.road.m.Field(n.Name); f != nil {
-			title = lower(f.Title.In(t.lang))
-		} else if i := slices.IndexFunc(t.doc.Documents, func(d view.ProcedureDocument) bool { return d.Name == n.Name }); i >= 0 {
-			title, list = lower(t.doc.Documents[i].Title.In(t.lang)), &with
+		title := map[string]string{procedure.NeedReason: d.say("lý do", "the reason"), procedure.NeedLacks: d.say("giấy tờ còn thiếu", "the papers that lack")}[n.Name]
+		list := &values
+		if f := d.diagram.m.Field(n.Name); f != nil {
+			title = uncapitalise(f.Title.In(d.lang))
+		} else if i := slices.IndexFunc(d.doc.Documents, func(doc view.ProcedureDocument) bool { return doc.Name == n.Name }); i >= 0 {
+			title, list = uncapitalise(d.doc.Documents[i].Title.In(d.lang)), &papers
 		}
 		if n.Optional {
-			title += t.say(" nếu có", " if any")
+			title += d.say(" nếu có", " if any")
 		}
 		add(list, title)
 	}
-	add(&says, strings.Join(to, ", "))
-	if len(with) > 0 {
-		says = append(says, t.say("kèm ", "with ")+strings.Join(with, ", "))
+	add(&parts, strings.Join(targets, ", "))
+	if len(papers) > 0 {
+		parts = append(parts, d.say("kèm ", "with ")+strings.Join(papers, ", "))
 	}
-	if len(tell) > 0 {
-		says = append(says, t.say("ghi rõ ", "stating ")+strings.Join(tell, ", "))
+	if len(values) > 0 {
+		parts = append(parts, d.say("ghi rõ ", "stating ")+strings.Join(values, ", "))
 	}
 	if mv.AtMost > 0 {
-		says = append(says, t.say("nhiều nhất %d lần", "at most %d time(s)", mv.AtMost))
+		parts = append(parts, d.say("nhiều nhất %d lần", "at most %d time(s)", mv.AtMost))
 	}
 	if mv.Automatic() {
-		says = append(says, t.say("tự động", "by itself"))
+		parts = append(parts, d.say("tự động", "by itself"))
 	} else if !slices.Contains(mv.By, procedure.ByHolder) {
 		var by []string
 		for _, name := range mv.By {
-			add(&by, t.role(name))
+			add(&by, d.roleTitle(name))
 		}
-		says = append(says, t.say("do ", "by ")+strings.Join(by, t.say(" hoặc ", " or ")))
+		parts = append(parts, d.say("do ", "by ")+strings.Join(by, d.say(" hoặc ", " or ")))
 	}
-	r.Says = strings.Join(says, "; ")
+	r.Text = strings.Join(parts, "; ")
 	return r
 }
 

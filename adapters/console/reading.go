@@ -11,20 +11,20 @@ import (
 	"github.com/motcua/motcua/engine/view/thread"
 )
 
-// readingView says how a thread is read: each sign with its meaning, then an invented case
+// legendPage says how a thread is read: each sign with its meaning, then an invented case
 // that has them all.
-type readingView struct {
-	frameView
-	Signs        []signView
-	Wide, Narrow template.HTML
+type legendPage struct {
+	layout
+	Lines                    []legendLine
+	WideThread, NarrowThread template.HTML
 }
 
-type signView struct {
+type legendLine struct {
 	Drawing template.HTML
-	Says    string
+	Text    string
 }
 
-var signs = []struct {
+var lineStyles = []struct {
 	kind thread.Kind
 	late bool
 	says i18n.Text
@@ -37,32 +37,32 @@ var signs = []struct {
 	{thread.Claimed, true, text("Đỏ từ vạch hạn: bước này trễ.", "Red from the mark on: this step is late.")},
 }
 
-func (v *visit) reading() error {
-	cal := v.home.Calendar
+func (req *request) showLegend() error {
+	cal := req.home.Calendar
 	at := func(day, hour, minute int) time.Time {
 		return cal.Midnight(calendar.DateOf(2026, time.December, 7) + calendar.Date(day)).Add(time.Duration(hour*60+minute) * time.Minute)
 	}
-	p := readingView{frameView: v.frame(v.say("Cách đọc đường đi của hồ sơ", "How to read the way of a case"), "")}
-	for _, s := range signs {
+	p := legendPage{layout: req.newLayout(req.say("Cách đọc đường đi của hồ sơ", "How to read the way of a case"), "")}
+	for _, s := range lineStyles {
 		t := thread.Thread{Lanes: []thread.Lane{{}}, Segments: []thread.Segment{{From: at(0, 8, 0), To: at(0, 17, 0), Kind: s.kind}}}
 		if s.late {
 			t.Segments[0].Due = at(0, 11, 0)
 		}
-		p.Signs = append(p.Signs, signView{template.HTML(thread.SpanAxis(cal, at(0, 8, 0), at(0, 17, 0), 120).Row(&t, 24)), s.says.In(v.lang)})
+		p.Lines = append(p.Lines, legendLine{template.HTML(thread.SpanAxis(cal, at(0, 8, 0), at(0, 17, 0), 120).Row(&t, 24)), s.says.In(req.lang)})
 	}
 	due := at(3, 17, 0)
 	t := thread.Thread{
-		Lanes: []thread.Lane{{Title: v.say("Bộ phận Một cửa", "One-stop desk"), Short: v.say("Một cửa", "Desk")}, {Title: v.say("Phòng chuyên môn", "Division"), Short: v.say("Phòng", "Division")}, {Title: v.say("Lãnh đạo", "Leaders")}},
+		Lanes: []thread.Lane{{Title: req.say("Bộ phận Một cửa", "One-stop desk"), Short: req.say("Một cửa", "Desk")}, {Title: req.say("Phòng chuyên môn", "Division"), Short: req.say("Phòng", "Division")}, {Title: req.say("Lãnh đạo", "Leaders")}},
 		Segments: []thread.Segment{
 			{Lane: 0, From: at(0, 8, 20), To: at(0, 10, 0), Kind: thread.Unclaimed}, {Lane: 0, From: at(0, 10, 0), To: at(0, 11, 30)},
 			{Lane: 1, From: at(0, 11, 30), To: at(1, 9, 0), Kind: thread.Unclaimed}, {Lane: 1, From: at(1, 9, 0), To: at(1, 15, 0)},
 			{Lane: 2, From: at(1, 15, 0), To: at(2, 9, 0)}, {Lane: 1, From: at(2, 9, 0), To: at(2, 14, 0), Returned: true},
 			{Lane: 2, From: at(2, 14, 0), To: at(2, 16, 0)}, {Lane: 0, From: at(2, 16, 0), To: at(4, 9, 0), Kind: thread.WaitsForApplicant},
 		},
-		Limits: []thread.Limit{{At: due, Text: v.say("thời hạn ", "time limit ") + view.LongDue(cal, due).In(v.lang)}},
-		Result: at(2, 16, 0), ResultText: view.TimeSaved(cal, at(2, 16, 0), due).In(v.lang),
+		Limits: []thread.Limit{{At: due, Text: req.say("thời hạn ", "time limit ") + view.LongDue(cal, due).In(req.lang)}},
+		Result: at(2, 16, 0), ResultText: view.TimeSaved(cal, at(2, 16, 0), due).In(req.lang),
 		Findings: []thread.Finding{{Number: 1, Entry: 5, Cites: []int{4}}},
-		Label:    v.say("Ví dụ: hồ sơ qua ba đơn vị, bị trả lại một lần, có kết quả trước hạn", "An example: three units, one return, a result before its date"),
+		Label:    req.say("Ví dụ: hồ sơ qua ba đơn vị, bị trả lại một lần, có kết quả trước hạn", "An example: three units, one return, a result before its date"),
 	}
 	for i, s := range t.Segments {
 		lane := s.Lane
@@ -72,6 +72,6 @@ func (v *visit) reading() error {
 		t.Entries = append(t.Entries, thread.Entry{Lane: lane, At: s.From, Number: int64(i + 1)})
 	}
 	t.Entries = append(t.Entries, thread.Entry{Lane: 0, At: at(4, 9, 0), Number: int64(len(t.Segments) + 1)})
-	p.Wide, p.Narrow = template.HTML(thread.Draw(&t, cal, thread.Wide, v.lang)), template.HTML(thread.Draw(&t, cal, thread.Phone, v.lang))
-	return v.show(http.StatusOK, "reading.html", p)
+	p.WideThread, p.NarrowThread = template.HTML(thread.Draw(&t, cal, thread.Wide, req.lang)), template.HTML(thread.Draw(&t, cal, thread.Phone, req.lang))
+	return req.render(http.StatusOK, "reading.html", p)
 }

@@ -42,8 +42,8 @@ type Config struct {
 // server makes the pages. It keeps nothing between two requests.
 type server struct {
 	Config
-	engine *engine.Engine
-	lately sync.Map // by district and language, *place: what happened there last
+	engine   *engine.Engine
+	activity sync.Map // by district and language, *place: what happened there last
 }
 
 // New returns the signed-in console, to be served behind a sign-in that also turns away
@@ -57,92 +57,92 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 		c.Log = slog.New(slog.DiscardHandler)
 	}
 	s, mux := &server{Config: c, engine: eng}, http.NewServeMux()
-	mux.Handle("GET "+assets, http.HandlerFunc(asset))
-	mux.HandleFunc("GET /lookup", s.lookUp) // for anybody
-	mux.Handle("GET /{$}", s.page((*visit).desk))
-	mux.Handle("POST /many", s.page((*visit).many))
-	mux.Handle("GET /reception", s.page((*visit).reception))
-	mux.Handle("POST /reception", s.page((*visit).receive))
-	mux.Handle("GET /cases/{case}/{slip}", s.page((*visit).slip))
-	mux.Handle("GET /register", s.page((*visit).register))
-	mux.Handle("GET /find", s.page((*visit).find))
-	mux.Handle("GET /city", s.page((*visit).city))
-	mux.Handle("GET /audit", s.page((*visit).audit))
-	mux.Handle("GET /audit/export/{as}", s.page((*visit).export))
-	mux.Handle("GET /reading", s.page((*visit).reading))
-	mux.Handle("GET /procedures", s.page((*visit).catalogue))
-	mux.Handle("GET /procedures/{name}", s.page((*visit).procedure))
-	mux.Handle("/editor", s.page((*visit).editor))
-	mux.Handle("POST /editor/check", s.page((*visit).check))
-	mux.Handle("POST /editor/publish", s.page((*visit).publish))
-	mux.Handle("POST /editor/file", s.page((*visit).download))
-	mux.Handle("/editor/walk", s.page((*visit).walk))
-	mux.Handle("GET /cases", s.page((*visit).cases))
-	mux.Handle("GET /cases/{case}", s.page((*visit).showCase))
-	mux.Handle("POST /cases/{case}", s.page((*visit).do))
+	mux.Handle("GET "+assetPrefix, http.HandlerFunc(serveAsset))
+	mux.HandleFunc("GET /lookup", s.serveLookup) // for anybody
+	mux.Handle("GET /{$}", s.handle((*request).showDesk))
+	mux.Handle("POST /many", s.handle((*request).postBulk))
+	mux.Handle("GET /reception", s.handle((*request).showReception))
+	mux.Handle("POST /reception", s.handle((*request).postReception))
+	mux.Handle("GET /cases/{case}/{slip}", s.handle((*request).showSlip))
+	mux.Handle("GET /register", s.handle((*request).showRegister))
+	mux.Handle("GET /find", s.handle((*request).search))
+	mux.Handle("GET /city", s.handle((*request).showCity))
+	mux.Handle("GET /audit", s.handle((*request).showAudit))
+	mux.Handle("GET /audit/export/{as}", s.handle((*request).export))
+	mux.Handle("GET /reading", s.handle((*request).showLegend))
+	mux.Handle("GET /procedures", s.handle((*request).showCatalogue))
+	mux.Handle("GET /procedures/{name}", s.handle((*request).showProcedure))
+	mux.Handle("/editor", s.handle((*request).showEditor))
+	mux.Handle("POST /editor/check", s.handle((*request).checkFile))
+	mux.Handle("POST /editor/publish", s.handle((*request).publishFile))
+	mux.Handle("POST /editor/file", s.handle((*request).downloadFile))
+	mux.Handle("/editor/walk", s.handle((*request).runTrial))
+	mux.Handle("GET /cases", s.handle((*request).showCaseList))
+	mux.Handle("GET /cases/{case}", s.handle((*request).showCase))
+	mux.Handle("POST /cases/{case}", s.handle((*request).postCommand))
 	if c.Demo {
-		mux.Handle("GET /stories", s.page((*visit).leave))
-		mux.Handle("GET /stories/{story}/{step}", s.page((*visit).follow))
+		mux.Handle("GET /stories", s.handle((*request).leaveScenario))
+		mux.Handle("GET /stories/{story}/{step}", s.handle((*request).goToStep))
 	}
-	mux.Handle("/", s.page(func(*visit) error { return errNoPage }))
+	mux.Handle("/", s.handle(func(*request) error { return errNoPage }))
 	return mux, nil
 }
 
 var errNoPage = &engine.Error{Kind: engine.ErrNotFound, Message: i18n.Text{VI: "không có trang này", EN: "there is no such page"}}
 
-// visit is one request of somebody who is signed in.
-type visit struct {
+// request is one request of somebody who is signed in.
+type request struct {
 	*server
 	// Engine is the server's, except in a replay or a trial run.
 	*engine.Engine
 	w    http.ResponseWriter
 	r    *http.Request
-	who  access.Identity
+	user access.Identity
 	lang i18n.Lang
 	now  time.Time
 	home engine.District // theirs
-	// opens are the procedures of which they may open a case: they work at a counter.
-	opens []engine.DistrictProcedure
-	// trial is set where a case is only tried: it has no page and no papers.
-	trial bool
+	// openable are the procedures of which they may open a case: they work at a counter.
+	openable []engine.DistrictProcedure
+	// isTrial is set where a case is only tried: it has no page and no papers.
+	isTrial bool
 }
 
-func (s *server) newRequest(w http.ResponseWriter, r *http.Request) *visit {
-	return &visit{server: s, Engine: s.engine, w: w, r: r, lang: languageOf(r)}
+func (s *server) newRequest(w http.ResponseWriter, r *http.Request) *request {
+	return &request{server: s, Engine: s.engine, w: w, r: r, lang: requestLanguage(r)}
 }
 
 // load reads what every signed-in page needs.
-func (v *visit) load() (err error) {
-	if v.now, err = v.Now(v.ctx()); err != nil {
+func (req *request) load() (err error) {
+	if req.now, err = req.Now(req.ctx()); err != nil {
 		return err
 	}
-	if v.home, err = v.District(v.ctx(), v.who.District); err != nil {
+	if req.home, err = req.District(req.ctx(), req.user.District); err != nil {
 		return err
 	}
-	v.opens, err = v.mayOpen()
+	req.openable, err = req.openableProcedures()
 	return err
 }
 
-func (v *visit) ctx() context.Context { return v.r.Context() }
+func (req *request) ctx() context.Context { return req.r.Context() }
 
-func (v *visit) say(vi, en string, args ...any) string { return say(v.lang, vi, en, args...) }
+func (req *request) say(vi, en string, args ...any) string { return say(req.lang, vi, en, args...) }
 
 // allDistricts is the district to pass to authorise for an operation that concerns them all.
 const allDistricts = ""
 
 // authorise returns an error unless the user may perform an operation in a district.
-func (v *visit) authorise(op access.Operation, district string) error {
-	return v.Access.Authorise(v.ctx(), v.who, op, access.Target{District: district})
+func (req *request) authorise(op access.Operation, district string) error {
+	return req.Access.Authorise(req.ctx(), req.user, op, access.Target{District: district})
 }
 
 // canReadPersonal reports whether the user may see the personal values of a case.
-func (v *visit) canReadPersonal(c *engine.Case) (bool, error) {
-	return v.Access.CanReadPersonal(v.ctx(), v.who, c.District, c.ID)
+func (req *request) canReadPersonal(c *engine.Case) (bool, error) {
+	return req.Access.CanReadPersonal(req.ctx(), req.user, c.District, c.ID)
 }
 
 // redirect sends the browser to another page. It returns nil, so that a handler can end with it.
-func (v *visit) redirect(to string) error {
-	http.Redirect(v.w, v.r, to, http.StatusSeeOther)
+func (req *request) redirect(to string) error {
+	http.Redirect(req.w, req.r, to, http.StatusSeeOther)
 	return nil
 }
 
@@ -158,13 +158,13 @@ func setCookie(w http.ResponseWriter, name, value, path string, maxAge int) {
 }
 
 // otherLanguageURL returns the URL of the current page in the other language. It modifies q.
-func (v *visit) otherLanguageURL(q url.Values) string {
+func (req *request) otherLanguageURL(q url.Values) string {
 	other := i18n.EN
-	if v.lang == i18n.EN {
+	if req.lang == i18n.EN {
 		other = i18n.VI
 	}
 	q.Set("lang", string(other))
-	return address(v.r.URL.Path, q)
+	return buildURL(req.r.URL.Path, q)
 }
 
 // badRequest returns an error that is shown with status 400. The cause may be nil.
@@ -176,62 +176,62 @@ func badDate(input string) error {
 	return badRequest(nil, "không đọc được ngày «"+input+"»", "no date can be read in «"+input+"»")
 }
 
-// page answers with what a function writes, or says what is wrong.
-func (s *server) page(write func(*visit) error) http.HandlerFunc {
+// handle answers with what a function writes, or says what is wrong.
+func (s *server) handle(handler func(*request) error) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		if chosen(w, r) {
+		if switchLanguage(w, r) {
 			return
 		}
-		v := s.newRequest(w, r)
+		req := s.newRequest(w, r)
 		var signedIn bool
-		if v.who, signedIn = s.Caller(r.Context()); !signedIn {
+		if req.user, signedIn = s.Caller(r.Context()); !signedIn {
 			http.Redirect(w, r, "/sign-in?next="+url.QueryEscape(r.URL.RequestURI()), http.StatusSeeOther)
 			return
 		}
-		err := v.load()
+		err := req.load()
 		if err == nil {
-			err = write(v)
+			err = handler(req)
 		}
 		if err != nil {
-			v.fail(err)
+			req.renderError(err)
 		}
 	}
 }
 
-// chosen keeps the language that somebody chose, and reports whether they did.
-func chosen(w http.ResponseWriter, r *http.Request) bool {
+// switchLanguage keeps the language that somebody chose, and reports whether they did.
+func switchLanguage(w http.ResponseWriter, r *http.Request) bool {
 	q := r.URL.Query()
 	if !q.Has("lang") {
 		return false
 	}
-	setCookie(w, "lang", string(known(q.Get("lang"))), "/", aboutAYear)
+	setCookie(w, "lang", string(parseLang(q.Get("lang"))), "/", aboutAYear)
 	q.Del("lang")
-	http.Redirect(w, r, address(r.URL.Path, q), http.StatusSeeOther)
+	http.Redirect(w, r, buildURL(r.URL.Path, q), http.StatusSeeOther)
 	return true
 }
 
-// address is that of a page with a query.
-func address(path string, q url.Values) string {
+// buildURL is that of a page with a query.
+func buildURL(path string, q url.Values) string {
 	return (&url.URL{Path: path, RawQuery: q.Encode()}).String()
 }
 
-// show writes a page. Nothing of it is sent if it cannot be made whole.
-func (v *visit) show(status int, page string, view any) error {
+// render writes a page. Nothing of it is sent if it cannot be made whole.
+func (req *request) render(status int, name string, model any) error {
 	var b bytes.Buffer
-	if err := write(&b, page, v.lang, view); err != nil {
+	if err := execute(&b, name, req.lang, model); err != nil {
 		return err
 	}
-	h := v.w.Header()
+	h := req.w.Header()
 	h.Set("Content-Type", "text/html; charset=utf-8")
 	h.Set("Content-Security-Policy", "default-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; object-src 'none'")
-	v.w.WriteHeader(status)
-	_, _ = v.w.Write(b.Bytes()) // who does not listen gets nothing
+	req.w.WriteHeader(status)
+	_, _ = req.w.Write(b.Bytes()) // who does not listen gets nothing
 	return nil
 }
 
-// fail says what is wrong, as a page.
-func (v *visit) fail(err error) {
-	status, words := http.StatusInternalServerError, v.say("Máy chủ gặp lỗi, chưa có gì được ghi. Hãy thử lại.", "The server failed, and nothing was recorded. Please try again.")
+// renderError says what is wrong, as a page.
+func (req *request) renderError(err error) {
+	status, message := http.StatusInternalServerError, req.say("Máy chủ gặp lỗi, chưa có gì được ghi. Hãy thử lại.", "The server failed, and nothing was recorded. Please try again.")
 	for _, k := range []struct {
 		kind   error
 		status int
@@ -244,32 +244,32 @@ func (v *visit) fail(err error) {
 			break
 		}
 	}
-	var said *engine.Error
-	if status < http.StatusInternalServerError && errors.As(err, &said) {
-		words = sentence(said.Message.In(v.lang)) // its hint speaks of the command line
+	var e *engine.Error
+	if status < http.StatusInternalServerError && errors.As(err, &e) {
+		message = sentence(e.Message.In(req.lang)) // its hint speaks of the command line
 	} else if status >= http.StatusInternalServerError {
-		v.Log.ErrorContext(v.ctx(), "a page failed", "route", v.r.Pattern, "error", err)
+		req.Log.ErrorContext(req.ctx(), "a page failed", "route", req.r.Pattern, "error", err)
 	}
-	if err := v.show(status, "fault.html", faultView{v.frame(v.say("Không xem được", "Not shown"), ""), words}); err != nil {
-		http.Error(v.w, words, status)
+	if err := req.render(status, "fault.html", errorPage{req.newLayout(req.say("Không xem được", "Not shown"), ""), message}); err != nil {
+		http.Error(req.w, message, status)
 	}
 }
 
-type faultView struct {
-	frameView
-	Words string
+type errorPage struct {
+	layout
+	Message string
 }
 
-// languageOf is the language that somebody chose, or that their browser asks for;
+// requestLanguage is the language that somebody chose, or that their browser asks for;
 // otherwise Vietnamese.
-func languageOf(r *http.Request) i18n.Lang {
+func requestLanguage(r *http.Request) i18n.Lang {
 	if c, err := r.Cookie("lang"); err == nil {
-		return known(c.Value)
+		return parseLang(c.Value)
 	}
 	return httpapi.Language(r)
 }
 
-func known(lang string) i18n.Lang {
+func parseLang(lang string) i18n.Lang {
 	if lang == string(i18n.EN) {
 		return i18n.EN
 	}

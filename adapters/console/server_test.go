@@ -119,32 +119,32 @@ func placeWith(t testing.TB, text string) *place {
 	return p
 }
 
-func (p *place) check(err error) {
-	p.t.Helper()
+func (act *place) check(err error) {
+	act.t.Helper()
 	if err != nil {
-		p.t.Fatal(err)
+		act.t.Fatal(err)
 	}
 }
 
 // file opens a case of an applicant and gives its number.
-func (p *place) file(owner string) string {
-	p.t.Helper()
-	a, err := p.OpenCase(p.t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{District: "xa-a", Actor: "an", Values: map[string]string{"owner": owner}}})
-	p.check(err)
+func (act *place) file(owner string) string {
+	act.t.Helper()
+	a, err := act.OpenCase(act.t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{District: "xa-a", Actor: "an", Values: map[string]string{"owner": owner}}})
+	act.check(err)
 	return a.Number
 }
 
-func (p *place) id(number string) string {
-	p.t.Helper()
-	_, id, err := p.ResolveNumber(p.t.Context(), "xa-a", number)
-	p.check(err)
+func (act *place) id(number string) string {
+	act.t.Helper()
+	_, id, err := act.ResolveNumber(act.t.Context(), "xa-a", number)
+	act.check(err)
 	return id
 }
 
 // move makes a move with all that it may need.
-func (p *place) move(number, officer, event string) {
-	p.t.Helper()
-	cmd := engine.Command{District: "xa-a", Case: p.id(number), Event: event, Actor: officer}
+func (act *place) move(number, officer, event string) {
+	act.t.Helper()
+	cmd := engine.Command{District: "xa-a", Case: act.id(number), Event: event, Actor: officer}
 	if event == "send_back" || event == "ask" {
 		cmd.Values = map[string]string{"reason": "Thiếu bản vẽ"}
 	}
@@ -152,12 +152,12 @@ func (p *place) move(number, officer, event string) {
 	case "ask":
 		cmd.Lacks = []string{"drawing"}
 	case "bring":
-		paper, err := p.Receive(p.t.Context(), strings.NewReader(number))
-		p.check(err)
+		paper, err := act.Receive(act.t.Context(), strings.NewReader(number))
+		act.check(err)
 		cmd.Documents = map[string]string{"drawing": paper.ID}
 	}
-	_, err := p.Do(p.t.Context(), cmd)
-	p.check(err)
+	_, err := act.Do(act.t.Context(), cmd)
+	act.check(err)
 }
 
 // answer is what a browser got.
@@ -167,18 +167,18 @@ type answer struct {
 }
 
 // get asks for a page as an officer, "" for nobody.
-func (p *place) get(officer, address string) answer {
-	return p.ask(officer, http.MethodGet, address, nil)
+func (act *place) get(officer, address string) answer {
+	return act.ask(officer, http.MethodGet, address, nil)
 }
 
 // send sends a form.
-func (p *place) send(officer, address string, form url.Values) answer {
-	return p.ask(officer, http.MethodPost, address, form)
+func (act *place) send(officer, address string, form url.Values) answer {
+	return act.ask(officer, http.MethodPost, address, form)
 }
 
-func (p *place) ask(officer, method, address string, form url.Values) answer {
-	p.t.Helper()
-	r := httptest.NewRequestWithContext(p.t.Context(), method, address, strings.NewReader(form.Encode()))
+func (act *place) ask(officer, method, address string, form url.Values) answer {
+	act.t.Helper()
+	r := httptest.NewRequestWithContext(act.t.Context(), method, address, strings.NewReader(form.Encode()))
 	if form != nil {
 		r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	}
@@ -186,18 +186,18 @@ func (p *place) ask(officer, method, address string, form url.Values) answer {
 		r = r.WithContext(context.WithValue(r.Context(), whoKey{}, officer))
 	}
 	w := httptest.NewRecorder()
-	p.ServeHTTP(w, r)
+	act.ServeHTTP(w, r)
 	return answer{w, html.UnescapeString(w.Body.String())}
 }
 
-func (p *place) has(got answer, status int, words ...string) {
-	p.t.Helper()
+func (act *place) has(got answer, status int, words ...string) {
+	act.t.Helper()
 	if got.Code != status {
-		p.t.Errorf("status %d, want %d", got.Code, status)
+		act.t.Errorf("status %d, want %d", got.Code, status)
 	}
 	for _, w := range words {
 		if !strings.Contains(got.text, w) {
-			p.t.Errorf("the page does not say %q:\n%s", w, got.text)
+			act.t.Errorf("the page does not say %q:\n%s", w, got.text)
 		}
 	}
 }
@@ -205,8 +205,8 @@ func (p *place) has(got answer, status int, words ...string) {
 var hidden = regexp.MustCompile(`<input type="hidden" name="([a-z]+)" value="([^"]*)">`)
 
 // press fills in the form of a move as a browser would, and follows where it leads.
-func (p *place) press(officer string, on answer, number, event string, more url.Values) answer {
-	p.t.Helper()
+func (act *place) press(officer string, on answer, number, event string, more url.Values) answer {
+	act.t.Helper()
 	for _, form := range strings.Split(on.text, "<form ")[1:] {
 		form, _, _ = strings.Cut(form, "</form>")
 		if !strings.Contains(form, "/cases/"+number+`"`) || !strings.Contains(form, `value="`+event+`"`) {
@@ -218,18 +218,18 @@ func (p *place) press(officer string, on answer, number, event string, more url.
 		}
 		for name, v := range more {
 			if !strings.Contains(form, `name="`+name+`"`) {
-				p.t.Fatalf("the form does not ask for %s:\n%s", name, form)
+				act.t.Fatalf("the form does not ask for %s:\n%s", name, form)
 			}
 			values[name] = v
 		}
-		got := p.send(officer, "/cases/"+number, values)
+		got := act.send(officer, "/cases/"+number, values)
 		if got.Code == http.StatusSeeOther {
 			to, _, _ := strings.Cut(got.Header().Get("Location"), "#")
-			return p.get(officer, to)
+			return act.get(officer, to)
 		}
 		return got
 	}
-	p.t.Fatalf("no form of %s makes %s:\n%s", number, event, on.text)
+	act.t.Fatalf("no form of %s makes %s:\n%s", number, event, on.text)
 	return answer{}
 }
 

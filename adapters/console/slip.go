@@ -13,23 +13,23 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// slipView is an official paper to be printed: its form and its letter are prescribed.
-type slipView struct {
-	frameView
+// slipPage is an official paper to be printed: its form and its letter are prescribed.
+type slipPage struct {
+	layout
 	Slip    view.Slip
-	Address string // of the case
+	CaseURL string // of the case
 	// Letters and Code are for whoever asks where the case is, at Site.
 	Letters, Site string
-	Code          template.HTML
+	QRCode        template.HTML
 
 	// On is the day or the month of a register, Month the month of that day, Next the
 	// address of its next page. First is the number of the first row.
-	On, Month, Next string
-	First           int
+	On, Month, NextURL string
+	First              int
 }
 
 // Row is the number of the i-th row on the page of a register.
-func (p slipView) Row(i int) int { return p.First + i }
+func (p slipPage) Row(i int) int { return p.First + i }
 
 // slipTitles name the papers on the pages that lead to them.
 var slipTitles = map[view.SlipKind]i18n.Text{
@@ -42,24 +42,24 @@ var slipTitles = map[view.SlipKind]i18n.Text{
 	view.SlipRegister:   text("Sổ theo dõi hồ sơ", "Register of cases"),
 }
 
-// slipAddress is that of the paper which an entry gave out.
-func slipAddress(number string, kind view.SlipKind, seq int64) string {
+// slipURL is that of the paper which an entry gave out.
+func slipURL(number string, kind view.SlipKind, seq int64) string {
 	return "/cases/" + url.PathEscape(number) + "/" + string(kind) + "?entry=" + strconv.FormatInt(seq, 10)
 }
 
-// slip shows a paper of a case as it is printed.
-func (v *visit) slip() error {
-	kind := view.SlipKind(v.r.PathValue("slip"))
+// showSlip shows a paper of a case as it is printed.
+func (req *request) showSlip() error {
+	kind := view.SlipKind(req.r.PathValue("slip"))
 	title, known := slipTitles[kind]
 	if !known || kind == view.SlipRegister {
 		return errNoPage
 	}
-	c, err := v.found(v.r.PathValue("case"))
+	c, err := req.findCase(req.r.PathValue("case"))
 	if err != nil {
 		return err
 	}
 	if kind != view.SlipControl { // which names no applicant
-		may, err := v.canReadPersonal(&c)
+		may, err := req.canReadPersonal(&c)
 		if err != nil {
 			return err
 		}
@@ -67,36 +67,36 @@ func (v *visit) slip() error {
 			return &engine.Error{Kind: access.ErrDenied, Message: text("chỉ đơn vị đã xử lý hồ sơ mới xem được giấy tờ có tên người nộp", "only units that have worked on the case see papers that name the applicant")}
 		}
 	}
-	seq, _ := strconv.ParseInt(v.r.URL.Query().Get("entry"), 10, 64) // what is no number is the last
-	p := slipView{frameView: v.frame(title.In(v.lang), ""), Address: caseAddress(&c)}
-	if p.Slip, err = view.ShowSlip(v.ctx(), v.Engine, kind, c.District, c.ID, seq); err != nil {
+	seq, _ := strconv.ParseInt(req.r.URL.Query().Get("entry"), 10, 64) // what is no number is the last
+	p := slipPage{layout: req.newLayout(title.In(req.lang), ""), CaseURL: caseURL(&c)}
+	if p.Slip, err = view.ShowSlip(req.ctx(), req.Engine, kind, c.District, c.ID, seq); err != nil {
 		return err
 	}
 	if kind == view.SlipReceipt {
-		if p.Letters, err = v.ReceiptCode(v.ctx(), c.District, c.ID); err != nil {
+		if p.Letters, err = req.ReceiptCode(req.ctx(), c.District, c.ID); err != nil {
 			return err
 		}
-		p.Site = v.site()
-		code, err := view.QRCode(lookUpAddress(p.Site, c.Number, p.Letters))
+		p.Site = req.siteURL()
+		code, err := view.QRCode(lookupURL(p.Site, c.Number, p.Letters))
 		if err != nil {
 			return err
 		}
-		p.Code = template.HTML(code)
+		p.QRCode = template.HTML(code)
 	}
-	return v.show(http.StatusOK, "slip.html", p)
+	return req.render(http.StatusOK, "slip.html", p)
 }
 
-// mostEntered is how many cases a page of the register has.
-const mostEntered = 200
+// registerPageSize is how many cases a page of the register has.
+const registerPageSize = 200
 
-// register shows the cases that the district received on a day or in a month, today unless
+// showRegister shows the cases that the district received on a day or in a month, today unless
 // the address says otherwise.
-func (v *visit) register() error {
-	if err := v.authorise(access.CaseList, v.who.District); err != nil {
+func (req *request) showRegister() error {
+	if err := req.authorise(access.CaseList, req.user.District); err != nil {
 		return err
 	}
-	q := v.r.URL.Query()
-	day, on := v.home.Calendar.DateOf(v.now), q.Get("on")
+	q := req.r.URL.Query()
+	day, on := req.home.Calendar.DateOf(req.now), q.Get("on")
 	if on == "" {
 		on = day.String()
 	}
@@ -110,16 +110,16 @@ func (v *visit) register() error {
 		year, month, _ := from.Civil()
 		until = calendar.DateOf(year, month+1, 1)
 	}
-	p := slipView{frameView: v.frame(slipTitles[view.SlipRegister].In(v.lang), ""), On: on, Month: from.String()[:len("2006-01")]}
+	p := slipPage{layout: req.newLayout(slipTitles[view.SlipRegister].In(req.lang), ""), On: on, Month: from.String()[:len("2006-01")]}
 	p.First, _ = strconv.Atoi(q.Get("first"))
 	p.First = max(p.First, 1)
 	var err error
 	var next string
-	if p.Slip, next, err = view.ShowRegisterSlip(v.ctx(), v.Engine, v.who.District, v.who.Officer, from, until, q.Get("after"), mostEntered); err != nil {
+	if p.Slip, next, err = view.ShowRegisterSlip(req.ctx(), req.Engine, req.user.District, req.user.Officer, from, until, q.Get("after"), registerPageSize); err != nil {
 		return err
 	}
 	if next != "" {
-		p.Next = address("/register", url.Values{"on": {on}, "after": {next}, "first": {strconv.Itoa(p.First + len(p.Slip.Cases))}})
+		p.NextURL = buildURL("/register", url.Values{"on": {on}, "after": {next}, "first": {strconv.Itoa(p.First + len(p.Slip.Cases))}})
 	}
-	return v.show(http.StatusOK, "slip.html", p)
+	return req.render(http.StatusOK, "slip.html", p)
 }

@@ -55,20 +55,20 @@ type IdempotencyParam struct {
 	Key string `header:"Idempotency-Key" maxLength:"255" doc:"Sent again with the same key and content, a command gets its first answer"`
 }
 
-// form is what the engine is to do for the caller. Letters are composed, as the
+// newCommand is what the engine is to do for the caller. Letters are composed, as the
 // values of lists are, so that the same words are the same.
-func (c *call) form(district string, f *Form, key string) engine.Command {
+func (c *call) newCommand(district string, f *Form, key string) engine.Command {
 	cmd := engine.Command{
-		District: district, Actor: c.person(district), Channel: c.who.Channel, For: f.For, Unit: f.Unit, Officer: f.Officer, Finding: f.Finding, Lacks: f.Lacks,
-		Values: composed(f.Values), Documents: f.Documents, Amounts: f.Amounts, ChildUnits: f.ChildUnits,
+		District: district, Actor: c.actor(district), Channel: c.caller.Channel, For: f.For, Unit: f.Unit, Officer: f.Officer, Finding: f.Finding, Lacks: f.Lacks,
+		Values: normalise(f.Values), Documents: f.Documents, Amounts: f.Amounts, ChildUnits: f.ChildUnits,
 	}
 	if key != "" { // a key is the sender's own
-		cmd.ID = c.who.District + "/" + c.who.Officer + "/" + key
+		cmd.ID = c.caller.District + "/" + c.caller.Officer + "/" + key
 	}
 	return cmd
 }
 
-func composed(values map[string]string) map[string]string {
+func normalise(values map[string]string) map[string]string {
 	out := make(map[string]string, len(values))
 	for name, v := range values {
 		out[norm.NFC.String(name)] = norm.NFC.String(v)
@@ -76,59 +76,59 @@ func composed(values map[string]string) map[string]string {
 	return out
 }
 
-// opening is the case that the caller wants opened.
-func (c *call) opening(in *Opening, key string) (engine.Opening, error) {
-	district, err := c.in(in.District)
-	c.opens = in.Procedure
-	o := engine.Opening{Command: c.form(district, &in.Form, key), Procedure: in.Procedure, Applicant: norm.NFC.String(in.Applicant)}
+// newOpening is the case that the caller wants opened.
+func (c *call) newOpening(in *Opening, key string) (engine.Opening, error) {
+	district, err := c.authoriseDistrict(in.District)
+	c.procedure = in.Procedure
+	o := engine.Opening{Command: c.newCommand(district, &in.Form, key), Procedure: in.Procedure, Applicant: norm.NFC.String(in.Applicant)}
 	if err != nil || in.Follows == "" {
 		return o, err
 	}
-	_, o.Follows, err = c.find(in.Follows)
+	_, o.Follows, err = c.findCase(in.Follows)
 	return o, err
 }
 
-func (c *call) open(in *struct {
+func (c *call) openCase(in *struct {
 	IdempotencyParam
 	Body Opening
 }) (doc view.Answer, err error) {
-	o, err := c.opening(&in.Body, in.Key)
+	o, err := c.newOpening(&in.Body, in.Key)
 	if err != nil {
 		return doc, err
 	}
 	a, err := c.OpenCase(c.ctx(), o)
-	return c.answer(&a, err)
+	return c.showAnswer(&a, err)
 }
 
-func (c *call) answer(a *engine.Answer, err error) (doc view.Answer, _ error) {
+func (c *call) showAnswer(a *engine.Answer, err error) (doc view.Answer, _ error) {
 	if err != nil {
 		return doc, err
 	}
-	c.id = a.Case
+	c.createdID = a.Case
 	doc, err = view.ShowAnswer(c.ctx(), c.Engine, c.lang, a)
 	c.seq = doc.Seq
 	return doc, err
 }
 
-func (c *call) openingForm(in *struct{ Body Opening }) (doc view.Options, err error) {
-	o, err := c.opening(&in.Body, "")
+func (c *call) showOpeningOptions(in *struct{ Body Opening }) (doc view.Options, err error) {
+	o, err := c.newOpening(&in.Body, "")
 	if err != nil {
 		return doc, err
 	}
-	return c.possible(o)
+	return c.describeOptions(o)
 }
 
-// possible tells what can be done, without what was typed. An event that the procedure
+// describeOptions tells what can be done, without what was typed. An event that the procedure
 // does not have is a mistake, one that it has elsewhere is answered.
-func (c *call) possible(o engine.Opening) (view.Options, error) {
+func (c *call) describeOptions(o engine.Opening) (view.Options, error) {
 	doc, err := view.ShowOptions(c.ctx(), c.Engine, c.lang, o)
-	known := c.declared(o.District, o.Case)
+	known := c.declaredNames(o.District, o.Case)
 	for i := range doc.Options {
 		r := doc.Options[i].Refusal
 		if r == nil {
 			continue
 		}
-		place := c.hush(r, known)
+		place := c.redactRefusal(r, known)
 		if doc.Options[i].Title == "" {
 			p := newProblem(string(r.Code), c.lang)
 			p.Detail, p.Place, p.Allowed = r.Reason, place, r.Allowed
@@ -138,29 +138,29 @@ func (c *call) possible(o engine.Opening) (view.Options, error) {
 	return doc, err
 }
 
-func (c *call) options(in *struct {
+func (c *call) showOptions(in *struct {
 	CaseParam
 	AsOfParam
 	Body Draft
 }) (doc view.Options, err error) {
-	cmd := c.form(in.district, &in.Body.Form, "")
+	cmd := c.newCommand(in.district, &in.Body.Form, "")
 	cmd.Case, cmd.Event = in.id, in.Body.Event
-	return c.possible(engine.Opening{Command: cmd})
+	return c.describeOptions(engine.Opening{Command: cmd})
 }
 
-// sequence is what If-Match carries: the tag of the case that the caller saw.
-var sequence = regexp.MustCompile(`^"([1-9][0-9]{0,17})"$`)
+// etagPattern is what If-Match carries: the tag of the case that the caller saw.
+var etagPattern = regexp.MustCompile(`^"([1-9][0-9]{0,17})"$`)
 
-func (c *call) command(in *struct {
+func (c *call) doCommand(in *struct {
 	CaseParam
 	IdempotencyParam
 	Match string `header:"If-Match" maxLength:"64" doc:"The ETag of the case as the caller saw it; refused with 412 if somebody changed it since" example:"\"3\""`
 	Body  Command
 }) (doc view.Answer, err error) {
-	cmd := c.form(in.district, &in.Body.Form, in.Key)
+	cmd := c.newCommand(in.district, &in.Body.Form, in.Key)
 	cmd.Case, cmd.Event = in.id, in.Body.Event
-	if seen := sequence.FindStringSubmatch(in.Match); seen != nil {
-		cmd.Expect, _ = strconv.ParseInt(seen[1], 10, 64) // at most 18 digits
+	if match := etagPattern.FindStringSubmatch(in.Match); match != nil {
+		cmd.Expect, _ = strconv.ParseInt(match[1], 10, 64) // at most 18 digits
 	} else if in.Match != "" && in.Match != "*" {
 		return doc, c.invalid("header.If-Match", `phải là một ETag của hồ sơ, như "3"`, `it must be an ETag of the case, as in "3"`)
 	}
@@ -170,10 +170,10 @@ func (c *call) command(in *struct {
 	} else {
 		a, err = c.Do(c.ctx(), cmd)
 	}
-	return c.answer(&a, err)
+	return c.showAnswer(&a, err)
 }
 
-func (c *call) load(in *struct {
+func (c *call) loadDistrict(in *struct {
 	DistrictParam
 	On      string `query:"on" maxLength:"10" doc:"The date on which the file begins; it is recorded then" example:"2027-01-01"`
 	RawBody []byte `contentType:"application/yaml"`
@@ -184,15 +184,15 @@ func (c *call) load(in *struct {
 		return doc, c.invalid("path.district", "tệp là của địa phương khác", "the file is that of another district")
 	}
 	for _, other := range f.Continues { // the file takes their place, with all their cases
-		if err := c.may(other, ""); err != nil {
+		if err := c.authorise(other, ""); err != nil {
 			return doc, err
 		}
 	}
 	var l engine.LoadResult
 	if in.On == "" {
-		l, err = c.LoadAs(c.ctx(), c.person(in.District), name, in.RawBody, nil)
+		l, err = c.LoadAs(c.ctx(), c.actor(in.District), name, in.RawBody, nil)
 	} else if on, ok := calendar.ParseDate(in.On); ok {
-		l, err = c.Plan(c.ctx(), on, c.person(in.District), name, in.RawBody, nil)
+		l, err = c.Plan(c.ctx(), on, c.actor(in.District), name, in.RawBody, nil)
 	} else {
 		return doc, c.invalid("query.on", "viết ngày như 2027-01-01", "write a date as in 2027-01-01")
 	}
@@ -202,7 +202,7 @@ func (c *call) load(in *struct {
 	return doc, doc.Add(c.ctx(), c.Engine, c.lang, &l)
 }
 
-func (c *call) forget(in *struct {
+func (c *call) eraseOfficer(in *struct {
 	DistrictParam
 	Officer string `path:"officer" maxLength:"64" doc:"The id of an officer"`
 }) (doc view.Districts, err error) {
@@ -212,8 +212,8 @@ func (c *call) forget(in *struct {
 	return view.ShowDistricts(c.ctx(), c.Engine, c.lang, in.District)
 }
 
-// watch keeps lists. A date to come would have everything late until then.
-func (c *call) watch(in *struct {
+// watchLists keeps lists. A date to come would have everything late until then.
+func (c *call) watchLists(in *struct {
 	DistrictParam
 	Body struct {
 		System string       `json:"system,omitempty" maxLength:"200" doc:"The system that made the lists, named the same each time; the office in the codes if it is left out" example:"Đất đai"`
@@ -239,10 +239,10 @@ func (c *call) watch(in *struct {
 	return view.ShowWatchedDistrict(c.ctx(), c.Engine, c.lang, in.District)
 }
 
-func (c *call) publish(in *struct {
+func (c *call) publishProcedure(in *struct {
 	RawBody []byte `contentType:"application/yaml"`
 }) (doc view.Catalogue, err error) {
-	if err := c.may("", ""); err != nil {
+	if err := c.authorise("", ""); err != nil {
 		return doc, err
 	}
 	published, err := c.PublishCatalogue(c.ctx(), engine.File{Name: "procedure.yaml", Text: in.RawBody})
@@ -252,7 +252,7 @@ func (c *call) publish(in *struct {
 	return view.ShowPublished(c.ctx(), c.Engine, c.lang, published)
 }
 
-func (c *call) lint(in *struct {
+func (c *call) lintProcedure(in *struct {
 	RawBody []byte `contentType:"application/yaml"`
 }) (doc view.Lint, err error) {
 	f := engine.File{Name: "procedure.yaml", Text: in.RawBody}

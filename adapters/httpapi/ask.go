@@ -13,7 +13,7 @@ type DistrictParam struct {
 	District string `path:"district" maxLength:"64" doc:"The id of a district" example:"phuong-hoan-kiem"`
 }
 
-func (p *DistrictParam) resolve(c *call) error { return c.may(p.District, "") }
+func (p *DistrictParam) resolve(c *call) error { return c.authorise(p.District, "") }
 
 // CaseParam is a question about one case.
 type CaseParam struct {
@@ -23,7 +23,7 @@ type CaseParam struct {
 }
 
 func (p *CaseParam) resolve(c *call) (err error) {
-	p.district, p.id, err = c.find(p.Case)
+	p.district, p.id, err = c.findCase(p.Case)
 	return err
 }
 
@@ -35,29 +35,29 @@ func (c *call) rewind(p *CaseParam, entry int64) (err error) {
 	return err
 }
 
-func (c *call) districts(*struct{ AsOfParam }) (view.Districts, error) {
-	names, err := c.Access.AllowedDistricts(c.ctx(), c.who, access.DistrictShow)
+func (c *call) listDistricts(*struct{ AsOfParam }) (view.Districts, error) {
+	names, err := c.Access.AllowedDistricts(c.ctx(), c.caller, access.DistrictShow)
 	if err != nil || len(names) == 0 {
 		return view.Districts{Districts: []view.District{}}, err
 	}
 	return view.ShowDistricts(c.ctx(), c.Engine, c.lang, names...)
 }
 
-func (c *call) district(in *struct {
+func (c *call) showDistrict(in *struct {
 	DistrictParam
 	AsOfParam
 }) (doc view.Districts, err error) {
 	return view.ShowDistricts(c.ctx(), c.Engine, c.lang, in.District)
 }
 
-func (c *call) history(in *struct {
+func (c *call) showDistrictHistory(in *struct {
 	DistrictParam
 	AsOfParam
 }) (doc view.RegisterHistory, err error) {
 	return view.ShowRegisterHistory(c.ctx(), c.Engine, c.lang, in.District)
 }
 
-func (c *call) calendar(in *struct {
+func (c *call) showCalendar(in *struct {
 	DistrictParam
 	Year    int    `query:"year" minimum:"1" maximum:"9999" doc:"The year; this one if it is left out" example:"2026"`
 	Version string `query:"version" maxLength:"256" doc:"The version that an entry names; the one in force if it is left out"`
@@ -82,7 +82,7 @@ func (c *call) calendar(in *struct {
 	return view.NewYear(d.Calendar, year), nil
 }
 
-func (c *call) audit(in *struct{ DistrictParam }) (doc view.Audit, err error) {
+func (c *call) auditDistrict(in *struct{ DistrictParam }) (doc view.Audit, err error) {
 	doc.Verdict, err = c.AuditDistrict(c.ctx(), in.District)
 	return doc, err
 }
@@ -91,12 +91,12 @@ func (c *call) auditCase(in *struct{ CaseParam }) (doc view.CaseAudit, err error
 	return view.ShowCaseAudit(c.ctx(), c.Engine, in.district, in.id)
 }
 
-func (c *call) procedures(*struct{}) (view.Catalogue, error) {
+func (c *call) listProcedures(*struct{}) (view.Catalogue, error) {
 	all, err := c.Catalogue(c.ctx())
 	return view.NewCatalogue(all, c.lang), err
 }
 
-func (c *call) procedure(in *struct {
+func (c *call) showProcedure(in *struct {
 	Procedure string `path:"procedure" maxLength:"64" doc:"The name of a procedure" example:"certified-copy"`
 	Version   int    `query:"version" minimum:"1" doc:"The version; the last if it is left out"`
 }) (doc view.Procedure, err error) {
@@ -107,17 +107,17 @@ func (c *call) procedure(in *struct {
 	return view.NewProcedure(m, d), nil
 }
 
-// coverage tells everybody what runs where, and how well only of the districts whose
+// showCoverage tells everybody what runs where, and how well only of the districts whose
 // reports they may see.
-func (c *call) coverage(*struct{ AsOfParam }) (doc view.Coverage, err error) {
-	seen, err := c.Access.AllowedDistricts(c.ctx(), c.who, access.Report)
+func (c *call) showCoverage(*struct{ AsOfParam }) (doc view.Coverage, err error) {
+	reportable, err := c.Access.AllowedDistricts(c.ctx(), c.caller, access.Report)
 	if err != nil {
 		return doc, err
 	}
 	doc, err = view.ShowCoverage(c.ctx(), c.Engine, c.lang)
 	for _, p := range doc.Procedures {
 		for i := range p.Districts {
-			if d := &p.Districts[i]; !slices.Contains(seen, d.District) {
+			if d := &p.Districts[i]; !slices.Contains(reportable, d.District) {
 				d.CaseCounts, d.OnTime = view.CaseCounts{}, nil
 			}
 		}
@@ -125,7 +125,7 @@ func (c *call) coverage(*struct{ AsOfParam }) (doc view.Coverage, err error) {
 	return doc, err
 }
 
-func (c *call) show(in *struct {
+func (c *call) showCase(in *struct {
 	CaseParam
 	AsOfParam
 	Entry int64 `query:"entry" minimum:"1" doc:"As it stood after this entry of its journal"`
@@ -133,7 +133,7 @@ func (c *call) show(in *struct {
 	if err := c.rewind(&in.CaseParam, in.Entry); err != nil {
 		return doc, err
 	}
-	reader, err := c.reader(in.district, in.id)
+	reader, err := c.readerID(in.district, in.id)
 	if err != nil {
 		return doc, err
 	}
@@ -147,7 +147,7 @@ func (c *call) show(in *struct {
 	return doc, err
 }
 
-func (c *call) due(in *struct {
+func (c *call) showDues(in *struct {
 	CaseParam
 	AsOfParam
 	Entry int64  `query:"entry" minimum:"1" doc:"As it stood after this entry of its journal"`
@@ -159,33 +159,33 @@ func (c *call) due(in *struct {
 	return view.ShowCaseDues(c.ctx(), c.Engine, c.lang, in.district, in.id, in.Clock)
 }
 
-func (c *call) values(in *struct{ CaseParam }) (doc view.PersonalValues, err error) {
-	if err := c.personal(in.district, in.id); err != nil {
+func (c *call) showValues(in *struct{ CaseParam }) (doc view.PersonalValues, err error) {
+	if err := c.authorisePersonal(in.district, in.id); err != nil {
 		return doc, err
 	}
 	return view.ShowPersonalValues(c.ctx(), c.Engine, c.lang, in.district, in.id)
 }
 
-func (c *call) products(in *struct {
+func (c *call) showProducts(in *struct {
 	AsOfParam
 	District string `query:"district" maxLength:"64" doc:"The district; one's own if it is left out"`
 	As       string `query:"as" maxLength:"64" doc:"Who did it; oneself if it is left out"`
 	Month    string `query:"month" maxLength:"7" doc:"The month; this one if it is left out" example:"2026-12"`
 }) (doc view.Products, err error) {
-	district, officer, err := c.worker(in.District, in.As)
+	district, officer, err := c.authoriseOfficer(in.District, in.As)
 	if err != nil {
 		return doc, err
 	}
 	return view.ShowProducts(c.ctx(), c.Engine, c.lang, district, officer, in.Month)
 }
 
-// worker is whose work somebody asks about.
-func (c *call) worker(district, officer string) (in, who string, err error) {
-	in, who = cmp.Or(district, c.who.District), cmp.Or(officer, c.who.Officer)
-	return in, who, c.may(in, who)
+// authoriseOfficer is whose work somebody asks about.
+func (c *call) authoriseOfficer(district, officer string) (inDistrict, ofOfficer string, err error) {
+	inDistrict, ofOfficer = cmp.Or(district, c.caller.District), cmp.Or(officer, c.caller.Officer)
+	return inDistrict, ofOfficer, c.authorise(inDistrict, ofOfficer)
 }
 
-func (c *call) report(in *struct {
+func (c *call) showReport(in *struct {
 	DistrictParam
 	AsOfParam
 	Unit      string `query:"unit" maxLength:"64" doc:"Cases and findings of this unit only"`
@@ -198,11 +198,11 @@ func (c *call) report(in *struct {
 	Least     int    `query:"min_cases" minimum:"1" default:"20" doc:"Rank units with at least so many cases only"`
 }) (doc view.Report, err error) {
 	none := ""
-	if err := c.filters(in.District, &in.Procedure, &none, &in.Unit, &none); err != nil {
+	if err := c.resolveFilters(in.District, &in.Procedure, &none, &in.Unit, &none); err != nil {
 		return doc, err
 	}
 	return view.ShowReport(c.ctx(), c.Engine, c.lang, view.ReportQuery{
 		District: in.District, Unit: in.Unit, Procedure: in.Procedure, From: in.From, To: in.To, Owner: in.Owner,
-		Network: in.Network, Designed: in.Designed, MinCases: in.Least, Reader: c.reader,
+		Network: in.Network, Designed: in.Designed, MinCases: in.Least, Reader: c.readerID,
 	})
 }

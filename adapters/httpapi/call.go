@@ -26,15 +26,15 @@ type call struct {
 	operation *huma.Operation
 	r         *http.Request
 	w         http.ResponseWriter
-	who       access.Identity
+	caller    access.Identity
 	lang      i18n.Lang
 	right     access.Operation
-	body      []typed // the texts of a JSON body, or a file
-	opens     string  // the procedure of which a case is opened
+	bodyTexts []inputText // the texts of a JSON body, or a file
+	procedure string      // the procedure of which a case is opened
 
 	// Of the answer: the case that was made, and where one stands that can be changed.
-	id  string
-	seq int64
+	createdID string
+	seq       int64
 }
 
 func (c *call) ctx() context.Context { return c.r.Context() }
@@ -42,25 +42,25 @@ func (c *call) ctx() context.Context { return c.r.Context() }
 // callKey finds the call in the context of its request.
 type callKey struct{}
 
-// receive lets nobody in whom Access does not know, and reads what they sent.
-func (s *server) receive(ctx huma.Context, next func(huma.Context)) {
+// beginCall lets nobody in whom Access does not know, and reads what they sent.
+func (s *server) beginCall(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
 	c := &call{server: s, Engine: s.engine, operation: ctx.Operation(), r: r, w: w, lang: Language(r)}
 	c.right = c.operation.Metadata["right"].(access.Operation)
-	var there bool
-	if c.who, there = Caller(r.Context()); !there {
-		s.reject(w, r, codeUnknown)
+	var signedIn bool
+	if c.caller, signedIn = Caller(r.Context()); !signedIn {
+		s.reject(w, r, codeSignedOut)
 		return
 	}
 	for name, values := range r.URL.Query() {
 		if len(values) > 1 { // another program on the way may take another of them
-			s.fail(w, r, c.invalid(c.visible("query."+name), "có hai lần", "it stands twice"))
+			s.writeError(w, r, c.invalid(c.safePlace("query."+name), "có hai lần", "it stands twice"))
 			return
 		}
 	}
 	if sent := c.operation.RequestBody; sent != nil && sent.Content["application/octet-stream"] == nil {
-		if err := c.read(sent.Content["application/json"] != nil); err != nil {
-			s.fail(w, r, err)
+		if err := c.readBody(sent.Content["application/json"] != nil); err != nil {
+			s.writeError(w, r, err)
 			return
 		}
 	}
@@ -81,32 +81,32 @@ func (p *AsOfParam) apply(c *call) error {
 	return err
 }
 
-// reply is an answer with a document.
-type reply[O any] struct {
+// response is an answer with a document.
+type response[O any] struct {
 	Status   int
-	Tag      string `header:"ETag" hidden:"true"`
+	ETag     string `header:"ETag" hidden:"true"`
 	Location string `header:"Location" hidden:"true"`
 	Body     O
 }
 
-// answering mounts an operation that is answered with a document.
-func answering[I, O any](do func(*call, *I) (O, error)) func(*server, huma.Operation) {
+// handle mounts an operation that is answered with a document.
+func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Operation) {
 	return func(s *server, op huma.Operation) {
-		huma.Register(s.api, op, func(ctx context.Context, in *I) (*reply[O], error) {
+		huma.Register(s.api, op, func(ctx context.Context, in *I) (*response[O], error) {
 			c := ctx.Value(callKey{}).(*call)
 			err := c.prepare(in)
-			out := &reply[O]{Status: op.DefaultStatus}
+			out := &response[O]{Status: op.DefaultStatus}
 			if err == nil {
-				out.Body, err = do(c, in)
+				out.Body, err = handler(c, in)
 			}
 			if err != nil {
-				return nil, c.problem(err)
+				return nil, c.toProblem(err)
 			}
-			if c.id != "" && out.Status == http.StatusCreated {
-				out.Location = prefix + "/cases/" + c.id
+			if c.createdID != "" && out.Status == http.StatusCreated {
+				out.Location = apiPrefix + "/cases/" + c.createdID
 			}
 			if c.seq > 0 {
-				out.Tag = strconv.Quote(strconv.FormatInt(c.seq, 10))
+				out.ETag = strconv.Quote(strconv.FormatInt(c.seq, 10))
 			}
 			return out, nil
 		})
@@ -127,71 +127,71 @@ func (c *call) prepare(in any) error {
 	return nil
 }
 
-// may asks whether the caller has the right that the operation needs, in a district and
+// authorise asks whether the caller has the right that the operation needs, in a district and
 // about an officer; "" is who asks.
-func (c *call) may(district, officer string) error {
-	return c.Access.Authorise(c.ctx(), c.who, c.right, access.Target{District: district, Officer: officer})
+func (c *call) authorise(district, officer string) error {
+	return c.Access.Authorise(c.ctx(), c.caller, c.right, access.Target{District: district, Officer: officer})
 }
 
-// in is the district that somebody asks about, their own if they name none.
-func (c *call) in(district string) (string, error) {
-	district = cmp.Or(district, c.who.District)
-	return district, c.may(district, "")
+// authoriseDistrict is the district that somebody asks about, their own if they name none.
+func (c *call) authoriseDistrict(district string) (string, error) {
+	district = cmp.Or(district, c.caller.District)
+	return district, c.authorise(district, "")
 }
 
-// person is the caller as a district knows people: their id, if it is of their ward.
+// actor is the caller as a district knows people: their id, if it is of their ward.
 // Elsewhere that id is somebody else's, and they are a stranger.
-func (c *call) person(district string) string {
-	ctx, home := c.ctx(), c.who.District
+func (c *call) actor(district string) string {
+	ctx, home := c.ctx(), c.caller.District
 	if org, err := c.engine.Organisation(ctx, home); err == nil {
 		home = cmp.Or(org.ContinuedBy(), home)
 	}
 	if logs, err := c.engine.Logs(ctx, home); err == nil && slices.Contains(logs, district) {
-		return c.who.Officer
+		return c.caller.Officer
 	}
-	return c.who.District + ":" + c.who.Officer
+	return c.caller.District + ":" + c.caller.Officer
 }
 
-// reader is who reads a case, as package view knows them: "", from whom nothing is hidden,
+// readerID is who reads a case, as package view knows them: "", from whom nothing is hidden,
 // or a stranger.
-func (c *call) reader(district, id string) (string, error) {
-	personal, err := c.Access.CanReadPersonal(c.ctx(), c.who, district, id)
+func (c *call) readerID(district, id string) (string, error) {
+	personal, err := c.Access.CanReadPersonal(c.ctx(), c.caller, district, id)
 	if personal {
-		visited(c.r).personal = true
+		recordOf(c.r).readPersonal = true
 	}
 	if personal || err != nil {
 		return "", err
 	}
-	return c.who.District + ":" + c.who.Officer, nil
+	return c.caller.District + ":" + c.caller.Officer, nil
 }
 
-// find is the district and the id of the case that an address names. One that the caller
+// findCase is the district and the id of the case that an address names. One that the caller
 // may not see is not there for them, either.
-func (c *call) find(typed string) (district, id string, err error) {
-	district, id, err = c.seek(typed)
+func (c *call) findCase(ref string) (district, id string, err error) {
+	district, id, err = c.lookUpCase(ref)
 	if err == nil {
-		err = c.may(district, "")
+		err = c.authorise(district, "")
 	}
 	if errors.Is(err, engine.ErrNotFound) || errors.Is(err, access.ErrDenied) {
-		p := newProblem(codeMissing, c.lang)
+		p := newProblem(codeNotFound, c.lang)
 		p.Place = "path.case"
 		return "", "", p
 	}
 	if err == nil {
-		visited(c.r).id = id
+		recordOf(c.r).caseID = id
 	}
 	return district, id, err
 }
 
-// seek finds a case by its number, its id or the code that an official system gave it,
+// lookUpCase finds a case by its number, its id or the code that an official system gave it,
 // first where the caller works.
-func (c *call) seek(typed string) (district, id string, err error) {
+func (c *call) lookUpCase(ref string) (district, id string, err error) {
 	ctx := c.ctx()
-	for _, in := range []string{c.who.District, ""} {
-		if district, id, err = c.ResolveNumber(ctx, in, typed); !errors.Is(err, engine.ErrNotFound) {
+	for _, scope := range []string{c.caller.District, ""} {
+		if district, id, err = c.ResolveNumber(ctx, scope, ref); !errors.Is(err, engine.ErrNotFound) {
 			return district, id, err
 		}
 	}
-	district, err = c.DistrictOf(ctx, c.who.District, typed)
-	return district, typed, err
+	district, err = c.DistrictOf(ctx, c.caller.District, ref)
+	return district, ref, err
 }

@@ -17,13 +17,13 @@ import (
 
 var (
 	//go:embed docs.html
-	docsPage string
+	docsTemplate string
 	//go:embed docs.css
 	docsStyle string
 )
 
-// described is an operation as the page tells it.
-type described struct {
+// operationDoc is an operation as the page tells it.
+type operationDoc struct {
 	*huma.Operation
 	Title, Right      i18n.Text
 	Request, Response string
@@ -31,27 +31,27 @@ type described struct {
 
 // serveDocs serves a page that says to people what the description says to machines. It
 // loads nothing and runs nothing, so a copy of it is as good.
-func (s *server) serveDocs(shown map[string]example) error {
+func (s *server) serveDocs(examples map[string]example) error {
 	api := s.api.OpenAPI()
 	data := struct {
 		Prefix     string
 		Style      template.CSS
-		Operations []described
+		Operations []operationDoc
 		Problems   any
 		Schemas    map[string]*huma.Schema
-	}{Prefix: prefix, Style: template.CSS(docsStyle), Problems: kinds, Schemas: api.Components.Schemas.Map()}
+	}{Prefix: apiPrefix, Style: template.CSS(docsStyle), Problems: problemKinds, Schemas: api.Components.Schemas.Map()}
 	for i := range operations {
 		o := &operations[i]
-		d := described{Operation: s.described(o), Title: o.says, Request: indented(shown[o.id].Request), Response: indented(shown[o.id].Response)}
+		page := operationDoc{Operation: s.humaOperation(o), Title: o.summary, Request: indentJSON(examples[o.id].Request), Response: indentJSON(examples[o.id].Response)}
 		for _, r := range access.Rights {
 			if r.Operation == o.right {
-				d.Right = r.Title
+				page.Right = r.Title
 			}
 		}
-		data.Operations = append(data.Operations, d)
+		data.Operations = append(data.Operations, page)
 	}
 	pages := map[i18n.Lang][]byte{}
-	for lang, t := range parsePage(docsPage, template.FuncMap{"type": typeOf}) {
+	for lang, t := range parsePage(docsTemplate, template.FuncMap{"type": typeName}) {
 		var page bytes.Buffer
 		if err := t.Execute(&page, data); err != nil {
 			return err
@@ -59,7 +59,7 @@ func (s *server) serveDocs(shown map[string]example) error {
 		pages[lang] = page.Bytes()
 	}
 	policy := "default-src 'none'; style-src " + HashSource(docsStyle) + "; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
-	s.mux.HandleFunc("GET "+prefix+"/docs", func(w http.ResponseWriter, r *http.Request) {
+	s.mux.HandleFunc("GET "+apiPrefix+"/docs", func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "text/html; charset=utf-8")
 		w.Header().Set("Content-Security-Policy", policy)
 		_, _ = w.Write(pages[Language(r)]) // who does not listen gets nothing
@@ -67,7 +67,7 @@ func (s *server) serveDocs(shown map[string]example) error {
 	return nil
 }
 
-func indented(doc json.RawMessage) string {
+func indentJSON(doc json.RawMessage) string {
 	var out bytes.Buffer
 	if json.Indent(&out, doc, "", "  ") != nil {
 		return ""
@@ -75,18 +75,18 @@ func indented(doc json.RawMessage) string {
 	return out.String()
 }
 
-// typeOf says in a few words what a member is; of a document its name.
-func typeOf(s *huma.Schema) string {
+// typeName says in a few words what a member is; of a document its name.
+func typeName(s *huma.Schema) string {
 	switch _, name, isRef := strings.Cut(s.Ref, "schemas/"); {
 	case isRef:
 		return name
 	case len(s.AnyOf) > 0:
-		return typeOf(s.AnyOf[0]) + " | null"
+		return typeName(s.AnyOf[0]) + " | null"
 	case s.Type == huma.TypeArray:
-		return "[" + typeOf(s.Items) + "]"
+		return "[" + typeName(s.Items) + "]"
 	}
-	if of, isMap := s.AdditionalProperties.(*huma.Schema); isMap {
-		return "{" + typeOf(of) + "}"
+	if elem, isMap := s.AdditionalProperties.(*huma.Schema); isMap {
+		return "{" + typeName(elem) + "}"
 	}
 	name := cmp.Or(s.Format, s.Type, "any")
 	if s.Nullable {

@@ -20,28 +20,28 @@ import (
 )
 
 const (
-	// lookEvery is how often the log of a district is looked at while somebody follows it.
-	lookEvery = 500 * time.Millisecond
-	// beatEvery is how often a silent feed shows that it is alive, and asks whether its
+	// pollInterval is how often the log of a district is looked at while somebody follows it.
+	pollInterval = 500 * time.Millisecond
+	// heartbeatInterval is how often a silent feed shows that it is alive, and asks whether its
 	// reader may still follow.
-	beatEvery = 15 * time.Second
-	// writeTime is how long a reader may take to take what is sent.
-	writeTime = 30 * time.Second
-	// mostEvents are kept for those who follow; who is further behind reads the log.
-	mostEvents = 1000
+	heartbeatInterval = 15 * time.Second
+	// feedWriteTimeout is how long a reader may take to take what is sent.
+	feedWriteTimeout = 30 * time.Second
+	// maxEvents are kept for those who follow; who is further behind reads the log.
+	maxEvents = 1000
 )
 
 // event is an entry as feeds send it.
 type event struct {
 	position int64
-	text     []byte
+	frame    []byte
 }
 
 // tail is the end of a district's log in one language. However many follow it, it is read
 // and written out once.
 type tail struct {
-	readers int
-	stop    context.CancelFunc
+	subscribers int
+	stop        context.CancelFunc
 
 	mu     sync.Mutex
 	events []event       // the last ones, without a gap
@@ -60,41 +60,41 @@ type tails struct {
 	all map[tailKey]*tail
 }
 
-// follow finds the tail of a log, from a position on if nobody follows it yet. The caller
+// subscribe finds the tail of a log, from a position on if nobody follows it yet. The caller
 // calls leave once.
-func (s *server) follow(k tailKey, from int64) (t *tail, leave func()) {
+func (s *server) subscribe(k tailKey, from int64) (t *tail, unsubscribe func()) {
 	s.tails.mu.Lock()
 	defer s.tails.mu.Unlock()
 	if t = s.tails.all[k]; t == nil {
 		ctx, stop := context.WithCancel(context.Background())
 		t = &tail{stop: stop, end: from, grown: make(chan struct{})}
 		s.tails.all[k] = t
-		go t.read(ctx, s, k)
+		go t.poll(ctx, s, k)
 	}
-	t.readers++
+	t.subscribers++
 	return t, func() {
 		s.tails.mu.Lock()
 		defer s.tails.mu.Unlock()
-		if t.readers--; t.readers == 0 {
+		if t.subscribers--; t.subscribers == 0 {
 			t.stop()
 			delete(s.tails.all, k)
 		}
 	}
 }
 
-// read takes in what comes into the log until nobody follows it any more.
-func (t *tail) read(ctx context.Context, s *server, k tailKey) {
-	look := time.NewTicker(lookEvery)
-	defer look.Stop()
+// poll takes in what comes into the log until nobody follows it any more.
+func (t *tail) poll(ctx context.Context, s *server, k tailKey) {
+	ticker := time.NewTicker(pollInterval)
+	defer ticker.Stop()
 	for {
-		more, err := s.events(ctx, k, t.end)
+		more, err := s.readEvents(ctx, k, t.end)
 		if err != nil && ctx.Err() == nil {
 			s.Log.ErrorContext(ctx, "a log cannot be followed", "district", k.district, "error", err)
 		}
 		if len(more) > 0 {
 			t.mu.Lock()
 			t.events = append(t.events, more...)
-			t.events = slices.Clone(t.events[max(0, len(t.events)-mostEvents):])
+			t.events = slices.Clone(t.events[max(0, len(t.events)-maxEvents):])
 			t.end = more[len(more)-1].position
 			close(t.grown)
 			t.grown = make(chan struct{})
@@ -104,14 +104,14 @@ func (t *tail) read(ctx context.Context, s *server, k tailKey) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-look.C:
+		case <-ticker.C:
 		}
 	}
 }
 
 // after returns the events behind a position, or what to wait for. It reports false to
 // whoever is so far behind that they have to read the log.
-func (t *tail) after(position int64) (more []event, grown <-chan struct{}, there bool) {
+func (t *tail) after(position int64) (more []event, grown <-chan struct{}, buffered bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	first := t.end - int64(len(t.events))
@@ -121,22 +121,22 @@ func (t *tail) after(position int64) (more []event, grown <-chan struct{}, there
 	return t.events[min(position-first, int64(len(t.events))):], t.grown, true
 }
 
-// events reads a part of a log.
-func (s *server) events(ctx context.Context, k tailKey, after int64) ([]event, error) {
-	found, err := view.ShowFeedEvents(ctx, s.engine, k.lang, k.district, after, mostEvents)
+// readEvents reads a part of a log.
+func (s *server) readEvents(ctx context.Context, k tailKey, after int64) ([]event, error) {
+	found, err := view.ShowFeedEvents(ctx, s.engine, k.lang, k.district, after, maxEvents)
 	events := make([]event, len(found))
 	for i := range found {
-		text, err := json.Marshal(found[i])
+		data, err := json.Marshal(found[i])
 		if err != nil {
 			return nil, err
 		}
-		events[i] = event{found[i].Position, fmt.Appendf(nil, "id: %d\nevent: entry\ndata: %s\n\n", found[i].Position, text)}
+		events[i] = event{found[i].Position, fmt.Appendf(nil, "id: %d\nevent: entry\ndata: %s\n\n", found[i].Position, data)}
 	}
 	return events, err
 }
 
-// following mounts the feed: what it sends has no end, so it is no document.
-func following(s *server, op huma.Operation) {
+// mountFeed mounts the feed: what it sends has no end, so it is no document.
+func mountFeed(s *server, op huma.Operation) {
 	op.Responses["200"] = &huma.Response{
 		Description: "Server-sent events named entry; the id of each is its position, the data a document",
 		Content: map[string]*huma.MediaType{"text/event-stream": {
@@ -149,15 +149,15 @@ func following(s *server, op huma.Operation) {
 		Last     string `header:"Last-Event-ID" pattern:"^[0-9]{1,18}$" doc:"The same, as browsers say it when they come back"`
 	}) (*huma.StreamResponse, error) {
 		c := ctx.Value(callKey{}).(*call)
-		district, err := c.in(in.District)
-		var now engine.Status
+		district, err := c.authoriseDistrict(in.District)
+		var status engine.Status
 		if err == nil {
-			now, err = s.engine.Status(ctx)
+			status, err = s.engine.Status(ctx)
 		}
 		if err != nil {
-			return nil, c.problem(err)
+			return nil, c.toProblem(err)
 		}
-		position := now.Positions[district]
+		position := status.Positions[district]
 		for _, seen := range []string{in.After, in.Last} { // who comes back knows better than the address
 			if seen != "" {
 				position, _ = strconv.ParseInt(seen, 10, 64) // at most 18 digits
@@ -165,7 +165,7 @@ func following(s *server, op huma.Operation) {
 		}
 		return &huma.StreamResponse{Body: func(ctx huma.Context) {
 			_, w := humago.Unwrap(ctx)
-			c.stream(w, district, min(position, now.Positions[district]))
+			c.stream(w, district, min(position, status.Positions[district]))
 		}}, nil
 	})
 }
@@ -174,27 +174,27 @@ func following(s *server, op huma.Operation) {
 // longer follow it, or the server stops.
 func (c *call) stream(w http.ResponseWriter, district string, position int64) {
 	ctx, control, k := c.ctx(), http.NewResponseController(w), tailKey{district, c.lang}
-	t, leave := c.follow(k, position)
-	defer leave()
+	t, unsubscribe := c.subscribe(k, position)
+	defer unsubscribe()
 	w.Header().Set("Content-Type", "text/event-stream")
 	w.Header().Set("X-Accel-Buffering", "no") // of proxies
 	w.WriteHeader(http.StatusOK)
-	beat := time.NewTicker(beatEvery)
-	defer beat.Stop()
+	heartbeat := time.NewTicker(heartbeatInterval)
+	defer heartbeat.Stop()
 	for {
-		events, grown, there := t.after(position)
-		if !there {
+		events, grown, buffered := t.after(position)
+		if !buffered {
 			var err error
-			if events, err = c.events(ctx, k, position); err != nil {
+			if events, err = c.readEvents(ctx, k, position); err != nil {
 				return
 			}
 		}
-		if len(events) > 0 && !c.follows(district) {
+		if len(events) > 0 && !c.mayFollow(district) {
 			return
 		}
-		_ = control.SetWriteDeadline(time.Now().Add(writeTime)) // not all connections can
+		_ = control.SetWriteDeadline(time.Now().Add(feedWriteTimeout)) // not all connections can
 		for _, e := range events {
-			if _, err := w.Write(e.text); err != nil {
+			if _, err := w.Write(e.frame); err != nil {
 				return
 			}
 			position = e.position
@@ -211,17 +211,17 @@ func (c *call) stream(w http.ResponseWriter, district string, position int64) {
 		case <-c.Stopping:
 			return
 		case <-grown:
-		case <-beat.C:
-			if _, err := w.Write([]byte(":\n\n")); err != nil || !c.follows(district) {
+		case <-heartbeat.C:
+			if _, err := w.Write([]byte(":\n\n")); err != nil || !c.mayFollow(district) {
 				return
 			}
 		}
 	}
 }
 
-// follows reports whether the reader of a feed may go on: their token or session is good,
+// mayFollow reports whether the reader of a feed may go on: their token or session is good,
 // and they have the right.
-func (c *call) follows(district string) bool {
-	who, err := c.sentBy(c.r)
-	return err == nil && who == c.who && c.may(district, "") == nil
+func (c *call) mayFollow(district string) bool {
+	who, err := c.identify(c.r)
+	return err == nil && who == c.caller && c.authorise(district, "") == nil
 }

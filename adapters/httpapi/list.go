@@ -34,8 +34,8 @@ type ListParams struct {
 	After        string `query:"after" maxLength:"256" doc:"next of the page before, with the same order"`
 }
 
-// list answers with the page of a list. q says whose work, or what is looked for.
-func (c *call) list(in *ListParams, district string, q engine.Query) (doc view.Cases, err error) {
+// queryCases answers with the page of a list. q says whose work, or what is looked for.
+func (c *call) queryCases(in *ListParams, district string, q engine.Query) (doc view.Cases, err error) {
 	q.District, q.Procedure, q.State, q.Outcome, q.Unit, q.Officer = district, in.Procedure, in.State, in.Outcome, in.Unit, in.Officer
 	q.Open, q.Ended, q.Overdue, q.Suspended, q.Watched = in.Open, in.Ended, in.Overdue, in.Suspended, in.Watched
 	q.WaitsFor, q.Order, q.Limit, q.After = procedure.WaitsFor(in.WaitsFor), engine.Order(in.Order), in.Limit, in.After
@@ -43,7 +43,7 @@ func (c *call) list(in *ListParams, district string, q engine.Query) (doc view.C
 		ChangedFrom: in.ChangedFrom, ChangedUntil: in.ChangedUntil}).Apply(&q, view.DefaultOffset); err != nil {
 		return doc, err
 	}
-	if err := c.filters(district, &q.Procedure, &q.State, &q.Unit, &q.Officer); err != nil {
+	if err := c.resolveFilters(district, &q.Procedure, &q.State, &q.Unit, &q.Officer); err != nil {
 		return doc, err
 	}
 	doc, err = view.ShowCases(c.ctx(), c.Engine, c.lang, q)
@@ -55,48 +55,48 @@ func (c *call) list(in *ListParams, district string, q engine.Query) (doc view.C
 	return doc, err
 }
 
-// filters finds what cases are chosen by. A name that nobody knows is a mistake in the
+// resolveFilters finds what cases are chosen by. A name that nobody knows is a mistake in the
 // question, not one that no case matches.
-func (c *call) filters(district string, procedure, state, unit, officer *string) error {
+func (c *call) resolveFilters(district string, procedure, state, unit, officer *string) error {
 	err := c.ResolveFilters(c.ctx(), &district, procedure, state, unit, officer)
 	if !errors.Is(err, engine.ErrNotFound) {
 		return err
 	}
-	p, unknown := newProblem(codeInvalid, c.lang), c.problem(err)
+	p, unknown := newProblem(codeInvalid, c.lang), c.toProblem(err)
 	p.Detail, p.Place = unknown.Detail, unknown.Place
 	return p
 }
 
-func (c *call) cases(in *ListParams) (doc view.Cases, err error) {
-	district, err := c.in(in.District)
+func (c *call) listCases(in *ListParams) (doc view.Cases, err error) {
+	district, err := c.authoriseDistrict(in.District)
 	if err != nil {
 		return doc, err
 	}
-	return c.list(in, district, engine.Query{})
+	return c.queryCases(in, district, engine.Query{})
 }
 
-func (c *call) lookup(in *struct {
+func (c *call) searchCases(in *struct {
 	ListParams
 	Text string `query:"text" required:"true" minLength:"2" maxLength:"256" doc:"The end of a number, and, of cases whose personal values the caller may see, a name without diacritics, an identity or telephone number" example:"nguyen van a"`
 }) (doc view.Cases, err error) {
-	district, err := c.in(in.District)
+	district, err := c.authoriseDistrict(in.District)
 	if err != nil {
 		return doc, err
 	}
-	doc, err = c.list(&in.ListParams, district, engine.Query{Text: in.Text, MayRead: c.Access.PersonalChecker(c.who)})
+	doc, err = c.queryCases(&in.ListParams, district, engine.Query{Text: in.Text, MayRead: c.Access.PersonalChecker(c.caller)})
 	if err != nil {
 		return doc, err
 	}
-	return doc, doc.NameApplicants(c.ctx(), c.Engine, c.reader)
+	return doc, doc.NameApplicants(c.ctx(), c.Engine, c.readerID)
 }
 
-func (c *call) mine(in *struct {
+func (c *call) listWork(in *struct {
 	ListParams
 	As string `query:"as" maxLength:"64" doc:"Whose work; one's own if it is left out"`
 }) (doc view.Cases, err error) {
-	district, officer, err := c.worker(in.District, in.As)
+	district, officer, err := c.authoriseOfficer(in.District, in.As)
 	if err != nil {
 		return doc, err
 	}
-	return c.list(&in.ListParams, district, engine.Query{Mine: officer})
+	return c.queryCases(&in.ListParams, district, engine.Query{Mine: officer})
 }

@@ -33,7 +33,7 @@ func TestEveryOperationHasARoute(t *testing.T) {
 		}
 	}
 	for _, o := range operations {
-		for _, name := range o.engine {
+		for _, name := range o.engineMethods {
 			offered[name] = true
 		}
 		if !slices.ContainsFunc(access.Rights, func(r access.Right) bool { return r.Operation == o.right }) {
@@ -67,7 +67,7 @@ func TestEveryRefusalHasAStatus(t *testing.T) {
 		}
 		n++
 		code, err := strconv.Unquote(v.Values[0].(*ast.BasicLit).Value)
-		if kind := kinds[code]; err != nil || kind.Status < 400 || kind.Status >= 500 || kind.Title.IsZero() {
+		if kind := problemKinds[code]; err != nil || kind.Status < 400 || kind.Status >= 500 || kind.Title.IsZero() {
 			t.Errorf("%s: status %d, %q, %v", v.Names[0].Name, kind.Status, kind.Title, err)
 		}
 		return true

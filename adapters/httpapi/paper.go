@@ -13,45 +13,45 @@ import (
 )
 
 const (
-	// mostPaper bounds a document. A scan of many pages has some tens of megabytes.
-	mostPaper = 256 << 20
-	// paperTime is how long it may take to come or to go over a slow line.
-	paperTime = 15 * time.Minute
+	// maxPaperBytes bounds a document. A scan of many pages has some tens of megabytes.
+	maxPaperBytes = 256 << 20
+	// paperTimeout is how long it may take to come or to go over a slow line.
+	paperTimeout = 15 * time.Minute
 )
 
-// aFile describes a body or an answer that is a file, whatever is in it.
-var aFile = map[string]*huma.MediaType{"application/octet-stream": {Schema: &huma.Schema{Type: huma.TypeString, Format: "binary"}}}
+// binaryContent describes a body or an answer that is a file, whatever is in it.
+var binaryContent = map[string]*huma.MediaType{"application/octet-stream": {Schema: &huma.Schema{Type: huma.TypeString, Format: "binary"}}}
 
-// receiving mounts an operation to which a file is sent that is never held as a whole.
-func receiving(s *server, op huma.Operation) {
-	op.RequestBody = &huma.RequestBody{Required: true, Content: aFile}
+// mountUpload mounts an operation to which a file is sent that is never held as a whole.
+func mountUpload(s *server, op huma.Operation) {
+	op.RequestBody = &huma.RequestBody{Required: true, Content: binaryContent}
 	op.DefaultStatus = http.StatusCreated
-	answering((*call).receivePaper)(s, op)
+	handle((*call).uploadPaper)(s, op)
 }
 
-func (c *call) receivePaper(*struct{}) (doc view.ReceivedPaper, err error) {
-	if err := c.may(c.who.District, ""); err != nil {
+func (c *call) uploadPaper(*struct{}) (doc view.ReceivedPaper, err error) {
+	if err := c.authorise(c.caller.District, ""); err != nil {
 		return doc, err
 	}
 	if strings.HasPrefix(strings.ToLower(c.r.Header.Get("Content-Type")), "multipart/") { // the form would be kept as the paper
-		p := newProblem(codeType, c.lang)
-		p.Detail = say("gửi chính tệp làm nội dung, không gửi biểu mẫu; với curl: --data-binary @TỆP", "send the file itself as the body, not a form; with curl: --data-binary @FILE").In(c.lang)
+		p := newProblem(codeContentType, c.lang)
+		p.Detail = text("gửi chính tệp làm nội dung, không gửi biểu mẫu; với curl: --data-binary @TỆP", "send the file itself as the body, not a form; with curl: --data-binary @FILE").In(c.lang)
 		return doc, p
 	}
 	control := http.NewResponseController(c.w)
-	_ = control.SetReadDeadline(time.Now().Add(paperTime)) // not all connections can
-	_ = control.SetWriteDeadline(time.Now().Add(paperTime))
-	p, err := c.Receive(c.ctx(), http.MaxBytesReader(c.w, c.r.Body, mostPaper))
+	_ = control.SetReadDeadline(time.Now().Add(paperTimeout)) // not all connections can
+	_ = control.SetWriteDeadline(time.Now().Add(paperTimeout))
+	p, err := c.Receive(c.ctx(), http.MaxBytesReader(c.w, c.r.Body, maxPaperBytes))
 	if err != nil {
-		return doc, c.unread(err)
+		return doc, c.readProblem(err)
 	}
 	return view.ReceivedPaper{Document: p.ID, Type: p.Type, Size: p.Size}, nil
 }
 
-// giving mounts the operation that gives a document back, as it came. What a browser gets
+// mountDownload mounts the operation that gives a document back, as it came. What a browser gets
 // cannot run: its type is one of few, and its policy lets it do nothing.
-func giving(s *server, op huma.Operation) {
-	op.Responses["200"] = &huma.Response{Description: "The file; its type is that of a picture, PDF, or application/octet-stream", Content: aFile}
+func mountDownload(s *server, op huma.Operation) {
+	op.Responses["200"] = &huma.Response{Description: "The file; its type is that of a picture, PDF, or application/octet-stream", Content: binaryContent}
 	huma.Register(s.api, op, func(ctx context.Context, in *struct {
 		CaseParam
 		Name string `path:"name" maxLength:"64" doc:"The name of the document in the procedure" example:"original"`
@@ -59,19 +59,19 @@ func giving(s *server, op huma.Operation) {
 		c := ctx.Value(callKey{}).(*call)
 		err := c.prepare(in)
 		if err == nil {
-			err = c.personal(in.district, in.id)
+			err = c.authorisePersonal(in.district, in.id)
 		}
 		if err != nil {
-			return nil, c.problem(err)
+			return nil, c.toProblem(err)
 		}
 		paper, err := c.engine.OpenPaper(ctx, in.district, in.id, in.Name)
 		if err != nil {
-			return nil, c.problem(err)
+			return nil, c.toProblem(err)
 		}
 		return &huma.StreamResponse{Body: func(ctx huma.Context) {
 			defer paper.Close()
 			r, w := humago.Unwrap(ctx)
-			_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(paperTime)) // not all connections can
+			_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(paperTimeout)) // not all connections can
 			h := w.Header()
 			h.Set("Content-Type", paper.Type)
 			h.Set("Content-Security-Policy", "sandbox; default-src 'none'")
@@ -87,9 +87,9 @@ func giving(s *server, op huma.Operation) {
 	})
 }
 
-// personal refuses whoever may not see the personal values of a case.
-func (c *call) personal(district, id string) error {
-	reader, err := c.reader(district, id)
+// authorisePersonal refuses whoever may not see the personal values of a case.
+func (c *call) authorisePersonal(district, id string) error {
+	reader, err := c.readerID(district, id)
 	if err == nil && reader != "" {
 		return newProblem(codeDenied, c.lang)
 	}

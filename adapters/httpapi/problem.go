@@ -52,76 +52,76 @@ func (p *Problem) ContentType(string) string { return "application/problem+json"
 
 // Codes of problems that are none of a procedure's.
 const (
-	codeBody     = "body"
-	codeConflict = "conflict"
-	codeCorrupt  = "corrupt"
-	codeDenied   = "denied"
-	codeFailed   = "failed"
-	codeGuessing = "guessing"
-	codeHost     = "host"
-	codeInvalid  = "invalid"
-	codeLarge    = "too_large"
-	codeMethod   = "method"
-	codeMissing  = "not_found"
-	codeNoRoute  = "no_route"
-	codeOrigin   = "origin"
-	codeSlow     = "slow"
-	codeType     = "content_type"
-	codeUnknown  = "signed_out"
-	codeBusy     = "unavailable"
+	codeBody            = "body"
+	codeConflict        = "conflict"
+	codeCorrupt         = "corrupt"
+	codeDenied          = "denied"
+	codeFailed          = "failed"
+	codeTooManyAttempts = "guessing"
+	codeHost            = "host"
+	codeInvalid         = "invalid"
+	codeTooLarge        = "too_large"
+	codeMethod          = "method"
+	codeNotFound        = "not_found"
+	codeNoRoute         = "no_route"
+	codeOrigin          = "origin"
+	codeSlow            = "slow"
+	codeContentType     = "content_type"
+	codeSignedOut       = "signed_out"
+	codeUnavailable     = "unavailable"
 )
 
-// kinds are the problems by their codes, those of refusals among them: the status of
+// problemKinds are the problems by their codes, those of refusals among them: the status of
 // the answer and what it is called.
-var kinds = map[string]struct {
+var problemKinds = map[string]struct {
 	Status int
 	Title  i18n.Text
 }{
-	codeBody:     {http.StatusBadRequest, say("Nội dung gửi lên không đọc được", "What was sent cannot be read")},
-	codeConflict: {http.StatusConflict, say("Vướng một yêu cầu khác", "Another request stands in the way")},
-	codeCorrupt:  {http.StatusInternalServerError, say("Dữ liệu lưu không đọc được; báo người quản trị", "What is stored cannot be read; tell the administrator")},
-	codeDenied:   {http.StatusForbidden, say("Không được phép", "Not permitted")},
-	codeFailed:   {http.StatusInternalServerError, say("Máy chủ gặp lỗi; báo người quản trị", "The server failed; tell the administrator")},
-	codeGuessing: {http.StatusTooManyRequests, say("Đã nhập sai quá nhiều lần", "Too many attempts failed")},
-	codeHost:     {http.StatusMisdirectedRequest, say("Máy chủ này không có tên ấy", "This server does not go by that name")},
-	codeInvalid:  {http.StatusUnprocessableEntity, say("Nội dung gửi lên có chỗ sai", "Something in the input is wrong")},
-	codeLarge:    {http.StatusRequestEntityTooLarge, say("Nội dung gửi lên quá lớn", "What was sent is too large")},
-	codeMethod:   {http.StatusMethodNotAllowed, say("Địa chỉ này không nhận phương thức ấy", "This address does not take that method")},
-	codeMissing:  {http.StatusNotFound, say("Không tìm thấy", "Not found")},
-	codeNoRoute:  {http.StatusNotFound, say("Không có địa chỉ này; xem "+prefix+"/docs", "There is no such address; see "+prefix+"/docs")},
-	codeOrigin:   {http.StatusForbidden, say("Trang của nơi khác không được gửi yêu cầu này", "The page of another site may not send this")},
-	codeSlow:     {http.StatusRequestTimeout, say("Gửi quá chậm", "It was sent too slowly")},
-	codeType:     {http.StatusUnsupportedMediaType, say("Kiểu nội dung này không nhận được", "Content of this type is not taken")},
-	codeUnknown:  {http.StatusUnauthorized, say("Chưa đăng nhập", "Not signed in")},
-	codeBusy:     {http.StatusServiceUnavailable, say("Chưa trả lời được; gửi lại đúng yêu cầu ấy", "No answer now; send the same request again")},
+	codeBody:            {http.StatusBadRequest, text("Nội dung gửi lên không đọc được", "What was sent cannot be read")},
+	codeConflict:        {http.StatusConflict, text("Vướng một yêu cầu khác", "Another request stands in the way")},
+	codeCorrupt:         {http.StatusInternalServerError, text("Dữ liệu lưu không đọc được; báo người quản trị", "What is stored cannot be read; tell the administrator")},
+	codeDenied:          {http.StatusForbidden, text("Không được phép", "Not permitted")},
+	codeFailed:          {http.StatusInternalServerError, text("Máy chủ gặp lỗi; báo người quản trị", "The server failed; tell the administrator")},
+	codeTooManyAttempts: {http.StatusTooManyRequests, text("Đã nhập sai quá nhiều lần", "Too many attempts failed")},
+	codeHost:            {http.StatusMisdirectedRequest, text("Máy chủ này không có tên ấy", "This server does not go by that name")},
+	codeInvalid:         {http.StatusUnprocessableEntity, text("Nội dung gửi lên có chỗ sai", "Something in the input is wrong")},
+	codeTooLarge:        {http.StatusRequestEntityTooLarge, text("Nội dung gửi lên quá lớn", "What was sent is too large")},
+	codeMethod:          {http.StatusMethodNotAllowed, text("Địa chỉ này không nhận phương thức ấy", "This address does not take that method")},
+	codeNotFound:        {http.StatusNotFound, text("Không tìm thấy", "Not found")},
+	codeNoRoute:         {http.StatusNotFound, text("Không có địa chỉ này; xem "+apiPrefix+"/docs", "There is no such address; see "+apiPrefix+"/docs")},
+	codeOrigin:          {http.StatusForbidden, text("Trang của nơi khác không được gửi yêu cầu này", "The page of another site may not send this")},
+	codeSlow:            {http.StatusRequestTimeout, text("Gửi quá chậm", "It was sent too slowly")},
+	codeContentType:     {http.StatusUnsupportedMediaType, text("Kiểu nội dung này không nhận được", "Content of this type is not taken")},
+	codeSignedOut:       {http.StatusUnauthorized, text("Chưa đăng nhập", "Not signed in")},
+	codeUnavailable:     {http.StatusServiceUnavailable, text("Chưa trả lời được; gửi lại đúng yêu cầu ấy", "No answer now; send the same request again")},
 
-	string(casefile.CodeClosed):      {http.StatusConflict, say("Hồ sơ đã kết thúc", "The case has ended")},
-	string(casefile.CodeContinued):   {http.StatusConflict, say("Địa phương đã nhập vào nơi khác", "The district is part of another")},
-	string(casefile.CodeSuspended):   {http.StatusConflict, say("Hồ sơ đang tạm đình chỉ", "The case is suspended")},
-	string(casefile.CodeStale):       {http.StatusPreconditionFailed, say("Hồ sơ đã thay đổi", "The case has changed")},
-	string(casefile.CodeNoSuchMove):  {http.StatusConflict, say("Không có bước này", "There is no such move")},
-	string(casefile.CodeAutomatic):   {http.StatusConflict, say("Bước này tự diễn ra", "The move takes itself")},
-	string(casefile.CodeFinal):       {http.StatusConflict, say("Không rút lại được nữa", "It cannot be taken back any more")},
-	string(casefile.CodeNotYours):    {http.StatusForbidden, say("Không phải việc của người này", "Not for this person")},
-	string(casefile.CodeAway):        {http.StatusConflict, say("Người ấy đang nghỉ", "They are away")},
-	string(casefile.CodeSeparation):  {http.StatusForbidden, say("Phải là người khác", "Somebody else must do it")},
-	string(casefile.CodeAtMost):      {http.StatusConflict, say("Đã làm đủ số lần", "Made as often as allowed")},
-	string(casefile.CodeNeeds):       {http.StatusUnprocessableEntity, say("Nội dung của bước chưa đúng", "The form of the move is not right")},
-	string(casefile.CodePastDate):    {http.StatusUnprocessableEntity, say("Ngày đã qua", "The date has passed")},
-	string(casefile.CodeClock):       {http.StatusUnprocessableEntity, say("Không gia hạn được", "It cannot be extended")},
-	string(casefile.CodeGuard):       {http.StatusConflict, say("Điều kiện chưa đúng", "A condition does not hold")},
-	string(casefile.CodeGuardError):  {http.StatusConflict, say("Không tính được điều kiện", "A condition cannot be evaluated")},
-	string(casefile.CodeNameTheUnit): {http.StatusUnprocessableEntity, say("Cần nêu đơn vị", "Name the unit")},
-	string(casefile.CodeLoopPolicy):  {http.StatusConflict, say("Đã trả lại quá số lần", "Sent back too often")},
-	string(casefile.CodeNoFinding):   {http.StatusConflict, say("Không có dấu hiệu này", "There is no such finding")},
-	string(casefile.CodeWatched):     {http.StatusConflict, say("Hồ sơ thuộc hệ thống chính thức", "An official system has the case")},
+	string(casefile.CodeClosed):      {http.StatusConflict, text("Hồ sơ đã kết thúc", "The case has ended")},
+	string(casefile.CodeContinued):   {http.StatusConflict, text("Địa phương đã nhập vào nơi khác", "The district is part of another")},
+	string(casefile.CodeSuspended):   {http.StatusConflict, text("Hồ sơ đang tạm đình chỉ", "The case is suspended")},
+	string(casefile.CodeStale):       {http.StatusPreconditionFailed, text("Hồ sơ đã thay đổi", "The case has changed")},
+	string(casefile.CodeNoSuchMove):  {http.StatusConflict, text("Không có bước này", "There is no such move")},
+	string(casefile.CodeAutomatic):   {http.StatusConflict, text("Bước này tự diễn ra", "The move takes itself")},
+	string(casefile.CodeFinal):       {http.StatusConflict, text("Không rút lại được nữa", "It cannot be taken back any more")},
+	string(casefile.CodeNotYours):    {http.StatusForbidden, text("Không phải việc của người này", "Not for this person")},
+	string(casefile.CodeAway):        {http.StatusConflict, text("Người ấy đang nghỉ", "They are away")},
+	string(casefile.CodeSeparation):  {http.StatusForbidden, text("Phải là người khác", "Somebody else must do it")},
+	string(casefile.CodeAtMost):      {http.StatusConflict, text("Đã làm đủ số lần", "Made as often as allowed")},
+	string(casefile.CodeNeeds):       {http.StatusUnprocessableEntity, text("Nội dung của bước chưa đúng", "The form of the move is not right")},
+	string(casefile.CodePastDate):    {http.StatusUnprocessableEntity, text("Ngày đã qua", "The date has passed")},
+	string(casefile.CodeClock):       {http.StatusUnprocessableEntity, text("Không gia hạn được", "It cannot be extended")},
+	string(casefile.CodeGuard):       {http.StatusConflict, text("Điều kiện chưa đúng", "A condition does not hold")},
+	string(casefile.CodeGuardError):  {http.StatusConflict, text("Không tính được điều kiện", "A condition cannot be evaluated")},
+	string(casefile.CodeNameTheUnit): {http.StatusUnprocessableEntity, text("Cần nêu đơn vị", "Name the unit")},
+	string(casefile.CodeLoopPolicy):  {http.StatusConflict, text("Đã trả lại quá số lần", "Sent back too often")},
+	string(casefile.CodeNoFinding):   {http.StatusConflict, text("Không có dấu hiệu này", "There is no such finding")},
+	string(casefile.CodeWatched):     {http.StatusConflict, text("Hồ sơ thuộc hệ thống chính thức", "An official system has the case")},
 }
 
 // newProblem is a problem that its title explains.
 func newProblem(code string, lang i18n.Lang) *Problem {
-	kind := kinds[code]
+	kind := problemKinds[code]
 	title := kind.Title.In(lang)
-	return &Problem{Type: prefix + "/docs#" + code, Title: title, Status: kind.Status, Code: code, Detail: title}
+	return &Problem{Type: apiPrefix + "/docs#" + code, Title: title, Status: kind.Status, Code: code, Detail: title}
 }
 
 // errorCodes maps the kinds of errors to problem codes. The first match wins.
@@ -129,14 +129,14 @@ var errorCodes = []struct {
 	kind error
 	code string
 }{
-	{access.ErrUnauthenticated, codeUnknown},
+	{access.ErrUnauthenticated, codeSignedOut},
 	{access.ErrDenied, codeDenied},
-	{access.ErrTooManyAttempts, codeGuessing},
-	{engine.ErrNotFound, codeMissing},
+	{access.ErrTooManyAttempts, codeTooManyAttempts},
+	{engine.ErrNotFound, codeNotFound},
 	{engine.ErrConflict, codeConflict},
 	{engine.ErrInvalid, codeInvalid},
 	{engine.ErrCorrupt, codeCorrupt},
-	{engine.ErrUnavailable, codeBusy},
+	{engine.ErrUnavailable, codeUnavailable},
 }
 
 // localisedError is an error with a message in both languages.
@@ -161,17 +161,17 @@ func codeOf(err error) string {
 // invalid returns the problem for a bad value at the given place in the input.
 func (c *call) invalid(place, vi, en string) *Problem {
 	p := newProblem(codeInvalid, c.lang)
-	p.Place, p.Detail = place, say(vi, en).In(c.lang)
+	p.Place, p.Detail = place, text(vi, en).In(c.lang)
 	return p
 }
 
-// problem is an error in the caller's language.
-func (c *call) problem(err error) *Problem {
+// toProblem is an error in the caller's language.
+func (c *call) toProblem(err error) *Problem {
 	if p, ok := errors.AsType[*Problem](err); ok {
 		return p
 	}
 	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
-		return c.refusal(refused)
+		return c.refusalProblem(refused)
 	}
 	p := newProblem(codeOf(err), c.lang)
 	if p.Status >= http.StatusInternalServerError {
@@ -180,75 +180,75 @@ func (c *call) problem(err error) *Problem {
 		}
 		return p
 	}
-	if faulty, ok := errors.AsType[*source.Error](err); ok {
-		for _, f := range faulty.Faults {
-			words, _ := c.discreet(f.Text().In(c.lang), nil)
-			p.Faults = append(p.Faults, InvalidInput{Place: fmt.Sprintf("body:%d:%d", f.Line, f.Col), Code: f.Code, Detail: words})
+	if sourceErr, ok := errors.AsType[*source.Error](err); ok {
+		for _, f := range sourceErr.Faults {
+			message, _ := c.redact(f.Text().In(c.lang), nil)
+			p.Faults = append(p.Faults, InvalidInput{Place: fmt.Sprintf("body:%d:%d", f.Line, f.Col), Code: f.Code, Detail: message})
 		}
 		p.Place, p.Detail = p.Faults[0].Place, p.Faults[0].Detail
 		return p
 	}
-	words := p.Detail
+	message := p.Detail
 	if e, ok := errors.AsType[*engine.Error](err); ok {
-		words = e.Message.In(c.lang) // its hint speaks of the command line
+		message = e.Message.In(c.lang) // its hint speaks of the command line
 	} else if e, ok := errors.AsType[localisedError](err); ok {
-		words = e.Text().In(c.lang)
+		message = e.Text().In(c.lang)
 	}
-	p.Detail, p.Place = c.discreet(words, nil)
+	p.Detail, p.Place = c.redact(message, nil)
 	return p
 }
 
-// refusal is what a procedure answers to a command that it does not allow.
-func (c *call) refusal(r *engine.RefusedError) *Problem {
+// refusalProblem is what a procedure answers to a command that it does not allow.
+func (c *call) refusalProblem(r *engine.RefusedError) *Problem {
 	v := view.ShowRefusal(c.ctx(), c.engine, c.lang, r).Error
 	p := newProblem(string(v.Code), c.lang)
-	p.Place = c.hush(&v, c.declared(r.District, r.Case))
+	p.Place = c.redactRefusal(&v, c.declaredNames(r.District, r.Case))
 	p.Detail, p.Names, p.Allowed, p.Since = v.Reason, v.Names, v.Allowed, v.Since
 	return p
 }
 
-// hush takes out of a refusal what was typed, and tells where it stands in the input.
-func (c *call) hush(r *view.RefusalDetail, known map[string]bool) (place string) {
-	r.Reason, place = c.discreet(r.Reason, known)
+// redactRefusal takes out of a refusal what was typed, and tells where it stands in the input.
+func (c *call) redactRefusal(r *view.RefusalDetail, known map[string]bool) (place string) {
+	r.Reason, place = c.redact(r.Reason, known)
 	r.Names = slices.DeleteFunc(slices.Clone(r.Names), func(name string) bool {
-		_, there := c.typed(name)
-		return there && !known[name]
+		_, isInput := c.findInput(name)
+		return isInput && !known[name]
 	})
 	return place
 }
 
-// mostFaults are told of one input.
-const mostFaults = 100
+// maxFaults are told of one input.
+const maxFaults = 100
 
 // transform makes problems of what huma finds wrong with a request, and text of documents
 // for whoever wants to read them.
 func (s *server) transform(ctx huma.Context, _ string, v any) (any, error) {
-	c, called := ctx.Context().Value(callKey{}).(*call)
-	if doc, ok := v.(view.Document); ok && called {
-		if as, err := s.api.Negotiate(ctx.Header("Accept")); err != nil || as != "text/plain" {
+	c, inCall := ctx.Context().Value(callKey{}).(*call)
+	if doc, ok := v.(view.Document); ok && inCall {
+		if mediaType, err := s.api.Negotiate(ctx.Header("Accept")); err != nil || mediaType != "text/plain" {
 			return v, err
 		}
 		ctx.SetHeader("Content-Type", "text/plain; charset=utf-8")
 		return doc.Text(c.lang), nil
 	}
-	found, ours := v.(*huma.ErrorModel)
-	if !ours || !called {
+	invalid, isValidation := v.(*huma.ErrorModel)
+	if !isValidation || !inCall {
 		return v, nil
 	}
 	code := codeInvalid
-	switch found.Status {
+	switch invalid.Status {
 	case http.StatusBadRequest:
 		code = codeBody
 	case http.StatusUnsupportedMediaType:
-		code = codeType
+		code = codeContentType
 	}
 	p := newProblem(code, c.lang)
-	if code == codeType {
-		p.Detail = say("gửi với Content-Type: application/json; với curl: --json", "send it with Content-Type: application/json; with curl: --json").In(c.lang)
+	if code == codeContentType {
+		p.Detail = text("gửi với Content-Type: application/json; với curl: --json", "send it with Content-Type: application/json; with curl: --json").In(c.lang)
 		return p, nil
 	}
-	for _, d := range found.Errors[:min(mostFaults, len(found.Errors))] {
-		f := c.fault(d)
+	for _, page := range invalid.Errors[:min(maxFaults, len(invalid.Errors))] {
+		f := c.translateValidation(page)
 		if p.Place == "" {
 			p.Place, p.Detail = f.Place, f.Detail
 		}
@@ -260,16 +260,16 @@ func (s *server) transform(ctx huma.Context, _ string, v any) (any, error) {
 // problemFor converts an error that occurred outside any operation.
 func (s *server) problemFor(r *http.Request, err error) *Problem {
 	c := &call{server: s, r: r, lang: Language(r), operation: &huma.Operation{}}
-	return c.problem(err)
+	return c.toProblem(err)
 }
 
 // reject responds with the plain problem for a code.
 func (s *server) reject(w http.ResponseWriter, r *http.Request, code string) {
-	s.fail(w, r, newProblem(code, Language(r)))
+	s.writeError(w, r, newProblem(code, Language(r)))
 }
 
-// fail answers with a problem, outside of any operation.
-func (s *server) fail(w http.ResponseWriter, r *http.Request, err error) {
+// writeError answers with a problem, outside of any operation.
+func (s *server) writeError(w http.ResponseWriter, r *http.Request, err error) {
 	p := s.problemFor(r, err)
 	h := w.Header()
 	h.Set("Content-Type", p.ContentType(""))

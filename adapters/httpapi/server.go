@@ -20,8 +20,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// prefix is where the operations lie.
-const prefix = "/api/v1"
+// apiPrefix is where the operations lie.
+const apiPrefix = "/api/v1"
 
 // Config says who is let in, and how the server is known.
 type Config struct {
@@ -63,7 +63,7 @@ type server struct {
 	engine *engine.Engine
 	mux    *http.ServeMux
 	api    huma.API
-	ids    *identities // nil without OpenID
+	openID *openIDClient // nil without OpenID
 	// host is that of PublicURL; origins tells pages of other sites.
 	host    string
 	origins *http.CrossOriginProtection
@@ -74,7 +74,7 @@ type server struct {
 // concurrent use. The engine stays the caller's, who has it Run.
 func New(e *engine.Engine, c Config) (http.Handler, error) {
 	if e == nil || c.Access == nil {
-		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: say("thiếu engine hoặc Config.Access", "no engine, or no Config.Access")}
+		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: text("thiếu engine hoặc Config.Access", "no engine, or no Config.Access")}
 	}
 	if c.Log == nil {
 		c.Log = slog.New(slog.DiscardHandler)
@@ -84,7 +84,7 @@ func New(e *engine.Engine, c Config) (http.Handler, error) {
 	if c.PublicURL != "" {
 		u, err := url.Parse(c.PublicURL)
 		if err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" || strings.Trim(u.Path, "/") != "" {
-			return nil, &engine.Error{Kind: engine.ErrInvalid, Message: say("PublicURL phải có dạng https://tên-máy", "PublicURL must look like https://host")}
+			return nil, &engine.Error{Kind: engine.ErrInvalid, Message: text("PublicURL phải có dạng https://tên-máy", "PublicURL must look like https://host")}
 		}
 		s.host = u.Hostname()
 		if err := s.origins.AddTrustedOrigin(u.Scheme + "://" + u.Host); err != nil {
@@ -92,28 +92,28 @@ func New(e *engine.Engine, c Config) (http.Handler, error) {
 		}
 	}
 	if c.OpenID != nil {
-		ids, err := newIdentities(c.OpenID)
+		client, err := newOpenIDClient(c.OpenID)
 		if err != nil {
 			return nil, err
 		}
-		s.ids = ids
+		s.openID = client
 	}
-	s.api = humago.NewWithPrefix(s.mux, prefix, s.document())
-	s.api.UseMiddleware(s.receive)
+	s.api = humago.NewWithPrefix(s.mux, apiPrefix, s.humaConfig())
+	s.api.UseMiddleware(s.beginCall)
 	for i := range operations {
 		operations[i].mount(s, operations[i].describe(s))
 	}
-	if err := s.complete(); err != nil {
+	if err := s.serveOpenAPI(); err != nil {
 		return nil, err
 	}
-	s.pages()
-	return s.guard(s.signedIn(http.HandlerFunc(s.route))), nil
+	s.mountSignIn()
+	return s.protect(s.authenticate(http.HandlerFunc(s.route))), nil
 }
 
-// guard turns away what no honest client sends, and answers for what panics.
-func (s *server) guard(next http.Handler) http.Handler {
-	return http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
-		w := &answer{ResponseWriter: out}
+// protect turns away what no honest client sends, and answers for what panics.
+func (s *server) protect(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(inner http.ResponseWriter, r *http.Request) {
+		w := &statusWriter{ResponseWriter: inner}
 		h := w.Header()
 		h.Set("Cache-Control", "no-store") // a due passes, a register changes: no answer lasts
 		if isAPI(r) {                      // pages have policies of their own
@@ -121,7 +121,7 @@ func (s *server) guard(next http.Handler) http.Handler {
 		}
 		h.Set("Cross-Origin-Resource-Policy", "same-origin")
 		h.Set("Referrer-Policy", "no-referrer")
-		if s.secure(r) {
+		if s.isSecure(r) {
 			h.Set("Strict-Transport-Security", "max-age=31536000")
 		}
 		h.Set("Vary", "Accept-Language")
@@ -138,7 +138,7 @@ func (s *server) guard(next http.Handler) http.Handler {
 			s.reject(w, r, codeFailed)
 		}()
 		switch {
-		case !s.answers(r.Host):
+		case !s.servesHost(r.Host):
 			s.reject(w, r, codeHost)
 		case s.origins.Check(r) != nil:
 			s.reject(w, r, codeOrigin)
@@ -148,35 +148,35 @@ func (s *server) guard(next http.Handler) http.Handler {
 	})
 }
 
-// answer is a response that knows its status, 0 until it begins.
-type answer struct {
+// statusWriter is a response that knows its status, 0 until it begins.
+type statusWriter struct {
 	http.ResponseWriter
 	status int
 }
 
-func (a *answer) WriteHeader(status int) {
-	a.status = status
-	a.ResponseWriter.WriteHeader(status)
+func (w *statusWriter) WriteHeader(status int) {
+	w.status = status
+	w.ResponseWriter.WriteHeader(status)
 }
 
-func (a *answer) Write(b []byte) (int, error) {
-	if a.status == 0 {
-		a.status = http.StatusOK
+func (w *statusWriter) Write(b []byte) (int, error) {
+	if w.status == 0 {
+		w.status = http.StatusOK
 	}
-	return a.ResponseWriter.Write(b)
+	return w.ResponseWriter.Write(b)
 }
 
 // Unwrap lets http.ResponseController find what the connection can do.
-func (a *answer) Unwrap() http.ResponseWriter { return a.ResponseWriter }
+func (w *statusWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
-// answers reports whether a request for a host is meant for this server.
-func (s *server) answers(host string) bool {
+// servesHost reports whether a request for a host is meant for this server.
+func (s *server) servesHost(host string) bool {
 	u := url.URL{Host: host}
-	return loopback(host) || s.host != "" && strings.EqualFold(u.Hostname(), s.host)
+	return isLoopback(host) || s.host != "" && strings.EqualFold(u.Hostname(), s.host)
 }
 
-// loopback reports whether a host is this machine, as seen from itself.
-func loopback(host string) bool {
+// isLoopback reports whether a host is this machine, as seen from itself.
+func isLoopback(host string) bool {
 	u := url.URL{Host: host}
 	return slices.Contains([]string{"localhost", "127.0.0.1", "::1"}, strings.ToLower(u.Hostname()))
 }
@@ -197,7 +197,7 @@ func (s *server) route(w http.ResponseWriter, r *http.Request) {
 		s.Pages.ServeHTTP(w, r)
 		return
 	}
-	probe := &silent{header: http.Header{}}
+	probe := &headerRecorder{header: http.Header{}}
 	h.ServeHTTP(probe, r)
 	if allow := probe.header.Get("Allow"); allow != "" {
 		w.Header().Set("Allow", allow)
@@ -209,11 +209,11 @@ func (s *server) route(w http.ResponseWriter, r *http.Request) {
 
 func isAPI(r *http.Request) bool { return strings.HasPrefix(r.URL.Path, "/api/") }
 
-// silent takes an answer that nobody reads but for its header.
-type silent struct{ header http.Header }
+// headerRecorder takes an answer that nobody reads but for its header.
+type headerRecorder struct{ header http.Header }
 
-func (s *silent) Header() http.Header         { return s.header }
-func (s *silent) Write(b []byte) (int, error) { return len(b), nil }
-func (s *silent) WriteHeader(int)             {}
+func (h *headerRecorder) Header() http.Header         { return h.header }
+func (h *headerRecorder) Write(b []byte) (int, error) { return len(b), nil }
+func (h *headerRecorder) WriteHeader(int)             {}
 
-func say(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }
+func text(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }

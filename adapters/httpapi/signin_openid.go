@@ -39,149 +39,149 @@ type OpenID struct {
 	Claim string
 }
 
-// identities asks the provider. It finds the endpoints when somebody first signs in, so
+// openIDClient asks the provider. It finds the endpoints when somebody first signs in, so
 // that a server starts while its provider is away.
-type identities struct {
+type openIDClient struct {
 	OpenID
 	mu       sync.Mutex
 	provider *oidc.Provider
 }
 
-// patience is how long a provider may take to answer.
-const patience = 10 * time.Second
+// providerTimeout is how long a provider may take to answer.
+const providerTimeout = 10 * time.Second
 
-func newIdentities(o *OpenID) (*identities, error) {
-	by := 0
+func newOpenIDClient(o *OpenID) (*openIDClient, error) {
+	endpoints := 0
 	for _, address := range []string{o.AuthURL, o.TokenURL, o.KeysURL} {
 		if address != "" {
-			by++
+			endpoints++
 		}
 	}
-	if o.Issuer == "" || o.ClientID == "" || by%3 != 0 {
-		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: say("OpenID cần Issuer, ClientID, và cả ba địa chỉ AuthURL, TokenURL, KeysURL hoặc không địa chỉ nào",
+	if o.Issuer == "" || o.ClientID == "" || endpoints%3 != 0 {
+		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: text("OpenID cần Issuer, ClientID, và cả ba địa chỉ AuthURL, TokenURL, KeysURL hoặc không địa chỉ nào",
 			"OpenID needs Issuer, ClientID, and all or none of AuthURL, TokenURL and KeysURL")}
 	}
-	ids := &identities{OpenID: *o}
-	if by == 3 {
+	c := &openIDClient{OpenID: *o}
+	if endpoints == 3 {
 		given := oidc.ProviderConfig{IssuerURL: o.Issuer, AuthURL: o.AuthURL, TokenURL: o.TokenURL, JWKSURL: o.KeysURL}
-		ids.provider = given.NewProvider(client(context.Background()))
+		c.provider = given.NewProvider(withHTTPClient(context.Background()))
 	}
-	return ids, nil
+	return c, nil
 }
 
-// client has requests to the provider end.
-func client(ctx context.Context) context.Context {
-	return oidc.ClientContext(ctx, &http.Client{Timeout: patience})
+// withHTTPClient has requests to the provider end.
+func withHTTPClient(ctx context.Context) context.Context {
+	return oidc.ClientContext(ctx, &http.Client{Timeout: providerTimeout})
 }
 
-// find returns the provider, and how it is asked.
-func (ids *identities) find(ctx context.Context, back string) (*oidc.Provider, *oauth2.Config, error) {
-	ids.mu.Lock()
-	defer ids.mu.Unlock()
-	if ids.provider == nil {
-		found, err := oidc.NewProvider(client(ctx), ids.Issuer)
+// discover returns the provider, and how it is asked.
+func (c *openIDClient) discover(ctx context.Context, redirectURL string) (*oidc.Provider, *oauth2.Config, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.provider == nil {
+		found, err := oidc.NewProvider(withHTTPClient(ctx), c.Issuer)
 		if err != nil {
-			return nil, nil, away(err)
+			return nil, nil, providerUnavailable(err)
 		}
-		ids.provider = found
+		c.provider = found
 	}
 	scope := "profile"
-	if ids.Claim == "email" {
+	if c.Claim == "email" {
 		scope = "email"
 	}
-	return ids.provider, &oauth2.Config{
-		ClientID: ids.ClientID, ClientSecret: ids.ClientSecret, Endpoint: ids.provider.Endpoint(), RedirectURL: back, Scopes: []string{oidc.ScopeOpenID, scope},
+	return c.provider, &oauth2.Config{
+		ClientID: c.ClientID, ClientSecret: c.ClientSecret, Endpoint: c.provider.Endpoint(), RedirectURL: redirectURL, Scopes: []string{oidc.ScopeOpenID, scope},
 	}, nil
 }
 
-func away(err error) error {
-	return &engine.Error{Kind: engine.ErrUnavailable, Message: say("nơi xác thực tài khoản không trả lời", "the identity provider does not answer"), Hint: say("thử lại", "try again"), Err: err}
+func providerUnavailable(err error) error {
+	return &engine.Error{Kind: engine.ErrUnavailable, Message: text("nơi xác thực tài khoản không trả lời", "the identity provider does not answer"), Hint: text("thử lại", "try again"), Err: err}
 }
 
-// trip is what a browser keeps while its person is at the provider: only with the same
+// flowCookieSuffix is what a browser keeps while its person is at the provider: only with the same
 // state may they come back, and what they bring must bear the nonce and fit the verifier.
-const trip = "-openid"
+const flowCookieSuffix = "-openid"
 
-// back is where the provider sends people to.
-func (s *server) back(r *http.Request) string { return s.address(r) + "/sign-in/openid/back" }
+// callbackURL is where the provider sends people to.
+func (s *server) callbackURL(r *http.Request) string { return s.baseURL(r) + "/sign-in/openid/back" }
 
-func (s *server) toProvider(w http.ResponseWriter, r *http.Request) {
-	_, config, err := s.ids.find(r.Context(), s.back(r))
+func (s *server) beginOpenID(w http.ResponseWriter, r *http.Request) {
+	_, config, err := s.openID.discover(r.Context(), s.callbackURL(r))
 	if err != nil {
-		s.showDoor(w, r, 0, door{}, err)
+		s.renderSignIn(w, r, 0, signInPage{}, err)
 		return
 	}
 	state, nonce, verifier := rand.Text(), rand.Text(), oauth2.GenerateVerifier()
-	next := url.QueryEscape(here(r.URL.Query().Get("next")))
-	c := s.cookie(r, s.cookieName(r)+trip, strings.Join([]string{state, nonce, verifier, next}, "/"))
+	next := url.QueryEscape(localURL(r.URL.Query().Get("next")))
+	c := s.newCookie(r, s.cookieName(r)+flowCookieSuffix, strings.Join([]string{state, nonce, verifier, next}, "/"))
 	c.MaxAge = int((10 * time.Minute).Seconds())
 	http.SetCookie(w, c)
 	http.Redirect(w, r, config.AuthCodeURL(state, oidc.Nonce(nonce), oauth2.S256ChallengeOption(verifier)), http.StatusSeeOther)
 }
 
-func (s *server) fromProvider(w http.ResponseWriter, r *http.Request) {
-	s.clearCookie(w, r, s.cookieName(r)+trip)
-	next, who, err := s.proven(r)
+func (s *server) finishOpenID(w http.ResponseWriter, r *http.Request) {
+	s.clearCookie(w, r, s.cookieName(r)+flowCookieSuffix)
+	next, who, err := s.verifyCallback(r)
 	var secret string
 	if err == nil {
 		secret, who, err = s.Access.StartSession(r.Context(), who.District, who.Officer)
 	}
 	if err == nil {
-		err = s.letIn(w, r, secret, who)
+		err = s.replaceSession(w, r, secret, who)
 	}
 	if err != nil {
 		s.Log.WarnContext(r.Context(), "nobody was signed in by the identity provider", "error", err)
-		s.showDoor(w, r, 0, door{Next: next}, err)
+		s.renderSignIn(w, r, 0, signInPage{Next: next}, err)
 		return
 	}
-	http.Redirect(w, r, cmp.Or(next, s.home()), http.StatusSeeOther)
+	http.Redirect(w, r, cmp.Or(next, s.homeURL()), http.StatusSeeOther)
 }
 
-// proven is whom the provider says a browser belongs to.
-func (s *server) proven(r *http.Request) (next string, who access.Identity, err error) {
-	kept, none := r.Cookie(s.cookieName(r) + trip)
-	if none != nil {
-		return "", who, notProven(none)
+// verifyCallback is whom the provider says a browser belongs to.
+func (s *server) verifyCallback(r *http.Request) (next string, who access.Identity, err error) {
+	cookie, noCookie := r.Cookie(s.cookieName(r) + flowCookieSuffix)
+	if noCookie != nil {
+		return "", who, notVerified(noCookie)
 	}
-	parts := strings.Split(kept.Value, "/")
+	parts := strings.Split(cookie.Value, "/")
 	if len(parts) != 4 || subtle.ConstantTimeCompare([]byte(parts[0]), []byte(r.URL.Query().Get("state"))) != 1 {
-		return "", who, notProven(errors.New("the state is another"))
+		return "", who, notVerified(errors.New("the state is another"))
 	}
 	if next, err = url.QueryUnescape(parts[3]); err != nil {
-		return "", who, notProven(err)
+		return "", who, notVerified(err)
 	}
-	next = here(next)
-	provider, config, err := s.ids.find(r.Context(), s.back(r))
+	next = localURL(next)
+	provider, config, err := s.openID.discover(r.Context(), s.callbackURL(r))
 	if err != nil {
 		return next, who, err
 	}
-	tokens, err := config.Exchange(client(r.Context()), r.URL.Query().Get("code"), oauth2.VerifierOption(parts[2]))
+	tokens, err := config.Exchange(withHTTPClient(r.Context()), r.URL.Query().Get("code"), oauth2.VerifierOption(parts[2]))
 	if _, refused := errors.AsType[*oauth2.RetrieveError](err); refused {
-		return next, who, notProven(err)
+		return next, who, notVerified(err)
 	}
 	if err != nil {
-		return next, who, away(err)
+		return next, who, providerUnavailable(err)
 	}
-	login, err := s.ids.login(client(r.Context()), provider, tokens, parts[1])
+	login, err := s.openID.verifyLogin(withHTTPClient(r.Context()), provider, tokens, parts[1])
 	if err != nil {
-		return next, who, notProven(err)
+		return next, who, notVerified(err)
 	}
 	who, err = s.Access.FindByLogin(r.Context(), "", login)
 	if errors.Is(err, access.ErrUnauthenticated) {
-		err = &engine.Error{Kind: access.ErrDenied, Message: say("tài khoản này chưa gắn với công chức nào đang giữ vị trí", "this account belongs to nobody who has a post here"),
-			Hint: say("xin quản trị viên ghi login trong tệp địa phương", "ask an administrator to write it as login into the district's file")}
+		err = &engine.Error{Kind: access.ErrDenied, Message: text("tài khoản này chưa gắn với công chức nào đang giữ vị trí", "this account belongs to nobody who has a post here"),
+			Hint: text("xin quản trị viên ghi login trong tệp địa phương", "ask an administrator to write it as login into the district's file")}
 	}
 	return next, who, err
 }
 
-// signatures are those that a key which everybody may know can check. Providers do not
+// signingAlgorithms are those that a key which everybody may know can check. Providers do not
 // always say which they use.
-var signatures = []string{oidc.RS256, oidc.RS384, oidc.RS512, oidc.PS256, oidc.PS384, oidc.PS512, oidc.ES256, oidc.ES384, oidc.ES512, oidc.EdDSA}
+var signingAlgorithms = []string{oidc.RS256, oidc.RS384, oidc.RS512, oidc.PS256, oidc.PS384, oidc.PS512, oidc.ES256, oidc.ES384, oidc.ES512, oidc.EdDSA}
 
-// login reads who somebody is from what the provider signed.
-func (ids *identities) login(ctx context.Context, provider *oidc.Provider, tokens *oauth2.Token, nonce string) (string, error) {
+// verifyLogin reads who somebody is from what the provider signed.
+func (c *openIDClient) verifyLogin(ctx context.Context, provider *oidc.Provider, tokens *oauth2.Token, nonce string) (string, error) {
 	raw, _ := tokens.Extra("id_token").(string)
-	signed, err := provider.Verifier(&oidc.Config{ClientID: ids.ClientID, SupportedSigningAlgs: signatures}).Verify(ctx, raw)
+	signed, err := provider.Verifier(&oidc.Config{ClientID: c.ClientID, SupportedSigningAlgs: signingAlgorithms}).Verify(ctx, raw)
 	if err != nil {
 		return "", err
 	}
@@ -192,7 +192,7 @@ func (ids *identities) login(ctx context.Context, provider *oidc.Provider, token
 	if err := signed.Claims(&claims); err != nil {
 		return "", err
 	}
-	name := cmp.Or(ids.Claim, "preferred_username")
+	name := cmp.Or(c.Claim, "preferred_username")
 	login, _ := claims[name].(string)
 	if verified, _ := claims["email_verified"].(bool); login == "" || name == "email" && !verified {
 		return "", fmt.Errorf("no claim %s", name)
@@ -200,6 +200,6 @@ func (ids *identities) login(ctx context.Context, provider *oidc.Provider, token
 	return login, nil
 }
 
-func notProven(err error) error {
-	return &engine.Error{Kind: access.ErrUnauthenticated, Message: say("chưa xác nhận được tài khoản", "the account could not be confirmed"), Hint: say("đăng nhập lại", "sign in again"), Err: err}
+func notVerified(err error) error {
+	return &engine.Error{Kind: access.ErrUnauthenticated, Message: text("chưa xác nhận được tài khoản", "the account could not be confirmed"), Hint: text("đăng nhập lại", "sign in again"), Err: err}
 }

@@ -144,7 +144,7 @@ func (w *world) ask(t testing.TB, who, method, path, body string, headers ...str
 	return answer{out, t}
 }
 
-// signedIn is the header of a browser in which an officer signed in.
+// authenticate is the header of a browser in which an officer signed in.
 func (w *world) signedIn(t testing.TB, district, officer string) string {
 	t.Helper()
 	secret, _, err := w.people.StartSession(t.Context(), district, officer)
@@ -153,13 +153,13 @@ func (w *world) signedIn(t testing.TB, district, officer string) string {
 }
 
 // is wants a status, and reads the document into each of docs.
-func (a answer) is(status int, docs ...any) answer {
-	a.t.Helper()
-	if a.Code != status {
-		a.t.Fatalf("status %d, want %d: %s", a.Code, status, a.Body)
+func (w answer) is(status int, docs ...any) answer {
+	w.t.Helper()
+	if w.Code != status {
+		w.t.Fatalf("status %d, want %d: %s", w.Code, status, w.Body)
 	}
 	for _, doc := range docs {
-		check(a.t, json.Unmarshal(a.Body.Bytes(), doc))
+		check(w.t, json.Unmarshal(w.Body.Bytes(), doc))
 	}
-	return a
+	return w
 }
