@@ -12,10 +12,7 @@ import (
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/history"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/view/thread"
@@ -56,43 +53,6 @@ type casePage struct {
 // remark is something that somebody may look for, and why it is impossible.
 type remark struct{ Title, Text string }
 
-// journalRow is a row of the book. Note is what was found, beside the entries that prove it.
-type journalRow struct {
-	Seq           int64
-	Day, Clock    string
-	Actor         string
-	Title, To     string
-	Papers        []paperLink // that came with it, that it issued, and that lack
-	Reason        string
-	Erased        bool
-	Cited         bool
-	Refused, Auto bool
-	Note          *marginNote
-	InNote        bool // a note that began above stands here
-	EndsNote      bool // beside a note
-}
-
-// paperLink is a paper of a case. Address is "" for whoever may not see it, and of one that
-// is not kept here.
-type paperLink struct{ Title, URL string }
-
-// marginNote are findings over the entries from the first to the last that they cite.
-type marginNote struct {
-	Rows     int
-	Findings []findingNote
-}
-
-type findingNote struct {
-	ID          string
-	Number      int
-	Title       string
-	Message     string
-	Praise      bool
-	Answers     []view.Entry
-	AwaitedFrom string
-	AnswerURL   string // where the reader can answer, "" for whom it does not concern
-}
-
 // holderTime is for how long a unit had the case, and who of it: what it waited for others
 // is no work of theirs.
 type holderTime struct {
@@ -103,9 +63,6 @@ type holderTime struct {
 
 // relatedCase is a case that belongs to this one.
 type relatedCase struct{ Relation, Case, Number, State string }
-
-// snapshotRow is what a list said of a watched dossier on a day.
-type snapshotRow struct{ Day, Unit, Officer, Status string }
 
 func (req *request) showCase() error {
 	c, err := req.findCase(req.r.PathValue("case"))
@@ -271,25 +228,6 @@ func (req *request) addMoves(p *casePage, c *engine.Case, open *moveForm) error 
 	return nil
 }
 
-// linkAnswerForm puts a way to answer beside each finding that the reader can answer, and reports
-// whether all of them stand on the page.
-func (p *casePage) linkAnswerForm(findings []view.Choice, formURL string) bool {
-	placed := 0
-	for i := range p.Rows {
-		if p.Rows[i].Note == nil {
-			continue
-		}
-		for j := range p.Rows[i].Note.Findings {
-			f := &p.Rows[i].Note.Findings[j]
-			if slices.ContainsFunc(findings, func(c view.Choice) bool { return c.Value == f.ID }) {
-				f.AnswerURL = strings.Replace(formURL, "#", "&finding="+url.QueryEscape(f.ID)+"#", 1)
-				placed++
-			}
-		}
-	}
-	return placed == len(findings)
-}
-
 // addHistory is the thread with its findings, and the book.
 func (req *request) addHistory(p *casePage, c *engine.Case, doc *view.CaseDetail, h *history.History, cal *calendar.Calendar) error {
 	names, err := view.FetchNames(req.ctx(), req.Engine, c)
@@ -315,105 +253,6 @@ func (req *request) drawThread(p *casePage, t *thread.Thread, cal *calendar.Cale
 	t.Label = cmp.Or(t.Label, req.say("Đường đi hồ sơ %s: %d mục, %d đơn vị", "The way of case %s: %d entries, %d units", p.Number, len(t.Entries), len(t.Lanes)))
 	p.WideThread = template.HTML(thread.Draw(t, cal, thread.Wide, req.lang)) // the drawings escape their words
 	p.NarrowThread = template.HTML(thread.Draw(t, cal, thread.Phone, req.lang))
-}
-
-// addJournal rules the journal into rows, with findings in the margin.
-func (p *casePage) addJournal(doc *view.CaseDetail, h *history.History, names *view.Names, cal *calendar.Calendar, lang i18n.Lang) {
-	last := calendar.Date(0)
-	for i := range doc.Journal {
-		e := &doc.Journal[i]
-		row := journalRow{
-			Seq: e.Seq, Clock: cal.Local(e.At).Format("15:04"), Actor: e.By, Reason: e.ReasonText, Erased: e.Erased,
-			Refused: e.Kind == casefile.RefusedByPolicy, Auto: e.Actor == casefile.Engine,
-		}
-		if d := cal.DateOf(e.At); d != last {
-			row.Day, last = dayLabel(d, lang), d
-		}
-		row.Title, row.To = names.Summarise(e, lang)
-		row.Title = capitalise(row.Title)
-		for j := range doc.Children {
-			row.Title = strings.Replace(row.Title, doc.Children[j].Number, watch.Number(doc.Children[j].Number), 1)
-		}
-		if row.Auto {
-			row.Actor = say(lang, "tự động", "by itself")
-		}
-		for _, name := range e.Documents {
-			paper := paperLink{Title: cmp.Or(names.Labels.Documents[name].In(lang), name)}
-			if p.Values != nil {
-				paper.URL = "/api/v1/cases/" + url.PathEscape(doc.Number) + "/documents/" + url.PathEscape(name)
-			}
-			row.Papers = append(row.Papers, paper)
-		}
-		var slips []view.SlipKind
-		if p.Values != nil {
-			slips = view.IssuedSlips(h.Entries[i].Entry)
-		}
-		for j, title := range names.Papers(e, lang) {
-			paper := paperLink{Title: title}
-			if j < len(e.Slips) && slices.Contains(slips, view.SlipKind(e.Slips[j])) {
-				paper.URL = slipURL(doc.Number, view.SlipKind(e.Slips[j]), e.Seq)
-			}
-			if paper.URL == "" && strings.Contains(uncapitalise(row.Title), title) {
-				continue // "hand over the result" has named it
-			}
-			row.Papers = append(row.Papers, paper)
-		}
-		if slices.Contains(slips, view.SlipStop) {
-			row.Papers = append(row.Papers, paperLink{uncapitalise(slipTitles[view.SlipStop].In(lang)), slipURL(doc.Number, view.SlipStop, e.Seq)})
-		}
-		p.Rows = append(p.Rows, row)
-	}
-	p.addNotes(doc)
-}
-
-// addNotes puts each finding beside the entries that prove it. Findings whose entries overlap
-// share a note.
-func (p *casePage) addNotes(doc *view.CaseDetail) {
-	type span struct {
-		from, to int   // rows; to is exclusive
-		findings []int // indexes into doc.Findings
-	}
-	var spans []span
-	for i := range doc.Findings {
-		cited := doc.Findings[i].Entries
-		if len(cited) == 0 || int(slices.Max(cited)) > len(p.Rows) {
-			continue
-		}
-		for _, seq := range cited {
-			p.Rows[seq-1].Cited = true
-		}
-		spans = append(spans, span{int(slices.Min(cited)) - 1, int(slices.Max(cited)), []int{i}})
-	}
-	slices.SortFunc(spans, func(a, b span) int { return a.from - b.from })
-	var joined []span
-	for _, s := range spans {
-		if n := len(joined) - 1; n >= 0 && s.from < joined[n].to {
-			joined[n].to, joined[n].findings = max(joined[n].to, s.to), append(joined[n].findings, s.findings...)
-			continue
-		}
-		joined = append(joined, s)
-	}
-	for _, s := range joined {
-		note := &marginNote{Rows: s.to - s.from}
-		slices.Sort(s.findings)
-		for _, i := range s.findings {
-			note.Findings = append(note.Findings, newFindingNote(i, &doc.Findings[i]))
-		}
-		p.Rows[s.from].Note, p.Rows[s.to-1].EndsNote = note, true
-		for i := s.from + 1; i < s.to; i++ {
-			p.Rows[i].InNote = true
-		}
-	}
-	p.HasNotes = len(joined) > 0
-}
-
-// newFindingNote shows the i-th finding of a case.
-func newFindingNote(i int, f *view.Finding) findingNote {
-	note := findingNote{ID: f.ID, Number: i + 1, Title: f.Title, Message: capitalise(f.Message), Praise: f.Severity == indicator.Praise, Answers: f.Answers}
-	if len(f.Answers) == 0 {
-		note.AwaitedFrom = strings.Join(f.Asked, "; ")
-	}
-	return note
 }
 
 // addRelatives are the cases that belong to this one.
@@ -459,33 +298,13 @@ func formatReceived(c *engine.Case, cal *calendar.Calendar) string {
 	}
 }
 
-// watchedApplicant is who applied for a watched dossier, as far as the reader may know it.
-func (req *request) watchedApplicant(c *engine.Case) (string, error) {
-	name := c.Watched.Seen[len(c.Watched.Seen)-1].Applicant
-	if name == "" || c.Why == engine.WhyListed { // they have it
-		return name, nil
-	}
-	may, err := req.canReadPersonal(c)
-	if err != nil || !may {
-		return "", err
-	}
-	return name, nil
-}
+func caseURL(c *engine.Case) string { return "/cases/" + url.PathEscape(c.Number) }
 
-// addWatched shows a dossier of an official system as its lists do.
-func (req *request) addWatched(p *casePage, c *engine.Case, doc *view.CaseDetail, cal *calendar.Calendar) {
-	p.System, p.SystemURL = c.Watched.System, req.Systems[c.Watched.System]
-	p.Duty, p.Officer = uncapitalise(c.StateTitle.In(req.lang)), c.Holder.Officer
-	t, _ := watchedThread(cal, c.Watched.Seen, c.Due, req.now)
-	t.Now = req.now
-	t.Label = req.say("Đường đi hồ sơ %s, suy ra từ danh sách hằng ngày", "The way of case %s, inferred from daily lists", p.Number)
-	if len(t.Segments) > 0 {
-		req.drawThread(p, &t, cal)
+// workingDue is the date to work to. One that the district set itself counts until it has
+// passed: nobody is late by it.
+func workingDue(c *engine.Case, now time.Time) time.Time {
+	if c.EarliestOwn && c.Earliest.Before(now) {
+		return c.Limit
 	}
-	for _, s := range slices.Backward(c.Watched.Seen) {
-		p.Snapshots = append(p.Snapshots, snapshotRow{dayLabel(s.Day, req.lang), s.Unit, s.Officer, s.Status})
-	}
-	for i := range doc.Findings {
-		p.Unavailable = append(p.Unavailable, remark{doc.Findings[i].Title, sentence(doc.Findings[i].Message)})
-	}
+	return c.Earliest
 }

@@ -4,11 +4,9 @@ import (
 	"cmp"
 	"html/template"
 	"net/http"
-	"net/url"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine"
@@ -182,15 +180,6 @@ func (req *request) renderDesk(status int, notice *banner, open *moveForm) error
 	return req.render(status, "desk.html", page)
 }
 
-// workingDue is the date to work to. One that the district set itself counts until it has
-// passed: nobody is late by it.
-func workingDue(c *engine.Case, now time.Time) time.Time {
-	if c.EarliestOwn && c.Earliest.Before(now) {
-		return c.Limit
-	}
-	return c.Earliest
-}
-
 // poolTitle says where cases wait for somebody to take them.
 func (req *request) poolTitle(pool []engine.Case) string {
 	var units []string
@@ -339,8 +328,6 @@ func (req *request) newCaseRow(c *engine.Case) (r caseRow, err error) {
 	return r, err
 }
 
-func caseURL(c *engine.Case) string { return "/cases/" + url.PathEscape(c.Number) }
-
 // moveButtons are the usual move of a task and, where there is room, the next. One whose form
 // is open gives it.
 func (b *deskBuilder) moveButtons(c *engine.Case) (moves []moveButton, open *moveForm) {
@@ -404,4 +391,51 @@ func (b *deskBuilder) waitGroups(cases []engine.Case) ([]waitGroup, error) {
 		groups[at].Rows = append(groups[at].Rows, r)
 	}
 	return groups, nil
+}
+
+// colleague is how much somebody has whom the officer leads.
+type colleague struct {
+	ID, Name    string
+	Unit        string // where the officer leads several
+	Cases, Late int
+	Away        string // until when
+}
+
+// team are the people of the units that the officer heads, who has the least first. What
+// only waits for others is no work of theirs.
+func (req *request) team() (team []colleague, err error) {
+	today := req.home.Calendar.DateOf(req.now)
+	for _, u := range req.home.Units {
+		if u.Head != req.user.Officer {
+			continue
+		}
+		for _, o := range u.Officers {
+			member := colleague{ID: o.ID, Name: req.home.Names.Officer(o.ID), Unit: u.Title.In(req.lang)}
+			for _, l := range req.home.Leave {
+				if l.Officer == o.ID && l.From <= today && today <= l.To {
+					_, month, day := l.To.Civil()
+					member.Away = req.say("nghỉ đến %02d/%02d", "away until %d/%d", day, int(month))
+				}
+			}
+			for c, err := range req.List(req.ctx(), engine.Query{District: req.home.Name, Unit: u.ID, Officer: o.ID, Open: true, Brief: true}) {
+				if err != nil {
+					return nil, err
+				}
+				if c.WaitsFor != "" {
+					continue
+				}
+				if member.Cases++; c.Overdue {
+					member.Late++
+				}
+			}
+			team = append(team, member)
+		}
+	}
+	if !slices.ContainsFunc(team, func(member colleague) bool { return member.Unit != team[0].Unit }) {
+		for i := range team {
+			team[i].Unit = ""
+		}
+	}
+	slices.SortStableFunc(team, func(a, b colleague) int { return a.Cases - b.Cases })
+	return team, nil
 }

@@ -50,17 +50,6 @@ func (req *request) saveDraft(c *engine.Case, event string) error {
 	return req.Notes().PutNotes(req.ctx(), req.home.Name, notes)
 }
 
-// commandFields are the fields of a form that a command bears.
-func commandFields(form url.Values) url.Values {
-	fields := url.Values{}
-	for name, values := range form {
-		if strings.Contains(name, ".") || name == "unit" || name == "officer" || name == "lacks" || name == "finding" {
-			fields[name] = values
-		}
-	}
-	return fields
-}
-
 // loadDraft is the draft of a form, nil if there is none.
 func (req *request) loadDraft(c *engine.Case, event string) (url.Values, error) {
 	value, err := req.Notes().Note(req.ctx(), draftKind, req.home.Name, req.draftName(c, event))

@@ -11,10 +11,21 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
+
+// moveButton is a button that does something to a case. Form is the address under which its
+// form opens, "" if it needs nothing and ends nothing.
+type moveButton struct {
+	Case         string
+	Seq          int64 // as whoever presses it saw the case
+	Event, Title string
+	For          string
+	From         string // the page to come back to: desk, or the case
+	FormURL      string
+	Primary      bool // the first that leads on to the result
+}
 
 // moveForm is what a move asks for before it is made.
 type moveForm struct {
@@ -201,4 +212,13 @@ func (req *request) receivePapers(cmd *engine.Command) error {
 	return nil
 }
 
-func text(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }
+// commandFields are the fields of a form that a command bears.
+func commandFields(form url.Values) url.Values {
+	fields := url.Values{}
+	for name, values := range form {
+		if strings.Contains(name, ".") || name == "unit" || name == "officer" || name == "lacks" || name == "finding" {
+			fields[name] = values
+		}
+	}
+	return fields
+}

@@ -6,6 +6,7 @@ import (
 	"html/template"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -248,4 +249,86 @@ func (b *morningBuilder) index() progressIndex {
 		}
 	}
 	return page
+}
+
+// addChanges says what is different from the last list, in as many open rows as
+// the sheet has room for: signs to check, what came back, what lies still, what
+// moved.
+func (b *morningBuilder) addChanges(page *morningPage, room int) {
+	c := b.m.Changes()
+	page.Since = c
+	var signs, returned, still, moved []dossierRow
+	for _, x := range c.Signs {
+		d := b.changedDossier(x.Code, watch.Holder{}, 0)
+		d.Evidence = view.Evidence(x).In(b.lang)
+		signs = append(signs, d)
+	}
+	for _, x := range c.Returned {
+		returned = append(returned, b.changedDossier(x.Code, x.From, 0))
+	}
+	for _, s := range c.Stalled {
+		still = append(still, b.changedDossier(s.Code, watch.Holder{}, s.Days))
+	}
+	for _, x := range c.Moved {
+		moved = append(moved, b.changedDossier(x.Code, x.From, 0))
+	}
+	parts := []struct {
+		kind  string
+		above int
+		rows  []dossierRow
+	}{{"signs", 0, signs}, {"returned", c.ReturnedAbove, returned}, {"still", c.StalledAbove, still}, {"moved", 0, moved}}
+	for i, part := range parts {
+		left := len(parts) - i
+		rows := collapse(part.rows, max(0, room+left-1)/left) // a fair part of the room, rounded up
+		room -= len(rows.Open)
+		if total := len(part.rows) + part.above; total > 0 {
+			page.Changes = append(page.Changes, changeGroup{part.kind, total, part.above, rows})
+		}
+	}
+}
+
+// changedDossier is a dossier that moved from somebody, or has not for some days.
+func (b *morningBuilder) changedDossier(code string, from watch.Holder, days int) dossierRow {
+	d := b.dossier(code)
+	d.From, d.Days, d.Thread = from, days, b.drawThread(code)
+	return d
+}
+
+// morningRowHeight is that of a thread in a list, in pixels.
+const morningRowHeight = 34
+
+// drawThread draws the way of a dossier as the lists show it.
+func (b *morningBuilder) drawThread(code string) template.HTML {
+	snapshots := b.m.Snapshots(code)
+	if len(snapshots) == 0 {
+		return ""
+	}
+	t, hasGaps := watchedThread(b.m.Calendar, snapshots, b.m.Deadline(snapshots[len(snapshots)-1].Due), b.m.AsOf)
+	b.hasGaps = b.hasGaps || hasGaps
+	t.Label = say(b.lang, "Đường đi hồ sơ ", "The way of ") + watch.Number(code) + ": " + laneTitles(t.Lanes)
+	return template.HTML(b.axis.Row(&t, morningRowHeight)) // the drawing escapes its words
+}
+
+func laneTitles(lanes []thread.Lane) string {
+	names := make([]string, len(lanes))
+	for i, l := range lanes {
+		names[i] = l.Title
+	}
+	return strings.Join(names, ", ")
+}
+
+// UnreadableFile is a file that was given for a list of dossiers and is none.
+type UnreadableFile struct {
+	File    string
+	Columns []string  // what stands where headings would; none if there is no table
+	Reason  i18n.Text // said where there are no columns to show
+}
+
+// RenderUnreadable writes the page that stands where the morning would: what was found,
+// what is needed, and how to point at a column that was not known.
+func RenderUnreadable(w io.Writer, u UnreadableFile, l i18n.Lang) error {
+	return execute(w, "morning_unreadable.html", l, struct {
+		File, Why string
+		Columns   []string
+	}{u.File, u.Reason.In(l), u.Columns})
 }

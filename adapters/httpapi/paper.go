@@ -86,12 +86,3 @@ func mountDownload(s *server, op huma.Operation) {
 		}}, nil
 	})
 }
-
-// authorisePersonal refuses whoever may not see the personal values of a case.
-func (c *call) authorisePersonal(district, id string) error {
-	reader, err := c.readerID(district, id)
-	if err == nil && reader != "" {
-		return newProblem(codeDenied, c.lang)
-	}
-	return err
-}

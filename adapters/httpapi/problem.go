@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
-	"slices"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -205,16 +204,6 @@ func (c *call) refusalProblem(r *engine.RefusedError) *Problem {
 	p.Place = c.redactRefusal(&v, c.declaredNames(r.District, r.Case))
 	p.Detail, p.Names, p.Allowed, p.Since = v.Reason, v.Names, v.Allowed, v.Since
 	return p
-}
-
-// redactRefusal takes out of a refusal what was typed, and tells where it stands in the input.
-func (c *call) redactRefusal(r *view.RefusalDetail, known map[string]bool) (place string) {
-	r.Reason, place = c.redact(r.Reason, known)
-	r.Names = slices.DeleteFunc(slices.Clone(r.Names), func(name string) bool {
-		_, isInput := c.findInput(name)
-		return isInput && !known[name]
-	})
-	return place
 }
 
 // maxFaults are told of one input.

@@ -2,13 +2,10 @@ package httpapi
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
 	"net/http"
 	"net/url"
 	"path"
-	"runtime/debug"
-	"slices"
 	"strings"
 	"time"
 
@@ -110,77 +107,6 @@ func New(e *engine.Engine, c Config) (http.Handler, error) {
 	return s.protect(s.authenticate(http.HandlerFunc(s.route))), nil
 }
 
-// protect turns away what no honest client sends, and answers for what panics.
-func (s *server) protect(next http.Handler) http.Handler {
-	return http.HandlerFunc(func(inner http.ResponseWriter, r *http.Request) {
-		w := &statusWriter{ResponseWriter: inner}
-		h := w.Header()
-		h.Set("Cache-Control", "no-store") // a due passes, a register changes: no answer lasts
-		if isAPI(r) {                      // pages have policies of their own
-			h.Set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'")
-		}
-		h.Set("Cross-Origin-Resource-Policy", "same-origin")
-		h.Set("Referrer-Policy", "no-referrer")
-		if s.isSecure(r) {
-			h.Set("Strict-Transport-Security", "max-age=31536000")
-		}
-		h.Set("Vary", "Accept-Language")
-		h.Set("X-Content-Type-Options", "nosniff")
-		defer func() {
-			failure := recover()
-			if failure == nil {
-				return
-			}
-			s.Log.ErrorContext(r.Context(), "a request failed", "panic", fmt.Sprintf("%T", failure), "stack", string(debug.Stack()))
-			if w.status != 0 {
-				panic(http.ErrAbortHandler) // half an answer is none
-			}
-			s.reject(w, r, codeFailed)
-		}()
-		switch {
-		case !s.servesHost(r.Host):
-			s.reject(w, r, codeHost)
-		case s.origins.Check(r) != nil:
-			s.reject(w, r, codeOrigin)
-		default:
-			next.ServeHTTP(w, r)
-		}
-	})
-}
-
-// statusWriter is a response that knows its status, 0 until it begins.
-type statusWriter struct {
-	http.ResponseWriter
-	status int
-}
-
-func (w *statusWriter) WriteHeader(status int) {
-	w.status = status
-	w.ResponseWriter.WriteHeader(status)
-}
-
-func (w *statusWriter) Write(b []byte) (int, error) {
-	if w.status == 0 {
-		w.status = http.StatusOK
-	}
-	return w.ResponseWriter.Write(b)
-}
-
-// Unwrap lets http.ResponseController find what the connection can do.
-func (w *statusWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
-
-// servesHost reports whether a request for a host is meant for this server.
-func (s *server) servesHost(host string) bool {
-	u := url.URL{Host: host}
-	return isLoopback(host) || s.host != "" && strings.EqualFold(u.Hostname(), s.host)
-}
-
-// isLoopback reports whether a host is this machine, as seen from itself.
-func isLoopback(host string) bool {
-	u := url.URL{Host: host}
-	return slices.Contains([]string{"localhost", "127.0.0.1", "::1"}, strings.ToLower(u.Hostname()))
-}
-
 // route finds the operation. The mux would answer what it does not know in plain text,
 // and send a request with a strange path elsewhere.
 func (s *server) route(w http.ResponseWriter, r *http.Request) {
@@ -212,8 +138,10 @@ func isAPI(r *http.Request) bool { return strings.HasPrefix(r.URL.Path, "/api/")
 // headerRecorder takes an answer that nobody reads but for its header.
 type headerRecorder struct{ header http.Header }
 
-func (h *headerRecorder) Header() http.Header         { return h.header }
+func (h *headerRecorder) Header() http.Header { return h.header }
+
 func (h *headerRecorder) Write(b []byte) (int, error) { return len(b), nil }
-func (h *headerRecorder) WriteHeader(int)             {}
+
+func (h *headerRecorder) WriteHeader(int) {}
 
 func text(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }

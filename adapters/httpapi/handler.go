@@ -1,11 +1,8 @@
 package httpapi
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"net/http"
-	"slices"
 	"strconv"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -68,19 +65,6 @@ func (s *server) beginCall(ctx huma.Context, next func(huma.Context)) {
 	next(huma.WithValue(ctx, callKey{}, c))
 }
 
-// AsOfParam is part of every question.
-type AsOfParam struct {
-	At string `query:"at" doc:"As of this instant, or the end of this date; now if it is left out" example:"2026-12-01"`
-}
-
-func (p *AsOfParam) apply(c *call) error {
-	at, err := view.ParseAsOf(p.At, view.DefaultOffset)
-	if err == nil {
-		c.Engine, err = c.engine.AsOf(c.ctx(), at)
-	}
-	return err
-}
-
 // response is an answer with a document.
 type response[O any] struct {
 	Status   int
@@ -127,71 +111,42 @@ func (c *call) prepare(in any) error {
 	return nil
 }
 
-// authorise asks whether the caller has the right that the operation needs, in a district and
-// about an officer; "" is who asks.
-func (c *call) authorise(district, officer string) error {
-	return c.Access.Authorise(c.ctx(), c.caller, c.right, access.Target{District: district, Officer: officer})
+// AsOfParam is part of every question.
+type AsOfParam struct {
+	At string `query:"at" doc:"As of this instant, or the end of this date; now if it is left out" example:"2026-12-01"`
 }
 
-// authoriseDistrict is the district that somebody asks about, their own if they name none.
-func (c *call) authoriseDistrict(district string) (string, error) {
-	district = cmp.Or(district, c.caller.District)
-	return district, c.authorise(district, "")
-}
-
-// actor is the caller as a district knows people: their id, if it is of their ward.
-// Elsewhere that id is somebody else's, and they are a stranger.
-func (c *call) actor(district string) string {
-	ctx, home := c.ctx(), c.caller.District
-	if org, err := c.engine.Organisation(ctx, home); err == nil {
-		home = cmp.Or(org.ContinuedBy(), home)
-	}
-	if logs, err := c.engine.Logs(ctx, home); err == nil && slices.Contains(logs, district) {
-		return c.caller.Officer
-	}
-	return c.caller.District + ":" + c.caller.Officer
-}
-
-// readerID is who reads a case, as package view knows them: "", from whom nothing is hidden,
-// or a stranger.
-func (c *call) readerID(district, id string) (string, error) {
-	personal, err := c.Access.CanReadPersonal(c.ctx(), c.caller, district, id)
-	if personal {
-		recordOf(c.r).readPersonal = true
-	}
-	if personal || err != nil {
-		return "", err
-	}
-	return c.caller.District + ":" + c.caller.Officer, nil
-}
-
-// findCase is the district and the id of the case that an address names. One that the caller
-// may not see is not there for them, either.
-func (c *call) findCase(ref string) (district, id string, err error) {
-	district, id, err = c.lookUpCase(ref)
+func (p *AsOfParam) apply(c *call) error {
+	at, err := view.ParseAsOf(p.At, view.DefaultOffset)
 	if err == nil {
-		err = c.authorise(district, "")
+		c.Engine, err = c.engine.AsOf(c.ctx(), at)
 	}
-	if errors.Is(err, engine.ErrNotFound) || errors.Is(err, access.ErrDenied) {
-		p := newProblem(codeNotFound, c.lang)
-		p.Place = "path.case"
-		return "", "", p
-	}
-	if err == nil {
-		recordOf(c.r).caseID = id
-	}
-	return district, id, err
+	return err
 }
 
-// lookUpCase finds a case by its number, its id or the code that an official system gave it,
-// first where the caller works.
-func (c *call) lookUpCase(ref string) (district, id string, err error) {
-	ctx := c.ctx()
-	for _, scope := range []string{c.caller.District, ""} {
-		if district, id, err = c.ResolveNumber(ctx, scope, ref); !errors.Is(err, engine.ErrNotFound) {
-			return district, id, err
-		}
+// DistrictParam is a question about one district.
+type DistrictParam struct {
+	District string `path:"district" maxLength:"64" doc:"The id of a district" example:"phuong-hoan-kiem"`
+}
+
+func (p *DistrictParam) resolve(c *call) error { return c.authorise(p.District, "") }
+
+// CaseParam is a question about one case.
+type CaseParam struct {
+	Case string `path:"case" maxLength:"64" doc:"The number of a case, its id, or the code that an official system gave it" example:"000.00.16.H29-261116-0001"`
+
+	district, id string // set by resolve
+}
+
+func (p *CaseParam) resolve(c *call) (err error) {
+	p.district, p.id, err = c.findCase(p.Case)
+	return err
+}
+
+// rewind makes the call read the case as it was after a journal entry. Entry 0 changes nothing.
+func (c *call) rewind(p *CaseParam, entry int64) (err error) {
+	if entry > 0 {
+		c.Engine, err = c.engine.AsOfEntry(c.ctx(), p.district, p.id, entry)
 	}
-	district, err = c.DistrictOf(ctx, c.caller.District, ref)
-	return district, ref, err
+	return err
 }

@@ -8,6 +8,47 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
+func (c *call) showCase(in *struct {
+	CaseParam
+	AsOfParam
+	Entry int64 `query:"entry" minimum:"1" doc:"As it stood after this entry of its journal"`
+}) (doc view.CaseDetail, err error) {
+	if err := c.rewind(&in.CaseParam, in.Entry); err != nil {
+		return doc, err
+	}
+	reader, err := c.readerID(in.district, in.id)
+	if err != nil {
+		return doc, err
+	}
+	doc, err = view.ShowCase(c.ctx(), c.Engine, c.lang, in.district, in.id, reader)
+	if in.At == "" && in.Entry == 0 {
+		c.seq = doc.Seq
+	}
+	if w := doc.Watched; w != nil && reader != "" {
+		w.Applicant, w.Phone = "", ""
+	}
+	return doc, err
+}
+
+func (c *call) showDues(in *struct {
+	CaseParam
+	AsOfParam
+	Entry int64  `query:"entry" minimum:"1" doc:"As it stood after this entry of its journal"`
+	Clock string `query:"clock" maxLength:"64" doc:"This time limit only; visit is that of the step"`
+}) (doc view.CaseDues, err error) {
+	if err := c.rewind(&in.CaseParam, in.Entry); err != nil {
+		return doc, err
+	}
+	return view.ShowCaseDues(c.ctx(), c.Engine, c.lang, in.district, in.id, in.Clock)
+}
+
+func (c *call) showValues(in *struct{ CaseParam }) (doc view.PersonalValues, err error) {
+	if err := c.authorisePersonal(in.district, in.id); err != nil {
+		return doc, err
+	}
+	return view.ShowPersonalValues(c.ctx(), c.Engine, c.lang, in.district, in.id)
+}
+
 // ListParams chooses cases, their order and a page of them.
 type ListParams struct {
 	AsOfParam

@@ -85,7 +85,7 @@ func (req *request) showReplay(c *engine.Case, q url.Values) error {
 	if err := req.addChain(&p, c); err != nil {
 		return err
 	}
-	return req.render(http.StatusOK, "replay.html", p)
+	return req.render(http.StatusOK, "case_replay.html", p)
 }
 
 // entryURL is that of the case as it stood after an entry.

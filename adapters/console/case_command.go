@@ -9,38 +9,10 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/watch"
 )
-
-// moveButton is a button that does something to a case. Form is the address under which its
-// form opens, "" if it needs nothing and ends nothing.
-type moveButton struct {
-	Case         string
-	Seq          int64 // as whoever presses it saw the case
-	Event, Title string
-	For          string
-	From         string // the page to come back to: desk, or the case
-	FormURL      string
-	Primary      bool // the first that leads on to the result
-}
-
-// banner says at the top of a page what just happened.
-type banner struct {
-	Text      string
-	IsError   bool
-	Number    string
-	URL       string
-	Applicant string
-	Since     []view.Entry // what others did meanwhile
-	Lines     []string     // of many cases, those that were refused
-	Undo      *moveButton
-}
-
-// maxFormBytes is how many bytes a form may have, papers included.
-const maxFormBytes = 64 << 20
 
 // postCommand gives a command to the engine, then sends the browser on to a page that tells so: who
 // reloads it does nothing twice. What is refused comes back as the form, with the reason.
@@ -83,52 +55,6 @@ func (req *request) postCommand() error {
 		to = "/"
 	}
 	return req.redirect(to + "?" + q.Encode())
-}
-
-// parseForm reads what was sent, if it is not too much.
-func (req *request) parseForm() error {
-	req.r.Body = http.MaxBytesReader(req.w, req.r.Body, maxFormBytes)
-	err := req.r.ParseForm()
-	if err == nil {
-		err = req.r.ParseMultipartForm(8 << 20)
-	}
-	if err != nil && !errors.Is(err, http.ErrNotMultipart) {
-		return badRequest(err, "nội dung gửi lên không đọc được, hoặc quá lớn", "what was sent cannot be read, or is too large")
-	}
-	return nil
-}
-
-// findOwnCase is found for commands. It refuses a case of another district, where the
-// user's officer id would name somebody else.
-func (req *request) findOwnCase(number string) (engine.Case, error) {
-	c, err := req.findCase(number)
-	if err != nil {
-		return c, err
-	}
-	return c, req.authorise(access.CaseDo, c.District)
-}
-
-// findCase is a case by its number, its id or, of a watched dossier, its official code. A part
-// of a case can lie in another district. One that they may not see is not there for them.
-func (req *request) findCase(number string) (engine.Case, error) {
-	district, id, err := req.ResolveNumber(req.ctx(), req.user.District, number)
-	if errors.Is(err, engine.ErrNotFound) { // an auditor's are elsewhere
-		district, id, err = req.ResolveNumber(req.ctx(), "", number)
-	}
-	if errors.Is(err, engine.ErrNotFound) {
-		district, id, err = req.user.District, number, nil
-	}
-	if err != nil {
-		return engine.Case{}, err
-	}
-	c, err := req.Case(req.ctx(), district, id)
-	if err == nil {
-		err = req.authorise(access.CaseShow, c.District)
-	}
-	if errors.Is(err, engine.ErrNotFound) || errors.Is(err, access.ErrDenied) {
-		return engine.Case{}, &engine.Error{Kind: engine.ErrNotFound, Message: text("không có hồ sơ «"+number+"»", "no case «"+number+"»")}
-	}
-	return c, err
 }
 
 // renderRefusal shows the form again with the reason, or what changed meanwhile.

@@ -189,8 +189,10 @@ func (req *request) firstCaseURL(q engine.Query, fits func(*engine.Case) (bool, 
 // procedureURL, copied and tried are the pages of the easiest procedure, of its copy, and of a case
 // of it that is tried.
 func (req *request) procedureURL() (string, error) { return req.simplestProcedureURL("/procedures/") }
-func (req *request) editorURL() (string, error)    { return req.simplestProcedureURL("/editor?from=") }
-func (req *request) trialURL() (string, error)     { return req.simplestProcedureURL("/editor/walk?from=") }
+
+func (req *request) editorURL() (string, error) { return req.simplestProcedureURL("/editor?from=") }
+
+func (req *request) trialURL() (string, error) { return req.simplestProcedureURL("/editor/walk?from=") }
 
 // simplestProcedureURL ends an address with the procedure that has the fewest states, of those that begin
 // at a counter.

@@ -5,11 +5,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/access"
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/view"
@@ -110,34 +107,14 @@ func (req *request) newLayout(title, tab string) layout {
 	return l
 }
 
-// capitalise begins a text with a capital letter.
-func capitalise(s string) string {
-	r, n := utf8.DecodeRuneInString(s)
-	return string(unicode.ToUpper(r)) + s[n:]
-}
-
-// sentence capitalises a phrase and ends it with a full stop.
-func sentence(s string) string { return capitalise(s) + "." }
-
-// uncapitalise goes on within a sentence, unless the word is written in capitals.
-func uncapitalise(s string) string {
-	r, n := utf8.DecodeRuneInString(s)
-	if next, _ := utf8.DecodeRuneInString(s[n:]); unicode.IsUpper(next) {
-		return s
-	}
-	return string(unicode.ToLower(r)) + s[n:]
-}
-
-// shortTitle is a title without what stands in parentheses behind it.
-func shortTitle(title string) string {
-	title, _, _ = strings.Cut(title, " (")
-	return title
-}
-
-// compareTitles orders titles alphabetically, ignoring case and diacritics.
-func compareTitles(a, b string) int { return strings.Compare(i18n.Fold(a), i18n.Fold(b)) }
-
-// dayLabel returns a date with its short weekday.
-func dayLabel(d calendar.Date, lang i18n.Lang) string {
-	return i18n.ShortWeekday(d.Weekday()).In(lang) + " " + view.ShortDate(d).In(lang)
+// banner says at the top of a page what just happened.
+type banner struct {
+	Text      string
+	IsError   bool
+	Number    string
+	URL       string
+	Applicant string
+	Since     []view.Entry // what others did meanwhile
+	Lines     []string     // of many cases, those that were refused
+	Undo      *moveButton
 }

@@ -73,5 +73,5 @@ func (req *request) showLegend() error {
 	}
 	t.Entries = append(t.Entries, thread.Entry{Lane: 0, At: at(4, 9, 0), Number: int64(len(t.Segments) + 1)})
 	p.WideThread, p.NarrowThread = template.HTML(thread.Draw(&t, cal, thread.Wide, req.lang)), template.HTML(thread.Draw(&t, cal, thread.Phone, req.lang))
-	return req.render(http.StatusOK, "reading.html", p)
+	return req.render(http.StatusOK, "legend.html", p)
 }

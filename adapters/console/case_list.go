@@ -52,17 +52,6 @@ func (req *request) newListBuilder() (b *listBuilder, err error) {
 	return b, req.authorise(access.CaseList, named)
 }
 
-// allowedDistricts are those in which the reader may do something, their own first. If there
-// are none, the error says why.
-func (req *request) allowedDistricts(op access.Operation) ([]string, error) {
-	names, err := req.Access.AllowedDistricts(req.ctx(), req.user, op)
-	if err == nil && len(names) == 0 {
-		err = req.authorise(op, req.user.District)
-	}
-	slices.SortStableFunc(names, func(a, b string) int { return cmp.Compare(btoi(b == req.user.District), btoi(a == req.user.District)) })
-	return names, err
-}
-
 // queryEachDistrict asks each district the same.
 func (b *listBuilder) queryEachDistrict(q engine.Query) {
 	for _, q.District = range b.districts {
@@ -144,7 +133,7 @@ func (req *request) search() error {
 	if len(b.page.Rows) == 1 && !req.r.URL.Query().Has("part") {
 		return req.redirect(b.page.Rows[0].URL)
 	}
-	return req.render(http.StatusOK, "find.html", b.page)
+	return req.render(http.StatusOK, "case_list.html", b.page)
 }
 
 // showCaseList lists those behind a figure.
@@ -175,7 +164,7 @@ func (req *request) showCaseList() error {
 		return err
 	}
 	b.page.layout = req.newLayout(b.page.Heading, "/city")
-	return req.render(http.StatusOK, "find.html", b.page)
+	return req.render(http.StatusOK, "case_list.html", b.page)
 }
 
 // selectSettled chooses the cases of a procedure, of "" all, that were settled.

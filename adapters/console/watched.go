@@ -1,28 +1,48 @@
 package console
 
 import (
-	"html/template"
-	"strings"
+	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/engine/view/thread"
 	"github.com/motcua/motcua/engine/watch"
 )
 
-// morningRowHeight is that of a thread in a list, in pixels.
-const morningRowHeight = 34
+// snapshotRow is what a list said of a watched dossier on a day.
+type snapshotRow struct{ Day, Unit, Officer, Status string }
 
-// drawThread draws the way of a dossier as the lists show it.
-func (b *morningBuilder) drawThread(code string) template.HTML {
-	snapshots := b.m.Snapshots(code)
-	if len(snapshots) == 0 {
-		return ""
+// addWatched shows a dossier of an official system as its lists do.
+func (req *request) addWatched(p *casePage, c *engine.Case, doc *view.CaseDetail, cal *calendar.Calendar) {
+	p.System, p.SystemURL = c.Watched.System, req.Systems[c.Watched.System]
+	p.Duty, p.Officer = uncapitalise(c.StateTitle.In(req.lang)), c.Holder.Officer
+	t, _ := watchedThread(cal, c.Watched.Seen, c.Due, req.now)
+	t.Now = req.now
+	t.Label = req.say("Đường đi hồ sơ %s, suy ra từ danh sách hằng ngày", "The way of case %s, inferred from daily lists", p.Number)
+	if len(t.Segments) > 0 {
+		req.drawThread(p, &t, cal)
 	}
-	t, hasGaps := watchedThread(b.m.Calendar, snapshots, b.m.Deadline(snapshots[len(snapshots)-1].Due), b.m.AsOf)
-	b.hasGaps = b.hasGaps || hasGaps
-	t.Label = say(b.lang, "Đường đi hồ sơ ", "The way of ") + watch.Number(code) + ": " + laneTitles(t.Lanes)
-	return template.HTML(b.axis.Row(&t, morningRowHeight)) // the drawing escapes its words
+	for _, s := range slices.Backward(c.Watched.Seen) {
+		p.Snapshots = append(p.Snapshots, snapshotRow{dayLabel(s.Day, req.lang), s.Unit, s.Officer, s.Status})
+	}
+	for i := range doc.Findings {
+		p.Unavailable = append(p.Unavailable, remark{doc.Findings[i].Title, sentence(doc.Findings[i].Message)})
+	}
+}
+
+// watchedApplicant is who applied for a watched dossier, as far as the reader may know it.
+func (req *request) watchedApplicant(c *engine.Case) (string, error) {
+	name := c.Watched.Seen[len(c.Watched.Seen)-1].Applicant
+	if name == "" || c.Why == engine.WhyListed { // they have it
+		return name, nil
+	}
+	may, err := req.canReadPersonal(c)
+	if err != nil || !may {
+		return "", err
+	}
+	return name, nil
 }
 
 // watchedThread is the way of a dossier as lists show it: a list says who had it on a day, never
@@ -79,12 +99,4 @@ func segmentKind(d *watch.Dossier) thread.Kind {
 		return thread.Unclaimed
 	}
 	return thread.Claimed
-}
-
-func laneTitles(lanes []thread.Lane) string {
-	names := make([]string, len(lanes))
-	for i, l := range lanes {
-		names[i] = l.Title
-	}
-	return strings.Join(names, ", ")
 }

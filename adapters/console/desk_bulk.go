@@ -20,53 +20,6 @@ type bulkForm struct {
 	Units    []view.Choice
 }
 
-// colleague is how much somebody has whom the officer leads.
-type colleague struct {
-	ID, Name    string
-	Unit        string // where the officer leads several
-	Cases, Late int
-	Away        string // until when
-}
-
-// team are the people of the units that the officer heads, who has the least first. What
-// only waits for others is no work of theirs.
-func (req *request) team() (team []colleague, err error) {
-	today := req.home.Calendar.DateOf(req.now)
-	for _, u := range req.home.Units {
-		if u.Head != req.user.Officer {
-			continue
-		}
-		for _, o := range u.Officers {
-			member := colleague{ID: o.ID, Name: req.home.Names.Officer(o.ID), Unit: u.Title.In(req.lang)}
-			for _, l := range req.home.Leave {
-				if l.Officer == o.ID && l.From <= today && today <= l.To {
-					_, month, day := l.To.Civil()
-					member.Away = req.say("nghỉ đến %02d/%02d", "away until %d/%d", day, int(month))
-				}
-			}
-			for c, err := range req.List(req.ctx(), engine.Query{District: req.home.Name, Unit: u.ID, Officer: o.ID, Open: true, Brief: true}) {
-				if err != nil {
-					return nil, err
-				}
-				if c.WaitsFor != "" {
-					continue
-				}
-				if member.Cases++; c.Overdue {
-					member.Late++
-				}
-			}
-			team = append(team, member)
-		}
-	}
-	if !slices.ContainsFunc(team, func(member colleague) bool { return member.Unit != team[0].Unit }) {
-		for i := range team {
-			team[i].Unit = ""
-		}
-	}
-	slices.SortStableFunc(team, func(a, b colleague) int { return a.Cases - b.Cases })
-	return team, nil
-}
-
 // newBulkForm are what a hand-over of many offers: who is there, and the units to which one
 // of the cases can go.
 func (req *request) newBulkForm(team []colleague, cases []engine.Case) (*bulkForm, error) {

@@ -1,18 +1,14 @@
 package httpapi
 
 import (
-	"fmt"
 	"regexp"
 	"strconv"
 
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/engine/watch"
 )
 
 // Form is what a command carries. The options of a case say which fields there are; each
@@ -171,94 +167,4 @@ func (c *call) doCommand(in *struct {
 		a, err = c.Do(c.ctx(), cmd)
 	}
 	return c.showAnswer(&a, err)
-}
-
-func (c *call) loadDistrict(in *struct {
-	DistrictParam
-	On      string `query:"on" maxLength:"10" doc:"The date on which the file begins; it is recorded then" example:"2027-01-01"`
-	RawBody []byte `contentType:"application/yaml"`
-}) (doc view.LoadResult, err error) {
-	name := in.District + ".yaml"
-	f := source.District(name, in.RawBody)
-	if f.District != "" && f.District != in.District {
-		return doc, c.invalid("path.district", "tệp là của địa phương khác", "the file is that of another district")
-	}
-	for _, other := range f.Continues { // the file takes their place, with all their cases
-		if err := c.authorise(other, ""); err != nil {
-			return doc, err
-		}
-	}
-	var l engine.LoadResult
-	if in.On == "" {
-		l, err = c.LoadAs(c.ctx(), c.actor(in.District), name, in.RawBody, nil)
-	} else if on, ok := calendar.ParseDate(in.On); ok {
-		l, err = c.Plan(c.ctx(), on, c.actor(in.District), name, in.RawBody, nil)
-	} else {
-		return doc, c.invalid("query.on", "viết ngày như 2027-01-01", "write a date as in 2027-01-01")
-	}
-	if err != nil {
-		return doc, err
-	}
-	return doc, doc.Add(c.ctx(), c.Engine, c.lang, &l)
-}
-
-func (c *call) eraseOfficer(in *struct {
-	DistrictParam
-	Officer string `path:"officer" maxLength:"64" doc:"The id of an officer"`
-}) (doc view.Districts, err error) {
-	if err := c.ForgetOfficer(c.ctx(), in.District, in.Officer); err != nil {
-		return doc, err
-	}
-	return view.ShowDistricts(c.ctx(), c.Engine, c.lang, in.District)
-}
-
-// watchLists keeps lists. A date to come would have everything late until then.
-func (c *call) watchLists(in *struct {
-	DistrictParam
-	Body struct {
-		System string       `json:"system,omitempty" maxLength:"200" doc:"The system that made the lists, named the same each time; the office in the codes if it is left out" example:"Đất đai"`
-		Lists  []watch.List `json:"lists" minItems:"1" maxItems:"100" doc:"What each list says; it takes the place of the one of the same day and file. A long one is sent in parts, each a file of its own"`
-	}
-}) (doc view.WatchedDistrict, err error) {
-	now, err := c.Now(c.ctx())
-	if err != nil {
-		return doc, err
-	}
-	d, err := c.District(c.ctx(), in.District)
-	if err != nil {
-		return doc, err
-	}
-	for i, l := range in.Body.Lists {
-		if l.Day > d.Calendar.DateOf(now) {
-			return doc, c.invalid(fmt.Sprintf("body.lists[%d].day", i), "ngày này chưa đến", "this day has not come yet")
-		}
-	}
-	if err := c.Watch(c.ctx(), in.District, norm.NFC.String(in.Body.System), in.Body.Lists); err != nil {
-		return doc, err
-	}
-	return view.ShowWatchedDistrict(c.ctx(), c.Engine, c.lang, in.District)
-}
-
-func (c *call) publishProcedure(in *struct {
-	RawBody []byte `contentType:"application/yaml"`
-}) (doc view.Catalogue, err error) {
-	if err := c.authorise("", ""); err != nil {
-		return doc, err
-	}
-	published, err := c.PublishCatalogue(c.ctx(), engine.File{Name: "procedure.yaml", Text: in.RawBody})
-	if err != nil {
-		return doc, err
-	}
-	return view.ShowPublished(c.ctx(), c.Engine, c.lang, published)
-}
-
-func (c *call) lintProcedure(in *struct {
-	RawBody []byte `contentType:"application/yaml"`
-}) (doc view.Lint, err error) {
-	f := engine.File{Name: "procedure.yaml", Text: in.RawBody}
-	m, d, faults, err := c.Lint(c.ctx(), f)
-	if err == nil {
-		doc.Add(f.Name, m, d, faults)
-	}
-	return doc, err
 }

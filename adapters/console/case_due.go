@@ -130,7 +130,3 @@ func calendarGrid(p *calendar.Proof, cal *calendar.Calendar, l i18n.Lang) [][7]c
 	}
 	return weeks
 }
-
-func micros(microseconds int64) time.Duration {
-	return time.Duration(microseconds) * time.Microsecond
-}

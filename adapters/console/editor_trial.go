@@ -76,7 +76,7 @@ func (req *request) runTrial() error {
 	p.layout, p.editorState = req.newLayout(req.say("Chạy thử", "Trial run"), "/editor/walk"), req.newEditorState(f)
 	p.Steps = t.steps // those that are still possible
 	req.dropSelfLinks(&p.layout)
-	return req.render(http.StatusOK, "walk.html", p)
+	return req.render(http.StatusOK, "editor_trial.html", p)
 }
 
 // advance makes the steps of a page again, then the one that was asked for.

@@ -1,0 +1,171 @@
+package console
+
+import (
+	"cmp"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/finding/indicator"
+	"github.com/motcua/motcua/engine/history"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/watch"
+)
+
+// journalRow is a row of the book. Note is what was found, beside the entries that prove it.
+type journalRow struct {
+	Seq           int64
+	Day, Clock    string
+	Actor         string
+	Title, To     string
+	Papers        []paperLink // that came with it, that it issued, and that lack
+	Reason        string
+	Erased        bool
+	Cited         bool
+	Refused, Auto bool
+	Note          *marginNote
+	InNote        bool // a note that began above stands here
+	EndsNote      bool // beside a note
+}
+
+// paperLink is a paper of a case. Address is "" for whoever may not see it, and of one that
+// is not kept here.
+type paperLink struct{ Title, URL string }
+
+// marginNote are findings over the entries from the first to the last that they cite.
+type marginNote struct {
+	Rows     int
+	Findings []findingNote
+}
+
+type findingNote struct {
+	ID          string
+	Number      int
+	Title       string
+	Message     string
+	Praise      bool
+	Answers     []view.Entry
+	AwaitedFrom string
+	AnswerURL   string // where the reader can answer, "" for whom it does not concern
+}
+
+// addJournal rules the journal into rows, with findings in the margin.
+func (p *casePage) addJournal(doc *view.CaseDetail, h *history.History, names *view.Names, cal *calendar.Calendar, lang i18n.Lang) {
+	last := calendar.Date(0)
+	for i := range doc.Journal {
+		e := &doc.Journal[i]
+		row := journalRow{
+			Seq: e.Seq, Clock: cal.Local(e.At).Format("15:04"), Actor: e.By, Reason: e.ReasonText, Erased: e.Erased,
+			Refused: e.Kind == casefile.RefusedByPolicy, Auto: e.Actor == casefile.Engine,
+		}
+		if d := cal.DateOf(e.At); d != last {
+			row.Day, last = dayLabel(d, lang), d
+		}
+		row.Title, row.To = names.Summarise(e, lang)
+		row.Title = capitalise(row.Title)
+		for j := range doc.Children {
+			row.Title = strings.Replace(row.Title, doc.Children[j].Number, watch.Number(doc.Children[j].Number), 1)
+		}
+		if row.Auto {
+			row.Actor = say(lang, "tự động", "by itself")
+		}
+		for _, name := range e.Documents {
+			paper := paperLink{Title: cmp.Or(names.Labels.Documents[name].In(lang), name)}
+			if p.Values != nil {
+				paper.URL = "/api/v1/cases/" + url.PathEscape(doc.Number) + "/documents/" + url.PathEscape(name)
+			}
+			row.Papers = append(row.Papers, paper)
+		}
+		var slips []view.SlipKind
+		if p.Values != nil {
+			slips = view.IssuedSlips(h.Entries[i].Entry)
+		}
+		for j, title := range names.Papers(e, lang) {
+			paper := paperLink{Title: title}
+			if j < len(e.Slips) && slices.Contains(slips, view.SlipKind(e.Slips[j])) {
+				paper.URL = slipURL(doc.Number, view.SlipKind(e.Slips[j]), e.Seq)
+			}
+			if paper.URL == "" && strings.Contains(uncapitalise(row.Title), title) {
+				continue // "hand over the result" has named it
+			}
+			row.Papers = append(row.Papers, paper)
+		}
+		if slices.Contains(slips, view.SlipStop) {
+			row.Papers = append(row.Papers, paperLink{uncapitalise(slipTitles[view.SlipStop].In(lang)), slipURL(doc.Number, view.SlipStop, e.Seq)})
+		}
+		p.Rows = append(p.Rows, row)
+	}
+	p.addNotes(doc)
+}
+
+// addNotes puts each finding beside the entries that prove it. Findings whose entries overlap
+// share a note.
+func (p *casePage) addNotes(doc *view.CaseDetail) {
+	type span struct {
+		from, to int   // rows; to is exclusive
+		findings []int // indexes into doc.Findings
+	}
+	var spans []span
+	for i := range doc.Findings {
+		cited := doc.Findings[i].Entries
+		if len(cited) == 0 || int(slices.Max(cited)) > len(p.Rows) {
+			continue
+		}
+		for _, seq := range cited {
+			p.Rows[seq-1].Cited = true
+		}
+		spans = append(spans, span{int(slices.Min(cited)) - 1, int(slices.Max(cited)), []int{i}})
+	}
+	slices.SortFunc(spans, func(a, b span) int { return a.from - b.from })
+	var joined []span
+	for _, s := range spans {
+		if n := len(joined) - 1; n >= 0 && s.from < joined[n].to {
+			joined[n].to, joined[n].findings = max(joined[n].to, s.to), append(joined[n].findings, s.findings...)
+			continue
+		}
+		joined = append(joined, s)
+	}
+	for _, s := range joined {
+		note := &marginNote{Rows: s.to - s.from}
+		slices.Sort(s.findings)
+		for _, i := range s.findings {
+			note.Findings = append(note.Findings, newFindingNote(i, &doc.Findings[i]))
+		}
+		p.Rows[s.from].Note, p.Rows[s.to-1].EndsNote = note, true
+		for i := s.from + 1; i < s.to; i++ {
+			p.Rows[i].InNote = true
+		}
+	}
+	p.HasNotes = len(joined) > 0
+}
+
+// newFindingNote shows the i-th finding of a case.
+func newFindingNote(i int, f *view.Finding) findingNote {
+	note := findingNote{ID: f.ID, Number: i + 1, Title: f.Title, Message: capitalise(f.Message), Praise: f.Severity == indicator.Praise, Answers: f.Answers}
+	if len(f.Answers) == 0 {
+		note.AwaitedFrom = strings.Join(f.Asked, "; ")
+	}
+	return note
+}
+
+// linkAnswerForm puts a way to answer beside each finding that the reader can answer, and reports
+// whether all of them stand on the page.
+func (p *casePage) linkAnswerForm(findings []view.Choice, formURL string) bool {
+	placed := 0
+	for i := range p.Rows {
+		if p.Rows[i].Note == nil {
+			continue
+		}
+		for j := range p.Rows[i].Note.Findings {
+			f := &p.Rows[i].Note.Findings[j]
+			if slices.ContainsFunc(findings, func(c view.Choice) bool { return c.Value == f.ID }) {
+				f.AnswerURL = strings.Replace(formURL, "#", "&finding="+url.QueryEscape(f.ID)+"#", 1)
+				placed++
+			}
+		}
+	}
+	return placed == len(findings)
+}

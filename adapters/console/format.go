@@ -1,0 +1,77 @@
+package console
+
+import (
+	"fmt"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view"
+)
+
+func text(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }
+
+// say writes a sentence in one of two languages. "(s)" in English is the plural
+// of the first argument.
+func say(l i18n.Lang, vi, en string, args ...any) string {
+	text := i18n.Text{VI: vi, EN: en}.In(l)
+	if l == i18n.EN && len(args) > 0 {
+		plural := "s"
+		if fmt.Sprint(args[0]) == "1" { // of whatever type
+			plural = ""
+		}
+		text = strings.ReplaceAll(text, "(s)", plural)
+	}
+	if len(args) == 0 {
+		return text
+	}
+	return fmt.Sprintf(text, args...)
+}
+
+// capitalise begins a text with a capital letter.
+func capitalise(s string) string {
+	r, n := utf8.DecodeRuneInString(s)
+	return string(unicode.ToUpper(r)) + s[n:]
+}
+
+// sentence capitalises a phrase and ends it with a full stop.
+func sentence(s string) string { return capitalise(s) + "." }
+
+// uncapitalise goes on within a sentence, unless the word is written in capitals.
+func uncapitalise(s string) string {
+	r, n := utf8.DecodeRuneInString(s)
+	if next, _ := utf8.DecodeRuneInString(s[n:]); unicode.IsUpper(next) {
+		return s
+	}
+	return string(unicode.ToLower(r)) + s[n:]
+}
+
+// shortTitle is a title without what stands in parentheses behind it.
+func shortTitle(title string) string {
+	title, _, _ = strings.Cut(title, " (")
+	return title
+}
+
+// compareTitles orders titles alphabetically, ignoring case and diacritics.
+func compareTitles(a, b string) int { return strings.Compare(i18n.Fold(a), i18n.Fold(b)) }
+
+// dayLabel returns a date with its short weekday.
+func dayLabel(d calendar.Date, lang i18n.Lang) string {
+	return i18n.ShortWeekday(d.Weekday()).In(lang) + " " + view.ShortDate(d).In(lang)
+}
+
+func micros(microseconds int64) time.Duration {
+	return time.Duration(microseconds) * time.Microsecond
+}
+
+func btoi(b bool) int {
+	if b {
+		return 1
+	}
+	return 0
+}
+
+func firstN[T any](s []T, n int) []T { return s[:min(len(s), n)] }

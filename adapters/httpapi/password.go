@@ -1,0 +1,129 @@
+package httpapi
+
+import (
+	"cmp"
+	"errors"
+	"html/template"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// showPassword shows the form by which a password is set: by invitation, or in place of
+// the one that somebody has.
+func (s *server) showPassword(w http.ResponseWriter, r *http.Request) {
+	if invitation := r.URL.Query().Get("invitation"); invitation != "" {
+		s.showInvitation(w, r, invitation, nil)
+		return
+	}
+	s.showPasswordChange(w, r, nil)
+}
+
+func (s *server) showPasswordChange(w http.ResponseWriter, r *http.Request, formErr error) {
+	who, signedIn := Caller(r.Context())
+	if !signedIn {
+		http.Redirect(w, r, "/sign-in?next=/password", http.StatusSeeOther)
+		return
+	}
+	page, lang := signInPage{}, Language(r)
+	info, err := s.Access.PasswordInfo(r.Context(), who)
+	if err == nil {
+		page.PasswordSetAt = info.Since.In(time.FixedZone("", int(view.DefaultOffset)*60)).Format("02/01/2006 15:04")
+	}
+	if err == nil && info.By.Officer != "" {
+		var names *engine.Names
+		if names, err = s.engine.Names(r.Context(), info.By.District); err == nil {
+			page.InvitedBy, _ = displayNames(names, info.By, lang)
+		}
+	}
+	if errors.Is(err, access.ErrUnauthenticated) {
+		err = &engine.Error{Kind: access.ErrDenied, Message: text("tài khoản này chưa có mật khẩu; xin quản trị viên liên kết để đặt", "this account has no password; ask an administrator for a link to set one")}
+	}
+	s.renderSignIn(w, r, http.StatusOK, page, cmp.Or(formErr, err))
+}
+
+// showInvitation shows an invitation, and what was wrong with the form.
+func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret string, formErr error) {
+	invitation, err := s.Access.Invitation(r.Context(), secret)
+	if errors.Is(err, access.ErrUnauthenticated) {
+		err = &engine.Error{Kind: access.ErrUnauthenticated, Message: text("liên kết này đã dùng hoặc đã hết hạn; xin quản trị viên liên kết mới", "this link was used or is too old; ask an administrator for a new one")}
+	}
+	if err != nil {
+		s.renderSignIn(w, r, 0, signInPage{}, err)
+		return
+	}
+	factor, err := url.Parse(invitation.FactorURL)
+	if err != nil {
+		s.writeError(w, r, err)
+		return
+	}
+	qr, err := view.QRCode(invitation.FactorURL)
+	if err != nil {
+		s.writeError(w, r, err)
+		return
+	}
+	names, err := s.engine.Names(r.Context(), invitation.District)
+	if err != nil {
+		s.writeError(w, r, err)
+		return
+	}
+	page := signInPage{Invitation: secret, Login: cmp.Or(names.Officers[invitation.Officer].Login, invitation.Officer), NeedsFactor: invitation.NeedsFactor, FactorQR: template.HTML(qr), FactorKey: factor.Query().Get("secret")}
+	page.Name, page.District = displayNames(names, invitation.Identity, Language(r))
+	s.renderSignIn(w, r, http.StatusOK, page, formErr)
+}
+
+func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
+	if !s.parseForm(w, r) {
+		return
+	}
+	invitation := r.PostForm.Get("invitation")
+	who, signedIn := Caller(r.Context())
+	if invitation == "" && !signedIn {
+		s.renderSignIn(w, r, 0, signInPage{Next: "/password"}, &engine.Error{Kind: access.ErrUnauthenticated, Message: text(
+			"phiên đăng nhập đã hết, mật khẩu chưa đổi; hãy đăng nhập lại", "you are no longer signed in, and the password was not changed; sign in again")})
+		return
+	}
+	if invitation == "" {
+		if err := s.changePassword(w, r, who, r.PostForm.Get("current"), r.PostForm.Get("code"), r.PostForm.Get("password")); err != nil {
+			s.showPasswordChange(w, r, err)
+			return
+		}
+		http.Redirect(w, r, s.homeURL(), http.StatusSeeOther)
+		return
+	}
+	who, err := s.Access.SetPassword(r.Context(), invitation, r.PostForm.Get("password"), stripSpaces(r.PostForm.Get("code")))
+	var secret string
+	if err == nil {
+		secret, who, err = s.Access.StartPasswordSession(r.Context(), who)
+	}
+	if err == nil {
+		err = s.replaceSession(w, r, secret, who)
+	}
+	if err != nil {
+		s.showInvitation(w, r, invitation, err)
+		return
+	}
+	http.Redirect(w, r, s.homeURL(), http.StatusSeeOther)
+}
+
+// changePassword gives an officer another password, and their browser a session in place
+// of the one that ends.
+func (s *server) changePassword(w http.ResponseWriter, r *http.Request, who access.Identity, password, code, newPassword string) error {
+	err := s.Access.ChangePassword(r.Context(), who, access.Credentials{Password: password, Code: stripSpaces(code), Address: r.RemoteAddr}, newPassword)
+	if err != nil || who.Channel != engine.SignedIn {
+		return err
+	}
+	secret, who, err := s.Access.StartPasswordSession(r.Context(), who)
+	if err == nil {
+		err = s.replaceSession(w, r, secret, who)
+	}
+	return err
+}
+
+// stripSpaces is a code as it was made: telephones show it as "123 456".
+func stripSpaces(code string) string { return strings.ReplaceAll(code, " ", "") }
