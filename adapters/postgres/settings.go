@@ -149,9 +149,11 @@ var rules = []rule{
 	{name: "wal_compression", wanted: "lz4", warn: true, ok: noneOf("off"),
 		why: reason("ảnh trang chiếm phần lớn WAL", "page images are most of the WAL")},
 	{name: "planner settings of a role", wanted: "none", warn: true, ok: equals("none"),
-		why: reason("chỉ hàm ghi được đặt các giá trị này; ở nơi khác chúng làm chậm báo cáo", "only the commit function sets them; elsewhere they spoil reports")},
+		why: reason("chỉ hàm ghi được đặt các giá trị này; ở nơi khác chúng làm chậm báo cáo",
+			"only the commit function sets them; elsewhere they spoil reports")},
 	{name: "settings of motcua.cases", warn: true, ok: equals(casesSettings), wanted: casesSettings,
-		why: reason("thiếu chỗ trống trong trang thì chỉ mục và bảng phình ra", "without room in its pages, and vacuum, the table and its indexes grow")},
+		why: reason("thiếu chỗ trống trong trang thì chỉ mục và bảng phình ra",
+			"without room in its pages, and vacuum, the table and its indexes grow")},
 	{name: "settings of motcua.journal", warn: true, ok: equals(journalSettings), wanted: journalSettings,
 		why: reason("bảng lớn dần mà thống kê và bản đồ hiển thị bị cũ", "its statistics and visibility map fall behind as it grows")},
 	{name: "settings of motcua.district", warn: true, ok: equals(districtSettings), wanted: districtSettings,
@@ -234,8 +236,11 @@ func evaluateBlockers(rows []vacuumBlocker, firstSeen map[string]time.Time) ([]S
 	for _, h := range rows {
 		if h.What == "" {
 			if !h.Seen {
-				found = append(found, Setting{Name: "pg_read_all_stats", Value: "false", Wanted: "true",
-					Why: reason("chủ lược đồ không thấy phiên của người khác giữ ảnh dữ liệu cũ", "the owner of the schema cannot see old snapshots of other users")})
+				found = append(found, Setting{
+					Name: "pg_read_all_stats", Value: "false", Wanted: "true",
+					Why: reason("chủ lược đồ không thấy phiên của người khác giữ ảnh dữ liệu cũ",
+						"the owner of the schema cannot see old snapshots of other users"),
+				})
 			}
 			continue
 		}
@@ -248,8 +253,11 @@ func evaluateBlockers(rows []vacuumBlocker, firstSeen map[string]time.Time) ([]S
 			stillSeen[key] = since
 		}
 		if held := h.Now.Sub(since); held >= warnAfter {
-			found = append(found, Setting{Name: h.What, Value: held.Truncate(time.Second).String(), Wanted: "< " + warnAfter.String(), Alarm: held >= alarmAfter,
-				Why: reason("giữ ảnh dữ liệu cũ, dòng chết không dọn được; hãy kết thúc nó", "it holds an old snapshot, and dead rows cannot be removed; end it")})
+			found = append(found, Setting{
+				Name: h.What, Value: held.Truncate(time.Second).String(), Wanted: "< " + warnAfter.String(), Alarm: held >= alarmAfter,
+				Why: reason("giữ ảnh dữ liệu cũ, dòng chết không dọn được; hãy kết thúc nó",
+					"it holds an old snapshot, and dead rows cannot be removed; end it"),
+			})
 		}
 	}
 	return found, stillSeen

@@ -9,7 +9,8 @@ const (
 	sqlFacts = `select name, current_setting(name) from unnest(array['server_version_num', 'fsync', 'full_page_writes',
 			'synchronous_commit', 'synchronous_standby_names', 'default_transaction_isolation', 'default_transaction_read_only',
 			'TimeZone', 'server_encoding', 'max_prepared_transactions', 'autovacuum', 'track_counts', 'wal_compression']) name
-		union all select name, extract(epoch from current_setting(name)::interval)::int::text from unnest(array['autovacuum_naptime', 'checkpoint_timeout']) name
+		union all select name, extract(epoch from current_setting(name)::interval)::int::text
+			from unnest(array['autovacuum_naptime', 'checkpoint_timeout']) name
 		union all select 'max_wal_size', (pg_size_bytes(current_setting('max_wal_size')) >> 20)::text
 		union all select 'pg_is_in_recovery', pg_is_in_recovery()::text
 		union all select 'superuser', rolsuper::text from pg_roles where rolname = current_user
@@ -50,12 +51,14 @@ const (
 		from unnest($1::bigint[], $2::uuid[]) with ordinality u (district_id, case_id, n) cross join lateral (
 			select k.case_id, k.seq, k.at, k.outcome, k.unit, k.officer, k.follows, k.wake_at, k.doc, k.series, k.number
 			from motcua.cases k where k.district_id = u.district_id and k.case_id = u.case_id limit 1) c`
-	sqlCasesByNumberEnd = `select case_id from motcua.numbers where district_id = $1 and lpad(number::text, 4, '0') = $2 and right(series, length($3)) = $3
-		order by series desc limit $4`
+	sqlCasesByNumberEnd = `select case_id from motcua.numbers where district_id = $1
+		and lpad(number::text, 4, '0') = $2 and right(series, length($3)) = $3 order by series desc limit $4`
 
-	sqlNextSweep = `select u.n, c.sweep_at from unnest($1::bigint[], $2::timestamptz[], $3::uuid[]) with ordinality u (district_id, after_at, after_id, n)
+	sqlNextSweep = `select u.n, c.sweep_at
+		from unnest($1::bigint[], $2::timestamptz[], $3::uuid[]) with ordinality u (district_id, after_at, after_id, n)
 		cross join lateral (
-			select k.sweep_at from motcua.cases k where k.district_id = u.district_id and k.sweep_at >= u.after_at and (k.sweep_at, k.case_id) > (u.after_at, u.after_id)
+			select k.sweep_at from motcua.cases k where k.district_id = u.district_id and k.sweep_at >= u.after_at
+				and (k.sweep_at, k.case_id) > (u.after_at, u.after_id)
 			order by k.sweep_at, k.case_id limit 1) c`
 	sqlMoveSweep = `select motcua.sweep_v1($1, $2, $3)`
 
@@ -76,24 +79,31 @@ const (
 	sqlSetCursor         = `select motcua.cursor_v1($1, $2, $3, $4)`
 	sqlLease             = `select motcua.lease_v1($1, $2, $3)`
 
-	sqlSummarise = `select motcua.summarise_v1($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19, $20, $21, $22)`
+	sqlSummarise = `select motcua.summarise_v1($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16,
+		$17, $18, $19, $20, $21, $22)`
 	// Summaries of the cases that match search terms; sqlstore substitutes other orders for
 	// opened_at. The matching cases are collected first, and then the index of the order is scanned
 	// until the page is full. If too many values match, they are not collected: each case is tested
 	// in turn, and the page soon fills. A subquery under "or" never becomes a join, so estimates
 	// cannot change this plan.
 	sqlSearchSummaries = `with sought as materialized (select case_id from (
-			select case_id from motcua.private where district_id = $1 and name >= '@find' and name < '@finf' and value >= $18 and value < $19 union all
-			select case_id from motcua.private where district_id = $1 and name >= '@find' and name < '@finf' and value >= $20 and value < $21) h limit least($4 << 9, 10000) + 1)
+			select case_id from motcua.private
+			where district_id = $1 and name >= '@find' and name < '@finf' and value >= $18 and value < $19
+			union all
+			select case_id from motcua.private
+			where district_id = $1 and name >= '@find' and name < '@finf' and value >= $20 and value < $21) h
+			limit least($4 << 9, 10000) + 1)
 		select ` + sqlstore.SummaryColumns + `
 		from motcua.summary o where district_id = $1 and (o.opened_at, o.case_id) > ($2, $3)
-		and (o.case_id in (select case_id from motcua.numbers where district_id = $1 and lpad(number::text, 4, '0') = $22 and right(series, length($23)) = $23)
+		and (o.case_id in (select case_id from motcua.numbers
+				where district_id = $1 and lpad(number::text, 4, '0') = $22 and right(series, length($23)) = $23)
 			or case when (select count(1) from sought) <= least($4 << 9, 10000) then o.case_id in (select case_id from sought)
-				else (select true from motcua.private p where p.district_id = $1 and p.case_id = o.case_id and p.name >= '@find' and p.name < '@finf'
+				else (select true from motcua.private p where p.district_id = $1 and p.case_id = o.case_id
+					and p.name >= '@find' and p.name < '@finf'
 					and (p.value >= $18 and p.value < $19 or p.value >= $20 and p.value < $21) limit 1) end)
 		and ($5 = '' or officer = $5) and ($6 = 0 or (outcome <> '') = ($6 = 2)) and ($7 = '' or unit = $7) and ($8 = '' or procedure = $8)
-		and ($9 = '' or state = $9) and ($10 = '' or outcome = $10) and ($11::timestamptz is null or late_at < $11) and due_at >= $12 and due_at < $13
-		and opened_at >= $14 and opened_at < $15 and changed_at >= $16 and changed_at < $17
+		and ($9 = '' or state = $9) and ($10 = '' or outcome = $10) and ($11::timestamptz is null or late_at < $11)
+		and due_at >= $12 and due_at < $13 and opened_at >= $14 and opened_at < $15 and changed_at >= $16 and changed_at < $17
 		order by o.opened_at, o.case_id limit $4`
 	// A prefix that selects the open cases first. The planner assumes that they are spread evenly,
 	// and would otherwise read all ended cases before reaching the first open one.
@@ -102,12 +112,13 @@ const (
 	sqlAwaitingAnswer = `select case_id, asked from motcua.summary where district_id = $1 and asked <> ''`
 	sqlCount          = `select district_id, procedure, month, unit, outcome, found, sum(cases)::bigint as cases, sum(late)::bigint as late,
 			sum(settled)::bigint as settled, sum(settledlate)::bigint as settledlate, min(late_at) as late_at from (
-			select district_id, case when $4 then procedure else '' end as procedure, case when $5 then month else '' end as month, case when $6 then unit else '' end as unit,
-				outcome, case when $7 then found else '' end as found, cases, 0 as late, settled, late as settledlate, null::timestamptz as late_at
+			select district_id, case when $4 then procedure else '' end as procedure, case when $5 then month else '' end as month,
+				case when $6 then unit else '' end as unit, outcome, case when $7 then found else '' end as found,
+				cases, 0 as late, settled, late as settledlate, null::timestamptz as late_at
 			from motcua.tally where district_id = any (translate($1, '[]', '{}')::bigint[]) and grouping_id = $3 and cases > 0
 			union all
-			select district_id, case when $4 then procedure else '' end, case when $5 then month else '' end, case when $6 then unit else '' end,
-				outcome, case when $7 then found else '' end, 0, 1, 0, 0, late_at
+			select district_id, case when $4 then procedure else '' end, case when $5 then month else '' end,
+				case when $6 then unit else '' end, outcome, case when $7 then found else '' end, 0, 1, 0, 0, late_at
 			from motcua.summary where district_id = any (translate($1, '[]', '{}')::bigint[]) and outcome = '' and late_at < $2) q
 		group by district_id, procedure, month, unit, outcome, found`
 

@@ -22,8 +22,8 @@ const (
 	sqlSeq       = `select seq from cases where district_id = ?1 and case_id = ?2`
 	sqlCasesByID = `select ` + sqlstore.CaseColumns + `
 		from cases where district_id = ?1 and case_id in (select unhex(value) from json_each(?2))`
-	sqlCasesByNumberEnd = `select case_id from numbers indexed by numbers_end where district_id = ?1 and number = ?2 and substr(series, length(series) - length(?3) + 1) = ?3
-		order by series desc limit ?4`
+	sqlCasesByNumberEnd = `select case_id from numbers indexed by numbers_end
+		where district_id = ?1 and number = ?2 and substr(series, length(series) - length(?3) + 1) = ?3 order by series desc limit ?4`
 	sqlUpdateCase = `update cases set seq = ?3, at = ?4, outcome = ?5, unit = ?6, officer = ?7, follows = ?8, wake_at = ?9,
 		sweep_at = case when sweep_at > ?4 then coalesce(min(sweep_at, ?10), sweep_at) else ?10 end, doc = ?11
 		where district_id = ?1 and case_id = ?2 and seq = ?12 and at = ?13`
@@ -42,8 +42,9 @@ const (
 	sqlNewPrivate        = `insert into private (district_id, case_id, seq, name, salt, value) values (?1, ?2, ?3, ?4, ?5, ?6)`
 	sqlErase             = `delete from private where district_id = ?1 and case_id = ?2`
 	sqlSetSecret         = `update district set secret = ?2 where district_id = ?1 and log_size = 0`
-	sqlEraseSearchValues = `delete from private where district_id = ?1 and case_id = ?2 and name >= '@find' and name < '@finf' and (?3 = '' or substr(name, 7) = ?3)`
-	sqlEraseName         = `delete from private where district_id = ?1 and case_id = ?2 and name = ?3`
+	sqlEraseSearchValues = `delete from private
+		where district_id = ?1 and case_id = ?2 and name >= '@find' and name < '@finf' and (?3 = '' or substr(name, 7) = ?3)`
+	sqlEraseName = `delete from private where district_id = ?1 and case_id = ?2 and name = ?3`
 
 	sqlPutNote   = `insert into note (district_id, district, kind, name, value) values (?1, ?2, ?3, ?4, ?5)`
 	sqlEraseNote = `delete from note where district_id = ?1 and kind = ?2 and name = ?3`
@@ -51,11 +52,13 @@ const (
 	sqlNewCursor = `insert into reader (district_id, reader, position) values (?1, ?2, ?3) on conflict do nothing`
 	sqlSetCursor = `update reader set position = ?3 where district_id = ?1 and reader = ?2 and position = ?4`
 
-	sqlSummarise = `insert into summary (district_id, case_id, seq, edition, again_at, procedure, state, outcome, unit, officer, month, due_at, late_at, settled_at, late, found, opened_at, changed_at, asked)
+	sqlSummarise = `insert into summary (district_id, case_id, seq, edition, again_at, procedure, state, outcome, unit, officer, month,
+			due_at, late_at, settled_at, late, found, opened_at, changed_at, asked)
 		values (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10, ?11, ?12, ?13, ?14, ?15, ?16, ?17, ?18, ?19)
 		on conflict (district_id, case_id) do update set seq = excluded.seq, edition = excluded.edition, again_at = excluded.again_at,
-			procedure = excluded.procedure, state = excluded.state, outcome = excluded.outcome, unit = excluded.unit, officer = excluded.officer,
-			month = excluded.month, due_at = excluded.due_at, late_at = excluded.late_at, settled_at = excluded.settled_at, late = excluded.late, found = excluded.found,
+			procedure = excluded.procedure, state = excluded.state, outcome = excluded.outcome,
+			unit = excluded.unit, officer = excluded.officer, month = excluded.month, due_at = excluded.due_at, late_at = excluded.late_at,
+			settled_at = excluded.settled_at, late = excluded.late, found = excluded.found,
 			opened_at = excluded.opened_at, changed_at = excluded.changed_at, asked = excluded.asked
 		where seq <= excluded.seq`
 	// Summaries of the cases that match search terms; sqlstore substitutes other orders for
@@ -63,17 +66,24 @@ const (
 	// scanned (o) until the page is full, and s supplies the other columns. If too many values
 	// match, they are not collected: each case is tested in turn, and the page soon fills.
 	sqlSearchSummaries = `with sought as materialized (select case_id from (
-			select case_id from private where district_id = ?1 and name >= '@find' and name < '@finf' and value >= ?18 and value < ?19 union all
-			select case_id from private where district_id = ?1 and name >= '@find' and name < '@finf' and value >= ?20 and value < ?21) limit min(?4 << 9, 10000) + 1)
-		select s.case_id, s.seq, s.edition, s.again_at, s.procedure, s.state, s.outcome, s.unit, s.officer, s.month, s.opened_at, s.changed_at, s.due_at, s.late_at, s.settled_at, s.late, s.found, s.asked
+			select case_id from private
+			where district_id = ?1 and name >= '@find' and name < '@finf' and value >= ?18 and value < ?19
+			union all
+			select case_id from private
+			where district_id = ?1 and name >= '@find' and name < '@finf' and value >= ?20 and value < ?21)
+			limit min(?4 << 9, 10000) + 1)
+		select s.case_id, s.seq, s.edition, s.again_at, s.procedure, s.state, s.outcome, s.unit, s.officer, s.month,
+			s.opened_at, s.changed_at, s.due_at, s.late_at, s.settled_at, s.late, s.found, s.asked
 		from summary o cross join summary s using (district_id, case_id) where o.district_id = ?1 and (o.opened_at, o.case_id) > (?2, ?3)
 		and (o.case_id in (select case_id from numbers indexed by numbers_end
 				where district_id = ?1 and number = ?22 and substr(series, length(series) - length(?23) + 1) = ?23)
 			or case when (select count(1) from sought) <= min(?4 << 9, 10000) then o.case_id in (select case_id from sought)
-				else exists (select 1 from private p where p.district_id = ?1 and p.case_id = o.case_id and p.name >= '@find' and p.name < '@finf'
+				else exists (select 1 from private p where p.district_id = ?1 and p.case_id = o.case_id
+					and p.name >= '@find' and p.name < '@finf'
 					and (+p.value >= ?18 and +p.value < ?19 or +p.value >= ?20 and +p.value < ?21)) end)
-		and (?5 = '' or s.officer = ?5) and (?6 = 0 or (s.outcome <> '') = (?6 = 2)) and (?7 = '' or s.unit = ?7) and (?8 = '' or s.procedure = ?8)
-		and (?9 = '' or s.state = ?9) and (?10 = '' or s.outcome = ?10) and (?11 is null or s.late_at < ?11) and s.due_at >= ?12 and s.due_at < ?13
+		and (?5 = '' or s.officer = ?5) and (?6 = 0 or (s.outcome <> '') = (?6 = 2)) and (?7 = '' or s.unit = ?7)
+		and (?8 = '' or s.procedure = ?8) and (?9 = '' or s.state = ?9) and (?10 = '' or s.outcome = ?10)
+		and (?11 is null or s.late_at < ?11) and s.due_at >= ?12 and s.due_at < ?13
 		and s.opened_at >= ?14 and s.opened_at < ?15 and s.changed_at >= ?16 and s.changed_at < ?17
 		order by o.opened_at, o.case_id limit ?4`
 	sqlAwaitingAnswer = `select case_id, asked from summary indexed by summary_asked where district_id = ?1 and asked <> ''`
@@ -82,15 +92,17 @@ const (
 	sqlTally = `insert into tally (district_id, grouping_id, procedure, month, unit, outcome, found, cases, settled, late)
 		values (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8, ?9, ?10)
 		on conflict do update set cases = cases + excluded.cases, settled = settled + excluded.settled, late = late + excluded.late`
-	sqlCount = `select district_id, procedure, month, unit, outcome, found, sum(cases) as cases, sum(late) as late, sum(settled) as settled, sum(settledlate) as settledlate,
-			min(late_at) as late_at from (
-			select district_id, case when ?4 then procedure else '' end as procedure, case when ?5 then month else '' end as month, case when ?6 then unit else '' end as unit,
-				outcome, case when ?7 then found else '' end as found, cases, 0 as late, settled, late as settledlate, null as late_at
+	sqlCount = `select district_id, procedure, month, unit, outcome, found, sum(cases) as cases, sum(late) as late,
+			sum(settled) as settled, sum(settledlate) as settledlate, min(late_at) as late_at from (
+			select district_id, case when ?4 then procedure else '' end as procedure, case when ?5 then month else '' end as month,
+				case when ?6 then unit else '' end as unit, outcome, case when ?7 then found else '' end as found,
+				cases, 0 as late, settled, late as settledlate, null as late_at
 			from tally where district_id in (select value from json_each(?1)) and grouping_id = ?3 and cases > 0
 			union all
-			select district_id, case when ?4 then procedure else '' end, case when ?5 then month else '' end, case when ?6 then unit else '' end,
-				outcome, case when ?7 then found else '' end, 0, 1, 0, 0, late_at
-			from summary indexed by summary_late where district_id in (select value from json_each(?1)) and outcome = '' and late_at < ?2)
+			select district_id, case when ?4 then procedure else '' end, case when ?5 then month else '' end,
+				case when ?6 then unit else '' end, outcome, case when ?7 then found else '' end, 0, 1, 0, 0, late_at
+			from summary indexed by summary_late
+			where district_id in (select value from json_each(?1)) and outcome = '' and late_at < ?2)
 		group by district_id, procedure, month, unit, outcome, found`
 
 	sqlNewDefinition = `insert into definition (procedure, version, identity, wording, source)

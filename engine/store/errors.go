@@ -88,5 +88,6 @@ func (e *CorruptError) Is(target error) bool { return target == ErrCorrupt }
 
 // Unreadable returns the CorruptError for a note whose value cannot be decoded.
 func (n *Note) Unreadable(err error) error {
-	return &CorruptError{District: n.District, Why: i18n.Textf("ghi chú %q không đọc được: %v", "note %q cannot be read: %v", n.Kind+" "+n.Name, err)}
+	why := i18n.Textf("ghi chú %q không đọc được: %v", "note %q cannot be read: %v", n.Kind+" "+n.Name, err)
+	return &CorruptError{District: n.District, Why: why}
 }

@@ -314,25 +314,32 @@ begin
             select s.case_id, s.procedure, s.month, s.unit, s.outcome, s.found, s.settled_at, s.late
             from summary s where s.district_id = a_district and s.case_id = any (s_case)),
         kept as (
-            insert into summary as s (district_id, case_id, seq, edition, again_at, procedure, state, outcome, unit, officer, month, due_at, late_at, settled_at, late, found, opened_at, changed_at, asked)
-            select a_district, unnest(s_case), unnest(s_seq), unnest(s_edition), unnest(s_again), unnest(s_procedure), unnest(s_state), unnest(s_outcome),
-                unnest(s_unit), unnest(s_officer), unnest(s_month), unnest(s_due), unnest(s_late), unnest(s_settled), unnest(s_settled_late), unnest(s_found),
+            insert into summary as s (district_id, case_id, seq, edition, again_at, procedure, state, outcome, unit, officer, month,
+                due_at, late_at, settled_at, late, found, opened_at, changed_at, asked)
+            select a_district, unnest(s_case), unnest(s_seq), unnest(s_edition), unnest(s_again),
+                unnest(s_procedure), unnest(s_state), unnest(s_outcome), unnest(s_unit), unnest(s_officer), unnest(s_month),
+                unnest(s_due), unnest(s_late), unnest(s_settled), unnest(s_settled_late), unnest(s_found),
                 unnest(s_opened), unnest(s_changed), unnest(s_asked)
             on conflict (district_id, case_id) do update set seq = excluded.seq, edition = excluded.edition, again_at = excluded.again_at,
-                procedure = excluded.procedure, state = excluded.state, outcome = excluded.outcome, unit = excluded.unit, officer = excluded.officer,
-                month = excluded.month, due_at = excluded.due_at, late_at = excluded.late_at,
+                procedure = excluded.procedure, state = excluded.state, outcome = excluded.outcome,
+                unit = excluded.unit, officer = excluded.officer, month = excluded.month,
+                due_at = excluded.due_at, late_at = excluded.late_at,
                 settled_at = excluded.settled_at, late = excluded.late, found = excluded.found,
                 opened_at = excluded.opened_at, changed_at = excluded.changed_at, asked = excluded.asked
             where s.seq <= excluded.seq
             returning s.case_id, s.procedure, s.month, s.unit, s.outcome, s.found, s.settled_at, s.late),
         change as (
-            select k.procedure, k.month, k.unit, k.outcome, k.found, 1 as cases, (k.settled_at is not null)::integer as settled, k.late::integer as late from kept k
+            select k.procedure, k.month, k.unit, k.outcome, k.found, 1 as cases,
+                (k.settled_at is not null)::integer as settled, k.late::integer as late from kept k
             union all
-            select o.procedure, o.month, o.unit, o.outcome, o.found, -1, -(o.settled_at is not null)::integer, -o.late::integer from old o where o.case_id in (select k.case_id from kept k))
+            select o.procedure, o.month, o.unit, o.outcome, o.found, -1, -(o.settled_at is not null)::integer, -o.late::integer
+            from old o where o.case_id in (select k.case_id from kept k))
         insert into tally as t (district_id, grouping_id, procedure, month, unit, outcome, found, cases, settled, late)
         select a_district, g.id, case when g.procedure then c.procedure else '' end, case when g.month then c.month else '' end,
             case when g.unit then c.unit else '' end, c.outcome, case when g.found then c.found else '' end, sum(c.cases), sum(c.settled), sum(c.late)
-        from change c cross join (values (0, false, false, false, true), (1, true, false, false, false), (2, true, true, true, true)) g (id, procedure, month, unit, found)
+        from change c
+        cross join (values (0, false, false, false, true), (1, true, false, false, false), (2, true, true, true, true))
+            g (id, procedure, month, unit, found)
         group by 1, 2, 3, 4, 5, 6, 7 having (sum(c.cases), sum(c.settled), sum(c.late)) <> (0, 0, 0)
         on conflict on constraint tally_pkey do update set
             cases = t.cases + excluded.cases, settled = t.settled + excluded.settled, late = t.late + excluded.late;

@@ -8,9 +8,8 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 )
 
-// A server for a measurement: large buffers, few checkpoints, and gone with
-// the process. It needs PostgreSQL on this machine, so nothing is printed
-// where there is none.
+// This starts a server for a benchmark, with large buffers and few checkpoints. It prints nothing
+// if PostgreSQL is not installed.
 func ExampleNewCluster() {
 	c, err := pgtest.NewCluster("shared_buffers = 1GB", "max_wal_size = 4GB")
 	if errors.Is(err, pgtest.ErrMissing) {

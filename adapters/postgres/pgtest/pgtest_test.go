@@ -9,8 +9,7 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 )
 
-// A cluster takes the settings it is given, keeps what was committed over a
-// crash, and leaves nothing behind.
+// A cluster applies its settings, keeps commits across a crash, and removes its files on Close.
 func TestAClusterSurvivesACrashAndLeavesNothing(t *testing.T) {
 	c := pgtest.OwnCluster(t, "shared_buffers = 48MB", "work_mem = 3MB")
 	ask := func(query string) (answer string) {

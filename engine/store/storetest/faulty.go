@@ -181,7 +181,9 @@ func (s proxy) Command(ctx context.Context, district string, command uuid.UUID) 
 	return get(ctx, s.faulty, "Command", func() (store.Record, error) { return s.inner.Command(ctx, district, command) })
 }
 
-func (s proxy) Due(ctx context.Context, district string, after store.PageKey, now time.Time, limit int) (due []store.Row, next store.PageKey, more bool, err error) {
+func (s proxy) Due(ctx context.Context, district string, after store.PageKey, now time.Time, limit int) (
+	due []store.Row, next store.PageKey, more bool, err error,
+) {
 	err = do(ctx, s.faulty, "Due", func() (err error) {
 		due, next, more, err = s.inner.Due(ctx, district, after, now, limit)
 		return err
