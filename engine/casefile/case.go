@@ -188,25 +188,28 @@ func (c *Case) Clone() *Case {
 
 // copyFrom makes c a deep copy of o, reusing the slices of c.
 func (c *Case) copyFrom(o *Case) {
-	old := *c
+	// Only the slices are saved, because copying all of c once more would slow every decision.
+	tightened, data, documents, lacks := c.Tightened, c.Data, c.Documents, c.Lacks
+	states, events, children := c.StateCounts, c.EventCounts, c.Children
+	pauses, clocks, fold := c.Visit.Pauses, c.Clocks, c.fold
 	*c = *o
-	c.Tightened = append(old.Tightened[:0], o.Tightened...)
-	c.Data = append(old.Data[:0], o.Data...)
-	c.Documents = append(old.Documents[:0], o.Documents...)
-	c.Lacks = append(old.Lacks[:0], o.Lacks...)
-	c.StateCounts = append(old.StateCounts[:0], o.StateCounts...)
-	c.EventCounts = append(old.EventCounts[:0], o.EventCounts...)
-	c.Children = append(old.Children[:0], o.Children...)
-	c.Visit.Pauses = append(old.Visit.Pauses[:0], o.Visit.Pauses...)
-	c.Clocks = copyTimers(old.Clocks, o.Clocks)
-	c.fold.usedMoves = append(old.fold.usedMoves[:0], o.fold.usedMoves...)
-	c.fold.deadlines = append(old.fold.deadlines[:0], o.fold.deadlines...)
-	c.fold.actions = append(old.fold.actions[:0], o.fold.actions...)
-	c.fold.lastUnits = append(old.fold.lastUnits[:0], o.fold.lastUnits...)
-	c.fold.handovers = append(old.fold.handovers[:0], o.fold.handovers...)
-	c.fold.returns = append(old.fold.returns[:0], o.fold.returns...)
-	c.fold.refusedPairs = append(old.fold.refusedPairs[:0], o.fold.refusedPairs...)
-	c.fold.lastMove.before = old.fold.lastMove.before.snapshot(o.fold.lastMove.before)
+	c.Tightened = append(tightened[:0], o.Tightened...)
+	c.Data = append(data[:0], o.Data...)
+	c.Documents = append(documents[:0], o.Documents...)
+	c.Lacks = append(lacks[:0], o.Lacks...)
+	c.StateCounts = append(states[:0], o.StateCounts...)
+	c.EventCounts = append(events[:0], o.EventCounts...)
+	c.Children = append(children[:0], o.Children...)
+	c.Visit.Pauses = append(pauses[:0], o.Visit.Pauses...)
+	c.Clocks = copyTimers(clocks, o.Clocks)
+	c.fold.usedMoves = append(fold.usedMoves[:0], o.fold.usedMoves...)
+	c.fold.deadlines = append(fold.deadlines[:0], o.fold.deadlines...)
+	c.fold.actions = append(fold.actions[:0], o.fold.actions...)
+	c.fold.lastUnits = append(fold.lastUnits[:0], o.fold.lastUnits...)
+	c.fold.handovers = append(fold.handovers[:0], o.fold.handovers...)
+	c.fold.returns = append(fold.returns[:0], o.fold.returns...)
+	c.fold.refusedPairs = append(fold.refusedPairs[:0], o.fold.refusedPairs...)
+	c.fold.lastMove.before = fold.lastMove.before.snapshot(o.fold.lastMove.before)
 }
 
 // copyTimers is append(dst[:0], src...), except that each timer of dst keeps its own
