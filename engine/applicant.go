@@ -85,7 +85,7 @@ func (e *Engine) inferPredecessor(ctx context.Context, r *request, c *casefile.C
 		if !ending && !ended || slices.ContainsFunc(rows, func(other store.Row) bool { return other.Follows == row.Case }) {
 			continue
 		}
-		b, err := e.node.Predecessor(ctx, row.District, row.Case, r.opening.Procedure, r.now)
+		b, err := e.node.Predecessor(ctx, store.Key{District: row.District, Case: row.Case}, r.opening.Procedure, r.now)
 		if err != nil {
 			return err
 		}

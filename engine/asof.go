@@ -64,7 +64,7 @@ func (e *Engine) AsOfEntry(ctx context.Context, district, id string, seq int64) 
 
 // withStore is this engine over another store, which shows the same cases.
 func (e *Engine) withStore(s store.Store, past bool) *Engine {
-	n := &node.Node{
+	n := node.Config{
 		Store: s, Machines: e.node.Machines, Log: e.config.Log, LocalNow: e.config.Now, Virtual: true, InstantDelivery: true,
 		Lease: e.config.Lease,
 	}

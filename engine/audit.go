@@ -56,7 +56,7 @@ func (e *Engine) AuditCase(ctx context.Context, district, id string) (v replay.V
 		return v, err
 	}
 	s.machines = e.node.Machines
-	row, err := e.node.CaseRow(ctx, c.District, uuid.MustParse(c.ID))
+	row, err := e.node.CaseRow(ctx, store.Key{District: c.District, Case: uuid.MustParse(c.ID)})
 	if err == nil {
 		v, err = replay.AuditCase(s, s.live[0], &row)
 	}

@@ -220,7 +220,7 @@ func (e *Engine) loadRow(ctx context.Context, k store.Key) (store.Row, error) {
 	if err := e.project(ctx, k); err != nil {
 		return store.Row{}, err
 	}
-	row, err := e.node.CaseRow(ctx, k.District, k.Case)
+	row, err := e.node.CaseRow(ctx, k)
 	if err != nil {
 		err = e.caseNotFound(ctx, k, err)
 	}
@@ -255,15 +255,15 @@ func (e *Engine) caseAt(ctx context.Context, district, id string, seq int64) (Ca
 	if err != nil {
 		return Case{}, err
 	}
-	c, m, err := e.node.Fold(ctx, k.District, k.Case, seq)
+	c, err := e.node.Fold(ctx, k, seq)
 	if err != nil {
 		return Case{}, notFound(err, noCase(k.District, id))
 	}
-	row, err := e.node.CaseRow(ctx, k.District, k.Case)
+	row, err := e.node.CaseRow(ctx, k)
 	if err != nil {
 		return Case{}, wrap(err)
 	}
-	v, err := e.words(ctx, c, m, c.At)
+	v, err := e.words(ctx, c.Case, c.Machine, c.Case.At)
 	v.Number = row.Number.String()
 	return v, err
 }

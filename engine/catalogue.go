@@ -241,8 +241,14 @@ func (e *Engine) Publish(ctx context.Context, beside Lookup, files ...File) ([]P
 }
 
 func (e *Engine) publish(ctx context.Context, beside Lookup, files []File, faults ...source.Fault) ([]Published, error) {
-	all, err := e.node.Machines.Publish(ctx, files, beside, e.config.Procedures, faults...)
-	return all, publishError(err)
+	compiled, put, err := e.node.Machines.Prepare(ctx, files, beside, e.config.Procedures, faults...)
+	if err == nil {
+		err = put(ctx)
+	}
+	if err != nil {
+		return nil, publishError(err)
+	}
+	return compiled, nil
 }
 
 // Lint checks the file of a procedure as Publish does, and publishes nothing. It returns

@@ -22,7 +22,7 @@ func (e *Engine) Do(ctx context.Context, cmd Command) (Answer, error) {
 		return Answer{}, err
 	}
 	if !cmd.At.IsZero() { // the command moves a virtual clock, so nobody has swept up to it
-		if err := e.node.SettleFamily(ctx, r.key.District, r.key.Case, r.now); err != nil {
+		if err := e.node.SettleFamily(ctx, r.key, r.now); err != nil {
 			return Answer{}, wrap(err)
 		}
 	}
@@ -95,7 +95,7 @@ func (e *Engine) OpenCase(ctx context.Context, o Opening) (Answer, error) {
 		if err != nil {
 			return Answer{}, err
 		}
-		if c.Predecessor, err = e.node.Predecessor(ctx, k.District, k.Case, o.Procedure, r.now); err != nil {
+		if c.Predecessor, err = e.node.Predecessor(ctx, k, o.Procedure, r.now); err != nil {
 			return Answer{}, notFound(err, noCase(o.District, o.Follows))
 		}
 		o.Follows, c.Follows = k.Case.String(), k.Case.String()
@@ -187,7 +187,7 @@ func (e *Engine) replay(ctx context.Context, r *request, first store.Record) (An
 	if entry.Kind == casefile.RefusedByPolicy {
 		return Answer{}, e.loopPolicyError(ctx, r, first.Case, &entry)
 	}
-	row, err := e.node.CaseRow(ctx, r.cmd.District, first.Case)
+	row, err := e.node.CaseRow(ctx, store.Key{District: r.cmd.District, Case: first.Case})
 	if err != nil {
 		return Answer{}, wrap(err)
 	}

@@ -44,7 +44,7 @@ func Open(ctx context.Context, config Config) (*Engine, error) {
 	if err != nil {
 		return nil, wrap(err)
 	}
-	return &Engine{config: config, store: config.Store, virtual: virtual, names: new(sync.Map), lists: new(listCache), node: node.New(&node.Node{
+	return &Engine{config: config, store: config.Store, virtual: virtual, names: new(sync.Map), lists: new(listCache), node: node.New(node.Config{
 		Store: config.Store, Papers: config.Papers, Log: config.Log, LocalNow: config.Now, Skew: config.Skew, Virtual: virtual,
 		Lease: config.Lease,
 	})}, nil

@@ -38,7 +38,7 @@ func (e *Engine) Erase(ctx context.Context, cmd Command, field string) (Answer, 
 		return a, err
 	}
 	// Whoever reads the log does so, too, should this be cut short.
-	return a, wrap(e.node.Erase(ctx, r.key.District, r.key.Case, &a.Entry))
+	return a, wrap(e.node.Erase(ctx, r.key, &a.Entry))
 }
 
 // selectErased makes the request one that erases the values of a field. It returns all that

@@ -85,7 +85,7 @@ func (c *Command) validate() error {
 
 // target tells the node which case to load.
 func (r *request) target() node.Request {
-	t := node.Request{District: r.key.District, Case: r.key.Case, At: r.now, Refold: r.cmd.Event == TakeBack}
+	t := node.Request{Key: r.key, At: r.now, Refold: r.cmd.Event == TakeBack}
 	if r.newCase != nil {
 		t.Open, t.Procedure = r.newCase, r.opening.Procedure
 	}

@@ -425,7 +425,7 @@ func (e *Engine) DistrictOf(ctx context.Context, near, id string) (string, error
 			if unread != nil { // an official code, perhaps
 				_, err = e.watchedCase(ctx, name, id)
 			} else {
-				_, err = e.node.CaseRow(ctx, name, parsed)
+				_, err = e.node.CaseRow(ctx, store.Key{District: name, Case: parsed})
 				err = wrap(err)
 			}
 			if !errors.Is(err, ErrNotFound) {

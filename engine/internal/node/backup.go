@@ -1,7 +1,6 @@
 package node
 
 import (
-	"bytes"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -60,7 +59,7 @@ type BackupResult struct {
 func (n *Node) Backup(ctx context.Context, to store.Store, how BackupOptions) (BackupResult, error) {
 	c := copier{
 		missing: map[casefile.Commitment]bool{}, Node: n, options: how, logs: map[string]*copiedLog{},
-		to: New(&Node{Store: to, Machines: n.Machines, Log: n.Log, LocalNow: n.LocalNow, Skew: -1, Virtual: true}),
+		to: New(Config{Store: to, Machines: n.Machines, Log: n.Log, LocalNow: n.LocalNow, Skew: -1, Virtual: true}),
 	}
 	there, err := to.Districts(ctx)
 	if err == nil && len(there) > 0 {
@@ -345,7 +344,7 @@ func (c *copier) commit(ctx context.Context, l *copiedLog, made []copiedChange, 
 	for i := range made {
 		m, k := &made[i], l.cases[made[i].id]
 		changes[i] = store.Change{Expect: k.seq, Since: k.at, Register: l.Register, Row: rows[i], Entries: m.entries}
-		if changes[i].Row.Number = rows[i].Number; !isChildNumber(rows[i].Number) {
+		if _, _, isChild := rows[i].Number.Parent(); !isChild {
 			changes[i].Row.Number.Count = 0 // it is counted anew
 		}
 		if !m.hasPrivate || c.options.ForAudit {
@@ -380,11 +379,6 @@ func (c *copier) commit(ctx context.Context, l *copiedLog, made []copiedChange, 
 		c.options.Progress(c.result.Entries, all)
 	}
 	return nil
-}
-
-func isChildNumber(n store.Number) bool {
-	_, _, part := n.Parent()
-	return part
 }
 
 // rowsAfter are the rows of cases after changes. One that the next change will overwrite
@@ -428,7 +422,7 @@ func (c *copier) rowsAfter(ctx context.Context, l *copiedLog, made []copiedChang
 
 // rowAfter folds a case up to a change, and finds out when it would have woken.
 func (c *copier) rowAfter(ctx context.Context, district string, m *copiedChange) (store.Row, error) {
-	f, err := c.fold(ctx, district, m.id, m.seq())
+	f, err := c.Fold(ctx, store.Key{District: district, Case: m.id}, m.seq())
 	if err != nil {
 		return store.Row{}, err
 	}
@@ -463,7 +457,7 @@ func (c *copier) finish(ctx context.Context) error {
 	}
 	for i := range c.erased {
 		if m := &c.erased[i]; !c.options.ForAudit {
-			if err := c.to.eraseOwn(ctx, m.from.District, m.from.Case, &m.entry); err != nil {
+			if err := c.to.eraseOwn(ctx, m.from, &m.entry); err != nil {
 				return err
 			}
 			if err := c.to.removePapers(ctx, c.options.Papers, m.from.Case, &m.entry); err != nil {
@@ -517,7 +511,7 @@ func (c *copier) copySummaries(ctx context.Context, l *copiedLog) error {
 			last := rows[len(rows)-1].PageKey(q.Order)
 			q.After = &last
 		}
-		slices.SortFunc(rows, func(a, b store.Summary) int { return bytes.Compare(a.Case[:], b.Case[:]) })
+		slices.SortFunc(rows, func(a, b store.Summary) int { return compareIDs(a.Case, b.Case) })
 		rows = slices.DeleteFunc(rows, func(r store.Summary) bool { return lacking[r.Case] != r.Seq })
 		for i := range rows {
 			delete(lacking, rows[i].Case)
@@ -534,7 +528,7 @@ func (c *copier) copySummaries(ctx context.Context, l *copiedLog) error {
 		return err
 	}
 	upTo := l.Log
-	rows := c.to.buildSummaries(ctx, state, sortedIDs(maps.Keys(lacking)), c.result.At, func(_ uuid.UUID, err error) {
+	rows := c.to.buildSummaries(ctx, state, slices.SortedFunc(maps.Keys(lacking), compareIDs), c.result.At, func(_ uuid.UUID, err error) {
 		upTo = l.cursors[summaryReader] // whoever asks looks at what lies behind
 		c.Log.WarnContext(ctx, "a case could not be summarised", "district", l.Name, "error", err)
 	})

@@ -41,7 +41,7 @@ func (m *cache) get(k store.Key) (store.Row, bool) {
 
 // put remembers a row that became durable. Ended cases seldom move again.
 func (m *cache) put(row store.Row, now time.Time) {
-	k := store.Key{District: row.District, Case: row.Case}
+	k := keyOf(&row)
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if row.Outcome != "" || now.Before(m.sharedUntil[row.District]) {

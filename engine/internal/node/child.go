@@ -17,102 +17,110 @@ import (
 	"github.com/motcua/motcua/engine/store/record"
 )
 
-// openChild opens an ordered child at the instant of its order or, where nobody
-// could take it then, at the first at which somebody can: until that it waits, open,
-// for silence is no answer. A child that its procedure refuses ends at once, as
-// cancelled.
-func (n *Node) openChild(ctx context.Context, district string, parent uuid.UUID, e *casefile.Entry, o *casefile.ChildRequest) error {
-	id, err := uuid.Parse(o.ID)
+// openChild opens a child that m requests, at the instant of the request. If the child's
+// district did not run the procedure then, the child is opened at the first instant at
+// which it does; until then the parent waits, because a missing child is no answer. A
+// child whose opening is refused is reported to the parent as cancelled.
+func (n *Node) openChild(ctx context.Context, m *message, req *casefile.ChildRequest) error {
+	child, err := relativeKey(m.from, req.District, req.ID)
 	if err != nil {
-		return fmt.Errorf("child id %q: %w", o.ID, err)
-	}
-	_, err = n.CaseRow(ctx, o.District, id)
-	if err == nil || !errors.Is(err, store.ErrNotFound) {
 		return err
 	}
-	at, err := n.acceptedFrom(ctx, o, e.At)
+	if _, err = n.CaseRow(ctx, child); !errors.Is(err, store.ErrNotFound) {
+		return err
+	}
+	at, err := n.acceptedFrom(ctx, req, m.entry.At)
 	if err == nil && at.IsZero() {
-		return n.deferChild(ctx, district, parent, e, o)
+		return n.deferChild(ctx, m, req)
 	}
 	if err == nil {
-		err = n.createChild(ctx, district, parent, e, o, id, at)
+		err = n.createChild(ctx, m.from, child, req, at)
 	}
-	if err != nil {
-		// It may have been opened all the same: by a try whose answer was lost,
-		// or by another process.
-		if _, look := n.CaseRow(ctx, o.District, id); look == nil || !errors.Is(look, store.ErrNotFound) {
-			return look
-		}
+	if err == nil {
+		return nil
 	}
-	var refusal *casefile.Refusal
-	if !errors.As(err, &refusal) && !errors.Is(err, store.ErrNotFound) {
+	// The child may exist all the same: the result was lost, or another process opened it.
+	if _, err := n.CaseRow(ctx, child); !errors.Is(err, store.ErrNotFound) {
 		return err
 	}
-	n.Log.WarnContext(ctx, "a child case could not be opened", "district", district, "case", parent.String(), "child", o.Name, "reason", err)
-	end := &casefile.ChildEnd{Case: o.ID, Outcome: procedure.Cancelled, At: e.At}
-	return n.send(ctx, district, parent.String(), casefile.Command{Event: casefile.EventChildEnded, Actor: casefile.Engine, End: end}, e, nil)
+	if _, refused := errors.AsType[*casefile.Refusal](err); !refused && !errors.Is(err, store.ErrNotFound) {
+		return err
+	}
+	n.Log.WarnContext(ctx, "a child case could not be opened",
+		"district", m.from.District, "case", m.from.Case.String(), "child", req.Name, "reason", err)
+	end := &casefile.ChildEnd{Case: req.ID, Outcome: procedure.Cancelled, At: m.entry.At}
+	return n.send(ctx, m.from, &casefile.Command{Event: casefile.EventChildEnded, Actor: casefile.Engine, End: end}, m.entry.At, nil)
 }
 
-func (n *Node) createChild(ctx context.Context, district string, parent uuid.UUID, e *casefile.Entry, o *casefile.ChildRequest, id uuid.UUID, at time.Time) error {
-	row, err := n.CaseRow(ctx, district, parent)
+// createChild executes the opening of a child. A refusal is returned as the error.
+func (n *Node) createChild(ctx context.Context, parentKey, key store.Key, req *casefile.ChildRequest, at time.Time) error {
+	parent, err := n.readCase(ctx, parentKey)
 	if err != nil {
 		return err
 	}
-	c, _, err := n.Read(ctx, &row)
+	private, err := n.Store.Private(ctx, parentKey.District, parentKey.Case)
 	if err != nil {
 		return err
 	}
-	beside, err := n.Store.Private(ctx, district, parent)
-	if err != nil {
-		return err
-	}
-	cmd := casefile.Command{Event: casefile.EventOpen, Actor: casefile.Parent, Unit: o.Unit, Documents: o.Documents}
-	for i := range o.Data {
-		cmd.Inputs = append(cmd.Inputs, o.Data[i].Input())
+	cmd := &casefile.Command{Event: casefile.EventOpen, Actor: casefile.Parent, Unit: req.Unit, Documents: req.Documents}
+	for i := range req.Data {
+		cmd.Inputs = append(cmd.Inputs, req.Data[i].Input())
 	}
 	child := &casefile.Case{
-		ID: o.ID, District: o.District, Applicant: c.Applicant,
-		Parent: casefile.CaseRef{Case: c.ID, District: district},
+		ID: req.ID, District: req.District, Applicant: parent.Case.Applicant,
+		Parent: casefile.CaseRef{Case: parent.Case.ID, District: parentKey.District},
 	}
-	nth := slices.IndexFunc(c.Children, func(ch casefile.Child) bool { return ch.ID == o.ID }) + 1
-	r := Request{District: o.District, Case: id, At: at, Open: child, Procedure: o.Procedure, Number: row.Number.Part(nth)}
-	res, err := n.execute(ctx, r, &cmd, beside)
+	nth := slices.IndexFunc(parent.Case.Children, func(c casefile.Child) bool { return c.ID == req.ID }) + 1
+	res, err := n.execute(ctx, Request{Key: key, At: at, Open: child, Procedure: req.Procedure, Number: parent.Number.Part(nth)}, cmd, private)
 	if err == nil && res.Refusal != nil {
 		return res.Refusal
 	}
 	return err
 }
 
-// notifyChild tells a child that its parent has ended. One that was never opened
-// or has ended itself needs no telling.
-func (n *Node) notifyChild(ctx context.Context, parent uuid.UUID, e *casefile.Entry, t *casefile.ChildNotice) error {
-	cmd := casefile.Command{Event: casefile.EventParentEnded, Actor: casefile.Parent}
-	err := n.send(ctx, t.District, t.ID, cmd, e, nil)
+// notifyChild tells a child that its parent has ended. It does nothing if the child was
+// never opened or has ended itself.
+func (n *Node) notifyChild(ctx context.Context, m *message, notice *casefile.ChildNotice) error {
+	child, err := relativeKey(m.from, notice.District, notice.ID)
+	if err == nil {
+		err = n.send(ctx, child, &casefile.Command{Event: casefile.EventParentEnded, Actor: casefile.Parent}, m.entry.At, nil)
+	}
 	if errors.Is(err, store.ErrNotFound) {
 		return nil
 	}
 	return err
 }
 
-// reportChildEnd tells the parent of an ended case how it ended.
-func (n *Node) reportChildEnd(ctx context.Context, c *casefile.Case, e *casefile.Entry) error {
-	beside, err := n.Store.Private(ctx, c.District, uuid.MustParse(c.ID))
+// notifyParent tells the parent of m's case how the case ended, or how it reacted to the
+// parent's end. It reports whether there is such a parent to tell.
+func (n *Node) notifyParent(ctx context.Context, m *message) (acted bool, err error) {
+	loaded, err := n.readCase(ctx, m.from)
+	if err != nil || loaded.Case.Parent.Case == "" {
+		return false, err
+	}
+	c, e := loaded.Case, &m.entry
+	parent, err := relativeKey(m.from, c.Parent.District, c.Parent.Case)
 	if err != nil {
-		return err
+		return false, err
 	}
-	at := e.At
-	if !e.Effective.IsZero() {
-		at = e.Effective
+	cmd := &casefile.Command{Actor: casefile.Engine}
+	var private []store.PrivateValue
+	switch {
+	case e.Outcome != "":
+		cmd.Event = casefile.EventChildEnded
+		cmd.End = &casefile.ChildEnd{Case: c.ID, State: c.State, Outcome: c.Outcome, At: e.At, Data: c.Data}
+		if !e.Effective.IsZero() {
+			cmd.End.At = e.Effective
+		}
+		if private, err = n.Store.Private(ctx, m.from.District, m.from.Case); err != nil {
+			return false, err
+		}
+	case e.Child.ID == c.Parent.Case:
+		cmd.Event, cmd.Reply = casefile.EventChildNotified, &casefile.NoticeReply{Case: c.ID, Event: e.Child.Event}
+	default:
+		return false, nil
 	}
-	end := &casefile.ChildEnd{Case: c.ID, State: c.State, Outcome: c.Outcome, At: at, Data: c.Data}
-	cmd := casefile.Command{Event: casefile.EventChildEnded, Actor: casefile.Engine, End: end}
-	return n.send(ctx, c.Parent.District, c.Parent.Case, cmd, e, beside)
-}
-
-// replyToParent reports to an ended parent what its child did when told.
-func (n *Node) replyToParent(ctx context.Context, c *casefile.Case, e *casefile.Entry) error {
-	cmd := casefile.Command{Event: casefile.EventChildNotified, Actor: casefile.Engine, Reply: &casefile.NoticeReply{Case: c.ID, Event: e.Child.Event}}
-	return n.send(ctx, c.Parent.District, c.Parent.Case, cmd, e, nil)
+	return true, n.send(ctx, parent, cmd, e.At, private)
 }
 
 // committedTo returns the values to which an entry commits, under the names that they
@@ -138,26 +146,15 @@ func committedTo(e *casefile.Entry, values []store.PrivateValue) (found []store.
 	return found
 }
 
-// deferredChildKind is the kind of the notes that keep ordered children in mind, under their
-// ids, for the district in which nobody can take them yet.
-const deferredChildKind = "child"
-
-// deferredChild says which entry ordered a child.
-type deferredChild struct {
-	District string    `json:"district"`
-	Case     uuid.UUID `json:"case"`
-	Seq      int64     `json:"seq"`
-}
-
-// acceptedFrom is the first instant, from one on, at which a district runs the procedure
-// of an ordered child; zero while it does not.
-func (n *Node) acceptedFrom(ctx context.Context, o *casefile.ChildRequest, from time.Time) (time.Time, error) {
-	state, err := n.Districts.Get(ctx, o.District)
-	if err == nil && state.Timeline.At(afterLastRecord(state, from)).Version(o.Procedure) > 0 {
+// acceptedFrom returns the first instant, not before from, at which the child's district
+// runs the child's procedure. It returns zero if there is none yet.
+func (n *Node) acceptedFrom(ctx context.Context, req *casefile.ChildRequest, from time.Time) (time.Time, error) {
+	state, err := n.Districts.Get(ctx, req.District)
+	if err == nil && state.Timeline.At(afterLastRecord(state, from)).Version(req.Procedure) > 0 {
 		return from, nil
 	}
-	if err == nil || errors.Is(err, ErrNoDistrict) { // perhaps it was recorded since
-		state, err = n.Districts.Refresh(ctx, o.District)
+	if err == nil || errors.Is(err, ErrNoDistrict) { // perhaps it was recorded since the register was read
+		state, err = n.Districts.Refresh(ctx, req.District)
 	}
 	if errors.Is(err, ErrNoDistrict) {
 		return time.Time{}, nil
@@ -166,7 +163,7 @@ func (n *Node) acceptedFrom(ctx context.Context, o *casefile.ChildRequest, from 
 		return time.Time{}, err
 	}
 	at := afterLastRecord(state, from)
-	for state.Timeline.At(at).Version(o.Procedure) == 0 {
+	for state.Timeline.At(at).Version(req.Procedure) == 0 {
 		next := state.Timeline.NextChange(at)
 		if next.IsZero() {
 			return next, nil
@@ -176,70 +173,77 @@ func (n *Node) acceptedFrom(ctx context.Context, o *casefile.ChildRequest, from 
 	return at, nil
 }
 
-// deferChild keeps a child in mind that nobody can take.
-func (n *Node) deferChild(ctx context.Context, district string, parent uuid.UUID, e *casefile.Entry, o *casefile.ChildRequest) error {
-	value, err := json.Marshal(deferredChild{district, parent, e.Seq})
+// deferredChildKind is the kind of the notes that remember children whose district does
+// not run their procedure yet. A note is kept in that district, under the child's id.
+const deferredChildKind = "child"
+
+// deferredChild is the value of such a note: the entry that requested the child.
+type deferredChild struct {
+	District string    `json:"district"`
+	Case     uuid.UUID `json:"case"`
+	Seq      int64     `json:"seq"`
+}
+
+// deferChild remembers a child that cannot be opened yet.
+func (n *Node) deferChild(ctx context.Context, m *message, req *casefile.ChildRequest) error {
+	value, err := json.Marshal(deferredChild{m.from.District, m.from.Case, m.entry.Seq})
 	if err != nil {
 		return err
 	}
-	err = n.Store.PutNotes(ctx, o.District, []store.Note{{Kind: deferredChildKind, Name: o.ID, Value: value}})
-	if errors.Is(err, store.ErrReadOnly) { // somebody only asks
+	err = n.Store.PutNotes(ctx, req.District, []store.Note{{Kind: deferredChildKind, Name: req.ID, Value: value}})
+	if errors.Is(err, store.ErrReadOnly) { // a projection keeps no notes
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	// Somebody may have recorded meanwhile, and looked for what waits.
-	at, err := n.acceptedFrom(ctx, o, e.At)
+	// The procedure may have been recorded meanwhile, by someone who did not see the note.
+	at, err := n.acceptedFrom(ctx, req, m.entry.At)
 	if err != nil || at.IsZero() {
 		return err
 	}
-	return n.openDeferredChildren(ctx, o.District)
+	return n.openDeferredChildren(ctx, req.District)
 }
 
-// openDeferredChildren opens the children that have waited for somebody in a district who can
-// take them. Of what still cannot be taken the note stays.
+// openDeferredChildren opens the deferred children that a district can take now, and
+// removes their notes.
 func (n *Node) openDeferredChildren(ctx context.Context, district string) error {
 	notes, err := n.Store.Notes(ctx, deferredChildKind, district)
 	if err != nil {
 		return err
 	}
-	var faults []error
+	var errs []error
 	for _, note := range notes {
 		if err := n.openDeferredChild(ctx, note); err != nil {
-			faults = append(faults, fmt.Errorf("child %s: %w", note.Name, err))
+			errs = append(errs, fmt.Errorf("child %s: %w", note.Name, err))
 		}
 	}
-	return errors.Join(faults...)
+	return errors.Join(errs...)
 }
 
 func (n *Node) openDeferredChild(ctx context.Context, note store.Note) error {
-	var w deferredChild
-	if err := json.Unmarshal(note.Value, &w); err != nil {
+	var d deferredChild
+	if err := json.Unmarshal(note.Value, &d); err != nil {
 		return note.Unreadable(err)
 	}
-	for rec, err := range n.Store.Journal(ctx, w.District, w.Case, w.Seq-1) {
+	m := message{from: store.Key{District: d.District, Case: d.Case}}
+	for rec, err := range n.Store.Journal(ctx, d.District, d.Case, d.Seq-1) {
+		if err == nil {
+			m.entry, err = record.DecodeEntry(rec)
+		}
 		if err != nil {
 			return err
-		}
-		e, err := record.DecodeEntry(rec)
-		if err != nil {
-			return err
-		}
-		for i := range e.ChildRequests {
-			o := &e.ChildRequests[i]
-			if o.ID != note.Name {
-				continue
-			}
-			at, err := n.acceptedFrom(ctx, o, e.At)
-			if err != nil || at.IsZero() {
-				return err
-			}
-			if err := n.openChild(ctx, w.District, w.Case, &e, o); err != nil {
-				return err
-			}
 		}
 		break
+	}
+	if i := slices.IndexFunc(m.entry.ChildRequests, func(req casefile.ChildRequest) bool { return req.ID == note.Name }); i >= 0 {
+		req := &m.entry.ChildRequests[i]
+		if at, err := n.acceptedFrom(ctx, req, m.entry.At); err != nil || at.IsZero() {
+			return err
+		}
+		if err := n.openChild(ctx, &m, req); err != nil {
+			return err
+		}
 	}
 	note.Value = nil
 	return n.Store.PutNotes(ctx, note.District, []store.Note{note})

@@ -93,7 +93,7 @@ func (n *Node) correctCase(ctx context.Context, row *store.Row, state *register.
 		return nil, err
 	}
 	from := c.Holder
-	res, err := n.execute(ctx, Request{District: row.District, Case: row.Case, Row: row, At: now, Fence: fence}, nil, nil)
+	res, err := n.execute(ctx, Request{Key: keyOf(row), Row: row, At: now, Fence: fence}, nil, nil)
 	var moved []Reassignment
 	for i := range res.Entries {
 		e := &res.Entries[i]

@@ -103,16 +103,16 @@ func (n *Node) deliverPage(ctx context.Context, r *reader, page []store.Record, 
 func (n *Node) deliverMessage(ctx context.Context, m *message) (acted bool, err error) {
 	e := &m.entry
 	if e.Kind == casefile.Erased {
-		return true, n.Erase(ctx, m.from.District, m.from.Case, e)
+		return true, n.Erase(ctx, m.from, e)
 	}
 	for i := range e.ChildRequests {
-		if err := n.openChild(ctx, m.from.District, m.from.Case, e, &e.ChildRequests[i]); err != nil {
+		if err := n.openChild(ctx, m, &e.ChildRequests[i]); err != nil {
 			return acted, err
 		}
 		acted = true
 	}
 	for i := range e.Notices {
-		if err := n.notifyChild(ctx, m.from.Case, e, &e.Notices[i]); err != nil {
+		if err := n.notifyChild(ctx, m, &e.Notices[i]); err != nil {
 			return acted, err
 		}
 		acted = true
@@ -120,42 +120,27 @@ func (n *Node) deliverMessage(ctx context.Context, m *message) (acted bool, err 
 	if e.Outcome == "" && e.Kind != casefile.Notified {
 		return acted, nil
 	}
-	row, err := n.CaseRow(ctx, m.from.District, m.from.Case)
-	if err != nil {
-		return acted, err
-	}
-	c, _, err := n.Read(ctx, &row)
-	if err != nil || c.Parent.Case == "" {
-		return acted, err
-	}
-	switch {
-	case e.Outcome != "":
-		return true, n.reportChildEnd(ctx, c, e)
-	case e.Child.ID == c.Parent.Case:
-		return true, n.replyToParent(ctx, c, e)
-	}
-	return acted, nil
+	notified, err := n.notifyParent(ctx, m)
+	return acted || notified, err
 }
 
-// send executes cmd, which the entry cause has given rise to, on a related case. It
-// ignores a refusal, which means that the message has arrived before or no longer applies.
-func (n *Node) send(ctx context.Context, district, id string, cmd casefile.Command, cause *casefile.Entry, inherited []store.PrivateValue) error {
-	caseID, err := uuid.Parse(id)
-	if err != nil {
-		return fmt.Errorf("case id %q: %w", id, err)
-	}
-	now := cause.At
+// send executes the command of a message on its recipient, not before the instant sentAt.
+// It ignores a refusal, which means that the message has arrived before or no longer
+// applies.
+func (n *Node) send(ctx context.Context, to store.Key, cmd *casefile.Command, sentAt time.Time, inherited []store.PrivateValue) error {
+	at := sentAt
 	if !n.InstantDelivery {
-		if now, err = n.Now(ctx); err != nil {
+		now, err := n.Now(ctx)
+		if err != nil {
 			return err
 		}
+		if now.After(at) {
+			at = now
+		}
 	}
-	if now.Before(cause.At) {
-		now = cause.At
-	}
-	_, err = n.execute(ctx, Request{District: district, Case: caseID, At: now}, &cmd, inherited)
+	_, err := n.execute(ctx, Request{Key: to, At: at}, cmd, inherited)
 	if errors.Is(err, casefile.ErrNotRelated) {
-		n.Log.ErrorContext(ctx, "a message between cases that are not related", "district", district, "case", id, "error", err)
+		n.Log.ErrorContext(ctx, "a message between cases that are not related", "district", to.District, "case", to.Case.String(), "error", err)
 		return nil
 	}
 	return err

@@ -4,10 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/google/uuid"
-
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/record"
 )
@@ -15,38 +12,35 @@ import (
 // Erase does what an Erased entry of a case says: the values to which it commits leave the
 // store, with the handle that was made of an applicant, and relatives that hold the same
 // values are told. Done again it does nothing.
-func (n *Node) Erase(ctx context.Context, district string, id uuid.UUID, e *casefile.Entry) error {
-	row, err := n.CaseRow(ctx, district, id)
+func (n *Node) Erase(ctx context.Context, k store.Key, e *casefile.Entry) error {
+	c, err := n.readCase(ctx, k)
 	if err != nil {
 		return err
 	}
-	c, _, err := n.Read(ctx, &row)
-	if err != nil {
+	// Papers go first: once the private values are gone, nothing shows that work is left.
+	if err := n.removePapers(ctx, n.Papers, k.Case, e); err != nil {
 		return err
 	}
-	if err := n.removePapers(ctx, n.Papers, id, e); err != nil { // first: what lies beside says what is to be done
+	if err := n.eraseOwn(ctx, k, e); err != nil {
 		return err
 	}
-	if err := n.eraseOwn(ctx, district, id, e); err != nil {
-		return err
-	}
-	for _, r := range c.Relatives() {
-		other, err := uuid.Parse(r.Case)
-		if err != nil {
-			return &store.CorruptError{District: district, Case: id, Why: journal.Unreadable(err)}
-		}
-		same, err := n.erasedValues(ctx, r.District, other, e)
+	for _, ref := range c.Case.Relatives() {
+		relative, err := relativeKey(k, ref.District, ref.Case)
 		if err != nil {
 			return err
 		}
-		if len(same) == 0 {
+		shared, err := n.erasedValues(ctx, relative, e)
+		if err != nil {
+			return err
+		}
+		if len(shared) == 0 {
 			continue
 		}
-		cmd := casefile.Command{Event: casefile.EventErase, Actor: casefile.Engine, Documents: same}
-		if err := n.send(ctx, r.District, r.Case, cmd, e, nil); err != nil {
+		cmd := &casefile.Command{Event: casefile.EventErase, Actor: casefile.Engine, Documents: shared}
+		if err := n.send(ctx, relative, cmd, e.At, nil); err != nil {
 			return err
 		}
-		if err := n.Erase(ctx, r.District, other, &casefile.Entry{At: e.At, Documents: same}); err != nil {
+		if err := n.Erase(ctx, relative, &casefile.Entry{At: e.At, Documents: shared}); err != nil {
 			return err
 		}
 	}
@@ -54,8 +48,8 @@ func (n *Node) Erase(ctx context.Context, district string, id uuid.UUID, e *case
 }
 
 // eraseOwn removes the values beside the case's own journal.
-func (n *Node) eraseOwn(ctx context.Context, district string, id uuid.UUID, e *casefile.Entry) error {
-	own, err := n.erasedValues(ctx, district, id, e)
+func (n *Node) eraseOwn(ctx context.Context, k store.Key, e *casefile.Entry) error {
+	own, err := n.erasedValues(ctx, k, e)
 	if err != nil || len(own) == 0 {
 		return err
 	}
@@ -67,14 +61,14 @@ func (n *Node) eraseOwn(ctx context.Context, district string, id uuid.UUID, e *c
 		}
 	}
 	slices.Sort(names)
-	_, err = n.Store.Erase(ctx, district, id, slices.Compact(names)...)
+	_, err = n.Store.Erase(ctx, k.District, k.Case, slices.Compact(names)...)
 	return err
 }
 
 // erasedValues are the values beside a case's journal to which an entry commits, by the names
 // that they have there.
-func (n *Node) erasedValues(ctx context.Context, district string, id uuid.UUID, e *casefile.Entry) ([]casefile.Document, error) {
-	beside, err := n.Store.Private(ctx, district, id)
+func (n *Node) erasedValues(ctx context.Context, k store.Key, e *casefile.Entry) ([]casefile.Document, error) {
+	beside, err := n.Store.Private(ctx, k.District, k.Case)
 	var same []casefile.Document
 	for _, p := range beside {
 		if p.Name == store.HandleName || len(p.Value) == 0 {

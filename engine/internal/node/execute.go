@@ -24,8 +24,7 @@ var ErrOvertaken = errors.New("overtaken too often")
 
 // Request names the case to decide about, and the instant.
 type Request struct {
-	District string
-	Case     uuid.UUID
+	store.Key
 	// At is the instant of the decision, the same for all retries. A case whose last
 	// entry is later is decided at the instant of that entry.
 	At time.Time
@@ -91,7 +90,7 @@ type Txn struct {
 // Load locks the case of a request and loads it, from the cache if possible. The caller
 // must close the transaction.
 func (n *Node) Load(ctx context.Context, r Request) (*Txn, error) {
-	unlock, err := n.caseLocks.lock(ctx, store.Key{District: r.District, Case: r.Case})
+	unlock, err := n.caseLocks.lock(ctx, r.Key)
 	if err != nil {
 		return nil, err
 	}
@@ -151,7 +150,7 @@ func (tx *Txn) tryCommit(ctx context.Context, private []store.PrivateValue) (sta
 	if err != nil {
 		return false, err
 	}
-	n, key := tx.node, store.Key{District: tx.request.District, Case: tx.request.Case}
+	n, key := tx.node, tx.request.Key
 	out, err := n.committer.commit(ctx, change)
 	if err != nil || out.Kind != store.Won {
 		n.cache.remove(key)
@@ -311,11 +310,11 @@ func (n *Node) load(ctx context.Context, r *Request, mustRead bool) (*LoadedCase
 	if err != nil {
 		return nil, err
 	}
-	row, cached := n.cache.get(store.Key{District: r.District, Case: r.Case})
+	row, cached := n.cache.get(r.Key)
 	fromStore := mustRead || !cached && r.Row == nil && r.Open == nil
 	switch {
 	case fromStore:
-		row, err = n.CaseRow(ctx, r.District, r.Case)
+		row, err = n.CaseRow(ctx, r.Key)
 	case cached:
 	case r.Row != nil:
 		row = *r.Row

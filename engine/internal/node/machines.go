@@ -92,16 +92,10 @@ func (m *Machines) get(ctx context.Context, identity string) (Published, error) 
 	if err != nil {
 		return Published{}, err
 	}
-	for i := len(all) - 1; i >= 0; i-- {
-		if all[i].Identity != identity {
-			continue
+	for i, d := range slices.Backward(all) {
+		if d.Identity == identity {
+			return m.compileAndCache(all, i)
 		}
-		found, err := compile(all, i)
-		if err != nil || found.Identity != identity {
-			return Published{}, fmt.Errorf("%w: definition of %q does not compile to identity %s: %v", store.ErrCorrupt, all[i].Procedure, identity, err)
-		}
-		m.cache(found)
-		return found, nil
 	}
 	return Published{}, fmt.Errorf("procedure of identity %q: %w", identity, store.ErrNotFound)
 }
@@ -158,10 +152,9 @@ func (m *Machines) All(ctx context.Context) ([]Published, error) {
 		seen[d.Identity] = true
 		found := m.cached(d.Identity)
 		if found.Machine == nil || found.Wording != d.Wording {
-			if found, err = compile(defs, i); err != nil || found.Identity != d.Identity {
-				return nil, fmt.Errorf("%w: definition of %q does not compile to identity %s: %v", store.ErrCorrupt, d.Procedure, d.Identity, err)
+			if found, err = m.compileAndCache(defs, i); err != nil {
+				return nil, err
 			}
-			m.cache(found)
 		}
 		all = append(all, found)
 	}
@@ -216,8 +209,14 @@ func (m *Machines) cached(identity string) Published {
 	return m.byIdentity[identity]
 }
 
-func (m *Machines) cache(found Published) {
+// compileAndCache compiles the stored definition all[i], and checks its identity.
+func (m *Machines) compileAndCache(all []store.Definition, i int) (Published, error) {
+	found, err := compile(all, i)
+	if d := &all[i]; err != nil || found.Identity != d.Identity {
+		return Published{}, fmt.Errorf("%w: definition of %q does not compile to identity %s: %v", store.ErrCorrupt, d.Procedure, d.Identity, err)
+	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.byIdentity[found.Identity] = found
+	return found, nil
 }

@@ -27,27 +27,31 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Node is one process's share of the engine over a store. Safe for concurrent
-// use.
-type Node struct {
+// Config says what a Node works with.
+type Config struct {
 	Store store.Store
-	// Papers keeps documents; nil if nobody does, or they must not be touched.
+	// Papers stores uploaded files. It is nil if there are none or they must not be touched.
 	Papers store.Papers
-	// Machines and Districts may be those of another node. Nil: its own.
+	// Machines and Districts are caches that another node may share. Nil creates new ones.
 	Machines  *Machines
 	Districts *Districts
 	Log       *slog.Logger
-	// LocalNow is this machine's clock; Skew is by how much the store's may
-	// differ from it, negative for whatever it does.
+	// LocalNow is this machine's clock. Skew is how far the store's clock may differ from
+	// it; with a negative Skew the store's clock is ignored.
 	LocalNow func() time.Time
 	Skew     time.Duration
-	// Virtual: the store's clock is the clock, and never moves by itself.
+	// Virtual is set if the store has a virtual clock, which never moves by itself.
 	Virtual bool
-	// InstantDelivery: what cases tell each other arrives at the instant at which it was said.
-	// Else it takes until somebody delivers it.
+	// InstantDelivery makes a message between cases arrive at the instant it was sent,
+	// instead of the instant it is delivered.
 	InstantDelivery bool
 	// Lease is how long a district's lease lasts.
 	Lease time.Duration
+}
+
+// Node is one process's share of the engine over a store. It is safe for concurrent use.
+type Node struct {
+	Config
 
 	id            uuid.UUID // of this node, as owner of leases
 	clock         *clock
@@ -62,8 +66,9 @@ type Node struct {
 	papersSweptAt atomic.Pointer[time.Time] // when papers were looked for that nobody handed in
 }
 
-// New completes a node whose exported fields are set.
-func New(n *Node) *Node {
+// New returns a node. It starts nothing.
+func New(config Config) *Node {
+	n := &Node{Config: config}
 	if n.Machines == nil {
 		n.Machines = newMachines(n.Store)
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"math"
 	"slices"
 	"sync"
 	"time"
@@ -13,7 +14,6 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/record"
 )
@@ -102,7 +102,7 @@ func (s *Overlay) commit(c *store.Change, stands *store.Row) store.Outcome {
 	if first, there := s.commands[c.Command()]; there {
 		return store.Outcome{Kind: store.Replayed, First: first}
 	}
-	k := store.Key{District: c.Row.District, Case: c.Row.Case}
+	k := keyOf(&c.Row)
 	f := s.cases[k]
 	if f == nil {
 		f = &overlayCase{row: *stands}
@@ -155,7 +155,7 @@ func (s *Overlay) Rows(ctx context.Context, keys []store.Key) ([]store.Row, erro
 // rowAsOf is a row of the store below as it stood at the instant, a zero one if there was
 // no such case. One that is folded anew may wake at once: its wake-up is not known.
 func (s *Overlay) rowAsOf(ctx context.Context, row store.Row) (store.Row, error) {
-	k := store.Key{District: row.District, Case: row.Case}
+	k := keyOf(&row)
 	last, ends := s.lastSeq[k]
 	if row.Seq == 0 || !row.At.After(s.at) && (!ends || last >= row.Seq) {
 		return row, nil
@@ -177,23 +177,10 @@ func (s *Overlay) rowAsOf(ctx context.Context, row store.Row) (store.Row, error)
 }
 
 func (s *Overlay) fold(ctx context.Context, k store.Key) (store.Row, error) {
-	c := &casefile.Case{ID: k.Case.String(), District: k.District}
-	var head [32]byte
-	for rec, err := range s.Journal(ctx, k.District, k.Case, 0) {
-		if err != nil {
-			return store.Row{}, err
-		}
-		e, err := record.DecodeEntry(rec)
-		if err == nil {
-			err = casefile.Apply(c, &e)
-		}
-		if err != nil {
-			return store.Row{}, &store.CorruptError{District: k.District, Case: k.Case, Seq: rec.Seq, Why: journal.Unreadable(err)}
-		}
-		head = rec.Hash
-	}
-	if c.Seq == 0 {
-		return store.Row{}, nil
+	c := emptyCase(k)
+	head, err := walkJournal(ctx, s, k, math.MaxInt64, func(e *casefile.Entry) error { return casefile.Apply(c, e) })
+	if err != nil || c.Seq == 0 {
+		return store.Row{}, err
 	}
 	row, err := record.EncodeCase(c, head)
 	if !c.Ended() {
@@ -220,7 +207,7 @@ func (s *Overlay) List(ctx context.Context, q store.Query) ([]store.Row, error) 
 			upTo = page[len(page)-1].Case
 		}
 		for i := range page {
-			if s.changed(store.Key{District: q.District, Case: page[i].Case}) != nil {
+			if s.changed(keyOf(&page[i])) != nil {
 				continue
 			}
 			row, err := s.rowAsOf(ctx, page[i])
@@ -234,7 +221,7 @@ func (s *Overlay) List(ctx context.Context, q store.Query) ([]store.Row, error) 
 		found = append(found, s.changedRows(&q, below.After, upTo)...)
 		below.After = upTo
 	}
-	slices.SortFunc(found, func(a, b store.Row) int { return bytes.Compare(a.Case[:], b.Case[:]) })
+	slices.SortFunc(found, func(a, b store.Row) int { return compareIDs(a.Case, b.Case) })
 	return found[:min(q.Limit, len(found))], nil
 }
 
@@ -244,7 +231,7 @@ func (s *Overlay) changedRows(q *store.Query, after, upTo uuid.UUID) (rows []sto
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for k, f := range s.cases {
-		if k.District == q.District && bytes.Compare(k.Case[:], after[:]) > 0 && bytes.Compare(k.Case[:], upTo[:]) <= 0 && matches(q, &f.row) {
+		if k.District == q.District && compareIDs(k.Case, after) > 0 && compareIDs(k.Case, upTo) <= 0 && matches(q, &f.row) {
 			rows = append(rows, f.row)
 		}
 	}
@@ -363,7 +350,7 @@ func (s *Overlay) Command(ctx context.Context, district string, command uuid.UUI
 func (s *Overlay) Due(ctx context.Context, district string, after store.PageKey, now time.Time, limit int) (due []store.Row, next store.PageKey, more bool, err error) {
 	if !s.past {
 		rows, next, more, err := s.Store.Due(ctx, district, after, now, limit)
-		return slices.DeleteFunc(rows, func(r store.Row) bool { return s.changed(store.Key{District: district, Case: r.Case}) != nil }), next, more, err
+		return slices.DeleteFunc(rows, func(r store.Row) bool { return s.changed(keyOf(&r)) != nil }), next, more, err
 	}
 	due, err = s.List(ctx, store.Query{District: district, Status: store.Open, After: after.Case, Limit: limit})
 	if more = err == nil && len(due) == limit; more {

@@ -8,10 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/google/uuid"
-
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/record"
 )
@@ -64,7 +61,7 @@ func (r *Projector) District(ctx context.Context, district string) error {
 			return err
 		}
 		for i := range due {
-			if err := r.project(ctx, store.Key{District: district, Case: due[i].Case}); err != nil {
+			if err := r.project(ctx, keyOf(&due[i])); err != nil {
 				return err
 			}
 		}
@@ -132,7 +129,7 @@ func (r *Projector) projectUncorrected(ctx context.Context, district string) err
 		if err == nil && !casefile.IsBehindRegister(state, state.Timeline, c, r.until) {
 			continue
 		}
-		if err := r.project(ctx, store.Key{District: district, Case: row.Case}); err != nil {
+		if err := r.project(ctx, keyOf(&row)); err != nil {
 			return err
 		}
 	}
@@ -219,7 +216,7 @@ func (f *family) add(ctx context.Context, k store.Key) error {
 	if slices.ContainsFunc(f.members, func(m member) bool { return m.key == k }) {
 		return nil
 	}
-	row, err := f.node.CaseRow(ctx, k.District, k.Case)
+	row, err := f.node.CaseRow(ctx, k)
 	if errors.Is(err, store.ErrNotFound) {
 		return nil
 	}
@@ -236,9 +233,9 @@ func (f *family) add(ctx context.Context, k store.Key) error {
 	}
 	f.members = append(f.members, m)
 	for _, r := range c.Relatives() {
-		id, err := uuid.Parse(r.Case)
+		relative, err := relativeKey(k, r.District, r.Case)
 		if err == nil {
-			err = f.add(ctx, store.Key{District: r.District, Case: id})
+			err = f.add(ctx, relative)
 		}
 		if err != nil {
 			return err
@@ -262,9 +259,9 @@ func (f *family) deliver(ctx context.Context) error {
 				return err
 			}
 			for _, o := range l.entry.ChildRequests {
-				id, err := uuid.Parse(o.ID)
+				child, err := relativeKey(l.from, o.District, o.ID)
 				if err == nil {
-					err = f.add(ctx, store.Key{District: o.District, Case: id})
+					err = f.add(ctx, child)
 				}
 				if err != nil {
 					return err
@@ -312,7 +309,7 @@ func (f *family) newMessages(ctx context.Context) (letters []message, err error)
 func (f *family) refresh(ctx context.Context) error {
 	for i := range f.members {
 		m := &f.members[i]
-		row, err := f.node.CaseRow(ctx, m.key.District, m.key.Case)
+		row, err := f.node.CaseRow(ctx, m.key)
 		if err != nil {
 			return err
 		}
@@ -326,7 +323,7 @@ func (f *family) refresh(ctx context.Context) error {
 // settle lets happen in a member what is due at or before an instant.
 func (f *family) settle(ctx context.Context, i int, now time.Time) (changed bool, err error) {
 	m := &f.members[i]
-	res, err := f.node.execute(ctx, Request{District: m.key.District, Case: m.key.Case, At: now}, nil, nil)
+	res, err := f.node.settle(ctx, m.key, now)
 	if err != nil {
 		return false, err
 	}
@@ -352,12 +349,11 @@ func (f *family) settleAll(ctx context.Context) (changed bool, err error) {
 	return changed, nil
 }
 
-// SettleFamily lets happen what is due by an instant in a case and in its open
-// children, and theirs, and delivers it: on a virtual clock that a command
-// moves forward nobody else does so before the command is decided. A case that
-// is not there has no relatives.
-func (n *Node) SettleFamily(ctx context.Context, district string, id uuid.UUID, now time.Time) error {
-	row, err := n.CaseRow(ctx, district, id)
+// SettleFamily settles the open descendants of a case up to now, and delivers their
+// messages. A command that moves a virtual clock forward needs that, because nobody else
+// does it before the command is decided. A missing case is no error.
+func (n *Node) SettleFamily(ctx context.Context, k store.Key, now time.Time) error {
+	row, err := n.CaseRow(ctx, k)
 	if errors.Is(err, store.ErrNotFound) {
 		return nil
 	}
@@ -368,27 +364,26 @@ func (n *Node) SettleFamily(ctx context.Context, district string, id uuid.UUID, 
 	if err != nil {
 		return err
 	}
-	for i := range c.Children {
-		ch := &c.Children[i]
-		if !ch.Open() {
+	for _, ref := range c.Children {
+		if !ref.Open() {
 			continue
 		}
-		child, err := uuid.Parse(ch.ID)
+		child, err := relativeKey(k, ref.District, ref.ID)
 		if err != nil {
-			return &store.CorruptError{District: district, Case: id, Why: journal.Unreadable(err)}
+			return err
 		}
-		if _, err := n.CaseRow(ctx, ch.District, child); errors.Is(err, store.ErrNotFound) { // ordered, and not opened yet
-			if err := n.deliverAll(ctx, district); err != nil {
+		if _, err := n.CaseRow(ctx, child); errors.Is(err, store.ErrNotFound) { // requested, but not opened yet
+			if err := n.deliverAll(ctx, k.District); err != nil {
 				return err
 			}
 		}
-		if err := n.SettleFamily(ctx, ch.District, child, now); err != nil {
+		if err := n.SettleFamily(ctx, child, now); err != nil {
 			return err
 		}
-		if err := n.settle(ctx, ch.District, child, now); err != nil && !errors.Is(err, store.ErrNotFound) {
+		if _, err := n.settle(ctx, child, now); err != nil && !errors.Is(err, store.ErrNotFound) {
 			return err
 		}
-		if err := n.deliverAll(ctx, ch.District); err != nil {
+		if err := n.deliverAll(ctx, child.District); err != nil {
 			return err
 		}
 	}

@@ -56,22 +56,6 @@ func (e *DuplicateError) Text() i18n.Text {
 		"%s and %s both declare %s, version %d; remove one, or give it the next version", e.Files[0], e.Files[1], e.Procedure, e.Version)
 }
 
-// Publish compiles files of procedures, and those of their children, and puts them
-// into the store, children first: all of them or none. Children are looked up among
-// the files, with beside, in the store, then with shipped. The error is a
-// *source.Error with the faults of all files, those that the caller found included, a
-// *DuplicateError or a *LockedError.
-func (m *Machines) Publish(ctx context.Context, files []File, beside, shipped Lookup, found ...source.Fault) ([]Published, error) {
-	compiled, put, err := m.Prepare(ctx, files, beside, shipped, found...)
-	if err == nil {
-		err = put(ctx)
-	}
-	if err != nil {
-		return nil, err
-	}
-	return compiled, nil
-}
-
 // Prepare is Publish up to where something is put into the store, which put does.
 func (m *Machines) Prepare(ctx context.Context, files []File, beside, shipped Lookup, found ...source.Fault) (compiled []Published, put func(context.Context) error, err error) {
 	if known := m.alreadyPublished(files); known != nil && len(found) == 0 {
@@ -269,11 +253,9 @@ func (p *publication) visit(f File) (Published, error) {
 // order of states.
 func childProcedures(m *procedure.Machine) []string {
 	var names []string
-	seen := map[string]bool{}
 	for _, s := range m.States {
 		for i := range s.Opens {
-			if name := s.Opens[i].Procedure; !seen[name] {
-				seen[name] = true
+			if name := s.Opens[i].Procedure; !slices.Contains(names, name) {
 				names = append(names, name)
 			}
 		}

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -44,15 +45,6 @@ func (n *Node) decode(ctx context.Context, row *store.Row) (c *LoadedCase, err e
 	return c, err
 }
 
-// refold makes the case of a row anew from its journal.
-func (n *Node) refold(ctx context.Context, row *store.Row) (*LoadedCase, error) {
-	c, err := n.fold(ctx, row.District, row.Case, row.Seq)
-	if err == nil {
-		c.Number = row.Number
-	}
-	return c, err
-}
-
 // Read returns the case that a row holds, and its procedure.
 func (n *Node) Read(ctx context.Context, row *store.Row) (*casefile.Case, *procedure.Machine, error) {
 	c, err := n.decode(ctx, row)
@@ -60,64 +52,6 @@ func (n *Node) Read(ctx context.Context, row *store.Row) (*casefile.Case, *proce
 		return nil, nil, err
 	}
 	return c.Case, c.Machine, nil
-}
-
-// Fold returns a case as it stood after an entry, made anew from its journal,
-// and its procedure.
-func (n *Node) Fold(ctx context.Context, district string, id uuid.UUID, seq int64) (*casefile.Case, *procedure.Machine, error) {
-	c, err := n.fold(ctx, district, id, seq)
-	if err != nil {
-		return nil, nil, err
-	}
-	return c.Case, c.Machine, nil
-}
-
-func (n *Node) fold(ctx context.Context, district string, id uuid.UUID, seq int64) (*LoadedCase, error) {
-	c := &LoadedCase{Case: &casefile.Case{ID: id.String(), District: district}}
-	err := n.follow(ctx, district, id, seq, func(e *casefile.Entry, head [32]byte) error {
-		c.head = head
-		return casefile.Apply(c.Case, e)
-	})
-	if err == nil && (c.Case.Seq == 0 || c.Case.Seq < seq) {
-		err = fmt.Errorf("entry %d of case %s: %w", seq, id, store.ErrNotFound)
-	}
-	if err == nil {
-		c.Machine, err = n.Machines.Get(ctx, c.Case.Identity)
-	}
-	return c, err
-}
-
-// follow hands out the entries of a journal, up to one, with their hashes. An
-// entry that does not follow is a *store.CorruptError.
-func (n *Node) follow(ctx context.Context, district string, id uuid.UUID, seq int64, step func(*casefile.Entry, [32]byte) error) error {
-	for rec, err := range n.Store.Journal(ctx, district, id, 0) {
-		if err != nil || rec.Seq > seq {
-			return err
-		}
-		e, err := record.DecodeEntry(rec)
-		if err != nil {
-			return err
-		}
-		var broken *casefile.FoldError
-		if err = step(&e, rec.Hash); errors.As(err, &broken) {
-			return &store.CorruptError{District: district, Case: id, Seq: rec.Seq, Why: journal.Unreadable(err)}
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// Predecessor is what an opening of a procedure says of the case that it follows,
-// once all that is due there by an instant has happened.
-func (n *Node) Predecessor(ctx context.Context, district string, id uuid.UUID, procedure string, now time.Time) (casefile.Predecessor, error) {
-	if err := n.settle(ctx, district, id, now); err != nil {
-		return casefile.Predecessor{}, err
-	}
-	var past casefile.PredecessorBuilder
-	err := n.follow(ctx, district, id, math.MaxInt64, func(e *casefile.Entry, _ [32]byte) error { return past.Step(e) })
-	return past.Predecessor(procedure), err
 }
 
 // newRowLoader reads the rows of cases, those that several callers want at a time in one
@@ -141,11 +75,95 @@ func newRowLoader(s store.Cases) *batcher[store.Key, store.Row] {
 	return &batcher[store.Key, store.Row]{maxBatch: maxBatchRows, maxWorkers: 2, minBacklog: minBacklog, call: read}
 }
 
-// CaseRow returns the row of a case; store.ErrNotFound if there is none.
-func (n *Node) CaseRow(ctx context.Context, district string, id uuid.UUID) (store.Row, error) {
-	row, err := n.rows.do(ctx, store.Key{District: district, Case: id})
+// CaseRow returns the row of a case, or store.ErrNotFound.
+func (n *Node) CaseRow(ctx context.Context, k store.Key) (store.Row, error) {
+	row, err := n.rows.do(ctx, k)
 	if err == nil && row.Seq == 0 {
-		err = fmt.Errorf("case %s of district %q: %w", id, district, store.ErrNotFound)
+		err = fmt.Errorf("case %s of district %q: %w", k.Case, k.District, store.ErrNotFound)
 	}
 	return row, err
 }
+
+// readCase reads a case from the store.
+func (n *Node) readCase(ctx context.Context, k store.Key) (*LoadedCase, error) {
+	row, err := n.CaseRow(ctx, k)
+	if err != nil {
+		return nil, err
+	}
+	return n.decode(ctx, &row)
+}
+
+// refold builds the case of a row from its journal.
+func (n *Node) refold(ctx context.Context, row *store.Row) (*LoadedCase, error) {
+	c, err := n.Fold(ctx, keyOf(row), row.Seq)
+	if err == nil {
+		c.Number = row.Number
+	}
+	return c, err
+}
+
+// Fold builds a case from its journal, up to and including entry seq. The result has no
+// Number. It returns store.ErrNotFound if there is no such entry.
+func (n *Node) Fold(ctx context.Context, k store.Key, seq int64) (c *LoadedCase, err error) {
+	c = &LoadedCase{Case: emptyCase(k)}
+	c.head, err = walkJournal(ctx, n.Store, k, seq, func(e *casefile.Entry) error { return casefile.Apply(c.Case, e) })
+	if err == nil && (c.Case.Seq == 0 || c.Case.Seq < seq) {
+		err = fmt.Errorf("entry %d of case %s: %w", seq, k.Case, store.ErrNotFound)
+	}
+	if err == nil {
+		c.Machine, err = n.Machines.Get(ctx, c.Case.Identity)
+	}
+	return c, err
+}
+
+// walkJournal calls step for each entry of a case up to and including seq, and returns
+// the hash of the last. A *casefile.FoldError of step becomes a *store.CorruptError.
+func walkJournal(ctx context.Context, s store.Cases, k store.Key, seq int64, step func(*casefile.Entry) error) (head [32]byte, err error) {
+	for rec, err := range s.Journal(ctx, k.District, k.Case, 0) {
+		if err != nil || rec.Seq > seq {
+			return head, err
+		}
+		e, err := record.DecodeEntry(rec)
+		if err != nil {
+			return head, err
+		}
+		err = step(&e)
+		if _, broken := errors.AsType[*casefile.FoldError](err); broken {
+			err = &store.CorruptError{District: k.District, Case: k.Case, Seq: rec.Seq, Why: journal.Unreadable(err)}
+		}
+		if err != nil {
+			return head, err
+		}
+		head = rec.Hash
+	}
+	return head, nil
+}
+
+// Predecessor settles a case up to now, and returns what the opening of a case of the
+// given procedure records about it when it follows it.
+func (n *Node) Predecessor(ctx context.Context, k store.Key, procedure string, now time.Time) (casefile.Predecessor, error) {
+	if _, err := n.settle(ctx, k, now); err != nil {
+		return casefile.Predecessor{}, err
+	}
+	var b casefile.PredecessorBuilder
+	_, err := walkJournal(ctx, n.Store, k, math.MaxInt64, b.Step)
+	return b.Predecessor(procedure), err
+}
+
+func keyOf(row *store.Row) store.Key { return store.Key{District: row.District, Case: row.Case} }
+
+// relativeKey returns the key of a case that the case from names as a relative.
+func relativeKey(from store.Key, district, id string) (store.Key, error) {
+	parsed, err := uuid.Parse(id)
+	if err != nil {
+		return store.Key{}, &store.CorruptError{District: from.District, Case: from.Case, Why: journal.Unreadable(err)}
+	}
+	return store.Key{District: district, Case: parsed}, nil
+}
+
+// emptyCase returns a case to which its first entry can be applied.
+func emptyCase(k store.Key) *casefile.Case {
+	return &casefile.Case{ID: k.Case.String(), District: k.District}
+}
+
+func compareIDs(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) }

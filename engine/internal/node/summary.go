@@ -1,11 +1,9 @@
 package node
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"iter"
 	"maps"
 	"math"
 	"slices"
@@ -57,7 +55,7 @@ func (n *Node) summarise(ctx context.Context, w *districtWorker, now time.Time) 
 		for _, rec := range slices.Backward(page) {
 			positions[rec.Case] = rec.Position
 		}
-		rows := n.buildSummaries(ctx, state, sortedIDs(maps.Keys(positions)), now, func(id uuid.UUID, err error) {
+		rows := n.buildSummaries(ctx, state, slices.SortedFunc(maps.Keys(positions), compareIDs), now, func(id uuid.UUID, err error) {
 			r.fail(positions[id])
 			errs.add(err)
 		})
@@ -85,7 +83,8 @@ func (n *Node) renewSummaries(ctx context.Context, state *register.State, now ti
 		if err != nil {
 			return err
 		}
-		rows := n.buildSummaries(ctx, state, sortedIDs(slices.Values(ids)), now, func(_ uuid.UUID, err error) { errs.add(err) })
+		slices.SortFunc(ids, compareIDs)
+		rows := n.buildSummaries(ctx, state, ids, now, func(_ uuid.UUID, err error) { errs.add(err) })
 		if len(rows) == 0 {
 			break
 		}
@@ -131,11 +130,7 @@ func (n *Node) Unsummarised(ctx context.Context, district string) ([]uuid.UUID, 
 	for _, id := range others {
 		cases[id] = true
 	}
-	return sortedIDs(maps.Keys(cases)), err
-}
-
-func sortedIDs(ids iter.Seq[uuid.UUID]) []uuid.UUID {
-	return slices.SortedFunc(ids, func(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) })
+	return slices.SortedFunc(maps.Keys(cases), compareIDs), err
 }
 
 // buildSummaries makes those of several cases, in their order. Of a case that cannot be
@@ -156,8 +151,9 @@ func (n *Node) buildSummaries(ctx context.Context, d *register.State, ids []uuid
 // summaryOf makes the summary of a case from its journal, as of an instant.
 func (n *Node) summaryOf(ctx context.Context, d *register.State, id uuid.UUID, now time.Time) (store.Summary, error) {
 	var entries []casefile.Entry
-	c := &casefile.Case{ID: id.String(), District: d.District}
-	err := n.follow(ctx, d.District, id, math.MaxInt64, func(e *casefile.Entry, _ [32]byte) error {
+	k := store.Key{District: d.District, Case: id}
+	c := emptyCase(k)
+	_, err := walkJournal(ctx, n.Store, k, math.MaxInt64, func(e *casefile.Entry) error {
 		entries = append(entries, *e)
 		return casefile.Apply(c, e)
 	})

@@ -8,8 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/google/uuid"
-
 	"github.com/motcua/motcua/engine/store"
 )
 
@@ -57,7 +55,7 @@ func (n *Node) sweep(ctx context.Context, w *districtWorker, now time.Time) (fir
 	)
 	settle := func(row *store.Row, fence int64) {
 		defer func() { <-n.sweepSlots }()
-		res, err := n.execute(ctx, Request{District: w.district, Case: row.Case, Row: row, At: now, Fence: fence}, nil, nil)
+		res, err := n.execute(ctx, Request{Key: keyOf(row), Row: row, At: now, Fence: fence}, nil, nil)
 		if len(res.Entries) > 0 {
 			changed.Store(true)
 		}
@@ -91,7 +89,6 @@ func (n *Node) sweep(ctx context.Context, w *districtWorker, now time.Time) (fir
 }
 
 // settle commits whatever is due in one case at or before now.
-func (n *Node) settle(ctx context.Context, district string, id uuid.UUID, now time.Time) error {
-	_, err := n.execute(ctx, Request{District: district, Case: id, At: now}, nil, nil)
-	return err
+func (n *Node) settle(ctx context.Context, k store.Key, now time.Time) (Result, error) {
+	return n.execute(ctx, Request{Key: k, At: now}, nil, nil)
 }
