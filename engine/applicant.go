@@ -123,29 +123,22 @@ func (e *Engine) ApplicantName(ctx context.Context, district, id, person string)
 		return "", err
 	}
 	field, err := e.applicantField(ctx, m)
-	if err != nil {
+	if err != nil || field == "" {
 		return "", err
-	}
-	if field == "" {
-		return "", nil
 	}
 	if person != "" {
 		if may, err := e.MayRead(ctx, district, id, person); err != nil || !may {
 			return "", err
 		}
 	}
-	parsed, err := parseCaseID(c.ID)
-	if err != nil {
-		return "", err
-	}
-	beside, err := e.store.Private(ctx, c.District, parsed)
+	beside, err := e.privateValues(ctx, c)
 	name := ""
 	for _, p := range beside {
 		if p.Name == field && len(p.Value) > 0 {
 			name = string(p.Value)
 		}
 	}
-	return name, wrap(err)
+	return name, err
 }
 
 // applicantField is the field that names who applied, "" for none.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
 )
 
 // candidate is something with what people may call it.
@@ -46,6 +47,17 @@ const maxSuggestions = 5
 
 func (all *candidates) add(id string, gone bool, names ...string) {
 	*all = append(*all, candidate{id: id, names: names, gone: gone})
+}
+
+// addProcedure adds a procedure or, for NounState, its states.
+func (all *candidates) addProcedure(noun Noun, m *procedure.Machine, gone bool) {
+	if noun == NounProcedure {
+		all.add(m.Name, gone, m.Title.VI, m.Title.EN)
+		return
+	}
+	for _, s := range m.States {
+		all.add(s.Name, gone, s.Title.VI, s.Title.EN)
+	}
 }
 
 func (all candidates) find(noun Noun, typed string) (string, error) {

@@ -245,7 +245,11 @@ func (e *Engine) Case(ctx context.Context, district, id string) (Case, error) {
 	if err != nil {
 		return Case{}, err
 	}
-	return e.show(ctx, &row, now)
+	c, m, err := e.node.Read(ctx, &row)
+	if err != nil {
+		return Case{}, wrap(err)
+	}
+	return e.fullCase(ctx, c, m, row.Number.String(), now)
 }
 
 // caseAt returns a case as it stood after an entry, with today's words and
@@ -263,9 +267,7 @@ func (e *Engine) caseAt(ctx context.Context, district, id string, seq int64) (Ca
 	if err != nil {
 		return Case{}, wrap(err)
 	}
-	v, err := e.words(ctx, c.Case, c.Machine, c.Case.At)
-	v.Number = row.Number.String()
-	return v, err
+	return e.fullCase(ctx, c.Case, c.Machine, row.Number.String(), c.Case.At)
 }
 
 // CaseAfter returns the case as it stood after the entry of an answer and what followed from
@@ -284,24 +286,12 @@ func (e *Engine) CaseAfter(ctx context.Context, a Answer) (Case, error) {
 		}
 		return e.caseAt(ctx, a.District, a.Case, last)
 	}
-	v, err := e.words(ctx, a.after, a.machine, a.after.At)
-	v.Number = a.Number
-	return v, err
+	return e.fullCase(ctx, a.after, a.machine, a.Number, a.after.At)
 }
 
-// show reads a row for people, with the district's organisation as it is now.
-func (e *Engine) show(ctx context.Context, row *store.Row, now time.Time) (Case, error) {
-	c, m, err := e.node.Read(ctx, row)
-	if err != nil {
-		return Case{}, wrap(err)
-	}
-	v, err := e.words(ctx, c, m, now)
-	v.Number = row.Number.String()
-	return v, err
-}
-
-func (e *Engine) words(ctx context.Context, c *casefile.Case, m *procedure.Machine, now time.Time) (Case, error) {
-	v, err := e.briefCase(ctx, c, m, now)
+// fullCase describes a case with the current organisation and display names.
+func (e *Engine) fullCase(ctx context.Context, c *casefile.Case, m *procedure.Machine, number string, now time.Time) (Case, error) {
+	v, err := e.briefCase(ctx, c, m, number, now)
 	if err == nil {
 		err = e.addNext(ctx, c, m, now, &v)
 	}
@@ -309,7 +299,7 @@ func (e *Engine) words(ctx context.Context, c *casefile.Case, m *procedure.Machi
 }
 
 // briefCase is words without Next, which takes longer than all the rest.
-func (e *Engine) briefCase(ctx context.Context, c *casefile.Case, m *procedure.Machine, now time.Time) (Case, error) {
+func (e *Engine) briefCase(ctx context.Context, c *casefile.Case, m *procedure.Machine, number string, now time.Time) (Case, error) {
 	d, err := e.node.Districts.Get(ctx, c.District)
 	if err != nil {
 		return Case{}, wrap(err)
@@ -323,7 +313,7 @@ func (e *Engine) briefCase(ctx context.Context, c *casefile.Case, m *procedure.M
 	if !c.Ended() && c.Holder.Officer != "" {
 		v.OfficerBackAt = casefile.BackAtWork(org, cal, c.Holder.Officer, now)
 	}
-	v.Offset, v.Age = cal.Offset(), ageInDays(c, cal, now)
+	v.Number, v.Offset, v.Age = number, cal.Offset(), ageInDays(c, cal, now)
 	return v, nil
 }
 
@@ -379,34 +369,21 @@ func (e *Engine) CaseNumbers(ctx context.Context, district string, ids ...string
 			}
 		}
 	}
-	rows, err := e.store.Rows(ctx, keys)
-	numbers := map[string]string{}
-	for i := range rows {
-		if rows[i].Seq > 0 {
-			numbers[rows[i].Case.String()] = rows[i].Number.String()
-		}
-	}
-	return numbers, wrap(err)
+	return e.numbers(ctx, keys)
 }
 
-// numbers are what people call cases, by id. cases has their districts.
-func (e *Engine) numbers(ctx context.Context, cases map[string]string) (map[string]string, error) {
+// numbers returns the numbers of the cases that exist, by id.
+func (e *Engine) numbers(ctx context.Context, keys []store.Key) (map[string]string, error) {
 	numbers := map[string]string{}
-	for ids := range slices.Chunk(sortedKeys(cases), pageSize) {
-		var keys []store.Key
-		for _, id := range ids {
-			parsed, err := parseCaseID(id)
-			if err != nil {
-				return nil, err
-			}
-			keys = append(keys, store.Key{District: cases[id], Case: parsed})
-		}
-		rows, err := e.store.Rows(ctx, keys)
+	for page := range slices.Chunk(keys, pageSize) {
+		rows, err := e.store.Rows(ctx, page)
 		if err != nil {
 			return nil, wrap(err)
 		}
 		for i := range rows {
-			numbers[ids[i]] = rows[i].Number.String()
+			if rows[i].Seq > 0 {
+				numbers[rows[i].Case.String()] = rows[i].Number.String()
+			}
 		}
 	}
 	return numbers, nil
@@ -414,7 +391,7 @@ func (e *Engine) numbers(ctx context.Context, cases map[string]string) (map[stri
 
 // caseNotFound says that a case is not there or, of an engine of the past, that it came later.
 func (e *Engine) caseNotFound(ctx context.Context, k store.Key, err error) error {
-	err = notFound(wrap(err), noCase(k.District, k.Case.String()))
+	err = notFound(err, noCase(k.District, k.Case.String()))
 	if e.present == nil || !errors.Is(err, ErrNotFound) {
 		return err
 	}

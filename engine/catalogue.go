@@ -195,9 +195,9 @@ func (e *Engine) DependencyCycles(ctx context.Context, district, id string) ([]p
 	if err != nil || c.Ended() {
 		return nil, err
 	}
-	state, err := e.node.Districts.Recent(ctx, c.District)
+	state, err := e.register(ctx, c.District)
 	if err != nil {
-		return nil, wrap(err)
+		return nil, err
 	}
 	found, err := e.findCycles(ctx, state.Timeline.Latest(), m)
 	if err != nil || len(found) == 0 {

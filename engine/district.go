@@ -87,18 +87,20 @@ func (e *Engine) Districts(ctx context.Context) ([]string, error) {
 
 // District tells who is bound to what in a district now.
 func (e *Engine) District(ctx context.Context, name string) (District, error) {
-	state, err := e.node.Districts.Recent(ctx, name)
+	state, err := e.register(ctx, name)
 	if err != nil {
-		return District{}, notFound(err, noDistrict(name))
+		return District{}, err
 	}
 	now := state.Timeline.Latest()
 	d := District{
 		Name: name, Continues: now.Continues(), ContinuedBy: now.ContinuedBy(), Position: state.Position, At: state.At,
 		Calendar: state.LatestCalendar(), Leave: now.Leave(),
 	}
-	if d.Units, d.Former, err = e.Units(ctx, name); err != nil {
+	units, err := e.Units(ctx, name)
+	if err != nil {
 		return d, err
 	}
+	d.Units, d.Former = units.Current, units.Former
 	if d.Names, err = e.Names(ctx, name); err != nil {
 		return d, err
 	}
@@ -123,39 +125,51 @@ func (e *Engine) District(ctx context.Context, name string) (District, error) {
 	return d, nil
 }
 
-// Units returns the offices of a district, and those that are no more, here or in a district
-// that it continues.
-func (e *Engine) Units(ctx context.Context, district string) (now, former []organisation.Unit, err error) {
-	logs, err := e.Logs(ctx, district)
-	if err != nil {
-		return nil, nil, err
-	}
-	for i, log := range logs {
-		state, err := e.node.Districts.Recent(ctx, log)
-		if err != nil {
-			return nil, nil, notFound(err, noDistrict(log))
-		}
-		if former = append(former, state.Timeline.FormerUnits()...); i == 0 {
-			now = state.Timeline.Latest().Units()
-		}
-	}
-	return now, former, nil
+// Units are the offices of a district.
+type Units struct {
+	// Current are the units that exist now, with their officers, sorted by id.
+	Current []organisation.Unit
+	// Former are the units that no longer exist, also those of the districts that this one
+	// continues.
+	Former []organisation.Unit
+
+	timeline *organisation.Timeline
 }
 
-// UnitTitles returns how the units of a district were called at an instant: after a new
-// name, older papers and entries still bear the old one. "" for a unit of that time that
-// is not known.
-func (e *Engine) UnitTitles(ctx context.Context, district string) (func(unit string, at time.Time) i18n.Text, error) {
+// TitleAt returns the title that a unit had at an instant, because older entries and slips
+// keep the old name of a renamed unit. It is zero if the district had no such unit then.
+func (u Units) TitleAt(unit string, at time.Time) i18n.Text {
+	if found := u.timeline.At(at).Unit(unit); found != nil {
+		return found.Title
+	}
+	return i18n.Text{}
+}
+
+// Units returns the offices of a district. It is much cheaper than [Engine.District].
+func (e *Engine) Units(ctx context.Context, district string) (Units, error) {
+	state, err := e.register(ctx, district)
+	if err != nil {
+		return Units{}, err
+	}
+	org := state.Timeline.Latest()
+	u := Units{Current: org.Units(), Former: state.Timeline.FormerUnits(), timeline: state.Timeline}
+	for _, log := range org.Continues() {
+		continued, err := e.register(ctx, log)
+		if err != nil {
+			return Units{}, err
+		}
+		u.Former = append(u.Former, continued.Timeline.FormerUnits()...)
+	}
+	return u, nil
+}
+
+// register returns the current register of a district for a query.
+func (e *Engine) register(ctx context.Context, district string) (*register.State, error) {
 	state, err := e.node.Districts.Recent(ctx, district)
 	if err != nil {
 		return nil, notFound(err, noDistrict(district))
 	}
-	return func(unit string, at time.Time) i18n.Text {
-		if u := state.Timeline.At(at).Unit(unit); u != nil {
-			return u.Title
-		}
-		return i18n.Text{}
-	}, nil
+	return state, nil
 }
 
 // RegisterChanges lists what was ever recorded in a district's register, first to last,
@@ -189,9 +203,9 @@ func tightenedLimits(v *organisation.View, m *procedure.Machine) []TightenedLimi
 // Organisation returns who is bound to what in a district now, for whoever decides by
 // posts; [Engine.District] tells the same to people.
 func (e *Engine) Organisation(ctx context.Context, district string) (*organisation.View, error) {
-	state, err := e.node.Districts.Recent(ctx, district)
+	state, err := e.register(ctx, district)
 	if err != nil {
-		return nil, notFound(err, noDistrict(district))
+		return nil, err
 	}
 	return state.Timeline.Latest(), nil
 }

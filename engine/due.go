@@ -48,9 +48,9 @@ func (e *Engine) Dues(ctx context.Context, district, id, clock string) ([]Due, e
 	if err != nil {
 		return nil, err
 	}
-	d, err := e.node.Districts.Recent(ctx, c.District)
+	d, err := e.register(ctx, c.District)
 	if err != nil {
-		return nil, wrap(err)
+		return nil, err
 	}
 	if clock != "" {
 		known := candidates{}
@@ -91,16 +91,8 @@ func (e *Engine) Dues(ctx context.Context, district, id, clock string) ([]Due, e
 		}
 		dues[i].Changes = changes[name]
 	}
-	slices.SortStableFunc(dues, func(a, b Due) int { return compareDues(a.earliest(), b.earliest()) })
+	slices.SortStableFunc(dues, func(a, b Due) int { return compareTimes(a.earliest(), b.earliest()) })
 	return dues, nil
-}
-
-// compareDues puts what has no due last.
-func compareDues(a, b time.Time) int {
-	if a.IsZero() != b.IsZero() {
-		return map[bool]int{true: 1, false: -1}[a.IsZero()]
-	}
-	return a.Compare(b)
 }
 
 func (d *Due) earliest() time.Time {
@@ -173,9 +165,9 @@ func (e *Engine) Calendar(ctx context.Context, version string) (*calendar.Calend
 		return nil, err
 	}
 	for _, name := range names {
-		d, err := e.node.Districts.Recent(ctx, name)
+		d, err := e.register(ctx, name)
 		if err != nil {
-			return nil, wrap(err)
+			return nil, err
 		}
 		if cal := d.Calendar(version); cal != nil {
 			return cal, nil

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/store"
@@ -57,6 +58,15 @@ func Open(ctx context.Context, config Config) (*Engine, error) {
 func (e *Engine) Now(ctx context.Context) (time.Time, error) {
 	now, err := e.node.Now(ctx)
 	return now, wrap(err)
+}
+
+// nowFor returns now, or the instant of the case's last entry if that is later.
+func (e *Engine) nowFor(ctx context.Context, c *casefile.Case) (time.Time, error) {
+	now, err := e.Now(ctx)
+	if now.Before(c.At) {
+		now = c.At
+	}
+	return now, err
 }
 
 // IsVirtual reports whether the store has a virtual clock, which moves only by

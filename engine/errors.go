@@ -110,14 +110,16 @@ func errNotVirtual() error {
 
 // wrap gives an error of the store the kind that callers know it by.
 func wrap(err error) error {
-	var known *Error
-	var refused *RefusedError
-	var skew *node.SkewError
-	if err == nil || errors.As(err, &known) || errors.As(err, &refused) {
-		return err
+	if err == nil {
+		return nil
 	}
+	_, isError := errors.AsType[*Error](err)
+	_, isRefusal := errors.AsType[*RefusedError](err)
+	skew, isSkew := errors.AsType[*node.SkewError](err)
 	switch {
-	case errors.As(err, &skew):
+	case isError || isRefusal:
+		return err
+	case isSkew:
 		by := skew.By.Round(time.Millisecond).String()
 		return &Error{Kind: ErrUnavailable,
 			Message: bilingual("đồng hồ máy này nhanh hơn đồng hồ cơ sở dữ liệu "+by+" (số âm: chậm hơn)", "this machine's clock is ahead of the database's by "+by+" (negative: behind)"),
@@ -142,7 +144,7 @@ func wrap(err error) error {
 // notFound gives an ErrNotFound better words.
 func notFound(err error, says i18n.Text) error {
 	if errors.Is(err, ErrNotFound) || errors.Is(err, store.ErrNotFound) {
-		return &Error{Kind: ErrNotFound, Message: says, Err: nil}
+		return &Error{Kind: ErrNotFound, Message: says}
 	}
 	return wrap(err)
 }

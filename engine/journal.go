@@ -90,9 +90,9 @@ func (e *Engine) history(ctx context.Context, district, id string, until time.Ti
 	if last := entries[len(entries)-1].At; until.Before(last) {
 		until = last
 	}
-	d, err := e.node.Districts.Recent(ctx, entries[0].Opening.District)
+	d, err := e.register(ctx, entries[0].Opening.District)
 	if err != nil {
-		return nil, nil, wrap(err)
+		return nil, nil, err
 	}
 	m, err := e.node.Machines.Get(ctx, entries[0].Opening.Identity)
 	if err != nil {
@@ -120,11 +120,11 @@ func (e *Engine) HolderTimes(ctx context.Context, district, id string) (parts []
 	if err != nil {
 		return nil, 0, err
 	}
-	d, err := e.node.Districts.Recent(ctx, district)
+	d, err := e.register(ctx, district)
 	if err != nil {
-		return nil, 0, wrap(err)
+		return nil, 0, err
 	}
-	now, err := e.Now(ctx)
+	now, err := e.nowFor(ctx, c)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -142,9 +142,6 @@ func (e *Engine) HolderTimes(ctx context.Context, district, id string) (parts []
 			}
 			parts = append(parts, p)
 		}
-	}
-	if now.Before(c.At) {
-		now = c.At
 	}
 	cal := d.Calendar(c.Calendar)
 	shares := ledger.Shares(cal, now)

@@ -28,10 +28,15 @@ type listPosition struct {
 const watchedSuffix = "~"
 
 func (p listPosition) compare(o listPosition) int {
-	if p.at.IsZero() != o.at.IsZero() {
-		return o.at.Compare(p.at)
+	return cmp.Or(compareTimes(p.at, o.at), cmp.Compare(p.log, o.log), cmp.Compare(p.id, o.id))
+}
+
+// compareTimes orders instants, with the zero time last.
+func compareTimes(a, b time.Time) int {
+	if a.IsZero() != b.IsZero() {
+		return b.Compare(a)
 	}
-	return cmp.Or(p.at.Compare(o.at), cmp.Compare(p.log, o.log), cmp.Compare(p.id, o.id))
+	return a.Compare(b)
 }
 
 // cursor is the place as text, which names the order that it belongs to.
@@ -320,8 +325,7 @@ func (l *lister) decode(ctx context.Context, row *store.Row) (x listItem, err er
 	if x.state, x.machine, err = l.node.Read(ctx, row); err != nil {
 		return x, wrap(err)
 	}
-	c, err := l.briefCase(ctx, x.state, x.machine, l.now)
-	c.Number = row.Number.String()
+	c, err := l.briefCase(ctx, x.state, x.machine, row.Number.String(), l.now)
 	x.view = &c
 	return x, err
 }

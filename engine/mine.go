@@ -34,9 +34,9 @@ const (
 // since the summaries were kept the case itself tells, and of those in which a finding
 // waits for an answer of theirs, which may be with others now, or have ended.
 func (l *lister) collectWork(ctx context.Context, district string) error {
-	d, err := l.node.Districts.Recent(ctx, district)
+	d, err := l.register(ctx, district)
 	if err != nil {
-		return notFound(err, noDistrict(district))
+		return err
 	}
 	if err := l.projectDistrict(ctx, district); err != nil {
 		return err

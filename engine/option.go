@@ -100,39 +100,37 @@ func (r *request) forms(c *node.LoadedCase) ([]casefile.Option, error) {
 	return c.Forms(cmd, r.now)
 }
 
-// sortOptions puts what can be done, and what its forms ask for, into the order of the
-// procedure's file, what leads on to the result first. What every case knows comes last.
+// sortOptions sorts options, and the fields of their forms, into the order of the
+// procedure's file. Options that lead onward come first, and built-in events last.
 func (e *Engine) sortOptions(ctx context.Context, m *procedure.Machine, state string, list []Option) error {
 	if len(list) == 0 {
 		return nil
 	}
-	known, err := e.node.Machines.Find(ctx, m.Name, m.Version)
+	published, err := e.node.Machines.Find(ctx, m.Name, m.Version)
 	if err != nil {
 		return wrap(err)
 	}
-	d := known.Definition
-	moves := slices.Clone(d.Everywhere)
-	if i := slices.IndexFunc(d.States, func(s procedure.StateDef) bool { return s.Name == state }); i >= 0 {
-		moves = slices.Concat(d.States[i].Moves, moves)
+	def := published.Definition
+	moves := def.Everywhere
+	if i := slices.IndexFunc(def.States, func(s procedure.StateDef) bool { return s.Name == state }); i >= 0 {
+		moves = slices.Concat(def.States[i].Moves, moves)
 	}
-	place := func(event string) int {
-		if i := slices.IndexFunc(moves, func(mv procedure.MoveDef) bool { return mv.Event == event }); i >= 0 {
-			return i
-		}
-		return len(moves)
+	moveIndex := func(event string) int {
+		return indexOrLen(moves, func(mv procedure.MoveDef) bool { return mv.Event == event })
 	}
-	slices.SortStableFunc(list, func(a, b Option) int {
-		if a.Onward != b.Onward {
-			return map[bool]int{true: -1, false: 1}[a.Onward]
+	rank := func(o Option) int {
+		if o.Onward {
+			return moveIndex(o.Event)
 		}
-		return cmp.Compare(place(a.Event), place(b.Event))
-	})
-	for i := range list {
+		return len(moves) + 1 + moveIndex(o.Event)
+	}
+	slices.SortStableFunc(list, func(a, b Option) int { return cmp.Compare(rank(a), rank(b)) })
+	for _, o := range list {
 		var mv procedure.MoveDef
-		if at := place(list[i].Event); at < len(moves) {
-			mv = moves[at]
-		} else if list[i].Event == procedure.OpenEvent {
-			mv = *d.Open
+		if i := moveIndex(o.Event); i < len(moves) {
+			mv = moves[i]
+		} else if o.Event == procedure.OpenEvent { // the contact fields follow the applicant's name
+			mv = *def.Open
 			name, err := e.applicantField(ctx, m)
 			if err != nil {
 				return err
@@ -145,15 +143,20 @@ func (e *Engine) sortOptions(ctx context.Context, m *procedure.Machine, state st
 		for _, b := range mv.Choose {
 			needs = append(needs, b.Needs...)
 		}
-		wanted := func(f casefile.Field) int {
-			if i := slices.IndexFunc(needs, func(n procedure.Need) bool { return n.Name == f.Name }); i >= 0 {
-				return i
-			}
-			return len(needs)
+		needIndex := func(f casefile.Field) int {
+			return indexOrLen(needs, func(n procedure.Need) bool { return n.Name == f.Name })
 		}
-		slices.SortStableFunc(list[i].Fields, func(a, b casefile.Field) int { return cmp.Compare(wanted(a), wanted(b)) })
+		slices.SortStableFunc(o.Fields, func(a, b casefile.Field) int { return cmp.Compare(needIndex(a), needIndex(b)) })
 	}
 	return nil
+}
+
+// indexOrLen is slices.IndexFunc, but returns len(s) if nothing matches.
+func indexOrLen[T any](s []T, match func(T) bool) int {
+	if i := slices.IndexFunc(s, match); i >= 0 {
+		return i
+	}
+	return len(s)
 }
 
 // describeOptions puts what can be done now into words.
@@ -238,13 +241,10 @@ func (e *Engine) Allowed(ctx context.Context, district, id, actor, whom string) 
 	if err != nil {
 		return nil, err
 	}
-	d, err := e.node.Districts.Recent(ctx, c.District)
+	d, err := e.register(ctx, c.District)
 	if err != nil {
-		return nil, wrap(err)
+		return nil, err
 	}
-	now, err := e.Now(ctx)
-	if now.Before(c.At) {
-		now = c.At
-	}
+	now, err := e.nowFor(ctx, c)
 	return casefile.OptionsFor(m, d.Timeline, c, actor, whom, now), err
 }

@@ -263,11 +263,17 @@ func (f *organisations) redirectedBindings(facts []organisation.Fact, district s
 // organisation, "" for none.
 func vacantRole(v *organisation.View, m *procedure.Machine) string {
 	for _, s := range m.States {
-		if s.Owner != "" && !slices.ContainsFunc(v.BoundUnits(m.Name, s.Owner), func(unit string) bool {
-			return strings.Contains(unit, ":") || len(v.OfficersInRole(unit, s.Owner)) > 0
-		}) {
+		if s.Owner != "" && !isStaffed(v, m.Name, s.Owner) {
 			return s.Owner
 		}
 	}
 	return ""
+}
+
+// isStaffed reports whether a role of a procedure is bound to a unit in which somebody has
+// it, or to a unit of another district.
+func isStaffed(v *organisation.View, procedure, role string) bool {
+	return slices.ContainsFunc(v.BoundUnits(procedure, role), func(unit string) bool {
+		return strings.Contains(unit, ":") || len(v.OfficersInRole(unit, role)) > 0
+	})
 }

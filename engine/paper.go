@@ -12,7 +12,6 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/record"
 )
@@ -76,8 +75,7 @@ func (e *Engine) Receive(ctx context.Context, r io.Reader) (Paper, error) {
 
 // paperStoreError gives an error of where papers are kept the kind that callers know it by.
 func paperStoreError(err error) error {
-	var known *Error
-	if err == nil || errors.As(err, &known) {
+	if _, known := errors.AsType[*Error](err); known || err == nil {
 		return err
 	}
 	return &Error{Kind: ErrUnavailable, Message: bilingual("không đọc hoặc ghi được nơi giữ giấy tờ", "where documents are kept cannot be read or written"),
@@ -244,13 +242,9 @@ func (e *Engine) eachDocument(ctx context.Context, district, id string, each fun
 	if err != nil {
 		return err
 	}
-	parsed, err := parseCaseID(c.ID)
+	beside, err := e.privateValues(ctx, c)
 	if err != nil {
 		return err
-	}
-	beside, err := e.store.Private(ctx, c.District, parsed)
-	if err != nil {
-		return wrap(err)
 	}
 	is, err := e.BackupInfo(ctx)
 	if err != nil {
@@ -258,8 +252,8 @@ func (e *Engine) eachDocument(ctx context.Context, district, id string, each fun
 	}
 	for _, doc := range c.Documents {
 		d := Document{Name: doc.Name}
-		if i := slices.IndexFunc(m.Documents, func(p procedure.Document) bool { return p.Name == doc.Name }); i >= 0 {
-			d.Title = m.Documents[i].Title
+		if def := m.Document(doc.Name); def != nil {
+			d.Title = def.Title
 		}
 		d.Erased = !is.ForAudit && !slices.ContainsFunc(beside, func(p store.PrivateValue) bool {
 			return len(p.Value) > 0 && record.Commitment(p.Salt, p.Value) == doc.Commitment

@@ -111,18 +111,14 @@ func (e *Engine) Reasons(ctx context.Context, district, id, person string) (said
 	if is, err := e.BackupInfo(ctx); err != nil || is.ForAudit {
 		return nil, false, err
 	}
-	parsed, err := parseCaseID(c.ID)
-	if err != nil {
-		return nil, false, err
-	}
-	beside, err := e.store.Private(ctx, c.District, parsed)
+	beside, err := e.privateValues(ctx, c)
 	said = map[int64]string{}
 	for _, p := range beside {
 		if (p.Name == Reason || p.Name == record.ErasureName) && len(p.Value) > 0 {
 			said[p.Seq] = string(p.Value)
 		}
 	}
-	return said, true, wrap(err)
+	return said, true, err
 }
 
 // MayRead reports whether a person may read what lies beside the journal of a case:
@@ -140,12 +136,9 @@ func (e *Engine) MayRead(ctx context.Context, district, id, person string) (bool
 	if err != nil {
 		return false, wrap(err)
 	}
-	now, err := e.Now(ctx)
+	now, err := e.nowFor(ctx, c)
 	if err != nil {
 		return false, err
-	}
-	if now.Before(c.At) {
-		now = c.At
 	}
 	return casefile.MayRead(d.Timeline, c, person, now), nil
 }
@@ -157,11 +150,7 @@ func (e *Engine) PersonalValues(ctx context.Context, district, id string) (map[s
 	if err != nil {
 		return nil, err
 	}
-	parsed, err := parseCaseID(id)
-	if err != nil {
-		return nil, err
-	}
-	beside, err := e.store.Private(ctx, c.District, parsed)
+	beside, err := e.privateValues(ctx, c)
 	out := map[string]string{}
 	for _, p := range beside {
 		// A value that came with a move taken back lies there, too, and is not the case's.
@@ -172,5 +161,15 @@ func (e *Engine) PersonalValues(ctx context.Context, district, id string) (map[s
 			out[p.Name] = string(p.Value)
 		}
 	}
-	return out, wrap(err)
+	return out, err
+}
+
+// privateValues returns the values that are stored with a case outside the hash chain.
+func (e *Engine) privateValues(ctx context.Context, c *casefile.Case) ([]store.PrivateValue, error) {
+	id, err := parseCaseID(c.ID)
+	if err != nil {
+		return nil, err
+	}
+	values, err := e.store.Private(ctx, c.District, id)
+	return values, wrap(err)
 }

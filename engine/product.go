@@ -14,6 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/register"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/record"
 )
 
@@ -44,14 +45,14 @@ type Product struct {
 // one district, whose log it reads. A note, a claim or a case passed on is no product, nor
 // is what somebody else did while the officer had the case.
 func (e *Engine) Products(ctx context.Context, district, officer string, from, to time.Time) ([]Product, error) {
-	d, err := e.node.Districts.Recent(ctx, district)
+	d, err := e.register(ctx, district)
 	if err != nil {
-		return nil, notFound(err, noDistrict(district))
+		return nil, err
 	}
 	if err := e.projectDistrict(ctx, district); err != nil {
 		return nil, err
 	}
-	var cases []uuid.UUID
+	var cases []store.Key
 	seen := map[uuid.UUID]bool{}
 	for rec, err := range e.store.Log(ctx, district, 0) {
 		if err != nil {
@@ -66,20 +67,16 @@ func (e *Engine) Products(ctx context.Context, district, officer string, from, t
 		}
 		if isProduct(&entry, officer, from, to) {
 			seen[rec.Case] = true
-			cases = append(cases, rec.Case)
+			cases = append(cases, store.Key{District: district, Case: rec.Case})
 		}
 	}
-	districts := map[string]string{}
-	for _, id := range cases {
-		districts[id.String()] = district
-	}
-	numbers, err := e.numbers(ctx, districts)
+	numbers, err := e.numbers(ctx, cases)
 	if err != nil {
 		return nil, err
 	}
 	var all []Product
-	for _, id := range cases {
-		some, err := e.productsOf(ctx, d, id.String(), officer, from, to)
+	for _, k := range cases {
+		some, err := e.productsOf(ctx, d, k.Case.String(), officer, from, to)
 		if err != nil {
 			return nil, err
 		}

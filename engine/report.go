@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/register"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/record"
 )
 
@@ -86,9 +87,9 @@ const progressInterval = 1000
 // remembers open cases and findings only. What fell due since shows once Run or
 // Settle has been there, and to whoever asks AsOf.
 func (e *Engine) Report(ctx context.Context, q ReportOptions) (Report, error) {
-	district, err := e.node.Districts.Recent(ctx, q.District)
+	district, err := e.register(ctx, q.District)
 	if err != nil {
-		return Report{}, notFound(err, noDistrict(q.District))
+		return Report{}, err
 	}
 	now, err := e.Now(ctx)
 	if err != nil {
@@ -106,9 +107,9 @@ func (e *Engine) Report(ctx context.Context, q ReportOptions) (Report, error) {
 	}
 	all := reportRegister{district, q.Indicators, []*register.State{district}}
 	for _, name := range district.Timeline.Latest().Continues() {
-		state, err := e.node.Districts.Recent(ctx, name)
+		state, err := e.register(ctx, name)
 		if err != nil {
-			return Report{}, wrap(err)
+			return Report{}, err
 		}
 		all.logs = append(all.logs, state)
 	}
@@ -126,14 +127,22 @@ func (e *Engine) Report(ctx context.Context, q ReportOptions) (Report, error) {
 		return Report{}, err
 	}
 	r := buildReport(all, people, &s, q)
-	cases := map[string]string{} // in which something was found, or of which an account is given
+	districts := map[string]string{} // of the cases that the report names, by id
 	for i := range s.Cases {
-		cases[s.Cases[i].Case] = s.Cases[i].District
+		districts[s.Cases[i].Case] = s.Cases[i].District
 	}
 	for i := range s.Accounts {
-		cases[s.Accounts[i].Case] = s.Accounts[i].District
+		districts[s.Accounts[i].Case] = s.Accounts[i].District
 	}
-	r.Numbers, err = e.numbers(ctx, cases)
+	var keys []store.Key
+	for id, district := range districts {
+		parsed, err := parseCaseID(id)
+		if err != nil {
+			return Report{}, err
+		}
+		keys = append(keys, store.Key{District: district, Case: parsed})
+	}
+	r.Numbers, err = e.numbers(ctx, keys)
 	return r, err
 }
 

@@ -147,17 +147,16 @@ func (e *Engine) ResolveFilters(ctx context.Context, district, procedure, state,
 
 // candidatesFor are the things of a kind.
 func (e *Engine) candidatesFor(ctx context.Context, noun Noun, in Scope, typed string) (all candidates, err error) {
-	if noun == NounCase {
+	switch {
+	case noun == NounCase:
 		return e.caseCandidates(ctx, in, typed)
-	}
-	if noun == NounMove {
+	case noun == NounMove:
 		return e.moveCandidates(ctx, in)
-	}
-	if noun == NounFinding {
+	case noun == NounFinding:
 		return e.findingCandidates(ctx, in)
-	}
-	if in.District == "" && (noun == NounProcedure || noun == NounState) {
-		return all, e.addPublished(ctx, &all, noun, in.Procedure)
+	case in.District == "" && (noun == NounProcedure || noun == NounState):
+		err = e.addPublished(ctx, &all, noun, in.Procedure)
+		return all, err
 	}
 	logs, err := e.Logs(ctx, in.District)
 	if err != nil {
@@ -246,13 +245,7 @@ func (e *Engine) addInForce(ctx context.Context, all *candidates, noun Noun, dis
 		if err != nil {
 			return wrap(err)
 		}
-		if noun == NounProcedure {
-			all.add(name, false, m.Title.VI, m.Title.EN)
-			continue
-		}
-		for _, s := range m.States {
-			all.add(s.Name, false, s.Title.VI, s.Title.EN)
-		}
+		all.addProcedure(noun, m.Machine, false)
 	}
 	return nil
 }
@@ -269,13 +262,7 @@ func (e *Engine) addPublished(ctx context.Context, all *candidates, noun Noun, o
 			continue
 		}
 		gone := i+1 < len(published) && published[i+1].Name == m.Name
-		if noun == NounProcedure {
-			all.add(m.Name, gone, m.Title.VI, m.Title.EN)
-			continue
-		}
-		for _, s := range m.States {
-			all.add(s.Name, gone, s.Title.VI, s.Title.EN)
-		}
+		all.addProcedure(noun, m.Machine, gone)
 	}
 	return nil
 }
@@ -375,22 +362,23 @@ func (e *Engine) caseCandidates(ctx context.Context, in Scope, typed string) (al
 		},
 		func(log string) ([]uuid.UUID, error) { return e.casesByPartialID(ctx, log, i18n.Fold(typed)) },
 	} {
-		found := map[string]string{} // their districts
+		var found []store.Key
 		for _, log := range logs {
 			ids, err := find(log)
 			if err != nil {
 				return nil, wrap(err)
 			}
 			for _, id := range ids {
-				found[id.String()] = log
+				found = append(found, store.Key{District: log, Case: id})
 			}
 		}
 		if len(found) == 0 {
 			continue
 		}
 		numbers, err := e.numbers(ctx, found)
-		for id, log := range found {
-			all = append(all, candidate{id: id, names: []string{typed}, fullNumber: numbers[id] + " (" + log + ")"})
+		for _, k := range found {
+			id := k.Case.String()
+			all = append(all, candidate{id: id, names: []string{typed}, fullNumber: numbers[id] + " (" + k.District + ")"})
 		}
 		slices.SortFunc(all, func(a, b candidate) int { return cmp.Compare(a.fullNumber, b.fullNumber) })
 		return all, err

@@ -152,9 +152,7 @@ func (e *Engine) putInForce(ctx context.Context, district string, m *procedure.M
 	}
 	f := organisation.File{Procedures: []organisation.Procedure{{Name: m.Name, Version: m.Version}}}
 	for _, r := range m.Roles {
-		if !slices.ContainsFunc(org.BoundUnits(m.Name, r.Name), func(unit string) bool {
-			return strings.Contains(unit, ":") || len(org.OfficersInRole(unit, r.Name)) > 0
-		}) {
+		if !isStaffed(org, m.Name, r.Name) {
 			u := organisation.Unit{ID: "trial-" + r.Name, Title: r.Title, Officers: players(r.Name, r.Title, []string{r.Name})}
 			f.Units = append(f.Units, u)
 			f.Procedures[0].Roles = append(f.Procedures[0].Roles, organisation.Binding{Role: r.Name, Units: []string{u.ID}})

@@ -23,21 +23,17 @@ func (p *runner) printNewEntries(ctx context.Context) error {
 }
 
 func (p *runner) printNewEntriesOf(ctx context.Context, l *logCursor) error {
-	for rec, err := range p.store.Log(ctx, l.district, l.seen) {
+	for next, err := range p.engine.Feed(ctx, l.district, l.seen) {
 		if err != nil {
 			return err
 		}
-		_, e, err := casefile.DecodeEntry(rec.Bytes)
-		if err != nil {
-			return err
-		}
-		l.seen = rec.Position
-		p.addChildren(e.ChildRequests)
+		l.seen = next.Position
+		p.addChildren(next.Entry.ChildRequests)
 		prefix := ""
-		if c := p.caseByID(rec.Case.String()); c != p.cases[0] {
+		if c := p.caseByID(next.Case); c != p.cases[0] {
 			prefix = "@" + c.name + " "
 		}
-		fmt.Fprintf(&p.out, "  %s%s\n", prefix, describe(&e))
+		fmt.Fprintf(&p.out, "  %s%s\n", prefix, describe(&next.Entry))
 	}
 	return nil
 }
@@ -246,10 +242,8 @@ func describeDeadline(word func(string, ...any), e *casefile.Entry) {
 func describeHandover(word func(string, ...any), e *casefile.Entry) {
 	if h := e.Holder; h.IsZero() {
 		word("; held by nobody")
-	} else if h.Officer != "" {
-		word("; held by %s/%s", h.Unit, h.Officer)
 	} else {
-		word("; held by %s", h.Unit)
+		word("; held by %s", formatHolder(h))
 	}
 	if e.Handover.ReturnNumber > 0 {
 		word("(return %d, answers %d)", e.Handover.ReturnNumber, e.Handover.Reverses)

@@ -64,7 +64,6 @@ func Run(ctx context.Context, dir string, s Config) (text []byte, err error) {
 type runner struct {
 	dir      string
 	engine   *engine.Engine
-	store    *memory.Store
 	district string
 	calendar *calendar.Calendar
 	out      bytes.Buffer
@@ -84,10 +83,10 @@ type logCursor struct {
 type namedCase struct{ name, id, district string }
 
 func newRunner(ctx context.Context, dir string, script []byte, s Config) (*runner, error) {
-	p := &runner{dir: dir, store: memory.New(memory.Config{Virtual: true})}
+	p, st := &runner{dir: dir}, memory.New(memory.Config{Virtual: true})
 	var err error
 	p.engine, err = engine.Open(ctx, engine.Config{
-		Store: p.store, Procedures: s.Procedures, Calendars: s.Calendars, Indicators: s.Indicators, Random: &fixedRandom{},
+		Store: st, Procedures: s.Procedures, Calendars: s.Calendars, Indicators: s.Indicators, Random: &fixedRandom{},
 	})
 	if err != nil {
 		return nil, err
@@ -106,7 +105,7 @@ func newRunner(ctx context.Context, dir string, script []byte, s Config) (*runne
 		return nil, err
 	}
 	// The district is known from before every scenario.
-	if err := p.store.Advance(ctx, time.Date(2020, 1, 1, 17, 0, 0, 0, time.UTC)); err != nil {
+	if err := st.Advance(ctx, time.Date(2020, 1, 1, 17, 0, 0, 0, time.UTC)); err != nil {
 		return nil, err
 	}
 	return p, p.loadDistrict(ctx, "district.yaml", file)
@@ -151,7 +150,6 @@ func readDefinitions(dir string) ([]*procedure.Definition, error) {
 	if err != nil {
 		return nil, err
 	}
-	slices.Sort(files)
 	var defs []*procedure.Definition
 	for _, name := range files {
 		b, err := os.ReadFile(name)

@@ -35,16 +35,14 @@ func FetchNames(ctx context.Context, eng *engine.Engine, c *engine.Case) (n Name
 		return n, err
 	}
 	n.People = people
-	now, former, err := eng.Units(ctx, c.District)
+	units, err := eng.Units(ctx, c.District)
 	if err != nil {
 		return n, err
 	}
-	for _, u := range slices.Concat(former, now) {
+	for _, u := range slices.Concat(units.Former, units.Current) {
 		n.Units[u.ID] = u.Title
 	}
-	if n.unitTitleAt, err = eng.UnitTitles(ctx, c.District); err != nil {
-		return n, err
-	}
+	n.unitTitleAt = units.TitleAt
 	n.Labels, err = eng.Labels(ctx, c.Identity)
 	return n.forCase(c), err
 }
