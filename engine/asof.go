@@ -49,7 +49,8 @@ func (e *Engine) AsOfEntry(ctx context.Context, district, id string, seq int64) 
 	c, err := e.caseAt(ctx, district, id, seq)
 	if errors.Is(err, ErrNotFound) || seq < 1 {
 		number := strconv.FormatInt(seq, 10)
-		return nil, &Error{Kind: ErrNotFound, Message: bilingual("hồ sơ không có mục nhật ký "+number, "the case has no entry "+number), Hint: bilingual("xem case show", "see case show")}
+		return nil, newError(ErrNotFound, "hồ sơ không có mục nhật ký "+number, "the case has no entry "+number).
+			withHint("xem case show", "see case show")
 	}
 	if err != nil {
 		return nil, err

@@ -50,7 +50,8 @@ func backupInfo(ctx context.Context, s store.Store) (store.Copy, error) {
 func VerifyBackup(ctx context.Context, s store.Store, c BackupResult) error {
 	sum, err := node.Sum(ctx, s)
 	if err == nil && sum != c.Sum {
-		return &Error{Kind: ErrCorrupt, Message: bilingual("bản sao đọc lại không giống bản gốc", "read back, the copy is not what was copied"), Hint: bilingual("kiểm tra ổ đĩa rồi làm lại", "check the disk, then copy again")}
+		return newError(ErrCorrupt, "bản sao đọc lại không giống bản gốc", "read back, the copy is not what was copied").
+			withHint("kiểm tra ổ đĩa rồi làm lại", "check the disk, then copy again")
 	}
 	return wrap(err)
 }

@@ -84,7 +84,7 @@ func (all candidates) find(noun Noun, typed string) (string, error) {
 			return "", &Error{Kind: ErrInvalid, Message: meant.list("«"+typed+"» có thể là: ", "«"+typed+"» may mean: "), Hint: hint}
 		}
 	}
-	err := &Error{Kind: ErrNotFound, Message: bilingual("không có "+noun.title.VI+" «"+typed+"»", "no "+noun.title.EN+" «"+typed+"»")}
+	err := newError(ErrNotFound, "không có "+noun.title.VI+" «"+typed+"»", "no "+noun.title.EN+" «"+typed+"»")
 	if near := all.nearest(folded); len(near) > 0 {
 		err.Hint = near.list("gần nhất: ", "nearest: ")
 	}

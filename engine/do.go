@@ -82,7 +82,8 @@ func (e *Engine) execute(ctx context.Context, r *request) (Answer, error) {
 // there is one.
 func (e *Engine) OpenCase(ctx context.Context, o Opening) (Answer, error) {
 	if o.Case != "" || o.Event != "" {
-		return Answer{}, &Error{Kind: ErrInvalid, Message: bilingual("lệnh tiếp nhận hồ sơ không nêu hồ sơ hay sự kiện", "an opening names neither a case nor an event")}
+		return Answer{}, newError(ErrInvalid,
+			"lệnh tiếp nhận hồ sơ không nêu hồ sơ hay sự kiện", "an opening names neither a case nor an event")
 	}
 	o.Event = casefile.EventOpen
 	r, err := e.newRequest(ctx, o.Command, &o)
@@ -180,9 +181,9 @@ func (e *Engine) replay(ctx context.Context, r *request, first store.Record) (An
 	// Once something was erased the commands cannot be compared any more.
 	if digest, hidden := r.digest(beside); digest != entry.Digest && hidden == len(record.Commitments(&entry)) {
 		e.config.Log.WarnContext(ctx, "a command id came again with other content", "district", r.cmd.District, "case", first.Case.String(), "command", r.id.String())
-		return Answer{}, &Error{Kind: ErrConflict,
-			Message: bilingual("mã của lệnh này đã dùng cho một lệnh khác", "the id of this command was used for another command"),
-			Hint:    bilingual("dùng mã mới cho lệnh mới", "use a new id for a new command")}
+		return Answer{}, newError(ErrConflict,
+			"mã của lệnh này đã dùng cho một lệnh khác", "the id of this command was used for another command").
+			withHint("dùng mã mới cho lệnh mới", "use a new id for a new command")
 	}
 	if entry.Kind == casefile.RefusedByPolicy {
 		return Answer{}, e.loopPolicyError(ctx, r, first.Case, &entry)
@@ -230,16 +231,20 @@ func (e *Engine) refusalError(ctx context.Context, r *request, refusal *casefile
 func (e *Engine) requestError(ctx context.Context, r *request, err error) error {
 	switch {
 	case errors.Is(err, node.ErrOvertaken):
-		return &Error{Kind: ErrConflict, Message: bilingual("hồ sơ đang bị nhiều người cùng sửa", "too many others are changing the case"), Hint: bilingual("thử lại", "try again"), Err: err}
+		return newError(ErrConflict, "hồ sơ đang bị nhiều người cùng sửa", "too many others are changing the case").
+			withHint("thử lại", "try again").withCause(err)
 	case r.newCase == nil:
 		return notFound(err, noCase(r.cmd.District, r.cmd.Case))
 	case errors.Is(err, node.ErrNoDistrict):
-		return &Error{Kind: ErrNotFound, Message: noDistrict(r.cmd.District),
-			Hint: bilingual("nạp bằng motcua district load TỆP", "load it with motcua district load FILE")}
+		return &Error{
+			Kind: ErrNotFound, Message: noDistrict(r.cmd.District),
+			Hint: bilingual("nạp bằng motcua district load TỆP", "load it with motcua district load FILE"),
+		}
 	case errors.Is(err, store.ErrNotFound):
 		district, name := e.districtTitle(ctx, r.cmd.District), r.opening.Procedure
-		return &Error{Kind: ErrNotFound, Message: bilingual(district.VI+" không thực hiện thủ tục «"+name+"»", district.EN+" does not run procedure «"+name+"»"),
-			Hint: bilingual("ghi thủ tục vào tệp địa phương rồi nạp lại", "list it in the district file and load that again")}
+		return newError(ErrNotFound,
+			district.VI+" không thực hiện thủ tục «"+name+"»", district.EN+" does not run procedure «"+name+"»").
+			withHint("ghi thủ tục vào tệp địa phương rồi nạp lại", "list it in the district file and load that again")
 	}
 	return wrap(err)
 }

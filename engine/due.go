@@ -73,7 +73,8 @@ func (e *Engine) Dues(ctx context.Context, district, id, clock string) ([]Due, e
 	}
 	if clock != "" {
 		if names = slices.DeleteFunc(names, func(n string) bool { return n != clock }); len(names) == 0 {
-			return nil, &Error{Kind: ErrNotFound, Message: bilingual("hồ sơ chưa có thời hạn «"+clock+"»", "no clock «"+clock+"» ever ran in this case"), Hint: bilingual("xem case show", "see case show")}
+			return nil, newError(ErrNotFound, "hồ sơ chưa có thời hạn «"+clock+"»", "no clock «"+clock+"» ever ran in this case").
+				withHint("xem case show", "see case show")
 		}
 	}
 	changes := map[string][]DueChange{}
@@ -87,7 +88,7 @@ func (e *Engine) Dues(ctx context.Context, district, id, clock string) ([]Due, e
 	dues := make([]Due, len(names))
 	for i, name := range names {
 		if dues[i], err = proveDue(m, cal, c, c.Timer(name)); err != nil {
-			return nil, &Error{Kind: ErrInvalid, Message: i18n.ErrorText(err), Err: err}
+			return nil, invalid(err)
 		}
 		dues[i].Changes = changes[name]
 	}
@@ -173,6 +174,7 @@ func (e *Engine) Calendar(ctx context.Context, version string) (*calendar.Calend
 			return cal, nil
 		}
 	}
-	return nil, &Error{Kind: ErrNotFound, Message: bilingual("không địa phương nào từng dùng lịch «"+version+"»", "no district ever used the calendar «"+version+"»"),
-		Hint: bilingual("xem case show --json", "see case show --json")}
+	return nil, newError(ErrNotFound,
+		"không địa phương nào từng dùng lịch «"+version+"»", "no district ever used the calendar «"+version+"»").
+		withHint("xem case show --json", "see case show --json")
 }

@@ -209,10 +209,10 @@ func (c Config) withDefaults() Config {
 
 func (c Config) validate() error {
 	if c.Store == nil {
-		return &Error{Kind: ErrInvalid, Message: bilingual("thiếu nơi lưu trữ", "no store"), Hint: bilingual("đặt Config.Store", "set Config.Store")}
+		return newError(ErrInvalid, "thiếu nơi lưu trữ", "no store").withHint("đặt Config.Store", "set Config.Store")
 	}
 	if c.Poll < 0 || c.Lease < 0 {
-		return &Error{Kind: ErrInvalid, Message: bilingual("Poll, Lease không được âm", "Poll and Lease cannot be negative")}
+		return newError(ErrInvalid, "Poll, Lease không được âm", "Poll and Lease cannot be negative")
 	}
 	return nil
 }

@@ -99,13 +99,31 @@ func (e *RefusedError) Is(target error) bool {
 
 func bilingual(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }
 
+func newError(kind error, vi, en string) *Error {
+	return &Error{Kind: kind, Message: bilingual(vi, en)}
+}
+
+func (e *Error) withHint(vi, en string) *Error {
+	e.Hint = bilingual(vi, en)
+	return e
+}
+
+func (e *Error) withCause(err error) *Error {
+	e.Err = err
+	return e
+}
+
+// invalid returns an ErrInvalid with the message of its cause.
+func invalid(err error) error {
+	return &Error{Kind: ErrInvalid, Message: i18n.ErrorText(err), Err: err}
+}
+
 // errNotVirtual refuses an instant on a database whose time is real.
 func errNotVirtual() error {
-	return &Error{
-		Kind:    ErrInvalid,
-		Message: bilingual("chỉ cơ sở dữ liệu có đồng hồ ảo mới nhận thời điểm cho trước", "only a database with a virtual clock takes an instant"),
-		Hint:    bilingual("bỏ thời điểm, hoặc tạo cơ sở dữ liệu với migrate --virtual-clock", "leave it out, or make the database with migrate --virtual-clock"),
-	}
+	return newError(ErrInvalid,
+		"chỉ cơ sở dữ liệu có đồng hồ ảo mới nhận thời điểm cho trước", "only a database with a virtual clock takes an instant").
+		withHint("bỏ thời điểm, hoặc tạo cơ sở dữ liệu với migrate --virtual-clock",
+			"leave it out, or make the database with migrate --virtual-clock")
 }
 
 // wrap gives an error of the store the kind that callers know it by.
@@ -121,24 +139,27 @@ func wrap(err error) error {
 		return err
 	case isSkew:
 		by := skew.By.Round(time.Millisecond).String()
-		return &Error{Kind: ErrUnavailable,
-			Message: bilingual("đồng hồ máy này nhanh hơn đồng hồ cơ sở dữ liệu "+by+" (số âm: chậm hơn)", "this machine's clock is ahead of the database's by "+by+" (negative: behind)"),
-			Hint:    bilingual("chỉnh lại đồng hồ của máy sai", "set the wrong one right"), Err: err}
+		return newError(ErrUnavailable,
+			"đồng hồ máy này nhanh hơn đồng hồ cơ sở dữ liệu "+by+" (số âm: chậm hơn)",
+			"this machine's clock is ahead of the database's by "+by+" (negative: behind)").
+			withHint("chỉnh lại đồng hồ của máy sai", "set the wrong one right").withCause(err)
 	case errors.Is(err, store.ErrNotFound):
-		return &Error{Kind: ErrNotFound, Message: bilingual("không có trong cơ sở dữ liệu này", "not in this database"), Err: err}
+		return newError(ErrNotFound, "không có trong cơ sở dữ liệu này", "not in this database").
+			withCause(err)
 	case errors.Is(err, store.ErrCorrupt):
-		return &Error{Kind: ErrCorrupt, Message: bilingual("dữ liệu lưu không đọc được", "what is stored cannot be read"),
-			Hint: bilingual("chạy motcua audit replay", "run motcua audit replay"), Err: err}
+		return newError(ErrCorrupt, "dữ liệu lưu không đọc được", "what is stored cannot be read").
+			withHint("chạy motcua audit replay", "run motcua audit replay").withCause(err)
 	case errors.Is(err, store.ErrFull):
-		return &Error{Kind: ErrConflict, Message: bilingual("đã dùng hết số hồ sơ của ngày hôm nay", "today's case numbers are used up"),
-			Hint: bilingual("tiếp nhận vào ngày mai", "open the case tomorrow"), Err: err}
+		return newError(ErrConflict, "đã dùng hết số hồ sơ của ngày hôm nay", "today's case numbers are used up").
+			withHint("tiếp nhận vào ngày mai", "open the case tomorrow").withCause(err)
 	case errors.Is(err, store.ErrNotVirtual):
 		return errNotVirtual()
 	case errors.Is(err, store.ErrInvalid):
-		return &Error{Kind: ErrInvalid, Message: bilingual("cơ sở dữ liệu không nhận", "the store does not take it"), Err: err}
+		return newError(ErrInvalid, "cơ sở dữ liệu không nhận", "the store does not take it").
+			withCause(err)
 	}
-	return &Error{Kind: ErrUnavailable, Message: bilingual("cơ sở dữ liệu không trả lời", "the store did not answer"),
-		Hint: bilingual("gửi lại đúng lệnh ấy với cùng mã", "send the same command with the same id again"), Err: err}
+	return newError(ErrUnavailable, "cơ sở dữ liệu không trả lời", "the store did not answer").
+		withHint("gửi lại đúng lệnh ấy với cùng mã", "send the same command with the same id again").withCause(err)
 }
 
 // notFound gives an ErrNotFound better words.

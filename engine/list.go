@@ -124,7 +124,8 @@ func (e *Engine) list(ctx context.Context, q *Query, yield func(listPosition, Ca
 	}
 	here := &organisations{engine: e, ctx: ctx}
 	if q.Mine != "" && len(l.loaded)+len(l.streams) == 0 && !slices.ContainsFunc(logs, func(log string) bool { return here.hasOfficer(log, q.Mine) }) {
-		return &Error{Kind: ErrNotFound, Message: bilingual("không có công chức «"+q.Mine+"»", "no officer «"+q.Mine+"»"), Hint: bilingual("xem district show", "see district show")}
+		return newError(ErrNotFound, "không có công chức «"+q.Mine+"»", "no officer «"+q.Mine+"»").
+			withHint("xem district show", "see district show")
 	}
 	l.loaded = slices.DeleteFunc(l.loaded, func(x listItem) bool {
 		return !q.matches(x.view) || l.after != nil && !l.follows(*l.after, x.listPosition)
@@ -148,29 +149,35 @@ func (l *lister) parseQuery() error {
 	by, latest := strings.CutPrefix(string(l.q.Order), "-")
 	at := slices.Index(Orders[:3], Order(by))
 	if at < 0 {
-		return &Error{Kind: ErrInvalid, Message: bilingual("không có thứ tự «"+string(l.q.Order)+"»", "no order «"+string(l.q.Order)+"»"), Hint: bilingual("chọn opened, due hoặc changed; thêm - để đảo ngược", "choose opened, due or changed, with - before it for the latest first")}
+		return newError(ErrInvalid, "không có thứ tự «"+string(l.q.Order)+"»", "no order «"+string(l.q.Order)+"»").
+			withHint("chọn opened, due hoặc changed; thêm - để đảo ngược",
+				"choose opened, due or changed, with - before it for the latest first")
 	}
 	l.order, l.descending = [...]store.Order{store.ByOpening, store.ByDue, store.ByChange}[at], latest
 	if l.q.Open && l.q.Ended {
-		return &Error{Kind: ErrInvalid, Message: bilingual("hồ sơ đang giải quyết thì chưa kết thúc: chọn một trong hai", "no case is open and has ended: choose one of the two")}
+		return newError(ErrInvalid,
+			"hồ sơ đang giải quyết thì chưa kết thúc: chọn một trong hai", "no case is open and has ended: choose one of the two")
 	}
 	if !l.q.WaitsFor.Valid() {
-		return &Error{Kind: ErrInvalid, Message: bilingual("không hồ sơ nào chờ «"+string(l.q.WaitsFor)+"»", "no case waits for «"+string(l.q.WaitsFor)+"»"), Hint: bilingual("chọn applicant, agency, child hoặc date", "choose applicant, agency, child or date")}
+		return newError(ErrInvalid, "không hồ sơ nào chờ «"+string(l.q.WaitsFor)+"»", "no case waits for «"+string(l.q.WaitsFor)+"»").
+			withHint("chọn applicant, agency, child hoặc date", "choose applicant, agency, child or date")
 	}
 	if o := l.q.Outcome; o != OutcomeEnded && o != OutcomeUnlisted && !procedure.Outcome(o).Valid() {
-		return &Error{Kind: ErrInvalid, Message: bilingual("không có kết quả «"+o+"»", "no outcome «"+o+"»"),
-			Hint: bilingual("chọn done, refused, withdrawn, lapsed, transferred hoặc cancelled; của hồ sơ theo dõi: ended, unlisted",
-				"choose done, refused, withdrawn, lapsed, transferred or cancelled; of watched dossiers ended or unlisted")}
+		return newError(ErrInvalid, "không có kết quả «"+o+"»", "no outcome «"+o+"»").
+			withHint("chọn done, refused, withdrawn, lapsed, transferred hoặc cancelled; của hồ sơ theo dõi: ended, unlisted",
+				"choose done, refused, withdrawn, lapsed, transferred or cancelled; of watched dossiers ended or unlisted")
 	}
 	if l.q.Limit < 0 {
-		return &Error{Kind: ErrInvalid, Message: bilingual("số hồ sơ nhiều nhất không được âm", "the most cases cannot be fewer than none"), Hint: bilingual("0: tất cả", "0: all")}
+		return newError(ErrInvalid, "số hồ sơ nhiều nhất không được âm", "the most cases cannot be fewer than none").
+			withHint("0: tất cả", "0: all")
 	}
 	if l.q.After == "" {
 		return nil
 	}
 	after, ok := parseCursor(l.q.After, l.q.Order)
 	if l.after = &after; !ok {
-		return &Error{Kind: ErrInvalid, Message: bilingual("«"+l.q.After+"» không nối tiếp danh sách này", "«"+l.q.After+"» does not go on this list"), Hint: bilingual("lấy next của trang trước, giữ nguyên thứ tự", "take next of the page before, in the same order")}
+		return newError(ErrInvalid, "«"+l.q.After+"» không nối tiếp danh sách này", "«"+l.q.After+"» does not go on this list").
+			withHint("lấy next của trang trước, giữ nguyên thứ tự", "take next of the page before, in the same order")
 	}
 	return nil
 }

@@ -8,7 +8,6 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
@@ -124,7 +123,7 @@ func (e *Engine) load(ctx context.Context, how loadOptions, name string, file []
 	if by := how.by; by != register.CommandLine && !how.planned && !f.HasOfficer(by) && !now.serves(f.District, by) {
 		if how.by, err = e.Resolve(ctx, NounOfficer, Scope{District: f.District}, by); err != nil || !now.serves(f.District, how.by) {
 			in := e.districtTitle(ctx, f.District)
-			return LoadResult{}, &Error{Kind: ErrInvalid, Message: bilingual("không có công chức «"+by+"» ở "+in.VI, "no officer «"+by+"» in "+in.EN)}
+			return LoadResult{}, newError(ErrInvalid, "không có công chức «"+by+"» ở "+in.VI, "no officer «"+by+"» in "+in.EN)
 		}
 	}
 	cal, err := e.loadCalendar(f, beside)
@@ -258,14 +257,15 @@ func (e *Engine) loadCalendar(f *organisation.File, beside Lookup) (*calendar.Ca
 		}
 	}
 	if find == nil {
-		return nil, &Error{Kind: ErrInvalid, Message: bilingual("không có bộ lịch nào", "there are no calendars"), Hint: bilingual("đặt Config.Calendars", "set Config.Calendars")}
+		return nil, newError(ErrInvalid, "không có bộ lịch nào", "there are no calendars").
+			withHint("đặt Config.Calendars", "set Config.Calendars")
 	}
 	base, err := find(f.Calendar)
 	if err == nil {
 		base, err = base.Overlay(f.Overlay())
 	}
 	if err != nil {
-		return nil, &Error{Kind: ErrInvalid, Message: i18n.ErrorText(err), Err: err}
+		return nil, invalid(err)
 	}
 	return base, nil
 }
@@ -276,7 +276,7 @@ func (e *Engine) loadIndicators(f *organisation.File) (*finding.Framework, error
 	}
 	scale, err := e.config.Indicators(f.Indicators)
 	if err != nil {
-		return nil, &Error{Kind: ErrInvalid, Message: i18n.ErrorText(err), Err: err}
+		return nil, invalid(err)
 	}
 	return scale, nil
 }
@@ -331,7 +331,8 @@ func (e *Engine) appendToRegister(ctx context.Context, district string, changes 
 			return out, e.advancePast(ctx, next.At)
 		}
 	}
-	return out, &Error{Kind: ErrConflict, Message: bilingual("nhiều người cùng nạp «"+district+"»", "too many others are loading «"+district+"»"), Hint: bilingual("thử lại", "try again")}
+	return out, newError(ErrConflict, "nhiều người cùng nạp «"+district+"»", "too many others are loading «"+district+"»").
+		withHint("thử lại", "try again")
 }
 
 // advancePast moves a virtual clock past a record, which else would not count yet.

@@ -54,7 +54,7 @@ func (e *Engine) Receive(ctx context.Context, r io.Reader) (Paper, error) {
 			return "", err
 		}
 		if size == 0 {
-			return "", &Error{Kind: ErrInvalid, Message: bilingual("tệp giấy tờ trống", "the document's file is empty")}
+			return "", newError(ErrInvalid, "tệp giấy tờ trống", "the document's file is empty")
 		}
 		sum.Sum(p.digest[:0])
 		return p.name(), nil
@@ -78,8 +78,8 @@ func paperStoreError(err error) error {
 	if _, known := errors.AsType[*Error](err); known || err == nil {
 		return err
 	}
-	return &Error{Kind: ErrUnavailable, Message: bilingual("không đọc hoặc ghi được nơi giữ giấy tờ", "where documents are kept cannot be read or written"),
-		Hint: bilingual("kiểm tra --papers và ổ đĩa", "look at --papers and the disk"), Err: err}
+	return newError(ErrUnavailable, "không đọc hoặc ghi được nơi giữ giấy tờ", "where documents are kept cannot be read or written").
+		withHint("kiểm tra --papers và ổ đĩa", "look at --papers and the disk").withCause(err)
 }
 
 // errorReader keeps the error with which a reader ended before its time.
@@ -180,7 +180,10 @@ func (e *Engine) checkPapers(ctx context.Context, r *request) error {
 		if _, err := e.store.Command(ctx, r.cmd.District, r.id); !errors.Is(err, store.ErrNotFound) {
 			return wrap(err)
 		}
-		return &Error{Kind: ErrInvalid, Message: says, Hint: bilingual("gửi lại tệp", "send the file again")}
+		return &Error{
+			Kind: ErrInvalid, Message: says,
+			Hint: bilingual("gửi lại tệp", "send the file again"),
+		}
 	}
 	return nil
 }
@@ -214,7 +217,8 @@ func (e *Engine) OpenPaper(ctx context.Context, district, id, name string) (*Pap
 		return nil, err
 	}
 	if is.ForAudit {
-		return nil, &Error{Kind: ErrNotFound, Message: bilingual("bản sao này để kiểm tra, không kèm giấy tờ", "this copy is for an audit: documents were left out of it")}
+		return nil, newError(ErrNotFound,
+			"bản sao này để kiểm tra, không kèm giấy tờ", "this copy is for an audit: documents were left out of it")
 	}
 	var found *PaperFile
 	says := bilingual("hồ sơ không có giấy tờ «"+name+"»", "the case has no document «"+name+"»")

@@ -64,7 +64,8 @@ func (e *Engine) Plan(ctx context.Context, on calendar.Date, by, name string, fi
 	}
 	l, err := e.load(ctx, loadOptions{by: by, on: on, instead: func(district, by string, cal *calendar.Calendar) error {
 		if p.By, p.At = by, cal.Midnight(on); !p.At.After(now) {
-			return &Error{Kind: ErrInvalid, Message: bilingual("ngày "+on.String()+" đã đến", on.String()+" has come already"), Hint: bilingual("nạp mà không nêu ngày", "load the file without a date")}
+			return newError(ErrInvalid, "ngày "+on.String()+" đã đến", on.String()+" has come already").
+				withHint("nạp mà không nêu ngày", "load the file without a date")
 		}
 		value, err := json.Marshal(&p)
 		if err == nil {

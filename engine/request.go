@@ -14,7 +14,6 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
-	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
@@ -74,11 +73,13 @@ func (e *Engine) newRequest(ctx context.Context, cmd Command, o *Opening) (r *re
 func (c *Command) validate() error {
 	switch {
 	case c.District == "":
-		return &Error{Kind: ErrInvalid, Message: bilingual("lệnh không nêu địa phương", "the command names no district"), Hint: bilingual("đặt District", "set District")}
+		return newError(ErrInvalid, "lệnh không nêu địa phương", "the command names no district").
+			withHint("đặt District", "set District")
 	case c.Expect < 0:
-		return &Error{Kind: ErrInvalid, Message: bilingual("số thứ tự mong đợi không được âm", "the expected sequence cannot be negative")}
+		return newError(ErrInvalid, "số thứ tự mong đợi không được âm", "the expected sequence cannot be negative")
 	case !slices.Contains([]Channel{"", SignedIn, WithToken, CommandLine}, c.Channel):
-		return &Error{Kind: ErrInvalid, Message: bilingual("không có lối vào ấy", "there is no such door"), Hint: bilingual("để trống Channel", "leave Channel empty")}
+		return newError(ErrInvalid, "không có lối vào ấy", "there is no such door").
+			withHint("để trống Channel", "leave Channel empty")
 	}
 	return nil
 }
@@ -102,7 +103,8 @@ func (e *Engine) commandTime(ctx context.Context, at time.Time) (time.Time, erro
 	}
 	now, err := e.Now(ctx)
 	if err == nil && now.IsZero() {
-		return now, &Error{Kind: ErrInvalid, Message: bilingual("đồng hồ ảo chưa chạy", "the virtual clock has not begun"), Hint: bilingual("nêu thời điểm của lệnh", "give the command an instant")}
+		return now, newError(ErrInvalid, "đồng hồ ảo chưa chạy", "the virtual clock has not begun").
+			withHint("nêu thời điểm của lệnh", "give the command an instant")
 	}
 	return now, err
 }
@@ -142,7 +144,9 @@ func (r *request) prepare(m *procedure.Machine, cal *calendar.Calendar) (*casefi
 	for _, name := range sortedKeys(r.cmd.Documents) {
 		p, ok := parsePaperID(r.cmd.Documents[name])
 		if !ok {
-			return nil, &Error{Kind: ErrInvalid, Message: bilingual("giấy tờ «"+name+"» không có mã của tệp đã gửi lên", "the document «"+name+"» lacks the id of a file that was received"), Hint: bilingual("gửi tệp lên trước", "send the file first")}
+			return nil, newError(ErrInvalid,
+				"giấy tờ «"+name+"» không có mã của tệp đã gửi lên", "the document «"+name+"» lacks the id of a file that was received").
+				withHint("gửi tệp lên trước", "send the file first")
 		}
 		to := record.Commitment(p.salt[:], p.digest[:])
 		r.private = append(r.private, store.PrivateValue{Name: name, Salt: p.salt[:], Value: p.digest[:]}, record.PaperSearchValue(name, to))
@@ -151,7 +155,7 @@ func (r *request) prepare(m *procedure.Machine, cal *calendar.Calendar) (*casefi
 	for _, clock := range sortedKeys(r.cmd.Amounts) {
 		l, err := calendar.ParseLimit(r.cmd.Amounts[clock])
 		if err != nil {
-			return nil, &Error{Kind: ErrInvalid, Message: i18n.ErrorText(err), Err: err}
+			return nil, invalid(err)
 		}
 		out.Amounts = append(out.Amounts, casefile.Amount{Clock: clock, Limit: l})
 	}

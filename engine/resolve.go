@@ -117,7 +117,10 @@ func (e *Engine) ResolveOfficer(ctx context.Context, district, typed *string) er
 		*district, *typed = meant[0].id, found
 		return nil
 	}
-	return &Error{Kind: ErrInvalid, Message: meant.list("«"+*typed+"» là nhiều người: ", "«"+*typed+"» is several people: "), Hint: bilingual("nêu địa phương", "name the district")}
+	return &Error{
+		Kind: ErrInvalid, Message: meant.list("«"+*typed+"» là nhiều người: ", "«"+*typed+"» is several people: "),
+		Hint: bilingual("nêu địa phương", "name the district"),
+	}
 }
 
 // ResolveFilters puts ids in place of what people call the things by which cases of a district
@@ -427,13 +430,15 @@ func (e *Engine) DistrictOf(ctx context.Context, near, id string) (string, error
 	if e.present != nil { // whoever asks there learns when it was opened
 		return e.present.DistrictOf(ctx, near, id)
 	}
-	return "", &Error{Kind: ErrNotFound, Message: bilingual("không có hồ sơ «"+id+"»", "no case «"+id+"»"), Hint: bilingual("xem motcua case list", "see motcua case list")}
+	return "", newError(ErrNotFound, "không có hồ sơ «"+id+"»", "no case «"+id+"»").
+		withHint("xem motcua case list", "see motcua case list")
 }
 
 // ResolveNumber returns the district and the id of the case with a number, which may be
 // that of a part. Without a district all are looked in.
 func (e *Engine) ResolveNumber(ctx context.Context, district, number string) (in, id string, err error) {
-	unknown := &Error{Kind: ErrNotFound, Message: bilingual("không có hồ sơ «"+number+"»", "no case «"+number+"»"), Hint: bilingual("xem motcua case list", "see motcua case list")}
+	unknown := newError(ErrNotFound, "không có hồ sơ «"+number+"»", "no case «"+number+"»").
+		withHint("xem motcua case list", "see motcua case list")
 	n, ok := store.ParseNumber(number)
 	if !ok {
 		return "", "", unknown
@@ -460,8 +465,9 @@ func (e *Engine) ResolveNumber(ctx context.Context, district, number string) (in
 			return "", "", wrap(err)
 		case id != "":
 			one, other := e.districtTitle(ctx, in), e.districtTitle(ctx, log)
-			return "", "", &Error{Kind: ErrInvalid, Message: bilingual(one.VI+" và "+other.VI+" đều có hồ sơ «"+number+"»", "both "+one.EN+" and "+other.EN+" have a case «"+number+"»"),
-				Hint: bilingual("nêu địa phương", "name the district")}
+			return "", "", newError(ErrInvalid,
+				one.VI+" và "+other.VI+" đều có hồ sơ «"+number+"»", "both "+one.EN+" and "+other.EN+" have a case «"+number+"»").
+				withHint("nêu địa phương", "name the district")
 		default:
 			in, id = log, found.String()
 		}

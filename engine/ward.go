@@ -107,7 +107,8 @@ func (e *Engine) home(ctx context.Context, district string, id uuid.UUID) (strin
 func parseCaseID(text string) (uuid.UUID, error) {
 	id, err := uuid.Parse(text)
 	if err != nil {
-		return id, &Error{Kind: ErrNotFound, Message: bilingual("«"+text+"» không phải mã hồ sơ", "«"+text+"» is no id of a case"), Hint: bilingual("xem case list", "see case list")}
+		return id, newError(ErrNotFound, "«"+text+"» không phải mã hồ sơ", "«"+text+"» is no id of a case").
+			withHint("xem case list", "see case list")
 	}
 	return id, nil
 }

@@ -61,7 +61,7 @@ func (e *Engine) Watch(ctx context.Context, district, system string, lists []wat
 	kept := map[string]listNote{}
 	for _, l := range lists {
 		if slices.ContainsFunc(l.Dossiers, func(d watch.Dossier) bool { return d.Code == "" }) {
-			return &Error{Kind: ErrInvalid, Message: bilingual("danh sách có hồ sơ không có mã", "a list has a dossier without a code")}
+			return newError(ErrInvalid, "danh sách có hồ sơ không có mã", "a list has a dossier without a code")
 		}
 		n := listNote{cmp.Or(system, l.Source()), l}
 		name := strings.Join([]string{n.System, l.Day.String(), l.File}, "/")
