@@ -80,8 +80,8 @@ func TestNationalCalendar(t *testing.T) {
 	}
 }
 
-// The lunar rules give the undecided years exactly, words too, and the decided
-// ones but for swapped days.
+// The lunar rules reproduce the undecided years exactly, including titles, and the decided
+// years except for swapped days.
 func TestLunarRulesGiveTheData(t *testing.T) {
 	d := load(t, "vietnam").Data()
 	swapped := map[calendar.Date]bool{}

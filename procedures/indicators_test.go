@@ -25,8 +25,8 @@ func TestEveryFrameworkThatShipsIsSound(t *testing.T) {
 	}
 }
 
-// The 25 manifestations of the directive are all there, and said honestly: what
-// no history shows is never measured by anything, and a working list says so.
+// All 25 manifestations of the directive are listed, and honestly: no indicator claims to
+// measure one that histories cannot show, and an unofficial list is marked as such.
 func TestTheManifestationsAreThoseOfTheDirective(t *testing.T) {
 	f, err := procedures.Framework("")
 	if err != nil {

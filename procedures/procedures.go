@@ -1,9 +1,9 @@
-// Package procedures ships the unified catalogue as data: one file for each
-// procedure, sample districts, calendars, indicator frameworks, and skeletons to begin
-// one's own from. The JSON Schemas beside this file serve editors.
+// Package procedures embeds the data that ships with motcua: the catalogue of procedures,
+// sample districts, calendars, indicator frameworks, and skeletons for new files. The JSON
+// Schemas in this folder are for editors.
 //
-// It holds no rules: package source reads procedures, and what [Calendar] and
-// [Framework] give has been read already.
+// It holds no rules. Procedures and districts are returned as bytes for package source to
+// read; [Calendar] and [Framework] return parsed values.
 //
 //	b, err := procedures.Load("certified-copy")
 //	machine, _, faults := source.Procedure("certified-copy.yaml", b, procedures.Load)
@@ -26,7 +26,7 @@ import (
 //go:embed catalogue/*.yaml districts/*.yaml calendars/*.yaml indicators/*.yaml skeletons/*.yaml
 var files embed.FS
 
-// collection is one kind of files that ship.
+// collection is one kind of shipped file.
 type collection struct {
 	what           i18n.Text
 	folder, suffix string
@@ -40,12 +40,12 @@ var (
 	frameworks = collection{i18n.Text{VI: "bộ chỉ số", EN: "indicator framework"}, "indicators", ".yaml"}
 )
 
-// names lists what stands on a shelf, sorted.
-func (s collection) names() []string {
-	entries, _ := files.ReadDir(s.folder) // embedded: cannot fail
+// names returns the names in the collection, sorted.
+func (c collection) names() []string {
+	entries, _ := files.ReadDir(c.folder) // embedded: cannot fail
 	var list []string
 	for _, e := range entries {
-		if name, ours := strings.CutSuffix(e.Name(), s.suffix); ours && !strings.Contains(name, ".") {
+		if name, ok := strings.CutSuffix(e.Name(), c.suffix); ok && !strings.Contains(name, ".") {
 			list = append(list, name)
 		}
 	}
@@ -53,67 +53,67 @@ func (s collection) names() []string {
 	return list
 }
 
-func (s collection) load(name string) ([]byte, error) {
+func (c collection) load(name string) ([]byte, error) {
 	if !strings.ContainsAny(name, "./") {
-		if b, err := files.ReadFile(s.folder + "/" + name + s.suffix); err == nil {
+		if b, err := files.ReadFile(c.folder + "/" + name + c.suffix); err == nil {
 			return b, nil
 		}
 	}
-	return nil, &UnknownError{What: s.what, Name: name, Have: s.names()}
+	return nil, &UnknownError{What: c.what, Name: name, Have: c.names()}
 }
 
-// UnknownError says that nothing of that name ships.
+// UnknownError reports a name that is not among the shipped files.
 type UnknownError struct {
-	What i18n.Text // what was asked for
+	What i18n.Text // the kind of file
 	Name string
-	Have []string // what there is, sorted
+	Have []string // the names that exist, sorted
 }
 
 func (e *UnknownError) Error() string { return e.Text().EN }
 
-// Text says so in both languages, and what there is.
+// Text returns the message in both languages, with the names that exist.
 func (e *UnknownError) Text() i18n.Text {
 	return i18n.Textf("không có %s %q; có: %s", "no %s %q; there are: %s", e.What, e.Name, strings.Join(e.Have, ", "))
 }
 
-// Names lists the procedures that ship, sorted.
+// Names returns the names of the shipped procedures, sorted.
 func Names() []string { return catalogue.names() }
 
-// Load returns the file of a procedure that ships. The bytes are the caller's.
-// The error is an *UnknownError.
+// Load returns the file of a shipped procedure. The caller owns the bytes. The error is an
+// *UnknownError.
 func Load(name string) ([]byte, error) { return catalogue.load(name) }
 
-// Mapping returns the file that says how the log of a foreign system reads as
-// cases of that procedure. The error is an *UnknownError.
+// Mapping returns the file that maps the log of a foreign system to cases of the named
+// procedure. The error is an *UnknownError.
 func Mapping(name string) ([]byte, error) { return mappings.load(name) }
 
-// Districts lists the sample districts, sorted.
+// Districts returns the names of the sample districts, sorted.
 func Districts() []string { return districts.names() }
 
 // District returns the file of a sample district. The error is an
 // *UnknownError.
 func District(name string) ([]byte, error) { return districts.load(name) }
 
-// Calendars lists the calendars that ship, sorted.
+// Calendars returns the names of the shipped calendars, sorted.
 func Calendars() []string { return calendars.names() }
 
-// Calendar returns a calendar that ships: the national one of Viet Nam in its versions, or
-// plain weekdays for foreign logs. The error is an *UnknownError.
+// Calendar returns a shipped calendar: a version of Viet Nam's national calendar, or plain
+// weekdays for foreign logs. The error is an *UnknownError.
 func Calendar(name string) (*calendar.Calendar, error) {
 	return loadParsed(calendars, name, source.Calendar)
 }
 
-// Frameworks lists the indicator frameworks that ship, sorted.
+// Frameworks returns the names of the shipped indicator frameworks, sorted.
 func Frameworks() []string { return frameworks.names() }
 
-// Framework returns an indicator framework that ships, "standard" for a district that names
-// none. The error is an *UnknownError.
+// Framework returns a shipped indicator framework. An empty name means "standard". The error
+// is an *UnknownError.
 func Framework(name string) (*finding.Framework, error) {
 	return loadParsed(frameworks, cmp.Or(name, "standard"), ReadFramework)
 }
 
-// ReadFramework reads the file of an indicator framework; file is its name in messages. The
-// error is a *source.Error with all faults.
+// ReadFramework reads the file of an indicator framework. file is used only to label faults.
+// The error is a *source.Error with all faults.
 func ReadFramework(file string, b []byte) (f *finding.Framework, err error) {
 	_, err = source.Framework(file, b, func(d indicator.Data) (faults []indicator.Fault) {
 		f, faults = finding.NewFramework(d)
@@ -122,20 +122,19 @@ func ReadFramework(file string, b []byte) (f *finding.Framework, err error) {
 	return f, err
 }
 
-// parsed are the calendars and frameworks that were read, by the names of their files: none
-// ever changes.
+// parsed caches calendars and frameworks by file name. They are immutable.
 var parsed sync.Map
 
-func loadParsed[T any](s collection, name string, parse func(file string, b []byte) (*T, error)) (*T, error) {
-	file := s.folder + "/" + name
-	if x, there := parsed.Load(file); there {
+func loadParsed[T any](c collection, name string, parse func(file string, b []byte) (*T, error)) (*T, error) {
+	file := c.folder + "/" + name
+	if x, ok := parsed.Load(file); ok {
 		return x.(*T), nil
 	}
-	b, err := s.load(name)
+	b, err := c.load(name)
 	if err != nil {
 		return nil, err
 	}
-	x, err := parse(name+s.suffix, b)
+	x, err := parse(name+c.suffix, b)
 	if err == nil {
 		parsed.Store(file, x)
 	}

@@ -14,21 +14,21 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// skeleton fills in the commented file of a kind. blanks are pairs of a word that stands
-// there and what takes its place.
-func skeleton(kind, name string, l i18n.Lang, blanks ...string) []byte {
+// skeleton fills in the template of a kind of file. replacements are pairs of placeholder and
+// value.
+func skeleton(kind, name string, l i18n.Lang, replacements ...string) []byte {
 	language := i18n.Text{VI: "vi", EN: "en"}.In(l)
 	b, _ := files.ReadFile("skeletons/" + kind + "." + language + ".yaml") // embedded: cannot fail
-	return []byte(strings.NewReplacer(append(blanks, "NAME", name)...).Replace(string(b)))
+	return []byte(strings.NewReplacer(append(replacements, "NAME", name)...).Replace(string(b)))
 }
 
-// Skeleton returns a commented file to begin a procedure from, which lints clean. Its
-// comments are in one language, its texts in both.
+// Skeleton returns a commented procedure file to start from, which has no faults. Its comments
+// are in one language and its texts in both.
 func Skeleton(name string, l i18n.Lang) []byte { return skeleton("procedure", name, l) }
 
-// CalendarSkeleton returns a commented calendar of the year first and the next. It has the
-// national days off or, for years beyond that calendar, those that the law and the lunar
-// rules make likely. A year that neither knows is a *calendar.RangeError.
+// CalendarSkeleton returns a commented calendar for the year first and the next. It has the
+// national days off or, for a year beyond the national calendar, those that the law and the
+// lunar calendar make likely. If neither covers a year, the error is a *calendar.RangeError.
 func CalendarSkeleton(name string, l i18n.Lang, first int) ([]byte, error) {
 	national, err := Calendar("vietnam")
 	if err != nil {
@@ -71,13 +71,13 @@ func CalendarSkeleton(name string, l i18n.Lang, first int) ([]byte, error) {
 	if worked.Len() == 0 {
 		none = " []"
 	}
-	return skeleton("calendar", name, l, "NONE", none, "FIRST", strconv.Itoa(first), "LAST", strconv.Itoa(first+1), "UNDECIDED", strings.Join(undecided, ", "),
-		"CLOSURES\n", closures.String(), "WORKED\n", worked.String()), nil
+	return skeleton("calendar", name, l, "NONE", none, "FIRST", strconv.Itoa(first), "LAST", strconv.Itoa(first+1),
+		"UNDECIDED", strings.Join(undecided, ", "), "CLOSURES\n", closures.String(), "WORKED\n", worked.String()), nil
 }
 
-// DistrictSkeleton returns the commented file of a small ward that counts by the calendar
-// named and runs these procedures; without any, certified copies. Each role is given to a
-// unit that its name suggests, so the file loads as it is.
+// DistrictSkeleton returns the commented file of a small ward that uses the named calendar and
+// runs the given procedures, or certified copies if none are given. Each role is bound to the
+// unit that its name suggests, so the file loads without changes.
 func DistrictSkeleton(name string, l i18n.Lang, calendar string, runs ...*procedure.Definition) []byte {
 	if len(runs) == 0 {
 		b, _ := Load("certified-copy") // embedded: cannot fail
@@ -97,12 +97,12 @@ func DistrictSkeleton(name string, l i18n.Lang, calendar string, runs ...*proced
 			}
 		}
 	}
-	of := func(unit string) string { return strings.Join(roles[unit], ", ") }
+	rolesOf := func(unit string) string { return strings.Join(roles[unit], ", ") }
 	return skeleton("district", name, l, "CALENDAR", calendar, "ROLES", bound.String(), "PROCEDURES\n", versions.String(),
-		"DESK", of("trung-tam"), "LEADERS", of("lanh-dao"), "OFFICE", of("van-phong"))
+		"DESK", rolesOf("trung-tam"), "LEADERS", rolesOf("lanh-dao"), "OFFICE", rolesOf("van-phong"))
 }
 
-// unitOf guesses the unit for a role: the desk, the leaders, and the office for all else.
+// unitOf guesses the unit for a role: the desk, the leaders, or else the office.
 func unitOf(role string) string {
 	switch {
 	case regexp.MustCompile(`one_stop|desk|reception`).MatchString(role):

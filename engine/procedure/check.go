@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// What C04 says is expected, in both languages.
+// The expected values that C04 messages quote, as "Vietnamese | English".
 const (
 	wantName      = "tên gồm chữ thường không dấu, số và _ (thủ tục: -), dài nhất 64 | a name of lower-case letters, digits and _ (procedures: -), at most 64 long"
 	wantCount     = "số nguyên từ 1 trở lên | a whole number of at least 1"
@@ -31,8 +31,7 @@ const (
 	wantOpener    = "vai trò, applicant hoặc parent | a role, applicant or parent"
 )
 
-// checkHeader checks what stands at the top of the file, and the texts of all
-// that has a title.
+// checkHeader checks the top-level keys and the declarations of roles, documents and fields.
 func (c *compiler) checkHeader() {
 	d := c.def
 	switch d.Language {
@@ -102,6 +101,7 @@ func (c *compiler) checkFieldDef(path string, f Field) {
 	c.checkSet(path+".values", f.Values, nil)
 }
 
+// checkLoopPolicy checks that a loop policy is complete and has returns to count (C30).
 func (c *compiler) checkLoopPolicy() {
 	p := c.def.LoopPolicy
 	if p == nil {
@@ -142,20 +142,20 @@ func checkOneOf[T ~string](c *compiler, path string, value T, valid []T) bool {
 	return ok
 }
 
-// checkSlug reports a name that is missing or no slug.
-func (c *compiler) checkSlug(path, name, joint string) {
-	if !isSlug(name, joint) {
+// checkSlug reports a name that is missing or is not a slug (C04).
+func (c *compiler) checkSlug(path, name, sep string) {
+	if !isSlug(name, sep) {
 		c.fault("C04", path, cmp.Or(name, path), wantName)
 	}
 }
 
-// isSlug reports whether name is lower-case words of letters and digits, the
-// first a letter, with single joints between them.
-func isSlug(name, joint string) bool {
+// isSlug reports whether name consists of words of lower-case letters and digits, joined by
+// single separators, and begins with a letter.
+func isSlug(name, sep string) bool {
 	if name == "" || len(name) > maxName || name[0] < 'a' || name[0] > 'z' {
 		return false
 	}
-	for _, word := range strings.Split(name, joint) {
+	for _, word := range strings.Split(name, sep) {
 		if word == "" || strings.Trim(word, "abcdefghijklmnopqrstuvwxyz0123456789") != "" {
 			return false
 		}
@@ -163,11 +163,12 @@ func isSlug(name, joint string) bool {
 	return true
 }
 
-// checkNames holds the five namespaces apart (C10): states with clocks,
-// documents with fields, events, roles, children. Names are slugs.
+// checkNames checks that every name is a slug, is not reserved and is unique in its namespace
+// (C10). There are five namespaces: states with clocks, documents with fields, events, roles,
+// and children.
 func (c *compiler) checkNames() {
 	d := c.def
-	space := func() func(path, name string, reserved ...string) {
+	newNamespace := func() func(path, name string, reserved ...string) {
 		var used []string
 		return func(path, name string, reserved ...string) {
 			c.checkSlug(path, name, "_")
@@ -179,44 +180,44 @@ func (c *compiler) checkNames() {
 			used = append(used, name)
 		}
 	}
-	stage, fact, role, child := space(), space(), space(), space()
+	stateOrClock, need, role, child := newNamespace(), newNamespace(), newNamespace(), newNamespace()
 	for _, s := range d.States {
-		stage("states."+s.Name, s.Name)
+		stateOrClock("states."+s.Name, s.Name)
 	}
 	for _, k := range d.Clocks {
-		stage("clocks."+k.Name, k.Name, VisitClock)
+		stateOrClock("clocks."+k.Name, k.Name, VisitClock)
 	}
 	for _, p := range d.Documents {
-		fact("documents."+p.Name, p.Name, NeedReason, NeedLacks)
+		need("documents."+p.Name, p.Name, NeedReason, NeedLacks)
 	}
 	for _, f := range d.Data {
-		fact("data."+f.Name, f.Name, NeedReason, NeedLacks)
+		need("data."+f.Name, f.Name, NeedReason, NeedLacks)
 	}
 	for _, r := range d.Roles {
 		role("roles."+r.Name, r.Name, ByHolder, ByApplicant, ByParent)
 	}
-	n := 0
+	childCount := 0
 	for _, s := range d.States {
-		event := space()
+		event := newNamespace()
 		for _, m := range s.Moves {
 			event("states."+s.Name+".moves."+m.Event, m.Event, reservedEvents...)
 		}
 		for _, o := range s.Opens {
 			child("states."+s.Name+".opens."+o.Name, o.Name)
-			n++
+			childCount++
 		}
 	}
-	event := space()
+	event := newNamespace()
 	for _, m := range d.Everywhere {
 		event("everywhere."+m.Event, m.Event, reservedEvents...)
 	}
-	if n > maxChildren {
+	if childCount > maxChildren {
 		c.fault("C04", "states", "opens", wantChildren)
 	}
 	c.checkEventTitles()
 }
 
-// checkEventTitles asks for one title for each event name in the whole file.
+// checkEventTitles checks that each event has exactly one title in the whole file (C05).
 func (c *compiler) checkEventTitles() {
 	titled := map[string]bool{}
 	for path, m := range c.def.moves() {
@@ -238,7 +239,7 @@ func (c *compiler) checkEventTitles() {
 	}
 }
 
-// The look-ups below report an unknown name (C03) where it is said.
+// The functions below report a name that is not declared (C03).
 
 func (c *compiler) checkStateName(path, name string) {
 	if c.def.state(name) == nil {
@@ -252,6 +253,7 @@ func (c *compiler) checkClockName(path, name string) {
 	}
 }
 
+// resolveField returns the field with this name, or nil after reporting it.
 func (c *compiler) resolveField(path, name string) *Field {
 	if f := c.def.field(name); f != nil {
 		return f
@@ -277,8 +279,7 @@ func (c *compiler) checkEventName(path, name string) {
 	}
 }
 
-// checkNeed reports whether name is a document or field of this procedure, and
-// reports it otherwise.
+// checkNeed reports whether name is a document or a field.
 func (c *compiler) checkNeed(path, name string) bool {
 	if !hasDocument(c.def.Documents, name) && c.def.field(name) == nil {
 		c.fault("C03 need", path, name)

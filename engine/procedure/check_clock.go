@@ -8,71 +8,71 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// clockSpan says where a clock may be on, and where it may be running.
+// clockSpan marks, by state index, where a clock may be on.
 type clockSpan struct {
-	on      []bool // running or paused, by state
-	running []bool
+	on      []bool // running or paused
+	running []bool // on and not paused
 }
 
-// checkClockSpans follows each clock over all paths. It finds clocks that never start
-// (C24), states without a limit in which one runs (C37), triggers on a clock
-// that is never on there (C16), and offices left without any clock (C41).
-func (c *compiler) checkClockSpans(p *graph) []clockSpan {
-	runs := make([]clockSpan, len(c.m.Clocks))
+// checkClockSpans computes the span of each clock. It reports clocks that never start (C24),
+// states without a limit in which a clock runs (C37), triggers on a clock that is never on in
+// their state (C16), and working states left without a clock (C41).
+func (c *compiler) checkClockSpans(g *graph) []clockSpan {
+	spans := make([]clockSpan, len(c.m.Clocks))
 	for i, k := range c.m.Clocks {
-		runs[i] = p.spanOf(k)
-		if !slices.Contains(runs[i].on, true) && slices.Contains(p.reached, true) {
+		spans[i] = g.spanOf(k)
+		if !slices.Contains(spans[i].on, true) && slices.Contains(g.reached, true) {
 			c.fault("C24 never", "clocks."+k.Name)
 		}
 	}
-	for s, state := range p.states {
+	for s, state := range g.states {
 		for i, k := range c.m.Clocks {
-			if runs[i].running[s] && len(state.Within.Limits) == 0 && !state.Works() { // else C07
+			if spans[i].running[s] && len(state.Within.Limits) == 0 && !state.Works() { // else C07
 				c.fault("C37", "states."+state.Name+".within", k.Name, state.Name)
 			}
 		}
 		for _, m := range state.Moves {
-			if m.triggeredBy(TriggerExpiryOf) && p.reached[s] {
+			if m.triggeredBy(TriggerExpiryOf) && g.reached[s] {
 				i := slices.IndexFunc(c.m.Clocks, func(k *Clock) bool { return k.Name == m.After.Clock })
-				if !runs[i].on[s] && slices.Contains(runs[i].on, true) { // else C24
+				if !spans[i].on[s] && slices.Contains(spans[i].on, true) { // else C24
 					c.fault("C16 clock", m.path)
 				}
 			}
 		}
 	}
-	c.checkUntimed(p, runs)
-	return runs
+	c.checkUntimed(g, spans)
+	return spans
 }
 
-// spanOf marks where a clock may be on. A state is entered with the clock off
-// or on; both are followed.
-func (p *graph) spanOf(k *Clock) clockSpan {
-	r := clockSpan{make([]bool, len(p.states)), make([]bool, len(p.states))}
-	off := make([]bool, len(p.states))
+// spanOf computes where a clock may be on. A state may be entered with the clock on or off, so
+// the search visits it up to twice.
+func (g *graph) spanOf(k *Clock) clockSpan {
+	span := clockSpan{make([]bool, len(g.states)), make([]bool, len(g.states))}
+	off := make([]bool, len(g.states))
 	var enter func(s int, on bool)
 	enter = func(s int, on bool) {
-		on = k.isOnAfter(p.states[s], on)
+		on = k.isOnAfter(g.states[s], on)
 		seen := off
 		if on {
-			seen = r.on
+			seen = span.on
 		}
 		if seen[s] {
 			return
 		}
 		seen[s] = true
-		r.running[s] = r.on[s] && !slices.Contains(k.PausedIn, p.states[s].Name)
-		for _, e := range p.out[s] {
+		span.running[s] = span.on[s] && !slices.Contains(k.PausedIn, g.states[s].Name)
+		for _, e := range g.out[s] {
 			enter(e.to, on)
 		}
 	}
-	for _, e := range p.openings {
+	for _, e := range g.openings {
 		enter(e.to, len(k.Starts) == 0)
 	}
-	return r
+	return span
 }
 
-// isOnAfter reports whether the clock is on once the state has been entered: stop
-// beats pause beats start.
+// isOnAfter reports whether the clock is on after entering s, given whether it was on before.
+// Stopping takes precedence over pausing, and pausing over starting.
 func (k *Clock) isOnAfter(s *State, on bool) bool {
 	switch {
 	case s.Final() || slices.Contains(k.Stops, s.Name):
@@ -84,21 +84,21 @@ func (k *Clock) isOnAfter(s *State, on bool) bool {
 	}
 }
 
-// checkUntimed warns of a clock that ends where an office works and no other clock
-// runs (C41).
-func (c *compiler) checkUntimed(p *graph, runs []clockSpan) {
+// checkUntimed warns about a clock that stops in a working state where no other clock runs
+// (C41).
+func (c *compiler) checkUntimed(g *graph, spans []clockSpan) {
 	for i, k := range c.m.Clocks {
-		for s, state := range p.states {
+		for s, state := range g.states {
 			if !slices.Contains(k.Stops, state.Name) || !state.Works() {
 				continue
 			}
 			ends := false
-			for from := range p.states {
-				for _, e := range p.out[from] {
-					ends = ends || e.to == s && runs[i].on[from]
+			for from := range g.states {
+				for _, e := range g.out[from] {
+					ends = ends || e.to == s && spans[i].on[from]
 				}
 			}
-			timed := slices.ContainsFunc(runs, func(r clockSpan) bool { return r.running[s] })
+			timed := slices.ContainsFunc(spans, func(r clockSpan) bool { return r.running[s] })
 			if ends && !timed {
 				c.warn("C41", "clocks."+k.Name+".stops", k.Name, state.Name)
 			}
@@ -106,12 +106,12 @@ func (c *compiler) checkUntimed(p *graph, runs []clockSpan) {
 	}
 }
 
-// maxSteps is how many steps of designed paths are looked at for one clock.
+// maxSteps bounds one search for the longest designed path.
 const maxSteps = 100_000
 
-// Across kinds, 5 working days are 7 days, 8 working hours are 1 working day,
-// 30 days are 1 month. These are the units in the largest measure that divides
-// them all: a fifth of a minute of elapsed time.
+// unitLengths makes limits of different kinds comparable: 5 working days are 7 days, 8 working
+// hours are 1 working day, and 30 days are 1 month. Lengths are in fifths of a minute of
+// elapsed time, which makes all of them whole numbers.
 var unitLengths = map[calendar.Unit]int64{
 	calendar.SameDay:       10080,
 	calendar.WorkingDay:    10080,
@@ -121,31 +121,32 @@ var unitLengths = map[calendar.Unit]int64{
 	calendar.Minute:        5,
 }
 
-// lengthOf is the length of a limit. Beyond a thousand million units it grows no
-// further, so that sums stay inside 64 bits.
+// lengthOf returns the length of l on the scale of unitLengths. It caps the count at 2³⁰, so
+// that sums fit in 64 bits.
 func lengthOf(l calendar.Limit) int64 { return min(l.N, 1<<30) * unitLengths[l.Unit] }
 
-// checkDesignedPaths compares the allowances along every designed path with those of
-// the clocks that run there (C35): the longest path that visits no state twice,
-// without returns, moves of everywhere and moves that extend the clock, each
-// state at its full allowance.
-// Inside one kind of limit more than the clock allows is a fault. Across kinds,
-// or with what an agency, a child or a date takes, it is a warning.
-func (c *compiler) checkDesignedPaths(p *graph, runs []clockSpan) {
+// checkDesignedPaths checks that the longest designed path under each clock fits the clock's
+// limit (C35). A designed path visits no state twice and uses no return, no move of everywhere
+// and no move that extends the clock. Each state counts with its full allowance.
+//
+// An excess within one kind of limit is an error. An excess that appears only across kinds, or
+// only with the time spent waiting for an agency, a child or a date, is a warning.
+func (c *compiler) checkDesignedPaths(g *graph, spans []clockSpan) {
 	for i, k := range c.m.Clocks {
-		for item, l := range k.Within.Limits {
+		for index, l := range k.Within.Limits {
 			if l.Limit.Until != "" || l.Limit.Check() != nil {
 				continue
 			}
-			w := pathSearch{g: p, clock: k, span: runs[i], index: item, limit: l.Limit.Limit}
-			if !c.reportLongPath(&w, true) && !c.reportLongPath(&w, false) && w.steps > maxSteps {
+			search := pathSearch{g: g, clock: k, span: spans[i], index: index, limit: l.Limit.Limit}
+			if !c.reportLongPath(&search, true) && !c.reportLongPath(&search, false) && search.steps > maxSteps {
 				c.warn("C35", "clocks."+k.Name+".within", k.Name)
 			}
 		}
 	}
 }
 
-// reportLongPath looks for a path longer than the limit and reports the longest.
+// reportLongPath runs the search. If the longest path exceeds the limit, it records a C35 and
+// returns true.
 func (c *compiler) reportLongPath(w *pathSearch, strict bool) bool {
 	w.strict, w.steps, w.longest, w.best = strict, 0, 0, nil
 	for _, s := range w.starts() {
@@ -154,30 +155,29 @@ func (c *compiler) reportLongPath(w *pathSearch, strict bool) bool {
 	if w.steps > maxSteps || w.longest <= lengthOf(w.limit) {
 		return false
 	}
-	f := Fault{
+	c.add(Fault{
 		Code: "C35", Path: "clocks." + w.clock.Name + ".within", Warning: !strict,
 		Args: []string{w.bestText(), w.lengthText(), w.clock.Name, w.limit.Text().String()},
-	}
-	c.add(f)
+	})
 	return true
 }
 
-// pathSearch is a search for the longest path under one clock and one of its limits.
+// pathSearch is a depth-first search for the longest designed path under one limit of a clock.
 type pathSearch struct {
 	g      *graph
 	clock  *Clock
 	span   clockSpan
-	index  int // which of the clock's limits
+	index  int // of limit among the clock's limits
 	limit  calendar.Limit
-	strict bool // only what is surely the office's, in the clock's kind
+	strict bool // count only limits of the clock's kind, and no waits but those for the applicant
 
 	steps   int
-	path    []int
+	path    []int // the states being visited
 	longest int64
-	best    []int
+	best    []int // the path whose length is longest
 }
 
-// starts are the states whose entry starts the clock.
+// starts returns the states whose entry starts the clock.
 func (w *pathSearch) starts() []int {
 	var s []int
 	for i := range w.g.states {
@@ -198,16 +198,16 @@ func (w *pathSearch) visit(s int, length int64) {
 	}
 	for _, e := range w.g.out[s] {
 		on := w.clock.isOnAfter(w.g.states[e.to], true)
-		brings := slices.ContainsFunc(e.move.Extends, func(x Extension) bool { return x.Clock == w.clock.Name })
-		if on && !e.branch.SendsBack && !e.move.everywhere && !brings && !slices.Contains(w.path, e.to) {
+		extends := slices.ContainsFunc(e.move.Extends, func(x Extension) bool { return x.Clock == w.clock.Name })
+		if on && !e.branch.SendsBack && !e.move.everywhere && !extends && !slices.Contains(w.path, e.to) {
 			w.visit(e.to, length)
 		}
 	}
 	w.path = w.path[:len(w.path)-1]
 }
 
-// stateLength is the allowance of a state, in measures: none while the clock is
-// paused, none for an until or a stated wait.
+// stateLength returns the largest allowance of a state. It is 0 while the clock is paused, and
+// for an until or a stated wait.
 func (w *pathSearch) stateLength(s int) int64 {
 	state := w.g.states[s]
 	if slices.Contains(w.clock.PausedIn, state.Name) {
@@ -225,27 +225,26 @@ func (w *pathSearch) stateLength(s int) int64 {
 	return most
 }
 
-// compatibleLimits are the limits of a state that may hold together with the clock's: the
-// one with the same guard text when there is one, else all whose guards are not
-// known to be false because the clock passed them over.
+// compatibleLimits returns the limits of a state that can apply together with the clock's
+// limit. A limit with the same guard is the only one. Otherwise all can apply, except those
+// whose guard belongs to an earlier limit of the clock and so is false.
 func (w *pathSearch) compatibleLimits(limits []GuardedLimit) []Limit {
-	mine := w.clock.Within.Limits[w.index].When.source()
+	clockGuard := w.clock.Within.Limits[w.index].When.source()
 	var all []Limit
 	for _, l := range limits {
 		guard := l.When.source()
-		if guard == mine && guard != "" {
+		if guard == clockGuard && guard != "" {
 			return []Limit{l.Limit}
 		}
-		passed := slices.ContainsFunc(w.clock.Within.Limits[:w.index], func(k GuardedLimit) bool { return k.When.source() == guard })
-		if !passed {
+		isFalse := slices.ContainsFunc(w.clock.Within.Limits[:w.index], func(k GuardedLimit) bool { return k.When.source() == guard })
+		if !isFalse {
 			all = append(all, l.Limit)
 		}
 	}
 	return all
 }
 
-// bestText writes the longest path and names the dates in it that are not
-// counted.
+// bestText formats the longest path, noting the until limits on it, which are not counted.
 func (w *pathSearch) bestText() string {
 	var vi, en []string
 	for _, s := range w.best {
@@ -259,7 +258,7 @@ func (w *pathSearch) bestText() string {
 	return i18n.Text{VI: strings.Join(vi, " → "), EN: strings.Join(en, " → ")}.String()
 }
 
-// lengthText writes the longest length in the clock's unit, rounded up.
+// lengthText formats the length of the longest path in the clock's unit, rounded up.
 func (w *pathSearch) lengthText() string {
 	unit := w.limit.Unit
 	if unit == calendar.SameDay {

@@ -4,51 +4,51 @@ import (
 	"slices"
 )
 
-// checkGraph proves what holds on every path, guards ignored. It runs on the
-// compiled form, with all names known.
+// checkGraph runs the checks that consider every path, ignoring guards. They work on the
+// compiled form and assume that all names are declared.
 func (c *compiler) checkGraph() {
-	p := newGraph(c.m)
-	c.checkReachable(p)
-	c.checkEnds(p)
-	c.checkCycles(p)
-	c.checkReturns(p)
-	c.checkNotBy(p)
-	c.checkJoins(p)
-	c.checkSupplements(p)
-	runs := c.checkClockSpans(p)
-	c.checkKnown(p)
-	c.checkDesignedPaths(p, runs)
+	g := newGraph(c.m)
+	c.checkReachable(g)
+	c.checkEnds(g)
+	c.checkCycles(g)
+	c.checkReturns(g)
+	c.checkNotBy(g)
+	c.checkJoins(g)
+	c.checkSupplements(g)
+	spans := c.checkClockSpans(g)
+	c.checkKnown(g)
+	c.checkDesignedPaths(g, spans)
 	c.checkUsed()
 	c.checkDependencies()
 	c.checkLaw()
 }
 
-// checkReachable finds states to which nothing leads (C08).
-func (c *compiler) checkReachable(p *graph) {
-	for i, s := range p.states {
-		if !p.reached[i] {
+// checkReachable reports unreachable states (C08).
+func (c *compiler) checkReachable(g *graph) {
+	for i, s := range g.states {
+		if !g.reached[i] {
 			c.fault("C08", "states."+s.Name)
 		}
 	}
 }
 
-// checkEnds finds states from which no sure way leads to an end other than
-// withdrawn or cancelled (C09).
-func (c *compiler) checkEnds(p *graph) {
-	ends := make([]bool, len(p.states))
-	for i, s := range p.states {
+// checkEnds reports states in which a case can get stuck (C09): no moves that are always
+// possible lead from there to an outcome other than withdrawn or cancelled.
+func (c *compiler) checkEnds(g *graph) {
+	ends := make([]bool, len(g.states))
+	for i, s := range g.states {
 		ends[i] = s.Final() && s.Outcome != Withdrawn && s.Outcome != Cancelled
 	}
-	sure := p.reachBack(ends, c.isAlwaysPossible)
-	for i, s := range p.states {
-		if p.reached[i] && !s.Final() && !sure[i] {
+	canEnd := g.reachBack(ends, c.isAlwaysPossible)
+	for i, s := range g.states {
+		if g.reached[i] && !s.Final() && !canEnd[i] {
 			c.fault("C09", "states."+s.Name)
 		}
 	}
 }
 
-// isAlwaysPossible reports whether the move can still be made when every bound is used up.
-// Whichever branch of a choose it takes counts.
+// isAlwaysPossible reports whether e can still be taken when every bound is used up. Every
+// branch of a choose counts as possible.
 func (c *compiler) isAlwaysPossible(e edge) bool {
 	m := e.move
 	if m.AtMost > 0 || m.When != nil || slices.Equal(m.By, []string{ByParent}) {
@@ -60,72 +60,73 @@ func (c *compiler) isAlwaysPossible(e edge) bool {
 	return !e.branch.SendsBack || c.m.LoopPolicy == nil
 }
 
-// checkSupplements wants exactly one way on, once they are there, where papers are
-// waited for (C45): it is what the holder owes from then on.
-func (c *compiler) checkSupplements(p *graph) {
-	asked := make([]bool, len(p.states))
-	for i := range p.states {
-		for _, e := range p.out[i] {
+// checkSupplements checks that a state that waits for a supplement has exactly one move
+// onward, and that only states entered by a supplement request use after: supplied (C45). That
+// move becomes the holder's duty once the papers arrive.
+func (c *compiler) checkSupplements(g *graph) {
+	requested := make([]bool, len(g.states))
+	for i := range g.states {
+		for _, e := range g.out[i] {
 			if slices.Contains(e.move.Issues, SupplementRequest) || slices.Contains(e.branch.Issues, SupplementRequest) {
-				asked[e.to] = p.reached[i]
+				requested[e.to] = g.reached[i]
 			}
 		}
 	}
-	for i, s := range p.states {
+	for i, s := range g.states {
 		triggered := slices.ContainsFunc(s.Moves, func(m *Move) bool { return m.triggeredBy(TriggerSupplied) })
-		if (triggered || asked[i] && s.WaitsFor == WaitsForApplicant) && (!asked[i] || c.m.SupplementMove(s) == nil) {
+		if (triggered || requested[i] && s.WaitsFor == WaitsForApplicant) && (!requested[i] || c.m.SupplementMove(s) == nil) {
 			c.fault("C45", "states."+s.Name+".moves", s.Name)
 		}
 	}
 }
 
-// checkCycles finds circles in which nobody moves (C17), and circles in which
-// nothing is marked, bounded or waited for (C28).
-func (c *compiler) checkCycles(p *graph) {
-	for _, o := range p.cycles(func(e edge) bool { return e.move.Automatic() }) {
-		c.fault("C17", o.closing.move.path, p.format(o.states))
+// checkCycles reports cycles of automatic moves (C17), and cycles without a return, a bound or
+// a wait (C28).
+func (c *compiler) checkCycles(g *graph) {
+	for _, x := range g.cycles(func(e edge) bool { return e.move.Automatic() }) {
+		c.fault("C17", x.closing.move.path, g.format(x.states))
 	}
 	progress := func(e edge) bool {
-		return !e.branch.SendsBack && e.move.AtMost == 0 && p.states[e.from].WaitsFor == ""
+		return !e.branch.SendsBack && e.move.AtMost == 0 && g.states[e.from].WaitsFor == ""
 	}
-	for _, o := range p.cycles(progress) {
-		c.fault("C28", o.closing.move.path, p.format(o.states))
+	for _, x := range g.cycles(progress) {
+		c.fault("C28", x.closing.move.path, g.format(x.states))
 	}
 }
 
-// checkReturns finds moves marked as returns that cannot be one: the case
-// cannot come back, or nothing else leads to where they return (C29).
-func (c *compiler) checkReturns(p *graph) {
-	for i := range p.states {
-		for _, e := range p.out[i] {
-			if !e.branch.SendsBack || !p.reached[i] {
+// checkReturns reports moves that are marked sends_back but cannot be returns (C29): the case
+// cannot come back from their target, or they are the only path to it.
+func (c *compiler) checkReturns(g *graph) {
+	for i := range g.states {
+		for _, e := range g.out[i] {
+			if !e.branch.SendsBack || !g.reached[i] {
 				continue
 			}
-			back := p.reach([]int{e.to}, nil)[e.from]
+			back := g.reach([]int{e.to}, nil)[e.from]
 			other := func(o edge) bool { return o.move != e.move || o.to != e.to }
 			if !back {
 				c.fault("C29", e.branch.path)
-			} else if !p.reach(p.starts(), other)[e.to] {
+			} else if !g.reach(g.starts(), other)[e.to] {
 				c.fault("C29 only", e.branch.path)
 			}
 		}
 	}
 }
 
-// checkNotBy finds events in not_by that nobody can have made before (C23). A
-// move of everywhere is right when it is so in one of its states.
-func (c *compiler) checkNotBy(p *graph) {
+// checkNotBy reports events in not_by that cannot have happened earlier (C23). For a move of
+// everywhere, it is enough that the event can precede one of its states.
+func (c *compiler) checkNotBy(g *graph) {
 	possible := map[string]bool{}
-	for i, s := range p.states {
+	for i, s := range g.states {
 		for _, m := range s.Moves {
 			for _, e := range m.NotBy {
-				if p.canPrecede(i, e) {
+				if g.canPrecede(i, e) {
 					possible[m.path+" "+e] = true
 				}
 			}
 		}
 	}
-	for _, s := range p.states {
+	for _, s := range g.states {
 		for _, m := range s.Moves {
 			for _, e := range m.NotBy {
 				if !possible[m.path+" "+e] {
@@ -136,19 +137,18 @@ func (c *compiler) checkNotBy(p *graph) {
 	}
 }
 
-// canPrecede reports whether a person can have made the event by the time the case
-// is in state s.
-func (p *graph) canPrecede(s int, event string) bool {
+// canPrecede reports whether a person can have made the event before the case is in state s.
+func (g *graph) canPrecede(s int, event string) bool {
 	if event == OpenEvent {
-		return p.reached[s]
+		return g.reached[s]
 	}
-	for t, from := range p.states {
+	for t, from := range g.states {
 		m := from.Move(event)
-		if m == nil || m.Automatic() || !p.reached[t] {
+		if m == nil || m.Automatic() || !g.reached[t] {
 			continue
 		}
 		var after []int
-		for _, e := range p.out[t] {
+		for _, e := range g.out[t] {
 			if e.move == m {
 				after = append(after, e.to)
 			}
@@ -156,43 +156,43 @@ func (p *graph) canPrecede(s int, event string) bool {
 		if slices.ContainsFunc(m.Branches, func(b Branch) bool { return b.Stays() }) {
 			after = append(after, t)
 		}
-		if p.reach(after, nil)[s] {
+		if g.reach(after, nil)[s] {
 			return true
 		}
 	}
 	return false
 }
 
-// checkJoins holds children and the moves that wait for them together: no join
-// without a child before it (C16), no child without a join after it (C31).
-func (c *compiler) checkJoins(p *graph) {
+// checkJoins reports moves that wait for children when none was opened (C16), and children
+// that no later move waits for (C31).
+func (c *compiler) checkJoins(g *graph) {
 	joins := func(m *Move) bool { return m.triggeredBy(TriggerAllChildren, TriggerAnyChild) }
-	opened := make([]bool, len(p.states))
-	for i, s := range p.states {
+	opened := make([]bool, len(g.states))
+	for i, s := range g.states {
 		if len(s.Opens) == 0 {
 			continue
 		}
-		later := p.reach([]int{i}, nil)
+		later := g.reach([]int{i}, nil)
 		joined := false
 		for t, on := range later {
-			opened[t] = opened[t] || on && p.reached[i]
-			joined = joined || on && slices.ContainsFunc(p.states[t].Moves, joins)
+			opened[t] = opened[t] || on && g.reached[i]
+			joined = joined || on && slices.ContainsFunc(g.states[t].Moves, joins)
 		}
 		if !joined {
 			c.fault("C31", "states."+s.Name+".opens")
 		}
 	}
-	for i, s := range p.states {
+	for i, s := range g.states {
 		for _, m := range s.Moves {
-			if joins(m) && !opened[i] && p.reached[i] {
+			if joins(m) && !opened[i] && g.reached[i] {
 				c.fault("C16 children", m.path)
 			}
 		}
 	}
 }
 
-// checkUsed warns of roles, documents and fields that nothing mentions (C36).
-// A clock is used by running; one that cannot is C24.
+// checkUsed warns about unused roles, documents and fields (C36). A clock is unused only if it
+// never starts, which is C24.
 func (c *compiler) checkUsed() {
 	var roles, facts []string
 	guard := func(g *Guard) {

@@ -5,23 +5,24 @@ import (
 	"strings"
 )
 
-// nameSet is a set of documents and fields.
+// nameSet is a set of names of documents and fields.
 type nameSet []string
 
-// with returns the names of both sets.
+// with returns the union of n and more. It does not change n.
 func (n nameSet) with(more ...string) nameSet { return slices.Concat(n, more) }
 
-// checkKnown proves that what is read is known by then (C21). It is a forward
-// must-analysis: a name is known in a state when every path from the opening
-// carries it in a required need or passes a guard that asks has() of it. What a
-// child returns never counts as known.
-func (c *compiler) checkKnown(p *graph) {
-	known := p.knownNames()
-	for s, state := range p.states {
-		if !p.reached[s] {
+// checkKnown checks that every field or document has a value wherever it is read (C21).
+//
+// This is a forward must-analysis. A name is known in a state if every path from the opening
+// passes a move that requires it or a guard that tests it with has(). Values that a child
+// returns never count as known.
+func (c *compiler) checkKnown(g *graph) {
+	known := g.knownNames()
+	for s, state := range g.states {
+		if !g.reached[s] {
 			continue
 		}
-		r := knownCheck{c, p, s}
+		r := knownCheck{c, g, s}
 		at := "states." + state.Name
 		r.checkAllowance(at+".within", state.Within, known[s])
 		for _, o := range state.Opens {
@@ -29,7 +30,7 @@ func (c *compiler) checkKnown(p *graph) {
 			r.checkChild(at+".opens."+o.Name, o, known[s].with(ensuredBy(o.When)...))
 		}
 		for _, k := range c.m.Clocks {
-			if k.startsIn(p, s) {
+			if k.startsIn(g, s) {
 				r.checkAllowance("clocks."+k.Name+".within", k.Within, known[s])
 			}
 		}
@@ -38,23 +39,23 @@ func (c *compiler) checkKnown(p *graph) {
 		}
 	}
 	if c.m.Open != nil {
-		knownCheck{c, p, noState}.checkMove(c.m.Open, nil)
+		knownCheck{c, g, noState}.checkMove(c.m.Open, nil)
 	}
 }
 
-// startsIn reports whether entering the state may start the clock.
-func (k *Clock) startsIn(p *graph, s int) bool {
+// startsIn reports whether entering state s may start the clock.
+func (k *Clock) startsIn(g *graph, s int) bool {
 	if len(k.Starts) == 0 {
-		return slices.Contains(p.starts(), s)
+		return slices.Contains(g.starts(), s)
 	}
-	return slices.Contains(k.Starts, p.states[s].Name)
+	return slices.Contains(k.Starts, g.states[s].Name)
 }
 
-// knownNames computes for each state what every path to it has carried. A state that
-// no path reaches knows nothing.
-func (p *graph) knownNames() []nameSet {
-	known := make([]nameSet, len(p.states))
-	seen := make([]bool, len(p.states))
+// knownNames returns, for each state, the names that every path to it provides. Nothing is
+// known in an unreachable state.
+func (g *graph) knownNames() []nameSet {
+	known := make([]nameSet, len(g.states))
+	seen := make([]bool, len(g.states))
 	meet := func(to int, n nameSet) bool {
 		if !seen[to] {
 			seen[to], known[to] = true, n
@@ -65,15 +66,15 @@ func (p *graph) knownNames() []nameSet {
 		known[to] = both
 		return changed
 	}
-	for _, e := range p.openings {
+	for _, e := range g.openings {
 		meet(e.to, e.provides())
 	}
-	for again := true; again; {
-		again = false
-		for s := range p.states {
-			for _, e := range p.out[s] {
+	for changed := true; changed; {
+		changed = false
+		for s := range g.states {
+			for _, e := range g.out[s] {
 				if seen[s] && meet(e.to, known[s].with(e.provides()...)) {
-					again = true
+					changed = true
 				}
 			}
 		}
@@ -81,8 +82,7 @@ func (p *graph) knownNames() []nameSet {
 	return known
 }
 
-// provides is what is known for certain once the edge was taken, beside what was
-// before.
+// provides returns the names that are certain to be known after taking e.
 func (e edge) provides() nameSet {
 	return slices.Concat(requiredNames(e.move.Needs, e.branch.Needs), ensuredBy(e.move.When), ensuredBy(e.branch.When))
 }
@@ -97,7 +97,7 @@ func requiredNames(needs ...[]Need) nameSet {
 	return n
 }
 
-// knownCheck reports what is read in one state without being known there.
+// knownCheck reports the names that one state reads but may not know.
 type knownCheck struct {
 	c     *compiler
 	g     *graph
@@ -129,7 +129,7 @@ func (r knownCheck) checkAllowance(path string, a Allowance, known nameSet) {
 	}
 }
 
-// checkChild wants what the opening of a child needs to be known.
+// checkChild checks the values that a child's opening requires from its parent.
 func (r knownCheck) checkChild(path string, o Child, known nameSet) {
 	d := r.c.children(o.Procedure)
 	if d == nil || d.Open == nil {
@@ -142,7 +142,6 @@ func (r knownCheck) checkChild(path string, o Child, known nameSet) {
 	}
 }
 
-// checkGuard wants everything that a guard reads to be known.
 func (r knownCheck) checkGuard(path string, g *Guard, known nameSet) {
 	if g == nil || g.expr == nil {
 		return
@@ -150,18 +149,19 @@ func (r knownCheck) checkGuard(path string, g *Guard, known nameSet) {
 	visitReads(g.expr, known, func(name string, known nameSet) { r.require(path, known, name) })
 }
 
+// require reports name unless it is known, citing a shortest path on which it is missing.
 func (r knownCheck) require(path string, known nameSet, name string) {
 	if slices.Contains(known, name) {
 		return
 	}
-	way := []string{OpenEvent}
+	example := []string{OpenEvent}
 	if r.state != noState {
 		lacks := func(e edge) bool { return !slices.Contains(e.provides(), name) }
-		way = append(way, r.g.format(r.g.shortestPath(r.state, lacks)))
+		example = append(example, r.g.format(r.g.shortestPath(r.state, lacks)))
 	}
 	same := func(f Fault) bool { return f.Code == "C21" && f.Path == path && f.Args[0] == name }
 	if slices.ContainsFunc(r.c.faults, same) {
-		return // one path is enough
+		return // one example is enough
 	}
-	r.c.fault("C21", path, name, strings.Join(way, " → "))
+	r.c.fault("C21", path, name, strings.Join(example, " → "))
 }

@@ -6,21 +6,21 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// LegalRule names a general rule of the one-stop mechanism. A procedure that
-// departs from one says why under legal.differs.
+// LegalRule names a general rule of the one-stop mechanism. A procedure that departs from one
+// explains why under legal.differs.
 type LegalRule string
 
-// The rules that are checked. A breach is a warning, for a special law may say
-// otherwise; its message cites the provision.
+// The rules that Compile checks. A breach is only a warning, because a special law may
+// override the rule. Its message cites the provision.
 const (
-	OneSupplement LegalRule = "one_supplement" // what is missing is asked for once, completely (L01)
-	TimelyApology LegalRule = "timely_apology" // an apology is out a day before the date it puts off (L02)
-	OneNewDate    LegalRule = "one_new_date"   // that date is put off once (L03)
+	OneSupplement LegalRule = "one_supplement" // everything missing is requested at once (L01)
+	TimelyApology LegalRule = "timely_apology" // an apology is sent a day before the due date (L02)
+	OneNewDate    LegalRule = "one_new_date"   // a new date is promised at most once (L03)
 )
 
 var legalRules = []LegalRule{OneNewDate, OneSupplement, TimelyApology}
 
-// checkLaw holds the procedure against the general rules (L01 to L03).
+// checkLaw checks the general rules (L01 to L03).
 func (c *compiler) checkLaw() {
 	c.checkRule(OneSupplement, c.m.repeatedIssues(SupplementRequest, "L01"))
 	c.checkRule(TimelyApology, c.m.lateApology())
@@ -76,7 +76,7 @@ func (m *Machine) lateApology() []Fault {
 	return []Fault{{Code: "L02", Path: "clocks." + silent[0], Args: silent[:1], Warning: true}}
 }
 
-// minDays is how many days a limit has at least; 0 when it counts none.
+// minDays returns the least number of days in l, or 0 if l is not counted in days or months.
 func minDays(l calendar.Limit) int64 {
 	switch l.Unit {
 	case calendar.WorkingDay, calendar.Day:
@@ -87,8 +87,7 @@ func minDays(l calendar.Limit) int64 {
 	return 0
 }
 
-// warnsDayAhead reports whether the warning comes a day or more before the limit is
-// full.
+// warnsDayAhead reports whether w comes at least a day before l is due.
 func warnsDayAhead(w Warning, l calendar.Limit) bool {
 	if w.Percent != 0 {
 		return l.N*int64(100-w.Percent) >= 100
@@ -96,7 +95,7 @@ func warnsDayAhead(w Warning, l calendar.Limit) bool {
 	return !w.After && minDays(w.Limit) >= 1 && minDays(w.Limit) < minDays(l)
 }
 
-// checkDiffers knows the rules that a procedure says it departs from.
+// checkDiffers checks that legal.differs names only known rules and explains each.
 func (c *compiler) checkDiffers() {
 	for _, n := range c.def.Legal.Differs {
 		path := "legal.differs." + n.Name

@@ -6,8 +6,8 @@ import (
 	"github.com/motcua/motcua/engine/calendar"
 )
 
-// checkAllowance checks the limits of a clock or a state: each one (C04), and
-// that the last and only the last has no guard (C15).
+// checkAllowance checks each limit of a clock or state (C04), and that all but the last have a
+// guard (C15).
 func (c *compiler) checkAllowance(path string, a AllowanceDef) {
 	n := len(a.Limits)
 	if n > 0 && !a.Reason.IsZero() {
@@ -22,8 +22,8 @@ func (c *compiler) checkAllowance(path string, a AllowanceDef) {
 	}
 }
 
-// checkLimit checks one limit. An until must name a field of type date or
-// instant that is not personal.
+// checkLimit checks one limit. An until must name a date or instant field that is not
+// personal.
 func (c *compiler) checkLimit(path string, l Limit) {
 	if l.Until != "" {
 		f := c.resolveField(path, l.Until)
@@ -41,13 +41,13 @@ func (c *compiler) checkLimit(path string, l Limit) {
 	}
 }
 
-// isAmount reports whether l may be added to or taken from another limit: it is
-// one, neither "same day" nor an until, and has no cut-off.
+// isAmount reports whether l can be added to or subtracted from another limit: it is valid,
+// has no cut-off, and is neither "same day" nor an until.
 func isAmount(l Limit) bool {
 	return l.Until == "" && l.Check() == nil && l.Unit != calendar.SameDay && l.CutOff == 0
 }
 
-// checkWarnings checks warn_at against the allowance it warns of (C04).
+// checkWarnings checks that warn_at suits its allowance (C04).
 func (c *compiler) checkWarnings(path string, warnings []Warning, a AllowanceDef) {
 	if len(warnings) > 0 && !a.Reason.IsZero() {
 		c.fault("C04", path, "warn_at", wantWarnable)
@@ -69,7 +69,7 @@ func (c *compiler) checkWarnings(path string, warnings []Warning, a AllowanceDef
 	}
 }
 
-// allowsPercent reports whether a share of each limit can be said.
+// allowsPercent reports whether a percentage can be taken of every limit.
 func allowsPercent(limits []LimitDef) bool {
 	for _, l := range limits {
 		if l.Limit.Until != "" || l.Limit.Unit == calendar.Month || l.Limit.Unit == calendar.SameDay {
@@ -79,8 +79,9 @@ func allowsPercent(limits []LimitDef) bool {
 	return true
 }
 
-// warningFits reports whether a stated time before or after suits each limit: it is
-// of its kind; before an until it counts dates, after one anything.
+// warningFits reports whether a warning that is a time before or after due suits every limit.
+// It must be of the limit's kind. For an until, it must count days if it comes before, and may
+// be of any kind if it comes after.
 func warningFits(w Warning, limits []LimitDef) bool {
 	dates := w.Limit.Unit == calendar.Day || w.Limit.Unit == calendar.WorkingDay
 	for _, l := range limits {
@@ -95,9 +96,8 @@ func warningFits(w Warning, limits []LimitDef) bool {
 	return true
 }
 
-// checkClocks checks what each clock says by itself: its limit, its states,
-// and that it does not start where it stops or pauses (C24) and pauses only
-// where nobody works (C25).
+// checkClocks checks each clock on its own: its limits, the states it names, that it does not
+// start where it stops or pauses (C24), and that it pauses only in waiting states (C25).
 func (c *compiler) checkClocks() {
 	for _, k := range c.def.Clocks {
 		path := "clocks." + k.Name
@@ -132,7 +132,7 @@ func (c *compiler) checkClocks() {
 	}
 }
 
-// checkExtensions holds what each move adds to the kind of what it adds to
+// checkExtensions checks that each extension is of the same kind as the limit it extends
 // (C26).
 func (c *compiler) checkExtensions(s *StateDef, m *Move) {
 	for _, e := range m.Extends {

@@ -4,9 +4,8 @@ import (
 	"slices"
 )
 
-// checkMoves checks each move as the file says it: its names, its branches
-// (C13), and what an automatic move, an opening and a suspension may not have
-// (C14, C27).
+// checkMoves checks each move as the file has it: its names, its branches (C13), and the keys
+// that an automatic move, the opening or a suspension may not have (C14, C27).
 func (c *compiler) checkMoves() {
 	d := c.def
 	if d.Open != nil {
@@ -26,8 +25,8 @@ func (c *compiler) checkMoves() {
 			if len(m.Except) > 0 {
 				c.fault("C01", path+".except", "except")
 			}
-			outside := func(e MoveDef) bool { return e.Event == m.Event && !slices.Contains(e.Except, s.Name) }
-			if slices.ContainsFunc(d.Everywhere, outside) {
+			clashes := func(e MoveDef) bool { return e.Event == m.Event && !slices.Contains(e.Except, s.Name) }
+			if slices.ContainsFunc(d.Everywhere, clashes) {
 				c.fault("C12", path)
 			}
 		}
@@ -75,7 +74,6 @@ func (c *compiler) checkMove(path string, m *MoveDef) {
 	}
 }
 
-// checkNeedsAndIssues checks the names of needs and issues.
 func (c *compiler) checkNeedsAndIssues(path string, needs []Need, issues []IssuedDocument) {
 	c.checkSet(path+".needs", mapSlice(needs, func(n Need) string { return n.Name }), func(at, name string) {
 		if name != NeedReason && name != NeedLacks {
@@ -87,12 +85,13 @@ func (c *compiler) checkNeedsAndIssues(path string, needs []Need, issues []Issue
 	})
 }
 
+// checkChoose checks the branches of a move (C13).
 func (c *compiler) checkChoose(path string, m *MoveDef) {
 	n := len(m.Choose)
-	wrong := false
+	misordered := false
 	for i, b := range m.Choose {
 		at := indexPath(path+".choose", i)
-		wrong = wrong || (b.When == "") != (i == n-1)
+		misordered = misordered || (b.When == "") != (i == n-1)
 		if !b.Refuse.IsZero() && (b.To != "" || b.SendsBack || len(b.Needs)+len(b.Issues) > 0) {
 			c.fault("C13 refuse", at)
 		}
@@ -106,7 +105,7 @@ func (c *compiler) checkChoose(path string, m *MoveDef) {
 		c.fault("C13 to", path+".choose")
 	case n == 1:
 		c.fault("C13 few", path+".choose")
-	case wrong:
+	case misordered:
 		c.fault("C13", path+".choose")
 	}
 	if n > 0 && m.SendsBack && len(m.destinations()) == 0 {
@@ -114,6 +113,8 @@ func (c *compiler) checkChoose(path string, m *MoveDef) {
 	}
 }
 
+// checkTrigger checks after, and that an automatic move has no keys that only apply to a
+// person (C14).
 func (c *compiler) checkTrigger(path string, m *MoveDef) {
 	t := m.After
 	if t == nil {
@@ -125,17 +126,17 @@ func (c *compiler) checkTrigger(path string, m *MoveDef) {
 	case TriggerExpiryOf:
 		c.checkClockName(path+".after", t.Clock)
 	}
-	bound := len(m.By)+len(m.NotBy)+len(m.Needs)+len(m.Extends)+m.AtMost > 0 || m.sendsBack()
+	needsPerson := len(m.By)+len(m.NotBy)+len(m.Needs)+len(m.Extends)+m.AtMost > 0 || m.sendsBack()
 	for _, b := range m.Choose {
-		bound = bound || len(b.Needs) > 0 || !b.Refuse.IsZero()
+		needsPerson = needsPerson || len(b.Needs) > 0 || !b.Refuse.IsZero()
 	}
-	if bound {
+	if needsPerson {
 		c.fault("C14", path)
 	}
 }
 
-// checkOpening checks the move from nothing: somebody who holds nothing yet
-// makes it, and it leads somewhere.
+// checkOpening checks that the opening leads to a state and is not made by the holder, since
+// there is none yet.
 func (c *compiler) checkOpening(m *MoveDef) {
 	if len(m.By) == 0 {
 		c.fault("C04", "open.by", "by", wantOpener)
@@ -156,8 +157,8 @@ func (c *compiler) checkOpening(m *MoveDef) {
 	}
 }
 
-// checkMoveInState checks a move in the state it was written into: what depends on
-// the state, and so may differ between copies of a move of everywhere.
+// checkMoveInState runs the checks of a move that depend on its state. Their results can
+// differ between the copies of a move of everywhere.
 func (c *compiler) checkMoveInState(def *StateDef, s *State, m *Move) {
 	for i := range m.Branches {
 		b := &m.Branches[i]
@@ -175,9 +176,9 @@ func (c *compiler) checkMoveInState(def *StateDef, s *State, m *Move) {
 	c.checkGrounds(m)
 }
 
-// checkGrounds asks for what the law wants on a slip (C33): grounds for a
-// refusal, a request for supplement and an apology, what is lacking for the
-// second, one new date for the third.
+// checkGrounds checks that a move needs what the law requires on the slips it issues (C33). A
+// refusal, a supplement request and an apology need grounds. A supplement request also needs
+// the list of missing documents, and an apology exactly one new date.
 func (c *compiler) checkGrounds(m *Move) {
 	for i := range m.Branches {
 		b := &m.Branches[i]
@@ -192,7 +193,7 @@ func (c *compiler) checkGrounds(m *Move) {
 			isDate := f != nil && (f.Type == Date || f.Type == Instant)
 			switch {
 			case isDate && n.Optional:
-				dates = 2 // an optional date leaves open which is promised
+				dates = 2 // an optional date makes the promise ambiguous
 			case isDate:
 				dates++
 			case n.Optional:
@@ -214,8 +215,8 @@ func (c *compiler) checkGrounds(m *Move) {
 	}
 }
 
-// checkParentMoves holds the moves that the end of a parent case takes to a form
-// that always works (C32).
+// checkParentMoves checks that the move made when the parent case ends is unique and cannot be
+// refused (C32).
 func (c *compiler) checkParentMoves(s *State) {
 	n := 0
 	for _, m := range s.Moves {

@@ -5,8 +5,8 @@ import (
 	"strconv"
 )
 
-// checkStates checks that each state is open or final (C06), that its owner has
-// a limit where it works (C07), and the names it gives.
+// checkStates checks that each state is either open or final (C06), that a working state has a
+// limit (C07), and that the names it uses are declared.
 func (c *compiler) checkStates() {
 	c.checkNationalStatus()
 	for i := range c.def.States {
@@ -20,15 +20,15 @@ func (c *compiler) checkStates() {
 	}
 }
 
-// checkNationalStatus asks for a status of every state or of none (C44): what is
-// sent to the portal must not fail at the one state that was forgotten.
+// checkNationalStatus checks that either every state has a national status or none has (C44),
+// so that reporting to the portal cannot fail at a forgotten state.
 func (c *compiler) checkNationalStatus() {
-	some := slices.ContainsFunc(c.def.States, func(s StateDef) bool { return s.NationalStatus != 0 })
+	anyHasStatus := slices.ContainsFunc(c.def.States, func(s StateDef) bool { return s.NationalStatus != 0 })
 	for i := range c.def.States {
 		s := &c.def.States[i]
 		path := "states." + s.Name
 		switch {
-		case s.NationalStatus == 0 && some && !c.isUnreadable(path+".national_status"):
+		case s.NationalStatus == 0 && anyHasStatus && !c.isUnreadable(path+".national_status"):
 			c.fault("C44", path, s.Name)
 		case s.NationalStatus != 0 && s.NationalStatus.Text().IsZero():
 			c.fault("C04", path+".national_status", strconv.Itoa(int(s.NationalStatus)), wantStatus)
@@ -38,9 +38,9 @@ func (c *compiler) checkNationalStatus() {
 
 func (c *compiler) checkFinalState(path string, s *StateDef) {
 	checkOneOf(c, path+".outcome", s.Outcome, outcomes)
-	more := s.Owner != "" || !s.Duty.IsZero() || s.Within.isSet() || s.WaitsFor != "" ||
+	hasOpenKeys := s.Owner != "" || !s.Duty.IsZero() || s.Within.isSet() || s.WaitsFor != "" ||
 		len(s.ForwardTo)+len(s.WarnAt)+len(s.Opens)+len(s.Moves) > 0
-	if more {
+	if hasOpenKeys {
 		c.fault("C06 final", path)
 	}
 	c.checkTitle(path+".title", s.Title)
@@ -49,15 +49,15 @@ func (c *compiler) checkFinalState(path string, s *StateDef) {
 func (c *compiler) checkOpenState(path string, s *StateDef) {
 	missing := func(key string, given bool) bool { return !given && !c.isUnreadable(path+"."+key) }
 	waits := s.WaitsFor != "" || c.isUnreadable(path+".waits_for")
-	whole := true
+	complete := true
 	if missing("owner", s.Owner != "") || missing("duty", !s.Duty.IsZero()) ||
 		missing("moves", len(s.Moves) > 0) || waits && missing("within", s.Within.isSet()) {
-		whole = c.isUnreadable(path + ".outcome")
+		complete = c.isUnreadable(path + ".outcome")
 	}
-	if !whole {
+	if !complete {
 		c.fault("C06", path)
 	}
-	if whole && !waits && len(s.Within.Limits) == 0 {
+	if complete && !waits && len(s.Within.Limits) == 0 {
 		c.fault("C07", path+".within")
 	}
 	if s.Owner != "" {
@@ -71,8 +71,8 @@ func (c *compiler) checkOpenState(path string, s *StateDef) {
 	c.checkSet(path+".forward_to", s.ForwardTo, c.checkRoleName)
 }
 
-// checkChildren checks what each state opens against the procedures it opens
-// (C34), and the names of this one.
+// checkChildren checks each child case against the names of this procedure (C03) and against
+// the child's procedure (C34).
 func (c *compiler) checkChildren() {
 	for _, s := range c.def.States {
 		for i := range s.Opens {
@@ -81,21 +81,21 @@ func (c *compiler) checkChildren() {
 			if o.At != "" {
 				c.checkRoleName(path+".at", o.At)
 			}
-			own := true
+			declared := true
 			for _, p := range o.With {
-				own = c.checkNeed(path+".with."+p.To, p.From) && own
+				declared = c.checkNeed(path+".with."+p.To, p.From) && declared
 			}
 			for _, p := range o.Returns {
-				own = c.resolveField(path+".returns."+p.To, p.To) != nil && own
+				declared = c.resolveField(path+".returns."+p.To, p.To) != nil && declared
 			}
-			if own && !c.isUnreadable(path+".procedure") {
+			if declared && !c.isUnreadable(path+".procedure") {
 				c.checkChild(path, o)
 			}
 		}
 	}
 }
 
-// checkChild says why the child's procedure cannot be opened as o says.
+// checkChild reports the first reason why the child cannot be opened as o describes.
 func (c *compiler) checkChild(path string, o *ChildDef) {
 	switch d := c.children(o.Procedure); {
 	case o.Procedure == c.def.Name:
@@ -113,12 +113,12 @@ func (c *compiler) checkChild(path string, o *ChildDef) {
 	}
 }
 
-// coversOpening reports whether with hands down everything the child's opening needs,
-// and nothing that it does not take or that is of another kind.
+// coversOpening reports whether with passes everything that the opening of d requires, and
+// only compatible values that it accepts.
 func (c *compiler) coversOpening(o *ChildDef, d *Definition) bool {
-	takes := slices.Clone(d.Open.Needs)
+	accepted := slices.Clone(d.Open.Needs)
 	for _, b := range d.Open.Choose {
-		takes = append(takes, b.Needs...)
+		accepted = append(accepted, b.Needs...)
 	}
 	given := func(name string) bool {
 		return slices.ContainsFunc(o.With, func(p Pair) bool { return p.To == name })
@@ -130,15 +130,15 @@ func (c *compiler) coversOpening(o *ChildDef, d *Definition) bool {
 	}
 	for i, p := range o.With {
 		repeated := slices.ContainsFunc(o.With[:i], func(q Pair) bool { return q.To == p.To })
-		taken := slices.ContainsFunc(takes, func(n Need) bool { return n.Name == p.To })
-		if repeated || !taken || !compatible(c.def, p.From, d, p.To) {
+		isAccepted := slices.ContainsFunc(accepted, func(n Need) bool { return n.Name == p.To })
+		if repeated || !isAccepted || !compatible(c.def, p.From, d, p.To) {
 			return false
 		}
 	}
 	return true
 }
 
-// returnsMatch reports whether what returns is a field of the child, alike.
+// returnsMatch reports whether returns fills each field once, from a compatible field of d.
 func (c *compiler) returnsMatch(o *ChildDef, d *Definition) bool {
 	for i, p := range o.Returns {
 		repeated := slices.ContainsFunc(o.Returns[:i], func(q Pair) bool { return q.To == p.To })
@@ -149,8 +149,8 @@ func (c *compiler) returnsMatch(o *ChildDef, d *Definition) bool {
 	return true
 }
 
-// compatible reports whether name of d and other of e are both documents, or fields
-// of one type, with the same values, equally personal.
+// compatible reports whether name in d and other in e are both documents, or are fields that
+// agree in type, values and being personal.
 func compatible(d *Definition, name string, e *Definition, other string) bool {
 	f, g := d.field(name), e.field(other)
 	if f == nil || g == nil {
@@ -159,8 +159,8 @@ func compatible(d *Definition, name string, e *Definition, other string) bool {
 	return f.Type == g.Type && f.Personal == g.Personal && slices.Equal(sortedSet(f.Values), sortedSet(g.Values))
 }
 
-// opensTransitively reports whether d, or what it opens, opens the procedure name.
-// What is not in the catalogue opens nothing; seen are those it looked at.
+// opensTransitively reports whether d or one of its descendants opens the procedure name. seen
+// holds the procedures already visited. An unknown procedure opens nothing.
 func (c *compiler) opensTransitively(d *Definition, name string, seen map[string]bool) bool {
 	for _, s := range d.States {
 		for _, o := range s.Opens {

@@ -12,94 +12,93 @@ const (
 	maxStates    = 64
 	maxMoves     = 32
 	maxChildren  = 64
-	maxSuppliers = 64 // of one document
-	maxWarnings  = 64 // of one clock or visit
+	maxSuppliers = 64 // procedures in one result_of
+	maxWarnings  = 64 // for one clock or visit
 	maxName      = 64
 )
 
-// compiler carries one compilation.
+// compiler holds the state of one compilation.
 type compiler struct {
 	def        *Definition
 	children   func(string) *Definition
 	faults     []Fault
-	readFaults []Fault
-	guards     *guardEnv
+	readFaults []Fault   // found earlier, by the reader of the file
+	guards     *guardEnv // nil: guards are ignored
 	m          *Machine
 }
 
-// Compile checks what a definition means and compiles it. All faults come at
-// once, sorted by path, then code; the machine is nil when one of them is not
-// a warning.
+// Compile checks a definition and compiles it. It returns all faults at once, sorted by path
+// and code. The machine is nil if any fault is an error rather than a warning.
 //
-// children finds the definition of another procedure by name, which this one
-// opens or whose result it needs; nil, or a nil answer, is a procedure that is
-// not in the catalogue.
+// lookup finds another procedure that this one opens or whose result it needs. It returns nil
+// for one that is not in the catalogue. A nil lookup knows no procedures.
 //
-// found are the faults that the reader of the file met already. They are not
-// repeated in the answer, and nothing is said that would only echo them: not at
-// their paths, not below a value that could not be read, and no check of the
-// graph while one of them is a C03, C04 or C06. With any of them, warnings
-// apart, the machine is nil.
-func Compile(d *Definition, children func(name string) *Definition, found ...Fault) (*Machine, []Fault) {
-	if children == nil {
-		children = func(string) *Definition { return nil }
+// readFaults are the faults that the reader of the file has found already. Compile does not
+// return them, and it suppresses their consequences: it reports nothing at their paths or
+// below an unreadable value, and skips the graph checks if one of them is a C03, C04 or C06.
+// If one of them is an error, the machine is nil.
+func Compile(d *Definition, lookup func(name string) *Definition, readFaults ...Fault) (*Machine, []Fault) {
+	if lookup == nil {
+		lookup = func(string) *Definition { return nil }
 	}
-	c := &compiler{def: d, children: children, readFaults: found}
+	c := &compiler{def: d, children: lookup, readFaults: readFaults}
 	c.checkHeader()
 	c.checkNames()
 	c.checkClocks()
 	c.checkStates()
 	c.checkMoves()
-	c.guards = newGuardEnv(d, children)
+	c.guards = newGuardEnv(d, lookup)
 	c.build()
 	c.checkChildren()
-	if !slices.ContainsFunc(slices.Concat(c.faults, found), Fault.breaksGraph) {
+	if !slices.ContainsFunc(slices.Concat(c.faults, readFaults), Fault.breaksGraph) {
 		c.checkGraph()
 	}
-	if !hasErrors(c.faults) && !hasErrors(found) {
+	if !hasErrors(c.faults) && !hasErrors(readFaults) {
 		c.checkAgainstFSM()
 	}
 	faults := sortFaults(c.faults)
-	if hasErrors(faults) || hasErrors(found) {
+	if hasErrors(faults) || hasErrors(readFaults) {
 		return nil, faults
 	}
 	c.m.computeHashes()
 	return c.m, faults
 }
 
-// fault reports code at path, unless the reader of the file was there before.
+// fault records an error at path. code may include a cause, as in "C03 state".
 func (c *compiler) fault(code, path string, args ...string) {
 	code, cause, _ := strings.Cut(code, " ")
 	c.add(Fault{Code: code, Cause: cause, Path: path, Args: args})
 }
 
-// warn is fault, as a warning.
+// warn records a warning at path.
 func (c *compiler) warn(code, path string, args ...string) {
 	c.add(Fault{Code: code, Path: path, Args: args, Warning: true})
 }
 
+// add records f, unless it only follows from a fault that the reader found.
 func (c *compiler) add(f Fault) {
 	if !c.isUnreadable(f.Path) {
 		c.faults = append(c.faults, f)
 	}
 }
 
-// isUnreadable reports whether the reader could not read what stands at path.
+// isUnreadable reports whether the reader found a fault at path, or could not read a value
+// that contains it.
 func (c *compiler) isUnreadable(path string) bool {
-	return slices.ContainsFunc(c.readFaults, func(k Fault) bool {
-		if k.Path == path {
+	return slices.ContainsFunc(c.readFaults, func(f Fault) bool {
+		if f.Path == path {
 			return true
 		}
-		value := k.Code == "C04" || k.Code == "C05" || k.Code == "C38"
-		return value && k.Path != "" && strings.HasPrefix(path, k.Path+".")
+		value := f.Code == "C04" || f.Code == "C05" || f.Code == "C38"
+		return value && f.Path != "" && strings.HasPrefix(path, f.Path+".")
 	})
 }
 
 // breaksGraph reports whether f leaves a name, a value or a state too incomplete for the graph checks.
 func (f Fault) breaksGraph() bool { return f.Code == "C03" || f.Code == "C04" || f.Code == "C06" }
 
-// itemPath is the path of item i (from 0) of the n in a list that may also be
-// written as one word.
+// itemPath returns the path of item i (from 0) in a list of n items that may also be written
+// as one word. A single item has the path of the list.
 func itemPath(path string, i, n int) string {
 	if n == 1 {
 		return path
@@ -107,12 +106,11 @@ func itemPath(path string, i, n int) string {
 	return indexPath(path, i)
 }
 
-// indexPath is the path of item i (from 0) of a list.
+// indexPath returns the path of item i (from 0) of a list. Paths count from 1.
 func indexPath(path string, i int) string { return path + "." + strconv.Itoa(i+1) }
 
-// build writes the definition out into its compiled form: everywhere into the
-// states, shorthand into lists, sets in order of name, guards compiled. It
-// takes whatever the checks let through or reported; unknown names stay.
+// build creates the compiled form in c.m. It also accepts a definition with faults, and keeps
+// unknown names as they are.
 func (c *compiler) build() {
 	d := c.def
 	m := &Machine{
@@ -152,8 +150,8 @@ func (c *compiler) build() {
 	m.addContactNeeds()
 }
 
-// addContactNeeds lets the opening of a procedure that gives out a receipt take what that says of
-// the applicant.
+// addContactNeeds lets the opening accept the [ContactFields] if the procedure issues a
+// receipt. It skips names that the procedure declares itself.
 func (m *Machine) addContactNeeds() {
 	if m.Open == nil || !m.Open.canIssue(Receipt) && len(m.movesIssuing(Receipt)) == 0 {
 		return
@@ -258,7 +256,7 @@ func (c *compiler) buildAllowance(path string, def AllowanceDef) Allowance {
 	return a
 }
 
-// buildEvents gathers every event of the states with its title.
+// buildEvents returns every event of the states with its title, sorted by name.
 func (c *compiler) buildEvents() []Named {
 	var all []Named
 	for _, m := range c.def.moves() {

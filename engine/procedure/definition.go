@@ -8,16 +8,15 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Definition is a procedure as its file says it, before anything is checked.
-// Lists keep the order of the file. The zero value of a field means that the
-// key is absent; a one-word set is a list of one. Guards are source text.
+// Definition is a procedure as its file has it, before any check. Lists keep the order of the
+// file, a zero value means that the key is absent, and a one-word set is a list of one. Guards
+// are source text.
 //
-// Who checks what. The reader of files (package source) reports what cannot be
-// put into a Definition: YAML that does not parse (C00), unknown and repeated
-// keys (C01, C02), values of the wrong type or outside the grammar (C04), texts
-// that are not "vi | en" (C05), values that YAML readers take differently
-// (C38). [Compile] reports everything a Definition can say wrongly, required
-// keys that are missing included, and never panics on one built in Go.
+// The reader of files (package source) reports what a Definition cannot hold: invalid YAML
+// (C00), unknown and repeated keys (C01, C02), values of the wrong type or syntax (C04), texts
+// that are not "vi | en" (C05), and values that YAML readers interpret differently (C38).
+// [Compile] reports everything else, including missing required keys. It never panics on a
+// Definition built in Go.
 type Definition struct {
 	Language   int         // key language
 	Name       string      // key procedure
@@ -30,48 +29,47 @@ type Definition struct {
 	Documents  []Document  // key documents
 	Data       []Field     // key data
 	Clocks     []ClockDef  // key clocks
-	Open       *MoveDef    // key open; its Event is not read
+	Open       *MoveDef    // key open; its Event is ignored
 	Everywhere []MoveDef   // key everywhere
 	LoopPolicy *LoopPolicy // key loop_policy
 	States     []StateDef  // key states
 }
 
-// Named is a name and the title people see, such as a role.
+// Named is a name, such as that of a role, with the title that people see.
 type Named struct {
 	Name  string
 	Title i18n.Text
 }
 
-// Document is a paper that a move may need.
+// Document is a document that a move may need.
 type Document struct {
 	Name  string
 	Title i18n.Text
-	// ResultOf names the procedures of which it is the result; any one of them
-	// gives it. Empty: whoever needs it has it otherwise.
+	// ResultOf names the procedures that produce the document; any one of them will do.
+	// It is empty if applicants get the document elsewhere.
 	ResultOf []string
 }
 
-// Legal is what a procedure rests on.
+// Legal is the legal basis of a procedure.
 type Legal struct {
-	Basis      []string // provisions relied on
-	Source     string   // where the text was read
-	Unverified []string // what no jurist has confirmed
-	// From and To are the first and the last date on which these rules hold for new
-	// cases, 0 where none is said. A case keeps those it was opened under.
+	Basis      []string // the provisions relied on
+	Source     string   // where their text was read
+	Unverified []string // points that no jurist has confirmed
+	// From and To are the first and last dates on which these rules apply to new cases;
+	// 0 means no bound. A case keeps the rules that it was opened under.
 	From, To calendar.Date
-	// Differs says why the procedure departs from a general rule of the one-stop
-	// mechanism, by the name of the [LegalRule].
+	// Differs explains each departure from a general rule, under the name of the [LegalRule].
 	Differs []Named
 }
 
-// LoopPolicy refuses, in the words of Refuse, the return that would be one more
-// than AtMost between the same two units.
+// LoopPolicy allows AtMost returns between the same two units, and refuses the next with the
+// message Refuse.
 type LoopPolicy struct {
 	AtMost int
 	Refuse i18n.Text
 }
 
-// ClockDef is a time limit of the whole case, as its file says it.
+// ClockDef is a [Clock] as the file has it.
 type ClockDef struct {
 	Name     string
 	Title    i18n.Text
@@ -83,20 +81,20 @@ type ClockDef struct {
 	WarnAt   []Warning
 }
 
-// AllowanceDef is the value of within: limits, or words why there is none.
-// Both empty: the key is absent.
+// AllowanceDef is the value of within: either limits, or the reason why there is none. Both
+// are empty if the key is absent.
 type AllowanceDef struct {
 	Limits []LimitDef
 	Reason i18n.Text
 }
 
-// LimitDef is one item of within; When is the guard's source, "" for none.
+// LimitDef is one item of within. When is the source of its guard, or "".
 type LimitDef struct {
 	When  string
 	Limit Limit
 }
 
-// StateDef is a state, as its file says it.
+// StateDef is a [State] as the file has it.
 type StateDef struct {
 	Name      string
 	Title     i18n.Text
@@ -109,24 +107,24 @@ type StateDef struct {
 	Opens     []ChildDef
 	Moves     []MoveDef
 	Outcome   Outcome
-	// NationalStatus is 0 where the file names none.
+	// NationalStatus is 0 if the file has none.
 	NationalStatus NationalStatus
 }
 
-// ChildDef is a child case that a state orders on entry.
+// ChildDef is a [Child] as the file has it.
 type ChildDef struct {
 	Name      string
 	Procedure string
 	At        string
 	When      string
-	With      []Pair // child's name <- own name
-	Returns   []Pair // own field <- child's field
+	With      []Pair // from a name of this procedure to one of the child
+	Returns   []Pair // from a field of the child to one of this procedure
 }
 
-// Pair says that To is filled from From.
+// Pair copies the value named From to the name To.
 type Pair struct{ To, From string }
 
-// MoveDef is a move, as its file says it.
+// MoveDef is a [Move] as the file has it.
 type MoveDef struct {
 	Event     string
 	Title     i18n.Text
@@ -155,8 +153,8 @@ type BranchDef struct {
 	SendsBack bool
 }
 
-// Need is a name that a command must carry, or may when Optional: reason,
-// lacks, a document or a field.
+// Need is something that a command must carry, or may carry if Optional is set. Name is
+// reason, lacks, a document or a field.
 type Need struct {
 	Name     string
 	Optional bool
@@ -193,7 +191,7 @@ func (d *Definition) field(name string) *Field {
 	return find(d.Data, func(f Field) bool { return f.Name == name })
 }
 
-// isSet reports whether the key within is there.
+// isSet reports whether the key within is present.
 func (a AllowanceDef) isSet() bool { return len(a.Limits) > 0 || !a.Reason.IsZero() }
 
 // hasUntil reports whether one of the limits is an until.
@@ -201,8 +199,8 @@ func (a AllowanceDef) hasUntil() bool {
 	return slices.ContainsFunc(a.Limits, func(l LimitDef) bool { return l.Limit.Until != "" })
 }
 
-// isUnreadable reports whether a limit of the allowance, or all of it, could not be
-// read: a fault of its own, which decides nothing about kinds.
+// isUnreadable reports whether the allowance or one of its limits is missing. That is reported
+// elsewhere, and leaves its kind unknown.
 func (a AllowanceDef) isUnreadable() bool {
 	return !a.isSet() || slices.ContainsFunc(a.Limits, func(l LimitDef) bool { return l.Limit == Limit{} })
 }
@@ -212,7 +210,7 @@ func (m *MoveDef) sendsBack() bool {
 	return m.SendsBack || slices.ContainsFunc(m.Choose, func(b BranchDef) bool { return b.SendsBack })
 }
 
-// destinations returns where a move may lead.
+// destinations returns the states that the move can lead to.
 func (m *MoveDef) destinations() []string {
 	var to []string
 	if m.To != "" {

@@ -7,88 +7,89 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// DependencyCycle is a paper that a procedure wants of others, each of which wants the
-// result of this one first, at whatever remove: who has none of their papers
-// never gets one, whatever any office does.
+// DependencyCycle is a document that a procedure needs from other procedures, all of which
+// directly or indirectly need this one's result first. An applicant who has none of their
+// results can never get one, whatever any office does.
 type DependencyCycle struct {
 	Document string
 	Title    i18n.Text // of the document
-	// Path is the shortest way round, with the paper that each wants:
-	// "alley (land_plan) → land-use (alley_plan) → alley". Titles is the same for people.
-	Path       string
+	// Path is the shortest cycle, with the document that each procedure needs:
+	// "alley (land_plan) → land-use (alley_plan) → alley".
+	Path string
+	// TitledPath is Path with titles instead of names.
 	TitledPath i18n.Text
 }
 
-// Text says what is wrong and what to do, to people who do not know the files.
+// Text describes the cycle and its remedy, using titles rather than names.
 func (c DependencyCycle) Text() i18n.Text {
-	of := func(way string) i18n.Text { return Fault{Code: "C42", Args: []string{way}}.Text() }
-	return i18n.Text{VI: of(c.TitledPath.VI).VI, EN: of(c.TitledPath.EN).EN}
+	message := func(path string) i18n.Text { return Fault{Code: "C42", Args: []string{path}}.Text() }
+	return i18n.Text{VI: message(c.TitledPath.VI).VI, EN: message(c.TitledPath.EN).EN}
 }
 
-// DependencyCycles finds the papers that cannot be had for that reason, in order of
-// rounds and names. A way to the result that needs none of them, or another who
-// gives a paper, leaves no circle. others finds procedures by name; one that it
-// does not know is taken to give its papers.
-func (m *Machine) DependencyCycles(others func(name string) *Machine) []DependencyCycle {
+// DependencyCycles returns the documents of m that are unobtainable because of a cycle. There
+// is no cycle if some path to the result avoids them, or if another procedure can supply them.
+// lookup finds procedures by name; an unknown one is assumed to supply its result.
+//
+// The search runs in rounds, each assuming that the cycles found so far are fixed. The result
+// is sorted by round, then by document.
+func (m *Machine) DependencyCycles(lookup func(name string) *Machine) []DependencyCycle {
 	var found []DependencyCycle
 	if !slices.ContainsFunc(m.Documents, func(d Document) bool { return len(d.ResultOf) > 0 }) {
 		return nil
 	}
-	all := collectSuppliers(m, others)
+	all := collectSuppliers(m, lookup)
 	if !slices.ContainsFunc(all, func(s *supplier) bool { return s.needsResultOf(all[0]) }) {
 		return nil
 	}
 	for _, s := range all {
 		s.graph = newGraph(s.machine)
 	}
-	for again := true; again; {
-		again = false
+	for changed := true; changed; {
+		changed = false
 		all.markObtainable()
 		knots := slices.DeleteFunc(slices.Clone(all), func(s *supplier) bool { return !all.inKnot(s) })
 		if slices.Contains(knots, all[0]) {
-			for _, paper := range all[0].blockers {
-				way, titles := all[0].shortestCycle(paper)
-				found = append(found, DependencyCycle{paper, m.Document(paper).Title, way, titles})
+			for _, doc := range all[0].blockers {
+				path, titles := all[0].shortestCycle(doc)
+				found = append(found, DependencyCycle{doc, m.Document(doc).Title, path, titles})
 			}
 		}
-		// Taken as mended, each shows what else is in the way.
+		// Assume that these knots are fixed, to find the ones behind them.
 		for _, s := range knots {
-			for _, paper := range s.blockers {
-				delete(s.sources, paper)
-				again = true
+			for _, doc := range s.blockers {
+				delete(s.sources, doc)
+				changed = true
 			}
 		}
 	}
 	return found
 }
 
-// supplier is a procedure whose result others want, or which wants theirs.
+// supplier is a procedure in the graph of dependencies.
 type supplier struct {
 	machine *Machine
 	graph   *graph
-	// sources are the documents that only other procedures give, with those.
+	index   int // in suppliers
+	// sources maps each document that only other procedures produce to those procedures.
 	sources map[string][]*supplier
-	// blockers are the papers that keep a case from its result, sorted; none once
-	// there is a way to it.
+	// blockers are the documents that keep a case from its result, sorted.
 	blockers     []string
-	obtainable   bool
-	index        int    // in suppliers
-	dependencies []bool // by number: whom it waits for, at any remove
+	obtainable   bool   // an applicant who starts with nothing can get the result
+	dependencies []bool // cache of dependenciesOf
 }
 
 type suppliers []*supplier
 
-// collectSuppliers finds the procedure, which comes first, and all on whose results it
-// may depend.
-func collectSuppliers(m *Machine, others func(string) *Machine) suppliers {
+// collectSuppliers returns m, followed by every procedure whose result it may depend on.
+func collectSuppliers(m *Machine, lookup func(string) *Machine) suppliers {
 	all := suppliers{{machine: m}}
 	known := map[string]*supplier{m.Name: all[0]}
-	find := func(name string) *supplier {
+	supplierOf := func(name string) *supplier {
 		if s, seen := known[name]; seen {
 			return s
 		}
 		known[name] = nil
-		if o := others(name); o != nil {
+		if o := lookup(name); o != nil {
 			known[name] = &supplier{index: len(all), machine: o}
 			all = append(all, known[name])
 		}
@@ -99,7 +100,7 @@ func collectSuppliers(m *Machine, others func(string) *Machine) suppliers {
 		s.sources = map[string][]*supplier{}
 		for _, d := range s.machine.Documents {
 			for _, name := range d.ResultOf {
-				s.sources[d.Name] = append(s.sources[d.Name], find(name))
+				s.sources[d.Name] = append(s.sources[d.Name], supplierOf(name))
 			}
 			if slices.Contains(s.sources[d.Name], nil) {
 				delete(s.sources, d.Name)
@@ -109,38 +110,39 @@ func collectSuppliers(m *Machine, others func(string) *Machine) suppliers {
 	return all
 }
 
-// needsResultOf reports whether some paper may come from another supplier.
-func (s *supplier) needsResultOf(giver *supplier) bool {
-	return slices.ContainsFunc(s.machine.Documents, func(d Document) bool { return slices.Contains(s.sources[d.Name], giver) })
+// needsResultOf reports whether other supplies one of the documents of s.
+func (s *supplier) needsResultOf(other *supplier) bool {
+	return slices.ContainsFunc(s.machine.Documents, func(d Document) bool { return slices.Contains(s.sources[d.Name], other) })
 }
 
-// markObtainable finds out who can give a result to somebody who begins with nothing:
-// first those who want nobody's, then those who want only theirs, and so on.
+// markObtainable computes obtainable and blockers. It first marks the procedures that need no
+// other result, then those that need only theirs, and so on.
 func (all suppliers) markObtainable() {
 	for _, s := range all {
 		s.obtainable, s.dependencies = false, nil
 	}
-	for again := true; again; {
-		again = false
+	for changed := true; changed; {
+		changed = false
 		for _, s := range slices.Backward(all) {
 			if s.obtainable {
 				continue
 			}
 			s.blockers = s.findBlockers()
 			s.obtainable = len(s.blockers) == 0
-			again = again || s.obtainable
+			changed = changed || s.obtainable
 		}
 	}
 }
 
-// lacks reports whether nobody who gives the paper can be settled so far.
-func (s *supplier) lacks(paper string) bool {
-	givers, wanted := s.sources[paper]
-	return wanted && !slices.ContainsFunc(givers, func(g *supplier) bool { return g.obtainable })
+// lacks reports whether doc has suppliers but none of them is obtainable so far.
+func (s *supplier) lacks(doc string) bool {
+	sources, ok := s.sources[doc]
+	return ok && !slices.ContainsFunc(sources, func(g *supplier) bool { return g.obtainable })
 }
 
-// findBlockers returns the missing papers where the ways on to a result leave the states
-// that a case reaches without any. None: there is a way, or there never was.
+// findBlockers returns the lacking documents at the points where paths to a result leave the
+// states that are reachable without any. It returns nil if a result is reachable, or if no
+// path leads to one at all.
 func (s *supplier) findBlockers() []string {
 	lacks := func(e edge) nameSet {
 		return slices.DeleteFunc(requiredNames(e.move.Needs, e.branch.Needs), func(n string) bool { return !s.lacks(n) })
@@ -160,31 +162,31 @@ func (s *supplier) findBlockers() []string {
 			return nil
 		}
 	}
-	beyond := s.graph.reachBack(results, func(e edge) bool { return !reached[e.from] })
-	brink := slices.Clone(s.graph.openings)
+	leadsToResult := s.graph.reachBack(results, func(e edge) bool { return !reached[e.from] })
+	frontier := slices.Clone(s.graph.openings)
 	for i, out := range s.graph.out {
 		if reached[i] {
-			brink = append(brink, out...)
+			frontier = append(frontier, out...)
 		}
 	}
-	var barred []string
-	for _, e := range brink {
-		if beyond[e.to] {
-			barred = append(barred, lacks(e)...)
+	var blockers []string
+	for _, e := range frontier {
+		if leadsToResult[e.to] {
+			blockers = append(blockers, lacks(e)...)
 		}
 	}
-	return sortedSet(barred)
+	return sortedSet(blockers)
 }
 
-// dependenciesOf marks for whom s waits, at any remove.
+// dependenciesOf marks, by index, the suppliers that block s directly or indirectly.
 func (all suppliers) dependenciesOf(s *supplier) []bool {
 	if s.dependencies != nil {
 		return s.dependencies
 	}
 	s.dependencies = make([]bool, len(all))
 	for queue := []*supplier{s}; len(queue) > 0; queue = queue[1:] {
-		for _, paper := range queue[0].blockers {
-			for _, g := range queue[0].sources[paper] {
+		for _, doc := range queue[0].blockers {
+			for _, g := range queue[0].sources[doc] {
 				if !s.dependencies[g.index] {
 					s.dependencies[g.index] = true
 					queue = append(queue, g)
@@ -195,69 +197,68 @@ func (all suppliers) dependenciesOf(s *supplier) []bool {
 	return s.dependencies
 }
 
-// inKnot reports whether all for whom s waits wait for s: a knot, as deadlocks
-// in which any one of several would do are known by. Who only waits for a knot
-// is free once that is mended.
+// inKnot reports whether s is blocked and everything it depends on also depends on s. Such a
+// knot is the condition for a deadlock when any one of several suppliers would do. A procedure
+// that merely depends on a knot is free once the knot is fixed.
 func (all suppliers) inKnot(s *supplier) bool {
 	if len(s.blockers) == 0 {
 		return false
 	}
-	for i, waited := range all.dependenciesOf(s) {
-		if waited && !all.dependenciesOf(all[i])[s.index] {
+	for i, depends := range all.dependenciesOf(s) {
+		if depends && !all.dependenciesOf(all[i])[s.index] {
 			return false
 		}
 	}
 	return true
 }
 
-// shortestCycle writes the shortest way from s over the paper back to s.
-func (s *supplier) shortestCycle(paper string) (way string, titles i18n.Text) {
+// shortestCycle formats the shortest cycle from s through doc, once with names and once with
+// titles.
+func (s *supplier) shortestCycle(doc string) (path string, titles i18n.Text) {
 	type step struct {
-		from  *step
-		paper string
-		to    *supplier
+		from *step
+		doc  string
+		to   *supplier
 	}
 	var queue []*step
 	seen := map[*supplier]bool{}
-	add := func(from *step, paper string, givers []*supplier) {
-		for _, g := range givers {
+	add := func(from *step, doc string, sources []*supplier) {
+		for _, g := range sources {
 			if !seen[g] {
 				seen[g] = true
-				queue = append(queue, &step{from, paper, g})
+				queue = append(queue, &step{from, doc, g})
 			}
 		}
 	}
-	add(nil, paper, s.sources[paper])
+	add(nil, doc, s.sources[doc])
 	for ; queue[0].to != s; queue = queue[1:] {
-		for _, paper := range queue[0].to.blockers {
-			add(queue[0], paper, queue[0].to.sources[paper])
+		for _, doc := range queue[0].to.blockers {
+			add(queue[0], doc, queue[0].to.sources[doc])
 		}
 	}
-	round := func(called func(name string, title i18n.Text) string) string {
-		said := []string{called(s.machine.Name, s.machine.Title)}
+	format := func(label func(name string, title i18n.Text) string) string {
+		parts := []string{label(s.machine.Name, s.machine.Title)}
 		for at := queue[0]; at != nil; at = at.from {
 			m := s.machine
 			if at.from != nil {
 				m = at.from.to.machine
 			}
-			said = append(said, called(m.Name, m.Title)+" ("+called(at.paper, m.Document(at.paper).Title)+")")
+			parts = append(parts, label(m.Name, m.Title)+" ("+label(at.doc, m.Document(at.doc).Title)+")")
 		}
-		slices.Reverse(said)
-		return strings.Join(said, " → ")
+		slices.Reverse(parts)
+		return strings.Join(parts, " → ")
 	}
 	in := func(l i18n.Lang) string {
-		return round(func(_ string, title i18n.Text) string { return title.In(l) })
+		return format(func(_ string, title i18n.Text) string { return title.In(l) })
 	}
-	return round(func(name string, _ i18n.Text) string { return name }), i18n.Text{VI: in(i18n.VI), EN: in(i18n.EN)}
+	return format(func(name string, _ i18n.Text) string { return name }), i18n.Text{VI: in(i18n.VI), EN: in(i18n.EN)}
 }
 
-// checkDependencies looks at the papers that are results of other procedures. It
-// warns of procedures that each want the other's result first (C42), and of one
-// that is not in the catalogue, about which that cannot be known (C43). No
-// office can mend either, and who has a paper from before is served, so cases
-// may run.
+// checkDependencies warns about dependency cycles (C42), and about suppliers that are not in
+// the catalogue and so cannot be checked (C43). Neither is an error: no office can fix them,
+// and applicants who already have the document can still be served.
 func (c *compiler) checkDependencies() {
-	others := func(name string) *Machine {
+	lookup := func(name string) *Machine {
 		d := c.children(name)
 		if d == nil {
 			return nil
@@ -273,7 +274,7 @@ func (c *compiler) checkDependencies() {
 			}
 		}
 	}
-	for _, x := range c.m.DependencyCycles(others) {
+	for _, x := range c.m.DependencyCycles(lookup) {
 		c.warn("C42", "documents."+x.Document+".result_of", x.Path)
 	}
 }

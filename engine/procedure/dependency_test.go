@@ -9,13 +9,12 @@ import (
 	"pgregory.net/rapid"
 )
 
-// catalogue holds definitions by name, as a look-up for others.
+// catalogue holds definitions by name.
 type catalogue map[string]*Definition
 
 func (c catalogue) find(name string) *Definition { return c[name] }
 
-// add adds a procedure that takes a case in one state and gives its result
-// there, for papers that must be carried at the opening.
+// add adds a procedure with one open state, whose opening needs the given documents.
 func (c catalogue) add(name string, papers ...Document) *Definition {
 	d := &Definition{
 		Language: 1, Name: name, Version: 1, Title: t2(name), Legal: Legal{Basis: []string{"Điều 1"}},
@@ -46,7 +45,7 @@ func from(name string, procedures ...string) Document {
 	return Document{Name: name, ResultOf: procedures}
 }
 
-// faults compiles a procedure of the catalogue and gives its faults.
+// faults compiles a procedure of the catalogue and lists its faults.
 func (c catalogue) faults(t interface{ Fatalf(string, ...any) }, name string) string {
 	m, faults := Compile(c[name], c.find)
 	if m == nil {
@@ -59,7 +58,7 @@ func TestEachWantsTheOthersResultFirst(t *testing.T) {
 	c := catalogue{}
 	c.add("alley", from("land_plan", "land-use"))
 	c.add("land-use", from("alley_plan", "alley"))
-	c.add("house", from("land_plan", "land-use")) // waits for both, and can mend neither
+	c.add("house", from("land_plan", "land-use")) // depends on the cycle, but is not part of it
 	c.add("renewal", from("old_card", "renewal"))
 	c.add("far", from("title", "nowhere"))
 	for name, want := range map[string]string{
@@ -75,7 +74,7 @@ func TestEachWantsTheOthersResultFirst(t *testing.T) {
 	}
 }
 
-// What leaves a way open is no circle.
+// There is no cycle if some path to the result avoids it.
 func TestAWayRoundIsNoCircle(t *testing.T) {
 	opening := func(d *Definition) *MoveDef { return d.Open }
 	for name, change := range map[string]func(alley *Definition, c catalogue){
@@ -115,7 +114,7 @@ func TestAWayRoundIsNoCircle(t *testing.T) {
 	}
 }
 
-// A paper that only a refusal wants is not said beside one that the result wants.
+// A document that only a refusal needs is not reported along with one that the result needs.
 func TestOnlyWhatBarsTheResultIsSaid(t *testing.T) {
 	c := catalogue{}
 	d := c.add("alley", from("land_plan", "land-use"), from("old_plan", "land-use"))
@@ -128,8 +127,8 @@ func TestOnlyWhatBarsTheResultIsSaid(t *testing.T) {
 	}
 }
 
-// A circle is named at each of its procedures, however long it is, among
-// others that want results without going round.
+// A cycle of any length is reported at each of its procedures, and not at those that merely
+// depend on it.
 func TestACircleOfAnyLength(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		n := rapid.IntRange(1, 40).Draw(t, "length")
@@ -148,9 +147,8 @@ func TestACircleOfAnyLength(t *testing.T) {
 	})
 }
 
-// In any catalogue a circle is said exactly when somebody who begins with
-// nothing cannot get some result, as a naive search finds it; and when what was
-// said is mended, everybody can get everything.
+// In any catalogue, a cycle is reported exactly when a naive search finds a result that is
+// unobtainable from nothing. Once the reported cycles are fixed, every result is obtainable.
 func TestCirclesAgreeWithANaiveSearch(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		c := catalogue{}
@@ -209,8 +207,8 @@ func TestCirclesAgreeWithANaiveSearch(t *testing.T) {
 	})
 }
 
-// obtainable tries every path of a procedure and every giver of every paper on
-// it; under are the procedures whose results it is needed for.
+// obtainable tries every path of a procedure and every supplier of every document on it. under
+// lists the procedures that are waiting for this result.
 func (c catalogue) obtainable(name string, under []string) bool {
 	d := c[name]
 	if d == nil {
@@ -236,8 +234,7 @@ func (c catalogue) obtainable(name string, under []string) bool {
 	return way(d.Open, d.moveDef("work", "finish")) || way(d.Open, d.moveDef("work", "pass"), d.moveDef("other", "finish"))
 }
 
-// follow walks a circle as it is written: each paper must be the result of the
-// next.
+// follow checks a formatted cycle: each document must be the result of the next procedure.
 func (c catalogue) follow(t *rapid.T, circle string) {
 	steps := strings.Split(circle, " → ")
 	for i, step := range steps[:len(steps)-1] {

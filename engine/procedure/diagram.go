@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// A diagram depends only on the machine and the language, so it can be stored and
-// compared. It is not an exchange format: it omits refusals, needs and who may make a move.
+// A diagram depends only on the machine and the language, so it can be stored and compared. It
+// is not an exchange format: it omits refusals, needs and who may make a move.
 
 // label returns the lines written in the box of s: title, owner, allowance, wait and children.
 func (s *State) label(m *Machine, lang i18n.Lang) []string {
@@ -61,8 +61,8 @@ func (t transition) label(m *Machine, lang i18n.Lang) []string {
 	return lines
 }
 
-// clockLabels says what happens to each clock on the way: stop beats pause beats
-// start; a clock that is on does not start again.
+// clockLabels describes what happens to each clock between two states. Stopping takes
+// precedence over pausing, and pausing over starting.
 func clockLabels(m *Machine, from, to string, lang i18n.Lang) []string {
 	var lines []string
 	for _, k := range m.Clocks {
@@ -86,20 +86,20 @@ func clockLabels(m *Machine, from, to string, lang i18n.Lang) []string {
 	return lines
 }
 
-// joinLabel writes lines for a label, each made safe by clean.
-func joinLabel(lines []string, between string, clean *strings.Replacer) string {
-	safe := make([]string, len(lines))
+// joinLabel escapes the lines of a label and joins them.
+func joinLabel(lines []string, sep string, escaper *strings.Replacer) string {
+	escaped := make([]string, len(lines))
 	for i, l := range lines {
-		safe[i] = clean.Replace(l)
+		escaped[i] = escaper.Replace(l)
 	}
-	return strings.Join(safe, between)
+	return strings.Join(escaped, sep)
 }
 
-// dotEscaper escapes what ends a string of DOT or begins an escape in it.
+// dotEscaper escapes text for a quoted string of DOT.
 var dotEscaper = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", " ", "\r", "")
 
-// DOT draws the procedure for Graphviz: waiting states on yellow, final ones
-// with a double border, automatic moves dashed, returns in red.
+// DOT draws the procedure for Graphviz. Waiting states are yellow, final states have a double
+// border, automatic moves are dashed and returns are red.
 func (m *Machine) DOT(lang i18n.Lang) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "digraph \"%s\" {\n", dotEscaper.Replace(m.Name))
@@ -108,36 +108,36 @@ func (m *Machine) DOT(lang i18n.Lang) string {
 	b.WriteString("    edge [fontname=\"sans-serif\", fontsize=10];\n")
 	b.WriteString("    \"\" [shape=point, width=0.15];\n")
 	for _, s := range m.States {
-		more := ""
+		attrs := ""
 		switch {
 		case s.Final():
-			more = ", peripheries=2, fillcolor=\"#e8f0e8\""
+			attrs = ", peripheries=2, fillcolor=\"#e8f0e8\""
 		case s.WaitsFor != "":
-			more = ", fillcolor=\"#fff7d6\""
+			attrs = ", fillcolor=\"#fff7d6\""
 		}
-		fmt.Fprintf(&b, "    \"%s\" [label=\"%s\"%s];\n", s.Name, joinLabel(s.label(m, lang), `\n`, dotEscaper), more)
+		fmt.Fprintf(&b, "    \"%s\" [label=\"%s\"%s];\n", s.Name, joinLabel(s.label(m, lang), `\n`, dotEscaper), attrs)
 	}
 	for _, t := range m.transitions() {
-		more := ""
+		attrs := ""
 		if t.move.Automatic() {
-			more += ", style=dashed"
+			attrs += ", style=dashed"
 		}
 		if t.move.Branches[t.branch].SendsBack {
-			more += ", color=firebrick, fontcolor=firebrick"
+			attrs += ", color=firebrick, fontcolor=firebrick"
 		}
-		fmt.Fprintf(&b, "    \"%s\" -> \"%s\" [label=\"%s\"%s];\n", t.from, t.to, joinLabel(t.label(m, lang), `\n`, dotEscaper), more)
+		fmt.Fprintf(&b, "    \"%s\" -> \"%s\" [label=\"%s\"%s];\n", t.from, t.to, joinLabel(t.label(m, lang), `\n`, dotEscaper), attrs)
 	}
 	b.WriteString("}\n")
 	return b.String()
 }
 
-// mermaidEscaper writes what Mermaid would read as its own.
+// mermaidEscaper escapes the characters that Mermaid would read as syntax.
 var mermaidEscaper = strings.NewReplacer(
 	"#", "#35;", ";", "#59;", `"`, "#quot;", "<", "#lt;", ">", "#gt;", ":", "#58;", "\n", " ", "\r", "", "%", "#37;",
 )
 
-// Mermaid draws the procedure as a stateDiagram-v2. Names of states have an s_
-// before them, since some are words of Mermaid's.
+// Mermaid draws the procedure as a stateDiagram-v2. State names get the prefix s_, because
+// some are keywords of Mermaid.
 func (m *Machine) Mermaid(lang i18n.Lang) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "---\ntitle: %q\n---\nstateDiagram-v2\n", m.Title.In(lang))

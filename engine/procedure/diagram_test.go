@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -59,7 +60,7 @@ func TestGoldenDiagrams(t *testing.T) {
 	}
 }
 
-// The order of the file does not show.
+// The order of the file does not affect a diagram.
 func TestDiagramIgnoresFileOrder(t *testing.T) {
 	m := read(t, "house-construction-permit", same)
 	other := read(t, "house-construction-permit", func(s string) string {
@@ -71,7 +72,7 @@ func TestDiagramIgnoresFileOrder(t *testing.T) {
 	}
 }
 
-// Titles may hold what the two languages would read as their own.
+// Titles may contain characters that Mermaid or DOT would read as syntax.
 func TestDiagramEscapesTitles(t *testing.T) {
 	m := read(t, "house-construction-permit", func(s string) string {
 		return strings.ReplaceAll(s, "Dự thảo kết quả, trình ký |", `Dự \"thảo\"; <b> #1: \\n a\\ |`)
@@ -85,7 +86,7 @@ func TestDiagramEscapesTitles(t *testing.T) {
 	}
 }
 
-// Graphviz reads what is drawn, every state and arrow of it.
+// Graphviz can read every state and arrow of a diagram.
 func TestGraphvizReadsDiagram(t *testing.T) {
 	dot, err := exec.LookPath("dot")
 	if err != nil {

@@ -1,31 +1,32 @@
-// Package procedure turns a definition of an administrative procedure into the
-// machine that cases run, and proves on the way what can be proved before any
-// case exists: that every state can be reached and left, that somebody owns it
-// and has a limit, that returns are marked, that guards read only what is known.
+// Package procedure compiles the [Definition] of an administrative procedure into the
+// [Machine] that its cases run. It proves what can be proved before any case exists:
+// every state can be reached and left, has an owner and a time limit, every return is
+// marked, and guards read only facts that are known by then.
 //
-// It does not read files (package source does), run cases (casefile),
-// keep versions or know any district. It decides nothing about a case;
-// it holds no state, and a [Machine] is read-only.
+// It does not read files (see package source), run cases (see package casefile), store
+// versions or know about districts. It holds no state, and a Machine is read-only.
 //
-//	m, faults := procedure.Compile(definition, children)
-//	if m == nil { … every fault, with its path, in both languages … }
+//	m, faults := procedure.Compile(definition, lookup)
+//	if m == nil { … report the faults; each has a path and a message in both languages … }
 //	m.State("sign").Move("send_back").Branches[0].To // "compare"
 //
 // # Compiling
 //
-// Moves of everywhere are written into the states, words into lists, sets in
-// order of name. Then one looplab/fsm machine is built with an event for every
-// branch that has a destination and asked every pair of state and event; its
-// answers are the table, and nothing of it is left when cases run (machine.go).
-// Guards are compiled once, in a frozen subset of CEL (guard_env.go), whose
-// names are those of the procedure.
+// Types named XDef mirror the file: they keep its order and shorthand, and their guards
+// are source text. Compile turns each into an X. It copies the moves of everywhere into
+// the states, sorts every set by name, and compiles each guard once, in a frozen subset of
+// CEL (guard_env.go). The files check*.go hold the checks, and fault.go has the message
+// for each code (C01, C02, …).
+//
+// Finally Compile builds a looplab/fsm machine from the result and confirms that both
+// agree on every pair of state and event (fsm.go). The FSM is not used when cases run.
 //
 // # Identity
 //
-// The identity is the SHA-256 of "motcua-procedure-1\n" and the canonical form,
-// which says what Decide reads. The wording is that of "motcua-wording-1\n" and
-// an object from path to text, which says what people read. Both are JSON as
-// RFC 8785 writes it. The canonical form:
+// A Machine has two SHA-256 hashes. The identity covers what Decide reads: it hashes
+// "motcua-procedure-1\n" followed by the canonical form. The wording covers what people
+// read: it hashes "motcua-wording-1\n" followed by an object that maps paths to texts. Both
+// forms are canonical JSON (RFC 8785). The grammar of the canonical form is:
 //
 //	procedure = {"clocks": {NAME: clock}, "data": {NAME: field}, "documents": [NAME], "language": INT,
 //	             "loop_policy": {"at_most": INT}, "open": move, "procedure": NAME, "roles": [NAME],
@@ -39,26 +40,29 @@
 //	move      = {"after": trigger, "at_most": INT, "branches": [branch], "by": [WHO], "extends": {CLOCK: limit},
 //	             "issues": [SLIP], "needs": [NAME or NAME"?"], "not_by": [EVENT], "suspends": limit | true, "when": CEL}
 //	branch    = {"issues": [SLIP], "needs": [NAME or NAME"?"], "refuse": true, "sends_back": true, "to": STATE, "when": CEL}
-//	trigger   = limit | "expiry" | {"expiry_of": CLOCK} | "all_children" | "any_child"
+//	trigger   = limit | "expiry" | {"expiry_of": CLOCK} | "all_children" | "any_child" | "supplied"
 //	warning   = {"before": limit} | {"after": limit} | {"percent": INT}
 //	guarded   = limit with "when": CEL
 //	limit     = {"cut": "HH:MM", "n": INT, "unit": UNIT} | {"until": FIELD}
 //	UNIT      = "same_day" | "working_day" | "working_minute" | "day" | "month" | "minute"
 //
-// A member whose value is the default is left out: an empty list, object or
-// string, 0, false, "by" of the holder alone, "branches" of a move that stays
-// and says no more. Words in suspends are true, a refusal in words is true.
-// Sets are sorted by name, warnings by what is before, after, then a share, by
-// unit and number; branches and guarded limits keep the order of the file. A
-// week is 7 days, a year 12 months, an hour 60 minutes. Guards are their text,
-// in NFC, without blanks at the ends. A child is named, not hashed.
+// Members with a default value are omitted: an empty list, object or string, 0, false,
+// a "by" that names only the holder, and the "branches" of a plain stay. A suspension or a
+// refusal that is given as a text becomes true. Sets are sorted by name. Warnings are sorted
+// by kind (before, after, percent), then unit, then number. Branches and guarded limits keep
+// the order of the file. A week is 7 days, a year 12 months, an hour 60 minutes. A guard is
+// its source text, trimmed and in NFC. A child is identified by its procedure's name, not by
+// its hash.
 //
-// Paths of the wording are "title", "code", "fee", "legal.basis.N",
-// "legal.source", "legal.unverified.N", "legal.differs.RULE", "roles.R", "documents.D",
-// "documents.D.result_of.N" (names of procedures, sorted), "data.F", "data.F.values.V",
-// "clocks.K", "clocks.K.basis.N", "events.E", "open", "loop_policy.refuse",
-// "states.S" (a title other than the duty), "states.S.duty", "states.S.within"
-// (words), "states.S.national_status" (a number, left out when there is none),
-// "states.S.opens.C" (empty: a child's name is read, and has no words),
-// "states.S.moves.E.suspends" and "….branches.N.refuse", with N from 1.
+// The paths of the wording are as follows, with N counting from 1:
+//
+//	title, code, fee, open, loop_policy.refuse, roles.R, events.E
+//	legal.basis.N, legal.source, legal.from, legal.to, legal.unverified.N, legal.differs.RULE
+//	documents.D, documents.D.result_of.N         procedure names, sorted
+//	data.F, data.F.values.V, clocks.K, clocks.K.basis.N
+//	states.S                                     only if the title differs from the duty
+//	states.S.duty, states.S.within               within only for a stated wait
+//	states.S.national_status                     a number, omitted if 0
+//	states.S.opens.C                             always empty: people read the child's name
+//	states.S.moves.E.suspends, states.S.moves.E.branches.N.refuse, open.branches.N.refuse
 package procedure

@@ -8,23 +8,22 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Fault is one thing wrong with a definition, or, as a Warning, doubtful.
+// Fault is an error or a warning about a definition.
 type Fault struct {
-	Code string // "C28"
-	// Cause tells apart what a check finds: "untitled". Often there is one only.
+	Code string // such as "C28"
+	// Cause selects among the messages of a code, such as "untitled". It is often empty.
 	Cause string
-	// Path is dotted, "states.sign.moves.send_back.to"; items of a list count
-	// from 1: "clocks.legal.within.2.when". What is missing is reported at the
-	// thing that lacks it. Moves of everywhere have their one path there. An item
-	// of a set of one may carry no number, so a reader of positions looks for the
-	// longest prefix that it knows.
+	// Path locates the fault, as in "states.sign.moves.send_back.to". List items count from 1,
+	// as in "clocks.legal.within.2.when"; the only item of a set may have no number. A move of
+	// everywhere has its path there, not in each state. The file need not contain the path,
+	// so look for its longest prefix to find a position.
 	Path    string
-	Args    []string // what stands in « », in order; what is expected, "vi | en"
+	Args    []string // fill {0}, {1}, … in the message; some are "Vietnamese | English"
 	Warning bool
-	Hint    i18n.Text // what the reader of the file adds, if anything
+	Hint    i18n.Text // optional advice, added by the reader of the file
 }
 
-// String writes the fault in English without its position.
+// String formats the fault in English, with its path and code.
 func (f Fault) String() string { return f.Path + ": " + f.Code + " " + f.Text().EN }
 
 // hasErrors reports whether some fault is not a warning.
@@ -32,8 +31,7 @@ func hasErrors(faults []Fault) bool {
 	return slices.ContainsFunc(faults, func(f Fault) bool { return !f.Warning })
 }
 
-// sortFaults puts faults in order of path, then code, then arguments, and
-// drops what is said twice.
+// sortFaults sorts faults by path, code and arguments, and removes duplicates.
 func sortFaults(faults []Fault) []Fault {
 	compare := func(a, b Fault) int {
 		return cmp.Or(cmp.Compare(a.Path, b.Path), cmp.Compare(a.Code, b.Code), slices.Compare(a.Args, b.Args))
@@ -42,8 +40,8 @@ func sortFaults(faults []Fault) []Fault {
 	return slices.CompactFunc(faults, func(a, b Fault) bool { return compare(a, b) == 0 })
 }
 
-// messages holds what is said for each code and cause: what is wrong; what to do. {0},
-// {1} … stand for the fault's arguments.
+// messages maps a code, with an optional cause, to a message of the form "problem; remedy".
+// {0}, {1}, … stand for the fault's arguments.
 var messages = map[string]i18n.Text{
 	"C00": {
 		EN: "not readable as YAML: «{0}»; correct it",
@@ -379,15 +377,14 @@ var messages = map[string]i18n.Text{
 	},
 }
 
-// tooManyPaths is what C35 says, with the clock alone for argument, when there are
-// more designed paths than are counted.
+// tooManyPaths is the message of C35 when the search gave up. Its only argument is the clock.
 var tooManyPaths = i18n.Text{
 	EN: "more than 100000 steps of designed paths under clock «{0}», so their length was not computed; simplify the circles",
 	VI: "các đường thiết kế của thời hạn «{0}» quá 100000 bước nên chưa tính được độ dài; đơn giản hoá các vòng",
 }
 
-// bilingualArgs names the arguments that may be in both languages, by code and
-// position. The others are cut from the file and stand as they are.
+// bilingualArgs marks, by code and index, the arguments that may be "Vietnamese | English".
+// The others are quoted from the file and are shown as they are.
 var bilingualArgs = map[string]map[int]bool{
 	"C00": {0: true},
 	"C04": {1: true},
@@ -395,8 +392,8 @@ var bilingualArgs = map[string]map[int]bool{
 	"C35": {0: true, 1: true, 3: true},
 }
 
-// Text says what is wrong and what to do, without code and position. A code
-// that is not known says nothing.
+// Text returns the problem and its remedy, without the code or path. It is empty for an
+// unknown code.
 func (f Fault) Text() i18n.Text {
 	t, ok := messages[f.Code+" "+f.Cause]
 	if !ok {

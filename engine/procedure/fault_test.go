@@ -5,11 +5,11 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// cases are mutations of permit with the faults that each must give, all of
-// them and nothing else.
+// faultCase is a mutation of permit with exactly the faults that it must cause.
 type faultCase struct {
 	name   string
 	change func(d *Definition)
@@ -33,7 +33,7 @@ func runFaults(t *testing.T, cases []faultCase) {
 	}
 }
 
-// brief lists faults, warnings with a W.
+// brief lists faults one per line, marking warnings with a W.
 func brief(faults []Fault) string {
 	var lines []string
 	for _, f := range faults {

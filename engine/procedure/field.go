@@ -6,17 +6,17 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Field is a fact of the case.
+// Field declares a fact of the case.
 type Field struct {
 	Name     string
 	Title    i18n.Text
 	Type     Type
 	Values   []string             // members of an Enum, in the order of the file
-	Titles   map[string]i18n.Text // of these; of none where the file gives names alone
+	Titles   map[string]i18n.Text // by value; empty if the file lists only names
 	Personal bool                 // the journal gets a commitment, never the value
 }
 
-// ValueTitle is what a member of an Enum is called: its name where it has no title.
+// ValueTitle returns the title of a member of an Enum, or its name if it has no title.
 func (f *Field) ValueTitle(value string) i18n.Text {
 	if t := f.Titles[value]; !t.IsZero() {
 		return t
@@ -27,8 +27,7 @@ func (f *Field) ValueTitle(value string) i18n.Text {
 // Type is the type of a field.
 type Type string
 
-// The types of fields. Money is whole đồng; a measure with decimals is a
-// String.
+// The types of fields. Money is in whole đồng. A measure with decimals is a String.
 const (
 	String  Type = "string"
 	Integer Type = "integer"
@@ -42,7 +41,7 @@ const (
 // fieldTypes lists every Type, sorted.
 var fieldTypes = []Type{Boolean, Date, Enum, Instant, Integer, Money, String}
 
-// Text says how a value of the type is written. It is empty for a String, which is any
+// Text describes how to write a value of the type. It is empty for a String, which can be any
 // text, and for an Enum, whose field lists the values.
 func (t Type) Text() i18n.Text {
 	switch t {
@@ -60,7 +59,7 @@ func (t Type) Text() i18n.Text {
 	return i18n.Text{}
 }
 
-// Title is what people call the type.
+// Title returns the display name of the type.
 func (t Type) Title() i18n.Text {
 	switch t {
 	case Integer:
@@ -79,30 +78,36 @@ func (t Type) Title() i18n.Text {
 	return i18n.Text{VI: "văn bản", EN: "text"}
 }
 
-// Value is one known fact of a case, as guards and "until" limits read it.
-// The zero Value is an unknown fact. It is comparable.
+// Value is the value of a field, as guards and until limits read it. The zero Value means
+// unknown. Values are comparable.
 type Value struct {
 	Type Type
 	Text string    // String, Enum and Date (as "2026-03-01")
 	Int  int64     // Integer and Money; Boolean: 1 is true
-	Time time.Time // Instant, UTC, cut to microseconds
+	Time time.Time // Instant, UTC, truncated to microseconds
 }
 
-// Names of what a receipt says of the applicant beside their name.
+// The names of the [ContactFields].
 const (
 	Address  = "address"
 	Phone    = "phone"
-	ResultBy = "result_by" // how they want to get the result
+	ResultBy = "result_by" // how the applicant wants to get the result
 )
 
-// ContactFields is what the prescribed form of the receipt has of the applicant beside their name
-// (form 01 of Thông tư 03/2025/TT-VPCP and of its successor). Whoever opens a case may state
-// it wherever a receipt is given out, though no file declares it. One that does declares its
-// own.
+// ContactFields are the applicant's contact details on the prescribed receipt (form 01 of
+// Thông tư 03/2025/TT-VPCP and of its successor). The opening of any procedure that issues a
+// receipt accepts them without a declaration. A procedure that declares one of these names
+// uses its own declaration.
 var ContactFields = []Field{
 	{Name: Address, Type: String, Personal: true, Title: i18n.Text{VI: "Địa chỉ", EN: "Address"}},
 	{Name: Phone, Type: String, Personal: true, Title: i18n.Text{VI: "Số điện thoại, email", EN: "Telephone, e-mail"}},
-	{Name: ResultBy, Type: Enum, Personal: true, Title: i18n.Text{VI: "Nhận kết quả", EN: "Gets the result"}, Values: []string{"desk", "post", "online"}, Titles: map[string]i18n.Text{
-		"desk": {VI: "tại Bộ phận Một cửa", EN: "at the one-stop desk"}, "post": {VI: "qua dịch vụ bưu chính", EN: "by post"}, "online": {VI: "trực tuyến", EN: "online"},
-	}},
+	{
+		Name: ResultBy, Type: Enum, Personal: true, Title: i18n.Text{VI: "Nhận kết quả", EN: "Gets the result"},
+		Values: []string{"desk", "post", "online"},
+		Titles: map[string]i18n.Text{
+			"desk":   {VI: "tại Bộ phận Một cửa", EN: "at the one-stop desk"},
+			"post":   {VI: "qua dịch vụ bưu chính", EN: "by post"},
+			"online": {VI: "trực tuyến", EN: "online"},
+		},
+	},
 }

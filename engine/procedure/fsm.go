@@ -9,12 +9,10 @@ import (
 	"github.com/looplab/fsm"
 )
 
-// initialState is the state of the FSM before a case is open; no state of a
-// procedure can have this name.
+// initialState is the FSM's state before a case is opened. It is not a valid state name.
 const initialState = "/"
 
-// eventName is the FSM's name of a branch: e for the first of an event, e/2 for
-// the second, and so on.
+// eventName returns the FSM's name for a branch of event e: e, e/2, e/3 and so on.
 func eventName(event string, branch int) string {
 	if branch == 0 {
 		return event
@@ -22,13 +20,9 @@ func eventName(event string, branch int) string {
 	return event + "/" + strconv.Itoa(branch+1)
 }
 
-// newFSM builds looplab/fsm's machine of a procedure: one event for each branch
-// that has a destination, a stay being a self-transition, without callbacks.
-//
-// What the FSM contributes is a checked map from (event, source) to
-// destination: it is asked everything once, when a procedure is compiled, and
-// is not there when cases run. Guards, clocks and effects are data that the
-// heart evaluates.
+// newFSM builds a looplab/fsm machine with one event for each transition of m. A stay is a
+// self-transition. There are no callbacks: guards, clocks and effects are data that package
+// casefile evaluates.
 func newFSM(m *Machine) *fsm.FSM {
 	var events fsm.Events
 	for _, t := range m.transitions() {
@@ -41,15 +35,14 @@ func newFSM(m *Machine) *fsm.FSM {
 	return fsm.NewFSM(initialState, events, fsm.Callbacks{})
 }
 
-// fireFrom puts one event to the FSM in a state and returns where it leads, or false
-// when it refuses.
+// fireFrom puts the FSM in a state and fires an event.
 func fireFrom(f *fsm.FSM, state, event string) (string, bool) {
 	f.SetState(state)
 	return fire(f, event)
 }
 
-// fire puts one event to the FSM where it stands. That it stays where it is, is
-// lawful and not an error here.
+// fire sends an event to the FSM and returns the new state, or false if the FSM refuses. A
+// self-transition is not a refusal.
 func fire(f *fsm.FSM, event string) (string, bool) {
 	err := f.Event(context.Background(), event)
 	if err != nil && !errors.As(err, &fsm.NoTransitionError{}) {
@@ -58,15 +51,15 @@ func fire(f *fsm.FSM, event string) (string, bool) {
 	return f.Current(), true
 }
 
-// checkAgainstFSM asks looplab/fsm every pair of state and event, those that the file
-// does not have included, and reports each answer that is not the table's (C39).
+// checkAgainstFSM tries every pair of state and event on the FSM, including pairs that the
+// file does not have, and reports each result that differs from the machine's (C39).
 func (c *compiler) checkAgainstFSM() {
 	for _, pair := range disagreements(newFSM(c.m), c.m) {
 		c.fault("C39", "states."+pair[0]+".moves", pair[0], pair[1])
 	}
 }
 
-// disagreements lists the pairs on which the FSM and the table differ.
+// disagreements returns the pairs of state and event on which f and m differ.
 func disagreements(f *fsm.FSM, m *Machine) [][2]string {
 	branches := map[string]int{OpenEvent: len(m.Open.Branches)}
 	for _, s := range m.States {
@@ -84,7 +77,7 @@ func disagreements(f *fsm.FSM, m *Machine) [][2]string {
 	var found [][2]string
 	for _, state := range states {
 		for _, event := range events {
-			for i := range branches[event] + 1 { // one more than the table has
+			for i := range branches[event] + 1 { // include a branch that does not exist
 				to, ok := fireFrom(f, state, eventName(event, i))
 				want, allowed := m.destination(state, event, i)
 				if to != want || ok != allowed {
@@ -96,8 +89,8 @@ func disagreements(f *fsm.FSM, m *Machine) [][2]string {
 	return found
 }
 
-// destination is the table's answer: where the branch of the event leads from the
-// state, or false when there is no such pair.
+// destination returns where a branch of an event leads from a state, or false if there is no
+// such transition.
 func (m *Machine) destination(state, event string, branch int) (string, bool) {
 	move := m.Open
 	if state != initialState {

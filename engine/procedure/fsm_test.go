@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// machines draws tables of any shape, with names that mean something to others.
+// machines draws machines of any shape, with names that could clash with keywords of the FSM.
 func machines(t *rapid.T) *Machine {
 	name := rapid.SampledFrom([]string{"state", "event", "open", "end", "enter_state", "leave", "a", "b", "c", "d"})
 	m := &Machine{states: map[string]*State{}}
@@ -48,8 +48,8 @@ func machines(t *rapid.T) *Machine {
 	return m
 }
 
-// A live FSM and the table, sent the same events, stand in the same state and
-// refuse the same.
+// Given the same events, the FSM and the machine reach the same states and refuse the same
+// events.
 func TestTheTableWalksAsTheFSMDoes(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		m := machines(t)
@@ -79,7 +79,7 @@ func TestTheTableWalksAsTheFSMDoes(t *testing.T) {
 	})
 }
 
-// What the FSM says otherwise than the table is found, pair by pair.
+// Every pair on which the FSM and the machine differ is found.
 func TestPlantedDisagreementsAreFound(t *testing.T) {
 	for _, c := range []struct {
 		name  string
@@ -108,7 +108,7 @@ func TestPlantedDisagreementsAreFound(t *testing.T) {
 	}
 }
 
-// The compiler says so in C39.
+// The compiler reports a difference as C39.
 func TestADisagreementIsC39(t *testing.T) {
 	c := &compiler{}
 	m, _ := Compile(permit(), children)
@@ -128,7 +128,7 @@ func TestADisagreementIsC39(t *testing.T) {
 	}
 }
 
-// These are looplab/fsm's manners that machine.go counts on.
+// fsm.go relies on these behaviours of looplab/fsm.
 func TestMannersOfTheFSM(t *testing.T) {
 	f := fsm.NewFSM("a", fsm.Events{{Name: "stay", Src: []string{"a"}, Dst: "a"}, {Name: "go", Src: []string{"a"}, Dst: "b"}}, nil)
 	err := f.Event(t.Context(), "stay")

@@ -5,65 +5,65 @@ import (
 	"strings"
 )
 
-// graph is the graph of all moves that change the state, guards ignored.
+// graph holds the moves that change the state, ignoring guards. States are identified by their
+// index in Machine.States.
 type graph struct {
 	states   []*State
-	openings []edge   // out of nothing
-	out      [][]edge // by state, in order of event, then branch
-	reached  []bool   // by some path from the opening
+	openings []edge   // the branches of the opening
+	out      [][]edge // by state, sorted by event and branch
+	reached  []bool   // by state: reachable from the opening
 }
 
-// edge is a branch that leads on: from one state to another, by number in
-// Machine.States; from is opening at the start.
+// edge is a branch that leads to another state.
 type edge struct {
 	from, to int
 	move     *Move
 	branch   *Branch
 }
 
-// noState stands for the state before the first.
+// noState is the source of the opening's edges.
 const noState = -1
 
 func newGraph(m *Machine) *graph {
-	p := &graph{states: m.States, out: make([][]edge, len(m.States))}
-	number := func(name string) int {
+	g := &graph{states: m.States, out: make([][]edge, len(m.States))}
+	indexOf := func(name string) int {
 		return slices.IndexFunc(m.States, func(s *State) bool { return s.Name == name })
 	}
 	add := func(list []edge, from int, move *Move) []edge {
 		for i := range move.Branches {
 			b := &move.Branches[i]
-			if to := number(b.To); to >= 0 && to != from {
+			if to := indexOf(b.To); to >= 0 && to != from {
 				list = append(list, edge{from, to, move, b})
 			}
 		}
 		return list
 	}
 	if m.Open != nil {
-		p.openings = add(nil, noState, m.Open)
+		g.openings = add(nil, noState, m.Open)
 	}
 	for i, s := range m.States {
 		for _, move := range s.Moves {
-			p.out[i] = add(p.out[i], i, move)
+			g.out[i] = add(g.out[i], i, move)
 		}
 	}
-	p.reached = p.reach(p.starts(), nil)
-	return p
+	g.reached = g.reach(g.starts(), nil)
+	return g
 }
 
-// starts are the states that the opening may lead to.
-func (p *graph) starts() []int { return mapSlice(p.openings, func(e edge) int { return e.to }) }
+// starts returns the states that the opening can lead to.
+func (g *graph) starts() []int { return mapSlice(g.openings, func(e edge) int { return e.to }) }
 
-// reach marks the states to which edges that use allows lead from the given
-// ones, these included. A nil use allows all.
-func (p *graph) reach(from []int, use func(edge) bool) []bool {
-	seen := make([]bool, len(p.states))
+// reach marks the given states and those reachable from them over edges that use accepts. A
+// nil use accepts every edge.
+func (g *graph) reach(from []int, use func(edge) bool) []bool {
+	seen := make([]bool, len(g.states))
 	for queue := slices.Clone(from); len(queue) > 0; queue = queue[1:] {
 		s := queue[0]
 		if seen[s] {
 			continue
 		}
 		seen[s] = true
-		for _, e := range p.out[s] {
+		for _, e := range g.out[s] {
 			if use == nil || use(e) {
 				queue = append(queue, e.to)
 			}
@@ -72,16 +72,16 @@ func (p *graph) reach(from []int, use func(edge) bool) []bool {
 	return seen
 }
 
-// reachBack marks the states from which edges that use allows lead to one of
-// the given ones, these included.
-func (p *graph) reachBack(to []bool, use func(edge) bool) []bool {
+// reachBack marks the given states and those that can reach one of them over edges that use
+// accepts.
+func (g *graph) reachBack(to []bool, use func(edge) bool) []bool {
 	seen := slices.Clone(to)
-	for again := true; again; {
-		again = false
-		for s := range p.states {
-			for _, e := range p.out[s] {
+	for changed := true; changed; {
+		changed = false
+		for s := range g.states {
+			for _, e := range g.out[s] {
 				if !seen[s] && seen[e.to] && use(e) {
-					seen[s], again = true, true
+					seen[s], changed = true, true
 				}
 			}
 		}
@@ -89,16 +89,16 @@ func (p *graph) reachBack(to []bool, use func(edge) bool) []bool {
 	return seen
 }
 
-// shortestPath returns the states on a shortest path from the opening to the target over
-// edges that use allows, or nil.
-func (p *graph) shortestPath(target int, use func(edge) bool) []int {
+// shortestPath returns a shortest path from the opening to target over edges that use accepts,
+// or nil.
+func (g *graph) shortestPath(target int, use func(edge) bool) []int {
 	var queue [][]int
-	for _, e := range p.openings {
+	for _, e := range g.openings {
 		if use(e) {
 			queue = append(queue, []int{e.to})
 		}
 	}
-	seen := make([]bool, len(p.states))
+	seen := make([]bool, len(g.states))
 	for ; len(queue) > 0; queue = queue[1:] {
 		last := queue[0][len(queue[0])-1]
 		if last == target {
@@ -108,7 +108,7 @@ func (p *graph) shortestPath(target int, use func(edge) bool) []int {
 			continue
 		}
 		seen[last] = true
-		for _, e := range p.out[last] {
+		for _, e := range g.out[last] {
 			if use(e) {
 				queue = append(queue, append(slices.Clone(queue[0]), e.to))
 			}
@@ -117,48 +117,47 @@ func (p *graph) shortestPath(target int, use func(edge) bool) []int {
 	return nil
 }
 
-// cycle is a circle of edges; closing is the one that leads back to its start.
+// cycle is a path that returns to its first state by the edge closing.
 type cycle struct {
-	states  []int // the first repeated at the end
+	states  []int // the first state is repeated at the end
 	closing edge
 }
 
-// cycles finds a circle through every edge that closes one when the states
-// are visited depth first from the opening, so there is none exactly when the
-// answer is empty.
-func (p *graph) cycles(use func(edge) bool) []cycle {
+// cycles returns one cycle for each back edge of a depth-first search over the reachable
+// states and the edges that use accepts. The result is empty only if there is no cycle.
+func (g *graph) cycles(use func(edge) bool) []cycle {
 	var found []cycle
-	var trail []int
-	done := make([]bool, len(p.states))
+	var path []int
+	done := make([]bool, len(g.states))
 	var visit func(s int)
 	visit = func(s int) {
-		trail = append(trail, s)
-		for _, e := range p.out[s] {
+		path = append(path, s)
+		for _, e := range g.out[s] {
 			if !use(e) {
 				continue
 			}
-			if i := slices.Index(trail, e.to); i >= 0 {
-				found = append(found, cycle{append(slices.Clone(trail[i:]), e.to), e})
+			if i := slices.Index(path, e.to); i >= 0 {
+				found = append(found, cycle{append(slices.Clone(path[i:]), e.to), e})
 			} else if !done[e.to] {
 				visit(e.to)
 			}
 		}
-		trail = trail[:len(trail)-1]
+		path = path[:len(path)-1]
 		done[s] = true
 	}
-	order := p.starts()
-	for s := range p.states {
+	order := g.starts()
+	for s := range g.states {
 		order = append(order, s)
 	}
 	for _, s := range order {
-		if p.reached[s] && !done[s] {
+		if g.reached[s] && !done[s] {
 			visit(s)
 		}
 	}
 	return found
 }
 
-// format writes a path: "draft → sign → draft".
-func (p *graph) format(states []int) string {
-	return strings.Join(mapSlice(states, func(s int) string { return p.states[s].Name }), " → ")
+// format writes a path as "draft → sign → draft".
+func (g *graph) format(states []int) string {
+	return strings.Join(mapSlice(states, func(s int) string { return g.states[s].Name }), " → ")
 }

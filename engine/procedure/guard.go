@@ -17,63 +17,61 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Guard is a condition over recorded facts, in the Common Expression Language,
-// compiled once. It is safe for concurrent use.
+// Guard is a compiled condition on the facts of a case, written in the Common Expression
+// Language (CEL). It is safe for concurrent use.
 type Guard struct {
-	// Source is the text of the file, in NFC, without blanks at its ends.
+	// Source is the text from the file, trimmed and in NFC.
 	Source string
 
 	program cel.Program
-	expr    ast.Expr // nil if the guard is faulty
-	fields  []string // the fields that it mentions
-	text    i18n.Text
+	expr    ast.Expr  // nil if the guard is faulty
+	fields  []string  // the fields that it mentions
+	text    i18n.Text // empty if it cannot be put into words
 }
 
-// Facts are what a guard may read of a case. Every answer must come from the
-// case's own journal, so that anybody can evaluate the guard again. A guard
-// calls only what it names; names are always those of the procedure.
+// Facts gives a guard access to a case. Every result must come from the case's own journal,
+// so that anybody can evaluate the guard again. A guard passes only names that its
+// procedure declares.
 type Facts interface {
-	// Has reports whether the field is known, personal fields included.
+	// Has reports whether a field is known. The field may be personal.
 	Has(field string) bool
-	// Value returns the last value of a field that is not personal.
+	// Value returns the latest value of a field that is not personal.
 	Value(field string) Value
-	// Visits returns how often the state was entered, the present visit included.
+	// Visits returns how often the state was entered, including the current visit.
 	Visits(state string) int64
 	// Count returns how often the event was made before this command.
 	Count(event string) int64
-	// Child returns where the latest child of that name ended; both are empty
-	// until it has.
+	// Child returns how the latest child with this name ended. Both results are empty
+	// until it has ended.
 	Child(name string) (state string, outcome Outcome)
-	// Outcomes returns the outcomes of the ended children, the latest ordered of
-	// each name, in order of name.
+	// Outcomes returns the outcomes of the children that have ended, sorted by child name.
+	// Only the latest child of each name counts.
 	Outcomes() []Outcome
-	// Overdue reports whether some run of the clock has an overdue in the
-	// journal that was not lifted.
+	// Overdue reports whether the journal has an overdue for some run of the clock that
+	// was not lifted.
 	Overdue(clock string) bool
 }
 
-// GuardReason says why a guard has no answer.
+// GuardReason is the reason why a guard could not be evaluated.
 type GuardReason string
 
 const (
-	// DivisionByZero is a division, or a remainder, by zero.
+	// DivisionByZero is a division or a remainder by zero.
 	DivisionByZero GuardReason = "division_by_zero"
-	// Overflow is a result outside 64 bits.
+	// Overflow is a result that does not fit in 64 bits.
 	Overflow GuardReason = "overflow"
-	// UnknownFact is a fact that the case does not have. Compile proves that it
-	// cannot happen on the ways a procedure designs; a case that was put somewhere
-	// by a foreign log may still lack it.
+	// UnknownFact is a read of a field that has no value. Compile rules this out on the
+	// procedure's own paths, but a foreign log can put a case in any state.
 	UnknownFact GuardReason = "unknown_fact"
 )
 
-// GuardError is returned by a guard that has no answer.
+// GuardError is the error of a guard that could not be evaluated.
 type GuardError struct {
 	Guard  string // its source
 	Reason GuardReason
-	Fact   string // of UnknownFact: the field
+	Fact   string // the field, for UnknownFact
 }
 
-// Error says which guard failed and why.
 func (e *GuardError) Error() string {
 	if e.Fact != "" {
 		return fmt.Sprintf("guard %q: %s: %s", e.Guard, e.Reason, e.Fact)
@@ -81,14 +79,13 @@ func (e *GuardError) Error() string {
 	return fmt.Sprintf("guard %q: %s", e.Guard, e.Reason)
 }
 
-// unknownFactError is what reading a field that is not known gives.
+// unknownFactError carries the name of a field without a value through CEL.
 type unknownFactError string
 
 func (u unknownFactError) Error() string { return "unknown fact " + string(u) }
 
-// Eval answers the guard over the facts of a case. A nil guard is true. The
-// same facts give the same answer on every machine; the only error is a
-// *GuardError.
+// Eval evaluates the guard. A nil guard is true. The same facts give the same result on every
+// computer. The error is always a *GuardError.
 func (g *Guard) Eval(f Facts) (bool, error) {
 	if g == nil {
 		return true, nil
@@ -104,19 +101,19 @@ func (g *Guard) Eval(f Facts) (bool, error) {
 		failed.Reason, failed.Fact = UnknownFact, string(fact)
 	case text == "division by zero" || text == "modulus by zero":
 		failed.Reason = DivisionByZero
-	default: // the operators that are left have no other error
+	default: // the allowed operators cannot fail in any other way
 		failed.Reason = Overflow
 	}
 	return false, failed
 }
 
-// Reads reports whether the guard reads a field, or asks whether it is known. A nil
-// guard reads nothing.
+// Reads reports whether the guard reads a field or tests it with has(). A nil guard reads
+// nothing.
 func (g *Guard) Reads(field string) bool {
 	return g != nil && slices.Contains(g.fields, field)
 }
 
-// source is the guard's text; a nil guard has none.
+// source returns g.Source, or "" for a nil guard.
 func (g *Guard) source() string {
 	if g == nil {
 		return ""
@@ -124,12 +121,12 @@ func (g *Guard) source() string {
 	return g.Source
 }
 
-// maxGuardLength is how many characters a guard may have.
+// maxGuardLength is counted in characters.
 const maxGuardLength = 400
 
-// buildGuard compiles the guard said at path; no source is no guard. A faulty guard
-// is reported (C18 to C20, C22) and given back without a program, so that the
-// graph keeps its shape.
+// buildGuard compiles the guard at path, and returns nil if source is empty. It reports a
+// faulty guard (C18 to C20, C22) and returns it without a program, so that the graph checks
+// still see a guard.
 func (c *compiler) buildGuard(path, source string) *Guard {
 	source = strings.TrimSpace(norm.NFC.String(source))
 	if source == "" || c.guards == nil {
@@ -154,7 +151,7 @@ func (c *compiler) compileGuard(path string, g *Guard) {
 	}
 	parsed, issues := c.guards.env.Parse(g.Source)
 	if issues.Err() != nil {
-		// One is enough: the others of a syntax fault only follow from it.
+		// Report only the first syntax error; the others follow from it.
 		c.fault("C18", path, describeCELError(issues.Errors()[0]))
 		return
 	}
@@ -188,8 +185,8 @@ func (c *compiler) compileGuard(path string, g *Guard) {
 	}
 }
 
-// celTranslations are Vietnamese words for the commonest faults of CEL: a message that
-// has the first part, then a quoted text, then the second.
+// celTranslations translates the beginnings of CEL's most common error messages into
+// Vietnamese. The first match applies.
 var celTranslations = []struct{ en, vi string }{
 	{"undefined field ", "không có tên "},
 	{"undeclared reference to ", "không có "},
@@ -202,11 +199,11 @@ var celTranslations = []struct{ en, vi string }{
 	{"expression of type ", "kiểu không phù hợp: "},
 }
 
-// describeCELError writes a fault of CEL with its column, in both languages.
+// describeCELError formats an error of CEL, with its column, as "Vietnamese | English".
 func describeCELError(e *common.Error) string {
 	column := strconv.Itoa(e.Location.Column() + 1)
 	en, _, _ := strings.Cut(e.Message, "\n")
-	en, _, _ = strings.Cut(en, " expecting ") // a list of the parser's own words
+	en, _, _ = strings.Cut(en, " expecting ") // drop the list of the parser's tokens
 	en = strings.ReplaceAll(en, "mismatched input '<EOF>'", "the guard ends too soon")
 	en = strings.ReplaceAll(strings.TrimSuffix(en, " (in container '')"), " | ", " ¦ ")
 	vi := en

@@ -12,18 +12,17 @@ import (
 	"cel.dev/cel-go/common/types/ref"
 )
 
-// guardCheck goes once over a guard before it is type-checked. It refuses what the
-// language leaves out although CEL has it (C18), one comprehension inside
-// another (C19), reading a personal field (C20), and a literal that cannot be
-// a value of what it is compared with (C22), which CEL would not notice or say
-// less clearly.
+// guardCheck checks the syntax tree of a guard before type checking. It reports features of
+// CEL that guards may not use (C18), nested comprehensions (C19), reads of personal fields
+// (C20), and literals that cannot be a value of the fact they are compared with (C22). CEL
+// would accept these, or report them less clearly.
 type guardCheck struct {
 	c      *compiler
 	path   string
 	faulty bool
 }
 
-// roots are the variables of guards that only ever stand before a dot.
+// roots are the variables that may appear only before a dot.
 var roots = []string{"data", "visits", "count", "children", "clocks"}
 
 func (w *guardCheck) fault(code string, args ...string) {
@@ -31,7 +30,7 @@ func (w *guardCheck) fault(code string, args ...string) {
 	w.faulty = true
 }
 
-// unsupported reports something that CEL has and the language of guards has not.
+// unsupported reports a feature of CEL that guards may not use.
 func (w *guardCheck) unsupported(name string) {
 	w.fault("C18", "«"+name+"» không thuộc ngôn ngữ điều kiện | "+name+" is not part of the guard language")
 }
@@ -86,14 +85,14 @@ func (w *guardCheck) fieldRead(e ast.Expr) *Field {
 	return nil
 }
 
-// comparisons are the operators whose two sides must be of one type.
+// comparisons are the operators whose operands must have the same type.
 var comparisons = []string{
 	operators.Equals, operators.NotEquals, operators.Less, operators.LessEquals,
 	operators.Greater, operators.GreaterEquals,
 }
 
-// checkComparison checks the literals on one side of a comparison, or in the list after
-// in, against the fact on the other.
+// checkComparison checks the literals on one side of a comparison or of "in" against the fact
+// on the other side.
 func (w *guardCheck) checkComparison(call ast.CallExpr, loop ast.ComprehensionExpr) {
 	args := call.Args()
 	if len(args) != 2 {
@@ -124,10 +123,10 @@ func (w *guardCheck) domain(e ast.Expr, loop ast.ComprehensionExpr) *Field {
 	return w.fieldRead(e)
 }
 
-// childValues returns what children.name.state or .outcome can be: nothing yet, an end
-// of the child's procedure, or cancelled when it could not be opened. It is nil
-// when the procedure is not known.
-func (w *guardCheck) childValues(name, what string) []string {
+// childValues returns the possible values of children.NAME.state or children.NAME.outcome: ""
+// before the child has ended, the ends of its procedure, and the outcome cancelled for a child
+// that could not be opened. It returns nil if the procedure is unknown.
+func (w *guardCheck) childValues(name, field string) []string {
 	for _, s := range w.c.def.States {
 		for _, o := range s.Opens {
 			if o.Name != name {
@@ -138,15 +137,15 @@ func (w *guardCheck) childValues(name, what string) []string {
 				return nil
 			}
 			values := []string{""}
-			if what == "outcome" {
+			if field == "outcome" {
 				values = append(values, string(Cancelled))
 			}
 			for _, end := range d.States {
 				switch {
 				case end.Outcome == "":
-				case what == "outcome":
+				case field == "outcome":
 					values = append(values, string(end.Outcome))
-				case what == "state":
+				case field == "state":
 					values = append(values, end.Name)
 				}
 			}
@@ -156,7 +155,8 @@ func (w *guardCheck) childValues(name, what string) []string {
 	return nil
 }
 
-// checkLiterals reports those literals that cannot be a value of f.
+// checkLiterals reports the literals among exprs that cannot be a value of f. A nil f accepts
+// all.
 func (w *guardCheck) checkLiterals(exprs []ast.Expr, f *Field) {
 	for _, e := range exprs {
 		if f != nil && e.Kind() == ast.LiteralKind && !f.accepts(e.AsLiteral()) {
@@ -165,10 +165,10 @@ func (w *guardCheck) checkLiterals(exprs []ast.Expr, f *Field) {
 	}
 }
 
-// accepts reports whether a field may have the value of a literal.
+// accepts reports whether v is a possible value of the field.
 func (f Field) accepts(v ref.Val) bool {
 	if !slices.Contains(fieldTypes, f.Type) || f.Type == Enum && len(f.Values) == 0 {
-		return true // a fault of the field, not of the guard
+		return true // the declaration is faulty or unknown, which is reported elsewhere
 	}
 	switch v := v.(type) {
 	case types.Int:

@@ -9,10 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// operations are the operators and functions of guards, by CEL's name, each with
-// the overloads it keeps; none means all. Left out on purpose are string "+",
-// indexing, conversions, time, bytes, doubles and whatever walks further than
-// once over a list.
+// operations lists the operators and functions that guards may use. It deliberately omits
+// string "+", indexing, conversions, time functions, bytes, doubles and anything that passes
+// over a list more than once.
 var operations = []operation{
 	{"_&&_", nil}, {"_||_", nil}, {"!_", nil}, {"_?_:_", nil}, {"_==_", nil}, {"_!=_", nil},
 	{"@not_strictly_false", nil},
@@ -31,7 +30,8 @@ var operations = []operation{
 	{"startsWith", nil}, {"endsWith", nil}, {"contains", nil},
 }
 
-// operation is an operator or function of CEL and the overloads it keeps.
+// operation is an operator or function, under CEL's name, with its allowed overloads. Nil
+// allows all.
 type operation struct {
 	name      string
 	overloads []string
@@ -41,8 +41,8 @@ type operation struct {
 type guardEnv struct {
 	env      *cel.Env
 	def      *Definition
-	compiled map[string]*Guard    // by source, so that a copied guard is one
-	titles   map[string]i18n.Text // of what guards can name
+	compiled map[string]*Guard    // by source, so that equal guards are compiled once
+	titles   map[string]i18n.Text // see guardTitles
 }
 
 func newGuardEnv(d *Definition, children func(string) *Definition) *guardEnv {
@@ -67,8 +67,8 @@ func newGuardEnv(d *Definition, children func(string) *Definition) *guardEnv {
 	return &guardEnv{env: e, def: d, compiled: map[string]*Guard{}, titles: guardTitles(d, children)}
 }
 
-// activation gives the five roots of the language; each is the facts, and the
-// provider of types reads the fields off them.
+// activation resolves the variables of a guard. The five roots all resolve to the Facts, from
+// which factTypes reads their fields.
 type activation struct{ facts Facts }
 
 func (a *activation) ResolveName(name string) (any, bool) {
@@ -83,9 +83,8 @@ func (a *activation) ResolveName(name string) (any, bool) {
 
 func (a *activation) Parent() cel.Activation { return nil }
 
-// factTypes tells CEL which facts a procedure has: five struct types whose
-// fields are the procedure's names, read off a Facts. So a name that does not
-// exist is a fault of compilation, and has() works.
+// factTypes is the types.Provider that declares a procedure's names to CEL, as the fields of
+// struct types. This makes an unknown name a compile error and lets has() work.
 type factTypes struct {
 	structs map[string]map[string]*types.FieldType
 }
@@ -122,18 +121,19 @@ func newFactTypes(d *Definition) *factTypes {
 	return p
 }
 
-// childFacts is what a guard reads of children.N, clock of clocks.K.
+// childFacts is the value of children.N.
 type childFacts struct {
 	state   string
 	outcome Outcome
 }
 
+// clockFacts is the value of clocks.K.
 type clockFacts struct {
 	facts Facts
 	name  string
 }
 
-// presentField is a field that every case has.
+// presentField declares a field that every case has.
 func presentField[T any](t *types.Type, get func(T) any) *types.FieldType {
 	return &types.FieldType{
 		Type:    t,
@@ -142,7 +142,7 @@ func presentField[T any](t *types.Type, get func(T) any) *types.FieldType {
 	}
 }
 
-// dataField is a field of data, which a case may not know yet.
+// dataField declares a field of data, which may have no value yet.
 func dataField(name string, t Type) *types.FieldType {
 	return &types.FieldType{
 		Type:  celType(t),
@@ -178,7 +178,7 @@ func celType(t Type) *types.Type {
 	return types.DynType // C04
 }
 
-// The rest is types.Provider.
+// The methods below implement types.Provider.
 
 func (p *factTypes) EnumValue(name string) ref.Val {
 	return types.NewErr("unknown enum %s", name)

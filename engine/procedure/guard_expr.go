@@ -54,7 +54,7 @@ func operands(e ast.Expr) []ast.Expr {
 	return nil
 }
 
-// mentionedFields are the fields that a guard reads or asks has() of.
+// mentionedFields returns the fields that e reads or tests with has().
 func mentionedFields(e ast.Expr) []string {
 	if field, ok := selectedField(e, "data"); ok {
 		return []string{field}
@@ -62,9 +62,9 @@ func mentionedFields(e ast.Expr) []string {
 	return slices.Concat(mapSlice(operands(e), mentionedFields)...)
 }
 
-// visitReads calls read for every field whose value e needs, with what is known
-// where it is read. CEL's && and || answer from whichever side decides, so each
-// side may rely on what the other asks.
+// visitReads calls read for every field whose value e needs, passing the names that are known
+// at that point. CEL's && and || take their result from whichever side decides, so each side
+// may rely on the has() tests of the other.
 func visitReads(e ast.Expr, known nameSet, read func(string, nameSet)) {
 	if field, ok := selectedField(e, "data"); ok {
 		if !e.AsSelect().IsTestOnly() {
@@ -88,7 +88,7 @@ func visitReads(e ast.Expr, known nameSet, read func(string, nameSet)) {
 	}
 }
 
-// ensuredBy is what a true guard has asked has() of, as a conjunct.
+// ensuredBy returns the fields that must be known if g is true.
 func ensuredBy(g *Guard) nameSet {
 	if g == nil || g.expr == nil {
 		return nil
@@ -96,16 +96,16 @@ func ensuredBy(g *Guard) nameSet {
 	return knownIf(g.expr, true)
 }
 
-// knownIf is what is known once e turned out as given.
-func knownIf(e ast.Expr, out bool) nameSet {
-	if field, ok := selectedField(e, "data"); ok && out && e.AsSelect().IsTestOnly() {
+// knownIf returns the fields that must be known if e evaluates to result.
+func knownIf(e ast.Expr, result bool) nameSet {
+	if field, ok := selectedField(e, "data"); ok && result && e.AsSelect().IsTestOnly() {
 		return nameSet{field}
 	}
 	switch op, args := operator(e), operands(e); {
 	case op == operators.LogicalNot:
-		return knownIf(args[0], !out)
-	case op == operators.LogicalAnd && out, op == operators.LogicalOr && !out:
-		return knownIf(args[0], out).with(knownIf(args[1], out)...)
+		return knownIf(args[0], !result)
+	case op == operators.LogicalAnd && result, op == operators.LogicalOr && !result:
+		return knownIf(args[0], result).with(knownIf(args[1], result)...)
 	}
 	return nil
 }

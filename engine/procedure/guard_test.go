@@ -11,9 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// vector is one line of testdata/guard/vectors.jsonl: a guard, facts, and what
-// it must answer over them: true, false or a GuardReason. Facts of data are
-// given as the field's type is; what is left out is unknown, never, or 0.
+// vector is one line of testdata/guard/vectors.jsonl: a guard, facts, and the expected result
+// (true, false or a GuardReason). An omitted field is unknown, and an omitted count is 0.
 type vector struct {
 	Guard    string
 	Data     map[string]any
@@ -39,7 +38,7 @@ func vectorProcedure() *Definition {
 	return d
 }
 
-// facts reads a vector as a case would be read.
+// facts implements Facts for a vector.
 type facts struct{ *vector }
 
 func (f facts) Has(field string) bool     { return f.Data[field] != nil }
@@ -148,8 +147,8 @@ func BenchmarkGuard(b *testing.B) {
 	}
 }
 
-// People read conditions in words, with the titles of the procedure. Only what has none is
-// shown as the file writes it.
+// A guard is described in words, with the titles of the procedure. If that is impossible, its
+// source is shown.
 func TestGuardsAreSaidInWords(t *testing.T) {
 	d := permit()
 	d.field("proposal").Titles = map[string]i18n.Text{"grant": t2("Grant it")}

@@ -13,8 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Text says the condition in words, with the titles of its procedure. What has no words
-// stands as the file writes it.
+// Text describes the condition in words, using the titles of its procedure. It returns the
+// source if the guard cannot be put into words.
 func (g *Guard) Text() i18n.Text {
 	if g.text.IsZero() {
 		return i18n.Text{VI: g.Source, EN: g.Source}
@@ -22,8 +22,8 @@ func (g *Guard) Text() i18n.Text {
 	return g.text
 }
 
-// factFormats are the words for what guards ask, first that it is so, then that it is not. %s is
-// the title of what is named after the dot.
+// factFormats holds the affirmative and the negative phrase for each kind of fact. %s is the
+// title of the name after the dot.
 var factFormats = map[string][2]i18n.Text{
 	"data":   {{VI: "%s", EN: "%s"}, {VI: "không phải “%s”", EN: "not “%s”"}},
 	"has":    {{VI: "có “%s”", EN: "“%s” is given"}, {VI: "chưa có “%s”", EN: "“%s” is not given"}},
@@ -32,20 +32,24 @@ var factFormats = map[string][2]i18n.Text{
 	"count":  {{VI: "đã có “%s”", EN: "“%s” happened"}, {VI: "chưa có “%s”", EN: "“%s” never happened"}},
 }
 
-// comparisonFormats are the words for comparisons.
 var comparisonFormats = map[string]i18n.Text{
 	operators.Equals: {VI: "%s là %s", EN: "%s is %s"}, operators.NotEquals: {VI: "%s không phải là %s", EN: "%s is not %s"},
 	operators.Less: {VI: "%s dưới %s", EN: "%s is under %s"}, operators.LessEquals: {VI: "%s không quá %s", EN: "%s is at most %s"},
 	operators.Greater: {VI: "%s trên %s", EN: "%s is over %s"}, operators.GreaterEquals: {VI: "%s ít nhất là %s", EN: "%s is at least %s"},
 }
 
-// outcomeTexts are the words for how a part of a case ended.
+// outcomeTexts describes how a child case ended.
 var outcomeTexts = map[string]i18n.Text{
-	string(Done): {VI: "có kết quả", EN: "done"}, string(Refused): {VI: "bị từ chối", EN: "refused"}, string(Withdrawn): {VI: "đã rút", EN: "withdrawn"},
-	string(Lapsed): {VI: "hết hạn", EN: "lapsed"}, string(Transferred): {VI: "đã chuyển nơi khác", EN: "transferred"}, string(Cancelled): {VI: "đã hủy", EN: "cancelled"},
+	string(Done):        {VI: "có kết quả", EN: "done"},
+	string(Refused):     {VI: "bị từ chối", EN: "refused"},
+	string(Withdrawn):   {VI: "đã rút", EN: "withdrawn"},
+	string(Lapsed):      {VI: "hết hạn", EN: "lapsed"},
+	string(Transferred): {VI: "đã chuyển nơi khác", EN: "transferred"},
+	string(Cancelled):   {VI: "đã hủy", EN: "cancelled"},
 }
 
-// guardTitles are those of what guards can name, as in "data.floors".
+// guardTitles returns the titles of everything that a guard can name, under keys such as
+// "data.floors".
 func guardTitles(d *Definition, children func(string) *Definition) map[string]i18n.Text {
 	all := map[string]i18n.Text{}
 	for _, f := range d.Data {
@@ -63,63 +67,64 @@ func guardTitles(d *Definition, children func(string) *Definition) map[string]i1
 		}
 	}
 	for _, m := range d.moves() {
-		if !m.Title.IsZero() { // it stands with one of the moves of that event
+		if !m.Title.IsZero() { // only one move of an event has its title
 			all["count."+m.Event] = m.Title
 		}
 	}
 	return all
 }
 
-// describer puts a guard into words. Where a part has none, the whole is lost.
+// describer puts a guard into words. If any part cannot be described, failed is set and the
+// whole result is discarded.
 type describer struct {
 	*guardEnv
 	failed bool
 }
 
-func (t *describer) fail() (none i18n.Text) {
-	t.failed = true
-	return none
+func (d *describer) fail() i18n.Text {
+	d.failed = true
+	return i18n.Text{}
 }
 
-// lowerFirst is a title that goes on within a sentence.
+// lowerFirst adapts a title for use inside a sentence.
 func lowerFirst(t i18n.Text) i18n.Text {
-	small := func(s string) string {
+	lower := func(s string) string {
 		r, n := utf8.DecodeRuneInString(s)
 		return string(unicode.ToLower(r)) + s[n:]
 	}
-	return i18n.Text{VI: small(t.VI), EN: small(t.EN)}
+	return i18n.Text{VI: lower(t.VI), EN: lower(t.EN)}
 }
 
-// clause says what is true or false.
-func (t *describer) clause(e ast.Expr) i18n.Text {
+// clause describes a boolean expression.
+func (d *describer) clause(e ast.Expr) i18n.Text {
 	switch e.Kind() {
 	case ast.SelectKind:
-		return t.fact(e, true)
+		return d.fact(e, true)
 	case ast.ComprehensionKind:
-		return t.quantifier(e.AsComprehension())
+		return d.quantifier(e.AsComprehension())
 	case ast.CallKind:
 		call := e.AsCall()
 		args := call.Args()
 		switch name := call.FunctionName(); {
 		case (name == operators.LogicalAnd || name == operators.LogicalOr) && isPresenceTest(args[0], args[1]):
-			return t.clause(args[1])
+			return d.clause(args[1])
 		case name == operators.LogicalAnd:
-			return i18n.Textf("%s và %s", "%s and %s", t.clause(args[0]), t.clause(args[1]))
+			return i18n.Textf("%s và %s", "%s and %s", d.clause(args[0]), d.clause(args[1]))
 		case name == operators.LogicalOr:
-			return i18n.Textf("%s hoặc %s", "%s or %s", t.clause(args[0]), t.clause(args[1]))
+			return i18n.Textf("%s hoặc %s", "%s or %s", d.clause(args[0]), d.clause(args[1]))
 		case name == operators.LogicalNot:
-			return t.fact(args[0], false)
+			return d.fact(args[0], false)
 		case name == operators.In && isIdent(args[1], "outcomes"):
-			return i18n.Textf("có hồ sơ thành phần %s", "a part of the case is %s", t.outcome(args[0]))
+			return i18n.Textf("có hồ sơ thành phần %s", "a part of the case is %s", d.outcome(args[0]))
 		case slices.Contains(comparisons, name):
-			return t.comparison(args[0], name, args[1])
+			return d.comparison(args[0], name, args[1])
 		}
 	}
-	return t.fail()
+	return d.fail()
 }
 
-// isPresenceTest reports whether a clause only asks if the field is known that the next one reads,
-// as a guard has to. People take that for granted.
+// isPresenceTest reports whether e only tests with has() a field that next reads. Guards need
+// such tests, but descriptions leave them out.
 func isPresenceTest(e, next ast.Expr) bool {
 	if operator(e) == operators.LogicalNot {
 		e = operands(e)[0]
@@ -127,72 +132,76 @@ func isPresenceTest(e, next ast.Expr) bool {
 	return e.Kind() == ast.SelectKind && e.AsSelect().IsTestOnly() && slices.Contains(mentionedFields(next), e.AsSelect().FieldName())
 }
 
-// fact says that something is so or not: what a field holds, what happened, a time limit
-// that ran out.
-func (t *describer) fact(e ast.Expr, so bool) i18n.Text {
+// fact affirms or denies one fact: a boolean field, the presence of a field, a visit, an event
+// or an overdue clock.
+func (d *describer) fact(e ast.Expr, affirm bool) i18n.Text {
 	if e.Kind() != ast.SelectKind {
-		return t.fail()
+		return d.fail()
 	}
 	s, kind := e.AsSelect(), "has"
 	if s.FieldName() == "overdue" && s.Operand().Kind() == ast.SelectKind {
 		s = s.Operand().AsSelect()
 	}
-	title, known := t.titles[s.Operand().AsIdent()+"."+s.FieldName()]
+	title, known := d.titles[s.Operand().AsIdent()+"."+s.FieldName()]
 	if !s.IsTestOnly() {
 		kind = s.Operand().AsIdent()
 	}
-	words, ok := factFormats[kind]
+	formats, ok := factFormats[kind]
 	switch {
 	case !known || !ok:
-		return t.fail()
-	case !so:
-		return i18n.Textf(words[1].VI, words[1].EN, title)
+		return d.fail()
+	case !affirm:
+		return i18n.Textf(formats[1].VI, formats[1].EN, title)
 	case kind == "data":
 		return lowerFirst(title)
 	}
-	return i18n.Textf(words[0].VI, words[0].EN, title)
+	return i18n.Textf(formats[0].VI, formats[0].EN, title)
 }
 
-// quantifier says how all parts of a case ended, or one of them.
-func (t *describer) quantifier(l ast.ComprehensionExpr) i18n.Text {
+// quantifier describes all() or exists() over the outcomes of the children.
+func (d *describer) quantifier(l ast.ComprehensionExpr) i18n.Text {
 	op := operator(l.LoopStep()) // all() folds with &&, exists() with ||
 	if !isIdent(l.IterRange(), "outcomes") || op != operators.LogicalAnd && op != operators.LogicalOr {
-		return t.fail()
+		return d.fail()
 	}
 	test := operands(l.LoopStep())[1]
 	if operator(test) != operators.Equals || !isIdent(operands(test)[0], l.IterVar()) {
-		return t.fail()
+		return d.fail()
 	}
-	outcome := t.outcome(operands(test)[1])
+	outcome := d.outcome(operands(test)[1])
 	if op == operators.LogicalAnd {
 		return i18n.Textf("mọi hồ sơ thành phần %s", "every part of the case is %s", outcome)
 	}
 	return i18n.Textf("có hồ sơ thành phần %s", "a part of the case is %s", outcome)
 }
 
-func (t *describer) outcome(e ast.Expr) i18n.Text {
+func (d *describer) outcome(e ast.Expr) i18n.Text {
 	if e.Kind() == ast.LiteralKind {
-		if words, ok := outcomeTexts[fmt.Sprint(e.AsLiteral().Value())]; ok {
-			return words
+		if text, ok := outcomeTexts[fmt.Sprint(e.AsLiteral().Value())]; ok {
+			return text
 		}
 	}
-	return t.fail()
+	return d.fail()
 }
 
-func (t *describer) comparison(a ast.Expr, how string, b ast.Expr) i18n.Text {
-	if child, field, ok := selectedChild(a); ok && field == "outcome" && how == operators.Equals {
-		return i18n.Textf("hồ sơ “%s” %s", "“%s” is %s", t.titles["children."+child], t.outcome(b))
+func (d *describer) comparison(a ast.Expr, op string, b ast.Expr) i18n.Text {
+	if child, field, ok := selectedChild(a); ok && field == "outcome" && op == operators.Equals {
+		return i18n.Textf("hồ sơ “%s” %s", "“%s” is %s", d.titles["children."+child], d.outcome(b))
 	}
-	never := map[string]bool{operators.Greater + "0": false, operators.GreaterEquals + "1": false, operators.Equals + "0": true, operators.Less + "1": true}
+	// These comparisons of a count mean "never" (true) or "at least once" (false).
+	never := map[string]bool{
+		operators.Equals + "0": true, operators.Less + "1": true,
+		operators.Greater + "0": false, operators.GreaterEquals + "1": false,
+	}
 	if b.Kind() == ast.LiteralKind {
-		if not, ok := never[how+fmt.Sprint(b.AsLiteral().Value())]; ok && isCount(a) {
-			return t.happened(a, !not)
+		if not, ok := never[op+fmt.Sprint(b.AsLiteral().Value())]; ok && isCount(a) {
+			return d.happened(a, !not)
 		}
 	}
-	return i18n.Textf(comparisonFormats[how].VI, comparisonFormats[how].EN, t.operand(a, nil), t.operand(b, a))
+	return i18n.Textf(comparisonFormats[op].VI, comparisonFormats[op].EN, d.operand(a, nil), d.operand(b, a))
 }
 
-// isCount reports whether an expression is how often something happened, or a sum of such.
+// isCount reports whether e is a count of visits or events, or a sum of such counts.
 func isCount(e ast.Expr) bool {
 	if e.Kind() == ast.CallKind {
 		return e.AsCall().FunctionName() == operators.Add && isCount(e.AsCall().Args()[0]) && isCount(e.AsCall().Args()[1])
@@ -200,46 +209,48 @@ func isCount(e ast.Expr) bool {
 	return e.Kind() == ast.SelectKind && (isIdent(e.AsSelect().Operand(), "visits") || isIdent(e.AsSelect().Operand(), "count"))
 }
 
-// happened says that what is counted did; of a sum, that one of several did, or none.
-func (t *describer) happened(e ast.Expr, so bool) i18n.Text {
+// happened affirms or denies that the counted thing happened. For a sum, it affirms any term
+// or denies all.
+func (d *describer) happened(e ast.Expr, affirm bool) i18n.Text {
 	if e.Kind() == ast.SelectKind {
-		return t.fact(e, so)
+		return d.fact(e, affirm)
 	}
-	a, b := t.happened(operands(e)[0], so), t.happened(operands(e)[1], so)
-	if so {
+	a, b := d.happened(operands(e)[0], affirm), d.happened(operands(e)[1], affirm)
+	if affirm {
 		return i18n.Textf("%s hoặc %s", "%s or %s", a, b)
 	}
 	return i18n.Textf("%s và %s", "%s and %s", a, b)
 }
 
-// operand says what is compared. A literal is a value of what stands on the other side.
-func (t *describer) operand(e, other ast.Expr) i18n.Text {
+// operand describes one side of a comparison. A literal is read as a value of the other side,
+// which may be nil.
+func (d *describer) operand(e, other ast.Expr) i18n.Text {
 	switch {
 	case e.Kind() == ast.LiteralKind:
 		value := fmt.Sprint(e.AsLiteral().Value())
 		if other != nil && other.Kind() == ast.SelectKind {
-			if f := t.def.field(other.AsSelect().FieldName()); f != nil && f.Type == Enum {
+			if f := d.def.field(other.AsSelect().FieldName()); f != nil && f.Type == Enum {
 				return lowerFirst(f.ValueTitle(value))
 			}
 		}
 		return i18n.Text{VI: value, EN: value}
 	case isCount(e):
-		return i18n.Textf("số lần có %s", "the number of %s", t.counted(e, i18n.Text{VI: " và ", EN: " and "}))
+		return i18n.Textf("số lần có %s", "the number of %s", d.counted(e, i18n.Text{VI: " và ", EN: " and "}))
 	case e.Kind() == ast.SelectKind && isIdent(e.AsSelect().Operand(), "data"):
-		return lowerFirst(t.titles["data."+e.AsSelect().FieldName()])
+		return lowerFirst(d.titles["data."+e.AsSelect().FieldName()])
 	}
-	return t.fail()
+	return d.fail()
 }
 
-// counted names what an expression counts. last stands before the last part of a sum.
-func (t *describer) counted(e ast.Expr, last i18n.Text) i18n.Text {
+// counted lists the things that e counts. last is the separator before the last term of a sum.
+func (d *describer) counted(e ast.Expr, last i18n.Text) i18n.Text {
 	if e.Kind() == ast.SelectKind {
-		title, known := t.titles[e.AsSelect().Operand().AsIdent()+"."+e.AsSelect().FieldName()]
+		title, known := d.titles[e.AsSelect().Operand().AsIdent()+"."+e.AsSelect().FieldName()]
 		if !known {
-			return t.fail()
+			return d.fail()
 		}
 		return i18n.Textf("“%s”", "“%s”", title)
 	}
 	comma := i18n.Text{VI: ", ", EN: ", "}
-	return i18n.Textf("%s%s%s", "%s%s%s", t.counted(e.AsCall().Args()[0], comma), last, t.counted(e.AsCall().Args()[1], comma))
+	return i18n.Textf("%s%s%s", "%s%s%s", d.counted(e.AsCall().Args()[0], comma), last, d.counted(e.AsCall().Args()[1], comma))
 }

@@ -15,13 +15,12 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// What the two hashes begin with, so that neither can be taken for another.
+// The prefixes that separate the domains of the two hashes.
 const (
 	identityDomain = "motcua-procedure-1\n"
 	wordingDomain  = "motcua-wording-1\n"
 )
 
-// computeHashes computes the two hashes.
 func (m *Machine) computeHashes() {
 	m.Identity = digest(identityDomain, m.Canonical())
 	m.Wording = digest(wordingDomain, m.wordingForm())
@@ -32,8 +31,8 @@ func digest(domain string, form []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// Canonical returns the canonical form, whose hash is the identity. The
-// package comment has its grammar.
+// Canonical returns the canonical form, whose hash is the identity. The package comment gives
+// its grammar.
 func (m *Machine) Canonical() []byte {
 	o := compact(object{
 		"language":  m.Language,
@@ -185,10 +184,9 @@ func (n Need) form() string {
 	return n.Name
 }
 
-// wordingForm returns what people read, as one JSON object from path to text, whose
-// hash is the wording. Paths are those of the compiled form: the title of an
-// event stands under events, the words of everywhere in each state. A child has
-// no words of its own; its path stands there with none, for its name is read.
+// wordingForm returns the JSON object from path to text whose hash is the wording. Paths
+// follow the compiled form: the title of an event is under events, and the texts of a move of
+// everywhere are in each of its states.
 func (m *Machine) wordingForm() []byte {
 	o := object{}
 	text := func(path string, t i18n.Text) { o.set(path, t.String()) }
@@ -256,13 +254,13 @@ func (m *Machine) wordingForm() []byte {
 	return canonicalJSON(o)
 }
 
-// addTexts gives the texts of a move beside its title.
-func (m *Move) addTexts(path string, text func(string, i18n.Text)) {
+// addTexts passes the texts of a move, other than its title, to add.
+func (m *Move) addTexts(path string, add func(string, i18n.Text)) {
 	if m.Suspends != nil {
-		text(path+".suspends", m.Suspends.Reason)
+		add(path+".suspends", m.Suspends.Reason)
 	}
 	for i, b := range m.Branches {
-		text(indexPath(path+".branches", i)+".refuse", b.Refuse)
+		add(indexPath(path+".branches", i)+".refuse", b.Refuse)
 	}
 }
 
@@ -285,7 +283,7 @@ func compact(o object) object {
 	return o
 }
 
-// set adds a member, unless the value is the default: empty, zero or false.
+// set adds a member unless it has the default value.
 func (o object) set(key string, value any) {
 	if !isDefault(value) {
 		o[key] = value
@@ -301,7 +299,7 @@ func isDefault(value any) bool {
 	return v.IsZero()
 }
 
-// canonicalJSON writes the object as RFC 8785 wants it.
+// canonicalJSON encodes o according to RFC 8785.
 func canonicalJSON(o object) []byte {
 	b, err := json.Marshal(o)
 	if err == nil {

@@ -9,14 +9,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/motcua/motcua/engine/i18n"
 	"pgregory.net/rapid"
+
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 var update = flag.Bool("update", false, "rewrite golden files")
 
-// form compiles a definition without asking whether it is right, so that any
-// change of it can be hashed.
+// form builds and hashes a definition without checking it, so that any change can be hashed.
 func form(d *Definition) *Machine {
 	c := &compiler{def: d, children: children, guards: newGuardEnv(d, children)}
 	c.build()
@@ -24,7 +24,7 @@ func form(d *Definition) *Machine {
 	return c.m
 }
 
-// The rows of section 6 of the language: what changes which hash.
+// Each kind of change affects the identity, the wording, both or neither.
 func TestWhatChangesIdentity(t *testing.T) {
 	type row struct {
 		name              string
@@ -135,7 +135,7 @@ func TestWhatChangesIdentity(t *testing.T) {
 	}
 }
 
-// sevenDays is permit with a limit that can be said in two ways.
+// sevenDays is permit with a limit that can be written in two ways.
 func sevenDays() *Definition {
 	d := permit()
 	d.stateDef("sign").Within = within("7 days")
@@ -154,7 +154,7 @@ func TestAChildsNewVersionChangesNothing(t *testing.T) {
 	}
 }
 
-// A return may be said of the move or of each branch that leads on.
+// sends_back on a move is the same as sends_back on each branch that has a destination.
 func TestWhereAReturnIsSaidIsOne(t *testing.T) {
 	of, each := permit(), permit()
 	of.moveDef("draft", "submit").SendsBack = true
@@ -177,7 +177,7 @@ func TestOrderDoesNotChangeIdentity(t *testing.T) {
 	})
 }
 
-// shuffle reorders every list of a definition whose order means nothing.
+// shuffle reorders every list of a definition whose order has no meaning.
 func shuffle(t *rapid.T, v reflect.Value, field string) {
 	switch v.Kind() {
 	case reflect.Pointer:
@@ -206,8 +206,8 @@ func shuffle(t *rapid.T, v reflect.Value, field string) {
 	}
 }
 
-// Every single thing that a definition says is in one of the two hashes: what
-// people read in the wording alone, the rest in the identity.
+// Every value of a definition is in one of the two hashes: texts for people only in the
+// wording, everything else in the identity.
 func TestEveryWordIsHashed(t *testing.T) {
 	want := form(permit())
 	n := len(leaves(reflect.ValueOf(permit()).Elem(), "", nil))
@@ -245,8 +245,8 @@ type leaf struct {
 	value      reflect.Value
 }
 
-// leaves lists what can be changed by itself: all that is said, and the
-// booleans that are not.
+// leaves lists the values that can be changed individually: all that are not zero, and all
+// booleans.
 func leaves(v reflect.Value, path string, list []leaf) []leaf {
 	switch v.Kind() {
 	case reflect.Pointer:
@@ -257,7 +257,7 @@ func leaves(v reflect.Value, path string, list []leaf) []leaf {
 		for i := range v.NumField() {
 			name := v.Type().Field(i).Name
 			if name == "After" && v.Type() == reflect.TypeFor[Warning]() && !v.Field(0).IsZero() {
-				continue // a share is neither before nor after
+				continue // a percentage is neither before nor after
 			}
 			list = leaves(v.Field(i), path+"."+name, list)
 		}

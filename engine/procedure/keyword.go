@@ -6,11 +6,11 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// WaitsFor says for whom a state waits; "" means that its owner works.
+// WaitsFor names what a state waits for. It is empty if the owner works there.
 type WaitsFor string
 
-// Whom a state may wait for. The time is charged to the pair of holder and
-// this.
+// The things that a state can wait for. Waiting time is charged to the pair of the holder and
+// one of these.
 const (
 	WaitsForApplicant WaitsFor = "applicant"
 	WaitsForAgency    WaitsFor = "agency"
@@ -21,10 +21,10 @@ const (
 // waitTargets lists every WaitsFor, sorted.
 var waitTargets = []WaitsFor{WaitsForAgency, WaitsForApplicant, WaitsForChild, WaitsForDate}
 
-// Valid reports whether a state may wait for that, or for nobody.
+// Valid reports whether w is empty or one of the constants.
 func (w WaitsFor) Valid() bool { return w == "" || slices.Contains(waitTargets, w) }
 
-// Outcome is how a case ended; "" means that it has not.
+// Outcome is how a case ended. It is empty while the case is open.
 type Outcome string
 
 // The outcomes of cases.
@@ -40,15 +40,14 @@ const (
 // outcomes lists every Outcome, sorted.
 var outcomes = []Outcome{Cancelled, Done, Lapsed, Refused, Transferred, Withdrawn}
 
-// Valid reports whether a case may end so, or has not ended.
+// Valid reports whether o is empty or one of the constants.
 func (o Outcome) Valid() bool { return o == "" || slices.Contains(outcomes, o) }
 
-// NationalStatus is the code by which the national public service portal knows
-// where a dossier stands, 1 to 10; 0 is none. The codes are those that
-// provincial systems send as TrangThaiHoSo.
+// NationalStatus is a dossier's status on the national public service portal, from 1 to 10; 0
+// means none. Provincial systems send these codes as TrangThaiHoSo.
 type NationalStatus int
 
-// nationalStatuses are the words of the codes; nobody has code 0.
+// nationalStatuses holds the meaning of each code.
 var nationalStatuses = []i18n.Text{
 	{},
 	{VI: "mới đăng ký", EN: "newly filed"},
@@ -63,7 +62,7 @@ var nationalStatuses = []i18n.Text{
 	{VI: "đã trả kết quả", EN: "result handed over"},
 }
 
-// Text is what the code means; empty for a number that is none.
+// Text returns the meaning of the code. It is empty for 0 and for an invalid code.
 func (s NationalStatus) Text() i18n.Text {
 	if s < 0 || int(s) >= len(nationalStatuses) {
 		return i18n.Text{}
@@ -71,10 +70,10 @@ func (s NationalStatus) Text() i18n.Text {
 	return nationalStatuses[s]
 }
 
-// NeedsApplicant reports whether the status tells the applicant to do something: supply papers, or pay.
+// NeedsApplicant reports whether the applicant has to act: to supply papers or to pay.
 func (s NationalStatus) NeedsApplicant() bool { return s == 5 || s == 6 }
 
-// IssuedDocument is a paper that a move produces.
+// IssuedDocument is a kind of document that a move produces.
 type IssuedDocument string
 
 // The documents a move can issue, with their Vietnamese names.
@@ -90,18 +89,18 @@ const (
 // issuedDocuments lists every IssuedDocument, sorted.
 var issuedDocuments = []IssuedDocument{Apology, Notice, Receipt, Refusal, Result, SupplementRequest}
 
-// Names with a meaning of their own.
+// Reserved names.
 const (
-	ByHolder    = "holder"    // in by: whoever holds the case
+	ByHolder    = "holder"    // in by: the holder of the case
 	ByApplicant = "applicant" // in by: the applicant or their representative
 	ByParent    = "parent"    // in by: the parent case
 	NeedReason  = "reason"    // in needs: free text, always treated as personal
-	NeedLacks   = "lacks"     // in needs: the declared documents asked for
-	VisitClock  = "visit"     // in extends: the limit of the present visit
-	OpenEvent   = "open"      // the move from nothing
+	NeedLacks   = "lacks"     // in needs: the declared documents that are missing
+	VisitClock  = "visit"     // in extends: the limit of the current visit
+	OpenEvent   = "open"      // the event that opens a case
 )
 
-// reservedEvents are the built-in commands and what the engine says itself.
+// reservedEvents are the built-in commands and the events that the engine records itself.
 var reservedEvents = []string{
 	"answer_finding", "assign", "child_ended", "claim", "erase", "forward", "hand_back", "loop_policy", "note", OpenEvent, "release", "resume", "take_back",
 }

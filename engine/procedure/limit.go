@@ -8,14 +8,14 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Limit is an allowance of time: a count of the calendar's, or, when Until
-// names a field of type date or instant, until that.
+// Limit is a time limit. It is a count in the calendar or, if Until is set, lasts until the
+// value of that date or instant field.
 type Limit struct {
 	calendar.Limit
 	Until string
 }
 
-// String writes the limit as files do.
+// String formats the limit as files write it.
 func (l Limit) String() string {
 	if l.Until != "" {
 		return "until " + l.Until
@@ -23,7 +23,7 @@ func (l Limit) String() string {
 	return l.Limit.String()
 }
 
-// Text writes the limit for people.
+// Text formats the limit for people.
 func (l Limit) Text() i18n.Text {
 	if l.Until != "" {
 		return i18n.Text{VI: "đến " + l.Until, EN: "until " + l.Until}
@@ -31,7 +31,7 @@ func (l Limit) Text() i18n.Text {
 	return l.Limit.Text()
 }
 
-// normaliseLimit gives the one form of a limit that may be said in two.
+// normaliseLimit returns the canonical form of a limit that has several.
 func normaliseLimit(l Limit) Limit {
 	if l.Until != "" {
 		return Limit{Until: l.Until}
@@ -42,22 +42,22 @@ func normaliseLimit(l Limit) Limit {
 	return l
 }
 
-// Allowance is the time a clock or a visit has: the first limit whose guard is
-// true, or words why there is none.
+// Allowance is the time allowed for a clock or a visit: the first limit whose guard is true. A
+// stated wait has no limits, and gives a Reason instead.
 type Allowance struct {
 	Limits []GuardedLimit // in the order of the file; the last has no guard
 	Reason i18n.Text
 }
 
-// GuardedLimit is a limit that holds when its guard, if any, is true.
+// GuardedLimit is a limit that applies if its guard is true or nil.
 type GuardedLimit struct {
 	When       *Guard
 	Limit      Limit
-	UntilTitle i18n.Text // what people call the date that Limit.Until names
+	UntilTitle i18n.Text // the title of the field that Limit.Until names
 }
 
-// Text writes the allowance for people: every limit with its condition, or the
-// words why there is none.
+// Text describes the allowance for people: each limit with its condition, or the reason why
+// there is none.
 func (a Allowance) Text() i18n.Text {
 	t := a.Reason
 	for i, l := range a.Limits {
@@ -79,15 +79,16 @@ func (a Allowance) Text() i18n.Text {
 	return t
 }
 
-// Warning falls at Percent of an allowance, or Limit before its due instant,
-// or Limit after it when After is set.
+// Warning is given at Percent of an allowance, or Limit before its due instant, or Limit after
+// it if After is set.
 type Warning struct {
-	Percent int // 1 to 99; 0 when Limit counts
+	Percent int // 1 to 100, or 0 if Limit applies
 	Limit   calendar.Limit
 	After   bool
 }
 
-// sortedWarnings puts what is before due first, then what is after, then shares.
+// sortedWarnings returns a sorted copy without repeats: warnings before due, then those after,
+// then percentages.
 func sortedWarnings(warnings []Warning) []Warning {
 	out := slices.Clone(warnings)
 	slices.SortFunc(out, func(a, b Warning) int {
@@ -103,27 +104,27 @@ func sortedWarnings(warnings []Warning) []Warning {
 	return slices.Compact(out)
 }
 
-// TriggerKind says what an automatic move waits for.
+// TriggerKind is the kind of event that an automatic move waits for.
 type TriggerKind uint8
 
-// What automatic moves wait for.
+// The kinds of trigger.
 const (
 	TriggerLimit       TriggerKind = iota // a limit counted from entry
 	TriggerExpiry                         // the expiry of the visit's limit
 	TriggerExpiryOf                       // the expiry of a clock's current run
-	TriggerAllChildren                    // no child of the case being open
+	TriggerAllChildren                    // the end of the last open child
 	TriggerAnyChild                       // the end of any child
-	TriggerSupplied                       // the last of the papers asked for
+	TriggerSupplied                       // the arrival of the last requested paper
 )
 
-// Trigger is the value of after.
+// Trigger is the value of after: the event that an automatic move waits for.
 type Trigger struct {
 	Kind  TriggerKind
-	Limit Limit  // of TriggerLimit
-	Clock string // of TriggerExpiryOf
+	Limit Limit  // for TriggerLimit
+	Clock string // for TriggerExpiryOf
 }
 
-// Text writes for people what an automatic move waits for.
+// Text describes the trigger for people.
 func (t *Trigger) Text() i18n.Text {
 	switch t.Kind {
 	case TriggerExpiry:
@@ -144,14 +145,14 @@ func (t *Trigger) Text() i18n.Text {
 	return i18n.Text{VI: "sau " + l.VI, EN: "after " + l.EN}
 }
 
-// Extension is the most that a move may add to a clock, or to VisitClock.
+// Extension is the most that a move may add to a clock or to VisitClock.
 type Extension struct {
 	Clock string
 	Limit Limit
 }
 
-// Suspension lasts at most Limit, or until the reason in Words has gone.
+// Suspension lasts at most Limit or, if Reason is set, until that reason no longer applies.
 type Suspension struct {
-	Limit  Limit // zero when Words count
+	Limit  Limit // zero if Reason is set
 	Reason i18n.Text
 }

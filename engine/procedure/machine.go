@@ -7,9 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Machine is a compiled procedure: what every case of it runs. It is read-only
-// and safe for concurrent use. Lists are sorted by name unless said otherwise,
-// so nothing that is decided with it depends on the order of the file.
+// Machine is a compiled procedure. It is read-only and safe for concurrent use. Lists are
+// sorted by name unless noted otherwise, so that no decision depends on the order of the file.
 type Machine struct {
 	Language   int
 	Name       string
@@ -22,8 +21,8 @@ type Machine struct {
 	Documents  []Document
 	Fields     []Field
 	Clocks     []*Clock
-	Events     []Named // every event of a state, with its title
-	Open       *Move   // from nothing; Event is "open"
+	Events     []Named // the events of all states
+	Open       *Move   // opens a case; its Event is OpenEvent
 	LoopPolicy *LoopPolicy
 	States     []*State
 
@@ -35,8 +34,8 @@ type Machine struct {
 	states map[string]*State
 }
 
-// Clock is a time limit of the whole case. With no Starts it starts at the
-// opening; a final state always ends it.
+// Clock is a time limit of the whole case. If Starts is empty, it starts at the opening. A
+// final state always stops it.
 type Clock struct {
 	Name     string
 	Title    i18n.Text
@@ -48,11 +47,11 @@ type Clock struct {
 	WarnAt   []Warning
 }
 
-// State is a stage of a case: open, with an owner and a duty, or final, with
-// an Outcome.
+// State is a stage of a case. It is either open, with an owner and a duty, or final, with an
+// Outcome.
 type State struct {
 	Name      string
-	Title     i18n.Text // the duty when the file has no title
+	Title     i18n.Text // defaults to the duty
 	Owner     string    // role
 	Duty      i18n.Text
 	Within    Allowance
@@ -60,25 +59,25 @@ type State struct {
 	ForwardTo []string // roles
 	WarnAt    []Warning
 	Opens     []Child
-	Moves     []*Move // sorted by event; those of everywhere included
-	Outcome   Outcome // "" while open
-	// NationalStatus is what the national portal shows of a case here. Either
-	// every state of a procedure has one, or none has and it is 0.
+	Moves     []*Move // sorted by event; includes the moves of everywhere
+	Outcome   Outcome // "" for an open state
+	// NationalStatus is the status that the national portal shows for a case in this state.
+	// Either every state of a procedure has one, or it is 0 for all.
 	NationalStatus NationalStatus
 }
 
-// Child is a child case ordered on entry.
+// Child is a child case that a state opens on entry.
 type Child struct {
 	Name      string
 	Procedure string
-	At        string // role of this procedure; "" the child's own binding
+	At        string // role whose unit first holds the child; "" uses the child's own binding
 	When      *Guard
-	With      []Pair // child's name <- own name, sorted by the child's
-	Returns   []Pair // own field <- child's field, sorted by the own
+	With      []Pair // from a name of this procedure to one of the child, sorted by To
+	Returns   []Pair // from a field of the child to one of this procedure, sorted by To
 }
 
-// Move is one way on from a state. A move without choose has exactly one
-// branch, without a guard.
+// Move is an event that a state accepts. A move without choose has exactly one branch, which
+// has no guard.
 type Move struct {
 	Event    string
 	Title    i18n.Text
@@ -92,31 +91,30 @@ type Move struct {
 	Issues   []IssuedDocument
 	Extends  []Extension
 	Suspends *Suspension
-	// Contact are those of [Contact] that an opening takes, too. They are no part of the
-	// identity, as they follow from the form of the receipt.
+	// Contact lists the [ContactFields] that an opening also accepts. They are not part of
+	// the identity, because they follow from the prescribed form of the receipt.
 	Contact []Need
 
-	path       string // where the file says it
+	path       string // in the file
 	everywhere bool
 }
 
-// Branch is one outcome of a move. Needs and Issues are its own, beside the
-// move's.
+// Branch is one possible result of a move. Its Needs and Issues add to those of the move.
 type Branch struct {
 	When      *Guard
-	To        string // "" stays
+	To        string // "" for a stay or a refusal
 	Refuse    i18n.Text
 	Needs     []Need
 	Issues    []IssuedDocument
-	SendsBack bool // also when the file says it of the move
+	SendsBack bool // also set if the file marks the whole move
 
 	path string
 }
 
-// State returns the state of that name, or nil.
+// State returns the state with this name, or nil.
 func (m *Machine) State(name string) *State { return m.states[name] }
 
-// Clock returns the clock of that name, or nil.
+// Clock returns the clock with this name, or nil.
 func (m *Machine) Clock(name string) *Clock {
 	for _, c := range m.Clocks {
 		if c.Name == name {
@@ -126,19 +124,20 @@ func (m *Machine) Clock(name string) *Clock {
 	return nil
 }
 
-// Field returns the field of that name, or nil.
+// Field returns the field with this name, or nil. It also finds the contact fields that the
+// opening accepts.
 func (m *Machine) Field(name string) *Field {
-	of := func(f Field) bool { return f.Name == name }
-	if i := slices.IndexFunc(m.Fields, of); i >= 0 {
+	match := func(f Field) bool { return f.Name == name }
+	if i := slices.IndexFunc(m.Fields, match); i >= 0 {
 		return &m.Fields[i]
 	}
-	if i := slices.IndexFunc(ContactFields, of); i >= 0 && m.Open != nil && slices.Contains(m.Open.Contact, Need{Name: name, Optional: true}) {
+	if i := slices.IndexFunc(ContactFields, match); i >= 0 && m.Open != nil && slices.Contains(m.Open.Contact, Need{Name: name, Optional: true}) {
 		return &ContactFields[i]
 	}
 	return nil
 }
 
-// Document returns the document of that name, or nil.
+// Document returns the document with this name, or nil.
 func (m *Machine) Document(name string) *Document {
 	for i := range m.Documents {
 		if m.Documents[i].Name == name {
@@ -148,30 +147,30 @@ func (m *Machine) Document(name string) *Document {
 	return nil
 }
 
-// Role returns the role of that name, or nil.
+// Role returns the role with this name, or nil.
 func (m *Machine) Role(name string) *Named { return findNamed(m.Roles, name) }
 
-// Event returns the event of that name, or nil; "open" is not among them.
+// Event returns the event with this name, or nil. The opening is not among the events.
 func (m *Machine) Event(name string) *Named { return findNamed(m.Events, name) }
 
-// SupplementMove returns the way on from a state in which papers are waited for, once
-// they are there: its only move, by a person or after supplied, that leads to
-// another open state. Nil: there is none, or several.
+// SupplementMove returns the move that continues a case once the papers that s waits for have
+// arrived. It is the only move of s, made by a person or after: supplied, that leads to
+// another open state. The result is nil if there is no such move or more than one.
 func (m *Machine) SupplementMove(s *State) *Move {
-	var answer *Move
+	var found *Move
 	for _, mv := range s.Moves {
 		if mv.Automatic() && mv.After.Kind != TriggerSupplied || m.NextOpenState(mv) == nil {
 			continue
 		}
-		if answer != nil {
+		if found != nil {
 			return nil
 		}
-		answer = mv
+		found = mv
 	}
-	return answer
+	return found
 }
 
-// NextOpenState returns the first open state to which a move may lead, or nil.
+// NextOpenState returns the first open state that a move can lead to, or nil.
 func (m *Machine) NextOpenState(mv *Move) *State {
 	for i := range mv.Branches {
 		if to := m.State(mv.Branches[i].To); to != nil && !to.Final() {
@@ -220,8 +219,7 @@ func (m *Machine) transitions() []transition {
 	return all
 }
 
-// Move returns the state's move for that event, or nil: the table's answer to
-// the pair (state, event).
+// Move returns the state's move for an event, or nil.
 func (s *State) Move(event string) *Move {
 	for _, m := range s.Moves {
 		if m.Event == event {
@@ -234,11 +232,10 @@ func (s *State) Move(event string) *Move {
 // Final reports whether a case ends in this state.
 func (s *State) Final() bool { return s.Outcome != "" }
 
-// Works reports whether the owner's office works here: the state is open and
-// waits for nobody.
+// Works reports whether the owner's office works in this state: it is open and does not wait.
 func (s *State) Works() bool { return s.Outcome == "" && s.WaitsFor == "" }
 
-// Automatic reports whether the move takes itself.
+// Automatic reports whether the engine makes the move itself.
 func (m *Move) Automatic() bool { return m.After != nil }
 
 // triggeredBy reports whether the move is automatic and waits for one of kinds.
@@ -246,10 +243,11 @@ func (m *Move) triggeredBy(kinds ...TriggerKind) bool {
 	return m.After != nil && slices.Contains(kinds, m.After.Kind)
 }
 
-func (m *Move) canIssue(paper IssuedDocument) bool {
-	return slices.Contains(m.Issues, paper) ||
-		slices.ContainsFunc(m.Branches, func(b Branch) bool { return slices.Contains(b.Issues, paper) })
+// canIssue reports whether the move or one of its branches issues doc.
+func (m *Move) canIssue(doc IssuedDocument) bool {
+	return slices.Contains(m.Issues, doc) ||
+		slices.ContainsFunc(m.Branches, func(b Branch) bool { return slices.Contains(b.Issues, doc) })
 }
 
-// Stays reports whether the branch leaves the case where it is.
+// Stays reports whether the branch is accepted but does not change the state.
 func (b *Branch) Stays() bool { return b.To == "" && b.Refuse.IsZero() }

@@ -44,7 +44,7 @@ func TestEveryCodeHasItsWords(t *testing.T) {
 	}
 }
 
-// A user has the program and the file: no message sends them to a page.
+// Users have only the program and their file, so no message may refer to a design page.
 func TestNoMessageRefersToAPage(t *testing.T) {
 	for code, m := range messages {
 		for _, text := range []string{m.VI, m.EN} {

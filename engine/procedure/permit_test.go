@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// t2 is a text for tests: Vietnamese with its English.
+// t2 returns a text in both languages for tests.
 func t2(s string) i18n.Text { return i18n.Text{VI: s + " (vi)", EN: s} }
 
 // lim reads a limit for tests.
@@ -153,7 +153,7 @@ func children(name string) *Definition {
 	return nil
 }
 
-// Parts of permit, for changing one thing.
+// stateDef and moveDef find a part of a definition for a test to change.
 func (d *Definition) stateDef(name string) *StateDef {
 	for i := range d.States {
 		if d.States[i].Name == name {

@@ -4,12 +4,13 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/motcua/motcua/engine/i18n"
 	"pgregory.net/rapid"
+
+	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Compile never panics on a definition built in Go, however broken, says the
-// same twice, and gives a machine exactly when nothing is wrong.
+// Compile never panics on a definition built in Go, is deterministic, and returns a machine
+// exactly when there is no error.
 func TestCompileTakesAnything(t *testing.T) {
 	odd := []string{"", "x", "check", "draft", "withdraw", "legal", "floors", "Đ", "a.b", "open", "visit", "data.floors", "((((", "true", "1"}
 	rapid.Check(t, func(t *rapid.T) {
@@ -33,8 +34,8 @@ func TestCompileTakesAnything(t *testing.T) {
 	})
 }
 
-// spoil changes one thing, chosen on the way down: a value, or a list that is
-// cut or doubled, or a part that goes.
+// spoil makes one random change below v: it replaces a value, removes or repeats a list item,
+// or clears a pointer.
 func spoil(t *rapid.T, v reflect.Value, odd []string) {
 	switch v.Kind() {
 	case reflect.Pointer:
@@ -70,8 +71,7 @@ func spoil(t *rapid.T, v reflect.Value, odd []string) {
 	}
 }
 
-// What the reader of a file said already is not said again, nor what follows
-// from it.
+// Compile repeats neither the faults of the reader nor their consequences.
 func TestTheReaderIsNotEchoed(t *testing.T) {
 	for _, c := range []struct {
 		name   string

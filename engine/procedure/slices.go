@@ -35,19 +35,18 @@ func mapSlice[T, R any](list []T, f func(T) R) []R {
 	return out
 }
 
-// toStrings gives named words as strings.
 func toStrings[T ~string](named []T) []string {
 	return mapSlice(named, func(w T) string { return string(w) })
 }
 
-// sortedByName returns a copy in order of name.
+// sortedByName returns a sorted copy of list.
 func sortedByName[T any](list []T, name func(T) string) []T {
 	out := slices.Clone(list)
 	slices.SortStableFunc(out, func(a, b T) int { return strings.Compare(name(a), name(b)) })
 	return out
 }
 
-// sortedSet returns a set as a sorted list.
+// sortedSet returns a sorted copy of set without repeats.
 func sortedSet[T ~string](set []T) []T {
 	out := slices.Clone(set)
 	slices.Sort(out)

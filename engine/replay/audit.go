@@ -18,118 +18,118 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Source is what an audit reads: the store's own rows, in its own order,
-// without a way to write.
+// Source gives an audit read-only access to the rows of a store.
 type Source interface {
 	Districts() ([]store.District, error)
 	Register(district string) iter.Seq2[store.RegisterRecord, error]
-	// Cases yields the case rows of a district by id, Journal the entries of
-	// the case of a row by seq, Log those of a district by position.
+	// Cases yields the case rows of a district, sorted by ID.
 	Cases(district string) iter.Seq2[store.Row, error]
+	// Journal yields the entries of a case, sorted by seq.
 	Journal(row *store.Row) iter.Seq2[store.Record, error]
+	// Log yields the entries of a district, sorted by position.
 	Log(district string) iter.Seq2[store.Record, error]
-	// Summaries yields what lists say of the cases of a district.
+	// Summaries yields the summary rows of a district's cases.
 	Summaries(district string) iter.Seq2[store.Summary, error]
-	// IsCurrent reports whether the row whose Journal was read last is as of what that gave, and
-	// not later: the case may have gone on, or been opened, while it was audited.
+	// IsCurrent reports whether row, whose Journal was read last, is no newer than the entries
+	// read. A case may move, or be opened, while the audit runs.
 	IsCurrent(row *store.Row) bool
-	// NumberResolves reports whether the number of a row leads to its case.
+	// NumberResolves reports whether looking up the number of a row finds its case.
 	NumberResolves(row *store.Row) (bool, error)
-	// Private returns what lies beside the journal of the case of a row, Secret
-	// the district's.
+	// Private returns the private values of a case, which are stored outside the hash chain.
 	Private(row *store.Row) ([]store.PrivateValue, error)
+	// Secret returns the key of a district's applicant handles.
 	Secret(district string) ([]byte, error)
-	// Definitions are the procedures in the order they were put; Compile compiles
-	// the one at i.
+	// Definitions returns the stored procedures in the order of their publication.
 	Definitions() ([]store.Definition, error)
+	// Compile compiles all[i].
 	Compile(all []store.Definition, i int) (*procedure.Machine, error)
-	// Clock is the store's clock, and whether it is virtual.
+	// Clock returns the store's time and whether its clock is virtual.
 	Clock() (now time.Time, virtual bool, err error)
-	// PaperDigest returns the SHA-256 of the file to which an entry commits, nil if it is not
-	// there.
+	// PaperDigest returns the SHA-256 of the paper that an entry commits to, or nil if its
+	// file is not available.
 	PaperDigest(to casefile.Commitment) (digest []byte, err error)
-	// IsAuditCopy reports whether this is a copy without personal values and secrets.
+	// IsAuditCopy reports whether the store is a copy without personal values and secrets.
 	IsAuditCopy() (bool, error)
-	// Check returns a *store.CorruptError for what no other read meets.
+	// Check returns a *store.CorruptError for damage that no other method would encounter.
 	Check() error
 }
 
-// Verdict is what an audit found. It stops at the first fault.
+// Verdict is the result of an audit. An audit stops at the first discrepancy.
 type Verdict struct {
 	OK bool `json:"ok"`
-	// Cases and Entries are how many were found good.
+	// Cases and Entries count those that were verified.
 	Cases   int64 `json:"cases"`
 	Entries int64 `json:"entries"`
-	// Erased is how many personal values are gone that an entry says were erased.
+	// Erased counts the missing personal values whose erasure an entry records.
 	Erased int64 `json:"erased"`
-	// Withheld is how many were left out of a copy for an audit.
+	// Withheld counts the personal values that were left out of a copy made for an audit.
 	Withheld int64 `json:"withheld"`
-	// Papers is how many documents were found as they were handed in, MissingPapers of
-	// how many no file is here.
+	// Papers counts the documents whose file is the one that was handed in, and MissingPapers
+	// those whose file is not available.
 	Papers        int64 `json:"documents"`
 	MissingPapers int64 `json:"documents_elsewhere"`
-	// FirstMissingPaper names the first of those, nil for none.
+	// FirstMissingPaper locates the first missing paper, or is nil.
 	FirstMissingPaper *Discrepancy `json:"first_elsewhere,omitempty"`
-	// Fingerprint is the SHA-256, in hex, of all that was read but what lies beside
-	// the journals: two who have the same one have audited the same.
+	// Fingerprint is the hexadecimal SHA-256 of everything audited except the private values.
+	// Two audits with the same fingerprint have read the same history.
 	Fingerprint string `json:"fingerprint"`
-	// FirstDiscrepancy is nil when all is well.
+	// FirstDiscrepancy is nil if the audit found none.
 	FirstDiscrepancy *Discrepancy `json:"first_bad"`
 }
 
-// Discrepancy is the first thing that is not as it was written.
+// Discrepancy is a difference between what a store holds and what an audit recomputes.
 type Discrepancy struct {
-	// District is empty for what belongs to none that is there: a definition, the
-	// clock, a row of a district without one.
+	// District is empty for a definition, the clock, or a row without a district.
 	District string `json:"district"`
-	// Case is its id; empty for a record of the district's register or a place
-	// of its log that belongs to no case.
+	// Case is the ID of the case. It is empty for a record of the register, and for a position
+	// in the log that belongs to no case.
 	Case string `json:"case"`
-	// Number is what people call the case, as its row has it; empty where no row is read.
+	// Number is the case number from the case row, if that was read.
 	Number string `json:"number,omitempty"`
-	// Seq is the entry of the case; for a case row that of its last entry; for a
-	// register its position.
+	// Seq is the entry's seq, the last seq for a case row, or the position for a register record.
 	Seq int64 `json:"seq"`
-	// Message is what is wrong; Why is the same in English.
+	// Message describes the difference. English repeats Message.EN.
 	Message i18n.Text `json:"says"`
 	English string    `json:"why"`
 }
 
-// Error says it in one line.
-func (b *Discrepancy) Error() string {
-	what := "case " + b.Case
+// Error describes the discrepancy in one line of English.
+func (d *Discrepancy) Error() string {
+	where := "case " + d.Case
 	switch {
-	case b.Case == "" && b.District == "":
-		return b.English
-	case b.Case == "":
-		what = "district " + b.District
+	case d.Case == "" && d.District == "":
+		return d.English
+	case d.Case == "":
+		where = "district " + d.District
 	}
-	return fmt.Sprintf("%s, entry %d: %s", what, b.Seq, b.English)
+	return fmt.Sprintf("%s, entry %d: %s", where, d.Seq, d.English)
 }
 
-// Audit recomputes everything that the source holds of every case from the
-// bytes of its journal: the chain of hashes, every column that repeats
-// something of the bytes, the register that decisions were made under, the
-// decisions themselves (the same command at the same instant, or a sweep, must
-// give the same bytes, due instants and all), the case row as the fold of the
-// entries, the next wake-up, what lists say of who holds a case and how it
-// stands, commitments to what lies beside, the places in the district's log
-// without a gap, the numbers of cases, the procedures that decided, and whether any
-// row belongs nowhere. What the register has in force must be there.
+// Audit verifies a store by recomputing it from the bytes of its journals and registers. It
+// checks:
 //
-// It cannot know a whole history rewritten with hashes of its own: that is for
-// signed checkpoints. Dates, findings and counts that are kept for lists and reports are not
-// compared. The error is the source's, which could not be read; what is wrong with the
-// data stands in the verdict.
+//   - the hash chains, and every column that repeats part of the hashed bytes;
+//   - the definitions of procedures, including that every version in force has one;
+//   - every decision: the same command or sweep at the same instant, under the same register,
+//     must give the same bytes;
+//   - each case row against the fold of its entries, including its next wake-up;
+//   - the holder and state in each summary;
+//   - the private values and papers against their commitments;
+//   - the case numbers, that each district's log has no gaps, and that no row is an orphan.
+//
+// It does not compare the dates, findings and counts in summaries. It cannot detect a history
+// that was rewritten entirely with fresh hashes; that would take signed checkpoints.
+//
+// The error means that the source could not be read. A discrepancy is reported in the verdict.
 func Audit(s Source) (Verdict, error) {
 	a := newAudit(s, store.District{})
 	err := a.run()
 	return a.finish(err, a.fingerprint.Sum(nil))
 }
 
-// AuditCase audits one case of a district as Audit does, but for what shows only beside
-// others: its place in the log, its number among those of the day, and what lists say of
-// it. The fingerprint is the hash of its last entry, which binds all before it.
+// AuditCase audits one case of a district. Unlike [Audit], it does not check what involves
+// other cases: positions in the log, the sequence of case numbers, and summaries. The
+// fingerprint is the hash of the last entry, which covers all earlier ones.
 func AuditCase(s Source, d store.District, row *store.Row) (Verdict, error) {
 	a := newAudit(s, d)
 	err := inOrder(a.auditDefinitions, a.auditSecret, a.auditRegister, func() error { return a.auditCase(row) }, a.auditMissingValues)
@@ -146,19 +146,20 @@ func inOrder(steps ...func() error) error {
 	return nil
 }
 
-// audit is one audit under way.
+// audit holds the state of one audit. Its methods return a *Discrepancy, or an error of the
+// source.
 type audit struct {
 	Source
 	districtScope
 	verdict          Verdict
-	machines         map[string]*procedure.Machine // by identity, in the wording put last
+	machines         map[string]*procedure.Machine // by identity, with the latest wording
 	versions         map[version]bool
 	latest           time.Time               // latest instant of all districts
-	childNumbers     map[string]store.Number // of the parts of cases, by id
-	wantChildNumbers []childNumber
+	childNumbers     map[string]store.Number // of child cases, by ID
+	wantChildNumbers []childNumber           // derived from their parents
 	buf              casefile.Decision
-	fingerprint      hash.Hash                    // of all that was read
-	erased           map[casefile.Commitment]bool // values that entries say were erased
+	fingerprint      hash.Hash                    // of everything read so far
+	erased           map[casefile.Commitment]bool // values whose erasure an entry records
 	missing          []missingValue
 	head             [32]byte // of the journal audited last
 }
@@ -212,26 +213,27 @@ func (a *audit) run() error {
 // auditStore runs the store's own check, which finds rows that belong nowhere.
 func (a *audit) auditStore() error { return a.attribute(a.Check(), "", 0) }
 
-// auditClock checks that a virtual clock has not gone back.
+// auditClock checks that a virtual clock is not behind the latest instant recorded.
 func (a *audit) auditClock() error {
 	now, virtual, err := a.Clock()
 	if err != nil || !virtual || !now.Before(a.latest) {
 		return err
 	}
-	return a.discrepancy("", 0, i18n.Textf("đồng hồ ảo chỉ %s, trước thời điểm cuối cùng đã ghi %s", "the virtual clock stands at %s, before the latest instant %s", now, a.latest))
+	return a.discrepancy("", 0, i18n.Textf("đồng hồ ảo chỉ %s, trước thời điểm cuối cùng đã ghi %s",
+		"the virtual clock stands at %s, before the latest instant %s", now, a.latest))
 }
 
-// discrepancy is the first fault found.
-func (a *audit) discrepancy(id string, seq int64, says i18n.Text) *Discrepancy {
-	bad := &Discrepancy{District: a.district.Name, Case: id, Seq: seq, Message: says, English: says.EN}
+// discrepancy returns a discrepancy in the current district.
+func (a *audit) discrepancy(id string, seq int64, message i18n.Text) *Discrepancy {
+	d := &Discrepancy{District: a.district.Name, Case: id, Seq: seq, Message: message, English: message.EN}
 	if n, known := a.numbers[id]; known {
-		bad.Number = n.String()
+		d.Number = n.String()
 	}
-	return bad
+	return d
 }
 
-// attribute turns a row that a store cannot read into a fault of the case; the
-// errors of a store that cannot be read at all stay errors.
+// attribute turns a *store.CorruptError into a discrepancy, located at id and seq unless the
+// error knows better. It returns other errors unchanged.
 func (a *audit) attribute(err error, id string, seq int64) error {
 	corrupt, ok := errors.AsType[*store.CorruptError](err)
 	if !ok {
@@ -249,8 +251,7 @@ func (a *audit) attribute(err error, id string, seq int64) error {
 // version is a published version of a procedure.
 type version struct{ name, number string }
 
-// auditDefinitions compiles every definition again: it must give what the row
-// says.
+// auditDefinitions compiles every stored definition and compares the result with its row.
 func (a *audit) auditDefinitions() error {
 	all, err := a.Definitions()
 	if err != nil {
@@ -258,21 +259,22 @@ func (a *audit) auditDefinitions() error {
 	}
 	for i := range all {
 		d := &all[i]
-		wrong := func(why i18n.Text) error {
-			return a.discrepancy("", int64(i)+1, i18n.Textf("định nghĩa của %q phiên bản %s: %v", "definition of %q version %s: %v", d.Procedure, d.Version, why))
+		fail := func(reason i18n.Text) error {
+			return a.discrepancy("", int64(i)+1,
+				i18n.Textf("định nghĩa của %q phiên bản %s: %v", "definition of %q version %s: %v", d.Procedure, d.Version, reason))
 		}
 		m, err := a.Compile(all, i)
 		switch {
 		case err != nil:
-			return wrong(journal.Unreadable(err))
+			return fail(journal.Unreadable(err))
 		case m.Name != d.Procedure:
-			return wrong(journal.Differs("procedure", d.Procedure, m.Name))
+			return fail(journal.Differs("procedure", d.Procedure, m.Name))
 		case strconv.Itoa(m.Version) != d.Version:
-			return wrong(journal.Differs("version", d.Version, m.Version))
+			return fail(journal.Differs("version", d.Version, m.Version))
 		case m.Identity != d.Identity:
-			return wrong(journal.Differs("identity", d.Identity, m.Identity))
+			return fail(journal.Differs("identity", d.Identity, m.Identity))
 		case m.Wording != d.Wording:
-			return wrong(journal.Differs("wording", d.Wording, m.Wording))
+			return fail(journal.Differs("wording", d.Wording, m.Wording))
 		}
 		fmt.Fprintf(a.fingerprint, "definition %s %s\n", m.Identity, m.Wording)
 		a.machines[m.Identity], a.versions[version{d.Procedure, d.Version}] = m, true
@@ -280,21 +282,23 @@ func (a *audit) auditDefinitions() error {
 	return nil
 }
 
-// missingDefinition says that a version, or an identity, of a procedure is not there.
+// missingDefinition is the message for a version or identity of a procedure that is not
+// stored.
 func missingDefinition(procedure, version string) i18n.Text {
 	return i18n.Textf("thiếu định nghĩa %s của thủ tục %q", "definition %s of procedure %q is missing", version, procedure)
 }
 
-// childNumber is the number that a part of a case must have.
+// childNumber is the number that a child case must have.
 type childNumber struct {
 	district, id string
 	number       store.Number
 }
 
-// auditChildNumbers checks the numbers of the parts of cases, in whatever district they are.
+// auditChildNumbers checks the numbers of child cases. It runs last, because a child may be in
+// any district.
 func (a *audit) auditChildNumbers() error {
 	for _, p := range a.wantChildNumbers {
-		if got, there := a.childNumbers[p.id]; there && got != p.number {
+		if got, ok := a.childNumbers[p.id]; ok && got != p.number {
 			a.district = store.District{Name: p.district}
 			return a.discrepancy(p.id, 1, journal.Differs("number", got, p.number))
 		}

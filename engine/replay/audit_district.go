@@ -18,12 +18,12 @@ type districtScope struct {
 	district    store.District
 	secret      []byte
 	state       *register.State
-	last        time.Time                // latest instant met in the district
-	entryCounts map[string]int64         // entries by case
-	summaries   map[string]store.Summary // by case
-	numbers     map[string]store.Number  // of the cases that the district counts, by id
-	openings    map[string]int64         // met in the log, by series
-	orphan      error                    // a case row without a journal, if the log has no better answer
+	last        time.Time                // latest instant seen so far
+	entryCounts map[string]int64         // by case ID ID
+	summaries   map[string]store.Summary // by case ID
+	numbers     map[string]store.Number  // of cases that are numbered in a series, by ID
+	openings    map[string]int64         // seen in the log so far, by series
+	orphan      error                    // a case row without a journal; reported unless the log explains it
 }
 
 func newDistrictScope(d store.District) districtScope {
@@ -36,15 +36,15 @@ func newDistrictScope(d store.District) districtScope {
 	}
 }
 
-// noteInstant remembers the latest instant.
+// noteInstant advances a.last to at.
 func (a *audit) noteInstant(at time.Time) {
 	if at.After(a.last) {
 		a.last = at
 	}
 }
 
-// auditSecret reads the district's secret, by which handles are checked. A
-// district whose row is not in its place, as is found elsewhere, has none.
+// auditSecret reads the district's secret, which is needed to check handles. If the district's
+// row was altered, the secret is not found; another check reports that.
 func (a *audit) auditSecret() (err error) {
 	a.secret, err = a.Secret(a.district.Name)
 	if err == nil && len(a.secret) != sha256.Size {
@@ -56,7 +56,7 @@ func (a *audit) auditSecret() (err error) {
 	return err
 }
 
-// auditRegister checks a district's register and folds it.
+// auditRegister checks the district's register and folds it into a.state.
 func (a *audit) auditRegister() error {
 	var records []register.Record
 	for row, err := range a.Register(a.district.Name) {
@@ -121,13 +121,15 @@ func (a *audit) auditCases() error {
 	return nil
 }
 
-// auditLog checks the places in the district's log, and that every entry there
-// belongs to a case. An entry that stands past the log's end was moved away, so
-// it is to blame for the gap it left, wherever that is.
+// auditLog checks that the positions in the district's log are consecutive and that every
+// entry belongs to a case. It also adds the district to the fingerprint.
+//
+// An entry beyond the end of the log was moved there, so it is reported instead of the gap it
+// left.
 func (a *audit) auditLog() error {
 	fmt.Fprintf(a.fingerprint, "district %q\n", a.district.Name)
 	a.fingerprint.Write(a.state.Head[:])
-	want, met := int64(1), map[string]int64{}
+	want, lastSeq := int64(1), map[string]int64{}
 	var first error
 	for rec, err := range a.Log(a.district.Name) {
 		id := rec.Case.String()
@@ -140,8 +142,8 @@ func (a *audit) auditLog() error {
 		case first != nil:
 		case a.entryCounts[id] == 0:
 			first = a.discrepancy(id, rec.Seq, i18n.Text{VI: "thiếu dòng của hồ sơ", EN: "its case row is missing"})
-		case rec.Seq != met[id]+1:
-			first = a.discrepancy(id, met[id]+1, i18n.Text{VI: "không đúng chỗ trong nhật ký của địa phương", EN: "it is not in its place in the log"})
+		case rec.Seq != lastSeq[id]+1:
+			first = a.discrepancy(id, lastSeq[id]+1, i18n.Text{VI: "không đúng chỗ trong nhật ký của địa phương", EN: "it is not in its place in the log"})
 		case rec.Position != want:
 			first = a.discrepancy(id, rec.Seq, i18n.Textf("số mục bị mất ngay trước mục này trong nhật ký của địa phương: %d",
 				"entries that are missing right before it in the district's log: %d", rec.Position-want))
@@ -150,7 +152,7 @@ func (a *audit) auditLog() error {
 			first = a.auditCount(id)
 		}
 		a.fingerprint.Write(rec.Hash[:])
-		met[id] = rec.Seq
+		lastSeq[id] = rec.Seq
 		want = rec.Position + 1
 	}
 	switch {
@@ -159,7 +161,8 @@ func (a *audit) auditLog() error {
 	case a.orphan != nil:
 		return a.orphan
 	case want-1 != a.district.Log:
-		return a.discrepancy("", 0, i18n.Textf("số mục bị mất ở cuối nhật ký của địa phương: %d", "entries that are missing at the end of the district's log: %d", a.district.Log-want+1))
+		return a.discrepancy("", 0, i18n.Textf("số mục bị mất ở cuối nhật ký của địa phương: %d",
+			"entries that are missing at the end of the district's log: %d", a.district.Log-want+1))
 	}
 	return nil
 }

@@ -12,34 +12,32 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// ObservedEvent is one event of a foreign log, said in the words of a procedure. A
-// field at its zero value means that the log says nothing of it, and nothing
-// is then checked.
+// ObservedEvent is one event of a foreign log, mapped to the names of a procedure. A zero
+// field means that the log has no such information, and the checker skips that check.
 type ObservedEvent struct {
-	Activity string    // as the log calls it, for the report
-	At       time.Time // zero: the log gives no instant
-	// Events are the moves it may stand for: the first that the present state
-	// has is meant. State is where the case stands afterwards. With neither the
-	// activity is unmapped.
+	Activity string    // the log's own name for the event, for the report
+	At       time.Time // zero if the log has no instant
+	// Events are the moves that it may stand for; the first one that the current state has is
+	// used. State is the state afterwards. If both are empty, the activity is unmapped.
 	Events []string
 	State  string
-	// Person is who did it, compared by not_by. Roles are what roles of the
-	// procedure they had, procedure.ByApplicant and procedure.ByParent among
-	// them; they count when Acts is set, also when there is none.
-	Person   string
+	// Person is the actor, for not_by.
+	Person string
+	// Roles are the actor's roles, which may include procedure.ByApplicant and
+	// procedure.ByParent. They are checked only if HasRoles is set, even if there are none.
 	Roles    []string
 	HasRoles bool
-	// Unit is who worked on the case until this event, for the report.
+	// Unit is the unit that worked on the case until this event, for the report.
 	Unit string
-	// What it carried, as casefile.Command has it.
+	// Given, Documents and Lacks are the event's inputs, as in casefile.Command.
 	Given     []casefile.Input
 	Documents []casefile.Document
 	Lacks     []string
 }
 
-// Checker runs the cases of a foreign log through Decide and Apply, one case
-// at a time, and keeps count of what does not fit. It holds one case and a
-// report, whatever the number of cases. Not safe for concurrent use.
+// Checker runs the cases of a foreign log through Decide and Apply and counts the deviations.
+// It holds only the current case and the report, however many cases there are. It is not safe
+// for concurrent use.
 type Checker struct {
 	m     *procedure.Machine
 	cal   *calendar.Calendar
@@ -47,19 +45,18 @@ type Checker struct {
 	needs []string // needs that the log can show
 	tally *tally
 
-	c       casefile.Case // the present case
-	event   ObservedEvent // the present event
-	at      time.Time     // its instant
-	index   int           // its place in the case
-	missed  []string      // timed moves that fell due before it and that the log has not made
-	buf     casefile.Decision
-	scratch casefile.Decision
+	c       casefile.Case     // the current case
+	event   ObservedEvent     // the current event
+	at      time.Time         // its instant
+	index   int               // its index in the case
+	missed  []string          // timed moves that fell due before it and that the log has not made
+	buf     casefile.Decision // reused for settling and forcing
+	scratch casefile.Decision // the result of the latest try
 }
 
-// NewChecker makes a checker. Needs are the names of documents and fields (or
-// procedure.NeedReason, procedure.NeedLacks) that observed events carry when they
-// happened; others are not asked for. The error names what the procedure does
-// not have.
+// NewChecker returns a checker for a procedure. needs lists the documents and fields (or
+// procedure.NeedReason and procedure.NeedLacks) that the log records; other needs are not
+// checked. It is an error if the procedure does not declare one of them.
 func NewChecker(m *procedure.Machine, cal *calendar.Calendar, needs []string) (*Checker, error) {
 	for _, n := range needs {
 		if n != procedure.NeedReason && n != procedure.NeedLacks && m.Field(n) == nil && m.Document(n) == nil {
@@ -73,8 +70,8 @@ func NewChecker(m *procedure.Machine, cal *calendar.Calendar, needs []string) (*
 	return &Checker{m: m, cal: cal, org: org, needs: slices.Clone(needs), tally: newTally(m)}, nil
 }
 
-// CheckCase checks one case, its events in the order in which they happened. The
-// error is a fault of this package or of what it calls, not a finding.
+// CheckCase checks one case, given its events in chronological order. Deviations go into the
+// report; an error means that the check itself failed.
 func (k *Checker) CheckCase(id string, events []ObservedEvent) error {
 	k.c = casefile.Case{ID: id, District: "log"}
 	k.tally.begin(id)
@@ -88,22 +85,22 @@ func (k *Checker) CheckCase(id string, events []ObservedEvent) error {
 	return nil
 }
 
-// checkEvent takes in one event.
+// checkEvent checks and counts the current event.
 func (k *Checker) checkEvent() error {
-	s := &k.event
+	e := &k.event
 	k.tally.totals.Events++
 	switch {
-	case len(s.Events) == 0 && s.State == "":
-		k.tally.countUnmapped(s.Activity)
+	case len(e.Events) == 0 && e.State == "":
+		k.tally.countUnmapped(e.Activity)
 		return nil
-	case s.At.IsZero():
+	case e.At.IsZero():
 		k.tally.count(&k.tally.totals.Undated)
 		return nil
-	case !k.cal.Covers(k.cal.DateOf(s.At)):
+	case !k.cal.Covers(k.cal.DateOf(e.At)):
 		k.tally.count(&k.tally.totals.OutsideCalendar)
 		return nil
 	}
-	k.at = calendar.Truncate(s.At)
+	k.at = calendar.Truncate(e.At)
 	if k.at.Before(k.c.At) {
 		k.at = k.c.At
 	}
@@ -112,16 +109,18 @@ func (k *Checker) checkEvent() error {
 	if err := k.settle(); err != nil {
 		return err
 	}
-	k.tally.chargeTime(k.cal, &k.c, k.at, s.Unit)
-	kind, why, err := k.judge()
+	k.tally.chargeTime(k.cal, &k.c, k.at, e.Unit)
+	kind, reason, err := k.judge()
 	if err != nil {
 		return err
 	}
 	if len(k.missed) > 0 {
-		kind, why = TimedMoveMissed, verbatim(k.missed[0])
+		kind, reason = TimedMoveMissed, verbatim(k.missed[0])
 	}
 	if kind != "" {
-		k.tally.countDeviation(kind, DeviatingEvent{Case: k.c.ID, Event: k.index + 1, Activity: s.Activity, At: k.at, State: before, Reason: why})
+		k.tally.countDeviation(kind, DeviatingEvent{
+			Case: k.c.ID, Event: k.index + 1, Activity: e.Activity, At: k.at, State: before, Reason: reason,
+		})
 	}
 	return nil
 }
@@ -162,8 +161,8 @@ func (k *Checker) catchUp(event string) bool {
 	return i >= 0
 }
 
-// isTimed reports whether the present state has a move of that name that time
-// alone brings about.
+// isTimed reports whether event is an automatic move of the current state that time alone
+// triggers.
 func (k *Checker) isTimed(event string) bool {
 	mv := k.move(k.c.State, event)
 	if mv == nil || !mv.Automatic() {
@@ -176,7 +175,7 @@ func (k *Checker) isTimed(event string) bool {
 	return true
 }
 
-// move is the table's answer, nil also for a state that is not there.
+// move returns the move for an event in a state, or nil. The state "" has only the opening.
 func (k *Checker) move(state, event string) *procedure.Move {
 	if event == procedure.OpenEvent && state == "" {
 		return k.m.Open
@@ -187,14 +186,14 @@ func (k *Checker) move(state, event string) *procedure.Move {
 	return nil
 }
 
-// waiveAll checks what the table and the guards say, and nothing else.
+// waiveAll waives every check except the transitions and their guards.
 const waiveAll = casefile.WaiveBy | casefile.WaiveNotBy | casefile.WaiveNeeds | casefile.WaiveTimed
 
 func (k *Checker) decide(cmd *casefile.Command, w casefile.Waiver, buf *casefile.Decision) error {
 	return casefile.DecideObserved(k.m, k.cal, k.org, &k.c, cmd, k.at, w, buf)
 }
 
-// apply folds what was decided into the case, and counts what passed.
+// apply applies a decision to the case and counts its entries.
 func (k *Checker) apply(d *casefile.Decision) error {
 	for i := range d.Entries {
 		e := &d.Entries[i]
@@ -206,7 +205,7 @@ func (k *Checker) apply(d *casefile.Decision) error {
 	return nil
 }
 
-// force puts the case where the log says it stands, by an observed entry.
+// force puts the case in the state where the log has it after event, by an observed entry.
 func (k *Checker) force(event string) error {
 	if !k.c.Started() {
 		if opened, err := k.openAnyway(); err != nil || !opened {
@@ -230,7 +229,7 @@ func (k *Checker) force(event string) error {
 	return k.apply(&k.buf)
 }
 
-// recordStay records that the event happened, in the visit that goes on.
+// recordStay records that the event happened, without starting a new visit.
 func (k *Checker) recordStay(cmd *casefile.Command) error {
 	return casefile.Apply(&k.c, &casefile.Entry{
 		Seq: k.c.Seq + 1, At: k.at, Kind: casefile.Observed, Event: cmd.Event, Actor: cmd.Actor,
@@ -239,8 +238,8 @@ func (k *Checker) recordStay(cmd *casefile.Command) error {
 	})
 }
 
-// openAnyway opens a case whose log does not begin with a proper opening; with
-// what the event carries, if that can be read.
+// openAnyway opens a case whose log does not begin with a valid opening. It uses the inputs of
+// the current event if they are acceptable.
 func (k *Checker) openAnyway() (bool, error) {
 	refused, err := k.try(k.command(procedure.OpenEvent), waiveAll)
 	if err == nil && refused != nil {
@@ -252,11 +251,13 @@ func (k *Checker) openAnyway() (bool, error) {
 	return true, k.apply(&k.scratch)
 }
 
-// destination is where the log says the case stands after the event; empty
-// when it does not say. It is the state that the mapping names. Else it is
-// where the event leads from the present state if that has it, or from the
-// states that have it: if they all lead to one state, there; if only one has
-// it, where Decide says it leads from there; else nobody knows.
+// destination returns the state of the case after event according to the log, or "" if that is
+// unknown.
+//
+// A state named by the mapping takes precedence. Otherwise the event is taken to start from
+// the current state if that has it, or else from any state that has it. If it can lead to only
+// one state, that is the result. If it can start from only one state, Decide chooses the
+// branch.
 func (k *Checker) destination(event string) (string, error) {
 	if k.event.State != "" || event == "" {
 		return k.event.State, nil
@@ -271,41 +272,42 @@ func (k *Checker) destination(event string) (string, error) {
 			}
 		}
 	}
-	ends := k.targets(event, from)
+	targets := k.targets(event, from)
 	switch {
-	case len(ends) == 1:
-		return ends[0], nil
+	case len(targets) == 1:
+		return targets[0], nil
 	case len(from) == 1:
 		return k.simulate(event, from[0])
 	}
 	return "", nil
 }
 
-// targets lists the states to which an event leads from others, sorted.
+// targets returns the states that event can lead to from the given states, sorted.
 func (k *Checker) targets(event string, from []string) []string {
-	var ends []string
-	branches := func(mv *procedure.Move, own string) {
+	var targets []string
+	add := func(mv *procedure.Move, source string) {
 		for _, b := range mv.Branches {
 			if b.Refuse.IsZero() {
-				ends = append(ends, cmp.Or(b.To, own))
+				targets = append(targets, cmp.Or(b.To, source))
 			}
 		}
 	}
 	if event == procedure.OpenEvent {
-		branches(k.m.Open, "")
+		add(k.m.Open, "")
 	}
 	for _, s := range from {
-		branches(k.m.State(s).Move(event), s)
+		add(k.m.State(s).Move(event), s)
 	}
-	slices.Sort(ends)
-	return slices.Compact(ends)
+	slices.Sort(targets)
+	return slices.Compact(targets)
 }
 
-// simulate lets Decide say where an event leads from a state.
+// simulate returns the state that event would lead to from another state, or "" if it would be
+// refused. It leaves the case unchanged.
 func (k *Checker) simulate(event, from string) (string, error) {
-	whole := k.c
-	defer func() { k.c = whole }()
-	k.c = *whole.Clone()
+	saved := k.c
+	defer func() { k.c = saved }()
+	k.c = *saved.Clone()
 	cmd := k.command(event)
 	if k.c.State != from || k.c.Suspended() {
 		if err := casefile.ForceState(k.m, k.cal, k.org, &k.c, &casefile.Command{}, from, k.at, &k.scratch); err != nil {
@@ -320,12 +322,12 @@ func (k *Checker) simulate(event, from string) (string, error) {
 	return k.scratch.After().State, nil
 }
 
-// outsider is an actor who has no role at all.
+// outsider is an actor without any role.
 const outsider = "-"
 
-// standInOrganisation is the organisation in which a foreign log is read: one unit for
-// each role, and in it one officer, both named like the role. Who really did
-// what is compared apart, as persons.
+// standInOrganisation returns the organisation under which a foreign log is replayed. Each
+// role has one unit with one officer, both named after the role. The real actors matter only
+// for not_by.
 func standInOrganisation(m *procedure.Machine) (*organisation.Timeline, error) {
 	f := organisation.File{}
 	for _, r := range m.Roles {
@@ -335,11 +337,11 @@ func standInOrganisation(m *procedure.Machine) (*organisation.Timeline, error) {
 		})
 		f.Roles = append(f.Roles, organisation.Binding{Role: r.Name, Units: []string{r.Name}})
 	}
-	var nothing *organisation.Timeline
-	return nothing.With(1, time.Time{}, 0, f.Facts())
+	var empty *organisation.Timeline
+	return empty.With(1, time.Time{}, 0, f.Facts())
 }
 
-// resumeRoles are the roles that may end the present suspension.
+// resumeRoles returns the roles that may end the current suspension.
 func (k *Checker) resumeRoles() []string {
 	mv := k.move(k.c.State, k.c.Suspension.Event)
 	if mv == nil {

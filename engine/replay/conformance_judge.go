@@ -9,51 +9,49 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// judge decides the present event and leaves the case where the log says it
-// stands. The kind is empty when the event fits; why says in the engine's
-// words what is wrong. A missed timed move that the event itself records is
-// taken off the list.
-func (k *Checker) judge() (kind DeviationKind, why i18n.Text, err error) {
+// judge decides the current event and leaves the case in the state where the log has it. kind
+// is empty if the event conforms.
+func (k *Checker) judge() (kind DeviationKind, reason i18n.Text, err error) {
 	event := k.resolveEvent()
 	if event == "" {
 		return k.judgeState()
 	}
 	if k.catchUp(event) {
-		return "", why, k.force(event)
+		return "", reason, k.force(event)
 	}
 	if mv := k.move(k.c.State, event); mv != nil && mv.Automatic() && !k.isTimed(event) && k.hasOpenChildren() {
-		// Nothing but this event can tell that the children have ended.
-		return "", why, k.force(event)
+		// This event is the log's only evidence that the children have ended.
+		return "", reason, k.force(event)
 	}
-	if kind, why, err = k.attempt(event); err != nil {
-		return "", why, err
+	if kind, reason, err = k.attempt(event); err != nil {
+		return "", reason, err
 	}
 	if kind != "" {
-		return kind, why, k.force(event)
+		return kind, reason, k.force(event)
 	}
 	if err := k.apply(&k.scratch); err != nil {
-		return "", why, err
+		return "", reason, err
 	}
 	if s := k.event.State; s != "" && k.c.State != s {
 		return Guard, leadsTo(k.c.State), k.force(event)
 	}
-	return "", why, nil
+	return "", reason, nil
 }
 
-// verbatim is a name of the procedure, which is no word of either language.
+// verbatim returns a name as a text that is the same in both languages.
 func verbatim(name string) i18n.Text { return i18n.Text{VI: name, EN: name} }
 
-// leadsTo says that the engine would have gone to another state.
+// leadsTo is the reason given when the engine would have gone to another state.
 func leadsTo(state string) i18n.Text {
 	return i18n.Text{VI: "theo thủ tục thì đến «" + state + "»", EN: "by the procedure it leads to «" + state + "»"}
 }
 
-// notOpened says that the first event of a case is no opening.
+// notOpened is the reason given when the first event of a case is not an opening.
 var notOpened = i18n.Text{VI: "hồ sơ chưa được mở", EN: "the case was not opened"}
 
-// resolveEvent is the move that the observed event stands for: of several the first that
-// the present state has; if it has none, the first that could be meant. It is
-// empty when the log only names a state.
+// resolveEvent returns the move that the current event stands for: the first candidate that
+// the current state has, or else the first plausible one. It returns "" if the log names only
+// a state.
 func (k *Checker) resolveEvent() string {
 	for _, e := range k.event.Events {
 		if k.move(k.c.State, e) != nil || e == casefile.EventResume && k.c.Suspended() {
@@ -68,17 +66,16 @@ func (k *Checker) resolveEvent() string {
 	return ""
 }
 
-// hasOpenChildren reports whether children of the case are open.
 func (k *Checker) hasOpenChildren() bool {
 	return slices.ContainsFunc(k.c.Children, func(c casefile.Child) bool { return c.Open() })
 }
 
-// judgeState decides an event of which the log only says where the case
-// stands afterwards: some move must lead there, or it stands there already.
-func (k *Checker) judgeState() (kind DeviationKind, why i18n.Text, err error) {
+// judgeState is judge for an event that names only the resulting state. The case must be in
+// that state already, or some move must lead there.
+func (k *Checker) judgeState() (kind DeviationKind, reason i18n.Text, err error) {
 	to := k.event.State
 	if k.c.State == to {
-		return "", why, nil
+		return "", reason, nil
 	}
 	if k.c.Ended() {
 		return Closed, verbatim(k.c.State), k.force("")
@@ -92,33 +89,33 @@ func (k *Checker) judgeState() (kind DeviationKind, why i18n.Text, err error) {
 			continue
 		}
 		if k.catchUp(mv.Event) {
-			return "", why, k.force(mv.Event)
+			return "", reason, k.force(mv.Event)
 		}
 		if mv.Automatic() {
 			continue
 		}
-		found, reason, err := k.attempt(mv.Event)
+		moveKind, moveReason, err := k.attempt(mv.Event)
 		if err != nil {
-			return "", why, err
+			return "", reason, err
 		}
-		if found == "" && k.scratch.After().State == to {
-			return "", why, k.apply(&k.scratch)
+		if moveKind == "" && k.scratch.After().State == to {
+			return "", reason, k.apply(&k.scratch)
 		}
-		if found == "" {
-			found, reason = Guard, leadsTo(k.scratch.After().State)
+		if moveKind == "" {
+			moveKind, moveReason = Guard, leadsTo(k.scratch.After().State)
 		}
 		if kind == "" {
-			kind, why = found, reason
+			kind, reason = moveKind, moveReason
 		}
 	}
 	if kind == "" {
-		kind, why = NoSuchMove, verbatim(to)
+		kind, reason = NoSuchMove, verbatim(to)
 	}
-	return kind, why, k.force("")
+	return kind, reason, k.force("")
 }
 
-// attempt puts the event to the case and leaves the decision in scratch.
-func (k *Checker) attempt(event string) (kind DeviationKind, why i18n.Text, err error) {
+// attempt decides event into k.scratch, and returns the deviation if there is one.
+func (k *Checker) attempt(event string) (kind DeviationKind, reason i18n.Text, err error) {
 	if !k.c.Started() && event != procedure.OpenEvent {
 		return NoSuchMove, notOpened, nil
 	}
@@ -129,7 +126,7 @@ func (k *Checker) attempt(event string) (kind DeviationKind, why i18n.Text, err 
 	if k.event.HasRoles {
 		refused, err := k.tryAsAny(k.event.Roles, cmd)
 		if err != nil {
-			return "", why, err
+			return "", reason, err
 		}
 		if refused != nil && refused.Code == casefile.CodeNotYours {
 			return NotYours, refused.Reason, nil
@@ -138,25 +135,25 @@ func (k *Checker) attempt(event string) (kind DeviationKind, why i18n.Text, err 
 	waive := waiveAll &^ casefile.WaiveNotBy
 	refused, err := k.try(cmd, waive)
 	if err == nil && refused == nil && k.tookChildMove() {
-		// No child was ordered, so the engine goes on by itself at once.
+		// No child was opened, so the engine makes the waiting move at once.
 		refused, err = k.try(cmd, waive&^casefile.WaiveTimed)
 	}
 	if err != nil {
-		return "", why, err
+		return "", reason, err
 	}
 	if refused != nil {
-		kind, why = kindOf(refused), refused.Reason
+		kind, reason = kindOf(refused), refused.Reason
 	}
 	if kind == "" || kind == Guard || kind == LoopPolicy {
-		if lacking := k.missingNeed(event, refused == nil); lacking != "" {
-			return Needs, verbatim(lacking), nil
+		if need := k.missingNeed(event, refused == nil); need != "" {
+			return Needs, verbatim(need), nil
 		}
 	}
-	return kind, why, nil
+	return kind, reason, nil
 }
 
-// resume ends a suspension, by one of the observed roles or, when the log
-// does not name any, by one that may.
+// resume tries to end a suspension, in one of the observed roles or, if the log has none, in a
+// role that may.
 func (k *Checker) resume() (DeviationKind, i18n.Text, error) {
 	roles := k.event.Roles
 	if !k.event.HasRoles {
@@ -169,15 +166,15 @@ func (k *Checker) resume() (DeviationKind, i18n.Text, error) {
 	return kindOf(refused), refused.Reason, nil
 }
 
-// tryAsAny puts a command as an officer in each of the roles, until one of them
-// may. The refusal is the last one's; without roles an outsider's.
+// tryAsAny tries a command in each role until one is entitled to make it, and returns the last
+// refusal. If there are no roles, it tries as an outsider.
 func (k *Checker) tryAsAny(roles []string, cmd *casefile.Command) (refused *casefile.Refusal, err error) {
-	asked := *cmd
+	attempt := *cmd
 	if len(roles) == 0 {
 		roles = []string{outsider}
 	}
-	for _, asked.Actor = range roles {
-		refused, err = k.try(&asked, waiveAll&^casefile.WaiveBy)
+	for _, attempt.Actor = range roles {
+		refused, err = k.try(&attempt, waiveAll&^casefile.WaiveBy)
 		if err != nil || refused == nil || refused.Code != casefile.CodeNotYours {
 			return refused, err
 		}
@@ -185,7 +182,7 @@ func (k *Checker) tryAsAny(roles []string, cmd *casefile.Command) (refused *case
 	return refused, nil
 }
 
-// try decides a command into scratch. An error that is no refusal is a fault.
+// try decides a command into k.scratch. It returns a refusal separately from other errors.
 func (k *Checker) try(cmd *casefile.Command, w casefile.Waiver) (*casefile.Refusal, error) {
 	err := k.decide(cmd, w, &k.scratch)
 	if refused, ok := errors.AsType[*casefile.Refusal](err); ok {
@@ -194,21 +191,21 @@ func (k *Checker) try(cmd *casefile.Command, w casefile.Waiver) (*casefile.Refus
 	return nil, err
 }
 
-// command is the event as somebody puts it to the engine.
+// command returns the current event as a command.
 func (k *Checker) command(event string) *casefile.Command {
-	s := &k.event
-	cmd := &casefile.Command{Event: event, Inputs: s.Given, Documents: s.Documents, Lacks: s.Lacks}
-	if s.Person != "" {
-		cmd.Actor = personPrefix + s.Person
+	e := &k.event
+	cmd := &casefile.Command{Event: event, Inputs: e.Given, Documents: e.Documents, Lacks: e.Lacks}
+	if e.Person != "" {
+		cmd.Actor = personPrefix + e.Person
 	}
 	return cmd
 }
 
-// personPrefix keeps names of a log apart from casefile.Applicant and Parent.
+// personPrefix keeps the log's names distinct from casefile.Applicant and casefile.Parent.
 const personPrefix = "log:"
 
-// tookChildMove reports whether scratch used up a move that only waited for
-// children, of which there are none.
+// tookChildMove reports whether k.scratch used up a move after all children, which happens
+// when there are none.
 func (k *Checker) tookChildMove() bool {
 	state := k.m.State(k.scratch.After().State)
 	return slices.ContainsFunc(k.scratch.Entries, func(e casefile.Entry) bool {
@@ -220,15 +217,15 @@ func (k *Checker) tookChildMove() bool {
 	})
 }
 
-// missingNeed names a need that the log can show and does not: of the move, and
-// of the branch that was taken.
-func (k *Checker) missingNeed(event string, decided bool) string {
+// missingNeed returns a need that the log records but the current event lacks, or "". If the
+// event was accepted, the needs of the chosen branch count too.
+func (k *Checker) missingNeed(event string, accepted bool) string {
 	mv := k.move(k.c.State, event)
 	if mv == nil {
 		return ""
 	}
 	needs := mv.Needs
-	if n := branchOf(k.scratch.Entries, event); decided && n > 0 {
+	if n := branchOf(k.scratch.Entries, event); accepted && n > 0 {
 		needs = slices.Concat(needs, mv.Branches[n-1].Needs)
 	}
 	for _, n := range needs {
@@ -239,7 +236,7 @@ func (k *Checker) missingNeed(event string, decided bool) string {
 	return ""
 }
 
-// branchOf is the branch that the entry of the event took, from 1.
+// branchOf returns the branch that the entry of event took, counted from 1, or 0.
 func branchOf(entries []casefile.Entry, event string) int {
 	for i := range entries {
 		if entries[i].Event == event && entries[i].Kind != casefile.NotTaken {
@@ -250,8 +247,8 @@ func branchOf(entries []casefile.Entry, event string) int {
 }
 
 func (k *Checker) carries(name string) bool {
-	s := &k.event
-	return name == procedure.NeedLacks && len(s.Lacks) > 0 ||
-		slices.ContainsFunc(s.Given, func(g casefile.Input) bool { return g.Name == name }) ||
-		slices.ContainsFunc(s.Documents, func(d casefile.Document) bool { return d.Name == name })
+	e := &k.event
+	return name == procedure.NeedLacks && len(e.Lacks) > 0 ||
+		slices.ContainsFunc(e.Given, func(g casefile.Input) bool { return g.Name == name }) ||
+		slices.ContainsFunc(e.Documents, func(d casefile.Document) bool { return d.Name == name })
 }

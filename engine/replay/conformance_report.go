@@ -12,26 +12,26 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// DeviationKind says how an event of a foreign log departs from the procedure.
+// DeviationKind is the way in which an event of a foreign log deviates from the procedure.
 type DeviationKind string
 
-// The kinds of deviation. One event has one at most.
+// The kinds of deviation. An event has at most one.
 const (
-	NoSuchMove      DeviationKind = "no_such_move" // the state it came in has no such move
-	NotYours        DeviationKind = "not_yours"    // made in a role that may not
+	NoSuchMove      DeviationKind = "no_such_move" // the state has no such move
+	NotYours        DeviationKind = "not_yours"    // made in the wrong role
 	Separation      DeviationKind = "separation_of_duties"
-	AtMost          DeviationKind = "at_most"     // once too often
-	Needs           DeviationKind = "needs"       // did not carry what it must
+	AtMost          DeviationKind = "at_most"     // made too often
+	Needs           DeviationKind = "needs"       // lacks a required input
 	Guard           DeviationKind = "guard"       // a condition was false
 	LoopPolicy      DeviationKind = "loop_policy" // one return too many between two units
 	Closed          DeviationKind = "closed"      // after the end of the case
 	TimedMoveMissed DeviationKind = "timed_move_missed"
 )
 
-// deviationKinds lists the kinds in the order in which a report gives them.
+// deviationKinds lists the kinds in report order.
 var deviationKinds = []DeviationKind{NoSuchMove, Guard, AtMost, LoopPolicy, Separation, NotYours, Needs, Closed, TimedMoveMissed}
 
-// kindOf is the kind of deviation that a refusal amounts to.
+// kindOf returns the kind of deviation for a refusal.
 func kindOf(r *casefile.Refusal) DeviationKind {
 	switch r.Code {
 	case casefile.CodeClosed:
@@ -49,17 +49,16 @@ func kindOf(r *casefile.Refusal) DeviationKind {
 	case casefile.CodeLoopPolicy:
 		return LoopPolicy
 	}
-	// Automatic moves before their time, moves while suspended: the table, as
-	// it stands then, has no such move for a person.
+	// This includes an automatic move made too early, and any move while suspended.
 	return NoSuchMove
 }
 
-// Report is what a checker found in all cases so far. Lists are sorted: kinds
-// as in Kinds, states and clocks as in the procedure, the rest by name.
+// Report is what a Checker has found so far. Deviations are in a fixed order of kinds, and the
+// other lists are sorted by name.
 type Report struct {
-	Cases           int // cases of the log
-	Events          int // their events, those set apart included
-	Fitting         int // cases that were opened and never departed
+	Cases           int // all cases
+	Events          int // all events, including those that could not be checked
+	Fitting         int // cases that were opened and have no deviation
 	Unchecked       int // cases of which no event could be checked
 	Deviations      []Deviation
 	Unmapped        []Unmapped
@@ -72,64 +71,64 @@ type Report struct {
 	Late            Counter // cases in which some clock ran out
 }
 
-// Deviation counts one kind, with its first example.
+// Deviation counts the deviations of one kind, and gives the first as an example.
 type Deviation struct {
 	Kind  DeviationKind
 	Count int // events
 	Cases int // cases with at least one
 	First DeviatingEvent
-	Where []Location // by state and event, sorted
+	Where []Location // sorted by state and activity
 }
 
-// DeviatingEvent is one event that departs.
+// DeviatingEvent is one event that deviates.
 type DeviatingEvent struct {
 	Case     string
-	Event    int // place in the case, from 1
+	Event    int // position in the case, from 1
 	Activity string
 	At       time.Time
-	State    string // in which the case stood; empty: not opened
+	State    string // before the event; empty if the case was not open
 	Reason   i18n.Text
 }
 
-// Location counts a kind in one state for one activity.
+// Location counts the deviations of one kind for one state and activity.
 type Location struct {
 	State, Activity string
 	Count           int
 }
 
-// Unmapped is an activity of which the mapping says nothing.
+// Unmapped counts an activity that the mapping does not cover.
 type Unmapped struct {
 	Activity  string
 	Count     int
 	FirstCase string
 }
 
-// Counter counts what was set apart.
+// Counter is a count with the first case that contributed to it.
 type Counter struct {
 	Count     int
 	FirstCase string
 }
 
-// StateTime is how long cases stood in a state, until the last event of each.
+// StateTime is the time that cases spent in a state, up to the last event of each case.
 type StateTime struct {
 	State   string
 	Cases   int // cases that were ever there
 	Visits  int
 	Ended   int // cases whose log ends there
 	Elapsed time.Duration
-	Open    time.Duration // of it, within sessions
+	Open    time.Duration // the part of Elapsed within working hours
 	Overdue int           // visits that outlasted their limit
 }
 
-// HeldTime is how much open time a role held, or watched, cases.
+// HeldTime is the working time during which a role held cases.
 type HeldTime struct {
 	Role    string
-	Waiting procedure.WaitsFor // for whom the owner waited; empty: worked
+	Waiting procedure.WaitsFor // empty if the owner worked
 	Open    time.Duration
 }
 
-// UnitTime is how much open time went by until events of a unit; the unit is
-// empty where the log names none. There are none when it never does.
+// UnitTime is the working time that passed before the events of a unit. Unit is empty for
+// events without one. A report has no UnitTime if the log never names a unit.
 type UnitTime struct {
 	Unit string
 	Open time.Duration
@@ -142,14 +141,14 @@ type OverLimit struct {
 	FirstCase string
 }
 
-// Names that a log makes up are kept up to this number; the rest are counted
-// under the last.
+// A log can contain any number of distinct names. Each table keeps maxNames of them, and
+// counts the rest under otherName.
 const (
 	maxNames  = 10_000
 	otherName = "…"
 )
 
-// tally counts while cases go by.
+// tally accumulates the report.
 type tally struct {
 	m          *procedure.Machine
 	totals     Report // without its lists
@@ -161,7 +160,7 @@ type tally struct {
 	units      map[string]time.Duration
 	clocks     map[string]*OverLimit
 
-	// Of the present case.
+	// The current case.
 	id         string
 	checked    bool
 	last       time.Time // of the last event checked
@@ -226,7 +225,7 @@ func (t *tally) end(c *casefile.Case) {
 	}
 }
 
-// count counts something of the present case.
+// count adds one to a, for the current case.
 func (t *tally) count(a *Counter) {
 	if a.Count == 0 {
 		a.FirstCase = t.id
@@ -264,7 +263,7 @@ func (t *tally) countDeviation(kind DeviationKind, f DeviatingEvent) {
 	t.locations[key]++
 }
 
-// chargeTime charges the time since the last event to where the case stood.
+// chargeTime charges the time since the previous event to the case's state, role and unit.
 func (t *tally) chargeTime(cal *calendar.Calendar, c *casefile.Case, now time.Time, unit string) {
 	if !t.last.IsZero() && now.After(t.last) && c.Started() && !c.Ended() {
 		open := cal.Between(t.last, now)
@@ -280,7 +279,7 @@ func (t *tally) chargeTime(cal *calendar.Calendar, c *casefile.Case, now time.Ti
 	t.last = now
 }
 
-// countEntry counts what an entry says has passed, and visits.
+// countEntry counts the visit or the overdue that an entry records.
 func (t *tally) countEntry(e *casefile.Entry, state string) {
 	switch {
 	case e.Kind.ChangesState():
@@ -307,7 +306,7 @@ func (t *tally) countVisit(state string) {
 	}
 }
 
-// Report is what was found so far. It shares nothing with the checker.
+// Report returns the results so far. They share no memory with the checker.
 func (k *Checker) Report() Report {
 	t := k.tally
 	r := t.totals
@@ -337,7 +336,7 @@ func (k *Checker) Report() Report {
 	return r
 }
 
-// whole gives a deviation its places.
+// withLocations returns d with Where filled in.
 func (t *tally) withLocations(d Deviation) Deviation {
 	for _, key := range slices.SortedFunc(maps.Keys(t.locations), locationKey.compare) {
 		if key.kind == d.Kind {

@@ -140,8 +140,8 @@ states:
   answered: {title: Đã trả lời | Answered, outcome: done}
 `
 
-// A log knows nothing of child cases but that they have ended, which the move
-// that waits for them says. Where none was ordered the case goes on by itself.
+// A log shows that child cases have ended only by the move that waits for them. If no child
+// was opened, the case continues automatically.
 func TestChildren(t *testing.T) {
 	m, _, faults := source.Procedure("parent.yaml", []byte(parent), func(string) ([]byte, error) { return []byte(child), nil })
 	if m == nil {
@@ -180,7 +180,7 @@ func TestUnknownNeed(t *testing.T) {
 	}
 }
 
-// One case after the other costs memory once.
+// Memory does not grow with the number of cases.
 func TestCheckerMemory(t *testing.T) {
 	k := checker(t, machine(t, permit), nil)
 	events := []ObservedEvent{did("open", on(2, 9)).floors("3"), did("pass", on(2, 10)), did("sign", on(3, 9)), did("give", on(4, 9))}

@@ -73,7 +73,7 @@ states:
   lapsed: {title: Hết hạn | Lapsed, outcome: lapsed}
 `
 
-// machine compiles a definition, warnings apart.
+// machine compiles a definition, ignoring warnings.
 func machine(t testing.TB, text string) *procedure.Machine {
 	t.Helper()
 	m, _, faults := source.Procedure("test.yaml", []byte(text), nil)
@@ -102,7 +102,7 @@ func on(day, hour int) time.Time {
 	return time.Date(2026, 3, day, hour, 0, 0, 0, time.FixedZone("", 7*3600))
 }
 
-// did is an observed event by itself.
+// did returns an observed event without actor or inputs.
 func did(event string, at time.Time) ObservedEvent {
 	return ObservedEvent{Activity: event, At: at, Events: []string{event}}
 }
@@ -194,7 +194,7 @@ func TestKindsOfDeviation(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var k *Checker
-			// One event after the other, to see which of them departs.
+			// Add one event at a time, to see which of them deviates.
 			var got []DeviationKind
 			for n := 1; n <= len(c.events); n++ {
 				k = checker(t, m, c.needs)

@@ -17,9 +17,8 @@ import (
 	shipped "github.com/motcua/motcua/procedures"
 )
 
-// TestDueDates asks the program for every date that due-dates.md worked out by
-// hand: a case is opened and moved as the row says, and the due of its limit is
-// compared.
+// TestDueDates checks every date that due-dates.md works out by hand. It opens and moves a
+// case as each row describes, and compares the due instant of its limit.
 func TestDueDates(t *testing.T) {
 	b, err := os.ReadFile("due-dates.md")
 	if err != nil {
@@ -51,8 +50,7 @@ func TestDueDates(t *testing.T) {
 
 const stamp = "Mon 02/01/2006 15:04"
 
-// day reads an instant, 24:00 included, and holds the name of the day against
-// the date.
+// day parses an instant, including 24:00, and checks its weekday against the date.
 func day(t *testing.T, s string) time.Time {
 	t.Helper()
 	midnight, end := strings.CutSuffix(s, " 24:00")
@@ -123,7 +121,7 @@ func dueOf(t *testing.T, name, facts string, course []string, limit string) time
 	return at
 }
 
-// people know a procedure by its file and make up what its moves need.
+// people act out a procedure, making up the inputs that its moves need.
 type people struct {
 	*procedure.Definition
 	district *organisation.File // nil: every role has a unit and an officer of its name
@@ -142,8 +140,8 @@ func newPeople(t *testing.T, name string) *people {
 	return &people{Definition: d}
 }
 
-// move finds the last state in the file that offers an event: where a paper can
-// be asked for at the desk and later, it is later.
+// move returns the last state in the file that offers an event. If a paper can be requested
+// both at the desk and later, that is the later one.
 func (p *people) move(t *testing.T, event string) (owner string, move *procedure.MoveDef) {
 	t.Helper()
 	for _, s := range p.States {
@@ -159,7 +157,7 @@ func (p *people) move(t *testing.T, event string) (owner string, move *procedure
 	return owner, move
 }
 
-// does writes the command by which somebody who may makes a move.
+// does returns the scenario command by which an entitled person makes a move.
 func (p *people) does(event, owner string, m *procedure.MoveDef, said string) string {
 	who := owner
 	if len(m.By) > 0 && m.By[0] != procedure.ByHolder {

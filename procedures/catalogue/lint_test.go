@@ -30,7 +30,7 @@ func procedures(t *testing.T) []string {
 
 func lookup(name string) ([]byte, error) { return os.ReadFile(name + ".yaml") }
 
-// warned lists the warnings that are meant, by file.
+// warned lists the expected warnings, by file.
 var warned = map[string][]string{
 	// 12 days for other bodies inside a limit of 7 working days: the law says
 	// both, and the reader of the file should see it.
@@ -72,7 +72,7 @@ func TestCatalogueIsSound(t *testing.T) {
 	}
 }
 
-// Whoever asks for a number says what is too little: nobody gets -3 copies.
+// Every move that needs a number refuses values below 1: nobody gets -3 copies.
 func TestNumbersHaveALeastValue(t *testing.T) {
 	for _, m := range machines(t) {
 		moves := []*procedure.Move{m.Open}
@@ -111,8 +111,7 @@ func machines(t *testing.T) (all []*procedure.Machine) {
 	return all
 }
 
-// The national portal is told of every state, and what it is told is what the
-// procedure says of it.
+// Every state has a national status that matches its meaning.
 func TestNationalStatuses(t *testing.T) {
 	for _, m := range machines(t) {
 		asked := map[string]bool{} // entered by a request for papers
@@ -146,8 +145,8 @@ func TestNationalStatuses(t *testing.T) {
 	}
 }
 
-// Where a dossier first arrives, somebody answers for the time before its
-// receipt, the legal clock begins with the receipt, and who is late can say so.
+// If a procedure has the state arrived, the time before the receipt has a limit, the legal
+// clocks start with the receipt, and an office that is late can apologise.
 func TestTheTimeBeforeReceiptIsSomebodys(t *testing.T) {
 	for _, m := range machines(t) {
 		arrived := m.State("arrived")
@@ -173,11 +172,11 @@ func TestTheTimeBeforeReceiptIsSomebodys(t *testing.T) {
 	}
 }
 
-// Whatever people file has a scenario: its usual way, and what goes wrong.
+// Every procedure that people file has a scenario, with its usual path and its failures.
 func TestEveryProcedureHasAScenario(t *testing.T) {
 	for _, m := range machines(t) {
 		b, err := os.ReadFile(filepath.Join("testdata", m.Name, "scenario.txt"))
-		foreign := m.Name == "environmental-permit-receipt" // told by its log
+		foreign := m.Name == "environmental-permit-receipt" // covered by its log
 		parents := slices.Equal(m.Open.By, []string{procedure.ByParent})
 		if !foreign && !parents && (err != nil || !strings.Contains(string(b), "\n# What goes wrong: ")) {
 			t.Errorf("%s has none: %v", m.Name, err)

@@ -62,7 +62,7 @@ func machines(t *testing.T) map[string]*procedure.Machine {
 	return all
 }
 
-// bound are the units of a role in a district.
+// bound returns the units of a role in a district.
 func bound(f *organisation.File, role string) []string {
 	for _, b := range f.Roles {
 		if b.Role == role {
@@ -72,7 +72,7 @@ func bound(f *organisation.File, role string) []string {
 	return nil
 }
 
-// holders are the officers of a unit who hold a role.
+// holders returns the officers of a unit who hold a role.
 func holders(f *organisation.File, unit, role string) []string {
 	var list []string
 	for _, u := range f.Units {
@@ -114,7 +114,7 @@ func TestEveryDistrictRunsEverything(t *testing.T) {
 	}
 }
 
-// Where duties are separated, two people are there to do them.
+// Duties that must be separated have two people to do them.
 func TestDutiesCanBeSeparated(t *testing.T) {
 	all := machines(t)
 	for name, f := range districts(t, all) {

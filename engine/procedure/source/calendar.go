@@ -4,8 +4,8 @@ import "github.com/motcua/motcua/engine/calendar"
 
 const wantOffset = "độ lệch với UTC trong ngoặc kép, như \"+07:00\" | the distance from UTC in quotes, such as \"+07:00\""
 
-// Calendar reads a calendar file; file is its name in messages. The error is
-// an *Error with all faults. The keys:
+// Calendar reads a calendar file. file is used only to label faults. The error is an *Error
+// with all faults. The keys are:
 //
 //	language: 1
 //	calendar: vietnam                 # name
@@ -14,13 +14,13 @@ const wantOffset = "độ lệch với UTC trong ngoặc kép, như \"+07:00\" |
 //	offset: "+07:00"                  # of local time; default +07:00
 //	from: "2020-01-01"                # validity, both dates included
 //	to: "2030-12-31"
-//	sessions:                         # the first that fits a date counts
+//	sessions:                         # the first that matches a date applies
 //	  - {days: mon-fri, hours: ["08:00-12:00", "13:00-17:00"], season: "04-16..10-15"}
-//	closures:                         # to, if any, closes all dates up to it; hours only a part of each
+//	closures:                         # to closes a range of dates; hours closes only part of each
 //	  - {date: "2026-02-16", to: "2026-02-20", title: Tết | Lunar New Year, basis: [12729/VPCP-KGVX]}
-//	worked:                           # a day of rest worked instead of for
+//	worked:                           # a day of rest that is worked in exchange for another day
 //	  - {date: "2026-08-22", for: "2026-08-31", title: Làm bù | Worked instead, basis: [3383/BNV-CVL]}
-//	provisional: [2027]               # years not decided
+//	provisional: [2027]               # years whose days off are not decided yet
 //	source: [where the data comes from]
 func Calendar(file string, b []byte) (*calendar.Calendar, error) {
 	d := calendar.Data{Offset: 7 * 60}

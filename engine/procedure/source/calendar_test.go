@@ -102,7 +102,7 @@ func TestCalendarFaults(t *testing.T) {
 	}
 }
 
-// Hostile files give an error, soon, and never a crash.
+// Hostile files quickly give an error, and never a panic.
 func TestCalendarHostileFiles(t *testing.T) {
 	for name, text := range map[string]string{
 		"empty":      "",

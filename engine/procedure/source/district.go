@@ -9,16 +9,16 @@ import (
 	"github.com/motcua/motcua/engine/organisation"
 )
 
-// DistrictFile is a district file as it was read: what it says, and where.
+// DistrictFile is a district file that has been read, with the positions of its keys.
 type DistrictFile struct {
-	// File is what could be read, never nil. With an error among the faults nothing may
-	// be taken from it.
+	// File holds what could be read and is never nil. It must not be used if any fault
+	// is an error.
 	*organisation.File
 	reader *reader
 }
 
-// District reads a district file and checks what it says by itself. What only shows
-// beside its procedures is checked by [DistrictFile.Check].
+// District reads a district file and checks it on its own. [DistrictFile.Check] checks it
+// against its procedures.
 func District(file string, b []byte) DistrictFile {
 	f := &organisation.File{}
 	r, parsed := decodeFile(file, b, districtKeys(f))
@@ -26,11 +26,11 @@ func District(file string, b []byte) DistrictFile {
 	if !parsed {
 		return d
 	}
-	// A key of a unit that is not understood may be what declares a name.
-	unread := slices.ContainsFunc(r.faults, func(f Fault) bool { return f.Code == "C01" && strings.HasPrefix(f.Path, "units.") })
+	// An unknown key in a unit may have been meant to declare a name, so unknown names are not reported then.
+	hasUnknownKey := slices.ContainsFunc(r.faults, func(f Fault) bool { return f.Code == "C01" && strings.HasPrefix(f.Path, "units.") })
 	for _, x := range f.Check() {
 		path := countFromOne(x.Path)
-		if r.hasFault(path, path) || x.Unknown != "" && unread {
+		if r.hasFault(path, path) || x.Unknown != "" && hasUnknownKey {
 			continue
 		}
 		if x.Unknown != "" {
@@ -43,7 +43,7 @@ func District(file string, b []byte) DistrictFile {
 	return d
 }
 
-// Faults are those of what the file says by itself.
+// Faults returns the faults that [District] found.
 func (d DistrictFile) Faults() Faults { return slices.Clone(d.reader.faults).sorted() }
 
 func districtKeys(f *organisation.File) mapping {
@@ -81,7 +81,7 @@ func unitKeys(u *organisation.Unit) mapping {
 	}
 }
 
-// officer reads the roles of a person, or a map with their name.
+// officer decodes either an officer's roles or a map with the keys of officerKeys.
 func officer(o *organisation.Officer, name string) decoder {
 	o.ID = name
 	return withID(name, decodeFunc(func(r *reader, n *node, path string) {
@@ -97,7 +97,8 @@ func officerKeys(o *organisation.Officer) mapping {
 	return mapping{key("name", str(&o.Name)), key("login", str(&o.Login)), key("roles", words(&o.Roles))}
 }
 
-// withID reads the value of a key that is the name of a unit or a person.
+// withID checks that name, the key of a unit or a person, is a valid ID, and decodes its
+// value.
 func withID(name string, value decoder) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) {
 		r.checkID(name, path)
@@ -123,7 +124,7 @@ func sessionKeys(s *calendar.Sessions) mapping {
 	}
 }
 
-// hours reads spans of a day. None at all would mean the whole day, or never.
+// hours reads the spans of a day. It rejects an empty list, which could mean all day or never.
 func (r *reader) hours(n *node, path string) []calendar.Span {
 	var list []calendar.Span
 	r.list(n, path, func(v *node, at string) {
@@ -138,7 +139,8 @@ func (r *reader) hours(n *node, path string) []calendar.Span {
 	return list
 }
 
-// closureKeys closes a date, or all up to another, or the same hours of each.
+// closureKeys returns the keys of a closure. The key to, stored in last, extends it to a range
+// of dates.
 func closureKeys(c *calendar.Closure, last *calendar.Date) mapping {
 	return mapping{
 		required("date", date(&c.Date)),
@@ -149,7 +151,7 @@ func closureKeys(c *calendar.Closure, last *calendar.Date) mapping {
 	}
 }
 
-// closures reads a list, and makes one closure of each date.
+// closures reads a list of closures and expands each range into one closure per date.
 func (r *reader) closures(n *node, path string) []calendar.Closure {
 	var all []calendar.Closure
 	r.list(n, path, func(v *node, at string) {
@@ -168,7 +170,7 @@ func (r *reader) closures(n *node, path string) []calendar.Closure {
 	return all
 }
 
-// bindings reads role -> units.
+// bindings reads a map from role to units.
 func (r *reader) bindings(n *node, path string) []organisation.Binding {
 	var list []organisation.Binding
 	r.entries(n, path, func(role string, v *node, at string) {
@@ -190,6 +192,7 @@ func districtProcedureKeys(p *organisation.Procedure, name string) mapping {
 	}
 }
 
+// tightening decodes the limits with which a district shortens an allowance.
 func tightening(t *organisation.Tightening, name string) decoder {
 	t.Name = name
 	return decodeFunc(func(r *reader, n *node, path string) {
@@ -207,7 +210,8 @@ func tightening(t *organisation.Tightening, name string) decoder {
 	})
 }
 
-// countFromOne turns the numbers of items, counted from 0, into ours, from 1.
+// countFromOne converts a path of package organisation, which counts leave from 0, to one that
+// counts from 1.
 func countFromOne(path string) string {
 	words := strings.Split(path, ".")
 	for i, w := range words {
@@ -218,7 +222,8 @@ func countFromOne(path string) string {
 	return strings.Join(words, ".")
 }
 
-// districtNames are the names that may stand at a path of a district file.
+// districtNames returns the IDs that are valid at a path of a district file: those of units or
+// of officers.
 func districtNames(f *organisation.File, path string) []string {
 	var names []string
 	for _, u := range f.Units {

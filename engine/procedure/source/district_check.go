@@ -11,19 +11,24 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// ProcedureLookup finds a procedure that a district runs: compiled, and as its file
-// says it. Both are nil when there is none of that name and version. Of version
-// 0 is asked what others run, whose results those of the district may need; the
-// machine is enough.
+// ProcedureLookup returns a version of a procedure, compiled and as its file has it, or two
+// nils if there is none. Version 0 asks for a procedure that other districts run and whose
+// result this district may need; for that, only the machine is used.
 type ProcedureLookup func(name string, version int) (*procedure.Machine, *procedure.Definition)
 
-// Check checks the file against the procedures it names, and returns all its faults:
-// every role bound, owner roles to units of this district, no unknown
-// name, allowances shorter than the procedure's, and still long enough for the
-// designed path (C35), no results that want each other first (C42), and somebody
-// for every duty, and a successor for every unit that is gone. inForce says what
-// this district and those that it continues have now; nil: nothing.
-func (d DistrictFile) Check(running ProcedureLookup, inForce DistrictLookup, older ...*procedure.Machine) Faults {
+// Check checks the file against its procedures and against the districts in force. It returns
+// all faults, including those of [District]. It checks that:
+//
+//   - every role is bound, and roles that hold or move cases are bound within this district;
+//   - every name is declared;
+//   - tightened allowances are no longer than the procedure's, and still fit the designed path (C35);
+//   - the procedures have no dependency cycle (C42);
+//   - every duty has an officer;
+//   - every removed unit has a successor.
+//
+// inForce may be nil if no district is in force. The roles of the older machines are accepted
+// too.
+func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, older ...*procedure.Machine) Faults {
 	r, f := new(*d.reader), d.File
 	r.faults = slices.Clone(r.faults) // leave d as it is
 	if r.faults.ErrorCount() > 0 && f.District == "" {
@@ -44,13 +49,13 @@ func (d DistrictFile) Check(running ProcedureLookup, inForce DistrictLookup, old
 	for i := range f.Procedures {
 		p := &f.Procedures[i]
 		path := pathOf(p)
-		m, d := running(p.Name, p.Version)
+		m, d := procedures(p.Name, p.Version)
 		if m == nil {
 			c.rolesIncomplete = true
 			if !r.hasFault(path, path) {
 				c.report(path, "không có phiên bản %d của thủ tục «%s»; sửa tên hoặc phiên bản, hoặc để tệp của thủ tục bên cạnh tệp này",
 					"there is no version %d of procedure «%s»; correct the name or the version, or put the procedure's file beside this one",
-					p.Version, excerpt(p.Name)).Code = "C03" // a name that is not declared
+					p.Version, excerpt(p.Name)).Code = "C03" // an undeclared name
 			}
 			continue
 		}
@@ -68,11 +73,11 @@ func (d DistrictFile) Check(running ProcedureLookup, inForce DistrictLookup, old
 	for _, p := range f.Procedures {
 		c.checkForeignUnits(pathOf(&p)+".roles", p.Roles, inForce)
 	}
-	c.checkDependencies(running)
+	c.checkDependencies(procedures)
 	c.checkRoleNames()
-	if r.faults.ErrorCount() == 0 { // else one cause would be said twice
+	if r.faults.ErrorCount() == 0 { // otherwise these checks would repeat an earlier fault
 		for i := range f.Procedures {
-			if m, _ := running(f.Procedures[i].Name, f.Procedures[i].Version); m != nil {
+			if m, _ := procedures(f.Procedures[i].Name, f.Procedures[i].Version); m != nil {
 				c.checkStaffing(&f.Procedures[i], m)
 			}
 		}
@@ -80,12 +85,12 @@ func (d DistrictFile) Check(running ProcedureLookup, inForce DistrictLookup, old
 	return r.faults.sorted()
 }
 
-// CheckValidOn warns of procedures of the file whose rules do not hold for new cases on a
-// date. It says nothing of what is wrong with the file.
-func (d DistrictFile) CheckValidOn(running ProcedureLookup, on calendar.Date) Faults {
+// CheckValidOn warns about procedures of the file whose rules do not apply to cases opened on
+// a date. It returns no other faults.
+func (d DistrictFile) CheckValidOn(procedures ProcedureLookup, on calendar.Date) Faults {
 	c := &districtCheck{reader: &reader{file: d.reader.file, positions: d.reader.positions}}
 	for _, p := range d.Procedures {
-		_, def := running(p.Name, p.Version)
+		_, def := procedures(p.Name, p.Version)
 		if def == nil {
 			continue
 		}
@@ -101,15 +106,16 @@ func (d DistrictFile) CheckValidOn(running ProcedureLookup, on calendar.Date) Fa
 	return c.faults.sorted()
 }
 
+// districtCheck holds the state of [DistrictFile.Check].
 type districtCheck struct {
 	*reader
 	file            *organisation.File
-	current         *organisation.View // in force
-	roles           map[string]bool    // of the procedures
-	rolesIncomplete bool               // some procedure is not there, so roles may not be known
+	current         *organisation.View // the district as it is in force; empty for a new one
+	roles           map[string]bool    // of all its procedures
+	rolesIncomplete bool               // a procedure was not found, so roles may be missing
 }
 
-// checkBindings checks the bindings of one procedure.
+// checkBindings checks the bindings of one procedure's roles.
 func (c *districtCheck) checkBindings(p *organisation.Procedure, m *procedure.Machine) {
 	path := pathOf(p)
 	var names []string
@@ -140,8 +146,8 @@ func (c *districtCheck) checkBindings(p *organisation.Procedure, m *procedure.Ma
 	}
 }
 
-// checkForeignUnits warns of bindings to a unit that another district does not have. It is no error,
-// for the file of that district may be the next one loaded.
+// checkForeignUnits warns about bindings to a unit that another district does not have. This
+// is not an error, because that district's file may be loaded next.
 func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.Binding, inForce DistrictLookup) {
 	for _, b := range bindings {
 		for _, bound := range b.Units {
@@ -149,12 +155,12 @@ func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.B
 			if !elsewhere {
 				continue
 			}
-			there, _ := inForce(district)
-			if there == nil || there.Unit(there.CurrentUnit(unit)) != nil {
+			other, _ := inForce(district)
+			if other == nil || other.Unit(other.CurrentUnit(unit)) != nil {
 				continue
 			}
 			var ids []string
-			for _, u := range there.Units() {
+			for _, u := range other.Units() {
 				ids = append(ids, u.ID)
 			}
 			c.report(path+"."+b.Role, "«%s» không có đơn vị «%s»; hồ sơ sẽ đến đơn vị đầu tiên ở đó có vai trò phù hợp; có: %s",
@@ -163,8 +169,8 @@ func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.B
 	}
 }
 
-// boundUnits returns the units of a role, its own binding in the procedure first,
-// and where that stands.
+// boundUnits returns the path of a role's binding and its units. A binding under the procedure
+// overrides the district's.
 func (c *districtCheck) boundUnits(p *organisation.Procedure, role string) (string, []string) {
 	for _, b := range p.Roles {
 		if b.Role == role {
@@ -179,15 +185,15 @@ func (c *districtCheck) boundUnits(p *organisation.Procedure, role string) (stri
 	return pathOf(p), nil
 }
 
-// checkDependencies warns of the district's procedures that want each other's results
-// first (C42), be it by way of one that others run.
-func (c *districtCheck) checkDependencies(running ProcedureLookup) {
+// checkDependencies warns about dependency cycles (C42), including cycles through procedures
+// that only other districts run.
+func (c *districtCheck) checkDependencies(procedures ProcedureLookup) {
 	versions := map[string]int{}
 	for _, p := range c.file.Procedures {
 		versions[p.Name] = p.Version
 	}
 	find := func(name string) *procedure.Machine {
-		m, _ := running(name, versions[name])
+		m, _ := procedures(name, versions[name])
 		return m
 	}
 	for _, p := range c.file.Procedures {
@@ -199,8 +205,8 @@ func (c *districtCheck) checkDependencies(running ProcedureLookup) {
 	}
 }
 
-// acts reports whether a role owns, moves or is handed cases of the procedure
-// itself; others only say where a child case goes.
+// acts reports whether a role holds or moves cases of the procedure. Other roles only
+// determine where a child case goes.
 func acts(m *procedure.Machine, role string) bool {
 	mayMake := func(mv *procedure.Move) bool { return slices.Contains(mv.By, role) }
 	return holds(m, role) || mayMake(m.Open) ||
@@ -212,13 +218,13 @@ func holds(m *procedure.Machine, role string) bool {
 	return slices.ContainsFunc(m.States, func(s *procedure.State) bool { return s.Owner == role || slices.Contains(s.ForwardTo, role) })
 }
 
-// checkTightened checks the shorter allowances of one procedure.
+// checkTightened checks the tightened allowances of one procedure.
 func (c *districtCheck) checkTightened(p *organisation.Procedure, m *procedure.Machine, d *procedure.Definition) {
-	fine := len(p.Within) > 0
+	valid := len(p.Within) > 0
 	for _, t := range p.Within {
 		at := pathOf(p) + ".within." + t.Name
 		if c.hasFault(at, at) {
-			fine = false
+			valid = false
 			continue
 		}
 		allowance, fixed, known := allowanceOf(m, t.Name)
@@ -238,15 +244,15 @@ func (c *districtCheck) checkTightened(p *organisation.Procedure, m *procedure.M
 		default:
 			continue
 		}
-		fine = false
+		valid = false
 	}
-	if fine && d != nil {
+	if valid && d != nil {
 		c.checkDesignedPaths(p, d)
 	}
 }
 
-// allowanceOf returns the allowance of a clock or state, whether it is fixed,
-// and whether there is such a name.
+// allowanceOf returns the allowance of a clock or state. fixed is true if a district may not
+// tighten it, and known is false if there is no such name.
 func allowanceOf(m *procedure.Machine, name string) (a procedure.Allowance, fixed, known bool) {
 	if k := m.Clock(name); k != nil {
 		a, known = k.Within, true
@@ -259,6 +265,7 @@ func allowanceOf(m *procedure.Machine, name string) (a procedure.Allowance, fixe
 	return a, fixed || len(a.Limits) == 0, known
 }
 
+// tightenableNames returns the names of the clocks and working states.
 func tightenableNames(m *procedure.Machine) []string {
 	var names []string
 	for _, k := range m.Clocks {
@@ -272,8 +279,8 @@ func tightenableNames(m *procedure.Machine) []string {
 	return names
 }
 
-// isTighter reports whether no item is looser than the limit in its place, under
-// the same guard.
+// isTighter reports whether each item has the same guard as the limit at its index and is
+// never due later.
 func isTighter(items []organisation.TightenedLimit, limits []procedure.GuardedLimit) bool {
 	if len(items) != len(limits) {
 		return false
@@ -290,8 +297,9 @@ func isTighter(items []organisation.TightenedLimit, limits []procedure.GuardedLi
 	return true
 }
 
-// neverLater reports whether a is never due later than b: the same kind, no larger
-// number, and no earlier cut-off, for a later one lets more cases count today.
+// neverLater reports whether a is never due later than b. It must be of the same kind, with no
+// larger number and no earlier cut-off, since a later cut-off lets more cases start counting
+// today.
 func neverLater(a, b calendar.Limit) bool {
 	if a.Unit.Kind() != b.Unit.Kind() {
 		return false
@@ -307,7 +315,7 @@ func neverLater(a, b calendar.Limit) bool {
 	return cutOffRank(a) >= cutOffRank(b)
 }
 
-// cutOffRank orders cut-offs; none is the latest.
+// cutOffRank returns the cut-off in minutes after midnight. No cut-off ranks as the latest.
 func cutOffRank(l calendar.Limit) int {
 	switch l.CutOff {
 	case 0:
@@ -318,8 +326,8 @@ func cutOffRank(l calendar.Limit) int {
 	return l.CutOff
 }
 
-// checkDesignedPaths compiles the procedure with the shorter allowances and passes on what
-// it then says about designed paths and did not say before.
+// checkDesignedPaths compiles the procedure with its tightened allowances and reports the C35
+// faults that it did not have before.
 func (c *districtCheck) checkDesignedPaths(p *organisation.Procedure, d *procedure.Definition) {
 	before := designedPathFaults(d)
 	short := *d
@@ -355,15 +363,14 @@ func (c *districtCheck) checkDesignedPaths(p *organisation.Procedure, d *procedu
 	}
 }
 
-// designedPathFaults returns what is said about the length of designed paths. Children
-// do not matter to it.
+// designedPathFaults returns the C35 faults of d. They do not depend on its children.
 func designedPathFaults(d *procedure.Definition) []procedure.Fault {
 	_, faults := procedure.Compile(d, nil)
 	return slices.DeleteFunc(faults, func(f procedure.Fault) bool { return f.Code != "C35" })
 }
 
-// checkRoleNames checks that the roles that the district binds and its officers hold
-// are roles of its procedures.
+// checkRoleNames checks that every role that the district binds or gives to an officer belongs
+// to one of its procedures.
 func (c *districtCheck) checkRoleNames() {
 	if c.rolesIncomplete {
 		return

@@ -10,47 +10,47 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// checkStaffing checks that every duty of the procedure has somebody who can do it.
-// What the file newly puts in force is refused where nobody could; where people
-// or roles were taken away it is a warning, for that happens, and cases wait.
+// checkStaffing checks that every duty of the procedure has an officer who can do it. A
+// vacancy is an error if the file introduces the version or the binding. If both are already
+// in force, it is a warning: officers do leave, and cases can wait.
 func (c *districtCheck) checkStaffing(p *organisation.Procedure, m *procedure.Machine) {
 	for _, role := range m.Roles {
 		at, units := c.boundUnits(p, role.Name)
-		var empty []*organisation.Unit
+		var vacant []*organisation.Unit
 		for _, id := range units {
 			if u := c.unit(id); u != nil && len(u.OfficersInRole(role.Name)) == 0 {
-				empty = append(empty, u)
+				vacant = append(vacant, u)
 			}
 		}
-		if len(empty) == 0 || len(empty) < len(units) && !holds(m, role.Name) || !acts(m, role.Name) || c.hasFault(at, at) {
-			continue // nobody has to do anything there, or somebody else can make the move
+		if len(vacant) == 0 || len(vacant) < len(units) && !holds(m, role.Name) || !acts(m, role.Name) || c.hasFault(at, at) {
+			continue // the role has no work, or another unit can make its moves
 		}
-		known := c.current.Version(p.Name) == p.Version && slices.Equal(c.current.BoundUnits(p.Name, role.Name), units)
-		for _, u := range empty {
-			c.reportVacant(at, role.Name, u, known)
+		inForce := c.current.Version(p.Name) == p.Version && slices.Equal(c.current.BoundUnits(p.Name, role.Name), units)
+		for _, u := range vacant {
+			c.reportVacant(at, role.Name, u, inForce)
 		}
 	}
 	c.checkSeparation(p, m)
 }
 
-// reportVacant says that nobody in a unit has a role that is bound to it.
-func (c *districtCheck) reportVacant(at, role string, u *organisation.Unit, known bool) {
+// reportVacant reports that no officer of u has a role that is bound to it.
+func (c *districtCheck) reportVacant(at, role string, u *organisation.Unit, inForce bool) {
 	advice := i18n.Text{VI: "thêm người có vai trò này vào đơn vị, hoặc gắn với đơn vị khác", EN: "add an officer who has it, or bind another unit"}
 	if len(u.Officers) > 0 {
-		var who []string
+		var officers []string
 		for _, o := range u.Officers {
-			who = append(who, c.file.DisplayName(o.ID))
+			officers = append(officers, c.file.DisplayName(o.ID))
 		}
 		advice = i18n.Textf("giao cho một trong số: %s, hoặc gắn với đơn vị khác",
-			"give it to one of: %s; or bind another unit", strings.Join(who, ", "))
+			"give it to one of: %s; or bind another unit", strings.Join(officers, ", "))
 	}
-	if known {
+	if inForce {
 		advice = i18n.Textf("%s; hồ sơ đến đó phải chờ", "%s; cases that come there wait until then", advice)
 	}
-	c.report(at, "ở đơn vị «%s» không ai có vai trò «%s»; %s", "nobody in unit «%s» has role «%s»; %s", u.ID, role, advice).Warning = known
+	c.report(at, "ở đơn vị «%s» không ai có vai trò «%s»; %s", "nobody in unit «%s» has role «%s»; %s", u.ID, role, advice).Warning = inForce
 }
 
-// unit is a unit of the file, or nil.
+// unit returns the unit of the file with this ID, or nil.
 func (c *districtCheck) unit(id string) *organisation.Unit {
 	for i := range c.file.Units {
 		if c.file.Units[i].ID == id {
@@ -60,26 +60,26 @@ func (c *districtCheck) unit(id string) *organisation.Unit {
 	return nil
 }
 
-// checkSeparation warns where the people there cannot keep two moves apart, with an
-// example: one who made the first would leave nobody for the second.
+// checkSeparation warns about a move with not_by that only one officer can make, if that
+// officer can also make the earlier move. Nobody would be left to continue such a case.
 func (c *districtCheck) checkSeparation(p *organisation.Procedure, m *procedure.Machine) {
-	said := map[string]bool{}
+	reported := map[string]bool{}
 	for _, s := range m.States {
 		for _, mv := range s.Moves {
-			if len(mv.NotBy) == 0 || said[mv.Event] || slices.Contains(mv.By, procedure.ByApplicant) {
+			if len(mv.NotBy) == 0 || reported[mv.Event] || slices.Contains(mv.By, procedure.ByApplicant) {
 				continue
 			}
-			able := c.officersForMove(p, s, mv)
+			officers := c.officersForMove(p, s, mv)
 			for _, event := range mv.NotBy {
-				if len(able) != 1 || !slices.Contains(c.officersForEvent(p, m, event), able[0]) {
+				if len(officers) != 1 || !slices.Contains(c.officersForEvent(p, m, event), officers[0]) {
 					continue
 				}
-				said[mv.Event] = true
+				reported[mv.Event] = true
 				first := m.Open.Title
 				if e := m.Event(event); e != nil {
 					first = e.Title
 				}
-				who := c.file.DisplayName(able[0])
+				who := c.file.DisplayName(officers[0])
 				c.report(pathOf(p), "chỉ %s được làm bước «%s»; hồ sơ nào người đó đã làm bước «%s» thì không còn ai làm tiếp; thêm một người",
 					"only %s may make the move «%s»; where they also made «%s», nobody is left for it; add another officer",
 					who, mv.Title, first).Warning = true
@@ -89,7 +89,7 @@ func (c *districtCheck) checkSeparation(p *organisation.Procedure, m *procedure.
 	}
 }
 
-// officersForEvent are the officers who may make an event in some state.
+// officersForEvent returns the officers who may make an event in some state.
 func (c *districtCheck) officersForEvent(p *organisation.Procedure, m *procedure.Machine, event string) []string {
 	if event == procedure.OpenEvent {
 		return c.officersForMove(p, nil, m.Open)
@@ -103,7 +103,8 @@ func (c *districtCheck) officersForEvent(p *organisation.Procedure, m *procedure
 	return list
 }
 
-// officersForMove are the officers who may make a move by their roles.
+// officersForMove returns the officers whose roles allow them to make a move, sorted. s is nil
+// for the opening.
 func (c *districtCheck) officersForMove(p *organisation.Procedure, s *procedure.State, mv *procedure.Move) []string {
 	var list []string
 	for _, role := range mv.By {
@@ -121,8 +122,8 @@ func (c *districtCheck) officersForMove(p *organisation.Procedure, s *procedure.
 	return slices.Compact(list)
 }
 
-// checkSuccessors refuses a file that drops a unit of its district, or of one that it
-// continues, without saying who takes over: its open cases would be nobody's.
+// checkSuccessors reports units of this district, or of one that it continues, that the file
+// removes without a successor. Their open cases would have no holder.
 func (c *districtCheck) checkSuccessors(district string, before *organisation.View) {
 	named := map[string]bool{}
 	for _, u := range c.file.Units {
@@ -142,21 +143,21 @@ func (c *districtCheck) checkSuccessors(district string, before *organisation.Vi
 	}
 }
 
-// DistrictLookup finds what a district has in force, and what its officers are called; nil for
-// one that is not there.
+// DistrictLookup returns the organisation that a district has in force and the personal
+// details of its officers. The view is nil for an unknown district.
 type DistrictLookup func(district string) (*organisation.View, map[string]organisation.Person)
 
-// checkContinued checks the districts that this one goes on with: each is there, is
-// continued by nobody else, every unit of theirs has a successor, and no two
-// people have one id.
+// checkContinued checks the districts that this one continues. Each must exist and not be
+// continued by another district, each of its units needs a successor, and no two people may
+// share an ID.
 func (c *districtCheck) checkContinued(inForce DistrictLookup) {
-	known := c.current.Continues()
-	served := map[string]post{}
-	_, called := inForce(c.file.District)
-	c.checkSharedIDs(served, c.file.District, c.current, called)
+	alreadyContinued := c.current.Continues()
+	posts := map[string]post{}
+	_, people := inForce(c.file.District)
+	c.checkSharedIDs(posts, c.file.District, c.current, people)
 	for i, name := range c.file.Continues {
 		at := indexPath("continues", i)
-		before, called := inForce(name)
+		before, people := inForce(name)
 		switch {
 		case name == c.file.District || slices.Contains(c.file.Continues[:i], name):
 			c.report(at, "bỏ «%s» ở đây: một địa phương không tiếp nối chính nó, và chỉ ghi một lần",
@@ -174,47 +175,48 @@ func (c *districtCheck) checkContinued(inForce DistrictLookup) {
 			continue
 		}
 		c.checkSuccessors(name, before)
-		if !slices.Contains(known, name) {
-			c.checkSharedIDs(served, name, before, called)
-			c.checkReusedIDs(at, name, called)
+		if !slices.Contains(alreadyContinued, name) {
+			c.checkSharedIDs(posts, name, before, people)
+			c.checkReusedIDs(at, name, people)
 		}
 	}
 }
 
-// post is where an officer serves, and what they are called there.
+// post is an officer's district and personal details there.
 type post struct {
 	district string
 	organisation.Person
 }
 
-// checkSharedIDs notes whom a district has. An id is one person in all logs of a ward, so one
-// that two districts have is refused, unless both call them by the same name and login:
-// then they are one who serves in both. A name alone proves nothing, for many share it.
-func (c *districtCheck) checkSharedIDs(people map[string]post, district string, v *organisation.View, called map[string]organisation.Person) {
+// checkSharedIDs adds the officers of a district to posts. An ID must mean one person in all
+// logs of a ward, so it reports an ID that two districts use, unless both give the same name
+// and login. A name alone proves nothing, because many people share one.
+func (c *districtCheck) checkSharedIDs(posts map[string]post, district string, v *organisation.View, people map[string]organisation.Person) {
 	units := v.Units()
 	for i := range units {
 		for _, o := range units[i].Officers {
-			is, was := post{district, called[o.ID]}, people[o.ID]
-			if was.district != "" && was.district != district && (was.Person != is.Person || is.Name == "" || is.Login == "") {
+			here, earlier := post{district, people[o.ID]}, posts[o.ID]
+			if earlier.district != "" && earlier.district != district && (earlier.Person != here.Person || here.Name == "" || here.Login == "") {
 				c.report("continues", "«%s» là công chức ở cả «%s» và «%s»; nếu là một người, ghi cùng name và login trong tệp của cả hai nơi; nếu không, nạp lại tệp của một nơi với mã khác; rồi nạp tệp này",
 					"«%s» is an officer of «%s» and of «%s»; if that is one person, write the same name and login in both files; if not, load one of them again with another id; then load this one",
-					o.ID, was.district, district)
+					o.ID, earlier.district, district)
 				return
 			}
-			people[o.ID] = is
+			posts[o.ID] = here
 		}
 	}
 }
 
-// checkReusedIDs refuses a file that gives the id of somebody in a district that it begins to
-// continue to another person, who would inherit their cases and their past.
-func (c *districtCheck) checkReusedIDs(at, district string, called map[string]organisation.Person) {
+// checkReusedIDs reports an ID that the file gives to a different person than a newly
+// continued district did. That person would inherit the other's cases and history.
+func (c *districtCheck) checkReusedIDs(at, district string, before map[string]organisation.Person) {
 	people := c.file.People()
 	for _, id := range slices.Sorted(maps.Keys(people)) {
-		is, was := people[id], called[id]
-		if is.Name != "" && was.Name != "" && i18n.Fold(is.Name) != i18n.Fold(was.Name) && (is.Login == "" || is.Login != was.Login) && !c.hasFault("continues", "continues") {
+		here, earlier := people[id], before[id]
+		if here.Name != "" && earlier.Name != "" && i18n.Fold(here.Name) != i18n.Fold(earlier.Name) &&
+			(here.Login == "" || here.Login != earlier.Login) && !c.hasFault("continues", "continues") {
 			c.report(at, "«%s» là %s ở «%s»; dùng mã khác cho %s",
-				"«%s» is %s in «%s»; give %s another id", id, was.Name, district, is.Name)
+				"«%s» is %s in «%s»; give %s another id", id, earlier.Name, district, here.Name)
 		}
 	}
 }

@@ -81,7 +81,7 @@ func TestTheSampleDistrictsAreClean(t *testing.T) {
 	}
 }
 
-// parseDistrict gives the positions of a district file.
+// parseDistrict returns the name, positions and faults of a district file.
 func parseDistrict(file string, b []byte) (string, Positions, Faults) {
 	d := District(file, b)
 	return d.District, d.reader.positions, d.Faults()
@@ -166,8 +166,8 @@ func TestWhichAllowanceIsTighter(t *testing.T) {
 	}
 }
 
-// What a file newly puts in force needs people; what is there may lose them. A
-// unit goes only when another takes over.
+// A new binding needs officers, but one in force may lose them. A unit can be removed only if
+// it has a successor.
 func TestEveryDutyHasSomebody(t *testing.T) {
 	b, err := os.ReadFile("../../../procedures/testdata/base.yaml")
 	if err != nil {

@@ -1,20 +1,19 @@
-// Package source turns the YAML files that people write into what the engine
-// runs: a procedure, a district file, a calendar. It keeps the line and column
-// of every key, checks what only a reader of files can check (YAML itself,
-// unknown and repeated keys, values outside the grammar, texts in one
-// language), lets [procedure.Compile] check the meaning, and says all faults of
-// a file at once, in the order of the file, in Vietnamese and English.
+// Package source reads the YAML files that people write: procedures, districts, calendars
+// and indicator frameworks. It checks their syntax (YAML itself, unknown and repeated keys,
+// malformed values and texts) and has [procedure.Compile] and its counterparts check their
+// meaning. It returns all faults of a file at once, in file order, with line and column, in
+// Vietnamese and English:
 //
 //	permit.yaml:87:7 states.sign.moves.send_back: C28 circle «draft → sign → draft»: …
 //
-// It is no general YAML reader: anchors, aliases, tags, merge keys, a second
-// document and plain values that YAML readers take differently are faults (C38),
-// so that what a jurist reads is what runs. It reads no files and asks no
-// network: bytes come in, and the children of a procedure through a function.
+// It is not a general YAML reader. Anchors, aliases, tags, merge keys, a second document and
+// unquoted values that YAML readers interpret differently are all faults (C38), so that the
+// engine runs exactly what a jurist reads. It does no I/O: the caller passes bytes, and a
+// function that finds related procedures.
 //
 //	machine, definition, faults := source.Procedure("permit.yaml", bytes, lookup)
 //	if err := faults.Err(); err != nil { … }
 //
-// Any input, however hostile, is answered with faults in less than a few
-// seconds: 256 KB and 16 nested collections are checked before the parser runs.
+// Even hostile input takes at most a few seconds, because the limits of 256 KB and 16 levels
+// of nesting are checked before the parser runs.
 package source

@@ -12,17 +12,17 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Fault is one thing wrong, or with Warning doubtful, at a place in a file.
+// Fault is an error or a warning at a position in a file.
 type Fault struct {
 	File string // as the caller named it
 	Line int    // from 1
 	Col  int    // from 1, in characters
 	procedure.Fault
-	// Message are what is said in place of the words of the code, in district files.
+	// Message, if set, replaces the standard message of the code.
 	Message i18n.Text
 }
 
-// Text says what is wrong and what to do, without code and place.
+// Text returns the problem and its remedy, without the code or position.
 func (f Fault) Text() i18n.Text {
 	if f.Message.IsZero() {
 		return f.Fault.Text()
@@ -30,8 +30,7 @@ func (f Fault) Text() i18n.Text {
 	return f.Message
 }
 
-// In writes the fault in one language, as "file:line:col path: Cnn what is
-// wrong; what to do".
+// In formats the fault in one language, as "file:line:col path: Cnn problem; remedy".
 func (f Fault) In(l i18n.Lang) string {
 	at := fmt.Sprintf("%s:%d:%d", f.File, f.Line, f.Col)
 	if f.Path != "" {
@@ -40,7 +39,7 @@ func (f Fault) In(l i18n.Lang) string {
 	return sanitise(at + ": " + f.Code + " " + f.Text().In(l))
 }
 
-// sanitise replaces what would break the line, or hide or turn parts of it.
+// sanitise replaces characters that would break the line, or hide or reorder parts of it.
 func sanitise(s string) string {
 	return strings.Map(func(c rune) rune {
 		if c == '\n' || isInvisible(c) {
@@ -50,13 +49,13 @@ func sanitise(s string) string {
 	}, s)
 }
 
-// String writes the fault in English.
+// String formats the fault in English.
 func (f Fault) String() string { return f.In(i18n.EN) }
 
-// Faults are all faults of a file, sorted by position, then code, then path.
+// Faults are the faults of a file, sorted by position, code and path.
 type Faults []Fault
 
-// ErrorCount counts the faults that are not warnings.
+// ErrorCount returns the number of faults that are not warnings.
 func (fs Faults) ErrorCount() int {
 	n := 0
 	for _, f := range fs {
@@ -67,8 +66,7 @@ func (fs Faults) ErrorCount() int {
 	return n
 }
 
-// Err returns the faults as one error, nil when there are only warnings. The
-// error has Text() i18n.Text, one fault a line.
+// Err returns the faults as an *[Error], or nil if there are only warnings.
 func (fs Faults) Err() error {
 	if fs.ErrorCount() == 0 {
 		return nil
@@ -76,13 +74,13 @@ func (fs Faults) Err() error {
 	return &Error{Faults: fs}
 }
 
-// Error is a file that cannot be used.
+// Error is the error of a file that cannot be used.
 type Error struct{ Faults Faults }
 
-// Error writes all faults in English, one a line.
+// Error lists the faults in English, one per line.
 func (e *Error) Error() string { return e.Faults.lines(i18n.EN) }
 
-// Text writes all faults in both languages, one a line.
+// Text lists the faults in both languages, one per line.
 func (e *Error) Text() i18n.Text {
 	return i18n.Text{VI: e.Faults.lines(i18n.VI), EN: e.Faults.lines(i18n.EN)}
 }
@@ -95,27 +93,27 @@ func (fs Faults) lines(l i18n.Lang) string {
 	return strings.Join(lines, "\n")
 }
 
-// sorted puts the faults in the order of the file and drops what is said twice.
+// sorted sorts the faults in file order, in place, and removes duplicates.
 func (fs Faults) sorted() Faults {
 	slices.SortStableFunc(fs, func(a, b Fault) int {
 		return cmp.Or(cmp.Compare(a.Line, b.Line), cmp.Compare(a.Col, b.Col),
 			cmp.Compare(a.Code, b.Code), cmp.Compare(a.Path, b.Path), slices.Compare(a.Args, b.Args))
 	})
 	return slices.CompactFunc(fs, func(a, b Fault) bool {
-		return a.Line == b.Line && a.Col == b.Col && a.Code == b.Code && a.Path == b.Path && slices.Equal(a.Args, b.Args) && a.Message == b.Message
+		return a.Line == b.Line && a.Col == b.Col && a.Code == b.Code && a.Path == b.Path &&
+			slices.Equal(a.Args, b.Args) && a.Message == b.Message
 	})
 }
 
-// Position is a place in a file, both from 1; Col counts characters.
+// Position is a line and a column, both counted from 1. Col counts characters.
 type Position struct{ Line, Col int }
 
-// Positions says where each path of a file stands: a key at its first
-// character, an item of a list at its own. Paths are those of
-// [procedure.Fault].
+// Positions maps each path of a file to the first character of its key or list item. Paths are
+// those of [procedure.Fault].
 type Positions map[string]Position
 
-// At returns the place of the path, or of the nearest thing around it that the
-// file says; the beginning of the file if there is none.
+// At returns the position of path, or of its longest prefix that is in the file. If there is
+// none, it returns the start of the file.
 func (p Positions) At(path string) Position {
 	for path != "" {
 		if at, ok := p[path]; ok {
@@ -133,12 +131,12 @@ func joinPath(path, name string) string {
 	return path + "." + name
 }
 
-// indexPath is the path of item i (from 0) of a list.
+// indexPath returns the path of item i (from 0) of a list. Paths count from 1.
 func indexPath(path string, i int) string { return joinPath(path, strconv.Itoa(i+1)) }
 
 func lastKey(path string) string { return path[strings.LastIndexByte(path, '.')+1:] }
 
-// excerpt shortens what is quoted in a fault and puts it on one line.
+// excerpt shortens s and puts it on one line, for quoting in a fault.
 func excerpt(s string) string {
 	s = strings.Map(func(c rune) rune {
 		if unicode.IsControl(c) {

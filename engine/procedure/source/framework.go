@@ -5,9 +5,9 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Framework reads an indicator framework; file is its name in messages, check
-// finds what only the detectors know to be wrong. The error is an *Error with all
-// faults, each at its own line. The keys:
+// Framework reads an indicator framework. file is used only to label faults. check finds the
+// faults that need knowledge of the detectors. The error is an *Error with all faults. The
+// keys are:
 //
 //	language: 1
 //	framework: standard               # name
@@ -15,12 +15,12 @@ import (
 //	title: Vietnamese | English
 //	levels: [commune, province]       # of units, the lowest first
 //	source: [where the data comes from]
-//	manifestations:                   # conducts that an authority has named
+//	manifestations:                   # kinds of conduct that an authority has named
 //	  W16: {title: Đùn đẩy ngang | Pushing across, measured: fully, official: false, source: [...]}
 //	indicators:
 //	  ping-pong:
 //	    title: Trả qua trả lại | Thrown back and forth
-//	    detector: ping-pong           # what looks for it, and with what
+//	    detector: ping-pong           # the detector, and below its parameters
 //	    with: {level: unit, returns: 2, worked: 3}
 //	    says: "{units}: {count} lần | {units}: {count} times"
 //	    severity: serious             # serious, warning, note, praise
@@ -28,7 +28,7 @@ import (
 //	    measures: [W16]
 //	  on-time:
 //	    title: Đúng hạn | On time
-//	    reading: on-time              # in place of a detector: what is counted
+//	    reading: on-time              # instead of a detector: what is counted
 //	    with: {among: settled}
 //	    says: Trong số đã giải quyết | Of those settled
 func Framework(file string, b []byte, check func(indicator.Data) []indicator.Fault) (d indicator.Data, err error) {
@@ -83,7 +83,7 @@ func indicatorKeys(x *indicator.Indicator, name string) mapping {
 	}
 }
 
-// parameter reads a number or a text, as the detector will understand it.
+// parameter decodes a number or a string. The detector interprets it.
 func parameter(p *indicator.Parameter, name string) decoder {
 	p.Name = name
 	return decodeFunc(func(r *reader, n *node, path string) {

@@ -28,8 +28,7 @@ func framework(file string, b []byte) (indicator.Data, Faults) {
 
 func TestBrokenFrameworksSayWhatIsWrong(t *testing.T) {
 	_, schema := readSchema(t, frameworkSchema)
-	// What an editor cannot see: it takes the whole file, or the parameters of a
-	// detector.
+	// A schema cannot catch these: they need the whole file, or the parameters of a detector.
 	beyond := []string{"id-twice", "manifestation-never", "manifestation-unknown", "place", "parameter-missing", "parameter-unknown", "parameter-wrong", "reading-place"}
 	for path, b := range districtFiles(t, "testdata/broken/indicators/*.yaml") {
 		name := strings.TrimSuffix(filepath.Base(path), ".yaml")
@@ -58,8 +57,7 @@ func TestTheFrameworksThatShipValidate(t *testing.T) {
 	}
 }
 
-// The schema lists every detector and reading, for editors to offer. With
-// -update it is written anew.
+// The schema lists every detector and reading, for editors to offer. -update rewrites it.
 func TestTheSchemaKnowsEveryDetector(t *testing.T) {
 	path := "../../../procedures/" + frameworkSchema
 	b, err := os.ReadFile(path)

@@ -9,7 +9,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// What is said beside a message when the likely slip is known.
+// Hints that are added to a message when the likely mistake is known.
 var (
 	hintEncoding    = hint("lưu tệp với bảng mã UTF-8", "save the file as UTF-8")
 	hintHidden      = hint("có ký tự ẩn; gõ lại đoạn này", "there is an invisible character; type this again")
@@ -43,7 +43,7 @@ func hintDidYouMean(name string) i18n.Text {
 	return i18n.Textf("có phải «%s»?", "did you mean «%s»?", name)
 }
 
-// hintQuote says how to write an ambiguous value.
+// hintQuote suggests how to write an ambiguous value.
 func hintQuote(s string) i18n.Text {
 	q := `"` + s + `"`
 	switch strings.ToLower(s) {
@@ -59,7 +59,7 @@ func hintQuote(s string) i18n.Text {
 	return hint("viết "+q, "write "+q)
 }
 
-// textHint finds why a text is not «Vietnamese | English».
+// textHint guesses why a value is not of the form "Vietnamese | English".
 func (r *reader) textHint(n *node) i18n.Text {
 	bare := strings.ReplaceAll(n.text, "\u00a0", " ")
 	switch {
@@ -81,7 +81,7 @@ func (r *reader) textHint(n *node) i18n.Text {
 	return i18n.Text{}
 }
 
-// trailingComment is the comment that follows a value on its line, "" for none.
+// trailingComment returns the comment that follows n on its line, or "".
 func (r *reader) trailingComment(n *node) string {
 	rest := []rune(r.line(n.pos.Line))
 	if n.pos.Col-1 > len(rest) {
@@ -91,7 +91,7 @@ func (r *reader) trailingComment(n *node) string {
 	return comment
 }
 
-// line returns a line of the file, from 1.
+// line returns line i of the file, counted from 1, or "".
 func (r *reader) line(i int) string {
 	if i < 1 || i > len(r.lines) {
 		return ""
@@ -99,7 +99,7 @@ func (r *reader) line(i int) string {
 	return r.lines[i-1]
 }
 
-// syntaxHint looks at the line on which the parser stopped.
+// syntaxHint guesses the mistake in the line on which the parser stopped.
 func (r *reader) syntaxHint(at Position) i18n.Text {
 	line := r.line(at.Line)
 	indent := line[:len(line)-len(strings.TrimLeft(line, " \t"))]
@@ -127,7 +127,7 @@ func (r *reader) syntaxHint(at Position) i18n.Text {
 	return i18n.Text{}
 }
 
-// hasUnclosedBracket reports whether more brackets open than close in s, quotes aside.
+// hasUnclosedBracket reports whether s opens more brackets than it closes, outside quotes.
 func hasUnclosedBracket(s string) bool {
 	depth, quote, last := 0, rune(0), ' '
 	for _, c := range s {
@@ -149,8 +149,8 @@ func hasUnclosedBracket(s string) bool {
 	return depth > 0
 }
 
-// hintFor adds to a fault of the meaning what the reader of the file can say:
-// the nearest name that exists.
+// hintFor returns a hint for a fault of Compile: the nearest valid name, or that a related
+// procedure is among the broken ones.
 func hintFor(d *procedure.Definition, f procedure.Fault, broken map[string]bool) i18n.Text {
 	switch {
 	case f.Code == "C03":
@@ -165,7 +165,8 @@ func hintFor(d *procedure.Definition, f procedure.Fault, broken map[string]bool)
 	return i18n.Text{}
 }
 
-// candidates returns the names that may stand at a path.
+// candidates returns the names that are valid at path. The key that decides this is the last
+// part of the path, or the one before it.
 func candidates(d *procedure.Definition, path string) []string {
 	keys := strings.Split(path, ".")
 	for _, key := range slices.Backward(keys[max(len(keys)-2, 0):]) {
@@ -221,8 +222,7 @@ func namesUnder(d *procedure.Definition, key string) (names []string, ok bool) {
 	return names, true
 }
 
-// didYouMean names the candidate nearest to a name that does not exist, if one
-// is near.
+// didYouMean suggests the candidate nearest to an unknown name, if one is near enough.
 func didYouMean(name string, candidates []string) i18n.Text {
 	if best := nearest(name, candidates); best != "" {
 		return hintDidYouMean(best)
@@ -230,8 +230,8 @@ func didYouMean(name string, candidates []string) i18n.Text {
 	return i18n.Text{}
 }
 
-// nearest returns the candidate of which at most a third of the name's letters
-// differ, the least and then the first by name; "" when there is none.
+// nearest returns the candidate with the smallest edit distance from name, or "" if all differ
+// in more than a third of its letters. Ties go to the first in alphabetical order.
 func nearest(name string, candidates []string) string {
 	if utf8.RuneCountInString(name) > maxName {
 		return ""
@@ -248,8 +248,8 @@ func nearest(name string, candidates []string) string {
 	return best
 }
 
-// syntaxTranslations translates what the parser says. What is not here is passed on as
-// it is, in English.
+// syntaxTranslations translates the parser's messages into Vietnamese. Other messages stay in
+// English.
 var syntaxTranslations = map[string]string{
 	"mapping value is not allowed in this context":                       "dấu hai chấm không đúng chỗ",
 	"value is not allowed in this context":                               "giá trị không đúng chỗ, có thể thụt dòng sai",
@@ -276,7 +276,8 @@ var syntaxTranslations = map[string]string{
 	"the parser gave up":                                                 "tệp rối quá",
 }
 
-// translateSyntaxError is the argument of C00: the parser's message in both languages.
+// translateSyntaxError returns the parser's message as "Vietnamese | English", the argument of
+// C00.
 func translateSyntaxError(message string) string {
 	vi, known := syntaxTranslations[message]
 	if strings.HasPrefix(message, "invalid header option") {

@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// hostile are shapes that cost parsers much, as they would fill a file.
+// hostile are patterns that are expensive to parse when they fill a file.
 var hostile = []string{
 	"[", "{", "- ", "? ", "a: ", "{a: ", "[a,", "[]", "{}", "-\n", "- a\n", "a: b\n", "&a ", "*a ", "!!str ", "<<: ",
 	"'", "\"", "'a' ", "\"\\", "|\n", "a: |\n", "---\n", "...\n", "%a\n", "# x\n", "\t", ": ", ", ", "é", "x", "\u0301",
@@ -45,7 +45,7 @@ func TestHostileFilesAreRefusedQuickly(t *testing.T) {
 			begun := time.Now()
 			m, d, faults := Procedure("x.yaml", []byte(text), nil)
 			district := faults
-			if !strings.Contains(name, "filling") { // those never come so far as to be a procedure or a district
+			if !strings.Contains(name, "filling") { // those fail before their keys are read
 				district = District("x.yaml", []byte(text)).Faults()
 			}
 			if spent := time.Since(begun); spent > patience {

@@ -2,7 +2,7 @@ package source
 
 import "bytes"
 
-// Kind is what a file declares. Files of all kinds may lie in one folder.
+// Kind is the kind of a YAML file. Files of all kinds may share a folder.
 type Kind string
 
 // The kinds of files, each named after the key that declares it.
@@ -14,11 +14,11 @@ const (
 	KindMapping   Kind = "mapping"
 )
 
-// KindOf tells the kind of a file without parsing it, so also of a faulty one. A file that
-// declares nothing else counts as a procedure.
+// KindOf returns the kind of a file without parsing it, so it also works for a faulty file. A
+// file that declares no other kind is a procedure.
 func KindOf(b []byte) Kind {
 	b = bytes.TrimPrefix(b, []byte("\ufeff"))
-	for _, k := range []Kind{KindDistrict, KindMapping, KindFramework, KindCalendar} { // the first two name a calendar, too
+	for _, k := range []Kind{KindDistrict, KindMapping, KindFramework, KindCalendar} { // the first two also have a key calendar
 		if key := []byte("\n" + k + ":"); bytes.HasPrefix(b, key[1:]) || bytes.Contains(b, key) {
 			return k
 		}

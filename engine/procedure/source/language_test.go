@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// languagePage is the design page whose procedures must be sayable; it lies
-// beside the project, not in it.
+// languagePage returns the design page whose procedures must compile. It is kept outside the
+// repository.
 func languagePage(t *testing.T) string {
 	t.Helper()
 	path := os.Getenv("MOTCUA_LANGUAGE")
@@ -67,7 +67,7 @@ func TestTheCatalogueLintsClean(t *testing.T) {
 	}
 }
 
-// lookupIn looks children up among files.
+// lookupIn returns a lookup of procedures among files.
 func lookupIn(files map[string][]byte) func(string) ([]byte, error) {
 	return func(name string) ([]byte, error) {
 		if b, ok := files[name]; ok {

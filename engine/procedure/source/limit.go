@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// allowance reads the value of within: a limit, a guarded list, or words; want
-// says what of it is expected.
+// allowance reads the value of within: a limit, a list of guarded limits, or a reason. want
+// describes which of these the key accepts.
 func (r *reader) allowance(n *node, path, want string) procedure.AllowanceDef {
 	if n.kind == listNode {
 		return procedure.AllowanceDef{Limits: r.limits(n, path)}
@@ -27,7 +27,7 @@ func (r *reader) allowance(n *node, path, want string) procedure.AllowanceDef {
 	return procedure.AllowanceDef{Limits: []procedure.LimitDef{{Limit: l}}}
 }
 
-// limits reads a guarded list. An item is a limit, or {when, within}.
+// limits reads a list whose items are limits or maps {when, within}.
 func (r *reader) limits(n *node, path string) []procedure.LimitDef {
 	if len(n.items) == 0 {
 		r.expected(n, path, wantLimit)
@@ -57,7 +57,7 @@ func guardedLimitKeys(d *procedure.LimitDef) mapping {
 	}
 }
 
-// limit reads one limit; false when it is none.
+// limit reads one limit and reports whether it is valid.
 func (r *reader) limit(n *node, path, want string) (procedure.Limit, bool) {
 	if n.kind == textNode {
 		if field, until := strings.CutPrefix(n.text, "until "); until && field != "" && len(field) <= maxName {
@@ -105,29 +105,29 @@ func (r *reader) expectedLimit(n *node, path, want string) {
 	}
 }
 
-// isProse reports whether a value where a limit may stand is meant as text: in two
-// languages, or with a letter beyond those in which limits are written.
+// isProse reports whether a value that could be a limit is meant as a reason: it is in two
+// languages, was split by a comma, or looks like a sentence.
 func isProse(n *node) bool {
 	return n.kind == textNode && (strings.Contains(n.text, " |") || strings.Contains(n.text, "| ") || n.splitByComma || sentence.MatchString(n.text))
 }
 
-// sentence is a text of some words that begins with none of a limit.
+// sentence matches several words that begin with a capital letter, which no limit does.
 var sentence = regexp.MustCompile(`^\p{Lu}\S* .*\S`)
 
-// Slips of the pen in limits.
+// Common mistakes in limits.
 var (
 	fraction        = regexp.MustCompile(`^[0-9]+[.,][0-9]+ `)
 	clockTime       = regexp.MustCompile(`([0-9]{1,2})[hHg]([0-9]{2})?$`)
 	vietnameseLimit = regexp.MustCompile(`^([0-9]+) +(\p{L}+(?: làm việc)?)(?: (trước|sau))?$`)
 )
 
-// vietnameseUnits are Vietnamese words for units of time, with ours.
+// vietnameseUnits maps Vietnamese units of time to those of the language.
 var vietnameseUnits = map[string]string{
 	"ngày làm việc": "working days", "giờ làm việc": "working hours", "phút làm việc": "working minutes",
 	"ngày": "days", "tuần": "weeks", "tháng": "months", "năm": "years", "giờ": "hours", "phút": "minutes",
 }
 
-// limitHint says what to write instead of something that is no limit.
+// limitHint suggests what to write instead of an invalid limit.
 func limitHint(n *node) i18n.Text {
 	s := strings.ToLower(n.text)
 	switch {
@@ -150,8 +150,8 @@ func limitHint(n *node) i18n.Text {
 			if m[1] == "1" {
 				unit = strings.TrimSuffix(unit, "s")
 			}
-			order := map[string]string{"": "", "trước": " before", "sau": " after"}[m[3]]
-			return i18n.Textf("viết «%s %s»", "write «%s %s»", m[1], unit+order)
+			suffix := map[string]string{"": "", "trước": " before", "sau": " after"}[m[3]]
+			return i18n.Textf("viết «%s %s»", "write «%s %s»", m[1], unit+suffix)
 		}
 	}
 	return i18n.Text{}

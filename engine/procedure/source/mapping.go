@@ -10,18 +10,19 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// decoder takes a value of the file into Go.
+// decoder stores a value of the file in a Go variable. The functions of this file build
+// decoders, so that the keys of each kind of file can be listed in a table.
 type decoder interface {
 	decode(r *reader, n *node, path string)
 }
 
-// decodeFunc is a function as a decoder.
+// decodeFunc adapts a function to a decoder.
 type decodeFunc func(r *reader, n *node, path string)
 
 func (f decodeFunc) decode(r *reader, n *node, path string) { f(r, n, path) }
 
-// mapping is a map of the file whose keys the language has, in the order people write
-// them. The JSON Schemas list the same ones.
+// mapping decodes a map with fixed keys, listed in the order in which people write them. The
+// JSON Schemas list the same keys.
 type mapping []field
 
 type field struct {
@@ -30,10 +31,10 @@ type field struct {
 	required bool
 }
 
-// key is a key that can be left out, or whose absence package procedure reports.
+// key declares a key that is optional, or whose absence package procedure reports.
 func key(name string, value decoder) field { return field{key: name, value: value} }
 
-// required is a key that cannot be left out.
+// required declares a key that must be present.
 func required(name string, value decoder) field { return field{name, value, true} }
 
 func (m mapping) keys() []string {
@@ -73,13 +74,13 @@ func (m mapping) decode(r *reader, n *node, path string) {
 	}
 }
 
-// section is a mapping with what people call it.
+// section is a mapping with its display name.
 type section struct {
 	mapping
 	vi, en string
 }
 
-// sectionHint says where a key belongs that its mapping does not have.
+// sectionHint returns a hint that names the sections in which key is valid, if there are any.
 func (r *reader) sectionHint(key string) i18n.Text {
 	var vi, en []string
 	for _, p := range r.sections {
@@ -93,17 +94,16 @@ func (r *reader) sectionHint(key string) i18n.Text {
 	return hint("«"+excerpt(key)+"» thuộc về "+strings.Join(vi, ", "), "«"+excerpt(key)+"» belongs to "+strings.Join(en, ", "))
 }
 
-// entries reads a map from names that the file chooses; item says how the value of
-// one is read.
+// entries decodes a map whose keys the author chooses. item returns the decoder for one entry.
 func entries[T any, R decoder](list *[]T, item func(x *T, name string) R) decoder {
 	return entriesUpTo(maxItems, list, item)
 }
 
-// entriesUpTo is entries of which only the first are read.
-func entriesUpTo[T any, R decoder](most int, list *[]T, item func(x *T, name string) R) decoder {
+// entriesUpTo is like entries, but ignores the entries beyond limit.
+func entriesUpTo[T any, R decoder](limit int, list *[]T, item func(x *T, name string) R) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) {
 		r.entries(n, path, func(name string, v *node, at string) {
-			if len(*list) < most {
+			if len(*list) < limit {
 				var x T
 				item(&x, name).decode(r, v, at)
 				*list = append(*list, x)
@@ -112,7 +112,7 @@ func entriesUpTo[T any, R decoder](most int, list *[]T, item func(x *T, name str
 	})
 }
 
-// items reads a list.
+// items decodes a list. item returns the decoder for one item.
 func items[T any, R decoder](list *[]T, item func(x *T) R) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) {
 		r.list(n, path, func(v *node, at string) {
@@ -123,40 +123,39 @@ func items[T any, R decoder](list *[]T, item func(x *T) R) decoder {
 	})
 }
 
-// with reads with a method of the reader.
+// with decodes using a method of the reader.
 func with[T any](x *T, read func(r *reader, n *node, path string) T) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) { *x = read(r, n, path) })
 }
 
-// text reads «Vietnamese | English».
+// text decodes a text of the form "Vietnamese | English".
 func text(t *i18n.Text) decoder { return with(t, (*reader).text) }
 
-// str reads a text in no particular language.
+// str decodes a string in no particular language.
 func str(s *string) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) { *s = r.str(n, path, wantString) })
 }
 
 func strs(s *[]string) decoder { return with(s, (*reader).strings) }
 
-// name reads a name.
+// word decodes a name.
 func word[S ~string](s *S) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) { *s = S(r.name(n, path)) })
 }
 
-// names reads a set: one name or a list of them.
+// words decodes a set: one name or a list of names.
 func words(s *[]string) decoder { return with(s, (*reader).names) }
 
-// id reads the name of a district, a unit or a person.
+// id decodes the ID of a district, a unit or a person.
 func id(s *string) decoder { return with(s, (*reader).id) }
 
-// positiveInt reads a whole number of at least 1.
 func positiveInt[I ~int](i *I) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) { *i = I(r.positiveInt(n, path)) })
 }
 
 func boolean(b *bool) decoder { return with(b, (*reader).boolean) }
 
-// textValue reads a text that a type of the calendar understands.
+// textValue decodes a string with v's UnmarshalText.
 func textValue(v encoding.TextUnmarshaler, want string) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) { r.unmarshal(n, path, want, v) })
 }
@@ -169,7 +168,7 @@ func allowance(a *procedure.AllowanceDef, want string) decoder {
 	return decodeFunc(func(r *reader, n *node, path string) { *a = r.allowance(n, path, want) })
 }
 
-// language reads the key of that name in files of which there is one edition.
+// language decodes the key language of a kind of file that has only edition 1.
 var language = decodeFunc(func(r *reader, n *node, path string) {
 	if i := r.positiveInt(n, path); i > 1 {
 		r.fault("C01 language", path, n.text)

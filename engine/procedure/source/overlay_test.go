@@ -15,8 +15,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// bindingAll is the file of a district that runs one procedure, with a unit of two for
-// each role, and what else it says of the procedure.
+// bindingAll returns a district file that runs one procedure, with a unit of two officers for
+// each role. more is added to the procedure's entry.
 func bindingAll(m *procedure.Machine, more string) []byte {
 	var units, roles strings.Builder
 	for i, r := range m.Roles {
@@ -26,9 +26,8 @@ func bindingAll(m *procedure.Machine, more string) []byte {
 	return fmt.Appendf(nil, "language: 1\ndistrict: xa-mau\ncalendar: vietnam\nunits:\n%sroles:\n%sprocedures:\n  %s: {version: %d%s}\n", &units, &roles, m.Name, m.Version, more)
 }
 
-// A district may shorten what the procedure allows its offices, and nothing else: every
-// overlay that is accepted is never due later, every longer one is refused, and so is
-// whatever changes the way of a case.
+// A district may only shorten allowances. An accepted limit is never due later, and both
+// longer limits and changes to a case's route are refused.
 func TestADistrictOnlyTightens(t *testing.T) {
 	text, err := os.ReadFile("../../../procedures/calendars/vietnam.yaml")
 	if err != nil {

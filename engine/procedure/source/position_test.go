@@ -28,8 +28,7 @@ func shipped(t testing.TB) map[string][]byte {
 	return files
 }
 
-// checkPositions fails unless the last word of each path stands in the file
-// where the positions say.
+// checkPositions fails unless the last key of each path is at its recorded position.
 func checkPositions(t *testing.T, b []byte, at Positions) {
 	t.Helper()
 	lines := strings.Split(strings.ReplaceAll(string(b), "\r\n", "\n"), "\n")

@@ -9,13 +9,12 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Procedure reads and compiles a procedure. The machine is nil when some fault
-// is not a warning; the definition is what could be read, never nil. file only
-// names the file in faults.
+// Procedure reads and compiles a procedure. file is used only to label faults. The machine is
+// nil if any fault is an error. The definition holds what could be read and is never nil.
 //
-// lookup returns the file of another procedure, which this one opens or whose
-// result it needs, by its name; its error means that there is none. It is asked
-// for slugs only, once for each name. A nil lookup knows no procedure.
+// lookup returns the file of another procedure that this one opens or whose result it needs.
+// Any error means that there is no such procedure. It is called at most once for each name,
+// and only with valid procedure names. A nil lookup knows no procedures.
 func Procedure(file string, b []byte, lookup func(name string) ([]byte, error)) (*procedure.Machine, *procedure.Definition, Faults) {
 	return Read(b).Compile(file, func(name string) *Parsed {
 		if lookup == nil {
@@ -29,17 +28,17 @@ func Procedure(file string, b []byte, lookup func(name string) ([]byte, error)) 
 	})
 }
 
-// Parsed is the text of a procedure, read without looking at its meaning. It never
-// changes, so a caller with many files may keep it and share it between goroutines.
+// Parsed is a procedure file that has been read but not compiled. It is immutable, so callers
+// may cache it and share it between goroutines.
 type Parsed struct {
-	// Definition is never nil; of a text that is no procedure it is empty.
+	// Definition is never nil. It is empty if the file is not a procedure.
 	Definition *procedure.Definition
 
 	reader      *reader
-	isProcedure bool // reading got as far as the keys of a procedure
+	isProcedure bool // its keys were decoded
 }
 
-// Read parses the text of a procedure. Its faults are told by [Parsed.Compile].
+// Read parses a procedure file. [Parsed.Compile] returns its faults.
 func Read(b []byte) *Parsed {
 	r, root := parseYAML("", b)
 	p := &Parsed{Definition: &procedure.Definition{}, reader: r}
@@ -48,7 +47,7 @@ func Read(b []byte) *Parsed {
 	case root.kind != mapNode:
 		r.expected(root, "", wantMap)
 	case !slices.ContainsFunc(root.pairs, func(p pair) bool { return p.key.text == "open" || p.key.text == "states" }):
-		r.expected(root, "", wantProcedure) // a district's file, say, has all keys wrong
+		r.expected(root, "", wantProcedure) // one fault for, say, a district file, not one for each key
 	default:
 		r.sections, p.isProcedure = sections, true
 		procedureKeys(p.Definition).decode(r, root, "")
@@ -56,24 +55,24 @@ func Read(b []byte) *Parsed {
 	return p
 }
 
-// Compile is [Procedure] for texts that are parsed already. lookup returns nil for a
-// procedure that it does not know.
+// Compile is like [Procedure] for files that are already parsed. lookup returns nil for an
+// unknown procedure.
 func (p *Parsed) Compile(file string, lookup func(name string) *Parsed) (*procedure.Machine, *procedure.Definition, Faults) {
 	r, d := p.reader, p.Definition
 	faults := r.faultsOf(file)
 	if !p.isProcedure {
 		return nil, d, faults.sorted()
 	}
-	found := make([]procedure.Fault, 0, len(faults)+len(r.misspelt))
+	readFaults := make([]procedure.Fault, 0, len(faults)+len(r.misspelt))
 	for _, f := range faults {
-		found = append(found, f.Fault)
+		readFaults = append(readFaults, f.Fault)
 	}
 	for _, path := range r.misspelt {
-		found = append(found, procedure.Fault{Code: "C04", Path: path})
+		readFaults = append(readFaults, procedure.Fault{Code: "C04", Path: path})
 	}
 	others := &related{lookup: lookup, definitions: map[string]*procedure.Definition{}, broken: map[string]bool{}}
-	m, more := procedure.Compile(d, others.find, found...)
-	for _, f := range more {
+	m, compileFaults := procedure.Compile(d, others.find, readFaults...)
+	for _, f := range compileFaults {
 		f.Hint = hintFor(d, f, others.broken)
 		pos := r.positions.At(f.Path)
 		faults = append(faults, Fault{File: file, Line: pos.Line, Col: pos.Col, Fault: f})
@@ -81,14 +80,14 @@ func (p *Parsed) Compile(file string, lookup func(name string) *Parsed) (*proced
 	return m, d, faults.sorted()
 }
 
-// Parse reads a procedure without looking at its meaning. The definition is
-// never nil; of a file that is no YAML it is empty.
+// Parse reads a procedure without compiling it. The definition is never nil; it is empty if
+// the file is not a procedure.
 func Parse(file string, b []byte) (*procedure.Definition, Positions, Faults) {
 	p := Read(b)
 	return p.Definition, p.reader.positions, p.reader.faultsOf(file).sorted()
 }
 
-// faultsOf are the faults of the text as those of a file that has it.
+// faultsOf returns a copy of the faults, labelled with file.
 func (r *reader) faultsOf(file string) Faults {
 	faults := slices.Clone(r.faults)
 	for i := range faults {
@@ -97,42 +96,42 @@ func (r *reader) faultsOf(file string) Faults {
 	return faults
 }
 
-// related finds the procedures that one names and reads each once.
+// related finds the procedures that a procedure refers to, and looks each up only once.
 type related struct {
 	lookup      func(string) *Parsed
 	definitions map[string]*procedure.Definition
-	broken      map[string]bool // there, but with faults of its own
+	broken      map[string]bool // found, but with errors of their own
 }
 
-func (k *related) find(name string) *procedure.Definition {
-	if d, known := k.definitions[name]; known {
+func (r *related) find(name string) *procedure.Definition {
+	if d, known := r.definitions[name]; known {
 		return d
 	}
-	k.definitions[name] = nil
+	r.definitions[name] = nil
 	if !validProcedureName.MatchString(name) {
 		return nil
 	}
-	switch p := k.lookup(name); {
+	switch p := r.lookup(name); {
 	case p == nil:
 	case p.reader.faults.ErrorCount() > 0:
-		k.broken[name] = true
+		r.broken[name] = true
 	default:
-		k.definitions[name] = p.Definition
+		r.definitions[name] = p.Definition
 	}
-	return k.definitions[name]
+	return r.definitions[name]
 }
 
 // validProcedureName matches the names that may be looked up as procedures, and so may become part of a file name.
 var validProcedureName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,63}$`)
 
-// Past the bounds of the language one item more is read, so that the meaning
-// can say that it is too many.
+// One state and one move more than the language allows are read, so that Compile can report
+// that there are too many.
 const (
 	maxStatesRead = 65
 	maxMovesRead  = 33
 )
 
-// procedureKeys are the keys at the top of a procedure.
+// procedureKeys returns the top-level keys of a procedure.
 func procedureKeys(d *procedure.Definition) mapping {
 	return mapping{
 		key("language", positiveInt(&d.Language)),
@@ -159,7 +158,7 @@ func procedureKeys(d *procedure.Definition) mapping {
 	}
 }
 
-// sections are the mappings of a procedure, to say in which of them a key belongs.
+// sections are the mappings of a procedure file, for hints about misplaced keys.
 var sections = []section{
 	{procedureKeys(&procedure.Definition{}), "đầu tệp", "the top of the file"},
 	{legalKeys(&procedure.Legal{}), "legal", "legal"},
@@ -194,13 +193,14 @@ func (r *reader) legal(n *node, path string) procedure.Legal {
 	return l
 }
 
-// named reads what a name stands for: a role, or a rule of the law that does not hold.
+// named decodes a name with its text: a role, a value of an enum, or an entry of
+// legal.differs.
 func named(x *procedure.Named, name string) decoder {
 	x.Name = name
 	return text(&x.Title)
 }
 
-// document reads a title, alone or with where the paper comes from.
+// document decodes either a title or a map with the keys of documentKeys.
 func document(d *procedure.Document, name string) decoder {
 	d.Name = name
 	return decodeFunc(func(r *reader, n *node, path string) {
@@ -226,7 +226,7 @@ func fieldKeys(f *procedure.Field, name string) mapping {
 	}
 }
 
-// enumValues reads the members of an enumeration: each with a title or, in a list, without.
+// enumValues reads the members of an enum: a map from name to title, or a list of names.
 func (r *reader) enumValues(n *node, path string) (values []string, titles map[string]i18n.Text) {
 	switch n.kind {
 	case listNode:
@@ -289,7 +289,7 @@ func childKeys(c *procedure.ChildDef, name string) mapping {
 	}
 }
 
-// pairs reads name -> name.
+// pairs reads a map from name to name.
 func (r *reader) pairs(n *node, path string) []procedure.Pair {
 	var list []procedure.Pair
 	r.entries(n, path, func(name string, v *node, at string) {
@@ -319,7 +319,7 @@ func moveKeys(m *procedure.MoveDef, event string) mapping {
 	}
 }
 
-// everywhereKeys is a move from all states, but for some.
+// everywhereKeys returns the keys of a move, plus except.
 func everywhereKeys(m *procedure.MoveDef, event string) mapping {
 	return append(moveKeys(m, event), key("except", words(&m.Except)))
 }
@@ -347,7 +347,7 @@ func branchKeys(b *procedure.BranchDef) mapping {
 	}
 }
 
-// needs reads names, a trailing ? marking those that may be left out.
+// needs reads a set of names. A trailing ? marks a name as optional.
 func (r *reader) needs(n *node, path string) []procedure.Need {
 	var list []procedure.Need
 	for _, s := range r.names(n, path) {
@@ -365,7 +365,7 @@ func (r *reader) issues(n *node, path string) []procedure.IssuedDocument {
 	return list
 }
 
-// guard reads a condition; whether it compiles is a question of meaning.
+// guard reads the source of a guard. Compile checks it.
 func (r *reader) guard(n *node, path string) string {
 	return strings.TrimSpace(r.str(n, path, wantGuard))
 }
@@ -391,9 +391,9 @@ func (r *reader) suspension(n *node, path string) *procedure.Suspension {
 	return &procedure.Suspension{Limit: l}
 }
 
-// trigger reads what an automatic move waits for.
+// trigger reads the value of after.
 func (r *reader) trigger(n *node, path string) *procedure.Trigger {
-	clock, named := strings.CutPrefix(n.text, "expiry of ")
+	clock, ofClock := strings.CutPrefix(n.text, "expiry of ")
 	switch {
 	case n.kind != textNode:
 	case n.text == "expiry":
@@ -404,7 +404,7 @@ func (r *reader) trigger(n *node, path string) *procedure.Trigger {
 		return &procedure.Trigger{Kind: procedure.TriggerAnyChild}
 	case n.text == "supplied":
 		return &procedure.Trigger{Kind: procedure.TriggerSupplied}
-	case named && len(clock) <= maxName:
+	case ofClock && len(clock) <= maxName:
 		return &procedure.Trigger{Kind: procedure.TriggerExpiryOf, Clock: clock}
 	}
 	l, ok := r.limit(n, path, wantTrigger)

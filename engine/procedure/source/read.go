@@ -12,14 +12,14 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Bounds of what is read. Names and collections past them are cut, so that
-// hostile files stay cheap in every check that follows.
+// Bounds on names and collections. Longer ones are truncated, so that hostile files stay cheap
+// in all later checks.
 const (
 	maxName  = 64
 	maxItems = 1000
 )
 
-// What C04 says is expected, in both languages.
+// The expected values that C04 messages quote, as "Vietnamese | English".
 const (
 	wantMap       = "các cặp «khóa: giá trị» | pairs «key: value»"
 	wantProcedure = "tệp của một thủ tục, có open và states | the file of a procedure, with open and states"
@@ -46,7 +46,7 @@ const (
 	wantGuard     = "điều kiện CEL trong ngoặc kép | a CEL condition in quotes"
 )
 
-// entries reads a map from names that the file chooses.
+// entries calls each for every entry of a map whose keys the author chooses.
 func (r *reader) entries(n *node, path string, each func(name string, v *node, at string)) {
 	if !r.isMap(n, path) {
 		return
@@ -69,8 +69,9 @@ func (r *reader) isMap(n *node, path string) bool {
 	return n.kind == mapNode
 }
 
-// findCommaSplits finds, in { }, the keys without a value that are the rest of a text
-// which a comma cut, marks the values before them, and returns those.
+// findCommaSplits finds unquoted texts in { } that contain a comma. YAML reads the part after
+// the comma as a key without a value. The result maps each such key to the text it was split
+// from, which is marked splitByComma.
 func (r *reader) findCommaSplits(n *node, known func(string) bool) map[*node]*node {
 	if !n.flow {
 		return nil
@@ -94,30 +95,30 @@ func (r *reader) findCommaSplits(n *node, known func(string) bool) map[*node]*no
 	return rest
 }
 
-// reportCommaSplit reports the rest of a text that a comma cut, unless that text,
-// unreadable now, was reported itself.
+// reportCommaSplit reports the part of a text after a comma, unless the first part, base, was
+// already reported.
 func (r *reader) reportCommaSplit(p pair, base *node, at string) {
 	if !base.reported {
 		r.fault("C01", at, excerpt(p.key.text)).Hint = hintComma
 	}
 }
 
-// expected reports a value of the wrong form.
+// expected reports a value that is not of the kind that want describes (C04).
 func (r *reader) expected(n *node, path, want string) {
 	if n.kind != invalidNode {
 		r.fault("C04", path, excerpt(cmp.Or(n.text, lastKey(path), "YAML")), want)
 	}
 }
 
-// text reads «Vietnamese | English».
+// text reads a text of the form "Vietnamese | English".
 func (r *reader) text(n *node, path string) i18n.Text {
 	if n.kind == invalidNode {
 		return i18n.Text{}
 	}
 	if n.kind == textNode && !strings.Contains(n.text, "\n") {
-		// Of one language alone the other may have been cut off.
-		whole := strings.Contains(n.text, "|") || !n.splitByComma && !(n.plain && strings.Contains(r.trailingComment(n), "|"))
-		if t, ok := i18n.Parse(n.text); ok && whole {
+		// A text in one language may have lost the other to a comma or a comment.
+		complete := strings.Contains(n.text, "|") || !n.splitByComma && !(n.plain && strings.Contains(r.trailingComment(n), "|"))
+		if t, ok := i18n.Parse(n.text); ok && complete {
 			return t
 		}
 	}
@@ -126,7 +127,7 @@ func (r *reader) text(n *node, path string) i18n.Text {
 	return i18n.Text{}
 }
 
-// str reads a text in no particular language.
+// str reads a string in no particular language.
 func (r *reader) str(n *node, path, want string) string {
 	switch n.kind {
 	case textNode:
@@ -135,7 +136,7 @@ func (r *reader) str(n *node, path, want string) string {
 		r.fault("C38", path).Hint = hintQuote(n.text)
 		return n.text
 	case invalidNode:
-		if n.plain { // as far as one can guess
+		if n.plain { // a best guess, to avoid follow-up faults
 			return n.text
 		}
 	default:
@@ -144,7 +145,7 @@ func (r *reader) str(n *node, path, want string) string {
 	return ""
 }
 
-// name reads one name; whether it exists is a question of meaning.
+// name reads one name. It does not check that the name is declared.
 func (r *reader) name(n *node, path string) string {
 	s := r.str(n, path, wantWord)
 	if utf8.RuneCountInString(s) > maxName {
@@ -168,8 +169,8 @@ func (r *reader) names(n *node, path string) (list []string) {
 	return list
 }
 
-// strings reads a list of texts. An item with a comma must be in quotes: in
-// [ ] the comma would cut it, and a provision must not lose its law.
+// strings reads a list of strings. An item with a comma must be quoted: in [ ] the comma would
+// split it, and separate an article from its law.
 func (r *reader) strings(n *node, path string) []string {
 	if n.kind != listNode {
 		r.expected(n, path, wantList)
@@ -188,15 +189,16 @@ func (r *reader) strings(n *node, path string) []string {
 	return list
 }
 
-// startsProvision reports whether s begins as the part of a law that follows a comma.
+// startsProvision reports whether s begins like the part of a citation that follows a comma,
+// such as "Điều 7".
 func startsProvision(s string) bool {
 	word, _, _ := strings.Cut(s, " ")
 	parts := []string{"điều", "khoản", "điểm", "mục", "chương", "phụ", "article", "clause"}
 	return slices.Contains(parts, strings.ToLower(word))
 }
 
-// oneOrList calls f with each item of a list. The only item of a list stands at the
-// path of the list, as one word would.
+// oneOrList calls f for each item of a list, or for n itself if it is not a list. The only
+// item of a list has the path of the list.
 func (r *reader) oneOrList(n *node, path string, f func(v *node, at string)) {
 	if n.kind != listNode {
 		f(n, path)
@@ -211,7 +213,7 @@ func (r *reader) oneOrList(n *node, path string, f func(v *node, at string)) {
 	}
 }
 
-// positiveInt reads a whole number of at least 1; 0 when it is none.
+// positiveInt reads a whole number of at least 1. It returns 0 for anything else.
 func (r *reader) positiveInt(n *node, path string) int {
 	if n.kind == intNode {
 		if i, err := strconv.Atoi(n.text); err == nil && i > 0 && i < 1<<31 {
@@ -226,7 +228,6 @@ func (r *reader) positiveInt(n *node, path string) int {
 	return 0
 }
 
-// boolean reads true or false.
 func (r *reader) boolean(n *node, path string) bool {
 	if n.kind == boolNode {
 		return n.text == "true"
@@ -236,10 +237,10 @@ func (r *reader) boolean(n *node, path string) bool {
 	} else {
 		r.expected(n, path, wantBool)
 	}
-	return slices.Contains([]string{"true", "yes", "y", "on"}, strings.ToLower(n.text)) // as far as one can guess
+	return slices.Contains([]string{"true", "yes", "y", "on"}, strings.ToLower(n.text)) // a best guess, to avoid follow-up faults
 }
 
-// list calls f with each item of a list.
+// list calls f for each item of a list.
 func (r *reader) list(n *node, path string, f func(v *node, at string)) {
 	if n.kind != listNode {
 		r.expected(n, path, wantList)
@@ -250,7 +251,7 @@ func (r *reader) list(n *node, path string, f func(v *node, at string)) {
 	}
 }
 
-// unmarshal reads a text that a type of the calendar understands.
+// unmarshal reads a string into v and reports whether it succeeded.
 func (r *reader) unmarshal(n *node, path, want string, v encoding.TextUnmarshaler) bool {
 	s := r.str(n, path, want)
 	if n.kind != textNode {
@@ -263,7 +264,7 @@ func (r *reader) unmarshal(n *node, path, want string, v encoding.TextUnmarshale
 	return true
 }
 
-// id reads the name of a district, a unit or a person.
+// id reads the ID of a district, a unit or a person.
 func (r *reader) id(n *node, path string) string {
 	s := r.name(n, path)
 	if s != "" {
@@ -280,9 +281,9 @@ func (r *reader) checkID(s, path string) {
 	}
 }
 
-// hasFault reports whether a fault stands at one of the paths or below the second.
-func (r *reader) hasFault(around, path string) bool {
+// hasFault reports whether there is a fault at parent, at path or below path.
+func (r *reader) hasFault(parent, path string) bool {
 	return slices.ContainsFunc(r.faults, func(f Fault) bool {
-		return f.Path == path || f.Path == around || strings.HasPrefix(f.Path, path+".")
+		return f.Path == path || f.Path == parent || strings.HasPrefix(f.Path, path+".")
 	})
 }

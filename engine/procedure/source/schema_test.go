@@ -37,7 +37,7 @@ func readSchema(t testing.TB, name string) (raw map[string]any, compiled *jsonsc
 	return doc.(map[string]any), compiled
 }
 
-// plain is the value of a node as JSON has it.
+// plain converts a node to its JSON value.
 func plain(n *node) any {
 	switch n.kind {
 	case mapNode:
@@ -71,7 +71,7 @@ func validate(t *testing.T, s *jsonschema.Schema, file string, b []byte) error {
 	return s.Validate(plain(root))
 }
 
-// schemas are those that ship.
+// schemas are the shipped JSON Schemas.
 var schemas = []string{"procedure.schema.json", "district.schema.json", "indicators.schema.json"}
 
 func TestTheSchemaKnowsExactlyTheKeysOfTheParser(t *testing.T) {
@@ -153,8 +153,7 @@ func TestTheSchemaSaysEverythingInBothLanguages(t *testing.T) {
 	}
 }
 
-// described fails unless a key of the schema, or what it refers to, says what
-// it is for.
+// described fails unless a key of the schema, or its $ref, has a description.
 func described(t *testing.T, path string, p any, raw map[string]any) {
 	t.Helper()
 	m := p.(map[string]any)
@@ -178,8 +177,8 @@ func TestTheCatalogueValidates(t *testing.T) {
 }
 
 func TestTheSchemaRefusesWhatIsStructurallyBroken(t *testing.T) {
-	// What an editor cannot see: it takes a comparison across the file, or the
-	// file is no tree at all.
+	// A schema cannot catch these: they need a comparison across the file, or the file has no
+	// tree.
 	beyond := map[string]bool{
 		"c04-depth": true, "c04-warn-kind": true, "c05-no-title": true, "c05-hash": true, "c05-two-titles": true, "c04-root": true,
 	}

@@ -107,8 +107,7 @@ func TestTheNearestNameIsNamed(t *testing.T) {
 	}
 }
 
-// A file means the same whatever program saved it: with a byte order mark, with
-// carriage returns, with letters and accents apart.
+// A byte order mark, carriage returns and decomposed accents do not change what a file means.
 func TestAFileMeansTheSameHoweverItWasSaved(t *testing.T) {
 	files := shipped(t)
 	for name, b := range files {
@@ -124,7 +123,8 @@ func TestAFileMeansTheSameHoweverItWasSaved(t *testing.T) {
 	}
 }
 
-// The members of an enumeration may have titles, which people read and no case knows.
+// The members of an enum may have titles, which are part of the wording but not of the
+// identity.
 func TestChoicesHaveTitles(t *testing.T) {
 	permit := shipped(t)["house-construction-permit"]
 	m, _, faults := Procedure("x.yaml", permit, lookupIn(shipped(t)))

@@ -20,26 +20,27 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Bounds of a file. They are checked before the parser runs, which is quadratic
-// in depth: 250 KB of brackets would cost it half a minute.
+// Bounds of a file. They are checked before the parser runs, because its time is quadratic in
+// the depth: 250 KB of brackets would take half a minute.
 const (
 	maxBytes  = 256 << 10
 	maxDepth  = 16
 	maxTokens = 1 << 16
 )
 
-// reader carries the reading of one file.
+// reader holds the state of reading one file. Its methods report a value that they cannot
+// read and return a zero value, so that reading goes on and finds all faults.
 type reader struct {
 	file      string
 	lines     []string // of the file, for hints
 	positions Positions
 	faults    Faults
-	misspelt  []string  // paths of keys that were misspelt: they are not missing
-	sections  []section // of the language of the file
+	misspelt  []string  // paths of misspelt keys, which must not be reported as missing
+	sections  []section // of this kind of file, for hints
 }
 
-// parseYAML checks the bytes, parses them and builds the tree. The tree is nil when
-// reading cannot go on; the faults say why.
+// parseYAML checks and parses a file. The tree is nil if reading cannot continue; the reader's
+// faults say why.
 func parseYAML(file string, b []byte) (*reader, *node) {
 	r := &reader{file: file, positions: make(Positions, bytes.Count(b, []byte(":")))} // about one for each key
 	if len(b) > maxBytes {
@@ -73,7 +74,7 @@ func decodeFile(file string, b []byte, keys mapping) (*reader, bool) {
 	return r, root != nil
 }
 
-// parseTokens runs the parser; what it panics on is a file it cannot read.
+// parseTokens runs the parser, and turns a panic in it into an error.
 func parseTokens(tokens token.Tokens) (f *ast.File, err error) {
 	defer func() {
 		if recover() != nil {
@@ -85,7 +86,7 @@ func parseTokens(tokens token.Tokens) (f *ast.File, err error) {
 
 var errUnreadable = errors.New("unreadable")
 
-// checkEncoding checks the encoding and returns the text as it is meant.
+// checkEncoding rejects invalid UTF-8 and control characters, and returns the normalised text.
 func (r *reader) checkEncoding(b []byte) (string, bool) {
 	if !utf8.Valid(b) {
 		i := 0
@@ -107,19 +108,20 @@ func (r *reader) checkEncoding(b []byte) (string, bool) {
 	return text, true
 }
 
-// positionAfter is the position after the text that precedes it.
+// positionAfter returns the position that follows the text before.
 func positionAfter(before string) Position {
 	line := strings.LastIndexByte(before, '\n') + 1
 	return Position{Line: 1 + strings.Count(before, "\n"), Col: 1 + utf8.RuneCountInString(before[line:])}
 }
 
-// checkBounds checks size and depth over the tokens.
+// checkBounds reports whether the number of tokens, the length of keys and the depth of
+// nesting are within bounds.
 func (r *reader) checkBounds(tokens token.Tokens) bool {
 	if len(tokens) > maxTokens {
 		r.faultAt(Position{1, 1}, "C04", "", strconv.Itoa(len(tokens)), "nhiều nhất 65536 từ và dấu | at most 65536 words and marks")
 		return false
 	}
-	var columns []int // of the block collections that are open
+	var columns []int // of the open block collections
 	flow, line, nests := 0, 0, false
 	for _, t := range tokens {
 		if t.Type == token.CommentType {
@@ -142,7 +144,7 @@ func (r *reader) checkBounds(tokens token.Tokens) bool {
 			flow = max(flow-1, 0)
 		}
 		if t.Type == token.MappingValueType && t.Prev != nil && len(t.Prev.Value) > 4*maxName {
-			// The parser repeats every key in the path of what lies below it.
+			// The parser copies a key into the path of every node below it.
 			r.faultAt(position(t.Prev), "C04", "", excerpt(t.Prev.Value), wantName)
 			return false
 		}
@@ -154,7 +156,7 @@ func (r *reader) checkBounds(tokens token.Tokens) bool {
 	return true
 }
 
-// buildDocument checks that the file is one document and returns its tree.
+// buildDocument checks that the file has exactly one document and returns its tree.
 func (r *reader) buildDocument(f *ast.File) *node {
 	var body ast.Node
 	for _, d := range f.Docs {
@@ -175,7 +177,7 @@ func (r *reader) buildDocument(f *ast.File) *node {
 	return r.build(body, "")
 }
 
-// reportSyntax reports what the parser could not read.
+// reportSyntax reports an error of the parser (C00).
 func (r *reader) reportSyntax(err error) {
 	pos, message := Position{1, 1}, "the parser gave up"
 	var e interface {
@@ -191,8 +193,8 @@ func (r *reader) reportSyntax(err error) {
 	r.faultAt(pos, "C00", "", translateSyntaxError(message)).Hint = r.syntaxHint(pos)
 }
 
-// faultAt adds a fault at a place; a hint may be put into what it returns until
-// the next.
+// faultAt records a fault at pos. code may include a cause, as in "C38 key". The caller may
+// change the returned fault until the next one is recorded.
 func (r *reader) faultAt(pos Position, code, path string, args ...string) *Fault {
 	code, cause, _ := strings.Cut(code, " ")
 	r.faults = append(r.faults, Fault{
@@ -202,7 +204,7 @@ func (r *reader) faultAt(pos Position, code, path string, args ...string) *Fault
 	return &r.faults[len(r.faults)-1]
 }
 
-// fault adds a fault at the place of its path.
+// fault is like faultAt, at the position of path.
 func (r *reader) fault(code, path string, args ...string) *Fault {
 	return r.faultAt(r.positions.At(path), code, path, args...)
 }
@@ -211,31 +213,29 @@ func position(t *token.Token) Position {
 	return Position{Line: t.Position.Line, Col: t.Position.Column}
 }
 
-// nodeKind says what a node of the file is.
 type nodeKind uint8
 
 const (
-	textNode  nodeKind = iota // a text, in quotes or plainly one
+	textNode  nodeKind = iota // a string, quoted or not
 	intNode                   // a whole number in decimal digits
 	boolNode                  // true or false
-	emptyNode                 // a key with nothing behind it
+	emptyNode                 // the value of a key without one
 	mapNode
 	listNode
-	invalidNode // unusable; a fault has said so
+	invalidNode // unusable, and already reported
 )
 
-// node is a value of the file, with what readers and hints need to know of how
-// it was written.
+// node is a value in the file. It records how the value was written, for checks and hints.
 type node struct {
 	kind         nodeKind
 	pos          Position
 	text         string  // of a scalar
 	plain        bool    // a scalar without quotes
 	flow         bool    // a collection in { } or [ ]
-	splitByComma bool    // a comma in { } cut the text here
-	reported     bool    // a fault was said of this text
-	pairs        []pair  // of mapNode, in the order of the file
-	items        []*node // of listNode
+	splitByComma bool    // a comma in { } ended this text early
+	reported     bool    // this text has a fault
+	pairs        []pair  // of a mapNode, in file order
+	items        []*node // of a listNode
 }
 
 type pair struct {
@@ -243,8 +243,8 @@ type pair struct {
 	value *node
 }
 
-// build turns a node of the parser into ours, notes the place of every path,
-// and reports what no file of ours may hold (C02, C38).
+// build converts a node of the parser. It records the position of every path, and reports
+// repeated keys (C02) and forbidden features of YAML (C38).
 func (r *reader) build(a ast.Node, path string) *node {
 	switch a := a.(type) {
 	case *ast.MappingNode:
@@ -310,11 +310,11 @@ func (r *reader) buildPair(n *node, v *ast.MappingValueNode, path string) {
 	n.pairs = append(n.pairs, pair{key, r.build(v.Value, at)})
 }
 
-// buildScalar reads a value that is no collection.
+// buildScalar converts a value that is not a collection.
 func (r *reader) buildScalar(a ast.Node, path string) *node {
 	t := a.GetToken()
 	n := &node{kind: textNode, pos: position(t), text: t.Value}
-	odd := func() *Fault {
+	invalid := func() *Fault {
 		n.kind = invalidNode
 		return r.fault("C38", path)
 	}
@@ -333,13 +333,13 @@ func (r *reader) buildScalar(a ast.Node, path string) *node {
 	case *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.InfinityNode, *ast.NanNode:
 		n.plain = true
 	case *ast.TagNode:
-		odd().Hint = hintTag
+		invalid().Hint = hintTag
 		return n
 	case *ast.AliasNode:
-		odd().Hint = hintAnchor
+		invalid().Hint = hintAnchor
 		return n
 	default:
-		odd()
+		invalid()
 		return n
 	}
 	switch {
@@ -348,26 +348,25 @@ func (r *reader) buildScalar(a ast.Node, path string) *node {
 	case n.plain && (n.text == "true" || n.text == "false"):
 		n.kind = boolNode
 	case n.plain && isAmbiguous(n.text):
-		odd().Hint = hintQuote(n.text)
+		invalid().Hint = hintQuote(n.text)
 	case n.plain && strings.ContainsAny(n.text[:min(1, len(n.text))], "!%&*@`|>{}[]#\"',"):
-		odd().Hint = hintQuote(n.text)
+		invalid().Hint = hintQuote(n.text)
 	case n.plain && (strings.Contains(n.text, ": ") || strings.HasSuffix(n.text, ":")):
-		odd().Hint = hintColon
+		invalid().Hint = hintColon
 	case strings.IndexFunc(n.text, isInvisible) >= 0:
-		odd().Hint = hintHidden
-	case t.Type == token.DoubleQuoteType: // which may have escapes
+		invalid().Hint = hintHidden
+	case t.Type == token.DoubleQuoteType: // escapes may have produced text that is not in NFC
 		n.text = norm.NFC.String(n.text)
 	}
 	return n
 }
 
-// isInvisible reports characters that a reader does not see, or that show what
-// stands beside them in another order than it is.
+// isInvisible reports whether c is invisible or changes the order in which text is displayed.
 func isInvisible(c rune) bool {
 	return c != '\n' && unicode.IsControl(c) || unicode.Is(unicode.Cf, c) || c == '\u2028' || c == '\u2029'
 }
 
-// capped returns the items of a collection that are read.
+// capped returns the first maxItems items, and reports any excess.
 func capped[T any](r *reader, items []T, path string) []T {
 	if len(items) <= maxItems {
 		return items
@@ -376,19 +375,17 @@ func capped[T any](r *reader, items []T, path string) []T {
 	return items[:maxItems]
 }
 
-// isDecimal reports whether s is a whole number that every YAML reader takes so:
-// decimal digits without a leading zero.
+// isDecimal reports whether every YAML reader takes s for the same whole number: decimal
+// digits without a leading zero.
 func isDecimal(s string) bool {
 	return s == "0" || s != "" && len(s) <= 18 && s[0] != '0' && strings.Trim(s, "0123456789") == ""
 }
 
-// ambiguousWords are plain words that some edition of YAML reads as a truth value or
-// as nothing.
+// ambiguousWords matches unquoted words that some version of YAML does not read as a string.
 var ambiguousWords = regexp.MustCompile(`^(?i:y|yes|n|no|on|off|true|false|null|~|=|<<)$`)
 
-// ambiguousNumbers are plain values that some edition of YAML reads as a number, a
-// time or a date: other bases, decimals, exponents, digits in groups, 15:00,
-// 2026-03-01.
+// ambiguousNumbers matches unquoted values that some version of YAML reads as a number, a time
+// or a date: other bases, decimals, exponents, grouped digits, 15:00, 2026-03-01.
 var ambiguousNumbers = regexp.MustCompile(`^(?:` +
 	`[-+]?0b[01_]+|[-+]?0o?[0-9_]+|[-+]?0x[0-9a-fA-F_]+` +
 	`|[-+]?[0-9][0-9_]*(?::[0-9]{1,2})+(?:\.[0-9_]*)?` +
@@ -397,8 +394,8 @@ var ambiguousNumbers = regexp.MustCompile(`^(?:` +
 	`|[0-9]{4}-[0-9]{1,2}-[0-9]{1,2}(?:(?:[Tt]|[ \t]+)[0-9].*)?` +
 	`)$`)
 
-// isAmbiguous reports whether YAML readers take the plain value s differently,
-// or as something else than text.
+// isAmbiguous reports whether some YAML reader would not read the unquoted value s as a
+// string.
 func isAmbiguous(s string) bool {
 	if s == "" {
 		return false
