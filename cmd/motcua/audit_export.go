@@ -7,7 +7,6 @@ import (
 	"io"
 
 	"github.com/google/uuid"
-
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/adapters/eventlog"
@@ -21,7 +20,8 @@ import (
 // auditExport is `motcua audit export` with its flags.
 type auditExport struct {
 	*app
-	format, out, district, oneCase string
+	format, out string
+	only        caseRef // both parts may be empty
 }
 
 func auditExportCmd(a *app) *cobra.Command {
@@ -43,8 +43,8 @@ Names of units and officers begin with their district. Activities are named afte
 	f := c.Flags()
 	f.StringVar(&x.format, "format", "xes", a.Say("xes hoặc ocel", "xes or ocel"))
 	f.StringVar(&x.out, "out", "-", a.Say("ghi vào TỆP; - là đầu ra chuẩn", "write to FILE; - is standard output"))
-	f.StringVar(&x.district, "district", "", a.Say("chỉ của địa phương này", "of this district only"))
-	f.StringVar(&x.oneCase, "case", "", a.Say("chỉ hồ sơ này", "this case only"))
+	f.StringVar(&x.only.district, "district", "", a.Say("chỉ của địa phương này", "of this district only"))
+	f.StringVar(&x.only.id, "case", "", a.Say("chỉ hồ sơ này", "this case only"))
 	cli.Complete(c, "format", "xes", "ocel")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		switch {
@@ -56,59 +56,64 @@ Names of units and officers begin with their district. Activities are named afte
 			return cli.BadInput("XES không phải JSON: --json cần --out TỆP", "XES is no JSON: --json needs --out FILE")
 		}
 		return cli.Interruptible(c.Context(), func(ctx context.Context) error {
-			return a.openForUpdate(ctx, cli.ReadOnly, func(s *session) error { return x.run(ctx, s) })
+			return a.open(ctx, a.DB, cli.ReadOnly, func(s *session) error { return x.run(ctx, s) })
 		})
 	}
 	return c
 }
 
-// run writes the log and says what was written.
-func (x *auditExport) run(ctx context.Context, s *session) (err error) {
+func (x *auditExport) run(ctx context.Context, s *session) error {
 	bar := x.Progress(-1, x.Say("Ghi nhật ký", "Writing the journal"))
 	defer bar.Done()
-	if err := s.resolveCase(ctx, &x.district, &x.oneCase); err != nil {
-		return err
-	}
-	j, err := newExport(ctx, s.Engine, s.store, x.Lang, x.district)
-	if err == nil && x.oneCase != "" && x.district == "" {
-		x.district, err = s.DistrictOf(ctx, "", x.oneCase)
-	}
-	if err == nil && x.oneCase != "" {
-		var c engine.Case
-		if c, err = s.Case(ctx, x.district, x.oneCase); err == nil {
-			j.Districts = []string{c.District}
-			j.Case, err = uuid.Parse(c.ID)
-		}
-	}
+	export, err := x.selectCases(ctx, s)
 	if err != nil {
 		return err
 	}
-	j.Progress = bar.Update
+	export.Progress = bar.Update
 	if x.out == "-" {
-		return x.write(ctx, j, x.Out)
+		return x.write(ctx, export, x.Out)
 	}
-	if err := cli.WriteFile(x.out, func(w io.Writer) error { return x.write(ctx, j, w) }); err != nil {
+	if err := cli.WriteFile(x.out, func(w io.Writer) error { return x.write(ctx, export, w) }); err != nil {
 		return err
 	}
-	if x.JSON {
-		return x.PrintJSON(map[string]any{"file": x.out, "format": x.format, "cases": j.Cases, "events": j.Entries})
-	}
 	p := view.Printer{Lang: x.Lang}
-	_, err = fmt.Fprintf(x.Out, "%s: %s, %s\n", x.out, p.Cases(j.Cases), p.Count(j.Entries, "sự kiện", "event", "events"))
-	return err
+	return x.PrintEither(
+		map[string]any{"file": x.out, "format": x.format, "cases": export.Cases, "events": export.Entries},
+		fmt.Sprintf("%s: %s, %s\n", x.out, p.Cases(export.Cases), p.Count(export.Entries, "sự kiện", "event", "events")))
+}
+
+// selectCases returns an export of the cases that --district and --case select.
+func (x *auditExport) selectCases(ctx context.Context, s *session) (*eventlog.Export, error) {
+	if err := s.resolveCase(ctx, &x.only); err != nil {
+		return nil, err
+	}
+	export, err := newExport(ctx, s.Engine, s.store, x.Lang, x.only.district)
+	if err != nil || x.only.id == "" {
+		return export, err
+	}
+	if err := s.locate(ctx, &x.only); err != nil {
+		return nil, err
+	}
+	c, err := s.Case(ctx, x.only.district, x.only.id)
+	if err != nil {
+		return nil, err
+	}
+	export.Districts = []string{c.District}
+	export.Case, err = uuid.Parse(c.ID)
+	return export, err
 }
 
 // write writes the cases in the format that was asked for.
-func (x *auditExport) write(ctx context.Context, j *eventlog.Export, to io.Writer) (err error) {
+func (x *auditExport) write(ctx context.Context, export *eventlog.Export, to io.Writer) (err error) {
 	if x.format == "xes" {
-		err = j.XES(ctx, to)
+		err = export.XES(ctx, to)
 	} else {
 		spool, failed := cli.NewSpool()
 		if failed != nil {
 			return failed
 		}
 		defer spool.Discard()
-		err = j.OCEL(ctx, to, spool)
+		err = export.OCEL(ctx, to, spool)
 	}
 	if e, ok := errors.AsType[*eventlog.ReadError](err); ok {
 		return cli.Failed(cli.RedactError(x.DB, e.Err), "không đọc được cơ sở dữ liệu %q", "cannot read database %q", cli.Redact(x.DB))

@@ -17,7 +17,8 @@ import (
 func caseCmd(a *app) *cobra.Command {
 	return cli.Group("case", a.Say("Tiếp nhận, xử lý, xem hồ sơ", "Open, move and show cases"),
 		caseOpenCmd(a), caseDoCmd(a), caseClaimCmd(a), caseReleaseCmd(a), caseForwardCmd(a), caseExtendCmd(a),
-		caseShowCmd(a), caseOptionsCmd(a), caseListCmd(a), caseMineCmd(a), caseFindCmd(a), caseDueCmd(a), casePaperCmd(a), caseAnswerCmd(a), caseEraseCmd(a), caseWatchCmd(a))
+		caseShowCmd(a), caseOptionsCmd(a), caseListCmd(a), caseMineCmd(a), caseFindCmd(a), caseDueCmd(a),
+		casePaperCmd(a), caseAnswerCmd(a), caseEraseCmd(a), caseWatchCmd(a))
 }
 
 func caseOpenCmd(a *app) *cobra.Command {
@@ -27,23 +28,21 @@ func caseOpenCmd(a *app) *cobra.Command {
 		Use:   a.Say("open THỦ-TỤC", "open PROCEDURE"),
 		Short: a.Say("Tiếp nhận hồ sơ của một thủ tục (tên trong danh mục, hoặc tệp)", "Open a case of a procedure (a name of the catalogue, or a file)"),
 		Args:  cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			return a.openForUpdate(c.Context(), cli.Existing, func(s *session) error {
-				cmd, err := f.command(c.Context(), s, "")
-				if err != nil {
-					return err
-				}
-				name, err := s.resolveProcedure(c.Context(), cmd.District, args[0])
-				if err != nil {
-					return err
-				}
-				if err := s.resolve(c.Context(), engine.NounCase, engine.Scope{District: cmd.District}, &follows); err != nil {
-					return err
-				}
-				answer, err := s.OpenCase(c.Context(), engine.Opening{Command: cmd, Procedure: name, Follows: follows, Applicant: applicant})
-				return s.printAnswer(c.Context(), answer, err)
-			})
-		},
+		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
+			cmd, err := f.command(ctx, s, "")
+			if err != nil {
+				return err
+			}
+			name, err := s.resolveProcedure(ctx, cmd.District, args[0])
+			if err != nil {
+				return err
+			}
+			if err := s.resolve(ctx, engine.NounCase, engine.Scope{District: cmd.District}, &follows); err != nil {
+				return err
+			}
+			answer, err := s.OpenCase(ctx, engine.Opening{Command: cmd, Procedure: name, Follows: follows, Applicant: applicant})
+			return s.printAnswer(ctx, answer, err)
+		}),
 	}
 	f.add(a, c)
 	c.Flags().StringVar(&follows, "follows", "", a.Say("hồ sơ mà hồ sơ này tiếp nối", "the case that this one follows"))
@@ -72,13 +71,12 @@ func (s *session) resolveProcedure(ctx context.Context, district, arg string) (s
 
 // printAnswer prints what a command did, after what it set off has happened.
 func (s *session) printAnswer(ctx context.Context, answer engine.Answer, err error) error {
-	var refused *engine.RefusedError
-	if s.app.JSON && errors.As(err, &refused) {
+	if refused, ok := errors.AsType[*engine.RefusedError](err); ok && s.app.JSON {
 		return errors.Join(s.app.PrintJSON(view.ShowRefusal(ctx, s.Engine, s.app.Lang, refused)), err)
 	}
 	if err != nil {
 		return err
 	}
-	s.settle(ctx)
+	s.warnUnsettled(s.Settle(ctx))
 	return s.app.PrintResult(view.ShowAnswer(ctx, s.Engine, s.app.Lang, &answer))
 }

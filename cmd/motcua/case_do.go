@@ -146,16 +146,14 @@ func (a *app) commandVerb(use string, args int, short string, do func(context.Co
 	var f commandFlags
 	c := &cobra.Command{
 		Use: use, Short: short, Args: cobra.ExactArgs(args),
-		RunE: func(c *cobra.Command, args []string) error {
-			return a.openForUpdate(c.Context(), cli.Existing, func(s *session) error {
-				cmd, err := f.command(c.Context(), s, args[0])
-				if err != nil {
-					return err
-				}
-				answer, err := do(c.Context(), s, cmd, args)
-				return s.printAnswer(c.Context(), answer, err)
-			})
-		},
+		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
+			cmd, err := f.command(ctx, s, args[0])
+			if err != nil {
+				return err
+			}
+			answer, err := do(ctx, s, cmd, args)
+			return s.printAnswer(ctx, answer, err)
+		}),
 	}
 	f.add(a, c)
 	return c

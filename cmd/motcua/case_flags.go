@@ -78,7 +78,7 @@ func (f *commandFlags) command(ctx context.Context, s *session, id string) (engi
 // resolveNames puts ids in place of what people call things.
 func (f *commandFlags) resolveNames(ctx context.Context, s *session, cmd *engine.Command) (err error) {
 	if f.district != "" || cmd.Case == "" {
-		if cmd.District, err = s.resolveDistrict(ctx, f.district); err != nil {
+		if cmd.District, err = s.districtOrOnly(ctx, f.district); err != nil {
 			return err
 		}
 	}

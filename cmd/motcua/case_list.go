@@ -47,29 +47,26 @@ type listFlags struct {
 	dates           view.DateFilters
 }
 
-// newCmd builds a verb that lists cases.
+// newCmd builds a verb that lists cases. Its arguments, if any, are the text to search for.
 func (f *listFlags) newCmd(a *app, use, short string, args cobra.PositionalArgs) *cobra.Command {
-	return &cobra.Command{
-		Use: use, Short: short, Args: args,
-		RunE: func(c *cobra.Command, args []string) error {
-			f.Text = strings.Join(args, " ")
-			return a.openAsOf(c.Context(), &f.when, func(s *session) error {
-				if err := f.resolve(c.Context(), s); err != nil {
-					return err
-				}
-				doc, err := view.ShowCases(c.Context(), s.Engine, a.Lang, f.Query)
-				if err != nil {
-					return err
-				}
-				if f.Text != "" {
-					if err := doc.NameApplicants(c.Context(), s.Engine, func(string, string) (string, error) { return f.viewer, nil }); err != nil {
-						return err
-					}
-				}
-				return s.printAsOf(doc, doc.AsOf)
-			})
-		},
+	return &cobra.Command{Use: use, Short: short, Args: args, RunE: a.query(&f.when, f.list)}
+}
+
+func (f *listFlags) list(ctx context.Context, s *session, args []string) error {
+	f.Text = strings.Join(args, " ")
+	if err := f.resolve(ctx, s); err != nil {
+		return err
 	}
+	doc, err := view.ShowCases(ctx, s.Engine, s.app.Lang, f.Query)
+	if err != nil {
+		return err
+	}
+	if f.Text != "" {
+		if err := doc.NameApplicants(ctx, s.Engine, func(string, string) (string, error) { return f.viewer, nil }); err != nil {
+			return err
+		}
+	}
+	return s.printAsOf(doc, doc.AsOf)
 }
 
 // resolve puts ids in place of what people call things, and instants in place of dates.

@@ -1,42 +1,36 @@
 package main
 
 import (
+	"context"
+	"io"
+
 	"github.com/spf13/cobra"
 
+	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 )
 
 func caseShowCmd(a *app) *cobra.Command {
-	var q asOfFlags
-	var district, person string
+	var person string
 	c := &cobra.Command{
 		Use:   a.Say("show HỒ-SƠ", "show CASE"),
 		Short: a.Say("Ai đang xử lý, việc phải làm, thời hạn, làm gì tiếp, đã qua những đâu", "Who holds it, what they owe, by when, what is next, where it has been"),
 		Args:  cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			q.district, q.caseID = district, args[0]
-			return a.openAsOf(c.Context(), &q, func(s *session) error {
-				if err := s.resolveCase(c.Context(), &district, &args[0]); err != nil {
-					return err
-				}
-				if person != engine.Applicant {
-					if err := s.resolve(c.Context(), engine.NounOfficer, engine.Scope{District: district}, &person); err != nil {
-						return err
-					}
-				}
-				doc, err := view.ShowCase(c.Context(), s.Engine, a.Lang, district, args[0], person)
-				if err != nil {
-					return err
-				}
-				return s.printAsOf(doc, doc.AsOf)
-			})
-		},
 	}
+	a.setCaseQuery(c, func(ctx context.Context, s *session, ref caseRef, _ []string) error {
+		if person != engine.Applicant {
+			if err := s.resolve(ctx, engine.NounOfficer, engine.Scope{District: ref.district}, &person); err != nil {
+				return err
+			}
+		}
+		doc, err := view.ShowCase(ctx, s.Engine, a.Lang, ref.district, ref.id, person)
+		if err != nil {
+			return err
+		}
+		return s.printAsOf(doc, doc.AsOf)
+	})
 	c.Flags().StringVar(&person, "as", "", a.Say("ai xem: lý do và ghi chú chỉ hiện với người được xem (bỏ trống: người giữ cơ sở dữ liệu)", "who looks: reasons and notes show to whom may read them (default: who keeps the database)"))
-	q.addAt(a, c)
-	q.addEntry(a, c)
-	c.Flags().StringVar(&district, "district", "", a.Say("địa phương của hồ sơ", "the case's district"))
 	return c
 }
 
@@ -53,28 +47,25 @@ func caseOptionsCmd(a *app) *cobra.Command {
 			}
 			return cobra.RangeArgs(1, 2)(c, args)
 		},
-		RunE: func(c *cobra.Command, args []string) error {
-			return a.openAsOf(c.Context(), &when, func(s *session) (err error) {
-				args = append(args, "", "")
-				if o.Command, err = f.command(c.Context(), s, args[0]); err != nil {
-					return err
-				}
-				in := engine.Scope{District: o.District, Case: o.Case}
-				if err := s.resolve(c.Context(), engine.NounProcedure, in, &o.Procedure); err != nil {
-					return err
-				}
-				if o.Event = args[1]; o.Event != "" {
-					if err := s.resolveLeniently(c.Context(), engine.NounMove, in, &o.Event); err != nil {
-						return err
-					}
-				}
-				doc, err := view.ShowOptions(c.Context(), s.Engine, a.Lang, o)
-				if err != nil {
-					return err
-				}
-				return s.printAsOf(doc, doc.AsOf)
-			})
-		},
+		RunE: a.query(&when, func(ctx context.Context, s *session, args []string) (err error) {
+			args = append(args, "", "")
+			if o.Command, err = f.command(ctx, s, args[0]); err != nil {
+				return err
+			}
+			in := engine.Scope{District: o.District, Case: o.Case}
+			if err := s.resolve(ctx, engine.NounProcedure, in, &o.Procedure); err != nil {
+				return err
+			}
+			o.Event = args[1]
+			if err := s.resolveLeniently(ctx, engine.NounMove, in, &o.Event); err != nil {
+				return err
+			}
+			doc, err := view.ShowOptions(ctx, s.Engine, a.Lang, o)
+			if err != nil {
+				return err
+			}
+			return s.printAsOf(doc, doc.AsOf)
+		}),
 	}
 	f.addContent(a, c)
 	c.Flags().StringVar(&o.Procedure, "open", "", a.Say("để tiếp nhận hồ sơ mới của thủ tục này", "to open a case of this procedure"))
@@ -83,29 +74,70 @@ func caseOptionsCmd(a *app) *cobra.Command {
 }
 
 func caseDueCmd(a *app) *cobra.Command {
-	var q asOfFlags
-	var district, clock string
+	var clock string
 	c := &cobra.Command{
 		Use:   a.Say("due HỒ-SƠ", "due CASE"),
 		Short: a.Say("Vì sao đến hạn ngày này: từng ngày được tính, ngày nghỉ, tạm dừng, gia hạn, căn cứ", "Why this date: every day counted, closures, pauses, extensions, the law"),
 		Args:  cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			q.district, q.caseID = district, args[0]
-			return a.openAsOf(c.Context(), &q, func(s *session) error {
-				if err := s.resolveCase(c.Context(), &district, &args[0]); err != nil {
-					return err
-				}
-				doc, err := view.ShowCaseDues(c.Context(), s.Engine, a.Lang, district, args[0], clock)
-				if err != nil {
-					return err
-				}
-				return s.printAsOf(doc, doc.AsOf)
-			})
-		},
 	}
-	c.Flags().StringVar(&district, "district", "", a.Say("địa phương của hồ sơ", "the case's district"))
+	a.setCaseQuery(c, func(ctx context.Context, s *session, ref caseRef, _ []string) error {
+		doc, err := view.ShowCaseDues(ctx, s.Engine, a.Lang, ref.district, ref.id, clock)
+		if err != nil {
+			return err
+		}
+		return s.printAsOf(doc, doc.AsOf)
+	})
 	c.Flags().StringVar(&clock, "clock", "", a.Say("chỉ thời hạn này (visit: hạn của bước)", "this clock only (visit: the limit of the step)"))
-	q.addAt(a, c)
-	q.addEntry(a, c)
 	return c
+}
+
+// casePaperCmd is `motcua case paper`: gives a document of a case back, as it was handed
+// in.
+func casePaperCmd(a *app) *cobra.Command {
+	var out string
+	c := &cobra.Command{
+		Use:     a.Say("paper HỒ-SƠ GIẤY-TỜ --out TỆP", "paper CASE NAME --out FILE"),
+		Short:   a.Say("Lấy một giấy tờ của hồ sơ ra tệp", "Write a document of a case to a file"),
+		Example: "  motcua case paper 0001 application --out application.pdf",
+		Args:    cobra.ExactArgs(2),
+	}
+	a.setCaseQuery(c, func(ctx context.Context, s *session, ref caseRef, args []string) error {
+		if err := s.locate(ctx, &ref); err != nil {
+			return err
+		}
+		paper, err := s.OpenPaper(ctx, ref.district, ref.id, args[1])
+		if err != nil {
+			return err
+		}
+		defer paper.Close()
+		if out == "" {
+			_, err := io.Copy(a.Out, paper)
+			return err
+		}
+		return cli.WriteFile(out, func(w io.Writer) error {
+			_, err := io.Copy(w, paper)
+			return cli.WriteError(out, err)
+		})
+	})
+	c.Flags().StringVar(&out, "out", "", a.Say("tệp; bỏ trống: in ra", "the file; standard output when left out"))
+	return c
+}
+
+// setCaseQuery makes c a query about the case in its first argument, with the flags --district, --at and --entry.
+func (a *app) setCaseQuery(c *cobra.Command, run func(ctx context.Context, s *session, ref caseRef, args []string) error) {
+	var when asOfFlags
+	when.addAt(a, c)
+	c.Flags().Int64Var(&when.entry, "entry", 0, a.Say("như ngay sau mục nhật ký này", "as it stood after this entry of its journal"))
+	c.Flags().StringVar(&when.entryOf.district, "district", "", a.Say("địa phương của hồ sơ", "the case's district"))
+	c.MarkFlagsMutuallyExclusive("at", "entry")
+	c.RunE = func(c *cobra.Command, args []string) error {
+		when.entryOf.id = args[0]
+		return a.openAsOf(c.Context(), &when, func(s *session) error {
+			ref := when.entryOf
+			if err := s.resolveCase(c.Context(), &ref); err != nil {
+				return err
+			}
+			return run(c.Context(), s, ref, args)
+		})
+	}
 }

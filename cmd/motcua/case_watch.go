@@ -1,12 +1,12 @@
 package main
 
 import (
+	"context"
 	"path"
 	"path/filepath"
 
 	"github.com/spf13/cobra"
 
-	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -14,8 +14,7 @@ import (
 // cases.
 func caseWatchCmd(a *app) *cobra.Command {
 	t := &today{app: a, format: "text"}
-	var f commandFlags
-	var system string
+	var district, system string
 	c := &cobra.Command{
 		Use:   a.Say("watch TỆP|THƯ-MỤC...", "watch FILE|FOLDER..."),
 		Short: a.Say("Theo dõi hồ sơ của hệ thống chính thức theo danh sách đã xuất", "Watch dossiers of official systems by the lists they export"),
@@ -28,31 +27,29 @@ Names, telephone numbers and addresses of citizens are not kept, unless you ask:
 		Example: `  motcua case watch "Danh sách" --district ward
   motcua case watch dat-dai.xlsx --district ward --system "Đất đai"`,
 		Args: cobra.MinimumNArgs(1),
-		RunE: func(c *cobra.Command, names []string) error {
-			return a.openForUpdate(c.Context(), cli.Existing, func(s *session) error {
-				district, err := s.resolveDistrict(c.Context(), f.district)
-				if err != nil {
-					return err
+		RunE: a.update(func(ctx context.Context, s *session, names []string) error {
+			district, err := s.districtOrOnly(ctx, district)
+			if err != nil {
+				return err
+			}
+			folder, _, err := t.openLists(names, 0)
+			if err != nil {
+				return err
+			}
+			lists := folder.WatchLists()
+			for i := range lists { // the folder tells files of one name apart, and what lies above it is nobody's business
+				if whole, err := filepath.Abs(lists[i].File); err == nil {
+					lists[i].File = path.Join(filepath.Base(filepath.Dir(whole)), filepath.Base(whole))
 				}
-				folder, _, err := t.openLists(names, 0)
-				if err != nil {
-					return err
-				}
-				lists := folder.WatchLists()
-				for i := range lists { // the folder tells files of one name apart, and what lies above it is nobody's business
-					if whole, err := filepath.Abs(lists[i].File); err == nil {
-						lists[i].File = path.Join(filepath.Base(filepath.Dir(whole)), filepath.Base(whole))
-					}
-				}
-				if err := s.Watch(c.Context(), district, system, lists); err != nil {
-					return err
-				}
-				return a.PrintResult(view.ShowWatchedDistrict(c.Context(), s.Engine, a.Lang, district))
-			})
-		},
+			}
+			if err := s.Watch(ctx, district, system, lists); err != nil {
+				return err
+			}
+			return a.PrintResult(view.ShowWatchedDistrict(ctx, s.Engine, a.Lang, district))
+		}),
 	}
 	p := c.Flags()
-	p.StringVar(&f.district, "district", "", a.Say("địa phương; bỏ trống nếu chỉ có một", "the district; may be left out if there is one"))
+	p.StringVar(&district, "district", "", a.Say("địa phương; bỏ trống nếu chỉ có một", "the district; may be left out if there is one"))
 	p.StringVar(&system, "system", "", a.Say("tên hệ thống đã xuất danh sách, lần nào cũng ghi như nhau (mặc định: theo mã hồ sơ)", "the system that exported the lists, named the same each time (default: by their codes)"))
 	t.addListFlags(c)
 	return c

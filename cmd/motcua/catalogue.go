@@ -62,11 +62,9 @@ func catalogueCoverageCmd(a *app) *cobra.Command {
 		Use:   "coverage",
 		Short: a.Say("Địa phương nào có thủ tục nào, phiên bản nào, làm ra sao", "Which district runs what, in which version, and how well"),
 		Args:  cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
-			return a.openAsOf(c.Context(), &asOfFlags{}, func(s *session) error {
-				return a.PrintResult(view.ShowCoverage(c.Context(), s.Engine, a.Lang))
-			})
-		},
+		RunE: a.query(&asOfFlags{}, func(ctx context.Context, s *session, _ []string) error {
+			return a.PrintResult(view.ShowCoverage(ctx, s.Engine, a.Lang))
+		}),
 	}
 }
 

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"context"
+
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
@@ -20,20 +22,18 @@ func districtShowCmd(a *app) *cobra.Command {
 		Use:   a.Say("show [ĐỊA-PHƯƠNG]", "show [DISTRICT]"),
 		Short: a.Say("Ai được giao việc gì, lịch nào", "Who is bound to what, by which calendar"),
 		Args:  cobra.MaximumNArgs(1),
-		RunE: func(c *cobra.Command, names []string) error {
-			return a.openAsOf(c.Context(), &q, func(s *session) error {
-				for i := range names {
-					if err := s.resolve(c.Context(), engine.NounDistrict, engine.Scope{}, &names[i]); err != nil {
-						return err
-					}
-				}
-				doc, err := view.ShowDistricts(c.Context(), s.Engine, a.Lang, names...)
-				if err != nil {
+		RunE: a.query(&q, func(ctx context.Context, s *session, names []string) error {
+			for i := range names {
+				if err := s.resolveDistrict(ctx, &names[i]); err != nil {
 					return err
 				}
-				return s.printAsOf(doc, doc.AsOf)
-			})
-		},
+			}
+			doc, err := view.ShowDistricts(ctx, s.Engine, a.Lang, names...)
+			if err != nil {
+				return err
+			}
+			return s.printAsOf(doc, doc.AsOf)
+		}),
 	}
 	q.addAt(a, c)
 	return c
@@ -45,14 +45,12 @@ func districtHistoryCmd(a *app) *cobra.Command {
 		Use:   a.Say("history ĐỊA-PHƯƠNG", "history DISTRICT"),
 		Short: a.Say("Ai đã thay đổi những gì, lúc nào, trước đó ra sao", "Who changed what, when, and what stood there before"),
 		Args:  cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, names []string) error {
-			return a.openAsOf(c.Context(), &q, func(s *session) error {
-				if err := s.resolve(c.Context(), engine.NounDistrict, engine.Scope{}, &names[0]); err != nil {
-					return err
-				}
-				return a.PrintResult(view.ShowRegisterHistory(c.Context(), s.Engine, a.Lang, names[0]))
-			})
-		},
+		RunE: a.query(&q, func(ctx context.Context, s *session, names []string) error {
+			if err := s.resolveDistrict(ctx, &names[0]); err != nil {
+				return err
+			}
+			return a.PrintResult(view.ShowRegisterHistory(ctx, s.Engine, a.Lang, names[0]))
+		}),
 	}
 	q.addAt(a, c)
 	return c
@@ -63,19 +61,17 @@ func districtEraseCmd(a *app) *cobra.Command {
 		Use:   a.Say("erase ĐỊA-PHƯƠNG CÔNG-CHỨC", "erase DISTRICT OFFICER"),
 		Short: a.Say("Xóa họ tên và tên đăng nhập của một người; nhật ký chỉ còn mã", "Erase the name and login of a person; the journals keep the id alone"),
 		Args:  cobra.ExactArgs(2),
-		RunE: func(c *cobra.Command, args []string) error {
-			return a.openForUpdate(c.Context(), cli.Existing, func(s *session) error {
-				if err := s.resolve(c.Context(), engine.NounDistrict, engine.Scope{}, &args[0]); err != nil {
-					return err
-				}
-				if err := s.resolve(c.Context(), engine.NounOfficer, engine.Scope{District: args[0]}, &args[1]); err != nil {
-					return err
-				}
-				if err := s.ForgetOfficer(c.Context(), args[0], args[1]); err != nil {
-					return err
-				}
-				return a.PrintResult(view.ShowDistricts(c.Context(), s.Engine, a.Lang, args[0]))
-			})
-		},
+		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
+			if err := s.resolveDistrict(ctx, &args[0]); err != nil {
+				return err
+			}
+			if err := s.resolve(ctx, engine.NounOfficer, engine.Scope{District: args[0]}, &args[1]); err != nil {
+				return err
+			}
+			if err := s.ForgetOfficer(ctx, args[0], args[1]); err != nil {
+				return err
+			}
+			return a.PrintResult(view.ShowDistricts(ctx, s.Engine, a.Lang, args[0]))
+		}),
 	}
 }

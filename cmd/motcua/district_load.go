@@ -101,7 +101,13 @@ func (s *session) loadDistricts(ctx context.Context, f districtFiles, by, at str
 		return err
 	}
 	for _, d := range f.districts {
-		l, err := s.loadDistrict(ctx, d, f.lookup, by, on)
+		var l engine.LoadResult
+		var err error
+		if on != 0 {
+			l, err = s.Plan(ctx, on, by, d.Name, d.Text, f.lookup)
+		} else {
+			l, err = s.LoadAs(ctx, by, d.Name, d.Text, f.lookup)
+		}
 		if err != nil {
 			return err
 		}
@@ -113,13 +119,6 @@ func (s *session) loadDistricts(ctx context.Context, f districtFiles, by, at str
 		}
 	}
 	return s.app.Print(doc)
-}
-
-func (s *session) loadDistrict(ctx context.Context, f engine.File, beside engine.Lookup, by string, on calendar.Date) (engine.LoadResult, error) {
-	if on != 0 {
-		return s.Plan(ctx, on, by, f.Name, f.Text, beside)
-	}
-	return s.LoadAs(ctx, by, f.Name, f.Text, beside)
 }
 
 // advanceTo moves a virtual clock to where a flag says.

@@ -44,11 +44,10 @@ func yamlFiles(folder string) (files []string) {
 func lookupInFolder(folder string) engine.Lookup {
 	others := lookupInFiles(func() []string { return yamlFiles(folder) })
 	return func(name string) ([]byte, error) {
-		if strings.Contains(name, "@") {
-			return others(name)
-		}
-		if b, err := os.ReadFile(filepath.Join(folder, name+".yaml")); err == nil {
-			return b, nil
+		if !strings.Contains(name, "@") {
+			if b, err := os.ReadFile(filepath.Join(folder, name+".yaml")); err == nil {
+				return b, nil
+			}
 		}
 		return others(name)
 	}
@@ -103,21 +102,20 @@ func readProcedureFile(file string, given ...engine.Lookup) (parsedProcedure, er
 	return r, nil
 }
 
-// readProcedure reads FILE, or the shipped procedure NAME. A faulty definition
-// is an error that says all its faults.
-func readProcedure(arg string) (parsedProcedure, error) {
-	var r parsedProcedure
-	if b, err := procedures.Load(arg); err == nil && !isFile(arg) {
+// readProcedure reads a file, or the shipped procedure of that name. The error lists all faults of the definition.
+func readProcedure(arg string) (r parsedProcedure, err error) {
+	switch b, notShipped := procedures.Load(arg); {
+	case notShipped == nil && !isFile(arg):
 		r.machine, r.definition, r.faults = source.Procedure(arg+".yaml", b, procedures.Load)
-	} else if !isPath(arg) {
-		return parsedProcedure{}, err
-	} else if r, err = readProcedureFile(arg); err != nil {
-		return parsedProcedure{}, err
+	case isPath(arg):
+		r, err = readProcedureFile(arg)
+	default:
+		err = notShipped
 	}
-	if r.machine == nil {
-		return parsedProcedure{}, r.faults.Err()
+	if err == nil && r.machine == nil {
+		err = r.faults.Err()
 	}
-	return r, nil
+	return r, err
 }
 
 // catalogueFiles reads the procedures in a folder.
@@ -143,8 +141,7 @@ func catalogueFiles(folder string) ([]engine.File, error) {
 
 func loadCalendar(name string) (*calendar.Calendar, error) {
 	c, err := procedures.Calendar(name)
-	var unknown *procedures.UnknownError
-	if !errors.As(err, &unknown) {
+	if _, isUnknown := errors.AsType[*procedures.UnknownError](err); !isUnknown {
 		return c, err
 	}
 	b, readErr := os.ReadFile(name)
@@ -160,8 +157,7 @@ func loadCalendar(name string) (*calendar.Calendar, error) {
 // loadIndicators finds a framework by the name it ships under, else as a file.
 func loadIndicators(name string) (*finding.Framework, error) {
 	f, err := procedures.Framework(name)
-	var unknown *procedures.UnknownError
-	if !errors.As(err, &unknown) {
+	if _, isUnknown := errors.AsType[*procedures.UnknownError](err); !isUnknown {
 		return f, err
 	}
 	b, err := cli.ReadFile(name)

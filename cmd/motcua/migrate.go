@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"io"
 
 	"github.com/spf13/cobra"
 
@@ -49,54 +48,30 @@ func (a *app) migrate(ctx context.Context, virtual bool) error {
 			return cli.Failed(err, "không đọc được tình trạng máy chủ", "cannot read how the server does")
 		}
 	}
-	if a.JSON {
-		out := map[string]any{"db": cli.Redact(a.DB), "created": created, "virtual_clock": isVirtual}
-		if isVirtual {
-			out["now"] = now
-		}
-		if cli.IsPostgres(a.DB) {
-			out["warnings"] = a.settingsJSON(warnings)
-		}
-		return a.PrintJSON(out)
-	}
 	clock := a.Say("giờ thật", "real time")
+	doc := map[string]any{"db": cli.Redact(a.DB), "created": created, "virtual_clock": isVirtual}
 	if isVirtual {
-		clock = a.Say("đồng hồ ảo", "a virtual clock")
+		clock, doc["now"] = a.Say("đồng hồ ảo", "a virtual clock"), now
 	}
-	if _, err := fmt.Fprintf(a.Out, a.Say("%s sẵn sàng, %s\n", "%s is ready, %s\n"), cli.Redact(a.DB), clock); err != nil {
-		return err
+	text := fmt.Sprintf(a.Say("%s sẵn sàng, %s\n", "%s is ready, %s\n"), cli.Redact(a.DB), clock)
+	if len(warnings) > 0 {
+		text += a.Say("Nên chỉnh ở máy chủ:", "The server would do better with:") + "\n"
 	}
-	return a.printSettings(a.Out, warnings)
+	settings := []serverSetting{}
+	for _, s := range warnings {
+		text += "  " + s.Text().In(a.Lang) + "\n"
+		settings = append(settings, serverSetting{Setting: s.Name, Value: s.Value, Wanted: s.Wanted, Reason: s.Why.In(a.Lang)})
+	}
+	if cli.IsPostgres(a.DB) {
+		doc["warnings"] = settings
+	}
+	return a.PrintEither(doc, text)
 }
 
-// settingJSON is a setting of the server in --json.
-type settingJSON struct {
+// serverSetting is a setting of the PostgreSQL server that could be better.
+type serverSetting struct {
 	Setting string `json:"setting"`
 	Value   string `json:"value"`
 	Wanted  string `json:"wanted"`
 	Reason  string `json:"reason"`
-}
-
-func (a *app) settingsJSON(all []postgres.Setting) []settingJSON {
-	out := []settingJSON{}
-	for _, s := range all {
-		out = append(out, settingJSON{Setting: s.Name, Value: s.Value, Wanted: s.Wanted, Reason: s.Why.In(a.Lang)})
-	}
-	return out
-}
-
-// printSettings names settings of the server that could be better.
-func (a *app) printSettings(w io.Writer, all []postgres.Setting) error {
-	if len(all) == 0 {
-		return nil
-	}
-	if _, err := fmt.Fprintln(w, a.Say("Nên chỉnh ở máy chủ:", "The server would do better with:")); err != nil {
-		return err
-	}
-	for _, s := range all {
-		if _, err := fmt.Fprintf(w, "  %s\n", s.Text().In(a.Lang)); err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -85,11 +85,8 @@ func (a *app) newVerb(short string, skeleton func(name string) (text []byte, nex
 			if err := writeNew(file, text); err != nil {
 				return err
 			}
-			if a.JSON {
-				return a.PrintJSON(map[string]string{"file": file})
-			}
-			_, err = fmt.Fprintln(a.Out, a.Say("đã viết ", "wrote ")+file+a.Say("; tiếp theo: motcua ", "; next: motcua ")+next+file)
-			return err
+			message := a.Say("đã viết ", "wrote ") + file + a.Say("; tiếp theo: motcua ", "; next: motcua ") + next + file
+			return a.PrintEither(map[string]string{"file": file}, message+"\n")
 		},
 	}
 }

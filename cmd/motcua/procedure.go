@@ -1,7 +1,7 @@
 package main
 
 import (
-	"fmt"
+	"errors"
 
 	"github.com/spf13/cobra"
 
@@ -56,13 +56,45 @@ func procedureGraphCmd(a *app) *cobra.Command {
 				return err
 			}
 			picture := draw(r.machine, a.Lang)
-			if a.JSON {
-				return a.PrintJSON(map[string]string{"procedure": r.machine.Name, "format": format, "graph": picture})
-			}
-			_, err = fmt.Fprint(a.Out, picture)
-			return err
+			return a.PrintEither(map[string]string{"procedure": r.machine.Name, "format": format, "graph": picture}, picture)
 		},
 	}
 	c.Flags().StringVar(&format, "format", format, "mermaid | dot")
+	return c
+}
+
+// procedureLintCmd is `motcua procedure lint`: all faults of each file. Exit 2
+// with an error, 1 with a warning under --strict, else 0.
+func procedureLintCmd(a *app) *cobra.Command {
+	strict := false
+	c := &cobra.Command{
+		Use:   a.Say("lint TỆP...", "lint FILE..."),
+		Short: a.Say("Kiểm tra tệp thủ tục, nói mọi lỗi một lần", "Check procedure files, all faults at once"),
+		Args:  cobra.MinimumNArgs(1),
+		RunE: func(_ *cobra.Command, files []string) error {
+			report := view.Lint{}
+			others := lookupInFiles(func() []string { return files })
+			for _, file := range files {
+				r, err := readProcedureFile(file, others)
+				if unreadable, ok := errors.AsType[*cli.ExitError](err); ok {
+					a.PrintError(err)
+					report.AddUnreadable(file, unreadable.Message)
+					continue
+				}
+				report.Add(file, r.machine, r.definition, r.faults)
+			}
+			if err := a.Print(report); err != nil {
+				return err
+			}
+			switch {
+			case report.Errors > 0:
+				return cli.ErrBadInput
+			case strict && report.Warnings > 0:
+				return cli.ErrRejected
+			}
+			return nil
+		},
+	}
+	c.Flags().BoolVar(&strict, "strict", false, a.Say("cảnh báo cũng làm mã thoát là 1", "exit 1 for warnings too"))
 	return c
 }

@@ -1,10 +1,11 @@
 package main
 
 import (
+	"context"
+
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -21,18 +22,16 @@ Ghi chú, nhận xử lý và chuyển tiếp không phải là sản phẩm.`,
 that was late already when it came says so. Notes, claims and cases passed on are no products.`),
 		Example: "  motcua products --as dung --month 2026-12",
 		Args:    cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
-			return a.openAsOf(c.Context(), &q, func(s *session) error {
-				if err := s.resolve(c.Context(), engine.NounDistrict, engine.Scope{}, &district); err != nil {
-					return err
-				}
-				doc, err := view.ShowProducts(c.Context(), s.Engine, a.Lang, district, officer, month)
-				if err != nil {
-					return err
-				}
-				return s.printAsOf(doc, doc.AsOf)
-			})
-		},
+		RunE: a.query(&q, func(ctx context.Context, s *session, _ []string) error {
+			if err := s.resolveDistrict(ctx, &district); err != nil {
+				return err
+			}
+			doc, err := view.ShowProducts(ctx, s.Engine, a.Lang, district, officer, month)
+			if err != nil {
+				return err
+			}
+			return s.printAsOf(doc, doc.AsOf)
+		}),
 	}
 	f := c.Flags()
 	f.StringVar(&officer, "as", "", a.Say("mã công chức", "the officer's id"))

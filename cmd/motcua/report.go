@@ -90,10 +90,9 @@ A finding accuses nobody: it is to be explained. A date in --from and --to count
 			if err != nil {
 				return err
 			}
-			switch format {
-			case "csv":
+			if format == "csv" {
 				err = doc.WriteCSV(a.Out)
-			default:
+			} else {
 				err = a.Print(doc)
 			}
 			if err == nil && failOn != "" && doc.HasFindings(indicator.Severity(failOn)) {

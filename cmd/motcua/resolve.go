@@ -19,12 +19,26 @@ func (s *session) resolve(ctx context.Context, noun engine.Noun, in engine.Scope
 	return err
 }
 
-// resolveCase puts ids in place of a district, which may be left out, and a case.
-func (s *session) resolveCase(ctx context.Context, district, id *string) error {
-	if err := s.resolve(ctx, engine.NounDistrict, engine.Scope{}, district); err != nil {
+func (s *session) resolveDistrict(ctx context.Context, typed *string) error {
+	return s.resolve(ctx, engine.NounDistrict, engine.Scope{}, typed)
+}
+
+// caseRef names a case. The district may be empty.
+type caseRef struct{ district, id string }
+
+func (s *session) resolveCase(ctx context.Context, ref *caseRef) error {
+	if err := s.resolveDistrict(ctx, &ref.district); err != nil {
 		return err
 	}
-	return s.resolve(ctx, engine.NounCase, engine.Scope{District: *district}, id)
+	return s.resolve(ctx, engine.NounCase, engine.Scope{District: ref.district}, &ref.id)
+}
+
+// locate fills in the district of a resolved case, if it is empty.
+func (s *session) locate(ctx context.Context, ref *caseRef) (err error) {
+	if ref.district == "" {
+		ref.district, err = s.DistrictOf(ctx, "", ref.id)
+	}
+	return err
 }
 
 // resolveLeniently is resolve for what a command is refused for, if nobody knows it, in the words
@@ -32,8 +46,8 @@ func (s *session) resolveCase(ctx context.Context, district, id *string) error {
 func (s *session) resolveLeniently(ctx context.Context, noun engine.Noun, in engine.Scope, typed *string) error {
 	asked := *typed
 	err := s.resolve(ctx, noun, in, typed)
-	var unknown *engine.Error
-	if !errors.As(err, &unknown) || unknown.Kind != engine.ErrNotFound {
+	unknown, ok := errors.AsType[*engine.Error](err)
+	if !ok || unknown.Kind != engine.ErrNotFound {
 		return err
 	}
 	*typed = asked
@@ -49,14 +63,14 @@ func (s *session) resolveLeniently(ctx context.Context, noun engine.Noun, in eng
 
 // resolveFilters puts ids in place of what cases are chosen by.
 func (s *session) resolveFilters(ctx context.Context, district, procedure, state, unit, officer *string) error {
-	if err := s.resolve(ctx, engine.NounDistrict, engine.Scope{}, district); err != nil {
+	if err := s.resolveDistrict(ctx, district); err != nil {
 		return err
 	}
 	return s.ResolveFilters(ctx, district, procedure, state, unit, officer)
 }
 
-// resolveDistrict is the district that somebody means, or the only one there is.
-func (s *session) resolveDistrict(ctx context.Context, typed string) (string, error) {
+// districtOrOnly is the district that somebody means, or the only one there is.
+func (s *session) districtOrOnly(ctx context.Context, typed string) (string, error) {
 	if typed != "" {
 		return s.Resolve(ctx, engine.NounDistrict, engine.Scope{}, typed)
 	}

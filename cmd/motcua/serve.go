@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
 	"maps"
 	"net"
@@ -25,7 +24,6 @@ import (
 	"github.com/motcua/motcua/engine/access"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/procedures"
 )
 
 // serve is `motcua serve` with its flags.
@@ -94,11 +92,11 @@ func (s *serve) check() (faults []i18n.Text) {
 	if s.openID != (httpapi.OpenID{}) && s.openID.Issuer == "" {
 		fault("thiếu --openid-issuer, nơi xác thực tài khoản", "--openid-issuer is missing, the identity provider")
 	}
-	if u, err := url.Parse(s.publicURL); s.publicURL != "" && (err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" || strings.Trim(u.Path, "/") != "") {
+	if u := parseWebURL(s.publicURL); s.publicURL != "" && (u == nil || strings.Trim(u.Path, "/") != "") {
 		fault("--public-url phải như https://motcua.phuong.example", "--public-url must be as in https://motcua.ward.example")
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.systems)) {
-		if u, err := url.Parse(s.systems[name]); err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" {
+		if parseWebURL(s.systems[name]) == nil {
 			fault("--systems: địa chỉ của "+name+" phải như https://motcua.tinh.example", "--systems: the address of "+name+" must be as in https://dossiers.province.example")
 		}
 	}
@@ -114,6 +112,15 @@ func (s *serve) check() (faults []i18n.Text) {
 		fault("máy khác vào được thì cần --public-url, địa chỉ mà người dùng gõ", "what other machines reach needs --public-url, the address that people type")
 	}
 	return faults
+}
+
+// parseWebURL returns nil unless address is an absolute HTTP or HTTPS URL.
+func parseWebURL(address string) *url.URL {
+	u, err := url.Parse(address)
+	if err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" {
+		return nil
+	}
+	return u
 }
 
 func (s *serve) run(ctx context.Context, settings []cli.Setting, keep bool) error {
@@ -137,7 +144,7 @@ func (s *serve) run(ctx context.Context, settings []cli.Setting, keep bool) erro
 	if s.backups == "" && !cli.IsPostgres(s.DB) {
 		s.backups = filepath.Join(filepath.Dir(s.DB), "backups")
 	}
-	eng, err := engine.Open(ctx, engine.Config{Store: st, Papers: s.Papers(s.DB), Procedures: procedures.Load, Calendars: procedures.Calendar, Indicators: procedures.Framework, Log: log})
+	eng, err := openEngine(ctx, st, s.Papers(s.DB), log)
 	if err != nil {
 		return err
 	}
@@ -173,11 +180,8 @@ func (s *serve) printAddress(at net.Addr) {
 	if s.publicURL != "" {
 		where = s.publicURL
 	}
-	if s.JSON {
-		_ = s.PrintJSON(map[string]string{"url": where, "listen": at.String()}) // nobody reads it: the server runs all the same
-		return
-	}
-	fmt.Fprintf(s.Out, s.Say("Đang chạy ở %s\n", "Running at %s\n"), where)
+	// The server runs even if nobody reads this.
+	_ = s.PrintEither(map[string]string{"url": where, "listen": at.String()}, s.Say("Đang chạy ở ", "Running at ")+where+"\n")
 }
 
 // handler is what people and programs reach. Feeds end with ctx.

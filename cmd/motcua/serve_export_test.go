@@ -25,7 +25,7 @@ func TestAnAuditorTakesTheJournalAlong(t *testing.T) {
 		}
 	}
 	st := memory.New(memory.Config{Virtual: true})
-	eng, err := engine.Open(t.Context(), engine.Config{Store: st, Procedures: procedures.Load, Calendars: procedures.Calendar, Indicators: procedures.Framework})
+	eng, err := openEngine(t.Context(), st, nil, nil)
 	must(err)
 	file, err := procedures.District("phuong-hoan-kiem")
 	must(err)

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -23,46 +24,62 @@ type session struct {
 	isPast bool // as of an instant or an entry
 }
 
-// openForUpdate opens --db to change something, has do use it, and closes it again. What was
-// due by now is settled before: no command meets a case as it no longer stands.
-func (a *app) openForUpdate(ctx context.Context, access cli.OpenMode, do func(*session) error) error {
-	return a.open(ctx, a.DB, access, func(s *session) error {
-		if access != cli.ReadOnly {
-			s.settle(ctx)
-		}
-		return do(s)
+// action is the body of a verb that works on the database.
+type action func(ctx context.Context, s *session, args []string) error
+
+// update returns the RunE of a verb that changes an existing database.
+func (a *app) update(run action) func(*cobra.Command, []string) error {
+	return func(c *cobra.Command, args []string) error {
+		return a.openForUpdate(c.Context(), cli.Existing, func(s *session) error { return run(c.Context(), s, args) })
+	}
+}
+
+// query returns the RunE of a verb that reads the database as of when.
+func (a *app) query(when *asOfFlags, run action) func(*cobra.Command, []string) error {
+	return func(c *cobra.Command, args []string) error {
+		return a.openAsOf(c.Context(), when, func(s *session) error { return run(c.Context(), s, args) })
+	}
+}
+
+// openEngine opens an engine that knows the shipped procedures, calendars and indicators. Papers and log may be nil.
+func openEngine(ctx context.Context, st store.Store, papers store.Papers, log *slog.Logger) (*engine.Engine, error) {
+	return engine.Open(ctx, engine.Config{
+		Store: st, Papers: papers, Log: log,
+		Procedures: procedures.Load, Calendars: procedures.Calendar, Indicators: procedures.Framework,
 	})
 }
 
-// open opens a database, be it that of --db or another.
-func (a *app) open(ctx context.Context, where string, access cli.OpenMode, do func(*session) error) error {
-	st, err := a.OpenStore(ctx, where, access, false)
+// open opens a database, calls do, and closes the database.
+func (a *app) open(ctx context.Context, db string, mode cli.OpenMode, do func(*session) error) error {
+	st, err := a.OpenStore(ctx, db, mode, false)
 	if err != nil {
 		return err
 	}
 	defer st.Close()
-	eng, err := engine.Open(ctx, engine.Config{Store: st, Papers: a.Papers(where), Procedures: procedures.Load, Calendars: procedures.Calendar, Indicators: procedures.Framework})
+	eng, err := openEngine(ctx, st, a.Papers(db), nil)
 	if err != nil {
 		return err
 	}
 	return do(&session{Engine: eng, app: a, store: st})
 }
 
-// asOfFlags says as of when somebody asks.
-type asOfFlags struct {
-	at    string // an instant or a date, "" for now
-	entry int64  // of case id in district; 0 for none
+// openForUpdate opens --db and settles the work that is due before it calls do, so that no command sees a stale case.
+func (a *app) openForUpdate(ctx context.Context, mode cli.OpenMode, do func(*session) error) error {
+	return a.open(ctx, a.DB, mode, func(s *session) error {
+		s.warnUnsettled(s.Settle(ctx))
+		return do(s)
+	})
+}
 
-	district, caseID string
+// asOfFlags select the instant as of which a query is answered.
+type asOfFlags struct {
+	at      string  // an instant or a date; "" means now
+	entry   int64   // a sequence number in the journal of entryOf; 0 means none
+	entryOf caseRef // as the user typed it
 }
 
 func (q *asOfFlags) addAt(a *app, c *cobra.Command) {
 	c.Flags().StringVar(&q.at, "at", "", a.Say("như vào thời điểm hoặc cuối ngày này (2026-12-01)", "as of this instant, or the end of this date (2026-12-01)"))
-}
-
-func (q *asOfFlags) addEntry(a *app, c *cobra.Command) {
-	c.Flags().Int64Var(&q.entry, "entry", 0, a.Say("như ngay sau mục nhật ký này", "as it stood after this entry of its journal"))
-	c.MarkFlagsMutuallyExclusive("at", "entry")
 }
 
 // openAsOf opens --db to answer a question. Not a byte changes there: what was due by then
@@ -82,24 +99,25 @@ func (a *app) openAsOf(ctx context.Context, q *asOfFlags, do func(*session) erro
 	})
 }
 
-func (s *session) rewind(ctx context.Context, q *asOfFlags, at time.Time) (err error) {
-	made, err := s.BackupInfo(ctx)
+// rewind replaces the engine with one that answers as of the instant, or as of the entry in the flags.
+func (s *session) rewind(ctx context.Context, q *asOfFlags, at time.Time) error {
+	backup, err := s.BackupInfo(ctx)
 	if err != nil {
 		return err
 	}
-	if s.isPast = q.at != "" || q.entry != 0 || !made.At.IsZero(); q.entry == 0 {
+	s.isPast = q.at != "" || q.entry != 0 || !backup.At.IsZero()
+	if q.entry == 0 {
 		s.Engine, err = s.AsOf(ctx, at)
 		return err
 	}
-	if err := s.resolveCase(ctx, &q.district, &q.caseID); err != nil {
+	ref := q.entryOf
+	if err := s.resolveCase(ctx, &ref); err != nil {
 		return err
 	}
-	if q.district == "" {
-		if q.district, err = s.DistrictOf(ctx, "", q.caseID); err != nil {
-			return err
-		}
+	if err := s.locate(ctx, &ref); err != nil {
+		return err
 	}
-	s.Engine, err = s.AsOfEntry(ctx, q.district, q.caseID, q.entry)
+	s.Engine, err = s.AsOfEntry(ctx, ref.district, ref.id, q.entry)
 	return err
 }
 
@@ -111,12 +129,6 @@ func (s *session) printAsOf(doc view.Document, at view.AsOf) error {
 		}
 	}
 	return s.app.Print(doc)
-}
-
-// settle does what is due. What it cannot do is said, and stops nothing: the
-// verb's own case may be sound.
-func (s *session) settle(ctx context.Context) {
-	s.warnUnsettled(s.Settle(ctx))
 }
 
 func (s *session) warnUnsettled(err error) {
@@ -131,11 +143,9 @@ func (a *app) dryRun(ctx context.Context, try func(*engine.Engine) error) error 
 	if !a.IsStoreMissing(ctx) {
 		return nil
 	}
-	eng, err := engine.Open(ctx, engine.Config{
-		Store: memory.New(memory.Config{}), Procedures: procedures.Load, Calendars: procedures.Calendar, Indicators: procedures.Framework,
-	})
-	if err == nil {
-		err = try(eng)
+	eng, err := openEngine(ctx, memory.New(memory.Config{}), nil, nil)
+	if err != nil {
+		return err
 	}
-	return err
+	return try(eng)
 }

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"net/url"
 	"strconv"
 	"strings"
 	"time"
@@ -43,7 +42,7 @@ func (f *officerFlags) add(a *app, c *cobra.Command) {
 }
 
 func (f *officerFlags) resolve(ctx context.Context, s *session) (err error) {
-	if f.district, err = s.resolveDistrict(ctx, f.district); err != nil {
+	if f.district, err = s.districtOrOnly(ctx, f.district); err != nil {
 		return err
 	}
 	return s.resolve(ctx, engine.NounOfficer, engine.Scope{District: f.district}, &f.as)
@@ -109,7 +108,7 @@ func tokenListCmd(a *app) *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			return a.openAccess(c.Context(), cli.ReadOnly, func(s *session, known *access.Access) error {
-				if err := s.resolve(c.Context(), engine.NounDistrict, engine.Scope{}, &district); err != nil {
+				if err := s.resolveDistrict(c.Context(), &district); err != nil {
 					return err
 				}
 				return a.PrintResult(view.ShowTokens(c.Context(), s.Engine, a.Lang, known, district))
@@ -143,38 +142,4 @@ func tokenRightsCmd(a *app) *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE:  func(*cobra.Command, []string) error { return a.Print(view.NewRights(a.Lang)) },
 	}
-}
-
-// passwordCmd is `motcua password`: an officer is let in.
-func passwordCmd(a *app) *cobra.Command {
-	var who officerFlags
-	var server string
-	c := &cobra.Command{
-		Use:   "password",
-		Short: a.Say("Liên kết để một công chức tự đặt mật khẩu", "A link by which an officer sets a password"),
-		Long: a.Say(`In ra địa chỉ để công chức tự đặt mật khẩu, dùng một lần, trong ba ngày. Không ai khác biết mật khẩu ấy. Người quên mật khẩu hay mất điện thoại cũng dùng cách này.
-Người đứng đầu đơn vị, người kiểm tra và quản trị viên còn cần ứng dụng xác thực trên điện thoại.`,
-			`Prints an address where an officer sets a password: good once, for three days. Nobody else ever knows it. Who forgot theirs, or lost their telephone, is helped the same way.
-Heads of units, auditors and administrators also need an authenticator application on their telephone.`),
-		Example: "  motcua password --as an --server https://motcua.phuong.example",
-		Args:    cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
-			if address, err := url.Parse(server); err != nil || address.Host == "" {
-				return cli.BadInput("--server phải như https://motcua.phuong.example", "--server must be as in https://motcua.ward.example")
-			}
-			return a.openAccess(c.Context(), cli.Existing, func(s *session, known *access.Access) error {
-				if err := who.resolve(c.Context(), s); err != nil {
-					return err
-				}
-				secret, until, err := known.Invite(c.Context(), who.district, who.as, access.Identity{})
-				if err != nil {
-					return err
-				}
-				return a.Print(view.NewInvitation(who.district, who.as, server, secret, until))
-			})
-		},
-	}
-	who.add(a, c)
-	c.Flags().StringVar(&server, "server", "http://127.0.0.1:8080", a.Say("địa chỉ máy chủ mà người ấy gõ", "the address at which they reach the server"))
-	return c
 }

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"runtime"
 	"runtime/debug"
 
@@ -16,11 +15,7 @@ func versionCmd(a *app) *cobra.Command {
 		Args:  cobra.NoArgs,
 		RunE: func(*cobra.Command, []string) error {
 			v := readBuildInfo()
-			if a.JSON {
-				return a.PrintJSON(v)
-			}
-			_, err := fmt.Fprintf(a.Out, "motcua %s %s\n", v.Version, v.Go)
-			return err
+			return a.PrintEither(v, "motcua "+v.Version+" "+v.Go+"\n")
 		},
 	}
 }

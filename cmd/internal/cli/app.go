@@ -141,6 +141,15 @@ func (a *App) Print(d view.Document) error {
 	return err
 }
 
+// PrintEither prints v with --json, and text otherwise. It is for small results that have no view.
+func (a *App) PrintEither(v any, text string) error {
+	if a.JSON {
+		return a.PrintJSON(v)
+	}
+	_, err := io.WriteString(a.Out, text)
+	return err
+}
+
 // PrintResult prints the document that a view returned, or passes its error on.
 func (a *App) PrintResult(d view.Document, err error) error {
 	if err != nil {
