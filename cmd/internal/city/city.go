@@ -81,14 +81,14 @@ type City struct {
 	Config
 	rng       *rand.Rand  // of what happens now
 	districts []*district // in the order of the files
-	books     map[string]*book
-	agenda    agenda
-	lives     []*life
-	cards     []*conduct // to be drawn
+	models    map[string]*model
+	queue     eventQueue
+	processes []*process
+	deck      []*scenario // to be drawn
 	labels    []Label
-	settled   time.Time
+	lastSweep time.Time
 	now       time.Time
-	tally     Stats
+	stats     Stats
 	// applicants is how many there were.
 	applicants int
 
@@ -103,8 +103,8 @@ func New(ctx context.Context, config Config, files []File) (*City, error) {
 		config.Daily = 3
 	}
 	c := &City{
-		Config: config, rng: luck(config.Seed, 0), books: map[string]*book{},
-		tally: Stats{Refused: map[casefile.Code]int{}},
+		Config: config, rng: newRand(config.Seed, 0), models: map[string]*model{},
+		stats: Stats{Refused: map[casefile.Code]int{}},
 	}
 	parsed := make([]*organisation.File, len(files))
 	for i, f := range files {
@@ -123,7 +123,7 @@ func New(ctx context.Context, config Config, files []File) (*City, error) {
 		if _, err := c.Engine.Load(ctx, f.Name, f.Text, nil); err != nil {
 			return nil, err
 		}
-		d, err := c.settle(ctx, f, parsed[i])
+		d, err := c.newDistrict(ctx, f, parsed[i])
 		if err != nil {
 			return nil, err
 		}
@@ -132,8 +132,8 @@ func New(ctx context.Context, config Config, files []File) (*City, error) {
 	return c, nil
 }
 
-// luck is one of the rows of random numbers that belong to a seed.
-func luck(seed, row uint64) *rand.Rand {
+// newRand is one of the rows of random numbers that belong to a seed.
+func newRand(seed, row uint64) *rand.Rand {
 	var key [32]byte
 	binary.LittleEndian.PutUint64(key[:], seed)
 	binary.LittleEndian.PutUint64(key[8:], row)
@@ -145,65 +145,65 @@ func (c *City) End() time.Time {
 	return c.From.AddDate(0, 0, 7*c.Weeks-3).Add(15 * time.Hour)
 }
 
-// sweep is how much time passes at most between two sweeps.
-const sweep = 30 * time.Minute
+// sweepInterval is how much time passes at most between two sweeps.
+const sweepInterval = 30 * time.Minute
 
 // Run plays the whole story, in the order of time.
 func (c *City) Run(ctx context.Context) (Stats, error) {
 	c.ctx = ctx
 	defer func() {
-		for _, x := range c.lives {
-			x.stop()
+		for _, p := range c.processes {
+			p.stop()
 		}
 	}()
 	shared := c.rng
 	for i, d := range c.districts {
 		if c.rng = shared; d.habit != "" { // one more changes nothing elsewhere
-			c.rng = luck(c.Seed, uint64(i))
+			c.rng = newRand(c.Seed, uint64(i))
 		}
-		c.arrivals(d)
-		c.office(d)
-		if !c.upheaval(d) {
-			c.rosters(d)
+		c.scheduleArrivals(d)
+		c.scheduleHabit(d)
+		if !c.scheduleDisruption(d) {
+			c.scheduleStaffChanges(d)
 		}
 	}
 	for day := range 7 * c.Weeks {
-		c.sweeps(day)
+		c.scheduleSweeps(day)
 	}
 	for until := c.End(); c.err == nil; {
-		next := job{at: until.Add(1)}
-		if c.agenda.Len() > 0 {
-			next = heap.Pop(&c.agenda).(job)
+		next := event{at: until.Add(1)}
+		if c.queue.Len() > 0 {
+			next = heap.Pop(&c.queue).(event)
 		}
 		if next.at.After(until) {
-			return c.tally, c.close(until)
+			return c.stats, c.finish(until)
 		}
 		c.now = later(c.now, next.at)
 		if c.Progress != nil {
 			c.Progress(int(c.now.Sub(c.From) / (24 * time.Hour)))
 		}
-		c.rng = next.luck
+		c.rng = next.rng
 		if c.Pace != nil {
 			c.err = c.Pace(ctx, c.now)
 		}
-		if c.err == nil && c.now.Sub(c.settled) >= sweep {
-			c.err = c.advance()
+		if c.err == nil && c.now.Sub(c.lastSweep) >= sweepInterval {
+			c.err = c.sweep()
 		}
 		if c.err == nil {
-			next.do()
+			next.run()
 		}
 	}
-	return c.tally, c.err
+	return c.stats, c.err
 }
 
-// close ends the story at an instant: who sleeps says what they have not done.
-func (c *City) close(until time.Time) error {
+// finish ends the story at an instant: who sleeps says what they have not done.
+func (c *City) finish(until time.Time) error {
 	c.now, c.closing = until, true
-	if err := c.advance(); err != nil {
+	if err := c.sweep(); err != nil {
 		return err
 	}
-	for _, x := range c.lives {
-		x.next()
+	for _, p := range c.processes {
+		p.next()
 	}
 	if c.err == nil {
 		c.err = c.Engine.Settle(c.ctx) // whoever looks now asks the summaries
@@ -211,34 +211,34 @@ func (c *City) close(until time.Time) error {
 	return c.err
 }
 
-// sweeps plans those after the hours at which most dues fall.
-func (c *City) sweeps(day int) {
+// scheduleSweeps plans those after the hours at which most dues fall.
+func (c *City) scheduleSweeps(day int) {
 	for _, minute := range []int{1, 12*60 + 1, 17*60 + 1} {
 		at := c.From.AddDate(0, 0, day).Add(time.Duration(minute) * time.Minute)
-		c.plan(at, func() {
-			if !c.settled.Equal(c.now) {
-				c.err = c.advance()
+		c.schedule(at, func() {
+			if !c.lastSweep.Equal(c.now) {
+				c.err = c.sweep()
 			}
 		})
 	}
 }
 
-// advance moves the clock and lets the engine do what is due.
-func (c *City) advance() error {
-	c.settled = c.now
+// sweep moves the clock and lets the engine do what is due.
+func (c *City) sweep() error {
+	c.lastSweep = c.now
 	return c.Engine.Advance(c.ctx, c.now)
 }
 
-// put sends a command and reports the refusal, if the answer was no.
-func (c *City) put(send func() (engine.Answer, error)) (engine.Answer, *casefile.Refusal, error) {
+// send sends a command and reports the refusal, if the answer was no.
+func (c *City) send(send func() (engine.Answer, error)) (engine.Answer, *casefile.Refusal, error) {
 	answer, err := send()
 	var refused *engine.RefusedError
 	if errors.As(err, &refused) {
-		c.tally.Refused[refused.Refusal.Code]++
+		c.stats.Refused[refused.Refusal.Code]++
 		return answer, refused.Refusal, nil
 	}
 	if err == nil {
-		c.tally.Accepted++
+		c.stats.Accepted++
 	}
 	return answer, nil, err
 }
@@ -254,60 +254,60 @@ func (c *City) between(low, high int) int {
 	return low + c.rng.IntN(high-low+1)
 }
 
-// one chooses from a list that is not empty.
-func one[T any](c *City, list []T) T { return list[c.rng.IntN(len(list))] }
+// pick chooses from a list that is not empty.
+func pick[T any](c *City, list []T) T { return list[c.rng.IntN(len(list))] }
 
-// job is something that is to happen at an instant.
-type job struct {
-	at   time.Time
-	n    int // the order of planning, for one instant
-	luck *rand.Rand
-	do   func()
+// event is something that is to happen at an instant.
+type event struct {
+	at  time.Time
+	seq int // the order of planning, for one instant
+	rng *rand.Rand
+	run func()
 }
 
-// agenda is a heap of jobs, the earliest first.
-type agenda struct {
-	jobs    []job
-	planned int
+// eventQueue is a heap of jobs, the earliest first.
+type eventQueue struct {
+	events    []event
+	scheduled int
 }
 
-func (a *agenda) Len() int      { return len(a.jobs) }
-func (a *agenda) Swap(i, j int) { a.jobs[i], a.jobs[j] = a.jobs[j], a.jobs[i] }
-func (a *agenda) Push(x any)    { a.jobs = append(a.jobs, x.(job)) }
+func (a *eventQueue) Len() int      { return len(a.events) }
+func (a *eventQueue) Swap(i, j int) { a.events[i], a.events[j] = a.events[j], a.events[i] }
+func (a *eventQueue) Push(x any)    { a.events = append(a.events, x.(event)) }
 
-func (a *agenda) Less(i, j int) bool {
-	if d := a.jobs[i].at.Compare(a.jobs[j].at); d != 0 {
+func (a *eventQueue) Less(i, j int) bool {
+	if d := a.events[i].at.Compare(a.events[j].at); d != 0 {
 		return d < 0
 	}
-	return a.jobs[i].n < a.jobs[j].n
+	return a.events[i].seq < a.events[j].seq
 }
 
-func (a *agenda) Pop() any {
-	last := len(a.jobs) - 1
-	e := a.jobs[last]
-	a.jobs = a.jobs[:last]
+func (a *eventQueue) Pop() any {
+	last := len(a.events) - 1
+	e := a.events[last]
+	a.events = a.events[:last]
 	return e
 }
 
-// plan puts a job on the agenda, now at the earliest. It goes on with the luck of
+// schedule puts a job on the agenda, now at the earliest. It goes on with the luck of
 // whoever plans it.
-func (c *City) plan(at time.Time, do func()) {
+func (c *City) schedule(at time.Time, do func()) {
 	if at.Before(c.now) {
 		at = c.now
 	}
-	c.agenda.planned++
-	heap.Push(&c.agenda, job{at, c.agenda.planned, c.rng, do})
+	c.queue.scheduled++
+	heap.Push(&c.queue, event{at, c.queue.scheduled, c.rng, do})
 }
 
-// book is a procedure as the people of the city read it.
-type book struct {
+// model is a procedure as the people of the city read it.
+type model struct {
 	*procedure.Machine
 	order map[string]int // place of each state in its file: clerks write the usual way first
 }
 
 // publish reads a procedure and gives it to the engine, once.
 func (c *City) publish(ctx context.Context, name string) error {
-	if c.books[name] != nil {
+	if c.models[name] != nil {
 		return nil
 	}
 	text, err := c.Procedures(name)
@@ -321,30 +321,30 @@ func (c *City) publish(ctx context.Context, name string) error {
 	if m == nil {
 		return faults.Err()
 	}
-	b := &book{m, map[string]int{}}
+	b := &model{m, map[string]int{}}
 	for i, s := range def.States {
 		b.order[s.Name] = i
 	}
-	c.books[name] = b
+	c.models[name] = b
 	return nil
 }
 
-// opened reports whether people, and not a parent case, open it.
-func (b *book) opened() bool { return !slices.Equal(b.Open.By, []string{procedure.ByParent}) }
+// isTopLevel reports whether people, and not a parent case, open it.
+func (m *model) isTopLevel() bool { return !slices.Equal(m.Open.By, []string{procedure.ByParent}) }
 
 // frequency is how often it is filed, next to others: what is quickly done is
 // asked for most.
-func (b *book) frequency() int {
+func (m *model) frequency() int {
 	often := 1
-	for _, k := range b.Clocks {
+	for _, k := range m.Clocks {
 		for _, l := range k.Within.Limits {
-			often = max(often, frequency(l.Limit))
+			often = max(often, limitFrequency(l.Limit))
 		}
 	}
 	return often
 }
 
-func frequency(l procedure.Limit) int {
+func limitFrequency(l procedure.Limit) int {
 	switch {
 	case l.Until != "":
 		return 4
@@ -360,27 +360,27 @@ func frequency(l procedure.Limit) int {
 
 // target is where a move most likely leads: the first state of its branches
 // after the present one, else the first of all; "" when it stays.
-func (b *book) target(mv *procedure.Move, from string) string {
+func (m *model) target(mv *procedure.Move, from string) string {
 	best := ""
 	for i := range mv.Branches {
 		to := mv.Branches[i].To
 		if to == "" {
 			continue
 		}
-		if best == "" || b.ahead(best, from) < b.ahead(to, from) {
+		if best == "" || m.direction(best, from) < m.direction(to, from) {
 			best = to
 		}
 	}
 	return best
 }
 
-// ahead says how good a way from one state to another is: 3 on to an open one
+// direction says how good a way from one state to another is: 3 on to an open one
 // or to success, 2 back, 1 to any other end.
-func (b *book) ahead(to, from string) int {
-	switch s := b.State(to); {
+func (m *model) direction(to, from string) int {
+	switch s := m.State(to); {
 	case s.Final() && s.Outcome != procedure.Done:
 		return 1
-	case b.order[to] <= b.order[from]:
+	case m.order[to] <= m.order[from]:
 		return 2
 	}
 	return 3
@@ -414,15 +414,15 @@ func SampleDistricts(n int) ([]File, error) {
 			return nil, err
 		}
 		if round := i / len(samples); round > 0 {
-			text, name = numbered(text, name, strconv.Itoa(round+1))
+			text, name = numberedCopy(text, name, strconv.Itoa(round+1))
 		}
 		files = append(files, File{Name: name + ".yaml", Text: text, Quiet: i >= n})
 	}
 	return files, nil
 }
 
-// numbered is the file of a district with a number behind its name and title.
-func numbered(text []byte, name, n string) ([]byte, string) {
+// numberedCopy is the file of a district with a number behind its name and title.
+func numberedCopy(text []byte, name, n string) ([]byte, string) {
 	lines := strings.Split(string(text), "\n")
 	for i, line := range lines {
 		if line == "district: "+name {
@@ -434,13 +434,13 @@ func numbered(text []byte, name, n string) ([]byte, string) {
 	return []byte(strings.Join(lines, "\n")), name + "-" + n
 }
 
-// shared is a reader for several at a time: visitors and the city's own people.
-type shared struct {
+// lockedReader is a reader for several at a time: visitors and the city's own people.
+type lockedReader struct {
 	mu   sync.Mutex
 	from io.Reader
 }
 
-func (r *shared) Read(b []byte) (int, error) {
+func (r *lockedReader) Read(b []byte) (int, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.from.Read(b)
@@ -452,15 +452,15 @@ func (r *shared) Read(b []byte) (int, error) {
 func NewEngine(ctx context.Context, st store.Store, papers store.Papers, seed uint64, load func(string) ([]byte, error)) (*engine.Engine, error) {
 	key := sha256.Sum256([]byte("ids and salts of seed " + strconv.FormatUint(seed, 10)))
 	return engine.Open(ctx, engine.Config{
-		Store: st, Papers: papers, Procedures: load, Calendars: procedures.Calendar, Indicators: procedures.Framework, Random: &shared{from: rand.NewChaCha8(key)},
+		Store: st, Papers: papers, Procedures: load, Calendars: procedures.Calendar, Indicators: procedures.Framework, Random: &lockedReader{from: rand.NewChaCha8(key)},
 	})
 }
 
 // Nobody of these names exists; they only show that none reaches a journal.
 var (
-	surnames = []string{"Nguyễn", "Trần", "Lê", "Phạm", "Hoàng", "Phan", "Vũ", "Đặng", "Bùi", "Đỗ", "Hồ", "Ngô"}
-	middles  = []string{"Văn", "Thị", "Minh", "Thu", "Đức", "Ngọc", "Quang", "Thanh"}
-	given    = []string{"An", "Bình", "Chi", "Dung", "Giang", "Hà", "Khánh", "Lan", "Mai", "Nam", "Oanh", "Phúc", "Sơn", "Tâm", "Uyên", "Vinh"}
+	surnames    = []string{"Nguyễn", "Trần", "Lê", "Phạm", "Hoàng", "Phan", "Vũ", "Đặng", "Bùi", "Đỗ", "Hồ", "Ngô"}
+	middleNames = []string{"Văn", "Thị", "Minh", "Thu", "Đức", "Ngọc", "Quang", "Thanh"}
+	givenNames  = []string{"An", "Bình", "Chi", "Dung", "Giang", "Hà", "Khánh", "Lan", "Mai", "Nam", "Oanh", "Phúc", "Sơn", "Tâm", "Uyên", "Vinh"}
 )
 
 // reasons are what people write when they must say why.
@@ -469,10 +469,10 @@ var reasons = []string{
 	"Việc phức tạp, cần thêm thời gian", "Dự thảo chưa đạt", "Theo đề nghị của người nộp",
 }
 
-// applicant makes up somebody who never applied before.
-func (c *City) applicant() string {
+// newApplicant makes up somebody who never applied before.
+func (c *City) newApplicant() string {
 	c.applicants++
-	return fmt.Sprintf("%s, %012d", c.person(), c.applicants)
+	return fmt.Sprintf("%s, %012d", c.randomName(), c.applicants)
 }
 
 // contact is what the last applicant says for the receipt. It needs no luck, so it changes
@@ -481,16 +481,16 @@ func (c *City) contact(name string) string {
 	n := c.applicants
 	switch name {
 	case procedure.Address:
-		return fmt.Sprintf("%d phố %s", 1+n*7%180, given[n%len(given)])
+		return fmt.Sprintf("%d phố %s", 1+n*7%180, givenNames[n%len(givenNames)])
 	case procedure.Phone:
 		return fmt.Sprintf("0900 %03d %03d", n/1000%1000, n%1000)
 	}
 	return []string{"desk", "post", "desk", "online"}[n%4]
 }
 
-// person makes up a name.
-func (c *City) person() string {
-	return one(c, surnames) + " " + one(c, middles) + " " + one(c, given)
+// randomName makes up a name.
+func (c *City) randomName() string {
+	return pick(c, surnames) + " " + pick(c, middleNames) + " " + pick(c, givenNames)
 }
 
 // What a deed must go beyond stands in the framework of indicators: whoever
@@ -515,22 +515,22 @@ func (c *City) parameter(indicator, name string) string {
 	return ""
 }
 
-// count is a parameter that counts, or something else if there is none.
-func (c *City) count(indicator, name string, otherwise int) int {
+// intParameter is a parameter that counts, or something else if there is none.
+func (c *City) intParameter(indicator, name string, otherwise int) int {
 	if n, err := strconv.Atoi(strings.TrimSuffix(c.parameter(indicator, name), "%")); err == nil {
 		return n
 	}
 	return otherwise
 }
 
-// full is when a limit that is an indicator's parameter has run since an
+// limitEnd is when a limit that is an indicator's parameter has run since an
 // instant, but for pauses; false when there is none.
-func (x *life) full(indicator, name string, since time.Time, pauses ...calendar.Pause) (time.Time, bool) {
-	limit, err := calendar.ParseLimit(x.city.parameter(indicator, name))
+func (p *process) limitEnd(indicator, name string, since time.Time, pauses ...calendar.Pause) (time.Time, bool) {
+	limit, err := calendar.ParseLimit(p.city.parameter(indicator, name))
 	if err != nil {
 		return time.Time{}, false
 	}
-	at, _, err := x.cal.Due(limit, since, pauses)
+	at, _, err := p.cal.Due(limit, since, pauses)
 	return at, err == nil
 }
 

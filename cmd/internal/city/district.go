@@ -15,31 +15,31 @@ import (
 
 // district is a district as its people know it.
 type district struct {
-	city      *City
-	name      string
-	quiet     bool
-	habit     string             // the indicator of one that is played here, or the name of an upheaval
-	turn      time.Time          // when that befalls the district
-	ward      *district          // that goes on with it since
-	text      string             // of its file
-	shut      calendar.Date      // when it was closed last, beyond what the file said first
-	corrected time.Time          // when that was recorded
-	was       *calendar.Calendar // until then
-	file      *organisation.File
-	cal       *calendar.Calendar
-	units     []organisation.Unit
-	bound     map[string]map[string][]string // units by procedure and role
-	gaps      map[string][]calendar.Pause    // by unit, in which nobody was there
+	city        *City
+	name        string
+	quiet       bool
+	habit       string             // the indicator of one that is played here, or the name of an upheaval
+	disruptedAt time.Time          // when that befalls the district
+	successor   *district          // that goes on with it since
+	text        string             // of its file
+	lastClosure calendar.Date      // when it was closed last, beyond what the file said first
+	correctedAt time.Time          // when that was recorded
+	oldCal      *calendar.Calendar // until then
+	file        *organisation.File
+	cal         *calendar.Calendar
+	units       []organisation.Unit
+	bound       map[string]map[string][]string // units by procedure and role
+	vacancies   map[string][]calendar.Pause    // by unit, in which nobody was there
 }
 
-// settle learns how a loaded district works.
-func (c *City) settle(ctx context.Context, f File, file *organisation.File) (*district, error) {
+// newDistrict learns how a loaded district works.
+func (c *City) newDistrict(ctx context.Context, f File, file *organisation.File) (*district, error) {
 	d := &district{city: c, name: file.District, quiet: f.Quiet, habit: f.Habit, text: string(f.Text), file: file}
-	return d, d.learn(ctx)
+	return d, d.refresh(ctx)
 }
 
-// learn finds out how the district works now.
-func (d *district) learn(ctx context.Context) error {
+// refresh finds out how the district works now.
+func (d *district) refresh(ctx context.Context) error {
 	shown, err := d.city.Engine.District(ctx, d.name)
 	if err != nil {
 		return err
@@ -64,16 +64,16 @@ func (d *district) unit(id string) *organisation.Unit {
 	return nil
 }
 
-// holding lists who has a role in a unit and is there, or has somebody in their place.
-func (d *district) holding(unit, role string) []string {
-	return slices.DeleteFunc(d.having(unit, role), func(officer string) bool {
-		actor, _ := d.hands(officer, d.city.now)
+// availableOfficers lists who has a role in a unit and is there, or has somebody in their place.
+func (d *district) availableOfficers(unit, role string) []string {
+	return slices.DeleteFunc(d.officers(unit, role), func(officer string) bool {
+		actor, _ := d.actorFor(officer, d.city.now)
 		return actor == ""
 	})
 }
 
-// having lists who has a role in a unit.
-func (d *district) having(unit, role string) (officers []string) {
+// officers lists who has a role in a unit.
+func (d *district) officers(unit, role string) (officers []string) {
 	if u := d.unit(unit); u != nil {
 		for _, o := range u.Officers {
 			if slices.Contains(o.Roles, role) {
@@ -84,7 +84,7 @@ func (d *district) having(unit, role string) (officers []string) {
 	return officers
 }
 
-func (c *City) district(name string) *district {
+func (c *City) findDistrict(name string) *district {
 	for _, d := range c.districts {
 		if d.name == name {
 			return d
@@ -93,21 +93,21 @@ func (c *City) district(name string) *district {
 	return nil
 }
 
-// hands says who does an officer's work now: themselves, or who stands in for
+// actorFor says who does an officer's work now: themselves, or who stands in for
 // them during a leave; "" for nobody.
-func (d *district) hands(officer string, now time.Time) (actor, whom string) {
-	l := d.away(officer, now)
+func (d *district) actorFor(officer string, now time.Time) (actor, onBehalfOf string) {
+	l := d.leaveOf(officer, now)
 	switch {
 	case l == nil:
 		return officer, ""
-	case d.away(l.Substitute, now) != nil:
+	case d.leaveOf(l.Substitute, now) != nil:
 		return "", officer
 	}
 	return l.Substitute, officer
 }
 
-// away is the leave on which an officer is, or nil.
-func (d *district) away(officer string, now time.Time) *organisation.Leave {
+// leaveOf is the leave on which an officer is, or nil.
+func (d *district) leaveOf(officer string, now time.Time) *organisation.Leave {
 	today := d.cal.DateOf(now)
 	i := slices.IndexFunc(d.file.Leave, func(l organisation.Leave) bool { return l.Officer == officer && l.From <= today && today <= l.To })
 	if i < 0 {
@@ -116,19 +116,21 @@ func (d *district) away(officer string, now time.Time) *organisation.Leave {
 	return &d.file.Leave[i]
 }
 
-// later is an instant some working minutes on, in office hours.
-func (d *district) later(from time.Time, minutes int) (time.Time, error) {
+// addWorkingMinutes is an instant some working minutes on, in office hours.
+func (d *district) addWorkingMinutes(from time.Time, minutes int) (time.Time, error) {
 	at, _, err := d.cal.Due(calendar.Limit{N: int64(max(minutes, 1)), Unit: calendar.WorkingMinute}, from, nil)
 	return at, err
 }
 
-// open is the working minutes between two instants.
-func (d *district) open(from, to time.Time) int { return int(d.cal.Between(from, to) / time.Minute) }
+// workingMinutes is the working minutes between two instants.
+func (d *district) workingMinutes(from, to time.Time) int {
+	return int(d.cal.Between(from, to) / time.Minute)
+}
 
-// calendar is the one that was in force at an instant.
-func (d *district) calendar(at time.Time) *calendar.Calendar {
-	if d.corrected.After(at) {
-		return d.was
+// calendarAt is the one that was in force at an instant.
+func (d *district) calendarAt(at time.Time) *calendar.Calendar {
+	if d.correctedAt.After(at) {
+		return d.oldCal
 	}
 	return d.cal
 }
@@ -141,31 +143,31 @@ var newcomers = []organisation.Officer{
 	{ID: "tuan-kiet", Person: organisation.Person{Name: "Ngô Tuấn Kiệt"}}, {ID: "yen-nhu", Person: organisation.Person{Name: "Hồ Yến Như"}},
 }
 
-// rosters plans that people go on leave, or leave an office and others come in their
+// scheduleStaffChanges plans that people go on leave, or leave an office and others come in their
 // place.
-func (c *City) rosters(d *district) {
+func (c *City) scheduleStaffChanges(d *district) {
 	for week := 1; week < c.Weeks; week++ {
-		change := c.relieve
+		change := c.grantLeave
 		if week%3 == 2 {
-			change = c.replace
+			change = c.replaceOfficer
 		}
 		at := c.From.AddDate(0, 0, 7*week).Add(time.Duration(c.between(8*60, 9*60)) * time.Minute)
-		c.plan(at, func() { change(d) })
+		c.schedule(at, func() { change(d) })
 	}
 }
 
-// relieve has somebody go on leave from the next day on, for some days or weeks, and a
+// grantLeave has somebody go on leave from the next day on, for some days or weeks, and a
 // colleague of the same roles stand in for them.
-func (c *City) relieve(d *district) {
+func (c *City) grantLeave(d *district) {
 	var pairs []organisation.Leave
 	for i := range d.units {
 		u := &d.units[i]
-		if len(u.Officers) < 3 && c.checks(d, u.ID) {
+		if len(u.Officers) < 3 && c.reviewsItself(d, u.ID) {
 			continue // nobody would be left to look at the other's work
 		}
 		for _, o := range u.Officers {
 			for _, s := range u.Officers {
-				if o.ID != s.ID && slices.Equal(o.Roles, s.Roles) && !d.onLeave(o.ID) && !d.onLeave(s.ID) {
+				if o.ID != s.ID && slices.Equal(o.Roles, s.Roles) && !d.hasLeavePlans(o.ID) && !d.hasLeavePlans(s.ID) {
 					pairs = append(pairs, organisation.Leave{Officer: o.ID, Substitute: s.ID})
 				}
 			}
@@ -174,34 +176,34 @@ func (c *City) relieve(d *district) {
 	if len(pairs) == 0 {
 		return
 	}
-	l := one(c, pairs)
+	l := pick(c, pairs)
 	l.From = d.cal.DateOf(c.now) + 1
 	l.To = l.From + calendar.Date(c.between(1, 12))
 	d.file.Leave = append(d.file.Leave, l)
-	d.text = listed(d.text, "leave", fmt.Sprintf("{officer: %s, from: %q, to: %q, substitute: %s}", l.Officer, l.From, l.To, l.Substitute))
+	d.text = addListItem(d.text, "leave", fmt.Sprintf("{officer: %s, from: %q, to: %q, substitute: %s}", l.Officer, l.From, l.To, l.Substitute))
 	c.err = c.reload(d)
 }
 
-// checks reports whether people of a unit look at each other's work.
-func (c *City) checks(d *district, unit string) bool {
+// reviewsItself reports whether people of a unit look at each other's work.
+func (c *City) reviewsItself(d *district, unit string) bool {
 	return slices.ContainsFunc(d.file.Procedures, func(p organisation.Procedure) bool {
 		looks, does := false, false
-		for _, s := range c.books[p.Name].States {
+		for _, s := range c.models[p.Name].States {
 			if slices.Contains(d.bound[p.Name][s.Owner], unit) {
-				looks, does = looks || looksOn(s), does || !looksOn(s)
+				looks, does = looks || isReview(s), does || !isReview(s)
 			}
 		}
 		return looks && does
 	})
 }
 
-// onLeave reports whether somebody is on leave some time, or stands in for others.
-func (d *district) onLeave(officer string) bool {
+// hasLeavePlans reports whether somebody is on leave some time, or stands in for others.
+func (d *district) hasLeavePlans(officer string) bool {
 	return slices.ContainsFunc(d.file.Leave, func(l organisation.Leave) bool { return l.Officer == officer || l.Substitute == officer })
 }
 
-// listed adds an item to a list in the file of a district, which it may not have yet.
-func listed(text, list, item string) string {
+// addListItem adds an item to a list in the file of a district, which it may not have yet.
+func addListItem(text, list, item string) string {
 	item = "  - " + item + "\n"
 	if before, after, found := strings.Cut(text, "\n"+list+":\n"); found {
 		return before + "\n" + list + ":\n" + item + after
@@ -209,14 +211,14 @@ func listed(text, list, item string) string {
 	return strings.Replace(text, "\nunits:\n", "\n"+list+":\n"+item+"units:\n", 1)
 }
 
-// replace has somebody leave a district's service. Their successor has the same
+// replaceOfficer has somebody leave a district's service. Their successor has the same
 // roles; what they had claimed is given to others by their head.
-func (c *City) replace(d *district) {
+func (c *City) replaceOfficer(d *district) {
 	var leavers []string
 	for i := range d.units {
 		u := &d.units[i]
 		for _, o := range u.Officers {
-			if len(u.Officers) > 2 && o.ID != u.Head && !d.onLeave(o.ID) {
+			if len(u.Officers) > 2 && o.ID != u.Head && !d.hasLeavePlans(o.ID) {
 				leavers = append(leavers, o.ID)
 			}
 		}
@@ -228,7 +230,7 @@ func (c *City) replace(d *district) {
 	if i < 0 {
 		return
 	}
-	who, next := one(c, leavers), &newcomers[i]
+	who, next := pick(c, leavers), &newcomers[i]
 	post := regexp.MustCompile(`[ {]` + who + `: (?:\[|\{name: [^,]+, login: [^,]+,)`) // with a name, or roles alone
 	d.text = post.ReplaceAllStringFunc(d.text, func(s string) string {
 		if strings.HasSuffix(s, "[") {
@@ -241,7 +243,7 @@ func (c *City) replace(d *district) {
 
 // reload records what the file of a district says now.
 func (c *City) reload(d *district) error {
-	if err := c.advance(); err != nil {
+	if err := c.sweep(); err != nil {
 		return err
 	}
 	loaded, err := c.Engine.Load(c.ctx, d.name+".yaml", []byte(d.text), nil)
@@ -249,118 +251,118 @@ func (c *City) reload(d *district) error {
 		return err
 	}
 	for _, r := range loaded.Reassigned {
-		if !d.turn.IsZero() {
+		if !d.disruptedAt.IsZero() {
 			break // people were told
 		}
 		// Who was to work on it, or to let it lie, has left: their office may let it lie
 		// instead, and do what is quick before what came back.
-		doubt := Label{District: d.name, Case: r.Case, Indicator: "unclaimed", From: c.now, To: c.From.AddDate(0, 0, 7*c.Weeks+90), Ambiguous: "who had it left the service"}
-		c.labels = append(c.labels, doubt)
-		doubt.Case, doubt.Indicator, doubt.Units = "", "easy-first", []string{r.To.Unit}
-		c.labels = append(c.labels, doubt)
+		ambiguous := Label{District: d.name, Case: r.Case, Indicator: "unclaimed", From: c.now, To: c.From.AddDate(0, 0, 7*c.Weeks+90), Ambiguous: "who had it left the service"}
+		c.labels = append(c.labels, ambiguous)
+		ambiguous.Case, ambiguous.Indicator, ambiguous.Units = "", "easy-first", []string{r.To.Unit}
+		c.labels = append(c.labels, ambiguous)
 	}
 	c.now = c.now.Add(time.Second) // a record takes its time
-	return d.learn(c.ctx)
+	return d.refresh(c.ctx)
 }
 
-// closures: days on which an office was closed, recorded before or afterwards.
-var closures = []conduct{
-	{"lifted-overdue", closeAfterwards, closeAhead, slow, nil},
+// closureScenarios: days on which an office was closed, recorded before or afterwards.
+var closureScenarios = []scenario{
+	{"lifted-overdue", closeAfterwards, closeAhead, hasLongClock, nil},
 }
 
 // closeAfterwards: a case has just run out of time, when the office finds that it
 // was closed that day.
-func closeAfterwards(x *life) {
-	x.somewhere(x.hasDays)
-	due := x.clock()
-	x.rests(due, 1, 2)
-	x.shut(x.cal.DateOf(due().Add(-time.Second)))
+func closeAfterwards(p *process) {
+	p.takeOnSomewhere(p.hasDays)
+	due := p.firstClockDue()
+	p.idlePast(due, 1, 2)
+	p.declareClosure(p.cal.DateOf(due().Add(-time.Second)))
 }
 
 // closeAhead: everybody knows in time that the office will be closed.
-func closeAhead(x *life) {
-	x.somewhere(x.hasDays)
-	x.shut(x.cal.DateOf(x.clock()().Add(-time.Second)))
+func closeAhead(p *process) {
+	p.takeOnSomewhere(p.hasDays)
+	p.declareClosure(p.cal.DateOf(p.firstClockDue()().Add(-time.Second)))
 }
 
-// shut records that the district is closed on a day. The script is given up where
+// declareClosure records that the district is closed on a day. The script is given up where
 // that was so lately: no office is closed every week.
-func (x *life) shut(day calendar.Date) {
-	c, d := x.city, x.district
-	x.need(len(d.cal.Hours(day)) > 0 && (d.shut == 0 || day > d.shut+20))
-	x.must(c.advance())
-	late := c.late(d)
-	d.shut, d.corrected, d.was, d.text = day, c.now, d.cal, listed(d.text, "closures", storm(day))
-	x.must(c.reload(d))
-	still := c.late(d)
+func (p *process) declareClosure(day calendar.Date) {
+	c, d := p.city, p.district
+	p.require(len(d.cal.Hours(day)) > 0 && (d.lastClosure == 0 || day > d.lastClosure+20))
+	p.must(c.sweep())
+	late := c.overdueTimers(d)
+	d.lastClosure, d.correctedAt, d.oldCal, d.text = day, c.now, d.cal, addListItem(d.text, "closures", stormClosure(day))
+	p.must(c.reload(d))
+	still := c.overdueTimers(d)
 	for _, l := range late {
-		l.counted(slices.ContainsFunc(still, func(o lateness) bool { return o.life == l.life && o.clock == l.clock }))
+		l.relabel(slices.ContainsFunc(still, func(o overdueTimer) bool { return o.process == l.process && o.clock == l.clock }))
 	}
-	x.look()
+	p.observe()
 }
 
-// lateness is a clock of an open case, or its visit, that ran out at an instant.
-type lateness struct {
-	*life
+// overdueTimer is a clock of an open case, or its visit, that ran out at an instant.
+type overdueTimer struct {
+	*process
 	clock string
 	due   time.Time
 }
 
-func (c *City) late(d *district) (list []lateness) {
-	for _, x := range c.lives {
-		if x.district != d || x.seen.Outcome != "" {
+func (c *City) overdueTimers(d *district) (list []overdueTimer) {
+	for _, p := range c.processes {
+		if p.district != d || p.state.Outcome != "" {
 			continue
 		}
-		v, err := c.Engine.Case(c.ctx, d.name, x.id)
+		v, err := c.Engine.Case(c.ctx, d.name, p.id)
 		if err != nil {
 			continue // not there yet
 		}
 		for _, k := range v.Clocks {
 			if k.On && k.Overdue {
-				list = append(list, lateness{x, k.Name, k.Due})
+				list = append(list, overdueTimer{p, k.Name, k.Due})
 			}
 		}
 		if v.WaitsFor == "" && !v.Due.IsZero() && v.Due.Before(c.now) {
-			list = append(list, lateness{x, procedure.VisitClock, v.Due})
+			list = append(list, overdueTimer{p, procedure.VisitClock, v.Due})
 		}
 	}
 	return list
 }
 
-// counted says what becomes of a lateness whose limit was counted again, as its
+// relabel says what becomes of a lateness whose limit was counted again, as its
 // office turned out to have been closed. If it is none any more, nobody was late;
 // whether anybody left the case alone depends on that day.
-func (l lateness) counted(still bool) {
+func (l overdueTimer) relabel(still bool) {
 	c, mark := l.city, []string{"overdue", "missing-apology"}
 	if l.clock == procedure.VisitClock {
 		mark = []string{"overdue-step"}
 	}
 	c.labels = slices.DeleteFunc(c.labels, func(o Label) bool {
-		return !still && slices.Contains(mark, o.Indicator) && l.told(&o)
+		return !still && slices.Contains(mark, o.Indicator) && l.covers(&o)
 	})
 	for i := range c.labels {
 		switch o := &c.labels[i]; {
-		case still && slices.Contains(mark, o.Indicator) && l.told(o):
+		case still && slices.Contains(mark, o.Indicator) && l.covers(o):
 			o.To = c.now // it is said again
-		case !still && slices.Contains(pastLimit, o.Indicator) && l.told(o):
+		case !still && slices.Contains(needsExpiredLimit, o.Indicator) && l.covers(o):
 			o.Ambiguous = "a day in it was declared closed afterwards"
 		}
 	}
 	if !still && l.clock != procedure.VisitClock {
-		l.did("lifted-overdue", l.seen.Opened, l.held...)
+		l.labelSince("lifted-overdue", l.state.Opened, l.pastUnits...)
 	}
 }
 
-// told reports whether a label is of a deed in which the limit ran out.
-func (l lateness) told(o *Label) bool {
+// covers reports whether a label is of a deed in which the limit ran out.
+func (l overdueTimer) covers(o *Label) bool {
 	return o.Case == l.id && !o.Control && passes(l.due, o.From, o.To)
 }
 
-// pastLimit are the indicators for which a limit must have run out, but that are not
+// needsExpiredLimit are the indicators for which a limit must have run out, but that are not
 // taken back when it had not.
-var pastLimit = []string{"empty-step", "idle", "late-pass", "warning-ignored"}
+var needsExpiredLimit = []string{"empty-step", "idle", "late-pass", "warning-ignored"}
 
-// storm is a closure in the file of a district.
-func storm(day calendar.Date) string {
+// stormClosure is a closure in the file of a district.
+func stormClosure(day calendar.Date) string {
 	return `{date: "` + day.String() + `", title: Bão | Storm, basis: [Thông báo của Ủy ban nhân dân]}`
 }

@@ -30,25 +30,25 @@ type Label struct {
 // Labels are what was done until now, in the order of doing.
 func (c *City) Labels() []Label { return c.labels }
 
-// did notes a deed since an instant until now. One that goes on is one deed.
-func (x *life) did(indicator string, since time.Time, units ...string) {
-	x.label(Label{Indicator: indicator, From: since, Units: units})
+// labelSince notes a deed since an instant until now. One that goes on is one deed.
+func (p *process) labelSince(indicator string, since time.Time, units ...string) {
+	p.label(Label{Indicator: indicator, From: since, Units: units})
 }
 
-// mayHave notes that something may or may not have been the deed of an
+// labelAmbiguous notes that something may or may not have been the deed of an
 // indicator, and why.
-func (x *life) mayHave(indicator string, since time.Time, doubt string) {
-	x.label(Label{Indicator: indicator, From: since, Ambiguous: doubt})
+func (p *process) labelAmbiguous(indicator string, since time.Time, ambiguous string) {
+	p.label(Label{Indicator: indicator, From: since, Ambiguous: ambiguous})
 }
 
-func (x *life) label(l Label) {
-	c := x.city
+func (p *process) label(l Label) {
+	c := p.city
 	if c.Indicators == nil || c.Indicators.Indicator(l.Indicator) == nil {
 		return // nobody looks for it
 	}
-	l.District, l.Case, l.To = x.district.name, x.id, c.now
+	l.District, l.Case, l.To = p.district.name, p.id, c.now
 	if g := c.Indicators.Indicator(l.Indicator).Severity; !l.Control && (g == indicator.Serious || g == indicator.Warning) {
-		x.faulted, x.suspect = x.faulted || l.Ambiguous == "", x.suspect || l.Ambiguous != ""
+		p.hasFault, p.mayHaveFault = p.hasFault || l.Ambiguous == "", p.mayHaveFault || l.Ambiguous != ""
 	}
 	for i := len(c.labels) - 1; i >= 0; i-- {
 		o := &c.labels[i]
@@ -63,83 +63,83 @@ func (x *life) label(l Label) {
 // Some deeds are done by the way, whatever the script had in mind. Whoever does them
 // knows how much time there was.
 
-// around is how many hundredths of a clock's time lie too close to a limit for
+// percentMargin is how many hundredths of a clock's time lie too close to a limit for
 // anybody to tell on which side of it something is.
-const around = 2
+const percentMargin = 2
 
-// shelved is the label of a late pass, should the case be handed on now: its holder
+// latePassLabel is the label of a late pass, should the case be handed on now: its holder
 // has let the limit of the step pass, and with it most of a clock's time, without
 // doing anything. It is empty when they have not.
-func (x *life) shelved() (l Label) {
-	if !x.works() || !x.seen.Due.Before(x.city.now) || x.worked || x.deserted(x.seen.Holder.Unit, x.seen.Due) {
+func (p *process) latePassLabel() (l Label) {
+	if !p.isWorkDue() || !p.state.Due.Before(p.city.now) || p.hasWorked || p.isVacant(p.state.Holder.Unit, p.state.Due) {
 		return l
 	}
-	share, least := x.city.count("late-pass", "share", 80), x.city.count("late-pass", "least", 25)
-	for i := range x.seen.Clocks {
-		k := &x.seen.Clocks[i]
-		if !k.On || k.Due.IsZero() || !k.Due.After(x.had) {
+	share, least := p.city.intParameter("late-pass", "share", 80), p.city.intParameter("late-pass", "least", 25)
+	for i := range p.state.Clocks {
+		k := &p.state.Clocks[i]
+		if !k.On || k.Due.IsZero() || !k.Due.After(p.heldSince) {
 			continue
 		}
-		r := x.runs[k.Name]
-		had := max(1, x.ran(r, x.had, k.Due))
-		kept, part := 100*x.ran(r, x.had, x.city.now)/had, 100*had/max(1, x.ran(r, r.started, k.Due))
+		r := p.runs[k.Name]
+		had := max(1, p.clockMinutes(r, p.heldSince, k.Due))
+		kept, part := 100*p.clockMinutes(r, p.heldSince, p.city.now)/had, 100*had/max(1, p.clockMinutes(r, r.started, k.Due))
 		switch {
-		case kept >= share+around && part >= least+around:
-			return Label{Indicator: "late-pass", From: x.had, Units: []string{x.seen.Holder.Unit}}
-		case kept >= share-around && part >= least-around:
-			l = Label{Indicator: "late-pass", From: x.had, Ambiguous: "close to the limit"}
+		case kept >= share+percentMargin && part >= least+percentMargin:
+			return Label{Indicator: "late-pass", From: p.heldSince, Units: []string{p.state.Holder.Unit}}
+		case kept >= share-percentMargin && part >= least-percentMargin:
+			l = Label{Indicator: "late-pass", From: p.heldSince, Ambiguous: "close to the limit"}
 		}
 	}
 	return l
 }
 
-// stopped notes that an office made a clock stand still that was nearly out: for a
+// labelStoppedClock notes that an office made a clock stand still that was nearly out: for a
 // ground of its own, unless it got the case so, or as it asked for papers. v is the
 // case before that.
-func (x *life) stopped(v *engine.Case, e *casefile.Entry) {
-	indicator, unit, since := "parked-clock", v.Holder.Unit, x.city.now
+func (p *process) labelStoppedClock(v *engine.Case, e *casefile.Entry) {
+	indicator, unit, since := "parked-clock", v.Holder.Unit, p.city.now
 	switch asked := slices.Contains(e.Issued, procedure.SupplementRequest); {
 	case asked && e.Outcome == "":
-		indicator, unit, since = "supplement-at-deadline", x.longest(v), v.Opened
+		indicator, unit, since = "supplement-at-deadline", p.longestHolder(v), v.Opened
 	case asked, !e.ByOfficer(), e.Kind != casefile.Suspended && (e.Wait == "" || e.Wait == procedure.WaitsForApplicant):
 		return
 	}
-	least := x.city.count(indicator, "left", 10)
+	least := p.city.intParameter(indicator, "left", 10)
 	for i := range v.Clocks {
 		k := &v.Clocks[i]
-		if !k.On || k.Due.IsZero() || x.runs[k.Name].runs() {
+		if !k.On || k.Due.IsZero() || p.runs[k.Name].isRunning() {
 			continue
 		}
-		left := x.spare(k, x.city.now)
-		if indicator == "parked-clock" && (k.Overdue || x.spare(k, x.got) < least-around) {
+		left := p.percentLeft(k, p.city.now)
+		if indicator == "parked-clock" && (k.Overdue || p.percentLeft(k, p.unitSince) < least-percentMargin) {
 			continue
 		}
 		switch {
-		case left < least-around:
-			x.did(indicator, since, unit)
-		case left < least+around:
-			x.mayHave(indicator, since, "close to the limit")
+		case left < least-percentMargin:
+			p.labelSince(indicator, since, unit)
+		case left < least+percentMargin:
+			p.labelAmbiguous(indicator, since, "close to the limit")
 		}
 	}
 }
 
-// asks notes that the applicant is asked for papers, and that it was late for the
+// noteSupplementRequest notes that the applicant is asked for papers, and that it was late for the
 // first time.
-func (x *life) asks() {
-	full, ok := x.full("late-supplement", "within", x.seen.Opened)
-	if ok && !x.asked && x.city.now.After(full) {
-		x.did("late-supplement", x.seen.Opened, x.longest(&x.seen))
+func (p *process) noteSupplementRequest() {
+	full, ok := p.limitEnd("late-supplement", "within", p.state.Opened)
+	if ok && !p.askedForPapers && p.city.now.After(full) {
+		p.labelSince("late-supplement", p.state.Opened, p.longestHolder(&p.state))
 	}
-	x.asked = true
+	p.askedForPapers = true
 }
 
-// longest is the unit that has had a case for most of its time until now.
-func (x *life) longest(v *engine.Case) (unit string) {
+// longestHolder is the unit that has had a case for most of its time until now.
+func (p *process) longestHolder(v *engine.Case) (unit string) {
 	most := -1
-	for _, u := range x.held {
-		had := x.kept[u]
+	for _, u := range p.pastUnits {
+		had := p.minutesHeld[u]
 		if u == v.Holder.Unit {
-			had += x.open(x.got, x.city.now)
+			had += p.workingMinutes(p.unitSince, p.city.now)
 		}
 		if had > most {
 			most, unit = had, u

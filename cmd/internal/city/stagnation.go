@@ -8,49 +8,49 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// stagnation: a case lies still, or is late. What else a neglect amounts to is
+// stagnationScenarios: a case lies still, or is late. What else a neglect amounts to is
 // noted where it ends.
-var stagnation = []conduct{
-	{"idle", forget, busy, nil, nil},
-	{"answered-untouched", letPapersLie, lookSoon, papersLie, nil},
+var stagnationScenarios = []scenario{
+	{"idle", forget, finishJustInTime, nil, nil},
+	{"answered-untouched", ignorePapers, checkPapersSoon, acceptsLoosePapers, nil},
 	{"unclaimed", leaveInPool, takeLate, nil, nil},
-	{"warning-ignored", ignore, heed, both(warns, slow), nil},
-	{"overdue", runOut, busy, nil, nil},
-	{"overdue-step", overstep, busy, nil, nil},
+	{"warning-ignored", ignoreWarning, heedWarning, both(hasWarning, hasLongClock), nil},
+	{"overdue", overrunClock, finishJustInTime, nil, nil},
+	{"overdue-step", overrunStep, finishJustInTime, nil, nil},
 	{"late-pass", shelve, passOnInTime, nil, nil},
-	{"parked-clock", park, pause, may(suspends), nil},
-	{"late-withdrawal", withdrawForThem, withdrawThemselves, may(withdraws), nil},
-	{"repeated-return", returnAgain, correctOnce, returns, []string{"ping-pong", "rework", "loop-broken"}},
+	{"parked-clock", parkClock, pauseProperly, offers(suspends), nil},
+	{"late-withdrawal", withdrawForThem, withdrawThemselves, offers(withdraws), nil},
+	{"repeated-return", returnAgain, correctOnce, allowsReturns, []string{"ping-pong", "rework", "loop-broken"}},
 }
 
-// somewhere takes the case on in one of the visits that suit, not always the
+// takeOnSomewhere takes the case on in one of the visits that suit, not always the
 // first.
-func (x *life) somewhere(suits func() bool) {
-	x.find(func() bool {
-		return x.works() && (suits == nil || suits()) && x.city.chance(50) && x.take() && x.works()
+func (p *process) takeOnSomewhere(matches func() bool) {
+	p.runUntil(func() bool {
+		return p.isWorkDue() && (matches == nil || matches()) && p.city.chance(50) && p.takeOn() && p.isWorkDue()
 	})
 }
 
-// rests leaves the case alone until some working hours after an instant, which a
+// idlePast leaves the case alone until some working hours after an instant, which a
 // corrected calendar may move meanwhile.
-func (x *life) rests(instant func() time.Time, low, high int) {
-	for first := true; first || !instant().Before(x.city.now); first = false {
-		at, err := x.later(later(instant(), x.city.now), 60*x.city.between(low, high))
-		x.need(err == nil)
-		if !x.restUntil(at) {
+func (p *process) idlePast(instant func() time.Time, low, high int) {
+	for first := true; first || !instant().Before(p.city.now); first = false {
+		at, err := p.addWorkingMinutes(later(instant(), p.city.now), 60*p.city.between(low, high))
+		p.require(err == nil)
+		if !p.waitUntil(at) {
 			return
 		}
 	}
 }
 
 // stepDue is when the present step is due.
-func (x *life) stepDue() time.Time { return x.seen.Due }
+func (p *process) stepDue() time.Time { return p.state.Due }
 
-// clock finds when the clock is due that will run out first; nil when none runs.
-func (x *life) clock() func() time.Time {
+// firstClockDue finds when the clock is due that will run out first; nil when none runs.
+func (p *process) firstClockDue() func() time.Time {
 	var first *engine.Clock
-	for i := range x.seen.Clocks {
-		k := &x.seen.Clocks[i]
+	for i := range p.state.Clocks {
+		k := &p.state.Clocks[i]
 		if k.On && !k.Overdue && !k.Due.IsZero() && (first == nil || k.Due.Before(first.Due)) {
 			first = k
 		}
@@ -60,122 +60,122 @@ func (x *life) clock() func() time.Time {
 	}
 	name := first.Name
 	return func() time.Time {
-		return x.seen.Clocks[slices.IndexFunc(x.seen.Clocks, func(k engine.Clock) bool { return k.Name == name })].Due
+		return p.state.Clocks[slices.IndexFunc(p.state.Clocks, func(k engine.Clock) bool { return k.Name == name })].Due
 	}
 }
 
 // hasDays reports whether a clock runs, and all have days to go.
-func (x *life) hasDays() bool {
-	due := x.clock()
-	return due != nil && x.open(x.city.now, due()) > 2*8*60
+func (p *process) hasDays() bool {
+	due := p.firstClockDue()
+	return due != nil && p.workingMinutes(p.city.now, due()) > 2*8*60
 }
 
-// fullAfter is when a limit of an indicator will have run from an instant, and the
+// thresholdFrom is when a limit of an indicator will have run from an instant, and the
 // present step is over.
-func (x *life) fullAfter(indicator string, since time.Time) func() time.Time {
-	_, ok := x.full(indicator, "after", since)
-	x.need(ok)
+func (p *process) thresholdFrom(indicator string, since time.Time) func() time.Time {
+	_, ok := p.limitEnd(indicator, "after", since)
+	p.require(ok)
 	return func() time.Time {
-		at, _ := x.full(indicator, "after", since)
-		return later(at, x.seen.Due)
+		at, _ := p.limitEnd(indicator, "after", since)
+		return later(at, p.state.Due)
 	}
 }
 
 // forget: somebody takes a case on, and it lies on the desk.
-func forget(x *life) {
-	x.somewhere(nil)
-	x.rests(x.fullAfter("idle", x.city.now), 4, 40)
+func forget(p *process) {
+	p.takeOnSomewhere(nil)
+	p.idlePast(p.thresholdFrom("idle", p.city.now), 4, 40)
 }
 
-// busy: there is much to do, and the case has its turn at the end of its step.
-func busy(x *life) {
-	x.somewhere(nil)
-	x.need(x.rest(x.open(x.city.now, x.seen.Due) * x.city.between(80, 95) / 100))
+// finishJustInTime: there is much to do, and the case has its turn at the end of its step.
+func finishJustInTime(p *process) {
+	p.takeOnSomewhere(nil)
+	p.require(p.wait(p.workingMinutes(p.city.now, p.state.Due) * p.city.between(80, 95) / 100))
 }
 
-// letPapersLie: the applicant has brought what they were asked for, and nobody looks.
-func letPapersLie(x *life) {
-	x.bringPapers()
-	x.rests(x.fullAfter("answered-untouched", x.city.now), 2, 30)
+// ignorePapers: the applicant has brought what they were asked for, and nobody looks.
+func ignorePapers(p *process) {
+	p.bringPapers()
+	p.idlePast(p.thresholdFrom("answered-untouched", p.city.now), 2, 30)
 }
 
-// lookSoon: likewise, and somebody does the next day.
-func lookSoon(x *life) {
-	x.bringPapers()
-	x.wait(pace{30, 700})
-	x.need(x.actAs(officially, answers))
+// checkPapersSoon: likewise, and somebody does the next day.
+func checkPapersSoon(p *process) {
+	p.bringPapers()
+	p.mustWait(delay{30, 700})
+	p.require(p.tryMakeAs(isOfficial, answersRequest))
 }
 
 // bringPapers has the applicant asked for a paper that they bring without sending the
 // case on, so that it lies with whoever waited for it.
-func (x *life) bringPapers() {
-	x.asker()
-	paper := x.wanted()[0]
-	x.wait(looked)
-	x.make(asks, func(cmd *engine.Command) { cmd.Lacks = []string{paper} })
-	x.need(x.rest(x.city.between(200, 900)))
-	x.make(attaches, x.bare, func(cmd *engine.Command) { cmd.Documents[paper] = x.city.paper(paper) })
-	x.need(x.supplied(&x.seen))
+func (p *process) bringPapers() {
+	p.runUntilCanAsk()
+	paper := p.requestablePapers()[0]
+	p.mustWait(afterReading)
+	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Lacks = []string{paper} })
+	p.require(p.wait(p.city.between(200, 900)))
+	p.mustMake(attachesPaper, p.omitOptional, func(cmd *engine.Command) { cmd.Documents[paper] = p.city.newPaper(paper) })
+	p.require(p.hasSupplement(&p.state))
 }
 
 // leaveInPool: a unit gets a case and nobody in it takes it.
-func leaveInPool(x *life) {
-	x.find(func() bool {
-		return x.works() && x.seen.Holder.Officer == "" && len(x.playing(procedure.ByHolder)) > 1 && x.city.chance(50)
+func leaveInPool(p *process) {
+	p.runUntil(func() bool {
+		return p.isWorkDue() && p.state.Holder.Officer == "" && len(p.actorsIn(procedure.ByHolder)) > 1 && p.city.chance(50)
 	})
-	x.rests(x.fullAfter("unclaimed", x.city.now), 2, 30)
+	p.idlePast(p.thresholdFrom("unclaimed", p.city.now), 2, 30)
 }
 
 // takeLate: a unit is short of people, and takes a case on the next day.
-func takeLate(x *life) {
-	x.find(func() bool { return x.works() && x.seen.Holder.Officer == "" })
-	x.need(x.rest(min(x.open(x.city.now, x.seen.Due)/2, 12*60)))
-	x.claim(x.chosen())
+func takeLate(p *process) {
+	p.runUntil(func() bool { return p.isWorkDue() && p.state.Holder.Officer == "" })
+	p.require(p.wait(min(p.workingMinutes(p.city.now, p.state.Due)/2, 12*60)))
+	p.claim(p.chooseOfficer())
 }
 
-// runOut: a case lies until the limit of the whole is over.
-func runOut(x *life) {
-	x.somewhere(func() bool { return x.clock() != nil })
-	x.rests(x.clock(), 1, 30)
+// overrunClock: a case lies until the limit of the whole is over.
+func overrunClock(p *process) {
+	p.takeOnSomewhere(func() bool { return p.firstClockDue() != nil })
+	p.idlePast(p.firstClockDue(), 1, 30)
 }
 
-// overstep: a step takes longer than it may.
-func overstep(x *life) {
-	x.somewhere(nil)
-	x.rests(x.stepDue, 1, 6)
+// overrunStep: a step takes longer than it may.
+func overrunStep(p *process) {
+	p.takeOnSomewhere(nil)
+	p.idlePast(p.stepDue, 1, 6)
 }
 
-// ignore: a warning is given, and nothing happens.
-func ignore(x *life) {
-	x.somewhere(func() bool { return !x.warning().IsZero() })
-	x.rests(x.fullAfter("warning-ignored", x.warning()), 2, 16)
+// ignoreWarning: a warning is given, and nothing happens.
+func ignoreWarning(p *process) {
+	p.takeOnSomewhere(func() bool { return !p.nextWarning().IsZero() })
+	p.idlePast(p.thresholdFrom("warning-ignored", p.nextWarning()), 2, 16)
 }
 
-// heed: a warning is given, and somebody acts on it.
-func heed(x *life) {
-	for x.warning().IsZero() || x.open(x.warning(), x.seen.Due) < 2*margin {
-		x.need(x.works() && x.take() && x.rest(x.open(x.city.now, x.seen.Due)*x.city.between(60, 85)/100))
-		x.make(onwards)
+// heedWarning: a warning is given, and somebody acts on it.
+func heedWarning(p *process) {
+	for p.nextWarning().IsZero() || p.workingMinutes(p.nextWarning(), p.state.Due) < 2*margin {
+		p.require(p.isWorkDue() && p.takeOn() && p.wait(p.workingMinutes(p.city.now, p.state.Due)*p.city.between(60, 85)/100))
+		p.mustMake(advances)
 	}
-	warned := x.warning()
-	x.need(x.take() && x.restUntil(warned.Add(time.Minute)))
-	x.wait(pace{10, margin})
-	x.make(onwards)
+	warned := p.nextWarning()
+	p.require(p.takeOn() && p.waitUntil(warned.Add(time.Minute)))
+	p.mustWait(delay{10, margin})
+	p.mustMake(advances)
 }
 
-// warning is when the next warning of a clock will be given, as far as it is
+// nextWarning is when the next warning of a clock will be given, as far as it is
 // counted back from its due; zero for none.
-func (x *life) warning() (first time.Time) {
-	for i := range x.seen.Clocks {
-		k := &x.seen.Clocks[i]
+func (p *process) nextWarning() (first time.Time) {
+	for i := range p.state.Clocks {
+		k := &p.state.Clocks[i]
 		if !k.On || k.Due.IsZero() {
 			continue
 		}
-		for _, w := range x.Clock(k.Name).WarnAt {
+		for _, w := range p.Clock(k.Name).WarnAt {
 			if w.Percent > 0 || w.After {
 				continue
 			}
-			if at, err := x.cal.BeforeDue(w.Limit, k.Due); err == nil && at.After(x.city.now) && (first.IsZero() || at.Before(first)) {
+			if at, err := p.cal.BeforeDue(w.Limit, k.Due); err == nil && at.After(p.city.now) && (first.IsZero() || at.Before(first)) {
 				first = at
 			}
 		}
@@ -183,89 +183,89 @@ func (x *life) warning() (first time.Time) {
 	return first
 }
 
-// brink leaves the case alone until one of its clocks has run but for a last bit.
-func (x *life) brink() {
-	x.need(x.hasDays())
-	for due := x.clock(); x.open(x.city.now, due()) > 40; {
-		x.need(x.rest(x.open(x.city.now, due()) - x.city.between(10, 39)))
+// idleUntilDeadline leaves the case alone until one of its clocks has run but for a last bit.
+func (p *process) idleUntilDeadline() {
+	p.require(p.hasDays())
+	for due := p.firstClockDue(); p.workingMinutes(p.city.now, due()) > 40; {
+		p.require(p.wait(p.workingMinutes(p.city.now, due()) - p.city.between(10, 39)))
 	}
 }
 
 // shelve: a unit lets nearly all the time of a case pass, and then hands it on as
 // it came.
-func shelve(x *life) {
-	x.somewhere(func() bool { return x.hasDays() && x.handsOver() && !x.worked })
-	x.brink()
-	x.need(x.shelved().Indicator != "") // else they kept to their own limit, or got it late
-	x.make(onwards, x.bare)
+func shelve(p *process) {
+	p.takeOnSomewhere(func() bool { return p.hasDays() && p.handsOver() && !p.hasWorked })
+	p.idleUntilDeadline()
+	p.require(p.latePassLabel().Indicator != "") // else they kept to their own limit, or got it late
+	p.mustMake(advances, p.omitOptional)
 }
 
 // passOnInTime: a unit uses all the time it has, and hands the case on.
-func passOnInTime(x *life) {
-	busy(x)
-	x.make(onwards)
+func passOnInTime(p *process) {
+	finishJustInTime(p)
+	p.mustMake(advances)
 }
 
-// park: the clock is stopped shortly before it runs out, or again and again, or
+// parkClock: the clock is stopped shortly before it runs out, or again and again, or
 // for good.
-func park(x *life) {
+func parkClock(p *process) {
 	stop := func() (unit string, since time.Time) {
-		x.find(func() bool { return x.works() && x.offers(suspends) })
-		unit = x.seen.Holder.Unit
-		x.make(suspends)
-		return unit, x.city.now
+		p.runUntil(func() bool { return p.isWorkDue() && p.canMake(suspends) })
+		unit = p.state.Holder.Unit
+		p.mustMake(suspends)
+		return unit, p.city.now
 	}
-	switch x.city.between(0, 2) {
+	switch p.city.between(0, 2) {
 	case 0:
-		x.somewhere(func() bool { return x.hasDays() && x.offers(suspends) })
-		x.brink()
+		p.takeOnSomewhere(func() bool { return p.hasDays() && p.canMake(suspends) })
+		p.idleUntilDeadline()
 		unit, since := stop()
-		x.did("parked-clock", since, unit)
+		p.labelSince("parked-clock", since, unit)
 	case 1:
-		for n := range x.city.count("parked-clock", "times", 3) {
+		for n := range p.city.intParameter("parked-clock", "times", 3) {
 			unit, since := stop()
 			if n > 1 {
-				x.did("parked-clock", since, unit)
+				p.labelSince("parked-clock", since, unit)
 			}
-			x.wait(pace{100, 900})
-			x.resume()
+			p.mustWait(delay{100, 900})
+			p.endSuspension()
 		}
 	default:
 		unit, since := stop()
-		full, ok := x.full("parked-clock", "longest", since)
-		x.need(ok)
-		x.rests(func() time.Time { return full }, 10, 40)
-		x.did("parked-clock", since, unit)
+		full, ok := p.limitEnd("parked-clock", "longest", since)
+		p.require(ok)
+		p.idlePast(func() time.Time { return full }, 10, 40)
+		p.labelSince("parked-clock", since, unit)
 	}
 }
 
-// pause: the case is stopped once, early, and goes on in time.
-func pause(x *life) {
-	x.find(func() bool { return x.works() && x.offers(suspends) && x.early(1) > 0 })
-	x.make(suspends)
-	x.wait(pace{100, 5 * 480})
-	x.resume()
+// pauseProperly: the case is stopped once, early, and goes on in time.
+func pauseProperly(p *process) {
+	p.runUntil(func() bool { return p.isWorkDue() && p.canMake(suspends) && p.ifEarly(1) > 0 })
+	p.mustMake(suspends)
+	p.mustWait(delay{100, 5 * 480})
+	p.endSuspension()
 }
 
 // withdrawForThem: the office writes that the applicant withdraws, just before
 // the case is late.
-func withdrawForThem(x *life) {
-	x.somewhere(func() bool { return x.hasDays() && x.offers(withdraws) })
-	x.brink()
-	unit, since := x.seen.Holder.Unit, x.city.now
-	x.need(x.actAs(officially, withdraws))
-	x.did("late-withdrawal", since, unit)
+func withdrawForThem(p *process) {
+	p.takeOnSomewhere(func() bool { return p.hasDays() && p.canMake(withdraws) })
+	p.idleUntilDeadline()
+	unit, since := p.state.Holder.Unit, p.city.now
+	p.require(p.tryMakeAs(isOfficial, withdraws))
+	p.labelSince("late-withdrawal", since, unit)
 }
 
 // withdrawThemselves: the applicant withdraws by their own hand, be it on the last
 // day.
-func withdrawThemselves(x *life) {
-	x.somewhere(func() bool { return x.offers(withdraws) })
-	x.need(x.rest(x.share(50, 95)))
-	x.need(x.actAs(func(role string) bool { return role == procedure.ByApplicant }, withdraws))
+func withdrawThemselves(p *process) {
+	p.takeOnSomewhere(func() bool { return p.canMake(withdraws) })
+	p.require(p.wait(p.shareOfTimeLeft(50, 95)))
+	p.require(p.tryMakeAs(func(role string) bool { return role == procedure.ByApplicant }, withdraws))
 }
 
 // returnAgain: a unit sends a case back again and again instead of deciding.
-func returnAgain(x *life) {
-	x.toss("", x.city.count("repeated-return", "returns", 4), looked)
+func returnAgain(p *process) {
+	p.bounce("", p.city.intParameter("repeated-return", "returns", 4), afterReading)
 }
