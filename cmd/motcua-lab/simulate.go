@@ -135,11 +135,8 @@ func (s *simulate) play(ctx context.Context, seed uint64, day func(int)) (one si
 	if err != nil {
 		return one, err
 	}
-	own, err := city.World(city.Own)
-	if err != nil {
-		return one, err
-	}
-	files = slices.Concat(files, []city.File{{Name: city.Own + ".yaml", Text: own}}, city.HabitDistricts(s.scale, s.only))
+	files = append(files, city.ScenarioDistrict())
+	files = append(files, city.HabitDistricts(s.scale, s.only)...)
 	if s.only == "" {
 		files = append(files, city.DisruptedDistricts()...)
 	}
@@ -155,18 +152,8 @@ func (s *simulate) playIn(ctx context.Context, files []city.File, seed uint64, d
 		}
 	}
 	defer st.Close()
-	load := func(name string) ([]byte, error) {
-		if text, err := city.World(name); err == nil {
-			return text, nil
-		}
-		return procedures.Load(name)
-	}
-	eng, err := city.NewEngine(ctx, st, nil, seed, load)
-	if err != nil {
-		return one, err
-	}
 	town, err := city.New(ctx, city.Config{
-		Engine: eng, Indicators: s.scale, Procedures: load, Seed: seed, From: city.Start, Weeks: s.weeks,
+		Store: st, Procedures: city.World, Seed: seed, Weeks: s.weeks,
 		Rate: s.rate, ControlRate: seeming, Only: s.only, Daily: s.daily, Progress: day,
 	}, files)
 	if err != nil {
@@ -176,7 +163,7 @@ func (s *simulate) playIn(ctx context.Context, files []city.File, seed uint64, d
 	if err != nil {
 		return one, err
 	}
-	if one.found, err = found(ctx, eng); err != nil {
+	if one.found, err = found(ctx, town.Engine); err != nil {
 		return one, err
 	}
 	one.commands, one.labels = tally.Accepted, town.Labels()

@@ -11,9 +11,8 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
-	"github.com/motcua/motcua/procedures"
 )
 
 // demo is `motcua demo` with its flags.
@@ -81,20 +80,16 @@ func (d *demo) run(ctx context.Context) error {
 		return err
 	}
 	defer st.Close()
-	eng, err := city.NewEngine(ctx, st, nil, d.seed, procedures.Load)
+	town, stats, err := d.simulate(ctx, st)
 	if err != nil {
 		return err
 	}
-	tally, err := d.simulate(ctx, eng)
+	found, err := view.ShowCity(ctx, town.Engine, d.Lang)
 	if err != nil {
 		return err
 	}
-	found, err := view.ShowCity(ctx, eng, d.Lang)
-	if err != nil {
-		return err
-	}
-	doc := view.Demo{Seed: d.seed, Weeks: d.weeks, From: city.Start, Accepted: tally.Accepted, City: found, ActiveDistricts: d.districts}
-	doc.SetRefusals(tally.Refused)
+	doc := view.Demo{Seed: d.seed, Weeks: d.weeks, From: city.Start, Accepted: stats.Accepted, City: found, ActiveDistricts: d.districts}
+	doc.SetRefusals(stats.Refused)
 	if d.keep {
 		doc.DB = new(cli.Redact(d.DB))
 	}
@@ -107,26 +102,19 @@ func (d *demo) run(ctx context.Context) error {
 	return nil
 }
 
-// simulate plays the story, with a bar on a terminal.
-func (d *demo) simulate(ctx context.Context, eng *engine.Engine) (city.Stats, error) {
+func (d *demo) simulate(ctx context.Context, st store.Store) (*city.City, city.Stats, error) {
 	files, err := city.SampleDistricts(d.districts)
 	if err != nil {
-		return city.Stats{}, err
-	}
-	scale, err := procedures.Framework("")
-	if err != nil {
-		return city.Stats{}, err
+		return nil, city.Stats{}, err
 	}
 	bar := d.Progress(int64(7*d.weeks), d.Say("Mô phỏng", "Simulating"))
 	defer bar.Done()
-	town, err := city.New(ctx, city.Config{
-		Engine: eng, Procedures: procedures.Load, Seed: d.seed, From: city.Start, Weeks: d.weeks, Progress: bar.Set,
-		Indicators: scale, Rate: demoRate,
-	}, files)
+	town, err := city.New(ctx, city.Config{Store: st, Seed: d.seed, Weeks: d.weeks, Rate: demoRate, Progress: bar.Set}, files)
 	if err != nil {
-		return city.Stats{}, err
+		return nil, city.Stats{}, err
 	}
-	return town.Run(ctx)
+	stats, err := town.Run(ctx)
+	return town, stats, err
 }
 
 // printNextSteps says what to type next, beside the story: that is the same

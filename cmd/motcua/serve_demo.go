@@ -9,7 +9,6 @@ import (
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/store"
-	"github.com/motcua/motcua/procedures"
 )
 
 // The sample city has lived for some days when its first visitor comes, at nine in the
@@ -36,11 +35,14 @@ func (s *serve) runDemo(ctx context.Context, keep bool, log *slog.Logger, do fun
 		papers = s.Papers(s.DB)
 	}
 	defer st.Close()
-	eng, err := city.NewEngine(ctx, st, papers, 1, procedures.Load)
+	files, err := city.SampleDistricts(3)
 	if err != nil {
 		return err
 	}
-	town, grown, err := s.found(ctx, eng)
+	warm := make(chan struct{})
+	town, err := city.New(ctx, city.Config{
+		Store: st, Papers: papers, Seed: 1, Weeks: demoWeeks, Rate: demoRate, Daily: demoDaily, Contact: true, Pace: s.demoPace(warm),
+	}, files)
 	if err != nil {
 		return err
 	}
@@ -59,46 +61,31 @@ func (s *serve) runDemo(ctx context.Context, keep bool, log *slog.Logger, do fun
 	case err := <-ended:
 		ended <- err
 		return err
-	case <-grown:
+	case <-warm:
 	}
-	return do(ctx, eng, st)
+	return do(ctx, town.Engine, st)
 }
 
-// found founds the city. grown is closed once it has lived for some days.
-func (s *serve) found(ctx context.Context, eng *engine.Engine) (town *city.City, grown chan struct{}, err error) {
-	files, err := city.SampleDistricts(3)
-	if err != nil {
-		return nil, nil, err
-	}
-	scale, err := procedures.Framework("")
-	if err != nil {
-		return nil, nil, err
-	}
-	grown = make(chan struct{})
+// demoPace runs the warm-up days at full speed and then closes warm. From then on it slows the simulation down.
+func (s *serve) demoPace(warm chan<- struct{}) func(context.Context, time.Time) error {
 	morning := city.Start.AddDate(0, 0, demoWarmUpDays).Add(9 * time.Hour)
 	bar := s.Progress(demoWarmUpDays, s.Say("Dựng thành phố mẫu", "Building the sample city"))
 	var last time.Time
-	town, err = city.New(ctx, city.Config{
-		Engine: eng, Procedures: procedures.Load, Seed: 1, From: city.Start, Weeks: demoWeeks, Indicators: scale, Rate: demoRate, Daily: demoDaily, Contact: true,
-		Pace: func(ctx context.Context, at time.Time) error {
-			if at.Before(morning) {
-				bar.Set(int(at.Sub(city.Start) / (24 * time.Hour)))
-				return ctx.Err()
-			}
-			if last.IsZero() {
-				last = at
-				bar.Done()
-				close(grown)
-			}
-			wait := time.NewTimer(min(at.Sub(last)/demoSpeedUp, demoMaxWait))
-			defer wait.Stop()
-			last = at
-			select {
-			case <-ctx.Done():
-			case <-wait.C:
-			}
+	return func(ctx context.Context, at time.Time) error {
+		if at.Before(morning) {
+			bar.Set(int(at.Sub(city.Start) / (24 * time.Hour)))
 			return ctx.Err()
-		},
-	}, files)
-	return town, grown, err
+		}
+		if last.IsZero() {
+			last = at
+			bar.Done()
+			close(warm)
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(min(at.Sub(last)/demoSpeedUp, demoMaxWait)):
+		}
+		last = at
+		return ctx.Err()
+	}
 }

@@ -21,6 +21,9 @@ type site struct {
 	*model
 }
 
+// unitsOf returns the units that are bound to a role.
+func (at site) unitsOf(role string) []string { return at.bound[at.Name][role] }
+
 // scheduleArrivals plans what is filed in a district, day by day.
 func (c *City) scheduleArrivals(d *district) {
 	var menu []site // each procedure as often as it is filed
@@ -35,7 +38,7 @@ func (c *City) scheduleArrivals(d *district) {
 	}
 	rush := c.between(0, c.Weeks-1) // a week in which twice as much comes
 	for day := range 7 * c.Weeks {
-		midnight := c.From.AddDate(0, 0, day)
+		midnight := Start.AddDate(0, 0, day)
 		many := c.between(0, 1)
 		if d.workingMinutes(midnight, midnight.AddDate(0, 0, 1)) > 0 {
 			many = c.between(c.Daily-1, c.Daily+1)
@@ -89,7 +92,7 @@ func (c *City) scheduleArrival(at site, midnight time.Time, script func(*process
 // receptionists are the officers who may open a case of a procedure.
 func (at site) receptionists() (officers []string) {
 	for _, role := range at.Open.By {
-		for _, unit := range at.bound[at.Name][role] {
+		for _, unit := range at.unitsOf(role) {
 			officers = append(officers, at.availableOfficers(unit, role)...)
 		}
 	}
@@ -216,11 +219,11 @@ func (c *City) fillCommand(cmd *engine.Command, at site, mv *procedure.Move, to 
 		return
 	}
 	s := at.State(to)
-	if units := at.bound[at.Name][s.Owner]; len(units) > 1 && c.chance(30) {
+	if units := at.unitsOf(s.Owner); len(units) > 1 && c.chance(30) {
 		cmd.Unit = pick(c, units)
 	}
 	for _, child := range s.Opens {
-		if units := at.bound[at.Name][child.At]; child.At != "" && len(units) > 1 {
+		if units := at.unitsOf(child.At); child.At != "" && len(units) > 1 {
 			cmd.ChildUnits[child.Name] = pick(c, units)
 		}
 	}

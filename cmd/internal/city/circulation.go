@@ -45,7 +45,7 @@ func returnUnread(p *process) {
 
 // bounce has two units throw a case to and fro so many times, or once more.
 func (p *process) bounce(indicator string, times int, d delay) {
-	p.runUntil(func() bool { return p.isWorkDue() && p.canBounce(p.model, p.State(p.state.State)) })
+	p.runUntil(func() bool { return p.isWorkDue() && p.canBounce(p.current()) })
 	returner, state, since := p.state.Holder.Unit, p.state.State, p.activeSince
 	for n := range times + p.city.between(0, 1) {
 		p.mustWait(d)
@@ -68,8 +68,8 @@ func (p *process) advanceUntil(d delay, edit func(*engine.Command), there func()
 
 // correctOnce: what was sent back once, after it was read, comes again better.
 func correctOnce(p *process) {
-	p.runUntil(func() bool { return p.isWorkDue() && p.canMake(returnsCase) && p.takeOn() })
-	p.require(p.wait(p.shareOfTimeLeft(10, 40)))
+	p.takeOnWhere(returnsCase)
+	p.spend(10, 40)
 	p.mustMake(returnsCase)
 	p.mustWait(delay{20, 60})
 	p.mustMake(advances, p.addOptional)
@@ -118,9 +118,7 @@ func breakLoop(p *process) {
 	p.mustWait(afterReading)
 	p.mustMake(advances, p.addOptional)
 	p.mainPathOnly = true
-	for p.observe() {
-		p.step()
-	}
+	routine(p)
 	p.labelSince("loop-broken", since, breaker)
 }
 
@@ -137,7 +135,7 @@ func disputeDraft(p *process) {
 				p.assignee = p.chooseOfficer()
 				p.claim(p.assignee)
 			}
-			if p.isWorkDue() && p.returnsWithinUnit(p.model, p.State(p.state.State)) {
+			if p.isWorkDue() && p.returnsWithinUnit(p.current()) {
 				same(&checker)
 				return true
 			}
@@ -147,7 +145,7 @@ func disputeDraft(p *process) {
 		if n == 0 {
 			since = p.activeSince
 		}
-		p.require(p.wait(p.shareOfTimeLeft(10, 30)))
+		p.spend(10, 30)
 		p.mustMake(returnsCase)
 	}
 	p.claim(drafter)
@@ -163,7 +161,7 @@ func changeHands(p *process) {
 	officers := p.actorsIn(procedure.ByHolder)
 	for i := range 3 {
 		p.claim(officers[i%2])
-		p.require(p.wait(p.shareOfTimeLeft(2, 8)))
+		p.spend(2, 8)
 		p.do(p.command(engine.Release, officers[i%2]))
 	}
 }
@@ -217,7 +215,7 @@ func (p *process) findPeers(many int) (units []string) {
 		}
 		return len(units) >= many
 	})
-	p.city.rng.Shuffle(len(units), func(i, j int) { units[i], units[j] = units[j], units[i] })
+	shuffle(p.city, units)
 	return units
 }
 
@@ -290,7 +288,7 @@ func bounceBetweenDivisions(p *process) {
 
 // higherUnits are the units of a higher level to which the case may go.
 func (p *process) higherUnits() (units []string) {
-	levels := p.city.Indicators.Data().Levels
+	levels := p.city.framework.Data().Levels
 	for _, u := range p.forwardTargets() {
 		if slices.Index(levels, u.Level) > slices.Index(levels, p.unit(p.state.Holder.Unit).Level) {
 			units = append(units, u.ID)
@@ -338,7 +336,7 @@ func (p *process) scheduleFollowUp(d delay, follows string, script func(*process
 }
 
 // daysLater: some days later.
-var daysLater = delay{480, 4 * 480}
+var daysLater = delay{workingDay, 4 * workingDay}
 
 // withdrawAndRefile: a case that is nearly late is withdrawn, and filed again.
 func withdrawAndRefile(p *process) {
@@ -353,7 +351,7 @@ func withdrawAndRefile(p *process) {
 // again.
 func withdrawEarly(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.canMake(withdraws) && p.ifEarly(1) > 0 })
-	p.require(p.wait(p.shareOfTimeLeft(2, 15)))
+	p.spend(2, 15)
 	p.mustMake(withdraws)
 	p.scheduleFollowUp(daysLater, p.id, routine)
 }
@@ -362,7 +360,7 @@ func withdrawEarly(p *process) {
 func sendElsewhere(p *process) {
 	first := p.refuseAt(func(string) bool { return true })
 	since := p.state.Opened
-	p.scheduleFollowUp(delay{60, 480}, p.id, func(p *process) {
+	p.scheduleFollowUp(delay{60, workingDay}, p.id, func(p *process) {
 		p.labelSince("mutual-refusal", since, first, p.refuseAt(func(unit string) bool { return unit != first }))
 	})
 }
@@ -370,7 +368,7 @@ func sendElsewhere(p *process) {
 // refuseTwice: an applicant brings again to an office what it cannot grant.
 func refuseTwice(p *process) {
 	first := p.refuseAt(func(string) bool { return true })
-	p.scheduleFollowUp(delay{60, 480}, p.id, func(p *process) { p.refuseAt(func(unit string) bool { return unit == first }) })
+	p.scheduleFollowUp(delay{60, workingDay}, p.id, func(p *process) { p.refuseAt(func(unit string) bool { return unit == first }) })
 }
 
 // refuseAt brings the case to a unit that suits, which soon refuses it and is named.
@@ -378,7 +376,7 @@ func (p *process) refuseAt(matches func(unit string) bool) string {
 	for p.handedOverAt.IsZero() || !p.canMake(refuses) {
 		p.mustWait(withoutReading)
 		p.mustMake(advances, func(cmd *engine.Command) {
-			units := p.bound[p.Name][p.State(p.target(p.matchingMoves(advances)[0], p.state.State)).Owner]
+			units := p.unitsOf(p.State(p.target(p.matchingMoves(advances)[0], p.state.State)).Owner)
 			if i := slices.IndexFunc(units, matches); len(units) > 1 && i >= 0 {
 				cmd.Unit = units[i]
 			}

@@ -1,6 +1,7 @@
 package city
 
 import (
+	"cmp"
 	"container/heap"
 	"context"
 	"crypto/sha256"
@@ -9,7 +10,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"math/rand/v2"
 	"slices"
 	"strconv"
@@ -30,16 +30,15 @@ import (
 
 // Config says what a city is made of.
 type Config struct {
-	// Engine stands over a store with a virtual clock that has not begun.
-	Engine *engine.Engine
-	// Indicators are what deeds are to be found by. Nil: nobody misbehaves.
-	Indicators *finding.Framework
-	// Procedures finds the file of a procedure by name.
+	// Store needs a virtual clock that has not started.
+	Store store.Store
+	// Papers may be nil; then papers are not kept.
+	Papers store.Papers
+	// Procedures returns the file of a procedure by name. The default is the shipped catalogue.
 	Procedures func(name string) ([]byte, error)
 	// Seed chooses one of the many stories that could happen.
 	Seed uint64
-	// From is a Monday, 00:00 local; Weeks is how long the story lasts.
-	From  time.Time
+	// Weeks is the length of the simulation, from Start.
 	Weeks int
 	// Rate is in how many of a hundred cases somebody misbehaves, at most 50: in
 	// as many somebody only seems to. Only, if set, is the one indicator that
@@ -66,7 +65,11 @@ type File struct {
 	Name  string
 	Text  []byte
 	Quiet bool
-	Habit string
+
+	role string // the indicator of the habit, or the name of the disruption, that the district is made for
+	// setUp schedules a workload in place of the usual one. It is a function so that a program that asks for no such districts does
+	// not link their code.
+	setUp func(*district)
 }
 
 // Stats is what the engine answered.
@@ -79,8 +82,12 @@ type Stats struct {
 // City is a city under simulation. It is not safe for concurrent use.
 type City struct {
 	Config
-	rng       *rand.Rand  // of what happens now
-	districts []*district // in the order of the files
+	// Engine is the engine that the city drives. Its ids and salts derive from the seed.
+	Engine *engine.Engine
+
+	framework *finding.Framework // the standard indicators
+	rng       *rand.Rand         // of what happens now
+	districts []*district        // in the order of the files
 	models    map[string]*model
 	queue     eventQueue
 	processes []*process
@@ -99,12 +106,22 @@ type City struct {
 
 // New publishes the procedures that the districts run and loads the districts.
 func New(ctx context.Context, config Config, files []File) (*City, error) {
-	if config.Daily == 0 {
-		config.Daily = 3
+	config.Daily = cmp.Or(config.Daily, 3)
+	if config.Procedures == nil {
+		config.Procedures = procedures.Load
 	}
-	c := &City{
-		Config: config, rng: newRand(config.Seed, 0), models: map[string]*model{},
-		stats: Stats{Refused: map[casefile.Code]int{}},
+	c := &City{Config: config, rng: newRand(config.Seed, 0), models: map[string]*model{}, stats: Stats{Refused: map[casefile.Code]int{}}}
+	var err error
+	if c.framework, err = procedures.Framework(""); err != nil {
+		return nil, err
+	}
+	key := sha256.Sum256([]byte("ids and salts of seed " + strconv.FormatUint(c.Seed, 10)))
+	c.Engine, err = engine.Open(ctx, engine.Config{
+		Store: c.Store, Papers: c.Papers, Random: &lockedReader{from: rand.NewChaCha8(key)},
+		Procedures: c.Procedures, Calendars: procedures.Calendar, Indicators: procedures.Framework,
+	})
+	if err != nil {
+		return nil, err
 	}
 	parsed := make([]*organisation.File, len(files))
 	for i, f := range files {
@@ -123,8 +140,8 @@ func New(ctx context.Context, config Config, files []File) (*City, error) {
 		if _, err := c.Engine.Load(ctx, f.Name, f.Text, nil); err != nil {
 			return nil, err
 		}
-		d, err := c.newDistrict(ctx, f, parsed[i])
-		if err != nil {
+		d := &district{city: c, name: parsed[i].District, quiet: f.Quiet, role: f.role, setUp: f.setUp, text: string(f.Text), file: parsed[i]}
+		if err := d.refresh(ctx); err != nil {
 			return nil, err
 		}
 		c.districts = append(c.districts, d)
@@ -142,7 +159,7 @@ func newRand(seed, row uint64) *rand.Rand {
 
 // End is when the story ends: the last Friday, 15:00 local.
 func (c *City) End() time.Time {
-	return c.From.AddDate(0, 0, 7*c.Weeks-3).Add(15 * time.Hour)
+	return Start.AddDate(0, 0, 7*c.Weeks-3).Add(15 * time.Hour)
 }
 
 // sweepInterval is how much time passes at most between two sweeps.
@@ -158,29 +175,26 @@ func (c *City) Run(ctx context.Context) (Stats, error) {
 	}()
 	shared := c.rng
 	for i, d := range c.districts {
-		if c.rng = shared; d.habit != "" { // one more changes nothing elsewhere
-			c.rng = newRand(c.Seed, uint64(i))
+		if d.setUp != nil {
+			c.rng = newRand(c.Seed, uint64(i)) // a stream of its own, so that adding the district changes no other
+			d.setUp(d)
+			continue
 		}
+		c.rng = shared
 		c.scheduleArrivals(d)
-		c.scheduleHabit(d)
-		if !c.scheduleDisruption(d) {
-			c.scheduleStaffChanges(d)
-		}
+		c.scheduleStaffChanges(d)
 	}
 	for day := range 7 * c.Weeks {
 		c.scheduleSweeps(day)
 	}
-	for until := c.End(); c.err == nil; {
-		next := event{at: until.Add(1)}
-		if c.queue.Len() > 0 {
-			next = heap.Pop(&c.queue).(event)
-		}
-		if next.at.After(until) {
-			return c.stats, c.finish(until)
+	for c.err == nil && c.queue.Len() > 0 {
+		next := heap.Pop(&c.queue).(event)
+		if next.at.After(c.End()) {
+			break
 		}
 		c.now = later(c.now, next.at)
 		if c.Progress != nil {
-			c.Progress(int(c.now.Sub(c.From) / (24 * time.Hour)))
+			c.Progress(int(c.now.Sub(Start) / (24 * time.Hour)))
 		}
 		c.rng = next.rng
 		if c.Pace != nil {
@@ -193,12 +207,15 @@ func (c *City) Run(ctx context.Context) (Stats, error) {
 			next.run()
 		}
 	}
-	return c.stats, c.err
+	if c.err != nil {
+		return c.stats, c.err
+	}
+	return c.stats, c.finish()
 }
 
 // finish ends the story at an instant: who sleeps says what they have not done.
-func (c *City) finish(until time.Time) error {
-	c.now, c.closing = until, true
+func (c *City) finish() error {
+	c.now, c.closing = c.End(), true
 	if err := c.sweep(); err != nil {
 		return err
 	}
@@ -214,7 +231,7 @@ func (c *City) finish(until time.Time) error {
 // scheduleSweeps plans those after the hours at which most dues fall.
 func (c *City) scheduleSweeps(day int) {
 	for _, minute := range []int{1, 12*60 + 1, 17*60 + 1} {
-		at := c.From.AddDate(0, 0, day).Add(time.Duration(minute) * time.Minute)
+		at := Start.AddDate(0, 0, day).Add(time.Duration(minute) * time.Minute)
 		c.schedule(at, func() {
 			if !c.lastSweep.Equal(c.now) {
 				c.err = c.sweep()
@@ -232,8 +249,7 @@ func (c *City) sweep() error {
 // send sends a command and reports the refusal, if the answer was no.
 func (c *City) send(send func() (engine.Answer, error)) (engine.Answer, *casefile.Refusal, error) {
 	answer, err := send()
-	var refused *engine.RefusedError
-	if errors.As(err, &refused) {
+	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
 		c.stats.Refused[refused.Refusal.Code]++
 		return answer, refused.Refusal, nil
 	}
@@ -257,6 +273,10 @@ func (c *City) between(low, high int) int {
 // pick chooses from a list that is not empty.
 func pick[T any](c *City, list []T) T { return list[c.rng.IntN(len(list))] }
 
+func shuffle[T any](c *City, list []T) {
+	c.rng.Shuffle(len(list), func(i, j int) { list[i], list[j] = list[j], list[i] })
+}
+
 // event is something that is to happen at an instant.
 type event struct {
 	at  time.Time
@@ -276,10 +296,7 @@ func (a *eventQueue) Swap(i, j int) { a.events[i], a.events[j] = a.events[j], a.
 func (a *eventQueue) Push(x any)    { a.events = append(a.events, x.(event)) }
 
 func (a *eventQueue) Less(i, j int) bool {
-	if d := a.events[i].at.Compare(a.events[j].at); d != 0 {
-		return d < 0
-	}
-	return a.events[i].seq < a.events[j].seq
+	return cmp.Or(a.events[i].at.Compare(a.events[j].at), cmp.Compare(a.events[i].seq, a.events[j].seq)) < 0
 }
 
 func (a *eventQueue) Pop() any {
@@ -292,11 +309,8 @@ func (a *eventQueue) Pop() any {
 // schedule puts a job on the agenda, now at the earliest. It goes on with the luck of
 // whoever plans it.
 func (c *City) schedule(at time.Time, do func()) {
-	if at.Before(c.now) {
-		at = c.now
-	}
 	c.queue.scheduled++
-	heap.Push(&c.queue, event{at, c.queue.scheduled, c.rng, do})
+	heap.Push(&c.queue, event{later(at, c.now), c.queue.scheduled, c.rng, do})
 }
 
 // model is a procedure as the people of the city read it.
@@ -374,27 +388,52 @@ func (m *model) target(mv *procedure.Move, from string) string {
 	return best
 }
 
-// direction says how good a way from one state to another is: 3 on to an open one
-// or to success, 2 back, 1 to any other end.
+// The directions of a move, from the worst to the best.
+const (
+	toFailure = iota // to a final state other than done
+	backward         // to the same state or an earlier one
+	onward           // to a later state that is open or done
+)
+
 func (m *model) direction(to, from string) int {
 	switch s := m.State(to); {
 	case s.Final() && s.Outcome != procedure.Done:
-		return 1
+		return toFailure
 	case m.order[to] <= m.order[from]:
-		return 2
+		return backward
 	}
-	return 3
+	return onward
+}
+
+// anyMove reports whether any move of any state matches.
+func (m *model) anyMove(matches func(*procedure.State, *procedure.Move) bool) bool {
+	return slices.ContainsFunc(m.States, func(s *procedure.State) bool {
+		return slices.ContainsFunc(s.Moves, func(mv *procedure.Move) bool { return matches(s, mv) })
+	})
 }
 
 //go:embed world/*.yaml
 var world embed.FS
 
-// World is the file of a procedure, or of the district, in which everything that
-// indicators look for can be done. The error is fs.ErrNotExist.
-func World(name string) ([]byte, error) { return fs.ReadFile(world, "world/"+name+".yaml") }
+// World returns the file of a procedure from world/, or else from the shipped catalogue. Use it as Config.Procedures
+// with [ScenarioDistrict], [HabitDistricts] and [DisruptedDistricts].
+func World(name string) ([]byte, error) {
+	if text, err := world.ReadFile("world/" + name + ".yaml"); err == nil {
+		return text, nil
+	}
+	return procedures.Load(name)
+}
 
-// Own is the name of that district.
-const Own = "thanh-pho-mo-phong"
+// ScenarioDistrict returns the district in which every scenario is feasible.
+func ScenarioDistrict() File { return worldFile("thanh-pho-mo-phong") }
+
+func worldFile(district string) File {
+	text, err := World(district)
+	if err != nil {
+		panic(err) // the file is embedded
+	}
+	return File{Name: district + ".yaml", Text: text}
+}
 
 // Start is 30 November 2026, 00:00 in Viet Nam, on which stories begin: in the
 // weeks that follow, officers of the sample districts are on leave and offices
@@ -446,16 +485,6 @@ func (r *lockedReader) Read(b []byte) (int, error) {
 	return r.from.Read(b)
 }
 
-// NewEngine opens an engine whose ids and salts are those of a seed: a story
-// told again is the same to the byte. load finds procedures by name.
-// Where papers is nil they are not kept.
-func NewEngine(ctx context.Context, st store.Store, papers store.Papers, seed uint64, load func(string) ([]byte, error)) (*engine.Engine, error) {
-	key := sha256.Sum256([]byte("ids and salts of seed " + strconv.FormatUint(seed, 10)))
-	return engine.Open(ctx, engine.Config{
-		Store: st, Papers: papers, Procedures: load, Calendars: procedures.Calendar, Indicators: procedures.Framework, Random: &lockedReader{from: rand.NewChaCha8(key)},
-	})
-}
-
 // Nobody of these names exists; they only show that none reaches a journal.
 var (
 	surnames    = []string{"Nguyễn", "Trần", "Lê", "Phạm", "Hoàng", "Phan", "Vũ", "Đặng", "Bùi", "Đỗ", "Hồ", "Ngô"}
@@ -496,16 +525,16 @@ func (c *City) randomName() string {
 // What a deed must go beyond stands in the framework of indicators: whoever
 // plans one crosses it by a margin, whoever is careful stays away from it.
 
+// workingDay is the length of a working day in minutes.
+const workingDay = 8 * 60
+
 // margin is how far from a limit of time nobody can doubt on which side of it
 // something is, in working minutes.
 const margin = 60
 
 // parameter is the value of an indicator's parameter, "" for none.
 func (c *City) parameter(indicator, name string) string {
-	if c.Indicators == nil {
-		return ""
-	}
-	if x := c.Indicators.Indicator(indicator); x != nil {
+	if x := c.framework.Indicator(indicator); x != nil {
 		for _, p := range x.Parameters {
 			if p.Name == name {
 				return p.Value

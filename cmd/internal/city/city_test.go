@@ -4,10 +4,8 @@ import (
 	"context"
 	"fmt"
 	"io/fs"
-	"math/rand/v2"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/city"
@@ -17,25 +15,12 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// monday is Monday 30 November 2026 in Viet Nam.
-var monday = time.Date(2026, 11, 29, 17, 0, 0, 0, time.UTC)
-
 // live plays a story in memory and writes down all journals.
 func live(t *testing.T, seed uint64, weeks int, files []city.File, load func(string) ([]byte, error)) (store.Store, string, city.Stats) {
 	t.Helper()
 	ctx := context.Background()
 	st := memory.New(memory.Config{Virtual: true})
-	eng, err := engine.Open(ctx, engine.Config{Store: st, Procedures: load, Calendars: procedures.Calendar, Indicators: procedures.Framework, Random: rand.NewChaCha8([32]byte{byte(seed)})})
-	if err != nil {
-		t.Fatal(err)
-	}
-	scale, err := procedures.Framework("")
-	if err != nil {
-		t.Fatal(err)
-	}
-	town, err := city.New(ctx, city.Config{
-		Engine: eng, Procedures: load, Seed: seed, From: monday, Weeks: weeks, Indicators: scale, Rate: 15,
-	}, files)
+	town, err := city.New(ctx, city.Config{Store: st, Procedures: load, Seed: seed, Weeks: weeks, Rate: 15}, files)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,6 +28,7 @@ func live(t *testing.T, seed uint64, weeks int, files []city.File, load func(str
 	if err != nil {
 		t.Fatal(err)
 	}
+	eng := town.Engine
 	if now, err := eng.Now(ctx); err != nil || !now.Equal(town.End()) {
 		t.Errorf("the story ends at %v, not at %v (%v)", now, town.End(), err)
 	}
@@ -61,15 +47,12 @@ func live(t *testing.T, seed uint64, weeks int, files []city.File, load func(str
 	return st, b.String(), tally
 }
 
-// samples are the districts that ship.
-func samples(t *testing.T) (files []city.File) {
+// samples returns the shipped districts.
+func samples(t *testing.T) []city.File {
 	t.Helper()
-	for _, name := range procedures.Districts() {
-		text, err := procedures.District(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		files = append(files, city.File{Name: name + ".yaml", Text: text})
+	files, err := city.SampleDistricts(len(procedures.Districts()))
+	if err != nil {
+		t.Fatal(err)
 	}
 	return files
 }

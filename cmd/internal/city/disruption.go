@@ -37,9 +37,9 @@ const (
 
 // DisruptedDistricts are the files of the wards in which they are played.
 func DisruptedDistricts() (files []File) {
-	for i := range disruptions {
-		f := worldCopy("phuong-bien-dong", i+1, disruptions[i].name)
-		if f.Habit == neighbour {
+	for i, d := range disruptions {
+		f := worldCopy("phuong-bien-dong", i+1, d.name, d.schedule)
+		if d.name == neighbour {
 			f.Text = postPattern.ReplaceAll(f.Text, []byte("${1}-2: [$2]"))
 			f.Text = headPattern.ReplaceAll(f.Text, []byte("${0}-2"))
 		}
@@ -48,30 +48,23 @@ func DisruptedDistricts() (files []File) {
 	return files
 }
 
-// scheduleDisruption plans the letters of a ward, and what befalls it in the middle of them; false
-// for a ward that nothing befalls.
-func (c *City) scheduleDisruption(d *district) bool {
-	i := slices.IndexFunc(disruptions, func(u disruption) bool { return u.name == d.habit })
-	if i < 0 {
-		return false
+// schedule schedules the letters of the ward, and the disruption in the middle of them.
+func (d disruption) schedule(w *workload) {
+	letters := 4 // per day, at most
+	if d.name == union || d.name == neighbour {
+		letters = 2 // the office that the wards will share gets the letters of both
 	}
-	w := &workload{site{d, c.models[d.file.Procedures[0].Name]}, c, c.From}
-	letters := 4 // a day, at most
-	if d.habit == union || d.habit == neighbour {
-		letters = 2 // the office that they will have in common gets those of both
-	}
-	w.eachWorkingDay(c.Weeks-1, func(day int) {
-		for range c.between(letters/2, letters) {
-			w.scheduleLetter(day, c.chance(30), c.drawNeglect())
+	w.eachWorkingDay(w.Weeks-1, func(day int) {
+		for range w.between(letters/2, letters) {
+			w.scheduleLetter(day, w.chance(30), w.drawNeglect())
 		}
 	})
-	// On an evening of the middle weeks, so that it begins the next day.
-	d.disruptedAt = c.From.AddDate(0, 0, 7*(c.Weeks/2-1)+c.between(0, 3)).Add(18 * time.Hour)
-	if d.habit == neighbour {
-		d.disruptedAt = c.neighbours()[0].disruptedAt
+	// It happens on an evening, so that it takes effect the next day.
+	w.disruptedAt = Start.AddDate(0, 0, 7*(w.Weeks/2-1)+w.between(0, 3)).Add(18 * time.Hour)
+	if d.name == neighbour {
+		w.disruptedAt = w.neighbours()[0].disruptedAt
 	}
-	c.schedule(d.disruptedAt, func() { disruptions[i].apply(w) })
-	return true
+	w.schedule(w.disruptedAt, func() { d.apply(w) })
 }
 
 // drawNeglect draws what somebody does with a letter: leaves it alone for too long, seems
@@ -96,14 +89,14 @@ var headPattern = regexp.MustCompile(`head: [a-z]+`)
 
 // neighbours are the two wards that become one.
 func (c *City) neighbours() []*district {
-	i := slices.IndexFunc(c.districts, func(d *district) bool { return d.habit == neighbour })
+	i := slices.IndexFunc(c.districts, func(d *district) bool { return d.role == neighbour })
 	return c.districts[i-1 : i+1]
 }
 
 // merge makes two offices one overnight.
 func (w *workload) merge() {
 	w.text = mergeOffices(w.text)
-	w.err = w.reload(w.site.district)
+	w.err = w.reload(w.district)
 }
 
 // unite makes two wards one overnight, and two offices of each. The new ward has the people
@@ -155,19 +148,19 @@ func mergeOffices(text string) string {
 func (w *workload) vacate() {
 	before := w.text
 	w.text = strings.NewReplacer("head: an, officers: {an: [signer], binh: [signer]}", "officers: {}", ", head: an}", "}").Replace(w.text)
-	w.err = w.reload(w.site.district)
+	w.err = w.reload(w.district)
 	from, until := w.now, w.now.AddDate(0, 0, 14)
 	w.markVacant("lanh-dao", from, until)
 	w.schedule(until, func() {
 		w.text = strings.NewReplacer("an: [signer]", "lan: [signer]", "binh: [signer]", "minh: [signer]", "head: an", "head: lan").Replace(before)
-		w.err = w.reload(w.site.district)
+		w.err = w.reload(w.district)
 	})
 }
 
 // fallIll has one office ill for a week, all of it, and of the other all but its head;
 // some have named who stands in for them, who may be ill, too.
 func (w *workload) fallIll() {
-	d, from := w.site.district, w.cal.DateOf(w.now)+1
+	d, from := w.district, w.cal.DateOf(w.now)+1
 	for i, who := range []string{"chi", "dung", "en", "hai", "khoi"} {
 		l := organisation.Leave{Officer: who, From: from, To: from + 6, Substitute: []string{"", "en", "", "giang", ""}[i]}
 		item := fmt.Sprintf("{officer: %s, from: %q, to: %q}", l.Officer, l.From, l.To)
@@ -176,8 +169,8 @@ func (w *workload) fallIll() {
 		}
 		d.file.Leave, d.text = append(d.file.Leave, l), addListItem(d.text, "leave", item)
 	}
-	w.err = w.reload(w.site.district)
-	midnight := w.From.Add(time.Duration(from-w.cal.DateOf(w.From)) * 24 * time.Hour)
+	w.err = w.reload(w.district)
+	midnight := Start.Add(time.Duration(from-w.cal.DateOf(Start)) * 24 * time.Hour)
 	w.markVacant("van-phong", midnight, midnight.AddDate(0, 0, 7))
 }
 
@@ -194,13 +187,10 @@ func (d *district) isVacant(unit string, at time.Time) bool {
 	return slices.ContainsFunc(d.vacancies[unit], func(p calendar.Pause) bool { return !at.Before(p.From) && !at.After(p.To) })
 }
 
-// worldCopy is the file of a district of the simulation under a name of its own, for what
-// is played there.
-func worldCopy(world string, n int, habit string) File {
-	text, err := World(world)
-	if err != nil {
-		panic(err) // it is part of the program
-	}
-	text, name := numberedCopy(text, world, strconv.Itoa(n))
-	return File{Name: name + ".yaml", Text: text, Quiet: true, Habit: habit}
+// worldCopy returns a numbered copy of a district of world/, with a workload of its own.
+func worldCopy(original string, n int, role string, schedule func(*workload)) File {
+	text, name := numberedCopy(worldFile(original).Text, original, strconv.Itoa(n))
+	return File{Name: name + ".yaml", Text: text, Quiet: true, role: role, setUp: func(d *district) {
+		schedule(&workload{site{d, d.city.models[d.file.Procedures[0].Name]}, d.city, Start})
+	}}
 }

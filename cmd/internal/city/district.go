@@ -18,7 +18,8 @@ type district struct {
 	city        *City
 	name        string
 	quiet       bool
-	habit       string             // the indicator of one that is played here, or the name of an upheaval
+	role        string             // see File
+	setUp       func(*district)    // see File
 	disruptedAt time.Time          // when that befalls the district
 	successor   *district          // that goes on with it since
 	text        string             // of its file
@@ -30,12 +31,6 @@ type district struct {
 	units       []organisation.Unit
 	bound       map[string]map[string][]string // units by procedure and role
 	vacancies   map[string][]calendar.Pause    // by unit, in which nobody was there
-}
-
-// newDistrict learns how a loaded district works.
-func (c *City) newDistrict(ctx context.Context, f File, file *organisation.File) (*district, error) {
-	d := &district{city: c, name: file.District, quiet: f.Quiet, habit: f.Habit, text: string(f.Text), file: file}
-	return d, d.refresh(ctx)
 }
 
 // refresh finds out how the district works now.
@@ -151,7 +146,7 @@ func (c *City) scheduleStaffChanges(d *district) {
 		if week%3 == 2 {
 			change = c.replaceOfficer
 		}
-		at := c.From.AddDate(0, 0, 7*week).Add(time.Duration(c.between(8*60, 9*60)) * time.Minute)
+		at := Start.AddDate(0, 0, 7*week).Add(time.Duration(c.between(8*60, 9*60)) * time.Minute)
 		c.schedule(at, func() { change(d) })
 	}
 }
@@ -256,7 +251,7 @@ func (c *City) reload(d *district) error {
 		}
 		// Who was to work on it, or to let it lie, has left: their office may let it lie
 		// instead, and do what is quick before what came back.
-		ambiguous := Label{District: d.name, Case: r.Case, Indicator: "unclaimed", From: c.now, To: c.From.AddDate(0, 0, 7*c.Weeks+90), Ambiguous: "who had it left the service"}
+		ambiguous := Label{District: d.name, Case: r.Case, Indicator: "unclaimed", From: c.now, To: Start.AddDate(0, 0, 7*c.Weeks+90), Ambiguous: "who had it left the service"}
 		c.labels = append(c.labels, ambiguous)
 		ambiguous.Case, ambiguous.Indicator, ambiguous.Units = "", "easy-first", []string{r.To.Unit}
 		c.labels = append(c.labels, ambiguous)
@@ -345,7 +340,7 @@ func (l overdueTimer) relabel(still bool) {
 		case still && slices.Contains(mark, o.Indicator) && l.covers(o):
 			o.To = c.now // it is said again
 		case !still && slices.Contains(needsExpiredLimit, o.Indicator) && l.covers(o):
-			o.Ambiguous = "a day in it was declared closed afterwards"
+			o.Ambiguous = closedAfterwards
 		}
 	}
 	if !still && l.clock != procedure.VisitClock {

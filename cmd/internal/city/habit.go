@@ -1,7 +1,6 @@
 package city
 
 import (
-	"slices"
 	"strconv"
 	"time"
 
@@ -32,12 +31,10 @@ var habits = []habit{
 // HabitDistricts are the files of the districts in which habits are played: those that a
 // framework looks for, or only one.
 func HabitDistricts(framework *finding.Framework, only string) (files []File) {
-	for i := range habits {
-		id := habits[i].indicator
-		if framework.Indicator(id) == nil || only != "" && only != id {
-			continue
+	for i, h := range habits {
+		if framework.Indicator(h.indicator) != nil && (only == "" || only == h.indicator) {
+			files = append(files, worldCopy("phuong-thu", i+1, h.indicator, h.schedule))
 		}
-		files = append(files, worldCopy("phuong-thu", i+1, id))
 	}
 	return files
 }
@@ -49,24 +46,24 @@ type workload struct {
 	from time.Time // a Monday, 00:00 local
 }
 
-// scheduleHabit plans what a district plays, if it has a habit: now the deed, now the twin.
-func (c *City) scheduleHabit(d *district) {
-	at := slices.IndexFunc(habits, func(h habit) bool { return h.indicator == d.habit })
-	if at < 0 {
-		return
-	}
-	h, isControl := &habits[at], c.chance(50)
+// schedule schedules the misconduct and the control in alternating periods.
+func (h habit) schedule(whole *workload) {
+	c, isControl := whole.City, whole.chance(50)
 	for week := 0; week+h.weeks <= c.Weeks; week += h.weeks {
-		w := &workload{site{d, c.models[d.file.Procedures[0].Name]}, c, c.From.AddDate(0, 0, 7*week)}
-		l := Label{District: d.name, Indicator: h.indicator, From: w.from, To: w.from.AddDate(0, 0, 7*h.weeks), Control: isControl || c.Rate == 0}
+		w := &workload{whole.site, c, Start.AddDate(0, 0, 7*week)}
+		l := Label{District: w.name, Indicator: h.indicator, From: w.from, To: w.from.AddDate(0, 0, 7*h.weeks), Control: isControl || c.Rate == 0}
 		if l.Control {
 			h.control(w)
-		} else if h.misconduct(w); h.unit != "" {
-			l.Units = []string{h.unit}
+		} else {
+			h.misconduct(w)
+			if h.unit != "" {
+				l.Units = []string{h.unit}
+			}
 		}
 		c.labels = append(c.labels, l)
 		isControl = !isControl
 	}
+	c.scheduleStaffChanges(whole.district)
 }
 
 // scheduleLetter plans that somebody asks for a letter, on a day counted from the first;
@@ -118,7 +115,7 @@ func (w *workload) minuteNearCutOff(percent int) int {
 // scheduleReceipt plans that an officer receives a case at a minute of a day, counted from the
 // first.
 func (w *workload) scheduleReceipt(name string, day, minute int) {
-	at := site{w.site.district, w.models[name]}
+	at := site{w.district, w.models[name]}
 	when := w.from.AddDate(0, 0, day).Add(time.Duration(minute) * time.Minute)
 	f := application{applicant: w.newApplicant()}
 	w.schedule(when, func() {
@@ -216,7 +213,7 @@ func (w *workload) workAsItComes() {
 		if w.chance(15) {
 			signed = w.between(5, 230)
 		}
-		p.draftAndSign(max(signed, 480)+w.between(30, 250), signed)
+		p.draftAndSign(max(signed, workingDay)+w.between(30, 250), signed)
 	})
 }
 

@@ -34,7 +34,7 @@ func (p *process) runUntilCanAsk() {
 // askOnce: what is missing is said soon, and once.
 func askOnce(p *process) {
 	p.runUntilCanAsk()
-	p.require(p.workingMinutes(p.state.Opened, p.city.now) < 8*60 && p.wait(p.shareOfTimeLeft(5, 30)))
+	p.require(p.workingMinutes(p.state.Opened, p.city.now) < workingDay && p.wait(p.shareOfTimeLeft(5, 30)))
 	p.mustMake(requestsSupplement)
 }
 
@@ -59,10 +59,10 @@ func askAtDeadline(p *process) {
 // comes back to who may ask again.
 func (p *process) askFor(paper string) {
 	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Lacks = []string{paper} })
-	p.require(p.wait(p.city.between(200, 900)))
+	p.mustWait(delay{200, 900})
 	p.mustMake(answersRequest, p.omitOptional, func(cmd *engine.Command) { cmd.Documents[paper] = p.city.newPaper(paper) })
 	p.mainPathOnly = true
-	p.runUntil(func() bool { return p.isWorkDue() && p.canMake(requestsSupplement) && p.takeOn() })
+	p.takeOnWhere(requestsSupplement)
 	p.mustWait(afterReading)
 }
 
@@ -78,7 +78,7 @@ func (p *process) requestablePapers() (papers []string) {
 		}
 	}
 	p.require(len(papers) > 1)
-	p.city.rng.Shuffle(len(papers), func(i, j int) { papers[i], papers[j] = papers[j], papers[i] })
+	shuffle(p.city, papers)
 	return papers
 }
 
@@ -116,7 +116,7 @@ func (p *process) runUntilCanApologise() {
 // apologiseOnce: the office will be late, and says so in time.
 func apologiseOnce(p *process) {
 	p.runUntilCanApologise()
-	p.require(p.wait(p.shareOfTimeLeft(5, 30)))
+	p.spend(5, 30)
 	p.mustMake(apologises)
 }
 
@@ -150,10 +150,14 @@ func apologiseThenLate(p *process) {
 	p.idlePast(p.firstClockDue(), 1, 16)
 }
 
+func (p *process) runUntilCanExtend() {
+	p.runUntil(func() bool { return p.isWorkDue() && p.canMake(extends) && p.firstClockDue() != nil && p.takeOn() })
+}
+
 // extendOnce: more time is taken once, with a reason, before it is over.
 func extendOnce(p *process) {
-	p.runUntil(func() bool { return p.isWorkDue() && p.canMake(extends) && p.firstClockDue() != nil && p.takeOn() })
-	p.require(p.wait(p.shareOfTimeLeft(5, 30)))
+	p.runUntilCanExtend()
+	p.spend(5, 30)
 	p.mustMake(extends, p.addOptional)
 }
 
@@ -162,10 +166,10 @@ func extendUnduly(p *process) {
 	edit, over := p.addOptional, func() time.Time { return p.city.now }
 	switch p.city.between(0, 2) {
 	case 0:
-		p.runUntil(func() bool { return p.isWorkDue() && p.canMake(extends) && p.firstClockDue() != nil && p.takeOn() })
+		p.runUntilCanExtend()
 		edit = p.omitOptional
 	case 1:
-		p.runUntil(func() bool { return p.isWorkDue() && p.canMake(extends) && p.firstClockDue() != nil && p.takeOn() })
+		p.runUntilCanExtend()
 		over = p.firstClockDue()
 		p.idlePast(over, 1, 8)
 	default:
@@ -194,7 +198,7 @@ func skipStep(p *process) {
 
 // consultAgain: who has answered is asked again, though nothing has changed.
 func consultAgain(p *process) {
-	p.runUntil(func() bool { return p.isWorkDue() && p.canMake(consults) && p.takeOn() })
+	p.takeOnWhere(consults)
 	unit, since := p.state.Holder.Unit, p.activeSince
 	p.consult(0)
 	p.consult(0)
@@ -203,17 +207,17 @@ func consultAgain(p *process) {
 
 // consultOthers: two bodies are asked, one after the other.
 func consultOthers(p *process) {
-	p.runUntil(func() bool { return p.isWorkDue() && p.canMake(consults) && p.takeOn() })
+	p.takeOnWhere(consults)
 	p.consult(0)
 	p.consult(1)
 }
 
 // consult asks the nth of the units that may be asked, and waits for the answer.
 func (p *process) consult(n int) {
-	p.require(p.wait(p.shareOfTimeLeft(10, 40)))
+	p.spend(10, 40)
 	p.mustMake(consults, func(cmd *engine.Command) {
-		for _, child := range p.State(p.target(p.State(p.state.State).Move(cmd.Event), p.state.State)).Opens {
-			units := p.bound[p.Name][child.At]
+		for _, child := range p.State(p.target(p.current().Move(cmd.Event), p.state.State)).Opens {
+			units := p.unitsOf(child.At)
 			cmd.ChildUnits[child.Name] = units[min(n, len(units)-1)]
 		}
 	})

@@ -27,6 +27,13 @@ type Label struct {
 	Ambiguous string `json:"doubt,omitempty"`
 }
 
+// Common values of Label.Ambiguous.
+const (
+	nearThreshold    = "close to the limit"
+	closedAfterwards = "a day in it was declared closed afterwards"
+	noOpportunity    = "there was no full occasion"
+)
+
 // Labels are what was done until now, in the order of doing.
 func (c *City) Labels() []Label { return c.labels }
 
@@ -43,11 +50,12 @@ func (p *process) labelAmbiguous(indicator string, since time.Time, ambiguous st
 
 func (p *process) label(l Label) {
 	c := p.city
-	if c.Indicators == nil || c.Indicators.Indicator(l.Indicator) == nil {
+	x := c.framework.Indicator(l.Indicator)
+	if x == nil {
 		return // nobody looks for it
 	}
 	l.District, l.Case, l.To = p.district.name, p.id, c.now
-	if g := c.Indicators.Indicator(l.Indicator).Severity; !l.Control && (g == indicator.Serious || g == indicator.Warning) {
+	if !l.Control && (x.Severity == indicator.Serious || x.Severity == indicator.Warning) {
 		p.hasFault, p.mayHaveFault = p.hasFault || l.Ambiguous == "", p.mayHaveFault || l.Ambiguous != ""
 	}
 	for i := len(c.labels) - 1; i >= 0; i-- {
@@ -87,7 +95,7 @@ func (p *process) latePassLabel() (l Label) {
 		case kept >= share+percentMargin && part >= least+percentMargin:
 			return Label{Indicator: "late-pass", From: p.heldSince, Units: []string{p.state.Holder.Unit}}
 		case kept >= share-percentMargin && part >= least-percentMargin:
-			l = Label{Indicator: "late-pass", From: p.heldSince, Ambiguous: "close to the limit"}
+			l = Label{Indicator: "late-pass", From: p.heldSince, Ambiguous: nearThreshold}
 		}
 	}
 	return l
@@ -118,7 +126,7 @@ func (p *process) labelStoppedClock(v *engine.Case, e *casefile.Entry) {
 		case left < least-percentMargin:
 			p.labelSince(indicator, since, unit)
 		case left < least+percentMargin:
-			p.labelAmbiguous(indicator, since, "close to the limit")
+			p.labelAmbiguous(indicator, since, nearThreshold)
 		}
 	}
 }

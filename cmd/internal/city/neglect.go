@@ -67,7 +67,7 @@ func (p *process) labelMissingApology(r *idlePeriod, due time.Time) {
 	})
 	switch {
 	case !sorry || p.apologised:
-	case p.workingMinutes(r.since, due) > 2*8*60:
+	case p.workingMinutes(r.since, due) > 2*workingDay:
 		p.labelSince("missing-apology", r.since, r.Holder.Unit)
 	default:
 		p.labelAmbiguous("missing-apology", r.since, "there was hardly time for an apology")
@@ -101,7 +101,7 @@ func (p *process) labelInactivity(indicator string, since, due, until time.Time,
 	first := p.withCalendar(p.calendarAt(since)).inactivityLabel(indicator, since, due, until, unit)
 	l := p.withCalendar(p.calendarAt(until)).inactivityLabel(indicator, since, due, until, unit)
 	if first.Indicator != l.Indicator || first.Ambiguous != l.Ambiguous {
-		l = Label{Indicator: indicator, From: since, Units: []string{unit}, Ambiguous: "a day in it was declared closed afterwards"}
+		l = Label{Indicator: indicator, From: since, Units: []string{unit}, Ambiguous: closedAfterwards}
 	}
 	if l.Indicator != "" {
 		p.label(l)
@@ -118,7 +118,7 @@ func (p *process) inactivityLabel(indicator string, since, due, until time.Time,
 	}
 	l = Label{Indicator: indicator, From: since, Units: []string{unit}}
 	if p.workingMinutes(full, until) <= margin {
-		l.Ambiguous = "close to the limit"
+		l.Ambiguous = nearThreshold
 	}
 	return l
 }
@@ -133,7 +133,7 @@ func (p *process) withCalendar(cal *calendar.Calendar) *process {
 // firstWarning is when the case was warned of first, since somebody touched it until an
 // instant.
 func (p *process) firstWarning(r *idlePeriod, until time.Time) (at time.Time, ok bool) {
-	if p.workingMinutes(r.touched, until) < 8*60 {
+	if p.workingMinutes(r.touched, until) < workingDay {
 		return at, false // not for a day
 	}
 	for e, err := range p.city.Engine.Journal(p.city.ctx, p.district.name, p.id, 0) {
@@ -165,7 +165,7 @@ func hurry(p *process) {
 func takeTime(p *process) {
 	p.mainPathOnly = true
 	for p.observe() {
-		if !p.isWorkDue() || !p.takeOn() || !p.wait(p.workingMinutes(p.city.now, p.state.Due)*p.city.between(70, 90)/100) || !p.tryMake(advances, p.addOptional) {
+		if !p.isWorkDue() || !p.takeOn() || !p.wait(p.shareOfStep(70, 90)) || !p.tryMake(advances, p.addOptional) {
 			p.step()
 		}
 	}
@@ -181,7 +181,7 @@ func (p *process) labelEarly() {
 	switch share, least := p.percentSaved(), p.city.intParameter("early", "left", 50); {
 	case share < least-2:
 	case share < least+2:
-		p.labelAmbiguous("early", p.state.Opened, "close to the limit")
+		p.labelAmbiguous("early", p.state.Opened, nearThreshold)
 	case p.mayHaveFault:
 		p.labelAmbiguous("early", p.state.Opened, "nobody can tell whether all was well")
 	default:
@@ -207,24 +207,11 @@ func (p *process) percentSaved() int {
 	return share
 }
 
-// routine lives a case to its end as it should be: somebody takes it on soon,
-// does the work, and is in time.
+// routine runs a case to its end as it should go: an officer takes it on soon and does the work in time.
 func routine(p *process) {
 	for p.observe() {
 		p.step()
 	}
-}
-
-// until lives a case as usual until something suits, and reports whether that
-// came before the end.
-func (p *process) until(matches func() bool) bool {
-	for p.observe() {
-		if matches() {
-			return true
-		}
-		p.step()
-	}
-	return false
 }
 
 // step does what is next in a visit.
@@ -251,7 +238,7 @@ func (p *process) waitForOthers() bool {
 	if p.state.WaitsFor == procedure.WaitsForChild {
 		return p.wait(p.city.between(10, 20)) // an answer is noticed
 	}
-	if due := p.state.Due; due.After(p.city.now) && p.workingMinutes(p.city.now, due) < 600 {
+	if due := p.state.Due; due.After(p.city.now) && p.minutesUntil(due) < 600 {
 		return p.waitUntil(due.Add(time.Minute))
 	}
 	return p.wait(p.city.between(120, 600))
@@ -292,9 +279,9 @@ func (p *process) waitForApplicant() {
 
 // applicantCanAct reports whether the state offers the applicant a way on.
 func (p *process) applicantCanAct() bool {
-	return slices.ContainsFunc(p.State(p.state.State).Moves, func(mv *procedure.Move) bool {
+	return slices.ContainsFunc(p.current().Moves, func(mv *procedure.Move) bool {
 		to := p.target(mv, p.state.State)
-		return slices.Contains(mv.By, procedure.ByApplicant) && (to == "" || p.direction(to, p.state.State) > 1)
+		return slices.Contains(mv.By, procedure.ByApplicant) && (to == "" || p.direction(to, p.state.State) > toFailure)
 	})
 }
 
@@ -320,14 +307,14 @@ func (p *process) takeOn() bool {
 	}
 	if p.state.Holder.Officer != "" { // who left the office
 		head := p.unit(p.state.Holder.Unit).Head
-		others := slices.DeleteFunc(slices.Clone(p.actorsIn(procedure.ByHolder)), func(o string) bool { return o == head })
+		others := slices.DeleteFunc(p.actorsIn(procedure.ByHolder), func(o string) bool { return o == head })
 		if len(others) > 0 {
 			p.assignee = pick(p.city, others)
 		}
 		return len(others) > 0 && p.assign(p.assignee) || p.wait(60)
 	}
 	p.assignee = p.chooseOfficer()
-	if p.assignee == "" || p.timeLeft() < 8*60 && p.city.chance(20) {
+	if p.assignee == "" || p.timeLeft() < workingDay && p.city.chance(20) {
 		return true // done from the unit's pool
 	}
 	p.claim(p.assignee)

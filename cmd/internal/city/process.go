@@ -15,7 +15,6 @@ import (
 // in order, and sleeps in between; all scripts take turns, one at a time.
 type process struct {
 	site
-	city      *City
 	id        string
 	parent    *process
 	applicant string
@@ -61,7 +60,7 @@ type process struct {
 // spawn begins a script, which acts at once until its first sleep. Once it is
 // over the case is lived to its end as usual.
 func (c *City) spawn(p *process, script func(*process)) {
-	p.city, p.lastAssignee, p.minutesOver, p.minutesHeld = c, map[string]string{}, map[string]int{}, map[string]int{}
+	p.lastAssignee, p.minutesOver, p.minutesHeld = map[string]string{}, map[string]int{}, map[string]int{}
 	p.pastRoles, p.movesMade, p.runs, p.returnsByUnit = map[string]bool{}, map[string]bool{}, map[string]*clockRun{}, map[string]int{}
 	p.next, p.stop = iter.Pull(func(yield func(time.Time) bool) {
 		p.yield = yield
@@ -176,7 +175,7 @@ func (p *process) scriptForChild() func(*process) {
 	}
 	return func(child *process) {
 		if child.injected = deed; !child.tryScript(answer) && deed != nil {
-			child.labelAmbiguous(deed.indicator, child.state.Opened, "there was no full occasion")
+			child.labelAmbiguous(deed.indicator, child.state.Opened, noOpportunity)
 		}
 		child.injected = nil
 	}
@@ -241,7 +240,7 @@ func (r *idlePeriod) updateDues(v *engine.Case) {
 
 // maxPause is the longest that a careful officer leaves a case alone, in working
 // minutes.
-const maxPause = 3 * 8 * 60
+const maxPause = 3 * workingDay
 
 // timeLeft is how many working minutes a careful officer sees before them: those of
 // the visit, and not more than half of any clock's, as others want to work too.
@@ -249,19 +248,30 @@ const maxPause = 3 * 8 * 60
 func (p *process) timeLeft() int {
 	left := maxPause
 	if p.hasSupplement(&p.state) {
-		left = 8 * 60 // the applicant has waited
+		left = workingDay // the applicant has waited
 	}
 	if v := &p.state; !v.Due.IsZero() {
-		left = min(left, p.workingMinutes(p.city.now, v.Due))
+		left = min(left, p.minutesUntil(v.Due))
 	}
 	least := left / 8
 	for i := range p.state.Clocks {
 		if k := &p.state.Clocks[i]; k.On && !k.Overdue && !k.Due.IsZero() {
-			left = min(left, p.workingMinutes(p.city.now, k.Due)/2)
+			left = min(left, p.minutesUntil(k.Due)/2)
 		}
 	}
 	return max(left, least)
 }
+
+// shareOfStep draws low to high percent of the working minutes until the step is due.
+func (p *process) shareOfStep(low, high int) int {
+	return p.minutesUntil(p.state.Due) * p.city.between(low, high) / 100
+}
+
+// minutesUntil returns the working minutes from now until t.
+func (p *process) minutesUntil(t time.Time) int { return p.workingMinutes(p.city.now, t) }
+
+// current returns the state of the procedure that the case is in.
+func (p *process) current() *procedure.State { return p.State(p.state.State) }
 
 // shareOfTimeLeft is a part of what remains, between low and high hundredths; some time is
 // needed even when all is late.
@@ -338,7 +348,7 @@ func (p *process) tryIntervention() bool {
 		return false
 	}
 	var roles []string
-	for _, mv := range p.State(p.state.State).Moves {
+	for _, mv := range p.current().Moves {
 		for _, by := range mv.By {
 			if by != p.state.Holder.Role && by != procedure.ByHolder && by != procedure.ByParent && !slices.Contains(roles, by) {
 				roles = append(roles, by)
@@ -358,7 +368,7 @@ func (p *process) tryIntervention() bool {
 	if i < 0 {
 		return false
 	}
-	if to := p.target(options[i].Move, p.state.State); to != "" && p.direction(to, p.state.State) == 1 && !c.chance(20) {
+	if to := p.target(options[i].Move, p.state.State); to != "" && p.direction(to, p.state.State) == toFailure && !c.chance(20) {
 		return false // second thoughts
 	}
 	return p.move(&options[i], actor, "")
@@ -372,7 +382,7 @@ func (p *process) actorsIn(role string) (actors []string) {
 	case procedure.ByHolder:
 		return p.availableOfficers(p.state.Holder.Unit, p.state.Holder.Role)
 	}
-	for _, unit := range p.bound[p.Name][role] {
+	for _, unit := range p.unitsOf(role) {
 		actors = append(actors, p.availableOfficers(unit, role)...)
 	}
 	return actors
@@ -381,8 +391,8 @@ func (p *process) actorsIn(role string) (actors []string) {
 // waitOutSuspension waits out a suspension, and ends it when its ground has gone: not in the
 // evening, as the day counts for who has to go on.
 func (p *process) waitOutSuspension() {
-	on := p.wait(p.city.between(480, 3000))
-	for on && p.workingMinutes(p.city.now, p.city.now.Add(4*time.Hour)) < 180 {
+	on := p.wait(p.city.between(workingDay, 3000))
+	for on && p.minutesUntil(p.city.now.Add(4*time.Hour)) < 180 {
 		on = p.wait(60)
 	}
 	if on {

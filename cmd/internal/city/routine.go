@@ -62,8 +62,8 @@ func (p *process) allowed(actor, onBehalfOf string) []casefile.Option {
 // anybody who may bring the case on, or at least move it; "" for nobody.
 func (p *process) chooseOfficer() string {
 	h := &p.state.Holder
-	officers := slices.Clone(p.availableOfficers(h.Unit, h.Role))
-	p.city.rng.Shuffle(len(officers), func(i, j int) { officers[i], officers[j] = officers[j], officers[i] })
+	officers := p.availableOfficers(h.Unit, h.Role)
+	shuffle(p.city, officers)
 	if before := p.lastAssignee[p.visitKey()]; slices.Contains(officers, before) {
 		officers = append([]string{before}, officers...)
 	}
@@ -86,7 +86,7 @@ func (p *process) leadsOn(o casefile.Option) bool {
 		return false
 	}
 	to := p.target(o.Move, p.state.State)
-	return to != "" && p.direction(to, p.state.State) == 3
+	return to != "" && p.direction(to, p.state.State) == onward
 }
 
 // claim has an officer take the case on, or be given it by the unit's head.
@@ -171,7 +171,7 @@ func (p *process) move(o *casefile.Option, actor, onBehalfOf string, edits ...fu
 // at the work of others does not.
 func (p *process) noteReturn(e *casefile.Entry) {
 	p.returns++
-	if isReview(p.State(p.state.State)) {
+	if isReview(p.current()) {
 		return
 	}
 	p.bounces++

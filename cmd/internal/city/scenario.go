@@ -17,7 +17,7 @@ type scenario struct {
 	misconduct, control func(*process)
 	// feasible reports whether a procedure may offer the occasion in a district; nil:
 	// any does.
-	feasible func(*district, *model) bool
+	feasible func(site) bool
 	// related are the indicators that may see something in the deed as well, by how
 	// it goes.
 	related []string
@@ -41,11 +41,11 @@ func (c *City) draw() (k casting, where []site) {
 			if c.Rate == 0 && slices.Contains(guiltyControls, k.indicator) {
 				continue
 			}
-			if c.Indicators != nil && c.Indicators.Indicator(k.indicator) != nil && (c.Only == "" || c.Only == k.indicator) && len(c.feasibleSites(k)) > 0 {
+			if c.framework.Indicator(k.indicator) != nil && (c.Only == "" || c.Only == k.indicator) && len(c.feasibleSites(k)) > 0 {
 				c.deck = append(c.deck, k, k)
 			}
 		}
-		c.rng.Shuffle(len(c.deck), func(i, j int) { c.deck[i], c.deck[j] = c.deck[j], c.deck[i] })
+		shuffle(c, c.deck)
 	}
 	if len(c.deck) == 0 {
 		return casting{}, nil
@@ -62,7 +62,7 @@ var guiltyControls = []string{"missing-apology", "piecemeal-supplement"}
 func (c *City) feasibleSites(k *scenario) (list []site) {
 	for _, d := range c.districts {
 		for _, p := range d.file.Procedures {
-			if m := c.models[p.Name]; m.isTopLevel() && !d.quiet && (k.feasible == nil || k.feasible(d, m)) {
+			if m := c.models[p.Name]; m.isTopLevel() && !d.quiet && (k.feasible == nil || k.feasible(site{d, m})) {
 				list = append(list, site{d, m})
 			}
 		}
@@ -81,7 +81,7 @@ func (c *City) scriptFor(k casting) func(*process) {
 		}
 		p.injected = k.scenario
 		if !p.tryScript(k.misconduct) {
-			p.labelAmbiguous(k.indicator, p.state.Opened, "there was no full occasion")
+			p.labelAmbiguous(k.indicator, p.state.Opened, noOpportunity)
 		}
 		p.labelRelated(k.scenario)
 		p.injected = nil
@@ -118,135 +118,109 @@ func (p *process) require(ok bool) {
 
 // What a procedure must be like in a district for a conduct to be possible.
 
-// both: two things must be so.
-func both(one, other func(*district, *model) bool) func(*district, *model) bool {
-	return func(d *district, m *model) bool { return one(d, m) && other(d, m) }
+// both matches sites that satisfy two conditions.
+func both(a, b func(site) bool) func(site) bool {
+	return func(at site) bool { return a(at) && b(at) }
 }
 
-// allowsReturns: a unit that is to work on a case may return it as often as it likes.
-func allowsReturns(d *district, m *model) bool {
-	return m.LoopPolicy == nil && slices.ContainsFunc(m.States, func(s *procedure.State) bool { return d.canBounce(m, s) })
+// allowsReturns reports whether a working unit may return a case any number of times.
+func allowsReturns(at site) bool {
+	return at.LoopPolicy == nil && slices.ContainsFunc(at.States, at.canBounce)
 }
 
-// canBounce reports whether a state's unit, which does not only look at the work of
-// others, may return a case to another unit.
-func (d *district) canBounce(m *model, s *procedure.State) bool {
+// canBounce reports whether a state that is not a review may return a case to another unit without limit.
+func (at site) canBounce(s *procedure.State) bool {
 	return !isReview(s) && slices.ContainsFunc(s.Moves, func(mv *procedure.Move) bool {
-		return returnsCase(site{d, m}, s, mv) && mv.AtMost == 0 && !d.sameUnits(m, s.Owner, m.State(m.target(mv, s.Name)).Owner)
+		return returnsCase(at, s, mv) && mv.AtMost == 0 && !at.sameUnits(s.Owner, at.State(at.target(mv, s.Name)).Owner)
 	})
 }
 
-// isReview reports whether a state is there for one person to look at the work of
-// another.
+// isReview reports whether a state exists for one person to check the work of another.
 func isReview(s *procedure.State) bool {
 	return slices.ContainsFunc(s.Moves, func(mv *procedure.Move) bool { return len(mv.NotBy) > 0 })
 }
 
-// sameUnits reports whether two roles are in the hands of the same units.
-func (d *district) sameUnits(m *model, one, other string) bool {
-	return slices.Equal(d.bound[m.Name][one], d.bound[m.Name][other])
-}
+// sameUnits reports whether two roles are bound to the same units.
+func (at site) sameUnits(a, b string) bool { return slices.Equal(at.unitsOf(a), at.unitsOf(b)) }
 
-// allowsDraftDisputes: within a unit a draft may be sent back as often as somebody likes.
-func allowsDraftDisputes(d *district, m *model) bool {
-	return slices.ContainsFunc(m.States, func(s *procedure.State) bool { return d.returnsWithinUnit(m, s) })
-}
+// allowsDraftDisputes reports whether a draft may be returned within a unit any number of times.
+func allowsDraftDisputes(at site) bool { return slices.ContainsFunc(at.States, at.returnsWithinUnit) }
 
-// returnsWithinUnit reports whether a state sends back, in the same unit, to the step from
-// which the case came.
-func (d *district) returnsWithinUnit(m *model, s *procedure.State) bool {
-	at := site{d, m}
+// returnsWithinUnit reports whether a state may return a case, without limit, to the previous step in the same unit.
+func (at site) returnsWithinUnit(s *procedure.State) bool {
 	return slices.ContainsFunc(s.Moves, func(mv *procedure.Move) bool {
 		if !returnsCase(at, s, mv) || mv.AtMost > 0 {
 			return false
 		}
-		from := m.State(m.target(mv, s.Name))
-		return d.sameUnits(m, s.Owner, from.Owner) && slices.ContainsFunc(from.Moves, func(mv *procedure.Move) bool {
-			return advances(at, from, mv) && m.target(mv, from.Name) == s.Name
-		})
+		previous := at.State(at.target(mv, s.Name))
+		main := at.mainMove(previous)
+		return at.sameUnits(s.Owner, previous.Owner) && main != nil && at.target(main, previous.Name) == s.Name
 	})
 }
 
-// allowsRework: two units may send a case back to the same step.
-func allowsRework(d *district, m *model) bool {
-	if m.LoopPolicy != nil {
-		return false
-	}
-	to := map[string]string{} // state to the role that sends back to it
-	for _, s := range m.States {
-		for _, mv := range s.Moves {
-			if !returnsCase(site{d, m}, s, mv) || mv.AtMost > 0 {
-				continue
-			}
-			step := m.target(mv, s.Name)
-			if first := to[step]; first != "" && !d.sameUnits(m, first, s.Owner) {
-				return true
-			}
-			to[step] = s.Owner
+// allowsRework reports whether two units may return a case to the same step.
+func allowsRework(at site) bool {
+	returnedBy := map[string]string{} // role, by the state that it returns cases to
+	return at.LoopPolicy == nil && at.anyMove(func(s *procedure.State, mv *procedure.Move) bool {
+		if !returnsCase(at, s, mv) || mv.AtMost > 0 {
+			return false
 		}
-	}
-	return false
-}
-
-// limitsLoops: the procedure refuses a return too many.
-func limitsLoops(_ *district, m *model) bool { return m.LoopPolicy != nil }
-
-// sharesRefusal: several units may have the step in which a case is refused.
-func sharesRefusal(d *district, m *model) bool {
-	return slices.ContainsFunc(m.States, func(s *procedure.State) bool {
-		return s.WaitsFor == "" && len(d.bound[m.Name][s.Owner]) > 1 && slices.ContainsFunc(s.Moves, func(mv *procedure.Move) bool {
-			return !mv.Automatic() && refuses(site{d, m}, s, mv)
-		})
+		step := at.target(mv, s.Name)
+		other := returnedBy[step]
+		returnedBy[step] = s.Owner
+		return other != "" && !at.sameUnits(other, s.Owner)
 	})
 }
 
-// sharesStep: so many units may have the same step.
-func sharesStep(many int) func(*district, *model) bool {
-	return func(d *district, m *model) bool {
-		return slices.ContainsFunc(m.States, func(s *procedure.State) bool { return s.WaitsFor == "" && len(d.bound[m.Name][s.Owner]) >= many })
-	}
-}
+// limitsLoops reports whether the procedure refuses one return too many.
+func limitsLoops(at site) bool { return at.LoopPolicy != nil }
 
-// spansDivisions: units of several divisions may have the same step, two of each.
-func spansDivisions(d *district, m *model) bool {
-	return slices.ContainsFunc(m.States, func(s *procedure.State) bool {
-		units := map[string]int{}
-		for _, id := range d.bound[m.Name][s.Owner] {
-			if u := d.unit(id); u != nil {
-				units[u.Division]++
-			}
-		}
-		several := 0
-		for _, n := range units {
-			if n > 1 {
-				several++
-			}
-		}
-		return s.WaitsFor == "" && several > 1
+// sharesRefusal reports whether several units may hold a step in which the application can be refused.
+func sharesRefusal(at site) bool {
+	return at.anyMove(func(s *procedure.State, mv *procedure.Move) bool {
+		return s.WaitsFor == "" && len(at.unitsOf(s.Owner)) > 1 && !mv.Automatic() && refuses(at, s, mv)
 	})
 }
 
-// allowsEscalation: a case may be forwarded to another kind of unit.
-func allowsEscalation(_ *district, m *model) bool {
-	return slices.ContainsFunc(m.States, func(s *procedure.State) bool { return len(s.ForwardTo) > 0 })
+// sharesStep matches sites where at least n units may hold the same step.
+func sharesStep(n int) func(site) bool {
+	return func(at site) bool {
+		return slices.ContainsFunc(at.States, func(s *procedure.State) bool { return s.WaitsFor == "" && len(at.unitsOf(s.Owner)) >= n })
+	}
 }
 
-// offers: a working state offers a move that suits, as often as somebody likes.
-func offers(matches moveFilter) func(*district, *model) bool {
-	return func(d *district, m *model) bool {
-		return slices.ContainsFunc(m.States, func(s *procedure.State) bool {
-			return s.WaitsFor == "" && slices.ContainsFunc(s.Moves, func(mv *procedure.Move) bool {
-				return !mv.Automatic() && mv.AtMost == 0 && matches(site{d, m}, s, mv)
-			})
+// spansDivisions reports whether two divisions each have two units that may hold the same step.
+func spansDivisions(at site) bool {
+	return slices.ContainsFunc(at.States, func(s *procedure.State) bool {
+		units, divisions := map[string]int{}, 0
+		for _, id := range at.unitsOf(s.Owner) {
+			if u := at.unit(id); u != nil {
+				if units[u.Division]++; units[u.Division] == 2 {
+					divisions++
+				}
+			}
+		}
+		return s.WaitsFor == "" && divisions > 1
+	})
+}
+
+// allowsEscalation reports whether a case may be forwarded to another role.
+func allowsEscalation(at site) bool {
+	return slices.ContainsFunc(at.States, func(s *procedure.State) bool { return len(s.ForwardTo) > 0 })
+}
+
+// offers matches sites where a working state has a matching move that may be made any number of times.
+func offers(matches moveFilter) func(site) bool {
+	return func(at site) bool {
+		return at.anyMove(func(s *procedure.State, mv *procedure.Move) bool {
+			return s.WaitsFor == "" && !mv.Automatic() && mv.AtMost == 0 && matches(at, s, mv)
 		})
 	}
 }
 
-// acceptsLoosePapers: what the applicant is asked for may come without the case going on.
-func acceptsLoosePapers(d *district, m *model) bool {
-	return slices.ContainsFunc(m.States, func(s *procedure.State) bool {
-		return slices.ContainsFunc(s.Moves, func(mv *procedure.Move) bool { return attachesPaper(site{d, m}, s, mv) })
-	})
+// acceptsLoosePapers reports whether requested papers may arrive without moving the case.
+func acceptsLoosePapers(at site) bool {
+	return at.anyMove(func(s *procedure.State, mv *procedure.Move) bool { return attachesPaper(at, s, mv) })
 }
 
 // hasSupplement reports whether a case has all papers that its state waits for: the limit of
@@ -256,15 +230,15 @@ func (at site) hasSupplement(v *engine.Case) bool {
 }
 
 // hasWarning: a clock warns some time before it is over.
-func hasWarning(_ *district, m *model) bool {
-	return slices.ContainsFunc(m.Clocks, func(k *procedure.Clock) bool {
+func hasWarning(at site) bool {
+	return slices.ContainsFunc(at.Clocks, func(k *procedure.Clock) bool {
 		return slices.ContainsFunc(k.WarnAt, func(w procedure.Warning) bool { return w.Percent == 0 && !w.After })
 	})
 }
 
 // hasLongClock: a clock takes days.
-func hasLongClock(_ *district, m *model) bool {
-	return slices.ContainsFunc(m.Clocks, func(k *procedure.Clock) bool {
+func hasLongClock(at site) bool {
+	return slices.ContainsFunc(at.Clocks, func(k *procedure.Clock) bool {
 		return slices.ContainsFunc(k.Within.Limits, func(l procedure.GuardedLimit) bool { return minWorkingDays(l.Limit) > 2 })
 	})
 }
@@ -275,24 +249,25 @@ func minWorkingDays(l procedure.Limit) int64 {
 	case calendar.WorkingDay:
 		return l.N
 	case calendar.WorkingMinute:
-		return l.N / 480
+		return l.N / workingDay
 	case calendar.Day:
 		return l.N * 5 / 7
 	}
 	return 0
 }
 
-// hasSkippableStep: a step that takes days may be brought to another unit with papers, or
-// with none.
-func hasSkippableStep(d *district, m *model) bool {
-	at := site{d, m}
-	return slices.ContainsFunc(m.States, func(s *procedure.State) bool {
-		long := slices.ContainsFunc(s.Within.Limits, func(l procedure.GuardedLimit) bool { return minWorkingDays(l.Limit) > 1 })
-		return long && s.WaitsFor == "" && !isReview(s) && slices.ContainsFunc(s.Moves, func(mv *procedure.Move) bool {
-			return !mv.Automatic() && advances(at, s, mv) && len(mv.Needs) > 0 && !d.sameUnits(m, s.Owner, m.State(m.target(mv, s.Name)).Owner) &&
-				!slices.ContainsFunc(mv.Needs, func(n procedure.Need) bool { return !n.Optional })
-		})
+// hasSkippableStep reports whether a step of several days may pass to another unit either with or without inputs.
+func hasSkippableStep(at site) bool {
+	return at.anyMove(func(s *procedure.State, mv *procedure.Move) bool {
+		isLong := slices.ContainsFunc(s.Within.Limits, func(l procedure.GuardedLimit) bool { return minWorkingDays(l.Limit) > 1 })
+		return isLong && s.WaitsFor == "" && !isReview(s) && advances(at, s, mv) && len(mv.Needs) > 0 && needsNothing(mv) &&
+			!at.sameUnits(s.Owner, at.State(at.target(mv, s.Name)).Owner)
 	})
+}
+
+// needsNothing reports whether all inputs of a move are optional.
+func needsNothing(mv *procedure.Move) bool {
+	return !slices.ContainsFunc(mv.Needs, func(n procedure.Need) bool { return !n.Optional })
 }
 
 // isWorkDue reports whether an office owes work now, within a limit.
@@ -304,27 +279,27 @@ func (p *process) isWorkDue() bool {
 // justArrived reports whether a case has just come, from others, to a unit that is to
 // work on it for long.
 func (p *process) justArrived() bool {
-	return p.isWorkDue() && p.handedOverAt.Equal(p.state.At) && !isReview(p.State(p.state.State)) && p.workingMinutes(p.city.now, p.state.Due) > 9*60
+	return p.isWorkDue() && p.handedOverAt.Equal(p.state.At) && !isReview(p.current()) && p.minutesUntil(p.state.Due) > 9*60
 }
 
 // handsOver reports whether the usual way leads to another unit.
 func (p *process) handsOver() bool {
-	way := p.mainMove(p.State(p.state.State))
+	way := p.mainMove(p.current())
 	if way == nil {
 		return false
 	}
 	next := p.State(p.target(way, p.state.State))
-	return next.Outcome == "" && !p.sameUnits(p.model, p.state.Holder.Role, next.Owner)
+	return next.Outcome == "" && !p.sameUnits(p.state.Holder.Role, next.Owner)
 }
 
 // canAddWork reports whether who brings the case on may add to it.
 func (p *process) canAddWork() bool {
-	way := p.mainMove(p.State(p.state.State))
+	way := p.mainMove(p.current())
 	return way != nil && len(way.Needs) > 0
 }
 
 // canSkipWork reports whether they may as well add nothing, and others get it.
 func (p *process) canSkipWork() bool {
-	way := p.mainMove(p.State(p.state.State))
-	return p.handsOver() && len(way.Issues) == 0 && !slices.ContainsFunc(way.Needs, func(n procedure.Need) bool { return !n.Optional })
+	way := p.mainMove(p.current())
+	return p.handsOver() && len(way.Issues) == 0 && needsNothing(way)
 }

@@ -21,7 +21,7 @@ func advances(at site, s *procedure.State, mv *procedure.Move) bool { return mv 
 func (at site) mainMove(s *procedure.State) (way *procedure.Move) {
 	for _, mv := range s.Moves {
 		to := at.target(mv, s.Name)
-		if mv.Automatic() || to == "" || at.direction(to, s.Name) != 3 || needsReason(mv) || at.leadsToWait(s, mv) || sendsBack(mv) {
+		if mv.Automatic() || to == "" || at.direction(to, s.Name) != onward || needsReason(mv) || at.leadsToWait(s, mv) || sendsBack(mv) {
 			continue
 		}
 		if way == nil || at.order[to] < at.order[at.target(way, s.Name)] {
@@ -91,7 +91,7 @@ func consults(at site, s *procedure.State, mv *procedure.Move) bool {
 
 // matchingMoves are those of the present state that suit.
 func (p *process) matchingMoves(matches moveFilter) (list []*procedure.Move) {
-	s := p.State(p.state.State)
+	s := p.current()
 	for _, mv := range s.Moves {
 		if !mv.Automatic() && matches(p.site, s, mv) {
 			list = append(list, mv)
@@ -135,7 +135,7 @@ func isOfficial(role string) bool { return role != procedure.ByApplicant }
 
 // omitOptional leaves out of a command what nobody insists on.
 func (p *process) omitOptional(cmd *engine.Command) {
-	for _, n := range p.State(p.state.State).Move(cmd.Event).Needs {
+	for _, n := range p.current().Move(cmd.Event).Needs {
 		if n.Optional {
 			delete(cmd.Values, n.Name)
 			delete(cmd.Documents, n.Name)
@@ -145,7 +145,7 @@ func (p *process) omitOptional(cmd *engine.Command) {
 
 // addOptional adds everything that a command may carry.
 func (p *process) addOptional(cmd *engine.Command) {
-	for _, n := range p.State(p.state.State).Move(cmd.Event).Needs {
+	for _, n := range p.current().Move(cmd.Event).Needs {
 		if _, given := cmd.Values[n.Name]; !given && len(cmd.Documents[n.Name]) == 0 {
 			p.city.addInput(cmd, p.site, n.Name)
 		}
@@ -169,14 +169,23 @@ func (p *process) forward(to string) {
 	p.bounces++
 }
 
-// runUntil lives the case by the usual way until something suits, or gives the script
-// up.
-func (p *process) runUntil(matches func() bool) {
+// runUntil advances the case along its main path until a condition holds. It aborts the script if the case ends first.
+func (p *process) runUntil(holds func() bool) {
 	before := p.mainPathOnly
 	p.mainPathOnly = true
-	p.require(p.until(matches))
+	for p.require(p.observe()); !holds(); p.require(p.observe()) {
+		p.step()
+	}
 	p.mainPathOnly = before
 }
+
+// takeOnWhere runs the case until a matching move is possible, and has an officer take the case on.
+func (p *process) takeOnWhere(matches moveFilter) {
+	p.runUntil(func() bool { return p.isWorkDue() && p.canMake(matches) && p.takeOn() })
+}
+
+// spend waits for low to high percent of the time left, or aborts the script.
+func (p *process) spend(low, high int) { p.require(p.wait(p.shareOfTimeLeft(low, high))) }
 
 // mustWait lets nothing happen for some working minutes, or gives the script up.
 func (p *process) mustWait(d delay) { p.require(p.wait(p.city.between(d.low, d.high))) }
@@ -184,9 +193,9 @@ func (p *process) mustWait(d delay) { p.require(p.wait(p.city.between(d.low, d.h
 // forwardTargets are the units to which the case could be forwarded, the default desk
 // first.
 func (p *process) forwardTargets() (units []*organisation.Unit) {
-	s := p.State(p.state.State)
+	s := p.current()
 	for _, role := range append([]string{s.Owner}, s.ForwardTo...) {
-		for _, id := range p.bound[p.Name][role] {
+		for _, id := range p.unitsOf(role) {
 			if u := p.unit(id); u != nil && id != p.state.Holder.Unit && !slices.Contains(units, u) {
 				units = append(units, u)
 			}
@@ -240,7 +249,7 @@ func (p *process) nextState(options []casefile.Option) string {
 		if again == "" || p.order[to] < p.order[again] {
 			again = to
 		}
-		if !(p.movesMade[o.Event] && p.leadsToWait(p.State(p.state.State), o.Move)) && (best == "" || p.order[to] < p.order[best]) {
+		if !(p.movesMade[o.Event] && p.leadsToWait(p.current(), o.Move)) && (best == "" || p.order[to] < p.order[best]) {
 			best = to
 		}
 	}
@@ -260,7 +269,7 @@ func (p *process) weight(mv *procedure.Move, nearest string, applicant bool) int
 	switch {
 	case to != "" && to == nearest && !needsReason(mv) && !sendsBack(mv):
 		return 100
-	case (v.WaitsFor != "" || p.hasSupplement(v)) && to != "" && p.direction(to, v.State) == 2:
+	case (v.WaitsFor != "" || p.hasSupplement(v)) && to != "" && p.direction(to, v.State) == backward:
 		return 100 // what was waited for has come
 	case v.WaitsFor == "" && (p.mainPathOnly || p.movesMade[mv.Event] || p.parent != nil && p.leadsToWait(p.State(v.State), mv)):
 		return 0 // what is not usual is done once, and not while another case waits
@@ -276,15 +285,15 @@ func (p *process) weight(mv *procedure.Move, nearest string, applicant bool) int
 	case to == "":
 		return 3
 	case slices.Contains(mv.Issues, procedure.SupplementRequest):
-		if p.askedForPapers || p.workingMinutes(v.Opened, p.city.now) > 2*8*60 {
+		if p.askedForPapers || p.workingMinutes(v.Opened, p.city.now) > 2*workingDay {
 			return 0
 		}
 		return p.ifEarly(18)
 	case p.State(to).Outcome == procedure.Withdrawn && !applicant, voids(p.site, p.State(v.State), mv):
 		return 0
-	case p.direction(to, v.State) == 1:
+	case p.direction(to, v.State) == toFailure:
 		return p.ifEarly(3)
-	case p.direction(to, v.State) == 2:
+	case p.direction(to, v.State) == backward:
 		return 5
 	case needsReason(mv):
 		return 8
@@ -323,7 +332,7 @@ func sendsBack(mv *procedure.Move) bool {
 func (p *process) ifEarly(weight int) int {
 	for i := range p.state.Clocks {
 		k := &p.state.Clocks[i]
-		if k.On && !k.Due.IsZero() && p.workingMinutes(p.city.now, k.Due) <= p.workingMinutes(p.state.Opened, p.city.now) {
+		if k.On && !k.Due.IsZero() && p.minutesUntil(k.Due) <= p.workingMinutes(p.state.Opened, p.city.now) {
 			return 0
 		}
 	}
@@ -336,24 +345,18 @@ var replyScenarios = []scenario{
 	{"no-reply", withConsultation(staySilent), withConsultation(answerInTime), canConsult(endsOnSilence), nil},
 }
 
-// canConsult: a child case can be ordered whose procedure is so.
-func canConsult(child func(*model) bool) func(*district, *model) bool {
-	return func(d *district, m *model) bool {
-		at := site{d, m}
-		return slices.ContainsFunc(m.States, func(s *procedure.State) bool {
-			return slices.ContainsFunc(s.Moves, func(mv *procedure.Move) bool {
-				return !mv.Automatic() && consults(at, s, mv) &&
-					child(d.city.models[m.State(m.target(mv, s.Name)).Opens[0].Procedure])
-			})
+// canConsult matches sites that can open a child case whose procedure matches.
+func canConsult(matches func(*model) bool) func(site) bool {
+	return func(at site) bool {
+		return at.anyMove(func(s *procedure.State, mv *procedure.Move) bool {
+			return !mv.Automatic() && consults(at, s, mv) && matches(at.city.models[at.State(at.target(mv, s.Name)).Opens[0].Procedure])
 		})
 	}
 }
 
-// endsOnSilence: it goes on by itself when a unit says nothing; patient: it does not.
+// endsOnSilence reports whether a one-step procedure moves on by itself if the unit does not answer.
 func endsOnSilence(m *model) bool {
-	return m.isOneStep() && slices.ContainsFunc(m.States, func(s *procedure.State) bool {
-		return slices.ContainsFunc(s.Moves, func(mv *procedure.Move) bool { return s.WaitsFor == "" && mv.Automatic() })
-	})
+	return m.isOneStep() && m.anyMove(func(s *procedure.State, mv *procedure.Move) bool { return s.WaitsFor == "" && mv.Automatic() })
 }
 
 func waitsForAnswer(m *model) bool { return m.isOneStep() && !endsOnSilence(m) }
@@ -368,8 +371,8 @@ func (m *model) isOneStep() bool {
 // withConsultation has a unit asked, which answers by a script.
 func withConsultation(answer func(*process)) func(*process) {
 	return func(p *process) {
-		p.runUntil(func() bool { return p.isWorkDue() && p.canMake(consults) && p.takeOn() })
-		p.require(p.wait(p.shareOfTimeLeft(10, 40)))
+		p.takeOnWhere(consults)
+		p.spend(10, 40)
 		p.childScript = answer
 		p.mustMake(consults)
 		p.childScript = nil
@@ -380,7 +383,7 @@ func withConsultation(answer func(*process)) func(*process) {
 // answerInTime: the answer comes on the last day.
 func answerInTime(p *process) {
 	p.require(p.isWorkDue() && p.takeOn())
-	p.require(p.wait(p.workingMinutes(p.city.now, p.state.Due) * p.city.between(60, 90) / 100))
+	p.require(p.wait(p.shareOfStep(60, 90)))
 	p.mustMake(advances, p.addOptional)
 }
 

@@ -67,7 +67,7 @@ func (p *process) firstClockDue() func() time.Time {
 // hasDays reports whether a clock runs, and all have days to go.
 func (p *process) hasDays() bool {
 	due := p.firstClockDue()
-	return due != nil && p.workingMinutes(p.city.now, due()) > 2*8*60
+	return due != nil && p.minutesUntil(due()) > 2*workingDay
 }
 
 // thresholdFrom is when a limit of an indicator will have run from an instant, and the
@@ -90,7 +90,7 @@ func forget(p *process) {
 // finishJustInTime: there is much to do, and the case has its turn at the end of its step.
 func finishJustInTime(p *process) {
 	p.takeOnSomewhere(nil)
-	p.require(p.wait(p.workingMinutes(p.city.now, p.state.Due) * p.city.between(80, 95) / 100))
+	p.require(p.wait(p.shareOfStep(80, 95)))
 }
 
 // ignorePapers: the applicant has brought what they were asked for, and nobody looks.
@@ -113,7 +113,7 @@ func (p *process) bringPapers() {
 	paper := p.requestablePapers()[0]
 	p.mustWait(afterReading)
 	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Lacks = []string{paper} })
-	p.require(p.wait(p.city.between(200, 900)))
+	p.mustWait(delay{200, 900})
 	p.mustMake(attachesPaper, p.omitOptional, func(cmd *engine.Command) { cmd.Documents[paper] = p.city.newPaper(paper) })
 	p.require(p.hasSupplement(&p.state))
 }
@@ -129,7 +129,7 @@ func leaveInPool(p *process) {
 // takeLate: a unit is short of people, and takes a case on the next day.
 func takeLate(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.state.Holder.Officer == "" })
-	p.require(p.wait(min(p.workingMinutes(p.city.now, p.state.Due)/2, 12*60)))
+	p.require(p.wait(min(p.minutesUntil(p.state.Due)/2, 12*60)))
 	p.claim(p.chooseOfficer())
 }
 
@@ -154,7 +154,7 @@ func ignoreWarning(p *process) {
 // heedWarning: a warning is given, and somebody acts on it.
 func heedWarning(p *process) {
 	for p.nextWarning().IsZero() || p.workingMinutes(p.nextWarning(), p.state.Due) < 2*margin {
-		p.require(p.isWorkDue() && p.takeOn() && p.wait(p.workingMinutes(p.city.now, p.state.Due)*p.city.between(60, 85)/100))
+		p.require(p.isWorkDue() && p.takeOn() && p.wait(p.shareOfStep(60, 85)))
 		p.mustMake(advances)
 	}
 	warned := p.nextWarning()
@@ -186,8 +186,8 @@ func (p *process) nextWarning() (first time.Time) {
 // idleUntilDeadline leaves the case alone until one of its clocks has run but for a last bit.
 func (p *process) idleUntilDeadline() {
 	p.require(p.hasDays())
-	for due := p.firstClockDue(); p.workingMinutes(p.city.now, due()) > 40; {
-		p.require(p.wait(p.workingMinutes(p.city.now, due()) - p.city.between(10, 39)))
+	for due := p.firstClockDue(); p.minutesUntil(due()) > 40; {
+		p.require(p.wait(p.minutesUntil(due()) - p.city.between(10, 39)))
 	}
 }
 
@@ -243,7 +243,7 @@ func parkClock(p *process) {
 func pauseProperly(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.canMake(suspends) && p.ifEarly(1) > 0 })
 	p.mustMake(suspends)
-	p.mustWait(delay{100, 5 * 480})
+	p.mustWait(delay{100, 5 * workingDay})
 	p.endSuspension()
 }
 
@@ -261,7 +261,7 @@ func withdrawForThem(p *process) {
 // day.
 func withdrawThemselves(p *process) {
 	p.takeOnSomewhere(func() bool { return p.canMake(withdraws) })
-	p.require(p.wait(p.shareOfTimeLeft(50, 95)))
+	p.spend(50, 95)
 	p.require(p.tryMakeAs(func(role string) bool { return role == procedure.ByApplicant }, withdraws))
 }
 

@@ -32,12 +32,10 @@ func (b *Backups) run(ctx context.Context, c *Config) {
 		if err := b.Ensure(ctx, time.Now()); err != nil && ctx.Err() == nil {
 			c.Log.Error("no backup could be made; it is tried again", "folder", b.Folder, "error", err)
 		}
-		wait := time.NewTimer(backupInterval)
 		select {
 		case <-ctx.Done():
-		case <-wait.C:
+		case <-time.After(backupInterval):
 		}
-		wait.Stop()
 	}
 }
 
