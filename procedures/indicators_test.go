@@ -25,8 +25,8 @@ func TestEveryFrameworkThatShipsIsSound(t *testing.T) {
 	}
 }
 
-// All 25 manifestations of the directive are listed, and honestly: no indicator claims to
-// measure one that histories cannot show, and an unofficial list is marked as such.
+// All 25 manifestations of the directive are listed. Each one that is measured fully has an
+// indicator, and only those with an official number are marked official.
 func TestTheManifestationsAreThoseOfTheDirective(t *testing.T) {
 	f, err := procedures.Framework("")
 	if err != nil {

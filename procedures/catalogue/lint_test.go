@@ -95,8 +95,16 @@ func TestNumbersHaveALeastValue(t *testing.T) {
 	}
 }
 
-func machines(t *testing.T) (all []*procedure.Machine) {
+// compiled caches the result of machines, which the tests only read.
+var compiled []*procedure.Machine
+
+// machines returns the compiled catalogue.
+func machines(t *testing.T) []*procedure.Machine {
 	t.Helper()
+	if compiled != nil {
+		return compiled
+	}
+	var all []*procedure.Machine
 	for _, file := range procedures(t) {
 		b, err := os.ReadFile(file)
 		if err != nil {
@@ -108,6 +116,7 @@ func machines(t *testing.T) (all []*procedure.Machine) {
 		}
 		all = append(all, m)
 	}
+	compiled = all
 	return all
 }
 

@@ -13,10 +13,38 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// districts reads the samples against the procedures that ship, as loading one
-// does.
-func districts(t *testing.T, all map[string]*procedure.Machine) map[string]*organisation.File {
+// The samples and the catalogue are read once; the tests do not change them.
+var (
+	sampleFiles    map[string]*organisation.File
+	sampleMachines map[string]*procedure.Machine
+)
+
+// samples returns the sample districts and the shipped procedures, by name. It checks the
+// districts against the procedures, as loading one does.
+func samples(t *testing.T) (map[string]*organisation.File, map[string]*procedure.Machine) {
 	t.Helper()
+	if sampleFiles != nil {
+		return sampleFiles, sampleMachines
+	}
+	machines, definitions := map[string]*procedure.Machine{}, map[string]*procedure.Definition{}
+	for _, name := range procedures.Names() {
+		b, err := procedures.Load(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		m, d, faults := source.Procedure(name, b, procedures.Load)
+		if m == nil {
+			t.Fatal(faults)
+		}
+		machines[name], definitions[name] = m, d
+	}
+	lookup := func(name string, version int) (*procedure.Machine, *procedure.Definition) {
+		m := machines[name]
+		if m == nil || version != 0 && m.Version != version {
+			return nil, nil
+		}
+		return m, definitions[name]
+	}
 	paths, err := filepath.Glob("*.yaml")
 	if err != nil || len(paths) < 3 {
 		t.Fatalf("three sample districts ship, found %v %v", paths, err)
@@ -28,38 +56,13 @@ func districts(t *testing.T, all map[string]*procedure.Machine) map[string]*orga
 			t.Fatal(err)
 		}
 		f := source.District(p, b)
-		faults := f.Check(func(name string, version int) (*procedure.Machine, *procedure.Definition) {
-			m := all[name]
-			if m == nil || version != 0 && m.Version != version {
-				return nil, nil
-			}
-			file, _ := procedures.Load(name)
-			d, _, _ := source.Parse(name, file)
-			return m, d
-		}, nil)
-		if err := faults.Err(); err != nil {
+		if err := f.Check(lookup, nil).Err(); err != nil {
 			t.Fatal(err)
 		}
 		files[f.District] = f.File
 	}
-	return files
-}
-
-func machines(t *testing.T) map[string]*procedure.Machine {
-	t.Helper()
-	all := map[string]*procedure.Machine{}
-	for _, name := range procedures.Names() {
-		b, err := procedures.Load(name)
-		if err != nil {
-			t.Fatal(err)
-		}
-		m, _, faults := source.Procedure(name, b, procedures.Load)
-		if m == nil {
-			t.Fatal(faults)
-		}
-		all[name] = m
-	}
-	return all
+	sampleFiles, sampleMachines = files, machines
+	return files, machines
 }
 
 // bound returns the units of a role in a district.
@@ -88,8 +91,8 @@ func holders(f *organisation.File, unit, role string) []string {
 // Every sample district can run every procedure: each role that holds a case
 // is held by somebody in every unit bound to it.
 func TestEveryDistrictRunsEverything(t *testing.T) {
-	all := machines(t)
-	for name, f := range districts(t, all) {
+	files, all := samples(t)
+	for name, f := range files {
 		for _, m := range all {
 			if !slices.ContainsFunc(f.Procedures, func(p organisation.Procedure) bool {
 				return p.Name == m.Name && p.Version == m.Version
@@ -116,8 +119,8 @@ func TestEveryDistrictRunsEverything(t *testing.T) {
 
 // Duties that must be separated have two people to do them.
 func TestDutiesCanBeSeparated(t *testing.T) {
-	all := machines(t)
-	for name, f := range districts(t, all) {
+	files, all := samples(t)
+	for name, f := range files {
 		for _, m := range all {
 			for _, s := range m.States {
 				for _, mv := range s.Moves {
@@ -151,8 +154,7 @@ func TestDutiesCanBeSeparated(t *testing.T) {
 // A child is first held by a unit bound to its first owner role, in this
 // district or in the one that the binding names.
 func TestChildrenFindTheirDesk(t *testing.T) {
-	all := machines(t)
-	files := districts(t, all)
+	files, all := samples(t)
 	for name, f := range files {
 		for _, m := range all {
 			for _, s := range m.States {

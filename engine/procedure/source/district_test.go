@@ -13,9 +13,15 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// catalogue compiles the shipped procedures.
+// compiledCatalogue caches the result of catalogue.
+var compiledCatalogue ProcedureLookup
+
+// catalogue returns a lookup of the shipped procedures, which it compiles once.
 func catalogue(t testing.TB) ProcedureLookup {
 	t.Helper()
+	if compiledCatalogue != nil {
+		return compiledCatalogue
+	}
 	files := shipped(t)
 	type read struct {
 		m *procedure.Machine
@@ -29,12 +35,13 @@ func catalogue(t testing.TB) ProcedureLookup {
 		}
 		known[name] = read{m, d}
 	}
-	return func(name string, version int) (*procedure.Machine, *procedure.Definition) {
+	compiledCatalogue = func(name string, version int) (*procedure.Machine, *procedure.Definition) {
 		if k, ok := known[name]; ok && k.m.Version == version {
 			return k.m, k.d
 		}
 		return nil, nil
 	}
+	return compiledCatalogue
 }
 
 func districtFiles(t testing.TB, pattern string) map[string][]byte {
