@@ -167,7 +167,8 @@ func (a *audit) auditLog() error {
 	return nil
 }
 
-// auditCount checks that a case has the next number of its series. It is called for each opening, in log order.
+// auditCount checks that a case has the next number of its series. It is called for each
+// opening, in log order.
 func (a *audit) auditCount(id string) error {
 	got, known := a.numbers[id]
 	if !known {

@@ -26,7 +26,7 @@ func District(file string, b []byte) DistrictFile {
 	if !parsed {
 		return d
 	}
-	// An unknown key in a unit may have been meant to declare a name, so unknown names are not reported then.
+	// An unknown key in a unit may be a failed declaration, which would explain unknown names.
 	hasUnknownKey := slices.ContainsFunc(r.faults, func(f Fault) bool { return f.Code == "C01" && strings.HasPrefix(f.Path, "units.") })
 	for _, x := range f.Check() {
 		path := countFromOne(x.Path)

@@ -121,7 +121,8 @@ func (r *related) find(name string) *procedure.Definition {
 	return r.definitions[name]
 }
 
-// validProcedureName matches the names that may be looked up as procedures, and so may become part of a file name.
+// validProcedureName matches the names that may be looked up as procedures, and so may become
+// part of a file name.
 var validProcedureName = regexp.MustCompile(`^[a-z][a-z0-9-]{0,63}$`)
 
 // One state and one move more than the language allows are read, so that Compile can report
