@@ -7,8 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// circulationScenarios: who hands a case to whom. What was thrown about and then kept by
-// somebody may be praised for it.
+// circulationScenarios pass a case around. A unit that keeps such a case may be praised for breaking the loop.
 var circulationScenarios = []scenario{
 	{"ping-pong", pingPong, correctOnce, allowsReturns, []string{"loop-broken"}},
 	{"ping-pong-officers", disputeDraft, changeHands, allowsDraftDisputes, []string{"rework"}},
@@ -24,26 +23,17 @@ var circulationScenarios = []scenario{
 	{"pass-through", passThrough, workAtOnce, hasSkippableStep, []string{"empty-step"}},
 }
 
-// delay is how many working minutes pass until a case is handed on without work.
-type delay struct{ low, high int }
-
-var (
-	afterReading   = delay{80, 200} // after it was looked at
-	withoutReading = delay{3, 40}
-)
-
-// pingPong: a unit returns a case as it came, gets it again as it went, and
-// returns it.
+// pingPong returns a case repeatedly; it comes back unchanged each time.
 func pingPong(p *process) {
 	p.bounce("ping-pong", p.city.intParameter("ping-pong", "returns", 2), afterReading)
 }
 
-// returnUnread: likewise, and nobody can have read it.
+// returnUnread is pingPong so fast that nobody can have read the case.
 func returnUnread(p *process) {
 	p.bounce("return-to-sender", p.city.intParameter("return-to-sender", "times", 2), withoutReading)
 }
 
-// bounce has two units throw a case to and fro so many times, or once more.
+// bounce has two units send a case back and forth the given number of times, or once more.
 func (p *process) bounce(indicator string, times int, d delay) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.canBounce(p.current()) })
 	returner, state, since := p.state.Holder.Unit, p.state.State, p.activeSince
@@ -58,7 +48,7 @@ func (p *process) bounce(indicator string, times int, d delay) {
 	}
 }
 
-// advanceUntil brings a case on by the usual way until it is where it should be.
+// advanceUntil makes main moves, each after a delay, until a condition holds.
 func (p *process) advanceUntil(d delay, edit func(*engine.Command), there func() bool) {
 	for p.require(p.state.Outcome == ""); !there(); p.require(p.state.Outcome == "") {
 		p.mustWait(d)
@@ -66,7 +56,7 @@ func (p *process) advanceUntil(d delay, edit func(*engine.Command), there func()
 	}
 }
 
-// correctOnce: what was sent back once, after it was read, comes again better.
+// correctOnce returns a case once, after reading it. It comes back complete.
 func correctOnce(p *process) {
 	p.takeOnWhere(returnsCase)
 	p.spend(10, 40)
@@ -75,8 +65,7 @@ func correctOnce(p *process) {
 	p.mustMake(advances, p.addOptional)
 }
 
-// demandRework: now one unit, now another has the same step done again, each time for
-// something else.
+// demandRework has different units return the case to the same step, although it comes back complete each time.
 func demandRework(p *process) {
 	last, step, since := "", "", p.activeSince
 	for n := range p.city.intParameter("rework", "times", 3) {
@@ -92,12 +81,12 @@ func demandRework(p *process) {
 	p.labelSince("rework", since, last)
 }
 
-// returnTarget is the state to which a case can be sent back from here.
+// returnTarget returns the state to which the case can be returned.
 func (p *process) returnTarget() string {
 	return p.target(p.matchingMoves(returnsCase)[0], p.state.State)
 }
 
-// returnUntilRefused: a unit returns a case until the procedure refuses.
+// returnUntilRefused returns a case until the loop policy refuses.
 func returnUntilRefused(p *process) {
 	for {
 		p.advanceUntil(afterReading, p.addOptional, func() bool { return p.isWorkDue() && p.canMake(returnsCase) })
@@ -109,7 +98,7 @@ func returnUntilRefused(p *process) {
 	}
 }
 
-// breakLoop: others have only thrown a case about; then a unit does the work.
+// breakLoop bounces a case, and then a unit does the work.
 func breakLoop(p *process) {
 	p.bounce("ping-pong", p.city.intParameter("loop-broken", "returns", 2), afterReading)
 	p.mustWait(afterReading)
@@ -122,10 +111,10 @@ func breakLoop(p *process) {
 	p.labelSince("loop-broken", since, breaker)
 }
 
-// disputeDraft: two officers of a unit cannot agree on a draft.
+// disputeDraft has two officers of one unit send a draft back and forth.
 func disputeDraft(p *process) {
 	n, drafter, checker, since := 0, "", "", p.activeSince
-	same := func(who *string) { // people come and go
+	same := func(who *string) { // staff changes may replace an officer
 		p.require(n == 0 || p.state.Holder.Officer == *who)
 		*who = p.state.Holder.Officer
 	}
@@ -153,7 +142,7 @@ func disputeDraft(p *process) {
 	p.labelSince("ping-pong-officers", since, p.state.Holder.Unit)
 }
 
-// changeHands: a case changes hands within a unit, as people come and go.
+// changeHands has two officers of a unit claim and release a case in turn.
 func changeHands(p *process) {
 	p.runUntil(func() bool {
 		return p.isWorkDue() && p.state.Holder.Officer == "" && len(p.actorsIn(procedure.ByHolder)) > 1
@@ -166,7 +155,7 @@ func changeHands(p *process) {
 	}
 }
 
-// advanceWithoutWork: an officer clicks a case on that just came, and did nothing.
+// passThrough advances a case that has just arrived, without any work.
 func passThrough(p *process) {
 	p.runUntil(func() bool { return p.justArrived() && p.canSkipWork() })
 	p.advanceWithoutWork()
@@ -179,15 +168,14 @@ func (p *process) advanceWithoutWork() {
 	p.labelSince("pass-through", since, unit)
 }
 
-// workAtOnce: an officer has the work done in minutes, and it shows.
+// workAtOnce does the work within minutes, and the inputs prove it.
 func workAtOnce(p *process) {
 	p.runUntil(func() bool { return p.justArrived() && p.canAddWork() })
 	p.mustWait(delay{2, 4})
 	p.mustMake(advances, p.addOptional)
 }
 
-// forwardThrough hands the case to other units, one after the other, none of which does
-// anything with it, and names those who got rid of it.
+// forwardThrough forwards the case from unit to unit without work, and labels the units that passed it on.
 func (p *process) forwardThrough(indicator string, d delay, to ...string) {
 	var units []string
 	since := p.activeSince
@@ -197,12 +185,12 @@ func (p *process) forwardThrough(indicator string, d delay, to ...string) {
 		p.forward(unit)
 	}
 	p.labelSince(indicator, since, units...)
-	p.returns++ // whoever has it now keeps it
+	p.returns++ // the new holder does not return it
 }
 
-// findPeers are other units of the holder's level that may have the case, in any
-// order; the script is given up where there are not so many.
-func (p *process) findPeers(many int) (units []string) {
+// findPeers runs the case until at least n other units of the holder's level may hold it, and returns them in random
+// order.
+func (p *process) findPeers(n int) (units []string) {
 	p.runUntil(func() bool {
 		if !p.isWorkDue() || p.handedOverAt.IsZero() {
 			return false
@@ -213,52 +201,49 @@ func (p *process) findPeers(many int) (units []string) {
 				units = append(units, u.ID)
 			}
 		}
-		return len(units) >= many
+		return len(units) >= n
 	})
 	shuffle(p.city, units)
 	return units
 }
 
-// goRound: each unit passes a case on to the next, until it is back.
+// goRound forwards a case through two units and back to the first.
 func goRound(p *process) {
 	to := p.findPeers(2)
 	p.forwardThrough("cycle", afterReading, to[0], to[1], p.state.Holder.Unit)
 }
 
-// pushOn: a unit passes on a case that nobody else wants either.
+// pushOn forwards a case through units that do not want it.
 func pushOn(p *process) {
 	n := p.city.intParameter("push-across", "passes", 2)
 	p.forwardThrough("push-across", afterReading, p.findPeers(n)[:n]...)
 }
 
-// passRound: nobody keeps a case for an hour.
+// passRound forwards a case through units, none of which keeps it for an hour.
 func passRound(p *process) {
 	n := p.city.intParameter("hot-potato", "units", 3)
 	p.forwardThrough("hot-potato", withoutReading, p.findPeers(n)[:n]...)
 }
 
-// workRound: several units have their part in a case, each does it at once, and it
-// shows.
+// workRound forwards a case quickly through units, each of which adds a paper.
 func workRound(p *process) {
 	for _, unit := range p.findPeers(3)[:3] {
 		p.mustWait(withoutReading)
 		p.mustMake(addsPaper)
 		p.forward(unit)
 	}
-	p.returns++ // the last one keeps it
+	p.returns++ // the new holder does not return it
 }
 
-// transfer: a unit that is not competent hands the case to the one that is, which
-// does the work.
+// transfer forwards a case once, to the competent unit.
 func transfer(p *process) {
 	to := p.findPeers(1)
 	p.mustWait(afterReading)
 	p.forward(to[0])
-	p.returns++ // they keep it
+	p.returns++ // the new holder does not return it
 }
 
-// bounceBetweenDivisions: two divisions throw a case to and fro, each time through other
-// units.
+// bounceBetweenDivisions sends a case back and forth between two divisions, through different units each time.
 func bounceBetweenDivisions(p *process) {
 	p.findPeers(3)
 	here := p.unit(p.state.Holder.Unit)
@@ -286,7 +271,7 @@ func bounceBetweenDivisions(p *process) {
 	p.labelSince("ping-pong-divisions", since, here.Division, p.unit(theirs[0]).Division)
 }
 
-// higherUnits are the units of a higher level to which the case may go.
+// higherUnits returns the units of a higher level to which the case may be forwarded.
 func (p *process) higherUnits() (units []string) {
 	levels := p.city.framework.Data().Levels
 	for _, u := range p.forwardTargets() {
@@ -297,114 +282,18 @@ func (p *process) higherUnits() (units []string) {
 	return units
 }
 
-// pushUp: a unit sends a case that is its own to a higher one.
+// pushUp forwards a case that the unit should decide to a higher level.
 func pushUp(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && !p.handedOverAt.IsZero() && len(p.higherUnits()) > 0 })
 	p.forwardThrough("push-up", afterReading, p.higherUnits()[0])
 }
 
-// escalateProperly: a unit sends its findings up, once, as it does not agree with others.
+// escalateProperly adds the unit's opinion and then forwards the case to a higher level, once.
 func escalateProperly(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && len(p.higherUnits()) > 0 && p.canMake(addsPaper) })
 	p.mustWait(afterReading)
 	p.mustMake(addsPaper)
 	p.mustWait(afterReading)
 	p.forward(p.higherUnits()[0])
-	p.returns++ // they keep it
-}
-
-// refilingScenarios: a case ends, and the same begins anew.
-var refilingScenarios = []scenario{
-	{"refiled", withdrawAndRefile, withdrawEarly, offers(withdraws), []string{"late-withdrawal"}},
-	{"reopened", reopen, applyAgain, nil, nil},
-	{"mutual-refusal", sendElsewhere, refuseTwice, sharesRefusal, nil},
-}
-
-// scheduleFollowUp files another case of the same applicant some working minutes on, as one
-// that follows this, and has it begin with a script.
-func (p *process) scheduleFollowUp(d delay, follows string, script func(*process)) {
-	c := p.city
-	at, err := p.addWorkingMinutes(c.now, c.between(d.low, d.high))
-	p.require(err == nil)
-	actor := engine.Applicant
-	if !p.online {
-		actor = pick(c, p.receptionists())
-	}
-	c.schedule(at, func() {
-		c.openCase(p.site, actor, application{applicant: p.applicant, follows: follows}, func(p *process) { p.tryScript(script) })
-	})
-}
-
-// daysLater: some days later.
-var daysLater = delay{workingDay, 4 * workingDay}
-
-// withdrawAndRefile: a case that is nearly late is withdrawn, and filed again.
-func withdrawAndRefile(p *process) {
-	p.takeOnSomewhere(func() bool { return p.hasDays() && p.canMake(withdraws) })
-	p.idleUntilDeadline()
-	unit, since := p.state.Holder.Unit, p.state.Opened
-	p.require(p.tryMakeAs(isOfficial, withdraws))
-	p.scheduleFollowUp(daysLater, p.id, func(p *process) { p.labelSince("refiled", since, unit) })
-}
-
-// withdrawEarly: an applicant withdraws at once, as something is wrong, and comes
-// again.
-func withdrawEarly(p *process) {
-	p.runUntil(func() bool { return p.isWorkDue() && p.canMake(withdraws) && p.ifEarly(1) > 0 })
-	p.spend(2, 15)
-	p.mustMake(withdraws)
-	p.scheduleFollowUp(daysLater, p.id, routine)
-}
-
-// sendElsewhere: an office refuses a matter as another's, and so does the other.
-func sendElsewhere(p *process) {
-	first := p.refuseAt(func(string) bool { return true })
-	since := p.state.Opened
-	p.scheduleFollowUp(delay{60, workingDay}, p.id, func(p *process) {
-		p.labelSince("mutual-refusal", since, first, p.refuseAt(func(unit string) bool { return unit != first }))
-	})
-}
-
-// refuseTwice: an applicant brings again to an office what it cannot grant.
-func refuseTwice(p *process) {
-	first := p.refuseAt(func(string) bool { return true })
-	p.scheduleFollowUp(delay{60, workingDay}, p.id, func(p *process) { p.refuseAt(func(unit string) bool { return unit == first }) })
-}
-
-// refuseAt brings the case to a unit that suits, which soon refuses it and is named.
-func (p *process) refuseAt(matches func(unit string) bool) string {
-	for p.handedOverAt.IsZero() || !p.canMake(refuses) {
-		p.mustWait(withoutReading)
-		p.mustMake(advances, func(cmd *engine.Command) {
-			units := p.unitsOf(p.State(p.target(p.matchingMoves(advances)[0], p.state.State)).Owner)
-			if i := slices.IndexFunc(units, matches); len(units) > 1 && i >= 0 {
-				cmd.Unit = units[i]
-			}
-		})
-	}
-	unit := p.state.Holder.Unit
-	p.mustWait(afterReading)
-	p.mustMake(refuses)
-	return unit
-}
-
-// reopen: a case is closed, and has to be gone on with.
-func reopen(p *process) {
-	unit := ""
-	for p.observe() {
-		if p.isWorkDue() {
-			unit = p.state.Holder.Unit
-		}
-		p.step()
-	}
-	p.require(p.state.Outcome == string(procedure.Done))
-	since := p.state.At
-	p.scheduleFollowUp(daysLater, p.id, func(p *process) { p.labelSince("reopened", since, unit) })
-}
-
-// applyAgain: somebody whose case is done has another matter.
-func applyAgain(p *process) {
-	routine(p)
-	p.require(p.state.Outcome == string(procedure.Done))
-	p.scheduleFollowUp(daysLater, "", routine)
+	p.returns++ // the new holder does not return it
 }

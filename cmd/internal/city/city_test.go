@@ -15,8 +15,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// live plays a story in memory and writes down all journals.
-func live(t *testing.T, seed uint64, weeks int, files []city.File, load func(string) ([]byte, error)) (store.Store, string, city.Stats) {
+// simulate runs a city in memory and returns all its journals as text.
+func simulate(t *testing.T, seed uint64, weeks int, files []city.File, load func(string) ([]byte, error)) (store.Store, string, city.Stats) {
 	t.Helper()
 	ctx := context.Background()
 	st := memory.New(memory.Config{Virtual: true})
@@ -24,13 +24,13 @@ func live(t *testing.T, seed uint64, weeks int, files []city.File, load func(str
 	if err != nil {
 		t.Fatal(err)
 	}
-	tally, err := town.Run(ctx)
+	stats, err := town.Run(ctx)
 	if err != nil {
 		t.Fatal(err)
 	}
 	eng := town.Engine
 	if now, err := eng.Now(ctx); err != nil || !now.Equal(town.End()) {
-		t.Errorf("the story ends at %v, not at %v (%v)", now, town.End(), err)
+		t.Errorf("the simulation ends at %v, not at %v (%v)", now, town.End(), err)
 	}
 	var b strings.Builder
 	for c, err := range eng.List(ctx, engine.Query{}) {
@@ -44,7 +44,7 @@ func live(t *testing.T, seed uint64, weeks int, files []city.File, load func(str
 			fmt.Fprintf(&b, "%s %d %v %s %s %s %s %s %v %x\n", c.ID, e.Seq, e.At, e.Kind, e.Event, e.Actor, e.For, e.To, e.Data, e.Digest)
 		}
 	}
-	return st, b.String(), tally
+	return st, b.String(), stats
 }
 
 // samples returns the shipped districts.
@@ -57,55 +57,54 @@ func samples(t *testing.T) []city.File {
 	return files
 }
 
-func TestTheSameSeedTellsTheSameStory(t *testing.T) {
-	_, first, tally := live(t, 1, 1, samples(t), procedures.Load)
-	_, again, _ := live(t, 1, 1, samples(t), procedures.Load)
-	_, other, _ := live(t, 2, 1, samples(t), procedures.Load)
+func TestTheSameSeedGivesTheSameJournals(t *testing.T) {
+	_, first, stats := simulate(t, 1, 1, samples(t), procedures.Load)
+	_, again, _ := simulate(t, 1, 1, samples(t), procedures.Load)
+	_, other, _ := simulate(t, 2, 1, samples(t), procedures.Load)
 	if first != again {
-		t.Error("the same seed, two stories")
+		t.Error("the same seed, different journals")
 	}
 	if first == other {
-		t.Error("another seed, the same story")
+		t.Error("another seed, the same journals")
 	}
-	if tally.Accepted < 100 {
-		t.Errorf("only %d commands were accepted", tally.Accepted)
+	if stats.Accepted < 100 {
+		t.Errorf("only %d commands were accepted", stats.Accepted)
 	}
 }
 
-// TestStoriesAreSoundAndFull looks for what a city should show, in some
-// stories: one alone may lack a thing.
-func TestStoriesAreSoundAndFull(t *testing.T) {
+// Cities pass an audit and produce every kind of entry. One seed may lack a kind, so several are tried.
+func TestCitiesAreSoundAndComplete(t *testing.T) {
 	missing := map[casefile.Kind]bool{
 		casefile.Claimed: true, casefile.Assigned: true, casefile.Forwarded: true, casefile.Moved: true, casefile.Stayed: true,
 		casefile.Expired: true, casefile.Warned: true, casefile.ChildEnded: true, casefile.RefusedByPolicy: true,
 		casefile.Suspended: true, casefile.Resumed: true,
 	}
 	for seed := uint64(1); seed <= 12 && len(missing) > 0; seed++ {
-		st, story, tally := live(t, seed, 6, samples(t), procedures.Load)
+		st, journals, stats := simulate(t, seed, 6, samples(t), procedures.Load)
 		v, err := engine.AuditStore(t.Context(), st, nil)
 		if err != nil || !v.OK {
 			t.Fatalf("audit: %+v, %v", v, err)
 		}
 		for kind := range missing {
-			if strings.Contains(story, " "+string(kind)+" ") {
+			if strings.Contains(journals, " "+string(kind)+" ") {
 				delete(missing, kind)
 			}
 		}
-		if tally.Refused[casefile.CodeGuard] == 0 {
-			t.Errorf("no guard said no: %v", tally.Refused)
+		if stats.Refused[casefile.CodeGuard] == 0 {
+			t.Errorf("no guard said no: %v", stats.Refused)
 		}
 		for _, name := range []string{"Nguyễn", "Trần", "Phạm"} {
-			if strings.Contains(story, name) {
+			if strings.Contains(journals, name) {
 				t.Errorf("the journal names %s", name)
 			}
 		}
 	}
 	if len(missing) > 0 {
-		t.Errorf("in no story: %v", missing)
+		t.Errorf("in no city: %v", missing)
 	}
 }
 
-// TestAnyProcedureIsPlayed runs one that does not ship.
+// The simulation works with a procedure that does not ship.
 func TestAnyProcedureIsPlayed(t *testing.T) {
 	const text = `
 language: 1
@@ -159,11 +158,11 @@ units:
 roles: {desk: [desk], vet: [vets]}
 procedures: {lost-dog: {version: 1}}
 `)}}
-	st, story, _ := live(t, 1, 12, town, load)
+	st, journals, _ := simulate(t, 1, 12, town, load)
 	if v, err := engine.AuditStore(t.Context(), st, nil); err != nil || !v.OK {
 		t.Errorf("audit: %+v, %v", v, err)
 	}
-	if !strings.Contains(story, " found chi  done") || !strings.Contains(story, " tell ") {
-		t.Errorf("no dog was found, or nobody asked:\n%s", story)
+	if !strings.Contains(journals, " found chi  done") || !strings.Contains(journals, " tell ") {
+		t.Errorf("no dog was found, or nobody asked:\n%s", journals)
 	}
 }

@@ -4,18 +4,15 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// disruption is something that befalls a ward while its people work. It is nobody's deed,
-// and nobody answers for what it cost. What they leave undone besides is found as ever.
-// Each has a ward of its own.
+// disruption is an event that hits a ward while its people work. Nobody is to blame for the time it costs, but neglect
+// beyond that must still be found. Each disruption has a ward of its own.
 type disruption struct {
 	name  string
 	apply func(*workload)
@@ -29,13 +26,13 @@ var disruptions = []disruption{
 	{neighbour, func(*workload) {}},
 }
 
-// A union is that of a ward with its neighbour, which has people of its own.
+// The ward of the union merges with the ward of the neighbour.
 const (
 	union     = "union"
 	neighbour = "neighbour"
 )
 
-// DisruptedDistricts are the files of the wards in which they are played.
+// DisruptedDistricts returns a ward for each disruption.
 func DisruptedDistricts() (files []File) {
 	for i, d := range disruptions {
 		f := worldCopy("phuong-bien-dong", i+1, d.name, d.schedule)
@@ -67,8 +64,7 @@ func (d disruption) schedule(w *workload) {
 	w.schedule(w.disruptedAt, func() { d.apply(w) })
 }
 
-// drawNeglect draws what somebody does with a letter: leaves it alone for too long, seems
-// to, or neither.
+// drawNeglect draws the script of a letter: a stagnation scenario that is feasible anywhere, its control, or routine.
 func (c *City) drawNeglect() func(*process) {
 	anywhere := slices.DeleteFunc(slices.Clone(stagnationScenarios), func(k scenario) bool { return k.feasible != nil })
 	k := pick(c, anywhere)
@@ -81,32 +77,33 @@ func (c *City) drawNeglect() func(*process) {
 	return routine
 }
 
-// postPattern is the role of an officer in the file of such a ward.
+// postPattern matches an officer and their role in the file of a disrupted ward.
 var postPattern = regexp.MustCompile(`([a-z]+): \[(writer|signer)\]`)
 
-// headPattern is the head of a unit there.
+// headPattern matches the head of a unit there.
 var headPattern = regexp.MustCompile(`head: [a-z]+`)
 
-// neighbours are the two wards that become one.
+// neighbours returns the two wards that unite.
 func (c *City) neighbours() []*district {
 	i := slices.IndexFunc(c.districts, func(d *district) bool { return d.role == neighbour })
 	return c.districts[i-1 : i+1]
 }
 
-// merge makes two offices one overnight.
+// merge merges two offices overnight.
 func (w *workload) merge() {
 	w.text = mergeOffices(w.text)
 	w.err = w.reload(w.district)
 }
 
-// unite makes two wards one overnight, and two offices of each. The new ward has the people
-// of both; what is filed from then on is filed there, and what lies in the old ones goes on.
+// unite merges two wards, and two offices of each, overnight. The new ward has the officers of both and receives all
+// new cases. Open cases go on in the old wards.
 func (w *workload) unite() {
 	both := w.neighbours()
 	name := "phuong-hop-nhat"
-	text := strings.Replace(mergeOffices(both[0].text), "district: "+both[0].name, "district: "+name+"\ncontinues: ["+both[0].name+", "+both[1].name+"]", 1)
+	heading := "district: " + name + "\ncontinues: [" + both[0].name + ", " + both[1].name + "]"
+	text := strings.Replace(mergeOffices(both[0].text), "district: "+both[0].name, heading, 1)
 	for _, role := range []string{"writer", "signer"} {
-		joined := "" // the people of the neighbour, before the first of the ward
+		joined := "" // the neighbour's officers, inserted before the ward's first
 		for _, p := range postPattern.FindAllString(both[1].text, -1) {
 			if strings.Contains(p, role) {
 				joined += p + ", "
@@ -126,7 +123,7 @@ func (w *workload) unite() {
 	}
 }
 
-// mergeOffices is the file of a ward in which the two offices that write letters are one.
+// mergeOffices merges the two offices that write letters in a district file.
 func mergeOffices(text string) string {
 	var people, gone []string
 	var rest []string
@@ -140,11 +137,12 @@ func mergeOffices(text string) string {
 		gone, people = append(gone, id), append(people, strings.TrimSuffix(officers, "}}\n"))
 	}
 	all, bound := strings.Join(gone, ", "), "writer: ["+strings.Join(gone, ", ")+"]"
-	unit := fmt.Sprintf("  hop-nhat: {title: Văn phòng hợp nhất | Merged office, parent: ubnd, level: commune, head: chi, succeeds: [%s], officers: {%s}}\nroles:\n", all, strings.Join(people, ", "))
+	unit := fmt.Sprintf("  hop-nhat: {title: Văn phòng hợp nhất | Merged office, parent: ubnd, level: commune, head: chi, "+
+		"succeeds: [%s], officers: {%s}}\nroles:\n", all, strings.Join(people, ", "))
 	return strings.NewReplacer("roles:\n", unit, bound, "writer: [hop-nhat]").Replace(strings.Join(rest, ""))
 }
 
-// vacate has all who may sign leave the service. Others are appointed two weeks later.
+// vacate removes all officers who may sign. New ones are appointed two weeks later.
 func (w *workload) vacate() {
 	before := w.text
 	w.text = strings.NewReplacer("head: an, officers: {an: [signer], binh: [signer]}", "officers: {}", ", head: an}", "}").Replace(w.text)
@@ -152,13 +150,13 @@ func (w *workload) vacate() {
 	from, until := w.now, w.now.AddDate(0, 0, 14)
 	w.markVacant("lanh-dao", from, until)
 	w.schedule(until, func() {
-		w.text = strings.NewReplacer("an: [signer]", "lan: [signer]", "binh: [signer]", "minh: [signer]", "head: an", "head: lan").Replace(before)
+		w.text = strings.NewReplacer("an: [signer]", "lan: [signer]", "binh: [signer]", "minh: [signer]",
+			"head: an", "head: lan").Replace(before)
 		w.err = w.reload(w.district)
 	})
 }
 
-// fallIll has one office ill for a week, all of it, and of the other all but its head;
-// some have named who stands in for them, who may be ill, too.
+// fallIll puts one whole office, and all but the head of the other, on leave for a week. Some substitutes are ill too.
 func (w *workload) fallIll() {
 	d, from := w.district, w.cal.DateOf(w.now)+1
 	for i, who := range []string{"chi", "dung", "en", "hai", "khoi"} {
@@ -172,25 +170,4 @@ func (w *workload) fallIll() {
 	w.err = w.reload(w.district)
 	midnight := Start.Add(time.Duration(from-w.cal.DateOf(Start)) * 24 * time.Hour)
 	w.markVacant("van-phong", midnight, midnight.AddDate(0, 0, 7))
-}
-
-// markVacant notes that nobody is in a unit for a time.
-func (d *district) markVacant(unit string, from, to time.Time) {
-	if d.vacancies == nil {
-		d.vacancies = map[string][]calendar.Pause{}
-	}
-	d.vacancies[unit] = append(d.vacancies[unit], calendar.Pause{From: from, To: to})
-}
-
-// isVacant reports whether nobody was in a unit at an instant.
-func (d *district) isVacant(unit string, at time.Time) bool {
-	return slices.ContainsFunc(d.vacancies[unit], func(p calendar.Pause) bool { return !at.Before(p.From) && !at.After(p.To) })
-}
-
-// worldCopy returns a numbered copy of a district of world/, with a workload of its own.
-func worldCopy(original string, n int, role string, schedule func(*workload)) File {
-	text, name := numberedCopy(worldFile(original).Text, original, strconv.Itoa(n))
-	return File{Name: name + ".yaml", Text: text, Quiet: true, role: role, setUp: func(d *district) {
-		schedule(&workload{site{d, d.city.models[d.file.Procedures[0].Name]}, d.city, Start})
-	}}
 }

@@ -1,26 +1,19 @@
-// Package city simulates the daily work of some districts: people file cases,
-// officers take them on, work, go on leave and are replaced, offices ask each
-// other. It drives the public engine on a virtual clock and knows no rule of its
-// own: what can be done next it asks the engine, what a command must carry it
-// reads in the procedure, and a refusal is an answer like any other.
+// Package city is a discrete-event simulation of some districts at work: people apply, officers take cases on, go on
+// leave and are replaced, and offices consult each other. It drives the public API of the engine on a virtual clock.
+// It holds no rules of its own: it asks the engine what is allowed, and treats a refusal as an ordinary answer. It does
+// not score detectors either; motcua-lab does.
 //
-// Each case has a life: a script, told in order, that sleeps between acts. The
-// usual one is honest and in time. In some cases somebody plays a conduct: a deed
-// that an indicator looks for, or its honest twin, which only looks like it. Both
-// are noted by who does them, never by a detector ([City.Labels]), and [Judge] holds
-// what the engine found against them. Thresholds of the indicators are read only to
-// cross them by a margin.
+// Each case is a process: a coroutine that runs a script and sleeps between actions. The routine script is honest and
+// punctual. Some cases play a scenario instead, either a misconduct that an indicator should find, or its control,
+// which is lawful behaviour that looks similar. The scripts record both as ground truth ([City.Labels]). They read the
+// thresholds of the indicators only to cross them by a margin, and a label near a threshold is marked ambiguous.
+// Patterns across many cases have districts of their own: [HabitDistricts] and [DisruptedDistricts].
 //
-// What shows in many cases only, the habit of an office, is played in districts of its
-// own ([Offices]). A label is in doubt where it is close to a limit, or where a day that
-// was declared closed afterwards decides: such a one counts neither way.
+// Scripts select moves by effect, so they work with any procedure. Only habits and disruptions name procedures, those
+// in world/. The same Config and files give the same journals, byte for byte.
 //
-// Nothing in it knows a procedure by name, but for those of its own, in which
-// everything can be done (world/). The same seed, files and engine give the same
-// commands at the same instants; the engine needs a Random of the same kind for the
-// same ids.
-//
-//	town, err := city.New(ctx, city.Config{Engine: eng, Indicators: standard, Rate: 20, Procedures: load, Seed: 1, From: monday, Weeks: 6}, files)
-//	tally, err := town.Live(ctx)
-//	verdict := city.Judge(standard.Cases(), town.Labels(), found)
+//	files, err := city.SampleDistricts(3)
+//	town, err := city.New(ctx, city.Config{Store: st, Seed: 1, Weeks: 6, Rate: 20}, files)
+//	stats, err := town.Run(ctx)
+//	labels := town.Labels()
 package city

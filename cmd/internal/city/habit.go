@@ -9,12 +9,11 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 )
 
-// habit is a way in which an office works that an indicator of offices looks for,
-// with its honest twin. Either shows in many cases only, so each has a district
-// of its own, where they take turns.
+// habit is a pattern in an office's work that an indicator should find, with a control. A habit shows only across many
+// cases, so each has a district of its own.
 type habit struct {
 	indicator  string
-	weeks      int // that it takes
+	weeks      int // the length of one period
 	unit       string
 	misconduct func(*workload)
 	control    func(*workload)
@@ -28,8 +27,8 @@ var habits = []habit{
 	{"void-rate", 4, "van-phong", (*workload).voidOld, (*workload).correctMistakes},
 }
 
-// HabitDistricts are the files of the districts in which habits are played: those that a
-// framework looks for, or only one.
+// HabitDistricts returns a district for each habit that the framework looks for. If only is not empty, it selects one
+// indicator.
 func HabitDistricts(framework *finding.Framework, only string) (files []File) {
 	for i, h := range habits {
 		if framework.Indicator(h.indicator) != nil && (only == "" || only == h.indicator) {
@@ -39,19 +38,13 @@ func HabitDistricts(framework *finding.Framework, only string) (files []File) {
 	return files
 }
 
-// workload is a district while a habit is played in it.
-type workload struct {
-	site
-	*City
-	from time.Time // a Monday, 00:00 local
-}
-
 // schedule schedules the misconduct and the control in alternating periods.
 func (h habit) schedule(whole *workload) {
 	c, isControl := whole.City, whole.chance(50)
 	for week := 0; week+h.weeks <= c.Weeks; week += h.weeks {
 		w := &workload{whole.site, c, Start.AddDate(0, 0, 7*week)}
-		l := Label{District: w.name, Indicator: h.indicator, From: w.from, To: w.from.AddDate(0, 0, 7*h.weeks), Control: isControl || c.Rate == 0}
+		l := Label{District: w.name, Indicator: h.indicator, From: w.from, To: w.from.AddDate(0, 0, 7*h.weeks)}
+		l.Control = isControl || c.Rate == 0
 		if l.Control {
 			h.control(w)
 		} else {
@@ -66,13 +59,29 @@ func (h habit) schedule(whole *workload) {
 	c.scheduleStaffChanges(whole.district)
 }
 
-// scheduleLetter plans that somebody asks for a letter, on a day counted from the first;
-// hard ones take weeks. Its life is a script.
+// workload schedules the cases of a district with a habit or a disruption. Most are letters: a letter is due in five
+// working days, a hard one in twenty. Drafting may take nearly that long, and signing one day.
+type workload struct {
+	site
+	*City
+	from time.Time // a Monday, 00:00 local
+}
+
+// eachWorkingDay calls do for Monday to Friday of each week. Days count from the start of the workload.
+func (w *workload) eachWorkingDay(weeks int, do func(day int)) {
+	for day := range 7 * weeks {
+		if day%7 < 5 {
+			do(day)
+		}
+	}
+}
+
+// scheduleLetter schedules the online application for a letter on a morning.
 func (w *workload) scheduleLetter(day int, hard bool, script func(*process)) {
 	at := w.from.AddDate(0, 0, day).Add(time.Duration(w.between(8*60, 9*60)) * time.Minute)
 	f := application{applicant: w.newApplicant(), values: map[string]string{"hard": strconv.FormatBool(hard)}}
 	w.schedule(at, func() {
-		if w.workingMinutes(at, at.Add(time.Hour)) > 0 { // on a holiday nobody writes
+		if w.workingMinutes(at, at.Add(time.Hour)) > 0 { // nobody applies on a holiday
 			at := w.site
 			if at.successor != nil {
 				at.district = at.successor
@@ -82,18 +91,27 @@ func (w *workload) scheduleLetter(day int, hard bool, script func(*process)) {
 	})
 }
 
-// What an office does at its desk, where people bring letters and copies. A copy that
-// is received after 15:00 counts from the next day.
+// scheduleReceipt schedules an application at the desk for a minute of a day.
+func (w *workload) scheduleReceipt(name string, day, minute int) {
+	at := site{w.district, w.models[name]}
+	when := w.from.AddDate(0, 0, day).Add(time.Duration(minute) * time.Minute)
+	f := application{applicant: w.newApplicant()}
+	w.schedule(when, func() {
+		if w.workingMinutes(when, when.Add(time.Hour)) > 0 { // the desk is closed on holidays
+			w.openCase(at, pick(w.City, at.receptionists()), f, routine)
+		}
+	})
+}
 
-// delayPastCutOff: copies are received after the cut-off, whenever people bring them.
-// Letters, most of which come before it, are received at once.
+// delayPastCutOff records certified copies after the 15:00 cut-off, so that they count from the next day. Letters,
+// which have no cut-off, are mostly recorded before it.
 func (w *workload) delayPastCutOff() { w.aroundCutOff(100, 30) }
 
-// busyAfternoon: people have time after 15:00, and bring both.
+// busyAfternoon records most of both kinds after 15:00, because people come then.
 func (w *workload) busyAfternoon() { w.aroundCutOff(80, 80) }
 
-// aroundCutOff has twice as much received around the cut-off as a series needs, so many
-// per cent of it after.
+// aroundCutOff schedules twice as many receipts near the cut-off as the indicator needs. The arguments are the
+// percentages that fall after it.
 func (w *workload) aroundCutOff(copies, letters int) {
 	daily := w.intParameter("after-cut-off", "cases", 50) / 10
 	w.eachWorkingDay(4, func(day int) {
@@ -104,7 +122,7 @@ func (w *workload) aroundCutOff(copies, letters int) {
 	})
 }
 
-// minuteNearCutOff is a minute of the day around 15:00, so often after it.
+// minuteNearCutOff draws a minute of the day near 15:00, which is after 15:00 with the given probability.
 func (w *workload) minuteNearCutOff(percent int) int {
 	if w.chance(percent) {
 		return 15*60 + w.between(0, 25)
@@ -112,33 +130,7 @@ func (w *workload) minuteNearCutOff(percent int) int {
 	return 15*60 - w.between(1, 25)
 }
 
-// scheduleReceipt plans that an officer receives a case at a minute of a day, counted from the
-// first.
-func (w *workload) scheduleReceipt(name string, day, minute int) {
-	at := site{w.district, w.models[name]}
-	when := w.from.AddDate(0, 0, day).Add(time.Duration(minute) * time.Minute)
-	f := application{applicant: w.newApplicant()}
-	w.schedule(when, func() {
-		if w.workingMinutes(when, when.Add(time.Hour)) > 0 { // on a holiday the desk is closed
-			w.openCase(at, pick(w.City, at.receptionists()), f, routine)
-		}
-	})
-}
-
-// What an office does with its letters. Each is due five working days after it
-// came, a hard one twenty; a draft may take nearly as long, and a signature a day.
-
-// eachWorkingDay has something happen on the working days of so many weeks.
-func (w *workload) eachWorkingDay(weeks int, do func(day int)) {
-	for day := range 7 * weeks {
-		if day%7 < 5 {
-			do(day)
-		}
-	}
-}
-
-// signAtDeadline: a leader lets drafts lie for days, and in the last hour before they
-// are due signs one after the other.
+// signAtDeadline leaves drafts for days and signs them all in the last hour.
 func (w *workload) signAtDeadline() {
 	n := w.intParameter("closing-batch", "cases", 10) + w.between(1, 4)
 	for i := range n {
@@ -146,8 +138,7 @@ func (w *workload) signAtDeadline() {
 	}
 }
 
-// signOnFriday: a leader signs once a week what came since the day before, and it is
-// all due that day.
+// signOnFriday signs a batch of fresh drafts on the day on which they are all due.
 func (w *workload) signOnFriday() {
 	n := w.intParameter("closing-batch", "cases", 10) + w.between(1, 4)
 	for i := range n {
@@ -155,7 +146,7 @@ func (w *workload) signOnFriday() {
 	}
 }
 
-// scheduleEasyLetters has some letters come each day that are written at once.
+// scheduleEasyLetters schedules some letters every day that are written at once.
 func (w *workload) scheduleEasyLetters() {
 	w.eachWorkingDay(3, func(day int) {
 		for range w.between(3, 4) {
@@ -170,7 +161,7 @@ func (w *workload) scheduleEasyLetters() {
 	})
 }
 
-// leaveHard: an office writes easy letters as they come, and leaves the hard ones.
+// leaveHard writes easy letters at once and leaves the hard ones idle.
 func (w *workload) leaveHard() {
 	w.scheduleEasyLetters()
 	for range w.intParameter("easy-first", "hard", 3) + w.between(0, 2) {
@@ -178,7 +169,7 @@ func (w *workload) leaveHard() {
 	}
 }
 
-// studyHard: likewise, but somebody works on the hard ones now and then.
+// studyHard writes easy letters at once and works on the hard ones now and then.
 func (w *workload) studyHard() {
 	w.scheduleEasyLetters()
 	for range w.intParameter("easy-first", "hard", 3) + w.between(0, 2) {
@@ -193,8 +184,7 @@ func (w *workload) studyHard() {
 	}
 }
 
-// meetLimits: whatever comes is answered just before its limit, and nothing is ever
-// late.
+// meetLimits answers every letter just before its limit, and none late.
 func (w *workload) meetLimits() {
 	w.scheduleSeries(func(p *process) {
 		signed := w.between(5, 230)
@@ -205,8 +195,7 @@ func (w *workload) meetLimits() {
 	})
 }
 
-// workAsItComes: nothing is ever late either, as a good office does its work; now and
-// then one takes long.
+// workAsItComes answers most letters early, a few just in time, and none late.
 func (w *workload) workAsItComes() {
 	w.scheduleSeries(func(p *process) {
 		signed := w.between(500, 2000)
@@ -217,7 +206,7 @@ func (w *workload) workAsItComes() {
 	})
 }
 
-// scheduleSeries has more letters come than a long series needs.
+// scheduleSeries schedules more letters than the indicator too-good needs.
 func (w *workload) scheduleSeries(script func(*process)) {
 	daily := w.intParameter("too-good", "cases", 100)/14 + 2
 	w.eachWorkingDay(3, func(day int) {
@@ -227,8 +216,7 @@ func (w *workload) scheduleSeries(script func(*process)) {
 	})
 }
 
-// voidOld: what an office does not get round to is said to have been a mistake, a day or
-// two before it is due.
+// voidOld voids neglected letters as mistakes a day or two before they are due.
 func (w *workload) voidOld() {
 	w.scheduleVoided(func(p *process) {
 		p.idleUntilDue(w.between(500, 900))
@@ -236,7 +224,7 @@ func (w *workload) voidOld() {
 	})
 }
 
-// correctMistakes: as many are voided, the same day.
+// correctMistakes voids as many letters, on the day they arrive.
 func (w *workload) correctMistakes() {
 	w.scheduleVoided(func(p *process) {
 		p.require(p.takeOn())
@@ -245,7 +233,7 @@ func (w *workload) correctMistakes() {
 	})
 }
 
-// scheduleVoided has easy letters come, and three times as many to be voided as an office may.
+// scheduleVoided schedules easy letters, and three times as many letters to be voided as the indicator tolerates.
 func (w *workload) scheduleVoided(script func(*process)) {
 	w.scheduleEasyLetters()
 	daily := (w.intParameter("void-rate", "cases", 5) + 4) / 5
@@ -256,8 +244,7 @@ func (w *workload) scheduleVoided(script func(*process)) {
 	})
 }
 
-// draftAndSign has a letter drafted, and signed, so many working minutes before it is
-// due.
+// draftAndSign drafts and signs a letter the given working minutes before it is due.
 func (p *process) draftAndSign(drafted, signed int) {
 	for _, left := range []int{drafted, signed} {
 		p.idleUntilDue(left)
@@ -265,8 +252,7 @@ func (p *process) draftAndSign(drafted, signed int) {
 	}
 }
 
-// idleUntilDue has somebody take a letter, and do nothing until so many working minutes before
-// it is due.
+// idleUntilDue takes a letter on and leaves it until the given working minutes before it is due.
 func (p *process) idleUntilDue(left int) {
 	at, err := p.cal.BeforeDue(calendar.Limit{N: int64(left), Unit: calendar.WorkingMinute}, p.firstClockDue()())
 	p.require(err == nil && p.takeOn() && p.waitUntil(at))

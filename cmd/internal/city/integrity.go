@@ -8,8 +8,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// integrityScenarios: clocks that are stopped, started again or moved so that the figures
-// look well, and what else is asked for in vain.
+// integrityScenarios stop, restart or move clocks to improve the figures, or make needless requests.
 var integrityScenarios = []scenario{
 	{"late-supplement", askLate, askOnce, offers(requestsSupplement), nil},
 	{"supplement-at-deadline", askAtDeadline, askOnce, offers(requestsSupplement), nil},
@@ -23,22 +22,21 @@ var integrityScenarios = []scenario{
 	{"repeated-consultation", consultAgain, consultOthers, offers(consults), nil},
 }
 
-// runUntilCanAsk lives the case until its unit may ask the applicant for papers, which it
-// has not done yet.
+// runUntilCanAsk runs the case until its unit may request papers for the first time.
 func (p *process) runUntilCanAsk() {
 	p.runUntil(func() bool {
 		return p.isWorkDue() && !p.askedForPapers && p.hasDays() && p.canMake(requestsSupplement) && p.takeOn()
 	})
 }
 
-// askOnce: what is missing is said soon, and once.
+// askOnce requests missing papers early, and once.
 func askOnce(p *process) {
 	p.runUntilCanAsk()
 	p.require(p.workingMinutes(p.state.Opened, p.city.now) < workingDay && p.wait(p.shareOfTimeLeft(5, 30)))
 	p.mustMake(requestsSupplement)
 }
 
-// askLate: what is missing is said only when it was to be said long ago.
+// askLate requests missing papers after the limit for such requests.
 func askLate(p *process) {
 	p.runUntilCanAsk()
 	full, ok := p.limitEnd("late-supplement", "within", p.state.Opened)
@@ -47,16 +45,14 @@ func askLate(p *process) {
 	p.mustMake(requestsSupplement)
 }
 
-// askAtDeadline: papers are asked for when the time is nearly out, which stops the
-// clock.
+// askAtDeadline requests papers just before the clock expires, which pauses it.
 func askAtDeadline(p *process) {
 	p.runUntilCanAsk()
 	p.idleUntilDeadline()
 	p.mustMake(requestsSupplement)
 }
 
-// askFor asks for a paper that the applicant brings, and nothing else; the case
-// comes back to who may ask again.
+// askFor requests one paper, which the applicant supplies. The case returns to a unit that may ask again.
 func (p *process) askFor(paper string) {
 	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Lacks = []string{paper} })
 	p.mustWait(delay{200, 900})
@@ -66,7 +62,7 @@ func (p *process) askFor(paper string) {
 	p.mustWait(afterReading)
 }
 
-// requestablePapers are the papers that the applicant may bring when asked, in any order.
+// requestablePapers returns the documents that the applicant may supply on request, in random order. It needs two.
 func (p *process) requestablePapers() (papers []string) {
 	for _, mv := range p.matchingMoves(requestsSupplement) {
 		for _, answer := range p.State(p.target(mv, p.state.State)).Moves {
@@ -82,7 +78,7 @@ func (p *process) requestablePapers() (papers []string) {
 	return papers
 }
 
-// askForSame: the applicant has brought a paper, and is to bring it again.
+// askForSame requests a paper that the applicant has already supplied.
 func askForSame(p *process) {
 	p.runUntilCanAsk()
 	paper := p.requestablePapers()[0]
@@ -90,14 +86,14 @@ func askForSame(p *process) {
 	p.askAgain(paper)
 }
 
-// askAgain asks for a paper once more than the law allows.
+// askAgain makes one request more than the law allows.
 func (p *process) askAgain(paper string) {
 	unit, since := p.state.Holder.Unit, p.activeSince
 	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Lacks = []string{paper} })
 	p.labelSince("repeated-supplement", since, unit)
 }
 
-// askBitByBit: another paper was missing from the beginning.
+// askBitByBit requests a second paper that was missing from the start.
 func askBitByBit(p *process) {
 	p.runUntilCanAsk()
 	papers, unit, since := p.requestablePapers(), p.state.Holder.Unit, p.activeSince
@@ -106,21 +102,21 @@ func askBitByBit(p *process) {
 	p.labelSince("piecemeal-supplement", since, unit)
 }
 
-// runUntilCanApologise lives the case until its unit may apologise, with days to go.
+// runUntilCanApologise runs the case until its unit may apologise and days are left.
 func (p *process) runUntilCanApologise() {
 	p.runUntil(func() bool {
 		return p.isWorkDue() && p.canMake(apologises) && p.hasDays() && p.takeOn()
 	})
 }
 
-// apologiseOnce: the office will be late, and says so in time.
+// apologiseOnce announces a delay in time.
 func apologiseOnce(p *process) {
 	p.runUntilCanApologise()
 	p.spend(5, 30)
 	p.mustMake(apologises)
 }
 
-// apologiseLate: it says so on the last day.
+// apologiseLate announces a delay on the last day.
 func apologiseLate(p *process) {
 	p.runUntilCanApologise()
 	unit, since := p.state.Holder.Unit, p.activeSince
@@ -129,7 +125,7 @@ func apologiseLate(p *process) {
 	p.labelSince("late-apology", since, unit)
 }
 
-// apologiseAgain: a new date was promised, and now another.
+// apologiseAgain promises a new date twice.
 func apologiseAgain(p *process) {
 	apologiseOnce(p)
 	unit, since := p.state.Holder.Unit, p.activeSince
@@ -138,13 +134,13 @@ func apologiseAgain(p *process) {
 	p.labelSince("second-apology", since, unit)
 }
 
-// keepSilent: the time runs out, and nobody says a word.
+// keepSilent lets the clock expire without an apology.
 func keepSilent(p *process) {
 	p.runUntilCanApologise()
 	p.idlePast(p.firstClockDue(), 1, 16)
 }
 
-// apologiseThenLate: the time runs out, as was said before.
+// apologiseThenLate lets the clock expire after a timely apology.
 func apologiseThenLate(p *process) {
 	apologiseOnce(p)
 	p.idlePast(p.firstClockDue(), 1, 16)
@@ -154,14 +150,14 @@ func (p *process) runUntilCanExtend() {
 	p.runUntil(func() bool { return p.isWorkDue() && p.canMake(extends) && p.firstClockDue() != nil && p.takeOn() })
 }
 
-// extendOnce: more time is taken once, with a reason, before it is over.
+// extendOnce extends a limit once, with a reason, before it expires.
 func extendOnce(p *process) {
 	p.runUntilCanExtend()
 	p.spend(5, 30)
 	p.mustMake(extends, p.addOptional)
 }
 
-// extendUnduly: more time is taken without a reason, when it is over, or again.
+// extendUnduly extends a limit without a reason, or after it has expired, or twice.
 func extendUnduly(p *process) {
 	edit, over := p.addOptional, func() time.Time { return p.city.now }
 	switch p.city.between(0, 2) {
@@ -177,13 +173,12 @@ func extendUnduly(p *process) {
 	}
 	unit, since := p.state.Holder.Unit, p.activeSince
 	p.mustWait(afterReading)
-	p.require(!over().After(p.city.now)) // a corrected calendar may give time again
+	p.require(!over().After(p.city.now)) // a corrected calendar may have moved the due instant
 	p.mustMake(extends, edit)
 	p.labelSince("due-moved", since, unit)
 }
 
-// skipStep: a step is clicked on so that it looks done; when it comes back, there
-// is no time for it.
+// skipStep advances a step without work so that it looks done. When the case is returned, the step runs late.
 func skipStep(p *process) {
 	p.runUntil(func() bool { return p.justArrived() && p.canSkipWork() })
 	unit, since := p.state.Holder.Unit, p.activeSince
@@ -196,7 +191,7 @@ func skipStep(p *process) {
 	p.labelSince("empty-step", since, unit)
 }
 
-// consultAgain: who has answered is asked again, though nothing has changed.
+// consultAgain consults the same unit twice although nothing has changed.
 func consultAgain(p *process) {
 	p.takeOnWhere(consults)
 	unit, since := p.state.Holder.Unit, p.activeSince
@@ -205,14 +200,14 @@ func consultAgain(p *process) {
 	p.labelSince("repeated-consultation", since, unit)
 }
 
-// consultOthers: two bodies are asked, one after the other.
+// consultOthers consults two different units in turn.
 func consultOthers(p *process) {
 	p.takeOnWhere(consults)
 	p.consult(0)
 	p.consult(1)
 }
 
-// consult asks the nth of the units that may be asked, and waits for the answer.
+// consult consults the nth of the bound units and waits for the answer.
 func (p *process) consult(n int) {
 	p.spend(10, 40)
 	p.mustMake(consults, func(cmd *engine.Command) {
@@ -224,4 +219,47 @@ func (p *process) consult(n int) {
 	p.mainPathOnly = true
 	p.runUntil(func() bool { return p.state.WaitsFor != procedure.WaitsForChild })
 	p.mainPathOnly = false
+}
+
+// replyScenarios concern the unit that answers a child case.
+var replyScenarios = []scenario{
+	{"late-reply", withConsultation(answerLate), withConsultation(answerInTime), canConsult(waitsForAnswer), nil},
+	{"no-reply", withConsultation(staySilent), withConsultation(answerInTime), canConsult(endsOnSilence), nil},
+}
+
+// withConsultation returns a script that opens a child case, which runs the script answer.
+func withConsultation(answer func(*process)) func(*process) {
+	return func(p *process) {
+		p.takeOnWhere(consults)
+		p.spend(10, 40)
+		p.childScript = answer
+		p.mustMake(consults)
+		p.childScript = nil
+		p.runUntil(func() bool { return p.state.WaitsFor != procedure.WaitsForChild })
+	}
+}
+
+// answerInTime answers late within the limit.
+func answerInTime(p *process) {
+	p.require(p.isWorkDue() && p.takeOn())
+	p.require(p.wait(p.shareOfStep(60, 90)))
+	p.mustMake(advances, p.addOptional)
+}
+
+// answerLate answers after the limit.
+func answerLate(p *process) {
+	p.require(p.isWorkDue() && p.takeOn())
+	unit, since := p.state.Holder.Unit, p.activeSince
+	p.idlePast(p.stepDue, 1, 16)
+	p.mustMake(advances, p.addOptional)
+	p.labelSince("late-reply", since, unit)
+}
+
+// staySilent never answers, so that the child case ends by a timer.
+func staySilent(p *process) {
+	p.require(p.isWorkDue())
+	unit, since := p.state.Holder.Unit, p.activeSince
+	p.idlePast(p.stepDue, 1, 2)
+	p.require(p.state.Outcome != "" && p.state.Outcome != string(procedure.Cancelled))
+	p.labelSince("no-reply", since, unit)
 }

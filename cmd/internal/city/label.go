@@ -5,25 +5,26 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Label is something that was done in a case and that an indicator looks for,
-// as those who did it know it; or its honest twin, which only looks like it.
+// Label is the ground truth of a simulation: a misconduct that an indicator should find, or a control that it should
+// not. The scripts write labels; no detector is involved.
 type Label struct {
 	District  string `json:"district"`
 	Case      string `json:"case"`
 	Indicator string `json:"indicator"`
-	// Units are those whose deed it is; none when it is nobody's fault.
+	// Units are the responsible units. There are none if nobody is at fault.
 	Units []string  `json:"units,omitempty"`
 	From  time.Time `json:"from"`
 	To    time.Time `json:"to"`
-	// Control: nothing was done that the indicator should find.
+	// Control marks lawful behaviour that the indicator must not find.
 	Control bool `json:"honest,omitempty"`
-	// Ambiguous says why nobody can tell whether it was a deed. Such a label counts
-	// neither for a detector nor against it.
+	// Ambiguous is the reason why the behaviour may or may not be misconduct. Such a label counts neither for a
+	// detector nor against it.
 	Ambiguous string `json:"doubt,omitempty"`
 }
 
@@ -34,25 +35,32 @@ const (
 	noOpportunity    = "there was no full occasion"
 )
 
-// Labels are what was done until now, in the order of doing.
+// A value within these margins of a threshold is ambiguous: margin in working minutes, percentMargin in percent of a
+// clock's time.
+const (
+	margin        = 60
+	percentMargin = 2
+)
+
+// Labels returns the labels so far, in the order in which they were written.
 func (c *City) Labels() []Label { return c.labels }
 
-// labelSince notes a deed since an instant until now. One that goes on is one deed.
+// labelSince labels misconduct of the units from an instant until now.
 func (p *process) labelSince(indicator string, since time.Time, units ...string) {
 	p.label(Label{Indicator: indicator, From: since, Units: units})
 }
 
-// labelAmbiguous notes that something may or may not have been the deed of an
-// indicator, and why.
+// labelAmbiguous labels behaviour that may or may not be misconduct, and says why.
 func (p *process) labelAmbiguous(indicator string, since time.Time, ambiguous string) {
 	p.label(Label{Indicator: indicator, From: since, Ambiguous: ambiguous})
 }
 
+// label completes and records a label. Continued misconduct updates its earlier label.
 func (p *process) label(l Label) {
 	c := p.city
 	x := c.framework.Indicator(l.Indicator)
 	if x == nil {
-		return // nobody looks for it
+		return // the framework has no such indicator
 	}
 	l.District, l.Case, l.To = p.district.name, p.id, c.now
 	if !l.Control && (x.Severity == indicator.Serious || x.Severity == indicator.Warning) {
@@ -68,16 +76,135 @@ func (p *process) label(l Label) {
 	c.labels = append(c.labels, l)
 }
 
-// Some deeds are done by the way, whatever the script had in mind. Whoever does them
-// knows how much time there was.
+// The functions below label side effects, which count whatever the script intended.
 
-// percentMargin is how many hundredths of a clock's time lie too close to a limit for
-// anybody to tell on which side of it something is.
-const percentMargin = 2
+// labelIdlePeriod labels the limits and thresholds that passed while a case was idle.
+func (p *process) labelIdlePeriod(r *idlePeriod, until time.Time) {
+	defer func() { p.minutesOver[r.Holder.Unit] += r.minutesLate(p.district, until) }()
+	for i := range r.Clocks {
+		if k := &r.Clocks[i]; k.On && !k.Overdue && passes(k.Due, r.from, until) {
+			if units := p.mostLateUnit(r, k.Due); len(units) > 0 || !p.isVacant(r.Holder.Unit, k.Due) {
+				p.labelSince("overdue", r.from, units...)
+			}
+			p.labelMissingApology(r, k.Due)
+		}
+	}
+	if !r.isWorkDue() {
+		return
+	}
+	unit := r.Holder.Unit
+	if passes(r.Due, r.from, until) && !p.isVacant(unit, r.Due) {
+		p.labelSince("overdue-step", r.from, unit)
+	}
+	switch answered := p.hasSupplement(&r.Case); {
+	case answered && r.touched.Equal(r.since):
+		p.labelInactivity("answered-untouched", r.since, time.Time{}, until, unit)
+		return
+	case answered || !r.Due.IsZero() && r.Due.Before(until):
+		p.labelInactivity("idle", r.touched, r.Due, until, unit)
+	}
+	if warned, ok := p.firstWarning(r, until); ok {
+		p.labelInactivity("warning-ignored", warned, r.Due, until, unit)
+	}
+	if r.Holder.Officer == "" && max(r.officers, len(p.officers(unit, r.Holder.Role))) > 1 {
+		p.labelInactivity("unclaimed", r.since, time.Time{}, until, unit)
+	}
+}
 
-// latePassLabel is the label of a late pass, should the case be handed on now: its holder
-// has let the limit of the step pass, and with it most of a clock's time, without
-// doing anything. It is empty when they have not.
+// isWorkDue reports whether an office had to work on the case.
+func (r *idlePeriod) isWorkDue() bool { return r.WaitsFor == "" && !r.Suspended }
+
+// minutesLate returns the working minutes by which the holder overran the step's limit, plus one, or 0 if it did not.
+func (r *idlePeriod) minutesLate(d *district, until time.Time) int {
+	if !r.isWorkDue() || r.Due.IsZero() || r.Due.After(until) || d.isVacant(r.Holder.Unit, r.Due) {
+		return 0
+	}
+	return 1 + d.workingMinutes(later(r.Due, r.from), until)
+}
+
+// passes reports whether due is in [from, to).
+func passes(due, from, to time.Time) bool { return !due.Before(from) && due.Before(to) }
+
+// mostLateUnit returns the unit that has overrun its steps the most, which is responsible if the case ends up late. It
+// returns none if no unit overran a step.
+func (p *process) mostLateUnit(r *idlePeriod, until time.Time) (units []string) {
+	most := 0
+	for _, unit := range p.pastUnits {
+		over := p.minutesOver[unit]
+		if unit == r.Holder.Unit {
+			over += r.minutesLate(p.district, until)
+		}
+		if over > most {
+			most, units = over, []string{unit}
+		}
+	}
+	return units
+}
+
+// labelMissingApology labels a delay that was not announced although the holder could have apologised.
+func (p *process) labelMissingApology(r *idlePeriod, due time.Time) {
+	sorry := slices.ContainsFunc(p.State(r.State).Moves, func(mv *procedure.Move) bool {
+		return !mv.Automatic() && slices.Contains(mv.Issues, procedure.Apology)
+	})
+	switch {
+	case !sorry || p.apologised:
+	case p.workingMinutes(r.since, due) > 2*workingDay:
+		p.labelSince("missing-apology", r.since, r.Holder.Unit)
+	default:
+		p.labelAmbiguous("missing-apology", r.since, "there was hardly time for an apology")
+	}
+}
+
+// labelInactivity labels inactivity that lasted past both the indicator's threshold and the step's limit. If a closure
+// that was declared meanwhile decides the question, the label is ambiguous.
+func (p *process) labelInactivity(indicator string, since, due, until time.Time, unit string) {
+	first := p.withCalendar(p.calendarAt(since)).inactivityLabel(indicator, since, due, until, unit)
+	l := p.withCalendar(p.calendarAt(until)).inactivityLabel(indicator, since, due, until, unit)
+	if first.Indicator != l.Indicator || first.Ambiguous != l.Ambiguous {
+		l = Label{Indicator: indicator, From: since, Units: []string{unit}, Ambiguous: closedAfterwards}
+	}
+	if l.Indicator != "" {
+		p.label(l)
+	}
+}
+
+// inactivityLabel returns the label for a period of inactivity, or the zero Label if the period was too short.
+func (p *process) inactivityLabel(indicator string, since, due, until time.Time, unit string) (l Label) {
+	full, ok := p.limitEnd(indicator, "after", since, p.vacancies[unit]...)
+	full = later(full, due)
+	if !ok || p.workingMinutes(until, full) >= margin {
+		return l
+	}
+	l = Label{Indicator: indicator, From: since, Units: []string{unit}}
+	if p.workingMinutes(full, until) <= margin {
+		l.Ambiguous = nearThreshold
+	}
+	return l
+}
+
+// withCalendar returns a copy of the process that measures time by another calendar.
+func (p *process) withCalendar(cal *calendar.Calendar) *process {
+	d, y := *p.district, *p
+	d.cal, y.district = cal, &d
+	return &y
+}
+
+// firstWarning returns the first warning since the case was last touched, if the case has been idle for a working day.
+func (p *process) firstWarning(r *idlePeriod, until time.Time) (at time.Time, ok bool) {
+	if p.workingMinutes(r.touched, until) < workingDay {
+		return at, false
+	}
+	for e, err := range p.city.Engine.Journal(p.city.ctx, p.district.name, p.id, 0) {
+		p.must(err)
+		if e.Kind == casefile.Warned && !e.At.Before(r.touched) && e.At.Before(until) {
+			return e.At, true
+		}
+	}
+	return at, false
+}
+
+// latePassLabel returns the label that a handover would earn now, or the zero Label. A late pass follows a step that
+// overran its limit, and used most of a clock, without any work.
 func (p *process) latePassLabel() (l Label) {
 	if !p.isWorkDue() || !p.state.Due.Before(p.city.now) || p.hasWorked || p.isVacant(p.state.Holder.Unit, p.state.Due) {
 		return l
@@ -101,9 +228,9 @@ func (p *process) latePassLabel() (l Label) {
 	return l
 }
 
-// labelStoppedClock notes that an office made a clock stand still that was nearly out: for a
-// ground of its own, unless it got the case so, or as it asked for papers. v is the
-// case before that.
+// labelStoppedClock labels an entry that paused a nearly expired clock, by a request for papers or for a reason of the
+// office's own. A unit that received the case nearly expired is not blamed for the latter. v is the case before the
+// entry.
 func (p *process) labelStoppedClock(v *engine.Case, e *casefile.Entry) {
 	indicator, unit, since := "parked-clock", v.Holder.Unit, p.city.now
 	switch asked := slices.Contains(e.Issued, procedure.SupplementRequest); {
@@ -131,8 +258,7 @@ func (p *process) labelStoppedClock(v *engine.Case, e *casefile.Entry) {
 	}
 }
 
-// noteSupplementRequest notes that the applicant is asked for papers, and that it was late for the
-// first time.
+// noteSupplementRequest records a request for papers, and labels the first one if it is late.
 func (p *process) noteSupplementRequest() {
 	full, ok := p.limitEnd("late-supplement", "within", p.state.Opened)
 	if ok && !p.askedForPapers && p.city.now.After(full) {
@@ -141,7 +267,7 @@ func (p *process) noteSupplementRequest() {
 	p.askedForPapers = true
 }
 
-// longestHolder is the unit that has had a case for most of its time until now.
+// longestHolder returns the unit that has held the case longest.
 func (p *process) longestHolder(v *engine.Case) (unit string) {
 	most := -1
 	for _, u := range p.pastUnits {
@@ -154,4 +280,45 @@ func (p *process) longestHolder(v *engine.Case) (unit string) {
 		}
 	}
 	return unit
+}
+
+// labelOutcome adds the labels that depend on how the case ended.
+func (p *process) labelOutcome() {
+	p.labelEarly()
+	if p.bounces >= p.city.intParameter("loop-broken", "returns", 2) {
+		p.labelAmbiguous("loop-broken", p.state.Opened, "it was passed on and then decided")
+	}
+}
+
+// labelEarly labels a case that was done with much time left and without misconduct.
+func (p *process) labelEarly() {
+	if p.state.Outcome != string(procedure.Done) || len(p.runs) == 0 || p.hasFault {
+		return
+	}
+	switch share, least := p.percentSaved(), p.city.intParameter("early", "left", 50); {
+	case share < least-2:
+	case share < least+2:
+		p.labelAmbiguous("early", p.state.Opened, nearThreshold)
+	case p.mayHaveFault:
+		p.labelAmbiguous("early", p.state.Opened, "nobody can tell whether all was well")
+	default:
+		p.labelSince("early", p.state.Opened, p.pastUnits...)
+	}
+}
+
+// percentSaved returns the smallest percentage of time that was left on any clock.
+func (p *process) percentSaved() int {
+	share := 100
+	for _, r := range p.runs {
+		end := r.ended
+		if end.IsZero() {
+			end = p.state.At
+		}
+		left := p.workingMinutes(end, r.due)
+		if full, ok := p.limitEnd("early", "least", end); ok && full.After(r.due) {
+			left = 0
+		}
+		share = min(share, 100*left/max(1, p.clockMinutes(r, r.started, r.due)))
+	}
+	return share
 }

@@ -11,8 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// process is a case as those who work on it live it. A script tells what they do,
-// in order, and sleeps in between; all scripts take turns, one at a time.
+// process runs one case. Its script is a coroutine that acts and sleeps; only one script runs at a time.
 type process struct {
 	site
 	id        string
@@ -20,45 +19,44 @@ type process struct {
 	applicant string
 	online    bool // the applicant does everything online
 
-	state        engine.Case // as it was looked at last
-	activeSince  time.Time   // since when the present holder has it, and it is not suspended
-	heldSince    time.Time   // since when the present holder has it at all
-	hasWorked    bool        // and has done something in it
-	unitSince    time.Time   // since when its unit has it
-	handedOverAt time.Time   // likewise, from another; zero before
-	touchedAt    time.Time   // when somebody laid a hand on it last
+	state        engine.Case // as last observed
+	activeSince  time.Time   // since the last change of holder, state, suspension or wait
+	heldSince    time.Time   // since the last change of holder or state
+	hasWorked    bool        // the holder has made a move that stays in the state
+	unitSince    time.Time   // since the last change of unit
+	handedOverAt time.Time   // like unitSince, but zero until the first handover
+	touchedAt    time.Time   // the last accepted command or change of visit
 
-	assignee     string            // who means to do the present visit
-	lastAssignee map[string]string // by visit: who moved it on from there the last time
-	failures     int               // how often nothing could be done
-	children     []string          // whose lives have begun
-	childScript  func(*process)    // of the next child; nil: as usual
-	mainPathOnly bool              // nothing but the usual way is gone
+	assignee     string            // the officer chosen for the current visit
+	lastAssignee map[string]string // by visitKey: who completed that visit last time
+	failures     int               // consecutive attempts in which no move was accepted
+	children     []string          // ids of the child cases that have a process
+	childScript  func(*process)    // for the next child case; nil means routine
+	mainPathOnly bool              // suppresses unusual moves and interventions
 
-	pastRoles      map[string]bool      // that have held it
-	pastUnits      []string             // units that have
-	minutesHeld    map[string]int       // working minutes for which they had it, before the present one
-	movesMade      map[string]bool      // events that have happened
-	askedForPapers bool                 // the applicant was asked for papers
-	apologised     bool                 // an apology was given
-	returns        int                  // how often it was sent back
-	returnsByUnit  map[string]int       // likewise, by unit
-	bounces        int                  // how often it was passed on or back instead of being worked on
-	minutesOver    map[string]int       // working minutes by which units ran over their steps
-	runs           map[string]*clockRun // of the clocks
-	hasFault       bool                 // something was done in it that is held against it
-	mayHaveFault   bool                 // nobody can tell whether anything was
+	pastRoles      map[string]bool // roles that have held the case
+	pastUnits      []string        // units that have held the case
+	minutesHeld    map[string]int  // by unit, without the current visit
+	movesMade      map[string]bool // by event
+	askedForPapers bool
+	apologised     bool
+	returns        int                  // returns for rework
+	returnsByUnit  map[string]int       // returns to another unit, by the returning unit
+	bounces        int                  // forwards and returns, except from reviews
+	minutesOver    map[string]int       // by unit: working minutes beyond the limits of its steps
+	runs           map[string]*clockRun // by clock
+	hasFault       bool                 // a label of a serious or warning indicator applies
+	mayHaveFault   bool                 // such a label is ambiguous
 
 	next     func() (time.Time, bool)
 	stop     func()
 	yield    func(time.Time) bool
-	exited   bool      // the script is to be left
-	injected *scenario // that is being done
-	aborted  bool      // the deed, or its twin, is to be left
+	exited   bool      // exit is unwinding the process
+	injected *scenario // the misconduct in progress
+	aborted  bool      // require is unwinding the script
 }
 
-// spawn begins a script, which acts at once until its first sleep. Once it is
-// over the case is lived to its end as usual.
+// spawn starts a process and runs it until it first sleeps. When the script returns, the case continues as routine.
 func (c *City) spawn(p *process, script func(*process)) {
 	p.lastAssignee, p.minutesOver, p.minutesHeld = map[string]string{}, map[string]int{}, map[string]int{}
 	p.pastRoles, p.movesMade, p.runs, p.returnsByUnit = map[string]bool{}, map[string]bool{}, map[string]*clockRun{}, map[string]int{}
@@ -74,28 +72,26 @@ func (c *City) spawn(p *process, script func(*process)) {
 	c.resume(p)
 }
 
-// resume lets a script act until it sleeps again.
+// resume runs a process until it sleeps again, and schedules its wake-up.
 func (c *City) resume(p *process) {
 	if at, ok := p.next(); ok {
 		c.schedule(at, func() { c.resume(p) })
 	}
 }
 
-// sleep lets the others act until an instant.
 func (p *process) sleep(until time.Time) {
 	if !p.yield(until) {
 		p.exit()
 	}
 }
 
-// exit ends a script from wherever it is.
+// exit ends the process from any depth of its script.
 func (p *process) exit() {
 	p.exited = true
 	panic(p)
 }
 
-// recoverExit stops the panic of leave, and no other. A deed that was not finished is
-// none yet, or is one already.
+// recoverExit recovers the panic of exit, and no other. Misconduct that was interrupted is labelled ambiguous.
 func (p *process) recoverExit() {
 	if !p.exited {
 		return
@@ -107,7 +103,7 @@ func (p *process) recoverExit() {
 	}
 }
 
-// must ends the whole story at an error that is no refusal.
+// must stops the whole simulation if err is not nil.
 func (p *process) must(err error) {
 	if err != nil {
 		p.city.err = err
@@ -115,10 +111,10 @@ func (p *process) must(err error) {
 	}
 }
 
-// observe sees how the case stands now, and reports whether it is still open.
+// observe reads the case from the engine and reports whether it is still open.
 func (p *process) observe() bool {
 	v, err := p.city.Engine.Case(p.city.ctx, p.district.name, p.id)
-	for errors.Is(err, engine.ErrNotFound) { // a child on its way
+	for errors.Is(err, engine.ErrNotFound) { // a child case that is not open yet
 		p.sleep(p.city.now.Add(time.Hour))
 		if p.city.closing {
 			p.exit()
@@ -127,7 +123,7 @@ func (p *process) observe() bool {
 	}
 	p.must(err)
 	if p.hasSupplement(&v) {
-		v.Due = time.Time{} // it is that of a clock
+		v.Due = time.Time{} // the step has no limit now; Due is a clock's
 	}
 	switch {
 	case p.state.Seq == 0:
@@ -152,7 +148,18 @@ func (p *process) observe() bool {
 	return v.Outcome == ""
 }
 
-// spawnChildren begins the lives of children that were ordered since.
+// current returns the state of the procedure that the case is in.
+func (p *process) current() *procedure.State { return p.State(p.state.State) }
+
+// visitKey identifies the current visit by state and unit.
+func (p *process) visitKey() string {
+	if p.state.Suspended {
+		return "suspended"
+	}
+	return p.state.State + " " + p.state.Holder.Unit
+}
+
+// spawnChildren starts processes for the child cases that are new.
 func (p *process) spawnChildren() {
 	c := p.city
 	for _, ch := range p.state.Children {
@@ -167,7 +174,7 @@ func (p *process) spawnChildren() {
 	}
 }
 
-// scriptForChild is the script by which the unit of a child answers.
+// scriptForChild returns the script for the next child case.
 func (p *process) scriptForChild() func(*process) {
 	answer, deed := p.childScript, p.injected
 	if answer == nil {
@@ -181,47 +188,48 @@ func (p *process) scriptForChild() func(*process) {
 	}
 }
 
-// labelOutcome notes what can be said only of a case that has ended.
-func (p *process) labelOutcome() {
-	p.labelEarly()
-	if p.bounces >= p.city.intParameter("loop-broken", "returns", 2) {
-		p.labelAmbiguous("loop-broken", p.state.Opened, "it was passed on and then decided")
+// idlePeriod is a period in which nobody touches a case.
+type idlePeriod struct {
+	engine.Case    // at the start of the period
+	from           time.Time
+	since, touched time.Time // activeSince and touchedAt of the process
+	officers       int       // officers in the holding role at the start
+}
+
+// updateDues takes over due instants that a corrected calendar moved during the period.
+func (r *idlePeriod) updateDues(v *engine.Case) {
+	r.Due = v.Due
+	for i := range min(len(r.Clocks), len(v.Clocks)) {
+		r.Clocks[i].Due = v.Clocks[i].Due
 	}
 }
 
-// idlePeriod is a time in which nobody touches a case.
-type idlePeriod struct {
-	engine.Case    // as it stands meanwhile
-	from           time.Time
-	since, touched time.Time // as of the life
-	officers       int       // how many of the unit could take it, as it began
-}
-
-// wait lets working minutes pass, and reports whether the visit still goes on.
+// wait sleeps for some working minutes and reports whether the visit is still the same.
 func (p *process) wait(minutes int) bool {
 	at, err := p.addWorkingMinutes(p.city.now, minutes)
 	if err != nil {
-		p.exit() // beyond the calendar nobody works
+		p.exit() // the instant is outside the calendar
 	}
 	return p.waitUntil(at)
 }
 
-// waitUntil lets time pass, and reports whether the visit still goes on.
+// waitUntil sleeps until an instant, labels the idle period, and reports whether the visit is still the same.
 func (p *process) waitUntil(at time.Time) bool {
 	if turn := p.disruptedAt; turn.After(p.city.now) && turn.Before(at) {
-		return p.waitUntil(turn) && p.waitUntil(at) // whoever has the case then begins anew
+		return p.waitUntil(turn) && p.waitUntil(at) // the disruption may change the holder
 	}
-	r, visit := idlePeriod{p.state, p.city.now, p.activeSince, p.touchedAt, len(p.officers(p.state.Holder.Unit, p.state.Holder.Role))}, p.visitKey()
+	holder, visit := p.state.Holder, p.visitKey()
+	r := idlePeriod{p.state, p.city.now, p.activeSince, p.touchedAt, len(p.officers(holder.Unit, holder.Role))}
 	p.sleep(at)
 	on := p.observe() && p.visitKey() == visit
 	until := p.city.now
 	if on {
 		r.updateDues(&p.state)
-	} else { // it went on by itself
+	} else { // a timer or a child case ended the visit
 		until = p.state.At
 	}
 	p.labelIdlePeriod(&r, until)
-	if !p.disruptedAt.IsZero() && p.workingMinutes(r.touched, until) > 3*maxPause { // in an upheaval, where hard letters lie beside easy ones
+	if !p.disruptedAt.IsZero() && p.workingMinutes(r.touched, until) > 3*maxPause { // disrupted wards have hard letters beside easy ones
 		p.labelAmbiguous("easy-first", r.touched, "it lay for weeks, and others may have")
 	}
 	if p.city.closing {
@@ -230,21 +238,15 @@ func (p *process) waitUntil(at time.Time) bool {
 	return on
 }
 
-// updateDues takes over dues that were moved meanwhile.
-func (r *idlePeriod) updateDues(v *engine.Case) {
-	r.Due = v.Due
-	for i := range min(len(r.Clocks), len(v.Clocks)) {
-		r.Clocks[i].Due = v.Clocks[i].Due
-	}
-}
+// minutesUntil returns the working minutes from now until t.
+func (p *process) minutesUntil(t time.Time) int { return p.workingMinutes(p.city.now, t) }
 
-// maxPause is the longest that a careful officer leaves a case alone, in working
-// minutes.
+// maxPause is the longest that a careful officer leaves a case alone, in working minutes.
 const maxPause = 3 * workingDay
 
-// timeLeft is how many working minutes a careful officer sees before them: those of
-// the visit, and not more than half of any clock's, as others want to work too.
-// Whoever gets a case at the last moment still does the work.
+// timeLeft returns the working minutes that a careful officer plans with: those left in the visit, but at most half of
+// those left on any clock, because other units need time too. The result is at least an eighth of the visit's, because
+// an officer who gets a case late still does the work.
 func (p *process) timeLeft() int {
 	left := maxPause
 	if p.hasSupplement(&p.state) {
@@ -262,19 +264,7 @@ func (p *process) timeLeft() int {
 	return max(left, least)
 }
 
-// shareOfStep draws low to high percent of the working minutes until the step is due.
-func (p *process) shareOfStep(low, high int) int {
-	return p.minutesUntil(p.state.Due) * p.city.between(low, high) / 100
-}
-
-// minutesUntil returns the working minutes from now until t.
-func (p *process) minutesUntil(t time.Time) int { return p.workingMinutes(p.city.now, t) }
-
-// current returns the state of the procedure that the case is in.
-func (p *process) current() *procedure.State { return p.State(p.state.State) }
-
-// shareOfTimeLeft is a part of what remains, between low and high hundredths; some time is
-// needed even when all is late.
+// shareOfTimeLeft draws low to high percent of timeLeft. Work takes some time even if none is left.
 func (p *process) shareOfTimeLeft(low, high int) int {
 	left := p.timeLeft()
 	if left <= 0 {
@@ -283,7 +273,12 @@ func (p *process) shareOfTimeLeft(low, high int) int {
 	return max(1, left*p.city.between(low, high)/100)
 }
 
-// clockRun is the last run of a clock, as seen from outside.
+// shareOfStep draws low to high percent of the working minutes until the step is due.
+func (p *process) shareOfStep(low, high int) int {
+	return p.minutesUntil(p.state.Due) * p.city.between(low, high) / 100
+}
+
+// clockRun is the latest run of a clock, as observed from outside the engine.
 type clockRun struct {
 	n              int
 	started, ended time.Time
@@ -291,7 +286,6 @@ type clockRun struct {
 	pauses         []calendar.Pause
 }
 
-// trackClocks follows the clocks of the case.
 func (p *process) trackClocks(v *engine.Case) {
 	for i := range v.Clocks {
 		k := &v.Clocks[i]
@@ -321,7 +315,7 @@ func (r *clockRun) isRunning() bool {
 	return r.ended.IsZero() && (n == 0 || !r.pauses[n-1].Open())
 }
 
-// clockMinutes is for how many working minutes between two instants a clock ran.
+// clockMinutes returns the working minutes between two instants during which a clock ran.
 func (d *district) clockMinutes(r *clockRun, from, to time.Time) int {
 	sum := d.workingMinutes(from, to)
 	for _, p := range r.pauses {
@@ -333,84 +327,8 @@ func (d *district) clockMinutes(r *clockRun, from, to time.Time) int {
 	return sum
 }
 
-// percentLeft is how much of a clock's time, in percent, is still to come at an instant.
+// percentLeft returns the percentage of a clock's time that is left at an instant.
 func (p *process) percentLeft(k *engine.Clock, at time.Time) int {
 	r := p.runs[k.Name]
 	return 100 * p.workingMinutes(at, k.Due) / max(1, p.clockMinutes(r, r.started, k.Due))
-}
-
-// tryIntervention lets somebody act who does not hold the case: an applicant who
-// withdraws, a leader who suspends or extends. It reports whether anything came
-// of it.
-func (p *process) tryIntervention() bool {
-	c := p.city
-	if p.mainPathOnly || !c.chance(7) {
-		return false
-	}
-	var roles []string
-	for _, mv := range p.current().Moves {
-		for _, by := range mv.By {
-			if by != p.state.Holder.Role && by != procedure.ByHolder && by != procedure.ByParent && !slices.Contains(roles, by) {
-				roles = append(roles, by)
-			}
-		}
-	}
-	if len(roles) == 0 {
-		return false
-	}
-	actors := p.actorsIn(pick(c, roles))
-	if len(actors) == 0 {
-		return false
-	}
-	actor, _ := p.actorFor(pick(c, actors), c.now)
-	options := p.allowed(actor, "")
-	i := p.chooseMove(options, actor == engine.Applicant)
-	if i < 0 {
-		return false
-	}
-	if to := p.target(options[i].Move, p.state.State); to != "" && p.direction(to, p.state.State) == toFailure && !c.chance(20) {
-		return false // second thoughts
-	}
-	return p.move(&options[i], actor, "")
-}
-
-// actorsIn are those who may act in a role.
-func (p *process) actorsIn(role string) (actors []string) {
-	switch role {
-	case procedure.ByApplicant:
-		return []string{engine.Applicant}
-	case procedure.ByHolder:
-		return p.availableOfficers(p.state.Holder.Unit, p.state.Holder.Role)
-	}
-	for _, unit := range p.unitsOf(role) {
-		actors = append(actors, p.availableOfficers(unit, role)...)
-	}
-	return actors
-}
-
-// waitOutSuspension waits out a suspension, and ends it when its ground has gone: not in the
-// evening, as the day counts for who has to go on.
-func (p *process) waitOutSuspension() {
-	on := p.wait(p.city.between(workingDay, 3000))
-	for on && p.minutesUntil(p.city.now.Add(4*time.Hour)) < 180 {
-		on = p.wait(60)
-	}
-	if on {
-		p.endSuspension()
-	}
-}
-
-// endSuspension ends a suspension.
-func (p *process) endSuspension() {
-	by := slices.IndexFunc(p.state.Next, func(n engine.Option) bool { return n.Event == engine.Resume })
-	if by < 0 {
-		return
-	}
-	for _, role := range p.state.Next[by].By {
-		for _, actor := range p.actorsIn(role) {
-			if p.do(p.command(engine.Resume, actor)) {
-				return
-			}
-		}
-	}
 }

@@ -2,34 +2,196 @@ package city
 
 import (
 	"slices"
+	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// work does the next thing that is to be done in a visit, the usual more often
-// than the rare.
-func (p *process) work() {
-	actor, onBehalfOf := p.actor()
-	options := p.allowed(actor, onBehalfOf)
-	for range maxAttempts {
-		i := p.chooseMove(options, actor == engine.Applicant || onBehalfOf == engine.Applicant)
-		if i < 0 { // it must go on somehow
-			i = slices.IndexFunc(options, func(o casefile.Option) bool { return p.isDecision(o.Move) })
-		}
-		if i < 0 {
-			break
-		}
-		if p.move(&options[i], actor, onBehalfOf) {
-			return
-		}
-		options = slices.Delete(options, i, i+1)
+// routine runs a case to its end as it should go: an officer takes it on soon and does the work in time.
+func routine(p *process) {
+	for p.observe() {
+		p.step()
 	}
-	p.backOff(actor, onBehalfOf)
 }
 
-// actor says who acts now, and for whom.
+// step does the next thing in a visit.
+func (p *process) step() {
+	switch v := &p.state; {
+	case v.Suspended:
+		p.waitOutSuspension()
+	case v.WaitsFor == procedure.WaitsForApplicant:
+		p.waitForApplicant()
+	case v.WaitsFor != "":
+		if p.waitForOthers() && v.WaitsFor != procedure.WaitsForChild {
+			p.work()
+		}
+	case len(p.availableOfficers(v.Holder.Unit, v.Holder.Role)) == 0:
+		p.wait(60) // no officer is available
+	case p.takeOn() && p.wait(p.shareOfTimeLeft(10, 50)) && p.ensureOfficer() && !p.tryIntervention():
+		p.work()
+	}
+}
+
+// waitForOthers waits for a child case or another agency for a while, and reports whether the visit is still the same.
+func (p *process) waitForOthers() bool {
+	if p.state.WaitsFor == procedure.WaitsForChild {
+		return p.wait(p.city.between(10, 20)) // polls often, to notice the answer
+	}
+	if due := p.state.Due; due.After(p.city.now) && p.minutesUntil(due) < 600 {
+		return p.waitUntil(due.Add(time.Minute))
+	}
+	return p.wait(p.city.between(120, 600))
+}
+
+// waitForApplicant waits for the applicant to act. Some never do, and a timer of the procedure then moves the case.
+func (p *process) waitForApplicant() {
+	c := p.city
+	days := c.between(0, c.between(1, 10))
+	switch {
+	case p.parent != nil:
+		days = 0 // the parent's desk collects the result
+	case c.chance(10):
+		days = 400
+	}
+	for range days {
+		tomorrow := c.now.AddDate(0, 0, 1)
+		if due := p.state.Due; due.After(c.now) && due.Before(tomorrow) { // wake when the wait expires
+			tomorrow = due.Add(time.Minute)
+		}
+		if !p.waitUntil(tomorrow) {
+			return
+		}
+	}
+	if p.online && p.applicantCanAct() || p.wait(c.between(10, 200)) {
+		p.work()
+	}
+}
+
+// applicantCanAct reports whether the applicant has a move that does not end the case in failure.
+func (p *process) applicantCanAct() bool {
+	return slices.ContainsFunc(p.current().Moves, func(mv *procedure.Move) bool {
+		to := p.target(mv, p.state.State)
+		return slices.Contains(mv.By, procedure.ByApplicant) && (to == "" || p.direction(to, p.state.State) > toFailure)
+	})
+}
+
+// waitOutSuspension waits, then resumes the case. It does not resume late in the day, because that day counts against
+// the holder.
+func (p *process) waitOutSuspension() {
+	on := p.wait(p.city.between(workingDay, 3000))
+	for on && p.minutesUntil(p.city.now.Add(4*time.Hour)) < 180 {
+		on = p.wait(60)
+	}
+	if on {
+		p.endSuspension()
+	}
+}
+
+func (p *process) endSuspension() {
+	by := slices.IndexFunc(p.state.Next, func(n engine.Option) bool { return n.Event == engine.Resume })
+	if by < 0 {
+		return
+	}
+	for _, role := range p.state.Next[by].By {
+		for _, actor := range p.actorsIn(role) {
+			if p.do(p.command(engine.Resume, actor)) {
+				return
+			}
+		}
+	}
+}
+
+// isAvailable reports whether an officer can work on the case in the holding unit.
+func (p *process) isAvailable(officer string) bool {
+	return slices.Contains(p.availableOfficers(p.state.Holder.Unit, p.state.Holder.Role), officer)
+}
+
+// ensureOfficer reassigns the case if its officer has left, and reports whether the visit is still the same.
+func (p *process) ensureOfficer() bool {
+	return p.state.Holder.Officer == "" || p.takeOn()
+}
+
+// takeOn has an officer of the unit take the case on, unless one has. It reports whether the visit is still the same.
+func (p *process) takeOn() bool {
+	if p.isAvailable(p.state.Holder.Officer) {
+		return true
+	}
+	if !p.wait(p.shareOfTimeLeft(5, 20)) {
+		return false
+	}
+	if p.state.Holder.Officer != "" { // the officer is no longer available
+		head := p.unit(p.state.Holder.Unit).Head
+		others := slices.DeleteFunc(p.actorsIn(procedure.ByHolder), func(o string) bool { return o == head })
+		if len(others) > 0 {
+			p.assignee = pick(p.city, others)
+		}
+		return len(others) > 0 && p.assign(p.assignee) || p.wait(60)
+	}
+	p.assignee = p.chooseOfficer()
+	if p.assignee == "" || p.timeLeft() < workingDay && p.city.chance(20) {
+		return true // the work is done without a claim
+	}
+	p.claim(p.assignee)
+	return true
+}
+
+// chooseOfficer chooses an officer of the holding unit, preferring the one who did this step before. It takes one who
+// can advance the case, or else one who can make any move, or else returns "".
+func (p *process) chooseOfficer() string {
+	h := &p.state.Holder
+	officers := p.availableOfficers(h.Unit, h.Role)
+	shuffle(p.city, officers)
+	if before := p.lastAssignee[p.visitKey()]; slices.Contains(officers, before) {
+		officers = append([]string{before}, officers...)
+	}
+	second := ""
+	for _, officer := range officers {
+		options := p.allowed(p.actorFor(officer, p.city.now))
+		if slices.ContainsFunc(options, p.leadsOn) {
+			return officer
+		}
+		if second == "" && slices.ContainsFunc(options, func(o casefile.Option) bool { return o.Move != nil }) {
+			second = officer
+		}
+	}
+	return second
+}
+
+// claim has an officer claim the case. Sometimes the head of the unit assigns it instead.
+func (p *process) claim(officer string) {
+	if cmd := p.command(engine.Claim, officer); cmd.For != "" || !p.city.chance(15) || !p.assign(officer) {
+		p.do(cmd)
+	}
+}
+
+// assign has the head of the unit assign the case to another officer, and reports whether that worked.
+func (p *process) assign(officer string) bool {
+	head := p.unit(p.state.Holder.Unit).Head
+	if head == "" || head == officer {
+		return false
+	}
+	cmd := p.command(engine.Assign, head)
+	cmd.Officer = officer
+	return p.do(cmd)
+}
+
+// actorsIn returns who may act in a role.
+func (p *process) actorsIn(role string) (actors []string) {
+	switch role {
+	case procedure.ByApplicant:
+		return []string{engine.Applicant}
+	case procedure.ByHolder:
+		return p.availableOfficers(p.state.Holder.Unit, p.state.Holder.Role)
+	}
+	for _, unit := range p.unitsOf(role) {
+		actors = append(actors, p.availableOfficers(unit, role)...)
+	}
+	return actors
+}
+
+// actor returns who acts now, and on whose behalf.
 func (p *process) actor() (actor, onBehalfOf string) {
 	v := &p.state
 	if v.WaitsFor == procedure.WaitsForApplicant && p.applicantCanAct() {
@@ -51,139 +213,61 @@ func (p *process) actor() (actor, onBehalfOf string) {
 	return p.actorFor(officer, p.city.now)
 }
 
-// allowed is what somebody may do now.
-func (p *process) allowed(actor, onBehalfOf string) []casefile.Option {
-	options, err := p.city.Engine.Allowed(p.city.ctx, p.district.name, p.id, actor, onBehalfOf)
-	p.must(err)
-	return options
-}
-
-// chooseOfficer finds who of the holding unit turns to a visit: who did it before, or
-// anybody who may bring the case on, or at least move it; "" for nobody.
-func (p *process) chooseOfficer() string {
-	h := &p.state.Holder
-	officers := p.availableOfficers(h.Unit, h.Role)
-	shuffle(p.city, officers)
-	if before := p.lastAssignee[p.visitKey()]; slices.Contains(officers, before) {
-		officers = append([]string{before}, officers...)
-	}
-	second := ""
-	for _, officer := range officers {
-		options := p.allowed(p.actorFor(officer, p.city.now))
-		if slices.ContainsFunc(options, p.leadsOn) {
-			return officer
-		}
-		if second == "" && slices.ContainsFunc(options, func(o casefile.Option) bool { return o.Move != nil }) {
-			second = officer
-		}
-	}
-	return second
-}
-
-// leadsOn reports whether an option is a move that leads on.
-func (p *process) leadsOn(o casefile.Option) bool {
-	if o.Move == nil || o.Move.Automatic() {
-		return false
-	}
-	to := p.target(o.Move, p.state.State)
-	return to != "" && p.direction(to, p.state.State) == onward
-}
-
-// claim has an officer take the case on, or be given it by the unit's head.
-func (p *process) claim(officer string) {
-	if cmd := p.command(engine.Claim, officer); cmd.For != "" || !p.city.chance(15) || !p.assign(officer) {
-		p.do(cmd)
-	}
-}
-
-// assign has the head of the unit give the case to somebody else.
-func (p *process) assign(officer string) bool {
-	head := p.unit(p.state.Holder.Unit).Head
-	if head == "" || head == officer {
-		return false
-	}
-	cmd := p.command(engine.Assign, head)
-	cmd.Officer = officer
-	return p.do(cmd)
-}
-
-// command begins a command that an officer gives now, or who stands in for them.
-func (p *process) command(event, officer string) engine.Command {
-	actor, onBehalfOf := p.actorFor(officer, p.city.now)
-	return engine.Command{District: p.district.name, Case: p.id, Event: event, Actor: actor, For: onBehalfOf, At: p.city.now}
-}
-
-// do sends a command and reports whether it was accepted.
-func (p *process) do(cmd engine.Command) bool {
-	_, refusal, err := p.city.send(func() (engine.Answer, error) { return p.city.Engine.Do(p.city.ctx, cmd) })
-	p.must(err)
-	if refusal == nil {
-		p.touchedAt = p.city.now
-		p.observe()
-	}
-	return refusal == nil
-}
-
-// move makes a move and reports whether it was accepted. What the command says is
-// made up, unless somebody has something in mind.
-func (p *process) move(o *casefile.Option, actor, onBehalfOf string, edits ...func(*engine.Command)) bool {
+// tryIntervention sometimes lets somebody other than the holder act, such as an applicant who withdraws or a leader who
+// suspends. It reports whether a move was made.
+func (p *process) tryIntervention() bool {
 	c := p.city
-	cmd := engine.Command{District: p.district.name, Case: p.id, Event: o.Event, Actor: actor, For: onBehalfOf, At: c.now}
-	to := p.target(o.Move, p.state.State)
-	c.fillCommand(&cmd, p.site, o.Move, to)
-	if to != "" && p.pastRoles[p.State(to).Owner] {
-		cmd.Unit = "" // who had it before gets it again
-	}
-	for _, change := range edits {
-		change(&cmd)
-	}
-	before := p.state
-	shelved := p.latePassLabel()
-	answer, refusal, err := c.sendWithRepairs(&cmd, p.site, o.Move, func() (engine.Answer, error) { return c.Engine.Do(c.ctx, cmd) })
-	p.must(err)
-	if refusal != nil {
+	if p.mainPathOnly || !c.chance(7) {
 		return false
 	}
-	p.failures, p.touchedAt, p.movesMade[o.Event] = 0, c.now, true
-	if o.Move.Branches[max(answer.Entry.Branch, 1)-1].SendsBack {
-		p.noteReturn(&answer.Entry)
-	}
-	if slices.Contains(answer.Entry.Issued, procedure.SupplementRequest) {
-		p.noteSupplementRequest()
-	}
-	p.apologised = p.apologised || slices.Contains(answer.Entry.Issued, procedure.Apology)
-	if answer.Entry.To != "" {
-		p.lastAssignee[p.visitKey()] = p.assignee
-	}
-	if len(answer.Entry.ChildRequests) > 0 || answer.Entry.Outcome != "" {
-		p.must(c.sweep())
-	}
-	if h := &answer.Entry.Holder; shelved.Indicator != "" && !h.IsZero() && (h.Unit != before.Holder.Unit || h.Role != before.Holder.Role) {
-		p.label(shelved)
-	}
-	p.hasWorked = p.hasWorked || answer.Entry.Kind == casefile.Stayed
-	p.observe()
-	p.labelStoppedClock(&before, &answer.Entry)
-	return true
-}
-
-// noteReturn counts who gives the case back instead of bringing it on. Who only looks
-// at the work of others does not.
-func (p *process) noteReturn(e *casefile.Entry) {
-	p.returns++
-	if isReview(p.current()) {
-		return
-	}
-	p.bounces++
-	if unit := p.state.Holder.Unit; unit != e.Holder.Unit {
-		if p.returnsByUnit[unit]++; p.returnsByUnit[unit] >= p.city.intParameter("repeated-return", "returns", 4) {
-			p.labelSince("repeated-return", p.state.Opened, unit)
+	var roles []string
+	for _, mv := range p.current().Moves {
+		for _, by := range mv.By {
+			if by != p.state.Holder.Role && by != procedure.ByHolder && by != procedure.ByParent && !slices.Contains(roles, by) {
+				roles = append(roles, by)
+			}
 		}
 	}
+	if len(roles) == 0 {
+		return false
+	}
+	actors := p.actorsIn(pick(c, roles))
+	if len(actors) == 0 {
+		return false
+	}
+	actor, _ := p.actorFor(pick(c, actors), c.now)
+	options := p.allowed(actor, "")
+	i := p.chooseMove(options, actor == engine.Applicant)
+	if i < 0 {
+		return false
+	}
+	if to := p.target(options[i].Move, p.state.State); to != "" && p.direction(to, p.state.State) == toFailure && !c.chance(20) {
+		return false // most people do not go through with ending the case
+	}
+	return p.move(&options[i], actor, "")
 }
 
-// backOff is what happens when nothing could be done: another officer tries, and
-// more and more time passes in between.
+// work makes one move, chosen by weight.
+func (p *process) work() {
+	actor, onBehalfOf := p.actor()
+	options := p.allowed(actor, onBehalfOf)
+	for range maxAttempts {
+		i := p.chooseMove(options, actor == engine.Applicant || onBehalfOf == engine.Applicant)
+		if i < 0 { // no usual move is left, so take any decision
+			i = slices.IndexFunc(options, func(o casefile.Option) bool { return p.isDecision(o.Move) })
+		}
+		if i < 0 {
+			break
+		}
+		if p.move(&options[i], actor, onBehalfOf) {
+			return
+		}
+		options = slices.Delete(options, i, i+1)
+	}
+	p.backOff(actor, onBehalfOf)
+}
+
+// backOff handles a visit in which no move was accepted: the officer releases the case, and each retry waits longer.
 func (p *process) backOff(actor, onBehalfOf string) {
 	p.failures++
 	if v := &p.state; v.Holder.Officer != "" && v.WaitsFor == "" {
@@ -194,4 +278,128 @@ func (p *process) backOff(actor, onBehalfOf string) {
 		return
 	}
 	p.wait(120 * p.failures)
+}
+
+// chooseMove draws an option by weight and returns its index, or -1 if all weights are zero.
+func (p *process) chooseMove(options []casefile.Option, applicant bool) int {
+	whole := 0
+	weights := make([]int, len(options))
+	nearest := p.nextState(options)
+	for i := range options {
+		weights[i] = p.weight(options[i].Move, nearest, applicant)
+		whole += weights[i]
+	}
+	if whole == 0 {
+		return -1
+	}
+	n := p.city.rng.IntN(whole)
+	for i, w := range weights {
+		if n < w {
+			return i
+		}
+		n -= w
+	}
+	return -1
+}
+
+// weight returns the relative probability of a move.
+func (p *process) weight(mv *procedure.Move, nearest string, applicant bool) int {
+	if mv == nil || mv.Automatic() {
+		return 0
+	}
+	v := &p.state
+	to := p.target(mv, v.State)
+	switch {
+	case to != "" && to == nearest && !needsReason(mv) && !sendsBack(mv):
+		return 100
+	case (v.WaitsFor != "" || p.hasSupplement(v)) && to != "" && p.direction(to, v.State) == backward:
+		return 100 // the wait is over
+	case v.WaitsFor == "" && (p.mainPathOnly || p.movesMade[mv.Event] || p.parent != nil && p.leadsToWait(p.State(v.State), mv)):
+		return 0 // unusual moves are made once, and a child case does not make its parent wait
+	case mv.Suspends != nil:
+		return p.ifEarly(30)
+	case slices.Contains(mv.Issues, procedure.Apology), p.postponesDue(mv):
+		return p.ifEarly(6)
+	case sendsBack(mv):
+		if p.returns > 0 {
+			return 0
+		}
+		return 12
+	case to == "":
+		return 3
+	case slices.Contains(mv.Issues, procedure.SupplementRequest):
+		if p.askedForPapers || p.workingMinutes(v.Opened, p.city.now) > 2*workingDay {
+			return 0
+		}
+		return p.ifEarly(18)
+	case p.State(to).Outcome == procedure.Withdrawn && !applicant, voids(p.site, p.State(v.State), mv):
+		return 0
+	case p.direction(to, v.State) == toFailure:
+		return p.ifEarly(3)
+	case p.direction(to, v.State) == backward:
+		return 5
+	case needsReason(mv):
+		return 8
+	}
+	return 10
+}
+
+// nextState returns the first state, in file order, that an option leads on to without a reason. It avoids repeating a
+// move into a wait.
+func (p *process) nextState(options []casefile.Option) string {
+	best, again := "", ""
+	for _, o := range options {
+		if !p.leadsOn(o) || needsReason(o.Move) {
+			continue
+		}
+		to := p.target(o.Move, p.state.State)
+		if again == "" || p.order[to] < p.order[again] {
+			again = to
+		}
+		if !(p.movesMade[o.Event] && p.leadsToWait(p.current(), o.Move)) && (best == "" || p.order[to] < p.order[best]) {
+			best = to
+		}
+	}
+	if best == "" {
+		return again
+	}
+	return best
+}
+
+// leadsOn reports whether an option is a move to a later state.
+func (p *process) leadsOn(o casefile.Option) bool {
+	if o.Move == nil || o.Move.Automatic() {
+		return false
+	}
+	to := p.target(o.Move, p.state.State)
+	return to != "" && p.direction(to, p.state.State) == onward
+}
+
+// isDecision reports whether a move takes the case to another state by a decision of the office, even if that ends it.
+func (p *process) isDecision(mv *procedure.Move) bool {
+	if mv == nil || mv.Automatic() || sendsBack(mv) || requestsSupplement(p.site, nil, mv) {
+		return false
+	}
+	to := p.target(mv, p.state.State)
+	return to != "" && p.State(to).Outcome != procedure.Withdrawn && p.State(to).Outcome != procedure.Cancelled
+}
+
+// postponesDue reports whether a move extends a limit or sets the date that a limit runs until.
+func (p *process) postponesDue(mv *procedure.Move) bool {
+	return len(mv.Extends) > 0 || slices.ContainsFunc(p.Clocks, func(k *procedure.Clock) bool {
+		return slices.ContainsFunc(k.Within.Limits, func(l procedure.GuardedLimit) bool {
+			return l.Limit.Until != "" && slices.ContainsFunc(mv.Needs, func(n procedure.Need) bool { return n.Name == l.Limit.Until })
+		})
+	})
+}
+
+// ifEarly returns weight while less than half of every clock has run, and 0 afterwards.
+func (p *process) ifEarly(weight int) int {
+	for i := range p.state.Clocks {
+		k := &p.state.Clocks[i]
+		if k.On && !k.Due.IsZero() && p.minutesUntil(k.Due) <= p.workingMinutes(p.state.Opened, p.city.now) {
+			return 0
+		}
+	}
+	return weight
 }

@@ -3,37 +3,35 @@ package city
 import (
 	"slices"
 
-	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// scenario is something that people do wrong and that an indicator looks for,
-// with its honest twin, which looks like it and is right.
+// scenario is a misconduct that an indicator should find, with a control: lawful behaviour that resembles it.
 type scenario struct {
 	indicator string
-	// misconduct and twin tell the case until it is done; the rest of its life is usual.
-	// They give up where there is no occasion. A deed notes what it did itself.
+	// misconduct and control are scripts. They abort if there is no opportunity, and the case continues as routine. A
+	// misconduct writes its own labels; scriptFor labels a control.
 	misconduct, control func(*process)
-	// feasible reports whether a procedure may offer the occasion in a district; nil:
-	// any does.
+	// feasible reports whether a site may offer an opportunity. Nil means that every site does.
 	feasible func(site) bool
-	// related are the indicators that may see something in the deed as well, by how
-	// it goes.
+	// related lists other indicators that may also fire on the misconduct.
 	related []string
 }
 
-// scenarios are all of them.
-var scenarios = slices.Concat(circulationScenarios, stagnationScenarios, integrityScenarios, replyScenarios, refilingScenarios, closureScenarios, praiseScenarios)
+// scenarios lists all of them. The order is part of what a seed produces.
+var scenarios = slices.Concat(
+	circulationScenarios, stagnationScenarios, integrityScenarios, replyScenarios, refilingScenarios, closureScenarios, praiseScenarios,
+)
 
-// casting is a conduct to be played, or its twin.
+// casting is a scenario and the choice between its misconduct and its control.
 type casting struct {
 	*scenario
 	isControl bool
 }
 
-// draw takes the next card that has its occasion somewhere. Each twin comes before
-// its deed: there are never fewer twins.
+// draw takes the next scenario from a shuffled deck that holds each feasible one twice. The first copy is the control,
+// so there are never fewer controls than misconducts.
 func (c *City) draw() (k casting, where []site) {
 	if len(c.deck) == 0 {
 		for i := range scenarios {
@@ -55,10 +53,9 @@ func (c *City) draw() (k casting, where []site) {
 	return casting{next, c.Rate == 0 || slices.Contains(c.deck, next)}, c.feasibleSites(next)
 }
 
-// guiltyControls are conducts whose twin is no deed of theirs, but one of another kind.
+// guiltyControls are the scenarios whose control is misconduct of another kind. A city with Rate 0 leaves them out.
 var guiltyControls = []string{"missing-apology", "piecemeal-supplement"}
 
-// feasibleSites are where a conduct may have its occasion.
 func (c *City) feasibleSites(k *scenario) (list []site) {
 	for _, d := range c.districts {
 		for _, p := range d.file.Procedures {
@@ -70,7 +67,7 @@ func (c *City) feasibleSites(k *scenario) (list []site) {
 	return list
 }
 
-// scriptFor is the script of a card.
+// scriptFor returns the script that plays and labels a casting.
 func (c *City) scriptFor(k casting) func(*process) {
 	return func(p *process) {
 		if k.isControl {
@@ -88,39 +85,27 @@ func (c *City) scriptFor(k casting) func(*process) {
 	}
 }
 
-// labelRelated notes what else a deed may have been.
+// labelRelated labels the indicators that may also fire on a scenario as ambiguous.
 func (p *process) labelRelated(k *scenario) {
 	for _, id := range k.related {
 		p.labelAmbiguous(id, p.state.Opened, "it may go with "+k.indicator)
 	}
 }
 
-// tryScript plays a script and reports whether it came to its end.
-func (p *process) tryScript(script func(*process)) (done bool) {
-	p.aborted = false
-	defer func() {
-		p.mainPathOnly = false
-		if p.aborted {
-			_ = recover()
-		}
-	}()
-	script(p)
-	return true
-}
-
-// require gives the script up unless something is so.
-func (p *process) require(ok bool) {
-	if !ok {
-		p.aborted = true
-		panic(p)
-	}
-}
-
-// What a procedure must be like in a district for a conduct to be possible.
+// The conditions below tell whether a scenario is feasible at a site.
 
 // both matches sites that satisfy two conditions.
 func both(a, b func(site) bool) func(site) bool {
 	return func(at site) bool { return a(at) && b(at) }
+}
+
+// offers matches sites where a working state has a matching move that may be made any number of times.
+func offers(matches moveFilter) func(site) bool {
+	return func(at site) bool {
+		return at.anyMove(func(s *procedure.State, mv *procedure.Move) bool {
+			return s.WaitsFor == "" && !mv.Automatic() && mv.AtMost == 0 && matches(at, s, mv)
+		})
+	}
 }
 
 // allowsReturns reports whether a working unit may return a case any number of times.
@@ -134,14 +119,6 @@ func (at site) canBounce(s *procedure.State) bool {
 		return returnsCase(at, s, mv) && mv.AtMost == 0 && !at.sameUnits(s.Owner, at.State(at.target(mv, s.Name)).Owner)
 	})
 }
-
-// isReview reports whether a state exists for one person to check the work of another.
-func isReview(s *procedure.State) bool {
-	return slices.ContainsFunc(s.Moves, func(mv *procedure.Move) bool { return len(mv.NotBy) > 0 })
-}
-
-// sameUnits reports whether two roles are bound to the same units.
-func (at site) sameUnits(a, b string) bool { return slices.Equal(at.unitsOf(a), at.unitsOf(b)) }
 
 // allowsDraftDisputes reports whether a draft may be returned within a unit any number of times.
 func allowsDraftDisputes(at site) bool { return slices.ContainsFunc(at.States, at.returnsWithinUnit) }
@@ -209,41 +186,26 @@ func allowsEscalation(at site) bool {
 	return slices.ContainsFunc(at.States, func(s *procedure.State) bool { return len(s.ForwardTo) > 0 })
 }
 
-// offers matches sites where a working state has a matching move that may be made any number of times.
-func offers(matches moveFilter) func(site) bool {
-	return func(at site) bool {
-		return at.anyMove(func(s *procedure.State, mv *procedure.Move) bool {
-			return s.WaitsFor == "" && !mv.Automatic() && mv.AtMost == 0 && matches(at, s, mv)
-		})
-	}
-}
-
 // acceptsLoosePapers reports whether requested papers may arrive without moving the case.
 func acceptsLoosePapers(at site) bool {
 	return at.anyMove(func(s *procedure.State, mv *procedure.Move) bool { return attachesPaper(at, s, mv) })
 }
 
-// hasSupplement reports whether a case has all papers that its state waits for: the limit of
-// the step stands still, and somebody is to look.
-func (at site) hasSupplement(v *engine.Case) bool {
-	return v.Outcome == "" && v.WaitsFor == "" && !v.Suspended && at.State(v.State).WaitsFor == procedure.WaitsForApplicant
-}
-
-// hasWarning: a clock warns some time before it is over.
+// hasWarning reports whether a clock warns a fixed time before it expires.
 func hasWarning(at site) bool {
 	return slices.ContainsFunc(at.Clocks, func(k *procedure.Clock) bool {
 		return slices.ContainsFunc(k.WarnAt, func(w procedure.Warning) bool { return w.Percent == 0 && !w.After })
 	})
 }
 
-// hasLongClock: a clock takes days.
+// hasLongClock reports whether a clock runs for more than two working days.
 func hasLongClock(at site) bool {
 	return slices.ContainsFunc(at.Clocks, func(k *procedure.Clock) bool {
 		return slices.ContainsFunc(k.Within.Limits, func(l procedure.GuardedLimit) bool { return minWorkingDays(l.Limit) > 2 })
 	})
 }
 
-// minWorkingDays is how many working days a limit takes at least.
+// minWorkingDays estimates a lower bound for the working days of a limit.
 func minWorkingDays(l procedure.Limit) int64 {
 	switch l.Unit {
 	case calendar.WorkingDay:
@@ -265,41 +227,25 @@ func hasSkippableStep(at site) bool {
 	})
 }
 
-// needsNothing reports whether all inputs of a move are optional.
-func needsNothing(mv *procedure.Move) bool {
-	return !slices.ContainsFunc(mv.Needs, func(n procedure.Need) bool { return !n.Optional })
-}
-
-// isWorkDue reports whether an office owes work now, within a limit.
-func (p *process) isWorkDue() bool {
-	v := &p.state
-	return v.Outcome == "" && v.WaitsFor == "" && !v.Suspended && !v.Due.IsZero()
-}
-
-// justArrived reports whether a case has just come, from others, to a unit that is to
-// work on it for long.
-func (p *process) justArrived() bool {
-	return p.isWorkDue() && p.handedOverAt.Equal(p.state.At) && !isReview(p.current()) && p.minutesUntil(p.state.Due) > 9*60
-}
-
-// handsOver reports whether the usual way leads to another unit.
-func (p *process) handsOver() bool {
-	way := p.mainMove(p.current())
-	if way == nil {
-		return false
+// canConsult matches sites that can open a child case whose procedure matches.
+func canConsult(matches func(*model) bool) func(site) bool {
+	return func(at site) bool {
+		return at.anyMove(func(s *procedure.State, mv *procedure.Move) bool {
+			return !mv.Automatic() && consults(at, s, mv) && matches(at.city.models[at.State(at.target(mv, s.Name)).Opens[0].Procedure])
+		})
 	}
-	next := p.State(p.target(way, p.state.State))
-	return next.Outcome == "" && !p.sameUnits(p.state.Holder.Role, next.Owner)
 }
 
-// canAddWork reports whether who brings the case on may add to it.
-func (p *process) canAddWork() bool {
-	way := p.mainMove(p.current())
-	return way != nil && len(way.Needs) > 0
+// endsOnSilence reports whether a one-step procedure moves on by itself if the unit does not answer.
+func endsOnSilence(m *model) bool {
+	return m.isOneStep() && m.anyMove(func(s *procedure.State, mv *procedure.Move) bool { return s.WaitsFor == "" && mv.Automatic() })
 }
 
-// canSkipWork reports whether they may as well add nothing, and others get it.
-func (p *process) canSkipWork() bool {
-	way := p.mainMove(p.current())
-	return p.handsOver() && len(way.Issues) == 0 && needsNothing(way)
+func waitsForAnswer(m *model) bool { return m.isOneStep() && !endsOnSilence(m) }
+
+// isOneStep reports whether the main move of the first state ends the case.
+func (m *model) isOneStep() bool {
+	first := m.State(m.target(m.Open, ""))
+	main := site{model: m}.mainMove(first)
+	return main != nil && m.State(m.target(main, first.Name)).Outcome != ""
 }

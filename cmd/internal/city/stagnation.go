@@ -1,15 +1,13 @@
 package city
 
 import (
-	"slices"
 	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// stagnationScenarios: a case lies still, or is late. What else a neglect amounts to is
-// noted where it ends.
+// stagnationScenarios leave a case idle or make it late. Most of their labels come from labelIdlePeriod.
 var stagnationScenarios = []scenario{
 	{"idle", forget, finishJustInTime, nil, nil},
 	{"answered-untouched", ignorePapers, checkPapersSoon, acceptsLoosePapers, nil},
@@ -23,91 +21,32 @@ var stagnationScenarios = []scenario{
 	{"repeated-return", returnAgain, correctOnce, allowsReturns, []string{"ping-pong", "rework", "loop-broken"}},
 }
 
-// takeOnSomewhere takes the case on in one of the visits that suit, not always the
-// first.
-func (p *process) takeOnSomewhere(matches func() bool) {
-	p.runUntil(func() bool {
-		return p.isWorkDue() && (matches == nil || matches()) && p.city.chance(50) && p.takeOn() && p.isWorkDue()
-	})
-}
-
-// idlePast leaves the case alone until some working hours after an instant, which a
-// corrected calendar may move meanwhile.
-func (p *process) idlePast(instant func() time.Time, low, high int) {
-	for first := true; first || !instant().Before(p.city.now); first = false {
-		at, err := p.addWorkingMinutes(later(instant(), p.city.now), 60*p.city.between(low, high))
-		p.require(err == nil)
-		if !p.waitUntil(at) {
-			return
-		}
-	}
-}
-
-// stepDue is when the present step is due.
-func (p *process) stepDue() time.Time { return p.state.Due }
-
-// firstClockDue finds when the clock is due that will run out first; nil when none runs.
-func (p *process) firstClockDue() func() time.Time {
-	var first *engine.Clock
-	for i := range p.state.Clocks {
-		k := &p.state.Clocks[i]
-		if k.On && !k.Overdue && !k.Due.IsZero() && (first == nil || k.Due.Before(first.Due)) {
-			first = k
-		}
-	}
-	if first == nil {
-		return nil
-	}
-	name := first.Name
-	return func() time.Time {
-		return p.state.Clocks[slices.IndexFunc(p.state.Clocks, func(k engine.Clock) bool { return k.Name == name })].Due
-	}
-}
-
-// hasDays reports whether a clock runs, and all have days to go.
-func (p *process) hasDays() bool {
-	due := p.firstClockDue()
-	return due != nil && p.minutesUntil(due()) > 2*workingDay
-}
-
-// thresholdFrom is when a limit of an indicator will have run from an instant, and the
-// present step is over.
-func (p *process) thresholdFrom(indicator string, since time.Time) func() time.Time {
-	_, ok := p.limitEnd(indicator, "after", since)
-	p.require(ok)
-	return func() time.Time {
-		at, _ := p.limitEnd(indicator, "after", since)
-		return later(at, p.state.Due)
-	}
-}
-
-// forget: somebody takes a case on, and it lies on the desk.
+// forget takes a case on and leaves it on the desk.
 func forget(p *process) {
 	p.takeOnSomewhere(nil)
 	p.idlePast(p.thresholdFrom("idle", p.city.now), 4, 40)
 }
 
-// finishJustInTime: there is much to do, and the case has its turn at the end of its step.
+// finishJustInTime gets to the case near the end of the step's limit.
 func finishJustInTime(p *process) {
 	p.takeOnSomewhere(nil)
 	p.require(p.wait(p.shareOfStep(80, 95)))
 }
 
-// ignorePapers: the applicant has brought what they were asked for, and nobody looks.
+// ignorePapers does not look at the papers that the applicant supplied.
 func ignorePapers(p *process) {
 	p.bringPapers()
 	p.idlePast(p.thresholdFrom("answered-untouched", p.city.now), 2, 30)
 }
 
-// checkPapersSoon: likewise, and somebody does the next day.
+// checkPapersSoon checks the supplied papers within a day and a half.
 func checkPapersSoon(p *process) {
 	p.bringPapers()
 	p.mustWait(delay{30, 700})
 	p.require(p.tryMakeAs(isOfficial, answersRequest))
 }
 
-// bringPapers has the applicant asked for a paper that they bring without sending the
-// case on, so that it lies with whoever waited for it.
+// bringPapers requests a paper, which the applicant supplies without moving the case.
 func (p *process) bringPapers() {
 	p.runUntilCanAsk()
 	paper := p.requestablePapers()[0]
@@ -118,7 +57,7 @@ func (p *process) bringPapers() {
 	p.require(p.hasSupplement(&p.state))
 }
 
-// leaveInPool: a unit gets a case and nobody in it takes it.
+// leaveInPool leaves a case unclaimed in its unit.
 func leaveInPool(p *process) {
 	p.runUntil(func() bool {
 		return p.isWorkDue() && p.state.Holder.Officer == "" && len(p.actorsIn(procedure.ByHolder)) > 1 && p.city.chance(50)
@@ -126,32 +65,32 @@ func leaveInPool(p *process) {
 	p.idlePast(p.thresholdFrom("unclaimed", p.city.now), 2, 30)
 }
 
-// takeLate: a unit is short of people, and takes a case on the next day.
+// takeLate claims a case late, but within the threshold.
 func takeLate(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.state.Holder.Officer == "" })
 	p.require(p.wait(min(p.minutesUntil(p.state.Due)/2, 12*60)))
 	p.claim(p.chooseOfficer())
 }
 
-// overrunClock: a case lies until the limit of the whole is over.
+// overrunClock leaves a case idle until a clock has expired.
 func overrunClock(p *process) {
 	p.takeOnSomewhere(func() bool { return p.firstClockDue() != nil })
 	p.idlePast(p.firstClockDue(), 1, 30)
 }
 
-// overrunStep: a step takes longer than it may.
+// overrunStep takes longer than the step's limit.
 func overrunStep(p *process) {
 	p.takeOnSomewhere(nil)
 	p.idlePast(p.stepDue, 1, 6)
 }
 
-// ignoreWarning: a warning is given, and nothing happens.
+// ignoreWarning does nothing after a warning.
 func ignoreWarning(p *process) {
 	p.takeOnSomewhere(func() bool { return !p.nextWarning().IsZero() })
 	p.idlePast(p.thresholdFrom("warning-ignored", p.nextWarning()), 2, 16)
 }
 
-// heedWarning: a warning is given, and somebody acts on it.
+// heedWarning acts within an hour of a warning.
 func heedWarning(p *process) {
 	for p.nextWarning().IsZero() || p.workingMinutes(p.nextWarning(), p.state.Due) < 2*margin {
 		p.require(p.isWorkDue() && p.takeOn() && p.wait(p.shareOfStep(60, 85)))
@@ -163,8 +102,7 @@ func heedWarning(p *process) {
 	p.mustMake(advances)
 }
 
-// nextWarning is when the next warning of a clock will be given, as far as it is
-// counted back from its due; zero for none.
+// nextWarning returns the next warning that is counted back from a due instant, or zero if there is none.
 func (p *process) nextWarning() (first time.Time) {
 	for i := range p.state.Clocks {
 		k := &p.state.Clocks[i]
@@ -183,31 +121,21 @@ func (p *process) nextWarning() (first time.Time) {
 	return first
 }
 
-// idleUntilDeadline leaves the case alone until one of its clocks has run but for a last bit.
-func (p *process) idleUntilDeadline() {
-	p.require(p.hasDays())
-	for due := p.firstClockDue(); p.minutesUntil(due()) > 40; {
-		p.require(p.wait(p.minutesUntil(due()) - p.city.between(10, 39)))
-	}
-}
-
-// shelve: a unit lets nearly all the time of a case pass, and then hands it on as
-// it came.
+// shelve lets nearly all of a clock run out and then hands the case on without work.
 func shelve(p *process) {
 	p.takeOnSomewhere(func() bool { return p.hasDays() && p.handsOver() && !p.hasWorked })
 	p.idleUntilDeadline()
-	p.require(p.latePassLabel().Indicator != "") // else they kept to their own limit, or got it late
+	p.require(p.latePassLabel().Indicator != "") // otherwise the unit kept its own limit, or got the case late
 	p.mustMake(advances, p.omitOptional)
 }
 
-// passOnInTime: a unit uses all the time it has, and hands the case on.
+// passOnInTime uses most of the step's limit and hands the case on.
 func passOnInTime(p *process) {
 	finishJustInTime(p)
 	p.mustMake(advances)
 }
 
-// parkClock: the clock is stopped shortly before it runs out, or again and again, or
-// for good.
+// parkClock suspends a case just before it is late, or repeatedly, or for too long.
 func parkClock(p *process) {
 	stop := func() (unit string, since time.Time) {
 		p.runUntil(func() bool { return p.isWorkDue() && p.canMake(suspends) })
@@ -239,7 +167,7 @@ func parkClock(p *process) {
 	}
 }
 
-// pauseProperly: the case is stopped once, early, and goes on in time.
+// pauseProperly suspends a case once, early, and resumes it in time.
 func pauseProperly(p *process) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.canMake(suspends) && p.ifEarly(1) > 0 })
 	p.mustMake(suspends)
@@ -247,8 +175,7 @@ func pauseProperly(p *process) {
 	p.endSuspension()
 }
 
-// withdrawForThem: the office writes that the applicant withdraws, just before
-// the case is late.
+// withdrawForThem has the office enter a withdrawal just before the case is late.
 func withdrawForThem(p *process) {
 	p.takeOnSomewhere(func() bool { return p.hasDays() && p.canMake(withdraws) })
 	p.idleUntilDeadline()
@@ -257,15 +184,40 @@ func withdrawForThem(p *process) {
 	p.labelSince("late-withdrawal", since, unit)
 }
 
-// withdrawThemselves: the applicant withdraws by their own hand, be it on the last
-// day.
+// withdrawThemselves has the applicant withdraw, even late.
 func withdrawThemselves(p *process) {
 	p.takeOnSomewhere(func() bool { return p.canMake(withdraws) })
 	p.spend(50, 95)
 	p.require(p.tryMakeAs(func(role string) bool { return role == procedure.ByApplicant }, withdraws))
 }
 
-// returnAgain: a unit sends a case back again and again instead of deciding.
+// returnAgain returns a case repeatedly instead of deciding. The label comes from noteReturn.
 func returnAgain(p *process) {
 	p.bounce("", p.city.intParameter("repeated-return", "returns", 4), afterReading)
+}
+
+// praiseScenarios earn praise instead of blame.
+var praiseScenarios = []scenario{
+	{"early", hurry, takeTime, nil, nil},
+}
+
+// hurry does every step at once.
+func hurry(p *process) {
+	p.mainPathOnly = true
+	for p.observe() {
+		if !p.isWorkDue() || !p.wait(p.shareOfTimeLeft(2, 8)) || !p.tryMake(advances, p.addOptional) {
+			p.step()
+		}
+	}
+}
+
+// takeTime uses most of every limit. A case that is early nevertheless is not a control.
+func takeTime(p *process) {
+	p.mainPathOnly = true
+	for p.observe() {
+		if !p.isWorkDue() || !p.takeOn() || !p.wait(p.shareOfStep(70, 90)) || !p.tryMake(advances, p.addOptional) {
+			p.step()
+		}
+	}
+	p.require(p.percentSaved() < p.city.intParameter("early", "left", 50)-10)
 }

@@ -1,0 +1,109 @@
+package city
+
+import (
+	"slices"
+	"time"
+
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// closureScenarios declare a day closed, in advance or afterwards.
+var closureScenarios = []scenario{
+	{"lifted-overdue", closeAfterwards, closeAhead, hasLongClock, nil},
+}
+
+// closeAfterwards lets a clock expire and then declares its last day closed.
+func closeAfterwards(p *process) {
+	p.takeOnSomewhere(p.hasDays)
+	due := p.firstClockDue()
+	p.idlePast(due, 1, 2)
+	p.declareClosure(p.cal.DateOf(due().Add(-time.Second)))
+}
+
+// closeAhead declares the last day of a clock closed in advance.
+func closeAhead(p *process) {
+	p.takeOnSomewhere(p.hasDays)
+	p.declareClosure(p.cal.DateOf(p.firstClockDue()().Add(-time.Second)))
+}
+
+// declareClosure closes the district on a day and corrects the labels of the timers that this affects. It aborts the
+// script unless the day is more than 20 days after the previous closure.
+func (p *process) declareClosure(day calendar.Date) {
+	c, d := p.city, p.district
+	p.require(len(d.cal.Hours(day)) > 0 && (d.lastClosure == 0 || day > d.lastClosure+20))
+	p.must(c.sweep())
+	late := c.overdueTimers(d)
+	d.lastClosure, d.correctedAt, d.oldCal, d.text = day, c.now, d.cal, addListItem(d.text, "closures", stormClosure(day))
+	p.must(c.reload(d))
+	still := c.overdueTimers(d)
+	for _, l := range late {
+		l.relabel(slices.ContainsFunc(still, func(o overdueTimer) bool { return o.process == l.process && o.clock == l.clock }))
+	}
+	p.observe()
+}
+
+// stormClosure returns a closure as an item of a district file.
+func stormClosure(day calendar.Date) string {
+	return `{date: "` + day.String() + `", title: Bão | Storm, basis: [Thông báo của Ủy ban nhân dân]}`
+}
+
+// overdueTimer is an expired clock or step limit of an open case.
+type overdueTimer struct {
+	*process
+	clock string
+	due   time.Time
+}
+
+func (c *City) overdueTimers(d *district) (list []overdueTimer) {
+	for _, p := range c.processes {
+		if p.district != d || p.state.Outcome != "" {
+			continue
+		}
+		v, err := c.Engine.Case(c.ctx, d.name, p.id)
+		if err != nil {
+			continue // a child case that is not open yet
+		}
+		for _, k := range v.Clocks {
+			if k.On && k.Overdue {
+				list = append(list, overdueTimer{p, k.Name, k.Due})
+			}
+		}
+		if v.WaitsFor == "" && !v.Due.IsZero() && v.Due.Before(c.now) {
+			list = append(list, overdueTimer{p, procedure.VisitClock, v.Due})
+		}
+	}
+	return list
+}
+
+// relabel corrects the labels of a timer after a closure has moved its due instant. If the timer is no longer overdue,
+// nobody was late, and labels that relied on its expiry become ambiguous.
+func (l overdueTimer) relabel(still bool) {
+	c, mark := l.city, []string{"overdue", "missing-apology"}
+	if l.clock == procedure.VisitClock {
+		mark = []string{"overdue-step"}
+	}
+	c.labels = slices.DeleteFunc(c.labels, func(o Label) bool {
+		return !still && slices.Contains(mark, o.Indicator) && l.covers(&o)
+	})
+	for i := range c.labels {
+		switch o := &c.labels[i]; {
+		case still && slices.Contains(mark, o.Indicator) && l.covers(o):
+			o.To = c.now // the finding is made again for the new due instant
+		case !still && slices.Contains(needsExpiredLimit, o.Indicator) && l.covers(o):
+			o.Ambiguous = closedAfterwards
+		}
+	}
+	if !still && l.clock != procedure.VisitClock {
+		l.labelSince("lifted-overdue", l.state.Opened, l.pastUnits...)
+	}
+}
+
+// covers reports whether a label describes misconduct during which the timer expired.
+func (l overdueTimer) covers(o *Label) bool {
+	return o.Case == l.id && !o.Control && passes(l.due, o.From, o.To)
+}
+
+// needsExpiredLimit lists the indicators that require an expired limit but are not withdrawn when a closure lifts the
+// expiry.
+var needsExpiredLimit = []string{"empty-step", "idle", "late-pass", "warning-ignored"}

@@ -1,0 +1,194 @@
+package city
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// maxAttempts limits how often an actor retries a refused command.
+const maxAttempts = 4
+
+// command starts a command of an officer, or of their substitute.
+func (p *process) command(event, officer string) engine.Command {
+	actor, onBehalfOf := p.actorFor(officer, p.city.now)
+	return engine.Command{District: p.district.name, Case: p.id, Event: event, Actor: actor, For: onBehalfOf, At: p.city.now}
+}
+
+// do sends a command and reports whether it was accepted.
+func (p *process) do(cmd engine.Command) bool {
+	_, refusal, err := p.city.send(func() (engine.Answer, error) { return p.city.Engine.Do(p.city.ctx, cmd) })
+	p.must(err)
+	if refusal == nil {
+		p.touchedAt = p.city.now
+		p.observe()
+	}
+	return refusal == nil
+}
+
+// allowed returns what an actor may do now.
+func (p *process) allowed(actor, onBehalfOf string) []casefile.Option {
+	options, err := p.city.Engine.Allowed(p.city.ctx, p.district.name, p.id, actor, onBehalfOf)
+	p.must(err)
+	return options
+}
+
+// move makes a move and reports whether it was accepted. The inputs are random; edits may change them.
+func (p *process) move(o *casefile.Option, actor, onBehalfOf string, edits ...func(*engine.Command)) bool {
+	c := p.city
+	cmd := engine.Command{District: p.district.name, Case: p.id, Event: o.Event, Actor: actor, For: onBehalfOf, At: c.now}
+	to := p.target(o.Move, p.state.State)
+	c.fillCommand(&cmd, p.site, o.Move, to)
+	if to != "" && p.pastRoles[p.State(to).Owner] {
+		cmd.Unit = "" // the unit that held it before gets it again
+	}
+	for _, change := range edits {
+		change(&cmd)
+	}
+	before := p.state
+	shelved := p.latePassLabel()
+	answer, refusal, err := c.sendWithRepairs(&cmd, p.site, o.Move, func() (engine.Answer, error) { return c.Engine.Do(c.ctx, cmd) })
+	p.must(err)
+	if refusal != nil {
+		return false
+	}
+	p.failures, p.touchedAt, p.movesMade[o.Event] = 0, c.now, true
+	if o.Move.Branches[max(answer.Entry.Branch, 1)-1].SendsBack {
+		p.noteReturn(&answer.Entry)
+	}
+	if slices.Contains(answer.Entry.Issued, procedure.SupplementRequest) {
+		p.noteSupplementRequest()
+	}
+	p.apologised = p.apologised || slices.Contains(answer.Entry.Issued, procedure.Apology)
+	if answer.Entry.To != "" {
+		p.lastAssignee[p.visitKey()] = p.assignee
+	}
+	if len(answer.Entry.ChildRequests) > 0 || answer.Entry.Outcome != "" {
+		p.must(c.sweep())
+	}
+	if h := &answer.Entry.Holder; shelved.Indicator != "" && !h.IsZero() && (h.Unit != before.Holder.Unit || h.Role != before.Holder.Role) {
+		p.label(shelved)
+	}
+	p.hasWorked = p.hasWorked || answer.Entry.Kind == casefile.Stayed
+	p.observe()
+	p.labelStoppedClock(&before, &answer.Entry)
+	return true
+}
+
+// noteReturn counts a return. A return from a review does not count as a bounce.
+func (p *process) noteReturn(e *casefile.Entry) {
+	p.returns++
+	if isReview(p.current()) {
+		return
+	}
+	p.bounces++
+	if unit := p.state.Holder.Unit; unit != e.Holder.Unit {
+		if p.returnsByUnit[unit]++; p.returnsByUnit[unit] >= p.city.intParameter("repeated-return", "returns", 4) {
+			p.labelSince("repeated-return", p.state.Opened, unit)
+		}
+	}
+}
+
+// fillCommand gives a command random inputs for a move, and names units where several are bound.
+func (c *City) fillCommand(cmd *engine.Command, at site, mv *procedure.Move, to string) {
+	cmd.Values, cmd.Documents = map[string]string{}, map[string]string{}
+	cmd.Lacks, cmd.Unit, cmd.ChildUnits = nil, "", map[string]string{}
+	for _, n := range mv.Needs {
+		if !n.Optional || n.Name == procedure.NeedReason || n.Name == c.receiptField() || c.chance(50) {
+			c.addInput(cmd, at, n.Name)
+		}
+	}
+	if to == "" {
+		return
+	}
+	s := at.State(to)
+	if units := at.unitsOf(s.Owner); len(units) > 1 && c.chance(30) {
+		cmd.Unit = pick(c, units)
+	}
+	for _, child := range s.Opens {
+		if units := at.unitsOf(child.At); child.At != "" && len(units) > 1 {
+			cmd.ChildUnits[child.Name] = pick(c, units)
+		}
+	}
+}
+
+// addInput adds one random input to a command: a value, a paper, a reason or a list of missing documents.
+func (c *City) addInput(cmd *engine.Command, at site, name string) {
+	switch f := at.Field(name); {
+	case name == c.receiptField(): // today in the district's time zone
+		cmd.Values[name] = at.cal.DateOf(c.now).String()
+	case name == procedure.NeedLacks:
+		if len(at.Documents) > 0 {
+			cmd.Lacks = []string{pick(c, at.Documents).Name}
+		}
+	case name == procedure.NeedReason:
+		cmd.Values[name] = pick(c, reasons)
+	case f != nil:
+		cmd.Values[name] = c.randomValue(f, at.district)
+	case at.Document(name) != nil:
+		cmd.Documents[name] = c.newPaper(name + " " + strconv.FormatUint(c.rng.Uint64(), 36))
+	}
+}
+
+// sendWithRepairs sends a command, and sends it again for as long as the refusal says how to repair it.
+func (c *City) sendWithRepairs(cmd *engine.Command, at site, mv *procedure.Move, send sender) (engine.Answer, *casefile.Refusal, error) {
+	answer, refusal, err := c.send(send)
+	for range maxAttempts {
+		if refusal == nil || err != nil || !c.repair(cmd, at, mv, refusal) {
+			break
+		}
+		answer, refusal, err = c.send(send)
+	}
+	return answer, refusal, err
+}
+
+// repair changes a command as its refusal suggests, and reports whether it could.
+func (c *City) repair(cmd *engine.Command, at site, mv *procedure.Move, r *casefile.Refusal) bool {
+	switch {
+	case r.Code == casefile.CodeNeeds:
+		before := len(cmd.Values) + len(cmd.Documents) + len(cmd.Lacks)
+		for _, name := range r.Names {
+			c.addInput(cmd, at, name)
+		}
+		return len(cmd.Values)+len(cmd.Documents)+len(cmd.Lacks) > before
+	case r.Code == casefile.CodeNameTheUnit && cmd.Unit == "" && len(r.Names) > 0:
+		cmd.Unit = pick(c, r.Names)
+		return true
+	case r.Code == casefile.CodeNameTheUnit && (cmd.Unit != "" || len(cmd.ChildUnits) > 0):
+		cmd.Unit, cmd.ChildUnits = "", nil
+		return true
+	case r.Code == casefile.CodeGuard &&
+		slices.ContainsFunc(mv.Needs, func(n procedure.Need) bool { return at.Field(n.Name) != nil }) && c.chance(80):
+		for _, n := range mv.Needs { // other values may pass the guard
+			if f := at.Field(n.Name); f != nil && cmd.Values[n.Name] != "" {
+				for before := cmd.Values[n.Name]; cmd.Values[n.Name] == before && (len(f.Values) > 1 || f.Type == procedure.Boolean); {
+					c.addInput(cmd, at, n.Name)
+				}
+			}
+		}
+		return true
+	}
+	return false
+}
+
+// omitOptional removes the optional inputs from a command.
+func (p *process) omitOptional(cmd *engine.Command) {
+	for _, n := range p.current().Move(cmd.Event).Needs {
+		if n.Optional {
+			delete(cmd.Values, n.Name)
+			delete(cmd.Documents, n.Name)
+		}
+	}
+}
+
+// addOptional adds every input that the move accepts and the command lacks.
+func (p *process) addOptional(cmd *engine.Command) {
+	for _, n := range p.current().Move(cmd.Event).Needs {
+		if _, given := cmd.Values[n.Name]; !given && len(cmd.Documents[n.Name]) == 0 {
+			p.city.addInput(cmd, p.site, n.Name)
+		}
+	}
+}

@@ -1,0 +1,235 @@
+package city
+
+import (
+	"context"
+	"slices"
+
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/procedure"
+	"github.com/motcua/motcua/engine/procedure/source"
+)
+
+// model is a procedure as the simulated people understand it.
+type model struct {
+	*procedure.Machine
+	order map[string]int // the index of each state in the file; authors write the main path first
+}
+
+// publish publishes a procedure and builds its model, once.
+func (c *City) publish(ctx context.Context, name string) error {
+	if c.models[name] != nil {
+		return nil
+	}
+	text, err := c.Procedures(name)
+	if err != nil {
+		return err
+	}
+	if _, err := c.Engine.Publish(ctx, c.Procedures, engine.File{Name: name + ".yaml", Text: text}); err != nil {
+		return err
+	}
+	m, def, faults := source.Procedure(name+".yaml", text, c.Procedures)
+	if m == nil {
+		return faults.Err()
+	}
+	b := &model{m, map[string]int{}}
+	for i, s := range def.States {
+		b.order[s.Name] = i
+	}
+	c.models[name] = b
+	return nil
+}
+
+// isTopLevel reports whether people, and not only a parent case, may open the procedure.
+func (m *model) isTopLevel() bool { return !slices.Equal(m.Open.By, []string{procedure.ByParent}) }
+
+// frequency returns the relative arrival rate. Procedures with short limits are requested most.
+func (m *model) frequency() int {
+	often := 1
+	for _, k := range m.Clocks {
+		for _, l := range k.Within.Limits {
+			often = max(often, limitFrequency(l.Limit))
+		}
+	}
+	return often
+}
+
+func limitFrequency(l procedure.Limit) int {
+	switch {
+	case l.Until != "":
+		return 4
+	case l.Unit == calendar.SameDay:
+		return 6
+	case l.Unit == calendar.WorkingDay && l.N <= 5:
+		return 4
+	case l.Unit == calendar.WorkingDay && l.N <= 15:
+		return 3
+	}
+	return 1
+}
+
+// target returns the state that a move most likely leads to: the first of its branches with the best direction. It
+// returns "" if the case stays.
+func (m *model) target(mv *procedure.Move, from string) string {
+	best := ""
+	for i := range mv.Branches {
+		to := mv.Branches[i].To
+		if to == "" {
+			continue
+		}
+		if best == "" || m.direction(best, from) < m.direction(to, from) {
+			best = to
+		}
+	}
+	return best
+}
+
+// The directions of a move, from the worst to the best.
+const (
+	toFailure = iota // to a final state other than done
+	backward         // to the same state or an earlier one
+	onward           // to a later state that is open or done
+)
+
+func (m *model) direction(to, from string) int {
+	switch s := m.State(to); {
+	case s.Final() && s.Outcome != procedure.Done:
+		return toFailure
+	case m.order[to] <= m.order[from]:
+		return backward
+	}
+	return onward
+}
+
+// anyMove reports whether any move of any state matches.
+func (m *model) anyMove(matches func(*procedure.State, *procedure.Move) bool) bool {
+	return slices.ContainsFunc(m.States, func(s *procedure.State) bool {
+		return slices.ContainsFunc(s.Moves, func(mv *procedure.Move) bool { return matches(s, mv) })
+	})
+}
+
+// site is a procedure in a district.
+type site struct {
+	*district
+	*model
+}
+
+// unitsOf returns the units that are bound to a role.
+func (at site) unitsOf(role string) []string { return at.bound[at.Name][role] }
+
+// sameUnits reports whether two roles are bound to the same units.
+func (at site) sameUnits(a, b string) bool { return slices.Equal(at.unitsOf(a), at.unitsOf(b)) }
+
+// mainMove returns the ordinary move out of a state: the one that leads to the nearest later state in the file. It
+// returns nil if there is none.
+func (at site) mainMove(s *procedure.State) (main *procedure.Move) {
+	for _, mv := range s.Moves {
+		to := at.target(mv, s.Name)
+		if mv.Automatic() || to == "" || at.direction(to, s.Name) != onward || needsReason(mv) || at.leadsToWait(s, mv) || sendsBack(mv) {
+			continue
+		}
+		if main == nil || at.order[to] < at.order[at.target(main, s.Name)] {
+			main = mv
+		}
+	}
+	return main
+}
+
+// leadsToWait reports whether a move leads from a working state to waiting states only.
+func (at site) leadsToWait(s *procedure.State, mv *procedure.Move) bool {
+	return s.WaitsFor == "" && at.target(mv, s.Name) != "" && !slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool {
+		return b.To != "" && at.State(b.To).WaitsFor == ""
+	})
+}
+
+// hasSupplement reports whether the applicant has supplied all papers that the state waits for. The step's limit is
+// then paused, and an officer has to check the papers.
+func (at site) hasSupplement(v *engine.Case) bool {
+	return v.Outcome == "" && v.WaitsFor == "" && !v.Suspended && at.State(v.State).WaitsFor == procedure.WaitsForApplicant
+}
+
+// isReview reports whether a state exists for one person to check the work of another.
+func isReview(s *procedure.State) bool {
+	return slices.ContainsFunc(s.Moves, func(mv *procedure.Move) bool { return len(mv.NotBy) > 0 })
+}
+
+// needsReason reports whether a move requires a reason, which marks it as unusual.
+func needsReason(mv *procedure.Move) bool {
+	return slices.Contains(mv.Needs, procedure.Need{Name: procedure.NeedReason})
+}
+
+// needsNothing reports whether all inputs of a move are optional.
+func needsNothing(mv *procedure.Move) bool {
+	return !slices.ContainsFunc(mv.Needs, func(n procedure.Need) bool { return !n.Optional })
+}
+
+// sendsBack reports whether a move may return the case for rework.
+func sendsBack(mv *procedure.Move) bool {
+	return slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return b.SendsBack })
+}
+
+// moveFilter selects moves of a state by their effect. Scripts never name a move, so they work with any procedure.
+type moveFilter func(at site, state *procedure.State, mv *procedure.Move) bool
+
+// advances matches the main move.
+func advances(at site, s *procedure.State, mv *procedure.Move) bool { return mv == at.mainMove(s) }
+
+// returnsCase matches a return for rework by the holder.
+func returnsCase(_ site, s *procedure.State, mv *procedure.Move) bool {
+	return sendsBack(mv) && (slices.Contains(mv.By, procedure.ByHolder) || slices.Contains(mv.By, s.Owner))
+}
+
+// requestsSupplement matches a request to the applicant for papers.
+func requestsSupplement(_ site, _ *procedure.State, mv *procedure.Move) bool {
+	return slices.Contains(mv.Issues, procedure.SupplementRequest)
+}
+
+// answersRequest matches a move of the applicant that leads to an open state.
+func answersRequest(at site, s *procedure.State, mv *procedure.Move) bool {
+	to := at.target(mv, s.Name)
+	return to != "" && at.State(to).Outcome == "" && slices.Contains(mv.By, procedure.ByApplicant)
+}
+
+// attachesPaper matches a move by which the applicant supplies papers without moving the case.
+func attachesPaper(at site, s *procedure.State, mv *procedure.Move) bool {
+	return s.WaitsFor == procedure.WaitsForApplicant && at.target(mv, s.Name) == "" && slices.Contains(mv.By, procedure.ByApplicant)
+}
+
+// apologises matches an apology that leaves the case in its state.
+func apologises(at site, s *procedure.State, mv *procedure.Move) bool {
+	return slices.Contains(mv.Issues, procedure.Apology) && at.target(mv, s.Name) == ""
+}
+
+// addsPaper matches a move that adds a paper and leaves the case in its state.
+func addsPaper(at site, s *procedure.State, mv *procedure.Move) bool {
+	return at.target(mv, s.Name) == "" &&
+		slices.ContainsFunc(mv.Needs, func(n procedure.Need) bool { return !n.Optional && at.Document(n.Name) != nil })
+}
+
+func extends(_ site, _ *procedure.State, mv *procedure.Move) bool { return len(mv.Extends) > 0 }
+
+func suspends(_ site, _ *procedure.State, mv *procedure.Move) bool { return mv.Suspends != nil }
+
+// refuses matches the refusal of the application.
+func refuses(at site, s *procedure.State, mv *procedure.Move) bool {
+	to := at.target(mv, s.Name)
+	return to != "" && at.State(to).Outcome == procedure.Refused
+}
+
+// withdraws matches a withdrawal that either the applicant or an officer may enter.
+func withdraws(at site, s *procedure.State, mv *procedure.Move) bool {
+	to := at.target(mv, s.Name)
+	return to != "" && at.State(to).Outcome == procedure.Withdrawn && slices.Contains(mv.By, procedure.ByApplicant) && len(mv.By) > 1
+}
+
+// voids matches the cancellation, without a notice, of a case that was entered by mistake.
+func voids(at site, s *procedure.State, mv *procedure.Move) bool {
+	to := at.target(mv, s.Name)
+	return to != "" && at.State(to).Outcome == procedure.Cancelled && len(mv.Issues) == 0
+}
+
+// consults matches a move that opens a child case where the case could also go on without one.
+func consults(at site, s *procedure.State, mv *procedure.Move) bool {
+	to := at.target(mv, s.Name)
+	return to != "" && len(at.State(to).Opens) > 0 && at.leadsToWait(s, mv) && at.mainMove(s) != nil
+}

@@ -1,0 +1,124 @@
+package city
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/motcua/motcua/engine/procedure"
+)
+
+// newRand returns one of the independent random streams of a seed.
+func newRand(seed, row uint64) *rand.Rand {
+	var key [32]byte
+	binary.LittleEndian.PutUint64(key[:], seed)
+	binary.LittleEndian.PutUint64(key[8:], row)
+	return rand.New(rand.NewChaCha8(key))
+}
+
+// chance returns true with a probability of p percent.
+func (c *City) chance(p int) bool { return c.rng.IntN(100) < p }
+
+// between draws a number from low to high, both included.
+func (c *City) between(low, high int) int {
+	if high <= low {
+		return low
+	}
+	return low + c.rng.IntN(high-low+1)
+}
+
+// pick draws an element of a list that is not empty.
+func pick[T any](c *City, list []T) T { return list[c.rng.IntN(len(list))] }
+
+func shuffle[T any](c *City, list []T) {
+	c.rng.Shuffle(len(list), func(i, j int) { list[i], list[j] = list[j], list[i] })
+}
+
+// lockedReader lets the simulation and the visitors of `serve --demo` share the engine's source of ids.
+type lockedReader struct {
+	mu   sync.Mutex
+	from io.Reader
+}
+
+func (r *lockedReader) Read(b []byte) (int, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.from.Read(b)
+}
+
+// The people are invented. Their names let tests show that no name reaches a journal.
+var (
+	surnames    = []string{"Nguyễn", "Trần", "Lê", "Phạm", "Hoàng", "Phan", "Vũ", "Đặng", "Bùi", "Đỗ", "Hồ", "Ngô"}
+	middleNames = []string{"Văn", "Thị", "Minh", "Thu", "Đức", "Ngọc", "Quang", "Thanh"}
+	givenNames  = []string{"An", "Bình", "Chi", "Dung", "Giang", "Hà", "Khánh", "Lan", "Mai", "Nam", "Oanh", "Phúc", "Sơn", "Tâm", "Uyên", "Vinh"}
+)
+
+// reasons are the texts for commands that need a reason.
+var reasons = []string{
+	"Thiếu giấy tờ", "Thông tin chưa khớp", "Cần xác minh thêm", "Không thuộc thẩm quyền của đơn vị",
+	"Việc phức tạp, cần thêm thời gian", "Dự thảo chưa đạt", "Theo đề nghị của người nộp",
+}
+
+func (c *City) randomName() string {
+	return pick(c, surnames) + " " + pick(c, middleNames) + " " + pick(c, givenNames)
+}
+
+// newApplicant returns the name and identity number of a person who has not applied before.
+func (c *City) newApplicant() string {
+	c.applicants++
+	return fmt.Sprintf("%s, %012d", c.randomName(), c.applicants)
+}
+
+// contact returns a contact field of the latest applicant. It draws nothing, so Config.Contact does not change a
+// simulation.
+func (c *City) contact(name string) string {
+	n := c.applicants
+	switch name {
+	case procedure.Address:
+		return fmt.Sprintf("%d phố %s", 1+n*7%180, givenNames[n%len(givenNames)])
+	case procedure.Phone:
+		return fmt.Sprintf("0900 %03d %03d", n/1000%1000, n%1000)
+	}
+	return []string{"desk", "post", "desk", "online"}[n%4]
+}
+
+// randomValue draws a value of the field's type.
+func (c *City) randomValue(f *procedure.Field, d *district) string {
+	ahead := c.now.AddDate(0, 0, c.between(8, 40)).Add(time.Duration(d.cal.Offset()) * time.Minute)
+	switch f.Type {
+	case procedure.Integer:
+		return strconv.Itoa(c.between(1, 1+c.between(0, 8)))
+	case procedure.Money:
+		return strconv.Itoa(1_000_000 * c.between(1, 500))
+	case procedure.Boolean:
+		return strconv.FormatBool(c.chance(40))
+	case procedure.Date:
+		return ahead.Format(time.DateOnly)
+	case procedure.Instant:
+		return ahead.Format(time.DateOnly) + "T09:00"
+	case procedure.Enum:
+		if c.chance(80) {
+			return f.Values[0]
+		}
+		return pick(c, f.Values)
+	}
+	if f.Personal {
+		return c.randomName()
+	}
+	return pick(c, d.units).Title.VI
+}
+
+// newPaper uploads a paper with the given content and returns its id.
+func (c *City) newPaper(content string) string {
+	p, err := c.Engine.Receive(c.ctx, strings.NewReader(content))
+	if err != nil {
+		c.err = errors.Join(c.err, err)
+	}
+	return p.ID
+}
