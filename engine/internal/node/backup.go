@@ -19,50 +19,50 @@ import (
 	"github.com/motcua/motcua/engine/store/record"
 )
 
-// copyPage is how many changes, or cases, are copied at a time.
+// copyPage is how many changes or summaries are copied at a time.
 const copyPage = 512
 
-// NameKind is the kind of the notes that keep what officers are called, each under the
-// officer's id, and the title of the district under none.
+// NameKind is the kind of the notes that hold display names: each officer's under the
+// officer's id, and the district's title under the empty name.
 const NameKind = "name"
 
 // BackupOptions says how a store is copied.
 type BackupOptions struct {
 	// ForAudit leaves out personal values, papers and secrets.
 	ForAudit bool
-	// Papers is where documents are copied to, but for those that are there already; what
-	// the log says was erased is removed there. Nil: they are not copied.
+	// Papers receives the papers that it does not have yet, and loses those that the log
+	// says were erased. If it is nil, no papers are copied.
 	Papers store.Papers
-	// Progress, if set, is told now and then how many entries of how many are done.
+	// Progress, if set, is called from time to time with the number of entries copied and the total.
 	Progress func(done, all int64)
 }
 
-// BackupResult says what a copy holds.
+// BackupResult describes a finished copy.
 type BackupResult struct {
 	store.Copy
 	Districts, Cases, Entries int64
-	// Papers is how many documents were copied, and not there already.
+	// Papers is how many papers were copied, not counting those that were there already.
 	Papers int64
-	// Missing is how many documents that cases name have no file, here or in the copy.
+	// Missing is how many papers of cases have no file in either the original or the copy.
 	Missing int64
-	// Sum is what [Sum] gives for the copy.
+	// Sum is the value that [Sum] must return for the copy.
 	Sum [sha256.Size]byte
 }
 
 // Backup copies the store into an empty one: logs and registers up to where they end at
-// one instant, and all that lies beside. Nobody who writes is held up, and no snapshot is
-// kept: what never changes is read in the order in which it was written. What was
-// written is sent to the other store as the same changes, which numbers cases anew.
+// one instant, and everything stored with them. It blocks no writer and holds no snapshot,
+// because it reads immutable data in the order of writing. It commits the same changes to
+// the other store, which numbers the cases again.
 //
-// Values that are erased meanwhile are gone from here, though the entry that says so may
-// lie behind the end. Then the copy goes on to the end that there is by now.
-func (n *Node) Backup(ctx context.Context, to store.Store, how BackupOptions) (BackupResult, error) {
+// A value that is erased during the backup is missing from the copy, although its Erased entry
+// may be past the end. In that case the backup continues to the current end of the logs.
+func (n *Node) Backup(ctx context.Context, to store.Store, opts BackupOptions) (BackupResult, error) {
 	c := copier{
-		missing: map[casefile.Commitment]bool{}, Node: n, options: how, logs: map[string]*copiedLog{},
+		missing: map[casefile.Commitment]bool{}, Node: n, options: opts, logs: map[string]*copiedLog{},
 		to: New(Config{Store: to, Machines: n.Machines, Log: n.Log, LocalNow: n.LocalNow, Skew: -1, Virtual: true}),
 	}
-	there, err := to.Districts(ctx)
-	if err == nil && len(there) > 0 {
+	existing, err := to.Districts(ctx)
+	if err == nil && len(existing) > 0 {
 		err = fmt.Errorf("%w: the store to copy into holds districts", store.ErrInvalid)
 	}
 	if err == nil {
@@ -79,21 +79,21 @@ func (n *Node) Backup(ctx context.Context, to store.Store, how BackupOptions) (B
 	return c.result, err
 }
 
-// copier is a copy under way.
+// copier is a running backup.
 type copier struct {
 	*Node
 	to      *Node
 	options BackupOptions
 	result  BackupResult
 	logs    map[string]*copiedLog
-	// erased are the entries that say so.
+	// erased are the Erased entries copied so far.
 	erased []message
-	// notes were read before the logs, as readers write them before their cursors.
+	// notes are read before the logs, because readers write notes before their cursors.
 	notes   []store.Note
 	missing map[casefile.Commitment]bool // papers without a file
 }
 
-// copiedLog is how far the log of a district was copied.
+// copiedLog is how far the log of a district has been copied.
 type copiedLog struct {
 	store.District
 	cursors map[string]int64 // of its readers
@@ -101,16 +101,16 @@ type copiedLog struct {
 	sum     logSum
 }
 
-// copiedCase is how far a case was copied.
+// copiedCase is how far a case has been copied.
 type copiedCase struct {
 	seq int64
 	at  time.Time
-	// seqAtStart is a sequence that the case had before the end of the log was known: up to
-	// it, what an entry leaves is overwritten by the next.
+	// seqAtStart is the case's sequence before the end of the log was fixed. The row after
+	// any earlier entry will be overwritten, so it need not be complete.
 	seqAtStart int64
 }
 
-// readStart reads what must not be newer than the logs.
+// readStart reads the data that must not be newer than the logs.
 func (c *copier) readStart(ctx context.Context) error {
 	districts, err := c.Store.Districts(ctx)
 	if err != nil {
@@ -134,17 +134,20 @@ func (c *copier) readStart(ctx context.Context) error {
 	return err
 }
 
-// logOf is how far the log of a district was copied.
 func (c *copier) logOf(district string) *copiedLog {
 	l := c.logs[district]
 	if l == nil {
-		l = &copiedLog{District: store.District{Name: district}, cursors: map[string]int64{}, cases: map[uuid.UUID]*copiedCase{}, sum: newLogSum()}
+		l = &copiedLog{
+			District: store.District{Name: district},
+			cursors:  map[string]int64{}, cases: map[uuid.UUID]*copiedCase{}, sum: newLogSum(),
+		}
 		c.logs[district] = l
 	}
 	return l
 }
 
-// copyToEnd copies everything up to where it ends now. again: values were erased since.
+// copyToEnd copies everything up to where it ends now. again reports that values were
+// erased meanwhile.
 func (c *copier) copyToEnd(ctx context.Context) (again bool, err error) {
 	if c.result.At, err = c.Now(ctx); err != nil {
 		return false, err
@@ -160,9 +163,9 @@ func (c *copier) copyToEnd(ctx context.Context) (again bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	all := int64(0)
+	total := int64(0)
 	for _, d := range districts {
-		all += d.Log
+		total += d.Log
 	}
 	for _, d := range districts {
 		if d.Last.After(c.result.At) {
@@ -174,7 +177,7 @@ func (c *copier) copyToEnd(ctx context.Context) (again bool, err error) {
 		if err := c.copyRegister(ctx, l, from.Register); err != nil {
 			return false, err
 		}
-		if err := c.copyLog(ctx, l, from.Log, all); err != nil {
+		if err := c.copyLog(ctx, l, from.Log, total); err != nil {
 			return false, err
 		}
 	}
@@ -216,8 +219,8 @@ func (c *copier) copyRegister(ctx context.Context, l *copiedLog, after int64) er
 	return c.to.Store.SetSecret(ctx, l.Name, secret)
 }
 
-// copyLog copies the entries behind a position.
-func (c *copier) copyLog(ctx context.Context, l *copiedLog, after, all int64) error {
+// copyLog copies the entries of a log after a position.
+func (c *copier) copyLog(ctx context.Context, l *copiedLog, after, total int64) error {
 	var changes []copiedChange
 	for rec, err := range c.Store.Log(ctx, l.Name, after) {
 		if err != nil {
@@ -242,7 +245,7 @@ func (c *copier) copyLog(ctx context.Context, l *copiedLog, after, all int64) er
 		last := len(changes) - 1
 		if last < 0 || !changes[last].add(rec, &e) {
 			if len(changes) == copyPage || slices.ContainsFunc(changes, func(o copiedChange) bool { return o.id == rec.Case }) {
-				if err := c.commit(ctx, l, changes, all); err != nil {
+				if err := c.commit(ctx, l, changes, total); err != nil {
 					return err
 				}
 				changes = changes[:0]
@@ -251,11 +254,11 @@ func (c *copier) copyLog(ctx context.Context, l *copiedLog, after, all int64) er
 			changes[len(changes)-1].add(rec, &e)
 		}
 	}
-	return c.commit(ctx, l, changes, all)
+	return c.commit(ctx, l, changes, total)
 }
 
-// copyPapers copies the documents that an entry hands in. One that is not there was erased,
-// or lies elsewhere.
+// copyPapers copies the papers that an entry hands in. A paper without a file was erased,
+// or is stored elsewhere.
 func (c *copier) copyPapers(ctx context.Context, e *casefile.Entry) error {
 	if c.options.Papers == nil || c.options.ForAudit {
 		return nil
@@ -268,21 +271,21 @@ func (c *copier) copyPapers(ctx context.Context, e *casefile.Entry) error {
 	return nil
 }
 
-// copyPaper copies a document, unless an earlier copy has brought all of it. A longer file is
-// never replaced: then it is the original that was cut short.
-func (c *copier) copyPaper(ctx context.Context, to casefile.Commitment) error {
-	name, had := PaperName(to), int64(-1)
-	there, err := c.options.Papers.Open(ctx, name)
+// copyPaper copies a paper unless an earlier backup has copied all of it. It never
+// replaces a longer file, because then the original is the truncated one.
+func (c *copier) copyPaper(ctx context.Context, commitment casefile.Commitment) error {
+	name, copiedSize := PaperName(commitment), int64(-1)
+	existing, err := c.options.Papers.Open(ctx, name)
 	if err == nil {
-		had, err = there.Size, there.Close()
+		copiedSize, err = existing.Size, existing.Close()
 	}
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return err
 	}
 	from, err := c.Papers.Open(ctx, name)
 	if errors.Is(err, store.ErrNotFound) {
-		if had < 0 {
-			c.missing[to] = true
+		if copiedSize < 0 {
+			c.missing[commitment] = true
 		}
 		return nil
 	}
@@ -290,7 +293,7 @@ func (c *copier) copyPaper(ctx context.Context, to casefile.Commitment) error {
 		return err
 	}
 	defer from.Close()
-	if had >= from.Size {
+	if copiedSize >= from.Size {
 		return nil
 	}
 	err = c.options.Papers.Put(ctx, func(w io.Writer) (string, error) {
@@ -304,23 +307,23 @@ func (c *copier) copyPaper(ctx context.Context, to casefile.Commitment) error {
 	return c.options.Papers.Attach(ctx, name)
 }
 
-// copiedChange is a change as it stands in the log, or a part of one.
+// copiedChange is a run of consecutive entries of one case with at most one command.
 type copiedChange struct {
 	id         uuid.UUID
-	first      int64 // position
+	first      int64 // log position
 	entries    []store.Record
 	at         time.Time
 	hasCommand bool
-	hasPrivate bool // entries commit to values beside them
+	hasPrivate bool // an entry commits to a private value
 }
 
-// add takes the next entry of the log into the change, if it belongs there.
+// add appends the next entry of the log if it belongs to this change, and reports whether it did.
 func (s *copiedChange) add(rec store.Record, e *casefile.Entry) bool {
-	commands := rec.Command != uuid.Nil
-	if rec.Case != s.id || s.hasCommand && commands {
+	hasCommand := rec.Command != uuid.Nil
+	if rec.Case != s.id || s.hasCommand && hasCommand {
 		return false
 	}
-	s.hasCommand = s.hasCommand || commands
+	s.hasCommand = s.hasCommand || hasCommand
 	s.hasPrivate = s.hasPrivate || len(record.Commitments(e)) > 0
 	s.at = e.At
 	rec.Case, rec.Position = uuid.Nil, 0
@@ -328,90 +331,92 @@ func (s *copiedChange) add(rec store.Record, e *casefile.Entry) bool {
 	return true
 }
 
-// seq is that of the last entry.
+// seq returns the sequence of the last entry.
 func (s *copiedChange) seq() int64 { return s.entries[len(s.entries)-1].Seq }
 
-// commit writes changes of different cases.
-func (c *copier) commit(ctx context.Context, l *copiedLog, made []copiedChange, all int64) error {
-	if len(made) == 0 {
+// commit commits changes of different cases to the copy, and checks that they get the same
+// positions and numbers.
+func (c *copier) commit(ctx context.Context, l *copiedLog, batch []copiedChange, total int64) error {
+	if len(batch) == 0 {
 		return nil
 	}
-	rows, err := c.rowsAfter(ctx, l, made)
+	rows, err := c.rowsAfter(ctx, l, batch)
 	if err != nil {
 		return err
 	}
-	changes := make([]store.Change, len(made))
-	for i := range made {
-		m, k := &made[i], l.cases[made[i].id]
-		changes[i] = store.Change{Expect: k.seq, Since: k.at, Register: l.Register, Row: rows[i], Entries: m.entries}
+	changes := make([]store.Change, len(batch))
+	for i := range batch {
+		ch, progress := &batch[i], l.cases[batch[i].id]
+		changes[i] = store.Change{Expect: progress.seq, Since: progress.at, Register: l.Register, Row: rows[i], Entries: ch.entries}
 		if _, _, isChild := rows[i].Number.Parent(); !isChild {
-			changes[i].Row.Number.Count = 0 // it is counted anew
+			changes[i].Row.Number.Count = 0 // the store counts it again
 		}
-		if !m.hasPrivate || c.options.ForAudit {
+		if !ch.hasPrivate || c.options.ForAudit {
 			continue
 		}
-		beside, err := c.Store.Private(ctx, l.Name, m.id)
+		private, err := c.Store.Private(ctx, l.Name, ch.id)
 		if err != nil {
 			return err
 		}
-		changes[i].Private = slices.DeleteFunc(beside, func(p store.PrivateValue) bool { return p.Seq <= k.seq || p.Seq > m.seq() })
+		changes[i].Private = slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Seq <= progress.seq || p.Seq > ch.seq() })
 	}
 	out, err := c.to.Store.Commit(ctx, changes)
 	if err != nil {
 		return err
 	}
-	for i := range made {
-		m, k := &made[i], l.cases[made[i].id]
+	for i := range batch {
+		ch, progress := &batch[i], l.cases[batch[i].id]
 		switch {
 		case out[i].Kind != store.Won:
-			return errors.Join(&store.CorruptError{District: l.Name, Case: m.id, Seq: m.seq(), Why: journal.Differs("copy", out[i].Kind, store.Won)}, out[i].Err)
-		case out[i].Position != m.first:
-			return &store.CorruptError{District: l.Name, Case: m.id, Seq: m.seq(), Why: journal.Differs("position", m.first, out[i].Position)}
-		case k.seq == 0 && out[i].Count != rows[i].Number.Count:
-			return &store.CorruptError{District: l.Name, Case: m.id, Seq: 1, Why: journal.Differs("number", rows[i].Number.Count, out[i].Count)}
-		case k.seq == 0:
+			why := journal.Differs("copy", out[i].Kind, store.Won)
+			return errors.Join(&store.CorruptError{District: l.Name, Case: ch.id, Seq: ch.seq(), Why: why}, out[i].Err)
+		case out[i].Position != ch.first:
+			return &store.CorruptError{District: l.Name, Case: ch.id, Seq: ch.seq(), Why: journal.Differs("position", ch.first, out[i].Position)}
+		case progress.seq == 0 && out[i].Count != rows[i].Number.Count:
+			return &store.CorruptError{District: l.Name, Case: ch.id, Seq: 1, Why: journal.Differs("number", rows[i].Number.Count, out[i].Count)}
+		case progress.seq == 0:
 			c.result.Cases++
 		}
-		c.result.Entries += int64(len(m.entries))
-		k.seq, k.at = m.seq(), m.at
+		c.result.Entries += int64(len(ch.entries))
+		progress.seq, progress.at = ch.seq(), ch.at
 	}
 	if c.options.Progress != nil {
-		c.options.Progress(c.result.Entries, all)
+		c.options.Progress(c.result.Entries, total)
 	}
 	return nil
 }
 
-// rowsAfter are the rows of cases after changes. One that the next change will overwrite
-// is left almost empty.
-func (c *copier) rowsAfter(ctx context.Context, l *copiedLog, made []copiedChange) ([]store.Row, error) {
-	rows := make([]store.Row, len(made))
+// rowsAfter returns the case row after each change. A row that a later change will
+// overwrite is left almost empty.
+func (c *copier) rowsAfter(ctx context.Context, l *copiedLog, batch []copiedChange) ([]store.Row, error) {
+	rows := make([]store.Row, len(batch))
 	var keys []store.Key
-	var which []int
-	for i := range made {
-		m := &made[i]
-		rows[i] = store.Row{District: l.Name, Case: m.id, Seq: m.seq(), At: m.at}
-		k := l.cases[m.id]
+	var indexes []int
+	for i := range batch {
+		ch := &batch[i]
+		rows[i] = store.Row{District: l.Name, Case: ch.id, Seq: ch.seq(), At: ch.at}
+		k := l.cases[ch.id]
 		if k == nil {
 			k = &copiedCase{}
-			l.cases[m.id] = k
+			l.cases[ch.id] = k
 		}
-		if k.seq == 0 || m.seq() >= k.seqAtStart {
-			keys, which = append(keys, store.Key{District: l.Name, Case: m.id}), append(which, i)
+		if k.seq == 0 || ch.seq() >= k.seqAtStart {
+			keys, indexes = append(keys, store.Key{District: l.Name, Case: ch.id}), append(indexes, i)
 		}
 	}
 	found, err := c.Store.Rows(ctx, keys)
 	if err != nil {
 		return nil, err
 	}
-	for k, i := range which {
-		m := &made[i]
+	for k, i := range indexes {
+		ch := &batch[i]
 		switch {
-		case m.seq() < l.cases[m.id].seqAtStart:
+		case ch.seq() < l.cases[ch.id].seqAtStart:
 			rows[i].Number = found[k].Number
-		case found[k].Seq == m.seq():
+		case found[k].Seq == ch.seq():
 			rows[i] = found[k]
-		default: // others went on with it
-			if rows[i], err = c.rowAfter(ctx, l.Name, m); err != nil {
+		default: // the case has changed since
+			if rows[i], err = c.rowAfter(ctx, l.Name, ch); err != nil {
 				return nil, err
 			}
 			rows[i].Number = found[k].Number
@@ -420,9 +425,9 @@ func (c *copier) rowsAfter(ctx context.Context, l *copiedLog, made []copiedChang
 	return rows, nil
 }
 
-// rowAfter folds a case up to a change, and finds out when it would have woken.
-func (c *copier) rowAfter(ctx context.Context, district string, m *copiedChange) (store.Row, error) {
-	f, err := c.Fold(ctx, store.Key{District: district, Case: m.id}, m.seq())
+// rowAfter folds a case up to a change, and computes its next timer at that point.
+func (c *copier) rowAfter(ctx context.Context, district string, ch *copiedChange) (store.Row, error) {
+	folded, err := c.Fold(ctx, store.Key{District: district, Case: ch.id}, ch.seq())
 	if err != nil {
 		return store.Row{}, err
 	}
@@ -431,16 +436,16 @@ func (c *copier) rowAfter(ctx context.Context, district string, m *copiedChange)
 		return store.Row{}, err
 	}
 	var next casefile.Decision
-	if err := casefile.Decide(f.Machine, state.Calendar(f.Case.Calendar), state.Timeline, f.Case, nil, f.Case.At, &next); err != nil {
+	cal := state.Calendar(folded.Case.Calendar)
+	if err := casefile.Decide(folded.Machine, cal, state.Timeline, folded.Case, nil, folded.Case.At, &next); err != nil {
 		return store.Row{}, err
 	}
-	row, err := record.EncodeCase(f.Case, f.head)
+	row, err := record.EncodeCase(folded.Case, folded.head)
 	row.Wake = next.Wake
 	return row, err
 }
 
-// finish writes what rests on the logs: it erases what they say was erased, and keeps
-// notes, summaries and the cursors of readers.
+// finish writes everything that depends on the logs: summaries, cursors, erasures and notes.
 func (c *copier) finish(ctx context.Context) error {
 	for _, l := range c.logs {
 		c.result.Districts++
@@ -469,8 +474,8 @@ func (c *copier) finish(ctx context.Context) error {
 		}
 	}
 	for _, note := range c.notes {
-		ofNobody := note.Kind == deferredChildKind || note.Kind == NameKind && note.Name == ""
-		if c.options.ForAudit && !ofNobody {
+		isImpersonal := note.Kind == deferredChildKind || note.Kind == NameKind && note.Name == ""
+		if c.options.ForAudit && !isImpersonal {
 			continue
 		}
 		if err := c.to.Store.PutNotes(ctx, note.District, []store.Note{note}); err != nil {
@@ -492,13 +497,13 @@ func (c *copier) finish(ctx context.Context) error {
 	return nil
 }
 
-// copySummaries copies those that tell of the last entry that was copied, and makes the
-// others anew.
+// copySummaries copies the summaries that match the last copied entry of their case, and
+// rebuilds the others.
 func (c *copier) copySummaries(ctx context.Context, l *copiedLog) error {
-	lacking := make(map[uuid.UUID]int64, len(l.cases))
+	missing := make(map[uuid.UUID]int64, len(l.cases))
 	for id, k := range l.cases {
 		if k.seq > 0 {
-			lacking[id] = k.seq
+			missing[id] = k.seq
 		}
 	}
 	q := store.SummaryQuery{District: l.Name, Limit: copyPage}
@@ -512,9 +517,9 @@ func (c *copier) copySummaries(ctx context.Context, l *copiedLog) error {
 			q.After = &last
 		}
 		slices.SortFunc(rows, func(a, b store.Summary) int { return compareIDs(a.Case, b.Case) })
-		rows = slices.DeleteFunc(rows, func(r store.Summary) bool { return lacking[r.Case] != r.Seq })
+		rows = slices.DeleteFunc(rows, func(r store.Summary) bool { return missing[r.Case] != r.Seq })
 		for i := range rows {
-			delete(lacking, rows[i].Case)
+			delete(missing, rows[i].Case)
 		}
 		if err := c.to.Store.Summarise(ctx, l.Name, summaryReader, 0, 0, rows); err != nil {
 			return err
@@ -528,8 +533,8 @@ func (c *copier) copySummaries(ctx context.Context, l *copiedLog) error {
 		return err
 	}
 	upTo := l.Log
-	rows := c.to.buildSummaries(ctx, state, slices.SortedFunc(maps.Keys(lacking), compareIDs), c.result.At, func(_ uuid.UUID, err error) {
-		upTo = l.cursors[summaryReader] // whoever asks looks at what lies behind
+	rows := c.to.buildSummaries(ctx, state, slices.SortedFunc(maps.Keys(missing), compareIDs), c.result.At, func(_ uuid.UUID, err error) {
+		upTo = l.cursors[summaryReader] // queries read the cases after the cursor themselves
 		c.Log.WarnContext(ctx, "a case could not be summarised", "district", l.Name, "error", err)
 	})
 	return c.to.Store.Summarise(ctx, l.Name, summaryReader, 0, upTo, rows)
@@ -540,13 +545,13 @@ type logSum struct{ register, log hash.Hash }
 
 func newLogSum() logSum { return logSum{sha256.New(), sha256.New()} }
 
-// chain adds the sum to that of the districts before.
+// chain combines this sum with the sum of the preceding districts.
 func (s logSum) chain(before [sha256.Size]byte, district string) [sha256.Size]byte {
 	return sha256.Sum256(s.log.Sum(s.register.Sum(append(before[:], district...))))
 }
 
-// Sum is a digest of all registers and logs that a store holds, as they can be read
-// there. A copy has the sum of what it was made of.
+// Sum returns a digest of all registers and logs as they are read from a store. A correct
+// copy has the sum of its original.
 func Sum(ctx context.Context, s store.Store) (sum [sha256.Size]byte, err error) {
 	districts, err := s.Districts(ctx)
 	for _, d := range districts {

@@ -13,22 +13,20 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// callTimeout is how long one call of the store is waited for. Stores give up
-// sooner; this is for one that does not.
+// callTimeout bounds one call of the store. Stores time out sooner; this is for one that does not.
 const callTimeout = 30 * time.Second
 
-// batcher has one call of the store answer what many callers ask at the same
-// time. It takes what has queued and never waits for more: alone, a caller
-// pays nothing for the others who might have come.
+// batcher serves the requests of concurrent callers with one call of the store. It takes the
+// requests that are queued and never waits for more, so a lone caller pays nothing for batching.
 type batcher[Q, A any] struct {
-	maxBatch   int // asks in one call
-	maxWorkers int // calls under way; more than one only while a backlog waits
-	minBacklog int // asks waiting that are worth a further call
-	// keys are what an ask has to itself while it is under way: of two asks of
-	// one key the second waits for the first. Nil: they do not mind each other.
+	maxBatch   int // requests in one call
+	maxWorkers int // concurrent calls; more than one only under a backlog
+	minBacklog int // queued requests that justify another concurrent call
+	// keys returns the keys that a request holds while its call runs. A second request with
+	// the same key waits for the first. If keys is nil, requests are independent.
 	keys func(*Q) []batchKey
-	// call answers every ask. Its context ends when nobody waits any more.
-	call func(ctx context.Context, asked []*job[Q, A])
+	// call sets the result or error of every job. Its context ends when no caller waits any more.
+	call func(ctx context.Context, jobs []*job[Q, A])
 
 	mu      sync.Mutex
 	queue   []*job[Q, A]
@@ -36,24 +34,24 @@ type batcher[Q, A any] struct {
 	busy    map[batchKey]struct{}
 }
 
-// batchKey names a case, or a command, of a district.
+// batchKey identifies a case or a command within a district.
 type batchKey struct {
 	district  string
 	id        uuid.UUID
 	isCommand bool
 }
 
-// job is one caller's question and, once done is closed, its answer.
+// job is one caller's request and, once done is closed, its result.
 type job[Q, A any] struct {
 	request   Q
 	result    A
 	err       error
 	done      chan struct{}
-	batch     *batch // the call it is part of; nil while it is queued
-	abandoned bool   // its caller has given up
+	batch     *batch // nil while the job is queued
+	abandoned bool   // its caller no longer waits
 }
 
-// batch is a call under way.
+// batch is a running call.
 type batch struct {
 	keys     []batchKey
 	waiting  int // callers
@@ -61,155 +59,156 @@ type batch struct {
 	cancel   context.CancelFunc
 }
 
-// do puts a question and waits for its answer. When ctx ends it stops the
-// waiting, not the call: the outcome is then unknown.
-func (g *batcher[Q, A]) do(ctx context.Context, q Q) (A, error) {
-	a := &job[Q, A]{request: q, done: make(chan struct{})}
-	g.mu.Lock()
-	g.queue = append(g.queue, a)
-	g.startWorker()
-	g.mu.Unlock()
+// do queues a request and waits for its result. When ctx ends, the wait stops but the
+// request is still carried out, so its outcome is unknown.
+func (b *batcher[Q, A]) do(ctx context.Context, q Q) (A, error) {
+	j := &job[Q, A]{request: q, done: make(chan struct{})}
+	b.mu.Lock()
+	b.queue = append(b.queue, j)
+	b.startWorker()
+	b.mu.Unlock()
 	select {
-	case <-a.done:
-		return a.result, a.err
+	case <-j.done:
+		return j.result, j.err
 	case <-ctx.Done():
-		g.abandon(a)
+		b.abandon(j)
 		var none A
 		return none, fmt.Errorf("%w: %w", store.ErrUnavailable, ctx.Err())
 	}
 }
 
-// startWorker starts a worker if there is one to be had and enough to do.
-func (g *batcher[Q, A]) startWorker() {
-	if len(g.queue) > 0 && (g.running == 0 || g.running < g.maxWorkers && len(g.queue) >= g.minBacklog) {
-		g.running++
-		go g.work()
+// startWorker starts a worker if none runs, or if the backlog justifies another. The
+// caller holds b.mu.
+func (b *batcher[Q, A]) startWorker() {
+	if len(b.queue) > 0 && (b.running == 0 || b.running < b.maxWorkers && len(b.queue) >= b.minBacklog) {
+		b.running++
+		go b.work()
 	}
 }
 
-// abandon takes a caller away. A call that nobody waits for any more counts as
-// over, so that one which hangs holds up nobody.
-func (g *batcher[Q, A]) abandon(a *job[Q, A]) {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	a.abandoned = true
-	if f := a.batch; f != nil {
-		if f.waiting--; f.waiting == 0 {
-			g.finish(f)
-			g.startWorker()
+// abandon records that a job's caller no longer waits. A batch without waiting callers
+// counts as finished, so that a hung call blocks nobody.
+func (b *batcher[Q, A]) abandon(j *job[Q, A]) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	j.abandoned = true
+	if bt := j.batch; bt != nil {
+		if bt.waiting--; bt.waiting == 0 {
+			b.finish(bt)
+			b.startWorker()
 		}
 	}
 }
 
-// finish ends a call's hold on its keys and its place among the workers, once.
-func (g *batcher[Q, A]) finish(f *batch) {
-	if f.finished {
+// finish releases the keys and the worker slot of a batch, once. The caller holds b.mu.
+func (b *batcher[Q, A]) finish(bt *batch) {
+	if bt.finished {
 		return
 	}
-	f.finished = true
-	g.running--
-	for _, k := range f.keys {
-		delete(g.busy, k)
+	bt.finished = true
+	b.running--
+	for _, k := range bt.keys {
+		delete(b.busy, k)
 	}
-	f.cancel()
+	bt.cancel()
 }
 
-// work makes calls as long as there is something to ask.
-func (g *batcher[Q, A]) work() {
+// work runs batches until no queued job is ready.
+func (b *batcher[Q, A]) work() {
 	for {
-		runtime.Gosched() // whoever is about to ask comes along
-		g.mu.Lock()
-		ctx, f, asked := g.nextBatch()
-		if f == nil {
-			g.running--
-			g.mu.Unlock()
+		runtime.Gosched() // let callers that are about to queue join this batch
+		b.mu.Lock()
+		ctx, bt, jobs := b.nextBatch()
+		if bt == nil {
+			b.running--
+			b.mu.Unlock()
 			return
 		}
-		g.mu.Unlock()
-		g.call(ctx, asked)
-		g.mu.Lock()
-		given := f.finished // another has taken this worker's place
-		g.finish(f)
-		if !given {
-			g.running++
+		b.mu.Unlock()
+		b.call(ctx, jobs)
+		b.mu.Lock()
+		replaced := bt.finished // the batch was abandoned, and another worker has this slot
+		b.finish(bt)
+		if !replaced {
+			b.running++
 		}
-		g.mu.Unlock()
-		for _, a := range asked {
-			close(a.done)
+		b.mu.Unlock()
+		for _, j := range jobs {
+			close(j.done)
 		}
-		if given {
+		if replaced {
 			return
 		}
 	}
 }
 
-// nextBatch takes from the queue what may go now, in order.
-func (g *batcher[Q, A]) nextBatch() (context.Context, *batch, []*job[Q, A]) {
-	f := &batch{}
-	var asked []*job[Q, A]
-	rest := g.queue[:0]
-	for i, a := range g.queue {
-		if len(asked) == g.maxBatch {
-			rest = append(rest, g.queue[i:]...)
+// nextBatch takes the jobs whose keys are free from the queue, in order. The caller holds b.mu.
+func (b *batcher[Q, A]) nextBatch() (context.Context, *batch, []*job[Q, A]) {
+	bt := &batch{}
+	var jobs []*job[Q, A]
+	rest := b.queue[:0]
+	for i, j := range b.queue {
+		if len(jobs) == b.maxBatch {
+			rest = append(rest, b.queue[i:]...)
 			break
 		}
-		if !g.claim(f, &a.request) {
-			rest = append(rest, a)
+		if !b.claim(bt, &j.request) {
+			rest = append(rest, j)
 			continue
 		}
-		a.batch = f
-		if !a.abandoned {
-			f.waiting++
+		j.batch = bt
+		if !j.abandoned {
+			bt.waiting++
 		}
-		asked = append(asked, a)
+		jobs = append(jobs, j)
 	}
-	clear(g.queue[len(rest):])
-	g.queue = rest
-	if len(asked) == 0 {
+	clear(b.queue[len(rest):])
+	b.queue = rest
+	if len(jobs) == 0 {
 		return nil, nil, nil
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), callTimeout)
-	f.cancel = cancel
-	return ctx, f, asked
+	bt.cancel = cancel
+	return ctx, bt, jobs
 }
 
-// claim takes the keys of an ask, all or none.
-func (g *batcher[Q, A]) claim(f *batch, q *Q) bool {
-	if g.keys == nil {
+// claim takes all keys of a request, or none.
+func (b *batcher[Q, A]) claim(bt *batch, q *Q) bool {
+	if b.keys == nil {
 		return true
 	}
-	keys := g.keys(q)
+	keys := b.keys(q)
 	for _, k := range keys {
-		if _, taken := g.busy[k]; taken {
+		if _, taken := b.busy[k]; taken {
 			return false
 		}
 	}
-	if g.busy == nil {
-		g.busy = map[batchKey]struct{}{}
+	if b.busy == nil {
+		b.busy = map[batchKey]struct{}{}
 	}
 	for _, k := range keys {
-		g.busy[k] = struct{}{}
+		b.busy[k] = struct{}{}
 	}
-	f.keys = append(f.keys, keys...)
+	bt.keys = append(bt.keys, keys...)
 	return true
 }
 
-// retryDelays are the pauses after which a batch whose outcome is unknown is sent
-// again before its callers are told so.
+// retryDelays are the pauses before a batch with an unknown outcome is sent again. After
+// the last retry its callers get the error.
 var retryDelays = []time.Duration{0, 50 * time.Millisecond, 500 * time.Millisecond}
 
-// Bounds of a batch. Beyond them a batch takes longer and gains nothing.
+// Limits of batching. A larger batch takes longer and gains nothing.
 const (
 	maxBatchChanges = 256
 	maxBatchRows    = 256
-	// minBacklog is how many must wait before a second call is worth its commit.
+	// minBacklog is how many requests must be queued to justify a second concurrent call.
 	minBacklog = 48
 	// maxCommitters is how many batches of changes are committed at a time under load.
 	maxCommitters = 2
 )
 
-// committer is the one way in which changes of cases reach the store: those of
-// all callers who are there at the time in one transaction.
+// committer is the only path on which changes of cases reach the store. It commits the
+// changes of concurrent callers in one transaction.
 type committer struct {
 	store store.Committer
 	batcher[store.Change, store.Outcome]
@@ -223,8 +222,8 @@ func newCommitter(s store.Committer, workers int) *committer {
 	return c
 }
 
-// changeKeys hold back a second change of a case, or under a command id, until
-// the first is durable: in one batch with it it could only conflict.
+// changeKeys holds back a second change of the same case, or with the same command id,
+// until the first is durable. In the same batch it could only conflict.
 func changeKeys(c *store.Change) []batchKey {
 	keys := []batchKey{{district: c.Row.District, id: c.Row.Case}}
 	if id := c.Command(); id != uuid.Nil {
@@ -233,9 +232,8 @@ func changeKeys(c *store.Change) []batchKey {
 	return keys
 }
 
-// commit makes a change durable, or says why not. An error is
-// store.ErrUnavailable (the outcome is unknown), or says that this change can
-// never win. When ctx ends the change may still be made.
+// commit makes a change durable. After store.ErrUnavailable the outcome is unknown; any other
+// error means that the change can never succeed. When ctx ends, the change may still be committed.
 func (c *committer) commit(ctx context.Context, change store.Change) (store.Outcome, error) {
 	out, err := c.do(ctx, change)
 	if err == nil {
@@ -244,35 +242,35 @@ func (c *committer) commit(ctx context.Context, change store.Change) (store.Outc
 	return out, err
 }
 
-// commitBatch commits a batch. When the store says that it cannot take the batch, and
-// not because it is away, one change may be to blame: each is sent alone.
-func (c *committer) commitBatch(ctx context.Context, asked []*job[store.Change, store.Outcome]) {
-	changes := make([]store.Change, len(asked))
-	for i, a := range asked {
-		changes[i] = a.request
+// commitBatch commits the changes of jobs. If a reachable store rejects the batch, one
+// change may be the cause, so each is sent alone.
+func (c *committer) commitBatch(ctx context.Context, jobs []*job[store.Change, store.Outcome]) {
+	changes := make([]store.Change, len(jobs))
+	for i, j := range jobs {
+		changes[i] = j.request
 	}
 	outs, err := c.commitWithRetry(ctx, changes)
-	if err != nil && len(asked) > 1 && !errors.Is(err, store.ErrUnavailable) {
-		for i := range asked {
-			c.commitBatch(ctx, asked[i:i+1])
+	if err != nil && len(jobs) > 1 && !errors.Is(err, store.ErrUnavailable) {
+		for i := range jobs {
+			c.commitBatch(ctx, jobs[i:i+1])
 		}
 		return
 	}
-	for i, a := range asked {
-		if a.err = err; err == nil {
-			a.result = outs[i]
+	for i, j := range jobs {
+		if j.err = err; err == nil {
+			j.result = outs[i]
 		}
 	}
 }
 
-// commitWithRetry commits, and when the store's answer is lost sends the very same
-// batch again, as long as somebody waits: what had won is then a replay, or a
-// conflict if no command made it, so nothing is done twice.
+// commitWithRetry sends the same batch again when the store's answer is lost, as long as a
+// caller waits. Nothing is done twice: a change that had won comes back as a replay, or as
+// a conflict if it has no command id.
 func (c *committer) commitWithRetry(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
 	for try := 0; ; try++ {
-		// Whoever gives up ends the waiting, not what was begun.
-		one, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTimeout)
-		outs, err := c.store.Commit(one, changes)
+		// Callers that give up must not interrupt a commit that has started.
+		callCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), callTimeout)
+		outs, err := c.store.Commit(callCtx, changes)
 		cancel()
 		if err == nil && len(outs) != len(changes) {
 			return nil, fmt.Errorf("%w: %d answers to %d changes", store.ErrUnavailable, len(outs), len(changes))
@@ -283,7 +281,7 @@ func (c *committer) commitWithRetry(ctx context.Context, changes []store.Change)
 	}
 }
 
-// sleep waits, and reports whether it could to the end.
+// sleep pauses, and reports whether ctx is still alive.
 func sleep(ctx context.Context, pause time.Duration) bool {
 	t := time.NewTimer(pause)
 	defer t.Stop()

@@ -10,112 +10,111 @@ import (
 )
 
 const (
-	// generationSize is how many rows a generation holds. Of some 1.5 KB each, two
-	// generations take 25 MB at most.
+	// generationSize is how many rows a generation holds. At about 1.5 KB a row, the two
+	// generations take at most 25 MB.
 	generationSize = 8192
-	// sharedPause is for how long nothing is remembered of a district in which another
-	// node was met: what it did there would be found out by commits in vain.
+	// sharedPause is how long the rows of a district are not cached after another node has
+	// changed one of them. Each stale row would cost a failed commit.
 	sharedPause = time.Minute
 )
 
-// cache keeps the rows that this node wrote last, so that the next command to
-// a case needs no load. Only a change may rest on it: the store compares what
-// it was decided on with what stands there. What is refused, or changes
-// nothing, has to be asked of the store.
+// cache keeps the rows that this node wrote last, so that the next command to a case needs
+// no read. A cached row may be stale. Only a commit detects that, so a decision that
+// commits nothing must be verified against the store.
 type cache struct {
 	mu          sync.Mutex
 	young, old  map[store.Key]store.Row
-	sharedUntil map[string]time.Time // districts with other nodes, until when
+	sharedUntil map[string]time.Time // by district; see sharedPause
 }
 
 // get returns the row of a case as this node wrote it last.
-func (m *cache) get(k store.Key) (store.Row, bool) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	row, ok := m.young[k]
+func (c *cache) get(k store.Key) (store.Row, bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	row, ok := c.young[k]
 	if !ok {
-		row, ok = m.old[k]
+		row, ok = c.old[k]
 	}
 	return row, ok
 }
 
-// put remembers a row that became durable. Ended cases seldom move again.
-func (m *cache) put(row store.Row, now time.Time) {
+// put caches a committed row, unless its case has ended and so is unlikely to change again.
+func (c *cache) put(row store.Row, now time.Time) {
 	k := keyOf(&row)
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if row.Outcome != "" || now.Before(m.sharedUntil[row.District]) {
-		m.removeLocked(k)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if row.Outcome != "" || now.Before(c.sharedUntil[row.District]) {
+		c.removeLocked(k)
 		return
 	}
-	if len(m.young) >= generationSize || m.young == nil {
-		m.young, m.old = make(map[store.Key]store.Row, generationSize), m.young
+	if len(c.young) >= generationSize || c.young == nil {
+		c.young, c.old = make(map[store.Key]store.Row, generationSize), c.young
 	}
-	m.young[k] = row
+	c.young[k] = row
 }
 
-// remove drops a row that may not be the last.
-func (m *cache) remove(k store.Key) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.removeLocked(k)
+// remove drops a row that may be stale.
+func (c *cache) remove(k store.Key) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.removeLocked(k)
 }
 
 // markShared stops caching the rows of a district for a while, because another node
 // has replaced one of them.
-func (m *cache) markShared(district string, now time.Time) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.sharedUntil == nil {
-		m.sharedUntil = map[string]time.Time{}
+func (c *cache) markShared(district string, now time.Time) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.sharedUntil == nil {
+		c.sharedUntil = map[string]time.Time{}
 	}
-	m.sharedUntil[district] = now.Add(sharedPause)
+	c.sharedUntil[district] = now.Add(sharedPause)
 }
 
-func (m *cache) removeLocked(k store.Key) {
-	delete(m.young, k)
-	delete(m.old, k)
+func (c *cache) removeLocked(k store.Key) {
+	delete(c.young, k)
+	delete(c.old, k)
 }
 
-// caseLocks lets one request at a time be decided about a case in this process: a
-// second one would be decided on what is about to change, and in vain.
+// caseLocks allows one transaction per case in this process. A second one would decide on
+// a case that is about to change, and would have to decide again.
 type caseLocks struct {
 	mu   sync.Mutex
 	held map[store.Key]*caseLock
 }
 
-// caseLock is the lock of a case that somebody works on.
+// caseLock is the lock of one case. It exists only while it is held or waited for.
 type caseLock struct {
-	refs  int // by how many, the one who has it included
+	refs  int // the holder and the waiters
 	token chan struct{}
 }
 
-// lock waits for the case's lock and returns how to give it up.
-func (t *caseLocks) lock(ctx context.Context, k store.Key) (give func(), err error) {
-	t.mu.Lock()
-	it := t.held[k]
-	if it == nil {
-		it = &caseLock{token: make(chan struct{}, 1)}
-		t.held[k] = it
+// lock waits for the lock of a case, or for the end of ctx.
+func (ls *caseLocks) lock(ctx context.Context, k store.Key) (unlock func(), err error) {
+	ls.mu.Lock()
+	l := ls.held[k]
+	if l == nil {
+		l = &caseLock{token: make(chan struct{}, 1)}
+		ls.held[k] = l
 	}
-	it.refs++
-	t.mu.Unlock()
+	l.refs++
+	ls.mu.Unlock()
 	select {
-	case it.token <- struct{}{}:
+	case l.token <- struct{}{}:
 		return func() {
-			<-it.token
-			t.unref(k, it)
+			<-l.token
+			ls.unref(k, l)
 		}, nil
 	case <-ctx.Done():
-		t.unref(k, it)
+		ls.unref(k, l)
 		return nil, fmt.Errorf("%w: %w", store.ErrUnavailable, ctx.Err())
 	}
 }
 
-func (t *caseLocks) unref(k store.Key, it *caseLock) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if it.refs--; it.refs == 0 {
-		delete(t.held, k)
+func (ls *caseLocks) unref(k store.Key, l *caseLock) {
+	ls.mu.Lock()
+	defer ls.mu.Unlock()
+	if l.refs--; l.refs == 0 {
+		delete(ls.held, k)
 	}
 }

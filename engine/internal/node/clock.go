@@ -11,8 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Now is the instant at which an order put now is decided: UTC, cut to
-// microseconds.
+// Now returns the instant at which a command would be decided, in UTC and truncated to microseconds.
 func (n *Node) Now(ctx context.Context) (time.Time, error) {
 	if !n.Virtual {
 		return n.clock.now(ctx)
@@ -21,21 +20,20 @@ func (n *Node) Now(ctx context.Context) (time.Time, error) {
 	return calendar.Truncate(now), err
 }
 
-// How old a reading of the store's clock may be before it is taken anew, and
-// before nobody goes by it any more.
+// A reading of the store's clock is refreshed after clockRefresh, and unusable after clockExpiry.
 const (
 	clockRefresh = time.Second
 	clockExpiry  = 10 * time.Second
 )
 
-// maxDrift is the part by which this machine's clock is taken to run fast at
-// most: one in a thousand, ten times what the worst of them do.
+// maxDrift bounds how fast this machine's clock may run: by one part in maxDrift, ten
+// times the drift of the worst real clocks.
 const maxDrift = 1000
 
-// SkewError: this machine's clock and the store's are too far apart for
-// anything to be decided here. It is a store.ErrUnavailable.
+// SkewError reports that this machine's clock and the store's are too far apart to decide
+// anything on this machine. It matches store.ErrUnavailable.
 type SkewError struct {
-	// By is how far this machine's is ahead.
+	// By is how far this machine's clock is ahead.
 	By time.Duration
 }
 
@@ -43,37 +41,36 @@ func (e *SkewError) Error() string {
 	return fmt.Sprintf("this machine's clock is %s ahead of the store's", e.By.Round(time.Millisecond))
 }
 
-// Is makes it a store.ErrUnavailable: clocks can be set right.
+// Is matches store.ErrUnavailable, because the clocks can be corrected.
 func (e *SkewError) Is(target error) bool { return target == store.ErrUnavailable }
 
-// clock is the time by which a node decides. On a store with a clock of its
-// own it is never ahead of that: what it read there, and what has passed since
-// by the monotonic clock, a little less. A node whose own clock disagrees does
-// nothing: one of the two is wrong.
+// clock is the time by which a node decides. If the store has its own clock, the node is never
+// ahead of it: it adds slightly less than the elapsed monotonic time to its last reading. If
+// the local clock disagrees, one of the two is wrong, and the node decides nothing.
 type clock struct {
 	local   func() time.Time
-	wall    store.WallClock // nil: the local clock is the clock
+	wall    store.WallClock // nil if the local clock decides
 	maxSkew time.Duration
 
 	mu   sync.Mutex
 	last atomic.Pointer[clockReading]
 }
 
-// clockReading is what the store's clock said, and when that answer came.
+// clockReading is a time of the store's clock, and when it was received.
 type clockReading struct {
 	storeTime time.Time
 	received  time.Time
 }
 
-func newClock(s store.Store, local func() time.Time, most time.Duration) *clock {
-	c := &clock{local: local, maxSkew: most}
-	if wall, ok := s.(store.WallClock); ok && most >= 0 {
+func newClock(s store.Store, local func() time.Time, maxSkew time.Duration) *clock {
+	c := &clock{local: local, maxSkew: maxSkew}
+	if wall, ok := s.(store.WallClock); ok && maxSkew >= 0 {
 		c.wall = wall
 	}
 	return c
 }
 
-// now is the present instant, UTC, cut to microseconds.
+// now returns the current instant, in UTC and truncated to microseconds.
 func (c *clock) now(ctx context.Context) (time.Time, error) {
 	if c.wall == nil {
 		return calendar.Truncate(c.local()), nil
@@ -85,35 +82,35 @@ func (c *clock) now(ctx context.Context) (time.Time, error) {
 			return time.Time{}, err
 		}
 	}
-	passed := time.Since(r.received)
-	now := r.storeTime.Add(passed - passed/maxDrift)
+	elapsed := time.Since(r.received)
+	now := r.storeTime.Add(elapsed - elapsed/maxDrift)
 	if by := c.local().Sub(now); by.Abs() > c.maxSkew {
 		return time.Time{}, &SkewError{By: by}
 	}
 	return calendar.Truncate(now), nil
 }
 
-// refresh asks the store anew. One caller does so; others go by the old reading
-// as long as it is good.
+// refresh reads the store's clock. Only one caller does so; the others use the old reading
+// until it expires.
 func (c *clock) refresh(ctx context.Context, old *clockReading) (*clockReading, error) {
-	good := old != nil && time.Since(old.received) < clockExpiry
-	if !good {
+	isUsable := old != nil && time.Since(old.received) < clockExpiry
+	if !isUsable {
 		c.mu.Lock()
 	} else if !c.mu.TryLock() {
 		return old, nil
 	}
 	defer c.mu.Unlock()
 	if r := c.last.Load(); r != old {
-		return r, nil // somebody was faster
+		return r, nil // another caller has refreshed it
 	}
-	said, err := c.wall.WallTime(ctx)
-	if err != nil && good {
+	t, err := c.wall.WallTime(ctx)
+	if err != nil && isUsable {
 		return old, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	r := &clockReading{storeTime: said, received: time.Now()}
+	r := &clockReading{storeTime: t, received: time.Now()}
 	c.last.Store(r)
 	return r, nil
 }

@@ -12,10 +12,10 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Reassignment is a case that a change of the register gave another holder.
+// Reassignment is an open case that got another holder through a change of the register.
 type Reassignment struct {
 	Case     string
-	Number   string // what people call it
+	Number   string
 	From, To casefile.Holder
 }
 
@@ -86,7 +86,7 @@ func (n *Node) correctOpenCases(ctx context.Context, w *districtWorker, state *r
 	}
 }
 
-// correctCase sweeps a case if the register has changed for it.
+// correctCase settles a case if the register has changed for it.
 func (n *Node) correctCase(ctx context.Context, row *store.Row, state *register.State, now time.Time, fence int64) ([]Reassignment, error) {
 	c, _, err := n.Read(ctx, row)
 	if err != nil || !casefile.IsBehindRegister(state, state.Timeline, c, now) {

@@ -124,9 +124,8 @@ func (n *Node) deliverMessage(ctx context.Context, m *message) (acted bool, err 
 	return acted || notified, err
 }
 
-// send executes the command of a message on its recipient, not before the instant sentAt.
-// It ignores a refusal, which means that the message has arrived before or no longer
-// applies.
+// send executes the command of a message on its recipient, not before the instant sentAt. It
+// ignores a refusal, which means that the message has arrived before or no longer applies.
 func (n *Node) send(ctx context.Context, to store.Key, cmd *casefile.Command, sentAt time.Time, inherited []store.PrivateValue) error {
 	at := sentAt
 	if !n.InstantDelivery {

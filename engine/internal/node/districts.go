@@ -12,26 +12,25 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// ErrNoDistrict: a district without a register. It is a store.ErrNotFound.
+// ErrNoDistrict is returned for a district without a register. It matches
+// store.ErrNotFound.
 var ErrNoDistrict = fmt.Errorf("no such district: %w", store.ErrNotFound)
 
-// Districts keeps each district's register folded, up to the last record it
-// has seen. Safe for concurrent use.
+// Districts caches the folded register of each district. It is safe for concurrent use.
 type Districts struct {
 	store store.Registers
 
 	mu    sync.RWMutex
 	known map[string]*register.State
-	last  *register.State // that was kept
+	last  *register.State // cached last; a new register shares memory with it
 }
 
-// newDistricts returns an empty cache over the registers of a store.
 func newDistricts(s store.Registers) *Districts {
 	return &Districts{store: s, known: map[string]*register.State{}}
 }
 
-// Get returns a district as it was last seen. It may lag behind the store:
-// the commit of whatever is decided with it tells.
+// Get returns the cached register of a district, and reads it only if there is none. It
+// may lag behind the store; a commit that rests on it detects that.
 func (d *Districts) Get(ctx context.Context, name string) (*register.State, error) {
 	d.mu.RLock()
 	found := d.known[name]
@@ -42,8 +41,8 @@ func (d *Districts) Get(ctx context.Context, name string) (*register.State, erro
 	return d.Refresh(ctx, name)
 }
 
-// Refresh reads what was recorded since and returns the district as it is now:
-// the same State when nothing was.
+// Refresh reads the new records of a register and returns its current state. If there are
+// none, it returns the same *State as before.
 func (d *Districts) Refresh(ctx context.Context, name string) (*register.State, error) {
 	d.mu.RLock()
 	state := d.known[name]
@@ -68,85 +67,85 @@ func (d *Districts) Refresh(ctx context.Context, name string) (*register.State, 
 	return d.put(next), nil
 }
 
-// Empty is the register of a district before its first record.
+// Empty returns the register of a district before its first record.
 func (d *Districts) Empty(name string) *register.State {
 	d.mu.RLock()
 	defer d.mu.RUnlock()
 	return &register.State{District: name, Peer: d.last}
 }
 
-// put remembers a district, unless more of it is known already, and returns what is.
+// put caches a register unless a longer one is cached, and returns the cached one.
 func (d *Districts) put(next *register.State) *register.State {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if now := d.known[next.District]; now != nil && now.Position >= next.Position {
-		return now
+	if known := d.known[next.District]; known != nil && known.Position >= next.Position {
+		return known
 	}
 	d.known[next.District], d.last = next, next
 	return next
 }
 
-// registerTTL is how long a register that was read for a question is good for that question.
+// registerTTL is how long a register that was read for a query stays valid for that query.
 const registerTTL = time.Second
 
-// registerCache remembers when it read which registers.
+// registerCache remembers when one query read each register.
 type registerCache struct{ readAt sync.Map }
 
-// registerCacheKey finds it in a context.
+// registerCacheKey is the context key of a *registerCache.
 type registerCacheKey struct{}
 
-// registerKey names a register as one cache knows it.
+// registerKey identifies a register in one Districts. A query may use several, as of
+// different instants.
 type registerKey struct {
 	districts *Districts
 	name      string
 }
 
-// WithRegisterCache returns a context for one question, in which Lately reads no register twice
-// within a second. One that is part of another question shares what that one has read.
+// WithRegisterCache returns a context in which [Districts.Recent] reads each register at
+// most once a second. A context that has such a cache keeps it.
 func WithRegisterCache(ctx context.Context) context.Context {
-	if _, there := ctx.Value(registerCacheKey{}).(*registerCache); there {
+	if _, ok := ctx.Value(registerCacheKey{}).(*registerCache); ok {
 		return ctx
 	}
 	return context.WithValue(ctx, registerCacheKey{}, new(registerCache))
 }
 
-// Recent is Refresh for questions. A command must know what stands in the register now.
+// Recent is Refresh for queries: see [WithRegisterCache]. Commands must use Refresh.
 func (d *Districts) Recent(ctx context.Context, name string) (*register.State, error) {
-	q, there := ctx.Value(registerCacheKey{}).(*registerCache)
-	if !there {
+	cache, ok := ctx.Value(registerCacheKey{}).(*registerCache)
+	if !ok {
 		return d.Refresh(ctx, name)
 	}
-	if at, read := q.readAt.Load(registerKey{d, name}); read && time.Since(at.(time.Time)) < registerTTL {
+	if at, ok := cache.readAt.Load(registerKey{d, name}); ok && time.Since(at.(time.Time)) < registerTTL {
 		return d.Get(ctx, name)
 	}
 	state, err := d.Refresh(ctx, name)
 	if err == nil {
-		q.readAt.Store(registerKey{d, name}, time.Now())
+		cache.readAt.Store(registerKey{d, name}, time.Now())
 	}
 	return state, err
 }
 
-// All returns the districts of the store. Those whose registers are known to their end
-// need not be read for the same question.
+// All returns the districts of a store. It notes for Recent which cached registers are
+// complete, so that the same query need not read them.
 func (d *Districts) All(ctx context.Context, s store.Store) ([]store.District, error) {
 	all, err := s.Districts(ctx)
-	q, there := ctx.Value(registerCacheKey{}).(*registerCache)
-	if err != nil || !there {
+	cache, ok := ctx.Value(registerCacheKey{}).(*registerCache)
+	if err != nil || !ok {
 		return all, err
 	}
 	now := time.Now()
 	d.mu.RLock()
 	defer d.mu.RUnlock()
-	for _, x := range all {
-		if state := d.known[x.Name]; state != nil && state.Position >= x.Register {
-			q.readAt.Store(registerKey{d, x.Name}, now)
+	for _, district := range all {
+		if state := d.known[district.Name]; state != nil && state.Position >= district.Register {
+			cache.readAt.Store(registerKey{d, district.Name}, now)
 		}
 	}
 	return all, nil
 }
 
-// Records reads the records of a register after a position; none for a district
-// that is not there.
+// Records reads the records of a register after a position. An unknown district has none.
 func (d *Districts) Records(ctx context.Context, name string, after int64) ([]register.Record, error) {
 	var records []register.Record
 	for rec, err := range d.store.Register(ctx, name, after) {
@@ -162,8 +161,8 @@ func (d *Districts) Records(ctx context.Context, name string, after int64) ([]re
 	return records, nil
 }
 
-// Append records changes after those of state, and returns the district with
-// them. It fails with store.ErrConflict when somebody else recorded meanwhile.
+// Append appends records to the register that ends at state, and returns the new state. It
+// fails with store.ErrConflict if someone else has appended meanwhile.
 func (d *Districts) Append(ctx context.Context, state *register.State, records []register.Record) (*register.State, error) {
 	rows := make([]store.RegisterRecord, len(records))
 	for i, r := range records {
@@ -171,9 +170,10 @@ func (d *Districts) Append(ctx context.Context, state *register.State, records [
 	}
 	err := d.store.Append(ctx, state.District, state.Position, rows)
 	if errors.Is(err, store.ErrUnavailable) {
-		// Unknown: it may stand there.
-		if now, look := d.Refresh(ctx, state.District); look == nil && now.Position >= records[len(records)-1].Position && now.Head == records[len(records)-1].Hash {
-			return now, nil
+		// The outcome is unknown: the records may have been stored.
+		last := &records[len(records)-1]
+		if latest, readErr := d.Refresh(ctx, state.District); readErr == nil && latest.Position >= last.Position && latest.Head == last.Hash {
+			return latest, nil
 		}
 		return nil, err
 	}
@@ -187,8 +187,8 @@ func (d *Districts) Append(ctx context.Context, state *register.State, records [
 	return d.put(next), nil
 }
 
-// afterLastRecord moves an instant at which the register was written past that record,
-// which else would not count yet.
+// afterLastRecord returns now, or one tick later if the register's last record has that
+// very instant. A record counts only after its instant.
 func afterLastRecord(s *register.State, now time.Time) time.Time {
 	if now.Equal(s.At) {
 		return now.Add(calendar.Tick)

@@ -9,9 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/store/record"
 )
 
-// Erase does what an Erased entry of a case says: the values to which it commits leave the
-// store, with the handle that was made of an applicant, and relatives that hold the same
-// values are told. Done again it does nothing.
+// Erase carries out an Erased entry. It removes the values to which the entry commits,
+// with the applicant's handle if the applicant is among them, and erases the same values
+// in the case's relatives. Repeating it changes nothing.
 func (n *Node) Erase(ctx context.Context, k store.Key, e *casefile.Entry) error {
 	c, err := n.readCase(ctx, k)
 	if err != nil {
@@ -47,7 +47,7 @@ func (n *Node) Erase(ctx context.Context, k store.Key, e *casefile.Entry) error 
 	return nil
 }
 
-// eraseOwn removes the values beside the case's own journal.
+// eraseOwn removes the erased private values of the case itself.
 func (n *Node) eraseOwn(ctx context.Context, k store.Key, e *casefile.Entry) error {
 	own, err := n.erasedValues(ctx, k, e)
 	if err != nil || len(own) == 0 {
@@ -65,19 +65,19 @@ func (n *Node) eraseOwn(ctx context.Context, k store.Key, e *casefile.Entry) err
 	return err
 }
 
-// erasedValues are the values beside a case's journal to which an entry commits, by the names
-// that they have there.
+// erasedValues returns the private values of a case to which an entry commits, under the
+// names that they have in that case.
 func (n *Node) erasedValues(ctx context.Context, k store.Key, e *casefile.Entry) ([]casefile.Document, error) {
-	beside, err := n.Store.Private(ctx, k.District, k.Case)
-	var same []casefile.Document
-	for _, p := range beside {
+	private, err := n.Store.Private(ctx, k.District, k.Case)
+	var erased []casefile.Document
+	for _, p := range private {
 		if p.Name == store.HandleName || len(p.Value) == 0 {
 			continue
 		}
-		to := record.Commitment(p.Salt, p.Value)
-		if slices.ContainsFunc(e.Documents, func(d casefile.Document) bool { return d.Commitment == to }) {
-			same = append(same, casefile.Document{Name: p.Name, Commitment: to})
+		commitment := record.Commitment(p.Salt, p.Value)
+		if slices.ContainsFunc(e.Documents, func(d casefile.Document) bool { return d.Commitment == commitment }) {
+			erased = append(erased, casefile.Document{Name: p.Name, Commitment: commitment})
 		}
 	}
-	return same, err
+	return erased, err
 }

@@ -36,8 +36,7 @@ type Request struct {
 	Procedure string
 	// Number is the number of a child case to open. The store numbers all other cases.
 	Number store.Number
-	// Refold builds the case from its journal, because the row lacks what taking a move
-	// back needs.
+	// Refold builds the case from its journal, because the row lacks what taking a move back needs.
 	Refold bool
 	// Fence is the fence of the lease under which background work is done, else 0.
 	Fence int64

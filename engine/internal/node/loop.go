@@ -12,8 +12,7 @@ import (
 )
 
 const (
-	// roundPause is the least time between two rounds. Commits made meanwhile are handled
-	// together.
+	// roundPause is the least time between two rounds. Commits made meanwhile are handled together.
 	roundPause = 20 * time.Millisecond
 	// maxBusyDistricts is how many districts are worked on at a time.
 	maxBusyDistricts = 8
@@ -148,8 +147,7 @@ func (n *Node) work(ctx context.Context, w *districtWorker, summaryLag time.Dura
 	return again, errors.Join(correctErr, sweepErr, deliverErr, summaryErr)
 }
 
-// waitForWork sleeps until the next timer, a wakeup, the end of the poll interval or the
-// end of ctx.
+// waitForWork sleeps until the next timer, a wakeup, the end of the poll interval or the end of ctx.
 func (n *Node) waitForWork(ctx context.Context, next time.Time, poll time.Duration) {
 	wait := poll
 	// Sleeping does not bring a timer of a virtual clock any nearer.

@@ -14,16 +14,15 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Machines keeps compiled procedures by identity, and publishes new ones.
-// Safe for concurrent use.
+// Machines caches compiled procedures, and publishes new ones. It is safe for concurrent use.
 type Machines struct {
 	store store.Definitions
 
 	mu         sync.RWMutex
-	defs       []store.Definition     // as many as were read, in the order they were put
-	byIdentity map[string]Published   // by identity
-	identities map[versionKey]string  // identities
-	byFileHash map[[32]byte]Published // by the hash of their files
+	defs       []store.Definition // those read so far, in the order of publication
+	byIdentity map[string]Published
+	identities map[versionKey]string
+	byFileHash map[[32]byte]Published // those published by this process
 }
 
 type versionKey struct {
@@ -31,13 +30,11 @@ type versionKey struct {
 	number int
 }
 
-// newMachines returns an empty cache over the definitions of a store.
 func newMachines(s store.Definitions) *Machines {
 	return &Machines{store: s, byIdentity: map[string]Published{}, identities: map[versionKey]string{}, byFileHash: map[[32]byte]Published{}}
 }
 
-// definitions returns all that the store holds, in the order they were put, and reads
-// those that it has not seen.
+// definitions returns all stored definitions in the order of publication. It reads only the new ones.
 func (m *Machines) definitions(ctx context.Context) ([]store.Definition, error) {
 	m.mu.RLock()
 	all := m.defs
@@ -55,17 +52,18 @@ func (m *Machines) definitions(ctx context.Context) ([]store.Definition, error) 
 	return all, nil
 }
 
-// CopyFrom takes over what other machines have compiled. An identity means the same in every
-// store, so the definitions of this one still say which of them it holds.
-func (m *Machines) CopyFrom(others *Machines) {
-	others.mu.RLock()
-	defer others.mu.RUnlock()
+// CopyFrom adopts the compiled procedures of another cache. That is safe because an
+// identity means the same in every store; this store's definitions still decide which
+// procedures exist.
+func (m *Machines) CopyFrom(other *Machines) {
+	other.mu.RLock()
+	defer other.mu.RUnlock()
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	maps.Copy(m.byIdentity, others.byIdentity)
+	maps.Copy(m.byIdentity, other.byIdentity)
 }
 
-// Source returns the file of an identity, in the wording put last.
+// Source returns the file of an identity, in its latest wording.
 func (m *Machines) Source(ctx context.Context, identity string) ([]byte, error) {
 	all, err := m.definitions(ctx)
 	for _, d := range slices.Backward(all) {
@@ -76,9 +74,8 @@ func (m *Machines) Source(ctx context.Context, identity string) ([]byte, error) 
 	return nil, err
 }
 
-// Get returns the machine of an identity. A definition is compiled against the
-// children that were published before it, so that what was sound when it was
-// published stays so.
+// Get returns the machine of an identity. A definition is compiled against the children
+// published before it, so that a procedure that was valid when published stays valid.
 func (m *Machines) Get(ctx context.Context, identity string) (*procedure.Machine, error) {
 	found, err := m.get(ctx, identity)
 	return found.Machine, err
@@ -100,8 +97,8 @@ func (m *Machines) get(ctx context.Context, identity string) (Published, error) 
 	return Published{}, fmt.Errorf("procedure of identity %q: %w", identity, store.ErrNotFound)
 }
 
-// Compile compiles the definition at i, of all in the order they were put,
-// against the children that were published before it.
+// Compile compiles all[i] against the children published before it. all is in the order of
+// publication.
 func Compile(all []store.Definition, i int) (*procedure.Machine, error) {
 	found, err := compile(all, i)
 	return found.Machine, err
@@ -112,7 +109,7 @@ func compile(all []store.Definition, i int) (Published, error) {
 	return Published{found, def, faults}, faults.Err()
 }
 
-// Find returns the published machine of a procedure and version.
+// Find returns a version of a procedure, or store.ErrNotFound.
 func (m *Machines) Find(ctx context.Context, name string, number int) (Published, error) {
 	key := versionKey{name, number}
 	m.mu.RLock()
@@ -136,8 +133,7 @@ func (m *Machines) Find(ctx context.Context, name string, number int) (Published
 	return Published{}, fmt.Errorf("procedure %q version %d: %w", name, number, store.ErrNotFound)
 }
 
-// All returns every version that the store holds, by procedure and version, in the
-// wording put last.
+// All returns every stored version in its latest wording, sorted by procedure and version.
 func (m *Machines) All(ctx context.Context) ([]Published, error) {
 	defs, err := m.definitions(ctx)
 	if err != nil {
@@ -164,7 +160,7 @@ func (m *Machines) All(ctx context.Context) ([]Published, error) {
 	return all, nil
 }
 
-// Versions returns which versions of a procedure the store holds, the first one first.
+// Versions returns the stored versions of a procedure in ascending order.
 func (m *Machines) Versions(ctx context.Context, name string) ([]int, error) {
 	all, err := m.definitions(ctx)
 	var numbers []int
@@ -177,7 +173,7 @@ func (m *Machines) Versions(ctx context.Context, name string) ([]int, error) {
 	return slices.Compact(numbers), err
 }
 
-// Latest returns the identity of each procedure's last version.
+// Latest returns the identity of each procedure's highest version, by name.
 func (m *Machines) Latest(ctx context.Context) (map[string]string, error) {
 	all, err := m.definitions(ctx)
 	last, numbers := map[string]string{}, map[string]int{}
@@ -189,17 +185,17 @@ func (m *Machines) Latest(ctx context.Context) (map[string]string, error) {
 	return last, err
 }
 
-// versionOf is the version of a definition, which was written from a number.
+// versionOf parses the version of a definition, which was written from a number.
 func versionOf(d store.Definition) int {
 	n, _ := strconv.Atoi(d.Version)
 	return n
 }
 
-// Published is a procedure that the store holds, as one of its files says it.
+// Published is a compiled procedure with the definition and warnings of its file.
 type Published struct {
 	*procedure.Machine
 	Definition *procedure.Definition
-	// Warnings are the doubts about the file, which do not keep it out.
+	// Warnings are the faults of the file that do not prevent publication.
 	Warnings source.Faults
 }
 
@@ -213,7 +209,8 @@ func (m *Machines) cached(identity string) Published {
 func (m *Machines) compileAndCache(all []store.Definition, i int) (Published, error) {
 	found, err := compile(all, i)
 	if d := &all[i]; err != nil || found.Identity != d.Identity {
-		return Published{}, fmt.Errorf("%w: definition of %q does not compile to identity %s: %v", store.ErrCorrupt, d.Procedure, d.Identity, err)
+		return Published{}, fmt.Errorf("%w: definition of %q does not compile to identity %s: %v",
+			store.ErrCorrupt, d.Procedure, d.Identity, err)
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()

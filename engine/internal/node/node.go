@@ -1,13 +1,22 @@
-// Package node is what runs behind the door of package engine: it loads a
-// case, has it decided, and makes the result durable; it fires timers and
-// delivers what cases order of each other.
+// Package node runs cases for package engine: it loads them, has them decided and commits
+// the result, and it does the background work that follows a commit.
 //
-// What many callers ask of the store at a time goes there in one call
-// (batcher). The background work of a district has a lease, so that of several
-// nodes over one store one does it (duty); all go by the store's clock.
+//	n := node.New(node.Config{Store: s, Log: log, LocalNow: time.Now, Lease: 5 * time.Second})
+//	go n.Loop(ctx, time.Second)
+//	tx, err := n.Load(ctx, node.Request{Key: key, At: now}) // then Decide and Commit
 //
-// It holds no rules: those stand in casefile. It knows no words for people,
-// no files and no command line.
+// The write path is [Txn]. The commits and row reads of concurrent callers are batched
+// into single store calls, and the rows that the node wrote last are cached.
+//
+// Background work ([Node.Loop], [Node.Settle]) goes district by district: it corrects open
+// cases after a change of the register, fires timers, delivers messages between cases and
+// writes summaries. A lease gives each district to one of the nodes that share a store,
+// and all nodes use the store's clock.
+//
+// A [Projector] over an [Overlay] does the same work in memory, to answer as of an instant.
+//
+// The package holds no rules of procedures, which are in package casefile, and presents
+// nothing to people.
 package node
 
 import (
@@ -53,17 +62,17 @@ type Config struct {
 type Node struct {
 	Config
 
-	id            uuid.UUID // of this node, as owner of leases
+	id            uuid.UUID // identifies this node as the owner of leases
 	clock         *clock
 	committer     *committer
 	rows          *batcher[store.Key, store.Row]
 	cache         cache
 	caseLocks     caseLocks
 	workers       districtWorkers
-	sweepSlots    chan struct{} // a place for each case that a sweep is settling
+	sweepSlots    chan struct{} // semaphore: one slot for each case that a sweep is settling
 	wakeup        chan struct{}
-	wakeAt        atomic.Int64              // when the loop wakes by itself, in microseconds
-	papersSweptAt atomic.Pointer[time.Time] // when papers were looked for that nobody handed in
+	wakeAt        atomic.Int64              // when the loop wakes by itself, in Unix microseconds
+	papersSweptAt atomic.Pointer[time.Time] // when unattached papers were last removed
 }
 
 // New returns a node. It starts nothing.
@@ -86,8 +95,8 @@ func New(config Config) *Node {
 	return n
 }
 
-// NewID makes a UUID v7 that bears the given instant, so that young ids stand
-// together in every index. Its other bits come from random.
+// NewID returns a UUID v7 with the given instant, so that recent ids are neighbours in
+// every index. Its other bits come from random.
 func NewID(now time.Time, random io.Reader) (uuid.UUID, error) {
 	var id uuid.UUID
 	if _, err := io.ReadFull(random, id[6:]); err != nil {
@@ -101,8 +110,7 @@ func NewID(now time.Time, random io.Reader) (uuid.UUID, error) {
 	return id, nil
 }
 
-// deriveID makes the same UUID v8 of the same parts, on every machine: what
-// is done under it is done once in effect.
+// deriveID returns a UUID v8 that depends only on parts.
 func deriveID(parts ...string) uuid.UUID {
 	h := sha256.New()
 	for _, p := range parts {
@@ -118,8 +126,8 @@ func deriveID(parts ...string) uuid.UUID {
 	return id
 }
 
-// ParseID reads a command's or case's id. A text that is no UUID names the
-// one derived from it, so that a caller may bring ids of its own making.
+// ParseID parses the id of a command or a case. Any text that is not a UUID maps to a UUID
+// derived from it, so callers may use ids of their own.
 func ParseID(text string) uuid.UUID {
 	if id, err := uuid.Parse(text); err == nil && id != uuid.Nil {
 		return id

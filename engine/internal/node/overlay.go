@@ -18,57 +18,58 @@ import (
 	"github.com/motcua/motcua/engine/store/record"
 )
 
-// Overlay shows another store as of an instant. Safe for concurrent use.
+// Overlay shows another store as it was at an instant, and keeps everything committed to
+// it in memory. It never writes to the store below: it refuses with store.ErrReadOnly the
+// writes that a query does not need. It is safe for concurrent use.
 type Overlay struct {
-	store.Store // below; each method that writes there is replaced
+	store.Store // the store below; every method that writes is overridden
 
 	at      time.Time
 	past    bool
-	lastSeq map[store.Key]int64 // entries after these are left out
+	lastSeq map[store.Key]int64 // later entries of these cases are hidden
 
 	mu        sync.Mutex
-	districts []store.District // as they stood below when the overlay was made
+	districts []store.District // as they were when the overlay was made
 	cases     map[store.Key]*overlayCase
 	log       map[string][]store.Record
 	commands  map[uuid.UUID]store.Record
-	folded    map[store.Key]store.Row // what was folded anew, see then
-	erased    map[store.Key][]string  // names of values that are no longer shown
+	folded    map[store.Key]store.Row // cache of rowAsOf
+	erased    map[store.Key][]string  // names of the private values that are hidden
 }
 
-// overlayCase is a case that changed in memory.
+// overlayCase is a case that was changed in memory, with its new entries and private values.
 type overlayCase struct {
 	row     store.Row
 	entries []store.Record
 	private []store.PrivateValue
 }
 
-// NewOverlay shows the store below as it stood at an instant: what bears a later one is
-// left out. With past the instant may lie long ago; else it is now, and only what
-// others commit meanwhile is later.
+// NewOverlay returns an overlay that hides everything later than at. If past is false, at
+// is now, and only concurrent commits of others are later.
 func NewOverlay(ctx context.Context, below store.Store, at time.Time, past bool) (*Overlay, error) {
 	districts, err := below.Districts(ctx)
 	return &Overlay{
 		Store: below, at: at, past: past, lastSeq: map[store.Key]int64{}, districts: districts,
-		cases: map[store.Key]*overlayCase{}, log: map[string][]store.Record{}, commands: map[uuid.UUID]store.Record{}, folded: map[store.Key]store.Row{}, erased: map[store.Key][]string{},
+		cases: map[store.Key]*overlayCase{}, log: map[string][]store.Record{}, commands: map[uuid.UUID]store.Record{},
+		folded: map[store.Key]store.Row{}, erased: map[store.Key][]string{},
 	}, err
 }
 
-// EndAt leaves out what a case went through after an entry.
+// EndAt hides the entries of a case after seq. Call it before using the overlay.
 func (s *Overlay) EndAt(k store.Key, seq int64) { s.lastSeq[k] = seq }
 
 // Close leaves the store below open.
 func (s *Overlay) Close() error { return nil }
 
-// Now is the instant as of which the store is shown, as a virtual clock has it.
+// Now returns the overlay's instant, as a virtual clock.
 func (s *Overlay) Now(context.Context) (time.Time, bool, error) { return s.at, true, nil }
 
-// Districts are those of the store below. Their logs end where they ended there when
-// the overlay was made.
+// Districts returns the districts as they were when the overlay was made.
 func (s *Overlay) Districts(context.Context) ([]store.District, error) {
 	return slices.Clone(s.districts), nil
 }
 
-// logEnd is where the log of a district ended below.
+// logEnd returns where the log of a district ended in the store below.
 func (s *Overlay) logEnd(district string) int64 {
 	for _, d := range s.districts {
 		if d.Name == district {
@@ -96,42 +97,42 @@ func (s *Overlay) Commit(ctx context.Context, changes []store.Change) ([]store.O
 	return outcomes, nil
 }
 
-func (s *Overlay) commit(c *store.Change, stands *store.Row) store.Outcome {
+func (s *Overlay) commit(c *store.Change, current *store.Row) store.Outcome {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if first, there := s.commands[c.Command()]; there {
+	if first, ok := s.commands[c.Command()]; ok {
 		return store.Outcome{Kind: store.Replayed, First: first}
 	}
 	k := keyOf(&c.Row)
-	f := s.cases[k]
-	if f == nil {
-		f = &overlayCase{row: *stands}
+	changed := s.cases[k]
+	if changed == nil {
+		changed = &overlayCase{row: *current}
 	}
-	if f.row.Seq != c.Expect || !f.row.At.Equal(c.Since) {
-		return store.Outcome{Kind: store.Conflict, Seq: f.row.Seq, Register: c.Register}
+	if changed.row.Seq != c.Expect || !changed.row.At.Equal(c.Since) {
+		return store.Outcome{Kind: store.Conflict, Seq: changed.row.Seq, Register: c.Register}
 	}
 	first := s.logEnd(k.District) + int64(len(s.log[k.District])) + 1
 	for i, e := range c.Entries {
 		e.Case, e.Position, e.Bytes = k.Case, first+int64(i), bytes.Clone(e.Bytes)
-		f.entries = append(f.entries, e)
+		changed.entries = append(changed.entries, e)
 		s.log[k.District] = append(s.log[k.District], e)
 		if e.Command != uuid.Nil {
 			s.commands[e.Command] = e
 		}
 	}
-	f.row, f.private = c.Row, append(f.private, c.Private...)
-	f.row.Doc = bytes.Clone(f.row.Doc)
-	s.cases[k] = f
+	changed.row, changed.private = c.Row, append(changed.private, c.Private...)
+	changed.row.Doc = bytes.Clone(changed.row.Doc)
+	s.cases[k] = changed
 	return store.Outcome{Kind: store.Won, Seq: c.Row.Seq, Count: c.Row.Number.Count, Position: first}
 }
 
-// changed is what a case became in memory, nil if nothing.
+// changed returns a copy of a case that was changed in memory, or nil.
 func (s *Overlay) changed(k store.Key) *overlayCase {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if f := s.cases[k]; f != nil {
-		c := *f
-		return &c
+		clone := *f
+		return &clone
 	}
 	return nil
 }
@@ -143,8 +144,8 @@ func (s *Overlay) Rows(ctx context.Context, keys []store.Key) ([]store.Row, erro
 		return nil, err
 	}
 	for i, k := range keys {
-		if f := s.changed(k); f != nil {
-			rows[i] = f.row
+		if changed := s.changed(k); changed != nil {
+			rows[i] = changed.row
 		} else if rows[i], err = s.rowAsOf(ctx, rows[i]); err != nil {
 			return nil, err
 		}
@@ -152,28 +153,28 @@ func (s *Overlay) Rows(ctx context.Context, keys []store.Key) ([]store.Row, erro
 	return rows, nil
 }
 
-// rowAsOf is a row of the store below as it stood at the instant, a zero one if there was
-// no such case. One that is folded anew may wake at once: its wake-up is not known.
+// rowAsOf returns a row of the store below as it was at the instant, or a zero row if the case
+// did not exist yet. The next timer of a refolded case is unknown, so its row is due at once.
 func (s *Overlay) rowAsOf(ctx context.Context, row store.Row) (store.Row, error) {
 	k := keyOf(&row)
-	last, ends := s.lastSeq[k]
-	if row.Seq == 0 || !row.At.After(s.at) && (!ends || last >= row.Seq) {
+	last, isCut := s.lastSeq[k]
+	if row.Seq == 0 || !row.At.After(s.at) && (!isCut || last >= row.Seq) {
 		return row, nil
 	}
 	s.mu.Lock()
-	then, known := s.folded[k]
+	folded, ok := s.folded[k]
 	s.mu.Unlock()
-	if known {
-		return then, nil
+	if ok {
+		return folded, nil
 	}
-	then, err := s.fold(ctx, k)
+	folded, err := s.fold(ctx, k)
 	if err == nil {
-		then.Number = row.Number
+		folded.Number = row.Number
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		s.folded[k] = then
+		s.folded[k] = folded
 	}
-	return then, err
+	return folded, err
 }
 
 func (s *Overlay) fold(ctx context.Context, k store.Key) (store.Row, error) {
@@ -225,14 +226,14 @@ func (s *Overlay) List(ctx context.Context, q store.Query) ([]store.Row, error) 
 	return found[:min(q.Limit, len(found))], nil
 }
 
-// changedRows are the rows of cases that changed in memory, with ids after one and up to
-// another.
+// changedRows returns the matching rows that were changed in memory and whose ids are in
+// (after, upTo].
 func (s *Overlay) changedRows(q *store.Query, after, upTo uuid.UUID) (rows []store.Row) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for k, f := range s.cases {
-		if k.District == q.District && compareIDs(k.Case, after) > 0 && compareIDs(k.Case, upTo) <= 0 && matches(q, &f.row) {
-			rows = append(rows, f.row)
+	for k, changed := range s.cases {
+		if k.District == q.District && compareIDs(k.Case, after) > 0 && compareIDs(k.Case, upTo) <= 0 && matches(q, &changed.row) {
+			rows = append(rows, changed.row)
 		}
 	}
 	return rows
@@ -254,26 +255,26 @@ func (s *Overlay) Followers(ctx context.Context, district string, id uuid.UUID) 
 		keys[i] = store.Key{District: district, Case: ids[i]}
 	}
 	rows, err := s.Rows(ctx, keys)
-	var then []uuid.UUID
+	var existing []uuid.UUID
 	for i := range rows {
 		if rows[i].Seq > 0 {
-			then = append(then, ids[i])
+			existing = append(existing, ids[i])
 		}
 	}
-	return then, err
+	return existing, err
 }
 
 // Journal implements [store.Cases].
 func (s *Overlay) Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {
 	k := store.Key{District: district, Case: id}
 	return func(yield func(store.Record, error) bool) {
-		last, ends := s.lastSeq[k]
-		f := s.changed(k)
-		if f != nil && len(f.entries) > 0 {
-			last, ends = f.entries[0].Seq-1, true
+		last, isCut := s.lastSeq[k]
+		changed := s.changed(k)
+		if changed != nil && len(changed.entries) > 0 {
+			last, isCut = changed.entries[0].Seq-1, true
 		}
 		for rec, err := range s.Store.Journal(ctx, district, id, after) {
-			if err == nil && ends && rec.Seq > last {
+			if err == nil && isCut && rec.Seq > last {
 				break
 			}
 			later := false
@@ -281,14 +282,14 @@ func (s *Overlay) Journal(ctx context.Context, district string, id uuid.UUID, af
 				later, err = s.isLater(rec)
 			}
 			if later {
-				break // in a journal no instant lies before that of an earlier entry
+				break // the instants of a journal never decrease
 			}
 			if !yield(rec, err) || err != nil {
 				return
 			}
 		}
-		if f != nil {
-			for _, rec := range f.entries {
+		if changed != nil {
+			for _, rec := range changed.entries {
 				if rec.Seq > after && !yield(rec, nil) {
 					return
 				}
@@ -297,14 +298,13 @@ func (s *Overlay) Journal(ctx context.Context, district string, id uuid.UUID, af
 	}
 }
 
-// isLater reports whether an entry bears an instant after that as of which the store is
-// shown.
+// isLater reports whether an entry is later than the overlay's instant.
 func (s *Overlay) isLater(rec store.Record) (bool, error) {
 	e, err := record.DecodeEntry(rec)
 	return err == nil && e.At.After(s.at), err
 }
 
-// Log implements [store.Cases]. What was left out leaves gaps.
+// Log implements [store.Cases]. Hidden entries leave gaps in the positions.
 func (s *Overlay) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
 	return func(yield func(store.Record, error) bool) {
 		end := s.logEnd(district)
@@ -316,7 +316,7 @@ func (s *Overlay) Log(ctx context.Context, district string, after int64) iter.Se
 			if err == nil && s.past {
 				later, err = s.isLater(rec)
 			}
-			if last, ends := s.lastSeq[store.Key{District: district, Case: rec.Case}]; later || ends && rec.Seq > last {
+			if last, isCut := s.lastSeq[store.Key{District: district, Case: rec.Case}]; later || isCut && rec.Seq > last {
 				continue
 			}
 			if !yield(rec, err) || err != nil {
@@ -337,17 +337,19 @@ func (s *Overlay) Log(ctx context.Context, district string, after int64) iter.Se
 // Command implements [store.Cases].
 func (s *Overlay) Command(ctx context.Context, district string, command uuid.UUID) (store.Record, error) {
 	s.mu.Lock()
-	rec, there := s.commands[command]
+	rec, ok := s.commands[command]
 	s.mu.Unlock()
-	if there {
+	if ok {
 		return rec, nil
 	}
 	return s.Store.Command(ctx, district, command)
 }
 
-// Due implements [store.Timers], of what nothing was done about in memory. Of the past
-// it returns every case that was open: none says by itself when it would have woken.
-func (s *Overlay) Due(ctx context.Context, district string, after store.PageKey, now time.Time, limit int) (due []store.Row, next store.PageKey, more bool, err error) {
+// Due implements [store.Timers]. It leaves out cases that were changed in memory. For a past
+// instant it returns every case that was open, because the timers of that time are unknown.
+func (s *Overlay) Due(ctx context.Context, district string, after store.PageKey, now time.Time, limit int) (
+	due []store.Row, next store.PageKey, more bool, err error,
+) {
 	if !s.past {
 		rows, next, more, err := s.Store.Due(ctx, district, after, now, limit)
 		return slices.DeleteFunc(rows, func(r store.Row) bool { return s.changed(keyOf(&r)) != nil }), next, more, err
@@ -359,8 +361,8 @@ func (s *Overlay) Due(ctx context.Context, district string, after store.PageKey,
 	return due, after, more, err
 }
 
-// Register implements [store.Registers]: what was recorded before the instant, and so in
-// force at it.
+// Register implements [store.Registers]. It yields the records made before the instant,
+// which are those in force at it.
 func (s *Overlay) Register(ctx context.Context, district string, after int64) iter.Seq2[store.RegisterRecord, error] {
 	return func(yield func(store.RegisterRecord, error) bool) {
 		for rec, err := range s.Store.Register(ctx, district, after) {
@@ -374,7 +376,7 @@ func (s *Overlay) Register(ctx context.Context, district string, after int64) it
 	}
 }
 
-// Private implements [store.PrivateValues]. What was erased since is not there.
+// Private implements [store.PrivateValues]. Values that were erased later are missing, too.
 func (s *Overlay) Private(ctx context.Context, district string, id uuid.UUID) ([]store.PrivateValue, error) {
 	k := store.Key{District: district, Case: id}
 	all, err := s.Store.Private(ctx, district, id)
@@ -391,15 +393,15 @@ func (s *Overlay) Private(ctx context.Context, district string, id uuid.UUID) ([
 		}
 		all = slices.DeleteFunc(all, func(p store.PrivateValue) bool { return p.Seq > row[0].Seq })
 	}
-	if f := s.changed(k); f != nil {
-		all = append(all, f.private...)
+	if changed := s.changed(k); changed != nil {
+		all = append(all, changed.private...)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return slices.DeleteFunc(all, func(p store.PrivateValue) bool { return slices.Contains(s.erased[k], p.Name) }), nil
 }
 
-// Erase shows values of these names no longer. The store below still has them.
+// Erase hides the values with these names. The store below keeps them.
 func (s *Overlay) Erase(ctx context.Context, district string, id uuid.UUID, names ...string) (int, error) {
 	before, err := s.Private(ctx, district, id)
 	if err != nil {
@@ -417,7 +419,7 @@ func (s *Overlay) Erase(ctx context.Context, district string, id uuid.UUID, name
 	return len(before) - len(after), err
 }
 
-// Cursor implements [store.Cursors]. In the past no reader had come anywhere.
+// Cursor implements [store.Cursors]. For a past instant every cursor is 0.
 func (s *Overlay) Cursor(ctx context.Context, district, reader string) (int64, error) {
 	if s.past {
 		return 0, nil
@@ -433,7 +435,7 @@ func (s *Overlay) Cursors(ctx context.Context) (map[string]map[string]int64, err
 	return s.Store.Cursors(ctx)
 }
 
-// Summaries implements [store.Summaries]. There are none of the past.
+// Summaries implements [store.Summaries]. A past instant has no summaries.
 func (s *Overlay) Summaries(ctx context.Context, q store.SummaryQuery) ([]store.Summary, error) {
 	if s.past {
 		return nil, nil
@@ -483,7 +485,7 @@ func (s *Overlay) Lease(context.Context, string, uuid.UUID, time.Duration) (int6
 // SetSecret is refused.
 func (s *Overlay) SetSecret(context.Context, string, []byte) error { return store.ErrReadOnly }
 
-// Advance is refused: the instant is that of the question.
+// Advance is refused: the instant is fixed.
 func (s *Overlay) Advance(context.Context, time.Time) error { return store.ErrReadOnly }
 
 // PutNotes is refused.

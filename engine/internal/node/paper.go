@@ -14,23 +14,23 @@ import (
 )
 
 const (
-	// PaperLife is how long a paper waits for the command that hands it in.
+	// PaperLife is how long an uploaded paper waits for the command that hands it in.
 	PaperLife = 24 * time.Hour
-	// paperSweepInterval is how often papers are looked for that nobody handed in. It is also for
-	// how long they lie beyond their life: a command decided in time is durable by then.
+	// paperSweepInterval is how often unattached papers are removed. It is also their grace
+	// period after PaperLife: a command decided in time is durable by then.
 	paperSweepInterval = time.Hour
 )
 
-// PaperName is under which name a paper is kept to which an entry commits.
-func PaperName(to casefile.Commitment) string { return hex.EncodeToString(to[:]) }
+// PaperName returns the name under which the paper with a commitment is stored.
+func PaperName(commitment casefile.Commitment) string { return hex.EncodeToString(commitment[:]) }
 
-// AttachPapers notes of what an entry hands in that a case names it. What is not noted,
-// since somebody was cut short, is found when papers are thrown away.
+// AttachPapers marks the papers that an entry hands in as belonging to a case. If it is
+// interrupted, sweepPapers attaches them later.
 func (n *Node) AttachPapers(ctx context.Context, e *casefile.Entry) {
 	if n.Papers == nil || e.Kind == casefile.Erased {
 		return
 	}
-	ctx = context.WithoutCancel(ctx) // the entry is durable, whatever its caller does
+	ctx = context.WithoutCancel(ctx) // the entry is durable even if the caller has given up
 	for _, d := range e.Documents {
 		if err := n.Papers.Attach(ctx, PaperName(d.Commitment)); err != nil {
 			n.logError(ctx, "a paper that was handed in cannot be kept", "", err)
@@ -38,15 +38,15 @@ func (n *Node) AttachPapers(ctx context.Context, e *casefile.Entry) {
 	}
 }
 
-// removePapers removes the papers among what an entry of a case says was erased. It spares
-// one that another case handed in as well, as two commands at the same instant can.
+// removePapers removes the papers that an Erased entry of the case id names. It spares a
+// paper that another case has, too, which two simultaneous commands can cause.
 func (n *Node) removePapers(ctx context.Context, from store.Papers, id uuid.UUID, e *casefile.Entry) error {
 	if from == nil {
 		return nil
 	}
 	for _, d := range e.Documents {
-		named, err := n.isAttached(ctx, d.Commitment, id)
-		if err == nil && !named {
+		attached, err := n.isAttached(ctx, d.Commitment, id)
+		if err == nil && !attached {
 			err = from.Remove(ctx, PaperName(d.Commitment))
 		}
 		if err != nil {
@@ -56,19 +56,20 @@ func (n *Node) removePapers(ctx context.Context, from store.Papers, id uuid.UUID
 	return nil
 }
 
-// isAttached reports whether a paper was handed in to any case but one, in whatever district.
-func (n *Node) isAttached(ctx context.Context, paper casefile.Commitment, but uuid.UUID) (bool, error) {
+// isAttached reports whether a paper was handed in to a case other than except, in any district.
+func (n *Node) isAttached(ctx context.Context, paper casefile.Commitment, except uuid.UUID) (bool, error) {
 	districts, err := n.Store.Districts(ctx)
 	for _, d := range districts {
 		cases, err := n.Store.Search(ctx, d.Name, string(record.PaperSearchValue("", paper).Value), 2)
-		if err != nil || slices.ContainsFunc(cases, func(id uuid.UUID) bool { return id != but }) {
+		if err != nil || slices.ContainsFunc(cases, func(id uuid.UUID) bool { return id != except }) {
 			return err == nil, err
 		}
 	}
 	return false, err
 }
 
-// sweepPapers throws away what was received and never handed in, now and then.
+// sweepPapers removes uploads that no command handed in, at most once in
+// paperSweepInterval.
 func (n *Node) sweepPapers(ctx context.Context) {
 	now := n.LocalNow()
 	if last := n.papersSweptAt.Load(); n.Papers == nil || last != nil && now.Sub(*last) < paperSweepInterval {
@@ -80,26 +81,26 @@ func (n *Node) sweepPapers(ctx context.Context) {
 	}
 }
 
-// removeUnattached spares what a case names, in whatever district.
+// removeUnattached removes expired uploads, but attaches those that a case turns out to have.
 func (n *Node) removeUnattached(ctx context.Context, now time.Time) error {
 	old, err := n.Papers.Unattached(ctx, now.Add(-PaperLife-paperSweepInterval))
 	if err != nil {
 		return err
 	}
 	for _, name := range old {
-		to, err := hex.DecodeString(name)
+		commitment, err := hex.DecodeString(name)
 		if err != nil {
 			return err
 		}
-		named, err := n.isAttached(ctx, casefile.Commitment(to), uuid.Nil)
+		attached, err := n.isAttached(ctx, casefile.Commitment(commitment), uuid.Nil)
 		if err != nil {
 			return err
 		}
-		end := n.Papers.Remove
-		if named {
-			end = n.Papers.Attach
+		resolve := n.Papers.Remove
+		if attached {
+			resolve = n.Papers.Attach
 		}
-		if err := end(ctx, name); err != nil {
+		if err := resolve(ctx, name); err != nil {
 			return err
 		}
 	}

@@ -13,164 +13,167 @@ import (
 	"github.com/motcua/motcua/engine/store/record"
 )
 
-// Projector brings cases up to an instant for somebody who asks: over a store that keeps
-// what is written in memory, it lets happen what nobody has written down yet. Each
-// thing happens at its own instant, in the order of instants, and what cases tell each
-// other arrives at once: as if somebody had swept and delivered all the time. So no
-// answer depends on whether anybody did.
+// Projector brings cases up to an instant in memory, for a query. It commits to an
+// [Overlay] whatever was due but not yet written. Events happen at their own instants, in
+// order, and messages arrive at once, as if a node had swept and delivered all the time.
+// So no answer depends on whether one did. It is safe for concurrent use.
 type Projector struct {
-	node  *Node // Prompt, over a virtual clock that stands at until
+	node  *Node // has InstantDelivery, and a virtual clock that shows until
 	until time.Time
 	past  bool
 
 	mu           sync.Mutex
 	done         map[store.Key]bool
 	districtDone map[string]bool
-	delivered    map[string]int64 // up to where a log is known to be delivered
-	registerEnds map[string]int64 // where they end
+	delivered    map[string]int64 // the delivery cursor, by district
+	registerEnds map[string]int64 // by district
 	errs         errorList
 }
 
-// NewProjector returns one for a node. With past nothing is known of which cases were due.
-func NewProjector(n *Node, until time.Time, past bool) *Projector {
-	return &Projector{node: n, until: until, past: past, done: map[store.Key]bool{}, districtDone: map[string]bool{}, delivered: map[string]int64{}}
+// NewProjector returns a projector for a node over an Overlay. isPast says that until is
+// in the past, where the store does not know which cases were due.
+func NewProjector(n *Node, until time.Time, isPast bool) *Projector {
+	return &Projector{
+		node: n, until: until, past: isPast,
+		done: map[store.Key]bool{}, districtDone: map[string]bool{}, delivered: map[string]int64{},
+	}
 }
 
-// Err are what could not be reckoned. Such cases stand as they were written down.
-func (r *Projector) Err() error { return r.errs.join() }
+// Err returns the errors of the cases that could not be projected. Those cases are shown
+// as they were written.
+func (p *Projector) Err() error { return p.errs.join() }
 
-// Case brings a case, and all that may have a say in it, up to the instant.
-func (r *Projector) Case(ctx context.Context, k store.Key) error {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return r.project(ctx, k)
+// Case brings a case and its relatives up to the instant.
+func (p *Projector) Case(ctx context.Context, k store.Key) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.project(ctx, k)
 }
 
 // District brings all cases of a district up to the instant.
-func (r *Projector) District(ctx context.Context, district string) error {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.districtDone[district] {
+func (p *Projector) District(ctx context.Context, district string) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.districtDone[district] {
 		return nil
 	}
-	mark, more := store.PageKey{}, true
+	after, more := store.PageKey{}, true
 	for more {
 		var due []store.Row
 		var err error
-		if due, mark, more, err = r.node.Store.Due(ctx, district, mark, r.until, casePage); err != nil {
+		if due, after, more, err = p.node.Store.Due(ctx, district, after, p.until, casePage); err != nil {
 			return err
 		}
 		for i := range due {
-			if err := r.project(ctx, keyOf(&due[i])); err != nil {
+			if err := p.project(ctx, keyOf(&due[i])); err != nil {
 				return err
 			}
 		}
 	}
-	if !r.past { // else every open case was due
-		if err := r.projectUndelivered(ctx, district); err != nil {
+	if !p.past { // in the past, Due has returned every open case
+		if err := p.projectUndelivered(ctx, district); err != nil {
 			return err
 		}
-		if err := r.projectUncorrected(ctx, district); err != nil {
+		if err := p.projectUncorrected(ctx, district); err != nil {
 			return err
 		}
 	}
-	r.districtDone[district] = true
+	p.districtDone[district] = true
 	return nil
 }
 
-// projectUndelivered brings those cases up to the instant that ordered something of others which
-// was not delivered yet.
-func (r *Projector) projectUndelivered(ctx context.Context, district string) error {
-	after, err := r.deliveredUpTo(ctx, district)
+// projectUndelivered projects the cases that have sent a message which is not delivered yet.
+func (p *Projector) projectUndelivered(ctx context.Context, district string) error {
+	after, err := p.deliveredUpTo(ctx, district)
 	if err != nil {
 		return err
 	}
-	for rec, err := range r.node.Store.Log(ctx, district, after) {
+	for rec, err := range p.node.Store.Log(ctx, district, after) {
 		if err != nil {
 			return err
 		}
 		if e, err := record.DecodeEntry(rec); err != nil || !isMessage(&e, true) {
-			continue // whoever reads the case will say what is wrong with it
+			continue // an unreadable entry is reported when its case is read
 		}
-		if err := r.project(ctx, store.Key{District: district, Case: rec.Case}); err != nil {
+		if err := p.project(ctx, store.Key{District: district, Case: rec.Case}); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// projectUncorrected brings those cases up to the instant that a record of the register
-// concerns which was not put to them yet.
-func (r *Projector) projectUncorrected(ctx context.Context, district string) error {
-	if r.registerEnds == nil {
-		all, err := r.node.Store.Districts(ctx)
+// projectUncorrected projects the cases that a new record of the register concerns and has
+// not reached yet.
+func (p *Projector) projectUncorrected(ctx context.Context, district string) error {
+	if p.registerEnds == nil {
+		all, err := p.node.Store.Districts(ctx)
 		if err != nil {
 			return err
 		}
-		r.registerEnds = map[string]int64{}
+		p.registerEnds = map[string]int64{}
 		for _, d := range all {
-			r.registerEnds[d.Name] = d.Register
+			p.registerEnds[d.Name] = d.Register
 		}
 	}
-	size, there := r.registerEnds[district]
-	done, err := r.node.Store.Cursor(ctx, district, correctionReader)
-	if err != nil || there && done >= size {
+	end, exists := p.registerEnds[district]
+	done, err := p.node.Store.Cursor(ctx, district, correctionReader)
+	if err != nil || exists && done >= end {
 		return err
 	}
-	state, err := r.node.Districts.Refresh(ctx, district)
+	state, err := p.node.Districts.Refresh(ctx, district)
 	if err != nil {
 		return err
 	}
-	for row, err := range store.All(ctx, r.node.Store, store.Query{District: district, Status: store.Open}) {
+	for row, err := range store.All(ctx, p.node.Store, store.Query{District: district, Status: store.Open}) {
 		if err != nil {
 			return err
 		}
-		c, _, err := r.node.Read(ctx, &row)
-		if err == nil && !casefile.IsBehindRegister(state, state.Timeline, c, r.until) {
+		c, _, err := p.node.Read(ctx, &row)
+		if err == nil && !casefile.IsBehindRegister(state, state.Timeline, c, p.until) {
 			continue
 		}
-		if err := r.project(ctx, keyOf(&row)); err != nil {
+		if err := p.project(ctx, keyOf(&row)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// deliveredUpTo is up to where the log of a district was delivered.
-func (r *Projector) deliveredUpTo(ctx context.Context, district string) (int64, error) {
-	at, known := r.delivered[district]
+// deliveredUpTo returns the delivery cursor of a district.
+func (p *Projector) deliveredUpTo(ctx context.Context, district string) (int64, error) {
+	at, known := p.delivered[district]
 	if known {
 		return at, nil
 	}
-	at, err := r.node.Store.Cursor(ctx, district, deliveryReader)
+	at, err := p.node.Store.Cursor(ctx, district, deliveryReader)
 	if err == nil {
-		r.delivered[district] = at
+		p.delivered[district] = at
 	}
 	return at, err
 }
 
-// project brings a case and its relatives up to the instant, once. Only a store that fails
-// is an error: a case that cannot be decided stands as it is.
-func (r *Projector) project(ctx context.Context, k store.Key) error {
-	if r.done[k] {
+// project brings a case and its relatives up to the instant, once. Only a failure of the
+// store is an error; a case that cannot be decided stays as it is.
+func (p *Projector) project(ctx context.Context, k store.Key) error {
+	if p.done[k] {
 		return nil
 	}
-	f := family{Projector: r}
+	f := family{Projector: p}
 	err := f.run(ctx, k)
 	for i := range f.members {
-		r.done[f.members[i].key] = true
+		p.done[f.members[i].key] = true
 	}
-	r.done[k] = true
+	p.done[k] = true
 	if errors.Is(err, store.ErrUnavailable) || ctx.Err() != nil {
 		return err
 	}
 	if err != nil {
-		r.errs.add(fmt.Errorf("case %s: %w", k.Case, err))
+		p.errs.add(fmt.Errorf("case %s: %w", k.Case, err))
 	}
 	return nil
 }
 
-// family is a case with its parent and children, theirs, and so on.
+// family is a case with all its relatives: its parent, its children, theirs, and so on.
 type family struct {
 	*Projector
 	members []member
@@ -182,10 +185,12 @@ type member struct {
 	seq       int64
 	wake      time.Time
 	isOpen    bool
-	hasParent bool  // it has one
-	delivered int64 // entries up to this one were delivered
+	hasParent bool
+	delivered int64 // the last entry that was checked for messages
 }
 
+// run projects the family of a case. It settles the member with the earliest timer,
+// delivers the resulting messages, and repeats.
 func (f *family) run(ctx context.Context, k store.Key) error {
 	if err := f.add(ctx, k); err != nil {
 		return err
@@ -200,7 +205,7 @@ func (f *family) run(ctx context.Context, k store.Key) error {
 				next = i
 			}
 		}
-		if len(f.members) == 1 || next < 0 { // alone, or only the register may have changed something
+		if len(f.members) == 1 || next < 0 { // no order to keep, or no timer left
 			if changed, err := f.settleAll(ctx); err != nil || !changed {
 				return err
 			}
@@ -210,8 +215,7 @@ func (f *family) run(ctx context.Context, k store.Key) error {
 	}
 }
 
-// add takes a case into the family, with all its relatives. One that was not opened yet
-// joins once it is.
+// add adds a case and all its relatives. A child that is not opened yet is added by deliver.
 func (f *family) add(ctx context.Context, k store.Key) error {
 	if slices.ContainsFunc(f.members, func(m member) bool { return m.key == k }) {
 		return nil
@@ -229,11 +233,11 @@ func (f *family) add(ctx context.Context, k store.Key) error {
 	}
 	m := member{key: k, seq: row.Seq, wake: row.Wake, isOpen: !c.Ended(), hasParent: c.Parent.Case != ""}
 	if !m.hasParent && len(c.Children) == 0 {
-		m.delivered = row.Seq // it has nobody to tell
+		m.delivered = row.Seq // it has no recipient for a message
 	}
 	f.members = append(f.members, m)
-	for _, r := range c.Relatives() {
-		relative, err := relativeKey(k, r.District, r.Case)
+	for _, ref := range c.Relatives() {
+		relative, err := relativeKey(k, ref.District, ref.Case)
 		if err == nil {
 			err = f.add(ctx, relative)
 		}
@@ -244,22 +248,21 @@ func (f *family) add(ctx context.Context, k store.Key) error {
 	return nil
 }
 
-// deliver does what entries of the family order of each other, in the order of their
-// instants, until nothing is left to be told.
+// deliver delivers the family's messages in the order of their instants, until none is left.
 func (f *family) deliver(ctx context.Context) error {
 	for {
-		letters, err := f.newMessages(ctx)
-		if err != nil || len(letters) == 0 {
+		messages, err := f.newMessages(ctx)
+		if err != nil || len(messages) == 0 {
 			return err
 		}
-		slices.SortStableFunc(letters, func(a, b message) int { return a.entry.At.Compare(b.entry.At) })
-		for i := range letters {
-			l := &letters[i]
-			if _, err := f.node.deliverMessage(ctx, l); err != nil {
+		slices.SortStableFunc(messages, func(a, b message) int { return a.entry.At.Compare(b.entry.At) })
+		for i := range messages {
+			msg := &messages[i]
+			if _, err := f.node.deliverMessage(ctx, msg); err != nil {
 				return err
 			}
-			for _, o := range l.entry.ChildRequests {
-				child, err := relativeKey(l.from, o.District, o.ID)
+			for _, req := range msg.entry.ChildRequests {
+				child, err := relativeKey(msg.from, req.District, req.ID)
 				if err == nil {
 					err = f.add(ctx, child)
 				}
@@ -274,8 +277,8 @@ func (f *family) deliver(ctx context.Context) error {
 	}
 }
 
-// newMessages are the messages that were written since the last time.
-func (f *family) newMessages(ctx context.Context) (letters []message, err error) {
+// newMessages returns the undelivered messages that members have written since the last call.
+func (f *family) newMessages(ctx context.Context) (messages []message, err error) {
 	for i := range f.members {
 		m := &f.members[i]
 		if m.delivered == m.seq {
@@ -298,14 +301,14 @@ func (f *family) newMessages(ctx context.Context) (letters []message, err error)
 				return nil, err
 			}
 			if isMessage(&e, m.hasParent) {
-				letters = append(letters, message{from: m.key, entry: e})
+				messages = append(messages, message{from: m.key, entry: e})
 			}
 		}
 	}
-	return letters, nil
+	return messages, nil
 }
 
-// refresh finds out what others did to the members.
+// refresh rereads the members that messages may have changed.
 func (f *family) refresh(ctx context.Context) error {
 	for i := range f.members {
 		m := &f.members[i]
@@ -313,14 +316,14 @@ func (f *family) refresh(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if row.Seq != m.seq { // else its wake-up may be known better than the row has it
+		if row.Seq != m.seq { // otherwise m.wake may be more exact than the row's
 			m.seq, m.wake, m.isOpen = row.Seq, row.Wake, row.Outcome == ""
 		}
 	}
 	return nil
 }
 
-// settle lets happen in a member what is due at or before an instant.
+// settle settles member i up to now.
 func (f *family) settle(ctx context.Context, i int, now time.Time) (changed bool, err error) {
 	m := &f.members[i]
 	res, err := f.node.settle(ctx, m.key, now)
@@ -334,15 +337,15 @@ func (f *family) settle(ctx context.Context, i int, now time.Time) (changed bool
 	return len(res.Entries) > 0, nil
 }
 
-// settleAll brings the members up to the instant, for the register may have changed since
-// something last fell due.
+// settleAll settles every open member up to the instant, because the register may have
+// changed since its last timer.
 func (f *family) settleAll(ctx context.Context) (changed bool, err error) {
 	for i := range f.members {
 		if !f.members[i].isOpen {
 			continue
 		}
-		did, err := f.settle(ctx, i, f.until)
-		if changed = changed || did; err != nil {
+		settled, err := f.settle(ctx, i, f.until)
+		if changed = changed || settled; err != nil {
 			return changed, err
 		}
 	}

@@ -15,12 +15,11 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Lookup finds the file of a procedure by name; nil bytes or an error when
-// there is none. Several goroutines may ask it at once.
+// Lookup returns the file of a procedure by name, and nil bytes or an error if there is
+// none. It may be called concurrently.
 type Lookup func(name string) ([]byte, error)
 
-// LockedError is C40: the procedure and version are there with another
-// identity.
+// LockedError is fault C40: the store has the same procedure and version with another identity.
 type LockedError struct {
 	Procedure        string
 	Version          int
@@ -29,19 +28,19 @@ type LockedError struct {
 
 func (e *LockedError) Error() string { return e.Text().EN }
 
-// Text says so in both languages.
+// Text returns the message in both languages.
 func (e *LockedError) Text() i18n.Text {
 	f := procedure.Fault{Code: "C40", Path: "version", Args: []string{e.Procedure, strconv.Itoa(e.Version)}}
 	return i18n.Textf("%s, phiên bản %d: C40 %s", "%s, version %d: C40 %s", e.Procedure, e.Version, f.Text())
 }
 
-// File is the file of a procedure. Name is what faults call it.
+// File is the file of a procedure. Name identifies it in faults.
 type File struct {
 	Name string
 	Text []byte
 }
 
-// DuplicateError is one procedure and version in two files.
+// DuplicateError reports that two files declare the same procedure and version.
 type DuplicateError struct {
 	Procedure string
 	Version   int
@@ -50,27 +49,34 @@ type DuplicateError struct {
 
 func (e *DuplicateError) Error() string { return e.Text().EN }
 
-// Text says so in both languages.
+// Text returns the message in both languages.
 func (e *DuplicateError) Text() i18n.Text {
 	return i18n.Textf("%s và %s cùng khai %s, phiên bản %d; bỏ một tệp, hoặc tăng phiên bản",
 		"%s and %s both declare %s, version %d; remove one, or give it the next version", e.Files[0], e.Files[1], e.Procedure, e.Version)
 }
 
-// Prepare is Publish up to where something is put into the store, which put does.
-func (m *Machines) Prepare(ctx context.Context, files []File, beside, shipped Lookup, found ...source.Fault) (compiled []Published, put func(context.Context) error, err error) {
-	if known := m.alreadyPublished(files); known != nil && len(found) == 0 {
+// Prepare compiles files of procedures and of their children. Calling put then stores
+// them, children first, all or none. Children are looked up among the files, with beside,
+// in the store, and with shipped, in that order.
+//
+// The error is a *DuplicateError, a *LockedError, or a *source.Error with the faults of
+// all files after those that the caller passes in.
+func (m *Machines) Prepare(
+	ctx context.Context, files []File, beside, shipped Lookup, knownFaults ...source.Fault,
+) (compiled []Published, put func(context.Context) error, err error) {
+	if known := m.alreadyPublished(files); known != nil && len(knownFaults) == 0 {
 		return known, func(context.Context) error { return nil }, nil
 	}
 	all, err := m.definitions(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
-	p := &publication{existing: all, faults: found, done: map[[32]byte]Published{}, visiting: map[string]bool{}}
-	given, err := p.lookupIn(files)
+	p := &publication{existing: all, faults: knownFaults, done: map[[32]byte]Published{}, visiting: map[string]bool{}}
+	inFiles, err := p.lookupIn(files)
 	if err != nil {
 		return nil, nil, err
 	}
-	p.lookup = firstOf(given, beside, latestIn(all), shipped)
+	p.lookup = firstOf(inFiles, beside, latestIn(all), shipped)
 	p.startCompiling(files)
 	compiled = make([]Published, len(files))
 	for i, f := range files {
@@ -81,8 +87,8 @@ func (m *Machines) Prepare(ctx context.Context, files []File, beside, shipped Lo
 	return compiled, func(ctx context.Context) error { return m.put(ctx, p) }, p.faults.Err()
 }
 
-// Check compiles the file of a procedure and puts it nowhere. Children are looked up in
-// the store, then with shipped. The machine is nil where the file has errors.
+// Check compiles the file of a procedure without storing it. Children are looked up in the
+// store, then with shipped. The machine is nil if the file has errors.
 func (m *Machines) Check(ctx context.Context, f File, shipped Lookup) (Published, error) {
 	all, err := m.definitions(ctx)
 	if err != nil {
@@ -92,50 +98,50 @@ func (m *Machines) Check(ctx context.Context, f File, shipped Lookup) (Published
 	return Published{machine, def, faults}, nil
 }
 
-// Declares says which procedure and version a file declares, without looking at its
-// meaning.
+// Declares returns the procedure and version that a file declares, without compiling it.
 func (m *Machines) Declares(f File) (name string, version int) {
-	if x := m.alreadyPublished([]File{f}); x != nil {
-		return x[0].Name, x[0].Version
+	if published := m.alreadyPublished([]File{f}); published != nil {
+		return published[0].Name, published[0].Version
 	}
 	d, _, _ := source.Parse(f.Name, f.Text)
 	return d.Name, d.Version
 }
 
-// alreadyPublished finds what was published before from the same files; nil unless all were.
+// alreadyPublished returns the procedures of files if this process has published all of
+// them, else nil.
 func (m *Machines) alreadyPublished(files []File) []Published {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	found := make([]Published, len(files))
 	for i, f := range files {
-		x, there := m.byFileHash[sha256.Sum256(f.Text)]
-		if !there {
+		published, ok := m.byFileHash[sha256.Sum256(f.Text)]
+		if !ok {
 			return nil
 		}
-		found[i] = x
+		found[i] = published
 	}
 	return found
 }
 
-// put writes what was compiled, unless a name and version was taken meanwhile.
+// put stores a publication. It fails if someone has taken a name and version meanwhile.
 func (m *Machines) put(ctx context.Context, p *publication) error {
 	err := m.store.PutDefinitions(ctx, p.pending)
 	if errors.Is(err, store.ErrConflict) {
-		all, listed := m.definitions(ctx)
-		return cmp.Or(listed, checkLocked(all, p.pending), err)
+		all, listErr := m.definitions(ctx)
+		return cmp.Or(listErr, checkLocked(all, p.pending), err)
 	}
 	if err != nil {
 		return err
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for text, x := range p.done {
-		m.byFileHash[text], m.byIdentity[x.Identity] = x, x
+	for text, published := range p.done {
+		m.byFileHash[text], m.byIdentity[published.Identity] = published, published
 	}
 	return nil
 }
 
-// checkLocked is the *LockedError of the first definition that contradicts one of all.
+// checkLocked returns a *LockedError for the first definition of put that contradicts one of all.
 func checkLocked(all, put []store.Definition) error {
 	for _, d := range put {
 		if i := slices.IndexFunc(all, d.Contradicts); i >= 0 {
@@ -145,48 +151,48 @@ func checkLocked(all, put []store.Definition) error {
 	return nil
 }
 
-// publication is one call of Publish.
+// publication is the state of one call of Prepare.
 type publication struct {
-	existing  []store.Definition // that were there
-	parsed    sync.Map           // func() *source.Parsed, by text
+	existing  []store.Definition
+	parsed    sync.Map // func() *source.Parsed, by text
 	lookup    Lookup
-	compiling map[[32]byte]func() Published // by the hash of their files
-	done      map[[32]byte]Published        // likewise
-	pending   []store.Definition            // to be put
-	visiting  map[string]bool               // procedures on the way to the present one
+	compiling map[[32]byte]func() Published // by file hash
+	done      map[[32]byte]Published        // by file hash
+	pending   []store.Definition            // to be stored, children first
+	visiting  map[string]bool               // the ancestors of the procedure being visited
 	faults    source.Faults
 }
 
-// lookupIn looks a procedure up among files: its last version.
+// lookupIn returns a Lookup for the highest version of each procedure among files.
 func (p *publication) lookupIn(files []File) (Lookup, error) {
 	for _, f := range files {
-		go p.parse(f.Text) // side by side
+		go p.parse(f.Text) // fills the cache in parallel
 	}
-	type place struct{ version, file int }
-	last, declared := map[string]place{}, map[versionKey]string{}
+	type fileVersion struct{ version, file int }
+	last, declared := map[string]fileVersion{}, map[versionKey]string{}
 	for i, f := range files {
 		d := p.parse(f.Text).Definition
 		if d.Name == "" {
 			continue
 		}
 		key := versionKey{d.Name, d.Version}
-		if other, there := declared[key]; there {
+		if other, ok := declared[key]; ok {
 			return nil, &DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{other, f.Name}}
 		}
 		declared[key] = f.Name
-		if at, there := last[d.Name]; !there || at.version < d.Version {
-			last[d.Name] = place{d.Version, i}
+		if at, ok := last[d.Name]; !ok || at.version < d.Version {
+			last[d.Name] = fileVersion{d.Version, i}
 		}
 	}
 	return func(name string) ([]byte, error) {
-		if at, there := last[name]; there {
+		if at, ok := last[name]; ok {
 			return files[at.file].Text, nil
 		}
 		return nil, errNoProcedure
 	}, nil
 }
 
-// startCompiling has files compiled side by side.
+// startCompiling compiles files in parallel.
 func (p *publication) startCompiling(files []File) {
 	p.compiling = make(map[[32]byte]func() Published, len(files))
 	for _, f := range files {
@@ -196,7 +202,7 @@ func (p *publication) startCompiling(files []File) {
 	}
 }
 
-// parse reads each text once, however many files name it.
+// parse parses each text once, however many files refer to it.
 func (p *publication) parse(text []byte) *source.Parsed {
 	once, _ := p.parsed.LoadOrStore(string(text), sync.OnceValue(func() *source.Parsed { return source.Read(text) }))
 	return once.(func() *source.Parsed)()
@@ -213,23 +219,23 @@ func (p *publication) compile(f File) Published {
 	return Published{m, def, faults}
 }
 
-// visit puts a compiled file into the order and, before it, those of its children.
+// visit adds a compiled file to p.pending, after the files of its children.
 func (p *publication) visit(f File) (Published, error) {
 	text := sha256.Sum256(f.Text)
-	if x, there := p.done[text]; there {
-		return x, nil
+	if published, ok := p.done[text]; ok {
+		return published, nil
 	}
 	compiled := p.compiling[text]
 	if compiled == nil {
 		compiled = func() Published { return p.compile(f) }
 	}
-	x := compiled()
-	if x.Machine == nil {
-		p.faults = append(p.faults, x.Warnings...)
+	published := compiled()
+	if published.Machine == nil {
+		p.faults = append(p.faults, published.Warnings...)
 		return Published{}, nil
 	}
-	p.visiting[x.Name] = true
-	for _, child := range childProcedures(x.Machine) {
+	p.visiting[published.Name] = true
+	for _, child := range childProcedures(published.Machine) {
 		if p.visiting[child] {
 			continue
 		}
@@ -241,16 +247,17 @@ func (p *publication) visit(f File) (Published, error) {
 			return Published{}, err
 		}
 	}
-	delete(p.visiting, x.Name)
-	p.done[text] = x
+	delete(p.visiting, published.Name)
+	p.done[text] = published
 	p.pending = append(p.pending, store.Definition{
-		Procedure: x.Name, Version: strconv.Itoa(x.Version), Identity: x.Identity, Wording: x.Wording, Source: f.Text,
+		Procedure: published.Name, Version: strconv.Itoa(published.Version),
+		Identity: published.Identity, Wording: published.Wording, Source: f.Text,
 	})
-	return x, checkLocked(p.existing, p.pending[len(p.pending)-1:])
+	return published, checkLocked(p.existing, p.pending[len(p.pending)-1:])
 }
 
-// childProcedures names the procedures of a machine's children, each once, in the
-// order of states.
+// childProcedures returns the distinct procedures of a machine's children, in the order of
+// its states.
 func childProcedures(m *procedure.Machine) []string {
 	var names []string
 	for _, s := range m.States {
@@ -263,8 +270,8 @@ func childProcedures(m *procedure.Machine) []string {
 	return names
 }
 
-// latestIn looks a procedure up among definitions: its last version, in the wording put
-// last.
+// latestIn returns a Lookup for the highest version of each procedure among definitions,
+// in its latest wording.
 func latestIn(all []store.Definition) Lookup {
 	return func(name string) (text []byte, err error) {
 		last := 0
@@ -279,14 +286,14 @@ func latestIn(all []store.Definition) Lookup {
 
 var errNoProcedure = errors.New("no such procedure")
 
-// firstOf asks lookups in turn until one has an answer.
+// firstOf returns a Lookup that tries lookups in turn. It skips those that are nil.
 func firstOf(lookups ...Lookup) Lookup {
 	return func(name string) ([]byte, error) {
-		for _, look := range lookups {
-			if look == nil {
+		for _, lookup := range lookups {
+			if lookup == nil {
 				continue
 			}
-			if b, err := look(name); err == nil && b != nil {
+			if b, err := lookup(name); err == nil && b != nil {
 				return b, nil
 			}
 		}

@@ -24,7 +24,7 @@ type LoadedCase struct {
 	Case    *casefile.Case
 	Machine *procedure.Machine
 	Number  store.Number
-	// Calendar is set only by Load and Peek, like the unexported fields after head.
+	// Calendar is set only by Load and Peek, as are register, fromStore and fromCache.
 	Calendar *calendar.Calendar
 
 	head      [32]byte // hash of the last entry; zero before the opening
@@ -54,21 +54,20 @@ func (n *Node) Read(ctx context.Context, row *store.Row) (*casefile.Case, *proce
 	return c.Case, c.Machine, nil
 }
 
-// newRowLoader reads the rows of cases, those that several callers want at a time in one
-// call.
+// newRowLoader returns a batcher that reads the case rows of concurrent callers in one call.
 func newRowLoader(s store.Cases) *batcher[store.Key, store.Row] {
-	read := func(ctx context.Context, asked []*job[store.Key, store.Row]) {
-		keys := make([]store.Key, len(asked))
-		for i, a := range asked {
-			keys[i] = a.request
+	read := func(ctx context.Context, jobs []*job[store.Key, store.Row]) {
+		keys := make([]store.Key, len(jobs))
+		for i, j := range jobs {
+			keys[i] = j.request
 		}
 		found, err := s.Rows(ctx, keys)
 		if err == nil && len(found) != len(keys) {
 			err = fmt.Errorf("%w: %d rows for %d cases", store.ErrUnavailable, len(found), len(keys))
 		}
-		for i, a := range asked {
-			if a.err = err; err == nil {
-				a.result = found[i]
+		for i, j := range jobs {
+			if j.err = err; err == nil {
+				j.result = found[i]
 			}
 		}
 	}

@@ -24,22 +24,23 @@ import (
 )
 
 const (
-	// summaryEdition is that of the functions below and of the detectors behind them.
-	// A program with another one makes all summaries anew, while work goes on.
+	// summaryEdition is the version of summaryOf and of the detectors that it calls. A
+	// program with a newer edition rebuilds all summaries, while work goes on.
 	summaryEdition = 2
-	// summaryPause is how long a busy node lets entries gather: what happens to a
-	// case meanwhile is summarised once.
+	// summaryPause is how long a running node lets entries accumulate, so that several
+	// changes of a case are summarised once.
 	summaryPause = 20 * time.Second
-	// renewalInterval is how often open cases are asked again what time alone has proven.
+	// renewalInterval is how often the summaries of open cases are rebuilt, because time
+	// alone can cause findings.
 	renewalInterval = 15 * time.Minute
 )
 
-// editionOf is that of a district's summaries. A corrected calendar makes all of them
-// anew, since it may acquit whom they accuse.
-func editionOf(d *register.State) int64 { return summaryEdition<<40 | d.CalendarPosition() }
+// editionOf returns the edition of a district's summaries. A corrected calendar raises it,
+// because it may refute findings.
+func editionOf(state *register.State) int64 { return summaryEdition<<40 | state.CalendarPosition() }
 
-// editionUpTo is the latest that edition can be with a register of that many records: it
-// needs no register to be read.
+// editionUpTo returns the highest edition that is possible with a register of that length,
+// without reading the register.
 func editionUpTo(register int64) int64 { return summaryEdition<<40 | register }
 
 // summarise runs the summary reader of a district, and then renews outdated summaries.
@@ -111,8 +112,8 @@ func (w *districtWorker) saveRenewal(ctx context.Context, registerEnd int64, now
 	)
 }
 
-// Unsummarised returns the cases, by id, of which the summaries of a district do not
-// tell the last: whoever asks looks at them, too.
+// Unsummarised returns the cases of a district whose summaries are missing or out of date,
+// sorted by id. A query must read these cases themselves.
 func (n *Node) Unsummarised(ctx context.Context, district string) ([]uuid.UUID, error) {
 	cursor, err := n.Store.Cursor(ctx, district, summaryReader)
 	if err != nil {
@@ -125,20 +126,22 @@ func (n *Node) Unsummarised(ctx context.Context, district string) ([]uuid.UUID, 
 		}
 		cases[rec.Case] = true
 	}
-	// Nor do those that another program made, before somebody who may write renews them.
-	others, err := n.Store.Outdated(ctx, district, summaryEdition<<40, time.Time{}, math.MaxInt32)
-	for _, id := range others {
+	// Summaries of an older program count as missing until a writer has renewed them.
+	outdated, err := n.Store.Outdated(ctx, district, summaryEdition<<40, time.Time{}, math.MaxInt32)
+	for _, id := range outdated {
 		cases[id] = true
 	}
 	return slices.SortedFunc(maps.Keys(cases), compareIDs), err
 }
 
-// buildSummaries makes those of several cases, in their order. Of a case that cannot be
-// read it tells failed.
-func (n *Node) buildSummaries(ctx context.Context, d *register.State, ids []uuid.UUID, now time.Time, failed func(uuid.UUID, error)) []store.Summary {
+// buildSummaries builds the summaries of cases, in order. It calls failed for each case
+// that it cannot read.
+func (n *Node) buildSummaries(
+	ctx context.Context, state *register.State, ids []uuid.UUID, now time.Time, failed func(uuid.UUID, error),
+) []store.Summary {
 	rows := make([]store.Summary, 0, len(ids))
 	for _, id := range ids {
-		row, err := n.summaryOf(ctx, d, id, now)
+		row, err := n.summaryOf(ctx, state, id, now)
 		if err != nil {
 			failed(id, fmt.Errorf("summary of case %s: %w", id, err))
 			continue
@@ -148,10 +151,10 @@ func (n *Node) buildSummaries(ctx context.Context, d *register.State, ids []uuid
 	return rows
 }
 
-// summaryOf makes the summary of a case from its journal, as of an instant.
-func (n *Node) summaryOf(ctx context.Context, d *register.State, id uuid.UUID, now time.Time) (store.Summary, error) {
+// summaryOf builds the summary of a case from its journal, as of an instant.
+func (n *Node) summaryOf(ctx context.Context, state *register.State, id uuid.UUID, now time.Time) (store.Summary, error) {
 	var entries []casefile.Entry
-	k := store.Key{District: d.District, Case: id}
+	k := store.Key{District: state.District, Case: id}
 	c := emptyCase(k)
 	_, err := walkJournal(ctx, n.Store, k, math.MaxInt64, func(e *casefile.Entry) error {
 		entries = append(entries, *e)
@@ -170,17 +173,17 @@ func (n *Node) summaryOf(ctx context.Context, d *register.State, id uuid.UUID, n
 	if now.Before(c.At) {
 		now = c.At
 	}
-	h, err := history.Of(d, m, entries, now)
+	h, err := history.Of(state, m, entries, now)
 	if err != nil {
 		return store.Summary{}, err
 	}
-	found := finding.Find(d, h, false)
+	found := finding.Find(state, h, false)
 	row, err := record.Summary(m, c)
 	if err != nil {
 		return row, err
 	}
-	row.Edition, row.Month = editionOf(d), d.LatestCalendar().Local(c.Opened).Format("2006-01")
-	row.Found, row.AwaitsAnswerFrom = indicatorIDs(found), awaitedParties(d, h, found)
+	row.Edition, row.Month = editionOf(state), state.LatestCalendar().Local(c.Opened).Format("2006-01")
+	row.Found, row.AwaitsAnswerFrom = indicatorIDs(found), awaitedParties(state, h, found)
 	row.Settled, row.SettledLate = measure.SettledAt(h)
 	if !c.Ended() {
 		row.RefreshAt, row.Late = now.Add(renewalInterval), lateAfter(m, c)
@@ -188,7 +191,7 @@ func (n *Node) summaryOf(ctx context.Context, d *register.State, id uuid.UUID, n
 	return row, nil
 }
 
-// indicatorIDs are the ids of those that found something, each once.
+// indicatorIDs returns the distinct indicators of findings, sorted and separated by spaces.
 func indicatorIDs(found []finding.Finding) string {
 	var ids []string
 	for i := range found {
@@ -198,25 +201,26 @@ func indicatorIDs(found []finding.Finding) string {
 	return strings.Join(slices.Compact(ids), " ")
 }
 
-// awaitedParties are those who are still to say what happened: units, with "/" behind, and officers.
-func awaitedParties(d *register.State, h *history.History, found []finding.Finding) string {
-	var who []string
-	for _, i := range finding.Unanswered(d, found, finding.AnswerEntries(h)) {
+// awaitedParties returns the officers and units (with a trailing "/") that have yet to
+// answer a finding, sorted and separated by spaces.
+func awaitedParties(state *register.State, h *history.History, found []finding.Finding) string {
+	var parties []string
+	for _, i := range finding.Unanswered(state, found, finding.AnswerEntries(h)) {
 		for _, p := range found[i].Answerable() {
-			who = append(who, p.Unit+"/")
+			parties = append(parties, p.Unit+"/")
 			if p.Officer != "" {
-				who = append(who, p.Officer)
+				parties = append(parties, p.Officer)
 			}
 		}
 	}
-	slices.Sort(who)
-	return strings.Join(slices.Compact(who), " ")
+	slices.Sort(parties)
+	return strings.Join(slices.Compact(parties), " ")
 }
 
-// lateAfter is the instant after which an office is late in an open case, in this visit or
-// on a clock that runs; zero for none.
+// lateAfter returns the instant after which an office is late in an open case, in this
+// visit or on an active clock. It returns zero if there is none.
 func lateAfter(m *procedure.Machine, c *casefile.Case) (first time.Time) {
-	look := func(t *casefile.Timer) {
+	consider := func(t *casefile.Timer) {
 		at := t.Due
 		if t.Expired && (at.IsZero() || !at.Before(c.At)) { // extended since, or paused
 			at = c.At.Add(-calendar.Tick)
@@ -226,22 +230,22 @@ func lateAfter(m *procedure.Machine, c *casefile.Case) (first time.Time) {
 		}
 	}
 	if m.State(c.State).Works() {
-		look(&c.Visit)
+		consider(&c.Visit)
 	}
 	for i := range c.Clocks {
 		if c.Clocks[i].Active {
-			look(&c.Clocks[i])
+			consider(&c.Clocks[i])
 		}
 	}
 	return first
 }
 
-// Summarised is how far the summaries of each district tell.
+// Summarised returns, by district, the log position up to which the summaries are current.
 func (n *Node) Summarised(ctx context.Context) (map[string]int64, error) {
 	cursors, err := n.Store.Cursors(ctx)
 	positions := make(map[string]int64, len(cursors))
-	for district, of := range cursors {
-		positions[district] = of[summaryReader]
+	for district, byReader := range cursors {
+		positions[district] = byReader[summaryReader]
 	}
 	return positions, err
 }
