@@ -17,15 +17,15 @@ import (
 	"github.com/motcua/motcua/engine/view/thread"
 )
 
-// assetPrefix is where served pages find style, script and fonts. Each has a name that changes
-// with its content, so browsers keep it for good.
+// assetPrefix is the path of the style sheet, script, icon and fonts. Their names
+// contain a hash of their content, so browsers can cache them for ever.
 const assetPrefix = "/assets/"
 
-// fontSheetURL has the fonts alone, under a name that stays, for the pages of a sign-in that
-// stands before these.
+// fontSheetURL serves only the font faces, under a fixed name that the sign-in page
+// links to.
 const fontSheetURL = assetPrefix + "fonts.css"
 
-// servedAssets are the assets by name, and what a served page begins with.
+// servedAssets returns the assets by URL, and the HTML that links to them.
 var servedAssets = sync.OnceValues(func() (files map[string][]byte, head template.HTML) {
 	files = map[string][]byte{}
 	add := func(name string, content []byte) string {
@@ -38,13 +38,13 @@ var servedAssets = sync.OnceValues(func() (files map[string][]byte, head templat
 	source := func(file string) string { return add(file, readFont(file)) }
 	css := add("console.css", []byte(fontFaces(source, "italic", 500)+styleSheet(source)))
 	files[fontSheetURL] = []byte(uprightFaces(source))
-	js, door := add("console.js", []byte(script)), add("icon.svg", icon)
+	js, favicon := add("console.js", []byte(script)), add("icon.svg", icon)
 	return files, template.HTML(`<link rel="stylesheet" href="` + css + `">
-<link rel="icon" href="` + door + `">
+<link rel="icon" href="` + favicon + `">
 <script type="module" src="` + js + `"></script>`)
 })
 
-// linkedHead is what a served page begins with.
+// linkedHead returns the head elements of a page that the server delivers.
 func linkedHead() template.HTML {
 	_, head := servedAssets()
 	return head
@@ -65,14 +65,13 @@ func serveAsset(w http.ResponseWriter, r *http.Request) {
 	http.ServeContent(w, r, path.Base(r.URL.Path), time.Time{}, bytes.NewReader(content))
 }
 
-// unicodeRanges are the letters of each part of the font. Browsers take from a part
-// only what falls into its range.
+// unicodeRanges lists the subsets of the font and the characters that each covers.
 var unicodeRanges = [...][2]string{
 	{"latin", "U+0-FF,U+2000-206F,U+2191,U+2193,U+2212"},
 	{"vietnamese", "U+102-103,U+110-111,U+128-129,U+168-169,U+1A0-1A1,U+1AF-1B0,U+300-303,U+309,U+323,U+1EA0-1EF9,U+20AB"},
 }
 
-// styleSheet is the whole style, with the upright fonts where source says they are.
+// styleSheet returns the complete style sheet. urlOf gives the URL of a font file.
 func styleSheet(urlOf func(file string) string) string {
 	return uprightFaces(urlOf) + thread.Style + style
 }
@@ -95,7 +94,7 @@ func fontFaces(urlOf func(file string) string, slant string, weights ...int) str
 func readFont(file string) []byte {
 	b, err := fontFiles.ReadFile(file)
 	if err != nil {
-		panic(err) // it is embedded: only a wrong name does this
+		panic(err) // the fonts are embedded, so only a wrong name fails
 	}
 	return b
 }
@@ -104,15 +103,16 @@ func fontDataURL(file string) string {
 	return "data:font/woff2;base64," + base64.StdEncoding.EncodeToString(readFont(file))
 }
 
-// Fonts is a style sheet that holds the letters of the pages, for a drawing that is to
-// stand alone: its labels are placed by their widths.
+// Fonts returns a style sheet with the console's fonts embedded. A stand-alone drawing
+// needs it, because its labels are positioned for the widths of these fonts.
 func Fonts() string { return fontFaces(fontDataURL, "normal", 500, 700) }
 
-// inlineHead is what a page begins with that is one file: its policy, its style with the fonts,
-// and its script. The policy admits these very texts and nothing else.
+// inlineHead returns the head elements of a self-contained page: the style with its
+// fonts, the script, and a Content-Security-Policy that allows only these two.
 var inlineHead = sync.OnceValue(func() template.HTML {
 	css := styleSheet(fontDataURL)
-	policy := "default-src 'none'; font-src data:; style-src " + httpapi.HashSource(css) + "; script-src " + httpapi.HashSource(script) + "; base-uri 'none'; form-action 'none'"
+	policy := "default-src 'none'; font-src data:; style-src " + httpapi.HashSource(css) +
+		"; script-src " + httpapi.HashSource(script) + "; base-uri 'none'; form-action 'none'"
 	return template.HTML(`<meta http-equiv="Content-Security-Policy" content="` + policy + `">
 <style>` + css + `</style>
 <script type="module">` + script + `</script>`)

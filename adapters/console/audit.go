@@ -9,30 +9,31 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// auditPage is the journal of a district under the eyes of an auditor.
+// auditPage offers the audit of a district and its exports.
 type auditPage struct {
 	layout
-	Districts []view.Choice // of which they may audit any, nil for one alone
-	Audited   string        // the district that is audited
+	Districts []view.Choice // those that the user may audit; nil if there is only one
+	Audited   string        // the selected district
 	Result    *auditResult
 	Exports   []exportLink
 }
 
-// auditResult is what an audit found: all as it was decided, or the first thing that is not.
+// auditResult is the outcome of an audit. Discrepancy describes the first mismatch, if
+// any.
 type auditResult struct {
 	Entries, Cases int64
 	Fingerprint    string
 	Discrepancy    string
-	CaseURL        string // of the case that is wrong
+	CaseURL        string // the case with the discrepancy
 }
 
-// exportLink is something that an auditor can take along.
+// exportLink is a download for auditors.
 type exportLink struct{ Format, Title, Description string }
 
 // exportExtensions maps the formats that Config.Export writes to file name extensions.
 var exportExtensions = map[string]string{"xes": ".xes.gz", "db": ".db"}
 
-// showAudit checks the journals of the district again when it is asked to.
+// showAudit renders the audit page. It runs the audit only if the URL has ?now.
 func (req *request) showAudit() error {
 	if err := req.authorise(access.Audit, req.auditedDistrict()); err != nil {
 		return err
@@ -67,7 +68,7 @@ func (req *request) showAudit() error {
 	return req.render(http.StatusOK, "audit.html", p)
 }
 
-// auditedDistrict is the district that the address names, else that of the reader.
+// auditedDistrict returns the district in the URL, or else the user's own.
 func (req *request) auditedDistrict() string {
 	return cmp.Or(req.r.URL.Query().Get("district"), req.user.District)
 }
@@ -84,7 +85,7 @@ func (req *request) newAuditResult(verdict *replay.Verdict) *auditResult {
 	return result
 }
 
-// export writes what an auditor takes along.
+// export streams a download for auditors.
 func (req *request) export() error {
 	format := req.r.PathValue("as")
 	scope := req.auditedDistrict()
@@ -102,7 +103,7 @@ func (req *request) export() error {
 	req.w.Header().Set("Content-Disposition", `attachment; filename="`+req.auditedDistrict()+extension+`"`)
 	if err := req.Export(req.ctx(), req.w, format, req.auditedDistrict(), req.lang); err != nil {
 		req.Log.ErrorContext(req.ctx(), "an export broke off", "as", format, "error", err)
-		panic(http.ErrAbortHandler) // so that nobody takes what came for the whole
+		panic(http.ErrAbortHandler) // a partial download must not look complete
 	}
 	return nil
 }

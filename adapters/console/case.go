@@ -19,7 +19,8 @@ import (
 	"github.com/motcua/motcua/engine/watch"
 )
 
-// casePage is a case: the sentence that answers, what can be done, the thread, the book.
+// casePage shows a case: its status in one sentence, the possible moves, the thread and
+// the journal.
 type casePage struct {
 	layout
 	Notice                   *banner
@@ -27,41 +28,41 @@ type casePage struct {
 	Applicant                string
 	Received                 string
 	Holder, Officer, Duty    string
-	WaitsFor                 string // applicant, office or date: it waits for them
+	WaitsFor                 string // applicant, office, date or suspended; "" if the holder has to act
 	Due, Left, Wait          string
 	Late                     bool
-	Result, Ended            string // the state that it came to, and when
-	Ready, Margin            string // since when its result can be collected, and how early or late that was
+	Result, Ended            string // the final state, and when it was reached
+	Ready, Margin            string // since when the result can be collected, and how early or late that was
 	Vacant                   bool
-	Trial                    bool // it is only tried
+	Trial                    bool // the case belongs to a trial run
 	Moves                    []moveButton
 	Form                     *moveForm
-	Unavailable              []remark
+	Unavailable              []remark // refused moves; for a watched dossier, its findings
 	WideThread, NarrowThread template.HTML
 	Rows                     []journalRow
 	HasNotes                 bool
 	Dues                     []dueDetail
 	Holders                  []holderTime
 	Relatives                []relatedCase
-	ControlSheetURL          string // the address of the control sheet
-	Values                   []view.PersonalValue
-	System, SystemURL        string // of a dossier that is only watched
+	ControlSheetURL          string
+	Values                   []view.PersonalValue // nil unless the user may see personal values
+	System, SystemURL        string               // set for a watched dossier
 	Snapshots                []snapshotRow
 	findings                 []view.Finding
 }
 
-// remark is something that somebody may look for, and why it is impossible.
+// remark is a titled sentence, such as a move and the reason why it is not possible.
 type remark struct{ Title, Text string }
 
-// holderTime is for how long a unit had the case, and who of it: what it waited for others
-// is no work of theirs.
+// holderTime is the working time for which a unit held the case, broken down by officer.
+// Time spent waiting for others is listed separately.
 type holderTime struct {
 	Unit, Worked   string
 	Officers       []string
 	worked, waited time.Duration
 }
 
-// relatedCase is a case that belongs to this one.
+// relatedCase is a parent, child, predecessor or follower of the case.
 type relatedCase struct{ Relation, Case, Number, State string }
 
 func (req *request) showCase() error {
@@ -75,8 +76,8 @@ func (req *request) showCase() error {
 	return req.renderCase(http.StatusOK, &c, nil, nil)
 }
 
-// renderCase writes the page of a case. open is the form that stands open on it, if not the
-// one that the address names.
+// renderCase renders the page of a case. If open is not nil, that form is shown instead
+// of the one that the URL names.
 func (req *request) renderCase(status int, c *engine.Case, notice *banner, open *moveForm) error {
 	p, err := req.buildCasePage(c)
 	if err != nil {
@@ -90,7 +91,7 @@ func (req *request) renderCase(status int, c *engine.Case, notice *banner, open 
 			return err
 		}
 		if p.Notice != nil {
-			p.Notice.Undo = nil // it stands among the moves
+			p.Notice.Undo = nil // this page already lists it among the moves
 		}
 	}
 	if err := req.addMoves(&p, c, open); err != nil {
@@ -99,7 +100,7 @@ func (req *request) renderCase(status int, c *engine.Case, notice *banner, open 
 	return req.render(status, "case.html", p)
 }
 
-// buildCasePage answers for a case and tells its story, but not what can be done to it.
+// buildCasePage returns the page of a case without its moves, which addMoves adds.
 func (req *request) buildCasePage(c *engine.Case) (p casePage, err error) {
 	doc, err := view.ShowCase(req.ctx(), req.Engine, req.lang, c.District, c.ID, req.user.Officer)
 	if err != nil {
@@ -111,9 +112,11 @@ func (req *request) buildCasePage(c *engine.Case) (p casePage, err error) {
 	}
 	cal := district.Calendar
 	p = casePage{
-		Name: doc.Title, Number: watch.Number(c.Number), Vacant: c.Vacant, Applicant: doc.Applicant, Trial: req.isTrial, findings: doc.Findings,
+		Name: doc.Title, Number: watch.Number(c.Number), Applicant: doc.Applicant,
+		Vacant: c.Vacant, Trial: req.isTrial, findings: doc.Findings,
 		Received: formatReceived(c, cal), ControlSheetURL: caseURL(c) + "/" + string(view.SlipControl),
-		Holder: c.UnitTitle.In(req.lang), Officer: c.OfficerName, Duty: uncapitalise(c.Duty.In(req.lang)), Wait: uncapitalise(c.Wait.In(req.lang)),
+		Holder: c.UnitTitle.In(req.lang), Officer: c.OfficerName,
+		Duty: uncapitalise(c.Duty.In(req.lang)), Wait: uncapitalise(c.Wait.In(req.lang)),
 	}
 	p.layout = req.newLayout(p.Name+" "+p.Number, "")
 	if due := workingDue(c, req.now); !due.IsZero() && c.Outcome == "" {
@@ -160,7 +163,8 @@ func (req *request) buildCasePage(c *engine.Case) (p casePage, err error) {
 	return p, nil
 }
 
-// holderTimes adds up for how long each unit had a case, in the order in which they first did.
+// holderTimes sums the holding times by unit, in the order in which the units first held
+// the case.
 func (req *request) holderTimes(all []view.HolderTime) (list []holderTime) {
 	for i := range all {
 		h := &all[i]
@@ -186,9 +190,11 @@ func (req *request) holderTimes(all []view.HolderTime) (list []holderTime) {
 	return list
 }
 
-// addMoves are what can be done to a case, and why the rest cannot.
+// addMoves adds the possible moves, the reasons why the others are refused, and the open
+// form.
 func (req *request) addMoves(p *casePage, c *engine.Case, open *moveForm) error {
-	doc, err := view.ShowOptions(req.ctx(), req.Engine, req.lang, engine.Opening{Command: engine.Command{District: c.District, Case: c.ID, Actor: req.user.Officer}})
+	cmd := engine.Command{District: c.District, Case: c.ID, Actor: req.user.Officer}
+	doc, err := view.ShowOptions(req.ctx(), req.Engine, req.lang, engine.Opening{Command: cmd})
 	if err != nil {
 		return err
 	}
@@ -228,7 +234,7 @@ func (req *request) addMoves(p *casePage, c *engine.Case, open *moveForm) error 
 	return nil
 }
 
-// addHistory is the thread with its findings, and the book.
+// addHistory adds the thread with its findings, the result and the journal.
 func (req *request) addHistory(p *casePage, c *engine.Case, doc *view.CaseDetail, h *history.History, cal *calendar.Calendar) error {
 	names, err := view.FetchNames(req.ctx(), req.Engine, c)
 	if err != nil {
@@ -248,19 +254,18 @@ func (req *request) addHistory(p *casePage, c *engine.Case, doc *view.CaseDetail
 	return nil
 }
 
-// drawThread draws the way of a case for the width of a page, and for a phone.
+// drawThread draws the thread of a case twice, for wide screens and for phones.
 func (req *request) drawThread(p *casePage, t *thread.Thread, cal *calendar.Calendar) {
 	t.Label = cmp.Or(t.Label, req.say("Đường đi hồ sơ %s: %d mục, %d đơn vị", "The way of case %s: %d entries, %d units", p.Number, len(t.Entries), len(t.Lanes)))
-	p.WideThread = template.HTML(thread.Draw(t, cal, thread.Wide, req.lang)) // the drawings escape their words
+	p.WideThread = template.HTML(thread.Draw(t, cal, thread.Wide, req.lang)) // package thread escapes its text
 	p.NarrowThread = template.HTML(thread.Draw(t, cal, thread.Phone, req.lang))
 }
 
-// addRelatives are the cases that belong to this one.
 func (req *request) addRelatives(p *casePage, c *engine.Case, doc *view.CaseDetail) {
 	add := func(vi, en, district, number, state string) {
 		r := relatedCase{req.say(vi, en), number, watch.Number(number), state}
 		if !req.isTrial && req.authorise(access.CaseShow, district) != nil {
-			r.Case = "" // named, but not theirs to open
+			r.Case = "" // the user sees its number but gets no link
 		}
 		p.Relatives = append(p.Relatives, r)
 	}
@@ -286,7 +291,8 @@ func (req *request) addRelatives(p *casePage, c *engine.Case, doc *view.CaseDeta
 	}
 }
 
-// formatReceived is when a case was received, "" where nobody knows. Many lists name only the date.
+// formatReceived returns when a case was received, or "" if that is unknown. It omits
+// the time for a watched dossier whose list gives only a date.
 func formatReceived(c *engine.Case, cal *calendar.Calendar) string {
 	switch at := cal.Local(c.Received); {
 	case c.Received.IsZero():
@@ -300,8 +306,8 @@ func formatReceived(c *engine.Case, cal *calendar.Calendar) string {
 
 func caseURL(c *engine.Case) string { return "/cases/" + url.PathEscape(c.Number) }
 
-// workingDue is the date to work to. One that the district set itself counts until it has
-// passed: nobody is late by it.
+// workingDue returns the due instant to display. A limit that the district set for
+// itself is shown only until it passes, because missing it does not make a case late.
 func workingDue(c *engine.Case, now time.Time) time.Time {
 	if c.EarliestOwn && c.Earliest.Before(now) {
 		return c.Limit

@@ -14,8 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/watch"
 )
 
-// postCommand gives a command to the engine, then sends the browser on to a page that tells so: who
-// reloads it does nothing twice. What is refused comes back as the form, with the reason.
+// postCommand executes the form of a move, or saves it as a draft, and then redirects,
+// so that reloading repeats nothing. If the command is refused, the form is shown again
+// with the reason.
 func (req *request) postCommand() error {
 	c, err := req.findOwnCase(req.r.PathValue("case"))
 	if err != nil {
@@ -57,7 +58,8 @@ func (req *request) postCommand() error {
 	return req.redirect(to + "?" + q.Encode())
 }
 
-// renderRefusal shows the form again with the reason, or what changed meanwhile.
+// renderRefusal shows the form again, with the reason for the refusal or the entries
+// that others have added in the meantime.
 func (req *request) renderRefusal(c *engine.Case, r *engine.RefusedError) error {
 	refusal := req.describeRefusal(r)
 	current, err := req.Case(req.ctx(), c.District, c.ID)
@@ -89,7 +91,8 @@ func (req *request) describeRefusal(r *engine.RefusedError) *view.RefusalDetail 
 	return new(view.ShowRefusal(req.ctx(), req.Engine, req.lang, r).Error)
 }
 
-// explainRefusal says why something was refused. What a form lacks is named as the form does.
+// explainRefusal returns the reason for a refusal as a sentence. Missing or invalid
+// fields are named by their labels in the form.
 func (req *request) explainRefusal(r *view.RefusalDetail, f *moveForm) string {
 	var lacks []string
 	for _, name := range r.Names {
@@ -103,11 +106,12 @@ func (req *request) explainRefusal(r *view.RefusalDetail, f *moveForm) string {
 	return sentence(r.Reason)
 }
 
-// successBanner tells what somebody has just done, as the address says.
+// successBanner returns the banner for the action that the redirect's query describes,
+// or nil if there is none.
 func (req *request) successBanner() (*banner, error) {
 	q := req.r.URL.Query()
-	if n, err := strconv.Atoi(q.Get("recorded")); err == nil {
-		return &banner{Text: req.say("Đã ghi %d hồ sơ.", "Recorded for %d case(s).", n)}, nil
+	if notice, err := strconv.Atoi(q.Get("recorded")); err == nil {
+		return &banner{Text: req.say("Đã ghi %d hồ sơ.", "Recorded for %d case(s).", notice)}, nil
 	}
 	seq, err := strconv.ParseInt(q.Get("seq"), 10, 64)
 	if err != nil || seq < 1 {
@@ -115,7 +119,7 @@ func (req *request) successBanner() (*banner, error) {
 	}
 	c, err := req.findCase(q.Get("done"))
 	if err != nil || c.Watched != nil {
-		return nil, nil //nolint:nilerr // an old address tells nothing
+		return nil, nil //nolint:nilerr // an outdated URL just shows no banner
 	}
 	for e, err := range req.Journal(req.ctx(), c.District, c.ID, seq-1) {
 		if err != nil || e.Actor != req.user.Officer {
@@ -129,14 +133,14 @@ func (req *request) successBanner() (*banner, error) {
 		if title.IsZero() {
 			title = casefile.BuiltinTitles[e.Event]
 		}
-		n := &banner{Text: req.say("Đã ghi “%s”", "Recorded “%s”", shortTitle(title.In(req.lang))), Number: watch.Number(c.Number), URL: caseURL(&c)}
-		if n.Applicant, err = req.ApplicantName(req.ctx(), c.District, c.ID, req.user.Officer); err != nil {
+		notice := &banner{Text: req.say("Đã ghi “%s”", "Recorded “%s”", shortTitle(title.In(req.lang))), Number: watch.Number(c.Number), URL: caseURL(&c)}
+		if notice.Applicant, err = req.ApplicantName(req.ctx(), c.District, c.ID, req.user.Officer); err != nil {
 			return nil, err
 		}
 		if to := names.Units[e.Handover.To]; !to.IsZero() {
-			n.Text += req.say(", chuyển %s", ", handed to %s", to.In(req.lang))
+			notice.Text += req.say(", chuyển %s", ", handed to %s", to.In(req.lang))
 		}
-		n.Text += ":"
+		notice.Text += ":"
 		undo := ""
 		if c.Seq == seq && nextMove(&c, engine.TakeBack).Event != "" {
 			undo = engine.TakeBack
@@ -144,9 +148,9 @@ func (req *request) successBanner() (*banner, error) {
 			undo = engine.Release
 		}
 		if undo != "" {
-			n.Undo = &moveButton{Case: c.Number, Seq: c.Seq, Event: undo, Title: casefile.BuiltinTitles[undo].In(req.lang), From: "desk"}
+			notice.Undo = &moveButton{Case: c.Number, Seq: c.Seq, Event: undo, Title: casefile.BuiltinTitles[undo].In(req.lang), From: "desk"}
 		}
-		return n, nil
+		return notice, nil
 	}
 	return nil, nil
 }
@@ -161,20 +165,20 @@ func (req *request) commandID(parts ...string) string {
 	return req.user.District + "/" + req.user.Officer + "/" + strings.Join(parts, "/")
 }
 
-// parseCommand reads a form. Empty fields are left out, as the engine wants it.
+// parseCommand builds the command for a posted form and stores its uploaded papers.
 func (req *request) parseCommand(c *engine.Case) (engine.Command, error) {
 	form := req.r.PostForm
 	cmd := req.newCommand(c, form.Get("do"))
 	cmd.For = form.Get("for")
-	cmd.Expect, _ = strconv.ParseInt(form.Get("seq"), 10, 64) // 0 expects nothing
+	cmd.Expect, _ = strconv.ParseInt(form.Get("seq"), 10, 64) // 0 skips the concurrency check
 	readFields(&cmd, form)
 	return cmd, req.receivePapers(&cmd)
 }
 
-// doOnce gives the command of a form to the engine. Pressed twice, a button does one thing.
-// A form that comes again with other content, or after its move was taken back, is a new
-// command: as the case has moved on since the form was shown, the engine refuses it and
-// tells what happened.
+// doOnce executes a command idempotently, so that a double click has one effect. If the
+// same form is sent again with other content, or after its move was taken back, it is
+// retried as a new command. The engine then refuses it, because the case has changed
+// since the form was shown, and reports those changes.
 func (req *request) doOnce(cmd engine.Command) (engine.Answer, error) {
 	cmd.ID = req.commandID(cmd.Case, strconv.FormatInt(cmd.Expect, 10), cmd.Event)
 	answer, err := req.Do(req.ctx(), cmd)
@@ -185,8 +189,8 @@ func (req *request) doOnce(cmd engine.Command) (engine.Answer, error) {
 	return req.Do(req.ctx(), cmd)
 }
 
-// isStaleID reports whether the id of a command stands for another one, or for a move that
-// was taken back. Any other error is returned.
+// isStaleID reports whether the id of a command was already used for different content,
+// or for a move that has been taken back. It passes any other error on.
 func (req *request) isStaleID(answer *engine.Answer, err error) (bool, error) {
 	var refused *engine.RefusedError
 	if errors.Is(err, engine.ErrConflict) && !errors.As(err, &refused) {

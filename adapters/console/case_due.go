@@ -12,30 +12,31 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// dueDetail is a date that explains itself.
+// dueDetail is a time limit of a case, with the derivation of its due date.
 type dueDetail struct {
 	Title, Limit string
 	From, Due    string
 	Left         string
 	Late, Paused bool
-	Explanation  string            // why there is no date, or which field names it
-	Weeks        [][7]calendarCell // the days that were counted
-	Weekdays     [7]string         // their names
-	Proof        string            // where no wall shows it
+	Explanation  string            // why there is no due date, or which field supplies it
+	Weeks        [][7]calendarCell // the counted days as a calendar
+	Weekdays     [7]string         // its column headings
+	Proof        string            // the derivation as text, if there are no Weeks
 	Basis        []string
 	Changes      []string
-	Ended        string // when it stopped, and how early or late that was
-	Open         bool
+	Ended        string // when the clock stopped, and how early or late that was
+	Open         bool   // the derivation is expanded
 }
 
-// calendarCell is a date on the wall calendar of a count. Class is out, start, in, shut or due.
+// calendarCell is a day in the calendar of a dueDetail. Class is out, start, in, shut or
+// due.
 type calendarCell struct {
 	Class  string
 	Number int
 	Label  string
 }
 
-// maxWeeks is how long a wall calendar may be. Longer counts are told in words.
+// maxWeeks limits that calendar. Longer counts are explained in text.
 const maxWeeks = 8
 
 func (req *request) dueDetails(c *engine.Case, h *history.History, cal *calendar.Calendar) ([]dueDetail, error) {
@@ -86,8 +87,8 @@ func (req *request) dueDetails(c *engine.Case, h *history.History, cal *calendar
 	return dues, nil
 }
 
-// calendarGrid is the count of a due instant on a wall calendar: whoever doubts the date counts
-// along. It is nil where hours are counted, the count is long, or began anew.
+// calendarGrid lays out the count of a due date as calendar weeks, so that the user can
+// verify it. It returns nil if the limit counts hours, is too long, or was restarted.
 func calendarGrid(p *calendar.Proof, cal *calendar.Calendar, l i18n.Lang) [][7]calendarCell {
 	if p.Due == nil || len(p.Runs) != 1 || p.Runs[0].NotCounted == nil {
 		return nil

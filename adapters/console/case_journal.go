@@ -15,27 +15,27 @@ import (
 	"github.com/motcua/motcua/engine/watch"
 )
 
-// journalRow is a row of the book. Note is what was found, beside the entries that prove it.
+// journalRow is one entry in the journal table.
 type journalRow struct {
 	Seq           int64
 	Day, Clock    string
 	Actor         string
 	Title, To     string
-	Papers        []paperLink // that came with it, that it issued, and that lack
+	Papers        []paperLink // those handed in, issued or asked for
 	Reason        string
 	Erased        bool
-	Cited         bool
+	Cited         bool // a finding cites this entry
 	Refused, Auto bool
-	Note          *marginNote
-	InNote        bool // a note that began above stands here
-	EndsNote      bool // beside a note
+	Note          *marginNote // starts in this row
+	InNote        bool        // the row is covered by a note that starts above
+	EndsNote      bool        // the last row that a note covers
 }
 
-// paperLink is a paper of a case. Address is "" for whoever may not see it, and of one that
-// is not kept here.
+// paperLink is a paper of a case. URL is "" if the user may not see it or it is not
+// stored here.
 type paperLink struct{ Title, URL string }
 
-// marginNote are findings over the entries from the first to the last that they cite.
+// marginNote is a table cell of findings that spans the entries they cite.
 type marginNote struct {
 	Rows     int
 	Findings []findingNote
@@ -49,10 +49,10 @@ type findingNote struct {
 	Praise      bool
 	Answers     []view.Entry
 	AwaitedFrom string
-	AnswerURL   string // where the reader can answer, "" for whom it does not concern
+	AnswerURL   string // "" unless the user can answer the finding
 }
 
-// addJournal rules the journal into rows, with findings in the margin.
+// addJournal adds a row for each entry, with the findings in the margin.
 func (p *casePage) addJournal(doc *view.CaseDetail, h *history.History, names *view.Names, cal *calendar.Calendar, lang i18n.Lang) {
 	last := calendar.Date(0)
 	for i := range doc.Journal {
@@ -89,7 +89,7 @@ func (p *casePage) addJournal(doc *view.CaseDetail, h *history.History, names *v
 				paper.URL = slipURL(doc.Number, view.SlipKind(e.Slips[j]), e.Seq)
 			}
 			if paper.URL == "" && strings.Contains(uncapitalise(row.Title), title) {
-				continue // "hand over the result" has named it
+				continue // the title of the move already names it
 			}
 			row.Papers = append(row.Papers, paper)
 		}
@@ -101,8 +101,8 @@ func (p *casePage) addJournal(doc *view.CaseDetail, h *history.History, names *v
 	p.addNotes(doc)
 }
 
-// addNotes puts each finding beside the entries that prove it. Findings whose entries overlap
-// share a note.
+// addNotes places each finding beside the entries that it cites. Findings whose ranges
+// of entries overlap share a note.
 func (p *casePage) addNotes(doc *view.CaseDetail) {
 	type span struct {
 		from, to int   // rows; to is exclusive
@@ -142,7 +142,7 @@ func (p *casePage) addNotes(doc *view.CaseDetail) {
 	p.HasNotes = len(joined) > 0
 }
 
-// newFindingNote shows the i-th finding of a case.
+// newFindingNote returns the note for the finding with index i.
 func newFindingNote(i int, f *view.Finding) findingNote {
 	note := findingNote{ID: f.ID, Number: i + 1, Title: f.Title, Message: capitalise(f.Message), Praise: f.Severity == indicator.Praise, Answers: f.Answers}
 	if len(f.Answers) == 0 {
@@ -151,8 +151,8 @@ func newFindingNote(i int, f *view.Finding) findingNote {
 	return note
 }
 
-// linkAnswerForm puts a way to answer beside each finding that the reader can answer, and reports
-// whether all of them stand on the page.
+// linkAnswerForm links each of the given findings to the form for answering it, and
+// reports whether all of them appear on the page.
 func (p *casePage) linkAnswerForm(findings []view.Choice, formURL string) bool {
 	placed := 0
 	for i := range p.Rows {

@@ -15,32 +15,33 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// listPage is a page of cases: those found by a text, or those behind a figure.
+// listPage is a page of search results, or of the cases behind a figure on the overview.
 type listPage struct {
 	layout
-	Heading string // of a list that nobody sought
+	Heading string // "" for search results
 	Rows    []caseRow
-	NextURL string // the address of the next page, "" on the last
+	NextURL string // "" on the last page
 }
 
-// listPageSize is how many cases are read at a time, and how many fill a page.
+// listPageSize is the number of cases in one query, and the number of rows at which a
+// page is full.
 const listPageSize = 100
 
-// listBuilder is a list of cases that may span districts.
+// listBuilder builds a listPage from queries that may cover several districts.
 type listBuilder struct {
 	*request
 	page      listPage
-	districts []string       // in which the reader may list cases
-	queries   []engine.Query // asked one after the other
+	districts []string       // the districts to list
+	queries   []engine.Query // run in order
 	// filter, if set, reports whether a case belongs to the list.
 	filter func(*engine.Case) (bool, error)
-	// settled is when cases got their results, by id, where the list is about that.
+	// settled holds, by case id, when each case got its result. Only selectSettled fills it.
 	settled map[string]time.Time
-	city    *cityBuilder
+	city    *cityBuilder // supplies districts and their recent activity
 }
 
-// newListBuilder begins a list of the district that the address names, else of all that the
-// reader may see, their own first.
+// newListBuilder starts a list of the district in the URL or, without one, of all
+// districts that the user may list, their own first.
 func (req *request) newListBuilder() (b *listBuilder, err error) {
 	b = &listBuilder{request: req, city: req.newCityBuilder()}
 	named := req.r.URL.Query().Get("district")
@@ -52,14 +53,15 @@ func (req *request) newListBuilder() (b *listBuilder, err error) {
 	return b, req.authorise(access.CaseList, named)
 }
 
-// queryEachDistrict asks each district the same.
+// queryEachDistrict adds q once for each district.
 func (b *listBuilder) queryEachDistrict(q engine.Query) {
 	for _, q.District = range b.districts {
 		b.queries = append(b.queries, q)
 	}
 }
 
-// readPage reads a page, from the query and the cursor that the address names.
+// readPage runs the queries until the page is full. The URL says where to resume: "part"
+// is the index of a query and "after" its cursor.
 func (b *listBuilder) readPage() error {
 	params := b.r.URL.Query()
 	part, _ := strconv.Atoi(params.Get("part"))
@@ -88,7 +90,8 @@ func (b *listBuilder) readPage() error {
 	return nil
 }
 
-// addRow shows a case, if it counts: who has it, and by when in its own district's time.
+// addRow adds a case if it passes the filter. Times follow the calendar of its own
+// district.
 func (b *listBuilder) addRow(c *engine.Case) error {
 	if b.filter != nil {
 		if yes, err := b.filter(c); err != nil || !yes {
@@ -117,7 +120,8 @@ func (b *listBuilder) addRow(c *engine.Case) error {
 	return err
 }
 
-// search lists what is found by a number, a name or a telephone number. One case opens at once.
+// search finds cases by number, name or telephone number. It redirects to a single
+// match.
 func (req *request) search() error {
 	b, err := req.newListBuilder()
 	if err != nil {
@@ -136,7 +140,7 @@ func (req *request) search() error {
 	return req.render(http.StatusOK, "case_list.html", b.page)
 }
 
-// showCaseList lists those behind a figure.
+// showCaseList lists the cases behind a figure on the overview or the desk.
 func (req *request) showCaseList() error {
 	b, err := req.newListBuilder()
 	if err != nil {
@@ -155,7 +159,7 @@ func (req *request) showCaseList() error {
 		b.queryEachDistrict(engine.Query{Open: true, Officer: q.Get("officer")})
 	default:
 		b.page.Heading = req.say("Hồ sơ đang trễ", "Cases that are late")
-		b.queryEachDistrict(engine.Query{Open: true, Overdue: true, Own: len(b.districts) > maxColumns}) // as the figure counts
+		b.queryEachDistrict(engine.Query{Open: true, Overdue: true, Own: len(b.districts) > maxColumns}) // matches cityBuilder.countWatched
 	}
 	if err == nil {
 		err = b.readPage()
@@ -167,7 +171,7 @@ func (req *request) showCaseList() error {
 	return req.render(http.StatusOK, "case_list.html", b.page)
 }
 
-// selectSettled chooses the cases of a procedure, of "" all, that were settled.
+// selectSettled selects the settled cases of a procedure, or of all procedures for "".
 func (b *listBuilder) selectSettled(procedure string) {
 	b.page.Heading, b.settled = b.say("Hồ sơ đã có kết quả", "Cases that were settled"), map[string]time.Time{}
 	b.queryEachDistrict(engine.Query{Procedure: procedure, Own: true, Order: "-" + engine.ByChange})
@@ -180,8 +184,8 @@ func (b *listBuilder) selectSettled(procedure string) {
 	}
 }
 
-// selectCirculating chooses the open cases that are passed round. The figures tell in which units
-// to look.
+// selectCirculating selects the open cases that are being passed around. It searches
+// only the units whose summaries show such cases.
 func (b *listBuilder) selectCirculating() error {
 	b.page.Heading = b.say("Hồ sơ luân chuyển lòng vòng", "Cases that go round")
 	b.filter = func(c *engine.Case) (bool, error) { return b.isCirculating(c.District, c.ID) }
@@ -200,7 +204,7 @@ func (b *listBuilder) selectCirculating() error {
 	return err
 }
 
-// addBetween adds the cases that lately went between two units of the first district.
+// addBetween adds the cases that recently moved between two units of the first district.
 func (b *listBuilder) addBetween(unitA, unitB string) error {
 	status, err := b.Status(b.ctx())
 	if err != nil {

@@ -15,41 +15,40 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// replayPage is a case as it stood after an entry of its journal, or at an instant: who had
-// it, what they owed, and where in the procedure it was. Its way is drawn whole, and what
-// came later is faint.
+// replayPage shows a case as it was after an entry or at an instant: its holder, duty
+// and state. The whole thread is drawn, with the later part faded.
 type replayPage struct {
 	casePage
 	Entry, Last          int64
-	When                 string // the entry was made
-	At                   string // the instant that was asked for, "" for that of the entry
-	PreviousURL, NextURL string // the ways to its neighbours, "" at the ends
-	CaseURL              string // the way to the case as it is now
+	When                 string // when the entry was made
+	At                   string // the requested instant; "" if an entry was requested
+	PreviousURL, NextURL string // the neighbouring entries; "" at either end
+	CaseURL              string // the case as it is now
 	Row                  journalRow
-	Findings             []findingNote // what the entry proved
+	Findings             []findingNote // the findings that this entry completed
 	States               []replayState
-	Audit                *auditResult // the whole journal, as it is now
+	Audit                *auditResult // covers the whole journal as it is now
 	Chain                []chainLink
 }
 
-// replayState is a state on the road of the procedure.
+// replayState is a state in the diagram of the procedure.
 type replayState struct {
 	Title            string
 	Diagram          template.HTML
 	Visited, Current bool
 }
 
-// chainLink is an entry in the chain of a journal.
+// chainLink is an entry in the hash chain of the journal.
 type chainLink struct {
 	Seq     int64
 	Hash    string
 	URL     string
-	Current bool // the case is shown as after it
-	Later   bool // it was not there yet
+	Current bool // the entry being shown
+	Later   bool // it comes after the entry being shown
 }
 
-// showReplay shows a case as it stood after an entry of its journal, or at an instant, with the
-// people and dues of then. Nothing can be done there.
+// showReplay renders a read-only view of a case in the past, with the officers and due
+// dates of that time.
 func (req *request) showReplay(c *engine.Case, q url.Values) error {
 	pastEngine, err := req.engineAsOf(c, q)
 	if err != nil {
@@ -71,7 +70,7 @@ func (req *request) showReplay(c *engine.Case, q url.Values) error {
 	p.Row = p.Rows[len(p.Rows)-1]
 	p.Row.Title = uncapitalise(p.Row.Title)
 	if q.Get("at") != "" {
-		p.At = capitalise(view.LongDue(req.home.Calendar, past.now.Add(calendar.Tick)).In(req.lang)) // the end of a day is its last instant
+		p.At = capitalise(view.LongDue(req.home.Calendar, past.now.Add(calendar.Tick)).In(req.lang)) // a date means its last tick; show it as the end of that day
 	}
 	if p.Entry > 1 {
 		p.PreviousURL = p.entryURL(p.Entry - 1)
@@ -88,12 +87,13 @@ func (req *request) showReplay(c *engine.Case, q url.Values) error {
 	return req.render(http.StatusOK, "case_replay.html", p)
 }
 
-// entryURL is that of the case as it stood after an entry.
+// entryURL returns the URL of the replay after an entry.
 func (p *replayPage) entryURL(entry int64) string {
 	return p.CaseURL + "?entry=" + strconv.FormatInt(entry, 10)
 }
 
-// engineAsOf is an engine that answers as of the entry or the instant which an address names.
+// engineAsOf returns an engine that reads as of the instant (?at) or entry (?entry) in
+// q.
 func (req *request) engineAsOf(c *engine.Case, q url.Values) (*engine.Engine, error) {
 	if q.Get("at") != "" {
 		at, err := view.ParseAsOf(q.Get("at"), req.home.Calendar.Offset())
@@ -102,12 +102,13 @@ func (req *request) engineAsOf(c *engine.Case, q url.Values) (*engine.Engine, er
 		}
 		return req.AsOf(req.ctx(), at)
 	}
-	n, _ := strconv.ParseInt(q.Get("entry"), 10, 64) // what is no number is the beginning
+	n, _ := strconv.ParseInt(q.Get("entry"), 10, 64) // an invalid number means the first entry
 	return req.AsOfEntry(req.ctx(), c.District, c.ID, min(max(n, 1), c.Seq))
 }
 
-// addFullThread draws the way of the case until now, on one axis whatever entry is shown, with the
-// signs that could be seen in the past. The dates of then stand in words.
+// addFullThread draws the thread up to the present, so that the axis is the same for
+// every entry, and marks only the findings known at the time. It omits the time limits,
+// which the page gives as text.
 func (req *request) addFullThread(past *request, p *replayPage, pastCase *engine.Case) error {
 	h, err := req.History(req.ctx(), pastCase.District, pastCase.ID)
 	if err != nil {
@@ -133,7 +134,7 @@ func (req *request) addFullThread(past *request, p *replayPage, pastCase *engine
 	return req.addStates(p, pastCase, pastHistory.Case.StateCounts)
 }
 
-// addStates are the states of the procedure in the order of its road.
+// addStates adds the diagram of the procedure and marks the states visited so far.
 func (req *request) addStates(p *replayPage, c *engine.Case, entered []casefile.Tally) error {
 	m, d, err := req.Procedure(req.ctx(), c.Procedure, c.Version)
 	if err != nil {
@@ -153,7 +154,7 @@ func (req *request) addStates(p *replayPage, c *engine.Case, entered []casefile.
 	return nil
 }
 
-// addChain checks a case again, and shows by what its entries are bound to each other.
+// addChain audits the case and adds the hashes of its entries.
 func (req *request) addChain(p *replayPage, c *engine.Case) error {
 	verdict, err := req.AuditCase(req.ctx(), c.District, c.ID)
 	if err != nil {

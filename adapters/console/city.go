@@ -18,19 +18,19 @@ import (
 	"github.com/motcua/motcua/engine/view/thread"
 )
 
-// What the city page reads closely: what happened last in a few districts, however many
-// there are. Figures are of all cases, from their summaries.
+// Limits of the overview. Its figures cover all cases and come from summaries; its
+// details come from the recent activity of a few districts.
 const (
-	recentEntries  = 1000
-	recentCases    = 150
-	maxHighlights  = 5 // of what to ask, and of what to praise
-	maxCirculating = 2 // of what to ask, for cases that are passed round
+	recentEntries  = 1000 // log entries read per district
+	recentCases    = 150  // histories read per district
+	maxHighlights  = 5    // rows in each of the follow-up and praise lists
+	maxCirculating = 2    // follow-up rows for cases that are being passed around
 	maxUnitPairs   = 7
-	maxColumns     = 4 // districts that are read closely, each with a column of its own
+	maxColumns     = 4 // districts compared side by side
 )
 
-// cityPage is how the work of some districts goes: what to ask today beside what to
-// praise, the same procedure in each of them, and who sends work to whom.
+// cityPage is the overview of one or more districts: cases to follow up or praise,
+// progress by procedure, and the handovers between units.
 type cityPage struct {
 	layout
 	Late, Circulating int64
@@ -39,40 +39,40 @@ type cityPage struct {
 	Districts         []string
 	Rows              []progressRow
 	Pairs             []unitPair
-	Wall              bool
+	Wall              bool // for a wall screen, which reloads the page
 }
 
-// highlight is a case that somebody should ask about, or praise.
+// highlight is a case to follow up or to praise.
 type highlight struct {
 	URL        string
 	Thread     template.HTML
 	Unit, Text string
-	District   string // where several districts are shown
+	District   string // set only if several districts are shown
 	Badge      string
-	weight     time.Duration
+	weight     time.Duration // how late or early; the largest comes first
 }
 
-// progressRow is a procedure in each district. Cells are in the order of Places.
+// progressRow compares one procedure across districts. Cells follow cityPage.Districts.
 type progressRow struct {
 	Title string
 	Cells []progressCell
 	cases int64
 }
 
-// progressCell has a stroke for each of the last cases: left of the line by the share of its
-// time that was left, right of it where it was late. Its figures are of all cases.
+// progressCell is one procedure in one district. Strip shows recent cases; the figures
+// count all.
 type progressCell struct {
 	Strip           template.HTML
-	URL             string // of these cases, "" for whoever may not list them
+	URL             string // lists these cases; "" if the user may not
 	InTime, Settled int64
 }
 
-// unitPair are two units between whom work goes.
+// unitPair is two units that hand cases to each other.
 type unitPair struct {
 	A, B, District     string
 	Drawing            template.HTML
-	Handovers, Detours int    // Empty ones brought the case no further
-	URL                string // of the list of cases
+	Handovers, Detours int    // detours are the handovers that did not advance the case
+	URL                string // lists the cases
 	cases              []string
 }
 
@@ -145,15 +145,15 @@ func (p *cityPage) hideDistricts() {
 	}
 }
 
-// cityBuilder gathers what the page says.
+// cityBuilder builds a cityPage.
 type cityBuilder struct {
 	*request
 	page        cityPage
 	rows        map[string]*progressRow      // by procedure
-	districts   map[string]*districtActivity // that were read
-	circulating []highlight                  // what is passed round
-	// countWatched: dossiers of official systems count, too. They have no summaries, so a whole
-	// city cannot be asked for them while somebody waits.
+	districts   map[string]*districtActivity // those loaded so far
+	circulating []highlight                  // cases that are being passed around
+	// countWatched includes dossiers of official systems. They have no summaries, so
+	// counting them for a whole city would take too long.
 	countWatched bool
 }
 
@@ -161,14 +161,15 @@ func (req *request) newCityBuilder() *cityBuilder {
 	return &cityBuilder{request: req, rows: map[string]*progressRow{}, districts: map[string]*districtActivity{}}
 }
 
-// lateCount is how many cases of a district are late, the first of them since an instant.
+// lateCount is the number of late cases in a district, and since when the oldest is
+// late.
 type lateCount struct {
 	district string
 	late     int64
 	since    time.Time
 }
 
-// addTotals adds a district to the figures.
+// addTotals adds a district's summaries to the figures of the page.
 func (cb *cityBuilder) addTotals(sum *engine.Overview) (lateCount, error) {
 	c := lateCount{district: sum.District}
 	for _, g := range sum.Groups {
@@ -191,9 +192,9 @@ func (cb *cityBuilder) addTotals(sum *engine.Overview) (lateCount, error) {
 	return c, nil
 }
 
-// addDetails looks closely at some of the districts. What has been late for longest lies in those
-// whose first late case is the oldest. Beside each other stand the reader's own and, of more
-// than there is room for, those with most late.
+// addDetails adds the details of a few districts. It takes the most overdue cases from
+// the districts whose oldest late case is oldest. Columns go to the user's own district
+// and, if there are too many others, to those with the most late cases.
 func (cb *cityBuilder) addDetails(all []lateCount) error {
 	late := slices.DeleteFunc(slices.Clone(all), func(c lateCount) bool { return c.late == 0 })
 	slices.SortStableFunc(late, func(a, b lateCount) int { return a.since.Compare(b.since) })
@@ -218,7 +219,7 @@ func (cb *cityBuilder) addDetails(all []lateCount) error {
 	return nil
 }
 
-// addLateCases adds the cases of a district that have been late for longest.
+// addLateCases adds the most overdue cases of a district.
 func (cb *cityBuilder) addLateCases(name string) error {
 	act, err := cb.district(name)
 	if err != nil {
@@ -231,7 +232,8 @@ func (cb *cityBuilder) addLateCases(name string) error {
 	return err
 }
 
-// addColumn gives one a column, and tells what went on there up to a position of its log.
+// addColumn adds a district's column, and its recent activity up to the log position
+// end.
 func (cb *cityBuilder) addColumn(name string, column int, end int64) error {
 	act, err := cb.cachedActivity(name, end)
 	if err != nil {
@@ -252,38 +254,41 @@ func (cb *cityBuilder) addColumn(name string, column int, end int64) error {
 	return nil
 }
 
-// addLateCase adds an overdue case to what is to be asked, if it is among the latest.
+// addLateCase adds an overdue case to the follow-up list, unless the list is already
+// full of cases that are later.
 func (cb *cityBuilder) addLateCase(act *districtActivity, c *engine.Case) error {
 	due := workingDue(c, cb.now)
-	s := highlight{URL: caseURL(c), District: act.title, Unit: c.UnitTitle.In(cb.lang), weight: act.Calendar.Between(due, cb.now), Badge: view.TimeLeft(act.Calendar, due, cb.now).In(cb.lang)}
-	if !due.Before(cb.now) { // another limit passed
-		s.weight, s.Badge = 0, cb.say("quá hạn", "overdue")
+	row := highlight{URL: caseURL(c), District: act.title, Unit: c.UnitTitle.In(cb.lang), weight: act.Calendar.Between(due, cb.now), Badge: view.TimeLeft(act.Calendar, due, cb.now).In(cb.lang)}
+	if !due.Before(cb.now) { // it is overdue by another limit
+		row.weight, row.Badge = 0, cb.say("quá hạn", "overdue")
 	}
-	if len(cb.page.FollowUp) >= maxHighlights && s.weight <= slices.MinFunc(cb.page.FollowUp, func(a, b highlight) int { return cmp.Compare(a.weight, b.weight) }).weight {
+	byWeight := func(a, b highlight) int { return cmp.Compare(a.weight, b.weight) }
+	if len(cb.page.FollowUp) >= maxHighlights && row.weight <= slices.MinFunc(cb.page.FollowUp, byWeight).weight {
 		return nil
 	}
 	if c.Watched != nil {
 		t, _ := watchedThread(act.Calendar, c.Watched.Seen, c.Due, cb.now)
-		s.Text = cb.say("%s, theo danh sách của %s.", "%s, by the lists of %s.", c.Title.In(cb.lang), c.Watched.System)
-		s.Thread = template.HTML(thread.SpanAxis(act.Calendar, slices.MinFunc([]time.Time{c.Opened, due}, time.Time.Compare), cb.now, 230).Row(&t, 30)) // the drawing escapes its words
-		cb.page.FollowUp = append(cb.page.FollowUp, s)
+		row.Text = cb.say("%s, theo danh sách của %s.", "%s, by the lists of %s.", c.Title.In(cb.lang), c.Watched.System)
+		from := slices.MinFunc([]time.Time{c.Opened, due}, time.Time.Compare)
+		row.Thread = template.HTML(thread.SpanAxis(act.Calendar, from, cb.now, 230).Row(&t, 30)) // package thread escapes its text
+		cb.page.FollowUp = append(cb.page.FollowUp, row)
 		return nil
 	}
 	holder := cb.say("chưa phân công", "not claimed")
 	if c.OfficerName != "" {
 		holder = cb.say("%s đang xử lý", "%s has it", c.OfficerName)
 	}
-	s.Text = c.Duty.In(cb.lang) + ", " + holder + "."
+	row.Text = c.Duty.In(cb.lang) + ", " + holder + "."
 	h, err := cb.History(cb.ctx(), c.District, c.ID)
 	if err != nil {
 		return err
 	}
-	s.Thread = cb.drawThread(act, h, due)
-	cb.page.FollowUp = append(cb.page.FollowUp, s)
+	row.Thread = cb.drawThread(act, h, due)
+	cb.page.FollowUp = append(cb.page.FollowUp, row)
 	return nil
 }
 
-// drawThread draws the way of a case that stands alone in a list.
+// drawThread draws the thread of a case on its own time axis.
 func (cb *cityBuilder) drawThread(act *districtActivity, h *history.History, due time.Time) template.HTML {
 	t := view.NewThread(h, &act.names, cb.lang)
 	if n := len(t.Segments); n > 0 && !due.IsZero() {
@@ -293,10 +298,10 @@ func (cb *cityBuilder) drawThread(act *districtActivity, h *history.History, due
 	if h.Case.Ended() {
 		until = h.Case.At
 	}
-	return template.HTML(thread.SpanAxis(act.Calendar, h.Entries[0].At, until, 230).Row(&t, 30)) // the drawing escapes its words
+	return template.HTML(thread.SpanAxis(act.Calendar, h.Entries[0].At, until, 230).Row(&t, 30)) // package thread escapes its text
 }
 
-// addProgress adds a district's column to the comparison.
+// addProgress adds a district's cells to the progress table.
 func (cb *cityBuilder) addProgress(act *districtActivity, column int, groups []engine.Group) {
 	cells := map[string]progressCell{}
 	for _, g := range groups {
@@ -327,7 +332,8 @@ func (cb *cityBuilder) addProgress(act *districtActivity, column int, groups []e
 	}
 }
 
-// drawMargins draws a stroke for each case by the share of its time that was left.
+// drawMargins draws one stroke for each case, placed by the share of its time limit that
+// was left: left of the line if it was early, right of it if it was late.
 func drawMargins(shares []float64) template.HTML {
 	const line = 102
 	var b strings.Builder

@@ -15,15 +15,15 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// districtActivity is one district, and what happened there last.
+// districtActivity is a district and what its recently changed cases show.
 type districtActivity struct {
 	engine.District
 	title       string
 	names       view.Names
-	margins     map[string][]float64 // by procedure: the share of their time that was left
+	margins     map[string][]float64 // by procedure: the share of the time limit left, for each case
 	pairs       map[[2]string]*unitPair
 	praise      []highlight
-	circulating []highlight // open cases that are passed round
+	circulating []highlight // open cases that are being passed around
 	readAt      time.Time
 }
 
@@ -34,6 +34,7 @@ func (act *districtActivity) unitTitle(id string, l i18n.Lang) string {
 	return id
 }
 
+// district loads a district once per request, without reading its activity.
 func (cb *cityBuilder) district(name string) (*districtActivity, error) {
 	if act := cb.districts[name]; act != nil {
 		return act, nil
@@ -51,11 +52,11 @@ func (cb *cityBuilder) district(name string) (*districtActivity, error) {
 	return act, nil
 }
 
-// activityTTL is for how long what happened last in a district is not looked for anew.
+// activityTTL is how long a district's activity is cached.
 const activityTTL = time.Minute
 
-// cachedActivity is a district with what happened there last, which nobody changes any more: all who
-// look at it within a minute share it.
+// cachedActivity returns a district with its activity up to the log position end. The
+// result is shared between requests and must not be modified.
 func (cb *cityBuilder) cachedActivity(name string, end int64) (*districtActivity, error) {
 	key := [2]string{name, string(cb.lang)}
 	if cached, ok := cb.server.activity.Load(key); ok {
@@ -77,7 +78,7 @@ func (cb *cityBuilder) cachedActivity(name string, end int64) (*districtActivity
 	return act, nil
 }
 
-// readActivity reads the cases that changed last.
+// readActivity reads the most recently changed cases into act.
 func (cb *cityBuilder) readActivity(act *districtActivity, end int64) error {
 	var ids []string
 	for l, err := range cb.Feed(cb.ctx(), act.Name, max(0, end-recentEntries)) {
@@ -110,7 +111,7 @@ func (cb *cityBuilder) readActivity(act *districtActivity, end int64) error {
 	return nil
 }
 
-// noteHandovers counts how a case went between units.
+// noteHandovers counts a case's handovers between units.
 func (cb *cityBuilder) noteHandovers(act *districtActivity, h *history.History) {
 	holds := h.Holds[history.Units]
 	for i := 1; i < len(holds); i++ {
@@ -129,7 +130,7 @@ func (cb *cityBuilder) noteHandovers(act *districtActivity, h *history.History) 
 	}
 }
 
-// noteCirculation notes an open case that is passed round.
+// noteCirculation records a case if it is open and being passed around.
 func (cb *cityBuilder) noteCirculation(act *districtActivity, h *history.History) error {
 	if h.Case.Ended() || !slices.ContainsFunc(h.Holds[history.Units], func(hold history.Hold) bool { return hold.Route.IsDetour() }) {
 		return nil
@@ -148,19 +149,22 @@ func (cb *cityBuilder) noteCirculation(act *districtActivity, h *history.History
 	return nil
 }
 
-// isCirculation tells the indicators that find cases passed round.
+// isCirculation reports whether an indicator detects cases that are passed around.
 func isCirculation(id string) bool {
-	return slices.Contains([]string{"ping-pong", "ping-pong-divisions", "cycle", "return-to-sender", "push-across", "push-up", "hot-potato", "pass-through"}, id)
+	return slices.Contains([]string{
+		"ping-pong", "ping-pong-divisions", "cycle", "return-to-sender",
+		"push-across", "push-up", "hot-potato", "pass-through",
+	}, id)
 }
 
-// isCirculating reports whether one of them finds something in a case.
+// isCirculating reports whether a case has a finding of such an indicator.
 func (req *request) isCirculating(district, id string) (bool, error) {
 	found, err := req.Findings(req.ctx(), district, id)
 	return slices.ContainsFunc(found, func(f engine.Finding) bool { return isCirculation(f.Indicator) }), err
 }
 
-// noteResult notes how much of its time a case had left when its result was there. What counts,
-// and what is late, is as in a report.
+// noteResult records the share of its time limit that a settled case had left. "Settled"
+// and "late" mean the same as in a report.
 func (cb *cityBuilder) noteResult(act *districtActivity, h *history.History) error {
 	at, late := measure.SettledAt(h)
 	if at.IsZero() {
@@ -189,10 +193,10 @@ func (cb *cityBuilder) noteResult(act *districtActivity, h *history.History) err
 	return nil
 }
 
-// minPraisedMargin is the least time saved that is told.
+// minPraisedMargin is the working time by which a result must be early to be praised.
 const minPraisedMargin = 8 * time.Hour
 
-// notePraise adds a case that was early.
+// notePraise records a case that was settled early.
 func (cb *cityBuilder) notePraise(act *districtActivity, h *history.History, left time.Duration, due time.Time) error {
 	if len(act.praise) >= 4*maxHighlights && left < act.praise[len(act.praise)-1].weight {
 		return nil
@@ -201,25 +205,25 @@ func (cb *cityBuilder) notePraise(act *districtActivity, h *history.History, lef
 	if err != nil {
 		return err
 	}
-	s := highlight{URL: caseURL(&c), District: act.title, weight: left, Badge: view.TimeSaved(act.Calendar, h.Settled, due).In(cb.lang), Text: h.Machine.Title.In(cb.lang)}
+	row := highlight{URL: caseURL(&c), District: act.title, weight: left, Badge: view.TimeSaved(act.Calendar, h.Settled, due).In(cb.lang), Text: h.Machine.Title.In(cb.lang)}
 	units := unitsOf(h)
-	s.Unit = act.unitTitle(units[0], cb.lang)
+	row.Unit = act.unitTitle(units[0], cb.lang)
 	if n := len(units) - 1; n > 0 {
-		s.Text += cb.say(", cùng %d đơn vị khác", ", with %d other unit(s)", n)
+		row.Text += cb.say(", cùng %d đơn vị khác", ", with %d other unit(s)", n)
 	}
-	s.Text += "."
-	if i := slices.IndexFunc(act.praise, func(o highlight) bool { return o.Unit == s.Unit }); i >= 0 { // a unit is praised once
+	row.Text += "."
+	if i := slices.IndexFunc(act.praise, func(o highlight) bool { return o.Unit == row.Unit }); i >= 0 { // keep each unit's best case only
 		if act.praise[i].weight >= left {
 			return nil
 		}
 		act.praise = slices.Delete(act.praise, i, i+1)
 	}
-	s.Thread = cb.drawThread(act, h, time.Time{})
-	act.praise = append(act.praise, s)
+	row.Thread = cb.drawThread(act, h, time.Time{})
+	act.praise = append(act.praise, row)
 	return nil
 }
 
-// unitsOf are the units that had a case, each once, in the order in which they first did.
+// unitsOf returns the distinct units that held a case, in order of first appearance.
 func unitsOf(h *history.History) (units []string) {
 	for _, hold := range h.Holds[history.Units] {
 		if !slices.Contains(units, hold.Holder) {
@@ -229,8 +233,7 @@ func unitsOf(h *history.History) (units []string) {
 	return units
 }
 
-// drawHandovers draws a stroke for each time that work crossed between two units, red for those
-// that brought it no further.
+// drawHandovers draws a zigzag with one stroke for each handover, red for the detours.
 func drawHandovers(handovers, detours int) template.HTML {
 	const most = 40
 	shown := min(handovers, most)

@@ -16,29 +16,29 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// scenario leads whoever tries a demonstration through some pages, as somebody to whom it
-// could happen there.
+// scenario guides a demo visitor through a few pages in the role of a suitable officer.
 type scenario struct {
 	name           string
 	title, summary i18n.Text
-	// findOfficer is a fitting officer of a district, "" if it has none.
+	// findOfficer returns a suitable officer of a district, or "" if there is none.
 	findOfficer func(context.Context, *engine.Engine, *engine.District) (string, error)
 	steps       []scenarioStep
 }
 
-// scenarioStep is what to look at or to press next, and why.
+// scenarioStep is one page of a scenario, with a hint on what to look at or press.
 type scenarioStep struct {
-	// page is the address of the page that it is about, "*" for any name, with a question
-	// that must be asked of it, if any.
+	// page is the pattern of the page's URL: a path in which "*" matches any name,
+	// optionally followed by "?" and a required query parameter.
 	page string
-	// find finds that page where its address has a name. Nil: page is its address.
+	// find returns the actual URL. If it is nil, page is the URL.
 	find func(*request) (string, error)
 	hint i18n.Text
 }
 
-// scenarios are told in this order. Words in quotation marks stand on the pages as they are.
+// scenarios are offered in this order. Text in quotation marks must appear verbatim on
+// the page.
 var scenarios = []scenario{
-	{"officer", text("Buổi sáng của một công chức", "An officer's morning"), text("việc nào gấp, vì sao, làm gì tiếp", "what is urgent, why, and what comes next"), busiestOfficer, []scenarioStep{
+	{"officer", text("Buổi sáng của một công chức", "An officer's morning"), text("việc nào gấp, vì sao, làm gì tiếp", "what is urgent, why, and what comes next"), officerWithUrgentCase, []scenarioStep{
 		{"/", nil, text("Việc gấp nhất đứng trên cùng, màu đỏ là đã trễ. Bấm vào tên một hồ sơ để biết vì sao.", "The most urgent case stands on top; red is late. Press the name of a case to see why.")},
 		{"/cases/*", (*request).urgentCaseURL, text("Câu lớn nói ai phải làm gì, chậm nhất khi nào. Sổ bên dưới ghi ai đã làm gì; “Thời hạn” cho thấy hạn tính từ đâu.", "The large sentence says who has to do what, and by when. The book below tells who did what; “Time limits” shows where the date comes from.")},
 		{"/", nil, text("Nút tô đậm là bước thường làm tiếp theo. Bấm thử một nút: hồ sơ sang người kế tiếp và bước ấy vào nhật ký.", "The filled button is the usual next move. Press one: the case goes on, and the journal has the move.")},
@@ -46,7 +46,7 @@ var scenarios = []scenario{
 	}},
 	{"leader", text("Năm phút của lãnh đạo", "A leader's five minutes"), text("cần đôn đốc việc gì, biểu dương ai", "what to ask about, and what to praise"), officerWithRole("signer"), []scenarioStep{
 		{"/city", nil, text("Bên trái là hồ sơ cần đôn đốc hôm nay, bên phải là việc làm tốt. Bấm vào dòng đầu bên trái để biết hồ sơ nằm ở đâu.", "On the left is what to ask about today, on the right what went well. Press the first row on the left to see where that case lies.")},
-		{"/cases/*", (*request).latestCaseURL, text("Câu lớn nói đơn vị nào phải làm gì. “Giờ làm việc, theo người giữ” cho thấy thời gian đã đi đâu.", "The large sentence says which unit has to do what. “Working time, by holder” shows where the time went.")},
+		{"/cases/*", (*request).mostOverdueCaseURL, text("Câu lớn nói đơn vị nào phải làm gì. “Giờ làm việc, theo người giữ” cho thấy thời gian đã đi đâu.", "The large sentence says which unit has to do what. “Working time, by holder” shows where the time went.")},
 		{"/cases", nil, text("Đây là mọi hồ sơ đang trễ: con số nào ở trang Điều hành cũng mở ra được như vậy.", "These are all cases that are late: each figure of the overview opens its cases like this.")},
 		{"/", nil, text("Đây là việc của chính lãnh đạo. “Ai đang giữ bao nhiêu” giúp phân công cho đều.", "This is the leader's own work. “Who has how much” helps to share work evenly.")},
 	}},
@@ -64,8 +64,8 @@ var scenarios = []scenario{
 	}},
 }
 
-// Scenarios are what a demonstration invites to, each with somebody of the districts whom it
-// fits: httpapi.Config.Scenarios. They are told if Config.Demo is set.
+// Scenarios returns the function for httpapi.Config.Scenarios. It lists the scenarios
+// for which some district has a suitable officer. They work only if Config.Demo is set.
 func Scenarios(eng *engine.Engine) func(context.Context) ([]httpapi.Scenario, error) {
 	return func(ctx context.Context) (list []httpapi.Scenario, err error) {
 		names, err := eng.Districts(ctx)
@@ -94,18 +94,19 @@ func Scenarios(eng *engine.Engine) func(context.Context) ([]httpapi.Scenario, er
 	}
 }
 
-// busiestOfficer is who has the case that is due first.
-func busiestOfficer(ctx context.Context, eng *engine.Engine, d *engine.District) (string, error) {
+// officerWithUrgentCase returns the officer who holds the case that is due first.
+func officerWithUrgentCase(ctx context.Context, eng *engine.Engine, d *engine.District) (string, error) {
 	c, err := firstCase(ctx, eng, engine.Query{District: d.Name, Open: true, Order: engine.ByDue}, needsOfficer)
 	return c.Holder.Officer, err
 }
 
-// needsOfficer reports whether an officer has to do something about a case.
+// needsOfficer reports whether a case is claimed and its officer has to act.
 func needsOfficer(c *engine.Case) (bool, error) {
 	return c.Holder.Officer != "" && c.WaitsFor == "" && !c.Suspended, nil
 }
 
-// officerWithRole finds somebody who has a role: one of the engine, or of the sample districts.
+// officerWithRole returns a findOfficer function for a role, which is either built in or
+// defined by the sample districts.
 func officerWithRole(role string) func(context.Context, *engine.Engine, *engine.District) (string, error) {
 	return func(_ context.Context, _ *engine.Engine, d *engine.District) (string, error) {
 		for _, u := range d.Units {
@@ -117,8 +118,8 @@ func officerWithRole(role string) func(context.Context, *engine.Engine, *engine.
 	}
 }
 
-// firstCase is the first of the cases that live here and, unless it is nil, fit; the zero Case
-// if there is none.
+// firstCase returns the first case of a query that fits, or the zero Case. It skips
+// watched dossiers. A nil fits accepts every case.
 func firstCase(ctx context.Context, eng *engine.Engine, q engine.Query, fits func(*engine.Case) (bool, error)) (engine.Case, error) {
 	q.Brief, q.Own = true, true
 	for c, err := range eng.List(ctx, q) {
@@ -135,24 +136,25 @@ func firstCase(ctx context.Context, eng *engine.Engine, q engine.Query, fits fun
 	return engine.Case{}, nil
 }
 
-// urgentCaseURL is the case of the reader that is due first.
+// urgentCaseURL returns the URL of the user's case that is due first.
 func (req *request) urgentCaseURL() (string, error) {
 	return req.firstCaseURL(engine.Query{Officer: req.user.Officer, Open: true, Order: engine.ByDue}, needsOfficer)
 }
 
-// latestCaseURL is the case of the district that has been late for longest.
-func (req *request) latestCaseURL() (string, error) {
+// mostOverdueCaseURL returns the URL of the district's most overdue case.
+func (req *request) mostOverdueCaseURL() (string, error) {
 	return req.firstCaseURL(engine.Query{Open: true, Overdue: true, Order: engine.ByDue}, nil)
 }
 
-// flaggedCaseURL is the oldest case that has a sign to check.
+// flaggedCaseURL returns the URL of the oldest case with a finding to check.
 func (req *request) flaggedCaseURL() (string, error) {
 	link, err := req.flaggedEntryURL()
 	link, _, _ = strings.Cut(link, "?")
 	return link, err
 }
 
-// flaggedEntryURL is that case as it stood when the sign came true.
+// flaggedEntryURL returns the replay of that case at the entry that triggered the
+// finding.
 func (req *request) flaggedEntryURL() (string, error) {
 	var seq int64
 	link, err := req.firstCaseURL(engine.Query{}, func(c *engine.Case) (_ bool, err error) {
@@ -165,7 +167,8 @@ func (req *request) flaggedEntryURL() (string, error) {
 	return link, err
 }
 
-// flaggedEntry is the entry after the opening that proves the first sign to check, 0 if there is none.
+// flaggedEntry returns the entry that triggered a case's first finding, or 0. It ignores
+// praise and findings at the opening entry.
 func (req *request) flaggedEntry(c *engine.Case) (int64, error) {
 	found, err := req.Findings(req.ctx(), c.District, c.ID)
 	for i := range found {
@@ -176,7 +179,8 @@ func (req *request) flaggedEntry(c *engine.Case) (int64, error) {
 	return 0, err
 }
 
-// firstCaseURL is the address of the first case of the district that fits, "" if there is none.
+// firstCaseURL returns the URL of the first case in the user's district that fits, or
+// "".
 func (req *request) firstCaseURL(q engine.Query, fits func(*engine.Case) (bool, error)) (string, error) {
 	q.District = req.home.Name
 	c, err := firstCase(req.ctx(), req.Engine, q, fits)
@@ -186,16 +190,15 @@ func (req *request) firstCaseURL(q engine.Query, fits func(*engine.Case) (bool, 
 	return caseURL(&c), nil
 }
 
-// procedureURL, copied and tried are the pages of the easiest procedure, of its copy, and of a case
-// of it that is tried.
+// procedureURL, editorURL and trialURL return the three pages of the simplest procedure.
 func (req *request) procedureURL() (string, error) { return req.simplestProcedureURL("/procedures/") }
 
 func (req *request) editorURL() (string, error) { return req.simplestProcedureURL("/editor?from=") }
 
 func (req *request) trialURL() (string, error) { return req.simplestProcedureURL("/editor/walk?from=") }
 
-// simplestProcedureURL ends an address with the procedure that has the fewest states, of those that begin
-// at a counter.
+// simplestProcedureURL appends to prefix the name of the procedure with the fewest
+// states, ignoring procedures that a parent case opens.
 func (req *request) simplestProcedureURL(prefix string) (string, error) {
 	name, fewest := "", 0
 	for _, r := range req.home.Runs {
@@ -210,18 +213,18 @@ func (req *request) simplestProcedureURL(prefix string) (string, error) {
 	return prefix + name, nil
 }
 
-// scenarioHint is the line that leads on.
+// scenarioHint is the bar that shows the current step of a scenario.
 type scenarioHint struct {
 	Step, Steps int
 	Text        string
-	NextURL     string // "" at the end
+	NextURL     string // "" at the last step
 }
 
-// scenarioCookie is the cookie that keeps where in which story somebody is, and who they are there.
+// scenarioCookie holds the visitor's progress as "scenario.step.officer".
 const scenarioCookie = "story"
 
-// goToStep goes to a step of a story, counted from 1, or to the next for which there is
-// something to see.
+// goToStep redirects to a step, counted from 1. It skips steps that have nothing to
+// show.
 func (req *request) goToStep() error {
 	s, n := findStep(req.r.PathValue("story"), req.r.PathValue("step"))
 	if s == nil {
@@ -243,13 +246,13 @@ func (req *request) goToStep() error {
 	return req.leaveScenario()
 }
 
-// leaveScenario ends the story.
+// leaveScenario ends the scenario.
 func (req *request) leaveScenario() error {
 	req.saveStep(nil, 0)
 	return req.redirect("/")
 }
 
-// findStep finds a step of a story; nil if there is none.
+// findStep returns a scenario and a step number in it, or nil if either is unknown.
 func findStep(name, step string) (*scenario, int) {
 	i := slices.IndexFunc(scenarios, func(s scenario) bool { return s.name == name })
 	n, err := strconv.Atoi(step)
@@ -259,7 +262,7 @@ func findStep(name, step string) (*scenario, int) {
 	return &scenarios[i], n
 }
 
-// saveStep remembers a step, or forgets the story for nil.
+// saveStep stores the visitor's progress, or clears it if s is nil.
 func (req *request) saveStep(s *scenario, n int) {
 	if s == nil {
 		setCookie(req.w, scenarioCookie, "", "/", -1)
@@ -268,8 +271,9 @@ func (req *request) saveStep(s *scenario, n int) {
 	setCookie(req.w, scenarioCookie, s.name+"."+strconv.Itoa(n)+"."+req.user.Officer, "/", 0)
 }
 
-// currentHint is the line of the story that the reader is in, nil for none. Who arrives where the
-// next step is has done the one before. The last line is shown once.
+// currentHint returns the hint for the visitor's current step, or nil outside a
+// scenario. Arriving on the page of the next step advances the scenario. The last hint
+// is shown once.
 func (req *request) currentHint() *scenarioHint {
 	c, err := req.r.Cookie(scenarioCookie)
 	if err != nil || !req.Demo {
@@ -298,7 +302,7 @@ func (req *request) currentHint() *scenarioHint {
 
 func (s *scenario) stepURL(step int) string { return "/stories/" + s.name + "/" + strconv.Itoa(step) }
 
-// matches reports whether an address is that of the step's page.
+// matches reports whether u is the step's page.
 func (s *scenarioStep) matches(u *url.URL) bool {
 	page, param, _ := strings.Cut(s.page, "?")
 	fits, _ := path.Match(page, u.Path)

@@ -19,56 +19,56 @@ import (
 	"github.com/motcua/motcua/engine/watch"
 )
 
-// How many rows a page of the desk has. Whoever has more sees first what is urgent.
+// Row limits for the lists of the desk. The most urgent cases come first.
 const (
 	heldRows    = 40
 	poolRows    = 20
 	waitingRows = 60
 )
 
-// Heights of a row's thread in pixels: of what is late or due today, and of the rest.
+// Heights of a row's thread in pixels: tall for cases that are late or due today.
 const tallRowHeight, flatRowHeight = 46, 32
 
-// deskPage is somebody's work: by the time left, on one axis.
+// deskPage is the user's work, ordered by the time left and drawn on one time axis.
 type deskPage struct {
 	layout
 	Notice     *banner
-	CanReceive bool // they receive new cases
+	CanReceive bool // the user can open cases
 	Held       int
 	Late       int
-	Longest    string // by how much the first is late
+	Longest    string // how late the most overdue case is
 	Today      int
 
-	Questions int
+	Questions int // cases with a finding that awaits the user's answer
 
 	AxisHeader template.HTML
-	Lists      []deskList // what they hold, then what waits in their units
-	Asked      []caseRow  // in which a finding waits for their answer, the first of so many Questions
+	Lists      []deskList // the cases the user holds, then the unclaimed cases of their units
+	Asked      []caseRow  // the first of the Questions
 	Waiting    int
 	WaitGroups []waitGroup
-	CanSelect  bool        // there are cases enough to do something to many at once
-	Bulk       *bulkForm   // then their rows have boxes instead of moves
-	Team       []colleague // whom the officer leads
+	CanSelect  bool        // there are enough cases for a bulk action
+	Bulk       *bulkForm   // if set, rows have checkboxes instead of buttons
+	Team       []colleague // the officers of the units that the user heads
 }
 
-// deskList is a list on the desk. Earlier and Later are the addresses of its other parts.
+// deskList is one page of a list on the desk.
 type deskList struct {
 	Pool                 bool
 	Title                string
 	Days                 []dayGroup
 	PreviousURL, NextURL string
-	Before, Remaining    int // how many cases these have
+	Before, Remaining    int // the number of cases before and after this page
 }
 
-// dayGroup is a day by which something is due.
+// dayGroup holds the cases that are due on one day.
 type dayGroup struct {
-	Class string // past, now, next, or none for no date
+	Class string // past, now or next; "" if there is no due date
 	Day   string
 	Name  string
 	Rows  []caseRow
 }
 
-// caseRow is a case on the desk.
+// caseRow is a case in a list.
 type caseRow struct {
 	URL, Number, Anchor    string
 	Applicant, Title, Duty string
@@ -78,21 +78,21 @@ type caseRow struct {
 	Thread                 template.HTML
 	Moves                  []moveButton
 	Form                   *moveForm
-	CheckboxValue          string // the case and its sequence, where many are chosen
-	System, SystemURL      string // of a dossier that is only watched
+	CheckboxValue          string // the case number and sequence, for a bulk action
+	System, SystemURL      string // set for a watched dossier
 }
 
-// waitGroup are cases that wait for the same thing.
+// waitGroup holds the cases that wait for the same thing.
 type waitGroup struct {
 	For  string
 	Rows []caseRow
-	More int
+	More int // cases beyond waitingRows
 }
 
 func (req *request) showDesk() error { return req.renderDesk(http.StatusOK, nil, nil) }
 
-// renderDesk writes the desk. open is the form that stands open on it, if not the one that
-// the address names.
+// renderDesk renders the desk. If open is not nil, that form is shown instead of the one
+// that the URL names.
 func (req *request) renderDesk(status int, notice *banner, open *moveForm) error {
 	work, err := req.Page(req.ctx(), engine.Query{District: req.user.District, Mine: req.user.Officer, Brief: true})
 	if err != nil {
@@ -119,7 +119,7 @@ func (req *request) renderDesk(status int, notice *banner, open *moveForm) error
 			page.Asked = append(page.Asked, r)
 		}
 		switch c.Why {
-		case engine.WhyAsked: // with others now
+		case engine.WhyAsked: // someone else holds it now
 		case engine.WhyWaiting, engine.WhyVacant, engine.WhyAbsent:
 			waiting = append(waiting, c)
 		case engine.WhyUnclaimed:
@@ -128,8 +128,8 @@ func (req *request) renderDesk(status int, notice *banner, open *moveForm) error
 			held = append(held, c)
 		}
 	}
-	for _, tasks := range [][]engine.Case{held, pool} { // by the dates that are shown, then as they came
-		slices.SortFunc(tasks, func(a, b engine.Case) int {
+	for _, cases := range [][]engine.Case{held, pool} { // by the displayed due date, then by number
+		slices.SortFunc(cases, func(a, b engine.Case) int {
 			x, y := workingDue(&a, req.now), workingDue(&b, req.now)
 			return cmp.Or(cmp.Compare(btoi(x.IsZero()), btoi(y.IsZero())), x.Compare(y), cmp.Compare(a.Number, b.Number))
 		})
@@ -165,7 +165,7 @@ func (req *request) renderDesk(status int, notice *banner, open *moveForm) error
 		page.Lists = append(page.Lists, l)
 	}
 	page.CanSelect = len(held)+len(pool) > 1
-	if page.Team, err = req.team(); err != nil {
+	if page.Team, err = req.teamWorkload(); err != nil {
 		return err
 	}
 	if page.CanSelect && (req.r.URL.Query().Has("many") || req.r.URL.Path == "/many") {
@@ -180,7 +180,7 @@ func (req *request) renderDesk(status int, notice *banner, open *moveForm) error
 	return req.render(status, "desk.html", page)
 }
 
-// poolTitle says where cases wait for somebody to take them.
+// poolTitle returns the heading of the unclaimed cases.
 func (req *request) poolTitle(pool []engine.Case) string {
 	var units []string
 	for i := range pool {
@@ -191,7 +191,7 @@ func (req *request) poolTitle(pool []engine.Case) string {
 	return req.say("Chưa phân công tại %s: %d hồ sơ", "Not claimed at %s: %d", strings.Join(units, ", "), len(pool))
 }
 
-// deskBuilder makes the rows of one page.
+// deskBuilder builds the rows of a deskPage.
 type deskBuilder struct {
 	*request
 	axis  *thread.Axis
@@ -199,11 +199,11 @@ type deskBuilder struct {
 	names view.Names
 }
 
-// buildList is the part of a list that the address asks for, under the days by which things
-// are due.
+// buildList returns one page of a list, grouped by due date. The query parameter with
+// the list's name holds the offset.
 func (b *deskBuilder) buildList(name string, cases []engine.Case, pageSize int) (l deskList, err error) {
 	q := b.r.URL.Query()
-	from, _ := strconv.Atoi(q.Get(name)) // what is no number is the beginning
+	from, _ := strconv.Atoi(q.Get(name)) // an invalid offset means the first page
 	from = min(max(0, from), max(0, len(cases)-1))
 	until := min(from+pageSize, len(cases))
 	pageURL := func(at int) string {
@@ -233,27 +233,27 @@ func (b *deskBuilder) buildList(name string, cases []engine.Case, pageSize int) 
 	return l, nil
 }
 
-// newDayGroup is the day by which something is due, 0 for none.
+// newDayGroup returns the empty group for a due date; 0 means no due date.
 func (b *deskBuilder) newDayGroup(day calendar.Date) dayGroup {
 	today := b.home.Calendar.DateOf(b.now)
 	if day == 0 {
 		return dayGroup{Name: b.say("không có hạn", "no date")}
 	}
 	_, month, n := day.Civil()
-	l := dayGroup{Class: "next", Day: strconv.Itoa(n), Name: i18n.ShortWeekday(day.Weekday()).In(b.lang)}
+	group := dayGroup{Class: "next", Day: strconv.Itoa(n), Name: i18n.ShortWeekday(day.Weekday()).In(b.lang)}
 	switch {
 	case day < today:
-		l.Class, l.Name = "past", b.say("đã qua", "past")
+		group.Class, group.Name = "past", b.say("đã qua", "past")
 	case day == today:
-		l.Class, l.Name = "now", b.say("hôm nay", "today")
+		group.Class, group.Name = "now", b.say("hôm nay", "today")
 	}
 	if _, this, _ := today.Civil(); month != this {
-		l.Name += b.say(", tháng "+strconv.Itoa(int(month)), ", "+month.String()[:3])
+		group.Name += b.say(", tháng "+strconv.Itoa(int(month)), ", "+month.String()[:3])
 	}
-	return l
+	return group
 }
 
-// buildRow shows a case with its usual move, and the day by which it is due.
+// buildRow returns the row of a case, with its buttons and thread, and its due date.
 func (b *deskBuilder) buildRow(c *engine.Case) (caseRow, calendar.Date, error) {
 	r, err := b.newCaseRow(c)
 	if err != nil {
@@ -290,7 +290,7 @@ func (b *deskBuilder) buildRow(c *engine.Case) (caseRow, calendar.Date, error) {
 		if err != nil {
 			return r, day, err
 		}
-		c.Next = full.Next // of the few that are shown
+		c.Next = full.Next // the brief query omits the moves; load them only for visible rows
 		r.Moves, r.Form = b.moveButtons(c)
 		r.CheckboxValue = c.Number + " " + strconv.FormatInt(c.Seq, 10)
 		if r.Form != nil && b.open == nil {
@@ -307,11 +307,12 @@ func (b *deskBuilder) buildRow(c *engine.Case) (caseRow, calendar.Date, error) {
 		height = tallRowHeight
 	}
 	t.Label = b.say("Đường đi hồ sơ %s, %s", "The way of case %s, %s", r.Number, r.Left)
-	r.Thread = template.HTML(b.axis.Row(&t, height)) // the drawing escapes its words
+	r.Thread = template.HTML(b.axis.Row(&t, height)) // package thread escapes its text
 	return r, day, nil
 }
 
-// newCaseRow says which case it is, by who applied where that may be read.
+// newCaseRow returns the basic row of a case. It names the applicant if the user may see
+// them.
 func (req *request) newCaseRow(c *engine.Case) (r caseRow, err error) {
 	r = caseRow{URL: caseURL(c), Number: watch.Number(c.Number), Anchor: c.Number, Title: c.Title.In(req.lang), Duty: c.Duty.In(req.lang)}
 	if c.Watched != nil {
@@ -328,8 +329,8 @@ func (req *request) newCaseRow(c *engine.Case) (r caseRow, err error) {
 	return r, err
 }
 
-// moveButtons are the usual move of a task and, where there is room, the next. One whose form
-// is open gives it.
+// moveButtons returns the buttons for the first move of a case and, if both titles fit,
+// the second. If the form of one of its moves is open, that is returned too.
 func (b *deskBuilder) moveButtons(c *engine.Case) (moves []moveButton, open *moveForm) {
 	q, room := b.r.URL.Query(), 32
 	for i := range c.Next {
@@ -355,13 +356,13 @@ func (b *deskBuilder) moveButtons(c *engine.Case) (moves []moveButton, open *mov
 	return moves, open
 }
 
-// isHolderMove reports whether a move is among what the holder does; what every case knows is
-// on its own page.
+// isHolderMove reports whether a move is one of the holder's own. Built-in moves are
+// offered only on the case page.
 func isHolderMove(c *engine.Case, n *engine.Option) bool {
 	return casefile.BuiltinTitles[n.Event].IsZero() && (slices.Contains(n.By, procedure.ByHolder) || slices.Contains(n.By, c.Holder.Role))
 }
 
-// waitGroups groups what waits for others by what it waits for.
+// waitGroups groups waiting cases by what they wait for.
 func (b *deskBuilder) waitGroups(cases []engine.Case) ([]waitGroup, error) {
 	var groups []waitGroup
 	for i := range cases {
@@ -393,17 +394,17 @@ func (b *deskBuilder) waitGroups(cases []engine.Case) ([]waitGroup, error) {
 	return groups, nil
 }
 
-// colleague is how much somebody has whom the officer leads.
+// colleague is the workload of an officer in a unit that the user heads.
 type colleague struct {
 	ID, Name    string
-	Unit        string // where the officer leads several
+	Unit        string // set only if the user heads several units
 	Cases, Late int
-	Away        string // until when
+	Away        string // says until when they are on leave
 }
 
-// team are the people of the units that the officer heads, who has the least first. What
-// only waits for others is no work of theirs.
-func (req *request) team() (team []colleague, err error) {
+// teamWorkload returns the officers of the units that the user heads, the least loaded first.
+// Waiting cases do not count as load.
+func (req *request) teamWorkload() (team []colleague, err error) {
 	today := req.home.Calendar.DateOf(req.now)
 	for _, u := range req.home.Units {
 		if u.Head != req.user.Officer {

@@ -14,22 +14,22 @@ import (
 	"github.com/motcua/motcua/engine/watch"
 )
 
-// bulkForm is what can be done to several cases of the desk at once.
+// bulkForm is the form that applies one action to several cases of the desk.
 type bulkForm struct {
-	Officers []view.Choice // to whom a head can give cases
-	Units    []view.Choice
+	Officers []view.Choice // to whom a head can assign cases
+	Units    []view.Choice // to which cases can be forwarded
 }
 
-// newBulkForm are what a hand-over of many offers: who is there, and the units to which one
-// of the cases can go.
+// newBulkForm offers the team members who are not on leave, and every unit to which at
+// least one of the cases can be forwarded.
 func (req *request) newBulkForm(team []colleague, cases []engine.Case) (*bulkForm, error) {
-	m := &bulkForm{}
+	form := &bulkForm{}
 	for _, x := range team {
 		if x.Away == "" {
-			m.Officers = append(m.Officers, view.Choice{Value: x.ID, Title: req.say("%s, đang giữ %d", "%s, has %d", x.Name, x.Cases)})
+			form.Officers = append(form.Officers, view.Choice{Value: x.ID, Title: req.say("%s, đang giữ %d", "%s, has %d", x.Name, x.Cases)})
 		}
 	}
-	seen := map[[3]string]bool{} // the same holds in one state of a procedure, for one holder
+	seen := map[[3]string]bool{} // the targets depend only on procedure, state and holding unit
 	for i := range cases {
 		c := &cases[i]
 		key := [3]string{c.Identity, c.State, c.Holder.Unit}
@@ -43,17 +43,17 @@ func (req *request) newBulkForm(team []colleague, cases []engine.Case) (*bulkFor
 		}
 		for _, f := range options[0].Fields {
 			for _, unit := range f.Choices {
-				if x := (view.Choice{Value: unit.Value, Title: unit.Title.In(req.lang)}); f.Kind == casefile.UnitField && !slices.Contains(m.Units, x) {
-					m.Units = append(m.Units, x)
+				if x := (view.Choice{Value: unit.Value, Title: unit.Title.In(req.lang)}); f.Kind == casefile.UnitField && !slices.Contains(form.Units, x) {
+					form.Units = append(form.Units, x)
 				}
 			}
 		}
 	}
-	return m, nil
+	return form, nil
 }
 
-// postBulk does one thing to several cases. Each is judged alone; those that are refused are
-// named with the reason, and the others stand.
+// postBulk applies one action to several cases. Each case is decided separately:
+// refusals are listed with their reasons and do not undo the rest.
 func (req *request) postBulk() error {
 	if err := req.parseForm(); err != nil {
 		return err
@@ -67,7 +67,7 @@ func (req *request) postBulk() error {
 			return err
 		}
 		cmd := req.newCommand(&c, form.Get("do"))
-		cmd.Expect, _ = strconv.ParseInt(seq, 10, 64) // 0 expects nothing
+		cmd.Expect, _ = strconv.ParseInt(seq, 10, 64) // 0 skips the concurrency check
 		switch cmd.Event {
 		case casefile.EventAssign:
 			cmd.Officer = form.Get("officer")

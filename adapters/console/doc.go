@@ -1,16 +1,20 @@
-// Package console is what people see of motcua in a browser.
-//
-// [New] returns the signed-in console: the work of an officer by the time left, a case with
-// its story and its official papers to print, the same case entry by entry, the reception that
-// ends with a receipt, how the work of a district goes, and its procedures as roads, with an
-// editor in which a new one is checked while it is written, and tried. [RenderMorning] writes what
-// the daily lists of official systems tell as one file, which can be opened, printed and sent
-// on without anything beside it; it names no citizen.
-//
-// A page loads nothing from elsewhere, and its policy forbids it to. It works without
-// scripts. What it says comes from the engine and its views; the package has no rules, and
-// no word that decides whether somebody is to blame.
+// Package console renders motcua's pages for browsers. It holds no rules and assigns no
+// blame: what a page says comes from the engine and from package view.
 //
 //	h, err := console.New(eng, console.Config{Access: people, Caller: httpapi.Caller})
 //	err = console.RenderMorning(file, m, i18n.VI)
+//
+// [New] returns the pages for signed-in officers: their desk, a case with its history
+// and printable slips, the reception, the overview of districts, the audit, and
+// procedures with an editor and trial runs. It also serves the public look-up of a
+// receipt. [RenderMorning] writes the morning digest as one self-contained file that
+// names no citizen.
+//
+// Pages work without JavaScript and load nothing from other hosts, which their
+// Content-Security-Policy enforces.
+//
+// A page has a Go file and a template of the same name. Its handler is a method of
+// request that fills a page model (a struct whose name ends in Page) and renders it.
+// Templates refer to the fields of these models by name, so the compiler does not check
+// them.
 package console

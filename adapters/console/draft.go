@@ -12,25 +12,27 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Drafts lie beside the register of the district, like names: no copy for an audit has
-// them, and what is erased is gone.
+// Drafts are stored as notes, outside the district's register, like officers' names. So
+// they are left out of audit copies and can really be deleted.
 const (
 	draftKind = "draft"
 	draftTTL  = 7 * 24 * time.Hour
 )
 
-// draft is what somebody filled in and has not sent.
+// draft is a form that a user has filled in but not submitted.
 type draft struct {
 	At   time.Time  `json:"at"`
 	Form url.Values `json:"form"`
 }
 
-// draftName is where the draft of a form lies. Only its author has it.
+// draftName returns the name of a draft's note. It includes the officer, so drafts are
+// private.
 func (req *request) draftName(c *engine.Case, event string) string {
 	return strings.Join([]string{req.user.Officer, c.ID, event}, "/")
 }
 
-// saveDraft saves a draft, and drops those of the ward that are too old. Files are not kept.
+// saveDraft saves the posted form, without its files, and deletes the district's expired
+// drafts.
 func (req *request) saveDraft(c *engine.Case, event string) error {
 	value, err := json.Marshal(draft{At: req.now, Form: commandFields(req.r.PostForm)})
 	if err != nil {
@@ -50,7 +52,8 @@ func (req *request) saveDraft(c *engine.Case, event string) error {
 	return req.Notes().PutNotes(req.ctx(), req.home.Name, notes)
 }
 
-// loadDraft is the draft of a form, nil if there is none.
+// loadDraft returns the user's draft for a move, or nil if there is none or it has
+// expired.
 func (req *request) loadDraft(c *engine.Case, event string) (url.Values, error) {
 	value, err := req.Notes().Note(req.ctx(), draftKind, req.home.Name, req.draftName(c, event))
 	if errors.Is(err, engine.ErrNotFound) || errors.Is(err, store.ErrNotFound) {
@@ -63,7 +66,7 @@ func (req *request) loadDraft(c *engine.Case, event string) (url.Values, error) 
 	return d.Form, nil
 }
 
-// deleteDraft drops the draft of what was done.
+// deleteDraft deletes the user's draft for a move, if there is one.
 func (req *request) deleteDraft(c *engine.Case, event string) error {
 	form, err := req.loadDraft(c, event)
 	if form == nil || err != nil {

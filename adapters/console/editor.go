@@ -25,35 +25,34 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// editorPage is the file of a procedure that somebody writes, what the linter says of it,
-// and the road that it describes. The page and its address have all of it: the server keeps
-// nothing.
+// editorPage shows a procedure file being edited, with the linter's faults and the
+// diagram. The server keeps no state: everything travels in the form or the URL.
 type editorPage struct {
 	layout
 	editorState
-	Lines            []int // their numbers
+	Lines            []int // line numbers
 	Faults           []faultLine
 	Errors, Warnings int
 	Diagram          *procedureSteps // nil while there are errors
 	Notice           *banner
-	CanPublish       bool // they may
-	Confirming       bool // Notice asks whether they want to
-	Templates        []view.Choice
-	From             string // which of them was copied
+	CanPublish       bool
+	Confirming       bool          // Notice asks for confirmation before publishing
+	Templates        []view.Choice // the published procedures that can be copied
+	From             string        // the one that was copied
 }
 
-// editorState is what a page has of a procedure that somebody writes, and hands on.
+// editorState is the state that the editor and the trial run pass to each other.
 type editorState struct {
 	Text  string
-	Steps []string // of its trial run
+	Steps []string // the steps of the trial run so far
 }
 
-// newEditorState is that of the page that was sent.
+// newEditorState returns the state for f, with the steps of the submitted form.
 func (req *request) newEditorState(f engine.File) editorState {
 	return editorState{string(f.Text), req.r.PostForm["step"]}
 }
 
-// faultLine is something that the linter says of a line.
+// faultLine is a linter fault at a position in the file.
 type faultLine struct {
 	Line, Col  int
 	Code, Path string
@@ -61,14 +60,15 @@ type faultLine struct {
 	Warning    bool
 }
 
-// The largest file that the linter reads has 256 KB; a form has some words beside it.
+// maxEditorBytes limits the editor's form. The linter reads at most 256 KB of it.
 const maxEditorBytes = 1 << 20
 
-// placeholderName is the name that a new procedure has until somebody gives it another.
+// placeholderName is the initial name of a new procedure.
 const placeholderName = "thu-tuc-moi"
 
-// editedFile is the one that a request is about: what somebody wrote, else a copy of a
-// procedure that is published, as its next version, else a skeleton.
+// editedFile checks the user's right and returns the file being edited: the submitted
+// text, or a copy of a published procedure (?from) as its next version, or a skeleton.
+// It unpacks a form in the URL into req.r.PostForm.
 func (req *request) editedFile() (engine.File, error) {
 	if err := req.authorise(access.ProcedureLint, allDistricts); err != nil {
 		return engine.File{}, err
@@ -87,7 +87,7 @@ func (req *request) editedFile() (engine.File, error) {
 	if q.Get("from") == "" {
 		return newProcedureFile(procedures.Skeleton(placeholderName, req.lang)), nil
 	}
-	version, _ := strconv.Atoi(q.Get("version")) // 0 is the last
+	version, _ := strconv.Atoi(q.Get("version")) // 0 means the latest
 	text, err := req.ProcedureFile(req.ctx(), q.Get("from"), version)
 	if err != nil {
 		return engine.File{}, err
@@ -101,22 +101,22 @@ func (req *request) editedFile() (engine.File, error) {
 
 var versionLine = regexp.MustCompile(`(?m)^version: *\d+`)
 
-// newProcedureFile names a file as its text does.
+// newProcedureFile returns a file named after the procedure that its text declares.
 func newProcedureFile(text []byte) engine.File {
-	text = bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")) // as forms send it
+	text = bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")) // browsers submit CRLF
 	d, _, _ := source.Parse("", text)
 	return engine.File{Name: cmp.Or(d.Name, placeholderName) + ".yaml", Text: text}
 }
 
-// The address of a page can have the form that led to it, under this name.
+// formParam is the query parameter that carries a packed form.
 const formParam = "form"
 
-// maxURLLength is what every browser and proxy takes.
+// maxURLLength is a length that all browsers and proxies accept.
 const maxURLLength = 7000
 
-// redirectToGet sends the browser that sent a form on to an address which has all of it, so that
-// the page can be opened again and Back asks nothing. It reports false for a form that is too
-// long: then the page is the answer itself.
+// redirectToGet redirects a POST to a URL that contains the whole form, so that the page
+// can be bookmarked and Back does not ask to resubmit. It reports false, without
+// responding, for other methods and for a form too long for a URL.
 func (req *request) redirectToGet() bool {
 	if req.r.Method != http.MethodPost {
 		return false
@@ -129,12 +129,12 @@ func (req *request) redirectToGet() bool {
 	return true
 }
 
-// packForm makes a form so short that an address can bear it.
+// packForm compresses a form for use in a URL.
 func packForm(form url.Values) string {
 	var b strings.Builder
 	encoder := base64.NewEncoder(base64.RawURLEncoding, &b)
-	compressor, _ := flate.NewWriter(encoder, flate.BestCompression)                               // there is this level
-	_ = errors.Join(json.NewEncoder(compressor).Encode(form), compressor.Close(), encoder.Close()) // a builder takes everything
+	compressor, _ := flate.NewWriter(encoder, flate.BestCompression)                               // fails only for an invalid level
+	_ = errors.Join(json.NewEncoder(compressor).Encode(form), compressor.Close(), encoder.Close()) // writes to a Builder cannot fail
 	return b.String()
 }
 
@@ -154,7 +154,8 @@ func (req *request) showEditor() error {
 	return req.renderEditor(f, nil)
 }
 
-// checkFile answers a page whose file is being written.
+// checkFile renders the editor without redirecting. The script calls it while the user
+// types.
 func (req *request) checkFile() error {
 	f, err := req.editedFile()
 	if err != nil {
@@ -163,8 +164,8 @@ func (req *request) checkFile() error {
 	return req.renderEditor(f, nil)
 }
 
-// renderEditor shows a file with what the linter says of it or, if there are any, other faults that
-// were found.
+// renderEditor renders the editor with the linter's faults or, if there are any, with
+// found instead.
 func (req *request) renderEditor(f engine.File, notice *banner, found ...source.Fault) error {
 	m, d, faults, err := req.Lint(req.ctx(), f)
 	if err != nil {
@@ -195,18 +196,19 @@ func (req *request) renderEditor(f engine.File, notice *banner, found ...source.
 	return req.render(http.StatusOK, "editor.html", p)
 }
 
-// dropSelfLinks takes from the frame of a page that was sent what would lose what is on it.
-func (req *request) dropSelfLinks(f *layout) {
+// dropSelfLinks removes the language and help links from a page rendered for a POST,
+// because following them would lose the edits.
+func (req *request) dropSelfLinks(l *layout) {
 	if req.r.Method == http.MethodPost {
-		f.OtherLanguageURL, f.HelpURL = "", ""
+		l.OtherLanguageURL, l.HelpURL = "", ""
 	}
 }
 
-// publishedProcedures are the procedures that can be copied.
+// publishedProcedures returns the procedures that can be copied, sorted by title.
 func (req *request) publishedProcedures() (list []view.Choice, err error) {
 	all, err := req.Catalogue(req.ctx())
 	for i := range all {
-		if i+1 == len(all) || all[i+1].Name != all[i].Name { // its last version
+		if i+1 == len(all) || all[i+1].Name != all[i].Name { // the latest version
 			list = append(list, view.Choice{Value: all[i].Name, Title: all[i].Title.In(req.lang)})
 		}
 	}
@@ -214,8 +216,9 @@ func (req *request) publishedProcedures() (list []view.Choice, err error) {
 	return list, err
 }
 
-// placeholderFaults are the places where a file still says what a new one does. The linter lets them
-// be, as a file is tried long before it is whole; no district should find them.
+// placeholderFaults reports the parts of a file that still match the skeleton. The
+// linter allows them, so that an unfinished file can be tried, but they must not be
+// published.
 func placeholderFaults(f engine.File) (faults []source.Fault) {
 	d, positions, _ := source.Parse(f.Name, f.Text)
 	skeleton, _, _ := source.Parse("", procedures.Skeleton(placeholderName, i18n.VI))
@@ -234,8 +237,8 @@ func placeholderFaults(f engine.File) (faults []source.Fault) {
 	return faults
 }
 
-// publishFile puts the file into the catalogue of all districts, once whoever wants it has
-// confirmed it. None of them runs it before its own file names the version.
+// publishFile publishes the file to the shared catalogue after asking for confirmation.
+// A district runs it only once its own file names that version.
 func (req *request) publishFile() error {
 	f, err := req.editedFile()
 	if err == nil {
@@ -249,7 +252,7 @@ func (req *request) publishFile() error {
 		return err
 	}
 	if m == nil {
-		return req.renderEditor(f, nil) // the linter says why
+		return req.renderEditor(f, nil) // the editor shows the errors
 	}
 	if faults := placeholderFaults(f); len(faults) > 0 {
 		return req.renderEditor(f, nil, faults...)
@@ -272,7 +275,7 @@ func (req *request) publishFile() error {
 	return req.redirect("/procedures/" + all[0].Name + "?version=" + strconv.Itoa(all[0].Version))
 }
 
-// downloadFile sends the file back, to be kept.
+// downloadFile returns the edited file as an attachment.
 func (req *request) downloadFile() error {
 	f, err := req.editedFile()
 	if err != nil {
@@ -280,6 +283,6 @@ func (req *request) downloadFile() error {
 	}
 	req.w.Header().Set("Content-Type", "application/yaml; charset=utf-8")
 	req.w.Header().Set("Content-Disposition", "attachment; filename*=UTF-8''"+url.PathEscape(f.Name))
-	_, _ = req.w.Write(f.Text) // who does not listen gets nothing
+	_, _ = req.w.Write(f.Text) // a failed write means that the client has gone
 	return nil
 }

@@ -21,32 +21,33 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// trialPage is a trial run: a case of a file that nobody runs yet. The page and its address
-// have the file and every step so far, and each request decides them again from the start.
+// trialPage shows a trial run of an unpublished procedure. The form carries the file and
+// all steps so far, and each request replays them from the start in a temporary engine.
 type trialPage struct {
 	casePage
 	editorState
-	Case      string        // the number of the case in view
-	People    []view.Choice // who can act, nobody once it has ended
+	Case      string        // the number of the case shown
+	People    []view.Choice // who can act; empty once the case has ended
 	Actor     string
-	Idle      bool   // none of them can lead it on now, only time
-	At, Since string // when the next step is made, and the last was
+	Idle      bool   // nobody can advance the case; only time can
+	At, Since string // the time of the next step, and of the last
 }
 
-// How long a trial run may get.
+// Limits of a trial run.
 const (
 	maxTrialSteps = 200
 	trialTimeout  = 5 * time.Second
 )
 
-// dateTimeLocal is how a browser writes an instant.
+// dateTimeLocal is the layout of an HTML datetime-local input.
 const dateTimeLocal = "2006-01-02T15:04"
 
-// trialRun is a trial run under way, seen by whoever acts in it.
+// trialRun replays a trial. Its request uses the temporary engine, and its user is the
+// current actor.
 type trialRun struct {
 	*request
-	current engine.Case // the one in view; before it is opened, only what it will be
-	steps   []string
+	current engine.Case // the case shown; only District and Procedure are set before it is opened
+	steps   []string    // the steps applied so far, URL-encoded
 }
 
 func (req *request) runTrial() error {
@@ -61,7 +62,7 @@ func (req *request) runTrial() error {
 	defer cancel()
 	trial, err := req.Trial(ctx, memory.New(memory.Config{Virtual: true}), req.user.District, f)
 	if errors.Is(err, engine.ErrInvalid) {
-		return req.renderEditor(f, nil) // the linter says why
+		return req.renderEditor(f, nil) // the editor shows the errors
 	}
 	if err != nil {
 		return err
@@ -74,12 +75,12 @@ func (req *request) runTrial() error {
 		return err
 	}
 	p.layout, p.editorState = req.newLayout(req.say("Chạy thử", "Trial run"), "/editor/walk"), req.newEditorState(f)
-	p.Steps = t.steps // those that are still possible
+	p.Steps = t.steps // only those that could still be replayed
 	req.dropSelfLinks(&p.layout)
 	return req.render(http.StatusOK, "editor_trial.html", p)
 }
 
-// advance makes the steps of a page again, then the one that was asked for.
+// advance replays the earlier steps of a form, then applies the new one.
 func (t *trialRun) advance(form url.Values) (p trialPage, err error) {
 	steps := form["step"]
 	if form.Has("back") && len(steps) > 0 {
@@ -103,7 +104,7 @@ func (t *trialRun) advance(form url.Values) (p trialPage, err error) {
 		}
 	}
 	if number := cmp.Or(form.Get("see"), form.Get("case")); number != "" && notice == nil {
-		if err := t.selectCase(number); err != nil && !errors.Is(err, engine.ErrNotFound) { // its opening was taken back
+		if err := t.selectCase(number); err != nil && !errors.Is(err, engine.ErrNotFound) { // not found: the opening was undone
 			return p, err
 		}
 	}
@@ -114,12 +115,13 @@ func (t *trialRun) advance(form url.Values) (p trialPage, err error) {
 		}
 	}
 	if len(t.steps) > replayed || form.Has("back") || form.Has("see") {
-		form = nil // who acts now, and when, is another question
+		form = nil // suggest a new actor and time
 	}
 	return t.buildPage(notice, open, form.Get("actor"), form.Get("at"))
 }
 
-// submit makes the step that a form asks for, or opens the form that it needs first.
+// submit applies the new step of a form. If the move needs input first, it returns the
+// form to open instead.
 func (t *trialRun) submit(form url.Values) (open *moveForm, notice *banner, err error) {
 	step := url.Values{}
 	event := form.Get("do")
@@ -148,7 +150,7 @@ func (t *trialRun) submit(form url.Values) (open *moveForm, notice *banner, err 
 	return open, &banner{IsError: true, Text: reason}, nil
 }
 
-// buildForm is the form of an event, given what is filled in. Papers are only ticked off.
+// buildForm returns the form of an event. Checkboxes replace its file uploads.
 func (t *trialRun) buildForm(event string, given url.Values) (*moveForm, error) {
 	f := &moveForm{moveButton: moveButton{Event: event}}
 	if err := t.loadForm(f, &t.current, given); err != nil {
@@ -165,7 +167,8 @@ func (t *trialRun) buildForm(event string, given url.Values) (*moveForm, error) 
 	return f, nil
 }
 
-// applyStep makes a step: it lets the time pass until then, and does what was done.
+// applyStep advances the clock to the time of a step and executes its move, if it has
+// one.
 func (t *trialRun) applyStep(step url.Values) error {
 	if number := step.Get("case"); number != t.current.Number {
 		if err := t.selectCase(number); err != nil {
@@ -190,11 +193,12 @@ func (t *trialRun) applyStep(step url.Values) error {
 	return t.selectCase(t.current.Number)
 }
 
-// execute gives the command of a step to the engine, and lets happen what follows at once.
+// execute runs the command of a step, and then the work it triggers, such as opening
+// child cases.
 func (t *trialRun) execute(event string, step url.Values) error {
 	o := engine.Opening{Command: engine.Command{District: t.current.District, Case: t.current.ID, Actor: step.Get("actor"), Documents: map[string]string{}}}
 	readFields(&o.Command, step)
-	for _, name := range slices.Sorted(maps.Keys(step)) { // in one order, as each paper draws on what ids are made of
+	for _, name := range slices.Sorted(maps.Keys(step)) { // sorted, because each paper consumes randomness that later ids depend on
 		if field, ok := strings.CutPrefix(name, documentPrefix); ok {
 			paper, err := t.Receive(t.ctx(), strings.NewReader(name))
 			if err != nil {
@@ -219,7 +223,7 @@ func (t *trialRun) execute(event string, step url.Values) error {
 	return t.Settle(t.ctx())
 }
 
-// selectCase takes a case of the trial in view, as it stands now.
+// selectCase loads a case of the trial as the current one.
 func (t *trialRun) selectCase(number string) error {
 	if number == "" {
 		return nil
@@ -235,8 +239,8 @@ func (t *trialRun) selectCase(number string) error {
 	return err
 }
 
-// explain tells why a step cannot be made, "" if it was. f is the form that was sent. What
-// is no refusal is returned.
+// explain turns the error of a step into a message for the user, or returns the error if
+// it is unexpected. f is the submitted form and may be nil.
 func (t *trialRun) explain(err error, f *moveForm) (string, error) {
 	var refused *engine.RefusedError
 	var e *engine.Error
@@ -255,8 +259,8 @@ func (t *trialRun) explain(err error, f *moveForm) (string, error) {
 	return "", err
 }
 
-// buildPage shows where the trial stands, and what can be done next: by whom and when is
-// guessed, unless somebody chose.
+// buildPage returns the page for the current case. It suggests the next actor and time
+// unless the user has chosen them.
 func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (p trialPage, err error) {
 	org, err := t.Organisation(t.ctx(), t.current.District)
 	if err != nil {
@@ -282,7 +286,8 @@ func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (
 		if !slices.ContainsFunc(p.People, func(c view.Choice) bool { return c.Value == actor }) {
 			actor = guess
 		}
-		p.Idle, t.user.Officer = !canAdvance && !slices.ContainsFunc(t.current.Children, func(c casefile.Child) bool { return c.Open() }), actor
+		hasOpenChild := slices.ContainsFunc(t.current.Children, func(c casefile.Child) bool { return c.Open() })
+		p.Idle, t.user.Officer = !canAdvance && !hasOpenChild, actor
 	}
 	if t.current.ID != "" {
 		if p.casePage, err = t.buildCasePage(&t.current); err != nil {
@@ -302,8 +307,8 @@ func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (
 	return p, nil
 }
 
-// suggestTime guesses when the next step is made: within its limit or, where only time leads on,
-// right after.
+// suggestTime proposes a time for the next step: within the time limit or, if only time
+// can advance the case, just after it.
 func (t *trialRun) suggestTime(idle bool) time.Time {
 	cal, due := t.home.Calendar, t.current.Due
 	if t.current.ID == "" {
@@ -322,7 +327,7 @@ func (t *trialRun) suggestTime(idle bool) time.Time {
 	return at
 }
 
-// actors are those who can act in the case in view.
+// actors returns everyone who has a role in the procedure, and the applicant.
 func (t *trialRun) actors(m *procedure.Machine, org *organisation.View) (list []view.Choice, err error) {
 	names, err := t.Names(t.ctx(), t.current.District)
 	if err != nil {
@@ -340,8 +345,8 @@ func (t *trialRun) actors(m *procedure.Machine, org *organisation.View) (list []
 	return append(list, view.Choice{Value: engine.Applicant, Title: t.say("Người nộp", "The applicant")}), nil
 }
 
-// suggestActor guesses who acts next: whoever has the case or, if they cannot lead it on, the first
-// who can. leads is false if nobody can.
+// suggestActor proposes the next actor: the holder if they can advance the case, or else
+// the first person who can. canAdvance is false if nobody can.
 func (t *trialRun) suggestActor(people []view.Choice) (who string, canAdvance bool, err error) {
 	holder := t.current.Holder.Officer
 	for _, c := range append([]view.Choice{{Value: holder}}, people...) {

@@ -15,27 +15,27 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// moveButton is a button that does something to a case. Form is the address under which its
-// form opens, "" if it needs nothing and ends nothing.
+// moveButton is the button for a move.
 type moveButton struct {
 	Case         string
-	Seq          int64 // as whoever presses it saw the case
+	Seq          int64 // the sequence of the case when the page was rendered
 	Event, Title string
 	For          string
-	From         string // the page to come back to: desk, or the case
-	FormURL      string
-	Primary      bool // the first that leads on to the result
+	From         string // the page to return to: "desk", or "" for the case page
+	FormURL      string // opens the move's form; "" if the move needs no input or confirmation
+	Primary      bool   // the first move that leads towards the result
 }
 
-// moveForm is what a move asks for before it is made.
+// moveForm collects the input for a move.
 type moveForm struct {
 	moveButton
 	Fields  []formField
-	Warning string // what somebody should know before
-	Refusal string // why it is impossible, whatever is filled in
+	Warning string // a consequence to consider before confirming
+	Refusal string // why the move is impossible, whatever the input
 }
 
-// formField is one thing that a form asks for. Name says where a command bears it.
+// formField is one input of a form. Name determines the part of the command that it
+// fills.
 type formField struct {
 	Name, Title string
 	Input       string // text, long, number, date, instant, file, one, many
@@ -45,19 +45,20 @@ type formField struct {
 	Min, Max    string
 }
 
-// Has reports whether a choice is the one that was made.
+// Has reports whether a choice is selected.
 func (f *formField) Has(value string) bool { return slices.Contains(f.Given, value) }
 
-// The names of fields begin with where a command bears them.
+// Prefixes of field names, which say where in the command a value goes.
 const (
 	valuePrefix    = "value."
-	numberPrefix   = "number." // a value that people write with dots: 1.000.000
+	numberPrefix   = "number." // a value with thousands separators, such as 1.000.000
 	amountPrefix   = "amount."
 	childPrefix    = "child."
 	documentPrefix = "document."
 )
 
-// loadForm asks the engine for the form of a move, given what is filled in so far.
+// loadForm fills f with the fields of its move, which can depend on the given values. If
+// given is nil, the user's draft is used.
 func (req *request) loadForm(f *moveForm, c *engine.Case, given url.Values) error {
 	o := engine.Opening{Procedure: c.Procedure, Command: engine.Command{District: c.District, Case: c.ID, Event: f.Event, Actor: req.user.Officer, For: f.For}}
 	if given == nil {
@@ -75,7 +76,7 @@ func (req *request) loadForm(f *moveForm, c *engine.Case, given url.Values) erro
 	return req.addWarning(f, c)
 }
 
-// nextMove is what a case offers now under the name of an event, the zero Next for nothing.
+// nextMove returns the option that a case offers for an event, or the zero Option.
 func nextMove(c *engine.Case, event string) engine.Option {
 	if i := slices.IndexFunc(c.Next, func(n engine.Option) bool { return n.Event == event }); i >= 0 {
 		return c.Next[i]
@@ -83,8 +84,8 @@ func nextMove(c *engine.Case, event string) engine.Option {
 	return engine.Option{}
 }
 
-// addWarning tells who is about to end a case, or to ask the applicant for papers again, what
-// that means.
+// addWarning warns if the move ends the case, or asks the applicant for papers a second
+// time.
 func (req *request) addWarning(f *moveForm, c *engine.Case) error {
 	var ends []string
 	for _, t := range nextMove(c, f.Event).Ends {
@@ -109,7 +110,7 @@ func (req *request) addWarning(f *moveForm, c *engine.Case) error {
 	return nil
 }
 
-// addFields shows the form of something that can be done.
+// addFields fills f from an option and the values given so far.
 func (req *request) addFields(f *moveForm, option *view.Option, given url.Values) {
 	f.Title = option.Title
 	if option.Refusal != nil {
@@ -165,11 +166,12 @@ func (req *request) newField(f *view.FormField) formField {
 	return field
 }
 
-// readFields puts the fields of a form into a command.
+// readFields copies the fields of a form into a command. It omits empty values, as the
+// engine expects.
 func readFields(cmd *engine.Command, form url.Values) {
 	cmd.Values, cmd.Amounts, cmd.ChildUnits = map[string]string{}, map[string]string{}, map[string]string{}
 	for name, all := range form {
-		value := norm.NFC.String(strings.TrimSpace(all[0])) // the same words are the same letters
+		value := norm.NFC.String(strings.TrimSpace(all[0])) // so that equal text compares equal
 		if value == "" {
 			continue
 		}
@@ -188,7 +190,7 @@ func readFields(cmd *engine.Command, form url.Values) {
 	cmd.Unit, cmd.Officer, cmd.Finding, cmd.Lacks = form.Get("unit"), form.Get("officer"), form.Get("finding"), form["lacks"]
 }
 
-// receivePapers adds the files of a form to a command.
+// receivePapers stores the uploaded files of a form and adds them to a command.
 func (req *request) receivePapers(cmd *engine.Command) error {
 	cmd.Documents = map[string]string{}
 	if req.r.MultipartForm == nil {
@@ -212,7 +214,7 @@ func (req *request) receivePapers(cmd *engine.Command) error {
 	return nil
 }
 
-// commandFields are the fields of a form that a command bears.
+// commandFields returns the fields of a form that belong to the command itself.
 func commandFields(form url.Values) url.Values {
 	fields := url.Values{}
 	for name, values := range form {

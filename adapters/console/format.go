@@ -14,13 +14,13 @@ import (
 
 func text(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }
 
-// say writes a sentence in one of two languages. "(s)" in English is the plural
-// of the first argument.
+// say formats a message in one of two languages. In English, "(s)" becomes "s" unless
+// the first argument is 1.
 func say(l i18n.Lang, vi, en string, args ...any) string {
 	text := i18n.Text{VI: vi, EN: en}.In(l)
 	if l == i18n.EN && len(args) > 0 {
 		plural := "s"
-		if fmt.Sprint(args[0]) == "1" { // of whatever type
+		if fmt.Sprint(args[0]) == "1" { // works for every numeric type
 			plural = ""
 		}
 		text = strings.ReplaceAll(text, "(s)", plural)
@@ -31,7 +31,7 @@ func say(l i18n.Lang, vi, en string, args ...any) string {
 	return fmt.Sprintf(text, args...)
 }
 
-// capitalise begins a text with a capital letter.
+// capitalise upper-cases the first letter.
 func capitalise(s string) string {
 	r, n := utf8.DecodeRuneInString(s)
 	return string(unicode.ToUpper(r)) + s[n:]
@@ -40,7 +40,7 @@ func capitalise(s string) string {
 // sentence capitalises a phrase and ends it with a full stop.
 func sentence(s string) string { return capitalise(s) + "." }
 
-// uncapitalise goes on within a sentence, unless the word is written in capitals.
+// uncapitalise lower-cases the first letter, unless the first word is an acronym.
 func uncapitalise(s string) string {
 	r, n := utf8.DecodeRuneInString(s)
 	if next, _ := utf8.DecodeRuneInString(s[n:]); unicode.IsUpper(next) {
@@ -49,7 +49,7 @@ func uncapitalise(s string) string {
 	return string(unicode.ToLower(r)) + s[n:]
 }
 
-// shortTitle is a title without what stands in parentheses behind it.
+// shortTitle drops the parenthesised part at the end of a title.
 func shortTitle(title string) string {
 	title, _, _ = strings.Cut(title, " (")
 	return title
@@ -63,9 +63,7 @@ func dayLabel(d calendar.Date, lang i18n.Lang) string {
 	return i18n.ShortWeekday(d.Weekday()).In(lang) + " " + view.ShortDate(d).In(lang)
 }
 
-func micros(microseconds int64) time.Duration {
-	return time.Duration(microseconds) * time.Microsecond
-}
+func micros(n int64) time.Duration { return time.Duration(n) * time.Microsecond }
 
 func btoi(b bool) int {
 	if b {

@@ -12,29 +12,29 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// layout is what stands around every page.
+// layout is the model of the header and footer. Every signed-in page model embeds it.
 type layout struct {
 	Title            string
 	District         string
 	User, Unit       string
 	Tabs             []navTab
 	Day, Clock       string
-	SearchText       string // what somebody looks for
+	SearchText       string // the content of the search box
 	Scenario         *scenarioHint
-	Help             string // what the page is for, on a first visit
-	HelpURL          string // the address at which it is asked for again, "" where there is none
-	OtherLanguageURL string // the address of this page in the other language
-	Demo             bool   // nobody has a password
+	Help             string // explains the page on the first visit
+	HelpURL          string // shows Help again; "" if the page has none
+	OtherLanguageURL string // this page in the other language
+	Demo             bool   // users have no passwords
 }
 
-// navTab is a page that stands in the frame.
+// navTab is a link in the navigation bar.
 type navTab struct {
 	URL, Title string
 	Current    bool
 }
 
-// tabs are the pages that stand in the frame, each with a sentence for a first visit, and
-// those without a title that belong to the one before.
+// tabs lists the pages of the navigation bar with their help texts. A page without a
+// title has no tab of its own and belongs to the one before it.
 var tabs = []struct {
 	address     string
 	title, help i18n.Text
@@ -48,10 +48,11 @@ var tabs = []struct {
 	{"/audit", text("Kiểm tra", "Audit"), text("Kiểm tra xem có ai sửa nhật ký không; trang này chỉ đọc, không ghi gì.", "See whether anybody altered the journal; this page only reads.")},
 }
 
-// helpCookie is the cookie that remembers which pages have explained themselves.
+// helpCookie holds the indexes of the tabs whose help the user has seen.
 const helpCookie = "helped"
 
-// helpText is the sentence of a page on a first visit, or when somebody asks for it.
+// helpText returns the help of a tab on the first visit or if the URL has ?help, and ""
+// otherwise.
 func (req *request) helpText(tab int, help i18n.Text) string {
 	seen := ""
 	if c, err := req.r.Cookie(helpCookie); err == nil {
@@ -66,7 +67,8 @@ func (req *request) helpText(tab int, help i18n.Text) string {
 	return help.In(req.lang)
 }
 
-// newLayout is that of a page under a tab, "" for none.
+// newLayout returns the layout of a page. tab is the address of its entry in tabs, or
+// "".
 func (req *request) newLayout(title, tab string) layout {
 	l := layout{
 		Title: title, Demo: req.Demo, Scenario: req.currentHint(), District: req.home.Name, User: req.home.Name,
@@ -95,7 +97,8 @@ func (req *request) newLayout(title, tab string) layout {
 			}
 		}
 		switch {
-		case t.address == "/reception" && len(req.openable) == 0 || t.address == "/audit" && req.authorise(access.Audit, req.user.District) != nil:
+		case t.address == "/reception" && len(req.openable) == 0: // hidden
+		case t.address == "/audit" && req.authorise(access.Audit, req.user.District) != nil: // hidden
 		case t.title.IsZero():
 			last := &l.Tabs[len(l.Tabs)-1]
 			last.Current = last.Current || current
@@ -107,14 +110,14 @@ func (req *request) newLayout(title, tab string) layout {
 	return l
 }
 
-// banner says at the top of a page what just happened.
+// banner reports the outcome of an action at the top of a page.
 type banner struct {
 	Text      string
 	IsError   bool
 	Number    string
 	URL       string
 	Applicant string
-	Since     []view.Entry // what others did meanwhile
-	Lines     []string     // of many cases, those that were refused
+	Since     []view.Entry // the entries that others have added in the meantime
+	Lines     []string     // the refusals of a bulk action
 	Undo      *moveButton
 }

@@ -11,8 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/view/thread"
 )
 
-// legendPage says how a thread is read: each sign with its meaning, then an invented case
-// that has them all.
+// legendPage explains how to read a thread: each line style, then a made-up example.
 type legendPage struct {
 	layout
 	Lines                    []legendLine
@@ -27,7 +26,7 @@ type legendLine struct {
 var lineStyles = []struct {
 	kind thread.Kind
 	late bool
-	says i18n.Text
+	text i18n.Text
 }{
 	{thread.Claimed, false, text("Nét đặc: một công chức đang xử lý.", "Solid: an officer has claimed it.")},
 	{thread.Unclaimed, false, text("Nét rỗng: đơn vị đang giữ, chưa phân công.", "Hollow: the unit has it, and nobody has claimed it.")},
@@ -48,7 +47,8 @@ func (req *request) showLegend() error {
 		if s.late {
 			t.Segments[0].Due = at(0, 11, 0)
 		}
-		p.Lines = append(p.Lines, legendLine{template.HTML(thread.SpanAxis(cal, at(0, 8, 0), at(0, 17, 0), 120).Row(&t, 24)), s.says.In(req.lang)})
+		drawing := thread.SpanAxis(cal, at(0, 8, 0), at(0, 17, 0), 120).Row(&t, 24)
+		p.Lines = append(p.Lines, legendLine{template.HTML(drawing), s.text.In(req.lang)})
 	}
 	due := at(3, 17, 0)
 	t := thread.Thread{
@@ -72,6 +72,7 @@ func (req *request) showLegend() error {
 		t.Entries = append(t.Entries, thread.Entry{Lane: lane, At: s.From, Number: int64(i + 1)})
 	}
 	t.Entries = append(t.Entries, thread.Entry{Lane: 0, At: at(4, 9, 0), Number: int64(len(t.Segments) + 1)})
-	p.WideThread, p.NarrowThread = template.HTML(thread.Draw(&t, cal, thread.Wide, req.lang)), template.HTML(thread.Draw(&t, cal, thread.Phone, req.lang))
+	p.WideThread = template.HTML(thread.Draw(&t, cal, thread.Wide, req.lang))
+	p.NarrowThread = template.HTML(thread.Draw(&t, cal, thread.Phone, req.lang))
 	return req.render(http.StatusOK, "legend.html", p)
 }

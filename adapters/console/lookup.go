@@ -15,29 +15,29 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// lookupPage is what anybody with a receipt may know: where the case is and when it is due.
-// It names no person.
+// lookupPage shows anyone who holds a receipt where the case is and when it is due. It
+// names no person.
 type lookupPage struct {
 	District, OtherLanguageURL string
 	Number, Letters            string
 	Error                      string
 	Title, Unit                string
-	Promised                   string // until when the result is promised
+	Promised                   string // when the result is promised
 	Late                       bool
-	Lacks                      []string // papers that are waited for
-	Awaits                     string   // what else the applicant is to do
-	Ready                      bool     // the result is there to be collected
-	Result                     string   // how it ended
+	Lacks                      []string // the papers that the applicant must supply
+	Awaits                     string   // anything else that the applicant must do
+	Ready                      bool     // the result can be collected
+	Result                     string   // the final state
 	Stages                     []stage
 }
 
-// stage is a state in which the case was, is or will be.
+// stage is a past, current or future state of the case.
 type stage struct {
-	Title, Date string // Date is "" for what lies ahead
+	Title, Date string // Date is "" for a future state
 	Current     bool
 }
 
-// siteURL is the address of the server as people know it.
+// siteURL returns the server's public address.
 func (req *request) siteURL() string {
 	scheme := "http://"
 	if req.r.TLS != nil {
@@ -46,12 +46,13 @@ func (req *request) siteURL() string {
 	return cmp.Or(req.PublicURL, scheme+req.r.Host)
 }
 
-// lookupURL is where the code on a receipt leads.
+// lookupURL returns the target of the QR code on a receipt.
 func lookupURL(site, number, letters string) string {
 	return strings.TrimSuffix(site, "/") + buildURL("/lookup", url.Values{"number": {number}, "letters": {letters}})
 }
 
-// serveLookup answers anybody. What is wrong with the number or the letters is not told apart.
+// serveLookup serves the public look-up page. A wrong number and wrong letters get the
+// same response.
 func (s *server) serveLookup(w http.ResponseWriter, r *http.Request) {
 	if switchLanguage(w, r) {
 		return
@@ -81,7 +82,7 @@ func (s *server) serveLookup(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// fillLookup fills in where the case of a receipt is.
+// fillLookup verifies the receipt and fills in the status of its case.
 func (req *request) fillLookup(p *lookupPage) error {
 	c, err := req.Access.CaseByReceipt(req.ctx(), p.Number, p.Letters, req.r.RemoteAddr)
 	if err != nil {
@@ -97,7 +98,7 @@ func (req *request) fillLookup(p *lookupPage) error {
 		p.Result = c.StateTitle.In(req.lang)
 	} else if due := promisedDue(&c); !due.IsZero() {
 		p.Promised = view.LongDue(h.Calendar, due).In(req.lang)
-		p.Late = due.Before(req.now) // a step that is late inside is not yet a broken promise
+		p.Late = due.Before(req.now) // the applicant sees only the promised date, not internal delays
 	}
 	p.Ready = c.Outcome == "" && !h.Settled.IsZero()
 	if c.WaitsFor == procedure.WaitsForApplicant {
@@ -125,7 +126,7 @@ func (req *request) fillLookup(p *lookupPage) error {
 			reached = at
 		}
 		visited := stage{Title: shortTitle(h.Machine.State(e.To).Title.In(req.lang)), Date: h.Calendar.Local(e.At).Format("02/01")}
-		p.Stages = slices.DeleteFunc(p.Stages, func(s stage) bool { return s.Title == visited.Title }) // it came back
+		p.Stages = slices.DeleteFunc(p.Stages, func(s stage) bool { return s.Title == visited.Title }) // keep only the latest visit
 		p.Stages = append(p.Stages, visited)
 	}
 	if n := len(p.Stages); n > 0 {
@@ -136,14 +137,14 @@ func (req *request) fillLookup(p *lookupPage) error {
 	}
 	for i := g.nextOnMainPath(reached); i < len(g.rows); i = g.nextOnMainPath(i) {
 		title := shortTitle(g.state(i).Title.In(req.lang))
-		p.Stages = slices.DeleteFunc(p.Stages, func(s stage) bool { return s.Title == title && !s.Current }) // it was sent back
+		p.Stages = slices.DeleteFunc(p.Stages, func(s stage) bool { return s.Title == title && !s.Current }) // the case was sent back and will pass it again
 		p.Stages = append(p.Stages, stage{Title: title})
 	}
 	return nil
 }
 
-// promisedDue is when the applicant may come for the result: the last of the dates that run,
-// as on the receipt, or that of an apology.
+// promisedDue returns when the applicant can collect the result: the latest due date of
+// the running clocks, as on the receipt, or a later date promised in an apology.
 func promisedDue(c *engine.Case) (due time.Time) {
 	for _, k := range c.Clocks {
 		at := k.Due

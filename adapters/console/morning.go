@@ -15,62 +15,62 @@ import (
 	"github.com/motcua/motcua/engine/watch"
 )
 
-// How many rows stand open, so that an ordinary ward fits on one sheet of A4.
-// The rest is folded: opened on a screen, counted on paper.
+// Limits on the expanded rows, so that an ordinary ward fits on one A4 sheet. Further
+// rows are collapsed: they can be expanded on screen, and are only counted in print.
 const (
-	worklistRows    = 5  // of one officer
-	allWorklistRows = 10 // of the first list
-	sheetRows       = 16 // of the whole sheet
-	minChangeRows   = 5  // of the changes, however long the first list is
-	columnRows      = 3  // of a short column
+	worklistRows    = 5  // in one officer's worklist
+	allWorklistRows = 10 // in all worklists together
+	sheetRows       = 16 // on the whole sheet
+	minChangeRows   = 5  // kept for the changes, however long the worklists are
+	columnRows      = 3  // in a narrow column
 )
 
-// RenderMorning writes what the daily lists tell as a page: one file that loads
-// nothing. Every language but English is Vietnamese.
+// RenderMorning writes the morning digest as one self-contained HTML file. Any language
+// other than English means Vietnamese.
 func RenderMorning(w io.Writer, m *watch.Morning, l i18n.Lang) error {
 	b := &morningBuilder{m: view.NewMorning(m), lang: l, axis: thread.ListAxis(m.Calendar, m.Days, m.AsOf)}
 	return execute(w, "morning.html", l, b.build())
 }
 
-// morningBuilder makes the view of a morning.
+// morningBuilder builds a morningPage.
 type morningBuilder struct {
 	m       view.Morning
 	lang    i18n.Lang
 	axis    *thread.Axis
-	hasGaps bool // a thread shows days without a list
+	hasGaps bool // some thread covers days without a list
 }
 
-// morningPage is all that the page shows, in words and drawings.
+// morningPage is the model of morning.html.
 type morningPage struct {
 	Place, Day, Clock     string
-	Lists                 int    // days of which there are lists
-	First, Previous       string // the first of them, and the one before today's
-	Stale                 string // the day of the latest list, if that is not today
+	Lists                 int    // the number of days that have lists
+	First, Previous       string // the first of these days, and the last but one
+	Stale                 string // the day of the latest list, unless that is today
 	Late                  bool
 	Headline              []string
-	Notes                 []string // for whoever made the lists
+	Notes                 []string // problems found in the lists
 	AxisHeader            template.HTML
 	HasGaps               bool
 	Worklists             []worklist
-	Collapsed             worklistGroup // beyond the sheet
-	Overdue, DueSoon      int           // letters of apology: of what is late, of what may become so
-	AskedTwice, AskedOnce collapsible[dossierRow]
+	Collapsed             worklistGroup           // the worklists that do not fit on the sheet
+	Overdue, DueSoon      int                     // dossiers that need a letter of apology, or soon may
+	AskedTwice, AskedOnce collapsible[dossierRow] // requests for further papers
 	Waiting               collapsible[dossierRow]
-	Papers, Unpaid        int // what those that wait for have to bring
+	Papers, Unpaid        int // how many of Waiting wait for papers, and for payment
 	Since                 view.MorningChanges
 	Changes               []changeGroup
 	Message               string
 	Index                 progressIndex
 }
 
-// collapsible is a list of which the first rows stand open.
+// collapsible is a list of which only the first rows are expanded.
 type collapsible[T any] struct{ Open, Collapsed []T }
 
-// Len is how many rows there are.
-func (f collapsible[T]) Len() int { return len(f.Open) + len(f.Collapsed) }
+// Len returns the total number of rows.
+func (c collapsible[T]) Len() int { return len(c.Open) + len(c.Collapsed) }
 
-// collapse folds what is over a number of rows, but never one row alone: the line
-// that counts it takes the same room.
+// collapse collapses the rows after the first open ones. It never collapses a single
+// row, because the summary line would take as much room.
 func collapse[T any](rows []T, open int) collapsible[T] {
 	if len(rows) <= open+1 {
 		open = len(rows)
@@ -78,46 +78,49 @@ func collapse[T any](rows []T, open int) collapsible[T] {
 	return collapsible[T]{rows[:open], rows[open:]}
 }
 
-// worklist is an officer, or a unit, with what is to be finished there.
+// worklist holds the urgent dossiers of an officer or a unit.
 type worklist struct {
-	Name, Unit string // Unit is "" where the name is that of the unit
+	Name, Unit string // Unit is "" if Name is the unit's
 	Rows       collapsible[dossierRow]
 }
 
-// worklistGroup are several of them, with the sum of their dossiers.
+// worklistGroup is several worklists and the total of their dossiers.
 type worklistGroup struct {
 	Worklists []worklist
 	Len       int
 }
 
-// dossierRow is a dossier in any of the lists; what a list does not show is "".
+// dossierRow is a dossier in any section of the page. Each section sets only the fields
+// it shows.
 type dossierRow struct {
 	Code, Number, Title string
 	Class               string // late, now, next
 	When                string // "trễ 8 ngày", "từ 23/12"
 	Due                 string
 	From, To            watch.Holder
-	Days                int    // unchanged
-	Evidence            string // of a sign to check
+	Days                int    // days without a change
+	Evidence            string // for a finding
 	AwaitsPayment       bool
 	Thread              template.HTML
 }
 
-// changeGroup is one kind of change since the last list.
+// changeGroup is one kind of change since the previous list.
 type changeGroup struct {
 	Kind  string // signs, returned, still, moved
 	Total int
-	Above int // of them stand further up already
+	Above int // how many of Total already appear further up
 	Rows  collapsible[dossierRow]
 }
 
+// progressIndex is the estimated score under Decision 766. AtStake is what the dossiers
+// that are nearly due would cost.
 type progressIndex struct {
 	Points, AtStake string
 	Total           int
 	Costs           []indexCost
 }
 
-// indexCost is one reason why dossiers cost points.
+// indexCost is one reason for lost points, with the dossiers concerned.
 type indexCost struct {
 	Kind, Points string
 	Codes        []string
@@ -166,13 +169,14 @@ func (b *morningBuilder) build() morningPage {
 
 func (b *morningBuilder) date(d calendar.Date) string { return view.ShortDate(d).In(b.lang) }
 
-// dossier says what today's list has of a dossier.
+// dossier returns the row for a dossier, from the latest list.
 func (b *morningBuilder) dossier(code string) dossierRow {
-	page := dossierRow{Code: code, Number: watch.Number(code)}
+	row := dossierRow{Code: code, Number: watch.Number(code)}
 	if d := b.m.Latest(code); d != nil {
-		page.Title, page.To, page.AwaitsPayment = cmp.Or(d.Procedure, d.Field), watch.Holder{Unit: d.Unit, Officer: d.Officer}, d.Condition == watch.AwaitingPayment
+		row.Title, row.To = cmp.Or(d.Procedure, d.Field), watch.Holder{Unit: d.Unit, Officer: d.Officer}
+		row.AwaitsPayment = d.Condition == watch.AwaitingPayment
 	}
-	return page
+	return row
 }
 
 func (b *morningBuilder) dossiers(codes []string) []dossierRow {
@@ -194,15 +198,15 @@ func (b *morningBuilder) worklist(w view.Worklist) worklist {
 		}
 		rows[i] = d
 	}
-	page := worklist{Name: w.Name().In(b.lang), Rows: collapse(rows, worklistRows)}
+	list := worklist{Name: w.Name().In(b.lang), Rows: collapse(rows, worklistRows)}
 	if w.Officer != "" {
-		page.Unit = w.Unit
+		list.Unit = w.Unit
 	}
-	return page
+	return list
 }
 
-// addWaiting puts first what has waited for the applicant the longest, as far as
-// the lists show.
+// addWaiting adds the dossiers that wait for their applicant, the longest wait first, as
+// far as the lists show.
 func (b *morningBuilder) addWaiting(page *morningPage) {
 	type wait struct {
 		code  string
@@ -239,21 +243,20 @@ func (b *morningBuilder) addWaiting(page *morningPage) {
 
 func (b *morningBuilder) index() progressIndex {
 	x := b.m.Index
-	page := progressIndex{Points: view.FormatPoints(x.Tenths(), b.lang), Total: x.Total, AtStake: view.FormatPoints(x.Cost(len(b.m.DueToday)+len(b.m.DueTomorrow)), b.lang)}
+	index := progressIndex{Points: view.FormatPoints(x.Tenths(), b.lang), Total: x.Total, AtStake: view.FormatPoints(x.Cost(len(b.m.DueToday)+len(b.m.DueTomorrow)), b.lang)}
 	for _, c := range []struct {
 		kind  string
 		codes []string
 	}{{"open", x.LateOpen}, {"ended", x.LateEnded}, {"second", x.Second}} {
 		if len(c.codes) > 0 {
-			page.Costs = append(page.Costs, indexCost{c.kind, view.FormatPoints(x.Cost(len(c.codes)), b.lang), c.codes})
+			index.Costs = append(index.Costs, indexCost{c.kind, view.FormatPoints(x.Cost(len(c.codes)), b.lang), c.codes})
 		}
 	}
-	return page
+	return index
 }
 
-// addChanges says what is different from the last list, in as many open rows as
-// the sheet has room for: signs to check, what came back, what lies still, what
-// moved.
+// addChanges adds the changes since the previous list: findings, then returned, stalled
+// and moved dossiers. The groups share room expanded rows.
 func (b *morningBuilder) addChanges(page *morningPage, room int) {
 	c := b.m.Changes()
 	page.Since = c
@@ -279,7 +282,7 @@ func (b *morningBuilder) addChanges(page *morningPage, room int) {
 	}{{"signs", 0, signs}, {"returned", c.ReturnedAbove, returned}, {"still", c.StalledAbove, still}, {"moved", 0, moved}}
 	for i, part := range parts {
 		left := len(parts) - i
-		rows := collapse(part.rows, max(0, room+left-1)/left) // a fair part of the room, rounded up
+		rows := collapse(part.rows, max(0, room+left-1)/left) // an equal share of the remaining room, rounded up
 		room -= len(rows.Open)
 		if total := len(part.rows) + part.above; total > 0 {
 			page.Changes = append(page.Changes, changeGroup{part.kind, total, part.above, rows})
@@ -287,17 +290,18 @@ func (b *morningBuilder) addChanges(page *morningPage, room int) {
 	}
 }
 
-// changedDossier is a dossier that moved from somebody, or has not for some days.
+// changedDossier returns the row for a dossier that moved from a holder, or has been
+// unchanged for some days.
 func (b *morningBuilder) changedDossier(code string, from watch.Holder, days int) dossierRow {
 	d := b.dossier(code)
 	d.From, d.Days, d.Thread = from, days, b.drawThread(code)
 	return d
 }
 
-// morningRowHeight is that of a thread in a list, in pixels.
+// morningRowHeight is the height of a thread in pixels.
 const morningRowHeight = 34
 
-// drawThread draws the way of a dossier as the lists show it.
+// drawThread draws the thread of a dossier from the lists.
 func (b *morningBuilder) drawThread(code string) template.HTML {
 	snapshots := b.m.Snapshots(code)
 	if len(snapshots) == 0 {
@@ -306,7 +310,7 @@ func (b *morningBuilder) drawThread(code string) template.HTML {
 	t, hasGaps := watchedThread(b.m.Calendar, snapshots, b.m.Deadline(snapshots[len(snapshots)-1].Due), b.m.AsOf)
 	b.hasGaps = b.hasGaps || hasGaps
 	t.Label = say(b.lang, "Đường đi hồ sơ ", "The way of ") + watch.Number(code) + ": " + laneTitles(t.Lanes)
-	return template.HTML(b.axis.Row(&t, morningRowHeight)) // the drawing escapes its words
+	return template.HTML(b.axis.Row(&t, morningRowHeight)) // package thread escapes its text
 }
 
 func laneTitles(lanes []thread.Lane) string {
@@ -317,15 +321,15 @@ func laneTitles(lanes []thread.Lane) string {
 	return strings.Join(names, ", ")
 }
 
-// UnreadableFile is a file that was given for a list of dossiers and is none.
+// UnreadableFile is a file that could not be read as a list of dossiers.
 type UnreadableFile struct {
 	File    string
-	Columns []string  // what stands where headings would; none if there is no table
-	Reason  i18n.Text // said where there are no columns to show
+	Columns []string  // the headings that were found; empty if there is no table
+	Reason  i18n.Text // shown if Columns is empty
 }
 
-// RenderUnreadable writes the page that stands where the morning would: what was found,
-// what is needed, and how to point at a column that was not known.
+// RenderUnreadable writes the page that replaces the morning digest when a file cannot
+// be read. It shows the columns found and needed, and how to map an unknown one.
 func RenderUnreadable(w io.Writer, u UnreadableFile, l i18n.Lang) error {
 	return execute(w, "morning_unreadable.html", l, struct {
 		File, Why string

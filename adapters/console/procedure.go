@@ -11,13 +11,14 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// cataloguePage is what the districts run.
+// cataloguePage lists the procedures that the user's district runs, and the others.
 type cataloguePage struct {
 	layout
 	Own, Others []catalogueRow
 }
 
-// catalogueRow is a procedure in its last version.
+// catalogueRow is a version of a procedure: the latest, or one that a district still
+// runs.
 type catalogueRow struct {
 	Name, Title, Code string
 	Version           int
@@ -32,7 +33,7 @@ func (req *request) showCatalogue() error {
 	for i := range all {
 		c := &all[i]
 		if i+1 < len(all) && all[i+1].Name == c.Name && len(c.Runs) == 0 {
-			continue // a later one follows, and nobody runs this one
+			continue // superseded and no longer in use
 		}
 		list := &p.Others
 		if slices.ContainsFunc(c.Runs, func(r engine.Adoption) bool { return r.District == req.home.Name }) {
@@ -46,7 +47,7 @@ func (req *request) showCatalogue() error {
 	return req.render(http.StatusOK, "catalogue.html", p)
 }
 
-// procedurePage is a procedure that is published.
+// procedurePage shows a published procedure.
 type procedurePage struct {
 	layout
 	procedureSteps
@@ -62,15 +63,15 @@ type procedurePage struct {
 // clockRule is a time limit of the whole case.
 type clockRule struct{ Title, Allowance string }
 
-// districtUse is a district that runs the procedure: this version or, if Version is set,
-// another.
+// districtUse is a district that runs the procedure. Version is set only if it differs
+// from the one shown.
 type districtUse struct {
 	District, Since, Tightened string
 	Version                    int
 }
 
 func (req *request) showProcedure() error {
-	version, _ := strconv.Atoi(req.r.URL.Query().Get("version")) // 0 is the last
+	version, _ := strconv.Atoi(req.r.URL.Query().Get("version")) // 0 means the district's version, or else the latest
 	if version == 0 {
 		if i := slices.IndexFunc(req.home.Runs, func(r engine.DistrictProcedure) bool { return r.Procedure == req.r.PathValue("name") }); i >= 0 {
 			version = req.home.Runs[i].Version
@@ -108,15 +109,15 @@ func (req *request) showProcedure() error {
 	return req.render(http.StatusOK, "procedure.html", p)
 }
 
-// addDistrictUse says that a district runs a version, since when, and which of the limits it made
-// shorter: those of a step stand with the step.
+// addDistrictUse adds a district that runs a version, with the date of adoption and the
+// limits it has tightened. A tightened limit of a state is shown at that state.
 func (req *request) addDistrictUse(p *procedurePage, c *engine.CatalogueVersion, r *engine.Adoption) error {
 	names, err := req.Names(req.ctx(), r.District)
 	if err != nil {
 		return err
 	}
 	use := districtUse{District: names.District.In(req.lang)}
-	if r.Since.Year() > 1970 { // a sample city has always been there
+	if r.Since.Year() > 1970 { // sample districts have no real start date
 		use.Since = req.home.Calendar.Local(r.Since).Format("02/01/2006")
 	}
 	if c.Version != p.Version {

@@ -11,42 +11,43 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// diagram is a procedure as a road: the longest way to its result straight down, what waits
-// beside it, returns as arcs on its left, leaps and what leads to and from beside it on its
-// right. Each row draws its own piece, so the text beside it may be as long as it is.
+// diagram lays out a procedure vertically. The main path, the longest path to the
+// result, runs straight down, with the other states to its right. Returns are arcs on
+// the left; all other jumps are arcs on the right. Each row is drawn separately, so that
+// it can stretch to the height of the text beside it.
 type diagram struct {
 	geometry
 	m      *procedure.Machine
 	d      *procedure.Definition
 	rows   []diagramRow
 	arcs   []arc
-	result *procedure.State // the result
+	result *procedure.State // the final state of the main path
 }
 
-// diagramRow is a state in its row. on: it lies on the road itself.
+// diagramRow is a state. Its number is "2" on the main path, and "2a" beside it.
 type diagramRow struct {
 	state, number string
 	onMainPath    bool
 }
 
-// arc leads from one row to another that does not follow it. left: it runs on that side.
-// both: it leads beside the road and back again.
+// arc is a move between rows that the main path does not connect directly.
 type arc struct {
 	from, to, lane int
-	left, both     bool
+	left           bool // it runs on the left side
+	both           bool // it also stands for the move in the opposite direction
 }
 
-// newDiagram finds the longest way to the result, and puts every other state behind the
-// first that leads to it.
+// newDiagram finds the main path, and places every other state after the first state
+// that leads to it.
 func newDiagram(m *procedure.Machine, d *procedure.Definition) *diagram {
 	g := &diagram{geometry: wideGeometry, m: m, d: d}
 	var best []string
-	done := false // best leads to a result, not only to an end
+	done := false // best ends with the outcome Done
 	steps := 0
 	var walk func(path []string)
 	walk = func(path []string) {
 		if steps++; steps > 20_000 {
-			return // a maze; what was found is good enough
+			return // too many paths; the best so far is good enough
 		}
 		s := m.State(path[len(path)-1])
 		if s.Final() {
@@ -57,7 +58,7 @@ func newDiagram(m *procedure.Machine, d *procedure.Definition) *diagram {
 		}
 		for _, mv := range s.Moves {
 			if slices.ContainsFunc(mv.Needs, func(n procedure.Need) bool { return n.Name == procedure.NeedLacks }) {
-				continue // a detour for who brought too few papers
+				continue // asking for missing papers is a detour
 			}
 			for _, b := range mv.Branches {
 				if b.To != "" && !b.SendsBack && !slices.Contains(path, b.To) {
@@ -83,7 +84,7 @@ func newDiagram(m *procedure.Machine, d *procedure.Definition) *diagram {
 	return g
 }
 
-// addSideStates adds the states that do not lie on the road.
+// addSideStates inserts the states that are not on the main path.
 func (g *diagram) addSideStates() {
 	for added := true; added; {
 		added = false
@@ -117,12 +118,12 @@ func (g *diagram) stateDef(name string) *procedure.StateDef {
 	return &g.d.States[slices.IndexFunc(g.d.States, func(s procedure.StateDef) bool { return s.Name == name })]
 }
 
-// rowOf is that of a state, -1 for none.
+// rowOf returns the row of a state, or -1.
 func (g *diagram) rowOf(state string) int {
 	return slices.IndexFunc(g.rows, func(m diagramRow) bool { return m.state == state })
 }
 
-// nextOnMainPath is the row that follows on the road.
+// nextOnMainPath returns the next row on the main path, or len(g.rows) after the last.
 func (g *diagram) nextOnMainPath(row int) int {
 	for i := row + 1; i < len(g.rows); i++ {
 		if g.rows[i].onMainPath {
@@ -132,8 +133,8 @@ func (g *diagram) nextOnMainPath(row int) int {
 	return len(g.rows)
 }
 
-// addArcs finds the arcs and gives each a lane of its own, the short ones nearest to the
-// road.
+// addArcs collects the arcs and assigns lanes so that none overlap. Short arcs get the
+// lanes nearest to the main path.
 func (g *diagram) addArcs() {
 	for i := range g.rows {
 		for _, mv := range g.state(i).Moves {
@@ -165,28 +166,28 @@ func (g *diagram) addArcs() {
 	}
 }
 
-// geometry is where things stand across the gutter and in the head of a row, in pixels.
+// geometry holds the dimensions of a diagram in pixels.
 type geometry struct {
-	width, mainX, sideX   int // of the gutter; where the road runs, and what lies beside it
-	leftLaneX, rightLaneX int // the first lane on either side
-	laneGap               int // from one lane to the next, where there is room
-	radius, bend          int // the radius of a state, and of a corner
-	nodeY, headHeight     int // the middle and the end of a head
+	width, mainX, sideX   int // total width; x of the main path and of side states
+	leftLaneX, rightLaneX int // x of the first lane on each side
+	laneGap               int // between lanes, if there is room
+	radius, bend          int // radius of a state and of a corner
+	nodeY, headHeight     int // y of a state, and height of the fixed part of a row
 }
 
 var (
 	wideGeometry   = geometry{width: 214, mainX: 104, sideX: 146, leftLaneX: 50, rightLaneX: 164, laneGap: 16, radius: 8, bend: 8, nodeY: 18, headHeight: 36}
 	replayGeometry = geometry{width: 96, mainX: 44, sideX: 64, leftLaneX: 28, rightLaneX: 78, laneGap: 8, radius: 6, bend: 8, nodeY: 15, headHeight: 30}
-	phoneGeometry  = geometry{width: 72, mainX: 28, sideX: 41, leftLaneX: 18, rightLaneX: 52, laneGap: 8, radius: 5, bend: 4, nodeY: 18, headHeight: 36} // on a phone
+	phoneGeometry  = geometry{width: 72, mainX: 28, sideX: 41, leftLaneX: 18, rightLaneX: 52, laneGap: 8, radius: 5, bend: 4, nodeY: 18, headHeight: 36}
 )
 
-// withGeometry is the same road in another gauge.
+// withGeometry returns a copy of the diagram with other dimensions.
 func (g diagram) withGeometry(size geometry) *diagram {
 	g.geometry = size
 	return &g
 }
 
-// laneX is where the lane of an arc runs.
+// laneX returns the x of an arc's lane.
 func (g *diagram) laneX(a *arc) int {
 	lanes := 1
 	for i := range g.arcs {
@@ -200,7 +201,7 @@ func (g *diagram) laneX(a *arc) int {
 	return g.rightLaneX + a.lane*min(g.laneGap*3/4, (g.width-2-g.rightLaneX)/lanes)
 }
 
-// nodeX is where the state of a row stands.
+// nodeX returns the x of a row's state.
 func (g *diagram) nodeX(row int) int {
 	if g.rows[row].onMainPath {
 		return g.mainX
@@ -208,8 +209,8 @@ func (g *diagram) nodeX(row int) int {
 	return g.sideX
 }
 
-// drawRow gives a row: its head, which has a fixed height, and its tail, which stretches as far
-// as the text beside it.
+// drawRow draws a row as two SVG elements: a head of fixed height, and a tail that
+// stretches to the height of the text beside it.
 func (g *diagram) drawRow(row int) template.HTML {
 	var head, tail strings.Builder
 	path := func(b *strings.Builder, class, d string, args ...any) {
@@ -259,11 +260,14 @@ func (g *diagram) drawRow(row int) template.HTML {
 	return g.svg("head", g.headHeight, head.String()) + g.svg("tail", 1, tail.String())
 }
 
-// drawEnd is where the road ends.
+// drawEnd draws the final state.
 func (g *diagram) drawEnd() template.HTML {
-	return g.svg("head", g.headHeight, fmt.Sprintf(`<path class="road" d="M%d 0V%d"/><circle class="ended" cx="%[1]d" cy="%[3]d" r="%d"/><circle class="node" cx="%[1]d" cy="%[3]d" r="%[5]d"/>`, g.mainX, g.nodeY-g.radius-1, g.nodeY, g.radius+1, g.radius-3))
+	const end = `<path class="road" d="M%d 0V%d"/><circle class="ended" cx="%[1]d" cy="%[3]d" r="%d"/>` +
+		`<circle class="node" cx="%[1]d" cy="%[3]d" r="%[5]d"/>`
+	return g.svg("head", g.headHeight, fmt.Sprintf(end, g.mainX, g.nodeY-g.radius-1, g.nodeY, g.radius+1, g.radius-3))
 }
 
 func (g *diagram) svg(class string, height int, content string) template.HTML {
-	return template.HTML(fmt.Sprintf(`<svg class="%s" viewBox="0 0 %d %d" width="%[2]d" height="%[3]d" preserveAspectRatio="none" aria-hidden="true">%s</svg>`, class, g.width, height, content))
+	const svg = `<svg class="%s" viewBox="0 0 %d %d" width="%[2]d" height="%[3]d" preserveAspectRatio="none" aria-hidden="true">%s</svg>`
+	return template.HTML(fmt.Sprintf(svg, class, g.width, height, content))
 }

@@ -10,43 +10,43 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// procedureSteps is a procedure as a road with its rules beside it: neither can say what the
-// other does not.
+// procedureSteps shows the states of a procedure: a diagram with the rules beside it.
+// Both are built from the same rows, so they cannot disagree.
 type procedureSteps struct {
 	Name               string
-	Within             string // the one time limit of the whole, if there is one
-	Dated              bool   // it is a date of the case, and Within its title
-	Steps              int
+	Within             string // the overall time limit, if there is exactly one
+	Dated              bool   // that limit is a date field of the case, and Within is its title
+	Steps              int    // the number of states on the main path
 	Rows               []stateRow
-	Result             string // what it comes to
+	Result             string // the final state of the main path
 	OtherEnds          []string
-	CommonMoves        []moveRule // what can be done at almost any step
+	CommonMoves        []moveRule // moves that are possible in almost every state
 	WideEnd, NarrowEnd template.HTML
 }
 
-// stateRow is a state: the piece of the road that runs beside it, and its rules.
+// stateRow is a state with its rules and its slice of the diagram.
 type stateRow struct {
-	Name                       string // in the file
+	Name                       string // as written in the procedure's file
 	Number, Title              string
 	Owner, Limit               string
-	LimitInMargin              bool     // the limit is short enough to stand on the road
-	Tightened                  []string // where districts allow less
+	LimitInMargin              bool     // Limit is short enough to be shown in the diagram
+	Tightened                  []string // shorter limits that districts have set
 	Waits                      string
 	Moves                      []moveRule
-	WideDiagram, NarrowDiagram template.HTML // on a desk and on a phone
+	WideDiagram, NarrowDiagram template.HTML // for wide screens and for phones
 }
 
-// moveRule is a way on. On: it leads along the road.
+// moveRule describes a move.
 type moveRule struct {
 	Title, Text string
 	OnMainPath  bool
 }
 
-// describeSteps draws a procedure and writes the rules of each state beside its piece of the road.
+// describeSteps draws a procedure and describes each of its states.
 func (req *request) describeSteps(m *procedure.Machine, d *procedure.Definition) procedureSteps {
 	doc, g, p := view.NewProcedure(m, d), newDiagram(m, d), procedureSteps{Name: m.Title.In(req.lang)}
 	if len(doc.Clocks) == 1 && len(doc.Clocks[0].Within) == 1 {
-		p.Within = strings.TrimPrefix(doc.Clocks[0].Allowance.In(req.lang), "trong ") // as the sentence says
+		p.Within = strings.TrimPrefix(doc.Clocks[0].Allowance.In(req.lang), "trong ") // the surrounding sentence already has this word
 		if date := m.Clocks[0].Within.Limits[0].UntilTitle; !date.IsZero() {
 			p.Within, p.Dated = uncapitalise(date.In(req.lang)), true
 		}
@@ -91,7 +91,7 @@ func (req *request) describeSteps(m *procedure.Machine, d *procedure.Definition)
 	return p
 }
 
-// moveDescriber puts ways on into words.
+// moveDescriber describes moves in the user's language.
 type moveDescriber struct {
 	*request
 	diagram *diagram
@@ -105,7 +105,7 @@ func (d *moveDescriber) roleTitle(name string) string {
 	return map[string]string{procedure.ByApplicant: d.say("người nộp", "the applicant"), procedure.ByParent: d.say("hồ sơ phối hợp", "the parent case")}[name]
 }
 
-// describeCommon is a move that stands at almost any step, and where it does not.
+// describeCommon describes a move that almost every state has, and names the exceptions.
 func (d *moveDescriber) describeCommon(event string) (rule moveRule) {
 	var except []string
 	for i := range d.diagram.rows {
@@ -121,6 +121,7 @@ func (d *moveDescriber) describeCommon(event string) (rule moveRule) {
 	return rule
 }
 
+// describe says where a move from the given row leads, what it needs and who makes it.
 func (d *moveDescriber) describe(row int, mv *procedure.Move) moveRule {
 	r := moveRule{Title: mv.Title.In(d.lang)}
 	var parts, targets, papers, values []string

@@ -15,23 +15,23 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// receptionPage is a new case on one screen. Eighty people are waiting: the procedure of
-// the last one stands open, another is found by some letters of its title, the form is filled
-// in from top to bottom, and the receipt follows at once.
+// receptionPage opens a case on a single screen, designed for a long queue: the last
+// procedure used is preselected, another is found by typing part of its title, and the
+// receipt follows immediately.
 type receptionPage struct {
 	layout
 	Notice        *banner
 	Procedures    []view.Choice
-	Input         string        // letters of a title
-	Matches       []view.Choice // what to choose from
+	Input         string        // what the user typed to find a procedure
+	Matches       []view.Choice // the procedures that match Input
 	Chosen        view.Choice
 	Form          *moveForm
-	IssuesReceipt bool // it follows at once, if nothing lacks
+	IssuesReceipt bool // the receipt follows immediately if nothing is missing
 	Fee           string
-	CommandID     string // the id of what is sent: pressed twice, it opens one case
+	CommandID     string // makes a double submission open only one case
 }
 
-// procedureCookie is the cookie that remembers what was received last.
+// procedureCookie remembers the last procedure used.
 const procedureCookie = "procedure"
 
 func (req *request) showReception() error { return req.renderReception(http.StatusOK, nil, nil) }
@@ -72,7 +72,8 @@ func (req *request) renderReception(status int, notice *banner, open *moveForm) 
 	return req.render(status, "reception.html", p)
 }
 
-// choose takes the name of a procedure, its title, or letters that no other title has.
+// choose selects a procedure by its name, its title, or a part of the title that is
+// unique.
 func (p *receptionPage) choose(input string) {
 	folded := i18n.Fold(input)
 	p.Input, p.Matches = input, nil
@@ -90,7 +91,7 @@ func (p *receptionPage) choose(input string) {
 	}
 }
 
-// openableProcedures finds the procedures of which somebody may open a case.
+// openableProcedures returns the procedures for which the user may open a case.
 func (req *request) openableProcedures() (list []engine.DistrictProcedure, err error) {
 	org, err := req.Organisation(req.ctx(), req.user.District)
 	if err != nil {
@@ -110,15 +111,15 @@ func (req *request) openableProcedures() (list []engine.DistrictProcedure, err e
 	return list, nil
 }
 
-// newOpening is the case that a form opens, given what is filled in.
+// newOpening builds the command that opens a case from the fields of a form.
 func (req *request) newOpening(name string, form url.Values) engine.Opening {
 	o := engine.Opening{Procedure: name, Command: engine.Command{District: req.user.District, Actor: req.user.Officer, Channel: req.user.Channel}}
 	readFields(&o.Command, form)
 	return o
 }
 
-// receiptEvent is the move that issues the receipt of a new case, "" where the opening does so
-// itself or nothing does.
+// receiptEvent returns the move that issues the receipt of a new case. It returns "" if
+// the opening itself issues it, or no first move does.
 func receiptEvent(m *procedure.Machine) string {
 	if issuesReceipt(m.Open) {
 		return ""
@@ -135,13 +136,14 @@ func receiptEvent(m *procedure.Machine) string {
 	return ""
 }
 
-// issuesReceipt reports whether a move gives out the receipt.
+// issuesReceipt reports whether a move issues the receipt.
 func issuesReceipt(mv *procedure.Move) bool {
 	return slices.Contains(mv.Issues, procedure.Receipt) || slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return slices.Contains(b.Issues, procedure.Receipt) })
 }
 
-// postReception opens a case and, unless it is to be checked later, receives it: what is one deed
-// at the counter is one press here, and nobody has to claim it first.
+// postReception opens a case and, unless the user chose to check it later, also makes
+// the move that issues the receipt. At the counter these are one act, so the case need
+// not be claimed first.
 func (req *request) postReception() error {
 	if err := req.authorise(access.CaseOpen, req.user.District); err != nil {
 		return err
@@ -165,7 +167,7 @@ func (req *request) postReception() error {
 			return err
 		}
 		req.addFields(form, &options.Options[0], req.r.PostForm)
-		if refused == nil { // the page of an earlier case, filled in anew; the form has a new id now
+		if refused == nil { // an old page was reused for another case; the new form gets a fresh id
 			return req.renderReception(http.StatusConflict, &banner{IsError: true, Text: req.say(
 				"Chưa ghi gì: trang này đã dùng để tiếp nhận một hồ sơ có nội dung khác. Nếu đây là hồ sơ mới, hãy bấm tiếp nhận lần nữa.",
 				"Nothing was recorded: this page was used to receive a case with other content. If this is a new case, press the button again.")}, form)
@@ -194,8 +196,9 @@ func (req *request) postReception() error {
 	return req.redirect(to)
 }
 
-// issueReceipt makes the move that issues the receipt. Where it needs more than a press, the
-// case is left for its own page.
+// issueReceipt makes the move that issues the receipt, and reports whether it succeeded.
+// If the move is refused, for example because it needs input, it is left for the case
+// page.
 func (req *request) issueReceipt(c *engine.Case) (bool, error) {
 	m, _, err := req.Procedure(req.ctx(), c.Procedure, c.Version)
 	if err != nil {

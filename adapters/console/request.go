@@ -16,7 +16,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// request is one request of somebody who is signed in.
+// request is one request for a page. The handlers are its methods. On the public look-up
+// page, user, home and openable are not set.
 type request struct {
 	*server
 	// Engine is the server's, except in a replay or a trial run.
@@ -26,10 +27,10 @@ type request struct {
 	user access.Identity
 	lang i18n.Lang
 	now  time.Time
-	home engine.District // theirs
-	// openable are the procedures of which they may open a case: they work at a counter.
+	home engine.District // the user's district
+	// openable lists the procedures for which the user may open a case.
 	openable []engine.DistrictProcedure
-	// isTrial is set where a case is only tried: it has no page and no papers.
+	// isTrial is set in a trial run, whose cases have no pages, papers or access rights.
 	isTrial bool
 }
 
@@ -61,8 +62,8 @@ func (req *request) authorise(op access.Operation, district string) error {
 	return req.Access.Authorise(req.ctx(), req.user, op, access.Target{District: district})
 }
 
-// allowedDistricts are those in which the reader may do something, their own first. If there
-// are none, the error says why.
+// allowedDistricts returns the districts in which the user may perform an operation,
+// their own first. If there are none, the error says why.
 func (req *request) allowedDistricts(op access.Operation) ([]string, error) {
 	names, err := req.Access.AllowedDistricts(req.ctx(), req.user, op)
 	if err == nil && len(names) == 0 {
@@ -77,11 +78,11 @@ func (req *request) canReadPersonal(c *engine.Case) (bool, error) {
 	return req.Access.CanReadPersonal(req.ctx(), req.user, c.District, c.ID)
 }
 
-// findCase is a case by its number, its id or, of a watched dossier, its official code. A part
-// of a case can lie in another district. One that they may not see is not there for them.
+// findCase returns the case with the given number, id or official code, in any district.
+// A case that the user may not see is reported as not found.
 func (req *request) findCase(number string) (engine.Case, error) {
 	district, id, err := req.ResolveNumber(req.ctx(), req.user.District, number)
-	if errors.Is(err, engine.ErrNotFound) { // an auditor's are elsewhere
+	if errors.Is(err, engine.ErrNotFound) { // a child case, or one that an auditor opens, can be in another district
 		district, id, err = req.ResolveNumber(req.ctx(), "", number)
 	}
 	if errors.Is(err, engine.ErrNotFound) {
@@ -100,8 +101,8 @@ func (req *request) findCase(number string) (engine.Case, error) {
 	return c, err
 }
 
-// findOwnCase is found for commands. It refuses a case of another district, where the
-// user's officer id would name somebody else.
+// findOwnCase is like findCase, for commands. It refuses a case of another district,
+// where the user's officer id would name someone else.
 func (req *request) findOwnCase(number string) (engine.Case, error) {
 	c, err := req.findCase(number)
 	if err != nil {
@@ -110,10 +111,10 @@ func (req *request) findOwnCase(number string) (engine.Case, error) {
 	return c, req.authorise(access.CaseDo, c.District)
 }
 
-// maxFormBytes is how many bytes a form may have, papers included.
+// maxFormBytes limits a form, including its uploaded papers.
 const maxFormBytes = 64 << 20
 
-// parseForm reads what was sent, if it is not too much.
+// parseForm parses a posted form, which may be multipart.
 func (req *request) parseForm() error {
 	req.r.Body = http.MaxBytesReader(req.w, req.r.Body, maxFormBytes)
 	err := req.r.ParseForm()
@@ -126,7 +127,8 @@ func (req *request) parseForm() error {
 	return nil
 }
 
-// render writes a page. Nothing of it is sent if it cannot be made whole.
+// render writes a page. It buffers the output, so that nothing is sent if the template
+// fails.
 func (req *request) render(status int, name string, model any) error {
 	var b bytes.Buffer
 	if err := execute(&b, name, req.lang, model); err != nil {
@@ -136,7 +138,7 @@ func (req *request) render(status int, name string, model any) error {
 	h.Set("Content-Type", "text/html; charset=utf-8")
 	h.Set("Content-Security-Policy", "default-src 'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; object-src 'none'")
 	req.w.WriteHeader(status)
-	_, _ = req.w.Write(b.Bytes()) // who does not listen gets nothing
+	_, _ = req.w.Write(b.Bytes()) // a failed write means that the client has gone
 	return nil
 }
 
@@ -146,7 +148,6 @@ func (req *request) redirect(to string) error {
 	return nil
 }
 
-// buildURL is that of a page with a query.
 func buildURL(path string, q url.Values) string {
 	return (&url.URL{Path: path, RawQuery: q.Encode()}).String()
 }
@@ -162,8 +163,8 @@ func setCookie(w http.ResponseWriter, name, value, path string, maxAge int) {
 	http.SetCookie(w, &http.Cookie{Name: name, Value: value, Path: path, MaxAge: maxAge, HttpOnly: true, SameSite: http.SameSiteLaxMode})
 }
 
-// requestLanguage is the language that somebody chose, or that their browser asks for;
-// otherwise Vietnamese.
+// requestLanguage returns the language from the "lang" cookie, or else from
+// Accept-Language.
 func requestLanguage(r *http.Request) i18n.Lang {
 	if c, err := r.Cookie("lang"); err == nil {
 		return parseLang(c.Value)
@@ -178,7 +179,8 @@ func parseLang(lang string) i18n.Lang {
 	return i18n.VI
 }
 
-// switchLanguage keeps the language that somebody chose, and reports whether they did.
+// switchLanguage handles ?lang= by storing the choice in a cookie and redirecting to the
+// same page. It reports whether it has responded.
 func switchLanguage(w http.ResponseWriter, r *http.Request) bool {
 	q := r.URL.Query()
 	if !q.Has("lang") {

@@ -14,70 +14,72 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Config says who is let in, and where official systems are.
+// Config configures the handler that [New] returns.
 type Config struct {
-	// Caller tells who asks, from the context of a request: what the server's sign-in found
-	// out. Whom it does not know is sent to /sign-in. Required.
+	// Caller returns the signed-in user from the context of a request. If it reports false,
+	// the browser is redirected to /sign-in. Required.
 	Caller func(context.Context) (access.Identity, bool)
-	// Access knows what they may see. Required.
+	// Access checks the user's rights. Required.
 	Access *access.Access
-	// PublicURL is where people find the server, for the code on a receipt. "": where the
-	// browser found it that prints one.
+	// PublicURL is the server's address, used for the QR code on a receipt. If it is empty,
+	// the address is taken from the request.
 	PublicURL string
-	// Systems are the addresses of official systems, by the names under which their
-	// lists are kept: the way to a dossier that is only watched here.
+	// Systems maps the names of official systems to their URLs, for links from watched
+	// dossiers.
 	Systems map[string]string
-	// Export writes what an auditor takes along: as "xes" the journal of a district, as "db"
-	// a copy of the whole database, both without personal data. Nil: there is none.
-	Export func(ctx context.Context, to io.Writer, as, district string, lang i18n.Lang) error
-	// Demo has the pages tell the stories that [Scenarios] invites to.
+	// Export, if set, writes a download for auditors, without personal data. The format is
+	// "xes" for the journals of a district, or "db" for a copy of the whole database.
+	Export func(ctx context.Context, to io.Writer, format, district string, lang i18n.Lang) error
+	// Demo enables the guided [Scenarios].
 	Demo bool
-	// Log gets a record for each page that fails, without personal data. Nil: silence.
+	// Log receives a record for each page that fails, without personal data. If it is nil,
+	// nothing is logged.
 	Log *slog.Logger
 }
 
-// server makes the pages. It keeps nothing between two requests.
+// server is the state that requests share.
 type server struct {
 	Config
 	engine   *engine.Engine
-	activity sync.Map // by district and language, *place: what happened there last
+	activity sync.Map // caches *districtActivity by district and language
 }
 
-// New returns the signed-in console, to be served behind a sign-in that also turns away
-// what pages of other sites send: httpapi.Config.Pages. It is safe for concurrent use. The
-// engine stays the caller's, who has it Run.
+// New returns the console's handler, which is safe for concurrent use. It must be served
+// behind middleware that authenticates users and rejects cross-origin requests, as
+// httpapi.Config.Pages is. The caller still owns the engine and must call its Run
+// method.
 func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	if eng == nil || c.Caller == nil || c.Access == nil {
-		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: i18n.Text{VI: "thiếu engine, Config.Who hoặc Config.Access", EN: "no engine, Config.Who or Config.Access"}}
+		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: text("thiếu engine, Config.Caller hoặc Config.Access", "no engine, Config.Caller or Config.Access")}
 	}
 	if c.Log == nil {
 		c.Log = slog.New(slog.DiscardHandler)
 	}
 	s, mux := &server{Config: c, engine: eng}, http.NewServeMux()
 	mux.Handle("GET "+assetPrefix, http.HandlerFunc(serveAsset))
-	mux.HandleFunc("GET /lookup", s.serveLookup) // for anybody
-	mux.Handle("GET /{$}", s.handle((*request).showDesk))
-	mux.Handle("POST /many", s.handle((*request).postBulk))
-	mux.Handle("GET /reception", s.handle((*request).showReception))
-	mux.Handle("POST /reception", s.handle((*request).postReception))
-	mux.Handle("GET /cases/{case}/{slip}", s.handle((*request).showSlip))
-	mux.Handle("GET /register", s.handle((*request).showRegister))
-	mux.Handle("GET /find", s.handle((*request).search))
-	mux.Handle("GET /city", s.handle((*request).showCity))
-	mux.Handle("GET /audit", s.handle((*request).showAudit))
-	mux.Handle("GET /audit/export/{as}", s.handle((*request).export))
-	mux.Handle("GET /reading", s.handle((*request).showLegend))
-	mux.Handle("GET /procedures", s.handle((*request).showCatalogue))
-	mux.Handle("GET /procedures/{name}", s.handle((*request).showProcedure))
-	mux.Handle("/editor", s.handle((*request).showEditor))
-	mux.Handle("POST /editor/check", s.handle((*request).checkFile))
-	mux.Handle("POST /editor/publish", s.handle((*request).publishFile))
-	mux.Handle("POST /editor/file", s.handle((*request).downloadFile))
-	mux.Handle("/editor/walk", s.handle((*request).runTrial))
-	mux.Handle("GET /cases", s.handle((*request).showCaseList))
-	mux.Handle("GET /cases/{case}", s.handle((*request).showCase))
-	mux.Handle("POST /cases/{case}", s.handle((*request).postCommand))
-	if c.Demo {
+	mux.HandleFunc("GET /lookup", s.serveLookup)                             // lookup.go; needs no sign-in
+	mux.Handle("GET /{$}", s.handle((*request).showDesk))                    // desk.go
+	mux.Handle("POST /many", s.handle((*request).postBulk))                  // desk_bulk.go
+	mux.Handle("GET /reception", s.handle((*request).showReception))         // reception.go
+	mux.Handle("POST /reception", s.handle((*request).postReception))        // reception.go
+	mux.Handle("GET /find", s.handle((*request).search))                     // case_list.go
+	mux.Handle("GET /cases", s.handle((*request).showCaseList))              // case_list.go
+	mux.Handle("GET /cases/{case}", s.handle((*request).showCase))           // case.go, case_replay.go
+	mux.Handle("POST /cases/{case}", s.handle((*request).postCommand))       // case_command.go
+	mux.Handle("GET /cases/{case}/{slip}", s.handle((*request).showSlip))    // slip.go
+	mux.Handle("GET /register", s.handle((*request).showRegister))           // slip.go
+	mux.Handle("GET /reading", s.handle((*request).showLegend))              // legend.go
+	mux.Handle("GET /city", s.handle((*request).showCity))                   // city.go
+	mux.Handle("GET /audit", s.handle((*request).showAudit))                 // audit.go
+	mux.Handle("GET /audit/export/{as}", s.handle((*request).export))        // audit.go
+	mux.Handle("GET /procedures", s.handle((*request).showCatalogue))        // procedure.go
+	mux.Handle("GET /procedures/{name}", s.handle((*request).showProcedure)) // procedure.go
+	mux.Handle("/editor", s.handle((*request).showEditor))                   // editor.go
+	mux.Handle("POST /editor/check", s.handle((*request).checkFile))         // editor.go
+	mux.Handle("POST /editor/publish", s.handle((*request).publishFile))     // editor.go
+	mux.Handle("POST /editor/file", s.handle((*request).downloadFile))       // editor.go
+	mux.Handle("/editor/walk", s.handle((*request).runTrial))                // editor_trial.go
+	if c.Demo {                                                              // demo_scenario.go
 		mux.Handle("GET /stories", s.handle((*request).leaveScenario))
 		mux.Handle("GET /stories/{story}/{step}", s.handle((*request).goToStep))
 	}
@@ -85,7 +87,8 @@ func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	return mux, nil
 }
 
-// handle answers with what a function writes, or says what is wrong.
+// handle adapts the handler of a page that requires sign-in. If the handler returns an
+// error, the error page is rendered.
 func (s *server) handle(handler func(*request) error) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if switchLanguage(w, r) {
@@ -107,7 +110,7 @@ func (s *server) handle(handler func(*request) error) http.HandlerFunc {
 	}
 }
 
-var errNoPage = &engine.Error{Kind: engine.ErrNotFound, Message: i18n.Text{VI: "không có trang này", EN: "there is no such page"}}
+var errNoPage = &engine.Error{Kind: engine.ErrNotFound, Message: text("không có trang này", "there is no such page")}
 
 // badRequest returns an error that is shown with status 400. The cause may be nil.
 func badRequest(cause error, vi, en string) error {
@@ -123,9 +126,10 @@ type errorPage struct {
 	Message string
 }
 
-// renderError says what is wrong, as a page.
+// renderError renders the error page. Details of server errors are logged, not shown.
 func (req *request) renderError(err error) {
-	status, message := http.StatusInternalServerError, req.say("Máy chủ gặp lỗi, chưa có gì được ghi. Hãy thử lại.", "The server failed, and nothing was recorded. Please try again.")
+	status := http.StatusInternalServerError
+	message := req.say("Máy chủ gặp lỗi, chưa có gì được ghi. Hãy thử lại.", "The server failed, and nothing was recorded. Please try again.")
 	for _, k := range []struct {
 		kind   error
 		status int
@@ -140,11 +144,12 @@ func (req *request) renderError(err error) {
 	}
 	var e *engine.Error
 	if status < http.StatusInternalServerError && errors.As(err, &e) {
-		message = sentence(e.Message.In(req.lang)) // its hint speaks of the command line
+		message = sentence(e.Message.In(req.lang)) // without the hint, which is meant for the command line
 	} else if status >= http.StatusInternalServerError {
 		req.Log.ErrorContext(req.ctx(), "a page failed", "route", req.r.Pattern, "error", err)
 	}
-	if err := req.render(status, "error.html", errorPage{req.newLayout(req.say("Không xem được", "Not shown"), ""), message}); err != nil {
+	page := errorPage{req.newLayout(req.say("Không xem được", "Not shown"), ""), message}
+	if err := req.render(status, "error.html", page); err != nil {
 		http.Error(req.w, message, status)
 	}
 }

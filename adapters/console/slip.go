@@ -13,25 +13,26 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// slipPage is an official paper to be printed: its form and its letter are prescribed.
+// slipPage shows an official slip or the register for printing. Their layout and wording
+// are prescribed by law.
 type slipPage struct {
 	layout
 	Slip    view.Slip
-	CaseURL string // of the case
-	// Letters and Code are for whoever asks where the case is, at Site.
+	CaseURL string // "" for the register
+	// Letters and QRCode let the applicant look the case up at Site.
 	Letters, Site string
 	QRCode        template.HTML
 
-	// On is the day or the month of a register, Month the month of that day, Next the
-	// address of its next page. First is the number of the first row.
+	// For the register: On is the day or month shown, Month the month that contains it, and
+	// First the number of the first row.
 	On, Month, NextURL string
 	First              int
 }
 
-// Row is the number of the i-th row on the page of a register.
+// Row returns the number of the register row with index i.
 func (p slipPage) Row(i int) int { return p.First + i }
 
-// slipTitles name the papers on the pages that lead to them.
+// slipTitles holds the titles of slips for links and page titles.
 var slipTitles = map[view.SlipKind]i18n.Text{
 	view.SlipReceipt:    text("Giấy hẹn", "Receipt"),
 	view.SlipSupplement: text("Phiếu yêu cầu bổ sung", "Supplement request"),
@@ -42,12 +43,12 @@ var slipTitles = map[view.SlipKind]i18n.Text{
 	view.SlipRegister:   text("Sổ theo dõi hồ sơ", "Register of cases"),
 }
 
-// slipURL is that of the paper which an entry gave out.
+// slipURL returns the URL of the slip that an entry issued.
 func slipURL(number string, kind view.SlipKind, seq int64) string {
 	return "/cases/" + url.PathEscape(number) + "/" + string(kind) + "?entry=" + strconv.FormatInt(seq, 10)
 }
 
-// showSlip shows a paper of a case as it is printed.
+// showSlip renders a slip of a case for printing.
 func (req *request) showSlip() error {
 	kind := view.SlipKind(req.r.PathValue("slip"))
 	title, known := slipTitles[kind]
@@ -58,7 +59,7 @@ func (req *request) showSlip() error {
 	if err != nil {
 		return err
 	}
-	if kind != view.SlipControl { // which names no applicant
+	if kind != view.SlipControl { // the control sheet names no applicant
 		may, err := req.canReadPersonal(&c)
 		if err != nil {
 			return err
@@ -67,7 +68,7 @@ func (req *request) showSlip() error {
 			return &engine.Error{Kind: access.ErrDenied, Message: text("chỉ đơn vị đã xử lý hồ sơ mới xem được giấy tờ có tên người nộp", "only units that have worked on the case see papers that name the applicant")}
 		}
 	}
-	seq, _ := strconv.ParseInt(req.r.URL.Query().Get("entry"), 10, 64) // what is no number is the last
+	seq, _ := strconv.ParseInt(req.r.URL.Query().Get("entry"), 10, 64) // a missing or invalid number means the latest slip
 	p := slipPage{layout: req.newLayout(title.In(req.lang), ""), CaseURL: caseURL(&c)}
 	if p.Slip, err = view.ShowSlip(req.ctx(), req.Engine, kind, c.District, c.ID, seq); err != nil {
 		return err
@@ -86,11 +87,11 @@ func (req *request) showSlip() error {
 	return req.render(http.StatusOK, "slip.html", p)
 }
 
-// registerPageSize is how many cases a page of the register has.
+// registerPageSize is the number of cases on a page of the register.
 const registerPageSize = 200
 
-// showRegister shows the cases that the district received on a day or in a month, today unless
-// the address says otherwise.
+// showRegister lists the cases that the district received on a day or in a month (?on).
+// The default is today.
 func (req *request) showRegister() error {
 	if err := req.authorise(access.CaseList, req.user.District); err != nil {
 		return err
@@ -115,7 +116,9 @@ func (req *request) showRegister() error {
 	p.First = max(p.First, 1)
 	var err error
 	var next string
-	if p.Slip, next, err = view.ShowRegisterSlip(req.ctx(), req.Engine, req.user.District, req.user.Officer, from, until, q.Get("after"), registerPageSize); err != nil {
+	p.Slip, next, err = view.ShowRegisterSlip(
+		req.ctx(), req.Engine, req.user.District, req.user.Officer, from, until, q.Get("after"), registerPageSize)
+	if err != nil {
 		return err
 	}
 	if next != "" {

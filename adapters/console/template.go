@@ -23,9 +23,9 @@ var (
 	icon []byte
 )
 
-// templates are the pages by language, parsed when the first one is written: a program
-// that writes none starts in half the time. In them, say chooses between the two
-// languages, which stand side by side.
+// templates holds the parsed templates for each language. They are parsed on first use,
+// which halves the start-up time of a program that renders no page. In a template, say
+// takes the Vietnamese and the English text and returns one of them.
 var templates = map[i18n.Lang]func() *template.Template{i18n.VI: lazyTemplates(i18n.VI), i18n.EN: lazyTemplates(i18n.EN)}
 
 func lazyTemplates(l i18n.Lang) func() *template.Template {
@@ -39,7 +39,7 @@ func lazyTemplates(l i18n.Lang) func() *template.Template {
 	})
 }
 
-// execute fills a page. Every language but English is Vietnamese.
+// execute runs the named template. Any language other than English means Vietnamese.
 func execute(w io.Writer, name string, l i18n.Lang, model any) error {
 	if l != i18n.EN {
 		l = i18n.VI

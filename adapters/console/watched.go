@@ -11,10 +11,10 @@ import (
 	"github.com/motcua/motcua/engine/watch"
 )
 
-// snapshotRow is what a list said of a watched dossier on a day.
+// snapshotRow is what one day's list said about a watched dossier.
 type snapshotRow struct{ Day, Unit, Officer, Status string }
 
-// addWatched shows a dossier of an official system as its lists do.
+// addWatched fills the case page for a dossier of an official system from its lists.
 func (req *request) addWatched(p *casePage, c *engine.Case, doc *view.CaseDetail, cal *calendar.Calendar) {
 	p.System, p.SystemURL = c.Watched.System, req.Systems[c.Watched.System]
 	p.Duty, p.Officer = uncapitalise(c.StateTitle.In(req.lang)), c.Holder.Officer
@@ -32,10 +32,11 @@ func (req *request) addWatched(p *casePage, c *engine.Case, doc *view.CaseDetail
 	}
 }
 
-// watchedApplicant is who applied for a watched dossier, as far as the reader may know it.
+// watchedApplicant returns the applicant of a watched dossier, or "" if the user may not
+// see the name.
 func (req *request) watchedApplicant(c *engine.Case) (string, error) {
 	name := c.Watched.Seen[len(c.Watched.Seen)-1].Applicant
-	if name == "" || c.Why == engine.WhyListed { // they have it
+	if name == "" || c.Why == engine.WhyListed { // the list names the user as its holder
 		return name, nil
 	}
 	may, err := req.canReadPersonal(c)
@@ -45,8 +46,9 @@ func (req *request) watchedApplicant(c *engine.Case) (string, error) {
 	return name, nil
 }
 
-// watchedThread is the way of a dossier as lists show it: a list says who had it on a day, never
-// what happened in between. thin reports that it was late on days without a list.
+// watchedThread builds the thread of a dossier from daily lists, which show who held it
+// on each day but not what happened in between. hasGaps reports whether the dossier was
+// overdue on days without a list.
 func watchedThread(cal *calendar.Calendar, snapshots []watch.Snapshot, due, now time.Time) (t thread.Thread, hasGaps bool) {
 	lanes := map[string]int{}
 	add := func(next thread.Segment) {
@@ -68,7 +70,7 @@ func watchedThread(cal *calendar.Calendar, snapshots []watch.Snapshot, due, now 
 		}
 		add(thread.Segment{Lane: lane, From: cal.Midnight(s.Day), To: cal.Midnight(s.Day + 1), Kind: segmentKind(s.Dossier), Due: due})
 	}
-	if n := len(t.Segments); n > 0 && t.Segments[n-1].To.Before(now) { // the latest list is not of today
+	if n := len(t.Segments); n > 0 && t.Segments[n-1].To.Before(now) { // the latest list is older than today
 		last := t.Segments[n-1]
 		last.From, last.To, last.Kind = now, now, max(last.Kind, thread.Unknown)
 		add(last)
@@ -76,8 +78,8 @@ func watchedThread(cal *calendar.Calendar, snapshots []watch.Snapshot, due, now 
 	return t, hasGaps
 }
 
-// gapBefore is the time before a stretch of which there is no list, if the dossier
-// was late by then: how late it is is known, who had it is not.
+// gapBefore returns a segment for the overdue time before next that no list covers. The
+// delay is known for that time, but the holder is not.
 func gapBefore(cal *calendar.Calendar, segments []thread.Segment, next thread.Segment) (thread.Segment, bool) {
 	if next.Kind > thread.Unknown || next.Due.IsZero() || !next.Due.Before(next.From) {
 		return thread.Segment{}, false
@@ -86,7 +88,8 @@ func gapBefore(cal *calendar.Calendar, segments []thread.Segment, next thread.Se
 	if n := len(segments); n > 0 && segments[n-1].To.After(from) {
 		from = segments[n-1].To
 	}
-	return thread.Segment{Lane: next.Lane, From: from, To: next.From, Kind: thread.Unknown, Due: next.Due}, cal.Between(from, next.From) > 0
+	gap := thread.Segment{Lane: next.Lane, From: from, To: next.From, Kind: thread.Unknown, Due: next.Due}
+	return gap, cal.Between(from, next.From) > 0
 }
 
 func segmentKind(d *watch.Dossier) thread.Kind {

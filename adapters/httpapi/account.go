@@ -18,7 +18,7 @@ func (c *call) listTokens(in *struct {
 	return c.visibleTokens(district)
 }
 
-// visibleTokens are those of a district that the caller may know of.
+// visibleTokens returns the tokens of a district that the caller may see.
 func (c *call) visibleTokens(district string) (view.Tokens, error) {
 	doc, err := view.ShowTokens(c.ctx(), c.Engine, c.lang, c.Access, district)
 	doc.Tokens = slices.DeleteFunc(doc.Tokens, func(t view.Token) bool { return c.authorise(district, t.Officer) != nil })
@@ -93,7 +93,7 @@ func (c *call) createInvitation(in *struct {
 	if err := c.authorise(district, in.Body.Officer); err != nil {
 		return doc, err
 	}
-	recordOf(c.r).invited = district + "/" + in.Body.Officer
+	stateOf(c.r).invited = district + "/" + in.Body.Officer
 	secret, until, err := c.Access.Invite(c.ctx(), district, in.Body.Officer, c.caller)
 	if err != nil {
 		return doc, err

@@ -9,25 +9,29 @@ import (
 	"github.com/motcua/motcua/engine/access"
 )
 
-// authorise asks whether the caller has the right that the operation needs, in a district and
-// about an officer; "" is who asks.
+// authorise returns an error unless the caller has the operation's right in a district,
+// with regard to an officer. An empty district means all districts; an empty officer
+// means the caller.
 func (c *call) authorise(district, officer string) error {
 	return c.Access.Authorise(c.ctx(), c.caller, c.right, access.Target{District: district, Officer: officer})
 }
 
-// authoriseDistrict is the district that somebody asks about, their own if they name none.
+// authoriseDistrict checks the caller's right in a district, their own by default, and
+// returns that district.
 func (c *call) authoriseDistrict(district string) (string, error) {
 	district = cmp.Or(district, c.caller.District)
 	return district, c.authorise(district, "")
 }
 
-// authoriseOfficer is whose work somebody asks about.
+// authoriseOfficer checks the caller's right to see an officer's work. District and
+// officer default to the caller's and are returned.
 func (c *call) authoriseOfficer(district, officer string) (inDistrict, ofOfficer string, err error) {
 	inDistrict, ofOfficer = cmp.Or(district, c.caller.District), cmp.Or(officer, c.caller.Officer)
 	return inDistrict, ofOfficer, c.authorise(inDistrict, ofOfficer)
 }
 
-// authorisePersonal refuses whoever may not see the personal values of a case.
+// authorisePersonal returns an error unless the caller may see the personal values of a
+// case.
 func (c *call) authorisePersonal(district, id string) error {
 	reader, err := c.readerID(district, id)
 	if err == nil && reader != "" {
@@ -36,8 +40,8 @@ func (c *call) authorisePersonal(district, id string) error {
 	return err
 }
 
-// actor is the caller as a district knows people: their id, if it is of their ward.
-// Elsewhere that id is somebody else's, and they are a stranger.
+// actor returns the id under which the caller acts in a district. Outside their own ward
+// the plain officer id could name someone else, so it is qualified with their district.
 func (c *call) actor(district string) string {
 	ctx, home := c.ctx(), c.caller.District
 	if org, err := c.engine.Organisation(ctx, home); err == nil {
@@ -49,12 +53,13 @@ func (c *call) actor(district string) string {
 	return c.caller.District + ":" + c.caller.Officer
 }
 
-// readerID is who reads a case, as package view knows them: "", from whom nothing is hidden,
-// or a stranger.
+// readerID returns the reader to pass to package view for a case: "", which hides
+// nothing, if the caller may see its personal values, and otherwise an id that matches
+// no officer.
 func (c *call) readerID(district, id string) (string, error) {
 	personal, err := c.Access.CanReadPersonal(c.ctx(), c.caller, district, id)
 	if personal {
-		recordOf(c.r).readPersonal = true
+		stateOf(c.r).readPersonal = true
 	}
 	if personal || err != nil {
 		return "", err
@@ -62,8 +67,8 @@ func (c *call) readerID(district, id string) (string, error) {
 	return c.caller.District + ":" + c.caller.Officer, nil
 }
 
-// findCase is the district and the id of the case that an address names. One that the caller
-// may not see is not there for them, either.
+// findCase resolves a reference to a case and checks the caller's right. A case that
+// they may not see is reported as not found, so that its existence is not revealed.
 func (c *call) findCase(ref string) (district, id string, err error) {
 	district, id, err = c.lookUpCase(ref)
 	if err == nil {
@@ -75,13 +80,13 @@ func (c *call) findCase(ref string) (district, id string, err error) {
 		return "", "", p
 	}
 	if err == nil {
-		recordOf(c.r).caseID = id
+		stateOf(c.r).caseID = id
 	}
 	return district, id, err
 }
 
-// lookUpCase finds a case by its number, its id or the code that an official system gave it,
-// first where the caller works.
+// lookUpCase resolves a case number, a case id or the code of a watched dossier. It
+// tries the caller's district first.
 func (c *call) lookUpCase(ref string) (district, id string, err error) {
 	ctx := c.ctx()
 	for _, scope := range []string{c.caller.District, ""} {

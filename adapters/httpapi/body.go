@@ -21,23 +21,24 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Bounds of what is sent.
+// Limits on request bodies, other than uploaded papers.
 const (
 	maxBodyBytes = 1 << 20
 	maxJSONDepth = 16
 	bodyTimeout  = 10 * time.Second
 )
 
-// readBody takes the body in, so that whatever is wrong with how it was sent is told here,
-// and nothing of it is taken for something else.
+// readBody buffers and checks the body before huma parses it, so that oversized, slow or
+// ambiguous input gets a precise problem. It also records the body's strings for
+// redaction.
 func (c *call) readBody(isJSON bool) error {
 	control := http.NewResponseController(c.w)
-	_ = control.SetReadDeadline(time.Now().Add(bodyTimeout)) // not all connections can
+	_ = control.SetReadDeadline(time.Now().Add(bodyTimeout)) // not every connection supports deadlines
 	body, err := io.ReadAll(http.MaxBytesReader(c.w, c.r.Body, maxBodyBytes))
 	if err != nil {
-		return c.readProblem(err) // the deadline stays: net/http reads what is left
+		return c.readProblem(err) // keep the deadline: net/http drains the rest of the body
 	}
-	_ = control.SetReadDeadline(time.Time{}) // it would end the request
+	_ = control.SetReadDeadline(time.Time{}) // otherwise it would cancel the request
 	c.r.Body = io.NopCloser(bytes.NewReader(body))
 	if !isJSON {
 		c.bodyTexts = []inputText{{place: "body", text: string(body)}}
@@ -48,7 +49,7 @@ func (c *call) readBody(isJSON bool) error {
 	scanner := jsonScanner{Decoder: json.NewDecoder(bytes.NewReader(body))}
 	if utf8.Valid(body) {
 		scanner.scanValue("body", 0)
-		if _, err := scanner.Token(); scanner.fault.IsZero() && err != io.EOF { //nolint:errorlint // as encoding/json returns it
+		if _, err := scanner.Token(); scanner.fault.IsZero() && err != io.EOF { //nolint:errorlint // encoding/json does not wrap it
 			scanner.fault = text("sau nội dung còn có thứ khác", "something follows the document")
 		}
 	} else {
@@ -63,7 +64,8 @@ func (c *call) readBody(isJSON bool) error {
 	return p
 }
 
-// readProblem says why a body could not be read to its end.
+// readProblem converts an error from reading a body. Engine errors are returned
+// unchanged.
 func (c *call) readProblem(err error) error {
 	if _, ok := errors.AsType[*engine.Error](err); ok {
 		return err
@@ -77,21 +79,22 @@ func (c *call) readProblem(err error) error {
 	return newProblem(codeBody, c.lang)
 }
 
-// jsonScanner walks through a JSON document, as strictly as encoding/json does not: a member
-// that stands twice would be taken for its last.
+// jsonScanner checks a JSON document more strictly than encoding/json, which would
+// silently keep the last of two members with the same name.
 type jsonScanner struct {
 	*json.Decoder
-	texts []inputText
-	fault i18n.Text
-	place string // of what is wrong
+	texts []inputText // every string and member name seen
+	fault i18n.Text   // the first fault found
+	place string      // where that fault is
 }
 
+// fail records a fault and returns false.
 func (sc *jsonScanner) fail(place, vi, en string) bool {
 	sc.fault, sc.place = text(vi, en), place
 	return false
 }
 
-// scanValue reads a value and reports whether it is sound.
+// scanValue reads one JSON value and reports whether it is acceptable.
 func (sc *jsonScanner) scanValue(place string, depth int) bool {
 	t, err := sc.Token()
 	if err != nil {
@@ -111,7 +114,7 @@ func (sc *jsonScanner) scanValue(place string, depth int) bool {
 		if open == '{' {
 			t, err := sc.Token()
 			name, _ := t.(string)
-			folded := strings.ToLower(norm.NFC.String(name)) // else two would become one later
+			folded := strings.ToLower(norm.NFC.String(name)) // names that differ only in case or normalisation would collide later
 			if err != nil || !isLegible(name) {
 				return sc.fail(place, "không phải JSON đúng", "it is no valid JSON")
 			}
@@ -133,20 +136,20 @@ func (sc *jsonScanner) scanValue(place string, depth int) bool {
 	return true
 }
 
-// isLegible reports whether people can write a text: half a character, as encoding/json
-// makes of broken escapes, and what only machines read is none.
+// isLegible reports whether s is free of control characters (except line breaks and
+// tabs) and of U+FFFD, which encoding/json substitutes for a broken escape.
 func isLegible(s string) bool {
 	return !strings.ContainsFunc(s, func(r rune) bool {
 		return r == utf8.RuneError || unicode.IsControl(r) && !strings.ContainsRune("\n\r\t", r)
 	})
 }
 
-// validationMessages are what huma finds wrong with an input, in words of ours. Each begins with what
-// huma says; $1 is a name or a bound of the description, never what was typed.
+// validationMessages translates huma's validation messages; the first match wins. $1 is
+// a name or a bound from the schema, never the caller's input.
 var validationMessages = []struct {
-	found *regexp.Regexp
-	code  string
-	says  i18n.Text
+	pattern *regexp.Regexp
+	code    string
+	message i18n.Text
 }{
 	{regexp.MustCompile(`^expected required property (\S+) to be present$`), "missing", text("thiếu «$1»", "«$1» is missing")},
 	{regexp.MustCompile(`^required \w+ parameter is missing$`), "missing", text("còn thiếu", "it is missing")},
@@ -166,11 +169,12 @@ var validationMessages = []struct {
 	{regexp.MustCompile(``), "invalid", text("giá trị không đúng", "the value is not valid")},
 }
 
-// translateValidation says what huma found in the caller's language.
+// translateValidation puts one of huma's validation errors into the caller's language.
 func (c *call) translateValidation(d *huma.ErrorDetail) InvalidInput {
 	for _, m := range validationMessages {
-		if at := m.found.FindStringSubmatchIndex(d.Message); at != nil {
-			return InvalidInput{Place: c.safePlace(d.Location), Code: m.code, Detail: string(m.found.ExpandString(nil, m.says.In(c.lang), d.Message, at))}
+		if at := m.pattern.FindStringSubmatchIndex(d.Message); at != nil {
+			detail := m.pattern.ExpandString(nil, m.message.In(c.lang), d.Message, at)
+			return InvalidInput{Place: c.safePlace(d.Location), Code: m.code, Detail: string(detail)}
 		}
 	}
 	return InvalidInput{}

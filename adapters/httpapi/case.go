@@ -49,7 +49,7 @@ func (c *call) showValues(in *struct{ CaseParam }) (doc view.PersonalValues, err
 	return view.ShowPersonalValues(c.ctx(), c.Engine, c.lang, in.district, in.id)
 }
 
-// ListParams chooses cases, their order and a page of them.
+// ListParams are the filters, order and paging of a list of cases.
 type ListParams struct {
 	AsOfParam
 	District     string `query:"district" maxLength:"64" doc:"The district; one's own if it is left out"`
@@ -75,20 +75,25 @@ type ListParams struct {
 	After        string `query:"after" maxLength:"256" doc:"next of the page before, with the same order"`
 }
 
-// queryCases answers with the page of a list. q says whose work, or what is looked for.
+// queryCases returns one page of cases. The caller sets in q whose work is wanted or
+// what to search for; the rest comes from in.
 func (c *call) queryCases(in *ListParams, district string, q engine.Query) (doc view.Cases, err error) {
 	q.District, q.Procedure, q.State, q.Outcome, q.Unit, q.Officer = district, in.Procedure, in.State, in.Outcome, in.Unit, in.Officer
 	q.Open, q.Ended, q.Overdue, q.Suspended, q.Watched = in.Open, in.Ended, in.Overdue, in.Suspended, in.Watched
 	q.WaitsFor, q.Order, q.Limit, q.After = procedure.WaitsFor(in.WaitsFor), engine.Order(in.Order), in.Limit, in.After
-	if err := (view.DateFilters{DueFrom: in.DueFrom, DueUntil: in.DueUntil, OpenedFrom: in.OpenedFrom, OpenedUntil: in.OpenedUntil,
-		ChangedFrom: in.ChangedFrom, ChangedUntil: in.ChangedUntil}).Apply(&q, view.DefaultOffset); err != nil {
+	dates := view.DateFilters{
+		DueFrom: in.DueFrom, DueUntil: in.DueUntil,
+		OpenedFrom: in.OpenedFrom, OpenedUntil: in.OpenedUntil,
+		ChangedFrom: in.ChangedFrom, ChangedUntil: in.ChangedUntil,
+	}
+	if err := dates.Apply(&q, view.DefaultOffset); err != nil {
 		return doc, err
 	}
 	if err := c.resolveFilters(district, &q.Procedure, &q.State, &q.Unit, &q.Officer); err != nil {
 		return doc, err
 	}
 	doc, err = view.ShowCases(c.ctx(), c.Engine, c.lang, q)
-	for i := range doc.Cases { // who reads a watched dossier of others has its applicant in the case itself
+	for i := range doc.Cases { // only an officer's own work list names the applicants of watched dossiers
 		if w := doc.Cases[i].Watched; w != nil && q.Mine == "" {
 			w.Applicant, w.Phone = "", ""
 		}
@@ -96,8 +101,8 @@ func (c *call) queryCases(in *ListParams, district string, q engine.Query) (doc 
 	return doc, err
 }
 
-// resolveFilters finds what cases are chosen by. A name that nobody knows is a mistake in the
-// question, not one that no case matches.
+// resolveFilters resolves filter names in place. An unknown name is invalid input, not a
+// filter that matches nothing.
 func (c *call) resolveFilters(district string, procedure, state, unit, officer *string) error {
 	err := c.ResolveFilters(c.ctx(), &district, procedure, state, unit, officer)
 	if !errors.Is(err, engine.ErrNotFound) {

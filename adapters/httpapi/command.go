@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Form is what a command carries. The options of a case say which fields there are; each
-// goes where its kind says.
+// Form is the payload of a command. The options of a case list the fields that a move
+// takes; the kind of a field says which member of Form carries it.
 type Form struct {
 	For        string            `json:"for,omitempty" maxLength:"64" doc:"For whom the caller acts: an officer on leave, or applicant"`
 	Values     map[string]string `json:"values,omitempty" doc:"Values of the kinds value and reason, by name, as text: 2, true, 2026-12-01" example:"{\"copies\": \"2\"}"`
@@ -25,7 +25,7 @@ type Form struct {
 	Finding    string            `json:"finding,omitempty" maxLength:"128" doc:"The finding that is answered, of answer_finding"`
 }
 
-// Opening opens a case.
+// Opening is the request body that opens a case.
 type Opening struct {
 	Procedure string `json:"procedure" minLength:"1" maxLength:"64" doc:"The name of the procedure" example:"certified-copy"`
 	District  string `json:"district,omitempty" maxLength:"64" doc:"The district; one's own if it is left out"`
@@ -34,31 +34,33 @@ type Opening struct {
 	Form
 }
 
-// Command moves a case.
+// Command is the request body that moves a case.
 type Command struct {
 	Event string `json:"event" minLength:"1" maxLength:"64" doc:"What is done: an event of the case's options" example:"claim"`
 	Form
 }
 
-// Draft is a command that is not given yet.
+// Draft is a command that may be incomplete. It is sent to ask for options and has no
+// effect.
 type Draft struct {
 	Event string `json:"event,omitempty" maxLength:"64" doc:"Only this event"`
 	Form
 }
 
-// IdempotencyParam makes a command once in effect.
+// IdempotencyParam is embedded in the input of operations that are safe to retry.
 type IdempotencyParam struct {
 	Key string `header:"Idempotency-Key" maxLength:"255" doc:"Sent again with the same key and content, a command gets its first answer"`
 }
 
-// newCommand is what the engine is to do for the caller. Letters are composed, as the
-// values of lists are, so that the same words are the same.
+// newCommand builds the caller's command. Values are normalised to NFC, like the choices
+// of a procedure, so that equal text compares equal.
 func (c *call) newCommand(district string, f *Form, key string) engine.Command {
 	cmd := engine.Command{
-		District: district, Actor: c.actor(district), Channel: c.caller.Channel, For: f.For, Unit: f.Unit, Officer: f.Officer, Finding: f.Finding, Lacks: f.Lacks,
+		District: district, Actor: c.actor(district), Channel: c.caller.Channel,
+		For: f.For, Unit: f.Unit, Officer: f.Officer, Finding: f.Finding, Lacks: f.Lacks,
 		Values: normalise(f.Values), Documents: f.Documents, Amounts: f.Amounts, ChildUnits: f.ChildUnits,
 	}
-	if key != "" { // a key is the sender's own
+	if key != "" { // keys are scoped to the caller
 		cmd.ID = c.caller.District + "/" + c.caller.Officer + "/" + key
 	}
 	return cmd
@@ -72,7 +74,7 @@ func normalise(values map[string]string) map[string]string {
 	return out
 }
 
-// newOpening is the case that the caller wants opened.
+// newOpening checks the caller's right and builds the command that opens a case.
 func (c *call) newOpening(in *Opening, key string) (engine.Opening, error) {
 	district, err := c.authoriseDistrict(in.District)
 	c.procedure = in.Procedure
@@ -96,6 +98,7 @@ func (c *call) openCase(in *struct {
 	return c.showAnswer(&a, err)
 }
 
+// showAnswer turns the result of a command into the response.
 func (c *call) showAnswer(a *engine.Answer, err error) (doc view.Answer, _ error) {
 	if err != nil {
 		return doc, err
@@ -114,8 +117,9 @@ func (c *call) showOpeningOptions(in *struct{ Body Opening }) (doc view.Options,
 	return c.describeOptions(o)
 }
 
-// describeOptions tells what can be done, without what was typed. An event that the procedure
-// does not have is a mistake, one that it has elsewhere is answered.
+// describeOptions returns the possible moves, with the caller's input redacted from
+// refusals. An event that the procedure does not define is an error; one that is defined
+// but not possible now is listed with its refusal.
 func (c *call) describeOptions(o engine.Opening) (view.Options, error) {
 	doc, err := view.ShowOptions(c.ctx(), c.Engine, c.lang, o)
 	known := c.declaredNames(o.District, o.Case)
@@ -144,7 +148,7 @@ func (c *call) showOptions(in *struct {
 	return c.describeOptions(engine.Opening{Command: cmd})
 }
 
-// etagPattern is what If-Match carries: the tag of the case that the caller saw.
+// etagPattern matches the ETag of a case, which is its quoted sequence number.
 var etagPattern = regexp.MustCompile(`^"([1-9][0-9]{0,17})"$`)
 
 func (c *call) doCommand(in *struct {

@@ -71,7 +71,7 @@ func (c *call) loadDistrict(in *struct {
 	if f.District != "" && f.District != in.District {
 		return doc, c.invalid("path.district", "tệp là của địa phương khác", "the file is that of another district")
 	}
-	for _, other := range f.Continues { // the file takes their place, with all their cases
+	for _, other := range f.Continues { // the new district takes over all their cases
 		if err := c.authorise(other, ""); err != nil {
 			return doc, err
 		}
@@ -100,7 +100,8 @@ func (c *call) eraseOfficer(in *struct {
 	return view.ShowDistricts(c.ctx(), c.Engine, c.lang, in.District)
 }
 
-// watchLists keeps lists. A date to come would have everything late until then.
+// watchLists stores the daily lists of an official system. It rejects a list dated in
+// the future, which would make dossiers look late until that date.
 func (c *call) watchLists(in *struct {
 	DistrictParam
 	Body struct {

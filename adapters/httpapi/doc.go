@@ -1,22 +1,22 @@
-// Package httpapi offers the engine over HTTP, so that any screen can stand on it.
-//
-// Everything lies under /api/v1. What is answered are the documents of package view,
-// the same that the command line prints with --json; what went wrong is a problem by
-// RFC 9457, with a code, words in the reader's language, the place in the input, and
-// what would be possible instead. Nothing that was typed comes back in it. The routes,
-// their description for machines (/api/v1/openapi.json) and for people (/api/v1/docs)
-// are made from one table.
+// Package httpapi serves the engine as an HTTP API under /api/v1, and provides the
+// sign-in pages. It holds no rules: package access decides who may read what, and the
+// procedure decides whether a case moves.
 //
 //	h, err := httpapi.New(eng, httpapi.Config{Access: people})
 //	http.ListenAndServe("127.0.0.1:8080", h)
 //
-// Whoever asks is an officer of a district; package access says what they may read,
-// and whether a case moves is the procedure's decision alone. Some headers matter:
+// Responses are the documents of package view, the same that the command line prints
+// with --json. Errors are RFC 9457 problems (see [Problem]), which never echo the
+// caller's input. One table, in operation.go, defines the routes, the OpenAPI
+// description (/api/v1/openapi.json) and the reference page (/api/v1/docs).
 //
-//   - Idempotency-Key makes a command once in effect: sent again with the same key and
-//     content it gets the first answer.
-//   - If-Match carries the sequence that the caller saw, as ETag gave it. When somebody
-//     was faster the answer is 412 and tells what changed.
-//   - Accept: text/plain answers in words, as the command line does.
-//   - Accept-Language chooses the words, Vietnamese or English.
+// Every caller is an officer of a district, identified by a bearer token or a session
+// cookie. These request headers matter:
+//
+//   - Idempotency-Key: a command that is sent again with the same key and content gets
+//     the first response and has no further effect.
+//   - If-Match: the ETag of the case as the caller last saw it. If the case has changed
+//     since, the response is 412 and lists the changes.
+//   - Accept: text/plain returns the text that the command line prints.
+//   - Accept-Language selects Vietnamese or English.
 package httpapi

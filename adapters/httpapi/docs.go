@@ -22,15 +22,15 @@ var (
 	docsStyle string
 )
 
-// operationDoc is an operation as the page tells it.
+// operationDoc is an operation on the reference page.
 type operationDoc struct {
 	*huma.Operation
 	Title, Right      i18n.Text
 	Request, Response string
 }
 
-// serveDocs serves a page that says to people what the description says to machines. It
-// loads nothing and runs nothing, so a copy of it is as good.
+// serveDocs mounts the reference page, the readable form of the OpenAPI description. The
+// page loads nothing and has no script, so a saved copy works too.
 func (s *server) serveDocs(examples map[string]example) error {
 	api := s.api.OpenAPI()
 	data := struct {
@@ -42,13 +42,13 @@ func (s *server) serveDocs(examples map[string]example) error {
 	}{Prefix: apiPrefix, Style: template.CSS(docsStyle), Problems: problemKinds, Schemas: api.Components.Schemas.Map()}
 	for i := range operations {
 		o := &operations[i]
-		page := operationDoc{Operation: s.humaOperation(o), Title: o.summary, Request: indentJSON(examples[o.id].Request), Response: indentJSON(examples[o.id].Response)}
+		doc := operationDoc{Operation: s.humaOperation(o), Title: o.summary, Request: indentJSON(examples[o.id].Request), Response: indentJSON(examples[o.id].Response)}
 		for _, r := range access.Rights {
 			if r.Operation == o.right {
-				page.Right = r.Title
+				doc.Right = r.Title
 			}
 		}
-		data.Operations = append(data.Operations, page)
+		data.Operations = append(data.Operations, doc)
 	}
 	pages := map[i18n.Lang][]byte{}
 	for lang, t := range parsePage(docsTemplate, template.FuncMap{"type": typeName}) {
@@ -62,7 +62,7 @@ func (s *server) serveDocs(examples map[string]example) error {
 	s.mux.HandleFunc("GET "+apiPrefix+"/docs", func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "text/html; charset=utf-8")
 		w.Header().Set("Content-Security-Policy", policy)
-		_, _ = w.Write(pages[Language(r)]) // who does not listen gets nothing
+		_, _ = w.Write(pages[Language(r)]) // a failed write means that the client has gone
 	})
 	return nil
 }
@@ -75,7 +75,7 @@ func indentJSON(doc json.RawMessage) string {
 	return out.String()
 }
 
-// typeName says in a few words what a member is; of a document its name.
+// typeName returns a short notation for the type of a schema, such as "[Entry]".
 func typeName(s *huma.Schema) string {
 	switch _, name, isRef := strings.Cut(s.Ref, "schemas/"); {
 	case isRef:

@@ -20,33 +20,33 @@ import (
 )
 
 const (
-	// pollInterval is how often the log of a district is looked at while somebody follows it.
+	// pollInterval is how often a district's log is read while it has subscribers.
 	pollInterval = 500 * time.Millisecond
-	// heartbeatInterval is how often a silent feed shows that it is alive, and asks whether its
-	// reader may still follow.
+	// heartbeatInterval is how often an idle feed sends a comment and checks that the client
+	// is still authorised.
 	heartbeatInterval = 15 * time.Second
-	// feedWriteTimeout is how long a reader may take to take what is sent.
+	// feedWriteTimeout limits how long a client may take to accept a batch of events.
 	feedWriteTimeout = 30 * time.Second
-	// maxEvents are kept for those who follow; who is further behind reads the log.
+	// maxEvents is the size of a tail's buffer. Clients further behind read the log itself.
 	maxEvents = 1000
 )
 
-// event is an entry as feeds send it.
+// event is a log entry, encoded as a server-sent event.
 type event struct {
 	position int64
 	frame    []byte
 }
 
-// tail is the end of a district's log in one language. However many follow it, it is read
-// and written out once.
+// tail buffers the end of a district's log in one language, so that each entry is read
+// and encoded once however many clients subscribe.
 type tail struct {
-	subscribers int
+	subscribers int // guarded by tails.mu
 	stop        context.CancelFunc
 
 	mu     sync.Mutex
-	events []event       // the last ones, without a gap
-	end    int64         // the position up to which it was read
-	grown  chan struct{} // closed once there is more
+	events []event       // the latest events, without gaps
+	end    int64         // the position of the last event read
+	grown  chan struct{} // closed and replaced when events are added
 }
 
 type tailKey struct {
@@ -54,14 +54,14 @@ type tailKey struct {
 	lang     i18n.Lang
 }
 
-// tails are those that somebody follows.
+// tails holds the tails that have subscribers.
 type tails struct {
 	mu  sync.Mutex
 	all map[tailKey]*tail
 }
 
-// subscribe finds the tail of a log, from a position on if nobody follows it yet. The caller
-// calls leave once.
+// subscribe returns the tail for k. If there is none yet, it starts one at position
+// from. The caller must call unsubscribe exactly once.
 func (s *server) subscribe(k tailKey, from int64) (t *tail, unsubscribe func()) {
 	s.tails.mu.Lock()
 	defer s.tails.mu.Unlock()
@@ -82,7 +82,7 @@ func (s *server) subscribe(k tailKey, from int64) (t *tail, unsubscribe func()) 
 	}
 }
 
-// poll takes in what comes into the log until nobody follows it any more.
+// poll appends new log entries to the tail until ctx ends.
 func (t *tail) poll(ctx context.Context, s *server, k tailKey) {
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()
@@ -109,8 +109,8 @@ func (t *tail) poll(ctx context.Context, s *server, k tailKey) {
 	}
 }
 
-// after returns the events behind a position, or what to wait for. It reports false to
-// whoever is so far behind that they have to read the log.
+// after returns the buffered events after a position, and a channel that is closed when
+// there are more. buffered is false if the position is too old for the buffer.
 func (t *tail) after(position int64) (more []event, grown <-chan struct{}, buffered bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -121,7 +121,7 @@ func (t *tail) after(position int64) (more []event, grown <-chan struct{}, buffe
 	return t.events[min(position-first, int64(len(t.events))):], t.grown, true
 }
 
-// readEvents reads a part of a log.
+// readEvents reads up to maxEvents entries of a log and encodes them.
 func (s *server) readEvents(ctx context.Context, k tailKey, after int64) ([]event, error) {
 	found, err := view.ShowFeedEvents(ctx, s.engine, k.lang, k.district, after, maxEvents)
 	events := make([]event, len(found))
@@ -135,7 +135,8 @@ func (s *server) readEvents(ctx context.Context, k tailKey, after int64) ([]even
 	return events, err
 }
 
-// mountFeed mounts the feed: what it sends has no end, so it is no document.
+// mountFeed mounts the feed, which responds with an endless stream instead of a
+// document.
 func mountFeed(s *server, op huma.Operation) {
 	op.Responses["200"] = &huma.Response{
 		Description: "Server-sent events named entry; the id of each is its position, the data a document",
@@ -158,7 +159,7 @@ func mountFeed(s *server, op huma.Operation) {
 			return nil, c.toProblem(err)
 		}
 		position := status.Positions[district]
-		for _, seen := range []string{in.After, in.Last} { // who comes back knows better than the address
+		for _, seen := range []string{in.After, in.Last} { // on a reconnect the header overrides the URL
 			if seen != "" {
 				position, _ = strconv.ParseInt(seen, 10, 64) // at most 18 digits
 			}
@@ -170,14 +171,14 @@ func mountFeed(s *server, op huma.Operation) {
 	})
 }
 
-// stream sends what comes into a log behind a position until the reader leaves, may no
-// longer follow it, or the server stops.
+// stream sends the entries after a position until the client disconnects or loses its
+// right, or the server stops.
 func (c *call) stream(w http.ResponseWriter, district string, position int64) {
 	ctx, control, k := c.ctx(), http.NewResponseController(w), tailKey{district, c.lang}
 	t, unsubscribe := c.subscribe(k, position)
 	defer unsubscribe()
 	w.Header().Set("Content-Type", "text/event-stream")
-	w.Header().Set("X-Accel-Buffering", "no") // of proxies
+	w.Header().Set("X-Accel-Buffering", "no") // proxies must not buffer the stream
 	w.WriteHeader(http.StatusOK)
 	heartbeat := time.NewTicker(heartbeatInterval)
 	defer heartbeat.Stop()
@@ -192,7 +193,7 @@ func (c *call) stream(w http.ResponseWriter, district string, position int64) {
 		if len(events) > 0 && !c.mayFollow(district) {
 			return
 		}
-		_ = control.SetWriteDeadline(time.Now().Add(feedWriteTimeout)) // not all connections can
+		_ = control.SetWriteDeadline(time.Now().Add(feedWriteTimeout)) // not every connection supports deadlines
 		for _, e := range events {
 			if _, err := w.Write(e.frame); err != nil {
 				return
@@ -219,8 +220,8 @@ func (c *call) stream(w http.ResponseWriter, district string, position int64) {
 	}
 }
 
-// mayFollow reports whether the reader of a feed may go on: their token or session is good,
-// and they have the right.
+// mayFollow reports whether the client's token or session is still valid and still has
+// the right to follow the district.
 func (c *call) mayFollow(district string) bool {
 	who, err := c.identify(c.r)
 	return err == nil && who == c.caller && c.authorise(district, "") == nil

@@ -14,32 +14,33 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// call is one request to an operation.
+// call is one request to an operation. The handlers are its methods.
 type call struct {
 	*server
-	// Engine answers as of the instant that is asked about; engine, that of the server,
-	// is the one that takes commands.
+	// Engine serves reads, as of the instant or entry that the request names. The server's
+	// engine field always works in the present.
 	*engine.Engine
 	operation *huma.Operation
 	r         *http.Request
 	w         http.ResponseWriter
 	caller    access.Identity
 	lang      i18n.Lang
-	right     access.Operation
-	bodyTexts []inputText // the texts of a JSON body, or a file
-	procedure string      // the procedure of which a case is opened
+	right     access.Operation // the right that the operation requires
+	bodyTexts []inputText      // the strings of a JSON body, or the whole of a file
+	procedure string           // the procedure of the case being opened
 
-	// Of the answer: the case that was made, and where one stands that can be changed.
-	createdID string
-	seq       int64
+	// Handlers set these for the response headers.
+	createdID string // for Location
+	seq       int64  // for ETag
 }
 
 func (c *call) ctx() context.Context { return c.r.Context() }
 
-// callKey finds the call in the context of its request.
+// callKey is the context key of the call.
 type callKey struct{}
 
-// beginCall lets nobody in whom Access does not know, and reads what they sent.
+// beginCall is the huma middleware that creates the call. It rejects anonymous callers
+// and repeated query parameters, and reads the body unless it is a streamed upload.
 func (s *server) beginCall(ctx huma.Context, next func(huma.Context)) {
 	r, w := humago.Unwrap(ctx)
 	c := &call{server: s, Engine: s.engine, operation: ctx.Operation(), r: r, w: w, lang: Language(r)}
@@ -50,7 +51,7 @@ func (s *server) beginCall(ctx huma.Context, next func(huma.Context)) {
 		return
 	}
 	for name, values := range r.URL.Query() {
-		if len(values) > 1 { // another program on the way may take another of them
+		if len(values) > 1 { // a proxy might act on a different one than we do
 			s.writeError(w, r, c.invalid(c.safePlace("query."+name), "có hai lần", "it stands twice"))
 			return
 		}
@@ -65,7 +66,7 @@ func (s *server) beginCall(ctx huma.Context, next func(huma.Context)) {
 	next(huma.WithValue(ctx, callKey{}, c))
 }
 
-// response is an answer with a document.
+// response is huma's output type for a document.
 type response[O any] struct {
 	Status   int
 	ETag     string `header:"ETag" hidden:"true"`
@@ -73,7 +74,7 @@ type response[O any] struct {
 	Body     O
 }
 
-// handle mounts an operation that is answered with a document.
+// handle adapts a handler that returns a document to the mount function of an operation.
 func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Operation) {
 	return func(s *server, op huma.Operation) {
 		huma.Register(s.api, op, func(ctx context.Context, in *I) (*response[O], error) {
@@ -111,7 +112,7 @@ func (c *call) prepare(in any) error {
 	return nil
 }
 
-// AsOfParam is part of every question.
+// AsOfParam is embedded in the input of operations that can read as of another instant.
 type AsOfParam struct {
 	At string `query:"at" doc:"As of this instant, or the end of this date; now if it is left out" example:"2026-12-01"`
 }
@@ -124,14 +125,16 @@ func (p *AsOfParam) apply(c *call) error {
 	return err
 }
 
-// DistrictParam is a question about one district.
+// DistrictParam is embedded in the input of operations with {district} in their path.
+// The caller's right in that district is checked before the handler runs.
 type DistrictParam struct {
 	District string `path:"district" maxLength:"64" doc:"The id of a district" example:"phuong-hoan-kiem"`
 }
 
 func (p *DistrictParam) resolve(c *call) error { return c.authorise(p.District, "") }
 
-// CaseParam is a question about one case.
+// CaseParam is embedded in the input of operations with {case} in their path. The case
+// is looked up, and the caller's right checked, before the handler runs.
 type CaseParam struct {
 	Case string `path:"case" maxLength:"64" doc:"The number of a case, its id, or the code that an official system gave it" example:"000.00.16.H29-261116-0001"`
 

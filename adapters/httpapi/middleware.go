@@ -16,13 +16,14 @@ import (
 	"github.com/motcua/motcua/engine/access"
 )
 
-// protect turns away what no honest client sends, and answers for what panics.
+// protect is the outermost middleware. It sets security headers, rejects foreign hosts
+// and origins, and turns a panic into a 500 response.
 func (s *server) protect(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(inner http.ResponseWriter, r *http.Request) {
 		w := &statusWriter{ResponseWriter: inner}
 		h := w.Header()
-		h.Set("Cache-Control", "no-store") // a due passes, a register changes: no answer lasts
-		if isAPI(r) {                      // pages have policies of their own
+		h.Set("Cache-Control", "no-store") // time alone can change any response
+		if isAPI(r) {                      // pages set their own policy
 			h.Set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'")
 		}
 		h.Set("Cross-Origin-Resource-Policy", "same-origin")
@@ -39,7 +40,7 @@ func (s *server) protect(next http.Handler) http.Handler {
 			}
 			s.Log.ErrorContext(r.Context(), "a request failed", "panic", fmt.Sprintf("%T", failure), "stack", string(debug.Stack()))
 			if w.status != 0 {
-				panic(http.ErrAbortHandler) // half an answer is none
+				panic(http.ErrAbortHandler) // a partial response must not look complete
 			}
 			s.reject(w, r, codeFailed)
 		}()
@@ -54,7 +55,7 @@ func (s *server) protect(next http.Handler) http.Handler {
 	})
 }
 
-// statusWriter is a response that knows its status, 0 until it begins.
+// statusWriter records the status of a response. It is 0 until the header is written.
 type statusWriter struct {
 	http.ResponseWriter
 	status int
@@ -72,31 +73,32 @@ func (w *statusWriter) Write(b []byte) (int, error) {
 	return w.ResponseWriter.Write(b)
 }
 
-// Unwrap lets http.ResponseController find what the connection can do.
+// Unwrap gives http.ResponseController access to the underlying writer.
 func (w *statusWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
-// servesHost reports whether a request for a host is meant for this server.
+// servesHost reports whether host, which may include a port, names this server.
 func (s *server) servesHost(host string) bool {
 	u := url.URL{Host: host}
 	return isLoopback(host) || s.host != "" && strings.EqualFold(u.Hostname(), s.host)
 }
 
-// isLoopback reports whether a host is this machine, as seen from itself.
+// isLoopback reports whether host, which may include a port, is a loopback name.
 func isLoopback(host string) bool {
 	u := url.URL{Host: host}
 	return slices.Contains([]string{"localhost", "127.0.0.1", "::1"}, strings.ToLower(u.Hostname()))
 }
 
-// authenticate finds out who sends a request: by a token, or by the cookie of a session. What
-// needs nobody is answered to anybody. Afterwards it tells the log and whoever observes.
+// authenticate is the middleware that identifies the caller and logs the request
+// afterwards. It rejects a bad token but lets anonymous requests through; handlers
+// decide whether they need a caller.
 func (s *server) authenticate(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		rec, began := new(logRecord), time.Now()
-		r = r.WithContext(engine.WithRegisterCache(context.WithValue(r.Context(), logRecordKey{}, rec)))
+		state, began := new(requestState), time.Now()
+		r = r.WithContext(engine.WithRegisterCache(context.WithValue(r.Context(), requestStateKey{}, state)))
 		r.RemoteAddr = clientAddress(r)
-		defer func() { s.logRequest(r, rec, w, time.Since(began)) }()
+		defer func() { s.logRequest(r, state, w, time.Since(began)) }()
 		var err error
-		if rec.caller, err = s.identify(r); err != nil {
+		if state.caller, err = s.identify(r); err != nil {
 			s.writeError(w, r, err)
 			return
 		}
@@ -104,8 +106,8 @@ func (s *server) authenticate(next http.Handler) http.Handler {
 	})
 }
 
-// clientAddress is the address that a request comes from: what a proxy on this machine says last
-// of it, else that of the connection.
+// clientAddress returns the client's IP address: the last X-Forwarded-For entry if the
+// connection comes from a proxy on this machine, otherwise the peer's address.
 func clientAddress(r *http.Request) string {
 	host, _, err := net.SplitHostPort(r.RemoteAddr)
 	if err != nil {
@@ -120,36 +122,39 @@ func clientAddress(r *http.Request) string {
 	return host
 }
 
-// logRecord is what the log tells of a request: nothing that somebody typed.
-type logRecord struct {
+// requestState holds the caller of a request and the facts to log about it. It never
+// holds raw input.
+type requestState struct {
 	caller       access.Identity
-	caseID       string // of the case
-	invited      string // the officer who may set a password by it
-	readPersonal bool   // they saw personal values or reasons
+	caseID       string // the case that was accessed
+	invited      string // the officer for whom an invitation was created
+	readPersonal bool   // the caller was allowed to see personal values and reasons
 }
 
-type logRecordKey struct{}
+type requestStateKey struct{}
 
-// recordOf is the visit of a request that came through authenticate.
-func recordOf(r *http.Request) *logRecord {
-	rec, ok := r.Context().Value(logRecordKey{}).(*logRecord)
+// stateOf returns the state that authenticate attached to a request, or a throwaway
+// value if there is none.
+func stateOf(r *http.Request) *requestState {
+	state, ok := r.Context().Value(requestStateKey{}).(*requestState)
 	if !ok {
-		return new(logRecord)
+		return new(requestState)
 	}
-	return rec
+	return state
 }
 
-// Caller tells who sent a request that came through the handler of New.
+// Caller returns the sender of a request that passed through the handler of [New]. It
+// reports false for an anonymous request.
 func Caller(ctx context.Context) (access.Identity, bool) {
-	rec, ok := ctx.Value(logRecordKey{}).(*logRecord)
-	if !ok || rec.caller.Officer == "" {
+	state, ok := ctx.Value(requestStateKey{}).(*requestState)
+	if !ok || state.caller.Officer == "" {
 		return access.Identity{}, false
 	}
-	return rec.caller, true
+	return state.caller, true
 }
 
-// logRequest logs an answer.
-func (s *server) logRequest(r *http.Request, rec *logRecord, w http.ResponseWriter, took time.Duration) {
+// logRequest reports a finished request to Config.Observe and Config.Log.
+func (s *server) logRequest(r *http.Request, state *requestState, w http.ResponseWriter, took time.Duration) {
 	status := http.StatusOK
 	if sw, ok := w.(*statusWriter); ok && sw.status != 0 {
 		status = sw.status
@@ -158,16 +163,16 @@ func (s *server) logRequest(r *http.Request, rec *logRecord, w http.ResponseWrit
 		s.Observe(r.Pattern, status, took)
 	}
 	attrs := []slog.Attr{slog.String("method", r.Method), slog.String("route", r.Pattern), slog.Int("status", status), slog.Int64("ms", took.Milliseconds())}
-	if rec.caller.Officer != "" {
-		attrs = append(attrs, slog.String("who", rec.caller.District+"/"+rec.caller.Officer), slog.String("door", string(rec.caller.Channel)))
+	if state.caller.Officer != "" {
+		attrs = append(attrs, slog.String("who", state.caller.District+"/"+state.caller.Officer), slog.String("door", string(state.caller.Channel)))
 	}
-	if rec.invited != "" {
-		attrs = append(attrs, slog.String("invited", rec.invited))
+	if state.invited != "" {
+		attrs = append(attrs, slog.String("invited", state.invited))
 	}
-	if rec.caseID != "" {
-		attrs = append(attrs, slog.String("case", rec.caseID))
+	if state.caseID != "" {
+		attrs = append(attrs, slog.String("case", state.caseID))
 	}
-	if rec.readPersonal {
+	if state.readPersonal {
 		attrs = append(attrs, slog.Bool("personal", true))
 	}
 	s.Log.LogAttrs(r.Context(), slog.LevelInfo, "answered", attrs...)

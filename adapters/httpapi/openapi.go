@@ -16,8 +16,8 @@ import (
 	"github.com/motcua/motcua/engine/watch"
 )
 
-// dateSchema and moment describe what the engine has types of its own for, so that a date which
-// is written another way is told by its place.
+// dateSchema and momentSchema supply the schemas of calendar.Date and watch.Moment, so
+// that validation reports a malformed date with its place.
 type (
 	dateSchema   struct{}
 	momentSchema struct{}
@@ -32,7 +32,8 @@ func (momentSchema) Schema(huma.Registry) *huma.Schema {
 		Description: "A date, with the time of day if there is one: 2026-12-17, 2026-12-17T16:30:00+07:00"}
 }
 
-// humaConfig begins the description of the operations, to which each adds its own part.
+// humaConfig returns huma's configuration, with the general part of the OpenAPI
+// description.
 func (s *server) humaConfig() huma.Config {
 	schemas := huma.NewMapRegistry("#/components/schemas/", schemaName)
 	schemas.RegisterTypeAlias(reflect.TypeFor[calendar.Date](), reflect.TypeFor[dateSchema]())
@@ -62,14 +63,14 @@ func (s *server) humaConfig() huma.Config {
 	}
 }
 
-// plainTextFormat writes what transform made of a document for people: what the command line prints.
+// plainTextFormat writes the text that transform makes of a document.
 var plainTextFormat = huma.Format{
 	Marshal:   func(w io.Writer, v any) error { _, err := fmt.Fprint(w, v); return err },
 	Unmarshal: func([]byte, any) error { return huma.ErrUnknownContentType },
 }
 
-// schemaName names a document. Those of package view go by their own names, what they are made
-// of also by its package.
+// schemaName names the schema of a type. Types from packages other than view and httpapi
+// get their package name as a prefix.
 func schemaName(t reflect.Type, hint string) string {
 	name := huma.DefaultSchemaNamer(t, hint)
 	for t.Kind() == reflect.Pointer {
@@ -81,7 +82,7 @@ func schemaName(t reflect.Type, hint string) string {
 	return name
 }
 
-// describe begins the description of an operation.
+// describe returns the huma form of an operation. huma adds its parameters and schemas.
 func (o *operation) describe(s *server) huma.Operation {
 	problem := &huma.Response{
 		Description: "What went wrong, by RFC 9457",
@@ -91,7 +92,7 @@ func (o *operation) describe(s *server) huma.Operation {
 	}
 	op := huma.Operation{
 		OperationID: o.id, Method: o.method, Path: o.path, Summary: o.summary.EN, Description: o.summary.VI, Tags: []string{o.tag()},
-		Metadata: map[string]any{"right": o.right}, BodyReadTimeout: -1, MaxBodyBytes: -1, // read did both
+		Metadata: map[string]any{"right": o.right}, BodyReadTimeout: -1, MaxBodyBytes: -1, // readBody enforces both limits
 		DefaultStatus: http.StatusOK, Responses: map[string]*huma.Response{"4XX": problem, "5XX": problem},
 	}
 	if o.id == "case-open" {
@@ -100,11 +101,11 @@ func (o *operation) describe(s *server) huma.Operation {
 	return op
 }
 
-// tag is where an operation stands among the others.
+// tag returns the OpenAPI tag of an operation: the first segment of its path.
 func (o *operation) tag() string { return strings.Split(o.path, "/")[1] }
 
-// examplesJSON has what each operation was asked and answered in a small ward; a test writes
-// it, and holds that it is as described.
+// examplesJSON holds a sample request and response for each operation. A test generates
+// it and validates it against the schemas.
 //
 //go:embed examples.json
 var examplesJSON []byte
@@ -114,11 +115,12 @@ type example struct {
 	Response json.RawMessage `json:"response"`
 }
 
-// serveOpenAPI finishes the description once all operations are in it, and serves it.
+// serveOpenAPI completes the OpenAPI description and mounts it and the reference page.
+// All operations must be registered first.
 func (s *server) serveOpenAPI() error {
 	api := s.api.OpenAPI()
 	schemas := api.Components.Schemas
-	for _, name := range []string{"ErrorModel", "ErrorDetail"} { // which only huma uses
+	for _, name := range []string{"ErrorModel", "ErrorDetail"} { // transform replaces them with Problem
 		delete(schemas.Map(), name)
 	}
 	for name, schema := range schemas.Map() {
@@ -138,18 +140,18 @@ func (s *server) serveOpenAPI() error {
 	}
 	s.mux.HandleFunc("GET "+apiPrefix+"/openapi.json", func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/openapi+json")
-		_, _ = w.Write(spec) // who does not listen gets nothing
+		_, _ = w.Write(spec) // a failed write means that the client has gone
 	})
 	return s.serveDocs(examples)
 }
 
-// humaOperation is the description of an operation.
+// humaOperation returns the registered description of an operation.
 func (s *server) humaOperation(o *operation) *huma.Operation {
 	item := s.api.OpenAPI().Paths[o.path]
 	return map[string]*huma.Operation{http.MethodGet: item.Get, http.MethodPost: item.Post, http.MethodPut: item.Put, http.MethodDelete: item.Delete}[o.method]
 }
 
-// addExample adds an example to the description of an operation.
+// addExample attaches a sample request and response to the description of an operation.
 func (s *server) addExample(o *operation, e example) {
 	op := s.humaOperation(o)
 	for _, r := range op.Responses {
@@ -164,8 +166,8 @@ func (s *server) addExample(o *operation, e example) {
 	}
 }
 
-// markNullable says of members that are null where there is nothing that they are; huma knows
-// it of simple values alone.
+// markNullable marks the pointer fields of t that lack omitempty as nullable. huma does
+// this only for scalars.
 func markNullable(t reflect.Type, schema *huma.Schema) {
 	for t.Kind() == reflect.Pointer {
 		t = t.Elem()

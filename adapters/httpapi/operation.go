@@ -9,19 +9,21 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// operation is something that people ask of the engine, or have it do.
+// operation is one route of the API.
 type operation struct {
 	id     string
 	method string
-	path   string // below the prefix
+	path   string // relative to apiPrefix
 	right  access.Operation
-	// engineMethods names the functions of the engine that it offers.
+	// engineMethods lists the methods of the engine that the route exposes. A test checks
+	// that no method is forgotten.
 	engineMethods []string
 	summary       i18n.Text
 	mount         func(*server, huma.Operation)
 }
 
-// operations make the routes, their description, and the tests.
+// operations defines the routes, the OpenAPI description and the reference page, which
+// keeps this order.
 var operations = []operation{
 	{"district-list", http.MethodGet, "/districts", access.DistrictList, []string{"Districts"},
 		text("Các địa phương được xem", "The districts that one may see"), handle((*call).listDistricts)},

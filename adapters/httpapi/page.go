@@ -13,8 +13,8 @@ import (
 
 var languages = language.NewMatcher([]language.Tag{language.Vietnamese, language.English})
 
-// Language is the language in which somebody wants to read, Vietnamese unless they
-// say otherwise.
+// Language returns the language that the Accept-Language header prefers. The default is
+// Vietnamese.
 func Language(r *http.Request) i18n.Lang {
 	wanted, _, err := language.ParseAcceptLanguage(r.Header.Get("Accept-Language"))
 	if _, i, _ := languages.Match(wanted...); err == nil && i == 1 {

@@ -13,16 +13,16 @@ import (
 )
 
 const (
-	// maxPaperBytes bounds a document. A scan of many pages has some tens of megabytes.
+	// maxPaperBytes limits an upload. A scan of many pages takes tens of megabytes.
 	maxPaperBytes = 256 << 20
-	// paperTimeout is how long it may take to come or to go over a slow line.
+	// paperTimeout limits an upload or download, allowing for a slow connection.
 	paperTimeout = 15 * time.Minute
 )
 
-// binaryContent describes a body or an answer that is a file, whatever is in it.
+// binaryContent describes a request or response body that is a file of any type.
 var binaryContent = map[string]*huma.MediaType{"application/octet-stream": {Schema: &huma.Schema{Type: huma.TypeString, Format: "binary"}}}
 
-// mountUpload mounts an operation to which a file is sent that is never held as a whole.
+// mountUpload mounts the upload of a paper. The body is streamed, never held in memory.
 func mountUpload(s *server, op huma.Operation) {
 	op.RequestBody = &huma.RequestBody{Required: true, Content: binaryContent}
 	op.DefaultStatus = http.StatusCreated
@@ -33,13 +33,13 @@ func (c *call) uploadPaper(*struct{}) (doc view.ReceivedPaper, err error) {
 	if err := c.authorise(c.caller.District, ""); err != nil {
 		return doc, err
 	}
-	if strings.HasPrefix(strings.ToLower(c.r.Header.Get("Content-Type")), "multipart/") { // the form would be kept as the paper
+	if strings.HasPrefix(strings.ToLower(c.r.Header.Get("Content-Type")), "multipart/") { // the whole form would be stored as the paper
 		p := newProblem(codeContentType, c.lang)
 		p.Detail = text("gửi chính tệp làm nội dung, không gửi biểu mẫu; với curl: --data-binary @TỆP", "send the file itself as the body, not a form; with curl: --data-binary @FILE").In(c.lang)
 		return doc, p
 	}
 	control := http.NewResponseController(c.w)
-	_ = control.SetReadDeadline(time.Now().Add(paperTimeout)) // not all connections can
+	_ = control.SetReadDeadline(time.Now().Add(paperTimeout)) // not every connection supports deadlines
 	_ = control.SetWriteDeadline(time.Now().Add(paperTimeout))
 	p, err := c.Receive(c.ctx(), http.MaxBytesReader(c.w, c.r.Body, maxPaperBytes))
 	if err != nil {
@@ -48,8 +48,9 @@ func (c *call) uploadPaper(*struct{}) (doc view.ReceivedPaper, err error) {
 	return view.ReceivedPaper{Document: p.ID, Type: p.Type, Size: p.Size}, nil
 }
 
-// mountDownload mounts the operation that gives a document back, as it came. What a browser gets
-// cannot run: its type is one of few, and its policy lets it do nothing.
+// mountDownload mounts the download of a paper, byte for byte as it was uploaded. A
+// browser cannot execute the response: its type comes from a short allow list, and its
+// Content-Security-Policy permits nothing.
 func mountDownload(s *server, op huma.Operation) {
 	op.Responses["200"] = &huma.Response{Description: "The file; its type is that of a picture, PDF, or application/octet-stream", Content: binaryContent}
 	huma.Register(s.api, op, func(ctx context.Context, in *struct {
@@ -71,11 +72,11 @@ func mountDownload(s *server, op huma.Operation) {
 		return &huma.StreamResponse{Body: func(ctx huma.Context) {
 			defer paper.Close()
 			r, w := humago.Unwrap(ctx)
-			_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(paperTimeout)) // not all connections can
+			_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(paperTimeout)) // not every connection supports deadlines
 			h := w.Header()
 			h.Set("Content-Type", paper.Type)
 			h.Set("Content-Security-Policy", "sandbox; default-src 'none'")
-			if paper.Type == "application/pdf" { // which Chromium does not show in a sandbox
+			if paper.Type == "application/pdf" { // Chromium does not display a PDF in a sandbox
 				h.Set("Content-Security-Policy", "default-src 'none'; object-src 'self'")
 			}
 			h.Set("Content-Disposition", "attachment")

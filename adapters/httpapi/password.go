@@ -14,8 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// showPassword shows the form by which a password is set: by invitation, or in place of
-// the one that somebody has.
+// showPassword shows the form for setting a password by invitation or, without an
+// invitation, for changing one's own.
 func (s *server) showPassword(w http.ResponseWriter, r *http.Request) {
 	if invitation := r.URL.Query().Get("invitation"); invitation != "" {
 		s.showInvitation(w, r, invitation, nil)
@@ -47,7 +47,7 @@ func (s *server) showPasswordChange(w http.ResponseWriter, r *http.Request, form
 	s.renderSignIn(w, r, http.StatusOK, page, cmp.Or(formErr, err))
 }
 
-// showInvitation shows an invitation, and what was wrong with the form.
+// showInvitation shows the form of an invitation, with formErr if an attempt has failed.
 func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret string, formErr error) {
 	invitation, err := s.Access.Invitation(r.Context(), secret)
 	if errors.Is(err, access.ErrUnauthenticated) {
@@ -77,6 +77,7 @@ func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret s
 	s.renderSignIn(w, r, http.StatusOK, page, formErr)
 }
 
+// setPassword handles both forms of showPassword.
 func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 	if !s.parseForm(w, r) {
 		return
@@ -111,8 +112,8 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, s.homeURL(), http.StatusSeeOther)
 }
 
-// changePassword gives an officer another password, and their browser a session in place
-// of the one that ends.
+// changePassword changes an officer's password. That ends their sessions, so a caller
+// who used a session gets a new one.
 func (s *server) changePassword(w http.ResponseWriter, r *http.Request, who access.Identity, password, code, newPassword string) error {
 	err := s.Access.ChangePassword(r.Context(), who, access.Credentials{Password: password, Code: stripSpaces(code), Address: r.RemoteAddr}, newPassword)
 	if err != nil || who.Channel != engine.SignedIn {
@@ -125,5 +126,5 @@ func (s *server) changePassword(w http.ResponseWriter, r *http.Request, who acce
 	return err
 }
 
-// stripSpaces is a code as it was made: telephones show it as "123 456".
+// stripSpaces removes the spaces from a one-time code, which phones show as "123 456".
 func stripSpaces(code string) string { return strings.ReplaceAll(code, " ", "") }

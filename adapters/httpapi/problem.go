@@ -17,8 +17,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Problem says what went wrong, by RFC 9457, and what would be possible instead. It
-// repeats nothing that was typed, be it in the address or in the body.
+// Problem is an RFC 9457 error response, extended with the moves that are possible
+// instead. It never echoes input from the URL or the body.
 type Problem struct {
 	Type   string `json:"type" format:"uri-reference" doc:"Where the code is explained"`
 	Title  string `json:"title" doc:"What kind of problem it is, in the reader's language"`
@@ -33,23 +33,23 @@ type Problem struct {
 	Faults  []InvalidInput `json:"errors,omitempty" doc:"All that is wrong with the input, if it is more than one thing"`
 }
 
-// InvalidInput is one thing that is wrong with the input.
+// InvalidInput is one fault in the input.
 type InvalidInput struct {
 	Place  string `json:"place" doc:"Where in the input it is"`
 	Code   string `json:"code" doc:"missing, unknown, type or invalid; of a file the code of the rule that it breaks"`
 	Detail string `json:"detail" doc:"What is wrong, in the reader's language"`
 }
 
-// Error says it in the reader's language.
+// Error returns the code and the detail, which is in the caller's language.
 func (p *Problem) Error() string { return p.Code + ": " + p.Detail }
 
-// GetStatus is the status of the answer.
+// GetStatus returns the HTTP status.
 func (p *Problem) GetStatus() int { return p.Status }
 
-// ContentType is the one that RFC 9457 gives to problems.
+// ContentType returns the media type that RFC 9457 defines.
 func (p *Problem) ContentType(string) string { return "application/problem+json" }
 
-// Codes of problems that are none of a procedure's.
+// Problem codes, other than the refusal codes of package casefile.
 const (
 	codeBody            = "body"
 	codeConflict        = "conflict"
@@ -70,8 +70,7 @@ const (
 	codeUnavailable     = "unavailable"
 )
 
-// problemKinds are the problems by their codes, those of refusals among them: the status of
-// the answer and what it is called.
+// problemKinds maps every code, refusal codes included, to its HTTP status and title.
 var problemKinds = map[string]struct {
 	Status int
 	Title  i18n.Text
@@ -116,7 +115,7 @@ var problemKinds = map[string]struct {
 	string(casefile.CodeWatched):     {http.StatusConflict, text("Hồ sơ thuộc hệ thống chính thức", "An official system has the case")},
 }
 
-// newProblem is a problem that its title explains.
+// newProblem returns the problem for a code, with the title as its detail.
 func newProblem(code string, lang i18n.Lang) *Problem {
 	kind := problemKinds[code]
 	title := kind.Title.In(lang)
@@ -164,7 +163,8 @@ func (c *call) invalid(place, vi, en string) *Problem {
 	return p
 }
 
-// toProblem is an error in the caller's language.
+// toProblem converts an error to a redacted problem in the caller's language. Details of
+// server errors are logged, not returned.
 func (c *call) toProblem(err error) *Problem {
 	if p, ok := errors.AsType[*Problem](err); ok {
 		return p
@@ -174,7 +174,7 @@ func (c *call) toProblem(err error) *Problem {
 	}
 	p := newProblem(codeOf(err), c.lang)
 	if p.Status >= http.StatusInternalServerError {
-		if c.ctx().Err() == nil { // else whoever asked has left
+		if c.ctx().Err() == nil { // a client that has gone is not a failure
 			c.Log.ErrorContext(c.ctx(), "a request failed", "operation", c.operation.OperationID, "error", err)
 		}
 		return p
@@ -189,7 +189,7 @@ func (c *call) toProblem(err error) *Problem {
 	}
 	message := p.Detail
 	if e, ok := errors.AsType[*engine.Error](err); ok {
-		message = e.Message.In(c.lang) // its hint speaks of the command line
+		message = e.Message.In(c.lang) // without the hint, which is meant for the command line
 	} else if e, ok := errors.AsType[localisedError](err); ok {
 		message = e.Text().In(c.lang)
 	}
@@ -197,7 +197,7 @@ func (c *call) toProblem(err error) *Problem {
 	return p
 }
 
-// refusalProblem is what a procedure answers to a command that it does not allow.
+// refusalProblem converts a procedure's refusal of a command.
 func (c *call) refusalProblem(r *engine.RefusedError) *Problem {
 	v := view.ShowRefusal(c.ctx(), c.engine, c.lang, r).Error
 	p := newProblem(string(v.Code), c.lang)
@@ -206,11 +206,11 @@ func (c *call) refusalProblem(r *engine.RefusedError) *Problem {
 	return p
 }
 
-// maxFaults are told of one input.
+// maxFaults limits the validation errors in one problem.
 const maxFaults = 100
 
-// transform makes problems of what huma finds wrong with a request, and text of documents
-// for whoever wants to read them.
+// transform is huma's response hook. It turns a document into text if the caller accepts
+// text/plain, and huma's validation errors into a Problem.
 func (s *server) transform(ctx huma.Context, _ string, v any) (any, error) {
 	c, inCall := ctx.Context().Value(callKey{}).(*call)
 	if doc, ok := v.(view.Document); ok && inCall {
@@ -236,8 +236,8 @@ func (s *server) transform(ctx huma.Context, _ string, v any) (any, error) {
 		p.Detail = text("gửi với Content-Type: application/json; với curl: --json", "send it with Content-Type: application/json; with curl: --json").In(c.lang)
 		return p, nil
 	}
-	for _, page := range invalid.Errors[:min(maxFaults, len(invalid.Errors))] {
-		f := c.translateValidation(page)
+	for _, detail := range invalid.Errors[:min(maxFaults, len(invalid.Errors))] {
+		f := c.translateValidation(detail)
 		if p.Place == "" {
 			p.Place, p.Detail = f.Place, f.Detail
 		}
@@ -257,20 +257,20 @@ func (s *server) reject(w http.ResponseWriter, r *http.Request, code string) {
 	s.writeError(w, r, newProblem(code, Language(r)))
 }
 
-// writeError answers with a problem, outside of any operation.
+// writeError responds with the problem for an error, without going through huma.
 func (s *server) writeError(w http.ResponseWriter, r *http.Request, err error) {
 	p := s.problemFor(r, err)
 	h := w.Header()
 	h.Set("Content-Type", p.ContentType(""))
 	if r.ContentLength != 0 {
-		h.Set("Connection", "close") // else net/http answers only once the whole body has come
+		h.Set("Connection", "close") // otherwise net/http waits for the whole body before responding
 	}
 	maps.Copy(h, p.GetHeaders())
 	w.WriteHeader(p.Status)
-	_ = json.NewEncoder(w).Encode(p) // who does not listen gets nothing
+	_ = json.NewEncoder(w).Encode(p) // a failed write means that the client has gone
 }
 
-// GetHeaders are those that go with the status.
+// GetHeaders returns the response headers that the status calls for.
 func (p *Problem) GetHeaders() http.Header {
 	switch p.Status {
 	case http.StatusUnauthorized:

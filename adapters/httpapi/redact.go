@@ -13,12 +13,13 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// inputText is a text that somebody sent, with its place.
+// inputText is a string from the request and its place there, such as
+// "body.values.copies".
 type inputText struct {
 	place, text string
 }
 
-// inputs are all texts of the request.
+// inputs returns the strings of the request's body, path and query.
 func (c *call) inputs() []inputText {
 	all := slices.Clone(c.bodyTexts)
 	for _, p := range c.operation.Parameters {
@@ -34,7 +35,7 @@ func (c *call) inputs() []inputText {
 	return all
 }
 
-// findInput finds where a text stands in the input, as a whole or in part.
+// findInput returns the input that equals text or, failing that, contains it.
 func (c *call) findInput(text string) (at inputText, found bool) {
 	inputs := c.inputs()
 	i := slices.IndexFunc(inputs, func(in inputText) bool { return in.text == text })
@@ -47,11 +48,12 @@ func (c *call) findInput(text string) (at inputText, found bool) {
 	return inputs[i], true
 }
 
-// quotedPattern are names in messages: whatever repeats what was typed quotes it.
+// quotedPattern matches a quoted name in a message. Messages always quote the input they
+// echo.
 var quotedPattern = regexp.MustCompile(`«[^»]*»|"(?:[^"\\]|\\.)+"`)
 
-// redact leaves out of words what was typed, unless it is a known name, and tells where
-// it stands in the input.
+// redact replaces the caller's input in a message with an ellipsis, except for known
+// names. It also returns the place of the first input that the message quotes.
 func (c *call) redact(message string, known map[string]bool) (redacted, place string) {
 	return quotedPattern.ReplaceAllStringFunc(message, func(q string) string {
 		name := strings.Trim(q, "«»")
@@ -71,8 +73,9 @@ func (c *call) redact(message string, known map[string]bool) (redacted, place st
 	}), place
 }
 
-// declaredNames are the names that the procedure of a case gives to things; without a case that
-// of which one is to be opened. They may be repeated to whoever typed them.
+// declaredNames returns the names that the procedure of a case declares; if there is no
+// such case, those of the procedure being opened. They are not secret, so a response may
+// echo them.
 func (c *call) declaredNames(district, id string) map[string]bool {
 	ctx, identity := c.ctx(), ""
 	if found, err := c.engine.Case(ctx, district, id); err == nil {
@@ -91,7 +94,8 @@ func (c *call) declaredNames(district, id string) map[string]bool {
 	return known
 }
 
-// safePlace cuts a place where it would repeat a name that somebody made up.
+// safePlace truncates a place before the first name that the operation does not define,
+// because that name is the caller's input.
 func (c *call) safePlace(place string) string {
 	from, rest, _ := strings.Cut(place, ".")
 	if from != "body" {
@@ -120,7 +124,8 @@ func (c *call) safePlace(place string) string {
 	return safe
 }
 
-// redactRefusal takes out of a refusal what was typed, and tells where it stands in the input.
+// redactRefusal removes the caller's input from a refusal and returns the place of that
+// input.
 func (c *call) redactRefusal(r *view.RefusalDetail, known map[string]bool) (place string) {
 	r.Reason, place = c.redact(r.Reason, known)
 	r.Names = slices.DeleteFunc(slices.Clone(r.Names), func(name string) bool {

@@ -42,8 +42,8 @@ func (c *call) showReport(in *struct {
 	})
 }
 
-// showCoverage tells everybody what runs where, and how well only of the districts whose
-// reports they may see.
+// showCoverage lists which district runs which procedure. It leaves out the figures of
+// districts whose reports the caller may not see.
 func (c *call) showCoverage(*struct{ AsOfParam }) (doc view.Coverage, err error) {
 	reportable, err := c.Access.AllowedDistricts(c.ctx(), c.caller, access.Report)
 	if err != nil {

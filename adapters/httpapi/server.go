@@ -17,58 +17,57 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// apiPrefix is where the operations lie.
+// apiPrefix is the path prefix of all operations.
 const apiPrefix = "/api/v1"
 
-// Config says who is let in, and how the server is known.
+// Config configures the handler that [New] returns.
 type Config struct {
-	// Access knows people and what they may do. Required.
+	// Access authenticates callers and checks their rights. Required.
 	Access *access.Access
-	// PublicURL is where browsers find the server, as "https://motcua.example.vn": what
-	// comes for another host, or from the page of another site, is refused. Loopback is
-	// always answered. Empty: loopback only.
+	// PublicURL is the server's address for browsers, such as "https://motcua.example.vn".
+	// Requests for another host, and unsafe cross-origin requests, are rejected. Loopback is
+	// always served; if PublicURL is empty, nothing else is.
 	PublicURL string
-	// Log gets a record for each request and each failure, without personal data. Nil:
-	// silence.
+	// Log receives a record for each request and each failure, without personal data. If it
+	// is nil, nothing is logged.
 	Log *slog.Logger
-	// Observe, if set, hears of each answer: its route, never the address.
+	// Observe, if set, is called after each request with the route pattern, never the URL.
 	Observe func(route string, status int, took time.Duration)
-	// Pages answers what lies outside of /api, and knows from [Caller] who is there. Nil:
-	// nothing does.
+	// Pages, if set, handles the remaining paths outside /api. It can call [Caller] to learn
+	// who is signed in.
 	Pages http.Handler
-	// Stopping, once closed, ends answers that would go on for ever. Nil: they do.
+	// Stopping, if set, ends all open feeds when it is closed.
 	Stopping <-chan struct{}
-	// OpenID is an identity provider by which people sign in, beside their passwords. Nil:
-	// none.
+	// OpenID, if set, is an identity provider that people can use instead of a password.
 	OpenID *OpenID
-	// Demo lets anybody sign in as anybody by one click.
+	// Demo lets visitors from this machine sign in as any officer with one click.
 	Demo bool
-	// Scenarios are what a demonstration invites to, before its people. Nil: nothing.
+	// Scenarios, if set, returns the guided scenarios that the sign-in page of a demo
+	// offers.
 	Scenarios func(context.Context) ([]Scenario, error)
 }
 
-// Scenario invites somebody to be an officer for a while.
+// Scenario is a guided tour of the demo, in which the visitor plays an officer.
 type Scenario struct {
 	District, Officer string
 	Title, Summary    i18n.Text
-	StartURL          string // the address of its first page
+	StartURL          string // its first page
 }
 
-// server answers requests.
 type server struct {
 	Config
 	engine *engine.Engine
 	mux    *http.ServeMux
 	api    huma.API
 	openID *openIDClient // nil without OpenID
-	// host is that of PublicURL; origins tells pages of other sites.
+	// host is the host name in PublicURL; origins detects cross-origin requests.
 	host    string
 	origins *http.CrossOriginProtection
 	tails   tails
 }
 
-// New returns a handler for /api/ and whatever signing in needs. It is safe for
-// concurrent use. The engine stays the caller's, who has it Run.
+// New returns a handler for /api/, the sign-in pages and Config.Pages. It is safe for
+// concurrent use. The caller still owns the engine and must call its Run method.
 func New(e *engine.Engine, c Config) (http.Handler, error) {
 	if e == nil || c.Access == nil {
 		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: text("thiếu engine hoặc Config.Access", "no engine, or no Config.Access")}
@@ -107,8 +106,8 @@ func New(e *engine.Engine, c Config) (http.Handler, error) {
 	return s.protect(s.authenticate(http.HandlerFunc(s.route))), nil
 }
 
-// route finds the operation. The mux would answer what it does not know in plain text,
-// and send a request with a strange path elsewhere.
+// route dispatches a request. It handles misses itself, because the mux would report
+// them in plain text and would redirect a path that is not clean.
 func (s *server) route(w http.ResponseWriter, r *http.Request) {
 	if path.Clean(r.URL.Path) != r.URL.Path {
 		s.reject(w, r, codeNoRoute)
@@ -135,13 +134,11 @@ func (s *server) route(w http.ResponseWriter, r *http.Request) {
 
 func isAPI(r *http.Request) bool { return strings.HasPrefix(r.URL.Path, "/api/") }
 
-// headerRecorder takes an answer that nobody reads but for its header.
+// headerRecorder is a ResponseWriter that keeps the header and discards the rest.
 type headerRecorder struct{ header http.Header }
 
-func (h *headerRecorder) Header() http.Header { return h.header }
-
+func (h *headerRecorder) Header() http.Header         { return h.header }
 func (h *headerRecorder) Write(b []byte) (int, error) { return len(b), nil }
-
-func (h *headerRecorder) WriteHeader(int) {}
+func (h *headerRecorder) WriteHeader(int)             {}
 
 func text(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }

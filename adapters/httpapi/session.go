@@ -8,35 +8,36 @@ import (
 	"github.com/motcua/motcua/engine/access"
 )
 
-// identify tells who sends a request; nobody, if it has no token and no session that goes on.
+// identify returns the sender of a request, from its bearer token or session cookie.
+// Without either, or with an expired session, it returns the zero Identity and no error.
 func (s *server) identify(r *http.Request) (who access.Identity, err error) {
 	if scheme, secret, _ := strings.Cut(r.Header.Get("Authorization"), " "); strings.EqualFold(scheme, "Bearer") {
 		return s.Access.AuthenticateToken(r.Context(), secret)
 	}
 	if cookie, noCookie := r.Cookie(s.cookieName(r)); noCookie == nil {
 		authenticate := s.Access.AuthenticateSession
-		if r.URL.Path == apiPrefix+"/feed" { // which browsers open again and again, whether anybody is there or not
+		if r.URL.Path == apiPrefix+"/feed" { // browsers reconnect unattended, which must not keep the session alive
 			authenticate = s.Access.PeekSession
 		}
 		if who, err = authenticate(r.Context(), cookie.Value); errors.Is(err, access.ErrUnauthenticated) {
-			err = nil // its time is over: they may sign in again
+			err = nil // the session has expired; they can sign in again
 		}
 	}
 	return who, err
 }
 
-// isPublic reports whether a browser reached the server at PublicURL. Proxies on this machine
-// often ask for it by its name here.
+// isPublic reports whether the browser reached the server at PublicURL. A proxy on this
+// machine often rewrites the host to localhost, so X-Forwarded-For counts too.
 func (s *server) isPublic(r *http.Request) bool {
 	return s.PublicURL != "" && (!isLoopback(r.Host) || r.Header.Get("X-Forwarded-For") != "")
 }
 
-// isSecure reports whether a browser reached the server by HTTPS, perhaps by way of a proxy.
+// isSecure reports whether the browser used HTTPS, directly or through a proxy.
 func (s *server) isSecure(r *http.Request) bool {
 	return r.TLS != nil || strings.HasPrefix(s.PublicURL, "https:") && s.isPublic(r)
 }
 
-// baseURL is that of the server, as the sender of a request reaches it.
+// baseURL returns the server's URL as the sender of a request sees it.
 func (s *server) baseURL(r *http.Request) string {
 	if s.isPublic(r) {
 		return strings.TrimSuffix(s.PublicURL, "/")
@@ -47,8 +48,8 @@ func (s *server) baseURL(r *http.Request) string {
 	return "http://" + r.Host
 }
 
-// cookieName is that of the session. By HTTPS its prefix has browsers take the cookie from
-// this host alone.
+// cookieName returns the name of the session cookie. Over HTTPS the __Host- prefix makes
+// browsers accept the cookie from this host only.
 func (s *server) cookieName(r *http.Request) string {
 	if s.isSecure(r) {
 		return "__Host-motcua"
@@ -56,7 +57,8 @@ func (s *server) cookieName(r *http.Request) string {
 	return "motcua"
 }
 
-// newCookie makes a cookie that no script reads and no other site sends along, but for links.
+// newCookie returns a cookie that scripts cannot read and that accompanies cross-site
+// requests only when the user follows a link.
 func (s *server) newCookie(r *http.Request, name, value string) *http.Cookie {
 	return &http.Cookie{Name: name, Value: value, Path: "/", HttpOnly: true, Secure: s.isSecure(r), SameSite: http.SameSiteLaxMode}
 }
@@ -68,17 +70,17 @@ func (s *server) clearCookie(w http.ResponseWriter, r *http.Request, name string
 	http.SetCookie(w, c)
 }
 
-// replaceSession gives a browser its session, in place of the one it had.
+// replaceSession ends the browser's current session and sets the cookie of a new one.
 func (s *server) replaceSession(w http.ResponseWriter, r *http.Request, secret string, who access.Identity) error {
 	if err := s.endSession(r); err != nil {
 		return err
 	}
-	recordOf(r).caller = who
+	stateOf(r).caller = who
 	http.SetCookie(w, s.newCookie(r, s.cookieName(r), secret))
 	return nil
 }
 
-// endSession ends the session of a browser, if it has one.
+// endSession ends the browser's session, if it has one.
 func (s *server) endSession(r *http.Request) error {
 	old, err := r.Cookie(s.cookieName(r))
 	if err != nil {

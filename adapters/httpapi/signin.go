@@ -25,50 +25,53 @@ var (
 	signInStyle string
 )
 
-// signInPolicy admits the page's own style, and the fonts of the pages behind it.
+// signInPolicy allows the page's inline style and the console's fonts.
 var signInPolicy = "default-src 'none'; font-src 'self'; style-src 'self' " + HashSource(signInStyle) +
 	"; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
 
 var signInTemplates = parsePage(signInTemplate, template.FuncMap{"style": func() template.CSS { return template.CSS(signInStyle) }})
 
-// signInPage is what the sign-in page shows.
+// signInPage is the model of signin.html, which serves all sign-in and password forms.
+// The fields that are set select the form.
 type signInPage struct {
 	Error string
-	// Name is who is signed in, or whom an invitation is for; Place their district.
+	// Name and District describe the officer who is signed in or invited.
 	Name, District string
-	// PasswordSetAt is when the password was set that is to be changed, By who gave the link.
+	// PasswordSetAt is when the current password was set, and InvitedBy who issued the
+	// invitation for it.
 	PasswordSetAt, InvitedBy string
 
-	Next           string // where they want to go
-	Provider       string // that they may sign in by
+	Next           string // where to go after signing in
+	Provider       string // the label of the OpenID button
 	Districts      []districtChoice
-	Scenarios      []persona // in a demonstration
-	CanImpersonate bool      // anybody can be anybody
+	Scenarios      []persona // in a demo
+	CanImpersonate bool      // the visitor can pick any officer
 
-	HasConsole  bool // there are pages behind this one, whose fonts it wears
-	Invitation  string
+	HasConsole  bool   // the console's fonts are available
+	Invitation  string // the secret of the invitation
 	Login       string
-	NeedsFactor bool // a second factor
+	NeedsFactor bool // the officer must set up a second factor
 	FactorQR    template.HTML
 	FactorKey   string
 }
 
-// districtChoice is a district, with people who may be played.
+// districtChoice is a district to sign in to. Units is set only in a demo.
 type districtChoice struct {
 	ID, Title string
 	Units     []unitChoice
 }
 
-// unitChoice are the people of a unit.
+// unitChoice lists the officers of a unit.
 type unitChoice struct {
 	Title    string
 	Officers []persona
 }
 
-// persona is somebody to be. In a story, Title and Does tell it, and Next is where it begins.
+// persona is an officer whom a demo visitor can play. Title, Summary and Next, the first
+// page, are set for a scenario.
 type persona struct{ District, ID, Name, Title, Summary, Next string }
 
-// homeURL is where somebody goes who wanted to go nowhere else.
+// homeURL returns the default target of the redirect after signing in.
 func (s *server) homeURL() string {
 	if s.Pages != nil {
 		return "/"
@@ -76,7 +79,7 @@ func (s *server) homeURL() string {
 	return "/sign-in"
 }
 
-// mountSignIn mounts what signing in needs.
+// mountSignIn registers the sign-in and password pages.
 func (s *server) mountSignIn() {
 	s.mux.HandleFunc("GET /sign-in", s.showSignIn)
 	s.mux.HandleFunc("POST /sign-in", s.signIn)
@@ -93,12 +96,13 @@ func (s *server) showSignIn(w http.ResponseWriter, r *http.Request) {
 	s.renderSignIn(w, r, http.StatusOK, signInPage{Next: localURL(r.URL.Query().Get("next"))}, nil)
 }
 
-// canImpersonate reports whether somebody may be whom they like: in a demonstration, at this machine.
+// canImpersonate reports whether the visitor may sign in as any officer. That requires a
+// demo and a direct request from this machine.
 func (s *server) canImpersonate(r *http.Request) bool {
 	return s.Demo && isLoopback(r.Host) && r.Header.Get("X-Forwarded-For") == ""
 }
 
-// signIn takes the form of the page. In a demonstration it names who to be.
+// signIn handles the sign-in form. In a demo, the field "as" names the officer to play.
 func (s *server) signIn(w http.ResponseWriter, r *http.Request) {
 	if !s.parseForm(w, r) {
 		return
@@ -134,7 +138,8 @@ func (s *server) signOut(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, "/sign-in", http.StatusSeeOther)
 }
 
-// renderSignIn writes the page, with what went wrong if something did.
+// renderSignIn renders the page. If formErr is not nil, it is shown and determines the
+// status.
 func (s *server) renderSignIn(w http.ResponseWriter, r *http.Request, status int, page signInPage, formErr error) {
 	lang := Language(r)
 	if formErr != nil {
@@ -142,7 +147,7 @@ func (s *server) renderSignIn(w http.ResponseWriter, r *http.Request, status int
 		status, page.Error = p.Status, p.Detail
 		var e *engine.Error
 		if errors.As(formErr, &e) && slices.Contains([]error{access.ErrUnauthenticated, access.ErrDenied, access.ErrTooManyAttempts, engine.ErrInvalid}, e.Kind) {
-			page.Error = e.Text().In(lang) // with what to do
+			page.Error = e.Text().In(lang) // includes the hint
 		}
 		maps.Copy(w.Header(), p.GetHeaders())
 	}
@@ -160,10 +165,11 @@ func (s *server) renderSignIn(w http.ResponseWriter, r *http.Request, status int
 	w.Header().Set("Content-Language", string(lang))
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.WriteHeader(status)
-	_, _ = body.WriteTo(w) // who does not listen gets nothing
+	_, _ = body.WriteTo(w) // a failed write means that the client has gone
 }
 
-// fillSignIn says who is signed in already, or what there is to choose from.
+// fillSignIn adds the officer who is already signed in or, otherwise, the choices for
+// signing in.
 func (s *server) fillSignIn(r *http.Request, page *signInPage) (err error) {
 	if page.Invitation != "" {
 		return nil
@@ -208,7 +214,7 @@ func (s *server) fillSignIn(r *http.Request, page *signInPage) (err error) {
 	return nil
 }
 
-// personas are the people of a district, each in the first unit that they work in.
+// personas returns the officers of a district, each under the first unit they belong to.
 func (s *server) personas(ctx context.Context, district string, names *engine.Names, lang i18n.Lang) ([]unitChoice, error) {
 	org, err := s.engine.Organisation(ctx, district)
 	if err != nil {
@@ -231,15 +237,16 @@ func (s *server) personas(ctx context.Context, district string, names *engine.Na
 	return all, nil
 }
 
-// displayNames is what somebody and their district are called.
+// displayNames returns the display names of an officer and their district.
 func displayNames(names *engine.Names, who access.Identity, lang i18n.Lang) (name, district string) {
 	return names.Officer(who.Officer), names.District.In(lang)
 }
 
-// maxFormBytes is how many bytes a form here can have.
+// maxFormBytes limits the sign-in and password forms.
 const maxFormBytes = 16 << 10
 
-// parseForm reads the form that was sent. It reports false when it has answered that it cannot.
+// parseForm parses the posted form. On failure it writes the error response and returns
+// false.
 func (s *server) parseForm(w http.ResponseWriter, r *http.Request) bool {
 	r.Body = http.MaxBytesReader(w, r.Body, maxFormBytes)
 	err := r.ParseForm()
@@ -254,7 +261,8 @@ func (s *server) parseForm(w http.ResponseWriter, r *http.Request) bool {
 	return false
 }
 
-// localURL is an address if it lies on this server, else "".
+// localURL returns address if it is a path on this server, and "" otherwise. This
+// prevents open redirects.
 func localURL(address string) string {
 	u, err := url.Parse(address)
 	if err != nil || u.Scheme != "" || u.Host != "" || u.User != nil || !strings.HasPrefix(address, "/") ||

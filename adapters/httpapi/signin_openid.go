@@ -21,33 +21,33 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// OpenID is an identity provider that tells who somebody is, by OpenID Connect. Whether
-// they have a second factor is its business. It sends people back to /sign-in/openid/back
-// on this server, which is what to register there.
+// OpenID configures an OpenID Connect identity provider. The provider is responsible for
+// any second factor. Register /sign-in/openid/back on this server as the redirect URL.
 type OpenID struct {
-	// Title is what the button says, as "Tài khoản của tỉnh".
+	// Title is the label of the sign-in button, such as "Tài khoản của tỉnh".
 	Title i18n.Text
-	// Issuer is its address, under which it publishes its endpoints.
+	// Issuer is the provider's URL, under which it publishes its endpoints.
 	Issuer       string
 	ClientID     string
 	ClientSecret string
 	// AuthURL, TokenURL and KeysURL are the endpoints of a provider that does not publish
-	// them; all or none.
+	// them. Set all three or none.
 	AuthURL, TokenURL, KeysURL string
-	// Claim is the one that the login of district files is matched with. "":
-	// preferred_username. An email counts only if the provider has verified it.
+	// Claim names the claim that is matched against the logins in district files. The
+	// default is preferred_username. An email is accepted only if the provider has verified
+	// it.
 	Claim string
 }
 
-// openIDClient asks the provider. It finds the endpoints when somebody first signs in, so
-// that a server starts while its provider is away.
+// openIDClient talks to the provider. It discovers the endpoints at the first sign-in,
+// so that the server can start while the provider is down.
 type openIDClient struct {
 	OpenID
 	mu       sync.Mutex
 	provider *oidc.Provider
 }
 
-// providerTimeout is how long a provider may take to answer.
+// providerTimeout limits each request to the provider.
 const providerTimeout = 10 * time.Second
 
 func newOpenIDClient(o *OpenID) (*openIDClient, error) {
@@ -69,12 +69,12 @@ func newOpenIDClient(o *OpenID) (*openIDClient, error) {
 	return c, nil
 }
 
-// withHTTPClient has requests to the provider end.
+// withHTTPClient makes requests to the provider use providerTimeout.
 func withHTTPClient(ctx context.Context) context.Context {
 	return oidc.ClientContext(ctx, &http.Client{Timeout: providerTimeout})
 }
 
-// discover returns the provider, and how it is asked.
+// discover returns the provider and the OAuth2 configuration for it.
 func (c *openIDClient) discover(ctx context.Context, redirectURL string) (*oidc.Provider, *oauth2.Config, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -98,13 +98,15 @@ func providerUnavailable(err error) error {
 	return &engine.Error{Kind: engine.ErrUnavailable, Message: text("nơi xác thực tài khoản không trả lời", "the identity provider does not answer"), Hint: text("thử lại", "try again"), Err: err}
 }
 
-// flowCookieSuffix is what a browser keeps while its person is at the provider: only with the same
-// state may they come back, and what they bring must bear the nonce and fit the verifier.
+// flowCookieSuffix is appended to the session cookie's name for the cookie that lasts
+// while the user is at the provider. It holds "state/nonce/verifier/next", against which
+// the callback is checked.
 const flowCookieSuffix = "-openid"
 
-// callbackURL is where the provider sends people to.
+// callbackURL returns the URL to which the provider redirects after signing in.
 func (s *server) callbackURL(r *http.Request) string { return s.baseURL(r) + "/sign-in/openid/back" }
 
+// beginOpenID redirects the browser to the provider.
 func (s *server) beginOpenID(w http.ResponseWriter, r *http.Request) {
 	_, config, err := s.openID.discover(r.Context(), s.callbackURL(r))
 	if err != nil {
@@ -119,6 +121,7 @@ func (s *server) beginOpenID(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, config.AuthCodeURL(state, oidc.Nonce(nonce), oauth2.S256ChallengeOption(verifier)), http.StatusSeeOther)
 }
 
+// finishOpenID handles the provider's callback and starts a session.
 func (s *server) finishOpenID(w http.ResponseWriter, r *http.Request) {
 	s.clearCookie(w, r, s.cookieName(r)+flowCookieSuffix)
 	next, who, err := s.verifyCallback(r)
@@ -137,7 +140,8 @@ func (s *server) finishOpenID(w http.ResponseWriter, r *http.Request) {
 	http.Redirect(w, r, cmp.Or(next, s.homeURL()), http.StatusSeeOther)
 }
 
-// verifyCallback is whom the provider says a browser belongs to.
+// verifyCallback checks the state, exchanges the code, and returns the page to go to and
+// the officer whom the provider has authenticated.
 func (s *server) verifyCallback(r *http.Request) (next string, who access.Identity, err error) {
 	cookie, noCookie := r.Cookie(s.cookieName(r) + flowCookieSuffix)
 	if noCookie != nil {
@@ -174,11 +178,12 @@ func (s *server) verifyCallback(r *http.Request) (next string, who access.Identi
 	return next, who, err
 }
 
-// signingAlgorithms are those that a key which everybody may know can check. Providers do not
-// always say which they use.
+// signingAlgorithms lists all asymmetric algorithms, because providers do not always
+// advertise the ones they use.
 var signingAlgorithms = []string{oidc.RS256, oidc.RS384, oidc.RS512, oidc.PS256, oidc.PS384, oidc.PS512, oidc.ES256, oidc.ES384, oidc.ES512, oidc.EdDSA}
 
-// verifyLogin reads who somebody is from what the provider signed.
+// verifyLogin verifies the ID token and its nonce, and returns the login that it
+// contains.
 func (c *openIDClient) verifyLogin(ctx context.Context, provider *oidc.Provider, tokens *oauth2.Token, nonce string) (string, error) {
 	raw, _ := tokens.Extra("id_token").(string)
 	signed, err := provider.Verifier(&oidc.Config{ClientID: c.ClientID, SupportedSigningAlgs: signingAlgorithms}).Verify(ctx, raw)
