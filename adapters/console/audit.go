@@ -60,9 +60,17 @@ func (req *request) showAudit() error {
 		p.Result = req.newAuditResult(&verdict)
 	}
 	if req.Export != nil {
-		p.Exports = append(p.Exports, exportLink{"xes", req.say("Nhật ký của địa phương", "The journal of the district"), req.say("cho công cụ khai phá quy trình (XES), không có dữ liệu cá nhân", "for tools of process mining (XES), without personal data")})
+		p.Exports = append(p.Exports, exportLink{
+			"xes", req.say("Nhật ký của địa phương", "The journal of the district"),
+			req.say("cho công cụ khai phá quy trình (XES), không có dữ liệu cá nhân", "for tools of process mining (XES), without personal data"),
+		})
 		if req.authorise(access.Audit, allDistricts) == nil {
-			p.Exports = append(p.Exports, exportLink{"db", req.say("Bản sao để kiểm tra", "A copy for an audit"), req.say("kiểm tra lại được ở máy khác, không cần máy chủ này; không có dữ liệu cá nhân, giấy tờ", "can be audited on another machine, without this server; without personal data and papers")})
+			p.Exports = append(p.Exports, exportLink{
+				"db", req.say("Bản sao để kiểm tra", "A copy for an audit"),
+				req.say(
+					"kiểm tra lại được ở máy khác, không cần máy chủ này; không có dữ liệu cá nhân, giấy tờ",
+					"can be audited on another machine, without this server; without personal data and papers"),
+			})
 		}
 	}
 	return req.render(http.StatusOK, "audit.html", p)

@@ -205,7 +205,10 @@ func (req *request) addMoves(p *casePage, c *engine.Case, open *moveForm) error 
 			p.Unavailable = append(p.Unavailable, remark{option.Title, sentence(option.Refusal.Reason)})
 			continue
 		}
-		m := moveButton{Event: option.Event, Title: shortTitle(option.Title), Case: c.Number, Seq: c.Seq, Primary: len(p.Moves) == 0 && nextMove(c, option.Event).Onward}
+		m := moveButton{
+			Event: option.Event, Title: shortTitle(option.Title), Case: c.Number, Seq: c.Seq,
+			Primary: len(p.Moves) == 0 && nextMove(c, option.Event).Onward,
+		}
 		if option.For != nil {
 			m.For = *option.For
 		}
@@ -256,7 +259,8 @@ func (req *request) addHistory(p *casePage, c *engine.Case, doc *view.CaseDetail
 
 // drawThread draws the thread of a case twice, for wide screens and for phones.
 func (req *request) drawThread(p *casePage, t *thread.Thread, cal *calendar.Calendar) {
-	t.Label = cmp.Or(t.Label, req.say("Đường đi hồ sơ %s: %d mục, %d đơn vị", "The way of case %s: %d entries, %d units", p.Number, len(t.Entries), len(t.Lanes)))
+	t.Label = cmp.Or(t.Label, req.say(
+		"Đường đi hồ sơ %s: %d mục, %d đơn vị", "The way of case %s: %d entries, %d units", p.Number, len(t.Entries), len(t.Lanes)))
 	p.WideThread = template.HTML(thread.Draw(t, cal, thread.Wide, req.lang)) // package thread escapes its text
 	p.NarrowThread = template.HTML(thread.Draw(t, cal, thread.Phone, req.lang))
 }

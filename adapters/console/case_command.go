@@ -70,11 +70,18 @@ func (req *request) renderRefusal(c *engine.Case, r *engine.RefusedError) error 
 	if err != nil {
 		return err
 	}
-	form := &moveForm{moveButton: moveButton{Case: current.Number, Seq: current.Seq, Event: req.r.PostFormValue("do"), For: req.r.PostFormValue("for"), From: req.r.PostFormValue("from")}}
+	form := &moveForm{moveButton: moveButton{
+		Case: current.Number, Seq: current.Seq, Event: req.r.PostFormValue("do"),
+		For: req.r.PostFormValue("for"), From: req.r.PostFormValue("from"),
+	}}
 	if err := req.loadForm(form, &current, req.r.PostForm); err != nil {
 		return err
 	}
-	notice := &banner{Text: req.explainRefusal(refusal, form), IsError: true, Number: watch.Number(c.Number), URL: caseURL(c), Applicant: applicant, Since: refusal.Since}
+	notice := &banner{
+		Text: req.explainRefusal(refusal, form), IsError: true,
+		Number: watch.Number(c.Number), URL: caseURL(c), Applicant: applicant,
+		Since: refusal.Since,
+	}
 	status := http.StatusUnprocessableEntity
 	if len(refusal.Since) > 0 {
 		status, notice.IsError = http.StatusConflict, false
@@ -133,7 +140,10 @@ func (req *request) successBanner() (*banner, error) {
 		if title.IsZero() {
 			title = casefile.BuiltinTitles[e.Event]
 		}
-		notice := &banner{Text: req.say("Đã ghi “%s”", "Recorded “%s”", shortTitle(title.In(req.lang))), Number: watch.Number(c.Number), URL: caseURL(&c)}
+		notice := &banner{
+			Text:   req.say("Đã ghi “%s”", "Recorded “%s”", shortTitle(title.In(req.lang))),
+			Number: watch.Number(c.Number), URL: caseURL(&c),
+		}
 		if notice.Applicant, err = req.ApplicantName(req.ctx(), c.District, c.ID, req.user.Officer); err != nil {
 			return nil, err
 		}

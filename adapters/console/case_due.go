@@ -79,7 +79,10 @@ func (req *request) dueDetails(c *engine.Case, h *history.History, cal *calendar
 		}
 		for _, ch := range d.Changes {
 			if ch.From != nil && ch.To != nil {
-				due.Changes = append(due.Changes, req.say("Mục %d: %s, trước là %s", "Entry %d: %s, before it was %s", ch.Entry, view.LongDue(cal, *ch.To).In(req.lang), view.LongDue(cal, *ch.From).In(req.lang)))
+				due.Changes = append(due.Changes, req.say(
+					"Mục %d: %s, trước là %s",
+					"Entry %d: %s, before it was %s",
+					ch.Entry, view.LongDue(cal, *ch.To).In(req.lang), view.LongDue(cal, *ch.From).In(req.lang)))
 			}
 		}
 		dues = append(dues, due)

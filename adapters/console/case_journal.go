@@ -144,7 +144,10 @@ func (p *casePage) addNotes(doc *view.CaseDetail) {
 
 // newFindingNote returns the note for the finding with index i.
 func newFindingNote(i int, f *view.Finding) findingNote {
-	note := findingNote{ID: f.ID, Number: i + 1, Title: f.Title, Message: capitalise(f.Message), Praise: f.Severity == indicator.Praise, Answers: f.Answers}
+	note := findingNote{
+		ID: f.ID, Number: i + 1, Title: f.Title, Message: capitalise(f.Message),
+		Praise: f.Severity == indicator.Praise, Answers: f.Answers,
+	}
 	if len(f.Answers) == 0 {
 		note.AwaitedFrom = strings.Join(f.Asked, "; ")
 	}

@@ -63,7 +63,10 @@ func (req *request) showReplay(c *engine.Case, q url.Values) error {
 	if err != nil {
 		return err
 	}
-	p := replayPage{Entry: pastCase.Seq, Last: max(c.Seq, pastCase.Seq), CaseURL: caseURL(c), When: view.LongDue(req.home.Calendar, pastCase.At).In(req.lang)}
+	p := replayPage{
+		Entry: pastCase.Seq, Last: max(c.Seq, pastCase.Seq), CaseURL: caseURL(c),
+		When: view.LongDue(req.home.Calendar, pastCase.At).In(req.lang),
+	}
 	if p.casePage, err = past.buildCasePage(&pastCase); err != nil {
 		return err
 	}

@@ -225,7 +225,10 @@ func (cb *cityBuilder) addLateCases(name string) error {
 	if err != nil {
 		return err
 	}
-	found, err := cb.Page(cb.ctx(), engine.Query{District: name, Open: true, Overdue: true, Own: !cb.countWatched, Order: engine.ByDue, Limit: maxHighlights, Brief: true})
+	found, err := cb.Page(cb.ctx(), engine.Query{
+		District: name, Open: true, Overdue: true, Own: !cb.countWatched,
+		Order: engine.ByDue, Limit: maxHighlights, Brief: true,
+	})
 	for i := 0; err == nil && i < len(found.Cases); i++ {
 		err = cb.addLateCase(act, &found.Cases[i])
 	}
@@ -258,7 +261,11 @@ func (cb *cityBuilder) addColumn(name string, column int, end int64) error {
 // full of cases that are later.
 func (cb *cityBuilder) addLateCase(act *districtActivity, c *engine.Case) error {
 	due := workingDue(c, cb.now)
-	row := highlight{URL: caseURL(c), District: act.title, Unit: c.UnitTitle.In(cb.lang), weight: act.Calendar.Between(due, cb.now), Badge: view.TimeLeft(act.Calendar, due, cb.now).In(cb.lang)}
+	row := highlight{
+		URL: caseURL(c), District: act.title, Unit: c.UnitTitle.In(cb.lang),
+		weight: act.Calendar.Between(due, cb.now),
+		Badge:  view.TimeLeft(act.Calendar, due, cb.now).In(cb.lang),
+	}
 	if !due.Before(cb.now) { // it is overdue by another limit
 		row.weight, row.Badge = 0, cb.say("quá hạn", "overdue")
 	}

@@ -43,7 +43,11 @@ func (cb *cityBuilder) district(name string) (*districtActivity, error) {
 	if err != nil {
 		return nil, err
 	}
-	act := &districtActivity{District: d, title: d.Names.District.In(cb.lang), margins: map[string][]float64{}, pairs: map[[2]string]*unitPair{}, readAt: cb.now}
+	act := &districtActivity{
+		District: d, title: d.Names.District.In(cb.lang),
+		margins: map[string][]float64{}, pairs: map[[2]string]*unitPair{},
+		readAt: cb.now,
+	}
 	act.names = view.Names{People: d.Names, Units: map[string]i18n.Text{}, Offset: d.Calendar.Offset()}
 	for _, u := range slices.Concat(d.Former, d.Units) {
 		act.names.Units[u.ID] = u.Title
@@ -143,8 +147,10 @@ func (cb *cityBuilder) noteCirculation(act *districtActivity, h *history.History
 		return err
 	}
 	act.circulating = append(act.circulating, highlight{
-		URL: caseURL(&c), District: act.title, Unit: c.UnitTitle.In(cb.lang), Thread: cb.drawThread(act, h, time.Time{}), Badge: cb.say("luân chuyển lòng vòng", "going round"),
-		Text: cb.say("%s, đã qua %d đơn vị.", "%s, went through %d units.", h.Machine.Title.In(cb.lang), len(unitsOf(h))),
+		URL: caseURL(&c), District: act.title, Unit: c.UnitTitle.In(cb.lang),
+		Thread: cb.drawThread(act, h, time.Time{}),
+		Badge:  cb.say("luân chuyển lòng vòng", "going round"),
+		Text:   cb.say("%s, đã qua %d đơn vị.", "%s, went through %d units.", h.Machine.Title.In(cb.lang), len(unitsOf(h))),
 	})
 	return nil
 }
@@ -205,7 +211,11 @@ func (cb *cityBuilder) notePraise(act *districtActivity, h *history.History, lef
 	if err != nil {
 		return err
 	}
-	row := highlight{URL: caseURL(&c), District: act.title, weight: left, Badge: view.TimeSaved(act.Calendar, h.Settled, due).In(cb.lang), Text: h.Machine.Title.In(cb.lang)}
+	row := highlight{
+		URL: caseURL(&c), District: act.title, weight: left,
+		Badge: view.TimeSaved(act.Calendar, h.Settled, due).In(cb.lang),
+		Text:  h.Machine.Title.In(cb.lang),
+	}
 	units := unitsOf(h)
 	row.Unit = act.unitTitle(units[0], cb.lang)
 	if n := len(units) - 1; n > 0 {

@@ -98,8 +98,14 @@ func (req *request) renderDesk(status int, notice *banner, open *moveForm) error
 	if err != nil {
 		return err
 	}
-	b := &deskBuilder{request: req, axis: thread.DeskAxis(req.home.Calendar, req.now), open: open, names: view.Names{People: req.home.Names, Offset: req.home.Calendar.Offset()}}
-	page := deskPage{layout: req.newLayout(req.say("Việc của tôi", "My work"), "/"), Notice: notice, CanReceive: len(req.openable) > 0, AxisHeader: template.HTML(b.axis.Header(req.lang))}
+	b := &deskBuilder{
+		request: req, axis: thread.DeskAxis(req.home.Calendar, req.now), open: open,
+		names: view.Names{People: req.home.Names, Offset: req.home.Calendar.Offset()},
+	}
+	page := deskPage{
+		layout: req.newLayout(req.say("Việc của tôi", "My work"), "/"), Notice: notice,
+		CanReceive: len(req.openable) > 0, AxisHeader: template.HTML(b.axis.Header(req.lang)),
+	}
 	if page.Notice == nil {
 		if page.Notice, err = req.successBanner(); err != nil {
 			return err
@@ -338,7 +344,10 @@ func (b *deskBuilder) moveButtons(c *engine.Case) (moves []moveButton, open *mov
 		if c.Why == engine.WhyUnclaimed && n.Event != casefile.EventClaim || c.Why != engine.WhyUnclaimed && !isHolderMove(c, n) {
 			continue
 		}
-		m := moveButton{Event: n.Event, Title: shortTitle(n.Title.In(b.lang)), Case: c.Number, Seq: c.Seq, For: c.For, From: "desk", Primary: len(moves) == 0 && (n.Onward || n.Event == casefile.EventClaim)}
+		m := moveButton{
+			Event: n.Event, Title: shortTitle(n.Title.In(b.lang)), Case: c.Number, Seq: c.Seq, For: c.For,
+			From: "desk", Primary: len(moves) == 0 && (n.Onward || n.Event == casefile.EventClaim),
+		}
 		if len(n.Ends) > 0 || slices.ContainsFunc(n.Needs, func(need string) bool { return !strings.HasSuffix(need, "?") }) {
 			q.Set("case", c.Number)
 			q.Set("do", n.Event)

@@ -37,7 +37,9 @@ func (req *request) newBulkForm(team []colleague, cases []engine.Case) (*bulkFor
 			continue
 		}
 		seen[key] = true
-		options, err := req.Options(req.ctx(), engine.Opening{Command: engine.Command{District: c.District, Case: c.ID, Actor: req.user.Officer, Event: casefile.EventForward}})
+		options, err := req.Options(req.ctx(), engine.Opening{Command: engine.Command{
+			District: c.District, Case: c.ID, Actor: req.user.Officer, Event: casefile.EventForward,
+		}})
 		if err != nil {
 			return nil, err
 		}

@@ -174,7 +174,10 @@ func (req *request) renderEditor(f engine.File, notice *banner, found ...source.
 	if len(found) > 0 {
 		faults = found
 	}
-	p := editorPage{layout: req.newLayout(req.say("Soạn thủ tục", "Write a procedure"), "/editor"), editorState: req.newEditorState(f), From: req.r.URL.Query().Get("from")}
+	p := editorPage{
+		layout:      req.newLayout(req.say("Soạn thủ tục", "Write a procedure"), "/editor"),
+		editorState: req.newEditorState(f), From: req.r.URL.Query().Get("from"),
+	}
 	req.dropSelfLinks(&p.layout)
 	for i := range strings.Count(p.Text, "\n") + 1 {
 		p.Lines = append(p.Lines, i+1)
@@ -225,7 +228,8 @@ func placeholderFaults(f engine.File) (faults []source.Fault) {
 	add := func(path string, same bool) {
 		if same {
 			faults = append(faults, source.Fault{File: f.Name, Line: positions.At(path).Line, Col: positions.At(path).Col, Fault: procedure.Fault{Path: path},
-				Message: text("chỗ này còn như trong mẫu; hãy điền trước khi công bố", "this is still as in the template; fill it in before you publish")})
+				Message: text(
+					"chỗ này còn như trong mẫu; hãy điền trước khi công bố", "this is still as in the template; fill it in before you publish")})
 		}
 	}
 	add("procedure", d.Name == skeleton.Name)

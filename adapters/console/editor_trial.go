@@ -196,7 +196,9 @@ func (t *trialRun) applyStep(step url.Values) error {
 // execute runs the command of a step, and then the work it triggers, such as opening
 // child cases.
 func (t *trialRun) execute(event string, step url.Values) error {
-	o := engine.Opening{Command: engine.Command{District: t.current.District, Case: t.current.ID, Actor: step.Get("actor"), Documents: map[string]string{}}}
+	o := engine.Opening{Command: engine.Command{
+		District: t.current.District, Case: t.current.ID, Actor: step.Get("actor"), Documents: map[string]string{},
+	}}
 	readFields(&o.Command, step)
 	for _, name := range slices.Sorted(maps.Keys(step)) { // sorted, because each paper consumes randomness that later ids depend on
 		if field, ok := strings.CutPrefix(name, documentPrefix); ok {
@@ -271,7 +273,9 @@ func (t *trialRun) buildPage(notice *banner, open *moveForm, actor, at string) (
 		return p, err
 	}
 	if t.current.ID == "" && slices.Equal(m.Open.By, []string{procedure.ByParent}) {
-		message := t.say("Chỉ hồ sơ khác mới mở được hồ sơ loại này: hãy chạy thử thủ tục của hồ sơ ấy.", "Only another case opens one of these: try the procedure of that one.")
+		message := t.say(
+			"Chỉ hồ sơ khác mới mở được hồ sơ loại này: hãy chạy thử thủ tục của hồ sơ ấy.",
+			"Only another case opens one of these: try the procedure of that one.")
 		p.Name, p.Notice = m.Title.In(t.lang), &banner{Text: message}
 		return p, nil
 	}
@@ -353,7 +357,10 @@ func (t *trialRun) suggestActor(people []view.Choice) (who string, canAdvance bo
 		if c.Value == "" {
 			continue
 		}
-		options, err := t.Options(t.ctx(), engine.Opening{Procedure: t.current.Procedure, Command: engine.Command{District: t.current.District, Case: t.current.ID, Actor: c.Value}})
+		options, err := t.Options(t.ctx(), engine.Opening{
+			Procedure: t.current.Procedure,
+			Command:   engine.Command{District: t.current.District, Case: t.current.ID, Actor: c.Value},
+		})
 		if err != nil {
 			return "", false, err
 		}

@@ -60,7 +60,10 @@ const (
 // loadForm fills f with the fields of its move, which can depend on the given values. If
 // given is nil, the user's draft is used.
 func (req *request) loadForm(f *moveForm, c *engine.Case, given url.Values) error {
-	o := engine.Opening{Procedure: c.Procedure, Command: engine.Command{District: c.District, Case: c.ID, Event: f.Event, Actor: req.user.Officer, For: f.For}}
+	o := engine.Opening{
+		Procedure: c.Procedure,
+		Command:   engine.Command{District: c.District, Case: c.ID, Event: f.Event, Actor: req.user.Officer, For: f.For},
+	}
 	if given == nil {
 		var err error
 		if given, err = req.loadDraft(c, f.Event); err != nil {
@@ -92,7 +95,9 @@ func (req *request) addWarning(f *moveForm, c *engine.Case) error {
 		ends = append(ends, uncapitalise(t.In(req.lang)))
 	}
 	if len(ends) > 0 {
-		f.Warning = req.say("Hồ sơ sẽ kết thúc (%s), không mở lại được.", "This ends the case (%s). It cannot be opened again.", strings.Join(ends, req.say(" hoặc ", " or ")))
+		f.Warning = req.say(
+			"Hồ sơ sẽ kết thúc (%s), không mở lại được.",
+			"This ends the case (%s). It cannot be opened again.", strings.Join(ends, req.say(" hoặc ", " or ")))
 		return nil
 	}
 	if !slices.ContainsFunc(f.Fields, func(x formField) bool { return x.Name == "lacks" }) {
@@ -103,7 +108,9 @@ func (req *request) addWarning(f *moveForm, c *engine.Case) error {
 			return err
 		}
 		if len(e.Lacks) > 0 && e.Event != casefile.EventErase {
-			f.Warning = req.say("Hồ sơ đã yêu cầu bổ sung một lần (mục %d). Yêu cầu lần thứ hai bị Cổng Dịch vụ công quốc gia tính là trễ.", "Papers were asked for before (entry %d). The national portal counts a second request as late.", e.Seq)
+			f.Warning = req.say(
+				"Hồ sơ đã yêu cầu bổ sung một lần (mục %d). Yêu cầu lần thứ hai bị Cổng Dịch vụ công quốc gia tính là trễ.",
+				"Papers were asked for before (entry %d). The national portal counts a second request as late.", e.Seq)
 			return nil
 		}
 	}

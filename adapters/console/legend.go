@@ -30,7 +30,9 @@ var lineStyles = []struct {
 }{
 	{thread.Claimed, false, text("Nét đặc: một công chức đang xử lý.", "Solid: an officer has claimed it.")},
 	{thread.Unclaimed, false, text("Nét rỗng: đơn vị đang giữ, chưa phân công.", "Hollow: the unit has it, and nobody has claimed it.")},
-	{thread.WaitsForApplicant, false, text("Nét đứt: chờ người nộp, hoặc chờ đến ngày.", "Dashed: it waits for the applicant, or for a date.")},
+	{thread.WaitsForApplicant, false, text(
+		"Nét đứt: chờ người nộp, hoặc chờ đến ngày.",
+		"Dashed: it waits for the applicant, or for a date.")},
 	{thread.WaitsForOffice, false, text("Chấm: chờ nơi khác trả lời.", "Dotted: it waits for another office.")},
 	{thread.Suspended, false, text("Chấm thưa: tạm đình chỉ, không tính cho ai.", "Sparse dots: suspended, and charged to nobody.")},
 	{thread.Claimed, true, text("Đỏ từ vạch hạn: bước này trễ.", "Red from the mark on: this step is late.")},
@@ -52,7 +54,11 @@ func (req *request) showLegend() error {
 	}
 	due := at(3, 17, 0)
 	t := thread.Thread{
-		Lanes: []thread.Lane{{Title: req.say("Bộ phận Một cửa", "One-stop desk"), Short: req.say("Một cửa", "Desk")}, {Title: req.say("Phòng chuyên môn", "Division"), Short: req.say("Phòng", "Division")}, {Title: req.say("Lãnh đạo", "Leaders")}},
+		Lanes: []thread.Lane{
+			{Title: req.say("Bộ phận Một cửa", "One-stop desk"), Short: req.say("Một cửa", "Desk")},
+			{Title: req.say("Phòng chuyên môn", "Division"), Short: req.say("Phòng", "Division")},
+			{Title: req.say("Lãnh đạo", "Leaders")},
+		},
 		Segments: []thread.Segment{
 			{Lane: 0, From: at(0, 8, 20), To: at(0, 10, 0), Kind: thread.Unclaimed}, {Lane: 0, From: at(0, 10, 0), To: at(0, 11, 30)},
 			{Lane: 1, From: at(0, 11, 30), To: at(1, 9, 0), Kind: thread.Unclaimed}, {Lane: 1, From: at(1, 9, 0), To: at(1, 15, 0)},
@@ -62,7 +68,9 @@ func (req *request) showLegend() error {
 		Limits: []thread.Limit{{At: due, Text: req.say("thời hạn ", "time limit ") + view.LongDue(cal, due).In(req.lang)}},
 		Result: at(2, 16, 0), ResultText: view.TimeSaved(cal, at(2, 16, 0), due).In(req.lang),
 		Findings: []thread.Finding{{Number: 1, Entry: 5, Cites: []int{4}}},
-		Label:    req.say("Ví dụ: hồ sơ qua ba đơn vị, bị trả lại một lần, có kết quả trước hạn", "An example: three units, one return, a result before its date"),
+		Label: req.say(
+			"Ví dụ: hồ sơ qua ba đơn vị, bị trả lại một lần, có kết quả trước hạn",
+			"An example: three units, one return, a result before its date"),
 	}
 	for i, s := range t.Segments {
 		lane := s.Lane

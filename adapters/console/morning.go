@@ -243,7 +243,10 @@ func (b *morningBuilder) addWaiting(page *morningPage) {
 
 func (b *morningBuilder) index() progressIndex {
 	x := b.m.Index
-	index := progressIndex{Points: view.FormatPoints(x.Tenths(), b.lang), Total: x.Total, AtStake: view.FormatPoints(x.Cost(len(b.m.DueToday)+len(b.m.DueTomorrow)), b.lang)}
+	index := progressIndex{
+		Points: view.FormatPoints(x.Tenths(), b.lang), Total: x.Total,
+		AtStake: view.FormatPoints(x.Cost(len(b.m.DueToday)+len(b.m.DueTomorrow)), b.lang),
+	}
 	for _, c := range []struct {
 		kind  string
 		codes []string

@@ -83,7 +83,8 @@ func (req *request) showProcedure() error {
 	}
 	doc := view.NewProcedure(m, d)
 	p := procedurePage{
-		layout: req.newLayout(m.Title.In(req.lang), "/procedures"), procedureSteps: req.describeSteps(m, d), ID: m.Name, Code: cmp.Or(m.Code, m.Name), Version: m.Version, Identity: m.Identity[:8],
+		layout: req.newLayout(m.Title.In(req.lang), "/procedures"), procedureSteps: req.describeSteps(m, d),
+		ID: m.Name, Code: cmp.Or(m.Code, m.Name), Version: m.Version, Identity: m.Identity[:8],
 		Basis: m.Legal.Basis, Unverified: m.Legal.Unverified,
 	}
 	for _, k := range doc.Clocks {

@@ -140,7 +140,8 @@ func (g *diagram) addArcs() {
 		for _, mv := range g.state(i).Moves {
 			for _, b := range mv.Branches {
 				to := g.rowOf(b.To)
-				if to < 0 || to == i || g.rows[i].onMainPath && to == g.nextOnMainPath(i) || slices.ContainsFunc(g.arcs, func(a arc) bool { return a.from == i && a.to == to }) {
+				if to < 0 || to == i || g.rows[i].onMainPath && to == g.nextOnMainPath(i) ||
+					slices.ContainsFunc(g.arcs, func(a arc) bool { return a.from == i && a.to == to }) {
 					continue
 				}
 				x := arc{from: i, to: to, left: to < i && g.rows[i].onMainPath && g.rows[to].onMainPath}

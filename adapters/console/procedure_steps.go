@@ -102,7 +102,10 @@ func (d *moveDescriber) roleTitle(name string) string {
 	if r := d.diagram.m.Role(name); r != nil {
 		return r.Title.In(d.lang)
 	}
-	return map[string]string{procedure.ByApplicant: d.say("người nộp", "the applicant"), procedure.ByParent: d.say("hồ sơ phối hợp", "the parent case")}[name]
+	return map[string]string{
+		procedure.ByApplicant: d.say("người nộp", "the applicant"),
+		procedure.ByParent:    d.say("hồ sơ phối hợp", "the parent case"),
+	}[name]
 }
 
 // describeCommon describes a move that almost every state has, and names the exceptions.
@@ -147,7 +150,10 @@ func (d *moveDescriber) describe(row int, mv *procedure.Move) moveRule {
 		}
 	}
 	for _, n := range needs {
-		title := map[string]string{procedure.NeedReason: d.say("lý do", "the reason"), procedure.NeedLacks: d.say("giấy tờ còn thiếu", "the papers that lack")}[n.Name]
+		title := map[string]string{
+			procedure.NeedReason: d.say("lý do", "the reason"),
+			procedure.NeedLacks:  d.say("giấy tờ còn thiếu", "the papers that lack"),
+		}[n.Name]
 		list := &values
 		if f := d.diagram.m.Field(n.Name); f != nil {
 			title = uncapitalise(f.Title.In(d.lang))

@@ -103,7 +103,9 @@ func (req *request) openableProcedures() (list []engine.DistrictProcedure, err e
 			return nil, err
 		}
 		if slices.ContainsFunc(m.Open.By, func(role string) bool {
-			return slices.ContainsFunc(org.BoundUnits(r.Procedure, role), func(unit string) bool { return org.HasRole(req.user.Officer, unit, role) })
+			return slices.ContainsFunc(org.BoundUnits(r.Procedure, role), func(unit string) bool {
+				return org.HasRole(req.user.Officer, unit, role)
+			})
 		}) {
 			list = append(list, r)
 		}
@@ -113,7 +115,10 @@ func (req *request) openableProcedures() (list []engine.DistrictProcedure, err e
 
 // newOpening builds the command that opens a case from the fields of a form.
 func (req *request) newOpening(name string, form url.Values) engine.Opening {
-	o := engine.Opening{Procedure: name, Command: engine.Command{District: req.user.District, Actor: req.user.Officer, Channel: req.user.Channel}}
+	o := engine.Opening{
+		Procedure: name,
+		Command:   engine.Command{District: req.user.District, Actor: req.user.Officer, Channel: req.user.Channel},
+	}
 	readFields(&o.Command, form)
 	return o
 }
@@ -138,7 +143,8 @@ func receiptEvent(m *procedure.Machine) string {
 
 // issuesReceipt reports whether a move issues the receipt.
 func issuesReceipt(mv *procedure.Move) bool {
-	return slices.Contains(mv.Issues, procedure.Receipt) || slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return slices.Contains(b.Issues, procedure.Receipt) })
+	return slices.Contains(mv.Issues, procedure.Receipt) ||
+		slices.ContainsFunc(mv.Branches, func(b procedure.Branch) bool { return slices.Contains(b.Issues, procedure.Receipt) })
 }
 
 // postReception opens a case and, unless the user chose to check it later, also makes

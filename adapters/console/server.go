@@ -50,7 +50,10 @@ type server struct {
 // method.
 func New(eng *engine.Engine, c Config) (http.Handler, error) {
 	if eng == nil || c.Caller == nil || c.Access == nil {
-		return nil, &engine.Error{Kind: engine.ErrInvalid, Message: text("thiếu engine, Config.Caller hoặc Config.Access", "no engine, Config.Caller or Config.Access")}
+		return nil, &engine.Error{
+			Kind:    engine.ErrInvalid,
+			Message: text("thiếu engine, Config.Caller hoặc Config.Access", "no engine, Config.Caller or Config.Access"),
+		}
 	}
 	if c.Log == nil {
 		c.Log = slog.New(slog.DiscardHandler)

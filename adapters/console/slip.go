@@ -65,7 +65,12 @@ func (req *request) showSlip() error {
 			return err
 		}
 		if !may {
-			return &engine.Error{Kind: access.ErrDenied, Message: text("chỉ đơn vị đã xử lý hồ sơ mới xem được giấy tờ có tên người nộp", "only units that have worked on the case see papers that name the applicant")}
+			return &engine.Error{
+				Kind: access.ErrDenied,
+				Message: text(
+					"chỉ đơn vị đã xử lý hồ sơ mới xem được giấy tờ có tên người nộp",
+					"only units that have worked on the case see papers that name the applicant"),
+			}
 		}
 	}
 	seq, _ := strconv.ParseInt(req.r.URL.Query().Get("entry"), 10, 64) // a missing or invalid number means the latest slip

@@ -42,7 +42,11 @@ func (s *server) serveDocs(examples map[string]example) error {
 	}{Prefix: apiPrefix, Style: template.CSS(docsStyle), Problems: problemKinds, Schemas: api.Components.Schemas.Map()}
 	for i := range operations {
 		o := &operations[i]
-		doc := operationDoc{Operation: s.humaOperation(o), Title: o.summary, Request: indentJSON(examples[o.id].Request), Response: indentJSON(examples[o.id].Response)}
+		doc := operationDoc{
+			Operation: s.humaOperation(o), Title: o.summary,
+			Request:  indentJSON(examples[o.id].Request),
+			Response: indentJSON(examples[o.id].Response),
+		}
 		for _, r := range access.Rights {
 			if r.Operation == o.right {
 				doc.Right = r.Title

@@ -162,7 +162,10 @@ func (s *server) logRequest(r *http.Request, state *requestState, w http.Respons
 	if s.Observe != nil {
 		s.Observe(r.Pattern, status, took)
 	}
-	attrs := []slog.Attr{slog.String("method", r.Method), slog.String("route", r.Pattern), slog.Int("status", status), slog.Int64("ms", took.Milliseconds())}
+	attrs := []slog.Attr{
+		slog.String("method", r.Method), slog.String("route", r.Pattern),
+		slog.Int("status", status), slog.Int64("ms", took.Milliseconds()),
+	}
 	if state.caller.Officer != "" {
 		attrs = append(attrs, slog.String("who", state.caller.District+"/"+state.caller.Officer), slog.String("door", string(state.caller.Channel)))
 	}

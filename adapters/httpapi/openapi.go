@@ -51,12 +51,17 @@ func (s *server) humaConfig() huma.Config {
 			Components: &huma.Components{
 				Schemas: schemas,
 				SecuritySchemes: map[string]*huma.SecurityScheme{
-					"token":   {Type: "http", Scheme: "bearer", Description: "A token of `motcua token new`"},
-					"session": {Type: "apiKey", In: "cookie", Name: "__Host-motcua", Description: "What a browser has once somebody signed in; without HTTPS its name is motcua"},
+					"token": {Type: "http", Scheme: "bearer", Description: "A token of `motcua token new`"},
+					"session": {
+						Type: "apiKey", In: "cookie", Name: "__Host-motcua",
+						Description: "What a browser has once somebody signed in; without HTTPS its name is motcua",
+					},
 				},
 			},
 		},
-		Formats:                      map[string]huma.Format{"application/json": huma.DefaultJSONFormat, "json": huma.DefaultJSONFormat, "text/plain": plainTextFormat},
+		Formats: map[string]huma.Format{
+			"application/json": huma.DefaultJSONFormat, "json": huma.DefaultJSONFormat, "text/plain": plainTextFormat,
+		},
 		DefaultFormat:                "application/json",
 		RejectUnknownQueryParameters: true,
 		Transformers:                 []huma.Transformer{s.transform},
@@ -148,7 +153,9 @@ func (s *server) serveOpenAPI() error {
 // humaOperation returns the registered description of an operation.
 func (s *server) humaOperation(o *operation) *huma.Operation {
 	item := s.api.OpenAPI().Paths[o.path]
-	return map[string]*huma.Operation{http.MethodGet: item.Get, http.MethodPost: item.Post, http.MethodPut: item.Put, http.MethodDelete: item.Delete}[o.method]
+	return map[string]*huma.Operation{
+		http.MethodGet: item.Get, http.MethodPost: item.Post, http.MethodPut: item.Put, http.MethodDelete: item.Delete,
+	}[o.method]
 }
 
 // addExample attaches a sample request and response to the description of an operation.

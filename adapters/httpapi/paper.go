@@ -35,7 +35,9 @@ func (c *call) uploadPaper(*struct{}) (doc view.ReceivedPaper, err error) {
 	}
 	if strings.HasPrefix(strings.ToLower(c.r.Header.Get("Content-Type")), "multipart/") { // the whole form would be stored as the paper
 		p := newProblem(codeContentType, c.lang)
-		p.Detail = text("gửi chính tệp làm nội dung, không gửi biểu mẫu; với curl: --data-binary @TỆP", "send the file itself as the body, not a form; with curl: --data-binary @FILE").In(c.lang)
+		p.Detail = text(
+			"gửi chính tệp làm nội dung, không gửi biểu mẫu; với curl: --data-binary @TỆP",
+			"send the file itself as the body, not a form; with curl: --data-binary @FILE").In(c.lang)
 		return doc, p
 	}
 	control := http.NewResponseController(c.w)
@@ -52,7 +54,9 @@ func (c *call) uploadPaper(*struct{}) (doc view.ReceivedPaper, err error) {
 // browser cannot execute the response: its type comes from a short allow list, and its
 // Content-Security-Policy permits nothing.
 func mountDownload(s *server, op huma.Operation) {
-	op.Responses["200"] = &huma.Response{Description: "The file; its type is that of a picture, PDF, or application/octet-stream", Content: binaryContent}
+	op.Responses["200"] = &huma.Response{
+		Description: "The file; its type is that of a picture, PDF, or application/octet-stream", Content: binaryContent,
+	}
 	huma.Register(s.api, op, func(ctx context.Context, in *struct {
 		CaseParam
 		Name string `path:"name" maxLength:"64" doc:"The name of the document in the procedure" example:"original"`

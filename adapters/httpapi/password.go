@@ -42,7 +42,12 @@ func (s *server) showPasswordChange(w http.ResponseWriter, r *http.Request, form
 		}
 	}
 	if errors.Is(err, access.ErrUnauthenticated) {
-		err = &engine.Error{Kind: access.ErrDenied, Message: text("tài khoản này chưa có mật khẩu; xin quản trị viên liên kết để đặt", "this account has no password; ask an administrator for a link to set one")}
+		err = &engine.Error{
+			Kind: access.ErrDenied,
+			Message: text(
+				"tài khoản này chưa có mật khẩu; xin quản trị viên liên kết để đặt",
+				"this account has no password; ask an administrator for a link to set one"),
+		}
 	}
 	s.renderSignIn(w, r, http.StatusOK, page, cmp.Or(formErr, err))
 }
@@ -51,7 +56,12 @@ func (s *server) showPasswordChange(w http.ResponseWriter, r *http.Request, form
 func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret string, formErr error) {
 	invitation, err := s.Access.Invitation(r.Context(), secret)
 	if errors.Is(err, access.ErrUnauthenticated) {
-		err = &engine.Error{Kind: access.ErrUnauthenticated, Message: text("liên kết này đã dùng hoặc đã hết hạn; xin quản trị viên liên kết mới", "this link was used or is too old; ask an administrator for a new one")}
+		err = &engine.Error{
+			Kind: access.ErrUnauthenticated,
+			Message: text(
+				"liên kết này đã dùng hoặc đã hết hạn; xin quản trị viên liên kết mới",
+				"this link was used or is too old; ask an administrator for a new one"),
+		}
 	}
 	if err != nil {
 		s.renderSignIn(w, r, 0, signInPage{}, err)
@@ -72,7 +82,10 @@ func (s *server) showInvitation(w http.ResponseWriter, r *http.Request, secret s
 		s.writeError(w, r, err)
 		return
 	}
-	page := signInPage{Invitation: secret, Login: cmp.Or(names.Officers[invitation.Officer].Login, invitation.Officer), NeedsFactor: invitation.NeedsFactor, FactorQR: template.HTML(qr), FactorKey: factor.Query().Get("secret")}
+	page := signInPage{
+		Invitation: secret, Login: cmp.Or(names.Officers[invitation.Officer].Login, invitation.Officer),
+		NeedsFactor: invitation.NeedsFactor, FactorQR: template.HTML(qr), FactorKey: factor.Query().Get("secret"),
+	}
 	page.Name, page.District = displayNames(names, invitation.Identity, Language(r))
 	s.renderSignIn(w, r, http.StatusOK, page, formErr)
 }
@@ -86,7 +99,8 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 	who, signedIn := Caller(r.Context())
 	if invitation == "" && !signedIn {
 		s.renderSignIn(w, r, 0, signInPage{Next: "/password"}, &engine.Error{Kind: access.ErrUnauthenticated, Message: text(
-			"phiên đăng nhập đã hết, mật khẩu chưa đổi; hãy đăng nhập lại", "you are no longer signed in, and the password was not changed; sign in again")})
+			"phiên đăng nhập đã hết, mật khẩu chưa đổi; hãy đăng nhập lại",
+			"you are no longer signed in, and the password was not changed; sign in again")})
 		return
 	}
 	if invitation == "" {
@@ -115,7 +129,9 @@ func (s *server) setPassword(w http.ResponseWriter, r *http.Request) {
 // changePassword changes an officer's password. That ends their sessions, so a caller
 // who used a session gets a new one.
 func (s *server) changePassword(w http.ResponseWriter, r *http.Request, who access.Identity, password, code, newPassword string) error {
-	err := s.Access.ChangePassword(r.Context(), who, access.Credentials{Password: password, Code: stripSpaces(code), Address: r.RemoteAddr}, newPassword)
+	err := s.Access.ChangePassword(r.Context(), who, access.Credentials{
+		Password: password, Code: stripSpaces(code), Address: r.RemoteAddr,
+	}, newPassword)
 	if err != nil || who.Channel != engine.SignedIn {
 		return err
 	}

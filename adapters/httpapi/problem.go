@@ -233,7 +233,9 @@ func (s *server) transform(ctx huma.Context, _ string, v any) (any, error) {
 	}
 	p := newProblem(code, c.lang)
 	if code == codeContentType {
-		p.Detail = text("gửi với Content-Type: application/json; với curl: --json", "send it with Content-Type: application/json; with curl: --json").In(c.lang)
+		p.Detail = text(
+			"gửi với Content-Type: application/json; với curl: --json",
+			"send it with Content-Type: application/json; with curl: --json").In(c.lang)
 		return p, nil
 	}
 	for _, detail := range invalid.Errors[:min(maxFaults, len(invalid.Errors))] {

@@ -80,7 +80,10 @@ func New(e *engine.Engine, c Config) (http.Handler, error) {
 	if c.PublicURL != "" {
 		u, err := url.Parse(c.PublicURL)
 		if err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" || strings.Trim(u.Path, "/") != "" {
-			return nil, &engine.Error{Kind: engine.ErrInvalid, Message: text("PublicURL phải có dạng https://tên-máy", "PublicURL must look like https://host")}
+			return nil, &engine.Error{
+				Kind:    engine.ErrInvalid,
+				Message: text("PublicURL phải có dạng https://tên-máy", "PublicURL must look like https://host"),
+			}
 		}
 		s.host = u.Hostname()
 		if err := s.origins.AddTrustedOrigin(u.Scheme + "://" + u.Host); err != nil {

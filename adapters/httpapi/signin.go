@@ -146,7 +146,9 @@ func (s *server) renderSignIn(w http.ResponseWriter, r *http.Request, status int
 		p := s.problemFor(r, formErr)
 		status, page.Error = p.Status, p.Detail
 		var e *engine.Error
-		if errors.As(formErr, &e) && slices.Contains([]error{access.ErrUnauthenticated, access.ErrDenied, access.ErrTooManyAttempts, engine.ErrInvalid}, e.Kind) {
+		if errors.As(formErr, &e) && slices.Contains([]error{
+			access.ErrUnauthenticated, access.ErrDenied, access.ErrTooManyAttempts, engine.ErrInvalid,
+		}, e.Kind) {
 			page.Error = e.Text().In(lang) // includes the hint
 		}
 		maps.Copy(w.Header(), p.GetHeaders())
@@ -191,7 +193,9 @@ func (s *server) fillSignIn(r *http.Request, page *signInPage) (err error) {
 			return err
 		}
 		for _, sc := range scenarios {
-			page.Scenarios = append(page.Scenarios, persona{District: sc.District, ID: sc.Officer, Title: sc.Title.In(lang), Summary: sc.Summary.In(lang), Next: sc.StartURL})
+			page.Scenarios = append(page.Scenarios, persona{
+				District: sc.District, ID: sc.Officer, Title: sc.Title.In(lang), Summary: sc.Summary.In(lang), Next: sc.StartURL,
+			})
 		}
 	}
 	all, err := s.engine.Districts(r.Context())

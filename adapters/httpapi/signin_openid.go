@@ -90,12 +90,17 @@ func (c *openIDClient) discover(ctx context.Context, redirectURL string) (*oidc.
 		scope = "email"
 	}
 	return c.provider, &oauth2.Config{
-		ClientID: c.ClientID, ClientSecret: c.ClientSecret, Endpoint: c.provider.Endpoint(), RedirectURL: redirectURL, Scopes: []string{oidc.ScopeOpenID, scope},
+		ClientID: c.ClientID, ClientSecret: c.ClientSecret, Endpoint: c.provider.Endpoint(),
+		RedirectURL: redirectURL, Scopes: []string{oidc.ScopeOpenID, scope},
 	}, nil
 }
 
 func providerUnavailable(err error) error {
-	return &engine.Error{Kind: engine.ErrUnavailable, Message: text("nơi xác thực tài khoản không trả lời", "the identity provider does not answer"), Hint: text("thử lại", "try again"), Err: err}
+	return &engine.Error{
+		Kind:    engine.ErrUnavailable,
+		Message: text("nơi xác thực tài khoản không trả lời", "the identity provider does not answer"),
+		Hint:    text("thử lại", "try again"), Err: err,
+	}
 }
 
 // flowCookieSuffix is appended to the session cookie's name for the cookie that lasts
@@ -172,15 +177,19 @@ func (s *server) verifyCallback(r *http.Request) (next string, who access.Identi
 	}
 	who, err = s.Access.FindByLogin(r.Context(), "", login)
 	if errors.Is(err, access.ErrUnauthenticated) {
-		err = &engine.Error{Kind: access.ErrDenied, Message: text("tài khoản này chưa gắn với công chức nào đang giữ vị trí", "this account belongs to nobody who has a post here"),
-			Hint: text("xin quản trị viên ghi login trong tệp địa phương", "ask an administrator to write it as login into the district's file")}
+		err = &engine.Error{Kind: access.ErrDenied,
+			Message: text("tài khoản này chưa gắn với công chức nào đang giữ vị trí", "this account belongs to nobody who has a post here"),
+			Hint:    text("xin quản trị viên ghi login trong tệp địa phương", "ask an administrator to write it as login into the district's file")}
 	}
 	return next, who, err
 }
 
 // signingAlgorithms lists all asymmetric algorithms, because providers do not always
 // advertise the ones they use.
-var signingAlgorithms = []string{oidc.RS256, oidc.RS384, oidc.RS512, oidc.PS256, oidc.PS384, oidc.PS512, oidc.ES256, oidc.ES384, oidc.ES512, oidc.EdDSA}
+var signingAlgorithms = []string{
+	oidc.RS256, oidc.RS384, oidc.RS512, oidc.PS256, oidc.PS384, oidc.PS512,
+	oidc.ES256, oidc.ES384, oidc.ES512, oidc.EdDSA,
+}
 
 // verifyLogin verifies the ID token and its nonce, and returns the login that it
 // contains.
@@ -206,5 +215,9 @@ func (c *openIDClient) verifyLogin(ctx context.Context, provider *oidc.Provider,
 }
 
 func notVerified(err error) error {
-	return &engine.Error{Kind: access.ErrUnauthenticated, Message: text("chưa xác nhận được tài khoản", "the account could not be confirmed"), Hint: text("đăng nhập lại", "sign in again"), Err: err}
+	return &engine.Error{
+		Kind:    access.ErrUnauthenticated,
+		Message: text("chưa xác nhận được tài khoản", "the account could not be confirmed"),
+		Hint:    text("đăng nhập lại", "sign in again"), Err: err,
+	}
 }
