@@ -8,22 +8,22 @@ import (
 	"github.com/google/uuid"
 )
 
-// An auditor, or a head, asks whether the journal is whole, and is told in words.
+// An auditor or a head can audit the journal and gets the result in words.
 func TestJournalIsAuditedFromThePage(t *testing.T) {
-	p := newPlace(t)
-	number := p.file("Trần Thị Nở")
-	p.file("Lê Văn Tám")
+	p := newFixture(t)
+	number := p.fileCase("Trần Thị Nở")
+	p.fileCase("Lê Văn Tám")
 	p.move(number, "an", "submit")
-	p.has(p.get("an", "/audit"), 200, `href="/audit?now">Kiểm tra ngay</a>`, `<a href="/audit" aria-current="page">`)
-	p.has(p.get("an", "/audit?now"), 200, "<b>3 mục của 2 hồ sơ</b>: đúng quy trình, nhật ký <b>không bị sửa</b>", "Dấu đối chiếu")
-	p.has(p.get("an", "/cases/"+number+"?entry=1"), 200, "Đã kiểm tra lại <b>2 mục</b>", `aria-current="step"><b>1</b> `, `<li class="later"><a href="/cases/`+number+`?entry=2"`)
-	p.has(p.get("binh", "/audit"), http.StatusForbidden)
+	p.expect(p.get("an", "/audit"), 200, `href="/audit?now">Kiểm tra ngay</a>`, `<a href="/audit" aria-current="page">`)
+	p.expect(p.get("an", "/audit?now"), 200, "<b>3 mục của 2 hồ sơ</b>: đúng quy trình, nhật ký <b>không bị sửa</b>", "Dấu đối chiếu")
+	p.expect(p.get("an", "/cases/"+number+"?entry=1"), 200, "Đã kiểm tra lại <b>2 mục</b>", `aria-current="step"><b>1</b> `, `<li class="later"><a href="/cases/`+number+`?entry=2"`)
+	p.expect(p.get("binh", "/audit"), http.StatusForbidden)
 	if page := p.get("binh", "/"); strings.Contains(page.text, `href="/audit"`) {
 		t.Error("who may not audit is shown the way there")
 	}
 
-	if n, err := p.store.Erase(t.Context(), "xa-a", uuid.MustParse(p.id(number)), "owner"); n != 1 || err != nil { // and no entry says so
+	if n, err := p.store.Erase(t.Context(), "xa-a", uuid.MustParse(p.id(number)), "owner"); n != 1 || err != nil { // without any entry for it
 		t.Fatal(n, err)
 	}
-	p.has(p.get("an", "/audit?now"), 200, `<b class="late">Không khớp</b>: <a href="/cases/`+number+`">hồ sơ `+number+`, mục 1: `)
+	p.expect(p.get("an", "/audit?now"), 200, `<b class="late">Không khớp</b>: <a href="/cases/`+number+`">hồ sơ `+number+`, mục 1: `)
 }

@@ -40,8 +40,8 @@ func browse(t testing.TB, page string, flags ...string) string {
 	return ""
 }
 
-// keep writes a page into a folder of the test.
-func keep(t *testing.T, name, page string) string {
+// writePage saves a page in a temporary folder and returns its path.
+func writePage(t *testing.T, name, page string) string {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), name)
 	if err := os.WriteFile(file, []byte(page), 0o600); err != nil {
@@ -50,10 +50,10 @@ func keep(t *testing.T, name, page string) string {
 	return file
 }
 
-// A leader takes the morning along as one sheet of A4.
+// The morning digest of an ordinary ward prints on one A4 sheet.
 func TestOrdinaryWardPrintsOnOneSheet(t *testing.T) {
 	pdf := filepath.Join(t.TempDir(), "a.pdf")
-	browse(t, "file://"+keep(t, "a.html", page(t, ward(t, 150), i18n.VI)), "--no-pdf-header-footer", "--print-to-pdf="+pdf)
+	browse(t, "file://"+writePage(t, "a.html", page(t, ward(t, 150), i18n.VI)), "--no-pdf-header-footer", "--print-to-pdf="+pdf)
 	b, err := os.ReadFile(pdf)
 	if err != nil {
 		t.Fatal(err)
@@ -63,8 +63,8 @@ func TestOrdinaryWardPrintsOnOneSheet(t *testing.T) {
 	}
 }
 
-// On a phone and on a desk nothing stands beside the page, and the browser has
-// nothing to complain about.
+// The stand-alone pages do not overflow a phone or desktop screen, and log no browser
+// errors.
 func TestPagesFitTheirScreen(t *testing.T) {
 	frames := "<!doctype html>" // no window is as narrow as a phone, but a frame is
 	for name, p := range map[string]string{
@@ -73,7 +73,7 @@ func TestPagesFitTheirScreen(t *testing.T) {
 		"planted": "<!doctype html><pre>" + strings.Repeat("wide", 1000),
 	} {
 		for _, width := range []int{390, 1366} {
-			frames += fmt.Sprintf(`<iframe name="%s" src="file://%s" width="%d" height="900"></iframe>`, name, keep(t, "p.html", p), width)
+			frames += fmt.Sprintf(`<iframe name="%s" src="file://%s" width="%d" height="900"></iframe>`, name, writePage(t, "p.html", p), width)
 		}
 	}
 	frames += `<script>onload = () => { for (const f of document.querySelectorAll("iframe")) {
@@ -81,7 +81,7 @@ func TestPagesFitTheirScreen(t *testing.T) {
 		document.body.append(` + "` ${f.name} ${f.width} over ${root.scrollWidth - root.clientWidth};`" + `)
 		for (const b of root.querySelectorAll("button")) { b.click(); document.body.append(b.textContent) }
 	} }</script>`
-	out := browse(t, "file://"+keep(t, "frames.html", frames), "--dump-dom")
+	out := browse(t, "file://"+writePage(t, "frames.html", frames), "--dump-dom")
 	if said := regexp.MustCompile(`CONSOLE.*`).FindString(out); said != "" {
 		t.Error(said)
 	}
@@ -99,16 +99,16 @@ func TestPagesFitTheirScreen(t *testing.T) {
 	}
 }
 
-// The signed-in pages fit a phone and a desk, and a browser under their policy has nothing
-// to complain about.
+// The signed-in pages do not overflow a phone or desktop screen, and log no browser
+// errors under their Content-Security-Policy.
 func TestConsoleFitsItsScreen(t *testing.T) {
-	p := placeWith(t, strings.Replace(permit, "| Permit\n", "| Permit"+strings.Repeat(" to build", 9)+"\n", 1))
-	number := p.file(strings.Repeat("Nguyễn ", 11) + strings.Repeat("Nguyễn", 13))
+	p := newFixtureWith(t, strings.Replace(permit, "| Permit\n", "| Permit"+strings.Repeat(" to build", 9)+"\n", 1))
+	number := p.fileCase(strings.Repeat("Nguyễn ", 11) + strings.Repeat("Nguyễn", 13))
 	for range 20 {
 		p.move(number, "an", "submit")
 		p.move(number, "chi", "send_back")
 	}
-	p.file("Lê Văn Tám")
+	p.fileCase("Lê Văn Tám")
 	p.move(number, "an", "claim")
 	frames := "<!doctype html>"
 	pages := []string{"/", "/?case=" + number + "&do=ask", "/cases/" + number, "/cases/" + number + "?do=ask", "/cases/" + number + "?entry=2", "/audit?now", "/cases/" + number + "/receipt", "/cases/" + number + "/control_sheet", "/register", "/reception?procedure=permit", "/find?q=nguyen", "/city", "/procedures/permit", "/?many=1", "/reading", "/editor?from=permit", "/editor/walk?from=permit"}
@@ -145,7 +145,7 @@ func TestConsoleFitsItsScreen(t *testing.T) {
 			fmt.Fprint(w, frames)
 			return
 		}
-		p.ServeHTTP(framed{w}, r.WithContext(context.WithValue(r.Context(), whoKey{}, "an")))
+		p.ServeHTTP(framed{w}, r.WithContext(context.WithValue(r.Context(), userKey{}, "an")))
 	}))
 	defer s.Close()
 	out := browse(t, s.URL+"/frames", "--dump-dom")
@@ -169,7 +169,7 @@ func TestConsoleFitsItsScreen(t *testing.T) {
 	}
 }
 
-// framed lets the test see pages side by side, which their policy forbids to others.
+// framed relaxes frame-ancestors, so that a test can show pages in frames.
 type framed struct{ http.ResponseWriter }
 
 func (f framed) WriteHeader(status int) {
@@ -178,16 +178,16 @@ func (f framed) WriteHeader(status int) {
 	f.ResponseWriter.WriteHeader(status)
 }
 
-// What a machine can tell of WCAG 2.2 AA is told by axe-core, page by page.
+// axe-core finds no violation of WCAG 2.2 AA on any page.
 func TestConsoleIsAccessible(t *testing.T) {
 	root, err := exec.CommandContext(t.Context(), "npm", "root", "--global").Output()
 	axe := filepath.Join(strings.TrimSpace(string(root)), "axe-core", "axe.min.js")
 	if _, there := os.Stat(axe); err != nil || there != nil {
 		t.Skip("SKIPPED: nobody looks whether pages are accessible: npm install --global axe-core")
 	}
-	p := newPlace(t)
-	number := p.file("Lê Văn Tám")
-	p.file("Trần Thị Nở")
+	p := newFixture(t)
+	number := p.fileCase("Lê Văn Tám")
+	p.fileCase("Trần Thị Nở")
 	p.move(number, "an", "claim")
 	pages := []string{"/", "/?many=1", "/?case=" + number + "&do=ask", "/cases/" + number, "/cases/" + number + "?entry=1", "/audit?now", "/reception?procedure=permit", "/find?q=nguyen", "/city", "/procedures/permit", "/reading", "/lookup", "/editor?from=permit", "/editor/walk?from=permit", "/planted"}
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -206,7 +206,7 @@ func TestConsoleIsAccessible(t *testing.T) {
 			fmt.Fprint(w, `<!doctype html><title>A</title><script src="/axe.js"></script><img src="/axe.js">`)
 		default:
 			got := httptest.NewRecorder()
-			p.ServeHTTP(got, r.WithContext(context.WithValue(r.Context(), whoKey{}, "an")))
+			p.ServeHTTP(got, r.WithContext(context.WithValue(r.Context(), userKey{}, "an")))
 			w.Header().Set("Content-Type", got.Header().Get("Content-Type"))
 			fmt.Fprint(w, strings.Replace(got.Body.String(), "</body>", `<script src="/axe.js"></script></body>`, 1))
 		}

@@ -18,16 +18,16 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// Each story of a demonstration is gone through by clicks alone, in a browser without
-// scripts: on what its line says to press where it says so, else on "next". What a line
-// quotes stands on its page.
+// Each scenario can be completed by clicks alone, in a browser without scripts: on what
+// the hint says to press, or else on "next". Text that a hint quotes appears on its
+// page.
 func TestStoriesAreToldByClicks(t *testing.T) {
-	p := counter(t)
-	p.has(p.get("em", "/stories/officer/1"), http.StatusNotFound) // this is no demonstration
+	p := newSampleWard(t)
+	p.expect(p.get("em", "/stories/officer/1"), http.StatusNotFound) // not a demo yet
 
 	p.check(p.Advance(t.Context(), time.Date(2026, 12, 11, 2, 0, 0, 0, time.UTC))) // much is late by now
 	p.check(p.Settle(t.Context()))
-	for _, name := range []string{"phuong-xuan-huong", "xa-dong-anh"} { // of which the city's own people have the same roles
+	for _, name := range []string{"phuong-xuan-huong", "xa-dong-anh"} { // they give the city's officers the same roles
 		file, err := procedures.District(name)
 		p.check(err)
 		_, err = p.Load(t.Context(), name+".yaml", file, nil)
@@ -45,7 +45,7 @@ func TestStoriesAreToldByClicks(t *testing.T) {
 	}
 	const next, other = `.help a`, `.help button`
 	var clicks, want []string
-	for i, story := range [][]string{ // where each step is, and what is pressed there
+	for i, story := range [][]string{ // the page of each step, and what to press there
 		{"/", ".leaf .what a", "/cases/*", next, "/", next, "/procedures", other},
 		{"/city", ".ask a", "/cases/*", next, "/cases", next, "/", other},
 		{"/audit", ".acts .act", "/audit", next, "/cases/*", `[href="?entry=1"]`, "/cases/*", other},

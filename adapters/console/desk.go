@@ -57,7 +57,7 @@ type deskList struct {
 	Title                string
 	Days                 []dayGroup
 	PreviousURL, NextURL string
-	Before, Remaining    int // the number of cases before and after this page
+	Remaining            int // the number of cases after this page
 }
 
 // dayGroup holds the cases that are due on one day.
@@ -216,7 +216,7 @@ func (b *deskBuilder) buildList(name string, cases []engine.Case, pageSize int) 
 		q.Set(name, strconv.Itoa(at))
 		return "/?" + q.Encode() + "#" + name
 	}
-	if l.Before = from; from > 0 {
+	if from > 0 {
 		l.PreviousURL = pageURL(max(0, from-pageSize))
 	}
 	if l.Remaining = len(cases) - until; l.Remaining > 0 {

@@ -10,8 +10,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// sent is the form of a page as a browser would send it, with a button pressed.
-func sent(on answer, more url.Values) url.Values {
+// formOf returns the form of a page as a browser would submit it, with a button pressed.
+func formOf(on response, more url.Values) url.Values {
 	form := url.Values{}
 	for _, f := range regexp.MustCompile(`<input type="(hidden|checkbox|datetime-local)" name="([^"]*)" value="([^"]*)"( checked)?`).FindAllStringSubmatch(on.text, -1) {
 		if f[1] != "checkbox" || f[4] != "" {
@@ -30,50 +30,50 @@ func sent(on answer, more url.Values) url.Values {
 	return form
 }
 
-// submit sends a form as a browser does: what is seen then has an address of its own.
-func (act *place) submit(officer, address string, form url.Values) answer {
+// submit posts a form and follows the redirect to the resulting page.
+func (act *fixture) submit(officer, address string, form url.Values) response {
 	act.t.Helper()
-	got := act.send(officer, address, form)
+	got := act.post(officer, address, form)
 	if got.Code != http.StatusSeeOther {
 		act.t.Fatalf("%s answers the form itself, so Back would ask to send it again: %d", address, got.Code)
 	}
 	return act.get(officer, got.Header().Get("Location"))
 }
 
-// What the linter says of a file leads to its lines; a copy becomes the next version.
+// Linter faults link to their lines, and a copy becomes the next version.
 func TestEditorSaysWhatTheLinterSays(t *testing.T) {
-	p := newPlace(t)
-	p.has(p.get("an", "/editor"), 200, "procedure: thu-tuc-moi", "<b>Tên thủ tục</b> phải xong trong")
+	p := newFixture(t)
+	p.expect(p.get("an", "/editor"), 200, "procedure: thu-tuc-moi", "<b>Tên thủ tục</b> phải xong trong")
 	page := p.get("an", "/editor?from=permit")
-	p.has(page, 200, "version: 2", "<b>Cấp giấy phép</b> phải xong trong <b>5 ngày làm việc</b>, qua 2 bước")
-	broken := sent(page, nil)
+	p.expect(page, 200, "version: 2", "<b>Cấp giấy phép</b> phải xong trong <b>5 ngày làm việc</b>, qua 2 bước")
+	broken := formOf(page, nil)
 	broken.Set("text", strings.ReplaceAll(strings.Replace(broken.Get("text"), "to: sign}", "to: nowhere}", 1), "\n", "\r\n"))
 	page = p.submit("an", "/editor", broken)
-	p.has(page, 200, "lỗi phải sửa", `<a href="#L23" data-at="23 59">Dòng 23, cột 59</a> `, `<li id="L23">`, "nowhere")
-	p.has(p.submit("an", "/editor/walk", broken), 200, "lỗi phải sửa")
-	got := p.send("an", "/editor/file", broken)
+	p.expect(page, 200, "lỗi phải sửa", `<a href="#L23" data-at="23 59">Dòng 23, cột 59</a> `, `<li id="L23">`, "nowhere")
+	p.expect(p.submit("an", "/editor/walk", broken), 200, "lỗi phải sửa")
+	got := p.post("an", "/editor/file", broken)
 	if got.Header().Get("Content-Disposition") != "attachment; filename*=UTF-8''permit.yaml" || !strings.Contains(got.Body.String(), "to: nowhere}\n") {
 		t.Errorf("%v\n%s", got.Header(), got.text)
 	}
 	dated, err := procedures.Load("environmental-permit-receipt")
 	p.check(err)
-	p.has(p.send("an", "/editor/check", url.Values{"text": {string(dated)}}), 200, "phải xong chậm nhất vào <b>hạn quyết định đã ghi vào sổ</b>, qua")
-	p.has(p.send("an", "/editor", url.Values{"text": {strings.Repeat("x", 1<<20)}}), http.StatusBadRequest, "quá lớn")
-	p.has(p.get("an", "/editor?form=abc"), http.StatusBadRequest, "không trọn vẹn")
+	p.expect(p.post("an", "/editor/check", url.Values{"text": {string(dated)}}), 200, "phải xong chậm nhất vào <b>hạn quyết định đã ghi vào sổ</b>, qua")
+	p.expect(p.post("an", "/editor", url.Values{"text": {strings.Repeat("x", 1<<20)}}), http.StatusBadRequest, "quá lớn")
+	p.expect(p.get("an", "/editor?form=abc"), http.StatusBadRequest, "không trọn vẹn")
 }
 
-// A file is tried by the people of the ward; each page decides the whole walk again, under
-// whatever the file says by then, and the ward never learns of it.
+// A trial uses the ward's officers. Each request replays all steps against the current
+// file, and the ward's data is untouched.
 func TestProcedureIsTriedBeforeItRuns(t *testing.T) {
-	p := newPlace(t)
-	walk := func(on answer, more url.Values, words ...string) answer {
+	p := newFixture(t)
+	walk := func(on response, more url.Values, words ...string) response {
 		t.Helper()
-		got := p.submit("an", "/editor/walk", sent(on, more))
-		p.has(got, 200, words...)
+		got := p.submit("an", "/editor/walk", formOf(on, more))
+		p.expect(got, 200, words...)
 		return got
 	}
 	page := p.get("an", "/editor/walk?from=permit")
-	p.has(page, 200, `name="value.owner"`, `<option value="an" selected>Nguyễn Văn An, Một cửa</option>`)
+	p.expect(page, 200, `name="value.owner"`, `<option value="an" selected>Nguyễn Văn An, Một cửa</option>`)
 	walk(page, url.Values{"sure": {"open"}}, `class="notice fault"`, "Cần xem lại: ")
 	page = walk(page, url.Values{"sure": {"open"}, "value.owner": {"Trần Thị Nở"}}, "<b>Một cửa</b> phải <b>kiểm tra, trình ký</b>, chậm nhất", ">Trình ký</button>")
 	walk(page, url.Values{"wait": {"1"}, "at": {"2026-11-30T09:00"}}, "trễ 7 ngày", "Quá hạn một bước")
@@ -83,47 +83,47 @@ func TestProcedureIsTriedBeforeItRuns(t *testing.T) {
 	page = walk(page, url.Values{"do": {"submit"}}, "<b>Lãnh đạo</b> phải <b>ký", `<option value="chi" selected>`)
 	walk(page, url.Values{"back": {"1"}}, "phải <b>kiểm tra, trình ký</b>")
 
-	changed := sent(page, url.Values{"do": {"sign"}})
+	changed := formOf(page, url.Values{"do": {"sign"}})
 	changed.Set("text", strings.Replace(changed.Get("text"), "title: Trình ký | Submit,", "title: Trình ký | Submit, needs: [floors],", 1))
-	p.has(p.submit("an", "/editor/walk", changed), 200, "Bước 2 không còn làm được: ", "phải <b>kiểm tra, trình ký</b>")
+	p.expect(p.submit("an", "/editor/walk", changed), 200, "Bước 2 không còn làm được: ", "phải <b>kiểm tra, trình ký</b>")
 	page = walk(page, url.Values{"do": {"sign"}}, "<b>Đã cấp</b> lúc")
 	if strings.Contains(page.text, `name="actor"`) {
 		t.Error("somebody can act in a case that has ended")
 	}
-	part := sent(page, nil)
+	part := formOf(page, nil)
 	delete(part, "step")
 	part.Set("text", strings.NewReplacer("by: desk, needs: [owner]", "by: parent, needs: [owner]").Replace(part.Get("text")))
-	p.has(p.submit("an", "/editor/walk", part), 200, "Chỉ hồ sơ khác mới mở được")
-	p.has(p.get("an", "/"), 200, "Không có hồ sơ nào phải xử lý")
-	if number := p.file("Lê Văn Tám"); !strings.HasSuffix(number, "-0001") {
+	p.expect(p.submit("an", "/editor/walk", part), 200, "Chỉ hồ sơ khác mới mở được")
+	p.expect(p.get("an", "/"), 200, "Không có hồ sơ nào phải xử lý")
+	if number := p.fileCase("Lê Văn Tám"); !strings.HasSuffix(number, "-0001") {
 		t.Errorf("the trial used up the numbers before %s", number)
 	}
 }
 
-// Whoever may publish does so from the same page, and learns there what the catalogue wants.
+// An authorised user publishes from the editor, which shows the catalogue's objections.
 func TestProcedureIsPublishedFromTheEditor(t *testing.T) {
-	p := newPlace(t)
+	p := newFixture(t)
 	page := p.get("an", "/editor?from=permit")
 	if strings.Contains(page.text, "/editor/publish") {
 		t.Error("an officer is offered to publish")
 	}
-	p.has(p.send("an", "/editor/publish", sent(page, nil)), http.StatusForbidden)
+	p.expect(p.post("an", "/editor/publish", formOf(page, nil)), http.StatusForbidden)
 	_, err := p.Load(t.Context(), "xa-a.yaml", []byte(strings.NewReplacer("[signer]}", "[signer, administrator]}", "signer: [lanh-dao]", "signer: [lanh-dao], administrator: [lanh-dao]").Replace(wardFile)), nil)
 	p.check(err)
 	page = p.get("chi", "/editor?from=permit")
-	p.has(page, 200, `formaction="/editor/publish"`)
-	p.has(p.send("chi", "/editor/publish", sent(p.get("chi", "/editor"), nil)), 200, "4 lỗi phải sửa", "còn như trong mẫu", "procedure</small>", "title</small>", "legal.basis</small>", "clocks.legal.basis</small>")
-	p.has(p.send("chi", "/editor/publish", sent(page, nil)), 200, "Công bố “Cấp giấy phép”, bản 2, cho mọi địa phương?", `name="sure"`)
-	p.has(p.get("an", "/procedures/permit?version=2"), http.StatusNotFound)
+	p.expect(page, 200, `formaction="/editor/publish"`)
+	p.expect(p.post("chi", "/editor/publish", formOf(p.get("chi", "/editor"), nil)), 200, "4 lỗi phải sửa", "còn như trong mẫu", "procedure</small>", "title</small>", "legal.basis</small>", "clocks.legal.basis</small>")
+	p.expect(p.post("chi", "/editor/publish", formOf(page, nil)), 200, "Công bố “Cấp giấy phép”, bản 2, cho mọi địa phương?", `name="sure"`)
+	p.expect(p.get("an", "/procedures/permit?version=2"), http.StatusNotFound)
 	sure := url.Values{"sure": {"1"}}
-	p.has(p.send("chi", "/editor/publish", sent(page, sure)), 200, "1 lỗi phải sửa", "national_status")
-	form := sent(page, sure)
+	p.expect(p.post("chi", "/editor/publish", formOf(page, sure)), 200, "1 lỗi phải sửa", "national_status")
+	form := formOf(page, sure)
 	form.Set("text", regexp.MustCompile(`(?m)^    (duty: .*)$`).ReplaceAllString(strings.ReplaceAll(form.Get("text"), "outcome:", "national_status: 9, outcome:"), "    $1\n    national_status: 4"))
-	got := p.send("chi", "/editor/publish", form)
+	got := p.post("chi", "/editor/publish", form)
 	if to := got.Header().Get("Location"); to != "/procedures/permit?version=2" {
 		t.Fatalf("%d, %s\n%s", got.Code, to, got.text)
 	}
-	p.has(p.get("an", "/procedures/permit?version=2"), 200, "Bản 2", `<b>Xã A</b> <a href="?version=1">bản 1</a> từ 16/11/2026`)
+	p.expect(p.get("an", "/procedures/permit?version=2"), 200, "Bản 2", `<b>Xã A</b> <a href="?version=1">bản 1</a> từ 16/11/2026`)
 	form.Set("text", strings.Replace(form.Get("text"), "within: 30 days", "within: 60 days", 1))
-	p.has(p.send("chi", "/editor/publish", form), 200, `class="notice fault"`, "tăng version")
+	p.expect(p.post("chi", "/editor/publish", form), 200, `class="notice fault"`, "tăng version")
 }

@@ -8,10 +8,10 @@ import (
 	"time"
 )
 
-// Whoever has the receipt sees where the case is, and no name.
+// Anyone with the receipt sees where the case is, but no name.
 func TestAReceiptTellsWhereTheCaseIs(t *testing.T) {
-	p := newPlace(t)
-	number, other := p.file("Hồ Quang Khánh"), p.file("Đỗ Minh")
+	p := newFixture(t)
+	number, other := p.fileCase("Hồ Quang Khánh"), p.fileCase("Đỗ Minh")
 	letters, err := p.ReceiptCode(t.Context(), "xa-a", p.id(number))
 	p.check(err)
 	if again, err := p.ReceiptCode(t.Context(), "xa-a", p.id(number)); err != nil || again != letters || len(letters) != 8 {
@@ -20,39 +20,39 @@ func TestAReceiptTellsWhereTheCaseIs(t *testing.T) {
 	at := func(number, letters string) string {
 		return "/lookup?" + url.Values{"number": {number}, "letters": {letters}}.Encode()
 	}
-	p.has(p.get("", "/lookup"), http.StatusOK, "Mã hồ sơ", "dichvucong.gov.vn")
-	p.has(p.get("", at(number, " "+strings.ToLower(letters[:4])+" "+letters[4:])), http.StatusOK, "Xã A", "Cấp giấy phép", "Một cửa đang giữ hồ sơ")
+	p.expect(p.get("", "/lookup"), http.StatusOK, "Mã hồ sơ", "dichvucong.gov.vn")
+	p.expect(p.get("", at(number, " "+strings.ToLower(letters[:4])+" "+letters[4:])), http.StatusOK, "Xã A", "Cấp giấy phép", "Một cửa đang giữ hồ sơ")
 	p.move(number, "an", "ask")
-	p.has(p.get("", at(number, letters)), http.StatusOK, "Hồ sơ đang chờ", "người nộp bổ sung: Bản vẽ")
+	p.expect(p.get("", at(number, letters)), http.StatusOK, "Hồ sơ đang chờ", "người nộp bổ sung: Bản vẽ")
 	p.move(other, "an", "submit")
 	lettersOfOther, err := p.ReceiptCode(t.Context(), "xa-a", p.id(other))
 	p.check(err)
-	p.has(p.get("an", "/cases/"+other+"/receipt"), http.StatusOK, "tám chữ cái <b>"+lettersOfOther+"</b>", "example.com/lookup", "<svg")
+	p.expect(p.get("an", "/cases/"+other+"/receipt"), http.StatusOK, "tám chữ cái <b>"+lettersOfOther+"</b>", "example.com/lookup", "<svg")
 	page := p.get("", at(other, lettersOfOther))
-	p.has(page, http.StatusOK, "Đến nhận kết quả", "23/11", "Lãnh đạo đang giữ hồ sơ và chưa trễ hạn")
+	p.expect(page, http.StatusOK, "Đến nhận kết quả", "23/11", "Lãnh đạo đang giữ hồ sơ và chưa trễ hạn")
 	for _, name := range []string{"Đỗ Minh", "Nguyễn Văn An", "Phạm Chi", "Thiếu bản vẽ"} {
 		if strings.Contains(page.text, name) {
 			t.Errorf("anybody may read %s", name)
 		}
 	}
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 14)))
-	p.has(p.get("", at(other, lettersOfOther)), http.StatusOK, "đã quá hẹn")
+	p.expect(p.get("", at(other, lettersOfOther)), http.StatusOK, "đã quá hẹn")
 
 	wrong := p.get("", at(number, lettersOfOther))
-	p.has(wrong, http.StatusNotFound, "Không có hồ sơ nào có mã và tám chữ cái ấy")
+	p.expect(wrong, http.StatusNotFound, "Không có hồ sơ nào có mã và tám chữ cái ấy")
 	if none := p.get("", at("xa-a-261116-0099", letters)); none.Code != wrong.Code || strings.ReplaceAll(none.text, "xa-a-261116-0099", number) != strings.ReplaceAll(wrong.text, lettersOfOther, letters) {
 		t.Errorf("a number that there is not is told apart:\n%s", none.text)
 	}
 	for range 60 {
 		wrong = p.get("", at(number, "BBBBBBBB"))
 	}
-	p.has(wrong, http.StatusTooManyRequests, "chờ một phút")
+	p.expect(wrong, http.StatusTooManyRequests, "chờ một phút")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 15)))
-	p.has(p.get("", at(number, letters)), http.StatusOK)
+	p.expect(p.get("", at(number, letters)), http.StatusOK)
 }
 
-// A result that waits for its owner, and a payment, are no papers that lack. The case says
-// since when its result is ready, and when it really ended.
+// Waiting for collection or payment is not shown as missing papers. The case shows when
+// its result became ready and when it actually ended.
 func TestAResultWaitsForItsOwner(t *testing.T) {
 	text := strings.NewReplacer("stops: [done]", "stops: [collect]", "Ký | Sign, to: done", "Ký | Sign, to: payment", "  done: {", `  payment:
     owner: desk
@@ -75,20 +75,20 @@ func TestAResultWaitsForItsOwner(t *testing.T) {
     moves:
       give: {title: Trả kết quả | Hand over, to: done}
   done: {`).Replace(permit)
-	p := placeWith(t, text)
-	number := p.file("Đỗ Minh")
+	p := newFixtureWith(t, text)
+	number := p.fileCase("Đỗ Minh")
 	letters, err := p.ReceiptCode(t.Context(), "xa-a", p.id(number))
 	p.check(err)
 	receipt := "/lookup?" + url.Values{"number": {number}, "letters": {letters}}.Encode()
 	p.move(number, "an", "submit")
 	p.move(number, "chi", "sign")
-	p.has(p.get("", receipt), http.StatusOK, "Hồ sơ đang chờ người nộp: <b>nộp lệ phí</b>")
+	p.expect(p.get("", receipt), http.StatusOK, "Hồ sơ đang chờ người nộp: <b>nộp lệ phí</b>")
 	p.move(number, "an", "paid")
 	p.move(number, "an", "stamp")
 	p.check(p.Advance(t.Context(), monday.Add(50*time.Hour)))
-	p.has(p.get("", receipt), http.StatusOK, "<b>Đã có kết quả</b>, mời đến Một cửa nhận.")
-	p.has(p.get("an", "/cases/"+number), http.StatusOK,
+	p.expect(p.get("", receipt), http.StatusOK, "<b>Đã có kết quả</b>, mời đến Một cửa nhận.")
+	p.expect(p.get("an", "/cases/"+number), http.StatusOK,
 		"<b>Đã có kết quả</b> từ 09:00 thứ hai 16/11, <b>sớm 5 ngày</b> so với hạn. <b>Một cửa</b> chờ người nộp: trả giấy phép; đến nhận lúc nào cũng được.")
 	p.move(number, "an", "give")
-	p.has(p.get("an", "/cases/"+number), http.StatusOK, "<b>Đã cấp</b> lúc 11:00 thứ tư 18/11; có kết quả từ 09:00 thứ hai 16/11, <b>sớm 5 ngày</b> so với hạn.")
+	p.expect(p.get("an", "/cases/"+number), http.StatusOK, "<b>Đã cấp</b> lúc 11:00 thứ tư 18/11; có kết quả từ 09:00 thứ hai 16/11, <b>sớm 5 ngày</b> so với hạn.")
 }

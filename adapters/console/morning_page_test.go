@@ -18,7 +18,7 @@ import (
 	"github.com/motcua/motcua/engine/watch"
 )
 
-// page is a morning as a file.
+// page renders the morning digest.
 func page(t testing.TB, m *watch.Morning, l i18n.Lang) string {
 	t.Helper()
 	var b strings.Builder
@@ -37,9 +37,8 @@ func noList(t testing.TB, u console.UnreadableFile, l i18n.Lang) string {
 	return b.String()
 }
 
-// outside finds what a page would load from elsewhere, or run against its own
-// policy.
-var outside = regexp.MustCompile(`(?i)<(link|img|iframe|object|embed|base|form)|\s(src|href|srcset|action|style|on[a-z]+)=|url\(["']?[^d"']|@import|https?://`)
+// externalRef matches markup that would load something or violate the page's policy.
+var externalRef = regexp.MustCompile(`(?i)<(link|img|iframe|object|embed|base|form)|\s(src|href|srcset|action|style|on[a-z]+)=|url\(["']?[^d"']|@import|https?://`)
 
 func TestPagesLoadNothing(t *testing.T) {
 	pages := map[string]string{
@@ -47,7 +46,7 @@ func TestPagesLoadNothing(t *testing.T) {
 		"no list": noList(t, console.UnreadableFile{File: "a.xlsx", Columns: []string{"Lĩnh vực"}}, i18n.VI),
 	}
 	for name, p := range pages {
-		if found := outside.FindString(p); found != "" {
+		if found := externalRef.FindString(p); found != "" {
 			t.Errorf("%s has %q", name, found)
 		}
 		for _, element := range []string{"style", "script"} {
@@ -61,7 +60,7 @@ func TestPagesLoadNothing(t *testing.T) {
 		}
 	}
 	for _, planted := range []string{`<img src="x">`, `<p style="color:red">`, `url(font.woff2)`, `<p onclick="x()">`, `href="https://a"`} {
-		if !outside.MatchString(planted) {
+		if !externalRef.MatchString(planted) {
 			t.Errorf("%s is not noticed", planted)
 		}
 	}
@@ -104,7 +103,7 @@ func TestMorningSaysWhatListsTell(t *testing.T) {
 	}
 }
 
-// Each page has a form for its day: the first list, nothing to do, no list.
+// The page has wording for special days: the first list, nothing to do, no list.
 func TestOtherMornings(t *testing.T) {
 	one := watch.Dossier{Code: "H99.31-261201-0001", Unit: "Văn phòng", Due: watch.Moment{Date: today - 5}}
 	for want, p := range map[string]string{
@@ -121,8 +120,7 @@ func TestOtherMornings(t *testing.T) {
 	}
 }
 
-// Lists that are some days old still tell what is late, and the page says of
-// what day they are.
+// Lists that are a few days old still show what is late, and the page gives their date.
 func TestOldLists(t *testing.T) {
 	one := watch.Dossier{Code: "H99.31-261201-0001", Unit: "Văn phòng", Due: watch.Moment{Date: today + 1}}
 	m := read(t, watch.List{Day: today, Dossiers: []watch.Dossier{one}})
@@ -138,7 +136,7 @@ func TestOldLists(t *testing.T) {
 	}
 }
 
-// No citizen stands on a page, though the lists name them all.
+// The page names no citizen, although the lists do.
 func TestNoCitizenIsNamed(t *testing.T) {
 	dir := os.Getenv("MOTCUA_SHARED")
 	if dir == "" {

@@ -34,7 +34,7 @@ func ward(t testing.TB, n int) *watch.Morning {
 			if i%3 > 0 {
 				x.Officer = fmt.Sprintf("Lê Thị %d", (i+int(d)/9)%40)
 			}
-			if i%50 == 1 { // two offices pass it to and fro
+			if i%50 == 1 { // two offices pass it back and forth
 				x.Unit, x.Status = fmt.Sprintf("Phòng %d", d%2), "Đang xử lý"
 			}
 			x.Condition = watch.ConditionOf(x.Status, x.Ended)

@@ -40,9 +40,9 @@ var (
 	album  = flag.String("pictures", "", "a folder for pictures of the pages, to be looked at")
 )
 
-// pictures keeps each page as it looks on a phone, on a desk and on a wall, side by side, if
-// a folder is named.
-func (act *place) pictures(who string, pages ...string) {
+// pictures saves screenshots of each page on a phone, a desktop and a wall screen, if a
+// folder for them is given.
+func (act *fixture) pictures(who string, pages ...string) {
 	if *album == "" {
 		return
 	}
@@ -50,7 +50,7 @@ func (act *place) pictures(who string, pages ...string) {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		r.Header.Set("Accept-Language", "vi")
 		if r.URL.Path != "/album" {
-			act.ServeHTTP(framed{w}, r.WithContext(context.WithValue(r.Context(), whoKey{}, who)))
+			act.ServeHTTP(framed{w}, r.WithContext(context.WithValue(r.Context(), userKey{}, who)))
 			return
 		}
 		for _, width := range []int{390, 1366, 1920} { // no window is as narrow as a phone, but a frame is
@@ -65,14 +65,14 @@ func (act *place) pictures(who string, pages ...string) {
 	}
 }
 
-// counter is a one-stop desk of a sample ward on a Friday morning, with the shipped
+// newSampleWard is a one-stop desk of a sample ward on a Friday morning, with the shipped
 // procedures.
-func counter(t *testing.T) *place {
+func newSampleWard(t *testing.T) *fixture {
 	t.Helper()
 	eng, err := engine.Open(t.Context(), engine.Config{
 		Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Indicators: procedures.Framework, Random: rand.NewChaCha8([32]byte{}), Procedures: procedures.Load,
 	})
-	p := &place{Engine: eng, t: t}
+	p := &fixture{Engine: eng, t: t}
 	p.check(err)
 	file, err := procedures.District("phuong-hoan-kiem")
 	p.check(err)
@@ -120,15 +120,15 @@ func counter(t *testing.T) *place {
 	people, err := access.New(eng, access.Config{})
 	p.check(err)
 	p.Handler, err = console.New(eng, console.Config{Access: people, Systems: map[string]string{"Cổng Dịch vụ công": "https://dichvucong.example"}, Caller: func(ctx context.Context) (access.Identity, bool) {
-		officer, _ := ctx.Value(whoKey{}).(string)
+		officer, _ := ctx.Value(userKey{}).(string)
 		return access.Identity{District: "phuong-hoan-kiem", Officer: cmp.Or(officer, "em")}, true
 	}})
 	p.check(err)
 	return p
 }
 
-// fileAs opens a case with whatever its form asks for, and gives its id.
-func (act *place) fileAs(officer, name, applicant string) string {
+// fileAs opens a case with all required fields filled in, and returns its id.
+func (act *fixture) fileAs(officer, name, applicant string) string {
 	act.t.Helper()
 	o := engine.Opening{Procedure: name, Command: engine.Command{District: "phuong-hoan-kiem", Actor: officer, Values: map[string]string{}, Documents: map[string]string{}}}
 	options, err := act.Options(act.t.Context(), o)
@@ -154,10 +154,10 @@ func (act *place) fileAs(officer, name, applicant string) string {
 	return a.Case
 }
 
-// A part of a case can lie in another ward, where the id of an officer is somebody else's.
-// Nobody learns whether a case is there that they may not see.
+// A child case can be in another ward, where the same officer id names someone else.
+// Users cannot learn that a case exists if they may not see it.
 func TestNobodyActsInAnotherWard(t *testing.T) {
-	p := counter(t)
+	p := newSampleWard(t)
 	file, err := procedures.District("xa-dong-anh")
 	p.check(err)
 	_, err = p.Load(t.Context(), "xa-dong-anh.yaml", file, nil)
@@ -170,9 +170,9 @@ func TestNobodyActsInAnotherWard(t *testing.T) {
 	}
 	a, err := p.OpenCase(t.Context(), o)
 	p.check(err)
-	for _, got := range []answer{ // of the ward of the desk, with the id of a colleague there
-		p.get("kieu", "/cases/"+a.Number), p.get("kieu", "/cases/"+a.Number+"/receipt"), p.send("kieu", "/cases/"+a.Number, url.Values{"do": {"claim"}}),
-		p.send("kieu", "/many", url.Values{"do": {"claim"}, "case": {a.Number + " 1"}}),
+	for _, got := range []response{ // a user of this ward whose id also exists in the other
+		p.get("kieu", "/cases/"+a.Number), p.get("kieu", "/cases/"+a.Number+"/receipt"), p.post("kieu", "/cases/"+a.Number, url.Values{"do": {"claim"}}),
+		p.post("kieu", "/many", url.Values{"do": {"claim"}, "case": {a.Number + " 1"}}),
 	} {
 		if got.Code != http.StatusNotFound || !strings.Contains(got.text, "Không có hồ sơ «"+a.Number+"».") || strings.Contains(got.text, "Lê Thị Xa") {
 			t.Errorf("status %d, or the page tells of a case elsewhere", got.Code)
@@ -185,8 +185,8 @@ func TestNobodyActsInAnotherWard(t *testing.T) {
 
 // The picture at the top of the README is this page.
 func TestPictureOfTheReadme(t *testing.T) {
-	p := counter(t)
-	p.has(p.get("em", "/"), 200, "Đang giữ <b>7 hồ sơ</b>", "Phạm Quang Lan", "Mở trong Cổng Dịch vụ công", "Chưa phân công")
+	p := newSampleWard(t)
+	p.expect(p.get("em", "/"), 200, "Đang giữ <b>7 hồ sơ</b>", "Phạm Quang Lan", "Mở trong Cổng Dịch vụ công", "Chưa phân công")
 	p.pictures("em", "/", "/reception", "/city")
 	if !*update {
 		return
@@ -207,7 +207,7 @@ func TestPictureOfTheReadme(t *testing.T) {
 	}
 }
 
-// shrink keeps the colours that a picture has most of, which makes it a third as large.
+// shrink reduces a picture to its most frequent colours, and so to a third of its size.
 func shrink(file string) error {
 	b, err := os.ReadFile(file)
 	if err != nil {

@@ -25,7 +25,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// permit has moves without and with a form, and a way back.
+// permit has moves with and without a form, and a move that sends the case back.
 const permit = `language: 1
 procedure: permit
 version: 1
@@ -79,8 +79,8 @@ roles: {desk: [mot-cua], signer: [lanh-dao]}
 procedures: {permit: {version: 1}}
 `
 
-// place is a console over one ward in memory, on Monday 16 November 2026, 9:00.
-type place struct {
+// fixture is a console over one ward in memory, on Monday 16 November 2026 at 9:00.
+type fixture struct {
 	http.Handler
 	*engine.Engine
 	store *memory.Store
@@ -89,22 +89,22 @@ type place struct {
 
 var monday = time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC)
 
-type whoKey struct{}
+type userKey struct{}
 
-func newPlace(t testing.TB) *place {
+func newFixture(t testing.TB) *fixture {
 	t.Helper()
-	return placeWith(t, permit)
+	return newFixtureWith(t, permit)
 }
 
-// placeWith is one whose only procedure is another text of permit.
-func placeWith(t testing.TB, text string) *place {
+// newFixtureWith is like newFixture, with another text for the procedure permit.
+func newFixtureWith(t testing.TB, text string) *fixture {
 	t.Helper()
 	st := memory.New(memory.Config{Virtual: true})
 	eng, err := engine.Open(t.Context(), engine.Config{
 		Store: st, Calendars: procedures.Calendar, Indicators: procedures.Framework, Random: rand.NewChaCha8([32]byte{}),
 		Procedures: func(string) ([]byte, error) { return []byte(text), nil },
 	})
-	p := &place{Engine: eng, store: st, t: t}
+	p := &fixture{Engine: eng, store: st, t: t}
 	p.check(err)
 	p.check(eng.Advance(t.Context(), monday))
 	_, err = eng.Load(t.Context(), "xa-a.yaml", []byte(wardFile), nil)
@@ -112,37 +112,37 @@ func placeWith(t testing.TB, text string) *place {
 	people, err := access.New(eng, access.Config{})
 	p.check(err)
 	p.Handler, err = console.New(eng, console.Config{Access: people, Caller: func(ctx context.Context) (access.Identity, bool) {
-		officer, known := ctx.Value(whoKey{}).(string)
+		officer, known := ctx.Value(userKey{}).(string)
 		return access.Identity{District: "xa-a", Officer: officer}, known
 	}})
 	p.check(err)
 	return p
 }
 
-func (act *place) check(err error) {
+func (act *fixture) check(err error) {
 	act.t.Helper()
 	if err != nil {
 		act.t.Fatal(err)
 	}
 }
 
-// file opens a case of an applicant and gives its number.
-func (act *place) file(owner string) string {
+// fileCase opens a case for an applicant and returns its number.
+func (act *fixture) fileCase(owner string) string {
 	act.t.Helper()
 	a, err := act.OpenCase(act.t.Context(), engine.Opening{Procedure: "permit", Command: engine.Command{District: "xa-a", Actor: "an", Values: map[string]string{"owner": owner}}})
 	act.check(err)
 	return a.Number
 }
 
-func (act *place) id(number string) string {
+func (act *fixture) id(number string) string {
 	act.t.Helper()
 	_, id, err := act.ResolveNumber(act.t.Context(), "xa-a", number)
 	act.check(err)
 	return id
 }
 
-// move makes a move with all that it may need.
-func (act *place) move(number, officer, event string) {
+// move makes a move, supplying whatever it needs.
+func (act *fixture) move(number, officer, event string) {
 	act.t.Helper()
 	cmd := engine.Command{District: "xa-a", Case: act.id(number), Event: event, Actor: officer}
 	if event == "send_back" || event == "ask" {
@@ -160,37 +160,37 @@ func (act *place) move(number, officer, event string) {
 	act.check(err)
 }
 
-// answer is what a browser got.
-type answer struct {
+// response is a recorded response. text is its body, unescaped.
+type response struct {
 	*httptest.ResponseRecorder
 	text string
 }
 
-// get asks for a page as an officer, "" for nobody.
-func (act *place) get(officer, address string) answer {
-	return act.ask(officer, http.MethodGet, address, nil)
+// get requests a page as an officer, or anonymously for "".
+func (act *fixture) get(officer, address string) response {
+	return act.do(officer, http.MethodGet, address, nil)
 }
 
-// send sends a form.
-func (act *place) send(officer, address string, form url.Values) answer {
-	return act.ask(officer, http.MethodPost, address, form)
+// post posts a form.
+func (act *fixture) post(officer, address string, form url.Values) response {
+	return act.do(officer, http.MethodPost, address, form)
 }
 
-func (act *place) ask(officer, method, address string, form url.Values) answer {
+func (act *fixture) do(officer, method, address string, form url.Values) response {
 	act.t.Helper()
 	r := httptest.NewRequestWithContext(act.t.Context(), method, address, strings.NewReader(form.Encode()))
 	if form != nil {
 		r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	}
 	if officer != "" {
-		r = r.WithContext(context.WithValue(r.Context(), whoKey{}, officer))
+		r = r.WithContext(context.WithValue(r.Context(), userKey{}, officer))
 	}
 	w := httptest.NewRecorder()
 	act.ServeHTTP(w, r)
-	return answer{w, html.UnescapeString(w.Body.String())}
+	return response{w, html.UnescapeString(w.Body.String())}
 }
 
-func (act *place) has(got answer, status int, words ...string) {
+func (act *fixture) expect(got response, status int, words ...string) {
 	act.t.Helper()
 	if got.Code != status {
 		act.t.Errorf("status %d, want %d", got.Code, status)
@@ -204,8 +204,8 @@ func (act *place) has(got answer, status int, words ...string) {
 
 var hidden = regexp.MustCompile(`<input type="hidden" name="([a-z]+)" value="([^"]*)">`)
 
-// press fills in the form of a move as a browser would, and follows where it leads.
-func (act *place) press(officer string, on answer, number, event string, more url.Values) answer {
+// press submits the form of a move as a browser would, and follows the redirect.
+func (act *fixture) press(officer string, on response, number, event string, more url.Values) response {
 	act.t.Helper()
 	for _, form := range strings.Split(on.text, "<form ")[1:] {
 		form, _, _ = strings.Cut(form, "</form>")
@@ -222,7 +222,7 @@ func (act *place) press(officer string, on answer, number, event string, more ur
 			}
 			values[name] = v
 		}
-		got := act.send(officer, "/cases/"+number, values)
+		got := act.post(officer, "/cases/"+number, values)
 		if got.Code == http.StatusSeeOther {
 			to, _, _ := strings.Cut(got.Header().Get("Location"), "#")
 			return act.get(officer, to)
@@ -230,42 +230,43 @@ func (act *place) press(officer string, on answer, number, event string, more ur
 		return got
 	}
 	act.t.Fatalf("no form of %s makes %s:\n%s", number, event, on.text)
-	return answer{}
+	return response{}
 }
 
 func TestWorkIsDoneFromTheDesk(t *testing.T) {
-	p := newPlace(t)
-	number := p.file("Trần Thị Nở")
+	p := newFixture(t)
+	number := p.fileCase("Trần Thị Nở")
 	desk := p.get("an", "/")
-	p.has(desk, 200, "Không có hồ sơ nào phải xử lý", "Chưa phân công tại Một cửa: 1 hồ sơ", "<b>Trần Thị Nở</b>, cấp giấy phép", "còn 2 ngày")
+	p.expect(desk, 200, "Không có hồ sơ nào phải xử lý", "Chưa phân công tại Một cửa: 1 hồ sơ", "<b>Trần Thị Nở</b>, cấp giấy phép", "còn 2 ngày")
 
 	desk = p.press("an", desk, number, "claim", nil)
-	p.has(desk, 200, "Đang giữ <b>1 hồ sơ</b>", "Đã ghi “Nhận xử lý”", ">Trình ký</button>", ">Yêu cầu bổ sung</a>")
+	p.expect(desk, 200, "Đang giữ <b>1 hồ sơ</b>", "Đã ghi “Nhận xử lý”", ">Trình ký</button>", ">Yêu cầu bổ sung</a>")
 	if strings.Index(desk.text, ">Trình ký<") > strings.Index(desk.text, ">Yêu cầu bổ sung<") {
 		t.Error("a request for papers stands before the move that leads on")
 	}
 	desk = p.press("an", desk, number, "release", nil)
-	p.has(desk, 200, "Chưa phân công tại Một cửa: 1 hồ sơ")
+	p.expect(desk, 200, "Chưa phân công tại Một cửa: 1 hồ sơ")
 	desk = p.press("an", desk, number, "claim", nil)
 
 	form := p.get("an", "/?case="+number+"&do=ask")
-	p.has(form, 200, `name="value.reason"`, `value="drawing"> Bản vẽ`)
+	p.expect(form, 200, `name="value.reason"`, `value="drawing"> Bản vẽ`)
 	bare := p.press("an", form, number, "ask", nil)
-	p.has(bare, http.StatusUnprocessableEntity, "Cần xem lại: ", "lý do", `name="value.reason"`)
+	p.expect(bare, http.StatusUnprocessableEntity, "Cần xem lại: ", "lý do", `name="value.reason"`)
 	again := p.press("an", bare, number, "ask", url.Values{"value.reason": {"Thiếu <bản vẽ>"}})
-	p.has(again, http.StatusUnprocessableEntity, `required>Thiếu <bản vẽ></textarea>`)
+	p.expect(again, http.StatusUnprocessableEntity, `required>Thiếu <bản vẽ></textarea>`)
 	asked := p.press("an", again, number, "ask", url.Values{"value.reason": {"Thiếu bản vẽ"}, "lacks": {"drawing"}})
-	p.has(asked, 200, "Đang chờ người nộp hoặc nơi khác: 1 hồ sơ")
-	p.has(p.get("an", "/cases/"+number), 200, ">Lấy lại bước vừa làm</button>")
-	p.has(p.press("an", asked, number, "take_back", nil), 200, "Đang giữ <b>1 hồ sơ</b>", "Đã ghi “Lấy lại bước vừa làm”")
+	p.expect(asked, 200, "Đang chờ người nộp hoặc nơi khác: 1 hồ sơ")
+	p.expect(p.get("an", "/cases/"+number), 200, ">Lấy lại bước vừa làm</button>")
+	p.expect(p.press("an", asked, number, "take_back", nil), 200, "Đang giữ <b>1 hồ sơ</b>", "Đã ghi “Lấy lại bước vừa làm”")
 
-	p.has(p.press("an", desk, number, "submit", nil), http.StatusConflict, "Hồ sơ đã thay đổi trong lúc đó", "Nguyễn Văn An: Yêu cầu bổ sung")
+	p.expect(p.press("an", desk, number, "submit", nil), http.StatusConflict, "Hồ sơ đã thay đổi trong lúc đó", "Nguyễn Văn An: Yêu cầu bổ sung")
 }
 
-// The line is at whoever holds the case after each entry, and says how they have it.
+// After each entry the thread is in the holder's lane, and its style shows how they hold
+// the case.
 func TestThreadFollowsTheHolder(t *testing.T) {
-	p := newPlace(t)
-	number := p.file("Trần Thị Nở")
+	p := newFixture(t)
+	number := p.fileCase("Trần Thị Nở")
 	if name, err := p.ApplicantName(t.Context(), "xa-a", p.id(number), "chi"); name != "" || err != nil {
 		t.Errorf("whose unit never had the case reads %q, %v", name, err)
 	}
@@ -286,24 +287,24 @@ func TestThreadFollowsTheHolder(t *testing.T) {
 	}
 }
 
-// A case answers first, then shows why: who has it, what they owe, by when, how it came.
+// The case page shows holder, duty and due date first, then the history.
 func TestCaseTellsItsStory(t *testing.T) {
-	p := newPlace(t)
-	number := p.file("Trần Thị Nở")
+	p := newFixture(t)
+	number := p.fileCase("Trần Thị Nở")
 	page := p.get("an", "/cases/"+number)
-	p.has(page, 200, "<b>Một cửa</b> phải <b>kiểm tra, trình ký</b>, chậm nhất <b>17:00 thứ tư 18/11</b>, còn 2 ngày.", "Người nộp: Trần Thị Nở.", "<td class=\"due\">18 <b>2</b>")
+	p.expect(page, 200, "<b>Một cửa</b> phải <b>kiểm tra, trình ký</b>, chậm nhất <b>17:00 thứ tư 18/11</b>, còn 2 ngày.", "Người nộp: Trần Thị Nở.", "<td class=\"due\">18 <b>2</b>")
 	page = p.press("an", page, number, "claim", nil)
-	p.has(page, 200, "Đã ghi “Nhận xử lý”", "<b>Một cửa</b> (Nguyễn Văn An) phải", ">Trình ký</button>")
+	p.expect(page, 200, "Đã ghi “Nhận xử lý”", "<b>Một cửa</b> (Nguyễn Văn An) phải", ">Trình ký</button>")
 	page = p.press("an", p.get("an", "/cases/"+number+"?do=ask"), number, "ask", url.Values{"value.reason": {"Thiếu <mặt cắt>"}, "lacks": {"drawing"}})
-	p.has(page, 200, "chờ người nộp: chờ bổ sung", "<q>Thiếu <mặt cắt></q>", "thiếu: Bản vẽ")
+	p.expect(page, 200, "chờ người nộp: chờ bổ sung", "<q>Thiếu <mặt cắt></q>", "thiếu: Bản vẽ")
 	if other := p.get("chi", "/cases/"+number); strings.Contains(other.text, "Trần Thị Nở") || strings.Contains(other.text, "mặt cắt") {
 		t.Error("whose unit never had the case reads who applied, and why papers were asked for")
 	}
 
 	p.move(number, "an", "bring")
-	p.has(p.get("an", "/cases/"+number+"?do=ask"), 200, "Hồ sơ đã yêu cầu bổ sung một lần (mục 3)")
+	p.expect(p.get("an", "/cases/"+number+"?do=ask"), 200, "Hồ sơ đã yêu cầu bổ sung một lần (mục 3)")
 
-	number = p.file("Lê Văn Tám")
+	number = p.fileCase("Lê Văn Tám")
 	if first := p.get("an", "/cases/"+number+"?do=ask"); strings.Contains(first.text, "đã yêu cầu bổ sung") {
 		t.Error("the first request is warned of like a second")
 	}
@@ -312,67 +313,67 @@ func TestCaseTellsItsStory(t *testing.T) {
 		p.move(number, "chi", "send_back")
 	}
 	page = p.get("an", "/cases/"+number)
-	p.has(page, 200, "trả lại Một cửa", `<td class="note" rowspan="`, `class="ring"`)
+	p.expect(page, 200, "trả lại Một cửa", `<td class="note" rowspan="`, `class="ring"`)
 	if n := page.Body.Len(); n > 100_000 {
 		t.Errorf("forty handovers take %d bytes", n)
 	}
 	p.move(number, "an", "submit")
 	p.move(number, "chi", "sign")
-	p.has(p.get("an", "/cases/"+number), 200, "<b>Đã cấp</b> lúc 09:00 thứ hai 16/11")
-	p.has(p.get("an", "/cases/9"), http.StatusNotFound, "9")
+	p.expect(p.get("an", "/cases/"+number), 200, "<b>Đã cấp</b> lúc 09:00 thứ hai 16/11")
+	p.expect(p.get("an", "/cases/9"), http.StatusNotFound, "9")
 
-	p.has(p.get("an", "/find?q=nguyen"), 200, "Không tìm thấy hồ sơ nào")
+	p.expect(p.get("an", "/find?q=nguyen"), 200, "Không tìm thấy hồ sơ nào")
 	if got := p.get("an", "/find?q=tran+thi+no"); got.Code != http.StatusSeeOther || !strings.HasSuffix(got.Header().Get("Location"), "-0001") {
 		t.Errorf("the one case that is found gets %d, %s", got.Code, got.Header().Get("Location"))
 	}
-	p.file("Trần Thị Nở")
-	p.has(p.get("an", "/find?q=tran+thi+no"), 200, "2 hồ sơ", "<b>Trần Thị Nở</b>, cấp giấy phép")
-	p.has(p.get("chi", "/find?q=tran+thi+no"), 200, "Không tìm thấy hồ sơ nào") // whose unit had neither
+	p.fileCase("Trần Thị Nở")
+	p.expect(p.get("an", "/find?q=tran+thi+no"), 200, "2 hồ sơ", "<b>Trần Thị Nở</b>, cấp giấy phép")
+	p.expect(p.get("chi", "/find?q=tran+thi+no"), 200, "Không tìm thấy hồ sơ nào") // their unit held neither case
 }
 
-// One press ends no case without a result: a form opens first and says so. What the whole
-// way led to is one press.
+// A move that ends a case without a result asks for confirmation. The normal last move
+// needs only one click.
 func TestEndWithoutAResultIsConfirmed(t *testing.T) {
-	p := newPlace(t)
-	number := p.file("Trần Thị Nở")
-	p.has(p.get("an", "/cases/"+number), 200, `class="act">Trình ký</button>`, `<a href="/cases/`+number+`?do=withdraw#do">Rút`)
+	p := newFixture(t)
+	number := p.fileCase("Trần Thị Nở")
+	p.expect(p.get("an", "/cases/"+number), 200, `class="act">Trình ký</button>`, `<a href="/cases/`+number+`?do=withdraw#do">Rút`)
 	p.move(number, "an", "submit")
 	if page := p.get("an", "/cases/"+number); strings.Contains(page.text, `class="act" href=`) || !strings.Contains(page.text, ">Rút</a>") {
 		t.Errorf("to whoever waits for others a withdrawal is shown as the next move:\n%s", page.text)
 	}
 	p.move(number, "chi", "claim")
 	for _, address := range []string{"/cases/" + number, "/"} {
-		p.has(p.get("chi", address), 200, `class="act">Ký</button>`)
+		p.expect(p.get("chi", address), 200, `class="act">Ký</button>`)
 	}
 	form := p.get("an", "/cases/"+number+"?do=withdraw")
-	p.has(form, 200, "Hồ sơ sẽ kết thúc (đã rút), không mở lại được.")
-	p.has(p.press("an", form, number, "withdraw", nil), 200, "<b>Đã rút</b> lúc")
+	p.expect(form, 200, "Hồ sơ sẽ kết thúc (đã rút), không mở lại được.")
+	p.expect(p.press("an", form, number, "withdraw", nil), 200, "<b>Đã rút</b> lúc")
 }
 
-// An auditor walks through a case entry by entry; then nothing can be done to it.
+// An auditor can replay a case entry by entry, and the replay offers no moves.
 func TestCaseIsReplayed(t *testing.T) {
-	p := newPlace(t)
-	number := p.file("Trần Thị Nở")
+	p := newFixture(t)
+	number := p.fileCase("Trần Thị Nở")
 	p.move(number, "an", "submit")
 	p.move(number, "chi", "send_back")
-	p.has(p.get("an", "/cases/"+number), 200, `<a href="?entry=1">Xem lại từng mục</a>`)
+	p.expect(p.get("an", "/cases/"+number), 200, `<a href="?entry=1">Xem lại từng mục</a>`)
 	page := p.get("an", "/cases/"+number+"?entry=2")
-	p.has(page, 200, "<mark>Mục 2/3</mark> 09:00 thứ hai 16/11", `href="/cases/`+number+`?entry=1">Mục trước`, `href="/cases/`+number+`?entry=3">Mục sau`, "phải <b>ký",
+	p.expect(page, 200, "<mark>Mục 2/3</mark> 09:00 thứ hai 16/11", `href="/cases/`+number+`?entry=1">Mục trước`, `href="/cases/`+number+`?entry=3">Mục sau`, "phải <b>ký",
 		`<li class="been"><div`, `<li aria-current="step"><div`, "<p>Ký</p>")
 	if strings.Contains(page.text, "trả lại") || strings.Contains(page.text, `action="/cases/`) {
 		t.Errorf("what came later is known, or something can be done:\n%s", page.text)
 	}
-	p.has(p.get("an", "/cases/"+number+"?entry=99"), 200, "Mục 3/3", `rel="next" role="link" aria-disabled="true">Mục sau`)
+	p.expect(p.get("an", "/cases/"+number+"?entry=99"), 200, "Mục 3/3", `rel="next" role="link" aria-disabled="true">Mục sau`)
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 9)))
-	p.has(p.get("an", "/cases/"+number+"?at="+monday.Format(time.DateOnly)), 200, "Mục 3/", "<dt>Hết thứ hai 16/11</dt>", "còn 2 ngày", "lúc đó ")
-	p.has(p.get("an", "/cases/"+number+"?at=yesterday"), http.StatusBadRequest, "yesterday")
-	p.has(p.get("an", "/cases/"+number+"?at=2026-11-15"), http.StatusNotFound, "chưa tiếp nhận hồ sơ «"+number+"»: hồ sơ vào sổ 16/11/2026 09:00")
+	p.expect(p.get("an", "/cases/"+number+"?at="+monday.Format(time.DateOnly)), 200, "Mục 3/", "<dt>Hết thứ hai 16/11</dt>", "còn 2 ngày", "lúc đó ")
+	p.expect(p.get("an", "/cases/"+number+"?at=yesterday"), http.StatusBadRequest, "yesterday")
+	p.expect(p.get("an", "/cases/"+number+"?at=2026-11-15"), http.StatusNotFound, "chưa tiếp nhận hồ sơ «"+number+"»: hồ sơ vào sổ 16/11/2026 09:00")
 }
 
-// Whom a finding concerns answers it where it stands; the answer stays beside it.
+// An officer answers a finding on the case page, and the answer is shown beside it.
 func TestFindingsAreAnsweredOnTheCase(t *testing.T) {
-	p := newPlace(t)
-	number := p.file("Trần Thị Nở")
+	p := newFixture(t)
+	number := p.fileCase("Trần Thị Nở")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 9)))
 	page := p.get("an", "/cases/"+number)
 	link := regexp.MustCompile(`<a href="([^"]*)">Trả lời</a>`).FindStringSubmatch(page.Body.String())
@@ -386,14 +387,15 @@ func TestFindingsAreAnsweredOnTheCase(t *testing.T) {
 		t.Fatalf("%s has not chosen the finding:\n%s", address, form.text)
 	}
 	page = p.press("an", form, number, engine.AnswerFinding, url.Values{"finding": {finding[1]}, "value.reason": {"Máy quét hỏng <hai ngày>"}})
-	p.has(page, 200, "Nguyễn Văn An: <q>Máy quét hỏng <hai ngày></q>")
+	p.expect(page, 200, "Nguyễn Văn An: <q>Máy quét hỏng <hai ngày></q>")
 }
 
-// What is late and what was early stand side by side, and each figure opens its cases.
+// The overview shows late and early cases side by side, and each figure links to its
+// cases.
 func TestCityAsksAndPraises(t *testing.T) {
-	p := newPlace(t)
-	p.has(p.get("an", "/city"), 200, "Không hồ sơ nào đang trễ", "Chưa có kết quả sớm")
-	early, late, given := p.file("Lê Văn Tám"), p.file("Trần Thị Nở"), p.file("Vũ Nam")
+	p := newFixture(t)
+	p.expect(p.get("an", "/city"), 200, "Không hồ sơ nào đang trễ", "Chưa có kết quả sớm")
+	early, late, given := p.fileCase("Lê Văn Tám"), p.fileCase("Trần Thị Nở"), p.fileCase("Vũ Nam")
 	p.move(given, "an", "submit") // then its time limit runs
 	p.move(given, "an", "withdraw")
 	p.move(early, "an", "submit")
@@ -403,8 +405,8 @@ func TestCityAsksAndPraises(t *testing.T) {
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
 	p.check(p.Settle(t.Context()))
 	page := p.get("an", "/city")
-	p.has(page, 200, "1 hồ sơ đang trễ", "<b>1 trên 1 hồ sơ</b></a> đã xong đúng hạn", "trễ 2 ngày", "sớm 5 ngày", `<a href="/cases?district=xa-a&settled=permit">1/1</a></td>`, "4 lượt", "1 chưa tiến thêm", "/cases/"+early, "/cases/"+late)
-	p.has(p.get("an", "/"), 200, "Dấu hiệu cần kiểm tra, chờ trả lời: ", "/cases/"+late+"?do=answer_finding#do")
+	p.expect(page, 200, "1 hồ sơ đang trễ", "<b>1 trên 1 hồ sơ</b></a> đã xong đúng hạn", "trễ 2 ngày", "sớm 5 ngày", `<a href="/cases?district=xa-a&settled=permit">1/1</a></td>`, "4 lượt", "1 chưa tiến thêm", "/cases/"+early, "/cases/"+late)
+	p.expect(p.get("an", "/"), 200, "Dấu hiệu cần kiểm tra, chờ trả lời: ", "/cases/"+late+"?do=answer_finding#do")
 	if list := p.get("an", "/cases"); !strings.Contains(list.text, "Trần Thị Nở") || strings.Contains(list.text, "Lê Văn Tám") {
 		t.Error("the list has other cases than those that are late")
 	}
@@ -415,17 +417,17 @@ func TestCityAsksAndPraises(t *testing.T) {
 	}
 }
 
-// A case that is sent back and forth is behind the figure that counts it.
+// A case that goes back and forth is listed under the figure that counts it.
 func TestCityShowsWhatGoesRound(t *testing.T) {
-	p := newPlace(t)
-	round := p.file("Lê Văn Tám")
+	p := newFixture(t)
+	round := p.fileCase("Lê Văn Tám")
 	for range 4 {
 		p.move(round, "an", "submit")
 		p.move(round, "chi", "send_back")
 	}
-	p.file("Trần Thị Nở")
+	p.fileCase("Trần Thị Nở")
 	p.check(p.Settle(t.Context()))
-	p.has(p.get("an", "/city"), 200, `<a href="/cases?circling">1 luân chuyển lòng vòng</a>`, `<b class="much">luân chuyển lòng vòng</b>`, "đã qua 2 đơn vị")
+	p.expect(p.get("an", "/city"), 200, `<a href="/cases?circling">1 luân chuyển lòng vòng</a>`, `<b class="much">luân chuyển lòng vòng</b>`, "đã qua 2 đơn vị")
 	if list := p.get("an", "/cases?circling"); !strings.Contains(list.text, "Lê Văn Tám") || strings.Contains(list.text, "Trần Thị Nở") {
 		t.Error("the list has other cases than the one that goes round")
 	}
@@ -433,7 +435,7 @@ func TestCityShowsWhatGoesRound(t *testing.T) {
 
 // Pairs of units with equal counts are listed in the same order on every request.
 func TestCityOrdersEqualPairsTheSameWay(t *testing.T) {
-	p := newPlace(t)
+	p := newFixture(t)
 	twoDesks := strings.Replace(wardFile, "roles: {desk: [mot-cua],",
 		"  tiep-dan: {title: Tiếp dân | Reception, level: commune, head: nga, officers: {nga: {name: Ngô Nga, roles: [desk]}}}\n"+
 			"roles: {desk: [mot-cua, tiep-dan],", 1)
@@ -448,7 +450,7 @@ func TestCityOrdersEqualPairsTheSameWay(t *testing.T) {
 		p.move(opened.Number, "chi", "send_back")
 	}
 	first := p.get("chi", "/city")
-	p.has(first, 200, "và <b>Một cửa</b>", "và <b>Tiếp dân</b>")
+	p.expect(first, 200, "và <b>Một cửa</b>", "và <b>Tiếp dân</b>")
 	for range 50 {
 		if again := p.get("chi", "/city"); again.text != first.text {
 			t.Fatal("the same request got another page")
@@ -458,27 +460,27 @@ func TestCityOrdersEqualPairsTheSameWay(t *testing.T) {
 
 // A refusal may be early, but nobody is praised for it.
 func TestCityPraisesNoRefusal(t *testing.T) {
-	p := placeWith(t, strings.Replace(permit, "outcome: withdrawn", "outcome: refused", 1))
-	number := p.file("Lê Văn Tám")
+	p := newFixtureWith(t, strings.Replace(permit, "outcome: withdrawn", "outcome: refused", 1))
+	number := p.fileCase("Lê Văn Tám")
 	p.move(number, "an", "submit")
 	p.move(number, "an", "withdraw")
 	p.check(p.Settle(t.Context()))
-	p.has(p.get("an", "/city"), 200, "<b>1 trên 1 hồ sơ</b></a> đã xong đúng hạn", "Chưa có kết quả sớm")
+	p.expect(p.get("an", "/city"), 200, "<b>1 trên 1 hồ sơ</b></a> đã xong đúng hạn", "Chưa có kết quả sớm")
 }
 
 // A move that hands over the result does not name it twice.
 func TestLedgerNamesTheResultOnce(t *testing.T) {
-	p := placeWith(t, strings.Replace(permit, "sign: {title: Ký | Sign,", "sign: {title: Trả kết quả | Hand over, issues: result,", 1))
-	number := p.file("Lê Văn Tám")
+	p := newFixtureWith(t, strings.Replace(permit, "sign: {title: Ký | Sign,", "sign: {title: Trả kết quả | Hand over, issues: result,", 1))
+	number := p.fileCase("Lê Văn Tám")
 	p.move(number, "an", "submit")
 	p.move(number, "chi", "sign")
-	p.has(p.get("an", "/cases/"+number), 200, "<b>Trả kết quả</b></td>")
+	p.expect(p.get("an", "/cases/"+number), 200, "<b>Trả kết quả</b></td>")
 }
 
-// Of many districts all are counted, the case that has been late for longest is found wherever
-// it is, and beside one's own stand those with most late.
+// With many districts, all are counted, the most overdue case is found wherever it is,
+// and the columns after the user's own go to the districts with the most late cases.
 func TestCityOfManyDistricts(t *testing.T) {
-	p := newPlace(t)
+	p := newFixture(t)
 	load := func(name, text string) {
 		t.Helper()
 		_, err := p.Load(t.Context(), name+".yaml", []byte(text), nil)
@@ -497,100 +499,102 @@ func TestCityOfManyDistricts(t *testing.T) {
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
 	p.check(p.Settle(t.Context()))
 	page := p.get("dung", "/city")
-	p.has(page, 200, "10 hồ sơ đang trễ", `<th scope="col">Xã A</th><th scope="col">Xã xa-e</th><th scope="col">Xã xa-c</th><th scope="col">Xã xa-f</th></tr>`)
+	p.expect(page, 200, "10 hồ sơ đang trễ", `<th scope="col">Xã A</th><th scope="col">Xã xa-e</th><th scope="col">Xã xa-c</th><th scope="col">Xã xa-f</th></tr>`)
 	first, _, _ := strings.Cut(page.text[strings.Index(page.text, "<ol>"):], "</li>")
 	if !strings.Contains(first, "Xã xa-g. ") {
 		t.Errorf("what to ask about begins with %s", first)
 	}
-	p.has(p.get("dung", "/audit?now=&district=xa-c"), 200, "mục của 2 hồ sơ", `<option value="xa-c" selected>Xã xa-c</option>`)
-	p.has(p.get("dung", "/find?q=van+tam"), 200, "<b>10 hồ sơ</b>", "Xã xa-e")
-	p.has(p.get("an", "/find?q=van+tam"), 200, "Không tìm thấy")
-	p.has(p.get("an", "/find?q=van+tam&district=xa-c"), http.StatusForbidden)
-	p.has(p.get("an", "/audit?now=&district=xa-c"), http.StatusForbidden)
+	p.expect(p.get("dung", "/audit?now=&district=xa-c"), 200, "mục của 2 hồ sơ", `<option value="xa-c" selected>Xã xa-c</option>`)
+	p.expect(p.get("dung", "/find?q=van+tam"), 200, "<b>10 hồ sơ</b>", "Xã xa-e")
+	p.expect(p.get("an", "/find?q=van+tam"), 200, "Không tìm thấy")
+	p.expect(p.get("an", "/find?q=van+tam&district=xa-c"), http.StatusForbidden)
+	p.expect(p.get("an", "/audit?now=&district=xa-c"), http.StatusForbidden)
 }
 
-// The road is the longest way to the result; papers that lack are a detour beside it.
+// The main path is the longest path to the result. Asking for missing papers is a
+// detour.
 func TestProcedureIsARoad(t *testing.T) {
-	p := newPlace(t)
-	p.has(p.get("an", "/procedures"), 200, "Xã A áp dụng <b>1 thủ tục</b>", "/procedures/permit?version=1")
+	p := newFixture(t)
+	p.expect(p.get("an", "/procedures"), 200, "Xã A áp dụng <b>1 thủ tục</b>", "/procedures/permit?version=1")
 	page := p.get("an", "/procedures/permit")
-	p.has(page, 200, "phải xong trong <b>5 ngày làm việc</b>, qua 2 bước", "<span>1</span> Kiểm tra", "<span>1a</span> Chờ bổ sung", "<span>2</span> Ký",
+	p.expect(page, 200, "phải xong trong <b>5 ngày làm việc</b>, qua 2 bước", "<span>1</span> Kiểm tra", "<span>1a</span> Chờ bổ sung", "<span>2</span> Ký",
 		`<span class="on">Trình ký</span> sang bước 2`, "<span>Trả lại</span> về bước 1; ghi rõ lý do", "<span>Bổ sung</span> về bước 1; kèm bản vẽ", "<b>Xã A</b> từ 16/11/2026")
 	if n := strings.Count(page.text, `class="tip"`); n != 2*3 {
 		t.Errorf("%d arrows for a return and a detour, each drawn for a desk and for a phone", n)
 	}
-	p.has(p.get("an", "/procedures/none"), http.StatusNotFound, "none")
+	p.expect(p.get("an", "/procedures/none"), http.StatusNotFound, "none")
 }
 
-// A head hands out what waits, to whoever has the least; one refusal stops no other.
+// A head assigns waiting cases to the least loaded officer. One refusal does not stop
+// the rest.
 func TestHeadHandsOutManyCases(t *testing.T) {
-	p := newPlace(t)
-	a, b := p.file("Lê Văn Tám"), p.file("Trần Thị Nở")
+	p := newFixture(t)
+	a, b := p.fileCase("Lê Văn Tám"), p.fileCase("Trần Thị Nở")
 	page := p.get("an", "/?many=1")
-	p.has(page, 200, "Ai đang giữ bao nhiêu", `value="`+a+` 1"`, `<option value="binh">Lê Thị Bình, đang giữ 0</option>`)
+	p.expect(page, 200, "Ai đang giữ bao nhiêu", `value="`+a+` 1"`, `<option value="binh">Lê Thị Bình, đang giữ 0</option>`)
 	if strings.Contains(page.text, "Chuyển cho") {
 		t.Error("a hand-over is offered to units that cannot get the cases")
 	}
 	p.move(b, "an", "submit")
-	got := p.send("an", "/many", url.Values{"do": {"assign"}, "officer": {"binh"}, "case": {a + " 1", b + " 1"}})
-	p.has(got, http.StatusUnprocessableEntity, "Đã ghi 1 hồ sơ; 1 hồ sơ chưa ghi được:", "-0002: ")
-	p.has(p.get("binh", "/"), 200, "Đang giữ <b>1 hồ sơ</b>")
-	p.has(p.get("an", "/cases?officer=binh"), 200, "Lê Văn Tám")
-	got = p.send("an", "/many", url.Values{"do": {"assign"}, "officer": {"an"}, "case": {p.file("Vũ Nam") + " 1"}})
-	p.has(p.get("an", got.Header().Get("Location")), 200, "Đã ghi 1 hồ sơ.")
+	got := p.post("an", "/many", url.Values{"do": {"assign"}, "officer": {"binh"}, "case": {a + " 1", b + " 1"}})
+	p.expect(got, http.StatusUnprocessableEntity, "Đã ghi 1 hồ sơ; 1 hồ sơ chưa ghi được:", "-0002: ")
+	p.expect(p.get("binh", "/"), 200, "Đang giữ <b>1 hồ sơ</b>")
+	p.expect(p.get("an", "/cases?officer=binh"), 200, "Lê Văn Tám")
+	got = p.post("an", "/many", url.Values{"do": {"assign"}, "officer": {"an"}, "case": {p.fileCase("Vũ Nam") + " 1"}})
+	p.expect(p.get("an", got.Header().Get("Location")), 200, "Đã ghi 1 hồ sơ.")
 	if strings.Contains(p.get("binh", "/").text, "Ai đang giữ") {
 		t.Error("who leads nobody sees who has how much")
 	}
-	p.file("Đỗ Minh")
+	p.fileCase("Đỗ Minh")
 	_, err := p.Load(t.Context(), "xa-a.yaml", []byte(strings.NewReplacer("[signer]}", "[signer, desk]}", "desk: [mot-cua]", "desk: [mot-cua, lanh-dao]").Replace(wardFile)), nil)
 	p.check(err)
-	p.has(p.get("an", "/?many=1"), 200, "Chuyển cho", `<option value="lanh-dao">Lãnh đạo</option>`)
+	p.expect(p.get("an", "/?many=1"), 200, "Chuyển cho", `<option value="lanh-dao">Lãnh đạo</option>`)
 }
 
-// A form that was sent can come again, from the page before or from another tab. Unchanged
-// it does nothing twice; changed, or after its move was taken back, it says what happened
-// since, and keeps what was filled in.
+// A form can be sent again, through Back or from another tab. If it is unchanged, it has
+// no second effect. If it has changed or its move was taken back, the page reports what
+// has happened since and keeps the input.
 func TestAFormComesAgain(t *testing.T) {
-	p := newPlace(t)
-	number := p.file("Trần Thị Nở")
+	p := newFixture(t)
+	number := p.fileCase("Trần Thị Nở")
 	p.move(number, "an", "claim")
 	form := p.get("an", "/cases/"+number+"?do=ask")
-	send := func(reason string) answer {
+	send := func(reason string) response {
 		t.Helper()
 		return p.press("an", form, number, "ask", url.Values{"value.reason": {reason}, "lacks": {"drawing"}})
 	}
 	for range 2 { // pressed twice
-		p.has(send("Thiếu bản vẽ"), http.StatusOK, "Đã ghi “Yêu cầu bổ sung”")
+		p.expect(send("Thiếu bản vẽ"), http.StatusOK, "Đã ghi “Yêu cầu bổ sung”")
 	}
-	p.has(send("Thiếu mặt cắt"), http.StatusConflict, "Hồ sơ đã thay đổi trong lúc đó, nên chưa ghi gì", "<q>Thiếu bản vẽ</q>")
+	p.expect(send("Thiếu mặt cắt"), http.StatusConflict, "Hồ sơ đã thay đổi trong lúc đó, nên chưa ghi gì", "<q>Thiếu bản vẽ</q>")
 	p.move(number, "an", "take_back")
-	p.has(send("Thiếu bản vẽ"), http.StatusConflict, "nên chưa ghi gì", "Lấy lại bước vừa làm")
+	p.expect(send("Thiếu bản vẽ"), http.StatusConflict, "nên chưa ghi gì", "Lấy lại bước vừa làm")
 	corrected := send("Thiếu mặt cắt")
-	p.has(corrected, http.StatusConflict, "nên chưa ghi gì", ">Thiếu mặt cắt</textarea>")
-	p.has(p.press("an", corrected, number, "ask", url.Values{"value.reason": {"Thiếu mặt cắt"}, "lacks": {"drawing"}}), http.StatusOK, "<q>Thiếu mặt cắt</q>")
+	p.expect(corrected, http.StatusConflict, "nên chưa ghi gì", ">Thiếu mặt cắt</textarea>")
+	p.expect(p.press("an", corrected, number, "ask", url.Values{"value.reason": {"Thiếu mặt cắt"}, "lacks": {"drawing"}}), http.StatusOK, "<q>Thiếu mặt cắt</q>")
 
 	page := url.Values{"procedure": {"permit"}, "id": {"1"}, "value.owner": {"Hồ Quang Khánh"}}
-	p.has(p.send("an", "/reception", page), http.StatusSeeOther)
+	p.expect(p.post("an", "/reception", page), http.StatusSeeOther)
 	page.Set("value.owner", "Đỗ Minh")
-	again := p.send("an", "/reception", page)
-	p.has(again, http.StatusConflict, "Chưa ghi gì", `value="Đỗ Minh"`)
+	again := p.post("an", "/reception", page)
+	p.expect(again, http.StatusConflict, "Chưa ghi gì", `value="Đỗ Minh"`)
 	page.Set("id", regexp.MustCompile(`name="id" value="([^"]+)"`).FindStringSubmatch(again.text)[1])
-	p.has(p.send("an", "/reception", page), http.StatusSeeOther)
+	p.expect(p.post("an", "/reception", page), http.StatusSeeOther)
 }
 
-// What is filled in and not sent waits for a week, for its author alone.
+// A draft is kept for a week, and only its author sees it.
 func TestDraftsWaitForTheirAuthor(t *testing.T) {
-	p := newPlace(t)
-	number := p.file("Trần Thị Nở")
+	p := newFixture(t)
+	number := p.fileCase("Trần Thị Nở")
 	p.move(number, "an", "claim")
 	address := "/cases/" + number + "?do=ask"
 	kept := p.press("an", p.get("an", address), number, "ask", url.Values{"value.reason": {"Thiếu mặt"}, "draft": {"1"}})
-	p.has(kept, 200, ">Thiếu mặt</textarea>")
+	p.expect(kept, 200, ">Thiếu mặt</textarea>")
 	if strings.Contains(p.get("binh", address).text, "Thiếu mặt") {
 		t.Error("a colleague reads the draft")
 	}
 	page := p.press("an", kept, number, "ask", url.Values{"value.reason": {"Thiếu mặt cắt"}, "lacks": {"drawing"}})
-	p.has(page, 200, "<q>Thiếu mặt cắt</q>")
+	p.expect(page, 200, "<q>Thiếu mặt cắt</q>")
 	p.move(number, "an", "bring")
 	if strings.Contains(p.get("an", address).text, ">Thiếu mặt</textarea>") {
 		t.Error("the draft is there after it was sent")
@@ -602,100 +606,100 @@ func TestDraftsWaitForTheirAuthor(t *testing.T) {
 	}
 }
 
-// Who has the papers needs three actions: next, receive, print.
+// Receiving a complete application takes three actions: next, receive, print.
 func TestReceptionEndsWithTheReceipt(t *testing.T) {
-	p := newPlace(t)
-	p.has(p.get("chi", "/reception"), 200, "Vị trí công tác này không tiếp nhận hồ sơ")
-	p.has(p.get("an", "/reception?procedure=dem"), 200, "Không có thủ tục nào có tên như vậy")
+	p := newFixture(t)
+	p.expect(p.get("chi", "/reception"), 200, "Vị trí công tác này không tiếp nhận hồ sơ")
+	p.expect(p.get("an", "/reception?procedure=dem"), 200, "Không có thủ tục nào có tên như vậy")
 	for _, typed := range []string{"permit", "giay+phep"} {
-		p.has(p.get("an", "/reception?procedure="+typed), 200, `name="value.owner"`, "Tiếp nhận, in giấy hẹn")
+		p.expect(p.get("an", "/reception?procedure="+typed), 200, `name="value.owner"`, "Tiếp nhận, in giấy hẹn")
 	}
 	form := url.Values{"procedure": {"permit"}, "id": {"1"}}
-	p.has(p.send("an", "/reception", form), http.StatusUnprocessableEntity, `class="notice fault"`, `name="value.owner"`)
+	p.expect(p.post("an", "/reception", form), http.StatusUnprocessableEntity, `class="notice fault"`, `name="value.owner"`)
 	form.Set("value.owner", "Trần Thị Nở")
 	var to string
 	for range 2 { // pressed twice
-		got := p.send("an", "/reception", form)
+		got := p.post("an", "/reception", form)
 		if to = got.Header().Get("Location"); got.Code != http.StatusSeeOther || !strings.HasSuffix(to, "-0001/receipt") {
 			t.Fatalf("%d, %s", got.Code, to)
 		}
 	}
-	p.has(p.get("an", to), 200, "<dd>Trần Thị Nở</dd>", "<dd>5 ngày làm việc</dd>", "17 giờ 00, thứ hai ngày 23/11/2026", "<b>Nguyễn Văn An</b>")
+	p.expect(p.get("an", to), 200, "<dd>Trần Thị Nở</dd>", "<dd>5 ngày làm việc</dd>", "17 giờ 00, thứ hai ngày 23/11/2026", "<b>Nguyễn Văn An</b>")
 	if got := p.get("chi", to); got.Code == 200 && !strings.Contains(got.text, "Nguyễn Văn An") {
 		t.Error(got.text)
 	}
 	form.Set("id", "2")
 	form.Set("later", "1")
-	got := p.send("an", "/reception", form)
-	p.has(p.get("an", got.Header().Get("Location")), 200, "<b>Một cửa</b> phải")
+	got := p.post("an", "/reception", form)
+	p.expect(p.get("an", got.Header().Get("Location")), 200, "<b>Một cửa</b> phải")
 }
 
-// A dossier of an official system is called by its applicant, and found by their name, where
-// its list gives it to the reader. No date is made up.
+// A watched dossier is shown and found by its applicant's name if its list names the
+// user. No date is invented.
 func TestAWatchedDossierIsCalledByItsApplicant(t *testing.T) {
-	p := newPlace(t)
+	p := newFixture(t)
 	today := calendar.DateOf(2026, time.November, 16)
 	p.check(p.Watch(t.Context(), "xa-a", "", []watch.List{{Day: today, File: "a", Dossiers: []watch.Dossier{
 		{Code: "H99-1", Procedure: "Cấp bản sao", Officer: "Lê Thị Bình", Status: "Đang xử lý", Applicant: "Đỗ Minh"},
 		{Code: "H99-2", Procedure: "Cấp bản sao", Officer: "Lê Thị Bình", Status: "Đang xử lý", Received: watch.Moment{Date: today - 3}},
 	}}}))
-	p.has(p.get("binh", "/"), http.StatusOK, "<b>Đỗ Minh</b>, cấp bản sao")
+	p.expect(p.get("binh", "/"), http.StatusOK, "<b>Đỗ Minh</b>, cấp bản sao")
 	page := p.get("binh", "/cases/H99-1")
-	if p.has(page, http.StatusOK, "Người nộp: Đỗ Minh."); strings.Contains(page.text, "Tiếp nhận 00:00") || strings.Contains(page.text, "Tiếp nhận 16/11") {
+	if p.expect(page, http.StatusOK, "Người nộp: Đỗ Minh."); strings.Contains(page.text, "Tiếp nhận 00:00") || strings.Contains(page.text, "Tiếp nhận 16/11") {
 		t.Error("the day of the list is called that of receipt")
 	}
-	p.has(p.get("binh", "/cases/H99-2"), http.StatusOK, "Tiếp nhận 13/11/2026.")
+	p.expect(p.get("binh", "/cases/H99-2"), http.StatusOK, "Tiếp nhận 13/11/2026.")
 	if found := p.get("binh", "/find?q=minh+do"); found.Header().Get("Location") != "/cases/H99-1" {
 		t.Errorf("by the applicant's name is found: %d %s", found.Code, found.text)
 	}
-	p.has(p.get("chi", "/find?q=do+minh"), http.StatusOK, "Không tìm thấy hồ sơ nào") // whom no list names
+	p.expect(p.get("chi", "/find?q=do+minh"), http.StatusOK, "Không tìm thấy hồ sơ nào") // no list names this officer
 	if strings.Contains(p.get("chi", "/cases/H99-1").text, "Đỗ Minh") {
 		t.Error("whoever never had it reads who applied")
 	}
 }
 
-// Whatever a ward has on its desk, the page stands: its bytes are bounded, and nothing of
-// what people wrote becomes markup.
+// However many cases a desk has, the page's size is bounded, and user input never
+// becomes markup.
 func TestDeskUnderStrain(t *testing.T) {
-	p := newPlace(t)
-	p.has(p.get("chi", "/"), 200, "Không có hồ sơ nào phải xử lý")
+	p := newFixture(t)
+	p.expect(p.get("chi", "/"), 200, "Không có hồ sơ nào phải xử lý")
 	long := strings.Repeat("Nguyễn ", 11) + `<b>"A"`
 	for i := range 3000 {
-		p.file(fmt.Sprint(long, i))
+		p.fileCase(fmt.Sprint(long, i))
 	}
-	number := p.file(long)
+	number := p.fileCase(long)
 	for range 20 {
 		p.move(number, "an", "submit")
 		p.move(number, "chi", "send_back")
 	}
 	desk := p.get("an", "/")
-	p.has(desk, 200, "3001 hồ sơ", "và 2981 hồ sơ khác")
+	p.expect(desk, 200, "3001 hồ sơ", "và 2981 hồ sơ khác")
 	if n := desk.Body.Len(); n > 100_000 {
 		t.Errorf("the page has %d bytes", n)
 	}
 	if strings.Contains(desk.Body.String(), `<b>"A"`) {
 		t.Error("a name became markup")
 	}
-	p.has(p.get("an", "/?pool=2990"), 200, "Các hồ sơ trước đó")
+	p.expect(p.get("an", "/?pool=2990"), 200, "Các hồ sơ trước đó")
 }
 
 func TestWhoIsLetIn(t *testing.T) {
-	p := newPlace(t)
+	p := newFixture(t)
 	if got := p.get("", "/?case=1"); got.Code != http.StatusSeeOther || got.Header().Get("Location") != "/sign-in?next=%2F%3Fcase%3D1" {
 		t.Errorf("who is not signed in gets %d, %s", got.Code, got.Header().Get("Location"))
 	}
-	p.has(p.get("an", "/nowhere"), http.StatusNotFound, "Không có trang này.")
-	p.has(p.get("", "/assets/fonts.css"), 200, "@font-face") // the sign-in wears them
+	p.expect(p.get("an", "/nowhere"), http.StatusNotFound, "Không có trang này.")
+	p.expect(p.get("", "/assets/fonts.css"), 200, "@font-face") // the sign-in page uses them
 }
 
-// A page explains itself once, and again when asked.
+// A page shows its help on the first visit, and again on request.
 func TestPagesExplainThemselves(t *testing.T) {
-	p := newPlace(t)
+	p := newFixture(t)
 	const says = "việc gấp ở trên"
 	first := p.get("an", "/")
-	p.has(first, 200, says)
+	p.expect(first, 200, says)
 	for address, want := range map[string]bool{"/": false, "/?help": true} {
-		r := httptest.NewRequestWithContext(context.WithValue(t.Context(), whoKey{}, "an"), http.MethodGet, address, nil)
+		r := httptest.NewRequestWithContext(context.WithValue(t.Context(), userKey{}, "an"), http.MethodGet, address, nil)
 		for _, c := range first.Result().Cookies() {
 			r.AddCookie(c)
 		}
@@ -707,13 +711,13 @@ func TestPagesExplainThemselves(t *testing.T) {
 }
 
 func TestPagesSpeakTheChosenLanguage(t *testing.T) {
-	p := newPlace(t)
+	p := newFixture(t)
 	got := p.get("an", "/?lang=en&held=0")
 	if to := got.Header().Get("Location"); to != "/?held=0" || !strings.HasPrefix(got.Header().Get("Set-Cookie"), "lang=en;") {
 		t.Errorf("%s, %s", to, got.Header().Get("Set-Cookie"))
 	}
 	for header, want := range map[string]string{"": "Việc của tôi", "en-GB, vi;q=0.5": "My work", "fr": "Việc của tôi"} {
-		r := httptest.NewRequestWithContext(context.WithValue(t.Context(), whoKey{}, "an"), http.MethodGet, "/", nil)
+		r := httptest.NewRequestWithContext(context.WithValue(t.Context(), userKey{}, "an"), http.MethodGet, "/", nil)
 		r.Header.Set("Accept-Language", header)
 		w := httptest.NewRecorder()
 		if p.ServeHTTP(w, r); !strings.Contains(w.Body.String(), want) {
@@ -723,9 +727,9 @@ func TestPagesSpeakTheChosenLanguage(t *testing.T) {
 }
 
 func BenchmarkDesk(b *testing.B) {
-	p := newPlace(b)
+	p := newFixture(b)
 	for i := range 3000 {
-		p.file(fmt.Sprint("Nguyễn ", i))
+		p.fileCase(fmt.Sprint("Nguyễn ", i))
 	}
 	p.check(p.Settle(b.Context()))
 	for b.Loop() {
@@ -733,13 +737,13 @@ func BenchmarkDesk(b *testing.B) {
 	}
 }
 
-// A figure counts what its list shows, page by page, dossiers of official systems included.
+// A figure equals the length of its paged list, watched dossiers included.
 func TestAFigureOpensAllItsCases(t *testing.T) {
-	p := newPlace(t)
+	p := newFixture(t)
 	for range 120 {
-		p.file("Lê Văn Tám")
+		p.fileCase("Lê Văn Tám")
 	}
-	number := p.file("Trần Thị Nở")
+	number := p.fileCase("Trần Thị Nở")
 	p.move(number, "an", "submit")
 	p.move(number, "chi", "send_back")
 	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 4)))
@@ -756,8 +760,8 @@ func TestAFigureOpensAllItsCases(t *testing.T) {
 		return html.UnescapeString(found[1])
 	}
 	city, first := p.get("chi", "/city"), p.get("chi", "/cases")
-	p.has(city, 200, "122 hồ sơ đang trễ", "theo danh sách của iGate")
-	p.has(first, 200, "<b>100 hồ sơ</b>")
-	p.has(p.get("chi", link(first.text, `href="([^"]+)" rel="next"`)), 200, "<b>22 hồ sơ</b>")
-	p.has(p.get("chi", link(city.text, `href="([^"]+between=[^"]+)"`)), 200, "<b>1 hồ sơ</b>", "Trần Thị Nở")
+	p.expect(city, 200, "122 hồ sơ đang trễ", "theo danh sách của iGate")
+	p.expect(first, 200, "<b>100 hồ sơ</b>")
+	p.expect(p.get("chi", link(first.text, `href="([^"]+)" rel="next"`)), 200, "<b>22 hồ sơ</b>")
+	p.expect(p.get("chi", link(city.text, `href="([^"]+between=[^"]+)"`)), 200, "<b>1 hồ sơ</b>", "Trần Thị Nở")
 }

@@ -9,10 +9,11 @@ import (
 	"path/filepath"
 	"testing"
 
-	_ "github.com/oapi-codegen/runtime" // of the client that is made
+	_ "github.com/oapi-codegen/runtime" // the generated client needs it
 )
 
-// An independent generator makes a client of the description, and a program stands on it.
+// An independent generator builds a client from the OpenAPI description, and a program
+// works with that client.
 func TestClientOfAnIndependentGenerator(t *testing.T) {
 	generator, err := exec.LookPath("oapi-codegen")
 	if err != nil {
@@ -20,11 +21,11 @@ func TestClientOfAnIndependentGenerator(t *testing.T) {
 	}
 	stop := make(chan struct{})
 	defer close(stop)
-	w, dir := newWorld(t, stop), t.TempDir()
+	w, dir := newFixture(t, stop), t.TempDir()
 	server := httptest.NewServer(w)
 	defer server.Close()
 	file := func(name string) string { return filepath.Join(dir, name) }
-	check(t, os.WriteFile(file("openapi.json"), w.ask(t, "", http.MethodGet, "/api/v1/openapi.json", "").Body.Bytes(), 0o600))
+	check(t, os.WriteFile(file("openapi.json"), w.send(t, "", http.MethodGet, "/api/v1/openapi.json", "").Body.Bytes(), 0o600))
 	check(t, os.WriteFile(file("config.yaml"), []byte(`package: client
 generate: {client: true, models: true}
 output-options: {include-operation-ids: [document-send, case-open, case-do, case-due, feed]}
@@ -32,7 +33,7 @@ output-options: {include-operation-ids: [document-send, case-open, case-do, case
 	if out, err := exec.CommandContext(t.Context(), generator, "-config", file("config.yaml"), "-o", file("client.go"), file("openapi.json")).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	place, err := filepath.Abs("testdata/client/client.go") // where the program looks for it
+	place, err := filepath.Abs("testdata/client/client.go") // where the program imports it from
 	check(t, err)
 	overlay, err := json.Marshal(map[string]any{"Replace": map[string]string{place: file("client.go")}})
 	check(t, err)

@@ -2,7 +2,7 @@ package httpapi
 
 import "github.com/motcua/motcua/engine/access"
 
-// RightsOf are the rights that operations need, by their ids.
+// RightsOf returns the right that each operation requires, by operation id.
 func RightsOf() map[string]access.Operation {
 	all := map[string]access.Operation{}
 	for _, o := range operations {

@@ -19,8 +19,8 @@ type feed struct {
 	lines *bufio.Scanner
 }
 
-// follow opens a feed behind a position, as a browser does that comes back.
-func (w *world) follow(t testing.TB, url, who, last string) feed {
+// follow opens a feed after a position, like a browser that reconnects.
+func (w *fixture) follow(t testing.TB, url, who, last string) feed {
 	t.Helper()
 	r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url+"/api/v1/feed", http.NoBody)
 	check(t, err)
@@ -54,15 +54,15 @@ func (f feed) next(t testing.TB) (id int64, e view.FeedEvent) {
 	return 0, e
 }
 
-// Whoever follows a district hears of each entry once and in order, also when they were
-// away, and nothing of other districts.
+// A subscriber gets each entry of its district once and in order, even across a
+// reconnect, and none of other districts.
 func TestFeedsResumeWithoutGap(t *testing.T) {
 	stop := make(chan struct{})
-	w := newWorld(t, stop)
+	w := newFixture(t, stop)
 	server := httptest.NewServer(w)
 	defer server.Close()
 	open := func(who string) (a view.Answer) {
-		w.ask(t, who, http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}}`).is(http.StatusCreated, &a)
+		w.send(t, who, http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}}`).expect(http.StatusCreated, &a)
 		return a
 	}
 	first := open("xa-a/an")
@@ -89,14 +89,14 @@ func TestFeedsResumeWithoutGap(t *testing.T) {
 	}
 }
 
-// A token that was revoked hears no more, and has left no other behind.
+// A revoked token receives no more events, and cannot have created another token.
 func TestARevokedTokenIsWorthNothing(t *testing.T) {
 	stop := make(chan struct{})
-	w := newWorld(t, stop)
+	w := newFixture(t, stop)
 	server := httptest.NewServer(w)
 	defer server.Close()
 	defer close(stop)
-	w.ask(t, "xa-a/an", http.MethodPost, "/api/v1/tokens", `{"days": 1}`).is(http.StatusForbidden)
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/tokens", `{"days": 1}`).expect(http.StatusForbidden)
 	followed := w.follow(t, server.URL, "xa-a/an", "0")
 	made, err := w.people.Tokens(t.Context(), "xa-a")
 	check(t, err)
@@ -105,17 +105,17 @@ func TestARevokedTokenIsWorthNothing(t *testing.T) {
 			check(t, w.people.RevokeToken(t.Context(), "xa-a", token.ID))
 		}
 	}
-	w.ask(t, "xa-a/binh", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}}`).is(http.StatusCreated)
+	w.send(t, "xa-a/binh", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}}`).expect(http.StatusCreated)
 	for followed.lines.Scan() {
 		t.Errorf("it hears %q", followed.lines.Text())
 	}
 }
 
-// How long it takes until 2,000 who follow a district have heard of a case, and what each
-// of them costs in memory, their own end included.
+// BenchmarkFeeds measures how long a new case takes to reach 2,000 subscribers, and the
+// memory for each subscriber, client side included.
 func BenchmarkFeeds(b *testing.B) {
 	stop := make(chan struct{})
-	w := newWorld(b, stop)
+	w := newFixture(b, stop)
 	server := httptest.NewServer(w)
 	defer server.Close()
 	defer close(stop) // first, or the server waits for its feeds
@@ -132,7 +132,7 @@ func BenchmarkFeeds(b *testing.B) {
 	}
 	each := (used() - before) / uint64(len(feeds))
 	for b.Loop() {
-		w.ask(b, "xa-a/an", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}}`).is(http.StatusCreated)
+		w.send(b, "xa-a/an", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}}`).expect(http.StatusCreated)
 		for _, f := range feeds {
 			f.next(b)
 		}

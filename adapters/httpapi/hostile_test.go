@@ -19,19 +19,19 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// request is one that is sound until somebody spoils it.
+// request is a valid request that the test then corrupts.
 type request struct {
 	who, method, path, body string
 	header                  http.Header
 	host                    string
 	sent                    io.Reader // in place of body
-	bad                     bool      // it must be refused, even if it only asks
+	bad                     bool      // it must be rejected even if it only reads
 }
 
-// mark stands in all that is made up: no answer may repeat it.
+// mark appears in all invented input. No response may echo it.
 const mark = "Zqx7"
 
-// junk is what people, and worse, type where something else belongs.
+// junk holds careless and malicious values.
 var junk = []string{
 	mark, mark + " OR 1=1 --", "<script>" + mark + "</script>", "../../" + mark, mark + "\u202e", "Đỗ Thị " + mark, norm.NFD.String("Đỗ Thị Ế " + mark),
 	mark + strings.Repeat("a", 70), "-1" + mark, mark + "\x00", "%s%n" + mark, "{{" + mark + "}}", mark + "\r\nSet-Cookie: a=b", "0x" + mark, "«" + mark + "»",
@@ -39,9 +39,9 @@ var junk = []string{
 
 func pick[T any](r *rand.Rand, from []T) T { return from[r.IntN(len(from))] }
 
-// spoil is what can be done to a sound request.
-var spoil = []func(*rand.Rand, *request){
-	func(r *rand.Rand, q *request) { // a part of the address
+// corruptions are the ways to spoil a valid request.
+var corruptions = []func(*rand.Rand, *request){
+	func(r *rand.Rand, q *request) { // a path segment
 		at, query, _ := strings.Cut(q.path, "?")
 		parts := strings.Split(at, "/")
 		parts[1+r.IntN(len(parts)-1)] = url.PathEscape(pick(r, junk))
@@ -50,10 +50,10 @@ var spoil = []func(*rand.Rand, *request){
 	func(r *rand.Rand, q *request) { // strange paths
 		q.path, q.bad = pick(r, []string{"/api/v1//cases", "/api/v1/../" + mark, "/api/v1/cases/%2e%2e/" + mark, "/api/v2/" + mark, "/" + mark, "/api/v1/cases/", "/api/v1/cases/%2f" + mark, "/api/v1/./cases"}), true
 	},
-	func(r *rand.Rand, q *request) { // a parameter that nobody asked for
+	func(r *rand.Rand, q *request) { // an unknown parameter
 		q.path, q.bad = q.path+"&"+url.QueryEscape(pick(r, junk))+"=1", true
 	},
-	func(r *rand.Rand, q *request) { // parameters with values that they do not take
+	func(r *rand.Rand, q *request) { // invalid parameter values
 		q.path += "&" + pick(r, []string{"at", "limit", "open", "version", "entry", "month", "from", "district", "clock", "after", "on"}) + "=" + url.QueryEscape(pick(r, junk))
 	},
 	func(r *rand.Rand, q *request) { // values of other types
@@ -76,7 +76,7 @@ var spoil = []func(*rand.Rand, *request){
 		b, _ := json.Marshal(pick(r, junk))
 		q.body = strings.Replace(q.body, pick(r, []string{`"extract"`, `"submit"`, `"2"`, `"mot-cua"`}), string(b), 1)
 	},
-	func(r *rand.Rand, q *request) { // bodies that are no documents
+	func(r *rand.Rand, q *request) { // malformed bodies
 		if q.body == "" {
 			q.method = "PROPFIND"
 		}
@@ -93,11 +93,11 @@ var spoil = []func(*rand.Rand, *request){
 		q.header.Set(name, pick(r, []string{`"99"`, `W/"1"`, mark, `"` + mark + `"`, "text/" + mark, strings.Repeat(mark, 100)}))
 		q.header.Set("Accept-Language", pick(r, []string{mark, "en;q=" + mark, "fr", strings.Repeat("en,", 2000)}))
 	},
-	func(r *rand.Rand, q *request) { // people who have no business here
+	func(r *rand.Rand, q *request) { // callers without the right
 		q.who = pick(r, []string{"", "xa-b/an", "nobody"})
 		q.bad = q.bad || q.who != "xa-b/an" || strings.Contains(q.path, "xa-a")
 	},
-	func(r *rand.Rand, q *request) { // pages of other sites, and names of other hosts
+	func(r *rand.Rand, q *request) { // foreign origins and hosts
 		q.bad = true
 		if r.IntN(2) == 0 || q.method == http.MethodGet {
 			q.host = pick(r, []string{mark + ".example", "localhost." + mark, "", "[" + mark, "127.0.0.1.nip.io"})
@@ -116,12 +116,11 @@ type broken struct{}
 
 func (broken) Read([]byte) (int, error) { return 0, errors.New(mark) }
 
-// Whatever is sent, the answer is a clear problem that repeats nothing of it, and no
-// journal has an entry more.
+// Every bad request gets a clear problem that echoes none of it, and writes no entry.
 func TestNothingBadGetsThrough(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	var c view.Answer
-	w.ask(t, "xa-a/an", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}}`, "Idempotency-Key: used").is(http.StatusCreated, &c)
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}}`, "Idempotency-Key: used").expect(http.StatusCreated, &c)
 	at := "/api/v1/cases/" + c.Number
 	sound := []request{
 		{method: http.MethodPost, path: "/api/v1/cases?", body: `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "two"}}`},
@@ -146,14 +145,14 @@ func TestNothingBadGetsThrough(t *testing.T) {
 	for refused < 5000 {
 		q := pick(r, sound)
 		q.who, q.host, q.header = cmp.Or(q.who, "xa-a/an"), "localhost:8080", http.Header{}
-		for _, i := range r.Perm(len(spoil))[:1+r.IntN(2)] {
-			spoil[i](r, &q)
+		for _, i := range r.Perm(len(corruptions))[:1+r.IntN(2)] {
+			corruptions[i](r, &q)
 		}
 		if q.sent == nil {
 			q.sent = strings.NewReader(q.body)
 		}
 		if _, err := url.ParseRequestURI(q.path); err != nil {
-			continue // no server sees it
+			continue // no server would receive it
 		}
 		in := httptest.NewRequestWithContext(t.Context(), q.method, "/", q.sent)
 		in.URL, _ = url.ParseRequestURI(q.path)

@@ -21,7 +21,7 @@ import (
 
 var update = flag.Bool("update", false, "write examples.json anew")
 
-// tour asks each operation something, in the order in which a case goes.
+// tour calls every operation once, in the order of a case's life.
 var tour = []struct{ operation, who, method, path, body string }{
 	{"district-list", "an", http.MethodGet, "/districts", ""},
 	{"district-show", "an", http.MethodGet, "/districts/xa-a", ""},
@@ -58,7 +58,7 @@ var tour = []struct{ operation, who, method, path, body string }{
 	{"district-erase", "chi", http.MethodDelete, "/districts/xa-a/names/binh", ""},
 }
 
-// secrets are those of tokens and invitations. An example needs none.
+// secrets matches the secrets of tokens and invitations, which examples leave out.
 var secrets = regexp.MustCompile(`xa-a\.[A-Za-z0-9_-]{43}`)
 
 type example struct {
@@ -67,11 +67,11 @@ type example struct {
 	Response json.RawMessage `json:"response"`
 }
 
-// Every operation answers as it is described, and has an example that is so, too.
+// Every response, and every stored example, matches its schema.
 func TestAnswersAreAsDescribed(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	schemas := jsonschema.NewCompiler()
-	description, err := jsonschema.UnmarshalJSON(w.ask(t, "", http.MethodGet, "/api/v1/openapi.json", "").is(http.StatusOK).Body)
+	description, err := jsonschema.UnmarshalJSON(w.send(t, "", http.MethodGet, "/api/v1/openapi.json", "").expect(http.StatusOK).Body)
 	check(t, err)
 	check(t, schemas.AddResource("openapi.json", description))
 	text, err := os.ReadFile("examples.json")
@@ -86,7 +86,7 @@ func TestAnswersAreAsDescribed(t *testing.T) {
 	check(t, err)
 	for _, s := range tour {
 		path := strings.Replace(s.path, "{token}", made.ID, 1)
-		a := w.ask(t, "", s.method, "/api/v1"+path, s.body, w.signedIn(t, "xa-a", s.who))
+		a := w.send(t, "", s.method, "/api/v1"+path, s.body, w.sessionHeader(t, "xa-a", s.who))
 		if a.Code >= 300 {
 			t.Fatalf("%s: %d %s", s.operation, a.Code, a.Body)
 		}
@@ -97,10 +97,10 @@ func TestAnswersAreAsDescribed(t *testing.T) {
 		if json.Valid([]byte(s.body)) {
 			e.Request = json.RawMessage(s.body)
 		} else if s.body != "" {
-			e.Request, _ = json.Marshal(s.body) // a text
+			e.Request, _ = json.Marshal(s.body) // a plain string
 		}
 		answers[s.operation] = e
-		schema, err := schemas.Compile("openapi.json#" + answerOf(description, s.operation, a.Code))
+		schema, err := schemas.Compile("openapi.json#" + responseSchema(description, s.operation, a.Code))
 		check(t, err)
 		for _, text := range []json.RawMessage{e.Response, examples[s.operation].Response} {
 			doc, err := jsonschema.UnmarshalJSON(bytes.NewReader(text))
@@ -115,7 +115,7 @@ func TestAnswersAreAsDescribed(t *testing.T) {
 			t.Errorf("%s may be answered with anything", s.operation)
 		}
 	}
-	if n := strings.Count(fmt.Sprint(description), "operationId"); n != len(answers)+2 { // a feed and a file are no documents
+	if n := strings.Count(fmt.Sprint(description), "operationId"); n != len(answers)+2 { // the feed and the download have no JSON response
 		t.Errorf("%d operations, %d examples", n, len(answers))
 	}
 	if *update {
@@ -125,8 +125,8 @@ func TestAnswersAreAsDescribed(t *testing.T) {
 	}
 }
 
-// answerOf points to the schema of an answer in the description.
-func answerOf(description any, operation string, status int) string {
+// responseSchema returns the JSON pointer to the schema of a response.
+func responseSchema(description any, operation string, status int) string {
 	for path, methods := range description.(map[string]any)["paths"].(map[string]any) {
 		for method, o := range methods.(map[string]any) {
 			if o.(map[string]any)["operationId"] == operation {
@@ -139,9 +139,9 @@ func answerOf(description any, operation string, status int) string {
 
 // An independent checker finds nothing wrong with the description.
 func TestDescriptionIsSound(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	file := filepath.Join(t.TempDir(), "openapi.json")
-	check(t, os.WriteFile(file, w.ask(t, "", http.MethodGet, "/api/v1/openapi.json", "").is(http.StatusOK).Body.Bytes(), 0o600))
+	check(t, os.WriteFile(file, w.send(t, "", http.MethodGet, "/api/v1/openapi.json", "").expect(http.StatusOK).Body.Bytes(), 0o600))
 	redocly, err := exec.LookPath("redocly")
 	if err != nil {
 		t.Skip("SKIPPED: the description is not linted: npm install --global @redocly/cli")

@@ -14,8 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/access"
 )
 
-// inside are the functions of the engine that no request asks for, with the reason.
-var inside = map[string][]string{
+// notExposed lists the engine's methods that have no route, by reason.
+var notExposed = map[string][]string{
 	"whoever runs the server does it":                                                  {"Run", "Settle", "Lags", "Backup", "BackupInfo"},
 	"only simulations have a clock that can be set":                                    {"Advance", "ApplyPlans", "IsVirtual"},
 	"it is part of other answers":                                                      {"Now", "NewID", "Notes", "Logs", "Status", "ProjectionErr", "Units", "Labels", "MayRead", "ReceiptCode", "ApplicantName", "History"},
@@ -24,10 +24,10 @@ var inside = map[string][]string{
 	"whoever drafts a procedure does so on pages, which keep the draft":                {"ProcedureFile", "Trial"},
 }
 
-// Whatever the engine offers has a route, and every route a right.
+// Every method of the engine has a route, and every route has a right.
 func TestEveryOperationHasARoute(t *testing.T) {
 	offered := map[string]bool{}
-	for _, names := range inside {
+	for _, names := range notExposed {
 		for _, name := range names {
 			offered[name] = true
 		}
@@ -53,7 +53,7 @@ func TestEveryOperationHasARoute(t *testing.T) {
 	}
 }
 
-// Whatever a procedure refuses is answered with a status and a title of its own.
+// Every refusal code has its own status and title.
 func TestEveryRefusalHasAStatus(t *testing.T) {
 	f, err := parser.ParseFile(token.NewFileSet(), "../../engine/casefile/refusal.go", nil, 0)
 	if err != nil {

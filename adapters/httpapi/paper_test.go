@@ -8,11 +8,11 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// A scan is sent, handed in and given back to those who may see it, and nothing that
-// somebody hands in runs in a browser.
+// A scan can be uploaded, attached to a case and downloaded by authorised officers. No
+// upload can execute in a browser.
 func TestPapersComeBackAndCannotRun(t *testing.T) {
-	w := newWorld(t)
-	w.ask(t, "xa-a/an", http.MethodPost, "/api/v1/documents", "--x\r\n\r\n%PDF-1.7\r\n--x--", "Content-Type: multipart/form-data; boundary=x").is(http.StatusUnsupportedMediaType)
+	w := newFixture(t)
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/documents", "--x\r\n\r\n%PDF-1.7\r\n--x--", "Content-Type: multipart/form-data; boundary=x").expect(http.StatusUnsupportedMediaType)
 	for text, kind := range map[string]string{
 		"%PDF-1.7 a scan":                     "application/pdf inline",
 		"<html><script>alert(1)</script>":     "application/octet-stream attachment",
@@ -22,11 +22,11 @@ func TestPapersComeBackAndCannotRun(t *testing.T) {
 	} {
 		var sent view.ReceivedPaper
 		var c view.Answer
-		w.ask(t, "xa-a/an", http.MethodPost, "/api/v1/documents", text).is(http.StatusCreated, &sent)
-		w.ask(t, "xa-a/an", http.MethodPost, "/api/v1/cases",
-			`{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}, "documents": {"declaration": "`+sent.Document+`"}}`).is(http.StatusCreated, &c)
+		w.send(t, "xa-a/an", http.MethodPost, "/api/v1/documents", text).expect(http.StatusCreated, &sent)
+		w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases",
+			`{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}, "documents": {"declaration": "`+sent.Document+`"}}`).expect(http.StatusCreated, &c)
 		at := "/api/v1/cases/" + c.Number + "/documents/"
-		got := w.ask(t, "xa-a/an", http.MethodGet, at+"declaration", "").is(http.StatusOK)
+		got := w.send(t, "xa-a/an", http.MethodGet, at+"declaration", "").expect(http.StatusOK)
 		h := got.Header()
 		if is := h.Get("Content-Type") + " " + h.Get("Content-Disposition"); is != kind || h.Get("X-Content-Type-Options") != "nosniff" || !strings.Contains(h.Get("Content-Security-Policy"), "default-src 'none'") {
 			t.Errorf("%.20s is given back as %v", text, h)
@@ -34,8 +34,8 @@ func TestPapersComeBackAndCannotRun(t *testing.T) {
 		if got.Body.String() != text {
 			t.Errorf("%.20s came back as %.20s", text, got.Body)
 		}
-		w.ask(t, "xa-a/an", http.MethodGet, at+"passport", "").is(http.StatusNotFound)
-		w.ask(t, "xa-a/chi", http.MethodGet, at+"declaration", "").is(http.StatusForbidden) // the case never was in their unit
-		w.ask(t, "xa-b/an", http.MethodGet, at+"declaration", "").is(http.StatusNotFound)
+		w.send(t, "xa-a/an", http.MethodGet, at+"passport", "").expect(http.StatusNotFound)
+		w.send(t, "xa-a/chi", http.MethodGet, at+"declaration", "").expect(http.StatusForbidden) // the case never was in their unit
+		w.send(t, "xa-b/an", http.MethodGet, at+"declaration", "").expect(http.StatusNotFound)
 	}
 }

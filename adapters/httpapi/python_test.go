@@ -11,17 +11,17 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// A page in another language stands on the API alone.
+// A program in another language needs nothing but the API.
 func TestPageInPython(t *testing.T) {
 	python, err := exec.LookPath("python3")
 	if err != nil {
 		t.Skip("SKIPPED: the example in Python is not tested: there is no python3")
 	}
-	w := newWorld(t)
+	w := newFixture(t)
 	server := httptest.NewServer(w)
 	defer server.Close()
 	var c view.Answer
-	w.ask(t, "xa-a/an", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}}`).is(http.StatusCreated, &c)
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", `{"procedure": "extract", "values": {"requester": "Đỗ Minh", "copies": "2"}}`).expect(http.StatusCreated, &c)
 	run := func(token string) string {
 		page := exec.CommandContext(t.Context(), python, "testdata/mine.py")
 		page.Env = append(os.Environ(), "MOTCUA_URL="+server.URL, "MOTCUA_TOKEN="+token, "PYTHONIOENCODING=utf-8")

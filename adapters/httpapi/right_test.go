@@ -13,8 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/access"
 )
 
-// posts is a ward where everybody is one thing only: Mai works at the desk that Lan heads,
-// Nga at another; Oanh audits, Phuc administers.
+// posts is a ward where each officer has a single role: Mai works at the desk that Lan
+// heads, Nga at another; Oanh audits, Phuc administers.
 const posts = `language: 1
 district: xa-c
 calendar: vietnam
@@ -26,9 +26,9 @@ roles: {desk: [mot-cua, tiep-dan], signer: [van-phong]}
 procedures: {extract: {version: 1}}
 `
 
-// asked is a request to each operation, about something of a district, of an officer or of
-// a case. What would change something is faulty in another way, which is told afterwards.
-var asked = map[string]struct{ method, path, body string }{
+// sampleRequests has a request for each operation. Those that would change something are
+// invalid in a way that is detected only after the right has been checked.
+var sampleRequests = map[string]struct{ method, path, body string }{
 	"district-list":     {http.MethodGet, "/districts", ""},
 	"district-show":     {http.MethodGet, "/districts/{district}", ""},
 	"district-history":  {http.MethodGet, "/districts/{district}/history", ""},
@@ -65,16 +65,16 @@ var asked = map[string]struct{ method, path, body string }{
 	"invitation-new":    {http.MethodPost, "/invitations", `{"officer": "{officer}", "district": "{district}"}`},
 }
 
-// subject is whom or what a request is about.
+// subject is the target of a request.
 type subject struct{ district, officer, id, token string }
 
-// Every route is tried by everybody, about what is theirs, another's, and another
-// district's; and by nobody, with a token that has expired, and with one that was revoked.
-// The table of rights says what they get.
+// Every officer calls every route for their own data, a colleague's and another
+// district's. It is also called anonymously and with expired and revoked tokens. The
+// table of rights predicts each status.
 func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 	stopped := make(chan struct{})
-	close(stopped) // no feed goes on
-	w := newWorld(t, stopped)
+	close(stopped) // so that feeds end at once
+	w := newFixture(t, stopped)
 	_, err := w.Load(t.Context(), "xa-c", []byte(posts), nil)
 	check(t, err)
 	token := func(officer string, life time.Duration) (secret, id string) {
@@ -106,7 +106,7 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 		"phuc": func(r *access.Right) access.Scope { return r.Administrator },
 	}
 	for id, right := range httpapi.RightsOf() {
-		q, there := asked[id]
+		q, there := sampleRequests[id]
 		if !there {
 			t.Errorf("nobody tries %s: add a request to it", id)
 			continue
@@ -114,7 +114,7 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 		row := &access.Rights[slices.IndexFunc(access.Rights, func(r access.Right) bool { return r.Operation == right })]
 		try := func(who string, about subject, headers ...string) (code string) {
 			fill := strings.NewReplacer("{district}", about.district, "{officer}", about.officer, "{case}", about.id, "{token}", about.token)
-			a := w.ask(t, who, q.method, "/api/v1"+fill.Replace(q.path), fill.Replace(q.body), headers...)
+			a := w.send(t, who, q.method, "/api/v1"+fill.Replace(q.path), fill.Replace(q.body), headers...)
 			var p httpapi.Problem
 			if a.Code >= 400 {
 				check(t, json.Unmarshal(a.Body.Bytes(), &p))
@@ -135,7 +135,7 @@ func TestEveryRouteKeepsToTheTableOfRights(t *testing.T) {
 			}
 			expect := func(what string, allowed bool, about subject) {
 				t.Helper()
-				if code := try("", about, w.signedIn(t, "xa-c", who)); allowed == slices.Contains([]string{"denied", "not_found", "signed_out"}, code) {
+				if code := try("", about, w.sessionHeader(t, "xa-c", who)); allowed == slices.Contains([]string{"denied", "not_found", "signed_out"}, code) {
 					t.Errorf("%s by %s, %s: %q, allowed %v", id, who, what, code, allowed)
 				}
 			}

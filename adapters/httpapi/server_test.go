@@ -11,86 +11,86 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// A case goes from the desk to its end: no command counts twice, and nobody overtakes
-// anybody unseen.
+// A case runs from opening to its end. No command takes effect twice, and a concurrent
+// change is detected.
 func TestACaseFromTheDeskToItsEnd(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	var opened, again, moved view.Answer
 	var late httpapi.Problem
 	const opening = `{"procedure": "extract", "applicant": "Đỗ Minh 001090012345", "values": {"requester": "Đỗ Minh", "copies": "2"}}`
-	a := w.ask(t, "xa-a/an", http.MethodPost, "/api/v1/cases", opening, "Idempotency-Key: 1").is(http.StatusCreated, &opened)
+	a := w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", opening, "Idempotency-Key: 1").expect(http.StatusCreated, &opened)
 	if a.Header().Get("Location") != "/api/v1/cases/"+opened.ID || a.Header().Get("ETag") != `"1"` {
 		t.Errorf("header %v", a.Header())
 	}
-	w.ask(t, "xa-a/an", http.MethodPost, "/api/v1/cases", opening, "Idempotency-Key: 1").is(http.StatusCreated, &again)
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", opening, "Idempotency-Key: 1").expect(http.StatusCreated, &again)
 	if again.ID != opened.ID || !again.Replayed {
 		t.Errorf("sent again it made case %s, not %s", again.ID, opened.ID)
 	}
-	for text, finds := range map[string]int{"do+minh": 0, "0010": 0, "0001": 1} { // as one who may not read its values
+	for text, finds := range map[string]int{"do+minh": 0, "0010": 0, "0001": 1} { // as a reader who may not see its values
 		var found view.Cases
-		if w.ask(t, "xa-a/chi", http.MethodGet, "/api/v1/find?text="+text, "").is(http.StatusOK, &found); len(found.Cases) != finds {
+		if w.send(t, "xa-a/chi", http.MethodGet, "/api/v1/find?text="+text, "").expect(http.StatusOK, &found); len(found.Cases) != finds {
 			t.Errorf("%s finds %d cases", text, len(found.Cases))
 		}
 	}
 	var found view.Cases
-	if w.ask(t, "xa-a/an", http.MethodGet, "/api/v1/find?text=do+minh", "").is(http.StatusOK, &found); len(found.Cases) != 1 || found.Cases[0].Applicant != "Đỗ Minh" {
+	if w.send(t, "xa-a/an", http.MethodGet, "/api/v1/find?text=do+minh", "").expect(http.StatusOK, &found); len(found.Cases) != 1 || found.Cases[0].Applicant != "Đỗ Minh" {
 		t.Errorf("whoever has the case finds %+v", found.Cases)
 	}
 	for _, query := range []string{"procedure=nope", "state=nope", "unit=nope", "officer=nope", "open=true&ended=true"} {
-		w.ask(t, "xa-a/an", http.MethodGet, "/api/v1/cases?"+query, "").is(http.StatusUnprocessableEntity, &late)
+		w.send(t, "xa-a/an", http.MethodGet, "/api/v1/cases?"+query, "").expect(http.StatusUnprocessableEntity, &late)
 		if name, _, _ := strings.Cut(query, "="); name != "open" && late.Place != "query."+name {
 			t.Errorf("%s is wrong in %q: %s", query, late.Place, late.Detail)
 		}
 	}
-	w.ask(t, "xa-a/an", http.MethodPost, "/api/v1/cases", strings.Replace(opening, `"2"`, `"3"`, 1), "Idempotency-Key: 1").is(http.StatusConflict, &late)
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", strings.Replace(opening, `"2"`, `"3"`, 1), "Idempotency-Key: 1").expect(http.StatusConflict, &late)
 	if late.Detail != "the id of this command was used for another command" {
 		t.Errorf("a key that comes again with other content: %+v", late)
 	}
-	if w.ask(t, "", http.MethodGet, "/api/v1/procedures/extract?version=9", "", "Authorization: bearer "+w.tokens["xa-a/an"]).is(http.StatusNotFound, &late); !strings.Contains(late.Detail, "no version 9") {
+	if w.send(t, "", http.MethodGet, "/api/v1/procedures/extract?version=9", "", "Authorization: bearer "+w.tokens["xa-a/an"]).expect(http.StatusNotFound, &late); !strings.Contains(late.Detail, "no version 9") {
 		t.Errorf("an unknown version: %+v", late)
 	}
 	at := "/api/v1/cases/" + opened.Number
-	w.ask(t, "xa-a/an", http.MethodPost, at+"/commands", `{"event": "submit"}`, `If-Match: "1"`).is(http.StatusOK, &moved)
+	w.send(t, "xa-a/an", http.MethodPost, at+"/commands", `{"event": "submit"}`, `If-Match: "1"`).expect(http.StatusOK, &moved)
 	if moved.State != "sign" {
 		t.Errorf("state %s", moved.State)
 	}
-	w.ask(t, "xa-a/binh", http.MethodPost, at+"/commands", `{"event": "submit"}`, `If-Match: "1"`).is(http.StatusPreconditionFailed, &late)
+	w.send(t, "xa-a/binh", http.MethodPost, at+"/commands", `{"event": "submit"}`, `If-Match: "1"`).expect(http.StatusPreconditionFailed, &late)
 	if late.Code != "stale" || len(late.Since) != 1 || late.Since[0].Event != "submit" {
 		t.Errorf("whoever comes late learns %+v", late)
 	}
-	w.ask(t, "xa-b/an", http.MethodPost, at+"/commands", `{"event": "sign"}`).is(http.StatusNotFound) // whose id is somebody else's here
-	w.ask(t, "xa-a/an", http.MethodPost, at+"/commands", `{"event": "sign"}`).is(http.StatusForbidden, &late)
-	w.ask(t, "xa-a/chi", http.MethodPost, at+"/commands", `{"event": "sign"}`).is(http.StatusOK, &moved)
+	w.send(t, "xa-b/an", http.MethodPost, at+"/commands", `{"event": "sign"}`).expect(http.StatusNotFound) // their id names someone else here
+	w.send(t, "xa-a/an", http.MethodPost, at+"/commands", `{"event": "sign"}`).expect(http.StatusForbidden, &late)
+	w.send(t, "xa-a/chi", http.MethodPost, at+"/commands", `{"event": "sign"}`).expect(http.StatusOK, &moved)
 	if *moved.Outcome != "done" {
 		t.Errorf("it ended as %s", *moved.Outcome)
 	}
-	if text := w.ask(t, "xa-a/an", http.MethodGet, at, "", "Accept: text/plain").is(http.StatusOK); !strings.Contains(text.Body.String(), "Ended: ") || text.Header().Get("Content-Type") != "text/plain; charset=utf-8" {
+	if text := w.send(t, "xa-a/an", http.MethodGet, at, "", "Accept: text/plain").expect(http.StatusOK); !strings.Contains(text.Body.String(), "Ended: ") || text.Header().Get("Content-Type") != "text/plain; charset=utf-8" {
 		t.Errorf("in words it is %s %s", text.Header(), text.Body)
 	}
 }
 
-// A dossier of an official system is shown to the district, its applicant to the unit that
-// the list names.
+// The whole district sees a watched dossier, but only the unit in the list sees its
+// applicant.
 func TestAWatchedDossierIsShown(t *testing.T) {
-	w := newWorld(t)
-	w.ask(t, "xa-a/an", http.MethodPost, "/api/v1/districts/xa-a/lists", `{"lists": [{"day": "2026-11-16", "file": "a", "dossiers": [
-		{"code": "H99.31-261112-0012", "unit": "một cửa", "applicant": "Đỗ Minh"}]}]}`).is(http.StatusOK)
-	// A list that somebody makes up for the day before opens nothing to them.
-	w.ask(t, "xa-a/chi", http.MethodPost, "/api/v1/districts/xa-a/lists", `{"lists": [{"day": "2026-11-13", "file": "a", "dossiers": [
-		{"code": "H99.31-261112-0012", "unit": "lãnh đạo"}]}]}`).is(http.StatusOK)
+	w := newFixture(t)
+	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/districts/xa-a/lists", `{"lists": [{"day": "2026-11-16", "file": "a", "dossiers": [
+		{"code": "H99.31-261112-0012", "unit": "một cửa", "applicant": "Đỗ Minh"}]}]}`).expect(http.StatusOK)
+	// A forged list for the previous day gives its sender no access.
+	w.send(t, "xa-a/chi", http.MethodPost, "/api/v1/districts/xa-a/lists", `{"lists": [{"day": "2026-11-13", "file": "a", "dossiers": [
+		{"code": "H99.31-261112-0012", "unit": "lãnh đạo"}]}]}`).expect(http.StatusOK)
 	for who, applicant := range map[string]string{"xa-a/binh": "Đỗ Minh", "xa-a/dung": "Đỗ Minh", "xa-a/chi": ""} {
 		var c view.CaseDetail
-		w.ask(t, who, http.MethodGet, "/api/v1/cases/H99.31-261112-0012", "").is(http.StatusOK, &c)
+		w.send(t, who, http.MethodGet, "/api/v1/cases/H99.31-261112-0012", "").expect(http.StatusOK, &c)
 		if c.Watched == nil || c.Watched.Applicant != applicant {
 			t.Errorf("%s sees %+v", who, c.Watched)
 		}
 	}
 }
 
-// Whoever writes something another way than it is read learns where. A megabyte of names
-// takes no longer than one of text.
+// Badly formatted input is reported with its place. A megabyte of names takes no longer
+// than a megabyte of text.
 func TestWhatIsWrongIsToldByItsPlace(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	const list = `{"lists": [{"day": "2026-11-16", "file": "a", "dossiers": [{"code": "H99-1", "due": "2026-11-13"}]}]}`
 	many := strings.Builder{}
 	for i := range 50_000 {
@@ -104,45 +104,45 @@ func TestWhatIsWrongIsToldByItsPlace(t *testing.T) {
 		{http.MethodPost, "/cases", `{"values": {` + many.String() + `"v": 1}, "procedure": "extract"}`, "body.values"},
 	} {
 		var p httpapi.Problem
-		a := w.ask(t, "xa-a/an", bad.method, "/api/v1"+bad.path, bad.body).is(http.StatusUnprocessableEntity, &p)
+		a := w.send(t, "xa-a/an", bad.method, "/api/v1"+bad.path, bad.body).expect(http.StatusUnprocessableEntity, &p)
 		if p.Place != bad.place || a.Body.Len() > 100_000 {
 			t.Errorf("%s %.100s: %d bytes: it is in %q, %s", bad.path, bad.body, a.Body.Len(), p.Place, p.Detail)
 		}
 	}
 }
 
-// To continue a ward is to get all its cases, so its own administrator has to do it.
+// Continuing a ward takes over all its cases, so it needs that ward's administrator.
 func TestNobodyTakesAnotherWardOver(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	for _, path := range []string{"/api/v1/districts/xa-b", "/api/v1/districts/xa-b?on=2027-01-01"} {
 		file := ward("xa-b", "An")
-		w.ask(t, "xa-b/chi", http.MethodPut, path, file, "Content-Type", "application/yaml").is(http.StatusOK)
-		w.ask(t, "xa-b/chi", http.MethodPut, path, file+"continues: [xa-a]\n", "Content-Type", "application/yaml").is(http.StatusForbidden)
+		w.send(t, "xa-b/chi", http.MethodPut, path, file, "Content-Type", "application/yaml").expect(http.StatusOK)
+		w.send(t, "xa-b/chi", http.MethodPut, path, file+"continues: [xa-a]\n", "Content-Type", "application/yaml").expect(http.StatusForbidden)
 	}
 }
 
-// What options say of an erasure is what the command does.
+// The options for an erasure agree with what the command does.
 func TestOptionsKnowOfErasing(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	a, err := w.OpenCase(t.Context(), engine.Opening{Procedure: "extract", Applicant: "Đỗ Minh", Command: engine.Command{District: "xa-a", Actor: "an", Values: map[string]string{"requester": "Đỗ Minh", "copies": "1"}}})
 	check(t, err)
 	const erase = `{"event": "erase", "lacks": ["applicant"], "values": {"reason": "asked for"}}`
 	for _, possible := range []bool{true, false} {
 		var said view.Options
-		w.ask(t, "xa-a/an", http.MethodPost, "/api/v1/cases/"+a.Number+"/options", erase).is(http.StatusOK, &said)
-		done := w.ask(t, "xa-a/an", http.MethodPost, "/api/v1/cases/"+a.Number+"/commands", erase)
+		w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases/"+a.Number+"/options", erase).expect(http.StatusOK, &said)
+		done := w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases/"+a.Number+"/commands", erase)
 		if said.Options[0].Possible != possible || (done.Code == http.StatusOK) != possible {
 			t.Errorf("possible: %v, but %+v and then %d", possible, said.Options, done.Code)
 		}
 	}
 }
 
-// Whom a ward has made its administrator may load its file, though they serve in another.
+// A ward's administrator may load its file even if they serve in another ward.
 func TestAnAdministratorOfAnotherWardLoadsItsFile(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	file := strings.Replace(ward("xa-b", "An"), "head: an", "head: binh", 1)
-	w.ask(t, "xa-a/chi", http.MethodPut, "/api/v1/districts/xa-b", file, "Content-Type", "application/yaml").is(http.StatusOK)
-	if told := w.ask(t, "xa-b/an", http.MethodGet, "/api/v1/districts/xa-b/history", "").is(http.StatusOK); !strings.Contains(told.Body.String(), "xa-a:chi") {
+	w.send(t, "xa-a/chi", http.MethodPut, "/api/v1/districts/xa-b", file, "Content-Type", "application/yaml").expect(http.StatusOK)
+	if told := w.send(t, "xa-b/an", http.MethodGet, "/api/v1/districts/xa-b/history", "").expect(http.StatusOK); !strings.Contains(told.Body.String(), "xa-a:chi") {
 		t.Errorf("the register does not say who it was: %s", told.Body)
 	}
 }

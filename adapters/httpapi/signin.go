@@ -145,10 +145,8 @@ func (s *server) renderSignIn(w http.ResponseWriter, r *http.Request, status int
 	if formErr != nil {
 		p := s.problemFor(r, formErr)
 		status, page.Error = p.Status, p.Detail
-		var e *engine.Error
-		if errors.As(formErr, &e) && slices.Contains([]error{
-			access.ErrUnauthenticated, access.ErrDenied, access.ErrTooManyAttempts, engine.ErrInvalid,
-		}, e.Kind) {
+		userErrors := []error{access.ErrUnauthenticated, access.ErrDenied, access.ErrTooManyAttempts, engine.ErrInvalid}
+		if e, ok := errors.AsType[*engine.Error](formErr); ok && slices.Contains(userErrors, e.Kind) {
 			page.Error = e.Text().In(lang) // includes the hint
 		}
 		maps.Copy(w.Header(), p.GetHeaders())

@@ -19,14 +19,14 @@ import (
 	"github.com/motcua/motcua/engine/access"
 )
 
-// provider is an identity provider: it knows one person, and does what OpenID Connect
-// asks of it, state, nonce and the proof of the verifier included.
+// provider is a fake OpenID Connect provider with one user. It supports state, nonce and
+// PKCE.
 type provider struct {
 	*httptest.Server
 	key     *ecdsa.PrivateKey
-	claims  map[string]any // that it signs beside those that all tokens have
+	claims  map[string]any // signed in addition to the standard claims
 	hidden  bool           // it does not publish its endpoints
-	granted url.Values     // what it was asked at the authorisation
+	granted url.Values     // the parameters of the authorisation request
 }
 
 func newProvider(t *testing.T) *provider {
@@ -79,11 +79,11 @@ func (p *provider) sign(t *testing.T, claims map[string]any) string {
 	return text + "." + encoded(append(r.FillBytes(make([]byte, 32)), s.FillBytes(make([]byte, 32))...))
 }
 
-// goes sends a browser to the provider and gives the address at which it comes back.
-func (p *provider) goes(t *testing.T, b *browser) string {
+// authorise sends a browser to the provider and returns the callback URL.
+func (p *provider) authorise(t *testing.T, b *browser) string {
 	t.Helper()
 	a := b.send(t, "/sign-in/openid?next=/cases", nil)
-	sees(t, a, http.StatusSeeOther)
+	expectPage(t, a, http.StatusSeeOther)
 	u, err := url.Parse(a.Header().Get("Location"))
 	check(t, err)
 	p.granted = u.Query()
@@ -94,7 +94,7 @@ func (p *provider) goes(t *testing.T, b *browser) string {
 }
 
 func TestAnIdentityProviderSignsPeopleIn(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	_, err := w.Load(t.Context(), "xa-c", []byte(replaced(ward("xa-c", "Trần An"), "{name: Lê Thị Bình,", "{name: Lê Thị Bình, login: binh@xa-c.example,")), nil)
 	check(t, err)
 	people, err := access.New(w.Engine, access.Config{})
@@ -110,20 +110,20 @@ func TestAnIdentityProviderSignsPeopleIn(t *testing.T) {
 		return newBrowser(h, "https://motcua.example")
 	}
 	b := server(published)
-	sees(t, b.send(t, "/sign-in/openid", nil), http.StatusServiceUnavailable)
+	expectPage(t, b.send(t, "/sign-in/openid", nil), http.StatusServiceUnavailable)
 	p.hidden = false
 	p.claims["preferred_username"] = "binh@xa-c.example"
 	for _, b := range []*browser{b, server(byHand)} {
-		if a := b.send(t, p.goes(t, b), nil); a.Code != http.StatusSeeOther || a.Header().Get("Location") != "/cases" {
+		if a := b.send(t, p.authorise(t, b), nil); a.Code != http.StatusSeeOther || a.Header().Get("Location") != "/cases" {
 			t.Fatalf("%d to %s: %s", a.Code, a.Header().Get("Location"), a.Body)
 		}
-		sees(t, b.send(t, "/sign-in", nil), 200, "Lê Thị Bình", "Ward xa-c")
+		expectPage(t, b.send(t, "/sign-in", nil), 200, "Lê Thị Bình", "Ward xa-c")
 	}
 
 	fails := func(why string, status int, spoil func(back string) string) {
 		t.Helper()
 		b := server(byHand)
-		a := b.send(t, spoil(p.goes(t, b)), nil)
+		a := b.send(t, spoil(p.authorise(t, b)), nil)
 		if a.Code != status || len(b.cookies) != 0 {
 			t.Errorf("%s: %d, cookies %v", why, a.Code, b.cookies)
 		}

@@ -27,7 +27,7 @@ func newBrowser(h http.Handler, base string) *browser {
 	return &browser{h, base, map[string]*http.Cookie{}}
 }
 
-// send asks for a page, or sends a form to it.
+// send gets a page, or posts a form to it.
 func (b *browser) send(t testing.TB, path string, form url.Values, headers ...string) *httptest.ResponseRecorder {
 	t.Helper()
 	method := http.MethodGet
@@ -57,8 +57,8 @@ func (b *browser) send(t testing.TB, path string, form url.Values, headers ...st
 	return out
 }
 
-// sees wants a status and some texts.
-func sees(t testing.TB, a *httptest.ResponseRecorder, status int, texts ...string) {
+// expectPage checks the status and that the page contains the texts.
+func expectPage(t testing.TB, a *httptest.ResponseRecorder, status int, texts ...string) {
 	t.Helper()
 	page := a.Body.String()
 	page = page[strings.Index(page, "</head>")+1:] // without its style
@@ -73,7 +73,7 @@ func sees(t testing.TB, a *httptest.ResponseRecorder, status int, texts ...strin
 }
 
 func TestAnOfficerSetsAPasswordAndSignsIn(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	people, err := access.New(w.Engine, access.Config{})
 	check(t, err)
 	var log bytes.Buffer
@@ -87,41 +87,41 @@ func TestAnOfficerSetsAPasswordAndSignsIn(t *testing.T) {
 	secret, _, err := people.Invite(t.Context(), "xa-a", "binh", access.Identity{District: "xa-a", Officer: "chi"})
 	check(t, err)
 
-	sees(t, b.send(t, "/password?invitation="+secret, nil), 200, "Lê Thị Bình", "<svg", `pattern="[0-9]{3} ?[0-9]{3}" maxlength="7"`)
+	expectPage(t, b.send(t, "/password?invitation="+secret, nil), 200, "Lê Thị Bình", "<svg", `pattern="[0-9]{3} ?[0-9]{3}" maxlength="7"`)
 	form := url.Values{"invitation": {secret}, "password": {"too short"}}
-	sees(t, b.send(t, "/password", form), 422, "at least 12 characters", "Lê Thị Bình")
+	expectPage(t, b.send(t, "/password", form), 422, "at least 12 characters", "Lê Thị Bình")
 	form.Set("password", "correct horse battery")
-	sees(t, b.send(t, "/password", form), 303)
-	sees(t, b.send(t, "/password", form), 401, "this link was used")
-	sees(t, b.send(t, "/sign-in", nil), 200, "Lê Thị Bình", "Sign out")
+	expectPage(t, b.send(t, "/password", form), 303)
+	expectPage(t, b.send(t, "/password", form), 401, "this link was used")
+	expectPage(t, b.send(t, "/sign-in", nil), 200, "Lê Thị Bình", "Sign out")
 
 	change := url.Values{"current": {"wrong"}, "password": {"battery horse correct"}}
-	sees(t, b.send(t, "/password", nil), 200, "Lê Thị Bình", "by a link that was given out by Phạm Chi")
-	sees(t, b.send(t, "/password", change), 422, "the present password or the code is wrong", "Lê Thị Bình")
+	expectPage(t, b.send(t, "/password", nil), 200, "Lê Thị Bình", "by a link that was given out by Phạm Chi")
+	expectPage(t, b.send(t, "/password", change), 422, "the present password or the code is wrong", "Lê Thị Bình")
 	change.Set("current", "correct horse battery")
-	sees(t, b.send(t, "/password", url.Values{"current": {"correct horse battery"}, "password": {"correct horse battery"}}), 422, "must differ from the present one")
-	sees(t, newBrowser(h, "https://motcua.example").send(t, "/password", change), 401, "sign in again", `value="/password"`)
+	expectPage(t, b.send(t, "/password", url.Values{"current": {"correct horse battery"}, "password": {"correct horse battery"}}), 422, "must differ from the present one")
+	expectPage(t, newBrowser(h, "https://motcua.example").send(t, "/password", change), 401, "sign in again", `value="/password"`)
 	old := b.cookies["__Host-motcua"].Value
-	if sees(t, b.send(t, "/password", change), 303); old == b.cookies["__Host-motcua"].Value {
+	if expectPage(t, b.send(t, "/password", change), 303); old == b.cookies["__Host-motcua"].Value {
 		t.Error("another password, and the same session")
 	}
-	sees(t, b.send(t, "/password", url.Values{"current": {"battery horse correct"}, "password": {"correct horse battery"}}), 303)
+	expectPage(t, b.send(t, "/password", url.Values{"current": {"battery horse correct"}, "password": {"correct horse battery"}}), 303)
 
 	c := b.cookies["__Host-motcua"]
 	if c == nil || !c.Secure || !c.HttpOnly || c.SameSite != http.SameSiteLaxMode || c.Path != "/" || c.Domain != "" {
 		t.Fatalf("cookie %+v", c)
 	}
-	sees(t, b.send(t, "/api/v1/mine", nil), 200)
-	sees(t, b.send(t, "/api/v1/cases", url.Values{}, "Sec-Fetch-Site: cross-site"), 403)
-	sees(t, b.send(t, "/sign-out", url.Values{}), 303)
+	expectPage(t, b.send(t, "/api/v1/mine", nil), 200)
+	expectPage(t, b.send(t, "/api/v1/cases", url.Values{}, "Sec-Fetch-Site: cross-site"), 403)
+	expectPage(t, b.send(t, "/sign-out", url.Values{}), 303)
 	if len(b.cookies) != 0 {
 		t.Errorf("cookies are left: %v", b.cookies)
 	}
-	b.cookies[c.Name] = c // that somebody kept
-	sees(t, b.send(t, "/api/v1/mine", nil), 401)
+	b.cookies[c.Name] = c // a copy of the old cookie
+	expectPage(t, b.send(t, "/api/v1/mine", nil), 401)
 
 	typed := url.Values{"login": {"binh"}, "district": {"xa-a"}, "password": {"wrong"}, "next": {"/api/v1/mine?limit=1"}}
-	sees(t, b.send(t, "/sign-in", typed), 401, "login, password or code is wrong", "/api/v1/mine?limit=1")
+	expectPage(t, b.send(t, "/sign-in", typed), 401, "login, password or code is wrong", "/api/v1/mine?limit=1")
 	typed.Set("password", "correct horse battery")
 	if a := b.send(t, "/sign-in", typed); a.Code != 303 || a.Header().Get("Location") != "/api/v1/mine?limit=1" || b.cookies[c.Name].Value == c.Value {
 		t.Errorf("%d to %s", a.Code, a.Header().Get("Location"))
@@ -131,7 +131,7 @@ func TestAnOfficerSetsAPasswordAndSignsIn(t *testing.T) {
 		District: "xa-a", Actor: "an", Values: map[string]string{"requester": "Đỗ Minh", "copies": "2"},
 	}})
 	check(t, err)
-	sees(t, b.send(t, "/api/v1/cases/"+opened.Number+"/values", nil), 200, "Đỗ Minh")
+	expectPage(t, b.send(t, "/api/v1/cases/"+opened.Number+"/values", nil), 200, "Đỗ Minh")
 	if !strings.Contains(log.String(), "door=sign-in case="+opened.Case+" personal=true") {
 		t.Errorf("the log does not tell who saw personal values: %s", &log)
 	}
@@ -149,22 +149,22 @@ func TestAnOfficerSetsAPasswordAndSignsIn(t *testing.T) {
 }
 
 func TestGuessingGets429(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	b := newBrowser(w, "http://localhost:8080")
 	form := url.Values{"login": {"an"}, "password": {"wrong"}}
 	for range 5 {
-		sees(t, b.send(t, "/sign-in", form), 401)
+		expectPage(t, b.send(t, "/sign-in", form), 401)
 	}
 	a := b.send(t, "/sign-in", form)
-	sees(t, a, http.StatusTooManyRequests, "wait a minute")
+	expectPage(t, a, http.StatusTooManyRequests, "wait a minute")
 	if a.Header().Get("Retry-After") == "" {
 		t.Error("nobody says how long")
 	}
 }
 
-// Whoever is sent on after signing in stays on this server.
+// The redirect after signing in never leaves this server.
 func TestNobodyIsSentElsewhere(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	people, err := access.New(w.Engine, access.Config{})
 	check(t, err)
 	h, err := httpapi.New(w.Engine, httpapi.Config{Access: people, Demo: true})
@@ -178,41 +178,41 @@ func TestNobodyIsSentElsewhere(t *testing.T) {
 		if a.Code != 303 || a.Header().Get("Location") != want {
 			t.Errorf("%q leads to %d %q", next, a.Code, a.Header().Get("Location"))
 		}
-		sees(t, b.send(t, "/sign-in", nil), 200, "Trần An")
+		expectPage(t, b.send(t, "/sign-in", nil), 200, "Trần An")
 	}
 }
 
-// A proxy that asks for this machine by its own name changes nothing for browsers.
+// Links use the public URL even if a proxy rewrites the host to localhost.
 func TestLinksLeadToThePublicAddress(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	h, err := httpapi.New(w.Engine, httpapi.Config{Access: w.people, PublicURL: "https://motcua.example/"})
 	check(t, err)
 	w.Handler = h
 	for header, want := range map[string]string{"X-Forwarded-For: 192.0.2.1": "https://motcua.example/password?", "Accept: */*": "http://localhost:8080/password?"} {
-		cookie := strings.Replace(w.signedIn(t, "xa-a", "chi"), "motcua=", map[bool]string{true: "__Host-motcua=", false: "motcua="}[strings.HasPrefix(want, "https")], 1)
+		cookie := strings.Replace(w.sessionHeader(t, "xa-a", "chi"), "motcua=", map[bool]string{true: "__Host-motcua=", false: "motcua="}[strings.HasPrefix(want, "https")], 1)
 		var made view.Invitation
-		a := w.ask(t, "", http.MethodPost, "/api/v1/invitations", `{"officer": "binh"}`, cookie, header).is(http.StatusOK, &made)
+		a := w.send(t, "", http.MethodPost, "/api/v1/invitations", `{"officer": "binh"}`, cookie, header).expect(http.StatusOK, &made)
 		if !strings.HasPrefix(made.Address, want) || (a.Header().Get("Strict-Transport-Security") != "") != strings.HasPrefix(want, "https") {
 			t.Errorf("%s: %s, %v", header, made.Address, a.Header())
 		}
 	}
 }
 
-// Only a demonstration lets people be whom they like, and only on its own machine.
+// Impersonation works only in a demo, and only from its own machine.
 func TestPlayingSomebodyNeedsADemonstration(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	as := url.Values{"as": {"an"}, "district": {"xa-b"}}
-	sees(t, newBrowser(w, "http://localhost:8080").send(t, "/sign-in", as), 401)
+	expectPage(t, newBrowser(w, "http://localhost:8080").send(t, "/sign-in", as), 401)
 	people, err := access.New(w.Engine, access.Config{})
 	check(t, err)
 	h, err := httpapi.New(w.Engine, httpapi.Config{Access: people, Demo: true, PublicURL: "https://motcua.example"})
 	check(t, err)
-	sees(t, newBrowser(h, "https://motcua.example").send(t, "/sign-in", as), 401)
-	sees(t, newBrowser(h, "http://localhost:8080").send(t, "/sign-in", as, "X-Forwarded-For: 192.0.2.1"), 401)
-	sees(t, newBrowser(h, "http://localhost:8080").send(t, "/sign-in", nil), 200, "Trần An", "Nguyễn Văn An", `name="as" value="dung"`)
+	expectPage(t, newBrowser(h, "https://motcua.example").send(t, "/sign-in", as), 401)
+	expectPage(t, newBrowser(h, "http://localhost:8080").send(t, "/sign-in", as, "X-Forwarded-For: 192.0.2.1"), 401)
+	expectPage(t, newBrowser(h, "http://localhost:8080").send(t, "/sign-in", nil), 200, "Trần An", "Nguyễn Văn An", `name="as" value="dung"`)
 }
 
-// replaced is a text with another part in place of one that is there.
+// replaced replaces old, which must occur in text, with new.
 func replaced(text, old, new string) string {
 	if !strings.Contains(text, old) {
 		panic(old + " is not there")

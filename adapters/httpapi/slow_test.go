@@ -11,28 +11,28 @@ import (
 	"time"
 )
 
-// one listens for a single connection.
-type one chan net.Conn
+// singleListener accepts one connection.
+type singleListener chan net.Conn
 
-func (l one) Accept() (net.Conn, error) {
+func (l singleListener) Accept() (net.Conn, error) {
 	if c, there := <-l; there {
 		return c, nil
 	}
 	return nil, net.ErrClosed
 }
-func (l one) Close() error   { return nil }
-func (l one) Addr() net.Addr { return &net.TCPAddr{} }
+func (l singleListener) Close() error   { return nil }
+func (l singleListener) Addr() net.Addr { return &net.TCPAddr{} }
 
-// Whoever sends half a body is answered in time, and their connection ends.
+// A client that sends half a body gets a timely response, and its connection is closed.
 func TestHalfABodyIsAnswered(t *testing.T) {
-	w := newWorld(t)
+	w := newFixture(t)
 	for who, want := range map[string]struct {
 		status int
 		within time.Duration
 	}{"": {http.StatusUnauthorized, 0}, "xa-a/an": {http.StatusRequestTimeout, 10 * time.Second}} {
 		synctest.Test(t, func(t *testing.T) {
 			client, connection := net.Pipe()
-			listener := make(one, 1)
+			listener := make(singleListener, 1)
 			listener <- connection
 			server := &http.Server{Handler: w, ReadTimeout: time.Minute}
 			go func() { _ = server.Serve(listener) }()

@@ -1,6 +1,6 @@
-// Command tour goes on the README's tour with a client that a generator made of the API's
-// description: it sends a scan, opens a case with it, moves it, asks why it is due, and
-// hears of all that in the feed. Package client is there only while the test runs.
+// Command tour repeats the README's example with a client generated from the OpenAPI
+// description: it uploads a scan, opens a case with it, moves the case, asks why it is due,
+// and reads all of that from the feed. Package client exists only while the test runs.
 package main
 
 import (

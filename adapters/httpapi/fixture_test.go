@@ -20,7 +20,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// extract is a procedure with what a form can ask for.
+// extract is a procedure whose forms take values, a document and a reason.
 const extract = `language: 1
 procedure: extract
 version: 1
@@ -52,8 +52,8 @@ states:
   refused: {national_status: 3, title: Từ chối | Refused, outcome: refused}
 `
 
-// ward is the file of a district in which an officer is who the other's is not. Those
-// who administer xa-a administer all.
+// ward returns a district file. Both wards use the same officer ids for different
+// people. The administrators of xa-a administer both.
 func ward(name, an string) string {
 	return `language: 1
 district: ` + name + `
@@ -67,8 +67,8 @@ procedures: {extract: {version: 1}}
 `
 }
 
-// world is a server over two wards, in memory, on Monday 16 November 2026, 9:00.
-type world struct {
+// fixture is a server over two wards, in memory, on Monday 16 November 2026 at 9:00.
+type fixture struct {
 	http.Handler
 	*engine.Engine
 	people *access.Access
@@ -77,7 +77,7 @@ type world struct {
 
 var monday = time.Date(2026, 11, 16, 2, 0, 0, 0, time.UTC)
 
-func newWorld(t testing.TB, stopping ...chan struct{}) *world {
+func newFixture(t testing.TB, stopping ...chan struct{}) *fixture {
 	t.Helper()
 	ctx := t.Context()
 	eng, err := engine.Open(ctx, engine.Config{
@@ -90,7 +90,7 @@ func newWorld(t testing.TB, stopping ...chan struct{}) *world {
 	check(t, eng.Advance(ctx, monday))
 	people, err := access.New(eng, access.Config{})
 	check(t, err)
-	w := &world{Engine: eng, people: people, tokens: map[string]string{}}
+	w := &fixture{Engine: eng, people: people, tokens: map[string]string{}}
 	for _, d := range [][2]string{{"xa-a", "Nguyễn Văn An"}, {"xa-b", "Trần An"}} {
 		name := d[0]
 		_, err := eng.Load(ctx, name, []byte(ward(name, d[1])), nil)
@@ -116,14 +116,15 @@ func check(t testing.TB, err error) {
 	}
 }
 
-// answer is what a request got.
-type answer struct {
+// response is a recorded response.
+type response struct {
 	*httptest.ResponseRecorder
 	t testing.TB
 }
 
-// ask sends a request as somebody, "" for nobody. Headers are "Name: value".
-func (w *world) ask(t testing.TB, who, method, path, body string, headers ...string) answer {
+// send sends a request as who, or anonymously for "". Headers have the form "Name:
+// value".
+func (w *fixture) send(t testing.TB, who, method, path, body string, headers ...string) response {
 	t.Helper()
 	var content io.Reader
 	if body != "" {
@@ -141,19 +142,19 @@ func (w *world) ask(t testing.TB, who, method, path, body string, headers ...str
 	}
 	out := httptest.NewRecorder()
 	w.ServeHTTP(out, r)
-	return answer{out, t}
+	return response{out, t}
 }
 
-// authenticate is the header of a browser in which an officer signed in.
-func (w *world) signedIn(t testing.TB, district, officer string) string {
+// sessionHeader signs an officer in and returns the Cookie header.
+func (w *fixture) sessionHeader(t testing.TB, district, officer string) string {
 	t.Helper()
 	secret, _, err := w.people.StartSession(t.Context(), district, officer)
 	check(t, err)
 	return "Cookie: motcua=" + secret
 }
 
-// is wants a status, and reads the document into each of docs.
-func (w answer) is(status int, docs ...any) answer {
+// expect checks the status and decodes the body into each of docs.
+func (w response) expect(status int, docs ...any) response {
 	w.t.Helper()
 	if w.Code != status {
 		w.t.Fatalf("status %d, want %d: %s", w.Code, status, w.Body)
