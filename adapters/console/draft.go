@@ -38,12 +38,16 @@ func (req *request) saveDraft(c *engine.Case, event string) error {
 	if err != nil {
 		return fmt.Errorf("console: a draft: %w", err)
 	}
-	notes := []store.Note{{Kind: draftKind, Name: req.draftName(c, event), Value: value}}
+	name := req.draftName(c, event)
+	notes := []store.Note{{Kind: draftKind, Name: name, Value: value}}
 	all, err := req.Notes().Notes(req.ctx(), draftKind, req.home.Name)
 	if err != nil {
 		return err
 	}
 	for _, n := range all {
+		if n.Name == name {
+			continue // it is being replaced
+		}
 		var old draft
 		if json.Unmarshal(n.Value, &old) != nil || req.now.Sub(old.At) > draftTTL {
 			notes = append(notes, store.Note{Kind: draftKind, Name: n.Name})

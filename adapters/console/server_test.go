@@ -604,6 +604,10 @@ func TestDraftsWaitForTheirAuthor(t *testing.T) {
 	if strings.Contains(p.get("an", address).text, "Nháp cũ") {
 		t.Error("a draft of eight days is there")
 	}
+	renewed := p.press("an", p.get("an", address), number, "ask", url.Values{"value.reason": {"Nháp mới"}, "draft": {"1"}})
+	if !strings.Contains(renewed.text, ">Nháp mới</textarea>") {
+		t.Error("a new draft was deleted together with the expired one that it replaces")
+	}
 }
 
 // Receiving a complete application takes three actions: next, receive, print.
