@@ -1,6 +1,10 @@
 package console_test
 
 import (
+	"bytes"
+	"compress/flate"
+	"encoding/base64"
+	"encoding/json"
 	"net/http"
 	"net/url"
 	"regexp"
@@ -126,4 +130,16 @@ func TestProcedureIsPublishedFromTheEditor(t *testing.T) {
 	p.expect(p.get("an", "/procedures/permit?version=2"), 200, "Bản 2", `<b>Xã A</b> <a href="?version=1">bản 1</a> từ 16/11/2026`)
 	form.Set("text", strings.Replace(form.Get("text"), "within: 30 days", "within: 60 days", 1))
 	p.expect(p.post("chi", "/editor/publish", form), 200, `class="notice fault"`, "tăng version")
+}
+
+// A form packed into a URL can have a field without values, which no browser would send.
+func TestPackedFormMayHaveAnEmptyField(t *testing.T) {
+	p := newFixture(t)
+	form := url.Values{"text": {permit}, "actor": {"an"}, "sure": {"open"}, "value.owner": {}}
+	var packed bytes.Buffer
+	w, err := flate.NewWriter(&packed, flate.BestSpeed)
+	p.check(err)
+	p.check(json.NewEncoder(w).Encode(form))
+	p.check(w.Close())
+	p.expect(p.get("an", "/editor/walk?form="+base64.RawURLEncoding.EncodeToString(packed.Bytes())), 200, "Cần xem lại: chủ hộ.")
 }

@@ -177,8 +177,8 @@ func (req *request) newField(f *view.FormField) formField {
 // engine expects.
 func readFields(cmd *engine.Command, form url.Values) {
 	cmd.Values, cmd.Amounts, cmd.ChildUnits = map[string]string{}, map[string]string{}, map[string]string{}
-	for name, all := range form {
-		value := norm.NFC.String(strings.TrimSpace(all[0])) // so that equal text compares equal
+	for name := range form {
+		value := norm.NFC.String(strings.TrimSpace(form.Get(name))) // so that equal text compares equal
 		if value == "" {
 			continue
 		}
