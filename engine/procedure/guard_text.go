@@ -109,9 +109,9 @@ func (d *describer) clause(e ast.Expr) i18n.Text {
 		case (name == operators.LogicalAnd || name == operators.LogicalOr) && isPresenceTest(args[0], args[1]):
 			return d.clause(args[1])
 		case name == operators.LogicalAnd:
-			return i18n.Textf("%s và %s", "%s and %s", d.clause(args[0]), d.clause(args[1]))
+			return i18n.Textf("%s và %s", "%s and %s", d.term(args[0], name), d.term(args[1], name))
 		case name == operators.LogicalOr:
-			return i18n.Textf("%s hoặc %s", "%s or %s", d.clause(args[0]), d.clause(args[1]))
+			return i18n.Textf("%s hoặc %s", "%s or %s", d.term(args[0], name), d.term(args[1], name))
 		case name == operators.LogicalNot:
 			return d.fact(args[0], false)
 		case name == operators.In && isIdent(args[1], "outcomes"):
@@ -121,6 +121,34 @@ func (d *describer) clause(e ast.Expr) i18n.Text {
 		}
 	}
 	return d.fail()
+}
+
+// term describes one side of the logical operator op. Words have no precedence, so a side that
+// is joined by the other operator is put in parentheses.
+func (d *describer) term(e ast.Expr, op string) i18n.Text {
+	if inner := connective(e); inner != "" && inner != op {
+		return i18n.Textf("(%s)", "(%s)", d.clause(e))
+	}
+	return d.clause(e)
+}
+
+// connective returns the logical operator that joins the description of e, or "" for none.
+func connective(e ast.Expr) string {
+	op, args := operator(e), operands(e)
+	switch {
+	case op == operators.LogicalAnd || op == operators.LogicalOr:
+		if isPresenceTest(args[0], args[1]) {
+			return connective(args[1])
+		}
+		return op
+	case slices.Contains(comparisons, op) && operator(args[0]) == operators.Add:
+		if affirm, ok := asOccurrence(args[0], op, args[1]); ok && affirm {
+			return operators.LogicalOr
+		} else if ok {
+			return operators.LogicalAnd
+		}
+	}
+	return ""
 }
 
 // isPresenceTest reports whether e only tests with has() a field that next reads. Guards need
@@ -188,17 +216,24 @@ func (d *describer) comparison(a ast.Expr, op string, b ast.Expr) i18n.Text {
 	if child, field, ok := selectedChild(a); ok && field == "outcome" && op == operators.Equals {
 		return i18n.Textf("hồ sơ “%s” %s", "“%s” is %s", d.titles["children."+child], d.outcome(b))
 	}
-	// These comparisons of a count mean "never" (true) or "at least once" (false).
-	never := map[string]bool{
-		operators.Equals + "0": true, operators.Less + "1": true,
-		operators.Greater + "0": false, operators.GreaterEquals + "1": false,
-	}
-	if b.Kind() == ast.LiteralKind {
-		if not, ok := never[op+fmt.Sprint(b.AsLiteral().Value())]; ok && isCount(a) {
-			return d.happened(a, !not)
-		}
+	if affirm, ok := asOccurrence(a, op, b); ok {
+		return d.happened(a, affirm)
 	}
 	return i18n.Textf(comparisonFormats[op].VI, comparisonFormats[op].EN, d.operand(a, nil), d.operand(b, a))
+}
+
+// asOccurrence reports whether a comparison of a count means "at least once" (affirm) or "never".
+func asOccurrence(count ast.Expr, op string, bound ast.Expr) (affirm, ok bool) {
+	if !isCount(count) || bound.Kind() != ast.LiteralKind {
+		return false, false
+	}
+	switch op + fmt.Sprint(bound.AsLiteral().Value()) {
+	case operators.Greater + "0", operators.GreaterEquals + "1":
+		return true, true
+	case operators.Equals + "0", operators.Less + "1":
+		return false, true
+	}
+	return false, false
 }
 
 // isCount reports whether e is a count of visits or events, or a sum of such counts.
