@@ -16,21 +16,20 @@ import (
 )
 
 const (
-	// resubmissionWindow is for how long after its end a case that was given back is taken up by
-	// the next one of the same applicant.
+	// resubmissionWindow is how long after a withdrawal or refusal the applicant's next case
+	// counts as a resubmission.
 	resubmissionWindow = 30 * 24 * time.Hour
-	// maxApplicantCases is how many cases of one applicant are looked at.
+	// maxApplicantCases is how many earlier cases of an applicant are considered.
 	maxApplicantCases = 20
 )
 
-// recognise keeps a handle of the applicant beside the opening of c. Unless the
-// caller named a case to follow, c follows the last one of this applicant and
-// procedure that was given back shortly before: what comes again is no new
-// matter. It may be one all the same, which only people can tell.
+// recognise stores a handle of the applicant with the opening of c. Unless the caller named a
+// case to follow, it makes c follow the applicant's latest case of this procedure that was
+// recently withdrawn or refused. It may be a new matter all the same, which only people can tell.
 func (e *Engine) recognise(ctx context.Context, r *request, c *casefile.Case) error {
 	handle, err := e.handle(ctx, r, c.District)
 	if errors.Is(err, store.ErrNotFound) {
-		return nil // nor will the case be opened
+		return nil // no such district, which the opening will report
 	}
 	if err != nil {
 		return err
@@ -45,7 +44,7 @@ func (e *Engine) recognise(ctx context.Context, r *request, c *casefile.Case) er
 	}
 	var keys []store.Key
 	for _, name := range logs {
-		if handle, err = e.handle(ctx, r, name); err != nil { // each log has a secret of its own
+		if handle, err = e.handle(ctx, r, name); err != nil { // each district has its own secret
 			return err
 		}
 		ids, err := e.store.CasesByHandle(ctx, name, handle, maxApplicantCases)
@@ -66,7 +65,8 @@ func (e *Engine) recognise(ctx context.Context, r *request, c *casefile.Case) er
 	return e.inferPredecessor(ctx, r, c, rows)
 }
 
-// handle is what the cases of the applicant and procedure bear in a district.
+// handle returns the value by which the cases of this applicant and procedure are found in
+// a district.
 func (e *Engine) handle(ctx context.Context, r *request, district string) ([]byte, error) {
 	secret, err := e.secret(ctx, district)
 	if err != nil {
@@ -75,34 +75,32 @@ func (e *Engine) handle(ctx context.Context, r *request, district string) ([]byt
 	return record.Handle(secret, r.opening.Procedure, r.opening.Applicant), nil
 }
 
-// inferPredecessor lets c follow the case among rows that it goes on with, if there is
-// one.
+// inferPredecessor makes c follow the case among rows that it resubmits, if there is one.
 func (e *Engine) inferPredecessor(ctx context.Context, r *request, c *casefile.Case, rows []store.Row) error {
-	slices.SortFunc(rows, func(a, b store.Row) int { return b.At.Compare(a.At) })
+	slices.SortFunc(rows, func(a, earlier store.Row) int { return earlier.At.Compare(a.At) })
 	for _, row := range rows {
-		ending := !row.Wake.IsZero() && !row.Wake.After(r.now) // perhaps, and nobody swept
+		ending := !row.Wake.IsZero() && !row.Wake.After(r.now) // it may have ended without a sweep
 		ended := mayResubmit(procedure.Outcome(row.Outcome)) && r.now.Sub(row.At) <= resubmissionWindow
 		if !ending && !ended || slices.ContainsFunc(rows, func(other store.Row) bool { return other.Follows == row.Case }) {
 			continue
 		}
-		b, err := e.node.Predecessor(ctx, store.Key{District: row.District, Case: row.Case}, r.opening.Procedure, r.now)
+		earlier, err := e.node.Predecessor(ctx, store.Key{District: row.District, Case: row.Case}, r.opening.Procedure, r.now)
 		if err != nil {
 			return err
 		}
-		if ago := r.now.Sub(b.Ended); mayResubmit(b.Outcome) && ago >= 0 && ago <= resubmissionWindow {
-			b.Inferred = true
-			c.Follows, c.Predecessor = row.Case.String(), b
+		if ago := r.now.Sub(earlier.Ended); mayResubmit(earlier.Outcome) && ago >= 0 && ago <= resubmissionWindow {
+			earlier.Inferred = true
+			c.Follows, c.Predecessor = row.Case.String(), earlier
 			return nil
 		}
 	}
 	return nil
 }
 
-// mayResubmit reports whether a case ended so that its applicant may hand it in
-// again.
+// mayResubmit reports whether an outcome lets the applicant hand the case in again.
 func mayResubmit(o procedure.Outcome) bool { return o == procedure.Withdrawn || o == procedure.Refused }
 
-// secret is a district's, which never changes.
+// secret returns a district's secret. It never changes, so it is cached.
 func (e *Engine) secret(ctx context.Context, district string) ([]byte, error) {
 	if s, ok := e.secrets.Load(district); ok {
 		return s.([]byte), nil
@@ -114,9 +112,10 @@ func (e *Engine) secret(ctx context.Context, district string) ([]byte, error) {
 	return s, err
 }
 
-// ApplicantName names who applied for a case, as far as a person may read it; "" is who keeps
-// the store. The name is the first personal text for which the opening asks, in the order
-// of the procedure's file. It is "" where there is none, and where it was erased.
+// ApplicantName returns the name of a case's applicant: the first personal text field that
+// the opening asks for, in the order of the procedure's file. It returns "" if there is
+// none, if it was erased, or if person may not read it. An empty person is the operator of
+// the store, who may read everything.
 func (e *Engine) ApplicantName(ctx context.Context, district, id, person string) (string, error) {
 	c, m, err := e.loadCase(ctx, district, id)
 	if err != nil {
@@ -131,9 +130,9 @@ func (e *Engine) ApplicantName(ctx context.Context, district, id, person string)
 			return "", err
 		}
 	}
-	beside, err := e.privateValues(ctx, c)
+	private, err := e.privateValues(ctx, c)
 	name := ""
-	for _, p := range beside {
+	for _, p := range private {
 		if p.Name == field && len(p.Value) > 0 {
 			name = string(p.Value)
 		}
@@ -141,13 +140,13 @@ func (e *Engine) ApplicantName(ctx context.Context, district, id, person string)
 	return name, err
 }
 
-// applicantField is the field that names who applied, "" for none.
+// applicantField returns the field that holds the applicant's name, or "".
 func (e *Engine) applicantField(ctx context.Context, m *procedure.Machine) (string, error) {
-	known, err := e.node.Machines.Find(ctx, m.Name, m.Version)
+	published, err := e.node.Machines.Find(ctx, m.Name, m.Version)
 	if err != nil {
 		return "", wrap(err)
 	}
-	for _, n := range known.Definition.Open.Needs {
+	for _, n := range published.Definition.Open.Needs {
 		if f := m.Field(n.Name); f != nil && f.Personal && f.Type == procedure.String {
 			return f.Name, nil
 		}
@@ -155,13 +154,13 @@ func (e *Engine) applicantField(ctx context.Context, m *procedure.Machine) (stri
 	return "", nil
 }
 
-// receiptAlphabet has no vowels, so that no words come about, and no letter that looks like a
-// digit or like another.
+// receiptAlphabet has no vowels, so that a code spells no word, and no letter that looks
+// like a digit or another letter.
 const receiptAlphabet = "BCDFGHJKLMNPQRSTVWXZ"
 
-// ReceiptCode returns the eight letters that stand beside the number of a case on its receipt.
-// Whoever has both may ask where the case is, without signing in. They are made of the
-// secret of the district, so that no receipt tells those of another.
+// ReceiptCode returns the eight letters that are printed with a case's number on its
+// receipt. With both, anyone may look up the case without signing in. The code is derived
+// from the district's secret, so one receipt does not reveal the code of another.
 func (e *Engine) ReceiptCode(ctx context.Context, district, id string) (string, error) {
 	c, _, err := e.loadCase(ctx, district, id)
 	if err != nil {

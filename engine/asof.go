@@ -13,14 +13,12 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// AsOf returns an engine to ask how things stood at an instant; the zero one, or one
-// that lies ahead, is now. It answers every question that this engine does: who held a
-// case then, the due as it then was, the people as they then were.
+// AsOf returns an engine that answers every query as of an instant: who held a case then,
+// with the dues and officers of that time. The zero time and a future instant mean now.
 //
-// What nobody had written down by then, though it was due, is reckoned in memory. So an
-// answer does not depend on whether anybody swept, and nothing is written to the store,
-// whatever is done to the engine returned: a command there is a trial. Ask it soon: it
-// does not follow what happens later, and is to be dropped after the answer.
+// Whatever was due by then but not yet written is projected in memory, so no answer depends
+// on whether a sweep ran. The returned engine never writes to the store; a command sent to
+// it is a dry run. It does not follow later changes, so use it for one request and drop it.
 func (e *Engine) AsOf(ctx context.Context, at time.Time) (*Engine, error) {
 	now, err := e.Now(ctx)
 	if err != nil {
@@ -35,13 +33,13 @@ func (e *Engine) AsOf(ctx context.Context, at time.Time) (*Engine, error) {
 	if err != nil {
 		return nil, wrap(err)
 	}
-	then := e.withStore(s, past)
-	then.projector = node.NewProjector(then.node, at, past)
-	return then, nil
+	derived := e.withStore(s, past)
+	derived.projector = node.NewProjector(derived.node, at, past)
+	return derived, nil
 }
 
-// AsOfEntry is AsOf at the instant of an entry of a case, of which nothing that came
-// after that entry is known, be it at the same instant.
+// AsOfEntry is [Engine.AsOf] at the instant of an entry of a case. It hides all later
+// entries of that case, even those with the same instant.
 func (e *Engine) AsOfEntry(ctx context.Context, district, id string, seq int64) (*Engine, error) {
 	if _, err := e.Case(ctx, district, id); err != nil {
 		return nil, err
@@ -63,7 +61,7 @@ func (e *Engine) AsOfEntry(ctx context.Context, district, id string, seq int64) 
 	return e.withStore(s, true), nil
 }
 
-// withStore is this engine over another store, which shows the same cases.
+// withStore returns a copy of the engine over an overlay of its store.
 func (e *Engine) withStore(s store.Store, past bool) *Engine {
 	n := node.Config{
 		Store: s, Machines: e.node.Machines, Log: e.config.Log, LocalNow: e.config.Now, Virtual: true, InstantDelivery: true,
@@ -72,14 +70,14 @@ func (e *Engine) withStore(s store.Store, past bool) *Engine {
 	if !past {
 		n.Districts = e.node.Districts
 	}
-	over := &Engine{config: e.config, store: s, node: node.New(n), virtual: true, names: e.names, lists: e.lists}
+	derived := &Engine{config: e.config, store: s, node: node.New(n), virtual: true, names: e.names, lists: e.lists}
 	if past {
-		over.present = e
+		derived.present = e
 	}
-	return over
+	return derived
 }
 
-// project brings a case up to the instant that is asked about.
+// project brings a case up to the instant of an AsOf engine. Otherwise it does nothing.
 func (e *Engine) project(ctx context.Context, k store.Key) error {
 	if e.projector == nil {
 		return nil
@@ -87,7 +85,7 @@ func (e *Engine) project(ctx context.Context, k store.Key) error {
 	return wrap(e.projector.Case(ctx, k))
 }
 
-// projectDistrict does so with all cases of a district.
+// projectDistrict is project for all cases of a district.
 func (e *Engine) projectDistrict(ctx context.Context, district string) error {
 	if e.projector == nil {
 		return nil
@@ -95,8 +93,8 @@ func (e *Engine) projectDistrict(ctx context.Context, district string) error {
 	return wrap(e.projector.District(ctx, district))
 }
 
-// ProjectionErr says, of an engine returned by AsOf, which cases could not be brought up to
-// the instant: answers show them as they were written down. Nil: none.
+// ProjectionErr returns the errors of the cases that an AsOf engine could not bring up to
+// its instant, or nil. Answers show those cases as they were written.
 func (e *Engine) ProjectionErr() error {
 	if e.projector == nil {
 		return nil
@@ -104,29 +102,28 @@ func (e *Engine) ProjectionErr() error {
 	return wrap(e.projector.Err())
 }
 
-// Status is what an answer rests on: the same standing gives the same answer, whoever
-// asks, and whenever.
+// Status identifies the data that answers rest on. The same status gives the same answers.
 type Status struct {
 	At time.Time
-	// Positions are those of the last entry in the log of each district.
+	// Positions are the ends of the logs, by district.
 	Positions map[string]int64
-	// ForAudit: the store is a copy for an audit, without personal values, reasons and papers.
+	// ForAudit is set if the store is an audit copy, which lacks personal values, reasons and papers.
 	ForAudit bool
 }
 
-// Status says what the answers of this engine rest on.
+// Status returns the instant and the log positions of this engine's answers.
 func (e *Engine) Status(ctx context.Context) (Status, error) {
 	at, err := e.Now(ctx)
 	if err != nil {
 		return Status{}, err
 	}
-	is, err := e.BackupInfo(ctx)
+	backup, err := e.BackupInfo(ctx)
 	if err != nil {
 		return Status{}, err
 	}
-	s := Status{At: at, Positions: map[string]int64{}, ForAudit: is.ForAudit}
-	all, err := e.store.Districts(ctx)
-	for _, d := range all {
+	s := Status{At: at, Positions: map[string]int64{}, ForAudit: backup.ForAudit}
+	districts, err := e.store.Districts(ctx)
+	for _, d := range districts {
 		s.Positions[d.Name] = d.Log
 	}
 	return s, wrap(err)

@@ -19,18 +19,17 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// AuditStore recomputes everything a store holds from the bytes of its journals and
-// registers, and names the first thing that is not as it was decided. It only
-// reads; see replay.Audit for what it checks. Of the papers, which may be nil, those
-// that are there are compared with what was handed in. The error is the store's.
+// AuditStore recomputes everything in a store from the bytes of its journals and registers,
+// and names the first discrepancy; see [replay.Audit] for what it checks. It only reads, and
+// nobody may write meanwhile. If papers is not nil, the files that it holds are compared
+// with what was handed in. The error reports a failure of the store, not a discrepancy.
 func AuditStore(ctx context.Context, s store.Store, papers store.Papers) (replay.Verdict, error) {
 	v, err := replay.Audit(&auditSource{ctx: ctx, store: s, papers: papers})
 	return v, wrap(err)
 }
 
-// AuditDistrict audits a district, as the function [Audit] does a whole store, while everybody goes
-// on working: up to where its logs ended when it began. It takes as long as deciding every
-// entry again.
+// AuditDistrict audits a ward like [AuditStore], but while others go on working, up to
+// where its logs ended at the start. It takes as long as deciding every entry again.
 func (e *Engine) AuditDistrict(ctx context.Context, district string) (replay.Verdict, error) {
 	logs, err := e.Logs(ctx, district)
 	if err != nil {
@@ -44,8 +43,8 @@ func (e *Engine) AuditDistrict(ctx context.Context, district string) (replay.Ver
 	return v, wrap(err)
 }
 
-// AuditCase audits one case: whether each entry was decided by the rules, and whether
-// anything was altered since.
+// AuditCase checks that each entry of one case was decided by the rules, and that nothing
+// was altered since.
 func (e *Engine) AuditCase(ctx context.Context, district, id string) (v replay.Verdict, err error) {
 	c, _, err := e.loadCase(ctx, district, id)
 	if err != nil {
@@ -63,7 +62,7 @@ func (e *Engine) AuditCase(ctx context.Context, district, id string) (v replay.V
 	return v, wrap(err)
 }
 
-// EntryHashes are those of the entries of a case, in their order. Each binds all before it.
+// EntryHashes returns the hashes of a case's entries in order. Each covers all earlier entries.
 func (e *Engine) EntryHashes(ctx context.Context, district, id string) (all [][32]byte, err error) {
 	c, _, err := e.loadCase(ctx, district, id)
 	if err != nil {
@@ -78,20 +77,21 @@ func (e *Engine) EntryHashes(ctx context.Context, district, id string) (all [][3
 	return all, nil
 }
 
-// auditSource reads a store for one audit, which knows no context.
+// auditSource adapts a store for one audit. It holds the context because package replay is
+// pure and takes none.
 type auditSource struct {
 	ctx    context.Context
 	store  store.Store
 	papers store.Papers
-	// live are the districts to be audited while others write, as they stood when the audit
-	// began; nil for a whole store, to which nobody writes meanwhile.
+	// live are the districts to audit while others write, as they were at the start. It is
+	// nil for the audit of a whole store.
 	live []store.District
-	// machines, where it is set, gives procedures that this engine has compiled already.
+	// machines, if set, supplies the procedures that the engine has compiled already.
 	machines *node.Machines
-	movedOn  bool // the case read last has gone on since
+	movedOn  bool // the case read last has entries after the audited end
 }
 
-// newAuditSource reads districts as they stand now.
+// newAuditSource returns a source for the given logs, up to where they end now.
 func (e *Engine) newAuditSource(ctx context.Context, logs []string) (*auditSource, error) {
 	all, err := e.store.Districts(ctx)
 	live := slices.DeleteFunc(all, func(d store.District) bool { return !slices.Contains(logs, d.Name) })
@@ -105,7 +105,7 @@ func (s *auditSource) Districts() ([]store.District, error) {
 	return s.store.Districts(s.ctx)
 }
 
-// end is a district with the positions at which its logs end.
+// end returns the positions at which the audit of a district stops.
 func (s *auditSource) end(district string) store.District {
 	if i := slices.IndexFunc(s.live, func(d store.District) bool { return d.Name == district }); i >= 0 {
 		return s.live[i]
@@ -113,11 +113,11 @@ func (s *auditSource) end(district string) store.District {
 	return store.District{Log: math.MaxInt64, Register: math.MaxInt64}
 }
 
-// takeUntil ends a sequence before the first that lies beyond.
-func takeUntil[T any](all iter.Seq2[T, error], beyond func(T) bool) iter.Seq2[T, error] {
+// takeUntil ends a sequence before the first item that isPast.
+func takeUntil[T any](all iter.Seq2[T, error], isPast func(T) bool) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
-		for x, err := range all {
-			if err == nil && beyond(x) || !yield(x, err) {
+		for item, err := range all {
+			if err == nil && isPast(item) || !yield(item, err) {
 				return
 			}
 		}
@@ -167,19 +167,20 @@ func (s *auditSource) Private(row *store.Row) ([]store.PrivateValue, error) {
 
 func (s *auditSource) Secret(district string) ([]byte, error) { return s.store.Secret(s.ctx, district) }
 
-// Definitions are all or, where compiled ones are used, those in the wording put last.
+// Definitions returns all definitions, or only the latest wording of each if the engine's
+// compiled procedures are used.
 func (s *auditSource) Definitions() ([]store.Definition, error) {
 	all, err := s.store.ListDefinitions(s.ctx, 0)
 	if s.machines == nil || err != nil {
 		return all, err
 	}
-	var last []store.Definition
+	var latest []store.Definition
 	for i, d := range all {
-		if !slices.ContainsFunc(all[i+1:], func(x store.Definition) bool { return x.Identity == d.Identity }) {
-			last = append(last, d)
+		if !slices.ContainsFunc(all[i+1:], func(item store.Definition) bool { return item.Identity == d.Identity }) {
+			latest = append(latest, d)
 		}
 	}
-	return last, nil
+	return latest, nil
 }
 
 func (s *auditSource) Compile(all []store.Definition, i int) (*procedure.Machine, error) {
@@ -191,11 +192,11 @@ func (s *auditSource) Compile(all []store.Definition, i int) (*procedure.Machine
 
 func (s *auditSource) Clock() (time.Time, bool, error) { return s.store.Now(s.ctx) }
 
-func (s *auditSource) PaperDigest(to casefile.Commitment) (digest []byte, err error) {
+func (s *auditSource) PaperDigest(commitment casefile.Commitment) (digest []byte, err error) {
 	if s.papers == nil {
 		return nil, nil
 	}
-	p, err := s.papers.Open(s.ctx, node.PaperName(to))
+	p, err := s.papers.Open(s.ctx, node.PaperName(commitment))
 	if errors.Is(err, store.ErrNotFound) {
 		return nil, nil
 	}
@@ -212,7 +213,7 @@ func (s *auditSource) IsAuditCopy() (bool, error) {
 	return c.ForAudit, err
 }
 
-// Check asks a store that can tell, if the audit has all of it to itself.
+// Check runs the store's own check, if it has one and nobody writes to it.
 func (s *auditSource) Check() error {
 	if c, ok := s.store.(store.Checker); ok && s.live == nil {
 		return c.Check(s.ctx)

@@ -7,33 +7,32 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// BackupOptions says how a store is copied, and Copied what the copy holds.
+// BackupOptions says how a store is copied, and BackupResult describes the copy.
 type (
 	BackupOptions = node.BackupOptions
 	BackupResult  = node.BackupResult
 )
 
-// Backup copies the whole store into an empty one of any kind, as it stands at one
-// instant: journals, registers, procedures, and, unless the copy is for an audit,
-// personal values and secrets. Others may write meanwhile, and are not held up.
+// Backup copies the whole store as of one instant into an empty store of any kind:
+// journals, registers, procedures and, unless the copy is for an audit, personal values
+// and secrets. Others may write meanwhile and are not blocked.
 //
-// The copy is a store like any other. As long as it is only read it shows how things
-// stood at that instant; who writes to it goes on from there. So restoring is to put it
-// in the place of what was lost. Of one that was broken off nothing is of use: see
-// sqlite.WriteAtomically for a file that is whole or not there. A copy of a copy for an audit is
-// for an audit, too.
-func (e *Engine) Backup(ctx context.Context, to store.Store, how BackupOptions) (BackupResult, error) {
-	is, err := e.BackupInfo(ctx)
+// The copy is an ordinary store. While it is only read, it answers as of that instant; a
+// writer continues from there. So to restore it, put it in the place of the lost store. An
+// interrupted copy is useless; see sqlite.WriteAtomically for a file that is complete or
+// absent. A copy of an audit copy is an audit copy, too.
+func (e *Engine) Backup(ctx context.Context, to store.Store, opts BackupOptions) (BackupResult, error) {
+	source, err := e.BackupInfo(ctx)
 	if err != nil {
 		return BackupResult{}, err
 	}
-	how.ForAudit = how.ForAudit || is.ForAudit
-	c, err := e.node.Backup(ctx, to, how)
+	opts.ForAudit = opts.ForAudit || source.ForAudit
+	c, err := e.node.Backup(ctx, to, opts)
 	return c, wrap(err)
 }
 
-// BackupInfo says what the store is a copy of, to which nobody has written since; the zero
-// value if it is none.
+// BackupInfo describes the store if it is a backup that nobody has written to since.
+// Otherwise it returns the zero value.
 func (e *Engine) BackupInfo(ctx context.Context) (store.Copy, error) {
 	c, err := backupInfo(ctx, e.config.Store)
 	return c, wrap(err)
@@ -46,7 +45,7 @@ func backupInfo(ctx context.Context, s store.Store) (store.Copy, error) {
 	return store.Copy{}, nil
 }
 
-// VerifyBackup reads a copy back. An ErrCorrupt says that it does not hold what was copied.
+// VerifyBackup reads a copy back, and returns ErrCorrupt if it differs from what was copied.
 func VerifyBackup(ctx context.Context, s store.Store, c BackupResult) error {
 	sum, err := node.Sum(ctx, s)
 	if err == nil && sum != c.Sum {

@@ -9,15 +9,15 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// candidate is something with what people may call it.
+// candidate is something that people may mean, with the names that they may use for it.
 type candidate struct {
 	id         string
 	names      []string // Vietnamese, English, and any others
-	gone       bool     // it is no more
-	fullNumber string   // the number of a case, with its district
+	gone       bool     // it no longer exists
+	fullNumber string   // for a case: its number and district
 }
 
-// format shows it in a language, with its id.
+// format returns the candidate's name in a language, with its id.
 func (c *candidate) format(l i18n.Lang) string {
 	if c.fullNumber != "" {
 		return c.fullNumber
@@ -35,14 +35,14 @@ func (c *candidate) format(l i18n.Lang) string {
 	return name + " («" + c.id + "»)"
 }
 
-// hasName reports whether a folded name is one of its own.
+// hasName reports whether a folded text is the candidate's id or one of its names.
 func (c *candidate) hasName(folded string) bool {
 	return folded != "" && (i18n.Fold(c.id) == folded || slices.ContainsFunc(c.names, func(n string) bool { return i18n.Fold(n) == folded }))
 }
 
 type candidates []candidate
 
-// maxSuggestions is how many names an error tells.
+// maxSuggestions is how many candidates an error lists.
 const maxSuggestions = 5
 
 func (all *candidates) add(id string, gone bool, names ...string) {
@@ -60,6 +60,8 @@ func (all *candidates) addProcedure(noun Noun, m *procedure.Machine, gone bool) 
 	}
 }
 
+// find returns the id of the one candidate that typed names. An id beats a name, and an
+// existing candidate beats one that is gone.
 func (all candidates) find(noun Noun, typed string) (string, error) {
 	folded := i18n.Fold(typed)
 	for _, fits := range []func(*candidate) bool{
@@ -67,71 +69,72 @@ func (all candidates) find(noun Noun, typed string) (string, error) {
 		func(c *candidate) bool { return !c.gone && c.hasName(folded) },
 		func(c *candidate) bool { return c.hasName(folded) },
 	} {
-		var meant candidates
+		var matches candidates
 		for i := range all {
-			if fits(&all[i]) && !slices.ContainsFunc(meant, func(c candidate) bool { return c.id == all[i].id }) {
-				meant = append(meant, all[i])
+			if fits(&all[i]) && !slices.ContainsFunc(matches, func(c candidate) bool { return c.id == all[i].id }) {
+				matches = append(matches, all[i])
 			}
 		}
-		if len(meant) == 1 {
-			return meant[0].id, nil
+		if len(matches) == 1 {
+			return matches[0].id, nil
 		}
-		if len(meant) > 1 {
+		if len(matches) > 1 {
 			hint := bilingual("nêu mã", "name one by its id")
 			if noun == NounCase {
 				hint = bilingual("nêu mã đầy đủ", "name one by its whole number")
 			}
-			return "", &Error{Kind: ErrInvalid, Message: meant.list("«"+typed+"» có thể là: ", "«"+typed+"» may mean: "), Hint: hint}
+			return "", &Error{Kind: ErrInvalid, Message: matches.list("«"+typed+"» có thể là: ", "«"+typed+"» may mean: "), Hint: hint}
 		}
 	}
 	err := newError(ErrNotFound, "không có "+noun.title.VI+" «"+typed+"»", "no "+noun.title.EN+" «"+typed+"»")
-	if near := all.nearest(folded); len(near) > 0 {
-		err.Hint = near.list("gần nhất: ", "nearest: ")
+	if suggestions := all.nearest(folded); len(suggestions) > 0 {
+		err.Hint = suggestions.list("gần nhất: ", "nearest: ")
 	}
 	return "", err
 }
 
-// nearest are those that may have been meant: few letters differ, or one name is part of
-// the other; all where they are few.
+// nearest returns the candidates that may have been meant, the closest first: few letters
+// differ, or one name contains the other. If there are few candidates, it returns all.
 func (all candidates) nearest(folded string) candidates {
+	const contained, unrelated = 1 << 8, 1 << 10 // distances beyond any edit distance
 	distance := func(c candidate) int {
-		best := 1 << 10
+		best := unrelated
 		for _, name := range append([]string{c.id}, c.names...) {
 			switch name = i18n.Fold(name); {
 			case name == "" || folded == "":
 			case i18n.IsNear(folded, name):
 				best = min(best, i18n.Distance(folded, name))
 			case len(folded) > 2 && strings.Contains(name, folded) || len(name) > 2 && strings.Contains(folded, name):
-				best = min(best, 1<<8)
+				best = min(best, contained)
 			}
 		}
 		return best
 	}
-	var list candidates
+	var distinct candidates
 	for _, c := range all {
-		if !slices.ContainsFunc(list, func(x candidate) bool { return x.id == c.id }) {
-			list = append(list, c)
+		if !slices.ContainsFunc(distinct, func(x candidate) bool { return x.id == c.id }) {
+			distinct = append(distinct, c)
 		}
 	}
-	slices.SortStableFunc(list, func(a, b candidate) int {
+	slices.SortStableFunc(distinct, func(a, b candidate) int {
 		return cmp.Or(cmp.Compare(distance(a), distance(b)), cmp.Compare(a.id, b.id))
 	})
-	if len(list) > maxSuggestions {
-		list = slices.DeleteFunc(list, func(c candidate) bool { return distance(c) == 1<<10 })
+	if len(distinct) > maxSuggestions {
+		distinct = slices.DeleteFunc(distinct, func(c candidate) bool { return distance(c) == unrelated })
 	}
-	return list[:min(len(list), maxSuggestions)]
+	return distinct[:min(len(distinct), maxSuggestions)]
 }
 
-// format lists all of them in a language.
+// format lists all candidates in a language.
 func (all candidates) format(l i18n.Lang) string {
-	words := make([]string, len(all))
+	formatted := make([]string, len(all))
 	for i := range all {
-		words[i] = all[i].format(l)
+		formatted[i] = all[i].format(l)
 	}
-	return strings.Join(words, ", ")
+	return strings.Join(formatted, ", ")
 }
 
-// list is a list of them behind some words, cut short where they are many.
+// list returns a prefix followed by the first maxSuggestions candidates.
 func (all candidates) list(vi, en string) i18n.Text {
 	list := func(l i18n.Lang) string {
 		if len(all) > maxSuggestions {

@@ -16,11 +16,11 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Case is a case as people ask about it: who holds it, what they owe, by when,
-// and what can be done next. It is a copy.
+// Case describes a case for people: who holds it, what they owe, by when, and what can be
+// done next. It is a copy, which the caller may change.
 type Case struct {
-	// Number is what people call the case, as "000.00.16.H29-261201-0001"; a part of
-	// another case has the number of that one with ".1", ".2" behind it.
+	// Number is the case number that people use, such as "000.00.16.H29-261201-0001". A
+	// child case has its parent's number followed by ".1", ".2" and so on.
 	Number    string
 	ID        string
 	District  string
@@ -28,104 +28,104 @@ type Case struct {
 	Version   int
 	Identity  string
 	Title     i18n.Text // of the procedure
-	// DistrictTitle is that of the district, its id if it has none.
+	// DistrictTitle is the district's id if it has no title.
 	DistrictTitle i18n.Text
 	Opened        time.Time
 	Parent        casefile.CaseRef
 	Follows       string
-	// Recognised: nobody named the case it follows; it was found by the applicant,
-	// and may be another matter.
+	// Recognised is set if the engine inferred Follows from the applicant. The earlier case
+	// may then be another matter.
 	Recognised bool
-	// Received is when the case was first received: its opening, or that of the
-	// first of the cases of its procedure that it follows. Age is how many days ago
-	// that was, at its end once it has ended. Zero: no list says when a watched dossier
-	// was, and Age counts from the first that names it.
+	// Received is when the case was first received: its own opening, or that of the first
+	// case of the same procedure that it follows. Age is the number of days from then until
+	// now or the case's end. If no list gives the date for a watched dossier, Received is
+	// zero and Age counts from the first list that names it.
 	Received time.Time
 	Age      int
 
-	// Offset is local time in its district.
+	// Offset is the district's local time.
 	Offset calendar.Offset
 
-	// Seq and At are those of the last entry.
+	// Seq and At are the sequence and instant of the last entry.
 	Seq int64
 	At  time.Time
 
 	State      string
 	StateTitle i18n.Text
-	// Outcome is "" while the case is open, and Ended zero. Entries may still follow the end.
+	// Outcome and Ended are zero while the case is open. Entries may still follow the end.
 	Outcome string
 	Ended   time.Time
 	// Holder is zero once the case has ended.
 	Holder casefile.Holder
-	// UnitTitle and RoleTitle name the unit and its role.
+	// UnitTitle and RoleTitle are the titles of the holder's unit and role.
 	UnitTitle, RoleTitle i18n.Text
-	// OfficerName is how who has claimed it is called, "" where nobody knows.
+	// OfficerName is the display name of the officer who has claimed the case, if known.
 	OfficerName string
-	// Vacant: nobody in the unit has the role, so the head has to find somebody.
+	// Vacant is set if nobody in the unit has the role, so the head must find someone.
 	Vacant bool
-	// OfficerBackAt is when the officer who has claimed it returns from leave; zero when
-	// they are there, or nobody has.
+	// OfficerBackAt is when the officer who has claimed the case returns from leave. It is
+	// zero if they are not on leave, or nobody has claimed it.
 	OfficerBackAt time.Time
-	// Duty is what the holder owes. Due is the limit of this step alone, Target the
-	// district's own tighter allowance for it, zero when there is none.
+	// Duty is what the holder owes. Due is the limit of this step alone. Target is the
+	// district's own tighter limit for it, or zero.
 	Duty   i18n.Text
 	Due    time.Time
 	Target time.Time
-	// Earliest is the first date that runs, of this visit or a clock: the one to
-	// work to. EarliestOf names it: procedure.VisitClock or the clock, and
-	// EarliestOwn says that the district set it itself, so nobody is overdue by it.
+	// Earliest is the earliest running date of this visit or any clock: the one to work to.
+	// EarliestOf is its clock, or procedure.VisitClock. EarliestOwn is set if it is the
+	// district's own target, which makes nobody overdue.
 	Earliest    time.Time
 	EarliestOf  string
 	EarliestOwn bool
-	// Limit is the earliest of the dates that the procedure gives: Earliest, unless
-	// that is the district's own. LimitOf names it in the same way.
+	// Limit is the earliest date that the procedure sets; it differs from Earliest only if
+	// EarliestOwn. LimitOf is its clock.
 	Limit   time.Time
 	LimitOf string
-	// Wait says why there is no due: a stated wait, or a suspension. An open case
-	// has either a due or a wait.
+	// Wait says why there is no due: a stated wait or a suspension. An open case has either
+	// a due or a wait.
 	Wait i18n.Text
-	// WaitsFor is whom the state waits for, "" when the owner works.
+	// WaitsFor is whom the state waits for, or "" while the owner has work to do.
 	WaitsFor  procedure.WaitsFor
 	Suspended bool
-	// Overdue: an office is late, in this visit or on a clock that still runs.
+	// Overdue is set if an office is late, in this visit or on an active clock.
 	Overdue bool
 
 	Clocks   []Clock
 	Children []casefile.Child
-	// Next are the events possible now, the usual one first; guards and needs may still
-	// say no.
+	// Next are the events that are possible now, the usual one first. Guards and missing
+	// input may still refuse them.
 	Next []Option
 
-	// Watched is set if an official system has the dossier, and nil for our own cases.
+	// Watched is set for a dossier of an official system, and nil for our own cases.
 	Watched *Watched
 
-	// Why says for what reason the case is among somebody's work, where that was asked
-	// for; For is then the officer for whom they stand in, if it is another's.
+	// Why, NeedsAnswer and For are set only by a query with Mine. Why is the reason that the
+	// case is among the officer's work.
 	Why Why
-	// NeedsAnswer: a finding waits then for an answer of theirs.
+	// NeedsAnswer is set if a finding waits for their answer. For is the officer they stand
+	// in for, if the case is that officer's.
 	NeedsAnswer bool
 	For         string
 }
 
-// Clock is a time limit of a case that was ever on.
+// Clock is a time limit of a case that has been started at least once.
 type Clock struct {
 	Name  string
 	Title i18n.Text
 	On    bool
 	Run   int
-	// Paused: it stands still and has no due.
+	// Paused is set while the clock is paused and so has no due.
 	Paused bool
-	// Overdue: its due has passed and was not lifted.
+	// Overdue is set if the due has passed and the expiry was not lifted.
 	Overdue bool
-	// First is the due of the first run without any pause, Due the one in force,
-	// Target the district's tighter one, Promised that of an apology. Zero: none.
+	// First is the due of the first run without any pause, Due the one in force, Target the
+	// district's tighter one, and Promised the date of an apology. Each may be zero.
 	First, Due, Target, Promised time.Time
 }
 
 var unknownDue = bilingual("chưa có hạn: lịch chưa tới ngày đó", "no due yet: the calendar does not reach it")
 
-// ageInDays counts the days since a case was first received, by the dates of its
-// district.
+// ageInDays returns the number of local dates since a case was first received.
 func ageInDays(c *casefile.Case, cal *calendar.Calendar, now time.Time) int {
 	if c.Ended() {
 		now = c.Visit.Stopped
@@ -133,14 +133,14 @@ func ageInDays(c *casefile.Case, cal *calendar.Calendar, now time.Time) int {
 	return max(0, int(cal.DateOf(now)-cal.DateOf(c.Received())))
 }
 
-// newCase shows c to people, with the words of m and the units of org, but for Next.
+// newCase fills the fields of a Case that need no calendar, except Number and Next.
 func newCase(m *procedure.Machine, org *organisation.View, names *Names, c *casefile.Case) Case {
-	s, st := m.State(c.State), casefile.StatusOf(m, c)
+	s, status := m.State(c.State), casefile.StatusOf(m, c)
 	v := Case{
 		ID: c.ID, District: c.District, Procedure: c.Procedure, Version: c.Version, Identity: c.Identity,
-		Title: m.Title, DistrictTitle: names.District, Opened: c.Opened, Parent: c.Parent, Follows: c.Follows, Recognised: c.Predecessor.Inferred,
-		Received: c.Received(), Seq: c.Seq, At: c.At,
-		State: c.State, StateTitle: st.Title, Outcome: string(c.Outcome), Suspended: c.Suspended(),
+		Title: m.Title, DistrictTitle: names.District, Opened: c.Opened, Parent: c.Parent,
+		Follows: c.Follows, Recognised: c.Predecessor.Inferred, Received: c.Received(), Seq: c.Seq, At: c.At,
+		State: c.State, StateTitle: status.Title, Outcome: string(c.Outcome), Suspended: c.Suspended(),
 		Children: slices.Clone(c.Children),
 	}
 	for i := range c.Clocks {
@@ -150,7 +150,7 @@ func newCase(m *procedure.Machine, org *organisation.View, names *Names, c *case
 		v.Ended = c.Visit.Stopped
 		return v
 	}
-	v.Holder, v.Duty, v.WaitsFor = st.Holder, st.Duty, c.Wait
+	v.Holder, v.Duty, v.WaitsFor = status.Holder, status.Duty, c.Wait
 	if u := org.Unit(c.Holder.Unit); u != nil {
 		v.UnitTitle = u.Title
 	}
@@ -159,15 +159,15 @@ func newCase(m *procedure.Machine, org *organisation.View, names *Names, c *case
 	if r := m.Role(c.Holder.Role); r != nil {
 		v.RoleTitle = r.Title
 	}
-	v.Earliest, v.EarliestOf, v.EarliestOwn = st.Due, st.DueTimer, st.IsTarget
-	v.Limit, v.LimitOf = st.Limit, st.LimitTimer
+	v.Earliest, v.EarliestOf, v.EarliestOwn = status.Due, status.DueTimer, status.IsTarget
+	v.Limit, v.LimitOf = status.Limit, status.LimitTimer
 	if c.Supplied {
-		v.Due = st.Due
+		v.Due = status.Due
 	} else if !c.Suspended() {
 		v.Due = c.Visit.Due
 	}
 	if v.Due.IsZero() {
-		v.Wait = waitReason(&st, c)
+		v.Wait = waitReason(&status, c)
 	} else {
 		v.Target = c.Visit.Target
 	}
@@ -179,19 +179,19 @@ func newCase(m *procedure.Machine, org *organisation.View, names *Names, c *case
 }
 
 func newClock(m *procedure.Machine, t *casefile.Timer) Clock {
-	k := Clock{Name: t.Name, On: t.Active, Run: t.Run, Paused: t.Paused(), Overdue: t.Expired,
+	clock := Clock{Name: t.Name, On: t.Active, Run: t.Run, Paused: t.Paused(), Overdue: t.Expired,
 		First: t.FirstDue, Due: t.Due, Target: t.Target, Promised: t.Promised}
 	if def := m.Clock(t.Name); def != nil {
-		k.Title = def.Title
+		clock.Title = def.Title
 	}
-	return k
+	return clock
 }
 
-// waitReason says why there is no due: in the words of the procedure, or ours.
-func waitReason(st *casefile.Status, c *casefile.Case) i18n.Text {
+// waitReason says why a case has no due, in the procedure's own text if it has one.
+func waitReason(status *casefile.Status, c *casefile.Case) i18n.Text {
 	switch {
-	case !st.NoDueReason.IsZero():
-		return st.NoDueReason
+	case !status.NoDueReason.IsZero():
+		return status.NoDueReason
 	case !c.Suspended():
 		return unknownDue
 	case c.Suspension.Due.IsZero():
@@ -201,7 +201,7 @@ func waitReason(st *casefile.Status, c *casefile.Case) i18n.Text {
 	return bilingual("tạm đình chỉ đến "+at, "suspended until "+at)
 }
 
-// loadCase loads a case and its procedure.
+// loadCase reads one of our own cases with its procedure.
 func (e *Engine) loadCase(ctx context.Context, district, id string) (*casefile.Case, *procedure.Machine, error) {
 	k, err := e.locateOwn(ctx, district, id)
 	if err != nil {
@@ -215,7 +215,7 @@ func (e *Engine) loadCase(ctx context.Context, district, id string) (*casefile.C
 	return c, m, wrap(err)
 }
 
-// loadRow reads the row of a case, as of the instant that is asked about.
+// loadRow reads the row of a case, as of the engine's instant.
 func (e *Engine) loadRow(ctx context.Context, k store.Key) (store.Row, error) {
 	if err := e.project(ctx, k); err != nil {
 		return store.Row{}, err
@@ -227,8 +227,8 @@ func (e *Engine) loadRow(ctx context.Context, k store.Key) (store.Row, error) {
 	return row, err
 }
 
-// Case returns a case as it stands in the store. What fell due since its last entry
-// shows once Run or Settle has fired it, and to whoever asks AsOf.
+// Case returns a case by its id, or a watched dossier by its code. Whatever fell due since
+// its last entry shows only after Run or Settle has fired it, or through [Engine.AsOf].
 func (e *Engine) Case(ctx context.Context, district, id string) (Case, error) {
 	if _, err := parseCaseID(id); err != nil {
 		return e.watchedCase(ctx, district, id)
@@ -252,8 +252,7 @@ func (e *Engine) Case(ctx context.Context, district, id string) (Case, error) {
 	return e.fullCase(ctx, c, m, row.Number.String(), now)
 }
 
-// caseAt returns a case as it stood after an entry, with today's words and
-// titles.
+// caseAt returns a case as it was after an entry, with the current titles and display names.
 func (e *Engine) caseAt(ctx context.Context, district, id string, seq int64) (Case, error) {
 	k, err := e.locate(ctx, district, id)
 	if err != nil {
@@ -270,10 +269,11 @@ func (e *Engine) caseAt(ctx context.Context, district, id string, seq int64) (Ca
 	return e.fullCase(ctx, c.Case, c.Machine, row.Number.String(), c.Case.At)
 }
 
-// CaseAfter returns the case as it stood after the entry of an answer and what followed from
-// it at once, with today's words and titles.
+// CaseAfter returns the case as it was after an answer's entry and the entries that the
+// engine added at once, with the current titles and display names. Unless the answer is a
+// replay, it uses the decision and does not read the case again.
 func (e *Engine) CaseAfter(ctx context.Context, a Answer) (Case, error) {
-	if a.after == nil { // the answer was given before
+	if a.after == nil { // a replay
 		last := a.Entry.Seq
 		for entry, err := range e.Journal(ctx, a.District, a.Case, last) {
 			if err != nil {
@@ -298,9 +298,9 @@ func (e *Engine) fullCase(ctx context.Context, c *casefile.Case, m *procedure.Ma
 	return v, err
 }
 
-// briefCase is words without Next, which takes longer than all the rest.
+// briefCase is fullCase without Next, which takes longer than all the rest.
 func (e *Engine) briefCase(ctx context.Context, c *casefile.Case, m *procedure.Machine, number string, now time.Time) (Case, error) {
-	d, err := e.node.Districts.Get(ctx, c.District)
+	reg, err := e.node.Districts.Get(ctx, c.District)
 	if err != nil {
 		return Case{}, wrap(err)
 	}
@@ -308,7 +308,7 @@ func (e *Engine) briefCase(ctx context.Context, c *casefile.Case, m *procedure.M
 	if err != nil {
 		return Case{}, err
 	}
-	org, cal := d.Timeline.Latest(), d.LatestCalendar()
+	org, cal := reg.Timeline.Latest(), reg.LatestCalendar()
 	v := newCase(m, org, names, c)
 	if !c.Ended() && c.Holder.Officer != "" {
 		v.OfficerBackAt = casefile.BackAtWork(org, cal, c.Holder.Officer, now)
@@ -317,12 +317,12 @@ func (e *Engine) briefCase(ctx context.Context, c *casefile.Case, m *procedure.M
 	return v, nil
 }
 
-// addNext adds what can be done next.
+// addNext sets v.Next.
 func (e *Engine) addNext(ctx context.Context, c *casefile.Case, m *procedure.Machine, now time.Time, v *Case) error {
 	if c.Ended() {
 		return nil
 	}
-	d, err := e.node.Districts.Get(ctx, c.District)
+	reg, err := e.node.Districts.Get(ctx, c.District)
 	if err != nil {
 		return wrap(err)
 	}
@@ -330,32 +330,32 @@ func (e *Engine) addNext(ctx context.Context, c *casefile.Case, m *procedure.Mac
 	if err != nil {
 		return err
 	}
-	v.Next = describeOptions(m, names, c, casefile.Options(m, d.Timeline.Latest(), c, now))
+	v.Next = describeOptions(m, names, c, casefile.Options(m, reg.Timeline.Latest(), c, now))
 	return e.sortOptions(ctx, m, c.State, v.Next)
 }
 
-// Followers returns the ids of the cases that follow one.
+// Followers returns the ids of the cases that follow a case.
 func (e *Engine) Followers(ctx context.Context, district, id string) ([]string, error) {
 	parsed, err := parseCaseID(id)
 	if err != nil {
 		return nil, err
 	}
 	logs, err := e.wardLogs(ctx, district)
-	var out []string
+	var followers []string
 	for _, name := range logs {
 		ids, err := e.store.Followers(ctx, name, parsed)
 		if err != nil {
 			return nil, wrap(err)
 		}
 		for _, id := range ids {
-			out = append(out, id.String())
+			followers = append(followers, id.String())
 		}
 	}
-	return out, err
+	return followers, err
 }
 
-// CaseNumbers returns what people call cases of a district, or of one that it continues or that
-// continues it, by id. Those that are not there are left out.
+// CaseNumbers returns the numbers of cases, by id. It looks in the whole ward that the
+// district is part of, and leaves out ids that it does not find.
 func (e *Engine) CaseNumbers(ctx context.Context, district string, ids ...string) (map[string]string, error) {
 	logs, err := e.wardLogs(ctx, district)
 	if err != nil {
@@ -389,14 +389,14 @@ func (e *Engine) numbers(ctx context.Context, keys []store.Key) (map[string]stri
 	return numbers, nil
 }
 
-// caseNotFound says that a case is not there or, of an engine of the past, that it came later.
+// caseNotFound explains a missing case. In the past, it says when the case was opened.
 func (e *Engine) caseNotFound(ctx context.Context, k store.Key, err error) error {
 	err = notFound(err, noCase(k.District, k.Case.String()))
 	if e.present == nil || !errors.Is(err, ErrNotFound) {
 		return err
 	}
-	c, later := e.present.Case(ctx, k.District, k.Case.String())
-	if later != nil {
+	c, presentErr := e.present.Case(ctx, k.District, k.Case.String())
+	if presentErr != nil {
 		return err
 	}
 	day := c.Opened.Add(time.Duration(c.Offset) * time.Minute).Format("02/01/2006 15:04")

@@ -16,25 +16,24 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// CatalogueVersion is a version of a procedure that the store holds.
+// CatalogueVersion is a published version of a procedure.
 type CatalogueVersion struct {
 	Published
-	// Runs are the districts that give it to new cases, by name.
+	// Runs are the districts that open new cases under it, sorted by name.
 	Runs []Adoption
 }
 
-// Adoption says how a district runs a version.
+// Adoption says how a district runs a version of a procedure.
 type Adoption struct {
 	District string
-	// Since is when the version was recorded as the district's; zero: before a virtual clock
-	// began.
+	// Since is when the district recorded the version. It is zero if that was before a
+	// virtual clock started.
 	Since time.Time
-	// Within are the district's shorter allowances.
+	// Within are the limits that the district has tightened.
 	Within []TightenedLimit
 }
 
-// Catalogue returns every version that the store holds, by procedure and version, in
-// the wording published last.
+// Catalogue returns every published version in its latest wording, sorted by procedure and version.
 func (e *Engine) Catalogue(ctx context.Context) ([]CatalogueVersion, error) {
 	published, err := e.node.Machines.All(ctx)
 	if err != nil {
@@ -56,26 +55,25 @@ func (e *Engine) Catalogue(ctx context.Context) ([]CatalogueVersion, error) {
 		if err != nil {
 			return nil, wrap(err)
 		}
-		now := state.Timeline.Latest()
+		org := state.Timeline.Latest()
 		for i := range all {
-			if v := &all[i]; now.Version(v.Name) == v.Version {
+			if v := &all[i]; org.Version(v.Name) == v.Version {
 				since := state.Timeline.InForceSince(v.Name)
 				if since.Truncate(time.Second).Equal(virtualEpoch) {
 					since = time.Time{}
 				}
-				v.Runs = append(v.Runs, Adoption{name, since, tightenedLimits(now, v.Machine)})
+				v.Runs = append(v.Runs, Adoption{name, since, tightenedLimits(org, v.Machine)})
 			}
 		}
 	}
 	return all, nil
 }
 
-// Procedure returns a version of a procedure that the store holds; of version 0 the
-// last. ErrNotFound if there is none.
+// Procedure returns a published version of a procedure, or ErrNotFound. Version 0 means the highest.
 func (e *Engine) Procedure(ctx context.Context, name string, version int) (*procedure.Machine, *procedure.Definition, error) {
-	none := i18n.Textf("kho chưa có phiên bản %d của thủ tục «%s»", "the store has no version %d of procedure «%s»", version, name)
+	missing := i18n.Textf("kho chưa có phiên bản %d của thủ tục «%s»", "the store has no version %d of procedure «%s»", version, name)
 	if version == 0 {
-		none = bilingual("kho chưa có thủ tục «"+name+"»", "the store has no procedure «"+name+"»")
+		missing = bilingual("kho chưa có thủ tục «"+name+"»", "the store has no procedure «"+name+"»")
 		versions, err := e.Versions(ctx, name)
 		if err != nil {
 			return nil, nil, err
@@ -85,17 +83,17 @@ func (e *Engine) Procedure(ctx context.Context, name string, version int) (*proc
 		}
 	}
 	p, err := e.node.Machines.Find(ctx, name, version)
-	return p.Machine, p.Definition, notFound(err, none)
+	return p.Machine, p.Definition, notFound(err, missing)
 }
 
-// Versions returns which versions of a procedure the store holds, the first one first.
+// Versions returns the published versions of a procedure in ascending order.
 func (e *Engine) Versions(ctx context.Context, name string) ([]int, error) {
 	versions, err := e.node.Machines.Versions(ctx, name)
 	return versions, wrap(err)
 }
 
-// ProcedureFile returns the file of a version of a procedure, in the wording published
-// last; of version 0 the last. ErrNotFound if there is none.
+// ProcedureFile returns the file of a published version in its latest wording, or
+// ErrNotFound. Version 0 means the highest.
 func (e *Engine) ProcedureFile(ctx context.Context, name string, version int) ([]byte, error) {
 	m, _, err := e.Procedure(ctx, name, version)
 	if err != nil {
@@ -105,11 +103,11 @@ func (e *Engine) ProcedureFile(ctx context.Context, name string, version int) ([
 	return text, wrap(err)
 }
 
-// DuplicateError is one procedure and version in two files.
+// DuplicateError reports that two files declare the same procedure and version.
 type DuplicateError = node.DuplicateError
 
-// PublishCatalogue is [Engine.Publish] for what every district runs: there each state
-// says which status the national portal shows for it.
+// PublishCatalogue is [Engine.Publish] for the catalogue that all districts share. It also
+// requires every state to have the status code that the national portal shows (C44).
 func (e *Engine) PublishCatalogue(ctx context.Context, files ...File) ([]Published, error) {
 	var codes i18n.Text
 	for c := procedure.NationalStatus(1); !c.Text().IsZero(); c++ {
@@ -119,77 +117,79 @@ func (e *Engine) PublishCatalogue(ctx context.Context, files ...File) ([]Publish
 	var faults source.Faults
 	for _, f := range files {
 		d, at, _ := source.Parse(f.Name, f.Text)
-		var without []string
+		var missing []string
 		for _, s := range d.States {
 			if s.NationalStatus == 0 {
-				without = append(without, s.Name)
+				missing = append(missing, s.Name)
 			}
 		}
-		if without == nil {
+		if missing == nil {
 			continue
 		}
-		path, names := "states."+without[0], "«"+strings.Join(without, "», «")+"»"
+		path, names := "states."+missing[0], "«"+strings.Join(missing, "», «")+"»"
 		pos := at.At(path)
 		faults = append(faults, source.Fault{File: f.Name, Line: pos.Line, Col: pos.Col,
-			Fault: procedure.Fault{Code: "C44", Path: path + ".national_status", Args: without},
+			Fault: procedure.Fault{Code: "C44", Path: path + ".national_status", Args: missing},
 			Message: i18n.Text{
-				VI: "trong danh mục chung, mỗi trạng thái phải có mã trạng thái trên Cổng Dịch vụ công quốc gia (national_status); còn thiếu ở " + names + "; các mã: " + codes.VI[2:],
-				EN: "in the catalogue every state has the code by which the national portal shows it (national_status); missing in " + names + "; the codes: " + codes.EN[2:],
+				VI: "trong danh mục chung, mỗi trạng thái phải có mã trạng thái trên Cổng Dịch vụ công quốc gia (national_status); " +
+					"còn thiếu ở " + names + "; các mã: " + codes.VI[2:],
+				EN: "in the catalogue every state has the code by which the national portal shows it (national_status); " +
+					"missing in " + names + "; the codes: " + codes.EN[2:],
 			}})
 	}
 	return e.publish(ctx, nil, files, faults...)
 }
 
-// latestVersions finds the procedures that a district does not run itself, in the
-// version published last when it was first asked.
+// latestVersions finds the highest published version of procedures that a district does
+// not run itself. It reads the versions once, and keeps the store's error for its caller
+// because find is a callback that cannot return one.
 type latestVersions struct {
 	engine     *Engine
 	ctx        context.Context
-	identities map[string]string // identities by name
-	err        error             // of the store
+	identities map[string]string // by procedure name
+	err        error
 }
 
 func (e *Engine) newLatestVersions(ctx context.Context) *latestVersions {
 	return &latestVersions{engine: e, ctx: ctx}
 }
 
-func (o *latestVersions) find(name string) *procedure.Machine {
-	if o.identities == nil {
-		o.identities, o.err = o.engine.node.Machines.Latest(o.ctx)
+func (l *latestVersions) find(name string) *procedure.Machine {
+	if l.identities == nil {
+		l.identities, l.err = l.engine.node.Machines.Latest(l.ctx)
 	}
-	if o.identities[name] == "" {
+	if l.identities[name] == "" {
 		return nil
 	}
-	m, err := o.engine.node.Machines.Get(o.ctx, o.identities[name])
+	m, err := l.engine.node.Machines.Get(l.ctx, l.identities[name])
 	if err != nil {
-		o.err = err
+		l.err = err
 	}
 	return m
 }
 
-// findCycles finds the papers of m that nobody can have for the first time, as a
-// district runs its procedures now.
-func (e *Engine) findCycles(ctx context.Context, now *organisation.View, m *procedure.Machine) ([]procedure.DependencyCycle, error) {
-	others := e.newLatestVersions(ctx)
+// findCycles finds the documents of m that nobody can obtain for the first time, given the
+// versions that a district runs.
+func (e *Engine) findCycles(ctx context.Context, org *organisation.View, m *procedure.Machine) ([]procedure.DependencyCycle, error) {
+	latest := e.newLatestVersions(ctx)
 	found := m.DependencyCycles(func(name string) *procedure.Machine {
-		version := now.Version(name)
+		version := org.Version(name)
 		if version == 0 {
-			return others.find(name)
+			return latest.find(name)
 		}
 		own, err := e.node.Machines.Find(ctx, name, version)
 		if err != nil {
-			others.err = err
+			latest.err = err
 		}
 		return own.Machine
 	})
-	return found, wrap(others.err)
+	return found, wrap(latest.err)
 }
 
-// DependencyCycles finds the papers that an open case lacks and its applicant cannot
-// get, since the procedures that give them want the result of this case first.
-// It is a reading: of what the journal says was asked for and not given, and of
-// the procedures that are in force now. Whether the same person has the other
-// cases, too, no journal tells.
+// DependencyCycles finds the documents that an open case lacks and that its applicant
+// cannot obtain, because the procedures that issue them need this case's result first. It
+// rests on what the journal shows as requested and not supplied, and on the procedures in
+// force now. No journal shows whether the same person has those other cases, too.
 func (e *Engine) DependencyCycles(ctx context.Context, district, id string) ([]procedure.DependencyCycle, error) {
 	c, m, err := e.loadCase(ctx, district, id)
 	if err != nil || c.Ended() {
@@ -215,27 +215,26 @@ func (e *Engine) DependencyCycles(ctx context.Context, district, id string) ([]p
 			lacks[name] = true
 		}
 	}
-	return slices.DeleteFunc(found, func(x procedure.DependencyCycle) bool { return !lacks[x.Document] }), nil
+	return slices.DeleteFunc(found, func(cycle procedure.DependencyCycle) bool { return !lacks[cycle.Document] }), nil
 }
 
 type (
-	// Lookup finds the file of a procedure by its name. It returns nil bytes, or an error,
-	// when there is none. Several goroutines may ask it at once. For a district's file it is
-	// asked for NAME@VERSION first, and may answer that with a *DuplicateError.
+	// Lookup returns the file of a procedure by name, and nil bytes or an error if there is
+	// none. It may be called concurrently. For a district file it is first called with
+	// NAME@VERSION, which it may answer with a *DuplicateError.
 	Lookup = node.Lookup
-	// Published is a procedure that the store holds.
+	// Published is a compiled procedure with the definition and warnings of its file.
 	Published = node.Published
-	// File is the file of a procedure. Name is what faults call it.
+	// File is the file of a procedure. Name identifies it in faults.
 	File = node.File
 )
 
-// Publish puts files of procedures into the store, and those of their children: all
-// of them or none. Children are looked up among the files, beside them, in the store,
-// then with Config.Procedures.
+// Publish stores files of procedures and of their children, all or none. Children are looked
+// up among the files, with beside, in the store, and with Config.Procedures, in that order.
 //
-// Faulty files are an ErrInvalid that carries all faults. So is a procedure and
-// version in two files, or with another identity than in the store (C40): what cases
-// run is never changed under them. The same identity with corrected words is taken.
+// Faulty files give an ErrInvalid that carries all faults. So does a version that is in
+// two files, or in the store with another identity (C40), because a procedure must not
+// change under its cases. A new wording of the same identity is accepted.
 func (e *Engine) Publish(ctx context.Context, beside Lookup, files ...File) ([]Published, error) {
 	return e.publish(ctx, beside, files)
 }
@@ -251,17 +250,18 @@ func (e *Engine) publish(ctx context.Context, beside Lookup, files []File, fault
 	return compiled, nil
 }
 
-// Lint checks the file of a procedure as Publish does, and publishes nothing. It returns
-// all faults; the machine is nil where some are errors.
+// Lint checks the file of a procedure as Publish does, but stores nothing. It returns all
+// faults; the machine is nil if any of them is an error.
 func (e *Engine) Lint(ctx context.Context, f File) (*procedure.Machine, *procedure.Definition, source.Faults, error) {
 	found, err := e.node.Machines.Check(ctx, f, e.config.Procedures)
 	return found.Machine, found.Definition, found.Warnings, wrap(err)
 }
 
+// publishError turns an error about the files into an ErrInvalid, and wraps any other.
 func publishError(err error) error {
-	var said interface{ Text() i18n.Text }
-	if errors.Is(err, store.ErrUnavailable) || !errors.As(err, &said) {
+	var localised interface{ Text() i18n.Text }
+	if errors.Is(err, store.ErrUnavailable) || !errors.As(err, &localised) {
 		return wrap(err)
 	}
-	return &Error{Kind: ErrInvalid, Message: said.Text(), Err: err}
+	return &Error{Kind: ErrInvalid, Message: localised.Text(), Err: err}
 }

@@ -15,86 +15,82 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// District is a district as its register says it now.
+// District describes a district as its register has it now.
 type District struct {
 	Name string
-	// Continues are the districts whose cases are this one's, ContinuedBy is the
-	// district whose cases this one's are; "" for none.
+	// Continues are the districts whose cases this one has taken over. ContinuedBy is the
+	// district that has taken over this one's, or "".
 	Continues   []string
 	ContinuedBy string
-	// Names are what it and its people are called.
+	// Names are the display names of the district and its officers.
 	Names *Names
-	// Position and At are those of the register's last record.
+	// Position and At belong to the register's last record.
 	Position int64
 	At       time.Time
 	// Calendar counts its working time.
 	Calendar *calendar.Calendar
-	// Units are its offices with their officers, sorted by id; Former are those that
-	// are no more, here or in a district that this one continues.
+	// Units and Former are Units.Current and Units.Former.
 	Units  []organisation.Unit
 	Former []organisation.Unit
-	// Leave is recorded leave, past and to come, by officer and first date.
+	// Leave is all recorded leave, past and future, sorted by officer and first date.
 	Leave []organisation.Leave
-	// Planned are the dates for which files are kept.
+	// Planned are the dates of its planned files; see [Engine.Plan].
 	Planned []calendar.Date
 	// Runs are the procedures it runs, sorted by name.
 	Runs []DistrictProcedure
 }
 
-// DistrictProcedure is a procedure that a district runs, in the version that new cases
-// get.
+// DistrictProcedure is a procedure that a district runs, in the version that new cases get.
 type DistrictProcedure struct {
 	Procedure string
 	Version   int
 	Identity  string
 	Title     i18n.Text
-	// Unverified are what no jurist has confirmed.
+	// Unverified lists the provisions that no jurist has confirmed.
 	Unverified []string
 	Roles      []RoleBinding
-	// Within are the district's shorter allowances.
+	// Within are the limits that the district has tightened.
 	Within []TightenedLimit
-	// DependencyCycles are papers that it wants of procedures which want its own result
-	// first: a defect of the catalogue, not of an office.
+	// DependencyCycles are the documents that it needs from procedures that need its own
+	// result first. They are defects of the catalogue, not of an office.
 	DependencyCycles []procedure.DependencyCycle
 }
 
-// TightenedLimit is an allowance of a procedure that a district made shorter: of the time limit, or
-// of the step, of that title.
+// TightenedLimit is a limit that a district has shortened, with the title of its clock or state.
 type TightenedLimit struct {
 	organisation.Tightening
 	Title i18n.Text
 }
 
-// RoleBinding says which units a role is bound to, the default desk first.
+// RoleBinding lists the units that a role is bound to, the default one first.
 type RoleBinding struct {
 	Role  string
 	Title i18n.Text
 	Units []string
 }
 
-// Districts lists the names of the districts, sorted, without those that another
-// one continues.
+// Districts returns the sorted names of the districts that no other district continues.
 func (e *Engine) Districts(ctx context.Context) ([]string, error) {
 	all, err := e.Logs(ctx, "")
 	return slices.DeleteFunc(all, func(name string) bool {
-		state, look := e.node.Districts.Get(ctx, name)
-		if look != nil && !errors.Is(look, node.ErrNoDistrict) {
-			err = errors.Join(err, wrap(look))
+		state, readErr := e.node.Districts.Get(ctx, name)
+		if readErr != nil && !errors.Is(readErr, node.ErrNoDistrict) {
+			err = errors.Join(err, wrap(readErr))
 		}
-		return look == nil && state.Timeline.Latest().ContinuedBy() != ""
+		return readErr == nil && state.Timeline.Latest().ContinuedBy() != ""
 	}), err
 }
 
-// District tells who is bound to what in a district now.
+// District describes a district for people: its units, officers, leave and procedures.
 func (e *Engine) District(ctx context.Context, name string) (District, error) {
 	state, err := e.register(ctx, name)
 	if err != nil {
 		return District{}, err
 	}
-	now := state.Timeline.Latest()
+	org := state.Timeline.Latest()
 	d := District{
-		Name: name, Continues: now.Continues(), ContinuedBy: now.ContinuedBy(), Position: state.Position, At: state.At,
-		Calendar: state.LatestCalendar(), Leave: now.Leave(),
+		Name: name, Continues: org.Continues(), ContinuedBy: org.ContinuedBy(), Position: state.Position, At: state.At,
+		Calendar: state.LatestCalendar(), Leave: org.Leave(),
 	}
 	units, err := e.Units(ctx, name)
 	if err != nil {
@@ -107,20 +103,20 @@ func (e *Engine) District(ctx context.Context, name string) (District, error) {
 	if d.Planned, err = e.PlannedDates(ctx, name); err != nil {
 		return d, err
 	}
-	for _, p := range now.Procedures() {
-		m, err := e.node.Machines.Find(ctx, p, now.Version(p))
+	for _, p := range org.Procedures() {
+		m, err := e.node.Machines.Find(ctx, p, org.Version(p))
 		if err != nil {
 			return d, wrap(err)
 		}
-		r := DistrictProcedure{Procedure: p, Version: m.Version, Identity: m.Identity, Title: m.Title, Unverified: m.Legal.Unverified}
+		run := DistrictProcedure{Procedure: p, Version: m.Version, Identity: m.Identity, Title: m.Title, Unverified: m.Legal.Unverified}
 		for _, role := range m.Roles {
-			r.Roles = append(r.Roles, RoleBinding{Role: role.Name, Title: role.Title, Units: now.BoundUnits(p, role.Name)})
+			run.Roles = append(run.Roles, RoleBinding{Role: role.Name, Title: role.Title, Units: org.BoundUnits(p, role.Name)})
 		}
-		r.Within = tightenedLimits(now, m.Machine)
-		if r.DependencyCycles, err = e.findCycles(ctx, now, m.Machine); err != nil {
+		run.Within = tightenedLimits(org, m.Machine)
+		if run.DependencyCycles, err = e.findCycles(ctx, org, m.Machine); err != nil {
 			return d, err
 		}
-		d.Runs = append(d.Runs, r)
+		d.Runs = append(d.Runs, run)
 	}
 	return d, nil
 }
@@ -172,8 +168,8 @@ func (e *Engine) register(ctx context.Context, district string) (*register.State
 	return state, nil
 }
 
-// RegisterChanges lists what was ever recorded in a district's register, first to last,
-// each beside what stood there before.
+// RegisterChanges returns every change in a district's register in order, each with the
+// value that it replaced.
 func (e *Engine) RegisterChanges(ctx context.Context, district string) ([]register.Change, error) {
 	records, err := e.node.Districts.Records(ctx, district, 0)
 	if err == nil && len(records) == 0 {
@@ -182,8 +178,8 @@ func (e *Engine) RegisterChanges(ctx context.Context, district string) ([]regist
 	return register.Changes(records), notFound(err, noDistrict(district))
 }
 
-// tightenedLimits lists the allowances of a procedure that a district tightened: those
-// of clocks, then of states, by name.
+// tightenedLimits returns the limits of a procedure that a district has tightened: those
+// of clocks, then those of states, each sorted by name.
 func tightenedLimits(v *organisation.View, m *procedure.Machine) []TightenedLimit {
 	var list []TightenedLimit
 	add := func(name string, title i18n.Text) {
@@ -200,8 +196,8 @@ func tightenedLimits(v *organisation.View, m *procedure.Machine) []TightenedLimi
 	return list
 }
 
-// Organisation returns who is bound to what in a district now, for whoever decides by
-// posts; [Engine.District] tells the same to people.
+// Organisation returns a district's current organisation, for code that decides by posts
+// and roles. [Engine.District] describes the same for people.
 func (e *Engine) Organisation(ctx context.Context, district string) (*organisation.View, error) {
 	state, err := e.register(ctx, district)
 	if err != nil {
@@ -210,8 +206,8 @@ func (e *Engine) Organisation(ctx context.Context, district string) (*organisati
 	return state.Timeline.Latest(), nil
 }
 
-// Notes returns what lies beside the registers of districts, for packages that keep
-// something of their own there under kinds of their own. Errors are of this package.
+// Notes gives other packages access to the notes of districts, for their own data under
+// their own kinds. Its methods return errors of this package.
 func (e *Engine) Notes() store.Notes { return notes{e.store} }
 
 type notes struct{ store store.Notes }
@@ -230,6 +226,6 @@ func (n notes) Notes(ctx context.Context, kind, district string) ([]store.Note, 
 	return all, wrap(err)
 }
 
-// WithRegisterCache returns a context for one question to the engine, asked in many calls: they
-// read the register of a district once a second, not each anew.
+// WithRegisterCache returns a context for a request that calls the engine many times.
+// These calls read each district's register at most once a second.
 func WithRegisterCache(ctx context.Context) context.Context { return node.WithRegisterCache(ctx) }

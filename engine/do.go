@@ -76,10 +76,9 @@ func (e *Engine) execute(ctx context.Context, r *request) (Answer, error) {
 	}
 }
 
-// OpenCase opens a case of a procedure that the district runs. The case's id
-// is the command's. With Follows set, the case followed must be there; without,
-// it follows the one that this applicant was given back in the last 30 days, if
-// there is one.
+// OpenCase opens a case of a procedure that the district runs. The case gets the command's id.
+// If o.Follows is set, that case must exist. Otherwise the new case follows the applicant's case
+// of the same procedure that was withdrawn or refused in the last 30 days, if there is one.
 func (e *Engine) OpenCase(ctx context.Context, o Opening) (Answer, error) {
 	if o.Case != "" || o.Event != "" {
 		return Answer{}, newError(ErrInvalid,
@@ -113,9 +112,8 @@ func (e *Engine) OpenCase(ctx context.Context, o Opening) (Answer, error) {
 	return e.execute(ctx, r)
 }
 
-// Extend makes the move of the present state that extends a clock ("visit" for
-// the visit), by add ("5 working days") or, when empty, by as much as the
-// procedure allows.
+// Extend executes the move of the current state that extends a clock ("visit" for the visit).
+// add is an amount such as "5 working days", or empty for the most that the procedure allows.
 func (e *Engine) Extend(ctx context.Context, cmd Command, clock, add string) (Answer, error) {
 	if add != "" {
 		cmd.Amounts = map[string]string{clock: add}
@@ -128,8 +126,8 @@ func (e *Engine) Extend(ctx context.Context, cmd Command, clock, add string) (An
 	return e.Do(ctx, cmd)
 }
 
-// extensionEvent finds the event that extends a clock: the one this command made
-// before, or that of the present state.
+// extensionEvent returns the event that extends a clock. For a retried command that is the
+// event it executed before, because the state may have changed since.
 func (e *Engine) extensionEvent(ctx context.Context, cmd Command, clock string) (string, error) {
 	if cmd.ID != "" {
 		k, err := e.locate(ctx, cmd.District, cmd.Case)
@@ -150,37 +148,38 @@ func (e *Engine) extensionEvent(ctx context.Context, cmd Command, clock string) 
 		return "", err
 	}
 	for _, mv := range m.State(c.State).Moves {
-		for _, x := range mv.Extends {
-			if x.Clock == clock {
+		for _, ext := range mv.Extends {
+			if ext.Clock == clock {
 				return mv.Event, nil
 			}
 		}
 	}
-	what := bilingual(clock, clock)
-	if k := m.Clock(clock); k != nil {
-		what = k.Title
+	title := bilingual(clock, clock)
+	if clockDef := m.Clock(clock); clockDef != nil {
+		title = clockDef.Title
 	}
 	return "", &RefusedError{District: c.District, Case: c.ID, Refusal: &casefile.Refusal{
 		Code: casefile.CodeClock, State: c.State, Names: []string{clock},
-		Reason: bilingual("ở bước này không có việc nào gia hạn được «"+what.VI+"»", "no move of this state extends «"+what.EN+"»"),
+		Reason: bilingual("ở bước này không có việc nào gia hạn được «"+title.VI+"»", "no move of this state extends «"+title.EN+"»"),
 	}}
 }
 
-// replay answers a command that was accepted before: with the entry it made
-// then, if it is the same command.
+// replay answers a command whose id was accepted before with the entry made then, provided
+// that the content is the same.
 func (e *Engine) replay(ctx context.Context, r *request, first store.Record) (Answer, error) {
 	entry, err := record.DecodeEntry(first)
 	if err != nil {
 		return Answer{}, wrap(err)
 	}
-	beside, err := e.store.Private(ctx, r.cmd.District, first.Case)
+	private, err := e.store.Private(ctx, r.cmd.District, first.Case)
 	if err != nil {
 		return Answer{}, wrap(err)
 	}
-	beside = slices.DeleteFunc(beside, func(p store.PrivateValue) bool { return p.Seq != first.Seq })
-	// Once something was erased the commands cannot be compared any more.
-	if digest, hidden := r.digest(beside); digest != entry.Digest && hidden == len(record.Commitments(&entry)) {
-		e.config.Log.WarnContext(ctx, "a command id came again with other content", "district", r.cmd.District, "case", first.Case.String(), "command", r.id.String())
+	private = slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Seq != first.Seq })
+	// Once a value is erased, the two commands can no longer be compared.
+	if digest, salted := r.digest(private); digest != entry.Digest && salted == len(record.Commitments(&entry)) {
+		e.config.Log.WarnContext(ctx, "a command id came again with other content",
+			"district", r.cmd.District, "case", first.Case.String(), "command", r.id.String())
 		return Answer{}, newError(ErrConflict,
 			"mã của lệnh này đã dùng cho một lệnh khác", "the id of this command was used for another command").
 			withHint("dùng mã mới cho lệnh mới", "use a new id for a new command")
@@ -192,16 +191,21 @@ func (e *Engine) replay(ctx context.Context, r *request, first store.Record) (An
 	if err != nil {
 		return Answer{}, wrap(err)
 	}
-	return Answer{Command: r.id.String(), District: r.cmd.District, Case: first.Case.String(), Number: row.Number.String(), Entry: entry, Replayed: true}, nil
+	return Answer{
+		Command: r.id.String(), District: r.cmd.District, Case: first.Case.String(), Number: row.Number.String(),
+		Entry: entry, Replayed: true,
+	}, nil
 }
 
-// loopPolicyError is the refusal that an entry of that kind records.
+// loopPolicyError returns the refusal that a RefusedByPolicy entry records.
 func (e *Engine) loopPolicyError(ctx context.Context, r *request, id uuid.UUID, entry *casefile.Entry) error {
 	c, m, err := e.loadCase(ctx, r.cmd.District, id.String())
 	if err != nil {
 		return err
 	}
-	refusal := &casefile.Refusal{Code: casefile.CodeLoopPolicy, Event: entry.Event, State: c.State, Names: []string{entry.Handover.From, entry.Handover.To}}
+	refusal := &casefile.Refusal{
+		Code: casefile.CodeLoopPolicy, Event: entry.Event, State: c.State, Names: []string{entry.Handover.From, entry.Handover.To},
+	}
 	if m.LoopPolicy != nil {
 		refusal.Reason = m.LoopPolicy.Refuse
 	}

@@ -12,43 +12,42 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Due is why a time limit of a case is due when it is: a declared clock, or the limit of
-// the present step.
+// Due explains the due instant of a time limit: a declared clock, or the limit of the current step.
 type Due struct {
 	Clock
-	// Basis is the law that sets the limit, as the procedure names it; of a step empty.
+	// Basis is the legal source of the limit, as the procedure cites it. It is empty for a step.
 	Basis []string
-	// Proof counts the dates or minutes of the last run one by one; nil where nothing is
-	// counted. Then Words say why, or Until is the field of the case that names the date.
+	// Proof counts the dates or minutes of the last run one by one. If nothing is counted it
+	// is nil, and either Explanation says why or Until names the field that holds the date.
 	Proof       *calendar.Proof
 	Explanation i18n.Text
 	Until       string
-	// TargetProof proves the district's own tighter date, nil if it has none.
+	// TargetProof proves the district's own tighter date. It is nil if there is none.
 	TargetProof *calendar.Proof
-	// Changes are what moved the due since the run began, in order.
+	// Changes are the changes of the due since the run began, in order.
 	Changes []DueChange
 }
 
-// DueChange is an entry that moved a due: an extension, another date in the field that
-// names it, or a corrected calendar.
+// DueChange is an entry that moved a due: an extension, a new date in the field that holds
+// it, or a corrected calendar.
 type DueChange struct {
 	Seq   int64
 	At    time.Time
 	Kind  casefile.TimerChangeKind
 	Added i18n.Text // by an extension
-	// Old and Due are the instants before and after; zero for none.
+	// Old and Due are the due before and after. Either may be zero.
 	Old, Due time.Time
 }
 
-// Dues proves the dues of a case, the earliest first: of clock, by name or title ("visit"
-// for the step), or
-// of everything that runs; once the case has ended, of the last run of each clock.
+// Dues proves the dues of a case, the earliest first. clock selects one limit by name or
+// title ("visit" for the step). If it is empty, Dues returns all active limits or, for an
+// ended case, the last run of each clock.
 func (e *Engine) Dues(ctx context.Context, district, id, clock string) ([]Due, error) {
 	c, m, err := e.loadCase(ctx, district, id)
 	if err != nil {
 		return nil, err
 	}
-	d, err := e.register(ctx, c.District)
+	reg, err := e.register(ctx, c.District)
 	if err != nil {
 		return nil, err
 	}
@@ -67,8 +66,8 @@ func (e *Engine) Dues(ctx context.Context, district, id, clock string) ([]Due, e
 		names = append(names, procedure.VisitClock)
 	}
 	for i := range c.Clocks {
-		if k := &c.Clocks[i]; k.Active || c.Ended() || k.Name == clock {
-			names = append(names, k.Name)
+		if timer := &c.Clocks[i]; timer.Active || c.Ended() || timer.Name == clock {
+			names = append(names, timer.Name)
 		}
 	}
 	if clock != "" {
@@ -84,7 +83,7 @@ func (e *Engine) Dues(ctx context.Context, district, id, clock string) ([]Due, e
 		}
 		collectDueChanges(changes, &entry)
 	}
-	cal := d.Calendar(c.Calendar)
+	cal := reg.Calendar(c.Calendar)
 	dues := make([]Due, len(names))
 	for i, name := range names {
 		if dues[i], err = proveDue(m, cal, c, c.Timer(name)); err != nil {
@@ -103,22 +102,23 @@ func (d *Due) earliest() time.Time {
 	return d.Clock.Due
 }
 
-// collectDueChanges takes down what an entry did to dues. A new run begins anew.
+// collectDueChanges adds an entry's changes of dues to changes, by timer. A new run
+// discards the earlier ones.
 func collectDueChanges(changes map[string][]DueChange, e *casefile.Entry) {
 	for i := range e.TimerChanges {
-		u := &e.TimerChanges[i]
-		switch u.Kind {
+		change := &e.TimerChanges[i]
+		switch change.Kind {
 		case casefile.TimerStart:
-			delete(changes, u.Timer)
+			delete(changes, change.Timer)
 		case casefile.TimerExtend, casefile.TimerMove, casefile.TimerRecompute:
-			if u.OldDue.Equal(u.Due) {
+			if change.OldDue.Equal(change.Due) {
 				continue
 			}
-			x := DueChange{Seq: e.Seq, At: e.At, Kind: u.Kind, Old: u.OldDue, Due: u.Due}
-			if u.Kind == casefile.TimerExtend {
-				x.Added = u.Added.Text()
+			dueChange := DueChange{Seq: e.Seq, At: e.At, Kind: change.Kind, Old: change.OldDue, Due: change.Due}
+			if change.Kind == casefile.TimerExtend {
+				dueChange.Added = change.Added.Text()
 			}
-			changes[u.Timer] = append(changes[u.Timer], x)
+			changes[change.Timer] = append(changes[change.Timer], dueChange)
 		}
 	}
 }
@@ -143,23 +143,24 @@ func proveDue(m *procedure.Machine, cal *calendar.Calendar, c *casefile.Case, t 
 		return &p, err
 	}
 	var err error
-	var outside *calendar.RangeError
-	if d.Proof, err = prove(t.Limit.Limit); errors.As(err, &outside) {
+	var rangeErr *calendar.RangeError
+	if d.Proof, err = prove(t.Limit.Limit); errors.As(err, &rangeErr) {
 		d.Proof, d.Explanation = nil, unknownDue
 		return d, nil
 	}
 	if err != nil {
 		return d, err
 	}
-	for _, own := range c.Tightened {
-		if own.Name == name && own.LimitIndex == t.LimitIndex {
-			d.TargetProof, err = prove(own.Limit)
+	for _, tightened := range c.Tightened {
+		if tightened.Name == name && tightened.LimitIndex == t.LimitIndex {
+			d.TargetProof, err = prove(tightened.Limit)
 		}
 	}
 	return d, err
 }
 
-// Calendar finds a calendar that a journal names: a version that any district recorded.
+// Calendar returns a calendar by the version that journals name, from any district that
+// has recorded it.
 func (e *Engine) Calendar(ctx context.Context, version string) (*calendar.Calendar, error) {
 	names, err := e.Districts(ctx)
 	if err != nil {

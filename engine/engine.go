@@ -17,25 +17,25 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Engine runs the cases of every district in one store. Safe for concurrent
-// use; any number of engines, in any number of processes, may share a store.
+// Engine runs the cases of every district in one store. It is safe for concurrent use, and
+// any number of engines in any number of processes may share a store.
 type Engine struct {
 	config  Config
 	store   store.Store
 	node    *node.Node
 	virtual bool
-	secrets sync.Map  // by district
-	names   *sync.Map // by district, *Names; shared with the engines of AsOf
+	secrets sync.Map  // []byte by district
+	names   *sync.Map // *Names by district; shared with the engines that AsOf returns
 	lists   *listCache
 	plans   planSchedule
-	// projector is set where questions are asked as of an instant, see AsOf.
+	// projector is set in an engine that AsOf returned.
 	projector *node.Projector
-	// present is the engine that was asked for it, nil if that instant is now.
+	// present is set in an engine that shows the past: the engine it was derived from.
 	present *Engine
 }
 
-// Open returns an engine over a store. It starts nothing: timers fire and
-// children open while Run runs, or when Settle is called.
+// Open returns an engine over a store. It starts nothing: timers fire and child cases open
+// only while [Engine.Run] runs or when [Engine.Settle] is called.
 func Open(ctx context.Context, config Config) (*Engine, error) {
 	config = config.withDefaults()
 	if err := config.validate(); err != nil {
@@ -45,16 +45,17 @@ func Open(ctx context.Context, config Config) (*Engine, error) {
 	if err != nil {
 		return nil, wrap(err)
 	}
-	return &Engine{config: config, store: config.Store, virtual: virtual, names: new(sync.Map), lists: new(listCache), node: node.New(node.Config{
-		Store: config.Store, Papers: config.Papers, Log: config.Log, LocalNow: config.Now, Skew: config.Skew, Virtual: virtual,
-		Lease: config.Lease,
-	})}, nil
+	n := node.New(node.Config{
+		Store: config.Store, Papers: config.Papers, Log: config.Log,
+		LocalNow: config.Now, Skew: config.Skew, Virtual: virtual, Lease: config.Lease,
+	})
+	return &Engine{config: config, store: config.Store, node: n, virtual: virtual, names: new(sync.Map), lists: new(listCache)}, nil
 }
 
-// Now is the instant at which a command would be decided: the wall clock, the
-// store's if it is on a machine of its own, or the last instant of a store with
-// a virtual one. UTC, cut to microseconds. ErrUnavailable when the clocks of
-// this machine and of the store's are further apart than Config.Skew.
+// Now returns the instant at which a command would be decided, in UTC and truncated to
+// microseconds. It comes from the wall clock, from the store's clock if the store is on
+// another machine, or from the store's virtual clock. It returns ErrUnavailable if the
+// clocks of this machine and the store differ by more than Config.Skew.
 func (e *Engine) Now(ctx context.Context) (time.Time, error) {
 	now, err := e.node.Now(ctx)
 	return now, wrap(err)
@@ -69,39 +70,38 @@ func (e *Engine) nowFor(ctx context.Context, c *casefile.Case) (time.Time, error
 	return now, err
 }
 
-// IsVirtual reports whether the store has a virtual clock, which moves only by
-// Advance and by commands that bear an instant.
+// IsVirtual reports whether the store has a virtual clock, which moves only through
+// [Engine.Advance] and commands that carry an instant.
 func (e *Engine) IsVirtual() bool { return e.virtual }
 
-// Advance moves a virtual clock to an instant and settles everything due by
-// then. Summaries wait for Settle or Run; until then each question reckons what they
-// lack. On any other store it is an ErrInvalid.
+// Advance moves a virtual clock to an instant and settles everything that is due by then.
+// It leaves summaries to Settle or Run; until then, queries compute what the summaries
+// lack. It returns ErrInvalid for a store without a virtual clock.
 func (e *Engine) Advance(ctx context.Context, to time.Time) error {
-	_, begun := e.applyPlans(ctx, to)
+	_, planErr := e.applyPlans(ctx, to)
 	if err := e.store.Advance(ctx, calendar.Truncate(to)); err != nil {
 		return wrap(err)
 	}
-	return errors.Join(begun, e.settle(ctx, math.MaxInt64))
+	return errors.Join(planErr, e.settle(ctx, math.MaxInt64))
 }
 
-// Run does the background work of all districts until ctx ends: it fires
-// timers, opens and joins children, records district files whose date has come,
-// and brings what a register changes to open cases. Engines that share a store divide the districts among them by leases;
-// what a dead one held is taken over once its lease has run out. It returns nil
-// once everything it began has stopped. A fault of one district or case is
-// logged and stops no other.
+// Run does the background work of all districts until ctx ends. It fires timers, opens and
+// joins child cases, records planned district files, applies register changes to open
+// cases and writes summaries. It returns nil once all its work has stopped.
+//
+// Engines that share a store divide the districts by leases, and take over from a dead engine
+// once its leases have run out. An error in one district or case is logged and stops no other.
 func (e *Engine) Run(ctx context.Context) error {
-	var all sync.WaitGroup
-	defer all.Wait()
-	all.Go(func() { e.watchPlans(ctx) })
+	var background sync.WaitGroup
+	defer background.Wait()
+	background.Go(func() { e.watchPlans(ctx) })
 	e.node.Loop(ctx, e.config.Poll)
 	return nil
 }
 
-// Settle does now, once and to the end, what Run does all the time. Whether,
-// and when, it is called makes no difference to what any journal says of
-// dues; only to when it is written. It tries everything and returns all that
-// failed.
+// Settle does the work of [Engine.Run] once, until nothing is left. Whether and when it is
+// called affects only when entries are written, never the dues that they state. It
+// continues after an error and returns all errors together.
 func (e *Engine) Settle(ctx context.Context) error {
 	now, err := e.Now(ctx)
 	if err == nil {
@@ -110,18 +110,18 @@ func (e *Engine) Settle(ctx context.Context) error {
 	return errors.Join(err, e.settle(ctx, 0))
 }
 
-// settle works until there is nothing more to do. Summaries may lag behind by patience.
-func (e *Engine) settle(ctx context.Context, patience time.Duration) error {
+// settle works until nothing is left. Summaries may be left as old as summaryLag.
+func (e *Engine) settle(ctx context.Context, summaryLag time.Duration) error {
 	for {
-		again, err := e.node.Settle(ctx, patience)
+		again, err := e.node.Settle(ctx, summaryLag)
 		if !again || err != nil && ctx.Err() != nil {
 			return wrap(err)
 		}
 	}
 }
 
-// NewID makes an id for a command: a UUID v7. Make it before the first try and
-// keep it over retries.
+// NewID returns a UUID v7 for Command.ID. Create it before the first attempt and reuse it
+// for retries.
 func (e *Engine) NewID(ctx context.Context) (string, error) {
 	now, err := e.Now(ctx)
 	if err != nil {
@@ -133,52 +133,50 @@ func (e *Engine) NewID(ctx context.Context) (string, error) {
 
 // Defaults of Config.
 const (
-	// DefaultPoll is how long Run sleeps at most before it looks at the store
-	// again: what another process committed is seen by then.
+	// DefaultPoll is the longest that Run sleeps before it checks the store for commits of
+	// other processes.
 	DefaultPoll = time.Second
-	// DefaultLease is how long an engine has a district's background work to
-	// itself before it must say again that it is alive.
+	// DefaultLease is how long an engine holds a district's background work before it must
+	// renew the lease.
 	DefaultLease = 5 * time.Second
-	// DefaultSkew is how far apart the clocks of this machine and of the
-	// store's may be.
+	// DefaultSkew is how far the clocks of this machine and the store may differ.
 	DefaultSkew = 2 * time.Second
 )
 
-// Config says what an Engine works with.
+// Config configures an Engine. Only Store is required.
 type Config struct {
-	// Store keeps everything. Required. The engine does not close it.
+	// Store holds all data. The engine does not close it.
 	Store store.Store
-	// Papers keeps the documents that people hand in. Nil: only commitments to them are
-	// kept, as simulations want it.
+	// Papers stores uploaded papers. If it is nil, only the commitments to them are kept,
+	// which suits simulations.
 	Papers store.Papers
-	// Procedures finds the file of a procedure by name, for those that the
-	// store does not hold yet. It returns an error that is fs.ErrNotExist, or
-	// nil bytes, when there is none. Nil: only what was published is known.
+	// Procedures returns the file of a procedure that the store does not hold yet. If there
+	// is none, it returns nil bytes or an error that matches fs.ErrNotExist. If Procedures
+	// is nil, only published procedures are known.
 	Procedures func(name string) ([]byte, error)
-	// Calendars finds a base calendar by the name that district files use. Nil:
-	// no district file can be loaded.
+	// Calendars returns a base calendar by the name that district files use. If it is nil, a
+	// district file can be loaded only with its calendar beside it.
 	Calendars func(name string) (*calendar.Calendar, error)
-	// Indicators finds an indicator framework by the name that district files
-	// use, "" where they name none. Nil: nothing is looked for in cases.
+	// Indicators returns an indicator framework by the name that district files use, or by
+	// "" if they name none. If it is nil, cases have no findings.
 	Indicators func(name string) (*finding.Framework, error)
-	// Now is the wall clock. It is read once for each command, in UTC, cut to
-	// microseconds. A store with a virtual clock is asked instead; with one on a
-	// machine of its own, decisions go by its wall clock and this is what it is
-	// compared with. Nil: time.Now.
+	// Now is the wall clock, read once for each command; the default is time.Now. A virtual
+	// clock of the store replaces it. If the store is on another machine, the store's clock
+	// decides and is only compared with Now.
 	Now func() time.Time
-	// Skew is how far apart the two may be before nothing is decided here. 0:
-	// DefaultSkew. Negative: the store's is not looked at, and Now decides.
+	// Skew is how far those two clocks may differ before the engine refuses to decide; the
+	// default is DefaultSkew. If it is negative, the store's clock is ignored and Now decides.
 	Skew time.Duration
-	// Log gets one record for each failure that nobody is told of otherwise
-	// (those of Run), without personal data. Nil: silence.
+	// Log receives the failures that no caller sees, such as those of Run, without personal
+	// data. If it is nil, they are discarded.
 	Log *slog.Logger
-	// Random makes ids and salts. Nil: crypto/rand. With anything else salts
-	// can be guessed: only for simulations that must repeat.
+	// Random supplies ids and salts; the default is crypto/rand. Any other source makes
+	// salts guessable, and is only for simulations that must be repeatable.
 	Random io.Reader
-	// Poll is how long Run sleeps at most. 0: DefaultPoll.
+	// Poll is the longest that Run sleeps; the default is DefaultPoll.
 	Poll time.Duration
-	// Lease is how long a district's lease for background work lasts, at least
-	// a second or so. 0: DefaultLease.
+	// Lease is how long the lease for a district's background work lasts; the default is
+	// DefaultLease. It should be about a second or more.
 	Lease time.Duration
 }
 

@@ -10,39 +10,38 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// What can go wrong, as callers tell it apart with errors.Is. Every error of
-// this package is one of these and has a Text method in both languages.
+// Every error of this package matches one of these with errors.Is, and has a Text method
+// that returns its message in both languages.
 var (
-	// ErrNotFound: no such district, case or procedure here.
+	// ErrNotFound means that there is no such district, case or procedure.
 	ErrNotFound = errors.New("not found")
-	// ErrConflict: overtaken. Somebody changed the case since the sequence the
-	// caller expected, or used the command's id for something else.
+	// ErrConflict means that someone else changed the case after Command.Expect, or that the
+	// command's id was used for another command.
 	ErrConflict = errors.New("conflict")
-	// ErrRefused: the procedure does not allow it; a *RefusedError says why and
-	// what would be allowed.
+	// ErrRefused means that the procedure does not allow the command. A *RefusedError says
+	// why, and what would be allowed.
 	ErrRefused = errors.New("refused")
-	// ErrInvalid: the command, the file or the setting itself is faulty.
+	// ErrInvalid means that the command, file or configuration itself is faulty.
 	ErrInvalid = errors.New("invalid")
-	// ErrCorrupt: what the store holds does not hold together.
+	// ErrCorrupt means that the stored data is inconsistent or unreadable.
 	ErrCorrupt = errors.New("corrupt")
-	// ErrUnavailable: the store failed or the context ended. After a command the
-	// outcome is unknown: send the same command with the same id again.
+	// ErrUnavailable means that the store failed or the context ended. The outcome of a
+	// command is then unknown: send it again with the same id.
 	ErrUnavailable = errors.New("store unavailable")
 )
 
-// Error is an error of this package that is no refusal: its kind, what
-// happened, what to do about it, and the cause if there is one.
+// Error is any error of this package other than a refusal.
 type Error struct {
-	// Kind is one of the errors above, or of a package that stands on this one.
+	// Kind is one of the errors above, or one that a package built on this one defines.
 	Kind error
-	// Message is what happened, Hint what to do; Hint may be empty.
+	// Message says what happened. Hint says what to do, and may be empty.
 	Message i18n.Text
 	Hint    i18n.Text
 	// Err is the cause, or nil.
 	Err error
 }
 
-// Error says it in English.
+// Error returns the message, hint and cause in English.
 func (e *Error) Error() string {
 	s := e.Text().EN
 	if e.Err != nil && e.Err.Error() != e.Message.EN {
@@ -51,7 +50,7 @@ func (e *Error) Error() string {
 	return s
 }
 
-// Text says it in both languages, without the cause.
+// Text returns the message and hint in both languages, without the cause.
 func (e *Error) Text() i18n.Text {
 	if e.Hint.IsZero() {
 		return e.Message
@@ -59,7 +58,7 @@ func (e *Error) Text() i18n.Text {
 	return i18n.Text{VI: e.Message.VI + "; " + e.Hint.VI, EN: e.Message.EN + "; " + e.Hint.EN}
 }
 
-// Unwrap gives the kind and the cause.
+// Unwrap returns the kind and the cause.
 func (e *Error) Unwrap() []error {
 	if e.Err == nil {
 		return []error{e.Kind}
@@ -67,29 +66,27 @@ func (e *Error) Unwrap() []error {
 	return []error{e.Kind, e.Err}
 }
 
-// RefusedError is an ErrRefused, or, when somebody was faster, an ErrConflict:
-// the procedure answered no. Nothing of the command was written; what fell due
-// before it was.
+// RefusedError reports that the procedure refused a command. Nothing of the command was
+// written, but whatever fell due before it was.
 type RefusedError struct {
 	District string
 	Case     string
-	// Refusal has the code, the words and the events that would be allowed.
+	// Refusal has the code, the reason and the events that would be allowed.
 	Refusal *casefile.Refusal
-	// Since are the entries after the sequence the caller expected, when that
-	// is why: what changed.
+	// Since are the entries after Command.Expect, if they are the cause.
 	Since []casefile.Entry
 }
 
-// Error says it in English, with the case.
+// Error returns the case and the reason in English.
 func (e *RefusedError) Error() string { return "case " + e.Case + ": " + e.Refusal.Error() }
 
-// Text says it in both languages.
+// Text returns the reason in both languages.
 func (e *RefusedError) Text() i18n.Text { return e.Refusal.Text() }
 
-// Unwrap gives the refusal.
+// Unwrap returns the refusal.
 func (e *RefusedError) Unwrap() error { return e.Refusal }
 
-// Is makes it an ErrRefused, or an ErrConflict when the caller was overtaken.
+// Is matches ErrConflict if someone else changed the case first, and ErrRefused otherwise.
 func (e *RefusedError) Is(target error) bool {
 	if e.Refusal.Code == casefile.CodeStale {
 		return target == ErrConflict
@@ -118,7 +115,7 @@ func invalid(err error) error {
 	return &Error{Kind: ErrInvalid, Message: i18n.ErrorText(err), Err: err}
 }
 
-// errNotVirtual refuses an instant on a database whose time is real.
+// errNotVirtual rejects a given instant on a store with a real clock.
 func errNotVirtual() error {
 	return newError(ErrInvalid,
 		"chỉ cơ sở dữ liệu có đồng hồ ảo mới nhận thời điểm cho trước", "only a database with a virtual clock takes an instant").
@@ -126,7 +123,7 @@ func errNotVirtual() error {
 			"leave it out, or make the database with migrate --virtual-clock")
 }
 
-// wrap gives an error of the store the kind that callers know it by.
+// wrap converts an error of the store or the node into an *Error.
 func wrap(err error) error {
 	if err == nil {
 		return nil
@@ -162,10 +159,10 @@ func wrap(err error) error {
 		withHint("gửi lại đúng lệnh ấy với cùng mã", "send the same command with the same id again").withCause(err)
 }
 
-// notFound gives an ErrNotFound better words.
-func notFound(err error, says i18n.Text) error {
+// notFound is wrap with a specific message for ErrNotFound.
+func notFound(err error, message i18n.Text) error {
 	if errors.Is(err, ErrNotFound) || errors.Is(err, store.ErrNotFound) {
-		return &Error{Kind: ErrNotFound, Message: says}
+		return &Error{Kind: ErrNotFound, Message: message}
 	}
 	return wrap(err)
 }

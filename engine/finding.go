@@ -16,61 +16,60 @@ import (
 	"github.com/motcua/motcua/engine/register"
 )
 
-// Finding is what a case's journal proves against, or for, those who had it:
-// who, since when, by which entries, and the working time lost. It accuses
-// nobody.
+// Finding is something that a case's journal proves against, or in favour of, those who
+// held it: who, since when, by which entries, and the working time lost. It asks for an
+// explanation and accuses nobody.
 type Finding struct {
 	finding.Finding
-	// ID is how people call it among those of its case, as "idle:7": by its indicator and an
-	// entry that proves it. It stays the same while the finding stands.
+	// ID identifies it within its case, by its indicator and an entry that proves it, such
+	// as "idle:7". It stays the same as long as the finding holds.
 	ID string
-	// Title and Severity are those of the indicator, Says is one sentence.
+	// Title and Severity come from the indicator. Message is one sentence.
 	Title    i18n.Text
 	Severity indicator.Severity
 	Message  i18n.Text
-	// Respondents are the names of those who are to say what happened; nobody has to explain praise.
+	// Respondents are the display names of those who must explain it. Praise has none.
 	Respondents []i18n.Text
-	// Answers are the entries in which those whom it concerns say what happened. Engine.Said
-	// has their words.
+	// Answers are the entries that explain it. [Engine.Reasons] returns their text.
 	Answers []casefile.Entry
 }
 
-// Findings returns what the journal of a case proves until now, in the order in
-// which it came true: each thing once, and nothing that was refuted since. Of a
-// case that is not there it proves nothing.
+// Findings returns what the journal of a case proves up to now, in the order in which it came
+// true. Each finding appears once, and refuted ones are left out. An unknown case has none.
 func (e *Engine) Findings(ctx context.Context, district, id string) ([]Finding, error) {
 	now, err := e.Now(ctx)
 	if err != nil {
 		return nil, err
 	}
-	v, err := e.loadEvidence(ctx, district, id, now)
-	if err != nil || len(v.found) == 0 {
+	ev, err := e.loadEvidence(ctx, district, id, now)
+	if err != nil || len(ev.found) == 0 {
 		return nil, err
 	}
-	said := finding.AnswerEntries(v.History)
+	answers := finding.AnswerEntries(ev.History)
 	people, err := e.Names(ctx, district)
-	names, out := findingNamer{logs: []*register.State{v.register}, people: people, machine: v.Machine}, make([]Finding, len(v.found))
-	for i, f := range v.found {
-		out[i] = names.describe(f, v.register.FrameworkVersion(f.Framework).Indicator(f.Indicator))
-		out[i].ID = finding.ID(v.found, i)
-		for _, e := range finding.AnswersTo(v.found, i, said) {
+	namer := findingNamer{logs: []*register.State{ev.register}, people: people, machine: ev.Machine}
+	out := make([]Finding, len(ev.found))
+	for i, f := range ev.found {
+		out[i] = namer.describe(f, ev.register.FrameworkVersion(f.Framework).Indicator(f.Indicator))
+		out[i].ID = finding.ID(ev.found, i)
+		for _, e := range finding.AnswersTo(ev.found, i, answers) {
 			out[i].Answers = append(out[i].Answers, *e)
 		}
 	}
 	return out, err
 }
 
-// findingNamer finds the words for the findings of one case.
+// findingNamer supplies the display names for the findings of one case.
 type findingNamer struct {
-	logs    []*register.State // the district's first
+	logs    []*register.State // the registers of the ward, the district's own first
 	people  *Names
 	machine *procedure.Machine
 }
 
-// describe puts a finding of an indicator into words.
-func (n *findingNamer) describe(found finding.Finding, x *indicator.Indicator) Finding {
-	f := Finding{Finding: found, Title: x.Title, Severity: x.Severity, Message: found.Explain(x, n)}
-	if x.Severity != indicator.Praise {
+// describe adds the texts to a finding of an indicator.
+func (n *findingNamer) describe(found finding.Finding, ind *indicator.Indicator) Finding {
+	f := Finding{Finding: found, Title: ind.Title, Severity: ind.Severity, Message: found.Explain(ind, n)}
+	if ind.Severity != indicator.Praise {
 		for _, p := range found.Answerable() {
 			f.Respondents = append(f.Respondents, n.Party(p))
 		}
@@ -78,11 +77,11 @@ func (n *findingNamer) describe(found finding.Finding, x *indicator.Indicator) F
 	return f
 }
 
-// Party names a unit by its title, an officer by their name.
+// Party returns the title of a unit or the display name of an officer.
 func (n *findingNamer) Party(p finding.Party) i18n.Text {
 	title := bilingual(p.Unit, p.Unit)
-	for _, d := range n.logs {
-		if u := d.Timeline.Unit(p.Unit); u != nil {
+	for _, reg := range n.logs {
+		if u := reg.Timeline.Unit(p.Unit); u != nil {
 			title = u.Title
 			break
 		}
@@ -96,7 +95,7 @@ func (n *findingNamer) Party(p finding.Party) i18n.Text {
 	return bilingual(n.people.Officer(p.Officer)+" ("+title.VI+")", n.people.Officer(p.Officer)+" ("+title.EN+")")
 }
 
-// Timer names a clock; the limit of a visit is that of the step.
+// Timer returns the title of a clock or of the step's limit.
 func (n *findingNamer) Timer(name string) i18n.Text {
 	if k := n.machine.Clock(name); k != nil {
 		return k.Title
@@ -104,26 +103,26 @@ func (n *findingNamer) Timer(name string) i18n.Text {
 	return bilingual("hạn của bước", "limit of the step")
 }
 
-// Local is the district's wall clock.
+// Local converts an instant to the district's local time.
 func (n *findingNamer) Local(t time.Time) time.Time { return n.logs[0].LatestCalendar().Local(t) }
 
-// evidence is what the journal of a case proves, and what it is read with.
+// evidence is the history of a case with its findings and its register.
 type evidence struct {
 	*history.History
 	found    []finding.Finding
 	register *register.State
 }
 
-// loadEvidence reads the journal of a case until an instant; of a case that is not there it
-// proves nothing.
-func (e *Engine) loadEvidence(ctx context.Context, district, id string, until time.Time) (v evidence, err error) {
-	if v.History, v.register, err = e.history(ctx, district, id, until); v.History != nil && err == nil {
-		v.found = finding.Find(v.register, v.History, false)
+// loadEvidence reads the history and findings of a case up to an instant. For an unknown
+// case it returns the zero value.
+func (e *Engine) loadEvidence(ctx context.Context, district, id string, until time.Time) (ev evidence, err error) {
+	if ev.History, ev.register, err = e.history(ctx, district, id, until); ev.History != nil && err == nil {
+		ev.found = finding.Find(ev.register, ev.History, false)
 	}
-	return v, err
+	return ev, err
 }
 
-// questionOf puts a finding to some of those whom it concerns.
+// questionOf addresses a finding to some of its parties.
 func questionOf(f *finding.Finding, parties []finding.Party) *casefile.Question {
 	q := &casefile.Question{Indicator: f.Indicator, Cites: f.Cites}
 	for _, p := range parties {
@@ -132,39 +131,42 @@ func questionOf(f *finding.Finding, parties []finding.Party) *casefile.Question 
 	return q
 }
 
-// questionFor is the question that the command answers. Nobody can answer what the case does not
-// show, or shows no more; but the same command sent again gets its first answer.
+// questionFor returns the question that an AnswerFinding command answers. If the case does
+// not show that finding, the question is empty, so Decide refuses the command but a retry
+// still gets its first answer.
 func (e *Engine) questionFor(ctx context.Context, r *request) (*casefile.Question, error) {
-	v, err := e.loadEvidence(ctx, r.cmd.District, r.cmd.Case, r.now)
-	if i := finding.IndexByID(v.found, r.cmd.Finding); i >= 0 {
-		return questionOf(&v.found[i], v.found[i].Parties), err
+	ev, err := e.loadEvidence(ctx, r.cmd.District, r.cmd.Case, r.now)
+	if i := finding.IndexByID(ev.found, r.cmd.Finding); i >= 0 {
+		return questionOf(&ev.found[i], ev.found[i].Parties), err
 	}
 	return &casefile.Question{}, err
 }
 
-// unansweredFindings are the findings of a case that nobody has answered and that wait for a person
-// to do so; "" is anybody.
-func (e *Engine) unansweredFindings(ctx context.Context, c *casefile.Case, person, whom string, now time.Time) (list []casefile.Choice, err error) {
-	v, err := e.loadEvidence(ctx, c.District, c.ID, now)
-	if err != nil || len(v.found) == 0 {
+// unansweredFindings returns the findings of a case that wait for an answer from person,
+// who acts for whom. An empty person means anybody.
+func (e *Engine) unansweredFindings(
+	ctx context.Context, c *casefile.Case, person, whom string, now time.Time,
+) (list []casefile.Choice, err error) {
+	ev, err := e.loadEvidence(ctx, c.District, c.ID, now)
+	if err != nil || len(ev.found) == 0 {
 		return nil, err
 	}
-	for _, i := range finding.Unanswered(v.register, v.found, finding.AnswerEntries(v.History)) {
-		f := &v.found[i]
-		if person == casefile.Engine || casefile.MayAnswer(v.Machine, v.register.Timeline, c, questionOf(f, f.Answerable()), person, whom, now) {
-			title := v.register.FrameworkVersion(f.Framework).Indicator(f.Indicator).Title
-			list = append(list, casefile.Choice{Value: finding.ID(v.found, i), Title: title})
+	for _, i := range finding.Unanswered(ev.register, ev.found, finding.AnswerEntries(ev.History)) {
+		f := &ev.found[i]
+		question := questionOf(f, f.Answerable())
+		if person == casefile.Engine || casefile.MayAnswer(ev.Machine, ev.register.Timeline, c, question, person, whom, now) {
+			title := ev.register.FrameworkVersion(f.Framework).Indicator(f.Indicator).Title
+			list = append(list, casefile.Choice{Value: finding.ID(ev.found, i), Title: title})
 		}
 	}
 	return list, nil
 }
 
-// answerPeriod is how long those concerned have to answer a finding before others are shown it
-// without.
+// answerPeriod is how long respondents have to answer a finding before others see it unanswered.
 var answerPeriod = calendar.Limit{N: 3, Unit: calendar.WorkingDay}
 
-// Ready reports whether a finding is ready to be shown above the unit at an instant: it
-// was answered, or those whom it concerns have had three working days to do so.
+// Ready reports whether a finding may be shown above the unit at an instant: it is praise,
+// it was answered, or its respondents have had three working days.
 func (f *Finding) Ready(cal *calendar.Calendar, at time.Time) bool {
 	if f.Severity == indicator.Praise || len(f.Answers) > 0 {
 		return true

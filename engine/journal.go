@@ -14,8 +14,8 @@ import (
 	"github.com/motcua/motcua/engine/store/record"
 )
 
-// Journal yields the entries of a case after a sequence (0: all), in order. It
-// ends at the first error. A case that is not there yields nothing.
+// Journal yields the entries of a case after a sequence (0 for all), in order. It stops at
+// the first error. An unknown case yields nothing.
 func (e *Engine) Journal(ctx context.Context, district, id string, after int64) iter.Seq2[casefile.Entry, error] {
 	return func(yield func(casefile.Entry, error) bool) {
 		k, err := e.locate(ctx, district, id)
@@ -40,32 +40,31 @@ func (e *Engine) Journal(ctx context.Context, district, id string, after int64) 
 
 // LogEntry is an entry in the log of a district.
 type LogEntry struct {
-	// Position counts the entries of the log, from 1 and without a gap, in the order in
-	// which they became durable.
+	// Position numbers the entries of the log in commit order, from 1 and without gaps.
 	Position int64
 	Case     string
 	Entry    casefile.Entry
 }
 
-// Feed yields the entries of a district's log behind a position (0: all), in order, up to
-// where the log ends now. Whoever keeps the last position goes on from there and misses
-// nothing. It ends at the first error.
+// Feed yields the entries of one district's log after a position (0 for all), in order, up
+// to its current end. A caller that continues from the last position misses nothing. It
+// stops at the first error.
 func (e *Engine) Feed(ctx context.Context, district string, after int64) iter.Seq2[LogEntry, error] {
 	return func(yield func(LogEntry, error) bool) {
 		for rec, err := range e.store.Log(ctx, district, after) {
-			l := LogEntry{Position: rec.Position, Case: rec.Case.String()}
+			next := LogEntry{Position: rec.Position, Case: rec.Case.String()}
 			if err == nil {
-				l.Entry, err = record.DecodeEntry(rec)
+				next.Entry, err = record.DecodeEntry(rec)
 			}
-			if !yield(l, wrap(err)) || err != nil {
+			if !yield(next, wrap(err)) || err != nil {
 				return
 			}
 		}
 	}
 }
 
-// History tells what a case went through until now, from which findings, reports and
-// drawings are made. It is nil for a case that is not there.
+// History returns what a case has gone through up to now, from which findings, reports and
+// diagrams are computed. It returns nil for an unknown case.
 func (e *Engine) History(ctx context.Context, district, id string) (*history.History, error) {
 	now, err := e.Now(ctx)
 	if err != nil {
@@ -75,7 +74,7 @@ func (e *Engine) History(ctx context.Context, district, id string) (*history.His
 	return h, err
 }
 
-// history is that of a case until an instant, with the register that it is read with.
+// history returns the history of a case up to an instant, and its district's register.
 func (e *Engine) history(ctx context.Context, district, id string, until time.Time) (*history.History, *register.State, error) {
 	var entries []casefile.Entry
 	for entry, err := range e.Journal(ctx, district, id, 0) {
@@ -90,7 +89,7 @@ func (e *Engine) history(ctx context.Context, district, id string, until time.Ti
 	if last := entries[len(entries)-1].At; until.Before(last) {
 		until = last
 	}
-	d, err := e.register(ctx, entries[0].Opening.District)
+	reg, err := e.register(ctx, entries[0].Opening.District)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -98,29 +97,28 @@ func (e *Engine) history(ctx context.Context, district, id string, until time.Ti
 	if err != nil {
 		return nil, nil, wrap(err)
 	}
-	h, err := history.Of(d, m, entries, until)
-	return h, d, wrap(err)
+	h, err := history.Of(reg, m, entries, until)
+	return h, reg, wrap(err)
 }
 
-// HolderTime is the working time for which somebody had a case: a unit, or an officer
-// who had claimed it there.
+// HolderTime is the working time for which a unit, or an officer who had claimed it there,
+// held a case.
 type HolderTime struct {
 	Unit, Officer string
 	UnitTitle     i18n.Text
-	// Worked is the time in which they owed work, Waited that in which the case waited
-	// for somebody else, or rested.
+	// Worked is the time in which they owed work. Waited is the time in which the case
+	// waited for someone else or was suspended.
 	Worked, Waited time.Duration
 }
 
-// HolderTimes splits the working time of a case among those who had it, in the order in
-// which they first did. All parts add up to whole, exactly: the working time since the
-// opening, until now or the end.
-func (e *Engine) HolderTimes(ctx context.Context, district, id string) (parts []HolderTime, whole time.Duration, err error) {
+// HolderTimes splits the working time of a case among its holders, in the order in which they first
+// held it. The parts add up exactly to total, the working time from the opening until now or the end.
+func (e *Engine) HolderTimes(ctx context.Context, district, id string) (parts []HolderTime, total time.Duration, err error) {
 	c, _, err := e.loadCase(ctx, district, id)
 	if err != nil {
 		return nil, 0, err
 	}
-	d, err := e.register(ctx, district)
+	reg, err := e.register(ctx, district)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -137,15 +135,15 @@ func (e *Engine) HolderTimes(ctx context.Context, district, id string) (parts []
 		h := entry.Holder
 		if !h.IsZero() && !slices.ContainsFunc(parts, func(p HolderTime) bool { return p.Unit == h.Unit && p.Officer == h.Officer }) {
 			p := HolderTime{Unit: h.Unit, Officer: h.Officer, UnitTitle: bilingual(h.Unit, h.Unit)}
-			if u := d.Timeline.At(entry.At.Add(calendar.Tick)).Unit(h.Unit); u != nil {
+			if u := reg.Timeline.At(entry.At.Add(calendar.Tick)).Unit(h.Unit); u != nil {
 				p.UnitTitle = u.Title
 			}
 			parts = append(parts, p)
 		}
 	}
-	cal := d.Calendar(c.Calendar)
+	cal := reg.Calendar(c.Calendar)
 	shares := ledger.Shares(cal, now)
-	parts = slices.DeleteFunc(parts, func(p HolderTime) bool { // who had it by a move taken back never had it
+	parts = slices.DeleteFunc(parts, func(p HolderTime) bool { // a move that was taken back made nobody a holder
 		return !slices.ContainsFunc(shares, func(s casefile.Share) bool { return p.Unit == s.Unit && p.Officer == s.Officer })
 	})
 	for _, s := range shares {

@@ -16,15 +16,15 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// listPosition is that of a case in a list.
+// listPosition is the sort key of a case in a list.
 type listPosition struct {
-	at  time.Time // by which it is ordered; none comes last
-	log string    // where the case lies; see watchedSuffix
+	at  time.Time // the instant to sort by; zero comes last
+	log string    // the case's district; see watchedSuffix
 	id  string
 }
 
-// watchedSuffix stands behind a district for the watched dossiers there: in a list they are a
-// log of their own.
+// watchedSuffix is appended to the district of a watched dossier, so that dossiers sort as
+// a log of their own.
 const watchedSuffix = "~"
 
 func (p listPosition) compare(o listPosition) int {
@@ -39,7 +39,7 @@ func compareTimes(a, b time.Time) int {
 	return a.Compare(b)
 }
 
-// cursor is the place as text, which names the order that it belongs to.
+// cursor encodes the position, and the order that it belongs to, for Page.Next.
 func (p listPosition) cursor(o Order) string {
 	at := ""
 	if !p.at.IsZero() {
@@ -64,19 +64,20 @@ func parseCursor(text string, o Order) (p listPosition, ok bool) {
 	return p, true
 }
 
-// listItem is a case in a list. Of one that is not read yet only the place is known. What
-// can be done next is told of those alone that a page shows.
+// listItem is a case in a list. An item that comes from a summary has only its position
+// until the case is read.
 type listItem struct {
 	listPosition
 	view           *Case
-	workload       *workload      // among whose work it may be
+	workload       *workload      // if set, the case is listed only if it is part of this workload
 	state          *casefile.Case // nil for watched dossiers
 	machine        *procedure.Machine
-	needsTextCheck bool // it is still to be seen whether the text finds it
+	needsTextCheck bool // the private values must still be compared with Query.Text
 }
 
-// lister puts a list together: of cases that were read already, and of summaries, which
-// say where each other case stands.
+// lister builds a list by merging two sources: cases that were loaded up front, and
+// streams of summaries, which give the positions of all other cases. It loads those only
+// as far as the caller reads.
 type lister struct {
 	*Engine
 	q            *Query
@@ -84,14 +85,14 @@ type lister struct {
 	after        *listPosition
 	order        store.Order
 	descending   bool
-	logCount     int               // how many are read together
-	search       store.SearchTerms // what a text says
-	directBudget int               // cases that it may still find without their summaries
+	logCount     int               // how many logs are merged
+	search       store.SearchTerms // the parsed Query.Text
+	directBudget int               // how many more cases a text search may load without summaries
 	loaded       []listItem
 	streams      []*summaryStream
 }
 
-// list yields the cases that match, in order, until the caller has enough.
+// list yields the matching cases in order, until yield returns false.
 func (e *Engine) list(ctx context.Context, q *Query, yield func(listPosition, Case) bool) error {
 	l := lister{Engine: e, q: q}
 	if err := l.parseQuery(); err != nil {
@@ -110,31 +111,32 @@ func (e *Engine) list(ctx context.Context, q *Query, yield func(listPosition, Ca
 		return err
 	}
 	l.logCount = len(logs)
-	gather := l.collectAll
+	collect := l.collectAll
 	switch {
 	case q.Mine != "":
-		gather = l.collectWork
+		collect = l.collectWork
 	case q.Text != "":
-		gather, l.search, l.directBudget = l.collectByText, parseSearch(l.q.Text), pageSize
+		collect, l.search, l.directBudget = l.collectByText, parseSearch(l.q.Text), pageSize
 	}
 	for _, log := range logs {
-		if err := gather(ctx, log); err != nil {
+		if err := collect(ctx, log); err != nil {
 			return err
 		}
 	}
-	here := &organisations{engine: e, ctx: ctx}
-	if q.Mine != "" && len(l.loaded)+len(l.streams) == 0 && !slices.ContainsFunc(logs, func(log string) bool { return here.hasOfficer(log, q.Mine) }) {
+	orgs := &organisations{engine: e, ctx: ctx}
+	hasOfficer := func(log string) bool { return orgs.hasOfficer(log, q.Mine) }
+	if q.Mine != "" && len(l.loaded)+len(l.streams) == 0 && !slices.ContainsFunc(logs, hasOfficer) {
 		return newError(ErrNotFound, "không có công chức «"+q.Mine+"»", "no officer «"+q.Mine+"»").
 			withHint("xem district show", "see district show")
 	}
-	l.loaded = slices.DeleteFunc(l.loaded, func(x listItem) bool {
-		return !q.matches(x.view) || l.after != nil && !l.follows(*l.after, x.listPosition)
+	l.loaded = slices.DeleteFunc(l.loaded, func(item listItem) bool {
+		return !q.matches(item.view) || l.after != nil && !l.follows(*l.after, item.listPosition)
 	})
 	slices.SortFunc(l.loaded, func(a, b listItem) int { return l.compare(a.listPosition, b.listPosition) })
 	return l.merge(ctx, yield)
 }
 
-// parseQuery reads the order and the cursor.
+// parseQuery validates the query, and parses its order and cursor.
 func (l *lister) parseQuery() error {
 	if l.q.Order == "" {
 		switch {
@@ -146,14 +148,14 @@ func (l *lister) parseQuery() error {
 			l.q.Order = ByOpening
 		}
 	}
-	by, latest := strings.CutPrefix(string(l.q.Order), "-")
+	by, descending := strings.CutPrefix(string(l.q.Order), "-")
 	at := slices.Index(Orders[:3], Order(by))
 	if at < 0 {
 		return newError(ErrInvalid, "không có thứ tự «"+string(l.q.Order)+"»", "no order «"+string(l.q.Order)+"»").
 			withHint("chọn opened, due hoặc changed; thêm - để đảo ngược",
 				"choose opened, due or changed, with - before it for the latest first")
 	}
-	l.order, l.descending = [...]store.Order{store.ByOpening, store.ByDue, store.ByChange}[at], latest
+	l.order, l.descending = [...]store.Order{store.ByOpening, store.ByDue, store.ByChange}[at], descending
 	if l.q.Open && l.q.Ended {
 		return newError(ErrInvalid,
 			"hồ sơ đang giải quyết thì chưa kết thúc: chọn một trong hai", "no case is open and has ended: choose one of the two")
@@ -189,9 +191,9 @@ func (l *lister) compare(a, b listPosition) int {
 	return a.compare(b)
 }
 
+// follows reports whether b comes after a.
 func (l *lister) follows(a, b listPosition) bool { return l.compare(a, b) < 0 }
 
-// positionOf is where a case stands.
 func (l *lister) positionOf(c *Case) listPosition {
 	p := listPosition{log: c.District, id: c.ID}
 	if c.Watched != nil {
@@ -201,15 +203,14 @@ func (l *lister) positionOf(c *Case) listPosition {
 	return p
 }
 
-// addCases takes cases that were read.
+// addCases adds cases that are described already.
 func (l *lister) addCases(all ...Case) {
 	for i := range all {
 		l.add(listItem{view: &all[i]})
 	}
 }
 
-// collectAll gathers the cases of a district. Summaries say which may match; of cases that
-// changed since they were kept, and for good, the case itself does.
+// collectAll collects the watched dossiers and the own cases of a district.
 func (l *lister) collectAll(ctx context.Context, district string) error {
 	if !l.q.Own {
 		watched, err := l.WatchedCases(ctx, district, time.Time{})
@@ -220,7 +221,8 @@ func (l *lister) collectAll(ctx context.Context, district string) error {
 	return l.collectFromSummaries(ctx, district)
 }
 
-// collectFromSummaries gathers the cases of a district, or those that are sought, by their summaries.
+// collectFromSummaries adds a stream of a district's summaries, and loads the cases whose
+// summaries are out of date.
 func (l *lister) collectFromSummaries(ctx context.Context, district string) error {
 	if err := l.projectDistrict(ctx, district); err != nil {
 		return err
@@ -230,33 +232,34 @@ func (l *lister) collectFromSummaries(ctx context.Context, district string) erro
 		return wrap(err)
 	}
 	s := l.addStream(district, setOf(changed))
-	if l.order == store.ByDue && s.Status == store.AnyStatus { // ended cases come last, and are found apart
+	if l.order == store.ByDue && s.Status == store.AnyStatus { // ended cases come last, from a stream of their own
 		ended := *s
 		s.Status, ended.Status = store.Open, store.Ended
 		l.streams = append(l.streams, &ended)
 	}
-	unsure := l.search != store.SearchTerms{}
-	if unsure && len(changed) > pageSize { // nobody summarises here, or it is about the past
+	needsCheck := l.search != store.SearchTerms{}
+	if needsCheck && len(changed) > pageSize { // no node writes summaries, or the query is about the past
 		ids, err := l.searchIDs(ctx, district, math.MaxInt32)
 		if err != nil {
 			return err
 		}
 		found := setOf(ids)
-		changed, unsure = slices.DeleteFunc(changed, func(id uuid.UUID) bool { return !found[id] }), false
+		changed, needsCheck = slices.DeleteFunc(changed, func(id uuid.UUID) bool { return !found[id] }), false
 	}
 	before := len(l.loaded)
 	err = l.collectByID(ctx, district, changed)
 	for i := before; i < len(l.loaded); i++ {
-		l.loaded[i].needsTextCheck = unsure
+		l.loaded[i].needsTextCheck = needsCheck
 	}
 	return err
 }
 
-// addStream takes the cases that the summaries of a district name, but for those that are known.
-func (l *lister) addStream(district string, known map[uuid.UUID]bool) *summaryStream {
-	s := &summaryStream{more: true, loaded: known, SummaryQuery: store.SummaryQuery{
+// addStream adds a stream of a district's summaries that skips the loaded cases.
+func (l *lister) addStream(district string, loaded map[uuid.UUID]bool) *summaryStream {
+	s := &summaryStream{more: true, loaded: loaded, SummaryQuery: store.SummaryQuery{
 		District: district, Procedure: l.q.Procedure, State: l.q.State, Outcome: l.q.Outcome, Unit: l.q.Unit, Officer: l.q.Officer,
-		Due: l.q.Due, Opened: l.q.Opened, Changed: l.q.Changed, Search: l.search, Order: l.order, Descending: l.descending, Limit: l.batchSize()/l.logCount + 1,
+		Due: l.q.Due, Opened: l.q.Opened, Changed: l.q.Changed, Search: l.search,
+		Order: l.order, Descending: l.descending, Limit: l.batchSize()/l.logCount + 1,
 	}}
 	switch {
 	case l.q.Open:
@@ -282,18 +285,18 @@ func setOf(ids []uuid.UUID) map[uuid.UUID]bool {
 	return set
 }
 
-// pageKey is the place in the log of a district behind which a page begins.
+// pageKey translates a cursor into the key after which a district's summaries continue.
 func (l *lister) pageKey(after listPosition, district string) *store.PageKey {
 	m := store.PageKey{At: after.at}
 	if after.log == district {
-		m.Case, _ = uuid.Parse(after.id) // a cursor that somebody made up begins somewhere
+		m.Case, _ = uuid.Parse(after.id) // a made-up cursor starts anywhere
 	} else if after.log > district {
 		m.Case = uuid.Max
 	}
 	return &m
 }
 
-// batchSize is how many cases are read at a time.
+// batchSize returns how many cases are read at a time.
 func (l *lister) batchSize() int {
 	if l.q.Limit > 0 {
 		return min(l.q.Limit+1, pageSize)
@@ -301,7 +304,7 @@ func (l *lister) batchSize() int {
 	return pageSize
 }
 
-// collectByID reads cases of a district.
+// collectByID loads cases of a district.
 func (l *lister) collectByID(ctx context.Context, district string, ids []uuid.UUID) error {
 	for chunk := range slices.Chunk(ids, pageSize) {
 		keys := make([]store.Key, len(chunk))
@@ -312,32 +315,32 @@ func (l *lister) collectByID(ctx context.Context, district string, ids []uuid.UU
 		if err != nil {
 			return err
 		}
-		for _, x := range found {
-			if x.view != nil {
-				l.add(x)
+		for _, item := range found {
+			if item.view != nil {
+				l.add(item)
 			}
 		}
 	}
 	return nil
 }
 
-// add takes a case that was read.
-func (l *lister) add(x listItem) {
-	x.listPosition = l.positionOf(x.view)
-	l.loaded = append(l.loaded, x)
+// add adds a loaded case.
+func (l *lister) add(item listItem) {
+	item.listPosition = l.positionOf(item.view)
+	l.loaded = append(l.loaded, item)
 }
 
-// decode reads a case from its row, but for its place.
-func (l *lister) decode(ctx context.Context, row *store.Row) (x listItem, err error) {
-	if x.state, x.machine, err = l.node.Read(ctx, row); err != nil {
-		return x, wrap(err)
+// decode returns the item for a row, without its position.
+func (l *lister) decode(ctx context.Context, row *store.Row) (item listItem, err error) {
+	if item.state, item.machine, err = l.node.Read(ctx, row); err != nil {
+		return item, wrap(err)
 	}
-	c, err := l.briefCase(ctx, x.state, x.machine, row.Number.String(), l.now)
-	x.view = &c
-	return x, err
+	c, err := l.briefCase(ctx, item.state, item.machine, row.Number.String(), l.now)
+	item.view = &c
+	return item, err
 }
 
-// loadItems reads cases; one without a case stands for what is not there.
+// loadItems loads cases. The item of a missing case has a nil view.
 func (l *lister) loadItems(ctx context.Context, keys []store.Key) ([]listItem, error) {
 	rows, err := l.store.Rows(ctx, keys)
 	if err != nil {
@@ -355,88 +358,90 @@ func (l *lister) loadItems(ctx context.Context, keys []store.Key) ([]listItem, e
 	return found, nil
 }
 
-// merge yields what was read and what summaries name, in one order.
+// merge yields the loaded cases and those of the streams in one order.
 func (l *lister) merge(ctx context.Context, yield func(listPosition, Case) bool) error {
 	for {
 		var batch []listItem
 		var keys []store.Key
 		for len(batch) < l.batchSize() {
-			x, there, err := l.next(ctx)
+			item, ok, err := l.next(ctx)
 			if err != nil {
 				return err
 			}
-			if !there {
+			if !ok {
 				break
 			}
-			if batch = append(batch, x); x.view == nil {
-				keys = append(keys, store.Key{District: x.log, Case: uuid.MustParse(x.id)})
+			if batch = append(batch, item); item.view == nil {
+				keys = append(keys, store.Key{District: item.log, Case: uuid.MustParse(item.id)})
 			}
 		}
 		if len(batch) == 0 {
 			return nil
 		}
-		found, err := l.loadItems(ctx, keys)
+		items, err := l.loadItems(ctx, keys)
 		if err != nil {
 			return err
 		}
-		for _, x := range batch {
-			if x.view == nil {
-				found[0].listPosition, found[0].workload = x.listPosition, x.workload
-				x, found = found[0], found[1:]
+		for _, item := range batch {
+			if item.view == nil {
+				items[0].listPosition, items[0].workload = item.listPosition, item.workload
+				item, items = items[0], items[1:]
 			}
-			if x.view == nil || x.workload != nil && !x.workload.includes(x.view) || !l.q.matches(x.view) {
+			if item.view == nil || item.workload != nil && !item.workload.includes(item.view) || !l.q.matches(item.view) {
 				continue
 			}
-			if found, err := l.matchesText(ctx, &x); err != nil {
+			matches, err := l.matchesText(ctx, &item)
+			if err != nil {
 				return err
-			} else if !found {
+			}
+			if !matches {
 				continue
 			}
-			if x.state != nil && !l.q.Brief {
-				if err := l.addNext(ctx, x.state, x.machine, l.now, x.view); err != nil {
+			if item.state != nil && !l.q.Brief {
+				if err := l.addNext(ctx, item.state, item.machine, l.now, item.view); err != nil {
 					return err
 				}
 			}
-			if !yield(x.listPosition, *x.view) {
+			if !yield(item.listPosition, *item.view) {
 				return nil
 			}
 		}
 	}
 }
 
-// next takes the first of what is left.
-func (l *lister) next(ctx context.Context) (first listItem, there bool, err error) {
+// next removes and returns the first remaining item.
+func (l *lister) next(ctx context.Context) (first listItem, ok bool, err error) {
 	var from *summaryStream
 	if len(l.loaded) > 0 {
-		first, there = l.loaded[0], true
+		first, ok = l.loaded[0], true
 	}
 	for _, s := range l.streams {
 		if err := s.fill(ctx, l.store); err != nil {
 			return first, false, err
 		}
-		if len(s.positions) > 0 && (!there || l.follows(s.positions[0], first.listPosition)) {
-			first, there, from = listItem{listPosition: s.positions[0], workload: s.workload}, true, s
+		if len(s.positions) > 0 && (!ok || l.follows(s.positions[0], first.listPosition)) {
+			first, ok, from = listItem{listPosition: s.positions[0], workload: s.workload}, true, s
 		}
 	}
 	switch {
 	case from != nil:
 		from.positions = from.positions[1:]
-	case there:
+	case ok:
 		l.loaded = l.loaded[1:]
 	}
-	return first, there, nil
+	return first, ok, nil
 }
 
-// summaryStream are those of one district, read page by page.
+// summaryStream reads the summaries of one district page by page.
 type summaryStream struct {
 	store.SummaryQuery
-	loaded    map[uuid.UUID]bool // cases that were read themselves
-	workload  *workload          // whose work is wanted; nil: everybody's
+	loaded    map[uuid.UUID]bool // cases to skip, because they were loaded
+	workload  *workload          // nil unless the query has Mine
 	positions []listPosition
 	more      bool
 }
 
-// fill reads the next page when nothing is left of the one before.
+// fill reads more pages while the stream has no position left.
 func (s *summaryStream) fill(ctx context.Context, from store.Summaries) error {
 	for len(s.positions) == 0 && s.more {
 		rows, err := from.Summaries(ctx, s.SummaryQuery)
@@ -450,10 +455,10 @@ func (s *summaryStream) fill(ctx context.Context, from store.Summaries) error {
 			}
 		}
 		s.more = len(rows) == s.Limit
-		s.Limit = min(2*s.Limit, pageSize) // too few of them could be shown
+		s.Limit = min(2*s.Limit, pageSize) // the last page was not enough
 	}
 	return nil
 }
 
-// pageSize is how many rows a listing reads at a time.
+// pageSize is the most rows that a query reads at a time.
 const pageSize = 500

@@ -16,14 +16,14 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Reassignment is an open case that a change of the register gave another holder.
+// Reassignment is an open case that got another holder through a change of the register.
 type Reassignment = node.Reassignment
 
-// RegisterUpdate is what the register of a district took from a file.
+// RegisterUpdate is what a file added to the register of one district.
 type RegisterUpdate struct {
 	District string
-	// Records is how many changes it took, 0 when the file said nothing new;
-	// Position is that of its last record, At when it was recorded.
+	// Records is the number of new records, 0 if the file changed nothing. Position and At
+	// belong to the register's last record.
 	Records  int
 	Position int64
 	At       time.Time
@@ -32,37 +32,36 @@ type RegisterUpdate struct {
 // LoadResult is what loading a district file changed.
 type LoadResult struct {
 	RegisterUpdate
-	// Continued is the same of each district that this one continues.
+	// Continued are the updates of the districts that this one continues.
 	Continued []RegisterUpdate
-	// Calendar is the version in force from then on.
+	// Calendar is the version of the calendar that is now in force.
 	Calendar string
-	// On is the date for which Plan kept the file, 0 if it was recorded. Planned are
-	// the dates for which files of the district are kept.
+	// On is the date for which Plan stored the file, or 0 if it was recorded. Planned are
+	// the dates of all planned files of the district.
 	On      calendar.Date
 	Planned []calendar.Date
-	// Reassigned are the open cases that the change gave another holder; Names are
-	// what their officers are called.
+	// Reassigned are the open cases that got another holder. Names has the display names of
+	// their officers.
 	Reassigned []Reassignment
 	Names      *Names
-	// Warnings are the doubts about the file, which do not keep it out.
+	// Warnings are the faults of the file that do not prevent loading it.
 	Warnings source.Faults
 }
 
-// Load records what a district file says that the district's register does not
-// say yet; the first one creates the district. Procedures it names that the
-// store lacks are published on the way, from beside or Config.Procedures.
+// Load records the differences between a district file and the district's register. The first file
+// creates the district. Procedures that the file names and the store lacks are published too, from
+// beside or Config.Procedures. A faulty file gives an ErrInvalid that carries all faults.
 //
-// A change takes effect no earlier than it is recorded, and reaches each open
-// case that it concerns as one entry; broken off, Run and Settle carry on. A
-// faulty file is an ErrInvalid that carries all faults. The register says that
-// the change came from the command line; LoadAs names an officer.
+// A change takes effect no earlier than it is recorded, and reaches each open case that it
+// concerns as one entry. If that is interrupted, Run or Settle completes it. The register
+// names the command line as the author; [Engine.LoadAs] names an officer.
 func (e *Engine) Load(ctx context.Context, name string, file []byte, beside Lookup) (LoadResult, error) {
 	return e.LoadAs(ctx, register.CommandLine, name, file, beside)
 }
 
-// LoadAs does what Load does, for an officer whom the register names. They are one
-// of the district, now or by the file, or "district:officer" of another; anybody else is an
-// ErrInvalid. Whether they have the right is for package access to say.
+// LoadAs is [Engine.Load] with the officer by as the author. That is an officer of the
+// district, before or after the change, or "district:officer" of another; anyone else
+// gives an ErrInvalid. Package access decides whether they have the right.
 func (e *Engine) LoadAs(ctx context.Context, by, name string, file []byte, beside Lookup) (LoadResult, error) {
 	now, err := e.Now(ctx)
 	if err != nil {
@@ -85,97 +84,99 @@ func (e *Engine) LoadAs(ctx context.Context, by, name string, file []byte, besid
 // loadOptions says how a district file is loaded.
 type loadOptions struct {
 	by string
-	// planned: it waited for this date, and who brought it was known then.
+	// planned is set for a planned file, whose author was checked when it was planned.
 	planned bool
-	// on is the date on which it begins, 0 for today.
+	// on is the date on which the file takes effect, or 0 for today.
 	on calendar.Date
-	// instead, if set, gets what was found sound, and nothing is recorded.
+	// instead, if set, is called for a valid file, which is then not recorded.
 	instead func(district, by string, cal *calendar.Calendar) error
 }
 
-func (e *Engine) load(ctx context.Context, how loadOptions, name string, file []byte, beside Lookup) (LoadResult, error) {
-	read := source.District(name, file)
-	f := read.File
-	now := &organisations{engine: e, ctx: ctx}
-	now.updateBindings(f)
+// load checks a district file, publishes its procedures, and records it in the registers
+// of the district and of those that it continues.
+func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file []byte, beside Lookup) (LoadResult, error) {
+	parsed := source.District(name, file)
+	f := parsed.File
+	orgs := &organisations{engine: e, ctx: ctx}
+	orgs.updateBindings(f)
 	machines, publish, err := e.compileProcedures(ctx, f, beside)
 	if err != nil {
 		return LoadResult{}, publishError(err)
 	}
-	others := e.newLatestVersions(ctx)
-	older, err := now.olderVersions(f)
+	latest := e.newLatestVersions(ctx)
+	older, err := orgs.olderVersions(f)
 	if err != nil {
 		return LoadResult{}, wrap(err)
 	}
 	running := func(name string, version int) (*procedure.Machine, *procedure.Definition) {
 		if version == 0 {
-			return others.find(name), nil
+			return latest.find(name), nil
 		}
 		return machines[name].Machine, machines[name].Definition
 	}
-	faults := read.Check(running, now.withNames, older...)
-	if err := errors.Join(others.err, now.err); err != nil {
+	faults := parsed.Check(running, orgs.withNames, older...)
+	if err := errors.Join(latest.err, orgs.err); err != nil {
 		return LoadResult{}, wrap(err)
 	}
 	if err := faults.Err(); err != nil {
 		return LoadResult{}, publishError(err)
 	}
-	if by := how.by; by != register.CommandLine && !how.planned && !f.HasOfficer(by) && !now.serves(f.District, by) {
-		if how.by, err = e.Resolve(ctx, NounOfficer, Scope{District: f.District}, by); err != nil || !now.serves(f.District, how.by) {
-			in := e.districtTitle(ctx, f.District)
-			return LoadResult{}, newError(ErrInvalid, "không có công chức «"+by+"» ở "+in.VI, "no officer «"+by+"» in "+in.EN)
+	if by := opts.by; by != register.CommandLine && !opts.planned && !f.HasOfficer(by) && !orgs.serves(f.District, by) {
+		if opts.by, err = e.Resolve(ctx, NounOfficer, Scope{District: f.District}, by); err != nil || !orgs.serves(f.District, opts.by) {
+			title := e.districtTitle(ctx, f.District)
+			return LoadResult{}, newError(ErrInvalid, "không có công chức «"+by+"» ở "+title.VI, "no officer «"+by+"» in "+title.EN)
 		}
 	}
 	cal, err := e.loadCalendar(f, beside)
 	if err != nil {
 		return LoadResult{}, err
 	}
-	scale, err := e.loadIndicators(f)
+	framework, err := e.loadIndicators(f)
 	if err != nil {
 		return LoadResult{}, err
 	}
-	if how.on == 0 {
+	if opts.on == 0 {
 		today, err := e.Now(ctx)
 		if err != nil {
 			return LoadResult{}, err
 		}
-		how.on = cal.DateOf(today)
+		opts.on = cal.DateOf(today)
 	}
-	if how.on > 0 { // else a virtual clock has not begun
-		faults = append(faults, read.CheckValidOn(running, how.on)...)
+	if opts.on > 0 { // otherwise a virtual clock has not started
+		faults = append(faults, parsed.CheckValidOn(running, opts.on)...)
 	}
 	if err := publish(ctx); err != nil {
 		return LoadResult{}, publishError(err)
 	}
 	out := LoadResult{RegisterUpdate: RegisterUpdate{District: f.District}, Calendar: cal.Version(), Warnings: faults}
-	if how.instead != nil {
-		return out, how.instead(f.District, how.by, cal)
+	if opts.instead != nil {
+		return out, opts.instead(f.District, opts.by, cal)
 	}
-	f.Continues = now.allContinued(f)
-	if out.RegisterUpdate, err = e.recordFile(ctx, f, cal, scale, how.by); err != nil {
+	f.Continues = orgs.allContinued(f)
+	if out.RegisterUpdate, err = e.recordFile(ctx, f, cal, framework, opts.by); err != nil {
 		return out, err
 	}
-	left, err := now.strandedCaseWarnings(name, f, older)
-	if out.Warnings = append(out.Warnings, left...); err != nil {
+	stranded, err := orgs.strandedCaseWarnings(name, f, older)
+	if out.Warnings = append(out.Warnings, stranded...); err != nil {
 		return out, err
 	}
-	for _, name := range f.Continues { // broken off here, the next loading writes what lacks
-		before := now.find(name)
-		if now.err != nil {
-			return out, wrap(now.err)
+	for _, name := range f.Continues { // if this is interrupted, the next load writes the rest
+		before := orgs.find(name)
+		if orgs.err != nil {
+			return out, wrap(orgs.err)
 		}
-		r, err := e.recordFile(ctx, f.ForContinued(name, before), cal, scale, how.by)
+		r, err := e.recordFile(ctx, f.ForContinued(name, before), cal, framework, opts.by)
 		if out.Continued = append(out.Continued, r); err != nil {
 			return out, err
 		}
 	}
-	if err := errors.Join(now.redirectOthers(f, how.by), e.saveNames(ctx, f)); err != nil {
+	if err := errors.Join(orgs.redirectOthers(f, opts.by), e.saveNames(ctx, f)); err != nil {
 		return out, err
 	}
 	return out, e.correctOpenCases(ctx, &out)
 }
 
-// correctOpenCases brings what was recorded to the open cases.
+// correctOpenCases applies the new records to the open cases of the ward.
 func (e *Engine) correctOpenCases(ctx context.Context, l *LoadResult) error {
 	now, err := e.Now(ctx)
 	for _, r := range append([]RegisterUpdate{l.RegisterUpdate}, l.Continued...) {
@@ -189,15 +190,16 @@ func (e *Engine) correctOpenCases(ctx context.Context, l *LoadResult) error {
 	return wrap(err)
 }
 
-// compileProcedures finds the procedures that a district file names, in the versions it
-// names, with their files: beside the district's, among those of the configuration, or
-// in the store. Those that are not to be found are left to the checks of the file.
-// publish puts what the store lacks there, once the file is found sound.
-func (e *Engine) compileProcedures(ctx context.Context, f *organisation.File, beside Lookup) (found map[string]Published, publish func(context.Context) error, err error) {
+// compileProcedures finds the procedure versions that a district file names: with beside,
+// with Config.Procedures, or in the store. It leaves missing ones to the checks of the
+// file. Calling publish stores the new ones, once the file has passed those checks.
+func (e *Engine) compileProcedures(
+	ctx context.Context, f *organisation.File, beside Lookup,
+) (found map[string]Published, publish func(context.Context) error, err error) {
 	found = map[string]Published{}
 	var files []File
 	for _, p := range f.Procedures {
-		if _, twice := found[p.Name]; twice {
+		if _, seen := found[p.Name]; seen {
 			continue
 		}
 		file, err := e.findProcedureFile(p, beside)
@@ -208,22 +210,22 @@ func (e *Engine) compileProcedures(ctx context.Context, f *organisation.File, be
 			files, found[p.Name] = append(files, file), Published{}
 			continue
 		}
-		x, err := e.node.Machines.Find(ctx, p.Name, p.Version)
+		published, err := e.node.Machines.Find(ctx, p.Name, p.Version)
 		if err == nil {
-			found[p.Name] = x
+			found[p.Name] = published
 		} else if !errors.Is(err, store.ErrNotFound) {
 			return nil, nil, err
 		}
 	}
 	compiled, publish, err := e.node.Machines.Prepare(ctx, files, beside, e.config.Procedures)
-	for _, x := range compiled {
-		found[x.Name] = x
+	for _, published := range compiled {
+		found[published.Name] = published
 	}
 	return found, publish, err
 }
 
-// findProcedureFile looks for the file of a procedure in the version that a district names. It has no
-// text if there is none.
+// findProcedureFile returns the file of the procedure version that a district names, or
+// the zero File.
 func (e *Engine) findProcedureFile(p organisation.Procedure, beside Lookup) (File, error) {
 	for _, try := range []struct {
 		look Lookup
@@ -233,7 +235,7 @@ func (e *Engine) findProcedureFile(p organisation.Procedure, beside Lookup) (Fil
 			continue
 		}
 		b, err := try.look(try.name)
-		if _, twice := errors.AsType[*DuplicateError](err); twice {
+		if _, isDuplicate := errors.AsType[*DuplicateError](err); isDuplicate {
 			return File{}, err
 		}
 		if err != nil || b == nil {
@@ -247,8 +249,8 @@ func (e *Engine) findProcedureFile(p organisation.Procedure, beside Lookup) (Fil
 	return File{}, nil
 }
 
-// loadCalendar is the one that a district file names, from beside it or the
-// configuration, with what the file lays over it.
+// loadCalendar returns the calendar that a district file names, from beside or
+// Config.Calendars, with the file's overlay applied.
 func (e *Engine) loadCalendar(f *organisation.File, beside Lookup) (*calendar.Calendar, error) {
 	find := e.config.Calendars
 	if beside != nil {
@@ -274,26 +276,31 @@ func (e *Engine) loadIndicators(f *organisation.File) (*finding.Framework, error
 	if e.config.Indicators == nil {
 		return nil, nil
 	}
-	scale, err := e.config.Indicators(f.Indicators)
+	framework, err := e.config.Indicators(f.Indicators)
 	if err != nil {
 		return nil, invalid(err)
 	}
-	return scale, nil
+	return framework, nil
 }
 
-// virtualEpoch is when a virtual clock is taken to stand before its first instant, so
-// that what is loaded then is in force for everything that comes.
+// virtualEpoch is the instant of records made before a virtual clock has started, so that
+// they are in force for everything that follows.
 var virtualEpoch = time.Unix(0, 0).UTC()
 
 // recordFile appends the differences between a file and its district's register.
-func (e *Engine) recordFile(ctx context.Context, f *organisation.File, cal *calendar.Calendar, scale *finding.Framework, by string) (RegisterUpdate, error) {
+func (e *Engine) recordFile(
+	ctx context.Context, f *organisation.File, cal *calendar.Calendar, framework *finding.Framework, by string,
+) (RegisterUpdate, error) {
 	return e.appendToRegister(ctx, f.District, func(s *register.State, now time.Time) ([]register.Record, error) {
-		return s.RecordsForFile(f, cal, scale, by, now)
+		return s.RecordsForFile(f, cal, framework, by, now)
 	})
 }
 
-// appendToRegister puts records into the register of a district that are made for it as it stands.
-func (e *Engine) appendToRegister(ctx context.Context, district string, changes func(*register.State, time.Time) ([]register.Record, error)) (RegisterUpdate, error) {
+// appendToRegister appends the records that changes builds from a district's current
+// register. It calls changes again if someone else was faster.
+func (e *Engine) appendToRegister(
+	ctx context.Context, district string, changes func(*register.State, time.Time) ([]register.Record, error),
+) (RegisterUpdate, error) {
 	out := RegisterUpdate{District: district}
 	now, err := e.Now(ctx)
 	if err != nil {
@@ -335,7 +342,7 @@ func (e *Engine) appendToRegister(ctx context.Context, district string, changes 
 		withHint("thử lại", "try again")
 }
 
-// advancePast moves a virtual clock past a record, which else would not count yet.
+// advancePast moves a virtual clock past a record, which counts only after its instant.
 func (e *Engine) advancePast(ctx context.Context, at time.Time) error {
 	if !e.virtual {
 		return nil

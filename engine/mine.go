@@ -14,34 +14,34 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Why says for what reason a case is among somebody's work.
+// Why is the reason that a case is among an officer's work.
 type Why string
 
-// The reasons.
+// The values of Case.Why.
 const (
-	WhyHeld       Why = "held"       // they have taken it on
-	WhyUnclaimed  Why = "unclaimed"  // it waits in a unit of theirs for somebody to take it
-	WhySubstitute Why = "substitute" // it is that of somebody for whom they stand in
-	WhyWaiting    Why = "waiting"    // theirs, and nothing to be done before others act
+	WhyHeld       Why = "held"       // they have claimed it
+	WhyUnclaimed  Why = "unclaimed"  // it is in the pool of one of their units
+	WhySubstitute Why = "substitute" // it belongs to an officer they stand in for
+	WhyWaiting    Why = "waiting"    // it is theirs, but waits for someone else
 	WhyListed     Why = "listed"     // a list of an official system names them
-	WhyAsked      Why = "asked"      // not theirs now, but they are to say what happened
-	WhyVacant     Why = "vacant"     // nobody in a unit that they lead can take it
-	WhyAbsent     Why = "absent"     // who has claimed it there is away, with nobody in their place
+	WhyAsked      Why = "asked"      // it is not theirs now, but they must answer a finding
+	WhyVacant     Why = "vacant"     // they lead its unit, where nobody has the role
+	WhyAbsent     Why = "absent"     // they lead its unit, and its officer is away without a substitute
 )
 
-// collectWork gathers the open cases of a district that are somebody's to do something about. A
-// page takes what summaries name first; all of it is read by units. Of cases that changed
-// since the summaries were kept the case itself tells, and of those in which a finding
-// waits for an answer of theirs, which may be with others now, or have ended.
+// collectWork collects the work of the officer Query.Mine in a district. A page is read
+// through summaries, and the whole list unit by unit. Two kinds of case are loaded up
+// front: those whose summaries are out of date, and those with a finding that the officer
+// must answer, which may have ended or be held by others.
 func (l *lister) collectWork(ctx context.Context, district string) error {
-	d, err := l.register(ctx, district)
+	reg, err := l.register(ctx, district)
 	if err != nil {
 		return err
 	}
 	if err := l.projectDistrict(ctx, district); err != nil {
 		return err
 	}
-	w := workload{org: d.Timeline.Latest(), now: l.now, people: []string{l.q.Mine}}
+	w := workload{org: reg.Timeline.Latest(), now: l.now, people: []string{l.q.Mine}}
 	w.people = append(w.people, w.org.StandsInFor(l.q.Mine, l.now)...)
 	for _, u := range w.org.Units() {
 		if w.leads(u.ID) || slices.ContainsFunc(w.people, func(p string) bool {
@@ -57,79 +57,82 @@ func (l *lister) collectWork(ctx context.Context, district string) error {
 	if w.asked, err = l.casesAwaitingAnswer(ctx, w.org, district, changed); err != nil {
 		return err
 	}
-	known := setOf(changed)
+	loaded := setOf(changed)
 	for id := range w.asked {
-		known[id] = true
+		loaded[id] = true
 	}
-	if err := l.collectByID(ctx, district, slices.Collect(maps.Keys(known))); err != nil {
+	if err := l.collectByID(ctx, district, slices.Collect(maps.Keys(loaded))); err != nil {
 		return err
 	}
-	l.loaded = slices.DeleteFunc(l.loaded, func(x listItem) bool { return x.log == district && !w.includes(x.view) })
+	l.loaded = slices.DeleteFunc(l.loaded, func(item listItem) bool { return item.log == district && !w.includes(item.view) })
 	for _, unit := range w.units {
 		if l.q.Limit > 0 {
-			s := l.addStream(district, known)
+			s := l.addStream(district, loaded)
 			s.Unit, s.Status, s.workload = unit, store.Open, &w
-		} else if err := l.collectUnit(ctx, &w, known, store.Query{District: district, Unit: unit, Status: store.Open}); err != nil {
+		} else if err := l.collectUnit(ctx, &w, loaded, store.Query{District: district, Unit: unit, Status: store.Open}); err != nil {
 			return err
 		}
 	}
 	return l.collectListed(ctx, district)
 }
 
-// workload is somebody whose work is asked for, with those for whom they stand in.
+// workload decides which cases are the work of an officer.
 type workload struct {
 	org    *organisation.View
 	now    time.Time
-	people []string // they come first
-	units  []string // in which any of these has a post
+	people []string // the officer, then those they stand in for
+	units  []string // where any of these people has a post
 	asked  map[uuid.UUID]bool
 }
 
-// mayInclude reports whether a case that an officer has claimed, or nobody, can be theirs.
+// mayInclude reports whether a case that officer has claimed ("" for nobody) can be part of the work.
 func (w *workload) mayInclude(officer string) bool {
 	return officer == "" || slices.Contains(w.people, officer) || !w.org.IsCovered(officer, w.now)
 }
 
-// leads reports whether they hand out the work of a unit.
+// leads reports whether any of the people assigns the work of a unit.
 func (w *workload) leads(unit string) bool {
 	return slices.ContainsFunc(w.people, func(p string) bool { return w.org.MayAssign(p, unit, w.now) })
 }
 
-// includes reports whether a case is among their work, and says in it why.
+// includes reports whether a case is part of the work, and sets its Why, For and NeedsAnswer.
 func (w *workload) includes(c *Case) bool {
 	id, _ := uuid.Parse(c.ID) // a case that was read has one
 	c.NeedsAnswer = w.asked[id]
-	whose := -1
+	owner := -1
 	if c.Outcome == "" && slices.Contains(w.units, c.Holder.Unit) {
-		whose = slices.IndexFunc(w.people, func(p string) bool {
+		owner = slices.IndexFunc(w.people, func(p string) bool {
 			return c.Holder.Officer == p || c.Holder.Officer == "" && w.org.HasRole(p, c.Holder.Unit, c.Holder.Role)
 		})
 	}
 	switch {
-	case whose < 0 && c.Vacant && w.leads(c.Holder.Unit):
+	case owner < 0 && c.Vacant && w.leads(c.Holder.Unit):
 		c.Why = WhyVacant
-	case whose < 0 && c.Outcome == "" && !w.org.IsCovered(c.Holder.Officer, w.now) && w.leads(c.Holder.Unit):
+	case owner < 0 && c.Outcome == "" && !w.org.IsCovered(c.Holder.Officer, w.now) && w.leads(c.Holder.Unit):
 		c.Why = WhyAbsent
-	case whose < 0:
+	case owner < 0:
 		c.Why = WhyAsked
 		return c.NeedsAnswer
 	case c.WaitsFor != "" || c.Suspended:
 		c.Why = WhyWaiting
-	case whose > 0:
+	case owner > 0:
 		c.Why = WhySubstitute
 	case c.Holder.Officer == "":
 		c.Why = WhyUnclaimed
 	default:
 		c.Why = WhyHeld
 	}
-	if whose > 0 {
-		c.For = w.people[whose]
+	if owner > 0 {
+		c.For = w.people[owner]
 	}
 	return true
 }
 
-// casesAwaitingAnswer finds the cases in which a finding waits for an answer of theirs.
-func (l *lister) casesAwaitingAnswer(ctx context.Context, org *organisation.View, district string, changed []uuid.UUID) (map[uuid.UUID]bool, error) {
+// casesAwaitingAnswer returns the cases with a finding that the officer must answer. For
+// the changed cases it reads the journal instead of the summary.
+func (l *lister) casesAwaitingAnswer(
+	ctx context.Context, org *organisation.View, district string, changed []uuid.UUID,
+) (map[uuid.UUID]bool, error) {
 	all, err := l.store.AwaitingAnswer(ctx, district)
 	if err != nil {
 		return nil, wrap(err)
@@ -160,27 +163,27 @@ func (l *lister) casesAwaitingAnswer(ctx context.Context, org *organisation.View
 	return asked, nil
 }
 
-// collectUnit adds the cases of a unit that are theirs, but for those that are known.
-func (l *lister) collectUnit(ctx context.Context, w *workload, known map[uuid.UUID]bool, q store.Query) error {
+// collectUnit adds the cases of a unit that are part of the work and not loaded yet.
+func (l *lister) collectUnit(ctx context.Context, w *workload, loaded map[uuid.UUID]bool, q store.Query) error {
 	for row, err := range store.All(ctx, l.store, q) {
 		if err != nil {
 			return wrap(err)
 		}
-		if known[row.Case] || !w.mayInclude(row.Officer) {
+		if loaded[row.Case] || !w.mayInclude(row.Officer) {
 			continue
 		}
-		x, err := l.decode(ctx, &row)
+		item, err := l.decode(ctx, &row)
 		if err != nil {
 			return err
 		}
-		if w.includes(x.view) {
-			l.add(x)
+		if w.includes(item.view) {
+			l.add(item)
 		}
 	}
 	return nil
 }
 
-// collectListed adds the dossiers of official systems whose lists name the officer.
+// collectListed adds the watched dossiers whose lists name the officer.
 func (l *lister) collectListed(ctx context.Context, district string) error {
 	watched, err := l.WatchedCases(ctx, district, time.Time{})
 	if err != nil || len(watched) == 0 {
@@ -199,8 +202,10 @@ func (l *lister) collectListed(ctx context.Context, district string) error {
 	return nil
 }
 
-// isListed reports whether a list says that an officer has a watched dossier.
+// isListed reports whether the latest list names an officer as the holder of a watched dossier.
 func (c *Case) isListed(names *Names, officer string) bool {
-	me := []string{i18n.Fold(officer), i18n.Fold(names.Officer(officer))}
-	return c.Holder.Officer != "" && slices.ContainsFunc(strings.Split(c.Holder.Officer, ";"), func(name string) bool { return slices.Contains(me, i18n.Fold(name)) })
+	ownNames := []string{i18n.Fold(officer), i18n.Fold(names.Officer(officer))}
+	return c.Holder.Officer != "" && slices.ContainsFunc(strings.Split(c.Holder.Officer, ";"), func(name string) bool {
+		return slices.Contains(ownNames, i18n.Fold(name))
+	})
 }

@@ -13,19 +13,19 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Names are what a district and its people are called. They lie beside the register,
-// whose hashed records bear ids, so that they can be erased. Who has left keeps their
-// name until then: old cases still speak of them.
+// Names are the display names of a district and its officers. They are stored outside the
+// register, whose hashed records hold only ids, so that they can be erased. An officer who
+// has left keeps their name until then, because old cases refer to them.
 type Names struct {
-	// District is the title of the district, its id if it has none.
+	// District is the district's title, or its id if it has none.
 	District i18n.Text
-	// Officers are those with a name or a login, by id.
+	// Officers are the officers who have a name or a login, by id.
 	Officers map[string]organisation.Person
 
 	readAt time.Time
 }
 
-// Officer is the name of an officer, or their id where they have none.
+// Officer returns the display name of an officer, or their id if they have none.
 func (n *Names) Officer(id string) string {
 	if name := n.Officers[id].Name; name != "" {
 		return name
@@ -33,15 +33,15 @@ func (n *Names) Officer(id string) string {
 	return id
 }
 
-// namesTTL is for how long names that were read are good; what another engine
-// changed or erased is seen by then.
+// namesTTL is how long names are cached. Changes and erasures by another engine show after that.
 const namesTTL = 10 * time.Second
 
-// Names returns what a district and its people are called.
+// Names returns the display names of a district and its officers. The result is shared and
+// must not be changed.
 func (e *Engine) Names(ctx context.Context, district string) (*Names, error) {
 	now := e.config.Now()
-	if known, ok := e.names.Load(district); ok {
-		if n := known.(*Names); now.Sub(n.readAt) < namesTTL {
+	if cached, ok := e.names.Load(district); ok {
+		if n := cached.(*Names); now.Sub(n.readAt) < namesTTL {
 			return n, nil
 		}
 	}
@@ -65,8 +65,7 @@ func (e *Engine) Names(ctx context.Context, district string) (*Names, error) {
 	return n, nil
 }
 
-// districtTitle is what a district is called in a sentence; where its name cannot be read its id
-// will do.
+// districtTitle returns the title of a district for a message, or its id if the title cannot be read.
 func (e *Engine) districtTitle(ctx context.Context, district string) i18n.Text {
 	if n, err := e.Names(ctx, district); err == nil {
 		return n.District
@@ -74,9 +73,10 @@ func (e *Engine) districtTitle(ctx context.Context, district string) i18n.Text {
 	return bilingual(district, district)
 }
 
-// useDisplayNames has a refusal call people and districts by their names.
+// useDisplayNames replaces the ids of officers and districts in a refusal's reason with
+// their display names.
 func (e *Engine) useDisplayNames(ctx context.Context, district string, r *casefile.Refusal) {
-	if n, err := e.Names(ctx, district); err == nil { // else ids will do
+	if n, err := e.Names(ctx, district); err == nil { // otherwise the ids stay
 		r.UseDisplayNames(n.Officer)
 	}
 	if r.Code == casefile.CodeContinued {
@@ -84,10 +84,10 @@ func (e *Engine) useDisplayNames(ctx context.Context, district string, r *casefi
 	}
 }
 
-// ForgetOfficer erases the name and login of an officer, also in the districts that theirs
-// continues. Their id stays in the journals. It is an ErrNotFound if no name is kept.
+// ForgetOfficer erases the name and login of an officer in a whole ward. Their id stays in
+// the journals. It returns ErrNotFound if no name is stored.
 func (e *Engine) ForgetOfficer(ctx context.Context, district, officer string) error {
-	if district == "" { // an id is one person in one ward only
+	if district == "" { // an id identifies a person only within a ward
 		return &Error{Kind: ErrNotFound, Message: noDistrict(district)}
 	}
 	logs, err := e.Logs(ctx, district)
@@ -101,7 +101,7 @@ func (e *Engine) ForgetOfficer(ctx context.Context, district, officer string) er
 		if err != nil {
 			return err
 		}
-		if _, there := n.Officers[officer]; !there {
+		if _, ok := n.Officers[officer]; !ok {
 			continue
 		}
 		if err := e.putNames(ctx, log, []store.Note{{Kind: node.NameKind, Name: officer}}); err != nil {
@@ -110,14 +110,15 @@ func (e *Engine) ForgetOfficer(ctx context.Context, district, officer string) er
 		erased = true
 	}
 	if !erased {
-		return &Error{Kind: ErrNotFound, Message: i18n.Textf("«%s» không có tên được lưu ở %v", "no name of «%s» is kept in %v", officer, e.districtTitle(ctx, district))}
+		message := i18n.Textf("«%s» không có tên được lưu ở %v", "no name of «%s» is kept in %v", officer, e.districtTitle(ctx, district))
+		return &Error{Kind: ErrNotFound, Message: message}
 	}
 	return nil
 }
 
-// saveNames keeps the names that a file gives, and erases those that it no longer
-// gives to people who are in it; also beside the districts that this one continues,
-// whose cases are decided by the same people.
+// saveNames stores the display names that a file gives, and erases those that it no longer
+// gives to officers it lists. It does the same in the districts that the file continues,
+// whose cases the same people handle.
 func (e *Engine) saveNames(ctx context.Context, f *organisation.File) error {
 	for _, district := range append([]string{f.District}, f.Continues...) {
 		if err := e.saveNamesIn(ctx, district, f); err != nil {
@@ -128,18 +129,18 @@ func (e *Engine) saveNames(ctx context.Context, f *organisation.File) error {
 }
 
 func (e *Engine) saveNamesIn(ctx context.Context, district string, f *organisation.File) error {
-	kept, err := e.store.Notes(ctx, node.NameKind, district)
+	stored, err := e.store.Notes(ctx, node.NameKind, district)
 	if err != nil {
 		return wrap(err)
 	}
 	old := map[string][]byte{}
-	for _, n := range kept {
+	for _, n := range stored {
 		old[n.Name] = n.Value
 	}
 	var changed []store.Note
-	call := func(id string, none bool, v any) error {
+	set := func(id string, isEmpty bool, v any) error {
 		var value []byte
-		if !none {
+		if !isEmpty {
 			if value, err = json.Marshal(v); err != nil {
 				return err
 			}
@@ -149,13 +150,13 @@ func (e *Engine) saveNamesIn(ctx context.Context, district string, f *organisati
 		}
 		return nil
 	}
-	if district == f.District { // one that is no more keeps its title
-		if err := call("", f.Title.IsZero(), f.Title); err != nil {
+	if district == f.District { // a continued district keeps its own title
+		if err := set("", f.Title.IsZero(), f.Title); err != nil {
 			return err
 		}
 	}
 	for id, p := range f.People() {
-		if err := call(id, p == organisation.Person{}, p); err != nil {
+		if err := set(id, p == organisation.Person{}, p); err != nil {
 			return err
 		}
 	}

@@ -17,34 +17,32 @@ import (
 type Option struct {
 	Event string
 	Title i18n.Text
-	// By are those who may make it: roles, or holder, applicant, parent; of
-	// built-in events also head (of the holding unit), officer (any that the
-	// procedure binds) and maker (of the last move).
+	// By says who may execute it: roles, holder, applicant or parent. A built-in event may also have
+	// head (of the holding unit), officer (any that the procedure binds) or maker (of the last move).
 	By []string
-	// ByTitles are their titles, in the same order.
+	// ByTitles are the titles of By, in the same order.
 	ByTitles []i18n.Text
-	// Needs are what it must carry; Optional ones end in "?".
+	// Needs are the inputs that the command must carry. Optional ones end in "?".
 	Needs []string
-	// Onward reports that the state leads on by it towards the result: not back, not to
-	// papers that lack, not out without one. The first such is the usual next move.
+	// Onward is set if it leads towards the result: it does not send the case back, request missing
+	// papers, or end the case without a result. The first such option is the usual next move.
 	Onward bool
-	// Ends are the titles of the final states to which it leads without a result, none if
-	// the case may stay open or get one.
+	// Ends are the titles of the final states without a result to which it leads. It is
+	// empty if the case may stay open or get a result.
 	Ends []i18n.Text
-	// For is whom the person who asked acts for, "" themselves; Fields are those of
-	// its form, and Refusal says why it is impossible, nil if it is not. Only
-	// Engine.Options tells them.
+	// For, Fields and Refusal are set only by [Engine.Options]. For is the person the actor would
+	// stand in for, or "". Fields is the form. Refusal says why the event is impossible, or is nil.
 	For     string
 	Fields  []casefile.Field
 	Refusal *casefile.Refusal
 }
 
-// Options answers what can be done now: to o.Case or, where that is empty, by opening a
-// case of o.Procedure. Each answer has the form of its event, given what o fills in so
-// far, and says why not where it is impossible; what the form does not ask for must be
-// left out. Where o names an event, only that is answered; without an actor, persons are
-// not checked. Nothing is written. o.ID and o.At are not read: an engine of AsOf answers
-// for another instant.
+// Options returns what can be done now to o.Case or, if that is empty, how a case of o.Procedure
+// can be opened. Each option has the form of its event, given what o has filled in so far, and a
+// refusal if it is impossible. A command must leave out whatever the form does not ask for.
+//
+// If o names an event, only that option is returned. Without an actor, persons are not checked.
+// Options writes nothing, and ignores o.ID and o.At; use [Engine.AsOf] for another instant.
 func (e *Engine) Options(ctx context.Context, o Opening) ([]Option, error) {
 	now, err := e.commandTime(ctx, time.Time{})
 	if err != nil {
@@ -135,7 +133,7 @@ func (e *Engine) sortOptions(ctx context.Context, m *procedure.Machine, state st
 			if err != nil {
 				return err
 			}
-			if i := slices.IndexFunc(mv.Needs, func(n procedure.Need) bool { return n.Name == name }); i >= 0 {
+			if i := slices.IndexFunc(mv.Needs, func(need procedure.Need) bool { return need.Name == name }); i >= 0 {
 				mv.Needs = slices.Insert(slices.Clone(mv.Needs), i+1, m.Open.Contact...)
 			}
 		}
@@ -144,7 +142,7 @@ func (e *Engine) sortOptions(ctx context.Context, m *procedure.Machine, state st
 			needs = append(needs, b.Needs...)
 		}
 		needIndex := func(f casefile.Field) int {
-			return indexOrLen(needs, func(n procedure.Need) bool { return n.Name == f.Name })
+			return indexOrLen(needs, func(need procedure.Need) bool { return need.Name == f.Name })
 		}
 		slices.SortStableFunc(o.Fields, func(a, b casefile.Field) int { return cmp.Compare(needIndex(a), needIndex(b)) })
 	}
@@ -159,55 +157,58 @@ func indexOrLen[T any](s []T, match func(T) bool) int {
 	return len(s)
 }
 
-// describeOptions puts what can be done now into words.
+// describeOptions adds titles and display names to options.
 func describeOptions(m *procedure.Machine, names *Names, c *casefile.Case, options []casefile.Option) (list []Option) {
 	for _, o := range options {
-		n := Option{Event: o.Event, Title: o.Title, By: slices.Clone(o.By), ByTitles: actorTitles(m, names, c, o.By), For: o.For, Fields: o.Fields, Refusal: o.Refusal}
-		for _, f := range n.Fields {
+		opt := Option{
+			Event: o.Event, Title: o.Title, By: slices.Clone(o.By), ByTitles: actorTitles(m, names, c, o.By),
+			For: o.For, Fields: o.Fields, Refusal: o.Refusal,
+		}
+		for _, f := range opt.Fields {
 			for i := range f.Choices {
 				if name := names.Officers[f.Choices[i].Value].Name; f.Kind == casefile.OfficerField && name != "" {
 					f.Choices[i].Title = bilingual(name, name)
 				}
 			}
 		}
-		n.classify(m, o.Move)
+		opt.classify(m, o.Move)
 		for _, need := range o.Needs {
 			if need.Optional {
 				need.Name += "?"
 			}
-			n.Needs = append(n.Needs, need.Name)
+			opt.Needs = append(opt.Needs, need.Name)
 		}
-		list = append(list, n)
+		list = append(list, opt)
 	}
 	return list
 }
 
-// classify tells where a move takes a case. A built-in event is no move.
-func (n *Option) classify(m *procedure.Machine, mv *procedure.Move) {
+// classify sets Onward and Ends. mv is nil for a built-in event.
+func (opt *Option) classify(m *procedure.Machine, mv *procedure.Move) {
 	if mv == nil {
 		return
 	}
-	detour := slices.ContainsFunc(mv.Needs, func(need procedure.Need) bool { return need.Name == procedure.NeedLacks })
-	goesOn := false // or ends well
+	asksForPapers := slices.ContainsFunc(mv.Needs, func(need procedure.Need) bool { return need.Name == procedure.NeedLacks })
+	canSucceed := false // a branch leaves the case open or gives it a result
 	for i := range mv.Branches {
 		b := &mv.Branches[i]
 		if !b.Refuse.IsZero() {
 			continue
 		}
-		to := m.State(b.To) // nil: the case stays where it is
-		lost := to != nil && to.Final() && to.Outcome != procedure.Done
-		if lost && !slices.Contains(n.Ends, to.Title) {
-			n.Ends = append(n.Ends, to.Title)
+		to := m.State(b.To) // nil if the case stays in its state
+		fails := to != nil && to.Final() && to.Outcome != procedure.Done
+		if fails && !slices.Contains(opt.Ends, to.Title) {
+			opt.Ends = append(opt.Ends, to.Title)
 		}
-		goesOn = goesOn || !lost
-		n.Onward = n.Onward || !detour && !b.SendsBack && to != nil && !lost
+		canSucceed = canSucceed || !fails
+		opt.Onward = opt.Onward || !asksForPapers && !b.SendsBack && to != nil && !fails
 	}
-	if goesOn {
-		n.Ends = nil
+	if canSucceed {
+		opt.Ends = nil
 	}
 }
 
-// actorTitles says in words who by is.
+// actorTitles returns the titles for Option.By.
 func actorTitles(m *procedure.Machine, names *Names, c *casefile.Case, by []string) []i18n.Text {
 	out := make([]i18n.Text, len(by))
 	for i, name := range by {
@@ -233,18 +234,18 @@ func actorTitles(m *procedure.Machine, names *Names, c *casefile.Case, by []stri
 	return out
 }
 
-// Allowed lists what a person may do to a case now, sorted by event: what the
-// state offers and roles, separation of duties and bounds leave. whom is as in
-// Command.For. Guards are asked only when the command comes.
+// Allowed returns the events that actor, standing in for whom, may execute on a case now,
+// sorted by event. It checks the state, roles, separation of duties and bounds, but no
+// guards. It is a cheap alternative to [Engine.Options] for programs that need no forms.
 func (e *Engine) Allowed(ctx context.Context, district, id, actor, whom string) ([]casefile.Option, error) {
 	c, m, err := e.loadCase(ctx, district, id)
 	if err != nil {
 		return nil, err
 	}
-	d, err := e.register(ctx, c.District)
+	reg, err := e.register(ctx, c.District)
 	if err != nil {
 		return nil, err
 	}
 	now, err := e.nowFor(ctx, c)
-	return casefile.OptionsFor(m, d.Timeline, c, actor, whom, now), err
+	return casefile.OptionsFor(m, reg.Timeline, c, actor, whom, now), err
 }

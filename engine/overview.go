@@ -10,39 +10,40 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Overview is what the cases of a district say together. It is counted from their
-// summaries, so it costs the same however long the journals are.
+// Overview counts the cases of a district. It is computed from summaries, so its cost does
+// not depend on the length of the journals.
 type Overview struct {
 	District string
-	// Position is that of the last entry of the district's log that is counted,
-	// Behind how many came after it; of several logs (see Engine.Logs), their sums.
+	// Position is the last log position that is counted, and Behind the number of entries
+	// after it. For a ward with several logs they are sums.
 	Position, Behind int64
 	Groups           []Group
 }
 
-// Grouping says by what cases are told apart, beside their outcome: procedure, month of
-// the opening ("2026-03"), unit that has them ("" once ended), what was found in them.
+// Grouping says what cases are grouped by, besides their outcome: the procedure, the month of the
+// opening ("2026-03"), the holding unit ("" once ended), the indicators that found something.
 type Grouping struct{ Procedure, Month, Unit, Found bool }
 
-// Group is how many cases are alike. All but Outcome are zero unless they are counted by.
+// Group counts cases that are alike. Procedure, Month, Unit and Found are zero unless the
+// Grouping selects them.
 type Group struct {
 	Procedure, Month, Unit string
 
 	Outcome string // "" while open
 	// Found are the ids of the indicators that found something in each of them.
 	Found []string
-	// Cases is how many there are, Late in how many of them an office is late now.
+	// Cases is the number of cases, and Late the number in which an office is late now.
 	Cases, Late int64
-	// LateSince is when the first of the late ones became late; zero for none.
+	// LateSince is when the first of those became late, or zero.
 	LateSince time.Time
-	// Settled is how many that people brought were settled under a time limit, SettledLate
-	// how many of these after the due in force. Reports count the same.
+	// Settled is the number of applications that were settled under a time limit, and SettledLate
+	// the number of those settled after the due in force. Reports count the same way.
 	Settled, SettledLate int64
 }
 
-// Overview counts the cases of districts, in their order, or of all there are when none
-// is named. What only the passing of time finds may be a quarter of an hour old; who is
-// late is not.
+// Overview counts the cases of the named districts, in that order, or of all districts if
+// none is named. Findings that only the passing of time causes may be a quarter of an hour
+// old; Late is exact.
 func (e *Engine) Overview(ctx context.Context, by Grouping, names ...string) ([]Overview, error) {
 	ctx = WithRegisterCache(ctx)
 	now, err := e.Now(ctx)
@@ -57,9 +58,9 @@ func (e *Engine) Overview(ctx context.Context, by Grouping, names ...string) ([]
 	if err != nil {
 		return nil, wrap(err)
 	}
-	there := map[string]store.District{}
+	byName := map[string]store.District{}
 	for _, d := range districts {
-		there[d.Name] = d
+		byName[d.Name] = d
 	}
 	if len(names) == 0 {
 		if names, err = e.Districts(ctx); err != nil {
@@ -68,7 +69,7 @@ func (e *Engine) Overview(ctx context.Context, by Grouping, names ...string) ([]
 	}
 	all, logs := make([]Overview, len(names)), make([][]string, len(names))
 	for i, name := range names {
-		if _, known := there[name]; !known {
+		if _, ok := byName[name]; !ok {
 			return nil, &Error{Kind: ErrNotFound, Message: noDistrict(name)}
 		}
 		if logs[i], err = e.Logs(ctx, name); err != nil {
@@ -83,7 +84,7 @@ func (e *Engine) Overview(ctx context.Context, by Grouping, names ...string) ([]
 		o := Overview{District: name}
 		sum := tally{index: map[store.Group]int{}}
 		for _, log := range logs[i] {
-			o.Position, o.Behind = o.Position+positions[log], o.Behind+there[log].Log-positions[log]
+			o.Position, o.Behind = o.Position+positions[log], o.Behind+byName[log].Log-positions[log]
 			sum.add(counts[log])
 		}
 		o.Groups = sum.groups
@@ -92,7 +93,7 @@ func (e *Engine) Overview(ctx context.Context, by Grouping, names ...string) ([]
 	return all, nil
 }
 
-// tally adds up what is alike in several logs.
+// tally adds up the groups of several logs.
 type tally struct {
 	groups []Group
 	index  map[store.Group]int
@@ -100,11 +101,13 @@ type tally struct {
 
 func (t *tally) add(counts []store.Count) {
 	for _, c := range counts {
-		i, known := t.index[c.Group]
-		if !known {
+		i, ok := t.index[c.Group]
+		if !ok {
 			i = len(t.groups)
 			t.index[c.Group] = i
-			t.groups = append(t.groups, Group{Procedure: c.Procedure, Month: c.Month, Unit: c.Unit, Outcome: c.Outcome, Found: strings.Fields(c.Found)})
+			t.groups = append(t.groups, Group{
+				Procedure: c.Procedure, Month: c.Month, Unit: c.Unit, Outcome: c.Outcome, Found: strings.Fields(c.Found),
+			})
 		}
 		g := &t.groups[i]
 		if g.LateSince.IsZero() || !c.LateSince.IsZero() && c.LateSince.Before(g.LateSince) {
@@ -114,11 +117,11 @@ func (t *tally) add(counts []store.Count) {
 	}
 }
 
-// Lag is how far a reader of a district's log has come. Readers do what must happen
-// behind a commit: open and join children, keep summaries.
+// Lag says how far a reader has come in a district's log. Readers do the work that follows
+// a commit: they open and join child cases, and write summaries.
 type Lag = node.Lag
 
-// Lags says how far the readers of each district's log have come.
+// Lags returns the lag of each reader in each district.
 func (e *Engine) Lags(ctx context.Context) ([]Lag, error) {
 	lags, err := e.node.Lags(ctx)
 	return lags, wrap(err)

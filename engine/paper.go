@@ -16,41 +16,40 @@ import (
 	"github.com/motcua/motcua/engine/store/record"
 )
 
-// Paper is a document that somebody brought.
+// Paper is an uploaded file.
 type Paper struct {
-	// ID is what a command carries in Documents. Whoever has it may hand the paper in,
-	// and can prove what it was: it belongs in no address and no log.
+	// ID is the value for Command.Documents. Anyone who has it can hand the paper in and
+	// prove its content, so it must not appear in URLs or logs.
 	ID string
-	// Type is what its first bytes show it to be, of those types that browsers show and
-	// that run nothing: pictures and PDF. Anything else is "application/octet-stream".
+	// Type is the media type that its first bytes show, if it is a picture or PDF, which
+	// browsers display without running anything. Otherwise it is "application/octet-stream".
 	Type string
 	Size int64 // in bytes
-	// Inline: a browser may show it in its place. Else it is to be saved as a file.
+	// Inline is set if a browser may display it. Otherwise it must be offered as a download.
 	Inline bool
 }
 
-// PaperFile is an open paper, for the caller to close.
+// PaperFile is an open paper. The caller must close it.
 type PaperFile struct {
 	Paper
 	io.ReadSeekCloser
 }
 
-// Receive takes a paper in before the command that hands it in, which carries its ID. It
-// reads r to its end, however long that is, and keeps the bytes under a name that tells
-// nothing of them. An error of r is returned as it is, and nothing is kept; so limits are
-// the caller's. Sent again, a command needs no new paper. One that no command brought
-// within a day is thrown away.
+// Receive uploads a paper, whose ID a command then hands in. It reads r to its end, so the
+// caller must enforce any size limit; an error of r is returned unchanged, and nothing is
+// stored. The file's name in the store reveals nothing of its content. A retried command
+// needs no new upload. A paper that no command hands in within a day is removed.
 func (e *Engine) Receive(ctx context.Context, r io.Reader) (Paper, error) {
 	var p paperID
 	if _, err := io.ReadFull(e.config.Random, p.salt[:]); err != nil {
 		return Paper{}, fmt.Errorf("no randomness for a salt: %w", err)
 	}
-	from := &errorReader{Reader: r}
+	source := &errorReader{Reader: r}
 	var head fileHead
 	var size int64
 	write := func(w io.Writer) (_ string, err error) {
 		sum := sha256.New()
-		if size, err = io.Copy(io.MultiWriter(w, sum, &head), from); err != nil {
+		if size, err = io.Copy(io.MultiWriter(w, sum, &head), source); err != nil {
 			return "", err
 		}
 		if size == 0 {
@@ -60,20 +59,20 @@ func (e *Engine) Receive(ctx context.Context, r io.Reader) (Paper, error) {
 		return p.name(), nil
 	}
 	var err error
-	if e.node.Papers == nil { // nobody keeps any, or somebody only asks
+	if e.node.Papers == nil { // papers are not stored, or this is an AsOf engine
 		_, err = write(io.Discard)
 	} else {
 		err = e.node.Papers.Put(ctx, write)
 	}
-	if from.err != nil {
-		return Paper{}, from.err
+	if source.err != nil {
+		return Paper{}, source.err
 	}
 	out := Paper{ID: p.String(), Size: size}
 	out.Type, out.Inline = head.contentType()
 	return out, paperStoreError(err)
 }
 
-// paperStoreError gives an error of where papers are kept the kind that callers know it by.
+// paperStoreError converts an error of Config.Papers into an *Error.
 func paperStoreError(err error) error {
 	if _, known := errors.AsType[*Error](err); known || err == nil {
 		return err
@@ -82,7 +81,7 @@ func paperStoreError(err error) error {
 		withHint("kiểm tra --papers và ổ đĩa", "look at --papers and the disk").withCause(err)
 }
 
-// errorReader keeps the error with which a reader ended before its time.
+// errorReader remembers the error of a reader, to tell it from an error of the paper store.
 type errorReader struct {
 	io.Reader
 	err error
@@ -96,7 +95,7 @@ func (r *errorReader) Read(b []byte) (int, error) {
 	return n, err
 }
 
-// fileHead is the first bytes of a paper.
+// fileHead keeps the first bytes written to it.
 type fileHead struct {
 	b [12]byte
 	n int
@@ -107,9 +106,9 @@ func (h *fileHead) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// inlineTypes are the types that browsers show and that run nothing, by how their files begin;
-// a dot is any byte.
-var inlineTypes = []struct{ begins, name string }{
+// inlineTypes are the types that browsers display without running anything, by their magic
+// bytes. A dot matches any byte.
+var inlineTypes = []struct{ magic, name string }{
 	{"\xff\xd8\xff", "image/jpeg"},
 	{"\x89PNG\r\n\x1a\n", "image/png"},
 	{"GIF87a", "image/gif"},
@@ -120,10 +119,10 @@ var inlineTypes = []struct{ begins, name string }{
 
 func (h *fileHead) contentType() (name string, inline bool) {
 	for _, s := range inlineTypes {
-		begins := h.b[:min(len(s.begins), h.n)]
-		fits := len(begins) == len(s.begins)
-		for i := range begins {
-			fits = fits && (begins[i] == s.begins[i] || s.begins[i] == '.')
+		prefix := h.b[:min(len(s.magic), h.n)]
+		fits := len(prefix) == len(s.magic)
+		for i := range prefix {
+			fits = fits && (prefix[i] == s.magic[i] || s.magic[i] == '.')
 		}
 		if fits {
 			return s.name, true
@@ -132,10 +131,10 @@ func (h *fileHead) contentType() (name string, inline bool) {
 	return "application/octet-stream", false
 }
 
-// paperID is what the journal's commitment to a paper is made of.
+// paperID is the salt and digest from which the journal's commitment to a paper is made.
 type paperID struct{ salt, digest [sha256.Size]byte }
 
-// String writes it for a command.
+// String encodes it for Paper.ID.
 func (p *paperID) String() string {
 	return base64.RawURLEncoding.EncodeToString(append(p.salt[:], p.digest[:]...))
 }
@@ -149,11 +148,11 @@ func parsePaperID(text string) (p paperID, ok bool) {
 	return p, true
 }
 
-// name is that under which the paper is kept.
+// name returns the name under which the paper is stored.
 func (p *paperID) name() string { return node.PaperName(record.Commitment(p.salt[:], p.digest[:])) }
 
-// checkPapers refuses a command with papers that were not received, were handed in before,
-// or are about to be thrown away. One that was accepted before is answered all the same.
+// checkPapers rejects a command with a paper that was not uploaded, was handed in before,
+// or is about to be removed. The retry of an accepted command passes.
 func (e *Engine) checkPapers(ctx context.Context, r *request) error {
 	if e.node.Papers == nil {
 		return nil
@@ -161,9 +160,10 @@ func (e *Engine) checkPapers(ctx context.Context, r *request) error {
 	for _, name := range sortedKeys(r.cmd.Documents) {
 		id, ok := parsePaperID(r.cmd.Documents[name])
 		if !ok {
-			continue // which is said when the command is prepared
+			continue // prepare reports that
 		}
-		says := bilingual("giấy tờ «"+name+"» chưa gửi lên, hoặc gửi đã quá một ngày", "the document «"+name+"» was not received, or more than a day ago")
+		message := bilingual("giấy tờ «"+name+"» chưa gửi lên, hoặc gửi đã quá một ngày",
+			"the document «"+name+"» was not received, or more than a day ago")
 		p, err := e.node.Papers.Open(ctx, id.name())
 		if err == nil {
 			err = p.Close()
@@ -171,7 +171,7 @@ func (e *Engine) checkPapers(ctx context.Context, r *request) error {
 				continue
 			}
 			if p.Attached {
-				says = bilingual("giấy tờ «"+name+"» đã nộp trước đây", "the document «"+name+"» was handed in before")
+				message = bilingual("giấy tờ «"+name+"» đã nộp trước đây", "the document «"+name+"» was handed in before")
 			}
 		}
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
@@ -181,20 +181,20 @@ func (e *Engine) checkPapers(ctx context.Context, r *request) error {
 			return wrap(err)
 		}
 		return &Error{
-			Kind: ErrInvalid, Message: says,
+			Kind: ErrInvalid, Message: message,
 			Hint: bilingual("gửi lại tệp", "send the file again"),
 		}
 	}
 	return nil
 }
 
-// Document is a paper that was handed in to a case; of several under one name the last.
+// Document is a paper that was handed in to a case. If several have the same name, it is the last.
 type Document struct {
 	Name  string
 	Title i18n.Text
-	// Erased: an entry says so. Otherwise, with a Type of "", its file is not here.
+	// Erased is set if the paper was erased. Otherwise an empty Type means that its file is not here.
 	Erased bool
-	// Paper is what it is, without an ID.
+	// Paper describes the file. It has no ID.
 	Paper
 }
 
@@ -208,49 +208,50 @@ func (e *Engine) Documents(ctx context.Context, district, id string) ([]Document
 	return all, err
 }
 
-// OpenPaper opens a paper of a case by its name there. It is an ErrNotFound if there is none,
-// it was erased, or its file is not here, as in any copy for an audit. The engine does not
-// ask who wants it.
+// OpenPaper opens a paper of a case by the name of its document. It returns ErrNotFound if
+// there is none, if it was erased, or if its file is not here, as in any audit copy. It
+// does not check who is asking; see [Engine.MayRead].
 func (e *Engine) OpenPaper(ctx context.Context, district, id, name string) (*PaperFile, error) {
-	is, err := e.BackupInfo(ctx)
+	backup, err := e.BackupInfo(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if is.ForAudit {
+	if backup.ForAudit {
 		return nil, newError(ErrNotFound,
 			"bản sao này để kiểm tra, không kèm giấy tờ", "this copy is for an audit: documents were left out of it")
 	}
 	var found *PaperFile
-	says := bilingual("hồ sơ không có giấy tờ «"+name+"»", "the case has no document «"+name+"»")
+	message := bilingual("hồ sơ không có giấy tờ «"+name+"»", "the case has no document «"+name+"»")
 	err = e.eachDocument(ctx, district, id, func(d Document, c *PaperFile) error {
 		switch {
 		case d.Name != name:
 			return c.Close()
 		case d.Erased:
-			says = bilingual("giấy tờ «"+name+"» đã xóa", "the document «"+name+"» was erased")
+			message = bilingual("giấy tờ «"+name+"» đã xóa", "the document «"+name+"» was erased")
 		case c == nil:
-			says = bilingual("tệp của giấy tờ «"+name+"» không có ở đây", "the file of the document «"+name+"» is not here")
+			message = bilingual("tệp của giấy tờ «"+name+"» không có ở đây", "the file of the document «"+name+"» is not here")
 		}
 		found = c
 		return nil
 	})
 	if err == nil && found == nil {
-		err = &Error{Kind: ErrNotFound, Message: says}
+		err = &Error{Kind: ErrNotFound, Message: message}
 	}
 	return found, err
 }
 
-// eachDocument opens the papers of a case one by one; nil where there is none to open.
+// eachDocument opens the papers of a case one by one and passes them to each, which must
+// close them. The file is nil if there is none.
 func (e *Engine) eachDocument(ctx context.Context, district, id string, each func(Document, *PaperFile) error) error {
 	c, m, err := e.loadCase(ctx, district, id)
 	if err != nil {
 		return err
 	}
-	beside, err := e.privateValues(ctx, c)
+	private, err := e.privateValues(ctx, c)
 	if err != nil {
 		return err
 	}
-	is, err := e.BackupInfo(ctx)
+	backup, err := e.BackupInfo(ctx)
 	if err != nil {
 		return err
 	}
@@ -259,11 +260,11 @@ func (e *Engine) eachDocument(ctx context.Context, district, id string, each fun
 		if def := m.Document(doc.Name); def != nil {
 			d.Title = def.Title
 		}
-		d.Erased = !is.ForAudit && !slices.ContainsFunc(beside, func(p store.PrivateValue) bool {
+		d.Erased = !backup.ForAudit && !slices.ContainsFunc(private, func(p store.PrivateValue) bool {
 			return len(p.Value) > 0 && record.Commitment(p.Salt, p.Value) == doc.Commitment
 		})
 		var content *PaperFile
-		if !d.Erased && !is.ForAudit && e.config.Papers != nil {
+		if !d.Erased && !backup.ForAudit && e.config.Papers != nil {
 			if content, err = e.openPaperFile(ctx, doc.Commitment); err != nil {
 				return err
 			}
@@ -278,9 +279,9 @@ func (e *Engine) eachDocument(ctx context.Context, district, id string, each fun
 	return nil
 }
 
-// openPaperFile opens the paper to which an entry commits; nil if it is not here.
-func (e *Engine) openPaperFile(ctx context.Context, to casefile.Commitment) (*PaperFile, error) {
-	p, err := e.config.Papers.Open(ctx, node.PaperName(to))
+// openPaperFile opens the paper with a commitment. It returns nil if the file is not here.
+func (e *Engine) openPaperFile(ctx context.Context, commitment casefile.Commitment) (*PaperFile, error) {
+	p, err := e.config.Papers.Open(ctx, node.PaperName(commitment))
 	if errors.Is(err, store.ErrNotFound) {
 		return nil, nil
 	}
@@ -300,7 +301,7 @@ func (e *Engine) openPaperFile(ctx context.Context, to casefile.Commitment) (*Pa
 	return c, nil
 }
 
-// Close closes the paper; nil has nothing to close.
+// Close closes the paper. It does nothing for a nil *PaperFile.
 func (c *PaperFile) Close() error {
 	if c == nil {
 		return nil

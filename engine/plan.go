@@ -19,15 +19,14 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// planKind is the kind of the notes that keep district files for a date, each under
-// that date.
+// planKind is the kind of the notes that hold planned district files, each under its date.
 const planKind = "plan"
 
-// planPollInterval is how long an engine goes by the plans that it has seen: one that another
-// engine keeps is recorded within the first minute of its date.
+// planPollInterval is how often an engine checks for plans, so that one stored by another
+// engine is recorded within the first minute of its date.
 const planPollInterval = 30 * time.Second
 
-// plan is a district file that waits for its date, with the files it was loaded with.
+// plan is a district file that waits for its date, with the files that it refers to.
 type plan struct {
 	At     time.Time         `json:"at"` // when the date begins
 	By     string            `json:"by"`
@@ -38,22 +37,21 @@ type plan struct {
 	note store.Note
 }
 
-// Plan keeps a district file for a date to come, in place of the one kept for the
-// same date. It is checked at once, as LoadAs does. Run records it in the first
-// minute of that date, and where nothing runs, the next command does: no record of a
-// register bears a future date. By then it says all that holds for the district, as
-// any file does.
+// Plan stores a district file for a future date, replacing any file for the same date. The
+// file is checked at once, as by [Engine.LoadAs]. Register records cannot have a future
+// date, so Run records it in the first minute of that date; without Run, the next command
+// does. Like any district file it must describe the whole district.
 func (e *Engine) Plan(ctx context.Context, on calendar.Date, by, name string, file []byte, beside Lookup) (LoadResult, error) {
 	p := plan{Name: name, File: file, Beside: map[string][]byte{}}
-	var noting sync.Mutex // files are compiled side by side
-	looked := func(name string) ([]byte, error) {
+	var mu sync.Mutex // files are compiled in parallel
+	recording := func(name string) ([]byte, error) {
 		if beside == nil {
 			return nil, nil
 		}
 		b, err := beside(name)
 		if err == nil && b != nil {
-			noting.Lock()
-			defer noting.Unlock()
+			mu.Lock()
+			defer mu.Unlock()
 			p.Beside[name] = b
 		}
 		return b, err
@@ -71,9 +69,9 @@ func (e *Engine) Plan(ctx context.Context, on calendar.Date, by, name string, fi
 		if err == nil {
 			err = e.store.PutNotes(ctx, district, []store.Note{{Kind: planKind, Name: on.String(), Value: value}})
 		}
-		e.plans.next.Store(math.MinInt64) // look again
+		e.plans.next.Store(math.MinInt64) // check at the next opportunity
 		return wrap(err)
-	}}, name, file, looked)
+	}}, name, file, recording)
 	if err == nil {
 		l.On = on
 		l.Planned, err = e.PlannedDates(ctx, l.District)
@@ -81,7 +79,7 @@ func (e *Engine) Plan(ctx context.Context, on calendar.Date, by, name string, fi
 	return l, err
 }
 
-// PlannedDates lists the dates for which files of a district are kept.
+// PlannedDates returns the dates of a district's planned files.
 func (e *Engine) PlannedDates(ctx context.Context, district string) ([]calendar.Date, error) {
 	notes, err := e.store.Notes(ctx, planKind, district)
 	var dates []calendar.Date
@@ -93,9 +91,10 @@ func (e *Engine) PlannedDates(ctx context.Context, district string) ([]calendar.
 	return dates, wrap(err)
 }
 
-// ApplyPlans records the files whose date has come by an instant, as every command does
-// before it is decided: who names a district that begins with it needs it sooner. A
-// file that cannot be recorded stops nobody; [Engine.Settle] tells of it.
+// ApplyPlans records the planned files whose date has come by an instant, on a store with
+// a virtual clock. Every command does that itself; a caller needs it earlier only to
+// resolve names in a district that such a file creates. A file that cannot be recorded is
+// no error here; [Engine.Settle] reports it.
 func (e *Engine) ApplyPlans(ctx context.Context, at time.Time) error {
 	if !e.virtual {
 		return errNotVirtual()
@@ -104,76 +103,76 @@ func (e *Engine) ApplyPlans(ctx context.Context, at time.Time) error {
 	return nil
 }
 
-// tryApplyPlans is begin for callers who go on whatever comes of it.
+// tryApplyPlans is applyPlans for callers that continue after an error, which it logs.
 func (e *Engine) tryApplyPlans(ctx context.Context, now time.Time) bool {
-	begun, err := e.applyPlans(ctx, now)
+	applied, err := e.applyPlans(ctx, now)
 	if err != nil && ctx.Err() == nil {
 		e.config.Log.ErrorContext(ctx, "a district file whose date has come cannot be recorded", "error", err)
 	}
-	return begun
+	return applied
 }
 
-// planSchedule remembers when there may be a plan to record.
+// planSchedule remembers when to check for plans next.
 type planSchedule struct {
-	next atomic.Int64 // in microseconds
+	next atomic.Int64 // in Unix microseconds
 	mu   sync.Mutex
 }
 
-// applyPlans records the files whose date has come by now, each as of the beginning of
-// its date on a virtual clock, and reports whether there were any. What cannot be
-// recorded stays and is tried again, until a later file takes its place.
-func (e *Engine) applyPlans(ctx context.Context, now time.Time) (begun bool, err error) {
+// applyPlans records the planned files whose date has come by now, and reports whether
+// there were any. On a virtual clock each is recorded at the start of its date. A file
+// that cannot be recorded is tried again until a later file supersedes it.
+func (e *Engine) applyPlans(ctx context.Context, now time.Time) (applied bool, err error) {
 	if now.UnixMicro() < e.plans.next.Load() {
 		return false, nil
 	}
 	e.plans.mu.Lock()
 	defer e.plans.mu.Unlock()
 	if now.UnixMicro() < e.plans.next.Load() {
-		return false, nil // somebody else has done it
+		return false, nil // another caller has done it
 	}
-	waiting, err := e.loadPlans(ctx, "")
+	plans, err := e.loadPlans(ctx, "")
 	if err != nil {
 		return false, err
 	}
 	next := now.Add(planPollInterval).UnixMicro()
 	if e.virtual {
-		next = math.MaxInt64 // its plans are this engine's own
+		next = math.MaxInt64 // only this engine stores plans
 	}
-	var faults []error
-	for i := range waiting {
-		p := &waiting[i]
+	var errs []error
+	for i := range plans {
+		p := &plans[i]
 		if p.At.After(now) {
 			next = min(next, p.At.UnixMicro())
 			break
 		}
 		if err := e.applyPlan(ctx, p); err != nil {
-			faults = append(faults, fmt.Errorf("%s, %s: %w", p.note.District, p.note.Name, err))
+			errs = append(errs, fmt.Errorf("%s, %s: %w", p.note.District, p.note.Name, err))
 			continue
 		}
-		begun = true
+		applied = true
 	}
 	e.plans.next.Store(next)
-	return begun, errors.Join(faults...)
+	return applied, errors.Join(errs...)
 }
 
-// loadPlans are the plans of a district, of "" all, in the order of their dates.
+// loadPlans returns the plans of a district, or of all districts for "", sorted by date.
 func (e *Engine) loadPlans(ctx context.Context, district string) ([]plan, error) {
 	notes, err := e.store.Notes(ctx, planKind, district)
 	if err != nil {
 		return nil, wrap(err)
 	}
-	waiting := make([]plan, len(notes))
+	plans := make([]plan, len(notes))
 	for i, n := range notes {
-		if err := json.Unmarshal(n.Value, &waiting[i]); err != nil {
+		if err := json.Unmarshal(n.Value, &plans[i]); err != nil {
 			return nil, wrap(n.Unreadable(err))
 		}
-		waiting[i].note = n
+		plans[i].note = n
 	}
-	slices.SortStableFunc(waiting, func(a, b plan) int { return a.At.Compare(b.At) })
-	return waiting, nil
+	slices.SortStableFunc(plans, func(a, b plan) int { return a.At.Compare(b.At) })
+	return plans, nil
 }
 
-// applyPlan records a file whose date has come.
+// applyPlan records a planned file whose date has come.
 func (e *Engine) applyPlan(ctx context.Context, p *plan) error {
 	if e.virtual {
 		if err := e.store.Advance(ctx, p.At); err != nil {
@@ -189,16 +188,16 @@ func (e *Engine) applyPlan(ctx context.Context, p *plan) error {
 
 func (p *plan) lookup(name string) ([]byte, error) { return p.Beside[name], nil }
 
-// dropSuperseded drops the plans that a recorded file has overtaken, and returns them: those of
-// its district up to an instant, and all of the districts that it continues. Kept, they
-// could one day undo what was recorded since.
+// dropSuperseded removes and returns the plans that a recorded file supersedes: those of
+// its district up to an instant, and all plans of the districts that it continues. They
+// could otherwise undo later records one day.
 func (e *Engine) dropSuperseded(ctx context.Context, l *LoadResult, until time.Time) (dropped []plan, err error) {
 	for _, log := range append([]RegisterUpdate{l.RegisterUpdate}, l.Continued...) {
-		waiting, err := e.loadPlans(ctx, log.District)
+		plans, err := e.loadPlans(ctx, log.District)
 		if err != nil {
 			return nil, err
 		}
-		for _, p := range waiting {
+		for _, p := range plans {
 			if log.District == l.District && p.At.After(until) {
 				break
 			}
@@ -211,11 +210,13 @@ func (e *Engine) dropSuperseded(ctx context.Context, l *LoadResult, until time.T
 	return dropped, nil
 }
 
-// reviewPlans looks at the plans of a district whose file was just recorded. It warns of those
-// that are dropped, and of the next one if that no longer fits.
+// reviewPlans checks the plans of a district whose file was just recorded. It warns of
+// those that it drops, and of the next one if that can no longer be recorded.
 func (e *Engine) reviewPlans(ctx context.Context, l *LoadResult, now time.Time) error {
-	warn := func(p *plan, words i18n.Text) {
-		l.Warnings = append(l.Warnings, source.Fault{File: p.Name, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C04", Path: "district", Warning: true}, Message: words})
+	warn := func(p *plan, message i18n.Text) {
+		l.Warnings = append(l.Warnings, source.Fault{
+			File: p.Name, Line: 1, Col: 1, Fault: procedure.Fault{Code: "C04", Path: "district", Warning: true}, Message: message,
+		})
 	}
 	dropped, err := e.dropSuperseded(ctx, l, now)
 	if err != nil {
@@ -225,12 +226,13 @@ func (e *Engine) reviewPlans(ctx context.Context, l *LoadResult, now time.Time) 
 		warn(&p, i18n.Textf("tệp chờ ngày %s chưa được ghi và nay bị bỏ; hãy đưa các thay đổi của nó vào tệp vừa nạp",
 			"the file kept for %s was not recorded and is dropped; put its changes into the file just loaded", p.note.Name))
 	}
-	waiting, err := e.loadPlans(ctx, l.District)
-	if err != nil || len(waiting) == 0 {
+	plans, err := e.loadPlans(ctx, l.District)
+	if err != nil || len(plans) == 0 {
 		return err
 	}
-	p := &waiting[0]
-	_, err = e.load(ctx, loadOptions{by: p.By, planned: true, instead: func(string, string, *calendar.Calendar) error { return nil }}, p.Name, p.File, p.lookup)
+	p := &plans[0]
+	checkOnly := func(string, string, *calendar.Calendar) error { return nil }
+	_, err = e.load(ctx, loadOptions{by: p.By, planned: true, instead: checkOnly}, p.Name, p.File, p.lookup)
 	if !errors.Is(err, ErrInvalid) {
 		return err
 	}
@@ -239,17 +241,17 @@ func (e *Engine) reviewPlans(ctx context.Context, l *LoadResult, now time.Time) 
 	return nil
 }
 
-// watchPlans records files as their dates come, until ctx ends.
+// watchPlans records planned files as their dates come, until ctx ends.
 func (e *Engine) watchPlans(ctx context.Context) {
-	every := time.NewTicker(cmp.Or(min(e.config.Poll, planPollInterval), planPollInterval))
-	defer every.Stop()
+	ticker := time.NewTicker(cmp.Or(min(e.config.Poll, planPollInterval), planPollInterval))
+	defer ticker.Stop()
 	for ctx.Err() == nil {
-		if now, err := e.Now(ctx); err == nil { // else the loop of the node tells
+		if now, err := e.Now(ctx); err == nil { // the node's loop logs a failing clock
 			e.tryApplyPlans(ctx, now)
 		}
 		select {
 		case <-ctx.Done():
-		case <-every.C:
+		case <-ticker.C:
 		}
 	}
 }

@@ -15,63 +15,61 @@ import (
 	"github.com/motcua/motcua/engine/store/record"
 )
 
-// ReportOptions says what a report is to tell of.
+// ReportOptions says what a report covers.
 type ReportOptions struct {
 	District string
-	// From and To bound the period, both included. The zero From is the first
-	// entry, the zero To, or one that lies ahead, is now.
+	// From and To bound the period, both inclusive. A zero From means the first entry; a
+	// zero or future To means now.
 	From, To time.Time
-	// Procedure and Unit, where they are not empty, leave out all other cases.
+	// Procedure and Unit, if set, select cases.
 	Procedure, Unit string
-	// Owner wants an account of every case that they had.
+	// Owner asks for an account of every case that this unit or officer held.
 	Owner finding.Owner
-	// Traffic wants to know how cases go between people, units and divisions.
+	// Traffic asks how cases moved between officers, units and divisions.
 	Traffic bool
-	// Designed shows rounds, too, that the procedure designs in; they are marked.
+	// Designed also reports, and marks, the loops that the procedure intends.
 	Designed bool
-	// Indicators, if set, are looked for in place of those that were in force:
-	// what would they have found?
+	// Indicators, if set, replace those that were in force, to see what they would have found.
 	Indicators *finding.Framework
-	// Progress, if set, hears now and then how many entries have been read.
+	// Progress, if set, is called from time to time with the number of entries read.
 	Progress func(entries int)
 }
 
-// Report is what the log of one district says of a period.
+// Report is what the logs of a ward show for a period.
 type Report struct {
 	District string
 	From, To time.Time
 	// Calendar counts the district's working time.
 	Calendar *calendar.Calendar
-	// Indicators are those looked for, the latest if there were several; nil when
-	// the district has none.
+	// Indicators is the framework that was applied, the latest if there were several. It is
+	// nil if the district has none.
 	Indicators *finding.Framework
-	// Findings are those in cases, in the order of time, Offices those about how
-	// offices work.
+	// Findings are about cases, in time order. Offices are about how offices work.
 	Findings []CaseFinding
 	Offices  []OfficeFinding
-	// Sum is what was counted, Readings what the indicators make of it.
+	// Sum holds the counts, and Readings the indicators computed from them.
 	Sum      measure.Sum
 	Readings []finding.Reading
-	// Traffic is how cases went between officers, units and divisions, if it was
-	// asked for: those opened in the period.
+	// Traffic, if requested, is how the cases opened in the period moved between officers,
+	// units and divisions.
 	Traffic *finding.Traffic
-	// Accounts are those of ReportOptions.Owner, by case.
+	// Accounts are the accounts for ReportOptions.Owner, by case.
 	Accounts []finding.Account
-	// Numbers are what people call the cases that are told of, by id.
+	// Numbers are the numbers of the cases that the report names, by id.
 	Numbers map[string]string
 }
 
 // CaseFinding is a finding with its case.
 type CaseFinding struct {
 	Finding
-	District  string // whose unit the first party was then
+	District  string // of the first party's unit at that time
 	Case      string
 	Procedure string
-	// Weight is how much it counts where findings are added up.
+	// Weight is how much it counts when findings are added up.
 	Weight int
 }
 
-// OfficeFinding is a finding about how an office works, in words.
+// OfficeFinding is a finding about how an office works, with its texts.
 type OfficeFinding struct {
 	finding.OfficeFinding
 	Title    i18n.Text
@@ -79,13 +77,12 @@ type OfficeFinding struct {
 	Message  i18n.Text
 }
 
-// progressInterval is after how many entries ReportOptions.Progress is told.
+// progressInterval is the number of entries between calls of ReportOptions.Progress.
 const progressInterval = 1000
 
-// Report reads the log of a district once, from its first entry on, then those of
-// the districts that it continues, and says what was found and counted in all. It
-// remembers open cases and findings only. What fell due since shows once Run or
-// Settle has been there, and to whoever asks AsOf.
+// Report reads the logs of a ward once from the start, and returns the findings and counts
+// of a period. It keeps only open cases and findings in memory. Whatever fell due but is
+// not yet written shows only after Run or Settle, or through [Engine.AsOf].
 func (e *Engine) Report(ctx context.Context, q ReportOptions) (Report, error) {
 	district, err := e.register(ctx, q.District)
 	if err != nil {
@@ -146,7 +143,7 @@ func (e *Engine) Report(ctx context.Context, q ReportOptions) (Report, error) {
 	return r, err
 }
 
-// surveyLog gives the log of a district to a survey.
+// surveyLog feeds the log of a district to a survey.
 func (e *Engine) surveyLog(ctx context.Context, s *finding.Survey, district string, progress func(int)) error {
 	n := 0
 	for rec, err := range e.store.Log(ctx, district, 0) {
@@ -167,14 +164,14 @@ func (e *Engine) surveyLog(ctx context.Context, s *finding.Survey, district stri
 	return s.Finish()
 }
 
-// reportRegister is a district's register, perhaps with other indicators than its own.
+// reportRegister is a district's register, optionally with other indicators than its own.
 type reportRegister struct {
 	*register.State
 	indicators *finding.Framework
-	logs       []*register.State // of all districts that are read together
+	logs       []*register.State // the registers of the whole ward
 }
 
-// Framework returns the indicators to look for at a register position.
+// Framework returns the indicators to apply at a register position.
 func (b reportRegister) Framework(position int64) *finding.Framework {
 	if b.indicators != nil {
 		return b.indicators
@@ -182,7 +179,7 @@ func (b reportRegister) Framework(position int64) *finding.Framework {
 	return b.State.Framework(position)
 }
 
-// frameworkVersion returns indicators by their version.
+// frameworkVersion returns a framework by its version.
 func (b reportRegister) frameworkVersion(version string) *finding.Framework {
 	if b.indicators != nil {
 		return b.indicators
@@ -195,7 +192,7 @@ func (b reportRegister) frameworkVersion(version string) *finding.Framework {
 	return nil
 }
 
-// buildReport puts a survey into words.
+// buildReport adds titles and messages to the results of a survey.
 func buildReport(b reportRegister, people *Names, s *finding.Survey, q ReportOptions) Report {
 	district := b.State
 	r := Report{
@@ -203,21 +200,27 @@ func buildReport(b reportRegister, people *Names, s *finding.Survey, q ReportOpt
 		Indicators: b.Framework(district.Position), Sum: s.Sum, Accounts: s.Accounts, Traffic: s.Traffic,
 	}
 	for i := range s.Cases {
-		x := &s.Cases[i]
-		names, from := findingNamer{logs: b.logs, people: people, machine: x.Machine}, b.frameworkVersion(x.Framework).Indicator(x.Indicator)
-		told := names.describe(x.Finding, from)
-		told.ID = x.ID
-		for _, e := range x.Answers {
-			told.Answers = append(told.Answers, *e)
+		found := &s.Cases[i]
+		namer := findingNamer{logs: b.logs, people: people, machine: found.Machine}
+		ind := b.frameworkVersion(found.Framework).Indicator(found.Indicator)
+		described := namer.describe(found.Finding, ind)
+		described.ID = found.ID
+		for _, e := range found.Answers {
+			described.Answers = append(described.Answers, *e)
 		}
-		r.Findings = append(r.Findings, CaseFinding{Finding: told, District: x.UnitDistrict, Case: x.Case, Procedure: x.Procedure, Weight: from.Weight})
+		r.Findings = append(r.Findings, CaseFinding{
+			Finding: described, District: found.UnitDistrict, Case: found.Case, Procedure: found.Procedure, Weight: ind.Weight,
+		})
 	}
 	for i := range s.Offices {
-		x := &s.Offices[i]
-		told := (&findingNamer{logs: b.logs, people: people}).describe(finding.Finding{
-			From: x.From, To: x.To, Count: x.Count, Parties: []finding.Party{{Part: finding.Held, Unit: x.Unit, Officer: x.Officer}},
-		}, b.frameworkVersion(x.Framework).Indicator(x.Indicator))
-		r.Offices = append(r.Offices, OfficeFinding{OfficeFinding: *x, Title: told.Title, Severity: told.Severity, Message: told.Message})
+		found := &s.Offices[i]
+		described := (&findingNamer{logs: b.logs, people: people}).describe(finding.Finding{
+			From: found.From, To: found.To, Count: found.Count,
+			Parties: []finding.Party{{Part: finding.Held, Unit: found.Unit, Officer: found.Officer}},
+		}, b.frameworkVersion(found.Framework).Indicator(found.Indicator))
+		r.Offices = append(r.Offices, OfficeFinding{
+			OfficeFinding: *found, Title: described.Title, Severity: described.Severity, Message: described.Message,
+		})
 	}
 	if r.Indicators != nil {
 		r.Readings = r.Indicators.Readings(&r.Sum)

@@ -93,7 +93,7 @@ func (r *request) target() node.Request {
 	return t
 }
 
-// commandTime is now, or what a command says on a virtual clock.
+// commandTime returns the instant of a command: now, or at on a virtual clock.
 func (e *Engine) commandTime(ctx context.Context, at time.Time) (time.Time, error) {
 	if !at.IsZero() && !e.virtual {
 		return at, errNotVirtual()
@@ -109,8 +109,7 @@ func (e *Engine) commandTime(ctx context.Context, at time.Time) (time.Time, erro
 	return now, err
 }
 
-// commitTo commits to a personal value and keeps it, with its salt, to lie beside
-// the entry.
+// commitTo returns a commitment to a personal value, and adds the value and its salt to r.private.
 func (r *request) commitTo(name string, value []byte) (casefile.Commitment, error) {
 	var salt [32]byte
 	if _, err := io.ReadFull(r.random, salt[:]); err != nil {
@@ -120,26 +119,26 @@ func (r *request) commitTo(name string, value []byte) (casefile.Commitment, erro
 	return record.Commitment(salt[:], value), nil
 }
 
-// prepare turns the command into the one that is decided, once the procedure
-// and its calendar are known.
+// prepare builds the command for casefile.Decide, which needs the case's procedure and
+// calendar. It adds the personal values and papers to r.private.
 func (r *request) prepare(m *procedure.Machine, cal *calendar.Calendar) (*casefile.Command, error) {
-	out := &casefile.Command{
+	cmd := &casefile.Command{
 		ID: r.id.String(), Event: r.cmd.Event,
 		Actor: r.cmd.Actor, For: r.cmd.For, Channel: r.cmd.Channel, Expect: r.cmd.Expect,
 		Unit: r.cmd.Unit, Officer: r.cmd.Officer, Lacks: r.cmd.Lacks, Question: r.question,
 	}
 	for _, child := range sortedKeys(r.cmd.ChildUnits) {
-		out.Units = append(out.Units, casefile.ChildUnit{Child: child, Unit: r.cmd.ChildUnits[child]})
+		cmd.Units = append(cmd.Units, casefile.ChildUnit{Child: child, Unit: r.cmd.ChildUnits[child]})
 	}
 	for _, name := range sortedKeys(r.cmd.Values) {
 		if strings.TrimSpace(r.cmd.Values[name]) == "" {
-			continue // blanks are no value
+			continue // a blank value counts as absent
 		}
 		g, err := r.input(m, cal, name)
 		if err != nil {
 			return nil, err
 		}
-		out.Inputs = append(out.Inputs, g)
+		cmd.Inputs = append(cmd.Inputs, g)
 	}
 	for _, name := range sortedKeys(r.cmd.Documents) {
 		p, ok := parsePaperID(r.cmd.Documents[name])
@@ -148,55 +147,57 @@ func (r *request) prepare(m *procedure.Machine, cal *calendar.Calendar) (*casefi
 				"giấy tờ «"+name+"» không có mã của tệp đã gửi lên", "the document «"+name+"» lacks the id of a file that was received").
 				withHint("gửi tệp lên trước", "send the file first")
 		}
-		to := record.Commitment(p.salt[:], p.digest[:])
-		r.private = append(r.private, store.PrivateValue{Name: name, Salt: p.salt[:], Value: p.digest[:]}, record.PaperSearchValue(name, to))
-		out.Documents = append(out.Documents, casefile.Document{Name: name, Commitment: to})
+		commitment := record.Commitment(p.salt[:], p.digest[:])
+		r.private = append(r.private,
+			store.PrivateValue{Name: name, Salt: p.salt[:], Value: p.digest[:]}, record.PaperSearchValue(name, commitment))
+		cmd.Documents = append(cmd.Documents, casefile.Document{Name: name, Commitment: commitment})
 	}
 	for _, clock := range sortedKeys(r.cmd.Amounts) {
 		l, err := calendar.ParseLimit(r.cmd.Amounts[clock])
 		if err != nil {
 			return nil, invalid(err)
 		}
-		out.Amounts = append(out.Amounts, casefile.Amount{Clock: clock, Limit: l})
+		cmd.Amounts = append(cmd.Amounts, casefile.Amount{Clock: clock, Limit: l})
 	}
 	if r.erase != nil {
-		out.Documents, out.Lacks = r.erase, nil
+		cmd.Documents, cmd.Lacks = r.erase, nil
 	}
-	out.Digest, _ = r.digest(r.private)
-	return out, nil
+	cmd.Digest, _ = r.digest(r.private)
+	return cmd, nil
 }
 
-func (r *request) input(m *procedure.Machine, cal *calendar.Calendar, name string) (g casefile.Input, err error) {
-	g = casefile.Input{Name: name, Text: r.cmd.Values[name]}
+// input converts one of Command.Values, and commits to it if it is personal.
+func (r *request) input(m *procedure.Machine, cal *calendar.Calendar, name string) (in casefile.Input, err error) {
+	in = casefile.Input{Name: name, Text: r.cmd.Values[name]}
 	f := m.Field(name)
 	if f != nil && f.Type == procedure.Instant {
-		if at, ok := calendar.ParseInstant(g.Text, cal.Offset()); ok {
-			g.Text = at.Format(time.RFC3339Nano)
+		if at, ok := calendar.ParseInstant(in.Text, cal.Offset()); ok {
+			in.Text = at.Format(time.RFC3339Nano)
 		}
 	}
 	if name == Reason || f != nil && f.Personal {
-		beside := name
+		storedAs := name
 		if name == Reason && r.erase != nil {
-			beside = record.ErasureName
+			storedAs = record.ErasureName
 		}
-		g.Commitment, err = r.commitTo(beside, []byte(g.Text))
+		in.Commitment, err = r.commitTo(storedAs, []byte(in.Text))
 		if name != Reason && f.Type == procedure.String {
-			r.private = append(r.private, record.SearchValues(name, g.Text)...)
+			r.private = append(r.private, record.SearchValues(name, in.Text)...)
 		}
 	}
-	return g, err
+	return in, err
 }
 
-// digest is what the journal bears of a command, by which the same command sent
-// again is told from another under its id. Its salt is made of the salts of all
-// personal values that the command brought, which lie beside the journal: once
-// one of them is erased nobody can guess the value from the digest. A command
-// without any needs no salt, for the journal says all of it in the open. hidden
-// is how many there are.
-func (r *request) digest(beside []store.PrivateValue) (digest [32]byte, hidden int) {
+// digest returns the digest of the command for its entry, by which a retry is told from
+// another command with the same id, and the number of salted values in private.
+//
+// The digest is salted with the salts of all those values. Once one of them is erased,
+// nobody can guess the value from the digest. A command without personal values needs no
+// salt, because the journal shows all of it.
+func (r *request) digest(private []store.PrivateValue) (digest [32]byte, salted int) {
 	var salts [][]byte
-	for _, p := range beside {
-		if len(p.Salt) > 0 { // a handle has none
+	for _, p := range private {
+		if len(p.Salt) > 0 { // handles and search values have none
 			salts = append(salts, p.Salt)
 		}
 	}
@@ -209,10 +210,8 @@ func (r *request) digest(beside []store.PrivateValue) (digest [32]byte, hidden i
 	return journal.Digest(salt, content[:]), len(salts)
 }
 
-// contentHash is what tells commands apart: the SHA-256 of case, event, actor, whom
-// they act for, units and officer named, amounts, values and the digests of
-// documents, each by name; without the instant and the expected sequence. Of
-// an opening also of procedure, case followed and applicant.
+// contentHash returns the SHA-256 of everything that distinguishes one command from
+// another. The instant, the expected sequence and the channel are not part of it.
 func (c *Command) contentHash(o *Opening) [32]byte {
 	w := journal.NewWriter(nil)
 	w.Text(1, c.Case)
@@ -243,13 +242,13 @@ func (c *Command) contentHash(o *Opening) [32]byte {
 	return sha256.Sum256(w.Bytes())
 }
 
-// writePairs writes a map as a list of pairs in order of name.
+// writePairs writes a map as a list of pairs, sorted by key.
 func writePairs(w *journal.Writer, tag uint64, m map[string]string) {
 	for _, name := range sortedKeys(m) {
-		g := w.Begin(tag)
+		pair := w.Begin(tag)
 		w.Item(1, name)
 		w.Item(2, m[name])
-		w.End(g)
+		w.End(pair)
 	}
 }
 

@@ -18,10 +18,10 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Noun is a kind of thing that people name.
+// Noun is a kind of thing that people refer to by name.
 type Noun struct{ title i18n.Text }
 
-// The nouns that Meant finds.
+// The nouns that [Engine.Resolve] accepts.
 var (
 	NounDistrict  = Noun{bilingual("địa phương", "district")}
 	NounUnit      = Noun{bilingual("đơn vị", "unit")}
@@ -33,57 +33,58 @@ var (
 	NounFinding   = Noun{bilingual("dấu hiệu", "finding")}
 )
 
-// Scope is where something that people name is looked for. What is empty leaves all.
+// Scope limits where a name is looked up. An empty field does not limit it.
 type Scope struct {
 	District string
-	// Procedure is that of a state or a move, Case the case of a move or a finding.
+	// Procedure is the procedure of a state or move. Case is the case of a move or finding.
 	Procedure string
 	Case      string
 }
 
-// Resolve returns the id of what people mean by what they typed: an id, a title or a
-// name, with or without diacritics, in any case; of a case also the end of its number, or
-// the beginning or end of its id. What is there now goes before what was there once. An unknown name is
-// an ErrNotFound that tells the nearest ones, one that may mean several an ErrInvalid
-// that tells them.
+// Resolve returns the id of the thing that someone typed: its id, title or name, with or without
+// diacritics, in upper or lower case. A case may also be given by the end of its number, or the
+// beginning or end of its id. Things that exist now take precedence over former ones.
+//
+// An unknown name gives an ErrNotFound that suggests the nearest names. An ambiguous one
+// gives an ErrInvalid that lists the matches.
 func (e *Engine) Resolve(ctx context.Context, noun Noun, in Scope, typed string) (string, error) {
-	if noun == NounDistrict && e.present != nil { // people ask about the past by the names of today
+	if noun == NounDistrict && e.present != nil { // people use today's names for the past
 		return e.present.Resolve(ctx, noun, in, typed)
 	}
 	typed = strings.TrimSpace(typed)
 	if noun != NounDistrict && in.District != "" && (&organisations{engine: e, ctx: ctx}).find(in.District) == nil {
 		if dates, err := e.PlannedDates(ctx, in.District); err != nil || len(dates) > 0 {
-			return typed, err // the district begins with the command: its file knows the ids
+			return typed, err // the district's file is only planned, so its ids are not known yet
 		}
 	}
-	if noun == NounProcedure { // an id, as a rule
+	if noun == NounProcedure { // usually an id
 		if versions, err := e.Versions(ctx, typed); err != nil || len(versions) > 0 {
 			return typed, err
 		}
 	}
-	known, err := e.candidatesFor(ctx, noun, in, typed)
+	all, err := e.candidatesFor(ctx, noun, in, typed)
 	if err != nil {
 		return "", err
 	}
-	id, err := known.find(noun, typed)
+	id, err := all.find(noun, typed)
 	if !errors.Is(err, ErrNotFound) {
 		return id, err
 	}
 	switch noun {
 	case NounProcedure, NounState:
-		err = e.addPublished(ctx, &known, noun, in.Procedure)
+		err = e.addPublished(ctx, &all, noun, in.Procedure)
 	case NounUnit, NounOfficer, NounCase:
-		err = e.addWatched(ctx, &known, noun, in.District)
+		err = e.addWatched(ctx, &all, noun, in.District)
 	}
 	if err != nil && !errors.Is(err, ErrNotFound) {
 		return "", err
 	}
-	return known.find(noun, typed)
+	return all.find(noun, typed)
 }
 
-// ResolveOfficer puts ids in place of an officer as people name them, as Meant finds them, and of
-// their district, if that is "". An id is one person in one ward: where officers of
-// several are meant, an ErrInvalid tells who they are.
+// ResolveOfficer replaces *typed with the id of the officer that it names, as [Engine.Resolve]
+// does, and an empty *district with that officer's district. An id identifies a person only
+// within a ward, so a name that matches in several wards gives an ErrInvalid that lists them.
 func (e *Engine) ResolveOfficer(ctx context.Context, district, typed *string) error {
 	wards := []string{*district}
 	if *district == "" {
@@ -92,7 +93,7 @@ func (e *Engine) ResolveOfficer(ctx context.Context, district, typed *string) er
 			return err
 		}
 	}
-	var meant candidates // their districts, by the names of the officers
+	var matches candidates // wards, each named after its matching officer
 	found := ""
 	for _, ward := range wards {
 		id, err := e.Resolve(ctx, NounOfficer, Scope{District: ward}, *typed)
@@ -107,25 +108,24 @@ func (e *Engine) ResolveOfficer(ctx context.Context, district, typed *string) er
 			return err
 		}
 		found = id
-		meant.add(ward, false, names.Officer(id)+", "+names.District.VI, names.Officer(id)+", "+names.District.EN)
+		matches.add(ward, false, names.Officer(id)+", "+names.District.VI, names.Officer(id)+", "+names.District.EN)
 	}
-	switch len(meant) {
-	case 0: // the nearest are told
+	switch len(matches) {
+	case 0: // for the error with suggestions
 		_, err := e.Resolve(ctx, NounOfficer, Scope{District: *district}, *typed)
 		return err
 	case 1:
-		*district, *typed = meant[0].id, found
+		*district, *typed = matches[0].id, found
 		return nil
 	}
 	return &Error{
-		Kind: ErrInvalid, Message: meant.list("«"+*typed+"» là nhiều người: ", "«"+*typed+"» is several people: "),
+		Kind: ErrInvalid, Message: matches.list("«"+*typed+"» là nhiều người: ", "«"+*typed+"» is several people: "),
 		Hint: bilingual("nêu địa phương", "name the district"),
 	}
 }
 
-// ResolveFilters puts ids in place of what people call the things by which cases of a district
-// are chosen, as Meant and Officer find them. What is "" stays so, but for the district
-// of an officer.
+// ResolveFilters replaces the filters of a list with their ids, as [Engine.Resolve] and
+// [Engine.ResolveOfficer] do. Empty filters stay empty, except that an officer fills in the district.
 func (e *Engine) ResolveFilters(ctx context.Context, district, procedure, state, unit, officer *string) error {
 	in := Scope{District: *district}
 	for _, f := range []struct {
@@ -148,7 +148,7 @@ func (e *Engine) ResolveFilters(ctx context.Context, district, procedure, state,
 	return e.ResolveOfficer(ctx, district, officer)
 }
 
-// candidatesFor are the things of a kind.
+// candidatesFor returns the things of a kind that exist in a scope.
 func (e *Engine) candidatesFor(ctx context.Context, noun Noun, in Scope, typed string) (all candidates, err error) {
 	switch {
 	case noun == NounCase:
@@ -166,7 +166,7 @@ func (e *Engine) candidatesFor(ctx context.Context, noun Noun, in Scope, typed s
 		return nil, err
 	}
 	if noun == NounDistrict && slices.Contains(logs, typed) {
-		return candidates{{id: typed}}, nil // an id comes before all names
+		return candidates{{id: typed}}, nil // an id beats all names
 	}
 	for _, name := range logs {
 		people, err := e.Names(ctx, name)
@@ -185,21 +185,21 @@ func (e *Engine) candidatesFor(ctx context.Context, noun Noun, in Scope, typed s
 			return nil, err
 		}
 	}
-	if noun == NounDistrict { // one may begin with the very command that names it
-		waiting, err := e.store.Notes(ctx, planKind, "")
+	if noun == NounDistrict { // the command that names a planned district may be the one that creates it
+		plans, err := e.store.Notes(ctx, planKind, "")
 		if err != nil {
 			return nil, wrap(err)
 		}
-		for _, n := range waiting {
+		for _, n := range plans {
 			all.add(n.District, false)
 		}
 	}
 	return all, nil
 }
 
-// addStaff adds the units or officers that a district has or once had.
+// addStaff adds the current and former units or officers of a district.
 func (e *Engine) addStaff(ctx context.Context, all *candidates, noun Noun, district string, people *Names) error {
-	d, err := e.node.Districts.Refresh(ctx, district)
+	reg, err := e.node.Districts.Refresh(ctx, district)
 	if err != nil {
 		return notFound(err, noDistrict(district))
 	}
@@ -215,7 +215,7 @@ func (e *Engine) addStaff(ctx context.Context, all *candidates, noun Noun, distr
 			}
 		}
 	}
-	for _, u := range d.Timeline.Latest().Units() {
+	for _, u := range reg.Timeline.Latest().Units() {
 		add(&u, false)
 	}
 	changes, err := e.RegisterChanges(ctx, district)
@@ -234,17 +234,17 @@ func (e *Engine) addStaff(ctx context.Context, all *candidates, noun Noun, distr
 }
 
 // addInForce adds the procedures that a district runs, or their states.
-func (e *Engine) addInForce(ctx context.Context, all *candidates, noun Noun, district, of string) error {
+func (e *Engine) addInForce(ctx context.Context, all *candidates, noun Noun, district, procedureName string) error {
 	state, err := e.node.Districts.Refresh(ctx, district)
 	if err != nil {
 		return notFound(err, noDistrict(district))
 	}
-	now := state.Timeline.Latest()
-	for _, name := range now.Procedures() {
-		if of != "" && of != name {
+	org := state.Timeline.Latest()
+	for _, name := range org.Procedures() {
+		if procedureName != "" && procedureName != name {
 			continue
 		}
-		m, err := e.node.Machines.Find(ctx, name, now.Version(name))
+		m, err := e.node.Machines.Find(ctx, name, org.Version(name))
 		if err != nil {
 			return wrap(err)
 		}
@@ -253,15 +253,15 @@ func (e *Engine) addInForce(ctx context.Context, all *candidates, noun Noun, dis
 	return nil
 }
 
-// addPublished adds the procedures that were ever published, or their states: cases may
-// still run by them, also by versions before the last.
-func (e *Engine) addPublished(ctx context.Context, all *candidates, noun Noun, of string) error {
+// addPublished adds all published procedures or their states, in all versions, because
+// cases may still run under them.
+func (e *Engine) addPublished(ctx context.Context, all *candidates, noun Noun, procedureName string) error {
 	published, err := e.node.Machines.All(ctx)
 	if err != nil {
 		return wrap(err)
 	}
 	for i, m := range published {
-		if of != "" && of != m.Name {
+		if procedureName != "" && procedureName != m.Name {
 			continue
 		}
 		gone := i+1 < len(published) && published[i+1].Name == m.Name
@@ -270,7 +270,7 @@ func (e *Engine) addPublished(ctx context.Context, all *candidates, noun Noun, o
 	return nil
 }
 
-// addWatched adds what the lists of official systems name.
+// addWatched adds the codes, units or officers that the lists of official systems name.
 func (e *Engine) addWatched(ctx context.Context, all *candidates, noun Noun, district string) (err error) {
 	logs, err := e.Logs(ctx, district)
 	if err != nil {
@@ -295,8 +295,8 @@ func (e *Engine) addWatched(ctx context.Context, all *candidates, noun Noun, dis
 	return nil
 }
 
-// moveCandidates are those of the state in which a case is, and all others of its procedure,
-// which may then say why they are not possible.
+// moveCandidates returns the built-in events and all events of a case's procedure. Those
+// that its state does not offer count as gone; naming one leads to a refusal that says why.
 func (e *Engine) moveCandidates(ctx context.Context, in Scope) (all candidates, err error) {
 	c, m, err := e.loadCase(ctx, in.District, in.Case)
 	if err != nil {
@@ -319,7 +319,8 @@ func (e *Engine) moveCandidates(ctx context.Context, in Scope) (all candidates, 
 	return all, nil
 }
 
-// findingCandidates are those of a case, by indicator, title, or an entry that proves them.
+// findingCandidates returns the findings of a case, named by title, indicator, and the
+// entries that prove them.
 func (e *Engine) findingCandidates(ctx context.Context, in Scope) (all candidates, err error) {
 	found, err := e.Findings(ctx, in.District, in.Case)
 	for i := range found {
@@ -333,15 +334,15 @@ func (e *Engine) findingCandidates(ctx context.Context, in Scope) (all candidate
 	return all, err
 }
 
-// minIDLength is how many letters of a case's id tell something.
+// minIDLength is the fewest characters with which a part of a case's id or number is searched.
 const minIDLength = 4
 
-// caseCandidates are the one with that number, else those whose number ends, or whose id begins
-// or ends, with what was typed.
+// caseCandidates returns the case with the typed id or number. Failing that it returns
+// those whose number ends with the text, or else those whose id begins or ends with it.
 func (e *Engine) caseCandidates(ctx context.Context, in Scope, typed string) (all candidates, err error) {
 	if id, err := parseCaseID(typed); err == nil {
 		all.add(id.String(), false, typed)
-		return all, nil // whether it is there, the next question tells
+		return all, nil // the caller's next query finds out whether it exists
 	}
 	for _, number := range []string{typed, strings.ToLower(typed), strings.ToUpper(typed)} {
 		if _, id, err := e.ResolveNumber(ctx, in.District, number); err == nil {
@@ -389,8 +390,8 @@ func (e *Engine) caseCandidates(ctx context.Context, in Scope, typed string) (al
 	return nil, nil
 }
 
-// casesByPartialID finds the cases of a district whose id begins or ends so. It reads all of them,
-// for whom a number does not serve.
+// casesByPartialID returns the cases of a district whose id begins or ends with a text. It
+// reads every row, so it is the last resort.
 func (e *Engine) casesByPartialID(ctx context.Context, district, folded string) (found []uuid.UUID, err error) {
 	for row, err := range store.All(ctx, e.store, store.Query{District: district}) {
 		if err != nil {
@@ -403,17 +404,17 @@ func (e *Engine) casesByPartialID(ctx context.Context, district, folded string) 
 	return found, nil
 }
 
-// DistrictOf returns the district in whose log a case lies, for callers that know only its id. One
-// that is near, if not "", is looked in first, with those that it continues.
+// DistrictOf returns the district whose log holds a case, for callers that know only its
+// id or a dossier's code. If near is not empty, that ward is searched first.
 func (e *Engine) DistrictOf(ctx context.Context, near, id string) (string, error) {
-	parsed, unread := parseCaseID(id)
+	parsed, parseErr := parseCaseID(id)
 	for _, in := range slices.Compact([]string{near, ""}) {
 		logs, err := e.Logs(ctx, in)
 		if err != nil {
 			return "", err
 		}
 		for _, name := range logs {
-			if unread != nil { // an official code, perhaps
+			if parseErr != nil { // perhaps the code of a watched dossier
 				_, err = e.watchedCase(ctx, name, id)
 			} else {
 				_, err = e.node.CaseRow(ctx, store.Key{District: name, Case: parsed})
@@ -424,18 +425,18 @@ func (e *Engine) DistrictOf(ctx context.Context, near, id string) (string, error
 			}
 		}
 	}
-	if unread != nil {
-		return "", unread
+	if parseErr != nil {
+		return "", parseErr
 	}
-	if e.present != nil { // whoever asks there learns when it was opened
+	if e.present != nil { // so that the caller can be told when it was opened
 		return e.present.DistrictOf(ctx, near, id)
 	}
 	return "", newError(ErrNotFound, "không có hồ sơ «"+id+"»", "no case «"+id+"»").
 		withHint("xem motcua case list", "see motcua case list")
 }
 
-// ResolveNumber returns the district and the id of the case with a number, which may be
-// that of a part. Without a district all are looked in.
+// ResolveNumber returns the district and id of the case or child case with exactly that
+// number. An empty district means all districts.
 func (e *Engine) ResolveNumber(ctx context.Context, district, number string) (in, id string, err error) {
 	unknown := newError(ErrNotFound, "không có hồ sơ «"+number+"»", "no case «"+number+"»").
 		withHint("xem motcua case list", "see motcua case list")
@@ -443,8 +444,8 @@ func (e *Engine) ResolveNumber(ctx context.Context, district, number string) (in
 	if !ok {
 		return "", "", unknown
 	}
-	if whole, nth, part := n.Parent(); part {
-		if in, id, err = e.ResolveNumber(ctx, district, whole.String()); err != nil {
+	if parent, nth, isChild := n.Parent(); isChild {
+		if in, id, err = e.ResolveNumber(ctx, district, parent.String()); err != nil {
 			return "", "", err
 		}
 		c, _, err := e.loadCase(ctx, in, id)

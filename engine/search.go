@@ -14,15 +14,14 @@ import (
 	"github.com/motcua/motcua/engine/store/record"
 )
 
-// minNameLength is how many letters of a name find anything.
+// minNameLength is the fewest letters with which a name is searched.
 const minNameLength = 2
 
-// collectByText gathers the cases of a district that are found by what a citizen has at hand: a
-// number, of which the end suffices; the name of the applicant, or its beginning or end,
-// without diacritics; an identity or telephone number where the procedure asks for one.
-// Dossiers of official systems are found by their code and by whom lists name. Personal values are searched
-// where they lie, beside the journal: what was erased is found no more, and who may not
-// read a value does not learn it by trying.
+// collectByText collects the cases of a district that Query.Text finds. Watched dossiers
+// are found by their code and by the applicant in their lists.
+//
+// Personal values are searched where they are stored, outside the journal. So an erased
+// value finds nothing, and a caller who may not read a value cannot learn it by trying.
 func (l *lister) collectByText(ctx context.Context, district string) error {
 	watched, err := l.WatchedCases(ctx, district, time.Time{})
 	if err != nil {
@@ -52,50 +51,50 @@ func (l *lister) collectByText(ctx context.Context, district string) error {
 	return err
 }
 
-// parseSearch reads what people type: the end of a number, and words, which may be those of
-// the beginning of a name or, from the last to the first, of its end.
-func parseSearch(text string) (by store.SearchTerms) {
-	by.NumberEnd, _ = parseNumberEnd(strings.TrimSpace(text))
+// parseSearch parses a search text as the end of a number, and as words of a name. The
+// words are searched in both orders, to match the name's beginning or its end.
+func parseSearch(text string) (terms store.SearchTerms) {
+	terms.NumberEnd, _ = parseNumberEnd(strings.TrimSpace(text))
 	if words := record.SearchWords(text); len(strings.Join(words, "")) >= minNameLength {
-		by.Prefixes[0] = strings.Join(words, " ")
+		terms.Prefixes[0] = strings.Join(words, " ")
 		if slices.Reverse(words); len(words) > 1 {
-			by.Prefixes[1] = strings.Join(words, " ")
+			terms.Prefixes[1] = strings.Join(words, " ")
 		}
 	}
-	return by
+	return terms
 }
 
-// matches reports whether the name of the applicant, or their telephone number, leads to the
-// dossier, as it does to a case of ours.
-func (w *Watched) matches(by *store.SearchTerms) bool {
+// matches reports whether a search finds the dossier by its applicant's name or telephone
+// number, as it would find one of our cases.
+func (w *Watched) matches(terms *store.SearchTerms) bool {
 	last := &w.Seen[len(w.Seen)-1]
-	return slices.ContainsFunc(slices.Concat(record.SearchValues("", last.Applicant), record.SearchValues("", last.Phone)), by.Matches)
+	return slices.ContainsFunc(slices.Concat(record.SearchValues("", last.Applicant), record.SearchValues("", last.Phone)), terms.Matches)
 }
 
-// searchIDs finds the ids of cases in the log of a district, at most so many.
-func (l *lister) searchIDs(ctx context.Context, district string, most int) (ids []uuid.UUID, err error) {
+// searchIDs returns at most limit cases in a district's log that the text finds.
+func (l *lister) searchIDs(ctx context.Context, district string, limit int) (ids []uuid.UUID, err error) {
 	if id, err := parseCaseID(strings.TrimSpace(l.q.Text)); err == nil {
 		return []uuid.UUID{id}, nil
 	}
 	if l.search.NumberEnd.Count > 0 {
-		if ids, err = l.store.CasesByNumberEnd(ctx, district, l.search.NumberEnd, most); err != nil {
+		if ids, err = l.store.CasesByNumberEnd(ctx, district, l.search.NumberEnd, limit); err != nil {
 			return nil, wrap(err)
 		}
 	}
 	for _, text := range l.search.Prefixes {
-		if text == "" || len(ids) == most {
+		if text == "" || len(ids) == limit {
 			continue
 		}
-		more, err := l.store.Search(ctx, district, text, most)
+		more, err := l.store.Search(ctx, district, text, limit)
 		if err != nil {
 			return nil, wrap(err)
 		}
-		ids = store.Distinct(append(ids, more...), most)
+		ids = store.Distinct(append(ids, more...), limit)
 	}
 	return ids, nil
 }
 
-// matchesNumber reports whether a case is found by what it is called, which everybody may know.
+// matchesNumber reports whether the text finds a case by its number, code or id, which are public.
 func (l *lister) matchesNumber(c *Case) bool {
 	text := strings.TrimSpace(l.q.Text)
 	if c.Watched != nil {
@@ -109,29 +108,29 @@ func (l *lister) matchesNumber(c *Case) bool {
 	return ok && n.EndsWith(l.search.NumberEnd)
 }
 
-// matchesText reports whether the text, if there is one, finds a case for who asks.
-func (l *lister) matchesText(ctx context.Context, x *listItem) (bool, error) {
-	if l.search == (store.SearchTerms{}) || l.matchesNumber(x.view) {
+// matchesText reports whether the text, if there is one, finds a case for this caller.
+func (l *lister) matchesText(ctx context.Context, item *listItem) (bool, error) {
+	if l.search == (store.SearchTerms{}) || l.matchesNumber(item.view) {
 		return true, nil
 	}
 	if l.q.MayRead != nil {
-		if may, err := l.q.MayRead(ctx, strings.TrimSuffix(x.log, watchedSuffix), x.id); err != nil || !may {
+		if may, err := l.q.MayRead(ctx, strings.TrimSuffix(item.log, watchedSuffix), item.id); err != nil || !may {
 			return false, err
 		}
 	}
-	if !x.needsTextCheck {
+	if !item.needsTextCheck {
 		return true, nil
 	}
-	id, err := parseCaseID(x.id)
+	id, err := parseCaseID(item.id)
 	if err != nil {
 		return false, err
 	}
-	beside, err := l.store.Private(ctx, x.log, id)
-	return slices.ContainsFunc(beside, l.search.Matches), wrap(err)
+	private, err := l.store.Private(ctx, item.log, id)
+	return slices.ContainsFunc(private, l.search.Matches), wrap(err)
 }
 
-// parseNumberEnd reads the end of a number: "0001", "261201-0001" or the whole. More digits are the
-// end of an id.
+// parseNumberEnd parses the end of a case number: "0001", "261201-0001" or all of it. It
+// rejects a longer run of digits, which is the end of an id.
 func parseNumberEnd(text string) (end store.Number, ok bool) {
 	at := strings.LastIndexByte(text, '-') + 1
 	n, err := strconv.ParseInt(text[at:], 10, 64)

@@ -17,22 +17,19 @@ import (
 )
 
 // Trial returns an engine in which a district runs a draft of a procedure, so that cases
-// of it can be tried before it binds anybody. The engine works in a store of the caller's,
-// which must be empty and have a virtual clock: that stands at the last change of the
-// district, until somebody advances it. Nothing is written to the store of e.
+// can be tried before the draft binds anyone. It works in the store in, which must be
+// empty and have a virtual clock; that clock starts at the district's last change. Nothing
+// is written to e's store. A faulty draft gives an ErrInvalid that carries all faults.
 //
-// People, posts and calendar are the district's. A role in which nobody there can act is
-// played by a unit that bears its title, with two people, so that one can check what the
-// other did. The limits are those of the draft: shorter ones of the district belong to the
-// version it runs. Who serves in other districts, of which its cases may order something, is
-// not shown: two people play each of their units. The same commands at the same instants
-// give the same ids and numbers.
-//
-// A faulty draft is an ErrInvalid that carries all faults.
+// The officers, posts and calendar are the district's. A role that nobody there has is played
+// by a new unit with two officers, so that one can check the other's work. The district's
+// tightened limits are dropped, because they belong to the version that it runs. Other
+// districts that may receive child cases do not reveal their officers: two players staff each
+// of their units. The same commands at the same instants give the same ids and numbers.
 func (e *Engine) Trial(ctx context.Context, in store.Store, district string, draft File) (*Engine, error) {
 	config := e.config
 	config.Store, config.Papers, config.Random = in, nil, rand.NewChaCha8([32]byte{})
-	t, err := Open(ctx, config)
+	trial, err := Open(ctx, config)
 	if err != nil {
 		return nil, err
 	}
@@ -42,30 +39,30 @@ func (e *Engine) Trial(ctx context.Context, in store.Store, district string, dra
 		return nil, wrap(err)
 	}
 	for _, other := range others {
-		if err := t.staffWithPlayers(ctx, other); err != nil {
+		if err := trial.staffWithPlayers(ctx, other); err != nil {
 			return nil, err
 		}
 	}
-	t.node.Machines.CopyFrom(e.node.Machines)
-	published, err := t.Publish(ctx, nil, draft)
+	trial.node.Machines.CopyFrom(e.node.Machines)
+	published, err := trial.Publish(ctx, nil, draft)
 	if err != nil {
 		return nil, err
 	}
-	m, _, err := t.Procedure(ctx, name, published[0].Version)
+	m, _, err := trial.Procedure(ctx, name, published[0].Version)
 	if err != nil {
 		return nil, err
 	}
-	return t, t.putInForce(ctx, district, m)
+	return trial, trial.putInForce(ctx, district, m)
 }
 
-// copyTrialData gives a store what cases of a district stand on: registers, names, and the
-// procedures that are published, but for one. It returns the other districts that are there.
-func (e *Engine) copyTrialData(ctx context.Context, in store.Store, district, but string) (others []string, err error) {
+// copyTrialData copies what a district's cases depend on into a store: the registers, the display
+// names, and all published procedures except one. It returns the other districts that it copied.
+func (e *Engine) copyTrialData(ctx context.Context, in store.Store, district, except string) (others []string, err error) {
 	published, err := e.store.ListDefinitions(ctx, 0)
 	if err != nil {
 		return nil, err
 	}
-	published = slices.DeleteFunc(published, func(d store.Definition) bool { return d.Procedure == but })
+	published = slices.DeleteFunc(published, func(d store.Definition) bool { return d.Procedure == except })
 	if err := in.PutDefinitions(ctx, published); err != nil {
 		return nil, err
 	}
@@ -82,7 +79,7 @@ func (e *Engine) copyTrialData(ctx context.Context, in store.Store, district, bu
 			records = append(records, r)
 		}
 		if len(records) == 0 {
-			continue // a district that has yet to be loaded
+			continue // this district is not loaded yet
 		}
 		names, err := e.store.Notes(ctx, node.NameKind, name)
 		if err != nil {
@@ -90,7 +87,7 @@ func (e *Engine) copyTrialData(ctx context.Context, in store.Store, district, bu
 		}
 		if name != district {
 			others = append(others, name)
-			names = slices.DeleteFunc(names, func(n store.Note) bool { return n.Name != "" }) // its title stays
+			names = slices.DeleteFunc(names, func(n store.Note) bool { return n.Name != "" }) // only its title is copied
 		}
 		if err := errors.Join(in.Append(ctx, name, 0, records), in.PutNotes(ctx, name, names)); err != nil {
 			return nil, err
@@ -99,16 +96,15 @@ func (e *Engine) copyTrialData(ctx context.Context, in store.Store, district, bu
 	return others, nil
 }
 
-// boundDistricts are the other districts whose units a district binds to roles: its cases may order
-// something of them.
+// boundDistricts returns the other districts whose units a district binds to roles.
 func boundDistricts(facts []organisation.Fact) (districts []string) {
 	for _, f := range facts {
 		if f.Kind != organisation.BindingFact {
 			continue
 		}
-		units, _ := organisation.ParseBody[[]string](f.Body) // it was read when it was recorded
+		units, _ := organisation.ParseBody[[]string](f.Body) // it was validated when it was recorded
 		for _, unit := range units {
-			if name, _, elsewhere := strings.Cut(unit, ":"); elsewhere && !slices.Contains(districts, name) {
+			if name, _, isForeign := strings.Cut(unit, ":"); isForeign && !slices.Contains(districts, name) {
 				districts = append(districts, name)
 			}
 		}
@@ -116,15 +112,16 @@ func boundDistricts(facts []organisation.Fact) (districts []string) {
 	return districts
 }
 
-// players are two people who play a unit in some roles.
+// players returns two invented officers with the given roles.
 func players(unit string, title i18n.Text, roles []string) (list []organisation.Officer) {
 	for _, n := range []string{"1", "2"} {
-		list = append(list, organisation.Officer{ID: "trial-" + unit + "-" + n, Roles: roles, Person: organisation.Person{Name: title.VI + " " + n}})
+		person := organisation.Person{Name: title.VI + " " + n}
+		list = append(list, organisation.Officer{ID: "trial-" + unit + "-" + n, Roles: roles, Person: person})
 	}
 	return list
 }
 
-// staffWithPlayers puts players in the place of all who serve in a district.
+// staffWithPlayers replaces all officers of a district with players.
 func (e *Engine) staffWithPlayers(ctx context.Context, district string) error {
 	org, err := e.Organisation(ctx, district)
 	if err != nil {
@@ -144,7 +141,7 @@ func (e *Engine) staffWithPlayers(ctx context.Context, district string) error {
 	return e.amend(ctx, district, &f)
 }
 
-// putInForce puts a procedure in force in a district, with somebody in each of its roles.
+// putInForce makes a district run a procedure, and staffs each of its vacant roles.
 func (e *Engine) putInForce(ctx context.Context, district string, m *procedure.Machine) error {
 	org, err := e.Organisation(ctx, district)
 	if err != nil {
@@ -158,18 +155,18 @@ func (e *Engine) putInForce(ctx context.Context, district string, m *procedure.M
 			f.Procedures[0].Roles = append(f.Procedures[0].Roles, organisation.Binding{Role: r.Name, Units: []string{u.ID}})
 		}
 	}
-	var longer []organisation.Fact
+	var removals []organisation.Fact
 	for _, t := range tightenedLimits(org, m) {
-		longer = append(longer, organisation.Fact{Kind: organisation.TighteningFact, Key: m.Name + "/" + t.Name})
+		removals = append(removals, organisation.Fact{Kind: organisation.TighteningFact, Key: m.Name + "/" + t.Name})
 	}
-	return e.amend(ctx, district, &f, longer...)
+	return e.amend(ctx, district, &f, removals...)
 }
 
-// amend records what a file says beside what stands in a district, and some changes.
+// amend adds the facts of a partial file, and further changes, to a district's register.
 func (e *Engine) amend(ctx context.Context, district string, f *organisation.File, changes ...organisation.Fact) error {
 	if _, err := e.appendToRegister(ctx, district, func(s *register.State, at time.Time) ([]register.Record, error) {
-		stands := s.Timeline.Facts()
-		added := slices.DeleteFunc(f.Facts(), func(fact organisation.Fact) bool { return slices.Contains(stands, fact) })
+		current := s.Timeline.Facts()
+		added := slices.DeleteFunc(f.Facts(), func(fact organisation.Fact) bool { return slices.Contains(current, fact) })
 		return s.RecordsForFacts(append(added, changes...), register.CommandLine, at)
 	}); err != nil {
 		return err

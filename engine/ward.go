@@ -12,10 +12,10 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Logs returns the districts in whose logs the cases of a district lie: its own
-// first, then those that it continues; of "" all there are. A case never changes
-// its log, for its opening names the district. As of an instant before a district began,
-// its logs are those that it has continued since.
+// Logs returns the districts whose logs hold the cases of a ward: the district itself,
+// then those that it continues. For "" it returns all districts. A case never changes its
+// log, because its opening names the district. As of an instant before a district existed,
+// its logs are those of the districts that it has continued since.
 func (e *Engine) Logs(ctx context.Context, district string) ([]string, error) {
 	if district == "" {
 		all, err := e.node.Districts.All(ctx, e.store)
@@ -28,9 +28,9 @@ func (e *Engine) Logs(ctx context.Context, district string) ([]string, error) {
 	state, err := e.node.Districts.Recent(ctx, district)
 	if errors.Is(err, node.ErrNoDistrict) {
 		if e.present != nil {
-			since, err := e.present.Logs(ctx, district)
-			if since = e.existingDistricts(ctx, since); err != nil || len(since) > 0 {
-				return since, err
+			continued, err := e.present.Logs(ctx, district)
+			if continued = e.existingDistricts(ctx, continued); err != nil || len(continued) > 0 {
+				return continued, err
 			}
 		}
 		return []string{district}, nil
@@ -41,7 +41,7 @@ func (e *Engine) Logs(ctx context.Context, district string) ([]string, error) {
 	return append([]string{district}, state.Timeline.Latest().Continues()...), nil
 }
 
-// existingDistricts leaves out the districts that began after the instant that is asked about.
+// existingDistricts removes the districts that did not exist yet at the engine's instant.
 func (e *Engine) existingDistricts(ctx context.Context, districts []string) []string {
 	if e.present == nil {
 		return districts
@@ -52,14 +52,13 @@ func (e *Engine) existingDistricts(ctx context.Context, districts []string) []st
 	})
 }
 
-// isContinued reports whether another district goes on with this one's cases.
+// isContinued reports whether another district has taken over a district's cases.
 func (e *Engine) isContinued(ctx context.Context, district string) bool {
 	state, err := e.node.Districts.Get(ctx, district)
 	return err == nil && state.Timeline.Latest().ContinuedBy() != ""
 }
 
-// wardLogs are the logs in which a case of a district may be followed: those of the
-// district that it is part of now.
+// wardLogs returns the logs of the ward that a district is part of now.
 func (e *Engine) wardLogs(ctx context.Context, district string) ([]string, error) {
 	state, err := e.node.Districts.Recent(ctx, district)
 	if err == nil && state.Timeline.Latest().ContinuedBy() != "" {
@@ -68,7 +67,7 @@ func (e *Engine) wardLogs(ctx context.Context, district string) ([]string, error
 	return e.Logs(ctx, district)
 }
 
-// locate finds a case that somebody names: its id, and the district in whose log it lies.
+// locate parses the id of a case, and finds the district whose log holds it.
 func (e *Engine) locate(ctx context.Context, district, id string) (k store.Key, err error) {
 	if k.Case, err = parseCaseID(id); err == nil {
 		k.District, err = e.home(ctx, district, k.Case)
@@ -76,8 +75,7 @@ func (e *Engine) locate(ctx context.Context, district, id string) (k store.Key, 
 	return k, err
 }
 
-// home is the district in whose log a case lies: the one asked, or one that it
-// continues.
+// home returns the district of the ward whose log holds a case. If none does, it returns district.
 func (e *Engine) home(ctx context.Context, district string, id uuid.UUID) (string, error) {
 	state, err := e.node.Districts.Get(ctx, district)
 	if errors.Is(err, node.ErrNoDistrict) {
@@ -86,12 +84,12 @@ func (e *Engine) home(ctx context.Context, district string, id uuid.UUID) (strin
 	if err != nil {
 		return "", wrap(err)
 	}
-	others := state.Timeline.Latest().Continues()
-	if len(others) == 0 {
+	continued := state.Timeline.Latest().Continues()
+	if len(continued) == 0 {
 		return district, nil
 	}
 	keys := []store.Key{{District: district, Case: id}}
-	for _, name := range others {
+	for _, name := range continued {
 		keys = append(keys, store.Key{District: name, Case: id})
 	}
 	rows, err := e.store.Rows(ctx, keys)
@@ -113,8 +111,8 @@ func parseCaseID(text string) (uuid.UUID, error) {
 	return id, nil
 }
 
-// locateOwn locates a case that is to be moved, or read with its journal. A watched dossier
-// is refused: its own system moves it.
+// locateOwn is locate for a case that is to be changed or read with its journal. It
+// refuses a watched dossier, which only its official system can change.
 func (e *Engine) locateOwn(ctx context.Context, district, id string) (store.Key, error) {
 	if _, err := parseCaseID(id); err == nil {
 		return e.locate(ctx, district, id)

@@ -23,56 +23,55 @@ import (
 	"github.com/motcua/motcua/engine/watch"
 )
 
-// Watched is what a Case has that lives in an official system. Only that system
-// moves it; here it is known from the lists that people export. Its ID is its
-// official code, and it has no journal.
+// Watched is the part of a Case that describes a dossier in an official system. Only that
+// system changes the dossier; the engine knows it from the lists that people export. Its
+// Case.ID is its official code, and it has no journal.
 type Watched struct {
 	// System is the system of record.
 	System string
-	// Seen is what each list said of it, the earliest first; never empty.
+	// Seen is the dossier's line in each list, the earliest first. It is never empty.
 	Seen []watch.Snapshot
-	// Signs are to be checked, while it is in hand.
+	// Signs are the warning signs to check while the dossier is open.
 	Signs []watch.Sign
 }
 
-// The outcomes of watched dossiers. Lists do not say more.
+// The outcomes of watched dossiers. Lists show no more than that.
 const (
-	OutcomeEnded    = "ended"    // by its status
-	OutcomeUnlisted = "unlisted" // it was in hand, and the latest list does not name it
+	OutcomeEnded    = "ended"    // its status says that it has ended
+	OutcomeUnlisted = "unlisted" // it was open, and the latest list does not name it
 )
 
-// listKind is the kind of the notes that keep lists.
+// listKind is the kind of the notes that hold lists.
 const listKind = "list"
 
-// listNote is what such a note holds, compressed.
+// listNote is the value of such a note, which is stored as compressed JSON.
 type listNote struct {
 	System string `json:"system"`
 	watch.List
 }
 
-// Watch keeps what lists of an official system say, so that its dossiers stand
-// beside the district's own cases. Without the system's name it is that of the
-// office which gave the codes of a list. Lists may come late and again: one takes
-// the place of what was kept of the same system, day and file.
+// Watch stores lists of an official system, so that its dossiers appear among the district's own
+// cases. If system is empty, it is the office that issued the codes in a list. Lists may arrive
+// late or repeatedly: a list replaces the stored one with the same system, day and file name.
 func (e *Engine) Watch(ctx context.Context, district, system string, lists []watch.List) error {
 	if _, err := e.node.Districts.Refresh(ctx, district); err != nil {
 		return notFound(err, noDistrict(district))
 	}
-	kept := map[string]listNote{}
+	stored := map[string]listNote{}
 	for _, l := range lists {
 		if slices.ContainsFunc(l.Dossiers, func(d watch.Dossier) bool { return d.Code == "" }) {
 			return newError(ErrInvalid, "danh sách có hồ sơ không có mã", "a list has a dossier without a code")
 		}
 		n := listNote{cmp.Or(system, l.Source()), l}
 		name := strings.Join([]string{n.System, l.Day.String(), l.File}, "/")
-		n.Dossiers = slices.Concat(kept[name].Dossiers, l.Dossiers) // two files of one name are one
-		kept[name] = n
+		n.Dossiers = slices.Concat(stored[name].Dossiers, l.Dossiers) // files with the same name are merged
+		stored[name] = n
 	}
 	var notes []store.Note
-	for _, name := range slices.Sorted(maps.Keys(kept)) {
+	for _, name := range slices.Sorted(maps.Keys(stored)) {
 		var packed bytes.Buffer
 		z := gzip.NewWriter(&packed)
-		if err := errors.Join(json.NewEncoder(z).Encode(kept[name]), z.Close()); err != nil {
+		if err := errors.Join(json.NewEncoder(z).Encode(stored[name]), z.Close()); err != nil {
 			return err
 		}
 		notes = append(notes, store.Note{Kind: listKind, Name: name, Value: packed.Bytes()})
@@ -80,23 +79,23 @@ func (e *Engine) Watch(ctx context.Context, district, system string, lists []wat
 	return wrap(e.store.PutNotes(ctx, district, notes))
 }
 
-// listCache remembers the lists of districts as they were read last: a ward that keeps one
-// for each day has a hundred thousand lines in a year, and every question is about all.
+// listCache caches the decoded lists of districts. A ward that stores one list a day has a
+// hundred thousand lines after a year, and every query needs all of them.
 type listCache struct {
 	mu         sync.Mutex
 	byDistrict map[string]cachedLists
-	dossiers   int // in all of them
+	dossiers   int // lines in all cached lists
 }
 
 type cachedLists struct {
-	notesHash [sha256.Size]byte // of the notes that they were read from
+	notesHash [sha256.Size]byte // of the notes that the lists were decoded from
 	lists     []listNote
 }
 
-// maxCachedDossiers are remembered; a line takes some 300 bytes.
+// maxCachedDossiers bounds the cache. A line takes about 300 bytes.
 const maxCachedDossiers = 1_000_000
 
-// loadLists reads the lists that a district keeps. Do not change them.
+// loadLists returns the stored lists of a district. They are shared and must not be changed.
 func (e *Engine) loadLists(ctx context.Context, district string) ([]listNote, error) {
 	notes, err := e.store.Notes(ctx, listKind, district)
 	if err != nil || len(notes) == 0 {
@@ -107,13 +106,13 @@ func (e *Engine) loadLists(ctx context.Context, district string) ([]listNote, er
 		fmt.Fprintf(sum, "%q %d ", n.Name, len(n.Value))
 		sum.Write(n.Value)
 	}
-	now := cachedLists{notesHash: [sha256.Size]byte(sum.Sum(nil))}
+	fresh := cachedLists{notesHash: [sha256.Size]byte(sum.Sum(nil))}
 	e.lists.mu.Lock()
 	defer e.lists.mu.Unlock()
-	if kept := e.lists.byDistrict[district]; kept.notesHash == now.notesHash {
-		return kept.lists, nil
+	if stored := e.lists.byDistrict[district]; stored.notesHash == fresh.notesHash {
+		return stored.lists, nil
 	}
-	known, dossiers := map[string]string{}, 0
+	interned, dossiers := map[string]string{}, 0
 	for _, n := range notes {
 		var l listNote
 		z, err := gzip.NewReader(bytes.NewReader(n.Value))
@@ -125,43 +124,43 @@ func (e *Engine) loadLists(ctx context.Context, district string) ([]listNote, er
 		}
 		for i := range l.Dossiers {
 			d := &l.Dossiers[i]
-			for _, text := range []*string{&d.Code, &d.Unit, &d.Officer, &d.Status, &d.Procedure, &d.Field} { // each day the same
-				if _, there := known[*text]; !there {
-					known[*text] = *text
+			for _, text := range []*string{&d.Code, &d.Unit, &d.Officer, &d.Status, &d.Procedure, &d.Field} { // these repeat every day
+				if _, ok := interned[*text]; !ok {
+					interned[*text] = *text
 				}
-				*text = known[*text]
+				*text = interned[*text]
 			}
 		}
-		now.lists, dossiers = append(now.lists, l), dossiers+len(l.Dossiers)
+		fresh.lists, dossiers = append(fresh.lists, l), dossiers+len(l.Dossiers)
 	}
 	if e.lists.dossiers += dossiers; e.lists.byDistrict == nil || e.lists.dossiers > maxCachedDossiers {
 		e.lists.byDistrict, e.lists.dossiers = map[string]cachedLists{}, dossiers
 	}
-	e.lists.byDistrict[district] = now
-	return now.lists, nil
+	e.lists.byDistrict[district] = fresh
+	return fresh.lists, nil
 }
 
-// WatchedCases returns the dossiers of official systems that lists of a district name,
-// as of an instant, by code. The zero instant is now.
+// WatchedCases returns the dossiers in one district's lists as of an instant, sorted by
+// code. The zero instant means now.
 func (e *Engine) WatchedCases(ctx context.Context, district string, at time.Time) ([]Case, error) {
-	kept, err := e.loadLists(ctx, district)
-	if err != nil || len(kept) == 0 {
+	stored, err := e.loadLists(ctx, district)
+	if err != nil || len(stored) == 0 {
 		return nil, err
 	}
 	state, err := e.node.Districts.Refresh(ctx, district)
 	if err != nil {
 		return nil, wrap(err)
 	}
-	cal, current := state.LatestCalendar(), at.IsZero() && e.present == nil
+	cal, isNow := state.LatestCalendar(), at.IsZero() && e.present == nil
 	if at.IsZero() {
 		if at, err = e.Now(ctx); err != nil {
 			return nil, err
 		}
 	}
 	lists := map[string][]watch.List{} // by system
-	for _, l := range kept {
-		if made := watch.ListTime(cal, l.Day); current && made.After(at) {
-			at = made // a list that is there has been made, whatever a clock says
+	for _, l := range stored {
+		if made := watch.ListTime(cal, l.Day); isNow && made.After(at) {
+			at = made // a stored list counts even if the clock says it is not made yet
 		}
 		lists[l.System] = append(lists[l.System], l.List)
 	}
@@ -173,7 +172,7 @@ func (e *Engine) WatchedCases(ctx context.Context, district string, at time.Time
 	units := state.Timeline.Latest().Units()
 	for _, system := range slices.Sorted(maps.Keys(lists)) {
 		m, err := watch.Read(lists[system], cal, at)
-		if err != nil { // none until then
+		if err != nil { // the system has no list up to that instant
 			continue
 		}
 		signs := m.Signs
@@ -187,18 +186,19 @@ func (e *Engine) WatchedCases(ctx context.Context, district string, at time.Time
 			all = append(all, c)
 		}
 	}
-	// Of a dossier that two systems name, the later list counts.
+	// If two systems name a dossier, the later list wins.
 	slices.SortStableFunc(all, func(a, b Case) int { return cmp.Or(cmp.Compare(a.ID, b.ID), b.At.Compare(a.At)) })
 	return slices.CompactFunc(all, func(a, b Case) bool { return a.ID == b.ID }), nil
 }
 
-// dossierAsCase shows a watched dossier as a case.
+// dossierAsCase describes a watched dossier as a Case.
 func dossierAsCase(m *watch.Morning, district string, units []organisation.Unit, w *Watched) Case {
 	last, cal := w.Seen[len(w.Seen)-1], m.Calendar
-	same := func(s string) i18n.Text { return bilingual(s, s) }
+	untranslated := func(s string) i18n.Text { return bilingual(s, s) }
 	instant := func(t watch.Moment) time.Time { return cal.Midnight(t.Date).Add(time.Duration(t.Clock) * time.Minute) }
 	c := Case{
-		Number: last.Code, ID: last.Code, District: district, Title: same(last.Procedure), StateTitle: same(last.Status), Watched: w,
+		Number: last.Code, ID: last.Code, District: district,
+		Title: untranslated(last.Procedure), StateTitle: untranslated(last.Status), Watched: w,
 		Opened: cal.Midnight(w.Seen[0].Day), At: watch.ListTime(cal, last.Day), Offset: cal.Offset(),
 	}
 	if t := cmp.Or(last.Received, last.Filed); !t.IsZero() {
@@ -220,7 +220,7 @@ func dossierAsCase(m *watch.Morning, district string, units []organisation.Unit,
 		c.Ended = c.At
 		return c
 	}
-	c.Holder, c.UnitTitle = casefile.Holder{Unit: last.Unit, Officer: last.Officer}, same(last.Unit)
+	c.Holder, c.UnitTitle = casefile.Holder{Unit: last.Unit, Officer: last.Officer}, untranslated(last.Unit)
 	for i := range units {
 		if u := &units[i]; hasTitle(u, last.Unit) {
 			c.Holder.Unit, c.UnitTitle = u.ID, u.Title
@@ -228,14 +228,14 @@ func dossierAsCase(m *watch.Morning, district string, units []organisation.Unit,
 	}
 	switch {
 	case last.Condition != watch.InProgress:
-		c.Wait, c.Suspended = same(last.Status), last.Condition == watch.Suspended
+		c.Wait, c.Suspended = untranslated(last.Status), last.Condition == watch.Suspended
 		if last.Condition.IsWaiting() {
 			c.WaitsFor = procedure.WaitsForApplicant
 		}
 	case last.Due.IsZero():
 		c.Wait = bilingual("danh sách không ghi hạn", "the list names no date")
 	default:
-		if c.Due = instant(last.Due); last.Due.Clock == 0 { // the whole day
+		if c.Due = instant(last.Due); last.Due.Clock == 0 { // due at the end of that day
 			c.Due = cal.Midnight(last.Due.Date + 1)
 		}
 		c.Earliest, c.Limit = c.Due, c.Due
@@ -244,14 +244,14 @@ func dossierAsCase(m *watch.Morning, district string, units []organisation.Unit,
 	return c
 }
 
-// hasTitle reports whether a list means a unit by a name.
+// hasTitle reports whether a name in a list is the title of a unit.
 func hasTitle(u *organisation.Unit, name string) bool {
 	return name != "" && (strings.EqualFold(u.Title.VI, name) || strings.EqualFold(u.Title.EN, name))
 }
 
-// mayReadWatched is MayRead for a dossier of an official system: lists name the units that
-// had it, and the officer who has it. Any officer may send a list, so one counts only if it
-// has the very values that would be shown.
+// mayReadWatched is MayRead for a watched dossier. Lists name the units that held it and
+// the officer who holds it. Any officer may upload a list, so a list grants access only if
+// it contains the very values that would be shown.
 func (e *Engine) mayReadWatched(ctx context.Context, district, code, person string) (bool, error) {
 	c, err := e.watchedCase(ctx, district, code)
 	if err != nil {
@@ -276,8 +276,7 @@ func (e *Engine) mayReadWatched(ctx context.Context, district, code, person stri
 	}), nil
 }
 
-// watchedCase returns one dossier of a district by its code; ErrNotFound if no list
-// names it.
+// watchedCase returns one dossier of a district by its code, or ErrNotFound.
 func (e *Engine) watchedCase(ctx context.Context, district, code string) (Case, error) {
 	all, err := e.WatchedCases(ctx, district, time.Time{})
 	if err != nil {

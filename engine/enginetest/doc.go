@@ -1,10 +1,10 @@
-// Package enginetest runs scenarios: short texts in which people act on cases
-// at stated instants, and the journal answers. A jurist can read them; a test
-// compares every line. They run on the public engine over a store in memory
-// with a virtual clock, so what they show is what users get.
+// Package enginetest runs scenarios: short texts in which people act on cases at stated
+// instants, followed by the entries that result. A jurist can read them, and a test
+// compares every line. They run on the public engine, over a store in memory with a
+// virtual clock. The package is for tests only.
 //
-// A scenario is a folder with scenario.txt, the procedures it opens (NAME.yaml;
-// one that is not there is the shipped one), and perhaps a district.yaml:
+// A scenario is a folder with scenario.txt, the procedures that it opens (NAME.yaml; the
+// shipped one is used if there is none), and optionally a district.yaml:
 //
 //	# Opened on a Friday, due the next Friday at the close.
 //	06/03/2026 16:00 one-stop open receipt
@@ -13,26 +13,24 @@
 //	show
 //	  check, held by checker, owes "...", due 13/03/2026 17:00
 //
-// Lines that begin with two blanks are what the engine answered; they are
-// written anew when tests run with -update. Other lines are commands:
+// Lines that begin with two spaces are the engine's results; go test -update regenerates
+// them. All other lines are commands:
 //
 //	DATE TIME ACTOR EVENT [@CASE] [WORD]...   a command (open takes a procedure)
-//	DATE TIME sweep                           time passes
-//	DATE TIME load FILE                       a file is in force; cases are opened in its district
-//	show [@CASE]                              who holds it, what they owe, by when
+//	DATE TIME sweep                           advances the clock
+//	DATE TIME load FILE                       loads a district file; new cases open in its district
+//	show [@CASE]                              who holds the case, what they owe, by when
 //	charge [@CASE]                            working time by holder
-//	findings [@CASE]                          what its journal proves
-//	asleep, awake                             nobody sweeps, everybody does
+//	findings [@CASE]                          what the case's journal proves
+//	asleep, awake                             stops and resumes the automatic sweeps
 //
 // WORD is field=value, doc:NAME, lacks=a,b, unit=U, unit:CHILD=U, for=OFFICER,
-// officer=OFFICER, expect=SEQ, id=ID, add:CLOCK="5 working days",
-// district=DISTRICT, follows=CASE, applicant=WHO or as=NAME. A case is named by as=, a child by its name in the
-// procedure; without @CASE the first one is meant. Values with blanks stand in
-// double quotes.
+// officer=OFFICER, expect=SEQ, id=ID, add:CLOCK="5 working days", district=DISTRICT,
+// follows=CASE, applicant=WHO or as=NAME. A case is named by as=, and a child case by its
+// name in the procedure; without @CASE a line refers to the first case. Values with spaces
+// need double quotes.
 //
-// Without district.yaml every role of every procedure is bound to a unit of
-// its own name, "-" for "_", with a head of that name and a second officer,
-// NAME-2; every procedure is in force, on the calendar vietnam.
-//
-// It is for tests only.
+// Without district.yaml, every procedure is in force on the calendar vietnam. Each role is
+// bound to a unit of the same name (with "-" for "_"), which has a head of that name and
+// a second officer, NAME-2.
 package enginetest

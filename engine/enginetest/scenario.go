@@ -19,9 +19,9 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// Config is what a scenario takes from outside.
+// Config supplies the data that a scenario's folder does not contain.
 type Config struct {
-	// Procedures finds shipped procedures that do not stand in the folder.
+	// Procedures finds the shipped procedures.
 	Procedures func(name string) ([]byte, error)
 	// Calendars finds base calendars.
 	Calendars func(name string) (*calendar.Calendar, error)
@@ -29,15 +29,14 @@ type Config struct {
 	Indicators func(name string) (*finding.Framework, error)
 }
 
-// Run plays the scenario of a folder and returns its text with the answers
-// written anew. An error means that the scenario could not be played, with the
-// number of the line; a refusal is an answer and no error.
+// Run runs the scenario in a folder and returns its text with the results regenerated. An
+// error names the line that could not be run. A refusal is a result, not an error.
 func Run(ctx context.Context, dir string, s Config) (text []byte, err error) {
 	script, err := os.ReadFile(filepath.Join(dir, "scenario.txt"))
 	if err != nil {
 		return nil, err
 	}
-	p, err := newRunner(ctx, dir, script, s)
+	r, err := newRunner(ctx, dir, script, s)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", dir, err)
 	}
@@ -45,22 +44,22 @@ func Run(ctx context.Context, dir string, s Config) (text []byte, err error) {
 		if strings.HasPrefix(text, "  ") {
 			continue
 		}
-		p.out.WriteString(text + "\n")
+		r.out.WriteString(text + "\n")
 		if strings.TrimSpace(text) == "" || strings.HasPrefix(text, "#") {
 			continue
 		}
 		l, err := parseLine(i+1, text)
 		if err == nil {
-			err = p.runLine(ctx, l)
+			err = r.runLine(ctx, l)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("%s/scenario.txt:%d: %w", dir, i+1, err)
 		}
 	}
-	return p.out.Bytes(), p.audit(ctx)
+	return r.out.Bytes(), r.audit(ctx)
 }
 
-// runner is one scenario under way.
+// runner is the state of a running scenario.
 type runner struct {
 	dir      string
 	engine   *engine.Engine
@@ -68,24 +67,24 @@ type runner struct {
 	calendar *calendar.Calendar
 	out      bytes.Buffer
 	asleep   bool
-	logs     []logCursor // of the districts, in the order they were loaded
+	logs     []logCursor // in the order in which the districts were loaded
 
 	cases []*namedCase // in the order they were opened
 }
 
-// logCursor is a district's, shown up to a position.
+// logCursor is how far the log of a district has been printed.
 type logCursor struct {
 	district string
 	seen     int64
 }
 
-// namedCase is a case that takes part.
+// namedCase is a case with its name in the scenario.
 type namedCase struct{ name, id, district string }
 
 func newRunner(ctx context.Context, dir string, script []byte, s Config) (*runner, error) {
-	p, st := &runner{dir: dir}, memory.New(memory.Config{Virtual: true})
+	r, st := &runner{dir: dir}, memory.New(memory.Config{Virtual: true})
 	var err error
-	p.engine, err = engine.Open(ctx, engine.Config{
+	r.engine, err = engine.Open(ctx, engine.Config{
 		Store: st, Procedures: s.Procedures, Calendars: s.Calendars, Indicators: s.Indicators, Random: &fixedRandom{},
 	})
 	if err != nil {
@@ -104,47 +103,47 @@ func newRunner(ctx context.Context, dir string, script []byte, s Config) (*runne
 	if err != nil {
 		return nil, err
 	}
-	// The district is known from before every scenario.
+	// Load the district before the first date of any scenario.
 	if err := st.Advance(ctx, time.Date(2020, 1, 1, 17, 0, 0, 0, time.UTC)); err != nil {
 		return nil, err
 	}
-	return p, p.loadDistrict(ctx, "district.yaml", file)
+	return r, r.loadDistrict(ctx, "district.yaml", file)
 }
 
-// loadDistrict brings a file of the district into force.
-func (p *runner) loadDistrict(ctx context.Context, name string, file []byte) error {
-	loaded, err := p.engine.Load(ctx, name, file, p.lookup)
+// loadDistrict loads a district file. New cases are opened in its district.
+func (r *runner) loadDistrict(ctx context.Context, name string, file []byte) error {
+	loaded, err := r.engine.Load(ctx, name, file, r.lookup)
 	if err != nil {
 		return err
 	}
 	for _, w := range loaded.Warnings {
-		if p.district != "" { // of the first one no scenario speaks
-			fmt.Fprintf(&p.out, "  warning: %s\n", w.Text().EN)
+		if r.district != "" { // warnings about the first file are not printed
+			fmt.Fprintf(&r.out, "  warning: %s\n", w.Text().EN)
 		}
 	}
-	if !slices.ContainsFunc(p.logs, func(l logCursor) bool { return l.district == loaded.District }) {
-		p.logs = append(p.logs, logCursor{district: loaded.District})
+	if !slices.ContainsFunc(r.logs, func(l logCursor) bool { return l.district == loaded.District }) {
+		r.logs = append(r.logs, logCursor{district: loaded.District})
 	}
-	d, err := p.engine.District(ctx, loaded.District)
-	p.district, p.calendar = d.Name, d.Calendar
+	d, err := r.engine.District(ctx, loaded.District)
+	r.district, r.calendar = d.Name, d.Calendar
 	return err
 }
 
 // lookup finds a procedure in the scenario's folder.
-func (p *runner) lookup(name string) ([]byte, error) {
-	return os.ReadFile(filepath.Join(p.dir, name+".yaml"))
+func (r *runner) lookup(name string) ([]byte, error) {
+	return os.ReadFile(filepath.Join(r.dir, name+".yaml"))
 }
 
-// load brings another file of the district into force.
-func (p *runner) load(ctx context.Context, name string) error {
-	file, err := os.ReadFile(filepath.Join(p.dir, name))
+// load loads another district file from the scenario's folder.
+func (r *runner) load(ctx context.Context, name string) error {
+	file, err := os.ReadFile(filepath.Join(r.dir, name))
 	if err == nil {
-		err = p.loadDistrict(ctx, name, file)
+		err = r.loadDistrict(ctx, name, file)
 	}
 	return err
 }
 
-// readDefinitions reads the procedures of a folder, sorted by file name.
+// readDefinitions parses the procedures in a folder, sorted by file name.
 func readDefinitions(dir string) ([]*procedure.Definition, error) {
 	files, err := filepath.Glob(filepath.Join(dir, "*.yaml"))
 	if err != nil {
@@ -165,8 +164,8 @@ func readDefinitions(dir string) ([]*procedure.Definition, error) {
 	return defs, nil
 }
 
-// withShipped adds the shipped procedures that a script opens and its folder
-// does not have, and those that they open in turn.
+// withShipped adds the shipped procedures that a script opens and its folder lacks, and
+// those of their children.
 func withShipped(defs []*procedure.Definition, script []byte, load func(string) ([]byte, error)) ([]*procedure.Definition, error) {
 	var names []string
 	for i, text := range strings.Split(string(script), "\n") {
@@ -199,8 +198,7 @@ func withShipped(defs []*procedure.Definition, script []byte, load func(string) 
 	return defs, nil
 }
 
-// fixedRandom is randomness that repeats: what a scenario prints is the same for
-// ever.
+// fixedRandom is a repeatable source of randomness, so that a scenario always prints the same.
 type fixedRandom struct{ n uint64 }
 
 func (c *fixedRandom) Read(b []byte) (int, error) {
@@ -213,11 +211,11 @@ func (c *fixedRandom) Read(b []byte) (int, error) {
 
 // line is one command of a scenario.
 type line struct {
-	number   int       // its number in the file, from 1
-	at       time.Time // zero where the command has no instant
-	verb     string    // actor's event, or sweep, load, show, charge, asleep, awake
-	actor    string    // the actor, "" for the scenario's own verbs
-	caseName string    // @CASE, without the sign
+	number   int       // in the file, from 1
+	at       time.Time // zero for a line without an instant
+	verb     string    // an event, or sweep, load, show, charge, findings, asleep, awake
+	actor    string    // "" for the scenario's own verbs
+	caseName string    // @CASE without the @
 	args     []string
 }
 
@@ -226,7 +224,6 @@ const (
 	timeLayout = "15:04:05.999999"
 )
 
-// parseLine reads a command.
 func parseLine(n int, text string) (line, error) {
 	words, err := splitWords(text)
 	if err != nil {
@@ -255,7 +252,7 @@ func parseLine(n int, text string) (line, error) {
 	return l, nil
 }
 
-// parseInstant reads a local date and time.
+// parseInstant parses a local date and time.
 func parseInstant(day, clock string) (time.Time, bool) {
 	if strings.Count(clock, ":") == 1 {
 		clock += ":00"
@@ -264,7 +261,7 @@ func parseInstant(day, clock string) (time.Time, bool) {
 	return t.UTC(), err == nil
 }
 
-// splitWords cuts a line at blanks outside double quotes, which it drops.
+// splitWords splits a line at spaces outside double quotes, and drops the quotes.
 func splitWords(s string) (words []string, err error) {
 	var word strings.Builder
 	quoted, started := false, false
@@ -292,9 +289,8 @@ func splitWords(s string) (words []string, err error) {
 	return words, nil
 }
 
-// districtFile writes the file of a district in which every role of the procedures
-// has a unit of its own. A role that owns a child ordered at some role is bound
-// to that role's unit instead.
+// districtFile returns a district file in which every role of the procedures has its own unit.
+// A role that owns a child case requested at another role is bound to that role's unit instead.
 func districtFile(defs []*procedure.Definition) []byte {
 	names := allRoles(defs)
 	hosts := hostUnits(defs)
@@ -312,7 +308,8 @@ func districtFile(defs []*procedure.Definition) []byte {
 			}
 		}
 		list := strings.Join(held, ", ")
-		fmt.Fprintf(&units, "  %s: {title: Đơn vị %s | Unit %s, level: commune, head: %s, officers: {%s: [%s], %s-2: [%s]}}\n", u, u, u, u, u, list, u, list)
+		fmt.Fprintf(&units, "  %s: {title: Đơn vị %s | Unit %s, level: commune, head: %s, officers: {%s: [%s], %s-2: [%s]}}\n",
+			u, u, u, u, u, list, u, list)
 		fmt.Fprintf(&bindings, "  %s: [%s]\n", r, u)
 	}
 	var b strings.Builder
@@ -323,7 +320,7 @@ func districtFile(defs []*procedure.Definition) []byte {
 	return []byte(b.String())
 }
 
-// allRoles lists the roles of all procedures, sorted.
+// allRoles returns the sorted roles of all procedures.
 func allRoles(defs []*procedure.Definition) []string {
 	var names []string
 	for _, d := range defs {
@@ -335,8 +332,7 @@ func allRoles(defs []*procedure.Definition) []string {
 	return slices.Compact(names)
 }
 
-// hostUnits says, for each owner role of a child ordered at a role, in which units
-// it sits. A role that the parent knows itself keeps its own unit.
+// hostUnits returns the units of each role that owns a child case requested at another role.
 func hostUnits(defs []*procedure.Definition) map[string][]string {
 	hosts := map[string][]string{}
 	for _, d := range defs {
@@ -364,5 +360,5 @@ func ownerRoles(defs []*procedure.Definition, name string) (roles []string) {
 	return roles
 }
 
-// unitOf is the name of the unit that a role is bound to.
+// unitOf returns the name of a role's own unit.
 func unitOf(role string) string { return strings.ReplaceAll(role, "_", "-") }

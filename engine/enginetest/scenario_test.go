@@ -12,9 +12,9 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-var update = flag.Bool("update", false, "write the answers of scenarios anew")
+var update = flag.Bool("update", false, "regenerate the results in scenarios")
 
-// folders of scenarios, seen from this test.
+// folders match the scenarios, relative to this package.
 var folders = []string{
 	"../procedure/testdata/pattern/*/scenario.txt",
 	"testdata/*/scenario.txt",

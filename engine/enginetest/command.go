@@ -12,13 +12,13 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 )
 
-// runLine does one line of a scenario and writes what came of it.
-func (p *runner) runLine(ctx context.Context, l line) error {
-	if !l.at.IsZero() && !p.asleep || l.verb == "sweep" {
-		if err := p.engine.Advance(ctx, l.at); err != nil {
+// runLine runs one line of a scenario and prints the result.
+func (r *runner) runLine(ctx context.Context, l line) error {
+	if !l.at.IsZero() && !r.asleep || l.verb == "sweep" {
+		if err := r.engine.Advance(ctx, l.at); err != nil {
 			return err
 		}
-		if err := p.printNewEntries(ctx); err != nil {
+		if err := r.printNewEntries(ctx); err != nil {
 			return err
 		}
 	}
@@ -26,47 +26,47 @@ func (p *runner) runLine(ctx context.Context, l line) error {
 	case l.verb == "sweep":
 		return nil
 	case l.verb == "load" && len(l.args) == 1:
-		return p.printError(p.load(ctx, l.args[0]))
+		return r.printError(r.load(ctx, l.args[0]))
 	case l.verb == "asleep" || l.verb == "awake":
-		p.asleep = l.verb == "asleep"
+		r.asleep = l.verb == "asleep"
 		return nil
 	case l.actor == "":
-		return p.runQuery(ctx, l)
+		return r.runQuery(ctx, l)
 	}
-	err := p.runCommand(ctx, l)
+	err := r.runCommand(ctx, l)
 	var refused *engine.RefusedError
 	switch {
 	case errors.As(err, &refused):
-		if err := p.printNewEntries(ctx); err != nil {
+		if err := r.printNewEntries(ctx); err != nil {
 			return err
 		}
-		fmt.Fprintf(&p.out, "  refused %s: %s\n", refused.Refusal.Code, refused.Text())
+		fmt.Fprintf(&r.out, "  refused %s: %s\n", refused.Refusal.Code, refused.Text())
 		return nil
 	case err != nil:
-		return p.printError(err)
+		return r.printError(err)
 	}
-	if !p.asleep {
-		if err := p.engine.Settle(ctx); err != nil {
+	if !r.asleep {
+		if err := r.engine.Settle(ctx); err != nil {
 			return err
 		}
 	}
-	return p.printNewEntries(ctx)
+	return r.printNewEntries(ctx)
 }
 
-// printError writes down an error that is an answer.
-func (p *runner) printError(err error) error {
+// printError prints an *engine.Error as the result of a line, and returns any other error.
+func (r *runner) printError(err error) error {
 	var known *engine.Error
 	if errors.As(err, &known) {
-		fmt.Fprintf(&p.out, "  not done: %s\n", strings.ReplaceAll(known.Text().String(), "\n", "; "))
+		fmt.Fprintf(&r.out, "  not done: %s\n", strings.ReplaceAll(known.Text().String(), "\n", "; "))
 		return nil
 	}
 	return err
 }
 
-// runCommand puts the command of a line to the engine.
-func (p *runner) runCommand(ctx context.Context, l line) error {
+// runCommand sends the command of a line to the engine.
+func (r *runner) runCommand(ctx context.Context, l line) error {
 	cmd := engine.Command{
-		District: p.district, Event: l.verb, Actor: l.actor, At: l.at,
+		District: r.district, Event: l.verb, Actor: l.actor, At: l.at,
 		Values: map[string]string{}, Documents: map[string]string{}, ChildUnits: map[string]string{}, Amounts: map[string]string{},
 	}
 	var o engine.Opening
@@ -74,7 +74,7 @@ func (p *runner) runCommand(ctx context.Context, l line) error {
 	for _, arg := range l.args {
 		key, value, found := strings.Cut(arg, "=")
 		if doc, ok := strings.CutPrefix(arg, "doc:"); ok {
-			paper, err := p.engine.Receive(ctx, strings.NewReader("bytes of "+doc))
+			paper, err := r.engine.Receive(ctx, strings.NewReader("bytes of "+doc))
 			if err != nil {
 				return err
 			}
@@ -96,7 +96,7 @@ func (p *runner) runCommand(ctx context.Context, l line) error {
 		case "as":
 			as = value
 		case "follows":
-			c, err := p.caseByName(value)
+			c, err := r.caseByName(value)
 			if err != nil {
 				return err
 			}
@@ -114,34 +114,34 @@ func (p *runner) runCommand(ctx context.Context, l line) error {
 	if l.verb == "open" {
 		cmd.Event = ""
 		o.Command = cmd
-		answer, err := p.engine.OpenCase(ctx, o)
-		if err == nil && p.caseByID(answer.Case) == nil {
-			p.cases = append(p.cases, &namedCase{name: as, id: answer.Case, district: answer.District})
+		answer, err := r.engine.OpenCase(ctx, o)
+		if err == nil && r.caseByID(answer.Case) == nil {
+			r.cases = append(r.cases, &namedCase{name: as, id: answer.Case, district: answer.District})
 		}
-		return p.printReplay(answer, err)
+		return r.printReplay(answer, err)
 	}
-	c, err := p.caseByName(l.caseName)
+	c, err := r.caseByName(l.caseName)
 	if err != nil {
 		return err
 	}
 	cmd.Case, cmd.District = c.id, c.district
 	if l.verb == casefile.EventErase && len(cmd.Lacks) == 1 {
-		answer, err := p.engine.Erase(ctx, cmd, cmd.Lacks[0])
-		return p.printReplay(answer, err)
+		answer, err := r.engine.Erase(ctx, cmd, cmd.Lacks[0])
+		return r.printReplay(answer, err)
 	}
-	answer, err := p.engine.Do(ctx, cmd)
-	return p.printReplay(answer, err)
+	answer, err := r.engine.Do(ctx, cmd)
+	return r.printReplay(answer, err)
 }
 
-// printReplay says when a command had been accepted before.
-func (p *runner) printReplay(a engine.Answer, err error) error {
+// printReplay prints the first answer if the command had been accepted before.
+func (r *runner) printReplay(a engine.Answer, err error) error {
 	if err == nil && a.Replayed {
-		fmt.Fprintf(&p.out, "  answered before: %s\n", describe(&a.Entry))
+		fmt.Fprintf(&r.out, "  answered before: %s\n", describe(&a.Entry))
 	}
 	return err
 }
 
-// setArgument gives a command one of its words.
+// setArgument sets the field of a command that key=value names.
 func setArgument(cmd *engine.Command, key, value string) error {
 	kind, name, _ := strings.Cut(key, ":")
 	var err error
@@ -168,18 +168,18 @@ func setArgument(cmd *engine.Command, key, value string) error {
 	return err
 }
 
-// caseByName returns a case by its name, the first one for "".
-func (p *runner) caseByName(name string) (*namedCase, error) {
-	for i := len(p.cases) - 1; i >= 0; i-- {
-		if c := p.cases[i]; c.name == name || name == "" && i == 0 {
+// caseByName returns the latest case with a name, or the first case for "".
+func (r *runner) caseByName(name string) (*namedCase, error) {
+	for i := len(r.cases) - 1; i >= 0; i-- {
+		if c := r.cases[i]; c.name == name || name == "" && i == 0 {
 			return c, nil
 		}
 	}
 	return nil, fmt.Errorf("no case %q yet", name)
 }
 
-func (p *runner) caseByID(id string) *namedCase {
-	for _, c := range p.cases {
+func (r *runner) caseByID(id string) *namedCase {
+	for _, c := range r.cases {
 		if c.id == id {
 			return c
 		}
@@ -187,11 +187,11 @@ func (p *runner) caseByID(id string) *namedCase {
 	return nil
 }
 
-// audit folds every journal again: it gives the case that the engine shows.
-func (p *runner) audit(ctx context.Context) error {
-	for _, a := range p.cases {
+// audit checks that folding each journal gives the case that the engine shows.
+func (r *runner) audit(ctx context.Context) error {
+	for _, a := range r.cases {
 		c := casefile.Case{ID: a.id, District: a.district}
-		for e, err := range p.engine.Journal(ctx, a.district, a.id, 0) {
+		for e, err := range r.engine.Journal(ctx, a.district, a.id, 0) {
 			if err == nil {
 				err = casefile.Apply(&c, &e)
 			}
@@ -202,7 +202,7 @@ func (p *runner) audit(ctx context.Context) error {
 		if c.Seq == 0 {
 			continue // a child that could not be opened
 		}
-		shown, err := p.engine.Case(ctx, a.district, a.id)
+		shown, err := r.engine.Case(ctx, a.district, a.id)
 		if err != nil {
 			return err
 		}
@@ -213,41 +213,41 @@ func (p *runner) audit(ctx context.Context) error {
 	return nil
 }
 
-// charge writes the working time of a case, split by holder, up to now; the
-// parts add up to the whole, or it fails.
-func (p *runner) charge(ctx context.Context, c *namedCase) error {
+// charge prints the working time of a case up to now, by holder. It fails unless the parts
+// add up to the total.
+func (r *runner) charge(ctx context.Context, c *namedCase) error {
 	var ledger casefile.Ledger
-	for e, err := range p.engine.Journal(ctx, c.district, c.id, 0) {
+	for e, err := range r.engine.Journal(ctx, c.district, c.id, 0) {
 		if err != nil {
 			return err
 		}
 		ledger.Step(&e)
 	}
-	now, err := p.engine.Now(ctx)
+	now, err := r.engine.Now(ctx)
 	if err != nil {
 		return err
 	}
 	var sum time.Duration
 	var parts []string
-	for _, s := range ledger.Shares(p.calendar, now) {
+	for _, s := range ledger.Shares(r.calendar, now) {
 		sum += s.Work
-		who := formatHolder(casefile.Holder{Unit: s.Unit, Officer: s.Officer})
+		holder := formatHolder(casefile.Holder{Unit: s.Unit, Officer: s.Officer})
 		if s.Wait != "" {
-			who += " waiting for " + s.Wait
+			holder += " waiting for " + s.Wait
 		}
-		parts = append(parts, who+" "+formatMinutes(s.Work))
+		parts = append(parts, holder+" "+formatMinutes(s.Work))
 	}
-	whole := ledger.Total(p.calendar, now)
+	whole := ledger.Total(r.calendar, now)
 	if sum != whole {
 		return fmt.Errorf("shares add up to %v, not to %v", sum, whole)
 	}
-	fmt.Fprintf(&p.out, "  %s; whole %s\n", strings.Join(parts, ", "), formatMinutes(whole))
+	fmt.Fprintf(&r.out, "  %s; whole %s\n", strings.Join(parts, ", "), formatMinutes(whole))
 	return nil
 }
 
-// formatMinutes writes working time as clerks count it.
+// formatMinutes formats working time in minutes, as clerks count it.
 func formatMinutes(d time.Duration) string {
-	// What the register changes takes effect a microsecond after its record.
+	// A change of the register takes effect a microsecond after its record.
 	if d = d.Round(time.Millisecond); d%time.Minute != 0 {
 		return d.String()
 	}

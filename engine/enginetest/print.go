@@ -11,74 +11,73 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// printNewEntries writes the entries that were not shown yet, in the order in which they
-// became durable, of children too.
-func (p *runner) printNewEntries(ctx context.Context) error {
-	for i := range p.logs {
-		if err := p.printNewEntriesOf(ctx, &p.logs[i]); err != nil {
+// printNewEntries prints the entries of all cases that were not printed yet, in commit order.
+func (r *runner) printNewEntries(ctx context.Context) error {
+	for i := range r.logs {
+		if err := r.printNewEntriesOf(ctx, &r.logs[i]); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (p *runner) printNewEntriesOf(ctx context.Context, l *logCursor) error {
-	for next, err := range p.engine.Feed(ctx, l.district, l.seen) {
+func (r *runner) printNewEntriesOf(ctx context.Context, l *logCursor) error {
+	for next, err := range r.engine.Feed(ctx, l.district, l.seen) {
 		if err != nil {
 			return err
 		}
 		l.seen = next.Position
-		p.addChildren(next.Entry.ChildRequests)
+		r.addChildren(next.Entry.ChildRequests)
 		prefix := ""
-		if c := p.caseByID(next.Case); c != p.cases[0] {
+		if c := r.caseByID(next.Case); c != r.cases[0] {
 			prefix = "@" + c.name + " "
 		}
-		fmt.Fprintf(&p.out, "  %s%s\n", prefix, describe(&next.Entry))
+		fmt.Fprintf(&r.out, "  %s%s\n", prefix, describe(&next.Entry))
 	}
 	return nil
 }
 
-// addChildren remembers the children that an entry orders.
-func (p *runner) addChildren(orders []casefile.ChildRequest) {
-	for _, o := range orders {
-		p.cases = append(p.cases, &namedCase{name: o.Name, id: o.ID, district: o.District})
+// addChildren makes the children that an entry requests known by their names.
+func (r *runner) addChildren(requests []casefile.ChildRequest) {
+	for _, req := range requests {
+		r.cases = append(r.cases, &namedCase{name: req.Name, id: req.ID, district: req.District})
 	}
 }
 
-// runQuery answers a line that changes no case.
-func (p *runner) runQuery(ctx context.Context, l line) error {
-	c, err := p.caseByName(l.caseName)
+// runQuery runs a line that changes no case.
+func (r *runner) runQuery(ctx context.Context, l line) error {
+	c, err := r.caseByName(l.caseName)
 	if err != nil {
 		return err
 	}
 	switch l.verb {
 	case "show":
-		return p.show(ctx, c)
+		return r.show(ctx, c)
 	case "findings":
-		return p.findings(ctx, c)
+		return r.findings(ctx, c)
 	case "charge":
-		return p.charge(ctx, c)
+		return r.charge(ctx, c)
 	}
 	return fmt.Errorf("no line begins with %q", l.verb)
 }
 
-// show writes who holds a case, what they owe and by when.
-func (p *runner) show(ctx context.Context, c *namedCase) error {
-	v, err := p.engine.Case(ctx, c.district, c.id)
+// show prints who holds a case, what they owe and by when.
+func (r *runner) show(ctx context.Context, c *namedCase) error {
+	v, err := r.engine.Case(ctx, c.district, c.id)
 	if err != nil {
 		return err
 	}
 	if v.Outcome != "" {
-		fmt.Fprintf(&p.out, "  %s = %s\n", v.State, v.Outcome)
+		fmt.Fprintf(&r.out, "  %s = %s\n", v.State, v.Outcome)
 	} else {
-		fmt.Fprintf(&p.out, "  %s, held by %s, owes %q, %s\n", v.State, formatHolder(v.Holder), v.Duty.EN, formatDue(&v))
+		fmt.Fprintf(&r.out, "  %s, held by %s, owes %q, %s\n", v.State, formatHolder(v.Holder), v.Duty.EN, formatDue(&v))
 	}
 	for _, k := range v.Clocks {
-		fmt.Fprintf(&p.out, "  clock %s\n", formatClock(&k))
+		fmt.Fprintf(&r.out, "  clock %s\n", formatClock(&k))
 	}
-	circles, err := p.engine.DependencyCycles(ctx, c.district, c.id)
-	for _, x := range circles {
-		fmt.Fprintf(&p.out, "  lacks %s: %s\n", x.Document, x.Text().EN)
+	cycles, err := r.engine.DependencyCycles(ctx, c.district, c.id)
+	for _, cycle := range cycles {
+		fmt.Fprintf(&r.out, "  lacks %s: %s\n", cycle.Document, cycle.Text().EN)
 	}
 	return err
 }
@@ -139,28 +138,28 @@ func formatClock(k *engine.Clock) string {
 	return strings.Join(words, " ")
 }
 
-// findings writes what was found in a case: by which indicator, when
-// it was proven, the entries that prove it, and the sentence that people read.
-func (p *runner) findings(ctx context.Context, c *namedCase) error {
-	found, err := p.engine.Findings(ctx, c.district, c.id)
+// findings prints the findings of a case: the indicator, when it was proven, the entries
+// that prove it, and its message.
+func (r *runner) findings(ctx context.Context, c *namedCase) error {
+	found, err := r.engine.Findings(ctx, c.district, c.id)
 	if err != nil {
 		return err
 	}
 	if len(found) == 0 {
-		fmt.Fprintln(&p.out, "  nothing")
+		fmt.Fprintln(&r.out, "  nothing")
 	}
 	for i := range found {
 		f := &found[i]
-		fmt.Fprintf(&p.out, "  %s %s, entries %v: %s\n", f.Indicator, formatTime(f.At), f.Cites, f.Message.EN)
+		fmt.Fprintf(&r.out, "  %s %s, entries %v: %s\n", f.Indicator, formatTime(f.At), f.Cites, f.Message.EN)
 	}
 	return nil
 }
 
-// local is the zone in which scenarios are written and read.
+// local is the time zone of all scenarios.
 var local = time.FixedZone("", 7*60*60)
 
-// describe writes an entry in one line, the same for the same entry for ever:
-// what happened, who holds the case since, and every due instant it set.
+// describe formats an entry as one line: what happened, who holds the case afterwards, and
+// every due that it set. Scenario files depend on this format.
 func describe(e *casefile.Entry) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%d %s %s", e.Seq, formatTime(e.At), e.Kind)
@@ -291,8 +290,8 @@ func timely(yes bool) string {
 	return "late"
 }
 
-// formatTime writes an instant as people of the place read it; seconds and
-// microseconds only where there are any.
+// formatTime formats an instant in local time, with seconds and microseconds only if they
+// are not zero.
 func formatTime(t time.Time) string {
 	t = t.In(local)
 	switch {
