@@ -9,8 +9,9 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 )
 
-// Whoever is asked finds the question among what they can do, and its form is all they need
-// to answer it. Others see it once it is answered, or after three working days.
+// An officer who must answer a finding sees that among their options, and its form is
+// all they need. Others see the finding once it is answered, or after three working
+// days.
 func TestAQuestionFindsWhoCanAnswer(t *testing.T) {
 	c := virtualCity(t)
 	id := c.open("").Case

@@ -18,20 +18,20 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// stand is all that is told of every case of the city at its present instant, but for
-// which entry said it last: that depends on whoever swept.
-func (c *city) stand() map[string]engine.Case {
+// snapshot returns every case of the city at its present instant, without the last entry's
+// sequence and instant, which depend on when sweeps ran.
+func (c *city) snapshot() map[string]engine.Case {
 	c.t.Helper()
 	all := map[string]engine.Case{}
 	for v, err := range c.List(c.t.Context(), engine.Query{}) {
 		if err != nil {
 			c.t.Fatal(err)
 		}
-		if one := c.see(v.District, v.ID); !reflect.DeepEqual(one, v) {
+		if one := c.caseOf(v.District, v.ID); !reflect.DeepEqual(one, v) {
 			c.t.Errorf("case %s is listed otherwise than shown:\n%+v\n%+v", v.ID, v, one)
 		}
-		c.proven(&v)
-		c.shared(&v)
+		c.checkProofs(&v)
+		c.checkHolderTimes(&v)
 		v.Seq, v.At = 0, time.Time{}
 		for i := range v.Children {
 			v.Children[i].EndedSeq = 0
@@ -41,8 +41,8 @@ func (c *city) stand() map[string]engine.Case {
 	return all
 }
 
-// proven wants the proof of every due to come to that due.
-func (c *city) proven(v *engine.Case) {
+// checkProofs checks that the proof of every due arrives at that due.
+func (c *city) checkProofs(v *engine.Case) {
 	c.t.Helper()
 	dues, err := c.Dues(c.t.Context(), v.District, v.ID, "")
 	if err != nil {
@@ -57,8 +57,8 @@ func (c *city) proven(v *engine.Case) {
 	}
 }
 
-// shared wants the times of those who had a case to add up to its whole.
-func (c *city) shared(v *engine.Case) {
+// checkHolderTimes checks that the holders' times add up to the case's total.
+func (c *city) checkHolderTimes(v *engine.Case) {
 	c.t.Helper()
 	parts, whole, err := c.HolderTimes(c.t.Context(), v.District, v.ID)
 	if err != nil {
@@ -72,7 +72,7 @@ func (c *city) shared(v *engine.Case) {
 	}
 }
 
-// asOf asks as of an instant.
+// asOf returns the city as of an instant.
 func (c *city) asOf(at time.Time) *city {
 	c.t.Helper()
 	e, err := c.AsOf(c.t.Context(), at)
@@ -82,8 +82,8 @@ func (c *city) asOf(at time.Time) *city {
 	return &city{Engine: e, t: c.t, store: c.store}
 }
 
-// differ names the first thing of which two cases tell otherwise.
-func differ(a, b engine.Case) string {
+// firstDifference names the first field in which two cases differ.
+func firstDifference(a, b engine.Case) string {
 	x, y := reflect.ValueOf(a), reflect.ValueOf(b)
 	for i := range x.NumField() {
 		if !reflect.DeepEqual(x.Field(i).Interface(), y.Field(i).Interface()) {
@@ -93,9 +93,8 @@ func differ(a, b engine.Case) string {
 	return ""
 }
 
-// Two cities live through the same story. In one somebody sweeps all the time, in the
-// other hardly ever. What was true in the first at any instant is what either of them
-// says later when asked as of it.
+// Two cities run the same scenario. One is swept all the time, the other hardly ever.
+// Asked later as of any instant, both report what was true in the first at that instant.
 func TestAsOfIsWhatWasTrueThen(t *testing.T) {
 	moves := []string{"pass", "consult", "more", "sign", "back", "give", "withdraw", "claim", "release", "agree", "object"}
 	rapid.Check(t, func(r *rapid.T) {
@@ -118,7 +117,7 @@ func TestAsOfIsWhatWasTrueThen(t *testing.T) {
 			if err := prompt.Advance(t.Context(), now); err != nil {
 				r.Fatal(err)
 			}
-			past = append(past, moment{now, prompt.stand()})
+			past = append(past, moment{now, prompt.snapshot()})
 			now = now.Add(time.Second)
 			withdrawn := false
 			switch {
@@ -141,7 +140,7 @@ func TestAsOfIsWhatWasTrueThen(t *testing.T) {
 					Event: rapid.SampledFrom(moves).Draw(r, "event"), Actor: rapid.SampledFrom([]string{"an", "binh", "chi", "dung"}).Draw(r, "actor"),
 				}
 				if cmd.Actor == "dung" {
-					v := prompt.see("ward", id)
+					v := prompt.caseOf("ward", id)
 					if len(v.Children) == 0 {
 						break
 					}
@@ -179,12 +178,12 @@ func TestAsOfIsWhatWasTrueThen(t *testing.T) {
 		for _, m := range past {
 			for i, c := range both {
 				then := c.asOf(m.at)
-				stood := then.stand()
+				stood := then.snapshot()
 				if err := then.ProjectionErr(); err != nil {
 					r.Fatal(err)
 				}
 				for id, want := range m.stood {
-					if d := differ(stood[id], want); d != "" {
+					if d := firstDifference(stood[id], want); d != "" {
 						r.Errorf("city %d, as of %s, case %s: %s", i, m.at, id, d)
 					}
 				}
@@ -196,48 +195,48 @@ func TestAsOfIsWhatWasTrueThen(t *testing.T) {
 	})
 }
 
-// frozen is a store that nobody may write to.
-type frozen struct {
+// readOnlyStore is a store that rejects every write.
+type readOnlyStore struct {
 	store.Store
 	t *testing.T
 }
 
-func (f frozen) write(what string) error {
+func (f readOnlyStore) write(what string) error {
 	f.t.Errorf("a question wrote: %s", what)
 	return store.ErrReadOnly
 }
 
-func (f frozen) Commit(context.Context, []store.Change) ([]store.Outcome, error) {
+func (f readOnlyStore) Commit(context.Context, []store.Change) ([]store.Outcome, error) {
 	return nil, f.write("a change")
 }
 
-func (f frozen) Append(context.Context, string, int64, []store.RegisterRecord) error {
+func (f readOnlyStore) Append(context.Context, string, int64, []store.RegisterRecord) error {
 	return f.write("a record")
 }
 
-func (f frozen) PutDefinitions(context.Context, []store.Definition) error {
+func (f readOnlyStore) PutDefinitions(context.Context, []store.Definition) error {
 	return f.write("definitions")
 }
 
-func (f frozen) Erase(context.Context, string, uuid.UUID, ...string) (int, error) {
+func (f readOnlyStore) Erase(context.Context, string, uuid.UUID, ...string) (int, error) {
 	return 0, f.write("an erasure")
 }
 
-func (f frozen) PutNotes(context.Context, string, []store.Note) error { return f.write("notes") }
+func (f readOnlyStore) PutNotes(context.Context, string, []store.Note) error { return f.write("notes") }
 
-func (f frozen) SetCursor(context.Context, string, string, int64, int64) error {
+func (f readOnlyStore) SetCursor(context.Context, string, string, int64, int64) error {
 	return f.write("a cursor")
 }
 
-func (f frozen) Summarise(context.Context, string, string, int64, int64, []store.Summary) error {
+func (f readOnlyStore) Summarise(context.Context, string, string, int64, int64, []store.Summary) error {
 	return f.write("summaries")
 }
 
-func (f frozen) Lease(context.Context, string, uuid.UUID, time.Duration) (int64, error) {
+func (f readOnlyStore) Lease(context.Context, string, uuid.UUID, time.Duration) (int64, error) {
 	return 0, f.write("a lease")
 }
 
-func (f frozen) Advance(context.Context, time.Time) error { return f.write("an instant") }
+func (f readOnlyStore) Advance(context.Context, time.Time) error { return f.write("an instant") }
 
 func TestAskingWritesNothing(t *testing.T) {
 	c := virtualCity(t)
@@ -246,10 +245,10 @@ func TestAskingWritesNothing(t *testing.T) {
 	if err := c.store.Advance(t.Context(), monday.AddDate(0, 1, 0)); err != nil { // and nobody sweeps
 		t.Fatal(err)
 	}
-	asked := reopen(t, frozen{c.store, t}, nil)
+	asked := reopen(t, readOnlyStore{c.store, t}, nil)
 	for name, at := range map[string]time.Time{"now": {}, "then": monday.AddDate(0, 0, 3)} {
 		e := asked.asOf(at)
-		v := e.see("ward", id)
+		v := e.caseOf("ward", id)
 		if want := map[string]string{"now": "sign", "then": "sign"}[name]; v.State != want || !v.Overdue && name == "now" {
 			t.Errorf("%s: in %s, overdue %v", name, v.State, v.Overdue)
 		}
@@ -265,15 +264,15 @@ func TestAskingWritesNothing(t *testing.T) {
 		if _, err := e.District(t.Context(), "ward"); err != nil {
 			t.Error(err)
 		}
-		// A command to it is a trial.
+		// A command to this engine is a dry run.
 		if _, err := e.Do(t.Context(), engine.Command{District: "ward", Case: id, Event: "withdraw", Actor: "an"}); err != nil {
 			t.Error(err)
 		}
-		if v := e.see("ward", id); v.Outcome != "withdrawn" {
+		if v := e.caseOf("ward", id); v.Outcome != "withdrawn" {
 			t.Errorf("%s: tried in vain: %+v", name, v)
 		}
 	}
-	if v := c.see("ward", id); v.State != "ask" {
+	if v := c.caseOf("ward", id); v.State != "ask" {
 		t.Errorf("the case itself went to %s", v.State)
 	}
 }
@@ -320,14 +319,14 @@ func TestQuestionsDisturbNobody(t *testing.T) {
 		}
 	}
 	others.Wait()
-	want, got := quiet.stand(), asked.stand()
+	want, got := quiet.snapshot(), asked.snapshot()
 	for id := range want {
-		if d := differ(got[id], want[id]); d != "" {
+		if d := firstDifference(got[id], want[id]); d != "" {
 			t.Fatalf("case %s: %s", id, d)
 		}
 	}
 	if len(want) != cases || len(got) != cases {
 		t.Errorf("%d and %d cases", len(want), len(got))
 	}
-	asked.sound()
+	asked.checkAudit()
 }

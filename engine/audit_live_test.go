@@ -11,13 +11,13 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// busy is a store in which something happens before a list of cases comes.
-type busy struct {
+// busyStore is a store that runs a function before it lists cases.
+type busyStore struct {
 	store.Store
 	meanwhile func()
 }
 
-func (b *busy) List(ctx context.Context, q store.Query) ([]store.Row, error) {
+func (b *busyStore) List(ctx context.Context, q store.Query) ([]store.Row, error) {
 	if do := b.meanwhile; do != nil {
 		b.meanwhile = nil
 		do()
@@ -25,10 +25,10 @@ func (b *busy) List(ctx context.Context, q store.Query) ([]store.Row, error) {
 	return b.Store.List(ctx, q)
 }
 
-// What happens while a district is audited is none of its faults, and a value that
-// vanished is.
+// An audit does not report concurrent work as a discrepancy, but does report a value
+// that vanished.
 func TestADistrictIsAuditedWhilePeopleWork(t *testing.T) {
-	b := &busy{Store: memory.New(memory.Config{Virtual: true})}
+	b := &busyStore{Store: memory.New(memory.Config{Virtual: true})}
 	c := newCity(t, b, nil)
 	id := c.open("").Case
 	c.open("")

@@ -16,8 +16,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// copied makes a copy that must be sound.
-func (c *city) copied(how engine.BackupOptions) *city {
+// backup makes a backup that must pass an audit.
+func (c *city) backup(how engine.BackupOptions) *city {
 	c.t.Helper()
 	to := memory.New(memory.Config{Virtual: true})
 	made, err := c.Backup(c.t.Context(), to, how)
@@ -29,13 +29,13 @@ func (c *city) copied(how engine.BackupOptions) *city {
 	}
 	is := reopen(c.t, to, nil)
 	if !how.ForAudit {
-		is.sound()
+		is.checkAudit()
 	}
 	return is
 }
 
-// Many work, and erase, while copies are made. Each copy is sound, and its logs are the
-// beginning of those that it was made of.
+// Many callers work and erase while backups are made. Each backup passes an audit, and
+// its logs are a prefix of the original's.
 func TestABackupAmongCommands(t *testing.T) {
 	c := virtualCity(t)
 	const callers, each = 6, 10
@@ -77,7 +77,7 @@ func TestABackupAmongCommands(t *testing.T) {
 		case copying <- struct{}{}:
 		default:
 		}
-		copies = append(copies, c.copied(engine.BackupOptions{}))
+		copies = append(copies, c.backup(engine.BackupOptions{}))
 	}
 	if len(copies) < 3 {
 		t.Errorf("%d copies were made meanwhile", len(copies)-1)
@@ -97,7 +97,7 @@ func TestABackupAmongCommands(t *testing.T) {
 	}
 	last := copies[len(copies)-1]
 	now := monday.Add(time.Hour)
-	if want, got := c.asOf(now).stand(), last.asOf(now).stand(); len(want) < callers*each || !reflect.DeepEqual(want, got) {
+	if want, got := c.asOf(now).snapshot(), last.asOf(now).snapshot(); len(want) < callers*each || !reflect.DeepEqual(want, got) {
 		t.Errorf("the copy tells of %d cases otherwise", len(got))
 	}
 }
@@ -113,27 +113,27 @@ func (c *city) log(district string) (all []store.Record) {
 	return all
 }
 
-// meddled is a store with something that happens when the second of its cases is asked
-// what lies beside it.
-type meddled struct {
+// meddlingStore is a store that runs a function when the private values of its second case are
+// read.
+type meddlingStore struct {
 	store.Store
 	asked  int
 	happen func()
 }
 
-func (s *meddled) Private(ctx context.Context, district string, id uuid.UUID) ([]store.PrivateValue, error) {
+func (s *meddlingStore) Private(ctx context.Context, district string, id uuid.UUID) ([]store.PrivateValue, error) {
 	if s.asked++; s.asked == 2 {
 		s.happen()
 	}
 	return s.Store.Private(ctx, district, id)
 }
 
-// What is erased while a copy is made is not in it, be it read already or not yet, and the
-// copy can say why.
+// A value that is erased during a backup is not in it, whether it was read already or
+// not, and the backup has the entry that says why.
 func TestACopyHasNothingThatWasErasedMeanwhile(t *testing.T) {
 	c := virtualCity(t)
 	cases := []string{c.open("").Case, c.open("").Case}
-	from := reopen(t, &meddled{Store: c.store, happen: func() {
+	from := reopen(t, &meddlingStore{Store: c.store, happen: func() {
 		for _, id := range cases {
 			cmd := engine.Command{District: "ward", Case: id, Actor: "an", Values: map[string]string{"reason": "asked to"}}
 			if _, err := c.Erase(t.Context(), cmd, "name"); err != nil {
@@ -141,7 +141,7 @@ func TestACopyHasNothingThatWasErasedMeanwhile(t *testing.T) {
 			}
 		}
 	}}, nil)
-	is := from.copied(engine.BackupOptions{})
+	is := from.backup(engine.BackupOptions{})
 	for _, id := range cases {
 		if v, err := is.PersonalValues(t.Context(), "ward", id); err != nil || v["name"] != "" {
 			t.Errorf("the copy knows %v, %v", v, err)
@@ -149,13 +149,13 @@ func TestACopyHasNothingThatWasErasedMeanwhile(t *testing.T) {
 	}
 }
 
-// Who goes on from a copy finds everything there: an applicant is known again, a child's
-// answer arrives, and what was due happens.
+// Work can continue from a backup: an applicant is recognised, a child's answer arrives,
+// and timers fire.
 func TestWorkGoesOnFromACopy(t *testing.T) {
 	c := virtualCity(t)
 	c.open("first")
 	parent, child := c.consult(monday.Add(time.Hour))
-	is := c.copied(engine.BackupOptions{})
+	is := c.backup(engine.BackupOptions{})
 	for _, x := range []*city{c, is} {
 		if _, err := x.Do(t.Context(), engine.Command{District: "police", Case: child, Event: "agree", Actor: "dung", At: monday.Add(2 * time.Hour), ID: "agree"}); err != nil {
 			t.Fatal(err)
@@ -163,24 +163,24 @@ func TestWorkGoesOnFromACopy(t *testing.T) {
 		if err := x.Advance(t.Context(), monday.AddDate(0, 0, 9)); err != nil {
 			t.Fatal(err)
 		}
-		if v := x.see("ward", parent); v.State != "sign" {
+		if v := x.caseOf("ward", parent); v.State != "sign" {
 			t.Errorf("the parent stands at %s", v.State)
 		}
 		if found := x.listed(engine.Query{Text: "tran thi b"}); len(found) != 2 {
 			t.Errorf("%d cases are found by their applicant", len(found))
 		}
 	}
-	if want, got := c.stand(), is.stand(); !reflect.DeepEqual(want, got) {
+	if want, got := c.snapshot(), is.snapshot(); !reflect.DeepEqual(want, got) {
 		t.Error("the copy went another way")
 	}
-	is.sound()
+	is.checkAudit()
 }
 
-// What an auditor takes along names nobody, and can be audited.
+// An audit copy names nobody, and can be audited.
 func TestACopyForAnAuditNamesNobody(t *testing.T) {
 	c := virtualCity(t)
 	id := c.open("").Case
-	is := c.copied(engine.BackupOptions{ForAudit: true})
+	is := c.backup(engine.BackupOptions{ForAudit: true})
 	if v, err := is.PersonalValues(t.Context(), "ward", id); err != nil || len(v) > 0 {
 		t.Errorf("it knows %v, %v", v, err)
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
-// BenchmarkDo puts commands to cases of a store in memory: what the engine
-// itself costs, without a database. `motcua-lab bench` measures it over one.
+// BenchmarkDo executes commands on a store in memory, to measure the engine without a
+// database. `motcua-lab bench` measures it with one.
 func BenchmarkDo(b *testing.B) {
 	for _, callers := range []int{1, 16, 256} {
 		b.Run(fmt.Sprint(callers), func(b *testing.B) {

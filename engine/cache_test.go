@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
-// A node that wrote a case last decides about it without asking for it. It
-// finds out that another node was faster, and then asks for a while.
+// A node that wrote a case last decides without reading it. Once it detects another
+// writer, it reads again for a while.
 func TestANodeRemembersWhatItWrote(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(monday))
@@ -33,13 +33,13 @@ func TestANodeRemembersWhatItWrote(t *testing.T) {
 		do(c, engine.Claim, "an", "Commit")
 		do(c, engine.Release, "an", "Commit")
 		do(other, engine.Claim, "an")
-		do(c, engine.Release, "an", "Rows", "Commit") // on what it remembers this would be refused
+		do(c, engine.Release, "an", "Rows", "Commit") // the cached row would refuse this
 		do(other, engine.Claim, "an")
 		do(other, engine.Release, "an")
-		do(c, engine.Claim, "an", "Commit", "Register", "Rows", "Commit") // in vain at first
+		do(c, engine.Claim, "an", "Commit", "Register", "Rows", "Commit") // the first commit conflicts
 		do(c, engine.Release, "an", "Rows", "Commit")
 		time.Sleep(time.Minute)
-		do(c, engine.Claim, "an", "Notes", "Rows", "Commit") // whether the date of a file has come is asked at times
+		do(c, engine.Claim, "an", "Notes", "Rows", "Commit") // planned files are checked from time to time
 		do(c, engine.Release, "an", "Commit")
 	})
 }

@@ -16,8 +16,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// catalogueOf publishes that many procedures, copies of those that ship under names of
-// their own, and loads that many districts which run all of them.
+// catalogueOf publishes the given number of procedures, renamed copies of the shipped
+// ones, and loads the given number of districts that run all of them.
 func catalogueOf(b *testing.B, s engine.Config, runs, districts int) *engine.Engine {
 	b.Helper()
 	version := regexp.MustCompile(`(?m)^version: (\d+)`)
@@ -62,9 +62,9 @@ func catalogueOf(b *testing.B, s engine.Config, runs, districts int) *engine.Eng
 	return e
 }
 
-// A province: 500 districts that run 100 procedures each. It is loaded into an empty
-// store, the next node reads all of it there, and cases are opened beside such a
-// catalogue and beside that of one district.
+// A province has 500 districts that run 100 procedures each. The benchmark loads it into
+// an empty store, reads it from a new node, and opens cases with this catalogue and with
+// that of one district.
 func BenchmarkProvince(b *testing.B) {
 	config := func() engine.Config {
 		return engine.Config{Store: memory.New(memory.Config{Virtual: true}), Calendars: procedures.Calendar, Indicators: procedures.Framework}

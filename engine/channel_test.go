@@ -26,5 +26,5 @@ func TestTheJournalSaysHowACommandCameIn(t *testing.T) {
 	if j := c.journal("ward", id); j[0].Channel != "" || j[1].Channel != engine.WithToken {
 		t.Errorf("%q, %q", j[0].Channel, j[1].Channel)
 	}
-	c.sound()
+	c.checkAudit()
 }

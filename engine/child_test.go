@@ -15,7 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
-// consult brings a case to the state that orders a child, and returns both.
+// consult moves a case to the state that requests a child, and returns both.
 func (c *city) consult(at time.Time) (parent, child string) {
 	c.t.Helper()
 	parent = c.open("").Case
@@ -23,7 +23,7 @@ func (c *city) consult(at time.Time) (parent, child string) {
 	if err := c.Settle(c.t.Context()); err != nil {
 		c.t.Fatal(err)
 	}
-	children := c.see("ward", parent).Children
+	children := c.caseOf("ward", parent).Children
 	if len(children) != 1 {
 		c.t.Fatalf("children: %+v", children)
 	}
@@ -46,7 +46,7 @@ func openedAndJoined(t *testing.T, s store.Store) {
 	c := newCity(t, s, nil)
 	at := monday.Add(time.Hour)
 	parent, child := c.consult(at)
-	v := c.see("police", child)
+	v := c.caseOf("police", child)
 	if v.Holder.Unit != "hq" || !v.Opened.Equal(at) || v.Parent.Case != parent || v.Parent.District != "ward" {
 		t.Fatalf("child: %+v", v)
 	}
@@ -74,10 +74,10 @@ func openedAndJoined(t *testing.T, s store.Store) {
 	if got := kinds(c.journal("police", child)); got != "opened moved" {
 		t.Fatalf("child again: %s", got)
 	}
-	c.sound()
+	c.checkAudit()
 }
 
-func TestPersonalValuesLieBesideTheChildToo(t *testing.T) {
+func TestAChildInheritsPersonalValues(t *testing.T) {
 	c := virtualCity(t)
 	_, child := c.consult(monday.Add(time.Hour))
 	id := c.journal("police", child)[0]
@@ -95,15 +95,15 @@ func TestPersonalValuesLieBesideTheChildToo(t *testing.T) {
 func TestACommandComesAfterWhatItsChildrenDid(t *testing.T) {
 	c := virtualCity(t)
 	parent, child := c.consult(monday.Add(time.Hour))
-	// Silence after two working days; nobody swept. The boss signs on Friday.
+	// Silence counts after two working days, and no sweep has run. The head signs on Friday.
 	c.do(parent, "sign", "chi", monday.AddDate(0, 0, 4))
-	if v := c.see("police", child); v.State != "silent" {
+	if v := c.caseOf("police", child); v.State != "silent" {
 		t.Errorf("child: %s", v.State)
 	}
 	if got := kinds(c.journal("ward", parent)); got != "opened moved child_ended moved expired moved" {
 		t.Errorf("parent: %s", got)
 	}
-	c.sound()
+	c.checkAudit()
 }
 
 func TestAnEndedParentTellsItsChildren(t *testing.T) {
@@ -113,7 +113,7 @@ func TestAnEndedParentTellsItsChildren(t *testing.T) {
 	if err := c.Settle(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if v := c.see("police", child); v.State != "stopped" || v.Outcome != "withdrawn" {
+	if v := c.caseOf("police", child); v.State != "stopped" || v.Outcome != "withdrawn" {
 		t.Errorf("child: %s %s", v.State, v.Outcome)
 	}
 	if got := kinds(c.journal("police", child)); got != "opened told moved" {
@@ -123,11 +123,11 @@ func TestAnEndedParentTellsItsChildren(t *testing.T) {
 	if got != "opened moved moved told child_ended" && got != "opened moved moved child_ended told" {
 		t.Errorf("parent: %s", got)
 	}
-	c.sound()
+	c.checkAudit()
 }
 
-// The police run nothing yet of what the ward asks for. Their silence is no answer:
-// the question waits, and is theirs from the first instant at which they can take it.
+// The police do not run the requested procedure yet. That is no answer: the child waits,
+// and opens at the first instant at which they run it.
 func TestAChildWaitsForSomebodyWhoCanTakeIt(t *testing.T) {
 	c := virtualCity(t)
 	elsewhere := strings.Replace(ward, "police:hq", "county:hq", 1)
@@ -139,17 +139,17 @@ func TestAChildWaitsForSomebodyWhoCanTakeIt(t *testing.T) {
 	if err := c.Advance(t.Context(), monday.Add(2*time.Hour)); err != nil {
 		t.Fatal(err)
 	}
-	v := c.see("ward", parent)
+	v := c.caseOf("ward", parent)
 	if v.State != "ask" || !v.Children[0].Open() {
 		t.Errorf("parent: %s, %+v", v.State, v.Children)
 	}
-	c.sound()
+	c.checkAudit()
 	county := strings.Replace(police, "district: police", "district: county", 1)
 	if _, err := c.Load(t.Context(), "county.yaml", []byte(county), nil); err != nil {
 		t.Fatal(err)
 	}
 	began := monday.Add(2 * time.Hour).Add(time.Microsecond)
-	if x := c.see("county", v.Children[0].ID); x.Holder.Unit != "hq" || x.Opened.Before(began) || x.Opened.After(began.Add(time.Millisecond)) {
+	if x := c.caseOf("county", v.Children[0].ID); x.Holder.Unit != "hq" || x.Opened.Before(began) || x.Opened.After(began.Add(time.Millisecond)) {
 		t.Errorf("child: %+v", x)
 	}
 	cmd := engine.Command{District: "county", Case: v.Children[0].ID, Event: "agree", Actor: "dung", At: monday.Add(3 * time.Hour)}
@@ -159,10 +159,10 @@ func TestAChildWaitsForSomebodyWhoCanTakeIt(t *testing.T) {
 	if err := c.Settle(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if v := c.see("ward", parent); v.State != "sign" {
+	if v := c.caseOf("ward", parent); v.State != "sign" {
 		t.Errorf("parent: %s", v.State)
 	}
-	c.sound()
+	c.checkAudit()
 }
 
 // A message that cannot be delivered is kept, holds nothing back, and arrives
@@ -171,11 +171,11 @@ func TestAStuckMessageHoldsNothingBack(t *testing.T) {
 	c := virtualCity(t)
 	stuck, _ := c.consult(monday.Add(time.Hour))
 	other, _ := c.consult(monday.Add(time.Hour))
-	e, err := engine.Open(t.Context(), engine.Config{Store: &wrongCase{Store: c.store, id: stuck}})
+	e, err := engine.Open(t.Context(), engine.Config{Store: &corruptCaseStore{Store: c.store, id: stuck}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := c.store.Advance(t.Context(), monday.AddDate(0, 0, 3)); err != nil { // silence has fallen
+	if err := c.store.Advance(t.Context(), monday.AddDate(0, 0, 3)); err != nil { // the children have lapsed
 		t.Fatal(err)
 	}
 	for range 2 {
@@ -195,7 +195,7 @@ func TestAStuckMessageHoldsNothingBack(t *testing.T) {
 	if got := kinds(c.journal("ward", stuck)); got != "opened moved child_ended moved" {
 		t.Errorf("the stuck one, later: %s", got)
 	}
-	c.sound()
+	c.checkAudit()
 }
 
 // A failed message is remembered by its position in the log. It must not be forgotten
@@ -214,5 +214,5 @@ func TestAFailedMessageSurvivesAFailedRetry(t *testing.T) {
 	if err := c.Settle(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	c.see("police", c.see("ward", parent).Children[0].ID)
+	c.caseOf("police", c.caseOf("ward", parent).Children[0].ID)
 }

@@ -153,7 +153,7 @@ func newCity(t testing.TB, s store.Store, now func() time.Time) *city {
 	return c
 }
 
-// reopen is a second engine over a store with districts.
+// reopen opens another engine over a store that has districts.
 func reopen(t testing.TB, s store.Store, now func() time.Time) *city {
 	t.Helper()
 	e, err := engine.Open(t.Context(), engine.Config{Store: s, Procedures: file, Calendars: procedures.Calendar, Indicators: procedures.Framework, Now: now, Poll: time.Minute})
@@ -176,7 +176,7 @@ func opening(id string) engine.Opening {
 	}}
 }
 
-// scan stands for a paper where papers are not kept: any 64 bytes will do.
+// scan is the id of a paper for an engine that stores none: any 64 bytes will do.
 var scan = strings.Repeat("A", 86)
 
 // open opens a permit on monday.
@@ -199,7 +199,7 @@ func (c *city) do(id, event, actor string, at time.Time) engine.Answer {
 	return a
 }
 
-func (c *city) see(district, id string) engine.Case {
+func (c *city) caseOf(district, id string) engine.Case {
 	c.t.Helper()
 	v, err := c.Case(c.t.Context(), district, id)
 	if err != nil {
@@ -220,7 +220,7 @@ func (c *city) journal(district, id string) []casefile.Entry {
 	return all
 }
 
-// kinds writes a journal in short: "opened warned moved".
+// kinds returns the kinds of a journal's entries: "opened warned moved".
 func kinds(journal []casefile.Entry) string {
 	s := ""
 	for i := range journal {
@@ -232,10 +232,9 @@ func kinds(journal []casefile.Entry) string {
 	return s
 }
 
-// sound fails unless an audit finds nothing. It is asked again for a moment: a
-// change whose caller has given up may still be on its way, and an audit reads
-// no snapshot.
-func (c *city) sound() {
+// checkAudit fails unless an audit finds nothing. It retries for a moment, because the change
+// of a caller that gave up may still be on its way, and an audit reads no snapshot.
+func (c *city) checkAudit() {
 	c.t.Helper()
 	for try := 0; ; try++ {
 		v, err := engine.AuditStore(context.WithoutCancel(c.t.Context()), c.store, nil)
@@ -252,7 +251,7 @@ func (c *city) sound() {
 	}
 }
 
-// refusal is the code of a refusal, or what else the error is.
+// refusal returns the code of a refusal, or the text of any other error.
 func refusal(err error) string {
 	var r *engine.RefusedError
 	if errors.As(err, &r) {

@@ -67,8 +67,8 @@ var quick = map[string]string{
 	"opinion": strings.Replace(files["opinion"], "within: 2 working days", "within: 1 hour", 1),
 }
 
-// crashStores are the stores under which the process is killed: how a test
-// gets an empty database, and how a process opens it.
+// crashStores are the stores on which the process is killed: how a test gets an empty
+// database, and how a process opens it.
 var crashStores = map[string]struct {
 	fresh func(t testing.TB) string
 	open  func(ctx context.Context, db string, create bool) (store.Store, error)
@@ -95,10 +95,10 @@ var crashStores = map[string]struct {
 	},
 }
 
-// hurried is an engine over a database of one of the stores, whose clock runs
-// 3,600 times as fast as ours since start. Its leases are short, so that the
-// next process has not to wait for those of the one that was killed.
-func hurried(ctx context.Context, kind, db string, create bool, start time.Time) (*engine.Engine, store.Store, error) {
+// openFastEngine returns an engine whose clock runs 3,600 times as fast as ours since start.
+// Its leases are short, so that the next process need not wait for those of the killed
+// one.
+func openFastEngine(ctx context.Context, kind, db string, create bool, start time.Time) (*engine.Engine, store.Store, error) {
 	s, err := crashStores[kind].open(ctx, db, create)
 	if err != nil {
 		return nil, nil, err
@@ -111,15 +111,15 @@ func hurried(ctx context.Context, kind, db string, create bool, start time.Time)
 	return e, s, err
 }
 
-// load is the process that is killed: callers without pause, and Run. Each
-// command is acknowledged on standard output once the engine has.
+// load is the process that is killed. It runs Run and callers that never pause, and
+// prints each command once the engine has acknowledged it.
 func load(db string) error {
 	ctx := context.Background()
 	nanos, err := strconv.ParseInt(os.Getenv(crashStart), 10, 64)
 	if err != nil {
 		return err
 	}
-	e, _, err := hurried(ctx, os.Getenv(crashStore), db, false, time.Unix(0, nanos))
+	e, _, err := openFastEngine(ctx, os.Getenv(crashStore), db, false, time.Unix(0, nanos))
 	if err != nil {
 		return err
 	}
@@ -140,7 +140,7 @@ func load(db string) error {
 	select {}
 }
 
-// act puts a random command to a random case, or opens one.
+// act sends a random command to a random case, or opens one.
 func act(ctx context.Context, e *engine.Engine) (engine.Answer, error) {
 	id, err := e.NewID(ctx)
 	if err != nil {
@@ -191,9 +191,9 @@ func roundsOf(t testing.TB) int {
 	return rounds
 }
 
-// A loaded process is killed at a random moment, again and again: no
-// acknowledged command is lost, none is there twice, an audit finds nothing,
-// and what was due or ordered happens all the same.
+// A busy process is killed at a random moment, again and again. No acknowledged command
+// is lost or duplicated, an audit finds nothing, and timers and child cases still
+// happen.
 func TestKill9(t *testing.T) {
 	rounds := roundsOf(t)
 	if testing.Short() {
@@ -203,7 +203,7 @@ func TestKill9(t *testing.T) {
 		t.Run(kind, func(t *testing.T) {
 			var h *harness
 			for round := range rounds {
-				if round%5 == 0 { // an audit reads everything: begin anew now and then
+				if round%5 == 0 { // an audit reads everything, so start afresh from time to time
 					h = newHarness(t, kind)
 				}
 				h.round(time.Duration(50+rand.IntN(400)) * time.Millisecond)
@@ -223,7 +223,7 @@ type harness struct {
 
 func newHarness(t *testing.T, kind string) *harness {
 	h := &harness{t: t, kind: kind, db: crashStores[kind].fresh(t), start: time.Now(), acked: map[uuid.UUID]string{}}
-	e, s, err := hurried(t.Context(), kind, h.db, true, h.start)
+	e, s, err := openFastEngine(t.Context(), kind, h.db, true, h.start)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -236,7 +236,7 @@ func newHarness(t *testing.T, kind string) *harness {
 	return h
 }
 
-// round runs the load for a while, kills it and looks at what is left.
+// round runs the load for a while, kills it and checks the store.
 func (h *harness) round(life time.Duration) {
 	h.t.Helper()
 	cmd := exec.Command(os.Args[0])
@@ -271,13 +271,13 @@ func (h *harness) round(life time.Duration) {
 func (h *harness) check() {
 	h.t.Helper()
 	ctx := h.t.Context()
-	e, s, err := hurried(ctx, h.kind, h.db, false, h.start)
+	e, s, err := openFastEngine(ctx, h.kind, h.db, false, h.start)
 	if err != nil {
 		h.t.Fatal(err)
 	}
 	defer s.Close()
 	c := &city{Engine: e, t: h.t, store: s}
-	c.sound()
+	c.checkAudit()
 	for id, want := range h.acked {
 		district, _, _ := strings.Cut(want, " ")
 		rec, err := s.Command(ctx, district, id)
@@ -305,5 +305,5 @@ func (h *harness) check() {
 			}
 		}
 	}
-	c.sound()
+	c.checkAudit()
 }

@@ -14,7 +14,7 @@ import (
 func TestACaseRunsToItsEnd(t *testing.T) {
 	c := virtualCity(t)
 	id := c.open("").Case
-	v := c.see("ward", id)
+	v := c.caseOf("ward", id)
 	if v.State != "check" || v.Holder.Unit != "desk" || v.Due.IsZero() || v.Duty.EN != "Check" {
 		t.Fatalf("opened: %+v", v)
 	}
@@ -26,13 +26,13 @@ func TestACaseRunsToItsEnd(t *testing.T) {
 	if err := c.Advance(t.Context(), monday.AddDate(0, 0, 20)); err != nil {
 		t.Fatal(err)
 	}
-	if v = c.see("ward", id); v.Outcome != "lapsed" || !v.Holder.IsZero() || len(v.Next) != 0 {
+	if v = c.caseOf("ward", id); v.Outcome != "lapsed" || !v.Holder.IsZero() || len(v.Next) != 0 {
 		t.Fatalf("after its wait: %+v", v)
 	}
 	if got := kinds(c.journal("ward", id)); got != "opened moved moved expired moved" {
 		t.Fatalf("journal: %s", got)
 	}
-	c.sound()
+	c.checkAudit()
 }
 
 func TestACaseOfAnotherDistrictIsNotFound(t *testing.T) {
@@ -143,7 +143,7 @@ func TestReopeningIsACaseThatFollows(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	first, second := c.see("ward", id), c.see("ward", a.Case)
+	first, second := c.caseOf("ward", id), c.caseOf("ward", a.Case)
 	followers, err := c.Followers(t.Context(), "ward", id)
 	if err != nil || len(followers) != 1 || followers[0] != a.Case || second.Follows != id {
 		t.Errorf("links: %v, %q, %v", followers, second.Follows, err)
@@ -155,13 +155,13 @@ func TestReopeningIsACaseThatFollows(t *testing.T) {
 	if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrNotFound) {
 		t.Errorf("follows nothing: %v", err)
 	}
-	c.sound()
+	c.checkAudit()
 }
 
 func TestExtend(t *testing.T) {
 	c := virtualCity(t)
 	id := c.open("").Case
-	before := c.see("ward", id).Clocks[0].Due
+	before := c.caseOf("ward", id).Clocks[0].Due
 	cmd := engine.Command{ID: "ext", District: "ward", Case: id, Actor: "an", At: monday.Add(time.Hour), Values: map[string]string{engine.Reason: "bận"}}
 	if _, err := c.Extend(t.Context(), cmd, "legal", "4 working days"); refusal(err) != "clock" {
 		t.Fatalf("too much: %v", err)
@@ -172,7 +172,7 @@ func TestExtend(t *testing.T) {
 	if _, err := c.Extend(t.Context(), cmd, "legal", "2 working days"); err != nil {
 		t.Fatal(err)
 	}
-	if after := c.see("ward", id).Clocks[0].Due; !after.Equal(before.AddDate(0, 0, 2)) {
+	if after := c.caseOf("ward", id).Clocks[0].Due; !after.Equal(before.AddDate(0, 0, 2)) {
 		t.Errorf("due %s, before %s", after, before)
 	}
 	c.do(id, "pass", "an", monday.Add(2*time.Hour))
@@ -191,11 +191,12 @@ func TestAnInstantNeedsAVirtualClock(t *testing.T) {
 	}
 }
 
-// A day whose numbers are used up is no failure of the store: to send again would not help.
+// Running out of case numbers is a conflict, not a failure of the store: a retry would
+// not help.
 func TestTheNumbersOfADayAreUsedUp(t *testing.T) {
 	c := virtualCity(t)
 	o := opening("")
-	o.Applicant = "" // whose earlier cases would be looked at each time
+	o.Applicant = "" // or each opening would look for their earlier cases
 	for range store.MaxPerSeries {
 		if _, err := c.OpenCase(t.Context(), o); err != nil {
 			t.Fatal(err)

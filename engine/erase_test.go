@@ -26,7 +26,7 @@ func TestWhatIsErasedIsGoneFromRelativesToo(t *testing.T) {
 			t.Errorf("%s still knows %v, %v", district, v, err)
 		}
 	}
-	// Whoever reads the log does it again, with no effect.
+	// Delivery repeats the erasure, with no effect.
 	before := len(c.journal("police", child))
 	if err := c.Settle(t.Context()); err != nil {
 		t.Fatal(err)

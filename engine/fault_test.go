@@ -17,15 +17,15 @@ import (
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
-// operation is one thing a caller asks of the engine. It is sent again, with
-// the same content, until it is answered.
+// operation is one call of the engine. It is repeated with the same content until it
+// succeeds.
 type operation struct {
 	name string
 	// before brings a fresh city to where the operation starts and returns the
 	// case it is about, empty for none.
 	before func(*city) string
 	do     func(context.Context, *city, string) error
-	// after are the entries that the operation adds to the journals, as kinds.
+	// ward and police are the kinds of the entries that the operation adds in each district.
 	ward, police string
 }
 
@@ -89,7 +89,7 @@ const closed = `closures:
   - {date: "2026-03-04", title: Mất điện | Power cut}
 units:`
 
-// state is all the journals of the city, in short.
+// state returns the kinds of all entries in both districts.
 func (c *city) state() (ward, police string) {
 	c.t.Helper()
 	short := func(district string) string {
@@ -105,11 +105,11 @@ func (c *city) state() (ward, police string) {
 	return short("ward"), short("police")
 }
 
-// writes are the calls that leave something behind.
+// writes are the methods that change the store.
 var writes = []string{"Commit", "Append", "PutDefinitions", "Erase", "SetCursor", "PutNotes", "Summarise", "Lease", "SetSecret", "Advance"}
 
-// faultsOf are the ways in which a call goes wrong: it fails or hangs, and if it
-// writes, before its effect or after.
+// faultsOf returns the ways in which a call can go wrong: it fails or hangs, and a write
+// does so before or after its effect.
 func faultsOf(call string) []storetest.Fault {
 	if slices.Contains(writes, call) {
 		return []storetest.Fault{{Persistent: true}, {After: true}, {Hang: true}, {After: true, Hang: true}}
@@ -117,40 +117,39 @@ func faultsOf(call string) []storetest.Fault {
 	return []storetest.Fault{{After: true}, {Hang: true}}
 }
 
-// Whatever store call fails or hangs, before its effect or after: nothing is
-// half done, and the same command again gives the one answer.
+// Whichever store call fails or hangs, before or after its effect, nothing is left half
+// done, and a retry gives the same answer.
 func TestEveryStoreCallFailsInTurn(t *testing.T) {
 	for _, op := range operations() {
 		t.Run(op.name, func(t *testing.T) {
 			var calls []string
-			patiently(t, func(t *testing.T) { calls = op.run(t, storetest.Fault{}) })
+			withFakeClock(t, func(t *testing.T) { calls = op.run(t, storetest.Fault{}) })
 			if len(calls) < 2 {
 				t.Fatalf("calls: %v", calls)
 			}
 			for i, call := range calls {
 				for _, f := range faultsOf(call) {
 					f.Call = i + 1
-					patiently(t, func(t *testing.T) { op.run(t, f) })
+					withFakeClock(t, func(t *testing.T) { op.run(t, f) })
 				}
 			}
 		})
 	}
 }
 
-// patiently runs a test in which waiting takes no time, and then waits for
-// calls that hang.
-func patiently(t *testing.T, f func(*testing.T)) {
+// withFakeClock runs a test on a fake clock, and then waits for hung calls.
+func withFakeClock(t *testing.T, f func(*testing.T)) {
 	synctest.Test(t, func(t *testing.T) {
 		f(t)
 		time.Sleep(time.Hour)
 	})
 }
 
-// run does the operation with a fault, then again without, and returns the
-// store calls of the first try.
+// run does the operation with a fault, then again without, and returns the store calls
+// of the first attempt.
 func (op *operation) run(t *testing.T, f storetest.Fault) []string {
 	t.Helper()
-	faulty := storetest.NewFaulty(founded(t))
+	faulty := storetest.NewFaulty(newLoadedStore(t))
 	c := reopen(t, faulty, nil)
 	id := op.before(c)
 	ward, police := c.state()
@@ -167,7 +166,7 @@ func (op *operation) run(t *testing.T, f storetest.Fault) []string {
 		t.Fatalf("%+v: %v", f, err)
 	}
 	faulty.Inject(storetest.Fault{})
-	c.sound()
+	c.checkAudit()
 	for _, again := range []*city{fresh, c} {
 		if err := op.do(t.Context(), again, id); err != nil {
 			t.Fatalf("%+v (%v): again: %v", f, calls, err)
@@ -180,9 +179,9 @@ func (op *operation) run(t *testing.T, f storetest.Fault) []string {
 	return calls
 }
 
-// founded is a store with the city's registers and definitions, copied from
-// one in which they were loaded.
-func founded(t *testing.T) *memory.Store {
+// newLoadedStore returns a store with the city's registers and definitions, copied from one
+// into which they were loaded.
+func newLoadedStore(t *testing.T) *memory.Store {
 	t.Helper()
 	foundation.Do(func() { template = memory.New(memory.Config{Virtual: true}); newCity(t, template, nil) })
 	s := memory.New(memory.Config{Virtual: true})

@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/engine/store/record"
 )
 
-// again opens a permit that follows a case, or none, at an instant.
-func (c *city) again(follows string, at time.Time) engine.Case {
+// openFollowing opens a permit at an instant, optionally following a case.
+func (c *city) openFollowing(follows string, at time.Time) engine.Case {
 	c.t.Helper()
 	o := opening("")
 	o.Follows, o.At = follows, at
@@ -21,18 +21,18 @@ func (c *city) again(follows string, at time.Time) engine.Case {
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	return c.see("ward", a.Case)
+	return c.caseOf("ward", a.Case)
 }
 
 func TestTheAgeSurvivesRefiling(t *testing.T) {
 	c := virtualCity(t)
 	first := c.open("").Case
 	c.do(first, "withdraw", "applicant", monday.Add(time.Hour))
-	second := c.again(first, monday.AddDate(0, 0, 1))
-	// It is left alone until it lapses, which nobody swept.
+	second := c.openFollowing(first, monday.AddDate(0, 0, 1))
+	// It is left alone until it lapses, without a sweep.
 	c.do(second.ID, "pass", "an", monday.AddDate(0, 0, 1))
 	c.do(second.ID, "sign", "chi", monday.AddDate(0, 0, 2))
-	third := c.again(second.ID, monday.AddDate(0, 0, 20))
+	third := c.openFollowing(second.ID, monday.AddDate(0, 0, 20))
 	if third.Age != 20 || !third.Received.Equal(monday) || !third.Opened.Equal(monday.AddDate(0, 0, 20)) {
 		t.Errorf("age %d, received %v, opened %v", third.Age, third.Received, third.Opened)
 	}
@@ -40,16 +40,16 @@ func TestTheAgeSurvivesRefiling(t *testing.T) {
 	if b.Outcome != "lapsed" || b.Unit != "office" || b.Inferred {
 		t.Errorf("%+v", b)
 	}
-	if v := c.see("ward", first); v.Age != 0 {
+	if v := c.caseOf("ward", first); v.Age != 0 {
 		t.Errorf("the first was %d days old at its end", v.Age)
 	}
-	c.sound()
+	c.checkAudit()
 }
 
 func TestAnAuditReadsAgainWhatAnOpeningSaysOfAnotherCase(t *testing.T) {
 	c := virtualCity(t)
 	first := c.open("").Case
-	second := c.again(first, monday.AddDate(0, 0, 1))
+	second := c.openFollowing(first, monday.AddDate(0, 0, 1))
 	// The same opening once more, made by a store that lies about the receipt.
 	e := c.journal("ward", second.ID)[0]
 	o := *e.Opening
@@ -86,16 +86,16 @@ func TestAnApplicantIsRecognised(t *testing.T) {
 	c := virtualCity(t)
 	first := c.open("").Case
 	c.do(first, "withdraw", "applicant", monday.Add(time.Hour))
-	second := c.again("", monday.Add(2*time.Hour))
+	second := c.openFollowing("", monday.Add(2*time.Hour))
 	if second.Follows != first || !second.Received.Equal(monday) || !c.journal("ward", second.ID)[0].Opening.Predecessor.Inferred {
 		t.Errorf("it follows %q, received %v", second.Follows, second.Received)
 	}
-	// What is under way, has been taken up or came to its result is no reason.
-	third := c.again("", monday.Add(3*time.Hour))
+	// A case that is open, was followed already or got its result is not followed.
+	third := c.openFollowing("", monday.Add(3*time.Hour))
 	c.do(third.ID, "pass", "an", monday.Add(4*time.Hour))
 	c.do(third.ID, "sign", "chi", monday.Add(5*time.Hour))
 	c.do(third.ID, "give", "an", monday.Add(6*time.Hour))
-	fourth := c.again("", monday.Add(7*time.Hour))
+	fourth := c.openFollowing("", monday.Add(7*time.Hour))
 	if third.Follows != "" || fourth.Follows != "" {
 		t.Errorf("new matters follow %q and %q", third.Follows, fourth.Follows)
 	}
@@ -103,13 +103,13 @@ func TestAnApplicantIsRecognised(t *testing.T) {
 	o := opening("")
 	o.Applicant, o.At = "Trần Văn B", monday.AddDate(0, 0, 2)
 	other, err := c.OpenCase(t.Context(), o)
-	if err != nil || c.see("ward", other.Case).Follows != "" {
+	if err != nil || c.caseOf("ward", other.Case).Follows != "" {
 		t.Errorf("another applicant follows, %v", err)
 	}
-	if late := c.again("", monday.AddDate(0, 0, 32)); late.Follows != "" {
+	if late := c.openFollowing("", monday.AddDate(0, 0, 32)); late.Follows != "" {
 		t.Errorf("months later it follows %q", late.Follows)
 	}
-	c.sound()
+	c.checkAudit()
 }
 
 func TestErasureEndsRecognition(t *testing.T) {
@@ -120,8 +120,8 @@ func TestErasureEndsRecognition(t *testing.T) {
 	if _, err := c.Erase(t.Context(), why, engine.Applicant); err != nil {
 		t.Fatal(err)
 	}
-	if second := c.again("", monday.Add(2*time.Hour)); second.Follows != "" {
+	if second := c.openFollowing("", monday.Add(2*time.Hour)); second.Follows != "" {
 		t.Errorf("it follows %q", second.Follows)
 	}
-	c.sound()
+	c.checkAudit()
 }

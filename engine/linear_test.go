@@ -32,13 +32,13 @@ const (
 	linearLost = 5
 )
 
-// hall is what the callers share: two engines over one store, and what was
-// asked and answered.
-type hall struct {
+// callHistory is the state that callers share: two engines over one store, and the history of
+// calls.
+type callHistory struct {
 	engines []*city
 	cases   []string
 	lost    []atomic.Int32 // calls on each case without an answer
-	bound   int32          // of each of them
+	bound   int32          // the limit for each of them
 	begun   time.Time
 
 	mu      sync.Mutex
@@ -46,8 +46,8 @@ type hall struct {
 	errs    []error
 }
 
-// call makes one call and notes its answer.
-func (h *hall) call(ctx context.Context, caller int, w wanted) answered {
+// call makes one call and records its result.
+func (h *callHistory) call(ctx context.Context, caller int, w modelCall) modelResult {
 	called := int64(time.Since(h.begun))
 	got, err := h.ask(ctx, h.engines[caller%len(h.engines)], w)
 	returned := int64(time.Since(h.begun))
@@ -63,16 +63,16 @@ func (h *hall) call(ctx context.Context, caller int, w wanted) answered {
 	return got
 }
 
-func (h *hall) ask(ctx context.Context, c *city, w wanted) (answered, error) {
+func (h *callHistory) ask(ctx context.Context, c *city, w modelCall) (modelResult, error) {
 	var a engine.Answer
 	var err error
 	switch w.event {
 	case wantCase:
 		v, err := c.Case(ctx, "ward", w.c)
 		if errors.Is(err, engine.ErrNotFound) {
-			return answered{kind: gotNothing}, nil
+			return modelResult{kind: gotNothing}, nil
 		}
-		return answered{gotCase, v.Seq, v.Holder.Officer}, err
+		return modelResult{gotCase, v.Seq, v.Holder.Officer}, err
 	case wantOpen:
 		a, err = c.OpenCase(ctx, opening(w.command))
 	default:
@@ -85,34 +85,34 @@ func (h *hall) ask(ctx context.Context, c *city, w wanted) (answered, error) {
 	var r *engine.RefusedError
 	switch {
 	case errors.As(err, &r):
-		return answered{kind: string(r.Refusal.Code)}, nil
+		return modelResult{kind: string(r.Refusal.Code)}, nil
 	case errors.Is(err, engine.ErrNotFound):
-		return answered{kind: gotNothing}, nil
-	case errors.Is(err, engine.ErrUnavailable) && over(ctx):
-		return answered{kind: gotUnknown}, nil
+		return modelResult{kind: gotNothing}, nil
+	case errors.Is(err, engine.ErrUnavailable) && isPastDeadline(ctx):
+		return modelResult{kind: gotUnknown}, nil
 	case err != nil:
-		return answered{}, err
+		return modelResult{}, err
 	case a.Replayed:
-		return answered{gotReplay, a.Entry.Seq, a.Entry.Holder.Officer}, nil
+		return modelResult{gotReplay, a.Entry.Seq, a.Entry.Holder.Officer}, nil
 	}
-	return answered{gotEntry, a.Entry.Seq, a.Entry.Holder.Officer}, nil
+	return modelResult{gotEntry, a.Entry.Seq, a.Entry.Holder.Officer}, nil
 }
 
-// over reports whether the time to wait is up. A dialer can notice that before the
-// context itself says so.
-func over(ctx context.Context) bool {
+// isPastDeadline reports whether the deadline has passed. A dialer can notice that before the
+// context does.
+func isPastDeadline(ctx context.Context) bool {
 	end, bound := ctx.Deadline()
 	return bound && !time.Now().Before(end)
 }
 
 // work is one caller: it reads, commands with and without an expectation,
 // sends one command twice at once, and sometimes gives up waiting.
-func (h *hall) work(ctx context.Context, caller int) {
+func (h *callHistory) work(ctx context.Context, caller int) {
 	rnd := rand.New(rand.NewSource(int64(caller)))
 	seen, took := make([]int64, len(h.cases)), time.Millisecond
 	for n := range linearRounds {
 		i := rnd.Intn(len(h.cases))
-		w := wanted{
+		w := modelCall{
 			c: h.cases[i], command: uuid.NewSHA1(uuid.Nil, fmt.Appendf(nil, "%s %d %d", h.cases[0], caller, n)).String(),
 			event: []string{engine.Claim, engine.Release, engine.Note, engine.Note, wantCase, wantCase, wantOpen}[rnd.Intn(7)],
 			actor: []string{"an", "binh"}[rnd.Intn(2)],
@@ -124,7 +124,7 @@ func (h *hall) work(ctx context.Context, caller int) {
 			w.expect = seen[i] + int64(rnd.Intn(8)/7) // mostly what it saw
 		}
 		begun := time.Now()
-		var got answered
+		var got modelResult
 		switch {
 		case w.event != wantCase && rnd.Intn(4) == 0:
 			var twin sync.WaitGroup
@@ -148,12 +148,11 @@ func (h *hall) work(ctx context.Context, caller int) {
 	}
 }
 
-// explain lets callers loose on an engine over an empty store and returns why
-// no order of their calls, each between its start and its return, explains
-// what they were told. Up to lost calls on each case get no answer.
-func explain(t *testing.T, s store.Store, lost int32) error {
+// checkLinearizable runs concurrent callers on an empty store, and returns an error if their calls
+// are not linearizable. Up to lost calls on each case get no answer.
+func checkLinearizable(t *testing.T, s store.Store, lost int32) error {
 	c := newCity(t, s, nil)
-	h := &hall{engines: []*city{c, reopen(t, s, nil)}, lost: make([]atomic.Int32, linearCases), bound: lost, begun: time.Now()}
+	h := &callHistory{engines: []*city{c, reopen(t, s, nil)}, lost: make([]atomic.Int32, linearCases), bound: lost, begun: time.Now()}
 	for range linearCases {
 		h.cases = append(h.cases, uuid.NewString())
 	}
@@ -164,18 +163,18 @@ func explain(t *testing.T, s store.Store, lost int32) error {
 	all.Wait()
 	for _, part := range desks.Partition(h.history) {
 		if got := porcupine.CheckOperationsTimeout(desks, part, 20*time.Second); got != porcupine.Ok {
-			h.errs = append(h.errs, fmt.Errorf("no order of the %d calls on case %s explains the answers: %s", len(part), part[0].Input.(wanted).c, got))
+			h.errs = append(h.errs, fmt.Errorf("no order of the %d calls on case %s explains the answers: %s", len(part), part[0].Input.(modelCall).c, got))
 		}
 	}
 	kinds := map[string]int{}
 	for _, op := range h.history {
-		kinds[op.Output.(answered).kind]++
+		kinds[op.Output.(modelResult).kind]++
 	}
 	t.Logf("%d calls: %v", len(h.history), kinds)
 	if err := errors.Join(h.errs...); err != nil {
 		return err
 	}
-	c.sound()
+	c.checkAudit()
 	return nil
 }
 
@@ -195,7 +194,7 @@ func TestAnOrderExplainsWhatCallersAreTold(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer s.Close()
-			if err := explain(t, s, linearLost); err != nil {
+			if err := checkLinearizable(t, s, linearLost); err != nil {
 				t.Fatal(err)
 			}
 		})

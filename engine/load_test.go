@@ -37,21 +37,21 @@ func TestWhoMayActIsReadAsOfTheEntry(t *testing.T) {
 	}
 	// Another engine that has not seen the change finds out before it refuses.
 	stale := reopen(t, c.store, nil)
-	stale.see("ward", id)
+	stale.caseOf("ward", id)
 	if _, err := c.Load(t.Context(), "ward.yaml", []byte(ward), nil); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := stale.Do(t.Context(), cmd); err != nil {
 		t.Errorf("back again: %v", err)
 	}
-	c.sound()
+	c.checkAudit()
 }
 
 func TestAStaleOrganisationNeverDecides(t *testing.T) {
 	c := virtualCity(t)
 	id := c.open("").Case
 	stale := reopen(t, c.store, nil)
-	stale.see("ward", id)
+	stale.caseOf("ward", id)
 	less := strings.Replace(ward, ", binh: [desk]", "", 1)
 	l, err := c.Load(t.Context(), "ward.yaml", []byte(less), nil)
 	if err != nil {
@@ -66,14 +66,14 @@ func TestAStaleOrganisationNeverDecides(t *testing.T) {
 	if err != nil || a.Entry.Register != l.Position {
 		t.Errorf("%+v, %v", a.Entry, err)
 	}
-	c.sound()
+	c.checkAudit()
 }
 
 func TestAnotherCalendarIsPutToEveryOpenCase(t *testing.T) {
 	c := virtualCity(t)
 	id, ended := c.open("").Case, c.open("").Case
 	c.do(ended, "withdraw", "applicant", monday.Add(time.Minute))
-	before := c.see("ward", id)
+	before := c.caseOf("ward", id)
 	holiday := strings.Replace(ward, "units:", closed, 1)
 	l, err := c.Load(t.Context(), "ward.yaml", []byte(holiday), nil)
 	if err != nil {
@@ -84,7 +84,7 @@ func TestAnotherCalendarIsPutToEveryOpenCase(t *testing.T) {
 	if kinds(journal) != "opened recomputed" || last.Calendar != l.Calendar || last.Calendar == journal[0].Calendar {
 		t.Fatalf("journal: %s, %+v", kinds(journal), last)
 	}
-	after := c.see("ward", id)
+	after := c.caseOf("ward", id)
 	if !after.Clocks[0].Due.Equal(before.Clocks[0].Due.AddDate(0, 0, 3)) { // Monday 9 becomes Tuesday 10
 		if !after.Clocks[0].Due.Equal(before.Clocks[0].Due.AddDate(0, 0, 1)) {
 			t.Errorf("due %s, before %s", after.Clocks[0].Due, before.Clocks[0].Due)
@@ -97,10 +97,10 @@ func TestAnotherCalendarIsPutToEveryOpenCase(t *testing.T) {
 	if _, err := c.Load(t.Context(), "ward.yaml", []byte(ward), nil); err != nil {
 		t.Fatal(err)
 	}
-	if again := c.see("ward", id); !again.Clocks[0].Due.Equal(before.Clocks[0].Due) {
+	if again := c.caseOf("ward", id); !again.Clocks[0].Due.Equal(before.Clocks[0].Due) {
 		t.Errorf("due %s, at first %s", again.Clocks[0].Due, before.Clocks[0].Due)
 	}
-	c.sound()
+	c.checkAudit()
 }
 
 func TestAVersionNeverChangesUnderItsCases(t *testing.T) {
@@ -116,14 +116,14 @@ func TestAVersionNeverChangesUnderItsCases(t *testing.T) {
 		t.Fatal(err)
 	}
 	id := c.open("").Case
-	if v := c.see("ward", id); v.Duty.EN != "Check well" || v.Identity != p[0].Identity {
+	if v := c.caseOf("ward", id); v.Duty.EN != "Check well" || v.Identity != p[0].Identity {
 		t.Errorf("better words: %q", v.Duty.EN)
 	}
 	next := strings.Replace(changed, "version: 1", "version: 2", 1)
 	if _, err := c.Publish(t.Context(), nil, engine.File{Name: "permit.yaml", Text: []byte(next)}); err != nil {
 		t.Fatal(err)
 	}
-	if v := c.see("ward", c.open("").Case); v.Version != 1 {
+	if v := c.caseOf("ward", c.open("").Case); v.Version != 1 {
 		t.Errorf("not in force yet: version %d", v.Version)
 	}
 	if _, err := c.Load(t.Context(), "ward.yaml", []byte(strings.Replace(ward, "permit: {version: 1}", "permit: {version: 2}", 1)), nil); err != nil {
@@ -135,10 +135,10 @@ func TestAVersionNeverChangesUnderItsCases(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if v := c.see("ward", a.Case); v.Version != 2 {
+	if v := c.caseOf("ward", a.Case); v.Version != 2 {
 		t.Errorf("in force: version %d", v.Version)
 	}
-	c.sound()
+	c.checkAudit()
 }
 
 func TestAFaultyDistrictFileChangesNothing(t *testing.T) {

@@ -18,24 +18,24 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// counting counts the sweeps that go through one engine, and how often it reads
+// countingStore counts the sweeps that go through one engine, and how often it reads
 // a log.
-type counting struct {
+type countingStore struct {
 	store.Store
 	sweeps, logs atomic.Int32
 }
 
-func (c *counting) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
+func (c *countingStore) Log(ctx context.Context, district string, after int64) iter.Seq2[store.Record, error] {
 	c.logs.Add(1)
 	return c.Store.Log(ctx, district, after)
 }
 
-func (c *counting) Due(ctx context.Context, district string, after store.PageKey, now time.Time, limit int) ([]store.Row, store.PageKey, bool, error) {
+func (c *countingStore) Due(ctx context.Context, district string, after store.PageKey, now time.Time, limit int) ([]store.Row, store.PageKey, bool, error) {
 	c.sweeps.Add(1)
 	return c.Store.Due(ctx, district, after, now, limit)
 }
 
-// node is an engine that looks at the store once a second.
+// node returns an engine that polls the store once a second.
 func node(t *testing.T, s store.Store) *engine.Engine {
 	t.Helper()
 	e, err := engine.Open(t.Context(), engine.Config{Store: s, Calendars: procedures.Calendar, Indicators: procedures.Framework, Poll: time.Second})
@@ -51,7 +51,7 @@ func TestADeadNodesDistrictsAreTakenOver(t *testing.T) {
 		s := memory.New(memory.Config{})
 		c := newCity(t, s, nil)
 		id := now(c)
-		due := c.see("ward", id).Due
+		due := c.caseOf("ward", id).Due
 		time.Sleep(time.Until(due))
 		if _, err := s.Lease(t.Context(), "ward", uuid.New(), 3*time.Second); err != nil { // a node that has died
 			t.Fatal(err)
@@ -69,14 +69,14 @@ func TestADeadNodesDistrictsAreTakenOver(t *testing.T) {
 		if _, err := s.Lease(t.Context(), "ward", uuid.New(), time.Second); err != nil {
 			t.Errorf("the lease was not given up at the end: %v", err)
 		}
-		c.sound()
+		c.checkAudit()
 	})
 }
 
 func TestANodeDoesNotReadWhatItWrote(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(monday))
-		s := &counting{Store: memory.New(memory.Config{})}
+		s := &countingStore{Store: memory.New(memory.Config{})}
 		c := newCity(t, s, nil)
 		stop := running(t, c.Engine)
 		defer stop()
@@ -87,8 +87,8 @@ func TestANodeDoesNotReadWhatItWrote(t *testing.T) {
 			t.Fatal(err)
 		}
 		time.Sleep(time.Minute)
-		children := c.see("ward", id).Children
-		if len(children) != 1 || c.see("police", children[0].ID).State != "asked" {
+		children := c.caseOf("ward", id).Children
+		if len(children) != 1 || c.caseOf("police", children[0].ID).State != "asked" {
 			t.Errorf("children: %+v", children)
 		}
 		if n := s.logs.Load(); n > 0 {
@@ -103,12 +103,12 @@ func TestOneOfTwoNodesSweeps(t *testing.T) {
 		s := memory.New(memory.Config{})
 		c := newCity(t, s, nil)
 		id := now(c)
-		var nodes [2]*counting
+		var nodes [2]*countingStore
 		for i := range nodes {
-			nodes[i] = &counting{Store: s}
+			nodes[i] = &countingStore{Store: s}
 			defer running(t, node(t, nodes[i]))()
 		}
-		time.Sleep(time.Until(c.see("ward", id).Due) - time.Second)
+		time.Sleep(time.Until(c.caseOf("ward", id).Due) - time.Second)
 		nodes[0].sweeps.Store(0) // each has looked at every district once
 		nodes[1].sweeps.Store(0)
 		time.Sleep(time.Second + time.Millisecond)
@@ -122,11 +122,11 @@ func TestOneOfTwoNodesSweeps(t *testing.T) {
 	})
 }
 
-// zombie is a store whose leases say they are held, though another node has
-// taken them over: what a node believes that was stopped for a while.
-type zombie struct{ store.Store }
+// zombieStore is a store that reports a lease as held after another node has taken it, as a
+// node that was paused would believe.
+type zombieStore struct{ store.Store }
 
-func (z zombie) Lease(ctx context.Context, district string, owner uuid.UUID, life time.Duration) (int64, error) {
+func (z zombieStore) Lease(ctx context.Context, district string, owner uuid.UUID, life time.Duration) (int64, error) {
 	fence, err := z.Store.Lease(ctx, district, owner, time.Nanosecond)
 	if err != nil {
 		return fence, err
@@ -142,8 +142,8 @@ func TestANodeThatLostItsLeaseWritesNothing(t *testing.T) {
 		s := memory.New(memory.Config{})
 		c := newCity(t, s, nil)
 		id := now(c)
-		time.Sleep(time.Until(c.see("ward", id).Due) + time.Minute)
-		stop := running(t, node(t, zombie{s}))
+		time.Sleep(time.Until(c.caseOf("ward", id).Due) + time.Minute)
+		stop := running(t, node(t, zombieStore{s}))
 		time.Sleep(10 * time.Second)
 		stop()
 		if got := kinds(c.journal("ward", id)); got != "opened" {
@@ -158,14 +158,14 @@ func TestANodeThatLostItsLeaseWritesNothing(t *testing.T) {
 	})
 }
 
-// remote is a store on another machine, whose clock may differ from ours.
-type remote struct {
+// remoteStore is a store on another machine, whose clock may differ from ours.
+type remoteStore struct {
 	store.Store
 	ahead atomic.Int64 // of ours
 	gone  atomic.Bool
 }
 
-func (r *remote) WallTime(context.Context) (time.Time, error) {
+func (r *remoteStore) WallTime(context.Context) (time.Time, error) {
 	if r.gone.Load() {
 		return time.Time{}, store.ErrUnavailable
 	}
@@ -175,11 +175,11 @@ func (r *remote) WallTime(context.Context) (time.Time, error) {
 func TestANodeGoesByTheStoresClock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(monday))
-		r := &remote{Store: memory.New(memory.Config{})}
+		r := &remoteStore{Store: memory.New(memory.Config{})}
 		r.ahead.Store(int64(-1500 * time.Millisecond)) // ours is fast
 		c := newCity(t, r, nil)
 		id := now(c)
-		v := c.see("ward", id)
+		v := c.caseOf("ward", id)
 		if want := time.Now().Add(-1500 * time.Millisecond); v.At.After(want.Add(time.Microsecond)) || v.At.Before(want.Add(-time.Millisecond)) {
 			t.Errorf("opened at %s, the store's clock says %s", v.At, want)
 		}
@@ -198,7 +198,7 @@ func TestANodeGoesByTheStoresClock(t *testing.T) {
 func TestClocksTooFarApartDecideNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(monday))
-		r := &remote{Store: memory.New(memory.Config{})}
+		r := &remoteStore{Store: memory.New(memory.Config{})}
 		c := newCity(t, r, nil)
 		id := now(c)
 		claim := engine.Command{ID: "claim", District: "ward", Case: id, Event: engine.Claim, Actor: "an"}

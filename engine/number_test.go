@@ -17,7 +17,7 @@ import (
 // callersOfNode is how many openings are under way at once on each of three nodes.
 const callersOfNode = 34
 
-// openMany is a node that is killed: callers who open cases without pause, and say the
+// openMany is a node that is killed. Its callers open cases without pause and print the
 // numbers that they get.
 func openMany(db string) error {
 	ctx := context.Background()
@@ -25,7 +25,7 @@ func openMany(db string) error {
 	if err != nil {
 		return err
 	}
-	e, _, err := hurried(ctx, os.Getenv(crashStore), db, false, time.Unix(0, nanos))
+	e, _, err := openFastEngine(ctx, os.Getenv(crashStore), db, false, time.Unix(0, nanos))
 	if err != nil {
 		return err
 	}
@@ -59,9 +59,9 @@ func openNow(ctx context.Context, e *engine.Engine, id string) (engine.Answer, e
 	return e.OpenCase(ctx, o)
 }
 
-// A hundred openings are always under way on three nodes of one database, and the nodes
-// are killed: each day's numbers have no gap and no double, which the audit counts, and
-// whoever was told a number gets the same one when they ask again.
+// A hundred openings are always running on three nodes of one database, and the nodes
+// are killed. Each day's numbers have no gap and no duplicate, which the audit checks,
+// and a retry gets the number that was acknowledged.
 func TestNumbersOfNodesThatAreKilled(t *testing.T) {
 	h := newHarness(t, "postgres")
 	told := map[string]string{} // numbers by command
@@ -101,12 +101,12 @@ func TestNumbersOfNodesThatAreKilled(t *testing.T) {
 		}
 		nodes.Wait()
 	}
-	e, s, err := hurried(t.Context(), h.kind, h.db, false, h.start)
+	e, s, err := openFastEngine(t.Context(), h.kind, h.db, false, h.start)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	(&city{Engine: e, t: t, store: s}).sound()
+	(&city{Engine: e, t: t, store: s}).checkAudit()
 	cases, again := map[string]bool{}, 0
 	for id, number := range told {
 		_, found, err := e.ResolveNumber(t.Context(), "ward", number)

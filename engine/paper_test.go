@@ -15,9 +15,9 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// keeping is a city that keeps papers; its wall clock, which is that of files, is ahead
-// by what is returned.
-func keeping(t *testing.T) (*city, store.Papers, *time.Duration) {
+// cityWithPapers returns a city that stores papers, and the offset by which its wall clock,
+// which also dates the files, is ahead.
+func cityWithPapers(t *testing.T) (*city, store.Papers, *time.Duration) {
 	papers, ahead := &memory.Papers{}, new(time.Duration)
 	c := &city{t: t, store: memory.New(memory.Config{Virtual: true})}
 	var err error
@@ -45,8 +45,8 @@ func (c *city) receive(text string) engine.Paper {
 	return p
 }
 
-// reads is what a paper of a case says, or why there is none.
-func (c *city) reads(district, id, name string) string {
+// readPaper returns the content of a case's paper, or the error.
+func (c *city) readPaper(district, id, name string) string {
 	c.t.Helper()
 	p, err := c.OpenPaper(c.t.Context(), district, id, name)
 	var known *engine.Error
@@ -65,7 +65,7 @@ func (c *city) reads(district, id, name string) string {
 }
 
 func TestAPaperLivesWithItsCase(t *testing.T) {
-	c, papers, ahead := keeping(t)
+	c, papers, ahead := cityWithPapers(t)
 	form := "%PDF-1.7 the form"
 	o := opening("one")
 	o.Documents = map[string]string{"form": c.receive(form).ID}
@@ -73,7 +73,7 @@ func TestAPaperLivesWithItsCase(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := c.reads("ward", a.Case, "form"); got != form {
+	if got := c.readPaper("ward", a.Case, "form"); got != form {
 		t.Errorf("it says %q", got)
 	}
 
@@ -84,12 +84,12 @@ func TestAPaperLivesWithItsCase(t *testing.T) {
 	if err := c.Settle(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	child := c.see("ward", a.Case).Children[0].ID
-	if got := c.reads("police", child, "question"); got != form {
+	child := c.caseOf("ward", a.Case).Children[0].ID
+	if got := c.readPaper("police", child, "question"); got != form {
 		t.Errorf("the child's says %q", got)
 	}
 
-	// The command sent again brings nothing; nobody else can hand the paper in.
+	// A retry needs no upload, and nobody else can hand the paper in.
 	if again, err := c.OpenCase(t.Context(), o); err != nil || !again.Replayed {
 		t.Errorf("%+v, %v", again, err)
 	}
@@ -98,7 +98,7 @@ func TestAPaperLivesWithItsCase(t *testing.T) {
 		t.Error(err)
 	}
 
-	// What nobody hands in is thrown away after a day; the rest stays.
+	// A paper that nobody hands in is removed after a day; the others stay.
 	o.Documents = map[string]string{"form": c.receive("never used").ID}
 	*ahead = 24 * time.Hour
 	if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "more than a day ago") {
@@ -116,7 +116,7 @@ func TestAPaperLivesWithItsCase(t *testing.T) {
 	left(1)
 	*ahead = 26 * time.Hour
 	left(0)
-	if got := c.reads("ward", a.Case, "form"); got != form {
+	if got := c.readPaper("ward", a.Case, "form"); got != form {
 		t.Errorf("it says %q", got)
 	}
 
@@ -125,12 +125,12 @@ func TestAPaperLivesWithItsCase(t *testing.T) {
 		t.Errorf("%+v, %v", v, err)
 	}
 
-	// Erased it is gone for all who had it.
+	// Once erased, it is gone from every case that had it.
 	if _, err := c.Erase(t.Context(), engine.Command{District: "ward", Case: a.Case, Actor: "an", Values: map[string]string{"reason": "so"}}, "form"); err != nil {
 		t.Fatal(err)
 	}
 	for district, id := range map[string]string{"ward": a.Case, "police": child} {
-		if got := c.reads(district, id, map[string]string{"ward": "form", "police": "question"}[district]); !strings.Contains(got, "was erased") {
+		if got := c.readPaper(district, id, map[string]string{"ward": "form", "police": "question"}[district]); !strings.Contains(got, "was erased") {
 			t.Errorf("%s: %s", district, got)
 		}
 	}
@@ -139,12 +139,12 @@ func TestAPaperLivesWithItsCase(t *testing.T) {
 	}
 }
 
-// Whoever is killed between an entry and the note that its papers are kept loses none.
+// A crash between an entry and attaching its papers loses no paper.
 func TestAPaperThatACaseNamesIsNotThrownAway(t *testing.T) {
-	c, _, ahead := keeping(t)
+	c, _, ahead := cityWithPapers(t)
 	o := opening("one")
 	o.Documents = map[string]string{"form": c.receive("form").ID}
-	a, err := reopen(t, c.store, nil).OpenCase(t.Context(), o) // which notes nothing
+	a, err := reopen(t, c.store, nil).OpenCase(t.Context(), o) // which attaches nothing
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -152,14 +152,14 @@ func TestAPaperThatACaseNamesIsNotThrownAway(t *testing.T) {
 	if err := c.Settle(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if got := c.reads("ward", a.Case, "form"); got != "form" {
+	if got := c.readPaper("ward", a.Case, "form"); got != "form" {
 		t.Error(got)
 	}
-	c.sound()
+	c.checkAudit()
 }
 
 func TestAnAuditReadsPapers(t *testing.T) {
-	c, papers, _ := keeping(t)
+	c, papers, _ := cityWithPapers(t)
 	o := opening("one")
 	o.Documents = map[string]string{"form": c.receive("form").ID}
 	names, err := papers.Unattached(t.Context(), time.Now().Add(time.Hour))
@@ -219,7 +219,7 @@ func TestWhatAPaperIs(t *testing.T) {
 // Two commands that hand in one upload at the same instant both find it new. Erased in one
 // case, it stays with the other.
 func TestAPaperOfTwoCasesGoesWithTheLast(t *testing.T) {
-	c, papers, _ := keeping(t)
+	c, papers, _ := cityWithPapers(t)
 	const form = "%PDF-1.7 the form"
 	upload := c.receive(form).ID
 	racing := reopen(t, c.store, nil) // it does not look whether a paper was handed in
@@ -234,7 +234,7 @@ func TestAPaperOfTwoCasesGoesWithTheLast(t *testing.T) {
 		ids = append(ids, a.Case)
 	}
 	for _, id := range ids {
-		if got := c.reads("ward", id, "form"); got != form {
+		if got := c.readPaper("ward", id, "form"); got != form {
 			t.Errorf("it says %q", got)
 		}
 		if _, err := c.Erase(t.Context(), engine.Command{District: "ward", Case: id, Actor: "an", Values: map[string]string{"reason": "so"}}, "form"); err != nil {

@@ -11,8 +11,8 @@ import (
 	"github.com/motcua/motcua/engine/register"
 )
 
-// A file kept for Thursday is recorded within that date's first minute, whichever
-// engine runs, and no record bears an instant before it.
+// A file planned for Thursday is recorded within the first minute of that date,
+// whichever engine runs, and no record has an earlier instant.
 func TestRunRecordsAFileInTheFirstMinuteOfItsDate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(monday))
@@ -55,8 +55,8 @@ func TestRunRecordsAFileInTheFirstMinuteOfItsDate(t *testing.T) {
 	})
 }
 
-// What the district needs that day and cannot have any more stops no command, and is
-// named until somebody brings a better file.
+// A planned file that can no longer be recorded stops no command, and is reported until
+// a better file is loaded.
 func TestAPlanThatFailsStopsNobody(t *testing.T) {
 	c := virtualCity(t)
 	c.open("")
@@ -64,7 +64,7 @@ func TestAPlanThatFailsStopsNobody(t *testing.T) {
 	if _, err := c.Plan(t.Context(), tuesday, "an", "ward.yaml", []byte(ward), nil); err != nil {
 		t.Fatal(err)
 	}
-	// Meanwhile a unit begins that the kept file does not know of, nor who succeeds it.
+	// Meanwhile a unit is created that the planned file neither lists nor gives a successor.
 	more := strings.Replace(ward, "roles:\n", "  annex: {title: Chi nhánh | Annex, head: an, officers: {an: [desk]}}\nroles:\n", 1)
 	if _, err := c.Load(t.Context(), "ward.yaml", []byte(more), nil); err != nil {
 		t.Fatal(err)

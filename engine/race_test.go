@@ -51,7 +51,7 @@ func TestOfTwoOnOneSequenceOneWins(t *testing.T) {
 			t.Fatalf("round %d: told %+v", round, r.Since)
 		}
 	}
-	c.sound()
+	c.checkAudit()
 }
 
 func TestTheSameIDAtOnceIsOneCase(t *testing.T) {
@@ -77,11 +77,11 @@ func TestTheSameIDAtOnceIsOneCase(t *testing.T) {
 	if n := strings.Count(ward, "opened"); n != 30 {
 		t.Fatalf("%d cases", n)
 	}
-	c.sound()
+	c.checkAudit()
 }
 
-// Many callers on few cases, through two engines, with sweeps between: whatever
-// is acknowledged stands in the journal once.
+// Many callers work on few cases, through two engines, with sweeps in between. Every
+// acknowledged command is in the journal once.
 func TestManyCallersOnFewCases(t *testing.T) {
 	c := virtualCity(t)
 	engines := []*city{c, reopen(t, c.store, nil)}
@@ -116,7 +116,7 @@ func TestManyCallersOnFewCases(t *testing.T) {
 	if notes != callers*each {
 		t.Errorf("%d notes, want %d", notes, callers*each)
 	}
-	c.sound()
+	c.checkAudit()
 }
 
 // Two districts with sessions of their own, decided at once: each as if alone.
@@ -138,7 +138,7 @@ func TestDistrictsDoNotShareHours(t *testing.T) {
 			if err != nil {
 				return a, err
 			}
-			if v := c.see(o.District, a.Case); !v.Due.Equal(want[o.District]) {
+			if v := c.caseOf(o.District, a.Case); !v.Due.Equal(want[o.District]) {
 				return a, fmt.Errorf("%s: due %s, want %s", o.District, v.Due, want[o.District])
 			}
 		}

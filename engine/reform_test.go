@@ -18,7 +18,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// province is a reform: so many wards become so many, with so many open cases.
+// province is the size of a reform: the wards before and after, and the open cases.
 type province struct{ wards, into, cases int }
 
 // provinceOf is a province of the size that MOTCUA_REFORM gives, as "500 120 200000", or
@@ -57,7 +57,7 @@ func (p province) after(j int) string {
 		"  office: {", fmt.Sprintf("  office: {succeeds: [%s], ", list(offices))).Replace(ward)
 }
 
-// reformBegan is when the clock of all processes stood at monday.
+// reformBegan is when the clock of all processes showed monday.
 var reformBegan = func() time.Time {
 	if nanos, err := strconv.ParseInt(os.Getenv(crashStart), 10, 64); err == nil {
 		return time.Unix(0, nanos)
@@ -75,9 +75,9 @@ func engineOver(ctx context.Context, kind, db string, create bool) (*engine.Engi
 	return e, s, err
 }
 
-// settled fills a new database with the old wards and their open cases, every other of
-// which lies in an office.
-func (p province) settled(t testing.TB, kind string) string {
+// populate fills a new database with the old wards and their open cases, half of which an
+// office holds.
+func (p province) populate(t testing.TB, kind string) string {
 	db := crashStores[kind].fresh(t)
 	e, s, err := engineOver(t.Context(), kind, db, true)
 	if err != nil {
@@ -111,8 +111,8 @@ func (p province) settled(t testing.TB, kind string) string {
 	return db
 }
 
-// reformed loads the files of all new wards, eight at a time.
-func (p province) reformed(ctx context.Context, e *engine.Engine) (moved int, err error) {
+// loadNewWards loads the files of all new wards, eight at a time.
+func (p province) loadNewWards(ctx context.Context, e *engine.Engine) (moved int, err error) {
 	var all sync.WaitGroup
 	var mu sync.Mutex
 	places := make(chan struct{}, 8)
@@ -143,7 +143,7 @@ func reform(db string) error {
 		return err
 	}
 	fmt.Println("begun")
-	if _, err = p.reformed(context.Background(), e); err == nil {
+	if _, err = p.loadNewWards(context.Background(), e); err == nil {
 		err = s.Close()
 	}
 	return err
@@ -159,7 +159,7 @@ func TestAReformSurvivesKill9(t *testing.T) {
 }
 
 func (p province) survives(t *testing.T, kind string) {
-	db := p.settled(t, kind)
+	db := p.populate(t, kind)
 	killed := 0
 	for life := 20 * time.Millisecond; ; life = life * 3 / 2 {
 		cmd := exec.Command(os.Args[0])
@@ -193,7 +193,7 @@ func (p province) survives(t *testing.T, kind string) {
 	}
 	defer s.Close()
 	c := &city{Engine: e, t: t, store: s}
-	if moved, err := p.reformed(t.Context(), e); err != nil || moved != 0 {
+	if moved, err := p.loadNewWards(t.Context(), e); err != nil || moved != 0 {
 		t.Fatalf("once more: %d moved, %v", moved, err)
 	}
 	seen := map[string]bool{}
@@ -217,7 +217,7 @@ func (p province) survives(t *testing.T, kind string) {
 	if len(seen) != p.cases {
 		t.Fatalf("%d cases of %d are there", len(seen), p.cases)
 	}
-	c.sound()
+	c.checkAudit()
 }
 
 // BenchmarkReform merges the wards of a province with their cases open:
@@ -228,12 +228,12 @@ func BenchmarkReform(b *testing.B) {
 		b.Run(kind, func(b *testing.B) {
 			for range b.N {
 				b.StopTimer()
-				e, s, err := engineOver(b.Context(), kind, p.settled(b, kind), false)
+				e, s, err := engineOver(b.Context(), kind, p.populate(b, kind), false)
 				if err != nil {
 					b.Fatal(err)
 				}
 				b.StartTimer()
-				if _, err := p.reformed(b.Context(), e); err != nil {
+				if _, err := p.loadNewWards(b.Context(), e); err != nil {
 					b.Fatal(err)
 				}
 				b.StopTimer()

@@ -46,9 +46,9 @@ states:
   done: {title: Xong | Done, outcome: done}
 `
 
-// land is a country of wards, as their files say it, told to two engines: one is swept
-// and asked after every step, the other never before the end.
-type land struct {
+// country is a country of wards, loaded into two engines. One is swept and queried after
+// every step, the other only at the end.
+type country struct {
 	*rapid.T
 	busy, idle *engine.Engine
 	stores     [2]*memory.Store
@@ -96,17 +96,17 @@ func (w *township) file() []byte {
 	return []byte(b.String())
 }
 
-func (l *land) name(kind string) string { l.names++; return fmt.Sprint(kind, "-", l.names) }
+func (l *country) name(kind string) string { l.names++; return fmt.Sprint(kind, "-", l.names) }
 
-func pick[T any](l *land, what string, list []T) T { return rapid.SampledFrom(list).Draw(l.T, what) }
+func pick[T any](l *country, what string, list []T) T { return rapid.SampledFrom(list).Draw(l.T, what) }
 
-// some are people, perhaps nobody.
-func (l *land) some(people []string) []string {
+// drawPeople draws a list of people, which may be empty.
+func (l *country) drawPeople(people []string) []string {
 	return slices.DeleteFunc(slices.Clone(people), func(string) bool { return rapid.IntRange(0, 2).Draw(l.T, "left") == 0 })
 }
 
-// load records a ward in both engines; the error is that of an unsound file.
-func (l *land) load(w *township) error {
+// load records a ward in both engines. It returns the error of a faulty file.
+func (l *country) load(w *township) error {
 	for i, e := range []*engine.Engine{l.busy, l.idle} {
 		if err := l.stores[i].Advance(l.Context(), l.now); err != nil {
 			l.Fatal(err)
@@ -122,8 +122,8 @@ func (l *land) load(w *township) error {
 	return nil
 }
 
-// change makes one change of the register, if the new file is sound.
-func (l *land) change() {
+// change makes one change of the register, if the new file is valid.
+func (l *country) change() {
 	at := rapid.IntRange(0, len(l.wards)-1).Draw(l.T, "ward")
 	w := l.wards[at]
 	w.units = slices.Clone(w.units)
@@ -135,15 +135,15 @@ func (l *land) change() {
 	var gone []string
 	switch pick(l, "change", []string{"people", "people", "rename", "split", "join", "close", "leave", "merge"}) {
 	case "people":
-		w.units[i].officers = l.some(w.people)
+		w.units[i].officers = l.drawPeople(w.people)
 	case "rename":
 		w.units[i] = place{l.name("unit"), w.units[i].officers, []string{w.units[i].id}}
 	case "split":
 		old := w.units[i].id
-		w.units[i] = place{l.name("unit"), l.some(w.people), []string{old}}
-		w.units = append(w.units, place{l.name("unit"), l.some(w.people), []string{old}})
+		w.units[i] = place{l.name("unit"), l.drawPeople(w.people), []string{old}}
+		w.units = append(w.units, place{l.name("unit"), l.drawPeople(w.people), []string{old}})
 	case "join":
-		next := place{l.name("unit"), l.some(w.people), nil}
+		next := place{l.name("unit"), l.drawPeople(w.people), nil}
 		for _, u := range w.units {
 			next.succeeds = append(next.succeeds, u.id)
 		}
@@ -174,7 +174,7 @@ func (l *land) change() {
 }
 
 // act opens a case, or does something to one, in both engines alike.
-func (l *land) act() {
+func (l *country) act() {
 	w := &l.wards[rapid.IntRange(0, len(l.wards)-1).Draw(l.T, "ward")]
 	cmd := engine.Command{ID: uuid.NewSHA1(uuid.Nil, []byte(l.name("command"))).String(), District: w.name, Actor: pick(l, "actor", w.people), At: l.now}
 	open := len(l.cases) == 0 || rapid.IntRange(0, 4).Draw(l.T, "open") == 0
@@ -205,9 +205,9 @@ func (l *land) act() {
 	}
 }
 
-// look checks every open case as it stands: a unit of its ward has it, and somebody
-// there may act, or it is shown as vacant.
-func (l *land) look() {
+// checkHolders checks that a unit of its ward holds every open case, and that someone there may
+// act or the case is shown as vacant.
+func (l *country) checkHolders() {
 	if err := l.busy.Advance(l.Context(), l.now); err != nil {
 		l.Fatal(err)
 	}
@@ -246,8 +246,8 @@ func (l *land) look() {
 	}
 }
 
-// journalOf is all that was written of a case.
-func (l *land) journalOf(s store.Store, a engine.Answer) []byte {
+// journalOf returns all entries of a case.
+func (l *country) journalOf(s store.Store, a engine.Answer) []byte {
 	var all []byte
 	for rec, err := range s.Journal(l.Context(), a.District, uuid.MustParse(a.Case), 0) {
 		if err != nil {
@@ -258,8 +258,8 @@ func (l *land) journalOf(s store.Store, a engine.Answer) []byte {
 	return all
 }
 
-// charged checks that the working time charged to all who had a case is its whole.
-func (l *land) charged(a engine.Answer) {
+// checkChargedTime checks that the working time charged to a case's holders adds up to its total.
+func (l *country) checkChargedTime(a engine.Answer) {
 	d, err := l.busy.District(l.Context(), a.District)
 	if err != nil {
 		l.Fatal(err)
@@ -280,11 +280,11 @@ func (l *land) charged(a engine.Answer) {
 	}
 }
 
-// People, units, wards, bindings, leave and closures change in any order with cases
-// open. Nobody's work is lost by it, and no journal knows who looked, or when.
+// People, units, wards, bindings, leave and closures change in any order while cases are
+// open. No work is lost, and no journal depends on who queried or swept, or when.
 func TestCasesOutliveEveryReorganisation(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
-		l := &land{T: r, now: monday}
+		l := &country{T: r, now: monday}
 		for i := range l.stores {
 			l.stores[i] = memory.New(memory.Config{Virtual: true})
 			e, err := engine.Open(r.Context(), engine.Config{
@@ -316,7 +316,7 @@ func TestCasesOutliveEveryReorganisation(t *testing.T) {
 			} else {
 				l.act()
 			}
-			l.look()
+			l.checkHolders()
 		}
 		if err := l.idle.Advance(r.Context(), l.now); err != nil {
 			r.Fatal(err)
@@ -325,7 +325,7 @@ func TestCasesOutliveEveryReorganisation(t *testing.T) {
 			if !bytes.Equal(l.journalOf(l.stores[0], a), l.journalOf(l.stores[1], a)) {
 				r.Fatalf("case %s has another journal where nobody looked", a.Case)
 			}
-			l.charged(a)
+			l.checkChargedTime(a)
 		}
 		for i := range l.stores {
 			if v, err := engine.AuditStore(r.Context(), l.stores[i], nil); err != nil || !v.OK && v.Entries > 0 {

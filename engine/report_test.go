@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// What a report finds in the log is what was found while the cases ran, word for
-// word (law 5); and at an earlier instant it is what was known then.
+// A report finds in the log exactly what was found while the cases ran (law 5). As of an
+// earlier instant it finds what was known then.
 func TestAReportFindsWhatWasFound(t *testing.T) {
 	c := virtualCity(t)
 	late, thrown := c.open("").Case, c.open("").Case
@@ -29,7 +29,7 @@ func TestAReportFindsWhatWasFound(t *testing.T) {
 	if err := c.Advance(t.Context(), monday.AddDate(0, 0, 20)); err != nil {
 		t.Fatal(err)
 	}
-	// An ended case still takes an answer, which stands beside its finding wherever that is told.
+	// An ended case still accepts an answer, which appears with its finding everywhere.
 	c.do(thrown, "withdraw", "an", monday.AddDate(0, 0, 20))
 	found, err := c.Findings(t.Context(), "ward", thrown)
 	if err != nil || len(found) == 0 {

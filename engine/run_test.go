@@ -29,7 +29,7 @@ func now(c *city) string {
 	return a.Case
 }
 
-// running starts Run and returns how to stop it, which waits for it.
+// running starts Run, and returns a function that stops it and waits for it.
 func running(t *testing.T, e *engine.Engine) (stop func()) {
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
@@ -47,7 +47,7 @@ func TestRunFiresTimersAtTheirInstant(t *testing.T) {
 		time.Sleep(time.Until(monday))
 		c := newCity(t, memory.New(memory.Config{}), nil)
 		id := now(c)
-		due := c.see("ward", id).Due
+		due := c.caseOf("ward", id).Due
 		stop := running(t, c.Engine)
 		time.Sleep(time.Until(due))
 		synctest.Wait()
@@ -61,7 +61,7 @@ func TestRunFiresTimersAtTheirInstant(t *testing.T) {
 			t.Errorf("2 µs later: %s", kinds(journal))
 		}
 		stop()
-		c.sound()
+		c.checkAudit()
 	})
 }
 
@@ -80,10 +80,10 @@ func TestANewTimerWakesTheSweeper(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		do("consult", "an") // orders a child: no poll is waited for
+		do("consult", "an") // requests a child, which opens without waiting for a poll
 		time.Sleep(50 * time.Millisecond)
-		children := c.see("ward", id).Children
-		if len(children) != 1 || c.see("police", children[0].ID).State != "asked" {
+		children := c.caseOf("ward", id).Children
+		if len(children) != 1 || c.caseOf("police", children[0].ID).State != "asked" {
 			t.Errorf("children: %+v", children)
 		}
 	})
@@ -94,7 +94,7 @@ func TestOneCasesFaultStopsNoOther(t *testing.T) {
 	broken := c.open("").Case
 	sound := c.open("").Case
 	var logged bytes.Buffer
-	wrong := &wrongCase{Store: c.store, id: broken}
+	wrong := &corruptCaseStore{Store: c.store, id: broken}
 	e, err := engine.Open(t.Context(), engine.Config{Store: wrong, Log: slog.New(slog.NewTextHandler(&logged, nil)), Poll: time.Millisecond})
 	if err != nil {
 		t.Fatal(err)
@@ -118,13 +118,13 @@ func TestOneCasesFaultStopsNoOther(t *testing.T) {
 	}
 }
 
-// wrongCase is a store in which one case cannot be read.
-type wrongCase struct {
+// corruptCaseStore is a store in which one case cannot be read.
+type corruptCaseStore struct {
 	store.Store
 	id string
 }
 
-func (w *wrongCase) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
+func (w *corruptCaseStore) Rows(ctx context.Context, keys []store.Key) ([]store.Row, error) {
 	rows, err := w.Store.Rows(ctx, keys)
 	for i := range rows {
 		if rows[i].Case.String() == w.id {
@@ -134,7 +134,7 @@ func (w *wrongCase) Rows(ctx context.Context, keys []store.Key) ([]store.Row, er
 	return rows, err
 }
 
-func (w *wrongCase) Due(ctx context.Context, district string, after store.PageKey, now time.Time, limit int) ([]store.Row, store.PageKey, bool, error) {
+func (w *corruptCaseStore) Due(ctx context.Context, district string, after store.PageKey, now time.Time, limit int) ([]store.Row, store.PageKey, bool, error) {
 	due, next, more, err := w.Store.Due(ctx, district, after, now, limit)
 	for i := range due {
 		if due[i].Case.String() == w.id {
@@ -156,13 +156,13 @@ func TestADistrictsFaultStopsNoOther(t *testing.T) {
 	if err := c.Advance(t.Context(), monday.AddDate(0, 0, 7)); err != nil {
 		t.Fatal(err)
 	}
-	if v := c.see("police", child); v.State != "silent" {
+	if v := c.caseOf("police", child); v.State != "silent" {
 		t.Errorf("the other district: %s", v.State)
 	}
-	if v := c.see("ward", parent); v.State != "sign" || !v.Overdue {
+	if v := c.caseOf("ward", parent); v.State != "sign" || !v.Overdue {
 		t.Errorf("the emptied one: %s, overdue %v", v.State, v.Overdue)
 	}
-	c.sound()
+	c.checkAudit()
 }
 
 func TestRunGoesOnAfterTheStoreWasGone(t *testing.T) {
@@ -242,7 +242,7 @@ func TestPlanningDoesNotRaceTheSweep(t *testing.T) {
 	})
 }
 
-// A closed case rings no bell: due at 17:00, done at 10:00, swept at 18:00.
+// An ended case fires no timer: due at 17:00, done at 10:00, swept at 18:00.
 func TestAnEndedCaseHasNoTimers(t *testing.T) {
 	c := virtualCity(t)
 	id := c.open("").Case

@@ -14,8 +14,8 @@ import (
 // crowd is how many cases the ward of BenchmarkFind has.
 const crowd = 1_000_000
 
-// dialects say what each database calls the same; x is a row of the table crowd, the one
-// case that the others are made of is in one.
+// dialects are the SQL expressions that differ between databases. x is a row of the
+// table crowd; one holds the case from which the others are copied.
 var dialects = map[string]*strings.Replacer{
 	"sqlite": strings.NewReplacer("MOTCUA.", "", "ID", "unhex(replace(x.id, '-', ''))", "AT", "1600000000000000 + x.n * 100000000", "BYTES(", "cast(", "$", " as blob)",
 		"DOC", "cast(substr(doc, 1, instr(doc, cast(x.one as blob)) - 1) || x.id || substr(doc, instr(doc, cast(x.one as blob)) + 36) as blob)"),
@@ -23,8 +23,8 @@ var dialects = map[string]*strings.Replacer{
 		"DOC", "overlay(doc placing convert_to(x.id, 'UTF8') from position(convert_to(x.one, 'UTF8') in doc) for 36)"),
 }
 
-// crowding makes a crowd of the one case there is. Two fifths of them have one name, and one
-// in a hundred has another.
+// crowding copies the one existing case many times. Two fifths of the copies have one
+// name, and one in a hundred has another.
 const crowding = `
 create temp table crowd as with recursive r (n) as (select 1 union all select n + 1 from r where n < %d)
 	select n, '%s' as one, '00000000-0000-7000-8000-' || substr(cast(1000000000000 + n as text), 2) as id, '09' || substr(cast(100000000 + n as text), 2) as phone,
@@ -41,7 +41,7 @@ create temp table model as select * from MOTCUA.summary;
 insert into MOTCUA.summary select district_id, ID, seq, edition, again_at, procedure, state, outcome, unit, officer, month, AT, changed_at, due_at, late_at, settled_at, late, found, asked
 	from crowd x cross join model`
 
-// BenchmarkFind looks for cases of a ward that has a million, by what citizens say.
+// BenchmarkFind searches a ward with a million cases by number and by name.
 func BenchmarkFind(b *testing.B) {
 	for kind, dialect := range dialects {
 		b.Run(kind, func(b *testing.B) {

@@ -10,8 +10,8 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
-// A name that more cases share than are read at a time finds each of them, in every order:
-// whether their summaries tell of them or not, now and as of an instant that is past.
+// A name shared by more cases than are read at a time finds all of them, in every order,
+// whether or not their summaries are current, now and as of a past instant.
 func TestACommonNameFindsEveryCase(t *testing.T) {
 	c := virtualCity(t)
 	var ids []string
@@ -48,7 +48,7 @@ func TestACommonNameFindsEveryCase(t *testing.T) {
 		}
 	}
 	for _, o := range engine.Orders {
-		if got, want := c.paged(engine.Query{Text: "van AN", Order: o, Brief: true}, 150), naively(o, all); !slices.Equal(got, want) {
+		if got, want := c.paged(engine.Query{Text: "van AN", Order: o, Brief: true}, 150), sortNaively(o, all); !slices.Equal(got, want) {
 			t.Errorf("by %s: %d cases, want %d, or in another order", o, len(got), len(want))
 		}
 	}
@@ -63,8 +63,9 @@ func TestACommonNameFindsEveryCase(t *testing.T) {
 		t.Errorf("there were %d, want %d", len(got), before)
 	}
 
-	// Who may read the values of one case finds that one, and another by its number.
-	one, number := ids[3], c.see("ward", ids[0]).Number
+	// A caller who may read the values of one case finds that one by name, and another only
+	// by its number.
+	one, number := ids[3], c.caseOf("ward", ids[0]).Number
 	only := func(_ context.Context, _, id string) (bool, error) { return id == one, nil }
 	if got := c.listed(engine.Query{Text: "nguyen van an", MayRead: only, Brief: true}); fmt.Sprint(got) != fmt.Sprint([]string{one}) {
 		t.Errorf("by the name: %q", got)

@@ -26,7 +26,7 @@ import (
 	"github.com/motcua/motcua/engine/store/storetest"
 )
 
-// listed are the cases of the ward that a query finds, in its order.
+// listed returns the ids of the ward's cases that a query finds, in order.
 func (c *city) listed(q engine.Query) (ids []string) {
 	c.t.Helper()
 	q.District = "ward"
@@ -39,7 +39,7 @@ func (c *city) listed(q engine.Query) (ids []string) {
 	return ids
 }
 
-// paged is what listed finds, read in pages.
+// paged is listed, read in pages.
 func (c *city) paged(q engine.Query, limit int) (ids []string) {
 	c.t.Helper()
 	for q.District, q.Limit = "ward", limit; len(ids) == 0 || q.After != ""; {
@@ -57,8 +57,8 @@ func (c *city) paged(q engine.Query, limit int) (ids []string) {
 	return ids
 }
 
-// naively orders cases as a list does.
-func naively(o engine.Order, cases []engine.Case) (ids []string) {
+// sortNaively sorts cases as a list must.
+func sortNaively(o engine.Order, cases []engine.Case) (ids []string) {
 	by, latest := strings.CutPrefix(string(o), "-")
 	key := func(c engine.Case) string {
 		at := map[engine.Order]time.Time{engine.ByOpening: c.Opened, engine.ByDue: c.Earliest, engine.ByChange: c.At}[engine.Order(by)]
@@ -78,8 +78,8 @@ func naively(o engine.Order, cases []engine.Case) (ids []string) {
 	return ids
 }
 
-// lists compares every list with what the cases say, one by one.
-func (c *city) lists(when string) {
+// checkLists compares every list with the cases read one by one.
+func (c *city) checkLists(when string) {
 	c.t.Helper()
 	rows, err := c.store.List(c.t.Context(), store.Query{District: "ward", Limit: 1000})
 	if err != nil {
@@ -90,7 +90,7 @@ func (c *city) lists(when string) {
 		c.t.Fatal(err)
 	}
 	for i := range rows {
-		all = append(all, c.see("ward", rows[i].Case.String()))
+		all = append(all, c.caseOf("ward", rows[i].Case.String()))
 	}
 	later := engine.Span{From: monday.Add(time.Minute)}
 	for name, x := range map[string]struct {
@@ -117,7 +117,7 @@ func (c *city) lists(when string) {
 			if x.q.Order = o; i != len(name)%len(engine.Orders) && name != "all" {
 				continue // one order for each filter, and all for all
 			}
-			want := naively(o, kept)
+			want := sortNaively(o, kept)
 			if got := c.paged(x.q, 1+i); !slices.Equal(got, want) {
 				c.t.Errorf("%s, %s by %s, %d at a time:\n%q, want\n%q", when, name, o, 1+i, got, want)
 			}
@@ -125,7 +125,7 @@ func (c *city) lists(when string) {
 	}
 }
 
-// overview is how many cases of a district are counted, and how many of them late.
+// overview returns the ward's overview, with its numbers of cases and of late cases.
 func (c *city) overview() (o engine.Overview, cases, late int64) {
 	c.t.Helper()
 	all, err := c.Overview(c.t.Context(), engine.Grouping{Procedure: true, Month: true, Unit: true, Found: true}, "ward")
@@ -139,9 +139,8 @@ func (c *city) overview() (o engine.Overview, cases, late int64) {
 	return o, cases, late
 }
 
-// Lists are answered from summaries, as the cases themselves would: before there
-// are any, when they are up to date, and when they are behind. Asking writes
-// nothing.
+// Lists come from summaries, and agree with the cases themselves before there are
+// summaries, when they are current, and when they are behind. Queries write nothing.
 func TestListsSayWhatTheCasesSay(t *testing.T) {
 	c := virtualCity(t)
 	var ids []string
@@ -157,7 +156,7 @@ func TestListsSayWhatTheCasesSay(t *testing.T) {
 	if err := c.Watch(t.Context(), "ward", "", officialLists()); err != nil {
 		t.Fatal(err)
 	}
-	c.lists("before any summary")
+	c.checkLists("before any summary")
 	if o, n, _ := c.overview(); n != 0 || o.Behind < 9 {
 		t.Errorf("%d cases counted, %d entries behind", n, o.Behind)
 	}
@@ -171,28 +170,28 @@ func TestListsSayWhatTheCasesSay(t *testing.T) {
 		}
 	}
 	settle()
-	c.lists("up to date")
+	c.checkLists("up to date")
 	for i, id := range ids[:6] {
 		c.do(id, []string{"pass", "withdraw"}[i%2], []string{"an", "applicant"}[i%2], monday.Add(time.Hour))
 	}
 	behind, _, _ := c.overview()
-	c.lists("behind")
+	c.checkLists("behind")
 	if o, _, _ := c.overview(); behind.Behind < 6 || o.Behind != behind.Behind {
 		t.Errorf("%d entries behind, after the questions %d", behind.Behind, o.Behind)
 	}
 	settle()
-	c.lists("up to date again")
+	c.checkLists("up to date again")
 	if err := c.Advance(t.Context(), monday.AddDate(0, 0, 40)); err != nil {
 		t.Fatal(err)
 	}
-	c.lists("late")
+	c.checkLists("late")
 	if _, _, late := c.overview(); int(late) != len(c.listed(engine.Query{Overdue: true, Procedure: "permit"})) || late == 0 {
 		t.Errorf("%d are late", late)
 	}
 }
 
-// A page of somebody's work comes from summaries, the whole of it from the cases of their
-// units: both are the same, whether or not the summaries are up to date.
+// A page of an officer's work comes from summaries, and the whole list from the cases of
+// their units. Both agree, whether or not the summaries are current.
 func TestPagesOfWorkAreAllOfIt(t *testing.T) {
 	c := virtualCity(t)
 	var ids []string
@@ -240,7 +239,7 @@ func TestPagesOfWorkAreAllOfIt(t *testing.T) {
 	same("late", 8, 8, 1)
 }
 
-// What an overview says of settled cases, a report that reads the log says, too.
+// An overview counts settled cases as a report that reads the log does.
 func TestAnOverviewCountsAsAReportDoes(t *testing.T) {
 	c := virtualCity(t)
 	early, late := c.open("").Case, c.open("").Case
@@ -269,8 +268,8 @@ func TestAnOverviewCountsAsAReportDoes(t *testing.T) {
 	}
 }
 
-// When the functions change, summaries are made anew, whatever they said.
-func TestSummariesOfAnEarlierEditionAreMadeAnew(t *testing.T) {
+// Summaries of an older edition are rebuilt, whatever they hold.
+func TestSummariesOfAnEarlierEditionAreRebuilt(t *testing.T) {
 	c := virtualCity(t)
 	id := uuid.MustParse(c.open("").Case)
 	if err := c.Advance(t.Context(), monday.AddDate(0, 0, 40)); err != nil {
@@ -280,7 +279,7 @@ func TestSummariesOfAnEarlierEditionAreMadeAnew(t *testing.T) {
 	if late != 1 || len(want.Groups[0].Found) == 0 {
 		t.Fatalf("%+v", want)
 	}
-	old := store.Summary{Case: id, Seq: c.see("ward", id.String()).Seq, Procedure: "something", Found: "else", Opened: monday, Changed: monday}
+	old := store.Summary{Case: id, Seq: c.caseOf("ward", id.String()).Seq, Procedure: "something", Found: "else", Opened: monday, Changed: monday}
 	if err := c.store.Summarise(t.Context(), "ward", "", 0, 0, []store.Summary{old}); err != nil {
 		t.Fatal(err)
 	}
@@ -298,24 +297,24 @@ func TestSummariesOfAnEarlierEditionAreMadeAnew(t *testing.T) {
 	}
 }
 
-// looked is a store that tells which registers are read.
-type looked struct {
+// registerSpy is a store that records which registers are read.
+type registerSpy struct {
 	store.Store
 	into map[string]bool
 }
 
-func (l looked) Register(ctx context.Context, district string, after int64) iter.Seq2[store.RegisterRecord, error] {
+func (l registerSpy) Register(ctx context.Context, district string, after int64) iter.Seq2[store.RegisterRecord, error] {
 	l.into[district] = true
 	return l.Store.Register(ctx, district, after)
 }
 
-// The command line is a new process for each command. What the last one left undone the
-// next one does; it looks into no district in which nothing was.
+// The command line starts a new process for each command. The next process finishes what
+// the last one left undone, and reads no district in which nothing is left.
 func TestANewProcessLooksWhereSomethingIsUndone(t *testing.T) {
 	c := virtualCity(t)
 	next := func(when string, want ...string) {
 		t.Helper()
-		l := looked{c.store, map[string]bool{}}
+		l := registerSpy{c.store, map[string]bool{}}
 		if err := reopen(t, l, nil).Settle(t.Context()); err != nil {
 			t.Fatal(err)
 		}
@@ -352,7 +351,7 @@ func TestANewProcessLooksWhereSomethingIsUndone(t *testing.T) {
 	}
 	c.do(a.Case, "consult", "an", o.At)
 	next("a child that was ordered", "police", "ward")
-	if got := c.see("ward", a.Case); len(got.Children) != 1 {
+	if got := c.caseOf("ward", a.Case); len(got.Children) != 1 {
 		t.Errorf("children: %+v", got.Children)
 	}
 	next("the child is there")
@@ -363,8 +362,8 @@ func TestANewProcessLooksWhereSomethingIsUndone(t *testing.T) {
 	next("at that instant")
 }
 
-// BenchmarkSummaries makes summaries from the journals of cases of six entries. How
-// many cases says MOTCUA_BENCH_CASES, 1,000 unless it is set.
+// BenchmarkSummaries builds summaries from journals of six entries. MOTCUA_BENCH_CASES
+// sets the number of cases; the default is 1,000.
 func BenchmarkSummaries(b *testing.B) {
 	cases := 1000
 	if n, err := strconv.Atoi(os.Getenv("MOTCUA_BENCH_CASES")); err == nil {
@@ -386,10 +385,10 @@ func BenchmarkSummaries(b *testing.B) {
 	if err := c.Settle(b.Context()); err != nil {
 		b.Fatal(err)
 	}
-	model, like := c.journal("ward", id), c.see("ward", id)
+	model, like := c.journal("ward", id), c.caseOf("ward", id)
 	var batch []store.Change
 	for i := range cases {
-		ch, err := copied(model, uuid.Must(uuid.NewV7()))
+		ch, err := copyOfCase(model, uuid.Must(uuid.NewV7()))
 		if err != nil {
 			b.Fatal(err)
 		}
@@ -413,8 +412,8 @@ func BenchmarkSummaries(b *testing.B) {
 	b.ReportMetric(float64(cases)/took.Seconds(), "cases/s")
 }
 
-// copied is a case with the journal of another, under an id of its own.
-func copied(model []casefile.Entry, id uuid.UUID) (ch store.Change, err error) {
+// copyOfCase returns a change that opens a case with the journal of another, under a new id.
+func copyOfCase(model []casefile.Entry, id uuid.UUID) (ch store.Change, err error) {
 	c, head := &casefile.Case{}, [32]byte{}
 	for i := range model {
 		e := model[i]
@@ -434,7 +433,7 @@ func copied(model []casefile.Entry, id uuid.UUID) (ch store.Change, err error) {
 		}
 		head, ch.Register, ch.Entries = rec.Hash, e.Register, append(ch.Entries, rec)
 	}
-	// More than one command in a change is one too many.
+	// A change may hold only one command.
 	for i := range ch.Entries[:len(ch.Entries)-1] {
 		ch.Entries[i].Command = uuid.Nil
 	}

@@ -7,13 +7,13 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
-// A move that is taken back is nobody's work, and whoever had the case by it never had it.
+// A move that is taken back counts as nobody's work, and makes nobody a holder.
 func TestAMoveTakenBackIsNobodysWork(t *testing.T) {
 	c := virtualCity(t)
 	id := c.open("").Case
 	c.do(id, "pass", "an", monday.Add(time.Hour))
 	c.do(id, engine.TakeBack, "an", monday.Add(time.Hour+9*time.Minute))
-	if v := c.see("ward", id); v.State != "check" || v.Holder.Unit != "desk" {
+	if v := c.caseOf("ward", id); v.State != "check" || v.Holder.Unit != "desk" {
 		t.Errorf("%+v", v)
 	}
 	products, err := c.Products(t.Context(), "ward", "an", monday, monday.AddDate(0, 0, 1))
@@ -24,5 +24,5 @@ func TestAMoveTakenBackIsNobodysWork(t *testing.T) {
 	if err != nil || len(parts) != 1 || parts[0].Unit != "desk" {
 		t.Errorf("%+v, %v", parts, err)
 	}
-	c.sound()
+	c.checkAudit()
 }

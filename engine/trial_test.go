@@ -12,8 +12,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// A draft is tried by the people of the district, and whoever it lacks is played. The
-// district learns nothing of it.
+// A draft is tried with the district's officers, and players for the missing roles. The
+// district's store does not change.
 func TestTrialLeavesNothingBehind(t *testing.T) {
 	c := virtualCity(t)
 	c.open("")

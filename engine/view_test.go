@@ -60,7 +60,7 @@ func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
 	}
 	look := func(state string, due bool, wait string, events ...string) {
 		t.Helper()
-		v := c.see("ward", a.Case)
+		v := c.caseOf("ward", a.Case)
 		var next []string
 		for _, n := range v.Next {
 			next = append(next, n.Event)
@@ -97,5 +97,5 @@ func TestAnOpenCaseHasADueOrAWait(t *testing.T) {
 		t.Fatal(err)
 	}
 	look("wait", false, "At any time", "give", "take_back", "claim", "assign", "forward", "note")
-	c.sound()
+	c.checkAudit()
 }

@@ -12,18 +12,18 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// merged is a ward that goes on with another one's cases.
+// merged is a ward that continues another.
 var merged = strings.NewReplacer(
 	"district: ward", "district: city-ward\ncontinues: ward",
 ).Replace(ward)
 
-// torn is a store in which appending to a register fails after some times.
-type torn struct {
+// tornStore is a store in which appending to a register fails after a number of calls.
+type tornStore struct {
 	store.Store
 	left int
 }
 
-func (s *torn) Append(ctx context.Context, district string, expect int64, records []store.RegisterRecord) error {
+func (s *tornStore) Append(ctx context.Context, district string, expect int64, records []store.RegisterRecord) error {
 	if s.left--; s.left < 0 {
 		return store.ErrUnavailable
 	}
@@ -33,7 +33,7 @@ func (s *torn) Append(ctx context.Context, district string, expect int64, record
 func TestAMergerBrokenOffIsCarriedOn(t *testing.T) {
 	c := virtualCity(t)
 	id := c.open("").Case
-	broken := reopen(t, &torn{Store: c.store, left: 1}, nil)
+	broken := reopen(t, &tornStore{Store: c.store, left: 1}, nil)
 	if _, err := broken.Load(t.Context(), "merged.yaml", []byte(merged), nil); !errors.Is(err, engine.ErrUnavailable) {
 		t.Fatalf("the second register took it: %v", err)
 	}
@@ -55,7 +55,7 @@ func TestAMergerBrokenOffIsCarriedOn(t *testing.T) {
 	if _, err := c.Do(t.Context(), cmd); err != nil {
 		t.Fatal(err)
 	}
-	c.sound()
+	c.checkAudit()
 }
 
 func TestAProcedureWithOpenCasesIsMissed(t *testing.T) {
@@ -121,11 +121,11 @@ func TestAWardIsAskedForAsOne(t *testing.T) {
 			t.Errorf("counted %v, %v", counted, err)
 		}
 	}
-	c.sound()
+	c.checkAudit()
 }
 
-// A ward that asks a district which another one continues asks that one from then on,
-// whatever its own file says.
+// A ward that sends child cases to a district sends them to the district that continues
+// it from then on, whatever its own file says.
 func TestNewCasesGoToWhoContinues(t *testing.T) {
 	c := virtualCity(t)
 	joined := strings.NewReplacer("district: police", "district: region\ncontinues: police", "  hq: {", "  centre: {succeeds: hq, ", "[hq]", "[centre]").Replace(police)
@@ -148,16 +148,16 @@ func TestNewCasesGoToWhoContinues(t *testing.T) {
 		if err := c.Settle(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		asked := c.see("ward", a.Case).Children
-		if len(asked) != 1 || asked[0].District != "region" || c.see("region", asked[0].ID).Holder.Unit != "centre" {
+		asked := c.caseOf("ward", a.Case).Children
+		if len(asked) != 1 || asked[0].District != "region" || c.caseOf("region", asked[0].ID).Holder.Unit != "centre" {
 			t.Fatalf("%+v", asked)
 		}
 	}
-	c.sound()
+	c.checkAudit()
 }
 
-// An id in two wards that merge is one person if both call them by the same name and
-// login, and else two, whom nobody could tell apart.
+// An id in two merging wards is one person if both give it the same name and login.
+// Otherwise it is two people whom nobody could tell apart.
 func TestOnePersonOfTwoWards(t *testing.T) {
 	for _, second := range []struct {
 		person string
@@ -185,8 +185,8 @@ func TestOnePersonOfTwoWards(t *testing.T) {
 	}
 }
 
-// Cases stay with the version under which they were opened, and need its roles: a file
-// may bind them, and one that does not is told.
+// Cases keep the version under which they were opened, and need its roles. A file may
+// bind those roles, and gets a warning if it does not.
 func TestRolesOfAnOlderVersionCount(t *testing.T) {
 	c := virtualCity(t)
 	c.open("")

@@ -14,8 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/watch"
 )
 
-// officialLists are those of Monday to Wednesday, with what they say of each
-// dossier.
+// officialLists returns the lists of Monday to Wednesday.
 func officialLists() []watch.List {
 	first := calendar.DateOf(2026, time.March, 2)
 	at := func(day int, clock int) watch.Moment {
@@ -56,7 +55,7 @@ func TestWatchedDossiersStandBesideOurCases(t *testing.T) {
 		t.Errorf("ours: %v", got)
 	}
 
-	v := c.see("ward", last)
+	v := c.caseOf("ward", last)
 	if v.Watched.System != "H47" || v.Holder.Officer != "Lan" || !v.Due.Equal(time.Date(2026, 3, 5, 3, 0, 0, 0, time.UTC)) || v.Age != 5 {
 		t.Errorf("%+v", v)
 	}
@@ -76,7 +75,7 @@ func TestWatchedDossiersStandBesideOurCases(t *testing.T) {
 		t.Errorf("extend: %v", err)
 	}
 
-	// What an earlier list said is so as of its day.
+	// As of an earlier day, that day's list counts.
 	then := map[string]string{}
 	for _, v := range c.watched(time.Date(2026, 3, 3, 5, 0, 0, 0, time.UTC)) {
 		then[v.ID] = v.StateTitle.VI + " " + v.Outcome
@@ -84,10 +83,10 @@ func TestWatchedDossiersStandBesideOurCases(t *testing.T) {
 	if diff := cmp.Diff(map[string]string{first: "Đang xử lý ", gone: "Yêu cầu bổ sung ", done: "Đã trả kết quả ended"}, then); diff != "" {
 		t.Errorf("on Tuesday (-want +got):\n%s", diff)
 	}
-	c.sound()
+	c.checkAudit()
 }
 
-// Lists that come late, again, or one by one tell the same.
+// Lists give the same result if they arrive late, repeatedly or one by one.
 func TestTheOrderOfListsChangesNothing(t *testing.T) {
 	whole := virtualCity(t)
 	if err := whole.Watch(t.Context(), "ward", "", officialLists()); err != nil {

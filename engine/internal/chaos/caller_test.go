@@ -13,9 +13,9 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
-// hot is how many open cases of a district callers choose among: few enough
-// that those of all nodes meet, always the oldest.
-const hot = 25
+// hotCases is how many of a district's oldest open cases callers choose from: few enough that
+// the callers of all nodes collide.
+const hotCases = 25
 
 // pool are the open cases that callers know of.
 type pool struct {
@@ -23,13 +23,13 @@ type pool struct {
 	open map[string][]string
 }
 
-// fill looks at the open cases again and again.
+// fill refreshes the pool again and again.
 func (n *node) fill(ctx context.Context) {
 	for ctx.Err() == nil {
 		open := map[string][]string{}
 		for _, d := range districts {
 			for c, err := range n.engine.List(ctx, engine.Query{District: d, Open: true}) {
-				if err != nil || len(open[d]) == hot {
+				if err != nil || len(open[d]) == hotCases {
 					break
 				}
 				open[d] = append(open[d], c.ID)
@@ -49,26 +49,26 @@ func (n *node) some(district string, r *rand.Rand) (id string, many bool) {
 	if len(open) == 0 {
 		return "", false
 	}
-	return open[r.IntN(len(open))], len(open) == hot
+	return open[r.IntN(len(open))], len(open) == hotCases
 }
 
-// call puts commands without pause.
+// call sends commands without pause.
 func (n *node) call(ctx context.Context, r *rand.Rand) {
 	for ctx.Err() == nil {
 		if o := n.next(ctx, r); o != nil {
-			n.put(ctx, o, r)
+			n.sendUntilAnswered(ctx, o, r)
 		} else {
 			pause(ctx, 20*time.Millisecond)
 		}
 	}
 }
 
-// next makes a command that may well be accepted; nil if there is none now.
+// next returns a command that is likely to be accepted, or nil if there is none now.
 func (n *node) next(ctx context.Context, r *rand.Rand) *engine.Opening {
 	district := districts[r.IntN(len(districts))]
 	id, many := n.some(district, r)
 	var o engine.Opening
-	if _, asker := asks[district]; asker && (!many && r.IntN(3) == 0 || r.IntN(30) == 0) {
+	if _, asker := childDistrictOf[district]; asker && (!many && r.IntN(3) == 0 || r.IntN(30) == 0) {
 		o = opening(district)
 	} else if id == "" {
 		return nil
@@ -102,21 +102,21 @@ func (n *node) move(ctx context.Context, r *rand.Rand, district, id string, o *e
 	return true
 }
 
-// put sends a command until it is answered, as whoever wants to know does. Now
-// and then it gives up waiting early, and sends an accepted one once more.
-func (n *node) put(ctx context.Context, o *engine.Opening, r *rand.Rand) {
-	say(line{What: saysTry, ID: o.ID, District: o.District, At: time.Now().UnixMicro(), Put: o})
+// sendUntilAnswered sends a command until it is answered. From time to time it gives up waiting early,
+// or sends an accepted command once more.
+func (n *node) sendUntilAnswered(ctx context.Context, o *engine.Opening, r *rand.Rand) {
+	report(line{What: reportTry, ID: o.ID, District: o.District, At: time.Now().UnixMicro(), Put: o})
 	a, tries, err := n.send(ctx, o, r)
 	switch {
 	case err == nil:
-		say(line{What: saysDone, ID: o.ID, District: a.District, Case: a.Case, Seq: a.Entry.Seq, At: a.Entry.At.UnixMicro()})
-	case errors.Is(err, engine.ErrUnavailable): // told to end: the outcome stays unknown
+		report(line{What: reportDone, ID: o.ID, District: a.District, Case: a.Case, Seq: a.Entry.Seq, At: a.Entry.At.UnixMicro()})
+	case errors.Is(err, engine.ErrUnavailable): // the node is stopping, so the outcome stays unknown
 		return
 	case errors.Is(err, engine.ErrRefused), errors.Is(err, engine.ErrConflict) && !strings.Contains(err.Error(), "another command"):
-		say(line{What: saysNo, ID: o.ID, Seq: int64(tries - 1), Text: err.Error()})
+		report(line{What: reportRefused, ID: o.ID, Seq: int64(tries - 1), Text: err.Error()})
 		return
 	default:
-		say(line{What: saysBad, ID: o.ID, Text: err.Error()})
+		report(line{What: reportBad, ID: o.ID, Text: err.Error()})
 		return
 	}
 	if r.IntN(8) > 0 {
@@ -124,13 +124,13 @@ func (n *node) put(ctx context.Context, o *engine.Opening, r *rand.Rand) {
 	}
 	switch b, _, err := n.send(ctx, o, r); {
 	case err == nil:
-		say(line{What: saysAgain, ID: o.ID, District: b.District, Case: b.Case, Seq: b.Entry.Seq, At: b.Entry.At.UnixMicro()})
+		report(line{What: reportAgain, ID: o.ID, District: b.District, Case: b.Case, Seq: b.Entry.Seq, At: b.Entry.At.UnixMicro()})
 	case !errors.Is(err, engine.ErrUnavailable):
-		say(line{What: saysBad, ID: o.ID, Text: "accepted before, and sent again: " + err.Error()})
+		report(line{What: reportBad, ID: o.ID, Text: "accepted before, and sent again: " + err.Error()})
 	}
 }
 
-// send sends a command until the outcome is known, or the node is to end.
+// send sends a command until its outcome is known or the node must stop.
 func (n *node) send(ctx context.Context, o *engine.Opening, r *rand.Rand) (a engine.Answer, tries int, err error) {
 	for {
 		tries++

@@ -17,19 +17,19 @@ import (
 	"github.com/motcua/motcua/engine/store/record"
 )
 
-// slack is by how much an instant may lie before the moment in which its
-// command came: engine.DefaultSkew, and what a reading of a clock costs.
+// slack is how much earlier an entry's instant may be than the arrival of its command:
+// engine.DefaultSkew plus the time to read a clock.
 const slack = engine.DefaultSkew + 200*time.Millisecond
 
-// check lets a fresh engine finish what is due, and looks at everything that
-// is left of a storm.
+// check lets a fresh engine finish what is due, and then checks everything that a storm
+// has left.
 func (s *storm) check(ctx context.Context) error {
 	st, err := s.direct(ctx)
 	if err != nil {
 		return err
 	}
 	defer st.Close()
-	s.sound(ctx, st, "as it was left")
+	s.audit(ctx, st, "as it was left")
 	e, err := engine.Open(ctx, engineOn(engine.Config{Store: st}))
 	if err != nil {
 		return err
@@ -44,19 +44,19 @@ func (s *storm) check(ctx context.Context) error {
 	if err := e.Settle(ctx); err != nil {
 		s.ledger.fault("a fresh engine cannot finish: %v", err)
 	}
-	if n, err := s.number(ctx, `select count(*) from motcua.cases where wake_at <= $1`, now); err != nil {
+	if n, err := s.queryNumber(ctx, `select count(*) from motcua.cases where wake_at <= $1`, now); err != nil {
 		return err
 	} else if n > 0 {
 		s.ledger.fault("%d cases are still due at %v after a fresh engine has settled", n, now)
 	}
-	s.sound(ctx, st, "once it is settled")
+	s.audit(ctx, st, "once it is settled")
 	b, err := s.read(ctx, st)
 	if err != nil {
 		return err
 	}
-	b.commands(s.ledger)
-	b.family(s.ledger)
-	s.ledger.monotone()
+	b.checkCommands(s.ledger)
+	b.checkChildren(s.ledger)
+	s.ledger.checkFences()
 	if s.late > 0 && b.late > s.late {
 		s.ledger.fault("a timer fired %v late, though other nodes were well", b.late)
 	}
@@ -65,36 +65,36 @@ func (s *storm) check(ctx context.Context) error {
 	return nil
 }
 
-// sound has every row compared with the fold of its journal.
-func (s *storm) sound(ctx context.Context, st *postgres.Store, when string) {
+// audit audits the store: every row must be the fold of its journal.
+func (s *storm) audit(ctx context.Context, st *postgres.Store, when string) {
 	v, err := engine.AuditStore(ctx, st, nil)
 	if err != nil || !v.OK {
 		s.ledger.fault("audit %s: %+v %v", when, v.FirstDiscrepancy, err)
 	}
 }
 
-// books are all logs, read in order.
-type books struct {
+// logCheck is the result of reading all logs in order.
+type logCheck struct {
 	ledger  *ledger
-	since   time.Time // nodes were there to do what fell due
+	since   time.Time // from then on, nodes were running to fire timers
 	entries int
-	made    int // by commands
-	settled int // by themselves
-	belied  int // commands refused after a try whose outcome nobody knew, and done
+	made    int // entries made by commands
+	settled int // entries made by the engine
+	belied  int // commands that took effect, but whose retry was refused
 	late    time.Duration
-	cases   map[string]*life
-	places  map[uuid.UUID]place // of commands
-	orders  map[string]int      // children ordered, how often
+	cases   map[string]*caseLog
+	places  map[uuid.UUID]entryLocation // of commands
+	orders  map[string]int              // how often each child was requested
 }
 
-// place is where an entry stands.
-type place struct {
+// entryLocation locates an entry.
+type entryLocation struct {
 	district, caseID string
 	seq              int64
 }
 
-// life is what the log says of one case.
-type life struct {
+// caseLog is what the log shows of one case.
+type caseLog struct {
 	district string
 	parent   casefile.CaseRef
 	seq      int64
@@ -102,21 +102,21 @@ type life struct {
 	visit    int
 	outcome  string
 	ended    map[string]string // children that ended, and how
-	fired    map[string]int64  // what happened by itself and stands, with its entry
+	fired    map[string]int64  // the engine's own entries that still hold
 }
 
-func newBooks(l *ledger, since time.Time) *books {
-	return &books{ledger: l, since: since, cases: map[string]*life{}, places: map[uuid.UUID]place{}, orders: map[string]int{}}
+func newLogCheck(l *ledger, since time.Time) *logCheck {
+	return &logCheck{ledger: l, since: since, cases: map[string]*caseLog{}, places: map[uuid.UUID]entryLocation{}, orders: map[string]int{}}
 }
 
-func (s *storm) read(ctx context.Context, st *postgres.Store) (*books, error) {
-	b := newBooks(s.ledger, s.began)
+func (s *storm) read(ctx context.Context, st *postgres.Store) (*logCheck, error) {
+	b := newLogCheck(s.ledger, s.began)
 	all, err := st.Districts(ctx)
 	if err != nil {
 		return nil, err
 	}
 	for _, d := range all {
-		written, err := s.written(ctx, d.Name)
+		written, err := s.writeTimes(ctx, d.Name)
 		if err != nil {
 			return nil, err
 		}
@@ -133,7 +133,7 @@ func (s *storm) read(ctx context.Context, st *postgres.Store) (*books, error) {
 			if err != nil {
 				return nil, err
 			}
-			b.entry(d.Name, rec.Case.String(), &e, written[position])
+			b.checkEntry(d.Name, rec.Case.String(), &e, written[position])
 		}
 		if position != d.Log {
 			s.ledger.fault("district %s: its log ends at %d, and counts %d", d.Name, position, d.Log)
@@ -142,12 +142,12 @@ func (s *storm) read(ctx context.Context, st *postgres.Store) (*books, error) {
 	return b, nil
 }
 
-// entry reads one entry, written at an instant by the server's clock.
-func (b *books) entry(district, id string, e *casefile.Entry, written time.Time) {
+// checkEntry checks one entry, written at an instant of the server's clock.
+func (b *logCheck) checkEntry(district, id string, e *casefile.Entry, written time.Time) {
 	b.entries++
 	c := b.cases[id]
 	if c == nil {
-		c = &life{district: district, ended: map[string]string{}, fired: map[string]int64{}}
+		c = &caseLog{district: district, ended: map[string]string{}, fired: map[string]int64{}}
 		b.cases[id] = c
 	}
 	if e.Opening != nil {
@@ -159,7 +159,7 @@ func (b *books) entry(district, id string, e *casefile.Entry, written time.Time)
 	if e.At.After(written) {
 		b.ledger.fault("case %s of %s: entry %d (%s) of %v was written at %v by the server's clock, %v early", id, district, e.Seq, e.Kind, e.At, written, e.At.Sub(written))
 	}
-	b.late = max(b.late, b.itself(id, c, e, written))
+	b.late = max(b.late, b.countEngineEntry(id, c, e, written))
 	c.written = written
 	if e.Command != "" {
 		b.made++
@@ -167,7 +167,7 @@ func (b *books) entry(district, id string, e *casefile.Entry, written time.Time)
 		if at, twice := b.places[cmd]; twice {
 			b.ledger.fault("command %s made entry %d of %s and entry %d of %s", cmd, at.seq, at.caseID, e.Seq, id)
 		}
-		b.places[cmd] = place{district, id, e.Seq}
+		b.places[cmd] = entryLocation{district, id, e.Seq}
 	}
 	for i := range e.ChildRequests {
 		b.orders[e.ChildRequests[i].ID]++
@@ -178,7 +178,7 @@ func (b *books) entry(district, id string, e *casefile.Entry, written time.Time)
 		}
 		c.ended[e.Child.ID] = string(e.Child.Outcome)
 	}
-	if e.Kind == casefile.TakenBack { // it strikes what followed the move; what is still true is said again
+	if e.Kind == casefile.TakenBack { // it strikes the entries after the move; those that still hold are written again
 		maps.DeleteFunc(c.fired, func(_ string, seq int64) bool { return seq > e.TakesBack })
 	}
 	if e.Kind.ChangesState() {
@@ -189,10 +189,10 @@ func (b *books) entry(district, id string, e *casefile.Entry, written time.Time)
 	}
 }
 
-// itself counts what happens without a command, and returns how late it was
-// written: since it was due, and the entry before it was there for others to
-// act upon. A node that is stopped while it opens a case does so when it wakes.
-func (b *books) itself(id string, c *life, e *casefile.Entry, written time.Time) time.Duration {
+// countEngineEntry counts an entry without a command, and returns how late it was written: the
+// time since it was due and the entry before it was visible to other nodes. A node that
+// is paused while it opens a case commits it only when it resumes.
+func (b *logCheck) countEngineEntry(id string, c *caseLog, e *casefile.Entry, written time.Time) time.Duration {
 	if e.Command != "" || e.Deadline.Timer == "" {
 		return 0
 	}
@@ -214,8 +214,8 @@ func (b *books) itself(id string, c *life, e *casefile.Entry, written time.Time)
 	return written.Sub(e.At)
 }
 
-// written is when the entries of a log were, by the server's clock.
-func (s *storm) written(ctx context.Context, district string) (map[int64]time.Time, error) {
+// writeTimes returns when the entries of a log were written, by the server's clock.
+func (s *storm) writeTimes(ctx context.Context, district string) (map[int64]time.Time, error) {
 	db, err := sql.Open("postgres", s.address)
 	if err != nil {
 		return nil, err
@@ -238,8 +238,8 @@ func (s *storm) written(ctx context.Context, district string) (map[int64]time.Ti
 	return all, rows.Err()
 }
 
-// number asks the database for one.
-func (s *storm) number(ctx context.Context, query string, args ...any) (n int64, err error) {
+// queryNumber runs a query that returns one number.
+func (s *storm) queryNumber(ctx context.Context, query string, args ...any) (n int64, err error) {
 	db, err := sql.Open("postgres", s.address)
 	if err != nil {
 		return 0, err
@@ -249,20 +249,20 @@ func (s *storm) number(ctx context.Context, query string, args ...any) (n int64,
 	return n, err
 }
 
-// logSize is how much the server has written into its log.
+// logSize returns the size of the server's log file.
 func (s *storm) logSize() (int64, error) {
-	return s.number(context.Background(), `select size from pg_stat_file(current_setting('data_directory') || '/../log')`)
+	return s.queryNumber(context.Background(), `select size from pg_stat_file(current_setting('data_directory') || '/../log')`)
 }
 
-// refusals looks in what the server has written since the last time for what a right
-// store never asks of it: it meets no deadlock, writes no key twice, and crashes nothing.
-func (s *storm) refusals() error {
+// checkServerLog scans the new part of the server's log for errors that a correct store never
+// causes: deadlocks, duplicate keys and crashes.
+func (s *storm) checkServerLog() error {
 	db, err := sql.Open("postgres", s.address)
 	if err != nil {
 		return err
 	}
 	defer db.Close()
-	var written []byte // a letter may be written in part
+	var written []byte // may end within a character
 	err = db.QueryRow(`select pg_read_binary_file(current_setting('data_directory') || '/../log', $1, 100000000)`, s.heard).Scan(&written)
 	if err != nil {
 		return err

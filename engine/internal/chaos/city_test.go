@@ -100,21 +100,21 @@ states:
 `,
 }
 
-// asks are the districts in which cases are opened, and whom they ask: each
-// orders children in another one.
-var asks = map[string]string{"north": "police", "south": "police", "island": "guard"}
+// childDistrictOf maps each district that opens cases to the district in which it requests
+// children.
+var childDistrictOf = map[string]string{"north": "police", "south": "police", "island": "guard"}
 
-// askers are their names, in order.
-var askers = []string{"island", "north", "south"}
+// parentDistricts are the keys of asks, sorted.
+var parentDistricts = []string{"island", "north", "south"}
 
-// districts are all of them.
+// districts are all districts.
 var districts = []string{"guard", "island", "north", "police", "south"}
 
 // officers act in every district.
 var officers = []string{"an", "chi", "dung"}
 
 func districtFile(name string) string {
-	if asked, ok := asks[name]; ok {
+	if asked, ok := childDistrictOf[name]; ok {
 		return fmt.Sprintf(`
 language: 1
 district: %s
@@ -137,8 +137,8 @@ procedures: {opinion: {version: 1}}
 `, name)
 }
 
-// hurried are indicators for which a minute is long.
-const hurried = `
+// quickIndicators is an indicator framework with thresholds below a minute.
+const quickIndicators = `
 language: 1
 framework: hurried
 edition: "1"
@@ -149,9 +149,9 @@ indicators:
   overdue-step: {title: Trễ | Late, detector: overdue, with: {of: step}, says: "{holder} | {holder}", severity: note}
 `
 
-// always is a calendar that never closes. Warnings fall into office hours, so under any
+// alwaysOpen is a calendar that never closes. Warnings fall into office hours, so under any
 // other a storm would meet them only by day.
-const always = `
+const alwaysOpen = `
 language: 1
 calendar: always
 edition: "1"
@@ -163,11 +163,11 @@ sessions: [{days: mon-sun, hours: ["00:00-24:00"]}]
 source: [Mẫu]
 `
 
-// engineOn is what every node, and the harness itself, works with.
+// engineOn opens the engine that every node, and the harness itself, uses.
 func engineOn(c engine.Config) engine.Config {
-	c.Calendars = func(string) (*calendar.Calendar, error) { return source.Calendar("always.yaml", []byte(always)) }
+	c.Calendars = func(string) (*calendar.Calendar, error) { return source.Calendar("always.yaml", []byte(alwaysOpen)) }
 	c.Indicators = func(string) (*finding.Framework, error) {
-		return procedures.ReadFramework("hurried.yaml", []byte(hurried))
+		return procedures.ReadFramework("hurried.yaml", []byte(quickIndicators))
 	}
 	c.Procedures = func(name string) ([]byte, error) {
 		if text, ok := files[name]; ok {
@@ -178,26 +178,25 @@ func engineOn(c engine.Config) engine.Config {
 	return c
 }
 
-// stamped makes the server write by its own clock when an entry was written,
-// whatever clock the node that wrote it goes by.
-const stamped = `alter table motcua.journal add column written_at timestamptz not null default clock_timestamp()`
+// addWriteTime makes the server record when each entry was written, by its own clock.
+const addWriteTime = `alter table motcua.journal add column written_at timestamptz not null default clock_timestamp()`
 
-// aged is how old the oldest cases are when a storm begins: their expiries
-// fall into it.
-const aged = 110 * time.Second
+// oldestCaseAge is the age of the oldest cases when a storm begins, so that they expire during
+// it.
+const oldestCaseAge = 110 * time.Second
 
-// found makes the city in an empty database: its districts, and cases opened
-// over the last minutes.
-func found(ctx context.Context, address string, cases int) error {
+// createCity creates the city in an empty database: its districts, and cases opened over the
+// last minutes.
+func createCity(ctx context.Context, address string, cases int) error {
 	s, err := postgres.Open(ctx, postgres.Config{URL: address, Mode: postgres.Create, Conns: 4})
 	if err != nil {
 		return err
 	}
 	defer s.Close()
-	if err := pgtest.Exec(address, stamped); err != nil {
+	if err := pgtest.Exec(address, addWriteTime); err != nil {
 		return err
 	}
-	now := time.Now().Add(-aged - time.Second)
+	now := time.Now().Add(-oldestCaseAge - time.Second)
 	e, err := engine.Open(ctx, engineOn(engine.Config{Store: s, Skew: -1, Now: func() time.Time { return now }}))
 	if err != nil {
 		return err
@@ -208,8 +207,8 @@ func found(ctx context.Context, address string, cases int) error {
 		}
 	}
 	for i := range cases {
-		now = time.Now().Add(-aged + time.Duration(i)*aged/time.Duration(cases))
-		o := opening(askers[i%len(askers)])
+		now = time.Now().Add(-oldestCaseAge + time.Duration(i)*oldestCaseAge/time.Duration(cases))
+		o := opening(parentDistricts[i%len(parentDistricts)])
 		a, err := e.OpenCase(ctx, o)
 		if err != nil {
 			return err

@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
-// ledger is what the nodes of a storm have said, and what is wrong with it.
-// Safe for concurrent use.
+// ledger collects what the nodes of a storm have reported, and the broken promises. It
+// is safe for concurrent use.
 type ledger struct {
 	mu     sync.Mutex
 	tries  map[uuid.UUID]*try
@@ -29,7 +29,7 @@ type try struct {
 
 	answered bool
 	accepted bool
-	// unsure: it was refused after a try whose outcome nobody knew.
+	// unsure is set if it was refused after an attempt with an unknown outcome.
 	unsure bool
 	caseID string
 	seq    int64
@@ -39,8 +39,8 @@ type try struct {
 // fenced is a change made under a lease.
 type fenced struct{ position, fence int64 }
 
-// grant is a lease that the storm itself took: what it got, and how long the
-// district's log was after that.
+// grant is a lease that the storm itself took: its fence, and the length of the
+// district's log after that.
 type grant struct {
 	district   string
 	fence, log int64
@@ -50,76 +50,76 @@ func newLedger() *ledger {
 	return &ledger{tries: map[uuid.UUID]*try{}, said: map[string]int{}, fences: map[string][]fenced{}}
 }
 
-// fault notes that a promise was broken.
+// fault records a broken promise.
 func (l *ledger) fault(format string, args ...any) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.broke(format, args...)
+	l.faultLocked(format, args...)
 }
 
-// broke is fault for who holds mu.
-func (l *ledger) broke(format string, args ...any) {
+// faultLocked is fault for a caller that holds mu.
+func (l *ledger) faultLocked(format string, args ...any) {
 	if len(l.faults) < 20 {
 		l.faults = append(l.faults, fmt.Sprintf(format, args...))
 	}
 }
 
-// broken is the first promises that were broken.
+// broken returns the first broken promises.
 func (l *ledger) broken() []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return append([]string(nil), l.faults...)
 }
 
-// count is how many lines of a kind there were.
+// count returns how many lines of a kind were reported.
 func (l *ledger) count(what string) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.said[what]
 }
 
-// granted notes a lease of the storm's own.
+// granted records a lease that the storm took.
 func (l *ledger) granted(g grant) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.grants = append(l.grants, g)
 }
 
-// hear notes a line of a node.
-func (l *ledger) hear(node string, s *line) {
+// record records a line that a node reported.
+func (l *ledger) record(node string, s *line) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.said[s.What]++
 	switch s.What {
-	case saysTry:
+	case reportTry:
 		id := uuid.MustParse(s.ID)
 		if l.tries[id] == nil {
 			l.tries[id] = &try{district: s.District, came: s.At, put: s.Put}
 		}
 		l.tries[id].node = node
-	case saysDone, saysAgain:
+	case reportDone, reportAgain:
 		l.accepted(s)
-	case saysNo:
+	case reportRefused:
 		if t := l.tries[uuid.MustParse(s.ID)]; !t.answered {
 			t.answered, t.put, t.unsure = true, nil, s.Seq > 0 || t.node != node
 		} else if t.accepted {
-			l.broke("command %s was accepted, and then refused: %s", s.ID, s.Text)
+			l.faultLocked("command %s was accepted, and then refused: %s", s.ID, s.Text)
 		}
-	case saysBad:
-		l.broke("node %s, command %q: %s", node, s.ID, s.Text)
-	case saysFence:
+	case reportBad:
+		l.faultLocked("node %s, command %q: %s", node, s.ID, s.Text)
+	case reportFence:
 		f := fenced{s.Position, s.Fence}
 		l.fences[s.District] = append(l.fences[s.District], f)
-		l.overruled(s.District, f)
+		l.checkFence(s.District, f)
 	}
 }
 
-// overruled looks whether a change was made under a fence after the storm was
-// given a later one.
-func (l *ledger) overruled(district string, f fenced) {
+// checkFence checks that no change was made under a fence after the storm got a later
+// one.
+func (l *ledger) checkFence(district string, f fenced) {
 	for _, g := range l.grants {
 		if g.district == district && f.fence < g.fence && f.position > g.log {
-			l.broke("district %s: position %d was written under fence %d, after fence %d was given at %d", district, f.position, f.fence, g.fence, g.log)
+			l.faultLocked("district %s: position %d was written under fence %d, after fence %d was given at %d", district, f.position, f.fence, g.fence, g.log)
 			return
 		}
 	}
@@ -128,17 +128,17 @@ func (l *ledger) overruled(district string, f fenced) {
 func (l *ledger) accepted(s *line) {
 	t := l.tries[uuid.MustParse(s.ID)]
 	if t.accepted && (t.caseID != s.Case || t.seq != s.Seq || t.at != s.At) {
-		l.broke("command %s was accepted as entry %d of %s, then as entry %d of %s", s.ID, t.seq, t.caseID, s.Seq, s.Case)
+		l.faultLocked("command %s was accepted as entry %d of %s, then as entry %d of %s", s.ID, t.seq, t.caseID, s.Seq, s.Case)
 	}
 	if t.district != s.District {
-		l.broke("command %s to %s was accepted in %s", s.ID, t.district, s.District)
+		l.faultLocked("command %s to %s was accepted in %s", s.ID, t.district, s.District)
 	}
 	t.answered, t.accepted, t.put = true, true, nil
 	t.caseID, t.seq, t.at = s.Case, s.Seq, s.At
 }
 
-// left takes the commands that a node leaves unanswered.
-func (l *ledger) left(node string) (all []*engine.Opening) {
+// takeUnanswered removes and returns the commands that a node left unanswered.
+func (l *ledger) takeUnanswered(node string) (all []*engine.Opening) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, t := range l.tries {

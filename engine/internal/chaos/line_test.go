@@ -8,20 +8,20 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
-// What a node says of itself, each a line of JSON on its standard output,
-// written before anything else is done.
+// The kinds of report. A node writes each as a line of JSON on its standard output,
+// before it does anything else.
 const (
-	saysUp    = "up"    // its engine is open
-	saysTry   = "try"   // a command is about to be sent for the first time
-	saysDone  = "done"  // the command was acknowledged
-	saysAgain = "again" // an acknowledged command was sent again and acknowledged
-	saysNo    = "no"    // the command was refused, or overtaken
-	saysBad   = "bad"   // somebody was told what nobody must be told
-	saysFence = "fence" // a change under a lease was acknowledged by the store
-	saysDoze  = "doze"  // it stops itself, between a decision and its commit
+	reportUp      = "up"    // its engine is open
+	reportTry     = "try"   // a command is about to be sent for the first time
+	reportDone    = "done"  // the command was acknowledged
+	reportAgain   = "again" // an acknowledged command was sent again and acknowledged
+	reportRefused = "no"    // the command was refused, or overtaken
+	reportBad     = "bad"   // a caller got an answer that must never occur
+	reportFence   = "fence" // a change under a lease was acknowledged by the store
+	reportPause   = "doze"  // the node pauses itself between a decision and its commit
 )
 
-// line is one of them. Which fields are set depends on What.
+// line is one report. Which fields are set depends on What.
 type line struct {
 	What     string
 	ID       string `json:",omitempty"` // of the command
@@ -36,27 +36,27 @@ type line struct {
 	Put *engine.Opening `json:",omitempty"`
 }
 
-// order is what a storm tells a node to do, a line of JSON on its input, the
-// end of which ends the node.
-type order struct {
-	// Clock sets the engine's clock wrong by so many microseconds, Machine
-	// both that and the store adapter's.
+// instruction is an instruction from the storm to a node, as a line of JSON on its standard
+// input. The end of the input stops the node.
+type instruction struct {
+	// Clock offsets the engine's clock, in microseconds. Machine also offsets the store
+	// adapter's.
 	Clock, Machine *int64 `json:",omitempty"`
-	// Doze: stop before the next change made under a lease.
+	// Doze pauses the node before its next change under a lease.
 	Doze bool `json:",omitempty"`
-	// Put: send this command until it is answered.
+	// Put is a command to send until it is answered.
 	Put *engine.Opening `json:",omitempty"`
 }
 
-var mouth sync.Mutex
+var stdoutMu sync.Mutex
 
-func say(l line) {
+func report(l line) {
 	b, err := json.Marshal(l)
 	if err != nil {
 		panic(err)
 	}
-	mouth.Lock()
-	defer mouth.Unlock()
+	stdoutMu.Lock()
+	defer stdoutMu.Unlock()
 	if _, err := os.Stdout.Write(append(b, '\n')); err != nil {
 		os.Exit(1) // nobody listens any more
 	}

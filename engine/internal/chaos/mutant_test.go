@@ -13,23 +13,22 @@ import (
 const (
 	lockStep = "    perform 1 from district d where d.district_id = any (a_district) order by d.district_id for no key update;\n"
 	keyStep  = "when j.seq is not null then 2"
-	// A key that is asked for only when the sequence does not fit.
+	// A key that is looked up only when the sequence does not match.
 	keyAfter = "when j.seq is not null and u.expect <> coalesce(c.seq, 0) then 2"
 )
 
-// mutants are commit functions with one guard removed: a text of the installed
-// one, what stands in its place, and words of a complaint that is due then.
-// Behind two of the guards stands a unique index, which turns lost and doubled
-// changes into failures of whole batches; once it is plain they are seen.
+// mutants are commit functions with one guard removed: a text of the installed function,
+// its replacement, and the complaints to expect. Two of the guards are backed by a
+// unique index, which turns lost and doubled changes into failures of whole batches;
+// they show only once that index is made non-unique.
 //
-// A fence that nobody checks is not among them: commands settle most of what falls
-// due, so a storm meets a write under a lost lease by luck only. That the check is
-// there the suite of stores shows; that a storm would complain,
-// TestTheBooksNoticeABrokenPromise.
+// There is no mutant without the fence check. Commands settle most of what falls due, so
+// a storm meets a write under a lost lease only by luck. The store suite shows that the
+// check is there, and TestTheLogCheckNoticesABrokenPromise that a storm would complain.
 var mutants = []struct {
 	name, guard, instead string
-	plain                string        // an index, and what it is on
-	lasts                time.Duration // 0: as long as any
+	plain                string        // an index to make non-unique, and its columns
+	lasts                time.Duration // 0 for the usual duration
 	complaints           []string
 }{
 	{
@@ -39,7 +38,7 @@ var mutants = []struct {
 	{
 		name: "no lock step, no index behind it", guard: lockStep,
 		plain:      "journal_position on motcua.journal (district_id, position)",
-		lasts:      8 * time.Second,                                                     // it is seen only in the end, and soon there
+		lasts:      8 * time.Second,                                                     // it shows only in the final check, so a short storm will do
 		complaints: []string{"follows", "was written under fence", "deadlock detected"}, // the lock holds the fence, too
 	},
 	{
@@ -53,8 +52,8 @@ var mutants = []struct {
 	},
 }
 
-// Nodes that go by their own clocks, which run ahead, fire timers early: here
-// it is the engine that lacks a guard.
+// Nodes that use their own fast clocks fire timers early. Here the missing guard is the
+// engine's.
 func TestNodesNoticeAClockThatIsGoneBy(t *testing.T) {
 	s := short(t, pgtest.OwnCluster(t), 1)
 	s.lasts, s.blind, s.deck = 6*time.Second, true, []string{"fast clock"}
@@ -82,8 +81,8 @@ func mutate(address, guard, instead string) error {
 	return pgtest.Exec(address, strings.Replace(text, guard, instead, 1))
 }
 
-// The same short storm notices a store with one guard removed, by its right
-// name.
+// The same short storm notices a store with one guard removed, and names the right
+// fault.
 func TestNodesNoticeAMissingGuard(t *testing.T) {
 	c := pgtest.OwnCluster(t)
 	for i, m := range mutants {
@@ -111,7 +110,7 @@ func TestNodesNoticeAMissingGuard(t *testing.T) {
 	}
 }
 
-// noticed fails unless one of the complaints is there.
+// noticed fails unless one of the expected complaints was made.
 func noticed(t *testing.T, broken []string, complaints ...string) {
 	t.Helper()
 	if len(broken) == 0 {

@@ -20,10 +20,10 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// callers are how many put commands to one node at a time, without pause.
+// callers is how many goroutines send commands to one node without pause.
 const callers = 5
 
-// node is the process that is killed, stopped and lied to.
+// node is the process that is killed, paused and given a wrong clock.
 type node struct {
 	engine *engine.Engine
 	ready  chan struct{} // closed once there is an engine
@@ -60,15 +60,15 @@ func serve() error {
 		skew = -1
 	}
 	n.engine, err = engine.Open(ctx, engineOn(engine.Config{
-		Store: watched{Store: s, node: n}, Lease: lease, Skew: skew, Poll: 100 * time.Millisecond,
+		Store: fenceReporter{Store: s, node: n}, Lease: lease, Skew: skew, Poll: 100 * time.Millisecond,
 		Now: func() time.Time { return n.machineNow().Add(time.Duration(n.clock.Load()) * time.Microsecond) },
-		Log: slog.New(worst{slog.DiscardHandler}),
+		Log: slog.New(errorReporter{slog.DiscardHandler}),
 	}))
 	if err != nil {
 		return err
 	}
 	close(n.ready)
-	say(line{What: saysUp})
+	report(line{What: reportUp})
 	all.Go(func() { _ = n.engine.Run(ctx) })
 	all.Go(func() { n.fill(ctx) })
 	for i := range callers {
@@ -82,8 +82,8 @@ func (n *node) machineNow() time.Time {
 	return time.Now().Add(time.Duration(n.machine.Load()) * time.Microsecond)
 }
 
-// open tries until the database can be opened: it may be down, or the clock
-// wrong. Nil when the node is told to end before.
+// open retries until the database can be opened, because it may be down or the clock
+// wrong. It returns nil if the node is stopped first.
 func (n *node) open(ctx context.Context) (*postgres.Store, error) {
 	for ctx.Err() == nil {
 		s, err := postgres.Open(ctx, postgres.Config{URL: os.Getenv(nodeURL), Conns: 6, Now: n.machineNow})
@@ -91,19 +91,19 @@ func (n *node) open(ctx context.Context) (*postgres.Store, error) {
 			return s, nil
 		}
 		if errors.Is(err, store.ErrCorrupt) || errors.Is(err, store.ErrForeign) || errors.Is(err, store.ErrNewer) || errors.Is(err, store.ErrMissing) {
-			say(line{What: saysBad, Text: "the store opens with " + err.Error()})
+			report(line{What: reportBad, Text: "the store opens with " + err.Error()})
 		}
 		pause(ctx, 100*time.Millisecond)
 	}
 	return nil, nil
 }
 
-// listen does what it is told.
+// listen carries out the storm's instructions.
 func (n *node) listen(ctx context.Context, all *sync.WaitGroup) {
 	in := bufio.NewScanner(os.Stdin)
 	in.Buffer(nil, 1<<20)
 	for in.Scan() {
-		var o order
+		var o instruction
 		if err := json.Unmarshal(in.Bytes(), &o); err != nil {
 			return
 		}
@@ -118,7 +118,7 @@ func (n *node) listen(ctx context.Context, all *sync.WaitGroup) {
 			all.Go(func() {
 				select {
 				case <-n.ready:
-					n.put(ctx, o.Put, rand.New(rand.NewPCG(n.seed, rand.Uint64())))
+					n.sendUntilAnswered(ctx, o.Put, rand.New(rand.NewPCG(n.seed, rand.Uint64())))
 				case <-ctx.Done():
 				}
 			})
@@ -126,17 +126,17 @@ func (n *node) listen(ctx context.Context, all *sync.WaitGroup) {
 	}
 }
 
-// watched is a store that tells of what was written under leases.
-type watched struct {
+// fenceReporter is a store that reports the changes made under leases.
+type fenceReporter struct {
 	*postgres.Store
 	node *node
 }
 
 // Commit implements [store.Committer].
-func (w watched) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
+func (w fenceReporter) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
 	for i := range changes {
 		if changes[i].Fence != 0 && w.node.doze.CompareAndSwap(true, false) {
-			say(line{What: saysDoze})
+			report(line{What: reportPause})
 			if err := syscall.Kill(os.Getpid(), syscall.SIGSTOP); err != nil {
 				return nil, err
 			}
@@ -145,23 +145,23 @@ func (w watched) Commit(ctx context.Context, changes []store.Change) ([]store.Ou
 	out, err := w.Store.Commit(ctx, changes)
 	for i := range out {
 		if changes[i].Fence != 0 && out[i].Kind == store.Won {
-			say(line{What: saysFence, District: changes[i].Row.District, Fence: changes[i].Fence, Position: out[i].Position})
+			report(line{What: reportFence, District: changes[i].Row.District, Fence: changes[i].Fence, Position: out[i].Position})
 		}
 	}
 	return out, err
 }
 
-// worst is a log that tells of what must never be met in background work.
-type worst struct{ slog.Handler }
+// errorReporter is a log handler that reports errors which background work must never meet.
+type errorReporter struct{ slog.Handler }
 
 // Enabled implements [slog.Handler].
-func (worst) Enabled(context.Context, slog.Level) bool { return true }
+func (errorReporter) Enabled(context.Context, slog.Level) bool { return true }
 
 // Handle implements [slog.Handler].
-func (worst) Handle(_ context.Context, r slog.Record) error {
+func (errorReporter) Handle(_ context.Context, r slog.Record) error {
 	r.Attrs(func(a slog.Attr) bool {
 		if err, ok := a.Value.Any().(error); ok && (errors.Is(err, store.ErrCorrupt) || errors.Is(err, store.ErrInvalid)) {
-			say(line{What: saysBad, Text: fmt.Sprintf("background work: %s: %s", r.Message, err)})
+			report(line{What: reportBad, Text: fmt.Sprintf("background work: %s: %s", r.Message, err)})
 		}
 		return true
 	})

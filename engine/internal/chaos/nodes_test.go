@@ -21,13 +21,13 @@ func short(t *testing.T, c *pgtest.Cluster, seed uint64) *storm {
 	return &storm{cluster: c, seed: seed, lasts: 25 * time.Second, lease: 2 * time.Second, longest: 5 * time.Second, cases: 150, deck: deck, victims: nodes, logf: t.Logf}
 }
 
-// long is one of those that are run for an hour: leases as they are by
-// default, nodes stopped for up to half a minute.
+// long is a storm for the one-hour run: default leases, and nodes paused for up to half
+// a minute.
 func long(t *testing.T, c *pgtest.Cluster, seed uint64) *storm {
 	return &storm{cluster: c, seed: seed, lasts: 150 * time.Second, lease: 5 * time.Second, longest: 30 * time.Second, cases: 400, deck: deck, victims: nodes, logf: t.Logf}
 }
 
-// seedOr is the seed asked for, or another.
+// seedOr returns the seed in the environment, or the given one.
 func seedOr(t *testing.T, other uint64) uint64 {
 	t.Helper()
 	text := os.Getenv(nodesSeed)
@@ -72,8 +72,8 @@ func TestNodesKeepTheirPromises(t *testing.T) {
 	}
 }
 
-// What a node held that is stopped, killed or not answered any more is taken
-// over by the others within seconds.
+// The other nodes take over within seconds from a node that is paused, killed or cut
+// off.
 func TestNodesTakeOver(t *testing.T) {
 	seed := seedOr(t, rand.Uint64N(1_000_000))
 	t.Logf("%s=%d repeats it", nodesSeed, seed)

@@ -14,25 +14,25 @@ import (
 	"github.com/motcua/motcua/adapters/postgres/pgtest"
 )
 
-// process is one node as the storm sees it, through its lives.
+// process is one node as the storm sees it, across restarts.
 type process struct {
 	name   string
 	proxy  *pgtest.Proxy
 	ledger *ledger
 	lease  time.Duration
-	blind  bool // it goes by its own clock
+	blind  bool // it uses its own clock
 
 	mu      sync.Mutex
 	cmd     *exec.Cmd // nil: not running
 	in      io.WriteCloser
-	gone    chan struct{} // closed when this life is over and all it said was heard
+	gone    chan struct{} // closed when the process has ended and its output is read
 	up      bool
 	stopped bool
-	nap     time.Duration // how long its next doze is left
+	nap     time.Duration // how long its next self-imposed pause lasts
 }
 
-// start begins a life. A process group of its own means that the node, even a
-// stopped one, is hung up when this process ends, in whatever way.
+// start starts the process. It gets its own process group, so that even a paused node is
+// hung up when the test ends, in whatever way.
 func (p *process) start(seed uint64) error {
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(os.Environ(), nodeURL+"="+p.proxy.URL(), nodeSeed+"="+fmt.Sprint(seed), nodeLease+"="+p.lease.String())
@@ -65,30 +65,30 @@ func (p *process) start(seed uint64) error {
 			if err := json.Unmarshal(lines.Bytes(), &l); err != nil {
 				break // torn by a kill
 			}
-			p.hear(&l)
+			p.readOutput(&l)
 		}
 		_ = cmd.Wait()
 	}()
 	return nil
 }
 
-func (p *process) hear(l *line) {
+func (p *process) readOutput(l *line) {
 	switch l.What {
-	case saysUp:
+	case reportUp:
 		p.mu.Lock()
 		p.up = true
 		p.mu.Unlock()
-	case saysDoze:
+	case reportPause:
 		p.mu.Lock()
 		p.stopped = true
 		time.AfterFunc(p.nap, p.wake)
 		p.mu.Unlock()
 	}
-	p.ledger.hear(p.name, l)
+	p.ledger.record(p.name, l)
 }
 
-// tell gives an order, to whatever life there is.
-func (p *process) tell(o order) {
+// tell sends an instruction to the process, if it runs.
+func (p *process) tell(o instruction) {
 	b, err := json.Marshal(o)
 	if err != nil {
 		panic(err)
@@ -100,14 +100,14 @@ func (p *process) tell(o order) {
 	}
 }
 
-// lie sets its clocks wrong, or right again.
-func (p *process) lie(clock, machine time.Duration) {
+// setClocks sets its clocks wrong, or right again.
+func (p *process) setClocks(clock, machine time.Duration) {
 	a, b := clock.Microseconds(), machine.Microseconds()
-	p.tell(order{Clock: &a})
-	p.tell(order{Machine: &b})
+	p.tell(instruction{Clock: &a})
+	p.tell(instruction{Machine: &b})
 }
 
-// signal sends one to the life there is.
+// signal sends a signal to the process, if it runs.
 func (p *process) signal(s syscall.Signal) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -125,13 +125,13 @@ func (p *process) signal(s syscall.Signal) {
 
 func (p *process) wake() { p.signal(syscall.SIGCONT) }
 
-// kill ends the life at once and waits until all it said was heard.
+// kill kills the process and waits until its output is read.
 func (p *process) kill() bool {
 	p.signal(syscall.SIGKILL)
 	return p.wait(time.Minute)
 }
 
-// end has it stop in order, and reports whether it did.
+// end asks the process to stop, and reports whether it did.
 func (p *process) end(within time.Duration) bool {
 	p.wake()
 	p.mu.Lock()

@@ -5,18 +5,18 @@ import (
 	"time"
 )
 
-// commands compares what callers were told with the logs.
-func (b *books) commands(l *ledger) {
+// checkCommands compares the answers that callers got with the logs.
+func (b *logCheck) checkCommands(l *ledger) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for id := range b.places {
 		t := l.tries[id]
 		switch {
-		case t == nil || !t.answered || t.accepted: // nil: of the city's making
-		case t.unsure: // the refusal could not know of the try before
+		case t == nil || !t.answered || t.accepted: // nil for a command that set up the city
+		case t.unsure: // the refusal could not know of the earlier attempt
 			b.belied++
 		default:
-			l.broke("command %s was refused, and stands in the log of %s", id, b.places[id].district)
+			l.faultLocked("command %s was refused, and stands in the log of %s", id, b.places[id].district)
 		}
 	}
 	for id, t := range l.tries {
@@ -26,17 +26,17 @@ func (b *books) commands(l *ledger) {
 		at, there := b.places[id]
 		switch {
 		case !there:
-			l.broke("command %s was acknowledged as entry %d of case %s in %s, and is lost", id, t.seq, t.caseID, t.district)
-		case at != place{t.district, t.caseID, t.seq}:
-			l.broke("command %s was acknowledged as entry %d of case %s in %s, and stands at %v", id, t.seq, t.caseID, t.district, at)
+			l.faultLocked("command %s was acknowledged as entry %d of case %s in %s, and is lost", id, t.seq, t.caseID, t.district)
+		case at != entryLocation{t.district, t.caseID, t.seq}:
+			l.faultLocked("command %s was acknowledged as entry %d of case %s in %s, and stands at %v", id, t.seq, t.caseID, t.district, at)
 		case t.at < t.came-slack.Microseconds():
-			l.broke("command %s came at %v and was decided as of an instant %v earlier", id, time.UnixMicro(t.came).UTC(), time.Duration(t.came-t.at)*time.Microsecond)
+			l.faultLocked("command %s came at %v and was decided as of an instant %v earlier", id, time.UnixMicro(t.came).UTC(), time.Duration(t.came-t.at)*time.Microsecond)
 		}
 	}
 }
 
-// family looks whether every child was ordered, opened and joined once.
-func (b *books) family(l *ledger) {
+// checkChildren checks that every child was requested, opened and joined once.
+func (b *logCheck) checkChildren(l *ledger) {
 	for id, n := range b.orders {
 		if n > 1 {
 			l.fault("child %s was ordered %d times", id, n)
@@ -59,19 +59,18 @@ func (b *books) family(l *ledger) {
 	}
 }
 
-// monotone looks whether anything was written under a fence after a later one
-// was given.
-func (l *ledger) monotone() {
+// checkFences checks that nothing was written under a fence after a later one was granted.
+func (l *ledger) checkFences() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for district, all := range l.fences {
 		for _, f := range all {
-			l.overruled(district, f)
+			l.checkFence(district, f)
 		}
 		sort.Slice(all, func(i, j int) bool { return all[i].position < all[j].position })
 		for i := 1; i < len(all); i++ {
 			if all[i].fence < all[i-1].fence {
-				l.broke("district %s: position %d was written under fence %d, after %d under %d", district, all[i].position, all[i].fence, all[i-1].position, all[i-1].fence)
+				l.faultLocked("district %s: position %d was written under fence %d, after %d under %d", district, all[i].position, all[i].fence, all[i-1].position, all[i-1].fence)
 			}
 		}
 	}

@@ -21,11 +21,11 @@ type storm struct {
 	seed    uint64
 	lasts   time.Duration
 	lease   time.Duration
-	longest time.Duration // a node is stopped
-	cases   int           // there are at the beginning
-	deck    []string      // what is done
-	victims int           // to how many of the nodes
-	late    time.Duration // a timer may fire at most; 0: nobody says
+	longest time.Duration // the longest pause of a node
+	cases   int           // open cases at the start
+	deck    []string      // the faults to inject
+	victims int           // how many of the nodes get faults
+	late    time.Duration // how late a timer may fire; 0 for no limit
 	blind   bool          // nodes do not look at the store's clock
 	patient bool          // complaints of the server do not end it early
 	mutate  func(address string) error
@@ -37,25 +37,25 @@ type storm struct {
 	r       *rand.Rand
 	lives   uint64
 	began   time.Time
-	heard   int64          // of what the server has written into its log, in bytes
-	done    map[string]int // what was done to the nodes, by name
-	later   sync.WaitGroup // what is still to be done
+	heard   int64          // bytes of the server's log that were read
+	done    map[string]int // how often each fault was injected
+	later   sync.WaitGroup // scheduled actions
 
-	server sync.Mutex // whoever crashes it, or must not meet it down
+	server sync.Mutex // held to crash the server, or to keep it up
 }
 
-// nodes are so many.
+// nodes is the number of nodes.
 const nodes = 3
 
-// run makes a city, lets the storm loose on it, and returns which promises
-// were broken. The error is the harness's own.
+// run creates a city, runs the storm and returns the broken promises. The error is a
+// failure of the harness itself.
 func (s *storm) run(ctx context.Context) (broken []string, err error) {
 	name := fmt.Sprintf("storm_%d_%d", s.seed, time.Now().UnixNano())
 	if err := pgtest.Exec(s.cluster.Address("postgres"), "create database "+name); err != nil {
 		return nil, err
 	}
 	s.address = s.cluster.Address(name)
-	if err := found(ctx, s.address, s.cases); err != nil {
+	if err := createCity(ctx, s.address, s.cases); err != nil {
 		return nil, fmt.Errorf("the city: %w", err)
 	}
 	if s.mutate != nil {
@@ -76,14 +76,14 @@ func (s *storm) run(ctx context.Context) (broken []string, err error) {
 		}
 		p := &process{name: fmt.Sprint("n", i), proxy: proxy, ledger: s.ledger, lease: s.lease, blind: s.blind}
 		s.nodes = append(s.nodes, p)
-		if err := s.live(p); err != nil {
+		if err := s.startNode(p); err != nil {
 			return nil, err
 		}
 	}
-	if err := s.rage(ctx); err != nil {
+	if err := s.injectFaults(ctx); err != nil {
 		return nil, err
 	}
-	s.calm(ctx)
+	s.recoverAndStop(ctx)
 	s.logf("seed %d: %v; said %v; %d connections cut", s.seed, s.done, s.ledger.said, s.cuts())
 	if faults := s.ledger.broken(); len(faults) > 0 {
 		return faults, nil
@@ -94,14 +94,14 @@ func (s *storm) run(ctx context.Context) (broken []string, err error) {
 	if err := s.check(ctx); err != nil {
 		return nil, err
 	}
-	if err := s.refusals(); err != nil {
+	if err := s.checkServerLog(); err != nil {
 		return nil, err
 	}
 	return s.ledger.broken(), nil
 }
 
-// live starts a node, once more with other dice.
-func (s *storm) live(p *process) error {
+// startNode starts a node, each time with another seed.
+func (s *storm) startNode(p *process) error {
 	s.lives++
 	return p.start(s.seed*1000 + s.lives)
 }
@@ -128,7 +128,7 @@ func (s *storm) cuts() (n int) {
 	return n
 }
 
-// crash stops the server with immediate, and starts it again a while later.
+// crash stops the server in immediate mode, and restarts it a while later.
 func (s *storm) crash(down time.Duration) error {
 	s.server.Lock()
 	defer s.server.Unlock()
@@ -139,18 +139,17 @@ func (s *storm) crash(down time.Duration) error {
 	return s.cluster.Start()
 }
 
-// direct opens the store past all proxies, once the server is up.
+// direct opens the store without a proxy, once the server is up.
 func (s *storm) direct(ctx context.Context) (*postgres.Store, error) {
 	s.server.Lock()
 	defer s.server.Unlock()
 	return postgres.Open(ctx, postgres.Config{URL: s.address, Conns: 4})
 }
 
-// rob ends the leases of all districts before their owners expect it, as if
-// those had been stopped for long just now, takes the leases as another node
-// would, and does nothing with them for a while. What an old owner still writes
-// under its fence is a fault.
-func (s *storm) rob(ctx context.Context, keep time.Duration) error {
+// stealLeases ends the leases of all districts early, as if their owners had been paused for
+// long, takes them as another node would, and holds them idle for a while. Any later
+// write under an old fence is a fault.
+func (s *storm) stealLeases(ctx context.Context, keep time.Duration) error {
 	st, err := s.direct(ctx)
 	if err != nil {
 		return err
@@ -160,7 +159,7 @@ func (s *storm) rob(ctx context.Context, keep time.Duration) error {
 	defer s.server.Unlock()
 	me := uuid.New()
 	got := map[string]int64{}
-	for _, d := range districts { // one by one: who locks many does so in order
+	for _, d := range districts { // one by one, because commits lock several in a fixed order
 		if err := pgtest.Exec(s.address, `update motcua.district set lease_until = clock_timestamp() where name = $1`, d); err != nil {
 			s.ledger.fault("the lease of %s cannot be ended: %v", d, err) // a deadlock with a commit
 			return nil

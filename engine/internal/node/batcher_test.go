@@ -15,13 +15,13 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// gate is a store whose commits wait to be let through, and that notes them.
+// gate is a store that records its commits, and holds each until it is let through.
 type gate struct {
 	open chan struct{} // one element lets one call through; nil lets all
 	fail func(batch []store.Change) error
 
 	mu      sync.Mutex
-	batches [][]uuid.UUID // of cases, as the calls came
+	batches [][]uuid.UUID // the cases of each call, in order
 }
 
 func (g *gate) Commit(_ context.Context, changes []store.Change) ([]store.Outcome, error) {
@@ -47,7 +47,7 @@ func (g *gate) Commit(_ context.Context, changes []store.Change) ([]store.Outcom
 	return outs, nil
 }
 
-// sizes are those of the batches.
+// sizes returns the sizes of the batches.
 func (g *gate) sizes() (all []int) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -61,7 +61,7 @@ func changeOf(n byte, seq int64) store.Change {
 	return store.Change{Row: store.Row{District: "d", Case: uuid.UUID{15: n}, Seq: seq}}
 }
 
-// commit starts a caller and returns how to get its answer.
+// commit starts a caller, and returns a function that waits for its result.
 func commit(ctx context.Context, c *committer, change store.Change) (answer func() (store.Outcome, error)) {
 	var out store.Outcome
 	var err error
@@ -162,7 +162,7 @@ func TestCancellingStopsTheWaitingNotTheChange(t *testing.T) {
 	})
 }
 
-// A store that never answers costs those who asked, and nobody else.
+// A call that hangs blocks only its own callers.
 func TestACallThatHangsHoldsUpNobody(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		g := &gate{open: make(chan struct{})}
@@ -244,25 +244,25 @@ func TestALostAnswerIsAskedForWithTheSameBatch(t *testing.T) {
 	}
 }
 
-func TestTurnsComeOneByOneAndAreForgotten(t *testing.T) {
-	turns := caseLocks{held: map[store.Key]*caseLock{}}
+func TestACaseLockIsExclusiveAndForgotten(t *testing.T) {
+	locks := caseLocks{held: map[store.Key]*caseLock{}}
 	a, b := store.Key{District: "d"}, store.Key{District: "e"}
-	give, err := turns.lock(t.Context(), a)
+	unlock, err := locks.lock(t.Context(), a)
 	if err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Millisecond)
 	defer cancel()
-	if _, err := turns.lock(ctx, a); !errors.Is(err, store.ErrUnavailable) {
-		t.Errorf("a second one got the turn: %v", err)
+	if _, err := locks.lock(ctx, a); !errors.Is(err, store.ErrUnavailable) {
+		t.Errorf("a second one got the lock: %v", err)
 	}
-	other, err := turns.lock(t.Context(), b)
+	other, err := locks.lock(t.Context(), b)
 	if err != nil {
 		t.Fatal(err)
 	}
 	other()
-	give()
-	if len(turns.held) != 0 {
-		t.Errorf("%v left", turns.held)
+	unlock()
+	if len(locks.held) != 0 {
+		t.Errorf("%v left", locks.held)
 	}
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// What the overlay does not replace goes to the store below. So each method of the port
-// is known here: one that writes must be replaced, and is not to be listed.
+// A method that the overlay does not override goes to the store below. So every method
+// of the port must be either overridden or listed here as a read.
 func TestNothingThatWritesReachesTheStoreBelow(t *testing.T) {
 	reads := []string{"CasesByHandle", "Count", "CasesByNumberEnd", "ListDefinitions", "NextSweeps", "Note", "Notes", "CaseByNumber", "Search", "Secret"}
 	port, own := reflect.TypeFor[store.Store](), reflect.TypeFor[*Overlay]()
