@@ -96,6 +96,7 @@ func firstDifference(a, b engine.Case) string {
 // Two cities run the same scenario. One is swept all the time, the other hardly ever.
 // Asked later as of any instant, both report what was true in the first at that instant.
 func TestAsOfIsWhatWasTrueThen(t *testing.T) {
+	t.Parallel()
 	moves := []string{"pass", "consult", "more", "sign", "back", "give", "withdraw", "claim", "release", "agree", "object"}
 	rapid.Check(t, func(r *rapid.T) {
 		prompt, lazy := virtualCity(t), virtualCity(t)
@@ -279,6 +280,7 @@ func TestAskingWritesNothing(t *testing.T) {
 
 // A thousand questions beside a thousand commands change no outcome.
 func TestQuestionsDisturbNobody(t *testing.T) {
+	t.Parallel()
 	const cases, questions = 250, 1000
 	quiet, asked := virtualCity(t), virtualCity(t)
 	var others sync.WaitGroup

@@ -194,6 +194,7 @@ func TestAnInstantNeedsAVirtualClock(t *testing.T) {
 // Running out of case numbers is a conflict, not a failure of the store: a retry would
 // not help.
 func TestTheNumbersOfADayAreUsedUp(t *testing.T) {
+	t.Parallel()
 	c := virtualCity(t)
 	o := opening("")
 	o.Applicant = "" // or each opening would look for their earlier cases

@@ -120,8 +120,10 @@ func faultsOf(call string) []storetest.Fault {
 // Whichever store call fails or hangs, before or after its effect, nothing is left half
 // done, and a retry gives the same answer.
 func TestEveryStoreCallFailsInTurn(t *testing.T) {
+	t.Parallel()
 	for _, op := range operations() {
 		t.Run(op.name, func(t *testing.T) {
+			t.Parallel()
 			var calls []string
 			withFakeClock(t, func(t *testing.T) { calls = op.run(t, storetest.Fault{}) })
 			if len(calls) < 2 {

@@ -283,6 +283,7 @@ func (l *country) checkChargedTime(a engine.Answer) {
 // People, units, wards, bindings, leave and closures change in any order while cases are
 // open. No work is lost, and no journal depends on who queried or swept, or when.
 func TestCasesOutliveEveryReorganisation(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(r *rapid.T) {
 		l := &country{T: r, now: monday}
 		for i := range l.stores {
