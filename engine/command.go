@@ -7,11 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Actors that are not officers.
-const (
-	// Applicant, as Command.Actor or Command.For, is the applicant or their representative.
-	Applicant = casefile.Applicant
-)
+// Applicant, as Command.Actor or Command.For, is the applicant or their representative.
+const Applicant = casefile.Applicant
 
 // Built-in events for Command.Event. Every case has them, whatever its procedure declares.
 const (

@@ -276,7 +276,7 @@ func vacantRole(org *organisation.View, m *procedure.Machine) string {
 	return ""
 }
 
-// isStaffed reports whether a role of a procedure is bound to a unit in which somebody has
+// isStaffed reports whether a role of a procedure is bound to a unit in which someone has
 // it, or to a unit of another district.
 func isStaffed(org *organisation.View, procedure, role string) bool {
 	return slices.ContainsFunc(org.BoundUnits(procedure, role), func(unit string) bool {
