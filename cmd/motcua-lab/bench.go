@@ -58,14 +58,14 @@ With --city only motcua serve on that city is measured, by 4 callers, unless --d
 			o.Events = 0
 		}
 		if o.City == 0 || given("districts") {
-			if o.Districts, err = numbers("--districts", districts, 1, 1000); err != nil {
+			if o.Districts, err = parseNumbers("--districts", districts, 1, 1000); err != nil {
 				return err
 			}
 		}
-		if o.Callers, err = numbers("--callers", callers, 1, 4096); err != nil {
+		if o.Callers, err = parseNumbers("--callers", callers, 1, 4096); err != nil {
 			return err
 		}
-		if o.Stores, err = benchStores(a, given("store"), given("db"), stores); err != nil {
+		if o.Stores, err = parseStores(a, given("store"), given("db"), stores); err != nil {
 			return err
 		}
 		if given("db") {
@@ -89,8 +89,8 @@ With --city only motcua serve on that city is measured, by 4 callers, unless --d
 	return c
 }
 
-// numbers reads a list of numbers of a flag.
-func numbers(flag, list string, least, most int) (all []int, err error) {
+// parseNumbers reads a list of numbers of a flag.
+func parseNumbers(flag, list string, least, most int) (all []int, err error) {
 	for word := range strings.SplitSeq(list, ",") {
 		n, err := strconv.Atoi(strings.TrimSpace(word))
 		if err != nil || n < least || n > most {
@@ -102,8 +102,8 @@ func numbers(flag, list string, least, most int) (all []int, err error) {
 	return all, nil
 }
 
-// benchStores are the stores that are asked for.
-func benchStores(a *cli.App, asked, db bool, list string) (all []string, err error) {
+// parseStores are the stores that are asked for.
+func parseStores(a *cli.App, asked, db bool, list string) (all []string, err error) {
 	if db && !cli.IsPostgres(a.DB) {
 		return nil, cli.BadInput("bench đo SQLite trong tệp tạm; --db chỉ nhận postgres://…",
 			"bench measures SQLite in a temporary file; --db takes postgres://… only")

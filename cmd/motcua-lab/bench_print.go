@@ -33,8 +33,8 @@ func printBench(a *cli.App, r *bench.Report) error {
 		name := map[string]string{
 			"ceiling": a.Say("mức trần", "ceiling"), "engine": a.Say("động cơ", "engine"),
 		}[row.Contender]
-		fmt.Fprintf(w, "%s\t%d\t%.2f\t(%.2f–%.2f)\t%.0f\t%s\t%s\t%s\t%s\t%.1f\t%.1f\t\n", name, row.Callers, row.Ratio, row.RatioLowest, row.RatioHigh,
-			row.PerSecond, each(row.Commits, 3), each(row.Rows, 2), each(row.WAL, 0), each(row.CPU, 0), row.P50, row.P99)
+		fmt.Fprintf(w, "%s\t%d\t%.2f\t(%.2f–%.2f)\t%.0f\t%s\t%s\t%s\t%s\t%.1f\t%.1f\t\n", name, row.Callers, row.Ratio, row.RatioLowest, row.RatioHighest,
+			row.PerSecond, formatOptional(row.Commits, 3), formatOptional(row.Rows, 2), formatOptional(row.WAL, 0), formatOptional(row.CPU, 0), row.P50, row.P99)
 	}
 	if w != nil {
 		w.Flush()
@@ -58,16 +58,16 @@ func printBench(a *cli.App, r *bench.Report) error {
 }
 
 // printServed prints what the server of a city answered, a line for each question.
-func printServed(a *cli.App, b *strings.Builder, s *bench.Served) {
+func printServed(a *cli.App, b *strings.Builder, s *bench.ServerResult) {
 	fmt.Fprintf(b, a.Say("\n%s, motcua serve: %d địa phương, %d hồ sơ, trong đó %d chuyển được; trả lời lần đầu sau %.1f s",
-		"\n%s, motcua serve: %d districts, %d cases, of which %d can be moved; first answer after %.1f s"), s.Store, s.Districts, s.Summaries, s.Cases, s.Start)
+		"\n%s, motcua serve: %d districts, %d cases, of which %d can be moved; first answer after %.1f s"), s.Store, s.Districts, s.Summaries, s.Cases, s.FirstAnswer)
 	if s.Peak != nil {
 		fmt.Fprintf(b, a.Say("; nhiều nhất %d MB bộ nhớ", "; %d MB of memory at most"), *s.Peak/1_000_000)
 	}
 	b.WriteString("\n")
 	w := tabwriter.NewWriter(b, 0, 0, 2, ' ', tabwriter.AlignRight)
 	fmt.Fprintln(w, a.Say("\tqua\tngười gọi\tmỗi giây\tp50 ms\tp99 ms\t", "\tover\tcallers\tper second\tp50 ms\tp99 ms\t"))
-	for _, x := range s.Answers {
+	for _, x := range s.Latencies {
 		fmt.Fprintf(w, "%s\t%s\t%d\t%.0f\t%.1f\t%.1f\t\n", x.Question, x.Over, x.Callers, x.PerSecond, x.P50, x.P99)
 	}
 	w.Flush()
@@ -80,7 +80,7 @@ func printServed(a *cli.App, b *strings.Builder, s *bench.Served) {
 	}
 }
 
-func printReading(a *cli.App, b *strings.Builder, r *bench.Reading) {
+func printReading(a *cli.App, b *strings.Builder, r *bench.ReadResult) {
 	if r == nil {
 		return
 	}
@@ -94,8 +94,8 @@ func printReading(a *cli.App, b *strings.Builder, r *bench.Reading) {
 	b.WriteString(".\n")
 }
 
-// each prints a figure for one transition, · where the store does not tell.
-func each(v *float64, digits int) string {
+// formatOptional prints a figure for one transition, · where the store does not tell.
+func formatOptional(v *float64, digits int) string {
 	if v == nil {
 		return "·"
 	}

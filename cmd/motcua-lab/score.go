@@ -7,8 +7,8 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 )
 
-// Finding is one, and in which case.
-type Finding struct {
+// caseFinding is one, and in which case.
+type caseFinding struct {
 	District string `json:"district"`
 	Case     string `json:"case"`
 	// Cases are those that a finding about an office cites.
@@ -16,14 +16,14 @@ type Finding struct {
 	finding.Finding
 }
 
-// Score says how well an indicator finds what was done.
-type Score struct {
+// indicatorScore says how well an indicator finds what was done.
+type indicatorScore struct {
 	Indicator string `json:"indicator"`
 	// Planted are the deeds, Twins the honest ones that look like them.
-	Planted int `json:"planted"`
-	Twins   int `json:"twins"`
-	// Doubtful are what nobody can tell whether it was a deed.
-	Doubtful int `json:"doubtful"`
+	Planted  int `json:"planted"`
+	Controls int `json:"twins"`
+	// Ambiguous are what nobody can tell whether it was a deed.
+	Ambiguous int `json:"doubtful"`
 	// Found are the deeds found and the findings of what nobody did.
 	Found          int `json:"found"`
 	TruePositives  int `json:"true_positives"`
@@ -34,19 +34,19 @@ type Score struct {
 	Recall    *float64 `json:"recall"`
 }
 
-// Verdict is how findings and deeds agree.
-type Verdict struct {
-	Scores []Score // in the order of the indicators
-	// Missed are deeds that nothing found, Wrong findings of what nobody did.
-	Missed []city.Label
-	Wrong  []Finding
+// scorecard is how findings and deeds agree.
+type scorecard struct {
+	scores []indicatorScore // in the order of the indicators
+	// missed are deeds that nothing found, Wrong findings of what nobody did.
+	missed []city.Label
+	wrong  []caseFinding
 }
 
-// Judge compares what some indicators found with what was done. What is in doubt
+// scoreFindings compares what some indicators found with what was done. What is in doubt
 // counts neither way.
-func Judge(indicators []string, labels []city.Label, found []Finding) (v Verdict) {
+func scoreFindings(indicators []string, labels []city.Label, found []caseFinding) (v scorecard) {
 	for _, id := range indicators {
-		s := Score{Indicator: id}
+		s := indicatorScore{Indicator: id}
 		right := map[int]bool{}
 		for i := range labels {
 			l := &labels[i]
@@ -55,50 +55,50 @@ func Judge(indicators []string, labels []city.Label, found []Finding) (v Verdict
 			}
 			seen := false
 			for j := range found {
-				if shows(l, &found[j]) {
+				if matches(l, &found[j]) {
 					seen, right[j] = true, true
 				}
 			}
 			switch {
 			case l.Control:
-				s.Twins++
+				s.Controls++
 			case l.Ambiguous != "":
-				s.Doubtful++
+				s.Ambiguous++
 			case seen:
 				s.Planted, s.TruePositives = s.Planted+1, s.TruePositives+1
 			default:
 				s.Planted, s.FalseNegatives = s.Planted+1, s.FalseNegatives+1
-				v.Missed = append(v.Missed, *l)
+				v.missed = append(v.missed, *l)
 			}
 		}
 		for j := range found {
-			if found[j].Indicator == id && !right[j] && !byChance(&found[j], labels) {
+			if found[j].Indicator == id && !right[j] && !isCoincidence(&found[j], labels) {
 				s.FalsePositives++
-				v.Wrong = append(v.Wrong, found[j])
+				v.wrong = append(v.wrong, found[j])
 			}
 		}
-		s.rate()
-		v.Scores = append(v.Scores, s)
+		s.computeRates()
+		v.scores = append(v.scores, s)
 	}
 	return v
 }
 
-// byChance reports whether each case that the finding of a habit cites was noted as a
+// isCoincidence reports whether each case that the finding of a habit cites was noted as a
 // possible part of one, at that time. Their scripts were drawn one by one, but no journal
 // tells that from a habit.
-func byChance(f *Finding, labels []city.Label) bool {
+func isCoincidence(f *caseFinding, labels []city.Label) bool {
 	for _, id := range f.Cases {
-		one := Finding{Case: id, Finding: f.Finding}
-		if !slices.ContainsFunc(labels, func(l city.Label) bool { return shows(&l, &one) }) {
+		one := caseFinding{Case: id, Finding: f.Finding}
+		if !slices.ContainsFunc(labels, func(l city.Label) bool { return matches(&l, &one) }) {
 			return false
 		}
 	}
 	return len(f.Cases) > 0
 }
 
-// shows reports whether a finding is of the deed of a label: the times meet, and it
+// matches reports whether a finding is of the deed of a label: the times meet, and it
 // answers for somebody whose deed it was; for nobody where it was nobody's.
-func shows(l *city.Label, f *Finding) bool {
+func matches(l *city.Label, f *caseFinding) bool {
 	if l.Control || l.Case == "" && l.District != f.District || l.Case != f.Case || l.Indicator != f.Indicator || f.At.Before(l.From) && f.To.Before(l.From) || l.To.Before(f.At) && l.To.Before(f.From) {
 		return false
 	}
@@ -113,26 +113,26 @@ func shows(l *city.Label, f *Finding) bool {
 	return l.Ambiguous != "" || nobody && len(l.Units) == 0
 }
 
-// Add counts another city under the same indicators as well.
-func (v *Verdict) Add(o Verdict) {
-	for i := range o.Scores {
-		v.Scores[i].add(&o.Scores[i])
+// add counts another city under the same indicators as well.
+func (v *scorecard) add(o scorecard) {
+	for i := range o.scores {
+		v.scores[i].add(&o.scores[i])
 	}
-	v.Missed, v.Wrong = append(v.Missed, o.Missed...), append(v.Wrong, o.Wrong...)
+	v.missed, v.wrong = append(v.missed, o.missed...), append(v.wrong, o.wrong...)
 }
 
-func (s *Score) add(o *Score) {
+func (s *indicatorScore) add(o *indicatorScore) {
 	s.Planted += o.Planted
-	s.Twins += o.Twins
-	s.Doubtful += o.Doubtful
+	s.Controls += o.Controls
+	s.Ambiguous += o.Ambiguous
 	s.TruePositives += o.TruePositives
 	s.FalsePositives += o.FalsePositives
 	s.FalseNegatives += o.FalseNegatives
-	s.rate()
+	s.computeRates()
 }
 
-// rate reckons what follows from the counts.
-func (s *Score) rate() {
+// computeRates reckons what follows from the counts.
+func (s *indicatorScore) computeRates() {
 	s.Found = s.TruePositives + s.FalsePositives
 	s.Precision, s.Recall = share(s.TruePositives, s.Found), share(s.TruePositives, s.Planted)
 }

@@ -16,31 +16,31 @@ func TestJudge(t *testing.T) {
 		{Case: "b", Indicator: "idle", From: day(1), To: day(3), Ambiguous: "close to the limit"},
 		{Case: "c", Indicator: "idle", From: day(1), To: day(3), Control: true},
 	}
-	found := func(c, unit string, part finding.Part, from, to int) Finding {
-		return Finding{Case: c, Finding: finding.Finding{
+	found := func(c, unit string, part finding.Part, from, to int) caseFinding {
+		return caseFinding{Case: c, Finding: finding.Finding{
 			Indicator: "idle", From: day(from), To: day(to), At: day(to), Parties: []finding.Party{{Part: part, Unit: unit}},
 		}}
 	}
 	for _, c := range []struct {
 		name                 string
-		found                []Finding
+		found                []caseFinding
 		right, wrong, missed int
 	}{
-		{"right", []Finding{found("a", "desk", finding.Held, 1, 8)}, 1, 0, 0},
-		{"twice the same", []Finding{found("a", "desk", finding.Held, 1, 6), found("a", "desk", finding.Held, 1, 8)}, 1, 0, 0},
+		{"right", []caseFinding{found("a", "desk", finding.Held, 1, 8)}, 1, 0, 0},
+		{"twice the same", []caseFinding{found("a", "desk", finding.Held, 1, 6), found("a", "desk", finding.Held, 1, 8)}, 1, 0, 0},
 		{"nothing", nil, 0, 0, 1},
-		{"another unit", []Finding{found("a", "signer", finding.Held, 1, 8)}, 0, 1, 1},
-		{"who only received it", []Finding{found("a", "desk", finding.Received, 1, 8)}, 0, 1, 1},
-		{"another time", []Finding{found("a", "desk", finding.Held, 9, 12)}, 0, 1, 1},
-		{"the honest twin", []Finding{found("a", "desk", finding.Held, 1, 8), found("c", "desk", finding.Held, 1, 3)}, 1, 1, 0},
-		{"what nobody can tell", []Finding{found("a", "desk", finding.Held, 1, 8), found("b", "desk", finding.Held, 1, 3)}, 1, 0, 0},
+		{"another unit", []caseFinding{found("a", "signer", finding.Held, 1, 8)}, 0, 1, 1},
+		{"who only received it", []caseFinding{found("a", "desk", finding.Received, 1, 8)}, 0, 1, 1},
+		{"another time", []caseFinding{found("a", "desk", finding.Held, 9, 12)}, 0, 1, 1},
+		{"the honest twin", []caseFinding{found("a", "desk", finding.Held, 1, 8), found("c", "desk", finding.Held, 1, 3)}, 1, 1, 0},
+		{"what nobody can tell", []caseFinding{found("a", "desk", finding.Held, 1, 8), found("b", "desk", finding.Held, 1, 3)}, 1, 0, 0},
 	} {
-		v := Judge([]string{"idle"}, labels, c.found)
-		s := v.Scores[0]
-		if s.TruePositives != c.right || s.FalsePositives != c.wrong || s.FalseNegatives != c.missed || s.Twins != 1 {
+		v := scoreFindings([]string{"idle"}, labels, c.found)
+		s := v.scores[0]
+		if s.TruePositives != c.right || s.FalsePositives != c.wrong || s.FalseNegatives != c.missed || s.Controls != 1 {
 			t.Errorf("%s: %+v", c.name, s)
 		}
-		if len(v.Wrong) != c.wrong || len(v.Missed) != c.missed || s.Found != c.right+c.wrong {
+		if len(v.wrong) != c.wrong || len(v.missed) != c.missed || s.Found != c.right+c.wrong {
 			t.Errorf("%s: %+v", c.name, v)
 		}
 	}
@@ -50,8 +50,8 @@ func TestJudge(t *testing.T) {
 func TestJudgeOfWhatNobodyDid(t *testing.T) {
 	late := []city.Label{{Case: "a", Indicator: "overdue", From: city.Start, To: city.Start}}
 	for _, parties := range [][]finding.Party{nil, {{Part: finding.Held, Unit: "desk"}}} {
-		found := Finding{Case: "a", Finding: finding.Finding{Indicator: "overdue", From: city.Start, To: city.Start, At: city.Start, Parties: parties}}
-		s := Judge([]string{"overdue"}, late, []Finding{found}).Scores[0]
+		found := caseFinding{Case: "a", Finding: finding.Finding{Indicator: "overdue", From: city.Start, To: city.Start, At: city.Start, Parties: parties}}
+		s := scoreFindings([]string{"overdue"}, late, []caseFinding{found}).scores[0]
 		if s.TruePositives != 1-len(parties) || s.FalsePositives != len(parties) {
 			t.Errorf("%v: %+v", parties, s)
 		}
@@ -61,15 +61,15 @@ func TestJudgeOfWhatNobodyDid(t *testing.T) {
 // A habit that nobody planned is wrong as soon as it cites one case that was not left lying.
 func TestJudgeOfAHabitByChance(t *testing.T) {
 	friday := city.Start.AddDate(0, 0, 4)
-	habit := Finding{Cases: []string{"a", "b"}, Finding: finding.Finding{
+	habit := caseFinding{Cases: []string{"a", "b"}, Finding: finding.Finding{
 		Indicator: "easy-first", From: city.Start, To: friday, At: friday, Parties: []finding.Party{{Part: finding.Held, Unit: "desk"}},
 	}}
 	for second, wrong := range map[string]int{"b": 0, "c": 1} {
-		v := Judge([]string{"easy-first"}, []city.Label{
+		v := scoreFindings([]string{"easy-first"}, []city.Label{
 			{Case: "a", Indicator: "easy-first", From: city.Start, To: friday, Ambiguous: "it lay"},
 			{Case: second, Indicator: "easy-first", From: city.Start, To: friday, Ambiguous: "it lay"},
-		}, []Finding{habit})
-		if s := v.Scores[0]; s.FalsePositives != wrong || s.TruePositives != 0 {
+		}, []caseFinding{habit})
+		if s := v.scores[0]; s.FalsePositives != wrong || s.TruePositives != 0 {
 			t.Errorf("a and %s lay: %+v", second, s)
 		}
 	}

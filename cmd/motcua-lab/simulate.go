@@ -21,7 +21,7 @@ import (
 // simulate is `motcua-lab simulate` with its flags.
 type simulate struct {
 	a                *cli.App
-	scale            *finding.Framework
+	framework        *finding.Framework
 	seed             uint64
 	weeks, daily     int
 	rate, runs       int
@@ -29,9 +29,9 @@ type simulate struct {
 	only, labelsFile string
 }
 
-// seeming is in how many of a hundred cases somebody seems to misbehave at least, also
+// minControlRate is in how many of a hundred cases somebody seems to misbehave at least, also
 // where nobody does.
-const seeming = 20
+const minControlRate = 20
 
 func simulateCmd(a *cli.App) *cobra.Command {
 	s := &simulate{a: a}
@@ -70,16 +70,16 @@ It runs in memory; with --db (still empty) it is kept there to be looked at.`),
 		if err != nil {
 			return nil, cobra.ShellCompDirectiveError
 		}
-		return judged(scale), cobra.ShellCompDirectiveNoFileComp
+		return scorableIndicators(scale), cobra.ShellCompDirectiveNoFileComp
 	}) // the flag is there
 	return c
 }
 
 func (s *simulate) check() (err error) {
-	if s.scale, err = procedures.Framework(""); err != nil {
+	if s.framework, err = procedures.Framework(""); err != nil {
 		return err
 	}
-	known := judged(s.scale)
+	known := scorableIndicators(s.framework)
 	switch {
 	case s.weeks < 2 || s.weeks > 52:
 		return cli.OutOfRange("--weeks", 2, 52)
@@ -99,28 +99,28 @@ func (s *simulate) check() (err error) {
 	return nil
 }
 
-// simulated is what came of one city, or of several.
-type simulated struct {
+// outcome is what came of one city, or of several.
+type outcome struct {
 	cases, commands int
 	labels          []city.Label
-	verdict         Verdict
-	found           []Finding
+	card            scorecard
+	found           []caseFinding
 }
 
 // run plays the cities one after the other and prints what came of them.
 func (s *simulate) run(ctx context.Context) error {
-	var sum simulated
+	var sum outcome
 	bar := s.a.Progress(int64(7*s.weeks*s.runs), s.a.Say("Mô phỏng", "Simulating"))
 	defer bar.Done()
 	for n := range s.runs {
-		one, err := s.play(ctx, s.seed+uint64(n), func(day int) { bar.Set(7*s.weeks*n + day) })
+		one, err := s.runCity(ctx, s.seed+uint64(n), func(day int) { bar.Set(7*s.weeks*n + day) })
 		if err != nil {
 			return err
 		}
 		sum.add(one)
 	}
 	bar.Done()
-	if err := s.write(sum.labels); err != nil {
+	if err := s.writeLabels(sum.labels); err != nil {
 		return err
 	}
 	if s.a.JSON {
@@ -129,22 +129,22 @@ func (s *simulate) run(ctx context.Context) error {
 	return s.print(&sum)
 }
 
-// play plays one city.
-func (s *simulate) play(ctx context.Context, seed uint64, day func(int)) (one simulated, err error) {
+// runCity plays one city.
+func (s *simulate) runCity(ctx context.Context, seed uint64, day func(int)) (one outcome, err error) {
 	files, err := city.SampleDistricts(len(procedures.Districts()))
 	if err != nil {
 		return one, err
 	}
 	files = append(files, city.ScenarioDistrict())
-	files = append(files, city.HabitDistricts(s.scale, s.only)...)
+	files = append(files, city.HabitDistricts(s.framework, s.only)...)
 	if s.only == "" {
 		files = append(files, city.DisruptedDistricts()...)
 	}
-	return s.playIn(ctx, files, seed, day)
+	return s.runDistricts(ctx, files, seed, day)
 }
 
-// playIn plays a city of some districts.
-func (s *simulate) playIn(ctx context.Context, files []city.File, seed uint64, day func(int)) (one simulated, err error) {
+// runDistricts plays a city of some districts.
+func (s *simulate) runDistricts(ctx context.Context, files []city.File, seed uint64, day func(int)) (one outcome, err error) {
 	var st store.Store = memory.New(memory.Config{Virtual: true})
 	if s.keep {
 		if st, err = s.a.OpenEmptyStore(ctx, s.a.DB); err != nil {
@@ -154,7 +154,7 @@ func (s *simulate) playIn(ctx context.Context, files []city.File, seed uint64, d
 	defer st.Close()
 	town, err := city.New(ctx, city.Config{
 		Store: st, Procedures: city.World, Seed: seed, Weeks: s.weeks,
-		Rate: s.rate, ControlRate: seeming, Only: s.only, Daily: s.daily, Progress: day,
+		Rate: s.rate, ControlRate: minControlRate, Only: s.only, Daily: s.daily, Progress: day,
 	}, files)
 	if err != nil {
 		return one, err
@@ -163,36 +163,36 @@ func (s *simulate) playIn(ctx context.Context, files []city.File, seed uint64, d
 	if err != nil {
 		return one, err
 	}
-	if one.found, err = found(ctx, town.Engine); err != nil {
+	if one.found, err = allFindings(ctx, town.Engine); err != nil {
 		return one, err
 	}
 	one.commands, one.labels = tally.Accepted, town.Labels()
-	one.cases, err = casesIn(ctx, st)
-	one.verdict = Judge(s.looked(), one.labels, one.found)
+	one.cases, err = countCases(ctx, st)
+	one.card = scoreFindings(s.scoredIndicators(), one.labels, one.found)
 	return one, err
 }
 
-// looked are the indicators that are scored: of cases, and of offices.
-func (s *simulate) looked() []string {
+// scoredIndicators are the indicators that are scored: of cases, and of offices.
+func (s *simulate) scoredIndicators() []string {
 	if s.only != "" {
 		return []string{s.only}
 	}
-	return judged(s.scale)
+	return scorableIndicators(s.framework)
 }
 
-// judged are the indicators whose findings can be right or wrong.
-func judged(scale *finding.Framework) []string {
+// scorableIndicators are the indicators whose findings can be right or wrong.
+func scorableIndicators(scale *finding.Framework) []string {
 	return append(scale.CaseIndicators(), scale.OfficeIndicators()...)
 }
 
-// found is what the log of each district proves, in cases and about offices.
-func found(ctx context.Context, eng *engine.Engine) (all []Finding, err error) {
+// allFindings is what the log of each district proves, in cases and about offices.
+func allFindings(ctx context.Context, eng *engine.Engine) (all []caseFinding, err error) {
 	districts, err := eng.Districts(ctx)
 	for i := 0; err == nil && i < len(districts); i++ {
 		var r engine.Report
 		r, err = eng.Report(ctx, engine.ReportOptions{District: districts[i]})
 		for _, f := range r.Findings {
-			all = append(all, Finding{District: r.District, Case: f.Case, Finding: f.Finding.Finding})
+			all = append(all, caseFinding{District: r.District, Case: f.Case, Finding: f.Finding.Finding})
 		}
 		for _, o := range r.Offices {
 			f := finding.Finding{Indicator: o.Indicator, Framework: o.Framework, At: o.At, From: o.From, To: o.To, Count: o.Count, Parameters: o.Parameters}
@@ -203,14 +203,14 @@ func found(ctx context.Context, eng *engine.Engine) (all []Finding, err error) {
 			for _, c := range o.Cites {
 				cases = append(cases, c.Case)
 			}
-			all = append(all, Finding{District: r.District, Cases: cases, Finding: f})
+			all = append(all, caseFinding{District: r.District, Cases: cases, Finding: f})
 		}
 	}
 	return all, err
 }
 
-// casesIn is how many cases a store has.
-func casesIn(ctx context.Context, st store.Store) (n int, err error) {
+// countCases is how many cases a store has.
+func countCases(ctx context.Context, st store.Store) (n int, err error) {
 	districts, err := st.Districts(ctx)
 	for _, d := range districts {
 		for _, err := range store.All(ctx, st, store.Query{District: d.Name}) {
@@ -223,8 +223,8 @@ func casesIn(ctx context.Context, st store.Store) (n int, err error) {
 	return n, err
 }
 
-// write writes the labels, if a file was asked for.
-func (s *simulate) write(labels []city.Label) error {
+// writeLabels writes the labels, if a file was asked for.
+func (s *simulate) writeLabels(labels []city.Label) error {
 	if s.labelsFile == "" {
 		return nil
 	}

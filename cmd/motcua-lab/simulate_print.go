@@ -12,79 +12,79 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// tallyOf is how often an indicator found something.
-type tallyOf struct {
+// findingCount is how often an indicator found something.
+type findingCount struct {
 	Indicator string             `json:"indicator"`
 	Title     string             `json:"title"`
 	Severity  indicator.Severity `json:"severity"`
 	Found     int                `json:"found"`
 }
 
-// simulatedJSON is what --json prints. Detectors are null without --score; then
+// simulateJSON is what --json prints. Detectors are null without --score; then
 // there is nothing missed or wrong either.
-type simulatedJSON struct {
-	Seed      uint64    `json:"seed"`
-	Runs      int       `json:"runs"`
-	Weeks     int       `json:"weeks"`
-	Cases     int       `json:"cases"`
-	Commands  int       `json:"commands"`
-	Findings  []tallyOf `json:"findings"`
-	Detectors []Score   `json:"detectors"`
+type simulateJSON struct {
+	Seed      uint64           `json:"seed"`
+	Runs      int              `json:"runs"`
+	Weeks     int              `json:"weeks"`
+	Cases     int              `json:"cases"`
+	Commands  int              `json:"commands"`
+	Findings  []findingCount   `json:"findings"`
+	Detectors []indicatorScore `json:"detectors"`
 	// Missed are deeds that were not found, Wrong findings of what nobody did.
-	Missed []city.Label `json:"missed,omitempty"`
-	Wrong  []Finding    `json:"wrong,omitempty"`
+	Missed []city.Label  `json:"missed,omitempty"`
+	Wrong  []caseFinding `json:"wrong,omitempty"`
 }
 
-func (s *simulate) json(sum *simulated) simulatedJSON {
-	j := simulatedJSON{Seed: s.seed, Runs: s.runs, Weeks: s.weeks, Cases: sum.cases, Commands: sum.commands, Findings: s.tally(sum.found)}
+func (s *simulate) json(sum *outcome) simulateJSON {
+	j := simulateJSON{Seed: s.seed, Runs: s.runs, Weeks: s.weeks, Cases: sum.cases, Commands: sum.commands, Findings: s.countFindings(sum.found)}
 	if s.score {
-		j.Detectors, j.Missed, j.Wrong = sum.verdict.Scores, sum.verdict.Missed, sum.verdict.Wrong
+		j.Detectors, j.Missed, j.Wrong = sum.card.scores, sum.card.missed, sum.card.wrong
 	}
 	return j
 }
 
-// tally counts findings by indicator, the most frequent first.
-func (s *simulate) tally(found []Finding) []tallyOf {
-	list := []tallyOf{}
+// countFindings counts findings by indicator, the most frequent first.
+func (s *simulate) countFindings(found []caseFinding) []findingCount {
+	list := []findingCount{}
 	for i := range found {
-		at := slices.IndexFunc(list, func(t tallyOf) bool { return t.Indicator == found[i].Indicator })
+		at := slices.IndexFunc(list, func(t findingCount) bool { return t.Indicator == found[i].Indicator })
 		if at < 0 {
-			x := s.scale.Indicator(found[i].Indicator)
-			list = append(list, tallyOf{Indicator: x.ID, Title: x.Title.In(s.a.Lang), Severity: x.Severity})
+			x := s.framework.Indicator(found[i].Indicator)
+			list = append(list, findingCount{Indicator: x.ID, Title: x.Title.In(s.a.Lang), Severity: x.Severity})
 			at = len(list) - 1
 		}
 		list[at].Found++
 	}
-	slices.SortFunc(list, func(a, b tallyOf) int {
+	slices.SortFunc(list, func(a, b findingCount) int {
 		return cmp.Or(cmp.Compare(b.Found, a.Found), strings.Compare(a.Indicator, b.Indicator))
 	})
 	return list
 }
 
 // add adds another city.
-func (sum *simulated) add(o simulated) {
+func (sum *outcome) add(o outcome) {
 	sum.cases += o.cases
 	sum.commands += o.commands
 	sum.labels = append(sum.labels, o.labels...)
 	sum.found = append(sum.found, o.found...)
-	if sum.verdict.Scores == nil {
-		sum.verdict = o.verdict
+	if sum.card.scores == nil {
+		sum.card = o.card
 		return
 	}
-	sum.verdict.Add(o.verdict)
+	sum.card.add(o.card)
 }
 
 // print tells what was found; with --score how well.
-func (s *simulate) print(sum *simulated) error {
+func (s *simulate) print(sum *outcome) error {
 	p := view.Printer{Lang: s.a.Lang}
 	p.Line(p.Say("Thành phố mô phỏng, mã khởi tạo %d, %d tuần: %d hồ sơ, %d lệnh.\n", "A simulated city, seed %d, %d weeks: %d cases, %d commands.\n"),
 		s.seed, s.weeks, sum.cases, sum.commands)
 	if s.score {
-		printScores(&p, sum.verdict.Scores)
+		printScores(&p, sum.card.scores)
 	} else {
 		var t view.Table
 		t.Row(p.Say("phát hiện", "found"), "", p.Say("lần", "times"))
-		for _, x := range s.tally(sum.found) {
+		for _, x := range s.countFindings(sum.found) {
 			t.Row(x.Indicator, x.Title, strconv.Itoa(x.Found))
 		}
 		p.Table("  ", 2, t...)
@@ -93,21 +93,21 @@ func (s *simulate) print(sum *simulated) error {
 	return err
 }
 
-func printScores(a *view.Printer, scores []Score) {
+func printScores(a *view.Printer, scores []indicatorScore) {
 	a.Line("%s\n", a.Say("Đã làm: tình huống mô phỏng trong thành phố. Giống: làm đúng mà trông giống. Không rõ: không ai phân định được, nên không tính.",
 		"Done: simulated in the city. Twins: done right, and only looking like it. Doubtful: nobody can tell, so it is not counted."))
 	var t view.Table
 	t.Row(a.Say("chỉ số", "indicator"), a.Say("đã làm", "done"), a.Say("giống", "twins"), a.Say("không rõ", "doubtful"), a.Say("phát hiện", "found"),
 		a.Say("đúng", "right"), a.Say("oan", "wrong"), a.Say("sót", "missed"), a.Say("độ chuẩn", "precision"), a.Say("độ phủ", "recall"))
 	for _, x := range scores {
-		t.Row(x.Indicator, view.FormatCount(x.Planted), view.FormatCount(x.Twins), view.FormatCount(x.Doubtful), view.FormatCount(x.Found), view.FormatCount(x.TruePositives), view.FormatCount(x.FalsePositives), view.FormatCount(x.FalseNegatives),
-			ratio(x.Precision), ratio(x.Recall))
+		t.Row(x.Indicator, view.FormatCount(x.Planted), view.FormatCount(x.Controls), view.FormatCount(x.Ambiguous), view.FormatCount(x.Found), view.FormatCount(x.TruePositives), view.FormatCount(x.FalsePositives), view.FormatCount(x.FalseNegatives),
+			formatRatio(x.Precision), formatRatio(x.Recall))
 	}
 	a.Table("  ", 1, t...)
 }
 
-// ratio prints a share; without anything to divide by there is none.
-func ratio(r *float64) string {
+// formatRatio prints a share; without anything to divide by there is none.
+func formatRatio(r *float64) string {
 	if r == nil {
 		return "–"
 	}

@@ -20,20 +20,20 @@ import (
 )
 
 // simulation plays a city in memory.
-func simulation(t *testing.T, seed uint64, change func(*simulate)) simulated {
+func simulation(t *testing.T, seed uint64, change func(*simulate)) outcome {
 	t.Helper()
 	scale, err := procedures.Framework("")
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &simulate{a: &cli.App{}, scale: scale, weeks: 5, daily: 5, rate: 30, runs: 1, score: true}
+	s := &simulate{a: &cli.App{}, framework: scale, weeks: 5, daily: 5, rate: 30, runs: 1, score: true}
 	if seeds() > 1 {
 		s.weeks = 8
 	}
 	if change != nil {
 		change(s)
 	}
-	one, err := s.play(context.Background(), seed, nil)
+	one, err := s.runCity(context.Background(), seed, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,25 +53,25 @@ func seeds() int {
 // some cities did on purpose, and to what only looked like it.
 func TestSimulatedDeedsAreFound(t *testing.T) {
 	seeds := seeds()
-	var sum simulated
+	var sum outcome
 	for seed := range seeds {
 		sum.add(simulation(t, uint64(seed+1), nil))
 	}
-	for _, s := range sum.verdict.Scores {
-		if s.Planted == 0 || s.Twins == 0 {
+	for _, s := range sum.card.scores {
+		if s.Planted == 0 || s.Controls == 0 {
 			if seeds >= 3 {
-				t.Errorf("%s: %d deeds, %d twins: nothing is measured", s.Indicator, s.Planted, s.Twins)
+				t.Errorf("%s: %d deeds, %d twins: nothing is measured", s.Indicator, s.Planted, s.Controls)
 			}
 			continue
 		}
 		if s.Precision == nil || *s.Precision < 0.99 || *s.Recall < 0.99 {
 			t.Errorf("%s: of %d deeds %d were found, and %d of nobody", s.Indicator, s.Planted, s.TruePositives, s.FalsePositives)
-			for _, f := range sum.verdict.Wrong {
+			for _, f := range sum.card.wrong {
 				if f.Indicator == s.Indicator {
 					t.Logf("of nobody: %+v", f)
 				}
 			}
-			for _, l := range sum.verdict.Missed {
+			for _, l := range sum.card.missed {
 				if l.Indicator == s.Indicator {
 					t.Logf("missed: %+v", l)
 				}
@@ -103,15 +103,15 @@ func TestSimulatedHonestCity(t *testing.T) {
 		one := simulation(t, seed+1, func(s *simulate) { s.rate = 0 })
 		for _, f := range one.found {
 			blamed := slices.ContainsFunc(f.Parties, func(p finding.Party) bool { return p.Part != finding.Received && p.Part != finding.Routed })
-			v := Judge([]string{f.Indicator}, one.labels, []Finding{f})
-			doubtful := len(v.Wrong) == 0 && v.Scores[0].TruePositives == 0
+			v := scoreFindings([]string{f.Indicator}, one.labels, []caseFinding{f})
+			doubtful := len(v.wrong) == 0 && v.scores[0].TruePositives == 0
 			if blamed && !doubtful && scale.Indicator(f.Indicator).Severity != indicator.Praise {
 				t.Errorf("seed %d: %s blames %v in %s, case %s", seed+1, f.Indicator, f.Parties, f.District, f.Case)
 			}
 		}
 		twins := 0
-		for _, x := range one.verdict.Scores {
-			if twins += x.Twins; x.Planted > 0 && scale.Indicator(x.Indicator).Severity == indicator.Serious {
+		for _, x := range one.card.scores {
+			if twins += x.Controls; x.Planted > 0 && scale.Indicator(x.Indicator).Severity == indicator.Serious {
 				t.Errorf("seed %d: somebody did %s", seed+1, x.Indicator)
 			}
 		}
@@ -129,23 +129,23 @@ func TestSimulatedUpheavals(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, rate := range []int{0, 30} {
-		s := &simulate{a: &cli.App{}, scale: scale, weeks: 8, rate: rate}
-		var sum simulated
+		s := &simulate{a: &cli.App{}, framework: scale, weeks: 8, rate: rate}
+		var sum outcome
 		for seed := range seeds() {
-			one, err := s.playIn(t.Context(), city.DisruptedDistricts(), uint64(seed+1), nil)
+			one, err := s.runDistricts(t.Context(), city.DisruptedDistricts(), uint64(seed+1), nil)
 			if err != nil {
 				t.Fatal(err)
 			}
 			sum.add(one)
 		}
-		for _, f := range sum.verdict.Wrong {
+		for _, f := range sum.card.wrong {
 			t.Errorf("rate %d: of nobody: %+v", rate, f)
 		}
-		for _, l := range sum.verdict.Missed {
+		for _, l := range sum.card.missed {
 			t.Errorf("rate %d: missed: %+v", rate, l)
 		}
-		for _, x := range sum.verdict.Scores {
-			t.Logf("rate %d: %s: %d deeds, %d twins, %d in doubt", rate, x.Indicator, x.Planted, x.Twins, x.Doubtful)
+		for _, x := range sum.card.scores {
+			t.Logf("rate %d: %s: %d deeds, %d twins, %d in doubt", rate, x.Indicator, x.Planted, x.Controls, x.Ambiguous)
 		}
 	}
 }
@@ -153,8 +153,8 @@ func TestSimulatedUpheavals(t *testing.T) {
 // One indicator alone: nothing else is planted.
 func TestSimulatedConductAlone(t *testing.T) {
 	one := simulation(t, 1, func(s *simulate) { s.weeks, s.only = 4, "late-pass" })
-	if len(one.verdict.Scores) != 1 || one.verdict.Scores[0].Planted < 5 || one.verdict.Scores[0].Twins < 5 {
-		t.Errorf("%+v", one.verdict.Scores)
+	if len(one.card.scores) != 1 || one.card.scores[0].Planted < 5 || one.card.scores[0].Controls < 5 {
+		t.Errorf("%+v", one.card.scores)
 	}
 }
 
@@ -165,7 +165,7 @@ func TestSimulateWritesWhatWasDone(t *testing.T) {
 	if status != 0 || errs != "" {
 		t.Fatalf("exit %d: %s", status, errs)
 	}
-	var doc simulatedJSON
+	var doc simulateJSON
 	if err := json.Unmarshal([]byte(out), &doc); err != nil {
 		t.Fatal(err)
 	}
@@ -218,7 +218,7 @@ func TestSimulateKeepsASoundCity(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if found, err := found(t.Context(), eng); err != nil || len(found) == 0 {
+	if found, err := allFindings(t.Context(), eng); err != nil || len(found) == 0 {
 		t.Errorf("%d findings, %v", len(found), err)
 	}
 }

@@ -78,12 +78,12 @@ func (o Options) withDefaults() Options {
 
 // Report is what was measured.
 type Report struct {
-	Machine Machine  `json:"machine"`
-	Rows    []Row    `json:"rows"`
-	Timers  []Timer  `json:"timers,omitempty"`
-	Served  []Served `json:"served,omitempty"`
+	Machine Machine        `json:"machine"`
+	Rows    []Row          `json:"rows"`
+	Timers  []TimerResult  `json:"timers,omitempty"`
+	Served  []ServerResult `json:"served,omitempty"`
 	// Reading is null when it was not asked for.
-	Reading *Reading `json:"reading"`
+	Reading *ReadResult `json:"reading"`
 }
 
 // Row is one contender on one store: "ceiling" or "engine".
@@ -94,9 +94,9 @@ type Row struct {
 	Callers   int    `json:"callers"`
 	// Ratio is to the ceiling of the same round: the median, with the lowest
 	// and the highest.
-	Ratio       float64 `json:"ratio"`
-	RatioLowest float64 `json:"ratio_lowest"`
-	RatioHigh   float64 `json:"ratio_highest"`
+	Ratio        float64 `json:"ratio"`
+	RatioLowest  float64 `json:"ratio_lowest"`
+	RatioHighest float64 `json:"ratio_highest"`
 	// PerSecond are transitions acknowledged a second, likewise.
 	PerSecond float64 `json:"per_second"`
 	Lowest    float64 `json:"lowest"`
@@ -112,32 +112,32 @@ type Row struct {
 	P99 float64 `json:"p99_ms"`
 }
 
-// collect is GOGC as a server does well to set it: what lives is small beside
+// gcPercent is GOGC as a server does well to set it: what lives is small beside
 // what each command allocates. It costs some 100 MB and saves a tenth of the
 // processor time.
-const collect = 400
+const gcPercent = 400
 
 // Run measures. What it makes it removes; a database of the caller's keeps the
 // cases.
 func Run(ctx context.Context, o Options) (Report, error) {
 	o = o.withDefaults()
 	r := Report{Machine: thisMachine()}
-	steps := &steps{tell: o.Progress, of: o.steps()}
+	steps := &progress{report: o.Progress, total: o.stepCount()}
 	if o.Events > 0 { // first: memory that stores took is not its own
 		var err error
-		if r.Reading, err = reading(ctx, o, steps); err != nil {
+		if r.Reading, err = measureReading(ctx, o, steps); err != nil {
 			return r, fmt.Errorf("reading: %w", err)
 		}
 	}
 	if os.Getenv("GOGC") == "" {
-		defer debug.SetGCPercent(debug.SetGCPercent(collect))
+		defer debug.SetGCPercent(debug.SetGCPercent(gcPercent))
 	}
 	for _, name := range o.Stores {
-		p, err := openPlace(ctx, name, o)
+		p, err := openDatabase(ctx, name, o)
 		if err != nil {
 			return r, err
 		}
-		err = measure(ctx, o, p, &r, steps)
+		err = measureStore(ctx, o, p, &r, steps)
 		p.close()
 		if err != nil {
 			return r, fmt.Errorf("%s: %w", name, err)
@@ -146,7 +146,7 @@ func Run(ctx context.Context, o Options) (Report, error) {
 	return r, nil
 }
 
-func measure(ctx context.Context, o Options, p place, r *Report, steps *steps) error {
+func measureStore(ctx context.Context, o Options, p database, r *Report, steps *progress) error {
 	version, err := p.version(ctx)
 	if err != nil {
 		return err
@@ -160,14 +160,14 @@ func measure(ctx context.Context, o Options, p place, r *Report, steps *steps) e
 		r.Rows = append(r.Rows, rows...)
 	}
 	if o.Pending > 0 {
-		t, err := timers(ctx, o, p, steps)
+		t, err := measureTimers(ctx, o, p, steps)
 		if err != nil {
 			return fmt.Errorf("timers: %w", err)
 		}
 		r.Timers = append(r.Timers, t)
 	}
 	if o.City > 0 {
-		s, err := serve(ctx, o, p, steps)
+		s, err := measureServer(ctx, o, p, steps)
 		if err != nil {
 			return fmt.Errorf("serve: %w", err)
 		}
@@ -179,51 +179,51 @@ func measure(ctx context.Context, o Options, p place, r *Report, steps *steps) e
 // contender is what takes its turn in a round.
 type contender struct {
 	row   Row
-	run   func(ctx context.Context, callers int, warm, measured time.Duration) (load, error)
-	loads []load
+	run   func(ctx context.Context, callers int, warm, measured time.Duration) (sample, error)
+	loads []sample
 }
 
 // compare measures the ceiling and the engine over so many districts.
-func compare(ctx context.Context, o Options, p place, districts int, steps *steps) ([]Row, error) {
-	c, err := found(ctx, o, p, districts)
+func compare(ctx context.Context, o Options, p database, districts int, steps *progress) ([]Row, error) {
+	c, err := newFixture(ctx, o, p, districts)
 	if err != nil {
 		return nil, err
 	}
-	steps.done()
-	ceil, err := p.ceiling(ctx, c.names())
+	steps.step()
+	ceil, err := p.newCeiling(ctx, c.names())
 	if err != nil {
 		return nil, fmt.Errorf("ceiling: %w", err)
 	}
 	defer ceil.close()
 	all := []*contender{{row: Row{Contender: "ceiling", Callers: ceilingCallers}, run: ceil.run}}
-	engine := c.running(func(ctx context.Context) func(int) error { return c.act(ctx, direct(c.engine)) })
+	engine := c.withNewConnections(func(ctx context.Context) func(int) error { return c.moveRandomCase(ctx, direct(c.engine)) })
 	for _, n := range o.Callers {
 		all = append(all, &contender{row: Row{Contender: "engine", Callers: n}, run: engine})
 	}
-	if err := p.settle(ctx); err != nil {
+	if err := p.vacuum(ctx); err != nil {
 		return nil, err
 	}
 	for round := range o.Rounds {
 		for i := range all {
 			k := all[(i+round)%len(all)]
-			l, err := p.count(ctx, func() (load, error) { return k.run(ctx, k.row.Callers, o.Time/4, o.Time) })
+			l, err := p.measure(ctx, func() (sample, error) { return k.run(ctx, k.row.Callers, o.Time/4, o.Time) })
 			if err != nil {
 				return nil, fmt.Errorf("%s, %d callers: %w", k.row.Contender, k.row.Callers, err)
 			}
 			k.loads = append(k.loads, l)
-			steps.done()
+			steps.step()
 		}
 	}
 	var rows []Row
 	for _, k := range all {
 		k.row.Store, k.row.Districts = p.name(), districts
-		rows = append(rows, k.sum(all[0].loads))
+		rows = append(rows, k.summarise(all[0].loads))
 	}
 	return rows, nil
 }
 
-// sum makes the row of a contender's rounds.
-func (k *contender) sum(ceiling []load) Row {
+// summarise makes the row of a contender's rounds.
+func (k *contender) summarise(ceiling []sample) Row {
 	var ratios, rates, p50, p99 []float64
 	for i, l := range k.loads {
 		ratios = append(ratios, l.rate()/ceiling[i].rate())
@@ -231,31 +231,31 @@ func (k *contender) sum(ceiling []load) Row {
 		p50, p99 = append(p50, l.quantile(50)), append(p99, l.quantile(99))
 	}
 	r := k.row
-	r.Ratio, r.RatioLowest, r.RatioHigh = spread(ratios)
-	r.PerSecond, r.Lowest, r.Highest = spread(rates)
-	r.P50, _, _ = spread(p50)
-	r.P99, _, _ = spread(p99)
-	each := func(get func(*load) (float64, bool)) *float64 {
+	r.Ratio, r.RatioLowest, r.RatioHighest = medianAndRange(ratios)
+	r.PerSecond, r.Lowest, r.Highest = medianAndRange(rates)
+	r.P50, _, _ = medianAndRange(p50)
+	r.P99, _, _ = medianAndRange(p99)
+	each := func(get func(*sample) (float64, bool)) *float64 {
 		var all []float64
 		for i := range k.loads {
 			v, ok := get(&k.loads[i])
 			if !ok {
 				return nil
 			}
-			all = append(all, v/float64(k.loads[i].all))
+			all = append(all, v/float64(k.loads[i].total))
 		}
-		m, _, _ := spread(all)
+		m, _, _ := medianAndRange(all)
 		return &m
 	}
-	r.Commits = each(func(l *load) (float64, bool) { return float64(l.commits), l.commits > 0 })
-	r.Rows = each(func(l *load) (float64, bool) { return float64(l.rows), l.rows > 0 })
-	r.WAL = each(func(l *load) (float64, bool) { return float64(l.wal), l.wal > 0 })
-	r.CPU = each(func(l *load) (float64, bool) { return float64(l.cpu.Microseconds()), l.cpu > 0 })
+	r.Commits = each(func(l *sample) (float64, bool) { return float64(l.commits), l.commits > 0 })
+	r.Rows = each(func(l *sample) (float64, bool) { return float64(l.rows), l.rows > 0 })
+	r.WAL = each(func(l *sample) (float64, bool) { return float64(l.wal), l.wal > 0 })
+	r.CPU = each(func(l *sample) (float64, bool) { return float64(l.cpu.Microseconds()), l.cpu > 0 })
 	return r
 }
 
-// spread is the median with the lowest and the highest.
-func spread(all []float64) (median, lowest, highest float64) {
+// medianAndRange is the median with the lowest and the highest.
+func medianAndRange(all []float64) (median, lowest, highest float64) {
 	s := slices.Sorted(slices.Values(all))
 	return s[len(s)/2], s[0], s[len(s)-1]
 }

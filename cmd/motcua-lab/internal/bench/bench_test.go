@@ -67,12 +67,12 @@ func TestRun(t *testing.T) {
 // What a storm is made of are cases like any other: they fire, once each, and
 // an audit finds nothing.
 func TestACopyIsACase(t *testing.T) {
-	p, err := openPlace(t.Context(), "sqlite", tiny)
+	p, err := openDatabase(t.Context(), "sqlite", tiny)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer p.close()
-	if _, err := timers(t.Context(), tiny, p, &steps{tell: func(int, int) {}}); err != nil {
+	if _, err := measureTimers(t.Context(), tiny, p, &progress{report: func(int, int) {}}); err != nil {
 		t.Fatal(err)
 	}
 	s, err := p.open(t.Context())
@@ -89,13 +89,13 @@ func TestACopyIsACase(t *testing.T) {
 // A long history is one of cases that are done; those that move are new.
 func TestHistoryIsDone(t *testing.T) {
 	o := tiny
-	o.History = 2*life + 1
-	p, err := openPlace(t.Context(), "sqlite", o)
+	o.History = 2*entriesPerPastCase + 1
+	p, err := openDatabase(t.Context(), "sqlite", o)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer p.close()
-	c, err := found(t.Context(), o, p, 1)
+	c, err := newFixture(t.Context(), o, p, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -109,16 +109,16 @@ func TestHistoryIsDone(t *testing.T) {
 		t.Fatalf("%d cases are done, %v", len(ended), err)
 	}
 	for _, row := range ended {
-		if row.Seq != life || row.Outcome != "done" {
+		if row.Seq != entriesPerPastCase || row.Outcome != "done" {
 			t.Errorf("%d entries, %s", row.Seq, row.Outcome)
 		}
 	}
 }
 
 func TestQuantileByNearestRank(t *testing.T) {
-	var l load
+	var l sample
 	for i := range 10 {
-		l.waits = append(l.waits, time.Duration(10-i)*time.Millisecond)
+		l.latencies = append(l.latencies, time.Duration(10-i)*time.Millisecond)
 	}
 	for p, want := range map[int]float64{1: 1, 10: 1, 11: 2, 50: 5, 99: 10, 100: 10} {
 		if got := l.quantile(p); got != want {
@@ -130,7 +130,7 @@ func TestQuantileByNearestRank(t *testing.T) {
 func TestAFaultEndsTheLoad(t *testing.T) {
 	wrong := errors.New("wrong")
 	from := time.Now()
-	_, err := drive(context.Background(), 4, time.Minute, time.Minute, func(int) error { return wrong })
+	_, err := runLoad(context.Background(), 4, time.Minute, time.Minute, func(int) error { return wrong })
 	if !errors.Is(err, wrong) || time.Since(from) > 30*time.Second {
 		t.Errorf("%v after %s", err, time.Since(from))
 	}

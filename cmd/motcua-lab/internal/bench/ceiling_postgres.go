@@ -109,13 +109,13 @@ func (m *pgMeter) Vacuum(ctx context.Context) error {
 	return err
 }
 
-// ticks a second, as Linux tells processes.
-const ticks = 100
+// ticksPerSecond a second, as Linux tells processes.
+const ticksPerSecond = 100
 
 // serverCPU is what the server has used that a session of it belongs to: its
 // parent process, that one's children, and those that have ended.
 func serverCPU(session int) time.Duration {
-	parent, _ := process(session)
+	parent, _ := readProcess(session)
 	if name, _ := os.ReadFile(fmt.Sprintf("/proc/%d/comm", parent)); string(name) != "postgres\n" {
 		return 0 // the number of a process on another machine
 	}
@@ -126,21 +126,21 @@ func serverCPU(session int) time.Duration {
 		if err != nil {
 			continue
 		}
-		of, used := process(pid)
+		of, used := readProcess(pid)
 		if pid == parent {
 			total += used.own + used.ended
 		} else if of == parent {
 			total += used.own
 		}
 	}
-	return time.Duration(total) * time.Second / ticks
+	return time.Duration(total) * time.Second / ticksPerSecond
 }
 
-// used is processor time in ticks: a process's own, and its ended children's.
-type used struct{ own, ended int64 }
+// cpuTicks is processor time in ticks: a process's own, and its ended children's.
+type cpuTicks struct{ own, ended int64 }
 
-// process reads a process's parent and times; zeros when it is not here.
-func process(pid int) (parent int, u used) {
+// readProcess reads a process's parent and times; zeros when it is not here.
+func readProcess(pid int) (parent int, u cpuTicks) {
 	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
 		return 0, u
@@ -151,7 +151,7 @@ func process(pid int) (parent int, u used) {
 		return 0, u
 	}
 	n := func(i int) int64 { v, _ := strconv.ParseInt(f[i], 10, 64); return v }
-	return int(n(1)), used{own: n(11) + n(12), ended: n(13) + n(14)}
+	return int(n(1)), cpuTicks{own: n(11) + n(12), ended: n(13) + n(14)}
 }
 
 // Spread gives other districts the summaries that one has.

@@ -22,16 +22,16 @@ func TestTheCeilingWritesTheSameRows(t *testing.T) {
 				o.URL = pgtest.Start(t)
 				dsn = o.URL
 			}
-			p, err := openPlace(t.Context(), name, o)
+			p, err := openDatabase(t.Context(), name, o)
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer p.close()
-			c, err := found(t.Context(), o, p, 2)
+			c, err := newFixture(t.Context(), o, p, 2)
 			if err != nil {
 				t.Fatal(err)
 			}
-			ceil, err := p.ceiling(t.Context(), c.names())
+			ceil, err := p.newCeiling(t.Context(), c.names())
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -40,7 +40,7 @@ func TestTheCeilingWritesTheSameRows(t *testing.T) {
 				t.Fatal(err)
 			}
 			cases, journal, copies := "motcua.cases", "motcua.journal", "motcua_ceiling."
-			if f, ok := p.(*file); ok {
+			if f, ok := p.(*sqliteDB); ok {
 				cases, journal, copies, dsn = "cases", "journal", "ceiling_", f.path()
 			}
 			db, err := sql.Open(name, dsn)
@@ -71,8 +71,8 @@ func TestTheCeilingWritesTheSameRows(t *testing.T) {
 }
 
 func TestTallyTellsAverages(t *testing.T) {
-	var y tally
-	if _, _, ok := y.like(); ok {
+	var y writeCounter
+	if _, _, ok := y.typicalMove(); ok {
 		t.Error("it knows rows before any were written")
 	}
 	wake := time.Now()
@@ -82,20 +82,20 @@ func TestTallyTellsAverages(t *testing.T) {
 	}
 	batch := []store.Change{change(1, 9000, 9000), change(2, 100, 10), change(4, 300, 30)} // an opening does not count
 	y.commit(batch, rowsOf(batch))
-	if _, _, ok := y.like(); ok {
+	if _, _, ok := y.typicalMove(); ok {
 		t.Error("it knows both rows of a move after one")
 	}
 	batch = []store.Change{change(3, 200, 50)}
 	y.commit(batch, rowsOf(batch))
-	rows, entry, ok := y.like()
+	rows, entry, ok := y.typicalMove()
 	if !ok || len(rows[0].Doc) != 200 || len(rows[1].Doc) != 200 || rows[0].Seq != 4 || rows[1].Seq != 3 || len(entry.Bytes) != 30 {
 		t.Errorf("%v: documents of %d and %d bytes, entries of %d", ok, len(rows[0].Doc), len(rows[1].Doc), len(entry.Bytes))
 	}
-	if commits, written := y.counted(); commits != 2 || written != 9+2+3+2 {
+	if commits, written := y.totals(); commits != 2 || written != 9+2+3+2 {
 		t.Errorf("%d commits, %d rows", commits, written)
 	}
 	y.reset()
-	if commits, written := y.counted(); commits != 0 || written != 0 {
+	if commits, written := y.totals(); commits != 0 || written != 0 {
 		t.Errorf("after a reset %d commits, %d rows", commits, written)
 	}
 }

@@ -15,10 +15,10 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// definition is a procedure on which a case can move for ever: to the checker
+// procedureFile is a procedure on which a case can move for ever: to the checker
 // and, since the applicant is waited for, back. It has what the real ones
 // have: a clock for the case, one for each visit, a guard on its data.
-const definition = `language: 1
+const procedureFile = `language: 1
 procedure: bench
 version: 1
 title: Đo tốc độ | Bench
@@ -46,8 +46,8 @@ states:
   done: {title: Xong | Done, outcome: done}
 `
 
-// district is where the bench's cases are.
-const district = `language: 1
+// districtFile is where the bench's cases are.
+const districtFile = `language: 1
 district: NAME
 calendar: vietnam
 units:
@@ -57,35 +57,35 @@ roles: {desk: [desk], checker: [office]}
 procedures: {bench: {version: 1}}
 `
 
-// city is the districts and cases of one load, and the engine that moves them:
+// fixture is the districts and cases of one load, and the engine that moves them:
 // one for all runs, which remembers what a node at work does.
-type city struct {
-	place     place
+type fixture struct {
+	db        database
 	engine    *engine.Engine
 	store     store.Store // the engine's, connected anew for each run
 	districts []string
-	cases     []moving
+	cases     []benchCase
 }
 
-// moving is a case that goes back and forth. One caller at a time moves it.
-type moving struct {
-	mu       sync.Mutex
-	district string
-	id       string
-	supply   bool // it waits for the applicant
+// benchCase is a case that goes back and forth. One caller at a time moves it.
+type benchCase struct {
+	mu        sync.Mutex
+	district  string
+	id        string
+	isWaiting bool // it waits for the applicant
 }
 
-func (c *city) names() []string { return c.districts }
+func (c *fixture) names() []string { return c.districts }
 
 // openEngine opens an engine on a fresh store of the place.
-func openEngine(ctx context.Context, p place, now func() time.Time) (*engine.Engine, store.Store, error) {
+func openEngine(ctx context.Context, p database, now func() time.Time) (*engine.Engine, store.Store, error) {
 	s, err := p.open(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
 	c := engine.Config{
 		Store: s, Calendars: procedures.Calendar, Now: now,
-		Procedures: func(string) ([]byte, error) { return []byte(definition), nil },
+		Procedures: func(string) ([]byte, error) { return []byte(procedureFile), nil },
 	}
 	if now != nil {
 		c.Skew = -1 // the bench's clock is its own
@@ -97,50 +97,50 @@ func openEngine(ctx context.Context, p place, now func() time.Time) (*engine.Eng
 	return e, s, err
 }
 
-// found makes districts and opens cases in them, in turn.
-func found(ctx context.Context, o Options, p place, districts int) (*city, error) {
+// newFixture makes districts and opens cases in them, in turn.
+func newFixture(ctx context.Context, o Options, p database, districts int) (*fixture, error) {
 	e, s, err := openEngine(ctx, p, nil)
 	if err != nil {
 		return nil, err
 	}
 	defer s.Close()
-	c := &city{place: p, engine: e, store: s, cases: make([]moving, o.Cases)}
+	c := &fixture{db: p, engine: e, store: s, cases: make([]benchCase, o.Cases)}
 	for i := range districts {
 		name := fmt.Sprintf("bench-%d-%03d", districts, i)
-		if _, err := e.Load(ctx, name+".yaml", []byte(strings.Replace(district, "NAME", name, 1)), nil); err != nil {
+		if _, err := e.Load(ctx, name+".yaml", []byte(strings.Replace(districtFile, "NAME", name, 1)), nil); err != nil {
 			return nil, err
 		}
 		c.districts = append(c.districts, name)
 	}
-	if err := c.past(ctx, e, o.History); err != nil {
+	if err := c.writeHistory(ctx, e, o.History); err != nil {
 		return nil, err
 	}
-	if err := c.fill(ctx, e); err != nil {
+	if err := c.openCases(ctx, e); err != nil {
 		return nil, err
 	}
 	// So much that the ceiling knows what moved cases look like.
 	for moved := 0; moved < len(c.cases); {
-		l, err := drive(ctx, 256, 0, o.Time, c.act(ctx, direct(e)))
+		l, err := runLoad(ctx, 256, 0, o.Time, c.moveRandomCase(ctx, direct(e)))
 		if err != nil {
 			return nil, err
 		}
-		moved += l.all
+		moved += l.total
 	}
 	return c, nil
 }
 
-// life is how many entries a case of the past has, from its opening to its end.
-const life = 20
+// entriesPerPastCase is how many entries a case of the past has, from its opening to its end.
+const entriesPerPastCase = 20
 
-// past writes a history of at least so many entries, as offices do: by cases
+// writeHistory writes a history of at least so many entries, as offices do: by cases
 // that went their way and are done.
-func (c *city) past(ctx context.Context, e *engine.Engine, entries int) error {
-	return together((entries+life-1)/life, func(i int) error {
-		k := moving{district: c.districts[i%len(c.districts)]}
+func (c *fixture) writeHistory(ctx context.Context, e *engine.Engine, entries int) error {
+	return inParallel((entries+entriesPerPastCase-1)/entriesPerPastCase, func(i int) error {
+		k := benchCase{district: c.districts[i%len(c.districts)]}
 		if err := k.open(ctx, e); err != nil {
 			return err
 		}
-		for range life - 2 {
+		for range entriesPerPastCase - 2 {
 			if err := k.move(ctx, direct(e)); err != nil {
 				return err
 			}
@@ -149,16 +149,16 @@ func (c *city) past(ctx context.Context, e *engine.Engine, entries int) error {
 	})
 }
 
-// fill opens the cases.
-func (c *city) fill(ctx context.Context, e *engine.Engine) error {
-	return together(len(c.cases), func(i int) error {
+// openCases opens the cases.
+func (c *fixture) openCases(ctx context.Context, e *engine.Engine) error {
+	return inParallel(len(c.cases), func(i int) error {
 		c.cases[i].district = c.districts[i%len(c.districts)]
 		return c.cases[i].open(ctx, e)
 	})
 }
 
-// together does n things, 256 at a time, until one fails.
-func together(n int, do func(i int) error) error {
+// inParallel does n things, 256 at a time, until one fails.
+func inParallel(n int, do func(i int) error) error {
 	var all sync.WaitGroup
 	var next atomic.Int64
 	errs := make([]error, 256)
@@ -175,17 +175,17 @@ func together(n int, do func(i int) error) error {
 	return errors.Join(errs...)
 }
 
-// running makes a run of a contender over new connections: when they end the server counts
+// withNewConnections makes a run of a contender over new connections: when they end the server counts
 // what they did.
-func (c *city) running(acts func(context.Context) func(int) error) func(context.Context, int, time.Duration, time.Duration) (load, error) {
-	return func(ctx context.Context, callers int, warm, measured time.Duration) (load, error) {
-		s, err := c.place.open(ctx)
+func (c *fixture) withNewConnections(acts func(context.Context) func(int) error) func(context.Context, int, time.Duration, time.Duration) (sample, error) {
+	return func(ctx context.Context, callers int, warm, measured time.Duration) (sample, error) {
+		s, err := c.db.open(ctx)
 		if err != nil {
-			return load{}, err
+			return sample{}, err
 		}
 		defer s.Close()
 		reconnect(c.store, s)
-		return drive(ctx, callers, warm, measured, acts(ctx))
+		return runLoad(ctx, callers, warm, measured, acts(ctx))
 	}
 }
 
@@ -199,8 +199,8 @@ func direct(e *engine.Engine) mover {
 	}
 }
 
-// act moves a case that nobody else is moving, chosen at random.
-func (c *city) act(ctx context.Context, do mover) func(int) error {
+// moveRandomCase moves a case that nobody else is moving, chosen at random.
+func (c *fixture) moveRandomCase(ctx context.Context, do mover) func(int) error {
 	return func(int) error {
 		k := &c.cases[rand.IntN(len(c.cases))]
 		for !k.mu.TryLock() {
@@ -211,7 +211,7 @@ func (c *city) act(ctx context.Context, do mover) func(int) error {
 	}
 }
 
-func (k *moving) open(ctx context.Context, e *engine.Engine) error {
+func (k *benchCase) open(ctx context.Context, e *engine.Engine) error {
 	a, err := e.OpenCase(ctx, engine.Opening{Procedure: "bench", Command: engine.Command{
 		District: k.district, Actor: "an", Values: map[string]string{"copies": "3"},
 	}})
@@ -220,18 +220,18 @@ func (k *moving) open(ctx context.Context, e *engine.Engine) error {
 }
 
 // move sends the case to the other of its two states.
-func (k *moving) move(ctx context.Context, do mover) error {
+func (k *benchCase) move(ctx context.Context, do mover) error {
 	event, actor := "ask", "binh"
-	if k.supply {
+	if k.isWaiting {
 		event, actor = "give", "an"
 	}
 	err := k.do(ctx, do, event, actor)
 	if err == nil {
-		k.supply = !k.supply
+		k.isWaiting = !k.isWaiting
 	}
 	return err
 }
 
-func (k *moving) do(ctx context.Context, do mover, event, actor string) error {
+func (k *benchCase) do(ctx context.Context, do mover, event, actor string) error {
 	return do(ctx, engine.Command{District: k.district, Case: k.id, Event: event, Actor: actor})
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// tally is what a store was asked to write.
-type tally struct {
+// writeCounter is what a store was asked to write.
+type writeCounter struct {
 	mu            sync.Mutex
 	commits, rows int64
 	moved         [2]store.Row // the last row with an even and an odd sequence
@@ -23,7 +23,7 @@ type average struct{ sum, n int }
 func (a *average) add(v int) { a.sum, a.n = a.sum+v, a.n+1 }
 
 // commit notes a commit. A commit of the ceiling's, two rows, has no changes.
-func (t *tally) commit(changes []store.Change, rows int64) {
+func (t *writeCounter) commit(changes []store.Change, rows int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.commits++
@@ -49,23 +49,23 @@ func (t *tally) commit(changes []store.Change, rows int64) {
 }
 
 // reset begins to count anew.
-func (t *tally) reset() {
+func (t *writeCounter) reset() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.commits, t.rows = 0, 0
 }
 
-// counted is how much was written since.
-func (t *tally) counted() (commits, rows int64) {
+// totals is how much was written since.
+func (t *writeCounter) totals() (commits, rows int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.commits, t.rows
 }
 
-// like is what moved cases looked like since it was last asked: the rows after
+// typicalMove is what moved cases looked like since it was last asked: the rows after
 // two moves, and an entry, each as long as all were on average. False while
 // none moved.
-func (t *tally) like() (rows [2]store.Row, entry store.Record, ok bool) {
+func (t *writeCounter) typicalMove() (rows [2]store.Row, entry store.Record, ok bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.moved[0].Seq == 0 || t.moved[1].Seq == 0 {
@@ -73,15 +73,15 @@ func (t *tally) like() (rows [2]store.Row, entry store.Record, ok bool) {
 	}
 	rows, entry = t.moved, t.entry
 	for i := range rows {
-		rows[i].Doc = stretch(rows[i].Doc, t.docs.sum/t.docs.n)
+		rows[i].Doc = resize(rows[i].Doc, t.docs.sum/t.docs.n)
 	}
-	entry.Bytes = stretch(entry.Bytes, t.entries.sum/t.entries.n)
+	entry.Bytes = resize(entry.Bytes, t.entries.sum/t.entries.n)
 	t.moved, t.docs, t.entries = [2]store.Row{}, average{}, average{}
 	return rows, entry, true
 }
 
-// stretch repeats or cuts b to n bytes.
-func stretch(b []byte, n int) []byte {
+// resize repeats or cuts b to n bytes.
+func resize(b []byte, n int) []byte {
 	out := make([]byte, 0, n+len(b))
 	for len(out) < n {
 		out = append(out, b...)
@@ -89,18 +89,18 @@ func stretch(b []byte, n int) []byte {
 	return out[:n]
 }
 
-// counting tells a tally of what a store is asked to write.
-type counting struct {
+// countingStore tells a tally of what a store is asked to write.
+type countingStore struct {
 	store.Store
-	tally *tally
-	after func() // each commit
+	counter *writeCounter
+	after   func() // each commit
 }
 
 // Commit implements [store.Committer].
-func (c *counting) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
+func (c *countingStore) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
 	out, err := c.Store.Commit(ctx, changes)
 	c.after()
-	c.tally.commit(changes, rowsOf(changes))
+	c.counter.commit(changes, rowsOf(changes))
 	return out, err
 }
 
@@ -115,11 +115,11 @@ func rowsOf(changes []store.Change) (n int64) {
 	return n + int64(2*len(districts))
 }
 
-// countingWall is a counting whose store has a clock of its own.
-type countingWall struct{ *counting }
+// countingWallStore is a counting whose store has a clock of its own.
+type countingWallStore struct{ *countingStore }
 
 // WallTime implements [store.WallClock].
-func (c countingWall) WallTime(ctx context.Context) (time.Time, error) {
+func (c countingWallStore) WallTime(ctx context.Context) (time.Time, error) {
 	return c.Store.(store.WallClock).WallTime(ctx)
 }
 
@@ -127,18 +127,18 @@ func (c countingWall) WallTime(ctx context.Context) (time.Time, error) {
 // of another of its kind.
 func reconnect(s, other store.Store) {
 	switch s := s.(type) {
-	case countingWall:
-		s.Store = other.(countingWall).Store
-	case *counting:
-		s.Store = other.(*counting).Store
+	case countingWallStore:
+		s.Store = other.(countingWallStore).Store
+	case *countingStore:
+		s.Store = other.(*countingStore).Store
 	}
 }
 
-// counted wraps a store; after is called after each commit.
-func counted(s store.Store, t *tally, after func()) store.Store {
-	c := &counting{Store: s, tally: t, after: after}
+// newCountingStore wraps a store; after is called after each commit.
+func newCountingStore(s store.Store, t *writeCounter, after func()) store.Store {
+	c := &countingStore{Store: s, counter: t, after: after}
 	if _, ok := s.(store.WallClock); ok {
-		return countingWall{c}
+		return countingWallStore{c}
 	}
 	return c
 }

@@ -10,35 +10,35 @@ import (
 	"time"
 )
 
-// load is one run of one contender.
-type load struct {
-	done    int           // transitions acknowledged while it was measured
-	lasted  time.Duration // the measure
-	all     int           // with those of the warm-up
-	waits   []time.Duration
-	commits int64
-	rows    int64
-	wal     int64
-	cpu     time.Duration
+// sample is one run of one contender.
+type sample struct {
+	measured  int           // transitions acknowledged while it was measured
+	duration  time.Duration // the measure
+	total     int           // with those of the warm-up
+	latencies []time.Duration
+	commits   int64
+	rows      int64
+	wal       int64
+	cpu       time.Duration
 }
 
-func (l *load) rate() float64 { return float64(l.done) / l.lasted.Seconds() }
+func (l *sample) rate() float64 { return float64(l.measured) / l.duration.Seconds() }
 
 // quantile of the waits, by nearest rank, in milliseconds.
-func (l *load) quantile(p int) float64 {
-	if len(l.waits) == 0 {
+func (l *sample) quantile(p int) float64 {
+	if len(l.latencies) == 0 {
 		return 0
 	}
-	slices.Sort(l.waits)
-	return l.waits[max(0, (p*len(l.waits)+99)/100-1)].Seconds() * 1000
+	slices.Sort(l.latencies)
+	return l.latencies[max(0, (p*len(l.latencies)+99)/100-1)].Seconds() * 1000
 }
 
-// drive has callers act without pause: a warm-up, in which each acts at least
+// runLoad has callers act without pause: a warm-up, in which each acts at least
 // once and caches fill, then the measure, which goes on until something was done.
-func drive(ctx context.Context, callers int, warm, measured time.Duration, act func(caller int) error) (load, error) {
+func runLoad(ctx context.Context, callers int, warm, measured time.Duration, act func(caller int) error) (sample, error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	var l load
+	var l sample
 	var mu sync.Mutex
 	var failed error
 	var measuring atomic.Bool
@@ -67,30 +67,30 @@ func drive(ctx context.Context, callers int, warm, measured time.Duration, act f
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			l.all += total
-			l.waits = append(l.waits, waits...)
+			l.total += total
+			l.latencies = append(l.latencies, waits...)
 		})
 	}
-	for pause(ctx, warm); ctx.Err() == nil && warmed.Load() < int64(callers); {
-		pause(ctx, time.Millisecond)
+	for sleep(ctx, warm); ctx.Err() == nil && warmed.Load() < int64(callers); {
+		sleep(ctx, time.Millisecond)
 	}
 	measuring.Store(true)
 	from := time.Now()
-	for pause(ctx, measured); ctx.Err() == nil && counted.Load() == 0; {
-		pause(ctx, time.Millisecond)
+	for sleep(ctx, measured); ctx.Err() == nil && counted.Load() == 0; {
+		sleep(ctx, time.Millisecond)
 	}
-	l.lasted = time.Since(from)
+	l.duration = time.Since(from)
 	measuring.Store(false)
 	stop()
 	all.Wait()
-	l.done = len(l.waits)
-	if failed == nil && l.done == 0 {
+	l.measured = len(l.latencies)
+	if failed == nil && l.measured == 0 {
 		failed = context.Cause(ctx) // it was ended from outside
 	}
 	return l, failed
 }
 
-func pause(ctx context.Context, d time.Duration) {
+func sleep(ctx context.Context, d time.Duration) {
 	t := time.NewTimer(d)
 	defer t.Stop()
 	select {
@@ -108,24 +108,24 @@ func ownCPU() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// steps tells how far a run has come.
-type steps struct {
-	tell   func(done, of int)
-	at, of int
+// progress tells how far a run has come.
+type progress struct {
+	report       func(done, of int)
+	count, total int
 }
 
-func (s *steps) done() {
-	s.at++
-	s.tell(s.at, s.of)
+func (s *progress) step() {
+	s.count++
+	s.report(s.count, s.total)
 }
 
-func (o Options) steps() int {
+func (o Options) stepCount() int {
 	each := len(o.Districts) * (1 + o.Rounds*(1+len(o.Callers)))
 	if o.Pending > 0 {
 		each += timerSteps
 	}
 	if o.City > 0 {
-		each += 1 + len(o.Callers)*questions
+		each += 1 + len(o.Callers)*queryCount
 	}
 	all := each * len(o.Stores)
 	if o.Events > 0 {

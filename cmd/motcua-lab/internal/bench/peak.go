@@ -7,12 +7,12 @@ import (
 	"strings"
 )
 
-// forgetPeak has Linux count the peak of this process's memory anew.
-func forgetPeak() { _ = os.WriteFile("/proc/self/clear_refs", []byte("5"), 0) }
+// resetPeakMemory has Linux count the peak of this process's memory anew.
+func resetPeakMemory() { _ = os.WriteFile("/proc/self/clear_refs", []byte("5"), 0) }
 
-// peak is the most memory that a process held since it began or forgot, in bytes; nil
+// peakMemory is the most memory that a process held since it began or forgot, in bytes; nil
 // where the system does not tell.
-func peak(process int) *int64 {
+func peakMemory(process int) *int64 {
 	b, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", process))
 	for line := range strings.Lines(string(b)) {
 		if rest, found := strings.CutPrefix(line, "VmHWM:"); found {

@@ -17,31 +17,31 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// place is a database that is measured.
-type place interface {
+// database is a database that is measured.
+type database interface {
 	name() string
 	version(ctx context.Context) (string, error)
 	// open connects anew.
 	open(ctx context.Context) (store.Store, error)
-	// ceiling makes what the database itself allows, over these districts.
-	ceiling(ctx context.Context, districts []string) (*limit, error)
-	// count adds to a load what it cost the database.
-	count(ctx context.Context, run func() (load, error)) (load, error)
-	// settle brings the database to rest before a comparison.
-	settle(ctx context.Context) error
+	// newCeiling makes what the database itself allows, over these districts.
+	newCeiling(ctx context.Context, districts []string) (*limit, error)
+	// measure adds to a load what it cost the database.
+	measure(ctx context.Context, run func() (sample, error)) (sample, error)
+	// vacuum brings the database to rest before a comparison.
+	vacuum(ctx context.Context) error
 	// address is what motcua takes as --db.
 	address() string
-	// spread gives other districts the summaries that one has.
-	spread(ctx context.Context, from string, to []string) error
-	// hold keeps an old snapshot open, as a long report does; nil where there
+	// copySummaries gives other districts the summaries that one has.
+	copySummaries(ctx context.Context, from string, to []string) error
+	// holdSnapshot keeps an old snapshot open, as a long report does; nil where there
 	// is nothing to hold.
-	hold(ctx context.Context) (release func(), err error)
+	holdSnapshot(ctx context.Context) (release func(), err error)
 	close()
 }
 
 // limit is a ceiling ready to run.
 type limit struct {
-	run   func(ctx context.Context, callers int, warm, measured time.Duration) (load, error)
+	run   func(ctx context.Context, callers int, warm, measured time.Duration) (sample, error)
 	close func()
 }
 
@@ -55,14 +55,14 @@ func InUse(err error) bool { return errors.Is(err, errInUse) }
 // Missing reports whether PostgreSQL was to be started and is not installed.
 func Missing(err error) bool { return errors.Is(err, pgtest.ErrMissing) }
 
-func openPlace(ctx context.Context, name string, o Options) (place, error) {
+func openDatabase(ctx context.Context, name string, o Options) (database, error) {
 	if name == "sqlite" {
 		dir, err := os.MkdirTemp("", "motcua-bench-")
-		p := &file{dir: dir}
+		p := &sqliteDB{dir: dir}
 		p.wal.path = p.path()
 		return p, err
 	}
-	p := &server{url: o.URL}
+	p := &postgresDB{url: o.URL}
 	if p.url == "" {
 		c, err := pgtest.NewCluster("shared_buffers = 1GB", "max_wal_size = 4GB", "checkpoint_timeout = 1h")
 		if err != nil {
@@ -88,37 +88,37 @@ func openPlace(ctx context.Context, name string, o Options) (place, error) {
 	return p, nil
 }
 
-// server is a PostgreSQL database.
-type server struct {
+// postgresDB is a PostgreSQL database.
+type postgresDB struct {
 	url     string
 	cluster *pgtest.Cluster // nil: it is not ours
 	meter   *pgMeter
-	tally   tally
+	counter writeCounter
 }
 
-func (p *server) name() string { return "postgres" }
+func (p *postgresDB) name() string { return "postgres" }
 
-func (p *server) version(ctx context.Context) (string, error) { return p.meter.Version(ctx) }
+func (p *postgresDB) version(ctx context.Context) (string, error) { return p.meter.Version(ctx) }
 
-func (p *server) open(ctx context.Context) (store.Store, error) {
+func (p *postgresDB) open(ctx context.Context) (store.Store, error) {
 	s, err := postgres.Open(ctx, postgres.Config{URL: p.url, Mode: postgres.Create})
 	if err != nil {
 		return nil, err
 	}
-	return counted(s, &p.tally, func() {}), nil
+	return newCountingStore(s, &p.counter, func() {}), nil
 }
 
-func (p *server) settle(ctx context.Context) error { return p.meter.Vacuum(ctx) }
+func (p *postgresDB) vacuum(ctx context.Context) error { return p.meter.Vacuum(ctx) }
 
-func (p *server) address() string { return p.url }
+func (p *postgresDB) address() string { return p.url }
 
-func (p *server) spread(ctx context.Context, from string, to []string) error {
+func (p *postgresDB) copySummaries(ctx context.Context, from string, to []string) error {
 	return p.meter.Spread(ctx, from, to)
 }
 
-func (p *server) hold(ctx context.Context) (func(), error) { return p.meter.Hold(ctx) }
+func (p *postgresDB) holdSnapshot(ctx context.Context) (func(), error) { return p.meter.Hold(ctx) }
 
-func (p *server) close() {
+func (p *postgresDB) close() {
 	if p.meter != nil {
 		_ = p.meter.Close()
 	}
@@ -127,26 +127,26 @@ func (p *server) close() {
 	}
 }
 
-func (p *server) count(ctx context.Context, run func() (load, error)) (load, error) {
+func (p *postgresDB) measure(ctx context.Context, run func() (sample, error)) (sample, error) {
 	before, err := p.meter.Read(ctx)
 	if err != nil {
-		return load{}, err
+		return sample{}, err
 	}
-	p.tally.reset()
+	p.counter.reset()
 	own := ownCPU()
 	l, err := run()
 	if err != nil {
 		return l, err
 	}
 	own = ownCPU() - own
-	l.commits, _ = p.tally.counted()
+	l.commits, _ = p.counter.totals()
 	after, err := p.meter.Read(ctx)
 	d := after.Sub(before)
 	l.rows, l.wal, l.cpu = d.Rows, d.WAL, d.CPU+own
 	return l, err
 }
 
-func (p *server) ceiling(ctx context.Context, districts []string) (*limit, error) {
+func (p *postgresDB) newCeiling(ctx context.Context, districts []string) (*limit, error) {
 	c, err := p.meter.newCeiling(ctx, strings.Join(districts, ","), ceilingCallers)
 	if err != nil {
 		return nil, err
@@ -154,22 +154,22 @@ func (p *server) ceiling(ctx context.Context, districts []string) (*limit, error
 	free := newFree(c.Cases())
 	var callers []*pgCaller
 	return &limit{
-		run: func(ctx context.Context, n int, warm, measured time.Duration) (load, error) {
-			if rows, entry, ok := p.tally.like(); ok {
+		run: func(ctx context.Context, n int, warm, measured time.Duration) (sample, error) {
+			if rows, entry, ok := p.counter.typicalMove(); ok {
 				c.Like(rows, entry)
 			}
 			callers = callers[:0]
 			for range n {
 				k, err := c.connect(ctx)
 				if err != nil {
-					return load{}, err
+					return sample{}, err
 				}
 				defer k.Disconnect()
 				callers = append(callers, k)
 			}
-			return drive(ctx, n, warm, measured, func(w int) error {
+			return runLoad(ctx, n, warm, measured, func(w int) error {
 				err := free.with(func(i int) error { return callers[w].Move(ctx, i) })
-				p.tally.commit(nil, 2)
+				p.counter.commit(nil, 2)
 				return err
 			})
 		},
@@ -177,68 +177,68 @@ func (p *server) ceiling(ctx context.Context, districts []string) (*limit, error
 	}, nil
 }
 
-// file is a SQLite database.
-type file struct {
-	dir   string
-	tally tally
-	wal   walFile
+// sqliteDB is a SQLite database.
+type sqliteDB struct {
+	dir     string
+	counter writeCounter
+	wal     walCounter
 }
 
-func (p *file) name() string { return "sqlite" }
+func (p *sqliteDB) name() string { return "sqlite" }
 
-func (p *file) path() string { return filepath.Join(p.dir, "bench.db") }
+func (p *sqliteDB) path() string { return filepath.Join(p.dir, "bench.db") }
 
-func (p *file) version(context.Context) (string, error) { return "(modernc.org/sqlite)", nil }
+func (p *sqliteDB) version(context.Context) (string, error) { return "(modernc.org/sqlite)", nil }
 
-func (p *file) open(ctx context.Context) (store.Store, error) {
+func (p *sqliteDB) open(ctx context.Context) (store.Store, error) {
 	s, err := sqlite.Open(ctx, sqlite.Config{Path: p.path(), Mode: sqlite.Create})
 	if err != nil {
 		return nil, err
 	}
-	return counted(s, &p.tally, p.wal.look), nil
+	return newCountingStore(s, &p.counter, p.wal.poll), nil
 }
 
-func (p *file) settle(context.Context) error { return nil }
+func (p *sqliteDB) vacuum(context.Context) error { return nil }
 
-func (p *file) address() string { return p.path() }
+func (p *sqliteDB) address() string { return p.path() }
 
-func (p *file) spread(ctx context.Context, from string, to []string) error {
+func (p *sqliteDB) copySummaries(ctx context.Context, from string, to []string) error {
 	return spreadSQLite(ctx, p.path(), from, to)
 }
 
-func (p *file) hold(context.Context) (func(), error) { return nil, nil }
+func (p *sqliteDB) holdSnapshot(context.Context) (func(), error) { return nil, nil }
 
-func (p *file) close() {
+func (p *sqliteDB) close() {
 	p.wal.close()
 	_ = os.RemoveAll(p.dir)
 }
 
-func (p *file) count(_ context.Context, run func() (load, error)) (load, error) {
-	p.tally.reset()
-	p.wal.begin()
+func (p *sqliteDB) measure(_ context.Context, run func() (sample, error)) (sample, error) {
+	p.counter.reset()
+	p.wal.reset()
 	own := ownCPU()
 	l, err := run()
 	l.cpu = ownCPU() - own
-	l.commits, l.rows = p.tally.counted()
-	l.wal = p.wal.counted()
+	l.commits, l.rows = p.counter.totals()
+	l.wal = p.wal.total()
 	return l, err
 }
 
-func (p *file) ceiling(ctx context.Context, districts []string) (*limit, error) {
+func (p *sqliteDB) newCeiling(ctx context.Context, districts []string) (*limit, error) {
 	c, err := openSQLiteCeiling(ctx, p.path(), districts)
 	if err != nil {
 		return nil, err
 	}
 	free := newFree(c.Cases())
 	return &limit{
-		run: func(ctx context.Context, n int, warm, measured time.Duration) (load, error) {
-			if rows, entry, ok := p.tally.like(); ok {
+		run: func(ctx context.Context, n int, warm, measured time.Duration) (sample, error) {
+			if rows, entry, ok := p.counter.typicalMove(); ok {
 				c.Like(rows, entry)
 			}
-			return drive(ctx, n, warm, measured, func(int) error {
+			return runLoad(ctx, n, warm, measured, func(int) error {
 				err := free.with(func(i int) error { return c.Move(ctx, i) })
-				p.wal.look()
-				p.tally.commit(nil, 2)
+				p.wal.poll()
+				p.counter.commit(nil, 2)
 				return err
 			})
 		},

@@ -26,9 +26,9 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// Reading is what was measured of reading histories: our own journals for
+// ReadResult is what was measured of reading histories: our own journals for
 // findings, and a foreign log for its figures.
-type Reading struct {
+type ReadResult struct {
 	// Folded are entries read a second with all indicators of the standard
 	// framework, Applied those that are only applied to the case: what no fold
 	// can exceed. Both the median of the rounds.
@@ -45,9 +45,9 @@ type Reading struct {
 	Peak *int64 `json:"peak_bytes"`
 }
 
-// reading measures both, contenders in turn in every round.
-func reading(ctx context.Context, o Options, steps *steps) (*Reading, error) {
-	r := &Reading{Events: o.Events / 10 * 10}
+// measureReading measures both, contenders in turn in every round.
+func measureReading(ctx context.Context, o Options, steps *progress) (*ReadResult, error) {
+	r := &ReadResult{Events: o.Events / 10 * 10}
 	j, err := newJournal(ctx)
 	if err != nil {
 		return nil, err
@@ -65,15 +65,15 @@ func reading(ctx context.Context, o Options, steps *steps) (*Reading, error) {
 	if err := z.Close(); err != nil {
 		return nil, err
 	}
-	forgetPeak()
+	resetPeakMemory()
 	var folded, applied, whole, floor, ratio []float64
 	for range o.Rounds {
 		for _, c := range []struct {
 			to  *[]float64
 			run func() (float64, error)
 		}{
-			{&floor, func() (float64, error) { return once(log, tokenise) }},
-			{&whole, func() (float64, error) { return once(log, analyse) }},
+			{&floor, func() (float64, error) { return timeRead(log, tokenise) }},
+			{&whole, func() (float64, error) { return timeRead(log, analyse) }},
 			{&applied, func() (float64, error) { return j.rate(ctx, o.Time, j.apply) }},
 			{&folded, func() (float64, error) { return j.rate(ctx, o.Time, j.fold) }},
 		} {
@@ -84,19 +84,19 @@ func reading(ctx context.Context, o Options, steps *steps) (*Reading, error) {
 			*c.to = append(*c.to, v)
 		}
 		ratio = append(ratio, whole[len(whole)-1]/floor[len(floor)-1])
-		steps.done()
+		steps.step()
 	}
-	r.Folded, _, _ = spread(folded)
-	r.Applied, _, _ = spread(applied)
-	r.Seconds, _, _ = spread(whole)
-	r.Floor, _, _ = spread(floor)
-	r.Ratio, _, _ = spread(ratio)
-	r.Peak = peak(os.Getpid())
+	r.Folded, _, _ = medianAndRange(folded)
+	r.Applied, _, _ = medianAndRange(applied)
+	r.Seconds, _, _ = medianAndRange(whole)
+	r.Floor, _, _ = medianAndRange(floor)
+	r.Ratio, _, _ = medianAndRange(ratio)
+	r.Peak = peakMemory(os.Getpid())
 	return r, nil
 }
 
-// once runs something over the whole log once, in seconds.
-func once(log *os.File, run func(io.Reader) error) (float64, error) {
+// timeRead runs something over the whole log once, in seconds.
+func timeRead(log *os.File, run func(io.Reader) error) (float64, error) {
 	if _, err := log.Seek(0, io.SeekStart); err != nil {
 		return 0, err
 	}
@@ -136,47 +136,47 @@ func analyse(in io.Reader) error {
 // journal is one case of the bench's procedure, long enough to be read again and
 // again.
 type journal struct {
-	book    *register.State
-	machine *procedure.Machine
-	entries []casefile.Entry
+	register *register.State
+	machine  *procedure.Machine
+	entries  []casefile.Entry
 }
 
-// ward is the district of a journal.
-const ward = "ward"
+// journalDistrict is the district of a journal.
+const journalDistrict = "ward"
 
-// moves is how often the case of a journal goes back and forth.
-const moves = 100
+// journalRoundTrips is how often the case of a journal goes back and forth.
+const journalRoundTrips = 100
 
 func newJournal(ctx context.Context) (*journal, error) {
 	s := memory.New(memory.Config{Virtual: true})
 	e, err := engine.Open(ctx, engine.Config{
 		Store: s, Calendars: procedures.Calendar, Indicators: procedures.Framework,
-		Procedures: func(string) ([]byte, error) { return []byte(definition), nil },
+		Procedures: func(string) ([]byte, error) { return []byte(procedureFile), nil },
 	})
 	if err != nil {
 		return nil, err
 	}
-	if _, err := e.Load(ctx, "district.yaml", []byte(strings.Replace(district, "NAME", ward, 1)), nil); err != nil {
+	if _, err := e.Load(ctx, "district.yaml", []byte(strings.Replace(districtFile, "NAME", journalDistrict, 1)), nil); err != nil {
 		return nil, err
 	}
 	now := noon
 	a, err := e.OpenCase(ctx, engine.Opening{Procedure: "bench", Command: engine.Command{
-		District: ward, Actor: "an", Values: map[string]string{"copies": "3"}, At: now,
+		District: journalDistrict, Actor: "an", Values: map[string]string{"copies": "3"}, At: now,
 	}})
 	if err != nil {
 		return nil, err
 	}
-	for range moves {
+	for range journalRoundTrips {
 		for _, c := range []engine.Command{{Event: "ask", Actor: "binh"}, {Event: "give", Actor: "an"}} {
 			now = now.Add(time.Hour)
-			c.District, c.Case, c.At = ward, a.Case, now
+			c.District, c.Case, c.At = journalDistrict, a.Case, now
 			if _, err := e.Do(ctx, c); err != nil {
 				return nil, err
 			}
 		}
 	}
 	j := &journal{}
-	for rec, err := range s.Journal(ctx, ward, uuid.MustParse(a.Case), 0) {
+	for rec, err := range s.Journal(ctx, journalDistrict, uuid.MustParse(a.Case), 0) {
 		if err != nil {
 			return nil, err
 		}
@@ -187,7 +187,7 @@ func newJournal(ctx context.Context) (*journal, error) {
 		j.entries = append(j.entries, entry)
 	}
 	var records []register.Record
-	for rec, err := range s.Register(ctx, ward, 0) {
+	for rec, err := range s.Register(ctx, journalDistrict, 0) {
 		if err != nil {
 			return nil, err
 		}
@@ -197,11 +197,11 @@ func newJournal(ctx context.Context) (*journal, error) {
 		}
 		records = append(records, r)
 	}
-	if j.book, err = register.Fold(ward, records); err != nil {
+	if j.register, err = register.Fold(journalDistrict, records); err != nil {
 		return nil, err
 	}
 	var faults source.Faults
-	j.machine, _, faults = source.Procedure("bench.yaml", []byte(definition), nil)
+	j.machine, _, faults = source.Procedure("bench.yaml", []byte(procedureFile), nil)
 	return j, faults.Err()
 }
 
@@ -231,6 +231,6 @@ func (j *journal) apply() error {
 }
 
 func (j *journal) fold() error {
-	_, err := finding.Of(j.book, j.machine, j.entries, j.entries[len(j.entries)-1].At)
+	_, err := finding.Of(j.register, j.machine, j.entries, j.entries[len(j.entries)-1].At)
 	return err
 }

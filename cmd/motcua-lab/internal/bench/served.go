@@ -21,27 +21,27 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Served is how `motcua serve` answers over one store that has a whole city: Summaries of
+// ServerResult is how `motcua serve` answers over one store that has a whole city: Summaries of
 // cases in 120 districts, of which some have Cases that can be read and moved, too.
-type Served struct {
+type ServerResult struct {
 	Store     string `json:"store"`
 	Districts int    `json:"districts"`
 	Summaries int    `json:"summaries"`
 	Cases     int    `json:"cases"`
-	// Start is how many seconds after it was started the server first answered.
-	Start float64 `json:"first_answer_seconds"`
+	// FirstAnswer is how many seconds after it was started the server first answered.
+	FirstAnswer float64 `json:"first_answer_seconds"`
 	// Peak is the most memory that it held, in bytes; null where the system does not tell.
-	Peak    *int64   `json:"peak_bytes"`
-	Answers []Answer `json:"answers"`
+	Peak      *int64    `json:"peak_bytes"`
+	Latencies []Latency `json:"answers"`
 	// Memory is what the server held during a long load, in order.
-	Memory []Memory `json:"memory,omitempty"`
+	Memory []MemorySample `json:"memory,omitempty"`
 	// Behind is how many seconds after that load the overview told of all that was done;
 	// null when that took longer than the load.
 	Behind *float64 `json:"behind_seconds,omitempty"`
 }
 
-// Answer is how long one question takes, asked over HTTP or of the library.
-type Answer struct {
+// Latency is how long one question takes, asked over HTTP or of the library.
+type Latency struct {
 	Question  string  `json:"question"`
 	Over      string  `json:"over"` // "http" or "engine"
 	Callers   int     `json:"callers"`
@@ -54,13 +54,13 @@ const (
 	cityDistricts = 120
 	busyDistricts = 8 // those with cases behind their summaries
 	fullPage      = 5000
-	questions     = 14
+	queryCount    = 14
 )
 
-// serve fills a city, starts the server on it and asks what people ask.
-func serve(ctx context.Context, o Options, p place, steps *steps) (s Served, err error) {
-	s = Served{Store: p.name(), Districts: cityDistricts}
-	c, err := found(ctx, o, p, busyDistricts)
+// measureServer fills a city, starts the server on it and asks what people ask.
+func measureServer(ctx context.Context, o Options, p database, steps *progress) (s ServerResult, err error) {
+	s = ServerResult{Store: p.name(), Districts: cityDistricts}
+	c, err := newFixture(ctx, o, p, busyDistricts)
 	if err != nil {
 		return s, err
 	}
@@ -71,28 +71,28 @@ func serve(ctx context.Context, o Options, p place, steps *steps) (s Served, err
 	defer db.Close()
 	reconnect(c.store, db)
 	s.Cases = len(c.cases)
-	if s.Summaries, err = c.grow(ctx, o.City); err != nil {
+	if s.Summaries, err = c.growToCity(ctx, o.City); err != nil {
 		return s, fmt.Errorf("filling: %w", err)
 	}
-	if err := p.settle(ctx); err != nil {
+	if err := p.vacuum(ctx); err != nil {
 		return s, err
 	}
-	w := &web{client: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 4096}}, tokens: map[string]string{}}
+	w := &client{http: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 4096}}, tokens: map[string]string{}}
 	people, err := access.New(c.engine, access.Config{})
 	if err != nil {
 		return s, err
 	}
-	if err := w.admit(ctx, people, c.districts); err != nil {
+	if err := w.issueTokens(ctx, people, c.districts); err != nil {
 		return s, err
 	}
 	if w.tokens["auditor"], _, err = people.NewToken(ctx, c.districts[0], "chi", 24*time.Hour); err != nil {
 		return s, err
 	}
-	slip, err := c.slip(ctx)
+	slip, err := c.lookupPath(ctx)
 	if err != nil {
 		return s, err
 	}
-	steps.done()
+	steps.step()
 	papers, err := os.MkdirTemp("", "motcua-papers-")
 	if err != nil {
 		return s, err
@@ -108,12 +108,12 @@ func serve(ctx context.Context, o Options, p place, steps *steps) (s Served, err
 			err = stopped
 		}
 	}()
-	if err := w.ask(ctx, c.districts[0], "binh", http.MethodGet, "/api/v1/mine?limit=50", ""); err != nil {
+	if err := w.sendAs(ctx, c.districts[0], "binh", http.MethodGet, "/api/v1/mine?limit=50", ""); err != nil {
 		return s, err
 	}
-	s.Start = time.Since(began).Seconds()
+	s.FirstAnswer = time.Since(began).Seconds()
 	for _, callers := range o.Callers {
-		for _, q := range c.questions(w, slip) {
+		for _, q := range c.queries(w, slip) {
 			for _, by := range []struct {
 				over string
 				ask  func(context.Context) error
@@ -121,30 +121,30 @@ func serve(ctx context.Context, o Options, p place, steps *steps) (s Served, err
 				if by.ask == nil {
 					continue
 				}
-				l, err := drive(ctx, callers, o.Time/4, o.Time, func(int) error { return by.ask(ctx) })
+				l, err := runLoad(ctx, callers, o.Time/4, o.Time, func(int) error { return by.ask(ctx) })
 				if err != nil {
 					return s, fmt.Errorf("%s, %s: %w", q.name, by.over, err)
 				}
-				s.Answers = append(s.Answers, Answer{q.name, by.over, callers, l.rate(), l.quantile(50), l.quantile(99)})
+				s.Latencies = append(s.Latencies, Latency{q.name, by.over, callers, l.rate(), l.quantile(50), l.quantile(99)})
 			}
-			steps.done()
+			steps.step()
 		}
 	}
 	if o.Steady > 0 {
-		if s.Memory, err = w.steady(ctx, c, c.questions(w, slip)[2:], o.Steady); err != nil {
+		if s.Memory, err = w.runSteadyLoad(ctx, c, c.queries(w, slip)[2:], o.Steady); err != nil {
 			return s, fmt.Errorf("steady load: %w", err)
 		}
 		if s.Behind, err = w.catchUp(ctx, o.Steady); err != nil {
 			return s, err
 		}
 	}
-	s.Peak = peak(program.Process.Pid)
+	s.Peak = peakMemory(program.Process.Pid)
 	return s, nil
 }
 
-// grow gives the city its other districts, and all of them summaries, until there are so
+// growToCity gives the city its other districts, and all of them summaries, until there are so
 // many. It returns how many there are.
-func (c *city) grow(ctx context.Context, rows int) (int, error) {
+func (c *fixture) growToCity(ctx context.Context, rows int) (int, error) {
 	first := c.districts[0]
 	names := c.districts
 	for i := len(names); i < cityDistricts; i++ {
@@ -155,7 +155,7 @@ func (c *city) grow(ctx context.Context, rows int) (int, error) {
 		if i == 0 {
 			audit, units = "audit", units+"  audit: {title: Thanh tra | Audit, head: chi, officers: {chi: [auditor]}}\n"
 		}
-		text := strings.NewReplacer("NAME", name, "units:\n", units, "roles: {", "roles: {auditor: ["+audit+"], ").Replace(district)
+		text := strings.NewReplacer("NAME", name, "units:\n", units, "roles: {", "roles: {auditor: ["+audit+"], ").Replace(districtFile)
 		if _, err := c.engine.Load(ctx, name+".yaml", []byte(text), nil); err != nil {
 			return 0, err
 		}
@@ -171,18 +171,18 @@ func (c *city) grow(ctx context.Context, rows int) (int, error) {
 	for done := 0; done < each; done += fullPage {
 		page := make([]store.Summary, min(fullPage, each-done))
 		for i := range page {
-			page[i] = ended(done+i, made[0].Edition)
+			page[i] = pastSummary(done+i, made[0].Edition)
 		}
 		if err := c.store.Summarise(ctx, model, "", 0, 0, page); err != nil {
 			return 0, err
 		}
 	}
-	return each*cityDistricts + len(c.cases), c.place.spread(ctx, model, names[:len(names)-1])
+	return each*cityDistricts + len(c.cases), c.db.copySummaries(ctx, model, names[:len(names)-1])
 }
 
-// ended is the summary of the nth case of a past year: one in nine was late, and something
+// pastSummary is the summary of the nth case of a past year: one in nine was late, and something
 // was found in three of seven. No case lies behind it.
-func ended(n int, edition int64) store.Summary {
+func pastSummary(n int, edition int64) store.Summary {
 	opened := time.Now().UTC().Truncate(time.Hour).Add(-time.Duration(n%8760+1000) * time.Hour)
 	r := store.Summary{
 		Case: uuid.UUID{6: 0x70, 8: 0x80}, Seq: int64(n%12) + 3, Edition: edition, Procedure: "bench", State: "done", Outcome: "done",
@@ -197,15 +197,15 @@ func ended(n int, edition int64) store.Summary {
 	return r
 }
 
-// question is what somebody asks of a city, of the library and over HTTP. Pages have no
+// query is what somebody asks of a city, of the library and over HTTP. Pages have no
 // function of the library.
-type question struct {
+type query struct {
 	name         string
 	engine, http func(context.Context) error
 }
 
-// slip is where the code on the receipt of a case leads.
-func (c *city) slip(ctx context.Context) (path string, err error) {
+// lookupPath is where the code on the receipt of a case leads.
+func (c *fixture) lookupPath(ctx context.Context) (path string, err error) {
 	k := &c.cases[0]
 	there, err := c.engine.Case(ctx, k.district, k.id)
 	if err != nil {
@@ -217,8 +217,8 @@ func (c *city) slip(ctx context.Context) (path string, err error) {
 
 // catchUp waits until the summaries tell of all that was done, but no longer than most, and
 // returns how many seconds that took.
-func (w *web) catchUp(ctx context.Context, most time.Duration) (*float64, error) {
-	for began := time.Now(); time.Since(began) < most; pause(ctx, 100*time.Millisecond) {
+func (w *client) catchUp(ctx context.Context, most time.Duration) (*float64, error) {
+	for began := time.Now(); time.Since(began) < most; sleep(ctx, 100*time.Millisecond) {
 		behind, err := w.metrics(ctx, "motcua_behind_entries")
 		if err != nil {
 			return nil, err
@@ -230,13 +230,13 @@ func (w *web) catchUp(ctx context.Context, most time.Duration) (*float64, error)
 	return nil, nil
 }
 
-// questions are asked about the districts that have cases. slip is the address of a receipt.
-func (c *city) questions(w *web, slip string) []question {
+// queries are asked about the districts that have cases. slip is the address of a receipt.
+func (c *fixture) queries(w *client, slip string) []query {
 	any := func() string { return c.districts[rand.IntN(len(c.districts))] }
 	get := func(officer, path string) func(context.Context) error {
 		return func(ctx context.Context) error {
 			d := any()
-			return w.ask(ctx, d, officer, http.MethodGet, strings.ReplaceAll(path, "NAME", d), "")
+			return w.sendAs(ctx, d, officer, http.MethodGet, strings.ReplaceAll(path, "NAME", d), "")
 		}
 	}
 	list := func(q engine.Query) func(context.Context) error {
@@ -250,8 +250,8 @@ func (c *city) questions(w *web, slip string) []question {
 	inspect := func(path string) func(context.Context) error {
 		return func(ctx context.Context) error { return w.send(ctx, w.tokens["auditor"], http.MethodGet, path, "") }
 	}
-	one := func() *moving { return &c.cases[rand.IntN(len(c.cases))] }
-	return []question{
+	one := func() *benchCase { return &c.cases[rand.IntN(len(c.cases))] }
+	return []query{
 		{"overview page", nil, inspect("/city")},
 		{"coverage", func(ctx context.Context) error {
 			_, err := c.engine.Overview(ctx, engine.Grouping{Procedure: true})
@@ -267,7 +267,7 @@ func (c *city) questions(w *web, slip string) []question {
 			return err
 		}, func(ctx context.Context) error {
 			k := one()
-			return w.ask(ctx, k.district, "binh", http.MethodGet, "/api/v1/cases/"+k.id, "")
+			return w.sendAs(ctx, k.district, "binh", http.MethodGet, "/api/v1/cases/"+k.id, "")
 		}},
 		{"my work page", nil, get("binh", "/")},
 		{"reception page", nil, get("an", "/reception")},
@@ -275,19 +275,19 @@ func (c *city) questions(w *web, slip string) []question {
 		{"audit page", nil, get("an", "/audit")},
 		{"case page", nil, func(ctx context.Context) error {
 			k := one()
-			return w.ask(ctx, k.district, "binh", http.MethodGet, "/cases/"+k.id, "")
+			return w.sendAs(ctx, k.district, "binh", http.MethodGet, "/cases/"+k.id, "")
 		}},
 		{"look-up page", nil, get("an", slip)},
-		{"move", func(ctx context.Context) error { return c.act(ctx, direct(c.engine))(0) }, func(ctx context.Context) error { return c.act(ctx, w.move)(0) }},
+		{"move", func(ctx context.Context) error { return c.moveRandomCase(ctx, direct(c.engine))(0) }, func(ctx context.Context) error { return c.moveRandomCase(ctx, w.move)(0) }},
 	}
 }
 
-// running is a program that was started here.
-type running struct{ *exec.Cmd }
+// serverProcess is a program that was started here.
+type serverProcess struct{ *exec.Cmd }
 
 // start runs `motcua serve` on a database, and finds out where it answers.
-func (w *web) start(ctx context.Context, program, db, papers string) (*running, error) {
-	r := &running{exec.CommandContext(ctx, program, "serve", "--json", "--db", db, "--papers", papers, "--listen", "127.0.0.1:0")}
+func (w *client) start(ctx context.Context, program, db, papers string) (*serverProcess, error) {
+	r := &serverProcess{exec.CommandContext(ctx, program, "serve", "--json", "--db", db, "--papers", papers, "--listen", "127.0.0.1:0")}
 	r.Cancel = func() error { return r.Process.Signal(syscall.SIGTERM) }
 	r.WaitDelay = time.Minute
 	out, err := r.StdoutPipe()
@@ -305,7 +305,7 @@ func (w *web) start(ctx context.Context, program, db, papers string) (*running, 
 	return r, nil
 }
 
-func (r *running) stop() error {
+func (r *serverProcess) stop() error {
 	_ = r.Process.Signal(syscall.SIGTERM) // it may have ended by itself, as Wait tells
 	return r.Wait()
 }

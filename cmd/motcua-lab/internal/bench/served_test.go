@@ -71,22 +71,22 @@ func serveFile(path string) error {
 
 func TestServed(t *testing.T) {
 	o := Options{Callers: []int{2}, Time: 20 * time.Millisecond, Cases: 512, City: 1200, Steady: 100 * time.Millisecond, Program: os.Args[0]}.withDefaults()
-	p, err := openPlace(t.Context(), "sqlite", o)
+	p, err := openDatabase(t.Context(), "sqlite", o)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer p.close()
-	s, err := serve(t.Context(), o, p, &steps{tell: func(int, int) {}})
+	s, err := measureServer(t.Context(), o, p, &progress{report: func(int, int) {}})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s.Summaries != 1712 || s.Cases != 512 || s.Start <= 0 || *s.Peak <= 0 || len(s.Answers) != questions+7 {
+	if s.Summaries != 1712 || s.Cases != 512 || s.FirstAnswer <= 0 || *s.Peak <= 0 || len(s.Latencies) != queryCount+7 {
 		t.Errorf("%+v", s)
 	}
 	if last := len(s.Memory) - 1; last < 1 || s.Memory[last].Seconds < 0.1 || s.Memory[last].Requests == 0 || s.Memory[last].Heap > s.Memory[last].Resident {
 		t.Errorf("%+v", s.Memory)
 	}
-	for _, a := range s.Answers {
+	for _, a := range s.Latencies {
 		if a.PerSecond <= 0 || a.P50 <= 0 || a.P99 < a.P50 {
 			t.Errorf("%+v", a)
 		}

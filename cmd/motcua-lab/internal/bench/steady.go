@@ -13,8 +13,8 @@ import (
 	"time"
 )
 
-// Memory is what a server held some time after a long load began, in bytes.
-type Memory struct {
+// MemorySample is what a server held some time after a long load began, in bytes.
+type MemorySample struct {
 	Seconds  float64 `json:"seconds"`
 	Requests int     `json:"requests"` // answered until then
 	Heap     int64   `json:"heap_bytes"`
@@ -22,13 +22,13 @@ type Memory struct {
 }
 
 const (
-	memories = 20 // of one load
-	feeds    = 10 // open at a time, each for some seconds
+	memorySamples = 20 // of one load
+	feeds         = 10 // open at a time, each for some seconds
 )
 
-// steady puts a server under the load of a working day, one request after the other:
+// runSteadyLoad puts a server under the load of a working day, one request after the other:
 // questions, documents, moves, beside feeds that come and go.
-func (w *web) steady(ctx context.Context, c *city, ask []question, lasts time.Duration) (all []Memory, err error) {
+func (w *client) runSteadyLoad(ctx context.Context, c *fixture, ask []query, lasts time.Duration) (all []MemorySample, err error) {
 	ctx, stop := context.WithCancel(ctx)
 	var listening sync.WaitGroup
 	defer listening.Wait()
@@ -37,12 +37,12 @@ func (w *web) steady(ctx context.Context, c *city, ask []question, lasts time.Du
 		listening.Go(func() {
 			for ctx.Err() == nil {
 				some, hangUp := context.WithTimeout(ctx, time.Duration(1+rand.IntN(10))*time.Second)
-				_ = w.ask(some, c.districts[rand.IntN(len(c.districts))], "an", http.MethodGet, "/api/v1/feed", "") // it ends in the middle
+				_ = w.sendAs(some, c.districts[rand.IntN(len(c.districts))], "an", http.MethodGet, "/api/v1/feed", "") // it ends in the middle
 				hangUp()
 			}
 		})
 	}
-	move := c.act(ctx, w.move)
+	move := c.moveRandomCase(ctx, w.move)
 	began, answered := time.Now(), 0
 	for next := time.Duration(0); ; answered++ {
 		if passed := time.Since(began); passed >= next {
@@ -54,13 +54,13 @@ func (w *web) steady(ctx context.Context, c *city, ask []question, lasts time.Du
 			if all = append(all, m); passed >= lasts {
 				return all, nil
 			}
-			next = passed.Truncate(lasts/memories) + lasts/memories
+			next = passed.Truncate(lasts/memorySamples) + lasts/memorySamples
 		}
 		switch n := answered % 20; {
 		case n < len(ask):
 			err = ask[n].http(ctx)
 		case n == len(ask):
-			err = w.ask(ctx, c.districts[0], "an", http.MethodPost, "/api/v1/documents", strings.Repeat(strconv.Itoa(answered), 10_000))
+			err = w.sendAs(ctx, c.districts[0], "an", http.MethodPost, "/api/v1/documents", strings.Repeat(strconv.Itoa(answered), 10_000))
 		default:
 			err = move(0)
 		}
@@ -71,19 +71,19 @@ func (w *web) steady(ctx context.Context, c *city, ask []question, lasts time.Du
 }
 
 // memory reads what a server holds.
-func (w *web) memory(ctx context.Context) (m Memory, err error) {
+func (w *client) memory(ctx context.Context) (m MemorySample, err error) {
 	all, err := w.metrics(ctx, "go_memstats_heap_inuse_bytes", "process_resident_memory_bytes")
-	return Memory{Heap: all[0], Resident: all[1]}, err
+	return MemorySample{Heap: all[0], Resident: all[1]}, err
 }
 
 // metrics reads figures that a server tells of itself.
-func (w *web) metrics(ctx context.Context, names ...string) ([]int64, error) {
+func (w *client) metrics(ctx context.Context, names ...string) ([]int64, error) {
 	values := make([]int64, len(names))
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, w.url+"/metrics", http.NoBody)
 	if err != nil {
 		return values, err
 	}
-	a, err := w.client.Do(r)
+	a, err := w.http.Do(r)
 	if err != nil {
 		return values, err
 	}

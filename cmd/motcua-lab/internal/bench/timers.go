@@ -14,9 +14,9 @@ import (
 	"github.com/motcua/motcua/engine/store/record"
 )
 
-// Timer is what was measured of timers on one store: Pending cases wait for an
+// TimerResult is what was measured of timers on one store: Pending cases wait for an
 // instant far away while Storm others, over 20 districts, fall due at one.
-type Timer struct {
+type TimerResult struct {
 	Store   string `json:"store"`
 	Pending int    `json:"pending"`
 	Storm   int    `json:"storm"`
@@ -39,18 +39,18 @@ type Timer struct {
 const (
 	timerDistricts = 20
 	timerSteps     = 5
-	seeds          = 500 // cases in a batch that is written beforehand
+	seedBatch      = 500 // cases in a batch that is written beforehand
 )
 
 // noon is when the cases of a storm are opened, by the clock of the bench.
 var noon = time.Date(2026, 3, 2, 5, 0, 0, 0, time.UTC)
 
-// timed is a procedure whose cases fall due an hour after they are opened.
-var timed = strings.NewReplacer("procedure: bench", "procedure: timed", "within: 30 working days", "within: 1 hours").Replace(definition)
+// timedProcedureFile is a procedure whose cases fall due an hour after they are opened.
+var timedProcedureFile = strings.NewReplacer("procedure: bench", "procedure: timed", "within: 30 working days", "within: 1 hours").Replace(procedureFile)
 
-// timers measures what falls due by itself.
-func timers(ctx context.Context, o Options, p place, steps *steps) (Timer, error) {
-	t := Timer{Store: p.name(), Pending: o.Pending, Storm: o.Storm}
+// measureTimers measures what falls due by itself.
+func measureTimers(ctx context.Context, o Options, p database, steps *progress) (TimerResult, error) {
+	t := TimerResult{Store: p.name(), Pending: o.Pending, Storm: o.Storm}
 	var clock atomic.Int64 // the bench's own: a storm does not wait for an hour
 	clock.Store(noon.UnixMicro())
 	e, s, err := openEngine(ctx, p, func() time.Time { return time.UnixMicro(clock.Load()) })
@@ -61,8 +61,8 @@ func timers(ctx context.Context, o Options, p place, steps *steps) (Timer, error
 	var districts []string
 	for i := range timerDistricts {
 		name := fmt.Sprintf("timers-%02d", i)
-		text := strings.NewReplacer("NAME", name, "bench: {version: 1}", "bench: {version: 1}, timed: {version: 1}").Replace(district)
-		if _, err := e.Publish(ctx, nil, engine.File{Name: "timed.yaml", Text: []byte(timed)}); err != nil {
+		text := strings.NewReplacer("NAME", name, "bench: {version: 1}", "bench: {version: 1}, timed: {version: 1}").Replace(districtFile)
+		if _, err := e.Publish(ctx, nil, engine.File{Name: "timed.yaml", Text: []byte(timedProcedureFile)}); err != nil {
 			return t, err
 		}
 		if _, err := e.Load(ctx, name+".yaml", []byte(text), nil); err != nil {
@@ -77,15 +77,15 @@ func timers(ctx context.Context, o Options, p place, steps *steps) (Timer, error
 		at        time.Duration
 	}{{"bench", o.Pending, time.Minute}, {"timed", o.Storm, 2 * time.Minute}, {"timed", second, 62 * time.Minute}} {
 		clock.Store(noon.Add(fill.at).UnixMicro())
-		if err := sow(ctx, e, s, districts, fill.procedure, fill.n); err != nil {
+		if err := seedCases(ctx, e, s, districts, fill.procedure, fill.n); err != nil {
 			return t, err
 		}
 		if err := e.Settle(ctx); err != nil { // the openings' log is read once, and was so long ago
 			return t, err
 		}
-		steps.done()
+		steps.step()
 	}
-	if err := p.settle(ctx); err != nil {
+	if err := p.vacuum(ctx); err != nil {
 		return t, err
 	}
 	if t.EmptyBefore, err = emptySweep(ctx, s, districts, time.Time{}); err != nil {
@@ -98,16 +98,16 @@ func timers(ctx context.Context, o Options, p place, steps *steps) (Timer, error
 	}
 	t.Seconds = time.Since(from).Seconds()
 	t.PerSecond = float64(o.Storm) / t.Seconds
-	steps.done()
+	steps.step()
 	// A sweep trails the one before by ten minutes: later, what has fired lies
 	// behind it.
-	if t.EmptyAfter, err = later(ctx, e, s, districts, &clock); err != nil {
+	if t.EmptyAfter, err = emptySweepLater(ctx, e, s, districts, &clock); err != nil {
 		return t, err
 	}
-	if t.Round, err = medianOf(func() error { return e.Settle(ctx) }); err != nil {
+	if t.Round, err = medianMillis(func() error { return e.Settle(ctx) }); err != nil {
 		return t, err
 	}
-	release, err := p.hold(ctx)
+	release, err := p.holdSnapshot(ctx)
 	if err != nil {
 		return t, err
 	}
@@ -118,25 +118,25 @@ func timers(ctx context.Context, o Options, p place, steps *steps) (Timer, error
 	if err := e.Settle(ctx); err != nil {
 		return t, err
 	}
-	held, err := later(ctx, e, s, districts, &clock)
+	held, err := emptySweepLater(ctx, e, s, districts, &clock)
 	if release != nil {
 		t.EmptyHeld = &held
 	}
-	steps.done()
+	steps.step()
 	return t, err
 }
 
-// trail is how far a sweep reaches back behind the one before.
-const trail = 10 * time.Minute
+// sweepOverlap is how far a sweep reaches back behind the one before.
+const sweepOverlap = 10 * time.Minute
 
-// later measures an empty sweep some time after the last one that found
+// emptySweepLater measures an empty sweep some time after the last one that found
 // anything, once a sweep has been through everything.
-func later(ctx context.Context, e *engine.Engine, s store.Store, districts []string, clock *atomic.Int64) (float64, error) {
-	now := time.UnixMicro(clock.Add((2 * trail).Microseconds())).UTC()
+func emptySweepLater(ctx context.Context, e *engine.Engine, s store.Store, districts []string, clock *atomic.Int64) (float64, error) {
+	now := time.UnixMicro(clock.Add((2 * sweepOverlap).Microseconds())).UTC()
 	if err := e.Settle(ctx); err != nil {
 		return 0, err
 	}
-	return emptySweep(ctx, s, districts, now.Add(-trail))
+	return emptySweep(ctx, s, districts, now.Add(-sweepOverlap))
 }
 
 // emptySweep is how long a sweep takes that finds nothing after an instant.
@@ -145,14 +145,14 @@ func emptySweep(ctx context.Context, s store.Store, districts []string, after ti
 	for i, d := range districts {
 		sweeps[i] = store.Sweep{District: d, After: store.PageKey{At: after}}
 	}
-	return medianOf(func() error {
+	return medianMillis(func() error {
 		_, err := s.NextSweeps(ctx, sweeps)
 		return err
 	})
 }
 
-// medianOf is the median time of something, in milliseconds.
-func medianOf(do func() error) (float64, error) {
+// medianMillis is the median time of something, in milliseconds.
+func medianMillis(do func() error) (float64, error) {
 	var all []float64
 	for range 101 {
 		from := time.Now()
@@ -161,14 +161,14 @@ func medianOf(do func() error) (float64, error) {
 		}
 		all = append(all, time.Since(from).Seconds()*1000)
 	}
-	median, _, _ := spread(all)
+	median, _, _ := medianAndRange(all)
 	return median, nil
 }
 
-// sow opens one case in each district by the engine, and copies it under new
+// seedCases opens one case in each district by the engine, and copies it under new
 // ids, in turn, until there are n. Every copy is a case like any other, its
 // entry sealed anew.
-func sow(ctx context.Context, e *engine.Engine, s store.Store, districts []string, procedure string, n int) error {
+func seedCases(ctx context.Context, e *engine.Engine, s store.Store, districts []string, procedure string, n int) error {
 	models := make([]store.Change, len(districts))
 	for i, d := range districts {
 		a, err := e.OpenCase(ctx, engine.Opening{Procedure: procedure, Command: engine.Command{
@@ -177,20 +177,20 @@ func sow(ctx context.Context, e *engine.Engine, s store.Store, districts []strin
 		if err != nil {
 			return err
 		}
-		if models[i], err = model(ctx, s, d, uuid.MustParse(a.Case)); err != nil {
+		if models[i], err = readOpenedCase(ctx, s, d, uuid.MustParse(a.Case)); err != nil {
 			return err
 		}
 	}
 	var batch []store.Change
 	for i := len(districts); i < n; i++ {
-		c, err := copyOf(&models[i%len(models)])
+		c, err := cloneCase(&models[i%len(models)])
 		if err != nil {
 			return err
 		}
 		if i/len(models) < store.MaxPerSeries { // a day has room for so many
 			c.Row.Number.Series = models[i%len(models)].Row.Number.Series
 		}
-		if batch = append(batch, c); len(batch) == seeds || i == n-1 {
+		if batch = append(batch, c); len(batch) == seedBatch || i == n-1 {
 			outs, err := s.Commit(ctx, batch)
 			if err != nil {
 				return err
@@ -206,8 +206,8 @@ func sow(ctx context.Context, e *engine.Engine, s store.Store, districts []strin
 	return nil
 }
 
-// model is a case as it was opened.
-func model(ctx context.Context, s store.Store, district string, id uuid.UUID) (c store.Change, err error) {
+// readOpenedCase is a case as it was opened.
+func readOpenedCase(ctx context.Context, s store.Store, district string, id uuid.UUID) (c store.Change, err error) {
 	if c.Row, err = store.Case(ctx, s, district, id); err != nil {
 		return c, err
 	}
@@ -220,8 +220,8 @@ func model(ctx context.Context, s store.Store, district string, id uuid.UUID) (c
 	return c, nil
 }
 
-// copyOf is a case like another, under an id of its own.
-func copyOf(m *store.Change) (store.Change, error) {
+// cloneCase is a case like another, under an id of its own.
+func cloneCase(m *store.Change) (store.Change, error) {
 	var out store.Change
 	id, err := uuid.NewV7()
 	if err != nil {

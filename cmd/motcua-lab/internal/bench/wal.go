@@ -6,10 +6,10 @@ import (
 	"sync"
 )
 
-// walFile counts what SQLite appends to the log of a database, by the number
+// walCounter counts what SQLite appends to the log of a database, by the number
 // of the log's last frame, which stands in its index beside the file. Asked
 // after every commit it misses none: a log that begins anew counts from 1.
-type walFile struct {
+type walCounter struct {
 	path string
 
 	mu    sync.Mutex
@@ -18,11 +18,11 @@ type walFile struct {
 	bytes int64
 }
 
-// frameHead is the header of a frame; a page follows.
-const frameHead = 24
+// frameHeaderSize is the header of a frame; a page follows.
+const frameHeaderSize = 24
 
-// begin starts to count, from where the log is now.
-func (w *walFile) begin() {
+// reset starts to count, from where the log is now.
+func (w *walCounter) reset() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.index != nil {
@@ -33,8 +33,8 @@ func (w *walFile) begin() {
 	w.bytes = 0
 }
 
-// look counts what was appended since it looked last.
-func (w *walFile) look() {
+// poll counts what was appended since it looked last.
+func (w *walCounter) poll() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	page, frame := w.frame()
@@ -43,11 +43,11 @@ func (w *walFile) look() {
 		grown = frame
 	}
 	w.last = frame
-	w.bytes += int64(grown) * (frameHead + page)
+	w.bytes += int64(grown) * (frameHeaderSize + page)
 }
 
-// counted is how many bytes that were.
-func (w *walFile) counted() int64 {
+// total is how many bytes that were.
+func (w *walCounter) total() int64 {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.bytes
@@ -55,7 +55,7 @@ func (w *walFile) counted() int64 {
 
 // frame reads the size of a page and the number of the last frame: zeros while
 // there is no log.
-func (w *walFile) frame() (page int64, frame uint32) {
+func (w *walCounter) frame() (page int64, frame uint32) {
 	if w.index == nil {
 		f, err := os.Open(w.path + "-shm")
 		if err != nil {
@@ -74,7 +74,7 @@ func (w *walFile) frame() (page int64, frame uint32) {
 }
 
 // close frees the index.
-func (w *walFile) close() {
+func (w *walCounter) close() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.index != nil {

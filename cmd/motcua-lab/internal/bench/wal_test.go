@@ -10,14 +10,14 @@ import (
 
 // As long as the log was not begun anew its file is as long as was counted.
 func TestTheLogOfSQLiteIsCounted(t *testing.T) {
-	place, err := openPlace(t.Context(), "sqlite", tiny)
+	place, err := openDatabase(t.Context(), "sqlite", tiny)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer place.close()
-	p := place.(*file)
-	p.wal.begin()
-	if p.wal.counted() != 0 {
+	p := place.(*sqliteDB)
+	p.wal.reset()
+	if p.wal.total() != 0 {
 		t.Error("counted before there was anything")
 	}
 	e, s, err := openEngine(t.Context(), p, nil)
@@ -25,7 +25,7 @@ func TestTheLogOfSQLiteIsCounted(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	if _, err := e.Load(t.Context(), "d.yaml", []byte(strings.Replace(district, "NAME", "d", 1)), nil); err != nil {
+	if _, err := e.Load(t.Context(), "d.yaml", []byte(strings.Replace(districtFile, "NAME", "d", 1)), nil); err != nil {
 		t.Fatal(err)
 	}
 	size := func() int64 {
@@ -35,7 +35,7 @@ func TestTheLogOfSQLiteIsCounted(t *testing.T) {
 		}
 		return info.Size()
 	}
-	p.wal.begin()
+	p.wal.reset()
 	before := size()
 	for range 20 {
 		if _, err := e.OpenCase(t.Context(), engine.Opening{Procedure: "bench", Command: engine.Command{
@@ -44,15 +44,15 @@ func TestTheLogOfSQLiteIsCounted(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if grown := size() - before; p.wal.counted() != grown || grown < 20*4096 {
-		t.Errorf("counted %d bytes, the file grew by %d", p.wal.counted(), grown)
+	if grown := size() - before; p.wal.total() != grown || grown < 20*4096 {
+		t.Errorf("counted %d bytes, the file grew by %d", p.wal.total(), grown)
 	}
 }
 
 // A log that begins anew counts from its first frame.
 func TestALogBegunAnewIsCounted(t *testing.T) {
 	path := t.TempDir() + "/x.db"
-	w := walFile{path: path}
+	w := walCounter{path: path}
 	defer w.close()
 	write := func(frame byte) {
 		head := make([]byte, 40)
@@ -61,14 +61,14 @@ func TestALogBegunAnewIsCounted(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	w.look() // there is no log yet
+	w.poll() // there is no log yet
 	for _, step := range []struct {
 		frame byte
 		want  int64
 	}{{3, 3}, {10, 10}, {2, 12}, {2, 12}} {
 		write(step.frame)
-		w.look()
-		if got := w.counted() / (frameHead + 4096); got != step.want {
+		w.poll()
+		if got := w.total() / (frameHeaderSize + 4096); got != step.want {
 			t.Errorf("at frame %d: %d frames counted, want %d", step.frame, got, step.want)
 		}
 	}

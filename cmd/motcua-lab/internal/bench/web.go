@@ -12,16 +12,16 @@ import (
 	"github.com/motcua/motcua/engine/access"
 )
 
-// web is a server as programs reach it: by a socket of this machine, each officer with a
+// client is a server as programs reach it: by a socket of this machine, each officer with a
 // token.
-type web struct {
+type client struct {
 	url    string
-	client *http.Client
+	http   *http.Client
 	tokens map[string]string // by district and officer
 }
 
-// admit gives the officers of districts their tokens.
-func (w *web) admit(ctx context.Context, people *access.Access, districts []string) (err error) {
+// issueTokens gives the officers of districts their tokens.
+func (w *client) issueTokens(ctx context.Context, people *access.Access, districts []string) (err error) {
 	for _, district := range districts {
 		for _, officer := range []string{"an", "binh"} {
 			if w.tokens[district+officer], _, err = people.NewToken(ctx, district, officer, 24*time.Hour); err != nil {
@@ -32,19 +32,19 @@ func (w *web) admit(ctx context.Context, people *access.Access, districts []stri
 	return nil
 }
 
-// ask sends a request as an officer.
-func (w *web) ask(ctx context.Context, district, officer, method, path, body string) error {
+// sendAs sends a request as an officer.
+func (w *client) sendAs(ctx context.Context, district, officer, method, path, body string) error {
 	return w.send(ctx, w.tokens[district+officer], method, path, body)
 }
 
 // send sends a request and reads the answer to its end.
-func (w *web) send(ctx context.Context, token, method, path, body string) error {
+func (w *client) send(ctx context.Context, token, method, path, body string) error {
 	r, err := http.NewRequestWithContext(ctx, method, w.url+path, strings.NewReader(body))
 	if err != nil {
 		return err
 	}
 	r.Header.Set("Authorization", "Bearer "+token)
-	a, err := w.client.Do(r)
+	a, err := w.http.Do(r)
 	if err != nil {
 		return err
 	}
@@ -58,6 +58,6 @@ func (w *web) send(ctx context.Context, token, method, path, body string) error 
 }
 
 // move is a command over HTTP.
-func (w *web) move(ctx context.Context, cmd engine.Command) error {
-	return w.ask(ctx, cmd.District, cmd.Actor, http.MethodPost, "/api/v1/cases/"+cmd.Case+"/commands", `{"event": "`+cmd.Event+`"}`)
+func (w *client) move(ctx context.Context, cmd engine.Command) error {
+	return w.sendAs(ctx, cmd.District, cmd.Actor, http.MethodPost, "/api/v1/cases/"+cmd.Case+"/commands", `{"event": "`+cmd.Event+`"}`)
 }
