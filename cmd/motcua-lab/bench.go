@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"os/exec"
 	"strconv"
 	"strings"
@@ -74,7 +75,8 @@ With --city only motcua serve on that city is measured, by 4 callers, unless --d
 		if !timers {
 			o.Pending = 0
 		}
-		if o.Time < 10*time.Millisecond || o.Rounds < 1 || o.Cases < 512 || o.History < 0 || o.City != 0 && o.City < 120 || o.Steady < 0 || o.Events < 0 || o.Events > 0 && o.Events < 1000 || timers && (o.Pending < 100 || o.Storm < 100) {
+		if o.Time < 10*time.Millisecond || o.Rounds < 1 || o.Cases < 512 || o.History < 0 || o.Steady < 0 ||
+			o.City != 0 && o.City < 120 || o.Events != 0 && o.Events < 1000 || timers && (o.Pending < 100 || o.Storm < 100) {
 			return cli.BadInput("--time ít nhất 10ms, --rounds ít nhất 1, --cases ít nhất 512, --pending và --storm ít nhất 100, --events là 0 hoặc ít nhất 1000, --city là 0 hoặc ít nhất 120",
 				"--time is at least 10ms, --rounds at least 1, --cases at least 512, --pending and --storm at least 100, --events 0 or at least 1000, --city 0 or at least 120")
 		}
@@ -128,9 +130,9 @@ func runBench(ctx context.Context, a *cli.App, o bench.Options) error {
 	r, err := bench.Run(ctx, o)
 	bar.Done()
 	switch {
-	case bench.InUse(err):
+	case errors.Is(err, bench.ErrInUse):
 		return cli.NotEmptyError(a.DB)
-	case bench.Missing(err):
+	case errors.Is(err, bench.ErrNoPostgres):
 		return cli.Failed(err, "chưa cài PostgreSQL trên máy này; cài đặt, hoặc dùng --db, hoặc --store sqlite",
 			"PostgreSQL is not installed here; install it, or use --db, or --store sqlite")
 	case err != nil:

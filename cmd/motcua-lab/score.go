@@ -99,7 +99,9 @@ func isCoincidence(f *caseFinding, labels []city.Label) bool {
 // matches reports whether a finding is of the deed of a label: the times meet, and it
 // answers for somebody whose deed it was; for nobody where it was nobody's.
 func matches(l *city.Label, f *caseFinding) bool {
-	if l.Control || l.Case == "" && l.District != f.District || l.Case != f.Case || l.Indicator != f.Indicator || f.At.Before(l.From) && f.To.Before(l.From) || l.To.Before(f.At) && l.To.Before(f.From) {
+	isSameSubject := l.Indicator == f.Indicator && l.Case == f.Case && (l.Case != "" || l.District == f.District)
+	isDisjoint := f.At.Before(l.From) && f.To.Before(l.From) || l.To.Before(f.At) && l.To.Before(f.From)
+	if l.Control || !isSameSubject || isDisjoint {
 		return false
 	}
 	nobody := true

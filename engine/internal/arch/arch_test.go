@@ -67,7 +67,7 @@ var homes = map[string][]string{
 	"github.com/looplab/fsm":      {"engine/procedure/fsm.go"},
 	"github.com/goccy/go-yaml":    {"engine/procedure/source", "adapters/eventlog", "cmd/internal/cli"},
 	"cel.dev/cel-go":              {"engine/procedure"},
-	"database/sql":                {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore", postgresCeiling, sqliteCeiling},
+	"database/sql":                {"adapters/sqlite", "adapters/postgres", "adapters/internal/sqlstore", postgresCeiling, sqliteCeiling, sharedCeiling},
 	"github.com/jmoiron/sqlx":     {"adapters/sqlite", "adapters/postgres"},
 	"github.com/lib/pq":           {"adapters/postgres", postgresCeiling},
 	"modernc.org/sqlite":          {"adapters/sqlite", sqliteCeiling},
@@ -80,10 +80,11 @@ var homes = map[string][]string{
 	"github.com/santhosh-tekuri/jsonschema/v6": nil, // schemas serve editors and tests
 }
 
-// The benchmark measures the databases themselves in these two files.
+// The benchmark measures the databases themselves in these files.
 const (
-	postgresCeiling = "cmd/motcua-lab/internal/bench/ceiling_postgres.go"
-	sqliteCeiling   = "cmd/motcua-lab/internal/bench/ceiling_sqlite.go"
+	postgresCeiling = "cmd/motcua-lab/internal/bench/postgres.go"
+	sqliteCeiling   = "cmd/motcua-lab/internal/bench/sqlite.go"
+	sharedCeiling   = "cmd/motcua-lab/internal/bench/ceiling.go"
 )
 
 func within(name, folder string) bool {

@@ -9,6 +9,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -61,15 +62,8 @@ func (o Options) withDefaults() Options {
 	if len(o.Callers) == 0 {
 		o.Callers = []int{1, 16, 64, 256}
 	}
-	if o.Time == 0 {
-		o.Time = time.Second
-	}
-	if o.Rounds == 0 {
-		o.Rounds = 3
-	}
-	if o.Cases == 0 {
-		o.Cases = 9_000 // a district has 9,999 numbers a day
-	}
+	o.Time, o.Rounds = cmp.Or(o.Time, time.Second), cmp.Or(o.Rounds, 3)
+	o.Cases = cmp.Or(o.Cases, 9_000) // a district has 9,999 case numbers a day
 	if o.Progress == nil {
 		o.Progress = func(int, int) {}
 	}
@@ -178,9 +172,9 @@ func measureStore(ctx context.Context, o Options, p database, r *Report, steps *
 
 // contender is what takes its turn in a round.
 type contender struct {
-	row   Row
-	run   func(ctx context.Context, callers int, warm, measured time.Duration) (sample, error)
-	loads []sample
+	row     Row
+	run     func(ctx context.Context, callers int, warm, measured time.Duration) (sample, error)
+	samples []sample
 }
 
 // compare measures the ceiling and the engine over so many districts.
@@ -190,15 +184,14 @@ func compare(ctx context.Context, o Options, p database, districts int, steps *p
 		return nil, err
 	}
 	steps.step()
-	ceil, err := p.newCeiling(ctx, c.names())
+	ceil, err := p.newCeiling(ctx, c.districts)
 	if err != nil {
 		return nil, fmt.Errorf("ceiling: %w", err)
 	}
 	defer ceil.close()
 	all := []*contender{{row: Row{Contender: "ceiling", Callers: ceilingCallers}, run: ceil.run}}
-	engine := c.withNewConnections(func(ctx context.Context) func(int) error { return c.moveRandomCase(ctx, direct(c.engine)) })
 	for _, n := range o.Callers {
-		all = append(all, &contender{row: Row{Contender: "engine", Callers: n}, run: engine})
+		all = append(all, &contender{row: Row{Contender: "engine", Callers: n}, run: c.run})
 	}
 	if err := p.vacuum(ctx); err != nil {
 		return nil, err
@@ -210,14 +203,14 @@ func compare(ctx context.Context, o Options, p database, districts int, steps *p
 			if err != nil {
 				return nil, fmt.Errorf("%s, %d callers: %w", k.row.Contender, k.row.Callers, err)
 			}
-			k.loads = append(k.loads, l)
+			k.samples = append(k.samples, l)
 			steps.step()
 		}
 	}
 	var rows []Row
 	for _, k := range all {
 		k.row.Store, k.row.Districts = p.name(), districts
-		rows = append(rows, k.summarise(all[0].loads))
+		rows = append(rows, k.summarise(all[0].samples))
 	}
 	return rows, nil
 }
@@ -225,7 +218,7 @@ func compare(ctx context.Context, o Options, p database, districts int, steps *p
 // summarise makes the row of a contender's rounds.
 func (k *contender) summarise(ceiling []sample) Row {
 	var ratios, rates, p50, p99 []float64
-	for i, l := range k.loads {
+	for i, l := range k.samples {
 		ratios = append(ratios, l.rate()/ceiling[i].rate())
 		rates = append(rates, l.rate())
 		p50, p99 = append(p50, l.quantile(50)), append(p99, l.quantile(99))
@@ -233,29 +226,60 @@ func (k *contender) summarise(ceiling []sample) Row {
 	r := k.row
 	r.Ratio, r.RatioLowest, r.RatioHighest = medianAndRange(ratios)
 	r.PerSecond, r.Lowest, r.Highest = medianAndRange(rates)
-	r.P50, _, _ = medianAndRange(p50)
-	r.P99, _, _ = medianAndRange(p99)
-	each := func(get func(*sample) (float64, bool)) *float64 {
-		var all []float64
-		for i := range k.loads {
-			v, ok := get(&k.loads[i])
-			if !ok {
-				return nil
-			}
-			all = append(all, v/float64(k.loads[i].total))
-		}
-		m, _, _ := medianAndRange(all)
-		return &m
-	}
-	r.Commits = each(func(l *sample) (float64, bool) { return float64(l.commits), l.commits > 0 })
-	r.Rows = each(func(l *sample) (float64, bool) { return float64(l.rows), l.rows > 0 })
-	r.WAL = each(func(l *sample) (float64, bool) { return float64(l.wal), l.wal > 0 })
-	r.CPU = each(func(l *sample) (float64, bool) { return float64(l.cpu.Microseconds()), l.cpu > 0 })
+	r.P50 = median(p50)
+	r.P99 = median(p99)
+	r.Commits = k.perTransition(func(s sample) int64 { return s.commits })
+	r.Rows = k.perTransition(func(s sample) int64 { return s.rows })
+	r.WAL = k.perTransition(func(s sample) int64 { return s.wal })
+	r.CPU = k.perTransition(func(s sample) int64 { return s.cpu.Microseconds() })
 	return r
+}
+
+// perTransition returns the median of a cost per transition, or nil if the cost is unknown for any round.
+func (k *contender) perTransition(cost func(sample) int64) *float64 {
+	var all []float64
+	for _, s := range k.samples {
+		if cost(s) <= 0 {
+			return nil
+		}
+		all = append(all, float64(cost(s))/float64(s.total))
+	}
+	return new(median(all))
 }
 
 // medianAndRange is the median with the lowest and the highest.
 func medianAndRange(all []float64) (median, lowest, highest float64) {
 	s := slices.Sorted(slices.Values(all))
 	return s[len(s)/2], s[0], s[len(s)-1]
+}
+
+// progress tells how far a run has come.
+type progress struct {
+	report       func(done, of int)
+	count, total int
+}
+
+func (s *progress) step() {
+	s.count++
+	s.report(s.count, s.total)
+}
+
+func (o Options) stepCount() int {
+	each := len(o.Districts) * (1 + o.Rounds*(1+len(o.Callers)))
+	if o.Pending > 0 {
+		each += timerSteps
+	}
+	if o.City > 0 {
+		each += 1 + len(o.Callers)*queryCount
+	}
+	all := each * len(o.Stores)
+	if o.Events > 0 {
+		all += o.Rounds
+	}
+	return all
+}
+
+func median(all []float64) float64 {
+	m, _, _ := medianAndRange(all)
+	return m
 }

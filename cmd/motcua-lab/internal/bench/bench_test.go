@@ -56,7 +56,7 @@ func TestRun(t *testing.T) {
 				t.Errorf("timers: %+v", r.Timers)
 			}
 			if name == "postgres" {
-				if _, err := Run(t.Context(), o); !InUse(err) {
+				if _, err := Run(t.Context(), o); !errors.Is(err, ErrInUse) {
 					t.Errorf("a database with data: %v", err)
 				}
 			}

@@ -31,7 +31,7 @@ func TestTheCeilingWritesTheSameRows(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			ceil, err := p.newCeiling(t.Context(), c.names())
+			ceil, err := p.newCeiling(t.Context(), c.districts)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -41,7 +41,7 @@ func TestTheCeilingWritesTheSameRows(t *testing.T) {
 			}
 			cases, journal, copies := "motcua.cases", "motcua.journal", "motcua_ceiling."
 			if f, ok := p.(*sqliteDB); ok {
-				cases, journal, copies, dsn = "cases", "journal", "ceiling_", f.path()
+				cases, journal, copies, dsn = "cases", "journal", "ceiling_", f.address()
 			}
 			db, err := sql.Open(name, dsn)
 			if err != nil {

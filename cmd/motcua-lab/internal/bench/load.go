@@ -6,7 +6,6 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 )
 
@@ -91,45 +90,8 @@ func runLoad(ctx context.Context, callers int, warm, measured time.Duration, act
 }
 
 func sleep(ctx context.Context, d time.Duration) {
-	t := time.NewTimer(d)
-	defer t.Stop()
 	select {
 	case <-ctx.Done():
-	case <-t.C:
+	case <-time.After(d):
 	}
-}
-
-// ownCPU is the processor time of this process.
-func ownCPU() time.Duration {
-	var u syscall.Rusage
-	if syscall.Getrusage(syscall.RUSAGE_SELF, &u) != nil {
-		return 0
-	}
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
-}
-
-// progress tells how far a run has come.
-type progress struct {
-	report       func(done, of int)
-	count, total int
-}
-
-func (s *progress) step() {
-	s.count++
-	s.report(s.count, s.total)
-}
-
-func (o Options) stepCount() int {
-	each := len(o.Districts) * (1 + o.Rounds*(1+len(o.Callers)))
-	if o.Pending > 0 {
-		each += timerSteps
-	}
-	if o.City > 0 {
-		each += 1 + len(o.Callers)*queryCount
-	}
-	all := each * len(o.Stores)
-	if o.Events > 0 {
-		all += o.Rounds
-	}
-	return all
 }

@@ -1,9 +1,14 @@
 package bench
 
 import (
+	"fmt"
 	"os"
+	"path/filepath"
 	"runtime"
+	"strconv"
 	"strings"
+	"syscall"
+	"time"
 )
 
 // Machine says where figures come from.
@@ -16,16 +21,81 @@ type Machine struct {
 }
 
 func thisMachine() Machine {
-	return Machine{CPU: cpuName(), Cores: runtime.NumCPU(), OS: runtime.GOOS + "/" + runtime.GOARCH, Go: runtime.Version()}
+	return Machine{CPU: procField("/proc/cpuinfo", "model name"), Cores: runtime.NumCPU(), OS: runtime.GOOS + "/" + runtime.GOARCH, Go: runtime.Version()}
 }
 
-// cpuName is what Linux says of the processor, "" elsewhere.
-func cpuName() string {
-	b, _ := os.ReadFile("/proc/cpuinfo")
+// resetPeakMemory has Linux count the peak of this process's memory anew.
+func resetPeakMemory() { _ = os.WriteFile("/proc/self/clear_refs", []byte("5"), 0) }
+
+func peakMemory(pid int) *int64 {
+	kib, err := strconv.ParseInt(strings.TrimSuffix(procField(fmt.Sprintf("/proc/%d/status", pid), "VmHWM"), " kB"), 10, 64)
+	if err != nil {
+		return nil
+	}
+	return new(kib * 1024)
+}
+
+// procField returns the first value of a field in a "name: value" file of /proc, or "" if there is none.
+func procField(file, field string) string {
+	b, _ := os.ReadFile(file)
 	for line := range strings.Lines(string(b)) {
-		if name, value, ok := strings.Cut(line, ":"); ok && strings.TrimSpace(name) == "model name" {
+		if name, value, ok := strings.Cut(line, ":"); ok && strings.TrimSpace(name) == field {
 			return strings.TrimSpace(value)
 		}
 	}
 	return ""
+}
+
+// ownCPU is the processor time of this process.
+func ownCPU() time.Duration {
+	var u syscall.Rusage
+	if syscall.Getrusage(syscall.RUSAGE_SELF, &u) != nil {
+		return 0
+	}
+	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+}
+
+// ticksPerSecond a second, as Linux tells processes.
+const ticksPerSecond = 100
+
+// serverCPU is what the server has used that a session of it belongs to: its
+// parent process, that one's children, and those that have ended.
+func serverCPU(session int) time.Duration {
+	parent, _ := readProcess(session)
+	if name, _ := os.ReadFile(fmt.Sprintf("/proc/%d/comm", parent)); string(name) != "postgres\n" {
+		return 0 // the number of a process on another machine
+	}
+	var total int64
+	stats, _ := filepath.Glob("/proc/[0-9]*/stat")
+	for _, path := range stats {
+		pid, err := strconv.Atoi(filepath.Base(filepath.Dir(path)))
+		if err != nil {
+			continue
+		}
+		of, used := readProcess(pid)
+		if pid == parent {
+			total += used.own + used.ended
+		} else if of == parent {
+			total += used.own
+		}
+	}
+	return time.Duration(total) * time.Second / ticksPerSecond
+}
+
+// cpuTicks is processor time in ticks: a process's own, and its ended children's.
+type cpuTicks struct{ own, ended int64 }
+
+// readProcess reads a process's parent and times; zeros when it is not here.
+func readProcess(pid int) (parent int, u cpuTicks) {
+	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+	if err != nil {
+		return 0, u
+	}
+	_, rest, _ := strings.Cut(string(b), ") ") // the name may hold anything
+	f := strings.Fields(rest)
+	if len(f) < 15 {
+		return 0, u
+	}
+	n := func(i int) int64 { v, _ := strconv.ParseInt(f[i], 10, 64); return v }
+	return int(n(1)), cpuTicks{own: n(11) + n(12), ended: n(13) + n(14)}
 }

@@ -86,11 +86,11 @@ func measureReading(ctx context.Context, o Options, steps *progress) (*ReadResul
 		ratio = append(ratio, whole[len(whole)-1]/floor[len(floor)-1])
 		steps.step()
 	}
-	r.Folded, _, _ = medianAndRange(folded)
-	r.Applied, _, _ = medianAndRange(applied)
-	r.Seconds, _, _ = medianAndRange(whole)
-	r.Floor, _, _ = medianAndRange(floor)
-	r.Ratio, _, _ = medianAndRange(ratio)
+	r.Folded = median(folded)
+	r.Applied = median(applied)
+	r.Seconds = median(whole)
+	r.Floor = median(floor)
+	r.Ratio = median(ratio)
 	r.Peak = peakMemory(os.Getpid())
 	return r, nil
 }

@@ -101,3 +101,18 @@ func (w *client) metrics(ctx context.Context, names ...string) ([]int64, error) 
 	}
 	return values, nil
 }
+
+// catchUp waits until the summaries tell of all that was done, but no longer than most, and
+// returns how many seconds that took.
+func (w *client) catchUp(ctx context.Context, most time.Duration) (*float64, error) {
+	for began := time.Now(); time.Since(began) < most; sleep(ctx, 100*time.Millisecond) {
+		behind, err := w.metrics(ctx, "motcua_behind_entries")
+		if err != nil {
+			return nil, err
+		}
+		if seconds := time.Since(began).Seconds(); behind[0] == 0 {
+			return &seconds, nil
+		}
+	}
+	return nil, nil
+}

@@ -161,8 +161,7 @@ func medianMillis(do func() error) (float64, error) {
 		}
 		all = append(all, time.Since(from).Seconds()*1000)
 	}
-	median, _, _ := medianAndRange(all)
-	return median, nil
+	return median(all), nil
 }
 
 // seedCases opens one case in each district by the engine, and copies it under new
@@ -171,9 +170,7 @@ func medianMillis(do func() error) (float64, error) {
 func seedCases(ctx context.Context, e *engine.Engine, s store.Store, districts []string, procedure string, n int) error {
 	models := make([]store.Change, len(districts))
 	for i, d := range districts {
-		a, err := e.OpenCase(ctx, engine.Opening{Procedure: procedure, Command: engine.Command{
-			District: d, Actor: "an", Values: map[string]string{"copies": "3"},
-		}})
+		a, err := e.OpenCase(ctx, opening(procedure, d))
 		if err != nil {
 			return err
 		}

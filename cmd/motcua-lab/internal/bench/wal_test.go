@@ -4,8 +4,6 @@ import (
 	"os"
 	"strings"
 	"testing"
-
-	"github.com/motcua/motcua/engine"
 )
 
 // As long as the log was not begun anew its file is as long as was counted.
@@ -29,7 +27,7 @@ func TestTheLogOfSQLiteIsCounted(t *testing.T) {
 		t.Fatal(err)
 	}
 	size := func() int64 {
-		info, err := os.Stat(p.path() + "-wal")
+		info, err := os.Stat(p.address() + "-wal")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -38,9 +36,7 @@ func TestTheLogOfSQLiteIsCounted(t *testing.T) {
 	p.wal.reset()
 	before := size()
 	for range 20 {
-		if _, err := e.OpenCase(t.Context(), engine.Opening{Procedure: "bench", Command: engine.Command{
-			District: "d", Actor: "an", Values: map[string]string{"copies": "3"},
-		}}); err != nil {
+		if _, err := e.OpenCase(t.Context(), opening("bench", "d")); err != nil {
 			t.Fatal(err)
 		}
 	}

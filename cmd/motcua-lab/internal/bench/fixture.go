@@ -57,6 +57,11 @@ roles: {desk: [desk], checker: [office]}
 procedures: {bench: {version: 1}}
 `
 
+// opening opens a case of the procedure above, or of a variant of it.
+func opening(procedure, district string) engine.Opening {
+	return engine.Opening{Procedure: procedure, Command: engine.Command{District: district, Actor: "an", Values: map[string]string{"copies": "3"}}}
+}
+
 // fixture is the districts and cases of one load, and the engine that moves them:
 // one for all runs, which remembers what a node at work does.
 type fixture struct {
@@ -74,8 +79,6 @@ type benchCase struct {
 	id        string
 	isWaiting bool // it waits for the applicant
 }
-
-func (c *fixture) names() []string { return c.districts }
 
 // openEngine opens an engine on a fresh store of the place.
 func openEngine(ctx context.Context, p database, now func() time.Time) (*engine.Engine, store.Store, error) {
@@ -175,18 +178,15 @@ func inParallel(n int, do func(i int) error) error {
 	return errors.Join(errs...)
 }
 
-// withNewConnections makes a run of a contender over new connections: when they end the server counts
-// what they did.
-func (c *fixture) withNewConnections(acts func(context.Context) func(int) error) func(context.Context, int, time.Duration, time.Duration) (sample, error) {
-	return func(ctx context.Context, callers int, warm, measured time.Duration) (sample, error) {
-		s, err := c.db.open(ctx)
-		if err != nil {
-			return sample{}, err
-		}
-		defer s.Close()
-		reconnect(c.store, s)
-		return runLoad(ctx, callers, warm, measured, acts(ctx))
+// run measures the engine for one round. It uses new connections, because PostgreSQL counts a session's work at its end.
+func (c *fixture) run(ctx context.Context, callers int, warm, measured time.Duration) (sample, error) {
+	s, err := c.db.open(ctx)
+	if err != nil {
+		return sample{}, err
 	}
+	defer s.Close()
+	reconnect(c.store, s)
+	return runLoad(ctx, callers, warm, measured, c.moveRandomCase(ctx, direct(c.engine)))
 }
 
 // mover gives a command, however it gets to the engine.
@@ -212,9 +212,7 @@ func (c *fixture) moveRandomCase(ctx context.Context, do mover) func(int) error 
 }
 
 func (k *benchCase) open(ctx context.Context, e *engine.Engine) error {
-	a, err := e.OpenCase(ctx, engine.Opening{Procedure: "bench", Command: engine.Command{
-		District: k.district, Actor: "an", Values: map[string]string{"copies": "3"},
-	}})
+	a, err := e.OpenCase(ctx, opening("bench", k.district))
 	k.id = a.Case
 	return err
 }

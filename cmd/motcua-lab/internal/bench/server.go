@@ -3,15 +3,12 @@ package bench
 import (
 	"context"
 	"encoding/binary"
-	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"net/http"
 	"net/url"
 	"os"
-	"os/exec"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/google/uuid"
@@ -215,34 +212,19 @@ func (c *fixture) lookupPath(ctx context.Context) (path string, err error) {
 	return "/lookup?" + url.Values{"number": {there.Number}, "letters": {letters}}.Encode(), err
 }
 
-// catchUp waits until the summaries tell of all that was done, but no longer than most, and
-// returns how many seconds that took.
-func (w *client) catchUp(ctx context.Context, most time.Duration) (*float64, error) {
-	for began := time.Now(); time.Since(began) < most; sleep(ctx, 100*time.Millisecond) {
-		behind, err := w.metrics(ctx, "motcua_behind_entries")
-		if err != nil {
-			return nil, err
-		}
-		if seconds := time.Since(began).Seconds(); behind[0] == 0 {
-			return &seconds, nil
-		}
-	}
-	return nil, nil
-}
-
 // queries are asked about the districts that have cases. slip is the address of a receipt.
 func (c *fixture) queries(w *client, slip string) []query {
-	any := func() string { return c.districts[rand.IntN(len(c.districts))] }
+	anyDistrict := func() string { return c.districts[rand.IntN(len(c.districts))] }
 	get := func(officer, path string) func(context.Context) error {
 		return func(ctx context.Context) error {
-			d := any()
+			d := anyDistrict()
 			return w.sendAs(ctx, d, officer, http.MethodGet, strings.ReplaceAll(path, "NAME", d), "")
 		}
 	}
 	list := func(q engine.Query) func(context.Context) error {
 		return func(ctx context.Context) error {
 			q := q
-			q.District, q.Limit = any(), 50
+			q.District, q.Limit = anyDistrict(), 50
 			_, err := c.engine.Page(ctx, q)
 			return err
 		}
@@ -278,34 +260,7 @@ func (c *fixture) queries(w *client, slip string) []query {
 			return w.sendAs(ctx, k.district, "binh", http.MethodGet, "/cases/"+k.id, "")
 		}},
 		{"look-up page", nil, get("an", slip)},
-		{"move", func(ctx context.Context) error { return c.moveRandomCase(ctx, direct(c.engine))(0) }, func(ctx context.Context) error { return c.moveRandomCase(ctx, w.move)(0) }},
+		{"move", func(ctx context.Context) error { return c.moveRandomCase(ctx, direct(c.engine))(0) },
+			func(ctx context.Context) error { return c.moveRandomCase(ctx, w.move)(0) }},
 	}
-}
-
-// serverProcess is a program that was started here.
-type serverProcess struct{ *exec.Cmd }
-
-// start runs `motcua serve` on a database, and finds out where it answers.
-func (w *client) start(ctx context.Context, program, db, papers string) (*serverProcess, error) {
-	r := &serverProcess{exec.CommandContext(ctx, program, "serve", "--json", "--db", db, "--papers", papers, "--listen", "127.0.0.1:0")}
-	r.Cancel = func() error { return r.Process.Signal(syscall.SIGTERM) }
-	r.WaitDelay = time.Minute
-	out, err := r.StdoutPipe()
-	if err != nil {
-		return nil, err
-	}
-	if err := r.Start(); err != nil {
-		return nil, err
-	}
-	var started struct{ URL string }
-	if err := json.NewDecoder(out).Decode(&started); err != nil {
-		return nil, fmt.Errorf("%s serve did not start: %w", program, r.stop())
-	}
-	w.url = started.URL
-	return r, nil
-}
-
-func (r *serverProcess) stop() error {
-	_ = r.Process.Signal(syscall.SIGTERM) // it may have ended by itself, as Wait tells
-	return r.Wait()
 }

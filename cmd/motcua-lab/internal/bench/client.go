@@ -2,10 +2,13 @@ package bench
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
+	"os/exec"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/motcua/motcua/engine"
@@ -60,4 +63,32 @@ func (w *client) send(ctx context.Context, token, method, path, body string) err
 // move is a command over HTTP.
 func (w *client) move(ctx context.Context, cmd engine.Command) error {
 	return w.sendAs(ctx, cmd.District, cmd.Actor, http.MethodPost, "/api/v1/cases/"+cmd.Case+"/commands", `{"event": "`+cmd.Event+`"}`)
+}
+
+// serverProcess is a program that was started here.
+type serverProcess struct{ *exec.Cmd }
+
+// start runs `motcua serve` on a database, and finds out where it answers.
+func (w *client) start(ctx context.Context, program, db, papers string) (*serverProcess, error) {
+	r := &serverProcess{exec.CommandContext(ctx, program, "serve", "--json", "--db", db, "--papers", papers, "--listen", "127.0.0.1:0")}
+	r.Cancel = func() error { return r.Process.Signal(syscall.SIGTERM) }
+	r.WaitDelay = time.Minute
+	out, err := r.StdoutPipe()
+	if err != nil {
+		return nil, err
+	}
+	if err := r.Start(); err != nil {
+		return nil, err
+	}
+	var started struct{ URL string }
+	if err := json.NewDecoder(out).Decode(&started); err != nil {
+		return nil, fmt.Errorf("%s serve did not start: %w", program, r.stop())
+	}
+	w.url = started.URL
+	return r, nil
+}
+
+func (r *serverProcess) stop() error {
+	_ = r.Process.Signal(syscall.SIGTERM) // it may have ended by itself, as Wait tells
+	return r.Wait()
 }

@@ -1,0 +1,218 @@
+package bench
+
+import (
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	_ "github.com/lib/pq" // the driver "postgres"
+
+	"github.com/motcua/motcua/adapters/postgres"
+	"github.com/motcua/motcua/adapters/postgres/pgtest"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// postgresDB is a PostgreSQL database, accessed as its owner.
+type postgresDB struct {
+	url     string
+	cluster *pgtest.Cluster // nil if the server is the caller's
+	admin   *sql.DB         // for statistics and maintenance
+	counter writeCounter
+}
+
+// start starts a server unless there is a URL, and checks that the database is empty.
+func (p *postgresDB) start(ctx context.Context) (err error) {
+	if p.url == "" {
+		if p.cluster, err = pgtest.NewCluster("shared_buffers = 1GB", "max_wal_size = 4GB", "checkpoint_timeout = 1h"); err != nil {
+			return err
+		}
+		p.url = p.cluster.Address("postgres")
+	}
+	s, err := p.open(ctx)
+	if err != nil {
+		return err
+	}
+	defer s.Close()
+	districts, err := s.Districts(ctx)
+	if err != nil {
+		return err
+	}
+	if len(districts) > 0 {
+		return ErrInUse
+	}
+	if p.admin, err = sql.Open("postgres", p.url); err != nil {
+		return err
+	}
+	p.admin.SetMaxOpenConns(2)
+	return p.admin.PingContext(ctx)
+}
+
+func (p *postgresDB) close() {
+	if p.admin != nil {
+		_ = p.admin.Close()
+	}
+	if p.cluster != nil {
+		_ = p.cluster.Close()
+	}
+}
+
+func (p *postgresDB) name() string    { return "postgres" }
+func (p *postgresDB) address() string { return p.url }
+
+func (p *postgresDB) version(ctx context.Context) (version string, err error) {
+	err = p.admin.QueryRowContext(ctx, `select split_part(current_setting('server_version'), ' ', 1)`).Scan(&version)
+	return version, err
+}
+
+func (p *postgresDB) open(ctx context.Context) (store.Store, error) {
+	s, err := postgres.Open(ctx, postgres.Config{URL: p.url, Mode: postgres.Create})
+	if err != nil {
+		return nil, err
+	}
+	return newCountingStore(s, &p.counter, func() {}), nil
+}
+
+// vacuum makes no checkpoint, because the next writes would then pay for a full image of each page they touch.
+func (p *postgresDB) vacuum(ctx context.Context) error {
+	_, err := p.admin.ExecContext(ctx, `vacuum (analyze)`)
+	return err
+}
+
+func (p *postgresDB) holdSnapshot(ctx context.Context) (release func(), err error) {
+	t, err := p.admin.BeginTx(ctx, &sql.TxOptions{Isolation: sql.LevelRepeatableRead, ReadOnly: true})
+	if err != nil {
+		return nil, err
+	}
+	var n int
+	if err := t.QueryRowContext(ctx, `select count(1) from motcua.district`).Scan(&n); err != nil {
+		_ = t.Rollback()
+		return nil, err
+	}
+	return func() { _ = t.Rollback() }, nil
+}
+
+func (p *postgresDB) copySummaries(ctx context.Context, from string, to []string) error {
+	c, err := p.admin.Conn(ctx)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	const indexes = `select indexname, indexdef from pg_indexes
+		where schemaname = 'motcua' and tablename = 'summary' and indexname <> 'summary_pkey'`
+	return copySummaries(ctx, c, indexes, "motcua.", from, to)
+}
+
+func (p *postgresDB) measure(ctx context.Context, run func() (sample, error)) (sample, error) {
+	before, err := p.readCounters(ctx)
+	if err != nil {
+		return sample{}, err
+	}
+	p.counter.reset()
+	own := ownCPU()
+	s, err := run()
+	if err != nil {
+		return s, err
+	}
+	own = ownCPU() - own
+	s.commits, _ = p.counter.totals()
+	after, err := p.readCounters(ctx)
+	s.rows, s.wal, s.cpu = after.rows-before.rows, after.wal-before.wal, after.cpu-before.cpu+own
+	return s, err
+}
+
+// serverCounters are cumulative.
+type serverCounters struct {
+	rows int64         // inserted or updated
+	wal  int64         // bytes
+	cpu  time.Duration // 0 if the server runs on another machine
+}
+
+// readCounters first waits up to two seconds for other sessions to end, because a session reports its counts at its end.
+func (p *postgresDB) readCounters(ctx context.Context) (c serverCounters, err error) {
+	for range 100 {
+		var others int
+		err = p.admin.QueryRowContext(ctx, `select count(1) from pg_stat_activity
+			where datname = current_database() and pid <> pg_backend_pid() and backend_type = 'client backend'`).Scan(&others)
+		if err != nil {
+			return c, err
+		}
+		if others == 0 {
+			break
+		}
+		time.Sleep(20 * time.Millisecond)
+	}
+	var pid int
+	err = p.admin.QueryRowContext(ctx, `select
+		(select coalesce(sum(n_tup_ins + n_tup_upd), 0)::bigint from pg_stat_user_tables where schemaname in ('motcua', 'motcua_ceiling')),
+		pg_wal_lsn_diff(pg_current_wal_insert_lsn(), '0/0')::bigint, pg_backend_pid()`).Scan(&c.rows, &c.wal, &pid)
+	if err == nil {
+		c.cpu = serverCPU(pid)
+	}
+	return c, err
+}
+
+const pgCopies = `
+create schema if not exists motcua_ceiling;
+drop table if exists motcua_ceiling.cases, motcua_ceiling.journal;
+create table motcua_ceiling.cases (like motcua.cases including all);
+create table motcua_ceiling.journal (like motcua.journal including all);
+alter table motcua_ceiling.cases set (fillfactor = 70, autovacuum_vacuum_scale_factor = 0.01, autovacuum_vacuum_threshold = 1000, autovacuum_vacuum_cost_delay = 0);
+insert into motcua_ceiling.cases select c.* from motcua.cases c join motcua.district d using (district_id) where d.name = any (string_to_array('%[1]s', ','));
+insert into motcua_ceiling.journal select j.* from motcua.journal j join motcua.district d using (district_id) where d.name = any (string_to_array('%[1]s', ','));
+analyze motcua_ceiling.cases; analyze motcua_ceiling.journal;`
+
+const pgMove = `with c as (
+		update motcua_ceiling.cases set seq = $4, at = $5, outcome = $6, unit = $7, officer = $8, wake_at = $9, doc = $10
+		where district_id = $1 and case_id = $2 and seq = $3 returning district_id, case_id)
+	insert into motcua_ceiling.journal (district_id, case_id, seq, position, command_id, hash, bytes)
+	select district_id, case_id, $4, $11, $12, $13, $14 from c`
+
+func (p *postgresDB) newCeiling(ctx context.Context, districts []string) (*ceiling, error) {
+	if _, err := p.admin.ExecContext(ctx, fmt.Sprintf(pgCopies, strings.Join(districts, ","))); err != nil {
+		return nil, err
+	}
+	separator := "?"
+	if strings.Contains(p.url, "?") {
+		separator = "&"
+	}
+	db, err := sql.Open("postgres", p.url+separator+"binary_parameters=yes")
+	if err != nil {
+		return nil, err
+	}
+	db.SetMaxOpenConns(ceilingCallers)
+	db.SetMaxIdleConns(ceilingCallers)
+	c, err := loadCeiling(ctx, db, "motcua_ceiling.cases", &p.counter)
+	if err != nil {
+		return nil, errors.Join(err, db.Close())
+	}
+	c.connect = func(ctx context.Context) (ceilingWrite, func(), error) { return connectPostgres(ctx, db, c) }
+	c.close = func() { _ = db.Close() } // the copies stay until the next ceiling replaces them
+	return c, nil
+}
+
+// connectPostgres gives a caller of the ceiling a connection of its own, with the statement prepared.
+func connectPostgres(ctx context.Context, db *sql.DB, c *ceiling) (write ceilingWrite, disconnect func(), err error) {
+	conn, err := db.Conn(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	stmt, err := conn.PrepareContext(ctx, pgMove)
+	if err != nil {
+		return nil, nil, errors.Join(err, conn.Close())
+	}
+	write = func(ctx context.Context, k *ceilingCase) error {
+		m := c.nextMove(k)
+		return checkMoved(stmt.ExecContext(ctx, k.district, k.id, k.seq, k.seq+1, m.at, m.row.Outcome, m.row.Unit, m.row.Officer,
+			m.wake, m.row.Doc, m.position, m.command, m.hash[:], c.entry.Bytes))
+	}
+	disconnect = func() {
+		_ = stmt.Close()
+		_ = conn.Raw(func(any) error { return driver.ErrBadConn }) // ends the session, so that the server counts its work
+		_ = conn.Close()
+	}
+	return write, disconnect, nil
+}

@@ -1,0 +1,187 @@
+package bench
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"fmt"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync"
+
+	_ "modernc.org/sqlite" // the driver "sqlite"
+
+	"github.com/motcua/motcua/adapters/sqlite"
+	"github.com/motcua/motcua/engine/store"
+)
+
+// sqliteDB is a SQLite database in a temporary directory.
+type sqliteDB struct {
+	dir     string
+	counter writeCounter
+	wal     walCounter
+}
+
+func newSQLiteDB() (*sqliteDB, error) {
+	dir, err := os.MkdirTemp("", "motcua-bench-")
+	p := &sqliteDB{dir: dir}
+	p.wal.path = p.address()
+	return p, err
+}
+
+func (p *sqliteDB) close() {
+	p.wal.close()
+	_ = os.RemoveAll(p.dir)
+}
+
+func (p *sqliteDB) name() string                                 { return "sqlite" }
+func (p *sqliteDB) address() string                              { return filepath.Join(p.dir, "bench.db") }
+func (p *sqliteDB) version(context.Context) (string, error)      { return "(modernc.org/sqlite)", nil }
+func (p *sqliteDB) vacuum(context.Context) error                 { return nil }
+func (p *sqliteDB) holdSnapshot(context.Context) (func(), error) { return nil, nil }
+
+func (p *sqliteDB) open(ctx context.Context) (store.Store, error) {
+	s, err := sqlite.Open(ctx, sqlite.Config{Path: p.address(), Mode: sqlite.Create})
+	if err != nil {
+		return nil, err
+	}
+	return newCountingStore(s, &p.counter, p.wal.poll), nil
+}
+
+// openRaw opens a single connection that bypasses the store, with the given value of the pragma synchronous.
+func (p *sqliteDB) openRaw(synchronous string) (*sql.DB, error) {
+	db, err := sql.Open("sqlite", "file:"+(&url.URL{Path: p.address()}).EscapedPath()+
+		"?_pragma=journal_mode(WAL)&_pragma=synchronous("+synchronous+")"+
+		"&_pragma=busy_timeout(5000)&_pragma=secure_delete(ON)&_txlock=immediate")
+	if err == nil {
+		db.SetMaxOpenConns(1)
+	}
+	return db, err
+}
+
+func (p *sqliteDB) copySummaries(ctx context.Context, from string, to []string) error {
+	db, err := p.openRaw("OFF")
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	const indexes = `select name, sql from sqlite_schema where type = 'index' and tbl_name = 'summary' and sql <> ''`
+	return copySummaries(ctx, db, indexes, "", from, to)
+}
+
+func (p *sqliteDB) measure(_ context.Context, run func() (sample, error)) (sample, error) {
+	p.counter.reset()
+	p.wal.reset()
+	own := ownCPU()
+	s, err := run()
+	s.cpu = ownCPU() - own
+	s.commits, s.rows = p.counter.totals()
+	s.wal = p.wal.total()
+	return s, err
+}
+
+func (p *sqliteDB) newCeiling(ctx context.Context, districts []string) (*ceiling, error) {
+	db, err := p.openRaw("FULL")
+	if err != nil {
+		return nil, err
+	}
+	w := &sqliteWriter{db: db}
+	if err = w.prepare(ctx, districts); err == nil {
+		w.ceiling, err = loadCeiling(ctx, db, "ceiling_cases", &p.counter)
+	}
+	if err != nil {
+		return nil, errors.Join(err, db.Close())
+	}
+	write := func(ctx context.Context, k *ceilingCase) error {
+		defer p.wal.poll()
+		return w.write(ctx, k)
+	}
+	w.ceiling.connect = func(context.Context) (ceilingWrite, func(), error) { return write, func() {}, nil }
+	w.ceiling.close = w.close
+	return w.ceiling, nil
+}
+
+// sqliteWriter is the single writer that all callers of a ceiling share.
+type sqliteWriter struct {
+	mu             sync.Mutex
+	db             *sql.DB
+	update, insert *sql.Stmt
+	ceiling        *ceiling
+}
+
+// prepare copies the tables and prepares the statements.
+func (w *sqliteWriter) prepare(ctx context.Context, districts []string) error {
+	statements, err := w.createStatements(ctx)
+	if err != nil {
+		return err
+	}
+	names := "'" + strings.Join(districts, "','") + "'"
+	for _, table := range []string{"cases", "journal"} {
+		statements = append(statements, fmt.Sprintf(`insert into ceiling_%[1]s
+			select t.* from %[1]s t join district d on d.district_id = t.district_id where d.name in (%[2]s)`, table, names))
+	}
+	if err := execAll(ctx, w.db, statements); err != nil {
+		return err
+	}
+	w.update, err = w.db.PrepareContext(ctx, `update ceiling_cases set seq = ?4, at = ?5, outcome = ?8, unit = ?9, officer = ?10,
+		wake_at = ?6, doc = ?7 where district_id = ?1 and case_id = ?2 and seq = ?3`)
+	if err != nil {
+		return err
+	}
+	w.insert, err = w.db.PrepareContext(ctx, `insert into ceiling_journal (district_id, case_id, seq, position, command_id, hash, bytes)
+		values (?1, ?2, ?3, ?4, ?5, ?6, ?7)`)
+	return err
+}
+
+// createStatements derives the schema of the copies from the schema of the real tables.
+func (w *sqliteWriter) createStatements(ctx context.Context) ([]string, error) {
+	rows, err := w.db.QueryContext(ctx,
+		`select sql from sqlite_master where tbl_name in ('cases', 'journal') and sql is not null order by type desc`)
+	if err != nil {
+		return nil, err
+	}
+	defer rows.Close()
+	all := []string{`drop table if exists ceiling_cases`, `drop table if exists ceiling_journal`}
+	for rows.Next() {
+		var s string
+		if err := rows.Scan(&s); err != nil {
+			return nil, err
+		}
+		for _, name := range []string{"TABLE cases", "TABLE journal", "ON cases", "ON journal", "INDEX cases", "INDEX journal"} {
+			s = strings.ReplaceAll(s, name, strings.Replace(name, " ", " ceiling_", 1))
+		}
+		all = append(all, s)
+	}
+	return all, rows.Err()
+}
+
+func (w *sqliteWriter) write(ctx context.Context, k *ceilingCase) error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	m := w.ceiling.nextMove(k)
+	t, err := w.db.BeginTx(ctx, nil)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = t.Rollback() }() // does nothing after a commit
+	err = checkMoved(t.StmtContext(ctx, w.update).ExecContext(ctx, k.district, k.id[:], k.seq, k.seq+1,
+		m.at.UnixMicro(), m.wake.UnixMicro(), m.row.Doc, m.row.Outcome, m.row.Unit, m.row.Officer))
+	if err != nil {
+		return err
+	}
+	_, err = t.StmtContext(ctx, w.insert).ExecContext(ctx, k.district, k.id[:], k.seq+1,
+		m.position, m.command[:], m.hash[:], w.ceiling.entry.Bytes)
+	if err != nil {
+		return err
+	}
+	return t.Commit()
+}
+
+// close drops the copies. It ignores errors, because the file is thrown away.
+func (w *sqliteWriter) close() {
+	_, _ = w.update.Close(), w.insert.Close()
+	_, _ = w.db.Exec(`drop table ceiling_cases; drop table ceiling_journal`)
+	_ = w.db.Close()
+}
