@@ -9,7 +9,7 @@ import (
 )
 
 // quick are the flags of a bench that is over at once.
-var quick = []string{"bench", "--store", "sqlite", "--districts", "2", "--callers", "1,4", "--time", "500ms", "--rounds", "1", "--cases", "512", "--events", "2000"}
+var quick = []string{"bench", "--store", "sqlite", "--districts", "2", "--callers", "1,4", "--time", "100ms", "--rounds", "1", "--cases", "512", "--events", "2000"}
 
 func TestBenchPrintsRowsAsJSON(t *testing.T) {
 	status, out, errs := runIn(t, append([]string{"--json"}, quick...)...)

@@ -33,7 +33,7 @@ func TestNoErrorRepeatsAPassword(t *testing.T) {
 		{cli.StatusBadInput, []string{"case", "list", "--json=password=secret"}},
 	} {
 		for _, lang := range []string{"vi", "en"} {
-			status, out, errs := runIn(t, append(tt.args, "--lang", lang)...)
+			status, out, errs := run("", append(tt.args, "--lang", lang)...)
 			if status != tt.status || errs == "" || strings.Contains(out+errs, "secret") {
 				t.Errorf("%v: exit %d, want %d: %s%s", tt.args, status, tt.status, out, errs)
 			}

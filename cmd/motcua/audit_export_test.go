@@ -26,13 +26,11 @@ import (
 func export(t *testing.T, db, name string, more ...string) []byte {
 	t.Helper()
 	file := filepath.Join(filepath.Dir(db), name)
-	if status, out, errs := runIn(t, append([]string{"audit", "export", "--db", db, "--out", file}, more...)...); status != 0 || errs != "" {
+	if status, out, errs := run("", append([]string{"audit", "export", "--db", db, "--out", file}, more...)...); status != 0 || errs != "" {
 		t.Fatalf("exit %d: %s%s", status, out, errs)
 	}
 	b, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	return b
 }
 
@@ -69,37 +67,25 @@ func cityOf(t *testing.T, db string) (c circulated, secrets [][]byte) {
 	t.Helper()
 	ctx := t.Context()
 	st, err := sqlite.Open(ctx, sqlite.Config{Path: db, Mode: sqlite.ReadOnly})
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	defer st.Close()
 	districts, err := st.Districts(ctx)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	c.Pairs = map[string]int{}
 	for _, d := range districts {
 		rows, err := st.List(ctx, store.Query{District: d.Name, Limit: 10_000})
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		for _, row := range rows {
 			var journal []casefile.Entry
 			for rec, err := range st.Journal(ctx, d.Name, row.Case, 0) {
-				if err != nil {
-					t.Fatal(err)
-				}
+				must(t, err)
 				e, err := record.DecodeEntry(rec)
-				if err != nil {
-					t.Fatal(err)
-				}
+				must(t, err)
 				journal = append(journal, e)
 			}
 			c.count(d.Name, journal)
 			beside, err := st.Private(ctx, d.Name, row.Case)
-			if err != nil {
-				t.Fatal(err)
-			}
+			must(t, err)
 			for _, p := range beside {
 				if len(p.Value) > 3 {
 					secrets = append(secrets, p.Value)
@@ -113,7 +99,7 @@ func cityOf(t *testing.T, db string) (c circulated, secrets [][]byte) {
 // analysed is a log read back by `log analyse`, without its name.
 func analysed(t *testing.T, file string) (figures map[string]any, c circulated) {
 	t.Helper()
-	status, out, errs := runIn(t, "log", "analyse", "--json", "--unit", "org:group", file)
+	status, out, errs := run("", "log", "analyse", "--json", "--unit", "org:group", file)
 	var doc struct {
 		Cases, Events int
 		Units         map[string]struct {
@@ -130,9 +116,7 @@ func analysed(t *testing.T, file string) (figures map[string]any, c circulated) 
 	if err := json.Unmarshal([]byte(out), &doc); status != 0 || err != nil {
 		t.Fatalf("exit %d, %v: %s", status, err, errs)
 	}
-	if err := json.Unmarshal([]byte(out), &figures); err != nil {
-		t.Fatal(err)
-	}
+	must(t, json.Unmarshal([]byte(out), &figures))
 	delete(figures, "log")
 	u := doc.Units["org:group"]
 	if u.Missing > 0 {
@@ -148,9 +132,7 @@ func analysed(t *testing.T, file string) (figures map[string]any, c circulated) 
 // What leaves as XES and as OCEL comes back with the same figures, which are
 // those of the journal; it is what the standards ask for, the same every time,
 // and tells nothing about people who are no officers.
-func TestExportComesBackWithTheSameFigures(t *testing.T) {
-	db := filepath.Join(t.TempDir(), "city.db")
-	demoOf(t, "--seed", "7", "--weeks", "2", "--db", db)
+func testExportRoundTrip(t *testing.T, db string) {
 	want, secrets := cityOf(t, db)
 	if want.Handovers == 0 || want.Returns == 0 || want.Windows == 0 || len(secrets) == 0 {
 		t.Fatalf("the city is too quiet: %+v", want)
@@ -189,11 +171,9 @@ func TestExportComesBackWithTheSameFigures(t *testing.T) {
 }
 
 // Every key of our own is defined, with its type, and no other is.
-func TestOurKeysAreDefined(t *testing.T) {
+func testExportKeysAreDefined(t *testing.T, db string) {
 	b, err := os.ReadFile("../../adapters/eventlog/motcua.xesext")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	type part struct {
 		Keys []struct {
 			XMLName xml.Name
@@ -207,15 +187,11 @@ func TestOurKeysAreDefined(t *testing.T) {
 		Trace  part   `xml:"trace"`
 		Event  part   `xml:"event"`
 	}
-	if err := xml.Unmarshal(b, &extension); err != nil {
-		t.Fatal(err)
-	}
+	must(t, xml.Unmarshal(b, &extension))
 	want := map[string]bool{}
 	for _, k := range append(extension.Trace.Keys, extension.Event.Keys...) {
 		want["<"+k.XMLName.Local+` key="motcua:`+k.Key] = true
 	}
-	db := filepath.Join(t.TempDir(), "city.db")
-	demoOf(t, "--weeks", "3", "--db", db)
 	log := string(export(t, db, "city.xes"))
 	if declared := fmt.Sprintf("<extension name=%q prefix=%q uri=%q/>", extension.Name, extension.Prefix, extension.URI); !strings.Contains(log, declared) {
 		t.Errorf("the log does not declare %s", declared)

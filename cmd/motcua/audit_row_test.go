@@ -31,9 +31,7 @@ var unchecked = map[string]string{
 func (d *desk) query(question string, args ...any) (answer []string) {
 	d.t.Helper()
 	db, err := sql.Open("sqlite", d.db)
-	if err != nil {
-		d.t.Fatal(err)
-	}
+	must(d.t, err)
 	defer db.Close()
 	rows, err := db.Query(question, args...)
 	if err != nil {
@@ -42,14 +40,10 @@ func (d *desk) query(question string, args ...any) (answer []string) {
 	defer rows.Close()
 	for rows.Next() {
 		var s string
-		if err := rows.Scan(&s); err != nil {
-			d.t.Fatal(err)
-		}
+		must(d.t, rows.Scan(&s))
 		answer = append(answer, s)
 	}
-	if err := rows.Err(); err != nil {
-		d.t.Fatal(err)
-	}
+	must(d.t, rows.Err())
 	return answer
 }
 
@@ -195,9 +189,7 @@ func TestAuditNamesTheRecordThatDoesNotFit(t *testing.T) {
 func TestAuditOfWhatCannotBeReadFails(t *testing.T) {
 	d, _ := busy(t)
 	b, err := os.ReadFile(d.db)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	fails := func(name string, spoil func(path string) error) {
 		t.Helper()
 		other := &desk{t: t, db: filepath.Join(t.TempDir(), "spoiled.db")}

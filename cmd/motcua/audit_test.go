@@ -2,6 +2,7 @@ package main
 
 import (
 	"database/sql"
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -14,17 +15,11 @@ import (
 func (d *desk) tampered(change string, args ...any) (status int, verdict map[string]any, changed int64) {
 	d.t.Helper()
 	b, err := os.ReadFile(d.db)
-	if err != nil {
-		d.t.Fatal(err)
-	}
+	must(d.t, err)
 	other := &desk{t: d.t, db: filepath.Join(d.t.TempDir(), "tampered.db")}
-	if err := os.WriteFile(other.db, b, 0o600); err != nil {
-		d.t.Fatal(err)
-	}
+	must(d.t, os.WriteFile(other.db, b, 0o600))
 	db, err := sql.Open("sqlite", other.db)
-	if err != nil {
-		d.t.Fatal(err)
-	}
+	must(d.t, err)
 	res, err := db.Exec(change, args...)
 	if err == nil {
 		changed, err = res.RowsAffected()
@@ -32,9 +27,7 @@ func (d *desk) tampered(change string, args ...any) (status int, verdict map[str
 	if err != nil {
 		d.t.Fatalf("%s: %v", change, err)
 	}
-	if err := db.Close(); err != nil {
-		d.t.Fatal(err)
-	}
+	must(d.t, db.Close())
 	status, verdict = other.audit()
 	return status, verdict, changed
 }
@@ -43,35 +36,15 @@ func (d *desk) audit() (status int, verdict map[string]any) {
 	d.t.Helper()
 	status, out, errs := d.run("audit", "replay", "--json")
 	verdict = map[string]any{}
-	if err := jsonInto(out, &verdict); err != nil {
+	if err := json.Unmarshal([]byte(out), &verdict); err != nil {
 		d.t.Fatalf("audit: %v, exit %d, %s%s", err, status, out, errs)
 	}
 	return status, verdict
 }
 
-// columns are the columns of a table that an audit answers for.
-func (d *desk) columns(table string) (names []string) {
-	d.t.Helper()
-	db, err := sql.Open("sqlite", d.db)
-	if err != nil {
-		d.t.Fatal(err)
-	}
-	defer db.Close()
-	rows, err := db.Query("select name from pragma_table_info(?)", table)
-	if err != nil {
-		d.t.Fatal(err)
-	}
-	defer rows.Close()
-	for rows.Next() {
-		var name string
-		if err := rows.Scan(&name); err != nil {
-			d.t.Fatal(err)
-		}
-		if name != "sweep_at" {
-			names = append(names, name)
-		}
-	}
-	return names
+// columns returns the columns of a table that an audit checks.
+func (d *desk) columns(table string) []string {
+	return d.query("select name from pragma_table_info(?) where name <> 'sweep_at'", table)
 }
 
 // altered is an expression that is never the value of a column.
@@ -139,41 +112,16 @@ func (d *desk) blames(t *testing.T, change, id string, seq float64) {
 func TestAuditFindsEveryFlippedByte(t *testing.T) {
 	d := newDesk(t)
 	id := d.copy()
-	var length int
-	db, err := sql.Open("sqlite", d.db)
-	if err == nil {
-		err = db.QueryRow("select length(bytes) from journal").Scan(&length)
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := db.Close(); err != nil {
-		t.Fatal(err)
-	}
-	for at := 1; at <= length; at += 13 {
+	original := d.query("select bytes from journal")[0]
+	for at := 1; at <= len(original); at += 13 {
 		change := fmt.Sprintf("update journal set bytes = cast(substr(bytes, 1, %d) || x'%02x' || substr(bytes, %d) as blob)", at-1, at%256, at+1)
 		status, v, _ := d.tampered(change)
 		bad, _ := v["first_bad"].(map[string]any)
 		if status != 1 || bad == nil || bad["case"] != id || bad["seq"] != 1.0 {
-			if status == 0 && sameByte(t, d.db, at) {
+			if status == 0 && original[at-1] == byte(at) { // the byte did not change
 				continue
 			}
 			t.Errorf("byte %d: exit %d, %v", at, status, v)
 		}
 	}
-}
-
-// sameByte reports whether the byte was what it was changed to.
-func sameByte(t *testing.T, path string, at int) bool {
-	t.Helper()
-	db, err := sql.Open("sqlite", path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer db.Close()
-	var got string
-	if err := db.QueryRow("select hex(substr(bytes, ?, 1)) from journal", at).Scan(&got); err != nil {
-		t.Fatal(err)
-	}
-	return got == fmt.Sprintf("%02X", at%256)
 }

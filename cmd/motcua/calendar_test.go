@@ -17,9 +17,7 @@ import (
 
 // calendarRun runs `motcua calendar …` in English.
 func calendarRun(in string, args ...string) (status int, out, errs string) {
-	var o, e bytes.Buffer
-	status = program.Run(append([]string{"--lang", "en", "calendar"}, args...), strings.NewReader(in), &o, &e, func(string) string { return "" })
-	return status, o.String(), e.String()
+	return runEnglish(in, append([]string{"calendar"}, args...)...)
 }
 
 func TestCalendarDue(t *testing.T) {
@@ -231,9 +229,7 @@ func TestCalendarFile(t *testing.T) {
 	broken := filepath.Join(dir, "broken.yaml")
 	questions := filepath.Join(dir, "q.jsonl")
 	for name, content := range map[string]string{good: text, broken: strings.Replace(text, "offset", "ofset", 1), questions: `{"rule":"working_days","n":1,"start":"2026-03-02T09:00"}`} {
-		if err := os.WriteFile(name, []byte(content), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		must(t, os.WriteFile(name, []byte(content), 0o600))
 	}
 	// An instant without an offset is local to the calendar.
 	status, out, errs := calendarRun("", "due", "--calendar", good, "--rule", "working_hours", "--n", "1", "--start", "2026-03-02T09:00", "--json")

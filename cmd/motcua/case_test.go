@@ -1,7 +1,6 @@
 package main
 
 import (
-	"bytes"
 	"encoding/json"
 	"os"
 	"path/filepath"
@@ -33,9 +32,7 @@ func newDesk(t *testing.T) *desk {
 	t.Helper()
 	dir := t.TempDir()
 	file := filepath.Join(dir, "phuong-nho.yaml")
-	if err := os.WriteFile(file, []byte(smallWard), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.WriteFile(file, []byte(smallWard), 0o600))
 	d := &desk{t: t, db: filepath.Join(dir, "motcua.db")}
 	d.ok("migrate", "--virtual-clock")
 	d.ok("district", "load", file)
@@ -44,11 +41,7 @@ func newDesk(t *testing.T) *desk {
 
 // run runs the program on the database, in English unless args say otherwise.
 func (d *desk) run(args ...string) (status int, out, errs string) {
-	var o, e bytes.Buffer
-	status = program.Run(append([]string{"--db", d.db}, args...), strings.NewReader(""), &o, &e, func(name string) string {
-		return map[string]string{"MOTCUA_LANG": "en"}[name]
-	})
-	return status, o.String(), e.String()
+	return runEnglish("", append([]string{"--db", d.db}, args...)...)
 }
 
 // ok runs what must succeed, and returns what it printed.
@@ -75,9 +68,7 @@ func (d *desk) get(args ...string) map[string]any {
 func (d *desk) copy(more ...string) string {
 	d.t.Helper()
 	paper := filepath.Join(filepath.Dir(d.db), "paper.txt")
-	if err := os.WriteFile(paper, []byte("paper"), 0o600); err != nil {
-		d.t.Fatal(err)
-	}
+	must(d.t, os.WriteFile(paper, []byte("paper"), 0o600))
 	args := []string{"case", "open", "certified-copy", "--as", "diep", "--at", "2026-11-16T09:00", "--set", "requester=Nguyễn Thị C",
 		"--applicant", "Nguyễn Thị C, 001190000001", "--set", "copies=2", "--doc", "original=" + paper, "--doc", "copy=" + paper}
 	return d.get(append(args, more...)...)["id"].(string)
@@ -187,9 +178,7 @@ func TestADatabaseThatIsNotThere(t *testing.T) {
 			t.Fatalf("motcua %s made it", args)
 		}
 	}
-	if err := os.WriteFile(d.db, []byte(strings.Repeat("no database ", 500)), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.WriteFile(d.db, []byte(strings.Repeat("no database ", 500)), 0o600))
 	for _, args := range []string{"case list", "audit replay", "migrate"} {
 		if status, out, errs := d.run(strings.Fields(args)...); status != 3 {
 			t.Errorf("motcua %s of no database: exit %d, %s%s", args, status, out, errs)
@@ -211,9 +200,7 @@ func TestOwnFiles(t *testing.T) {
 	dir := t.TempDir()
 	write := func(name, text string) string {
 		path := filepath.Join(dir, name)
-		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		must(t, os.WriteFile(path, []byte(text), 0o600))
 		return path
 	}
 	proc := write("my.yaml", ownProcedure)
@@ -279,5 +266,3 @@ roles: {desk: [front], back: [back]}
 procedures:
   tiny: {version: 1}
 `
-
-func jsonInto(text string, v any) error { return json.Unmarshal([]byte(text), v) }

@@ -17,21 +17,17 @@ func TestARoleWithoutRightsIsToldWhatItLacks(t *testing.T) {
 		t.Skip("SKIPPED: a server with other rules of admission: " + pgtest.EnvDSN)
 	}
 	for _, statement := range []string{"create role stranger login", "create role member login"} {
-		if err := pgtest.Exec(owners, statement); err != nil {
-			t.Fatal(err)
-		}
+		must(t, pgtest.Exec(owners, statement))
 	}
 	as := func(role string) string {
 		u, err := url.Parse(owners)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		u.User = url.User(role)
 		return u.String()
 	}
 	told := func(status int, words string, args ...string) {
 		t.Helper()
-		got, out, errs := runIn(t, append(args, "--lang", "en")...)
+		got, out, errs := run("", append(args, "--lang", "en")...)
 		if got != status || !strings.Contains(errs+out, words) {
 			t.Errorf("%v: exit %d, want %d and %q: %s%s", args, got, status, words, out, errs)
 		}
@@ -40,29 +36,19 @@ func TestARoleWithoutRightsIsToldWhatItLacks(t *testing.T) {
 	told(cli.StatusBadInput, "make it with", "case", "list", "--db", as("stranger"))
 	told(0, `"created": true`, "migrate", "--json", "--db", owners)
 	told(cli.StatusFailed, "grant motcua_app to that role", "case", "list", "--db", as("stranger"))
-	if err := pgtest.Exec(owners, "grant motcua_app to member"); err != nil {
-		t.Fatal(err)
-	}
+	must(t, pgtest.Exec(owners, "grant motcua_app to member"))
 	told(0, "There are no cases.", "case", "list", "--db", as("member"))
 	told(0, `"created": false`, "migrate", "--json", "--db", as("member"))
 
 	// An owner who may not make roles needs the one there is.
-	if err := pgtest.Exec(owners, "create role clerk login"); err != nil {
-		t.Fatal(err)
-	}
+	must(t, pgtest.Exec(owners, "create role clerk login"))
 	own := pgtest.Start(t)
 	u, err := url.Parse(own)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := pgtest.Exec(own, "alter database "+strings.TrimPrefix(u.Path, "/")+" owner to clerk"); err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
+	must(t, pgtest.Exec(own, "alter database "+strings.TrimPrefix(u.Path, "/")+" owner to clerk"))
 	u.User = url.User("clerk")
 	told(cli.StatusFailed, "grant motcua_app to that role", "migrate", "--db", u.String())
-	if err := pgtest.Exec(own, "grant motcua_app to clerk"); err != nil {
-		t.Fatal(err)
-	}
+	must(t, pgtest.Exec(own, "grant motcua_app to clerk"))
 	told(0, "is ready, real time", "migrate", "--db", u.String())
 	told(cli.StatusRejected, "there is no case in it", "audit", "replay", "--db", u.String())
 }

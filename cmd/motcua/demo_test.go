@@ -18,26 +18,38 @@ var small = []string{"demo", "--weeks", "1", "--districts", "2"}
 
 func demoOf(t *testing.T, more ...string) string {
 	t.Helper()
-	status, out, errs := runIn(t, append(append([]string{}, small...), more...)...)
+	status, out, errs := run("", append(small, more...)...)
 	if status != 0 || strings.Contains(errs, "motcua: ") {
 		t.Fatalf("exit %d: %s", status, errs)
 	}
 	return out
 }
 
-// runIn runs the program with no terminal and an empty environment.
-func runIn(t *testing.T, args ...string) (status int, out, errs string) {
-	t.Helper()
-	var o, e strings.Builder
-	status = program.Run(args, strings.NewReader(""), &o, &e, func(string) string { return "" })
-	return status, o.String(), e.String()
-}
-
+// A seed gives the same text, byte for byte, whether and wherever the city is kept.
 func TestDemoRepeatsItself(t *testing.T) {
 	first := demoOf(t, "--seed", "7")
-	if again := demoOf(t, "--seed", "7"); first != again {
-		t.Errorf("the same seed printed\n%s\nand\n%s", first, again)
-	}
+	t.Run("sqlite", func(t *testing.T) {
+		file := filepath.Join(t.TempDir(), "my city.db")
+		status, again, errs := run("", append(small, "--seed", "7", "--db", file)...)
+		if status != 0 || again != first {
+			t.Errorf("exit %d; the same seed printed\n%s\nand\n%s", status, first, again)
+		}
+		if want := "\nLàm tiếp:\n  motcua case list --overdue --db '" + file + "'\n"; !strings.Contains(errs, want) {
+			t.Errorf("nothing says %q:\n%s", want, errs)
+		}
+	})
+	t.Run("postgres", func(t *testing.T) {
+		url := pgtest.Start(t)
+		if again := demoOf(t, "--seed", "7", "--db", url); again != first {
+			t.Errorf("on SQLite\n%s\non PostgreSQL\n%s", first, again)
+		}
+		if status, out, errs := run("", "audit", "replay", "--db", url); status != 0 {
+			t.Errorf("audit: exit %d: %s%s", status, out, errs)
+		}
+		if status, _, errs := run("", append(small, "--db", url)...); status != 2 || !strings.Contains(errs, "đã có dữ liệu") {
+			t.Errorf("over an earlier city: exit %d: %s", status, errs)
+		}
+	})
 	if other := demoOf(t, "--seed", "8"); first == other {
 		t.Error("another seed printed the same")
 	}
@@ -51,23 +63,36 @@ func TestDemoRepeatsItself(t *testing.T) {
 	}
 }
 
-func TestDemoSpeaksEnglish(t *testing.T) {
-	out := demoOf(t, "--lang", "en")
+// The next steps go to standard error, so that the summary does not depend on where the city is kept.
+func TestDemoSpeaksEnglishAndSaysWhatToTypeNext(t *testing.T) {
+	status, out, errs := run("", append(small, "--lang", "en")...)
 	for _, want := range []string{"A sample city: 2 districts", "Cases by district:", "overdue", "Most travelled:"} {
-		if !strings.Contains(out, want) {
-			t.Errorf("nothing says %q", want)
+		if status != 0 || !strings.Contains(out, want) {
+			t.Errorf("exit %d; nothing says %q", status, want)
+		}
+	}
+	for _, want := range []string{
+		"\nWhat to type next:\n  motcua demo --seed 1 --db city.db\n  motcua case list", "  motcua audit replay --db city.db\n",
+	} {
+		if !strings.Contains(errs, want) || strings.Contains(out, "motcua case list") {
+			t.Errorf("nothing says %q, or on standard output:\n%s", want, errs)
 		}
 	}
 }
 
-// TestDemoKeepsADatabaseThatIsSound keeps it, audits it, lists it, and is not
-// allowed to write into it again.
-func TestDemoKeepsADatabaseThatIsSound(t *testing.T) {
+// Simulating a city takes seconds, so the tests that only read one share it.
+func TestDemoCity(t *testing.T) {
 	db := filepath.Join(t.TempDir(), "city.db")
 	var doc view.Demo
-	if err := json.Unmarshal([]byte(demoOf(t, "--json", "--weeks", "4", "--db", db)), &doc); err != nil {
-		t.Fatal(err)
-	}
+	must(t, json.Unmarshal([]byte(demoOf(t, "--json", "--weeks", "3", "--db", db)), &doc))
+	t.Run("database is sound", func(t *testing.T) { testDatabaseIsSound(t, db, &doc) })
+	t.Run("report", func(t *testing.T) { testReport(t, db) })
+	t.Run("export round trip", func(t *testing.T) { testExportRoundTrip(t, db) })
+	t.Run("export keys are defined", func(t *testing.T) { testExportKeysAreDefined(t, db) })
+}
+
+// The database agrees with the demo's summary and passes an audit. A second demo does not touch it.
+func testDatabaseIsSound(t *testing.T, db string, doc *view.Demo) {
 	sum := 0
 	for _, s := range doc.States {
 		sum += s.Cases
@@ -86,7 +111,7 @@ func TestDemoKeepsADatabaseThatIsSound(t *testing.T) {
 			t.Errorf("overdue: %+v", l)
 		}
 	}
-	status, out, errs := runIn(t, "audit", "replay", "--json", "--db", db)
+	status, out, errs := run("", "audit", "replay", "--json", "--db", db)
 	var verdict struct {
 		OK             bool
 		Cases, Entries int
@@ -97,16 +122,14 @@ func TestDemoKeepsADatabaseThatIsSound(t *testing.T) {
 	if status != 0 || !verdict.OK || verdict.Cases != doc.Cases || verdict.Entries != doc.Entries {
 		t.Errorf("audit: exit %d, %+v, told %d and %d", status, verdict, doc.Cases, doc.Entries)
 	}
-	_, out, _ = runIn(t, "case", "list", "--overdue", "--json", "--db", db)
+	_, out, _ = run("", "case", "list", "--overdue", "--json", "--db", db)
 	var listed struct{ Cases []view.Case }
 	if err := json.Unmarshal([]byte(out), &listed); err != nil || len(listed.Cases) != len(doc.Overdue) {
 		t.Errorf("case list tells of %d overdue, the demo of %d (%v)", len(listed.Cases), len(doc.Overdue), err)
 	}
 	before, err := os.ReadFile(db)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if status, _, errs := runIn(t, "demo", "--db", db); status != cli.StatusBadInput || !strings.Contains(errs, "không ghi đè") {
+	must(t, err)
+	if status, _, errs := run("", "demo", "--db", db); status != cli.StatusBadInput || !strings.Contains(errs, "không ghi đè") {
 		t.Errorf("again: exit %d, %s", status, errs)
 	}
 	if after, err := os.ReadFile(db); err != nil || string(after) != string(before) {
@@ -116,9 +139,7 @@ func TestDemoKeepsADatabaseThatIsSound(t *testing.T) {
 
 func TestDemoMakesAsManyDistrictsAsAsked(t *testing.T) {
 	files, err := city.SampleDistricts(5)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	var names []string
 	for _, f := range files {
 		names = append(names, f.Name)
@@ -129,7 +150,7 @@ func TestDemoMakesAsManyDistrictsAsAsked(t *testing.T) {
 	if got := strings.Join(names, " "); got != "phuong-hoan-kiem.yaml phuong-xuan-huong.yaml xa-dong-anh.yaml phuong-hoan-kiem-2.yaml phuong-xuan-huong-2.yaml" {
 		t.Errorf("districts: %s", got)
 	}
-	_, out, _ := runIn(t, "demo", "--districts", "4", "--weeks", "1")
+	_, out, _ := run("", "demo", "--districts", "4", "--weeks", "1")
 	if !strings.Contains(out, "  Phường Hoàn Kiếm 2 ") {
 		t.Errorf("no cases in the last district:\n%s", out)
 	}
@@ -137,7 +158,7 @@ func TestDemoMakesAsManyDistrictsAsAsked(t *testing.T) {
 
 func TestDemoRefusesNonsense(t *testing.T) {
 	for _, args := range [][]string{{"--districts", "0"}, {"--districts", "201"}, {"--weeks", "0"}, {"--weeks", "53"}, {"--seed", "-1"}, {"extra"}} {
-		if status, out, errs := runIn(t, append([]string{"demo"}, args...)...); status != cli.StatusBadInput || out != "" || errs == "" {
+		if status, out, errs := run("", append([]string{"demo"}, args...)...); status != cli.StatusBadInput || out != "" || errs == "" {
 			t.Errorf("%v: exit %d, %q, %q", args, status, out, errs)
 		}
 	}
@@ -148,39 +169,5 @@ func TestShellWordsAreQuoted(t *testing.T) {
 		if got := shellQuote(in); got != want {
 			t.Errorf("shellWord(%q) = %s, want %s", in, got, want)
 		}
-	}
-}
-
-// What to type next stands beside the story, and fits the place.
-func TestDemoSaysWhatToTypeNext(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "my city.db")
-	for _, tt := range []struct{ more, want []string }{
-		{nil, []string{"\nWhat to type next:\n  motcua demo --seed 1 --db city.db\n  motcua case list", "  motcua audit replay --db city.db\n"}},
-		{[]string{"--db", file}, []string{"\nWhat to type next:\n  motcua case list --overdue --db '" + file + "'\n"}},
-	} {
-		_, out, errs := runIn(t, append(append([]string{"--lang", "en"}, small...), tt.more...)...)
-		for _, want := range tt.want {
-			if !strings.Contains(errs, want) || strings.Contains(out, "motcua case list") {
-				t.Errorf("%v: nothing says %q, or on standard output:\n%s", tt.more, want, errs)
-			}
-		}
-	}
-}
-
-// The story is the same on every store, byte for byte.
-func TestDemoTellsTheSameOnPostgres(t *testing.T) {
-	url, file := pgtest.Start(t), filepath.Join(t.TempDir(), "city.db")
-	there, here := demoOf(t, "--seed", "7", "--db", url), demoOf(t, "--seed", "7", "--db", file)
-	if here != there {
-		t.Errorf("on SQLite\n%s\non PostgreSQL\n%s", here, there)
-	}
-	if nowhere := demoOf(t, "--seed", "7"); nowhere != here {
-		t.Errorf("kept\n%s\nnot kept\n%s", here, nowhere)
-	}
-	if status, out, errs := runIn(t, "audit", "replay", "--db", url); status != 0 {
-		t.Errorf("audit: exit %d: %s%s", status, out, errs)
-	}
-	if status, _, errs := runIn(t, append(append([]string{}, small...), "--db", url)...); status != 2 || !strings.Contains(errs, "đã có dữ liệu") {
-		t.Errorf("over an old story: exit %d: %s", status, errs)
 	}
 }

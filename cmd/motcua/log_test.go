@@ -11,14 +11,6 @@ import (
 	"testing"
 )
 
-// motcua runs the whole program in memory.
-func motcua(t *testing.T, stdin string, args ...string) (status int, out, errs string) {
-	t.Helper()
-	var o, e bytes.Buffer
-	status = program.Run(append([]string{"--lang", "en"}, args...), strings.NewReader(stdin), &o, &e, func(string) string { return "" })
-	return status, o.String(), e.String()
-}
-
 // xes writes a log of the receipt procedure: for each case, its activities an
 // hour apart from nine o'clock on a Monday.
 func xes(cases ...[]string) string {
@@ -52,10 +44,8 @@ func TestLogCheckJSON(t *testing.T) {
 		[]string{"lunch"},
 	)
 	file := filepath.Join(t.TempDir(), "log.xes")
-	if err := os.WriteFile(file, []byte(log), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	status, out, errs := motcua(t, "", "log", "check", file, "--procedure", "environmental-permit-receipt", "--json")
+	must(t, os.WriteFile(file, []byte(log), 0o600))
+	status, out, errs := runEnglish("", "log", "check", file, "--procedure", "environmental-permit-receipt", "--json")
 	if status != 0 || errs != "" {
 		t.Fatalf("exit %d: %s", status, errs)
 	}
@@ -79,9 +69,7 @@ func TestLogCheckJSON(t *testing.T) {
 		} `json:"states"`
 		Offset string `json:"offset"`
 	}
-	if err := json.Unmarshal([]byte(out), &r); err != nil {
-		t.Fatal(err)
-	}
+	must(t, json.Unmarshal([]byte(out), &r))
 	if r.Cases != 4 || r.Events != 17 || r.Fitting != 2 || r.Unchecked != 1 || r.Offset != "+01:00" {
 		t.Errorf("%+v", r)
 	}
@@ -109,7 +97,7 @@ func TestLogCheckText(t *testing.T) {
 		{"en", "fitting: 1 case (50.0%)"},
 		{"vi", "khớp: 1 hồ sơ (50,0%)"},
 	} {
-		status, out, errs := motcua(t, log, "log", "check", "-", "--procedure", "environmental-permit-receipt", "--lang", c.lang)
+		status, out, errs := runEnglish(log, "log", "check", "-", "--procedure", "environmental-permit-receipt", "--lang", c.lang)
 		if status != 0 || errs != "" || !strings.Contains(out, c.want) || !strings.Contains(out, "case-2") {
 			t.Errorf("exit %d %s\n%s", status, errs, out)
 		}
@@ -120,9 +108,7 @@ func TestLogCheckExit(t *testing.T) {
 	dir := t.TempDir()
 	write := func(name string, b []byte) string {
 		path := filepath.Join(dir, name)
-		if err := os.WriteFile(path, b, 0o600); err != nil {
-			t.Fatal(err)
-		}
+		must(t, os.WriteFile(path, b, 0o600))
 		return path
 	}
 	log := xes([]string{"T00", "T04"})
@@ -131,9 +117,7 @@ func TestLogCheckExit(t *testing.T) {
 	if _, err := z.Write([]byte(log)); err != nil {
 		t.Fatal(err)
 	}
-	if err := z.Close(); err != nil {
-		t.Fatal(err)
-	}
+	must(t, z.Close())
 	whole := write("log.xes.gz", packed.Bytes())
 	cut := write("cut.xes.gz", packed.Bytes()[:packed.Len()-12])
 	broken := write("broken.xes", []byte("<log><trace>"))
@@ -163,7 +147,7 @@ func TestLogCheckExit(t *testing.T) {
 		{"a file cut off", append([]string{cut}, receipt...), 2, "cut off"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			status, out, errs := motcua(t, "", append([]string{"log", "check"}, c.args...)...)
+			status, out, errs := runEnglish("", append([]string{"log", "check"}, c.args...)...)
 			if status != c.status || !strings.Contains(errs, c.errs) || c.errs == "" && errs != "" {
 				t.Errorf("exit %d, want %d: %s", status, c.status, errs)
 			}
@@ -184,7 +168,7 @@ func TestLogCheckReceiptLog(t *testing.T) {
 	if _, err := os.Stat(file); err != nil {
 		t.Skipf("SKIPPED: the public log is not here (%v); set MOTCUA_SHARED to the folder above logs/", err)
 	}
-	status, out, errs := motcua(t, "", "log", "check", file, "--procedure", "environmental-permit-receipt")
+	status, out, errs := runEnglish("", "log", "check", file, "--procedure", "environmental-permit-receipt")
 	if status != 0 || errs != "" {
 		t.Fatalf("exit %d: %s", status, errs)
 	}

@@ -201,10 +201,3 @@ func TestNodesBehindAProxy(t *testing.T) {
 		t.Errorf("%d cases were opened, and %d acknowledged", len(opened), len(told))
 	}
 }
-
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}

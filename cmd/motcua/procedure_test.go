@@ -1,22 +1,12 @@
 package main
 
 import (
-	"bytes"
 	"encoding/json"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 )
-
-// procedureRun runs the program with the languages of the environment set
-// aside and returns what it wrote.
-func procedureRun(t *testing.T, args ...string) (status int, out, errw string) {
-	t.Helper()
-	var o, e bytes.Buffer
-	status = program.Run(args, strings.NewReader(""), &o, &e, func(string) string { return "" })
-	return status, o.String(), e.String()
-}
 
 const brokenFolder = "../../procedures/testdata/broken/"
 
@@ -41,7 +31,7 @@ func TestProcedureLint(t *testing.T) {
 		{"no file", nil, 2, nil, "--help"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			status, out, errw := procedureRun(t, append([]string{"procedure", "lint"}, c.args...)...)
+			status, out, errw := run("", append([]string{"procedure", "lint"}, c.args...)...)
 			if status != c.status || !strings.Contains(errw, c.errw) || c.errw == "" && errw != "" {
 				t.Errorf("status %d, standard error %q", status, errw)
 			}
@@ -55,7 +45,7 @@ func TestProcedureLint(t *testing.T) {
 }
 
 func TestProcedureLintJSONIsOneDocument(t *testing.T) {
-	status, out, errw := procedureRun(t, "procedure", "lint", "--json", brokenFolder+"c03-state.yaml", "none.yaml", "../../procedures/catalogue/house-construction-permit.yaml")
+	status, out, errw := run("", "procedure", "lint", "--json", brokenFolder+"c03-state.yaml", "none.yaml", "../../procedures/catalogue/house-construction-permit.yaml")
 	var got struct {
 		OK               bool
 		Errors, Warnings int
@@ -88,26 +78,22 @@ func TestProcedureLintJSONIsOneDocument(t *testing.T) {
 
 func TestProcedureLintFindsChildrenBesideTheFileFirst(t *testing.T) {
 	file := brokenFolder + "c31-no-join.yaml" // its child ships
-	if _, out, _ := procedureRun(t, "procedure", "lint", file); strings.Contains(out, "C34") {
+	if _, out, _ := run("", "procedure", "lint", file); strings.Contains(out, "C34") {
 		t.Errorf("the shipped child was not found: %s", out)
 	}
 	folder := t.TempDir()
 	b, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	for name, text := range map[string]string{"parent.yaml": string(b), "consultation.yaml": "language: 1\n"} {
-		if err := os.WriteFile(filepath.Join(folder, name), []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		must(t, os.WriteFile(filepath.Join(folder, name), []byte(text), 0o600))
 	}
-	if _, out, _ := procedureRun(t, "procedure", "lint", filepath.Join(folder, "parent.yaml")); !strings.Contains(out, "C34") {
+	if _, out, _ := run("", "procedure", "lint", filepath.Join(folder, "parent.yaml")); !strings.Contains(out, "C34") {
 		t.Errorf("the child beside the file was not read: %s", out)
 	}
 }
 
 func TestProcedureShow(t *testing.T) {
-	status, out, errw := procedureRun(t, "procedure", "show", "certified-copy", "--lang", "en")
+	status, out, errw := run("", "procedure", "show", "certified-copy", "--lang", "en")
 	if status != 0 || errw != "" {
 		t.Fatalf("status %d, %s", status, errw)
 	}
@@ -121,12 +107,12 @@ func TestProcedureShow(t *testing.T) {
 			t.Errorf("%q is not in\n%s", want, out)
 		}
 	}
-	if _, vi, _ := procedureRun(t, "procedure", "show", "certified-copy"); !strings.HasPrefix(vi, "Chứng thực bản sao từ bản chính\n") {
+	if _, vi, _ := run("", "procedure", "show", "certified-copy"); !strings.HasPrefix(vi, "Chứng thực bản sao từ bản chính\n") {
 		t.Errorf("in Vietnamese it begins %q", vi[:80])
 	}
 	byFile := "../../procedures/catalogue/certified-copy.yaml"
-	_, named, _ := procedureRun(t, "procedure", "show", "certified-copy", "--json")
-	_, filed, _ := procedureRun(t, "procedure", "show", byFile, "--json")
+	_, named, _ := run("", "procedure", "show", "certified-copy", "--json")
+	_, filed, _ := run("", "procedure", "show", byFile, "--json")
 	if named != filed {
 		t.Error("by file and by name it shows differently")
 	}
@@ -144,9 +130,7 @@ func TestProcedureShow(t *testing.T) {
 			}
 		}
 	}
-	if err := json.Unmarshal([]byte(named), &got); err != nil {
-		t.Fatal(err)
-	}
+	must(t, json.Unmarshal([]byte(named), &got))
 	if len(got.Identity) != 64 || len(got.Wording) != 64 || got.Procedure != "certified-copy" || got.Version != 1 || got.Clocks[0].Name != "legal" {
 		t.Errorf("%+v", got)
 	}
@@ -165,7 +149,7 @@ func TestProcedureShowRefuses(t *testing.T) {
 		{brokenFolder + "c03-several.yaml", "c03-several.yaml:39:5 states.sign.owner: C03"},
 	} {
 		for _, verb := range []string{"show", "graph"} {
-			status, out, errw := procedureRun(t, "procedure", verb, c.arg)
+			status, out, errw := run("", "procedure", verb, c.arg)
 			if status != 2 || out != "" || !strings.Contains(errw, c.says) {
 				t.Errorf("%s %s: status %d, %q, %q", verb, c.arg, status, out, errw)
 			}
@@ -175,12 +159,12 @@ func TestProcedureShowRefuses(t *testing.T) {
 
 func TestProcedureGraph(t *testing.T) {
 	for format, want := range map[string]string{"mermaid": "stateDiagram", "dot": "digraph"} {
-		status, out, _ := procedureRun(t, "procedure", "graph", "certified-copy", "--format", format)
+		status, out, _ := run("", "procedure", "graph", "certified-copy", "--format", format)
 		if status != 0 || !strings.Contains(out, want) || !strings.Contains(out, "Trình ký") {
 			t.Errorf("%s: status %d\n%s", format, status, out)
 		}
 	}
-	if status, _, errw := procedureRun(t, "procedure", "graph", "certified-copy", "--format", "png"); status != 2 || !strings.Contains(errw, "png") {
+	if status, _, errw := run("", "procedure", "graph", "certified-copy", "--format", "png"); status != 2 || !strings.Contains(errw, "png") {
 		t.Errorf("status %d, %s", status, errw)
 	}
 }
@@ -188,20 +172,18 @@ func TestProcedureGraph(t *testing.T) {
 func TestProcedureNewLintsCleanAndNeverOverwrites(t *testing.T) {
 	for _, lang := range []string{"vi", "en"} {
 		t.Chdir(t.TempDir())
-		if status, out, errw := procedureRun(t, "procedure", "new", "cap-phep-thu", "--lang", lang); status != 0 || !strings.Contains(out, "cap-phep-thu.yaml") {
+		if status, out, errw := run("", "procedure", "new", "cap-phep-thu", "--lang", lang); status != 0 || !strings.Contains(out, "cap-phep-thu.yaml") {
 			t.Fatalf("status %d, %s", status, errw)
 		}
-		if status, out, _ := procedureRun(t, "procedure", "lint", "--strict", "cap-phep-thu.yaml"); status != 0 {
+		if status, out, _ := run("", "procedure", "lint", "--strict", "cap-phep-thu.yaml"); status != 0 {
 			t.Errorf("%s: the skeleton does not lint clean:\n%s", lang, out)
 		}
 		before, err := os.ReadFile("cap-phep-thu.yaml")
 		if err != nil || !strings.Contains(string(before), "\nprocedure: cap-phep-thu\n") {
 			t.Fatalf("%v\n%s", err, before)
 		}
-		if err := os.WriteFile("cap-phep-thu.yaml", []byte("mine"), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		if status, _, errw := procedureRun(t, "procedure", "new", "cap-phep-thu", "--lang", lang); status != 2 || errw == "" {
+		must(t, os.WriteFile("cap-phep-thu.yaml", []byte("mine"), 0o600))
+		if status, _, errw := run("", "procedure", "new", "cap-phep-thu", "--lang", lang); status != 2 || errw == "" {
 			t.Errorf("status %d, %q", status, errw)
 		}
 		if after, _ := os.ReadFile("cap-phep-thu.yaml"); string(after) != "mine" {
@@ -209,7 +191,7 @@ func TestProcedureNewLintsCleanAndNeverOverwrites(t *testing.T) {
 		}
 	}
 	for _, name := range []string{"", "Thủ tục", "a/b", "../x", "a_b", "-a", strings.Repeat("a", 65)} {
-		if status, _, _ := procedureRun(t, "procedure", "new", "--", name); status != 2 {
+		if status, _, _ := run("", "procedure", "new", "--", name); status != 2 {
 			t.Errorf("%q: status %d", name, status)
 		}
 	}

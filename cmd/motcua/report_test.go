@@ -3,7 +3,6 @@ package main
 import (
 	"encoding/csv"
 	"encoding/json"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -13,7 +12,7 @@ import (
 // reportOf runs `motcua report` on a database.
 func reportOf(t *testing.T, db string, more ...string) string {
 	t.Helper()
-	status, out, errs := runIn(t, append([]string{"report", "--db", db}, more...)...)
+	status, out, errs := run("", append([]string{"report", "--db", db}, more...)...)
 	if status != 0 || errs != "" {
 		t.Fatalf("%v: exit %d: %s", more, status, errs)
 	}
@@ -22,18 +21,12 @@ func reportOf(t *testing.T, db string, more ...string) string {
 
 // The simulated city, reported: every case is counted once, and each format
 // tells of the same findings.
-func TestReportOnACity(t *testing.T) {
-	db := filepath.Join(t.TempDir(), "city.db")
-	demoOf(t, "--weeks", "3", "--db", db)
+func testReport(t *testing.T, db string) {
 	var doc view.Report
-	if err := json.Unmarshal([]byte(reportOf(t, db, "--json")), &doc); err != nil {
-		t.Fatal(err)
-	}
-	_, out, _ := runIn(t, "case", "list", "--json", "--db", db)
+	must(t, json.Unmarshal([]byte(reportOf(t, db, "--json")), &doc))
+	_, out, _ := run("", "case", "list", "--json", "--db", db)
 	var listed struct{ Cases []view.Case }
-	if err := json.Unmarshal([]byte(out), &listed); err != nil {
-		t.Fatal(err)
-	}
+	must(t, json.Unmarshal([]byte(out), &listed))
 	cases, findings := 0, 0
 	for _, d := range doc.Districts {
 		cases += d.Cases.Received + d.Children.Received
@@ -46,14 +39,10 @@ func TestReportOnACity(t *testing.T) {
 		t.Errorf("%d cases and %d findings, %d cases are listed", cases, findings, len(listed.Cases))
 	}
 	var later view.Report
-	if err := json.Unmarshal([]byte(reportOf(t, db, "--json", "--from", "2026-12-08")), &later); err != nil {
-		t.Fatal(err)
-	}
+	must(t, json.Unmarshal([]byte(reportOf(t, db, "--json", "--from", "2026-12-08")), &later))
 	for _, u := range later.Districts[1].Units {
 		var own view.Report
-		if err := json.Unmarshal([]byte(reportOf(t, db, "--json", "--district", later.Districts[1].District, "--not-mine", u.Unit, "--from", "2026-12-08")), &own); err != nil {
-			t.Fatal(err)
-		}
+		must(t, json.Unmarshal([]byte(reportOf(t, db, "--json", "--district", later.Districts[1].District, "--not-mine", u.Unit, "--from", "2026-12-08")), &own))
 		worked := 0.0
 		for _, c := range own.Districts[0].Accounts {
 			worked += c.Worked
@@ -63,9 +52,7 @@ func TestReportOnACity(t *testing.T) {
 		}
 	}
 	rows, err := csv.NewReader(strings.NewReader(reportOf(t, db, "--format", "csv"))).ReadAll()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	records := map[string]int{}
 	for _, row := range rows {
 		records[row[0]]++

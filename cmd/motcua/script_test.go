@@ -21,10 +21,6 @@ import (
 
 var updateScripts = flag.Bool("update", false, "rewrite the expected output in testdata/script")
 
-func TestMain(m *testing.M) {
-	testscript.Main(m, map[string]func(){"motcua": main})
-}
-
 // The scripts document the command line as its users type it. Each line runs
 // the program anew, as a shell would.
 func TestScripts(t *testing.T) { runScripts(t, "") }
@@ -34,12 +30,8 @@ func TestScripts(t *testing.T) { runScripts(t, "") }
 func TestScriptsOnPostgres(t *testing.T) {
 	empty := pgtest.Start(t)
 	st, err := postgres.Open(t.Context(), postgres.Config{URL: empty, Mode: postgres.Create})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := st.Close(); err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
+	must(t, st.Close())
 	runScripts(t, empty)
 }
 
@@ -53,6 +45,7 @@ func runScripts(t *testing.T, empty string) {
 		Setup: func(env *testscript.Env) error {
 			env.Setenv("GORACE", "atexit_sleep_ms=0") // under -race each of hundreds of commands would else end a second later
 			env.Setenv("GOGC", "400")                 // a command ends before collecting pays
+			env.Setenv("GOMAXPROCS", "1")             // the scripts run in parallel; more threads only slow the start
 			if empty != "" {
 				env.Setenv("MOTCUA_DB", pgtest.Copy(t, empty))
 				env.Setenv("NOWHERE", strings.Replace(empty, "/motcua_test", "/nowhere", 1))

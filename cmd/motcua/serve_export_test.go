@@ -18,40 +18,34 @@ import (
 
 // What an auditor takes along from the pages is whole, and names no citizen.
 func TestAnAuditorTakesTheJournalAlong(t *testing.T) {
-	must := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 	st := memory.New(memory.Config{Virtual: true})
 	eng, err := openEngine(t.Context(), st, nil, nil)
-	must(err)
+	must(t, err)
 	file, err := procedures.District("phuong-hoan-kiem")
-	must(err)
+	must(t, err)
 	_, err = eng.Load(t.Context(), "phuong-hoan-kiem.yaml", file, nil)
-	must(err)
+	must(t, err)
 	scan := strings.Repeat("A", 86)
 	_, err = eng.OpenCase(t.Context(), engine.Opening{Procedure: "certified-copy", Command: engine.Command{
 		District: "phuong-hoan-kiem", Actor: "diep", Values: map[string]string{"requester": "Nguyễn Văn A", "copies": "2"}, Documents: map[string]string{"original": scan, "copy": scan},
 	}})
-	must(err)
+	must(t, err)
 	s := &serve{app: &app{&cli.App{Out: io.Discard, Err: io.Discard}}}
 	var log, db bytes.Buffer
-	must(s.exporter(eng, st)(t.Context(), &log, "xes", "phuong-hoan-kiem", i18n.VI))
-	must(s.exporter(eng, st)(t.Context(), &db, "db", "phuong-hoan-kiem", i18n.VI))
+	must(t, s.exporter(eng, st)(t.Context(), &log, "xes", "phuong-hoan-kiem", i18n.VI))
+	must(t, s.exporter(eng, st)(t.Context(), &db, "db", "phuong-hoan-kiem", i18n.VI))
 
 	r, err := gzip.NewReader(&log)
-	must(err)
+	must(t, err)
 	xes, err := io.ReadAll(r)
-	must(err)
+	must(t, err)
 	if !bytes.Contains(xes, []byte("certified-copy")) || bytes.Contains(append(xes, db.Bytes()...), []byte("Nguyễn Văn A")) {
 		t.Errorf("%d bytes lack the case, or name the citizen", len(xes))
 	}
 	name := filepath.Join(t.TempDir(), "a.db")
-	must(os.WriteFile(name, db.Bytes(), 0o600))
+	must(t, os.WriteFile(name, db.Bytes(), 0o600))
 	there, err := s.OpenStore(t.Context(), name, cli.ReadOnly, false)
-	must(err)
+	must(t, err)
 	defer there.Close()
 	if v, err := engine.AuditStore(t.Context(), there, nil); err != nil || !v.OK || v.Cases != 1 {
 		t.Errorf("%+v, %v", v, err)

@@ -27,9 +27,7 @@ func TestMorningsTellTheTruth(t *testing.T) {
 	for _, truth := range truths {
 		folder, day := filepath.Dir(filepath.Dir(truth)), strings.TrimSuffix(filepath.Base(truth), ".json")
 		b, err := os.ReadFile(truth)
-		if err != nil {
-			t.Fatal(err)
-		}
+		must(t, err)
 		files, _ := filepath.Glob(folder + "/*.*")
 		files = slices.DeleteFunc(files, func(name string) bool {
 			return regexp.MustCompile(`\d{4}-\d\d-\d\d`).FindString(name) > day
@@ -37,7 +35,7 @@ func TestMorningsTellTheTruth(t *testing.T) {
 		latest := files[len(files)-1]
 		rand.Shuffle(len(files), func(i, j int) { files[i], files[j] = files[j], files[i] })
 		for _, names := range [][]string{files, {latest}, {folder, "--now", day + "T08:00"}} {
-			status, out, errw := runIn(t, append([]string{"today", "--json"}, names...)...)
+			status, out, errw := run("", append([]string{"today", "--json"}, names...)...)
 			if status != 0 || errw != "" {
 				t.Errorf("%v: exit %d, %s", names, status, errw)
 				continue
@@ -52,13 +50,9 @@ func TestMorningsTellTheTruth(t *testing.T) {
 // What terminals write when a file is dragged into their window.
 func TestDraggedIntoTheWindow(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "Danh sách (1)")
-	if err := os.Mkdir(dir, 0o777); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.Mkdir(dir, 0o777))
 	list := "Mã hồ sơ;Trạng thái;Hẹn trả\nA-261201-0001;Đang xử lý;16/12/2026\n"
-	if err := os.WriteFile(filepath.Join(dir, "2026-12-17.csv"), []byte(list), 0o666); err != nil {
-		t.Fatal(err)
-	}
+	must(t, os.WriteFile(filepath.Join(dir, "2026-12-17.csv"), []byte(list), 0o666))
 	t.Setenv("HOME", t.TempDir()) // where the page stands
 	t.Setenv("XDG_CACHE_HOME", "")
 	t.Setenv("BROWSER", "cat")

@@ -21,17 +21,13 @@ func TestTourOverHTTP(t *testing.T) {
 		}
 	}
 	readme, err := os.ReadFile("../../README.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	tour := regexp.MustCompile("(?s)```sh\n([^`]*api\\(\\).*?)```").FindSubmatch(readme)
 	if tour == nil {
 		t.Fatal("README.md has no tour over HTTP")
 	}
 	port, err := pgtest.FreePort()
-	if err != nil {
-		t.Fatal(err)
-	}
+	must(t, err)
 	at := fmt.Sprintf("127.0.0.1:%d", port)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()

@@ -18,7 +18,7 @@ func TestRun(t *testing.T) {
 	for _, name := range []string{"sqlite", "postgres"} {
 		t.Run(name, func(t *testing.T) {
 			o := tiny
-			o.Stores = []string{name}
+			o.Stores, o.Time = []string{name}, 100*time.Millisecond // the timers then summarise every move that was made
 			if name == "postgres" {
 				o.URL = pgtest.Start(t)
 			}
