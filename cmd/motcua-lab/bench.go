@@ -14,7 +14,6 @@ import (
 	"github.com/motcua/motcua/cmd/motcua-lab/internal/bench"
 )
 
-// benchCmd is `motcua-lab bench`: how fast, beside what the store itself allows.
 func benchCmd(a *cli.App) *cobra.Command {
 	var o bench.Options
 	var stores, districts, callers string
@@ -31,8 +30,12 @@ statement, each a commit of its own, over 16 connections. A ratio is to the ceil
 Without --db it starts a throw-away PostgreSQL server (which must be installed) and makes a temporary SQLite file. With --db postgres://…
 it measures that database, which must be empty.
 With --city only motcua serve on that city is measured, by 4 callers, unless --districts, --callers or --events ask for more.`),
-		Example: "  motcua-lab bench\n  motcua-lab bench --store postgres --districts 20 --time 5s --json\n  motcua-lab bench --store postgres --districts 20 --timers\n  motcua-lab bench --store postgres --districts 20 --history 1000000\n  motcua-lab bench --city 6000000 --steady 1m --program ./motcua",
-		Args:    cobra.NoArgs,
+		Example: "  motcua-lab bench\n" +
+			"  motcua-lab bench --store postgres --districts 20 --time 5s --json\n" +
+			"  motcua-lab bench --store postgres --districts 20 --timers\n" +
+			"  motcua-lab bench --store postgres --districts 20 --history 1000000\n" +
+			"  motcua-lab bench --city 6000000 --steady 1m --program ./motcua",
+		Args: cobra.NoArgs,
 	}
 	f := c.Flags()
 	f.StringVar(&stores, "store", "sqlite,postgres", a.Say("đo trên: sqlite, postgres", "measure on: sqlite, postgres"))
@@ -42,18 +45,21 @@ With --city only motcua serve on that city is measured, by 4 callers, unless --d
 	f.IntVar(&o.Rounds, "rounds", 3, a.Say("số vòng", "rounds"))
 	f.IntVar(&o.Cases, "cases", 9000, a.Say("số hồ sơ được chuyển", "cases that are moved"))
 	f.IntVar(&o.History, "history", 0, a.Say("trước đó ghi bấy nhiêu mục nhật ký của hồ sơ đã xong", "write so many journal entries of closed cases first"))
-	f.IntVar(&o.City, "city", 0, a.Say("đo motcua serve trên một thành phố 120 địa phương có bấy nhiêu hồ sơ cũ; 0: không đo", "measure motcua serve on a city of 120 districts with so many cases of the past; 0: not"))
+	f.IntVar(&o.City, "city", 0, a.Say("đo motcua serve trên một thành phố 120 địa phương có bấy nhiêu hồ sơ cũ; 0: không đo",
+		"measure motcua serve on a city of 120 districts with so many cases of the past; 0: not"))
 	f.StringVar(&o.Program, "program", "motcua", a.Say("chương trình motcua để chạy (với --city)", "the motcua that is started (with --city)"))
-	f.DurationVar(&o.Steady, "steady", 0, a.Say("rồi cho máy chủ ấy làm việc bấy lâu, theo dõi bộ nhớ (với --city)", "then keep that server at work for so long, and watch its memory (with --city)"))
+	f.DurationVar(&o.Steady, "steady", 0, a.Say("rồi cho máy chủ ấy làm việc bấy lâu, theo dõi bộ nhớ (với --city)",
+		"then keep that server at work for so long, and watch its memory (with --city)"))
 	f.BoolVar(&timers, "timers", false, a.Say("đo cả hạn giờ", "measure timers, too"))
 	f.IntVar(&o.Pending, "pending", 1_000_000, a.Say("hồ sơ đang chờ hạn xa (với --timers)", "cases waiting for an instant far away (with --timers)"))
 	f.IntVar(&o.Storm, "storm", 100_000, a.Say("hồ sơ đến hạn cùng lúc (với --timers)", "cases due at one instant (with --timers)"))
-	f.IntVar(&o.Events, "events", 500_000, a.Say("đo việc đọc nhật ký ngoài dài bấy nhiêu sự kiện, và nhật ký của ta; 0: không đo", "measure the reading of a foreign log of so many events, and of our journals; 0: not"))
+	f.IntVar(&o.Events, "events", 500_000, a.Say("đo việc đọc nhật ký ngoài dài bấy nhiêu sự kiện, và nhật ký của ta; 0: không đo",
+		"measure the reading of a foreign log of so many events, and of our journals; 0: not"))
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		var err error
 		given := c.Flags().Changed
 		if o.City > 0 && !given("callers") {
-			callers = "4" // who never pause: they ask more than a city does
+			callers = "4" // callers never pause, so four exceed the load of a city
 		}
 		if o.City > 0 && !given("events") {
 			o.Events = 0
@@ -80,7 +86,7 @@ With --city only motcua serve on that city is measured, by 4 callers, unless --d
 			return cli.BadInput("--time ít nhất 10ms, --rounds ít nhất 1, --cases ít nhất 512, --pending và --storm ít nhất 100, --events là 0 hoặc ít nhất 1000, --city là 0 hoặc ít nhất 120",
 				"--time is at least 10ms, --rounds at least 1, --cases at least 512, --pending and --storm at least 100, --events 0 or at least 1000, --city 0 or at least 120")
 		}
-		if o.City > 0 { // else it would be missed after minutes of filling
+		if o.City > 0 { // fail now, not after minutes of filling the database
 			if _, err := exec.LookPath(o.Program); err != nil {
 				return cli.BadInput("không có chương trình %q để chạy; go build ./cmd/motcua, rồi --program ./motcua",
 					"there is no program %q to start; go build ./cmd/motcua, then --program ./motcua", o.Program)
@@ -91,7 +97,7 @@ With --city only motcua serve on that city is measured, by 4 callers, unless --d
 	return c
 }
 
-// parseNumbers reads a list of numbers of a flag.
+// parseNumbers parses the comma-separated numbers of a flag.
 func parseNumbers(flag, list string, least, most int) (all []int, err error) {
 	for word := range strings.SplitSeq(list, ",") {
 		n, err := strconv.Atoi(strings.TrimSpace(word))
@@ -104,13 +110,13 @@ func parseNumbers(flag, list string, least, most int) (all []int, err error) {
 	return all, nil
 }
 
-// parseStores are the stores that are asked for.
-func parseStores(a *cli.App, asked, db bool, list string) (all []string, err error) {
-	if db && !cli.IsPostgres(a.DB) {
+// parseStores returns the stores to measure. The booleans tell whether --store and --db were given.
+func parseStores(a *cli.App, hasStore, hasDB bool, list string) (all []string, err error) {
+	if hasDB && !cli.IsPostgres(a.DB) {
 		return nil, cli.BadInput("bench đo SQLite trong tệp tạm; --db chỉ nhận postgres://…",
 			"bench measures SQLite in a temporary file; --db takes postgres://… only")
 	}
-	if db && !asked {
+	if hasDB && !hasStore {
 		return []string{"postgres"}, nil
 	}
 	for word := range strings.SplitSeq(list, ",") {

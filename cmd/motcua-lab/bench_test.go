@@ -8,7 +8,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 )
 
-// quick are the flags of a bench that is over at once.
+// quick are the arguments of a quick benchmark.
 var quick = []string{"bench", "--store", "sqlite", "--districts", "2", "--callers", "1,4", "--time", "100ms", "--rounds", "1", "--cases", "512", "--events", "2000"}
 
 func TestBenchPrintsRowsAsJSON(t *testing.T) {

@@ -7,43 +7,42 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 )
 
-// caseFinding is one, and in which case.
+// caseFinding is a finding with its case. The case is "" for a finding about an office.
 type caseFinding struct {
 	District string `json:"district"`
 	Case     string `json:"case"`
-	// Cases are those that a finding about an office cites.
+	// Cases are the cases that a finding about an office cites.
 	Cases []string `json:"cases,omitempty"`
 	finding.Finding
 }
 
-// indicatorScore says how well an indicator finds what was done.
+// indicatorScore compares the findings of an indicator with the labels of a simulation.
 type indicatorScore struct {
 	Indicator string `json:"indicator"`
-	// Planted are the deeds, Twins the honest ones that look like them.
+	// Planted counts the labels of misconduct, and Controls those of lawful look-alikes.
 	Planted  int `json:"planted"`
 	Controls int `json:"twins"`
-	// Ambiguous are what nobody can tell whether it was a deed.
+	// Ambiguous counts the labels that count neither way.
 	Ambiguous int `json:"doubtful"`
-	// Found are the deeds found and the findings of what nobody did.
+	// Found is the sum of true and false positives.
 	Found          int `json:"found"`
 	TruePositives  int `json:"true_positives"`
 	FalsePositives int `json:"false_positives"`
 	FalseNegatives int `json:"false_negatives"`
-	// Precision is null when nothing was found, Recall when nothing was done.
+	// Precision is null if nothing was found, and Recall if nothing was planted.
 	Precision *float64 `json:"precision"`
 	Recall    *float64 `json:"recall"`
 }
 
-// scorecard is how findings and deeds agree.
+// scorecard holds the scores of several indicators and the mistakes behind them.
 type scorecard struct {
 	scores []indicatorScore // in the order of the indicators
-	// missed are deeds that nothing found, Wrong findings of what nobody did.
+	// missed is misconduct that was not found; wrong are findings without misconduct.
 	missed []city.Label
 	wrong  []caseFinding
 }
 
-// scoreFindings compares what some indicators found with what was done. What is in doubt
-// counts neither way.
+// scoreFindings compares findings with labels. Ambiguous labels count neither way.
 func scoreFindings(indicators []string, labels []city.Label, found []caseFinding) (v scorecard) {
 	for _, id := range indicators {
 		s := indicatorScore{Indicator: id}
@@ -83,9 +82,8 @@ func scoreFindings(indicators []string, labels []city.Label, found []caseFinding
 	return v
 }
 
-// isCoincidence reports whether each case that the finding of a habit cites was noted as a
-// possible part of one, at that time. Their scripts were drawn one by one, but no journal
-// tells that from a habit.
+// isCoincidence reports whether every case that a finding about an office cites has an ambiguous label for it. Their
+// scripts were drawn independently, but no journal can tell that from a habit.
 func isCoincidence(f *caseFinding, labels []city.Label) bool {
 	for _, id := range f.Cases {
 		one := caseFinding{Case: id, Finding: f.Finding}
@@ -96,8 +94,8 @@ func isCoincidence(f *caseFinding, labels []city.Label) bool {
 	return len(f.Cases) > 0
 }
 
-// matches reports whether a finding is of the deed of a label: the times meet, and it
-// answers for somebody whose deed it was; for nobody where it was nobody's.
+// matches reports whether a finding is about the misconduct of a label: their periods overlap, and the finding blames
+// one of the label's units, or nobody if the label has none. Any blame matches an ambiguous label.
 func matches(l *city.Label, f *caseFinding) bool {
 	isSameSubject := l.Indicator == f.Indicator && l.Case == f.Case && (l.Case != "" || l.District == f.District)
 	isDisjoint := f.At.Before(l.From) && f.To.Before(l.From) || l.To.Before(f.At) && l.To.Before(f.From)
@@ -115,7 +113,7 @@ func matches(l *city.Label, f *caseFinding) bool {
 	return l.Ambiguous != "" || nobody && len(l.Units) == 0
 }
 
-// add counts another city under the same indicators as well.
+// add adds the scores of another city, for the same indicators.
 func (v *scorecard) add(o scorecard) {
 	for i := range o.scores {
 		v.scores[i].add(&o.scores[i])
@@ -133,7 +131,7 @@ func (s *indicatorScore) add(o *indicatorScore) {
 	s.computeRates()
 }
 
-// computeRates reckons what follows from the counts.
+// computeRates derives Found, Precision and Recall from the counts.
 func (s *indicatorScore) computeRates() {
 	s.Found = s.TruePositives + s.FalsePositives
 	s.Precision, s.Recall = share(s.TruePositives, s.Found), share(s.TruePositives, s.Planted)

@@ -8,8 +8,8 @@ import (
 	"github.com/motcua/motcua/engine/finding"
 )
 
-// What was found is held against what was done: the case, who, and when.
-func TestJudge(t *testing.T) {
+// A finding matches a label by case, unit and period.
+func TestScoreFindings(t *testing.T) {
 	day := func(n int) time.Time { return city.Start.AddDate(0, 0, n) }
 	labels := []city.Label{
 		{Case: "a", Indicator: "idle", Units: []string{"desk"}, From: day(1), To: day(8)},
@@ -32,7 +32,7 @@ func TestJudge(t *testing.T) {
 		{"another unit", []caseFinding{found("a", "signer", finding.Held, 1, 8)}, 0, 1, 1},
 		{"who only received it", []caseFinding{found("a", "desk", finding.Received, 1, 8)}, 0, 1, 1},
 		{"another time", []caseFinding{found("a", "desk", finding.Held, 9, 12)}, 0, 1, 1},
-		{"the honest twin", []caseFinding{found("a", "desk", finding.Held, 1, 8), found("c", "desk", finding.Held, 1, 3)}, 1, 1, 0},
+		{"the control", []caseFinding{found("a", "desk", finding.Held, 1, 8), found("c", "desk", finding.Held, 1, 3)}, 1, 1, 0},
 		{"what nobody can tell", []caseFinding{found("a", "desk", finding.Held, 1, 8), found("b", "desk", finding.Held, 1, 3)}, 1, 0, 0},
 	} {
 		v := scoreFindings([]string{"idle"}, labels, c.found)
@@ -46,8 +46,8 @@ func TestJudge(t *testing.T) {
 	}
 }
 
-// What was nobody's doing is found only where nobody answers for it.
-func TestJudgeOfWhatNobodyDid(t *testing.T) {
+// A label without units matches only a finding that blames nobody.
+func TestScoreOfLabelsWithoutUnits(t *testing.T) {
 	late := []city.Label{{Case: "a", Indicator: "overdue", From: city.Start, To: city.Start}}
 	for _, parties := range [][]finding.Party{nil, {{Part: finding.Held, Unit: "desk"}}} {
 		found := caseFinding{Case: "a", Finding: finding.Finding{Indicator: "overdue", From: city.Start, To: city.Start, At: city.Start, Parties: parties}}
@@ -58,8 +58,8 @@ func TestJudgeOfWhatNobodyDid(t *testing.T) {
 	}
 }
 
-// A habit that nobody planned is wrong as soon as it cites one case that was not left lying.
-func TestJudgeOfAHabitByChance(t *testing.T) {
+// A finding of an unplanned habit is wrong if it cites even one case without an ambiguous label.
+func TestScoreOfACoincidence(t *testing.T) {
 	friday := city.Start.AddDate(0, 0, 4)
 	habit := caseFinding{Cases: []string{"a", "b"}, Finding: finding.Finding{
 		Indicator: "easy-first", From: city.Start, To: friday, At: friday, Parties: []finding.Party{{Part: finding.Held, Unit: "desk"}},

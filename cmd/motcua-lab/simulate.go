@@ -18,7 +18,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// simulate is `motcua-lab simulate` with its flags.
+// simulate is `motcua-lab simulate`.
 type simulate struct {
 	a                *cli.App
 	framework        *finding.Framework
@@ -29,15 +29,15 @@ type simulate struct {
 	only, labelsFile string
 }
 
-// minControlRate is in how many of a hundred cases somebody seems to misbehave at least, also
-// where nobody does.
+// minControlRate is the least percentage of cases that play a control, even with --rate 0.
 const minControlRate = 20
 
 func simulateCmd(a *cli.App) *cobra.Command {
 	s := &simulate{a: a}
 	c := &cobra.Command{
-		Use:   "simulate",
-		Short: a.Say("Một thành phố với các tình huống chậm, chuyển lòng vòng mô phỏng, và phát hiện được bao nhiêu", "A city with delays and circles that are simulated, and how much of them is found"),
+		Use: "simulate",
+		Short: a.Say("Một thành phố với các tình huống chậm, chuyển lòng vòng mô phỏng, và phát hiện được bao nhiêu",
+			"A city with delays and circles that are simulated, and how much of them is found"),
 		Long: a.Say(`Như demo, nhưng trong một số hồ sơ có tình huống mô phỏng mà bộ chỉ số tìm: trả qua trả lại, để lâu chưa xử lý, tạm dừng thời hạn…
 Trong bấy nhiêu hồ sơ khác có người làm đúng mà trông giống như vậy: nghỉ phép có người thay, chuyển đúng thẩm quyền, rút hồ sơ thật.
 Ai làm gì được ghi lại khi làm. Với --score, so những điều đó với những gì động cơ phát hiện từ nhật ký. Cùng mã khởi tạo thì cùng kết quả.
@@ -46,14 +46,17 @@ Chạy trong bộ nhớ; có --db (còn trống) thì giữ lại ở đó để
 In as many others somebody does right what only looks like it: leave with a substitute, a lawful transfer, a real withdrawal.
 Who does what is written down as it is done. With --score that is compared with what the engine found in the journals. The same seed gives the same.
 It runs in memory; with --db (still empty) it is kept there to be looked at.`),
-		Example: "  motcua-lab simulate --score\n  motcua-lab simulate --score --runs 5 --only ping-pong\n  motcua-lab simulate --seed 7 --db city.db && motcua report --db city.db",
-		Args:    cobra.NoArgs,
+		Example: "  motcua-lab simulate --score\n" +
+			"  motcua-lab simulate --score --runs 5 --only ping-pong\n" +
+			"  motcua-lab simulate --seed 7 --db city.db && motcua report --db city.db",
+		Args: cobra.NoArgs,
 	}
 	f := c.Flags()
 	f.Uint64Var(&s.seed, "seed", 1, a.Say("mã khởi tạo: chọn câu chuyện", "chooses the story"))
 	f.IntVar(&s.weeks, "weeks", 8, a.Say("số tuần làm việc", "weeks of work"))
 	f.IntVar(&s.daily, "daily", 6, a.Say("số hồ sơ mỗi địa phương nhận mỗi ngày, trung bình", "cases that a district gets a day, on average"))
-	f.IntVar(&s.rate, "rate", 20, a.Say("trong một trăm hồ sơ, bấy nhiêu hồ sơ có người làm sai; 0: ai cũng làm đúng", "in how many of a hundred cases somebody misbehaves; 0: everybody is honest"))
+	f.IntVar(&s.rate, "rate", 20, a.Say("trong một trăm hồ sơ, bấy nhiêu hồ sơ có người làm sai; 0: ai cũng làm đúng",
+		"in how many of a hundred cases somebody misbehaves; 0: everybody is honest"))
 	f.StringVar(&s.only, "only", "", a.Say("chỉ điều mà một chỉ số tìm", "only what one indicator looks for"))
 	f.BoolVar(&s.score, "score", false, a.Say("so điều đã làm với điều phát hiện được", "compare what was done with what was found"))
 	f.IntVar(&s.runs, "runs", 1, a.Say("chạy bấy nhiêu mã khởi tạo liền nhau, cộng lại (với --score)", "so many seeds in a row, added up (with --score)"))
@@ -66,12 +69,12 @@ It runs in memory; with --db (still empty) it is kept there to be looked at.`),
 		return cli.Interruptible(c.Context(), s.run)
 	}
 	_ = c.RegisterFlagCompletionFunc("only", func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-		scale, err := procedures.Framework("")
+		framework, err := procedures.Framework("")
 		if err != nil {
 			return nil, cobra.ShellCompDirectiveError
 		}
-		return scorableIndicators(scale), cobra.ShellCompDirectiveNoFileComp
-	}) // the flag is there
+		return scorableIndicators(framework), cobra.ShellCompDirectiveNoFileComp
+	}) // fails only for an unknown flag
 	return c
 }
 
@@ -99,7 +102,7 @@ func (s *simulate) check() (err error) {
 	return nil
 }
 
-// outcome is what came of one city, or of several.
+// outcome is the result of one city, or the sum of several.
 type outcome struct {
 	cases, commands int
 	labels          []city.Label
@@ -107,7 +110,7 @@ type outcome struct {
 	found           []caseFinding
 }
 
-// run plays the cities one after the other and prints what came of them.
+// run simulates the cities one after another and prints the sum.
 func (s *simulate) run(ctx context.Context) error {
 	var sum outcome
 	bar := s.a.Progress(int64(7*s.weeks*s.runs), s.a.Say("Mô phỏng", "Simulating"))
@@ -129,7 +132,7 @@ func (s *simulate) run(ctx context.Context) error {
 	return s.print(&sum)
 }
 
-// runCity plays one city.
+// runCity simulates one city with every kind of district.
 func (s *simulate) runCity(ctx context.Context, seed uint64, day func(int)) (one outcome, err error) {
 	files, err := city.SampleDistricts(len(procedures.Districts()))
 	if err != nil {
@@ -143,7 +146,7 @@ func (s *simulate) runCity(ctx context.Context, seed uint64, day func(int)) (one
 	return s.runDistricts(ctx, files, seed, day)
 }
 
-// runDistricts plays a city of some districts.
+// runDistricts simulates a city of the given districts and scores its findings.
 func (s *simulate) runDistricts(ctx context.Context, files []city.File, seed uint64, day func(int)) (one outcome, err error) {
 	var st store.Store = memory.New(memory.Config{Virtual: true})
 	if s.keep {
@@ -172,7 +175,7 @@ func (s *simulate) runDistricts(ctx context.Context, files []city.File, seed uin
 	return one, err
 }
 
-// scoredIndicators are the indicators that are scored: of cases, and of offices.
+// scoredIndicators returns the indicators that this run scores.
 func (s *simulate) scoredIndicators() []string {
 	if s.only != "" {
 		return []string{s.only}
@@ -180,12 +183,13 @@ func (s *simulate) scoredIndicators() []string {
 	return scorableIndicators(s.framework)
 }
 
-// scorableIndicators are the indicators whose findings can be right or wrong.
-func scorableIndicators(scale *finding.Framework) []string {
-	return append(scale.CaseIndicators(), scale.OfficeIndicators()...)
+// scorableIndicators returns the indicators whose findings can be right or wrong: those about cases and those about
+// offices.
+func scorableIndicators(framework *finding.Framework) []string {
+	return append(framework.CaseIndicators(), framework.OfficeIndicators()...)
 }
 
-// allFindings is what the log of each district proves, in cases and about offices.
+// allFindings returns the findings of every district, about cases and about offices.
 func allFindings(ctx context.Context, eng *engine.Engine) (all []caseFinding, err error) {
 	districts, err := eng.Districts(ctx)
 	for i := 0; err == nil && i < len(districts); i++ {
@@ -195,7 +199,9 @@ func allFindings(ctx context.Context, eng *engine.Engine) (all []caseFinding, er
 			all = append(all, caseFinding{District: r.District, Case: f.Case, Finding: f.Finding.Finding})
 		}
 		for _, o := range r.Offices {
-			f := finding.Finding{Indicator: o.Indicator, Framework: o.Framework, At: o.At, From: o.From, To: o.To, Count: o.Count, Parameters: o.Parameters}
+			f := finding.Finding{
+				Indicator: o.Indicator, Framework: o.Framework, At: o.At, From: o.From, To: o.To, Count: o.Count, Parameters: o.Parameters,
+			}
 			if o.Unit != "" {
 				f.Parties = []finding.Party{{Part: finding.Held, Unit: o.Unit, Officer: o.Officer}}
 			}
@@ -209,7 +215,6 @@ func allFindings(ctx context.Context, eng *engine.Engine) (all []caseFinding, er
 	return all, err
 }
 
-// countCases is how many cases a store has.
 func countCases(ctx context.Context, st store.Store) (n int, err error) {
 	districts, err := st.Districts(ctx)
 	for _, d := range districts {
@@ -223,7 +228,7 @@ func countCases(ctx context.Context, st store.Store) (n int, err error) {
 	return n, err
 }
 
-// writeLabels writes the labels, if a file was asked for.
+// writeLabels writes the file of --labels, if there is one.
 func (s *simulate) writeLabels(labels []city.Label) error {
 	if s.labelsFile == "" {
 		return nil
@@ -237,4 +242,16 @@ func (s *simulate) writeLabels(labels []city.Label) error {
 		}
 		return nil
 	})
+}
+
+func (sum *outcome) add(o outcome) {
+	sum.cases += o.cases
+	sum.commands += o.commands
+	sum.labels = append(sum.labels, o.labels...)
+	sum.found = append(sum.found, o.found...)
+	if sum.card.scores == nil {
+		sum.card = o.card
+		return
+	}
+	sum.card.add(o.card)
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// findingCount is how often an indicator found something.
+// findingCount is the number of findings of an indicator.
 type findingCount struct {
 	Indicator string             `json:"indicator"`
 	Title     string             `json:"title"`
@@ -20,8 +20,7 @@ type findingCount struct {
 	Found     int                `json:"found"`
 }
 
-// simulateJSON is what --json prints. Detectors are null without --score; then
-// there is nothing missed or wrong either.
+// simulateJSON is the output of --json. Without --score, Detectors is null and Missed and Wrong are left out.
 type simulateJSON struct {
 	Seed      uint64           `json:"seed"`
 	Runs      int              `json:"runs"`
@@ -30,7 +29,7 @@ type simulateJSON struct {
 	Commands  int              `json:"commands"`
 	Findings  []findingCount   `json:"findings"`
 	Detectors []indicatorScore `json:"detectors"`
-	// Missed are deeds that were not found, Wrong findings of what nobody did.
+	// Missed is misconduct that was not found; Wrong are findings without misconduct.
 	Missed []city.Label  `json:"missed,omitempty"`
 	Wrong  []caseFinding `json:"wrong,omitempty"`
 }
@@ -61,20 +60,7 @@ func (s *simulate) countFindings(found []caseFinding) []findingCount {
 	return list
 }
 
-// add adds another city.
-func (sum *outcome) add(o outcome) {
-	sum.cases += o.cases
-	sum.commands += o.commands
-	sum.labels = append(sum.labels, o.labels...)
-	sum.found = append(sum.found, o.found...)
-	if sum.card.scores == nil {
-		sum.card = o.card
-		return
-	}
-	sum.card.add(o.card)
-}
-
-// print tells what was found; with --score how well.
+// print prints the findings, or with --score the scores.
 func (s *simulate) print(sum *outcome) error {
 	p := view.Printer{Lang: s.a.Lang}
 	p.Line(p.Say("Thành phố mô phỏng, mã khởi tạo %d, %d tuần: %d hồ sơ, %d lệnh.\n", "A simulated city, seed %d, %d weeks: %d cases, %d commands.\n"),
@@ -93,20 +79,23 @@ func (s *simulate) print(sum *outcome) error {
 	return err
 }
 
-func printScores(a *view.Printer, scores []indicatorScore) {
-	a.Line("%s\n", a.Say("Đã làm: tình huống mô phỏng trong thành phố. Giống: làm đúng mà trông giống. Không rõ: không ai phân định được, nên không tính.",
+func printScores(p *view.Printer, scores []indicatorScore) {
+	p.Line("%s\n", p.Say("Đã làm: tình huống mô phỏng trong thành phố. Giống: làm đúng mà trông giống. Không rõ: không ai phân định được, nên không tính.",
 		"Done: simulated in the city. Twins: done right, and only looking like it. Doubtful: nobody can tell, so it is not counted."))
 	var t view.Table
-	t.Row(a.Say("chỉ số", "indicator"), a.Say("đã làm", "done"), a.Say("giống", "twins"), a.Say("không rõ", "doubtful"), a.Say("phát hiện", "found"),
-		a.Say("đúng", "right"), a.Say("oan", "wrong"), a.Say("sót", "missed"), a.Say("độ chuẩn", "precision"), a.Say("độ phủ", "recall"))
+	t.Row(p.Say("chỉ số", "indicator"), p.Say("đã làm", "done"), p.Say("giống", "twins"), p.Say("không rõ", "doubtful"), p.Say("phát hiện", "found"),
+		p.Say("đúng", "right"), p.Say("oan", "wrong"), p.Say("sót", "missed"), p.Say("độ chuẩn", "precision"), p.Say("độ phủ", "recall"))
 	for _, x := range scores {
-		t.Row(x.Indicator, view.FormatCount(x.Planted), view.FormatCount(x.Controls), view.FormatCount(x.Ambiguous), view.FormatCount(x.Found), view.FormatCount(x.TruePositives), view.FormatCount(x.FalsePositives), view.FormatCount(x.FalseNegatives),
-			formatRatio(x.Precision), formatRatio(x.Recall))
+		row := []string{x.Indicator}
+		for _, n := range []int{x.Planted, x.Controls, x.Ambiguous, x.Found, x.TruePositives, x.FalsePositives, x.FalseNegatives} {
+			row = append(row, view.FormatCount(n))
+		}
+		t.Row(append(row, formatRatio(x.Precision), formatRatio(x.Recall))...)
 	}
-	a.Table("  ", 1, t...)
+	p.Table("  ", 1, t...)
 }
 
-// formatRatio prints a share; without anything to divide by there is none.
+// formatRatio formats a ratio, which is nil if its denominator is zero.
 func formatRatio(r *float64) string {
 	if r == nil {
 		return "–"

@@ -19,14 +19,14 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// simulation plays a city in memory.
+// simulation runs a city in memory.
 func simulation(t *testing.T, seed uint64, change func(*simulate)) outcome {
 	t.Helper()
-	scale, err := procedures.Framework("")
+	framework, err := procedures.Framework("")
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := &simulate{a: &cli.App{}, framework: scale, weeks: 5, daily: 5, rate: 30, runs: 1, score: true}
+	s := &simulate{a: &cli.App{}, framework: framework, weeks: 5, daily: 5, rate: 30, runs: 1, score: true}
 	if seeds() > 1 {
 		s.weeks = 8
 	}
@@ -40,8 +40,8 @@ func simulation(t *testing.T, seed uint64, change func(*simulate)) outcome {
 	return one
 }
 
-// seeds is how many cities of a kind are played: one, or as MOTCUA_SIMULATE_SEEDS
-// says. In one alone not everything happens.
+// seeds returns the number of cities to run: MOTCUA_SIMULATE_SEEDS, or 1. A single city does not contain every
+// scenario.
 func seeds() int {
 	if n, err := strconv.Atoi(os.Getenv("MOTCUA_SIMULATE_SEEDS")); err == nil {
 		return n
@@ -49,9 +49,8 @@ func seeds() int {
 	return 1
 }
 
-// TestSimulatedDeedsAreFound holds every indicator of cases to what the people of
-// some cities did on purpose, and to what only looked like it.
-func TestSimulatedDeedsAreFound(t *testing.T) {
+// Every indicator finds the planted misconduct and ignores the controls.
+func TestSimulatedMisconductIsFound(t *testing.T) {
 	seeds := seeds()
 	var sum outcome
 	for seed := range seeds {
@@ -60,15 +59,15 @@ func TestSimulatedDeedsAreFound(t *testing.T) {
 	for _, s := range sum.card.scores {
 		if s.Planted == 0 || s.Controls == 0 {
 			if seeds >= 3 {
-				t.Errorf("%s: %d deeds, %d twins: nothing is measured", s.Indicator, s.Planted, s.Controls)
+				t.Errorf("%s: %d planted, %d controls: nothing is measured", s.Indicator, s.Planted, s.Controls)
 			}
 			continue
 		}
 		if s.Precision == nil || *s.Precision < 0.99 || *s.Recall < 0.99 {
-			t.Errorf("%s: of %d deeds %d were found, and %d of nobody", s.Indicator, s.Planted, s.TruePositives, s.FalsePositives)
+			t.Errorf("%s: of %d planted %d were found, and %d false positives", s.Indicator, s.Planted, s.TruePositives, s.FalsePositives)
 			for _, f := range sum.card.wrong {
 				if f.Indicator == s.Indicator {
-					t.Logf("of nobody: %+v", f)
+					t.Logf("false positive: %+v", f)
 				}
 			}
 			for _, l := range sum.card.missed {
@@ -78,24 +77,23 @@ func TestSimulatedDeedsAreFound(t *testing.T) {
 			}
 		}
 	}
-	honest := map[[2]string]bool{}
+	controls := map[[2]string]bool{}
 	for _, l := range sum.labels {
-		if l.Control && l.Case != "" { // an office is honest now, and now not
-			honest[[2]string{l.Case, l.Indicator}] = true
+		if l.Control && l.Case != "" { // an office alternates between misconduct and control
+			controls[[2]string{l.Case, l.Indicator}] = true
 		}
 	}
 	for _, l := range sum.labels {
-		if !l.Control && l.Ambiguous == "" && len(l.Units) > 0 && honest[[2]string{l.Case, l.Indicator}] { // else it was nobody
-			t.Errorf("the honest twin of %s did it: case %s in %s", l.Indicator, l.Case, l.District)
+		if !l.Control && l.Ambiguous == "" && len(l.Units) > 0 && controls[[2]string{l.Case, l.Indicator}] { // a label without units blames nobody
+			t.Errorf("the control of %s did it: case %s in %s", l.Indicator, l.Case, l.District)
 		}
 	}
 }
 
-// Where nobody misbehaves, nobody is blamed: though people go on leave and are
-// replaced, a week brings twice as much work, leaders sign in batches, units consult
-// each other, and in many a case somebody only seems to misbehave.
+// Without misconduct nobody is blamed, in spite of leave, staff changes, a rush week, batch signing, consultations and
+// controls.
 func TestSimulatedHonestCity(t *testing.T) {
-	scale, err := procedures.Framework("")
+	framework, err := procedures.Framework("")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -104,32 +102,31 @@ func TestSimulatedHonestCity(t *testing.T) {
 		for _, f := range one.found {
 			blamed := slices.ContainsFunc(f.Parties, func(p finding.Party) bool { return p.Part != finding.Received && p.Part != finding.Routed })
 			v := scoreFindings([]string{f.Indicator}, one.labels, []caseFinding{f})
-			doubtful := len(v.wrong) == 0 && v.scores[0].TruePositives == 0
-			if blamed && !doubtful && scale.Indicator(f.Indicator).Severity != indicator.Praise {
+			isAmbiguous := len(v.wrong) == 0 && v.scores[0].TruePositives == 0
+			if blamed && !isAmbiguous && framework.Indicator(f.Indicator).Severity != indicator.Praise {
 				t.Errorf("seed %d: %s blames %v in %s, case %s", seed+1, f.Indicator, f.Parties, f.District, f.Case)
 			}
 		}
-		twins := 0
+		controls := 0
 		for _, x := range one.card.scores {
-			if twins += x.Controls; x.Planted > 0 && scale.Indicator(x.Indicator).Severity == indicator.Serious {
+			if controls += x.Controls; x.Planted > 0 && framework.Indicator(x.Indicator).Severity == indicator.Serious {
 				t.Errorf("seed %d: somebody did %s", seed+1, x.Indicator)
 			}
 		}
-		if twins < 50 {
-			t.Errorf("seed %d: only %d seemed to misbehave", seed+1, twins)
+		if controls < 50 {
+			t.Errorf("seed %d: only %d seemed to misbehave", seed+1, controls)
 		}
 	}
 }
 
-// Two offices merge, two wards do, a duty is vacant, half a ward is ill: nobody answers for that, and
-// what people leave undone besides is found.
-func TestSimulatedUpheavals(t *testing.T) {
-	scale, err := procedures.Framework("")
+// Nobody is blamed for a merger, a vacancy or an epidemic, but neglect beyond those is still found.
+func TestSimulatedDisruptions(t *testing.T) {
+	framework, err := procedures.Framework("")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, rate := range []int{0, 30} {
-		s := &simulate{a: &cli.App{}, framework: scale, weeks: 8, rate: rate}
+		s := &simulate{a: &cli.App{}, framework: framework, weeks: 8, rate: rate}
 		var sum outcome
 		for seed := range seeds() {
 			one, err := s.runDistricts(t.Context(), city.DisruptedDistricts(), uint64(seed+1), nil)
@@ -139,26 +136,26 @@ func TestSimulatedUpheavals(t *testing.T) {
 			sum.add(one)
 		}
 		for _, f := range sum.card.wrong {
-			t.Errorf("rate %d: of nobody: %+v", rate, f)
+			t.Errorf("rate %d: false positive: %+v", rate, f)
 		}
 		for _, l := range sum.card.missed {
 			t.Errorf("rate %d: missed: %+v", rate, l)
 		}
 		for _, x := range sum.card.scores {
-			t.Logf("rate %d: %s: %d deeds, %d twins, %d in doubt", rate, x.Indicator, x.Planted, x.Controls, x.Ambiguous)
+			t.Logf("rate %d: %s: %d planted, %d controls, %d ambiguous", rate, x.Indicator, x.Planted, x.Controls, x.Ambiguous)
 		}
 	}
 }
 
-// One indicator alone: nothing else is planted.
-func TestSimulatedConductAlone(t *testing.T) {
+// With --only, no other scenario is planted.
+func TestSimulatedScenarioAlone(t *testing.T) {
 	one := simulation(t, 1, func(s *simulate) { s.weeks, s.only = 4, "late-pass" })
 	if len(one.card.scores) != 1 || one.card.scores[0].Planted < 5 || one.card.scores[0].Controls < 5 {
 		t.Errorf("%+v", one.card.scores)
 	}
 }
 
-func TestSimulateWritesWhatWasDone(t *testing.T) {
+func TestSimulateWritesLabels(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "labels.jsonl")
 	args := []string{"simulate", "--weeks", "4", "--daily", "3", "--only", "ping-pong", "--score", "--json", "--labels", file}
 	status, out, errs := runIn(t, args...)
@@ -173,18 +170,18 @@ func TestSimulateWritesWhatWasDone(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	deeds := 0
+	planted := 0
 	for line := range strings.Lines(string(b)) {
 		var l city.Label
 		if err := json.Unmarshal([]byte(line), &l); err != nil {
 			t.Fatal(err, line)
 		}
 		if l.Indicator == "ping-pong" && !l.Control && l.Ambiguous == "" {
-			deeds++
+			planted++
 		}
 	}
-	if len(doc.Detectors) != 1 || deeds == 0 || doc.Detectors[0].Planted != deeds {
-		t.Errorf("%d deeds written, told %+v", deeds, doc.Detectors)
+	if len(doc.Detectors) != 1 || planted == 0 || doc.Detectors[0].Planted != planted {
+		t.Errorf("%d planted written, told %+v", planted, doc.Detectors)
 	}
 }
 
@@ -199,7 +196,7 @@ func TestSimulateRefusesNonsense(t *testing.T) {
 	}
 }
 
-// A city that is kept is a database like any other, with findings to look at.
+// A city that is kept passes an audit and has findings.
 func TestSimulateKeepsASoundCity(t *testing.T) {
 	db := filepath.Join(t.TempDir(), "city.db")
 	if status, _, errs := runIn(t, "simulate", "--weeks", "2", "--daily", "1", "--db", db); status != 0 {

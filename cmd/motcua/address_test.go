@@ -7,8 +7,8 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 )
 
-// Whatever is typed wrong, wherever: it is refused as input or as a server
-// that is not there, and no password comes back.
+// A mistyped address, in any argument, is refused as bad input or as an unreachable server, and its password is not
+// printed.
 func TestNoErrorRepeatsAPassword(t *testing.T) {
 	const address = "postgres://an:secret@127.0.0.1:1/d"
 	for _, tt := range []struct {

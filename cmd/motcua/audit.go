@@ -8,10 +8,10 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// auditCmd is `motcua audit`: checks that need no trust in whoever runs the
-// server.
+// auditCmd groups the checks that do not rely on trusting the operator of the server.
 func auditCmd(a *app) *cobra.Command {
-	return cli.Group("audit", a.Say("Kiểm tra lại toàn bộ từ nhật ký, hoặc giao nhật ký cho người khác xem", "Check everything again from the journal, or hand the journal on"),
+	return cli.Group("audit", a.Say("Kiểm tra lại toàn bộ từ nhật ký, hoặc giao nhật ký cho người khác xem",
+		"Check everything again from the journal, or hand the journal on"),
 		auditReplayCmd(a), auditExportCmd(a))
 }
 

@@ -17,7 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// auditExport is `motcua audit export` with its flags.
+// auditExport is `motcua audit export`.
 type auditExport struct {
 	*app
 	format, out string
@@ -103,7 +103,6 @@ func (x *auditExport) selectCases(ctx context.Context, s *session) (*eventlog.Ex
 	return export, err
 }
 
-// write writes the cases in the format that was asked for.
 func (x *auditExport) write(ctx context.Context, export *eventlog.Export, to io.Writer) (err error) {
 	if x.format == "xes" {
 		err = export.XES(ctx, to)
@@ -121,7 +120,7 @@ func (x *auditExport) write(ctx context.Context, export *eventlog.Export, to io.
 	return cli.WriteError(x.out, err)
 }
 
-// newExport is the export of a district with all that it continues, "" for every district.
+// newExport returns an export of a district and the districts it continues, or of all districts if district is "".
 func newExport(ctx context.Context, eng *engine.Engine, st store.Store, lang i18n.Lang, district string) (*eventlog.Export, error) {
 	logs, err := eng.Logs(ctx, district)
 	return &eventlog.Export{Store: st, Districts: logs, Lang: lang, Titles: func(ctx context.Context, identity string) (map[string]i18n.Text, error) {

@@ -34,15 +34,14 @@ func export(t *testing.T, db, name string, more ...string) []byte {
 	return b
 }
 
-// circulated is how cases went round, counted without any code of the figures.
-type circulated struct {
+// circulation counts how cases went between units, independently of package figures.
+type circulation struct {
 	Cases, Events, Handovers, Returns, Windows int
 	Pairs                                      map[string]int
 }
 
-// count adds the journal of a case. Whom it went to only the entries say that
-// record a handover.
-func (c *circulated) count(district string, journal []casefile.Entry) {
+// count adds the journal of a case. It reads only the entries that record a handover.
+func (c *circulation) count(district string, journal []casefile.Entry) {
 	c.Cases++
 	c.Events += len(journal)
 	path := []string{journal[0].Holder.Unit}
@@ -62,8 +61,8 @@ func (c *circulated) count(district string, journal []casefile.Entry) {
 	}
 }
 
-// city reads every journal of a database, and what must never leave it.
-func cityOf(t *testing.T, db string) (c circulated, secrets [][]byte) {
+// readJournals counts every journal of a database, and collects the private values that must not be exported.
+func readJournals(t *testing.T, db string) (c circulation, secrets [][]byte) {
 	t.Helper()
 	ctx := t.Context()
 	st, err := sqlite.Open(ctx, sqlite.Config{Path: db, Mode: sqlite.ReadOnly})
@@ -84,9 +83,9 @@ func cityOf(t *testing.T, db string) (c circulated, secrets [][]byte) {
 				journal = append(journal, e)
 			}
 			c.count(d.Name, journal)
-			beside, err := st.Private(ctx, d.Name, row.Case)
+			private, err := st.Private(ctx, d.Name, row.Case)
 			must(t, err)
-			for _, p := range beside {
+			for _, p := range private {
 				if len(p.Value) > 3 {
 					secrets = append(secrets, p.Value)
 				}
@@ -96,8 +95,8 @@ func cityOf(t *testing.T, db string) (c circulated, secrets [][]byte) {
 	return c, secrets
 }
 
-// analysed is a log read back by `log analyse`, without its name.
-func analysed(t *testing.T, file string) (figures map[string]any, c circulated) {
+// analyseLog reads a log back with `log analyse`. The figures leave out the file's name.
+func analyseLog(t *testing.T, file string) (figures map[string]any, c circulation) {
 	t.Helper()
 	status, out, errs := run("", "log", "analyse", "--json", "--unit", "org:group", file)
 	var doc struct {
@@ -122,18 +121,17 @@ func analysed(t *testing.T, file string) (figures map[string]any, c circulated) 
 	if u.Missing > 0 {
 		t.Errorf("%s: nobody holds the case after %d events", file, u.Missing)
 	}
-	c = circulated{doc.Cases, doc.Events, u.Handovers, u.Returns, u.Windows, map[string]int{}}
+	c = circulation{doc.Cases, doc.Events, u.Handovers, u.Returns, u.Windows, map[string]int{}}
 	for _, p := range u.Pairs {
 		c.Pairs[p.From+" "+p.To] = p.Count
 	}
 	return figures, c
 }
 
-// What leaves as XES and as OCEL comes back with the same figures, which are
-// those of the journal; it is what the standards ask for, the same every time,
-// and tells nothing about people who are no officers.
+// XES and OCEL exports give the same figures as the journal. They are valid and reproducible, and contain no private
+// values.
 func testExportRoundTrip(t *testing.T, db string) {
-	want, secrets := cityOf(t, db)
+	want, secrets := readJournals(t, db)
 	if want.Handovers == 0 || want.Returns == 0 || want.Windows == 0 || len(secrets) == 0 {
 		t.Fatalf("the city is too quiet: %+v", want)
 	}
@@ -148,9 +146,9 @@ func testExportRoundTrip(t *testing.T, db string) {
 	if !bytes.Equal(xes, export(t, db, "again.xes")) || !bytes.Equal(packed, export(t, db, "again.xes.gz")) || !bytes.Equal(ocel, export(t, db, "again.json", "--format", "ocel")) {
 		t.Error("a second export is another")
 	}
-	first, _ := analysed(t, filepath.Join(filepath.Dir(db), "city.xes"))
+	first, _ := analyseLog(t, filepath.Join(filepath.Dir(db), "city.xes"))
 	for _, name := range []string{"city.xes", "city.xes.gz", "city.json"} {
-		figures, got := analysed(t, filepath.Join(filepath.Dir(db), name))
+		figures, got := analyseLog(t, filepath.Join(filepath.Dir(db), name))
 		if diff := cmp.Diff(want, got); diff != "" {
 			t.Errorf("%s, journal and figures: %s", name, diff)
 		}
@@ -170,7 +168,7 @@ func testExportRoundTrip(t *testing.T, db string) {
 	}
 }
 
-// Every key of our own is defined, with its type, and no other is.
+// The extension file defines exactly the keys that an export uses, with their types.
 func testExportKeysAreDefined(t *testing.T, db string) {
 	b, err := os.ReadFile("../../adapters/eventlog/motcua.xesext")
 	must(t, err)

@@ -12,8 +12,7 @@ import (
 	"github.com/motcua/motcua/engine/store/record"
 )
 
-// unchecked are the columns, by table, that an audit cannot answer for: lazy
-// bounds, leases, and what readers keep.
+// unchecked lists, by table, the columns that an audit cannot check: lazy bounds, leases, and the state of readers.
 var unchecked = map[string]string{
 	"cases":            "sweep_at",
 	"reader":           "district_id reader position",
@@ -47,8 +46,8 @@ func (d *desk) query(question string, args ...any) (answer []string) {
 	return answer
 }
 
-// busy is a desk with cases that moved, waited and ended.
-func busy(t *testing.T) (d *desk, id string) {
+// newBusyDesk returns a desk with cases that have moved and waited.
+func newBusyDesk(t *testing.T) (d *desk, id string) {
 	d = newDesk(t)
 	id = d.copy()
 	d.ok("case", "do", id, "submit", "--as", "em", "--at", "2026-11-16T10:30")
@@ -59,12 +58,11 @@ func busy(t *testing.T) (d *desk, id string) {
 	return d, id
 }
 
-// altering is a statement that alters a column of the row at an offset of the
-// order of the table's key.
-func (d *desk) altering(table, column string, offset int) string {
+// alterRow returns a statement that alters a column of one row, selected by its offset in key order.
+func (d *desk) alterRow(table, column string, offset int) string {
 	key := strings.Join(d.query("select name from pragma_table_info(?) where pk > 0 order by pk", table), ", ")
 	value := altered(column)
-	if table == "clock" { // it may always have been moved on
+	if table == "clock" { // a later time would be legitimate
 		value = "0"
 	}
 	return fmt.Sprintf("update %[1]s set %[2]s = %[3]s where (%[4]s) = (select %[4]s from %[1]s order by %[4]s limit 1 offset %[5]d)",
@@ -72,7 +70,7 @@ func (d *desk) altering(table, column string, offset int) string {
 }
 
 func TestAuditFindsAnyAlteredRow(t *testing.T) {
-	d, _ := busy(t)
+	d, _ := newBusyDesk(t)
 	checked := 0
 	for _, table := range d.query("select name from sqlite_schema where type = 'table' order by name") {
 		var rows int
@@ -92,7 +90,7 @@ func TestAuditFindsAnyAlteredRow(t *testing.T) {
 				offsets = append(offsets, rows-1)
 			}
 			for _, offset := range offsets {
-				d.finds(d.altering(table, column, offset))
+				d.expectFound(d.alterRow(table, column, offset))
 				checked++
 			}
 		}
@@ -102,10 +100,10 @@ func TestAuditFindsAnyAlteredRow(t *testing.T) {
 	}
 }
 
-// finds tampers with the database and expects that something bad is named.
-func (d *desk) finds(change string) (why string) {
+// expectFound tampers with the database, expects the audit to fail, and returns the reason.
+func (d *desk) expectFound(change string) (why string) {
 	d.t.Helper()
-	status, v, n := d.tampered(change)
+	status, v, n := d.auditTampered(change)
 	bad, _ := v["first_bad"].(map[string]any)
 	if n == 0 || status != 1 || bad == nil {
 		d.t.Errorf("%s: %d rows, exit %d, %v", change, n, status, v)
@@ -114,10 +112,9 @@ func (d *desk) finds(change string) (why string) {
 	return bad["why"].(string)
 }
 
-// A newer program folds a case anew whose row an older one wrote, and holds
-// nothing against it. One of an edition yet to come it does not know.
+// A case row of an older edition is rebuilt from the journal and passes the audit. A row of a newer edition fails it.
 func TestAuditOfAnOlderEditionsRows(t *testing.T) {
-	d, id := busy(t)
+	d, id := newBusyDesk(t)
 	d.query("update cases set doc = ? returning seq", []byte{record.Codec - 1})
 	if status, v := d.audit(); status != 0 || v["ok"] != true {
 		t.Errorf("exit %d, %v", status, v)
@@ -126,11 +123,11 @@ func TestAuditOfAnOlderEditionsRows(t *testing.T) {
 	if status, v := d.audit(); status != 0 || v["ok"] != true {
 		t.Errorf("after a move: exit %d, %v", status, v)
 	}
-	d.finds(fmt.Sprintf("update cases set doc = cast(x'%02x' || substr(doc, 2) as blob)", record.Codec+1))
+	d.expectFound(fmt.Sprintf("update cases set doc = cast(x'%02x' || substr(doc, 2) as blob)", record.Codec+1))
 }
 
 func TestAuditFindsRowsThatBelongNowhere(t *testing.T) {
-	d, id := busy(t)
+	d, id := newBusyDesk(t)
 	hex := "hex(case_id) = upper(replace('" + id + "', '-', ''))"
 	for _, c := range []struct{ change, why string }{
 		{"delete from district", ".district_id"},
@@ -158,7 +155,7 @@ func TestAuditFindsRowsThatBelongNowhere(t *testing.T) {
 		if strings.Contains(c.change, "wake_at is null") && len(d.query("select seq from cases where wake_at is null")) == 0 {
 			d.ok("case", "do", id, "withdraw", "--as", "applicant", "--at", "2026-11-16T13:00")
 		}
-		if why := d.finds(c.change); !strings.Contains(why, c.why) {
+		if why := d.expectFound(c.change); !strings.Contains(why, c.why) {
 			t.Errorf("%s: %s", c.change, why)
 		}
 	}
@@ -166,7 +163,7 @@ func TestAuditFindsRowsThatBelongNowhere(t *testing.T) {
 		"delete from private where name = 'requester'", "update private set salt = null", "update private set value = null",
 		"update private set salt = null, value = null",
 	} {
-		if why := d.finds(erasure); !strings.Contains(why, "no entry says that it was erased") {
+		if why := d.expectFound(erasure); !strings.Contains(why, "no entry says that it was erased") {
 			t.Errorf("%s: %s", erasure, why)
 		}
 	}
@@ -180,14 +177,14 @@ func TestAuditNamesTheRecordThatDoesNotFit(t *testing.T) {
 	other[0] ^= 1
 	second := []byte(strings.Replace(register[1], string(prev[:]), string(other[:]), 1))
 	hash := sha256.Sum256(second)
-	status, v, _ := d.tampered("update register set bytes = ?, hash = ? where position = 2", second, hash[:])
+	status, v, _ := d.auditTampered("update register set bytes = ?, hash = ? where position = 2", second, hash[:])
 	if bad, _ := v["first_bad"].(map[string]any); status != 1 || bad["seq"] != 2.0 || len(register) < 3 {
 		t.Errorf("of %d records: exit %d, %v", len(register), status, v)
 	}
 }
 
 func TestAuditOfWhatCannotBeReadFails(t *testing.T) {
-	d, _ := busy(t)
+	d, _ := newBusyDesk(t)
 	b, err := os.ReadFile(d.db)
 	must(t, err)
 	fails := func(name string, spoil func(path string) error) {

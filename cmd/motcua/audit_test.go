@@ -11,8 +11,8 @@ import (
 	_ "modernc.org/sqlite"
 )
 
-// tampered copies the database, changes the copy and audits it.
-func (d *desk) tampered(change string, args ...any) (status int, verdict map[string]any, changed int64) {
+// auditTampered copies the database, changes the copy and audits it.
+func (d *desk) auditTampered(change string, args ...any) (status int, verdict map[string]any, changed int64) {
 	d.t.Helper()
 	b, err := os.ReadFile(d.db)
 	must(d.t, err)
@@ -47,7 +47,7 @@ func (d *desk) columns(table string) []string {
 	return d.query("select name from pragma_table_info(?) where name <> 'sweep_at'", table)
 }
 
-// altered is an expression that is never the value of a column.
+// altered returns an expression whose value differs from the column's.
 func altered(column string) string {
 	return fmt.Sprintf(`case typeof(%[1]s)
 		when 'integer' then %[1]s + 1000
@@ -69,36 +69,35 @@ func TestAuditFindsEveryAlteredColumn(t *testing.T) {
 	for seq := 1; seq <= 4; seq++ {
 		where := fmt.Sprintf(" where %s and seq = %d", hex, seq)
 		for _, column := range d.columns("journal") {
-			d.blames(t, fmt.Sprintf("update journal set %s = %s%s", column, altered(column), where), id, float64(seq))
+			d.expectBlamed(t, fmt.Sprintf("update journal set %s = %s%s", column, altered(column), where), id, float64(seq))
 		}
-		d.blames(t, "delete from journal"+where, id, float64(seq))
+		d.expectBlamed(t, "delete from journal"+where, id, float64(seq))
 	}
 	for _, column := range d.columns("cases") {
-		d.blames(t, fmt.Sprintf("update cases set %s = %s where %s", column, altered(column), hex), id, 0)
+		d.expectBlamed(t, fmt.Sprintf("update cases set %s = %s where %s", column, altered(column), hex), id, 0)
 	}
-	d.blames(t, "delete from cases where "+hex, id, 0)
+	d.expectBlamed(t, "delete from cases where "+hex, id, 0)
 	for _, column := range d.columns("register") {
-		d.blames(t, fmt.Sprintf("update register set %s = %s where position = 9", column, altered(column)), "", 0)
+		d.expectBlamed(t, fmt.Sprintf("update register set %s = %s where position = 9", column, altered(column)), "", 0)
 	}
-	d.blames(t, "delete from register where position = (select max(position) from register)", "", 0)
+	d.expectBlamed(t, "delete from register where position = (select max(position) from register)", "", 0)
 	for _, column := range []string{"name", "log_size", "register_size", "last_at"} {
-		d.blames(t, fmt.Sprintf("update district set %s = %s", column, altered(column)), "*", 0)
+		d.expectBlamed(t, fmt.Sprintf("update district set %s = %s", column, altered(column)), "*", 0)
 	}
 	for _, column := range []string{"salt", "value"} {
-		d.blames(t, fmt.Sprintf("update private set %s = %s where seq = 1 and %s", column, altered(column), hex), id, 1)
+		d.expectBlamed(t, fmt.Sprintf("update private set %s = %s where seq = 1 and %s", column, altered(column), hex), id, 1)
 	}
-	d.blames(t, "delete from private where seq = 1 and "+hex, id, 1)
+	d.expectBlamed(t, "delete from private where seq = 1 and "+hex, id, 1)
 	harmless := "update cases set sweep_at = sweep_at - 1"
-	if status, v, n := d.tampered(harmless); status != 0 || n == 0 {
+	if status, v, n := d.auditTampered(harmless); status != 0 || n == 0 {
 		t.Errorf("%s: exit %d, %v, %d rows", harmless, status, v, n)
 	}
 }
 
-// blames tampers with the database and expects the case and entry to be named:
-// "*" for any case, 0 for any entry.
-func (d *desk) blames(t *testing.T, change, id string, seq float64) {
+// expectBlamed tampers with the database and expects the audit to name a case and an entry; "*" and 0 match any.
+func (d *desk) expectBlamed(t *testing.T, change, id string, seq float64) {
 	t.Helper()
-	status, v, n := d.tampered(change)
+	status, v, n := d.auditTampered(change)
 	bad, _ := v["first_bad"].(map[string]any)
 	if n == 0 || status != 1 || v["ok"] != false || bad == nil {
 		t.Errorf("%s: %d rows, exit %d, %v", change, n, status, v)
@@ -115,7 +114,7 @@ func TestAuditFindsEveryFlippedByte(t *testing.T) {
 	original := d.query("select bytes from journal")[0]
 	for at := 1; at <= len(original); at += 13 {
 		change := fmt.Sprintf("update journal set bytes = cast(substr(bytes, 1, %d) || x'%02x' || substr(bytes, %d) as blob)", at-1, at%256, at+1)
-		status, v, _ := d.tampered(change)
+		status, v, _ := d.auditTampered(change)
 		bad, _ := v["first_bad"].(map[string]any)
 		if status != 1 || bad == nil || bad["case"] != id || bad["seq"] != 1.0 {
 			if status == 0 && original[at-1] == byte(at) { // the byte did not change

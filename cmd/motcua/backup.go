@@ -10,8 +10,6 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// backupCmd is `motcua backup`: a copy of everything, for the day on which a disk breaks,
-// or for an auditor to take along.
 func backupCmd(a *app) *cobra.Command {
 	var forAudit bool
 	c := &cobra.Command{
@@ -36,15 +34,15 @@ To restore, put it, and the folder with documents, in the place of what was lost
 	c.RunE = func(c *cobra.Command, args []string) error {
 		return cli.Interruptible(c.Context(), func(ctx context.Context) error {
 			return a.open(ctx, a.DB, cli.ReadOnly, func(s *session) error {
-				made, err := a.Backup(ctx, s.Engine, args[0], forAudit)
+				result, err := a.Backup(ctx, s.Engine, args[0], forAudit)
 				if err != nil {
 					return err
 				}
-				if !made.ForAudit && a.SharesPapers(args[0]) {
+				if !result.ForAudit && a.SharesPapers(args[0]) {
 					fmt.Fprintln(a.Err, a.Say("Bản sao dùng chung thư mục motcua-papers với bản gốc: giấy tờ mất hay bị xóa ở một bên thì bên kia cũng mất. Nên sao lưu sang thư mục khác.",
 						"The copy shares the folder motcua-papers with the original: a paper that is lost or erased in one is gone from both. Better copy into another folder."))
 				}
-				return a.Print(view.NewBackup(cli.Redact(args[0]), made))
+				return a.Print(view.NewBackup(cli.Redact(args[0]), result))
 			})
 		})
 	}

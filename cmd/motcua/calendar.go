@@ -13,20 +13,19 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// calendarCmd is `motcua calendar`: due instants, working time, a year's page.
 func calendarCmd(a *app) *cobra.Command {
 	return cli.Group("calendar", a.Say("Lịch làm việc: tính hạn, đếm giờ, xem một năm", "Working calendar: due instants, open time, a year's page"),
 		calendarDueCmd(a), calendarBetweenCmd(a), calendarShowCmd(a), calendarNewCmd(a))
 }
 
-// calendarFlag adds --calendar.
+// calendarFlag adds the flag --calendar.
 func calendarFlag(a *app, cmd *cobra.Command) *string {
 	return cmd.Flags().String("calendar", "vietnam", a.Say("lịch: vietnam, weekdays, lịch khác kèm theo, một TỆP, hoặc phiên bản mà nhật ký trong --db nêu",
 		"calendar: vietnam, weekdays, another that ships, a FILE, or a version that a journal in --db names"))
 }
 
-// findCalendar finds a calendar: by the version that a journal of --db names, which has a #,
-// by the name it ships under, else as a file.
+// findCalendar finds a calendar by a version that a journal in --db names, which contains a #, or else as loadCalendar
+// does.
 func (a *app) findCalendar(ctx context.Context, name string) (c *calendar.Calendar, err error) {
 	if _, err := os.Stat(name); err == nil || !strings.Contains(name, "#") {
 		return loadCalendar(name)
@@ -38,8 +37,8 @@ func (a *app) findCalendar(ctx context.Context, name string) (c *calendar.Calend
 	return c, err
 }
 
-// calendarBetweenCmd is `motcua calendar between`: the open minutes in
-// [FROM, TO) and the open days d with FROM's date < d <= TO's date.
+// calendarBetweenCmd counts the open minutes in [FROM, TO), and the open days after FROM's date up to and including
+// TO's.
 func calendarBetweenCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     a.Say("between TỪ ĐẾN", "between FROM TO"),
@@ -58,7 +57,6 @@ func calendarBetweenCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// calendarShowCmd is `motcua calendar show YEAR`: a page to pin to the wall.
 func calendarShowCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:     a.Say("show NĂM", "show YEAR"),

@@ -10,7 +10,6 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// dueFlags are the flags of `calendar due`.
 type dueFlags struct {
 	rule, start, cutoff, onSupplement, file string
 	n                                       int64
@@ -18,7 +17,6 @@ type dueFlags struct {
 	calendar                                *string
 }
 
-// calendarDueCmd is `motcua calendar due`: when a limit is due, and why.
 func calendarDueCmd(a *app) *cobra.Command {
 	var f dueFlags
 	cmd := &cobra.Command{
@@ -38,7 +36,8 @@ func calendarDueCmd(a *app) *cobra.Command {
 	fl.StringVar(&f.rule, "rule", "", a.Say("cách tính: ", "how to count: ")+strings.Join(rules, ", "))
 	fl.Int64Var(&f.n, "n", 0, a.Say("số lượng, từ 1; same_day không cần", "how many, at least 1; none for same_day"))
 	fl.StringVar(&f.start, "start", "", a.Say("thời điểm bắt đầu", "the instant of the start"))
-	fl.StringArrayVar(&f.pauses, "pause", nil, a.Say("quãng dừng TỪ..ĐẾN, hoặc TỪ.. nếu chưa kết thúc; lặp lại được", "a pause FROM..TO, or FROM.. while still open; repeatable"))
+	fl.StringArrayVar(&f.pauses, "pause", nil, a.Say("quãng dừng TỪ..ĐẾN, hoặc TỪ.. nếu chưa kết thúc; lặp lại được",
+		"a pause FROM..TO, or FROM.. while still open; repeatable"))
 	fl.StringVar(&f.cutoff, "cutoff", "", a.Say("giờ chốt, như 15:00", "cut-off, such as 15:00"))
 	fl.StringVar(&f.onSupplement, "on-supplement", "resume", a.Say("sau khi dừng: resume (tính tiếp) hoặc restart (tính lại)", "after a pause: resume or restart"))
 	fl.StringVar(&f.file, "file", "", a.Say("đọc câu hỏi dạng dòng JSON từ TỆP, - là đầu vào chuẩn", "read questions as JSON lines from FILE, - for standard input"))
@@ -73,7 +72,7 @@ func calendarDueCmd(a *app) *cobra.Command {
 	return cmd
 }
 
-// question is the one that the flags put; given tells which of them were set.
+// question builds the question from the flags. The function given reports whether a flag was set.
 func (f *dueFlags) question(given func(string) bool) (view.DueQuestion, error) {
 	q := view.DueQuestion{Rule: &f.rule, Start: &f.start, OnSupplement: &f.onSupplement}
 	for _, need := range []string{"rule", "start"} {

@@ -138,7 +138,7 @@ func TestCalendarDueLines(t *testing.T) {
 		{`{"rule":"working_days","n":2,"start":"2026-03-02T09:00` + "\xff" + `"}`, "error"},
 		{`{"rule":"working_days","n":1,` + start + `}`, "2026-03-03T10:00:00Z"},
 	} {
-		// Each alone, then with company, with and without a last line end.
+		// Each line alone and twice, with and without a final newline.
 		for _, in := range []string{x.line + "\n", x.line + "\n" + x.line + "\n", x.line + "\n" + x.line} {
 			lines := strings.Count(in, "\n")
 			if !strings.HasSuffix(in, "\n") && x.line != "" {
@@ -149,7 +149,7 @@ func TestCalendarDueLines(t *testing.T) {
 				t.Fatalf("%.80q: exit %d, %q %q", x.line, status, out, errs)
 			}
 			for got := range strings.Lines(out) {
-				if said := lineSays(got); said != x.want {
+				if said := parseAnswer(got); said != x.want {
 					t.Errorf("%.80q: %s, want %s", x.line, got, x.want)
 				}
 			}
@@ -157,8 +157,8 @@ func TestCalendarDueLines(t *testing.T) {
 	}
 }
 
-// lineSays gives "error", or due, "null" for none; anything else is wrong.
-func lineSays(line string) string {
+// parseAnswer returns "error" or the due instant, which may be "null". Any other result describes a malformed answer.
+func parseAnswer(line string) string {
 	var m map[string]json.RawMessage
 	if err := json.Unmarshal([]byte(line), &m); err != nil {
 		return err.Error()
@@ -181,7 +181,7 @@ func TestCalendarDueHugeLine(t *testing.T) {
 	}
 	var said []string
 	for line := range strings.Lines(out.String()) {
-		said = append(said, lineSays(line))
+		said = append(said, parseAnswer(line))
 	}
 	if got := strings.Join(said, " "); got != "2026-03-03T10:00:00Z error 2026-03-03T10:00:00Z" {
 		t.Errorf("said %s", got)
@@ -197,7 +197,7 @@ func (endless) Read(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// Whoever asks line by line is answered line by line.
+// Each line is answered before the next one is read.
 func TestCalendarDueStreams(t *testing.T) {
 	inR, inW := io.Pipe()
 	outR, outW := io.Pipe()
@@ -241,7 +241,7 @@ func TestCalendarFile(t *testing.T) {
 		t.Errorf("exit %d: %s", status, errs)
 	}
 	status, out, errs = calendarRun("", "due", "--calendar", good, "--file", questions)
-	if status != 0 || lineSays(out) != "2026-03-03T16:00:00Z" {
+	if status != 0 || parseAnswer(out) != "2026-03-03T16:00:00Z" {
 		t.Errorf("exit %d: %s%s", status, out, errs)
 	}
 }

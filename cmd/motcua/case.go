@@ -13,7 +13,6 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// caseCmd is `motcua case`: what officers and applicants do with cases.
 func caseCmd(a *app) *cobra.Command {
 	return cli.Group("case", a.Say("Tiếp nhận, xử lý, xem hồ sơ", "Open, move and show cases"),
 		caseOpenCmd(a), caseDoCmd(a), caseClaimCmd(a), caseReleaseCmd(a), caseForwardCmd(a), caseExtendCmd(a),
@@ -46,11 +45,12 @@ func caseOpenCmd(a *app) *cobra.Command {
 	}
 	f.add(a, c)
 	c.Flags().StringVar(&follows, "follows", "", a.Say("hồ sơ mà hồ sơ này tiếp nối", "the case that this one follows"))
-	c.Flags().StringVar(&applicant, "applicant", "", a.Say("người nộp hồ sơ, nên kèm số định danh (dữ liệu cá nhân)", "who applies, best with an identity number (personal)"))
+	c.Flags().StringVar(&applicant, "applicant", "", a.Say("người nộp hồ sơ, nên kèm số định danh (dữ liệu cá nhân)",
+		"who applies, best with an identity number (personal)"))
 	return c
 }
 
-// resolveProcedure finds which procedure is meant. A file is published first.
+// resolveProcedure returns the name of the procedure that arg refers to. If arg is a file, it publishes the file first.
 func (s *session) resolveProcedure(ctx context.Context, district, arg string) (string, error) {
 	if _, err := procedures.Load(arg); err == nil {
 		return arg, nil
@@ -69,7 +69,7 @@ func (s *session) resolveProcedure(ctx context.Context, district, arg string) (s
 	return p[0].Name, nil
 }
 
-// printAnswer prints what a command did, after what it set off has happened.
+// printAnswer prints the result of a command, after settling the timers and child cases that the command set off.
 func (s *session) printAnswer(ctx context.Context, answer engine.Answer, err error) error {
 	if refused, ok := errors.AsType[*engine.RefusedError](err); ok && s.app.JSON {
 		return errors.Join(s.app.PrintJSON(view.ShowRefusal(ctx, s.Engine, s.app.Lang, refused)), err)

@@ -35,15 +35,15 @@ func caseDoCmd(a *app) *cobra.Command {
 		})
 }
 
-// splitAmounts puts what --set names where a command bears it: time limits, which are extended.
-// A paper comes as a file.
+// splitAmounts sorts out the flag --set, which takes both values and extensions: it moves those that name a clock to
+// Amounts. It refuses the name of a document, which belongs to --doc.
 func (s *session) splitAmounts(ctx context.Context, cmd *engine.Command) error {
 	if len(cmd.Values) == 0 {
 		return nil
 	}
 	c, err := s.Case(ctx, cmd.District, cmd.Case)
 	if err != nil {
-		return nil // the command itself is told what is wrong
+		return nil // Do reports the problem
 	}
 	m, _, err := s.Procedure(ctx, c.Procedure, c.Version)
 	if err != nil {
@@ -107,7 +107,8 @@ func caseExtendCmd(a *app) *cobra.Command {
 func caseEraseCmd(a *app) *cobra.Command {
 	var why string
 	c := a.commandVerb(a.Say("erase HỒ-SƠ TRƯỜNG --reason …", "erase CASE FIELD --reason …"), 2,
-		a.Say("Xóa một dữ liệu cá nhân (applicant: người nộp; reason: mọi lý do, ghi chú)", "Erase a personal value (applicant: who applied; reason: all reasons and notes)"),
+		a.Say("Xóa một dữ liệu cá nhân (applicant: người nộp; reason: mọi lý do, ghi chú)",
+			"Erase a personal value (applicant: who applied; reason: all reasons and notes)"),
 		func(ctx context.Context, s *session, cmd engine.Command, args []string) (engine.Answer, error) {
 			if why != "" {
 				cmd.Values[engine.Reason] = why
@@ -141,8 +142,11 @@ case show.`)
 	return c
 }
 
-// commandVerb builds a verb that puts one command to one case.
-func (a *app) commandVerb(use string, args int, short string, do func(context.Context, *session, engine.Command, []string) (engine.Answer, error)) *cobra.Command {
+// commandFunc completes a command from the arguments of its verb and sends it to the engine.
+type commandFunc func(ctx context.Context, s *session, cmd engine.Command, args []string) (engine.Answer, error)
+
+// commandVerb builds a verb that sends one command to the case in its first argument.
+func (a *app) commandVerb(use string, args int, short string, do commandFunc) *cobra.Command {
 	var f commandFlags
 	c := &cobra.Command{
 		Use: use, Short: short, Args: cobra.ExactArgs(args),

@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// commandFlags are those of every verb that puts a command to a case.
+// commandFlags are the flags of every verb that sends a command.
 type commandFlags struct {
 	district, as, onBehalfOf, officer, id, at string
 	units, sets, docs                         []string
@@ -26,21 +26,21 @@ func (f *commandFlags) add(a *app, c *cobra.Command) {
 	p.StringVar(&f.at, "at", "", a.Say("thời điểm (chỉ với đồng hồ ảo)", "the instant (with a virtual clock only)"))
 }
 
-// addContent adds the flags that say who does what, not how it is sent.
+// addContent adds the flags that describe a command, without those that control how it is sent.
 func (f *commandFlags) addContent(a *app, c *cobra.Command) {
 	p := c.Flags()
 	p.StringVar(&f.district, "district", "", a.Say("địa phương; bỏ trống nếu chỉ có một", "the district; may be left out if there is one"))
 	p.StringVar(&f.as, "as", "", a.Say("ai làm: mã công chức, hoặc applicant", "who acts: an officer's id, or applicant"))
 	p.StringVar(&f.onBehalfOf, "for", "", a.Say("làm thay ai: công chức vắng mặt, hoặc applicant", "for whom: an officer on leave, or applicant"))
-	p.StringArrayVar(&f.units, "unit", nil, a.Say("đơn vị giữ tiếp theo; THÀNH-PHẦN=ĐƠN-VỊ cho hồ sơ thành phần", "the unit that holds next; CHILD=UNIT for a child"))
+	p.StringArrayVar(&f.units, "unit", nil, a.Say("đơn vị giữ tiếp theo; THÀNH-PHẦN=ĐƠN-VỊ cho hồ sơ thành phần",
+		"the unit that holds next; CHILD=UNIT for a child"))
 	p.StringArrayVar(&f.sets, "set", nil, a.Say("TRƯỜNG=GIÁ-TRỊ; reason=…, lacks=a,b", "FIELD=VALUE; reason=…, lacks=a,b"))
 	p.StringArrayVar(&f.docs, "doc", nil, a.Say("GIẤY-TỜ=TỆP", "NAME=FILE"))
 	p.StringVar(&f.officer, "officer", "", a.Say("giao cho ai (assign)", "to whom (assign)"))
 	cli.Require(c, "as")
 }
 
-// command makes the command that the flags say, for a case or, without one,
-// for an opening.
+// command builds the command for a case, or for an opening if id is "".
 func (f *commandFlags) command(ctx context.Context, s *session, id string) (engine.Command, error) {
 	cmd := engine.Command{
 		ID: f.id, Case: id, Channel: engine.CommandLine, Actor: f.as, For: f.onBehalfOf, Officer: f.officer, Expect: f.expect,
@@ -75,7 +75,7 @@ func (f *commandFlags) command(ctx context.Context, s *session, id string) (engi
 	return cmd, f.resolveNames(ctx, s, &cmd)
 }
 
-// resolveNames puts ids in place of what people call things.
+// resolveNames replaces the names in a command with ids.
 func (f *commandFlags) resolveNames(ctx context.Context, s *session, cmd *engine.Command) (err error) {
 	if f.district != "" || cmd.Case == "" {
 		if cmd.District, err = s.districtOrOnly(ctx, f.district); err != nil {
@@ -101,7 +101,7 @@ func (f *commandFlags) resolveNames(ctx context.Context, s *session, cmd *engine
 	}
 	for child, unit := range cmd.ChildUnits {
 		if strings.Contains(unit, ":") {
-			continue // of another district
+			continue // a unit of another district
 		}
 		if cmd.ChildUnits[child], err = s.Resolve(ctx, engine.NounUnit, in, unit); err != nil {
 			return err
@@ -126,7 +126,7 @@ func (f *commandFlags) parseValues(cmd *engine.Command) error {
 	return nil
 }
 
-// receiveDocuments takes in the files that the command hands in.
+// receiveDocuments uploads the files of --doc.
 func (f *commandFlags) receiveDocuments(ctx context.Context, s *session, cmd *engine.Command) error {
 	for _, doc := range f.docs {
 		name, file, ok := strings.Cut(doc, "=")
@@ -142,7 +142,6 @@ func (f *commandFlags) receiveDocuments(ctx context.Context, s *session, cmd *en
 	return nil
 }
 
-// receiveFile takes in the paper of a file.
 func (s *session) receiveFile(ctx context.Context, name string) (engine.Paper, error) {
 	file, size, err := cli.OpenFile(name)
 	if err != nil {

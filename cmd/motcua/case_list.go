@@ -22,7 +22,8 @@ func caseListCmd(a *app) *cobra.Command {
 func caseMineCmd(a *app) *cobra.Command {
 	var f listFlags
 	c := f.newCmd(a, "mine",
-		a.Say("Việc của tôi: đang xử lý, chưa phân công, làm thay, đang chờ; hạn gần nhất trước", "One's own work: held, unclaimed, as a substitute, waiting; the earliest due first"), cobra.NoArgs)
+		a.Say("Việc của tôi: đang xử lý, chưa phân công, làm thay, đang chờ; hạn gần nhất trước",
+			"One's own work: held, unclaimed, as a substitute, waiting; the earliest due first"), cobra.NoArgs)
 	c.Flags().StringVar(&f.Mine, "as", "", a.Say("công chức nào", "which officer"))
 	cli.Require(c, "as")
 	f.add(a, c, 0)
@@ -32,18 +33,20 @@ func caseMineCmd(a *app) *cobra.Command {
 func caseFindCmd(a *app) *cobra.Command {
 	var f listFlags
 	c := f.newCmd(a, a.Say("find TỪ-KHÓA", "find TEXT"),
-		a.Say("Tìm theo mã hồ sơ (phần cuối là đủ), tên người nộp không dấu, số định danh, điện thoại", "Find by number (its end suffices), applicant's name without diacritics, identity or telephone number"), cobra.MinimumNArgs(1))
-	c.Flags().StringVar(&f.viewer, "as", "", a.Say("ai xem: tên người nộp chỉ hiện với người được xem (bỏ trống: người giữ cơ sở dữ liệu)", "who looks: applicants are named to whom may read them (default: who keeps the database)"))
+		a.Say("Tìm theo mã hồ sơ (phần cuối là đủ), tên người nộp không dấu, số định danh, điện thoại",
+			"Find by number (its end suffices), applicant's name without diacritics, identity or telephone number"), cobra.MinimumNArgs(1))
+	c.Flags().StringVar(&f.viewer, "as", "", a.Say("ai xem: tên người nộp chỉ hiện với người được xem (bỏ trống: người giữ cơ sở dữ liệu)",
+		"who looks: applicants are named to whom may read them (default: who keeps the database)"))
 	f.add(a, c, 20)
 	return c
 }
 
-// listFlags are those of every verb that lists cases.
+// listFlags are the flags of every verb that lists cases.
 type listFlags struct {
 	engine.Query
 	when            asOfFlags
 	order, waitsFor string
-	viewer          string // who looks for a case; "" keeps the database
+	viewer          string // the officer who searches; "" is the database's operator, who sees everything
 	dates           view.DateFilters
 }
 
@@ -69,7 +72,7 @@ func (f *listFlags) list(ctx context.Context, s *session, args []string) error {
 	return s.printAsOf(doc, doc.AsOf)
 }
 
-// resolve puts ids in place of what people call things, and instants in place of dates.
+// resolve completes the query: it replaces names with ids, and dates with instants.
 func (f *listFlags) resolve(ctx context.Context, s *session) error {
 	if err := s.resolveFilters(ctx, &f.District, &f.Procedure, &f.State, &f.Unit, &f.Officer); err != nil {
 		return err
@@ -80,7 +83,7 @@ func (f *listFlags) resolve(ctx context.Context, s *session) error {
 		}
 	}
 	if f.viewer != "" {
-		of := f.District // cases of other wards are found, too
+		of := f.District // a copy, because the search is not limited to the viewer's ward
 		if err := s.ResolveOfficer(ctx, &of, &f.viewer); err != nil {
 			return err
 		}
@@ -97,12 +100,14 @@ func (f *listFlags) add(a *app, c *cobra.Command, limit int) {
 	p.StringVar(&f.Outcome, "outcome", "", a.Say("chỉ hồ sơ có kết quả này", "with this outcome only"))
 	p.StringVar(&f.Unit, "unit", "", a.Say("chỉ đơn vị này đang xử lý", "held by this unit only"))
 	p.StringVar(&f.Officer, "officer", "", a.Say("chỉ người này đang xử lý", "claimed by this officer only"))
-	p.StringVar(&f.waitsFor, "waits-for", "", a.Say("chỉ hồ sơ đang chờ: applicant, agency, child, date", "only those that wait for: applicant, agency, child, date"))
+	p.StringVar(&f.waitsFor, "waits-for", "", a.Say("chỉ hồ sơ đang chờ: applicant, agency, child, date",
+		"only those that wait for: applicant, agency, child, date"))
 	p.BoolVar(&f.Open, "open", false, a.Say("chỉ hồ sơ đang giải quyết", "open cases only"))
 	p.BoolVar(&f.Ended, "ended", false, a.Say("chỉ hồ sơ đã kết thúc", "ended cases only"))
 	p.BoolVar(&f.Overdue, "overdue", false, a.Say("chỉ hồ sơ quá hạn", "overdue cases only"))
 	p.BoolVar(&f.Suspended, "suspended", false, a.Say("chỉ hồ sơ tạm đình chỉ", "suspended cases only"))
-	p.BoolVar(&f.Watched, "watched", false, a.Say("chỉ hồ sơ của hệ thống chính thức, theo dõi qua danh sách", "dossiers of official systems only, watched by their lists"))
+	p.BoolVar(&f.Watched, "watched", false, a.Say("chỉ hồ sơ của hệ thống chính thức, theo dõi qua danh sách",
+		"dossiers of official systems only, watched by their lists"))
 	for _, of := range []struct {
 		from, until  *string
 		name, vi, en string
@@ -114,7 +119,8 @@ func (f *listFlags) add(a *app, c *cobra.Command, limit int) {
 		p.StringVar(of.from, of.name+"-from", "", a.Say(of.vi+" từ ngày hoặc thời điểm này", of.en+" on this date, at this instant, or later"))
 		p.StringVar(of.until, of.name+"-until", "", a.Say(of.vi+" đến hết ngày hoặc thời điểm này", of.en+" on this date, at this instant, or earlier"))
 	}
-	p.StringVar(&f.order, "order", "", a.Say("thứ tự: opened (tiếp nhận), due (hạn), changed (thay đổi); thêm - để đảo ngược", "the order: opened, due or changed, with - before it for the latest first"))
+	p.StringVar(&f.order, "order", "", a.Say("thứ tự: opened (tiếp nhận), due (hạn), changed (thay đổi); thêm - để đảo ngược",
+		"the order: opened, due or changed, with - before it for the latest first"))
 	p.IntVar(&f.Limit, "limit", limit, a.Say("nhiều nhất bao nhiêu hồ sơ; 0: tất cả", "the most cases; 0: all"))
 	p.StringVar(&f.After, "after", "", a.Say("tiếp theo trang trước (next)", "goes on behind the page before (next)"))
 	cli.Complete(c, "order", engine.Orders...)

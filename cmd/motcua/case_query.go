@@ -14,9 +14,10 @@ import (
 func caseShowCmd(a *app) *cobra.Command {
 	var person string
 	c := &cobra.Command{
-		Use:   a.Say("show HỒ-SƠ", "show CASE"),
-		Short: a.Say("Ai đang xử lý, việc phải làm, thời hạn, làm gì tiếp, đã qua những đâu", "Who holds it, what they owe, by when, what is next, where it has been"),
-		Args:  cobra.ExactArgs(1),
+		Use: a.Say("show HỒ-SƠ", "show CASE"),
+		Short: a.Say("Ai đang xử lý, việc phải làm, thời hạn, làm gì tiếp, đã qua những đâu",
+			"Who holds it, what they owe, by when, what is next, where it has been"),
+		Args: cobra.ExactArgs(1),
 	}
 	a.setCaseQuery(c, func(ctx context.Context, s *session, ref caseRef, _ []string) error {
 		if person != engine.Applicant {
@@ -30,7 +31,8 @@ func caseShowCmd(a *app) *cobra.Command {
 		}
 		return s.printAsOf(doc, doc.AsOf)
 	})
-	c.Flags().StringVar(&person, "as", "", a.Say("ai xem: lý do và ghi chú chỉ hiện với người được xem (bỏ trống: người giữ cơ sở dữ liệu)", "who looks: reasons and notes show to whom may read them (default: who keeps the database)"))
+	c.Flags().StringVar(&person, "as", "", a.Say("ai xem: lý do và ghi chú chỉ hiện với người được xem (bỏ trống: người giữ cơ sở dữ liệu)",
+		"who looks: reasons and notes show to whom may read them (default: who keeps the database)"))
 	return c
 }
 
@@ -76,9 +78,10 @@ func caseOptionsCmd(a *app) *cobra.Command {
 func caseDueCmd(a *app) *cobra.Command {
 	var clock string
 	c := &cobra.Command{
-		Use:   a.Say("due HỒ-SƠ", "due CASE"),
-		Short: a.Say("Vì sao đến hạn ngày này: từng ngày được tính, ngày nghỉ, tạm dừng, gia hạn, căn cứ", "Why this date: every day counted, closures, pauses, extensions, the law"),
-		Args:  cobra.ExactArgs(1),
+		Use: a.Say("due HỒ-SƠ", "due CASE"),
+		Short: a.Say("Vì sao đến hạn ngày này: từng ngày được tính, ngày nghỉ, tạm dừng, gia hạn, căn cứ",
+			"Why this date: every day counted, closures, pauses, extensions, the law"),
+		Args: cobra.ExactArgs(1),
 	}
 	a.setCaseQuery(c, func(ctx context.Context, s *session, ref caseRef, _ []string) error {
 		doc, err := view.ShowCaseDues(ctx, s.Engine, a.Lang, ref.district, ref.id, clock)
@@ -91,8 +94,6 @@ func caseDueCmd(a *app) *cobra.Command {
 	return c
 }
 
-// casePaperCmd is `motcua case paper`: gives a document of a case back, as it was handed
-// in.
 func casePaperCmd(a *app) *cobra.Command {
 	var out string
 	c := &cobra.Command{

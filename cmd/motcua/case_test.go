@@ -8,14 +8,13 @@ import (
 	"testing"
 )
 
-// desk is a database in a folder of its own, on a virtual clock, with the
-// sample district of Hoan Kiem.
+// desk is a database in its own folder. newDesk gives it a virtual clock and smallWard.
 type desk struct {
 	t  *testing.T
 	db string
 }
 
-// smallWard runs no more than is needed: each audit compiles all its procedures.
+// smallWard runs only two procedures, because each audit compiles all of them.
 const smallWard = `
 language: 1
 district: phuong-nho
@@ -44,7 +43,7 @@ func (d *desk) run(args ...string) (status int, out, errs string) {
 	return runEnglish("", append([]string{"--db", d.db}, args...)...)
 }
 
-// ok runs what must succeed, and returns what it printed.
+// ok runs a command that must succeed, and returns its output.
 func (d *desk) ok(args ...string) string {
 	d.t.Helper()
 	status, out, errs := d.run(args...)
@@ -54,7 +53,7 @@ func (d *desk) ok(args ...string) string {
 	return out
 }
 
-// get runs what must succeed and reads its JSON.
+// get runs a command that must succeed, and decodes its JSON.
 func (d *desk) get(args ...string) map[string]any {
 	d.t.Helper()
 	var v map[string]any
@@ -194,7 +193,7 @@ func TestADatabaseThatIsNotThere(t *testing.T) {
 	}
 }
 
-// A procedure and a district of one's own, in files of their own.
+// A user's own procedure and district work from their files.
 func TestOwnFiles(t *testing.T) {
 	d := &desk{t: t, db: filepath.Join(t.TempDir(), "own.db")}
 	dir := t.TempDir()

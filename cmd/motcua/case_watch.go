@@ -10,8 +10,6 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// caseWatchCmd is `motcua case watch`: dossiers of official systems beside our own
-// cases.
 func caseWatchCmd(a *app) *cobra.Command {
 	t := &today{app: a, format: "text"}
 	var district, system string
@@ -37,7 +35,7 @@ Names, telephone numbers and addresses of citizens are not kept, unless you ask:
 				return err
 			}
 			lists := folder.WatchLists()
-			for i := range lists { // the folder tells files of one name apart, and what lies above it is nobody's business
+			for i := range lists { // keep the folder, which tells files apart, but not the private path above it
 				if whole, err := filepath.Abs(lists[i].File); err == nil {
 					lists[i].File = path.Join(filepath.Base(filepath.Dir(whole)), filepath.Base(whole))
 				}
@@ -50,7 +48,8 @@ Names, telephone numbers and addresses of citizens are not kept, unless you ask:
 	}
 	p := c.Flags()
 	p.StringVar(&district, "district", "", a.Say("địa phương; bỏ trống nếu chỉ có một", "the district; may be left out if there is one"))
-	p.StringVar(&system, "system", "", a.Say("tên hệ thống đã xuất danh sách, lần nào cũng ghi như nhau (mặc định: theo mã hồ sơ)", "the system that exported the lists, named the same each time (default: by their codes)"))
+	p.StringVar(&system, "system", "", a.Say("tên hệ thống đã xuất danh sách, lần nào cũng ghi như nhau (mặc định: theo mã hồ sơ)",
+		"the system that exported the lists, named the same each time (default: by their codes)"))
 	t.addListFlags(c)
 	return c
 }

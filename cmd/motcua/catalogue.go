@@ -12,7 +12,6 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// catalogueCmd is `motcua catalogue`: what every district runs.
 func catalogueCmd(a *app) *cobra.Command {
 	return cli.Group("catalogue", a.Say("Danh mục thủ tục chung: xem, so sánh, công bố", "The common catalogue: see, compare and publish it"),
 		catalogueListCmd(a), catalogueDiffCmd(a), catalogueCoverageCmd(a), cataloguePublishCmd(a), catalogueVerifyCmd(a))
@@ -35,8 +34,7 @@ func catalogueListCmd(a *app) *cobra.Command {
 	}
 }
 
-// openCatalogue has do use --db or, when there is none yet, an empty one in which the
-// procedures that ship are published.
+// openCatalogue opens --db for reading. If there is no database, it uses one in memory with the shipped procedures.
 func (a *app) openCatalogue(ctx context.Context, do func(*session) error) error {
 	if !a.IsStoreMissing(ctx) {
 		return a.open(ctx, a.DB, cli.ReadOnly, do)
@@ -102,9 +100,10 @@ func cataloguePublishCmd(a *app) *cobra.Command {
 
 func catalogueVerifyCmd(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use:   a.Say("verify CƠ-SỞ-DỮ-LIỆU...", "verify DATABASE..."),
-		Short: a.Say("Các cơ sở dữ liệu, bản sao lưu có cùng một danh mục không; thoát với 1 nếu khác", "Whether databases or backups run the same catalogue; exit 1 if not"),
-		Args:  cobra.MinimumNArgs(1),
+		Use: a.Say("verify CƠ-SỞ-DỮ-LIỆU...", "verify DATABASE..."),
+		Short: a.Say("Các cơ sở dữ liệu, bản sao lưu có cùng một danh mục không; thoát với 1 nếu khác",
+			"Whether databases or backups run the same catalogue; exit 1 if not"),
+		Args: cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, names []string) error {
 			doc := view.Verification{Divergences: []view.Divergence{}}
 			for _, name := range names {

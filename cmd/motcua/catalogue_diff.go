@@ -46,8 +46,8 @@ One FILE alone: what publishing it would change. One NAME alone: what its last v
 	}
 }
 
-// findVersion finds a version of a procedure: a file, or one that is published, or, of
-// those that are not, one that ships.
+// findVersion finds a version of a procedure: in a file, or else among the published ones, or else among the shipped
+// ones.
 func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, error) {
 	name, number, _ := strings.Cut(arg, "@")
 	version, err := strconv.Atoi(number)
@@ -77,9 +77,8 @@ func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, 
 	return view.NewProcedure(r.machine, r.definition), nil
 }
 
-// previousVersion finds what a version is compared with when none is named: the latest one that
-// is published or, if it is published itself, the one before it. The result is empty
-// where there is none.
+// previousVersion returns the version to compare with if the user names none: the latest published one for a draft,
+// otherwise the one before. It returns the zero value if there is none.
 func (s *session) previousVersion(ctx context.Context, to view.Procedure, draft bool) (view.Procedure, error) {
 	versions, err := s.Versions(ctx, to.Procedure)
 	if !draft {

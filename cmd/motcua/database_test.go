@@ -10,7 +10,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 )
 
-// A role that may not do what it was asked to is told who may, and how.
+// A database role without the necessary rights is told who can grant them, and how.
 func TestARoleWithoutRightsIsToldWhatItLacks(t *testing.T) {
 	owners := pgtest.Start(t)
 	if os.Getenv(pgtest.EnvDSN) != "" {
@@ -40,7 +40,7 @@ func TestARoleWithoutRightsIsToldWhatItLacks(t *testing.T) {
 	told(0, "There are no cases.", "case", "list", "--db", as("member"))
 	told(0, `"created": false`, "migrate", "--json", "--db", as("member"))
 
-	// An owner who may not make roles needs the one there is.
+	// An owner who may not create roles needs the existing one.
 	must(t, pgtest.Exec(owners, "create role clerk login"))
 	own := pgtest.Start(t)
 	u, err := url.Parse(own)

@@ -15,7 +15,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// demo is `motcua demo` with its flags.
+// demo is `motcua demo`.
 type demo struct {
 	*app
 	seed             uint64
@@ -28,7 +28,7 @@ const (
 	maxWeeks     = 52
 )
 
-// demoRate is in how many of a hundred cases somebody misbehaves.
+// demoRate is the percentage of cases with misconduct.
 const demoRate = 25
 
 func demoCmd(a *app) *cobra.Command {
@@ -64,7 +64,6 @@ With --db (a file, or an address of PostgreSQL, still empty) it is kept there; M
 	return c
 }
 
-// run makes the database, plays the story and prints what came of it.
 func (d *demo) run(ctx context.Context) error {
 	file := d.DB
 	if !d.keep {
@@ -84,11 +83,11 @@ func (d *demo) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	found, err := view.ShowCity(ctx, town.Engine, d.Lang)
+	summary, err := view.ShowCity(ctx, town.Engine, d.Lang)
 	if err != nil {
 		return err
 	}
-	doc := view.Demo{Seed: d.seed, Weeks: d.weeks, From: city.Start, Accepted: stats.Accepted, City: found, ActiveDistricts: d.districts}
+	doc := view.Demo{Seed: d.seed, Weeks: d.weeks, From: city.Start, Accepted: stats.Accepted, City: summary, ActiveDistricts: d.districts}
 	doc.SetRefusals(stats.Refused)
 	if d.keep {
 		doc.DB = new(cli.Redact(d.DB))
@@ -97,7 +96,7 @@ func (d *demo) run(ctx context.Context) error {
 		return err
 	}
 	if !d.JSON {
-		d.printNextSteps(&found)
+		d.printNextSteps(&summary)
 	}
 	return nil
 }
@@ -117,28 +116,28 @@ func (d *demo) simulate(ctx context.Context, st store.Store) (*city.City, city.S
 	return town, stats, err
 }
 
-// printNextSteps says what to type next, beside the story: that is the same
-// wherever it is kept.
-func (d *demo) printNextSteps(found *view.City) {
-	a, place := d.app, " --db city.db"
+// printNextSteps suggests commands to try. They go to standard error, so that standard output does not depend on where
+// the city is kept.
+func (d *demo) printNextSteps(summary *view.City) {
+	a, dbFlag := d.app, " --db city.db"
 	switch {
 	case !d.keep:
-		fmt.Fprintf(a.Err, "\n%s\n  motcua demo --seed %d%s\n", a.Say("Làm tiếp:", "What to type next:"), d.seed, place)
-	case cli.IsPostgres(a.DB): // its password is not repeated
-		place = ""
+		fmt.Fprintf(a.Err, "\n%s\n  motcua demo --seed %d%s\n", a.Say("Làm tiếp:", "What to type next:"), d.seed, dbFlag)
+	case cli.IsPostgres(a.DB): // the address may contain a password
+		dbFlag = ""
 		fmt.Fprintf(a.Err, "\n%s\n", a.Say("Làm tiếp, với MOTCUA_DB là địa chỉ ấy:", "What to type next, with MOTCUA_DB set to that address:"))
 	default:
-		place = " --db " + shellQuote(a.DB)
+		dbFlag = " --db " + shellQuote(a.DB)
 		fmt.Fprintf(a.Err, "\n%s\n", a.Say("Làm tiếp:", "What to type next:"))
 	}
-	fmt.Fprintf(a.Err, "  motcua case list --overdue%s\n", place)
-	if len(found.Travelled) > 0 {
-		fmt.Fprintf(a.Err, "  motcua case show %s%s\n", found.Travelled[0].Number, place)
+	fmt.Fprintf(a.Err, "  motcua case list --overdue%s\n", dbFlag)
+	if len(summary.Travelled) > 0 {
+		fmt.Fprintf(a.Err, "  motcua case show %s%s\n", summary.Travelled[0].Number, dbFlag)
 	}
-	fmt.Fprintf(a.Err, "  motcua audit replay%s\n", place)
+	fmt.Fprintf(a.Err, "  motcua audit replay%s\n", dbFlag)
 }
 
-// shellQuote quotes a file's name where a shell needs it.
+// shellQuote quotes a file name if a shell needs that.
 func shellQuote(s string) string {
 	if strings.ContainsFunc(s, func(c rune) bool {
 		return !strings.ContainsRune("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./", c)

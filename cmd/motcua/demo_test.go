@@ -13,10 +13,10 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// small are the flags of a demo that is over at once.
+// small are the arguments of a quick demo.
 var small = []string{"demo", "--weeks", "1", "--districts", "2"}
 
-func demoOf(t *testing.T, more ...string) string {
+func runDemo(t *testing.T, more ...string) string {
 	t.Helper()
 	status, out, errs := run("", append(small, more...)...)
 	if status != 0 || strings.Contains(errs, "motcua: ") {
@@ -27,7 +27,7 @@ func demoOf(t *testing.T, more ...string) string {
 
 // A seed gives the same text, byte for byte, whether and wherever the city is kept.
 func TestDemoRepeatsItself(t *testing.T) {
-	first := demoOf(t, "--seed", "7")
+	first := runDemo(t, "--seed", "7")
 	t.Run("sqlite", func(t *testing.T) {
 		file := filepath.Join(t.TempDir(), "my city.db")
 		status, again, errs := run("", append(small, "--seed", "7", "--db", file)...)
@@ -40,7 +40,7 @@ func TestDemoRepeatsItself(t *testing.T) {
 	})
 	t.Run("postgres", func(t *testing.T) {
 		url := pgtest.Start(t)
-		if again := demoOf(t, "--seed", "7", "--db", url); again != first {
+		if again := runDemo(t, "--seed", "7", "--db", url); again != first {
 			t.Errorf("on SQLite\n%s\non PostgreSQL\n%s", first, again)
 		}
 		if status, out, errs := run("", "audit", "replay", "--db", url); status != 0 {
@@ -50,7 +50,7 @@ func TestDemoRepeatsItself(t *testing.T) {
 			t.Errorf("over an earlier city: exit %d: %s", status, errs)
 		}
 	})
-	if other := demoOf(t, "--seed", "8"); first == other {
+	if other := runDemo(t, "--seed", "8"); first == other {
 		t.Error("another seed printed the same")
 	}
 	for _, want := range []string{
@@ -84,7 +84,7 @@ func TestDemoSpeaksEnglishAndSaysWhatToTypeNext(t *testing.T) {
 func TestDemoCity(t *testing.T) {
 	db := filepath.Join(t.TempDir(), "city.db")
 	var doc view.Demo
-	must(t, json.Unmarshal([]byte(demoOf(t, "--json", "--weeks", "3", "--db", db)), &doc))
+	must(t, json.Unmarshal([]byte(runDemo(t, "--json", "--weeks", "3", "--db", db)), &doc))
 	t.Run("database is sound", func(t *testing.T) { testDatabaseIsSound(t, db, &doc) })
 	t.Run("report", func(t *testing.T) { testReport(t, db) })
 	t.Run("export round trip", func(t *testing.T) { testExportRoundTrip(t, db) })

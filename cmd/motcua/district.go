@@ -10,7 +10,6 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// districtCmd is `motcua district`: who is bound to what.
 func districtCmd(a *app) *cobra.Command {
 	return cli.Group("district", a.Say("Nạp và xem địa phương: đơn vị, công chức, vai trò, lịch", "Load and show districts: units, officers, roles, calendar"),
 		districtLoadCmd(a), districtShowCmd(a), districtHistoryCmd(a), districtEraseCmd(a), districtNewCmd(a))

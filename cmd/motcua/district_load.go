@@ -51,19 +51,21 @@ func districtLoadCmd(a *app) *cobra.Command {
 			})
 		},
 	}
-	c.Flags().StringVar(&as, "as", "", a.Say("ai thay đổi: mã công chức; bỏ trống thì sổ ghi: dòng lệnh", "who changes it: an officer's id; without it the register says: command line"))
-	c.Flags().StringVar(&on, "on", "", a.Say("ngày tệp có hiệu lực, như 2026-07-01; đến ngày đó mới ghi", "the date on which it begins, as in 2026-07-01; it is recorded then"))
+	c.Flags().StringVar(&as, "as", "", a.Say("ai thay đổi: mã công chức; bỏ trống thì sổ ghi: dòng lệnh",
+		"who changes it: an officer's id; without it the register says: command line"))
+	c.Flags().StringVar(&on, "on", "", a.Say("ngày tệp có hiệu lực, như 2026-07-01; đến ngày đó mới ghi",
+		"the date on which it begins, as in 2026-07-01; it is recorded then"))
 	c.Flags().StringVar(&at, "at", "", a.Say("thời điểm ghi (chỉ với đồng hồ ảo)", "the instant of recording (with a virtual clock only)"))
 	return c
 }
 
-// districtFiles are what load is given: districts, and procedures that they run.
+// districtFiles are the arguments of `district load`: districts, and procedures that they run.
 type districtFiles struct {
 	districts, procedures []engine.File
 	lookup                engine.Lookup
 }
 
-// readDistricts reads all files before anything is made.
+// readDistricts reads all files up front, so that a missing file changes nothing.
 func readDistricts(args []string) (f districtFiles, err error) {
 	var known []string // folders
 	var folders []engine.Lookup
@@ -121,7 +123,7 @@ func (s *session) loadDistricts(ctx context.Context, f districtFiles, by, at str
 	return s.app.Print(doc)
 }
 
-// advanceTo moves a virtual clock to where a flag says.
+// advanceTo moves a virtual clock to the value of --at, if there is one.
 func (s *session) advanceTo(ctx context.Context, at string) error {
 	if at == "" {
 		return nil

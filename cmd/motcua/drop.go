@@ -21,14 +21,13 @@ import (
 )
 
 func init() {
-	cobra.MousetrapHelpText = "" // else cobra stops a program that was started by a double click
+	cobra.MousetrapHelpText = "" // otherwise cobra stops a program that was started by a double click
 }
 
-// runWithoutVerb is the program without a verb. Lists or folders that are dropped on its
-// icon open as a page in the browser. A double click opens a window to drag them
-// into; in a terminal, the program says what it can do.
+// runWithoutVerb handles a start without a verb. Lists and folders that were dropped on the program's icon open as a
+// page in the browser. A double click prompts for them, and in a terminal the program prints its help.
 func (a *app) runWithoutVerb(c *cobra.Command, names []string) error {
-	// Finder gives Terminal the whole path of what was clicked; nobody types that.
+	// Finder starts a program by its absolute path, which people rarely type.
 	clicked := mousetrap.StartedByExplorer() || runtime.GOOS == "darwin" && filepath.IsAbs(os.Args[0])
 	switch {
 	case len(names) == 0 && !clicked:
@@ -38,17 +37,18 @@ func (a *app) runWithoutVerb(c *cobra.Command, names []string) error {
 		if err == nil || !clicked {
 			return err
 		}
-		a.PrintError(err) // and stay, for the window closes with the program
+		a.PrintError(err) // and prompt, because the window closes when the program exits
 	}
 	return a.promptForFiles()
 }
 
-// promptForFiles asks for lists: terminals of all systems write the name of a file that
-// is dragged into their window. It ends with its input.
+// promptForFiles asks for lists until the input ends. Every terminal types the name of a file that is dragged into its
+// window.
 func (a *app) promptForFiles() error {
 	lines := bufio.NewScanner(a.In)
 	for {
-		fmt.Fprintln(a.Out, a.Say("Kéo một danh sách hoặc thư mục vào cửa sổ này rồi nhấn Enter. Chỉ nhấn Enter: xem danh sách mẫu.", "Drag a list or a folder into this window and press Enter. Enter alone shows a sample."))
+		fmt.Fprintln(a.Out, a.Say("Kéo một danh sách hoặc thư mục vào cửa sổ này rồi nhấn Enter. Chỉ nhấn Enter: xem danh sách mẫu.",
+			"Drag a list or a folder into this window and press Enter. Enter alone shows a sample."))
 		if !lines.Scan() {
 			return lines.Err()
 		}
@@ -62,8 +62,7 @@ func (a *app) promptForFiles() error {
 	}
 }
 
-// unquotePath gives the name that a terminal wrote: in quotation marks, or with a
-// backslash before what a shell would not take as it is.
+// unquotePath removes the quotes or backslashes that a terminal adds to a dragged file name.
 func unquotePath(line string) string {
 	name := strings.TrimSpace(line)
 	if n := len(name); n > 1 && name[0] == name[n-1] && (name[0] == '"' || name[0] == '\'') {
@@ -75,7 +74,7 @@ func unquotePath(line string) string {
 	return regexp.MustCompile(`\\(.)`).ReplaceAllString(name, "$1")
 }
 
-// existingPaths refuses what is neither a verb nor a file or folder.
+// existingPaths refuses arguments that are neither a verb nor a file or folder.
 func existingPaths(c *cobra.Command, names []string) error {
 	for _, name := range names {
 		if _, err := os.Stat(name); err != nil {
@@ -85,18 +84,17 @@ func existingPaths(c *cobra.Command, names []string) error {
 	return nil
 }
 
-// showInBrowser opens the morning's page in the browser, or the page that says why there
-// is none.
+// showInBrowser opens the morning page for the lists, or a page that explains why they cannot be read.
 func (a *app) showInBrowser(names []string) error {
 	var page bytes.Buffer
-	m, wrong := (&today{app: a}).readMorning(names)
+	m, readErr := (&today{app: a}).readMorning(names)
 	var refused *dossierlist.FileError
 	switch {
-	case wrong == nil:
+	case readErr == nil:
 		if err := console.RenderMorning(&page, m, a.Lang); err != nil {
 			return err
 		}
-	case errors.As(wrong, &refused):
+	case errors.As(readErr, &refused):
 		unread := console.UnreadableFile{File: refused.File, Reason: refused.Reason()}
 		var none *dossierlist.NoListError
 		if errors.As(refused.Err, &none) {
@@ -106,16 +104,15 @@ func (a *app) showInBrowser(names []string) error {
 			return err
 		}
 	default:
-		return wrong
+		return readErr
 	}
 	if err := a.openBrowser(page.Bytes()); err != nil {
 		return cli.Failed(err, "không mở được trình duyệt", "the browser cannot be opened")
 	}
-	return wrong
+	return readErr
 }
 
-// openBrowser shows a page in the browser. There is one file for it, replaced each
-// time, where only its user can read it.
+// openBrowser shows a page in the browser. The page replaces the previous one, in a file that only the user can read.
 func (a *app) openBrowser(page []byte) error {
 	dir, err := os.UserCacheDir()
 	if err != nil {
@@ -137,6 +134,6 @@ func (a *app) openBrowser(page []byte) error {
 		open = []string{"xdg-open"}
 	}
 	browser := exec.Command(open[0], append(open[1:], name)...)
-	browser.Stdin, browser.Stdout, browser.Stderr = a.In, a.Out, a.Err // some are made for terminals
+	browser.Stdin, browser.Stdout, browser.Stderr = a.In, a.Out, a.Err // some browsers run in the terminal
 	return browser.Run()
 }

@@ -18,17 +18,17 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// Verbs take a procedure, a calendar or indicators as a file, or by the name that it ships under.
+// Verbs accept a procedure, a calendar or a framework as a file or by its shipped name.
 
 func isFile(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.Mode().IsRegular()
 }
 
-// isPath reports whether an argument means a file, and not a name.
+// isPath reports whether an argument refers to a file and not to a name.
 func isPath(arg string) bool { return isFile(arg) || strings.ContainsAny(arg, `./\`) }
 
-// yamlFiles lists those of a folder, sorted; none if it cannot be read.
+// yamlFiles returns the YAML files of a folder, sorted, or none if the folder cannot be read.
 func yamlFiles(folder string) (files []string) {
 	entries, _ := os.ReadDir(folder)
 	for _, e := range entries {
@@ -39,8 +39,7 @@ func yamlFiles(folder string) (files []string) {
 	return files
 }
 
-// lookupInFolder looks procedures up in a folder: NAME.yaml, else any definition there
-// that says it is NAME.
+// lookupInFolder looks a procedure up in a folder: in NAME.yaml, or else in any file that declares that name.
 func lookupInFolder(folder string) engine.Lookup {
 	others := lookupInFiles(func() []string { return yamlFiles(folder) })
 	return func(name string) ([]byte, error) {
@@ -53,12 +52,12 @@ func lookupInFolder(folder string) engine.Lookup {
 	}
 }
 
-// lookupInFiles looks NAME or NAME@VERSION up among files. They are read once, when it is first
-// asked: a folder may have the files of a whole province.
+// lookupInFiles looks NAME or NAME@VERSION up in files. It reads them only once, on first use, because a folder may
+// hold the files of a whole province.
 func lookupInFiles(files func() []string) engine.Lookup {
-	texts, twice := map[string][]byte{}, map[string]error{}
+	texts, duplicates := map[string][]byte{}, map[string]error{}
 	read := sync.OnceFunc(func() {
-		first := map[string]string{} // files, by what they declare
+		first := map[string]string{} // file, by NAME@VERSION
 		for _, file := range files() {
 			b, err := os.ReadFile(file)
 			if err != nil || source.KindOf(b) != source.KindProcedure {
@@ -66,8 +65,8 @@ func lookupInFiles(files func() []string) engine.Lookup {
 			}
 			d := source.Read(b).Definition
 			version := d.Name + "@" + strconv.Itoa(d.Version)
-			if other, there := first[version]; there {
-				twice[version] = &engine.DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{other, file}}
+			if other, exists := first[version]; exists {
+				duplicates[version] = &engine.DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{other, file}}
 			}
 			first[version], texts[version] = file, b
 			if texts[d.Name] == nil {
@@ -79,19 +78,19 @@ func lookupInFiles(files func() []string) engine.Lookup {
 		if read(); texts[name] == nil {
 			return nil, os.ErrNotExist
 		}
-		return texts[name], twice[name]
+		return texts[name], duplicates[name]
 	}
 }
 
-// parsedProcedure is a definition as read: the machine is nil when it has faults.
+// parsedProcedure is the result of reading a procedure. The machine is nil if the definition has errors.
 type parsedProcedure struct {
 	machine    *procedure.Machine
 	definition *procedure.Definition
 	faults     source.Faults
 }
 
-// readProcedureFile reads a definition from a file. Another procedure that it
-// names is looked up beside it, then with given, then in the shipped catalogue.
+// readProcedureFile reads a procedure. The procedures that it refers to are looked up in its folder, then in given,
+// then in the shipped catalogue.
 func readProcedureFile(file string, given ...engine.Lookup) (parsedProcedure, error) {
 	b, err := cli.ReadFile(file)
 	if err != nil {
@@ -118,7 +117,7 @@ func readProcedure(arg string) (r parsedProcedure, err error) {
 	return r, err
 }
 
-// catalogueFiles reads the procedures in a folder.
+// catalogueFiles reads the procedure files of a folder.
 func catalogueFiles(folder string) ([]engine.File, error) {
 	if info, err := os.Stat(folder); err != nil || !info.IsDir() {
 		return nil, cli.BadInput("không có thư mục %q", "there is no folder %q", folder)
@@ -139,6 +138,7 @@ func catalogueFiles(folder string) ([]engine.File, error) {
 	return files, nil
 }
 
+// loadCalendar returns the shipped calendar of that name, or else reads the name as a file.
 func loadCalendar(name string) (*calendar.Calendar, error) {
 	c, err := procedures.Calendar(name)
 	if _, isUnknown := errors.AsType[*procedures.UnknownError](err); !isUnknown {
@@ -154,7 +154,7 @@ func loadCalendar(name string) (*calendar.Calendar, error) {
 	return source.Calendar(name, b)
 }
 
-// loadIndicators finds a framework by the name it ships under, else as a file.
+// loadIndicators returns the shipped framework of that name, or else reads the name as a file.
 func loadIndicators(name string) (*finding.Framework, error) {
 	f, err := procedures.Framework(name)
 	if _, isUnknown := errors.AsType[*procedures.UnknownError](err); !isUnknown {
@@ -167,11 +167,11 @@ func loadIndicators(name string) (*finding.Framework, error) {
 	return procedures.ReadFramework(name, b)
 }
 
-// firstOf asks lookups in turn until one has an answer.
+// firstOf returns a lookup that tries each lookup in turn.
 func firstOf(lookups ...engine.Lookup) engine.Lookup {
 	return func(name string) ([]byte, error) {
-		for _, look := range lookups {
-			if b, err := look(name); b != nil {
+		for _, lookup := range lookups {
+			if b, err := lookup(name); b != nil {
 				return b, err
 			}
 		}

@@ -12,9 +12,10 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// logCmd is `motcua log`: event logs that other systems wrote.
+// logCmd groups the verbs for event logs of other systems.
 func logCmd(a *app) *cobra.Command {
-	return cli.Group("log", a.Say("Nhật ký của hệ thống khác: đo việc chuyển qua chuyển lại, đối chiếu với thủ tục", "Logs of other systems: measure how work goes round, check it against a procedure"),
+	return cli.Group("log", a.Say("Nhật ký của hệ thống khác: đo việc chuyển qua chuyển lại, đối chiếu với thủ tục",
+		"Logs of other systems: measure how work goes round, check it against a procedure"),
 		logAnalyseCmd(a), logCheckCmd(a))
 }
 
@@ -30,8 +31,8 @@ func logError(file string, err error) error {
 	return cli.ReadError(file, err)
 }
 
-// logCalendar is the calendar named, else that of the mapping, which may be nil, else plain
-// weekdays. It has the mapping's offset.
+// logCalendar returns the named calendar, or else the mapping's, or else plain weekdays. It applies the mapping's
+// offset. The mapping may be nil.
 func logCalendar(name string, m *eventlog.Mapping) (*calendar.Calendar, error) {
 	m = cmp.Or(m, &eventlog.Mapping{})
 	cal, err := loadCalendar(cmp.Or(name, m.Calendar, "weekdays"))

@@ -44,21 +44,26 @@ events that prove it, a JSON object a line, as it is found in motcua's own journ
 		Args: cobra.ExactArgs(1),
 	}
 	fl := cmd.Flags()
-	fl.StringArrayVar(&l.request.UnitNames, "unit", nil, a.Say("KHOÁ của đơn vị, hoặc tên trong bảng ánh xạ; lặp lại được", "KEY of the unit, or a name of the mapping file; repeatable"))
+	fl.StringArrayVar(&l.request.UnitNames, "unit", nil, a.Say("KHOÁ của đơn vị, hoặc tên trong bảng ánh xạ; lặp lại được",
+		"KEY of the unit, or a name of the mapping file; repeatable"))
 	fl.StringVar(&l.request.ActorKey, "actor", "", a.Say("KHOÁ của người làm: đo thêm theo người, ở mục actors", "KEY of the person: measured, too, under actors"))
 	fl.StringVar(&l.request.ActivityKey, "activity", "", a.Say("KHOÁ của việc làm (mặc định concept:name)", "KEY of the activity (default concept:name)"))
 	fl.StringVar(&l.request.Repeats, "lifecycle", "", a.Say("chỉ đếm việc lặp lại trên chuyển tiếp này", "count repetition on this transition only"))
 	fl.StringVar(&l.missing, "missing", "skip", a.Say("sự kiện không có đơn vị: skip, break hoặc own", "events without a unit: skip, break or own"))
 	fl.StringVar(&l.order, "order", "time", a.Say("thứ tự sự kiện: file hoặc time", "order of events: file or time"))
 	fl.IntVar(&l.request.MinEdge, "min-edge", 1, a.Say("nhóm quay vòng: chỉ kể cặp có ít nhất N bàn giao", "circles: count pairs with at least N handovers"))
-	fl.StringVar(&l.calendar, "calendar", "", a.Say("lịch để tính giờ làm việc (mặc định: của bảng ánh xạ, hoặc weekdays)", "calendar by which working time counts (default: the mapping's, or weekdays)"))
+	fl.StringVar(&l.calendar, "calendar", "", a.Say("lịch để tính giờ làm việc (mặc định: của bảng ánh xạ, hoặc weekdays)",
+		"calendar by which working time counts (default: the mapping's, or weekdays)"))
 	fl.StringVar(&l.oneCase, "case", "", a.Say("chỉ hồ sơ này, kể từng lượt", "this case only, told visit by visit"))
 	fl.StringVar(&l.oneCase, "thread", "", a.Say("vẽ đường đi của HỒ SƠ này qua các đơn vị, dạng SVG", "draw the way of this CASE through the units, as SVG"))
 	cmd.MarkFlagsMutuallyExclusive("thread", "case")
 	fl.IntVar(&l.request.Top, "top", 10, a.Say("bản chữ: số dòng của mỗi danh sách", "text: lines of each list"))
-	fl.StringVar(&l.request.CaseColumn, "case-column", "", a.Say("CSV: cột của hồ sơ (mặc định case:concept:name); OCEL: loại đối tượng (mặc định case, hoặc loại duy nhất)", "CSV: column of the case (default case:concept:name); OCEL: type of object (default case, or the only one)"))
-	fl.StringVar(&l.timeColumn, "time-column", "", a.Say("CSV: cột thời điểm (mặc định time:timestamp); không ghi múi giờ là UTC", "CSV: column of the time (default time:timestamp); without an offset it is UTC"))
-	fl.StringVar(&l.timeFormat, "time-format", "", a.Say("CSV: cách ghi ngày, như dd/mm/yyyy hay mm/dd/yyyy (mặc định: xét cả cột, ngày trước tháng)", "CSV: how dates are written, as dd/mm/yyyy or mm/dd/yyyy (default: by the whole column, day before month)"))
+	fl.StringVar(&l.request.CaseColumn, "case-column", "", a.Say("CSV: cột của hồ sơ (mặc định case:concept:name); OCEL: loại đối tượng (mặc định case, hoặc loại duy nhất)",
+		"CSV: column of the case (default case:concept:name); OCEL: type of object (default case, or the only one)"))
+	fl.StringVar(&l.timeColumn, "time-column", "", a.Say("CSV: cột thời điểm (mặc định time:timestamp); không ghi múi giờ là UTC",
+		"CSV: column of the time (default time:timestamp); without an offset it is UTC"))
+	fl.StringVar(&l.timeFormat, "time-format", "", a.Say("CSV: cách ghi ngày, như dd/mm/yyyy hay mm/dd/yyyy (mặc định: xét cả cột, ngày trước tháng)",
+		"CSV: how dates are written, as dd/mm/yyyy or mm/dd/yyyy (default: by the whole column, day before month)"))
 	fl.StringVar(&l.mapFile, "map", "", a.Say("TỆP ánh xạ nói điều các cờ không nói được", "mapping FILE that says what flags cannot"))
 	fl.StringVar(&l.casesFile, "cases", "", a.Say("ghi TỆP CSV, mỗi hồ sơ và cách đọc đơn vị một dòng", "write a CSV FILE, a row for each case and unit reading"))
 	fl.StringVar(&l.findingsFile, "findings", "", a.Say("ghi TỆP, mỗi chỗ đáng xem một dòng JSON", "write a FILE, a line of JSON for each place worth a look"))

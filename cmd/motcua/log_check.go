@@ -16,7 +16,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// logCheck is `motcua log check` with its flags.
+// logCheck is `motcua log check`.
 type logCheck struct {
 	*app
 	procedure, mapping, calendar, offset string
@@ -42,7 +42,8 @@ Time is counted up to the last event of each case. Exit status 0, or 1 when ther
 	}
 	fl := cmd.Flags()
 	fl.StringVar(&l.procedure, "procedure", "", a.Say("thủ tục kèm theo, hoặc một TỆP", "a procedure that ships, or a FILE"))
-	fl.StringVar(&l.mapping, "mapping", "", a.Say("TỆP ánh xạ; mặc định là TÊN.mapping.yaml cạnh thủ tục", "mapping FILE; by default NAME.mapping.yaml beside the procedure"))
+	fl.StringVar(&l.mapping, "mapping", "", a.Say("TỆP ánh xạ; mặc định là TÊN.mapping.yaml cạnh thủ tục",
+		"mapping FILE; by default NAME.mapping.yaml beside the procedure"))
 	fl.StringVar(&l.calendar, "calendar", "", a.Say("lịch thay cho lịch của bảng ánh xạ", "calendar in place of the mapping's"))
 	fl.StringVar(&l.offset, "offset", "", a.Say("múi giờ thay cho của bảng ánh xạ, như +01:00", "offset in place of the mapping's, as +01:00"))
 	fl.IntVar(&l.failOn, "fail-on", -1, a.Say("thoát với mã 1 khi có hơn N chỗ lệch", "exit 1 when there are more than N deviations"))
@@ -58,7 +59,6 @@ Time is counted up to the last event of each case. Exit status 0, or 1 when ther
 	return cmd
 }
 
-// run checks one file and prints what was found.
 func (l *logCheck) run(file string) error {
 	r, err := readProcedure(l.procedure)
 	if err != nil {

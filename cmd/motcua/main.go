@@ -1,18 +1,15 @@
-// Command motcua declares administrative procedures as state machines with
-// deadlines in working time, journals every move, and says of any case who
-// holds it, what they owe, by when, and how it got there.
-//
-// A verb parses flags, calls the engine and prints a view; rules live in the engine.
-// Files are named after their verbs. What verbs share is in open.go (the database),
-// files.go (files or shipped names) and meant.go (what people call things). Benchmarks
-// and scored simulations are in motcua-lab.
+// Command motcua runs administrative procedures as state machines with deadlines in working time. It journals every
+// move, and reports for any case who holds it, what they owe, by when, and how it got there.
 //
 //	motcua demo
 //	motcua calendar due --rule working_days --n 3 --start 2026-11-20T16:00
 //
-// Exit status: 0 fine; 1 something is wrong (a command refused or overtaken,
-// an audit failed, findings above --fail-on); 2 usage or bad input, a faulty
-// definition included; 3 the store or the machine failed.
+// A verb parses flags, calls the engine and prints a view; it holds no rules. Files are named after their verbs. Verbs
+// share session.go (opening the database), resolve.go (names to ids) and files.go (files and shipped names).
+// Benchmarks and scored simulations are in motcua-lab.
+//
+// The exit status is 0 for success; 1 if a command was refused or overtaken, an audit failed, or findings exceed
+// --fail-on; 2 for bad usage or input, including a faulty definition; and 3 if the store or the machine failed.
 package main
 
 import (
@@ -29,8 +26,11 @@ func main() {
 }
 
 var program = cli.Program{
-	Name:  "motcua",
-	Short: i18n.Text{VI: "Theo dõi hồ sơ một cửa: ai đang xử lý, việc phải làm, thời hạn", EN: "One-stop workflow engine: who holds a case, what they owe, by when"},
+	Name: "motcua",
+	Short: i18n.Text{
+		VI: "Theo dõi hồ sơ một cửa: ai đang xử lý, việc phải làm, thời hạn",
+		EN: "One-stop workflow engine: who holds a case, what they owe, by when",
+	},
 	Setup: func(base *cli.App, root *cobra.Command) {
 		a := &app{base}
 		root.Args, root.RunE = existingPaths, a.runWithoutVerb
@@ -41,5 +41,5 @@ var program = cli.Program{
 	},
 }
 
-// app is what the verbs of this program share.
+// app adds the helpers of this program to those that it shares with motcua-lab.
 type app struct{ *cli.App }

@@ -10,7 +10,6 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 )
 
-// migrateCmd is `motcua migrate`: makes a database, or brings one up to date.
 func migrateCmd(a *app) *cobra.Command {
 	var virtual bool
 	c := &cobra.Command{

@@ -19,8 +19,7 @@ import (
 
 var validName = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
 
-// procedureNewCmd is `motcua procedure new`: a commented file to begin from,
-// which lints clean. It never overwrites.
+// procedureNewCmd writes a commented procedure that passes lint.
 func procedureNewCmd(a *app) *cobra.Command {
 	return a.newVerb(a.Say("Tạo tệp TÊN.yaml để bắt đầu một thủ tục", "Write NAME.yaml to begin a procedure from"),
 		func(name string) ([]byte, string, error) {
@@ -28,7 +27,7 @@ func procedureNewCmd(a *app) *cobra.Command {
 		})
 }
 
-// calendarNewCmd is `motcua calendar new`: two years with the national days off.
+// calendarNewCmd writes a calendar of two years with the national holidays.
 func calendarNewCmd(a *app) *cobra.Command {
 	first := time.Now().Year()
 	c := a.newVerb(a.Say("Tạo tệp TÊN.yaml để bắt đầu một lịch làm việc", "Write NAME.yaml to begin a working calendar from"),
@@ -43,8 +42,8 @@ func calendarNewCmd(a *app) *cobra.Command {
 	return c
 }
 
-// districtNewCmd is `motcua district new`: a small ward that runs the procedures that
-// lie in the folder, by the calendar there; else certified copies by the national one.
+// districtNewCmd writes a small ward that uses the procedures and the calendar in the current folder. Without them it
+// uses certified copies and the national calendar.
 func districtNewCmd(a *app) *cobra.Command {
 	return a.newVerb(a.Say("Tạo tệp TÊN.yaml để bắt đầu một địa phương, với thủ tục và lịch có trong thư mục này",
 		"Write NAME.yaml to begin a district from, with the procedures and the calendar of this folder"),
@@ -52,7 +51,7 @@ func districtNewCmd(a *app) *cobra.Command {
 			calendar := "vietnam"
 			var runs []*procedure.Definition
 			for _, file := range yamlFiles(".") {
-				b, _ := os.ReadFile(file) // what cannot be read is neither
+				b, _ := os.ReadFile(file) // an unreadable file is skipped below
 				if c, err := source.Calendar(file, b); err == nil && c.Name()+".yaml" == file {
 					calendar = c.Name()
 				}
@@ -64,8 +63,8 @@ func districtNewCmd(a *app) *cobra.Command {
 		})
 }
 
-// newVerb is the verb `new` of a noun: it writes a commented file, and says with which
-// command on it to go on.
+// newVerb builds the verb `new` of a noun. The function skeleton returns the file's text and the command to suggest
+// next.
 func (a *app) newVerb(short string, skeleton func(name string) (text []byte, next string, err error)) *cobra.Command {
 	return &cobra.Command{
 		Use:   a.Say("new TÊN", "new NAME"),
@@ -91,7 +90,7 @@ func (a *app) newVerb(short string, skeleton func(name string) (text []byte, nex
 	}
 }
 
-// writeNew writes a file that does not exist yet.
+// writeNew writes a file, unless it exists.
 func writeNew(file string, text []byte) error {
 	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
 	if errors.Is(err, fs.ErrExist) {

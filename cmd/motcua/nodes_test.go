@@ -21,8 +21,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// nodes are servers over one database, behind a proxy that knows nothing of them: each
-// connection goes to the next one that takes it.
+// nodes are servers on one database, behind a round-robin TCP proxy.
 type nodes struct {
 	t    *testing.T
 	url  string // of the proxy
@@ -99,8 +98,8 @@ func (n *nodes) forward(c net.Conn) {
 	}
 }
 
-// Three nodes are killed and stopped while people work. Whoever got an answer finds their
-// case in the journal once, and whoever follows the log misses nothing.
+// Three nodes are killed and stopped under load. Every acknowledged case is in the log exactly once, and the feed has
+// no gaps.
 func TestNodesBehindAProxy(t *testing.T) {
 	t.Setenv("MOTCUA_DB", pgtest.Start(t))
 	motcua := func(args ...string) string {
@@ -126,7 +125,7 @@ func TestNodesBehindAProxy(t *testing.T) {
 		return client.Do(r)
 	}
 
-	const desks, each = 4, 2 // cases that a desk opens between two misfortunes
+	const desks, each = 4, 2 // each: the cases that a desk opens between two restarts
 	acknowledged := make(chan string)
 	for desk := range desks {
 		go func() {
@@ -135,7 +134,7 @@ func TestNodesBehindAProxy(t *testing.T) {
 					"Idempotency-Key", fmt.Sprintf("%d-%d", desk, i))
 				if err != nil {
 					time.Sleep(20 * time.Millisecond)
-					continue // nobody knows what became of it: the same again
+					continue // the outcome is unknown, so retry with the same key
 				}
 				var doc view.Answer
 				err = json.NewDecoder(a.Body).Decode(&doc)
@@ -163,7 +162,7 @@ func TestNodesBehindAProxy(t *testing.T) {
 			for lines := bufio.NewScanner(a.Body); len(opened) < desks*each*rounds && lines.Scan(); {
 				text, isData := strings.CutPrefix(lines.Text(), "data: ")
 				var e view.FeedEvent
-				if !isData || json.Unmarshal([]byte(text), &e) != nil { // broken off: it comes again
+				if !isData || json.Unmarshal([]byte(text), &e) != nil { // a truncated event is sent again
 					continue
 				}
 				if e.Position != last+1 {

@@ -10,9 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// passwordCmd is `motcua password`: an officer is let in.
 func passwordCmd(a *app) *cobra.Command {
-	var who officerFlags
+	var officer officerFlags
 	var server string
 	c := &cobra.Command{
 		Use:   "password",
@@ -27,19 +26,19 @@ Heads of units, auditors and administrators also need an authenticator applicati
 			if address, err := url.Parse(server); err != nil || address.Host == "" {
 				return cli.BadInput("--server phải như https://motcua.phuong.example", "--server must be as in https://motcua.ward.example")
 			}
-			return a.openAccess(c.Context(), cli.Existing, func(s *session, known *access.Access) error {
-				if err := who.resolve(c.Context(), s); err != nil {
+			return a.openAccess(c.Context(), cli.Existing, func(s *session, auth *access.Access) error {
+				if err := officer.resolve(c.Context(), s); err != nil {
 					return err
 				}
-				secret, until, err := known.Invite(c.Context(), who.district, who.as, access.Identity{})
+				secret, until, err := auth.Invite(c.Context(), officer.district, officer.as, access.Identity{})
 				if err != nil {
 					return err
 				}
-				return a.Print(view.NewInvitation(who.district, who.as, server, secret, until))
+				return a.Print(view.NewInvitation(officer.district, officer.as, server, secret, until))
 			})
 		},
 	}
-	who.add(a, c)
+	officer.add(a, c)
 	c.Flags().StringVar(&server, "server", "http://127.0.0.1:8080", a.Say("địa chỉ máy chủ mà người ấy gõ", "the address at which they reach the server"))
 	return c
 }

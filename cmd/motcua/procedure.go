@@ -10,15 +10,11 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// procedureCmd is `motcua procedure`: what can be done with a definition
-// before any case runs by it.
 func procedureCmd(a *app) *cobra.Command {
 	return cli.Group("procedure", a.Say("Kiểm tra, xem, vẽ, tạo thủ tục", "Check, show, draw and begin procedures"),
 		procedureLintCmd(a), procedureShowCmd(a), procedureGraphCmd(a), procedureNewCmd(a))
 }
 
-// procedureShowCmd is `motcua procedure show`: a page a jurist reads, or the
-// same as JSON.
 func procedureShowCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   a.Say("show TỆP|TÊN", "show FILE|NAME"),
@@ -34,8 +30,6 @@ func procedureShowCmd(a *app) *cobra.Command {
 	}
 }
 
-// procedureGraphCmd is `motcua procedure graph`: the states and moves as a
-// picture's source.
 func procedureGraphCmd(a *app) *cobra.Command {
 	format := "mermaid"
 	c := &cobra.Command{
@@ -63,8 +57,8 @@ func procedureGraphCmd(a *app) *cobra.Command {
 	return c
 }
 
-// procedureLintCmd is `motcua procedure lint`: all faults of each file. Exit 2
-// with an error, 1 with a warning under --strict, else 0.
+// procedureLintCmd prints all faults of each file. It exits with 2 for an error, and with 1 for a warning under
+// --strict.
 func procedureLintCmd(a *app) *cobra.Command {
 	strict := false
 	c := &cobra.Command{

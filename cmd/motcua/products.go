@@ -9,7 +9,6 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// productsCmd is `motcua products`: what an officer did in a month.
 func productsCmd(a *app) *cobra.Command {
 	var q asOfFlags
 	var district, officer, month string

@@ -18,8 +18,9 @@ func reportCmd(a *app) *cobra.Command {
 	var q view.ReportQuery
 	var format, indicators, failOn string
 	c := &cobra.Command{
-		Use:   "report",
-		Short: a.Say("Báo cáo tiến độ: quá hạn, chậm luân chuyển, đơn vị làm tốt, tỷ lệ đúng hạn", "Where cases are passed round, lie or run late; who does well; the rates on time"),
+		Use: "report",
+		Short: a.Say("Báo cáo tiến độ: quá hạn, chậm luân chuyển, đơn vị làm tốt, tỷ lệ đúng hạn",
+			"Where cases are passed round, lie or run late; who does well; the rates on time"),
 		Long: a.Say(`Đọc nhật ký của từng địa phương một lần và cho biết: dấu hiệu cần kiểm tra (đơn vị nào, từ bao giờ, bao nhiêu giờ làm việc, mục nào
 trong nhật ký), việc đáng biểu dương, tình hình giải quyết hồ sơ, tỷ lệ đúng hạn kèm mẫu số, và những gì nhật ký không đo được.
 Một dấu hiệu không phải là kết luận. Ngày trong --from và --to được tính cả ngày.
@@ -28,8 +29,10 @@ Một dấu hiệu không phải là kết luận. Ngày trong --from và --to �
 which entries), what deserves praise, what became of the cases, the rates on time with their denominators, and what no journal shows.
 A finding accuses nobody: it is to be explained. A date in --from and --to counts whole.
 --indicators FILE looks for something else in the same journals. --not-mine tells of each case the time they had it, and the time they did not.`),
-		Example: "  motcua report --db city.db\n  motcua report --from 2026-12-01 --to 2026-12-31 --format csv > thang-12.csv\n  motcua report --not-mine kinh-te",
-		Args:    cobra.NoArgs,
+		Example: "  motcua report --db city.db\n" +
+			"  motcua report --from 2026-12-01 --to 2026-12-31 --format csv > thang-12.csv\n" +
+			"  motcua report --not-mine kinh-te",
+		Args: cobra.NoArgs,
 	}
 	f := c.Flags()
 	f.StringVar(&q.District, "district", "", a.Say("chỉ địa phương này", "this district only"))
@@ -39,11 +42,13 @@ A finding accuses nobody: it is to be explained. A date in --from and --to count
 	f.StringVar(&q.To, "to", "", a.Say("đến ngày hoặc thời điểm này (mặc định: bây giờ)", "until this date or instant (default: now)"))
 	f.StringVar(&indicators, "indicators", "", a.Say("TỆP bộ chỉ số dùng thay bộ của địa phương", "FILE of indicators in place of the district's own"))
 	f.StringVar(&format, "format", "text", a.Say("text, csv hoặc json", "text, csv or json"))
-	f.StringVar(&failOn, "fail-on", "", a.Say("thoát với 1 nếu có dấu hiệu từ mức này: serious, warning, note", "exit 1 when something this grave is found: serious, warning, note"))
+	f.StringVar(&failOn, "fail-on", "", a.Say("thoát với 1 nếu có dấu hiệu từ mức này: serious, warning, note",
+		"exit 1 when something this grave is found: serious, warning, note"))
 	f.IntVar(&q.MinCases, "min-cases", 20, a.Say("chỉ xếp hạng đơn vị có ít nhất N hồ sơ", "rank units with at least N cases only"))
 	f.IntVar(&q.Top, "top", 3, a.Say("bản chữ: số dòng của mỗi danh sách", "text: lines of each list"))
 	f.BoolVar(&q.All, "all", false, a.Say("bản chữ: mọi dấu hiệu, kể cả đang chờ đơn vị trả lời", "text: every finding, also one that waits for the unit's answer"))
-	f.StringVar(&q.Owner, "not-mine", "", a.Say("ĐƠN VỊ hoặc NGƯỜI: từng hồ sơ, giờ họ xử lý và giờ người khác xử lý", "UNIT or OFFICER: of each case, the time they had it and the time they did not"))
+	f.StringVar(&q.Owner, "not-mine", "", a.Say("ĐƠN VỊ hoặc NGƯỜI: từng hồ sơ, giờ họ xử lý và giờ người khác xử lý",
+		"UNIT or OFFICER: of each case, the time they had it and the time they did not"))
 	f.BoolVar(&q.Network, "network", false, a.Say("hồ sơ luân chuyển giữa các đơn vị thế nào", "how work goes between units"))
 	f.BoolVar(&q.Designed, "include-designed", false, a.Say("kể cả vòng đi lại mà thủ tục đã thiết kế sẵn", "show rounds, too, that the procedure designs in"))
 	when.addAt(a, c)
@@ -104,7 +109,7 @@ A finding accuses nobody: it is to be explained. A date in --from and --to count
 	return c
 }
 
-// resolveOwner finds the unit, else the officer, whose account is asked for.
+// resolveOwner resolves the value of --not-mine as a unit, or else as an officer.
 func (s *session) resolveOwner(ctx context.Context, district, typed *string) error {
 	unit := *typed
 	if s.resolve(ctx, engine.NounUnit, engine.Scope{District: *district}, &unit) == nil {

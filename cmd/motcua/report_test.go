@@ -9,8 +9,8 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// reportOf runs `motcua report` on a database.
-func reportOf(t *testing.T, db string, more ...string) string {
+// runReport runs `motcua report` on a database.
+func runReport(t *testing.T, db string, more ...string) string {
 	t.Helper()
 	status, out, errs := run("", append([]string{"report", "--db", db}, more...)...)
 	if status != 0 || errs != "" {
@@ -19,11 +19,10 @@ func reportOf(t *testing.T, db string, more ...string) string {
 	return out
 }
 
-// The simulated city, reported: every case is counted once, and each format
-// tells of the same findings.
+// A report counts every case once, and every format has the same findings.
 func testReport(t *testing.T, db string) {
 	var doc view.Report
-	must(t, json.Unmarshal([]byte(reportOf(t, db, "--json")), &doc))
+	must(t, json.Unmarshal([]byte(runReport(t, db, "--json")), &doc))
 	_, out, _ := run("", "case", "list", "--json", "--db", db)
 	var listed struct{ Cases []view.Case }
 	must(t, json.Unmarshal([]byte(out), &listed))
@@ -39,10 +38,10 @@ func testReport(t *testing.T, db string) {
 		t.Errorf("%d cases and %d findings, %d cases are listed", cases, findings, len(listed.Cases))
 	}
 	var later view.Report
-	must(t, json.Unmarshal([]byte(reportOf(t, db, "--json", "--from", "2026-12-08")), &later))
+	must(t, json.Unmarshal([]byte(runReport(t, db, "--json", "--from", "2026-12-08")), &later))
 	for _, u := range later.Districts[1].Units {
 		var own view.Report
-		must(t, json.Unmarshal([]byte(reportOf(t, db, "--json", "--district", later.Districts[1].District, "--not-mine", u.Unit, "--from", "2026-12-08")), &own))
+		must(t, json.Unmarshal([]byte(runReport(t, db, "--json", "--district", later.Districts[1].District, "--not-mine", u.Unit, "--from", "2026-12-08")), &own))
 		worked := 0.0
 		for _, c := range own.Districts[0].Accounts {
 			worked += c.Worked
@@ -51,7 +50,7 @@ func testReport(t *testing.T, db string) {
 			t.Errorf("%s worked %v seconds on %d cases, %v on %d by its own account", u.Unit, u.Worked, u.Cases, worked, n)
 		}
 	}
-	rows, err := csv.NewReader(strings.NewReader(reportOf(t, db, "--format", "csv"))).ReadAll()
+	rows, err := csv.NewReader(strings.NewReader(runReport(t, db, "--format", "csv"))).ReadAll()
 	must(t, err)
 	records := map[string]int{}
 	for _, row := range rows {

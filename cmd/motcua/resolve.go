@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// resolve puts an id in place of what people call something, if they said anything.
+// resolve replaces what the user typed with an id. An empty string stays empty.
 func (s *session) resolve(ctx context.Context, noun engine.Noun, in engine.Scope, typed *string) (err error) {
 	if *typed != "" {
 		*typed, err = s.Resolve(ctx, noun, in, *typed)
@@ -41,27 +41,26 @@ func (s *session) locate(ctx context.Context, ref *caseRef) (err error) {
 	return err
 }
 
-// resolveLeniently is resolve for what a command is refused for, if nobody knows it, in the words
-// of the procedure and with what would be possible. The nearest names are told before.
+// resolveLeniently is like resolve, but for an unknown name it only prints the nearest matches. The engine then refuses
+// the command, with a better explanation.
 func (s *session) resolveLeniently(ctx context.Context, noun engine.Noun, in engine.Scope, typed *string) error {
-	asked := *typed
+	original := *typed
 	err := s.resolve(ctx, noun, in, typed)
 	unknown, ok := errors.AsType[*engine.Error](err)
 	if !ok || unknown.Kind != engine.ErrNotFound {
 		return err
 	}
-	*typed = asked
-	says := unknown.Text()
+	*typed = original
+	message := unknown.Text()
 	if noun == engine.NounMove {
-		says = unknown.Hint // the refusal names the move
+		message = unknown.Hint // the refusal names the move
 	}
-	if !says.IsZero() {
-		fmt.Fprintln(s.app.Err, says.In(s.app.Lang))
+	if !message.IsZero() {
+		fmt.Fprintln(s.app.Err, message.In(s.app.Lang))
 	}
 	return nil
 }
 
-// resolveFilters puts ids in place of what cases are chosen by.
 func (s *session) resolveFilters(ctx context.Context, district, procedure, state, unit, officer *string) error {
 	if err := s.resolveDistrict(ctx, district); err != nil {
 		return err
@@ -69,7 +68,7 @@ func (s *session) resolveFilters(ctx context.Context, district, procedure, state
 	return s.ResolveFilters(ctx, district, procedure, state, unit, officer)
 }
 
-// districtOrOnly is the district that somebody means, or the only one there is.
+// districtOrOnly resolves a district. If typed is empty, it returns the only district of the database.
 func (s *session) districtOrOnly(ctx context.Context, typed string) (string, error) {
 	if typed != "" {
 		return s.Resolve(ctx, engine.NounDistrict, engine.Scope{}, typed)
@@ -86,7 +85,7 @@ func (s *session) districtOrOnly(ctx context.Context, typed string) (string, err
 	}
 	vi, en := []string{}, []string{}
 	for i, name := range all {
-		if i == 5 { // enough to see what is meant
+		if i == 5 { // five examples are enough
 			vi, en = append(vi, "…"), append(en, "…")
 			break
 		}

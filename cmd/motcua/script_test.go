@@ -21,12 +21,10 @@ import (
 
 var updateScripts = flag.Bool("update", false, "rewrite the expected output in testdata/script")
 
-// The scripts document the command line as its users type it. Each line runs
-// the program anew, as a shell would.
+// The scripts document the command line as users type it. Each line starts a new process, as a shell would.
 func TestScripts(t *testing.T) { runScripts(t, "") }
 
-// The same scripts tell the same on PostgreSQL, to the letter: each has a
-// database of its own at MOTCUA_DB.
+// The same scripts give the same output on PostgreSQL. Each has its own database at MOTCUA_DB.
 func TestScriptsOnPostgres(t *testing.T) {
 	empty := pgtest.Start(t)
 	st, err := postgres.Open(t.Context(), postgres.Config{URL: empty, Mode: postgres.Create})
@@ -43,8 +41,8 @@ func runScripts(t *testing.T, empty string) {
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
 		Setup: func(env *testscript.Env) error {
-			env.Setenv("GORACE", "atexit_sleep_ms=0") // under -race each of hundreds of commands would else end a second later
-			env.Setenv("GOGC", "400")                 // a command ends before collecting pays
+			env.Setenv("GORACE", "atexit_sleep_ms=0") // otherwise each command takes a second longer under -race
+			env.Setenv("GOGC", "400")                 // commands are too short for collection to pay off
 			env.Setenv("GOMAXPROCS", "1")             // the scripts run in parallel; more threads only slow the start
 			if empty != "" {
 				env.Setenv("MOTCUA_DB", pgtest.Copy(t, empty))
@@ -93,8 +91,7 @@ func exits(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// untouched FOLDER COMMAND... runs a command that must leave every file of a folder as
-// it was, and no other there; with ! before it, one that does not.
+// untouched FOLDER COMMAND... runs a command that must not change, add or remove any file of a folder. With ! it must.
 func untouched(ts *testscript.TestScript, neg bool, args []string) {
 	if len(args) < 2 {
 		ts.Fatalf("usage: untouched FOLDER COMMAND...")
@@ -123,7 +120,7 @@ func contents(ts *testscript.TestScript, folder string) string {
 	return list.String()
 }
 
-// statement is sql STATEMENT, done to the database at MOTCUA_DB by its owner.
+// statement implements sql STATEMENT, which runs on the database at MOTCUA_DB as its owner.
 func statement(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 1 {
 		ts.Fatalf("usage: sql STATEMENT")
@@ -131,8 +128,7 @@ func statement(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Check(pgtest.Exec(ts.Getenv("MOTCUA_DB"), args[0]))
 }
 
-// alter FILE OLD NEW writes NEW over every OLD in the bytes of a file, as
-// somebody would who goes round the program.
+// alter FILE OLD NEW overwrites every OLD in a file with NEW, bypassing the program.
 func alter(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 3 || len(args[1]) != len(args[2]) {
 		ts.Fatalf("usage: alter FILE OLD NEW, OLD and NEW of one length")

@@ -26,7 +26,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// serve is `motcua serve` with its flags.
+// serve is `motcua serve`.
 type serve struct {
 	*app
 
@@ -55,22 +55,32 @@ People on other machines need HTTPS: --certificate and --key, or a proxy before 
 	}
 	f := c.Flags()
 	f.StringVar(&s.listen, "listen", "127.0.0.1:8080", a.Say("địa chỉ và cổng", "address and port"))
-	f.StringVar(&s.publicURL, "public-url", "", a.Say("địa chỉ mà người dùng gõ, như https://motcua.phuong.example", "the address that people type, as in https://motcua.ward.example"))
+	f.StringVar(&s.publicURL, "public-url", "", a.Say("địa chỉ mà người dùng gõ, như https://motcua.phuong.example",
+		"the address that people type, as in https://motcua.ward.example"))
 	f.StringVar(&s.certificate, "certificate", "", a.Say("tệp chứng thư PEM cho HTTPS", "PEM file of the certificate for HTTPS"))
 	f.StringVar(&s.key, "key", "", a.Say("tệp khóa PEM của chứng thư", "PEM file of the certificate's key"))
-	f.StringVar(&s.backups, "backups", "", a.Say("thư mục giữ bản sao mỗi đêm; với tệp SQLite: thư mục backups cạnh tệp", "folder for a copy each night; for a SQLite file: the folder backups beside it"))
-	f.StringVar(&s.openID.Issuer, "openid-issuer", "", a.Say("nơi xác thực tài khoản (OpenID Connect), như https://id.tinh.example; người dùng trở về /sign-in/openid/back", "the identity provider (OpenID Connect), as in https://id.province.example; it sends people back to /sign-in/openid/back"))
+	f.StringVar(&s.backups, "backups", "", a.Say("thư mục giữ bản sao mỗi đêm; với tệp SQLite: thư mục backups cạnh tệp",
+		"folder for a copy each night; for a SQLite file: the folder backups beside it"))
+	f.StringVar(&s.openID.Issuer, "openid-issuer", "", a.Say("nơi xác thực tài khoản (OpenID Connect), như https://id.tinh.example; người dùng trở về /sign-in/openid/back",
+		"the identity provider (OpenID Connect), as in https://id.province.example; it sends people back to /sign-in/openid/back"))
 	f.StringVar(&s.openID.ClientID, "openid-client", "", a.Say("mã của máy chủ này ở nơi xác thực", "the id of this server at the provider"))
-	f.StringVar(&s.openID.ClientSecret, "openid-secret", "", a.Say("khóa của máy chủ này ở nơi xác thực; nên đặt trong MOTCUA_OPENID_SECRET", "the secret of this server at the provider; best given as MOTCUA_OPENID_SECRET"))
-	f.StringVar(&s.openID.Claim, "openid-claim", "", a.Say("trường so với login của tệp địa phương; mặc định preferred_username", "the claim that login of district files is matched with; preferred_username by default"))
+	f.StringVar(&s.openID.ClientSecret, "openid-secret", "", a.Say("khóa của máy chủ này ở nơi xác thực; nên đặt trong MOTCUA_OPENID_SECRET",
+		"the secret of this server at the provider; best given as MOTCUA_OPENID_SECRET"))
+	f.StringVar(&s.openID.Claim, "openid-claim", "", a.Say("trường so với login của tệp địa phương; mặc định preferred_username",
+		"the claim that login of district files is matched with; preferred_username by default"))
 	f.StringVar(&s.openIDTitle, "openid-title", "", a.Say("chữ trên nút đăng nhập, như Tài khoản của tỉnh", "what the button says, as in Account of the province"))
-	f.StringVar(&s.openID.AuthURL, "openid-auth-url", "", a.Say("địa chỉ đăng nhập, nếu nơi xác thực không tự công bố", "the address to sign in at, if the provider publishes none"))
-	f.StringVar(&s.openID.TokenURL, "openid-token-url", "", a.Say("địa chỉ lấy khóa, đi cùng --openid-auth-url", "the address of its tokens, together with --openid-auth-url"))
-	f.StringVar(&s.openID.KeysURL, "openid-keys-url", "", a.Say("địa chỉ khóa công khai, đi cùng --openid-auth-url", "the address of its keys, together with --openid-auth-url"))
-	f.StringToStringVar(&s.systems, "systems", nil, a.Say("TÊN=ĐỊA-CHỈ,… của các hệ thống chính thức (case watch --system), để xem hồ sơ ở đó", "NAME=ADDRESS,… of official systems (case watch --system), to open dossiers there"))
+	f.StringVar(&s.openID.AuthURL, "openid-auth-url", "", a.Say("địa chỉ đăng nhập, nếu nơi xác thực không tự công bố",
+		"the address to sign in at, if the provider publishes none"))
+	f.StringVar(&s.openID.TokenURL, "openid-token-url", "", a.Say("địa chỉ lấy khóa, đi cùng --openid-auth-url",
+		"the address of its tokens, together with --openid-auth-url"))
+	f.StringVar(&s.openID.KeysURL, "openid-keys-url", "", a.Say("địa chỉ khóa công khai, đi cùng --openid-auth-url",
+		"the address of its keys, together with --openid-auth-url"))
+	f.StringToStringVar(&s.systems, "systems", nil, a.Say("TÊN=ĐỊA-CHỈ,… của các hệ thống chính thức (case watch --system), để xem hồ sơ ở đó",
+		"NAME=ADDRESS,… of official systems (case watch --system), to open dossiers there"))
 	cli.MarkSecret(f, "openid-secret")
 	f.StringVar(&s.config, "config", "", a.Say("tệp YAML có các thiết lập này", "YAML file with these settings"))
-	f.BoolVar(&s.demo, "demo", false, a.Say("một thành phố mẫu đang sống, vào vai ai cũng được; chỉ trên máy này", "a sample city that lives, in which you can be anybody; on this machine only"))
+	f.BoolVar(&s.demo, "demo", false, a.Say("một thành phố mẫu đang sống, vào vai ai cũng được; chỉ trên máy này",
+		"a sample city that lives, in which you can be anybody; on this machine only"))
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		settings, err := a.LoadSettings(c, s.config, s.check)
 		if err != nil {
@@ -83,7 +93,7 @@ People on other machines need HTTPS: --certificate and --key, or a proxy before 
 	return c
 }
 
-// check finds settings that do not go together.
+// check returns the faults in the settings.
 func (s *serve) check() (faults []i18n.Text) {
 	fault := func(vi, en string) { faults = append(faults, i18n.Text{VI: vi, EN: en}) }
 	if (s.certificate == "") != (s.key == "") {
@@ -97,7 +107,8 @@ func (s *serve) check() (faults []i18n.Text) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.systems)) {
 		if parseWebURL(s.systems[name]) == nil {
-			fault("--systems: địa chỉ của "+name+" phải như https://motcua.tinh.example", "--systems: the address of "+name+" must be as in https://dossiers.province.example")
+			fault("--systems: địa chỉ của "+name+" phải như https://motcua.tinh.example",
+				"--systems: the address of "+name+" must be as in https://dossiers.province.example")
 		}
 	}
 	host, _, err := net.SplitHostPort(s.listen)
@@ -107,9 +118,11 @@ func (s *serve) check() (faults []i18n.Text) {
 	case err != nil:
 		fault("--listen phải như 127.0.0.1:8080", "--listen must be as in 127.0.0.1:8080")
 	case !loopback && s.demo:
-		fault("--demo cho ai cũng vào được, nên chỉ nghe trên máy này: bỏ --listen, hoặc dùng 127.0.0.1", "--demo lets anybody in, so it listens on this machine only: leave --listen out, or use 127.0.0.1")
+		fault("--demo cho ai cũng vào được, nên chỉ nghe trên máy này: bỏ --listen, hoặc dùng 127.0.0.1",
+			"--demo lets anybody in, so it listens on this machine only: leave --listen out, or use 127.0.0.1")
 	case !loopback && s.publicURL == "":
-		fault("máy khác vào được thì cần --public-url, địa chỉ mà người dùng gõ", "what other machines reach needs --public-url, the address that people type")
+		fault("máy khác vào được thì cần --public-url, địa chỉ mà người dùng gõ",
+			"what other machines reach needs --public-url, the address that people type")
 	}
 	return faults
 }
@@ -151,54 +164,62 @@ func (s *serve) run(ctx context.Context, settings []cli.Setting, keep bool) erro
 	return s.serve(ctx, l, eng, st, log)
 }
 
-// serve answers until ctx ends.
+// serve serves requests until ctx ends.
 func (s *serve) serve(ctx context.Context, l net.Listener, eng *engine.Engine, st store.Store, log *slog.Logger) error {
 	metrics := server.NewMetrics()
-	copies := server.Backups{Folder: s.backups, Write: func(ctx context.Context, file string) error {
+	backups := server.Backups{Folder: s.backups, Write: func(ctx context.Context, file string) error {
 		_, err := s.Backup(ctx, eng, file, false)
 		return err
 	}}
-	doors, err := s.handler(ctx, eng, st, log, metrics)
+	handler, err := s.handler(ctx, eng, st, log, metrics)
 	if err != nil {
 		return err
 	}
 	s.printAddress(l.Addr())
-	err = server.Run(ctx, server.Config{Engine: eng, Handler: doors, Listener: l, Certificate: s.certificate, Key: s.key, Log: log, Metrics: metrics, Backups: copies})
+	err = server.Run(ctx, server.Config{
+		Engine: eng, Handler: handler, Listener: l, Certificate: s.certificate, Key: s.key,
+		Log: log, Metrics: metrics, Backups: backups,
+	})
 	if err != nil {
 		return cli.Failed(err, "máy chủ đã dừng vì lỗi", "the server stopped at a fault")
 	}
 	return nil
 }
 
-// printAddress says where to go, on standard output: a script that waits for the server
-// reads one line.
+// printAddress prints the server's URL on standard output, where a script can wait for it.
 func (s *serve) printAddress(at net.Addr) {
-	where := "http://" + at.String()
+	address := "http://" + at.String()
 	if s.certificate != "" {
-		where = "https://" + at.String()
+		address = "https://" + at.String()
 	}
 	if s.publicURL != "" {
-		where = s.publicURL
+		address = s.publicURL
 	}
 	// The server runs even if nobody reads this.
-	_ = s.PrintEither(map[string]string{"url": where, "listen": at.String()}, s.Say("Đang chạy ở ", "Running at ")+where+"\n")
+	_ = s.PrintEither(map[string]string{"url": address, "listen": at.String()}, s.Say("Đang chạy ở ", "Running at ")+address+"\n")
 }
 
-// handler is what people and programs reach. Feeds end with ctx.
+// handler builds the API and the pages. Feeds end when ctx does.
 func (s *serve) handler(ctx context.Context, eng *engine.Engine, st store.Store, log *slog.Logger, metrics *server.Metrics) (http.Handler, error) {
 	var sessions access.Config
-	if s.demo { // there an hour is over in a minute
+	if s.demo { // sessions expire by the simulated clock, which is fast
 		sessions = access.Config{Session: demoSession, Idle: demoSession}
 	}
-	who, err := access.New(eng, sessions)
+	auth, err := access.New(eng, sessions)
 	if err != nil {
 		return nil, err
 	}
-	pages, err := console.New(eng, console.Config{Access: who, Caller: httpapi.Caller, PublicURL: s.publicURL, Systems: s.systems, Export: s.exporter(eng, st), Demo: s.demo, Log: log})
+	pages, err := console.New(eng, console.Config{
+		Access: auth, Caller: httpapi.Caller, PublicURL: s.publicURL, Systems: s.systems,
+		Export: s.exporter(eng, st), Demo: s.demo, Log: log,
+	})
 	if err != nil {
 		return nil, err
 	}
-	c := httpapi.Config{Access: who, Pages: pages, PublicURL: s.publicURL, Log: log, Observe: metrics.Observe, Stopping: ctx.Done(), Demo: s.demo, Scenarios: console.Scenarios(eng)}
+	c := httpapi.Config{
+		Access: auth, Pages: pages, PublicURL: s.publicURL, Log: log, Observe: metrics.Observe,
+		Stopping: ctx.Done(), Demo: s.demo, Scenarios: console.Scenarios(eng),
+	}
 	if s.openID.Issuer != "" {
 		s.openID.Title = i18n.Text{VI: s.openIDTitle, EN: s.openIDTitle}
 		c.OpenID = &s.openID

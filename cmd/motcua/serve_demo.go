@@ -11,19 +11,18 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// The sample city has lived for some days when its first visitor comes, at nine in the
-// morning. From then on a minute there takes a second, and nobody waits for a night to end.
+// The sample city first runs for some days at full speed, until 09:00. After that a simulated minute takes a second,
+// and nights are cut short.
 const (
 	demoWarmUpDays = 11
-	demoDaily      = 24 // cases that a district gets on a day
+	demoDaily      = 24 // arrivals per district and day
 	demoWeeks      = 40
 	demoSpeedUp    = 60
 	demoMaxWait    = 2 * time.Second
 	demoSession    = demoWeeks * 7 * 24 * time.Hour
 )
 
-// runDemo has do use a sample city that goes on living meanwhile. Without --db it is gone
-// afterwards.
+// runDemo calls do with a sample city that keeps running in the background. Without --db the city is in memory.
 func (s *serve) runDemo(ctx context.Context, keep bool, log *slog.Logger, do func(context.Context, *engine.Engine, store.Store) error) error {
 	var st store.Store = memory.New(memory.Config{Virtual: true})
 	var papers store.Papers = &memory.Papers{}

@@ -13,8 +13,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// exporter writes what an auditor takes along from the pages: the same as audit export and
-// backup --for-audit do.
+// exporter returns the function behind the auditor's downloads. They equal those of `audit export` and `backup
+// --for-audit`.
 func (s *serve) exporter(eng *engine.Engine, st store.Store) func(ctx context.Context, to io.Writer, as, district string, lang i18n.Lang) error {
 	return func(ctx context.Context, to io.Writer, as, district string, lang i18n.Lang) (err error) {
 		if as == "db" {
@@ -29,7 +29,7 @@ func (s *serve) exporter(eng *engine.Engine, st store.Store) func(ctx context.Co
 	}
 }
 
-// exportDatabase makes a copy for an audit beside, and hands it over once it is whole.
+// exportDatabase writes an audit copy to a temporary file, and sends it once it is complete.
 func (s *serve) exportDatabase(ctx context.Context, eng *engine.Engine, to io.Writer) error {
 	folder, err := os.MkdirTemp("", "motcua-audit-")
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// What an auditor takes along from the pages is whole, and names no citizen.
+// The auditor's downloads are complete and name no citizen.
 func TestAnAuditorTakesTheJournalAlong(t *testing.T) {
 	st := memory.New(memory.Config{Virtual: true})
 	eng, err := openEngine(t.Context(), st, nil, nil)

@@ -16,12 +16,12 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// session is a database opened for one verb, and the engine over it.
+// session is an engine over the database that one verb has opened.
 type session struct {
 	*engine.Engine
 	app    *app
 	store  store.Store
-	isPast bool // as of an instant or an entry
+	isPast bool // the query is about an instant, an entry or a backup
 }
 
 // action is the body of a verb that works on the database.
@@ -82,8 +82,7 @@ func (q *asOfFlags) addAt(a *app, c *cobra.Command) {
 	c.Flags().StringVar(&q.at, "at", "", a.Say("như vào thời điểm hoặc cuối ngày này (2026-12-01)", "as of this instant, or the end of this date (2026-12-01)"))
 }
 
-// openAsOf opens --db to answer a question. Not a byte changes there: what was due by then
-// and is not written down is reckoned in memory.
+// openAsOf opens --db for a query. It changes no byte: work that is due but not yet recorded is projected in memory.
 func (a *app) openAsOf(ctx context.Context, q *asOfFlags, do func(*session) error) error {
 	at, err := view.ParseAsOf(q.at, view.DefaultOffset)
 	if err != nil {
@@ -121,7 +120,7 @@ func (s *session) rewind(ctx context.Context, q *asOfFlags, at time.Time) error 
 	return err
 }
 
-// printAsOf prints an answer, and as of when it is if somebody asked for the past.
+// printAsOf prints a document. For a query about the past, the text begins with the instant.
 func (s *session) printAsOf(doc view.Document, at view.AsOf) error {
 	if s.isPast && !s.app.JSON {
 		if err := s.app.Print(at); err != nil {
@@ -131,14 +130,15 @@ func (s *session) printAsOf(doc view.Document, at view.AsOf) error {
 	return s.app.Print(doc)
 }
 
+// warnUnsettled prints a failure of background work. The verb goes on, because its own case may be unaffected.
 func (s *session) warnUnsettled(err error) {
 	if err != nil {
 		fmt.Fprintf(s.app.Err, "motcua: %s: %v\n", s.app.Say("có việc đến hạn chưa làm được", "something due could not be done"), err)
 	}
 }
 
-// dryRun tries on nothing what is to be done, when there is no database yet, so that
-// a faulty file leaves none behind.
+// dryRun calls try on an empty engine in memory if --db does not exist yet, so that a faulty file leaves no database
+// behind. If --db exists, it does nothing.
 func (a *app) dryRun(ctx context.Context, try func(*engine.Engine) error) error {
 	if !a.IsStoreMissing(ctx) {
 		return nil

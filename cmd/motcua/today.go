@@ -19,7 +19,7 @@ import (
 	"github.com/motcua/motcua/engine/watch"
 )
 
-// today is what `motcua today` was asked.
+// today is `motcua today`, which shows the lists that a ward exports from official systems as one page.
 type today struct {
 	*app
 	now     string
@@ -28,8 +28,6 @@ type today struct {
 	columns []string
 }
 
-// todayCmd is `motcua today`: the lists that a ward exports from official
-// systems, as one page.
 func todayCmd(a *app) *cobra.Command {
 	t := &today{app: a}
 	c := &cobra.Command{
@@ -52,21 +50,21 @@ Without a file it shows itself on a sample. Nothing leaves this machine.`),
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&t.now, "now", "", a.Say("THỜI ĐIỂM xem (mặc định: 08:00 ngày của danh sách mới nhất)", "INSTANT to look at (default: 08:00 on the day of the latest list)"))
+	f.StringVar(&t.now, "now", "", a.Say("THỜI ĐIỂM xem (mặc định: 08:00 ngày của danh sách mới nhất)",
+		"INSTANT to look at (default: 08:00 on the day of the latest list)"))
 	f.StringVar(&t.format, "format", "text", a.Say("text, html hoặc message (tin nhắn cho nhóm)", "text, html or message (to paste into a group)"))
 	t.addListFlags(c)
 	cli.Complete(c, "format", morningFormats...)
 	return c
 }
 
-// addListFlags adds the flags that say how lists are read.
+// addListFlags adds the flags that control how lists are read.
 func (t *today) addListFlags(c *cobra.Command) {
 	f, a := c.Flags(), t.app
 	f.BoolVar(&t.explain, "explain", false, a.Say("cho biết mỗi cột được hiểu là gì", "say what each column was taken for"))
 	f.StringArrayVar(&t.columns, "column", nil, a.Say(`"TIÊU ĐỀ=nghĩa" của một cột, ghi nhớ cạnh danh sách`, `"HEADING=meaning" of a column, kept beside the lists`))
 }
 
-// morningFormats are the forms that a morning has.
 var morningFormats = []string{"text", "html", "message"}
 
 func (t *today) run(names []string) error {
@@ -91,7 +89,6 @@ func (t *today) run(names []string) error {
 	return err
 }
 
-// readMorning reads the lists and finds out what they tell.
 func (t *today) readMorning(names []string) (*watch.Morning, error) {
 	cal, err := loadCalendar("vietnam")
 	if err != nil {
@@ -101,7 +98,7 @@ func (t *today) readMorning(names []string) (*watch.Morning, error) {
 	if t.now != "" {
 		at := t.now
 		if _, ok := calendar.ParseDate(at); ok {
-			at += "T08:00" // when lists are exported
+			at += "T08:00" // the usual time of export
 		}
 		if now, err = view.ParseInstant(at, cal.Offset()); err != nil {
 			return nil, err
@@ -113,7 +110,7 @@ func (t *today) readMorning(names []string) (*watch.Morning, error) {
 		return nil, err
 	}
 	m, err := watch.Read(folder.WatchLists(), cal, now)
-	if errors.Is(err, watch.ErrNoList) { // of the sample; Open has looked
+	if errors.Is(err, watch.ErrNoList) { // only the sample gets here; Open checks real lists
 		return nil, cli.BadInput("danh sách mẫu có từ %s", "the sample begins on %s", folder.Lists[0].Day.String())
 	}
 	if err != nil {
@@ -123,12 +120,12 @@ func (t *today) readMorning(names []string) (*watch.Morning, error) {
 	return m, nil
 }
 
-// openLists reads the lists until a day, 0 for all, and says on standard error what of
-// them could not be read. Without names it reads the sample.
+// openLists reads the lists up to a day, or all of them if day is 0, and prints notes about unreadable parts on
+// standard error. Without names it reads the sample.
 func (t *today) openLists(names []string, day calendar.Date) (*dossierlist.Folder, []i18n.Text, error) {
-	fix := dossierlist.Corrections{}
+	corrections := dossierlist.Corrections{}
 	for _, c := range t.columns {
-		if err := fix.Add(c); err != nil {
+		if err := corrections.Add(c); err != nil {
 			return nil, nil, err
 		}
 	}
@@ -137,7 +134,7 @@ func (t *today) openLists(names []string, day calendar.Date) (*dossierlist.Folde
 	if len(names) == 0 {
 		folder, err = dossierlist.Sample()
 	} else {
-		folder, err = dossierlist.Open(names, day, fix)
+		folder, err = dossierlist.Open(names, day, corrections)
 	}
 	if folder == nil {
 		return nil, nil, err
@@ -145,7 +142,7 @@ func (t *today) openLists(names []string, day calendar.Date) (*dossierlist.Folde
 	if t.explain {
 		out := t.Out
 		if t.JSON || t.format != "text" {
-			out = t.Err // a page or a document stays whole
+			out = t.Err // keeps the page or JSON document intact
 		}
 		fmt.Fprintln(out, folder.Explain(t.Lang))
 	}
@@ -153,17 +150,16 @@ func (t *today) openLists(names []string, day calendar.Date) (*dossierlist.Folde
 	for _, n := range notes {
 		fmt.Fprintf(t.Err, "motcua: %s\n", n.In(t.Lang))
 	}
-	if err == nil && len(fix) > 0 {
-		t.saveCorrections(fix, names)
+	if err == nil && len(corrections) > 0 {
+		t.saveCorrections(corrections, names)
 	}
 	return folder, notes, err
 }
 
-// saveCorrections writes corrections beside the lists. That a folder cannot be written to
-// is said, and spoils nothing.
-func (t *today) saveCorrections(fix dossierlist.Corrections, names []string) {
+// saveCorrections saves column corrections next to the lists. A failure is only a warning.
+func (t *today) saveCorrections(corrections dossierlist.Corrections, names []string) {
 	for _, name := range names {
-		file, err := fix.Save(name)
+		file, err := corrections.Save(name)
 		if err != nil {
 			fmt.Fprintf(t.Err, "motcua: %s: %v\n", t.Say("không ghi nhớ được cột", "the column cannot be kept"), err)
 			continue

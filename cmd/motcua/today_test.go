@@ -15,9 +15,8 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 )
 
-// Fifteen mornings of two wards, each given its list and all earlier ones: by
-// name in any order, as the latest alone, which finds those beside it, and as
-// the folder at an instant.
+// Fifteen mornings of two wards match their expected results. The lists are given in three ways: all by name in random
+// order, only the latest (which finds the others in its folder), and as the folder with --now.
 func TestMorningsTellTheTruth(t *testing.T) {
 	const shared = "../../../shared/lists"
 	truths, _ := filepath.Glob(shared + "/*/truth/*.json")
@@ -47,13 +46,13 @@ func TestMorningsTellTheTruth(t *testing.T) {
 	}
 }
 
-// What terminals write when a file is dragged into their window.
+// File names are accepted in every form in which terminals type a dragged file.
 func TestDraggedIntoTheWindow(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "Danh sách (1)")
 	must(t, os.Mkdir(dir, 0o777))
 	list := "Mã hồ sơ;Trạng thái;Hẹn trả\nA-261201-0001;Đang xử lý;16/12/2026\n"
 	must(t, os.WriteFile(filepath.Join(dir, "2026-12-17.csv"), []byte(list), 0o666))
-	t.Setenv("HOME", t.TempDir()) // where the page stands
+	t.Setenv("HOME", t.TempDir()) // the page is written below it
 	t.Setenv("XDG_CACHE_HOME", "")
 	t.Setenv("BROWSER", "cat")
 	escaped := regexp.MustCompile(`[ ()]`).ReplaceAllString(dir, `\$0`)

@@ -15,20 +15,19 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// tokenCmd is `motcua token`: what programs sign in with.
 func tokenCmd(a *app) *cobra.Command {
 	return cli.Group("token", a.Say("Khóa truy cập cho chương trình gọi máy chủ; ai được làm gì", "Tokens for programs that call the server; who may do what"),
 		tokenNewCmd(a), tokenListCmd(a), tokenRevokeCmd(a), tokenRightsCmd(a))
 }
 
-// openAccess opens --db to say who is let in.
+// openAccess opens --db together with its access control.
 func (a *app) openAccess(ctx context.Context, mode cli.OpenMode, do func(*session, *access.Access) error) error {
 	return a.open(ctx, a.DB, mode, func(s *session) error {
-		known, err := access.New(s.Engine, access.Config{})
+		auth, err := access.New(s.Engine, access.Config{})
 		if err != nil {
 			return err
 		}
-		return do(s, known)
+		return do(s, auth)
 	})
 }
 
@@ -49,8 +48,8 @@ func (f *officerFlags) resolve(ctx context.Context, s *session) (err error) {
 }
 
 func tokenNewCmd(a *app) *cobra.Command {
-	var who officerFlags
-	var life string
+	var officer officerFlags
+	var lifetime string
 	c := &cobra.Command{
 		Use:   "new",
 		Short: a.Say("Cấp khóa truy cập, chỉ hiện một lần", "Make a token; it is shown once"),
@@ -61,34 +60,35 @@ over, when it is revoked (token revoke), or when they have no post any more.`),
 		Example: "  motcua token new --as an --for 90d",
 		Args:    cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			lasts, err := parseLifetime(life)
+			duration, err := parseLifetime(lifetime)
 			if err != nil {
 				return err
 			}
-			return a.openAccess(c.Context(), cli.Existing, func(s *session, known *access.Access) error {
-				if err := who.resolve(c.Context(), s); err != nil {
+			return a.openAccess(c.Context(), cli.Existing, func(s *session, auth *access.Access) error {
+				if err := officer.resolve(c.Context(), s); err != nil {
 					return err
 				}
-				secret, made, err := known.NewToken(c.Context(), who.district, who.as, lasts)
+				secret, token, err := auth.NewToken(c.Context(), officer.district, officer.as, duration)
 				if err != nil {
 					return err
 				}
-				doc, err := view.ShowToken(c.Context(), s.Engine, a.Lang, made)
+				doc, err := view.ShowToken(c.Context(), s.Engine, a.Lang, token)
 				if err != nil {
 					return err
 				}
 				doc.Secret = secret
-				fmt.Fprintln(a.Err, a.Say("Khóa này không hiện lại lần nào nữa; ai có nó thì làm được như ", "This token is never shown again; whoever has it can do what they can: ")+doc.Name)
+				fmt.Fprintln(a.Err, a.Say("Khóa này không hiện lại lần nào nữa; ai có nó thì làm được như ",
+					"This token is never shown again; whoever has it can do what they can: ")+doc.Name)
 				return a.Print(doc)
 			})
 		},
 	}
-	who.add(a, c)
-	c.Flags().StringVar(&life, "for", "90d", a.Say("dùng được trong bao lâu, như 90d hoặc 12h", "how long it lasts, as in 90d or 12h"))
+	officer.add(a, c)
+	c.Flags().StringVar(&lifetime, "for", "90d", a.Say("dùng được trong bao lâu, như 90d hoặc 12h", "how long it lasts, as in 90d or 12h"))
 	return c
 }
 
-// parseLifetime reads how long something lasts: days, or what Go calls a duration.
+// parseLifetime parses a number of days, such as 90d, or a Go duration.
 func parseLifetime(typed string) (time.Duration, error) {
 	if days, ok := strings.CutSuffix(typed, "d"); ok {
 		if n, err := strconv.Atoi(days); err == nil && n > 0 && n <= 3660 {
@@ -107,11 +107,11 @@ func tokenListCmd(a *app) *cobra.Command {
 		Short: a.Say("Các khóa còn hiệu lực", "The tokens that are good"),
 		Args:  cobra.NoArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return a.openAccess(c.Context(), cli.ReadOnly, func(s *session, known *access.Access) error {
+			return a.openAccess(c.Context(), cli.ReadOnly, func(s *session, auth *access.Access) error {
 				if err := s.resolveDistrict(c.Context(), &district); err != nil {
 					return err
 				}
-				return a.PrintResult(view.ShowTokens(c.Context(), s.Engine, a.Lang, known, district))
+				return a.PrintResult(view.ShowTokens(c.Context(), s.Engine, a.Lang, auth, district))
 			})
 		},
 	}
@@ -125,11 +125,11 @@ func tokenRevokeCmd(a *app) *cobra.Command {
 		Short: a.Say("Thu hồi ngay một khóa, trên mọi máy chủ", "End a token at once, on every server"),
 		Args:  cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, ids []string) error {
-			return a.openAccess(c.Context(), cli.Existing, func(s *session, known *access.Access) error {
-				if err := known.RevokeToken(c.Context(), "", ids[0]); err != nil {
+			return a.openAccess(c.Context(), cli.Existing, func(s *session, auth *access.Access) error {
+				if err := auth.RevokeToken(c.Context(), "", ids[0]); err != nil {
 					return err
 				}
-				return a.PrintResult(view.ShowTokens(c.Context(), s.Engine, a.Lang, known, ""))
+				return a.PrintResult(view.ShowTokens(c.Context(), s.Engine, a.Lang, auth, ""))
 			})
 		},
 	}

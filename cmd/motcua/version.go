@@ -7,7 +7,6 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// versionCmd is `motcua version`: what this binary is, for a bug report.
 func versionCmd(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
@@ -20,7 +19,7 @@ func versionCmd(a *app) *cobra.Command {
 	}
 }
 
-// buildInfo is what the binary knows of itself.
+// buildInfo describes the binary, for bug reports.
 type buildInfo struct {
 	Version  string `json:"version"`
 	Revision string `json:"revision,omitempty"`

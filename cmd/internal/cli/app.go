@@ -1,6 +1,5 @@
-// Package cli is what the programs of this repository share: the flags that
-// every verb has, both languages, exit statuses, databases, files and progress
-// bars. It knows no verb and says nothing about cases.
+// Package cli holds what motcua and motcua-lab share: global flags, the two languages, exit statuses, and opening
+// databases and files. It defines no verbs and knows nothing about cases.
 //
 //	program := cli.Program{Name: "motcua", Short: short, Setup: addVerbs}
 //	os.Exit(program.Run(os.Args[1:], os.Stdin, os.Stdout, os.Stderr, os.Getenv))
@@ -18,7 +17,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Program is a command with verbs.
+// Program describes a command-line program.
 type Program struct {
 	Name  string
 	Short i18n.Text
@@ -26,18 +25,18 @@ type Program struct {
 	Setup func(a *App, root *cobra.Command)
 }
 
-// App is what every verb needs of its surroundings. Verbs read and write only
-// through it, so that a test can run the whole program in memory.
+// App holds the streams, environment and global flags of a run. Verbs use nothing else for input and output, so a test
+// can run the whole program in memory.
 type App struct {
 	Name     string
 	In       io.Reader
 	Out      io.Writer
 	Err      io.Writer
 	Lang     i18n.Lang
-	JSON     bool   // --json: Out is one JSON document, or JSON lines where said
+	JSON     bool   // --json: Out is one JSON document, or JSON lines for some verbs
 	DB       string // --db: a SQLite file, or the address of a PostgreSQL database
-	PaperDir string // --papers: the folder with documents, "" for the one beside DB
-	Unsafe   bool   // --unsafe: a server whose settings are refused will do
+	PaperDir string // --papers: the folder of papers; "" means next to DB
+	Unsafe   bool   // --unsafe: accept a PostgreSQL server with unsafe settings
 
 	Getenv func(string) string // the environment
 }
@@ -53,20 +52,18 @@ func (p Program) Run(args []string, in io.Reader, out, errw io.Writer, getenv fu
 	return a.PrintError(root.Execute())
 }
 
-// root builds the command tree. Words are chosen while it is built, so the
-// language is known before. place is where cases are kept unless --db says
-// otherwise; it comes from the environment, so that no password need stand on
-// the command line.
+// root builds the command tree. The language must be known by now, because it selects the help texts.
 func (p Program) root(a *App) *cobra.Command {
 	root := Group(p.Name, p.Short.In(a.Lang))
 	root.SilenceErrors, root.SilenceUsage = true, true
-	place := cmp.Or(a.Getenv("MOTCUA_DB"), "motcua.db") // the environment keeps passwords off the command line
+	db := cmp.Or(a.Getenv("MOTCUA_DB"), "motcua.db") // the environment keeps passwords off the command line
 	f := root.PersistentFlags()
 	f.String("lang", "", a.Say("ngôn ngữ: vi hoặc en", "language: vi or en"))
 	f.BoolVar(&a.JSON, "json", false, a.Say("in ra JSON", "print JSON"))
-	f.StringVar(&a.DB, "db", place, a.Say("tệp SQLite, hoặc postgres://…; mặc định lấy từ MOTCUA_DB", "SQLite file, or postgres://…; by default from MOTCUA_DB"))
-	f.Lookup("db").DefValue = Redact(place) // which help prints
-	f.StringVar(&a.PaperDir, "papers", a.Getenv("MOTCUA_PAPERS"), a.Say("thư mục chứa giấy tờ; mặc định là motcua-papers cạnh cơ sở dữ liệu", "folder with the documents; by default motcua-papers beside the database"))
+	f.StringVar(&a.DB, "db", db, a.Say("tệp SQLite, hoặc postgres://…; mặc định lấy từ MOTCUA_DB", "SQLite file, or postgres://…; by default from MOTCUA_DB"))
+	f.Lookup("db").DefValue = Redact(db) // the help prints the default
+	f.StringVar(&a.PaperDir, "papers", a.Getenv("MOTCUA_PAPERS"), a.Say("thư mục chứa giấy tờ; mặc định là motcua-papers cạnh cơ sở dữ liệu",
+		"folder with the documents; by default motcua-papers beside the database"))
 	f.BoolVar(&a.Unsafe, "unsafe", false, a.Say("chấp nhận máy chủ PostgreSQL có cấu hình không an toàn", "accept a PostgreSQL server with unsafe settings"))
 	root.PersistentPreRunE = func(c *cobra.Command, _ []string) error { return checkLang(c) }
 	p.Setup(a, root)
@@ -74,7 +71,7 @@ func (p Program) root(a *App) *cobra.Command {
 	return root
 }
 
-// checkLang refuses a --lang that is no language of ours.
+// checkLang refuses an unsupported --lang.
 func checkLang(c *cobra.Command) error {
 	l, _ := c.Flags().GetString("lang")
 	if l == "" || l == string(i18n.VI) || l == string(i18n.EN) {
@@ -83,8 +80,8 @@ func checkLang(c *cobra.Command) error {
 	return BadInput("ngôn ngữ %q không có; dùng vi hoặc en", "no language %q; use vi or en", l)
 }
 
-// language decides the language before flags are parsed: --lang, then
-// MOTCUA_LANG, then LC_ALL, LC_MESSAGES and LANG if one says vi or en, else Vietnamese.
+// language chooses the language before the flags are parsed. It takes the first of --lang, MOTCUA_LANG, LC_ALL,
+// LC_MESSAGES and LANG that names vi or en. The default is Vietnamese.
 func language(args []string, getenv func(string) string) i18n.Lang {
 	choices := []string{flagValue(args, "--lang"), getenv("MOTCUA_LANG"), getenv("LC_ALL"), getenv("LC_MESSAGES"), getenv("LANG")}
 	for _, c := range choices {
@@ -98,7 +95,7 @@ func language(args []string, getenv func(string) string) i18n.Lang {
 	return i18n.VI
 }
 
-// flagValue finds "--name value" or "--name=value" in args, the last if several.
+// flagValue returns the value of the last "--name value" or "--name=value" in args.
 func flagValue(args []string, name string) string {
 	found := ""
 	for i, arg := range args {
@@ -114,7 +111,7 @@ func flagValue(args []string, name string) string {
 	return found
 }
 
-// Say chooses between the two languages.
+// Say returns the text in the user's language.
 func (a *App) Say(vi, en string) string { return i18n.Text{VI: vi, EN: en}.In(a.Lang) }
 
 // NewJSONEncoder returns an encoder that does not escape HTML characters.
@@ -124,15 +121,14 @@ func NewJSONEncoder(w io.Writer) *json.Encoder {
 	return enc
 }
 
-// PrintJSON writes v as one indented JSON document, names of people and
-// places as they are.
+// PrintJSON writes v as one indented JSON document.
 func (a *App) PrintJSON(v any) error {
 	enc := NewJSONEncoder(a.Out)
 	enc.SetIndent("", "  ")
 	return enc.Encode(v)
 }
 
-// Print shows a document: its JSON with --json, else its text.
+// Print prints a document: its JSON with --json, otherwise its text.
 func (a *App) Print(d view.Document) error {
 	if a.JSON {
 		return a.PrintJSON(d)
@@ -150,7 +146,7 @@ func (a *App) PrintEither(v any, text string) error {
 	return err
 }
 
-// PrintResult prints the document that a view returned, or passes its error on.
+// PrintResult prints the document that a view returned, or returns the view's error.
 func (a *App) PrintResult(d view.Document, err error) error {
 	if err != nil {
 		return err
@@ -158,14 +154,14 @@ func (a *App) PrintResult(d view.Document, err error) error {
 	return a.Print(d)
 }
 
-// Group is a command that only holds verbs. Without one it prints its help.
+// Group returns a command that only holds verbs, and prints its help if none is given.
 func Group(name, short string, verbs ...*cobra.Command) *cobra.Command {
 	c := &cobra.Command{Use: name, Short: short, Args: cobra.NoArgs, RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(verbs...)
 	return c
 }
 
-// Complete tells the shell which values a flag takes. It panics if c has no such flag.
+// Complete registers the values of a flag for shell completion. It panics if c has no such flag.
 func Complete[T ~string](c *cobra.Command, flag string, values ...T) {
 	var words []string
 	for _, v := range values {

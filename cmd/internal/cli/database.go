@@ -20,38 +20,38 @@ import (
 // OpenMode says what opening a database may do to it.
 type OpenMode uint8
 
-// What a verb may need.
+// The modes of opening a database.
 const (
-	Existing OpenMode = iota // it must be there
-	Create                   // it is made if it is missing
-	ReadOnly                 // it must be there, and not a byte changes
+	Existing OpenMode = iota // the database must exist
+	Create                   // the database is created if it is missing
+	ReadOnly                 // the database must exist, and no byte of it changes
 )
 
-// OpenStore opens a database, be it that of --db or another; its errors are the
-// user's. With virtual, a new one gets a virtual clock.
-func (a *App) OpenStore(ctx context.Context, where string, access OpenMode, virtual bool) (store.Store, error) {
-	if isMalformedAddress(where) {
-		return nil, openError(where, access, store.ErrInvalid)
+// OpenStore opens a SQLite file or a PostgreSQL database. With virtual, a new one gets a virtual clock. The errors are
+// worded for the user.
+func (a *App) OpenStore(ctx context.Context, db string, mode OpenMode, virtual bool) (store.Store, error) {
+	if isMalformedAddress(db) {
+		return nil, openError(db, mode, store.ErrInvalid)
 	}
-	if IsPostgres(where) {
-		return a.openPostgres(ctx, where, access, virtual)
+	if IsPostgres(db) {
+		return a.openPostgres(ctx, db, mode, virtual)
 	}
-	mode := map[OpenMode]sqlite.Mode{Existing: sqlite.Existing, Create: sqlite.Create, ReadOnly: sqlite.ReadOnly}[access]
-	st, err := sqlite.Open(ctx, sqlite.Config{Path: where, Mode: mode, Virtual: virtual})
+	storeMode := map[OpenMode]sqlite.Mode{Existing: sqlite.Existing, Create: sqlite.Create, ReadOnly: sqlite.ReadOnly}[mode]
+	st, err := sqlite.Open(ctx, sqlite.Config{Path: db, Mode: storeMode, Virtual: virtual})
 	if err != nil {
-		return nil, openError(where, access, err)
+		return nil, openError(db, mode, err)
 	}
 	return st, nil
 }
 
-func (a *App) openPostgres(ctx context.Context, where string, access OpenMode, virtual bool) (store.Store, error) {
-	mode := map[OpenMode]postgres.Mode{Existing: postgres.Existing, Create: postgres.Create, ReadOnly: postgres.ReadOnly}[access]
-	st, err := postgres.Open(ctx, postgres.Config{URL: where, Mode: mode, Virtual: virtual, Unsafe: a.Unsafe})
+func (a *App) openPostgres(ctx context.Context, db string, mode OpenMode, virtual bool) (store.Store, error) {
+	storeMode := map[OpenMode]postgres.Mode{Existing: postgres.Existing, Create: postgres.Create, ReadOnly: postgres.ReadOnly}[mode]
+	st, err := postgres.Open(ctx, postgres.Config{URL: db, Mode: storeMode, Virtual: virtual, Unsafe: a.Unsafe})
 	if unsafe, ok := errors.AsType[*postgres.SettingsError](err); ok {
 		return nil, unsafeServerError(unsafe)
 	}
 	if err != nil {
-		return nil, openError(where, access, err)
+		return nil, openError(db, mode, err)
 	}
 	if a.Unsafe {
 		for _, s := range st.Refused() {
@@ -61,32 +61,31 @@ func (a *App) openPostgres(ctx context.Context, where string, access OpenMode, v
 	return st, nil
 }
 
-// Papers are the documents that belong to a database, be it that of --db or another:
-// those of --papers, or of a folder beside the file. Beside a server is where the program
-// was started.
-func (a *App) Papers(where string) store.Papers { return paperfolder.New(a.paperDir(where)) }
+// Papers returns the papers of a database: the folder of --papers if db is --db, otherwise a folder next to the file.
+// For PostgreSQL that folder is in the working directory.
+func (a *App) Papers(db string) store.Papers { return paperfolder.New(a.paperDir(db)) }
 
-func (a *App) paperDir(where string) string {
+func (a *App) paperDir(db string) string {
 	const folder = "motcua-papers"
 	switch {
-	case where == a.DB && a.PaperDir != "":
+	case db == a.DB && a.PaperDir != "":
 		return a.PaperDir
-	case IsPostgres(where):
+	case IsPostgres(db):
 		return folder
 	}
-	return filepath.Join(filepath.Dir(where), folder)
+	return filepath.Join(filepath.Dir(db), folder)
 }
 
-// SharesPapers reports whether another database has the same folder of papers as --db.
+// SharesPapers reports whether another database uses the same folder of papers as --db.
 func (a *App) SharesPapers(other string) bool {
 	ours, _ := os.Stat(a.paperDir(a.DB))
 	theirs, _ := os.Stat(a.paperDir(other))
-	return os.SameFile(ours, theirs) // false if one is not there
+	return os.SameFile(ours, theirs) // false if either is missing
 }
 
 // OpenEmptyStore opens a database with a virtual clock for a simulation. It refuses a database that holds data.
-func (a *App) OpenEmptyStore(ctx context.Context, where string) (store.Store, error) {
-	st, err := a.OpenStore(ctx, where, Create, true)
+func (a *App) OpenEmptyStore(ctx context.Context, db string) (store.Store, error) {
+	st, err := a.OpenStore(ctx, db, Create, true)
 	if err != nil {
 		return nil, err
 	}
@@ -96,19 +95,18 @@ func (a *App) OpenEmptyStore(ctx context.Context, where string) (store.Store, er
 	}
 	_ = st.Close() // the first error is the one to report
 	if err != nil {
-		return nil, Failed(err, "không đọc được cơ sở dữ liệu %q", "cannot read database %q", Redact(where))
+		return nil, Failed(err, "không đọc được cơ sở dữ liệu %q", "cannot read database %q", Redact(db))
 	}
-	return nil, NotEmptyError(where)
+	return nil, NotEmptyError(db)
 }
 
-// NotEmptyError refuses a database that was to be empty.
-func NotEmptyError(where string) error {
+// NotEmptyError refuses a database that should be empty.
+func NotEmptyError(db string) error {
 	return BadInput("%q đã có dữ liệu, không ghi đè; chọn nơi khác",
-		"%q holds data already and is left alone; choose another place", Redact(where))
+		"%q holds data already and is left alone; choose another place", Redact(db))
 }
 
-// IsStoreMissing reports whether there is no database at --db yet. What else may be
-// wrong with it shows when it is opened.
+// IsStoreMissing reports whether --db does not exist yet. Other problems show when it is opened.
 func (a *App) IsStoreMissing(ctx context.Context) bool {
 	if !IsPostgres(a.DB) {
 		_, err := os.Stat(a.DB)
@@ -121,7 +119,7 @@ func (a *App) IsStoreMissing(ctx context.Context) bool {
 	return errors.Is(err, store.ErrMissing)
 }
 
-// unsafeServerError says what is wrong with a server, a line for each setting.
+// unsafeServerError lists the settings for which a server is refused, one per line.
 func unsafeServerError(e *postgres.SettingsError) error {
 	text := i18n.Text{VI: "máy chủ PostgreSQL chưa đạt yêu cầu:", EN: "the PostgreSQL server is not fit:"}
 	for _, s := range e.Settings {
@@ -131,14 +129,14 @@ func unsafeServerError(e *postgres.SettingsError) error {
 		"%v\n  set the server right; --unsafe goes ahead, and may lose what was acknowledged", text)}
 }
 
-// openError says why a database could not be opened.
-func openError(where string, access OpenMode, err error) error {
-	name := Redact(where)
+// openError explains why a database could not be opened.
+func openError(db string, mode OpenMode, err error) error {
+	name := Redact(db)
 	switch {
 	case sqlState(err) == "3D000":
 		return BadInput("không có cơ sở dữ liệu %q trên máy chủ; tạo bằng createdb",
 			"no database %q on its server; make it with createdb", name)
-	case errors.Is(err, store.ErrMissing) && access == Create:
+	case errors.Is(err, store.ErrMissing) && mode == Create:
 		return BadInput("%q chưa có bảng, và chỉ chủ sở hữu được tạo; chạy motcua migrate với địa chỉ của chủ sở hữu",
 			"%q holds no tables yet, and only its owner may make them; run motcua migrate with the owner's address", name)
 	case errors.Is(err, store.ErrMissing):
@@ -162,53 +160,55 @@ func openError(where string, access OpenMode, err error) error {
 		return BadInput("%q là của một bản motcua cũ hơn; nâng cấp bằng motcua migrate, với PostgreSQL bằng địa chỉ của chủ sở hữu",
 			"%q is of an older motcua; bring it up to date with motcua migrate, on PostgreSQL with the owner's address", name)
 	case errors.Is(err, store.ErrEdition):
-		return Failed(RedactError(where, err), "%q do một bản thử nghiệm khác của motcua tạo, bản này không đọc được; tạo cơ sở dữ liệu mới, hoặc dùng lại bản cũ",
+		return Failed(RedactError(db, err),
+			"%q do một bản thử nghiệm khác của motcua tạo, bản này không đọc được; tạo cơ sở dữ liệu mới, hoặc dùng lại bản cũ",
 			"%q was made by another trial edition of motcua, which this one cannot read; make a new database, or use the old edition", name)
 	case errors.Is(err, store.ErrForeign):
-		return Failed(RedactError(where, err), "%q không phải cơ sở dữ liệu của bản motcua này",
+		return Failed(RedactError(db, err), "%q không phải cơ sở dữ liệu của bản motcua này",
 			"%q is no database of this motcua", name)
 	case sqlState(err) == "42501":
-		return Failed(RedactError(where, err), "vai của %q thiếu quyền; quản trị viên chạy create role motcua_app nologin (một lần), rồi grant motcua_app to vai ấy",
+		return Failed(RedactError(db, err),
+			"vai của %q thiếu quyền; quản trị viên chạy create role motcua_app nologin (một lần), rồi grant motcua_app to vai ấy",
 			"the role of %q lacks a right; an administrator runs create role motcua_app nologin (once), then grant motcua_app to that role", name)
 	}
-	return Failed(RedactError(where, err), "không mở được cơ sở dữ liệu %q", "cannot open database %q", name)
+	return Failed(RedactError(db, err), "không mở được cơ sở dữ liệu %q", "cannot open database %q", name)
 }
 
-// sqlState is the SQLSTATE of an error, "" if the server did not say one.
+// sqlState returns the SQLSTATE of an error, or "".
 func sqlState(err error) string {
-	var said interface{ SQLState() string }
-	if errors.As(err, &said) {
-		return said.SQLState()
+	var withState interface{ SQLState() string }
+	if errors.As(err, &withState) {
+		return withState.SQLState()
 	}
 	return ""
 }
 
-// redacted stands where a password stood.
+// redacted replaces a password in output.
 const redacted = "xxxxx"
 
-// IsPostgres reports whether a --db is an address and no file.
-func IsPostgres(where string) bool {
-	scheme, _, found := strings.Cut(where, "://")
+// IsPostgres reports whether db is a PostgreSQL address and not a file.
+func IsPostgres(db string) bool {
+	scheme, _, found := strings.Cut(db, "://")
 	return found && (strings.EqualFold(scheme, "postgres") || strings.EqualFold(scheme, "postgresql"))
 }
 
-// isMalformedAddress reports whether a --db was meant as an address and is none: not
-// to be taken for a file, and not to be repeated.
-func isMalformedAddress(where string) bool {
-	lower := strings.ToLower(where)
-	return !IsPostgres(where) && (strings.Contains(lower, "://") || strings.Contains(lower, "password=") ||
+// isMalformedAddress reports whether db looks like a mistyped address. It must not be used as a file name or printed,
+// because it may contain a password.
+func isMalformedAddress(db string) bool {
+	lower := strings.ToLower(db)
+	return !IsPostgres(db) && (strings.Contains(lower, "://") || strings.Contains(lower, "password=") ||
 		strings.HasPrefix(lower, "postgres:") || strings.HasPrefix(lower, "postgresql:"))
 }
 
-// Redact is a --db as it may be printed: without its password.
-func Redact(where string) string {
-	if isMalformedAddress(where) {
+// Redact returns db without its password.
+func Redact(db string) string {
+	if isMalformedAddress(db) {
 		return "…"
 	}
-	if !IsPostgres(where) {
-		return where
+	if !IsPostgres(db) {
+		return db
 	}
-	u, err := url.Parse(where)
+	u, err := url.Parse(db)
 	if err != nil {
 		return "postgres://…"
 	}
@@ -222,14 +222,13 @@ func Redact(where string) string {
 	return u.Redacted()
 }
 
-// RedactError is an error as it may be printed: without the password of a --db,
-// whoever repeats it.
-func RedactError(where string, err error) error {
-	u, parsed := url.Parse(where)
-	if parsed != nil || !IsPostgres(where) {
+// RedactError wraps err so that its message does not contain the password of db.
+func RedactError(db string, err error) error {
+	u, parsed := url.Parse(db)
+	if parsed != nil || !IsPostgres(db) {
 		return err
 	}
-	text := strings.ReplaceAll(err.Error(), where, Redact(where))
+	text := strings.ReplaceAll(err.Error(), db, Redact(db))
 	password, _ := u.User.Password()
 	for _, secret := range []string{password, u.Query().Get("password"), u.Query().Get("sslpassword"), os.Getenv("PGPASSWORD")} {
 		if secret != "" {
@@ -239,7 +238,6 @@ func RedactError(where string, err error) error {
 	return &redactedError{text, err}
 }
 
-// redactedError is an error in other words.
 type redactedError struct {
 	text string
 	err  error

@@ -7,7 +7,7 @@ import (
 )
 
 // A password in an address is printed nowhere.
-func TestShownHasNoPassword(t *testing.T) {
+func TestRedactRemovesPasswords(t *testing.T) {
 	for where, want := range map[string]string{
 		"city.db":                                "city.db",
 		"postgres://an@h/d":                      "postgres://an@h/d",

@@ -14,8 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// localiseHelp has a command, and all below it, help in the reader's language. Cobra's own
-// templates speak English.
+// localiseHelp replaces cobra's English help, for root and all its verbs, with help in the user's language.
 func (a *App) localiseHelp(root *cobra.Command) {
 	root.PersistentFlags().BoolP("help", "h", false, a.Say("cách dùng", "how it is used"))
 	root.SetUsageFunc(func(c *cobra.Command) error {
@@ -42,7 +41,6 @@ func (a *App) localiseHelp(root *cobra.Command) {
 	}
 }
 
-// usage says how a command is called.
 func (a *App) usage(c *cobra.Command) string {
 	p := view.Printer{Lang: a.Lang}
 	p.Line("%s", p.Say("Cách gọi:", "Usage:"))
@@ -83,7 +81,6 @@ func (a *App) usage(c *cobra.Command) string {
 	return p.String()
 }
 
-// printFlags lists options with what they take.
 func printFlags(p *view.Printer, set *pflag.FlagSet) {
 	var rows [][]string
 	set.VisitAll(func(f *pflag.Flag) {
@@ -111,7 +108,7 @@ func printFlags(p *view.Printer, set *pflag.FlagSet) {
 	p.Table("  ", 2, rows...)
 }
 
-// cobraErrors are those of cobra and pflag, which know English only.
+// cobraErrors translates the error messages of cobra and pflag into Vietnamese.
 var cobraErrors = []struct {
 	en *regexp.Regexp
 	vi string
@@ -133,10 +130,10 @@ var cobraErrors = []struct {
 	{regexp.MustCompile(`^at least one of the flags in the group \[(.*)\] is required`), "cần ít nhất một trong các tùy chọn $1"},
 }
 
-// goDetail is what Go's own packages add to a complaint, which tells a user nothing.
+// goDetail matches the detail that strconv and time append to an error, which means nothing to a user.
 var goDetail = regexp.MustCompile(`(?s): (strconv|time)[.:].*`)
 
-// translateUsageError says in both languages what is wrong with the command line.
+// translateUsageError returns an error of cobra or pflag in both languages.
 func translateUsageError(err error) i18n.Text {
 	vi := err.Error()
 	for _, c := range cobraErrors {

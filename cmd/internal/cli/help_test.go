@@ -10,9 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Whatever cobra complains of is said in Vietnamese: another version of it may find other
-// words.
-func TestComplaintsAreTranslated(t *testing.T) {
+// Every usage error is translated. A new version of cobra may change its wording.
+func TestUsageErrorsAreTranslated(t *testing.T) {
 	verb := func(a *App) *cobra.Command {
 		c := &cobra.Command{Use: "verb", Args: cobra.RangeArgs(1, 2), Run: func(*cobra.Command, []string) {}}
 		c.Flags().IntP("number", "n", 0, "")

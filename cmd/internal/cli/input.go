@@ -8,8 +8,7 @@ import (
 	"syscall"
 )
 
-// OpenInput opens a file, or standard input for "-". It also returns the size in bytes, -1 if
-// that is unknown. The caller closes it.
+// OpenInput is like [OpenFile], but "-" means standard input.
 func (a *App) OpenInput(file string) (io.ReadCloser, int64, error) {
 	if file == "-" {
 		return io.NopCloser(a.In), -1, nil
@@ -43,11 +42,11 @@ func ReadFile(file string) ([]byte, error) {
 	return b, nil
 }
 
-// maxLine is the most bytes that a line may have.
+// maxLine is the limit for a line of AnswerLines, in bytes.
 const maxLine = 16 << 20
 
-// AnswerLines writes a line of JSON for each line of a file, in order and as they come. A
-// line that answer refuses gets {"error": …} and stops nothing.
+// AnswerLines writes one line of JSON for each line of a file, in order and as the lines arrive. If answer fails, the
+// line is {"error": …} and the next one is read.
 func (a *App) AnswerLines(file string, answer func(line []byte) (any, error)) error {
 	in, _, err := a.OpenInput(file)
 	if err != nil {
@@ -65,7 +64,7 @@ func (a *App) AnswerLines(file string, answer func(line []byte) (any, error)) er
 			break
 		}
 		failed := out.Encode(a.answerLine(line, answer))
-		if failed == nil && r.Buffered() == 0 { // whoever asks may be waiting
+		if failed == nil && r.Buffered() == 0 { // the writer of the input may be waiting for this answer
 			failed = w.Flush()
 		}
 		if failed != nil {
@@ -87,8 +86,7 @@ func (a *App) answerLine(line []byte, answer func([]byte) (any, error)) any {
 	return doc
 }
 
-// readLine appends the next line, with its end. Of a line that is too long it keeps only
-// enough to tell.
+// readLine appends the next line, including its end. It keeps only enough of an overlong line to detect that.
 func readLine(r *bufio.Reader, line []byte) ([]byte, error) {
 	for {
 		part, err := r.ReadSlice('\n')

@@ -14,7 +14,7 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// WriteError is an error of writing a file, which is the machine's; nil for none.
+// WriteError reports that a file could not be written, with [StatusFailed]. It returns nil if err is nil.
 func WriteError(name string, err error) error {
 	if err == nil {
 		return nil
@@ -50,7 +50,7 @@ func WriteFile(name string, write func(io.Writer) error) error {
 	if path != target {
 		defer os.Remove(path) // finds nothing after the rename
 	}
-	defer file.Close() // closes early returns; a second Close is harmless
+	defer file.Close() // for early returns; a second Close is harmless
 
 	if err := writeBuffered(file, name, write); err != nil {
 		return err
@@ -77,10 +77,10 @@ func writeBuffered(file io.Writer, name string, write func(io.Writer) error) err
 	return WriteError(name, cmp.Or(zip.Close(), buffer.Flush()))
 }
 
-// Spool is a temporary file: it is written, then read, then gone.
+// Spool is a temporary file that is written and then read back.
 type Spool struct{ *os.File }
 
-// NewSpool makes an empty one.
+// NewSpool creates an empty spool.
 func NewSpool() (Spool, error) {
 	f, err := os.CreateTemp("", "motcua-*")
 	if err != nil {
@@ -89,8 +89,8 @@ func NewSpool() (Spool, error) {
 	return Spool{f}, nil
 }
 
-// Discard takes it away.
+// Discard closes and removes the file.
 func (s Spool) Discard() {
-	_ = s.Close() // nothing of it is wanted any more
+	_ = s.Close() // the content is no longer needed
 	_ = os.Remove(s.Name())
 }

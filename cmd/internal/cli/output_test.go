@@ -25,7 +25,7 @@ func put(t *testing.T, name, text string, whole bool) {
 	}
 }
 
-func TestOutputTakesItsPlaceWhenWhole(t *testing.T) {
+func TestWriteFileIsAtomic(t *testing.T) {
 	dir := t.TempDir()
 	name, link := filepath.Join(dir, "a"), filepath.Join(dir, "link")
 	says := func(want string, entries int) {

@@ -7,12 +7,11 @@ import (
 	"github.com/schollz/progressbar/v3"
 )
 
-// Progress is a bar on a terminal, and nothing elsewhere.
+// Progress is a progress bar. It does nothing unless standard error is a terminal.
 type Progress struct{ bar *progressbar.ProgressBar }
 
-// Progress makes a bar up to size, -1 when nobody knows how much there is;
-// extra says what it counts, if not just steps.
-func (a *App) Progress(size int64, what string, extra ...progressbar.Option) Progress {
+// Progress starts a bar with size steps, or -1 if the size is unknown.
+func (a *App) Progress(size int64, description string, extra ...progressbar.Option) Progress {
 	f, ok := a.Err.(*os.File)
 	if !ok {
 		return Progress{}
@@ -22,19 +21,19 @@ func (a *App) Progress(size int64, what string, extra ...progressbar.Option) Pro
 	}
 	options := append([]progressbar.Option{
 		progressbar.OptionSetWriter(f),
-		progressbar.OptionSetDescription(what),
+		progressbar.OptionSetDescription(description),
 		progressbar.OptionClearOnFinish(),
 		progressbar.OptionSetWidth(30),
 	}, extra...)
 	return Progress{progressbar.NewOptions64(size, options...)}
 }
 
-// ByteProgress makes a bar over bytes.
-func (a *App) ByteProgress(size int64, what string) Progress {
-	return a.Progress(size, what, progressbar.OptionShowBytes(true))
+// ByteProgress starts a bar that counts bytes.
+func (a *App) ByteProgress(size int64, description string) Progress {
+	return a.Progress(size, description, progressbar.OptionShowBytes(true))
 }
 
-// Reader shows what is read from r.
+// Reader returns a reader that advances the bar as r is read.
 func (p Progress) Reader(r io.Reader) io.Reader {
 	if p.bar == nil {
 		return r
@@ -42,24 +41,24 @@ func (p Progress) Reader(r io.Reader) io.Reader {
 	return io.TeeReader(r, p.bar)
 }
 
-// Set shows that so many steps are done.
+// Set sets the number of steps done.
 func (p Progress) Set(n int) {
 	if p.bar != nil && p.bar.State().CurrentNum != int64(n) {
-		_ = p.bar.Set(n) // only a picture
+		_ = p.bar.Set(n) // a failure to draw is harmless
 	}
 }
 
-// Update shows that so many steps of so many are done.
-func (p Progress) Update(n, of int) {
+// Update sets the number of steps done and the total.
+func (p Progress) Update(n, total int) {
 	if p.bar != nil {
-		p.bar.ChangeMax(of)
+		p.bar.ChangeMax(total)
 		p.Set(n)
 	}
 }
 
-// Done takes the bar away.
+// Done removes the bar.
 func (p Progress) Done() {
 	if p.bar != nil {
-		_ = p.bar.Finish() // only a picture
+		_ = p.bar.Finish() // a failure to draw is harmless
 	}
 }

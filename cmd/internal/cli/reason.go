@@ -13,42 +13,41 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// withCause adds to a sentence why the machine could not. Drivers and operating systems
-// speak English: what they say stands below, for whoever looks after the machine, unless
-// the reason tells as much.
-func withCause(says i18n.Text, cause error) i18n.Text {
+// withCause appends the cause to a message. Drivers and operating systems report only in English, so their text goes on
+// a second line, unless the translated explanation is complete.
+func withCause(message i18n.Text, cause error) i18n.Text {
 	if cause == nil {
-		return says
+		return message
 	}
-	why, whole := explainCause(cause)
-	if !why.IsZero() {
-		says = i18n.Textf("%v: %v", "%v: %v", says, why)
+	explanation, isComplete := explainCause(cause)
+	if !explanation.IsZero() {
+		message = i18n.Textf("%v: %v", "%v: %v", message, explanation)
 	}
-	if whole {
-		return says
+	if isComplete {
+		return message
 	}
-	return i18n.Textf("%v\n  chi tiết kỹ thuật: %s", "%v\n  technical detail: %s", says, cause.Error())
+	return i18n.Textf("%v\n  chi tiết kỹ thuật: %s", "%v\n  technical detail: %s", message, cause.Error())
 }
 
-// explainCause is an error of the machine in the reader's language, as far as it is known;
-// whole, if nothing is lost by it.
-func explainCause(err error) (why i18n.Text, whole bool) {
-	var said interface{ Text() i18n.Text }
-	if errors.As(err, &said) {
-		return said.Text(), true
+// explainCause translates a system error, if it is a known one. The explanation is complete if the original text adds
+// nothing.
+func explainCause(err error) (explanation i18n.Text, isComplete bool) {
+	var translated interface{ Text() i18n.Text }
+	if errors.As(err, &translated) {
+		return translated.Text(), true
 	}
 	var sqlite interface{ Code() int }
 	code := 0
 	if errors.As(err, &sqlite) {
-		code = sqlite.Code() & 0xff // without its refinement
+		code = sqlite.Code() & 0xff // the primary result code
 	}
 	var unknown *net.DNSError
 	var unreached *net.OpError
 	state := sqlState(err)
 	for _, r := range []struct {
-		is     bool
-		vi, en string
-		whole  bool
+		is         bool
+		vi, en     string
+		isComplete bool
 	}{
 		{errors.Is(err, context.Canceled), "bị dừng", "it was stopped", true},
 		{errors.Is(err, fs.ErrNotExist), "không có tệp hoặc thư mục này", "there is no such file or folder", true},
@@ -68,8 +67,8 @@ func explainCause(err error) (why i18n.Text, whole bool) {
 		{errors.Is(err, store.ErrCorrupt) || errors.Is(err, engine.ErrCorrupt), "dữ liệu hỏng, hoặc không phải cơ sở dữ liệu", "it is damaged, or no database", false},
 	} {
 		if r.is {
-			return i18n.Text{VI: r.vi, EN: r.en}, r.whole
+			return i18n.Text{VI: r.vi, EN: r.en}, r.isComplete
 		}
 	}
-	return why, false
+	return explanation, false
 }

@@ -15,31 +15,29 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Setting is a flag of a program that goes on running, and where its value came from.
+// Setting is the value of a flag, and where that came from.
 type Setting struct {
-	Name, Value string // as it may be printed: without passwords
+	Name, Value string // Value has no passwords
 	Source      i18n.Text
 }
 
-// secretAnnotation marks a flag whose value is never printed.
 const secretAnnotation = "secret"
 
-// MarkSecret marks flags whose values are printed nowhere.
+// MarkSecret marks flags whose values must never be printed.
 func MarkSecret(flags *pflag.FlagSet, names ...string) {
 	for _, name := range names {
-		_ = flags.SetAnnotation(name, secretAnnotation, []string{"true"}) // the name is that of a flag made before
+		_ = flags.SetAnnotation(name, secretAnnotation, []string{"true"}) // fails only for an unknown flag
 	}
 }
 
-// envName is the variable that gives a flag its value: MOTCUA_PUBLIC_URL for
-// --public-url.
+// envName returns the environment variable of a flag, such as MOTCUA_PUBLIC_URL for --public-url.
 func (a *App) envName(flag string) string {
 	return strings.ToUpper(a.Name + "_" + strings.ReplaceAll(flag, "-", "_"))
 }
 
-// LoadSettings gives the flags of a verb that were not typed their values of the
-// environment, else those of a YAML file with the same names; file may be "". It returns
-// what holds, by name. Whatever is wrong is told at once, with what check finds then.
+// LoadSettings sets the flags that are not on the command line from the environment, or else from a YAML file with the
+// same names; file may be "". It returns all settings, sorted by name. The error lists every fault, including those
+// that check returns.
 func (a *App) LoadSettings(c *cobra.Command, file string, check func() []i18n.Text) ([]Setting, error) {
 	inFile, err := readSettings(file)
 	if err != nil {
@@ -53,15 +51,15 @@ func (a *App) LoadSettings(c *cobra.Command, file string, check func() []i18n.Te
 		}
 		variable := a.envName(f.Name)
 		value, source := "", i18n.Text{VI: "mặc định", EN: "default"}
-		there, found := inFile[f.Name]
+		fromFile, found := inFile[f.Name]
 		delete(inFile, f.Name)
-		switch typed := a.Getenv(variable); {
+		switch fromEnv := a.Getenv(variable); {
 		case f.Changed:
 			source = i18n.Text{VI: "dòng lệnh", EN: "command line"}
-		case typed != "":
-			value, source = typed, i18n.Text{VI: "biến môi trường " + variable, EN: "environment, " + variable}
+		case fromEnv != "":
+			value, source = fromEnv, i18n.Text{VI: "biến môi trường " + variable, EN: "environment, " + variable}
 		case found:
-			value, source = there, i18n.Text{VI: "tệp " + file, EN: "file " + file}
+			value, source = fromFile, i18n.Text{VI: "tệp " + file, EN: "file " + file}
 		}
 		if value != "" {
 			if err := c.Flags().Set(f.Name, value); err != nil {
@@ -103,12 +101,12 @@ func readSettings(file string) (map[string]string, error) {
 		return nil, err
 	}
 	if err := yaml.Unmarshal(b, &in); err != nil {
-		why := ""
+		line := ""
 		if syntax, ok := errors.AsType[yaml.Error](err); ok && syntax.GetToken() != nil {
-			why = fmt.Sprintf(":%d", syntax.GetToken().Position.Line)
+			line = fmt.Sprintf(":%d", syntax.GetToken().Position.Line)
 		}
 		return nil, BadInput("tệp %s%s không phải danh sách thiết lập; viết như listen: 127.0.0.1:8080",
-			"file %s%s is no list of settings; write as in listen: 127.0.0.1:8080", file, why)
+			"file %s%s is no list of settings; write as in listen: 127.0.0.1:8080", file, line)
 	}
 	return in, nil
 }
@@ -126,14 +124,14 @@ func printableValue(f *pflag.Flag) string {
 	}
 }
 
-// PrintSettings tells what a program runs with, a line for each setting that has a value.
+// PrintSettings prints one line for each setting that has a value.
 func (a *App) PrintSettings(w io.Writer, all []Setting) {
 	all = slices.DeleteFunc(slices.Clone(all), func(s Setting) bool { return s.Value == "" })
-	wide, long := 0, 0
+	nameWidth, valueWidth := 0, 0
 	for _, s := range all {
-		wide, long = max(wide, len(s.Name)), max(long, len(s.Value))
+		nameWidth, valueWidth = max(nameWidth, len(s.Name)), max(valueWidth, len(s.Value))
 	}
 	for _, s := range all {
-		fmt.Fprintf(w, "  %-*s  %-*s  %s\n", wide, s.Name, long, s.Value, s.Source.In(a.Lang))
+		fmt.Fprintf(w, "  %-*s  %-*s  %s\n", nameWidth, s.Name, valueWidth, s.Value, s.Source.In(a.Lang))
 	}
 }

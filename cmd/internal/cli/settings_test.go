@@ -38,8 +38,7 @@ func configured(t *testing.T, file string, env map[string]string, args ...string
 	return strings.ReplaceAll(told.String(), name, "FILE"), err
 }
 
-// What was typed goes before the environment, and that before the file; whoever starts
-// the server sees which it was, and no password.
+// The command line overrides the environment, which overrides the file. The listing shows each source and no password.
 func TestSettingsSayWhereTheyComeFrom(t *testing.T) {
 	told, err := configured(t, "listen: 127.0.0.1:1\npublic-url: https://ward.example\ndemo: true\n",
 		map[string]string{"MOTCUA_PUBLIC_URL": "https://other.example", "MOTCUA_DB": "postgres://an:hunter2@h/d", "MOTCUA_OIDC_SECRET": "hunter2"}, "--listen=127.0.0.1:2")
@@ -56,7 +55,7 @@ func TestSettingsSayWhereTheyComeFrom(t *testing.T) {
 	}
 }
 
-// Whoever sets a server up learns of all slips at once, without a secret repeated.
+// All faults in the settings are reported at once.
 func TestSettingsTellAllFaults(t *testing.T) {
 	_, err := configured(t, "lisen: 127.0.0.1:1\ndemo: perhaps\npublic-url:\n", map[string]string{"NO_DOOR": "1"})
 	if err == nil || !strings.Contains(err.Error(), "no door") || !strings.Contains(err.Error(), "lisen") || !strings.Contains(err.Error(), "there is listen") || !strings.Contains(err.Error(), "demo does not take") {

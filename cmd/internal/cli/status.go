@@ -13,14 +13,14 @@ import (
 	"github.com/motcua/motcua/engine/view"
 )
 
-// Exit statuses of a program.
+// The exit statuses other than 0.
 const (
-	StatusRejected = 1 // found something wrong; a command refused or overtaken
+	StatusRejected = 1 // a command was refused or overtaken, or a check failed
 	StatusBadInput = 2 // usage or bad input
 	StatusFailed   = 3 // the store or the machine failed
 )
 
-// ExitError is an error that knows its exit status and its words.
+// ExitError is an error with an exit status and a message for the user.
 type ExitError struct {
 	Status  int
 	Message i18n.Text
@@ -30,7 +30,7 @@ type ExitError struct {
 func (f *ExitError) Error() string { return f.Message.EN }
 func (f *ExitError) Unwrap() error { return f.Cause }
 
-// Text says it in both languages, without the cause.
+// Text returns the message in both languages.
 func (f *ExitError) Text() i18n.Text { return f.Message }
 
 // These errors set the exit status and print nothing. A verb returns one when its output already shows the problem.
@@ -60,9 +60,10 @@ func Interruptible(ctx context.Context, run func(context.Context) error) error {
 	return err
 }
 
-// ReadError refuses a file that cannot be read, and says why.
+// ReadError reports that an input file could not be read, with [StatusBadInput].
 func ReadError(file string, cause error) error {
-	return &ExitError{Status: StatusBadInput, Message: withCause(i18n.Textf("không đọc được tệp %q", "cannot read file %q", file), cause), Cause: cause}
+	message := i18n.Textf("không đọc được tệp %q", "cannot read file %q", file)
+	return &ExitError{Status: StatusBadInput, Message: withCause(message, cause), Cause: cause}
 }
 
 // classify gives any error its exit status and message. An error without a translated text comes from cobra.
@@ -93,7 +94,7 @@ func classify(err error) (status int, message i18n.Text) {
 	return StatusBadInput, message
 }
 
-// PrintError prints what went wrong and returns the exit status.
+// PrintError prints the message of err, if it has one, and returns the exit status. The status of nil is 0.
 func (a *App) PrintError(err error) int {
 	if err == nil {
 		return 0
@@ -110,8 +111,7 @@ var (
 	passwordInQuery   = regexp.MustCompile(`(?i)(password=)[^\s"'&]+`)
 )
 
-// scrubPasswords is a text without the passwords of addresses in it: an address may
-// have been typed where none is asked for.
+// scrubPasswords removes the passwords of addresses from a message, because a user may type an address in any argument.
 func scrubPasswords(text string) string {
 	text = passwordInAddress.ReplaceAllString(text, "${1}"+redacted+"@")
 	return passwordInQuery.ReplaceAllString(text, "${1}"+redacted)

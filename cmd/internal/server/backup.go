@@ -8,16 +8,15 @@ import (
 	"time"
 )
 
-// Backups are copies of the database, one for each night.
+// Backups makes a copy of the database every night.
 type Backups struct {
-	// Folder is where they lie; it is made if it is missing. "": none are made.
+	// Folder holds the backups, and is created if it is missing. If it is "", no backups are made.
 	Folder string
-	// Write writes a copy to a file, whole or not at all, and reads it back.
+	// Write writes and verifies a backup, atomically.
 	Write func(ctx context.Context, file string) error
 }
 
-// A copy is due from this hour on, local time: then nobody works, and where the machine
-// is off at night it is made in the morning.
+// A backup is due from backupHour, local time. A machine that is off at night makes it in the morning.
 const (
 	backupHour     = 2
 	backupsKept    = 14
@@ -26,7 +25,7 @@ const (
 	backupInterval = 10 * time.Minute
 )
 
-// run makes copies until ctx ends.
+// run makes backups until ctx ends.
 func (b *Backups) run(ctx context.Context, c *Config) {
 	for b.Folder != "" && ctx.Err() == nil {
 		if err := b.Ensure(ctx, time.Now()); err != nil && ctx.Err() == nil {
@@ -39,8 +38,7 @@ func (b *Backups) run(ctx context.Context, c *Config) {
 	}
 }
 
-// Ensure makes the copy that should be there at an instant, unless it is, and drops those
-// that are too old.
+// Ensure makes the backup that is due at now, unless it exists, and then removes the oldest ones beyond 14.
 func (b *Backups) Ensure(ctx context.Context, now time.Time) error {
 	file := filepath.Join(b.Folder, now.Add(-backupHour*time.Hour).Format(backupLayout))
 	if _, err := os.Stat(file); err == nil {
@@ -61,14 +59,14 @@ func (b *Backups) Ensure(ctx context.Context, now time.Time) error {
 	return nil
 }
 
-// files are the copies that are there, the oldest first.
+// files returns the backup files, the oldest first.
 func (b *Backups) files() []string {
-	all, _ := filepath.Glob(filepath.Join(b.Folder, backupPattern)) // the pattern is right
+	all, _ := filepath.Glob(filepath.Join(b.Folder, backupPattern)) // the pattern is valid
 	slices.Sort(all)
 	return all
 }
 
-// lastTime is when the newest copy was made; zero if there is none.
+// lastTime returns when the newest backup was made, or zero if there is none.
 func (b *Backups) lastTime() time.Time {
 	all := b.files()
 	if len(all) == 0 {

@@ -11,31 +11,30 @@ import (
 	"github.com/VictoriaMetrics/metrics"
 )
 
-// Metrics counts requests. Safe for concurrent use.
+// Metrics records request durations. It is safe for concurrent use.
 type Metrics struct{ set *metrics.Set }
 
-// NewMetrics counts from zero.
+// NewMetrics returns empty metrics.
 func NewMetrics() *Metrics { return &Metrics{metrics.NewSet()} }
 
-// Observe notes how long a route took to answer with a status.
+// Observe records the duration of a request by route and status.
 func (m *Metrics) Observe(route string, status int, took time.Duration) {
 	m.set.GetOrCreatePrometheusHistogram(fmt.Sprintf(`motcua_http_request_duration_seconds{route=%q,status="%d"}`, route, status)).Update(took.Seconds())
 }
 
-// Readiness is what /readyz says.
+// Readiness is the body of /readyz.
 type Readiness struct {
 	Ready bool `json:"ready"`
-	// Behind is how many entries background work has still to read where it is
-	// furthest behind.
+	// Behind is the largest number of entries that a reader has yet to process.
 	Behind int64 `json:"behind"`
-	// Backup is when the last copy of the database was made and read back; null: never.
+	// Backup is the time of the last verified backup, or null.
 	Backup *time.Time `json:"backup"`
 	Error  string     `json:"error,omitempty"`
 }
 
-// handler is the handler with routes for those who run the server, which tell nothing of
-// any case. Whoever comes by way of a proxy learns only whether it lives. A mux for all
-// of them would send strange paths elsewhere before the handler saw them.
+// handler adds /healthz, /readyz and /metrics to Handler. They reveal nothing about cases, and a request that comes
+// through a proxy reaches only /healthz. Other requests bypass the ServeMux, which would redirect unclean paths before
+// Handler saw them.
 func (c *Config) handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "ok\n") })
@@ -46,7 +45,7 @@ func (c *Config) handler() http.Handler {
 		if !ready.Ready {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}
-		_ = json.NewEncoder(w).Encode(ready) // whoever hung up needs no answer
+		_ = json.NewEncoder(w).Encode(ready) // fails only if the client has gone
 	})
 	mux.HandleFunc("GET /metrics", func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
@@ -68,7 +67,7 @@ func (c *Config) handler() http.Handler {
 	})
 }
 
-// readiness asks the store as a request would.
+// readiness queries the store, as a request would.
 func (c *Config) readiness(ctx context.Context) (r Readiness) {
 	lags, err := c.Engine.Lags(ctx)
 	for _, l := range lags {

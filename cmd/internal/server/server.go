@@ -1,8 +1,7 @@
-// Package server runs an engine and the doors to it in one process: background
-// work, requests, health and metrics, and an end in which nobody's command is cut off.
-// What the doors say is theirs.
+// Package server runs an engine and an HTTP handler in one process, with health checks, metrics, nightly backups and a
+// graceful shutdown. The API and the pages are the handler's business.
 //
-//	err := server.Run(ctx, server.Config{Engine: eng, Listener: l, Handler: doors, Log: log})
+//	err := server.Run(ctx, server.Config{Engine: eng, Listener: l, Handler: api, Log: log})
 package server
 
 import (
@@ -17,26 +16,26 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
-// Config says what is served, and where.
+// Config configures a server.
 type Config struct {
-	// Engine does its background work as long as the server runs.
+	// Engine runs its background work for as long as the server runs.
 	Engine *engine.Engine
-	// Handler answers what health and metrics do not.
+	// Handler serves everything except health and metrics.
 	Handler http.Handler
-	// Listener is where requests come in. Run closes it.
+	// Listener accepts the connections. Run closes it.
 	Listener net.Listener
-	// Certificate and Key are PEM files for HTTPS; without them it is HTTP.
+	// Certificate and Key are PEM files for HTTPS. Without them the server uses HTTP.
 	Certificate, Key string
-	// Log gets failures, without personal data.
+	// Log receives failures, without personal data.
 	Log *slog.Logger
-	// Backups are made each night.
+	// Backups configures the nightly backups.
 	Backups Backups
-	// Metrics are told at /metrics. Nil: only those of the process and the engine.
+	// Metrics are added to /metrics, and may be nil.
 	Metrics *Metrics
 }
 
-// How long a request may take; whoever sends or gets more than that, as papers and
-// feeds, asks for it with an [http.ResponseController].
+// Limits of a request. A handler that needs longer, for papers or feeds, extends them with an
+// [http.ResponseController].
 const (
 	headerTimeout  = 10 * time.Second
 	requestTimeout = time.Minute
@@ -44,18 +43,18 @@ const (
 	maxHeaderBytes = 64 << 10
 )
 
-// shutdownTimeout is how long requests under way may take once the server is to stop.
+// shutdownTimeout is how long running requests may take after the server is told to stop.
 const shutdownTimeout = 20 * time.Second
 
-// Run serves until ctx ends, then answers the requests under way, and gives the
-// leases of the engine back. Its error is that of serving.
+// Run serves until ctx ends. It then finishes the running requests and releases the engine's leases.
 func Run(ctx context.Context, c Config) error {
 	if c.Metrics == nil {
 		c.Metrics = NewMetrics()
 	}
 	s := &http.Server{
 		Handler: c.handler(), ErrorLog: slog.NewLogLogger(c.Log.Handler(), slog.LevelWarn),
-		ReadHeaderTimeout: headerTimeout, ReadTimeout: requestTimeout, WriteTimeout: requestTimeout, IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeaderBytes,
+		ReadHeaderTimeout: headerTimeout, ReadTimeout: requestTimeout, WriteTimeout: requestTimeout,
+		IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeaderBytes,
 	}
 
 	// Background work outlives the last request, whose command may need it.
@@ -78,7 +77,7 @@ func Run(ctx context.Context, c Config) error {
 		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownTimeout)
 		if err := s.Shutdown(last); err != nil {
 			c.Log.Warn("requests were cut off at the end", "error", err)
-			_ = s.Close() // nothing is left to tell them
+			_ = s.Close() // the warning above covers it
 		}
 		cancel()
 		err = <-served
@@ -87,7 +86,7 @@ func Run(ctx context.Context, c Config) error {
 	return errors.Join(err, <-worked)
 }
 
-// serve answers requests until the server is shut down, which is no error.
+// serve serves until the server is shut down, which is not an error.
 func serve(s *http.Server, l net.Listener, certificate, key string) error {
 	var err error
 	if certificate != "" {

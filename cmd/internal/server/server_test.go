@@ -18,7 +18,7 @@ import (
 	"github.com/motcua/motcua/engine"
 )
 
-// serving runs a server over an empty memory until stop; ended gets what Run returned.
+// serving runs a server on an empty memory store until stop is called. The result of Run goes to ended.
 func serving(t *testing.T, h http.Handler) (url string, stop func(), ended <-chan error, st *memory.Store) {
 	t.Helper()
 	st = memory.New(memory.Config{})
@@ -53,7 +53,7 @@ func get(t *testing.T, url string) (int, string) {
 	return r.StatusCode, string(b)
 }
 
-// A server that is told to stop answers what it was asked before.
+// A server that is stopping still answers the running requests.
 func TestStopAnswersWhatIsUnderWay(t *testing.T) {
 	asked, answer := make(chan struct{}), make(chan struct{})
 	url, stop, ended, _ := serving(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -82,7 +82,7 @@ func TestStopAnswersWhatIsUnderWay(t *testing.T) {
 	}
 }
 
-// Those who run a server are told whether it can work.
+// Readiness follows the state of the store.
 func TestReadyAsksTheStore(t *testing.T) {
 	url, _, _, st := serving(t, http.NotFoundHandler())
 	if code, _ := get(t, url+"//other.example/healthz"); code != 404 {
@@ -114,7 +114,7 @@ func TestReadyAsksTheStore(t *testing.T) {
 	}
 }
 
-// A copy is made once a night, also by a machine that was off; a broken one is made again.
+// A backup is made once a night, or later if the machine was off. A failed one is retried.
 func TestACopyEachNight(t *testing.T) {
 	made, broken := 0, false
 	b := server.Backups{Folder: t.TempDir(), Write: func(_ context.Context, file string) error {

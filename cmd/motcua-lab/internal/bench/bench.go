@@ -1,9 +1,8 @@
-// Package bench measures the engine end to end over real stores, beside what
-// the store itself allows: the ceiling. Contenders run one after the other in
-// each round, in an order that turns, and a ratio is always to the ceiling of
-// the same round: a machine that is busy for a while slows both.
+// Package bench measures the engine end to end on real databases, and compares it with the ceiling: the rate at which
+// the database itself writes the same rows. The contenders take turns in a rotating order, and each ratio uses the
+// ceiling of the same round, so a temporarily busy machine slows both.
 //
-// It judges nothing, and knows nothing of the command line.
+// The package passes no judgement on the results and knows nothing about the command line.
 //
 //	report, err := bench.Run(ctx, bench.Options{Stores: []string{"sqlite"}})
 package bench
@@ -18,41 +17,35 @@ import (
 	"time"
 )
 
-// Options say what is measured. The zero values are a quick form.
+// Options select what is measured. Zero values select defaults.
 type Options struct {
 	// Stores are "sqlite" and "postgres".
 	Stores []string
-	// URL is an empty PostgreSQL database, as its owner; "" starts a throw-away
-	// server.
+	// URL is the owner's address of an empty PostgreSQL database. If it is "", a temporary server is started.
 	URL string
-	// Districts are the numbers of districts over which the load is spread,
-	// Callers those of callers at a time.
+	// Districts and Callers list the numbers of districts and of concurrent callers to measure.
 	Districts, Callers []int
-	// Time is how long one contender runs in one round; Rounds how often.
+	// Time is how long each contender runs in each of the Rounds.
 	Time   time.Duration
 	Rounds int
-	// Cases is how many cases the load moves, over all its districts.
+	// Cases is the number of cases that the load moves, over all districts.
 	Cases int
-	// History is how many entries of cases long done the journals get before
-	// anything is measured.
+	// History is the number of entries of ended cases that are written first.
 	History int
-	// City, when not 0, measures what people ask of a city with so many cases of the past:
-	// Program, a motcua, serves it. Steady is how long it is then loaded while its memory
-	// is watched. Then nothing else is measured that is not asked for.
+	// City, if not 0, is the number of past cases in a city that Program, a motcua binary, serves. Steady is the length
+	// of the load under which its memory is then sampled. With City, Districts has no default.
 	City    int
 	Program string
 	Steady  time.Duration
-	// Pending, when not 0, measures timers: so many cases wait for an instant
-	// far away while Storm others fall due at one.
+	// Pending, if not 0, turns the timer benchmark on; see TimerResult.
 	Pending, Storm int
-	// Events, when not 0, measures reading: journals for findings, and a foreign
-	// log of so many events.
+	// Events, if not 0, turns the reading benchmark on, and is the size of its foreign log.
 	Events int
-	// Progress, if set, is told how many steps of how many are done.
+	// Progress, if set, is called after each step.
 	Progress func(done, of int)
 }
 
-// Callers of the ceiling: one connection each.
+// ceilingCallers is the number of callers of the ceiling. On PostgreSQL each has its own connection.
 const ceilingCallers = 16
 
 func (o Options) withDefaults() Options {
@@ -70,54 +63,50 @@ func (o Options) withDefaults() Options {
 	return o
 }
 
-// Report is what was measured.
+// Report holds all results.
 type Report struct {
 	Machine Machine        `json:"machine"`
 	Rows    []Row          `json:"rows"`
 	Timers  []TimerResult  `json:"timers,omitempty"`
 	Served  []ServerResult `json:"served,omitempty"`
-	// Reading is null when it was not asked for.
+	// Reading is null if it was not requested.
 	Reading *ReadResult `json:"reading"`
 }
 
-// Row is one contender on one store: "ceiling" or "engine".
+// Row is the result of one contender, "ceiling" or "engine", on one store.
 type Row struct {
 	Store     string `json:"store"`
 	Contender string `json:"contender"`
 	Districts int    `json:"districts"`
 	Callers   int    `json:"callers"`
-	// Ratio is to the ceiling of the same round: the median, with the lowest
-	// and the highest.
+	// Ratio is the rate relative to the ceiling of the same round: the median, lowest and highest of the rounds.
 	Ratio        float64 `json:"ratio"`
 	RatioLowest  float64 `json:"ratio_lowest"`
 	RatioHighest float64 `json:"ratio_highest"`
-	// PerSecond are transitions acknowledged a second, likewise.
+	// PerSecond is the number of acknowledged transitions per second: the median, lowest and highest.
 	PerSecond float64 `json:"per_second"`
 	Lowest    float64 `json:"lowest"`
 	Highest   float64 `json:"highest"`
-	// Commits, Rows, WAL bytes and processor microseconds for one transition;
-	// null where the store does not tell.
+	// Commits, Rows, WAL and CPU are costs per transition. They are null if the store does not report them.
 	Commits *float64 `json:"commits"`
 	Rows    *float64 `json:"rows"`
 	WAL     *float64 `json:"wal_bytes"`
 	CPU     *float64 `json:"cpu_us"`
-	// P50 and P99 are how long a caller waited, in milliseconds.
+	// P50 and P99 are latencies in milliseconds.
 	P50 float64 `json:"p50_ms"`
 	P99 float64 `json:"p99_ms"`
 }
 
-// gcPercent is GOGC as a server does well to set it: what lives is small beside
-// what each command allocates. It costs some 100 MB and saves a tenth of the
-// processor time.
+// gcPercent is the GOGC that suits a server, whose live heap is small compared with what commands allocate. It costs
+// about 100 MB and saves a tenth of the CPU time.
 const gcPercent = 400
 
-// Run measures. What it makes it removes; a database of the caller's keeps the
-// cases.
+// Run runs the benchmarks. It removes the databases that it creates; a database at Options.URL keeps the cases.
 func Run(ctx context.Context, o Options) (Report, error) {
 	o = o.withDefaults()
 	r := Report{Machine: thisMachine()}
 	steps := &progress{report: o.Progress, total: o.stepCount()}
-	if o.Events > 0 { // first: memory that stores took is not its own
+	if o.Events > 0 { // first, so that the stores do not count towards its peak memory
 		var err error
 		if r.Reading, err = measureReading(ctx, o, steps); err != nil {
 			return r, fmt.Errorf("reading: %w", err)
@@ -170,14 +159,14 @@ func measureStore(ctx context.Context, o Options, p database, r *Report, steps *
 	return nil
 }
 
-// contender is what takes its turn in a round.
+// contender is the ceiling, or the engine with some number of callers.
 type contender struct {
 	row     Row
 	run     func(ctx context.Context, callers int, warm, measured time.Duration) (sample, error)
 	samples []sample
 }
 
-// compare measures the ceiling and the engine over so many districts.
+// compare measures the ceiling and the engine with the load spread over some districts.
 func compare(ctx context.Context, o Options, p database, districts int, steps *progress) ([]Row, error) {
 	c, err := newFixture(ctx, o, p, districts)
 	if err != nil {
@@ -215,7 +204,7 @@ func compare(ctx context.Context, o Options, p database, districts int, steps *p
 	return rows, nil
 }
 
-// summarise makes the row of a contender's rounds.
+// summarise summarises the rounds of a contender.
 func (k *contender) summarise(ceiling []sample) Row {
 	var ratios, rates, p50, p99 []float64
 	for i, l := range k.samples {
@@ -247,13 +236,12 @@ func (k *contender) perTransition(cost func(sample) int64) *float64 {
 	return new(median(all))
 }
 
-// medianAndRange is the median with the lowest and the highest.
 func medianAndRange(all []float64) (median, lowest, highest float64) {
 	s := slices.Sorted(slices.Values(all))
 	return s[len(s)/2], s[0], s[len(s)-1]
 }
 
-// progress tells how far a run has come.
+// progress counts the steps for Options.Progress.
 type progress struct {
 	report       func(done, of int)
 	count, total int

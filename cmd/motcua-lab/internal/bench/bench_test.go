@@ -11,7 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// tiny is a measurement that is over at once.
+// tiny are the options of a quick benchmark.
 var tiny = Options{Districts: []int{2}, Callers: []int{1, 4}, Time: 400 * time.Millisecond, Rounds: 3, Cases: 600, Pending: 200, Storm: 100}
 
 func TestRun(t *testing.T) {
@@ -64,8 +64,7 @@ func TestRun(t *testing.T) {
 	}
 }
 
-// What a storm is made of are cases like any other: they fire, once each, and
-// an audit finds nothing.
+// The cloned cases of a storm are valid: each fires once, and they pass an audit.
 func TestACopyIsACase(t *testing.T) {
 	p, err := openDatabase(t.Context(), "sqlite", tiny)
 	if err != nil {
@@ -86,7 +85,7 @@ func TestACopyIsACase(t *testing.T) {
 	}
 }
 
-// A long history is one of cases that are done; those that move are new.
+// The history consists of ended cases; the load moves new ones.
 func TestHistoryIsDone(t *testing.T) {
 	o := tiny
 	o.History = 2*entriesPerPastCase + 1

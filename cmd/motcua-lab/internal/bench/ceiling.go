@@ -118,7 +118,7 @@ func checkMoved(result sql.Result, err error) error {
 	return nil
 }
 
-// connection is a [sql.Conn], or a [sql.DB] that has only one.
+// connection is a [sql.Conn], or a [sql.DB] with a single connection.
 type connection interface {
 	ExecContext(ctx context.Context, statement string, args ...any) (sql.Result, error)
 	QueryContext(ctx context.Context, statement string, args ...any) (*sql.Rows, error)
@@ -133,11 +133,9 @@ func execAll(ctx context.Context, on connection, statements []string) error {
 	return nil
 }
 
-// copySummaries gives other districts the summaries of one, with their counts: so a benchmark
-// fills a city. All is done on one connection; the tables stand in schema, which ends in a
-// point or is "". No name has a quote. indexes is a query for the names and statements of
-// the indexes of the table summary: they are made anew at the end, which takes far less
-// than to keep them all the while.
+// copySummaries fills a city by copying the summaries and tallies of one district to others. The schema is "" or ends
+// in a dot, and no name contains a quote. The query indexes returns the names and definitions of the summary table's
+// indexes, which are dropped and rebuilt because that is much faster than maintaining them.
 func copySummaries(ctx context.Context, on connection, indexes, schema, from string, to []string) error {
 	rows, err := on.QueryContext(ctx, indexes)
 	if err != nil {
@@ -158,7 +156,7 @@ func copySummaries(ctx context.Context, on connection, indexes, schema, from str
 		before = append(before,
 			fmt.Sprintf(`create temp table one_%[2]s as select * from %[1]s%[2]s where district_id = (select district_id from %[1]sdistrict where name = '%[3]s')`, schema, table, from),
 			fmt.Sprintf(`alter table one_%s drop column district_id`, table))
-		for _, name := range to { // each a transaction, so that no log has to hold them all
+		for _, name := range to { // one transaction each, to keep the WAL small
 			before = append(before, fmt.Sprintf(`insert into %[1]s%[2]s select d.district_id, o.* from %[1]sdistrict d cross join one_%[2]s o where d.name = '%[3]s'`, schema, table, name))
 		}
 		before = append(before, `drop table one_`+table)

@@ -11,8 +11,7 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// The ceiling writes what the engine writes: as many bytes, and as many
-// columns that an index holds change.
+// The ceiling writes as many bytes as the engine, and changes indexed columns as it does.
 func TestTheCeilingWritesTheSameRows(t *testing.T) {
 	for _, name := range []string{"sqlite", "postgres"} {
 		t.Run(name, func(t *testing.T) {
@@ -70,7 +69,7 @@ func TestTheCeilingWritesTheSameRows(t *testing.T) {
 	}
 }
 
-func TestTallyTellsAverages(t *testing.T) {
+func TestWriteCounterAverages(t *testing.T) {
 	var y writeCounter
 	if _, _, ok := y.typicalMove(); ok {
 		t.Error("it knows rows before any were written")

@@ -15,19 +15,17 @@ import (
 	"github.com/motcua/motcua/engine/access"
 )
 
-// client is a server as programs reach it: by a socket of this machine, each officer with a
-// token.
+// client calls the server over HTTP, with a token for each officer.
 type client struct {
 	url    string
 	http   *http.Client
 	tokens map[string]string // by district and officer
 }
 
-// issueTokens gives the officers of districts their tokens.
-func (w *client) issueTokens(ctx context.Context, people *access.Access, districts []string) (err error) {
+func (w *client) issueTokens(ctx context.Context, auth *access.Access, districts []string) (err error) {
 	for _, district := range districts {
 		for _, officer := range []string{"an", "binh"} {
-			if w.tokens[district+officer], _, err = people.NewToken(ctx, district, officer, 24*time.Hour); err != nil {
+			if w.tokens[district+officer], _, err = auth.NewToken(ctx, district, officer, 24*time.Hour); err != nil {
 				return err
 			}
 		}
@@ -40,7 +38,7 @@ func (w *client) sendAs(ctx context.Context, district, officer, method, path, bo
 	return w.send(ctx, w.tokens[district+officer], method, path, body)
 }
 
-// send sends a request and reads the answer to its end.
+// send sends a request and reads the whole response.
 func (w *client) send(ctx context.Context, token, method, path, body string) error {
 	r, err := http.NewRequestWithContext(ctx, method, w.url+path, strings.NewReader(body))
 	if err != nil {
@@ -53,22 +51,22 @@ func (w *client) send(ctx context.Context, token, method, path, body string) err
 	}
 	defer a.Body.Close()
 	if a.StatusCode/100 != 2 {
-		said, _ := io.ReadAll(a.Body) // it is said as far as it came
-		return fmt.Errorf("%s %s: %d %s", method, path, a.StatusCode, said)
+		text, _ := io.ReadAll(a.Body) // a partial body will do
+		return fmt.Errorf("%s %s: %d %s", method, path, a.StatusCode, text)
 	}
 	_, err = io.Copy(io.Discard, a.Body)
 	return err
 }
 
-// move is a command over HTTP.
+// move sends a command over HTTP.
 func (w *client) move(ctx context.Context, cmd engine.Command) error {
 	return w.sendAs(ctx, cmd.District, cmd.Actor, http.MethodPost, "/api/v1/cases/"+cmd.Case+"/commands", `{"event": "`+cmd.Event+`"}`)
 }
 
-// serverProcess is a program that was started here.
+// serverProcess is a running `motcua serve`.
 type serverProcess struct{ *exec.Cmd }
 
-// start runs `motcua serve` on a database, and finds out where it answers.
+// start starts `motcua serve` on a database and reads its URL.
 func (w *client) start(ctx context.Context, program, db, papers string) (*serverProcess, error) {
 	r := &serverProcess{exec.CommandContext(ctx, program, "serve", "--json", "--db", db, "--papers", papers, "--listen", "127.0.0.1:0")}
 	r.Cancel = func() error { return r.Process.Signal(syscall.SIGTERM) }
@@ -89,6 +87,6 @@ func (w *client) start(ctx context.Context, program, db, papers string) (*server
 }
 
 func (r *serverProcess) stop() error {
-	_ = r.Process.Signal(syscall.SIGTERM) // it may have ended by itself, as Wait tells
+	_ = r.Process.Signal(syscall.SIGTERM) // if it has exited already, Wait reports why
 	return r.Wait()
 }

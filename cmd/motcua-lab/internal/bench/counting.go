@@ -9,12 +9,12 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// writeCounter is what a store was asked to write.
+// writeCounter records what a store was asked to write.
 type writeCounter struct {
 	mu            sync.Mutex
 	commits, rows int64
-	moved         [2]store.Row // the last row with an even and an odd sequence
-	entry         store.Record // the last of a move
+	moved         [2]store.Row // the latest rows with an even and an odd sequence number
+	entry         store.Record // the latest entry of a move
 	docs, entries average
 }
 
@@ -22,7 +22,7 @@ type average struct{ sum, n int }
 
 func (a *average) add(v int) { a.sum, a.n = a.sum+v, a.n+1 }
 
-// commit notes a commit. A commit of the ceiling's, two rows, has no changes.
+// commit records a commit. The ceiling passes no changes.
 func (t *writeCounter) commit(changes []store.Change, rows int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -41,30 +41,29 @@ func (t *writeCounter) commit(changes []store.Change, rows int64) {
 		}
 	}
 	for i, c := range last {
-		if c != nil { // its bytes are the engine's, which may use them again
+		if c != nil { // the engine may reuse its buffers
 			t.moved[i], t.entry = c.Row, c.Entries[0]
 			t.moved[i].Doc, t.entry.Bytes = bytes.Clone(c.Row.Doc), bytes.Clone(c.Entries[0].Bytes)
 		}
 	}
 }
 
-// reset begins to count anew.
+// reset resets the totals.
 func (t *writeCounter) reset() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.commits, t.rows = 0, 0
 }
 
-// totals is how much was written since.
+// totals returns the commits and rows since the last reset.
 func (t *writeCounter) totals() (commits, rows int64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.commits, t.rows
 }
 
-// typicalMove is what moved cases looked like since it was last asked: the rows after
-// two moves, and an entry, each as long as all were on average. False while
-// none moved.
+// typicalMove returns the two rows that a moved case alternates between, and an entry, resized to the averages since
+// its last successful call. It returns false until both rows have been seen.
 func (t *writeCounter) typicalMove() (rows [2]store.Row, entry store.Record, ok bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -80,7 +79,7 @@ func (t *writeCounter) typicalMove() (rows [2]store.Row, entry store.Record, ok 
 	return rows, entry, true
 }
 
-// resize repeats or cuts b to n bytes.
+// resize repeats or truncates b to n bytes.
 func resize(b []byte, n int) []byte {
 	out := make([]byte, 0, n+len(b))
 	for len(out) < n {
@@ -89,11 +88,11 @@ func resize(b []byte, n int) []byte {
 	return out[:n]
 }
 
-// countingStore tells a tally of what a store is asked to write.
+// countingStore reports the commits of a store to a writeCounter.
 type countingStore struct {
 	store.Store
 	counter *writeCounter
-	after   func() // each commit
+	after   func() // called after each commit
 }
 
 // Commit implements [store.Committer].
@@ -104,8 +103,8 @@ func (c *countingStore) Commit(ctx context.Context, changes []store.Change) ([]s
 	return out, err
 }
 
-// rowsOf is how many rows a batch writes: of each change the case, its entries
-// and what lies beside them, of each district its place and the instant.
+// rowsOf returns the number of rows that a batch writes: the case, entries and private values of each change, and for
+// each district its log position and the instant.
 func rowsOf(changes []store.Change) (n int64) {
 	districts := map[string]bool{}
 	for i := range changes {
@@ -115,7 +114,7 @@ func rowsOf(changes []store.Change) (n int64) {
 	return n + int64(2*len(districts))
 }
 
-// countingWallStore is a counting whose store has a clock of its own.
+// countingWallStore is a countingStore whose store has a wall clock.
 type countingWallStore struct{ *countingStore }
 
 // WallTime implements [store.WallClock].
@@ -123,8 +122,7 @@ func (c countingWallStore) WallTime(ctx context.Context) (time.Time, error) {
 	return c.Store.(store.WallClock).WallTime(ctx)
 }
 
-// reconnect gives a counted store, which nobody uses just now, the connections
-// of another of its kind.
+// reconnect makes an idle counting store use the connections of another one of the same type.
 func reconnect(s, other store.Store) {
 	switch s := s.(type) {
 	case countingWallStore:
@@ -134,7 +132,7 @@ func reconnect(s, other store.Store) {
 	}
 }
 
-// newCountingStore wraps a store; after is called after each commit.
+// newCountingStore wraps a store. It calls after at the end of each commit.
 func newCountingStore(s store.Store, t *writeCounter, after func()) store.Store {
 	c := &countingStore{Store: s, counter: t, after: after}
 	if _, ok := s.(store.WallClock); ok {

@@ -8,24 +8,24 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// database is a database that is measured.
+// database is a database under measurement.
 type database interface {
 	name() string
 	version(ctx context.Context) (string, error)
-	// open connects anew.
+	// open opens a store with new connections.
 	open(ctx context.Context) (store.Store, error)
-	// newCeiling makes what the database itself allows, over these districts.
+	// newCeiling copies the cases of the districts for a ceiling.
 	newCeiling(ctx context.Context, districts []string) (*ceiling, error)
-	// measure adds to a load what it cost the database.
+	// measure calls run and adds the costs in the database to its sample.
 	measure(ctx context.Context, run func() (sample, error)) (sample, error)
-	// vacuum brings the database to rest before a comparison.
+	// vacuum updates statistics and the visibility map, as autovacuum would in time.
 	vacuum(ctx context.Context) error
-	// address is what motcua takes as --db.
+	// address returns the value for motcua's --db.
 	address() string
-	// copySummaries gives other districts the summaries that one has.
+	// copySummaries copies the summaries of one district to others.
 	copySummaries(ctx context.Context, from string, to []string) error
-	// holdSnapshot keeps an old snapshot open, as a long report does; nil where there
-	// is nothing to hold.
+	// holdSnapshot keeps a snapshot open, as a long report does. release is nil if the database has no snapshots to
+	// hold.
 	holdSnapshot(ctx context.Context) (release func(), err error)
 	close()
 }

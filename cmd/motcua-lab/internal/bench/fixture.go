@@ -15,9 +15,8 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// procedureFile is a procedure on which a case can move for ever: to the checker
-// and, since the applicant is waited for, back. It has what the real ones
-// have: a clock for the case, one for each visit, a guard on its data.
+// procedureFile is a procedure in which a case can alternate between two states for ever. Like real ones, it has a
+// clock, a limit for each visit, and a guard on its data.
 const procedureFile = `language: 1
 procedure: bench
 version: 1
@@ -46,7 +45,7 @@ states:
   done: {title: Xong | Done, outcome: done}
 `
 
-// districtFile is where the bench's cases are.
+// districtFile is the template of every district. NAME stands for its name.
 const districtFile = `language: 1
 district: NAME
 calendar: vietnam
@@ -62,25 +61,25 @@ func opening(procedure, district string) engine.Opening {
 	return engine.Opening{Procedure: procedure, Command: engine.Command{District: district, Actor: "an", Values: map[string]string{"copies": "3"}}}
 }
 
-// fixture is the districts and cases of one load, and the engine that moves them:
-// one for all runs, which remembers what a node at work does.
+// fixture holds the districts and cases of a load. One engine serves all rounds, so its cache is warm, as on a busy
+// node.
 type fixture struct {
 	db        database
 	engine    *engine.Engine
-	store     store.Store // the engine's, connected anew for each run
+	store     store.Store // the engine's store, reconnected for each round
 	districts []string
 	cases     []benchCase
 }
 
-// benchCase is a case that goes back and forth. One caller at a time moves it.
+// benchCase is a case that goes back and forth. Only the holder of mu moves it.
 type benchCase struct {
 	mu        sync.Mutex
 	district  string
 	id        string
-	isWaiting bool // it waits for the applicant
+	isWaiting bool // in the state supply
 }
 
-// openEngine opens an engine on a fresh store of the place.
+// openEngine opens an engine on a new connection to the database. If now is not nil, it replaces the real clock.
 func openEngine(ctx context.Context, p database, now func() time.Time) (*engine.Engine, store.Store, error) {
 	s, err := p.open(ctx)
 	if err != nil {
@@ -91,7 +90,7 @@ func openEngine(ctx context.Context, p database, now func() time.Time) (*engine.
 		Procedures: func(string) ([]byte, error) { return []byte(procedureFile), nil },
 	}
 	if now != nil {
-		c.Skew = -1 // the bench's clock is its own
+		c.Skew = -1 // the database's clock is not compared with ours
 	}
 	e, err := engine.Open(ctx, c)
 	if err != nil {
@@ -100,7 +99,7 @@ func openEngine(ctx context.Context, p database, now func() time.Time) (*engine.
 	return e, s, err
 }
 
-// newFixture makes districts and opens cases in them, in turn.
+// newFixture loads districts and opens cases in them, round-robin.
 func newFixture(ctx context.Context, o Options, p database, districts int) (*fixture, error) {
 	e, s, err := openEngine(ctx, p, nil)
 	if err != nil {
@@ -121,7 +120,7 @@ func newFixture(ctx context.Context, o Options, p database, districts int) (*fix
 	if err := c.openCases(ctx, e); err != nil {
 		return nil, err
 	}
-	// So much that the ceiling knows what moved cases look like.
+	// Move enough cases for the ceiling to learn their typical size.
 	for moved := 0; moved < len(c.cases); {
 		l, err := runLoad(ctx, 256, 0, o.Time, c.moveRandomCase(ctx, direct(e)))
 		if err != nil {
@@ -132,11 +131,9 @@ func newFixture(ctx context.Context, o Options, p database, districts int) (*fix
 	return c, nil
 }
 
-// entriesPerPastCase is how many entries a case of the past has, from its opening to its end.
 const entriesPerPastCase = 20
 
-// writeHistory writes a history of at least so many entries, as offices do: by cases
-// that went their way and are done.
+// writeHistory runs cases to their end until the journals have at least the given number of entries.
 func (c *fixture) writeHistory(ctx context.Context, e *engine.Engine, entries int) error {
 	return inParallel((entries+entriesPerPastCase-1)/entriesPerPastCase, func(i int) error {
 		k := benchCase{district: c.districts[i%len(c.districts)]}
@@ -152,7 +149,6 @@ func (c *fixture) writeHistory(ctx context.Context, e *engine.Engine, entries in
 	})
 }
 
-// openCases opens the cases.
 func (c *fixture) openCases(ctx context.Context, e *engine.Engine) error {
 	return inParallel(len(c.cases), func(i int) error {
 		c.cases[i].district = c.districts[i%len(c.districts)]
@@ -160,7 +156,7 @@ func (c *fixture) openCases(ctx context.Context, e *engine.Engine) error {
 	})
 }
 
-// inParallel does n things, 256 at a time, until one fails.
+// inParallel calls do for 0 to n-1, 256 at a time, until a call fails.
 func inParallel(n int, do func(i int) error) error {
 	var all sync.WaitGroup
 	var next atomic.Int64
@@ -189,7 +185,7 @@ func (c *fixture) run(ctx context.Context, callers int, warm, measured time.Dura
 	return runLoad(ctx, callers, warm, measured, c.moveRandomCase(ctx, direct(c.engine)))
 }
 
-// mover gives a command, however it gets to the engine.
+// mover sends a command, directly or over HTTP.
 type mover func(context.Context, engine.Command) error
 
 func direct(e *engine.Engine) mover {
@@ -199,7 +195,7 @@ func direct(e *engine.Engine) mover {
 	}
 }
 
-// moveRandomCase moves a case that nobody else is moving, chosen at random.
+// moveRandomCase returns an action that moves a random case that no other caller is moving.
 func (c *fixture) moveRandomCase(ctx context.Context, do mover) func(int) error {
 	return func(int) error {
 		k := &c.cases[rand.IntN(len(c.cases))]
@@ -217,7 +213,7 @@ func (k *benchCase) open(ctx context.Context, e *engine.Engine) error {
 	return err
 }
 
-// move sends the case to the other of its two states.
+// move moves the case to the other of its two states.
 func (k *benchCase) move(ctx context.Context, do mover) error {
 	event, actor := "ask", "binh"
 	if k.isWaiting {

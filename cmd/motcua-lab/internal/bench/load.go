@@ -9,11 +9,11 @@ import (
 	"time"
 )
 
-// sample is one run of one contender.
+// sample is the measurement of one contender in one round.
 type sample struct {
-	measured  int           // transitions acknowledged while it was measured
-	duration  time.Duration // the measure
-	total     int           // with those of the warm-up
+	measured  int           // transitions acknowledged during the measurement
+	duration  time.Duration // of the measurement
+	total     int           // transitions including the warm-up
 	latencies []time.Duration
 	commits   int64
 	rows      int64
@@ -23,7 +23,7 @@ type sample struct {
 
 func (l *sample) rate() float64 { return float64(l.measured) / l.duration.Seconds() }
 
-// quantile of the waits, by nearest rank, in milliseconds.
+// quantile returns a percentile of the latencies, by nearest rank, in milliseconds.
 func (l *sample) quantile(p int) float64 {
 	if len(l.latencies) == 0 {
 		return 0
@@ -32,8 +32,8 @@ func (l *sample) quantile(p int) float64 {
 	return l.latencies[max(0, (p*len(l.latencies)+99)/100-1)].Seconds() * 1000
 }
 
-// runLoad has callers act without pause: a warm-up, in which each acts at least
-// once and caches fill, then the measure, which goes on until something was done.
+// runLoad has callers act in a closed loop. The warm-up lasts until every caller has acted at least once, and the
+// measurement until at least one action has completed.
 func runLoad(ctx context.Context, callers int, warm, measured time.Duration, act func(caller int) error) (sample, error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
@@ -41,11 +41,11 @@ func runLoad(ctx context.Context, callers int, warm, measured time.Duration, act
 	var mu sync.Mutex
 	var failed error
 	var measuring atomic.Bool
-	var warmed, counted atomic.Int64 // callers that have acted; acts that count
+	var warmed, counted atomic.Int64 // callers that have acted; measured actions
 	var all sync.WaitGroup
 	for w := range callers {
 		all.Go(func() {
-			var waits []time.Duration
+			var latencies []time.Duration
 			total := 0
 			for ctx.Err() == nil {
 				from := time.Now()
@@ -59,15 +59,15 @@ func runLoad(ctx context.Context, callers int, warm, measured time.Duration, act
 				if total++; total == 1 {
 					warmed.Add(1)
 				}
-				if measuring.Load() { // what ends within counts: as much was begun before as ends after
-					waits = append(waits, time.Since(from))
+				if measuring.Load() { // an action counts when it ends, so the two edges cancel out
+					latencies = append(latencies, time.Since(from))
 					counted.Add(1)
 				}
 			}
 			mu.Lock()
 			defer mu.Unlock()
 			l.total += total
-			l.latencies = append(l.latencies, waits...)
+			l.latencies = append(l.latencies, latencies...)
 		})
 	}
 	for sleep(ctx, warm); ctx.Err() == nil && warmed.Load() < int64(callers); {
@@ -84,7 +84,7 @@ func runLoad(ctx context.Context, callers int, warm, measured time.Duration, act
 	all.Wait()
 	l.measured = len(l.latencies)
 	if failed == nil && l.measured == 0 {
-		failed = context.Cause(ctx) // it was ended from outside
+		failed = context.Cause(ctx) // the caller cancelled
 	}
 	return l, failed
 }

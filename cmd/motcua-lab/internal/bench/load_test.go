@@ -9,16 +9,14 @@ import (
 	"time"
 )
 
-// A slow start is no part of the measure, and an act counts in the time in
-// which it ends: the rate is that of the store, whatever is under way at
-// either edge.
-func TestDriveMeasuresTheSteadyRate(t *testing.T) {
+// A slow start is not measured, and an action counts when it ends, so the edges do not distort the rate.
+func TestRunLoadMeasuresTheSteadyRate(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const callers, each = 8, 40 * time.Millisecond
 		var first [callers]atomic.Bool
 		l, err := runLoad(t.Context(), callers, 0, 400*time.Millisecond, func(w int) error {
 			if !first[w].Swap(true) {
-				time.Sleep(300*time.Millisecond + 500*time.Microsecond) // not as the measure begins
+				time.Sleep(300*time.Millisecond + 500*time.Microsecond) // avoids ending exactly when the measurement starts
 			}
 			time.Sleep(each)
 			return nil
@@ -32,8 +30,8 @@ func TestDriveMeasuresTheSteadyRate(t *testing.T) {
 	})
 }
 
-// What takes longer than the time given is measured all the same.
-func TestDriveWaitsForTheFirst(t *testing.T) {
+// An action that takes longer than the measurement is still measured.
+func TestRunLoadWaitsForTheFirst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l, err := runLoad(t.Context(), 1, 0, time.Millisecond, func(int) error { time.Sleep(50 * time.Millisecond); return nil })
 		if err != nil || l.measured != 1 || l.duration < 49*time.Millisecond || l.duration > 51*time.Millisecond {
@@ -42,7 +40,7 @@ func TestDriveWaitsForTheFirst(t *testing.T) {
 	})
 }
 
-func TestDriveEndsWithItsContext(t *testing.T) {
+func TestRunLoadEndsWithItsContext(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if _, err := runLoad(ctx, 2, time.Minute, time.Minute, func(int) error { return nil }); !errors.Is(err, context.Canceled) {

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// Machine says where figures come from.
+// Machine describes the machine that was measured.
 type Machine struct {
 	CPU    string   `json:"cpu"`
 	Cores  int      `json:"cores"`
@@ -21,12 +21,16 @@ type Machine struct {
 }
 
 func thisMachine() Machine {
-	return Machine{CPU: procField("/proc/cpuinfo", "model name"), Cores: runtime.NumCPU(), OS: runtime.GOOS + "/" + runtime.GOARCH, Go: runtime.Version()}
+	return Machine{
+		CPU: procField("/proc/cpuinfo", "model name"), Cores: runtime.NumCPU(),
+		OS: runtime.GOOS + "/" + runtime.GOARCH, Go: runtime.Version(),
+	}
 }
 
-// resetPeakMemory has Linux count the peak of this process's memory anew.
+// resetPeakMemory resets Linux's record of this process's peak memory.
 func resetPeakMemory() { _ = os.WriteFile("/proc/self/clear_refs", []byte("5"), 0) }
 
+// peakMemory returns the peak resident memory of a process in bytes, or nil if the system does not report it.
 func peakMemory(pid int) *int64 {
 	kib, err := strconv.ParseInt(strings.TrimSuffix(procField(fmt.Sprintf("/proc/%d/status", pid), "VmHWM"), " kB"), 10, 64)
 	if err != nil {
@@ -46,7 +50,7 @@ func procField(file, field string) string {
 	return ""
 }
 
-// ownCPU is the processor time of this process.
+// ownCPU returns the CPU time of this process.
 func ownCPU() time.Duration {
 	var u syscall.Rusage
 	if syscall.Getrusage(syscall.RUSAGE_SELF, &u) != nil {
@@ -55,15 +59,15 @@ func ownCPU() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// ticksPerSecond a second, as Linux tells processes.
+// ticksPerSecond is the unit of CPU times in /proc.
 const ticksPerSecond = 100
 
-// serverCPU is what the server has used that a session of it belongs to: its
-// parent process, that one's children, and those that have ended.
+// serverCPU returns the CPU time of the PostgreSQL server that a session's process belongs to: the postmaster and its
+// running and ended children.
 func serverCPU(session int) time.Duration {
 	parent, _ := readProcess(session)
 	if name, _ := os.ReadFile(fmt.Sprintf("/proc/%d/comm", parent)); string(name) != "postgres\n" {
-		return 0 // the number of a process on another machine
+		return 0 // the server is on another machine
 	}
 	var total int64
 	stats, _ := filepath.Glob("/proc/[0-9]*/stat")
@@ -82,16 +86,16 @@ func serverCPU(session int) time.Duration {
 	return time.Duration(total) * time.Second / ticksPerSecond
 }
 
-// cpuTicks is processor time in ticks: a process's own, and its ended children's.
+// cpuTicks is the CPU time of a process, and of its ended children.
 type cpuTicks struct{ own, ended int64 }
 
-// readProcess reads a process's parent and times; zeros when it is not here.
+// readProcess returns the parent and CPU time of a process, or zeros if there is no such process.
 func readProcess(pid int) (parent int, u cpuTicks) {
 	b, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
 		return 0, u
 	}
-	_, rest, _ := strings.Cut(string(b), ") ") // the name may hold anything
+	_, rest, _ := strings.Cut(string(b), ") ") // the name may contain spaces
 	f := strings.Fields(rest)
 	if len(f) < 15 {
 		return 0, u

@@ -155,6 +155,7 @@ func (p *postgresDB) readCounters(ctx context.Context) (c serverCounters, err er
 	return c, err
 }
 
+// pgCopies copies the cases and journals of some districts, whose names must contain neither a comma nor a quote.
 const pgCopies = `
 create schema if not exists motcua_ceiling;
 drop table if exists motcua_ceiling.cases, motcua_ceiling.journal;

@@ -26,26 +26,23 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// ReadResult is what was measured of reading histories: our own journals for
-// findings, and a foreign log for its figures.
+// ReadResult is the speed of reading our own journals for findings, and a foreign log for its figures.
 type ReadResult struct {
-	// Folded are entries read a second with all indicators of the standard
-	// framework, Applied those that are only applied to the case: what no fold
-	// can exceed. Both the median of the rounds.
+	// Folded is entries per second with all standard indicators. Applied is entries per second with Apply alone, which
+	// is the upper bound. Both are medians of the rounds.
 	Folded  float64 `json:"folded_per_second"`
 	Applied float64 `json:"applied_per_second"`
-	// Events are those of an XES log, compressed; Seconds from file to figures in
-	// JSON, Floor those to decompress it and find its tags.
+	// Events is the size of a compressed XES log. Seconds is the time from the file to JSON, and Floor the time only to
+	// decompress and tokenise it.
 	Events  int     `json:"events"`
 	Seconds float64 `json:"seconds"`
 	Floor   float64 `json:"floor_seconds"`
 	Ratio   float64 `json:"ratio"`
-	// Peak is the memory of the whole process at its largest meanwhile, in bytes;
-	// null where the system does not tell.
+	// Peak is the peak memory of the whole process in bytes, or null if the system does not report it.
 	Peak *int64 `json:"peak_bytes"`
 }
 
-// measureReading measures both, contenders in turn in every round.
+// measureReading runs each contender once per round.
 func measureReading(ctx context.Context, o Options, steps *progress) (*ReadResult, error) {
 	r := &ReadResult{Events: o.Events / 10 * 10}
 	j, err := newJournal(ctx)
@@ -95,7 +92,7 @@ func measureReading(ctx context.Context, o Options, steps *progress) (*ReadResul
 	return r, nil
 }
 
-// timeRead runs something over the whole log once, in seconds.
+// timeRead returns the seconds that run takes to read the whole log.
 func timeRead(log *os.File, run func(io.Reader) error) (float64, error) {
 	if _, err := log.Seek(0, io.SeekStart); err != nil {
 		return 0, err
@@ -110,7 +107,7 @@ func tokenise(log io.Reader) error {
 	return err
 }
 
-// analyse is what `log analyse --json` does with the units of a log.
+// analyse does what `log analyse --json` does.
 func analyse(in io.Reader) error {
 	cal, err := procedures.Calendar("weekdays")
 	if err != nil {
@@ -133,18 +130,15 @@ func analyse(in io.Reader) error {
 	return json.NewEncoder(io.Discard).Encode(a.Figures("bench.xes.gz"))
 }
 
-// journal is one case of the bench's procedure, long enough to be read again and
-// again.
+// journal is one long case of the benchmark's procedure.
 type journal struct {
 	register *register.State
 	machine  *procedure.Machine
 	entries  []casefile.Entry
 }
 
-// journalDistrict is the district of a journal.
 const journalDistrict = "ward"
 
-// journalRoundTrips is how often the case of a journal goes back and forth.
 const journalRoundTrips = 100
 
 func newJournal(ctx context.Context) (*journal, error) {
@@ -205,10 +199,10 @@ func newJournal(ctx context.Context) (*journal, error) {
 	return j, faults.Err()
 }
 
-// rate reads the journal for a while, and tells how many entries a second.
-func (j *journal) rate(ctx context.Context, lasting time.Duration, read func() error) (float64, error) {
+// rate reads the journal repeatedly and returns the entries per second.
+func (j *journal) rate(ctx context.Context, duration time.Duration, read func() error) (float64, error) {
 	n, from := 0, time.Now()
-	for time.Since(from) < lasting {
+	for time.Since(from) < duration {
 		if err := ctx.Err(); err != nil {
 			return 0, err
 		}

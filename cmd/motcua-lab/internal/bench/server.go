@@ -18,26 +18,26 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// ServerResult is how `motcua serve` answers over one store that has a whole city: Summaries of
-// cases in 120 districts, of which some have Cases that can be read and moved, too.
+// ServerResult is the speed of `motcua serve` on a store that holds a whole city. All 120 districts have summaries;
+// some also have real cases, which can be read and moved.
 type ServerResult struct {
 	Store     string `json:"store"`
 	Districts int    `json:"districts"`
 	Summaries int    `json:"summaries"`
 	Cases     int    `json:"cases"`
-	// FirstAnswer is how many seconds after it was started the server first answered.
+	// FirstAnswer is the number of seconds from the start to the first response.
 	FirstAnswer float64 `json:"first_answer_seconds"`
-	// Peak is the most memory that it held, in bytes; null where the system does not tell.
+	// Peak is the server's peak memory in bytes, or null if the system does not report it.
 	Peak      *int64    `json:"peak_bytes"`
 	Latencies []Latency `json:"answers"`
-	// Memory is what the server held during a long load, in order.
+	// Memory holds the samples of the steady load, in order.
 	Memory []MemorySample `json:"memory,omitempty"`
-	// Behind is how many seconds after that load the overview told of all that was done;
-	// null when that took longer than the load.
+	// Behind is the number of seconds that the readers needed to catch up after the steady load. It is left out if that
+	// took longer than the load.
 	Behind *float64 `json:"behind_seconds,omitempty"`
 }
 
-// Latency is how long one question takes, asked over HTTP or of the library.
+// Latency is the speed of one query, over HTTP or through the library.
 type Latency struct {
 	Question  string  `json:"question"`
 	Over      string  `json:"over"` // "http" or "engine"
@@ -49,12 +49,12 @@ type Latency struct {
 
 const (
 	cityDistricts = 120
-	busyDistricts = 8 // those with cases behind their summaries
+	busyDistricts = 8 // the districts with real cases
 	fullPage      = 5000
 	queryCount    = 14
 )
 
-// measureServer fills a city, starts the server on it and asks what people ask.
+// measureServer fills a city, starts the server on it, and measures typical queries.
 func measureServer(ctx context.Context, o Options, p database, steps *progress) (s ServerResult, err error) {
 	s = ServerResult{Store: p.name(), Districts: cityDistricts}
 	c, err := newFixture(ctx, o, p, busyDistricts)
@@ -75,17 +75,17 @@ func measureServer(ctx context.Context, o Options, p database, steps *progress) 
 		return s, err
 	}
 	w := &client{http: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 4096}}, tokens: map[string]string{}}
-	people, err := access.New(c.engine, access.Config{})
+	auth, err := access.New(c.engine, access.Config{})
 	if err != nil {
 		return s, err
 	}
-	if err := w.issueTokens(ctx, people, c.districts); err != nil {
+	if err := w.issueTokens(ctx, auth, c.districts); err != nil {
 		return s, err
 	}
-	if w.tokens["auditor"], _, err = people.NewToken(ctx, c.districts[0], "chi", 24*time.Hour); err != nil {
+	if w.tokens["auditor"], _, err = auth.NewToken(ctx, c.districts[0], "chi", 24*time.Hour); err != nil {
 		return s, err
 	}
-	slip, err := c.lookupPath(ctx)
+	lookup, err := c.lookupPath(ctx)
 	if err != nil {
 		return s, err
 	}
@@ -110,7 +110,7 @@ func measureServer(ctx context.Context, o Options, p database, steps *progress) 
 	}
 	s.FirstAnswer = time.Since(began).Seconds()
 	for _, callers := range o.Callers {
-		for _, q := range c.queries(w, slip) {
+		for _, q := range c.queries(w, lookup) {
 			for _, by := range []struct {
 				over string
 				ask  func(context.Context) error
@@ -128,7 +128,7 @@ func measureServer(ctx context.Context, o Options, p database, steps *progress) 
 		}
 	}
 	if o.Steady > 0 {
-		if s.Memory, err = w.runSteadyLoad(ctx, c, c.queries(w, slip)[2:], o.Steady); err != nil {
+		if s.Memory, err = w.runSteadyLoad(ctx, c, c.queries(w, lookup)[2:], o.Steady); err != nil {
 			return s, fmt.Errorf("steady load: %w", err)
 		}
 		if s.Behind, err = w.catchUp(ctx, o.Steady); err != nil {
@@ -139,8 +139,7 @@ func measureServer(ctx context.Context, o Options, p database, steps *progress) 
 	return s, nil
 }
 
-// growToCity gives the city its other districts, and all of them summaries, until there are so
-// many. It returns how many there are.
+// growToCity adds the remaining districts, and about as many summaries as rows. It returns the number of summaries.
 func (c *fixture) growToCity(ctx context.Context, rows int) (int, error) {
 	first := c.districts[0]
 	names := c.districts
@@ -148,7 +147,7 @@ func (c *fixture) growToCity(ctx context.Context, rows int) (int, error) {
 		names = append(names, fmt.Sprintf("city-%03d", i))
 	}
 	for i, name := range names {
-		audit, units := `"`+first+`:audit"`, "units:\n" // the inspectors of the first district see all
+		audit, units := `"`+first+`:audit"`, "units:\n" // the first district's auditors see every district
 		if i == 0 {
 			audit, units = "audit", units+"  audit: {title: Thanh tra | Audit, head: chi, officers: {chi: [auditor]}}\n"
 		}
@@ -177,8 +176,8 @@ func (c *fixture) growToCity(ctx context.Context, rows int) (int, error) {
 	return each*cityDistricts + len(c.cases), c.db.copySummaries(ctx, model, names[:len(names)-1])
 }
 
-// pastSummary is the summary of the nth case of a past year: one in nine was late, and something
-// was found in three of seven. No case lies behind it.
+// pastSummary returns the summary of the nth case of the past year; the case itself does not exist. One in nine was
+// late, and three in seven have findings.
 func pastSummary(n int, edition int64) store.Summary {
 	opened := time.Now().UTC().Truncate(time.Hour).Add(-time.Duration(n%8760+1000) * time.Hour)
 	r := store.Summary{
@@ -194,14 +193,13 @@ func pastSummary(n int, edition int64) store.Summary {
 	return r
 }
 
-// query is what somebody asks of a city, of the library and over HTTP. Pages have no
-// function of the library.
+// query is a request through the library and over HTTP. For pages, engine is nil.
 type query struct {
 	name         string
 	engine, http func(context.Context) error
 }
 
-// lookupPath is where the code on the receipt of a case leads.
+// lookupPath returns the path that the code on a case's receipt leads to.
 func (c *fixture) lookupPath(ctx context.Context) (path string, err error) {
 	k := &c.cases[0]
 	there, err := c.engine.Case(ctx, k.district, k.id)
@@ -212,8 +210,8 @@ func (c *fixture) lookupPath(ctx context.Context) (path string, err error) {
 	return "/lookup?" + url.Values{"number": {there.Number}, "letters": {letters}}.Encode(), err
 }
 
-// queries are asked about the districts that have cases. slip is the address of a receipt.
-func (c *fixture) queries(w *client, slip string) []query {
+// queries returns the queries, which address the districts with real cases. slip is the result of lookupPath.
+func (c *fixture) queries(w *client, lookup string) []query {
 	anyDistrict := func() string { return c.districts[rand.IntN(len(c.districts))] }
 	get := func(officer, path string) func(context.Context) error {
 		return func(ctx context.Context) error {
@@ -259,7 +257,7 @@ func (c *fixture) queries(w *client, slip string) []query {
 			k := one()
 			return w.sendAs(ctx, k.district, "binh", http.MethodGet, "/cases/"+k.id, "")
 		}},
-		{"look-up page", nil, get("an", slip)},
+		{"look-up page", nil, get("an", lookup)},
 		{"move", func(ctx context.Context) error { return c.moveRandomCase(ctx, direct(c.engine))(0) },
 			func(ctx context.Context) error { return c.moveRandomCase(ctx, w.move)(0) }},
 	}

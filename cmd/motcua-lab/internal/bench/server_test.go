@@ -22,8 +22,7 @@ import (
 	"github.com/motcua/motcua/procedures"
 )
 
-// TestMain lets this program be the one that is measured, as motcua serve is: to build
-// that takes longer than all tests here.
+// TestMain lets the test binary stand in for `motcua serve`, because building that takes longer than all tests here.
 func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && os.Args[1] == "serve" {
 		if err := serveFile(os.Args[1+slices.Index(os.Args, "--db")]); err != nil {
@@ -55,7 +54,7 @@ func serveFile(path string) error {
 	if err != nil {
 		return err
 	}
-	doors, err := httpapi.New(e, httpapi.Config{Access: who, Pages: pages})
+	handler, err := httpapi.New(e, httpapi.Config{Access: who, Pages: pages})
 	if err != nil {
 		return err
 	}
@@ -66,7 +65,7 @@ func serveFile(path string) error {
 	if err := json.NewEncoder(os.Stdout).Encode(map[string]string{"url": "http://" + l.Addr().String()}); err != nil {
 		return err
 	}
-	return host.Run(ctx, host.Config{Engine: e, Handler: doors, Listener: l, Log: slog.New(slog.DiscardHandler)})
+	return host.Run(ctx, host.Config{Engine: e, Handler: handler, Listener: l, Log: slog.New(slog.DiscardHandler)})
 }
 
 func TestServed(t *testing.T) {

@@ -13,22 +13,21 @@ import (
 	"time"
 )
 
-// MemorySample is what a server held some time after a long load began, in bytes.
+// MemorySample is the server's memory at one point of a steady load.
 type MemorySample struct {
 	Seconds  float64 `json:"seconds"`
-	Requests int     `json:"requests"` // answered until then
+	Requests int     `json:"requests"` // answered so far
 	Heap     int64   `json:"heap_bytes"`
 	Resident int64   `json:"resident_bytes"`
 }
 
 const (
-	memorySamples = 20 // of one load
+	memorySamples = 20 // per steady load
 	feeds         = 10 // open at a time, each for some seconds
 )
 
-// runSteadyLoad puts a server under the load of a working day, one request after the other:
-// questions, documents, moves, beside feeds that come and go.
-func (w *client) runSteadyLoad(ctx context.Context, c *fixture, ask []query, lasts time.Duration) (all []MemorySample, err error) {
+// runSteadyLoad imitates a working day: queries, uploads and moves, one at a time, while feeds connect and disconnect.
+func (w *client) runSteadyLoad(ctx context.Context, c *fixture, ask []query, duration time.Duration) (all []MemorySample, err error) {
 	ctx, stop := context.WithCancel(ctx)
 	var listening sync.WaitGroup
 	defer listening.Wait()
@@ -37,7 +36,7 @@ func (w *client) runSteadyLoad(ctx context.Context, c *fixture, ask []query, las
 		listening.Go(func() {
 			for ctx.Err() == nil {
 				some, hangUp := context.WithTimeout(ctx, time.Duration(1+rand.IntN(10))*time.Second)
-				_ = w.sendAs(some, c.districts[rand.IntN(len(c.districts))], "an", http.MethodGet, "/api/v1/feed", "") // it ends in the middle
+				_ = w.sendAs(some, c.districts[rand.IntN(len(c.districts))], "an", http.MethodGet, "/api/v1/feed", "") // always ends by its timeout
 				hangUp()
 			}
 		})
@@ -51,10 +50,10 @@ func (w *client) runSteadyLoad(ctx context.Context, c *fixture, ask []query, las
 				return all, err
 			}
 			m.Seconds, m.Requests = passed.Seconds(), answered
-			if all = append(all, m); passed >= lasts {
+			if all = append(all, m); passed >= duration {
 				return all, nil
 			}
-			next = passed.Truncate(lasts/memorySamples) + lasts/memorySamples
+			next = passed.Truncate(duration/memorySamples) + duration/memorySamples
 		}
 		switch n := answered % 20; {
 		case n < len(ask):
@@ -70,13 +69,12 @@ func (w *client) runSteadyLoad(ctx context.Context, c *fixture, ask []query, las
 	}
 }
 
-// memory reads what a server holds.
 func (w *client) memory(ctx context.Context) (m MemorySample, err error) {
 	all, err := w.metrics(ctx, "go_memstats_heap_inuse_bytes", "process_resident_memory_bytes")
 	return MemorySample{Heap: all[0], Resident: all[1]}, err
 }
 
-// metrics reads figures that a server tells of itself.
+// metrics reads values from the server's /metrics.
 func (w *client) metrics(ctx context.Context, names ...string) ([]int64, error) {
 	values := make([]int64, len(names))
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, w.url+"/metrics", http.NoBody)
@@ -88,22 +86,21 @@ func (w *client) metrics(ctx context.Context, names ...string) ([]int64, error) 
 		return values, err
 	}
 	defer a.Body.Close()
-	told := 0
+	seen := 0
 	for lines := bufio.NewScanner(a.Body); lines.Scan(); {
 		name, value, _ := strings.Cut(lines.Text(), " ")
 		if i := slices.Index(names, name); i >= 0 {
-			n, _ := strconv.ParseFloat(value, 64) // Prometheus' own form
-			values[i], told = int64(n), told+1
+			n, _ := strconv.ParseFloat(value, 64) // the format is trusted
+			values[i], seen = int64(n), seen+1
 		}
 	}
-	if told < len(names) {
+	if seen < len(names) {
 		return values, fmt.Errorf("%s/metrics does not tell %s", w.url, names)
 	}
 	return values, nil
 }
 
-// catchUp waits until the summaries tell of all that was done, but no longer than most, and
-// returns how many seconds that took.
+// catchUp returns the seconds until the readers have caught up, or nil if that takes longer than most.
 func (w *client) catchUp(ctx context.Context, most time.Duration) (*float64, error) {
 	for began := time.Now(); time.Since(began) < most; sleep(ctx, 100*time.Millisecond) {
 		behind, err := w.metrics(ctx, "motcua_behind_entries")

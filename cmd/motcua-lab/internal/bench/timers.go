@@ -14,44 +14,40 @@ import (
 	"github.com/motcua/motcua/engine/store/record"
 )
 
-// TimerResult is what was measured of timers on one store: Pending cases wait for an
-// instant far away while Storm others, over 20 districts, fall due at one.
+// TimerResult is the speed of timers on one store. Pending cases wait for a distant instant while Storm others, in 20
+// districts, fall due at once.
 type TimerResult struct {
 	Store   string `json:"store"`
 	Pending int    `json:"pending"`
 	Storm   int    `json:"storm"`
-	// Seconds until the whole storm had fired on one node, and how many a
-	// second that are.
+	// Seconds is the time that one node needed to fire the whole storm.
 	Seconds   float64 `json:"seconds"`
 	PerSecond float64 `json:"per_second"`
-	// What the store takes to say that nothing is due in any of the districts,
-	// in milliseconds: before the storm, after it, and after a second storm of
-	// a tenth fired while an old snapshot was held; null where there is none to
-	// hold.
+	// These are the milliseconds of a sweep that finds nothing: before the storm, after it, and after a second storm, a
+	// tenth the size, that fired while an old snapshot was held. The last is null for SQLite.
 	EmptyBefore float64  `json:"empty_sweep_before_ms"`
 	EmptyAfter  float64  `json:"empty_sweep_after_ms"`
 	EmptyHeld   *float64 `json:"empty_sweep_old_snapshot_ms"`
-	// Round is a whole round of the engine that finds nothing to do after the
-	// storm, in every district of the database, in milliseconds.
+	// Round is the milliseconds of a whole Settle, over all districts, that finds nothing after the storm.
 	Round float64 `json:"empty_round_ms"`
 }
 
 const (
 	timerDistricts = 20
 	timerSteps     = 5
-	seedBatch      = 500 // cases in a batch that is written beforehand
+	seedBatch      = 500 // cloned cases per commit
 )
 
-// noon is when the cases of a storm are opened, by the clock of the bench.
+// noon is where the benchmark's own clock starts.
 var noon = time.Date(2026, 3, 2, 5, 0, 0, 0, time.UTC)
 
 // timedProcedureFile is a procedure whose cases fall due an hour after they are opened.
-var timedProcedureFile = strings.NewReplacer("procedure: bench", "procedure: timed", "within: 30 working days", "within: 1 hours").Replace(procedureFile)
+var timedProcedureFile = strings.NewReplacer("procedure: bench", "procedure: timed", "within: 30 working days", "within: 1 hours").
+	Replace(procedureFile)
 
-// measureTimers measures what falls due by itself.
 func measureTimers(ctx context.Context, o Options, p database, steps *progress) (TimerResult, error) {
 	t := TimerResult{Store: p.name(), Pending: o.Pending, Storm: o.Storm}
-	var clock atomic.Int64 // the bench's own: a storm does not wait for an hour
+	var clock atomic.Int64 // a fake clock, so that nobody waits an hour for the storm
 	clock.Store(noon.UnixMicro())
 	e, s, err := openEngine(ctx, p, func() time.Time { return time.UnixMicro(clock.Load()) })
 	if err != nil {
@@ -80,7 +76,7 @@ func measureTimers(ctx context.Context, o Options, p database, steps *progress) 
 		if err := seedCases(ctx, e, s, districts, fill.procedure, fill.n); err != nil {
 			return t, err
 		}
-		if err := e.Settle(ctx); err != nil { // the openings' log is read once, and was so long ago
+		if err := e.Settle(ctx); err != nil { // lets the readers catch up before anything is timed
 			return t, err
 		}
 		steps.step()
@@ -99,8 +95,6 @@ func measureTimers(ctx context.Context, o Options, p database, steps *progress) 
 	t.Seconds = time.Since(from).Seconds()
 	t.PerSecond = float64(o.Storm) / t.Seconds
 	steps.step()
-	// A sweep trails the one before by ten minutes: later, what has fired lies
-	// behind it.
 	if t.EmptyAfter, err = emptySweepLater(ctx, e, s, districts, &clock); err != nil {
 		return t, err
 	}
@@ -126,11 +120,10 @@ func measureTimers(ctx context.Context, o Options, p database, steps *progress) 
 	return t, err
 }
 
-// sweepOverlap is how far a sweep reaches back behind the one before.
+// sweepOverlap is how far a sweep reaches back before the previous one.
 const sweepOverlap = 10 * time.Minute
 
-// emptySweepLater measures an empty sweep some time after the last one that found
-// anything, once a sweep has been through everything.
+// emptySweepLater advances the clock until the fired timers are outside the overlap, and then times an empty sweep.
 func emptySweepLater(ctx context.Context, e *engine.Engine, s store.Store, districts []string, clock *atomic.Int64) (float64, error) {
 	now := time.UnixMicro(clock.Add((2 * sweepOverlap).Microseconds())).UTC()
 	if err := e.Settle(ctx); err != nil {
@@ -139,7 +132,7 @@ func emptySweepLater(ctx context.Context, e *engine.Engine, s store.Store, distr
 	return emptySweep(ctx, s, districts, now.Add(-sweepOverlap))
 }
 
-// emptySweep is how long a sweep takes that finds nothing after an instant.
+// emptySweep times a sweep that finds nothing after an instant.
 func emptySweep(ctx context.Context, s store.Store, districts []string, after time.Time) (float64, error) {
 	sweeps := make([]store.Sweep, len(districts))
 	for i, d := range districts {
@@ -151,7 +144,7 @@ func emptySweep(ctx context.Context, s store.Store, districts []string, after ti
 	})
 }
 
-// medianMillis is the median time of something, in milliseconds.
+// medianMillis returns the median duration of do in milliseconds.
 func medianMillis(do func() error) (float64, error) {
 	var all []float64
 	for range 101 {
@@ -164,9 +157,8 @@ func medianMillis(do func() error) (float64, error) {
 	return median(all), nil
 }
 
-// seedCases opens one case in each district by the engine, and copies it under new
-// ids, in turn, until there are n. Every copy is a case like any other, its
-// entry sealed anew.
+// seedCases opens one case per district through the engine, and clones these round-robin until there are n. The clones
+// are valid cases.
 func seedCases(ctx context.Context, e *engine.Engine, s store.Store, districts []string, procedure string, n int) error {
 	models := make([]store.Change, len(districts))
 	for i, d := range districts {
@@ -184,7 +176,7 @@ func seedCases(ctx context.Context, e *engine.Engine, s store.Store, districts [
 		if err != nil {
 			return err
 		}
-		if i/len(models) < store.MaxPerSeries { // a day has room for so many
+		if i/len(models) < store.MaxPerSeries { // the limit of case numbers per day
 			c.Row.Number.Series = models[i%len(models)].Row.Number.Series
 		}
 		if batch = append(batch, c); len(batch) == seedBatch || i == n-1 {
@@ -203,7 +195,7 @@ func seedCases(ctx context.Context, e *engine.Engine, s store.Store, districts [
 	return nil
 }
 
-// readOpenedCase is a case as it was opened.
+// readOpenedCase returns a newly opened case as a change.
 func readOpenedCase(ctx context.Context, s store.Store, district string, id uuid.UUID) (c store.Change, err error) {
 	if c.Row, err = store.Case(ctx, s, district, id); err != nil {
 		return c, err
@@ -217,7 +209,7 @@ func readOpenedCase(ctx context.Context, s store.Store, district string, id uuid
 	return c, nil
 }
 
-// cloneCase is a case like another, under an id of its own.
+// cloneCase copies a case under a new id, with new hashes.
 func cloneCase(m *store.Change) (store.Change, error) {
 	var out store.Change
 	id, err := uuid.NewV7()
@@ -228,7 +220,7 @@ func cloneCase(m *store.Change) (store.Change, error) {
 	if err != nil {
 		return out, err
 	}
-	var head [32]byte // of the entry before
+	var head [32]byte // the hash of the previous entry
 	for i := range m.Entries {
 		entry, err := record.DecodeEntry(m.Entries[i])
 		if err != nil {

@@ -6,9 +6,8 @@ import (
 	"sync"
 )
 
-// walCounter counts what SQLite appends to the log of a database, by the number
-// of the log's last frame, which stands in its index beside the file. Asked
-// after every commit it misses none: a log that begins anew counts from 1.
+// walCounter counts the bytes that SQLite appends to its write-ahead log, from the number of the last frame in the WAL
+// index. It must be polled after every commit, because the frame number restarts at 1 when the log is reset.
 type walCounter struct {
 	path string
 
@@ -18,22 +17,22 @@ type walCounter struct {
 	bytes int64
 }
 
-// frameHeaderSize is the header of a frame; a page follows.
+// frameHeaderSize is the number of bytes before the page in a frame.
 const frameHeaderSize = 24
 
-// reset starts to count, from where the log is now.
+// reset starts counting at the current end of the log.
 func (w *walCounter) reset() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.index != nil {
-		_ = w.index.Close() // only read
+		_ = w.index.Close() // it was only read
 		w.index = nil
 	}
 	_, w.last = w.frame()
 	w.bytes = 0
 }
 
-// poll counts what was appended since it looked last.
+// poll counts the frames since the last poll.
 func (w *walCounter) poll() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -46,15 +45,14 @@ func (w *walCounter) poll() {
 	w.bytes += int64(grown) * (frameHeaderSize + page)
 }
 
-// total is how many bytes that were.
+// total returns the bytes since the last reset.
 func (w *walCounter) total() int64 {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.bytes
 }
 
-// frame reads the size of a page and the number of the last frame: zeros while
-// there is no log.
+// frame returns the page size and the number of the last frame, or zeros if there is no log.
 func (w *walCounter) frame() (page int64, frame uint32) {
 	if w.index == nil {
 		f, err := os.Open(w.path + "-shm")
@@ -73,7 +71,6 @@ func (w *walCounter) frame() (page int64, frame uint32) {
 	return page, binary.NativeEndian.Uint32(head[2:])
 }
 
-// close frees the index.
 func (w *walCounter) close() {
 	w.mu.Lock()
 	defer w.mu.Unlock()

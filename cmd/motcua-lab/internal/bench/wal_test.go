@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// As long as the log was not begun anew its file is as long as was counted.
+// Until the WAL is reset, its file grows by the bytes that are counted.
 func TestTheLogOfSQLiteIsCounted(t *testing.T) {
 	place, err := openDatabase(t.Context(), "sqlite", tiny)
 	if err != nil {
@@ -45,8 +45,8 @@ func TestTheLogOfSQLiteIsCounted(t *testing.T) {
 	}
 }
 
-// A log that begins anew counts from its first frame.
-func TestALogBegunAnewIsCounted(t *testing.T) {
+// After a reset, the WAL is counted from its first frame.
+func TestAResetLogIsCounted(t *testing.T) {
 	path := t.TempDir() + "/x.db"
 	w := walCounter{path: path}
 	defer w.close()
