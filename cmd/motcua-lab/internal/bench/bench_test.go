@@ -19,6 +19,7 @@ func TestRun(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			o := tiny
 			o.Stores, o.Time = []string{name}, 100*time.Millisecond // the timers then summarise every move that was made
+			o.Districts = []int{20}                                 // a whole round then covers twice the districts of a sweep, a margin that noise does not close
 			if name == "postgres" {
 				o.URL = pgtest.Start(t)
 			}
@@ -36,7 +37,7 @@ func TestRun(t *testing.T) {
 			}
 			for i, row := range r.Rows {
 				ceiling := i == 0
-				if row.Store != name || row.Districts != 2 || row.Callers != []int{16, 1, 4}[i] || (row.Contender == "ceiling") != ceiling {
+				if row.Store != name || row.Districts != 20 || row.Callers != []int{16, 1, 4}[i] || (row.Contender == "ceiling") != ceiling {
 					t.Errorf("row %d: %+v", i, row)
 				}
 				if row.PerSecond <= 0 || row.Lowest > row.PerSecond || row.Highest < row.PerSecond || row.P50 > row.P99 || row.P50 <= 0 {
