@@ -15,28 +15,30 @@ import (
 
 func caseDoCmd(a *app) *cobra.Command {
 	return a.commandVerb(a.Say("do HỒ-SƠ SỰ-KIỆN", "do CASE EVENT"), 2,
-		a.Say("Thực hiện một bước (kể cả assign, note, resume, take_back)", "Make a move (assign, note, resume and take_back too)"),
-		func(ctx context.Context, s *session, cmd engine.Command, args []string) (engine.Answer, error) {
-			cmd.Event = args[1]
-			if err := s.resolveLeniently(ctx, engine.NounMove, engine.Scope{District: cmd.District, Case: cmd.Case}, &cmd.Event); err != nil {
-				return engine.Answer{}, err
-			}
-			if officer, set := cmd.Values["officer"]; set && cmd.Event == engine.Assign && cmd.Officer == "" {
-				cmd.Officer = officer
-				delete(cmd.Values, "officer")
-				if err := s.resolveLeniently(ctx, engine.NounOfficer, engine.Scope{District: cmd.District}, &cmd.Officer); err != nil {
-					return engine.Answer{}, err
-				}
-			}
-			if err := s.splitAmounts(ctx, &cmd); err != nil {
-				return engine.Answer{}, err
-			}
-			return s.Do(ctx, cmd)
-		})
+		a.Say("Thực hiện một bước (kể cả assign, note, resume, take_back)", "Make a move (assign, note, resume and take_back too)"), doMove)
 }
 
-// splitAmounts sorts out the flag --set, which takes both values and extensions: it moves those that name a clock to
-// Amounts. It refuses the name of a document, which belongs to --doc.
+// doMove sends the event in args[1], which the user may give by its title.
+func doMove(ctx context.Context, s *session, cmd engine.Command, args []string) (engine.Answer, error) {
+	cmd.Event = args[1]
+	if err := s.resolveLeniently(ctx, engine.NounMove, engine.Scope{District: cmd.District, Case: cmd.Case}, &cmd.Event); err != nil {
+		return engine.Answer{}, err
+	}
+	if officer, set := cmd.Values["officer"]; set && cmd.Event == engine.Assign && cmd.Officer == "" {
+		cmd.Officer = officer
+		delete(cmd.Values, "officer")
+		if err := s.resolveLeniently(ctx, engine.NounOfficer, engine.Scope{District: cmd.District}, &cmd.Officer); err != nil {
+			return engine.Answer{}, err
+		}
+	}
+	if err := s.splitAmounts(ctx, &cmd); err != nil {
+		return engine.Answer{}, err
+	}
+	return s.Do(ctx, cmd)
+}
+
+// splitAmounts moves the values of --set that name a clock to Amounts, because the flag takes both fields and
+// extensions. It refuses the name of a document, which belongs to --doc.
 func (s *session) splitAmounts(ctx context.Context, cmd *engine.Command) error {
 	if len(cmd.Values) == 0 {
 		return nil

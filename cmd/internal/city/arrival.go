@@ -12,31 +12,31 @@ import (
 
 // scheduleArrivals schedules the applications that a district receives, day by day.
 func (c *City) scheduleArrivals(d *district) {
-	var menu []site // each procedure, repeated by its frequency
+	var sites []site // each procedure, repeated by its frequency
 	for _, p := range d.file.Procedures {
 		m := c.models[p.Name]
 		for n := m.frequency(); m.isTopLevel() && n > 0; n-- {
-			menu = append(menu, site{d, m})
+			sites = append(sites, site{d, m})
 		}
 	}
-	if d.quiet || len(menu) == 0 {
+	if d.quiet || len(sites) == 0 {
 		return
 	}
 	rush := c.between(0, c.Weeks-1) // the week with twice as many arrivals
 	for day := range 7 * c.Weeks {
 		midnight := Start.AddDate(0, 0, day)
-		many := c.between(0, 1)
+		count := c.between(0, 1)
 		if d.workingMinutes(midnight, midnight.AddDate(0, 0, 1)) > 0 {
-			many = c.between(c.Daily-1, c.Daily+1)
+			count = c.between(c.Daily-1, c.Daily+1)
 		}
 		if day/7 == rush {
-			many *= 2
+			count *= 2
 		}
-		for range many {
+		for range count {
 			if at, script, ok := c.drawScript(); ok {
 				c.scheduleArrival(at, midnight, script)
 			} else {
-				c.scheduleArrival(pick(c, menu), midnight, routine)
+				c.scheduleArrival(pick(c, sites), midnight, routine)
 			}
 		}
 	}
@@ -144,9 +144,9 @@ func (c *City) withReceiptDate(at site, actor string, f application, script func
 	f.values = values
 	return f, func(p *process) {
 		if days == 1 {
-			p.label(Label{Indicator: m.indicator, From: p.state.Opened, Control: true})
+			p.label(Label{Indicator: m.indicator, From: p.latest.Opened, Control: true})
 		} else {
-			p.labelSince(m.indicator, p.state.Opened, p.state.Holder.Unit)
+			p.labelSince(m.indicator, p.latest.Opened, p.latest.Holder.Unit)
 		}
 		script(p)
 	}

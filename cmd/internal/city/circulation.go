@@ -36,12 +36,12 @@ func returnUnread(p *process) {
 // bounce has two units send a case back and forth the given number of times, or once more.
 func (p *process) bounce(indicator string, times int, d delay) {
 	p.runUntil(func() bool { return p.isWorkDue() && p.canBounce(p.current()) })
-	returner, state, since := p.state.Holder.Unit, p.state.State, p.activeSince
+	returner, state, since := p.latest.Holder.Unit, p.latest.State, p.activeSince
 	for n := range times + p.city.between(0, 1) {
 		p.mustWait(d)
 		p.mustMake(returnsCase)
-		sender := p.state.Holder.Unit
-		p.advanceUntil(d, p.omitOptional, func() bool { return p.state.State == state })
+		sender := p.latest.Holder.Unit
+		p.advanceUntil(d, p.omitOptional, func() bool { return p.latest.State == state })
 		if n+1 >= times {
 			p.labelSince(indicator, since, returner, sender)
 		}
@@ -50,7 +50,7 @@ func (p *process) bounce(indicator string, times int, d delay) {
 
 // advanceUntil makes main moves, each after a delay, until a condition holds.
 func (p *process) advanceUntil(d delay, edit func(*engine.Command), there func() bool) {
-	for p.require(p.state.Outcome == ""); !there(); p.require(p.state.Outcome == "") {
+	for p.require(p.latest.Outcome == ""); !there(); p.require(p.latest.Outcome == "") {
 		p.mustWait(d)
 		p.mustMake(advances, edit)
 	}
@@ -70,9 +70,9 @@ func demandRework(p *process) {
 	last, step, since := "", "", p.activeSince
 	for n := range p.city.intParameter("rework", "times", 3) {
 		p.advanceUntil(afterReading, p.addOptional, func() bool {
-			return p.isWorkDue() && p.canMake(returnsCase) && p.state.Holder.Unit != last && (step == "" || p.returnTarget() == step)
+			return p.isWorkDue() && p.canMake(returnsCase) && p.latest.Holder.Unit != last && (step == "" || p.returnTarget() == step)
 		})
-		if last, step = p.state.Holder.Unit, p.returnTarget(); n == 0 {
+		if last, step = p.latest.Holder.Unit, p.returnTarget(); n == 0 {
 			since = p.activeSince
 		}
 		p.mustWait(afterReading)
@@ -83,14 +83,14 @@ func demandRework(p *process) {
 
 // returnTarget returns the state to which the case can be returned.
 func (p *process) returnTarget() string {
-	return p.target(p.matchingMoves(returnsCase)[0], p.state.State)
+	return p.target(p.matchingMoves(returnsCase)[0], p.latest.State)
 }
 
 // returnUntilRefused returns a case until the loop policy refuses.
 func returnUntilRefused(p *process) {
 	for {
 		p.advanceUntil(afterReading, p.addOptional, func() bool { return p.isWorkDue() && p.canMake(returnsCase) })
-		returner, since := p.state.Holder.Unit, p.activeSince
+		returner, since := p.latest.Holder.Unit, p.activeSince
 		if p.mustWait(afterReading); !p.tryMake(returnsCase) {
 			p.labelSince("loop-refused", since, returner)
 			return
@@ -103,7 +103,7 @@ func breakLoop(p *process) {
 	p.bounce("ping-pong", p.city.intParameter("loop-broken", "returns", 2), afterReading)
 	p.mustWait(afterReading)
 	p.mustMake(returnsCase)
-	breaker, since := p.state.Holder.Unit, p.activeSince
+	breaker, since := p.latest.Holder.Unit, p.activeSince
 	p.mustWait(afterReading)
 	p.mustMake(advances, p.addOptional)
 	p.mainPathOnly = true
@@ -115,12 +115,12 @@ func breakLoop(p *process) {
 func disputeDraft(p *process) {
 	n, drafter, checker, since := 0, "", "", p.activeSince
 	same := func(who *string) { // staff changes may replace an officer
-		p.require(n == 0 || p.state.Holder.Officer == *who)
-		*who = p.state.Holder.Officer
+		p.require(n == 0 || p.latest.Holder.Officer == *who)
+		*who = p.latest.Holder.Officer
 	}
 	for n = range p.city.intParameter("ping-pong-officers", "worked", 3) {
 		p.runUntil(func() bool {
-			if p.isWorkDue() && p.state.Holder.Officer == "" {
+			if p.isWorkDue() && p.latest.Holder.Officer == "" {
 				p.assignee = p.chooseOfficer()
 				p.claim(p.assignee)
 			}
@@ -139,13 +139,13 @@ func disputeDraft(p *process) {
 	}
 	p.claim(drafter)
 	same(&drafter)
-	p.labelSince("ping-pong-officers", since, p.state.Holder.Unit)
+	p.labelSince("ping-pong-officers", since, p.latest.Holder.Unit)
 }
 
 // changeHands has two officers of a unit claim and release a case in turn.
 func changeHands(p *process) {
 	p.runUntil(func() bool {
-		return p.isWorkDue() && p.state.Holder.Officer == "" && len(p.actorsIn(procedure.ByHolder)) > 1
+		return p.isWorkDue() && p.latest.Holder.Officer == "" && len(p.actorsIn(procedure.ByHolder)) > 1
 	})
 	officers := p.actorsIn(procedure.ByHolder)
 	for i := range 3 {
@@ -162,7 +162,7 @@ func passThrough(p *process) {
 }
 
 func (p *process) advanceWithoutWork() {
-	unit, since := p.state.Holder.Unit, p.activeSince
+	unit, since := p.latest.Holder.Unit, p.activeSince
 	p.mustWait(delay{1, 3})
 	p.mustMake(advances, p.omitOptional)
 	p.labelSince("pass-through", since, unit)
@@ -181,7 +181,7 @@ func (p *process) forwardThrough(indicator string, d delay, to ...string) {
 	since := p.activeSince
 	for _, unit := range to {
 		p.mustWait(d)
-		units = append(units, p.state.Holder.Unit)
+		units = append(units, p.latest.Holder.Unit)
 		p.forward(unit)
 	}
 	p.labelSince(indicator, since, units...)
@@ -197,7 +197,7 @@ func (p *process) findPeers(n int) (units []string) {
 		}
 		units = nil
 		for _, u := range p.forwardTargets() {
-			if u.Level == p.unit(p.state.Holder.Unit).Level {
+			if u.Level == p.unit(p.latest.Holder.Unit).Level {
 				units = append(units, u.ID)
 			}
 		}
@@ -210,7 +210,7 @@ func (p *process) findPeers(n int) (units []string) {
 // goRound forwards a case through two units and back to the first.
 func goRound(p *process) {
 	to := p.findPeers(2)
-	p.forwardThrough("cycle", afterReading, to[0], to[1], p.state.Holder.Unit)
+	p.forwardThrough("cycle", afterReading, to[0], to[1], p.latest.Holder.Unit)
 }
 
 // pushOn forwards a case through units that do not want it.
@@ -246,7 +246,7 @@ func transfer(p *process) {
 // bounceBetweenDivisions sends a case back and forth between two divisions, through different units each time.
 func bounceBetweenDivisions(p *process) {
 	p.findPeers(3)
-	here := p.unit(p.state.Holder.Unit)
+	here := p.unit(p.latest.Holder.Unit)
 	var ours, theirs []string
 	for _, u := range p.forwardTargets() {
 		switch {
@@ -275,7 +275,7 @@ func bounceBetweenDivisions(p *process) {
 func (p *process) higherUnits() (units []string) {
 	levels := p.city.framework.Data().Levels
 	for _, u := range p.forwardTargets() {
-		if slices.Index(levels, u.Level) > slices.Index(levels, p.unit(p.state.Holder.Unit).Level) {
+		if slices.Index(levels, u.Level) > slices.Index(levels, p.unit(p.latest.Holder.Unit).Level) {
 			units = append(units, u.ID)
 		}
 	}

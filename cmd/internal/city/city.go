@@ -225,8 +225,8 @@ func (c *City) sweep() error {
 type sender func() (engine.Answer, error)
 
 // send sends a command and counts the answer. A refusal is a result, not an error.
-func (c *City) send(send sender) (engine.Answer, *casefile.Refusal, error) {
-	answer, err := send()
+func (c *City) send(call sender) (engine.Answer, *casefile.Refusal, error) {
+	answer, err := call()
 	if refused, ok := errors.AsType[*engine.RefusedError](err); ok {
 		c.stats.Refused[refused.Refusal.Code]++
 		return answer, refused.Refusal, nil
@@ -267,9 +267,9 @@ type event struct {
 
 // schedule schedules run for an instant, or for now if the instant has passed. The event inherits the current random
 // stream.
-func (c *City) schedule(at time.Time, do func()) {
+func (c *City) schedule(at time.Time, run func()) {
 	c.queue.scheduled++
-	heap.Push(&c.queue, event{later(at, c.now), c.queue.scheduled, c.rng, do})
+	heap.Push(&c.queue, event{later(at, c.now), c.queue.scheduled, c.rng, run})
 }
 
 // eventQueue is a heap of events, the earliest first.
@@ -278,11 +278,9 @@ type eventQueue struct {
 	scheduled int
 }
 
-func (q *eventQueue) Len() int { return len(q.events) }
-
+func (q *eventQueue) Len() int      { return len(q.events) }
 func (q *eventQueue) Swap(i, j int) { q.events[i], q.events[j] = q.events[j], q.events[i] }
-
-func (q *eventQueue) Push(x any) { q.events = append(q.events, x.(event)) }
+func (q *eventQueue) Push(x any)    { q.events = append(q.events, x.(event)) }
 
 func (q *eventQueue) Less(i, j int) bool {
 	return cmp.Or(q.events[i].at.Compare(q.events[j].at), cmp.Compare(q.events[i].seq, q.events[j].seq)) < 0

@@ -36,9 +36,9 @@ func (p *process) declareClosure(day calendar.Date) {
 	late := c.overdueTimers(d)
 	d.lastClosure, d.correctedAt, d.oldCal, d.text = day, c.now, d.cal, addListItem(d.text, "closures", stormClosure(day))
 	p.must(c.reload(d))
-	still := c.overdueTimers(d)
+	stillOverdue := c.overdueTimers(d)
 	for _, l := range late {
-		l.relabel(slices.ContainsFunc(still, func(o overdueTimer) bool { return o.process == l.process && o.clock == l.clock }))
+		l.relabel(slices.ContainsFunc(stillOverdue, func(o overdueTimer) bool { return o.process == l.process && o.clock == l.clock }))
 	}
 	p.observe()
 }
@@ -57,7 +57,7 @@ type overdueTimer struct {
 
 func (c *City) overdueTimers(d *district) (list []overdueTimer) {
 	for _, p := range c.processes {
-		if p.district != d || p.state.Outcome != "" {
+		if p.district != d || p.latest.Outcome != "" {
 			continue
 		}
 		v, err := c.Engine.Case(c.ctx, d.name, p.id)
@@ -78,24 +78,24 @@ func (c *City) overdueTimers(d *district) (list []overdueTimer) {
 
 // relabel corrects the labels of a timer after a closure has moved its due instant. If the timer is no longer overdue,
 // nobody was late, and labels that relied on its expiry become ambiguous.
-func (l overdueTimer) relabel(still bool) {
-	c, mark := l.city, []string{"overdue", "missing-apology"}
+func (l overdueTimer) relabel(stillOverdue bool) {
+	c, indicators := l.city, []string{"overdue", "missing-apology"}
 	if l.clock == procedure.VisitClock {
-		mark = []string{"overdue-step"}
+		indicators = []string{"overdue-step"}
 	}
 	c.labels = slices.DeleteFunc(c.labels, func(o Label) bool {
-		return !still && slices.Contains(mark, o.Indicator) && l.covers(&o)
+		return !stillOverdue && slices.Contains(indicators, o.Indicator) && l.covers(&o)
 	})
 	for i := range c.labels {
 		switch o := &c.labels[i]; {
-		case still && slices.Contains(mark, o.Indicator) && l.covers(o):
+		case stillOverdue && slices.Contains(indicators, o.Indicator) && l.covers(o):
 			o.To = c.now // the finding is made again for the new due instant
-		case !still && slices.Contains(needsExpiredLimit, o.Indicator) && l.covers(o):
+		case !stillOverdue && slices.Contains(needsExpiredLimit, o.Indicator) && l.covers(o):
 			o.Ambiguous = closedAfterwards
 		}
 	}
-	if !still && l.clock != procedure.VisitClock {
-		l.labelSince("lifted-overdue", l.state.Opened, l.pastUnits...)
+	if !stillOverdue && l.clock != procedure.VisitClock {
+		l.labelSince("lifted-overdue", l.latest.Opened, l.pastUnits...)
 	}
 }
 

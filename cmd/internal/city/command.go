@@ -40,7 +40,7 @@ func (p *process) allowed(actor, onBehalfOf string) []casefile.Option {
 func (p *process) move(o *casefile.Option, actor, onBehalfOf string, edits ...func(*engine.Command)) bool {
 	c := p.city
 	cmd := engine.Command{District: p.district.name, Case: p.id, Event: o.Event, Actor: actor, For: onBehalfOf, At: c.now}
-	to := p.target(o.Move, p.state.State)
+	to := p.target(o.Move, p.latest.State)
 	c.fillCommand(&cmd, p.site, o.Move, to)
 	if to != "" && p.pastRoles[p.State(to).Owner] {
 		cmd.Unit = "" // the unit that held it before gets it again
@@ -48,8 +48,8 @@ func (p *process) move(o *casefile.Option, actor, onBehalfOf string, edits ...fu
 	for _, change := range edits {
 		change(&cmd)
 	}
-	before := p.state
-	shelved := p.latePassLabel()
+	before := p.latest
+	latePass := p.latePassLabel()
 	answer, refusal, err := c.sendWithRepairs(&cmd, p.site, o.Move, func() (engine.Answer, error) { return c.Engine.Do(c.ctx, cmd) })
 	p.must(err)
 	if refusal != nil {
@@ -69,8 +69,8 @@ func (p *process) move(o *casefile.Option, actor, onBehalfOf string, edits ...fu
 	if len(answer.Entry.ChildRequests) > 0 || answer.Entry.Outcome != "" {
 		p.must(c.sweep())
 	}
-	if h := &answer.Entry.Holder; shelved.Indicator != "" && !h.IsZero() && (h.Unit != before.Holder.Unit || h.Role != before.Holder.Role) {
-		p.label(shelved)
+	if h := &answer.Entry.Holder; latePass.Indicator != "" && !h.IsZero() && (h.Unit != before.Holder.Unit || h.Role != before.Holder.Role) {
+		p.label(latePass)
 	}
 	p.hasWorked = p.hasWorked || answer.Entry.Kind == casefile.Stayed
 	p.observe()
@@ -85,9 +85,9 @@ func (p *process) noteReturn(e *casefile.Entry) {
 		return
 	}
 	p.bounces++
-	if unit := p.state.Holder.Unit; unit != e.Holder.Unit {
+	if unit := p.latest.Holder.Unit; unit != e.Holder.Unit {
 		if p.returnsByUnit[unit]++; p.returnsByUnit[unit] >= p.city.intParameter("repeated-return", "returns", 4) {
-			p.labelSince("repeated-return", p.state.Opened, unit)
+			p.labelSince("repeated-return", p.latest.Opened, unit)
 		}
 	}
 }

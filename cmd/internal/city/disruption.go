@@ -66,8 +66,8 @@ func (d disruption) schedule(w *workload) {
 
 // drawNeglect draws the script of a letter: a stagnation scenario that is feasible anywhere, its control, or routine.
 func (c *City) drawNeglect() func(*process) {
-	anywhere := slices.DeleteFunc(slices.Clone(stagnationScenarios), func(k scenario) bool { return k.feasible != nil })
-	k := pick(c, anywhere)
+	candidates := slices.DeleteFunc(slices.Clone(stagnationScenarios), func(k scenario) bool { return k.feasible != nil })
+	k := pick(c, candidates)
 	switch chance := c.between(1, 100); {
 	case chance <= c.Rate:
 		return c.scriptFor(casting{&k, false})

@@ -39,10 +39,10 @@ func HabitDistricts(framework *finding.Framework, only string) (files []File) {
 }
 
 // schedule schedules the misconduct and the control in alternating periods.
-func (h habit) schedule(whole *workload) {
-	c, isControl := whole.City, whole.chance(50)
+func (h habit) schedule(all *workload) {
+	c, isControl := all.City, all.chance(50)
 	for week := 0; week+h.weeks <= c.Weeks; week += h.weeks {
-		w := &workload{whole.site, c, Start.AddDate(0, 0, 7*week)}
+		w := &workload{all.site, c, Start.AddDate(0, 0, 7*week)}
 		l := Label{District: w.name, Indicator: h.indicator, From: w.from, To: w.from.AddDate(0, 0, 7*h.weeks)}
 		l.Control = isControl || c.Rate == 0
 		if l.Control {
@@ -56,7 +56,7 @@ func (h habit) schedule(whole *workload) {
 		c.labels = append(c.labels, l)
 		isControl = !isControl
 	}
-	c.scheduleStaffChanges(whole.district)
+	c.scheduleStaffChanges(all.district)
 }
 
 // workload schedules the cases of a district with a habit or a disruption. Most are letters: a letter is due in five

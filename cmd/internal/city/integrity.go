@@ -32,16 +32,16 @@ func (p *process) runUntilCanAsk() {
 // askOnce requests missing papers early, and once.
 func askOnce(p *process) {
 	p.runUntilCanAsk()
-	p.require(p.workingMinutes(p.state.Opened, p.city.now) < workingDay && p.wait(p.shareOfTimeLeft(5, 30)))
+	p.require(p.workingMinutes(p.latest.Opened, p.city.now) < workingDay && p.wait(p.shareOfTimeLeft(5, 30)))
 	p.mustMake(requestsSupplement)
 }
 
 // askLate requests missing papers after the limit for such requests.
 func askLate(p *process) {
 	p.runUntilCanAsk()
-	full, ok := p.limitEnd("late-supplement", "within", p.state.Opened)
+	limitEnd, ok := p.limitEnd("late-supplement", "within", p.latest.Opened)
 	p.require(ok)
-	p.idlePast(func() time.Time { return full }, 9, 16)
+	p.idlePast(func() time.Time { return limitEnd }, 9, 16)
 	p.mustMake(requestsSupplement)
 }
 
@@ -65,7 +65,7 @@ func (p *process) askFor(paper string) {
 // requestablePapers returns the documents that the applicant may supply on request, in random order. It needs two.
 func (p *process) requestablePapers() (papers []string) {
 	for _, mv := range p.matchingMoves(requestsSupplement) {
-		for _, answer := range p.State(p.target(mv, p.state.State)).Moves {
+		for _, answer := range p.State(p.target(mv, p.latest.State)).Moves {
 			for _, n := range answer.Needs {
 				if p.Document(n.Name) != nil && !slices.Contains(papers, n.Name) {
 					papers = append(papers, n.Name)
@@ -88,7 +88,7 @@ func askForSame(p *process) {
 
 // askAgain makes one request more than the law allows.
 func (p *process) askAgain(paper string) {
-	unit, since := p.state.Holder.Unit, p.activeSince
+	unit, since := p.latest.Holder.Unit, p.activeSince
 	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Lacks = []string{paper} })
 	p.labelSince("repeated-supplement", since, unit)
 }
@@ -96,7 +96,7 @@ func (p *process) askAgain(paper string) {
 // askBitByBit requests a second paper that was missing from the start.
 func askBitByBit(p *process) {
 	p.runUntilCanAsk()
-	papers, unit, since := p.requestablePapers(), p.state.Holder.Unit, p.activeSince
+	papers, unit, since := p.requestablePapers(), p.latest.Holder.Unit, p.activeSince
 	p.askFor(papers[0])
 	p.askAgain(papers[1])
 	p.labelSince("piecemeal-supplement", since, unit)
@@ -119,7 +119,7 @@ func apologiseOnce(p *process) {
 // apologiseLate announces a delay on the last day.
 func apologiseLate(p *process) {
 	p.runUntilCanApologise()
-	unit, since := p.state.Holder.Unit, p.activeSince
+	unit, since := p.latest.Holder.Unit, p.activeSince
 	p.idleUntilDeadline()
 	p.mustMake(apologises)
 	p.labelSince("late-apology", since, unit)
@@ -128,7 +128,7 @@ func apologiseLate(p *process) {
 // apologiseAgain promises a new date twice.
 func apologiseAgain(p *process) {
 	apologiseOnce(p)
-	unit, since := p.state.Holder.Unit, p.activeSince
+	unit, since := p.latest.Holder.Unit, p.activeSince
 	p.mustWait(afterReading)
 	p.mustMake(apologises)
 	p.labelSince("second-apology", since, unit)
@@ -171,7 +171,7 @@ func extendUnduly(p *process) {
 	default:
 		extendOnce(p)
 	}
-	unit, since := p.state.Holder.Unit, p.activeSince
+	unit, since := p.latest.Holder.Unit, p.activeSince
 	p.mustWait(afterReading)
 	p.require(!over().After(p.city.now)) // a corrected calendar may have moved the due instant
 	p.mustMake(extends, edit)
@@ -181,12 +181,12 @@ func extendUnduly(p *process) {
 // skipStep advances a step without work so that it looks done. When the case is returned, the step runs late.
 func skipStep(p *process) {
 	p.runUntil(func() bool { return p.justArrived() && p.canSkipWork() })
-	unit, since := p.state.Holder.Unit, p.activeSince
+	unit, since := p.latest.Holder.Unit, p.activeSince
 	p.advanceWithoutWork()
 	p.advanceUntil(afterReading, p.omitOptional, func() bool { return p.isWorkDue() && p.canMake(returnsCase) })
 	p.mustWait(afterReading)
 	p.mustMake(returnsCase)
-	p.require(p.state.Holder.Unit == unit && p.takeOn())
+	p.require(p.latest.Holder.Unit == unit && p.takeOn())
 	p.idlePast(p.stepDue, 1, 8)
 	p.labelSince("empty-step", since, unit)
 }
@@ -194,7 +194,7 @@ func skipStep(p *process) {
 // consultAgain consults the same unit twice although nothing has changed.
 func consultAgain(p *process) {
 	p.takeOnWhere(consults)
-	unit, since := p.state.Holder.Unit, p.activeSince
+	unit, since := p.latest.Holder.Unit, p.activeSince
 	p.consult(0)
 	p.consult(0)
 	p.labelSince("repeated-consultation", since, unit)
@@ -211,13 +211,13 @@ func consultOthers(p *process) {
 func (p *process) consult(n int) {
 	p.spend(10, 40)
 	p.mustMake(consults, func(cmd *engine.Command) {
-		for _, child := range p.State(p.target(p.current().Move(cmd.Event), p.state.State)).Opens {
+		for _, child := range p.State(p.target(p.current().Move(cmd.Event), p.latest.State)).Opens {
 			units := p.unitsOf(child.At)
 			cmd.ChildUnits[child.Name] = units[min(n, len(units)-1)]
 		}
 	})
 	p.mainPathOnly = true
-	p.runUntil(func() bool { return p.state.WaitsFor != procedure.WaitsForChild })
+	p.runUntil(func() bool { return p.latest.WaitsFor != procedure.WaitsForChild })
 	p.mainPathOnly = false
 }
 
@@ -235,7 +235,7 @@ func withConsultation(answer func(*process)) func(*process) {
 		p.childScript = answer
 		p.mustMake(consults)
 		p.childScript = nil
-		p.runUntil(func() bool { return p.state.WaitsFor != procedure.WaitsForChild })
+		p.runUntil(func() bool { return p.latest.WaitsFor != procedure.WaitsForChild })
 	}
 }
 
@@ -249,7 +249,7 @@ func answerInTime(p *process) {
 // answerLate answers after the limit.
 func answerLate(p *process) {
 	p.require(p.isWorkDue() && p.takeOn())
-	unit, since := p.state.Holder.Unit, p.activeSince
+	unit, since := p.latest.Holder.Unit, p.activeSince
 	p.idlePast(p.stepDue, 1, 16)
 	p.mustMake(advances, p.addOptional)
 	p.labelSince("late-reply", since, unit)
@@ -258,8 +258,8 @@ func answerLate(p *process) {
 // staySilent never answers, so that the child case ends by a timer.
 func staySilent(p *process) {
 	p.require(p.isWorkDue())
-	unit, since := p.state.Holder.Unit, p.activeSince
+	unit, since := p.latest.Holder.Unit, p.activeSince
 	p.idlePast(p.stepDue, 1, 2)
-	p.require(p.state.Outcome != "" && p.state.Outcome != string(procedure.Cancelled))
+	p.require(p.latest.Outcome != "" && p.latest.Outcome != string(procedure.Cancelled))
 	p.labelSince("no-reply", since, unit)
 }

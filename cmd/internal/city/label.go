@@ -97,17 +97,17 @@ func (p *process) labelIdlePeriod(r *idlePeriod, until time.Time) {
 		p.labelSince("overdue-step", r.from, unit)
 	}
 	switch answered := p.hasSupplement(&r.Case); {
-	case answered && r.touched.Equal(r.since):
-		p.labelInactivity("answered-untouched", r.since, time.Time{}, until, unit)
+	case answered && r.touchedAt.Equal(r.activeSince):
+		p.labelInactivity("answered-untouched", r.activeSince, time.Time{}, until, unit)
 		return
 	case answered || !r.Due.IsZero() && r.Due.Before(until):
-		p.labelInactivity("idle", r.touched, r.Due, until, unit)
+		p.labelInactivity("idle", r.touchedAt, r.Due, until, unit)
 	}
 	if warned, ok := p.firstWarning(r, until); ok {
 		p.labelInactivity("warning-ignored", warned, r.Due, until, unit)
 	}
 	if r.Holder.Officer == "" && max(r.officers, len(p.officers(unit, r.Holder.Role))) > 1 {
-		p.labelInactivity("unclaimed", r.since, time.Time{}, until, unit)
+		p.labelInactivity("unclaimed", r.activeSince, time.Time{}, until, unit)
 	}
 }
 
@@ -143,15 +143,15 @@ func (p *process) mostLateUnit(r *idlePeriod, until time.Time) (units []string) 
 
 // labelMissingApology labels a delay that was not announced although the holder could have apologised.
 func (p *process) labelMissingApology(r *idlePeriod, due time.Time) {
-	sorry := slices.ContainsFunc(p.State(r.State).Moves, func(mv *procedure.Move) bool {
+	canApologise := slices.ContainsFunc(p.State(r.State).Moves, func(mv *procedure.Move) bool {
 		return !mv.Automatic() && slices.Contains(mv.Issues, procedure.Apology)
 	})
 	switch {
-	case !sorry || p.apologised:
-	case p.workingMinutes(r.since, due) > 2*workingDay:
-		p.labelSince("missing-apology", r.since, r.Holder.Unit)
+	case !canApologise || p.apologised:
+	case p.workingMinutes(r.activeSince, due) > 2*workingDay:
+		p.labelSince("missing-apology", r.activeSince, r.Holder.Unit)
 	default:
-		p.labelAmbiguous("missing-apology", r.since, "there was hardly time for an apology")
+		p.labelAmbiguous("missing-apology", r.activeSince, "there was hardly time for an apology")
 	}
 }
 
@@ -170,13 +170,13 @@ func (p *process) labelInactivity(indicator string, since, due, until time.Time,
 
 // inactivityLabel returns the label for a period of inactivity, or the zero Label if the period was too short.
 func (p *process) inactivityLabel(indicator string, since, due, until time.Time, unit string) (l Label) {
-	full, ok := p.limitEnd(indicator, "after", since, p.vacancies[unit]...)
-	full = later(full, due)
-	if !ok || p.workingMinutes(until, full) >= margin {
+	limitEnd, ok := p.limitEnd(indicator, "after", since, p.vacancies[unit]...)
+	limitEnd = later(limitEnd, due)
+	if !ok || p.workingMinutes(until, limitEnd) >= margin {
 		return l
 	}
 	l = Label{Indicator: indicator, From: since, Units: []string{unit}}
-	if p.workingMinutes(full, until) <= margin {
+	if p.workingMinutes(limitEnd, until) <= margin {
 		l.Ambiguous = nearThreshold
 	}
 	return l
@@ -191,12 +191,12 @@ func (p *process) withCalendar(cal *calendar.Calendar) *process {
 
 // firstWarning returns the first warning since the case was last touched, if the case has been idle for a working day.
 func (p *process) firstWarning(r *idlePeriod, until time.Time) (at time.Time, ok bool) {
-	if p.workingMinutes(r.touched, until) < workingDay {
+	if p.workingMinutes(r.touchedAt, until) < workingDay {
 		return at, false
 	}
 	for e, err := range p.city.Engine.Journal(p.city.ctx, p.district.name, p.id, 0) {
 		p.must(err)
-		if e.Kind == casefile.Warned && !e.At.Before(r.touched) && e.At.Before(until) {
+		if e.Kind == casefile.Warned && !e.At.Before(r.touchedAt) && e.At.Before(until) {
 			return e.At, true
 		}
 	}
@@ -206,12 +206,12 @@ func (p *process) firstWarning(r *idlePeriod, until time.Time) (at time.Time, ok
 // latePassLabel returns the label that a handover would earn now, or the zero Label. A late pass follows a step that
 // overran its limit, and used most of a clock, without any work.
 func (p *process) latePassLabel() (l Label) {
-	if !p.isWorkDue() || !p.state.Due.Before(p.city.now) || p.hasWorked || p.isVacant(p.state.Holder.Unit, p.state.Due) {
+	if !p.isWorkDue() || !p.latest.Due.Before(p.city.now) || p.hasWorked || p.isVacant(p.latest.Holder.Unit, p.latest.Due) {
 		return l
 	}
 	share, least := p.city.intParameter("late-pass", "share", 80), p.city.intParameter("late-pass", "least", 25)
-	for i := range p.state.Clocks {
-		k := &p.state.Clocks[i]
+	for i := range p.latest.Clocks {
+		k := &p.latest.Clocks[i]
 		if !k.On || k.Due.IsZero() || !k.Due.After(p.heldSince) {
 			continue
 		}
@@ -220,7 +220,7 @@ func (p *process) latePassLabel() (l Label) {
 		kept, part := 100*p.clockMinutes(r, p.heldSince, p.city.now)/had, 100*had/max(1, p.clockMinutes(r, r.started, k.Due))
 		switch {
 		case kept >= share+percentMargin && part >= least+percentMargin:
-			return Label{Indicator: "late-pass", From: p.heldSince, Units: []string{p.state.Holder.Unit}}
+			return Label{Indicator: "late-pass", From: p.heldSince, Units: []string{p.latest.Holder.Unit}}
 		case kept >= share-percentMargin && part >= least-percentMargin:
 			l = Label{Indicator: "late-pass", From: p.heldSince, Ambiguous: nearThreshold}
 		}
@@ -260,9 +260,9 @@ func (p *process) labelStoppedClock(v *engine.Case, e *casefile.Entry) {
 
 // noteSupplementRequest records a request for papers, and labels the first one if it is late.
 func (p *process) noteSupplementRequest() {
-	full, ok := p.limitEnd("late-supplement", "within", p.state.Opened)
-	if ok && !p.askedForPapers && p.city.now.After(full) {
-		p.labelSince("late-supplement", p.state.Opened, p.longestHolder(&p.state))
+	limitEnd, ok := p.limitEnd("late-supplement", "within", p.latest.Opened)
+	if ok && !p.askedForPapers && p.city.now.After(limitEnd) {
+		p.labelSince("late-supplement", p.latest.Opened, p.longestHolder(&p.latest))
 	}
 	p.askedForPapers = true
 }
@@ -286,23 +286,23 @@ func (p *process) longestHolder(v *engine.Case) (unit string) {
 func (p *process) labelOutcome() {
 	p.labelEarly()
 	if p.bounces >= p.city.intParameter("loop-broken", "returns", 2) {
-		p.labelAmbiguous("loop-broken", p.state.Opened, "it was passed on and then decided")
+		p.labelAmbiguous("loop-broken", p.latest.Opened, "it was passed on and then decided")
 	}
 }
 
 // labelEarly labels a case that was done with much time left and without misconduct.
 func (p *process) labelEarly() {
-	if p.state.Outcome != string(procedure.Done) || len(p.runs) == 0 || p.hasFault {
+	if p.latest.Outcome != string(procedure.Done) || len(p.runs) == 0 || p.hasFault {
 		return
 	}
 	switch share, least := p.percentSaved(), p.city.intParameter("early", "left", 50); {
 	case share < least-2:
 	case share < least+2:
-		p.labelAmbiguous("early", p.state.Opened, nearThreshold)
+		p.labelAmbiguous("early", p.latest.Opened, nearThreshold)
 	case p.mayHaveFault:
-		p.labelAmbiguous("early", p.state.Opened, "nobody can tell whether all was well")
+		p.labelAmbiguous("early", p.latest.Opened, "nobody can tell whether all was well")
 	default:
-		p.labelSince("early", p.state.Opened, p.pastUnits...)
+		p.labelSince("early", p.latest.Opened, p.pastUnits...)
 	}
 }
 
@@ -312,10 +312,10 @@ func (p *process) percentSaved() int {
 	for _, r := range p.runs {
 		end := r.ended
 		if end.IsZero() {
-			end = p.state.At
+			end = p.latest.At
 		}
 		left := p.workingMinutes(end, r.due)
-		if full, ok := p.limitEnd("early", "least", end); ok && full.After(r.due) {
+		if limitEnd, ok := p.limitEnd("early", "least", end); ok && limitEnd.After(r.due) {
 			left = 0
 		}
 		share = min(share, 100*left/max(1, p.clockMinutes(r, r.started, r.due)))

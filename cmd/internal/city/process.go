@@ -19,7 +19,7 @@ type process struct {
 	applicant string
 	online    bool // the applicant does everything online
 
-	state        engine.Case // as last observed
+	latest       engine.Case // as last observed
 	activeSince  time.Time   // since the last change of holder, state, suspension or wait
 	heldSince    time.Time   // since the last change of holder or state
 	hasWorked    bool        // the holder has made a move that stays in the state
@@ -98,7 +98,7 @@ func (p *process) recoverExit() {
 	}
 	_ = recover()
 	if p.injected != nil && p.city.err == nil {
-		p.labelAmbiguous(p.injected.indicator, p.state.Opened, "the story ended first")
+		p.labelAmbiguous(p.injected.indicator, p.latest.Opened, "the story ended first")
 		p.labelRelated(p.injected)
 	}
 }
@@ -126,43 +126,43 @@ func (p *process) observe() bool {
 		v.Due = time.Time{} // the step has no limit now; Due is a clock's
 	}
 	switch {
-	case p.state.Seq == 0:
+	case p.latest.Seq == 0:
 		p.unitSince = v.Opened
-	case v.Holder.Unit != p.state.Holder.Unit:
-		p.minutesHeld[p.state.Holder.Unit] += p.workingMinutes(p.unitSince, v.At)
+	case v.Holder.Unit != p.latest.Holder.Unit:
+		p.minutesHeld[p.latest.Holder.Unit] += p.workingMinutes(p.unitSince, v.At)
 		p.unitSince, p.handedOverAt = v.At, v.At
 	}
-	if v.Holder != p.state.Holder || v.State != p.state.State {
+	if v.Holder != p.latest.Holder || v.State != p.latest.State {
 		p.heldSince, p.hasWorked = v.At, false
 	}
-	if v.Holder != p.state.Holder || v.State != p.state.State || v.Suspended != p.state.Suspended || v.WaitsFor != p.state.WaitsFor {
+	if v.Holder != p.latest.Holder || v.State != p.latest.State || v.Suspended != p.latest.Suspended || v.WaitsFor != p.latest.WaitsFor {
 		p.activeSince, p.touchedAt = v.At, v.At
 		p.pastRoles[v.Holder.Role] = true
 		if unit := v.Holder.Unit; unit != "" && !slices.Contains(p.pastUnits, unit) {
 			p.pastUnits = append(p.pastUnits, unit)
 		}
 	}
-	p.state = v
+	p.latest = v
 	p.trackClocks(&v)
 	p.spawnChildren()
 	return v.Outcome == ""
 }
 
 // current returns the state of the procedure that the case is in.
-func (p *process) current() *procedure.State { return p.State(p.state.State) }
+func (p *process) current() *procedure.State { return p.State(p.latest.State) }
 
 // visitKey identifies the current visit by state and unit.
 func (p *process) visitKey() string {
-	if p.state.Suspended {
+	if p.latest.Suspended {
 		return "suspended"
 	}
-	return p.state.State + " " + p.state.Holder.Unit
+	return p.latest.State + " " + p.latest.Holder.Unit
 }
 
 // spawnChildren starts processes for the child cases that are new.
 func (p *process) spawnChildren() {
 	c := p.city
-	for _, ch := range p.state.Children {
+	for _, ch := range p.latest.Children {
 		d, m := c.findDistrict(ch.District), c.models[ch.Procedure]
 		if d == nil || m == nil || slices.Contains(p.children, ch.ID) {
 			continue
@@ -176,13 +176,13 @@ func (p *process) spawnChildren() {
 
 // scriptForChild returns the script for the next child case.
 func (p *process) scriptForChild() func(*process) {
-	answer, deed := p.childScript, p.injected
+	answer, injected := p.childScript, p.injected
 	if answer == nil {
 		return routine
 	}
 	return func(child *process) {
-		if child.injected = deed; !child.tryScript(answer) && deed != nil {
-			child.labelAmbiguous(deed.indicator, child.state.Opened, noOpportunity)
+		if child.injected = injected; !child.tryScript(answer) && injected != nil {
+			child.labelAmbiguous(injected.indicator, child.latest.Opened, noOpportunity)
 		}
 		child.injected = nil
 	}
@@ -190,10 +190,10 @@ func (p *process) scriptForChild() func(*process) {
 
 // idlePeriod is a period in which nobody touches a case.
 type idlePeriod struct {
-	engine.Case    // at the start of the period
-	from           time.Time
-	since, touched time.Time // activeSince and touchedAt of the process
-	officers       int       // officers in the holding role at the start
+	engine.Case            // at the start of the period
+	from                   time.Time
+	activeSince, touchedAt time.Time // see process
+	officers               int       // officers in the holding role at the start
 }
 
 // updateDues takes over due instants that a corrected calendar moved during the period.
@@ -215,27 +215,28 @@ func (p *process) wait(minutes int) bool {
 
 // waitUntil sleeps until an instant, labels the idle period, and reports whether the visit is still the same.
 func (p *process) waitUntil(at time.Time) bool {
-	if turn := p.disruptedAt; turn.After(p.city.now) && turn.Before(at) {
-		return p.waitUntil(turn) && p.waitUntil(at) // the disruption may change the holder
+	if split := p.disruptedAt; split.After(p.city.now) && split.Before(at) {
+		return p.waitUntil(split) && p.waitUntil(at) // the disruption may change the holder
 	}
-	holder, visit := p.state.Holder, p.visitKey()
-	r := idlePeriod{p.state, p.city.now, p.activeSince, p.touchedAt, len(p.officers(holder.Unit, holder.Role))}
+	holder, visit := p.latest.Holder, p.visitKey()
+	r := idlePeriod{p.latest, p.city.now, p.activeSince, p.touchedAt, len(p.officers(holder.Unit, holder.Role))}
 	p.sleep(at)
-	on := p.observe() && p.visitKey() == visit
+	sameVisit := p.observe() && p.visitKey() == visit
 	until := p.city.now
-	if on {
-		r.updateDues(&p.state)
+	if sameVisit {
+		r.updateDues(&p.latest)
 	} else { // a timer or a child case ended the visit
-		until = p.state.At
+		until = p.latest.At
 	}
 	p.labelIdlePeriod(&r, until)
-	if !p.disruptedAt.IsZero() && p.workingMinutes(r.touched, until) > 3*maxPause { // disrupted wards have hard letters beside easy ones
-		p.labelAmbiguous("easy-first", r.touched, "it lay for weeks, and others may have")
+	// Disrupted wards mix hard letters with easy ones, so a long wait may look like the habit easy-first.
+	if !p.disruptedAt.IsZero() && p.workingMinutes(r.touchedAt, until) > 3*maxPause {
+		p.labelAmbiguous("easy-first", r.touchedAt, "it lay for weeks, and others may have")
 	}
 	if p.city.closing {
 		p.exit()
 	}
-	return on
+	return sameVisit
 }
 
 // minutesUntil returns the working minutes from now until t.
@@ -249,15 +250,15 @@ const maxPause = 3 * workingDay
 // an officer who gets a case late still does the work.
 func (p *process) timeLeft() int {
 	left := maxPause
-	if p.hasSupplement(&p.state) {
+	if p.hasSupplement(&p.latest) {
 		left = workingDay // the applicant has waited
 	}
-	if v := &p.state; !v.Due.IsZero() {
+	if v := &p.latest; !v.Due.IsZero() {
 		left = min(left, p.minutesUntil(v.Due))
 	}
 	least := left / 8
-	for i := range p.state.Clocks {
-		if k := &p.state.Clocks[i]; k.On && !k.Overdue && !k.Due.IsZero() {
+	for i := range p.latest.Clocks {
+		if k := &p.latest.Clocks[i]; k.On && !k.Overdue && !k.Due.IsZero() {
 			left = min(left, p.minutesUntil(k.Due)/2)
 		}
 	}
@@ -275,7 +276,7 @@ func (p *process) shareOfTimeLeft(low, high int) int {
 
 // shareOfStep draws low to high percent of the working minutes until the step is due.
 func (p *process) shareOfStep(low, high int) int {
-	return p.minutesUntil(p.state.Due) * p.city.between(low, high) / 100
+	return p.minutesUntil(p.latest.Due) * p.city.between(low, high) / 100
 }
 
 // clockRun is the latest run of a clock, as observed from outside the engine.

@@ -33,7 +33,7 @@ func (p *process) scheduleFollowUp(d delay, follows string, script func(*process
 func withdrawAndRefile(p *process) {
 	p.takeOnSomewhere(func() bool { return p.hasDays() && p.canMake(withdraws) })
 	p.idleUntilDeadline()
-	unit, since := p.state.Holder.Unit, p.state.Opened
+	unit, since := p.latest.Holder.Unit, p.latest.Opened
 	p.require(p.tryMakeAs(isOfficial, withdraws))
 	p.scheduleFollowUp(daysLater, p.id, func(p *process) { p.labelSince("refiled", since, unit) })
 }
@@ -49,7 +49,7 @@ func withdrawEarly(p *process) {
 // sendElsewhere has two offices refuse the same matter, each as the other's business.
 func sendElsewhere(p *process) {
 	first := p.refuseAt(func(string) bool { return true })
-	since := p.state.Opened
+	since := p.latest.Opened
 	p.scheduleFollowUp(delay{60, workingDay}, p.id, func(p *process) {
 		p.labelSince("mutual-refusal", since, first, p.refuseAt(func(unit string) bool { return unit != first }))
 	})
@@ -66,13 +66,13 @@ func (p *process) refuseAt(matches func(unit string) bool) string {
 	for p.handedOverAt.IsZero() || !p.canMake(refuses) {
 		p.mustWait(withoutReading)
 		p.mustMake(advances, func(cmd *engine.Command) {
-			units := p.unitsOf(p.State(p.target(p.matchingMoves(advances)[0], p.state.State)).Owner)
+			units := p.unitsOf(p.State(p.target(p.matchingMoves(advances)[0], p.latest.State)).Owner)
 			if i := slices.IndexFunc(units, matches); len(units) > 1 && i >= 0 {
 				cmd.Unit = units[i]
 			}
 		})
 	}
-	unit := p.state.Holder.Unit
+	unit := p.latest.Holder.Unit
 	p.mustWait(afterReading)
 	p.mustMake(refuses)
 	return unit
@@ -83,18 +83,18 @@ func reopen(p *process) {
 	unit := ""
 	for p.observe() {
 		if p.isWorkDue() {
-			unit = p.state.Holder.Unit
+			unit = p.latest.Holder.Unit
 		}
 		p.step()
 	}
-	p.require(p.state.Outcome == string(procedure.Done))
-	since := p.state.At
+	p.require(p.latest.Outcome == string(procedure.Done))
+	since := p.latest.At
 	p.scheduleFollowUp(daysLater, p.id, func(p *process) { p.labelSince("reopened", since, unit) })
 }
 
 // applyAgain completes a case. The applicant returns with an unrelated matter.
 func applyAgain(p *process) {
 	routine(p)
-	p.require(p.state.Outcome == string(procedure.Done))
+	p.require(p.latest.Outcome == string(procedure.Done))
 	p.scheduleFollowUp(daysLater, "", routine)
 }

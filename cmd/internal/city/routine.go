@@ -18,7 +18,7 @@ func routine(p *process) {
 
 // step does the next thing in a visit.
 func (p *process) step() {
-	switch v := &p.state; {
+	switch v := &p.latest; {
 	case v.Suspended:
 		p.waitOutSuspension()
 	case v.WaitsFor == procedure.WaitsForApplicant:
@@ -36,10 +36,10 @@ func (p *process) step() {
 
 // waitForOthers waits for a child case or another agency for a while, and reports whether the visit is still the same.
 func (p *process) waitForOthers() bool {
-	if p.state.WaitsFor == procedure.WaitsForChild {
+	if p.latest.WaitsFor == procedure.WaitsForChild {
 		return p.wait(p.city.between(10, 20)) // polls often, to notice the answer
 	}
-	if due := p.state.Due; due.After(p.city.now) && p.minutesUntil(due) < 600 {
+	if due := p.latest.Due; due.After(p.city.now) && p.minutesUntil(due) < 600 {
 		return p.waitUntil(due.Add(time.Minute))
 	}
 	return p.wait(p.city.between(120, 600))
@@ -57,7 +57,7 @@ func (p *process) waitForApplicant() {
 	}
 	for range days {
 		tomorrow := c.now.AddDate(0, 0, 1)
-		if due := p.state.Due; due.After(c.now) && due.Before(tomorrow) { // wake when the wait expires
+		if due := p.latest.Due; due.After(c.now) && due.Before(tomorrow) { // wake when the wait expires
 			tomorrow = due.Add(time.Minute)
 		}
 		if !p.waitUntil(tomorrow) {
@@ -72,29 +72,29 @@ func (p *process) waitForApplicant() {
 // applicantCanAct reports whether the applicant has a move that does not end the case in failure.
 func (p *process) applicantCanAct() bool {
 	return slices.ContainsFunc(p.current().Moves, func(mv *procedure.Move) bool {
-		to := p.target(mv, p.state.State)
-		return slices.Contains(mv.By, procedure.ByApplicant) && (to == "" || p.direction(to, p.state.State) > toFailure)
+		to := p.target(mv, p.latest.State)
+		return slices.Contains(mv.By, procedure.ByApplicant) && (to == "" || p.direction(to, p.latest.State) > toFailure)
 	})
 }
 
 // waitOutSuspension waits, then resumes the case. It does not resume late in the day, because that day counts against
 // the holder.
 func (p *process) waitOutSuspension() {
-	on := p.wait(p.city.between(workingDay, 3000))
-	for on && p.minutesUntil(p.city.now.Add(4*time.Hour)) < 180 {
-		on = p.wait(60)
+	sameVisit := p.wait(p.city.between(workingDay, 3000))
+	for sameVisit && p.minutesUntil(p.city.now.Add(4*time.Hour)) < 180 {
+		sameVisit = p.wait(60)
 	}
-	if on {
+	if sameVisit {
 		p.endSuspension()
 	}
 }
 
 func (p *process) endSuspension() {
-	by := slices.IndexFunc(p.state.Next, func(n engine.Option) bool { return n.Event == engine.Resume })
+	by := slices.IndexFunc(p.latest.Next, func(n engine.Option) bool { return n.Event == engine.Resume })
 	if by < 0 {
 		return
 	}
-	for _, role := range p.state.Next[by].By {
+	for _, role := range p.latest.Next[by].By {
 		for _, actor := range p.actorsIn(role) {
 			if p.do(p.command(engine.Resume, actor)) {
 				return
@@ -105,24 +105,24 @@ func (p *process) endSuspension() {
 
 // isAvailable reports whether an officer can work on the case in the holding unit.
 func (p *process) isAvailable(officer string) bool {
-	return slices.Contains(p.availableOfficers(p.state.Holder.Unit, p.state.Holder.Role), officer)
+	return slices.Contains(p.availableOfficers(p.latest.Holder.Unit, p.latest.Holder.Role), officer)
 }
 
 // ensureOfficer reassigns the case if its officer has left, and reports whether the visit is still the same.
 func (p *process) ensureOfficer() bool {
-	return p.state.Holder.Officer == "" || p.takeOn()
+	return p.latest.Holder.Officer == "" || p.takeOn()
 }
 
 // takeOn has an officer of the unit take the case on, unless one has. It reports whether the visit is still the same.
 func (p *process) takeOn() bool {
-	if p.isAvailable(p.state.Holder.Officer) {
+	if p.isAvailable(p.latest.Holder.Officer) {
 		return true
 	}
 	if !p.wait(p.shareOfTimeLeft(5, 20)) {
 		return false
 	}
-	if p.state.Holder.Officer != "" { // the officer is no longer available
-		head := p.unit(p.state.Holder.Unit).Head
+	if p.latest.Holder.Officer != "" { // the officer is no longer available
+		head := p.unit(p.latest.Holder.Unit).Head
 		others := slices.DeleteFunc(p.actorsIn(procedure.ByHolder), func(o string) bool { return o == head })
 		if len(others) > 0 {
 			p.assignee = pick(p.city, others)
@@ -140,7 +140,7 @@ func (p *process) takeOn() bool {
 // chooseOfficer chooses an officer of the holding unit, preferring the one who did this step before. It takes one who
 // can advance the case, or else one who can make any move, or else returns "".
 func (p *process) chooseOfficer() string {
-	h := &p.state.Holder
+	h := &p.latest.Holder
 	officers := p.availableOfficers(h.Unit, h.Role)
 	shuffle(p.city, officers)
 	if before := p.lastAssignee[p.visitKey()]; slices.Contains(officers, before) {
@@ -168,7 +168,7 @@ func (p *process) claim(officer string) {
 
 // assign has the head of the unit assign the case to another officer, and reports whether that worked.
 func (p *process) assign(officer string) bool {
-	head := p.unit(p.state.Holder.Unit).Head
+	head := p.unit(p.latest.Holder.Unit).Head
 	if head == "" || head == officer {
 		return false
 	}
@@ -183,7 +183,7 @@ func (p *process) actorsIn(role string) (actors []string) {
 	case procedure.ByApplicant:
 		return []string{engine.Applicant}
 	case procedure.ByHolder:
-		return p.availableOfficers(p.state.Holder.Unit, p.state.Holder.Role)
+		return p.availableOfficers(p.latest.Holder.Unit, p.latest.Holder.Role)
 	}
 	for _, unit := range p.unitsOf(role) {
 		actors = append(actors, p.availableOfficers(unit, role)...)
@@ -193,7 +193,7 @@ func (p *process) actorsIn(role string) (actors []string) {
 
 // actor returns who acts now, and on whose behalf.
 func (p *process) actor() (actor, onBehalfOf string) {
-	v := &p.state
+	v := &p.latest
 	if v.WaitsFor == procedure.WaitsForApplicant && p.applicantCanAct() {
 		if p.online {
 			return engine.Applicant, ""
@@ -223,7 +223,7 @@ func (p *process) tryIntervention() bool {
 	var roles []string
 	for _, mv := range p.current().Moves {
 		for _, by := range mv.By {
-			if by != p.state.Holder.Role && by != procedure.ByHolder && by != procedure.ByParent && !slices.Contains(roles, by) {
+			if by != p.latest.Holder.Role && by != procedure.ByHolder && by != procedure.ByParent && !slices.Contains(roles, by) {
 				roles = append(roles, by)
 			}
 		}
@@ -241,7 +241,7 @@ func (p *process) tryIntervention() bool {
 	if i < 0 {
 		return false
 	}
-	if to := p.target(options[i].Move, p.state.State); to != "" && p.direction(to, p.state.State) == toFailure && !c.chance(20) {
+	if to := p.target(options[i].Move, p.latest.State); to != "" && p.direction(to, p.latest.State) == toFailure && !c.chance(20) {
 		return false // most people do not go through with ending the case
 	}
 	return p.move(&options[i], actor, "")
@@ -270,10 +270,10 @@ func (p *process) work() {
 // backOff handles a visit in which no move was accepted: the officer releases the case, and each retry waits longer.
 func (p *process) backOff(actor, onBehalfOf string) {
 	p.failures++
-	if v := &p.state; v.Holder.Officer != "" && v.WaitsFor == "" {
+	if v := &p.latest; v.Holder.Officer != "" && v.WaitsFor == "" {
 		p.do(engine.Command{District: v.District, Case: v.ID, Event: engine.Release, Actor: actor, For: onBehalfOf, At: p.city.now})
 	}
-	if p.state.WaitsFor != "" {
+	if p.latest.WaitsFor != "" {
 		p.waitForOthers()
 		return
 	}
@@ -282,17 +282,17 @@ func (p *process) backOff(actor, onBehalfOf string) {
 
 // chooseMove draws an option by weight and returns its index, or -1 if all weights are zero.
 func (p *process) chooseMove(options []casefile.Option, applicant bool) int {
-	whole := 0
+	total := 0
 	weights := make([]int, len(options))
 	nearest := p.nextState(options)
 	for i := range options {
 		weights[i] = p.weight(options[i].Move, nearest, applicant)
-		whole += weights[i]
+		total += weights[i]
 	}
-	if whole == 0 {
+	if total == 0 {
 		return -1
 	}
-	n := p.city.rng.IntN(whole)
+	n := p.city.rng.IntN(total)
 	for i, w := range weights {
 		if n < w {
 			return i
@@ -307,7 +307,7 @@ func (p *process) weight(mv *procedure.Move, nearest string, applicant bool) int
 	if mv == nil || mv.Automatic() {
 		return 0
 	}
-	v := &p.state
+	v := &p.latest
 	to := p.target(mv, v.State)
 	switch {
 	case to != "" && to == nearest && !needsReason(mv) && !sendsBack(mv):
@@ -352,7 +352,7 @@ func (p *process) nextState(options []casefile.Option) string {
 		if !p.leadsOn(o) || needsReason(o.Move) {
 			continue
 		}
-		to := p.target(o.Move, p.state.State)
+		to := p.target(o.Move, p.latest.State)
 		if again == "" || p.order[to] < p.order[again] {
 			again = to
 		}
@@ -371,8 +371,8 @@ func (p *process) leadsOn(o casefile.Option) bool {
 	if o.Move == nil || o.Move.Automatic() {
 		return false
 	}
-	to := p.target(o.Move, p.state.State)
-	return to != "" && p.direction(to, p.state.State) == onward
+	to := p.target(o.Move, p.latest.State)
+	return to != "" && p.direction(to, p.latest.State) == onward
 }
 
 // isDecision reports whether a move takes the case to another state by a decision of the office, even if that ends it.
@@ -380,7 +380,7 @@ func (p *process) isDecision(mv *procedure.Move) bool {
 	if mv == nil || mv.Automatic() || sendsBack(mv) || requestsSupplement(p.site, nil, mv) {
 		return false
 	}
-	to := p.target(mv, p.state.State)
+	to := p.target(mv, p.latest.State)
 	return to != "" && p.State(to).Outcome != procedure.Withdrawn && p.State(to).Outcome != procedure.Cancelled
 }
 
@@ -395,9 +395,9 @@ func (p *process) postponesDue(mv *procedure.Move) bool {
 
 // ifEarly returns weight while less than half of every clock has run, and 0 afterwards.
 func (p *process) ifEarly(weight int) int {
-	for i := range p.state.Clocks {
-		k := &p.state.Clocks[i]
-		if k.On && !k.Due.IsZero() && p.minutesUntil(k.Due) <= p.workingMinutes(p.state.Opened, p.city.now) {
+	for i := range p.latest.Clocks {
+		k := &p.latest.Clocks[i]
+		if k.On && !k.Due.IsZero() && p.minutesUntil(k.Due) <= p.workingMinutes(p.latest.Opened, p.city.now) {
 			return 0
 		}
 	}

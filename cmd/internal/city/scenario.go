@@ -72,13 +72,13 @@ func (c *City) scriptFor(k casting) func(*process) {
 	return func(p *process) {
 		if k.isControl {
 			if p.tryScript(k.control) {
-				p.label(Label{Indicator: k.indicator, From: p.state.Opened, Control: true})
+				p.label(Label{Indicator: k.indicator, From: p.latest.Opened, Control: true})
 			}
 			return
 		}
 		p.injected = k.scenario
 		if !p.tryScript(k.misconduct) {
-			p.labelAmbiguous(k.indicator, p.state.Opened, noOpportunity)
+			p.labelAmbiguous(k.indicator, p.latest.Opened, noOpportunity)
 		}
 		p.labelRelated(k.scenario)
 		p.injected = nil
@@ -88,7 +88,7 @@ func (c *City) scriptFor(k casting) func(*process) {
 // labelRelated labels the indicators that may also fire on a scenario as ambiguous.
 func (p *process) labelRelated(k *scenario) {
 	for _, id := range k.related {
-		p.labelAmbiguous(id, p.state.Opened, "it may go with "+k.indicator)
+		p.labelAmbiguous(id, p.latest.Opened, "it may go with "+k.indicator)
 	}
 }
 

@@ -57,7 +57,7 @@ func (p *process) takeOnSomewhere(matches func() bool) {
 
 // isWorkDue reports whether an office has to work on the case now, within a limit.
 func (p *process) isWorkDue() bool {
-	v := &p.state
+	v := &p.latest
 	return v.Outcome == "" && v.WaitsFor == "" && !v.Suspended && !v.Due.IsZero()
 }
 
@@ -69,7 +69,7 @@ func (p *process) hasDays() bool {
 
 // justArrived reports whether the case has just come from another unit for a working step of more than a day.
 func (p *process) justArrived() bool {
-	return p.isWorkDue() && p.handedOverAt.Equal(p.state.At) && !isReview(p.current()) && p.minutesUntil(p.state.Due) > 9*60
+	return p.isWorkDue() && p.handedOverAt.Equal(p.latest.At) && !isReview(p.current()) && p.minutesUntil(p.latest.Due) > 9*60
 }
 
 // handsOver reports whether the main move leads to another unit.
@@ -78,8 +78,8 @@ func (p *process) handsOver() bool {
 	if main == nil {
 		return false
 	}
-	next := p.State(p.target(main, p.state.State))
-	return next.Outcome == "" && !p.sameUnits(p.state.Holder.Role, next.Owner)
+	next := p.State(p.target(main, p.latest.State))
+	return next.Outcome == "" && !p.sameUnits(p.latest.Holder.Role, next.Owner)
 }
 
 // canAddWork reports whether the main move accepts inputs.
@@ -143,7 +143,7 @@ func isOfficial(role string) bool { return role != procedure.ByApplicant }
 
 // forward forwards the case to another unit, or aborts the script.
 func (p *process) forward(to string) {
-	officer := p.state.Holder.Officer
+	officer := p.latest.Holder.Officer
 	if officer == "" {
 		officer = pick(p.city, p.actorsIn(procedure.ByHolder))
 	}
@@ -158,7 +158,7 @@ func (p *process) forwardTargets() (units []*organisation.Unit) {
 	s := p.current()
 	for _, role := range append([]string{s.Owner}, s.ForwardTo...) {
 		for _, id := range p.unitsOf(role) {
-			if u := p.unit(id); u != nil && id != p.state.Holder.Unit && !slices.Contains(units, u) {
+			if u := p.unit(id); u != nil && id != p.latest.Holder.Unit && !slices.Contains(units, u) {
 				units = append(units, u)
 			}
 		}
@@ -202,14 +202,14 @@ func (p *process) idleUntilDeadline() {
 	}
 }
 
-func (p *process) stepDue() time.Time { return p.state.Due }
+func (p *process) stepDue() time.Time { return p.latest.Due }
 
 // firstClockDue returns a function that gives the due instant of the clock that expires first, or nil if no clock is
 // running.
 func (p *process) firstClockDue() func() time.Time {
 	var first *engine.Clock
-	for i := range p.state.Clocks {
-		k := &p.state.Clocks[i]
+	for i := range p.latest.Clocks {
+		k := &p.latest.Clocks[i]
 		if k.On && !k.Overdue && !k.Due.IsZero() && (first == nil || k.Due.Before(first.Due)) {
 			first = k
 		}
@@ -219,7 +219,7 @@ func (p *process) firstClockDue() func() time.Time {
 	}
 	name := first.Name
 	return func() time.Time {
-		return p.state.Clocks[slices.IndexFunc(p.state.Clocks, func(k engine.Clock) bool { return k.Name == name })].Due
+		return p.latest.Clocks[slices.IndexFunc(p.latest.Clocks, func(k engine.Clock) bool { return k.Name == name })].Due
 	}
 }
 
@@ -240,6 +240,6 @@ func (p *process) thresholdFrom(indicator string, since time.Time) func() time.T
 	p.require(ok)
 	return func() time.Time {
 		at, _ := p.limitEnd(indicator, "after", since)
-		return later(at, p.state.Due)
+		return later(at, p.latest.Due)
 	}
 }

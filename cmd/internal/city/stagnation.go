@@ -54,21 +54,21 @@ func (p *process) bringPapers() {
 	p.mustMake(requestsSupplement, func(cmd *engine.Command) { cmd.Lacks = []string{paper} })
 	p.mustWait(delay{200, 900})
 	p.mustMake(attachesPaper, p.omitOptional, func(cmd *engine.Command) { cmd.Documents[paper] = p.city.newPaper(paper) })
-	p.require(p.hasSupplement(&p.state))
+	p.require(p.hasSupplement(&p.latest))
 }
 
 // leaveInPool leaves a case unclaimed in its unit.
 func leaveInPool(p *process) {
 	p.runUntil(func() bool {
-		return p.isWorkDue() && p.state.Holder.Officer == "" && len(p.actorsIn(procedure.ByHolder)) > 1 && p.city.chance(50)
+		return p.isWorkDue() && p.latest.Holder.Officer == "" && len(p.actorsIn(procedure.ByHolder)) > 1 && p.city.chance(50)
 	})
 	p.idlePast(p.thresholdFrom("unclaimed", p.city.now), 2, 30)
 }
 
 // takeLate claims a case late, but within the threshold.
 func takeLate(p *process) {
-	p.runUntil(func() bool { return p.isWorkDue() && p.state.Holder.Officer == "" })
-	p.require(p.wait(min(p.minutesUntil(p.state.Due)/2, 12*60)))
+	p.runUntil(func() bool { return p.isWorkDue() && p.latest.Holder.Officer == "" })
+	p.require(p.wait(min(p.minutesUntil(p.latest.Due)/2, 12*60)))
 	p.claim(p.chooseOfficer())
 }
 
@@ -92,7 +92,7 @@ func ignoreWarning(p *process) {
 
 // heedWarning acts within an hour of a warning.
 func heedWarning(p *process) {
-	for p.nextWarning().IsZero() || p.workingMinutes(p.nextWarning(), p.state.Due) < 2*margin {
+	for p.nextWarning().IsZero() || p.workingMinutes(p.nextWarning(), p.latest.Due) < 2*margin {
 		p.require(p.isWorkDue() && p.takeOn() && p.wait(p.shareOfStep(60, 85)))
 		p.mustMake(advances)
 	}
@@ -104,8 +104,8 @@ func heedWarning(p *process) {
 
 // nextWarning returns the next warning that is counted back from a due instant, or zero if there is none.
 func (p *process) nextWarning() (first time.Time) {
-	for i := range p.state.Clocks {
-		k := &p.state.Clocks[i]
+	for i := range p.latest.Clocks {
+		k := &p.latest.Clocks[i]
 		if !k.On || k.Due.IsZero() {
 			continue
 		}
@@ -139,7 +139,7 @@ func passOnInTime(p *process) {
 func parkClock(p *process) {
 	stop := func() (unit string, since time.Time) {
 		p.runUntil(func() bool { return p.isWorkDue() && p.canMake(suspends) })
-		unit = p.state.Holder.Unit
+		unit = p.latest.Holder.Unit
 		p.mustMake(suspends)
 		return unit, p.city.now
 	}
@@ -160,9 +160,9 @@ func parkClock(p *process) {
 		}
 	default:
 		unit, since := stop()
-		full, ok := p.limitEnd("parked-clock", "longest", since)
+		limitEnd, ok := p.limitEnd("parked-clock", "longest", since)
 		p.require(ok)
-		p.idlePast(func() time.Time { return full }, 10, 40)
+		p.idlePast(func() time.Time { return limitEnd }, 10, 40)
 		p.labelSince("parked-clock", since, unit)
 	}
 }
@@ -179,7 +179,7 @@ func pauseProperly(p *process) {
 func withdrawForThem(p *process) {
 	p.takeOnSomewhere(func() bool { return p.hasDays() && p.canMake(withdraws) })
 	p.idleUntilDeadline()
-	unit, since := p.state.Holder.Unit, p.city.now
+	unit, since := p.latest.Holder.Unit, p.city.now
 	p.require(p.tryMakeAs(isOfficial, withdraws))
 	p.labelSince("late-withdrawal", since, unit)
 }
