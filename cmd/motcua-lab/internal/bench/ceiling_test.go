@@ -16,6 +16,7 @@ func TestTheCeilingWritesTheSameRows(t *testing.T) {
 	for _, name := range []string{"sqlite", "postgres"} {
 		t.Run(name, func(t *testing.T) {
 			o := tiny.withDefaults()
+			o.Time = time.Millisecond // a document grows with each move, so the number of moves must not depend on the machine
 			dsn := ""
 			if name == "postgres" {
 				o.URL = pgtest.Start(t)
