@@ -253,6 +253,10 @@ func connect(ctx context.Context, c Config, reading bool) (*sqlx.DB, error) {
 			q.Add("_pragma", "synchronous(FULL)")
 		}
 		q.Add("_pragma", "secure_delete(ON)") // overwrite erased values
+		// 32 MB each. Commits rewrite the same index pages again and again; with SQLite's defaults (2 and
+		// 4 MB) the writer spends a quarter of its time reading them back and checkpointing them.
+		q.Add("_pragma", "cache_size(-32768)")
+		q.Add("_pragma", "wal_autocheckpoint(8000)")
 	}
 	name := url.URL{Path: c.Path}
 	db, err := sqlx.Open("sqlite", "file:"+name.EscapedPath()+"?"+q.Encode())

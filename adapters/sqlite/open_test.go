@@ -404,7 +404,10 @@ func TestErasedBytesLeaveTheFiles(t *testing.T) {
 func TestTheFileIsSetAsPromised(t *testing.T) {
 	s := create(t, false)
 	defer s.Close()
-	for pragma, want := range map[string]string{"journal_mode": "wal", "synchronous": "2", "secure_delete": "1", "foreign_keys": "1", "busy_timeout": "5000", "application_id": "1836344181"} {
+	for pragma, want := range map[string]string{
+		"journal_mode": "wal", "synchronous": "2", "secure_delete": "1", "foreign_keys": "1", "busy_timeout": "5000",
+		"application_id": "1836344181", "cache_size": "-32768", "wal_autocheckpoint": "8000",
+	} {
 		var got string
 		if err := s.conn.GetContext(ctx, &got, "pragma "+pragma); err != nil || got != want {
 			t.Errorf("%s is %q, want %q (%v)", pragma, got, want, err)

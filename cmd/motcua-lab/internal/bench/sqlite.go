@@ -50,11 +50,13 @@ func (p *sqliteDB) open(ctx context.Context) (store.Store, error) {
 	return newCountingStore(s, &p.counter, p.wal.poll), nil
 }
 
-// openRaw opens a single connection that bypasses the store, with the given value of the pragma synchronous.
+// openRaw opens a single connection that bypasses the store. Its settings are those of the store's
+// writer, apart from the given value of the pragma synchronous.
 func (p *sqliteDB) openRaw(synchronous string) (*sql.DB, error) {
 	db, err := sql.Open("sqlite", "file:"+(&url.URL{Path: p.address()}).EscapedPath()+
 		"?_pragma=journal_mode(WAL)&_pragma=synchronous("+synchronous+")"+
-		"&_pragma=busy_timeout(5000)&_pragma=secure_delete(ON)&_txlock=immediate")
+		"&_pragma=busy_timeout(5000)&_pragma=secure_delete(ON)&_txlock=immediate"+
+		"&_pragma=cache_size(-32768)&_pragma=wal_autocheckpoint(8000)")
 	if err == nil {
 		db.SetMaxOpenConns(1)
 	}
