@@ -6,7 +6,6 @@ import (
 	"database/sql/driver"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"net/url"
 	"strings"
@@ -359,24 +358,21 @@ func TestOpenEndsWithItsContext(t *testing.T) {
 // denied reports whether the server refused for lack of a privilege.
 func denied(err error) bool { return pq.As(err, "42501") != nil }
 
-// brokenRows returns one fact, and then loses its connection.
-type brokenRows struct{ sent bool }
+// dyingConn is a connection whose server process ends after the first row of any query.
+type dyingConn struct{ driver.QueryerContext }
 
-func (r *brokenRows) QueryContext(context.Context, string, []driver.NamedValue) (driver.Rows, error) {
-	return r, nil
-}
-func (r *brokenRows) Columns() []string { return []string{"name", "value"} }
-func (r *brokenRows) Close() error      { return nil }
-func (r *brokenRows) Next(row []driver.Value) error {
-	if r.sent {
-		return io.ErrUnexpectedEOF
-	}
-	r.sent, row[0], row[1] = true, "server_version_num", "150000"
-	return nil
+func (c dyingConn) QueryContext(ctx context.Context, query string, args []driver.NamedValue) (driver.Rows, error) {
+	return c.QueryerContext.QueryContext(ctx, `(`+query+` limit 1) union all
+		select pg_terminate_backend(pg_backend_pid())::text, pg_sleep(10)::text`, args)
 }
 
 func TestALostConnectionIsNotBlamedOnTheSettings(t *testing.T) {
-	if err := (Config{}).withDefaults().checkServer(ctx, &brokenRows{}); !errors.Is(err, io.ErrUnexpectedEOF) {
-		t.Errorf("error %v, want that of the connection", err)
+	conn, err := pq.Open(pgtest.Start(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	if facts, err := readFacts(ctx, dyingConn{conn.(driver.QueryerContext)}); err == nil {
+		t.Errorf("%v was taken for all the settings", facts)
 	}
 }
