@@ -98,6 +98,12 @@ func handle[I, O any](handler func(*call, *I) (O, error)) func(*server, huma.Ope
 	}
 }
 
+// guardedParam is a parameter that checks the caller's right to what it names.
+type guardedParam interface{ resolve(*call) error }
+
+// prepare would silently skip a parameter that lost its method.
+var _, _ guardedParam = (*DistrictParam)(nil), (*CaseParam)(nil)
+
 // prepare handles the parameters that an input embeds, before its handler runs: first
 // [AsOfParam], then [DistrictParam] or [CaseParam], which check the caller's right.
 func (c *call) prepare(in any) error {
@@ -106,7 +112,7 @@ func (c *call) prepare(in any) error {
 			return err
 		}
 	}
-	if p, ok := in.(interface{ resolve(*call) error }); ok {
+	if p, ok := in.(guardedParam); ok {
 		return p.resolve(c)
 	}
 	return nil
