@@ -114,7 +114,7 @@ func TestASecondReaderAgrees(t *testing.T) {
 	})
 }
 
-// The vectors freeze the format: whoever changes these bytes breaks every
+// The vectors freeze the format: a change of these bytes breaks every
 // journal. Each line of the file is a name, the SHA-256 of the frame, and the
 // frame.
 func TestVectors(t *testing.T) {

@@ -1,12 +1,13 @@
-// Package arch holds the rules of the house as a test: who may import whom,
-// what the pure packages may not do, and that what is exported says what it is.
-// What gofmt, vet and staticcheck say is theirs.
+// Package arch tests the rules of the architecture: which package may import which,
+// what pure packages may not do, and that exported names have comments. It repeats
+// nothing that gofmt, vet or staticcheck report.
 package arch
 
 import (
 	"fmt"
 	"go/ast"
 	"go/types"
+	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -18,8 +19,8 @@ import (
 
 const module = "github.com/motcua/motcua/"
 
-// layers are the rooms from the ground up: a package imports rooms of lower
-// layers, and its own. The longest name that fits is its room.
+// layers lists groups of packages from the bottom up. A package may import its own group
+// and those of lower layers. It belongs to the longest entry that contains it.
 var layers = [][]string{
 	{"engine/i18n"},
 	{"engine/calendar", "engine/journal"},
@@ -42,19 +43,18 @@ var layers = [][]string{
 	{"cmd"},
 }
 
-// doors let people in, so they ask the engine; other adapters carry nouns.
-var doors = []string{"adapters/httpapi", "adapters/console"}
+// entryPoints are the only adapters that may import package engine.
+var entryPoints = []string{"adapters/httpapi", "adapters/console"}
 
-// pure packages and files decide or describe: what they say depends on their arguments alone.
-// Package lunar proposes, in fractions, what people then decide.
+// pure lists the packages and files whose results depend only on their arguments. Package
+// lunar is exempt: it needs floats, and only proposes data that people review.
 var pure = []string{
 	"engine/i18n", "engine/calendar", "engine/journal", "engine/organisation", "engine/procedure",
 	"engine/casefile", "engine/history", "engine/register", "engine/finding", "engine/replay", "engine/watch",
 	"engine/view/thread", "engine/view/morning.go", "engine/view/morning_text.go", "engine/view/time.go",
 }
 
-// impure are packages and functions whose answers depend on the machine, the hour
-// or the weather.
+// impure lists the packages and functions whose results depend on the machine or the time.
 var impure = []string{
 	"C", "context", "crypto/rand", "database/sql", "io/fs", "log", "math/rand", "net", "os", "plugin", "runtime", "sync", "syscall",
 	"time/tzdata", "unsafe", "github.com/google/uuid",
@@ -62,8 +62,8 @@ var impure = []string{
 	"time.LoadLocation", "time.Local", "(time.Time).Local",
 }
 
-// homes say where a library may be used, and nowhere else.
-var homes = map[string][]string{
+// libraryUsers lists the only packages and files that may import each library.
+var libraryUsers = map[string][]string{
 	"github.com/looplab/fsm":      {"engine/procedure/fsm.go"},
 	"github.com/goccy/go-yaml":    {"engine/procedure/source", "adapters/eventlog", "cmd/internal/cli"},
 	"cel.dev/cel-go":              {"engine/procedure"},
@@ -95,12 +95,12 @@ func in(name string, folders []string) bool {
 	return slices.ContainsFunc(folders, func(f string) bool { return within(name, f) })
 }
 
-// room is the room of a package and its layer, -1 for none. Package engine is
-// only that one folder.
-func room(dir string) (name string, layer int) {
+// groupOf returns the group of a package and its layer, or -1 if it has none. The group
+// "engine" is that one folder, without those below it.
+func groupOf(dir string) (name string, layer int) {
 	layer = -1
-	for i, rooms := range layers {
-		for _, r := range rooms {
+	for i, groups := range layers {
+		for _, r := range groups {
 			if within(dir, r) && len(r) > len(name) && (r != "engine" || dir == r) {
 				name, layer = r, i
 			}
@@ -113,13 +113,13 @@ func room(dir string) (name string, layer int) {
 func mayImport(file, imported string) bool {
 	dir := path.Dir(file)
 	if ours, ok := strings.CutPrefix(imported, module); ok {
-		from, above := room(dir)
-		to, below := room(ours)
+		from, above := groupOf(dir)
+		to, below := groupOf(ours)
 		return from != "" && to != "" && (from == to || below < above) &&
-			(to != "engine" || !within(dir, "adapters") || in(dir, doors))
+			(to != "engine" || !within(dir, "adapters") || in(dir, entryPoints))
 	}
-	for library, rooms := range homes {
-		if within(imported, library) && !in(file, rooms) {
+	for library, users := range libraryUsers {
+		if within(imported, library) && !in(file, users) {
 			return false
 		}
 	}
@@ -128,7 +128,7 @@ func mayImport(file, imported string) bool {
 
 func isPure(file string) bool { return in(file, pure) && !within(file, "engine/calendar/lunar") }
 
-// check returns what breaks a rule, each with file and line.
+// check returns a package's violations of the rules, each with file and line.
 func check(p *packages.Package) (faults []string) {
 	dir := strings.TrimPrefix(p.PkgPath, module)
 	documented := false
@@ -144,10 +144,10 @@ func check(p *packages.Package) (faults []string) {
 			}
 		}
 		for _, d := range tree.Decls {
-			undocumented(d, fault)
+			checkComments(d, fault)
 		}
 		if isPure(file) {
-			purity(p.TypesInfo, tree, fault)
+			checkPurity(p.TypesInfo, tree, fault)
 		}
 	}
 	if !documented && len(p.Syntax) > 0 {
@@ -156,8 +156,8 @@ func check(p *packages.Package) (faults []string) {
 	return faults
 }
 
-// undocumented finds exported names that say nothing of themselves.
-func undocumented(d ast.Decl, fault func(ast.Node, string, ...any)) {
+// checkComments reports exported names without a comment.
+func checkComments(d ast.Decl, fault func(ast.Node, string, ...any)) {
 	silent := func(n *ast.Ident, docs ...*ast.CommentGroup) {
 		if n.IsExported() && !slices.ContainsFunc(docs, func(c *ast.CommentGroup) bool { return c != nil }) {
 			fault(n, "%s is exported without a comment", n.Name)
@@ -181,9 +181,9 @@ func undocumented(d ast.Decl, fault func(ast.Node, string, ...any)) {
 	}
 }
 
-// purity finds what a pure package may not do: read a clock, wait for anybody,
-// compute with fractions, or walk a map, whose order nobody knows.
-func purity(info *types.Info, tree *ast.File, fault func(ast.Node, string, ...any)) {
+// checkPurity reports what pure code may not do: read a clock, use goroutines or channels,
+// compute with floats, or iterate over a map, whose order is random.
+func checkPurity(info *types.Info, tree *ast.File, fault func(ast.Node, string, ...any)) {
 	sorted := map[ast.Node]bool{} // keys of a map that are put in order at once
 	named := func(e ast.Expr) string {
 		if s, ok := e.(*ast.SelectorExpr); ok {
@@ -230,7 +230,7 @@ func purity(info *types.Info, tree *ast.File, fault func(ast.Node, string, ...an
 	})
 }
 
-// planted breaks every rule once on purpose, line by line.
+// planted breaks every rule on purpose. A line's comment is part of the expected report.
 var planted = map[string]string{
 	"engine/casefile/planted/planted.go": `package planted
 
@@ -278,10 +278,15 @@ import (
 `,
 }
 
-func TestTheHouseKeepsItsRules(t *testing.T) {
+func TestArchitecture(t *testing.T) {
 	root, err := filepath.Abs("../../..")
 	if err != nil {
 		t.Fatal(err)
+	}
+	for _, name := range slices.Concat(slices.Concat(layers...), pure) {
+		if _, err := os.Stat(filepath.Join(root, name)); err != nil {
+			t.Errorf("a rule names %s, which is gone: %v", name, err)
+		}
 	}
 	overlay := map[string][]byte{}
 	for name, text := range planted {
