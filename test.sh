@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The tests of motcua. Works on a fresh Debian machine with Go, git and bash.
 #
-#   ./test.sh          format, vet, staticcheck, all tests, and those of the engine's node and of a store again under -race
+#   ./test.sh          gofmt, vet, staticcheck, all tests, and the most concurrent ones again under -race
 #   ./test.sh race     all packages with goroutines under -race
 #   ./test.sh crash    200 kill -9 rounds on each store instead of 20 (MOTCUA_CRASH_ROUNDS)
 #   ./test.sh cities   ten simulated cities of each kind instead of one (MOTCUA_SIMULATE_SEEDS)
@@ -9,23 +9,23 @@
 #   ./test.sh fuzz     every fuzz target for 30 s (FUZZTIME=5m for longer)
 #   ./test.sh bench    every benchmark, with its ceiling beside it
 #
-# Tests start PostgreSQL servers of their own, on free loopback ports, never as
-# root, and stop them; MOTCUA_TEST_POSTGRES_DSN names another server for most.
+# Tests start and stop PostgreSQL servers of their own, on free loopback ports and never
+# as root. Most of them use the server in MOTCUA_TEST_POSTGRES_DSN instead, if it is set.
 set -euo pipefail
 cd "$(dirname "$0")"
-export GOGC=${GOGC:-400} # most of what is tested is over before collecting pays
+export GOGC=${GOGC:-400} # most tests end before collecting garbage pays off
 
 staticcheck=honnef.co/go/tools/cmd/staticcheck@v0.8.2
 skipped=
 
 say() { printf '\n== %s\n' "$*"; }
 
-# has COMMAND: it is installed, be it where Debian hides it.
+# has COMMAND reports whether it is installed, on the PATH or in Debian's other folders.
 has() {
   command -v "$1" || compgen -G "/usr/sbin/$1" || compgen -G "/usr/lib/postgresql/*/bin/$1"
 } >/dev/null 2>&1
 
-# need COMMAND PACKAGE: installs PACKAGE with the system's package manager when COMMAND is missing and it may.
+# need COMMAND PACKAGE installs PACKAGE with apt if COMMAND is missing and this user may.
 need() {
   local as=(env DEBIAN_FRONTEND=noninteractive)
   has "$1" && return 0
@@ -35,18 +35,18 @@ need() {
   fi
   has apt-get || return 1
   say "$1 is missing: installing the package $2"
-  "${as[@]}" apt-get update -qq || true # what is known already may do
+  "${as[@]}" apt-get update -qq || true # the old package lists may do
   "${as[@]}" apt-get install -y -qq --no-install-recommends "$2" && has "$1"
 }
 
-# skip WORDS says loudly, now and at the end, what is not tested.
+# skip TEXT reports what is not tested, now and again at the end.
 skip() {
   skipped="$skipped
 !! SKIPPED: $*"
   printf '\n!! SKIPPED: %s\n' "$*"
 }
 
-# postgres lets tests start PostgreSQL, if it can be had.
+# postgres installs PostgreSQL and a pooler, and enables the tests that need them.
 postgres() {
   if need initdb postgresql; then
     export MOTCUA_TEST_POSTGRES=1
@@ -56,7 +56,7 @@ postgres() {
   need pgbouncer pgbouncer || skip "the tests through a pooler: pgbouncer is not installed, and may not be installed by this user"
 }
 
-# server installs what tests of the server use as people do: curl, jq, a browser.
+# server installs the clients that the tests of the server use: curl, jq and a browser.
 server() {
   if ! need curl curl || ! need jq jq; then
     skip "the README's tour over HTTP: curl or jq is not installed, and may not be installed by this user"
@@ -67,7 +67,7 @@ server() {
   fi
 }
 
-# linter lets tests lint the description of the API and make a client of it, if that can be had.
+# linter installs the tools that lint the OpenAPI description and generate a client from it.
 linter() {
   PATH=$PATH:$(go env GOPATH)/bin
   has oapi-codegen || go install github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen@v2.9.0 || skip "the client made of the API's description: oapi-codegen cannot be installed"
@@ -77,8 +77,8 @@ linter() {
   fi
 }
 
-# memory puts temporary files into memory where there is room: no test waits for a disk, and
-# what a program wrote outlives a kill there, too.
+# memory puts temporary files into /dev/shm if it has room, so that no test waits for a disk.
+# Files there survive kill -9, too.
 memory() {
   local there
   [ -z "${TMPDIR:-}" ] && there=$(mktemp -d /dev/shm/motcua-test.XXXXXX 2>/dev/null) || return 0
@@ -108,7 +108,7 @@ concurrent() {
 }
 
 everything() {
-  export RAPID_SEED=${RAPID_SEED:-1} # properties are tried on the same cases each time; a plain go test draws others
+  export RAPID_SEED=${RAPID_SEED:-1} # the same random cases each time; a plain go test draws new ones
   say "gofmt"
   local unformatted flags packages
   unformatted=$(git ls-files '*.go' | xargs gofmt -l)
@@ -129,7 +129,7 @@ everything() {
   linter
   flags=$(race)
   memory
-  # One package at a time, as a machine under full load is none that a node has.
+  # One package at a time: these tests depend on timing, and an overloaded machine distorts it.
   say "go test: crash rounds, many nodes"
   mapfile -t packages < <(holding "$alone")
   go test -count=1 -timeout 18m -p 1 -run "$alone" "${packages[@]}"

@@ -1,15 +1,3 @@
-// Command motcua runs administrative procedures as state machines with deadlines in working time. It journals every
-// move, and reports for any case who holds it, what they owe, by when, and how it got there.
-//
-//	motcua demo
-//	motcua calendar due --rule working_days --n 3 --start 2026-11-20T16:00
-//
-// A verb parses flags, calls the engine and prints a view; it holds no rules. Files are named after their verbs. Verbs
-// share session.go (opening the database), resolve.go (names to ids) and files.go (files and shipped names).
-// Benchmarks and scored simulations are in motcua-lab.
-//
-// The exit status is 0 for success; 1 if a command was refused or overtaken, an audit failed, or findings exceed
-// --fail-on; 2 for bad usage or input, including a faulty definition; and 3 if the store or the machine failed.
 package main
 
 import (
