@@ -154,7 +154,7 @@ var mutants = map[string]func() *mutant{
 	"keeps only the last entry of a change": func() *mutant {
 		return &mutant{commit: func(s *Store, c *store.Change) store.Outcome {
 			short := *c
-			short.Entries = c.Entries[len(c.Entries)-1:]
+			short.Entries = c.Entries[max(len(c.Entries)-1, 0):]
 			s.mu.Lock()
 			defer s.mu.Unlock()
 			if o, done := all.guard(s, c); done {

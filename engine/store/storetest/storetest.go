@@ -61,11 +61,6 @@ func (c Check) Failures(t testing.TB, s store.Store) []string {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		defer func() {
-			if p := recover(); p != nil { // the store is so wrong that the check cannot go on
-				r.Errorf("panic: %v", p)
-			}
-		}()
 		c.Run(r, s)
 	}()
 	<-done
