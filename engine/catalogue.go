@@ -3,7 +3,6 @@ package engine
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -109,10 +108,9 @@ type DuplicateError = node.DuplicateError
 // PublishCatalogue is [Engine.Publish] for the catalogue that all districts share. It also
 // requires every state to have the status code that the national portal shows (C44).
 func (e *Engine) PublishCatalogue(ctx context.Context, files ...File) ([]Published, error) {
-	var codes i18n.Text
+	var codes []i18n.Text
 	for c := procedure.NationalStatus(1); !c.Text().IsZero(); c++ {
-		codes.VI += fmt.Sprintf(", %d %s", c, c.Text().VI)
-		codes.EN += fmt.Sprintf(", %d %s", c, c.Text().EN)
+		codes = append(codes, i18n.Textf("%d %s", "%d %s", c, c.Text()))
 	}
 	var faults source.Faults
 	for _, f := range files {
@@ -130,12 +128,11 @@ func (e *Engine) PublishCatalogue(ctx context.Context, files ...File) ([]Publish
 		pos := at.At(path)
 		faults = append(faults, source.Fault{File: f.Name, Line: pos.Line, Col: pos.Col,
 			Fault: procedure.Fault{Code: "C44", Path: path + ".national_status", Args: missing},
-			Message: i18n.Text{
-				VI: "trong danh mục chung, mỗi trạng thái phải có mã trạng thái trên Cổng Dịch vụ công quốc gia (national_status); " +
-					"còn thiếu ở " + names + "; các mã: " + codes.VI[2:],
-				EN: "in the catalogue every state has the code by which the national portal shows it (national_status); " +
-					"missing in " + names + "; the codes: " + codes.EN[2:],
-			}})
+			Message: i18n.Textf(
+				"trong danh mục chung, mỗi trạng thái phải có mã trạng thái trên Cổng Dịch vụ công quốc gia (national_status); "+
+					"còn thiếu ở %s; các mã: %s",
+				"in the catalogue every state has the code by which the national portal shows it (national_status); "+
+					"missing in %s; the codes: %s", names, i18n.Join(codes, ", "))})
 	}
 	return e.publish(ctx, nil, files, faults...)
 }

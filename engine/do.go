@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/record"
@@ -154,7 +155,7 @@ func (e *Engine) extensionEvent(ctx context.Context, cmd Command, clock string) 
 			}
 		}
 	}
-	title := bilingual(clock, clock)
+	title := i18n.Verbatim(clock)
 	if clockDef := m.Clock(clock); clockDef != nil {
 		title = clockDef.Title
 	}

@@ -79,7 +79,7 @@ func (n *findingNamer) describe(found finding.Finding, ind *indicator.Indicator)
 
 // Party returns the title of a unit or the display name of an officer.
 func (n *findingNamer) Party(p finding.Party) i18n.Text {
-	title := bilingual(p.Unit, p.Unit)
+	title := i18n.Verbatim(p.Unit)
 	for _, reg := range n.logs {
 		if u := reg.Timeline.Unit(p.Unit); u != nil {
 			title = u.Title
@@ -90,7 +90,7 @@ func (n *findingNamer) Party(p finding.Party) i18n.Text {
 	case p.Officer == "":
 		return title
 	case p.Unit == "":
-		return bilingual(n.people.Officer(p.Officer), n.people.Officer(p.Officer))
+		return i18n.Verbatim(n.people.Officer(p.Officer))
 	}
 	return bilingual(n.people.Officer(p.Officer)+" ("+title.VI+")", n.people.Officer(p.Officer)+" ("+title.EN+")")
 }

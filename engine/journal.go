@@ -134,7 +134,7 @@ func (e *Engine) HolderTimes(ctx context.Context, district, id string) (parts []
 		ledger.Step(&entry)
 		h := entry.Holder
 		if !h.IsZero() && !slices.ContainsFunc(parts, func(p HolderTime) bool { return p.Unit == h.Unit && p.Officer == h.Officer }) {
-			p := HolderTime{Unit: h.Unit, Officer: h.Officer, UnitTitle: bilingual(h.Unit, h.Unit)}
+			p := HolderTime{Unit: h.Unit, Officer: h.Officer, UnitTitle: i18n.Verbatim(h.Unit)}
 			if u := reg.Timeline.At(entry.At.Add(calendar.Tick)).Unit(h.Unit); u != nil {
 				p.UnitTitle = u.Title
 			}

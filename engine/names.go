@@ -49,7 +49,7 @@ func (e *Engine) Names(ctx context.Context, district string) (*Names, error) {
 	if err != nil {
 		return nil, wrap(err)
 	}
-	n := &Names{District: bilingual(district, district), Officers: map[string]organisation.Person{}, readAt: now}
+	n := &Names{District: i18n.Verbatim(district), Officers: map[string]organisation.Person{}, readAt: now}
 	for _, note := range notes {
 		var p organisation.Person
 		if note.Name == "" {
@@ -70,7 +70,7 @@ func (e *Engine) districtTitle(ctx context.Context, district string) i18n.Text {
 	if n, err := e.Names(ctx, district); err == nil {
 		return n.District
 	}
-	return bilingual(district, district)
+	return i18n.Verbatim(district)
 }
 
 // useDisplayNames replaces the ids of officers and districts in a refusal's reason with

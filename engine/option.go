@@ -167,7 +167,7 @@ func describeOptions(m *procedure.Machine, names *Names, c *casefile.Case, optio
 		for _, f := range opt.Fields {
 			for i := range f.Choices {
 				if name := names.Officers[f.Choices[i].Value].Name; f.Kind == casefile.OfficerField && name != "" {
-					f.Choices[i].Title = bilingual(name, name)
+					f.Choices[i].Title = i18n.Verbatim(name)
 				}
 			}
 		}

@@ -194,11 +194,10 @@ func (e *Engine) WatchedCases(ctx context.Context, district string, at time.Time
 // dossierAsCase describes a watched dossier as a Case.
 func dossierAsCase(m *watch.Morning, district string, units []organisation.Unit, w *Watched) Case {
 	last, cal := w.Seen[len(w.Seen)-1], m.Calendar
-	untranslated := func(s string) i18n.Text { return bilingual(s, s) }
 	instant := func(t watch.Moment) time.Time { return cal.Midnight(t.Date).Add(time.Duration(t.Clock) * time.Minute) }
 	c := Case{
 		Number: last.Code, ID: last.Code, District: district,
-		Title: untranslated(last.Procedure), StateTitle: untranslated(last.Status), Watched: w,
+		Title: i18n.Verbatim(last.Procedure), StateTitle: i18n.Verbatim(last.Status), Watched: w,
 		Opened: cal.Midnight(w.Seen[0].Day), At: watch.ListTime(cal, last.Day), Offset: cal.Offset(),
 	}
 	if t := cmp.Or(last.Received, last.Filed); !t.IsZero() {
@@ -220,7 +219,7 @@ func dossierAsCase(m *watch.Morning, district string, units []organisation.Unit,
 		c.Ended = c.At
 		return c
 	}
-	c.Holder, c.UnitTitle = casefile.Holder{Unit: last.Unit, Officer: last.Officer}, untranslated(last.Unit)
+	c.Holder, c.UnitTitle = casefile.Holder{Unit: last.Unit, Officer: last.Officer}, i18n.Verbatim(last.Unit)
 	for i := range units {
 		if u := &units[i]; hasTitle(u, last.Unit) {
 			c.Holder.Unit, c.UnitTitle = u.ID, u.Title
@@ -228,7 +227,7 @@ func dossierAsCase(m *watch.Morning, district string, units []organisation.Unit,
 	}
 	switch {
 	case last.Condition != watch.InProgress:
-		c.Wait, c.Suspended = untranslated(last.Status), last.Condition == watch.Suspended
+		c.Wait, c.Suspended = i18n.Verbatim(last.Status), last.Condition == watch.Suspended
 		if last.Condition.IsWaiting() {
 			c.WaitsFor = procedure.WaitsForApplicant
 		}

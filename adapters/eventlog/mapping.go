@@ -135,15 +135,15 @@ func (f *faults) err(file string) error {
 		return nil
 	}
 	slices.SortStableFunc(f.list, func(a, b locatedFault) int { return cmp.Or(a.line-b.line, a.col-b.col) })
-	var vi, en []string
+	var lines []i18n.Text
 	for _, p := range f.list {
 		where := fmt.Sprintf("%d:%d ", max(p.line, 1), max(p.col, 1)) // a missing key is reported at 1:1
 		if file != "" {
 			where = file + ":" + where
 		}
-		vi, en = append(vi, where+p.text.VI), append(en, where+p.text.EN)
+		lines = append(lines, i18n.Textf("%s%s", "%s%s", where, p.text))
 	}
-	return &MappingError{i18n.Text{VI: strings.Join(vi, "\n"), EN: strings.Join(en, "\n")}}
+	return &MappingError{i18n.Join(lines, "\n")}
 }
 
 func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }

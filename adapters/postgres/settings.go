@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/motcua/motcua/adapters/internal/sqlstore"
@@ -24,10 +23,7 @@ type Setting struct {
 
 // Text describes the problem to an administrator.
 func (s Setting) Text() i18n.Text {
-	return i18n.Text{
-		VI: fmt.Sprintf("%s = %s, cần %s: %s", s.Name, s.Value, s.Wanted, s.Why.VI),
-		EN: fmt.Sprintf("%s = %s, wanted %s: %s", s.Name, s.Value, s.Wanted, s.Why.EN),
-	}
+	return i18n.Textf("%s = %s, cần %s: %s", "%s = %s, wanted %s: %s", s.Name, s.Value, s.Wanted, s.Why)
 }
 
 // SettingsError reports a server that could lose or corrupt acknowledged commits. Nothing was
@@ -42,15 +38,11 @@ func (e *SettingsError) Is(target error) bool { return target == store.ErrUnavai
 
 // Text names every setting, its value, the value wanted and the reason.
 func (e *SettingsError) Text() i18n.Text {
-	var vi, en []string
+	var texts []i18n.Text
 	for _, s := range e.Settings {
-		t := s.Text()
-		vi, en = append(vi, t.VI), append(en, t.EN)
+		texts = append(texts, s.Text())
 	}
-	return i18n.Text{
-		VI: "máy chủ PostgreSQL chưa đạt yêu cầu: " + strings.Join(vi, "; "),
-		EN: "the PostgreSQL server is not fit: " + strings.Join(en, "; "),
-	}
+	return i18n.Textf("máy chủ PostgreSQL chưa đạt yêu cầu: %s", "the PostgreSQL server is not fit: %s", i18n.Join(texts, "; "))
 }
 
 // facts are the results of sqlFacts, by name.

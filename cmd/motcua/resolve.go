@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
@@ -83,18 +82,18 @@ func (s *session) districtOrOnly(ctx context.Context, typed string) (string, err
 		return "", cli.BadInput("chưa nạp địa phương nào; nạp bằng motcua district load TỆP, hoặc tên một địa phương mẫu",
 			"no district is loaded; load one with motcua district load FILE, or the name of a sample")
 	}
-	vi, en := []string{}, []string{}
+	var titles []i18n.Text
 	for i, name := range all {
 		if i == 5 { // five examples are enough
-			vi, en = append(vi, "…"), append(en, "…")
+			titles = append(titles, i18n.Verbatim("…"))
 			break
 		}
 		n, err := s.Names(ctx, name)
 		if err != nil {
 			return "", err
 		}
-		vi, en = append(vi, n.District.VI), append(en, n.District.EN)
+		titles = append(titles, n.District)
 	}
-	names := i18n.Text{VI: strings.Join(vi, ", "), EN: strings.Join(en, ", ")}
+	names := i18n.Join(titles, ", ")
 	return "", cli.BadInput("có nhiều địa phương (%v); nêu --district", "there are several districts (%v); name one with --district", names)
 }

@@ -221,7 +221,7 @@ func (s *serve) handler(ctx context.Context, eng *engine.Engine, st store.Store,
 		Stopping: ctx.Done(), Demo: s.demo, Scenarios: console.Scenarios(eng),
 	}
 	if s.openID.Issuer != "" {
-		s.openID.Title = i18n.Text{VI: s.openIDTitle, EN: s.openIDTitle}
+		s.openID.Title = i18n.Verbatim(s.openIDTitle)
 		c.OpenID = &s.openID
 	}
 	return httpapi.New(eng, c)

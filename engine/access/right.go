@@ -123,7 +123,7 @@ func (a *Access) Authorise(ctx context.Context, who Identity, op Operation, targ
 	case who.Officer == "":
 		return errUnauthenticated()
 	case r == nil:
-		return errDenied(i18n.Text{VI: string(op), EN: string(op)})
+		return errDenied(i18n.Verbatim(string(op)))
 	case (op == TokenNew || op == PasswordReset) && who.Channel == engine.WithToken: // the result would outlive the token
 		return &engine.Error{
 			Kind: ErrDenied,

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -58,7 +59,7 @@ func (d *decider) resolveEvent(now time.Time) (*procedure.Move, error) {
 		}
 		// A child belongs to its parent, so a continued district still opens it.
 		if by := d.view.ContinuedBy(); by != "" && d.cmd.Actor != Parent {
-			return nil, d.refuse(CodeContinued, ContinuedReason(text(c.District, c.District), text(by, by)), by)
+			return nil, d.refuse(CodeContinued, ContinuedReason(i18n.Verbatim(c.District), i18n.Verbatim(by)), by)
 		}
 		return d.m.Open, nil
 	}

@@ -84,7 +84,7 @@ func (d *decider) refuse(code Code, reason i18n.Text, names ...string) error {
 		if code == CodeNameTheUnit || code == CodeLoopPolicy {
 			title = d.unitTitle(name)
 		}
-		if title != text(name, name) {
+		if title != i18n.Verbatim(name) {
 			r.Titles[name] = title
 		}
 	}
@@ -132,7 +132,7 @@ func (d *decider) titleOf(name string) i18n.Text {
 	if clock := d.m.Clock(name); clock != nil {
 		return clock.Title
 	}
-	return text(name, name)
+	return i18n.Verbatim(name)
 }
 
 // unitTitle returns the title of a unit, or its id if the unit does not exist.
@@ -140,5 +140,5 @@ func (d *decider) unitTitle(id string) i18n.Text {
 	if u := d.view.Unit(id); u != nil {
 		return u.Title
 	}
-	return text(id, id)
+	return i18n.Verbatim(id)
 }

@@ -89,20 +89,20 @@ func textNoSuchMove(m *procedure.Machine, c *Case, event string) i18n.Text {
 }
 
 func textNotYours(m *procedure.Machine, by []string) i18n.Text {
-	var vi, en []string
+	var titles []i18n.Text
 	for _, b := range by {
 		switch r := m.Role(b); {
 		case r != nil:
-			vi, en = append(vi, r.Title.VI), append(en, r.Title.EN)
+			titles = append(titles, r.Title)
 		case b == procedure.ByHolder:
-			vi, en = append(vi, "người đang giữ hồ sơ"), append(en, "whoever holds the case")
+			titles = append(titles, text("người đang giữ hồ sơ", "whoever holds the case"))
 		case b == procedure.ByApplicant:
-			vi, en = append(vi, "người nộp hồ sơ"), append(en, "the applicant")
+			titles = append(titles, text("người nộp hồ sơ", "the applicant"))
 		case b == procedure.ByParent:
-			vi, en = append(vi, "hồ sơ mẹ"), append(en, "the parent case")
+			titles = append(titles, text("hồ sơ mẹ", "the parent case"))
 		}
 	}
-	return text("không phải việc của người này; dành cho: "+strings.Join(vi, ", "), "not for this person; it is for: "+strings.Join(en, ", "))
+	return i18n.Textf("không phải việc của người này; dành cho: %s", "not for this person; it is for: %s", i18n.Join(titles, ", "))
 }
 
 func textSeparation(m *procedure.Machine, a action) reasonFunc {
@@ -118,12 +118,11 @@ func textAtMost(mv *procedure.Move) i18n.Text {
 }
 
 func (d *decider) textMissing(names []string) i18n.Text {
-	var vi, en []string
+	var titles []i18n.Text
 	for _, name := range names {
-		t := d.titleOf(name)
-		vi, en = append(vi, t.VI), append(en, t.EN)
+		titles = append(titles, d.titleOf(name))
 	}
-	return text("còn thiếu: "+strings.Join(vi, ", "), "missing: "+strings.Join(en, ", "))
+	return i18n.Textf("còn thiếu: %s", "missing: %s", i18n.Join(titles, ", "))
 }
 
 func textNotNeeded(what i18n.Text) i18n.Text {

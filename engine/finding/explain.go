@@ -53,30 +53,27 @@ var partByPlaceholder = map[string]Part{"holder": Held, "sender": Sent, "returne
 func (f *Finding) placeholderText(name string, names Names) i18n.Text {
 	switch name {
 	case "count":
-		return untranslated(strconv.Itoa(f.Count))
+		return i18n.Verbatim(strconv.Itoa(f.Count))
 	case "lost":
 		return FormatWorkingTime(f.Lost)
 	case "from":
-		return untranslated(names.Local(f.From).Format(instantLayout))
+		return i18n.Verbatim(names.Local(f.From).Format(instantLayout))
 	case "to":
-		return untranslated(names.Local(f.To).Format(instantLayout))
+		return i18n.Verbatim(names.Local(f.To).Format(instantLayout))
 	case "timer":
 		return names.Timer(f.Timer)
 	}
-	var vi, en []string
+	var parties []i18n.Text
 	for _, p := range f.Parties {
 		if part := partByPlaceholder[name]; part == "" || part == p.Part {
-			t := names.Party(p)
-			vi, en = append(vi, t.VI), append(en, t.EN)
+			parties = append(parties, names.Party(p))
 		}
 	}
-	return i18n.Text{VI: strings.Join(vi, ", "), EN: strings.Join(en, ", ")}
+	return i18n.Join(parties, ", ")
 }
 
 // instantLayout is the Vietnamese way to write a date and time.
 const instantLayout = "02/01/2006 15:04"
-
-func untranslated(s string) i18n.Text { return i18n.Text{VI: s, EN: s} }
 
 // FormatWorkingTime formats a duration in hours and minutes, truncated to the minute.
 func FormatWorkingTime(d time.Duration) i18n.Text {

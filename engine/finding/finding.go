@@ -143,7 +143,7 @@ func (o ForeignSystem) Local(t time.Time) time.Time { return o.Hours.Local(t) }
 // Party implements [Names].
 func (o ForeignSystem) Party(p Party) i18n.Text {
 	if p.Officer == "" {
-		return untranslated(p.Unit)
+		return i18n.Verbatim(p.Unit)
 	}
-	return untranslated(strings.Trim(p.Officer+", "+p.Unit, ", "))
+	return i18n.Verbatim(strings.Trim(p.Officer+", "+p.Unit, ", "))
 }

@@ -38,6 +38,18 @@ type Text struct {
 	EN string `json:"en"`
 }
 
+// Verbatim returns a text that is the same in both languages, such as a name or an id.
+func Verbatim(s string) Text { return Text{VI: s, EN: s} }
+
+// Join is strings.Join in both languages.
+func Join(texts []Text, sep string) Text {
+	vi, en := make([]string, len(texts)), make([]string, len(texts))
+	for i, t := range texts {
+		vi[i], en[i] = t.VI, t.EN
+	}
+	return Text{VI: strings.Join(vi, sep), EN: strings.Join(en, sep)}
+}
+
 // Parse reads "Vietnamese | English", or a single text for both languages. It returns
 // false if a side is empty, begins or ends with white space, or contains "|".
 func Parse(s string) (Text, bool) {
@@ -84,7 +96,7 @@ func ErrorText(err error) Text {
 	if errors.As(err, &t) {
 		return t.Text()
 	}
-	return Text{VI: err.Error(), EN: err.Error()}
+	return Verbatim(err.Error())
 }
 
 // In returns the text in the given language. Any language other than EN gives

@@ -38,3 +38,10 @@ func TestInFallsBackToVietnamese(t *testing.T) {
 		t.Errorf("In: %q, %q", text.In("fr"), text.In(i18n.EN))
 	}
 }
+
+func TestJoin(t *testing.T) {
+	got := i18n.Join([]i18n.Text{{VI: "Ký", EN: "Sign"}, i18n.Verbatim("an")}, ", ")
+	if want := (i18n.Text{VI: "Ký, an", EN: "Sign, an"}); got != want || !i18n.Join(nil, ", ").IsZero() {
+		t.Errorf("Join = %v, want %v", got, want)
+	}
+}

@@ -2,7 +2,6 @@ package procedure
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -246,16 +245,16 @@ func (w *pathSearch) compatibleLimits(limits []GuardedLimit) []Limit {
 
 // bestText formats the longest path, noting the until limits on it, which are not counted.
 func (w *pathSearch) bestText() string {
-	var vi, en []string
+	var steps []i18n.Text
 	for _, s := range w.best {
 		state := w.g.states[s]
-		t := i18n.Text{VI: state.Name, EN: state.Name}
+		t := i18n.Verbatim(state.Name)
 		if l := find(state.Within.Limits, func(l GuardedLimit) bool { return l.Limit.Until != "" }); l != nil {
 			t = i18n.Textf("%s (không kể đến %s)", "%s (not counting until %s)", state.Name, l.Limit.Until)
 		}
-		vi, en = append(vi, t.VI), append(en, t.EN)
+		steps = append(steps, t)
 	}
-	return i18n.Text{VI: strings.Join(vi, " → "), EN: strings.Join(en, " → ")}.String()
+	return i18n.Join(steps, " → ").String()
 }
 
 // lengthText formats the length of the longest path in the clock's unit, rounded up.

@@ -405,7 +405,7 @@ func (f Fault) Text() i18n.Text {
 	var vi, en []string
 	for i, arg := range f.Args {
 		mark := "{" + string(rune('0'+i)) + "}"
-		a := i18n.Text{VI: arg, EN: arg}
+		a := i18n.Verbatim(arg)
 		if t, both := i18n.Parse(arg); both && bilingualArgs[f.Code][i] {
 			a = t
 		}
@@ -413,8 +413,7 @@ func (f Fault) Text() i18n.Text {
 	}
 	t = i18n.Text{VI: strings.NewReplacer(vi...).Replace(t.VI), EN: strings.NewReplacer(en...).Replace(t.EN)}
 	if !f.Hint.IsZero() {
-		t.VI += " (" + f.Hint.VI + ")"
-		t.EN += " (" + f.Hint.EN + ")"
+		t = i18n.Textf("%s (%s)", "%s (%s)", t, f.Hint)
 	}
 	return t
 }

@@ -21,7 +21,7 @@ func (f *Field) ValueTitle(value string) i18n.Text {
 	if t := f.Titles[value]; !t.IsZero() {
 		return t
 	}
-	return i18n.Text{VI: value, EN: value}
+	return i18n.Verbatim(value)
 }
 
 // Type is the type of a field.

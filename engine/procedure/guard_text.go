@@ -17,7 +17,7 @@ import (
 // source if the guard cannot be put into words.
 func (g *Guard) Text() i18n.Text {
 	if g.text.IsZero() {
-		return i18n.Text{VI: g.Source, EN: g.Source}
+		return i18n.Verbatim(g.Source)
 	}
 	return g.text
 }
@@ -268,7 +268,7 @@ func (d *describer) operand(e, other ast.Expr) i18n.Text {
 				return lowerFirst(f.ValueTitle(value))
 			}
 		}
-		return i18n.Text{VI: value, EN: value}
+		return i18n.Verbatim(value)
 	case isCount(e):
 		return i18n.Textf("số lần có %s", "the number of %s", d.counted(e, i18n.Text{VI: " và ", EN: " and "}))
 	case e.Kind() == ast.SelectKind && isIdent(e.AsSelect().Operand(), "data"):

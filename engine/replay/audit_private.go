@@ -75,7 +75,7 @@ func (ca *caseAudit) auditPaper(p store.PrivateValue, to casefile.Commitment) er
 		return err
 	case digest == nil:
 		if ca.verdict.MissingPapers++; ca.verdict.FirstMissingPaper == nil {
-			ca.verdict.FirstMissingPaper = ca.discrepancy(p.Seq, i18n.Text{VI: p.Name, EN: p.Name})
+			ca.verdict.FirstMissingPaper = ca.discrepancy(p.Seq, i18n.Verbatim(p.Name))
 		}
 	case !bytes.Equal(digest, p.Value):
 		return ca.discrepancy(p.Seq, i18n.Textf("tệp của giấy tờ %q không phải tệp đã nộp",

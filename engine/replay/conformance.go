@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/organisation"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -115,7 +116,7 @@ func (k *Checker) checkEvent() error {
 		return err
 	}
 	if len(k.missed) > 0 {
-		kind, reason = TimedMoveMissed, verbatim(k.missed[0])
+		kind, reason = TimedMoveMissed, i18n.Verbatim(k.missed[0])
 	}
 	if kind != "" {
 		k.tally.countDeviation(kind, DeviatingEvent{

@@ -38,9 +38,6 @@ func (k *Checker) judge() (kind DeviationKind, reason i18n.Text, err error) {
 	return "", reason, nil
 }
 
-// verbatim returns a name as a text that is the same in both languages.
-func verbatim(name string) i18n.Text { return i18n.Text{VI: name, EN: name} }
-
 // leadsTo is the reason given when the engine would have gone to another state.
 func leadsTo(state string) i18n.Text {
 	return i18n.Text{VI: "theo thủ tục thì đến «" + state + "»", EN: "by the procedure it leads to «" + state + "»"}
@@ -78,7 +75,7 @@ func (k *Checker) judgeState() (kind DeviationKind, reason i18n.Text, err error)
 		return "", reason, nil
 	}
 	if k.c.Ended() {
-		return Closed, verbatim(k.c.State), k.force("")
+		return Closed, i18n.Verbatim(k.c.State), k.force("")
 	}
 	moves := []*procedure.Move{k.m.Open}
 	if k.c.Started() {
@@ -109,7 +106,7 @@ func (k *Checker) judgeState() (kind DeviationKind, reason i18n.Text, err error)
 		}
 	}
 	if kind == "" {
-		kind, reason = NoSuchMove, verbatim(to)
+		kind, reason = NoSuchMove, i18n.Verbatim(to)
 	}
 	return kind, reason, k.force("")
 }
@@ -146,7 +143,7 @@ func (k *Checker) attempt(event string) (kind DeviationKind, reason i18n.Text, e
 	}
 	if kind == "" || kind == Guard || kind == LoopPolicy {
 		if need := k.missingNeed(event, refused == nil); need != "" {
-			return Needs, verbatim(need), nil
+			return Needs, i18n.Verbatim(need), nil
 		}
 	}
 	return kind, reason, nil

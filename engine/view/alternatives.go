@@ -1,9 +1,6 @@
 package view
 
 import (
-	"slices"
-	"strings"
-
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -23,14 +20,11 @@ func WithAlternatives(message i18n.Text, r *casefile.Refusal) i18n.Text {
 	default:
 		return message
 	}
-	in := func(lang i18n.Lang) string {
-		items := slices.Clone(names)
-		for i, name := range names {
-			if title := r.Titles[name]; !title.IsZero() {
-				items[i] += " (" + title.In(lang) + ")"
-			}
+	items := mapSlice(names, func(name string) i18n.Text {
+		if title := r.Titles[name]; !title.IsZero() {
+			return i18n.Textf("%s (%s)", "%s (%s)", name, title)
 		}
-		return message.In(lang) + "\n  " + heading.In(lang) + ": " + strings.Join(items, ", ")
-	}
-	return i18n.Text{VI: in(i18n.VI), EN: in(i18n.EN)}
+		return i18n.Verbatim(name)
+	})
+	return i18n.Textf("%s\n  %s: %s", "%s\n  %s: %s", message, heading, i18n.Join(items, ", "))
 }

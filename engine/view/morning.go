@@ -199,11 +199,12 @@ func (m Morning) Changes() MorningChanges {
 func Evidence(s watch.Sign) i18n.Text {
 	const maxDates = 5
 	days := s.Days[max(0, len(s.Days)-maxDates):]
-	dates := func(lang i18n.Lang) string {
-		return textIf(len(days) < len(s.Days), "…, ") + strings.Join(textsIn(mapSlice(days, ShortDate), lang), ", ")
+	dates := mapSlice(days, ShortDate)
+	if len(days) < len(s.Days) {
+		dates = slices.Insert(dates, 0, i18n.Verbatim("…"))
 	}
 	return i18n.Textf("%s, %s theo danh sách %s", "%s, %s by the lists of %s",
-		s.Message, counted(len(s.Days), "lần", "handover"), i18n.Text{VI: dates(i18n.VI), EN: dates(i18n.EN)})
+		s.Message, counted(len(s.Days), "lần", "handover"), i18n.Join(dates, ", "))
 }
 
 // countUnits counts the distinct units that held a dossier.

@@ -214,7 +214,7 @@ func (m Morning) Message(lang i18n.Lang) (text string) {
 func (m Morning) message(lang i18n.Lang, limit int) string {
 	p := Printer{Lang: lang}
 	p.Line("%s", capitalise(m.dateline(lang)))
-	p.Line("%s.", strings.Join(textsIn(m.Headline(), lang), ", "))
+	p.Line("%s.", i18n.Join(m.Headline(), ", ").In(lang))
 	lists := m.Worklists()
 	titles := []string{Overdue: p.Say("Trễ", "Late"), DueToday: p.Say("Hôm nay", "Today"), DueTomorrow: capitalise(m.nextWorkingDay().In(lang))}
 	for urgency, title := range titles {
@@ -241,9 +241,9 @@ func (m Morning) dateline(lang i18n.Lang) string {
 func (w Worklist) Name() i18n.Text {
 	switch {
 	case w.Officer != "":
-		return i18n.Text{VI: w.Officer, EN: w.Officer}
+		return i18n.Verbatim(w.Officer)
 	case w.Unit != "":
-		return i18n.Text{VI: w.Unit, EN: w.Unit}
+		return i18n.Verbatim(w.Unit)
 	}
 	return i18n.Text{VI: "Danh sách không ghi đơn vị", EN: "No unit on the list"}
 }

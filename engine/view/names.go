@@ -81,7 +81,7 @@ func (n *Names) unitTitle(unit string, at time.Time) i18n.Text {
 			return t
 		}
 	}
-	return cmp.Or(n.Units[unit], i18n.Text{VI: unit, EN: unit})
+	return cmp.Or(n.Units[unit], i18n.Verbatim(unit))
 }
 
 // Summarise describes an entry in a few words: the action, and where it sent the case.

@@ -50,7 +50,7 @@ func (b *threadBuilder) laneOf(e *casefile.Entry, unit string) int {
 	if !known {
 		lane = len(b.Lanes)
 		b.lanes[unit] = lane
-		title := cmp.Or(b.names.Units[unit], i18n.Text{VI: unit, EN: unit})
+		title := cmp.Or(b.names.Units[unit], i18n.Verbatim(unit))
 		if unit == e.Holder.Unit {
 			title = b.names.holderTitle(e)
 		}

@@ -74,11 +74,7 @@ func (a *App) LoadSettings(c *cobra.Command, file string, check func() []i18n.Te
 	if faults = append(faults, check()...); len(faults) == 0 {
 		return all, nil
 	}
-	message := faults[0]
-	for _, fault := range faults[1:] {
-		message = i18n.Textf("%v\n  %v", "%v\n  %v", message, fault)
-	}
-	return all, &ExitError{Status: StatusBadInput, Message: message}
+	return all, &ExitError{Status: StatusBadInput, Message: i18n.Join(faults, "\n  ")}
 }
 
 func unknownSetting(file, name string, all []Setting) i18n.Text {
