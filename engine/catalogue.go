@@ -256,9 +256,8 @@ func (e *Engine) Lint(ctx context.Context, f File) (*procedure.Machine, *procedu
 
 // publishError turns an error about the files into an ErrInvalid, and wraps any other.
 func publishError(err error) error {
-	var localised interface{ Text() i18n.Text }
-	if errors.Is(err, store.ErrUnavailable) || !errors.As(err, &localised) {
+	if _, ok := errors.AsType[i18n.Error](err); !ok || errors.Is(err, store.ErrUnavailable) {
 		return wrap(err)
 	}
-	return &Error{Kind: ErrInvalid, Message: localised.Text(), Err: err}
+	return invalid(err)
 }

@@ -16,17 +16,9 @@ const (
 	maxLine    = 1 << 20   // bytes of a line of text
 )
 
-// textError explains in both languages why a file cannot be read.
-type textError struct{ text i18n.Text }
-
-func (f *textError) Error() string   { return f.text.EN }
-func (f *textError) Text() i18n.Text { return f.text }
-
-func newError(vi, en string) error { return &textError{i18n.Text{VI: vi, EN: en}} }
-
 var (
-	errLarge   = newError("tệp quá lớn so với một danh sách hồ sơ", "the file is too large for a list of dossiers")
-	errDamaged = newError("tệp bị hỏng hoặc bị cắt; hãy xuất lại từ hệ thống", "the file is damaged or cut; export it again")
+	errLarge   = i18n.NewError("tệp quá lớn so với một danh sách hồ sơ", "the file is too large for a list of dossiers")
+	errDamaged = i18n.NewError("tệp bị hỏng hoặc bị cắt; hãy xuất lại từ hệ thống", "the file is damaged or cut; export it again")
 )
 
 // book is the text of a file in any format: its sheets with their non-empty rows.

@@ -7,8 +7,9 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
 	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // Corrections are the user's meanings for headings. They override the built-in table.
@@ -23,8 +24,8 @@ func (c Corrections) Add(correction string) error {
 	i := max(0, strings.LastIndexByte(correction, '='))
 	heading, word := clean(correction[:i]), strings.TrimSpace(correction[min(i+1, len(correction)):])
 	if headingKey(heading) == "" || !slices.Contains(strings.Split(correctable, ", "), word) {
-		return newError(`không hiểu cột `+strconv.Quote(correction)+`; viết như "Hạn xử lý=due", sau dấu = là một trong: `+correctable,
-			"column "+strconv.Quote(correction)+` is not understood; write as in "Hạn xử lý=due", after = one of: `+correctable)
+		return i18n.NewError(`không hiểu cột %q; viết như "Hạn xử lý=due", sau dấu = là một trong: %s`,
+			`column %q is not understood; write as in "Hạn xử lý=due", after = one of: %s`, correction, correctable)
 	}
 	c.merge(Corrections{heading: Meaning(word)})
 	return nil

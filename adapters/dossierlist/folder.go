@@ -78,11 +78,11 @@ func Open(names []string, today calendar.Date, corrections Corrections) (*Folder
 	}
 	if len(asked) == 0 {
 		return nil, &FileError{File: strings.Join(names, ", "),
-			Err: newError("không có tệp .xlsx, .xls hoặc .csv nào", "there is no .xlsx, .xls or .csv file")}
+			Err: i18n.NewError("không có tệp .xlsx, .xls hoặc .csv nào", "there is no .xlsx, .xls or .csv file")}
 	}
 	if asked = slices.DeleteFunc(asked, func(f file) bool { return today != 0 && f.day > today }); len(asked) == 0 {
 		return nil, &FileError{File: strings.Join(names, ", "),
-			Err: newError("chưa có danh sách nào đến ngày "+today.String(), "there is no list until "+today.String())}
+			Err: i18n.NewError("chưa có danh sách nào đến ngày %s", "there is no list until %s", today)}
 	}
 	latest := slices.MaxFunc(asked, func(a, b file) int { return cmp.Compare(a.day, b.day) }).day
 	files, missed := slices.Clone(asked), []string(nil)
@@ -157,7 +157,7 @@ var extensions = []string{".xlsx", ".xlsm", ".xls", ".csv"}
 
 func statError(name string, err error) error {
 	if errors.Is(err, fs.ErrNotExist) {
-		return &FileError{File: name, Err: newError("không có tệp hoặc thư mục này", "there is no such file or folder")}
+		return &FileError{File: name, Err: i18n.NewError("không có tệp hoặc thư mục này", "there is no such file or folder")}
 	}
 	return &FileError{File: name, Err: err}
 }

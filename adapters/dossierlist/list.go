@@ -1,7 +1,6 @@
 package dossierlist
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
@@ -78,8 +77,8 @@ func parse(b *book, corrections Corrections) (*List, error) {
 	empty := len(r.list.Dossiers) == 0
 	if empty && r.codeHeading != "" {
 		own, other := r.layout.columns[r.layout.at[Code]].Heading, r.codeHeading
-		return nil, newError(fmt.Sprintf(`mã hồ sơ nằm dưới cột %q, không phải %q; thêm --column "%s=code"`, other, own, other),
-			fmt.Sprintf(`codes stand under %q, not under %q; add --column "%s=code"`, other, own, other))
+		return nil, i18n.NewError(`mã hồ sơ nằm dưới cột %q, không phải %q; thêm --column "%s=code"`,
+			`codes stand under %q, not under %q; add --column "%s=code"`, other, own, other)
 	}
 	if r.layout == nil || empty && r.notCodes {
 		return nil, &NoListError{likelyHeadings(b)}

@@ -9,6 +9,8 @@ import (
 	"unicode/utf16"
 
 	"github.com/richardlehane/mscfb"
+
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // readXLS reads an Excel 97-2003 binary workbook (BIFF8, [MS-XLS]): texts, numbers, the
@@ -36,11 +38,11 @@ func readXLS(b []byte) (*book, error) {
 			return nil, errLocked
 		}
 	}
-	return nil, newError("tệp .xls quá cũ hoặc không phải bảng tính; hãy mở bằng Excel và lưu thành .xlsx",
+	return nil, i18n.NewError("tệp .xls quá cũ hoặc không phải bảng tính; hãy mở bằng Excel và lưu thành .xlsx",
 		"the .xls file is too old or no spreadsheet; open it in Excel and save it as .xlsx")
 }
 
-var errLocked = newError("tệp có mật khẩu; hãy bỏ mật khẩu rồi lưu lại", "the file has a password; save it without one")
+var errLocked = i18n.NewError("tệp có mật khẩu; hãy bỏ mật khẩu rồi lưu lại", "the file has a password; save it without one")
 
 // BIFF8 record types.
 const (

@@ -7,6 +7,8 @@ import (
 	"path"
 	"strconv"
 	"strings"
+
+	"github.com/motcua/motcua/engine/i18n"
 )
 
 // archive is an .xlsx file with a budget of bytes that may still be unpacked.
@@ -89,7 +91,7 @@ func readXLSX(b []byte) (*book, error) {
 		return nil, err
 	}
 	if len(sheets) == 0 {
-		return nil, newError("tệp không phải bảng tính; hãy lưu thành .xlsx hoặc .csv", "the file is no spreadsheet; save it as .xlsx or .csv")
+		return nil, i18n.NewError("tệp không phải bảng tính; hãy lưu thành .xlsx hoặc .csv", "the file is no spreadsheet; save it as .xlsx or .csv")
 	}
 	shared, err := a.sharedStrings(targets["sharedStrings"])
 	if err != nil {

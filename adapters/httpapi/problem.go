@@ -137,12 +137,6 @@ var errorCodes = []struct {
 	{engine.ErrUnavailable, codeUnavailable},
 }
 
-// localisedError is an error with a message in both languages.
-type localisedError interface {
-	error
-	Text() i18n.Text
-}
-
 // codeOf returns the problem code for an error.
 func codeOf(err error) string {
 	for _, k := range errorCodes {
@@ -150,7 +144,7 @@ func codeOf(err error) string {
 			return k.code
 		}
 	}
-	if _, ok := errors.AsType[localisedError](err); ok {
+	if _, ok := errors.AsType[i18n.Error](err); ok {
 		return codeInvalid // input that package view could not parse
 	}
 	return codeFailed
@@ -190,7 +184,7 @@ func (c *call) toProblem(err error) *Problem {
 	message := p.Detail
 	if e, ok := errors.AsType[*engine.Error](err); ok {
 		message = e.Message.In(c.lang) // without the hint, which is meant for the command line
-	} else if e, ok := errors.AsType[localisedError](err); ok {
+	} else if e, ok := errors.AsType[i18n.Error](err); ok {
 		message = e.Text().In(c.lang)
 	}
 	p.Detail, p.Place = c.redact(message, nil)

@@ -24,8 +24,7 @@ func logError(file string, err error) error {
 	if _, isFinal := errors.AsType[*cli.ExitError](err); isFinal {
 		return err
 	}
-	var translated interface{ Text() i18n.Text }
-	if errors.As(err, &translated) {
+	if translated, ok := errors.AsType[i18n.Error](err); ok {
 		return cli.BadInput("%s: %v", "%s: %v", file, translated.Text())
 	}
 	return cli.ReadError(file, err)

@@ -89,12 +89,25 @@ func Textf(vi, en string, args ...any) Text {
 	return Text{VI: in(VI, vi), EN: in(EN, en)}
 }
 
-// ErrorText returns the result of the Text method of err or of an error it wraps.
-// Without one, it uses err.Error(), a technical detail in English, for both languages.
+// Error is an error with a message for users in both languages.
+type Error interface {
+	error
+	Text() Text
+}
+
+// NewError returns an [Error] whose message is formatted by [Textf].
+func NewError(vi, en string, args ...any) error { return textError(Textf(vi, en, args...)) }
+
+type textError Text
+
+func (e textError) Error() string { return e.EN }
+func (e textError) Text() Text    { return Text(e) }
+
+// ErrorText returns the message of the first [Error] in err's chain. Without one, it uses
+// err.Error(), a technical detail in English, for both languages.
 func ErrorText(err error) Text {
-	var t interface{ Text() Text }
-	if errors.As(err, &t) {
-		return t.Text()
+	if e, ok := errors.AsType[Error](err); ok {
+		return e.Text()
 	}
 	return Verbatim(err.Error())
 }

@@ -3,7 +3,6 @@ package view
 import (
 	"bytes"
 	"encoding/json"
-	"strconv"
 	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -26,15 +25,15 @@ type DueQuestion struct {
 // letter case, because a misread question would get a plausible but wrong date.
 func ParseDueQuestion(line []byte) (q DueQuestion, err error) {
 	if len(bytes.TrimSpace(line)) == 0 {
-		return q, invalid("dòng trống", "the line is blank")
+		return q, i18n.NewError("dòng trống", "the line is blank")
 	}
 	if !utf8.Valid(line) {
-		return q, invalid("dòng không phải UTF-8", "the line is not UTF-8")
+		return q, i18n.NewError("dòng không phải UTF-8", "the line is not UTF-8")
 	}
 	line = []byte(i18n.Normalise(string(line)))
 	dec := json.NewDecoder(bytes.NewReader(line))
 	if t, _ := dec.Token(); t != json.Delim('{') || !json.Valid(line) {
-		return q, invalid("dòng không phải một đối tượng JSON", "the line is not one JSON object")
+		return q, i18n.NewError("dòng không phải một đối tượng JSON", "the line is not one JSON object")
 	}
 	unread := map[string]any{
 		"rule": &q.Rule, "n": &q.N, "start": &q.Start, "pauses": &q.Pauses, "cutoff": &q.Cutoff, "on_supplement": &q.OnSupplement,
@@ -44,9 +43,9 @@ func ParseDueQuestion(line []byte) (q DueQuestion, err error) {
 		name := t.(string)
 		switch field, known := unread[name]; {
 		case !known:
-			return q, invalid("không có trường "+strconv.Quote(name), "no field "+strconv.Quote(name))
+			return q, i18n.NewError("không có trường %q", "no field %q", name)
 		case field == nil:
-			return q, invalid("trường "+strconv.Quote(name)+" lặp lại", "field "+strconv.Quote(name)+" is repeated")
+			return q, i18n.NewError("trường %q lặp lại", "field %q is repeated", name)
 		case dec.Decode(field) != nil:
 			return q, typeError(name)
 		}
@@ -58,11 +57,11 @@ func ParseDueQuestion(line []byte) (q DueQuestion, err error) {
 func typeError(field string) error {
 	switch field {
 	case "n":
-		return invalid("n phải là số nguyên trong khoảng tính được", "n must be a whole number that can be counted")
+		return i18n.NewError("n phải là số nguyên trong khoảng tính được", "n must be a whole number that can be counted")
 	case "pauses":
-		return invalid("pauses phải là danh sách [từ, đến hoặc null]", "pauses must be a list of [from, to or null]")
+		return i18n.NewError("pauses phải là danh sách [từ, đến hoặc null]", "pauses must be a list of [from, to or null]")
 	}
-	return invalid(field+" phải là chuỗi", field+" must be a string")
+	return i18n.NewError("%s phải là chuỗi", "%s must be a string", field)
 }
 
 // Answer computes the due date with cal. Instants without an offset are local to cal. Errors
@@ -73,7 +72,7 @@ func (q *DueQuestion) Answer(cal *calendar.Calendar) (due Due, err error) {
 		return due, err
 	}
 	if q.Start == nil {
-		return due, invalid("thiếu start", "start is missing")
+		return due, i18n.NewError("thiếu start", "start is missing")
 	}
 	if question.Start, err = ParseInstant(*q.Start, cal.Offset()); err != nil {
 		return due, err
@@ -82,8 +81,8 @@ func (q *DueQuestion) Answer(cal *calendar.Calendar) (due Due, err error) {
 		return due, err
 	}
 	if mode := q.OnSupplement; mode != nil && *mode != "resume" && *mode != "restart" {
-		return due, invalid("on_supplement "+strconv.Quote(*mode)+" không có; dùng resume hoặc restart",
-			"no on_supplement "+strconv.Quote(*mode)+"; use resume or restart")
+		return due, i18n.NewError("on_supplement %q không có; dùng resume hoặc restart",
+			"no on_supplement %q; use resume or restart", *mode)
 	}
 	question.Restart = deref(q.OnSupplement) == "restart"
 	proof, err := cal.Proof(question)
@@ -94,7 +93,7 @@ func (q *DueQuestion) limit() (calendar.Limit, error) {
 	var n int64
 	switch {
 	case q.Rule == nil:
-		return calendar.Limit{}, invalid("thiếu rule", "rule is missing")
+		return calendar.Limit{}, i18n.NewError("thiếu rule", "rule is missing")
 	case q.N != nil:
 		n = *q.N
 	case *q.Rule == "same_day":
@@ -106,8 +105,8 @@ func (q *DueQuestion) limit() (calendar.Limit, error) {
 	}
 	var ok bool
 	if l.CutOff, ok = calendar.ParseCutOff(*q.Cutoff); !ok {
-		return l, invalid("giờ chốt "+strconv.Quote(*q.Cutoff)+" không đọc được; viết như 15:00",
-			"cut-off "+strconv.Quote(*q.Cutoff)+" is not understood; write as in 15:00")
+		return l, i18n.NewError("giờ chốt %q không đọc được; viết như 15:00",
+			"cut-off %q is not understood; write as in 15:00", *q.Cutoff)
 	}
 	return l, l.Check()
 }

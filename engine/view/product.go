@@ -91,7 +91,7 @@ func ShowProducts(ctx context.Context, eng *engine.Engine, lang i18n.Lang, distr
 	}
 	first, ok := calendar.ParseDate(month + "-01")
 	if !ok {
-		return v, invalid("tháng «"+month+"» không đọc được; viết như 2026-12", "month «"+month+"» is not understood; write as in 2026-12")
+		return v, i18n.NewError("tháng «%s» không đọc được; viết như 2026-12", "month «%s» is not understood; write as in 2026-12", month)
 	}
 	if err := eng.ResolveOfficer(ctx, &district, &officer); err != nil {
 		return v, err

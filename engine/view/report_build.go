@@ -5,7 +5,6 @@ import (
 	"context"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -70,8 +69,8 @@ func ShowReport(ctx context.Context, eng *engine.Engine, lang i18n.Lang, q Repor
 	}
 	rank(doc.Ranking, q.MinCases, func(p *DistrictRank) *Score { return &p.Score })
 	if !known {
-		asked := strconv.Quote(strings.TrimSpace(q.Unit + " " + q.Owner + " " + q.Procedure))
-		return doc, invalid("không địa phương nào có "+asked+"; xem motcua district show", "no district has "+asked+"; see motcua district show")
+		asked := strings.TrimSpace(q.Unit + " " + q.Owner + " " + q.Procedure)
+		return doc, i18n.NewError("không địa phương nào có %q; xem motcua district show", "no district has %q; see motcua district show", asked)
 	}
 	doc.AsOf, err = fetchAsOf(ctx, eng, q.District)
 	return doc, err
@@ -90,7 +89,7 @@ func (r *reportBuilder) fetch(ctx context.Context, eng *engine.Engine, d *engine
 		return engine.Report{}, err
 	}
 	if !q.To.IsZero() && q.To.Before(q.From) {
-		return engine.Report{}, invalid("kỳ báo cáo kết thúc trước khi bắt đầu", "the period ends before it begins")
+		return engine.Report{}, i18n.NewError("kỳ báo cáo kết thúc trước khi bắt đầu", "the period ends before it begins")
 	}
 	if r.Progress != nil {
 		q.Progress = r.Progress(d.Name)

@@ -2,7 +2,6 @@ package view
 
 import (
 	"fmt"
-	"strconv"
 	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
@@ -150,8 +149,8 @@ func formatDate(d calendar.Date) string {
 func ParseInstant(s string, at calendar.Offset) (time.Time, error) {
 	t, ok := calendar.ParseInstant(s, at)
 	if !ok {
-		return t, invalid("thời điểm "+strconv.Quote(s)+" không đọc được; viết như 2026-03-02T08:30 hoặc 2026-03-02T08:30:00+07:00",
-			"instant "+strconv.Quote(s)+" is not understood; write as in 2026-03-02T08:30 or 2026-03-02T08:30:00+07:00")
+		return t, i18n.NewError("thời điểm %q không đọc được; viết như 2026-03-02T08:30 hoặc 2026-03-02T08:30:00+07:00",
+			"instant %q is not understood; write as in 2026-03-02T08:30 or 2026-03-02T08:30:00+07:00", s)
 	}
 	return t, nil
 }

@@ -124,11 +124,3 @@ func sortedByKey[T any](m map[string]T) iter.Seq2[string, T] {
 		}
 	}
 }
-
-// inputError reports invalid input in both languages.
-type inputError struct{ message i18n.Text }
-
-func (e inputError) Error() string   { return e.message.EN }
-func (e inputError) Text() i18n.Text { return e.message }
-
-func invalid(vi, en string) error { return inputError{i18n.Text{VI: vi, EN: en}} }

@@ -115,8 +115,8 @@ func (r *Request) Analyse(log eventlog.Log, format eventlog.Format) (Page, error
 	f := analysis.Figures(r.File, dropped...)
 	f.Orphans, f.Dates = log.Orphans(), log.Dates()
 	if f.Times.Unreadable > f.Times.Read {
-		return Page{}, requestError(i18n.Textf("%v; với CSV, --time-format nêu cách ghi ngày, như dd/mm/yyyy",
-			"%v; for CSV, --time-format says how dates are written, as in dd/mm/yyyy", f.Times.First.Text()))
+		return Page{}, i18n.NewError("%v; với CSV, --time-format nêu cách ghi ngày, như dd/mm/yyyy",
+			"%v; for CSV, --time-format says how dates are written, as in dd/mm/yyyy", f.Times.First.Text())
 	}
 	return Page{Figures: f, Top: r.Top, Missing: o.Missing, FileOrder: o.FileOrder, Offset: o.Local, Office: o.Calendar.Offset()}, nil
 }
@@ -150,12 +150,6 @@ func (r *Request) checkKeys(o *Options, log eventlog.Log, format eventlog.Format
 	for i, key := range unknown {
 		unknown[i] = strconv.Quote(key)
 	}
-	return requestError(i18n.Textf("sự kiện không có khóa %s; nhật ký có: %s", "events have no key %s; the log has: %s",
-		strings.Join(unknown, ", "), strings.Join(log.Keys(), ", ")))
+	return i18n.NewError("sự kiện không có khóa %s; nhật ký có: %s", "events have no key %s; the log has: %s",
+		strings.Join(unknown, ", "), strings.Join(log.Keys(), ", "))
 }
-
-// requestError reports that a log does not fit the request.
-type requestError i18n.Text
-
-func (e requestError) Error() string   { return e.EN }
-func (e requestError) Text() i18n.Text { return i18n.Text(e) }

@@ -32,8 +32,7 @@ func withCause(message i18n.Text, cause error) i18n.Text {
 // explainCause translates a system error, if it is a known one. The explanation is complete if the original text adds
 // nothing.
 func explainCause(err error) (explanation i18n.Text, isComplete bool) {
-	var translated interface{ Text() i18n.Text }
-	if errors.As(err, &translated) {
+	if translated, ok := errors.AsType[i18n.Error](err); ok {
 		return translated.Text(), true
 	}
 	var sqlite interface{ Code() int }

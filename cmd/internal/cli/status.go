@@ -71,8 +71,8 @@ func classify(err error) (status int, message i18n.Text) {
 	if e, ok := errors.AsType[*ExitError](err); ok {
 		return e.Status, e.Message
 	}
-	var translated interface{ Text() i18n.Text }
-	if !errors.As(err, &translated) {
+	translated, ok := errors.AsType[i18n.Error](err)
+	if !ok {
 		return StatusBadInput, translateUsageError(err)
 	}
 	message = translated.Text()
