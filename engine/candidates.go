@@ -12,32 +12,34 @@ import (
 // candidate is something that people may mean, with the names that they may use for it.
 type candidate struct {
 	id         string
-	names      []string // Vietnamese, English, and any others
-	gone       bool     // it no longer exists
-	fullNumber string   // for a case: its number and district
+	title      i18n.Text // zero if it has none
+	aliases    []string  // other names
+	gone       bool      // it no longer exists
+	fullNumber string    // for a case: its number and district
 }
 
-// format returns the candidate's name in a language, with its id.
-func (c *candidate) format(l i18n.Lang) string {
+// names returns everything that people may call the candidate.
+func (c *candidate) names() []string {
+	return append([]string{c.id, c.title.VI, c.title.EN}, c.aliases...)
+}
+
+// label returns the candidate's title with its id.
+func (c *candidate) label() i18n.Text {
 	if c.fullNumber != "" {
-		return c.fullNumber
+		return i18n.Verbatim(c.fullNumber)
 	}
-	name := ""
-	if len(c.names) > 0 {
-		name = c.names[0]
+	withID := func(title string) string {
+		if title == "" || title == c.id {
+			return "«" + c.id + "»"
+		}
+		return title + " («" + c.id + "»)"
 	}
-	if l == i18n.EN && len(c.names) > 1 {
-		name = c.names[1]
-	}
-	if name == "" || name == c.id {
-		return "«" + c.id + "»"
-	}
-	return name + " («" + c.id + "»)"
+	return bilingual(withID(c.title.VI), withID(c.title.EN))
 }
 
 // hasName reports whether a folded text is the candidate's id or one of its names.
 func (c *candidate) hasName(folded string) bool {
-	return folded != "" && (i18n.Fold(c.id) == folded || slices.ContainsFunc(c.names, func(n string) bool { return i18n.Fold(n) == folded }))
+	return folded != "" && slices.ContainsFunc(c.names(), func(n string) bool { return i18n.Fold(n) == folded })
 }
 
 type candidates []candidate
@@ -45,18 +47,18 @@ type candidates []candidate
 // maxSuggestions is how many candidates an error lists.
 const maxSuggestions = 5
 
-func (all *candidates) add(id string, gone bool, names ...string) {
-	*all = append(*all, candidate{id: id, names: names, gone: gone})
+func (all *candidates) add(id string, gone bool, title i18n.Text, aliases ...string) {
+	*all = append(*all, candidate{id: id, title: title, aliases: aliases, gone: gone})
 }
 
 // addProcedure adds a procedure or, for NounState, its states.
 func (all *candidates) addProcedure(noun Noun, m *procedure.Machine, gone bool) {
 	if noun == NounProcedure {
-		all.add(m.Name, gone, m.Title.VI, m.Title.EN)
+		all.add(m.Name, gone, m.Title)
 		return
 	}
 	for _, s := range m.States {
-		all.add(s.Name, gone, s.Title.VI, s.Title.EN)
+		all.add(s.Name, gone, s.Title)
 	}
 }
 
@@ -83,12 +85,13 @@ func (all candidates) find(noun Noun, typed string) (string, error) {
 			if noun == NounCase {
 				hint = bilingual("nêu mã đầy đủ", "name one by its whole number")
 			}
-			return "", &Error{Kind: ErrInvalid, Message: matches.list("«"+typed+"» có thể là: ", "«"+typed+"» may mean: "), Hint: hint}
+			message := i18n.Textf("«%s» có thể là: %s", "«%s» may mean: %s", typed, matches.list(maxSuggestions))
+			return "", &Error{Kind: ErrInvalid, Message: message, Hint: hint}
 		}
 	}
 	err := newError(ErrNotFound, "không có "+noun.title.VI+" «"+typed+"»", "no "+noun.title.EN+" «"+typed+"»")
 	if suggestions := all.nearest(folded); len(suggestions) > 0 {
-		err.Hint = suggestions.list("gần nhất: ", "nearest: ")
+		err.Hint = i18n.Textf("gần nhất: %s", "nearest: %s", suggestions.list(maxSuggestions))
 	}
 	return "", err
 }
@@ -99,7 +102,7 @@ func (all candidates) nearest(folded string) candidates {
 	const contained, unrelated = 1 << 8, 1 << 10 // distances beyond any edit distance
 	distance := func(c candidate) int {
 		best := unrelated
-		for _, name := range append([]string{c.id}, c.names...) {
+		for _, name := range c.names() {
 			switch name = i18n.Fold(name); {
 			case name == "" || folded == "":
 			case i18n.IsNear(folded, name):
@@ -125,22 +128,15 @@ func (all candidates) nearest(folded string) candidates {
 	return distinct[:min(len(distinct), maxSuggestions)]
 }
 
-// format lists all candidates in a language.
-func (all candidates) format(l i18n.Lang) string {
-	formatted := make([]string, len(all))
+// list joins the labels of the candidates, up to limit of them.
+func (all candidates) list(limit int) i18n.Text {
+	var labels []i18n.Text
 	for i := range all {
-		formatted[i] = all[i].format(l)
-	}
-	return strings.Join(formatted, ", ")
-}
-
-// list returns a prefix followed by the first maxSuggestions candidates.
-func (all candidates) list(vi, en string) i18n.Text {
-	list := func(l i18n.Lang) string {
-		if len(all) > maxSuggestions {
-			return all[:maxSuggestions].format(l) + ", …"
+		if i == limit {
+			labels = append(labels, i18n.Verbatim("…"))
+			break
 		}
-		return all.format(l)
+		labels = append(labels, all[i].label())
 	}
-	return bilingual(vi+list(i18n.VI), en+list(i18n.EN))
+	return i18n.Join(labels, ", ")
 }

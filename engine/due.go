@@ -53,9 +53,9 @@ func (e *Engine) Dues(ctx context.Context, district, id, clock string) ([]Due, e
 	}
 	if clock != "" {
 		known := candidates{}
-		known.add(procedure.VisitClock, false, "Hạn của bước", "Limit of the step")
+		known.add(procedure.VisitClock, false, bilingual("Hạn của bước", "Limit of the step"))
 		for i := range m.Clocks {
-			known.add(m.Clocks[i].Name, false, m.Clocks[i].Title.VI, m.Clocks[i].Title.EN)
+			known.add(m.Clocks[i].Name, false, m.Clocks[i].Title)
 		}
 		if clock, err = known.find(Noun{bilingual("thời hạn", "time limit")}, clock); err != nil {
 			return nil, err

@@ -32,8 +32,7 @@ func (e *Engine) Erase(ctx context.Context, cmd Command, field string) (Answer, 
 	a, err := e.execute(ctx, r)
 	var refused *RefusedError
 	if errors.As(err, &refused) && refused.Refusal.Code == casefile.CodeNeeds && len(r.erase) == 0 && len(erasable) > 0 {
-		names := bilingual(erasable.format(i18n.VI), erasable.format(i18n.EN))
-		refused.Refusal.Reason = i18n.Textf("%v; còn: %v", "%v; there are: %v", refused.Refusal.Reason, names)
+		refused.Refusal.Reason = i18n.Textf("%v; còn: %v", "%v; there are: %v", refused.Refusal.Reason, erasable.list(len(erasable)))
 	}
 	if err != nil {
 		return a, err
@@ -75,7 +74,7 @@ func (e *Engine) selectErased(ctx context.Context, r *request, field string) (ca
 func erasableValues(m *procedure.Machine, private []store.PrivateValue, nameField string) (erasable candidates) {
 	add := func(id string, title i18n.Text) {
 		if !slices.ContainsFunc(erasable, func(c candidate) bool { return c.id == id }) {
-			erasable.add(id, false, title.VI, title.EN)
+			erasable.add(id, false, title)
 		}
 	}
 	for _, p := range private {

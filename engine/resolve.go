@@ -108,7 +108,7 @@ func (e *Engine) ResolveOfficer(ctx context.Context, district, typed *string) er
 			return err
 		}
 		found = id
-		matches.add(ward, false, names.Officer(id)+", "+names.District.VI, names.Officer(id)+", "+names.District.EN)
+		matches.add(ward, false, i18n.Textf("%s, %s", "%s, %s", names.Officer(id), names.District))
 	}
 	switch len(matches) {
 	case 0: // for the error with suggestions
@@ -119,7 +119,7 @@ func (e *Engine) ResolveOfficer(ctx context.Context, district, typed *string) er
 		return nil
 	}
 	return &Error{
-		Kind: ErrInvalid, Message: matches.list("«"+*typed+"» là nhiều người: ", "«"+*typed+"» is several people: "),
+		Kind: ErrInvalid, Message: i18n.Textf("«%s» là nhiều người: %s", "«%s» is several people: %s", *typed, matches.list(maxSuggestions)),
 		Hint: bilingual("nêu địa phương", "name the district"),
 	}
 }
@@ -175,7 +175,7 @@ func (e *Engine) candidatesFor(ctx context.Context, noun Noun, in Scope, typed s
 		}
 		switch noun {
 		case NounDistrict:
-			all.add(name, e.isContinued(ctx, name), people.District.VI, people.District.EN)
+			all.add(name, e.isContinued(ctx, name), people.District)
 		case NounUnit, NounOfficer:
 			err = e.addStaff(ctx, &all, noun, name, people)
 		case NounProcedure, NounState:
@@ -191,7 +191,7 @@ func (e *Engine) candidatesFor(ctx context.Context, noun Noun, in Scope, typed s
 			return nil, wrap(err)
 		}
 		for _, n := range plans {
-			all.add(n.District, false)
+			all.add(n.District, false, i18n.Text{})
 		}
 	}
 	return all, nil
@@ -205,13 +205,13 @@ func (e *Engine) addStaff(ctx context.Context, all *candidates, noun Noun, distr
 	}
 	add := func(u *organisation.Unit, gone bool) {
 		if noun == NounUnit {
-			all.add(u.ID, gone, u.Title.VI, u.Title.EN)
+			all.add(u.ID, gone, u.Title)
 			return
 		}
 		for _, o := range append([]organisation.Officer{{ID: u.Head}}, u.Officers...) {
 			if o.ID != "" {
-				name := people.Officers[o.ID].Name
-				all.add(o.ID, gone, name, name, people.Officers[o.ID].Login)
+				p := people.Officers[o.ID]
+				all.add(o.ID, gone, i18n.Verbatim(p.Name), p.Login)
 			}
 		}
 	}
@@ -284,11 +284,11 @@ func (e *Engine) addWatched(ctx context.Context, all *candidates, noun Noun, dis
 		for _, c := range watched {
 			switch {
 			case noun == NounCase:
-				all.add(c.ID, false)
+				all.add(c.ID, false, i18n.Text{})
 			case noun == NounUnit && c.Holder.Unit != "":
-				all.add(c.Holder.Unit, false)
+				all.add(c.Holder.Unit, false, i18n.Text{})
 			case noun == NounOfficer && c.Holder.Officer != "":
-				all.add(c.Holder.Officer, false)
+				all.add(c.Holder.Officer, false, i18n.Text{})
 			}
 		}
 	}
@@ -309,11 +309,11 @@ func (e *Engine) moveCandidates(ctx context.Context, in Scope) (all candidates, 
 		}
 	}
 	for _, ev := range m.Events {
-		all.add(ev.Name, !offered[ev.Name], ev.Title.VI, ev.Title.EN)
+		all.add(ev.Name, !offered[ev.Name], ev.Title)
 	}
 	for _, event := range sortedKeys(casefile.BuiltinTitles) {
 		if event != procedure.OpenEvent {
-			all.add(event, false, casefile.BuiltinTitles[event].VI, casefile.BuiltinTitles[event].EN)
+			all.add(event, false, casefile.BuiltinTitles[event])
 		}
 	}
 	return all, nil
@@ -325,11 +325,11 @@ func (e *Engine) findingCandidates(ctx context.Context, in Scope) (all candidate
 	found, err := e.Findings(ctx, in.District, in.Case)
 	for i := range found {
 		f := &found[i]
-		names := []string{f.Title.VI, f.Title.EN, f.Indicator}
+		names := []string{f.Indicator}
 		for _, seq := range f.Cites {
 			names = append(names, strconv.FormatInt(seq, 10))
 		}
-		all.add(f.ID, false, names...)
+		all.add(f.ID, false, f.Title, names...)
 	}
 	return all, err
 }
@@ -341,12 +341,12 @@ const minIDLength = 4
 // those whose number ends with the text, or else those whose id begins or ends with it.
 func (e *Engine) caseCandidates(ctx context.Context, in Scope, typed string) (all candidates, err error) {
 	if id, err := parseCaseID(typed); err == nil {
-		all.add(id.String(), false, typed)
+		all.add(id.String(), false, i18n.Verbatim(typed))
 		return all, nil // the caller's next query finds out whether it exists
 	}
 	for _, number := range []string{typed, strings.ToLower(typed), strings.ToUpper(typed)} {
 		if _, id, err := e.ResolveNumber(ctx, in.District, number); err == nil {
-			all.add(id, false, typed)
+			all.add(id, false, i18n.Verbatim(typed))
 			return all, nil
 		} else if !errors.Is(err, ErrNotFound) {
 			return nil, err
@@ -382,7 +382,7 @@ func (e *Engine) caseCandidates(ctx context.Context, in Scope, typed string) (al
 		numbers, err := e.numbers(ctx, found)
 		for _, k := range found {
 			id := k.Case.String()
-			all = append(all, candidate{id: id, names: []string{typed}, fullNumber: numbers[id] + " (" + k.District + ")"})
+			all = append(all, candidate{id: id, aliases: []string{typed}, fullNumber: numbers[id] + " (" + k.District + ")"})
 		}
 		slices.SortFunc(all, func(a, b candidate) int { return cmp.Compare(a.fullNumber, b.fullNumber) })
 		return all, err
