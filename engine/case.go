@@ -399,7 +399,7 @@ func (e *Engine) caseNotFound(ctx context.Context, k store.Key, err error) error
 	if presentErr != nil {
 		return err
 	}
-	day := c.Opened.Add(time.Duration(c.Offset) * time.Minute).Format("02/01/2006 15:04")
+	day := c.Offset.Local(c.Opened).Format("02/01/2006 15:04")
 	return newError(ErrNotFound,
 		"lúc đó chưa tiếp nhận hồ sơ «"+c.Number+"»: hồ sơ vào sổ "+day,
 		"the case «"+c.Number+"» was not yet received then: it was opened on "+day)

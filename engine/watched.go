@@ -194,14 +194,13 @@ func (e *Engine) WatchedCases(ctx context.Context, district string, at time.Time
 // dossierAsCase describes a watched dossier as a Case.
 func dossierAsCase(m *watch.Morning, district string, units []organisation.Unit, w *Watched) Case {
 	last, cal := w.Seen[len(w.Seen)-1], m.Calendar
-	instant := func(t watch.Moment) time.Time { return cal.Midnight(t.Date).Add(time.Duration(t.Clock) * time.Minute) }
 	c := Case{
 		Number: last.Code, ID: last.Code, District: district,
 		Title: i18n.Verbatim(last.Procedure), StateTitle: i18n.Verbatim(last.Status), Watched: w,
 		Opened: cal.Midnight(w.Seen[0].Day), At: watch.ListTime(cal, last.Day), Offset: cal.Offset(),
 	}
 	if t := cmp.Or(last.Received, last.Filed); !t.IsZero() {
-		c.Opened = instant(t)
+		c.Opened = t.Time(cal)
 		c.Received = c.Opened
 	}
 	until := m.Today()
@@ -234,9 +233,7 @@ func dossierAsCase(m *watch.Morning, district string, units []organisation.Unit,
 	case last.Due.IsZero():
 		c.Wait = bilingual("danh sách không ghi hạn", "the list names no date")
 	default:
-		if c.Due = instant(last.Due); last.Due.Clock == 0 { // due at the end of that day
-			c.Due = cal.Midnight(last.Due.Date + 1)
-		}
+		c.Due = last.Due.Deadline(cal)
 		c.Earliest, c.Limit = c.Due, c.Due
 		_, c.Overdue = slices.BinarySearchFunc(m.Overdue, c.ID, func(o watch.Owed, code string) int { return cmp.Compare(o.Code, code) })
 	}

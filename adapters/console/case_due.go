@@ -97,7 +97,7 @@ func calendarGrid(p *calendar.Proof, cal *calendar.Calendar, l i18n.Lang) [][7]c
 		return nil
 	}
 	run := &p.Runs[0]
-	start, due := *run.NotCounted, view.DueDate(cal, *p.Due)
+	start, due := *run.NotCounted, cal.DueDate(*p.Due)
 	monday := start - calendar.Date((int(start.Weekday())+6)%7)
 	if due-monday >= 7*maxWeeks {
 		return nil

@@ -148,7 +148,7 @@ func (req *request) renderDesk(status int, notice *banner, open *moveForm) error
 			if page.Late++; page.Longest == "" {
 				page.Longest = view.TimeLeft(req.home.Calendar, due, req.now).In(req.lang)
 			}
-		case view.DueDate(req.home.Calendar, due) == today:
+		case req.home.Calendar.DueDate(due) == today:
 			page.Today++
 		}
 	}
@@ -268,7 +268,7 @@ func (b *deskBuilder) buildRow(c *engine.Case) (caseRow, calendar.Date, error) {
 	cal, due, day := b.home.Calendar, workingDue(c, b.now), calendar.Date(0)
 	r.Left, r.Class = b.say("không có hạn", "no date"), "later"
 	if !due.IsZero() {
-		day = view.DueDate(cal, due)
+		day = cal.DueDate(due)
 		r.Left = view.TimeLeft(cal, due, b.now).In(b.lang)
 		switch today := day == cal.DateOf(b.now); {
 		case due.Before(b.now):

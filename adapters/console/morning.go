@@ -310,7 +310,7 @@ func (b *morningBuilder) drawThread(code string) template.HTML {
 	if len(snapshots) == 0 {
 		return ""
 	}
-	t, hasGaps := watchedThread(b.m.Calendar, snapshots, b.m.Deadline(snapshots[len(snapshots)-1].Due), b.m.AsOf)
+	t, hasGaps := watchedThread(b.m.Calendar, snapshots, snapshots[len(snapshots)-1].Due.Deadline(b.m.Calendar), b.m.AsOf)
 	b.hasGaps = b.hasGaps || hasGaps
 	t.Label = say(b.lang, "Đường đi hồ sơ ", "The way of ") + watch.Number(code) + ": " + laneTitles(t.Lanes)
 	return template.HTML(b.axis.Row(&t, morningRowHeight)) // package thread escapes its text

@@ -43,7 +43,7 @@ func parseMoment(s string, epoch int) (watch.Moment, bool) {
 		return fromSerial(v, epoch)
 	}
 	if at, err := time.Parse(time.RFC3339, s); err == nil { // the only form with an offset
-		at = at.UTC().Add(7 * time.Hour)
+		at = calendar.Vietnam.Local(at)
 		return watch.Moment{Date: calendar.DateOf(at.Date()), Clock: at.Hour()*60 + at.Minute()}, true
 	}
 	s = strings.ToLower(s)

@@ -13,7 +13,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -124,7 +123,7 @@ func listFiles(names []string, today calendar.Date) ([]file, error) {
 		if !dated && today != 0 {
 			day = today
 		} else if !dated {
-			day = calendar.DateOf(info.ModTime().UTC().Add(7 * time.Hour).Date())
+			day = calendar.DateOf(calendar.Vietnam.Local(info.ModTime()).Date())
 		}
 		files = append(files, file{name, day, inside && !dated})
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -86,7 +87,7 @@ func (c *call) queryCases(in *ListParams, district string, q engine.Query) (doc 
 		OpenedFrom: in.OpenedFrom, OpenedUntil: in.OpenedUntil,
 		ChangedFrom: in.ChangedFrom, ChangedUntil: in.ChangedUntil,
 	}
-	if err := dates.Apply(&q, view.DefaultOffset); err != nil {
+	if err := dates.Apply(&q, calendar.Vietnam); err != nil {
 		return doc, err
 	}
 	if err := c.resolveFilters(district, &q.Procedure, &q.State, &q.Unit, &q.Officer); err != nil {

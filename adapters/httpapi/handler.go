@@ -10,6 +10,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -124,7 +125,7 @@ type AsOfParam struct {
 }
 
 func (p *AsOfParam) apply(c *call) error {
-	at, err := view.ParseAsOf(p.At, view.DefaultOffset)
+	at, err := view.ParseAsOf(p.At, calendar.Vietnam)
 	if err == nil {
 		c.Engine, err = c.engine.AsOf(c.ctx(), at)
 	}

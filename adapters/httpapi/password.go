@@ -7,10 +7,10 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
-	"time"
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -33,7 +33,7 @@ func (s *server) showPasswordChange(w http.ResponseWriter, r *http.Request, form
 	page, lang := signInPage{}, Language(r)
 	info, err := s.Access.PasswordInfo(r.Context(), who)
 	if err == nil {
-		page.PasswordSetAt = info.Since.In(time.FixedZone("", int(view.DefaultOffset)*60)).Format("02/01/2006 15:04")
+		page.PasswordSetAt = calendar.Vietnam.Local(info.Since).Format("02/01/2006 15:04")
 	}
 	if err == nil && info.By.Officer != "" {
 		var names *engine.Names

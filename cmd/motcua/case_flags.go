@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -63,7 +64,7 @@ func (f *commandFlags) command(ctx context.Context, s *session, id string) (engi
 		return cmd, err
 	}
 	if f.at != "" {
-		at, err := view.ParseInstant(f.at, view.DefaultOffset)
+		at, err := view.ParseInstant(f.at, calendar.Vietnam)
 		if err != nil {
 			return cmd, err
 		}

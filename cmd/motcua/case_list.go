@@ -8,6 +8,7 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -89,7 +90,7 @@ func (f *listFlags) resolve(ctx context.Context, s *session) error {
 		}
 	}
 	f.Order, f.WaitsFor = engine.Order(f.order), procedure.WaitsFor(f.waitsFor)
-	return f.dates.Apply(&f.Query, view.DefaultOffset)
+	return f.dates.Apply(&f.Query, calendar.Vietnam)
 }
 
 func (f *listFlags) add(a *app, c *cobra.Command, limit int) {

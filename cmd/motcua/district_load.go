@@ -128,7 +128,7 @@ func (s *session) advanceTo(ctx context.Context, at string) error {
 	if at == "" {
 		return nil
 	}
-	t, err := view.ParseInstant(at, view.DefaultOffset)
+	t, err := view.ParseInstant(at, calendar.Vietnam)
 	if err != nil {
 		return err
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/motcua/motcua/adapters/memory"
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -84,7 +85,7 @@ func (q *asOfFlags) addAt(a *app, c *cobra.Command) {
 
 // openAsOf opens --db for a query. It changes no byte: work that is due but not yet recorded is projected in memory.
 func (a *app) openAsOf(ctx context.Context, q *asOfFlags, do func(*session) error) error {
-	at, err := view.ParseAsOf(q.at, view.DefaultOffset)
+	at, err := view.ParseAsOf(q.at, calendar.Vietnam)
 	if err != nil {
 		return err
 	}

@@ -119,12 +119,13 @@ func (c *Calendar) JSON() string { return c.json }
 func (c *Calendar) Offset() Offset { return c.data.Offset }
 
 // Local returns t in the calendar's local time.
-func (c *Calendar) Local(t time.Time) time.Time {
-	return t.In(time.FixedZone("", int(c.data.Offset)*60))
-}
+func (c *Calendar) Local(t time.Time) time.Time { return c.data.Offset.Local(t) }
 
 // DateOf returns the local date of an instant.
 func (c *Calendar) DateOf(t time.Time) Date { return Date(dayOf(c.local(t))) }
+
+// DueDate returns the local date of a due instant. Midnight belongs to the date that it ends.
+func (c *Calendar) DueDate(due time.Time) Date { return c.DateOf(due.Add(-Tick)) }
 
 // Midnight returns the instant at which a date begins.
 func (c *Calendar) Midnight(d Date) time.Time { return c.instant(int64(d) * day) }

@@ -62,6 +62,12 @@ type Overlay struct {
 // "+07:00".
 type Offset int
 
+// Vietnam is the offset of Viet Nam. It applies where no calendar is known.
+const Vietnam Offset = 7 * 60
+
+// Local returns t in the local time of the offset.
+func (o Offset) Local(t time.Time) time.Time { return t.In(time.FixedZone("", int(o)*60)) }
+
 // ParseOffset parses "+07:00" or "-03:30".
 func ParseOffset(s string) (Offset, bool) {
 	if len(s) != 6 || s[0] != '+' && s[0] != '-' {

@@ -106,11 +106,6 @@ func (d *decider) timerTarget(t *Timer, state string) (time.Time, error) {
 	return time.Time{}, nil
 }
 
-// dueDate returns the local date of a timer's due. 24:00 belongs to the date it ends.
-func dueDate(cal *calendar.Calendar, t *Timer) calendar.Date {
-	return cal.DateOf(t.Due.Add(-calendar.Tick))
-}
-
 // tightenedLimits returns the limits that the district has shortened: clocks first, then
 // states, each sorted by name.
 func (d *decider) tightenedLimits() []TightenedLimit {

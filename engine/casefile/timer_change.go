@@ -201,7 +201,7 @@ func (d *decider) promiseDate(e *Entry) error {
 			}
 			e.TimerChanges = append(e.TimerChanges, TimerChange{
 				Timer: t.Name, Kind: TimerPromise, Due: t.Due, Promised: promised,
-				Timely: t.Due.IsZero() || d.cal.DateOf(e.At) < dueDate(d.cal, t),
+				Timely: t.Due.IsZero() || d.cal.DateOf(e.At) < d.cal.DueDate(t.Due),
 			})
 		}
 		return nil

@@ -233,7 +233,7 @@ func (d misdated) compare(s *search, e *history.Entry, written procedure.Value) 
 	}
 	f.Lost = s.Calendar.Between(s.endOf(from), s.endOf(to))
 	full, _, err := s.Calendar.Due(d.apart, f.From, nil)
-	return f, err == nil && s.Calendar.DateOf(full.Add(-calendar.Tick)) < to
+	return f, err == nil && s.Calendar.DueDate(full) < to
 }
 
 // dateOf returns the date of a value, clamped to the calendar's validity. ok is false if
@@ -253,8 +253,7 @@ func (s *search) dateOf(v procedure.Value) (d calendar.Date, ok bool) {
 
 // endOf returns the last instant of a date.
 func (s *search) endOf(d calendar.Date) time.Time {
-	year, month, day := d.Civil()
-	return time.Date(year, month, day+1, 0, -int(s.Calendar.Offset()), 0, 0, time.UTC).Add(-calendar.Tick)
+	return s.Calendar.Midnight(d + 1).Add(-calendar.Tick)
 }
 
 // author returns the officer who made an entry, with the unit that entitles them to the

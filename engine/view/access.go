@@ -9,6 +9,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -72,7 +73,7 @@ func (v Tokens) Text(lang i18n.Lang) string {
 		p.Say("Mã", "ID"), p.Say("Công chức", "Officer"), p.Say("Địa phương", "District"), p.Say("Cấp ngày", "Made"), p.Say("Dùng đến", "Until"),
 	}}
 	for _, t := range v.Tokens {
-		rows.Row(t.ID, t.Name, t.DistrictTitle, formatTime(t.Made, DefaultOffset), formatTime(t.Until, DefaultOffset))
+		rows.Row(t.ID, t.Name, t.DistrictTitle, formatTime(t.Made, calendar.Vietnam), formatTime(t.Until, calendar.Vietnam))
 	}
 	p.Table("", len(rows[0]), rows...)
 	return p.String()

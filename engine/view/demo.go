@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
 )
@@ -41,7 +42,7 @@ func (d *Demo) SetRefusals(counts map[casefile.Code]int) {
 // Text describes the simulation, then the city.
 func (d Demo) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	day := func(t time.Time) string { return t.Add(7 * time.Hour).Format("02/01/2006") } // all districts use Viet Nam's time
+	day := func(t time.Time) string { return calendar.Vietnam.Local(t).Format("02/01/2006") }
 	p.Line(p.Say("Thành phố mẫu: %d địa phương, %d tuần, từ %s đến %s, mã khởi tạo %d.",
 		"A sample city: %d districts, %d weeks, from %s to %s, seed %d."),
 		d.ActiveDistricts, d.Weeks, day(d.From), day(d.Until), d.Seed)

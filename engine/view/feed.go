@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -55,6 +56,6 @@ func ShowFeedEvents(ctx context.Context, eng *engine.Engine, lang i18n.Lang, dis
 // Text returns one line: position, time, case number and description.
 func (e FeedEvent) Text(lang i18n.Lang) string {
 	p := Printer{Lang: lang}
-	p.Line("%6d  %s  %s  %s", e.Position, formatTime(e.Entry.At, DefaultOffset), e.Number, e.Entry.Message)
+	p.Line("%6d  %s  %s  %s", e.Position, formatTime(e.Entry.At, calendar.Vietnam), e.Number, e.Entry.Message)
 	return p.String()
 }

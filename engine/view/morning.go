@@ -94,22 +94,10 @@ func (r WorkItem) When(m Morning) i18n.Text {
 	case r.Days > 0:
 		return lateBy(counted(r.Days, "ngày", "day"))
 	}
-	if hours := int(m.Calendar.Between(m.Deadline(r.Due), m.AsOf) / time.Hour); hours > 0 {
+	if hours := int(m.Calendar.Between(r.Due.Deadline(m.Calendar), m.AsOf) / time.Hour); hours > 0 {
 		return lateBy(counted(hours, "giờ", "hour"))
 	}
 	return i18n.Text{VI: "trễ", EN: "late"}
-}
-
-// Deadline returns the instant after which a dossier is late, or the zero time if it has no
-// due date. A date without a time of day ends at midnight.
-func (m Morning) Deadline(due watch.Moment) time.Time {
-	switch {
-	case due.IsZero():
-		return time.Time{}
-	case due.Clock == 0:
-		return m.Calendar.Midnight(due.Date + 1)
-	}
-	return m.Calendar.Midnight(due.Date).Add(time.Duration(due.Clock) * time.Minute)
 }
 
 // nextWorkingDay names the next working day: "ngày mai", or "thứ hai" on a Friday.

@@ -87,7 +87,7 @@ func ShowProducts(ctx context.Context, eng *engine.Engine, lang i18n.Lang, distr
 		return v, err
 	}
 	if month == "" {
-		month = wallClock(now, DefaultOffset).Format("2006-01")
+		month = calendar.Vietnam.Local(now).Format("2006-01")
 	}
 	first, ok := calendar.ParseDate(month + "-01")
 	if !ok {

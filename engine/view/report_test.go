@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/i18n"
@@ -15,7 +16,7 @@ import (
 // unit and day. The JSON has all of them.
 func TestWhatAReportTellsOfFindings(t *testing.T) {
 	monday, version := time.Date(2026, 3, 2, 2, 0, 0, 0, time.UTC), "x"
-	d := DistrictReport{District: "ward", Title: "ward", Indicators: &version, Offset: DefaultOffset}
+	d := DistrictReport{District: "ward", Title: "ward", Indicators: &version, Offset: calendar.Vietnam}
 	add := func(name, unit string, s indicator.Severity, since time.Time, ready bool) {
 		d.Findings = append(d.Findings, CaseFinding{Ready: ready, Finding: Finding{
 			Indicator: name, Title: name, Message: name, Severity: s, Since: since, Parties: []finding.Party{{Unit: unit}},

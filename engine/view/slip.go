@@ -267,7 +267,7 @@ func (s *Slip) addHandovers(h *history.History, names *Names) {
 		}
 		if due := e.Before.Visit.Due; !due.IsZero() {
 			x.Result = "Trước hạn"
-			if DueDate(h.Calendar, due) == h.Calendar.DateOf(to.At) {
+			if h.Calendar.DueDate(due) == h.Calendar.DateOf(to.At) {
 				x.Result = "Đúng hạn"
 			}
 		}
@@ -339,7 +339,7 @@ func ShowRegisterSlip(ctx context.Context, eng *engine.Engine, district, person 
 			clocks[j] = casefile.Timer{Active: k.On, Due: k.Due, Promised: k.Promised}
 		}
 		if due, _ := promisedDue(clocks); !due.IsZero() {
-			x.Due = formatDate(DueDate(cal, due))
+			x.Due = formatDate(cal.DueDate(due))
 		}
 		if c.Outcome != "" {
 			x.Ended, x.Note = formatDate(cal.DateOf(c.Ended)), c.StateTitle.VI
@@ -361,7 +361,7 @@ func slipTime(cal *calendar.Calendar, t time.Time) string {
 	if t.IsZero() {
 		return ""
 	}
-	d := DueDate(cal, t)
+	d := cal.DueDate(t)
 	day := i18n.Weekday(d.Weekday()).VI + " ngày " + formatDate(d)
 	if t.Equal(cal.Midnight(d + 1)) {
 		return day

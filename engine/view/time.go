@@ -16,7 +16,7 @@ func TimeLeft(cal *calendar.Calendar, due, now time.Time) i18n.Text {
 		return lateBy(describeSpan(cal, due, now))
 	}
 	left := describeHours(cal.Between(now, due))
-	if last := DueDate(cal, due); last != cal.DateOf(now) {
+	if last := cal.DueDate(due); last != cal.DateOf(now) {
 		if n := openDays(cal, now, cal.Midnight(last)); n > 0 {
 			left = describeDays(n)
 		}
@@ -85,14 +85,9 @@ func counted(n int, vi, en string) i18n.Text {
 	return i18n.Text{VI: fmt.Sprintf("%d %s", n, vi), EN: fmt.Sprintf("%d %s", n, en)}
 }
 
-// DueDate returns the date of a due instant. Midnight belongs to the day that it ends.
-func DueDate(cal *calendar.Calendar, due time.Time) calendar.Date {
-	return cal.DateOf(due.Add(-calendar.Tick))
-}
-
 // LongDue formats a due instant with its weekday: "17:00 thứ sáu 25/12", "hết thứ ba 15/12".
 func LongDue(cal *calendar.Calendar, due time.Time) i18n.Text {
-	d := DueDate(cal, due)
+	d := cal.DueDate(due)
 	weekday := i18n.Weekday(d.Weekday())
 	if due.Equal(cal.Midnight(d + 1)) {
 		return i18n.Textf("hết %s %s", "the end of %s %s", weekday, ShortDate(d))
@@ -113,17 +108,12 @@ func LongDate(d calendar.Date) i18n.Text {
 
 // formatTime formats t in local time, to the minute.
 func formatTime(t time.Time, at calendar.Offset) string {
-	return wallClock(t, at).Format("02/01/2006 15:04")
-}
-
-// wallClock returns t shifted so that its UTC fields read as local time.
-func wallClock(t time.Time, at calendar.Offset) time.Time {
-	return t.Add(time.Duration(at) * time.Minute).UTC()
+	return at.Local(t).Format("02/01/2006 15:04")
 }
 
 // formatAsOf formats the instant of an answer. The last tick of a date reads as its 24:00.
 func formatAsOf(t time.Time) string {
-	return formatDue(t.Add(calendar.Tick).Truncate(time.Minute), DefaultOffset)
+	return formatDue(t.Add(calendar.Tick).Truncate(time.Minute), calendar.Vietnam)
 }
 
 // formatSpans formats opening hours, each with a leading space.
@@ -133,9 +123,8 @@ func formatSpans(hours []calendar.Span) string {
 
 // formatDue is formatTime for due instants: midnight reads as 24:00 of the day before.
 func formatDue(t time.Time, at calendar.Offset) string {
-	wall := wallClock(t, at)
-	if wall.Equal(wall.Truncate(24 * time.Hour)) {
-		return wall.Add(-time.Minute).Format("02/01/2006") + " 24:00"
+	if before := at.Local(t.Add(-time.Nanosecond)); before.Day() != at.Local(t).Day() {
+		return before.Format("02/01/2006") + " 24:00"
 	}
 	return formatTime(t, at)
 }
@@ -173,9 +162,6 @@ func parseBound(s string, at calendar.Offset, after time.Duration) (time.Time, e
 	}
 	return ParseInstant(s, at)
 }
-
-// DefaultOffset is Viet Nam's UTC offset. It applies where no district is known.
-const DefaultOffset = calendar.Offset(7 * 60)
 
 func wholeMinutes(d time.Duration) int64 { return int64(d / time.Minute) }
 

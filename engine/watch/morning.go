@@ -180,7 +180,7 @@ func Read(lists []List, cal *calendar.Calendar, asOf time.Time) (*Morning, error
 	if asOf.IsZero() {
 		m.AsOf = ListTime(cal, m.latestDay())
 	}
-	m.AsOf = m.AsOf.In(time.FixedZone("", int(cal.Offset())*60))
+	m.AsOf = cal.Local(m.AsOf)
 	m.dossiers = groupByCode(lists)
 	m.classify()
 	return m, nil

@@ -111,6 +111,23 @@ func (m Moment) After(o Moment) bool {
 	return m.Date > o.Date || m.Date == o.Date && m.Clock > o.Clock && o.Clock > 0
 }
 
+// Time returns the instant at which m begins.
+func (m Moment) Time(cal *calendar.Calendar) time.Time {
+	return cal.Midnight(m.Date).Add(time.Duration(m.Clock) * time.Minute)
+}
+
+// Deadline returns the instant after which a dossier that is due at m is late, or the zero
+// time for the zero Moment. A date without a time of day ends at midnight.
+func (m Moment) Deadline(cal *calendar.Calendar) time.Time {
+	switch {
+	case m.IsZero():
+		return time.Time{}
+	case m.Clock == 0:
+		return cal.Midnight(m.Date + 1)
+	}
+	return m.Time(cal)
+}
+
 // MarshalText writes "2026-12-17" or, with a time of day, "2026-12-17T16:30:00+07:00":
 // official lists use Vietnamese time. The zero Moment is "".
 func (m Moment) MarshalText() ([]byte, error) {
@@ -120,7 +137,7 @@ func (m Moment) MarshalText() ([]byte, error) {
 	case m.Clock == 0:
 		return m.Date.MarshalText()
 	}
-	return fmt.Appendf(nil, "%sT%02d:%02d:00%s", m.Date, m.Clock/60, m.Clock%60, offset), nil
+	return fmt.Appendf(nil, "%sT%02d:%02d:00%s", m.Date, m.Clock/60, m.Clock%60, calendar.Vietnam), nil
 }
 
 // UnmarshalText reads what MarshalText writes.
@@ -139,9 +156,6 @@ func (m *Moment) UnmarshalText(b []byte) error {
 	}
 	return m.Date.UnmarshalText([]byte(day))
 }
-
-// offset is Viet Nam's offset from UTC.
-const offset calendar.Offset = 7 * 60
 
 // Condition is what a status means for a dossier's time.
 type Condition uint8

@@ -200,7 +200,7 @@ func judgeTimer(k *casefile.Timer, due time.Time, cal *calendar.Calendar, at tim
 		if at.Before(due) {
 			return early
 		}
-	case cal.DateOf(at) < cal.DateOf(due.Add(-calendar.Tick)): // 24:00 belongs to the date that it ends
+	case cal.DateOf(at) < cal.DueDate(due):
 		return early
 	}
 	return inTime

@@ -23,7 +23,7 @@ const wantOffset = "độ lệch với UTC trong ngoặc kép, như \"+07:00\" |
 //	provisional: [2027]               # years whose days off are not decided yet
 //	source: [where the data comes from]
 func Calendar(file string, b []byte) (*calendar.Calendar, error) {
-	d := calendar.Data{Offset: 7 * 60}
+	d := calendar.Data{Offset: calendar.Vietnam}
 	r, _ := decodeFile(file, b, calendarKeys(&d))
 	if err := r.faults.sorted().Err(); err != nil {
 		return nil, err
