@@ -64,10 +64,7 @@ func (e *Engine) Now(ctx context.Context) (time.Time, error) {
 // nowFor returns now, or the instant of the case's last entry if that is later.
 func (e *Engine) nowFor(ctx context.Context, c *casefile.Case) (time.Time, error) {
 	now, err := e.Now(ctx)
-	if now.Before(c.At) {
-		now = c.At
-	}
-	return now, err
+	return calendar.Later(now, c.At), err
 }
 
 // IsVirtual reports whether the store has a virtual clock, which moves only through

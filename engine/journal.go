@@ -86,9 +86,7 @@ func (e *Engine) history(ctx context.Context, district, id string, until time.Ti
 	if len(entries) == 0 {
 		return nil, nil, nil
 	}
-	if last := entries[len(entries)-1].At; until.Before(last) {
-		until = last
-	}
+	until = calendar.Later(until, entries[len(entries)-1].At)
 	reg, err := e.register(ctx, entries[0].Opening.District)
 	if err != nil {
 		return nil, nil, err

@@ -317,9 +317,7 @@ func (e *Engine) appendToRegister(
 		if err != nil {
 			return out, wrap(err)
 		}
-		if now.Before(state.At) {
-			now = state.At
-		}
+		now = calendar.Later(now, state.At)
 		records, err := changes(state, now)
 		if err != nil || len(records) == 0 {
 			out.Position, out.At = state.Position, state.At

@@ -11,6 +11,7 @@ import (
 
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
@@ -147,11 +148,7 @@ func (req *request) fillLookup(p *lookupPage) error {
 // the running clocks, as on the receipt, or a later date promised in an apology.
 func promisedDue(c *engine.Case) (due time.Time) {
 	for _, k := range c.Clocks {
-		at := k.Due
-		if k.Promised.After(at) {
-			at = k.Promised
-		}
-		if k.On && at.After(due) {
+		if at := calendar.Later(k.Due, k.Promised); k.On && at.After(due) {
 			due = at
 		}
 	}

@@ -14,6 +14,14 @@ import (
 // Tick is the smallest step of time. A clock expires one Tick after its due.
 const Tick = time.Microsecond
 
+// Later returns the later of two instants, or a if they are equal.
+func Later(a, b time.Time) time.Time {
+	if a.Before(b) {
+		return b
+	}
+	return a
+}
+
 // Truncate returns t in the form used throughout motcua: UTC, in whole microseconds.
 func Truncate(t time.Time) time.Time { return t.UTC().Truncate(Tick) }
 

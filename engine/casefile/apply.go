@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
 )
 
@@ -245,7 +246,7 @@ func (c *Case) recordActivity(e *Entry) {
 	}
 	if person || e.Kind.ChangesState() || e.Kind == Stayed || e.Kind == Resumed || e.Kind == Supplied ||
 		e.Kind == Recomputed || e.Kind == Reorganised || e.Kind == Notified {
-		f.notBefore = later(f.notBefore, e.EffectiveAt())
+		f.notBefore = calendar.Later(f.notBefore, e.EffectiveAt())
 	}
 }
 

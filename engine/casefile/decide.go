@@ -96,7 +96,7 @@ func decide(m *procedure.Machine, cal *calendar.Calendar, calendars Calendars, o
 		return fmt.Errorf("casefile: case %q does not fit procedure %q", c.ID, m.Name)
 	}
 	d.m, d.cal, d.calendars, d.org, d.cmd, d.waive = m, cal, calendars, org, cmd, waive
-	return d.run(later(calendar.Truncate(now), c.At))
+	return d.run(calendar.Later(calendar.Truncate(now), c.At))
 }
 
 // matchesProcedure reports whether the procedure declares the state, clocks and moves
@@ -256,7 +256,7 @@ func ForceState(m *procedure.Machine, cal *calendar.Calendar, org *organisation.
 	}
 	d := &buf.decider
 	d.cmd = cmd
-	now = later(calendar.Truncate(now), d.c.At)
+	now = calendar.Later(calendar.Truncate(now), d.c.At)
 	d.setView(now)
 	d.plan = plan{to: state, isAutomatic: true}
 	if err := d.assignHolder(cmd.Unit); err != nil {

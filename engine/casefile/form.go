@@ -86,7 +86,7 @@ func Forms(m *procedure.Machine, calendars Calendars, org *organisation.Timeline
 		}
 		f.c = f.buf.After().Clone()
 	}
-	f.now = later(f.now, f.c.At)
+	f.now = calendar.Later(f.now, f.c.At)
 	list := append(Options(m, org.At(f.now), f.c, f.now), exhaustedOptions(m, f.c, cmd.Actor, f.now)...)
 	if cmd.Event != "" {
 		list = slices.DeleteFunc(list, func(o Option) bool { return o.Event != cmd.Event })

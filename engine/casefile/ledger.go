@@ -92,7 +92,7 @@ func (l *Ledger) Between(cal *calendar.Calendar, from, to time.Time) []Share {
 		if !s.to.IsZero() && !s.to.After(from) {
 			continue
 		}
-		s.from = later(s.from, from)
+		s.from = calendar.Later(s.from, from)
 		from, to := s.clip(to)
 		s.Work, s.Elapsed = cal.Between(from, to), to.Sub(from)
 		i, known := slices.BinarySearchFunc(shares, s.Share, compareShares)

@@ -77,7 +77,7 @@ func (d *decider) recordDeadline(a *alarm) error {
 
 // takeAutomatic takes a move that fell due, or uses it up if it cannot be taken.
 func (d *decider) takeAutomatic(a *alarm) error {
-	d.setView(later(a.at, d.c.At))
+	d.setView(calendar.Later(a.at, d.c.At))
 	if d.waive&WaiveTimed != 0 {
 		return d.skipMove(a, Unobserved)
 	}
@@ -172,13 +172,6 @@ func (d *decider) describeTrigger(e *Entry, a *alarm) {
 	}
 }
 
-func later(a, b time.Time) time.Time {
-	if a.Before(b) {
-		return b
-	}
-	return a
-}
-
 // rank orders the alarms of one instant (time rule 5). Ties are broken by name.
 type rank uint8
 
@@ -266,7 +259,7 @@ func (d *decider) nextAlarm(warnings bool) (alarm, error) {
 // offer replaces first by a if a is earlier. No alarm takes effect before
 // foldState.notBefore.
 func (d *decider) offer(first *alarm, a alarm) {
-	a.at = later(a.at, d.c.fold.notBefore)
+	a.at = calendar.Later(a.at, d.c.fold.notBefore)
 	if first.rank == rankNone || a.before(first) {
 		*first = a
 	}
@@ -427,7 +420,7 @@ func (d *decider) allChildrenEndedAt(event string) time.Time {
 		if ch.Open() {
 			return time.Time{}
 		}
-		last = later(last, ch.EndedAt)
+		last = calendar.Later(last, ch.EndedAt)
 	}
 	if d.isUsed(event, "", time.Time{}) {
 		return time.Time{}

@@ -113,7 +113,7 @@ func (s *search) longestHolder(e *history.Entry, from, to time.Time, pauses []ca
 		end := to
 		for _, h := range slices.Backward(units) {
 			if h.Holder == units[i].Holder {
-				had += runningTime(s.Calendar, later(h.At, from), end, pauses)
+				had += runningTime(s.Calendar, calendar.Later(h.At, from), end, pauses)
 			}
 			if h.At.Before(end) {
 				end = h.At
@@ -124,7 +124,7 @@ func (s *search) longestHolder(e *history.Entry, from, to time.Time, pauses []ca
 		}
 	}
 	if h := &e.Before.Holder; p.Unit == h.Unit && h.Officer != "" {
-		since := later(s.arrivalBefore(e).EffectiveAt(), from)
+		since := calendar.Later(s.arrivalBefore(e).EffectiveAt(), from)
 		if 2*runningTime(s.Calendar, since, to, joinPauses(pauses, s.Register.Organisation().Absences(h.Officer, since, to))) >= most {
 			p.Officer = h.Officer
 		}
@@ -179,7 +179,7 @@ func runningTime(cal *calendar.Calendar, from, to time.Time, pauses []calendar.P
 		if p.Open() || p.To.After(to) {
 			p.To = to
 		}
-		sum -= cal.Between(later(p.From, from), p.To)
+		sum -= cal.Between(calendar.Later(p.From, from), p.To)
 	}
 	return sum
 }
@@ -197,13 +197,6 @@ func isNearlyOut(cal *calendar.Calendar, t *casefile.Timer, at time.Time, percen
 // time at all, as on days that were declared closed later.
 func isSpent(left, all time.Duration, percent int) bool {
 	return all > 0 && left*100 <= all*time.Duration(percent)
-}
-
-func later(a, b time.Time) time.Time {
-	if a.Before(b) {
-		return b
-	}
-	return a
 }
 
 func joinPauses(a, b []calendar.Pause) []calendar.Pause {

@@ -47,13 +47,13 @@ func (s *search) reportIfLong(x span, l calendar.Limit, allowedUntil time.Time, 
 		return
 	}
 	pauses = s.withVacancies(&x, from, pauses)
-	allowedUntil = later(allowedUntil, x.from.At) // a finding cannot precede its proof
+	allowedUntil = calendar.Later(allowedUntil, x.from.At) // a finding cannot precede its proof
 	for {
 		expires := s.expiry(l, from, x.end, pauses)
-		if expires.IsZero() || later(expires, allowedUntil).After(x.end) {
+		if expires.IsZero() || calendar.Later(expires, allowedUntil).After(x.end) {
 			break
 		}
-		if at = later(expires, allowedUntil); since.IsZero() {
+		if at = calendar.Later(expires, allowedUntil); since.IsZero() {
 			since = at
 		}
 		l.N *= 2
@@ -194,7 +194,7 @@ func (d warningIgnored) find(s *search) {
 			}
 			pauses := s.withVacancies(&x, warned.At, x.pauses())
 			expires := s.expiry(d.after, warned.At, x.end, pauses)
-			if at := later(expires, x.allowedUntil()); !expires.IsZero() && !at.After(x.end) && isWorkOwed(x.state) {
+			if at := calendar.Later(expires, x.allowedUntil()); !expires.IsZero() && !at.After(x.end) && isWorkOwed(x.state) {
 				s.add(at, Finding{
 					Cites: []int64{warned.Seq}, From: warned.At, To: at, Parties: []Party{s.idleParty(&x, d.after, warned.At, pauses)},
 					Lost: runningTime(s.Calendar, warned.At, at, pauses),

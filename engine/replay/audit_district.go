@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/organisation"
@@ -38,9 +39,7 @@ func newDistrictScope(d store.District) districtScope {
 
 // noteInstant advances a.last to at.
 func (a *audit) noteInstant(at time.Time) {
-	if at.After(a.last) {
-		a.last = at
-	}
+	a.last = calendar.Later(a.last, at)
 }
 
 // auditSecret reads the district's secret, which is needed to check handles. If the district's
@@ -186,8 +185,6 @@ func (a *audit) auditLastInstant() error {
 	if !a.last.Equal(a.district.Last) {
 		return a.discrepancy("", 0, journal.Differs("last_at", a.district.Last, a.last))
 	}
-	if a.last.After(a.latest) {
-		a.latest = a.last
-	}
+	a.latest = calendar.Later(a.latest, a.last)
 	return nil
 }

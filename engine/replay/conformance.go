@@ -101,10 +101,7 @@ func (k *Checker) checkEvent() error {
 		k.tally.count(&k.tally.totals.OutsideCalendar)
 		return nil
 	}
-	k.at = calendar.Truncate(e.At)
-	if k.at.Before(k.c.At) {
-		k.at = k.c.At
-	}
+	k.at = calendar.Later(calendar.Truncate(e.At), k.c.At)
 	k.tally.checked = true
 	before := k.c.State
 	if err := k.settle(); err != nil {

@@ -235,10 +235,7 @@ func promisedDue(clocks []casefile.Timer) (due time.Time, limit string) {
 	runs := slices.ContainsFunc(clocks, func(k casefile.Timer) bool { return k.Active })
 	for i := range clocks {
 		k := &clocks[i]
-		last := k.Due
-		if k.Promised.After(last) {
-			last = k.Promised
-		}
+		last := calendar.Later(k.Due, k.Promised)
 		if k.Active == runs && last.After(due) {
 			due, limit = last, k.Limit.Text().VI
 		}

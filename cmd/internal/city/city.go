@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding"
 	"github.com/motcua/motcua/engine/organisation"
@@ -167,7 +168,7 @@ func (c *City) Run(ctx context.Context) (Stats, error) {
 		if next.at.After(c.End()) {
 			break
 		}
-		c.now = later(c.now, next.at)
+		c.now = calendar.Later(c.now, next.at)
 		if c.Progress != nil {
 			c.Progress(int(c.now.Sub(Start) / (24 * time.Hour)))
 		}
@@ -269,7 +270,7 @@ type event struct {
 // stream.
 func (c *City) schedule(at time.Time, run func()) {
 	c.queue.scheduled++
-	heap.Push(&c.queue, event{later(at, c.now), c.queue.scheduled, c.rng, run})
+	heap.Push(&c.queue, event{calendar.Later(at, c.now), c.queue.scheduled, c.rng, run})
 }
 
 // eventQueue is a heap of events, the earliest first.
@@ -291,11 +292,4 @@ func (q *eventQueue) Pop() any {
 	e := q.events[last]
 	q.events = q.events[:last]
 	return e
-}
-
-func later(a, b time.Time) time.Time {
-	if a.Before(b) {
-		return b
-	}
-	return a
 }

@@ -119,7 +119,7 @@ func (r *idlePeriod) minutesLate(d *district, until time.Time) int {
 	if !r.isWorkDue() || r.Due.IsZero() || r.Due.After(until) || d.isVacant(r.Holder.Unit, r.Due) {
 		return 0
 	}
-	return 1 + d.workingMinutes(later(r.Due, r.from), until)
+	return 1 + d.workingMinutes(calendar.Later(r.Due, r.from), until)
 }
 
 // passes reports whether due is in [from, to).
@@ -171,7 +171,7 @@ func (p *process) labelInactivity(indicator string, since, due, until time.Time,
 // inactivityLabel returns the label for a period of inactivity, or the zero Label if the period was too short.
 func (p *process) inactivityLabel(indicator string, since, due, until time.Time, unit string) (l Label) {
 	limitEnd, ok := p.limitEnd(indicator, "after", since, p.vacancies[unit]...)
-	limitEnd = later(limitEnd, due)
+	limitEnd = calendar.Later(limitEnd, due)
 	if !ok || p.workingMinutes(until, limitEnd) >= margin {
 		return l
 	}

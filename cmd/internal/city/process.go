@@ -323,7 +323,7 @@ func (d *district) clockMinutes(r *clockRun, from, to time.Time) int {
 		if p.Open() || p.To.After(to) {
 			p.To = to
 		}
-		sum -= d.workingMinutes(later(p.From, from), p.To)
+		sum -= d.workingMinutes(calendar.Later(p.From, from), p.To)
 	}
 	return sum
 }

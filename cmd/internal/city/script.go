@@ -186,7 +186,7 @@ func (p *process) spend(low, high int) { p.require(p.wait(p.shareOfTimeLeft(low,
 // corrected calendar may move it.
 func (p *process) idlePast(instant func() time.Time, low, high int) {
 	for first := true; first || !instant().Before(p.city.now); first = false {
-		at, err := p.addWorkingMinutes(later(instant(), p.city.now), 60*p.city.between(low, high))
+		at, err := p.addWorkingMinutes(calendar.Later(instant(), p.city.now), 60*p.city.between(low, high))
 		p.require(err == nil)
 		if !p.waitUntil(at) {
 			return
@@ -240,6 +240,6 @@ func (p *process) thresholdFrom(indicator string, since time.Time) func() time.T
 	p.require(ok)
 	return func() time.Time {
 		at, _ := p.limitEnd(indicator, "after", since)
-		return later(at, p.latest.Due)
+		return calendar.Later(at, p.latest.Due)
 	}
 }

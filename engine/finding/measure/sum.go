@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/history"
 	"github.com/motcua/motcua/engine/i18n"
@@ -178,10 +179,7 @@ func (s *Sum) endSpan(f *caseCount, c *casefile.Case, at time.Time) {
 		f.units = append(f.units, unit)
 		s.unit(unit).Cases++
 	}
-	from := f.since
-	if from.Before(s.From) {
-		from = s.From
-	}
+	from := calendar.Later(f.since, s.From)
 	if isWorkState(c) && !c.Suspended() {
 		f.worked = append(f.worked, span{unit, from, at})
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/store"
@@ -168,9 +169,7 @@ func (c *copier) copyToEnd(ctx context.Context) (again bool, err error) {
 		total += d.Log
 	}
 	for _, d := range districts {
-		if d.Last.After(c.result.At) {
-			c.result.At = d.Last
-		}
+		c.result.At = calendar.Later(c.result.At, d.Last)
 		l := c.logOf(d.Name)
 		from := l.District
 		l.District = d

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/store/record"
@@ -133,9 +134,7 @@ func (n *Node) send(ctx context.Context, to store.Key, cmd *casefile.Command, se
 		if err != nil {
 			return err
 		}
-		if now.After(at) {
-			at = now
-		}
+		at = calendar.Later(at, now)
 	}
 	_, err := n.execute(ctx, Request{Key: to, At: at}, cmd, inherited)
 	if errors.Is(err, casefile.ErrNotRelated) {

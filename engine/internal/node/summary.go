@@ -170,9 +170,7 @@ func (n *Node) summaryOf(ctx context.Context, state *register.State, id uuid.UUI
 	if err != nil {
 		return store.Summary{}, err
 	}
-	if now.Before(c.At) {
-		now = c.At
-	}
+	now = calendar.Later(now, c.At)
 	h, err := history.Of(state, m, entries, now)
 	if err != nil {
 		return store.Summary{}, err
