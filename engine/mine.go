@@ -44,9 +44,7 @@ func (l *lister) collectWork(ctx context.Context, district string) error {
 	w := workload{org: reg.Timeline.Latest(), now: l.now, people: []string{l.q.Mine}}
 	w.people = append(w.people, w.org.StandsInFor(l.q.Mine, l.now)...)
 	for _, u := range w.org.Units() {
-		if w.leads(u.ID) || slices.ContainsFunc(w.people, func(p string) bool {
-			return u.Head == p || slices.ContainsFunc(u.Officers, func(o organisation.Officer) bool { return o.ID == p })
-		}) {
+		if w.leads(u.ID) || slices.ContainsFunc(w.people, func(p string) bool { return u.Head == p || u.ListsOfficer(p) }) {
 			w.units = append(w.units, u.ID)
 		}
 	}

@@ -48,11 +48,9 @@ func (o *organisations) serves(district, officer string) bool {
 }
 
 // hasOfficer reports whether a district lists an officer, with or without a role.
-func (f *organisations) hasOfficer(district, officer string) bool {
-	org := f.find(district)
-	return org != nil && slices.ContainsFunc(org.Units(), func(u organisation.Unit) bool {
-		return u.Head == officer || slices.ContainsFunc(u.Officers, func(o organisation.Officer) bool { return o.ID == officer })
-	})
+func (o *organisations) hasOfficer(district, officer string) bool {
+	org := o.find(district)
+	return org != nil && slices.ContainsFunc(org.Units(), func(u organisation.Unit) bool { return u.Head == officer || u.ListsOfficer(officer) })
 }
 
 // allContinued returns the sorted districts that a file's district continues: those that

@@ -91,9 +91,7 @@ func (req *request) newLayout(title, tab string) layout {
 	if req.home.Names != nil {
 		l.User, l.District = req.home.Names.Officer(req.user.Officer), req.home.Names.District.In(req.lang)
 	}
-	if i := slices.IndexFunc(req.home.Units, func(u organisation.Unit) bool {
-		return slices.ContainsFunc(u.Officers, func(o organisation.Officer) bool { return o.ID == req.user.Officer })
-	}); i >= 0 {
+	if i := slices.IndexFunc(req.home.Units, func(u organisation.Unit) bool { return u.ListsOfficer(req.user.Officer) }); i >= 0 {
 		l.Unit = req.home.Units[i].Title.In(req.lang)
 	}
 	q := url.Values{}

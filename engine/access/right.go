@@ -316,7 +316,7 @@ func (p *post) leads(officer string) bool {
 	}
 	units := p.org.Units()
 	return slices.ContainsFunc(units, func(u organisation.Unit) bool {
-		in := u.Head == officer || slices.ContainsFunc(u.Officers, func(o organisation.Officer) bool { return o.ID == officer })
+		in := u.Head == officer || u.ListsOfficer(officer)
 		return in && (u.Head == p.id || slices.ContainsFunc(units, func(above organisation.Unit) bool {
 			return above.Head == p.id && p.org.IsAbove(above.ID, u.ID)
 		}))

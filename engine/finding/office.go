@@ -8,7 +8,6 @@ import (
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/history"
-	"github.com/motcua/motcua/engine/organisation"
 )
 
 // OfficeFinding is a statement about a habit of an officer, a unit or a whole
@@ -113,7 +112,7 @@ func (s *officeScan) actorUnit(preferred string) (unit string) {
 		officer = s.entry.For
 	}
 	for _, u := range s.history.Register.Organisation().At(s.entry.At).Units() {
-		if !slices.ContainsFunc(u.Officers, func(o organisation.Officer) bool { return o.ID == officer }) {
+		if !u.ListsOfficer(officer) {
 			continue
 		}
 		if unit == "" || u.ID == preferred {

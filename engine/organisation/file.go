@@ -40,7 +40,7 @@ type File struct {
 
 // HasOfficer reports whether the file names a person as an officer or a head.
 func (f *File) HasOfficer(officer string) bool {
-	return slices.ContainsFunc(f.Units, func(u Unit) bool { return u.Head == officer || u.listsOfficer(officer) })
+	return slices.ContainsFunc(f.Units, func(u Unit) bool { return u.Head == officer || u.ListsOfficer(officer) })
 }
 
 // ForContinued returns the file to record in a district that f continues, with the same
@@ -110,7 +110,8 @@ type Unit struct {
 	Succeeds []string `json:"succeeds,omitempty"`
 }
 
-func (u *Unit) listsOfficer(officer string) bool {
+// ListsOfficer reports whether a person is among the unit's officers, with or without a role.
+func (u *Unit) ListsOfficer(officer string) bool {
 	return slices.ContainsFunc(u.Officers, func(o Officer) bool { return o.ID == officer })
 }
 

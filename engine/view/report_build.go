@@ -13,7 +13,6 @@ import (
 	"github.com/motcua/motcua/engine/finding/indicator"
 	"github.com/motcua/motcua/engine/finding/measure"
 	"github.com/motcua/motcua/engine/i18n"
-	"github.com/motcua/motcua/engine/organisation"
 )
 
 // addVacancy adds x, merging it with a vacancy of the same unit and role.
@@ -155,7 +154,7 @@ func (r *reportBuilder) resolveOwner(d *engine.District) (o finding.Owner) {
 		if u.ID == r.Owner {
 			return finding.Owner{Unit: u.ID}
 		}
-		if slices.ContainsFunc(u.Officers, func(x organisation.Officer) bool { return x.ID == r.Owner }) {
+		if u.ListsOfficer(r.Owner) {
 			o.Officer = r.Owner
 		}
 	}
