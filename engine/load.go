@@ -40,10 +40,8 @@ type LoadResult struct {
 	// the dates of all planned files of the district.
 	On      calendar.Date
 	Planned []calendar.Date
-	// Reassigned are the open cases that got another holder. Names has the display names of
-	// their officers.
+	// Reassigned are the open cases that got another holder.
 	Reassigned []Reassignment
-	Names      *Names
 	// Warnings are the faults of the file that do not prevent loading it.
 	Warnings source.Faults
 }
@@ -74,9 +72,6 @@ func (e *Engine) LoadAs(ctx context.Context, by, name string, file []byte, besid
 	}
 	if err == nil {
 		l.Planned, err = e.PlannedDates(ctx, l.District)
-	}
-	if err == nil {
-		l.Names, err = e.Names(ctx, l.District)
 	}
 	return l, err
 }

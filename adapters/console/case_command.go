@@ -136,12 +136,8 @@ func (req *request) successBanner() (*banner, error) {
 		if err != nil {
 			return nil, err
 		}
-		title := names.Labels.Events[e.Event]
-		if title.IsZero() {
-			title = casefile.BuiltinTitles[e.Event]
-		}
 		notice := &banner{
-			Text:   req.say("Đã ghi “%s”", "Recorded “%s”", shortTitle(title.In(req.lang))),
+			Text:   req.say("Đã ghi “%s”", "Recorded “%s”", shortTitle(names.Labels.Events[e.Event].In(req.lang))),
 			Number: watch.Number(c.Number), URL: caseURL(&c),
 		}
 		if notice.Applicant, err = req.ApplicantName(req.ctx(), c.District, c.ID, req.user.Officer); err != nil {

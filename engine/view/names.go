@@ -65,11 +65,6 @@ type childNames struct {
 // childNumber returns the case number of the i-th child of c.
 func childNumber(c *engine.Case, i int) string { return c.Number + "." + strconv.Itoa(i+1) }
 
-// eventTitle returns the title of a move of the procedure or of a built-in event.
-func (n *Names) eventTitle(event string) i18n.Text {
-	return cmp.Or(n.Labels.Events[event], casefile.BuiltinTitles[event])
-}
-
 // holderTitle returns the title that the holding unit had at the time of e.
 func (n *Names) holderTitle(e *casefile.Entry) i18n.Text { return n.unitTitle(e.Holder.Unit, e.At) }
 
@@ -99,7 +94,7 @@ func (n *Names) Summarise(e *Entry, lang i18n.Lang) (what, to string) {
 	if e.Kind == casefile.Recomputed {
 		return p.Say("tính lại hạn theo lịch mới", "dues counted again by the new calendar"), ""
 	}
-	what = n.eventTitle(e.Event).In(lang)
+	what = n.Labels.Events[e.Event].In(lang)
 	if what == "" || e.Actor == casefile.Engine && e.Kind != casefile.Moved || e.Kind == casefile.RefusedByPolicy {
 		_, what, _ = strings.Cut(": "+e.Message, e.By+": ")
 		return cmp.Or(what, e.Message), ""

@@ -273,7 +273,7 @@ func (s *Slip) addHandovers(h *history.History, names *Names) {
 		}) {
 			x.Result = "Quá hạn"
 		}
-		x.Note = names.eventTitle(e.Event).VI
+		x.Note = names.Labels.Events[e.Event].VI
 		if to.Return > 0 {
 			x.Note += fmt.Sprintf(" (lần %d)", to.Return)
 		}

@@ -21,9 +21,8 @@ type Lookup func(name string) ([]byte, error)
 
 // LockedError is fault C40: the store has the same procedure and version with another identity.
 type LockedError struct {
-	Procedure        string
-	Version          int
-	Identity, Locked string
+	Procedure string
+	Version   int
 }
 
 func (e *LockedError) Error() string { return e.Text().EN }
@@ -145,7 +144,7 @@ func (m *Machines) put(ctx context.Context, p *publication) error {
 func checkLocked(all, put []store.Definition) error {
 	for _, d := range put {
 		if i := slices.IndexFunc(all, d.Contradicts); i >= 0 {
-			return &LockedError{Procedure: d.Procedure, Version: versionOf(d), Identity: d.Identity, Locked: all[i].Identity}
+			return &LockedError{Procedure: d.Procedure, Version: versionOf(d)}
 		}
 	}
 	return nil
