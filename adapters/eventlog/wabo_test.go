@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/procedure/source"
@@ -118,7 +119,7 @@ func compare(t *testing.T, got replay.Report, want naiveCount) {
 	}
 	kinds, first := map[string]int{}, map[string]string{}
 	for _, d := range got.Deviations {
-		kinds[string(d.Kind)], first[string(d.Kind)] = d.Count, d.First.Case
+		kinds[string(d.Kind)], first[string(d.Kind)] = d.Count, d.FirstCase
 	}
 	if diff := cmp.Diff(want.kinds, kinds); diff != "" {
 		t.Errorf("by hand, checker:\n%s", diff)

@@ -117,7 +117,7 @@ func (k *Checker) checkEvent() error {
 	}
 	if kind != "" {
 		k.tally.countDeviation(kind, DeviatingEvent{
-			Case: k.c.ID, Event: k.index + 1, Activity: e.Activity, At: k.at, State: before, Reason: reason,
+			Event: k.index + 1, Activity: e.Activity, At: k.at, State: before, Reason: reason,
 		})
 	}
 	return nil

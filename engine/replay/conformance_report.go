@@ -73,40 +73,41 @@ type Report struct {
 
 // Deviation counts the deviations of one kind, and gives the first as an example.
 type Deviation struct {
-	Kind  DeviationKind
-	Count int // events
-	Cases int // cases with at least one
-	First DeviatingEvent
-	Where []Location // sorted by state and activity
+	Kind      DeviationKind  `json:"kind"`
+	Count     int            `json:"count"` // events
+	Cases     int            `json:"cases"` // cases with at least one
+	FirstCase string         `json:"first_case"`
+	First     DeviatingEvent `json:"first"`
+	Where     []Location     `json:"where"` // sorted by state and activity
 }
 
 // DeviatingEvent is one event that deviates.
 type DeviatingEvent struct {
-	Case     string
-	Event    int // position in the case, from 1
-	Activity string
-	At       time.Time
-	State    string // before the event; empty if the case was not open
-	Reason   i18n.Text
+	Event    int       `json:"event"` // position in the case, from 1
+	Activity string    `json:"activity"`
+	At       time.Time `json:"at"`
+	State    string    `json:"state"` // before the event; empty if the case was not open
+	Reason   i18n.Text `json:"why"`
 }
 
 // Location counts the deviations of one kind for one state and activity.
 type Location struct {
-	State, Activity string
-	Count           int
+	State    string `json:"state"`
+	Activity string `json:"activity"`
+	Count    int    `json:"count"`
 }
 
 // Unmapped counts an activity that the mapping does not cover.
 type Unmapped struct {
-	Activity  string
-	Count     int
-	FirstCase string
+	Activity  string `json:"activity"`
+	Count     int    `json:"count"`
+	FirstCase string `json:"first_case"`
 }
 
 // Counter is a count with the first case that contributed to it.
 type Counter struct {
-	Count     int
-	FirstCase string
+	Count     int    `json:"count"`
+	FirstCase string `json:"first_case,omitempty"`
 }
 
 // StateTime is the time that cases spent in a state, up to the last event of each case.
@@ -248,7 +249,7 @@ func (t *tally) countUnmapped(activity string) {
 func (t *tally) countDeviation(kind DeviationKind, f DeviatingEvent) {
 	d := t.kinds[kind]
 	if d == nil {
-		d = &Deviation{Kind: kind, First: f}
+		d = &Deviation{Kind: kind, FirstCase: t.id, First: f}
 		t.kinds[kind] = d
 	}
 	d.Count++

@@ -53,7 +53,7 @@ func TestReport(t *testing.T) {
 	kinds := map[DeviationKind]int{}
 	for _, d := range r.Deviations {
 		kinds[d.Kind] = d.Count
-		if d.First.Case != "B" || d.Cases != 1 {
+		if d.FirstCase != "B" || d.Cases != 1 {
 			t.Errorf("%+v", d)
 		}
 	}

@@ -2,7 +2,6 @@ package view
 
 import (
 	"cmp"
-	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -23,10 +22,10 @@ type Conformance struct {
 	Events           int                `json:"events"`
 	Fitting          int                `json:"fitting_cases"`
 	Unchecked        int                `json:"unchecked_cases"` // cases with no checkable event
-	Deviations       []Deviation        `json:"deviations"`
-	Unmapped         []UnmappedActivity `json:"unmapped"`
-	OutsideCalendar  SkippedEvents      `json:"outside_calendar"`
-	WithoutInstant   SkippedEvents      `json:"without_instant"`
+	Deviations       []replay.Deviation `json:"deviations"`
+	Unmapped         []replay.Unmapped  `json:"unmapped"`
+	OutsideCalendar  replay.Counter     `json:"outside_calendar"`
+	WithoutInstant   replay.Counter     `json:"without_instant"`
 	WithoutCase      int                `json:"outside_cases"`
 	Ignored          int                `json:"ignored"`
 	OtherTransitions int                `json:"other_transitions"`
@@ -34,45 +33,6 @@ type Conformance struct {
 	OverLimit        OverLimit          `json:"over_limit"`
 	Holders          []RoleTime         `json:"holders"`
 	Units            []UnitTime         `json:"units"`
-}
-
-// Deviation is one kind of departure from the procedure, with its first occurrence.
-type Deviation struct {
-	Kind      string          `json:"kind"`
-	Count     int             `json:"count"`
-	Cases     int             `json:"cases"`
-	FirstCase string          `json:"first_case"`
-	First     DeviatingEvent  `json:"first"`
-	Where     []DeviationSite `json:"where"`
-}
-
-// DeviatingEvent is an event that departed from the procedure.
-type DeviatingEvent struct {
-	Event    int       `json:"event"` // position in the case, from 1
-	Activity string    `json:"activity"`
-	At       time.Time `json:"at"`
-	State    string    `json:"state"`
-	Why      i18n.Text `json:"why"`
-}
-
-// DeviationSite counts the deviations of one kind for a state and an activity.
-type DeviationSite struct {
-	State    string `json:"state"`
-	Activity string `json:"activity"`
-	Count    int    `json:"count"`
-}
-
-// UnmappedActivity is an activity that the mapping does not know.
-type UnmappedActivity struct {
-	Activity  string `json:"activity"`
-	Count     int    `json:"count"`
-	FirstCase string `json:"first_case"`
-}
-
-// SkippedEvents counts events that were not checked.
-type SkippedEvents struct {
-	Count     int    `json:"count"`
-	FirstCase string `json:"first_case,omitempty"`
 }
 
 // StateTime is the time that cases spent in a state.
@@ -132,22 +92,9 @@ func NewConformance(file string, p *procedure.Machine, cal *calendar.Calendar, r
 		File: file, Procedure: p.Name, Version: p.Version, Identity: p.Identity,
 		Calendar: cal.Version(), Offset: cal.Offset().String(),
 		Cases: r.Cases, Events: r.Events, Fitting: r.Fitting, Unchecked: r.Unchecked,
-		Deviations: []Deviation{}, Unmapped: []UnmappedActivity{}, States: []StateTime{}, Holders: []RoleTime{}, Units: []UnitTime{},
-		OutsideCalendar: SkippedEvents(r.OutsideCalendar), WithoutInstant: SkippedEvents(r.Undated),
+		Deviations: nonNil(r.Deviations), Unmapped: nonNil(r.Unmapped), States: []StateTime{}, Holders: []RoleTime{}, Units: []UnitTime{},
+		OutsideCalendar: r.OutsideCalendar, WithoutInstant: r.Undated,
 		OverLimit: OverLimit{Cases: r.Late.Count, FirstCase: r.Late.FirstCase, Clocks: []LimitCount{}},
-	}
-	for _, d := range r.Deviations {
-		x := Deviation{
-			Kind: string(d.Kind), Count: d.Count, Cases: d.Cases, FirstCase: d.First.Case,
-			First: DeviatingEvent{d.First.Event, d.First.Activity, d.First.At, d.First.State, d.First.Reason},
-		}
-		for _, w := range d.Where {
-			x.Where = append(x.Where, DeviationSite(w))
-		}
-		out.Deviations = append(out.Deviations, x)
-	}
-	for _, u := range r.Unmapped {
-		out.Unmapped = append(out.Unmapped, UnmappedActivity(u))
 	}
 	for _, s := range r.States {
 		out.States = append(out.States, StateTime{
@@ -167,16 +114,16 @@ func NewConformance(file string, p *procedure.Machine, cal *calendar.Calendar, r
 }
 
 // deviationTexts describes each kind of deviation.
-var deviationTexts = map[string]i18n.Text{
-	"no_such_move":         {VI: "trạng thái không có bước này", EN: "the state has no such move"},
-	"guard":                {VI: "điều kiện không đạt", EN: "a condition was false"},
-	"at_most":              {VI: "quá số lần cho phép", EN: "once too often"},
-	"loop_policy":          {VI: "trả qua trả lại quá mức", EN: "returned once too often"},
-	"separation_of_duties": {VI: "một người làm hai việc phải tách", EN: "one person did two duties"},
-	"not_yours":            {VI: "người làm không có vai trò", EN: "made in a role that may not"},
-	"needs":                {VI: "thiếu thứ phải kèm", EN: "lacks what it must carry"},
-	"closed":               {VI: "hồ sơ đã kết thúc", EN: "the case had ended"},
-	"timed_move_missed":    {VI: "bỏ lỡ bước theo thời gian", EN: "a timed move was missed"},
+var deviationTexts = map[replay.DeviationKind]i18n.Text{
+	replay.NoSuchMove:      {VI: "trạng thái không có bước này", EN: "the state has no such move"},
+	replay.Guard:           {VI: "điều kiện không đạt", EN: "a condition was false"},
+	replay.AtMost:          {VI: "quá số lần cho phép", EN: "once too often"},
+	replay.LoopPolicy:      {VI: "trả qua trả lại quá mức", EN: "returned once too often"},
+	replay.Separation:      {VI: "một người làm hai việc phải tách", EN: "one person did two duties"},
+	replay.NotYours:        {VI: "người làm không có vai trò", EN: "made in a role that may not"},
+	replay.Needs:           {VI: "thiếu thứ phải kèm", EN: "lacks what it must carry"},
+	replay.Closed:          {VI: "hồ sơ đã kết thúc", EN: "the case had ended"},
+	replay.TimedMoveMissed: {VI: "bỏ lỡ bước theo thời gian", EN: "a timed move was missed"},
 }
 
 // Text lists the deviations, then the time spent by state and by holder.
@@ -206,7 +153,7 @@ func (r *Conformance) writeDeviations(p *Printer) {
 	for _, d := range r.Deviations {
 		p.Line("  %-21s %6d  %s, %s", d.Kind, d.Count, deviationTexts[d.Kind].In(p.Lang), p.Cases(d.Cases))
 		p.Line("    %s %s, %s %d «%s», %s «%s»: %s", p.Say("đầu tiên:", "first:"), d.FirstCase,
-			p.Say("sự kiện", "event"), d.First.Event, d.First.Activity, p.Say("ở", "in"), d.First.State, d.First.Why.In(p.Lang))
+			p.Say("sự kiện", "event"), d.First.Event, d.First.Activity, p.Say("ở", "in"), d.First.State, d.First.Reason.In(p.Lang))
 		for _, w := range d.Where {
 			p.Line("    %6d  %s «%s»", w.Count, w.State, w.Activity)
 		}
