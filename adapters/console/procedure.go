@@ -2,12 +2,15 @@ package console
 
 import (
 	"cmp"
+	"html/template"
 	"net/http"
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -140,4 +143,182 @@ func (req *request) addDistrictUse(p *procedurePage, c *engine.CatalogueVersion,
 	}
 	p.Runs = append(p.Runs, use)
 	return nil
+}
+
+// procedureSteps shows the states of a procedure: a diagram with the rules beside it.
+// Both are built from the same rows, so they cannot disagree.
+type procedureSteps struct {
+	Name               string
+	Within             string // the overall time limit, if there is exactly one
+	Dated              bool   // that limit is a date field of the case, and Within is its title
+	Steps              int    // the number of states on the main path
+	Rows               []stateRow
+	Result             string // the final state of the main path
+	OtherEnds          []string
+	CommonMoves        []moveRule // moves that are possible in almost every state
+	WideEnd, NarrowEnd template.HTML
+}
+
+// stateRow is a state with its rules and its slice of the diagram.
+type stateRow struct {
+	Name                       string // as written in the procedure's file
+	Number, Title              string
+	Owner, Limit               string
+	LimitInMargin              bool     // Limit is short enough to be shown in the diagram
+	Tightened                  []string // shorter limits that districts have set
+	Waits                      string
+	Moves                      []moveRule
+	WideDiagram, NarrowDiagram template.HTML // for wide screens and for phones
+}
+
+// moveRule describes a move.
+type moveRule struct {
+	Title, Text string
+	OnMainPath  bool
+}
+
+// describeSteps draws a procedure and describes each of its states.
+func (req *request) describeSteps(m *procedure.Machine, d *procedure.Definition) procedureSteps {
+	doc, g, p := view.NewProcedure(m, d), newDiagram(m, d), procedureSteps{Name: m.Title.In(req.lang)}
+	if len(doc.Clocks) == 1 && len(doc.Clocks[0].Within) == 1 {
+		p.Within = strings.TrimPrefix(doc.Clocks[0].Allowance.In(req.lang), "trong ") // the surrounding sentence already has this word
+		if date := m.Clocks[0].Within.Limits[0].UntilTitle; !date.IsZero() {
+			p.Within, p.Dated = uncapitalise(date.In(req.lang)), true
+		}
+	}
+	describer, narrow := moveDescriber{request: req, diagram: g, doc: &doc}, g.withGeometry(phoneGeometry)
+	for i := range g.rows {
+		s := g.state(i)
+		row := stateRow{Name: s.Name, Number: g.rows[i].number, Title: s.Duty.In(req.lang), Owner: describer.roleTitle(s.Owner)}
+		at := slices.IndexFunc(doc.States, func(o view.State) bool { return o.Name == s.Name })
+		if a := doc.States[at].Allowance; a != nil {
+			row.Limit = a.In(req.lang)
+			row.LimitInMargin = g.rows[i].onMainPath && utf8.RuneCountInString(row.Limit) <= 18
+		}
+		switch s.WaitsFor {
+		case procedure.WaitsForApplicant:
+			row.Waits = req.say("Chờ người nộp", "Waits for the applicant")
+		case procedure.WaitsForDate:
+			row.Waits = req.say("Chờ đến ngày", "Waits for a date")
+		case procedure.WaitsForAgency, procedure.WaitsForChild:
+			row.Waits = req.say("Chờ nơi khác", "Waits for another office")
+		}
+		for _, def := range g.stateDef(s.Name).Moves {
+			if mv := s.Move(def.Event); mv != nil {
+				row.Moves = append(row.Moves, describer.describe(i, mv))
+			}
+		}
+		row.WideDiagram, row.NarrowDiagram = g.drawRow(i), narrow.drawRow(i)
+		p.Rows = append(p.Rows, row)
+		if g.rows[i].onMainPath {
+			p.Steps++
+		}
+	}
+	for _, def := range d.Everywhere {
+		p.CommonMoves = append(p.CommonMoves, describer.describeCommon(def.Event))
+	}
+	p.Result, p.WideEnd, p.NarrowEnd = g.result.Title.In(req.lang), g.drawEnd(), narrow.drawEnd()
+	for _, s := range g.m.States {
+		if s.Final() && s != g.result {
+			p.OtherEnds = append(p.OtherEnds, uncapitalise(s.Title.In(req.lang)))
+		}
+	}
+	return p
+}
+
+// moveDescriber describes moves in the user's language.
+type moveDescriber struct {
+	*request
+	diagram *diagram
+	doc     *view.Procedure
+}
+
+func (d *moveDescriber) roleTitle(name string) string {
+	if r := d.diagram.m.Role(name); r != nil {
+		return r.Title.In(d.lang)
+	}
+	return map[string]string{
+		procedure.ByApplicant: d.say("người nộp", "the applicant"),
+		procedure.ByParent:    d.say("hồ sơ phối hợp", "the parent case"),
+	}[name]
+}
+
+// describeCommon describes a move that almost every state has, and names the exceptions.
+func (d *moveDescriber) describeCommon(event string) (rule moveRule) {
+	var except []string
+	for i := range d.diagram.rows {
+		if mv := d.diagram.state(i).Move(event); mv == nil {
+			except = append(except, d.diagram.rows[i].number)
+		} else if rule.Title == "" {
+			rule = d.describe(i, mv)
+		}
+	}
+	if len(except) > 0 {
+		rule.Text += d.say("; trừ bước ", "; but for step ") + strings.Join(except, ", ")
+	}
+	return rule
+}
+
+// describe says where a move from the given row leads, what it needs and who makes it.
+func (d *moveDescriber) describe(row int, mv *procedure.Move) moveRule {
+	r := moveRule{Title: mv.Title.In(d.lang)}
+	var parts, targets, papers, values []string
+	add := func(list *[]string, s string) {
+		if s != "" && !slices.Contains(*list, s) {
+			*list = append(*list, s)
+		}
+	}
+	needs := slices.Clone(mv.Needs)
+	for _, b := range mv.Branches {
+		needs = append(needs, b.Needs...)
+		s := d.diagram.m.State(b.To)
+		switch at := d.diagram.rowOf(b.To); {
+		case s == nil:
+		case s.Final():
+			add(&targets, d.say("kết thúc: %s", "ends: %s", uncapitalise(s.Title.In(d.lang))))
+			r.OnMainPath = r.OnMainPath || s == d.diagram.result
+		case at > row:
+			add(&targets, d.say("sang bước %s", "on to step %s", d.diagram.rows[at].number))
+			r.OnMainPath = r.OnMainPath || d.diagram.rows[row].onMainPath && d.diagram.nextOnMainPath(row) == at
+		case at >= 0 && at < row:
+			add(&targets, d.say("về bước %s", "back to step %s", d.diagram.rows[at].number))
+		}
+	}
+	for _, n := range needs {
+		title := map[string]string{
+			procedure.NeedReason: d.say("lý do", "the reason"),
+			procedure.NeedLacks:  d.say("giấy tờ còn thiếu", "the papers that lack"),
+		}[n.Name]
+		list := &values
+		if f := d.diagram.m.Field(n.Name); f != nil {
+			title = uncapitalise(f.Title.In(d.lang))
+		} else if i := slices.IndexFunc(d.doc.Documents, func(doc view.ProcedureDocument) bool { return doc.Name == n.Name }); i >= 0 {
+			title, list = uncapitalise(d.doc.Documents[i].Title.In(d.lang)), &papers
+		}
+		if n.Optional {
+			title += d.say(" nếu có", " if any")
+		}
+		add(list, title)
+	}
+	add(&parts, strings.Join(targets, ", "))
+	if len(papers) > 0 {
+		parts = append(parts, d.say("kèm ", "with ")+strings.Join(papers, ", "))
+	}
+	if len(values) > 0 {
+		parts = append(parts, d.say("ghi rõ ", "stating ")+strings.Join(values, ", "))
+	}
+	if mv.AtMost > 0 {
+		parts = append(parts, d.say("nhiều nhất %d lần", "at most %d time(s)", mv.AtMost))
+	}
+	if mv.Automatic() {
+		parts = append(parts, d.say("tự động", "by itself"))
+	} else if !slices.Contains(mv.By, procedure.ByHolder) {
+		var by []string
+		for _, name := range mv.By {
+			add(&by, d.roleTitle(name))
+		}
+		parts = append(parts, d.say("do ", "by ")+strings.Join(by, d.say(" hoặc ", " or ")))
+	}
+	r.Text = strings.Join(parts, "; ")
+	return r
 }

@@ -1,6 +1,7 @@
 package access
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/sha256"
@@ -9,6 +10,7 @@ import (
 	"encoding/json"
 	"errors"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -184,4 +186,158 @@ func errUnreadable(n *store.Note, err error) error {
 		Message: text("dữ liệu đăng nhập ở «"+n.District+"» không đọc được", "what signs people in to «"+n.District+"» cannot be read"),
 		Err:     n.Unreadable(err),
 	}
+}
+
+// AuthenticateSession returns the officer of a session cookie, or ErrUnauthenticated. Each
+// call postpones the idle timeout.
+func (a *Access) AuthenticateSession(ctx context.Context, secret string) (Identity, error) {
+	who, seen, err := a.loadSession(ctx, secret)
+	if err != nil {
+		return Identity{}, err
+	}
+	now, err := a.engine.Now(ctx)
+	if err == nil && now.Sub(seen.Created) > a.config.Idle/8 { // avoid a write on every request
+		// Activity is a separate note, so that a write racing with a sign-out cannot
+		// revive the session.
+		_, err = a.saveGrant(ctx, seenKind, seen, a.config.Idle)
+	}
+	if err != nil {
+		return Identity{}, err
+	}
+	return who, nil
+}
+
+// PeekSession is AuthenticateSession for requests that a page sends by itself. It does not
+// postpone the idle timeout.
+func (a *Access) PeekSession(ctx context.Context, secret string) (Identity, error) {
+	who, _, err := a.loadSession(ctx, secret)
+	return who, err
+}
+
+// loadSession returns the officer of a live session, and its last activity.
+func (a *Access) loadSession(ctx context.Context, secret string) (who Identity, seen grant, err error) {
+	g, err := a.authenticate(ctx, sessionKind, secret)
+	if err == nil {
+		seen, err = a.loadGrant(ctx, seenKind, g.district, g.name)
+	}
+	if err != nil {
+		return who, seen, err
+	}
+	who = Identity{District: g.district, Officer: g.Officer, Channel: engine.SignedIn}
+	if g.PasswordOnly { // the officer may have gained a post that needs a second factor
+		if needs, err := a.needsFactor(ctx, who); err != nil || needs {
+			return Identity{}, seen, cmp.Or(err, errUnauthenticated())
+		}
+	}
+	return who, seen, nil
+}
+
+// StartSession starts a session without checking credentials, and returns the secret for its
+// cookie. It is for officers whom an identity provider has authenticated, and for the demo.
+func (a *Access) StartSession(ctx context.Context, district, officer string) (secret string, who Identity, err error) {
+	return a.startSession(ctx, district, officer, false)
+}
+
+func (a *Access) startSession(ctx context.Context, district, officer string, passwordOnly bool) (secret string, who Identity, err error) {
+	secret, g, err := a.issue(ctx, sessionKind, grant{district: district, Officer: officer, PasswordOnly: passwordOnly}, a.config.Session)
+	if err == nil {
+		_, err = a.saveGrant(ctx, seenKind, g, a.config.Idle)
+	}
+	if err == nil {
+		err = a.deleteGrants(ctx, seenKind, district, func(old *grant) bool { return g.Created.After(old.Expires) })
+	}
+	if err != nil {
+		return "", who, err
+	}
+	return secret, Identity{District: district, Officer: officer, Channel: engine.SignedIn}, nil
+}
+
+// SignOut ends a session. It is not an error if the session has already ended.
+func (a *Access) SignOut(ctx context.Context, secret string) error {
+	g, err := a.authenticate(ctx, sessionKind, secret)
+	if errors.Is(err, ErrUnauthenticated) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	return a.deleteGrants(ctx, sessionKind, g.district, func(old *grant) bool { return old.name == g.name })
+}
+
+// Token lets a program act as an officer. Its secret is returned once, on creation, and is
+// never stored.
+type Token struct {
+	// ID identifies the token within its district. It reveals nothing about the secret.
+	ID       string
+	District string
+	Officer  string
+	Created  time.Time
+	Expires  time.Time // the first instant at which it is invalid
+}
+
+// idLength is the number of hex digits of the hash that form a token's id.
+const idLength = 12
+
+func (g *grant) token() Token {
+	return Token{ID: g.name[:idLength], District: g.district, Officer: g.Officer, Created: g.Created, Expires: g.Expires}
+}
+
+// NewToken creates a token for an officer and returns its secret, which cannot be retrieved
+// later. The token is valid for life, unless it is revoked or the officer loses their post.
+func (a *Access) NewToken(ctx context.Context, district, officer string, life time.Duration) (secret string, t Token, err error) {
+	if life <= 0 {
+		return "", t, &engine.Error{Kind: engine.ErrInvalid, Message: text("khóa truy cập phải có thời hạn", "a token must last for some time")}
+	}
+	secret, g, err := a.issue(ctx, tokenKind, grant{district: district, Officer: officer}, life)
+	if err != nil {
+		return "", t, err
+	}
+	return secret, g.token(), nil
+}
+
+// Tokens returns the unexpired tokens of a district, or of all districts for "", the oldest
+// first.
+func (a *Access) Tokens(ctx context.Context, district string) ([]Token, error) {
+	now, err := a.engine.Now(ctx)
+	if err != nil {
+		return nil, err
+	}
+	grants, err := a.listGrants(ctx, tokenKind, district)
+	if err != nil {
+		return nil, err
+	}
+	var all []Token
+	for i := range grants {
+		if now.Before(grants[i].Expires) {
+			all = append(all, grants[i].token())
+		}
+	}
+	slices.SortFunc(all, func(x, y Token) int { return cmp.Or(x.Created.Compare(y.Created), cmp.Compare(x.ID, y.ID)) })
+	return all, nil
+}
+
+// RevokeToken ends a token at once on every node. An empty district searches all.
+func (a *Access) RevokeToken(ctx context.Context, district, id string) error {
+	grants, err := a.listGrants(ctx, tokenKind, district)
+	if err != nil {
+		return err
+	}
+	i := slices.IndexFunc(grants, func(g grant) bool { return g.name[:idLength] == id })
+	if i < 0 {
+		return &engine.Error{
+			Kind:    engine.ErrNotFound,
+			Message: text("không có khóa truy cập mang mã ấy", "there is no token of that id"),
+			Hint:    text("xem token list", "see token list"),
+		}
+	}
+	return a.notes.PutNotes(ctx, grants[i].district, []store.Note{{Kind: tokenKind, Name: grants[i].name}})
+}
+
+// AuthenticateToken returns the officer of a bearer token, or ErrUnauthenticated.
+func (a *Access) AuthenticateToken(ctx context.Context, secret string) (Identity, error) {
+	g, err := a.authenticate(ctx, tokenKind, secret)
+	if err != nil {
+		return Identity{}, err
+	}
+	return Identity{District: g.district, Officer: g.Officer, Channel: engine.WithToken}, nil
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/motcua/motcua/adapters/paperfolder"
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/adapters/sqlite"
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
 )
@@ -245,3 +246,61 @@ type redactedError struct {
 
 func (d *redactedError) Error() string { return d.text }
 func (d *redactedError) Unwrap() error { return d.err }
+
+// Backup copies the engine's database to a SQLite file or into an empty PostgreSQL database. A file appears only after
+// it is complete and verified.
+func (a *App) Backup(ctx context.Context, from *engine.Engine, to string, forAudit bool) (engine.BackupResult, error) {
+	source, err := from.BackupInfo(ctx)
+	if err != nil {
+		return engine.BackupResult{}, err
+	}
+	forAudit = forAudit || source.ForAudit // a copy of an audit copy is one too
+	bar := a.Progress(-1, a.Say("Sao lưu", "Copying"))
+	defer bar.Done()
+	options := engine.BackupOptions{ForAudit: forAudit, Papers: a.Papers(to), Progress: func(done, all int64) { bar.Update(int(done), int(all)) }}
+	var result engine.BackupResult
+	fill := func(s store.Store) (err error) {
+		result, err = from.Backup(ctx, s, options)
+		return err
+	}
+	check := func(s store.Store) error { return engine.VerifyBackup(ctx, s, result) }
+	virtual := from.IsVirtual() && (source.At.IsZero() || source.Virtual)
+	switch {
+	case IsPostgres(to) && forAudit:
+		return result, BadInput("bản sao để kiểm tra phải là một tệp", "a copy for an audit must be a file")
+	case IsPostgres(to):
+		s, err := a.OpenStore(ctx, to, Create, virtual)
+		if err != nil {
+			return result, err
+		}
+		defer s.Close()
+		if districts, err := s.Districts(ctx); err != nil || len(districts) > 0 {
+			return result, errors.Join(err, NotEmptyError(to))
+		}
+		if err := fill(s); err != nil {
+			return result, err
+		}
+		return result, check(s)
+	case isMalformedAddress(to):
+		return result, openError(to, Create, store.ErrInvalid)
+	}
+	err = sqlite.WriteAtomically(ctx, sqlite.Config{Path: to, Virtual: virtual}, forAudit,
+		func(s *sqlite.Store) error { return fill(s) }, func(s *sqlite.Store) error { return check(s) })
+	if errors.Is(err, fs.ErrExist) && forAudit {
+		return result, BadInput("%q đã có và không phải bản sao để kiểm tra, không ghi đè; chọn tên khác",
+			"%q is there already and is no copy for an audit: it is left alone; choose another name", to)
+	}
+	if errors.Is(err, fs.ErrExist) {
+		return result, BadInput("%q đã có và không phải bản sao, không ghi đè; chọn tên khác",
+			"%q is there already and is no copy: it is left alone; choose another name", to)
+	}
+	var engineErr *engine.Error
+	switch {
+	case err == nil:
+	case !errors.As(err, &engineErr):
+		err = WriteError(to, err)
+	case errors.Is(err, engine.ErrUnavailable) && engineErr.Err != nil: // drops the engine's advice to resend the command
+		err = WriteError(to, engineErr.Err)
+	}
+	return result, err
+}
