@@ -14,6 +14,7 @@ import (
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
+	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/internal/node"
 	"github.com/motcua/motcua/engine/journal"
 	"github.com/motcua/motcua/engine/procedure"
@@ -77,6 +78,11 @@ func (c *Command) validate() error {
 			withHint("đặt District", "set District")
 	case c.Expect < 0:
 		return newError(ErrInvalid, "số thứ tự mong đợi không được âm", "the expected sequence cannot be negative")
+	case c.Actor == casefile.Parent: // only the engine's deliveries act for a parent case
+		return &RefusedError{District: c.District, Case: c.Case, Refusal: &casefile.Refusal{
+			Code: casefile.CodeNotYours, Event: c.Event,
+			Reason: i18n.Text{VI: "không ai được làm thay hồ sơ mẹ", EN: "nobody can act as the parent case"},
+		}}
 	case !slices.Contains([]Channel{"", SignedIn, WithToken, CommandLine}, c.Channel):
 		return newError(ErrInvalid, "không có lối vào ấy", "there is no such door").
 			withHint("để trống Channel", "leave Channel empty")

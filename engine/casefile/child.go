@@ -153,13 +153,12 @@ var ErrNotRelated = errors.New("casefile: the delivery is about no child or pare
 // decideDelivery decides the engine's own commands, and returns done == false for any
 // other. A repeated delivery between parent and child writes no second entry.
 func (d *decider) decideDelivery(now time.Time) (done bool, err error) {
-	if d.cmd.Event == EventErase && d.cmd.Actor == Engine {
-		return true, d.propagateErase(now)
-	}
 	if d.cmd.ID != "" || isPerson(d.cmd.Actor) {
 		return false, nil // deliveries are not authorised, so no caller may pose as one
 	}
 	switch d.cmd.Event {
+	case EventErase:
+		return true, d.propagateErase(now)
 	case EventChildEnded:
 		return true, d.childEnded(now)
 	case EventParentEnded:
