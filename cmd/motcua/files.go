@@ -144,12 +144,12 @@ func loadCalendar(name string) (*calendar.Calendar, error) {
 	if _, isUnknown := errors.AsType[*procedures.UnknownError](err); !isUnknown {
 		return c, err
 	}
-	b, readErr := os.ReadFile(name)
+	b, readErr := cli.ReadFile(name)
 	if errors.Is(readErr, fs.ErrNotExist) || name == "" {
 		return nil, err
 	}
 	if readErr != nil {
-		return nil, cli.ReadError(name, readErr)
+		return nil, readErr
 	}
 	return source.Calendar(name, b)
 }

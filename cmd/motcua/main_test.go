@@ -1,10 +1,14 @@
 package main
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/motcua/motcua/cmd/internal/cli"
 )
 
 // run runs the program in this process, with no terminal and an empty environment.
@@ -28,4 +32,30 @@ func must(t *testing.T, err error) {
 
 func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){"motcua": main})
+}
+
+func TestUnwritableOutputIsAFailure(t *testing.T) {
+	closed, err := os.Create(filepath.Join(t.TempDir(), "out"))
+	must(t, err)
+	must(t, closed.Close())
+	var errs strings.Builder
+	status := program.Run([]string{"calendar", "show", "2027", "--lang", "en"}, nil, closed, &errs, func(string) string { return "" })
+	if status != cli.StatusFailed || !strings.Contains(errs.String(), "cannot write") {
+		t.Errorf("exit %d: %s", status, errs.String())
+	}
+}
+
+func TestUnusableFilesAreRefusedAtOnce(t *testing.T) {
+	huge := filepath.Join(t.TempDir(), "huge.yaml")
+	must(t, os.WriteFile(huge, nil, 0o600))
+	must(t, os.Truncate(huge, 1<<30))
+	db := filepath.Join(t.TempDir(), "motcua.db")
+	for want, args := range map[string][]string{
+		"larger than 16 MB": {"procedure", "show", huge},
+		"nowhere.pem":       {"serve", "--db", db, "--listen", "127.0.0.1:0", "--certificate", "nowhere.pem", "--key", "key.pem"},
+	} {
+		if status, out, errs := runEnglish("", args...); status != cli.StatusBadInput || out != "" || !strings.Contains(errs, want) {
+			t.Errorf("%v: exit %d: %s%s", args, status, out, errs)
+		}
+	}
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"crypto/tls"
 	"log/slog"
 	"maps"
 	"net"
@@ -98,6 +99,10 @@ func (s *serve) check() (faults []i18n.Text) {
 	fault := func(vi, en string) { faults = append(faults, i18n.Text{VI: vi, EN: en}) }
 	if (s.certificate == "") != (s.key == "") {
 		fault("--certificate và --key đi cùng nhau", "--certificate and --key go together")
+	} else if s.certificate != "" {
+		if _, err := tls.LoadX509KeyPair(s.certificate, s.key); err != nil {
+			fault("không dùng được --certificate và --key: "+err.Error(), "--certificate and --key cannot be used: "+err.Error())
+		}
 	}
 	if s.openID != (httpapi.OpenID{}) && s.openID.Issuer == "" {
 		fault("thiếu --openid-issuer, nơi xác thực tài khoản", "--openid-issuer is missing, the identity provider")

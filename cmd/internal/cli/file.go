@@ -40,11 +40,22 @@ func OpenFile(file string) (io.ReadCloser, int64, error) {
 	return f, -1, nil
 }
 
-// ReadFile is [os.ReadFile] with an error for the user.
+// maxFile is the limit for ReadFile, in bytes. It is far above the size of any definition or settings file.
+const maxFile = 16 << 20
+
+// ReadFile reads a file of at most 16 MB. Its errors are for the user.
 func ReadFile(file string) ([]byte, error) {
-	b, err := os.ReadFile(file)
+	f, _, err := OpenFile(file)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	b, err := io.ReadAll(io.LimitReader(f, maxFile+1))
 	if err != nil {
 		return nil, ReadError(file, err)
+	}
+	if len(b) > maxFile {
+		return nil, BadInput("tệp %q lớn hơn %d MB", "file %q is larger than %d MB", file, maxFile>>20)
 	}
 	return b, nil
 }

@@ -71,13 +71,17 @@ func ReadError(file string, cause error) error {
 	return &ExitError{Status: StatusBadInput, Message: withCause(message, cause), Cause: cause}
 }
 
-// classify gives any error its exit status and message. An error without a translated text comes from cobra.
+// classify gives any error its exit status and message. An error without a translated text is a
+// failed write to standard output, or else cobra's complaint about usage.
 func classify(err error) (status int, message i18n.Text) {
 	if e, ok := errors.AsType[*ExitError](err); ok {
 		return e.Status, e.Message
 	}
 	translated, ok := errors.AsType[i18n.Error](err)
 	if !ok {
+		if e, ok := errors.AsType[*fs.PathError](err); ok && e.Op == "write" {
+			return classify(Failed(err, "không ghi được", "cannot write"))
+		}
 		return StatusBadInput, translateUsageError(err)
 	}
 	message = translated.Text()
