@@ -227,17 +227,17 @@ type (
 )
 
 // Publish stores files of procedures and of their children, all or none. Children are looked
-// up among the files, with beside, in the store, and with Config.Procedures, in that order.
+// up among the files, with local, in the store, and with Config.Procedures, in that order.
 //
 // Faulty files give an ErrInvalid that carries all faults. So does a version that is in
 // two files, or in the store with another identity (C40), because a procedure must not
 // change under its cases. A new wording of the same identity is accepted.
-func (e *Engine) Publish(ctx context.Context, beside Lookup, files ...File) ([]Published, error) {
-	return e.publish(ctx, beside, files)
+func (e *Engine) Publish(ctx context.Context, local Lookup, files ...File) ([]Published, error) {
+	return e.publish(ctx, local, files)
 }
 
-func (e *Engine) publish(ctx context.Context, beside Lookup, files []File, faults ...source.Fault) ([]Published, error) {
-	compiled, put, err := e.node.Machines.Prepare(ctx, files, beside, e.config.Procedures, faults...)
+func (e *Engine) publish(ctx context.Context, local Lookup, files []File, faults ...source.Fault) ([]Published, error) {
+	compiled, put, err := e.node.Machines.Prepare(ctx, files, local, e.config.Procedures, faults...)
 	if err == nil {
 		err = put(ctx)
 	}

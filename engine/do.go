@@ -22,7 +22,7 @@ func (e *Engine) Do(ctx context.Context, cmd Command) (Answer, error) {
 	if err != nil {
 		return Answer{}, err
 	}
-	if !cmd.At.IsZero() { // the command moves a virtual clock, so nobody has swept up to it
+	if !cmd.At.IsZero() { // a virtual clock jumps to cmd.At, so related cases must catch up first
 		if err := e.node.SettleFamily(ctx, r.key, r.now); err != nil {
 			return Answer{}, wrap(err)
 		}
@@ -102,7 +102,7 @@ func (e *Engine) OpenCase(ctx context.Context, o Opening) (Answer, error) {
 		o.Follows, c.Follows = k.Case.String(), k.Case.String()
 	}
 	if o.Applicant != "" {
-		if c.Applicant, err = r.commitTo(record.ApplicantName, []byte(o.Applicant)); err != nil {
+		if c.Applicant, err = r.conceal(record.ApplicantName, []byte(o.Applicant)); err != nil {
 			return Answer{}, err
 		}
 		r.private = append(r.private, record.SearchValues(record.ApplicantName, o.Applicant)...)

@@ -10,8 +10,8 @@ import (
 	"github.com/motcua/motcua/engine/store"
 )
 
-// Every error of this package matches one of these with errors.Is, and has a Text method
-// that returns its message in both languages.
+// The errors of this package match one of these with errors.Is, and have a Text method that
+// returns the message in both languages. Only a failure of Config.Random is a plain error.
 var (
 	// ErrNotFound means that there is no such district, case or procedure.
 	ErrNotFound = errors.New("not found")
@@ -66,8 +66,8 @@ func (e *Error) Unwrap() []error {
 	return []error{e.Kind, e.Err}
 }
 
-// RefusedError reports that the procedure refused a command. Nothing of the command was
-// written, but whatever fell due before it was.
+// RefusedError reports that the procedure refused a command. The command changed nothing,
+// though a refusal by the loop policy is journalled. Whatever fell due before it was committed.
 type RefusedError struct {
 	District string
 	Case     string

@@ -47,26 +47,27 @@ type LoadResult struct {
 }
 
 // Load records the differences between a district file and the district's register. The first file
-// creates the district. Procedures that the file names and the store lacks are published too, from
-// beside or Config.Procedures. A faulty file gives an ErrInvalid that carries all faults.
+// creates the district. Procedures that the file names and the store lacks are published too. They
+// are found with local, which may be nil, or else with Config.Procedures. A faulty file gives an
+// ErrInvalid that carries all faults.
 //
 // A change takes effect no earlier than it is recorded, and reaches each open case that it
 // concerns as one entry. If that is interrupted, Run or Settle completes it. The register
 // names the command line as the author; [Engine.LoadAs] names an officer.
-func (e *Engine) Load(ctx context.Context, name string, file []byte, beside Lookup) (LoadResult, error) {
-	return e.LoadAs(ctx, register.CommandLine, name, file, beside)
+func (e *Engine) Load(ctx context.Context, name string, file []byte, local Lookup) (LoadResult, error) {
+	return e.LoadAs(ctx, register.CommandLine, name, file, local)
 }
 
 // LoadAs is [Engine.Load] with the officer by as the author. That is an officer of the
 // district, before or after the change, or "district:officer" of another; anyone else
 // gives an ErrInvalid. Package access decides whether they have the right.
-func (e *Engine) LoadAs(ctx context.Context, by, name string, file []byte, beside Lookup) (LoadResult, error) {
+func (e *Engine) LoadAs(ctx context.Context, by, name string, file []byte, local Lookup) (LoadResult, error) {
 	now, err := e.Now(ctx)
 	if err != nil {
 		return LoadResult{}, err
 	}
 	e.tryApplyPlans(ctx, now)
-	l, err := e.load(ctx, loadOptions{by: by}, name, file, beside)
+	l, err := e.load(ctx, loadOptions{by: by}, name, file, local)
 	if err == nil {
 		err = e.reviewPlans(ctx, &l, now)
 	}
@@ -89,12 +90,12 @@ type loadOptions struct {
 
 // load checks a district file, publishes its procedures, and records it in the registers
 // of the district and of those that it continues.
-func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file []byte, beside Lookup) (LoadResult, error) {
+func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file []byte, local Lookup) (LoadResult, error) {
 	parsed := source.District(name, file)
 	f := parsed.File
 	orgs := &organisations{engine: e, ctx: ctx}
 	orgs.updateBindings(f)
-	machines, publish, err := e.compileProcedures(ctx, f, beside)
+	machines, publish, err := e.compileProcedures(ctx, f, local)
 	if err != nil {
 		return LoadResult{}, publishError(err)
 	}
@@ -122,7 +123,7 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 			return LoadResult{}, newError(ErrInvalid, "không có công chức «"+by+"» ở "+title.VI, "no officer «"+by+"» in "+title.EN)
 		}
 	}
-	cal, err := e.loadCalendar(f, beside)
+	cal, err := e.loadCalendar(f, local)
 	if err != nil {
 		return LoadResult{}, err
 	}
@@ -185,11 +186,11 @@ func (e *Engine) correctOpenCases(ctx context.Context, l *LoadResult) error {
 	return wrap(err)
 }
 
-// compileProcedures finds the procedure versions that a district file names: with beside,
+// compileProcedures finds the procedure versions that a district file names: with local,
 // with Config.Procedures, or in the store. It leaves missing ones to the checks of the
 // file. Calling publish stores the new ones, once the file has passed those checks.
 func (e *Engine) compileProcedures(
-	ctx context.Context, f *organisation.File, beside Lookup,
+	ctx context.Context, f *organisation.File, local Lookup,
 ) (found map[string]Published, publish func(context.Context) error, err error) {
 	found = map[string]Published{}
 	var files []File
@@ -197,7 +198,7 @@ func (e *Engine) compileProcedures(
 		if _, seen := found[p.Name]; seen {
 			continue
 		}
-		file, err := e.findProcedureFile(p, beside)
+		file, err := e.findProcedureFile(p, local)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -212,7 +213,7 @@ func (e *Engine) compileProcedures(
 			return nil, nil, err
 		}
 	}
-	compiled, publish, err := e.node.Machines.Prepare(ctx, files, beside, e.config.Procedures)
+	compiled, publish, err := e.node.Machines.Prepare(ctx, files, local, e.config.Procedures)
 	for _, published := range compiled {
 		found[published.Name] = published
 	}
@@ -221,11 +222,11 @@ func (e *Engine) compileProcedures(
 
 // findProcedureFile returns the file of the procedure version that a district names, or
 // the zero File.
-func (e *Engine) findProcedureFile(p organisation.Procedure, beside Lookup) (File, error) {
+func (e *Engine) findProcedureFile(p organisation.Procedure, local Lookup) (File, error) {
 	for _, try := range []struct {
 		look Lookup
 		name string
-	}{{beside, p.Name + "@" + strconv.Itoa(p.Version)}, {beside, p.Name}, {e.config.Procedures, p.Name}} {
+	}{{local, p.Name + "@" + strconv.Itoa(p.Version)}, {local, p.Name}, {e.config.Procedures, p.Name}} {
 		if try.look == nil {
 			continue
 		}
@@ -244,12 +245,12 @@ func (e *Engine) findProcedureFile(p organisation.Procedure, beside Lookup) (Fil
 	return File{}, nil
 }
 
-// loadCalendar returns the calendar that a district file names, from beside or
+// loadCalendar returns the calendar that a district file names, from local or
 // Config.Calendars, with the file's overlay applied.
-func (e *Engine) loadCalendar(f *organisation.File, beside Lookup) (*calendar.Calendar, error) {
+func (e *Engine) loadCalendar(f *organisation.File, local Lookup) (*calendar.Calendar, error) {
 	find := e.config.Calendars
-	if beside != nil {
-		if b, err := beside(f.Calendar); err == nil && source.KindOf(b) == source.KindCalendar {
+	if local != nil {
+		if b, err := local(f.Calendar); err == nil && source.KindOf(b) == source.KindCalendar {
 			find = func(name string) (*calendar.Calendar, error) { return source.Calendar(name+".yaml", b) }
 		}
 	}

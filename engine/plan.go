@@ -28,11 +28,11 @@ const planPollInterval = 30 * time.Second
 
 // plan is a district file that waits for its date, with the files that it refers to.
 type plan struct {
-	At     time.Time         `json:"at"` // when the date begins
-	By     string            `json:"by"`
-	Name   string            `json:"name"`
-	File   []byte            `json:"file"`
-	Beside map[string][]byte `json:"beside,omitempty"`
+	At    time.Time         `json:"at"` // when the date begins
+	By    string            `json:"by"`
+	Name  string            `json:"name"`
+	File  []byte            `json:"file"`
+	Local map[string][]byte `json:"beside,omitempty"`
 
 	note store.Note
 }
@@ -41,18 +41,18 @@ type plan struct {
 // file is checked at once, as by [Engine.LoadAs]. Register records cannot have a future
 // date, so Run records it in the first minute of that date; without Run, the next command
 // does. Like any district file it must describe the whole district.
-func (e *Engine) Plan(ctx context.Context, on calendar.Date, by, name string, file []byte, beside Lookup) (LoadResult, error) {
-	p := plan{Name: name, File: file, Beside: map[string][]byte{}}
+func (e *Engine) Plan(ctx context.Context, on calendar.Date, by, name string, file []byte, local Lookup) (LoadResult, error) {
+	p := plan{Name: name, File: file, Local: map[string][]byte{}}
 	var mu sync.Mutex // files are compiled in parallel
 	recording := func(name string) ([]byte, error) {
-		if beside == nil {
+		if local == nil {
 			return nil, nil
 		}
-		b, err := beside(name)
+		b, err := local(name)
 		if err == nil && b != nil {
 			mu.Lock()
 			defer mu.Unlock()
-			p.Beside[name] = b
+			p.Local[name] = b
 		}
 		return b, err
 	}
@@ -186,7 +186,7 @@ func (e *Engine) applyPlan(ctx context.Context, p *plan) error {
 	return err
 }
 
-func (p *plan) lookup(name string) ([]byte, error) { return p.Beside[name], nil }
+func (p *plan) lookup(name string) ([]byte, error) { return p.Local[name], nil }
 
 // dropSuperseded removes and returns the plans that a recorded file supersedes: those of
 // its district up to an instant, and all plans of the districts that it continues. They

@@ -115,8 +115,8 @@ func (e *Engine) commandTime(ctx context.Context, at time.Time) (time.Time, erro
 	return now, err
 }
 
-// commitTo returns a commitment to a personal value, and adds the value and its salt to r.private.
-func (r *request) commitTo(name string, value []byte) (casefile.Commitment, error) {
+// conceal returns a commitment to a personal value, and adds the value and its salt to r.private.
+func (r *request) conceal(name string, value []byte) (casefile.Commitment, error) {
 	var salt [32]byte
 	if _, err := io.ReadFull(r.random, salt[:]); err != nil {
 		return casefile.Commitment{}, fmt.Errorf("no randomness for a salt: %w", err)
@@ -186,7 +186,7 @@ func (r *request) input(m *procedure.Machine, cal *calendar.Calendar, name strin
 		if name == Reason && r.erase != nil {
 			storedAs = record.ErasureName
 		}
-		in.Commitment, err = r.commitTo(storedAs, []byte(in.Text))
+		in.Commitment, err = r.conceal(storedAs, []byte(in.Text))
 		if name != Reason && f.Type == procedure.String {
 			r.private = append(r.private, record.SearchValues(name, in.Text)...)
 		}

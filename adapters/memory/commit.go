@@ -76,7 +76,7 @@ func (d *district) isCurrent(c *store.Change) bool {
 	return row.Seq == c.Expect && row.At.Equal(c.Since)
 }
 
-// knewRegister reports whether the decision knew every record older than its last entry.
+// knewRegister reports whether the decision saw every register record made before its last entry.
 func (d *district) knewRegister(c *store.Change) bool {
 	n := int64(len(d.register))
 	return c.Register == n || c.Register < n && !d.register[c.Register].At.Before(c.Row.At)

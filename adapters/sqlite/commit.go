@@ -119,8 +119,8 @@ func (b *batch) replay(c *store.Change, d *districtRow) (*store.Record, error) {
 	return &first, err
 }
 
-// knewRegister reports whether the decision knew every record older than its last entry. Most
-// decisions know the whole register, which needs no query.
+// knewRegister reports whether the decision saw every register record made before its last entry.
+// Most decisions know the whole register, which needs no query.
 func (b *batch) knewRegister(c *store.Change, d *districtRow) (bool, error) {
 	if c.Register >= d.RegisterSize {
 		return c.Register == d.RegisterSize, nil

@@ -93,7 +93,7 @@ func (s *Store) write(ctx context.Context, do func(*tx) error) error {
 		return translate(err)
 	}
 	w := &tx{ctx: ctx, s: s}
-	if !s.copy.At.IsZero() { // the first write removes the mark of a copy
+	if !s.copy.At.IsZero() { // a backup that is written to stops being a backup
 		_, err = w.exec(sqlUnmarkCopy)
 	}
 	if err == nil {

@@ -18,7 +18,7 @@ type caseAudit struct {
 	*audit
 	row         *store.Row
 	id          string
-	c           *casefile.Case // the fold so far
+	c           *casefile.Case // the case after the entries read so far
 	m           *procedure.Machine
 	chain       journal.Chain
 	redecided   []redecidedEntry                         // expected next in the journal

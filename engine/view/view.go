@@ -1,6 +1,6 @@
 // Package view presents the engine's data: one document and one text for each noun (case,
-// entry, finding, district, report, procedure, calendar, morning). The command line, the API
-// and the console show these. The package makes no decisions and writes nothing.
+// entry, finding, district, report, procedure, calendar, morning digest). The command line, the
+// API and the console show these. The package makes no decisions and writes nothing.
 //
 // A document is a plain struct, and its JSON is what `--json` prints. JSON names are stable,
 // instants are RFC 3339 in UTC, and an absent value is null. The Text method renders the

@@ -16,7 +16,7 @@ import (
 )
 
 // Retries is how often a command is decided again after another writer changed the
-// case between load and commit.
+// case between load and commit. Replacing a stale cached row does not count.
 const Retries = 64
 
 // ErrOvertaken is returned when other writers won more than Retries times in a row.
@@ -38,7 +38,7 @@ type Request struct {
 	Number store.Number
 	// Refold builds the case from its journal, because the row lacks what taking a move back needs.
 	Refold bool
-	// Fence is the fence of the lease under which background work is done, else 0.
+	// Fence is the lease's fencing token for background work, and 0 for a caller's command.
 	Fence int64
 }
 

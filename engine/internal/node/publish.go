@@ -55,13 +55,13 @@ func (e *DuplicateError) Text() i18n.Text {
 }
 
 // Prepare compiles files of procedures and of their children. Calling put then stores
-// them, children first, all or none. Children are looked up among the files, with beside,
+// them, children first, all or none. Children are looked up among the files, with local,
 // in the store, and with shipped, in that order.
 //
 // The error is a *DuplicateError, a *LockedError, or a *source.Error with the faults of
 // all files after those that the caller passes in.
 func (m *Machines) Prepare(
-	ctx context.Context, files []File, beside, shipped Lookup, knownFaults ...source.Fault,
+	ctx context.Context, files []File, local, shipped Lookup, knownFaults ...source.Fault,
 ) (compiled []Published, put func(context.Context) error, err error) {
 	if known := m.alreadyPublished(files); known != nil && len(knownFaults) == 0 {
 		return known, func(context.Context) error { return nil }, nil
@@ -75,7 +75,7 @@ func (m *Machines) Prepare(
 	if err != nil {
 		return nil, nil, err
 	}
-	p.lookup = firstOf(inFiles, beside, latestIn(all), shipped)
+	p.lookup = firstOf(inFiles, local, latestIn(all), shipped)
 	p.startCompiling(files)
 	compiled = make([]Published, len(files))
 	for i, f := range files {
