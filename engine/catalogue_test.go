@@ -1,6 +1,7 @@
 package engine_test
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"runtime"
@@ -131,4 +132,18 @@ func BenchmarkProvince(b *testing.B) {
 			}
 		}
 	})
+}
+
+// The caller may reuse its buffer when Publish returns, as the HTTP server does. The race
+// detector notices a goroutine that still reads it.
+func TestAPublishedFileCanBeOverwrittenAtOnce(t *testing.T) {
+	c := virtualCity(t)
+	for i := range 20 {
+		text := fmt.Appendf(nil, "procedure: faulty-%d\n", i)
+		files := []engine.File{{Name: "a.yaml", Text: text}, {Name: "b.yaml", Text: text}}
+		if _, err := c.Publish(t.Context(), nil, files...); !errors.Is(err, engine.ErrInvalid) {
+			t.Fatal(err)
+		}
+		copy(text, "overwritten")
+	}
 }

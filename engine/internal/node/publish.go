@@ -71,6 +71,7 @@ func (m *Machines) Prepare(
 		return nil, nil, err
 	}
 	p := &publication{existing: all, faults: knownFaults, done: map[[32]byte]Published{}, visiting: map[string]bool{}}
+	defer p.workers.Wait() // they read the caller's bytes and call its lookups
 	inFiles, err := p.lookupIn(files)
 	if err != nil {
 		return nil, nil, err
@@ -160,12 +161,13 @@ type publication struct {
 	pending   []store.Definition            // to be stored, children first
 	visiting  map[string]bool               // the ancestors of the procedure being visited
 	faults    source.Faults
+	workers   sync.WaitGroup // parse and compile ahead
 }
 
 // lookupIn returns a Lookup for the highest version of each procedure among files.
 func (p *publication) lookupIn(files []File) (Lookup, error) {
 	for _, f := range files {
-		go p.parse(f.Text) // fills the cache in parallel
+		p.workers.Go(func() { p.parse(f.Text) }) // fills the cache in parallel
 	}
 	type fileVersion struct{ version, file int }
 	last, declared := map[string]fileVersion{}, map[versionKey]string{}
@@ -197,7 +199,7 @@ func (p *publication) startCompiling(files []File) {
 	for _, f := range files {
 		compiled := sync.OnceValue(func() Published { return p.compile(f) })
 		p.compiling[sha256.Sum256(f.Text)] = compiled
-		go compiled()
+		p.workers.Go(func() { compiled() })
 	}
 }
 
