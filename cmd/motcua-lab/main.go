@@ -10,16 +10,17 @@
 // # Figures
 //
 // These were measured on 2 shared virtual cores (AMD EPYC), with Go 1.26 and PostgreSQL 15 on the same machine, and
-// with 20 districts. The ceiling, 1, is the server writing the same rows over 16 connections, with one prepared
-// statement and one commit per move.
+// with 20 districts. The ceiling, 1, is the database writing the same rows for 16 callers, with one prepared statement
+// and one commit per move. Rates on that machine vary by a factor of two from hour to hour, and ratios by a fifth.
 //
-//	callers     1     16     64    256
-//	ratio    0.31   0.99   1.48   1.82
-//	aim      0.30   1.50   2.50   3.00
+//	callers         1     16     64    256
+//	SQLite       0.85   1.98   2.35   3.67
+//	PostgreSQL   0.17   0.77   1.32   1.97
+//	aim          0.30   1.50   2.50   3.00
 //
-// With 256 callers that is 8,200 transitions per second. One caller waits for the disk; many use both cores fully, two
-// thirds of that in the server. SQLite commits 620 changes per second one by one, and 6,800 in batches of 64. Due takes
-// 10 to 50 ns and Decide 1.1 to 1.3 µs. An XES log is read at 210,000 events per second.
+// With 256 callers that is 4,800 transitions per second on SQLite and 6,700 on PostgreSQL. One caller waits for the
+// disk. Many callers on PostgreSQL are limited by the processor, most of which the server uses. Due takes 10 to 100 ns
+// and Decide 1 to 3 µs. An XES log is read at 210,000 events per second.
 package main
 
 import (
