@@ -1,22 +1,22 @@
-# A working calendar to begin from. Change hours and closures; look at it with
+# A working calendar to start from. Edit the hours and closures, then view it with
 #   motcua calendar show FIRST --calendar NAME.yaml
-# A district file beside it uses it by calendar: NAME
-language: 1                  # edition of the language
+# A district file in the same folder selects it with calendar: NAME
+language: 1                  # version of the file format
 calendar: NAME
-edition: "1"                 # change it with the calendar
+edition: "1"                 # change it whenever the calendar changes
 title: Lịch làm việc của địa phương | Working calendar of the district
-offset: "+07:00"             # local time from UTC
-from: "FIRST-01-01"           # the first date it holds for
-to: "LAST-12-31"             # the last; no limit can be counted beyond
+offset: "+07:00"             # offset of local time from UTC
+from: "FIRST-01-01"           # the first date it covers
+to: "LAST-12-31"             # the last date; no limit can be counted beyond it
 
-sessions:                    # office hours; the first line that fits a date counts
+sessions:                    # office hours; the first line that matches a date applies
   - {days: mon-fri, hours: ["07:30-11:30", "13:30-17:00"]}
 # - {days: sat, hours: ["07:30-11:30"]}             # Saturday mornings, too
 # - {days: mon-fri, season: "04-16..10-15", hours: ["07:00-11:30", "13:30-16:30"]}   # summer hours; put them first
 
 provisional: [UNDECIDED]          # years not yet decided: due dates there are provisional
 
-closures:                    # days off; to is the last of several
+closures:                    # days off; for a range, to is the last day
 CLOSURES
 
 worked:NONE                      # Saturdays worked in exchange for a day off

@@ -1,14 +1,14 @@
-# A district to begin from. Change names, units, people; load it with
+# A district to start from. Edit the names, units and people, then load it with
 #   motcua district load NAME.yaml
-# Texts are «Vietnamese | English», or one for both; in quotes if there is a comma, colon or bracket.
-language: 1                  # edition of the language
+# Texts are «Vietnamese | English», or one for both; quote a text that has a comma, colon or bracket.
+language: 1                  # version of the file format
 district: NAME               # its id, which never changes
 title: Phường Mẫu | Sample ward
-calendar: CALENDAR           # one that ships (vietnam, weekdays), or a calendar file beside this one
-# closures:                  # days on which this district alone is closed
-#   - {date: "2026-10-10", title: Festival of the ward, hours: ["13:00-17:00"]}   # all day without hours
+calendar: CALENDAR           # a built-in one (vietnam, weekdays), or a calendar file in the same folder
+# closures:                  # days on which only this district is closed
+#   - {date: "2026-10-10", title: Festival of the ward, hours: ["13:00-17:00"]}   # leave out hours for the whole day
 
-units:                       # offices, their heads, their officers with the roles they have
+units:                       # offices, their heads, and their officers with their roles
   ubnd: {title: Ủy ban nhân dân phường | People's Committee of the ward, level: commune, head: anh}
   lanh-dao:
     title: Lãnh đạo Ủy ban nhân dân | Leaders of the Committee
@@ -33,12 +33,12 @@ units:                       # offices, their heads, their officers with the rol
     head: hanh
     officers:
       hanh: {name: Đỗ Thị Hạnh, roles: [OFFICE]}
-      ich: {name: Vũ Văn Ích, roles: [OFFICE, administrator]}   # who keeps this file and lets people in; an auditor sees all, and changes nothing
+      ich: {name: Vũ Văn Ích, roles: [OFFICE, administrator]}   # an administrator maintains this file and grants access; an auditor has read-only access to everything
 
 # leave:                     # who is away; a substitute may be left out
 #   - {officer: diep, from: "2026-12-24", to: "2026-12-31", substitute: em}
 
 roles:                       # a role of the procedures → the unit that has it
 ROLES
-procedures:                  # what is run here, and the version that new cases get
+procedures:                  # the procedures run here, and the version that new cases get
 PROCEDURES

@@ -1,7 +1,7 @@
-# A procedure to begin from. Change names, texts, limits; check it with
+# A procedure to start from. Edit the names, texts and limits, then check it with
 #   motcua procedure lint NAME.yaml
-# Texts are «Vietnamese | English»; in quotes if there is a comma, colon or bracket.
-language: 1                  # edition of the language
+# Texts are «Vietnamese | English»; quote a text that has a comma, colon or bracket.
+language: 1                  # version of the file format
 procedure: NAME
 version: 1                   # raise it when the meaning changes
 # code: "1.000000"           # code in the national database, in quotes
@@ -11,7 +11,7 @@ legal:
   unverified: ["Mọi căn cứ và thời hạn trong tệp này"]   # remove what a jurist has confirmed
 # fee: Không thu | None
 
-roles:                       # who takes part; a district binds each to its units
+roles:                       # who takes part; each district binds the roles to its own units
   one_stop: Bộ phận Một cửa | One-stop desk
   officer: Công chức chuyên môn | Responsible officer
   signer: Lãnh đạo | Signatory
@@ -20,7 +20,7 @@ documents:                   # papers that a move may need
   application: Đơn đề nghị | Application
   draft: Dự thảo kết quả | Draft result
 
-data:                        # facts; personal: the journal does not keep the value
+data:                        # fields of the case; personal: the journal does not keep the value
   applicant_name: {type: string, personal: true, title: Họ tên người nộp | Name of the applicant}
   # Address, telephone and how the result is collected need no line: every receipt asks for them.
 
@@ -33,14 +33,14 @@ clocks:                      # time limits of the whole case
     paused_in: [supplement]  # waiting states only
     warn_at: [1 working day before]
 
-# The move from nothing into the first state.
+# The move that opens a case.
 open: {title: Tiếp nhận | Receive, by: one_stop, needs: [application, applicant_name], issues: receipt, to: check}
 
-everywhere:                  # in every open state but those in except
+everywhere:                  # moves available in every open state, apart from those in except
   withdraw: {title: Rút hồ sơ | Withdraw, by: [applicant, one_stop], except: [collect], to: withdrawn}
 
 states:
-  check:                     # open: who holds (owner), what they owe (duty), by when (within), where to (moves)
+  check:                     # open: who holds the case (owner), what they must do (duty), by when (within), what comes next (moves)
     national_status: 4         # what the national portal shows, in every state or in none: 1 newly filed, 2 received,
                                # 3 not received, 4 being handled, 5 papers to be supplied, 6 payment due, 7 withdrawn,
                                # 8 handling stopped, 9 handled, 10 result handed over
@@ -68,7 +68,7 @@ states:
     duty: Ký hoặc trả lại | Sign or send back
     within: 1 working day
     moves:
-      sign: {title: Ký | Sign, not_by: [submit], to: collect}          # not who submitted
+      sign: {title: Ký | Sign, not_by: [submit], to: collect}          # not the person who submitted it
       send_back: {title: Trả lại | Send back, needs: [reason], sends_back: true, to: check}   # a return must be marked
 
   collect:
