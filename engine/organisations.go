@@ -144,7 +144,7 @@ func (o *organisations) strandedCaseWarnings(name string, file *organisation.Fil
 					"hồ sơ «"+m.Name+"» đang giải quyết ở «"+log+"»: "+n+"; không ai có vai trò «"+role+"» của phiên bản "+version+
 						"; gắn vai trò này với một đơn vị có người đảm nhiệm đến khi xong",
 					"open cases of «"+m.Name+"» in «"+log+"»: "+n+"; nobody has role «"+role+"» of version "+version+
-						"; bind it to a unit where somebody has it until they have ended"),
+						"; bind the role to a unit where someone has it, until these cases have ended"),
 			})
 		}
 	}

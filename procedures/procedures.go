@@ -73,7 +73,7 @@ func (e *UnknownError) Error() string { return e.Text().EN }
 
 // Text returns the message in both languages, with the names that exist.
 func (e *UnknownError) Text() i18n.Text {
-	return i18n.Textf("không có %s %q; có: %s", "no %s %q; there are: %s", e.What, e.Name, strings.Join(e.Have, ", "))
+	return i18n.Textf("không có %s %q; có: %s", "no %s %q; available: %s", e.What, e.Name, strings.Join(e.Have, ", "))
 }
 
 // Names returns the names of the shipped procedures, sorted.

@@ -41,7 +41,7 @@ func (c *Calendar) AtCount(l Limit, n int64, start time.Time, pauses []Pause) (t
 // moved off closed days.
 func (c *Calendar) AfterDue(l Limit, due time.Time, pauses []Pause) (time.Time, error) {
 	if l.CutOff != 0 || l.Unit == SameDay {
-		return time.Time{}, inputError("nhắc sau hạn không dùng giờ chốt hay «trong ngày»", "a reminder after due takes no cut-off and no same day")
+		return time.Time{}, inputError("nhắc sau hạn không dùng giờ chốt hay «trong ngày»", "a reminder after the due date cannot use a cut-off or «same day»")
 	}
 	if !l.Unit.isDuration() {
 		due = due.Add(-Tick)
@@ -282,10 +282,10 @@ func (c *Calendar) AtPercent(l Limit, percent int, start time.Time, pauses []Pau
 		return time.Time{}, err
 	}
 	if l.Unit == Month || l.Unit == SameDay {
-		return time.Time{}, inputError("không có tỷ lệ phần trăm của tháng, năm hay «trong ngày»", "there is no share of months, years or same day")
+		return time.Time{}, inputError("không có tỷ lệ phần trăm của tháng, năm hay «trong ngày»", "a percentage cannot be used with months, years or «same day»")
 	}
 	if percent < 1 || percent > 100 {
-		return time.Time{}, inputError("tỷ lệ phải từ 1 đến 100 phần trăm", "a share is from 1 to 100 percent")
+		return time.Time{}, inputError("tỷ lệ phải từ 1 đến 100 phần trăm", "the percentage must be from 1 to 100")
 	}
 	var r result
 	var err error
@@ -339,7 +339,7 @@ func (c *Calendar) BeforeDue(l Limit, due time.Time) (time.Time, error) {
 		}
 		at = c.latestWithOpenTime(target)
 	default:
-		return time.Time{}, inputError("không nhắc trước bằng «trong ngày»", "a warning before takes no same day")
+		return time.Time{}, inputError("không nhắc trước bằng «trong ngày»", "a warning before the due date cannot use «same day»")
 	}
 	if at-c.offset < minInstant {
 		return time.Time{}, c.rangeError()

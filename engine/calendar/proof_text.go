@@ -21,7 +21,7 @@ func (p Proof) Text(lang i18n.Lang) string {
 	}
 	if p.Gross != nil && len(p.Pauses) > 0 {
 		w.line("Tổng thời gian kể cả tạm dừng: %d ngày làm việc, %s giờ làm việc",
-			"Gross time, pauses included: %d working days, %s working hours", p.Gross.OpenDays, formatHours(p.Gross.OpenMicroseconds))
+			"Total time, including pauses: %d working days, %s working hours", p.Gross.OpenDays, formatHours(p.Gross.OpenMicroseconds))
 	}
 	w.line("Cách tính: %s", "Rule: %s", p.Rule.In(lang))
 	w.line("Căn cứ: %s", "Source: %s", p.Source.In(lang))
@@ -30,7 +30,7 @@ func (p Proof) Text(lang i18n.Lang) string {
 	}
 	w.line("Lịch: %s (giờ địa phương UTC%s)", "Calendar: %s (local time UTC%s)", p.Calendar, p.Offset)
 	if p.Provisional {
-		w.line("TẠM TÍNH: có năm chưa được quyết định trong lịch", "PROVISIONAL: a year of the calendar is not decided yet")
+		w.line("TẠM TÍNH: có năm chưa được quyết định trong lịch", "PROVISIONAL: a year of the calendar has not been decided yet")
 	}
 	return w.b.String()
 }
@@ -66,19 +66,19 @@ func (w *proofWriter) run(p Proof, i int, r RunProof) {
 	if r.NotCounted != nil {
 		if r.Moved {
 			w.line("  %s  sau giờ chốt hoặc ngày nghỉ: coi như nhận ngày này, không tính",
-				"  %s  after the cut-off or on a closed day: counts as received this day, not counted", w.day(*r.NotCounted))
+				"  %s  start was after the cut-off or on a day off: treated as received on this day, not counted", w.day(*r.NotCounted))
 		} else {
-			w.line("  %s  ngày bắt đầu, không tính", "  %s  day of the start, not counted", w.day(*r.NotCounted))
+			w.line("  %s  ngày bắt đầu, không tính", "  %s  start day, not counted", w.day(*r.NotCounted))
 		}
 	}
 	for _, s := range r.Steps {
 		w.line("  %s  %s", "  %s  %s", w.days(s.From, s.To), w.step(s))
 	}
 	if r.LastCounted != nil {
-		w.line("  đủ vào %s là ngày nghỉ: lùi đến ngày làm việc kế tiếp", "  full on %s, a closed day: moved to the next open day", w.day(*r.LastCounted))
+		w.line("  đủ vào %s là ngày nghỉ: lùi đến ngày làm việc kế tiếp", "  the count ends on %s, a day off: moved to the next working day", w.day(*r.LastCounted))
 	}
 	if r.Ended != nil {
-		w.line("  lần tính này dừng lúc %s", "  this run was ended at %s", w.instant(*r.Ended))
+		w.line("  lần tính này dừng lúc %s", "  this run ended at %s", w.instant(*r.Ended))
 	}
 }
 
@@ -95,13 +95,13 @@ func (w *proofWriter) step(s Step) string {
 			text = fmt.Sprintf(w.pick("%d ngày, đến ngày thứ %d", "%d days, up to day %d"), s.Days, s.SoFar)
 		}
 	case StepRest:
-		text = w.pick("nghỉ hằng tuần", "weekly rest")
+		text = w.pick("nghỉ hằng tuần", "weekly day off")
 	case StepClosed:
 		text = w.pick("nghỉ", "closed")
 	case StepPaused:
 		text = w.pick("tạm dừng, không tính", "paused, not counted")
 	case StepOnward:
-		text = w.pick("chuyển sang ngày làm việc", "on to the next open day")
+		text = w.pick("chuyển sang ngày làm việc", "moved to the next working day")
 	}
 	if len(s.Hours) > 0 {
 		text += "  " + strings.Join(s.Hours, ", ")
@@ -123,18 +123,18 @@ func (w *proofWriter) step(s Step) string {
 }
 
 func (w *proofWriter) pause(p PauseProof) {
-	until := w.pick("chưa kết thúc", "still open")
+	until := w.pick("chưa kết thúc", "further notice")
 	if p.To != nil {
 		until = w.instant(*p.To)
 	}
 	took := ""
 	switch {
 	case p.Uncounted > 0:
-		took = fmt.Sprintf(w.pick(": số ngày không tính %d", ": days not counted %d"), p.Uncounted)
+		took = fmt.Sprintf(w.pick(": số ngày không tính %d", "; days not counted: %d"), p.Uncounted)
 	case p.Microseconds > 0:
-		took = fmt.Sprintf(w.pick(": số giờ không tính %s", ": hours not counted %s"), formatHours(p.Microseconds))
+		took = fmt.Sprintf(w.pick(": số giờ không tính %s", "; hours not counted: %s"), formatHours(p.Microseconds))
 	}
-	w.line("Tạm dừng từ %s đến %s%s", "Paused from %s to %s%s", w.instant(p.From), until, took)
+	w.line("Tạm dừng từ %s đến %s%s", "Paused from %s until %s%s", w.instant(p.From), until, took)
 }
 
 // formatHours formats microseconds as hours: "7:30", "0:00:30.5".

@@ -85,7 +85,7 @@ func (v *View) apply(f Fact) (err error) {
 	case ContinuedByFact:
 		err = v.continuedBy.apply("", f.Key, f.Body)
 	default:
-		err = errors.New("no such kind of fact")
+		err = errors.New("unknown kind of fact")
 	}
 	return err
 }
@@ -177,7 +177,7 @@ func (t *table[T]) apply(owner, name, body string) error {
 	if body == "" {
 		at, found := t.search(owner, name)
 		if !found {
-			return errors.New("taken back, though it is not there")
+			return errors.New("removes a fact that does not exist")
 		}
 		*t = slices.Delete(*t, at, at+1)
 		return nil

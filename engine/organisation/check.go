@@ -34,7 +34,7 @@ func (f *File) Check() []Fault {
 	}
 	if f.Code != "" && strings.Trim(f.Code, "0123456789.ABCDEFGHIJKLMNOPQRSTUVWXYZ") != "" || strings.HasSuffix(f.Code, ".") {
 		c.fault("code", "mã «%s» có ký tự khác chữ hoa, chữ số và dấu chấm; ghi như trên giấy hẹn, ví dụ 000.00.16.H29",
-			"code «%s» has more than capitals, digits and dots; write it as on the slip, as in 000.00.16.H29", f.Code)
+			"code «%s» may contain only capital letters, digits and dots; write it as on the slip, such as 000.00.16.H29", f.Code)
 	}
 	checkNames(&c, "units.", f.Units, func(u *Unit) string { return u.ID })
 	for i := range f.Units {
@@ -49,7 +49,7 @@ func (f *File) Check() []Fault {
 		key := l.key()
 		if begun[key] {
 			c.fault(path+".from", "công chức «%s» có hai lần nghỉ phép từ %s; gộp làm một",
-				"officer «%s» has two leaves from %s; make them one", l.Officer, l.From)
+				"officer «%s» has two periods of leave starting on %s; merge them", l.Officer, l.From)
 		}
 		begun[key] = true
 	}
@@ -71,7 +71,7 @@ func checkNames[T any](c *checker, prefix string, list []T, name func(*T) string
 		switch {
 		case n == "" || strings.ContainsAny(n, "/: "):
 			c.fault(prefix+n, "tên «%s» trống, hoặc có «/», «:» hay dấu cách; chọn tên khác",
-				"the name «%s» is empty, or has a slash, a colon or a space; choose another", n)
+				"the name «%s» is empty or contains a slash, a colon or a space; choose another", n)
 		case seen[n]:
 			c.fault(prefix+n, "«%s» có hai lần ở đây; giữ một",
 				"«%s» appears twice here; keep one", n)
@@ -104,7 +104,7 @@ func (c *checker) checkUnit(u *Unit) {
 	}
 	if c.isInCycle(u) {
 		c.fault(path+".parent", "đơn vị «%s» là cấp trên của chính nó; sửa parent",
-			"unit «%s» stands above itself; correct parent", u.ID)
+			"unit «%s» is its own superior; correct parent", u.ID)
 	}
 	for _, old := range u.Succeeds {
 		if _, unit, elsewhere := strings.Cut(old, ":"); elsewhere {
@@ -112,7 +112,7 @@ func (c *checker) checkUnit(u *Unit) {
 		}
 		if c.units[old] != nil {
 			c.fault(path+".succeeds", "đơn vị «%s» vẫn còn trong tệp nên không có đơn vị kế tiếp; bỏ đơn vị ấy, hoặc bỏ tên ở đây",
-				"unit «%s» is still in the file, so nothing succeeds it; remove that unit, or its name here", old)
+				"unit «%s» is still in the file, so it cannot have a successor; remove that unit, or remove its name here", old)
 		}
 	}
 	if u.Head != "" && !c.officers[u.Head] {
@@ -121,7 +121,7 @@ func (c *checker) checkUnit(u *Unit) {
 	for i, o := range u.Officers {
 		if o.ID == "applicant" || o.ID == "parent" {
 			c.fault(path+".officers."+o.ID, "«%s» là từ dành riêng, không phải tên công chức; chọn tên khác",
-				"«%s» is reserved and no officer's name; choose another", o.ID)
+				"«%s» is reserved and cannot be an officer's id; choose another", o.ID)
 		}
 		if slices.ContainsFunc(u.Officers[:i], func(p Officer) bool { return p.ID == o.ID }) {
 			c.fault(path+".officers."+o.ID, "công chức «%s» có hai lần trong đơn vị này; giữ một",
@@ -149,7 +149,7 @@ func (c *checker) checkHeads(f *File) {
 		}
 		warned[top.ID] = true
 		c.fault("units."+top.ID, "đơn vị «%s» không có người đứng đầu: khi trưởng của «%s» nghỉ, không ai phân công được hồ sơ ở đó; thêm head",
-			"unit «%s» has no head: while the head of «%s» is away, nobody can hand out the cases there; add a head", top.ID, u.ID)
+			"unit «%s» has no head, so while the head of «%s» is away, nobody can assign the cases there; add a head", top.ID, u.ID)
 		c.faults[len(c.faults)-1].Warning = true
 	}
 }
@@ -177,11 +177,11 @@ func (c *checker) checkLeave(path string, l Leave) {
 	}
 	if l.Substitute == l.Officer {
 		c.fault(path+".substitute", "công chức «%s» không thể tự thay mình; ghi người khác",
-			"officer «%s» cannot stand in for themselves; name another", l.Officer)
+			"officer «%s» cannot be their own substitute; name someone else", l.Officer)
 	}
 	if l.To < l.From {
 		c.fault(path+".to", "nghỉ phép kết thúc %s trước khi bắt đầu %s; sửa ngày",
-			"leave ends %s before it begins %s; correct the date", l.To, l.From)
+			"the leave ends on %s, before it begins on %s; correct the dates", l.To, l.From)
 	}
 }
 
@@ -198,12 +198,12 @@ func (c *checker) checkSubstitute(path string, f *File, i int) {
 		from, to := max(l.From, o.From), min(l.To, o.To)
 		who, other := f.DisplayName(l.Officer), f.DisplayName(l.Substitute)
 		c.fault(path+".substitute", "%s thay %s nhưng cũng nghỉ từ %s đến %s; ghi người khác thay",
-			"%s stands in for %s but is away, too, from %s to %s; name another", other, who, from, to)
+			"%s substitutes for %s but is also away from %s to %s; name someone else", other, who, from, to)
 		fault := &c.faults[len(c.faults)-1]
 		fault.Warning = true
 		if mutual {
 			fault.Text = i18n.Textf("%s và %s thay lẫn nhau từ %s đến %s nên không có ai; ghi người khác thay",
-				"%s and %s stand in for each other from %s to %s, so nobody is there; name another", who, other, from, to)
+				"%s and %s substitute for each other from %s to %s, so both are away; name someone else", who, other, from, to)
 		}
 	}
 }

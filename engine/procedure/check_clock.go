@@ -250,7 +250,7 @@ func (w *pathSearch) bestText() string {
 		state := w.g.states[s]
 		t := i18n.Verbatim(state.Name)
 		if l := find(state.Within.Limits, func(l GuardedLimit) bool { return l.Limit.Until != "" }); l != nil {
-			t = i18n.Textf("%s (không kể đến %s)", "%s (not counting until %s)", state.Name, l.Limit.Until)
+			t = i18n.Textf("%s (không kể đến %s)", "%s (excluding the wait until %s)", state.Name, l.Limit.Until)
 		}
 		steps = append(steps, t)
 	}

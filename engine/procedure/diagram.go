@@ -50,7 +50,7 @@ func (t transition) label(m *Machine, lang i18n.Lang) []string {
 		lines = append(lines, i18n.Text{VI: "[còn lại]", EN: "[otherwise]"}.In(lang))
 	}
 	if move.Automatic() {
-		lines = append(lines, i18n.Textf("tự động %s", "by itself %s", move.After.Text()).In(lang))
+		lines = append(lines, i18n.Textf("tự động %s", "automatic %s", move.After.Text()).In(lang))
 	}
 	if b.SendsBack {
 		lines = append(lines, i18n.Text{VI: "(trả lại)", EN: "(sends back)"}.In(lang))
@@ -75,9 +75,9 @@ func clockLabels(m *Machine, from, to string, lang i18n.Lang) []string {
 		case slices.Contains(k.PausedIn, to):
 			what = i18n.Text{VI: "tạm dừng", EN: "pauses"}
 		case slices.Contains(k.PausedIn, from):
-			what = i18n.Text{VI: "chạy tiếp", EN: "runs on"}
+			what = i18n.Text{VI: "chạy tiếp", EN: "resumes"}
 		case slices.Contains(k.Starts, to), len(k.Starts) == 0 && from == "":
-			what = i18n.Textf("chạy nếu chưa chạy (%s)", "starts unless on (%s)", k.Within.Text())
+			what = i18n.Textf("chạy nếu chưa chạy (%s)", "starts unless already active (%s)", k.Within.Text())
 		default:
 			continue
 		}

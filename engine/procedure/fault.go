@@ -44,11 +44,11 @@ func sortFaults(faults []Fault) []Fault {
 // {0}, {1}, … stand for the fault's arguments.
 var messages = map[string]i18n.Text{
 	"C00": {
-		EN: "not readable as YAML: «{0}»; correct it",
+		EN: "invalid YAML: «{0}»; correct it",
 		VI: "không đọc được như YAML: «{0}»; sửa lại",
 	},
 	"C01": {
-		EN: "there is no key «{0}»; correct or remove it",
+		EN: "unknown key «{0}»; correct or remove it",
 		VI: "không có khóa «{0}»; sửa hoặc bỏ đi",
 	},
 	"C01 language": {
@@ -92,23 +92,23 @@ var messages = map[string]i18n.Text{
 		VI: "«{0}» không hợp lệ ở đây; cần {1}",
 	},
 	"C05": {
-		EN: "this is no text; write «Vietnamese | English», or one text for both",
+		EN: "this is not valid text; write «Vietnamese | English», or one text for both",
 		VI: "đây không phải là lời; viết «tiếng Việt | tiếng Anh», hoặc một lời dùng cho cả hai",
 	},
 	"C05 untitled": {
-		EN: "a title is missing; write one",
+		EN: "the title is missing; add one",
 		VI: "chưa có tên gọi; ghi một tên",
 	},
 	"C05 titles": {
-		EN: "this event has a title already; keep one",
+		EN: "this event already has a title; keep only one",
 		VI: "sự kiện này đã có tên gọi; giữ một",
 	},
 	"C06 final": {
-		EN: "a state with an outcome is final and has no owner, duty, limit or moves; remove them, or the outcome",
+		EN: "a state with an outcome is final and cannot have owner, duty, within or moves; remove them, or remove the outcome",
 		VI: "trạng thái có outcome là kết thúc, không có owner, duty, within hay moves; bỏ chúng, hoặc bỏ outcome",
 	},
 	"C06": {
-		EN: "an open state needs an owner, a duty, a limit and moves; add what is missing, or an outcome if the case ends here",
+		EN: "an open state needs owner, duty, within and moves; add the missing keys, or add an outcome if the case ends here",
 		VI: "trạng thái đang mở cần owner, duty, within và moves; bổ sung, hoặc ghi outcome nếu hồ sơ kết thúc ở đây",
 	},
 	"C07": {
@@ -128,7 +128,7 @@ var messages = map[string]i18n.Text{
 		VI: "tên này là từ dành riêng; đặt tên khác",
 	},
 	"C10": {
-		EN: "this name stands here twice; choose another",
+		EN: "this name is used twice; choose another",
 		VI: "tên này bị lặp lại; đặt tên khác",
 	},
 	"C11": {
@@ -140,27 +140,27 @@ var messages = map[string]i18n.Text{
 		VI: "sự kiện vừa ở đây vừa ở everywhere; thêm trạng thái vào except",
 	},
 	"C13 refuse": {
-		EN: "a branch that refuses leads nowhere and carries nothing; keep refuse alone, with when",
+		EN: "a branch that refuses cannot have a destination or other keys; keep only refuse and when",
 		VI: "nhánh từ chối không dẫn đi đâu và không kèm gì; chỉ giữ refuse, cùng when",
 	},
 	"C13 to": {
-		EN: "choose says where the move leads, so there is no to beside it; remove one of the two",
+		EN: "a move cannot have both choose and to; remove one",
 		VI: "choose đã nói bước này dẫn đi đâu nên không ghi thêm to; bỏ một trong hai",
 	},
 	"C13 few": {
-		EN: "one branch is no choice; add another, or write to",
+		EN: "choose needs at least two branches; add another, or use to",
 		VI: "một nhánh thì không có gì để chọn; thêm nhánh, hoặc ghi to",
 	},
 	"C13": {
-		EN: "the last branch is for all other cases and has no when, every other one needs when; reorder",
+		EN: "the last branch is the default and must have no when, and every other branch needs one; reorder",
 		VI: "nhánh cuối dành cho mọi trường hợp còn lại nên không có when, các nhánh khác phải có when; xếp lại",
 	},
 	"C14 open": {
-		EN: "an opening cannot bear after, not_by, at_most, sends_back, extends or suspends, for nothing has happened before it; remove it",
+		EN: "the opening is the first move, so it cannot have after, not_by, at_most, sends_back, extends or suspends; remove the key",
 		VI: "bước mở hồ sơ không thể có after, not_by, at_most, sends_back, extends hay suspends vì trước đó chưa có gì; bỏ đi",
 	},
 	"C14": {
-		EN: "a move that takes itself (after) has nobody who could be bound by by, not_by, needs, at_most, refuse, sends_back or extends; remove it",
+		EN: "nobody makes an automatic move (after), so it cannot have by, not_by, needs, at_most, refuse, sends_back or extends; remove the key",
 		VI: "bước tự động (after) không do ai thực hiện nên không có by, not_by, needs, at_most, refuse, sends_back hay extends; bỏ đi",
 	},
 	"C15": {
@@ -168,15 +168,15 @@ var messages = map[string]i18n.Text{
 		VI: "mục cuối của danh sách thời hạn không có điều kiện, các mục khác phải có; xếp lại",
 	},
 	"C16 children": {
-		EN: "this move waits for children, but none is opened before; open one, or remove after",
+		EN: "this move waits for child cases, but none is opened before it; open one, or remove after",
 		VI: "bước này chờ hồ sơ thành phần, nhưng trước đó chưa mở hồ sơ nào; mở thêm, hoặc bỏ after",
 	},
 	"C16 clock": {
-		EN: "this move waits for a clock that never runs here; correct after, or the clock",
+		EN: "this move waits for a clock that never runs here; correct after or the clock",
 		VI: "bước này chờ một thời hạn không tính ở đây; sửa after, hoặc sửa thời hạn",
 	},
 	"C16": {
-		EN: "this move waits for the end of a limit, but the state has none; add within",
+		EN: "this move waits for the limit to expire, but the state has no limit; add within",
 		VI: "bước này chờ hết thời hạn, nhưng trạng thái không có thời hạn; thêm within",
 	},
 	"C17": {
@@ -184,19 +184,19 @@ var messages = map[string]i18n.Text{
 		VI: "vòng chỉ gồm bước tự động «{0}»; cần ít nhất một bước do người làm",
 	},
 	"C18": {
-		EN: "this condition cannot be read: «{0}»; correct it",
+		EN: "invalid condition: «{0}»; correct it",
 		VI: "không đọc được điều kiện này: «{0}»; sửa lại",
 	},
 	"C19 nested": {
-		EN: "all and exists may not stand inside each other; simplify",
+		EN: "all and exists cannot be nested; simplify the condition",
 		VI: "không lồng all, exists vào nhau; viết gọn lại",
 	},
 	"C19": {
-		EN: "a condition has at most 400 characters; simplify",
+		EN: "a condition may have at most 400 characters; simplify it",
 		VI: "điều kiện dài nhất 400 ký tự; viết gọn lại",
 	},
 	"C20": {
-		EN: "«{0}» is personal, and no condition or date may rest on it; use another field",
+		EN: "«{0}» is personal data, so no condition or limit may depend on it; use another field",
 		VI: "«{0}» là dữ liệu cá nhân, không dùng cho điều kiện hay thời hạn; dùng trường khác",
 	},
 	"C21": {
@@ -204,7 +204,7 @@ var messages = map[string]i18n.Text{
 		VI: "«{0}» có thể chưa có giá trị trên đường «{1}»; yêu cầu sớm hơn hoặc dùng has()",
 	},
 	"C22": {
-		EN: "«{0}» is no value of «{1}»; correct it",
+		EN: "«{0}» is not a value of «{1}»; correct it",
 		VI: "«{0}» không thuộc các giá trị của «{1}»; sửa lại",
 	},
 	"C23": {
@@ -224,11 +224,11 @@ var messages = map[string]i18n.Text{
 		VI: "thời hạn tạm dừng ở «{0}» là nơi cơ quan đang xử lý; chỉ tạm dừng ở trạng thái chờ",
 	},
 	"C26 until": {
-		EN: "a limit until a date moves with that date; need the date field in place of extends",
+		EN: "an until limit follows its date field and cannot be extended; put that field in needs instead of using extends",
 		VI: "thời hạn đến một ngày thì đổi theo ngày đó; yêu cầu trường ngày thay cho extends",
 	},
 	"C26": {
-		EN: "an extension is of the same kind as its limit (working days, days, hours …); use that kind",
+		EN: "an extension must use the same kind of unit as its limit (working days, days, hours …); change the unit",
 		VI: "gia hạn phải cùng loại với thời hạn gốc (ngày làm việc, ngày, giờ …); dùng đúng loại",
 	},
 	"C27": {
@@ -240,23 +240,23 @@ var messages = map[string]i18n.Text{
 		VI: "vòng «{0}» không có bước nào là sends_back, at_most hay chờ; đánh dấu bước trả lại, hoặc giới hạn bằng at_most",
 	},
 	"C29 only": {
-		EN: "this move is the only way to its target, so it is no return; remove sends_back",
+		EN: "this move is the only way to its target, so it is not a return; remove sends_back",
 		VI: "đây là đường duy nhất đến đích nên không phải là trả lại; bỏ sends_back",
 	},
 	"C29 stays": {
-		EN: "a move that stays returns nothing; remove sends_back, or say where it leads",
+		EN: "a move that stays in its state is not a return; remove sends_back, or add to",
 		VI: "bước ở lại thì không trả lại gì; bỏ sends_back, hoặc ghi đích",
 	},
 	"C29": {
-		EN: "from where this move returns to, the case cannot come back here, so it is no return; remove sends_back",
+		EN: "the case cannot come back here from this move's target, so it is not a return; remove sends_back",
 		VI: "từ nơi trả về hồ sơ không thể quay lại đây nên không phải là trả lại; bỏ sends_back",
 	},
 	"C30 unmarked": {
-		EN: "the loop policy counts returns, but no move is one; mark it with sends_back, or remove the policy",
+		EN: "loop_policy counts returns, but no move is a return; mark one with sends_back, or remove the policy",
 		VI: "loop_policy đếm số lần trả lại, nhưng chưa có bước nào là trả lại; đánh dấu sends_back, hoặc bỏ loop_policy",
 	},
 	"C30": {
-		EN: "a loop policy says how often (at_most) and in which words it refuses (refuse); add both",
+		EN: "loop_policy needs a maximum (at_most) and a refusal message (refuse); add both",
 		VI: "loop_policy phải ghi tối đa bao nhiêu lần (at_most) và lời từ chối (refuse); bổ sung",
 	},
 	"C31": {
@@ -268,35 +268,35 @@ var messages = map[string]i18n.Text{
 		VI: "mỗi trạng thái có nhiều nhất một bước by parent, đến trạng thái kết thúc, không needs, when, at_most, not_by; sửa lại",
 	},
 	"C33 lacks": {
-		EN: "a supplement request says which papers are asked for; need lacks",
+		EN: "a supplement request must say which papers are missing; add lacks to needs",
 		VI: "yêu cầu bổ sung phải nêu giấy tờ còn thiếu; thêm lacks vào needs",
 	},
 	"C33 date": {
-		EN: "an apology promises one new date; need one date field",
+		EN: "an apology must promise exactly one new date; put one date field in needs",
 		VI: "phiếu xin lỗi phải hẹn lại đúng một ngày; thêm một trường ngày vào needs",
 	},
 	"C33": {
-		EN: "who refuses, asks for more or apologises says why; need reason or a document",
+		EN: "a refusal, supplement request or apology must give grounds; need reason or a document",
 		VI: "từ chối, yêu cầu bổ sung hay xin lỗi đều phải nêu lý do; thêm reason hoặc một giấy tờ vào needs",
 	},
 	"C34 missing": {
-		EN: "there is no sound procedure «{0}»; correct the name, or put its file beside this one",
+		EN: "there is no valid procedure «{0}»; correct the name, or put its file in the same folder",
 		VI: "không có thủ tục «{0}» dùng được; sửa tên, hoặc đặt tệp của nó bên cạnh",
 	},
 	"C34 itself": {
-		EN: "procedure «{0}» would open this one again, without end; correct opens",
+		EN: "procedure «{0}» would open this one again, in an endless loop; correct opens",
 		VI: "thủ tục «{0}» lại mở chính thủ tục này, không bao giờ dừng; sửa opens",
 	},
 	"C34 parent": {
-		EN: "procedure «{0}» cannot be opened by another case; add parent to by of its open",
+		EN: "procedure «{0}» cannot be opened by another case; add parent to open.by in its file",
 		VI: "thủ tục «{0}» không cho hồ sơ khác mở; thêm parent vào by của open ở tệp ấy",
 	},
 	"C34 returns": {
-		EN: "what «{0}» gives back is no field of it, or of another type; correct returns",
+		EN: "a value returned by «{0}» is not one of its fields, or has a different type; correct returns",
 		VI: "giá trị «{0}» trả về không phải trường của nó, hoặc khác kiểu; sửa returns",
 	},
 	"C34": {
-		EN: "what «{0}» needs for its opening is not handed down, or of another type; correct with",
+		EN: "a value that «{0}» needs for its opening is not passed, or has a different type; correct with",
 		VI: "chưa giao đủ những gì «{0}» cần khi mở, hoặc khác kiểu; sửa with",
 	},
 	"C35": {
@@ -312,15 +312,15 @@ var messages = map[string]i18n.Text{
 		VI: "thời hạn «{0}» vẫn tính trong «{1}», nơi không giới hạn thời gian; tạm dừng, kết thúc hoặc ghi thời hạn",
 	},
 	"C38": {
-		EN: "YAML readers take this value differently; write it out",
+		EN: "YAML parsers disagree about this value; write it out",
 		VI: "các chương trình đọc YAML hiểu giá trị này khác nhau; viết rõ ra",
 	},
 	"C38 anchor": {
-		EN: "anchors, references and tags of YAML are not read here",
+		EN: "YAML anchors, aliases and tags are not supported",
 		VI: "không dùng neo, tham chiếu và thẻ của YAML ở đây",
 	},
 	"C38 key": {
-		EN: "a key is a word",
+		EN: "a key must be a single word",
 		VI: "khóa phải là một từ",
 	},
 	"C38 encoding": {
@@ -328,11 +328,11 @@ var messages = map[string]i18n.Text{
 		VI: "tệp không dùng bảng mã UTF-8",
 	},
 	"C38 directive": {
-		EN: "directives of YAML are not read here",
+		EN: "YAML directives are not supported",
 		VI: "không dùng chỉ thị của YAML ở đây",
 	},
 	"C38 document": {
-		EN: "a file holds one document",
+		EN: "a file may contain only one YAML document",
 		VI: "mỗi tệp chỉ một tài liệu",
 	},
 	"C39": {
@@ -348,38 +348,44 @@ var messages = map[string]i18n.Text{
 		VI: "thời hạn «{0}» kết thúc ở «{1}» khi cơ quan còn xử lý và không có thời hạn nào khác đang tính; kết thúc muộn hơn",
 	},
 	"C42": {
-		EN: "a defect of the catalogue, not of an office: each wants the other's result first, «{0}», so who has none of these papers never gets one; let one procedure do without, or name another that gives the paper",
+		EN: "a defect of the catalogue, not of an office: each procedure requires the other's result first, «{0}», " +
+			"so an applicant with none of these papers can never get one; drop the paper from one procedure, or name another procedure that issues it",
 		VI: "lỗi của danh mục, không phải của cơ quan nào: mỗi thủ tục đòi kết quả của thủ tục kia trước, «{0}», nên ai chưa có giấy nào thì không bao giờ có được; bỏ giấy này ở một thủ tục, hoặc nêu thủ tục khác cấp nó",
 	},
 	"C43": {
-		EN: "procedure «{0}» is not in this catalogue, so it cannot be known whether it wants this one's result first; correct the name, or put its file beside this one",
+		EN: "procedure «{0}» is not in this catalogue, so there is no way to check whether it requires this one's result first; " +
+			"correct the name, or put its file in the same folder",
 		VI: "thủ tục «{0}» không có trong danh mục này nên không biết nó có đòi kết quả của thủ tục này trước hay không; sửa tên, hoặc đặt tệp của nó bên cạnh",
 	},
 	"C44": {
-		EN: "other states have a national status, «{0}» has none; give every state one, or none",
+		EN: "«{0}» has no national status, but other states do; give one to every state or to none",
 		VI: "các trạng thái khác có mã trạng thái quốc gia, «{0}» thì chưa; ghi cho mọi trạng thái, hoặc không ghi ở đâu cả",
 	},
 	"C45": {
-		EN: "papers are waited for in «{0}», so exactly one move must lead on to an open state once they are there; add it, or keep only one; after: supplied belongs to such a state alone",
+		EN: "«{0}» waits for papers, so exactly one move must lead to an open state once they are supplied; " +
+			"add that move, or keep only one; after: supplied is allowed only in such a state",
 		VI: "«{0}» là bước chờ bổ sung giấy tờ nên phải có đúng một bước chuyển đi tiếp đến một trạng thái đang mở khi đã đủ giấy tờ; thêm, hoặc chỉ giữ một; after: supplied chỉ dùng ở trạng thái như vậy",
 	},
 	"L01": {
-		EN: "papers can be asked for more than once, though all defects belong in one notice (Decree 309/2026/NĐ-CP, art. 9); ask in one event with at_most: 1, or say why under legal.differs.one_supplement",
+		EN: "papers can be requested more than once, but all defects must be listed in one notice (Decree 309/2026/NĐ-CP, art. 9); " +
+			"use one event with at_most: 1, or give the reason under legal.differs.one_supplement",
 		VI: "có thể yêu cầu bổ sung hơn một lần, trong khi mọi thiếu sót phải nêu trong một thông báo (Nghị định 309/2026/NĐ-CP, Điều 9); chỉ dùng một sự kiện có at_most: 1, hoặc nêu lý do ở legal.differs.one_supplement",
 	},
 	"L02": {
-		EN: "nobody is warned of clock «{0}» a day before it is due, when the apology must be out (Decree 61/2018/NĐ-CP, art. 19(9)); warn_at: 1 working day before or earlier, or say why under legal.differs.timely_apology",
+		EN: "clock «{0}» gives no warning a day before it is due, which is the deadline for sending an apology " +
+			"(Decree 61/2018/NĐ-CP, art. 19(9)); set warn_at: 1 working day before or earlier, or give the reason under legal.differs.timely_apology",
 		VI: "không ai được nhắc về thời hạn «{0}» trước khi hết hạn một ngày, là lúc chậm nhất phải gửi phiếu xin lỗi (Nghị định 61/2018/NĐ-CP, Điều 19 khoản 9); đặt warn_at: 1 working day before hoặc sớm hơn, hoặc nêu lý do ở legal.differs.timely_apology",
 	},
 	"L03": {
-		EN: "a new date can be promised more than once, though once is the most (Decree 61/2018/NĐ-CP, art. 19(9)); apologise in one event with at_most: 1, or say why under legal.differs.one_new_date",
+		EN: "a new date can be promised more than once, but only once is allowed (Decree 61/2018/NĐ-CP, art. 19(9)); " +
+			"apologise in one event with at_most: 1, or give the reason under legal.differs.one_new_date",
 		VI: "có thể hẹn lại hơn một lần, trong khi chỉ được hẹn lại tối đa một lần (Nghị định 61/2018/NĐ-CP, Điều 19 khoản 9); chỉ dùng một sự kiện có at_most: 1, hoặc nêu lý do ở legal.differs.one_new_date",
 	},
 }
 
 // tooManyPaths is the message of C35 when the search gave up. Its only argument is the clock.
 var tooManyPaths = i18n.Text{
-	EN: "more than 100000 steps of designed paths under clock «{0}», so their length was not computed; simplify the circles",
+	EN: "the designed paths under clock «{0}» have more than 100000 steps, so their length was not computed; simplify the circles",
 	VI: "các đường thiết kế của thời hạn «{0}» quá 100000 bước nên chưa tính được độ dài; đơn giản hoá các vòng",
 }
 

@@ -157,7 +157,7 @@ C35W clocks.legal.within [check → consult → draft → sign] [about 46 days] 
 			d.moveDef("check", "extend").To = "consult"
 			d.moveDef("check", "extend").Extends = nil
 			d.Open.Needs = append(d.Open.Needs, Need{Name: "inspect_on"}, Need{Name: "proposal"})
-		}, `C35 clocks.legal.within [check → consult → inspect (not counting until inspect_on) → draft → sign] [31 days] [legal] [30 days]`},
+		}, `C35 clocks.legal.within [check → consult → inspect (excluding the wait until inspect_on) → draft → sign] [31 days] [legal] [30 days]`},
 		{"limits under one guard are compared with each other", func(d *Definition) {
 			d.stateDef("sign").Within = AllowanceDef{Limits: []LimitDef{{When: "data.remote", Limit: lim("39 days")}, {Limit: lim("24 days")}}}
 		}, `

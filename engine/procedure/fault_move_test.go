@@ -19,7 +19,7 @@ func TestFaultsOfStates(t *testing.T) {
 		{"waiting for somebody else", func(d *Definition) { d.stateDef("collect").WaitsFor = "weather" }, `C04 states.collect.waits_for [weather] [agency, applicant, child, date]`},
 		{"an outcome that does not exist", func(d *Definition) { d.stateDef("granted").Outcome = "great" }, `C04 states.granted.outcome [great] [cancelled, done, lapsed, refused, transferred, withdrawn]`},
 		{"a final state without a title", func(d *Definition) { d.stateDef("granted").Title = i18n.Text{} }, `C05 states.granted.title`},
-		{"a warning of words", func(d *Definition) { d.stateDef("collect").WarnAt = []Warning{{Percent: 50}} }, `C04 states.collect.warn_at [warn_at] [a limit to warn of]`},
+		{"a warning of words", func(d *Definition) { d.stateDef("collect").WarnAt = []Warning{{Percent: 50}} }, `C04 states.collect.warn_at [warn_at] [a limit to warn about]`},
 		{"a guard on the last limit", func(d *Definition) { d.Clocks[0].Within.Limits[1].When = "data.floors > 1" }, `C15 clocks.legal.within.2`},
 		{"no guard on the first limit", func(d *Definition) { d.Clocks[0].Within.Limits[0].When = "" }, `C15 clocks.legal.within.1`},
 		{"a limit of nothing", func(d *Definition) { d.stateDef("sign").Within.Limits[0].Limit.N = 0 }, `C04 states.sign.within [0 days] [a limit such as «5 working days»]`},
@@ -30,12 +30,12 @@ func TestFaultsOfStates(t *testing.T) {
 		}, `C04 states.sign.within [120 working minutes cut-off 15:00] [a limit such as «5 working days»]`},
 		{"until a text", func(d *Definition) { d.stateDef("inspect").Within.Limits[0].Limit.Until = "area_note" }, `C04 states.inspect.within [area_note] [a field of type date or instant]`},
 		{"until a personal date", func(d *Definition) { d.Data[4].Personal = true }, `C20 states.inspect.within [inspect_on]`},
-		{"a share of months", func(d *Definition) { d.Clocks[1].WarnAt = []Warning{{Percent: 50}} }, `C04 clocks.whole.warn_at [warn_at] [1% to 100%, not of months, years, same day or until]`},
-		{"a share of 101 percent", func(d *Definition) { d.Clocks[0].WarnAt[0].Percent = 101 }, `C04 clocks.legal.warn_at.1 [warn_at] [1% to 100%, not of months, years, same day or until]`},
-		{"a warning of another kind", func(d *Definition) { d.Clocks[0].WarnAt[1].Limit = lim("3 working days").Limit }, `C04 clocks.legal.warn_at.2 [warn_at] [the kind of the limit, without a cut-off]`},
+		{"a share of months", func(d *Definition) { d.Clocks[1].WarnAt = []Warning{{Percent: 50}} }, `C04 clocks.whole.warn_at [warn_at] [1% to 100%, and not with months, years, same day or until]`},
+		{"a share of 101 percent", func(d *Definition) { d.Clocks[0].WarnAt[0].Percent = 101 }, `C04 clocks.legal.warn_at.1 [warn_at] [1% to 100%, and not with months, years, same day or until]`},
+		{"a warning of another kind", func(d *Definition) { d.Clocks[0].WarnAt[1].Limit = lim("3 working days").Limit }, `C04 clocks.legal.warn_at.2 [warn_at] [the same kind of unit as the limit, without a cut-off]`},
 		{"hours before an until", func(d *Definition) {
 			d.stateDef("inspect").WarnAt = []Warning{{Limit: lim("3 hours").Limit}, {Limit: lim("1 day").Limit}, {Limit: lim("3 hours").Limit, After: true}}
-		}, `C04 states.inspect.warn_at.1 [warn_at] [the kind of the limit, without a cut-off]`},
+		}, `C04 states.inspect.warn_at.1 [warn_at] [the same kind of unit as the limit, without a cut-off]`},
 	})
 }
 
@@ -68,10 +68,10 @@ C08 states.consult`},
 		{"an opening bounded by at_most", func(d *Definition) { d.Open.AtMost = 1 }, `C14 open`},
 		{"an opening by nobody", func(d *Definition) { d.Open.By = nil }, `C04 open.by [by] [a role, applicant or parent]`},
 		{"an opening by the holder", func(d *Definition) { d.Open.By = []string{"one_stop", "holder"} }, `C04 open.by.2 [holder] [a role, applicant or parent]`},
-		{"an opening that leads nowhere", func(d *Definition) { d.Open.To = "" }, `C04 open.to [to] [the move open with by and to or choose]`},
+		{"an opening that leads nowhere", func(d *Definition) { d.Open.To = "" }, `C04 open.to [to] [an open move with by, and with to or choose]`},
 		{"an opening with a branch that stays", func(d *Definition) {
 			d.Open.To, d.Open.Choose = "", []BranchDef{{When: "data.remote", To: "check"}, {}}
-		}, `C04 open.choose.2 [to] [the move open with by and to or choose]`},
+		}, `C04 open.choose.2 [to] [an open move with by, and with to or choose]`},
 		{"expiry without a limit", func(d *Definition) {
 			d.stateDef("collect").Moves = append(d.stateDef("collect").Moves, MoveDef{Event: "uncollected", Title: t2("x"), After: &Trigger{Kind: TriggerExpiry}, To: "lapsed"})
 		}, `C16 states.collect.moves.uncollected`},
@@ -81,7 +81,7 @@ C08 states.consult`},
 			m.Extends = []Extension{{"visit", lim("3 days")}}
 		}, `C26 states.inspect.moves.move_date.extends.visit`},
 		{"an extension until", func(d *Definition) { d.moveDef("check", "extend").Extends[0].Limit = Limit{Until: "inspect_on"} }, `C26 states.check.moves.extend.extends.legal`},
-		{"an extension with a cut-off", func(d *Definition) { d.moveDef("check", "extend").Extends[1].Limit = lim("2 days cut-off 15:00") }, `C04 states.check.moves.extend.extends.visit [extends] [the kind of the limit, without a cut-off]`},
+		{"an extension with a cut-off", func(d *Definition) { d.moveDef("check", "extend").Extends[1].Limit = lim("2 days cut-off 15:00") }, `C04 states.check.moves.extend.extends.visit [extends] [the same kind of unit as the limit, without a cut-off]`},
 		{"an extension twice", func(d *Definition) { d.moveDef("check", "extend").Extends[1].Clock = "legal" }, `C10 states.check.moves.extend.extends.legal`},
 		{"a suspension that leads on", func(d *Definition) { d.Everywhere[1].To = "withdrawn" }, `C27 everywhere.suspend`},
 		{"a suspension of nothing", func(d *Definition) { d.Everywhere[1].Suspends = &Suspension{} }, `C04 everywhere.suspend.suspends [suspends] [a limit such as «5 working days»]`},
@@ -123,7 +123,7 @@ C33 states.check.moves.apologise`},
 func TestFaultsOfClocks(t *testing.T) {
 	runFaults(t, []faultCase{
 		{"a clock in words, without basis", func(d *Definition) { k := &d.Clocks[1]; k.Within, k.Basis = AllowanceDef{Reason: t2("x")}, nil }, `
-C04 clocks.whole.basis [basis] [a list of provisions]
+C04 clocks.whole.basis [basis] [a list of legal provisions]
 C04 clocks.whole.within [within] [a limit such as «5 working days»]`},
 		{"it starts where it stops", func(d *Definition) { d.Clocks[0].Stops = []string{"collect", "check"} }, `C24 clocks.legal`},
 		{"it starts with the opening where it pauses", func(d *Definition) {

@@ -57,19 +57,19 @@ func TestFaultsOfTheHead(t *testing.T) {
 	runFaults(t, []faultCase{
 		{"an empty definition lacks everything", func(d *Definition) { *d = Definition{} }, `
 C04 language [language] [1]
-C04 legal.basis [legal.basis] [a list of provisions]
-C04 open [open] [the move open with by and to or choose]
-C04 procedure [procedure] [a name of lower-case letters, digits and _ (procedures: -), at most 64 long]
+C04 legal.basis [legal.basis] [a list of legal provisions]
+C04 open [open] [an open move with by, and with to or choose]
+C04 procedure [procedure] [a name of at most 64 lower-case letters, digits and _ (- in procedure names)]
 C04 roles [roles] [at least one role]
 C04 states [states] [1 to 64 states]
 C05 title
 C04 version [version] [a whole number of at least 1]`},
 		{"another language", func(d *Definition) { d.Language = 2 }, `C01 language [2]`},
-		{"a procedure name in capitals", func(d *Definition) { d.Name = "House-Permit" }, `C04 procedure [House-Permit] [a name of lower-case letters, digits and _ (procedures: -), at most 64 long]`},
-		{"a name that is too long", func(d *Definition) { d.Name = strings.Repeat("a", 65) }, `C04 procedure [aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa] [a name of lower-case letters, digits and _ (procedures: -), at most 64 long]`},
+		{"a procedure name in capitals", func(d *Definition) { d.Name = "House-Permit" }, `C04 procedure [House-Permit] [a name of at most 64 lower-case letters, digits and _ (- in procedure names)]`},
+		{"a name that is too long", func(d *Definition) { d.Name = strings.Repeat("a", 65) }, `C04 procedure [aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa] [a name of at most 64 lower-case letters, digits and _ (- in procedure names)]`},
 		{"version 0", func(d *Definition) { d.Version = 0 }, `C04 version [version] [a whole number of at least 1]`},
-		{"an enum without values", func(d *Definition) { d.Data[2].Values = nil }, `C04 data.proposal.values [values] [values in lower-case words]`},
-		{"values of something else", func(d *Definition) { d.Data[1].Values = []string{"a"} }, `C04 data.floors.values [values] [values in lower-case words]`},
+		{"an enum without values", func(d *Definition) { d.Data[2].Values = nil }, `C04 data.proposal.values [values] [values in lower-case letters]`},
+		{"values of something else", func(d *Definition) { d.Data[1].Values = []string{"a"} }, `C04 data.floors.values [values] [values in lower-case letters]`},
 		{"a type that does not exist", func(d *Definition) { d.Data[1].Type = "number" }, `C04 data.floors.type [number] [boolean, date, enum, instant, integer, money, string]`},
 		{"a value twice", func(d *Definition) { d.Data[2].Values = []string{"grant", "refuse", "grant"} }, `C10 data.proposal.values.3`},
 		{"a loop policy without words", func(d *Definition) { d.LoopPolicy.Refuse = i18n.Text{} }, `C30 loop_policy`},

@@ -48,13 +48,13 @@ func (t Type) Text() i18n.Text {
 	case Integer:
 		return i18n.Text{VI: "số nguyên, như 12", EN: "a whole number, such as 12"}
 	case Money:
-		return i18n.Text{VI: "số đồng, viết liền, như 150000", EN: "whole đồng without separators, such as 150000"}
+		return i18n.Text{VI: "số đồng, viết liền, như 150000", EN: "a whole number of đồng without separators, such as 150000"}
 	case Boolean:
 		return i18n.Text{VI: "true hoặc false", EN: "true or false"}
 	case Date:
-		return i18n.Text{VI: "ngày, viết như 2026-12-24", EN: "a date, written as 2026-12-24"}
+		return i18n.Text{VI: "ngày, viết như 2026-12-24", EN: "a date, such as 2026-12-24"}
 	case Instant:
-		return i18n.Text{VI: "thời điểm, viết như 2026-12-24T08:30", EN: "an instant, written as 2026-12-24T08:30"}
+		return i18n.Text{VI: "thời điểm, viết như 2026-12-24T08:30", EN: "a date and time, such as 2026-12-24T08:30"}
 	}
 	return i18n.Text{}
 }
@@ -71,7 +71,7 @@ func (t Type) Title() i18n.Text {
 	case Date:
 		return i18n.Text{VI: "ngày", EN: "date"}
 	case Instant:
-		return i18n.Text{VI: "thời điểm", EN: "instant"}
+		return i18n.Text{VI: "thời điểm", EN: "date and time"}
 	case Enum:
 		return i18n.Text{VI: "một trong", EN: "one of"}
 	}
@@ -102,7 +102,7 @@ var ContactFields = []Field{
 	{Name: Address, Type: String, Personal: true, Title: i18n.Text{VI: "Địa chỉ", EN: "Address"}},
 	{Name: Phone, Type: String, Personal: true, Title: i18n.Text{VI: "Số điện thoại, email", EN: "Telephone, e-mail"}},
 	{
-		Name: ResultBy, Type: Enum, Personal: true, Title: i18n.Text{VI: "Nhận kết quả", EN: "Gets the result"},
+		Name: ResultBy, Type: Enum, Personal: true, Title: i18n.Text{VI: "Nhận kết quả", EN: "Result delivery"},
 		Values: []string{"desk", "post", "online"},
 		Titles: map[string]i18n.Text{
 			"desk":   {VI: "tại Bộ phận Một cửa", EN: "at the one-stop desk"},

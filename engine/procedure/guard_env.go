@@ -62,7 +62,7 @@ func newGuardEnv(d *Definition, children func(string) *Definition) *guardEnv {
 		cel.Variable("outcomes", types.NewListType(types.StringType)),
 	)
 	if err != nil {
-		panic("procedure: the frozen environment of guards does not build: " + err.Error())
+		panic("procedure: cannot build the guard environment: " + err.Error())
 	}
 	return &guardEnv{env: e, def: d, compiled: map[string]*Guard{}, titles: guardTitles(d, children)}
 }
@@ -201,5 +201,5 @@ func (p *factTypes) FindStructFieldType(name, field string) (*types.FieldType, b
 }
 
 func (p *factTypes) NewValue(name string, _ map[string]ref.Val) ref.Val {
-	return types.NewErr("no value of type %s can be made", name)
+	return types.NewErr("cannot create a value of type %s", name)
 }

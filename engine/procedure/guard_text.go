@@ -28,8 +28,8 @@ var factFormats = map[string][2]i18n.Text{
 	"data":   {{VI: "%s", EN: "%s"}, {VI: "không phải “%s”", EN: "not “%s”"}},
 	"has":    {{VI: "có “%s”", EN: "“%s” is given"}, {VI: "chưa có “%s”", EN: "“%s” is not given"}},
 	"clocks": {{VI: "đã quá “%s”", EN: "“%s” has run out"}, {VI: "chưa quá “%s”", EN: "“%s” has not run out"}},
-	"visits": {{VI: "đã qua bước “%s”", EN: "it was at “%s”"}, {VI: "chưa qua bước “%s”", EN: "it was never at “%s”"}},
-	"count":  {{VI: "đã có “%s”", EN: "“%s” happened"}, {VI: "chưa có “%s”", EN: "“%s” never happened"}},
+	"visits": {{VI: "đã qua bước “%s”", EN: "the case has been in “%s”"}, {VI: "chưa qua bước “%s”", EN: "the case has never been in “%s”"}},
+	"count":  {{VI: "đã có “%s”", EN: "“%s” has happened"}, {VI: "chưa có “%s”", EN: "“%s” has not happened"}},
 }
 
 var comparisonFormats = map[string]i18n.Text{
@@ -115,7 +115,7 @@ func (d *describer) clause(e ast.Expr) i18n.Text {
 		case name == operators.LogicalNot:
 			return d.fact(args[0], false)
 		case name == operators.In && isIdent(args[1], "outcomes"):
-			return i18n.Textf("có hồ sơ thành phần %s", "a part of the case is %s", d.outcome(args[0]))
+			return i18n.Textf("có hồ sơ thành phần %s", "a child case is %s", d.outcome(args[0]))
 		case slices.Contains(comparisons, name):
 			return d.comparison(args[0], name, args[1])
 		}
@@ -198,9 +198,9 @@ func (d *describer) quantifier(l ast.ComprehensionExpr) i18n.Text {
 	}
 	outcome := d.outcome(operands(test)[1])
 	if op == operators.LogicalAnd {
-		return i18n.Textf("mọi hồ sơ thành phần %s", "every part of the case is %s", outcome)
+		return i18n.Textf("mọi hồ sơ thành phần %s", "every child case is %s", outcome)
 	}
-	return i18n.Textf("có hồ sơ thành phần %s", "a part of the case is %s", outcome)
+	return i18n.Textf("có hồ sơ thành phần %s", "a child case is %s", outcome)
 }
 
 func (d *describer) outcome(e ast.Expr) i18n.Text {

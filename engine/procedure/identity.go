@@ -306,7 +306,7 @@ func canonicalJSON(o object) []byte {
 		b, err = jcs.Transform(b)
 	}
 	if err != nil {
-		panic("procedure: the canonical form holds what JSON has not: " + err.Error())
+		panic("procedure: the canonical form cannot be encoded as JSON: " + err.Error())
 	}
 	return b
 }

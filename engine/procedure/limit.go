@@ -69,7 +69,7 @@ func (a Allowance) Text() i18n.Text {
 		case l.When != nil:
 			one = i18n.Textf("%s nếu %s", "%s if %s", one, l.When.Text())
 		case i > 0:
-			one = i18n.Textf("trường hợp khác: %s", "in other cases: %s", one)
+			one = i18n.Textf("trường hợp khác: %s", "otherwise: %s", one)
 		}
 		if i > 0 {
 			one = i18n.Textf("%s; %s", "%s; %s", t, one)
@@ -132,11 +132,11 @@ func (t *Trigger) Text() i18n.Text {
 	case TriggerExpiryOf:
 		return i18n.Text{VI: "khi hết hạn " + t.Clock, EN: "on expiry of " + t.Clock}
 	case TriggerAllChildren:
-		return i18n.Text{VI: "khi mọi hồ sơ con đã xong", EN: "when all children have ended"}
+		return i18n.Text{VI: "khi mọi hồ sơ con đã xong", EN: "when all child cases have ended"}
 	case TriggerAnyChild:
-		return i18n.Text{VI: "khi một hồ sơ con đã xong", EN: "when any child has ended"}
+		return i18n.Text{VI: "khi một hồ sơ con đã xong", EN: "when any child case has ended"}
 	case TriggerSupplied:
-		return i18n.Text{VI: "khi đã đủ giấy tờ được yêu cầu", EN: "when the papers asked for are there"}
+		return i18n.Text{VI: "khi đã đủ giấy tờ được yêu cầu", EN: "when all requested papers have been supplied"}
 	}
 	if f := t.Limit.Until; f != "" {
 		return i18n.Text{VI: "khi đã qua " + f, EN: "when " + f + " has passed"}

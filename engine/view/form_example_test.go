@@ -54,7 +54,7 @@ func Example_form() {
 	// <label>Deadline to decide as registered <input name="deadline" required></label>
 	// <label>Address <input name="address" ></label>
 	// <label>Telephone, e-mail <input name="phone" ></label>
-	// <label>Gets the result <input name="result_by" ></label>
+	// <label>Result delivery <input name="result_by" ></label>
 	// <button>Record the receipt</button></form>
 	// opened, now at check <nil>
 }

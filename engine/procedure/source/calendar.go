@@ -2,7 +2,7 @@ package source
 
 import "github.com/motcua/motcua/engine/calendar"
 
-const wantOffset = "độ lệch với UTC trong ngoặc kép, như \"+07:00\" | the distance from UTC in quotes, such as \"+07:00\""
+const wantOffset = "độ lệch với UTC trong ngoặc kép, như \"+07:00\" | the offset from UTC in quotes, such as \"+07:00\""
 
 // Calendar reads a calendar file. file is used only to label faults. The error is an *Error
 // with all faults. The keys are:

@@ -161,7 +161,7 @@ func (r *reader) closures(n *node, path string) []calendar.Closure {
 		if until := at + ".to"; r.positions[until] == (Position{}) {
 			last = c.Date
 		} else if (last < c.Date || last-c.Date > 366) && !r.hasFault(at, until) && !r.hasFault(at, at+".date") {
-			r.fault("C04", until, "to", "ngày sau date, trong vòng một năm | a date after date, within a year")
+			r.fault("C04", until, "to", "ngày sau date, trong vòng một năm | a date later than the date key, by at most a year")
 		}
 		for ; c.Date <= last && last-c.Date <= 366; c.Date++ {
 			all = append(all, c)

@@ -54,7 +54,7 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 			c.rolesIncomplete = true
 			if !r.hasFault(path, path) {
 				c.report(path, "không có phiên bản %d của thủ tục «%s»; sửa tên hoặc phiên bản, hoặc để tệp của thủ tục bên cạnh tệp này",
-					"there is no version %d of procedure «%s»; correct the name or the version, or put the procedure's file beside this one",
+					"there is no version %d of procedure «%s»; correct the name or the version, or put the procedure's file in the same folder",
 					p.Version, excerpt(p.Name)).Code = "C03" // an undeclared name
 			}
 			continue
@@ -64,7 +64,7 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 	}
 	if by := c.current.ContinuedBy(); by != "" {
 		c.report("district", "«%[1]s» nay thuộc «%[2]s»; sửa và nạp tệp của «%[2]s»",
-			"«%[1]s» is part of «%[2]s» now; change and load the file of «%[2]s»", f.District, by)
+			"«%[1]s» is now part of «%[2]s»; edit and load the file of «%[2]s»", f.District, by)
 		return r.faults.sorted()
 	}
 	c.checkSuccessors(f.District, c.current)
@@ -97,10 +97,10 @@ func (d DistrictFile) CheckValidOn(procedures ProcedureLookup, on calendar.Date)
 		switch path, l := pathOf(&p), def.Legal; {
 		case on < l.From:
 			c.report(path, "phiên bản %[1]d của «%[2]s» áp dụng từ %[3]s; nạp tệp này với --on %[3]s",
-				"version %[1]d of «%[2]s» holds from %[3]s on; load this file --on %[3]s", p.Version, p.Name, l.From).Warning = true
+				"version %[1]d of «%[2]s» takes effect on %[3]s; load this file with --on %[3]s", p.Version, p.Name, l.From).Warning = true
 		case l.To != 0 && on > l.To:
 			c.report(path, "phiên bản %d của «%s» chỉ áp dụng đến %s; dùng phiên bản sau",
-				"version %d of «%s» held until %s; run the version that follows", p.Version, p.Name, l.To).Warning = true
+				"version %d of «%s» was valid only until %s; use a later version", p.Version, p.Name, l.To).Warning = true
 		}
 	}
 	return c.faults.sorted()
@@ -133,14 +133,14 @@ func (c *districtCheck) checkBindings(p *organisation.Procedure, m *procedure.Ma
 		if units == nil {
 			if !c.hasFault(at, at) {
 				c.report(path, "vai trò «%s» của thủ tục chưa gắn với đơn vị nào; ghi trong roles",
-					"role «%s» of the procedure is bound to no unit; bind it in roles", name)
+					"role «%s» of the procedure is not bound to a unit; bind it under roles", name)
 			}
 			continue
 		}
 		for _, u := range units {
 			if strings.Contains(u, ":") && acts(m, name) {
 				c.report(at, "vai trò «%s» giữ hoặc xử lý hồ sơ nên không gắn với đơn vị «%s» của địa phương khác; ghi đơn vị ở đây",
-					"role «%s» holds or moves cases, so it cannot be bound to «%s» of another district; name a unit of this one", name, u)
+					"role «%s» holds or moves cases, so it cannot be bound to «%s» of another district; name a unit of this district", name, u)
 			}
 		}
 	}
@@ -164,7 +164,7 @@ func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.B
 				ids = append(ids, u.ID)
 			}
 			c.report(path+"."+b.Role, "«%s» không có đơn vị «%s»; hồ sơ sẽ đến đơn vị đầu tiên ở đó có vai trò phù hợp; có: %s",
-				"«%s» has no unit «%s»; cases would go to the first unit there that has the role; it has: %s", district, unit, strings.Join(ids, ", ")).Warning = true
+				"«%s» has no unit «%s», so cases would go to the first unit there that has the role; its units are: %s", district, unit, strings.Join(ids, ", ")).Warning = true
 		}
 	}
 }
@@ -233,13 +233,13 @@ func (c *districtCheck) checkTightened(p *organisation.Procedure, m *procedure.M
 			c.fault("C03", at, excerpt(t.Name)).Hint = didYouMean(t.Name, tightenableNames(m))
 		case fixed:
 			c.report(at, "thời hạn của «%s» không thuộc về địa phương (chờ, until, hoặc bằng lời); bỏ",
-				"the allowance of «%s» is not the district's (a wait, until, or words); remove it", t.Name)
+				"a district cannot tighten the limit of «%s» (it is a wait, an until limit or a text); remove it", t.Name)
 		case !isTighter(t.Items, allowance.Limits):
 			f := c.report(at, "thời hạn của «%s» dài hơn thủ tục; bỏ hoặc rút ngắn",
 				"allowance of «%s» is looser than the procedure; remove it or lower it", t.Name)
 			if len(t.Items) > 0 && t.Items[0].Limit.Unit.Kind() != allowance.Limits[0].Limit.Unit.Kind() {
 				f.Message = i18n.Textf("%v, cùng đơn vị tính với thủ tục: ngày và giờ không quy đổi cho nhau",
-					"%v, in the unit of the procedure: days and hours are never converted", f.Message)
+					"%v, in the same unit as the procedure: days and hours are never converted", f.Message)
 			}
 		default:
 			continue

@@ -205,11 +205,11 @@ func TestEveryDutyHasSomebody(t *testing.T) {
 		errors      int
 		want        string
 	}{
-		{"new and nobody", nobody, nil, 1, "roles.desk: C04 nobody in unit «mot-cua» has role «desk»; give it to one of: «an»"},
-		{"known, and they left", nobody, now.Latest(), 0, "cases that come there wait until then"},
+		{"new and nobody", nobody, nil, 1, "roles.desk: C04 nobody in unit «mot-cua» has role «desk»; give the role to one of: «an»"},
+		{"known, and they left", nobody, now.Latest(), 0, "until then, cases sent there will wait"},
 		{"one signs what only they may check", "  mot-cua: {" + title + "officers: {an: desk}}\n  ubnd: {" + title + "officers: {an: signer}}\n", nil, 0, "only «an» may make the move «Sign»"},
 		{"one more unit", whole + "  moi: {" + title + "head: an}\n", now.Latest(), 0, ""},
-		{"nobody takes over", strings.ReplaceAll(whole, "ubnd", "uy-ban"), now.Latest(), 1, "write succeeds: [ubnd]"},
+		{"nobody takes over", strings.ReplaceAll(whole, "ubnd", "uy-ban"), now.Latest(), 1, "add succeeds: [ubnd]"},
 		{"one takes over", strings.ReplaceAll(whole, "  ubnd: {", "  uy-ban: {succeeds: ubnd, "), now.Latest(), 0, ""},
 		{"still there", strings.ReplaceAll(whole, "  ubnd: {", "  ubnd: {succeeds: mot-cua, "), nil, 1, "is still in the file"},
 	} {

@@ -12,25 +12,25 @@ import (
 // Hints that are added to a message when the likely mistake is known.
 var (
 	hintEncoding    = hint("lưu tệp với bảng mã UTF-8", "save the file as UTF-8")
-	hintHidden      = hint("có ký tự ẩn; gõ lại đoạn này", "there is an invisible character; type this again")
-	hintDocument    = hint("tài liệu thứ hai bắt đầu ở đây; mỗi tệp chỉ một", "a second document begins here; one file holds one")
+	hintHidden      = hint("có ký tự ẩn; gõ lại đoạn này", "there is an invisible character here; retype the text")
+	hintDocument    = hint("tài liệu thứ hai bắt đầu ở đây; mỗi tệp chỉ một", "a second document begins here; keep one per file")
 	hintDirective   = hint("bỏ dòng bắt đầu bằng %", "remove the line that begins with %")
-	hintAnchor      = hint("viết lại nội dung tại đây", "write the content out here")
+	hintAnchor      = hint("viết lại nội dung tại đây", "write out the content here")
 	hintTag         = hint("lời bắt đầu bằng ! phải đặt trong ngoặc kép", "a text that begins with ! must be in double quotes")
 	hintKey         = hint("viết «khóa: giá trị»", "write «key: value»")
 	hintColon       = hint("lời có dấu hai chấm phải đặt trong ngoặc kép", "a text with a colon must be in double quotes")
-	hintComma       = hint("dấu phẩy đã cắt lời; đặt cả lời trong ngoặc kép", "a comma cut the text; put the whole text in double quotes")
+	hintComma       = hint("dấu phẩy đã cắt lời; đặt cả lời trong ngoặc kép", "a comma cut the text short; put the whole text in double quotes")
 	hintItem        = hint("mục có dấu phẩy phải đặt trong ngoặc kép", "an item with a comma must be in double quotes")
-	hintHash        = hint("dấu # sau khoảng trắng đã cắt lời; đặt cả lời trong ngoặc kép", "a # after a blank cut the text; put the whole text in double quotes")
-	hintBarNoBreak  = hint("cạnh dấu | là khoảng trắng không ngắt; gõ dấu cách thường", "beside the | stands a no-break space; type a plain one")
-	hintNoBreak     = hint("có khoảng trắng không ngắt; gõ dấu cách thường", "there is a no-break space; type a plain one")
-	hintBars        = hint("chỉ một dấu | giữa hai thứ tiếng", "one | only, between the two languages")
-	hintBarSpacing  = hint("một dấu cách ở mỗi bên của dấu |", "one blank on each side of the |")
+	hintHash        = hint("dấu # sau khoảng trắng đã cắt lời; đặt cả lời trong ngoặc kép", "a # after a space cut the text short; put the whole text in double quotes")
+	hintBarNoBreak  = hint("cạnh dấu | là khoảng trắng không ngắt; gõ dấu cách thường", "there is a no-break space next to the |; type an ordinary space")
+	hintNoBreak     = hint("có khoảng trắng không ngắt; gõ dấu cách thường", "there is a no-break space; type an ordinary space")
+	hintBars        = hint("chỉ một dấu | giữa hai thứ tiếng", "use only one |, between the two languages")
+	hintBarSpacing  = hint("một dấu cách ở mỗi bên của dấu |", "put one space on each side of the |")
 	hintLines       = hint("viết lời trên một dòng", "write the text on one line")
 	hintBracket     = hint("lời bắt đầu bằng [ hay { phải đặt trong ngoặc kép", "a text that begins with [ or { must be in double quotes")
-	hintSpecialMark = hint("lời bắt đầu bằng dấu đặc biệt phải đặt trong ngoặc kép", "a text that begins with a special mark must be in double quotes")
-	hintUnclosed    = hint("xem lại: mỗi dấu [ và { phải được đóng", "see that every [ and { is closed")
-	hintTab         = hint("thụt dòng bằng dấu cách, không dùng tab", "indent with blanks, not with tabs")
+	hintSpecialMark = hint("lời bắt đầu bằng dấu đặc biệt phải đặt trong ngoặc kép", "a text that begins with a special character must be in double quotes")
+	hintUnclosed    = hint("xem lại: mỗi dấu [ và { phải được đóng", "check that every [ and { is closed")
+	hintTab         = hint("thụt dòng bằng dấu cách, không dùng tab", "indent with spaces, not tabs")
 	hintUnquote     = hint("viết số không có ngoặc kép", "write the number without quotes")
 	hintBool        = hint("viết true hoặc false, không có ngoặc kép", "write true or false, without quotes")
 	hintSupplier    = hint("tệp của thủ tục ấy có lỗi; chạy lint trên tệp đó", "its own file has faults; lint that file")
@@ -48,12 +48,12 @@ func hintQuote(s string) i18n.Text {
 	q := `"` + s + `"`
 	switch strings.ToLower(s) {
 	case "y", "yes", "on", "true", "n", "no", "off", "false":
-		return hint("viết true hoặc false; nếu là chữ, viết "+q, "write true or false; if it is a word, "+q)
+		return hint("viết true hoặc false; nếu là chữ, viết "+q, "write true or false; if you mean the word, write "+q)
 	case "~", "null":
-		return hint("bỏ khóa này; nếu là chữ, viết "+q, "leave the key out; if it is a word, write "+q)
+		return hint("bỏ khóa này; nếu là chữ, viết "+q, "leave the key out; if you mean the word, write "+q)
 	}
 	if bare := strings.ReplaceAll(s, "_", ""); bare != s && isDecimal(bare) {
-		return hint("viết "+bare+"; nếu là chữ, viết "+q, "write "+bare+"; if it is a text, "+q)
+		return hint("viết "+bare+"; nếu là chữ, viết "+q, "write "+bare+"; if you mean text, write "+q)
 	}
 	q = `"` + excerpt(s) + `"`
 	return hint("viết "+q, "write "+q)

@@ -134,11 +134,11 @@ func limitHint(n *node) i18n.Text {
 	case n.splitByComma:
 		return hintComma
 	case n.kind == intNode:
-		return i18n.Textf("thiếu đơn vị; viết như «%s working days»", "the unit is missing; write as in «%s working days»", n.text)
+		return i18n.Textf("thiếu đơn vị; viết như «%s working days»", "the unit is missing; write it like «%s working days»", n.text)
 	case strings.Contains(s, "\u00a0"):
 		return hintNoBreak
 	case fraction.MatchString(s):
-		return hint("chỉ dùng số nguyên; nửa ngày làm việc là «4 working hours»", "whole numbers only; half a working day is «4 working hours»")
+		return hint("chỉ dùng số nguyên; nửa ngày làm việc là «4 working hours»", "use whole numbers only; half a working day is «4 working hours»")
 	case clockTime.MatchString(s):
 		m := clockTime.FindStringSubmatch(s)
 		return i18n.Textf("giờ viết như «%02s:%02s»", "write the time of day as «%02s:%02s»", m[1], m[2])

@@ -164,13 +164,13 @@ var sections = []section{
 	{procedureKeys(&procedure.Definition{}), "đầu tệp", "the top of the file"},
 	{legalKeys(&procedure.Legal{}), "legal", "legal"},
 	{documentKeys(&procedure.Document{}), "một giấy tờ của documents", "a document"},
-	{fieldKeys(&procedure.Field{}, ""), "một trường của data", "a field of data"},
+	{fieldKeys(&procedure.Field{}, ""), "một trường của data", "a field under data"},
 	{clockKeys(&procedure.ClockDef{}, ""), "một thời hạn của clocks", "a clock"},
 	{stateKeys(&procedure.StateDef{}, ""), "một trạng thái", "a state"},
 	{moveKeys(&procedure.MoveDef{}, ""), "một bước chuyển", "a move"},
-	{everywhereKeys(&procedure.MoveDef{}, ""), "một bước của everywhere", "a move of everywhere"},
+	{everywhereKeys(&procedure.MoveDef{}, ""), "một bước của everywhere", "a move under everywhere"},
 	{branchKeys(&procedure.BranchDef{}), "một nhánh của choose", "a branch of choose"},
-	{childKeys(&procedure.ChildDef{}, ""), "một hồ sơ con của opens", "a child of opens"},
+	{childKeys(&procedure.ChildDef{}, ""), "một hồ sơ con của opens", "a child case under opens"},
 	{loopPolicyKeys(&procedure.LoopPolicy{}), "loop_policy", "loop_policy"},
 }
 
@@ -189,7 +189,7 @@ func (r *reader) legal(n *node, path string) procedure.Legal {
 	var l procedure.Legal
 	legalKeys(&l).decode(r, n, path)
 	if l.To != 0 && l.To < l.From && !r.hasFault(path, path+".to") {
-		r.fault("C04", path+".to", "to", "ngày không trước from | a date not before from")
+		r.fault("C04", path+".to", "to", "ngày không trước from | a date no earlier than from")
 	}
 	return l
 }

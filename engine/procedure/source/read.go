@@ -22,8 +22,8 @@ const (
 
 // The expected values that C04 messages quote, as "Vietnamese | English".
 const (
-	wantMap       = "các cặp «khóa: giá trị» | pairs «key: value»"
-	wantProcedure = "tệp của một thủ tục, có open và states | the file of a procedure, with open and states"
+	wantMap       = "các cặp «khóa: giá trị» | «key: value» pairs"
+	wantProcedure = "tệp của một thủ tục, có open và states | a procedure file, with open and states"
 	wantList      = "danh sách | a list"
 	wantString    = "một lời | a text"
 	wantWord      = "một tên | a name"
@@ -40,9 +40,9 @@ const (
 	wantDays      = "các ngày trong tuần, như mon-fri hoặc sat | days of the week, such as mon-fri or sat"
 	wantHours     = "buổi làm việc trong ngoặc kép, như \"07:30-11:30\" | a session in quotes, such as \"07:30-11:30\""
 	wantSeason    = "mùa trong ngoặc kép, như \"04-16..10-15\" | a season in quotes, such as \"04-16..10-15\""
-	wantID        = "chữ thường không dấu, số, - và _, dài nhất 64 | lower-case letters, digits, - and _, at most 64"
+	wantID        = "chữ thường không dấu, số, - và _, dài nhất 64 | at most 64 lower-case letters, digits, - and _"
 	wantKey       = "khóa này | this key"
-	wantCounted   = "thời hạn đếm được, không phải until | a limit that counts, not until"
+	wantCounted   = "thời hạn đếm được, không phải until | a counted limit, not until"
 	wantBranches  = "danh sách nhánh | a list of branches"
 	wantGuard     = "điều kiện CEL trong ngoặc kép | a CEL condition in quotes"
 )

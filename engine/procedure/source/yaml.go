@@ -118,7 +118,7 @@ func positionAfter(before string) Position {
 // nesting are within bounds.
 func (r *reader) checkBounds(tokens token.Tokens) bool {
 	if len(tokens) > maxTokens {
-		r.faultAt(Position{1, 1}, "C04", "", strconv.Itoa(len(tokens)), "nhiều nhất 65536 từ và dấu | at most 65536 words and marks")
+		r.faultAt(Position{1, 1}, "C04", "", strconv.Itoa(len(tokens)), "nhiều nhất 65536 từ và dấu | at most 65536 words and symbols")
 		return false
 	}
 	var columns []int // of the open block collections
