@@ -154,7 +154,7 @@ func hasUnclosedBracket(s string) bool {
 func hintFor(d *procedure.Definition, f procedure.Fault, broken map[string]bool) i18n.Text {
 	switch {
 	case f.Code == "C03":
-		return didYouMean(f.Args[0], candidates(d, f.Path))
+		return didYouMean(f.Args[0], candidates(d, f))
 	case f.Code == "C04" && !strings.Contains(f.Args[1], " | "): // a list of the valid words
 		return didYouMean(f.Args[0], strings.Split(f.Args[1], ", "))
 	case f.Code == "C34" && broken[f.Args[0]]:
@@ -165,33 +165,23 @@ func hintFor(d *procedure.Definition, f procedure.Fault, broken map[string]bool)
 	return i18n.Text{}
 }
 
-// candidates returns the names that are valid at path. The key that decides this is the last
-// part of the path, or the one before it.
-func candidates(d *procedure.Definition, path string) []string {
-	keys := strings.Split(path, ".")
-	for _, key := range slices.Backward(keys[max(len(keys)-2, 0):]) {
-		if names, ok := namesUnder(d, key); ok {
-			return names
-		}
-	}
-	return nil
-}
-
-// namesUnder returns the names that are valid under key. It reports false if key holds no names.
-func namesUnder(d *procedure.Definition, key string) (names []string, ok bool) {
-	switch key {
-	case "to", "starts", "stops", "paused_in", "except":
+// candidates returns the names that would be valid where a C03 fault found an unknown one.
+func candidates(d *procedure.Definition, f procedure.Fault) (names []string) {
+	keys := strings.Split(f.Path, ".")
+	keys = keys[max(len(keys)-2, 0):] // the key, perhaps with the number of an item
+	switch f.Cause {
+	case "state":
 		for _, s := range d.States {
 			names = append(names, s.Name)
 		}
-	case "owner", "by", "at", "forward_to":
+	case "role":
 		for _, r := range d.Roles {
 			names = append(names, r.Name)
 		}
-		if key == "by" {
+		if slices.Contains(keys, "by") {
 			names = append(names, procedure.ByHolder, procedure.ByApplicant, procedure.ByParent)
 		}
-	case "not_by":
+	case "event":
 		for _, m := range d.Everywhere {
 			names = append(names, m.Event)
 		}
@@ -200,26 +190,24 @@ func namesUnder(d *procedure.Definition, key string) (names []string, ok bool) {
 				names = append(names, m.Event)
 			}
 		}
-	case "extends", "after":
+	case "clock":
 		for _, k := range d.Clocks {
 			names = append(names, k.Name)
 		}
-	case "needs", "with", "returns", "within":
-		for _, f := range d.Data {
-			names = append(names, f.Name)
+	case "need":
+		for _, p := range d.Documents {
+			names = append(names, p.Name)
 		}
-		if key != "within" {
-			for _, p := range d.Documents {
-				names = append(names, p.Name)
-			}
-		}
-		if key == "needs" {
+		if slices.Contains(keys, "needs") {
 			names = append(names, procedure.NeedReason, procedure.NeedLacks)
 		}
-	default:
-		return nil, false
+		fallthrough
+	case "field":
+		for _, field := range d.Data {
+			names = append(names, field.Name)
+		}
 	}
-	return names, true
+	return names
 }
 
 // didYouMean suggests the candidate nearest to an unknown name, if one is near enough.

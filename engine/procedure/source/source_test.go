@@ -2,6 +2,7 @@ package source
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 
@@ -103,6 +104,30 @@ func TestTheNearestNameIsNamed(t *testing.T) {
 	} {
 		if got := nearest(c.name, []string{"sign", "collect", "duty"}); got != c.want {
 			t.Errorf("%q: %q, want %q", c.name, got, c.want)
+		}
+	}
+}
+
+func TestAHintNamesSomethingOfTheKindThatIsMissing(t *testing.T) {
+	base := string(readFile(t, "../../../procedures/testdata/base.yaml"))
+	base = strings.Replace(base, "data:\n", "data:\n  visit_on: {type: date, title: Ngày | Date}\n", 1)
+	for _, c := range []struct{ old, misspelt, want string }{
+		{"after: expiry", "after: until vist_on", "visit_on"},
+		{"after: expiry", "after: until legl", ""}, // a clock is no field
+		{"after: expiry", "after: expiry of legl", "legal"},
+		{"within: 30 days", "within: [{when: floors > 2, within: 9 days}, until vist_on]", "visit_on"},
+		{"by: [applicant, desk]", "by: [aplicant, desk]", "applicant"},
+		{"owner: signer", "owner: aplicant", ""},
+		{"needs: reason,", "needs: reasn,", "reason"},
+	} {
+		_, _, faults := Procedure("base.yaml", []byte(strings.Replace(base, c.old, c.misspelt, 1)), nil)
+		var want i18n.Text
+		if c.want != "" {
+			want = hintDidYouMean(c.want)
+		}
+		i := slices.IndexFunc(faults, func(f Fault) bool { return f.Code == "C03" })
+		if i < 0 || faults[i].Hint != want {
+			t.Errorf("%s: want a C03 that suggests %q:\n%s", c.misspelt, c.want, formatFaults(faults))
 		}
 	}
 }
