@@ -7,32 +7,33 @@ import (
 	"github.com/motcua/motcua/engine/procedure"
 )
 
-// Events that no procedure declares: the built-in commands, then the engine's own.
+// Events that no procedure declares: the built-in commands, then the engine's own. Their
+// names are defined in package procedure, which reserves them.
 const (
 	EventOpen    = procedure.OpenEvent
-	EventClaim   = "claim"
-	EventRelease = "release"
-	EventAssign  = "assign"
-	EventForward = "forward"
-	EventNote    = "note"
-	EventResume  = "resume"
+	EventClaim   = procedure.ClaimEvent
+	EventRelease = procedure.ReleaseEvent
+	EventAssign  = procedure.AssignEvent
+	EventForward = procedure.ForwardEvent
+	EventNote    = procedure.NoteEvent
+	EventResume  = procedure.ResumeEvent
 	// EventHandBack rejects a paper that is not the one requested.
-	EventHandBack = "hand_back"
+	EventHandBack = procedure.HandBackEvent
 	// EventTakeBack undoes the last move shortly after it was made.
-	EventTakeBack = "take_back"
+	EventTakeBack = procedure.TakeBackEvent
 	// EventErase erases the personal values whose commitments are in Command.Documents.
-	EventErase = "erase"
+	EventErase = procedure.EraseEvent
 	// EventAnswer answers the finding in Command.Question.
-	EventAnswer = "answer_finding"
+	EventAnswer = procedure.AnswerEvent
 
 	// EventChildEnded delivers the end of a child to its parent.
-	EventChildEnded = "child_ended"
+	EventChildEnded = procedure.ChildEndedEvent
 	// EventParentEnded notifies a child that its parent has ended.
-	EventParentEnded = "parent_ended"
+	EventParentEnded = procedure.ParentEndedEvent
 	// EventChildNotified reports to an ended parent how a child reacted to its notice.
-	EventChildNotified = "child_told"
+	EventChildNotified = procedure.ChildNotifiedEvent
 	// EventRecompute is the event of a Recomputed entry. It is not a command.
-	EventRecompute = "recompute"
+	EventRecompute = procedure.RecomputeEvent
 )
 
 // Command is a request to change a case. Decide keeps no reference to it.

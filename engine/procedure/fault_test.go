@@ -97,6 +97,9 @@ C10 documents.reason
 C03 states.draft.moves.submit.needs.1 [draft_result]`},
 		{"a reserved role", func(d *Definition) { d.Roles = append(d.Roles, Named{"holder", t2("x")}) }, `C10 roles.holder`},
 		{"a reserved event", func(d *Definition) { d.moveDef("collect", "give_result").Event = "forward" }, `C10 states.collect.moves.forward`},
+		{"a notice to a child", func(d *Definition) { d.moveDef("collect", "give_result").Event = "parent_ended" }, `C10 states.collect.moves.parent_ended`},
+		{"a reply to a parent", func(d *Definition) { d.moveDef("collect", "give_result").Event = "child_told" }, `C10 states.collect.moves.child_told`},
+		{"a correction", func(d *Definition) { d.moveDef("collect", "give_result").Event = "recompute" }, `C10 states.collect.moves.recompute`},
 		{"a reserved clock", func(d *Definition) { d.Clocks[1].Name = "visit" }, `C10 clocks.visit`},
 		{"a child name used twice", func(d *Definition) {
 			s := d.stateDef("consult")

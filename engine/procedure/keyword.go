@@ -97,10 +97,30 @@ const (
 	NeedReason  = "reason"    // in needs: free text, always treated as personal
 	NeedLacks   = "lacks"     // in needs: the declared documents that are missing
 	VisitClock  = "visit"     // in extends: the limit of the current visit
-	OpenEvent   = "open"      // the event that opens a case
 )
 
-// reservedEvents are the built-in commands and the events that the engine records itself.
+// Events that no procedure declares: the built-in commands, then the engine's own. Package
+// casefile says what they do.
+const (
+	OpenEvent          = "open"
+	ClaimEvent         = "claim"
+	ReleaseEvent       = "release"
+	AssignEvent        = "assign"
+	ForwardEvent       = "forward"
+	NoteEvent          = "note"
+	ResumeEvent        = "resume"
+	HandBackEvent      = "hand_back"
+	TakeBackEvent      = "take_back"
+	EraseEvent         = "erase"
+	AnswerEvent        = "answer_finding"
+	ChildEndedEvent    = "child_ended"
+	ParentEndedEvent   = "parent_ended"
+	ChildNotifiedEvent = "child_told"
+	RecomputeEvent     = "recompute"
+)
+
+// reservedEvents are the names that no move may have.
 var reservedEvents = []string{
-	"answer_finding", "assign", "child_ended", "claim", "erase", "forward", "hand_back", "loop_policy", "note", OpenEvent, "release", "resume", "take_back",
+	OpenEvent, ClaimEvent, ReleaseEvent, AssignEvent, ForwardEvent, NoteEvent, ResumeEvent, HandBackEvent, TakeBackEvent,
+	EraseEvent, AnswerEvent, ChildEndedEvent, ParentEndedEvent, ChildNotifiedEvent, RecomputeEvent, "loop_policy",
 }
