@@ -457,3 +457,57 @@ func TestAFailedSummaryIsTriedAgain(t *testing.T) {
 		t.Errorf("%d cases counted, %d entries behind", n, o.Behind)
 	}
 }
+
+// corruptJournalStore is a store in which the journal of one case cannot be read.
+type corruptJournalStore struct {
+	store.Store
+	id uuid.UUID
+}
+
+func (s *corruptJournalStore) Journal(ctx context.Context, district string, id uuid.UUID, after int64) iter.Seq2[store.Record, error] {
+	if id != s.id {
+		return s.Store.Journal(ctx, district, id, after)
+	}
+	return func(yield func(store.Record, error) bool) {
+		yield(store.Record{Case: id, Seq: 1, Bytes: []byte("?")}, nil)
+	}
+}
+
+// A case with a corrupt journal is counted without findings, and tried again at the next
+// renewal, even if it has ended.
+func TestACorruptJournalHoldsBackNoSummary(t *testing.T) {
+	s := &corruptJournalStore{Store: memory.New(memory.Config{Virtual: true})}
+	c := newCity(t, s, nil)
+	broken, late := c.open("").Case, monday.AddDate(0, 0, 40)
+	c.do(broken, "withdraw", "applicant", late)
+	o := opening("")
+	o.At, o.Applicant = late, "" // so that it follows no case
+	if _, err := c.OpenCase(t.Context(), o); err != nil {
+		t.Fatal(err)
+	}
+	settle := func(after time.Duration, wantErr error, wantFound int64) {
+		t.Helper()
+		if err := s.Advance(t.Context(), late.Add(after)); err != nil {
+			t.Fatal(err)
+		}
+		if err := c.Settle(t.Context()); !errors.Is(err, wantErr) {
+			t.Errorf("after %s: %v, want %v", after, err, wantErr)
+		}
+		o, cases, _ := c.overview()
+		var found int64
+		for _, g := range o.Groups {
+			if len(g.Found) > 0 {
+				found += g.Cases
+			}
+		}
+		if cases != 2 || o.Behind != 0 || found != wantFound {
+			t.Errorf("after %s: %d cases counted, %d with findings, %d entries behind", after, cases, found, o.Behind)
+		}
+	}
+	s.id = uuid.MustParse(broken)
+	settle(0, engine.ErrCorrupt, 0)
+	settle(time.Minute, nil, 0)
+	settle(16*time.Minute, engine.ErrCorrupt, 0)
+	s.id = uuid.Nil
+	settle(32*time.Minute, nil, 1)
+}

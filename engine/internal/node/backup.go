@@ -532,10 +532,12 @@ func (c *copier) copySummaries(ctx context.Context, l *copiedLog) error {
 		return err
 	}
 	upTo := l.Log
-	rows := c.to.buildSummaries(ctx, state, slices.SortedFunc(maps.Keys(missing), compareIDs), c.result.At, func(_ uuid.UUID, err error) {
+	var errs errorList
+	rows, _ := c.to.buildSummaries(ctx, state, slices.SortedFunc(maps.Keys(missing), compareIDs), c.result.At, &errs)
+	if err := errs.join(); err != nil {
 		upTo = l.cursors[summaryReader] // queries read the cases after the cursor themselves
 		c.Log.WarnContext(ctx, "a case could not be summarised", "district", l.Name, "error", err)
-	})
+	}
 	return c.to.Store.Summarise(ctx, l.Name, summaryReader, 0, upTo, rows)
 }
 

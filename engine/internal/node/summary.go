@@ -56,10 +56,10 @@ func (n *Node) summarise(ctx context.Context, w *districtWorker, now time.Time) 
 		for _, rec := range slices.Backward(page) {
 			positions[rec.Case] = rec.Position
 		}
-		rows := n.buildSummaries(ctx, state, slices.SortedFunc(maps.Keys(positions), compareIDs), now, func(id uuid.UUID, err error) {
+		rows, failed := n.buildSummaries(ctx, state, slices.SortedFunc(maps.Keys(positions), compareIDs), now, &errs)
+		for _, id := range failed {
 			r.fail(positions[id])
-			errs.add(err)
-		})
+		}
 		to := max(r.value, r.reached())
 		return r.moved(to, n.Store.Summarise(ctx, w.district, r.name, r.value, to, rows))
 	})
@@ -85,7 +85,7 @@ func (n *Node) renewSummaries(ctx context.Context, state *register.State, now ti
 			return err
 		}
 		slices.SortFunc(ids, compareIDs)
-		rows := n.buildSummaries(ctx, state, ids, now, func(_ uuid.UUID, err error) { errs.add(err) })
+		rows, _ := n.buildSummaries(ctx, state, ids, now, errs) // failed cases stay outdated
 		if len(rows) == 0 {
 			break
 		}
@@ -134,21 +134,39 @@ func (n *Node) Unsummarised(ctx context.Context, district string) ([]uuid.UUID, 
 	return slices.SortedFunc(maps.Keys(cases), compareIDs), err
 }
 
-// buildSummaries builds the summaries of cases, in order. It calls failed for each case
-// that it cannot read.
+// buildSummaries builds the summaries of cases, in order, and returns the cases for which it
+// has none. Every failure is added to errs.
 func (n *Node) buildSummaries(
-	ctx context.Context, state *register.State, ids []uuid.UUID, now time.Time, failed func(uuid.UUID, error),
-) []store.Summary {
-	rows := make([]store.Summary, 0, len(ids))
+	ctx context.Context, state *register.State, ids []uuid.UUID, now time.Time, errs *errorList,
+) (rows []store.Summary, failed []uuid.UUID) {
+	rows = make([]store.Summary, 0, len(ids))
 	for _, id := range ids {
 		row, err := n.summaryOf(ctx, state, id, now)
 		if err != nil {
-			failed(id, fmt.Errorf("summary of case %s: %w", id, err))
+			errs.add(fmt.Errorf("summary of case %s: %w", id, err))
+		}
+		if errors.Is(err, store.ErrCorrupt) {
+			row, err = n.provisionalSummary(ctx, state, id, now)
+		}
+		if err != nil {
+			failed = append(failed, id)
 			continue
 		}
 		rows = append(rows, row)
 	}
-	return rows
+	return rows, failed
+}
+
+// provisionalSummary builds the summary of a case with a corrupt journal from its row, so that
+// the cursor can pass it. The summary lacks findings, and every renewal tries the journal again.
+func (n *Node) provisionalSummary(ctx context.Context, state *register.State, id uuid.UUID, now time.Time) (store.Summary, error) {
+	c, err := n.readCase(ctx, store.Key{District: state.District, Case: id})
+	if err != nil {
+		return store.Summary{}, err
+	}
+	row, err := baseSummary(state, c.Machine, c.Case, now)
+	row.RefreshAt = now.Add(renewalInterval)
+	return row, err
 }
 
 // summaryOf builds the summary of a case from its journal, as of an instant.
@@ -176,17 +194,20 @@ func (n *Node) summaryOf(ctx context.Context, state *register.State, id uuid.UUI
 		return store.Summary{}, err
 	}
 	found := finding.Find(state, h, false)
-	row, err := record.Summary(m, c)
-	if err != nil {
-		return row, err
-	}
-	row.Edition, row.Month = editionOf(state), state.LatestCalendar().Local(c.Opened).Format("2006-01")
+	row, err := baseSummary(state, m, c, now)
 	row.Found, row.AwaitsAnswerFrom = indicatorIDs(found), awaitedParties(state, h, found)
 	row.Settled, row.SettledLate = measure.SettledAt(h)
+	return row, err
+}
+
+// baseSummary returns the part of a summary that needs no history.
+func baseSummary(state *register.State, m *procedure.Machine, c *casefile.Case, now time.Time) (store.Summary, error) {
+	row, err := record.Summary(m, c)
+	row.Edition, row.Month = editionOf(state), state.LatestCalendar().Local(c.Opened).Format("2006-01")
 	if !c.Ended() {
 		row.RefreshAt, row.Late = now.Add(renewalInterval), lateAfter(m, c)
 	}
-	return row, nil
+	return row, err
 }
 
 // indicatorIDs returns the distinct indicators of findings, sorted and separated by spaces.
