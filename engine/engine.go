@@ -88,6 +88,7 @@ func (e *Engine) Advance(ctx context.Context, to time.Time) error {
 //
 // Engines that share a store divide the districts by leases, and take over from a dead engine
 // once its leases have run out. An error in one district or case is logged and stops no other.
+// While it lasts, it is logged again every quarter of an hour.
 func (e *Engine) Run(ctx context.Context) error {
 	var background sync.WaitGroup
 	defer background.Wait()

@@ -118,6 +118,28 @@ func TestOneCasesFaultStopsNoOther(t *testing.T) {
 	}
 }
 
+func TestALastingFailureDoesNotFloodTheLog(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		time.Sleep(time.Until(monday))
+		c := newCity(t, memory.New(memory.Config{}), nil)
+		id := now(c)
+		time.Sleep(time.Until(c.caseOf("ward", id).Due) + time.Minute)
+		var logged bytes.Buffer
+		e, err := engine.Open(t.Context(), engine.Config{
+			Store: &corruptCaseStore{Store: c.store, id: id}, Log: slog.New(slog.NewTextHandler(&logged, nil)),
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		stop := running(t, e)
+		time.Sleep(20 * time.Minute)
+		stop()
+		if n := strings.Count(logged.String(), "background work failed"); n != 2 {
+			t.Errorf("logged %d times in 20 minutes, want at once and after a quarter of an hour", n)
+		}
+	})
+}
+
 // corruptCaseStore is a store in which one case cannot be read.
 type corruptCaseStore struct {
 	store.Store

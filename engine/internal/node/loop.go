@@ -3,8 +3,10 @@ package node
 import (
 	"context"
 	"errors"
+	"maps"
 	"math"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -16,6 +18,8 @@ const (
 	roundPause = 20 * time.Millisecond
 	// maxBusyDistricts is how many districts are worked on at a time.
 	maxBusyDistricts = 8
+	// logRepeatInterval is how often a failure that lasts is logged. It is retried in every round.
+	logRepeatInterval = 15 * time.Minute
 )
 
 // Loop does the background work of all districts until ctx ends. Between rounds it sleeps
@@ -121,10 +125,22 @@ func (n *Node) workUnderLease(ctx context.Context, w *districtWorker) (again boo
 	switch {
 	case errors.Is(err, store.ErrFenced): // another node holds the lease now
 		w.fence = 0
-	case err != nil:
+	case err != nil && w.shouldLog(err):
 		n.logError(ctx, "background work failed", w.district, err)
 	}
 	return again
+}
+
+// shouldLog reports whether err holds a failure that was not logged lately, and counts it
+// as logged. Joined errors have a line each, in any order.
+func (w *districtWorker) shouldLog(err error) (isNew bool) {
+	maps.DeleteFunc(w.loggedAt, func(_ string, at time.Time) bool { return time.Since(at) >= logRepeatInterval })
+	for line := range strings.SplitSeq(err.Error(), "\n") {
+		if w.loggedAt[line].IsZero() {
+			w.loggedAt[line], isNew = time.Now(), true
+		}
+	}
+	return isNew
 }
 
 // work makes one pass over a district: it corrects open cases, fires timers, delivers

@@ -21,6 +21,7 @@ type districtWorker struct {
 
 	delivery, summary, correction reader
 	renewalTime, renewalEdition   cursor
+	loggedAt                      map[string]time.Time // by the text of a failure
 
 	// mu guards the rest, which the planning loop reads while the work is done.
 	mu           sync.Mutex
@@ -52,6 +53,7 @@ func (ws *districtWorkers) get(district string) *districtWorker {
 			correction:     reader{cursor: named(correctionReader)},
 			renewalTime:    named(renewalTimeCursor),
 			renewalEdition: named(renewalEditionCursor),
+			loggedAt:       map[string]time.Time{},
 		}
 		ws.byName[district] = w
 	}
