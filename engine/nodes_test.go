@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"iter"
+	"maps"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -154,6 +156,68 @@ func TestANodeThatLostItsLeaseWritesNothing(t *testing.T) {
 		}
 		if got := kinds(c.journal("ward", id)); got != "opened expired" {
 			t.Errorf("later: %s", got)
+		}
+	})
+}
+
+// refencingStore is a store that gives a new fence with every lease and one due case with
+// every page. It records the fences under which each case was read and written.
+type refencingStore struct {
+	store.Store
+
+	mu            sync.Mutex
+	fence         int64
+	read, written map[uuid.UUID]int64
+}
+
+func (s *refencingStore) Lease(context.Context, string, uuid.UUID, time.Duration) (int64, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.fence++
+	return s.fence, nil
+}
+
+func (s *refencingStore) Due(ctx context.Context, district string, after store.PageKey, now time.Time, _ int) ([]store.Row, store.PageKey, bool, error) {
+	time.Sleep(time.Millisecond) // long enough for the lease to need renewal
+	due, next, more, err := s.Store.Due(ctx, district, after, now, 1)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for i := range due {
+		s.read[due[i].Case] = s.fence
+	}
+	return due, next, more, err
+}
+
+func (s *refencingStore) Commit(ctx context.Context, changes []store.Change) ([]store.Outcome, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for i := range changes {
+		s.written[changes[i].Row.Case], changes[i].Fence = changes[i].Fence, 0
+	}
+	return s.Store.Commit(ctx, changes)
+}
+
+// A sweep renews its lease for the next page while the cases of the last are still being
+// settled. They must not read the fence that it writes.
+func TestASweepKeepsTheFenceOfEachPage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const cases = 20
+		time.Sleep(time.Until(monday))
+		c := newCity(t, memory.New(memory.Config{}), nil)
+		for range cases {
+			now(c)
+		}
+		time.Sleep(72 * time.Hour)
+		s := &refencingStore{Store: c.store, read: map[uuid.UUID]int64{}, written: map[uuid.UUID]int64{}}
+		e, err := engine.Open(t.Context(), engine.Config{Store: s, Lease: time.Millisecond})
+		if err != nil {
+			t.Fatal(err)
+		}
+		stop := running(t, e)
+		time.Sleep(time.Second)
+		stop()
+		if len(s.written) != cases || !maps.Equal(s.read, s.written) {
+			t.Errorf("read under %v,\nwritten under %v", s.read, s.written)
 		}
 	})
 }
