@@ -35,7 +35,7 @@ func (s *Store) List(ctx context.Context, q store.Query) ([]store.Row, error) {
 	}
 	return readDistrict(ctx, s, q.District, func(d *district) (rows []store.Row, _ error) {
 		ids := d.caseIDs(func(r *store.Row) bool {
-			return compareIDs(r.Case, q.After) > 0 && matches(q.Unit, r.Unit) && matches(q.Officer, r.Officer) && hasStatus(q.Status, r.Outcome)
+			return compareIDs(r.Case, q.After) > 0 && matches(q.Unit, r.Unit) && hasStatus(q.Status, r.Outcome)
 		})
 		for _, id := range truncate(ids, q.Limit) {
 			rows = append(rows, copyRow(d.cases[id].row))

@@ -165,8 +165,8 @@ func TestEveryReadUsesItsIndex(t *testing.T) {
 	}{
 		"sqlRegisterPage":     {"register_pkey", []any{district, 0, 5}},
 		"sqlCase":             {"cases_pkey", []any{district, id}},
-		"sqlCases":            {"cases_pkey", []any{district, id, 5, "o", 1}},
-		"sqlCasesOfUnit":      {"cases_unit", []any{district, id, 5, "o", 1, "u"}},
+		"sqlCases":            {"cases_pkey", []any{district, id, 5, 1}},
+		"sqlCasesOfUnit":      {"cases_unit", []any{district, id, 5, 1, "u"}},
 		"sqlCaseByNumber":     {"numbers_pkey", []any{district, "s", 5}},
 		"sqlFollowers":        {"cases_follows", []any{district, id}},
 		"sqlDue":              {"cases_sweep", []any{district, at, id, at.Add(time.Hour), 5}},

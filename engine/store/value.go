@@ -20,7 +20,6 @@ type District struct {
 type Query struct {
 	District string
 	Unit     string
-	Officer  string
 	Status   Status
 	// After is the last case id of the previous page, or uuid.Nil.
 	After uuid.UUID

@@ -85,7 +85,7 @@ func (r *Reader) List(ctx context.Context, q store.Query) ([]store.Row, error) {
 	if err := store.CheckLimit(q.Limit); err != nil {
 		return nil, err
 	}
-	statement, args := sqlCases, []any{DistrictID(q.District), q.After[:], q.Limit, q.Officer, int(q.Status)}
+	statement, args := sqlCases, []any{DistrictID(q.District), q.After[:], q.Limit, int(q.Status)}
 	if q.Unit != "" {
 		statement, args = sqlCasesOfUnit, append(args, q.Unit)
 	}

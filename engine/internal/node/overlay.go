@@ -240,8 +240,7 @@ func (s *Overlay) changedRows(q *store.Query, after, upTo uuid.UUID) (rows []sto
 }
 
 func matches(q *store.Query, r *store.Row) bool {
-	return (q.Unit == "" || q.Unit == r.Unit) && (q.Officer == "" || q.Officer == r.Officer) &&
-		(q.Status == store.AnyStatus || (q.Status == store.Ended) == (r.Outcome != ""))
+	return (q.Unit == "" || q.Unit == r.Unit) && (q.Status == store.AnyStatus || (q.Status == store.Ended) == (r.Outcome != ""))
 }
 
 // Followers implements [store.Cases].

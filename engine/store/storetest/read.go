@@ -139,14 +139,13 @@ func checkList(t testing.TB, s store.Store) {
 		q    store.Query
 		keep func(r store.Row) bool
 	}{
-		"all":                {store.Query{}, func(store.Row) bool { return true }},
-		"unit":               {store.Query{Unit: "u3"}, func(r store.Row) bool { return r.Unit == "u3" }},
-		"officer":            {store.Query{Officer: "lan"}, func(r store.Row) bool { return r.Officer == "lan" }},
-		"open":               {store.Query{Status: store.Open}, func(r store.Row) bool { return r.Outcome == "" }},
-		"ended":              {store.Query{Status: store.Ended}, func(r store.Row) bool { return r.Outcome != "" }},
-		"ended of a unit":    {store.Query{Status: store.Ended, Unit: "u0"}, func(r store.Row) bool { return r.Outcome != "" && r.Unit == "u0" }},
-		"nothing":            {store.Query{Officer: "none"}, func(store.Row) bool { return false }},
-		"open of an officer": {store.Query{Status: store.Open, Officer: "minh"}, func(r store.Row) bool { return r.Outcome == "" && r.Officer == "minh" }},
+		"all":             {store.Query{}, func(store.Row) bool { return true }},
+		"unit":            {store.Query{Unit: "u3"}, func(r store.Row) bool { return r.Unit == "u3" }},
+		"open":            {store.Query{Status: store.Open}, func(r store.Row) bool { return r.Outcome == "" }},
+		"ended":           {store.Query{Status: store.Ended}, func(r store.Row) bool { return r.Outcome != "" }},
+		"ended of a unit": {store.Query{Status: store.Ended, Unit: "u0"}, func(r store.Row) bool { return r.Outcome != "" && r.Unit == "u0" }},
+		"nothing":         {store.Query{Unit: "none"}, func(store.Row) bool { return false }},
+		"open of a unit":  {store.Query{Status: store.Open, Unit: "u1"}, func(r store.Row) bool { return r.Outcome == "" && r.Unit == "u1" }},
 	} {
 		var want []store.Row
 		for _, r := range rows {
