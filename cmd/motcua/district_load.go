@@ -102,6 +102,10 @@ func (s *session) loadDistricts(ctx context.Context, f districtFiles, by, at str
 	if _, err := s.Publish(ctx, f.lookup, f.procedures...); err != nil {
 		return err
 	}
+	loading := map[string]bool{}
+	for _, d := range f.districts {
+		loading[source.District(d.Name, d.Text).District] = true
+	}
 	for _, d := range f.districts {
 		var l engine.LoadResult
 		var err error
@@ -113,6 +117,7 @@ func (s *session) loadDistricts(ctx context.Context, f districtFiles, by, at str
 		if err != nil {
 			return err
 		}
+		l.Warnings = slices.DeleteFunc(l.Warnings, func(w source.Fault) bool { return loading[w.MissingDistrict()] })
 		for _, w := range l.Warnings {
 			fmt.Fprintln(s.app.Err, w.In(s.app.Lang))
 		}

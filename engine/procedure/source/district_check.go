@@ -69,10 +69,6 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 	}
 	c.checkSuccessors(f.District, c.current)
 	c.checkContinued(inForce)
-	c.checkForeignUnits("roles", f.Roles, inForce)
-	for _, p := range f.Procedures {
-		c.checkForeignUnits(pathOf(&p)+".roles", p.Roles, inForce)
-	}
 	c.checkDependencies(procedures)
 	c.checkRoleNames()
 	if r.faults.ErrorCount() == 0 { // otherwise these checks would repeat an earlier fault
@@ -80,6 +76,10 @@ func (d DistrictFile) Check(procedures ProcedureLookup, inForce DistrictLookup, 
 			if m, _ := procedures(f.Procedures[i].Name, f.Procedures[i].Version); m != nil {
 				c.checkStaffing(&f.Procedures[i], m)
 			}
+		}
+		c.checkForeignUnits("roles", f.Roles, inForce)
+		for _, p := range f.Procedures {
+			c.checkForeignUnits(pathOf(&p)+".roles", p.Roles, inForce)
 		}
 	}
 	return r.faults.sorted()
@@ -146,8 +146,18 @@ func (c *districtCheck) checkBindings(p *organisation.Procedure, m *procedure.Ma
 	}
 }
 
-// checkForeignUnits warns about bindings to a unit that another district does not have. This
-// is not an error, because that district's file may be loaded next.
+// MissingDistrict returns the district that f warns is not loaded, or "" for any other fault.
+func (f Fault) MissingDistrict() string {
+	if f.Cause != causeMissingDistrict {
+		return ""
+	}
+	return f.Args[0]
+}
+
+const causeMissingDistrict = "missing district"
+
+// checkForeignUnits warns about bindings to a district that is not loaded, or to a unit that it
+// does not have. Neither is an error, because that district's file may be loaded next.
 func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.Binding, inForce DistrictLookup) {
 	for _, b := range bindings {
 		for _, bound := range b.Units {
@@ -156,6 +166,12 @@ func (c *districtCheck) checkForeignUnits(path string, bindings []organisation.B
 				continue
 			}
 			other, _ := inForce(district)
+			isReported := slices.ContainsFunc(c.faults, func(f Fault) bool { return f.MissingDistrict() == district })
+			if other == nil && district != c.file.District && !isReported {
+				f := c.report(path+"."+b.Role, "địa phương «%s» chưa được nạp nên chưa ai ở đó đảm nhiệm vai trò này; nạp tệp của nơi đó, hoặc sửa tên",
+					"district «%s» is not loaded, so nobody there has this role yet; load its file, or correct the name", excerpt(district))
+				f.Warning, f.Cause, f.Args = true, causeMissingDistrict, []string{district}
+			}
 			if other == nil || other.Unit(other.CurrentUnit(unit)) != nil {
 				continue
 			}
