@@ -58,9 +58,10 @@ func (e *Engine) Load(ctx context.Context, name string, file []byte, local Looku
 	return e.LoadAs(ctx, register.CommandLine, name, file, local)
 }
 
-// LoadAs is [Engine.Load] with the officer by as the author. That is an officer of the
-// district, before or after the change, or "district:officer" of another; anyone else
-// gives an ErrInvalid. Package access decides whether they have the right.
+// LoadAs is [Engine.Load] with the officer by as the author. That is someone who serves in
+// the ward before the change, or "district:officer" of another district. The first file of a
+// ward may name any of its officers. Anyone else gives an ErrInvalid. Package access decides
+// whether they have the right.
 func (e *Engine) LoadAs(ctx context.Context, by, name string, file []byte, local Lookup) (LoadResult, error) {
 	now, err := e.Now(ctx)
 	if err != nil {
@@ -117,7 +118,7 @@ func (e *Engine) load(ctx context.Context, opts loadOptions, name string, file [
 	if err := faults.Err(); err != nil {
 		return LoadResult{}, publishError(err)
 	}
-	if by := opts.by; by != register.CommandLine && !opts.planned && !f.HasOfficer(by) && !orgs.serves(f.District, by) {
+	if by := opts.by; by != register.CommandLine && !opts.planned && !orgs.maySign(f, by) {
 		if opts.by, err = e.Resolve(ctx, NounOfficer, Scope{District: f.District}, by); err != nil || !orgs.serves(f.District, opts.by) {
 			title := e.districtTitle(ctx, f.District)
 			return LoadResult{}, newError(ErrInvalid, "không có công chức «"+by+"» ở "+title.VI, "no officer «"+by+"» in "+title.EN)

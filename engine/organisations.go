@@ -47,6 +47,17 @@ func (o *organisations) serves(district, officer string) bool {
 	return org != nil && org.IsServing(officer)
 }
 
+// maySign reports whether an officer can be the author of a file. They must serve before it
+// is loaded, unless it is the first file of its ward.
+func (o *organisations) maySign(file *organisation.File, officer string) bool {
+	continued := o.allContinued(file)
+	if len(continued) == 0 && o.find(file.District) == nil && file.HasOfficer(officer) {
+		return true
+	}
+	return o.serves(file.District, officer) ||
+		file.HasOfficer(officer) && slices.ContainsFunc(continued, func(log string) bool { return o.serves(log, officer) })
+}
+
 // hasOfficer reports whether a district lists an officer, with or without a role.
 func (o *organisations) hasOfficer(district, officer string) bool {
 	org := o.find(district)

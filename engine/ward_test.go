@@ -58,6 +58,24 @@ func TestAMergerBrokenOffIsCarriedOn(t *testing.T) {
 	c.checkAudit()
 }
 
+func TestTheAuthorOfAFileServedBeforeIt(t *testing.T) {
+	c := virtualCity(t)
+	load := func(by, file string, want error) {
+		t.Helper()
+		if _, err := c.LoadAs(t.Context(), by, "district.yaml", []byte(file), nil); !errors.Is(err, want) {
+			t.Errorf("as %s: %v, want %v", by, err, want)
+		}
+	}
+	withHoa := func(file string) string { return strings.Replace(file, "an: [desk]", "hoa: [desk], an: [desk]", 1) }
+	load("hoa", withHoa(ward), engine.ErrInvalid) // a newcomer
+	load("an", withHoa(ward), nil)
+	load("hoa", ward, nil) // she signs her own leaving
+	load("hoa", withHoa(ward), engine.ErrInvalid)
+	load("hoa", withHoa(merged), engine.ErrInvalid)
+	load("an", withHoa(merged), nil)
+	load("hoa", strings.Replace(withHoa(ward), "district: ward", "district: new", 1), nil) // nobody served there before
+}
+
 func TestAProcedureWithOpenCasesIsMissed(t *testing.T) {
 	c := virtualCity(t)
 	c.open("")
