@@ -235,3 +235,27 @@ func TestWeakPasswordsAreRefused(t *testing.T) {
 		}
 	}
 }
+
+// The administrator of a continued district could have set a password for any id, also for
+// one that belongs to someone else in the new ward.
+func TestAPasswordDoesNotFollowAMerger(t *testing.T) {
+	o := newOffice(t)
+	o.accept("binh", "")
+	in := access.Credentials{Login: "binh", Password: password}
+	session, _, err := o.SignIn(t.Context(), in)
+	must(t, err)
+	o.load(replaced(ward, "district: ward", "district: merged\ncontinues: [ward]"))
+	for _, in.District = range []string{"", "ward", "merged"} {
+		o.refused(access.ErrUnauthenticated, in)
+	}
+	who, err := o.AuthenticateSession(t.Context(), session)
+	must(t, err)
+	must(t, o.Authorise(t.Context(), who, access.CaseList, access.Target{District: "merged"}))
+
+	invitation, _, err := o.Invite(t.Context(), "merged", "binh", access.Identity{})
+	must(t, err)
+	_, err = o.SetPassword(t.Context(), invitation, password, "")
+	must(t, err)
+	_, _, err = o.SignIn(t.Context(), in)
+	must(t, err)
+}
