@@ -57,6 +57,9 @@ func (req *request) renderReception(status int, notice *banner, open *moveForm) 
 	if err != nil {
 		return err
 	}
+	if warning := view.ExpiryWarning(m, req.home.Calendar.DateOf(req.now)); notice == nil && !warning.IsZero() {
+		p.Notice = &banner{Text: warning.In(req.lang) + ".", IsError: true}
+	}
 	p.Fee, p.IssuesReceipt = m.Fee.In(req.lang), receiptEvent(m) != "" || issuesReceipt(m.Open)
 	if p.CommandID, err = req.NewID(req.ctx()); err != nil {
 		return err

@@ -769,3 +769,13 @@ func TestAFigureOpensAllItsCases(t *testing.T) {
 	p.expect(p.get("chi", link(first.text, `href="([^"]+)" rel="next"`)), 200, "<b>22 hồ sơ</b>")
 	p.expect(p.get("chi", link(city.text, `href="([^"]+between=[^"]+)"`)), 200, "<b>1 hồ sơ</b>", "Trần Thị Nở")
 }
+
+func TestReceptionWarnsOfAVersionThatNoLongerApplies(t *testing.T) {
+	p := newFixtureWith(t, strings.Replace(permit, "legal: {basis:", `legal: {to: "2026-11-16", basis:`, 1))
+	const form, warning = "/reception?procedure=permit", "chỉ áp dụng cho hồ sơ tiếp nhận đến hết ngày 16/11/2026"
+	if strings.Contains(p.get("an", form).text, warning) {
+		t.Error("a warning on the last day")
+	}
+	p.check(p.Advance(t.Context(), monday.AddDate(0, 0, 1)))
+	p.expect(p.get("an", form), http.StatusOK, warning)
+}

@@ -4,8 +4,10 @@ import (
 	"context"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/casefile"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure"
 )
 
 // Answer is the result of a command: its entry, and the case right after it.
@@ -30,7 +32,24 @@ func ShowAnswer(ctx context.Context, eng *engine.Engine, lang i18n.Lang, a *engi
 		v.Notice = orNull(i18n.Text{VI: "Bản sao lưu có từ trước vẫn còn dữ liệu này; xóa hoặc thay cả các bản ấy",
 			EN: "Copies made before still have it; delete or replace them, too"}.In(lang))
 	}
+	if a.Entry.Kind == casefile.Opened && err == nil {
+		var m *procedure.Machine
+		if m, _, err = eng.Procedure(ctx, c.Procedure, c.Version); err == nil {
+			v.Notice = orNull(ExpiryWarning(m, calendar.DateOf(c.Offset.Local(c.Opened).Date())).In(lang))
+		}
+	}
 	return v, err
+}
+
+// ExpiryWarning returns the warning for a case that is opened on a date after the last one of
+// its procedure version, or the zero Text.
+func ExpiryWarning(m *procedure.Machine, on calendar.Date) i18n.Text {
+	if m.Legal.To == 0 || on <= m.Legal.To {
+		return i18n.Text{}
+	}
+	return i18n.Textf("Phiên bản %d của thủ tục này chỉ áp dụng cho hồ sơ tiếp nhận đến hết ngày %s; đề nghị quản trị viên nạp phiên bản tiếp theo",
+		"Version %d of this procedure applies only to cases received until %s; ask an administrator to load the next version",
+		m.Version, formatDate(m.Legal.To))
 }
 
 // Text confirms the command and summarises the case.
