@@ -39,6 +39,7 @@ type cityPage struct {
 	Districts         []string
 	Rows              []progressRow
 	Pairs             []unitPair
+	OmitsWatched      bool // there are too many districts to count dossiers of official systems
 	Wall              bool // for a wall screen, which reloads the page
 }
 
@@ -88,6 +89,7 @@ func (req *request) showCity() error {
 	cb := req.newCityBuilder()
 	cb.countWatched = len(names) <= maxColumns
 	cb.page = cityPage{layout: req.newLayout(req.say("Điều hành", "Overview"), "/city"), Wall: req.r.URL.Query().Has("wall")}
+	cb.page.OmitsWatched = !cb.countWatched
 	counts := make([]lateCount, len(sums))
 	for i := range sums {
 		if counts[i], err = cb.addTotals(&sums[i]); err != nil {

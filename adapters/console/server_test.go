@@ -500,6 +500,11 @@ func TestCityOfManyDistricts(t *testing.T) {
 	p.check(p.Settle(t.Context()))
 	page := p.get("dung", "/city")
 	p.expect(page, 200, "10 hồ sơ đang trễ", `<th scope="col">Xã A</th><th scope="col">Xã xa-e</th><th scope="col">Xã xa-c</th><th scope="col">Xã xa-f</th></tr>`)
+	const notCounted = "không tính hồ sơ của hệ thống chính thức"
+	p.expect(page, 200, notCounted)
+	if strings.Contains(p.get("an", "/city").text, notCounted) {
+		t.Error("the overview of one district claims to leave out watched dossiers")
+	}
 	first, _, _ := strings.Cut(page.text[strings.Index(page.text, "<ol>"):], "</li>")
 	if !strings.Contains(first, "Xã xa-g. ") {
 		t.Errorf("what to ask about begins with %s", first)
