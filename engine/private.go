@@ -22,6 +22,11 @@ import (
 func (e *Engine) Erase(ctx context.Context, cmd Command, field string) (Answer, error) {
 	cmd.Event, cmd.Lacks = casefile.EventErase, []string{field}
 	r, err := e.newRequest(ctx, cmd, nil)
+	if refused, ok := errors.AsType[*RefusedError](err); ok && refused.Refusal.Code == casefile.CodeWatched {
+		refused.Refusal.Reason = bilingual(
+			`dữ liệu của hồ sơ này lấy từ các danh sách; để xóa họ tên hoặc điện thoại, đọc lại các danh sách ấy bằng case watch với --column "TIÊU ĐỀ=none"`,
+			`this dossier's values come from lists; to remove names or telephone numbers, read the same lists again with case watch and --column "HEADING=none"`)
+	}
 	if err != nil {
 		return Answer{}, err
 	}
