@@ -17,8 +17,8 @@ import (
 )
 
 func benchCmd(a *cli.App) *cobra.Command {
-	var o bench.Options
-	var stores, districts, callers string
+	o := bench.Options{Time: time.Second, Rounds: 3, Cases: 9000, Program: "motcua", Pending: 1_000_000, Storm: 100_000, Events: 500_000}
+	stores, districts, callers := "sqlite,postgres", "1,20,200", "1,16,64,256"
 	var timers bool
 	c := &cobra.Command{
 		Use:   "bench",
@@ -39,24 +39,24 @@ With --city only motcua serve on that city is measured, by 4 callers, unless --d
 			"  motcua-lab bench --city 6000000 --steady 1m --program ./motcua",
 		Args: cobra.NoArgs,
 	}
-	f := c.Flags()
-	f.StringVar(&stores, "store", "sqlite,postgres", a.Say("đo trên: sqlite, postgres", "measure on: sqlite, postgres"))
-	f.StringVar(&districts, "districts", "1,20,200", a.Say("trải việc lên bấy nhiêu địa phương", "spread the load over so many districts"))
-	f.StringVar(&callers, "callers", "1,16,64,256", a.Say("bấy nhiêu người gọi cùng lúc", "so many callers at a time"))
-	f.DurationVar(&o.Time, "time", time.Second, a.Say("mỗi bên đo bao lâu trong một vòng", "how long each contender runs in a round"))
-	f.IntVar(&o.Rounds, "rounds", 3, a.Say("số vòng", "rounds"))
-	f.IntVar(&o.Cases, "cases", 9000, a.Say("số hồ sơ được chuyển", "cases that are moved"))
-	f.IntVar(&o.History, "history", 0, a.Say("trước đó ghi bấy nhiêu mục nhật ký của hồ sơ đã xong", "write so many journal entries of closed cases first"))
-	f.IntVar(&o.City, "city", 0, a.Say("đo motcua serve trên một thành phố 120 địa phương có bấy nhiêu hồ sơ cũ; 0: không đo",
-		"measure motcua serve on a city of 120 districts with so many cases of the past; 0: not"))
-	f.StringVar(&o.Program, "program", "motcua", a.Say("chương trình motcua để chạy (với --city)", "the motcua that is started (with --city)"))
-	f.DurationVar(&o.Steady, "steady", 0, a.Say("rồi cho máy chủ ấy làm việc bấy lâu, theo dõi bộ nhớ (với --city)",
-		"then keep that server at work for so long, and watch its memory (with --city)"))
-	f.BoolVar(&timers, "timers", false, a.Say("đo cả hạn giờ", "measure timers, too"))
-	f.IntVar(&o.Pending, "pending", 1_000_000, a.Say("hồ sơ đang chờ hạn xa (với --timers)", "cases waiting for an instant far away (with --timers)"))
-	f.IntVar(&o.Storm, "storm", 100_000, a.Say("hồ sơ đến hạn cùng lúc (với --timers)", "cases due at one instant (with --timers)"))
-	f.IntVar(&o.Events, "events", 500_000, a.Say("đo việc đọc nhật ký ngoài dài bấy nhiêu sự kiện, và nhật ký của ta; 0: không đo",
-		"measure the reading of a foreign log of so many events, and of our journals; 0: not"))
+	f := a.Flags(c)
+	f.Add(&stores, "--store NAME,...", "đo trên: sqlite, postgres", "measure on: sqlite, postgres")
+	f.Add(&districts, "--districts N,...", "trải việc lên bấy nhiêu địa phương", "spread the load over so many districts")
+	f.Add(&callers, "--callers N,...", "bấy nhiêu người gọi cùng lúc", "so many callers at a time")
+	f.Add(&o.Time, "--time DURATION", "mỗi bên đo bao lâu trong một vòng", "how long each contender runs in a round")
+	f.Add(&o.Rounds, "--rounds N", "số vòng", "rounds")
+	f.Add(&o.Cases, "--cases N", "số hồ sơ được chuyển", "cases that are moved")
+	f.Add(&o.History, "--history N", "trước đó ghi bấy nhiêu mục nhật ký của hồ sơ đã xong", "write so many journal entries of closed cases first")
+	f.Add(&o.City, "--city N", "đo motcua serve trên một thành phố 120 địa phương có bấy nhiêu hồ sơ cũ; 0: không đo",
+		"measure motcua serve on a city of 120 districts with so many cases of the past; 0: not")
+	f.Add(&o.Program, "--program FILE", "chương trình motcua để chạy (với --city)", "the motcua that is started (with --city)")
+	f.Add(&o.Steady, "--steady DURATION", "rồi cho máy chủ ấy làm việc bấy lâu, theo dõi bộ nhớ (với --city)",
+		"then keep that server at work for so long, and watch its memory (with --city)")
+	f.Add(&timers, "--timers", "đo cả hạn giờ", "measure timers, too")
+	f.Add(&o.Pending, "--pending N", "hồ sơ đang chờ hạn xa (với --timers)", "cases waiting for an instant far away (with --timers)")
+	f.Add(&o.Storm, "--storm N", "hồ sơ đến hạn cùng lúc (với --timers)", "cases due at one instant (with --timers)")
+	f.Add(&o.Events, "--events N", "đo việc đọc nhật ký ngoài dài bấy nhiêu sự kiện, và nhật ký của ta; 0: không đo",
+		"measure the reading of a foreign log of so many events, and of our journals; 0: not")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		var err error
 		given := c.Flags().Changed

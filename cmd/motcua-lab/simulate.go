@@ -37,7 +37,7 @@ type simulate struct {
 const minControlRate = 20
 
 func simulateCmd(a *cli.App) *cobra.Command {
-	s := &simulate{a: a}
+	s := &simulate{a: a, seed: 1, weeks: 8, daily: 6, rate: 20, runs: 1}
 	c := &cobra.Command{
 		Use: "simulate",
 		Short: a.Say("Một thành phố với các tình huống chậm, chuyển lòng vòng mô phỏng, và phát hiện được bao nhiêu",
@@ -55,16 +55,16 @@ It runs in memory; with --db (still empty) it is kept there to be looked at.`),
 			"  motcua-lab simulate --seed 7 --db city.db && motcua report --db city.db",
 		Args: cobra.NoArgs,
 	}
-	f := c.Flags()
-	f.Uint64Var(&s.seed, "seed", 1, a.Say("mã khởi tạo: chọn câu chuyện", "chooses the story"))
-	f.IntVar(&s.weeks, "weeks", 8, a.Say("số tuần làm việc", "weeks of work"))
-	f.IntVar(&s.daily, "daily", 6, a.Say("số hồ sơ mỗi địa phương nhận mỗi ngày, trung bình", "cases that a district gets a day, on average"))
-	f.IntVar(&s.rate, "rate", 20, a.Say("trong một trăm hồ sơ, bấy nhiêu hồ sơ có người làm sai; 0: ai cũng làm đúng",
-		"in how many of a hundred cases somebody misbehaves; 0: everybody is honest"))
-	f.StringVar(&s.only, "only", "", a.Say("chỉ điều mà một chỉ số tìm", "only what one indicator looks for"))
-	f.BoolVar(&s.score, "score", false, a.Say("so điều đã làm với điều phát hiện được", "compare what was done with what was found"))
-	f.IntVar(&s.runs, "runs", 1, a.Say("chạy bấy nhiêu mã khởi tạo liền nhau, cộng lại (với --score)", "so many seeds in a row, added up (with --score)"))
-	f.StringVar(&s.labelsFile, "labels", "", a.Say("ghi điều đã làm vào TỆP, mỗi dòng một đối tượng JSON", "write what was done to FILE, one JSON object a line"))
+	f := a.Flags(c)
+	f.Add(&s.seed, "--seed N", "mã khởi tạo: chọn câu chuyện", "chooses the story")
+	f.Range(&s.weeks, 2, 52, "--weeks N", "số tuần làm việc", "weeks of work")
+	f.Range(&s.daily, 1, 100, "--daily N", "số hồ sơ mỗi địa phương nhận mỗi ngày, trung bình", "cases that a district gets a day, on average")
+	f.Range(&s.rate, 0, 50, "--rate N", "trong một trăm hồ sơ, bấy nhiêu hồ sơ có người làm sai; 0: ai cũng làm đúng",
+		"in how many of a hundred cases somebody misbehaves; 0: everybody is honest")
+	f.Add(&s.only, "--only INDICATOR", "chỉ điều mà một chỉ số tìm", "only what one indicator looks for")
+	f.Add(&s.score, "--score", "so điều đã làm với điều phát hiện được", "compare what was done with what was found")
+	f.Range(&s.runs, 1, 1000, "--runs N", "chạy bấy nhiêu mã khởi tạo liền nhau, cộng lại (với --score)", "so many seeds in a row, added up (with --score)")
+	f.Add(&s.labelsFile, "--labels FILE", "ghi điều đã làm vào TỆP, mỗi dòng một đối tượng JSON", "write what was done to FILE, one JSON object a line")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		s.keep = c.Flags().Changed("db")
 		if err := s.check(); err != nil {
@@ -88,14 +88,6 @@ func (s *simulate) check() (err error) {
 	}
 	known := scorableIndicators(s.framework)
 	switch {
-	case s.weeks < 2 || s.weeks > 52:
-		return cli.OutOfRange("--weeks", 2, 52)
-	case s.rate < 0 || s.rate > 50:
-		return cli.OutOfRange("--rate", 0, 50)
-	case s.daily < 1 || s.daily > 100:
-		return cli.OutOfRange("--daily", 1, 100)
-	case s.runs < 1 || s.runs > 1000:
-		return cli.OutOfRange("--runs", 1, 1000)
 	case s.runs > 1 && (!s.score || s.keep):
 		return cli.BadInput("--runs nhiều hơn 1 chỉ đi với --score, không đi với --db",
 			"--runs above 1 goes with --score, and not with --db")

@@ -25,7 +25,7 @@ type auditExport struct {
 }
 
 func auditExportCmd(a *app) *cobra.Command {
-	x := &auditExport{app: a}
+	x := &auditExport{app: a, format: "xes", out: "-"}
 	c := &cobra.Command{
 		Use:   "export",
 		Short: a.Say("Ghi nhật ký thành XES hoặc OCEL 2.0 cho công cụ khai phá quy trình", "Write the journal as XES or OCEL 2.0, for tools of process mining"),
@@ -40,16 +40,13 @@ Names of units and officers begin with their district. Activities are named afte
 		Example: "  motcua audit export --out city.xes.gz\n  motcua audit export --format ocel --district phuong-hoan-kiem --out ward.json",
 		Args:    cobra.NoArgs,
 	}
-	f := c.Flags()
-	f.StringVar(&x.format, "format", "xes", a.Say("xes hoặc ocel", "xes or ocel"))
-	f.StringVar(&x.out, "out", "-", a.Say("ghi vào TỆP; - là đầu ra chuẩn", "write to FILE; - is standard output"))
-	f.StringVar(&x.only.district, "district", "", a.Say("chỉ của địa phương này", "of this district only"))
-	f.StringVar(&x.only.id, "case", "", a.Say("chỉ hồ sơ này", "this case only"))
-	cli.Complete(c, "format", "xes", "ocel")
+	f := a.Flags(c)
+	f.Choice(&x.format, "--format xes|ocel", "xes hoặc ocel", "xes or ocel")
+	f.Add(&x.out, "--out FILE", "ghi vào TỆP; - là đầu ra chuẩn", "write to FILE; - is standard output")
+	f.Add(&x.only.district, "--district DISTRICT", "chỉ của địa phương này", "of this district only")
+	f.Add(&x.only.id, "--case CASE", "chỉ hồ sơ này", "this case only")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		switch {
-		case x.format != "xes" && x.format != "ocel":
-			return cli.BadInput("--format phải là xes hoặc ocel", "--format must be xes or ocel")
 		case x.out == "":
 			return cli.BadInput("--out cần tên tệp, hoặc -", "--out needs the name of a file, or -")
 		case a.JSON && x.out == "-" && x.format == "xes":

@@ -13,7 +13,7 @@ import (
 func backupCmd(a *app) *cobra.Command {
 	var forAudit bool
 	c := &cobra.Command{
-		Use:   a.Say("backup TỆP", "backup FILE"),
+		Use:   "backup FILE",
 		Short: a.Say("Sao lưu toàn bộ cơ sở dữ liệu vào một tệp", "Copy the whole database to a file"),
 		Long: a.Say(`Sao lưu toàn bộ cơ sở dữ liệu (SQLite hay PostgreSQL) vào một tệp SQLite, trong khi mọi người vẫn làm việc. Tệp được đọc lại để kiểm tra,
 rồi mới mang tên TỆP: có thì nguyên vẹn, không thì không có. Bản sao cũ cùng tên được thay, trừ khi bản cũ đầy đủ còn bản mới chỉ để kiểm tra.
@@ -30,7 +30,7 @@ To restore, put it, and the folder with documents, in the place of what was lost
 		Example: "  motcua backup motcua-2026-12-24.db\n  motcua backup audit.db --for-audit\n  motcua audit replay --db audit.db",
 		Args:    cobra.ExactArgs(1),
 	}
-	c.Flags().BoolVar(&forAudit, "for-audit", false, a.Say("không kèm dữ liệu cá nhân, giấy tờ, khóa bí mật", "without personal values, papers and secrets"))
+	a.Flags(c).Add(&forAudit, "--for-audit", "không kèm dữ liệu cá nhân, giấy tờ, khóa bí mật", "without personal values, papers and secrets")
 	c.RunE = func(c *cobra.Command, args []string) error {
 		return cli.Interruptible(c.Context(), func(ctx context.Context) error {
 			return a.open(ctx, a.DB, cli.ReadOnly, func(s *session) error {

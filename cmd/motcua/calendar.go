@@ -20,8 +20,10 @@ func calendarCmd(a *app) *cobra.Command {
 
 // calendarFlag adds the flag --calendar.
 func calendarFlag(a *app, cmd *cobra.Command) *string {
-	return cmd.Flags().String("calendar", "vietnam", a.Say("lịch: vietnam, weekdays, lịch khác kèm theo, một TỆP, hoặc phiên bản mà nhật ký trong --db nêu",
-		"calendar: vietnam, weekdays, another that ships, a FILE, or a version that a journal in --db names"))
+	name := "vietnam"
+	a.Flags(cmd).Add(&name, "--calendar NAME|FILE", "lịch: vietnam, weekdays, lịch khác kèm theo, một TỆP, hoặc phiên bản mà nhật ký trong --db nêu",
+		"calendar: vietnam, weekdays, another that ships, a FILE, or a version that a journal in --db names")
+	return &name
 }
 
 // findCalendar finds a calendar by a version that a journal in --db names, which contains a #, or else as loadCalendar
@@ -41,7 +43,7 @@ func (a *app) findCalendar(ctx context.Context, name string) (c *calendar.Calend
 // TO's.
 func calendarBetweenCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
-		Use:     a.Say("between TỪ ĐẾN", "between FROM TO"),
+		Use:     "between FROM TO",
 		Short:   a.Say("Đếm phút và ngày làm việc giữa hai thời điểm", "Open minutes and open days between two instants"),
 		Example: "  motcua calendar between 2026-11-20T16:00 2026-11-26T17:00",
 		Args:    cobra.ExactArgs(2),
@@ -59,7 +61,7 @@ func calendarBetweenCmd(a *app) *cobra.Command {
 
 func calendarShowCmd(a *app) *cobra.Command {
 	cmd := &cobra.Command{
-		Use:     a.Say("show NĂM", "show YEAR"),
+		Use:     "show YEAR",
 		Short:   a.Say("Một năm làm việc, để treo tường", "A working year, to pin to the wall"),
 		Example: "  motcua calendar show 2026",
 		Args:    cobra.ExactArgs(1),

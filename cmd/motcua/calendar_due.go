@@ -18,7 +18,7 @@ type dueFlags struct {
 }
 
 func calendarDueCmd(a *app) *cobra.Command {
-	var f dueFlags
+	f := dueFlags{onSupplement: "resume"}
 	cmd := &cobra.Command{
 		Use:   "due",
 		Short: a.Say("Tính hạn của một thời hạn, kèm chứng minh", "When a limit is due, with the proof"),
@@ -32,15 +32,15 @@ func calendarDueCmd(a *app) *cobra.Command {
 	for _, r := range calendar.Rules {
 		rules = append(rules, r.Name)
 	}
-	fl := cmd.Flags()
-	fl.StringVar(&f.rule, "rule", "", a.Say("cách tính: ", "how to count: ")+strings.Join(rules, ", "))
-	fl.Int64Var(&f.n, "n", 0, a.Say("số lượng, từ 1; same_day không cần", "how many, at least 1; none for same_day"))
-	fl.StringVar(&f.start, "start", "", a.Say("thời điểm bắt đầu", "the instant of the start"))
-	fl.StringArrayVar(&f.pauses, "pause", nil, a.Say("quãng dừng TỪ..ĐẾN, hoặc TỪ.. nếu chưa kết thúc; lặp lại được",
-		"a pause FROM..TO, or FROM.. while still open; repeatable"))
-	fl.StringVar(&f.cutoff, "cutoff", "", a.Say("giờ chốt, như 15:00", "cut-off, such as 15:00"))
-	fl.StringVar(&f.onSupplement, "on-supplement", "resume", a.Say("sau khi dừng: resume (tính tiếp) hoặc restart (tính lại)", "after a pause: resume or restart"))
-	fl.StringVar(&f.file, "file", "", a.Say("đọc câu hỏi dạng dòng JSON từ TỆP, - là đầu vào chuẩn", "read questions as JSON lines from FILE, - for standard input"))
+	fl := a.Flags(cmd)
+	fl.Add(&f.rule, "--rule RULE", "cách tính: "+strings.Join(rules, ", "), "how to count: "+strings.Join(rules, ", "))
+	fl.Add(&f.n, "--n N", "số lượng, từ 1; same_day không cần", "how many, at least 1; none for same_day")
+	fl.Add(&f.start, "--start TIME", "thời điểm bắt đầu", "the instant of the start")
+	fl.Add(&f.pauses, "--pause FROM..TO", "quãng dừng TỪ..ĐẾN, hoặc TỪ.. nếu chưa kết thúc; lặp lại được",
+		"a pause FROM..TO, or FROM.. while still open; repeatable")
+	fl.Add(&f.cutoff, "--cutoff HH:MM", "giờ chốt, như 15:00", "cut-off, such as 15:00")
+	fl.Add(&f.onSupplement, "--on-supplement resume|restart", "sau khi dừng: resume (tính tiếp) hoặc restart (tính lại)", "after a pause: resume or restart")
+	fl.Add(&f.file, "--file FILE", "đọc câu hỏi dạng dòng JSON từ TỆP, - là đầu vào chuẩn", "read questions as JSON lines from FILE, - for standard input")
 	cli.Complete(cmd, "rule", rules...)
 	cli.Complete(cmd, "on-supplement", "resume", "restart")
 	f.calendar = calendarFlag(a, cmd)
@@ -63,7 +63,7 @@ func calendarDueCmd(a *app) *cobra.Command {
 				return q.Answer(cal)
 			})
 		}
-		q, err := f.question(fl.Changed)
+		q, err := f.question(c.Flags().Changed)
 		if err != nil {
 			return err
 		}

@@ -24,7 +24,7 @@ func caseOpenCmd(a *app) *cobra.Command {
 	var f commandFlags
 	var follows, applicant string
 	c := &cobra.Command{
-		Use:   a.Say("open THỦ-TỤC", "open PROCEDURE"),
+		Use:   "open PROCEDURE",
 		Short: a.Say("Tiếp nhận hồ sơ của một thủ tục (tên trong danh mục, hoặc tệp)", "Open a case of a procedure (a name of the catalogue, or a file)"),
 		Args:  cobra.ExactArgs(1),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
@@ -44,9 +44,9 @@ func caseOpenCmd(a *app) *cobra.Command {
 		}),
 	}
 	f.add(a, c)
-	c.Flags().StringVar(&follows, "follows", "", a.Say("hồ sơ mà hồ sơ này tiếp nối", "the case that this one follows"))
-	c.Flags().StringVar(&applicant, "applicant", "", a.Say("người nộp hồ sơ, nên kèm số định danh (dữ liệu cá nhân)",
-		"who applies, best with an identity number (personal)"))
+	a.Flags(c).Add(&follows, "--follows CASE", "hồ sơ mà hồ sơ này tiếp nối", "the case that this one follows")
+	a.Flags(c).Add(&applicant, "--applicant TEXT", "người nộp hồ sơ, nên kèm số định danh (dữ liệu cá nhân)",
+		"who applies, best with an identity number (personal)")
 	return c
 }
 

@@ -14,7 +14,7 @@ import (
 )
 
 func caseDoCmd(a *app) *cobra.Command {
-	return a.commandVerb(a.Say("do HỒ-SƠ SỰ-KIỆN", "do CASE EVENT"), 2,
+	return a.commandVerb("do CASE EVENT", 2,
 		a.Say("Thực hiện một bước (kể cả assign, note, resume, take_back)", "Make a move (assign, note, resume and take_back too)"), doMove)
 }
 
@@ -68,7 +68,7 @@ func (s *session) splitAmounts(ctx context.Context, cmd *engine.Command) error {
 }
 
 func caseClaimCmd(a *app) *cobra.Command {
-	return a.commandVerb(a.Say("claim HỒ-SƠ", "claim CASE"), 1, a.Say("Nhận xử lý hồ sơ của đơn vị mình", "Take a case of one's unit on"),
+	return a.commandVerb("claim CASE", 1, a.Say("Nhận xử lý hồ sơ của đơn vị mình", "Take a case of one's unit on"),
 		func(ctx context.Context, s *session, cmd engine.Command, _ []string) (engine.Answer, error) {
 			cmd.Event = engine.Claim
 			return s.Do(ctx, cmd)
@@ -76,7 +76,7 @@ func caseClaimCmd(a *app) *cobra.Command {
 }
 
 func caseReleaseCmd(a *app) *cobra.Command {
-	return a.commandVerb(a.Say("release HỒ-SƠ", "release CASE"), 1, a.Say("Trả hồ sơ đã nhận về đơn vị", "Put a claimed case back into its unit"),
+	return a.commandVerb("release CASE", 1, a.Say("Trả hồ sơ đã nhận về đơn vị", "Put a claimed case back into its unit"),
 		func(ctx context.Context, s *session, cmd engine.Command, _ []string) (engine.Answer, error) {
 			cmd.Event = engine.Release
 			return s.Do(ctx, cmd)
@@ -84,7 +84,7 @@ func caseReleaseCmd(a *app) *cobra.Command {
 }
 
 func caseForwardCmd(a *app) *cobra.Command {
-	return a.commandVerb(a.Say("forward HỒ-SƠ --unit ĐƠN-VỊ", "forward CASE --unit UNIT"), 1,
+	return a.commandVerb("forward CASE --unit UNIT", 1,
 		a.Say("Chuyển cho đơn vị khác trong cùng bước (--set reason=…)", "Hand over inside the step (--set reason=…)"),
 		func(ctx context.Context, s *session, cmd engine.Command, _ []string) (engine.Answer, error) {
 			if cmd.Unit == "" {
@@ -97,18 +97,18 @@ func caseForwardCmd(a *app) *cobra.Command {
 
 func caseExtendCmd(a *app) *cobra.Command {
 	var add string
-	c := a.commandVerb(a.Say("extend HỒ-SƠ THỜI-HẠN", "extend CASE CLOCK"), 2,
+	c := a.commandVerb("extend CASE CLOCK", 2,
 		a.Say("Gia hạn một thời hạn (visit: hạn của bước)", "Extend a clock (visit: the limit of the step)"),
 		func(ctx context.Context, s *session, cmd engine.Command, args []string) (engine.Answer, error) {
 			return s.Extend(ctx, cmd, args[1], add)
 		})
-	c.Flags().StringVar(&add, "add", "", a.Say(`thêm bao nhiêu ("5 working days"); bỏ trống: mức cho phép`, `how much ("5 working days"); as much as allowed when left out`))
+	a.Flags(c).Add(&add, "--add DURATION", `thêm bao nhiêu ("5 working days"); bỏ trống: mức cho phép`, `how much ("5 working days"); as much as allowed when left out`)
 	return c
 }
 
 func caseEraseCmd(a *app) *cobra.Command {
 	var why string
-	c := a.commandVerb(a.Say("erase HỒ-SƠ TRƯỜNG --reason …", "erase CASE FIELD --reason …"), 2,
+	c := a.commandVerb("erase CASE FIELD --reason TEXT", 2,
 		a.Say("Xóa một dữ liệu cá nhân (applicant: người nộp; reason: mọi lý do, ghi chú)",
 			"Erase a personal value (applicant: who applied; reason: all reasons and notes)"),
 		func(ctx context.Context, s *session, cmd engine.Command, args []string) (engine.Answer, error) {
@@ -117,13 +117,13 @@ func caseEraseCmd(a *app) *cobra.Command {
 			}
 			return s.Erase(ctx, cmd, args[1])
 		})
-	c.Flags().StringVar(&why, "reason", "", a.Say("vì sao xóa; lời này giữ lại mãi, nên đừng nêu tên ai", "why it is erased; this is kept for good, so name nobody"))
+	a.Flags(c).Add(&why, "--reason TEXT", "vì sao xóa; lời này giữ lại mãi, nên đừng nêu tên ai", "why it is erased; this is kept for good, so name nobody")
 	return c
 }
 
 func caseAnswerCmd(a *app) *cobra.Command {
 	var text string
-	c := a.commandVerb(a.Say("answer HỒ-SƠ DẤU-HIỆU --text …", "answer CASE FINDING --text …"), 2,
+	c := a.commandVerb("answer CASE FINDING --text TEXT", 2,
 		a.Say("Trả lời một dấu hiệu cần kiểm tra: việc gì đã xảy ra", "Answer a finding: say what happened"),
 		func(ctx context.Context, s *session, cmd engine.Command, args []string) (engine.Answer, error) {
 			if strings.TrimSpace(text) == "" {
@@ -140,7 +140,7 @@ câu trả lời đi cùng dấu hiệu ở mọi nơi. DẤU-HIỆU là tên, c
 		`A finding is a question, not a verdict. An officer whom it concerns, or the head of a unit that it concerns, says what happened; the
 answer stands beside the finding wherever that is shown. FINDING is its title, its indicator, or the number of an entry that proves it; see
 case show.`)
-	c.Flags().StringVar(&text, "text", "", a.Say("việc gì đã xảy ra (lưu ngoài nhật ký, xóa được)", "what happened (kept beside the journal, and erasable)"))
+	a.Flags(c).Add(&text, "--text TEXT", "việc gì đã xảy ra (lưu ngoài nhật ký, xóa được)", "what happened (kept beside the journal, and erasable)")
 	return c
 }
 

@@ -21,24 +21,23 @@ type commandFlags struct {
 
 func (f *commandFlags) add(a *app, c *cobra.Command) {
 	f.addContent(a, c)
-	p := c.Flags()
-	p.StringVar(&f.id, "id", "", a.Say("mã lệnh; gửi lại cùng mã thì được cùng câu trả lời", "id of the command; the same id again gets the same answer"))
-	p.Int64Var(&f.expect, "expect", 0, a.Say("số thứ tự đã thấy; bị từ chối nếu hồ sơ đã đổi", "the sequence seen; refused if the case has changed since"))
-	p.StringVar(&f.at, "at", "", a.Say("thời điểm (chỉ với đồng hồ ảo)", "the instant (with a virtual clock only)"))
+	p := a.Flags(c)
+	p.Add(&f.id, "--id ID", "mã lệnh; gửi lại cùng mã thì được cùng câu trả lời", "id of the command; the same id again gets the same answer")
+	p.Add(&f.expect, "--expect N", "số thứ tự đã thấy; bị từ chối nếu hồ sơ đã đổi", "the sequence seen; refused if the case has changed since")
+	p.Add(&f.at, "--at TIME", "thời điểm (chỉ với đồng hồ ảo)", "the instant (with a virtual clock only)")
 }
 
 // addContent adds the flags that describe a command, without those that control how it is sent.
 func (f *commandFlags) addContent(a *app, c *cobra.Command) {
-	p := c.Flags()
-	p.StringVar(&f.district, "district", "", a.Say("địa phương; bỏ trống nếu chỉ có một", "the district; may be left out if there is one"))
-	p.StringVar(&f.as, "as", "", a.Say("ai làm: mã công chức, hoặc applicant", "who acts: an officer's id, or applicant"))
-	p.StringVar(&f.onBehalfOf, "for", "", a.Say("làm thay ai: công chức vắng mặt, hoặc applicant", "for whom: an officer on leave, or applicant"))
-	p.StringArrayVar(&f.units, "unit", nil, a.Say("đơn vị giữ tiếp theo; THÀNH-PHẦN=ĐƠN-VỊ cho hồ sơ thành phần",
-		"the unit that holds next; CHILD=UNIT for a child"))
-	p.StringArrayVar(&f.sets, "set", nil, a.Say("TRƯỜNG=GIÁ-TRỊ; reason=…, lacks=a,b", "FIELD=VALUE; reason=…, lacks=a,b"))
-	p.StringArrayVar(&f.docs, "doc", nil, a.Say("GIẤY-TỜ=TỆP", "NAME=FILE"))
-	p.StringVar(&f.officer, "officer", "", a.Say("giao cho ai (assign)", "to whom (assign)"))
-	cli.Require(c, "as")
+	p := a.Flags(c)
+	p.Add(&f.district, "--district DISTRICT", "địa phương; bỏ trống nếu chỉ có một", "the district; may be left out if there is one")
+	p.Require(&f.as, "--as OFFICER", "ai làm: mã công chức, hoặc applicant", "who acts: an officer's id, or applicant")
+	p.Add(&f.onBehalfOf, "--for OFFICER", "làm thay ai: công chức vắng mặt, hoặc applicant", "for whom: an officer on leave, or applicant")
+	p.Add(&f.units, "--unit UNIT", "đơn vị giữ tiếp theo; THÀNH-PHẦN=ĐƠN-VỊ cho hồ sơ thành phần",
+		"the unit that holds next; CHILD=UNIT for a child")
+	p.Add(&f.sets, "--set FIELD=VALUE", "TRƯỜNG=GIÁ-TRỊ; reason=…, lacks=a,b", "FIELD=VALUE; reason=…, lacks=a,b")
+	p.Add(&f.docs, "--doc DOCUMENT=FILE", "GIẤY-TỜ=TỆP", "NAME=FILE")
+	p.Add(&f.officer, "--officer OFFICER", "giao cho ai (assign)", "to whom (assign)")
 }
 
 // command builds the command for a case, or for an opening if id is "".

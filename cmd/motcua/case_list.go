@@ -25,19 +25,18 @@ func caseMineCmd(a *app) *cobra.Command {
 	c := f.newCmd(a, "mine",
 		a.Say("Việc của tôi: đang xử lý, chưa phân công, làm thay, đang chờ; hạn gần nhất trước",
 			"One's own work: held, unclaimed, as a substitute, waiting; the earliest due first"), cobra.NoArgs)
-	c.Flags().StringVar(&f.Mine, "as", "", a.Say("công chức nào", "which officer"))
-	cli.Require(c, "as")
+	a.Flags(c).Require(&f.Mine, "--as OFFICER", "công chức nào", "which officer")
 	f.add(a, c, 0)
 	return c
 }
 
 func caseFindCmd(a *app) *cobra.Command {
 	var f listFlags
-	c := f.newCmd(a, a.Say("find TỪ-KHÓA", "find TEXT"),
+	c := f.newCmd(a, "find QUERY",
 		a.Say("Tìm theo mã hồ sơ (phần cuối là đủ), tên người nộp không dấu, số định danh, điện thoại",
 			"Find by number (its end suffices), applicant's name without diacritics, identity or telephone number"), cobra.MinimumNArgs(1))
-	c.Flags().StringVar(&f.viewer, "as", "", a.Say("ai xem: tên người nộp chỉ hiện với người được xem (bỏ trống: người giữ cơ sở dữ liệu)",
-		"who looks: applicants are named to whom may read them (default: who keeps the database)"))
+	a.Flags(c).Add(&f.viewer, "--as OFFICER", "ai xem: tên người nộp chỉ hiện với người được xem (bỏ trống: người giữ cơ sở dữ liệu)",
+		"who looks: applicants are named to whom may read them (default: who keeps the database)")
 	f.add(a, c, 20)
 	return c
 }
@@ -94,21 +93,22 @@ func (f *listFlags) resolve(ctx context.Context, s *session) error {
 }
 
 func (f *listFlags) add(a *app, c *cobra.Command, limit int) {
-	p := c.Flags()
-	p.StringVar(&f.District, "district", "", a.Say("chỉ của địa phương này", "of this district only"))
-	p.StringVar(&f.Procedure, "procedure", "", a.Say("chỉ của thủ tục này", "of this procedure only"))
-	p.StringVar(&f.State, "state", "", a.Say("chỉ ở trạng thái này", "in this state only"))
-	p.StringVar(&f.Outcome, "outcome", "", a.Say("chỉ hồ sơ có kết quả này", "with this outcome only"))
-	p.StringVar(&f.Unit, "unit", "", a.Say("chỉ đơn vị này đang xử lý", "held by this unit only"))
-	p.StringVar(&f.Officer, "officer", "", a.Say("chỉ người này đang xử lý", "claimed by this officer only"))
-	p.StringVar(&f.waitsFor, "waits-for", "", a.Say("chỉ hồ sơ đang chờ: applicant, agency, child, date",
-		"only those that wait for: applicant, agency, child, date"))
-	p.BoolVar(&f.Open, "open", false, a.Say("chỉ hồ sơ đang giải quyết", "open cases only"))
-	p.BoolVar(&f.Ended, "ended", false, a.Say("chỉ hồ sơ đã kết thúc", "ended cases only"))
-	p.BoolVar(&f.Overdue, "overdue", false, a.Say("chỉ hồ sơ quá hạn", "overdue cases only"))
-	p.BoolVar(&f.Suspended, "suspended", false, a.Say("chỉ hồ sơ tạm đình chỉ", "suspended cases only"))
-	p.BoolVar(&f.Watched, "watched", false, a.Say("chỉ hồ sơ của hệ thống chính thức, theo dõi qua danh sách",
-		"dossiers of official systems only, watched by their lists"))
+	f.Limit = limit
+	p := a.Flags(c)
+	p.Add(&f.District, "--district DISTRICT", "chỉ của địa phương này", "of this district only")
+	p.Add(&f.Procedure, "--procedure PROCEDURE", "chỉ của thủ tục này", "of this procedure only")
+	p.Add(&f.State, "--state STATE", "chỉ ở trạng thái này", "in this state only")
+	p.Add(&f.Outcome, "--outcome OUTCOME", "chỉ hồ sơ có kết quả này", "with this outcome only")
+	p.Add(&f.Unit, "--unit UNIT", "chỉ đơn vị này đang xử lý", "held by this unit only")
+	p.Add(&f.Officer, "--officer OFFICER", "chỉ người này đang xử lý", "claimed by this officer only")
+	p.Add(&f.waitsFor, "--waits-for KIND", "chỉ hồ sơ đang chờ: applicant, agency, child, date",
+		"only those that wait for: applicant, agency, child, date")
+	p.Add(&f.Open, "--open", "chỉ hồ sơ đang giải quyết", "open cases only")
+	p.Add(&f.Ended, "--ended", "chỉ hồ sơ đã kết thúc", "ended cases only")
+	p.Add(&f.Overdue, "--overdue", "chỉ hồ sơ quá hạn", "overdue cases only")
+	p.Add(&f.Suspended, "--suspended", "chỉ hồ sơ tạm đình chỉ", "suspended cases only")
+	p.Add(&f.Watched, "--watched", "chỉ hồ sơ của hệ thống chính thức, theo dõi qua danh sách",
+		"dossiers of official systems only, watched by their lists")
 	for _, of := range []struct {
 		from, until  *string
 		name, vi, en string
@@ -117,13 +117,13 @@ func (f *listFlags) add(a *app, c *cobra.Command, limit int) {
 		{&f.dates.OpenedFrom, &f.dates.OpenedUntil, "opened", "tiếp nhận", "opened"},
 		{&f.dates.ChangedFrom, &f.dates.ChangedUntil, "changed", "có thay đổi gần nhất", "changed last"},
 	} {
-		p.StringVar(of.from, of.name+"-from", "", a.Say(of.vi+" từ ngày hoặc thời điểm này", of.en+" on this date, at this instant, or later"))
-		p.StringVar(of.until, of.name+"-until", "", a.Say(of.vi+" đến hết ngày hoặc thời điểm này", of.en+" on this date, at this instant, or earlier"))
+		p.Add(of.from, "--"+of.name+"-from TIME", of.vi+" từ ngày hoặc thời điểm này", of.en+" on this date, at this instant, or later")
+		p.Add(of.until, "--"+of.name+"-until TIME", of.vi+" đến hết ngày hoặc thời điểm này", of.en+" on this date, at this instant, or earlier")
 	}
-	p.StringVar(&f.order, "order", "", a.Say("thứ tự: opened (tiếp nhận), due (hạn), changed (thay đổi); thêm - để đảo ngược",
-		"the order: opened, due or changed, with - before it for the latest first"))
-	p.IntVar(&f.Limit, "limit", limit, a.Say("nhiều nhất bao nhiêu hồ sơ; 0: tất cả", "the most cases; 0: all"))
-	p.StringVar(&f.After, "after", "", a.Say("tiếp theo trang trước (next)", "goes on behind the page before (next)"))
+	p.Add(&f.order, "--order ORDER", "thứ tự: opened (tiếp nhận), due (hạn), changed (thay đổi); thêm - để đảo ngược",
+		"the order: opened, due or changed, with - before it for the latest first")
+	p.Add(&f.Limit, "--limit N", "nhiều nhất bao nhiêu hồ sơ; 0: tất cả", "the most cases; 0: all")
+	p.Add(&f.After, "--after CURSOR", "tiếp theo trang trước (next)", "goes on behind the page before (next)")
 	cli.Complete(c, "order", engine.Orders...)
 	cli.Complete(c, "waits-for", "applicant", "agency", "child", "date")
 	c.MarkFlagsMutuallyExclusive("open", "ended")

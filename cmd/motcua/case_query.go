@@ -14,7 +14,7 @@ import (
 func caseShowCmd(a *app) *cobra.Command {
 	var person string
 	c := &cobra.Command{
-		Use: a.Say("show HỒ-SƠ", "show CASE"),
+		Use: "show CASE",
 		Short: a.Say("Ai đang xử lý, việc phải làm, thời hạn, làm gì tiếp, đã qua những đâu",
 			"Who holds it, what they owe, by when, what is next, where it has been"),
 		Args: cobra.ExactArgs(1),
@@ -31,8 +31,8 @@ func caseShowCmd(a *app) *cobra.Command {
 		}
 		return s.printAsOf(doc, doc.AsOf)
 	})
-	c.Flags().StringVar(&person, "as", "", a.Say("ai xem: lý do và ghi chú chỉ hiện với người được xem (bỏ trống: người giữ cơ sở dữ liệu)",
-		"who looks: reasons and notes show to whom may read them (default: who keeps the database)"))
+	a.Flags(c).Add(&person, "--as OFFICER", "ai xem: lý do và ghi chú chỉ hiện với người được xem (bỏ trống: người giữ cơ sở dữ liệu)",
+		"who looks: reasons and notes show to whom may read them (default: who keeps the database)")
 	return c
 }
 
@@ -41,7 +41,7 @@ func caseOptionsCmd(a *app) *cobra.Command {
 	var f commandFlags
 	var o engine.Opening
 	c := &cobra.Command{
-		Use:   a.Say("options HỒ-SƠ [SỰ-KIỆN] | options --open THỦ-TỤC", "options CASE [EVENT] | options --open PROCEDURE"),
+		Use:   "options CASE [EVENT] | options --open PROCEDURE",
 		Short: a.Say("Làm được gì bây giờ, cần điền gì; nếu không được thì vì sao", "What can be done now, what it needs, and if not, why not"),
 		Args: func(c *cobra.Command, args []string) error {
 			if o.Procedure != "" {
@@ -70,7 +70,7 @@ func caseOptionsCmd(a *app) *cobra.Command {
 		}),
 	}
 	f.addContent(a, c)
-	c.Flags().StringVar(&o.Procedure, "open", "", a.Say("để tiếp nhận hồ sơ mới của thủ tục này", "to open a case of this procedure"))
+	a.Flags(c).Add(&o.Procedure, "--open PROCEDURE", "để tiếp nhận hồ sơ mới của thủ tục này", "to open a case of this procedure")
 	when.addAt(a, c)
 	return c
 }
@@ -78,7 +78,7 @@ func caseOptionsCmd(a *app) *cobra.Command {
 func caseDueCmd(a *app) *cobra.Command {
 	var clock string
 	c := &cobra.Command{
-		Use: a.Say("due HỒ-SƠ", "due CASE"),
+		Use: "due CASE",
 		Short: a.Say("Vì sao đến hạn ngày này: từng ngày được tính, ngày nghỉ, tạm dừng, gia hạn, căn cứ",
 			"Why this date: every day counted, closures, pauses, extensions, the law"),
 		Args: cobra.ExactArgs(1),
@@ -90,14 +90,14 @@ func caseDueCmd(a *app) *cobra.Command {
 		}
 		return s.printAsOf(doc, doc.AsOf)
 	})
-	c.Flags().StringVar(&clock, "clock", "", a.Say("chỉ thời hạn này (visit: hạn của bước)", "this clock only (visit: the limit of the step)"))
+	a.Flags(c).Add(&clock, "--clock CLOCK", "chỉ thời hạn này (visit: hạn của bước)", "this clock only (visit: the limit of the step)")
 	return c
 }
 
 func casePaperCmd(a *app) *cobra.Command {
 	var out string
 	c := &cobra.Command{
-		Use:     a.Say("paper HỒ-SƠ GIẤY-TỜ --out TỆP", "paper CASE NAME --out FILE"),
+		Use:     "paper CASE DOCUMENT --out FILE",
 		Short:   a.Say("Lấy một giấy tờ của hồ sơ ra tệp", "Write a document of a case to a file"),
 		Example: "  motcua case paper 0001 application --out application.pdf",
 		Args:    cobra.ExactArgs(2),
@@ -120,7 +120,7 @@ func casePaperCmd(a *app) *cobra.Command {
 			return cli.WriteError(out, err)
 		})
 	})
-	c.Flags().StringVar(&out, "out", "", a.Say("tệp; bỏ trống: in ra", "the file; standard output when left out"))
+	a.Flags(c).Add(&out, "--out FILE", "tệp; bỏ trống: in ra", "the file; standard output when left out")
 	return c
 }
 
@@ -128,8 +128,8 @@ func casePaperCmd(a *app) *cobra.Command {
 func (a *app) setCaseQuery(c *cobra.Command, run func(ctx context.Context, s *session, ref caseRef, args []string) error) {
 	var when asOfFlags
 	when.addAt(a, c)
-	c.Flags().Int64Var(&when.entry, "entry", 0, a.Say("như ngay sau mục nhật ký này", "as it stood after this entry of its journal"))
-	c.Flags().StringVar(&when.entryOf.district, "district", "", a.Say("địa phương của hồ sơ", "the case's district"))
+	a.Flags(c).Add(&when.entry, "--entry N", "như ngay sau mục nhật ký này", "as it stood after this entry of its journal")
+	a.Flags(c).Add(&when.entryOf.district, "--district DISTRICT", "địa phương của hồ sơ", "the case's district")
 	c.MarkFlagsMutuallyExclusive("at", "entry")
 	c.RunE = func(c *cobra.Command, args []string) error {
 		when.entryOf.id = args[0]

@@ -14,7 +14,7 @@ func caseWatchCmd(a *app) *cobra.Command {
 	t := &today{app: a, format: "text"}
 	var district, system string
 	c := &cobra.Command{
-		Use:   a.Say("watch TỆP|THƯ-MỤC...", "watch FILE|FOLDER..."),
+		Use:   "watch FILE|FOLDER...",
 		Short: a.Say("Theo dõi hồ sơ của hệ thống chính thức theo danh sách đã xuất", "Watch dossiers of official systems by the lists they export"),
 		Long: a.Say(`Đọc danh sách như motcua today và ghi lại, để hồ sơ của các hệ thống chính thức đứng cạnh hồ sơ của mình trong case list,
 case show và report. Không lệnh nào chuyển được các hồ sơ ấy. Đọc lại cùng danh sách không đổi gì; danh sách đến muộn cũng được.
@@ -46,10 +46,10 @@ Names, telephone numbers and addresses of citizens are not kept, unless you ask:
 			return a.PrintResult(view.ShowWatchedDistrict(ctx, s.Engine, a.Lang, district))
 		}),
 	}
-	p := c.Flags()
-	p.StringVar(&district, "district", "", a.Say("địa phương; bỏ trống nếu chỉ có một", "the district; may be left out if there is one"))
-	p.StringVar(&system, "system", "", a.Say("tên hệ thống đã xuất danh sách, lần nào cũng ghi như nhau (mặc định: theo mã hồ sơ)",
-		"the system that exported the lists, named the same each time (default: by their codes)"))
+	p := a.Flags(c)
+	p.Add(&district, "--district DISTRICT", "địa phương; bỏ trống nếu chỉ có một", "the district; may be left out if there is one")
+	p.Add(&system, "--system NAME", "tên hệ thống đã xuất danh sách, lần nào cũng ghi như nhau (mặc định: theo mã hồ sơ)",
+		"the system that exported the lists, named the same each time (default: by their codes)")
 	t.addListFlags(c)
 	return c
 }

@@ -68,7 +68,7 @@ func catalogueCoverageCmd(a *app) *cobra.Command {
 
 func cataloguePublishCmd(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use:   a.Say("publish THƯ-MỤC", "publish FOLDER"),
+		Use:   "publish FOLDER",
 		Short: a.Say("Công bố mọi thủ tục trong thư mục: tất cả, hoặc không gì cả", "Publish all procedures of a folder: all of them, or none"),
 		Args:  cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -100,7 +100,7 @@ func cataloguePublishCmd(a *app) *cobra.Command {
 
 func catalogueVerifyCmd(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: a.Say("verify CƠ-SỞ-DỮ-LIỆU...", "verify DATABASE..."),
+		Use: "verify DATABASE...",
 		Short: a.Say("Các cơ sở dữ liệu, bản sao lưu có cùng một danh mục không; thoát với 1 nếu khác",
 			"Whether databases or backups run the same catalogue; exit 1 if not"),
 		Args: cobra.MinimumNArgs(1),

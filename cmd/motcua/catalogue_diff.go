@@ -17,7 +17,7 @@ import (
 
 func catalogueDiffCmd(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use:   a.Say("diff TỆP|TÊN[@PHIÊN-BẢN] [TỆP|TÊN[@PHIÊN-BẢN]]", "diff FILE|NAME[@VERSION] [FILE|NAME[@VERSION]]"),
+		Use:   "diff FILE|NAME[@VERSION] [FILE|NAME[@VERSION]]",
 		Short: a.Say("Hai phiên bản khác nhau ở đâu, bằng lời", "How two versions differ, in words"),
 		Long: a.Say(`So phiên bản thứ nhất với phiên bản thứ hai. TÊN là phiên bản mới nhất đã công bố.
 Chỉ có một TỆP: công bố tệp ấy sẽ thay đổi gì. Chỉ có một TÊN: lần công bố gần nhất đã thay đổi gì.`,

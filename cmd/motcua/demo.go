@@ -23,16 +23,11 @@ type demo struct {
 	keep             bool // --db was given
 }
 
-const (
-	maxDistricts = 200
-	maxWeeks     = 52
-)
-
 // demoRate is the percentage of cases with misconduct.
 const demoRate = 25
 
 func demoCmd(a *app) *cobra.Command {
-	d := &demo{app: a}
+	d := &demo{app: a, seed: 1, districts: 3, weeks: 6}
 	c := &cobra.Command{
 		Use:   "demo",
 		Short: a.Say("Một thành phố nhỏ, vài tuần làm việc mô phỏng", "A small city, some weeks of simulated work"),
@@ -47,18 +42,12 @@ With --db (a file, or an address of PostgreSQL, still empty) it is kept there; M
 		Example: "  motcua demo\n  motcua demo --seed 7 --db city.db\n  motcua demo --seed 7 --db postgres://motcua@localhost/city",
 		Args:    cobra.NoArgs,
 	}
-	f := c.Flags()
-	f.Uint64Var(&d.seed, "seed", 1, a.Say("mã khởi tạo: chọn câu chuyện", "chooses the story"))
-	f.IntVar(&d.districts, "districts", 3, a.Say("số địa phương", "number of districts"))
-	f.IntVar(&d.weeks, "weeks", 6, a.Say("số tuần làm việc", "weeks of work"))
+	f := a.Flags(c)
+	f.Add(&d.seed, "--seed N", "mã khởi tạo: chọn câu chuyện", "chooses the story")
+	f.Range(&d.districts, 1, 200, "--districts N", "số địa phương", "number of districts")
+	f.Range(&d.weeks, 1, 52, "--weeks N", "số tuần làm việc", "weeks of work")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		d.keep = c.Flags().Changed("db")
-		if d.districts < 1 || d.districts > maxDistricts {
-			return cli.OutOfRange("--districts", 1, maxDistricts)
-		}
-		if d.weeks < 1 || d.weeks > maxWeeks {
-			return cli.OutOfRange("--weeks", 1, maxWeeks)
-		}
 		return cli.Interruptible(c.Context(), d.run)
 	}
 	return c

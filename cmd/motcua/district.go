@@ -18,7 +18,7 @@ func districtCmd(a *app) *cobra.Command {
 func districtShowCmd(a *app) *cobra.Command {
 	var q asOfFlags
 	c := &cobra.Command{
-		Use:   a.Say("show [ĐỊA-PHƯƠNG]", "show [DISTRICT]"),
+		Use:   "show [DISTRICT]",
 		Short: a.Say("Ai được giao việc gì, lịch nào", "Who is bound to what, by which calendar"),
 		Args:  cobra.MaximumNArgs(1),
 		RunE: a.query(&q, func(ctx context.Context, s *session, names []string) error {
@@ -41,7 +41,7 @@ func districtShowCmd(a *app) *cobra.Command {
 func districtHistoryCmd(a *app) *cobra.Command {
 	var q asOfFlags
 	c := &cobra.Command{
-		Use:   a.Say("history ĐỊA-PHƯƠNG", "history DISTRICT"),
+		Use:   "history DISTRICT",
 		Short: a.Say("Ai đã thay đổi những gì, lúc nào, trước đó ra sao", "Who changed what, when, and what stood there before"),
 		Args:  cobra.ExactArgs(1),
 		RunE: a.query(&q, func(ctx context.Context, s *session, names []string) error {
@@ -57,7 +57,7 @@ func districtHistoryCmd(a *app) *cobra.Command {
 
 func districtEraseCmd(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use:   a.Say("erase ĐỊA-PHƯƠNG CÔNG-CHỨC", "erase DISTRICT OFFICER"),
+		Use:   "erase DISTRICT OFFICER",
 		Short: a.Say("Xóa họ tên và tên đăng nhập của một người; nhật ký chỉ còn mã", "Erase the name and login of a person; the journals keep the id alone"),
 		Args:  cobra.ExactArgs(2),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {

@@ -22,7 +22,7 @@ import (
 func districtLoadCmd(a *app) *cobra.Command {
 	var as, at, on string
 	c := &cobra.Command{
-		Use:   a.Say("load TỆP|TÊN...", "load FILE|NAME..."),
+		Use:   "load FILE|NAME...",
 		Short: a.Say("Nạp tệp địa phương (hoặc mẫu: ", "Load district files (or samples: ") + strings.Join(procedures.Districts(), ", ") + ")",
 		Args:  cobra.MinimumNArgs(1),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -51,11 +51,11 @@ func districtLoadCmd(a *app) *cobra.Command {
 			})
 		},
 	}
-	c.Flags().StringVar(&as, "as", "", a.Say("ai thay đổi: mã công chức; bỏ trống thì sổ ghi: dòng lệnh",
-		"who changes it: an officer's id; without it the register says: command line"))
-	c.Flags().StringVar(&on, "on", "", a.Say("ngày tệp có hiệu lực, như 2026-07-01; đến ngày đó mới ghi",
-		"the date on which it begins, as in 2026-07-01; it is recorded then"))
-	c.Flags().StringVar(&at, "at", "", a.Say("thời điểm ghi (chỉ với đồng hồ ảo)", "the instant of recording (with a virtual clock only)"))
+	a.Flags(c).Add(&as, "--as OFFICER", "ai thay đổi: mã công chức; bỏ trống thì sổ ghi: dòng lệnh",
+		"who changes it: an officer's id; without it the register says: command line")
+	a.Flags(c).Add(&on, "--on DATE", "ngày tệp có hiệu lực, như 2026-07-01; đến ngày đó mới ghi",
+		"the date on which it begins, as in 2026-07-01; it is recorded then")
+	a.Flags(c).Add(&at, "--at TIME", "thời điểm ghi (chỉ với đồng hồ ảo)", "the instant of recording (with a virtual clock only)")
 	return c
 }
 

@@ -24,9 +24,10 @@ type logAnalyse struct {
 }
 
 func logAnalyseCmd(a *app) *cobra.Command {
-	l := &logAnalyse{app: a}
+	l := &logAnalyse{app: a, request: figures.Request{Top: 10}, missing: "skip", order: "time", indicators: "logs"}
+	l.request.MinEdge = 1
 	cmd := &cobra.Command{
-		Use: a.Say("analyse TỆP", "analyse FILE"),
+		Use: "analyse FILE",
 		Short: a.Say("Đo hồ sơ chuyền qua chuyền lại và nằm chờ trong nhật ký của hệ thống khác",
 			"Measure how cases of a foreign log go round between units, and wait"),
 		Long: a.Say(`Đọc nhật ký XES, CSV hoặc OCEL 2.0 (JSON), nén gzip hay không; - là đầu vào chuẩn.
@@ -43,33 +44,33 @@ events that prove it, a JSON object a line, as it is found in motcua's own journ
 			"  motcua log analyse cases.csv --case-column id --activity step --time-column at --unit office --cases out.csv",
 		Args: cobra.ExactArgs(1),
 	}
-	fl := cmd.Flags()
-	fl.StringArrayVar(&l.request.UnitNames, "unit", nil, a.Say("KHOÁ của đơn vị, hoặc tên trong bảng ánh xạ; lặp lại được",
-		"KEY of the unit, or a name of the mapping file; repeatable"))
-	fl.StringVar(&l.request.ActorKey, "actor", "", a.Say("KHOÁ của người làm: đo thêm theo người, ở mục actors", "KEY of the person: measured, too, under actors"))
-	fl.StringVar(&l.request.ActivityKey, "activity", "", a.Say("KHOÁ của việc làm (mặc định concept:name)", "KEY of the activity (default concept:name)"))
-	fl.StringVar(&l.request.Repeats, "lifecycle", "", a.Say("chỉ đếm việc lặp lại trên chuyển tiếp này", "count repetition on this transition only"))
-	fl.StringVar(&l.missing, "missing", "skip", a.Say("sự kiện không có đơn vị: skip, break hoặc own", "events without a unit: skip, break or own"))
-	fl.StringVar(&l.order, "order", "time", a.Say("thứ tự sự kiện: file hoặc time", "order of events: file or time"))
-	fl.IntVar(&l.request.MinEdge, "min-edge", 1, a.Say("nhóm quay vòng: chỉ kể cặp có ít nhất N bàn giao", "circles: count pairs with at least N handovers"))
-	fl.StringVar(&l.calendar, "calendar", "", a.Say("lịch để tính giờ làm việc (mặc định: của bảng ánh xạ, hoặc weekdays)",
-		"calendar by which working time counts (default: the mapping's, or weekdays)"))
-	fl.StringVar(&l.oneCase, "case", "", a.Say("chỉ hồ sơ này, kể từng lượt", "this case only, told visit by visit"))
-	fl.StringVar(&l.oneCase, "thread", "", a.Say("vẽ đường đi của HỒ SƠ này qua các đơn vị, dạng SVG", "draw the way of this CASE through the units, as SVG"))
+	fl := a.Flags(cmd)
+	fl.Add(&l.request.UnitNames, "--unit KEY", "KHOÁ của đơn vị, hoặc tên trong bảng ánh xạ; lặp lại được",
+		"KEY of the unit, or a name of the mapping file; repeatable")
+	fl.Add(&l.request.ActorKey, "--actor KEY", "KHOÁ của người làm: đo thêm theo người, ở mục actors", "KEY of the person: measured, too, under actors")
+	fl.Add(&l.request.ActivityKey, "--activity KEY", "KHOÁ của việc làm (mặc định concept:name)", "KEY of the activity (default concept:name)")
+	fl.Add(&l.request.Repeats, "--lifecycle VALUE", "chỉ đếm việc lặp lại trên chuyển tiếp này", "count repetition on this transition only")
+	fl.Choice(&l.missing, "--missing skip|break|own", "sự kiện không có đơn vị: skip, break hoặc own", "events without a unit: skip, break or own")
+	fl.Choice(&l.order, "--order file|time", "thứ tự sự kiện: file hoặc time", "order of events: file or time")
+	fl.Range(&l.request.MinEdge, 1, cli.Unlimited, "--min-edge N", "nhóm quay vòng: chỉ kể cặp có ít nhất N bàn giao", "circles: count pairs with at least N handovers")
+	fl.Add(&l.calendar, "--calendar NAME|FILE", "lịch để tính giờ làm việc (mặc định: của bảng ánh xạ, hoặc weekdays)",
+		"calendar by which working time counts (default: the mapping's, or weekdays)")
+	fl.Add(&l.oneCase, "--case CASE", "chỉ hồ sơ này, kể từng lượt", "this case only, told visit by visit")
+	fl.Add(&l.oneCase, "--thread CASE", "vẽ đường đi của HỒ SƠ này qua các đơn vị, dạng SVG", "draw the way of this CASE through the units, as SVG")
 	cmd.MarkFlagsMutuallyExclusive("thread", "case")
-	fl.IntVar(&l.request.Top, "top", 10, a.Say("bản chữ: số dòng của mỗi danh sách", "text: lines of each list"))
-	fl.StringVar(&l.request.CaseColumn, "case-column", "", a.Say("CSV: cột của hồ sơ (mặc định case:concept:name); OCEL: loại đối tượng (mặc định case, hoặc loại duy nhất)",
-		"CSV: column of the case (default case:concept:name); OCEL: type of object (default case, or the only one)"))
-	fl.StringVar(&l.timeColumn, "time-column", "", a.Say("CSV: cột thời điểm (mặc định time:timestamp); không ghi múi giờ là UTC",
-		"CSV: column of the time (default time:timestamp); without an offset it is UTC"))
-	fl.StringVar(&l.timeFormat, "time-format", "", a.Say("CSV: cách ghi ngày, như dd/mm/yyyy hay mm/dd/yyyy (mặc định: xét cả cột, ngày trước tháng)",
-		"CSV: how dates are written, as dd/mm/yyyy or mm/dd/yyyy (default: by the whole column, day before month)"))
-	fl.StringVar(&l.mapFile, "map", "", a.Say("TỆP ánh xạ nói điều các cờ không nói được", "mapping FILE that says what flags cannot"))
-	fl.StringVar(&l.casesFile, "cases", "", a.Say("ghi TỆP CSV, mỗi hồ sơ và cách đọc đơn vị một dòng", "write a CSV FILE, a row for each case and unit reading"))
-	fl.StringVar(&l.findingsFile, "findings", "", a.Say("ghi TỆP, mỗi chỗ đáng xem một dòng JSON", "write a FILE, a line of JSON for each place worth a look"))
-	fl.StringVar(&l.indicators, "indicators", "logs", a.Say("bộ chỉ số, hay TỆP, theo đó --findings tìm", "framework, or FILE, by which --findings looks"))
+	fl.Range(&l.request.Top, 0, cli.Unlimited, "--top N", "bản chữ: số dòng của mỗi danh sách", "text: lines of each list")
+	fl.Add(&l.request.CaseColumn, "--case-column COLUMN", "CSV: cột của hồ sơ (mặc định case:concept:name); OCEL: loại đối tượng (mặc định case, hoặc loại duy nhất)",
+		"CSV: column of the case (default case:concept:name); OCEL: type of object (default case, or the only one)")
+	fl.Add(&l.timeColumn, "--time-column COLUMN", "CSV: cột thời điểm (mặc định time:timestamp); không ghi múi giờ là UTC",
+		"CSV: column of the time (default time:timestamp); without an offset it is UTC")
+	fl.Add(&l.timeFormat, "--time-format FORMAT", "CSV: cách ghi ngày, như dd/mm/yyyy hay mm/dd/yyyy (mặc định: xét cả cột, ngày trước tháng)",
+		"CSV: how dates are written, as dd/mm/yyyy or mm/dd/yyyy (default: by the whole column, day before month)")
+	fl.Add(&l.mapFile, "--map FILE", "TỆP ánh xạ nói điều các cờ không nói được", "mapping FILE that says what flags cannot")
+	fl.Add(&l.casesFile, "--cases FILE", "ghi TỆP CSV, mỗi hồ sơ và cách đọc đơn vị một dòng", "write a CSV FILE, a row for each case and unit reading")
+	fl.Add(&l.findingsFile, "--findings FILE", "ghi TỆP, mỗi chỗ đáng xem một dòng JSON", "write a FILE, a line of JSON for each place worth a look")
+	fl.Add(&l.indicators, "--indicators NAME|FILE", "bộ chỉ số, hay TỆP, theo đó --findings tìm", "framework, or FILE, by which --findings looks")
 	cmd.RunE = func(_ *cobra.Command, args []string) error {
-		if err := l.parseFlags(args[0], fl.Changed); err != nil {
+		if err := l.parseFlags(args[0], cmd.Flags().Changed); err != nil {
 			return err
 		}
 		return l.run()
@@ -82,22 +83,12 @@ var missingPolicies = map[string]figures.MissingPolicy{"skip": figures.Skip, "br
 // parseFlags checks the flags and completes the request.
 func (l *logAnalyse) parseFlags(file string, changed func(flag string) bool) (err error) {
 	r := &l.request
-	policy, isPolicy := missingPolicies[l.missing]
 	l.drawThread = changed("thread")
-	switch {
-	case l.drawThread && l.JSON:
+	if l.drawThread && l.JSON {
 		return cli.BadInput("--thread vẽ hình, không dùng cùng --json; --case --json kể cùng đường đi đó",
 			"--thread draws a picture and does not go with --json; --case --json tells the same way")
-	case !isPolicy:
-		return cli.BadInput("--missing phải là skip, break hoặc own", "--missing must be skip, break or own")
-	case l.order != "time" && l.order != "file":
-		return cli.BadInput("--order phải là file hoặc time", "--order must be file or time")
-	case r.MinEdge < 1:
-		return cli.TooSmall("--min-edge", 1)
-	case r.Top < 0:
-		return cli.TooSmall("--top", 0)
 	}
-	r.File, r.Missing, r.FileOrder = file, policy, l.order == "file"
+	r.File, r.Missing, r.FileOrder = file, missingPolicies[l.missing], l.order == "file"
 	if l.drawThread || changed("case") {
 		r.Only = &l.oneCase
 	}

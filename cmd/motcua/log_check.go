@@ -24,9 +24,9 @@ type logCheck struct {
 }
 
 func logCheckCmd(a *app) *cobra.Command {
-	l := &logCheck{app: a}
+	l := &logCheck{app: a, failOn: -1}
 	cmd := &cobra.Command{
-		Use: a.Say("check TỆP --procedure TÊN|TỆP", "check FILE --procedure NAME|FILE"),
+		Use: "check FILE --procedure NAME|FILE",
 		Short: a.Say("Cho từng hồ sơ trong nhật ký XES chạy qua thủ tục, nêu chỗ lệch",
 			"Run each case of an XES log through a procedure, tell where they part"),
 		Long: a.Say(`Cho từng hồ sơ trong nhật ký (XES hoặc XES.gz, - là đầu vào chuẩn) chạy qua thủ tục vào đúng thời điểm đã ghi.
@@ -40,19 +40,16 @@ Time is counted up to the last event of each case. Exit status 0, or 1 when ther
 		Example: "  motcua log check receipt.xes.gz --procedure environmental-permit-receipt",
 		Args:    cobra.ExactArgs(1),
 	}
-	fl := cmd.Flags()
-	fl.StringVar(&l.procedure, "procedure", "", a.Say("thủ tục kèm theo, hoặc một TỆP", "a procedure that ships, or a FILE"))
-	fl.StringVar(&l.mapping, "mapping", "", a.Say("TỆP ánh xạ; mặc định là TÊN.mapping.yaml cạnh thủ tục",
-		"mapping FILE; by default NAME.mapping.yaml beside the procedure"))
-	fl.StringVar(&l.calendar, "calendar", "", a.Say("lịch thay cho lịch của bảng ánh xạ", "calendar in place of the mapping's"))
-	fl.StringVar(&l.offset, "offset", "", a.Say("múi giờ thay cho của bảng ánh xạ, như +01:00", "offset in place of the mapping's, as +01:00"))
-	fl.IntVar(&l.failOn, "fail-on", -1, a.Say("thoát với mã 1 khi có hơn N chỗ lệch", "exit 1 when there are more than N deviations"))
-	cmd.RunE = func(c *cobra.Command, args []string) error {
+	fl := a.Flags(cmd)
+	fl.Add(&l.procedure, "--procedure NAME|FILE", "thủ tục kèm theo, hoặc một TỆP", "a procedure that ships, or a FILE")
+	fl.Add(&l.mapping, "--mapping FILE", "TỆP ánh xạ; mặc định là TÊN.mapping.yaml cạnh thủ tục",
+		"mapping FILE; by default NAME.mapping.yaml beside the procedure")
+	fl.Add(&l.calendar, "--calendar NAME|FILE", "lịch thay cho lịch của bảng ánh xạ", "calendar in place of the mapping's")
+	fl.Add(&l.offset, "--offset OFFSET", "múi giờ thay cho của bảng ánh xạ, như +01:00", "offset in place of the mapping's, as +01:00")
+	fl.Range(&l.failOn, 0, cli.Unlimited, "--fail-on N", "thoát với mã 1 khi có hơn N chỗ lệch", "exit 1 when there are more than N deviations")
+	cmd.RunE = func(_ *cobra.Command, args []string) error {
 		if l.procedure == "" {
 			return cli.MissingFlag("--procedure")
-		}
-		if c.Flags().Changed("fail-on") && l.failOn < 0 {
-			return cli.TooSmall("--fail-on", 0)
 		}
 		return l.run(args[0])
 	}

@@ -26,7 +26,7 @@ grant motcua_app to the owner.`),
 		Args:    cobra.NoArgs,
 		RunE:    func(c *cobra.Command, _ []string) error { return a.migrate(c.Context(), virtual) },
 	}
-	c.Flags().BoolVar(&virtual, "virtual-clock", false, a.Say("thời gian chỉ đi theo --at (cơ sở dữ liệu mới)", "time moves by --at only (a new database)"))
+	a.Flags(c).Add(&virtual, "--virtual-clock", "thời gian chỉ đi theo --at (cơ sở dữ liệu mới)", "time moves by --at only (a new database)")
 	return c
 }
 

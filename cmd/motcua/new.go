@@ -38,7 +38,7 @@ func calendarNewCmd(a *app) *cobra.Command {
 			}
 			return text, fmt.Sprintf("calendar show %d --calendar ", first), err
 		})
-	c.Flags().IntVar(&first, "from", first, a.Say("năm đầu trong hai năm của lịch", "the first of the two years"))
+	a.Flags(c).Add(&first, "--from YEAR", "năm đầu trong hai năm của lịch", "the first of the two years")
 	return c
 }
 
@@ -67,7 +67,7 @@ func districtNewCmd(a *app) *cobra.Command {
 // next.
 func (a *app) newVerb(short string, skeleton func(name string) (text []byte, next string, err error)) *cobra.Command {
 	return &cobra.Command{
-		Use:   a.Say("new TÊN", "new NAME"),
+		Use:   "new NAME",
 		Short: short,
 		Args:  cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {

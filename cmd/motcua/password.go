@@ -12,7 +12,7 @@ import (
 
 func passwordCmd(a *app) *cobra.Command {
 	var officer officerFlags
-	var server string
+	server := "http://127.0.0.1:8080"
 	c := &cobra.Command{
 		Use:   "password",
 		Short: a.Say("Liên kết để một công chức tự đặt mật khẩu", "A link by which an officer sets a password"),
@@ -39,6 +39,6 @@ Heads of units, auditors and administrators also need an authenticator applicati
 		},
 	}
 	officer.add(a, c)
-	c.Flags().StringVar(&server, "server", "http://127.0.0.1:8080", a.Say("địa chỉ máy chủ mà người ấy gõ", "the address at which they reach the server"))
+	a.Flags(c).Add(&server, "--server URL", "địa chỉ máy chủ mà người ấy gõ", "the address at which they reach the server")
 	return c
 }

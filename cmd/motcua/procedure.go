@@ -6,7 +6,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -17,7 +16,7 @@ func procedureCmd(a *app) *cobra.Command {
 
 func procedureShowCmd(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use:   a.Say("show TỆP|TÊN", "show FILE|NAME"),
+		Use:   "show FILE|NAME",
 		Short: a.Say("Xem một thủ tục", "Show a procedure"),
 		Args:  cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
@@ -33,27 +32,23 @@ func procedureShowCmd(a *app) *cobra.Command {
 func procedureGraphCmd(a *app) *cobra.Command {
 	format := "mermaid"
 	c := &cobra.Command{
-		Use:   a.Say("graph TỆP|TÊN", "graph FILE|NAME"),
+		Use:   "graph FILE|NAME",
 		Short: a.Say("Vẽ sơ đồ thủ tục", "Draw a procedure"),
 		Args:  cobra.ExactArgs(1),
 		RunE: func(_ *cobra.Command, args []string) error {
-			draw := (*procedure.Machine).Mermaid
-			switch format {
-			case "mermaid":
-			case "dot":
-				draw = (*procedure.Machine).DOT
-			default:
-				return cli.BadInput("dạng sơ đồ %q không có; dùng mermaid hoặc dot", "no graph format %q; use mermaid or dot", format)
-			}
 			r, err := readProcedure(args[0])
 			if err != nil {
 				return err
 			}
-			picture := draw(r.machine, a.Lang)
+			draw := r.machine.Mermaid
+			if format == "dot" {
+				draw = r.machine.DOT
+			}
+			picture := draw(a.Lang)
 			return a.PrintEither(map[string]string{"procedure": r.machine.Name, "format": format, "graph": picture}, picture)
 		},
 	}
-	c.Flags().StringVar(&format, "format", format, "mermaid | dot")
+	a.Flags(c).Choice(&format, "--format mermaid|dot", "dạng sơ đồ", "the format")
 	return c
 }
 
@@ -62,7 +57,7 @@ func procedureGraphCmd(a *app) *cobra.Command {
 func procedureLintCmd(a *app) *cobra.Command {
 	strict := false
 	c := &cobra.Command{
-		Use:   a.Say("lint TỆP...", "lint FILE..."),
+		Use:   "lint FILE...",
 		Short: a.Say("Kiểm tra tệp thủ tục, nói mọi lỗi một lần", "Check procedure files, all faults at once"),
 		Args:  cobra.MinimumNArgs(1),
 		RunE: func(_ *cobra.Command, files []string) error {
@@ -89,6 +84,6 @@ func procedureLintCmd(a *app) *cobra.Command {
 			return nil
 		},
 	}
-	c.Flags().BoolVar(&strict, "strict", false, a.Say("cảnh báo cũng làm mã thoát là 1", "exit 1 for warnings too"))
+	a.Flags(c).Add(&strict, "--strict", "cảnh báo cũng làm mã thoát là 1", "exit 1 for warnings too")
 	return c
 }

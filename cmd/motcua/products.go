@@ -5,7 +5,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -32,11 +31,10 @@ that was late already when it came says so. Notes, claims and cases passed on ar
 			return s.printAsOf(doc, doc.AsOf)
 		}),
 	}
-	f := c.Flags()
-	f.StringVar(&officer, "as", "", a.Say("mã công chức", "the officer's id"))
-	f.StringVar(&month, "month", "", a.Say("tháng, như 2026-12 (mặc định: tháng này)", "the month, as in 2026-12 (default: this one)"))
-	f.StringVar(&district, "district", "", a.Say("chỉ địa phương này", "this district only"))
-	cli.Require(c, "as")
+	f := a.Flags(c)
+	f.Require(&officer, "--as OFFICER", "mã công chức", "the officer's id")
+	f.Add(&month, "--month MONTH", "tháng, như 2026-12 (mặc định: tháng này)", "the month, as in 2026-12 (default: this one)")
+	f.Add(&district, "--district DISTRICT", "chỉ địa phương này", "this district only")
 	q.addAt(a, c)
 	return c
 }

@@ -2,8 +2,6 @@ package main
 
 import (
 	"context"
-	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -15,8 +13,8 @@ import (
 
 func reportCmd(a *app) *cobra.Command {
 	var when asOfFlags
-	var q view.ReportQuery
-	var format, indicators, failOn string
+	var indicators, failOn string
+	q, format := view.ReportQuery{MinCases: 20, Top: 3}, "text"
 	c := &cobra.Command{
 		Use: "report",
 		Short: a.Say("Báo cáo tiến độ: quá hạn, chậm luân chuyển, đơn vị làm tốt, tỷ lệ đúng hạn",
@@ -34,40 +32,29 @@ A finding accuses nobody: it is to be explained. A date in --from and --to count
 			"  motcua report --not-mine kinh-te",
 		Args: cobra.NoArgs,
 	}
-	f := c.Flags()
-	f.StringVar(&q.District, "district", "", a.Say("chỉ địa phương này", "this district only"))
-	f.StringVar(&q.Unit, "unit", "", a.Say("chỉ hồ sơ và dấu hiệu của đơn vị này", "cases and findings of this unit only"))
-	f.StringVar(&q.Procedure, "procedure", "", a.Say("chỉ thủ tục này", "this procedure only"))
-	f.StringVar(&q.From, "from", "", a.Say("từ ngày hoặc thời điểm này (mặc định: từ đầu)", "from this date or instant on (default: the beginning)"))
-	f.StringVar(&q.To, "to", "", a.Say("đến ngày hoặc thời điểm này (mặc định: bây giờ)", "until this date or instant (default: now)"))
-	f.StringVar(&indicators, "indicators", "", a.Say("TỆP bộ chỉ số dùng thay bộ của địa phương", "FILE of indicators in place of the district's own"))
-	f.StringVar(&format, "format", "text", a.Say("text, csv hoặc json", "text, csv or json"))
-	f.StringVar(&failOn, "fail-on", "", a.Say("thoát với 1 nếu có dấu hiệu từ mức này: serious, warning, note",
-		"exit 1 when something this grave is found: serious, warning, note"))
-	f.IntVar(&q.MinCases, "min-cases", 20, a.Say("chỉ xếp hạng đơn vị có ít nhất N hồ sơ", "rank units with at least N cases only"))
-	f.IntVar(&q.Top, "top", 3, a.Say("bản chữ: số dòng của mỗi danh sách", "text: lines of each list"))
-	f.BoolVar(&q.All, "all", false, a.Say("bản chữ: mọi dấu hiệu, kể cả đang chờ đơn vị trả lời", "text: every finding, also one that waits for the unit's answer"))
-	f.StringVar(&q.Owner, "not-mine", "", a.Say("ĐƠN VỊ hoặc NGƯỜI: từng hồ sơ, giờ họ xử lý và giờ người khác xử lý",
-		"UNIT or OFFICER: of each case, the time they had it and the time they did not"))
-	f.BoolVar(&q.Network, "network", false, a.Say("hồ sơ luân chuyển giữa các đơn vị thế nào", "how work goes between units"))
-	f.BoolVar(&q.Designed, "include-designed", false, a.Say("kể cả vòng đi lại mà thủ tục đã thiết kế sẵn", "show rounds, too, that the procedure designs in"))
+	f := a.Flags(c)
+	f.Add(&q.District, "--district DISTRICT", "chỉ địa phương này", "this district only")
+	f.Add(&q.Unit, "--unit UNIT", "chỉ hồ sơ và dấu hiệu của đơn vị này", "cases and findings of this unit only")
+	f.Add(&q.Procedure, "--procedure PROCEDURE", "chỉ thủ tục này", "this procedure only")
+	f.Add(&q.From, "--from TIME", "từ ngày hoặc thời điểm này (mặc định: từ đầu)", "from this date or instant on (default: the beginning)")
+	f.Add(&q.To, "--to TIME", "đến ngày hoặc thời điểm này (mặc định: bây giờ)", "until this date or instant (default: now)")
+	f.Add(&indicators, "--indicators NAME|FILE", "TỆP bộ chỉ số dùng thay bộ của địa phương", "FILE of indicators in place of the district's own")
+	f.Choice(&format, "--format text|csv|json", "text, csv hoặc json", "text, csv or json")
+	f.Choice(&failOn, "--fail-on serious|warning|note", "thoát với 1 nếu có dấu hiệu từ mức này: serious, warning, note",
+		"exit 1 when something this grave is found: serious, warning, note")
+	f.Range(&q.MinCases, 1, cli.Unlimited, "--min-cases N", "chỉ xếp hạng đơn vị có ít nhất N hồ sơ", "rank units with at least N cases only")
+	f.Range(&q.Top, 0, cli.Unlimited, "--top N", "bản chữ: số dòng của mỗi danh sách", "text: lines of each list")
+	f.Add(&q.All, "--all", "bản chữ: mọi dấu hiệu, kể cả đang chờ đơn vị trả lời", "text: every finding, also one that waits for the unit's answer")
+	f.Add(&q.Owner, "--not-mine UNIT|OFFICER", "ĐƠN VỊ hoặc NGƯỜI: từng hồ sơ, giờ họ xử lý và giờ người khác xử lý",
+		"UNIT or OFFICER: of each case, the time they had it and the time they did not")
+	f.Add(&q.Network, "--network", "hồ sơ luân chuyển giữa các đơn vị thế nào", "how work goes between units")
+	f.Add(&q.Designed, "--include-designed", "kể cả vòng đi lại mà thủ tục đã thiết kế sẵn", "show rounds, too, that the procedure designs in")
 	when.addAt(a, c)
 	c.MarkFlagsMutuallyExclusive("not-mine", "network")
-	formats, severities := []string{"text", "csv", "json"}, []string{"serious", "warning", "note"}
-	cli.Complete(c, "format", formats...)
-	cli.Complete(c, "fail-on", severities...)
 	c.RunE = func(c *cobra.Command, _ []string) (err error) {
 		switch {
-		case a.JSON && f.Changed("format") && format != "json":
+		case a.JSON && c.Flags().Changed("format") && format != "json":
 			return cli.BadInput("--json và --format %s không đi cùng nhau", "--json and --format %s do not go together", format)
-		case !slices.Contains(formats, format):
-			return cli.BadInput("--format phải là %s", "--format must be one of %s", strings.Join(formats, ", "))
-		case failOn != "" && !slices.Contains(severities, failOn):
-			return cli.BadInput("--fail-on phải là serious, warning hoặc note", "--fail-on must be serious, warning or note")
-		case q.MinCases < 1:
-			return cli.TooSmall("--min-cases", 1)
-		case q.Top < 0:
-			return cli.TooSmall("--top", 0)
 		case indicators != "":
 			if q.Indicators, err = loadIndicators(indicators); err != nil {
 				return err

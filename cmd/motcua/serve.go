@@ -41,7 +41,7 @@ type serve struct {
 }
 
 func serveCmd(a *app) *cobra.Command {
-	s := &serve{app: a}
+	s := &serve{app: a, listen: "127.0.0.1:8080"}
 	c := &cobra.Command{
 		Use:   "serve",
 		Short: a.Say("Chạy máy chủ: hồ sơ, thời hạn và API trong một chương trình", "Run the server: cases, deadlines and the API in one program"),
@@ -54,34 +54,33 @@ People on other machines need HTTPS: --certificate and --key, or a proxy before 
 		Example: "  motcua serve --demo\n  motcua serve --db ward.db\n  motcua serve --config /etc/motcua.yaml",
 		Args:    cobra.NoArgs,
 	}
-	f := c.Flags()
-	f.StringVar(&s.listen, "listen", "127.0.0.1:8080", a.Say("địa chỉ và cổng", "address and port"))
-	f.StringVar(&s.publicURL, "public-url", "", a.Say("địa chỉ mà người dùng gõ, như https://motcua.phuong.example",
-		"the address that people type, as in https://motcua.ward.example"))
-	f.StringVar(&s.certificate, "certificate", "", a.Say("tệp chứng thư PEM cho HTTPS", "PEM file of the certificate for HTTPS"))
-	f.StringVar(&s.key, "key", "", a.Say("tệp khóa PEM của chứng thư", "PEM file of the certificate's key"))
-	f.StringVar(&s.backups, "backups", "", a.Say("thư mục giữ bản sao mỗi đêm; với tệp SQLite: thư mục backups cạnh tệp",
-		"folder for a copy each night; for a SQLite file: the folder backups beside it"))
-	f.StringVar(&s.openID.Issuer, "openid-issuer", "", a.Say("nơi xác thực tài khoản (OpenID Connect), như https://id.tinh.example; người dùng trở về /sign-in/openid/back",
-		"the identity provider (OpenID Connect), as in https://id.province.example; it sends people back to /sign-in/openid/back"))
-	f.StringVar(&s.openID.ClientID, "openid-client", "", a.Say("mã của máy chủ này ở nơi xác thực", "the id of this server at the provider"))
-	f.StringVar(&s.openID.ClientSecret, "openid-secret", "", a.Say("khóa của máy chủ này ở nơi xác thực; nên đặt trong MOTCUA_OPENID_SECRET",
+	f := a.Flags(c)
+	f.Add(&s.listen, "--listen HOST:PORT", "địa chỉ và cổng", "address and port")
+	f.Add(&s.publicURL, "--public-url URL", "địa chỉ mà người dùng gõ, như https://motcua.phuong.example",
+		"the address that people type, as in https://motcua.ward.example")
+	f.Add(&s.certificate, "--certificate FILE", "tệp chứng thư PEM cho HTTPS", "PEM file of the certificate for HTTPS")
+	f.Add(&s.key, "--key FILE", "tệp khóa PEM của chứng thư", "PEM file of the certificate's key")
+	f.Add(&s.backups, "--backups FOLDER", "thư mục giữ bản sao mỗi đêm; với tệp SQLite: thư mục backups cạnh tệp",
+		"folder for a copy each night; for a SQLite file: the folder backups beside it")
+	f.Add(&s.openID.Issuer, "--openid-issuer URL", "nơi xác thực tài khoản (OpenID Connect), như https://id.tinh.example; người dùng trở về /sign-in/openid/back",
+		"the identity provider (OpenID Connect), as in https://id.province.example; it sends people back to /sign-in/openid/back")
+	f.Add(&s.openID.ClientID, "--openid-client ID", "mã của máy chủ này ở nơi xác thực", "the id of this server at the provider")
+	cli.MarkSecret(f.Add(&s.openID.ClientSecret, "--openid-secret SECRET", "khóa của máy chủ này ở nơi xác thực; nên đặt trong MOTCUA_OPENID_SECRET",
 		"the secret of this server at the provider; best given as MOTCUA_OPENID_SECRET"))
-	f.StringVar(&s.openID.Claim, "openid-claim", "", a.Say("trường so với login của tệp địa phương; mặc định preferred_username",
-		"the claim that login of district files is matched with; preferred_username by default"))
-	f.StringVar(&s.openIDTitle, "openid-title", "", a.Say("chữ trên nút đăng nhập, như Tài khoản của tỉnh", "what the button says, as in Account of the province"))
-	f.StringVar(&s.openID.AuthURL, "openid-auth-url", "", a.Say("địa chỉ đăng nhập, nếu nơi xác thực không tự công bố",
-		"the address to sign in at, if the provider publishes none"))
-	f.StringVar(&s.openID.TokenURL, "openid-token-url", "", a.Say("địa chỉ lấy khóa, đi cùng --openid-auth-url",
-		"the address of its tokens, together with --openid-auth-url"))
-	f.StringVar(&s.openID.KeysURL, "openid-keys-url", "", a.Say("địa chỉ khóa công khai, đi cùng --openid-auth-url",
-		"the address of its keys, together with --openid-auth-url"))
-	f.StringToStringVar(&s.systems, "systems", nil, a.Say("TÊN=ĐỊA-CHỈ,… của các hệ thống chính thức (case watch --system), để xem hồ sơ ở đó",
-		"NAME=ADDRESS,… of official systems (case watch --system), to open dossiers there"))
-	cli.MarkSecret(f, "openid-secret")
-	f.StringVar(&s.config, "config", "", a.Say("tệp YAML có các thiết lập này", "YAML file with these settings"))
-	f.BoolVar(&s.demo, "demo", false, a.Say("một thành phố mẫu đang sống, vào vai ai cũng được; chỉ trên máy này",
-		"a sample city that lives, in which you can be anybody; on this machine only"))
+	f.Add(&s.openID.Claim, "--openid-claim NAME", "trường so với login của tệp địa phương; mặc định preferred_username",
+		"the claim that login of district files is matched with; preferred_username by default")
+	f.Add(&s.openIDTitle, "--openid-title TEXT", "chữ trên nút đăng nhập, như Tài khoản của tỉnh", "what the button says, as in Account of the province")
+	f.Add(&s.openID.AuthURL, "--openid-auth-url URL", "địa chỉ đăng nhập, nếu nơi xác thực không tự công bố",
+		"the address to sign in at, if the provider publishes none")
+	f.Add(&s.openID.TokenURL, "--openid-token-url URL", "địa chỉ lấy khóa, đi cùng --openid-auth-url",
+		"the address of its tokens, together with --openid-auth-url")
+	f.Add(&s.openID.KeysURL, "--openid-keys-url URL", "địa chỉ khóa công khai, đi cùng --openid-auth-url",
+		"the address of its keys, together with --openid-auth-url")
+	f.Add(&s.systems, "--systems NAME=URL,...", "TÊN=ĐỊA-CHỈ,… của các hệ thống chính thức (case watch --system), để xem hồ sơ ở đó",
+		"NAME=ADDRESS,… of official systems (case watch --system), to open dossiers there")
+	f.Add(&s.config, "--config FILE", "tệp YAML có các thiết lập này", "YAML file with these settings")
+	f.Add(&s.demo, "--demo", "một thành phố mẫu đang sống, vào vai ai cũng được; chỉ trên máy này",
+		"a sample city that lives, in which you can be anybody; on this machine only")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		settings, err := a.LoadSettings(c, s.config, s.check)
 		if err != nil {

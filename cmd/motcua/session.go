@@ -80,7 +80,7 @@ type asOfFlags struct {
 }
 
 func (q *asOfFlags) addAt(a *app, c *cobra.Command) {
-	c.Flags().StringVar(&q.at, "at", "", a.Say("như vào thời điểm hoặc cuối ngày này (2026-12-01)", "as of this instant, or the end of this date (2026-12-01)"))
+	a.Flags(c).Add(&q.at, "--at TIME", "như vào thời điểm hoặc cuối ngày này (2026-12-01)", "as of this instant, or the end of this date (2026-12-01)")
 }
 
 // openAsOf opens --db for a query. It changes no byte: work that is due but not yet recorded is projected in memory.

@@ -4,8 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -29,9 +27,9 @@ type today struct {
 }
 
 func todayCmd(a *app) *cobra.Command {
-	t := &today{app: a}
+	t := &today{app: a, format: "text"}
 	c := &cobra.Command{
-		Use:   a.Say("today [TỆP|THƯ-MỤC...]", "today [FILE|FOLDER...]"),
+		Use:   "today [FILE|FOLDER...]",
 		Short: a.Say("Danh sách hồ sơ sáng nay: gì trễ, gì đến hạn, ai giữ", "This morning's lists of dossiers: what is late, what is due, who has it"),
 		Long: a.Say(`Đọc danh sách hồ sơ đã xuất từ các hệ thống chính thức (.xlsx, .xls, .csv) và cho biết gì trễ, gì đến hạn, ai giữ.
 Để danh sách các ngày trong cùng một thư mục thì biết thêm gì mới, gì đã chuyển, gì chưa thay đổi.
@@ -49,28 +47,22 @@ Without a file it shows itself on a sample. Nothing leaves this machine.`),
 			return t.run(names)
 		},
 	}
-	f := c.Flags()
-	f.StringVar(&t.now, "now", "", a.Say("THỜI ĐIỂM xem (mặc định: 08:00 ngày của danh sách mới nhất)",
-		"INSTANT to look at (default: 08:00 on the day of the latest list)"))
-	f.StringVar(&t.format, "format", "text", a.Say("text, html hoặc message (tin nhắn cho nhóm)", "text, html or message (to paste into a group)"))
+	f := a.Flags(c)
+	f.Add(&t.now, "--now TIME", "THỜI ĐIỂM xem (mặc định: 08:00 ngày của danh sách mới nhất)",
+		"INSTANT to look at (default: 08:00 on the day of the latest list)")
+	f.Choice(&t.format, "--format text|html|message", "text, html hoặc message (tin nhắn cho nhóm)", "text, html or message (to paste into a group)")
 	t.addListFlags(c)
-	cli.Complete(c, "format", morningFormats...)
 	return c
 }
 
 // addListFlags adds the flags that control how lists are read.
 func (t *today) addListFlags(c *cobra.Command) {
-	f, a := c.Flags(), t.app
-	f.BoolVar(&t.explain, "explain", false, a.Say("cho biết mỗi cột được hiểu là gì", "say what each column was taken for"))
-	f.StringArrayVar(&t.columns, "column", nil, a.Say(`"TIÊU ĐỀ=nghĩa" của một cột, ghi nhớ cạnh danh sách`, `"HEADING=meaning" of a column, kept beside the lists`))
+	f := t.Flags(c)
+	f.Add(&t.explain, "--explain", "cho biết mỗi cột được hiểu là gì", "say what each column was taken for")
+	f.Add(&t.columns, "--column HEADING=MEANING", `"TIÊU ĐỀ=nghĩa" của một cột, ghi nhớ cạnh danh sách`, `"HEADING=meaning" of a column, kept beside the lists`)
 }
 
-var morningFormats = []string{"text", "html", "message"}
-
 func (t *today) run(names []string) error {
-	if !slices.Contains(morningFormats, t.format) {
-		return cli.BadInput("--format phải là %s", "--format must be one of %s", strings.Join(morningFormats, ", "))
-	}
 	m, err := t.readMorning(names)
 	if err != nil {
 		return err

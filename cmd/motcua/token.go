@@ -35,9 +35,8 @@ func (a *app) openAccess(ctx context.Context, mode cli.OpenMode, do func(*sessio
 type officerFlags struct{ as, district string }
 
 func (f *officerFlags) add(a *app, c *cobra.Command) {
-	c.Flags().StringVar(&f.as, "as", "", a.Say("mã hoặc họ tên công chức", "the officer's id or name"))
-	c.Flags().StringVar(&f.district, "district", "", a.Say("địa phương; có thể bỏ qua nếu chỉ có một", "the district; not needed if there is one only"))
-	cli.Require(c, "as")
+	a.Flags(c).Require(&f.as, "--as OFFICER", "mã hoặc họ tên công chức", "the officer's id or name")
+	a.Flags(c).Add(&f.district, "--district DISTRICT", "địa phương; có thể bỏ qua nếu chỉ có một", "the district; not needed if there is one only")
 }
 
 func (f *officerFlags) resolve(ctx context.Context, s *session) (err error) {
@@ -49,7 +48,7 @@ func (f *officerFlags) resolve(ctx context.Context, s *session) (err error) {
 
 func tokenNewCmd(a *app) *cobra.Command {
 	var officer officerFlags
-	var lifetime string
+	lifetime := "90d"
 	c := &cobra.Command{
 		Use:   "new",
 		Short: a.Say("Cấp khóa truy cập, chỉ hiện một lần", "Make a token; it is shown once"),
@@ -84,7 +83,7 @@ over, when it is revoked (token revoke), or when they have no post any more.`),
 		},
 	}
 	officer.add(a, c)
-	c.Flags().StringVar(&lifetime, "for", "90d", a.Say("dùng được trong bao lâu, như 90d hoặc 12h", "how long it lasts, as in 90d or 12h"))
+	a.Flags(c).Add(&lifetime, "--for DURATION", "dùng được trong bao lâu, như 90d hoặc 12h", "how long it lasts, as in 90d or 12h")
 	return c
 }
 
@@ -115,13 +114,13 @@ func tokenListCmd(a *app) *cobra.Command {
 			})
 		},
 	}
-	c.Flags().StringVar(&district, "district", "", a.Say("chỉ địa phương này", "this district only"))
+	a.Flags(c).Add(&district, "--district DISTRICT", "chỉ địa phương này", "this district only")
 	return c
 }
 
 func tokenRevokeCmd(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use:   a.Say("revoke MÃ", "revoke ID"),
+		Use:   "revoke ID",
 		Short: a.Say("Thu hồi ngay một khóa, trên mọi máy chủ", "End a token at once, on every server"),
 		Args:  cobra.ExactArgs(1),
 		RunE: func(c *cobra.Command, ids []string) error {

@@ -56,28 +56,19 @@ func (p Program) Run(args []string, in io.Reader, out, errw io.Writer, getenv fu
 func (p Program) root(a *App) *cobra.Command {
 	root := Group(p.Name, p.Short.In(a.Lang))
 	root.SilenceErrors, root.SilenceUsage = true, true
-	db := cmp.Or(a.Getenv("MOTCUA_DB"), "motcua.db") // the environment keeps passwords off the command line
-	f := root.PersistentFlags()
-	f.String("lang", "", a.Say("ngôn ngữ: vi hoặc en", "language: vi or en"))
-	f.BoolVar(&a.JSON, "json", false, a.Say("in ra JSON", "print JSON"))
-	f.StringVar(&a.DB, "db", db, a.Say("tệp SQLite, hoặc postgres://…; mặc định lấy từ MOTCUA_DB", "SQLite file, or postgres://…; by default from MOTCUA_DB"))
-	f.Lookup("db").DefValue = Redact(db) // the help prints the default
-	f.StringVar(&a.PaperDir, "papers", a.Getenv("MOTCUA_PAPERS"), a.Say("thư mục chứa giấy tờ; mặc định là motcua-papers cạnh cơ sở dữ liệu",
-		"folder with the documents; by default motcua-papers beside the database"))
-	f.BoolVar(&a.Unsafe, "unsafe", false, a.Say("chấp nhận máy chủ PostgreSQL có cấu hình không an toàn", "accept a PostgreSQL server with unsafe settings"))
-	root.PersistentPreRunE = func(c *cobra.Command, _ []string) error { return checkLang(c) }
+	a.DB = cmp.Or(a.Getenv("MOTCUA_DB"), "motcua.db") // the environment keeps passwords off the command line
+	a.PaperDir = a.Getenv("MOTCUA_PAPERS")
+	f := Flags{a, root, root.PersistentFlags()}
+	f.Choice(new(""), "--lang vi|en", "ngôn ngữ: vi hoặc en", "language: vi or en") // read before the flags are parsed
+	f.Add(&a.JSON, "--json", "in ra JSON", "print JSON")
+	db := f.Add(&a.DB, "--db FILE|URL", "tệp SQLite, hoặc postgres://…; mặc định lấy từ MOTCUA_DB", "SQLite file, or postgres://…; by default from MOTCUA_DB")
+	db.DefValue = Redact(a.DB) // the help prints the default
+	f.Add(&a.PaperDir, "--papers FOLDER", "thư mục chứa giấy tờ; mặc định là motcua-papers cạnh cơ sở dữ liệu",
+		"folder with the documents; by default motcua-papers beside the database")
+	f.Add(&a.Unsafe, "--unsafe", "chấp nhận máy chủ PostgreSQL có cấu hình không an toàn", "accept a PostgreSQL server with unsafe settings")
 	p.Setup(a, root)
 	a.localiseHelp(root)
 	return root
-}
-
-// checkLang refuses an unsupported --lang.
-func checkLang(c *cobra.Command) error {
-	l, _ := c.Flags().GetString("lang")
-	if l == "" || l == string(i18n.VI) || l == string(i18n.EN) {
-		return nil
-	}
-	return BadInput("ngôn ngữ %q không có; dùng vi hoặc en", "no language %q; use vi or en", l)
 }
 
 // language chooses the language before the flags are parsed. It takes the first of --lang, MOTCUA_LANG, LC_ALL,
@@ -159,22 +150,4 @@ func Group(name, short string, verbs ...*cobra.Command) *cobra.Command {
 	c := &cobra.Command{Use: name, Short: short, Args: cobra.NoArgs, RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}
 	c.AddCommand(verbs...)
 	return c
-}
-
-// Complete registers the values of a flag for shell completion. It panics if c has no such flag.
-func Complete[T ~string](c *cobra.Command, flag string, values ...T) {
-	var words []string
-	for _, v := range values {
-		words = append(words, string(v))
-	}
-	if err := c.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp)); err != nil {
-		panic(err)
-	}
-}
-
-// Require marks a flag as required. It panics if c has no such flag.
-func Require(c *cobra.Command, flag string) {
-	if err := c.MarkFlagRequired(flag); err != nil {
-		panic(err)
-	}
 }

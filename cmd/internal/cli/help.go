@@ -29,7 +29,7 @@ func (a *App) localiseHelp(root *cobra.Command) {
 	for _, c := range root.Commands() {
 		switch c.Name() {
 		case "help":
-			c.Use, c.Long = a.Say("help [LỆNH]", "help [COMMAND]"), ""
+			c.Use, c.Long = "help [COMMAND]", ""
 			c.Short = a.Say("Cách dùng một lệnh", "How a command is used")
 		case "completion":
 			c.Long, c.Short = "", a.Say("Tự hoàn thành lệnh trong bash, zsh, fish, PowerShell", "Complete commands in bash, zsh, fish, PowerShell")
@@ -45,7 +45,7 @@ func (a *App) usage(c *cobra.Command) string {
 	p := view.Printer{Lang: a.Lang}
 	p.Line("%s", p.Say("Cách gọi:", "Usage:"))
 	if c.Runnable() {
-		line := c.UseLine()
+		line := translatePlaceholders(c.UseLine(), a.Lang)
 		if c.HasAvailableFlags() {
 			line = strings.TrimSuffix(line, "[flags]") + p.Say("[tùy chọn]", "[flags]")
 		}
@@ -91,14 +91,8 @@ func printFlags(p *view.Printer, set *pflag.FlagSet) {
 		if f.Shorthand != "" {
 			name = "-" + f.Shorthand + ", --" + f.Name
 		}
-		switch kind := f.Value.Type(); {
-		case kind == "bool":
-		case strings.Contains(kind, "int"):
-			name += p.Say(" SỐ", " NUMBER")
-		case kind == "duration":
-			name += p.Say(" THỜI-GIAN", " TIME")
-		default:
-			name += p.Say(" GIÁ-TRỊ", " VALUE")
+		for _, placeholder := range f.Annotations[placeholderAnnotation] {
+			name += " " + translatePlaceholders(placeholder, p.Lang)
 		}
 		if !slices.Contains([]string{"", "0", "false", "[]", "0s"}, f.DefValue) {
 			about += p.Say(" (mặc định: ", " (default: ") + f.DefValue + ")"
@@ -106,6 +100,25 @@ func printFlags(p *view.Printer, set *pflag.FlagSet) {
 		rows = append(rows, []string{name, about})
 	})
 	p.Table("  ", 2, rows...)
+}
+
+// placeholders translates the names of arguments and of the values of flags into Vietnamese.
+var placeholders = map[string]string{
+	"CASE": "HỒ-SƠ", "CLOCK": "THỜI-HẠN", "COLUMN": "CỘT", "COMMAND": "LỆNH", "CURSOR": "VỊ-TRÍ", "DATABASE": "CƠ-SỞ-DỮ-LIỆU",
+	"DATE": "NGÀY", "DISTRICT": "ĐỊA-PHƯƠNG", "DOCUMENT": "GIẤY-TỜ", "DURATION": "THỜI-GIAN", "EVENT": "SỰ-KIỆN", "FIELD": "TRƯỜNG",
+	"FILE": "TỆP", "FINDING": "DẤU-HIỆU", "FOLDER": "THƯ-MỤC", "FORMAT": "DẠNG", "FROM": "TỪ", "HEADING": "TIÊU-ĐỀ", "HOST": "MÁY",
+	"ID": "MÃ", "INDICATOR": "CHỈ-SỐ", "KEY": "KHOÁ", "KIND": "LOẠI", "MEANING": "NGHĨA", "MONTH": "THÁNG", "NAME": "TÊN",
+	"OFFICER": "CÔNG-CHỨC", "OFFSET": "MÚI-GIỜ", "ORDER": "THỨ-TỰ", "OUTCOME": "KẾT-QUẢ", "PORT": "CỔNG", "PROCEDURE": "THỦ-TỤC",
+	"QUERY": "TỪ-KHÓA", "RULE": "CÁCH-TÍNH", "SECRET": "KHÓA-BÍ-MẬT", "STATE": "TRẠNG-THÁI", "TEXT": "NỘI-DUNG", "TIME": "THỜI-ĐIỂM",
+	"TO": "ĐẾN", "UNIT": "ĐƠN-VỊ", "URL": "ĐỊA-CHỈ", "VALUE": "GIÁ-TRỊ", "VERSION": "PHIÊN-BẢN", "YEAR": "NĂM",
+}
+
+var upperCaseWord = regexp.MustCompile(`[A-Z]+`)
+
+func translatePlaceholders(usage string, lang i18n.Lang) string {
+	return upperCaseWord.ReplaceAllStringFunc(usage, func(word string) string {
+		return i18n.Text{VI: cmp.Or(placeholders[word], word), EN: word}.In(lang)
+	})
 }
 
 // cobraErrors translates the error messages of cobra and pflag into Vietnamese.

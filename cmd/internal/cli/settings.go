@@ -23,12 +23,8 @@ type Setting struct {
 
 const secretAnnotation = "secret"
 
-// MarkSecret marks flags whose values must never be printed.
-func MarkSecret(flags *pflag.FlagSet, names ...string) {
-	for _, name := range names {
-		_ = flags.SetAnnotation(name, secretAnnotation, []string{"true"}) // fails only for an unknown flag
-	}
-}
+// MarkSecret marks a flag whose value must never be printed.
+func MarkSecret(f *pflag.Flag) { f.Annotations[secretAnnotation] = []string{"true"} }
 
 // envName returns the environment variable of a flag, such as MOTCUA_PUBLIC_URL for --public-url.
 func (a *App) envName(flag string) string {

@@ -126,19 +126,6 @@ func scrubPasswords(text string) string {
 	return passwordInQuery.ReplaceAllString(text, "${1}"+redacted)
 }
 
-// TooSmall refuses the value of a flag that is below its minimum.
-func TooSmall(flag string, least int) error {
-	return BadInput("%s phải từ %d trở lên", "%s must be at least %d", flag, least)
-}
-
-// OutOfRange refuses the value of a flag that is outside its bounds.
-func OutOfRange(flag string, least, most int) error {
-	return BadInput("%s phải từ %d đến %d", "%s must be %d to %d", flag, least, most)
-}
-
-// MissingFlag refuses a command line that lacks a flag.
-func MissingFlag(flag string) error { return BadInput("thiếu %s", "%s is missing", flag) }
-
 // withCause appends the cause to a message. Drivers and operating systems report only in English, so their text goes on
 // a second line, unless the translated explanation is complete.
 func withCause(message i18n.Text, cause error) i18n.Text {

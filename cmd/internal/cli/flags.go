@@ -1,0 +1,125 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// Flags declares the flags of a verb. Each method takes a flag as the help shows it, such as "--out FILE", and its
+// description in both languages. The variable's current value is the default. A mistake in a declaration panics.
+type Flags struct {
+	app  *App
+	verb *cobra.Command
+	set  *pflag.FlagSet
+}
+
+// Flags returns the flags of c.
+func (a *App) Flags(c *cobra.Command) Flags { return Flags{a, c, c.Flags()} }
+
+// placeholderAnnotation holds the name of a flag's value, for the help.
+const placeholderAnnotation = "placeholder"
+
+// Add declares a flag. The value is a pointer to its variable, or a function that parses each occurrence. A slice
+// collects all occurrences, and a *string stays nil unless the flag is given.
+func (f Flags) Add(value any, flag, vi, en string) *pflag.Flag {
+	name, placeholder, _ := strings.Cut(strings.TrimPrefix(flag, "--"), " ")
+	usage := f.app.Say(vi, en)
+	switch v := value.(type) {
+	case *bool:
+		f.set.BoolVar(v, name, *v, usage)
+	case *string:
+		f.set.StringVar(v, name, *v, usage)
+	case *int:
+		f.set.IntVar(v, name, *v, usage)
+	case *int64:
+		f.set.Int64Var(v, name, *v, usage)
+	case *uint64:
+		f.set.Uint64Var(v, name, *v, usage)
+	case *time.Duration:
+		f.set.DurationVar(v, name, *v, usage)
+	case *[]string:
+		f.set.StringArrayVar(v, name, *v, usage)
+	case *map[string]string:
+		f.set.StringToStringVar(v, name, *v, usage)
+	case **string:
+		f.set.Func(name, usage, func(s string) error { *v = &s; return nil })
+	case func(string) error:
+		f.set.Func(name, usage, v)
+	default:
+		panic(fmt.Sprintf("%s: no flag of type %T", flag, value))
+	}
+	must(f.set.SetAnnotation(name, placeholderAnnotation, []string{placeholder}))
+	return f.set.Lookup(name)
+}
+
+// Require declares a flag that must be given.
+func (f Flags) Require(value *string, flag, vi, en string) {
+	must(f.verb.MarkFlagRequired(f.Add(value, flag, vi, en).Name))
+}
+
+// Choice declares a flag that takes only the words that it lists, as in "--format xes|ocel".
+func (f Flags) Choice(value *string, flag, vi, en string) {
+	name, list, _ := strings.Cut(flag, " ")
+	words := strings.Split(list, "|")
+	added := f.Add(value, flag, vi, en)
+	added.Value = checkedValue{added.Value, func() error {
+		if *value == added.DefValue || slices.Contains(words, *value) {
+			return nil
+		}
+		last := len(words) - 1
+		return BadInput("%s phải là %s hoặc %s, không phải %q", "%s must be %s or %s, not %q",
+			name, strings.Join(words[:last], ", "), words[last], *value)
+	}}
+	Complete(f.verb, added.Name, words...)
+}
+
+// Unlimited is the upper bound of a range that has none.
+const Unlimited = math.MaxInt
+
+// Range declares a flag that takes a number from least to most.
+func (f Flags) Range(value *int, least, most int, flag, vi, en string) {
+	added := f.Add(value, flag, vi, en)
+	added.Value = checkedValue{added.Value, func() error {
+		switch {
+		case least <= *value && *value <= most:
+			return nil
+		case most == Unlimited:
+			return BadInput("--%s phải từ %d trở lên", "--%s must be at least %d", added.Name, least)
+		}
+		return BadInput("--%s phải từ %d đến %d", "--%s must be %d to %d", added.Name, least, most)
+	}}
+}
+
+// checkedValue is the value of a flag that is checked each time it is set.
+type checkedValue struct {
+	pflag.Value
+	check func() error
+}
+
+func (v checkedValue) Set(s string) error { return cmp.Or(v.Value.Set(s), v.check()) }
+
+// Complete registers the values of a flag for shell completion.
+func Complete[T ~string](c *cobra.Command, flag string, values ...T) {
+	var words []string
+	for _, v := range values {
+		words = append(words, string(v))
+	}
+	must(c.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp)))
+}
+
+// MissingFlag refuses a command line that lacks a flag.
+func MissingFlag(flag string) error { return BadInput("thiếu %s", "%s is missing", flag) }
+
+// must panics at an error that only a mistake in a declaration can cause.
+func must(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
