@@ -57,7 +57,7 @@ With --city only motcua serve on that city is measured, by 4 callers, unless --d
 	f.Add(&o.Storm, "--storm N", "hồ sơ đến hạn cùng lúc (với --timers)", "cases due at one instant (with --timers)")
 	f.Add(&o.Events, "--events N", "đo việc đọc nhật ký ngoài dài bấy nhiêu sự kiện, và nhật ký của ta; 0: không đo",
 		"measure the reading of a foreign log of so many events, and of our journals; 0: not")
-	c.RunE = func(c *cobra.Command, _ []string) error {
+	c.RunE = cli.Interruptible(func(c *cobra.Command, _ []string) error {
 		var err error
 		given := c.Flags().Changed
 		if o.City > 0 && !given("callers") {
@@ -94,8 +94,8 @@ With --city only motcua serve on that city is measured, by 4 callers, unless --d
 					"there is no program %q to start; go build ./cmd/motcua, then --program ./motcua", o.Program)
 			}
 		}
-		return cli.Interruptible(c.Context(), func(ctx context.Context) error { return runBench(ctx, a, o) })
-	}
+		return runBench(c.Context(), a, o)
+	})
 	return c
 }
 

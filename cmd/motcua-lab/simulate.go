@@ -65,13 +65,13 @@ It runs in memory; with --db (still empty) it is kept there to be looked at.`),
 	f.Add(&s.score, "--score", "so điều đã làm với điều phát hiện được", "compare what was done with what was found")
 	f.Range(&s.runs, 1, 1000, "--runs N", "chạy bấy nhiêu mã khởi tạo liền nhau, cộng lại (với --score)", "so many seeds in a row, added up (with --score)")
 	f.Add(&s.labelsFile, "--labels FILE", "ghi điều đã làm vào TỆP, mỗi dòng một đối tượng JSON", "write what was done to FILE, one JSON object a line")
-	c.RunE = func(c *cobra.Command, _ []string) error {
+	c.RunE = cli.Interruptible(func(c *cobra.Command, _ []string) error {
 		s.keep = c.Flags().Changed("db")
 		if err := s.check(); err != nil {
 			return err
 		}
-		return cli.Interruptible(c.Context(), s.run)
-	}
+		return s.run(c.Context())
+	})
 	_ = c.RegisterFlagCompletionFunc("only", func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 		framework, err := procedures.Framework("")
 		if err != nil {

@@ -39,27 +39,28 @@ the entry, motcua:holder the officer who does. An ended case belongs to whoever 
 Names of units and officers begin with their district. Activities are named after --lang; motcua:event is the name in the procedure.`),
 		Example: "  motcua audit export --out city.xes.gz\n  motcua audit export --format ocel --district phuong-hoan-kiem --out ward.json",
 		Args:    cobra.NoArgs,
+		PreRunE: x.check,
+		RunE:    cli.Interruptible(a.withStore(cli.ReadOnly, x.run)),
 	}
 	f := a.Flags(c)
 	f.Choice(&x.format, "--format xes|ocel", "xes hoặc ocel", "xes or ocel")
 	f.Add(&x.out, "--out FILE", "ghi vào TỆP; - là đầu ra chuẩn", "write to FILE; - is standard output")
 	f.Add(&x.only.district, "--district DISTRICT", "chỉ của địa phương này", "of this district only")
 	f.Add(&x.only.id, "--case CASE", "chỉ hồ sơ này", "this case only")
-	c.RunE = func(c *cobra.Command, _ []string) error {
-		switch {
-		case x.out == "":
-			return cli.BadInput("--out cần tên tệp, hoặc -", "--out needs the name of a file, or -")
-		case a.JSON && x.out == "-" && x.format == "xes":
-			return cli.BadInput("XES không phải JSON: --json cần --out TỆP", "XES is no JSON: --json needs --out FILE")
-		}
-		return cli.Interruptible(c.Context(), func(ctx context.Context) error {
-			return a.open(ctx, a.DB, cli.ReadOnly, func(s *session) error { return x.run(ctx, s) })
-		})
-	}
 	return c
 }
 
-func (x *auditExport) run(ctx context.Context, s *session) error {
+func (x *auditExport) check(*cobra.Command, []string) error {
+	switch {
+	case x.out == "":
+		return cli.BadInput("--out cần tên tệp, hoặc -", "--out needs the name of a file, or -")
+	case x.JSON && x.out == "-" && x.format == "xes":
+		return cli.BadInput("XES không phải JSON: --json cần --out TỆP", "XES is no JSON: --json needs --out FILE")
+	}
+	return nil
+}
+
+func (x *auditExport) run(ctx context.Context, s *session, _ []string) error {
 	bar := x.Progress(-1, x.Say("Ghi nhật ký", "Writing the journal"))
 	defer bar.Done()
 	export, err := x.selectCases(ctx, s)

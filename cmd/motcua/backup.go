@@ -29,22 +29,18 @@ To restore, put it, and the folder with documents, in the place of what was lost
 --for-audit leaves out personal values, papers and secrets; motcua audit replay --db FILE accepts such a copy.`),
 		Example: "  motcua backup motcua-2026-12-24.db\n  motcua backup audit.db --for-audit\n  motcua audit replay --db audit.db",
 		Args:    cobra.ExactArgs(1),
+		RunE: cli.Interruptible(a.withStore(cli.ReadOnly, func(ctx context.Context, s *session, args []string) error {
+			result, err := a.Backup(ctx, s.Engine, args[0], forAudit)
+			if err != nil {
+				return err
+			}
+			if !result.ForAudit && a.SharesPapers(args[0]) {
+				fmt.Fprintln(a.Err, a.Say("Bản sao dùng chung thư mục motcua-papers với bản gốc: giấy tờ mất hay bị xóa ở một bên thì bên kia cũng mất. Nên sao lưu sang thư mục khác.",
+					"The copy shares the folder motcua-papers with the original: a paper that is lost or erased in one is gone from both. Better copy into another folder."))
+			}
+			return a.Print(view.NewBackup(cli.Redact(args[0]), result))
+		})),
 	}
 	a.Flags(c).Add(&forAudit, "--for-audit", "không kèm dữ liệu cá nhân, giấy tờ, khóa bí mật", "without personal values, papers and secrets")
-	c.RunE = func(c *cobra.Command, args []string) error {
-		return cli.Interruptible(c.Context(), func(ctx context.Context) error {
-			return a.open(ctx, a.DB, cli.ReadOnly, func(s *session) error {
-				result, err := a.Backup(ctx, s.Engine, args[0], forAudit)
-				if err != nil {
-					return err
-				}
-				if !result.ForAudit && a.SharesPapers(args[0]) {
-					fmt.Fprintln(a.Err, a.Say("Bản sao dùng chung thư mục motcua-papers với bản gốc: giấy tờ mất hay bị xóa ở một bên thì bên kia cũng mất. Nên sao lưu sang thư mục khác.",
-						"The copy shares the folder motcua-papers with the original: a paper that is lost or erased in one is gone from both. Better copy into another folder."))
-				}
-				return a.Print(view.NewBackup(cli.Redact(args[0]), result))
-			})
-		})
-	}
 	return c
 }

@@ -28,15 +28,16 @@ func calendarFlag(a *app, cmd *cobra.Command) *string {
 
 // findCalendar finds a calendar by a version that a journal in --db names, which contains a #, or else as loadCalendar
 // does.
-func (a *app) findCalendar(ctx context.Context, name string) (c *calendar.Calendar, err error) {
+func (a *app) findCalendar(ctx context.Context, name string) (*calendar.Calendar, error) {
 	if _, err := os.Stat(name); err == nil || !strings.Contains(name, "#") {
 		return loadCalendar(name)
 	}
-	err = a.openAsOf(ctx, &asOfFlags{}, func(s *session) (err error) {
-		c, err = s.Calendar(ctx, name)
-		return err
-	})
-	return c, err
+	s, err := a.openAsOf(ctx, "")
+	if err != nil {
+		return nil, err
+	}
+	defer s.close()
+	return s.Calendar(ctx, name)
 }
 
 // calendarBetweenCmd counts the open minutes in [FROM, TO), and the open days after FROM's date up to and including

@@ -9,52 +9,59 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/procedure"
 	"github.com/motcua/motcua/engine/view"
 )
 
 func caseListCmd(a *app) *cobra.Command {
 	var f listFlags
-	c := f.newCmd(a, "list", a.Say("Danh sách hồ sơ: ai đang xử lý, thời hạn", "List cases: who holds them, by when"), cobra.NoArgs)
-	f.add(a, c, 0)
+	c := &cobra.Command{
+		Use:   "list",
+		Short: a.Say("Danh sách hồ sơ: ai đang xử lý, thời hạn", "List cases: who holds them, by when"),
+		Args:  cobra.NoArgs,
+		RunE:  a.query(&f.at, f.list),
+	}
+	f.add(a, c)
 	return c
 }
 
 func caseMineCmd(a *app) *cobra.Command {
 	var f listFlags
-	c := f.newCmd(a, "mine",
-		a.Say("Việc của tôi: đang xử lý, chưa phân công, làm thay, đang chờ; hạn gần nhất trước",
-			"One's own work: held, unclaimed, as a substitute, waiting; the earliest due first"), cobra.NoArgs)
+	c := &cobra.Command{
+		Use: "mine",
+		Short: a.Say("Việc của tôi: đang xử lý, chưa phân công, làm thay, đang chờ; hạn gần nhất trước",
+			"One's own work: held, unclaimed, as a substitute, waiting; the earliest due first"),
+		Args: cobra.NoArgs,
+		RunE: a.query(&f.at, f.list),
+	}
 	a.Flags(c).Require(&f.Mine, "--as OFFICER", "công chức nào", "which officer")
-	f.add(a, c, 0)
+	f.add(a, c)
 	return c
 }
 
 func caseFindCmd(a *app) *cobra.Command {
-	var f listFlags
-	c := f.newCmd(a, "find QUERY",
-		a.Say("Tìm theo mã hồ sơ (phần cuối là đủ), tên người nộp không dấu, số định danh, điện thoại",
-			"Find by number (its end suffices), applicant's name without diacritics, identity or telephone number"), cobra.MinimumNArgs(1))
+	f := listFlags{Query: engine.Query{Limit: 20}}
+	c := &cobra.Command{
+		Use: "find QUERY",
+		Short: a.Say("Tìm theo mã hồ sơ (phần cuối là đủ), tên người nộp không dấu, số định danh, điện thoại",
+			"Find by number (its end suffices), applicant's name without diacritics, identity or telephone number"),
+		Args: cobra.MinimumNArgs(1),
+		RunE: a.query(&f.at, f.list),
+	}
 	a.Flags(c).Add(&f.viewer, "--as OFFICER", "ai xem: tên người nộp chỉ hiện với người được xem (bỏ trống: người giữ cơ sở dữ liệu)",
 		"who looks: applicants are named to whom may read them (default: who keeps the database)")
-	f.add(a, c, 20)
+	f.add(a, c)
 	return c
 }
 
 // listFlags are the flags of every verb that lists cases.
 type listFlags struct {
 	engine.Query
-	when            asOfFlags
-	order, waitsFor string
-	viewer          string // the officer who searches; "" is the database's operator, who sees everything
-	dates           view.DateFilters
+	at     string
+	viewer string // the officer who searches; "" is the database's operator, who sees everything
+	dates  view.DateFilters
 }
 
-// newCmd builds a verb that lists cases. Its arguments, if any, are the text to search for.
-func (f *listFlags) newCmd(a *app, use, short string, args cobra.PositionalArgs) *cobra.Command {
-	return &cobra.Command{Use: use, Short: short, Args: args, RunE: a.query(&f.when, f.list)}
-}
-
+// list is the action of all three verbs. Its arguments, if any, are the text to search for.
 func (f *listFlags) list(ctx context.Context, s *session, args []string) error {
 	f.Text = strings.Join(args, " ")
 	if err := f.resolve(ctx, s); err != nil {
@@ -88,12 +95,10 @@ func (f *listFlags) resolve(ctx context.Context, s *session) error {
 			return err
 		}
 	}
-	f.Order, f.WaitsFor = engine.Order(f.order), procedure.WaitsFor(f.waitsFor)
 	return f.dates.Apply(&f.Query, calendar.Vietnam)
 }
 
-func (f *listFlags) add(a *app, c *cobra.Command, limit int) {
-	f.Limit = limit
+func (f *listFlags) add(a *app, c *cobra.Command) {
 	p := a.Flags(c)
 	p.Add(&f.District, "--district DISTRICT", "chỉ của địa phương này", "of this district only")
 	p.Add(&f.Procedure, "--procedure PROCEDURE", "chỉ của thủ tục này", "of this procedure only")
@@ -101,7 +106,7 @@ func (f *listFlags) add(a *app, c *cobra.Command, limit int) {
 	p.Add(&f.Outcome, "--outcome OUTCOME", "chỉ hồ sơ có kết quả này", "with this outcome only")
 	p.Add(&f.Unit, "--unit UNIT", "chỉ đơn vị này đang xử lý", "held by this unit only")
 	p.Add(&f.Officer, "--officer OFFICER", "chỉ người này đang xử lý", "claimed by this officer only")
-	p.Add(&f.waitsFor, "--waits-for KIND", "chỉ hồ sơ đang chờ: applicant, agency, child, date",
+	p.Add((*string)(&f.WaitsFor), "--waits-for KIND", "chỉ hồ sơ đang chờ: applicant, agency, child, date",
 		"only those that wait for: applicant, agency, child, date")
 	p.Add(&f.Open, "--open", "chỉ hồ sơ đang giải quyết", "open cases only")
 	p.Add(&f.Ended, "--ended", "chỉ hồ sơ đã kết thúc", "ended cases only")
@@ -120,12 +125,12 @@ func (f *listFlags) add(a *app, c *cobra.Command, limit int) {
 		p.Add(of.from, "--"+of.name+"-from TIME", of.vi+" từ ngày hoặc thời điểm này", of.en+" on this date, at this instant, or later")
 		p.Add(of.until, "--"+of.name+"-until TIME", of.vi+" đến hết ngày hoặc thời điểm này", of.en+" on this date, at this instant, or earlier")
 	}
-	p.Add(&f.order, "--order ORDER", "thứ tự: opened (tiếp nhận), due (hạn), changed (thay đổi); thêm - để đảo ngược",
+	p.Add((*string)(&f.Order), "--order ORDER", "thứ tự: opened (tiếp nhận), due (hạn), changed (thay đổi); thêm - để đảo ngược",
 		"the order: opened, due or changed, with - before it for the latest first")
 	p.Add(&f.Limit, "--limit N", "nhiều nhất bao nhiêu hồ sơ; 0: tất cả", "the most cases; 0: all")
 	p.Add(&f.After, "--after CURSOR", "tiếp theo trang trước (next)", "goes on behind the page before (next)")
 	cli.Complete(c, "order", engine.Orders...)
 	cli.Complete(c, "waits-for", "applicant", "agency", "child", "date")
 	c.MarkFlagsMutuallyExclusive("open", "ended")
-	f.when.addAt(a, c)
+	addAsOfFlag(p, &f.at)
 }

@@ -22,37 +22,28 @@ func catalogueListCmd(a *app) *cobra.Command {
 		Use:   "list",
 		Short: a.Say("Các phiên bản đã công bố, và địa phương đang dùng", "The versions that are published, and who runs them"),
 		Args:  cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
-			return a.openCatalogue(c.Context(), func(s *session) error {
-				all, err := s.Catalogue(c.Context())
-				if err != nil {
-					return err
-				}
-				return a.Print(view.NewCatalogue(all, a.Lang))
-			})
-		},
+		RunE: withSession(a.openCatalogue, func(ctx context.Context, s *session, _ []string) error {
+			all, err := s.Catalogue(ctx)
+			return a.PrintResult(view.NewCatalogue(all, a.Lang), err)
+		}),
 	}
 }
 
 // openCatalogue opens --db for reading. If there is no database, it uses one in memory with the shipped procedures.
-func (a *app) openCatalogue(ctx context.Context, do func(*session) error) error {
+func (a *app) openCatalogue(ctx context.Context) (*session, error) {
 	if !a.IsStoreMissing(ctx) {
-		return a.open(ctx, a.DB, cli.ReadOnly, do)
+		return a.open(ctx, a.DB, cli.ReadOnly)
 	}
-	return a.dryRun(ctx, func(eng *engine.Engine) error {
-		var files []engine.File
-		for _, name := range procedures.Names() {
-			b, err := procedures.Load(name)
-			if err != nil {
-				return err
-			}
-			files = append(files, engine.File{Name: name, Text: b})
-		}
-		if _, err := eng.Publish(ctx, nil, files...); err != nil {
-			return err
-		}
-		return do(&session{Engine: eng, app: a})
-	})
+	var files []engine.File
+	for _, name := range procedures.Names() {
+		b, _ := procedures.Load(name) // a shipped name is known
+		files = append(files, engine.File{Name: name, Text: b})
+	}
+	s, err := a.openInMemory(ctx)
+	if err == nil {
+		_, err = s.Publish(ctx, nil, files...)
+	}
+	return s, err
 }
 
 func catalogueCoverageCmd(a *app) *cobra.Command {
@@ -60,7 +51,7 @@ func catalogueCoverageCmd(a *app) *cobra.Command {
 		Use:   "coverage",
 		Short: a.Say("Địa phương nào có thủ tục nào, phiên bản nào, làm ra sao", "Which district runs what, in which version, and how well"),
 		Args:  cobra.NoArgs,
-		RunE: a.query(&asOfFlags{}, func(ctx context.Context, s *session, _ []string) error {
+		RunE: a.query(new(""), func(ctx context.Context, s *session, _ []string) error {
 			return a.PrintResult(view.ShowCoverage(ctx, s.Engine, a.Lang))
 		}),
 	}
@@ -76,23 +67,17 @@ func cataloguePublishCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := a.dryRun(c.Context(), func(e *engine.Engine) error {
-				_, err := e.PublishCatalogue(c.Context(), files...)
-				return err
-			}); err != nil {
-				return err
-			}
-			return a.openForUpdate(c.Context(), cli.Create, func(s *session) error {
-				published, err := s.PublishCatalogue(c.Context(), files...)
+			return a.createOrUpdate(c.Context(), func(ctx context.Context, s *session) error {
+				published, err := s.PublishCatalogue(ctx, files...)
 				if err != nil {
 					return err
 				}
 				for _, p := range published {
 					for _, w := range p.Warnings {
-						fmt.Fprintln(a.Err, w.In(a.Lang))
+						fmt.Fprintln(s.app.Err, w.In(a.Lang))
 					}
 				}
-				return a.PrintResult(view.ShowPublished(c.Context(), s.Engine, a.Lang, published))
+				return s.app.PrintResult(view.ShowPublished(ctx, s.Engine, a.Lang, published))
 			})
 		},
 	}
@@ -107,11 +92,13 @@ func catalogueVerifyCmd(a *app) *cobra.Command {
 		RunE: func(c *cobra.Command, names []string) error {
 			doc := view.Verification{Divergences: []view.Divergence{}}
 			for _, name := range names {
-				err := a.open(c.Context(), name, cli.ReadOnly, func(s *session) error {
-					all, err := s.Catalogue(c.Context())
-					return doc.Add(cli.Redact(name), all, err)
-				})
+				s, err := a.open(c.Context(), name, cli.ReadOnly)
 				if err != nil {
+					return err
+				}
+				all, err := s.Catalogue(c.Context())
+				s.close()
+				if err := doc.Add(cli.Redact(name), all, err); err != nil {
 					return err
 				}
 			}

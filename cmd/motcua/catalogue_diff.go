@@ -25,24 +25,22 @@ Chỉ có một TỆP: công bố tệp ấy sẽ thay đổi gì. Chỉ có m�
 One FILE alone: what publishing it would change. One NAME alone: what its last version changed.`),
 		Example: "  motcua catalogue diff birth-registration\n  motcua catalogue diff birth-registration@1 new.yaml",
 		Args:    cobra.RangeArgs(1, 2),
-		RunE: func(c *cobra.Command, args []string) error {
-			return a.openCatalogue(c.Context(), func(s *session) error {
-				to, err := s.findVersion(c.Context(), args[len(args)-1])
-				if err != nil {
-					return err
-				}
-				var from view.Procedure
-				if len(args) == 2 {
-					from, err = s.findVersion(c.Context(), args[0])
-				} else {
-					from, err = s.previousVersion(c.Context(), to, isPath(args[0]))
-				}
-				if err != nil {
-					return err
-				}
-				return a.Print(view.NewProcedureDiff(from, to, a.Lang))
-			})
-		},
+		RunE: withSession(a.openCatalogue, func(ctx context.Context, s *session, args []string) error {
+			to, err := s.findVersion(ctx, args[len(args)-1])
+			if err != nil {
+				return err
+			}
+			var from view.Procedure
+			if len(args) == 2 {
+				from, err = s.findVersion(ctx, args[0])
+			} else {
+				from, err = s.previousVersion(ctx, to, isPath(args[0]))
+			}
+			if err != nil {
+				return err
+			}
+			return a.Print(view.NewProcedureDiff(from, to, a.Lang))
+		}),
 	}
 }
 

@@ -41,20 +41,18 @@ The same seed gives the same text. More than three districts are copies of the s
 With --db (a file, or an address of PostgreSQL, still empty) it is kept there; MOTCUA_DB is not heeded. Names of people are invented.`),
 		Example: "  motcua demo\n  motcua demo --seed 7 --db city.db\n  motcua demo --seed 7 --db postgres://motcua@localhost/city",
 		Args:    cobra.NoArgs,
+		RunE:    cli.Interruptible(d.run),
 	}
 	f := a.Flags(c)
 	f.Add(&d.seed, "--seed N", "mã khởi tạo: chọn câu chuyện", "chooses the story")
 	f.Range(&d.districts, 1, 200, "--districts N", "số địa phương", "number of districts")
 	f.Range(&d.weeks, 1, 52, "--weeks N", "số tuần làm việc", "weeks of work")
-	c.RunE = func(c *cobra.Command, _ []string) error {
-		d.keep = c.Flags().Changed("db")
-		return cli.Interruptible(c.Context(), d.run)
-	}
 	return c
 }
 
-func (d *demo) run(ctx context.Context) error {
-	file := d.DB
+func (d *demo) run(c *cobra.Command, _ []string) error {
+	ctx, file := c.Context(), d.DB
+	d.keep = c.Flags().Changed("db")
 	if !d.keep {
 		folder, err := os.MkdirTemp("", "motcua-demo-")
 		if err != nil {

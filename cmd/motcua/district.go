@@ -16,12 +16,12 @@ func districtCmd(a *app) *cobra.Command {
 }
 
 func districtShowCmd(a *app) *cobra.Command {
-	var q asOfFlags
+	var at string
 	c := &cobra.Command{
 		Use:   "show [DISTRICT]",
 		Short: a.Say("Ai được giao việc gì, lịch nào", "Who is bound to what, by which calendar"),
 		Args:  cobra.MaximumNArgs(1),
-		RunE: a.query(&q, func(ctx context.Context, s *session, names []string) error {
+		RunE: a.query(&at, func(ctx context.Context, s *session, names []string) error {
 			for i := range names {
 				if err := s.resolveDistrict(ctx, &names[i]); err != nil {
 					return err
@@ -34,24 +34,24 @@ func districtShowCmd(a *app) *cobra.Command {
 			return s.printAsOf(doc, doc.AsOf)
 		}),
 	}
-	q.addAt(a, c)
+	addAsOfFlag(a.Flags(c), &at)
 	return c
 }
 
 func districtHistoryCmd(a *app) *cobra.Command {
-	var q asOfFlags
+	var at string
 	c := &cobra.Command{
 		Use:   "history DISTRICT",
 		Short: a.Say("Ai đã thay đổi những gì, lúc nào, trước đó ra sao", "Who changed what, when, and what stood there before"),
 		Args:  cobra.ExactArgs(1),
-		RunE: a.query(&q, func(ctx context.Context, s *session, names []string) error {
+		RunE: a.query(&at, func(ctx context.Context, s *session, names []string) error {
 			if err := s.resolveDistrict(ctx, &names[0]); err != nil {
 				return err
 			}
 			return a.PrintResult(view.ShowRegisterHistory(ctx, s.Engine, a.Lang, names[0]))
 		}),
 	}
-	q.addAt(a, c)
+	addAsOfFlag(a.Flags(c), &at)
 	return c
 }
 

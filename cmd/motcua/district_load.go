@@ -34,20 +34,8 @@ func districtLoadCmd(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			err = a.dryRun(c.Context(), func(eng *engine.Engine) error {
-				_, err := eng.Publish(c.Context(), files.lookup, files.procedures...)
-				for _, d := range files.districts {
-					if err == nil {
-						_, err = eng.Load(c.Context(), d.Name, d.Text, files.lookup)
-					}
-				}
-				return err
-			})
-			if err != nil {
-				return err
-			}
-			return a.openForUpdate(c.Context(), cli.Create, func(s *session) error {
-				return s.loadDistricts(c.Context(), files, cmp.Or(as, register.CommandLine), at, begins)
+			return a.createOrUpdate(c.Context(), func(ctx context.Context, s *session) error {
+				return s.loadDistricts(ctx, files, cmp.Or(as, register.CommandLine), at, begins)
 			})
 		},
 	}

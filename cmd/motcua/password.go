@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"net/url"
 
 	"github.com/spf13/cobra"
@@ -22,21 +23,19 @@ Người đứng đầu đơn vị, người kiểm tra và quản trị viên c
 Heads of units, auditors and administrators also need an authenticator application on their telephone.`),
 		Example: "  motcua password --as an --server https://motcua.phuong.example",
 		Args:    cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
+		RunE: a.withAccess(cli.Existing, func(ctx context.Context, s *session, auth *access.Access, _ []string) error {
 			if address, err := url.Parse(server); err != nil || address.Host == "" {
 				return cli.BadInput("--server phải như https://motcua.phuong.example", "--server must be as in https://motcua.ward.example")
 			}
-			return a.openAccess(c.Context(), cli.Existing, func(s *session, auth *access.Access) error {
-				if err := officer.resolve(c.Context(), s); err != nil {
-					return err
-				}
-				secret, until, err := auth.Invite(c.Context(), officer.district, officer.as, access.Identity{})
-				if err != nil {
-					return err
-				}
-				return a.Print(view.NewInvitation(officer.district, officer.as, server, secret, until))
-			})
-		},
+			if err := officer.resolve(ctx, s); err != nil {
+				return err
+			}
+			secret, until, err := auth.Invite(ctx, officer.district, officer.as, access.Identity{})
+			if err != nil {
+				return err
+			}
+			return a.Print(view.NewInvitation(officer.district, officer.as, server, secret, until))
+		}),
 	}
 	officer.add(a, c)
 	a.Flags(c).Add(&server, "--server URL", "địa chỉ máy chủ mà người ấy gõ", "the address at which they reach the server")

@@ -9,8 +9,7 @@ import (
 )
 
 func productsCmd(a *app) *cobra.Command {
-	var q asOfFlags
-	var district, officer, month string
+	var district, officer, month, at string
 	c := &cobra.Command{
 		Use:   "products",
 		Short: a.Say("Sản phẩm công việc của một công chức trong tháng, để tự đánh giá", "The work an officer did in a month, for their self-assessment"),
@@ -20,7 +19,7 @@ Ghi chú, nhận xử lý và chuyển tiếp không phải là sản phẩm.`,
 that was late already when it came says so. Notes, claims and cases passed on are no products.`),
 		Example: "  motcua products --as dung --month 2026-12",
 		Args:    cobra.NoArgs,
-		RunE: a.query(&q, func(ctx context.Context, s *session, _ []string) error {
+		RunE: a.query(&at, func(ctx context.Context, s *session, _ []string) error {
 			if err := s.resolveDistrict(ctx, &district); err != nil {
 				return err
 			}
@@ -35,6 +34,6 @@ that was late already when it came says so. Notes, claims and cases passed on ar
 	f.Require(&officer, "--as OFFICER", "mã công chức", "the officer's id")
 	f.Add(&month, "--month MONTH", "tháng, như 2026-12 (mặc định: tháng này)", "the month, as in 2026-12 (default: this one)")
 	f.Add(&district, "--district DISTRICT", "chỉ địa phương này", "this district only")
-	q.addAt(a, c)
+	addAsOfFlag(f, &at)
 	return c
 }

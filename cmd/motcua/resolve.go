@@ -10,10 +10,14 @@ import (
 	"github.com/motcua/motcua/engine/i18n"
 )
 
-// resolve replaces what the user typed with an id. An empty string stays empty.
-func (s *session) resolve(ctx context.Context, noun engine.Noun, in engine.Scope, typed *string) (err error) {
-	if *typed != "" {
-		*typed, err = s.Resolve(ctx, noun, in, *typed)
+// resolve replaces what the user typed with an id. It changes nothing if typed is empty or cannot be resolved.
+func (s *session) resolve(ctx context.Context, noun engine.Noun, in engine.Scope, typed *string) error {
+	if *typed == "" {
+		return nil
+	}
+	id, err := s.Resolve(ctx, noun, in, *typed)
+	if err == nil {
+		*typed = id
 	}
 	return err
 }

@@ -3,8 +3,8 @@ package main
 import (
 	"context"
 	"fmt"
+	"io"
 	"log/slog"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -20,26 +20,44 @@ import (
 // session is an engine over the database that one verb has opened.
 type session struct {
 	*engine.Engine
-	app    *app
-	store  store.Store
-	isPast bool // the query is about an instant, an entry or a backup
+	app     *app
+	store   store.Store
+	present *engine.Engine // the engine of the store itself, which a query replaces with one as of an instant
+	isPast  bool           // the query is about an instant, an entry or a backup
 }
 
 // action is the body of a verb that works on the database.
 type action func(ctx context.Context, s *session, args []string) error
 
-// update returns the RunE of a verb that changes an existing database.
-func (a *app) update(run action) func(*cobra.Command, []string) error {
+// withSession returns a RunE that opens a session, runs an action in it, and closes it.
+func withSession(open func(context.Context) (*session, error), run action) cli.RunFunc {
 	return func(c *cobra.Command, args []string) error {
-		return a.openForUpdate(c.Context(), cli.Existing, func(s *session) error { return run(c.Context(), s, args) })
+		s, err := open(c.Context())
+		if err != nil {
+			return err
+		}
+		defer s.close()
+		return run(c.Context(), s, args)
 	}
 }
 
-// query returns the RunE of a verb that reads the database as of when.
-func (a *app) query(when *asOfFlags, run action) func(*cobra.Command, []string) error {
-	return func(c *cobra.Command, args []string) error {
-		return a.openAsOf(c.Context(), when, func(s *session) error { return run(c.Context(), s, args) })
-	}
+// withStore returns the RunE of a verb that takes --db as it is.
+func (a *app) withStore(mode cli.OpenMode, run action) cli.RunFunc {
+	return withSession(func(ctx context.Context) (*session, error) { return a.open(ctx, a.DB, mode) }, run)
+}
+
+// update returns the RunE of a verb that changes an existing database.
+func (a *app) update(run action) cli.RunFunc {
+	return withSession(func(ctx context.Context) (*session, error) { return a.openForUpdate(ctx, cli.Existing) }, run)
+}
+
+// query returns the RunE of a verb that reads the database as of the flag --at.
+func (a *app) query(at *string, run action) cli.RunFunc {
+	return withSession(func(ctx context.Context) (*session, error) { return a.openAsOf(ctx, *at) }, run)
+}
+
+func addAsOfFlag(f cli.Flags, at *string) {
+	f.Add(at, "--at TIME", "như vào thời điểm hoặc cuối ngày này (2026-12-01)", "as of this instant, or the end of this date (2026-12-01)")
 }
 
 // openEngine opens an engine that knows the shipped procedures, calendars and indicators. Papers and log may be nil.
@@ -50,75 +68,82 @@ func openEngine(ctx context.Context, st store.Store, papers store.Papers, log *s
 	})
 }
 
-// open opens a database, calls do, and closes the database.
-func (a *app) open(ctx context.Context, db string, mode cli.OpenMode, do func(*session) error) error {
+func (a *app) open(ctx context.Context, db string, mode cli.OpenMode) (*session, error) {
 	st, err := a.OpenStore(ctx, db, mode, false)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	defer st.Close()
 	eng, err := openEngine(ctx, st, a.Papers(db), nil)
 	if err != nil {
-		return err
+		_ = st.Close() // the first error is the one to report
+		return nil, err
 	}
-	return do(&session{Engine: eng, app: a, store: st})
+	return &session{Engine: eng, app: a, store: st, present: eng}, nil
 }
 
-// openForUpdate opens --db and settles the work that is due before it calls do, so that no command sees a stale case.
-func (a *app) openForUpdate(ctx context.Context, mode cli.OpenMode, do func(*session) error) error {
-	return a.open(ctx, a.DB, mode, func(s *session) error {
+// openInMemory opens an empty database that nothing outlives.
+func (a *app) openInMemory(ctx context.Context) (*session, error) {
+	st := memory.New(memory.Config{})
+	eng, err := openEngine(ctx, st, nil, nil)
+	return &session{Engine: eng, app: a, store: st, present: eng}, err
+}
+
+// openForUpdate opens --db and settles the work that is due, so that no command sees a stale case.
+func (a *app) openForUpdate(ctx context.Context, mode cli.OpenMode) (*session, error) {
+	s, err := a.open(ctx, a.DB, mode)
+	if err == nil {
 		s.warnUnsettled(s.Settle(ctx))
-		return do(s)
-	})
-}
-
-// asOfFlags select the instant as of which a query is answered.
-type asOfFlags struct {
-	at      string  // an instant or a date; "" means now
-	entry   int64   // a sequence number in the journal of entryOf; 0 means none
-	entryOf caseRef // as the user typed it
-}
-
-func (q *asOfFlags) addAt(a *app, c *cobra.Command) {
-	a.Flags(c).Add(&q.at, "--at TIME", "như vào thời điểm hoặc cuối ngày này (2026-12-01)", "as of this instant, or the end of this date (2026-12-01)")
-}
-
-// openAsOf opens --db for a query. It changes no byte: work that is due but not yet recorded is projected in memory.
-func (a *app) openAsOf(ctx context.Context, q *asOfFlags, do func(*session) error) error {
-	at, err := view.ParseAsOf(q.at, calendar.Vietnam)
-	if err != nil {
-		return err
 	}
-	return a.open(ctx, a.DB, cli.ReadOnly, func(s *session) error {
-		if err := s.rewind(ctx, q, at); err != nil {
+	return s, err
+}
+
+// openAsOf opens --db for a query as of an instant or a date, or as of now if asOf is "". It changes no byte: work
+// that is due but not yet recorded is projected in memory.
+func (a *app) openAsOf(ctx context.Context, asOf string) (*session, error) {
+	at, err := view.ParseAsOf(asOf, calendar.Vietnam)
+	if err != nil {
+		return nil, err
+	}
+	s, err := a.open(ctx, a.DB, cli.ReadOnly)
+	if err != nil {
+		return nil, err
+	}
+	backup, err := s.BackupInfo(ctx)
+	if err == nil {
+		s.isPast = asOf != "" || !backup.At.IsZero()
+		s.Engine, err = s.AsOf(ctx, at)
+	}
+	if err != nil {
+		_ = s.store.Close() // the first error is the one to report
+		return nil, err
+	}
+	return s, nil
+}
+
+// createOrUpdate makes a change to --db, which it creates if necessary. It first tries the change in memory then, so
+// that a faulty file leaves no database behind.
+func (a *app) createOrUpdate(ctx context.Context, change func(context.Context, *session) error) error {
+	if a.IsStoreMissing(ctx) {
+		silent := &app{&cli.App{Out: io.Discard, Err: io.Discard}}
+		trial, err := silent.openInMemory(ctx)
+		if err != nil {
 			return err
 		}
-		err := do(s)
-		s.warnUnsettled(s.ProjectionErr())
-		return err
-	})
-}
-
-// rewind replaces the engine with one that answers as of the instant, or as of the entry in the flags.
-func (s *session) rewind(ctx context.Context, q *asOfFlags, at time.Time) error {
-	backup, err := s.BackupInfo(ctx)
+		if err := change(ctx, trial); err != nil {
+			return err
+		}
+	}
+	s, err := a.openForUpdate(ctx, cli.Create)
 	if err != nil {
 		return err
 	}
-	s.isPast = q.at != "" || q.entry != 0 || !backup.At.IsZero()
-	if q.entry == 0 {
-		s.Engine, err = s.AsOf(ctx, at)
-		return err
-	}
-	ref := q.entryOf
-	if err := s.resolveCase(ctx, &ref); err != nil {
-		return err
-	}
-	if err := s.locate(ctx, &ref); err != nil {
-		return err
-	}
-	s.Engine, err = s.AsOfEntry(ctx, ref.district, ref.id, q.entry)
-	return err
+	defer s.close()
+	return change(ctx, s)
+}
+
+func (s *session) close() {
+	s.warnUnsettled(s.ProjectionErr())
+	_ = s.store.Close() // every change is durable already
 }
 
 // printAsOf prints a document. For a query about the past, the text begins with the instant.
@@ -136,17 +161,4 @@ func (s *session) warnUnsettled(err error) {
 	if err != nil {
 		fmt.Fprintf(s.app.Err, "motcua: %s: %v\n", s.app.Say("có việc đến hạn chưa làm được", "something due could not be done"), err)
 	}
-}
-
-// dryRun calls try on an empty engine in memory if --db does not exist yet, so that a faulty file leaves no database
-// behind. If --db exists, it does nothing.
-func (a *app) dryRun(ctx context.Context, try func(*engine.Engine) error) error {
-	if !a.IsStoreMissing(ctx) {
-		return nil
-	}
-	eng, err := openEngine(ctx, memory.New(memory.Config{}), nil, nil)
-	if err != nil {
-		return err
-	}
-	return try(eng)
 }

@@ -20,14 +20,14 @@ func tokenCmd(a *app) *cobra.Command {
 		tokenNewCmd(a), tokenListCmd(a), tokenRevokeCmd(a), tokenRightsCmd(a))
 }
 
-// openAccess opens --db together with its access control.
-func (a *app) openAccess(ctx context.Context, mode cli.OpenMode, do func(*session, *access.Access) error) error {
-	return a.open(ctx, a.DB, mode, func(s *session) error {
+// withAccess returns the RunE of a verb that works on the access control of --db.
+func (a *app) withAccess(mode cli.OpenMode, run func(context.Context, *session, *access.Access, []string) error) cli.RunFunc {
+	return a.withStore(mode, func(ctx context.Context, s *session, args []string) error {
 		auth, err := access.New(s.Engine, access.Config{})
 		if err != nil {
 			return err
 		}
-		return do(s, auth)
+		return run(ctx, s, auth, args)
 	})
 }
 
@@ -58,29 +58,27 @@ khi bị thu hồi (token revoke), hoặc khi người ấy thôi giữ vị tr�
 over, when it is revoked (token revoke), or when they have no post any more.`),
 		Example: "  motcua token new --as an --for 90d",
 		Args:    cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
+		RunE: a.withAccess(cli.Existing, func(ctx context.Context, s *session, auth *access.Access, _ []string) error {
 			duration, err := parseLifetime(lifetime)
 			if err != nil {
 				return err
 			}
-			return a.openAccess(c.Context(), cli.Existing, func(s *session, auth *access.Access) error {
-				if err := officer.resolve(c.Context(), s); err != nil {
-					return err
-				}
-				secret, token, err := auth.NewToken(c.Context(), officer.district, officer.as, duration)
-				if err != nil {
-					return err
-				}
-				doc, err := view.ShowToken(c.Context(), s.Engine, a.Lang, token)
-				if err != nil {
-					return err
-				}
-				doc.Secret = secret
-				fmt.Fprintln(a.Err, a.Say("Khóa này không hiện lại lần nào nữa; ai có nó thì làm được như ",
-					"This token is never shown again; whoever has it can do what they can: ")+doc.Name)
-				return a.Print(doc)
-			})
-		},
+			if err := officer.resolve(ctx, s); err != nil {
+				return err
+			}
+			secret, token, err := auth.NewToken(ctx, officer.district, officer.as, duration)
+			if err != nil {
+				return err
+			}
+			doc, err := view.ShowToken(ctx, s.Engine, a.Lang, token)
+			if err != nil {
+				return err
+			}
+			doc.Secret = secret
+			fmt.Fprintln(a.Err, a.Say("Khóa này không hiện lại lần nào nữa; ai có nó thì làm được như ",
+				"This token is never shown again; whoever has it can do what they can: ")+doc.Name)
+			return a.Print(doc)
+		}),
 	}
 	officer.add(a, c)
 	a.Flags(c).Add(&lifetime, "--for DURATION", "dùng được trong bao lâu, như 90d hoặc 12h", "how long it lasts, as in 90d or 12h")
@@ -105,14 +103,12 @@ func tokenListCmd(a *app) *cobra.Command {
 		Use:   "list",
 		Short: a.Say("Các khóa còn hiệu lực", "The tokens that are good"),
 		Args:  cobra.NoArgs,
-		RunE: func(c *cobra.Command, _ []string) error {
-			return a.openAccess(c.Context(), cli.ReadOnly, func(s *session, auth *access.Access) error {
-				if err := s.resolveDistrict(c.Context(), &district); err != nil {
-					return err
-				}
-				return a.PrintResult(view.ShowTokens(c.Context(), s.Engine, a.Lang, auth, district))
-			})
-		},
+		RunE: a.withAccess(cli.ReadOnly, func(ctx context.Context, s *session, auth *access.Access, _ []string) error {
+			if err := s.resolveDistrict(ctx, &district); err != nil {
+				return err
+			}
+			return a.PrintResult(view.ShowTokens(ctx, s.Engine, a.Lang, auth, district))
+		}),
 	}
 	a.Flags(c).Add(&district, "--district DISTRICT", "chỉ địa phương này", "this district only")
 	return c
@@ -123,14 +119,12 @@ func tokenRevokeCmd(a *app) *cobra.Command {
 		Use:   "revoke ID",
 		Short: a.Say("Thu hồi ngay một khóa, trên mọi máy chủ", "End a token at once, on every server"),
 		Args:  cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, ids []string) error {
-			return a.openAccess(c.Context(), cli.Existing, func(s *session, auth *access.Access) error {
-				if err := auth.RevokeToken(c.Context(), "", ids[0]); err != nil {
-					return err
-				}
-				return a.PrintResult(view.ShowTokens(c.Context(), s.Engine, a.Lang, auth, ""))
-			})
-		},
+		RunE: a.withAccess(cli.Existing, func(ctx context.Context, s *session, auth *access.Access, ids []string) error {
+			if err := auth.RevokeToken(ctx, "", ids[0]); err != nil {
+				return err
+			}
+			return a.PrintResult(view.ShowTokens(ctx, s.Engine, a.Lang, auth, ""))
+		}),
 	}
 }
 

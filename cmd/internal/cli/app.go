@@ -145,6 +145,9 @@ func (a *App) PrintResult(d view.Document, err error) error {
 	return a.Print(d)
 }
 
+// RunFunc is the body of a verb, for the field RunE.
+type RunFunc func(c *cobra.Command, args []string) error
+
 // Group returns a command that only holds verbs, and prints its help if none is given.
 func Group(name, short string, verbs ...*cobra.Command) *cobra.Command {
 	c := &cobra.Command{Use: name, Short: short, Args: cobra.NoArgs, RunE: func(c *cobra.Command, _ []string) error { return c.Help() }}

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/spf13/cobra"
+
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/store"
@@ -54,15 +56,18 @@ func Failed(cause error, vi, en string, args ...any) error {
 	return &ExitError{Status: StatusFailed, Message: withCause(i18n.Textf(vi, en, args...), cause), Cause: cause}
 }
 
-// Interruptible calls run with a context that Ctrl-C cancels, and reports an interrupted run as a failure.
-func Interruptible(ctx context.Context, run func(context.Context) error) error {
-	ctx, stop := signal.NotifyContext(ctx, os.Interrupt)
-	defer stop()
-	err := run(ctx)
-	if ctx.Err() != nil {
-		return &ExitError{Status: StatusFailed, Message: i18n.Text{VI: "đã dừng giữa chừng", EN: "stopped half-way"}, Cause: ctx.Err()}
+// Interruptible lets Ctrl-C cancel the context of a verb, and reports an interrupted run as a failure.
+func Interruptible(run RunFunc) RunFunc {
+	return func(c *cobra.Command, args []string) error {
+		ctx, stop := signal.NotifyContext(c.Context(), os.Interrupt)
+		defer stop()
+		c.SetContext(ctx)
+		err := run(c, args)
+		if ctx.Err() != nil {
+			return &ExitError{Status: StatusFailed, Message: i18n.Text{VI: "đã dừng giữa chừng", EN: "stopped half-way"}, Cause: ctx.Err()}
+		}
+		return err
 	}
-	return err
 }
 
 // ReadError reports that an input file could not be read, with [StatusBadInput].
