@@ -82,6 +82,40 @@ func (e *Engine) Resolve(ctx context.Context, noun Noun, in Scope, typed string)
 	return all.find(noun, typed)
 }
 
+// ResolveDistrict is [Engine.Resolve] for a district. If typed is empty, it returns the only
+// district of the store; none or several give an ErrInvalid.
+func (e *Engine) ResolveDistrict(ctx context.Context, typed string) (string, error) {
+	if typed != "" {
+		return e.Resolve(ctx, NounDistrict, Scope{}, typed)
+	}
+	all, err := e.Districts(ctx)
+	switch {
+	case err != nil:
+		return "", err
+	case len(all) == 1:
+		return all[0], nil
+	case len(all) == 0:
+		return "", newError(ErrInvalid, "chưa nạp địa phương nào", "no district is loaded").withHint(
+			"nạp bằng motcua district load TỆP, hoặc tên một địa phương mẫu", "load one with motcua district load FILE, or the name of a sample")
+	}
+	var titles []i18n.Text
+	for i, name := range all {
+		if i == maxSuggestions {
+			titles = append(titles, i18n.Verbatim("…"))
+			break
+		}
+		n, err := e.Names(ctx, name)
+		if err != nil {
+			return "", err
+		}
+		titles = append(titles, n.District)
+	}
+	return "", &Error{
+		Kind: ErrInvalid, Message: i18n.Textf("có nhiều địa phương (%v)", "there are several districts (%v)", i18n.Join(titles, ", ")),
+		Hint: bilingual("nêu --district", "name one with --district"),
+	}
+}
+
 // ResolveOfficer replaces *typed with the id of the officer that it names, as [Engine.Resolve]
 // does, and an empty *district with that officer's district. An id identifies a person only
 // within a ward, so a name that matches in several wards gives an ErrInvalid that lists them.

@@ -21,25 +21,24 @@ func caseCmd(a *app) *cobra.Command {
 }
 
 func caseOpenCmd(a *app) *cobra.Command {
-	var f commandFlags
+	f := newCommandFlags("")
 	var follows, applicant string
 	c := &cobra.Command{
 		Use:   "open PROCEDURE",
 		Short: a.Say("Tiếp nhận hồ sơ của một thủ tục (tên trong danh mục, hoặc tệp)", "Open a case of a procedure (a name of the catalogue, or a file)"),
 		Args:  cobra.ExactArgs(1),
 		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
-			cmd, err := f.command(ctx, s, "")
+			if err := f.complete(ctx, s, ""); err != nil {
+				return err
+			}
+			name, err := s.resolveProcedure(ctx, f.District, args[0])
 			if err != nil {
 				return err
 			}
-			name, err := s.resolveProcedure(ctx, cmd.District, args[0])
-			if err != nil {
+			if err := s.resolve(ctx, engine.NounCase, engine.Scope{District: f.District}, &follows); err != nil {
 				return err
 			}
-			if err := s.resolve(ctx, engine.NounCase, engine.Scope{District: cmd.District}, &follows); err != nil {
-				return err
-			}
-			answer, err := s.OpenCase(ctx, engine.Opening{Command: cmd, Procedure: name, Follows: follows, Applicant: applicant})
+			answer, err := s.OpenCase(ctx, engine.Opening{Command: f.Command, Procedure: name, Follows: follows, Applicant: applicant})
 			return s.printAnswer(ctx, answer, err)
 		}),
 	}

@@ -2,6 +2,9 @@ package main
 
 import (
 	"context"
+	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -14,132 +17,95 @@ import (
 
 // commandFlags are the flags of every verb that sends a command.
 type commandFlags struct {
-	district, as, onBehalfOf, officer, id, at string
-	units, sets, docs                         []string
-	expect                                    int64
+	engine.Command
+	at    string
+	files map[string]string // of --doc, by document
+}
+
+// newCommandFlags returns the flags of a command with an event, which may be "".
+func newCommandFlags(event string) *commandFlags {
+	return &commandFlags{files: map[string]string{}, Command: engine.Command{
+		Event: event, Channel: engine.CommandLine,
+		ChildUnits: map[string]string{}, Values: map[string]string{}, Documents: map[string]string{},
+	}}
 }
 
 func (f *commandFlags) add(a *app, c *cobra.Command) {
 	f.addContent(a, c)
 	p := a.Flags(c)
-	p.Add(&f.id, "--id ID", "mã lệnh; gửi lại cùng mã thì được cùng câu trả lời", "id of the command; the same id again gets the same answer")
-	p.Add(&f.expect, "--expect N", "số thứ tự đã thấy; bị từ chối nếu hồ sơ đã đổi", "the sequence seen; refused if the case has changed since")
+	p.Add(&f.ID, "--id ID", "mã lệnh; gửi lại cùng mã thì được cùng câu trả lời", "id of the command; the same id again gets the same answer")
+	p.Add(&f.Expect, "--expect N", "số thứ tự đã thấy; bị từ chối nếu hồ sơ đã đổi", "the sequence seen; refused if the case has changed since")
 	p.Add(&f.at, "--at TIME", "thời điểm (chỉ với đồng hồ ảo)", "the instant (with a virtual clock only)")
 }
 
 // addContent adds the flags that describe a command, without those that control how it is sent.
 func (f *commandFlags) addContent(a *app, c *cobra.Command) {
 	p := a.Flags(c)
-	p.Add(&f.district, "--district DISTRICT", "địa phương; bỏ trống nếu chỉ có một", "the district; may be left out if there is one")
-	p.Require(&f.as, "--as OFFICER", "ai làm: mã công chức, hoặc applicant", "who acts: an officer's id, or applicant")
-	p.Add(&f.onBehalfOf, "--for OFFICER", "làm thay ai: công chức vắng mặt, hoặc applicant", "for whom: an officer on leave, or applicant")
-	p.Add(&f.units, "--unit UNIT", "đơn vị giữ tiếp theo; THÀNH-PHẦN=ĐƠN-VỊ cho hồ sơ thành phần",
+	p.Add(&f.District, "--district DISTRICT", "địa phương; bỏ trống nếu chỉ có một", "the district; may be left out if there is one")
+	p.Require(&f.Actor, "--as OFFICER", "ai làm: mã công chức, hoặc applicant", "who acts: an officer's id, or applicant")
+	p.Add(&f.For, "--for OFFICER", "làm thay ai: công chức vắng mặt, hoặc applicant", "for whom: an officer on leave, or applicant")
+	p.Add(f.parseUnit, "--unit UNIT", "đơn vị giữ tiếp theo; THÀNH-PHẦN=ĐƠN-VỊ cho hồ sơ thành phần",
 		"the unit that holds next; CHILD=UNIT for a child")
-	p.Add(&f.sets, "--set FIELD=VALUE", "TRƯỜNG=GIÁ-TRỊ; reason=…, lacks=a,b", "FIELD=VALUE; reason=…, lacks=a,b")
-	p.Add(&f.docs, "--doc DOCUMENT=FILE", "GIẤY-TỜ=TỆP", "NAME=FILE")
-	p.Add(&f.officer, "--officer OFFICER", "giao cho ai (assign)", "to whom (assign)")
+	p.Add(f.parseValue, "--set FIELD=VALUE", "TRƯỜNG=GIÁ-TRỊ; reason=…, lacks=a,b", "FIELD=VALUE; reason=…, lacks=a,b")
+	p.Add(f.parseDocument, "--doc DOCUMENT=FILE", "GIẤY-TỜ=TỆP", "NAME=FILE")
+	p.Add(&f.Officer, "--officer OFFICER", "giao cho ai (assign)", "to whom (assign)")
 }
 
-// command builds the command for a case, or for an opening if id is "".
-func (f *commandFlags) command(ctx context.Context, s *session, id string) (engine.Command, error) {
-	cmd := engine.Command{
-		ID: f.id, Case: id, Channel: engine.CommandLine, Actor: f.as, For: f.onBehalfOf, Officer: f.officer, Expect: f.expect,
-		ChildUnits: map[string]string{}, Values: map[string]string{}, Documents: map[string]string{},
+func (f *commandFlags) parseUnit(typed string) error {
+	if child, unit, ok := strings.Cut(typed, "="); ok {
+		f.ChildUnits[child] = unit
+	} else {
+		f.Unit = typed
 	}
-	if f.expect < 0 {
-		return cmd, cli.BadInput("--expect không được âm", "--expect cannot be negative")
+	return nil
+}
+
+func (f *commandFlags) parseValue(typed string) error {
+	name, value, ok := strings.Cut(typed, "=")
+	switch _, isRepeated := f.Values[name]; {
+	case !ok || name == "" || isRepeated:
+		return cli.BadInput("--set %q: viết TRƯỜNG=GIÁ-TRỊ, mỗi trường một lần", "--set %q: write FIELD=VALUE, each field once", typed)
+	case name == "lacks":
+		f.Lacks = append(f.Lacks, strings.Split(value, ",")...)
+	default:
+		f.Values[name] = value
 	}
-	for _, u := range f.units {
-		if child, unit, both := strings.Cut(u, "="); both {
-			cmd.ChildUnits[child] = unit
-		} else {
-			cmd.Unit = u
+	return nil
+}
+
+func (f *commandFlags) parseDocument(typed string) error {
+	name, file, ok := strings.Cut(typed, "=")
+	if _, isRepeated := f.files[name]; !ok || name == "" || isRepeated {
+		return cli.BadInput("--doc %q: viết GIẤY-TỜ=TỆP, mỗi giấy tờ một lần", "--doc %q: write NAME=FILE, each paper once", typed)
+	}
+	f.files[name] = file
+	return nil
+}
+
+// complete finishes the command for a case, or for an opening if typedCase is "". It uploads the files of --doc and
+// replaces names with ids.
+func (f *commandFlags) complete(ctx context.Context, s *session, typedCase string) (err error) {
+	f.Case = typedCase
+	for _, name := range slices.Sorted(maps.Keys(f.files)) {
+		paper, err := s.receiveFile(ctx, f.files[name])
+		if err != nil {
+			return err
 		}
-	}
-	if err := f.parseValues(&cmd); err != nil {
-		return cmd, err
-	}
-	if err := f.receiveDocuments(ctx, s, &cmd); err != nil {
-		return cmd, err
+		f.Documents[name] = paper.ID
 	}
 	if f.at != "" {
-		at, err := view.ParseInstant(f.at, calendar.Vietnam)
-		if err != nil {
-			return cmd, err
+		if f.At, err = view.ParseInstant(f.at, calendar.Vietnam); err != nil {
+			return err
 		}
-		cmd.At = at
-		if err := s.ApplyPlans(ctx, at); err != nil {
-			return cmd, err
-		}
-	}
-	return cmd, f.resolveNames(ctx, s, &cmd)
-}
-
-// resolveNames replaces the names in a command with ids.
-func (f *commandFlags) resolveNames(ctx context.Context, s *session, cmd *engine.Command) (err error) {
-	if f.district != "" || cmd.Case == "" {
-		if cmd.District, err = s.districtOrOnly(ctx, f.district); err != nil {
+		if err := s.ApplyPlans(ctx, f.At); err != nil {
 			return err
 		}
 	}
-	if err := s.resolve(ctx, engine.NounCase, engine.Scope{District: cmd.District}, &cmd.Case); err != nil {
-		return err
+	hints, err := s.ResolveCommand(ctx, &f.Command)
+	for _, hint := range hints {
+		fmt.Fprintln(s.app.Err, hint.In(s.app.Lang))
 	}
-	if cmd.District == "" {
-		if cmd.District, err = s.DistrictOf(ctx, "", cmd.Case); err != nil {
-			return err
-		}
-	}
-	in := engine.Scope{District: cmd.District}
-	for _, who := range []*string{&cmd.Actor, &cmd.For, &cmd.Officer} {
-		if *who == engine.Applicant {
-			continue
-		}
-		if err := s.resolveLeniently(ctx, engine.NounOfficer, in, who); err != nil {
-			return err
-		}
-	}
-	for child, unit := range cmd.ChildUnits {
-		if strings.Contains(unit, ":") {
-			continue // a unit of another district
-		}
-		if cmd.ChildUnits[child], err = s.Resolve(ctx, engine.NounUnit, in, unit); err != nil {
-			return err
-		}
-	}
-	return s.resolve(ctx, engine.NounUnit, in, &cmd.Unit)
-}
-
-func (f *commandFlags) parseValues(cmd *engine.Command) error {
-	for _, set := range f.sets {
-		name, value, ok := strings.Cut(set, "=")
-		_, twice := cmd.Values[name]
-		switch {
-		case !ok || name == "" || twice:
-			return cli.BadInput("--set %q: viết TRƯỜNG=GIÁ-TRỊ, mỗi trường một lần", "--set %q: write FIELD=VALUE, each field once", set)
-		case name == "lacks":
-			cmd.Lacks = append(cmd.Lacks, strings.Split(value, ",")...)
-		default:
-			cmd.Values[name] = value
-		}
-	}
-	return nil
-}
-
-// receiveDocuments uploads the files of --doc.
-func (f *commandFlags) receiveDocuments(ctx context.Context, s *session, cmd *engine.Command) error {
-	for _, doc := range f.docs {
-		name, file, ok := strings.Cut(doc, "=")
-		if _, twice := cmd.Documents[name]; !ok || name == "" || twice {
-			return cli.BadInput("--doc %q: viết GIẤY-TỜ=TỆP, mỗi giấy tờ một lần", "--doc %q: write NAME=FILE, each paper once", doc)
-		}
-		paper, err := s.receiveFile(ctx, file)
-		if err != nil {
-			return err
-		}
-		cmd.Documents[name] = paper.ID
-	}
-	return nil
+	return err
 }
 
 func (s *session) receiveFile(ctx context.Context, name string) (engine.Paper, error) {

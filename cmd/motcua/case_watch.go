@@ -26,7 +26,7 @@ Names, telephone numbers and addresses of citizens are not kept, unless you ask:
   motcua case watch dat-dai.xlsx --district ward --system "Đất đai"`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: a.update(func(ctx context.Context, s *session, names []string) error {
-			district, err := s.districtOrOnly(ctx, district)
+			district, err := s.ResolveDistrict(ctx, district)
 			if err != nil {
 				return err
 			}

@@ -40,7 +40,7 @@ func (f *officerFlags) add(a *app, c *cobra.Command) {
 }
 
 func (f *officerFlags) resolve(ctx context.Context, s *session) (err error) {
-	if f.district, err = s.districtOrOnly(ctx, f.district); err != nil {
+	if f.district, err = s.ResolveDistrict(ctx, f.district); err != nil {
 		return err
 	}
 	return s.resolve(ctx, engine.NounOfficer, engine.Scope{District: f.district}, &f.as)

@@ -1,0 +1,62 @@
+package main
+
+import (
+	"context"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine"
+)
+
+// These verbs change what is known about a case, and never move it.
+
+func caseEraseCmd(a *app) *cobra.Command {
+	var why string
+	f := newCommandFlags("")
+	c := &cobra.Command{
+		Use: "erase CASE FIELD --reason TEXT",
+		Short: a.Say("Xóa một dữ liệu cá nhân (applicant: người nộp; reason: mọi lý do, ghi chú)",
+			"Erase a personal value (applicant: who applied; reason: all reasons and notes)"),
+		Args: cobra.ExactArgs(2),
+		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
+			if err := f.complete(ctx, s, args[0]); err != nil {
+				return err
+			}
+			if why != "" {
+				f.Values[engine.Reason] = why
+			}
+			answer, err := s.Erase(ctx, f.Command, args[1])
+			return s.printAnswer(ctx, answer, err)
+		}),
+	}
+	f.add(a, c)
+	a.Flags(c).Add(&why, "--reason TEXT", "vì sao xóa; lời này giữ lại mãi, nên đừng nêu tên ai", "why it is erased; this is kept for good, so name nobody")
+	return c
+}
+
+func caseAnswerCmd(a *app) *cobra.Command {
+	var text string
+	f := newCommandFlags(engine.AnswerFinding)
+	c := &cobra.Command{
+		Use:   "answer CASE FINDING --text TEXT",
+		Short: a.Say("Trả lời một dấu hiệu cần kiểm tra: việc gì đã xảy ra", "Answer a finding: say what happened"),
+		Long: a.Say(`Một dấu hiệu là một câu hỏi, không phải kết luận. Công chức liên quan, hoặc người đứng đầu đơn vị liên quan, cho biết việc gì đã xảy ra;
+câu trả lời đi cùng dấu hiệu ở mọi nơi. DẤU-HIỆU là tên, chỉ số, hoặc số của một mục nhật ký chứng minh nó; xem case show.`,
+			`A finding is a question, not a verdict. An officer whom it concerns, or the head of a unit that it concerns, says what happened; the
+answer stands beside the finding wherever that is shown. FINDING is its title, its indicator, or the number of an entry that proves it; see
+case show.`),
+		Args: cobra.ExactArgs(2),
+		RunE: a.update(func(ctx context.Context, s *session, args []string) error {
+			if strings.TrimSpace(text) == "" {
+				return cli.MissingFlag("--text")
+			}
+			f.Finding, f.Values[engine.Reason] = args[1], text
+			return f.do(ctx, s, args)
+		}),
+	}
+	f.add(a, c)
+	a.Flags(c).Add(&text, "--text TEXT", "việc gì đã xảy ra (lưu ngoài nhật ký, xóa được)", "what happened (kept beside the journal, and erasable)")
+	return c
+}
