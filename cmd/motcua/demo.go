@@ -23,9 +23,6 @@ type demo struct {
 	keep             bool // --db was given
 }
 
-// demoRate is the percentage of cases with misconduct.
-const demoRate = 25
-
 func demoCmd(a *app) *cobra.Command {
 	d := &demo{app: a, seed: 1, districts: 3, weeks: 6}
 	c := &cobra.Command{
@@ -95,7 +92,7 @@ func (d *demo) simulate(ctx context.Context, st store.Store) (*city.City, city.S
 	}
 	bar := d.Progress(int64(7*d.weeks), d.Say("Mô phỏng", "Simulating"))
 	defer bar.Done()
-	town, err := city.New(ctx, city.Config{Store: st, Seed: d.seed, Weeks: d.weeks, Rate: demoRate, Progress: bar.Set}, files)
+	town, err := city.New(ctx, city.Config{Store: st, Seed: d.seed, Weeks: d.weeks, Rate: city.DemoRate, Progress: bar.Set}, files)
 	if err != nil {
 		return nil, city.Stats{}, err
 	}

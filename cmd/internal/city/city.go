@@ -25,6 +25,9 @@ import (
 // districts have leave and closures.
 var Start = time.Date(2026, 11, 29, 17, 0, 0, 0, time.UTC)
 
+// DemoRate is the Rate of the sample cities that the program shows.
+const DemoRate = 25
+
 // workingDay is the length of a working day in minutes.
 const workingDay = 8 * 60
 

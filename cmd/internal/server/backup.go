@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
@@ -26,10 +27,10 @@ const (
 )
 
 // run makes backups until ctx ends.
-func (b *Backups) run(ctx context.Context, c *Config) {
+func (b *Backups) run(ctx context.Context, log *slog.Logger) {
 	for b.Folder != "" && ctx.Err() == nil {
 		if err := b.Ensure(ctx, time.Now()); err != nil && ctx.Err() == nil {
-			c.Log.Error("no backup could be made; it is tried again", "folder", b.Folder, "error", err)
+			log.Error("no backup could be made; it is tried again", "folder", b.Folder, "error", err)
 		}
 		select {
 		case <-ctx.Done():

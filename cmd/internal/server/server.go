@@ -1,7 +1,8 @@
-// Package server runs an engine and an HTTP handler in one process, with health checks, metrics, nightly backups and a
-// graceful shutdown. The API and the pages are the handler's business.
+// Package server runs an engine, its API and its pages in one process, with health checks, metrics, nightly backups
+// and a graceful shutdown.
 //
-//	err := server.Run(ctx, server.Config{Engine: eng, Listener: l, Handler: api, Log: log})
+//	s, err := server.New(ctx, settings, backend, log)
+//	err = s.Run(ctx, listener)
 package server
 
 import (
@@ -18,25 +19,56 @@ import (
 
 	"github.com/VictoriaMetrics/metrics"
 
+	"github.com/motcua/motcua/adapters/console"
+	"github.com/motcua/motcua/adapters/httpapi"
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/access"
+	"github.com/motcua/motcua/engine/i18n"
 )
 
-// Config configures a server.
-type Config struct {
+// Server serves an engine.
+type Server struct {
 	// Engine runs its background work for as long as the server runs.
 	Engine *engine.Engine
 	// Handler serves everything except health and metrics.
 	Handler http.Handler
-	// Listener accepts the connections. Run closes it.
-	Listener net.Listener
-	// Certificate and Key are PEM files for HTTPS. Without them the server uses HTTP.
-	Certificate, Key string
 	// Log receives failures, without personal data.
 	Log *slog.Logger
-	// Backups configures the nightly backups.
-	Backups Backups
-	// Metrics are added to /metrics, and may be nil.
-	Metrics *Metrics
+
+	certificate, key string
+	backups          Backups
+	durations        *metrics.Set // of requests
+}
+
+// New returns a server with the API and the pages. Its feeds end when ctx does.
+func New(ctx context.Context, settings Settings, b Backend, log *slog.Logger) (*Server, error) {
+	var sessions access.Config
+	if settings.Demo { // sessions expire by the simulated clock, which is fast
+		sessions = access.Config{Session: demoSession, Idle: demoSession}
+	}
+	auth, err := access.New(b.Engine, sessions)
+	if err != nil {
+		return nil, err
+	}
+	pages, err := console.New(b.Engine, console.Config{
+		Access: auth, Caller: httpapi.Caller, PublicURL: settings.PublicURL, Systems: settings.Systems,
+		Export: b.Export, Demo: settings.Demo, Log: log,
+	})
+	if err != nil {
+		return nil, err
+	}
+	s := &Server{Engine: b.Engine, Log: log, certificate: settings.Certificate, key: settings.Key, durations: metrics.NewSet()}
+	s.backups = Backups{Folder: settings.Backups, Write: func(ctx context.Context, file string) error { return b.Backup(ctx, file, false) }}
+	api := httpapi.Config{
+		Access: auth, Pages: pages, PublicURL: settings.PublicURL, Log: log, Observe: s.observe,
+		Stopping: ctx.Done(), Demo: settings.Demo, Scenarios: console.Scenarios(b.Engine),
+	}
+	if settings.OpenID.Issuer != "" {
+		settings.OpenID.Title = i18n.Verbatim(settings.OpenIDTitle)
+		api.OpenID = &settings.OpenID
+	}
+	s.Handler, err = httpapi.New(b.Engine, api)
+	return s, err
 }
 
 // Limits of a request. A handler that needs longer, for papers or feeds, extends them with an
@@ -51,13 +83,13 @@ const (
 // shutdownTimeout is how long running requests may take after the server is told to stop.
 const shutdownTimeout = 20 * time.Second
 
-// Run serves until ctx ends. It then finishes the running requests and releases the engine's leases.
-func Run(ctx context.Context, c Config) error {
-	if c.Metrics == nil {
-		c.Metrics = NewMetrics()
+// Run serves until ctx ends. It then finishes the running requests, closes l and releases the engine's leases.
+func (s *Server) Run(ctx context.Context, l net.Listener) error {
+	if s.durations == nil {
+		s.durations = metrics.NewSet()
 	}
-	s := &http.Server{
-		Handler: c.handler(), ErrorLog: slog.NewLogLogger(c.Log.Handler(), slog.LevelWarn),
+	web := &http.Server{
+		Handler: s.handler(), ErrorLog: slog.NewLogLogger(s.Log.Handler(), slog.LevelWarn),
 		ReadHeaderTimeout: headerTimeout, ReadTimeout: requestTimeout, WriteTimeout: requestTimeout,
 		IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeaderBytes,
 	}
@@ -67,22 +99,22 @@ func Run(ctx context.Context, c Config) error {
 	worked := make(chan error, 1)
 	go func() {
 		var copying sync.WaitGroup
-		copying.Go(func() { c.Backups.run(working, &c) })
-		err := c.Engine.Run(working)
+		copying.Go(func() { s.backups.run(working, s.Log) })
+		err := s.Engine.Run(working)
 		copying.Wait()
 		worked <- err
 	}()
 	served := make(chan error, 1)
-	go func() { served <- serve(s, c.Listener, c.Certificate, c.Key) }()
+	go func() { served <- serve(web, l, s.certificate, s.key) }()
 
 	var err error
 	select {
 	case err = <-served:
 	case <-ctx.Done():
 		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownTimeout)
-		if err := s.Shutdown(last); err != nil {
-			c.Log.Warn("requests were cut off at the end", "error", err)
-			_ = s.Close() // the warning above covers it
+		if err := web.Shutdown(last); err != nil {
+			s.Log.Warn("requests were cut off at the end", "error", err)
+			_ = web.Close() // the warning above covers it
 		}
 		cancel()
 		err = <-served
@@ -105,15 +137,9 @@ func serve(s *http.Server, l net.Listener, certificate, key string) error {
 	return err
 }
 
-// Metrics records request durations. It is safe for concurrent use.
-type Metrics struct{ set *metrics.Set }
-
-// NewMetrics returns empty metrics.
-func NewMetrics() *Metrics { return &Metrics{metrics.NewSet()} }
-
-// Observe records the duration of a request by route and status.
-func (m *Metrics) Observe(route string, status int, took time.Duration) {
-	m.set.GetOrCreatePrometheusHistogram(fmt.Sprintf(`motcua_http_request_duration_seconds{route=%q,status="%d"}`, route, status)).Update(took.Seconds())
+// observe records the duration of a request by route and status.
+func (s *Server) observe(route string, status int, took time.Duration) {
+	s.durations.GetOrCreatePrometheusHistogram(fmt.Sprintf(`motcua_http_request_duration_seconds{route=%q,status="%d"}`, route, status)).Update(took.Seconds())
 }
 
 // Readiness is the body of /readyz.
@@ -129,11 +155,11 @@ type Readiness struct {
 // handler adds /healthz, /readyz and /metrics to Handler. They reveal nothing about cases, and a request that comes
 // through a proxy reaches only /healthz. Other requests bypass the ServeMux, which would redirect unclean paths before
 // Handler saw them.
-func (c *Config) handler() http.Handler {
+func (s *Server) handler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "ok\n") })
 	mux.HandleFunc("GET /readyz", func(w http.ResponseWriter, r *http.Request) {
-		ready := c.readiness(r.Context())
+		ready := s.readiness(r.Context())
 		w.Header().Set("Content-Type", "application/json")
 		w.Header().Set("Cache-Control", "no-store")
 		if !ready.Ready {
@@ -143,12 +169,12 @@ func (c *Config) handler() http.Handler {
 	})
 	mux.HandleFunc("GET /metrics", func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
-		ready := c.readiness(r.Context())
+		ready := s.readiness(r.Context())
 		fmt.Fprintf(w, "motcua_ready %d\nmotcua_behind_entries %d\n", map[bool]int{true: 1}[ready.Ready], ready.Behind)
 		if ready.Backup != nil {
 			fmt.Fprintf(w, "motcua_backup_timestamp_seconds %d\n", ready.Backup.Unix())
 		}
-		c.Metrics.set.WritePrometheus(w)
+		s.durations.WritePrometheus(w)
 		metrics.WriteProcessMetrics(w)
 	})
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -157,22 +183,25 @@ func (c *Config) handler() http.Handler {
 			mux.ServeHTTP(w, r)
 			return
 		}
-		c.Handler.ServeHTTP(w, r)
+		s.Handler.ServeHTTP(w, r)
 	})
 }
 
+// errStoreDown stands in for the store's own error, which may reveal its address.
+var errStoreDown = errors.New("the store does not answer; see the log")
+
 // readiness queries the store, as a request would.
-func (c *Config) readiness(ctx context.Context) (r Readiness) {
-	lags, err := c.Engine.Lags(ctx)
+func (s *Server) readiness(ctx context.Context) (r Readiness) {
+	lags, err := s.Engine.Lags(ctx)
 	for _, l := range lags {
 		r.Behind = max(r.Behind, l.Behind)
 	}
-	if last := c.Backups.lastTime(); !last.IsZero() {
+	if last := s.backups.lastTime(); !last.IsZero() {
 		r.Backup = &last
 	}
 	if err != nil {
-		c.Log.Error("the store does not answer", "error", err)
-		r.Error = "the store does not answer; see the log"
+		s.Log.Error("the store does not answer", "error", err)
+		r.Error = errStoreDown.Error()
 		return r
 	}
 	r.Ready = true

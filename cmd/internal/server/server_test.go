@@ -33,7 +33,8 @@ func serving(t *testing.T, h http.Handler) (url string, stop func(), ended <-cha
 	ctx, stop := context.WithCancel(t.Context())
 	done := make(chan error, 1)
 	go func() {
-		done <- server.Run(ctx, server.Config{Engine: eng, Handler: h, Listener: l, Log: slog.New(slog.DiscardHandler)})
+		s := &server.Server{Engine: eng, Handler: h, Log: slog.New(slog.DiscardHandler)}
+		done <- s.Run(ctx, l)
 	}()
 	t.Cleanup(stop)
 	return "http://" + l.Addr().String(), stop, done, st

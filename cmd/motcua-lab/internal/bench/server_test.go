@@ -65,7 +65,7 @@ func serveFile(path string) error {
 	if err := json.NewEncoder(os.Stdout).Encode(map[string]string{"url": "http://" + l.Addr().String()}); err != nil {
 		return err
 	}
-	return host.Run(ctx, host.Config{Engine: e, Handler: handler, Listener: l, Log: slog.New(slog.DiscardHandler)})
+	return (&host.Server{Engine: e, Handler: handler, Log: slog.New(slog.DiscardHandler)}).Run(ctx, l)
 }
 
 func TestServed(t *testing.T) {

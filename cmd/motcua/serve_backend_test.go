@@ -30,10 +30,10 @@ func TestAnAuditorTakesTheJournalAlong(t *testing.T) {
 		District: "phuong-hoan-kiem", Actor: "diep", Values: map[string]string{"requester": "Nguyễn Văn A", "copies": "2"}, Documents: map[string]string{"original": scan, "copy": scan},
 	}})
 	must(t, err)
-	s := &serve{app: &app{&cli.App{Out: io.Discard, Err: io.Discard}}}
+	a := &app{&cli.App{Out: io.Discard, Err: io.Discard}}
 	var log, db bytes.Buffer
-	must(t, s.exporter(eng, st)(t.Context(), &log, "xes", "phuong-hoan-kiem", i18n.VI))
-	must(t, s.exporter(eng, st)(t.Context(), &db, "db", "phuong-hoan-kiem", i18n.VI))
+	must(t, a.newBackend(eng, st).Export(t.Context(), &log, "xes", "phuong-hoan-kiem", i18n.VI))
+	must(t, a.newBackend(eng, st).Export(t.Context(), &db, "db", "phuong-hoan-kiem", i18n.VI))
 
 	r, err := gzip.NewReader(&log)
 	must(t, err)
@@ -44,7 +44,7 @@ func TestAnAuditorTakesTheJournalAlong(t *testing.T) {
 	}
 	name := filepath.Join(t.TempDir(), "a.db")
 	must(t, os.WriteFile(name, db.Bytes(), 0o600))
-	there, err := s.OpenStore(t.Context(), name, cli.ReadOnly, false)
+	there, err := a.OpenStore(t.Context(), name, cli.ReadOnly, false)
 	must(t, err)
 	defer there.Close()
 	if v, err := engine.AuditStore(t.Context(), there, nil); err != nil || !v.OK || v.Cases != 1 {

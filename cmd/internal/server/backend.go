@@ -1,0 +1,55 @@
+package server
+
+import (
+	"compress/gzip"
+	"context"
+	"errors"
+	"io"
+	"os"
+	"path/filepath"
+
+	"github.com/motcua/motcua/adapters/eventlog"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Backend is an engine, with the two functions that need its store.
+type Backend struct {
+	Engine *engine.Engine
+	// Backup writes and verifies a copy of the database, atomically.
+	Backup func(ctx context.Context, file string, forAudit bool) error
+	// NewExport returns an export of the journals of a district.
+	NewExport func(ctx context.Context, lang i18n.Lang, district string) (*eventlog.Export, error)
+}
+
+// Export writes a download for auditors, as the console requests it.
+func (b Backend) Export(ctx context.Context, to io.Writer, format, district string, lang i18n.Lang) error {
+	if format == "db" {
+		return b.exportDatabase(ctx, to)
+	}
+	export, err := b.NewExport(ctx, lang, district)
+	if err != nil {
+		return err
+	}
+	packed := gzip.NewWriter(to)
+	return errors.Join(export.XES(ctx, packed), packed.Close())
+}
+
+// exportDatabase writes an audit copy to a temporary file, and sends it once it is complete.
+func (b Backend) exportDatabase(ctx context.Context, to io.Writer) error {
+	folder, err := os.MkdirTemp("", "motcua-audit-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(folder)
+	name := filepath.Join(folder, "audit.db")
+	if err := b.Backup(ctx, name, true); err != nil {
+		return err
+	}
+	file, err := os.Open(name)
+	if err != nil {
+		return err
+	}
+	_, err = io.Copy(to, file)
+	return errors.Join(err, file.Close())
+}

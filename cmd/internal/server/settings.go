@@ -1,0 +1,82 @@
+package server
+
+import (
+	"crypto/tls"
+	"maps"
+	"net"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/motcua/motcua/adapters/httpapi"
+	"github.com/motcua/motcua/engine/i18n"
+)
+
+// Settings are what an operator chooses for a server. The help of `motcua serve` describes each.
+type Settings struct {
+	Listen, PublicURL string
+	Certificate, Key  string // PEM files; without them the server uses HTTP
+	Backups           string // the folder of nightly backups; "" means none
+	OpenID            httpapi.OpenID
+	OpenIDTitle       string
+	Systems           map[string]string // addresses of official systems, by name
+	Demo              bool              // the engine is that of [StartDemo], and anyone can sign in as anyone
+}
+
+// Check returns the faults in the settings.
+func (s *Settings) Check() (faults []i18n.Text) {
+	fault := func(vi, en string) { faults = append(faults, i18n.Text{VI: vi, EN: en}) }
+	if (s.Certificate == "") != (s.Key == "") {
+		fault("--certificate và --key đi cùng nhau", "--certificate and --key go together")
+	} else if s.Certificate != "" {
+		if _, err := tls.LoadX509KeyPair(s.Certificate, s.Key); err != nil {
+			fault("không dùng được --certificate và --key: "+err.Error(), "--certificate and --key cannot be used: "+err.Error())
+		}
+	}
+	if s.OpenID != (httpapi.OpenID{}) && s.OpenID.Issuer == "" {
+		fault("thiếu --openid-issuer, nơi xác thực tài khoản", "--openid-issuer is missing, the identity provider")
+	}
+	if u := parseWebURL(s.PublicURL); s.PublicURL != "" && (u == nil || strings.Trim(u.Path, "/") != "") {
+		fault("--public-url phải như https://motcua.phuong.example", "--public-url must be as in https://motcua.ward.example")
+	}
+	for _, name := range slices.Sorted(maps.Keys(s.Systems)) {
+		if parseWebURL(s.Systems[name]) == nil {
+			fault("--systems: địa chỉ của "+name+" phải như https://motcua.tinh.example",
+				"--systems: the address of "+name+" must be as in https://dossiers.province.example")
+		}
+	}
+	host, _, err := net.SplitHostPort(s.Listen)
+	ip := net.ParseIP(host)
+	loopback := host == "localhost" || ip != nil && ip.IsLoopback()
+	switch {
+	case err != nil:
+		fault("--listen phải như 127.0.0.1:8080", "--listen must be as in 127.0.0.1:8080")
+	case !loopback && s.Demo:
+		fault("--demo cho ai cũng vào được, nên chỉ nghe trên máy này: bỏ --listen, hoặc dùng 127.0.0.1",
+			"--demo lets anybody in, so it listens on this machine only: leave --listen out, or use 127.0.0.1")
+	case !loopback && s.PublicURL == "":
+		fault("máy khác vào được thì cần --public-url, địa chỉ mà người dùng gõ",
+			"what other machines reach needs --public-url, the address that people type")
+	}
+	return faults
+}
+
+// parseWebURL returns nil unless address is an absolute HTTP or HTTPS URL.
+func parseWebURL(address string) *url.URL {
+	u, err := url.Parse(address)
+	if err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" {
+		return nil
+	}
+	return u
+}
+
+// URL returns the address that people use for a server that listens at an address.
+func (s *Settings) URL(at net.Addr) string {
+	switch {
+	case s.PublicURL != "":
+		return s.PublicURL
+	case s.Certificate != "":
+		return "https://" + at.String()
+	}
+	return "http://" + at.String()
+}
