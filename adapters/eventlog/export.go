@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"iter"
+	"os"
 	"slices"
 	"strconv"
 	"time"
@@ -178,10 +179,16 @@ func (j *Export) XES(ctx context.Context, to io.Writer) error {
 }
 
 // OCEL writes the cases in OCEL 2.0 JSON. Objects follow all events in that format and
-// are kept in spool until then. The spool must be empty, and the caller disposes of it.
-func (j *Export) OCEL(ctx context.Context, to io.Writer, spool io.ReadWriteSeeker) error {
+// are kept in a temporary file until then.
+func (j *Export) OCEL(ctx context.Context, to io.Writer) error {
+	spool, err := os.CreateTemp("", "motcua-*")
+	if err != nil {
+		return err
+	}
+	defer os.Remove(spool.Name())
+	defer spool.Close()
 	w := NewOCELWriter(to, spool, exportObjects...)
-	err := j.eachTrace(ctx, func(t *Trace, relatives []Relation) error { return w.Write(t, relatives...) })
+	err = j.eachTrace(ctx, func(t *Trace, relatives []Relation) error { return w.Write(t, relatives...) })
 	if err != nil {
 		return err
 	}

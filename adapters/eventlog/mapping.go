@@ -48,6 +48,19 @@ type Mapping struct {
 	file      string // the file name, for faults
 }
 
+// LoadCalendar returns the named calendar, or else the mapping's, or else plain weekdays,
+// with the mapping's offset. The mapping may be nil.
+func (m *Mapping) LoadCalendar(name string, load func(name string) (*calendar.Calendar, error)) (*calendar.Calendar, error) {
+	m = cmp.Or(m, &Mapping{})
+	cal, err := load(cmp.Or(name, m.Calendar, "weekdays"))
+	if err != nil || m.Offset == nil || *m.Offset == cal.Offset() {
+		return cal, err
+	}
+	d := cal.Data()
+	d.Offset = *m.Offset
+	return calendar.New(d)
+}
+
 // Meaning is what an activity stands for: a move (the first of Events that the current
 // state has), the state of the case afterwards, or both. Ignore marks an activity that
 // is known to be irrelevant.

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 
 	"github.com/google/uuid"
@@ -74,10 +73,7 @@ func (x *auditExport) run(ctx context.Context, s *session, _ []string) error {
 	if err := cli.WriteFile(x.out, func(w io.Writer) error { return x.write(ctx, export, w) }); err != nil {
 		return err
 	}
-	p := view.Printer{Lang: x.Lang}
-	return x.PrintEither(
-		map[string]any{"file": x.out, "format": x.format, "cases": export.Cases, "events": export.Entries},
-		fmt.Sprintf("%s: %s, %s\n", x.out, p.Cases(export.Cases), p.Count(export.Entries, "sự kiện", "event", "events")))
+	return x.Print(view.Export{Cases: export.Cases, Events: export.Entries, File: x.out, Format: x.format})
 }
 
 // selectCases returns an export of the cases that --district and --case select.
@@ -101,17 +97,12 @@ func (x *auditExport) selectCases(ctx context.Context, s *session) (*eventlog.Ex
 	return export, err
 }
 
-func (x *auditExport) write(ctx context.Context, export *eventlog.Export, to io.Writer) (err error) {
-	if x.format == "xes" {
-		err = export.XES(ctx, to)
-	} else {
-		spool, failed := cli.NewSpool()
-		if failed != nil {
-			return failed
-		}
-		defer spool.Discard()
-		err = export.OCEL(ctx, to, spool)
+func (x *auditExport) write(ctx context.Context, export *eventlog.Export, to io.Writer) error {
+	write := export.XES
+	if x.format == "ocel" {
+		write = export.OCEL
 	}
+	err := write(ctx, to)
 	if e, ok := errors.AsType[*eventlog.ReadError](err); ok {
 		return cli.Failed(cli.RedactError(x.DB, e.Err), "không đọc được cơ sở dữ liệu %q", "cannot read database %q", cli.Redact(x.DB))
 	}

@@ -1,14 +1,12 @@
 package main
 
 import (
-	"cmp"
 	"errors"
+	"io"
 
 	"github.com/spf13/cobra"
 
-	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
 )
 
@@ -19,26 +17,21 @@ func logCmd(a *app) *cobra.Command {
 		logAnalyseCmd(a), logCheckCmd(a))
 }
 
-// logError adds the file's name to an error from reading a log.
-func logError(file string, err error) error {
-	if _, isFinal := errors.AsType[*cli.ExitError](err); isFinal {
+// readLog calls read with the content of a log while a bar shows the progress. It adds the file's name to errors.
+func (a *app) readLog(file, activity string, read func(io.Reader) error) error {
+	in, size, err := a.OpenInput(file)
+	if err != nil {
+		return err
+	}
+	defer in.Close()
+	bar := a.ByteProgress(size, activity)
+	defer bar.Done()
+	err = read(bar.Reader(in))
+	if _, isFinal := errors.AsType[*cli.ExitError](err); isFinal || err == nil {
 		return err
 	}
 	if translated, ok := errors.AsType[i18n.Error](err); ok {
 		return cli.BadInput("%s: %v", "%s: %v", file, translated.Text())
 	}
 	return cli.ReadError(file, err)
-}
-
-// logCalendar returns the named calendar, or else the mapping's, or else plain weekdays. It applies the mapping's
-// offset. The mapping may be nil.
-func logCalendar(name string, m *eventlog.Mapping) (*calendar.Calendar, error) {
-	m = cmp.Or(m, &eventlog.Mapping{})
-	cal, err := loadCalendar(cmp.Or(name, m.Calendar, "weekdays"))
-	if err != nil || m.Offset == nil || *m.Offset == cal.Offset() {
-		return cal, err
-	}
-	d := cal.Data()
-	d.Offset = *m.Offset
-	return calendar.New(d)
 }

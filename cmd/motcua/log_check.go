@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"errors"
+	"io"
 	"path/filepath"
 	"strings"
 
@@ -39,6 +40,7 @@ An event departs once at most; the case is then put where the log says it stands
 Time is counted up to the last event of each case. Exit status 0, or 1 when there are more deviations than --fail-on.`),
 		Example: "  motcua log check receipt.xes.gz --procedure environmental-permit-receipt",
 		Args:    cobra.ExactArgs(1),
+		RunE:    l.run,
 	}
 	fl := a.Flags(cmd)
 	fl.Add(&l.procedure, "--procedure NAME|FILE", "thủ tục kèm theo, hoặc một TỆP", "a procedure that ships, or a FILE")
@@ -47,16 +49,13 @@ Time is counted up to the last event of each case. Exit status 0, or 1 when ther
 	fl.Add(&l.calendar, "--calendar NAME|FILE", "lịch thay cho lịch của bảng ánh xạ", "calendar in place of the mapping's")
 	fl.Add(&l.offset, "--offset OFFSET", "múi giờ thay cho của bảng ánh xạ, như +01:00", "offset in place of the mapping's, as +01:00")
 	fl.Range(&l.failOn, 0, cli.Unlimited, "--fail-on N", "thoát với mã 1 khi có hơn N chỗ lệch", "exit 1 when there are more than N deviations")
-	cmd.RunE = func(_ *cobra.Command, args []string) error {
-		if l.procedure == "" {
-			return cli.MissingFlag("--procedure")
-		}
-		return l.run(args[0])
-	}
 	return cmd
 }
 
-func (l *logCheck) run(file string) error {
+func (l *logCheck) run(_ *cobra.Command, args []string) error {
+	if l.procedure == "" {
+		return cli.MissingFlag("--procedure")
+	}
 	r, err := readProcedure(l.procedure)
 	if err != nil {
 		return err
@@ -72,21 +71,25 @@ func (l *logCheck) run(file string) error {
 		}
 		m.Offset = &offset
 	}
-	cal, err := logCalendar(l.calendar, m)
+	cal, err := m.LoadCalendar(l.calendar, loadCalendar)
 	if err != nil {
 		return err
 	}
-	report, err := l.check(file, r.machine, m, cal)
+	var report view.Conformance
+	err = l.readLog(args[0], l.Say("đối chiếu", "checking"), func(in io.Reader) (err error) {
+		report, err = eventlog.CheckConformance(in, args[0], r.machine, *m, cal)
+		if _, isUnreadable := errors.AsType[*eventlog.Error](err); err != nil && !isUnreadable {
+			return cli.Failed(err, "không đối chiếu được", "cannot check")
+		}
+		return err
+	})
 	if err != nil {
 		return err
 	}
-	if err := l.Print(report); err != nil {
+	if err := l.Print(report); err != nil || l.failOn < 0 || report.Total() <= l.failOn {
 		return err
 	}
-	if l.failOn >= 0 && report.Total() > l.failOn {
-		return cli.ErrRejected
-	}
-	return nil
+	return cli.ErrRejected
 }
 
 // readMapping reads the file of --mapping, or else the mapping next to the procedure's file, or else the shipped one.
@@ -111,22 +114,4 @@ func (l *logCheck) readMapping(p *procedure.Machine) (*eventlog.Mapping, error) 
 		return nil, err
 	}
 	return m, m.Check(p)
-}
-
-func (l *logCheck) check(file string, p *procedure.Machine, m *eventlog.Mapping, cal *calendar.Calendar) (view.Conformance, error) {
-	in, size, err := l.OpenInput(file)
-	if err != nil {
-		return view.Conformance{}, err
-	}
-	defer in.Close()
-	bar := l.ByteProgress(size, l.Say("đối chiếu", "checking"))
-	defer bar.Done()
-	report, err := eventlog.CheckConformance(bar.Reader(in), file, p, *m, cal)
-	if _, isUnreadable := errors.AsType[*eventlog.Error](err); isUnreadable {
-		return report, logError(file, err)
-	}
-	if err != nil {
-		return report, cli.Failed(err, "không đối chiếu được", "cannot check")
-	}
-	return report, nil
 }

@@ -122,3 +122,18 @@ func (c Backup) Text(lang i18n.Lang) string {
 	}
 	return p.String()
 }
+
+// Export describes a file to which journals were written as an event log.
+type Export struct {
+	Cases  int    `json:"cases"`
+	Events int    `json:"events"`
+	File   string `json:"file"`
+	Format string `json:"format"`
+}
+
+// Text returns one line.
+func (e Export) Text(lang i18n.Lang) string {
+	p := Printer{Lang: lang}
+	p.Line("%s: %s, %s", e.File, p.Cases(e.Cases), p.Count(e.Events, "sự kiện", "event", "events"))
+	return p.String()
+}

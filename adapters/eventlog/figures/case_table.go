@@ -3,25 +3,45 @@ package figures
 import (
 	"encoding/csv"
 	"io"
+	"os"
 	"strconv"
+
+	"github.com/motcua/motcua/adapters/eventlog"
 )
 
 const caseTableHeader = "unit_key,case,events,events_with_unit,handovers,distinct_units,returns," +
 	"strict_pingpong_windows,strict_pingpong_nonoverlapping,longest_alternation,max_return_distance\n"
 
 // CaseTable writes a CSV file with one row per case and unit rule, grouped by rule. A log is read only once and its
-// cases are not held in memory, so the rows of each rule wait in a spool until the end. The zero value has no rules.
+// cases are not held in memory, so the rows of each rule wait in a temporary file until the end.
 type CaseTable struct{ groups []rowGroup }
 
 type rowGroup struct {
 	rule  string
-	spool io.ReadWriteSeeker
+	spool *os.File
 	rows  *csv.Writer
 }
 
-// AddRule adds the next rule of Options.Units. The spool must be empty, and the caller owns it.
-func (t *CaseTable) AddRule(name string, spool io.ReadWriteSeeker) {
-	t.groups = append(t.groups, rowGroup{name, spool, csv.NewWriter(spool)})
+// NewCaseTable returns an empty table for the rules of Options.Units. The caller must close it.
+func NewCaseTable(rules []eventlog.UnitRule) (*CaseTable, error) {
+	t := &CaseTable{}
+	for _, rule := range rules {
+		spool, err := os.CreateTemp("", "motcua-*")
+		if err != nil {
+			t.Close()
+			return nil, err
+		}
+		t.groups = append(t.groups, rowGroup{rule.Name, spool, csv.NewWriter(spool)})
+	}
+	return t, nil
+}
+
+// Close removes the temporary files.
+func (t *CaseTable) Close() {
+	for _, g := range t.groups {
+		_ = g.spool.Close() // the content is no longer needed
+		_ = os.Remove(g.spool.Name())
+	}
 }
 
 // AddRow spools a row. It has the signature of Options.Row.

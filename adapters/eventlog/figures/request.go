@@ -2,12 +2,14 @@ package figures
 
 import (
 	"cmp"
+	"io"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/motcua/motcua/adapters/eventlog"
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/view/thread"
 )
 
 // defaultUnitKey is the attribute that names the unit if neither the user nor the mapping file names one.
@@ -78,8 +80,8 @@ func (r *Request) options() Options {
 	return o
 }
 
-// ReadOptions returns the options with which to open the log for [Request.Analyse].
-func (r *Request) ReadOptions() eventlog.Options {
+// readOptions returns the options with which to open the log.
+func (r *Request) readOptions() eventlog.Options {
 	o, m := r.options(), cmp.Or(r.Mapping, &eventlog.Mapping{})
 	read := eventlog.Options{
 		SkipTimes: true, Only: o.Attributes(), Deadline: o.Deadline,
@@ -93,8 +95,16 @@ func (r *Request) ReadOptions() eventlog.Options {
 	return read
 }
 
-// Analyse reads the whole log. It fails if the log lacks a requested attribute, or if most of its times are unreadable.
-func (r *Request) Analyse(log eventlog.Log, format eventlog.Format) (Page, error) {
+// Analyse reads a whole log in any format. It fails if the log lacks a requested attribute or case, or if most of its
+// times are unreadable.
+func (r *Request) Analyse(in io.Reader) (Page, error) {
+	log, format, err := eventlog.Open(in, r.File, r.readOptions())
+	if err != nil {
+		return Page{}, err
+	}
+	if format == eventlog.XES && r.CaseColumn != "" {
+		return Page{}, i18n.NewError("--case-column chỉ dùng cho CSV và OCEL", "--case-column is for CSV and OCEL")
+	}
 	o := r.options()
 	analysis := New(o)
 	for trace, err := range log.Traces() {
@@ -118,7 +128,20 @@ func (r *Request) Analyse(log eventlog.Log, format eventlog.Format) (Page, error
 		return Page{}, i18n.NewError("%v; với CSV, --time-format nêu cách ghi ngày, như dd/mm/yyyy",
 			"%v; for CSV, --time-format says how dates are written, as in dd/mm/yyyy", f.Times.First.Text())
 	}
+	if r.Only != nil && f.Cases == 0 {
+		return Page{}, i18n.NewError("nhật ký không có hồ sơ %q", "the log has no case %q", *r.Only)
+	}
 	return Page{Figures: f, Top: r.Top, Missing: o.Missing, FileOrder: o.FileOrder, Offset: o.Local, Office: o.Calendar.Offset()}, nil
+}
+
+// DrawThread draws the path of the case r.Only through the units of the first rule. p is the result of Analyse.
+func (r *Request) DrawThread(p Page, lang i18n.Lang) (svg string, err error) {
+	path := p.Details[0].Thread(r.UnitRules()[0].Name, lang)
+	if len(path.Segments) == 0 {
+		return "", i18n.NewError("hồ sơ %q không có sự kiện nào có cả thời điểm và đơn vị",
+			"case %q has no event with both a time and a unit", *r.Only)
+	}
+	return thread.Draw(&path, r.Calendar, thread.Wide, lang), nil
 }
 
 // isDefault reports whether a rule is org:group and the user did not ask for it, so that the log may lack it.

@@ -179,21 +179,3 @@ func writeBuffered(file io.Writer, name string, write func(io.Writer) error) err
 	}
 	return WriteError(name, cmp.Or(zip.Close(), buffer.Flush()))
 }
-
-// Spool is a temporary file that is written and then read back.
-type Spool struct{ *os.File }
-
-// NewSpool creates an empty spool.
-func NewSpool() (Spool, error) {
-	f, err := os.CreateTemp("", "motcua-*")
-	if err != nil {
-		return Spool{}, Failed(err, "không ghi được tệp tạm", "cannot write a temporary file")
-	}
-	return Spool{f}, nil
-}
-
-// Discard closes and removes the file.
-func (s Spool) Discard() {
-	_ = s.Close() // the content is no longer needed
-	_ = os.Remove(s.Name())
-}
