@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/motcua/motcua/engine/calendar"
 	"github.com/motcua/motcua/engine/i18n"
@@ -44,6 +45,14 @@ func (r *FileError) Text() i18n.Text { return i18n.Textf("%s: %s", "%s: %s", r.F
 // Reason returns the reason without the file name.
 func (r *FileError) Reason() i18n.Text { return i18n.ErrorText(r.Err) }
 
+// Columns returns the headings of a table that is no list, and nil for any other reason.
+func (r *FileError) Columns() []string {
+	if table, ok := errors.AsType[*NoListError](r.Err); ok {
+		return table.Columns
+	}
+	return nil
+}
+
 // WatchLists returns the lists for package watch.
 func (f *Folder) WatchLists() []watch.List {
 	lists := make([]watch.List, len(f.Lists))
@@ -51,6 +60,30 @@ func (f *Folder) WatchLists() []watch.List {
 		lists[i] = f.Lists[i].List
 	}
 	return lists
+}
+
+// ListsToStore is WatchLists for a database that others read. A file's name keeps its
+// folder, which tells files apart, but not the private path above it.
+func (f *Folder) ListsToStore() []watch.List {
+	lists := f.WatchLists()
+	for i := range lists {
+		if whole, err := filepath.Abs(lists[i].File); err == nil {
+			lists[i].File = path.Join(filepath.Base(filepath.Dir(whole)), filepath.Base(whole))
+		}
+	}
+	return lists
+}
+
+// Morning analyses the lists as [watch.Read] does, and adds the folder's notes.
+func (f *Folder) Morning(cal *calendar.Calendar, asOf time.Time) (*watch.Morning, error) {
+	m, err := watch.Read(f.WatchLists(), cal, asOf)
+	if errors.Is(err, watch.ErrNoList) { // only the sample gets here; Open checks real lists
+		return nil, i18n.NewError("danh sách mẫu có từ %s", "the sample begins on %s", f.Lists[0].Day.String())
+	}
+	if err == nil {
+		m.Notes = f.Notes(nil)
+	}
+	return m, err
 }
 
 // file is a file to read.

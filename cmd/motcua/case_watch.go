@@ -2,8 +2,6 @@ package main
 
 import (
 	"context"
-	"path"
-	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -11,7 +9,7 @@ import (
 )
 
 func caseWatchCmd(a *app) *cobra.Command {
-	t := &today{app: a, format: "text"}
+	lists := &listReader{app: a}
 	var district, system string
 	c := &cobra.Command{
 		Use:   "watch FILE|FOLDER...",
@@ -30,17 +28,11 @@ Names, telephone numbers and addresses of citizens are not kept, unless you ask:
 			if err != nil {
 				return err
 			}
-			folder, _, err := t.openLists(names, 0)
+			folder, err := lists.read(names, 0)
 			if err != nil {
 				return err
 			}
-			lists := folder.WatchLists()
-			for i := range lists { // keep the folder, which tells files apart, but not the private path above it
-				if whole, err := filepath.Abs(lists[i].File); err == nil {
-					lists[i].File = path.Join(filepath.Base(filepath.Dir(whole)), filepath.Base(whole))
-				}
-			}
-			if err := s.Watch(ctx, district, system, lists); err != nil {
+			if err := s.Watch(ctx, district, system, folder.ListsToStore()); err != nil {
 				return err
 			}
 			return a.PrintResult(view.ShowWatchedDistrict(ctx, s.Engine, a.Lang, district))
@@ -50,6 +42,6 @@ Names, telephone numbers and addresses of citizens are not kept, unless you ask:
 	p.Add(&district, "--district DISTRICT", "địa phương; bỏ trống nếu chỉ có một", "the district; may be left out if there is one")
 	p.Add(&system, "--system NAME", "tên hệ thống đã xuất danh sách, lần nào cũng ghi như nhau (mặc định: theo mã hồ sơ)",
 		"the system that exported the lists, named the same each time (default: by their codes)")
-	t.addListFlags(c)
+	lists.addFlags(p)
 	return c
 }

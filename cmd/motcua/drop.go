@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"runtime"
@@ -87,53 +86,21 @@ func existingPaths(c *cobra.Command, names []string) error {
 // showInBrowser opens the morning page for the lists, or a page that explains why they cannot be read.
 func (a *app) showInBrowser(names []string) error {
 	var page bytes.Buffer
-	m, readErr := (&today{app: a}).readMorning(names)
-	var refused *dossierlist.FileError
-	switch {
+	var err error
+	m, readErr := (&listReader{app: a}).readMorning(names, "")
+	switch file, isUnreadable := errors.AsType[*dossierlist.FileError](readErr); {
 	case readErr == nil:
-		if err := console.RenderMorning(&page, m, a.Lang); err != nil {
-			return err
-		}
-	case errors.As(readErr, &refused):
-		unread := console.UnreadableFile{File: refused.File, Reason: refused.Reason()}
-		var none *dossierlist.NoListError
-		if errors.As(refused.Err, &none) {
-			unread.Columns = none.Columns
-		}
-		if err := console.RenderUnreadable(&page, unread, a.Lang); err != nil {
-			return err
-		}
+		err = console.RenderMorning(&page, m, a.Lang)
+	case isUnreadable:
+		err = console.RenderUnreadable(&page, console.UnreadableFile{File: file.File, Columns: file.Columns(), Reason: file.Reason()}, a.Lang)
 	default:
 		return readErr
 	}
-	if err := a.openBrowser(page.Bytes()); err != nil {
-		return cli.Failed(err, "không mở được trình duyệt", "the browser cannot be opened")
-	}
-	return readErr
-}
-
-// openBrowser shows a page in the browser. The page replaces the previous one, in a file that only the user can read.
-func (a *app) openBrowser(page []byte) error {
-	dir, err := os.UserCacheDir()
 	if err != nil {
 		return err
 	}
-	dir = filepath.Join(dir, "motcua")
-	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return err
+	if err := a.OpenBrowser("today.html", page.Bytes()); err != nil {
+		return cli.Failed(err, "không mở được trình duyệt", "the browser cannot be opened")
 	}
-	name := filepath.Join(dir, "today.html")
-	if err := os.WriteFile(name, page, 0o600); err != nil {
-		return err
-	}
-	fmt.Fprintln(a.Out, name)
-	open := map[string][]string{"windows": {"rundll32", "url.dll,FileProtocolHandler"}, "darwin": {"open"}}[runtime.GOOS]
-	if own := os.Getenv("BROWSER"); own != "" {
-		open = []string{own}
-	} else if open == nil {
-		open = []string{"xdg-open"}
-	}
-	browser := exec.Command(open[0], append(open[1:], name)...)
-	browser.Stdin, browser.Stdout, browser.Stderr = a.In, a.Out, a.Err // some browsers run in the terminal
-	return browser.Run()
+	return readErr
 }

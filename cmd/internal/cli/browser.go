@@ -1,0 +1,35 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+)
+
+// OpenBrowser shows a page in the browser. The page replaces the previous file of that name, which only the user can read.
+func (a *App) OpenBrowser(file string, page []byte) error {
+	dir, err := os.UserCacheDir()
+	if err != nil {
+		return err
+	}
+	dir = filepath.Join(dir, "motcua")
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return err
+	}
+	name := filepath.Join(dir, file)
+	if err := os.WriteFile(name, page, 0o600); err != nil {
+		return err
+	}
+	fmt.Fprintln(a.Out, name)
+	open := map[string][]string{"windows": {"rundll32", "url.dll,FileProtocolHandler"}, "darwin": {"open"}}[runtime.GOOS]
+	if own := os.Getenv("BROWSER"); own != "" {
+		open = []string{own}
+	} else if open == nil {
+		open = []string{"xdg-open"}
+	}
+	browser := exec.Command(open[0], append(open[1:], name)...)
+	browser.Stdin, browser.Stdout, browser.Stderr = a.In, a.Out, a.Err // some browsers run in the terminal
+	return browser.Run()
+}

@@ -1,0 +1,93 @@
+package main
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/motcua/motcua/adapters/dossierlist"
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/view"
+	"github.com/motcua/motcua/engine/watch"
+)
+
+// listReader reads the lists of official systems for `today`, `case watch` and dropped files.
+type listReader struct {
+	*app
+	explain          bool
+	columns          []string
+	isOutputReserved bool // standard output is a page or a message, which an explanation would spoil
+}
+
+func (r *listReader) addFlags(f cli.Flags) {
+	f.Add(&r.explain, "--explain", "cho biết mỗi cột được hiểu là gì", "say what each column was taken for")
+	f.Add(&r.columns, "--column HEADING=MEANING", `"TIÊU ĐỀ=nghĩa" của một cột, ghi nhớ cạnh danh sách`, `"HEADING=meaning" of a column, kept beside the lists`)
+}
+
+// readMorning analyses lists as of an instant or a date, or of the latest list if now is "".
+func (r *listReader) readMorning(names []string, now string) (*watch.Morning, error) {
+	cal, err := loadCalendar("vietnam")
+	if err != nil {
+		return nil, err
+	}
+	var at time.Time
+	day, isDate := calendar.ParseDate(now)
+	if isDate {
+		at = watch.ListTime(cal, day)
+	} else if now != "" {
+		if at, err = view.ParseInstant(now, cal.Offset()); err != nil {
+			return nil, err
+		}
+		day = cal.DateOf(at)
+	}
+	folder, err := r.read(names, day)
+	if err != nil {
+		return nil, err
+	}
+	return folder.Morning(cal, at)
+}
+
+// read reads the lists up to a day, or all of them if day is 0, and prints notes about unreadable parts on standard
+// error. Without names it reads the sample.
+func (r *listReader) read(names []string, day calendar.Date) (folder *dossierlist.Folder, err error) {
+	corrections := dossierlist.Corrections{}
+	for _, c := range r.columns {
+		if err := corrections.Add(c); err != nil {
+			return nil, err
+		}
+	}
+	if len(names) == 0 {
+		folder, err = dossierlist.Sample()
+	} else {
+		folder, err = dossierlist.Open(names, day, corrections)
+	}
+	if folder == nil {
+		return nil, err
+	}
+	if r.explain {
+		out := r.Out
+		if r.JSON || r.isOutputReserved {
+			out = r.Err
+		}
+		fmt.Fprintln(out, folder.Explain(r.Lang))
+	}
+	for _, n := range folder.Notes(err) {
+		fmt.Fprintf(r.Err, "motcua: %s\n", n.In(r.Lang))
+	}
+	if err == nil && len(corrections) > 0 {
+		r.saveCorrections(corrections, names)
+	}
+	return folder, err
+}
+
+// saveCorrections saves column corrections next to the lists. A failure is only a warning.
+func (r *listReader) saveCorrections(corrections dossierlist.Corrections, names []string) {
+	for _, name := range names {
+		file, err := corrections.Save(name)
+		if err != nil {
+			fmt.Fprintf(r.Err, "motcua: %s: %v\n", r.Say("không ghi nhớ được cột", "the column cannot be kept"), err)
+			continue
+		}
+		fmt.Fprintf(r.Err, "motcua: %s %s\n", r.Say("đã ghi nhớ cột trong", "the column is kept in"), file)
+	}
+}
