@@ -3,8 +3,12 @@ package engine
 import (
 	"context"
 	"errors"
+	"io/fs"
+	"iter"
 	"slices"
+	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/motcua/motcua/engine/i18n"
@@ -225,6 +229,35 @@ type (
 	// File is the file of a procedure. Name identifies it in faults.
 	File = node.File
 )
+
+// LookupIn returns a Lookup for the procedures among files. NAME is the first file that
+// declares it. The files are read once, on first use, because a folder may hold those of a
+// whole province.
+func LookupIn(files iter.Seq[File]) Lookup {
+	found, duplicates := map[string]File{}, map[string]error{} // by NAME and NAME@VERSION
+	read := sync.OnceFunc(func() {
+		for f := range files {
+			if source.KindOf(f.Text) != source.KindProcedure {
+				continue
+			}
+			d := source.Read(f.Text).Definition
+			version := d.Name + "@" + strconv.Itoa(d.Version)
+			if other, exists := found[version]; exists {
+				duplicates[version] = &DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{other.Name, f.Name}}
+			}
+			found[version] = f
+			if _, exists := found[d.Name]; !exists {
+				found[d.Name] = f
+			}
+		}
+	})
+	return func(name string) ([]byte, error) {
+		if read(); found[name].Text == nil {
+			return nil, fs.ErrNotExist
+		}
+		return found[name].Text, duplicates[name]
+	}
+}
 
 // Publish stores files of procedures and of their children, all or none. Children are looked
 // up among the files, with local, in the store, and with Config.Procedures, in that order.

@@ -11,8 +11,6 @@ import (
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
-	"github.com/motcua/motcua/engine/calendar"
-	"github.com/motcua/motcua/engine/view"
 )
 
 // commandFlags are the flags of every verb that sends a command.
@@ -93,13 +91,8 @@ func (f *commandFlags) complete(ctx context.Context, s *session, typedCase strin
 		}
 		f.Documents[name] = paper.ID
 	}
-	if f.at != "" {
-		if f.At, err = view.ParseInstant(f.at, calendar.Vietnam); err != nil {
-			return err
-		}
-		if err := s.ApplyPlans(ctx, f.At); err != nil {
-			return err
-		}
+	if f.At, err = s.applyPlans(ctx, f.at); err != nil {
+		return err
 	}
 	hints, err := s.ResolveCommand(ctx, &f.Command)
 	for _, hint := range hints {

@@ -41,40 +41,6 @@ func caseShowCmd(a *app) *cobra.Command {
 	return c
 }
 
-func caseOptionsCmd(a *app) *cobra.Command {
-	var at, procedure string
-	f := newCommandFlags("")
-	c := &cobra.Command{
-		Use:   "options CASE [EVENT] | options --open PROCEDURE",
-		Short: a.Say("Làm được gì bây giờ, cần điền gì; nếu không được thì vì sao", "What can be done now, what it needs, and if not, why not"),
-		Args: func(c *cobra.Command, args []string) error {
-			if procedure != "" {
-				return cobra.NoArgs(c, args)
-			}
-			return cobra.RangeArgs(1, 2)(c, args)
-		},
-		RunE: a.query(&at, func(ctx context.Context, s *session, args []string) error {
-			args = append(args, "", "")
-			f.Event = args[1]
-			if err := f.complete(ctx, s, args[0]); err != nil {
-				return err
-			}
-			if err := s.resolve(ctx, engine.NounProcedure, engine.Scope{District: f.District}, &procedure); err != nil {
-				return err
-			}
-			doc, err := view.ShowOptions(ctx, s.Engine, a.Lang, engine.Opening{Command: f.Command, Procedure: procedure})
-			if err != nil {
-				return err
-			}
-			return s.printAsOf(doc, doc.AsOf)
-		}),
-	}
-	f.addContent(a, c)
-	a.Flags(c).Add(&procedure, "--open PROCEDURE", "để tiếp nhận hồ sơ mới của thủ tục này", "to open a case of this procedure")
-	addAsOfFlag(a.Flags(c), &at)
-	return c
-}
-
 func caseDueCmd(a *app) *cobra.Command {
 	var q caseQuery
 	var clock string

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/spf13/cobra"
 
@@ -54,32 +53,6 @@ func catalogueCoverageCmd(a *app) *cobra.Command {
 		RunE: a.query(new(""), func(ctx context.Context, s *session, _ []string) error {
 			return a.PrintResult(view.ShowCoverage(ctx, s.Engine, a.Lang))
 		}),
-	}
-}
-
-func cataloguePublishCmd(a *app) *cobra.Command {
-	return &cobra.Command{
-		Use:   "publish FOLDER",
-		Short: a.Say("Công bố mọi thủ tục trong thư mục: tất cả, hoặc không gì cả", "Publish all procedures of a folder: all of them, or none"),
-		Args:  cobra.ExactArgs(1),
-		RunE: func(c *cobra.Command, args []string) error {
-			files, err := catalogueFiles(args[0])
-			if err != nil {
-				return err
-			}
-			return a.createOrUpdate(c.Context(), func(ctx context.Context, s *session) error {
-				published, err := s.PublishCatalogue(ctx, files...)
-				if err != nil {
-					return err
-				}
-				for _, p := range published {
-					for _, w := range p.Warnings {
-						fmt.Fprintln(s.app.Err, w.In(a.Lang))
-					}
-				}
-				return s.app.PrintResult(view.ShowPublished(ctx, s.Engine, a.Lang, published))
-			})
-		},
 	}
 }
 

@@ -30,12 +30,10 @@ One FILE alone: what publishing it would change. One NAME alone: what its last v
 			if err != nil {
 				return err
 			}
-			var from view.Procedure
-			if len(args) == 2 {
-				from, err = s.findVersion(ctx, args[0])
-			} else {
-				from, err = s.previousVersion(ctx, to, isPath(args[0]))
+			if len(args) == 1 {
+				return a.PrintResult(view.ShowProcedureChange(ctx, s.Engine, a.Lang, to, isPath(args[0])))
 			}
+			from, err := s.findVersion(ctx, args[0])
 			if err != nil {
 				return err
 			}
@@ -73,21 +71,4 @@ func (s *session) findVersion(ctx context.Context, arg string) (view.Procedure, 
 		return view.Procedure{}, cli.BadInput("không có %[1]s, phiên bản %[2]s", "there is no version %[2]s of %[1]s", name, number)
 	}
 	return view.NewProcedure(r.machine, r.definition), nil
-}
-
-// previousVersion returns the version to compare with if the user names none: the latest published one for a draft,
-// otherwise the one before. It returns the zero value if there is none.
-func (s *session) previousVersion(ctx context.Context, to view.Procedure, draft bool) (view.Procedure, error) {
-	versions, err := s.Versions(ctx, to.Procedure)
-	if !draft {
-		versions = slices.DeleteFunc(versions, func(v int) bool { return v >= to.Version })
-	}
-	if err != nil || len(versions) == 0 {
-		return view.Procedure{}, err
-	}
-	m, d, err := s.Procedure(ctx, to.Procedure, versions[len(versions)-1])
-	if err != nil {
-		return view.Procedure{}, err
-	}
-	return view.NewProcedure(m, d), nil
 }

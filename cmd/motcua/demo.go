@@ -1,17 +1,16 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/cmd/internal/city"
 	"github.com/motcua/motcua/cmd/internal/cli"
-	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -63,8 +62,18 @@ func (d *demo) run(c *cobra.Command, _ []string) error {
 		return err
 	}
 	defer st.Close()
-	town, stats, err := d.simulate(ctx, st)
+	files, err := city.SampleDistricts(d.districts)
 	if err != nil {
+		return err
+	}
+	bar := d.Progress(int64(7*d.weeks), d.Say("Mô phỏng", "Simulating"))
+	defer bar.Done()
+	town, err := city.New(ctx, city.Config{Store: st, Seed: d.seed, Weeks: d.weeks, Rate: city.DemoRate, Progress: bar.Set}, files)
+	if err != nil {
+		return err
+	}
+	stats, err := town.Run(ctx)
+	if bar.Done(); err != nil {
 		return err
 	}
 	summary, err := view.ShowCity(ctx, town.Engine, d.Lang)
@@ -76,28 +85,11 @@ func (d *demo) run(c *cobra.Command, _ []string) error {
 	if d.keep {
 		doc.DB = new(cli.Redact(d.DB))
 	}
-	if err := d.Print(doc); err != nil {
+	if err := d.Print(doc); err != nil || d.JSON {
 		return err
 	}
-	if !d.JSON {
-		d.printNextSteps(&summary)
-	}
+	d.printNextSteps(&summary)
 	return nil
-}
-
-func (d *demo) simulate(ctx context.Context, st store.Store) (*city.City, city.Stats, error) {
-	files, err := city.SampleDistricts(d.districts)
-	if err != nil {
-		return nil, city.Stats{}, err
-	}
-	bar := d.Progress(int64(7*d.weeks), d.Say("Mô phỏng", "Simulating"))
-	defer bar.Done()
-	town, err := city.New(ctx, city.Config{Store: st, Seed: d.seed, Weeks: d.weeks, Rate: city.DemoRate, Progress: bar.Set}, files)
-	if err != nil {
-		return nil, city.Stats{}, err
-	}
-	stats, err := town.Run(ctx)
-	return town, stats, err
 }
 
 // printNextSteps suggests commands to try. They go to standard error, so that standard output does not depend on where
@@ -123,9 +115,7 @@ func (d *demo) printNextSteps(summary *view.City) {
 
 // shellQuote quotes a file name if a shell needs that.
 func shellQuote(s string) string {
-	if strings.ContainsFunc(s, func(c rune) bool {
-		return !strings.ContainsRune("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-./", c)
-	}) {
+	if regexp.MustCompile(`[^\w./-]`).MatchString(s) {
 		return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
 	}
 	return s

@@ -45,6 +45,7 @@
 // # The source
 //
 // A verb parses flags, calls the engine and prints a view; it holds no rules. Files are named
-// after their verbs. Verbs share session.go (opening the database), resolve.go (names to ids) and
-// files.go (files and shipped names). Benchmarks and scored simulations are in motcua-lab.
+// after their verbs. Verbs share session.go (opening the database), resolve.go (names to ids),
+// files.go (files and shipped names), lists.go (lists of official systems) and access.go (tokens
+// and passwords). Benchmarks and scored simulations are in motcua-lab.
 package main

@@ -5,9 +5,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
-	"sync"
 
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
@@ -41,7 +39,7 @@ func yamlFiles(folder string) (files []string) {
 
 // lookupInFolder looks a procedure up in a folder: in NAME.yaml, or else in any file that declares that name.
 func lookupInFolder(folder string) engine.Lookup {
-	others := lookupInFiles(func() []string { return yamlFiles(folder) })
+	others := lookupInFiles(yamlFiles(folder)...)
 	return func(name string) ([]byte, error) {
 		if !strings.Contains(name, "@") {
 			if b, err := os.ReadFile(filepath.Join(folder, name+".yaml")); err == nil {
@@ -52,34 +50,15 @@ func lookupInFolder(folder string) engine.Lookup {
 	}
 }
 
-// lookupInFiles looks NAME or NAME@VERSION up in files. It reads them only once, on first use, because a folder may
-// hold the files of a whole province.
-func lookupInFiles(files func() []string) engine.Lookup {
-	texts, duplicates := map[string][]byte{}, map[string]error{}
-	read := sync.OnceFunc(func() {
-		first := map[string]string{} // file, by NAME@VERSION
-		for _, file := range files() {
-			b, err := os.ReadFile(file)
-			if err != nil || source.KindOf(b) != source.KindProcedure {
-				continue
-			}
-			d := source.Read(b).Definition
-			version := d.Name + "@" + strconv.Itoa(d.Version)
-			if other, exists := first[version]; exists {
-				duplicates[version] = &engine.DuplicateError{Procedure: d.Name, Version: d.Version, Files: [2]string{other, file}}
-			}
-			first[version], texts[version] = file, b
-			if texts[d.Name] == nil {
-				texts[d.Name] = b
+// lookupInFiles looks procedures up in files, of which it skips the unreadable ones.
+func lookupInFiles(names ...string) engine.Lookup {
+	return engine.LookupIn(func(yield func(engine.File) bool) {
+		for _, name := range names {
+			if b, err := os.ReadFile(name); err == nil && !yield(engine.File{Name: name, Text: b}) {
+				return
 			}
 		}
 	})
-	return func(name string) ([]byte, error) {
-		if read(); texts[name] == nil {
-			return nil, os.ErrNotExist
-		}
-		return texts[name], duplicates[name]
-	}
 }
 
 // parsedProcedure is the result of reading a procedure. The machine is nil if the definition has errors.
@@ -115,27 +94,6 @@ func readProcedure(arg string) (r parsedProcedure, err error) {
 		err = r.faults.Err()
 	}
 	return r, err
-}
-
-// catalogueFiles reads the procedure files of a folder.
-func catalogueFiles(folder string) ([]engine.File, error) {
-	if info, err := os.Stat(folder); err != nil || !info.IsDir() {
-		return nil, cli.BadInput("không có thư mục %q", "there is no folder %q", folder)
-	}
-	var files []engine.File
-	for _, path := range yamlFiles(folder) {
-		b, err := cli.ReadFile(path)
-		if err != nil {
-			return nil, err
-		}
-		if source.KindOf(b) == source.KindProcedure {
-			files = append(files, engine.File{Name: path, Text: b})
-		}
-	}
-	if len(files) == 0 {
-		return nil, cli.BadInput("không có thủ tục nào trong %q", "there is no procedure in %q", folder)
-	}
-	return files, nil
 }
 
 // loadCalendar returns the shipped calendar of that name, or else reads the name as a file.

@@ -2,12 +2,12 @@ package main
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/adapters/postgres"
 	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine/view"
 )
 
 func migrateCmd(a *app) *cobra.Command {
@@ -41,36 +41,19 @@ func (a *app) migrate(ctx context.Context, virtual bool) error {
 	if err != nil {
 		return cli.Failed(err, "không đọc được đồng hồ", "cannot read the clock")
 	}
-	var warnings []postgres.Setting
+	doc := view.Database{Created: created, DB: cli.Redact(a.DB), VirtualClock: isVirtual}
+	if isVirtual {
+		doc.Now = &now
+	}
 	if server, ok := st.(*postgres.Store); ok {
-		if warnings, err = server.Warnings(ctx); err != nil {
+		warnings, err := server.Warnings(ctx)
+		if err != nil {
 			return cli.Failed(err, "không đọc được tình trạng máy chủ", "cannot read how the server does")
 		}
+		doc.Warnings = []view.ServerSetting{}
+		for _, s := range warnings {
+			doc.Warnings = append(doc.Warnings, view.ServerSetting{Setting: s.Name, Value: s.Value, Wanted: s.Wanted, Reason: s.Why.In(a.Lang), Message: s.Text()})
+		}
 	}
-	clock := a.Say("giờ thật", "real time")
-	doc := map[string]any{"db": cli.Redact(a.DB), "created": created, "virtual_clock": isVirtual}
-	if isVirtual {
-		clock, doc["now"] = a.Say("đồng hồ ảo", "a virtual clock"), now
-	}
-	text := fmt.Sprintf(a.Say("%s sẵn sàng, %s\n", "%s is ready, %s\n"), cli.Redact(a.DB), clock)
-	if len(warnings) > 0 {
-		text += a.Say("Nên chỉnh ở máy chủ:", "The server would do better with:") + "\n"
-	}
-	settings := []serverSetting{}
-	for _, s := range warnings {
-		text += "  " + s.Text().In(a.Lang) + "\n"
-		settings = append(settings, serverSetting{Setting: s.Name, Value: s.Value, Wanted: s.Wanted, Reason: s.Why.In(a.Lang)})
-	}
-	if cli.IsPostgres(a.DB) {
-		doc["warnings"] = settings
-	}
-	return a.PrintEither(doc, text)
-}
-
-// serverSetting is a setting of the PostgreSQL server that could be better.
-type serverSetting struct {
-	Setting string `json:"setting"`
-	Value   string `json:"value"`
-	Wanted  string `json:"wanted"`
-	Reason  string `json:"reason"`
+	return a.Print(doc)
 }

@@ -62,7 +62,7 @@ func procedureLintCmd(a *app) *cobra.Command {
 		Args:  cobra.MinimumNArgs(1),
 		RunE: func(_ *cobra.Command, files []string) error {
 			report := view.Lint{}
-			others := lookupInFiles(func() []string { return files })
+			others := lookupInFiles(files...)
 			for _, file := range files {
 				r, err := readProcedureFile(file, others)
 				if unreadable, ok := errors.AsType[*cli.ExitError](err); ok {

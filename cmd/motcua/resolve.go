@@ -2,8 +2,11 @@ package main
 
 import (
 	"context"
+	"time"
 
 	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/view"
 )
 
 // resolve replaces what the user typed with an id. It changes nothing if typed is empty or cannot be resolved.
@@ -45,4 +48,17 @@ func (s *session) resolveFilters(ctx context.Context, district, procedure, state
 		return err
 	}
 	return s.ResolveFilters(ctx, district, procedure, state, unit, officer)
+}
+
+// applyPlans parses the --at of a change, and records the district files that are planned up to then, so that their
+// names can be resolved. It returns the zero time if typed is "".
+func (s *session) applyPlans(ctx context.Context, typed string) (time.Time, error) {
+	if typed == "" {
+		return time.Time{}, nil
+	}
+	at, err := view.ParseInstant(typed, calendar.Vietnam)
+	if err != nil {
+		return at, err
+	}
+	return at, s.ApplyPlans(ctx, at)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/motcua/motcua/cmd/internal/cli"
 	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/calendar"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/store"
 	"github.com/motcua/motcua/engine/view"
 	"github.com/motcua/motcua/procedures"
@@ -160,5 +161,12 @@ func (s *session) printAsOf(doc view.Document, at view.AsOf) error {
 func (s *session) warnUnsettled(err error) {
 	if err != nil {
 		fmt.Fprintf(s.app.Err, "motcua: %s: %v\n", s.app.Say("có việc đến hạn chưa làm được", "something due could not be done"), err)
+	}
+}
+
+// warnOfFaults prints the faults of a file that was accepted.
+func (s *session) warnOfFaults(faults source.Faults) {
+	for _, f := range faults {
+		fmt.Fprintln(s.app.Err, f.In(s.app.Lang))
 	}
 }

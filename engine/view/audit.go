@@ -90,6 +90,41 @@ func ShortFingerprint(fingerprint string) string {
 	return strings.Join(groups, " ")
 }
 
+// Database describes a database that is ready for use.
+type Database struct {
+	Created      bool            `json:"created"`
+	DB           string          `json:"db"`
+	Now          *time.Time      `json:"now,omitempty"` // of a virtual clock
+	VirtualClock bool            `json:"virtual_clock"`
+	Warnings     []ServerSetting `json:"warnings,omitzero"` // nil if there is no server
+}
+
+// ServerSetting is a setting of a database server that could be better.
+type ServerSetting struct {
+	Setting string    `json:"setting"`
+	Value   string    `json:"value"`
+	Wanted  string    `json:"wanted"`
+	Reason  string    `json:"reason"`
+	Message i18n.Text `json:"-"` // all of the above in one line
+}
+
+// Text returns one line, and one more for each warning.
+func (d Database) Text(lang i18n.Lang) string {
+	p := Printer{Lang: lang}
+	clock := p.Say("giờ thật", "real time")
+	if d.VirtualClock {
+		clock = p.Say("đồng hồ ảo", "a virtual clock")
+	}
+	p.Line(p.Say("%s sẵn sàng, %s", "%s is ready, %s"), d.DB, clock)
+	if len(d.Warnings) > 0 {
+		p.Line("%s", p.Say("Nên chỉnh ở máy chủ:", "The server would do better with:"))
+	}
+	for _, s := range d.Warnings {
+		p.Line("  %s", s.Message.In(lang))
+	}
+	return p.String()
+}
+
 // Backup describes a copy of the database that was written and read back.
 type Backup struct {
 	To        string    `json:"to"`

@@ -2,11 +2,13 @@ package view
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/motcua/motcua/engine"
 	"github.com/motcua/motcua/engine/i18n"
 	"github.com/motcua/motcua/engine/procedure"
 )
@@ -47,6 +49,23 @@ type Difference struct {
 	What   string `json:"what"` // the property that changed; empty if Of is new or gone
 	Was    string `json:"was"`
 	Is     string `json:"is"`
+}
+
+// ShowProcedureChange compares a version with the published one before it, or a draft with
+// the latest published version.
+func ShowProcedureChange(ctx context.Context, eng *engine.Engine, lang i18n.Lang, to Procedure, isDraft bool) (ProcedureDiff, error) {
+	versions, err := eng.Versions(ctx, to.Procedure)
+	if !isDraft {
+		versions = slices.DeleteFunc(versions, func(v int) bool { return v >= to.Version })
+	}
+	if err != nil || len(versions) == 0 {
+		return NewProcedureDiff(Procedure{}, to, lang), err
+	}
+	m, d, err := eng.Procedure(ctx, to.Procedure, versions[len(versions)-1])
+	if err != nil {
+		return ProcedureDiff{}, err
+	}
+	return NewProcedureDiff(NewProcedure(m, d), to, lang), nil
 }
 
 // NewProcedureDiff compares two versions; from is the zero value if to is the first.

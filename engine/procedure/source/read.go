@@ -312,3 +312,13 @@ func KindOf(b []byte) Kind {
 	}
 	return KindProcedure
 }
+
+// DeclaresProcedure reports whether a file names a procedure and has states. Unlike [KindOf]
+// it does not take a file of another kind that lacks its first key for a procedure.
+func DeclaresProcedure(b []byte) bool {
+	if KindOf(b) != KindProcedure {
+		return false
+	}
+	d := Read(b).Definition
+	return d.Name != "" && len(d.States) > 0
+}

@@ -1,0 +1,37 @@
+package main
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/access"
+)
+
+// withAccess returns the RunE of a verb that works on the access control of --db.
+func (a *app) withAccess(mode cli.OpenMode, run func(context.Context, *session, *access.Access, []string) error) cli.RunFunc {
+	return a.withStore(mode, func(ctx context.Context, s *session, args []string) error {
+		auth, err := access.New(s.Engine, access.Config{})
+		if err != nil {
+			return err
+		}
+		return run(ctx, s, auth, args)
+	})
+}
+
+// officerFlags name an officer of a district.
+type officerFlags struct{ as, district string }
+
+func (f *officerFlags) add(a *app, c *cobra.Command) {
+	a.Flags(c).Require(&f.as, "--as OFFICER", "mã hoặc họ tên công chức", "the officer's id or name")
+	a.Flags(c).Add(&f.district, "--district DISTRICT", "địa phương; có thể bỏ qua nếu chỉ có một", "the district; not needed if there is one only")
+}
+
+func (f *officerFlags) resolve(ctx context.Context, s *session) (err error) {
+	if f.district, err = s.ResolveDistrict(ctx, f.district); err != nil {
+		return err
+	}
+	return s.resolve(ctx, engine.NounOfficer, engine.Scope{District: f.district}, &f.as)
+}

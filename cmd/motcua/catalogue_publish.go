@@ -1,0 +1,58 @@
+package main
+
+import (
+	"context"
+	"os"
+
+	"github.com/spf13/cobra"
+
+	"github.com/motcua/motcua/cmd/internal/cli"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/procedure/source"
+	"github.com/motcua/motcua/engine/view"
+)
+
+func cataloguePublishCmd(a *app) *cobra.Command {
+	return &cobra.Command{
+		Use:   "publish FOLDER",
+		Short: a.Say("Công bố mọi thủ tục trong thư mục: tất cả, hoặc không gì cả", "Publish all procedures of a folder: all of them, or none"),
+		Args:  cobra.ExactArgs(1),
+		RunE: func(c *cobra.Command, args []string) error {
+			files, err := catalogueFiles(args[0])
+			if err != nil {
+				return err
+			}
+			return a.createOrUpdate(c.Context(), func(ctx context.Context, s *session) error {
+				published, err := s.PublishCatalogue(ctx, files...)
+				if err != nil {
+					return err
+				}
+				for _, p := range published {
+					s.warnOfFaults(p.Warnings)
+				}
+				return s.app.PrintResult(view.ShowPublished(ctx, s.Engine, a.Lang, published))
+			})
+		},
+	}
+}
+
+// catalogueFiles reads the procedure files of a folder.
+func catalogueFiles(folder string) ([]engine.File, error) {
+	if info, err := os.Stat(folder); err != nil || !info.IsDir() {
+		return nil, cli.BadInput("không có thư mục %q", "there is no folder %q", folder)
+	}
+	var files []engine.File
+	for _, path := range yamlFiles(folder) {
+		b, err := cli.ReadFile(path)
+		if err != nil {
+			return nil, err
+		}
+		if source.KindOf(b) == source.KindProcedure {
+			files = append(files, engine.File{Name: path, Text: b})
+		}
+	}
+	if len(files) == 0 {
+		return nil, cli.BadInput("không có thủ tục nào trong %q", "there is no procedure in %q", folder)
+	}
+	return files, nil
+}
