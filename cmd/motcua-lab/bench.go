@@ -3,11 +3,9 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os/exec"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -146,106 +144,5 @@ func runBench(ctx context.Context, a *cli.App, o bench.Options) error {
 	case err != nil:
 		return cli.Failed(cli.RedactError(a.DB, err), "không đo được", "cannot measure")
 	}
-	if a.JSON {
-		return a.PrintJSON(r)
-	}
-	return printBench(a, &r)
-}
-
-// printBench prints the report as tables, one row per contender.
-func printBench(a *cli.App, r *bench.Report) error {
-	var b strings.Builder
-	m := &r.Machine
-	fmt.Fprintf(&b, "%s, %d %s, %s, %s; %s\n", m.CPU, m.Cores, a.Say("lõi", "cores"), m.OS, m.Go, strings.Join(m.Stores, ", "))
-	fmt.Fprintln(&b, a.Say("Mức trần = 1 là chính kho lưu ghi cùng những dòng ấy, 16 người gọi. Số trong ngoặc: thấp nhất đến cao nhất.",
-		"The ceiling = 1 is the store itself writing the same rows, 16 callers. In brackets: lowest to highest."))
-	heading := ""
-	var w *tabwriter.Writer
-	for i := range r.Rows {
-		row := &r.Rows[i]
-		if at := fmt.Sprintf(a.Say("%s, %d địa phương", "%s, %d districts"), row.Store, row.Districts); at != heading {
-			if w != nil {
-				w.Flush()
-			}
-			heading = at
-			fmt.Fprintf(&b, "\n%s\n", heading)
-			w = tabwriter.NewWriter(&b, 0, 0, 2, ' ', tabwriter.AlignRight)
-			fmt.Fprintln(w, a.Say("\tngười gọi\ttỷ lệ\t\tmỗi giây\tgiao dịch\tdòng\tWAL byte\tCPU µs\tp50 ms\tp99 ms\t",
-				"\tcallers\tratio\t\tper second\tcommits\trows\tWAL bytes\tCPU µs\tp50 ms\tp99 ms\t"))
-		}
-		name := map[string]string{
-			"ceiling": a.Say("mức trần", "ceiling"), "engine": a.Say("động cơ", "engine"),
-		}[row.Contender]
-		fmt.Fprintf(w, "%s\t%d\t%.2f\t(%.2f–%.2f)\t%.0f\t%s\t%s\t%s\t%s\t%.1f\t%.1f\t\n",
-			name, row.Callers, row.Ratio, row.RatioLowest, row.RatioHighest, row.PerSecond,
-			formatOptional(row.Commits, 3), formatOptional(row.Rows, 2), formatOptional(row.WAL, 0), formatOptional(row.CPU, 0), row.P50, row.P99)
-	}
-	if w != nil {
-		w.Flush()
-	}
-	for i := range r.Timers {
-		t := &r.Timers[i]
-		fmt.Fprintf(&b, a.Say("\n%s, hạn giờ: %d hồ sơ đang chờ, %d đến hạn cùng lúc nổ hết trong %.1f s (%.0f mỗi giây).\n",
-			"\n%s, timers: %d cases pending; %d due at one instant fired in %.1f s (%.0f a second).\n"),
-			t.Store, t.Pending, t.Storm, t.Seconds, t.PerSecond)
-		fmt.Fprintf(&b, a.Say("Một lượt quét không có gì: %.2f ms trước, %.2f ms sau",
-			"A sweep that finds nothing: %.2f ms before, %.2f ms after"), t.EmptyBefore, t.EmptyAfter)
-		if t.EmptyHeld != nil {
-			fmt.Fprintf(&b, a.Say(", %.2f ms khi có báo cáo cũ giữ ảnh chụp", ", %.2f ms while a report holds an old snapshot"), *t.EmptyHeld)
-		}
-		fmt.Fprintf(&b, a.Say("; cả một vòng của động cơ: %.2f ms.\n", "; a whole round of the engine: %.2f ms.\n"), t.Round)
-	}
-	for i := range r.Served {
-		printServed(a, &b, &r.Served[i])
-	}
-	printReading(a, &b, r.Reading)
-	_, err := a.Out.Write([]byte(b.String()))
-	return err
-}
-
-// printServed prints the server's latencies, one row per query.
-func printServed(a *cli.App, b *strings.Builder, s *bench.ServerResult) {
-	fmt.Fprintf(b, a.Say("\n%s, motcua serve: %d địa phương, %d hồ sơ, trong đó %d chuyển được; trả lời lần đầu sau %.1f s",
-		"\n%s, motcua serve: %d districts, %d cases, of which %d can be moved; first answer after %.1f s"),
-		s.Store, s.Districts, s.Summaries, s.Cases, s.FirstAnswer)
-	if s.Peak != nil {
-		fmt.Fprintf(b, a.Say("; nhiều nhất %d MB bộ nhớ", "; %d MB of memory at most"), *s.Peak/1_000_000)
-	}
-	b.WriteString("\n")
-	w := tabwriter.NewWriter(b, 0, 0, 2, ' ', tabwriter.AlignRight)
-	fmt.Fprintln(w, a.Say("\tqua\tngười gọi\tmỗi giây\tp50 ms\tp99 ms\t", "\tover\tcallers\tper second\tp50 ms\tp99 ms\t"))
-	for _, x := range s.Latencies {
-		fmt.Fprintf(w, "%s\t%s\t%d\t%.0f\t%.1f\t%.1f\t\n", x.Question, x.Over, x.Callers, x.PerSecond, x.P50, x.P99)
-	}
-	w.Flush()
-	for _, m := range s.Memory {
-		fmt.Fprintf(b, a.Say("sau %4.0f s, %d yêu cầu: heap %d MB, bộ nhớ %d MB\n", "after %4.0f s, %d requests: heap %d MB, resident %d MB\n"),
-			m.Seconds, m.Requests, m.Heap/1_000_000, m.Resident/1_000_000)
-	}
-	if s.Behind != nil {
-		fmt.Fprintf(b, a.Say("tổng quan tính đủ mọi hồ sơ %.0f s sau đó\n", "the overview told of all cases %.0f s later\n"), *s.Behind)
-	}
-}
-
-func printReading(a *cli.App, b *strings.Builder, r *bench.ReadResult) {
-	if r == nil {
-		return
-	}
-	fmt.Fprintf(b, a.Say("\nĐọc nhật ký tìm dấu hiệu cần kiểm tra: %.0f mục mỗi giây (chỉ áp dụng vào hồ sơ: %.0f).\n",
-		"\nJournals read for findings: %.0f entries a second (only applied to the case: %.0f).\n"), r.Folded, r.Applied)
-	fmt.Fprintf(b, a.Say("Nhật ký XES nén, %d sự kiện, ra số liệu: %.2f s, gấp %.2f lần chỉ giải nén và tìm thẻ (%.2f s)",
-		"A compressed XES log of %d events to figures: %.2f s, %.2f times what decompressing and finding tags takes (%.2f s)"),
-		r.Events, r.Seconds, r.Ratio, r.Floor)
-	if r.Peak != nil {
-		fmt.Fprintf(b, a.Say("; nhiều nhất %d MB bộ nhớ", "; %d MB of memory at most"), *r.Peak/1_000_000)
-	}
-	b.WriteString(".\n")
-}
-
-// formatOptional formats a value that the store may not report.
-func formatOptional(v *float64, digits int) string {
-	if v == nil {
-		return "·"
-	}
-	return fmt.Sprintf("%.*f", digits, *v)
+	return a.Print(&r)
 }

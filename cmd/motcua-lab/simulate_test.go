@@ -162,7 +162,7 @@ func TestSimulateWritesLabels(t *testing.T) {
 	if status != 0 || errs != "" {
 		t.Fatalf("exit %d: %s", status, errs)
 	}
-	var doc simulateJSON
+	var doc summary
 	if err := json.Unmarshal([]byte(out), &doc); err != nil {
 		t.Fatal(err)
 	}

@@ -1,0 +1,166 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/motcua/motcua/cmd/internal/city"
+	"github.com/motcua/motcua/engine"
+	"github.com/motcua/motcua/engine/finding"
+	"github.com/motcua/motcua/engine/finding/indicator"
+	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/store"
+	"github.com/motcua/motcua/engine/view"
+)
+
+// outcome is the result of one city, or the sum of several.
+type outcome struct {
+	cases, commands int
+	labels          []city.Label
+	card            scorecard
+	found           []caseFinding
+}
+
+func (sum *outcome) add(o outcome) {
+	sum.cases += o.cases
+	sum.commands += o.commands
+	sum.labels = append(sum.labels, o.labels...)
+	sum.found = append(sum.found, o.found...)
+	if sum.card.scores == nil {
+		sum.card = o.card
+		return
+	}
+	sum.card.add(o.card)
+}
+
+// allFindings returns the findings of every district, about cases and about offices.
+func allFindings(ctx context.Context, eng *engine.Engine) (all []caseFinding, err error) {
+	districts, err := eng.Districts(ctx)
+	for i := 0; err == nil && i < len(districts); i++ {
+		var r engine.Report
+		r, err = eng.Report(ctx, engine.ReportOptions{District: districts[i]})
+		for _, f := range r.Findings {
+			all = append(all, caseFinding{District: r.District, Case: f.Case, Finding: f.Finding.Finding})
+		}
+		for _, o := range r.Offices {
+			f := finding.Finding{
+				Indicator: o.Indicator, Framework: o.Framework, At: o.At, From: o.From, To: o.To, Count: o.Count, Parameters: o.Parameters,
+			}
+			if o.Unit != "" {
+				f.Parties = []finding.Party{{Part: finding.Held, Unit: o.Unit, Officer: o.Officer}}
+			}
+			var cases []string
+			for _, c := range o.Cites {
+				cases = append(cases, c.Case)
+			}
+			all = append(all, caseFinding{District: r.District, Cases: cases, Finding: f})
+		}
+	}
+	return all, err
+}
+
+func countCases(ctx context.Context, st store.Store) (n int, err error) {
+	districts, err := st.Districts(ctx)
+	for _, d := range districts {
+		for _, err := range store.All(ctx, st, store.Query{District: d.Name}) {
+			if err != nil {
+				return n, err
+			}
+			n++
+		}
+	}
+	return n, err
+}
+
+// findingCount is the number of findings of an indicator.
+type findingCount struct {
+	Indicator string             `json:"indicator"`
+	Title     string             `json:"title"`
+	Severity  indicator.Severity `json:"severity"`
+	Found     int                `json:"found"`
+}
+
+// summary is the output of simulate. Without --score, Detectors is null and Missed and Wrong are left out.
+type summary struct {
+	Seed      uint64           `json:"seed"`
+	Runs      int              `json:"runs"`
+	Weeks     int              `json:"weeks"`
+	Cases     int              `json:"cases"`
+	Commands  int              `json:"commands"`
+	Findings  []findingCount   `json:"findings"`
+	Detectors []indicatorScore `json:"detectors"`
+	// Missed is misconduct that was not found; Wrong are findings without misconduct.
+	Missed []city.Label  `json:"missed,omitempty"`
+	Wrong  []caseFinding `json:"wrong,omitempty"`
+}
+
+func (s *simulate) summarise(sum *outcome) summary {
+	j := summary{Seed: s.seed, Runs: s.runs, Weeks: s.weeks, Cases: sum.cases, Commands: sum.commands, Findings: s.countFindings(sum.found)}
+	if s.score {
+		j.Detectors, j.Missed, j.Wrong = sum.card.scores, sum.card.missed, sum.card.wrong
+	}
+	return j
+}
+
+// countFindings counts findings by indicator, the most frequent first.
+func (s *simulate) countFindings(found []caseFinding) []findingCount {
+	list := []findingCount{}
+	for i := range found {
+		at := slices.IndexFunc(list, func(t findingCount) bool { return t.Indicator == found[i].Indicator })
+		if at < 0 {
+			x := s.framework.Indicator(found[i].Indicator)
+			list = append(list, findingCount{Indicator: x.ID, Title: x.Title.In(s.a.Lang), Severity: x.Severity})
+			at = len(list) - 1
+		}
+		list[at].Found++
+	}
+	slices.SortFunc(list, func(a, b findingCount) int {
+		return cmp.Or(cmp.Compare(b.Found, a.Found), strings.Compare(a.Indicator, b.Indicator))
+	})
+	return list
+}
+
+// Text returns the scores, or the findings if there are none.
+func (s summary) Text(lang i18n.Lang) string {
+	p := view.Printer{Lang: lang}
+	p.Line(p.Say("Thành phố mô phỏng, mã khởi tạo %d, %d tuần: %d hồ sơ, %d lệnh.\n", "A simulated city, seed %d, %d weeks: %d cases, %d commands.\n"),
+		s.Seed, s.Weeks, s.Cases, s.Commands)
+	if s.Detectors != nil {
+		printScores(&p, s.Detectors)
+	} else {
+		var t view.Table
+		t.Row(p.Say("phát hiện", "found"), "", p.Say("lần", "times"))
+		for _, x := range s.Findings {
+			t.Row(x.Indicator, x.Title, strconv.Itoa(x.Found))
+		}
+		p.Table("  ", 2, t...)
+	}
+	return p.String()
+}
+
+func printScores(p *view.Printer, scores []indicatorScore) {
+	p.Line("%s\n", p.Say("Đã làm: tình huống mô phỏng trong thành phố. Giống: làm đúng mà trông giống. Không rõ: không ai phân định được, nên không tính.",
+		"Done: simulated in the city. Twins: done right, and only looking like it. Doubtful: nobody can tell, so it is not counted."))
+	var t view.Table
+	t.Row(p.Say("chỉ số", "indicator"), p.Say("đã làm", "done"), p.Say("giống", "twins"), p.Say("không rõ", "doubtful"), p.Say("phát hiện", "found"),
+		p.Say("đúng", "right"), p.Say("oan", "wrong"), p.Say("sót", "missed"), p.Say("độ chuẩn", "precision"), p.Say("độ phủ", "recall"))
+	for _, x := range scores {
+		row := []string{x.Indicator}
+		for _, n := range []int{x.Planted, x.Controls, x.Ambiguous, x.Found, x.TruePositives, x.FalsePositives, x.FalseNegatives} {
+			row = append(row, view.FormatCount(n))
+		}
+		t.Row(append(row, formatRatio(x.Precision), formatRatio(x.Recall))...)
+	}
+	p.Table("  ", 1, t...)
+}
+
+// formatRatio formats a ratio, which is nil if its denominator is zero.
+func formatRatio(r *float64) string {
+	if r == nil {
+		return "–"
+	}
+	return strconv.FormatFloat(*r, 'f', 3, 64)
+}
