@@ -104,13 +104,13 @@ func casePaperCmd(a *app) *cobra.Command {
 type caseQuery struct {
 	caseRef
 	at    string
-	entry int64 // a sequence number in the case's journal; 0 means none
+	entry int // a sequence number in the case's journal; 0 means none
 }
 
 func (q *caseQuery) add(a *app, c *cobra.Command) {
 	f := a.Flags(c)
 	addAsOfFlag(f, &q.at)
-	f.Add(&q.entry, "--entry N", "như ngay sau mục nhật ký này", "as it stood after this entry of its journal")
+	f.Range(&q.entry, 1, cli.Unlimited, "--entry N", "như ngay sau mục nhật ký này", "as it stood after this entry of its journal")
 	f.Add(&q.district, "--district DISTRICT", "địa phương của hồ sơ", "the case's district")
 	c.MarkFlagsMutuallyExclusive("at", "entry")
 }
@@ -125,7 +125,7 @@ func (q *caseQuery) resolve(ctx context.Context, s *session, typed string) error
 	if err := s.locate(ctx, &found); err != nil {
 		return err
 	}
-	past, err := s.present.AsOfEntry(ctx, found.district, found.id, q.entry)
+	past, err := s.present.AsOfEntry(ctx, found.district, found.id, int64(q.entry))
 	if err == nil {
 		s.Engine, s.isPast = past, true
 	}
