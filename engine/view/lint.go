@@ -7,7 +7,7 @@ import (
 	"github.com/motcua/motcua/engine/procedure/source"
 )
 
-// Lint holds the faults found in procedure files.
+// Lint holds the faults found in files.
 type Lint struct {
 	OK       bool       `json:"ok"`
 	Errors   int        `json:"errors"`
@@ -39,6 +39,18 @@ type Fault struct {
 	Text    i18n.Text `json:"text"`
 }
 
+// NewLint returns the document of the faults for which files were refused, whatever their kind.
+func NewLint(refused *source.Error) (l Lint) {
+	byFile := map[string]source.Faults{}
+	for _, f := range refused.Faults {
+		byFile[f.File] = append(byFile[f.File], f)
+	}
+	for file, faults := range sortedByKey(byFile) {
+		l.add(LintFile{File: file, OK: faults.ErrorCount() == 0}, faults)
+	}
+	return l
+}
+
 // Add adds a file that was read. m is nil if the file has errors. A second file with the same
 // procedure and version is an error.
 func (l *Lint) Add(file string, m *procedure.Machine, d *procedure.Definition, faults source.Faults) {
@@ -52,10 +64,15 @@ func (l *Lint) Add(file string, m *procedure.Machine, d *procedure.Definition, f
 			break
 		}
 	}
-	f := LintFile{File: file, OK: m != nil, Procedure: d.Name, Version: d.Version, Faults: []Fault{}, faults: faults}
+	f := LintFile{File: file, OK: m != nil, Procedure: d.Name, Version: d.Version}
 	if m != nil {
 		f.Identity = m.Identity
 	}
+	l.add(f, faults)
+}
+
+func (l *Lint) add(f LintFile, faults source.Faults) {
+	f.Faults, f.faults = []Fault{}, faults
 	for _, x := range faults {
 		f.Faults = append(f.Faults, Fault{x.File, x.Line, x.Col, x.Path, x.Code, x.Warning, x.Text()})
 	}

@@ -8,12 +8,14 @@ package cli
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"io"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/motcua/motcua/engine/i18n"
+	"github.com/motcua/motcua/engine/procedure/source"
 	"github.com/motcua/motcua/engine/view"
 )
 
@@ -41,7 +43,8 @@ type App struct {
 	Getenv func(string) string // the environment
 }
 
-// Run parses args, runs one verb and returns the exit status.
+// Run parses args, runs one verb and returns the exit status. With --json, a verb that refuses a faulty file prints
+// its faults as `procedure lint` does.
 func (p Program) Run(args []string, in io.Reader, out, errw io.Writer, getenv func(string) string) int {
 	a := &App{Name: p.Name, In: in, Out: out, Err: errw, Lang: language(args, getenv), Getenv: getenv}
 	root := p.root(a)
@@ -49,7 +52,11 @@ func (p Program) Run(args []string, in io.Reader, out, errw io.Writer, getenv fu
 	root.SetIn(in)
 	root.SetOut(out)
 	root.SetErr(errw)
-	return a.PrintError(root.Execute())
+	err := root.Execute()
+	if refused, ok := errors.AsType[*source.Error](err); ok && a.JSON {
+		_ = a.PrintJSON(view.NewLint(refused)) // the faults go to standard error, too
+	}
+	return a.PrintError(err)
 }
 
 // root builds the command tree. The language must be known by now, because it selects the help texts.
