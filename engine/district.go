@@ -209,6 +209,16 @@ func (e *Engine) Organisation(ctx context.Context, district string) (*organisati
 	return state.Timeline.Latest(), nil
 }
 
+// HasServedSince reports whether an officer has had a post in a district without a break from
+// an instant until now. Nobody serves in an unknown district.
+func (e *Engine) HasServedSince(ctx context.Context, district, officer string, since time.Time) (bool, error) {
+	state, err := e.register(ctx, district)
+	if errors.Is(err, ErrNotFound) {
+		return false, nil
+	}
+	return err == nil && state.Timeline.HasServedSince(officer, since), err
+}
+
 // Notes gives other packages access to the notes of districts, for their own data under
 // their own kinds. Its methods return errors of this package.
 func (e *Engine) Notes() store.Notes { return notes{e.store} }

@@ -64,13 +64,21 @@ func New(e *engine.Engine, c Config) (*Access, error) {
 	return &Access{engine: e, notes: e.Notes(), config: c, hashSlots: make(chan struct{}, max(2, runtime.GOMAXPROCS(0)))}, nil
 }
 
-// hasPost reports whether an officer currently has a post in a district.
-func (a *Access) hasPost(ctx context.Context, district, officer string) (bool, error) {
-	org, err := a.engine.Organisation(ctx, district)
-	if errors.Is(err, engine.ErrNotFound) {
-		return false, nil
+// wardDistricts returns the ward of a district, then the districts that it continues. Grants
+// from before a merger stay under the district that issued them. An unknown district, or "",
+// is returned alone.
+func (a *Access) wardDistricts(ctx context.Context, district string) ([]string, error) {
+	if district == "" {
+		return []string{""}, nil
 	}
-	return err == nil && org.IsServing(officer), err
+	ward, org, err := a.resolveWard(ctx, district)
+	if errors.Is(err, engine.ErrNotFound) {
+		return []string{district}, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return append([]string{ward}, org.Continues()...), nil
 }
 
 func errUnauthenticated() error {

@@ -38,8 +38,7 @@
 //     who did, and everyone in the district can read it.
 //   - Passwords do not follow a merger, because an old district's administrator could have
 //     set one for any id. Officers need an invitation to the ward that continues theirs.
-//     Sessions and tokens of the old district stay valid, whatever password is set in the new
-//     one, and tokens are listed and revoked under the old district's name.
+//     Their sessions and tokens stay valid until they use it.
 //   - Each node counts failed attempts separately.
 //   - A stolen session is valid until it ends; devices are not recognised.
 //   - A token gains the rights that its officer gains later.

@@ -40,11 +40,19 @@ type grant struct {
 	district, name string
 }
 
-// listGrants returns the grants of a kind in a district, including expired ones.
+// listGrants returns the grants of a kind in the ward of a district, including expired ones.
 func (a *Access) listGrants(ctx context.Context, kind, district string) ([]grant, error) {
-	notes, err := a.notes.Notes(ctx, kind, district)
+	districts, err := a.wardDistricts(ctx, district)
 	if err != nil {
 		return nil, err
+	}
+	var notes []store.Note
+	for _, d := range districts {
+		own, err := a.notes.Notes(ctx, kind, d)
+		if err != nil {
+			return nil, err
+		}
+		notes = append(notes, own...)
 	}
 	all := make([]grant, len(notes))
 	for i, n := range notes {
@@ -56,11 +64,21 @@ func (a *Access) listGrants(ctx context.Context, kind, district string) ([]grant
 	return all, nil
 }
 
-// issue stores g under the hash of a new secret, and returns the secret. It also deletes the
-// district's expired grants of that kind.
+// issue stores g under the hash of a new secret, and returns the secret. A grant for a
+// district that was continued goes to the continuing one. issue also deletes the ward's expired
+// grants of that kind.
 func (a *Access) issue(ctx context.Context, kind string, g grant, life time.Duration) (secret string, _ grant, err error) {
+	districts, err := a.wardDistricts(ctx, g.district)
+	if err != nil {
+		return "", g, err
+	}
+	g.district = districts[0]
 	district, officer := g.district, g.Officer
-	serving, err := a.hasPost(ctx, district, officer)
+	now, err := a.engine.Now(ctx)
+	if err != nil {
+		return "", g, err
+	}
+	serving, err := a.engine.HasServedSince(ctx, district, officer, now)
 	if err != nil {
 		return "", g, err
 	}
@@ -105,29 +123,32 @@ func (a *Access) writeNote(ctx context.Context, kind, district, name string, v a
 	return a.notes.PutNotes(ctx, district, []store.Note{{Kind: kind, Name: name, Value: value}})
 }
 
-// deleteGrants deletes the matching grants of a kind in a district.
+// deleteGrants deletes the matching grants of a kind in the ward of a district.
 func (a *Access) deleteGrants(ctx context.Context, kind, district string, match func(*grant) bool) error {
 	all, err := a.listGrants(ctx, kind, district)
 	if err != nil {
 		return err
 	}
-	var gone []store.Note
-	for i := range all {
-		if match(&all[i]) {
-			gone = append(gone, store.Note{Kind: kind, Name: all[i].name})
+	gone := map[string][]store.Note{}
+	for _, g := range all {
+		if match(&g) {
+			gone[g.district] = append(gone[g.district], store.Note{Kind: kind, Name: g.name})
 		}
 	}
-	if len(gone) == 0 {
-		return nil
+	for district, notes := range gone {
+		if err := a.notes.PutNotes(ctx, district, notes); err != nil {
+			return err
+		}
 	}
-	return a.notes.PutNotes(ctx, district, gone)
+	return nil
 }
 
 // secretPattern matches a secret: the district, a dot and 256 random bits.
 var secretPattern = regexp.MustCompile(`^[a-z0-9]+([-_][a-z0-9]+)*\.[A-Za-z0-9_-]{43}$`)
 
 // authenticate returns the grant of a secret. It returns ErrUnauthenticated if the grant is
-// missing or expired, or its officer has no post.
+// missing or expired, or its officer has been without a post since it was issued. So a grant
+// does not revive when a merger gives its officer's id to someone else.
 func (a *Access) authenticate(ctx context.Context, kind, secret string) (grant, error) {
 	if !secretPattern.MatchString(secret) {
 		return grant{}, errUnauthenticated()
@@ -137,7 +158,7 @@ func (a *Access) authenticate(ctx context.Context, kind, secret string) (grant, 
 	if err != nil {
 		return grant{}, err
 	}
-	serving, err := a.hasPost(ctx, district, g.Officer)
+	serving, err := a.engine.HasServedSince(ctx, district, g.Officer, g.Created)
 	if err == nil && !serving {
 		err = errUnauthenticated()
 	}
@@ -249,7 +270,7 @@ func (a *Access) startSession(ctx context.Context, district, officer string, pas
 	if err != nil {
 		return "", who, err
 	}
-	return secret, Identity{District: district, Officer: officer, Channel: engine.SignedIn}, nil
+	return secret, Identity{District: g.district, Officer: officer, Channel: engine.SignedIn}, nil
 }
 
 // SignOut ends a session. It is not an error if the session has already ended.
@@ -295,8 +316,8 @@ func (a *Access) NewToken(ctx context.Context, district, officer string, life ti
 	return secret, g.token(), nil
 }
 
-// Tokens returns the unexpired tokens of a district, or of all districts for "", the oldest
-// first.
+// Tokens returns the unexpired tokens of a district's ward, or of all districts for "", the
+// oldest first.
 func (a *Access) Tokens(ctx context.Context, district string) ([]Token, error) {
 	now, err := a.engine.Now(ctx)
 	if err != nil {

@@ -215,6 +215,9 @@ func (a *Access) Invitation(ctx context.Context, secret string) (Invitation, err
 	if err != nil {
 		return Invitation{}, err
 	}
+	if ward, _, err := a.resolveWard(ctx, g.district); err != nil || ward != g.district {
+		return Invitation{}, cmp.Or(err, errUnauthenticated()) // its password would not sign in
+	}
 	who := Identity{District: g.district, Officer: g.Officer}
 	needed, err := a.needsFactor(ctx, who)
 	return Invitation{Identity: who, FactorURL: factorURL(deriveFactor(secret), who), NeedsFactor: needed, by: g.By}, err
@@ -248,14 +251,25 @@ func (a *Access) SetPassword(ctx context.Context, secret, password, code string)
 			}
 		}
 	}
-	err = a.readNote(ctx, accountKind, in.District, in.Officer, new(account))
-	if err == nil {
+	had, err := a.hadPassword(ctx, in.Identity)
+	if had {
 		err = a.deleteGrants(ctx, tokenKind, in.District, func(g *grant) bool { return g.Officer == in.Officer })
 	}
-	if err != nil && !errors.Is(err, ErrUnauthenticated) {
+	if err != nil {
 		return Identity{}, err
 	}
 	return in.Identity, a.saveAccount(ctx, in.Identity, password, account{Factor: factor, PasswordInfo: PasswordInfo{now, in.by}})
+}
+
+// hadPassword reports whether an officer has set a password in any district of their ward.
+func (a *Access) hadPassword(ctx context.Context, who Identity) (bool, error) {
+	districts, err := a.wardDistricts(ctx, who.District)
+	for _, d := range districts {
+		if err := a.readNote(ctx, accountKind, d, who.Officer, new(account)); !errors.Is(err, ErrUnauthenticated) {
+			return err == nil, err
+		}
+	}
+	return false, err
 }
 
 // ChangePassword sets a new password for an officer who proves the current one, and their

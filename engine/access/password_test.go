@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"strings"
 	"testing"
 	"time"
 
@@ -258,4 +259,79 @@ func TestAPasswordDoesNotFollowAMerger(t *testing.T) {
 	must(t, err)
 	_, _, err = o.SignIn(t.Context(), in)
 	must(t, err)
+}
+
+// Sessions and tokens from before a merger end for the same reasons as those of the new ward.
+func TestGrantsOfAContinuedDistrictCanBeEnded(t *testing.T) {
+	merged := replaced(ward, "district: ward", "district: merged\ncontinues: [ward]")
+	again := replaced(ward, "district: ward", "district: again\ncontinues: [merged]")
+	setPassword := func(o *office, district string) {
+		invitation, _, err := o.Invite(o.Context(), district, "binh", access.Identity{})
+		must(o, err)
+		_, err = o.SetPassword(o.Context(), invitation, password, "")
+		must(o, err)
+		_, _, err = o.SignIn(o.Context(), access.Credentials{Login: "binh", Password: password})
+		must(o, err)
+	}
+	for name, end := range map[string]func(o *office, session string){
+		"a new password":                   func(o *office, _ string) { setPassword(o, "merged") },
+		"an invitation under the old name": func(o *office, _ string) { setPassword(o, "ward") },
+		"a password after a second merger": func(o *office, _ string) { o.load(again); setPassword(o, "again") },
+		"the end of the post":              func(o *office, _ string) { o.load(replaced(merged, ", binh: [clerk]", "")) },
+		"revocation and sign-out": func(o *office, session string) {
+			tokens, err := o.Tokens(o.Context(), "merged")
+			if err != nil || len(tokens) != 1 {
+				o.Fatalf("the new ward lists %v, %v", tokens, err)
+			}
+			must(o, o.RevokeToken(o.Context(), "merged", tokens[0].ID))
+			must(o, o.SignOut(o.Context(), session))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := newOffice(t)
+			o.accept("binh", "")
+			session, _, err := o.StartSession(t.Context(), "ward", "binh")
+			must(t, err)
+			token, _, err := o.NewToken(t.Context(), "ward", "binh", time.Hour)
+			must(t, err)
+			expect := func(want error) {
+				t.Helper()
+				_, sessionErr := o.AuthenticateSession(t.Context(), session)
+				_, tokenErr := o.AuthenticateToken(t.Context(), token)
+				if !errors.Is(sessionErr, want) || !errors.Is(tokenErr, want) {
+					t.Errorf("session: %v; token: %v; want %v", sessionErr, tokenErr, want)
+				}
+			}
+			o.load(merged)
+			expect(nil)
+			end(o, session)
+			expect(access.ErrUnauthenticated)
+		})
+	}
+}
+
+func TestAnInvitationEndsWithAMerger(t *testing.T) {
+	o := newOffice(t)
+	invitation, _, err := o.Invite(t.Context(), "ward", "binh", gam)
+	must(t, err)
+	o.load(replaced(ward, "district: ward", "district: merged\ncontinues: [ward]"))
+	if _, err := o.SetPassword(t.Context(), invitation, password, ""); !errors.Is(err, access.ErrUnauthenticated) {
+		t.Errorf("got %v", err)
+	}
+}
+
+// Khoa of the province must not inherit the token of another Khoa, who has left the ward.
+func TestATokenDoesNotReviveWithItsOfficersID(t *testing.T) {
+	o := newOffice(t)
+	o.load(replaced(ward, "binh: [clerk]", "binh: [clerk], khoa: [clerk]"))
+	token, _, err := o.NewToken(t.Context(), "ward", "khoa", 24*time.Hour)
+	must(t, err)
+	must(t, o.engine.Advance(t.Context(), monday.Add(time.Hour)))
+	o.load(ward)
+	units := province[strings.Index(province, "  inspectors:"):strings.Index(province, "roles:")]
+	merged := replaced(ward, "district: ward", "district: merged\ncontinues: [ward, province]")
+	o.load(replaced(replaced(merged, "roles:\n", units+"roles:\n"), "province:inspectors", "inspectors"))
+	if who, err := o.AuthenticateToken(t.Context(), token); !errors.Is(err, access.ErrUnauthenticated) {
+		t.Errorf("%+v, %v", who, err)
+	}
 }

@@ -74,6 +74,16 @@ func (t *Timeline) InForceSince(procedure string) (since time.Time) {
 	return since
 }
 
+// HasServedSince reports whether an officer serves now, and no record after an instant left
+// them without a post.
+func (t *Timeline) HasServedSince(officer string, since time.Time) bool {
+	if !t.Latest().IsServing(officer) {
+		return false
+	}
+	later := t.moments[t.countBefore(since.Add(time.Microsecond)):]
+	return !slices.ContainsFunc(later, func(m moment) bool { return !m.view.IsServing(officer) })
+}
+
 // Latest returns the view after the last record, whatever its instant.
 func (t *Timeline) Latest() *View {
 	if t == nil || len(t.moments) == 0 {
