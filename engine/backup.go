@@ -49,7 +49,7 @@ func backupInfo(ctx context.Context, s store.Store) (store.Copy, error) {
 func VerifyBackup(ctx context.Context, s store.Store, c BackupResult) error {
 	sum, err := node.Sum(ctx, s)
 	if err == nil && sum != c.Sum {
-		return newError(ErrCorrupt, "bản sao đọc lại không giống bản gốc", "read back, the copy is not what was copied").
+		return newError(ErrCorrupt, "bản sao đọc lại không giống bản gốc", "the copy differs from the original when read back").
 			withHint("kiểm tra ổ đĩa rồi làm lại", "check the disk, then copy again")
 	}
 	return wrap(err)

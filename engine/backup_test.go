@@ -192,7 +192,7 @@ func TestACopyForAnAuditNamesNobody(t *testing.T) {
 		t.Errorf("it has notes %v, %v", notes, err)
 	}
 	v, err := engine.AuditStore(t.Context(), is.store, nil) // a store in memory cannot say that values were left out
-	if err != nil || v.OK || !strings.Contains(v.FirstDiscrepancy.English, "no entry says that it was erased") {
+	if err != nil || v.OK || !strings.Contains(v.FirstDiscrepancy.English, "no entry records its erasure") {
 		t.Errorf("%+v, %v", v, err)
 	}
 }

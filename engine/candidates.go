@@ -81,11 +81,11 @@ func (all candidates) find(noun Noun, typed string) (string, error) {
 			return matches[0].id, nil
 		}
 		if len(matches) > 1 {
-			hint := bilingual("nêu mã", "name one by its id")
+			hint := bilingual("nêu mã", "specify one by its id")
 			if noun == NounCase {
-				hint = bilingual("nêu mã đầy đủ", "name one by its whole number")
+				hint = bilingual("nêu mã đầy đủ", "specify one by its full number")
 			}
-			message := i18n.Textf("«%s» có thể là: %s", "«%s» may mean: %s", typed, matches.list(maxSuggestions))
+			message := i18n.Textf("«%s» có thể là: %s", "«%s» is ambiguous: %s", typed, matches.list(maxSuggestions))
 			return "", &Error{Kind: ErrInvalid, Message: message, Hint: hint}
 		}
 	}

@@ -123,7 +123,7 @@ type Clock struct {
 	First, Due, Target, Promised time.Time
 }
 
-var unknownDue = bilingual("chưa có hạn: lịch chưa tới ngày đó", "no due yet: the calendar does not reach it")
+var unknownDue = bilingual("chưa có hạn: lịch chưa tới ngày đó", "no due date yet: it falls beyond the calendar")
 
 // ageInDays returns the number of local dates since a case was first received.
 func ageInDays(c *casefile.Case, cal *calendar.Calendar, now time.Time) int {
@@ -402,5 +402,5 @@ func (e *Engine) caseNotFound(ctx context.Context, k store.Key, err error) error
 	day := c.Offset.Local(c.Opened).Format("02/01/2006 15:04")
 	return newError(ErrNotFound,
 		"lúc đó chưa tiếp nhận hồ sơ «"+c.Number+"»: hồ sơ vào sổ "+day,
-		"the case «"+c.Number+"» was not yet received then: it was opened on "+day)
+		"the case «"+c.Number+"» had not been received at that time: it was opened on "+day)
 }

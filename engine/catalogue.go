@@ -135,8 +135,8 @@ func (e *Engine) PublishCatalogue(ctx context.Context, files ...File) ([]Publish
 			Message: i18n.Textf(
 				"trong danh mục chung, mỗi trạng thái phải có mã trạng thái trên Cổng Dịch vụ công quốc gia (national_status); "+
 					"còn thiếu ở %s; các mã: %s",
-				"in the catalogue every state has the code by which the national portal shows it (national_status); "+
-					"missing in %s; the codes: %s", names, i18n.Join(codes, ", "))})
+				"every state in the catalogue needs a status code for the national portal (national_status); "+
+					"it is missing in %s; the codes are: %s", names, i18n.Join(codes, ", "))})
 	}
 	return e.publish(ctx, nil, files, faults...)
 }

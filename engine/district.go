@@ -336,7 +336,7 @@ func (e *Engine) home(ctx context.Context, district string, id uuid.UUID) (strin
 func parseCaseID(text string) (uuid.UUID, error) {
 	id, err := uuid.Parse(text)
 	if err != nil {
-		return id, newError(ErrNotFound, "«"+text+"» không phải mã hồ sơ", "«"+text+"» is no id of a case").
+		return id, newError(ErrNotFound, "«"+text+"» không phải mã hồ sơ", "«"+text+"» is not a case id").
 			withHint("xem case list", "see case list")
 	}
 	return id, nil
@@ -356,6 +356,6 @@ func (e *Engine) locateOwn(ctx context.Context, district, id string) (store.Key,
 	return store.Key{}, &RefusedError{District: district, Case: c.ID, Refusal: &casefile.Refusal{
 		Code: casefile.CodeWatched, Names: []string{system},
 		Reason: bilingual("hồ sơ này thuộc hệ thống chính thức "+system+", ở đây chỉ theo dõi; hãy xử lý trên hệ thống đó",
-			"this dossier lives in the official system "+system+" and is only watched here; move it there"),
+			"this dossier belongs to the official system "+system+" and is only watched here; process it in that system"),
 	}}
 }

@@ -83,7 +83,7 @@ func (e *Engine) execute(ctx context.Context, r *request) (Answer, error) {
 func (e *Engine) OpenCase(ctx context.Context, o Opening) (Answer, error) {
 	if o.Case != "" || o.Event != "" {
 		return Answer{}, newError(ErrInvalid,
-			"lệnh tiếp nhận hồ sơ không nêu hồ sơ hay sự kiện", "an opening names neither a case nor an event")
+			"lệnh tiếp nhận hồ sơ không nêu hồ sơ hay sự kiện", "a command that opens a case must not name a case or an event")
 	}
 	o.Event = casefile.EventOpen
 	r, err := e.newRequest(ctx, o.Command, &o)
@@ -161,7 +161,7 @@ func (e *Engine) extensionEvent(ctx context.Context, cmd Command, clock string) 
 	}
 	return "", &RefusedError{District: c.District, Case: c.ID, Refusal: &casefile.Refusal{
 		Code: casefile.CodeClock, State: c.State, Names: []string{clock},
-		Reason: bilingual("ở bước này không có việc nào gia hạn được «"+title.VI+"»", "no move of this state extends «"+title.EN+"»"),
+		Reason: bilingual("ở bước này không có việc nào gia hạn được «"+title.VI+"»", "no move in this state extends «"+title.EN+"»"),
 	}}
 }
 
@@ -179,10 +179,10 @@ func (e *Engine) replay(ctx context.Context, r *request, first store.Record) (An
 	private = slices.DeleteFunc(private, func(p store.PrivateValue) bool { return p.Seq != first.Seq })
 	// Once a value is erased, the two commands can no longer be compared.
 	if digest, salted := r.digest(private); digest != entry.Digest && salted == len(record.Commitments(&entry)) {
-		e.config.Log.WarnContext(ctx, "a command id came again with other content",
+		e.config.Log.WarnContext(ctx, "a command id was reused with different content",
 			"district", r.cmd.District, "case", first.Case.String(), "command", r.id.String())
 		return Answer{}, newError(ErrConflict,
-			"mã của lệnh này đã dùng cho một lệnh khác", "the id of this command was used for another command").
+			"mã của lệnh này đã dùng cho một lệnh khác", "this command id was already used for a different command").
 			withHint("dùng mã mới cho lệnh mới", "use a new id for a new command")
 	}
 	if entry.Kind == casefile.RefusedByPolicy {
@@ -236,7 +236,7 @@ func (e *Engine) refusalError(ctx context.Context, r *request, refusal *casefile
 func (e *Engine) requestError(ctx context.Context, r *request, err error) error {
 	switch {
 	case errors.Is(err, node.ErrOvertaken):
-		return newError(ErrConflict, "hồ sơ đang bị nhiều người cùng sửa", "too many others are changing the case").
+		return newError(ErrConflict, "hồ sơ đang bị nhiều người cùng sửa", "too many people are changing the case at once").
 			withHint("thử lại", "try again").withCause(err)
 	case r.newCase == nil:
 		return notFound(err, noCase(r.cmd.District, r.cmd.Case))
@@ -249,7 +249,7 @@ func (e *Engine) requestError(ctx context.Context, r *request, err error) error 
 		district, name := e.districtTitle(ctx, r.cmd.District), r.opening.Procedure
 		return newError(ErrNotFound,
 			district.VI+" không thực hiện thủ tục «"+name+"»", district.EN+" does not run procedure «"+name+"»").
-			withHint("ghi thủ tục vào tệp địa phương rồi nạp lại", "list it in the district file and load that again")
+			withHint("ghi thủ tục vào tệp địa phương rồi nạp lại", "add the procedure to the district file and load the file again")
 	}
 	return wrap(err)
 }

@@ -53,7 +53,7 @@ func (e *Engine) Dues(ctx context.Context, district, id, clock string) ([]Due, e
 	}
 	if clock != "" {
 		known := candidates{}
-		known.add(procedure.VisitClock, false, bilingual("Hạn của bước", "Limit of the step"))
+		known.add(procedure.VisitClock, false, bilingual("Hạn của bước", "Step time limit"))
 		for i := range m.Clocks {
 			known.add(m.Clocks[i].Name, false, m.Clocks[i].Title)
 		}
@@ -72,7 +72,7 @@ func (e *Engine) Dues(ctx context.Context, district, id, clock string) ([]Due, e
 	}
 	if clock != "" {
 		if names = slices.DeleteFunc(names, func(n string) bool { return n != clock }); len(names) == 0 {
-			return nil, newError(ErrNotFound, "hồ sơ chưa có thời hạn «"+clock+"»", "no clock «"+clock+"» ever ran in this case").
+			return nil, newError(ErrNotFound, "hồ sơ chưa có thời hạn «"+clock+"»", "clock «"+clock+"» has never run in this case").
 				withHint("xem case show", "see case show")
 		}
 	}
@@ -129,7 +129,7 @@ func proveDue(m *procedure.Machine, cal *calendar.Calendar, c *casefile.Case, t 
 	if def := m.Clock(t.Name); def != nil {
 		d.Basis, within, name = def.Basis, &def.Within, t.Name
 	} else {
-		d.Title = bilingual("Hạn của bước «"+m.State(c.State).Title.VI+"»", "Limit of the step «"+m.State(c.State).Title.EN+"»")
+		d.Title = bilingual("Hạn của bước «"+m.State(c.State).Title.VI+"»", "Time limit of step «"+m.State(c.State).Title.EN+"»")
 	}
 	if d.Until = t.Limit.Until; d.Until != "" {
 		return d, nil
@@ -176,6 +176,6 @@ func (e *Engine) Calendar(ctx context.Context, version string) (*calendar.Calend
 		}
 	}
 	return nil, newError(ErrNotFound,
-		"không địa phương nào từng dùng lịch «"+version+"»", "no district ever used the calendar «"+version+"»").
+		"không địa phương nào từng dùng lịch «"+version+"»", "no district has ever used calendar «"+version+"»").
 		withHint("xem case show --json", "see case show --json")
 }

@@ -205,7 +205,7 @@ func (c Config) withDefaults() Config {
 
 func (c Config) validate() error {
 	if c.Store == nil {
-		return newError(ErrInvalid, "thiếu nơi lưu trữ", "no store").withHint("đặt Config.Store", "set Config.Store")
+		return newError(ErrInvalid, "thiếu nơi lưu trữ", "no store is configured").withHint("đặt Config.Store", "set Config.Store")
 	}
 	if c.Poll < 0 || c.Lease < 0 {
 		return newError(ErrInvalid, "Poll, Lease không được âm", "Poll and Lease cannot be negative")

@@ -118,9 +118,9 @@ func invalid(err error) error {
 // errNotVirtual rejects a given instant on a store with a real clock.
 func errNotVirtual() error {
 	return newError(ErrInvalid,
-		"chỉ cơ sở dữ liệu có đồng hồ ảo mới nhận thời điểm cho trước", "only a database with a virtual clock takes an instant").
+		"chỉ cơ sở dữ liệu có đồng hồ ảo mới nhận thời điểm cho trước", "a time can be given only if the database has a virtual clock").
 		withHint("bỏ thời điểm, hoặc tạo cơ sở dữ liệu với migrate --virtual-clock",
-			"leave it out, or make the database with migrate --virtual-clock")
+			"leave the time out, or create the database with migrate --virtual-clock")
 }
 
 // wrap converts an error of the store or the node into an *Error.
@@ -138,13 +138,13 @@ func wrap(err error) error {
 		by := skew.By.Round(time.Millisecond).String()
 		return newError(ErrUnavailable,
 			"đồng hồ máy này nhanh hơn đồng hồ cơ sở dữ liệu "+by+" (số âm: chậm hơn)",
-			"this machine's clock is ahead of the database's by "+by+" (negative: behind)").
-			withHint("chỉnh lại đồng hồ của máy sai", "set the wrong one right").withCause(err)
+			"this machine's clock is ahead of the database's by "+by+" (behind if negative)").
+			withHint("chỉnh lại đồng hồ của máy sai", "correct the clock that is wrong").withCause(err)
 	case errors.Is(err, store.ErrNotFound):
-		return newError(ErrNotFound, "không có trong cơ sở dữ liệu này", "not in this database").
+		return newError(ErrNotFound, "không có trong cơ sở dữ liệu này", "not found in this database").
 			withCause(err)
 	case errors.Is(err, store.ErrCorrupt):
-		return newError(ErrCorrupt, "dữ liệu lưu không đọc được", "what is stored cannot be read").
+		return newError(ErrCorrupt, "dữ liệu lưu không đọc được", "the stored data cannot be read").
 			withHint("chạy motcua audit replay", "run motcua audit replay").withCause(err)
 	case errors.Is(err, store.ErrFull):
 		return newError(ErrConflict, "đã dùng hết số hồ sơ của ngày hôm nay", "today's case numbers are used up").
@@ -152,11 +152,11 @@ func wrap(err error) error {
 	case errors.Is(err, store.ErrNotVirtual):
 		return errNotVirtual()
 	case errors.Is(err, store.ErrInvalid):
-		return newError(ErrInvalid, "cơ sở dữ liệu không nhận", "the store does not take it").
+		return newError(ErrInvalid, "cơ sở dữ liệu không nhận", "the database rejected the data").
 			withCause(err)
 	}
-	return newError(ErrUnavailable, "cơ sở dữ liệu không trả lời", "the store did not answer").
-		withHint("gửi lại đúng lệnh ấy với cùng mã", "send the same command with the same id again").withCause(err)
+	return newError(ErrUnavailable, "cơ sở dữ liệu không trả lời", "the database did not respond").
+		withHint("gửi lại đúng lệnh ấy với cùng mã", "send the same command again with the same id").withCause(err)
 }
 
 // notFound is wrap with a specific message for ErrNotFound.

@@ -100,7 +100,7 @@ func (n *findingNamer) Timer(name string) i18n.Text {
 	if k := n.machine.Clock(name); k != nil {
 		return k.Title
 	}
-	return bilingual("hạn của bước", "limit of the step")
+	return bilingual("hạn của bước", "step time limit")
 }
 
 // Local converts an instant to the district's local time.

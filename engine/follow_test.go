@@ -77,7 +77,7 @@ func TestAnAuditReadsAgainWhatAnOpeningSaysOfAnotherCase(t *testing.T) {
 		t.Fatal(out, err)
 	}
 	v, err := engine.AuditStore(t.Context(), c.store, nil)
-	if err != nil || v.OK || v.FirstDiscrepancy.Case != o.Case || v.FirstDiscrepancy.English != "the case it follows did not stand as it says" {
+	if err != nil || v.OK || v.FirstDiscrepancy.Case != o.Case || v.FirstDiscrepancy.English != "the previous case was not in the state that this entry records" {
 		t.Errorf("%+v, %v", v.FirstDiscrepancy, err)
 	}
 }

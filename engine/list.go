@@ -151,35 +151,35 @@ func (l *lister) parseQuery() error {
 	by, descending := strings.CutPrefix(string(l.q.Order), "-")
 	at := slices.Index(Orders[:3], Order(by))
 	if at < 0 {
-		return newError(ErrInvalid, "không có thứ tự «"+string(l.q.Order)+"»", "no order «"+string(l.q.Order)+"»").
+		return newError(ErrInvalid, "không có thứ tự «"+string(l.q.Order)+"»", "no sort order «"+string(l.q.Order)+"»").
 			withHint("chọn opened, due hoặc changed; thêm - để đảo ngược",
-				"choose opened, due or changed, with - before it for the latest first")
+				"choose opened, due or changed; put - before it for the latest first")
 	}
 	l.order, l.descending = [...]store.Order{store.ByOpening, store.ByDue, store.ByChange}[at], descending
 	if l.q.Open && l.q.Ended {
 		return newError(ErrInvalid,
-			"hồ sơ đang giải quyết thì chưa kết thúc: chọn một trong hai", "no case is open and has ended: choose one of the two")
+			"hồ sơ đang giải quyết thì chưa kết thúc: chọn một trong hai", "a case cannot be both open and ended; choose one")
 	}
 	if !l.q.WaitsFor.Valid() {
-		return newError(ErrInvalid, "không hồ sơ nào chờ «"+string(l.q.WaitsFor)+"»", "no case waits for «"+string(l.q.WaitsFor)+"»").
+		return newError(ErrInvalid, "không hồ sơ nào chờ «"+string(l.q.WaitsFor)+"»", "a case cannot wait for «"+string(l.q.WaitsFor)+"»").
 			withHint("chọn applicant, agency, child hoặc date", "choose applicant, agency, child or date")
 	}
 	if o := l.q.Outcome; o != OutcomeEnded && o != OutcomeUnlisted && !procedure.Outcome(o).Valid() {
 		return newError(ErrInvalid, "không có kết quả «"+o+"»", "no outcome «"+o+"»").
 			withHint("chọn done, refused, withdrawn, lapsed, transferred hoặc cancelled; của hồ sơ theo dõi: ended, unlisted",
-				"choose done, refused, withdrawn, lapsed, transferred or cancelled; of watched dossiers ended or unlisted")
+				"choose done, refused, withdrawn, lapsed, transferred or cancelled; for watched dossiers, ended or unlisted")
 	}
 	if l.q.Limit < 0 {
-		return newError(ErrInvalid, "số hồ sơ nhiều nhất không được âm", "the most cases cannot be fewer than none").
-			withHint("0: tất cả", "0: all")
+		return newError(ErrInvalid, "số hồ sơ nhiều nhất không được âm", "the maximum number of cases cannot be negative").
+			withHint("0: tất cả", "use 0 for all")
 	}
 	if l.q.After == "" {
 		return nil
 	}
 	after, ok := parseCursor(l.q.After, l.q.Order)
 	if l.after = &after; !ok {
-		return newError(ErrInvalid, "«"+l.q.After+"» không nối tiếp danh sách này", "«"+l.q.After+"» does not go on this list").
-			withHint("lấy next của trang trước, giữ nguyên thứ tự", "take next of the page before, in the same order")
+		return newError(ErrInvalid, "«"+l.q.After+"» không nối tiếp danh sách này", "«"+l.q.After+"» is not a cursor of this list").
+			withHint("lấy next của trang trước, giữ nguyên thứ tự", "use next from the previous page, with the same sort order")
 	}
 	return nil
 }

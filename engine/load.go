@@ -256,7 +256,7 @@ func (e *Engine) loadCalendar(f *organisation.File, local Lookup) (*calendar.Cal
 		}
 	}
 	if find == nil {
-		return nil, newError(ErrInvalid, "không có bộ lịch nào", "there are no calendars").
+		return nil, newError(ErrInvalid, "không có bộ lịch nào", "no calendars are configured").
 			withHint("đặt Config.Calendars", "set Config.Calendars")
 	}
 	base, err := find(f.Calendar)
@@ -333,7 +333,7 @@ func (e *Engine) appendToRegister(
 			return out, e.advancePast(ctx, next.At)
 		}
 	}
-	return out, newError(ErrConflict, "nhiều người cùng nạp «"+district+"»", "too many others are loading «"+district+"»").
+	return out, newError(ErrConflict, "nhiều người cùng nạp «"+district+"»", "too many people are loading «"+district+"»").
 		withHint("thử lại", "try again")
 }
 

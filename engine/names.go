@@ -110,7 +110,7 @@ func (e *Engine) ForgetOfficer(ctx context.Context, district, officer string) er
 		erased = true
 	}
 	if !erased {
-		message := i18n.Textf("«%s» không có tên được lưu ở %v", "no name of «%s» is kept in %v", officer, e.districtTitle(ctx, district))
+		message := i18n.Textf("«%s» không có tên được lưu ở %v", "no name is stored for «%s» in %v", officer, e.districtTitle(ctx, district))
 		return &Error{Kind: ErrNotFound, Message: message}
 	}
 	return nil

@@ -222,7 +222,7 @@ func actorTitles(m *procedure.Machine, names *Names, c *casefile.Case, by []stri
 		case name == casefile.ByOfficer:
 			out[i] = bilingual("công chức tham gia thủ tục", "any officer of the procedure")
 		case name == casefile.ByMaker:
-			out[i] = bilingual("người vừa làm bước đó", "whoever made it")
+			out[i] = bilingual("người vừa làm bước đó", "the person who made the move")
 		case name == casefile.ByHead:
 			out[i] = bilingual("trưởng đơn vị đang giữ", "the head of the holding unit")
 		case c.Holder.Officer != "":

@@ -42,7 +42,7 @@ type PaperFile struct {
 func (e *Engine) Receive(ctx context.Context, r io.Reader) (Paper, error) {
 	var p paperID
 	if _, err := io.ReadFull(e.config.Random, p.salt[:]); err != nil {
-		return Paper{}, fmt.Errorf("no randomness for a salt: %w", err)
+		return Paper{}, fmt.Errorf("cannot generate a salt: %w", err)
 	}
 	source := &errorReader{Reader: r}
 	var head fileHead
@@ -77,8 +77,8 @@ func paperStoreError(err error) error {
 	if _, known := errors.AsType[*Error](err); known || err == nil {
 		return err
 	}
-	return newError(ErrUnavailable, "không đọc hoặc ghi được nơi giữ giấy tờ", "where documents are kept cannot be read or written").
-		withHint("kiểm tra --papers và ổ đĩa", "look at --papers and the disk").withCause(err)
+	return newError(ErrUnavailable, "không đọc hoặc ghi được nơi giữ giấy tờ", "the document storage cannot be read or written").
+		withHint("kiểm tra --papers và ổ đĩa", "check --papers and the disk").withCause(err)
 }
 
 // errorReader remembers the error of a reader, to tell it from an error of the paper store.
@@ -163,7 +163,7 @@ func (e *Engine) checkPapers(ctx context.Context, r *request) error {
 			continue // prepare reports that
 		}
 		message := bilingual("giấy tờ «"+name+"» chưa gửi lên, hoặc gửi đã quá một ngày",
-			"the document «"+name+"» was not received, or more than a day ago")
+			"the document «"+name+"» was not uploaded, or was uploaded more than a day ago")
 		p, err := e.node.Papers.Open(ctx, id.name())
 		if err == nil {
 			err = p.Close()
@@ -171,7 +171,7 @@ func (e *Engine) checkPapers(ctx context.Context, r *request) error {
 				continue
 			}
 			if p.Attached {
-				message = bilingual("giấy tờ «"+name+"» đã nộp trước đây", "the document «"+name+"» was handed in before")
+				message = bilingual("giấy tờ «"+name+"» đã nộp trước đây", "the document «"+name+"» has already been submitted")
 			}
 		}
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
@@ -182,7 +182,7 @@ func (e *Engine) checkPapers(ctx context.Context, r *request) error {
 		}
 		return &Error{
 			Kind: ErrInvalid, Message: message,
-			Hint: bilingual("gửi lại tệp", "send the file again"),
+			Hint: bilingual("gửi lại tệp", "upload the file again"),
 		}
 	}
 	return nil
@@ -218,7 +218,7 @@ func (e *Engine) OpenPaper(ctx context.Context, district, id, name string) (*Pap
 	}
 	if backup.ForAudit {
 		return nil, newError(ErrNotFound,
-			"bản sao này để kiểm tra, không kèm giấy tờ", "this copy is for an audit: documents were left out of it")
+			"bản sao này để kiểm tra, không kèm giấy tờ", "this is an audit copy, which contains no documents")
 	}
 	var found *PaperFile
 	message := bilingual("hồ sơ không có giấy tờ «"+name+"»", "the case has no document «"+name+"»")
@@ -229,7 +229,7 @@ func (e *Engine) OpenPaper(ctx context.Context, district, id, name string) (*Pap
 		case d.Erased:
 			message = bilingual("giấy tờ «"+name+"» đã xóa", "the document «"+name+"» was erased")
 		case c == nil:
-			message = bilingual("tệp của giấy tờ «"+name+"» không có ở đây", "the file of the document «"+name+"» is not here")
+			message = bilingual("tệp của giấy tờ «"+name+"» không có ở đây", "the file of the document «"+name+"» is not stored here")
 		}
 		found = c
 		return nil

@@ -94,7 +94,7 @@ func TestAPaperLivesWithItsCase(t *testing.T) {
 		t.Errorf("%+v, %v", again, err)
 	}
 	o.ID = "other"
-	if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "handed in before") {
+	if _, err := c.OpenCase(t.Context(), o); !errors.Is(err, engine.ErrInvalid) || !strings.Contains(err.Error(), "already been submitted") {
 		t.Error(err)
 	}
 
@@ -177,7 +177,7 @@ func TestAnAuditReadsPapers(t *testing.T) {
 		t.Fatal(err)
 	}
 	v, err := engine.AuditStore(t.Context(), c.store, papers)
-	if err != nil || v.OK || v.FirstDiscrepancy.Case != a.Case || !strings.Contains(v.FirstDiscrepancy.English, "not what was handed in") {
+	if err != nil || v.OK || v.FirstDiscrepancy.Case != a.Case || !strings.Contains(v.FirstDiscrepancy.English, "not the one that was submitted") {
 		t.Errorf("%+v, %v", v.FirstDiscrepancy, err)
 	}
 	if err := papers.Remove(t.Context(), names[0]); err != nil {

@@ -62,7 +62,7 @@ func (e *Engine) Plan(ctx context.Context, on calendar.Date, by, name string, fi
 	}
 	l, err := e.load(ctx, loadOptions{by: by, on: on, instead: func(district, by string, cal *calendar.Calendar) error {
 		if p.By, p.At = by, cal.Midnight(on); !p.At.After(now) {
-			return newError(ErrInvalid, "ngày "+on.String()+" đã đến", on.String()+" has come already").
+			return newError(ErrInvalid, "ngày "+on.String()+" đã đến", on.String()+" has already begun").
 				withHint("nạp mà không nêu ngày", "load the file without a date")
 		}
 		value, err := json.Marshal(&p)
@@ -107,7 +107,7 @@ func (e *Engine) ApplyPlans(ctx context.Context, at time.Time) error {
 func (e *Engine) tryApplyPlans(ctx context.Context, now time.Time) bool {
 	applied, err := e.applyPlans(ctx, now)
 	if err != nil && ctx.Err() == nil {
-		e.config.Log.ErrorContext(ctx, "a district file whose date has come cannot be recorded", "error", err)
+		e.config.Log.ErrorContext(ctx, "cannot record a scheduled district file", "error", err)
 	}
 	return applied
 }
@@ -224,7 +224,7 @@ func (e *Engine) reviewPlans(ctx context.Context, l *LoadResult, now time.Time) 
 	}
 	for _, p := range dropped {
 		warn(&p, i18n.Textf("tệp chờ ngày %s chưa được ghi và nay bị bỏ; hãy đưa các thay đổi của nó vào tệp vừa nạp",
-			"the file kept for %s was not recorded and is dropped; put its changes into the file just loaded", p.note.Name))
+			"the file scheduled for %s was never recorded and has been discarded; add its changes to the file just loaded", p.note.Name))
 	}
 	plans, err := e.loadPlans(ctx, l.District)
 	if err != nil || len(plans) == 0 {
@@ -237,7 +237,7 @@ func (e *Engine) reviewPlans(ctx context.Context, l *LoadResult, now time.Time) 
 		return err
 	}
 	warn(p, i18n.Textf("tệp chờ ngày %s không còn ghi được; sửa rồi nạp lại cho ngày đó: %v",
-		"the file kept for %s can no longer be recorded; correct it and load it for that date again: %v", p.note.Name, i18n.ErrorText(err)))
+		"the file scheduled for %s can no longer be recorded; correct it and load it again for that date: %v", p.note.Name, i18n.ErrorText(err)))
 	return nil
 }
 

@@ -37,7 +37,7 @@ func (e *Engine) Erase(ctx context.Context, cmd Command, field string) (Answer, 
 	a, err := e.execute(ctx, r)
 	var refused *RefusedError
 	if errors.As(err, &refused) && refused.Refusal.Code == casefile.CodeNeeds && len(r.erase) == 0 && len(erasable) > 0 {
-		refused.Refusal.Reason = i18n.Textf("%v; còn: %v", "%v; there are: %v", refused.Refusal.Reason, erasable.list(len(erasable)))
+		refused.Refusal.Reason = i18n.Textf("%v; còn: %v", "%v; remaining: %v", refused.Refusal.Reason, erasable.list(len(erasable)))
 	}
 	if err != nil {
 		return a, err

@@ -77,14 +77,14 @@ func (c *Command) validate() error {
 		return newError(ErrInvalid, "lệnh không nêu địa phương", "the command names no district").
 			withHint("đặt District", "set District")
 	case c.Expect < 0:
-		return newError(ErrInvalid, "số thứ tự mong đợi không được âm", "the expected sequence cannot be negative")
+		return newError(ErrInvalid, "số thứ tự mong đợi không được âm", "the expected sequence number cannot be negative")
 	case c.Actor == casefile.Parent: // only the engine's deliveries act for a parent case
 		return &RefusedError{District: c.District, Case: c.Case, Refusal: &casefile.Refusal{
 			Code: casefile.CodeNotYours, Event: c.Event,
 			Reason: i18n.Text{VI: "không ai được làm thay hồ sơ mẹ", EN: "nobody can act as the parent case"},
 		}}
 	case !slices.Contains([]Channel{"", SignedIn, WithToken, CommandLine}, c.Channel):
-		return newError(ErrInvalid, "không có lối vào ấy", "there is no such door").
+		return newError(ErrInvalid, "không có lối vào ấy", "unknown channel").
 			withHint("để trống Channel", "leave Channel empty")
 	}
 	return nil
@@ -109,8 +109,8 @@ func (e *Engine) commandTime(ctx context.Context, at time.Time) (time.Time, erro
 	}
 	now, err := e.Now(ctx)
 	if err == nil && now.IsZero() {
-		return now, newError(ErrInvalid, "đồng hồ ảo chưa chạy", "the virtual clock has not begun").
-			withHint("nêu thời điểm của lệnh", "give the command an instant")
+		return now, newError(ErrInvalid, "đồng hồ ảo chưa chạy", "the virtual clock has not started").
+			withHint("nêu thời điểm của lệnh", "give the command a time")
 	}
 	return now, err
 }
@@ -119,7 +119,7 @@ func (e *Engine) commandTime(ctx context.Context, at time.Time) (time.Time, erro
 func (r *request) conceal(name string, value []byte) (casefile.Commitment, error) {
 	var salt [32]byte
 	if _, err := io.ReadFull(r.random, salt[:]); err != nil {
-		return casefile.Commitment{}, fmt.Errorf("no randomness for a salt: %w", err)
+		return casefile.Commitment{}, fmt.Errorf("cannot generate a salt: %w", err)
 	}
 	r.private = append(r.private, store.PrivateValue{Name: name, Salt: salt[:], Value: value})
 	return record.Commitment(salt[:], value), nil
@@ -150,8 +150,8 @@ func (r *request) prepare(m *procedure.Machine, cal *calendar.Calendar) (*casefi
 		p, ok := parsePaperID(r.cmd.Documents[name])
 		if !ok {
 			return nil, newError(ErrInvalid,
-				"giấy tờ «"+name+"» không có mã của tệp đã gửi lên", "the document «"+name+"» lacks the id of a file that was received").
-				withHint("gửi tệp lên trước", "send the file first")
+				"giấy tờ «"+name+"» không có mã của tệp đã gửi lên", "the document «"+name+"» does not have the id of an uploaded file").
+				withHint("gửi tệp lên trước", "upload the file first")
 		}
 		commitment := record.Commitment(p.salt[:], p.digest[:])
 		r.private = append(r.private,

@@ -153,7 +153,7 @@ func (e *Engine) ResolveOfficer(ctx context.Context, district, typed *string) er
 		return nil
 	}
 	return &Error{
-		Kind: ErrInvalid, Message: i18n.Textf("«%s» là nhiều người: %s", "«%s» is several people: %s", *typed, matches.list(maxSuggestions)),
+		Kind: ErrInvalid, Message: i18n.Textf("«%s» là nhiều người: %s", "«%s» matches several people: %s", *typed, matches.list(maxSuggestions)),
 		Hint: bilingual("nêu địa phương", "name the district"),
 	}
 }

@@ -231,7 +231,7 @@ func dossierAsCase(m *watch.Morning, district string, units []organisation.Unit,
 			c.WaitsFor = procedure.WaitsForApplicant
 		}
 	case last.Due.IsZero():
-		c.Wait = bilingual("danh sách không ghi hạn", "the list names no date")
+		c.Wait = bilingual("danh sách không ghi hạn", "the list gives no due date")
 	default:
 		c.Due = last.Due.Deadline(cal)
 		c.Earliest, c.Limit = c.Due, c.Due

@@ -43,7 +43,7 @@ func TestACaseFromTheDeskToItsEnd(t *testing.T) {
 		}
 	}
 	w.send(t, "xa-a/an", http.MethodPost, "/api/v1/cases", strings.Replace(opening, `"2"`, `"3"`, 1), "Idempotency-Key: 1").expect(http.StatusConflict, &late)
-	if late.Detail != "the id of this command was used for another command" {
+	if late.Detail != "this command id was already used for a different command" {
 		t.Errorf("a key that comes again with other content: %+v", late)
 	}
 	if w.send(t, "", http.MethodGet, "/api/v1/procedures/extract?version=9", "", "Authorization: bearer "+w.tokens["xa-a/an"]).expect(http.StatusNotFound, &late); !strings.Contains(late.Detail, "no version 9") {

@@ -97,9 +97,9 @@ func TestAnOfficerSetsAPasswordAndSignsIn(t *testing.T) {
 
 	change := url.Values{"current": {"wrong"}, "password": {"battery horse correct"}}
 	expectPage(t, b.send(t, "/password", nil), 200, "Lê Thị Bình", "by a link that was given out by Phạm Chi")
-	expectPage(t, b.send(t, "/password", change), 422, "the present password or the code is wrong", "Lê Thị Bình")
+	expectPage(t, b.send(t, "/password", change), 422, "the current password or the code is wrong", "Lê Thị Bình")
 	change.Set("current", "correct horse battery")
-	expectPage(t, b.send(t, "/password", url.Values{"current": {"correct horse battery"}, "password": {"correct horse battery"}}), 422, "must differ from the present one")
+	expectPage(t, b.send(t, "/password", url.Values{"current": {"correct horse battery"}, "password": {"correct horse battery"}}), 422, "must differ from the current one")
 	expectPage(t, newBrowser(h, "https://motcua.example").send(t, "/password", change), 401, "sign in again", `value="/password"`)
 	old := b.cookies["__Host-motcua"].Value
 	if expectPage(t, b.send(t, "/password", change), 303); old == b.cookies["__Host-motcua"].Value {
@@ -121,7 +121,7 @@ func TestAnOfficerSetsAPasswordAndSignsIn(t *testing.T) {
 	expectPage(t, b.send(t, "/api/v1/mine", nil), 401)
 
 	typed := url.Values{"login": {"binh"}, "district": {"xa-a"}, "password": {"wrong"}, "next": {"/api/v1/mine?limit=1"}}
-	expectPage(t, b.send(t, "/sign-in", typed), 401, "login, password or code is wrong", "/api/v1/mine?limit=1")
+	expectPage(t, b.send(t, "/sign-in", typed), 401, "the login, password or code is wrong", "/api/v1/mine?limit=1")
 	typed.Set("password", "correct horse battery")
 	if a := b.send(t, "/sign-in", typed); a.Code != 303 || a.Header().Get("Location") != "/api/v1/mine?limit=1" || b.cookies[c.Name].Value == c.Value {
 		t.Errorf("%d to %s", a.Code, a.Header().Get("Location"))

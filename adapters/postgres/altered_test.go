@@ -273,7 +273,7 @@ func TestRowsThatBelongNowhereAreFound(t *testing.T) {
 		{"private", "update motcua.private set case_id = " + zero + " where name = 'requester' and case_id = (select min(case_id::text)::uuid from motcua.private)", "private.seq"},
 		{"private", "update motcua.private set seq = -5 where name = 'requester'", `"requester"`},
 		{"private", "update motcua.private set name = 'copies' where name = 'requester'", `"copies"`},
-		{"private", "delete from motcua.private where name = 'requester'", "no entry says that it was erased"},
+		{"private", "delete from motcua.private where name = 'requester'", "no entry records its erasure"},
 		{"district", "update motcua.district set lease_owner = null", "lease_owner"},
 		{"district", "update motcua.district set fence = 0", "lease_owner"},
 		{"district", "update motcua.district set name = 'elsewhere'", ""},

@@ -100,7 +100,7 @@ func TestOpenSaysWhatIsThere(t *testing.T) {
 	if err := pgtest.Exec(early, "comment on schema motcua is null"); err != nil {
 		t.Fatal(err)
 	}
-	if err := try(Config{URL: early}); !errors.Is(err, store.ErrForeign) || !strings.Contains(err.Error(), "make it anew") {
+	if err := try(Config{URL: early}); !errors.Is(err, store.ErrForeign) || !strings.Contains(err.Error(), "create a new one") {
 		t.Errorf("a schema made by other steps: %v, want foreign", err)
 	}
 }

@@ -142,9 +142,9 @@ func TestAuditFindsRowsThatBelongNowhere(t *testing.T) {
 		{"update journal set command_id = zeroblob(16) where rowid = (select min(rowid) from journal where command_id is null)", "«journal»"},
 		{"update cases set follows = zeroblob(16) where rowid = (select min(rowid) from cases where follows is null)", "«cases»"},
 		{"update cases set wake_at = -62135596800000000 where wake_at is null", "«cases»"},
-		{"update cases set number = number + 1", "does not lead to it"},
-		{"update cases set series = 'x'", "the number of the case is"},
-		{"delete from numbers", "does not lead to it"},
+		{"update cases set number = number + 1", "does not refer to this case"},
+		{"update cases set series = 'x'", "the case number is"},
+		{"delete from numbers", "does not refer to this case"},
 		{"insert into numbers select district_id, series, number + 100, case_id from numbers limit 1", "numbers.number"},
 		{"update cases set number = number + 1; update numbers set number = number + 100; update numbers set number = number - 99", ", not "},
 		{"delete from definition where number = (select max(number) from definition)", "is missing"},
@@ -163,7 +163,7 @@ func TestAuditFindsRowsThatBelongNowhere(t *testing.T) {
 		"delete from private where name = 'requester'", "update private set salt = null", "update private set value = null",
 		"update private set salt = null, value = null",
 	} {
-		if why := d.expectFound(erasure); !strings.Contains(why, "no entry says that it was erased") {
+		if why := d.expectFound(erasure); !strings.Contains(why, "no entry records its erasure") {
 			t.Errorf("%s: %s", erasure, why)
 		}
 	}

@@ -50,5 +50,5 @@ func TestARoleWithoutRightsIsToldWhatItLacks(t *testing.T) {
 	told(cli.StatusFailed, "grant motcua_app to that role", "migrate", "--db", u.String())
 	must(t, pgtest.Exec(own, "grant motcua_app to clerk"))
 	told(0, "is ready, real time", "migrate", "--db", u.String())
-	told(cli.StatusRejected, "there is no case in it", "audit", "replay", "--db", u.String())
+	told(cli.StatusRejected, "there are no cases", "audit", "replay", "--db", u.String())
 }

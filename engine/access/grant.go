@@ -204,7 +204,7 @@ func hash(secret string) string {
 func errUnreadable(n *store.Note, err error) error {
 	return &engine.Error{
 		Kind:    engine.ErrCorrupt,
-		Message: text("dữ liệu đăng nhập ở «"+n.District+"» không đọc được", "what signs people in to «"+n.District+"» cannot be read"),
+		Message: text("dữ liệu đăng nhập ở «"+n.District+"» không đọc được", "the sign-in data of «"+n.District+"» cannot be read"),
 		Err:     n.Unreadable(err),
 	}
 }
@@ -307,7 +307,7 @@ func (g *grant) token() Token {
 // later. The token is valid for life, unless it is revoked or the officer loses their post.
 func (a *Access) NewToken(ctx context.Context, district, officer string, life time.Duration) (secret string, t Token, err error) {
 	if life <= 0 {
-		return "", t, &engine.Error{Kind: engine.ErrInvalid, Message: text("khóa truy cập phải có thời hạn", "a token must last for some time")}
+		return "", t, &engine.Error{Kind: engine.ErrInvalid, Message: text("khóa truy cập phải có thời hạn", "a token's lifetime must be greater than zero")}
 	}
 	secret, g, err := a.issue(ctx, tokenKind, grant{district: district, Officer: officer}, life)
 	if err != nil {
@@ -347,7 +347,7 @@ func (a *Access) RevokeToken(ctx context.Context, district, id string) error {
 	if i < 0 {
 		return &engine.Error{
 			Kind:    engine.ErrNotFound,
-			Message: text("không có khóa truy cập mang mã ấy", "there is no token of that id"),
+			Message: text("không có khóa truy cập mang mã ấy", "no token has that id"),
 			Hint:    text("xem token list", "see token list"),
 		}
 	}

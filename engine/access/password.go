@@ -61,7 +61,7 @@ func (a *Access) deriveKey(ctx context.Context, c *account, password string) ([]
 	case <-ctx.Done():
 		return nil, &engine.Error{
 			Kind:    engine.ErrUnavailable,
-			Message: text("đang có quá nhiều người đăng nhập", "too many sign in at once"),
+			Message: text("đang có quá nhiều người đăng nhập", "too many people are signing in at once"),
 			Hint:    text("thử lại", "try again"),
 			Err:     ctx.Err(),
 		}
@@ -148,7 +148,7 @@ func (a *Access) checkCredentials(ctx context.Context, in Credentials, now time.
 			err = &engine.Error{
 				Kind: ErrDenied,
 				Message: text("vị trí này cần mã xác thực trên điện thoại, và chưa cài đặt",
-					"this post asks for a code from a telephone, and none was set up"),
+					"this post requires an authenticator code, but no authenticator has been set up"),
 				Hint: text("xin quản trị viên liên kết đặt mật khẩu mới", "ask an administrator for a new link to set a password"),
 			}
 		}
@@ -169,7 +169,7 @@ func (a *Access) checkCredentials(ctx context.Context, in Credentials, now time.
 func errTooManyAttempts() error {
 	return &engine.Error{
 		Kind:    ErrTooManyAttempts,
-		Message: text("đã nhập sai quá nhiều lần", "too many attempts failed"),
+		Message: text("đã nhập sai quá nhiều lần", "too many failed attempts"),
 		Hint:    text("chờ một phút rồi thử lại", "wait a minute, then try again"),
 	}
 }
@@ -177,7 +177,7 @@ func errTooManyAttempts() error {
 func errBadCredentials() error {
 	return &engine.Error{
 		Kind:    ErrUnauthenticated,
-		Message: text("tên đăng nhập, mật khẩu hoặc mã xác thực không đúng", "login, password or code is wrong"),
+		Message: text("tên đăng nhập, mật khẩu hoặc mã xác thực không đúng", "the login, password or code is wrong"),
 	}
 }
 
@@ -247,7 +247,7 @@ func (a *Access) SetPassword(ctx context.Context, secret, password, code string)
 				Kind:    engine.ErrInvalid,
 				Message: text("mã xác thực không đúng", "the code is wrong"),
 				Hint: text("quét lại hình bằng ứng dụng xác thực; kiểm tra giờ trên điện thoại",
-					"scan the picture with an authenticator application; look at the telephone's clock"),
+					"scan the QR code with an authenticator app, and check the time on your phone"),
 			}
 		}
 	}
@@ -283,7 +283,7 @@ func (a *Access) ChangePassword(ctx context.Context, who Identity, in Credential
 	if password == in.Password {
 		return &engine.Error{
 			Kind:    engine.ErrInvalid,
-			Message: text("mật khẩu mới phải khác mật khẩu hiện tại", "the new password must differ from the present one"),
+			Message: text("mật khẩu mới phải khác mật khẩu hiện tại", "the new password must differ from the current one"),
 		}
 	}
 	names, err := a.engine.Names(ctx, who.District)
@@ -295,7 +295,7 @@ func (a *Access) ChangePassword(ctx context.Context, who Identity, in Credential
 	if errors.Is(err, ErrUnauthenticated) {
 		return &engine.Error{
 			Kind:    engine.ErrInvalid,
-			Message: text("mật khẩu hiện tại hoặc mã xác thực không đúng", "the present password or the code is wrong"),
+			Message: text("mật khẩu hiện tại hoặc mã xác thực không đúng", "the current password or the code is wrong"),
 		}
 	}
 	if err != nil {
@@ -345,8 +345,8 @@ func checkStrength(password string) error {
 	return &engine.Error{
 		Kind: engine.ErrInvalid,
 		Message: text("mật khẩu cần ít nhất 12 ký tự, không chỉ lặp lại",
-			"a password has at least 12 characters, and not the same few again and again"),
-		Hint: text("dùng vài từ không liên quan với nhau", "take a few words that have nothing to do with each other"),
+			"a password must have at least 12 characters and must not just repeat a few"),
+		Hint: text("dùng vài từ không liên quan với nhau", "use a few unrelated words"),
 	}
 }
 

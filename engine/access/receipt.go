@@ -52,7 +52,7 @@ func (a *Access) checkReceipt(ctx context.Context, number, code string) (engine.
 func errBadReceipt() error {
 	return &engine.Error{
 		Kind:    ErrUnauthenticated,
-		Message: text("không có hồ sơ nào có mã và tám chữ cái ấy", "no case has that number and those eight letters"),
-		Hint:    text("xem lại trên giấy hẹn", "look at the receipt again"),
+		Message: text("không có hồ sơ nào có mã và tám chữ cái ấy", "no case matches that number and eight-letter code"),
+		Hint:    text("xem lại trên giấy hẹn", "check the receipt"),
 	}
 }

@@ -73,29 +73,29 @@ type Right struct {
 // officer may perform only the operations with scope Everywhere.
 var Rights = []Right{
 	{ProcedureShow, text("Xem thủ tục, phiên bản, nơi áp dụng", "See procedures, their versions, and where they run"), Everywhere, Everywhere, Everywhere, Everywhere},
-	{ProcedureLint, text("Kiểm tra tệp thủ tục", "Check the file of a procedure"), Everywhere, Everywhere, Everywhere, Everywhere},
+	{ProcedureLint, text("Kiểm tra tệp thủ tục", "Check a procedure file"), Everywhere, Everywhere, Everywhere, Everywhere},
 	{ProcedurePublish, text("Công bố thủ tục cho mọi địa phương", "Publish a procedure for all districts"), Nothing, Nothing, Nothing, AllDistricts},
 	{DistrictList, text("Xem tên các địa phương", "See the names of districts"), Everywhere, Everywhere, Everywhere, Everywhere},
 	{DistrictShow, text("Xem đơn vị, công chức, vai trò, lịch làm việc", "See units, officers, roles and working time"), District, District, District, District},
-	{DistrictHistory, text("Xem các thay đổi về tổ chức", "See what changed in the organisation"), District, District, District, District},
-	{DistrictLoad, text("Nạp tệp địa phương", "Load the file of a district"), Nothing, Nothing, Nothing, District},
-	{DistrictErase, text("Xóa họ tên của một người", "Erase the name of a person"), Nothing, Nothing, Nothing, District},
+	{DistrictHistory, text("Xem các thay đổi về tổ chức", "See changes to the organisation"), District, District, District, District},
+	{DistrictLoad, text("Nạp tệp địa phương", "Load a district file"), Nothing, Nothing, Nothing, District},
+	{DistrictErase, text("Xóa họ tên của một người", "Erase a person's name"), Nothing, Nothing, Nothing, District},
 	{CaseList, text("Tra cứu, xem danh sách hồ sơ", "List and find cases"), District, District, District, Nothing},
-	{CaseShow, text("Xem quá trình và thời hạn của hồ sơ", "See what a case went through, and its time limits"), District, District, District, Nothing},
-	{CasePersonal, text("Xem dữ liệu cá nhân, lý do và giấy tờ trong hồ sơ", "See personal values, reasons and papers of a case"), Units, Units, District, Nothing},
+	{CaseShow, text("Xem quá trình và thời hạn của hồ sơ", "See a case's history and time limits"), District, District, District, Nothing},
+	{CasePersonal, text("Xem dữ liệu cá nhân, lý do và giấy tờ trong hồ sơ", "See a case's personal data, reasons and papers"), Units, Units, District, Nothing},
 	{CaseOpen, text("Tiếp nhận hồ sơ", "Open a case"), AsProcedure, AsProcedure, Nothing, Nothing},
 	{CaseDo, text("Xử lý hồ sơ", "Move a case"), AsProcedure, AsProcedure, Nothing, Nothing},
-	{CaseWatch, text("Ghi danh sách hồ sơ của hệ thống chính thức", "Keep lists of dossiers of official systems"), District, District, Nothing, Nothing},
-	{Feed, text("Theo dõi nhật ký của địa phương", "Follow the log of a district"), District, District, District, Nothing},
+	{CaseWatch, text("Ghi danh sách hồ sơ của hệ thống chính thức", "Record dossier lists from official systems"), District, District, Nothing, Nothing},
+	{Feed, text("Theo dõi nhật ký của địa phương", "Follow a district's log"), District, District, District, Nothing},
 	{Report, text("Xem báo cáo", "See reports"), District, District, District, Nothing},
-	{Audit, text("Kiểm tra lại nhật ký, lấy bản sao để kiểm tra", "Audit the journal, and take a copy along"), Nothing, District, District, Nothing},
-	{WorkList, text("Xem việc đang chờ một người", "See what waits for a person"), Own, Units, District, Nothing},
-	{WorkProducts, text("Xem việc một người đã làm", "See what a person has done"), Own, Units, District, Nothing},
-	{TokenNew, text("Tạo khóa truy cập cho chương trình", "Make a token for a program"), Own, Own, Own, Own},
+	{Audit, text("Kiểm tra lại nhật ký, lấy bản sao để kiểm tra", "Audit the journal and download an audit copy"), Nothing, District, District, Nothing},
+	{WorkList, text("Xem việc đang chờ một người", "See a person's pending work"), Own, Units, District, Nothing},
+	{WorkProducts, text("Xem việc một người đã làm", "See a person's completed work"), Own, Units, District, Nothing},
+	{TokenNew, text("Tạo khóa truy cập cho chương trình", "Create a token for a program"), Own, Own, Own, Own},
 	{TokenList, text("Xem khóa truy cập", "List tokens"), Own, Own, Own, District},
 	{TokenRevoke, text("Thu hồi khóa truy cập", "Revoke a token"), Own, Own, Own, District},
-	{PasswordChange, text("Đổi mật khẩu của mình", "Change one's own password"), Own, Own, Own, Own},
-	{PasswordReset, text("Cấp liên kết đặt mật khẩu", "Give out a link to set a password"), Nothing, Nothing, Nothing, District},
+	{PasswordChange, text("Đổi mật khẩu của mình", "Change your own password"), Own, Own, Own, Own},
+	{PasswordReset, text("Cấp liên kết đặt mật khẩu", "Issue a link to set a password"), Nothing, Nothing, Nothing, District},
 }
 
 // Target is the object of an operation.
@@ -128,7 +128,7 @@ func (a *Access) Authorise(ctx context.Context, who Identity, op Operation, targ
 		return &engine.Error{
 			Kind: ErrDenied,
 			Message: text("khóa truy cập không cấp được khóa hay liên kết đặt mật khẩu; hãy đăng nhập",
-				"a token gives out no token and no link to set a password; sign in"),
+				"a token cannot be used to issue tokens or password links; sign in instead"),
 		}
 	case r.Officer == Everywhere:
 		return nil
@@ -326,7 +326,7 @@ func (p *post) leads(officer string) bool {
 func errDenied(what i18n.Text) error {
 	return &engine.Error{
 		Kind:    ErrDenied,
-		Message: text("không có quyền ở đây: "+what.VI, "you may not do this here: "+what.EN),
-		Hint:    text("quyền theo vị trí công tác; hỏi quản trị viên", "rights follow from posts; ask an administrator"),
+		Message: text("không có quyền ở đây: "+what.VI, "you do not have this right here: "+what.EN),
+		Hint:    text("quyền theo vị trí công tác; hỏi quản trị viên", "rights depend on your post; ask an administrator"),
 	}
 }

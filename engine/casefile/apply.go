@@ -89,19 +89,19 @@ func Apply(c *Case, e *Entry) error {
 func checkOrder(c *Case, e *Entry) string {
 	switch {
 	case e.Seq != c.Seq+1:
-		return fmt.Sprintf("follows entry %d", c.Seq)
+		return fmt.Sprintf("does not directly follow entry %d", c.Seq)
 	case e.At.Before(c.At):
-		return "lies before the entry ahead of it"
+		return "is earlier than the previous entry"
 	case (e.Kind == Opened) != (e.Seq == 1) || (e.Kind == Opened) != (e.Opening != nil):
-		return "an opening is entry 1 and no other"
+		return "the opening must be entry 1, and only entry 1"
 	case e.Kind == Opened && c.ID != "" && (c.ID != e.Opening.Case || c.District != e.Opening.District):
 		return "opens another case"
 	case !e.Kind.isKnown():
-		return fmt.Sprintf("kind %q is not known", e.Kind)
+		return fmt.Sprintf("unknown kind %q", e.Kind)
 	case c.Ended() && e.Kind != ChildEnded && e.Kind != Notified && !e.Kind.IsAnnotation() && e.Kind != Observed:
 		return "the case has ended"
 	case e.Kind.ChangesState() && e.To == "":
-		return "leads nowhere"
+		return "has no destination state"
 	}
 	return checkReferences(c, e)
 }
@@ -112,30 +112,30 @@ func checkReferences(c *Case, e *Entry) string {
 	case TakenBack:
 		last := &c.fold.lastMove
 		if e.TakesBack != last.seq || last.isFinal {
-			return "takes back what is final"
+			return "takes back a move that is final"
 		}
 		if last.before == nil || !last.before.Started() {
 			return ErrNeedsJournal.Error()
 		}
 	case Suspended, Resumed:
 		if c.Suspended() != (e.Kind == Resumed) {
-			return "the case is suspended, or it is not"
+			return "suspends a suspended case, or resumes one that is not suspended"
 		}
 	case ChildEnded:
 		if ch := c.Child(e.Child.ID); ch == nil || !ch.Open() {
-			return "no such child is open"
+			return "ends a child case that is not open"
 		}
 	case Notified:
 		if e.Child.ID != c.Parent.Case && c.Child(e.Child.ID) == nil {
-			return "neither parent nor child"
+			return "names a case that is neither the parent nor a child"
 		}
 	case Expired, Warned, TargetMissed:
 		if !c.Timer(e.Deadline.Timer).isInRun(e.Deadline.Run) {
-			return "no such timer is on"
+			return "names a timer that is not active"
 		}
 	case Lifted:
 		if c.fold.indexOfDeadline(e.Deadline.Lifts) < 0 {
-			return "lifts nothing"
+			return "lifts a deadline that was not recorded"
 		}
 	}
 	return ""

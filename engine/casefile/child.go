@@ -148,7 +148,7 @@ func (d *decider) notifyChildren(e *Entry) {
 
 // ErrNotRelated means that a delivery names a case that is neither a child nor the
 // parent of the case it was sent to.
-var ErrNotRelated = errors.New("casefile: the delivery is about no child or parent of this case")
+var ErrNotRelated = errors.New("casefile: the delivery is not from a child or the parent of this case")
 
 // decideDelivery decides the engine's own commands, and returns done == false for any
 // other. A repeated delivery between parent and child writes no second entry.

@@ -168,7 +168,7 @@ func (c *codec) endOptional() {
 		return
 	}
 	if c.reader().Empty() {
-		c.fail("a group is written though empty")
+		c.fail("an empty group must be omitted")
 	}
 	c.end()
 }

@@ -12,7 +12,7 @@ import (
 
 // ErrCalendar means that the calendar passed in is not the version under which the open
 // case was counted.
-var ErrCalendar = errors.New("casefile: the case counts by another calendar version")
+var ErrCalendar = errors.New("casefile: the case uses a different calendar version")
 
 // Decision is the result of Decide and a reusable buffer. Its contents are valid until
 // the next Decide into it. The zero value is ready for use. It is not safe for
@@ -252,7 +252,7 @@ func ForceState(m *procedure.Machine, cal *calendar.Calendar, org *organisation.
 	}
 	state := m.State(to)
 	if state == nil || !c.Started() {
-		return fmt.Errorf("casefile: no state %q to place case %q in, or it was never opened", to, c.ID)
+		return fmt.Errorf("casefile: state %q does not exist, or case %q was never opened", to, c.ID)
 	}
 	d := &buf.decider
 	d.cmd = cmd

@@ -42,7 +42,7 @@ func DecodeEntry(b []byte) (prev [32]byte, e Entry, err error) {
 	c.beginReading(b)
 	c.entry(&prev, &e)
 	if !e.Kind.isKnown() {
-		c.fail("no kind %q", e.Kind)
+		c.fail("unknown kind %q", e.Kind)
 	}
 	return prev, e, c.r[0].Done()
 }
@@ -224,7 +224,7 @@ func (c *codec) calendarLimit(tag uint64, l *calendar.Limit) {
 			l.Unit--
 		}
 		if l.Unit.String() != unit {
-			c.fail("no unit %q", unit)
+			c.fail("unknown unit %q", unit)
 		}
 	}
 	c.endOptional()
@@ -343,7 +343,7 @@ func (c *codec) caseFields(x *Case) {
 	c.suspension(21, &x.Suspension)
 	num(c, 22, &x.Visits)
 	if !c.begin(23) {
-		c.fail("a case has a visit")
+		c.fail("the case has no visit")
 		return
 	}
 	c.timer(&x.Visit)

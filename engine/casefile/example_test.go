@@ -76,7 +76,7 @@ func ExampleDecide() {
 	// Output:
 	// 1 Mon 15:00:00 opened
 	// due Tue 10:00
-	// no_such_move: there is no «sign» in «Check and hand over»
+	// no_such_move: there is no move «sign» in «Check and hand over»
 	// 2 Tue 10:00:00.000001 expired
 	// 3 Tue 10:30:00 moved
 }

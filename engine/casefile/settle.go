@@ -31,7 +31,7 @@ func (d *decider) settle(now time.Time) error {
 			return err
 		}
 	}
-	return fmt.Errorf("casefile: case %q settles without end in state %q", d.c.ID, d.c.State)
+	return fmt.Errorf("casefile: case %q never finishes settling in state %q", d.c.ID, d.c.State)
 }
 
 // draftAlarm drafts the entry of an alarm at the alarm's instant. If that is before the

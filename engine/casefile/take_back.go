@@ -16,7 +16,7 @@ const TakeBackWithin = 10 * time.Minute
 // ErrNeedsJournal means that a case decoded from bytes lacks the snapshot from before
 // its last move. Fold the case from its journal to take that move back or to call
 // [Forms].
-var ErrNeedsJournal = errors.New("casefile: how the case stood before its last move shows in its journal only")
+var ErrNeedsJournal = errors.New("casefile: the journal is needed to restore the case to before its last move")
 
 // lastMove is a person's latest move, as long as nobody has acted since. The zero value
 // means none.

@@ -13,46 +13,46 @@ func text(vi, en string) i18n.Text { return i18n.Text{VI: vi, EN: en} }
 // Titles of the form fields that no procedure declares.
 var (
 	labelReason  = text("Lý do", "Reason")
-	labelLacks   = text("Giấy tờ còn thiếu", "Papers that are missing")
-	labelOfficer = text("Giao cho công chức", "Officer who gets the case")
-	labelUnit    = text("Đơn vị xử lý tiếp theo", "Unit that has the case next")
-	labelVisit   = text("Hạn của bước", "Limit of the step")
+	labelLacks   = text("Giấy tờ còn thiếu", "Missing papers")
+	labelOfficer = text("Giao cho công chức", "Assign to officer")
+	labelUnit    = text("Đơn vị xử lý tiếp theo", "Next unit")
+	labelVisit   = text("Hạn của bước", "Step time limit")
 )
 
 // Fixed reasons. Those that take arguments follow as functions.
 var (
 	textNotOpened = text("hồ sơ chưa được tiếp nhận; tiếp nhận hồ sơ trước", "the case was never opened; open it first")
 	textSuspended = text("hồ sơ đang tạm đình chỉ; chỉ có thể ghi chú hoặc tiếp tục giải quyết",
-		"the case is suspended; only note and resume are possible")
-	textSupplied  = text("đã đủ giấy tờ được yêu cầu", "the papers asked for are there")
+		"the case is suspended; you can only add a note or resume it")
+	textSupplied  = text("đã đủ giấy tờ được yêu cầu", "all requested papers have been supplied")
 	textUnclaimed = text("hồ sơ chưa có người nhận nên không có gì để trả lại",
 		"nobody has claimed the case, so there is nothing to release")
 	textNoReceiver = text("không có đơn vị nào khác để chuyển hồ sơ đến",
-		"there is no other unit to which the case could be forwarded")
+		"there is no other unit to forward the case to")
 	textNoLastMove = text("không có bước nào vừa làm, hoặc sau đó hồ sơ đã có việc khác",
-		"no move was just made, or something was done to the case since")
+		"there is no recent move to take back, or the case has changed since")
 	textBinding = text("bước vừa làm đã phát hành giấy tờ hoặc giao việc cho nơi khác nên không lấy lại được",
-		"the last move issued a paper or asked another office, so it cannot be taken back")
+		"the last move issued a paper or sent a request to another office, so it cannot be taken back")
 	textReorganised = text("đơn vị hoặc người làm bước đó đã có thay đổi nên không lấy lại được",
-		"the unit or the post from which the move was made has changed, so it cannot be taken back")
-	textTooLate  = text("chỉ lấy lại được trong 10 phút sau khi làm", "a move can be taken back within ten minutes only")
+		"the unit or post that made the move has changed, so the move cannot be taken back")
+	textTooLate  = text("chỉ lấy lại được trong 10 phút sau khi làm", "a move can only be taken back within ten minutes")
 	textHeadOnly = text("chỉ người đứng đầu đơn vị đang giữ hồ sơ được phân công; khi người đó nghỉ thì người đứng đầu cấp trên trực tiếp",
-		"only the head of the holding unit may assign; while they are away, the next head above")
+		"only the head of the holding unit may assign the case or, while they are away, the next head above them")
 	textMayNotNote = text("chỉ công chức có vai trò trong thủ tục này, hoặc người nộp hồ sơ, được ghi chú",
-		"only an officer with a role of this procedure, or the applicant, may note")
-	textNoUnit       = text("bước này không chuyển hồ sơ đi đâu nên không nêu đơn vị", "this move leads to no unit, so name none")
+		"only the applicant or an officer with a role in this procedure may add a note")
+	textNoUnit       = text("bước này không chuyển hồ sơ đi đâu nên không nêu đơn vị", "this move does not send the case to a unit; leave the unit out")
 	textNotConcerned = text("chỉ công chức liên quan đến dấu hiệu này, hoặc người đứng đầu đơn vị liên quan, được trả lời",
-		"only an officer whom the finding concerns, or the head of a unit that it concerns, may answer it")
+		"only an officer involved in the finding, or the head of a unit involved, may answer it")
 	textNoFinding = text("hồ sơ này không có dấu hiệu ấy, hoặc dấu hiệu ấy không còn nữa",
-		"the case has no such finding, or has it no more")
+		"the case has no such finding, or the finding no longer applies")
 	textMayNotErase = text("chỉ người đứng đầu đơn vị đang giữ, hoặc giữ cuối cùng, được xóa dữ liệu cá nhân",
-		"only the head of the unit that has the case, or had it last, may erase personal data")
-	textNoneToErase = text("không còn dữ liệu cá nhân nào mang tên ấy", "no personal value of that name is left")
+		"only the head of the unit that holds the case, or held it last, may erase personal data")
+	textNoneToErase = text("không còn dữ liệu cá nhân nào mang tên ấy", "there is no personal data with that name")
 )
 
 func textNotMaker(officer string) reasonFunc {
 	return func(nameOf func(string) string) i18n.Text {
-		return i18n.Textf("chỉ %s lấy lại được, là người vừa làm", "only %s, who made it, may take it back", nameOf(officer))
+		return i18n.Textf("chỉ %s lấy lại được, là người vừa làm", "only %s, who made the move, may take it back", nameOf(officer))
 	}
 }
 
@@ -65,27 +65,27 @@ func textRanOut(at time.Time) i18n.Text {
 func textEnded(m *procedure.Machine, c *Case) i18n.Text {
 	t := m.State(c.State).Title
 	return i18n.Textf("hồ sơ đã kết thúc: %s; tiếp nhận hồ sơ mới tiếp theo hồ sơ này nếu cần",
-		"the case has ended: %s; open a case that follows it if need be", t)
+		"the case has ended: %s; open a follow-up case if needed", t)
 }
 
 // ContinuedReason returns the reason for CodeContinued with the given display names of
 // both districts. Decide itself knows only their ids.
 func ContinuedReason(district, by i18n.Text) i18n.Text {
 	return i18n.Textf("«%s» nay thuộc «%s»; tiếp nhận hồ sơ mới ở đó",
-		"«%s» is part of «%s» now; open new cases there", district, by)
+		"«%s» is now part of «%s»; open new cases there", district, by)
 }
 
 func textStale(c *Case) i18n.Text {
-	return i18n.Textf("hồ sơ đã thay đổi, nay ở bước ghi thứ %d; xem lại rồi làm", "the case has changed, it now stands at entry %d; look again, then act", c.Seq)
+	return i18n.Textf("hồ sơ đã thay đổi, nay ở bước ghi thứ %d; xem lại rồi làm", "the case has changed and is now at entry %d; review it and try again", c.Seq)
 }
 
 func textAutomatic(mv *procedure.Move) i18n.Text {
-	return i18n.Textf("«%s» tự diễn ra, không ai làm thay", "«%s» takes itself; nobody makes it", mv.Title)
+	return i18n.Textf("«%s» tự diễn ra, không ai làm thay", "«%s» is automatic and cannot be done by hand", mv.Title)
 }
 
 func textNoSuchMove(m *procedure.Machine, c *Case, event string) i18n.Text {
 	t := m.State(c.State).Title
-	return i18n.Textf("không có bước «%s» ở «%s»", "there is no «%s» in «%s»", event, t)
+	return i18n.Textf("không có bước «%s» ở «%s»", "there is no move «%s» in «%s»", event, t)
 }
 
 func textNotYours(m *procedure.Machine, by []string) i18n.Text {
@@ -95,26 +95,26 @@ func textNotYours(m *procedure.Machine, by []string) i18n.Text {
 		case r != nil:
 			titles = append(titles, r.Title)
 		case b == procedure.ByHolder:
-			titles = append(titles, text("người đang giữ hồ sơ", "whoever holds the case"))
+			titles = append(titles, text("người đang giữ hồ sơ", "the holder of the case"))
 		case b == procedure.ByApplicant:
 			titles = append(titles, text("người nộp hồ sơ", "the applicant"))
 		case b == procedure.ByParent:
 			titles = append(titles, text("hồ sơ mẹ", "the parent case"))
 		}
 	}
-	return i18n.Textf("không phải việc của người này; dành cho: %s", "not for this person; it is for: %s", i18n.Join(titles, ", "))
+	return i18n.Textf("không phải việc của người này; dành cho: %s", "this person may not make this move; it is for: %s", i18n.Join(titles, ", "))
 }
 
 func textSeparation(m *procedure.Machine, a action) reasonFunc {
 	t := m.Event(a.event).Title
 	return func(nameOf func(string) string) i18n.Text {
 		return i18n.Textf("%s đã làm «%s» trong hồ sơ này nên người khác phải làm bước này",
-			"%s made «%s» in this case, so somebody else must make this move", nameOf(a.person), t)
+			"%s did «%s» in this case, so someone else must make this move", nameOf(a.person), t)
 	}
 }
 
 func textAtMost(mv *procedure.Move) i18n.Text {
-	return i18n.Textf("«%s» chỉ được làm %d lần", "«%s» may be made at most %d times", mv.Title, mv.AtMost)
+	return i18n.Textf("«%s» chỉ được làm %d lần", "«%s» has already been done the maximum number of times (%d)", mv.Title, mv.AtMost)
 }
 
 func (d *decider) textMissing(names []string) i18n.Text {
@@ -126,7 +126,7 @@ func (d *decider) textMissing(names []string) i18n.Text {
 }
 
 func textNotNeeded(what i18n.Text) i18n.Text {
-	return i18n.Textf("bước này không nhận «%s», hoặc nêu hai lần", "this move takes no «%s», or it is given twice", what)
+	return i18n.Textf("bước này không nhận «%s», hoặc nêu hai lần", "this move does not accept «%s», or it was given twice", what)
 }
 
 func textIllTyped(f *procedure.Field) i18n.Text {
@@ -136,7 +136,7 @@ func textIllTyped(f *procedure.Field) i18n.Text {
 		values := strings.Join(f.Values, ", ")
 		want = i18n.Textf("một trong: %s", "one of: %s", values)
 	case procedure.String:
-		want = i18n.Textf("văn bản không quá %d byte", "a text of at most %d bytes", maxTextBytes)
+		want = i18n.Textf("văn bản không quá %d byte", "text of at most %d bytes", maxTextBytes)
 	}
 	return i18n.Textf("«%s» phải là %s", "«%s» must be %s", f.Title, want)
 }
@@ -146,7 +146,7 @@ func textNoDocument(name string) i18n.Text {
 }
 
 func textPastDate(what i18n.Text) i18n.Text {
-	return i18n.Textf("«%s» phải ở sau thời điểm này", "«%s» must lie ahead", what)
+	return i18n.Textf("«%s» phải ở sau thời điểm này", "«%s» must be in the future", what)
 }
 
 func textBadAmount(clock i18n.Text, x *procedure.Extension) i18n.Text {
@@ -158,7 +158,7 @@ func textBadAmount(clock i18n.Text, x *procedure.Extension) i18n.Text {
 }
 
 func textClockInactive(clock i18n.Text) i18n.Text {
-	return i18n.Textf("thời hạn «%s» không đang tính", "clock «%s» is not on", clock)
+	return i18n.Textf("thời hạn «%s» không đang tính", "clock «%s» is not active", clock)
 }
 
 func textGuardFalse(mv *procedure.Move) i18n.Text {
@@ -187,15 +187,15 @@ func textNameOne(role i18n.Text) i18n.Text {
 
 func textBadForward(unit i18n.Text) i18n.Text {
 	if unit.IsZero() {
-		return text("nêu đơn vị nhận", "name the unit that gets the case")
+		return text("nêu đơn vị nhận", "name the unit to forward the case to")
 	}
 	return i18n.Textf("không chuyển được cho «%s»; nêu một đơn vị khác trong số được phép",
-		"cannot forward to «%s»; name another unit among those allowed", unit)
+		"cannot forward to «%s»; choose another of the allowed units", unit)
 }
 
 func textClaimed(officer string) reasonFunc {
 	return func(nameOf func(string) string) i18n.Text {
-		return i18n.Textf("hồ sơ đã có %s nhận", "the case is claimed by %s", nameOf(officer))
+		return i18n.Textf("hồ sơ đã có %s nhận", "the case is already claimed by %s", nameOf(officer))
 	}
 }
 
@@ -210,7 +210,7 @@ func textBadAssignee(unit, role i18n.Text, present []string) reasonFunc {
 func textNotServing(officer string) reasonFunc {
 	return func(nameOf func(string) string) i18n.Text {
 		return i18n.Textf("%s không có, hoặc không còn, vai trò nào ở địa phương này",
-			"%s has no role in this district, or no longer", nameOf(officer))
+			"%s does not have, or no longer has, a role in this district", nameOf(officer))
 	}
 }
 
@@ -224,12 +224,12 @@ func textAway(officer string, back time.Time, present []string) reasonFunc {
 
 func textPresent(present []string, nameOf func(string) string) i18n.Text {
 	if len(present) == 0 {
-		return text("hiện không có ai", "nobody is there now")
+		return text("hiện không có ai", "nobody is available now")
 	}
 	var names []string
 	for _, officer := range present {
 		names = append(names, nameOf(officer))
 	}
 	list := strings.Join(names, ", ")
-	return i18n.Textf("đang có mặt: %s", "there now: %s", list)
+	return i18n.Textf("đang có mặt: %s", "available now: %s", list)
 }

@@ -93,13 +93,13 @@ func (c *Case) applyTimerChanges(e *Entry) string {
 		t := c.Timer(change.Timer)
 		if t == nil {
 			if change.Kind != TimerStart {
-				return "turns a timer that never started"
+				return "changes a timer that never started"
 			}
 			c.Clocks = upsert(c.Clocks, change.Timer, Timer{Name: change.Timer}, func(t *Timer) string { return t.Name })
 			t = c.Clock(change.Timer)
 		}
 		if change.Kind != TimerStart && !t.Active {
-			return "turns a timer that is not on"
+			return "changes a timer that is not active"
 		}
 		if t.Expired && change.Kind != TimerStart && !change.DueAhead {
 			c.fold.moveUsedDue(t, change.Due)

@@ -87,7 +87,7 @@ func (r *runner) runCommand(ctx context.Context, l line) error {
 		}
 		if !found {
 			if l.verb != "open" || o.Procedure != "" {
-				return fmt.Errorf("%q says nothing", arg)
+				return fmt.Errorf("unexpected argument %q", arg)
 			}
 			o.Procedure = arg
 			continue
@@ -239,7 +239,7 @@ func (r *runner) charge(ctx context.Context, c *namedCase) error {
 	}
 	whole := ledger.Total(r.calendar, now)
 	if sum != whole {
-		return fmt.Errorf("shares add up to %v, not to %v", sum, whole)
+		return fmt.Errorf("the shares add up to %v, not %v", sum, whole)
 	}
 	fmt.Fprintf(&r.out, "  %s; whole %s\n", strings.Join(parts, ", "), formatMinutes(whole))
 	return nil

@@ -58,7 +58,7 @@ func (r *runner) runQuery(ctx context.Context, l line) error {
 	case "charge":
 		return r.charge(ctx, c)
 	}
-	return fmt.Errorf("no line begins with %q", l.verb)
+	return fmt.Errorf("unknown verb %q", l.verb)
 }
 
 // show prints who holds a case, what they owe and by when.

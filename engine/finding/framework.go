@@ -140,29 +140,29 @@ func (c *checker) buildIndicator(x *indicator.Indicator) any {
 	path := "indicators." + x.ID
 	if !idPattern.MatchString(x.ID) {
 		c.fault(path, "mã chỉ số gồm chữ thường không dấu và số, nối bằng «-»",
-			"the id of an indicator is lower-case letters and digits, joined by hyphens")
+			"an indicator id must be lower-case letters and digits, joined by hyphens")
 	}
 	for _, id := range x.Measures {
 		switch i := slices.IndexFunc(c.data.Manifestations, func(m indicator.Manifestation) bool { return m.ID == id }); {
 		case i < 0:
 			c.fault(path+".measures", "không có biểu hiện «"+id+"»; ghi nó trong manifestations",
-				"there is no manifestation «"+id+"»; name it under manifestations")
+				"there is no manifestation «"+id+"»; declare it under manifestations")
 		case c.data.Manifestations[i].Measured == indicator.Never:
 			c.fault(path+".measures", "«"+id+"» được ghi là không đo được; sửa measured của nó, hoặc bỏ ở đây",
-				"«"+id+"» is said to be never measurable; change its measured, or remove it here")
+				"«"+id+"» is declared as never measurable; change its measured key, or remove it here")
 		}
 	}
 	if x.Reading != "" {
 		return c.buildReading(x, path)
 	}
 	if x.Detector == "" {
-		c.fault(path, "ghi detector (tìm bằng gì) hoặc reading (đếm gì)", "write a detector, which looks for it, or a reading, which counts it")
+		c.fault(path, "ghi detector (tìm bằng gì) hoặc reading (đếm gì)", "specify a detector (what to look for) or a reading (what to count)")
 		return nil
 	}
 	switch x.Severity {
 	case indicator.Serious, indicator.Warning, indicator.Note, indicator.Praise:
 	default:
-		c.fault(path+".severity", "mức độ là serious, warning, note hoặc praise", "a severity is serious, warning, note or praise")
+		c.fault(path+".severity", "mức độ là serious, warning, note hoặc praise", "severity must be serious, warning, note or praise")
 	}
 	c.checkMessage(path+".says", x.Message)
 	return c.build(detectorKinds, x.Detector, path+".detector", path+".with", x.Parameters,
@@ -172,13 +172,13 @@ func (c *checker) buildIndicator(x *indicator.Indicator) any {
 // buildReading checks an indicator that counts and builds its reading.
 func (c *checker) buildReading(x *indicator.Indicator, path string) any {
 	if x.Detector != "" {
-		c.fault(path+".reading", "ghi detector hoặc reading, không cả hai", "write detector or reading, not both")
+		c.fault(path+".reading", "ghi detector hoặc reading, không cả hai", "specify a detector or a reading, not both")
 	}
 	if x.Severity != "" {
 		c.fault(path+".severity", "số đo không có mức độ; bỏ dòng này", "a reading has no severity; remove it")
 	}
 	if placeholderPattern.MatchString(x.Message.String()) {
-		c.fault(path+".says", "lời của số đo không có chỗ điền «{…}»", "the sentence of a reading has no places «{…}»")
+		c.fault(path+".says", "lời của số đo không có chỗ điền «{…}»", "the message of a reading cannot have placeholders «{…}»")
 	} else {
 		c.checkMessage(path+".says", x.Message)
 	}
@@ -218,13 +218,13 @@ func (c *checker) checkManifestations() {
 // checkMessage checks that an indicator has a message and that its placeholders exist.
 func (c *checker) checkMessage(path string, t i18n.Text) {
 	if t.IsZero() {
-		c.fault(path, "thiếu câu giải thích", "the sentence that explains a finding is missing")
+		c.fault(path, "thiếu câu giải thích", "the message that explains a finding is missing")
 	}
 	for _, text := range []string{t.VI, t.EN} {
 		for _, p := range placeholderPattern.FindAllString(text, -1) {
 			if !slices.Contains(placeholders, strings.Trim(p, "{}")) {
 				list := strings.Join(placeholders, ", ")
-				c.fault(path, "không có chỗ điền «"+p+"»; có: "+list, "there is no place «"+p+"»; there are: "+list)
+				c.fault(path, "không có chỗ điền «"+p+"»; có: "+list, "there is no placeholder «"+p+"»; available: "+list)
 			}
 		}
 	}

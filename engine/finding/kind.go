@@ -146,7 +146,7 @@ func (p *params) count(name string) int {
 
 // percent reads a share such as "80%".
 func (p *params) percent(name string) int {
-	return p.number(name, 0, 100, "tỷ lệ như «80%»", "a share such as «80%»")
+	return p.number(name, 0, 100, "tỷ lệ như «80%»", "a percentage such as «80%»")
 }
 
 func (p *params) number(name string, least, most int, vi, en string) int {
@@ -172,7 +172,7 @@ func (p *params) counts(name string) (list []int) {
 	for word := range strings.SplitSeq(s, ",") {
 		n, err := strconv.Atoi(strings.TrimSpace(word))
 		if ok && (err != nil || n < 1 || len(list) > 0 && n <= list[len(list)-1]) {
-			p.fault(p.path+"."+name, "cần các số nguyên tăng dần, như «5, 10, 20»", "must be whole numbers that ascend, such as «5, 10, 20»")
+			p.fault(p.path+"."+name, "cần các số nguyên tăng dần, như «5, 10, 20»", "must be whole numbers in ascending order, such as «5, 10, 20»")
 			return nil
 		}
 		list = append(list, n)
@@ -238,7 +238,7 @@ func (p *params) checkUnknown() {
 	for _, g := range p.given {
 		if !slices.Contains(p.known, g.Name) {
 			p.fault(p.path+"."+g.Name, "không có tham số này; có: "+strings.Join(p.known, ", "),
-				"there is no such parameter; there are: "+strings.Join(p.known, ", "))
+				"there is no such parameter; available: "+strings.Join(p.known, ", "))
 		}
 	}
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // ErrNotCanonical is wrapped by every error that a Reader detects.
-var ErrNotCanonical = errors.New("not canonical bytes")
+var ErrNotCanonical = errors.New("bytes are not canonical")
 
 // Reader reads one frame field by field, in ascending order of tag. Its first error is
 // sticky: afterwards every method returns a default, so a caller can read all fields and
@@ -39,7 +39,7 @@ func NewReader(b []byte) *Reader {
 func (r *Reader) Reset(b []byte) {
 	*r = Reader{b: b}
 	if len(b) == 0 || b[0] != Version {
-		r.fail("a frame begins with version %d", Version)
+		r.fail("a frame must begin with version %d", Version)
 		return
 	}
 	r.at = 1
@@ -54,7 +54,7 @@ func (r *Reader) Uint(tag uint64) uint64 {
 	}
 	v, n := uvarint(p)
 	if n != len(p) || v == 0 {
-		r.fail("field %d is no minimal number", tag)
+		r.fail("field %d is not a minimally encoded number", tag)
 		return 0
 	}
 	return v
@@ -71,7 +71,7 @@ func (r *Reader) Bool(tag uint64) bool {
 	case 1:
 		return true
 	}
-	r.fail("field %d is no truth value", tag)
+	r.fail("field %d is not a boolean", tag)
 	return false
 }
 
@@ -83,7 +83,7 @@ func (r *Reader) Text(tag uint64) string {
 		return ""
 	}
 	if len(p) == 0 {
-		r.fail("field %d is written though empty", tag)
+		r.fail("field %d is empty and must be omitted", tag)
 	}
 	return r.text(tag, start, p)
 }
@@ -106,7 +106,7 @@ func (r *Reader) Hash(tag uint64) (h [32]byte) {
 		return h
 	}
 	if len(p) != len(h) || [32]byte(p) == h {
-		r.fail("field %d is no hash", tag)
+		r.fail("field %d is not a hash", tag)
 		return h
 	}
 	return [32]byte(p)
@@ -120,12 +120,12 @@ func (r *Reader) Instant(tag uint64) time.Time {
 	}
 	v, n := uvarint(p)
 	if n == 0 || n != len(p) {
-		r.fail("field %d is no minimal instant", tag)
+		r.fail("field %d is not a minimally encoded instant", tag)
 		return time.Time{}
 	}
 	t := time.UnixMicro(unzigzag(v)).UTC()
 	if t.IsZero() || t.UnixMicro() != unzigzag(v) {
-		r.fail("field %d is no instant", tag)
+		r.fail("field %d is not a valid instant", tag)
 		return time.Time{}
 	}
 	return t
@@ -189,14 +189,14 @@ func (r *Reader) advance() {
 	}
 	tag, n := uvarint(r.b[r.at:])
 	if n == 0 || tag == 0 || tag < r.last {
-		r.fail("byte %d is no tag in order", r.at)
+		r.fail("byte %d: the tag is invalid or out of order", r.at)
 		return
 	}
 	at := r.at + n
 	size, n := uvarint(r.b[at:])
 	at += n
 	if n == 0 || size > uint64(len(r.b)-at) {
-		r.fail("byte %d: the field is longer than the bytes", r.at)
+		r.fail("byte %d: the field runs past the end of the data", r.at)
 		return
 	}
 	r.tag, r.last = tag, tag
@@ -206,7 +206,7 @@ func (r *Reader) advance() {
 
 func (r *Reader) text(tag uint64, start int, p []byte) string {
 	if !utf8.Valid(p) {
-		r.fail("field %d is no text", tag)
+		r.fail("field %d is not valid UTF-8", tag)
 		return ""
 	}
 	return r.asString()[start : start+len(p)]

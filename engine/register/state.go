@@ -124,7 +124,7 @@ func (s *State) checkRecord(r *Record, encoded []byte) i18n.Text {
 	case r.Prev != s.Head:
 		return journal.Differs("prev", r.Prev, s.Head)
 	case r.At.Before(s.At):
-		return i18n.Textf("thời điểm %s sớm hơn mục trước, %s", "its instant %s lies before that of the record before it, %s", r.At, s.At)
+		return i18n.Textf("thời điểm %s sớm hơn mục trước, %s", "its time %s is earlier than that of the previous record, %s", r.At, s.At)
 	}
 	return i18n.Text{}
 }
@@ -263,11 +263,11 @@ func (s *State) FrameworkVersion(version string) *finding.Framework {
 
 // ErrBackdated means that a change was dated before the last record. A change takes
 // effect no earlier than it is recorded.
-var ErrBackdated = errors.New("before the last record of the register")
+var ErrBackdated = errors.New("dated before the last record of the register")
 
 // ErrInvalidFile means that a file belongs to another district or fails
 // organisation.File.Check.
-var ErrInvalidFile = errors.New("not a file of this district")
+var ErrInvalidFile = errors.New("not a valid file for this district")
 
 // RecordsForFile returns the records that bring the register in line with a district
 // file, or none if nothing changed. cal is the file's base calendar with its overlay

@@ -205,7 +205,7 @@ func (a *audit) run() error {
 		return err
 	}
 	if a.verdict.Entries == 0 {
-		return a.discrepancy("", 0, i18n.Text{VI: "không có hồ sơ nào nên chưa kiểm tra được gì", EN: "there is no case in it, so nothing was audited"})
+		return a.discrepancy("", 0, i18n.Text{VI: "không có hồ sơ nào nên chưa kiểm tra được gì", EN: "there are no cases, so nothing was audited"})
 	}
 	return nil
 }
@@ -220,7 +220,7 @@ func (a *audit) auditClock() error {
 		return err
 	}
 	return a.discrepancy("", 0, i18n.Textf("đồng hồ ảo chỉ %s, trước thời điểm cuối cùng đã ghi %s",
-		"the virtual clock stands at %s, before the latest instant %s", now, a.latest))
+		"the virtual clock shows %s, which is before the latest recorded time, %s", now, a.latest))
 }
 
 // discrepancy returns a discrepancy in the current district.

@@ -116,7 +116,7 @@ func (ca *caseAudit) auditEntry(rec store.Record) error {
 		}
 	}
 	if !bytes.Equal(ca.redecided[0].Bytes, rec.Bytes) {
-		return ca.discrepancy(want, i18n.Textf("quyết định lại thì khác: «%s» lúc %s, không phải «%s» lúc %s", "decided again it is another: «%s» at %s, not «%s» at %s",
+		return ca.discrepancy(want, i18n.Textf("quyết định lại thì khác: «%s» lúc %s, không phải «%s» lúc %s", "replaying the decision gives a different entry: «%s» at %s, not «%s» at %s",
 			ca.redecided[0].kind, ca.redecided[0].at, e.Kind, e.At))
 	}
 	ca.redecided = ca.redecided[1:]
@@ -172,7 +172,7 @@ func (ca *caseAudit) auditEditions(e *casefile.Entry) error {
 	}
 	if e.Rules != casefile.RulesEdition {
 		return ca.discrepancy(e.Seq, i18n.Textf("theo bộ quy tắc %d, bản motcua này không biết",
-			"decided under rules edition %d, which this program does not know", e.Rules))
+			"it was decided under rules edition %d, which this version of motcua does not know", e.Rules))
 	}
 	if e.Kind != casefile.Opened && e.Kind != casefile.Recomputed {
 		if e.Calendar != ca.c.Calendar {
@@ -192,7 +192,7 @@ func (ca *caseAudit) auditEditions(e *casefile.Entry) error {
 
 // redecideFailed is the message for an entry that cannot be decided again.
 func redecideFailed(err error) i18n.Text {
-	return i18n.Textf("quyết định lại không được: %v", "decided again it fails: %v", err)
+	return i18n.Textf("quyết định lại không được: %v", "replaying the decision fails: %v", err)
 }
 
 // redecide decides the entry's command again, or sweeps the case if no command made the entry.
@@ -205,7 +205,7 @@ func (ca *caseAudit) redecide(e *casefile.Entry, head [32]byte) error {
 		return ca.discrepancy(e.Seq, redecideFailed(err))
 	}
 	if len(ca.buf.Entries) == 0 {
-		return ca.discrepancy(e.Seq, i18n.Text{VI: "quyết định lại thì không có gì xảy ra", EN: "decided again nothing happens"})
+		return ca.discrepancy(e.Seq, i18n.Text{VI: "quyết định lại thì không có gì xảy ra", EN: "replaying the decision gives no entry"})
 	}
 	for i := range ca.buf.Entries {
 		rec, err := record.EncodeEntry(head, &ca.buf.Entries[i])
@@ -232,7 +232,7 @@ func (ca *caseAudit) auditPredecessor(o *casefile.Opening) error {
 	}
 	want := past.Predecessor(o.Procedure)
 	if want.Inferred = o.Predecessor.Inferred; want != o.Predecessor {
-		return ca.discrepancy(1, i18n.Text{VI: "hồ sơ trước không ở trạng thái mà mục này nêu", EN: "the case it follows did not stand as it says"})
+		return ca.discrepancy(1, i18n.Text{VI: "hồ sơ trước không ở trạng thái mà mục này nêu", EN: "the previous case was not in the state that this entry records"})
 	}
 	return nil
 }
@@ -282,7 +282,7 @@ func (ca *caseAudit) auditNumber() error {
 		return ca.attribute(err, ca.id, 1)
 	}
 	if !found {
-		return ca.discrepancy(1, i18n.Textf("mã %s không dẫn đến hồ sơ này", "the number %s does not lead to it", n))
+		return ca.discrepancy(1, i18n.Textf("mã %s không dẫn đến hồ sơ này", "the number %s does not refer to this case", n))
 	}
 	ca.numbers[ca.id] = n
 	return nil
@@ -336,7 +336,7 @@ func (ca *caseAudit) auditSummary() error {
 		{"unit", got.Unit, want.Unit}, {"officer", got.Officer, want.Officer},
 	} {
 		if column.got != column.want {
-			return ca.discrepancy(want.Seq, i18n.Textf("trong danh sách, %v", "in lists %v", journal.Differs(column.name, column.got, column.want)))
+			return ca.discrepancy(want.Seq, i18n.Textf("trong danh sách, %v", "in case lists, %v", journal.Differs(column.name, column.got, column.want)))
 		}
 	}
 	return nil

@@ -142,10 +142,10 @@ func (a *audit) auditLog() error {
 		case a.entryCounts[id] == 0:
 			first = a.discrepancy(id, rec.Seq, i18n.Text{VI: "thiếu dòng của hồ sơ", EN: "its case row is missing"})
 		case rec.Seq != lastSeq[id]+1:
-			first = a.discrepancy(id, lastSeq[id]+1, i18n.Text{VI: "không đúng chỗ trong nhật ký của địa phương", EN: "it is not in its place in the log"})
+			first = a.discrepancy(id, lastSeq[id]+1, i18n.Text{VI: "không đúng chỗ trong nhật ký của địa phương", EN: "it is at the wrong position in the district's log"})
 		case rec.Position != want:
 			first = a.discrepancy(id, rec.Seq, i18n.Textf("số mục bị mất ngay trước mục này trong nhật ký của địa phương: %d",
-				"entries that are missing right before it in the district's log: %d", rec.Position-want))
+				"entries missing immediately before it in the district's log: %d", rec.Position-want))
 		}
 		if rec.Seq == 1 && first == nil {
 			first = a.auditCount(id)
@@ -161,7 +161,7 @@ func (a *audit) auditLog() error {
 		return a.orphan
 	case want-1 != a.district.Log:
 		return a.discrepancy("", 0, i18n.Textf("số mục bị mất ở cuối nhật ký của địa phương: %d",
-			"entries that are missing at the end of the district's log: %d", a.district.Log-want+1))
+			"entries missing at the end of the district's log: %d", a.district.Log-want+1))
 	}
 	return nil
 }

@@ -29,7 +29,7 @@ func (ca *caseAudit) auditPrivate() error {
 		erased := len(p.Salt) == 0 || len(p.Value) == 0
 		if !ok || !erased && (record.Commitment(p.Salt, p.Value) != commitment || len(p.Salt) != len(record.Salt(nil))) {
 			return ca.discrepancy(p.Seq, i18n.Textf("dữ liệu %q kèm mục này không phải dữ liệu đã ghi",
-				"the entry does not commit to the value %q beside it", p.Name))
+				"the private value %q does not match what the entry recorded", p.Name))
 		}
 		if erased {
 			continue
@@ -56,7 +56,7 @@ func (ca *caseAudit) auditPrivate() error {
 			if commitment := ca.commitments[seq][name]; !present[commitment] && !ofParent {
 				ca.missing = append(ca.missing, missingValue{commitment, ca.discrepancy(seq,
 					i18n.Textf("thiếu dữ liệu %q kèm mục này mà không có mục nào ghi là đã xóa",
-						"the value %q beside it is missing, and no entry says that it was erased", name))})
+						"the private value %q is missing, and no entry records its erasure", name))})
 			}
 		}
 	}
@@ -79,7 +79,7 @@ func (ca *caseAudit) auditPaper(p store.PrivateValue, to casefile.Commitment) er
 		}
 	case !bytes.Equal(digest, p.Value):
 		return ca.discrepancy(p.Seq, i18n.Textf("tệp của giấy tờ %q không phải tệp đã nộp",
-			"the file of the document %q is not what was handed in", p.Name))
+			"the file of the document %q is not the one that was submitted", p.Name))
 	default:
 		ca.verdict.Papers++
 	}
@@ -124,7 +124,7 @@ func (ca *caseAudit) auditHandle(handle store.PrivateValue, values []store.Priva
 // wrongSearchValue reports a value that would make a search find the wrong case.
 func (ca *caseAudit) wrongSearchValue(p store.PrivateValue) error {
 	return ca.discrepancy(p.Seq, i18n.Textf("mục tìm kiếm %q không khớp dữ liệu của hồ sơ",
-		"the case is found by %q, which does not come from its values", p.Name))
+		"the search key %q does not match the case's data", p.Name))
 }
 
 // missingValue is a private value that an entry commits to but that is not stored.

@@ -61,7 +61,7 @@ type Checker struct {
 func NewChecker(m *procedure.Machine, cal *calendar.Calendar, needs []string) (*Checker, error) {
 	for _, n := range needs {
 		if n != procedure.NeedReason && n != procedure.NeedLacks && m.Field(n) == nil && m.Document(n) == nil {
-			return nil, fmt.Errorf("replay: %s needs no %q", m.Name, n)
+			return nil, fmt.Errorf("replay: procedure %s has no field or document %q", m.Name, n)
 		}
 	}
 	org, err := standInOrganisation(m)

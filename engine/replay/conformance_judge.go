@@ -40,7 +40,7 @@ func (k *Checker) judge() (kind DeviationKind, reason i18n.Text, err error) {
 
 // leadsTo is the reason given when the engine would have gone to another state.
 func leadsTo(state string) i18n.Text {
-	return i18n.Text{VI: "theo thủ tục thì đến «" + state + "»", EN: "by the procedure it leads to «" + state + "»"}
+	return i18n.Text{VI: "theo thủ tục thì đến «" + state + "»", EN: "according to the procedure, it leads to «" + state + "»"}
 }
 
 // notOpened is the reason given when the first event of a case is not an opening.

@@ -19,10 +19,10 @@ func (c *Change) Check() error {
 		return invalid("a change needs a district, a case, an entry, and an expected sequence, register position and fence of at least 0")
 	}
 	if r.Seq != c.Expect+int64(len(c.Entries)) {
-		return invalid("row at sequence %d after %d and %d entries", r.Seq, c.Expect, len(c.Entries))
+		return invalid("the row's sequence %d does not equal the expected sequence %d plus %d entries", r.Seq, c.Expect, len(c.Entries))
 	}
 	if c.Since.IsZero() != (c.Expect == 0) || r.At.IsZero() || r.At.Before(c.Since) {
-		return invalid("a change of a case at sequence %d, from %v to %v", c.Expect, c.Since, r.At)
+		return invalid("a change at sequence %d has an invalid time range, %v to %v", c.Expect, c.Since, r.At)
 	}
 	if err := checkText(r.District, r.Outcome, r.Unit, r.Officer); err != nil {
 		return err
@@ -39,7 +39,7 @@ func (c *Change) Check() error {
 	for i := range c.Entries {
 		e := &c.Entries[i]
 		if e.Seq != c.Expect+int64(i)+1 || len(e.Bytes) == 0 {
-			return invalid("entry %d bears sequence %d after %d, or no bytes", i, e.Seq, c.Expect)
+			return invalid("entry %d is empty, or its sequence %d is out of order after %d", i, e.Seq, c.Expect)
 		}
 		if e.Command != uuid.Nil {
 			commands++
@@ -60,7 +60,7 @@ func (c *Change) checkPrivate() error {
 	for _, p := range c.Private {
 		k := key{p.Seq, p.Name}
 		if p.Seq <= c.Expect || p.Seq > c.Row.Seq || p.Name == "" || seen[k] {
-			return invalid("private value %q under entry %d: no such entry, no name, or twice", p.Name, p.Seq)
+			return invalid("private value %q of entry %d has no such entry, has no name, or appears twice", p.Name, p.Seq)
 		}
 		if err := checkText(p.Name); err != nil {
 			return err
@@ -112,14 +112,14 @@ func CheckDefinitions(ds []Definition) error {
 // CheckNotes returns an ErrInvalid if the arguments of [Notes.PutNotes] are malformed.
 func CheckNotes(district string, notes []Note) error {
 	if district == "" {
-		return invalid("notes of no district")
+		return invalid("notes need a district")
 	}
 	type key struct{ kind, name string }
 	seen := make(map[key]bool, len(notes))
 	for _, n := range notes {
 		k := key{n.Kind, n.Name}
 		if n.District != "" && n.District != district || n.Kind == "" || seen[k] {
-			return invalid("note %q of kind %q beside %q: another district's, of no kind, or twice", n.Name, n.Kind, district)
+			return invalid("note %q of kind %q for district %q belongs to another district, has no kind, or appears twice", n.Name, n.Kind, district)
 		}
 		if err := checkText(district, n.Kind, n.Name); err != nil {
 			return err
@@ -132,7 +132,7 @@ func CheckNotes(district string, notes []Note) error {
 // CheckSecret returns an ErrInvalid unless secret has 32 bytes.
 func CheckSecret(secret []byte) error {
 	if len(secret) != 32 {
-		return invalid("a secret of %d bytes instead of 32", len(secret))
+		return invalid("the secret has %d bytes, not 32", len(secret))
 	}
 	return nil
 }
@@ -140,7 +140,7 @@ func CheckSecret(secret []byte) error {
 // CheckPaperName returns an ErrInvalid unless name is 64 lower-case hex digits.
 func CheckPaperName(name string) error {
 	if !isDigest(name) {
-		return invalid("no name of a paper")
+		return invalid("a paper's name must be 64 lower-case hex digits")
 	}
 	return nil
 }
@@ -156,7 +156,7 @@ func CheckLimit(limit int) error {
 // CheckLease returns an ErrInvalid if the arguments of [Leases.Lease] are malformed.
 func CheckLease(owner uuid.UUID, life time.Duration) error {
 	if owner == uuid.Nil || life < 0 {
-		return invalid("a lease needs an owner and a life of at least 0")
+		return invalid("a lease needs an owner and a lifetime of at least 0")
 	}
 	return nil
 }
@@ -164,7 +164,7 @@ func CheckLease(owner uuid.UUID, life time.Duration) error {
 // CheckCursor returns an ErrInvalid if the arguments of [Cursors.SetCursor] are malformed.
 func CheckCursor(district, reader string, from, to int64) error {
 	if district == "" || reader == "" || from < 0 || to <= from {
-		return invalid("a cursor needs a district and a reader, and moves forward only")
+		return invalid("a cursor needs a district and a reader, and can only move forward")
 	}
 	return checkText(district, reader)
 }
@@ -179,10 +179,10 @@ func CheckSummaries(district, reader string, from, to int64, rows []Summary) err
 	for i := range rows {
 		r := &rows[i]
 		if r.Case == uuid.Nil || r.Opened.IsZero() || r.Changed.IsZero() || i > 0 && bytes.Compare(rows[i-1].Case[:], r.Case[:]) >= 0 {
-			return invalid("summaries of no case, without its instants, or not in the order of cases, each once")
+			return invalid("summaries need a case and its instants, and must be sorted by case without duplicates")
 		}
 		if r.Outcome != "" && (r.Unit != "" || r.Officer != "" || !r.Due.IsZero() || !r.Late.IsZero()) {
-			return invalid("a case has ended, and somebody still has it or owes work by a date")
+			return invalid("the summary of an ended case still has a holder or a due date")
 		}
 		if err := checkText(r.Procedure, r.State, r.Outcome, r.Unit, r.Officer, r.Month, r.Found); err != nil {
 			return err
@@ -197,7 +197,7 @@ func CheckSummaries(district, reader string, from, to int64, rows []Summary) err
 func checkText(texts ...string) error {
 	for _, s := range texts {
 		if !utf8.ValidString(s) || strings.IndexByte(s, 0) >= 0 {
-			return invalid("text %q is not UTF-8 without NUL", s)
+			return invalid("text %q is not valid UTF-8 or contains NUL", s)
 		}
 	}
 	return nil
@@ -210,7 +210,7 @@ func checkInstant(instants ...time.Time) error {
 			continue
 		}
 		if y := t.Year(); t.Location() != time.UTC || !t.Equal(t.Truncate(time.Microsecond)) || y < 1 || y > 9999 {
-			return invalid("instant %v is not UTC, cut to microseconds, in the years 1 to 9999", t)
+			return invalid("instant %v must be in UTC, truncated to microseconds, and in the years 1 to 9999", t)
 		}
 	}
 	return nil

@@ -29,7 +29,7 @@ var (
 	// ErrNotVirtual means that the database has no virtual clock.
 	ErrNotVirtual = errors.New("no virtual clock")
 	// ErrReadOnly means that a write was sent to a read-only store.
-	ErrReadOnly = errors.New("opened for reading only")
+	ErrReadOnly = errors.New("opened read-only")
 	// ErrUnavailable means that the store or its machine failed, or that the context ended. The
 	// outcome of a write is unknown.
 	ErrUnavailable = errors.New("store unavailable")
@@ -40,12 +40,12 @@ var (
 	// ErrForeign means that the database belongs to another program.
 	ErrForeign = errors.New("not a database of this program")
 	// ErrEdition is the ErrForeign for a pre-release motcua database that cannot be migrated.
-	ErrEdition = fmt.Errorf("%w: made by another edition, make it anew", ErrForeign)
+	ErrEdition = fmt.Errorf("%w: created by an incompatible edition; create a new one", ErrForeign)
 	// ErrNewer means that a newer motcua has migrated the database.
-	ErrNewer = errors.New("a database of a newer motcua")
+	ErrNewer = errors.New("the database is from a newer motcua")
 	// ErrOlder means that the database needs a migration, which this role or a read-only store
 	// cannot apply.
-	ErrOlder = errors.New("a database of an older motcua")
+	ErrOlder = errors.New("the database is from an older motcua")
 )
 
 // IsStoreError reports whether err wraps one of the errors of this package.
@@ -64,7 +64,7 @@ type PastError struct {
 }
 
 func (e *PastError) Error() string {
-	return fmt.Sprintf("register of %q: a record cannot bear an instant before %s", e.District, e.NotBefore.Format(time.RFC3339Nano))
+	return fmt.Sprintf("register of %q: a record cannot be dated before %s", e.District, e.NotBefore.Format(time.RFC3339Nano))
 }
 
 // Is makes a PastError an ErrPast.

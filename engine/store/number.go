@@ -71,7 +71,7 @@ func ParseNumber(text string) (n Number, ok bool) {
 // check returns an ErrInvalid if an opening cannot ask for this number.
 func (n Number) check() error {
 	if n.Count < 0 || n.Series == "" && n.Count > 0 || n.Series != "" && n.isCounted() != (n.Count == 0) {
-		return invalid("number %d of series %q", n.Count, n.Series)
+		return invalid("invalid number %d in series %q", n.Count, n.Series)
 	}
 	return checkText(n.Series)
 }

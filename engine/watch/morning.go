@@ -144,7 +144,7 @@ func (m *Morning) findSigns(d []Snapshot) (all []Sign) {
 }
 
 // ErrNoList means that no list exists up to the requested instant.
-var ErrNoList = errors.New("no list until then")
+var ErrNoList = errors.New("no list on or before that time")
 
 // ListTime returns when a day's list is assumed to have been made: at 08:00.
 func ListTime(cal *calendar.Calendar, day calendar.Date) time.Time {

@@ -79,10 +79,10 @@ func (Flow) Values(s *Sum) []Value {
 		count("carried", text("kỳ trước chuyển sang", "carried over"), t.Carried),
 		count("new", text("mới nhận", "new"), t.New),
 		count("early", text("giải quyết trước hạn", "settled early"), x.Early),
-		count("in_time", text("giải quyết đúng hạn", "settled in time"), x.InTime),
+		count("in_time", text("giải quyết đúng hạn", "settled on time"), x.InTime),
 		count("late", text("giải quyết quá hạn", "settled late"), x.Late),
-		count("unlimited", text("trả lời ngay khi tiếp nhận, không tính hạn", "answered at the desk, without a limit"), x.Unlimited),
-		count("stopped", text("rút, dừng hoặc chuyển đi", "withdrawn, stopped or passed on"), x.Stopped),
+		count("unlimited", text("trả lời ngay khi tiếp nhận, không tính hạn", "answered at the desk, no time limit"), x.Unlimited),
+		count("stopped", text("rút, dừng hoặc chuyển đi", "withdrawn, stopped or transferred"), x.Stopped),
 		count("within", text("đang giải quyết, trong hạn", "open, within the limit"), x.Within),
 		count("overdue", text("đang giải quyết, quá hạn", "open and overdue"), x.Overdue),
 	}
@@ -99,10 +99,10 @@ func (r Tasks) Values(s *Sum) []Value {
 		x = s.Procedures[i].Filed.Due
 	}
 	return []Value{
-		count("done_in_time", text("hoàn thành đúng hạn", "done in time"), x.Early+x.InTime+x.Unlimited),
+		count("done_in_time", text("hoàn thành đúng hạn", "done on time"), x.Early+x.InTime+x.Unlimited),
 		count("done_late", text("hoàn thành quá hạn", "done late"), x.Late),
-		count("running_in_time", text("đang làm, trong hạn", "running, in time"), x.Within),
-		count("running_overdue", text("đang làm, quá hạn", "running, overdue"), x.Overdue),
+		count("running_in_time", text("đang làm, trong hạn", "in progress, within the limit"), x.Within),
+		count("running_overdue", text("đang làm, quá hạn", "in progress, overdue"), x.Overdue),
 	}
 }
 
@@ -165,9 +165,9 @@ var denominatorLabels = [...]i18n.Text{
 func (r OnTime) Values(s *Sum) []Value {
 	t := &s.Filed
 	return []Value{
-		r.rate("first", text("theo hạn hẹn lần đầu", "by the first due"), t, &t.First),
-		r.rate("due", text("theo hạn đang có hiệu lực", "by the due in force"), t, &t.Due),
-		r.rate("promised", text("theo ngày hẹn lại", "by the date promised last"), t, &t.Promised),
+		r.rate("first", text("theo hạn hẹn lần đầu", "by the original due date"), t, &t.First),
+		r.rate("due", text("theo hạn đang có hiệu lực", "by the current due date"), t, &t.Due),
+		r.rate("promised", text("theo ngày hẹn lại", "by the last promised date"), t, &t.Promised),
 	}
 }
 
@@ -191,12 +191,12 @@ type Progress struct{ Points int }
 // Values implements Reading.
 func (r Progress) Values(s *Sum) []Value {
 	v := Value{
-		Name: "timely", Title: text("hồ sơ xong đúng hạn, hoặc còn trong hạn", "cases that ended in time, or are still in time"),
+		Name: "timely", Title: text("hồ sơ xong đúng hạn, hoặc còn trong hạn", "cases that ended on time or are still within the limit"),
 		Unit: Percent, Part: int64(s.Filed.Timely), Whole: int64(s.Filed.Received()), Among: denominatorLabels[Received],
 	}
 	points := v
 	points.Name, points.Unit, points.Part = "progress", Points, v.Part*int64(r.Points)
-	points.Title = text(fmt.Sprintf("điểm ước tính, tối đa %d", r.Points), fmt.Sprintf("points, an estimate, of %d", r.Points))
+	points.Title = text(fmt.Sprintf("điểm ước tính, tối đa %d", r.Points), fmt.Sprintf("estimated points, out of %d", r.Points))
 	return []Value{points, v}
 }
 
@@ -210,7 +210,7 @@ func (HandlingTime) Values(s *Sum) []Value {
 		n += r
 	}
 	return []Value{{
-		Name: "mean", Title: text("giờ làm việc từ khi nhận đến khi có kết quả, bình quân", "working hours from receipt to result, mean"),
+		Name: "mean", Title: text("giờ làm việc từ khi nhận đến khi có kết quả, bình quân", "mean working hours from receipt to result"),
 		Unit: Hours, Part: int64(s.Filed.Worked / time.Minute), Whole: 60 * int64(n), Among: text("hồ sơ có kết quả", "cases with a result"),
 	}}
 }
@@ -229,21 +229,21 @@ func (OneStop) Values(s *Sum) []Value {
 		steps.Late += s.Units[i].Late
 	}
 	r := s.Filed.Requests
-	cases, visits := text("hồ sơ đã giải quyết", "cases settled"), text("lượt xử lý của các đơn vị", "steps of the units")
+	cases, visits := text("hồ sơ đã giải quyết", "cases settled"), text("lượt xử lý của các đơn vị", "steps handled by units")
 	values := []Value{
-		{Name: "1", Title: text("tổng thời gian giải quyết", "time in all"),
+		{Name: "1", Title: text("tổng thời gian giải quyết", "total processing time"),
 			Part: points(x.Early, x.InTime), Whole: int64(x.Settled()), Among: cases},
-		{Name: "2", Title: text("thời gian của từng đơn vị tham gia", "time of each unit taking part"), Part: points(steps.Early, steps.InTime),
+		{Name: "2", Title: text("thời gian của từng đơn vị tham gia", "time taken by each unit involved"), Part: points(steps.Early, steps.InTime),
 			Whole: int64(steps.Early + steps.InTime + steps.Late), Among: visits},
-		{Name: "3", Title: text("số lần phải liên hệ để hoàn thiện hồ sơ", "times the applicant had to come back to complete it"),
+		{Name: "3", Title: text("số lần phải liên hệ để hoàn thiện hồ sơ", "times the applicant had to come back to complete the dossier"),
 			Part: points(r[0], r[1]), Whole: int64(r[0] + r[1] + r[2]), Among: text("hồ sơ có kết quả", "cases with a result")},
-		{Name: "4", Title: text("số cơ quan phải liên hệ để hoàn thiện hồ sơ", "bodies the applicant had to turn to"), Unmeasurable: true},
+		{Name: "4", Title: text("số cơ quan phải liên hệ để hoàn thiện hồ sơ", "agencies the applicant had to contact"), Unmeasurable: true},
 		{Name: "5", Title: text("tổ chức tiếp nhận, trả kết quả tại bộ phận một cửa", "how the one-stop desk is run"), Unmeasurable: true},
-		{Name: "6", Title: text("công khai thủ tục hành chính", "procedures made public"), Unmeasurable: true},
+		{Name: "6", Title: text("công khai thủ tục hành chính", "publication of procedures"), Unmeasurable: true},
 		{Name: "7", Title: text("thái độ của người hướng dẫn, tiếp nhận, giải quyết",
-			"conduct of those at the desk and behind it"), Unmeasurable: true},
-		{Name: "8", Title: text("tiếp thu, giải trình phản ánh, kiến nghị", "answers to complaints and proposals"), Unmeasurable: true},
-		{Name: "9", Title: text("dịch vụ công trực tuyến", "services online"), Unmeasurable: true},
+			"conduct of the staff who advise, receive and process"), Unmeasurable: true},
+		{Name: "8", Title: text("tiếp thu, giải trình phản ánh, kiến nghị", "responses to complaints and suggestions"), Unmeasurable: true},
+		{Name: "9", Title: text("dịch vụ công trực tuyến", "online services"), Unmeasurable: true},
 	}
 	for i := range values {
 		values[i].Unit = Points

@@ -112,7 +112,7 @@ func (n *node) sendUntilAnswered(ctx context.Context, o *engine.Opening, r *rand
 		report(line{What: reportDone, ID: o.ID, District: a.District, Case: a.Case, Seq: a.Entry.Seq, At: a.Entry.At.UnixMicro()})
 	case errors.Is(err, engine.ErrUnavailable): // the node is stopping, so the outcome stays unknown
 		return
-	case errors.Is(err, engine.ErrRefused), errors.Is(err, engine.ErrConflict) && !strings.Contains(err.Error(), "another command"):
+	case errors.Is(err, engine.ErrRefused), errors.Is(err, engine.ErrConflict) && !strings.Contains(err.Error(), "a different command"):
 		report(line{What: reportRefused, ID: o.ID, Seq: int64(tries - 1), Text: err.Error()})
 		return
 	default:

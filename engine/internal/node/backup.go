@@ -64,14 +64,14 @@ func (n *Node) Backup(ctx context.Context, to store.Store, opts BackupOptions) (
 	}
 	existing, err := to.Districts(ctx)
 	if err == nil && len(existing) > 0 {
-		err = fmt.Errorf("%w: the store to copy into holds districts", store.ErrInvalid)
+		err = fmt.Errorf("%w: the destination store already has districts", store.ErrInvalid)
 	}
 	if err == nil {
 		err = c.readStart(ctx)
 	}
 	for again := true; again && err == nil; {
 		if again, err = c.copyToEnd(ctx); err == nil && again {
-			n.Log.InfoContext(ctx, "values were erased while the store was copied: the copy goes on")
+			n.Log.InfoContext(ctx, "values were erased during the copy; copying continues")
 		}
 	}
 	if err == nil {
@@ -536,7 +536,7 @@ func (c *copier) copySummaries(ctx context.Context, l *copiedLog) error {
 	rows, _ := c.to.buildSummaries(ctx, state, slices.SortedFunc(maps.Keys(missing), compareIDs), c.result.At, &errs)
 	if err := errs.join(); err != nil {
 		upTo = l.cursors[summaryReader] // queries read the cases after the cursor themselves
-		c.Log.WarnContext(ctx, "a case could not be summarised", "district", l.Name, "error", err)
+		c.Log.WarnContext(ctx, "cannot summarise a case", "district", l.Name, "error", err)
 	}
 	return c.to.Store.Summarise(ctx, l.Name, summaryReader, 0, upTo, rows)
 }

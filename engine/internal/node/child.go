@@ -46,7 +46,7 @@ func (n *Node) openChild(ctx context.Context, m *message, req *casefile.ChildReq
 	if _, refused := errors.AsType[*casefile.Refusal](err); !refused && !errors.Is(err, store.ErrNotFound) {
 		return err
 	}
-	n.Log.WarnContext(ctx, "a child case could not be opened",
+	n.Log.WarnContext(ctx, "cannot open a child case",
 		"district", m.from.District, "case", m.from.Case.String(), "child", req.Name, "reason", err)
 	end := &casefile.ChildEnd{Case: req.ID, Outcome: procedure.Cancelled, At: m.entry.At}
 	return n.send(ctx, m.from, &casefile.Command{Event: casefile.EventChildEnded, Actor: casefile.Engine, End: end}, m.entry.At, nil)

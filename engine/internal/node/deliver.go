@@ -138,7 +138,7 @@ func (n *Node) send(ctx context.Context, to store.Key, cmd *casefile.Command, se
 	}
 	_, err := n.execute(ctx, Request{Key: to, At: at}, cmd, inherited)
 	if errors.Is(err, casefile.ErrNotRelated) {
-		n.Log.ErrorContext(ctx, "a message between cases that are not related", "district", to.District, "case", to.Case.String(), "error", err)
+		n.Log.ErrorContext(ctx, "dropped a message between unrelated cases", "district", to.District, "case", to.Case.String(), "error", err)
 		return nil
 	}
 	return err

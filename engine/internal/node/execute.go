@@ -20,7 +20,7 @@ import (
 const Retries = 64
 
 // ErrOvertaken is returned when other writers won more than Retries times in a row.
-var ErrOvertaken = errors.New("overtaken too often")
+var ErrOvertaken = errors.New("too many concurrent changes")
 
 // Request names the case to decide about, and the instant.
 type Request struct {

@@ -44,7 +44,7 @@ func (n *Node) round(ctx context.Context) time.Time {
 	for progressed := true; ctx.Err() == nil; {
 		todo, next, err := n.plan(ctx, summaryPause)
 		if err != nil {
-			n.logError(ctx, "background work cannot be read", "", err)
+			n.logError(ctx, "cannot read the pending background work", "", err)
 		}
 		if err != nil || len(todo) == 0 || !progressed {
 			return next // whatever cannot be done now is tried again after the poll interval

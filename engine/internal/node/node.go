@@ -100,7 +100,7 @@ func New(config Config) *Node {
 func NewID(now time.Time, random io.Reader) (uuid.UUID, error) {
 	var id uuid.UUID
 	if _, err := io.ReadFull(random, id[6:]); err != nil {
-		return uuid.Nil, fmt.Errorf("no randomness for an id: %w", err)
+		return uuid.Nil, fmt.Errorf("cannot generate an id: %w", err)
 	}
 	var ms [8]byte
 	binary.BigEndian.PutUint64(ms[:], uint64(max(now.UnixMilli(), 0)))

@@ -33,7 +33,7 @@ func (n *Node) AttachPapers(ctx context.Context, e *casefile.Entry) {
 	ctx = context.WithoutCancel(ctx) // the entry is durable even if the caller has given up
 	for _, d := range e.Documents {
 		if err := n.Papers.Attach(ctx, PaperName(d.Commitment)); err != nil {
-			n.logError(ctx, "a paper that was handed in cannot be kept", "", err)
+			n.logError(ctx, "cannot store a submitted paper", "", err)
 		}
 	}
 }
@@ -77,7 +77,7 @@ func (n *Node) sweepPapers(ctx context.Context) {
 	}
 	n.papersSweptAt.Store(&now)
 	if err := n.removeUnattached(ctx, now); err != nil {
-		n.logError(ctx, "papers that nobody handed in cannot be thrown away", "", err)
+		n.logError(ctx, "cannot delete papers that were never submitted", "", err)
 	}
 }
 

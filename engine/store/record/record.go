@@ -63,7 +63,7 @@ func Summary(m *procedure.Machine, c *casefile.Case) (store.Summary, error) {
 // DecodeCase returns the case in a row of the current format, and the hash of its last entry. The
 // error is a *store.CorruptError.
 func DecodeCase(row *store.Row) (c *casefile.Case, head [32]byte, err error) {
-	err = fmt.Errorf("the document of the row is too short, or of another edition than %d", Codec)
+	err = fmt.Errorf("the row's document is too short, or its format is not version %d", Codec)
 	if doc := row.Doc; len(doc) > 1+len(head) && doc[0] == Codec {
 		head = [32]byte(doc[1:])
 		c, err = casefile.DecodeCase(doc[1+len(head):])
